@@ -73,7 +73,7 @@ func (s story) play(t *testing.T, file string) (*Lab, model.Frame, int) {
 	}
 	play := func(lines ...[]script.Line) model.Frame {
 		if failed, err := l.scenario.Load().play(t.Context(), slices.Concat(lines...)); failed > 0 || err != nil {
-			t.Fatal(l.scenario.Load().now.Failed, err)
+			t.Fatal(l.scenario.Load().progress.Failed, err)
 		}
 		return look(t, l)
 	}

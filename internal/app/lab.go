@@ -90,7 +90,7 @@ type plainLab struct {
 func StartLab(ctx context.Context, opt LabOptions) (*Lab, error) {
 	l, err := startLab(ctx, opt, nil)
 	if err == nil && opt.Scenario != nil {
-		l.scenario.Load().begin(ctx)
+		l.scenario.Load().beginSetup(ctx)
 	}
 	return l, err
 }
@@ -297,7 +297,7 @@ func (l *Lab) Cluster() *lab.Lab {
 func (l *Lab) Close() error {
 	l.stop()
 	if s := l.scenario.Load(); s != nil {
-		s.stop()
+		s.stopSetup()
 	}
 	l.mu.Lock()
 	l.closed = true
@@ -352,7 +352,7 @@ func (e *labEnvironment) LoseConnection(op model.Op, after bool) {
 // Scenario implements debugger.Lab.
 func (e *labEnvironment) Scenario(f *model.Frame) *model.Scenario {
 	if s := e.owner.scenario.Load(); s != nil {
-		return s.status(f)
+		return s.update(f)
 	}
 	return nil
 }
@@ -427,7 +427,7 @@ func (l *Lab) connect(ctx context.Context, cluster *lab.Lab) (*engine.Engine, de
 // reset starts a new cluster on the same port, for another scenario if one is named.
 func (l *Lab) reset(ctx context.Context, c model.ResetLab) (*engine.Engine, debugger.Environment, error) {
 	if s := l.scenario.Load(); s != nil {
-		s.stop()
+		s.stopSetup()
 		s.reset()
 	}
 	if err := l.takeDown(); err != nil {
@@ -448,7 +448,7 @@ func (l *Lab) reset(ctx context.Context, c model.ResetLab) (*engine.Engine, debu
 	l.opt.Cluster.Wipe = true
 	eng, env, err := l.start(ctx)
 	if s := l.scenario.Load(); err == nil && s != nil {
-		s.begin(ctx)
+		s.beginSetup(ctx)
 	}
 	return eng, env, err
 }

@@ -13,15 +13,16 @@ import (
 	"kstate/model"
 )
 
-// This file has what differs for a lab on the user's own ZooKeeper.
+// A hosted lab keeps its znodes in a chroot on the user's own ZooKeeper instead of the embedded one.
+// This file enforces its limits: it must stay small, and it can't make ZooKeeper lose requests.
 
 // HostIn returns a lab.Host that uses an existing chroot on an external ZooKeeper. It mirrors the
 // chroot's znodes in the background until ctx is done.
 func HostIn(ctx context.Context, chroot *hosted.Chroot) *lab.Host {
 	m := startMirror(ctx, chroot.Options(), []string{"/"}, nil)
 	return &lab.Host{Chroot: chroot, Mirror: func() (znodes.Tree, error) {
-		p := *m.published.Load()
-		return p.tree.Fork(), p.err
+		latest := *m.published.Load()
+		return latest.tree.Fork(), latest.err
 	}}
 }
 
@@ -29,32 +30,39 @@ func HostIn(ctx context.Context, chroot *hosted.Chroot) *lab.Host {
 // scenario is rejected if it has too many brokers or partitions, or if one of its commands needs
 // the embedded ZooKeeper.
 func CheckHosted(s *script.Scenario) error {
-	partitions := 0
+	// The brokers are numbered from 1, and an assignment may name further ones.
 	brokers := map[int32]bool{}
-	for id := range int32(s.Brokers) {
-		brokers[id+1] = true
+	for i := range int32(s.Brokers) {
+		brokers[i+1] = true
 	}
+	partitions := 0
 	for _, t := range s.Topics {
 		partitions += max(t.Partitions, len(t.Assignment))
 		for _, id := range slices.Concat(t.Assignment...) {
 			brokers[id] = true
 		}
 	}
+
 	switch {
 	case len(brokers) > hosted.MaxBrokers:
 		return fmt.Errorf("scenario %s has %d brokers: %w", s.Name, len(brokers), lab.ErrTooManyBrokers)
 	case partitions > hosted.MaxPartitions:
 		return fmt.Errorf("scenario %s has %d partitions: %w", s.Name, partitions, lab.ErrTooManyPartitions)
 	}
+
 	for _, line := range slices.Concat(s.Start, s.Solution) {
-		if act, ok := line.Do.(*script.Act); ok && checkHostedCommand(act.Command) != nil {
-			return fmt.Errorf("scenario %s, line %d: %w", s.Name, line.Number, checkHostedCommand(act.Command))
+		act, ok := line.Do.(*script.Act)
+		if !ok {
+			continue
+		}
+		if err := checkHostedCommand(act.Command); err != nil {
+			return fmt.Errorf("scenario %s, line %d: %w", s.Name, line.Number, err)
 		}
 	}
 	return nil
 }
 
-// checkHostedCommand returns why a command cannot be carried out on a lab.Host, or nil.
+// checkHostedCommand returns an error if a command can't be carried out in a hosted lab.
 func checkHostedCommand(c model.Command) error {
 	switch c := c.(type) {
 	case model.InjectFault:
@@ -62,20 +70,22 @@ func checkHostedCommand(c model.Command) error {
 			return errors.New("only the built-in ZooKeeper can lose a request; run the lab without --zookeeper")
 		}
 	case model.ResetLab:
-		if s, err := script.Shipped(c.Scenario); err == nil { // the reset reports any other
+		// An unknown scenario is left for the reset to report.
+		if s, err := script.Shipped(c.Scenario); err == nil {
 			return CheckHosted(s)
 		}
 	}
 	return nil
 }
 
-// checkCommand is debugger.Options.Refuses.
+// checkCommand returns an error if the lab can't carry out c. It serves as debugger.Options.Refuses.
 func (l *Lab) checkCommand(c model.Command) error {
 	if l.host == nil {
 		return nil
 	}
 	switch c.(type) {
-	case model.ResetLab, model.RestartController, model.ChangeSetting: // they would stop what cannot be started again
+	case model.ResetLab, model.RestartController, model.ChangeSetting:
+		// These stop the controller, which can't start again while ZooKeeper is unreachable.
 		if err := l.host.Unreachable(); err != nil {
 			return err
 		}

@@ -17,17 +17,25 @@ func LabZnodes(snap *state.Snapshot) []server.Znode {
 	return znodes
 }
 
-// labZnodes also returns the paths of those that could not be read.
+// labZnodes is like LabZnodes, but reports its progress and also returns the unreadable paths.
 func labZnodes(ctx context.Context, snap *state.Snapshot) (znodes []server.Znode, unreadable []string) {
 	task := progress.Begin(ctx, "listing", progress.Znodes)
 	defer task.End()
 	task.Set(0, snap.Znodes.Len())
+
 	znodes = make([]server.Znode, 0, snap.Znodes.Len())
 	for z := range snap.All {
-		switch task.Add(1); {
-		case z.Err != "":
+		task.Add(1)
+		if z.Err != "" {
 			unreadable = append(unreadable, z.Path)
-		case z.Path != "/" && (z.Stat.EphemeralOwner == 0 || model.ParsePath(z.Path).Kind == model.BrokerZnode):
+			continue
+		}
+		if z.Path == "/" {
+			continue
+		}
+
+		persistent := z.Stat.EphemeralOwner == 0
+		if persistent || model.ParsePath(z.Path).Kind == model.BrokerZnode {
 			znodes = append(znodes, server.Znode{Path: z.Path, Data: z.Data, Version: z.Stat.Version, Czxid: z.Stat.Czxid})
 		}
 	}

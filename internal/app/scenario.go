@@ -1,7 +1,6 @@
 package app
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,6 +31,7 @@ func PlayScenario(ctx context.Context, opt LabOptions, solution bool, report Sce
 		return 0, err
 	}
 	defer l.Close()
+
 	s := opt.Scenario
 	parts := [][]script.Line{s.Start}
 	if solution {
@@ -47,55 +47,41 @@ func PlayScenario(ctx context.Context, opt LabOptions, solution bool, report Sce
 	return failed, nil
 }
 
+// eventually returns a copy of lines in which each expectation waits until it is true.
+func eventually(lines []script.Line) []script.Line {
+	lines = slices.Clone(lines)
+	for i, line := range lines {
+		if expect, ok := line.Do.(*script.Expect); ok {
+			waiting := *expect
+			waiting.Eventually = true
+			lines[i].Do = &waiting
+		}
+	}
+	return lines
+}
+
 // AwaitSetup waits for the scenario's setup script to finish. If any line of the script failed, it
 // returns an error that identifies the first such line.
-func (l *Lab) AwaitSetup() (err error) {
+func (l *Lab) AwaitSetup() error {
 	r := l.scenario.Load()
 	if r == nil {
 		return nil
 	}
 	r.setup.Wait()
-	r.note(func() {
-		if r.now.Failed != "" {
-			err = fmt.Errorf("the setup of scenario %s has failed at %s", r.scenario.Name, r.now.Failed)
-		}
-	})
-	return err
-}
 
-// eventually makes the expectations of a goal wait until they are true.
-func eventually(lines []script.Line) []script.Line {
-	var out []script.Line
-	for _, l := range lines {
-		if e, ok := l.Do.(*script.Expect); ok {
-			x := *e
-			x.Eventually = true
-			l.Do = &x
-		}
-		out = append(out, l)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.progress.Failed != "" {
+		return fmt.Errorf("the setup of scenario %s has failed at %s", r.scenario.Name, r.progress.Failed)
 	}
-	return out
+	return nil
 }
 
 // CheckScenario returns an error if the scenario's controller settings or inter-broker protocol
 // version are invalid.
 func CheckScenario(s *script.Scenario) error { return applySettings(s, &engine.Config{}) }
 
-func applySettings(s *script.Scenario, cfg *engine.Config) error {
-	for i, c := range s.Settings {
-		if _, err := config.Change(cfg, c); err != nil {
-			return fmt.Errorf("%s:%d: set: %w", s.Name, s.SettingLine(i), err)
-		}
-	}
-	if s.Protocol == "" {
-		return nil
-	}
-	ibp, err := model.ParseInterBrokerProtocol(s.Protocol)
-	cfg.IBP = ibp
-	return err
-}
-
-// prepareScenario configures the cluster and the controller for the scenario.
+// prepareScenario configures the lab's next cluster and controller for s. The report may be nil.
 func (l *Lab) prepareScenario(s *script.Scenario, report ScenarioReport) error {
 	l.config = engine.DefaultConfig(labControllerID)
 	l.config.Fix = l.opt.Fix
@@ -103,16 +89,59 @@ func (l *Lab) prepareScenario(s *script.Scenario, report ScenarioReport) error {
 	if err := applySettings(s, &l.config); err != nil {
 		return err
 	}
-	c := &l.opt.Cluster
-	c.Brokers, c.Topics, c.NoTopics = s.Brokers, s.Topics, s.Topics == nil
-	c.Records = int64(s.Records)
-	c.SessionTimeout, c.BuryAfter = s.Time(script.SessionTime), s.Time(script.BuryTime)
-	c.Setup = func(id int32, set *broker.Settings) { setBroker(s, id, set) }
+
+	cluster := &l.opt.Cluster
+	cluster.Brokers = s.Brokers
+	cluster.Topics = s.Topics
+	cluster.NoTopics = s.Topics == nil
+	cluster.Records = int64(s.Records)
+	cluster.SessionTimeout = s.Time(script.SessionTime)
+	cluster.BuryAfter = s.Time(script.BuryTime)
+	cluster.Setup = func(id int32, settings *broker.Settings) { applyBrokerSettings(s, id, settings) }
+
 	l.scenario.Store(newScenarioRunner(l, s, report))
 	return nil
 }
 
-// offeredScenarios are the scenarios that the operator can start. A lab with data of its own has none.
+// applySettings applies the scenario's controller settings to cfg.
+func applySettings(s *script.Scenario, cfg *engine.Config) (err error) {
+	for i, change := range s.Settings {
+		if _, err := config.Change(cfg, change); err != nil {
+			return fmt.Errorf("%s:%d: set: %w", s.Name, s.SettingLine(i), err)
+		}
+	}
+	if s.Protocol != "" {
+		cfg.IBP, err = model.ParseInterBrokerProtocol(s.Protocol)
+	}
+	return err
+}
+
+// applyBrokerSettings applies the scenario's settings for all brokers, and those for broker id.
+func applyBrokerSettings(s *script.Scenario, id int32, settings *broker.Settings) {
+	settings.CatchUp = s.Time(script.CatchUpTime)
+	settings.CatchUpJitter = settings.CatchUp / 4
+	settings.ReplicaLagTime = s.Time(script.LagTime)
+	settings.FileDeleteDelay = s.Time(script.FileDeleteTime)
+	settings.ClientListener = s.ClientListener
+
+	protocol := s.Protocol
+	for _, special := range s.Special {
+		if special.Broker != id {
+			continue
+		}
+		settings.Rack = special.Rack
+		settings.LogDirs = special.LogDirs
+		if special.Protocol != "" {
+			protocol = special.Protocol
+		}
+	}
+	if protocol != "" {
+		settings.InterBrokerProtocol, _ = model.ParseInterBrokerProtocol(protocol) // the parser has already checked it
+	}
+}
+
+// offeredScenarios returns the scenarios that the operator can start. A lab with data of its own
+// offers none.
 func (l *Lab) offeredScenarios() (list []model.Scenario) {
 	if l.opt.Cluster.Znodes != nil || l.opt.Cluster.DataDir != "" {
 		return nil
@@ -125,160 +154,173 @@ func (l *Lab) offeredScenarios() (list []model.Scenario) {
 	return list
 }
 
-func setBroker(s *script.Scenario, id int32, set *broker.Settings) {
-	set.CatchUp, set.ReplicaLagTime, set.FileDeleteDelay = s.Time(script.CatchUpTime), s.Time(script.LagTime), s.Time(script.FileDeleteTime)
-	set.CatchUpJitter, set.ClientListener = set.CatchUp/4, s.ClientListener
-	protocol := s.Protocol
-	for _, x := range s.Special {
-		if x.Broker != id {
-			continue
-		}
-		set.Rack, set.LogDirs = x.Rack, x.LogDirs
-		if x.Protocol != "" {
-			protocol = x.Protocol
-		}
-	}
-	if protocol != "" {
-		set.InterBrokerProtocol, _ = model.ParseInterBrokerProtocol(protocol) // the parser has already checked it
-	}
-}
-
 // A scenarioRunner runs a scenario in a lab and tracks its progress.
+//
+// A scenario starts with a setup script, which creates the situation. Once that has succeeded, the
+// scenario is ready for the operator, and it is solved when a frame meets all of its goals.
 type scenarioRunner struct {
 	lab      *Lab
 	scenario *script.Scenario
-	report   ScenarioReport // may be nil
-	telling  sync.Mutex     // held while the report gets a call
-	setup    sync.WaitGroup // running while the situation is set up
-	cancel   context.CancelFunc
+	setup    sync.WaitGroup // waits for the setup script
 
-	mu      sync.Mutex
-	witness *script.Witness
-	now     model.Scenario // without the goals
-	// settingUp lasts until the operator's turn. Reports up to the notice setUpAt are the script's.
-	settingUp bool
-	setUpAt   uint64
+	report   ScenarioReport // may be nil
+	reportMu sync.Mutex     // held during each call to report
+
+	mu              sync.Mutex
+	witness         *script.Witness // remembers what has happened in the history
+	progress        model.Scenario  // its Goals are left empty
+	cancelSetup     context.CancelFunc
+	settingUp       bool
+	lastSetupNotice uint64 // the Seq of the last notice that appeared during the setup
 }
 
 func newScenarioRunner(l *Lab, s *script.Scenario, report ScenarioReport) *scenarioRunner {
-	r := &scenarioRunner{lab: l, scenario: s, report: report, cancel: func() {}}
+	r := &scenarioRunner{lab: l, scenario: s, report: report, cancelSetup: func() {}}
 	r.reset()
 	return r
 }
 
 // reset forgets all progress.
 func (r *scenarioRunner) reset() {
-	s := r.scenario
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
+	s := r.scenario
 	r.witness = script.NewWitness(s)
-	r.now = model.Scenario{Name: s.Name, Title: s.Title, Goal: s.Goal, Teaches: s.Teaches, Hints: s.Hints}
-	for _, l := range s.Solution {
-		r.now.Solution = append(r.now.Solution, l.Do.String())
+	r.progress = model.Scenario{Name: s.Name, Title: s.Title, Goal: s.Goal, Teaches: s.Teaches, Hints: s.Hints}
+	for _, line := range s.Solution {
+		r.progress.Solution = append(r.progress.Solution, line.Do.String())
 	}
 }
 
-// begin sets up the situation in the background.
-func (r *scenarioRunner) begin(ctx context.Context) {
+// beginSetup runs the setup script in the background.
+func (r *scenarioRunner) beginSetup(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
-	r.note(func() { r.cancel, r.settingUp = cancel, true }) // the lab may be closed during a reset
-	r.setup.Go(func() {
-		if _, err := r.lab.Session().Execute(ctx, model.ClearFault{}); err != nil { // returns only when a reset has finished
-			return
-		}
-		failed, err := r.play(ctx, r.scenario.Start) // r.now has the failures
-		r.lab.Session().Frame(ctx)                   // so that status sees the last notice; without a frame there is none to hide
-		r.note(func() { r.now.Ready, r.settingUp = failed == 0 && err == nil && ctx.Err() == nil, false })
-	})
+
+	// The lock is needed because the lab may be closed during a reset.
+	r.mu.Lock()
+	r.cancelSetup = cancel
+	r.settingUp = true
+	r.mu.Unlock()
+
+	r.setup.Go(func() { r.runSetup(ctx) })
 }
 
-// stop stops setting up the situation and waits until that has ended.
-func (r *scenarioRunner) stop() {
-	r.note(func() { r.cancel() })
-	r.setup.Wait()
-}
+func (r *scenarioRunner) runSetup(ctx context.Context) {
+	// Besides clearing all faults, this waits until a reset that is in progress has finished.
+	session := r.lab.Session()
+	if _, err := session.Execute(ctx, model.ClearFault{}); err != nil {
+		return
+	}
+	failed, err := r.play(ctx, r.scenario.Start)
 
-func (r *scenarioRunner) note(change func()) {
+	// Have a frame built, so that update sees the setup's last notice. If that fails, there is no
+	// frame in which to hide it.
+	session.Frame(ctx)
+
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	change()
+	r.progress.Ready = failed == 0 && err == nil && ctx.Err() == nil
+	r.settingUp = false
+}
+
+// stopSetup cancels the setup script and waits until it has ended.
+func (r *scenarioRunner) stopSetup() {
+	r.mu.Lock()
+	r.cancelSetup()
+	r.mu.Unlock()
+	r.setup.Wait()
 }
 
 // play runs some lines and returns how many expectations failed.
 func (r *scenarioRunner) play(ctx context.Context, lines []script.Line) (failed int, err error) {
-	defer r.note(func() { r.now.Doing = "" })
-	p := script.Runner{Stage: debugger.ScenarioStage{Session: r.lab.Session()}, See: r, Clock: r.lab.clock, Patience: r.scenario.Time(script.PatienceTime),
-		Begin: func(l script.Line) {
-			r.note(func() { r.now.Doing = l.Do.String() })
-			r.tell(func() { r.report.Begin(l) })
-		},
-		Tell: func(o script.Outcome) {
-			if o.Failed {
-				r.note(func() {
-					r.now.Failed = cmp.Or(r.now.Failed, fmt.Sprintf("line %d: %s: %s", o.Line.Number, o.Line.Do, o.Text))
-				})
-			}
-			r.tell(func() { r.report.End(o) })
-		}}
-	return p.Run(ctx, lines)
+	defer r.setDoing("")
+	runner := script.Runner{
+		Stage:    debugger.ScenarioStage{Session: r.lab.Session()},
+		See:      r,
+		Clock:    r.lab.clock,
+		Patience: r.scenario.Time(script.PatienceTime),
+		Begin:    r.beginLine,
+		Tell:     r.endLine,
+	}
+	return runner.Run(ctx, lines)
 }
 
-func (r *scenarioRunner) tell(what func()) {
+func (r *scenarioRunner) beginLine(line script.Line) {
+	r.setDoing(line.Do.String())
+	r.withReport(func() { r.report.Begin(line) })
+}
+
+// endLine reports a line's outcome, and remembers it if it is the first failure.
+func (r *scenarioRunner) endLine(o script.Outcome) {
+	if o.Failed {
+		r.mu.Lock()
+		if r.progress.Failed == "" {
+			r.progress.Failed = fmt.Sprintf("line %d: %s: %s", o.Line.Number, o.Line.Do, o.Text)
+		}
+		r.mu.Unlock()
+	}
+	r.withReport(func() { r.report.End(o) })
+}
+
+// setDoing sets the text of the line that is running.
+func (r *scenarioRunner) setDoing(text string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.progress.Doing = text
+}
+
+// record is called with each record of the session's history.
+func (r *scenarioRunner) record(record model.Record) {
+	r.currentWitness().Record(record)
+	r.withReport(func() { r.report.Record(record) })
+}
+
+// withReport calls f with reportMu held, unless there is no report.
+func (r *scenarioRunner) withReport(f func()) {
 	if r.report == nil {
 		return
 	}
-	r.telling.Lock()
-	defer r.telling.Unlock()
-	what()
+	r.reportMu.Lock()
+	defer r.reportMu.Unlock()
+	f()
 }
 
-// record gets every record of the session.
-func (r *scenarioRunner) record(x model.Record) {
-	r.seen().Record(x)
-	r.tell(func() { r.report.Record(x) })
-}
-
-func (r *scenarioRunner) seen() *script.Witness {
+func (r *scenarioRunner) currentWitness() *script.Witness {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.witness
 }
 
-// status is the progress of the scenario, as far as a frame shows it. It takes the reports about the
-// setup out of the frame's notices: they answer commands that the operator never gave.
-func (r *scenarioRunner) status(f *model.Frame) *model.Scenario {
-	goals, all := script.Goals(r.scenario.Reached, f, frameSurroundings{r})
+// update checks the goals against a frame that is being built, and returns the scenario's progress.
+// It also removes the setup's routine notices from f, because they respond to commands that the
+// operator never gave.
+func (r *scenarioRunner) update(f *model.Frame) *model.Scenario {
+	goals, allMet := script.Goals(r.scenario.Reached, f, frameSurroundings{r})
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	if r.settingUp {
-		r.setUpAt = f.Notices.Seq()
+		r.lastSetupNotice = f.Notices.Seq()
 	}
-	f.Notices = slices.DeleteFunc(slices.Clone(f.Notices), func(n model.Notice) bool { return n.Seq <= r.setUpAt && n.Level < model.Warn })
-	r.now.Reached = r.now.Reached || r.now.Ready && all
-	out := r.now
-	out.Goals = goals
-	return &out
+	isSetupNotice := func(n model.Notice) bool { return n.Seq <= r.lastSetupNotice && n.Level < model.Warn }
+	f.Notices = slices.DeleteFunc(slices.Clone(f.Notices), isSetupNotice)
+
+	if r.progress.Ready && allMet {
+		r.progress.Reached = true
+	}
+	status := r.progress
+	status.Goals = goals
+	return &status
 }
 
 // Seen implements script.Surroundings.
-func (r *scenarioRunner) Seen(q script.Question) bool { return r.seen().Seen(q) }
+func (r *scenarioRunner) Seen(q script.Question) bool { return r.currentWitness().Seen(q) }
 
 // Znode implements script.Surroundings.
 func (r *scenarioRunner) Znode(path string) model.Znode {
 	if cluster := r.lab.Cluster(); cluster != nil {
 		return cluster.Read(path)
-	}
-	return model.Znode{Path: path, Err: "the lab is not running"}
-}
-
-// frameSurroundings is the script.Surroundings used to evaluate a scenario's goals while a frame is
-// being built. It never waits for ZooKeeper.
-type frameSurroundings struct{ *scenarioRunner }
-
-// Znode implements script.Surroundings.
-func (r frameSurroundings) Znode(path string) model.Znode {
-	if cluster := r.lab.Cluster(); cluster != nil {
-		return cluster.Peek(path)
 	}
 	return model.Znode{Path: path, Err: "the lab is not running"}
 }
@@ -307,4 +349,16 @@ func (r *scenarioRunner) Writable(tp model.TopicPartition) error {
 		return cluster.Cluster().Writable(tp)
 	}
 	return errors.New("the lab is not running")
+}
+
+// frameSurroundings is the script.Surroundings used to evaluate a scenario's goals while a frame is
+// being built. It never waits for ZooKeeper.
+type frameSurroundings struct{ *scenarioRunner }
+
+// Znode implements script.Surroundings.
+func (r frameSurroundings) Znode(path string) model.Znode {
+	if cluster := r.lab.Cluster(); cluster != nil {
+		return cluster.Peek(path)
+	}
+	return model.Znode{Path: path, Err: "the lab is not running"}
 }
