@@ -80,16 +80,16 @@ func (o *forkPoint) startFork(ctx context.Context, opt TimeOptions) labCopy {
 func (o *forkPoint) greeting() (model.Level, string) {
 	text := "this is a copy, paused before the same step; press F to inject a fault"
 	switch {
-	case o.noFork != nil:
-		text = "this copy has a new controller: " + o.noFork.Error()
+	case o.forkErr != nil:
+		text = "this copy has a new controller: " + o.forkErr.Error()
 	case o.fork == nil:
 		text = "this is a copy with simulated brokers and a new controller; = compares"
-	case !o.paused():
+	case !o.startsPaused():
 		text = "this is a copy with simulated brokers; press = to compare"
 	case o.fork.Record < o.record:
 		text = "this is a copy, paused before the step that was in progress"
 	}
-	if names := o.withoutSettings(); names != nil { // they decide whether records are lost
+	if names := o.topicsWithoutConfigs(); names != nil { // they decide whether records are lost
 		return model.Warn, "the journal has no settings for " + model.FirstOf(names, 3, ", ") + ", so defaults are used; " + text
 	}
 	return model.Info, text
@@ -101,7 +101,7 @@ func (o *forkPoint) start(ctx context.Context, t TimeOptions) (l *Lab, err error
 	if o.shown.ForkOf != nil {
 		origin.Source = o.shown.ForkOf.Source
 	}
-	opt := LabOptions{ForkOf: origin, Settings: o.shown.Settings, Given: o.given, KeepLeaders: true, Paused: o.paused(),
+	opt := LabOptions{ForkOf: origin, Settings: o.shown.Settings, Given: o.given, KeepLeaders: true, Paused: o.startsPaused(),
 		Time: TimeOptions{HistoryBytes: t.HistoryBytes, Breakpoints: &debugger.Breakpoints{}}}
 	if t.labOptions != nil {
 		opt.Cluster = t.labOptions()
@@ -132,14 +132,14 @@ func (o *forkPoint) describe(ctx context.Context, c *lab.Options) error {
 	if i := slices.IndexFunc(unreadable, func(path string) bool { return !strings.HasPrefix(path, model.ConfigBrokersPath) }); i >= 0 {
 		return fmt.Errorf("permission denied on %s", unreadable[i])
 	}
-	logs, lost := o.logs()
+	logs := o.logs()
 	setup := c.Setup
 	c.Brokers, c.Znodes = 1, list
 	c.Setup = func(id int32, s *broker.Settings) {
 		if s.InterBrokerProtocol = protocol; setup != nil {
 			setup(id, s)
 		}
-		s.Logs, s.LostLogs = logs[id], lost[id]
+		s.Logs, s.LostLogs = logs.readable[id], logs.lost[id]
 	}
 	for _, b := range o.shown.Brokers {
 		c.Spare = append(c.Spare, b.ID)
@@ -149,7 +149,7 @@ func (o *forkPoint) describe(ctx context.Context, c *lab.Options) error {
 
 // breakBrokers does what its failures say. The brokers' view shows what has come of it.
 func (o *forkPoint) breakBrokers(ctx context.Context, l *lab.Lab) {
-	for _, c := range o.failures() {
+	for _, c := range o.failureCommands() {
 		if start, ok := c.(model.StartBroker); ok {
 			go func() { _ = l.Cluster().Start(ctx, start.Broker) }() // as soon as it can register
 		} else {
@@ -207,3 +207,6 @@ func countCaughtUp(f *model.Frame) (n int) {
 	}
 	return n
 }
+
+// isBetweenEvents reports whether the controller has no step to take.
+func isBetweenEvents(f *model.Frame) bool { return f.At == nil }
