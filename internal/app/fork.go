@@ -69,7 +69,7 @@ func (o *forkPoint) startFork(ctx context.Context, opt TimeOptions) labCopy {
 		if !l.awaitTakeover(ctx) {
 			r.greeting = "this is a copy, but its new controller cannot take over"
 		}
-		o.breakBrokers(ctx, l.Cluster())
+		o.reproduceFailures(ctx, l.Cluster())
 		o.copyBreakpoints(l.opt.Time.Breakpoints)
 	}
 	last, _ := l.Session().Frame(ctx)
@@ -147,8 +147,8 @@ func (o *forkPoint) describe(ctx context.Context, c *lab.Options) error {
 	return nil
 }
 
-// breakBrokers does what its failures say. The brokers' view shows what has come of it.
-func (o *forkPoint) breakBrokers(ctx context.Context, l *lab.Lab) {
+// reproduceFailures does what its failures say. The brokers' view shows what has come of it.
+func (o *forkPoint) reproduceFailures(ctx context.Context, l *lab.Lab) {
 	for _, c := range o.failureCommands() {
 		if start, ok := c.(model.StartBroker); ok {
 			go func() { _ = l.Cluster().Start(ctx, start.Broker) }() // as soon as it can register
