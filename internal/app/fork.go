@@ -33,7 +33,7 @@ func startCopyAt(ctx context.Context, now snapshotFunc, shown *model.Frame, opt 
 		r.level = model.Warn
 		r.greeting = warning
 	}
-	r.again = func(ctx context.Context, breakpoints []model.Breakpoint) labCopy {
+	r.recreate = func(ctx context.Context, breakpoints []model.Breakpoint) labCopy {
 		same := *shown
 		same.Breakpoints = breakpoints
 		return startCopyAt(ctx, func(context.Context) (*state.Snapshot, error) { return snap, nil }, &same, opt)
@@ -41,9 +41,9 @@ func startCopyAt(ctx context.Context, now snapshotFunc, shown *model.Frame, opt 
 	switch {
 	case !shown.Mode.Replays():
 	case snap.Znodes.Find(model.TopicsPath) == nil:
-		r.ending = &model.Attention{Unknown: "the znodes of its last moment were not recorded"}
+		r.finalAttention = &model.Attention{Unknown: "the znodes of its last moment were not recorded"}
 	default:
-		r.ending = new(analysis.Auditor).At(shown.Present(), analysis.Snapshot{Snapshot: *snap})
+		r.finalAttention = new(analysis.Auditor).At(shown.Present(), analysis.Snapshot{Snapshot: *snap})
 	}
 	return r
 }
@@ -58,7 +58,7 @@ func halfDeletedWarning(snap *state.Snapshot) string {
 }
 
 func (o *forkPoint) startFork(ctx context.Context, opt TimeOptions) labCopy {
-	r := labCopy{from: o.record, view: o.shown.View, breakpoints: o.shown.Breakpoints}
+	r := labCopy{forkedAt: o.record, forkedView: o.shown.View, breakpoints: o.shown.Breakpoints}
 	r.level, r.greeting = o.greeting()
 	l, err := o.start(ctx, opt)
 	if err != nil {
@@ -73,7 +73,7 @@ func (o *forkPoint) startFork(ctx context.Context, opt TimeOptions) labCopy {
 		o.copyBreakpoints(l.opt.Time.Breakpoints)
 	}
 	last, _ := l.Session().Frame(ctx)
-	r.Screen, r.seen = withHistory(ctx, l.sessionScreen(), l.snapshot, l.timeOptions()), last.Notices.Seq()
+	r.Screen, r.noticeSeq = withHistory(ctx, l.sessionScreen(), l.snapshot, l.timeOptions()), last.Notices.Seq()
 	return r
 }
 
@@ -210,3 +210,24 @@ func countCaughtUp(f *model.Frame) (n int) {
 
 // isBetweenEvents reports whether the controller has no step to take.
 func isBetweenEvents(f *model.Frame) bool { return f.At == nil }
+
+// A labCopy holds a running simulated copy of a cluster, or the error that prevented it from starting.
+type labCopy struct {
+	Screen
+	err       error
+	stop      func()
+	noticeSeq uint64 // the last of its notices that has been shown or skipped
+
+	// The notice that the operator sees when the copy opens.
+	greeting string
+	level    model.Level
+
+	// What the dashboard needs to compare the copy with the original.
+	forkedAt       int              // see model.Frame
+	forkedView     *model.View      // see model.Frame
+	finalAttention *model.Attention // the findings at the end of a replay, whose frame has none
+
+	// A reset calls recreate with the latest breakpoints, so that they survive it as in any lab.
+	breakpoints []model.Breakpoint
+	recreate    func(context.Context, []model.Breakpoint) labCopy
+}
