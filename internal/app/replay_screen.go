@@ -1,10 +1,8 @@
 package app
 
 import (
-	"cmp"
 	"context"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/debug/replay"
 	"kstate/internal/debug/timeline"
 	"kstate/internal/zk/znodes"
@@ -14,47 +12,64 @@ import (
 // ReplayScreen loads the recording specified by opt and returns a Screen for browsing it. The
 // Screen runs until ctx is done.
 func ReplayScreen(ctx context.Context, opt replay.PastOptions, t TimeOptions) (Screen, error) {
-	opt.Derive, opt.MaxTransactions = true, int(t.HistoryBytes/replay.TransactionBytes)
-	r, err := replay.OpenRecording(ctx, opt)
+	opt.Derive = true
+	opt.MaxTransactions = int(t.HistoryBytes / replay.TransactionBytes)
+	recording, err := replay.OpenRecording(ctx, opt)
 	if err != nil {
 		return Screen{}, err
 	}
-	l, err := r.Load(r.Span, t.HistoryBytes, r.Opens)
+	loaded, err := recording.Load(recording.Span, t.HistoryBytes, recording.Opens)
 	if err != nil {
 		return Screen{}, err
 	}
-	h := l.Frame.History
-	if t.Breakpoints != nil && !hasStacks(h) {
+	history := loaded.Frame.History
+	if t.Breakpoints != nil && !hasStacks(history) {
 		if err := t.Breakpoints.RefuseMethods(); err != nil {
 			return Screen{}, err
 		}
 	}
-	if t.start.Record = l.Start; r.At != nil && !r.At.IsZxid {
-		if at := r.At.Time.UnixMilli(); at < h.At(0).At || at > h.At(h.N-1).At {
-			l.Frame.Notices.Add(at, model.Warn, "there are no records around "+r.At.String()+"; showing the nearest moment")
+
+	// Choose the moment to show first. The operator may have asked for one, by time or by zxid.
+	notices := &loaded.Frame.Notices
+	t.start.Record = loaded.Start
+	wanted := recording.At
+	if wanted != nil && !wanted.IsZxid {
+		millis := wanted.Time.UnixMilli()
+		if millis >= history.At(0).At && millis <= history.At(history.N-1).At {
+			t.start.Time = millis
 		} else {
-			t.start.Time = at
+			notices.Add(millis, model.Warn, "there are no records around "+wanted.String()+"; showing the nearest moment")
 		}
-	} else if r.At != nil && l.Start > h.First {
-		t.start.Time = h.Record(l.Start - 1).At
+	} else if wanted != nil && loaded.Start > history.First {
+		t.start.Time = history.Record(loaded.Start - 1).At
 	}
-	if l.Remark != "" {
-		l.Frame.Notices.Add(0, model.Info, l.Remark)
+
+	const noTime = 0
+	if loaded.Remark != "" {
+		notices.Add(noTime, model.Info, loaded.Remark)
 	}
-	if l.Frame.Notices == nil {
-		l.Frame.Notices.Add(0, model.Info, "[ and ] jump between events, the log lists them, and @ jumps to a time")
+	if *notices == nil {
+		notices.Add(noTime, model.Info, "[ and ] jump between events, the log lists them, and @ jumps to a time")
 	}
-	end := timeline.FrameAt(&l.Frame, h, l.Last)
-	last := cmp.Or(timeline.Znodes(end), new(znodes.New()))
-	snap := l.Snapshot(end, last, opt.Given).WithAnswers(l.Answers())
-	end.Past, end.Notices = nil, l.Frame.Notices
+
+	// The recording's last moment serves as the present, which never changes and takes no commands.
+	end := timeline.FrameAt(&loaded.Frame, history, loaded.Last)
+	tree := timeline.Znodes(end)
+	if tree == nil {
+		tree = new(znodes.New())
+	}
+	snap := loaded.Snapshot(end, tree, opt.Given).WithAnswers(loaded.Answers())
+	end.Past = nil
+	end.Notices = *notices
+
 	frames := make(chan model.Frame, 1)
 	frames <- *end
-	now := func(context.Context) (*state.Snapshot, error) { return snap, nil }
-	return withForks(ctx, Screen{frames, func(model.Command) {}}, now, t), nil
+	present := Screen{Frames: frames, Do: func(model.Command) {}}
+	return withForks(ctx, present, fixedSnapshot(snap), t), nil
 }
 
-// hasStacks reports whether an engine has taken any of the steps. None has for Kafka's logs or an observer's journal.
+// hasStacks reports whether any record has a call stack. Only the steps of kstate's engine do, so
+// there are none in Kafka's logs or in an observer's journal.
 func hasStacks(h model.HistoryView) bool {
 	for i := range h.N {
 		if h.At(i).Origin != nil {
