@@ -10,17 +10,12 @@ import (
 	"strconv"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"kstate/engine"
-	"kstate/internal/cluster/probe"
-	"kstate/internal/cluster/state"
 	"kstate/internal/config"
-	"kstate/internal/debug/analysis"
 	"kstate/internal/debug/debugger"
 	"kstate/internal/debug/env"
 	"kstate/internal/debug/journal"
-	"kstate/internal/kafka/security"
 	"kstate/internal/lab"
 	"kstate/internal/lab/script"
 	"kstate/internal/util/clock"
@@ -31,9 +26,6 @@ import (
 // labControllerID is the id of the lab's controller. If a broker has it, the next free one
 // is used.
 const labControllerID = 1000
-
-// labPollPeriod is how often the screen of a lab asks its brokers. They are quicker than real ones.
-const labPollPeriod = time.Second
 
 // demoRecords is how many records each partition of a demo's lab starts with, so that sizes mean something.
 const demoRecords = 50_000
@@ -72,11 +64,11 @@ type Lab struct {
 	scenario      atomic.Pointer[scenarioRunner] // nil without a scenario
 	lastRequestID atomic.Uint64                  // the number of the last one to a controller
 
-	mu      sync.Mutex
-	cluster *lab.Lab
-	conns   *env.Live
-	running engine.Config // of the present controller, without the settings in ZooKeeper
-	closed  bool
+	mu            sync.Mutex
+	cluster       *lab.Lab
+	conns         *env.Live
+	runningConfig engine.Config // of the present controller, without the settings in ZooKeeper
+	closed        bool
 }
 
 // plainLab holds the cluster options and controller config that a lab uses when no scenario is running.
@@ -162,106 +154,6 @@ func (l *Lab) run(ctx context.Context, o *forkPoint, opt debugger.Options) error
 	}
 	l.stop = runSession(ctx, l.Session())
 	return nil
-}
-
-// Screen returns a Screen that shows the lab until ctx is done. The Screen consumes the frames from
-// the lab's Session.
-func (l *Lab) Screen(ctx context.Context) Screen {
-	return withForks(ctx, l.sessionScreen(), l.snapshot, l.timeOptions())
-}
-
-func (l *Lab) timeOptions() TimeOptions {
-	opt := l.opt.Time
-	opt.labOptions, opt.controllerConfig, opt.disk, opt.beforePolling = l.optionsForCopy, l.Session().Config, l.disk, l.awaitBrokersCaughtUp
-	prober := &probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}, Pause: labPollPeriod, ContactTimeout: 2 * labPollPeriod, Clock: l.clock}
-	prober.StandIns = len(l.opt.Cluster.Znodes) > 0
-	opt.poller = analysis.NewPoller(prober, labPollPeriod, l.opt.ForkOf == nil) // a copy's logs are empty, which says nothing of the original's
-	return opt
-}
-
-// awaitBrokersCaughtUp waits, for a while, until a controller that runs has told the brokers of the cluster.
-// Before that they would differ from the znodes in every partition, and each would be looked into.
-func (l *Lab) awaitBrokersCaughtUp(ctx context.Context) {
-	l.awaitIdle(ctx, labPollPeriod/20, func(f *model.Frame) bool { return countCaughtUp(f) == len(f.Channels) })
-}
-
-// AwaitController waits until the lab's controller has taken over. It returns early if the
-// controller is paused, ctx is done or a short timeout expires.
-func (l *Lab) AwaitController(ctx context.Context) {
-	l.awaitIdle(ctx, time.Millisecond, func(f *model.Frame) bool { return f.Controller.Self })
-}
-
-// Flush returns an up-to-date frame. It first waits until all earlier commands have been handled
-// and any pending ZooKeeper watch notifications have arrived. Work started by a command may still
-// be in progress.
-func (l *Lab) Flush(ctx context.Context) (model.Frame, error) {
-	// Commands are handled in order, and this one does nothing in a lab.
-	if _, err := l.Session().Execute(ctx, model.KeepPaused{}); err != nil {
-		return model.Frame{}, err
-	}
-	l.mu.Lock()
-	outside := l.conns
-	l.mu.Unlock()
-	if outside == nil {
-		return model.Frame{}, errors.New("the controller is being replaced")
-	}
-	// ZooKeeper sends a notification before the response to any later request.
-	if err := outside.Conn.Sync(ctx); err != nil {
-		return model.Frame{}, err
-	}
-	return l.Session().Frame(ctx)
-}
-
-// awaitIdle polls once per period until the controller is paused, or is between events and done
-// returns true. It gives up after labPollPeriod.
-func (l *Lab) awaitIdle(ctx context.Context, period time.Duration, done func(*model.Frame) bool) {
-	ctx, cancel := l.clock.WithTimeout(ctx, labPollPeriod)
-	defer cancel()
-	for l.clock.Sleep(ctx, period) {
-		f, err := l.Session().Frame(ctx)
-		if err != nil || f.Run == model.Paused || f.At == nil && done(&f) {
-			return
-		}
-	}
-}
-
-func (l *Lab) disk(broker int32) []model.LogDir {
-	if c := l.Cluster(); c != nil {
-		return c.Disk(broker)
-	}
-	return nil
-}
-
-// optionsForCopy is what a copy keeps of the lab's settings.
-func (l *Lab) optionsForCopy() lab.Options {
-	if c := l.Cluster(); c != nil {
-		return c.Like()
-	}
-	return lab.Options{}
-}
-
-func (l *Lab) znodes() model.Znodes {
-	if c := l.Cluster(); c != nil {
-		if tree, err := c.Znodes(); err == nil {
-			return &tree
-		}
-	}
-	return nil
-}
-
-func (l *Lab) sessionScreen() Screen {
-	return Screen{l.Session().Frames(), l.Session().Do}
-}
-
-func (l *Lab) snapshot(context.Context) (*state.Snapshot, error) {
-	l.mu.Lock()
-	cluster, cfg := l.cluster, l.running
-	l.mu.Unlock()
-	if cluster == nil {
-		return nil, errors.New("the lab is not running")
-	}
-	tree, err := cluster.Znodes()
-	return state.SnapshotOf(tree, config.OfEngine(cfg).Over(l.opt.Given)), err
 }
 
 // runSession runs a session in the background. stop ends it and waits until it has ended.
@@ -415,9 +307,9 @@ func (l *Lab) connect(ctx context.Context, cluster *lab.Lab) (*engine.Engine, de
 		return nil, nil, err
 	}
 	l.mu.Lock()
-	l.conns, l.running = out, l.config
-	l.running.InterBrokerListener = cluster.Listener()
-	cluster.Cluster().SetProperties(config.OfEngine(l.running).Over(l.opt.Given).Texts())
+	l.conns, l.runningConfig = out, l.config
+	l.runningConfig.InterBrokerListener = cluster.Listener()
+	cluster.Cluster().SetProperties(config.OfEngine(l.runningConfig).Over(l.opt.Given).Texts())
 	l.mu.Unlock()
 	self := out.Self()
 	cfg.ID, cfg.InterBrokerListener, cfg.Self = id, cluster.Listener(), &self
