@@ -6,8 +6,6 @@ import (
 	"errors"
 	"io"
 	"maps"
-	"net"
-	"strconv"
 	"sync"
 	"sync/atomic"
 
@@ -20,15 +18,11 @@ import (
 	"kstate/internal/lab/script"
 	"kstate/internal/util/clock"
 	"kstate/model"
-	"kstate/zkwatch"
 )
 
 // labControllerID is the id of the lab's controller. If a broker has it, the next free one
 // is used.
 const labControllerID = 1000
-
-// demoRecords is how many records each partition of a demo's lab starts with, so that sizes mean something.
-const demoRecords = 50_000
 
 // LabOptions configures a lab's cluster and controller.
 type LabOptions struct {
@@ -115,7 +109,7 @@ func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab,
 			return nil, err
 		}
 	}
-	eng, env, err := l.start(ctx)
+	eng, env, err := l.startCluster(ctx)
 	if err == nil {
 		l.journal, err = createJournal(opt.Journal, journal.Header{Mode: model.LabMode, Source: l.source(), ClusterID: l.cluster.ClusterID()})
 	}
@@ -194,7 +188,7 @@ func (l *Lab) Close() error {
 	l.mu.Lock()
 	l.closed = true
 	l.mu.Unlock()
-	_ = l.takeDown()
+	_ = l.stopCluster()
 	err := l.journal.Close()
 	if s := l.Session(); s != nil { // there is none if the lab could not start
 		err = errors.Join(err, s.FlushLog())
@@ -219,163 +213,5 @@ func (l *Lab) recorded(r model.Record) {
 	}
 	if s := l.scenario.Load(); s != nil {
 		s.record(r)
-	}
-}
-
-// labEnvironment is the debugger.Environment for a lab. It combines the simulated cluster with the
-// controller's connections to it.
-type labEnvironment struct {
-	*env.Live
-	*lab.Lab
-	owner *Lab
-}
-
-// Brokers implements debugger.Environment.
-func (e *labEnvironment) Brokers(v *model.View) []model.BrokerStatus { return e.Lab.Brokers(v) }
-
-// ExpireSession implements debugger.Environment.
-func (e *labEnvironment) ExpireSession() error { return e.Lab.Expire(e.Connection().Session) }
-
-// LoseConnection implements debugger.Lab.
-func (e *labEnvironment) LoseConnection(op model.Op, after bool) {
-	e.Lab.Lose(e.Connection().Session, op, after)
-}
-
-// Scenario implements debugger.Lab.
-func (e *labEnvironment) Scenario(f *model.Frame) *model.Scenario {
-	if s := e.owner.scenario.Load(); s != nil {
-		return s.update(f)
-	}
-	return nil
-}
-
-// Restart implements debugger.Lab.
-func (e *labEnvironment) Restart(ctx context.Context, c model.Command) (*engine.Engine, debugger.Environment, error) {
-	l := e.owner
-	switch c := c.(type) {
-	case model.ResetLab:
-		return l.reset(ctx, c)
-	case model.ChangeSetting:
-		if _, err := config.Change(&l.config, c); err != nil {
-			return nil, nil, err
-		}
-	}
-	l.disconnect()
-	return l.connect(ctx, e.Lab)
-}
-
-// start starts the cluster and connects a new controller to it. It remembers the port, so
-// that clients find the cluster again after a reset.
-func (l *Lab) start(ctx context.Context) (*engine.Engine, debugger.Environment, error) {
-	cluster, err := lab.Start(ctx, l.opt.Cluster)
-	if err != nil {
-		return nil, nil, err
-	}
-	if l.host == nil {
-		_, port, _ := net.SplitHostPort(cluster.Addr())
-		l.opt.Cluster.Port, _ = strconv.Atoi(port) // can't fail: a listener's address always has a port
-	}
-	l.mu.Lock()
-	ended := l.closed
-	if !ended {
-		l.cluster = cluster
-	}
-	l.mu.Unlock()
-	if ended {
-		return nil, nil, errors.Join(errors.New("kstate is shutting down"), cluster.Close())
-	}
-	return l.connect(ctx, cluster)
-}
-
-// connect connects a new controller to the cluster.
-func (l *Lab) connect(ctx context.Context, cluster *lab.Lab) (*engine.Engine, debugger.Environment, error) {
-	id := cluster.ReserveID(l.config.ID)
-	cfg := l.config
-	cfg.BrokerConfig = engine.WithDynamicSettings(cfg.BrokerConfig, id, func(path string) []byte { return cluster.Read(path).Data })
-	gate := zkwatch.Controller()
-	if cfg.RegisterForOldBrokers {
-		gate = zkwatch.Outsider(id)
-	}
-	zk := zkwatch.Options{Servers: cluster.Addr(), SessionTimeout: cluster.SessionTimeout(), Gate: gate, OnResend: l.resent}
-	if l.host != nil {
-		zk.Dialer = l.host.Options().Dialer
-	}
-	out, err := env.Dial(ctx, env.Options{ControllerID: id, Listener: cluster.Listener(), ClusterID: cluster.ClusterID(), OnInput: l.input, NextID: func() uint64 { return l.lastRequestID.Add(1) },
-		Configs: true, Unclean: model.IsOn(cfg.BrokerConfig[model.UncleanSetting]), UncleanStatic: model.IsOn(l.config.BrokerConfig[model.UncleanSetting]), Intercept: answerFaults{&l.callbacks}, Random: cluster.Random(), Clock: l.clock,
-		ZooKeeper: zk})
-	if err != nil {
-		return nil, nil, err
-	}
-	l.mu.Lock()
-	l.conns, l.runningConfig = out, l.config
-	l.runningConfig.InterBrokerListener = cluster.Listener()
-	cluster.Cluster().SetProperties(config.OfEngine(l.runningConfig).Over(l.opt.Given).Texts())
-	l.mu.Unlock()
-	self := out.Self()
-	cfg.ID, cfg.InterBrokerListener, cfg.Self = id, cluster.Listener(), &self
-	return engine.New(cfg), &labEnvironment{out, cluster, l}, nil
-}
-
-// reset starts a new cluster on the same port, for another scenario if one is named.
-func (l *Lab) reset(ctx context.Context, c model.ResetLab) (*engine.Engine, debugger.Environment, error) {
-	if s := l.scenario.Load(); s != nil {
-		s.stopSetup()
-		s.reset()
-	}
-	if err := l.takeDown(); err != nil {
-		return nil, nil, err
-	}
-	if c.Plain {
-		l.leaveScenario()
-	}
-	if c.Scenario != "" {
-		s, err := script.Shipped(c.Scenario)
-		if err == nil {
-			err = l.prepareScenario(s, nil)
-		}
-		if err != nil {
-			return nil, nil, err
-		}
-	}
-	l.opt.Cluster.Wipe = true
-	eng, env, err := l.start(ctx)
-	if s := l.scenario.Load(); err == nil && s != nil {
-		s.beginSetup(ctx)
-	}
-	return eng, env, err
-}
-
-// leaveScenario makes the next cluster and its controller those of the plain lab, on the same port.
-func (l *Lab) leaveScenario() {
-	port := l.opt.Cluster.Port
-	l.opt.Cluster, l.config = l.plain.cluster, l.plain.config
-	l.opt.Cluster.Port = port
-	l.opt.Cluster.Records = demoRecords
-	l.config.BrokerConfig = maps.Clone(l.config.BrokerConfig)
-	l.config.AutoRebalance = false // it would hold the election that a demo offers
-	l.scenario.Store(nil)
-}
-
-// takeDown closes the controller's connections and the cluster.
-func (l *Lab) takeDown() error {
-	l.disconnect()
-	l.mu.Lock()
-	cluster := l.cluster
-	l.cluster = nil
-	l.mu.Unlock()
-	if cluster == nil {
-		return nil
-	}
-	return cluster.Close()
-}
-
-// disconnect closes the controller's connections.
-func (l *Lab) disconnect() {
-	l.mu.Lock()
-	out := l.conns
-	l.conns = nil
-	l.mu.Unlock()
-	if out != nil {
-		out.Close()
 	}
 }
