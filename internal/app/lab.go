@@ -1,7 +1,6 @@
 package app
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -20,48 +19,58 @@ import (
 	"kstate/model"
 )
 
-// labControllerID is the id of the lab's controller. If a broker has it, the next free one
-// is used.
+// labControllerID is the ID of the lab's controller. If a broker has it, the next free one is used.
 const labControllerID = 1000
+
+// forkRequestIDBase is where a lab with a forked controller starts to number requests. It lies above
+// the IDs of the original's requests, some of which the fork may have yet to answer.
+const forkRequestIDBase = 1 << 48
 
 // LabOptions configures a lab's cluster and controller.
 type LabOptions struct {
 	Cluster lab.Options
 	// Scenario, if set, brings its own cluster and settings, and sets up a situation.
-	Scenario       *script.Scenario
-	ForkOf         *model.ForkOrigin // nil unless the cluster is a copy
-	OfPaste        bool              // much of the cluster is made up
-	Fix            engine.Fixes
-	Settings       []model.SettingValue // of the controller that is copied
-	Given          *config.Broker       // the settings of the cluster that is copied; may be nil
-	Time           TimeOptions
-	KeepLeaders    bool // don't balance leaders automatically
-	Paused         bool // pause at the controller's first step
-	StateChangeLog io.Writer
-	Journal        journal.Options // without a Path, there is no recording; the Header is set here
+	Scenario *script.Scenario
+	ForkOf   *model.ForkOrigin // nil unless the cluster is a copy
+	OfPaste  bool              // the cluster was generated from pasted output, so much of it is made up
 
-	forkPoint *forkPoint         // if the first controller is its fork
-	onRecord  func(model.Record) // is called on the controller's goroutine, for tests; may be nil
+	Fix         engine.Fixes
+	Settings    []model.SettingValue // the settings of the controller that is copied
+	Given       *config.Broker       // the settings of the cluster that is copied; may be nil
+	Time        TimeOptions
+	KeepLeaders bool // don't balance leaders automatically
+	Paused      bool // pause at the controller's first step
+
+	StateChangeLog io.Writer
+	Journal        journal.Options // without a Path, there is no recording; the Lab sets Header
+
+	forkPoint *forkPoint         // if set, its fork becomes the first controller
+	onRecord  func(model.Record) // for tests; is called on the controller's goroutine; may be nil
 }
 
 // A Lab is an in-process simulated cluster with kstate as its controller.
+//
+// The operator can restart the controller, or reset the lab, which replaces the cluster as well.
+// The Lab and its debugger session outlast both (see labEnvironment.Restart).
 type Lab struct {
 	callbacks
-	opt     LabOptions
-	config  engine.Config // for the next controller
-	plain   plainLab
-	host    *lab.Host    // nil with the embedded ZooKeeper
-	clock   *clock.Clock // it outlasts a reset
-	journal *journal.Writer
-	stop    func() // stops the controller
+	opt    LabOptions    // opt.Cluster describes the next cluster
+	config engine.Config // the config of the next controller
+	plain  plainLab      // what those two return to after a scenario
 
-	scenario      atomic.Pointer[scenarioRunner] // nil without a scenario
-	lastRequestID atomic.Uint64                  // the number of the last one to a controller
+	// These fields stay the same across resets.
+	host          *lab.Host // nil with the embedded ZooKeeper
+	clock         *clock.Clock
+	journal       *journal.Writer
+	stopSession   func()
+	lastRequestID atomic.Uint64 // numbers the requests to the lab's controllers
+
+	scenario atomic.Pointer[scenarioRunner] // nil without a scenario
 
 	mu            sync.Mutex
-	cluster       *lab.Lab
-	conns         *env.Live
-	runningConfig engine.Config // of the present controller, without the settings in ZooKeeper
+	cluster       *lab.Lab      // nil during a reset
+	conns         *env.Live     // the controller's connections; nil during a restart or reset
+	runningConfig engine.Config // the current controller's config, without the dynamic configs
 	closed        bool
 }
 
@@ -81,94 +90,125 @@ func StartLab(ctx context.Context, opt LabOptions) (*Lab, error) {
 	return l, err
 }
 
+// startLab is like StartLab, but leaves running the scenario to the caller. The report may be nil.
 func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab, error) {
-	l := &Lab{opt: opt, host: opt.Cluster.Host, config: engine.DefaultConfig(labControllerID), clock: clock.New(), stop: func() {}}
-	l.opt.Cluster.Clock = l.clock
-	l.opt.Time.Breakpoints = cmp.Or(opt.Time.Breakpoints, &debugger.Breakpoints{})
-	opt.Given.Configure(&l.config)
-	config.Restore(&l.config, opt.Settings)
-	l.config.Fix = opt.Fix
-	if opt.KeepLeaders && !opt.Given.Overrides(config.AutoRebalance) {
-		l.config.AutoRebalance = false
-	}
-	if opt.forkPoint != nil {
-		l.opt.forkPoint = nil // it holds the original's history
-		l.adopt(opt.forkPoint)
-	}
-	tell := opt.Cluster.Log
-	l.opt.Cluster.Log = func(text string) { // for the screen, too
-		l.input(&model.Remarked{Text: text})
-		if tell != nil {
-			tell(text)
-		}
-	}
-	l.plain = plainLab{l.opt.Cluster, l.config}
-	l.plain.config.BrokerConfig = maps.Clone(l.config.BrokerConfig)
+	l := newLab(opt)
 	if opt.Scenario != nil {
 		if err := l.prepareScenario(opt.Scenario, report); err != nil {
 			return nil, err
 		}
 	}
-	eng, env, err := l.startCluster(ctx)
-	if err == nil {
-		l.journal, err = createJournal(opt.Journal, journal.Header{Mode: model.LabMode, Source: l.source(), ClusterID: l.cluster.ClusterID()})
-	}
-	if err != nil {
-		return nil, errors.Join(err, l.Close())
-	}
-	err = l.run(ctx, opt.forkPoint, debugger.Options{Engine: eng, Env: env, Mode: model.LabMode, Source: l.source(), ForkOf: opt.ForkOf, Address: l.cluster.Addr(),
-		Recorded: []func(model.Record){l.recorded}, StateChangeLog: opt.StateChangeLog, Journal: l.journal, Paused: opt.Paused, Scenarios: l.offeredScenarios(),
-		Breakpoints: l.opt.Time.Breakpoints, HistoryBytes: opt.Time.HistoryBytes, Znodes: l.znodes, LabClock: l.clock, Refuses: l.checkCommand,
-		NotesAllCommands: report != nil})
-	if err != nil {
+	if err := l.run(ctx, opt.forkPoint, report); err != nil {
 		return nil, errors.Join(err, l.Close())
 	}
 	return l, nil
 }
 
-// adopt gives the lab's controllers the settings of a fork.
-func (l *Lab) adopt(o *forkPoint) {
-	static := l.config.BrokerConfig
-	l.config = o.fork.Engine.Config()
-	l.config.BrokerConfig, l.config.Registration, l.config.TakeOver = static, nil, false
-	l.lastRequestID.Store(1 << 48) // above those that the fork has yet to answer
-}
-
-// run starts the session: with the fork of an origin, if there is one.
-func (l *Lab) run(ctx context.Context, o *forkPoint, opt debugger.Options) error {
-	env := &forkEnvironment{labEnvironment: opt.Env.(*labEnvironment)}
-	if o != nil {
-		opt.Engine, opt.Env, opt.Fork, opt.Begun = o.fork.Engine, env, o.fork, true
+// newLab returns a Lab that is configured as a plain lab, but not started.
+func newLab(opt LabOptions) *Lab {
+	l := &Lab{
+		opt:         opt,
+		config:      controllerConfig(opt),
+		host:        opt.Cluster.Host,
+		clock:       clock.New(),
+		stopSession: func() {},
 	}
-	l.session.Store(debugger.NewSession(opt))
-	if o != nil {
-		if err := env.resume(ctx, o); err != nil {
-			return err
+	l.opt.Cluster.Clock = l.clock
+	if opt.Time.Breakpoints == nil {
+		l.opt.Time.Breakpoints = &debugger.Breakpoints{}
+	}
+	if opt.forkPoint != nil {
+		l.opt.forkPoint = nil // keeping it would keep the original's history in memory
+		l.lastRequestID.Store(forkRequestIDBase)
+	}
+
+	// The cluster's log also goes into the history.
+	callerLog := opt.Cluster.Log
+	l.opt.Cluster.Log = func(text string) {
+		l.input(&model.Remarked{Text: text})
+		if callerLog != nil {
+			callerLog(text)
 		}
 	}
-	l.stop = runSession(ctx, l.Session())
+
+	l.plain = plainLab{cluster: l.opt.Cluster, config: l.config}
+	l.plain.config.BrokerConfig = maps.Clone(l.config.BrokerConfig)
+	return l
+}
+
+// controllerConfig returns the config for the controllers of a lab without a scenario.
+func controllerConfig(opt LabOptions) engine.Config {
+	cfg := engine.DefaultConfig(labControllerID)
+	opt.Given.Configure(&cfg)
+	config.Restore(&cfg, opt.Settings)
+	cfg.Fix = opt.Fix
+	if opt.KeepLeaders && !opt.Given.Overrides(config.AutoRebalance) {
+		cfg.AutoRebalance = false
+	}
+	if opt.forkPoint == nil {
+		return cfg
+	}
+
+	// The controllers that follow a fork have its config, but with the lab's static broker configs.
+	// They neither repeat the original's registration nor depose another controller.
+	forked := opt.forkPoint.fork.Engine.Config()
+	forked.BrokerConfig = cfg.BrokerConfig
+	forked.Registration = nil
+	forked.TakeOver = false
+	return forked
+}
+
+// run starts the cluster, the recording and the debugger session. If point is not nil, the session
+// runs its fork instead of a new controller. After an error, the caller must close the lab.
+func (l *Lab) run(ctx context.Context, point *forkPoint, report ScenarioReport) error {
+	eng, environment, err := l.startCluster(ctx)
+	if err != nil {
+		return err
+	}
+	header := journal.Header{Mode: model.LabMode, Source: l.source(), ClusterID: l.cluster.ClusterID()}
+	l.journal, err = createJournal(l.opt.Journal, header)
+	if err != nil {
+		return err
+	}
+
+	options := debugger.Options{
+		Engine:           eng,
+		Env:              environment,
+		Mode:             model.LabMode,
+		Source:           l.source(),
+		ForkOf:           l.opt.ForkOf,
+		Address:          l.cluster.Addr(),
+		Recorded:         []func(model.Record){l.recorded},
+		StateChangeLog:   l.opt.StateChangeLog,
+		Journal:          l.journal,
+		Paused:           l.opt.Paused,
+		Scenarios:        l.offeredScenarios(),
+		Breakpoints:      l.opt.Time.Breakpoints,
+		HistoryBytes:     l.opt.Time.HistoryBytes,
+		Znodes:           l.znodes,
+		LabClock:         l.clock,
+		Refuses:          l.checkCommand,
+		NotesAllCommands: report != nil,
+	}
+	if point == nil {
+		l.session.Store(debugger.NewSession(options))
+	} else if err := l.newForkSession(ctx, point, options); err != nil {
+		return err
+	}
+	l.stopSession = runSession(ctx, l.Session())
 	return nil
 }
 
-// runSession runs a session in the background. stop ends it and waits until it has ended.
-func runSession(ctx context.Context, s *debugger.Session) (stop func()) {
-	ctx, cancel := context.WithCancel(ctx)
-	var loop sync.WaitGroup
-	loop.Go(func() { s.Run(ctx) })
-	return func() {
-		cancel()
-		loop.Wait()
-	}
-}
-
-// createJournal creates a recording, or returns nil if no file is given.
-func createJournal(opt journal.Options, h journal.Header) (*journal.Writer, error) {
-	if opt.Path == "" {
-		return nil, nil
-	}
-	h.Kstate = opt.Header.Kstate
-	opt.Header = h
-	return journal.Create(opt)
+// newForkSession creates a session with point's fork in place of options.Engine, and prepares the
+// cluster for that fork.
+func (l *Lab) newForkSession(ctx context.Context, point *forkPoint, options debugger.Options) error {
+	environment := &forkEnvironment{labEnvironment: options.Env.(*labEnvironment)}
+	options.Engine = point.fork.Engine
+	options.Env = environment
+	options.Fork = point.fork
+	options.Begun = true
+	l.session.Store(debugger.NewSession(options))
+	return environment.resume(ctx, point)
 }
 
 // Cluster returns the current simulated cluster, or nil while the lab is restarting.
@@ -181,14 +221,16 @@ func (l *Lab) Cluster() *lab.Lab {
 // Close stops the controller and the cluster. It returns an error if the journal or the state
 // change log couldn't be written completely.
 func (l *Lab) Close() error {
-	l.stop()
+	l.stopSession()
 	if s := l.scenario.Load(); s != nil {
 		s.stopSetup()
 	}
+
 	l.mu.Lock()
 	l.closed = true
 	l.mu.Unlock()
 	_ = l.stopCluster()
+
 	err := l.journal.Close()
 	if s := l.Session(); s != nil { // there is none if the lab could not start
 		err = errors.Join(err, s.FlushLog())
@@ -196,17 +238,18 @@ func (l *Lab) Close() error {
 	return err
 }
 
-// source is the name of the cluster on the screen.
+// source returns the name of the cluster on the screen.
 func (l *Lab) source() string {
-	if l.opt.OfPaste {
+	switch {
+	case l.opt.OfPaste:
 		return "generated from pasted output, here " + l.cluster.Addr()
+	case l.opt.ForkOf != nil:
+		return l.opt.ForkOf.String() + ", here " + l.cluster.Addr()
 	}
-	if l.opt.ForkOf == nil {
-		return l.cluster.Addr()
-	}
-	return l.opt.ForkOf.String() + ", here " + l.cluster.Addr()
+	return l.cluster.Addr()
 }
 
+// recorded is called with each record that the session adds to its history.
 func (l *Lab) recorded(r model.Record) {
 	if l.opt.onRecord != nil {
 		l.opt.onRecord(r)
@@ -214,4 +257,26 @@ func (l *Lab) recorded(r model.Record) {
 	if s := l.scenario.Load(); s != nil {
 		s.record(r)
 	}
+}
+
+// runSession runs a session in the background. The result stops it and waits until it has ended.
+func runSession(ctx context.Context, s *debugger.Session) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var loop sync.WaitGroup
+	loop.Go(func() { s.Run(ctx) })
+	return func() {
+		cancel()
+		loop.Wait()
+	}
+}
+
+// createJournal creates a recording with the given header, to which it adds kstate's version from
+// opt. It returns nil if opt has no path.
+func createJournal(opt journal.Options, header journal.Header) (*journal.Writer, error) {
+	if opt.Path == "" {
+		return nil, nil
+	}
+	header.Kstate = opt.Header.Kstate
+	opt.Header = header
+	return journal.Create(opt)
 }
