@@ -1,7 +1,6 @@
 package query
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -10,19 +9,29 @@ import (
 	"time"
 )
 
-// ErrNoTime is the error of ParseTime for a text that looks like no time that it knows. Callers word
-// that themselves, because they accept other things too.
+// ErrNoTime is the error that ParseTime returns for a text in no known format. Callers replace it
+// with a message of their own, because they accept other things besides times.
 var ErrNoTime = errors.New("not a time")
 
 var (
-	sinceEpoch = regexp.MustCompile(`^@?(?:(\d{13})|(\d{10})(?:[.,](\d{1,9}))?)$`)
-	// clockText has the groups hour, minute, second, fraction, AM or PM, and zone. Go prints an offset
-	// and a name; the offset is enough then.
-	clockText = regexp.MustCompile(`(?i)(?:^|[ T_])(\d{1,2}):(\d\d)(?::(\d\d)(?:[.,](\d{1,9}))?)?(?: ?([AP]M)\b)?` +
-		`(?: ?((?:UTC|GMT)?[+-]\d\d?(?::?\d\d)?|[A-Z]{1,5})(?: [A-Z]{3,5})?)?(?: |$)`)
-	offsetText = regexp.MustCompile(`^(?:UTC|GMT)?([+-])(\d\d?):?(\d\d)?$`)
-	weekday    = regexp.MustCompile(`(?i)^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]* `)
-	znodeField = regexp.MustCompile(`^[cm]time ?= ?`)
+	// znodeTimePrefix matches the label that zkCli prints before a time, as in "ctime = ".
+	znodeTimePrefix = regexp.MustCompile(`^[cm]time ?= ?`)
+	// unixTimePattern matches milliseconds, as in "1773324000123", or seconds with an optional
+	// fraction, as in "@1773324000.5".
+	unixTimePattern = regexp.MustCompile(`^@?(?:(\d{13})|(\d{10})(?:[.,](\d{1,9}))?)$`)
+	// weekdayPrefix matches "Thu " or "Thursday ".
+	weekdayPrefix = regexp.MustCompile(`(?i)^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]* `)
+	// offsetPattern matches "+0100", "-05:30" or "UTC+1".
+	offsetPattern = regexp.MustCompile(`^(?:UTC|GMT)?([+-])(\d\d?):?(\d\d)?$`)
+
+	// timeOfDayPattern matches "14:05", "2:05:09 PM CET" or "T14:05:09.123+01:00" within a text.
+	timeOfDayPattern = regexp.MustCompile(`(?i)(?:^|[ T_])` +
+		`(\d{1,2}):(\d\d)` + // the hour and minute
+		`(?::(\d\d)(?:[.,](\d{1,9}))?)?` + // the second and its fraction
+		`(?: ?([AP]M)\b)?` +
+		`(?: ?((?:UTC|GMT)?[+-]\d\d?(?::?\d\d)?|[A-Z]{1,5})` + // the zone, as an offset or a name
+		`(?: [A-Z]{3,5})?)?` + // the name that Go prints after an offset, which is ignored
+		`(?: |$)`)
 )
 
 // ParseTime parses a time in one of the formats that users commonly paste. It accepts timestamps
@@ -32,74 +41,145 @@ var (
 // latest one in which the date has already occurred. If text has only a time of day, ParseTime uses now's
 // date and returns daily as true so that the caller can choose a different day.
 func ParseTime(text string, now time.Time) (at time.Time, daily bool, err error) {
-	text = znodeField.ReplaceAllString(strings.Join(strings.Fields(strings.Trim(text, "[]\"' \t\n")), " "), "")
-	if m := sinceEpoch.FindStringSubmatch(text); m != nil {
-		return time.UnixMilli(number(m[1]) + 1000*number(m[2])).Add(fraction(m[3])).In(now.Location()), false, nil
+	text = collapseSpaces(strings.Trim(text, "[]\"' \t\n"))
+	text = znodeTimePrefix.ReplaceAllString(text, "")
+	if text == "" {
+		return time.Time{}, false, ErrNoTime
 	}
-	clock := make([]string, clockText.NumSubexp()+1) // a day alone is its beginning
-	if m := clockText.FindStringSubmatch(text); m != nil {
-		clock, text = m, strings.Replace(text, m[0], " ", 1)
-	} else if text == "" {
-		return at, false, ErrNoTime
+	if unix, ok := parseUnixTime(text); ok {
+		return unix.In(now.Location()), false, nil
 	}
-	hour, minute, second := int(number(clock[1])), int(number(clock[2])), int(number(clock[3]))
-	switch half := strings.ToUpper(clock[5]); {
-	case hour > 23 || minute > 59 || second > 59 || half != "" && (hour == 0 || hour > 12):
-		return at, false, ErrNoTime
-	case half == "AM":
-		hour %= 12
-	case half == "PM":
-		hour = hour%12 + 12
+
+	// The time of day may be in the middle, as in "Thu Mar 12 14:05:09 CET 2026". What remains
+	// without it is the date.
+	clock, date, err := cutTimeOfDay(text)
+	if err != nil {
+		return time.Time{}, false, err
 	}
-	day, daily := now, strings.TrimSpace(text) == ""
+	day := now
+	daily = strings.TrimSpace(date) == ""
 	if !daily {
-		if day, err = parseDay(text, now); err != nil {
-			return at, false, err
+		day, err = parseDate(date, now)
+		if err != nil {
+			return time.Time{}, false, err
 		}
 	}
-	zone, err := parseZone(strings.ToUpper(clock[6]), day.Year(), now.Location())
+	zone, err := parseZone(clock.zone, day.Year(), now.Location())
 	if err != nil {
-		return at, false, err
+		return time.Time{}, false, err
 	}
-	return time.Date(day.Year(), day.Month(), day.Day(), hour, minute, second, int(fraction(clock[4])), zone).In(now.Location()), daily, nil
+
+	at = time.Date(day.Year(), day.Month(), day.Day(), clock.hour, clock.minute, clock.second, clock.nanosecond, zone)
+	return at.In(now.Location()), daily, nil
 }
 
-// parseDay knows no form such as 03/12/26, whose order depends on the country.
-func parseDay(text string, now time.Time) (time.Time, error) {
-	text = weekday.ReplaceAllString(strings.Join(strings.Fields(strings.NewReplacer(",", " ", "@", " ").Replace(text)), " "), "")
-	for _, layout := range []string{"2006-1-2", "2006/1/2", "Jan 2 2006", "2 Jan 2006", "January 2 2006", "2 January 2006"} {
+func parseUnixTime(text string) (time.Time, bool) {
+	m := unixTimePattern.FindStringSubmatch(text)
+	if m == nil {
+		return time.Time{}, false
+	}
+	millis, seconds, fraction := m[1], m[2], m[3]
+	if millis != "" {
+		return time.UnixMilli(parseDigits(millis)), true
+	}
+	return time.Unix(parseDigits(seconds), parseNanoseconds(fraction)), true
+}
+
+// A timeOfDay is a time on the 24-hour clock. The zero value is midnight in the local zone.
+type timeOfDay struct {
+	hour, minute, second, nanosecond int
+	zone                             string // an offset or a name, in upper case
+}
+
+// cutTimeOfDay returns the time of day in text, and the text without it. If there is none, it returns
+// midnight.
+func cutTimeOfDay(text string) (clock timeOfDay, rest string, err error) {
+	m := timeOfDayPattern.FindStringSubmatch(text)
+	if m == nil {
+		return timeOfDay{}, text, nil
+	}
+	clock = timeOfDay{
+		hour:       int(parseDigits(m[1])),
+		minute:     int(parseDigits(m[2])),
+		second:     int(parseDigits(m[3])),
+		nanosecond: int(parseNanoseconds(m[4])),
+		zone:       strings.ToUpper(m[6]),
+	}
+	if clock.hour > 23 || clock.minute > 59 || clock.second > 59 {
+		return timeOfDay{}, "", ErrNoTime
+	}
+
+	if amOrPM := strings.ToUpper(m[5]); amOrPM != "" {
+		if clock.hour == 0 || clock.hour > 12 {
+			return timeOfDay{}, "", ErrNoTime
+		}
+		clock.hour %= 12
+		if amOrPM == "PM" {
+			clock.hour += 12
+		}
+	}
+	return clock, strings.Replace(text, m[0], " ", 1), nil
+}
+
+// dateLayouts has no form such as 03/12/26, whose order depends on the country.
+var dateLayouts = []string{"2006-1-2", "2006/1/2", "Jan 2 2006", "2 Jan 2006", "January 2 2006", "2 January 2006"}
+
+// parseDate parses a date. It ignores commas, a leading weekday, and the @ that Kibana puts after a date.
+func parseDate(text string, now time.Time) (time.Time, error) {
+	text = collapseSpaces(strings.NewReplacer(",", " ", "@", " ").Replace(text))
+	text = weekdayPrefix.ReplaceAllString(text, "")
+	for _, layout := range dateLayouts {
 		if day, err := time.Parse(layout, text); err == nil {
 			return day, nil
 		}
 	}
-	for _, year := range []int{now.Year(), now.Year() - 1} { // syslog has none
-		if day, err := time.Parse("Jan 2 2006", fmt.Sprint(text, " ", year)); err == nil && day.Before(now.AddDate(0, 0, 1)) {
+
+	// Syslog prints no year. Use the latest one that doesn't put the date in the future.
+	tomorrow := now.AddDate(0, 0, 1)
+	for _, year := range []int{now.Year(), now.Year() - 1} {
+		day, err := time.Parse("Jan 2 2006", text+" "+strconv.Itoa(year))
+		if err == nil && day.Before(tomorrow) {
 			return day, nil
 		}
 	}
 	return time.Time{}, ErrNoTime
 }
 
-// zoneHours are the names of zones that mean one offset all over the world. CST, IST and BST don't.
-var zoneHours = map[string]int{"Z": 0, "UTC": 0, "GMT": 0, "WET": 0, "WEST": 1, "CET": 1, "CEST": 2, "EET": 2, "EEST": 3, "MSK": 3,
-	"SGT": 8, "HKT": 8, "JST": 9, "KST": 9, "AEST": 10, "AEDT": 11, "NZST": 12, "NZDT": 13, "EDT": -4, "EST": -5, "MDT": -6, "MST": -7, "PDT": -7, "PST": -8}
+// maxOffsetHours is the largest UTC offset that any zone has.
+const maxOffsetHours = 14
 
-// parseZone reads an offset or a name.
+// parseZone parses a UTC offset or the name of a zone. An empty text means the local zone.
 func parseZone(text string, year int, local *time.Location) (*time.Location, error) {
 	if text == "" {
 		return local, nil
 	}
-	if m := offsetText.FindStringSubmatch(text); m != nil {
-		hours, minutes := number(m[2]), number(m[3])
-		if hours > 14 || minutes > 59 {
+
+	if m := offsetPattern.FindStringSubmatch(text); m != nil {
+		sign, hours, minutes := m[1], parseDigits(m[2]), parseDigits(m[3])
+		if hours > maxOffsetHours || minutes > 59 {
 			return nil, ErrNoTime
 		}
-		return time.FixedZone("", int(number(m[1]+"60")*(60*hours+minutes))), nil
+		offset := time.Duration(hours)*time.Hour + time.Duration(minutes)*time.Minute
+		if sign == "-" {
+			offset = -offset
+		}
+		return time.FixedZone("", int(offset/time.Second)), nil
 	}
+
 	if offset, ok := ZoneOffset(text, year, local); ok {
 		return time.FixedZone(text, int(offset/time.Second)), nil
 	}
 	return nil, fmt.Errorf("it is not clear which zone %s is: write its offset instead, as in +0100", text)
+}
+
+// zoneHours has the UTC offsets of abbreviations that mean the same all over the world. CST, IST and
+// BST don't.
+var zoneHours = map[string]int{
+	"Z": 0, "UTC": 0, "GMT": 0,
+	"WET": 0, "WEST": 1, "CET": 1, "CEST": 2, "EET": 2, "EEST": 3, "MSK": 3,
+	"SGT": 8, "HKT": 8, "JST": 9, "KST": 9,
+	"AEST": 10, "AEDT": 11, "NZST": 12, "NZDT": 13,
+	"EDT": -4, "EST": -5, "MDT": -6, "MST": -7, "PDT": -7, "PST": -8,
 }
 
 // ZoneOffset returns the UTC offset for a time zone abbreviation such as CET. The local zone's
@@ -107,7 +187,8 @@ func parseZone(text string, year int, local *time.Location) (*time.Location, err
 // or ambiguous, ok is false.
 func ZoneOffset(name string, year int, local *time.Location) (offset time.Duration, ok bool) {
 	for _, month := range []time.Month{time.January, time.July} {
-		if own, seconds := time.Date(year, month, 1, 0, 0, 0, 0, local).Zone(); own == name {
+		localName, seconds := time.Date(year, month, 1, 0, 0, 0, 0, local).Zone()
+		if localName == name {
 			return time.Duration(seconds) * time.Second, true
 		}
 	}
@@ -115,11 +196,17 @@ func ZoneOffset(name string, year int, local *time.Location) (offset time.Durati
 	return time.Duration(hours) * time.Hour, ok
 }
 
-// number reads digits that an expression has matched; none are 0.
-func number(digits string) int64 {
-	n, _ := strconv.ParseInt(cmp.Or(digits, "0"), 10, 64)
+// collapseSpaces trims text and replaces each run of white space with one space.
+func collapseSpaces(text string) string { return strings.Join(strings.Fields(text), " ") }
+
+// parseDigits parses the digits that a pattern has matched. It returns 0 for an empty group.
+func parseDigits(digits string) int64 {
+	n, _ := strconv.ParseInt(digits, 10, 64)
 	return n
 }
 
-// fraction reads the digits after the seconds.
-func fraction(digits string) time.Duration { return time.Duration(number((digits + "000000000")[:9])) }
+// parseNanoseconds parses the up to nine digits of a fraction of a second: "25" is 250,000,000.
+func parseNanoseconds(fraction string) int64 {
+	const maxDigits = 9
+	return parseDigits(fraction + strings.Repeat("0", maxDigits-len(fraction)))
+}
