@@ -14,24 +14,25 @@ import (
 // Texts, Number, Brokers, Flag and Size must be set.
 type Field[R any] struct {
 	Name  string
-	About string // for the help
+	About string // the description in the help
 
 	Text    func(R) string
-	Texts   func(R) []string // it is enough if one of them matches; no column can be sorted by them
+	Texts   func(R) []string // a row matches if any of them does; no column can be sorted by them
 	Number  func(R) int
-	Brokers func(R) []int32 // compared by their number
+	Brokers func(R) []int32 // isr<3 compares their count, and isr:3 looks for a broker ID
 	Flag    func(R) bool
 	Size    func(R) model.TopicSize // needs Unknown, and returns the zero value for an unknown size
 
-	// Unknown says why a Flag or a Size has no value for a row; empty if it has one. It may be nil.
+	// Unknown returns why a Flag or Size has no value for a row, or "" if it has one. It may be nil.
 	Unknown func(R) string
 
-	Refusal error    // why no query may compare its text; nil if one may
-	Values  []string // all that its Text can be; nil if it can be anything
-	One     bool     // the name stands for any one of the Brokers: broker=3 is not about three of them
+	Refusal error    // if set, every comparison of the field's text fails with this error
+	Values  []string // the possible values of its text; nil if it can be anything
+	One     bool     // comparisons apply to any one of the Brokers, so broker=3 doesn't count them
 
-	// refuse words the error for a value that is not among the Values, given those of a similar spelling. It may be nil.
-	refuse func(value, similar string) error
+	// badValueError returns the error for a value that is not among the Values, given a list of
+	// similar ones. If it is nil, a general message is used.
+	badValueError func(value, similar string) error
 }
 
 // Fields lists the fields of one kind of row. The first must be a text field, because bare words in
@@ -71,6 +72,7 @@ func (f *Field[R]) Key(r R) (int, string) {
 	return 0, f.Text(r)
 }
 
+// value returns the value of the field's variable for r. A Size field has none; see compareSize.
 func (f *Field[R]) value(r R) any {
 	switch {
 	case f.Number != nil:
@@ -85,44 +87,64 @@ func (f *Field[R]) value(r R) any {
 	return f.Text(r)
 }
 
-// checkValue refuses a value that no row can have. A breakpoint with a typo would never stop.
+// checkValue returns an error for a text comparison that makes no sense for the field, such as one
+// with a value that no row can have. Without the check, a breakpoint with a typo would never stop.
 func (f *Field[R]) checkValue(op, value string) error {
-	switch {
-	case f.Refusal != nil:
+	if f.Refusal != nil {
 		return f.Refusal
-	case f.Values == nil:
+	}
+	if f.Values == nil {
 		return nil
-	case op == "~":
-		if re, err := regexp.Compile(value); err == nil && !slices.ContainsFunc(f.Values, re.MatchString) {
-			return fmt.Errorf("no %s matches %s; try %s", f.Name, value, model.FirstOf(f.Values, 2, ", "))
+	}
+
+	switch op {
+	case "<", "<=", ">", ">=":
+		return fmt.Errorf("%s has no order; write %s=%s", f.Name, f.Name, f.Values[0])
+	case "~":
+		// An invalid expression is left for textComparison to report.
+		re, err := regexp.Compile(value)
+		if err == nil && !slices.ContainsFunc(f.Values, re.MatchString) {
+			return fmt.Errorf("no %s matches %s; try %s", f.Name, value, model.FirstOf(f.Values, maxSuggestions, ", "))
 		}
 		return nil
-	case op[0] == '<' || op[0] == '>':
-		return fmt.Errorf("%s has no order; write %s=%s", f.Name, f.Name, f.Values[0])
 	}
-	if slices.ContainsFunc(f.valuesWith(value), func(v string) bool { return op == ":" || strings.EqualFold(v, value) }) {
-		return nil
+
+	// The operator ":" needs only a part of a value, but "==" and "!=" need all of it.
+	for _, v := range f.valuesContaining(value) {
+		if op == ":" || strings.EqualFold(v, value) {
+			return nil
+		}
 	}
-	if f.refuse != nil {
-		return f.refuse(value, f.nearest(value))
+	if f.badValueError != nil {
+		return f.badValueError(value, f.suggest(value))
 	}
-	return fmt.Errorf("there is no %s %s; try %s", f.Name, value, f.nearest(value))
+	return fmt.Errorf("there is no %s %s; try %s", f.Name, value, f.suggest(value))
 }
 
-// valuesWith returns the Values that contain a text, in any case.
-func (f *Field[R]) valuesWith(part string) []string {
-	return slices.DeleteFunc(slices.Clone(f.Values), func(v string) bool { return !strings.Contains(strings.ToLower(v), strings.ToLower(part)) })
+// maxSuggestions is how many values an error suggests.
+const maxSuggestions = 2
+
+// suggest lists the Values that the user may have meant by value. If none has a similar spelling, it
+// lists those that contain the longest possible prefix of value.
+func (f *Field[R]) suggest(value string) string {
+	similar := spell.Near(value, f.Values)
+	if similar == nil {
+		prefixLen := 0
+		for prefixLen < len(value) && len(f.valuesContaining(value[:prefixLen+1])) > 0 {
+			prefixLen++
+		}
+		similar = f.valuesContaining(value[:prefixLen])
+	}
+	return model.FirstOf(similar, maxSuggestions, ", ")
 }
 
-// nearest names the Values that may have been meant.
-func (f *Field[R]) nearest(value string) string {
-	n := 0 // the longest beginning that some values have
-	for n < len(value) && len(f.valuesWith(value[:n+1])) > 0 {
-		n++
+// valuesContaining returns the Values that contain part, ignoring case.
+func (f *Field[R]) valuesContaining(part string) (values []string) {
+	part = strings.ToLower(part)
+	for _, v := range f.Values {
+		if strings.Contains(strings.ToLower(v), part) {
+			values = append(values, v)
+		}
 	}
-	nearest := spell.Near(value, f.Values)
-	if nearest == nil {
-		nearest = f.valuesWith(value[:n])
-	}
-	return model.FirstOf(nearest, 2, ", ")
+	return values
 }

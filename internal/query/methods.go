@@ -9,7 +9,11 @@ import (
 	"kstate/model"
 )
 
-// ErrNoStacks refuses a condition on a method where no step has a call stack.
+// Each step of kstate's controller has an Origin: the call stack that Kafka's controller would have
+// at that step. A condition such as method=onBrokerFailure matches the step at which that method
+// enters the stack, so that a breakpoint stops once per call instead of at every step within it.
+
+// ErrNoStacks is the error for a condition on a method if no step has a call stack.
 var ErrNoStacks = errors.New("this recording has no call stacks, so it cannot stop at a method")
 
 // RecordsWith returns a copy of [Records] whose method field accepts only the given Kafka methods
@@ -18,7 +22,7 @@ func RecordsWith(methods []string) Fields[Record] {
 	fields := slices.Clone(Records)
 	method := fields.Find("method")
 	method.Values = spellings(methods)
-	method.refuse = refuseMethod
+	method.badValueError = unknownMethodError
 	if methods == nil {
 		method.Refusal = ErrNoStacks
 	}
@@ -28,20 +32,31 @@ func RecordsWith(methods []string) Fields[Record] {
 // RecordAt returns record n of h as a row that queries can match.
 func RecordAt(h *model.HistoryView, n int) Record {
 	r := Record{Record: h.Record(n), Number: n}
-	for i := n - 1; r.Origin != nil && i >= h.First; i-- {
-		earlier := h.Record(i)
-		if asked, ok := earlier.Input.(*model.Asked); ok && r.Aside != 0 && asked.ID == r.Aside {
-			break
-		}
-		if earlier.Origin != nil && earlier.Aside == r.Aside {
-			r.Previous = earlier.Origin
-			break
-		}
+	if r.Origin != nil {
+		r.Previous = previousOrigin(h, n)
 	}
 	return r
 }
 
-// enteredMethods are those on the stack of the step, but not on that of the previous step of its event.
+// previousOrigin returns the call stack of the last step before record n on the same thread, or nil
+// if there is none. The event thread is one thread, and each admin request that runs outside the
+// event queue (an aside) is another.
+func previousOrigin(h *model.HistoryView, n int) *model.Origin {
+	aside := h.Record(n).Aside // the ID of the admin request, or 0 on the event thread
+	for i := n - 1; i >= h.First; i-- {
+		earlier := h.Record(i)
+		if asked, ok := earlier.Input.(*model.Asked); ok && aside != 0 && asked.ID == aside {
+			return nil // the request arrived here, so it has no earlier step
+		}
+		if earlier.Origin != nil && earlier.Aside == aside {
+			return earlier.Origin
+		}
+	}
+	return nil
+}
+
+// enteredMethods returns the spellings of the methods that are on the step's stack, but weren't on
+// that of the previous step of its event.
 func (r Record) enteredMethods() []string {
 	_, beginsEvent := r.Step.(*model.Begin)
 	switch {
@@ -49,22 +64,25 @@ func (r Record) enteredMethods() []string {
 		return nil
 	case r.Previous == nil || beginsEvent:
 		return spellings(*r.Origin)
-	case r.Previous == r.Origin: // as for most steps of a large batch
+	case r.Previous == r.Origin: // a shortcut for most steps of a large batch
 		return nil
 	}
+
 	before := spellings(*r.Previous)
 	return slices.DeleteFunc(spellings(*r.Origin), func(name string) bool { return slices.Contains(before, name) })
 }
 
-// spellings returns each call with and without its class, and with and without its argument.
+// spellings returns the sorted names by which a query can refer to the calls. The call
+// "Class.method(Arg)" has the names "Class.method(Arg)", "method(Arg)", "Class.method" and "method".
 func spellings(calls []string) (names []string) {
 	if slices.Contains(calls, eligibilityCaller) {
 		calls = append(slices.Clip(calls), eligibilityTest)
 	}
+
 	for _, call := range calls {
 		withoutArgument, _, _ := strings.Cut(call, "(")
-		method := strings.Index(call, ".") + 1
-		names = append(names, call, call[method:], withoutArgument, withoutArgument[method:])
+		methodStart := strings.Index(call, ".") + 1
+		names = append(names, call, call[methodStart:], withoutArgument, withoutArgument[methodStart:])
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
@@ -76,13 +94,17 @@ func spellings(calls []string) (names []string) {
 func MethodNamed(text string, methods []string) string {
 	text = strings.TrimSuffix(text, "()")
 	for _, name := range spellings(methods) {
-		if (text == name || text == strings.ToLower(name)) && name != strings.ToLower(name) {
+		lower := strings.ToLower(name)
+		hasSeveralWords := name != lower
+		if hasSeveralWords && (text == name || text == lower) {
 			return name
 		}
 	}
 	return ""
 }
 
+// methodTerm matches a term such as method=onBrokerFailure or method:"KafkaController.elect, up to
+// any argument or closing quote.
 var methodTerm = regexp.MustCompile(`(?i)\bmethod[=:]"?[\w.]+`)
 
 // CallNamedIn returns the call in stack that is named by a method term in condition, or "" if there
@@ -90,8 +112,14 @@ var methodTerm = regexp.MustCompile(`(?i)\bmethod[=:]"?[\w.]+`)
 func CallNamedIn(condition string, stack model.Origin) string {
 	for _, term := range methodTerm.FindAllString(condition, -1) {
 		matches, err := Records.Compile(strings.ReplaceAll(term, `"`, ""))
+		if err != nil {
+			continue
+		}
+
+		// Try the term on a step that has nothing but one call on its stack.
 		for _, call := range stack {
-			if err == nil && matches(Record{Record: &model.Record{Origin: &model.Origin{call}}}) {
+			step := &model.Record{Origin: &model.Origin{call}}
+			if matches(Record{Record: step}) {
 				return call
 			}
 		}

@@ -1,7 +1,6 @@
 package query
 
 import (
-	"cmp"
 	"strings"
 
 	"kstate/model"
@@ -11,36 +10,45 @@ import (
 // finding, Finding is set and the embedded record is empty.
 type Record struct {
 	*model.Record
-	Number   int // counted from the first one ever
-	Finding  *model.Concern
-	Previous *model.Origin // of the previous step of the event thread, or of the same admin request; may be nil
+	Number  int // its index in the history, counted from the first record ever made
+	Finding *model.Concern
+
+	// Previous is the call stack of the previous step of the event thread, or of the same admin
+	// request. It may be nil.
+	Previous *model.Origin
 }
 
 // Records are the fields of records, for the log's filter and for breakpoints.
 var Records = Fields[Record]{
 	{Name: "text", About: "the entry's text", Text: Record.Text},
 	{Name: "bad", About: "something failed or went offline", Flag: Record.Bad},
-	{Name: "state", About: "a transition's target state, " +
-		"such as OfflinePartition", Values: stateNames, Text: func(r Record) string { return r.Parts().To }},
-	{Name: "from", About: "a transition's source state", Values: stateNames, Text: func(r Record) string { return r.Parts().From }},
-	{Name: "topic", About: "the topic of a transition, election, " +
-		"mark or znode", Texts: func(r Record) []string { return r.names(model.TopicSubject) }},
-	{Name: "partition", About: "the partition involved, such as orders-0", Texts: func(r Record) []string { return r.names(model.PartitionSubject) }},
+
+	{Name: "state", About: "a transition's target state, such as OfflinePartition",
+		Text: func(r Record) string { return r.Parts().To }, Values: stateNames()},
+	{Name: "from", About: "a transition's source state",
+		Text: func(r Record) string { return r.Parts().From }, Values: stateNames()},
+	{Name: "topic", About: "the topic of a transition, election, mark or znode",
+		Texts: func(r Record) []string { return r.subjectNames(model.TopicSubject) }},
+	{Name: "partition", About: "the partition involved, such as orders-0",
+		Texts: func(r Record) []string { return r.subjectNames(model.PartitionSubject) }},
 	{Name: "broker", About: "the broker of a replica, request, response or registration", Number: Record.broker},
+
 	{Name: "znode", About: "a path that is read or written", Texts: Record.Paths},
 	{Name: "read", About: "reads from ZooKeeper", Flag: func(r Record) bool { return r.Paths() != nil && !r.Writes() }},
 	{Name: "write", About: "writes to ZooKeeper", Flag: Record.Writes},
-	{Name: "request", About: "a request sent or received, such as StopReplica", Values: model.RequestNames, Text: Record.Request},
-	{Name: "event", About: "the event being started, such as TopicDeletion", Values: model.EventNames, Text: Record.Event},
+
+	{Name: "request", About: "a request sent or received, such as StopReplica", Text: Record.Request, Values: model.RequestNames},
+	{Name: "event", About: "the event being started, such as TopicDeletion", Text: Record.Event, Values: model.EventNames},
 	{Name: "method", About: "a Kafka method the step enters, such as onPartitionDeletion", Texts: Record.enteredMethods},
-	{Name: "finding", About: "a finding's kind, " +
-		"such as offline-partition (breakpoints only)", Text: func(r Record) string { return cmp.Or(r.Finding, &model.Concern{}).Kind }},
+	{Name: "finding", About: "a finding's kind, such as offline-partition (breakpoints only)", Text: Record.findingKind},
+
 	{Name: "inferred", About: "inferred rather than observed", Flag: func(r Record) bool { return r.Inferred }},
 	{Name: "seq", About: "the event's sequence number", Number: func(r Record) int { return int(r.EventSeq) }},
 	{Name: "position", About: "the entry's number", Number: func(r Record) int { return int(r.Position) }},
 }
 
-var stateNames = func() (names []string) {
+// stateNames returns the names of the partition states and the replica states.
+func stateNames() (names []string) {
 	for _, s := range model.PartitionStates {
 		names = append(names, s.String())
 	}
@@ -48,7 +56,7 @@ var stateNames = func() (names []string) {
 		names = append(names, s.String())
 	}
 	return names
-}()
+}
 
 // Text returns the record's one-line description, including the failure if its step failed.
 func (r Record) Text() string {
@@ -65,13 +73,18 @@ func (r Record) Text() string {
 
 // Writes reports whether the record is a ZooKeeper write or an observed znode change.
 func (r Record) Writes() bool {
-	c, ok := r.Step.(*model.Call)
-	return ok && c.Writes() || r.ChangesZnodes()
+	if call, ok := r.Step.(*model.Call); ok && call.Writes() {
+		return true
+	}
+	return r.ChangesZnodes()
 }
 
 // Bad reports whether the record is a finding or shows something failing or going offline.
 func (r Record) Bad() bool {
-	return r.Finding != nil || model.IsBadStep(r.Step) || r.Result != nil && r.Writes() && r.Result.Failure() != ""
+	if r.Finding != nil || model.IsBadStep(r.Step) {
+		return true
+	}
+	return r.Result != nil && r.Writes() && r.Result.Failure() != ""
 }
 
 // Paths returns the paths of the znodes that the record reads or writes.
@@ -109,6 +122,16 @@ func (r Record) Event() (name string) {
 	return name
 }
 
+func (r Record) findingKind() string {
+	if r.Finding == nil {
+		return ""
+	}
+	return r.Finding.Kind
+}
+
+// noPartition stands in for the partition number where only a topic is involved, or not even that.
+const noPartition = -1
+
 // Parts holds the topic, partition, broker and state transition that a step involves. The partition
 // and broker are -1 if they don't apply.
 type Parts struct {
@@ -118,18 +141,23 @@ type Parts struct {
 
 // Parts returns the topic, partition, broker and state transition that the record's step involves.
 func (r Record) Parts() Parts {
-	p := Parts{Replica: model.Replica{TopicPartition: model.TP("", -1), Broker: model.NoBroker}}
+	p := Parts{Replica: model.Replica{TopicPartition: model.TP("", noPartition), Broker: model.NoBroker}}
 	switch s := r.Step.(type) {
 	case *model.MoveReplica:
-		p = Parts{s.Replica, s.From.String(), s.To.String()}
+		p.Replica = s.Replica
+		p.From = s.From.String()
+		p.To = s.To.String()
 	case *model.RefuseReplica:
 		p.Replica = s.Replica
 	case *model.MovePartition:
-		p.TopicPartition, p.From, p.To = s.TopicPartition, s.From.String(), s.To.String()
+		p.TopicPartition = s.TopicPartition
+		p.From = s.From.String()
+		p.To = s.To.String()
 	case *model.RefusePartition:
 		p.TopicPartition = s.TopicPartition
 	case *model.Elect:
-		p.TopicPartition, p.Broker = s.TopicPartition, s.Verdict.Leader
+		p.TopicPartition = s.TopicPartition
+		p.Broker = s.Verdict.Leader
 	case *model.Mark:
 		p.Topic = s.Topic
 	case *model.Send:
@@ -140,6 +168,7 @@ func (r Record) Parts() Parts {
 	return p
 }
 
+// broker returns the ID of the broker that the record is about, or model.NoBroker.
 func (r Record) broker() int {
 	if in, ok := r.Input.(*model.Responded); ok {
 		return int(in.Broker)
@@ -157,29 +186,36 @@ func (r Record) broker() int {
 	return int(r.Parts().Broker)
 }
 
-// names are its topics, or its partitions.
-func (r Record) names(kind model.SubjectKind) (names []string) {
-	add := func(topic string, partition int32) {
-		if topic != "" && (partition >= 0 || kind == model.TopicSubject) {
-			names = append(names, model.Subject{Kind: kind, Topic: topic, Partition: partition}.Name())
-		}
-	}
-	p := r.Parts()
-	add(p.Topic, p.Partition)
+// subjectNames returns the names of the topics or of the partitions that the record involves,
+// depending on kind. They come from its step, its znodes and its finding.
+func (r Record) subjectNames(kind model.SubjectKind) (names []string) {
+	parts := r.Parts()
+	names = appendName(names, kind, parts.Topic, parts.Partition)
+
 	for _, path := range r.Paths() {
-		if ref := model.ParsePath(path); ref.Kind == model.PartitionStateZnode {
-			add(ref.Topic, ref.Partition)
+		ref := model.ParsePath(path)
+		if ref.Kind == model.PartitionStateZnode {
+			names = appendName(names, kind, ref.Topic, ref.Partition)
 		} else {
-			add(ref.Topic, -1)
+			names = appendName(names, kind, ref.Topic, noPartition)
 		}
 	}
-	if c := r.Finding; c != nil {
-		for _, tp := range c.Partitions {
-			add(tp.Topic, tp.Partition)
+
+	if r.Finding != nil {
+		for _, tp := range r.Finding.Partitions {
+			names = appendName(names, kind, tp.Topic, tp.Partition)
 		}
-		for _, topic := range c.Topics {
-			add(topic, -1)
+		for _, topic := range r.Finding.Topics {
+			names = appendName(names, kind, topic, noPartition)
 		}
 	}
 	return names
+}
+
+// appendName appends the name of the topic or of the partition, depending on kind, if there is one.
+func appendName(names []string, kind model.SubjectKind, topic string, partition int32) []string {
+	if topic == "" || (kind != model.TopicSubject && partition < 0) {
+		return names
+	}
+	return append(names, model.Subject{Kind: kind, Topic: topic, Partition: partition}.Name())
 }
