@@ -12,8 +12,11 @@ import (
 
 // A forked controller needs ZooKeeper to be as it was at the fork point, but a history may not have
 // those znodes in full. A journal has a znode only once the controller has read it, and the mirror
-// of a live cluster may lag. This file fills the gaps from the controller's own calls to ZooKeeper,
-// both before the fork point and after it.
+// of a live cluster may lag. This file fills the gaps from the controller's own calls to ZooKeeper:
+//
+//  1. It starts from the znodes that the history has for the fork point, or else from an empty tree.
+//  2. It applies the calls before the fork point that those znodes may not reflect.
+//  3. It applies the reads after the fork point that still show the earlier state. See lookahead.
 
 // persistentPaths exist in every lab.
 var persistentPaths = model.PersistentPaths()
@@ -43,6 +46,7 @@ func (o *forkPoint) reconstructZnodes() error {
 			}
 		}
 	} else if analysis.IsMirrored(f) {
+		// The mirror may not have seen the controller's latest calls yet.
 		analysis.CatchUp(&o.tree, history, forkRecord, f.Now, o.fork.Session)
 	}
 
@@ -61,6 +65,12 @@ func (o *forkPoint) reconstructZnodes() error {
 //
 // For example, a queued TopicChange means that a topic had been created. Its znode appears in the
 // journal only when that event reads it, but it belongs in the copy.
+//
+// The scan takes three things from the later records:
+//
+//   - The reads of pending events, unless the znode has been accessed since the fork point.
+//   - Any other read of a topic's config, if its modification time shows that it is old enough.
+//   - The storage errors in the responses to pending requests, which reveal failed log directories.
 type lookahead struct {
 	point            *forkPoint
 	lastPendingEvent uint64                        // the sequence number of the last pending event
@@ -96,6 +106,7 @@ func (l *lookahead) scan() {
 	shown := l.point.shown
 	end := shown.History.End()
 	if analysis.IsMirrored(shown) {
+		// A mirror lacks only the latest changes, so the scan stops after its greatest lag.
 		end = shown.History.After(shown.Now + analysis.MirrorLagMillis)
 	}
 
@@ -129,9 +140,11 @@ func (l *lookahead) isPending(r *model.Record) bool {
 	return l.point.tree.Find(model.TopicsPath) == nil
 }
 
+// learnFromCall applies the reads of a later call that show the state at the fork point.
 func (l *lookahead) learnFromCall(call *model.Call, record *model.Record) {
 	pending := l.isPending(record)
 	if pending {
+		// A takeover must stay pending for its remaining reads after it has read the topics.
 		l.lastPendingEvent = max(l.lastPendingEvent, record.EventSeq)
 	}
 
@@ -139,6 +152,8 @@ func (l *lookahead) learnFromCall(call *model.Call, record *model.Record) {
 	if result == nil || len(result.Ops) != len(call.Ops) {
 		return
 	}
+
+	// Writes matter in any event, because they make the reads after them useless.
 	if pending || call.Writes() {
 		l.learnFirstReads(call, result)
 	} else {
@@ -168,6 +183,9 @@ func (l *lookahead) learnFirstReads(call *model.Call, result *model.Result) {
 				continue // the write has changed nothing
 			}
 			l.dataAccessed[op.Path] = true
+
+			// Creating or deleting a znode also changes its own and its parent's list of children.
+			// That doesn't matter for a persistent path, which the copy has in any case.
 			if op.Kind != model.OpSet && !slices.Contains(persistentPaths, op.Path) {
 				l.childrenAccessed[op.Path] = true
 				l.childrenAccessed[model.ParentPath(op.Path)] = true
