@@ -8,16 +8,16 @@ import (
 
 // sendProposals asks the controller to change ISRs, one request at a time with
 // all that are waiting. Kafka: DefaultAlterPartitionManager.
-func (r *run) sendProposals() {
+func (r *process) sendProposals() {
 	for {
 		batch := r.nextProposals()
 		if len(batch) == 0 {
 			return
 		}
 		var epoch int64
-		r.b.c.withLock(func() { epoch = r.replicas.brokerEpoch })
+		r.broker.c.withLock(func() { epoch = r.replicas.brokerEpoch })
 		req, resp, err := r.ask(func(controllerMax int16) kmsg.Request {
-			if req := r.b.alterPartition(batch, epoch, controllerMax); req != nil {
+			if req := r.broker.alterPartition(batch, epoch, controllerMax); req != nil {
 				return req
 			}
 			return nil
@@ -27,7 +27,7 @@ func (r *run) sendProposals() {
 		}
 		again := req == nil // the controller knows no AlterPartition
 		if !again {
-			r.b.c.do(func() {
+			r.broker.c.do(func() {
 				if r.alive() {
 					again = r.takeAlterPartition(batch, req.(*kmsg.AlterPartitionRequest), resp.(*kmsg.AlterPartitionResponse))
 				}
@@ -83,7 +83,7 @@ func (b *Broker) alterPartition(batch []*Proposal, epoch int64, controllerMax in
 
 // takeAlterPartition applies the answer. It returns whether to pause before the
 // next request. The lock is held.
-func (r *run) takeAlterPartition(batch []*Proposal, req *kmsg.AlterPartitionRequest, resp *kmsg.AlterPartitionResponse) (pause bool) {
+func (r *process) takeAlterPartition(batch []*Proposal, req *kmsg.AlterPartitionRequest, resp *kmsg.AlterPartitionResponse) (pause bool) {
 	if resp.ErrorCode != codeNone {
 		return true
 	}
@@ -108,7 +108,7 @@ func (r *run) takeAlterPartition(batch []*Proposal, req *kmsg.AlterPartitionRequ
 	}
 	pause, rolledBack := r.replicas.Decided(batch, got)
 	for _, tp := range rolledBack {
-		r.later(r.b.set.FetchInterval, func() { r.replicas.Touch(tp) })
+		r.later(r.broker.set.FetchInterval, func() { r.replicas.Touch(tp) })
 	}
 	return pause
 }

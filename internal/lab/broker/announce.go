@@ -56,21 +56,21 @@ func (a *Announcements) Due(now time.Time, linger, maxDelay time.Duration) []mod
 // writeProposals writes the ISR as leaders did before AlterPartition: a plain set
 // of the state znode at the version that the leader knows.
 // Kafka: ReplicationUtils.updateLeaderAndIsr.
-func (r *run) writeProposals() {
+func (r *process) writeProposals() {
 	for batch := r.nextProposals(); len(batch) > 0; {
 		x := batch[0]
 		version, err := r.writeState(x)
 		if r.ctx.Err() != nil {
 			return
 		}
-		r.b.c.do(func() {
+		r.broker.c.do(func() {
 			if !r.alive() {
 				return
 			}
-			r.b.note(Event{Kind: ISRWritten, Partition: x.TopicPartition, Err: err})
+			r.broker.note(Event{Kind: ISRWritten, Partition: x.TopicPartition, Err: err})
 			r.replicas.Written(x, version, err == nil)
-			if err == nil && r.isr.Add(x.TopicPartition, r.b.c.clock.Now()) {
-				r.later(r.b.set.ISRCheck, r.checkAnnouncement)
+			if err == nil && r.isr.Add(x.TopicPartition, r.broker.c.clock.Now()) {
+				r.later(r.broker.set.ISRCheck, r.checkAnnouncement)
 			}
 		})
 		if batch = batch[1:]; len(batch) == 0 {
@@ -80,8 +80,8 @@ func (r *run) writeProposals() {
 }
 
 // nextProposals takes all that wait. If there are none, the sending ends.
-func (r *run) nextProposals() (batch []*Proposal) {
-	r.b.c.do(func() {
+func (r *process) nextProposals() (batch []*Proposal) {
+	r.broker.c.do(func() {
 		if r.alive() {
 			batch = r.replicas.Proposals()
 		}
@@ -93,7 +93,7 @@ func (r *run) nextProposals() (batch []*Proposal) {
 // writeState returns the new version. After a lost connection the outcome is
 // unknown, so the write is repeated; a conflict with equal content is our own
 // write, whose reply was lost.
-func (r *run) writeState(x *Proposal) (int32, error) {
+func (r *process) writeState(x *Proposal) (int32, error) {
 	path := r.path(model.TopicPartitionStatePath(x.TopicPartition))
 	record := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: x.To, ControllerEpoch: x.ControllerEpoch}
 	for {
@@ -112,7 +112,7 @@ func (r *run) writeState(x *Proposal) (int32, error) {
 	}
 }
 
-func (r *run) ownWrite(path string, want model.LeaderIsrAndControllerEpoch) (int32, error) {
+func (r *process) ownWrite(path string, want model.LeaderIsrAndControllerEpoch) (int32, error) {
 	data, stat, err := r.session.conn.Get(path)
 	if err != nil {
 		return 0, fmt.Errorf("read %s after a version conflict: %w", path, err)
@@ -128,23 +128,23 @@ func (r *run) ownWrite(path string, want model.LeaderIsrAndControllerEpoch) (int
 
 // checkAnnouncement notifies the controller of the batched ISR changes if they are due, or
 // schedules another check.
-func (r *run) checkAnnouncement() {
-	tps := r.isr.Due(r.b.c.clock.Now(), r.b.set.ISRLinger, r.b.set.ISRMaxDelay)
+func (r *process) checkAnnouncement() {
+	tps := r.isr.Due(r.broker.c.clock.Now(), r.broker.set.ISRLinger, r.broker.set.ISRMaxDelay)
 	if tps == nil {
-		r.later(r.b.set.ISRCheck, r.checkAnnouncement)
+		r.later(r.broker.set.ISRCheck, r.checkAnnouncement)
 		return
 	}
-	r.b.c.spawn(func() { r.create(ISRAnnounced, model.IsrChangePath(""), model.EncodeIsrChange(tps)) })
+	r.broker.c.spawn(func() { r.create(ISRAnnounced, model.IsrChangePath(""), model.EncodeIsrChange(tps)) })
 }
 
 // announceDir tells the controller that a log directory has failed.
-func (r *run) announceDir() {
-	r.create(DirAnnounced, model.LogDirEventPath(""), model.EncodeLogDirEvent(r.b.id))
+func (r *process) announceDir() {
+	r.create(DirAnnounced, model.LogDirEventPath(""), model.EncodeLogDirEvent(r.broker.id))
 }
 
 // create makes a sequential znode, and repeats what a lost connection swallowed:
 // a second notification does no harm.
-func (r *run) create(kind Kind, path string, data []byte) {
+func (r *process) create(kind Kind, path string, data []byte) {
 	var err error
 	for {
 		_, err = r.session.conn.Create(r.path(path), data, zk.FlagSequence, zk.WorldACL(zk.PermAll))

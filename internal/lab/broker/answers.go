@@ -11,7 +11,7 @@ import (
 
 // answer carries out any request that the broker serves. It has come in on that listener.
 func (b *Broker) answer(req kmsg.Request, shared *metadataUpdate, listener string) kmsg.Response {
-	r := b.run.replicas
+	r := b.process.replicas
 	if resp := r.handle(b.c.clock.Now(), req, shared); resp != nil {
 		return resp
 	}

@@ -28,8 +28,8 @@ func (b *Broker) Behavior() (x Behavior) {
 func (b *Broker) SetBehavior(x Behavior) {
 	b.c.do(func() {
 		moved := (x.Mode == model.Misadvertised) != (b.behavior.Mode == model.Misadvertised)
-		if b.behavior = x; moved && b.run != nil {
-			b.c.spawn(b.run.readvertise)
+		if b.behavior = x; moved && b.process != nil {
+			b.c.spawn(b.process.readvertise)
 		}
 		b.behaviorChanged()
 	})

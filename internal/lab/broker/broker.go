@@ -26,16 +26,16 @@ type Broker struct {
 	disk       *Disk
 	behavior   Behavior
 	cutFrom    map[int32]bool // the leaders that it can't fetch from
-	run        *run           // nil: down
+	process    *process       // nil: down
 
 	throttledUntil time.Time // it has used up its replication quota until then
 }
 
-// A run holds a broker's state from one start until it stops or is killed. Goroutines and callbacks
+// A process holds a broker's state from one start until it stops or is killed. Goroutines and callbacks
 // that belong to a run must call alive before changing anything, so that a killed broker has no
 // further effects.
-type run struct {
-	b         *Broker
+type process struct {
+	broker    *Broker
 	ctx       context.Context
 	cancel    context.CancelFunc
 	up        bool // registered and serving
@@ -56,17 +56,19 @@ type run struct {
 	advertising sync.Mutex // so that the newest addresses are written last
 }
 
-func (r *run) alive() bool { return r.b.run == r }
+func (r *process) alive() bool { return r.broker.process == r }
 
 // works tells whether the broker does anything at all.
-func (b *Broker) works() bool { return b.run != nil && b.run.up && b.behavior.Mode != model.Frozen }
+func (b *Broker) works() bool {
+	return b.process != nil && b.process.up && b.behavior.Mode != model.Frozen
+}
 
 // Start opens the broker's listeners, registers it in ZooKeeper and starts serving requests. It
 // returns once the broker is up. ctx applies only to startup.
 //
 // Kafka: KafkaServer.startup.
 func (b *Broker) Start(ctx context.Context) error {
-	r := &run{b: b, isr: NewAnnouncements(b.c.clock.Now()), conns: map[*serverConn]struct{}{}, outgoing: map[net.Conn]struct{}{}, lagCheck: Lags{}}
+	r := &process{broker: b, isr: NewAnnouncements(b.c.clock.Now()), conns: map[*serverConn]struct{}{}, outgoing: map[net.Conn]struct{}{}, lagCheck: Lags{}}
 	r.ctx, r.cancel = context.WithCancel(context.Background())
 	first := make(chan error, 1)
 	var err error
@@ -74,10 +76,10 @@ func (b *Broker) Start(ctx context.Context) error {
 		switch {
 		case b.c.closed:
 			err = errors.New("cluster is closed")
-		case b.run != nil:
+		case b.process != nil:
 			err = errors.New("it is already up")
 		default:
-			b.run = r
+			b.process = r
 			b.disk.Mount(b.c.clock.Now())
 			r.replicas = NewReplicas(b.id, b.disk, b.set.FileDeleteDelay)
 			r.replicas.cache.pool = b.c.metadata
@@ -128,8 +130,8 @@ func (b *Broker) Start(ctx context.Context) error {
 }
 
 // listen opens the broker's listeners.
-func (r *run) listen() error {
-	b := r.b
+func (r *process) listen() error {
+	b := r.broker
 	r.listeners = map[string]net.Listener{}
 	err := r.bind(b.set.Listener, &b.port, b.set.Port != 0)
 	if err == nil && b.set.ClientListener != "" {
@@ -139,8 +141,8 @@ func (r *run) listen() error {
 }
 
 // bind takes the port that a listener had before. If that is in use and not fixed, it takes any.
-func (r *run) bind(name string, port *int32, fixed bool) error {
-	host := r.b.set.Host
+func (r *process) bind(name string, port *int32, fixed bool) error {
+	host := r.broker.set.Host
 	l, err := net.Listen("tcp", fmt.Sprintf("%s:%d", host, *port))
 	if err != nil && !fixed && *port != 0 {
 		l, err = net.Listen("tcp", host+":0")
@@ -160,18 +162,18 @@ func (b *Broker) Kill() { b.c.do(func() { b.die(Killed, nil) }) }
 
 // die ends the current run. The lock is held.
 func (b *Broker) die(kind Kind, why error) {
-	if b.run == nil {
+	if b.process == nil {
 		return
 	}
-	b.run.end()
+	b.process.end()
 	b.note(Event{Kind: kind, Err: why})
 }
 
 // end takes the run down: everything of it that blocks is let go. The lock is
 // held; what takes time goes on elsewhere.
-func (r *run) end() {
-	b := r.b
-	b.run = nil
+func (r *process) end() {
+	b := r.broker
+	b.process = nil
 	r.up = false
 	r.cancel()
 	for _, l := range r.listeners {
@@ -192,15 +194,15 @@ func (r *run) end() {
 }
 
 // touchAll has all partitions of the broker reviewed. The lock is held.
-func (r *run) touchAll() {
-	r.b.c.touched = slices.AppendSeq(r.b.c.touched, maps.Keys(r.replicas.parts))
+func (r *process) touchAll() {
+	r.broker.c.touched = slices.AppendSeq(r.broker.c.touched, maps.Keys(r.replicas.parts))
 }
 
 // Address returns the endpoint that the broker listens on, and whether the broker is up.
 func (b *Broker) Address() (model.Endpoint, bool) {
 	var port int32
 	up := false
-	b.c.withLock(func() { port, up = b.port, b.run != nil && b.run.up })
+	b.c.withLock(func() { port, up = b.port, b.process != nil && b.process.up })
 	return b.endpoint(port), up
 }
 
@@ -223,8 +225,8 @@ func (b *Broker) SessionID() int64 { return b.Status().Session }
 
 // later does f after a time, if the process then still lives. The lock is held
 // now, and when f runs.
-func (r *run) later(d time.Duration, f func()) {
-	c := r.b.c
+func (r *process) later(d time.Duration, f func()) {
+	c := r.broker.c
 	c.agenda.add(c.clock.Now().Add(d), func() {
 		if r.alive() {
 			f()
@@ -233,9 +235,9 @@ func (r *run) later(d time.Duration, f func()) {
 }
 
 // sleep waits on the cluster's clock; false when the process has ended.
-func (r *run) sleep(d time.Duration) bool {
+func (r *process) sleep(d time.Duration) bool {
 	rung := make(chan struct{})
-	stop := r.b.c.clock.AfterFunc(d, func() { close(rung) })
+	stop := r.broker.c.clock.AfterFunc(d, func() { close(rung) })
 	select {
 	case <-rung:
 		return true
@@ -247,7 +249,7 @@ func (r *run) sleep(d time.Duration) bool {
 
 // behaviorChanged applies the behavior to what is open now.
 func (b *Broker) behaviorChanged() {
-	r := b.run
+	r := b.process
 	if r == nil {
 		return
 	}
@@ -277,7 +279,7 @@ func (b *Broker) behaviorChanged() {
 }
 
 // thaw lets a broker go on that may have been frozen.
-func (r *run) thaw() {
+func (r *process) thaw() {
 	if r.thawed != nil {
 		close(r.thawed)
 	}
@@ -290,17 +292,17 @@ func (r *run) thaw() {
 
 // settle sees to what the replicas ask for: sending proposals, checking lag,
 // purging deleted logs. The lock is held.
-func (r *run) settle() {
+func (r *process) settle() {
 	for _, due := range r.replicas.purgeDue {
-		r.b.c.agenda.add(due, func() { r.b.disk.purge(r.b.c.clock.Now()) })
+		r.broker.c.agenda.add(due, func() { r.broker.disk.purge(r.broker.c.clock.Now()) })
 	}
 	r.replicas.purgeDue = nil
-	if len(r.replicas.unsent) > 0 && !r.sending && r.b.works() {
+	if len(r.replicas.unsent) > 0 && !r.sending && r.broker.works() {
 		r.sending = true
-		if r.b.set.InterBrokerProtocol.AlterPartition() {
-			r.b.c.spawn(r.sendProposals)
+		if r.broker.set.InterBrokerProtocol.AlterPartition() {
+			r.broker.c.spawn(r.sendProposals)
 		} else {
-			r.b.c.spawn(r.writeProposals)
+			r.broker.c.spawn(r.writeProposals)
 		}
 	}
 }
@@ -313,7 +315,7 @@ func (r *run) settle() {
 func (b *Broker) FailLogDir(path string) error {
 	var err error
 	b.c.do(func() {
-		r := b.run
+		r := b.process
 		if r == nil || !r.up {
 			err = fmt.Errorf("broker %d is down", b.id)
 			return
@@ -347,7 +349,7 @@ func (b *Broker) EraseLogDir(path string) (err error) {
 		switch i := slices.Index(b.disk.paths(), path); {
 		case i < 0:
 			err = fmt.Errorf("no log directory %s; there are %v", path, b.disk.paths())
-		case b.run != nil && !b.disk.dirs[i].failed:
+		case b.process != nil && !b.disk.dirs[i].failed:
 			err = fmt.Errorf("broker %d uses %s", b.id, path)
 		default:
 			clear(b.disk.dirs[i].logs)

@@ -59,7 +59,7 @@ func (b *Broker) leading(tp model.TopicPartition) (*partition, error) {
 	if !b.works() {
 		return nil, fmt.Errorf("broker %d, the leader of %s, does not answer", b.id, tp)
 	}
-	p := b.run.replicas.leads(tp)
+	p := b.process.replicas.leads(tp)
 	if p == nil {
 		return nil, fmt.Errorf("broker %d should lead %s, but does not", b.id, tp)
 	}

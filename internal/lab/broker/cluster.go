@@ -135,7 +135,7 @@ func (c *Cluster) Start(ctx context.Context, ids ...int32) error {
 	if len(ids) == 0 {
 		c.withLock(func() {
 			for _, id := range c.order {
-				if c.brokers[id].run == nil {
+				if c.brokers[id].process == nil {
 					ids = append(ids, id)
 				}
 			}
@@ -193,11 +193,11 @@ func (c *Cluster) settle() {
 		for b := range c.running() {
 			c.noteLeader(b)
 			if tps == nil {
-				tps = b.run.replicas.touched
+				tps = b.process.replicas.touched
 			} else {
-				tps = append(tps, b.run.replicas.touched...)
+				tps = append(tps, b.process.replicas.touched...)
 			}
-			b.run.replicas.touched = nil
+			b.process.replicas.touched = nil
 		}
 		if len(tps) == 0 {
 			break
@@ -208,7 +208,7 @@ func (c *Cluster) settle() {
 		}
 	}
 	for b := range c.running() {
-		b.run.settle()
+		b.process.settle()
 	}
 	c.setAlarm()
 }
@@ -217,7 +217,7 @@ func (c *Cluster) settle() {
 func (c *Cluster) running() func(func(*Broker) bool) {
 	return func(yield func(*Broker) bool) {
 		for _, id := range c.order {
-			if b := c.brokers[id]; b.run != nil && b.run.up {
+			if b := c.brokers[id]; b.process != nil && b.process.up {
 				if !yield(b) {
 					return
 				}
@@ -228,8 +228,8 @@ func (c *Cluster) running() func(func(*Broker) bool) {
 
 // noteLeader finds what a broker has begun to lead: it has touched that.
 func (c *Cluster) noteLeader(b *Broker) {
-	for _, tp := range b.run.replicas.touched {
-		if b.run.replicas.leads(tp) == nil {
+	for _, tp := range b.process.replicas.touched {
+		if b.process.replicas.leads(tp) == nil {
 			continue
 		}
 		if i, found := slices.BinarySearch(c.leaders[tp], b.id); !found {
@@ -242,7 +242,7 @@ func (c *Cluster) noteLeader(b *Broker) {
 func (c *Cluster) review(tp model.TopicPartition) {
 	before := c.leaders[tp]
 	leaders := slices.DeleteFunc(before, func(id int32) bool {
-		r := c.brokers[id].run
+		r := c.brokers[id].process
 		return r == nil || r.replicas.leads(tp) == nil
 	})
 	if len(leaders) == 0 {
@@ -255,16 +255,16 @@ func (c *Cluster) review(tp model.TopicPartition) {
 		if !l.works() {
 			continue
 		}
-		p := l.run.replicas.leads(tp)
+		p := l.process.replicas.leads(tp)
 		c.markThrottled(l, p)
-		c.replication.Review(l.run.replicas, l.run.lagCheck, l.set.ReplicaLagTime, tp, func(d time.Duration, f func()) {
-			l.run.later(d, func() {
+		c.replication.Review(l.process.replicas, l.process.lagCheck, l.set.ReplicaLagTime, tp, func(d time.Duration, f func()) {
+			l.process.later(d, func() {
 				if !l.works() {
-					l.run.overdue = append(l.run.overdue, f)
+					l.process.overdue = append(l.process.overdue, f)
 					return
 				}
 				f()
-				if l.run.replicas.leads(tp) == p { // a follower may have caught up
+				if l.process.replicas.leads(tp) == p { // a follower may have caught up
 					c.replicate(l, p)
 				}
 			})
@@ -276,7 +276,7 @@ func (c *Cluster) review(tp model.TopicPartition) {
 // fetches: that broker is up and fetches the partition from that leader.
 func (c *Cluster) fetches(id int32, tp model.TopicPartition, leader, epoch int32) bool {
 	b := c.brokers[id]
-	return b != nil && b.works() && b.behavior.Mode != model.Lagging && !b.cutFrom[leader] && b.run.replicas.Follows(tp, leader, epoch)
+	return b != nil && b.works() && b.behavior.Mode != model.Lagging && !b.cutFrom[leader] && b.process.replicas.Follows(tp, leader, epoch)
 }
 
 // catchUp draws how long that broker takes to catch up with a leader.

@@ -80,7 +80,7 @@ func (b *Broker) LogEnd(tp model.TopicPartition) (end int64, found bool) {
 func (c *Cluster) leaderOf(tp model.TopicPartition) (*Broker, *partition, error) {
 	leader, epoch := model.NoLeader, initialLeaderEpoch
 	for b := range c.running() {
-		if s := b.run.replicas.cache.find(tp.Topic).partition(tp.Partition); s != nil && s.LeaderEpoch > epoch {
+		if s := b.process.replicas.cache.find(tp.Topic).partition(tp.Partition); s != nil && s.LeaderEpoch > epoch {
 			leader, epoch = s.Leader, s.LeaderEpoch
 		}
 	}
@@ -121,7 +121,7 @@ func (c *Cluster) replicate(leader *Broker, p *partition) {
 			l.watermark = min(l.watermark, has)
 			if has < own.end().offset && !f.copying {
 				f.copying = true
-				leader.run.later(leader.set.FetchInterval, func() { c.copyStep(leader, p, id, f) })
+				leader.process.later(leader.set.FetchInterval, func() { c.copyStep(leader, p, id, f) })
 			}
 		}
 		if slices.Contains(p.isr, id) || p.pending != nil && slices.Contains(p.pending.To.ISR, id) { // Kafka: PartitionState.maximalIsr
@@ -148,7 +148,7 @@ func (c *Cluster) logOn(id int32, tp model.TopicPartition) *log {
 func (c *Cluster) copyStep(leader *Broker, p *partition, id int32, f *follower) {
 	f.copying = false
 	l := c.logOn(id, p.tp)
-	if leader.run.replicas.leads(p.tp) != p || p.followers.find(id) != f || !f.fetching || l == nil || !leader.works() {
+	if leader.process.replicas.leads(p.tp) != p || p.followers.find(id) != f || !f.fetching || l == nil || !leader.works() {
 		return
 	}
 	now, interval := c.clock.Now(), leader.set.FetchInterval
@@ -166,7 +166,7 @@ func (c *Cluster) copyStep(leader *Broker, p *partition, id int32, f *follower) 
 		}
 	}
 	if c.markThrottled(leader, p); left == 0 {
-		leader.run.replicas.caughtUp(now, p.tp, id, f.session)
+		leader.process.replicas.caughtUp(now, p.tp, id, f.session)
 	}
 	c.replicate(leader, p)
 }

@@ -9,7 +9,7 @@ func (b *Broker) denied(req kmsg.Request, listener string) kmsg.Response {
 	case *kmsg.MetadataRequest:
 		none := *req
 		none.Version, none.Topics = max(req.Version, 1), []kmsg.MetadataRequestTopic{}
-		resp := b.run.replicas.cache.answer(&none, b.c.clusterID(), listener).(*kmsg.MetadataResponse)
+		resp := b.process.replicas.cache.answer(&none, b.c.clusterID(), listener).(*kmsg.MetadataResponse)
 		resp.Version = req.Version
 		for _, want := range req.Topics {
 			t := kmsg.NewMetadataResponseTopic()
@@ -18,7 +18,7 @@ func (b *Broker) denied(req kmsg.Request, listener string) kmsg.Response {
 		}
 		return resp
 	case *kmsg.ListOffsetsRequest:
-		resp := b.run.replicas.listOffsets(req)
+		resp := b.process.replicas.listOffsets(req)
 		for _, t := range resp.Topics {
 			for i, p := range t.Partitions {
 				t.Partitions[i] = noOffsetBecause(p.Partition, codeTopicAuthorizationFailed)

@@ -95,7 +95,7 @@ func (b *Broker) describeLogDirs(req *kmsg.DescribeLogDirsRequest) kmsg.Response
 				d.Topics = append(d.Topics, kmsg.DescribeLogDirsResponseDirTopic{Topic: tp.Topic})
 			}
 			p := kmsg.DescribeLogDirsResponseDirTopicPartition{Partition: tp.Partition, Size: dir.logs[tp].records.end().bytes}
-			if hosted := b.run.replicas.parts[tp]; hosted == nil || hosted.log == nil {
+			if hosted := b.process.replicas.parts[tp]; hosted == nil || hosted.log == nil {
 				p.OffsetLag = noOffset
 			}
 			last := &d.Topics[len(d.Topics)-1]
@@ -148,7 +148,7 @@ func (b *Broker) describeConfigs(req *kmsg.DescribeConfigsRequest) kmsg.Response
 			out.ErrorCode, out.ErrorMessage = codeInvalidRequest, new(fmt.Sprintf("wrong broker id: expected %d", b.id))
 		case want.ResourceType != kmsg.ConfigResourceTypeTopic:
 			out.ErrorCode = codeInvalidRequest
-		case !b.run.replicas.cache.knows(want.ResourceName):
+		case !b.process.replicas.cache.knows(want.ResourceName):
 			out.ErrorCode = codeUnknownTopicOrPartition
 		default:
 			topic = want.ResourceName

@@ -47,7 +47,7 @@ func (l *lab) tell(s state, ids ...int32) {
 	l.lead(s, ids...)
 	for _, id := range ids {
 		l.c.do(func() {
-			l.c.brokers[id].run.replicas.cache.put(t0.Topic, partitionMetadata{Leader: s.leader, LeaderEpoch: s.epoch})
+			l.c.brokers[id].process.replicas.cache.put(t0.Topic, partitionMetadata{Leader: s.leader, LeaderEpoch: s.epoch})
 		})
 	}
 }
@@ -192,7 +192,7 @@ func TestDescribeConfigs(t *testing.T) {
 func TestAClientWithoutACLs(t *testing.T) {
 	for release, dirsCode := range map[model.InterBrokerProtocol]int16{model.IBP_1_0_IV0: 0, model.IBP_2_8_IV1: 0, model.IBP_3_9_IV0: 31} {
 		l := newLab(t, labOptions{brokers: []int32{1}, set: Settings{Release: release, InterBrokerProtocol: release, ClientListener: "CLIENT"}})
-		l.c.do(func() { l.c.brokers[1].run.replicas.cache.put(t0.Topic, partitionMetadata{}) })
+		l.c.do(func() { l.c.brokers[1].process.replicas.cache.put(t0.Topic, partitionMetadata{}) })
 		l.broker(1).SetBehavior(Behavior{Mode: model.Denying})
 		all := ask[*kmsg.MetadataResponse](l, 1, kmsg.NewPtrMetadataRequest())
 		named := ask[*kmsg.MetadataResponse](l, 1, &kmsg.MetadataRequest{Topics: []kmsg.MetadataRequestTopic{{Topic: &t0.Topic}}})
@@ -215,7 +215,7 @@ func TestAFrozenBrokerAnswersWhenItGoesOn(t *testing.T) {
 		answered <- err
 	}()
 	l.await("the request", func() (waits bool) {
-		l.c.withLock(func() { waits = b.run.thawed != nil })
+		l.c.withLock(func() { waits = b.process.thawed != nil })
 		return waits
 	})
 	if n := l.count(1, Received, anyAPI); n != 0 {

@@ -32,9 +32,9 @@ const (
 
 // connect opens a connection that ends with the process, or when the broker is
 // cut off from the controller.
-func (r *run) connect(to model.Endpoint) (*link, error) {
+func (r *process) connect(to model.Endpoint) (*link, error) {
 	cut := false
-	r.b.c.withLock(func() { cut = r.b.behavior.ControllerCut })
+	r.broker.c.withLock(func() { cut = r.broker.behavior.ControllerCut })
 	if cut {
 		return nil, r.cutOff()
 	}
@@ -43,9 +43,9 @@ func (r *run) connect(to model.Endpoint) (*link, error) {
 	if err != nil {
 		return nil, err
 	}
-	conn = r.b.c.clock.Conn(conn)
-	r.b.c.do(func() {
-		if !r.alive() || r.b.behavior.ControllerCut {
+	conn = r.broker.c.clock.Conn(conn)
+	r.broker.c.do(func() {
+		if !r.alive() || r.broker.behavior.ControllerCut {
 			conn.Close()
 			err = r.cutOff()
 			return
@@ -55,14 +55,16 @@ func (r *run) connect(to model.Endpoint) (*link, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &link{conn: conn, in: bufio.NewReader(conn), clientID: strconv.Itoa(int(r.b.id)), alter: -1}, nil
+	return &link{conn: conn, in: bufio.NewReader(conn), clientID: strconv.Itoa(int(r.broker.id)), alter: -1}, nil
 }
 
-func (r *run) cutOff() error { return fmt.Errorf("broker %d is cut off from the controller", r.b.id) }
+func (r *process) cutOff() error {
+	return fmt.Errorf("broker %d is cut off from the controller", r.broker.id)
+}
 
-func (r *run) disconnect(l *link) {
+func (r *process) disconnect(l *link) {
 	l.conn.Close()
-	r.b.c.do(func() { delete(r.outgoing, l.conn) })
+	r.broker.c.do(func() { delete(r.outgoing, l.conn) })
 }
 
 // exchange sends a request and waits for the frame of its response; a timeout of
@@ -125,10 +127,10 @@ func (l *link) negotiate() error {
 
 // controller is the controller's endpoint by the metadata cache.
 // Kafka: MetadataCacheControllerNodeProvider.
-func (r *run) controller() (e model.Endpoint, ok bool) {
-	r.b.c.withLock(func() {
+func (r *process) controller() (e model.Endpoint, ok bool) {
+	r.broker.c.withLock(func() {
 		m := r.replicas.cache
-		e, ok = m.endpoint(m.controller, r.b.set.Listener)
+		e, ok = m.endpoint(m.controller, r.broker.set.Listener)
 	})
 	return e, ok
 }
@@ -137,7 +139,7 @@ func (r *run) controller() (e model.Endpoint, ok bool) {
 // controller; it never gives up. build makes the request for the versions of
 // the other side. An error means that the process has ended.
 // Kafka: NodeToControllerRequestThread.
-func (r *run) ask(build func(controllerMax int16) kmsg.Request) (kmsg.Request, kmsg.Response, error) {
+func (r *process) ask(build func(controllerMax int16) kmsg.Request) (kmsg.Request, kmsg.Response, error) {
 	for r.ctx.Err() == nil {
 		if r.link == nil {
 			if to, ok := r.controller(); ok {
@@ -166,7 +168,7 @@ func (r *run) ask(build func(controllerMax int16) kmsg.Request) (kmsg.Request, k
 }
 
 // reach connects and negotiates; nil when that fails.
-func (r *run) reach(to model.Endpoint) *link {
+func (r *process) reach(to model.Endpoint) *link {
 	l, err := r.connect(to)
 	if err != nil {
 		return nil

@@ -17,7 +17,7 @@ var errRegistered = errors.New("is registered by another session")
 // keepRegistered registers the broker in each session that the client gets. The
 // outcome of the first one goes to first.
 // Kafka: KafkaZkClient.registerBroker, KafkaController (RegisterBrokerAndReelect).
-func (r *run) keepRegistered(first chan<- error) {
+func (r *process) keepRegistered(first chan<- error) {
 	s := r.session
 	var opened, done, previous int64 // sessions: the last one, the last dealt with, the last registered in
 	for {
@@ -43,10 +43,10 @@ func (r *run) keepRegistered(first chan<- error) {
 			continue // the client connects again, and says so
 		case err == nil:
 			previous = id
-			r.b.c.do(func() {
+			r.broker.c.do(func() {
 				if r.alive() {
 					r.replicas.Registered(epoch)
-					r.b.note(Event{Kind: Registered, Epoch: epoch})
+					r.broker.note(Event{Kind: Registered, Epoch: epoch})
 				}
 			})
 		case first == nil:
@@ -61,10 +61,10 @@ func (r *run) keepRegistered(first chan<- error) {
 }
 
 // note reports an event if the process still lives.
-func (r *run) note(e Event) {
-	r.b.c.do(func() {
+func (r *process) note(e Event) {
+	r.broker.c.do(func() {
 		if r.alive() {
-			r.b.note(e)
+			r.broker.note(e)
 		}
 	})
 }
@@ -78,12 +78,12 @@ func transient(err error) bool {
 // register creates the broker's znode and returns its czxid. A znode of this
 // session is taken for a lost reply, one of this process' previous session is
 // replaced, one of anybody else's is an error.
-func (r *run) register(session, previous int64) (int64, error) {
+func (r *process) register(session, previous int64) (int64, error) {
 	if err := r.prepare(); err != nil {
 		return 0, err
 	}
-	path := r.path(model.BrokerIDPath(r.b.id))
-	data := r.b.registration()
+	path := r.path(model.BrokerIDPath(r.broker.id))
+	data := r.broker.registration()
 	for {
 		res, err := r.session.conn.Multi(
 			&zk.CreateRequest{Path: path, Acl: zk.WorldACL(zk.PermAll), Flags: zk.FlagEphemeral},
@@ -108,7 +108,7 @@ func (r *run) register(session, previous int64) (int64, error) {
 			}
 		default:
 			err := fmt.Errorf("create %s: it %w, 0x%x", path, errRegistered, stat.EphemeralOwner)
-			if previous != 0 || !r.b.set.AwaitOldRegistration {
+			if previous != 0 || !r.broker.set.AwaitOldRegistration {
 				return 0, err
 			}
 			r.note(Event{Kind: RegistrationFailed, Err: err})
@@ -123,21 +123,21 @@ func (r *run) register(session, previous int64) (int64, error) {
 
 // readvertise writes the broker's addresses to its registration again. If it is not registered, the next
 // registration has them. Kafka: KafkaZkClient.updateBrokerInfo.
-func (r *run) readvertise() {
+func (r *process) readvertise() {
 	r.advertising.Lock()
 	defer r.advertising.Unlock()
-	_, _ = r.session.conn.Set(r.path(model.BrokerIDPath(r.b.id)), r.b.registration(), -1)
+	_, _ = r.session.conn.Set(r.path(model.BrokerIDPath(r.broker.id)), r.broker.registration(), -1)
 }
 
 // path puts a path below the chroot.
-func (r *run) path(p string) string { return model.JoinChroot(r.b.c.cfg.Chroot, p) }
+func (r *process) path(p string) string { return model.JoinChroot(r.broker.c.cfg.Chroot, p) }
 
 // prepare makes the persistent znodes and the cluster id, if that was not done
 // yet; they are gone when ZooKeeper was started anew.
 // Kafka: KafkaZkClient.createTopLevelPaths, createOrGetClusterId.
-func (r *run) prepare() error {
+func (r *process) prepare() error {
 	known := false
-	r.b.c.withLock(func() { known = r.b.c.id != "" })
+	r.broker.c.withLock(func() { known = r.broker.c.id != "" })
 	if known {
 		ok, _, err := r.session.conn.Exists(r.path(model.BrokerIDsPath))
 		if err != nil {
@@ -156,13 +156,13 @@ func (r *run) prepare() error {
 	if err != nil {
 		return err
 	}
-	r.b.c.do(func() { r.b.c.id = id })
+	r.broker.c.do(func() { r.broker.c.id = id })
 	return nil
 }
 
 // makePath creates a persistent znode and what is missing above it; an existing
 // one is left as it is.
-func (r *run) makePath(path string, data []byte) error {
+func (r *process) makePath(path string, data []byte) error {
 	_, err := r.session.conn.Create(path, data, 0, zk.WorldACL(zk.PermAll))
 	if errors.Is(err, zk.ErrNoNode) {
 		if err := r.makePath(model.ParentPath(path), nil); err != nil {
@@ -176,9 +176,9 @@ func (r *run) makePath(path string, data []byte) error {
 	return nil
 }
 
-func (r *run) clusterID() (string, error) {
+func (r *process) clusterID() (string, error) {
 	path := r.path(model.ClusterIDPath)
-	if err := r.makePath(path, model.EncodeClusterID(r.b.c.cfg.ClusterID)); err != nil {
+	if err := r.makePath(path, model.EncodeClusterID(r.broker.c.cfg.ClusterID)); err != nil {
 		return "", err
 	}
 	data, _, err := r.session.conn.Get(path)

@@ -36,7 +36,7 @@ func (c *Cluster) Resume(memories map[int32]*Memory, resumed func(), state func(
 }
 
 func (b *Broker) resume(m *Memory, state func(model.TopicPartition) *model.LeaderAndIsr) error {
-	r := b.run.replicas
+	r := b.process.replicas
 	r.Registered(m.Epoch)
 	for in := bufio.NewReaderSize(&m.Told, pieceBytes); len(m.Told) > 0 || in.Buffered() > 0; {
 		x, err := b.c.recent.read(in)
@@ -91,8 +91,8 @@ func (b *Broker) Await(m *Memory, r *model.AlterPartition, v *model.View) func(m
 			}
 		}
 		b.c.do(func() {
-			if b.run != nil {
-				_, rolledBack := b.run.replicas.Decided(batch, got)
+			if b.process != nil {
+				_, rolledBack := b.process.replicas.Decided(batch, got)
 				b.c.touched = append(b.c.touched, rolledBack...)
 			}
 		})

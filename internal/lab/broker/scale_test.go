@@ -46,7 +46,7 @@ func (l *lab) tellAll(req *kmsg.UpdateMetadataRequest, ids ...int32) (bytes int)
 }
 
 func (l *lab) cachedTopic(id int32) (t *topicMetadata) {
-	l.c.withLock(func() { t = l.c.brokers[id].run.replicas.cache.find("t") })
+	l.c.withLock(func() { t = l.c.brokers[id].process.replicas.cache.find("t") })
 	return t
 }
 

@@ -16,7 +16,7 @@ import (
 // A serverConn is a connection that a broker has accepted. Its requests are handled one at a time,
 // each after the previous response has been sent.
 type serverConn struct {
-	r          *run
+	process    *process
 	conn       net.Conn
 	listener   string
 	ctx        context.Context // ends with the connection
@@ -24,7 +24,7 @@ type serverConn struct {
 }
 
 // accept takes connections until the listener closes.
-func (r *run) accept(name string, l net.Listener) {
+func (r *process) accept(name string, l net.Listener) {
 	for {
 		conn, err := l.Accept()
 		if err != nil {
@@ -36,15 +36,15 @@ func (r *run) accept(name string, l net.Listener) {
 			}
 			continue
 		}
-		r.b.c.do(func() {
-			if !r.alive() || r.b.behavior.Mode == model.Refusing {
+		r.broker.c.do(func() {
+			if !r.alive() || r.broker.behavior.Mode == model.Refusing {
 				conn.Close()
 				return
 			}
 			ctx, cancel := context.WithCancel(r.ctx)
-			s := &serverConn{r: r, conn: conn, listener: name, ctx: ctx}
+			s := &serverConn{process: r, conn: conn, listener: name, ctx: ctx}
 			r.conns[s] = struct{}{}
-			r.b.c.spawn(func() { s.serve(cancel) })
+			r.broker.c.spawn(func() { s.serve(cancel) })
 		})
 	}
 }
@@ -53,7 +53,7 @@ func (r *run) accept(name string, l net.Listener) {
 // connection that closes is noticed while an answer is due.
 func (s *serverConn) serve(cancel context.CancelFunc) {
 	frames := make(chan incoming)
-	s.r.b.c.spawn(func() {
+	s.process.broker.c.spawn(func() {
 		defer cancel()
 		in := bufio.NewReaderSize(s.conn, pieceBytes)
 		for {
@@ -80,7 +80,7 @@ func (s *serverConn) serve(cancel context.CancelFunc) {
 		}
 	}
 	s.conn.Close()
-	s.r.b.c.do(func() { delete(s.r.conns, s) })
+	s.process.broker.c.do(func() { delete(s.process.conns, s) })
 }
 
 // read waits for the next request. From its first byte on, that is work.
@@ -88,18 +88,18 @@ func (s *serverConn) read(in *bufio.Reader) (incoming, error) {
 	if _, err := in.Peek(1); err != nil {
 		return incoming{}, err
 	}
-	defer s.r.b.c.clock.Work()()
-	return s.r.b.c.recent.read(in)
+	defer s.process.broker.c.clock.Work()()
+	return s.process.broker.c.recent.read(in)
 }
 
 // awaitThaw waits while the broker is frozen; false if the connection ends first.
 func (s *serverConn) awaitThaw() bool {
 	var thawed chan struct{}
-	s.r.b.c.withLock(func() {
-		if s.r.b.behavior.Mode == model.Frozen && s.r.thawed == nil {
-			s.r.thawed = make(chan struct{})
+	s.process.broker.c.withLock(func() {
+		if s.process.broker.behavior.Mode == model.Frozen && s.process.thawed == nil {
+			s.process.thawed = make(chan struct{})
 		}
-		thawed = s.r.thawed
+		thawed = s.process.thawed
 	})
 	if thawed == nil {
 		return true
@@ -113,19 +113,19 @@ func (s *serverConn) awaitThaw() bool {
 }
 
 func (s *serverConn) bad(err error) {
-	s.r.note(Event{Kind: BadFrame, Err: fmt.Errorf("connection from %s: %w", s.conn.RemoteAddr(), err)})
+	s.process.note(Event{Kind: BadFrame, Err: fmt.Errorf("connection from %s: %w", s.conn.RemoteAddr(), err)})
 }
 
 // handle takes one frame to its answer; false closes the connection.
 func (s *serverConn) handle(x incoming) bool {
-	done := s.r.b.c.clock.Work()
+	done := s.process.broker.c.clock.Work()
 	defer done()
 	h, body, err := parseHeader(x.frame)
 	if err != nil {
 		s.bad(err)
 		return false
 	}
-	if limit, ok := maxVersion(s.r.b.set.Release, h.key); !ok || h.version < 0 || h.version > limit {
+	if limit, ok := maxVersion(s.process.broker.set.Release, h.key); !ok || h.version < 0 || h.version > limit {
 		if ok && h.key == keyApiVersions {
 			return s.write(unsupportedApiVersions(limit), h.correlation)
 		}
@@ -149,7 +149,7 @@ func (s *serverConn) handle(x incoming) bool {
 	if resp != nil && s.write(resp, h.correlation) {
 		e.Kind, e.Response = Answered, resp
 	}
-	s.r.note(e)
+	s.process.note(e)
 	return e.Kind == Answered
 }
 
@@ -167,8 +167,8 @@ func unsupportedApiVersions(limit int16) kmsg.Response {
 // decodeAndCarryOut is carryOut, after it has put the request into e.
 func (s *serverConn) decodeAndCarryOut(e *Event, x incoming, h header, body []byte) (resp kmsg.Response, free chan struct{}) {
 	if fromController(h.key) {
-		s.r.b.c.decodeMu.Lock()
-		defer s.r.b.c.decodeMu.Unlock()
+		s.process.broker.c.decodeMu.Lock()
+		defer s.process.broker.c.decodeMu.Unlock()
 	}
 	req, shared, err := x.decode(h, body)
 	if err != nil {
@@ -182,7 +182,7 @@ func (s *serverConn) decodeAndCarryOut(e *Event, x incoming, h header, body []by
 // carryOut has the broker do what a request asks, and returns the answer and, if
 // that is held back, what closes when it may go. Nil for both: the connection closes.
 func (s *serverConn) carryOut(e Event, shared *metadataUpdate) (resp kmsg.Response, free chan struct{}) {
-	r, b := s.r, s.r.b
+	r, b := s.process, s.process.broker
 	b.c.do(func() {
 		controls := fromController(e.Request.Key())
 		switch {

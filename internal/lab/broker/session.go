@@ -50,17 +50,17 @@ const smallZnodes = 64 << 10
 
 // openSession starts the client; it connects on its own goroutine. The lock is
 // held.
-func (r *run) openSession() error {
-	c := r.b.c
+func (r *process) openSession() error {
+	c := r.broker.c
 	if len(c.cfg.ZooKeeper) == 0 {
 		return errors.New("no ZooKeeper address is configured")
 	}
-	s := &session{notify: make(chan struct{}, 1), ended: make(chan struct{}), wire: newZKWire(c.dialZooKeeper, r.b.behavior.ZooKeeperCut)}
+	s := &session{notify: make(chan struct{}, 1), ended: make(chan struct{}), wire: newZKWire(c.dialZooKeeper, r.broker.behavior.ZooKeeperCut)}
 	sendBuffer := smallZnodes
-	if !r.b.set.InterBrokerProtocol.AlterPartition() {
+	if !r.broker.set.InterBrokerProtocol.AlterPartition() {
 		sendBuffer += 1 << 20 // it announces all its changes of ISRs in one znode
 	}
-	conn, events, err := zk.Connect(c.cfg.ZooKeeper, r.b.set.SessionTimeout,
+	conn, events, err := zk.Connect(c.cfg.ZooKeeper, r.broker.set.SessionTimeout,
 		zk.WithDialer(s.wire.dial), zk.WithHostProvider(&hosts{}), zk.WithLogger(quiet{}), zk.WithLogInfo(false),
 		zk.WithMaxBufferSize(smallZnodes), zk.WithMaxConnBufferSize(sendBuffer), zk.WithEventCallback(s.heard))
 	if err != nil {

@@ -26,10 +26,10 @@ type Shutdown struct {
 // Kafka: KafkaServer.shutdown, controlledShutdown.
 func (b *Broker) Stop(ctx context.Context) (Shutdown, error) {
 	var out Shutdown
-	var r *run
+	var r *process
 	b.c.do(func() {
-		if b.run != nil && b.run.up && !b.run.stopping {
-			r = b.run
+		if b.process != nil && b.process.up && !b.process.stopping {
+			r = b.process
 			r.stopping = true
 			r.replicas.ShutDown()
 		}
@@ -63,8 +63,8 @@ func (b *Broker) Stop(ctx context.Context) (Shutdown, error) {
 }
 
 // controlledShutdown asks until the controller agrees or the attempts are used up.
-func (r *run) controlledShutdown(ctx context.Context) (out Shutdown) {
-	for out.Attempts < r.b.set.ControlledShutdownRetries {
+func (r *process) controlledShutdown(ctx context.Context) (out Shutdown) {
+	for out.Attempts < r.broker.set.ControlledShutdownRetries {
 		if out.Attempts > 0 && !r.pause(ctx) {
 			return out
 		}
@@ -74,16 +74,16 @@ func (r *run) controlledShutdown(ctx context.Context) (out Shutdown) {
 			return out
 		}
 		if out.Err == nil {
-			out.Err = fmt.Errorf("broker %d still leads %s", r.b.id, model.Plural(len(out.Remaining), "partition"))
+			out.Err = fmt.Errorf("broker %d still leads %s", r.broker.id, model.Plural(len(out.Remaining), "partition"))
 		}
 	}
 	return out
 }
 
 // pause waits for the retry backoff; false when the context or the process ends.
-func (r *run) pause(ctx context.Context) bool {
+func (r *process) pause(ctx context.Context) bool {
 	rung := make(chan struct{})
-	stop := r.b.c.clock.AfterFunc(r.b.set.ControlledShutdownBackoff, func() { close(rung) })
+	stop := r.broker.c.clock.AfterFunc(r.broker.set.ControlledShutdownBackoff, func() { close(rung) })
 	defer stop()
 	select {
 	case <-rung:
@@ -95,7 +95,7 @@ func (r *run) pause(ctx context.Context) bool {
 }
 
 // askToStop is one attempt, over a connection of its own.
-func (r *run) askToStop(ctx context.Context) ([]model.TopicPartition, error) {
+func (r *process) askToStop(ctx context.Context) ([]model.TopicPartition, error) {
 	to, err := r.findController()
 	if err != nil {
 		return nil, err
@@ -108,11 +108,11 @@ func (r *run) askToStop(ctx context.Context) ([]model.TopicPartition, error) {
 	stop := context.AfterFunc(ctx, func() { l.conn.Close() })
 	defer stop()
 	req := kmsg.NewPtrControlledShutdownRequest()
-	req.Version = shutdownVersion(r.b.set.InterBrokerProtocol)
-	req.BrokerID = r.b.id
-	r.b.c.withLock(func() { req.BrokerEpoch = r.replicas.brokerEpoch })
+	req.Version = shutdownVersion(r.broker.set.InterBrokerProtocol)
+	req.BrokerID = r.broker.id
+	r.broker.c.withLock(func() { req.BrokerEpoch = r.replicas.brokerEpoch })
 	r.note(Event{Kind: Sent, Request: req})
-	resp, err := l.call(req, r.b.set.ControllerSocketTimeout)
+	resp, err := l.call(req, r.broker.set.ControllerSocketTimeout)
 	r.note(Event{Kind: Returned, Request: req, Response: resp, Err: err})
 	if err != nil {
 		return nil, fmt.Errorf("ControlledShutdown to %s: %w", to, err)
@@ -143,8 +143,8 @@ func shutdownVersion(v model.InterBrokerProtocol) int16 {
 
 // findController looks into the metadata cache; releases before 3.0 look into
 // ZooKeeper, where a controller that is no broker is not found.
-func (r *run) findController() (model.Endpoint, error) {
-	if r.b.set.Release.AtLeast(model.IBP_3_0_IV0) {
+func (r *process) findController() (model.Endpoint, error) {
+	if r.broker.set.Release.AtLeast(model.IBP_3_0_IV0) {
 		if e, ok := r.controller(); ok {
 			return e, nil
 		}
@@ -167,9 +167,9 @@ func (r *run) findController() (model.Endpoint, error) {
 	if err != nil {
 		return model.Endpoint{}, err
 	}
-	e, ok := reg.Endpoint(r.b.set.Listener)
+	e, ok := reg.Endpoint(r.broker.set.Listener)
 	if !ok {
-		return e, fmt.Errorf("%s has no listener %s: %q", path, r.b.set.Listener, data)
+		return e, fmt.Errorf("%s has no listener %s: %q", path, r.broker.set.Listener, data)
 	}
 	return e, nil
 }

@@ -64,11 +64,11 @@ func (s Snapshot) Find(tp model.TopicPartition) (Hosted, bool) {
 
 func (b *Broker) snapshot() Snapshot {
 	s := Snapshot{ID: b.id, Port: b.port, Epoch: unknownBrokerEpoch, Controller: model.NoLeader, Dirs: b.disk.Dirs()}
-	if b.run == nil {
+	if b.process == nil {
 		return s
 	}
-	r := b.run.replicas
-	s.Up, s.Stopping = b.run.up, b.run.stopping
+	r := b.process.replicas
+	s.Up, s.Stopping = b.process.up, b.process.stopping
 	s.Epoch, s.ControllerEpoch, s.Controller = r.brokerEpoch, r.controllerEpoch, r.cache.controller
 	s.Alive = slices.Sorted(maps.Keys(r.cache.brokers))
 	for _, c := range r.Cached() {

@@ -24,7 +24,7 @@ func (b *Broker) Status() (s Status) {
 
 func (b *Broker) status() Status {
 	s := Status{ID: b.id, Behavior: b.behavior, Lost: b.disk.lost, Repaired: slices.ContainsFunc(b.disk.dirs, func(dir *logDir) bool { return dir.repaired })}
-	if r := b.run; r != nil && r.session != nil {
+	if r := b.process; r != nil && r.session != nil {
 		s.Up, s.Session = r.up, r.session.conn.SessionID()
 	}
 	return s
@@ -59,8 +59,8 @@ func (b *Broker) ChangesISR() (changes bool) {
 		if !b.works() {
 			return
 		}
-		changes = len(b.run.replicas.unsent) > 0
-		for _, p := range b.run.replicas.parts {
+		changes = len(b.process.replicas.unsent) > 0
+		for _, p := range b.process.replicas.parts {
 			changes = changes || p.pending == nil && slices.ContainsFunc(p.followers, func(f *follower) bool {
 				return !f.caughtUp && (slices.Contains(p.isr, f.id) || f.fetching && !f.throttled)
 			})
