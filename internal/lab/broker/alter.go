@@ -15,7 +15,7 @@ func (r *process) sendProposals() {
 			return
 		}
 		var epoch int64
-		r.broker.c.withLock(func() { epoch = r.replicas.brokerEpoch })
+		r.broker.cluster.withLock(func() { epoch = r.replicas.brokerEpoch })
 		req, resp, err := r.ask(func(controllerMax int16) kmsg.Request {
 			if req := r.broker.alterPartition(batch, epoch, controllerMax); req != nil {
 				return req
@@ -27,7 +27,7 @@ func (r *process) sendProposals() {
 		}
 		again := req == nil // the controller knows no AlterPartition
 		if !again {
-			r.broker.c.do(func() {
+			r.broker.cluster.do(func() {
 				if r.alive() {
 					again = r.takeAlterPartition(batch, req.(*kmsg.AlterPartitionRequest), resp.(*kmsg.AlterPartitionResponse))
 				}
@@ -44,12 +44,12 @@ func (r *process) sendProposals() {
 // them and one for each topic. Nil when there is no common version.
 // Kafka: DefaultAlterPartitionManager.buildRequest.
 func (b *Broker) alterPartition(batch []*Proposal, epoch int64, controllerMax int16) *kmsg.AlterPartitionRequest {
-	version, ok := maxVersion(b.set.Release, keyAlterPartition)
+	version, ok := maxVersion(b.settings.Release, keyAlterPartition)
 	if !ok || controllerMax < 0 {
 		return nil
 	}
 	version = min(version, controllerMax)
-	ids := b.set.InterBrokerProtocol.TopicIDs()
+	ids := b.settings.InterBrokerProtocol.TopicIDs()
 	for _, x := range batch {
 		ids = ids && !x.TopicID.IsZero()
 	}
@@ -72,7 +72,7 @@ func (b *Broker) alterPartition(batch []*Proposal, epoch int64, controllerMax in
 			m.BrokerID, m.BrokerEpoch = id, unknownBrokerEpoch
 			p.NewEpochISR = append(p.NewEpochISR, m)
 		}
-		if b.set.InterBrokerProtocol.LeaderRecovery() {
+		if b.settings.InterBrokerProtocol.LeaderRecovery() {
 			p.LeaderRecoveryState = int8(x.To.Recovery)
 		}
 		last := &req.Topics[len(req.Topics)-1]
@@ -108,7 +108,7 @@ func (r *process) takeAlterPartition(batch []*Proposal, req *kmsg.AlterPartition
 	}
 	pause, rolledBack := r.replicas.Decided(batch, got)
 	for _, tp := range rolledBack {
-		r.later(r.broker.set.FetchInterval, func() { r.replicas.Touch(tp) })
+		r.later(r.broker.settings.FetchInterval, func() { r.replicas.Touch(tp) })
 	}
 	return pause
 }

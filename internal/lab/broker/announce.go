@@ -63,14 +63,14 @@ func (r *process) writeProposals() {
 		if r.ctx.Err() != nil {
 			return
 		}
-		r.broker.c.do(func() {
+		r.broker.cluster.do(func() {
 			if !r.alive() {
 				return
 			}
 			r.broker.note(Event{Kind: ISRWritten, Partition: x.TopicPartition, Err: err})
 			r.replicas.Written(x, version, err == nil)
-			if err == nil && r.isr.Add(x.TopicPartition, r.broker.c.clock.Now()) {
-				r.later(r.broker.set.ISRCheck, r.checkAnnouncement)
+			if err == nil && r.isr.Add(x.TopicPartition, r.broker.cluster.clock.Now()) {
+				r.later(r.broker.settings.ISRCheck, r.checkAnnouncement)
 			}
 		})
 		if batch = batch[1:]; len(batch) == 0 {
@@ -81,7 +81,7 @@ func (r *process) writeProposals() {
 
 // nextProposals takes all that wait. If there are none, the sending ends.
 func (r *process) nextProposals() (batch []*Proposal) {
-	r.broker.c.do(func() {
+	r.broker.cluster.do(func() {
 		if r.alive() {
 			batch = r.replicas.Proposals()
 		}
@@ -129,12 +129,12 @@ func (r *process) ownWrite(path string, want model.LeaderIsrAndControllerEpoch) 
 // checkAnnouncement notifies the controller of the batched ISR changes if they are due, or
 // schedules another check.
 func (r *process) checkAnnouncement() {
-	tps := r.isr.Due(r.broker.c.clock.Now(), r.broker.set.ISRLinger, r.broker.set.ISRMaxDelay)
+	tps := r.isr.Due(r.broker.cluster.clock.Now(), r.broker.settings.ISRLinger, r.broker.settings.ISRMaxDelay)
 	if tps == nil {
-		r.later(r.broker.set.ISRCheck, r.checkAnnouncement)
+		r.later(r.broker.settings.ISRCheck, r.checkAnnouncement)
 		return
 	}
-	r.broker.c.spawn(func() { r.create(ISRAnnounced, model.IsrChangePath(""), model.EncodeIsrChange(tps)) })
+	r.broker.cluster.spawn(func() { r.create(ISRAnnounced, model.IsrChangePath(""), model.EncodeIsrChange(tps)) })
 }
 
 // announceDir tells the controller that a log directory has failed.

@@ -12,7 +12,7 @@ import (
 // answer carries out any request that the broker serves. It has come in on that listener.
 func (b *Broker) answer(req kmsg.Request, shared *metadataUpdate, listener string) kmsg.Response {
 	r := b.process.replicas
-	if resp := r.handle(b.c.clock.Now(), req, shared); resp != nil {
+	if resp := r.handle(b.cluster.clock.Now(), req, shared); resp != nil {
 		return resp
 	}
 	if b.behavior.Mode == model.Denying {
@@ -24,7 +24,7 @@ func (b *Broker) answer(req kmsg.Request, shared *metadataUpdate, listener strin
 	case *kmsg.ApiVersionsRequest:
 		return b.apiVersions(req)
 	case *kmsg.MetadataRequest:
-		return r.cache.answer(req, b.c.clusterID(), listener)
+		return r.cache.answer(req, b.cluster.clusterID(), listener)
 	case *kmsg.ListOffsetsRequest:
 		return r.listOffsets(req)
 	case *kmsg.ListGroupsRequest:
@@ -34,7 +34,7 @@ func (b *Broker) answer(req kmsg.Request, shared *metadataUpdate, listener strin
 	case *kmsg.DescribeConfigsRequest:
 		return b.describeConfigs(req)
 	case *kmsg.DescribeClusterRequest:
-		return r.cache.describe(req, b.c.clusterID(), listener)
+		return r.cache.describe(req, b.cluster.clusterID(), listener)
 	}
 	return r.notController(req)
 }
@@ -43,7 +43,7 @@ func (b *Broker) answer(req kmsg.Request, shared *metadataUpdate, listener strin
 func (b *Broker) apiVersions(req *kmsg.ApiVersionsRequest) kmsg.Response {
 	resp := req.ResponseKind().(*kmsg.ApiVersionsResponse)
 	for _, key := range slices.Sorted(maps.Keys(served)) {
-		if v, ok := maxVersion(b.set.Release, key); ok {
+		if v, ok := maxVersion(b.settings.Release, key); ok {
 			k := kmsg.NewApiVersionsResponseApiKey()
 			k.ApiKey, k.MaxVersion = key, v
 			resp.ApiKeys = append(resp.ApiKeys, k)

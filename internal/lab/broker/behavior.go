@@ -20,16 +20,16 @@ type Behavior struct {
 
 // Behavior returns the value last passed to SetBehavior.
 func (b *Broker) Behavior() (x Behavior) {
-	b.c.withLock(func() { x = b.behavior })
+	b.cluster.withLock(func() { x = b.behavior })
 	return x
 }
 
 // SetBehavior replaces the broker's behaviour. The new value persists across restarts.
 func (b *Broker) SetBehavior(x Behavior) {
-	b.c.do(func() {
+	b.cluster.do(func() {
 		moved := (x.Mode == model.Misadvertised) != (b.behavior.Mode == model.Misadvertised)
 		if b.behavior = x; moved && b.process != nil {
-			b.c.spawn(b.process.readvertise)
+			b.cluster.spawn(b.process.readvertise)
 		}
 		b.behaviorChanged()
 	})
@@ -38,7 +38,7 @@ func (b *Broker) SetBehavior(x Behavior) {
 // CutFromLeader stops the broker from fetching from the given leader, or lets it fetch again if cut
 // is false. The setting persists across restarts.
 func (b *Broker) CutFromLeader(leader int32, cut bool) {
-	b.c.do(func() {
+	b.cluster.do(func() {
 		b.cutFrom[leader] = cut
 		b.behaviorChanged()
 	})

@@ -16,9 +16,9 @@ import (
 // A Broker is a simulated Kafka broker. Its settings and disk persist across restarts, while its
 // in-memory state lasts only as long as it is running.
 type Broker struct {
-	c   *Cluster
-	id  int32
-	set Settings
+	cluster  *Cluster
+	id       int32
+	settings Settings
 
 	// Under the cluster's lock.
 	port       int32
@@ -68,21 +68,21 @@ func (b *Broker) works() bool {
 //
 // Kafka: KafkaServer.startup.
 func (b *Broker) Start(ctx context.Context) error {
-	r := &process{broker: b, isr: NewAnnouncements(b.c.clock.Now()), conns: map[*serverConn]struct{}{}, outgoing: map[net.Conn]struct{}{}, lagCheck: Lags{}}
+	r := &process{broker: b, isr: NewAnnouncements(b.cluster.clock.Now()), conns: map[*serverConn]struct{}{}, outgoing: map[net.Conn]struct{}{}, lagCheck: Lags{}}
 	r.ctx, r.cancel = context.WithCancel(context.Background())
 	first := make(chan error, 1)
 	var err error
-	b.c.do(func() {
+	b.cluster.do(func() {
 		switch {
-		case b.c.closed:
+		case b.cluster.closed:
 			err = errors.New("cluster is closed")
 		case b.process != nil:
 			err = errors.New("it is already up")
 		default:
 			b.process = r
-			b.disk.Mount(b.c.clock.Now())
-			r.replicas = NewReplicas(b.id, b.disk, b.set.FileDeleteDelay)
-			r.replicas.cache.pool = b.c.metadata
+			b.disk.Mount(b.cluster.clock.Now())
+			r.replicas = NewReplicas(b.id, b.disk, b.settings.FileDeleteDelay)
+			r.replicas.cache.pool = b.cluster.metadata
 			err = r.listen()
 		}
 		if err == nil {
@@ -90,7 +90,7 @@ func (b *Broker) Start(ctx context.Context) error {
 		}
 		switch {
 		case err == nil:
-			b.c.spawn(func() { r.keepRegistered(first) })
+			b.cluster.spawn(func() { r.keepRegistered(first) })
 		case r.alive():
 			r.end()
 		default:
@@ -107,7 +107,7 @@ func (b *Broker) Start(ctx context.Context) error {
 	case <-r.ctx.Done():
 		err = errors.New("it was killed before it was up")
 	}
-	b.c.do(func() {
+	b.cluster.do(func() {
 		if err == nil && !r.alive() {
 			err = errors.New("it was killed before it was up")
 		}
@@ -120,7 +120,7 @@ func (b *Broker) Start(ctx context.Context) error {
 		r.up = true
 		b.note(Event{Kind: Started})
 		for name, l := range r.listeners {
-			b.c.spawn(func() { r.accept(name, l) })
+			b.cluster.spawn(func() { r.accept(name, l) })
 		}
 	})
 	if err != nil {
@@ -133,16 +133,16 @@ func (b *Broker) Start(ctx context.Context) error {
 func (r *process) listen() error {
 	b := r.broker
 	r.listeners = map[string]net.Listener{}
-	err := r.bind(b.set.Listener, &b.port, b.set.Port != 0)
-	if err == nil && b.set.ClientListener != "" {
-		err = r.bind(b.set.ClientListener, &b.clientPort, false)
+	err := r.bind(b.settings.Listener, &b.port, b.settings.Port != 0)
+	if err == nil && b.settings.ClientListener != "" {
+		err = r.bind(b.settings.ClientListener, &b.clientPort, false)
 	}
 	return err
 }
 
 // bind takes the port that a listener had before. If that is in use and not fixed, it takes any.
 func (r *process) bind(name string, port *int32, fixed bool) error {
-	host := r.broker.set.Host
+	host := r.broker.settings.Host
 	l, err := net.Listen("tcp", fmt.Sprintf("%s:%d", host, *port))
 	if err != nil && !fixed && *port != 0 {
 		l, err = net.Listen("tcp", host+":0")
@@ -158,7 +158,7 @@ func (r *process) bind(name string, port *int32, fixed bool) error {
 // Kill stops the broker abruptly, like kill -9. Its sockets close and its in-memory state is lost,
 // but its disk is kept and its ZooKeeper session lasts until the server expires it. Kill does
 // nothing if the broker is already down.
-func (b *Broker) Kill() { b.c.do(func() { b.die(Killed, nil) }) }
+func (b *Broker) Kill() { b.cluster.do(func() { b.die(Killed, nil) }) }
 
 // die ends the current run. The lock is held.
 func (b *Broker) die(kind Kind, why error) {
@@ -186,23 +186,23 @@ func (r *process) end() {
 		c.Close()
 	}
 	if s := r.session; s != nil {
-		b.c.spawn(s.drop)
+		b.cluster.spawn(s.drop)
 	}
-	if !b.c.closed {
+	if !b.cluster.closed {
 		r.touchAll()
 	}
 }
 
 // touchAll has all partitions of the broker reviewed. The lock is held.
 func (r *process) touchAll() {
-	r.broker.c.touched = slices.AppendSeq(r.broker.c.touched, maps.Keys(r.replicas.parts))
+	r.broker.cluster.touched = slices.AppendSeq(r.broker.cluster.touched, maps.Keys(r.replicas.parts))
 }
 
 // Address returns the endpoint that the broker listens on, and whether the broker is up.
 func (b *Broker) Address() (model.Endpoint, bool) {
 	var port int32
 	up := false
-	b.c.withLock(func() { port, up = b.port, b.process != nil && b.process.up })
+	b.cluster.withLock(func() { port, up = b.port, b.process != nil && b.process.up })
 	return b.endpoint(port), up
 }
 
@@ -210,14 +210,14 @@ func (b *Broker) Address() (model.Endpoint, bool) {
 // broker is up. The endpoint may differ from the advertised one.
 func (b *Broker) ClientAddress() (model.Endpoint, bool) {
 	e, up := b.Address()
-	if b.set.ClientListener != "" {
-		b.c.withLock(func() { e.Listener, e.Port = b.set.ClientListener, b.clientPort })
+	if b.settings.ClientListener != "" {
+		b.cluster.withLock(func() { e.Listener, e.Port = b.settings.ClientListener, b.clientPort })
 	}
 	return e, up
 }
 
 func (b *Broker) endpoint(port int32) model.Endpoint {
-	return model.Endpoint{Listener: b.set.Listener, Protocol: "PLAINTEXT", Host: b.set.Host, Port: port}
+	return model.Endpoint{Listener: b.settings.Listener, Protocol: "PLAINTEXT", Host: b.settings.Host, Port: port}
 }
 
 // SessionID returns the broker's ZooKeeper session ID, or 0 if it has no session.
@@ -226,7 +226,7 @@ func (b *Broker) SessionID() int64 { return b.Status().Session }
 // later does f after a time, if the process then still lives. The lock is held
 // now, and when f runs.
 func (r *process) later(d time.Duration, f func()) {
-	c := r.broker.c
+	c := r.broker.cluster
 	c.agenda.add(c.clock.Now().Add(d), func() {
 		if r.alive() {
 			f()
@@ -237,7 +237,7 @@ func (r *process) later(d time.Duration, f func()) {
 // sleep waits on the cluster's clock; false when the process has ended.
 func (r *process) sleep(d time.Duration) bool {
 	rung := make(chan struct{})
-	stop := r.broker.c.clock.AfterFunc(d, func() { close(rung) })
+	stop := r.broker.cluster.clock.AfterFunc(d, func() { close(rung) })
 	select {
 	case <-rung:
 		return true
@@ -294,15 +294,15 @@ func (r *process) thaw() {
 // purging deleted logs. The lock is held.
 func (r *process) settle() {
 	for _, due := range r.replicas.purgeDue {
-		r.broker.c.agenda.add(due, func() { r.broker.disk.purge(r.broker.c.clock.Now()) })
+		r.broker.cluster.agenda.add(due, func() { r.broker.disk.purge(r.broker.cluster.clock.Now()) })
 	}
 	r.replicas.purgeDue = nil
 	if len(r.replicas.unsent) > 0 && !r.sending && r.broker.works() {
 		r.sending = true
-		if r.broker.set.InterBrokerProtocol.AlterPartition() {
-			r.broker.c.spawn(r.sendProposals)
+		if r.broker.settings.InterBrokerProtocol.AlterPartition() {
+			r.broker.cluster.spawn(r.sendProposals)
 		} else {
-			r.broker.c.spawn(r.writeProposals)
+			r.broker.cluster.spawn(r.writeProposals)
 		}
 	}
 }
@@ -314,7 +314,7 @@ func (r *process) settle() {
 // Kafka: ReplicaManager.handleLogDirFailure.
 func (b *Broker) FailLogDir(path string) error {
 	var err error
-	b.c.do(func() {
+	b.cluster.do(func() {
 		r := b.process
 		if r == nil || !r.up {
 			err = fmt.Errorf("broker %d is down", b.id)
@@ -330,7 +330,7 @@ func (b *Broker) FailLogDir(path string) error {
 			b.die(Killed, fmt.Errorf("all log directories of broker %d have failed", b.id))
 			return
 		}
-		b.c.spawn(r.announceDir)
+		b.cluster.spawn(r.announceDir)
 	})
 	return err
 }
@@ -338,14 +338,14 @@ func (b *Broker) FailLogDir(path string) error {
 // RepairLogDir repairs a failed log directory. The repair takes effect the next time the broker starts.
 func (b *Broker) RepairLogDir(path string) error {
 	var err error
-	b.c.do(func() { err = b.disk.Repair(path) })
+	b.cluster.do(func() { err = b.disk.Repair(path) })
 	return err
 }
 
 // EraseLogDir deletes all the logs in a log directory. It returns an error unless the directory has
 // failed or the broker is down.
 func (b *Broker) EraseLogDir(path string) (err error) {
-	b.c.do(func() {
+	b.cluster.do(func() {
 		switch i := slices.Index(b.disk.paths(), path); {
 		case i < 0:
 			err = fmt.Errorf("no log directory %s; there are %v", path, b.disk.paths())

@@ -14,7 +14,7 @@ import (
 //
 // Kafka: Partition.appendRecordsToLeader.
 func (b *Broker) Write(tp model.TopicPartition, n, size int64) (written Range, err error) {
-	b.c.do(func() {
+	b.cluster.do(func() {
 		var p *partition
 		if p, err = b.leading(tp); err != nil {
 			return
@@ -32,7 +32,7 @@ func (b *Broker) Write(tp model.TopicPartition, n, size int64) (written Range, e
 // Read returns the records that a consumer would get from the broker, which are those below the
 // high watermark. It returns an error if the broker isn't the partition's leader.
 func (b *Broker) Read(tp model.TopicPartition) (read []Range, err error) {
-	b.c.withLock(func() {
+	b.cluster.withLock(func() {
 		var p *partition
 		if p, err = b.leading(tp); err == nil {
 			read = p.log.records.upTo(p.log.watermark).ranges()
@@ -44,7 +44,7 @@ func (b *Broker) Read(tp model.TopicPartition) (read []Range, err error) {
 // Stored returns the records of tp that are on the broker's disk, including any in failed log
 // directories. It works even if the broker is down.
 func (b *Broker) Stored(tp model.TopicPartition) (stored []Range) {
-	b.c.withLock(func() {
+	b.cluster.withLock(func() {
 		for _, dir := range b.disk.dirs {
 			if l := dir.logs[tp]; l != nil {
 				stored = append(stored, l.records.ranges()...)
@@ -76,7 +76,7 @@ func (b *Broker) checkMinISR(p *partition) error {
 func (b *Broker) append(p *partition, n, size int64) Range {
 	start := p.log.records.end().offset
 	p.log.records = p.log.records.with(p.leaderEpoch, n, size, time.Now().UnixMilli())
-	b.c.written[p.tp] = true
-	b.c.replicate(b, p)
+	b.cluster.written[p.tp] = true
+	b.cluster.replicate(b, p)
 	return Range{p.leaderEpoch, start, start + n}
 }

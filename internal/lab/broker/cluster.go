@@ -96,7 +96,7 @@ func (c *Cluster) Add(id int32, s Settings) (*Broker, error) {
 	if id < 0 {
 		return nil, fmt.Errorf("broker id %d is negative", id)
 	}
-	b := &Broker{c: c, id: id, set: s, port: s.Port, cutFrom: map[int32]bool{},
+	b := &Broker{cluster: c, id: id, settings: s, port: s.Port, cutFrom: map[int32]bool{},
 		disk: NewDisk(fmt.Sprintf("/lab/broker-%d", id), s.LogDirs)}
 	b.disk.fill(s.Logs, s.LostLogs)
 	c.do(func() {
@@ -257,7 +257,7 @@ func (c *Cluster) review(tp model.TopicPartition) {
 		}
 		p := l.process.replicas.leads(tp)
 		c.markThrottled(l, p)
-		c.replication.Review(l.process.replicas, l.process.lagCheck, l.set.ReplicaLagTime, tp, func(d time.Duration, f func()) {
+		c.replication.Review(l.process.replicas, l.process.lagCheck, l.settings.ReplicaLagTime, tp, func(d time.Duration, f func()) {
 			l.process.later(d, func() {
 				if !l.works() {
 					l.process.overdue = append(l.process.overdue, f)
@@ -282,7 +282,7 @@ func (c *Cluster) fetches(id int32, tp model.TopicPartition, leader, epoch int32
 // catchUp draws how long that broker takes to catch up with a leader.
 func (c *Cluster) catchUp(id int32) time.Duration {
 	b := c.brokers[id]
-	return b.set.CatchUp + c.jitter(b.set.CatchUpJitter)
+	return b.settings.CatchUp + c.jitter(b.settings.CatchUpJitter)
 }
 
 func (c *Cluster) jitter(upTo time.Duration) time.Duration {

@@ -33,7 +33,7 @@ func (c *Cluster) Produce(tp model.TopicPartition, n, size int64) (leader int32,
 func (b *Broker) Preload(tp model.TopicPartition, n int64) {
 	const firstLeaderEpoch = 0
 
-	b.c.withLock(func() {
+	b.cluster.withLock(func() {
 		l := b.disk.create(tp, model.Uuid{})
 		if l == nil {
 			return
@@ -41,7 +41,7 @@ func (b *Broker) Preload(tp model.TopicPartition, n int64) {
 
 		l.records = l.records.with(firstLeaderEpoch, n, model.DefaultRecordSize, time.Now().UnixMilli())
 		l.watermark = n
-		b.c.written[tp] = true
+		b.cluster.written[tp] = true
 	})
 }
 
@@ -67,7 +67,7 @@ func (c *Cluster) Writable(tp model.TopicPartition) (err error) {
 // LogEnd returns the broker's log end offset for tp. found is false if no working log directory
 // contains the log. LogEnd works even if the broker is down.
 func (b *Broker) LogEnd(tp model.TopicPartition) (end int64, found bool) {
-	b.c.withLock(func() {
+	b.cluster.withLock(func() {
 		if l := b.disk.find(tp); l != nil {
 			end, found = l.records.end().offset, true
 		}
@@ -121,7 +121,7 @@ func (c *Cluster) replicate(leader *Broker, p *partition) {
 			l.watermark = min(l.watermark, has)
 			if has < own.end().offset && !f.copying {
 				f.copying = true
-				leader.process.later(leader.set.FetchInterval, func() { c.copyStep(leader, p, id, f) })
+				leader.process.later(leader.settings.FetchInterval, func() { c.copyStep(leader, p, id, f) })
 			}
 		}
 		if slices.Contains(p.isr, id) || p.pending != nil && slices.Contains(p.pending.To.ISR, id) { // Kafka: PartitionState.maximalIsr
@@ -151,7 +151,7 @@ func (c *Cluster) copyStep(leader *Broker, p *partition, id int32, f *follower) 
 	if leader.process.replicas.leads(p.tp) != p || p.followers.find(id) != f || !f.fetching || l == nil || !leader.works() {
 		return
 	}
-	now, interval := c.clock.Now(), leader.set.FetchInterval
+	now, interval := c.clock.Now(), leader.settings.FetchInterval
 	has, all := l.records.end(), p.log.records.end()
 	left := max(f.since.Add(f.behind).Sub(now), 0)
 	share := float64(interval) / float64(interval+left)

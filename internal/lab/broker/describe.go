@@ -176,6 +176,6 @@ func describeSetting(name string, s setting) kmsg.DescribeConfigsResponseResourc
 
 // namesIn lists the settings in a config znode.
 func (b *Broker) namesIn(path string) []string {
-	config, _ := model.DecodeConfig(path, b.c.cfg.Znode(path))
+	config, _ := model.DecodeConfig(path, b.cluster.cfg.Znode(path))
 	return slices.Collect(maps.Keys(config))
 }

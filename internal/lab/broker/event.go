@@ -49,8 +49,8 @@ type Event struct {
 
 // note hands an event to the observer. The lock is held.
 func (b *Broker) note(e Event) {
-	e.At, e.Broker = b.c.clock.Now(), b.id
-	if b.c.cfg.Observe != nil {
-		b.c.events = append(b.c.events, e)
+	e.At, e.Broker = b.cluster.clock.Now(), b.id
+	if b.cluster.cfg.Observe != nil {
+		b.cluster.events = append(b.cluster.events, e)
 	}
 }

@@ -211,7 +211,7 @@ func TestAlterPartitionVersions(t *testing.T) {
 		{model.LatestIBP, model.IBP_3_9_IV0, 0, idA, 0},
 		{model.LatestIBP, model.IBP_3_9_IV0, -1, idA, -1},
 	} {
-		b := &Broker{id: 1, set: Settings{InterBrokerProtocol: c.ibp, Release: c.release}}
+		b := &Broker{id: 1, settings: Settings{InterBrokerProtocol: c.ibp, Release: c.release}}
 		x := *p.pending
 		x.TopicID = c.id
 		req := b.alterPartition([]*Proposal{&x}, 100, c.controllerMax)

@@ -34,7 +34,7 @@ const (
 // cut off from the controller.
 func (r *process) connect(to model.Endpoint) (*link, error) {
 	cut := false
-	r.broker.c.withLock(func() { cut = r.broker.behavior.ControllerCut })
+	r.broker.cluster.withLock(func() { cut = r.broker.behavior.ControllerCut })
 	if cut {
 		return nil, r.cutOff()
 	}
@@ -43,8 +43,8 @@ func (r *process) connect(to model.Endpoint) (*link, error) {
 	if err != nil {
 		return nil, err
 	}
-	conn = r.broker.c.clock.Conn(conn)
-	r.broker.c.do(func() {
+	conn = r.broker.cluster.clock.Conn(conn)
+	r.broker.cluster.do(func() {
 		if !r.alive() || r.broker.behavior.ControllerCut {
 			conn.Close()
 			err = r.cutOff()
@@ -64,7 +64,7 @@ func (r *process) cutOff() error {
 
 func (r *process) disconnect(l *link) {
 	l.conn.Close()
-	r.broker.c.do(func() { delete(r.outgoing, l.conn) })
+	r.broker.cluster.do(func() { delete(r.outgoing, l.conn) })
 }
 
 // exchange sends a request and waits for the frame of its response; a timeout of
@@ -128,9 +128,9 @@ func (l *link) negotiate() error {
 // controller is the controller's endpoint by the metadata cache.
 // Kafka: MetadataCacheControllerNodeProvider.
 func (r *process) controller() (e model.Endpoint, ok bool) {
-	r.broker.c.withLock(func() {
+	r.broker.cluster.withLock(func() {
 		m := r.replicas.cache
-		e, ok = m.endpoint(m.controller, r.broker.set.Listener)
+		e, ok = m.endpoint(m.controller, r.broker.settings.Listener)
 	})
 	return e, ok
 }

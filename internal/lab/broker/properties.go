@@ -34,15 +34,15 @@ func (c *Cluster) SetProperties(values map[string]string) {
 // properties is the broker's server.properties.
 func (b *Broker) properties() map[string]string {
 	all := map[string]string{}
-	maps.Copy(all, b.c.properties)
+	maps.Copy(all, b.cluster.properties)
 	maps.Copy(all, map[string]string{
 		"broker.id":                     strconv.Itoa(int(b.id)),
 		"log.dirs":                      strings.Join(b.disk.paths(), ","),
-		"inter.broker.listener.name":    b.set.Listener,
-		"inter.broker.protocol.version": b.set.InterBrokerProtocol.String(),
-		"replica.lag.time.max.ms":       strconv.FormatInt(b.set.ReplicaLagTime.Milliseconds(), 10),
-		"zookeeper.session.timeout.ms":  strconv.FormatInt(b.set.SessionTimeout.Milliseconds(), 10),
-		"controlled.shutdown.enable":    strconv.FormatBool(!b.set.NoControlledShutdown),
+		"inter.broker.listener.name":    b.settings.Listener,
+		"inter.broker.protocol.version": b.settings.InterBrokerProtocol.String(),
+		"replica.lag.time.max.ms":       strconv.FormatInt(b.settings.ReplicaLagTime.Milliseconds(), 10),
+		"zookeeper.session.timeout.ms":  strconv.FormatInt(b.settings.SessionTimeout.Milliseconds(), 10),
+		"controlled.shutdown.enable":    strconv.FormatBool(!b.settings.NoControlledShutdown),
 		"auto.create.topics.enable":     "false",
 	})
 	return all
@@ -57,7 +57,7 @@ type setting struct {
 // setting finds the value that counts for a topic, or without one for the broker.
 // Kafka: DynamicBrokerConfig, LogConfig.fromProps.
 func (b *Broker) setting(name, topic string) setting {
-	switch value, path := model.FindSetting(name, topic, b.id, b.c.cfg.Znode); path {
+	switch value, path := model.FindSetting(name, topic, b.id, b.cluster.cfg.Znode); path {
 	case "":
 	case model.BrokerConfigPath(b.id):
 		return setting{value, kmsg.ConfigSourceDynamicBrokerConfig}

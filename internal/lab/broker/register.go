@@ -43,7 +43,7 @@ func (r *process) keepRegistered(first chan<- error) {
 			continue // the client connects again, and says so
 		case err == nil:
 			previous = id
-			r.broker.c.do(func() {
+			r.broker.cluster.do(func() {
 				if r.alive() {
 					r.replicas.Registered(epoch)
 					r.broker.note(Event{Kind: Registered, Epoch: epoch})
@@ -62,7 +62,7 @@ func (r *process) keepRegistered(first chan<- error) {
 
 // note reports an event if the process still lives.
 func (r *process) note(e Event) {
-	r.broker.c.do(func() {
+	r.broker.cluster.do(func() {
 		if r.alive() {
 			r.broker.note(e)
 		}
@@ -108,7 +108,7 @@ func (r *process) register(session, previous int64) (int64, error) {
 			}
 		default:
 			err := fmt.Errorf("create %s: it %w, 0x%x", path, errRegistered, stat.EphemeralOwner)
-			if previous != 0 || !r.broker.set.AwaitOldRegistration {
+			if previous != 0 || !r.broker.settings.AwaitOldRegistration {
 				return 0, err
 			}
 			r.note(Event{Kind: RegistrationFailed, Err: err})
@@ -130,14 +130,14 @@ func (r *process) readvertise() {
 }
 
 // path puts a path below the chroot.
-func (r *process) path(p string) string { return model.JoinChroot(r.broker.c.cfg.Chroot, p) }
+func (r *process) path(p string) string { return model.JoinChroot(r.broker.cluster.cfg.Chroot, p) }
 
 // prepare makes the persistent znodes and the cluster id, if that was not done
 // yet; they are gone when ZooKeeper was started anew.
 // Kafka: KafkaZkClient.createTopLevelPaths, createOrGetClusterId.
 func (r *process) prepare() error {
 	known := false
-	r.broker.c.withLock(func() { known = r.broker.c.id != "" })
+	r.broker.cluster.withLock(func() { known = r.broker.cluster.id != "" })
 	if known {
 		ok, _, err := r.session.conn.Exists(r.path(model.BrokerIDsPath))
 		if err != nil {
@@ -156,7 +156,7 @@ func (r *process) prepare() error {
 	if err != nil {
 		return err
 	}
-	r.broker.c.do(func() { r.broker.c.id = id })
+	r.broker.cluster.do(func() { r.broker.cluster.id = id })
 	return nil
 }
 
@@ -178,7 +178,7 @@ func (r *process) makePath(path string, data []byte) error {
 
 func (r *process) clusterID() (string, error) {
 	path := r.path(model.ClusterIDPath)
-	if err := r.makePath(path, model.EncodeClusterID(r.broker.c.cfg.ClusterID)); err != nil {
+	if err := r.makePath(path, model.EncodeClusterID(r.broker.cluster.cfg.ClusterID)); err != nil {
 		return "", err
 	}
 	data, _, err := r.session.conn.Get(path)
@@ -191,13 +191,13 @@ func (r *process) clusterID() (string, error) {
 // registration is the content of the broker's znode.
 func (b *Broker) registration() []byte {
 	e, _ := b.Address()
-	reg := model.Broker{ID: b.id, Rack: b.set.Rack, Endpoints: []model.Endpoint{e}}
-	for _, name := range b.set.Aliases {
+	reg := model.Broker{ID: b.id, Rack: b.settings.Rack, Endpoints: []model.Endpoint{e}}
+	for _, name := range b.settings.Aliases {
 		e.Listener = name
 		reg.Endpoints = append(reg.Endpoints, e)
 	}
 	forClients := reg.Endpoints
-	if b.set.ClientListener != "" {
+	if b.settings.ClientListener != "" {
 		e, _ = b.ClientAddress()
 		reg.Endpoints = slices.Insert(reg.Endpoints, 0, e)
 		forClients = reg.Endpoints[:1]
@@ -207,5 +207,5 @@ func (b *Broker) registration() []byte {
 			forClients[i].Port = 0 // no other program can listen there
 		}
 	}
-	return model.EncodeBroker(&reg, b.set.InterBrokerProtocol.BrokerZnodeVersion(), -1, time.Now().UnixMilli())
+	return model.EncodeBroker(&reg, b.settings.InterBrokerProtocol.BrokerZnodeVersion(), -1, time.Now().UnixMilli())
 }

@@ -39,9 +39,9 @@ func (b *Broker) resume(m *Memory, state func(model.TopicPartition) *model.Leade
 	r := b.process.replicas
 	r.Registered(m.Epoch)
 	for in := bufio.NewReaderSize(&m.Told, pieceBytes); len(m.Told) > 0 || in.Buffered() > 0; {
-		x, err := b.c.recent.read(in)
+		x, err := b.cluster.recent.read(in)
 		if err == nil {
-			_, _, err = r.carryOut(b.c.clock.Now(), b.set.Release, x)
+			_, _, err = r.carryOut(b.cluster.clock.Now(), b.settings.Release, x)
 		}
 		if err != nil {
 			return fmt.Errorf("tell broker %d what it knew: %w", b.id, err)
@@ -90,10 +90,10 @@ func (b *Broker) Await(m *Memory, r *model.AlterPartition, v *model.View) func(m
 				got[model.TP(cmp.Or(p.Topic, names[p.TopicID]), p.Partition)] = d
 			}
 		}
-		b.c.do(func() {
+		b.cluster.do(func() {
 			if b.process != nil {
 				_, rolledBack := b.process.replicas.Decided(batch, got)
-				b.c.touched = append(b.c.touched, rolledBack...)
+				b.cluster.touched = append(b.cluster.touched, rolledBack...)
 			}
 		})
 	}

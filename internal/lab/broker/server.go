@@ -36,7 +36,7 @@ func (r *process) accept(name string, l net.Listener) {
 			}
 			continue
 		}
-		r.broker.c.do(func() {
+		r.broker.cluster.do(func() {
 			if !r.alive() || r.broker.behavior.Mode == model.Refusing {
 				conn.Close()
 				return
@@ -44,7 +44,7 @@ func (r *process) accept(name string, l net.Listener) {
 			ctx, cancel := context.WithCancel(r.ctx)
 			s := &serverConn{process: r, conn: conn, listener: name, ctx: ctx}
 			r.conns[s] = struct{}{}
-			r.broker.c.spawn(func() { s.serve(cancel) })
+			r.broker.cluster.spawn(func() { s.serve(cancel) })
 		})
 	}
 }
@@ -53,7 +53,7 @@ func (r *process) accept(name string, l net.Listener) {
 // connection that closes is noticed while an answer is due.
 func (s *serverConn) serve(cancel context.CancelFunc) {
 	frames := make(chan incoming)
-	s.process.broker.c.spawn(func() {
+	s.process.broker.cluster.spawn(func() {
 		defer cancel()
 		in := bufio.NewReaderSize(s.conn, pieceBytes)
 		for {
@@ -80,7 +80,7 @@ func (s *serverConn) serve(cancel context.CancelFunc) {
 		}
 	}
 	s.conn.Close()
-	s.process.broker.c.do(func() { delete(s.process.conns, s) })
+	s.process.broker.cluster.do(func() { delete(s.process.conns, s) })
 }
 
 // read waits for the next request. From its first byte on, that is work.
@@ -88,14 +88,14 @@ func (s *serverConn) read(in *bufio.Reader) (incoming, error) {
 	if _, err := in.Peek(1); err != nil {
 		return incoming{}, err
 	}
-	defer s.process.broker.c.clock.Work()()
-	return s.process.broker.c.recent.read(in)
+	defer s.process.broker.cluster.clock.Work()()
+	return s.process.broker.cluster.recent.read(in)
 }
 
 // awaitThaw waits while the broker is frozen; false if the connection ends first.
 func (s *serverConn) awaitThaw() bool {
 	var thawed chan struct{}
-	s.process.broker.c.withLock(func() {
+	s.process.broker.cluster.withLock(func() {
 		if s.process.broker.behavior.Mode == model.Frozen && s.process.thawed == nil {
 			s.process.thawed = make(chan struct{})
 		}
@@ -118,14 +118,14 @@ func (s *serverConn) bad(err error) {
 
 // handle takes one frame to its answer; false closes the connection.
 func (s *serverConn) handle(x incoming) bool {
-	done := s.process.broker.c.clock.Work()
+	done := s.process.broker.cluster.clock.Work()
 	defer done()
 	h, body, err := parseHeader(x.frame)
 	if err != nil {
 		s.bad(err)
 		return false
 	}
-	if limit, ok := maxVersion(s.process.broker.set.Release, h.key); !ok || h.version < 0 || h.version > limit {
+	if limit, ok := maxVersion(s.process.broker.settings.Release, h.key); !ok || h.version < 0 || h.version > limit {
 		if ok && h.key == keyApiVersions {
 			return s.write(unsupportedApiVersions(limit), h.correlation)
 		}
@@ -167,8 +167,8 @@ func unsupportedApiVersions(limit int16) kmsg.Response {
 // decodeAndCarryOut is carryOut, after it has put the request into e.
 func (s *serverConn) decodeAndCarryOut(e *Event, x incoming, h header, body []byte) (resp kmsg.Response, free chan struct{}) {
 	if fromController(h.key) {
-		s.process.broker.c.decodeMu.Lock()
-		defer s.process.broker.c.decodeMu.Unlock()
+		s.process.broker.cluster.decodeMu.Lock()
+		defer s.process.broker.cluster.decodeMu.Unlock()
 	}
 	req, shared, err := x.decode(h, body)
 	if err != nil {
@@ -183,7 +183,7 @@ func (s *serverConn) decodeAndCarryOut(e *Event, x incoming, h header, body []by
 // that is held back, what closes when it may go. Nil for both: the connection closes.
 func (s *serverConn) carryOut(e Event, shared *metadataUpdate) (resp kmsg.Response, free chan struct{}) {
 	r, b := s.process, s.process.broker
-	b.c.do(func() {
+	b.cluster.do(func() {
 		controls := fromController(e.Request.Key())
 		switch {
 		case !r.alive(), controls && b.behavior.ControllerCut:

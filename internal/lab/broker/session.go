@@ -51,16 +51,16 @@ const smallZnodes = 64 << 10
 // openSession starts the client; it connects on its own goroutine. The lock is
 // held.
 func (r *process) openSession() error {
-	c := r.broker.c
+	c := r.broker.cluster
 	if len(c.cfg.ZooKeeper) == 0 {
 		return errors.New("no ZooKeeper address is configured")
 	}
 	s := &session{notify: make(chan struct{}, 1), ended: make(chan struct{}), wire: newZKWire(c.dialZooKeeper, r.broker.behavior.ZooKeeperCut)}
 	sendBuffer := smallZnodes
-	if !r.broker.set.InterBrokerProtocol.AlterPartition() {
+	if !r.broker.settings.InterBrokerProtocol.AlterPartition() {
 		sendBuffer += 1 << 20 // it announces all its changes of ISRs in one znode
 	}
-	conn, events, err := zk.Connect(c.cfg.ZooKeeper, r.broker.set.SessionTimeout,
+	conn, events, err := zk.Connect(c.cfg.ZooKeeper, r.broker.settings.SessionTimeout,
 		zk.WithDialer(s.wire.dial), zk.WithHostProvider(&hosts{}), zk.WithLogger(quiet{}), zk.WithLogInfo(false),
 		zk.WithMaxBufferSize(smallZnodes), zk.WithMaxConnBufferSize(sendBuffer), zk.WithEventCallback(s.heard))
 	if err != nil {

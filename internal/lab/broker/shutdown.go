@@ -27,7 +27,7 @@ type Shutdown struct {
 func (b *Broker) Stop(ctx context.Context) (Shutdown, error) {
 	var out Shutdown
 	var r *process
-	b.c.do(func() {
+	b.cluster.do(func() {
 		if b.process != nil && b.process.up && !b.process.stopping {
 			r = b.process
 			r.stopping = true
@@ -37,13 +37,13 @@ func (b *Broker) Stop(ctx context.Context) (Shutdown, error) {
 	if r == nil {
 		return out, fmt.Errorf("broker %d does not stop: it is not up", b.id)
 	}
-	if b.set.NoControlledShutdown {
+	if b.settings.NoControlledShutdown {
 		out.Err = errors.New("controlled shutdown is disabled")
 	} else {
 		out = r.controlledShutdown(ctx)
 	}
 	var s *session
-	b.c.do(func() {
+	b.cluster.do(func() {
 		if r.alive() {
 			r.up = false // handlers stop; sockets close last
 			s = r.session
@@ -54,7 +54,7 @@ func (b *Broker) Stop(ctx context.Context) (Shutdown, error) {
 		return out, fmt.Errorf("broker %d was killed while it stopped", b.id)
 	}
 	s.close()
-	b.c.do(func() {
+	b.cluster.do(func() {
 		if r.alive() {
 			b.die(Stopped, out.Err)
 		}
@@ -64,7 +64,7 @@ func (b *Broker) Stop(ctx context.Context) (Shutdown, error) {
 
 // controlledShutdown asks until the controller agrees or the attempts are used up.
 func (r *process) controlledShutdown(ctx context.Context) (out Shutdown) {
-	for out.Attempts < r.broker.set.ControlledShutdownRetries {
+	for out.Attempts < r.broker.settings.ControlledShutdownRetries {
 		if out.Attempts > 0 && !r.pause(ctx) {
 			return out
 		}
@@ -83,7 +83,7 @@ func (r *process) controlledShutdown(ctx context.Context) (out Shutdown) {
 // pause waits for the retry backoff; false when the context or the process ends.
 func (r *process) pause(ctx context.Context) bool {
 	rung := make(chan struct{})
-	stop := r.broker.c.clock.AfterFunc(r.broker.set.ControlledShutdownBackoff, func() { close(rung) })
+	stop := r.broker.cluster.clock.AfterFunc(r.broker.settings.ControlledShutdownBackoff, func() { close(rung) })
 	defer stop()
 	select {
 	case <-rung:
@@ -108,11 +108,11 @@ func (r *process) askToStop(ctx context.Context) ([]model.TopicPartition, error)
 	stop := context.AfterFunc(ctx, func() { l.conn.Close() })
 	defer stop()
 	req := kmsg.NewPtrControlledShutdownRequest()
-	req.Version = shutdownVersion(r.broker.set.InterBrokerProtocol)
+	req.Version = shutdownVersion(r.broker.settings.InterBrokerProtocol)
 	req.BrokerID = r.broker.id
-	r.broker.c.withLock(func() { req.BrokerEpoch = r.replicas.brokerEpoch })
+	r.broker.cluster.withLock(func() { req.BrokerEpoch = r.replicas.brokerEpoch })
 	r.note(Event{Kind: Sent, Request: req})
-	resp, err := l.call(req, r.broker.set.ControllerSocketTimeout)
+	resp, err := l.call(req, r.broker.settings.ControllerSocketTimeout)
 	r.note(Event{Kind: Returned, Request: req, Response: resp, Err: err})
 	if err != nil {
 		return nil, fmt.Errorf("ControlledShutdown to %s: %w", to, err)
@@ -144,7 +144,7 @@ func shutdownVersion(v model.InterBrokerProtocol) int16 {
 // findController looks into the metadata cache; releases before 3.0 look into
 // ZooKeeper, where a controller that is no broker is not found.
 func (r *process) findController() (model.Endpoint, error) {
-	if r.broker.set.Release.AtLeast(model.IBP_3_0_IV0) {
+	if r.broker.settings.Release.AtLeast(model.IBP_3_0_IV0) {
 		if e, ok := r.controller(); ok {
 			return e, nil
 		}
@@ -167,9 +167,9 @@ func (r *process) findController() (model.Endpoint, error) {
 	if err != nil {
 		return model.Endpoint{}, err
 	}
-	e, ok := reg.Endpoint(r.broker.set.Listener)
+	e, ok := reg.Endpoint(r.broker.settings.Listener)
 	if !ok {
-		return e, fmt.Errorf("%s has no listener %s: %q", path, r.broker.set.Listener, data)
+		return e, fmt.Errorf("%s has no listener %s: %q", path, r.broker.settings.Listener, data)
 	}
 	return e, nil
 }

@@ -43,13 +43,13 @@ type Hosted struct {
 
 // Snapshot returns a copy of the broker's current state.
 func (b *Broker) Snapshot() (s Snapshot) {
-	b.c.withLock(func() { s = b.snapshot() })
+	b.cluster.withLock(func() { s = b.snapshot() })
 	return s
 }
 
 // Dirs returns the broker's log directories. It is cheaper than taking a full Snapshot.
 func (b *Broker) Dirs() (dirs []LogDir) {
-	b.c.withLock(func() { dirs = b.disk.Dirs() })
+	b.cluster.withLock(func() { dirs = b.disk.Dirs() })
 	return dirs
 }
 

@@ -18,7 +18,7 @@ type Status struct {
 
 // Status returns the broker's current status.
 func (b *Broker) Status() (s Status) {
-	b.c.withLock(func() { s = b.status() })
+	b.cluster.withLock(func() { s = b.status() })
 	return s
 }
 
@@ -55,7 +55,7 @@ func (s Status) same(o Status) bool {
 // ChangesISR reports whether an ISR change is expected for any partition that the broker leads,
 // assuming that nothing else happens. It ignores out-of-sync followers that are throttled.
 func (b *Broker) ChangesISR() (changes bool) {
-	b.c.withLock(func() {
+	b.cluster.withLock(func() {
 		if !b.works() {
 			return
 		}
