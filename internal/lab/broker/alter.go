@@ -27,7 +27,7 @@ func (r *process) sendProposals() {
 		}
 		again := req == nil // the controller knows no AlterPartition
 		if !again {
-			r.broker.cluster.do(func() {
+			r.broker.cluster.update(func() {
 				if r.alive() {
 					again = r.takeAlterPartition(batch, req.(*kmsg.AlterPartitionRequest), resp.(*kmsg.AlterPartitionResponse))
 				}
@@ -108,7 +108,7 @@ func (r *process) takeAlterPartition(batch []*Proposal, req *kmsg.AlterPartition
 	}
 	pause, rolledBack := r.replicas.Decided(batch, got)
 	for _, tp := range rolledBack {
-		r.later(r.broker.settings.FetchInterval, func() { r.replicas.Touch(tp) })
+		r.schedule(r.broker.settings.FetchInterval, func() { r.replicas.Touch(tp) })
 	}
 	return pause
 }

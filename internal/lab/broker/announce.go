@@ -63,14 +63,14 @@ func (r *process) writeProposals() {
 		if r.ctx.Err() != nil {
 			return
 		}
-		r.broker.cluster.do(func() {
+		r.broker.cluster.update(func() {
 			if !r.alive() {
 				return
 			}
-			r.broker.note(Event{Kind: ISRWritten, Partition: x.TopicPartition, Err: err})
+			r.broker.emit(Event{Kind: ISRWritten, Partition: x.TopicPartition, Err: err})
 			r.replicas.Written(x, version, err == nil)
-			if err == nil && r.isr.Add(x.TopicPartition, r.broker.cluster.clock.Now()) {
-				r.later(r.broker.settings.ISRCheck, r.checkAnnouncement)
+			if err == nil && r.announcements.Add(x.TopicPartition, r.broker.cluster.clock.Now()) {
+				r.schedule(r.broker.settings.ISRCheck, r.checkAnnouncement)
 			}
 		})
 		if batch = batch[1:]; len(batch) == 0 {
@@ -81,11 +81,11 @@ func (r *process) writeProposals() {
 
 // nextProposals takes all that wait. If there are none, the sending ends.
 func (r *process) nextProposals() (batch []*Proposal) {
-	r.broker.cluster.do(func() {
+	r.broker.cluster.update(func() {
 		if r.alive() {
 			batch = r.replicas.Proposals()
 		}
-		r.sending = len(batch) > 0
+		r.sendingProposals = len(batch) > 0
 	})
 	return batch
 }
@@ -129,9 +129,9 @@ func (r *process) ownWrite(path string, want model.LeaderIsrAndControllerEpoch) 
 // checkAnnouncement notifies the controller of the batched ISR changes if they are due, or
 // schedules another check.
 func (r *process) checkAnnouncement() {
-	tps := r.isr.Due(r.broker.cluster.clock.Now(), r.broker.settings.ISRLinger, r.broker.settings.ISRMaxDelay)
+	tps := r.announcements.Due(r.broker.cluster.clock.Now(), r.broker.settings.ISRLinger, r.broker.settings.ISRMaxDelay)
 	if tps == nil {
-		r.later(r.broker.settings.ISRCheck, r.checkAnnouncement)
+		r.schedule(r.broker.settings.ISRCheck, r.checkAnnouncement)
 		return
 	}
 	r.broker.cluster.spawn(func() { r.create(ISRAnnounced, model.IsrChangePath(""), model.EncodeIsrChange(tps)) })
@@ -158,5 +158,5 @@ func (r *process) create(kind Kind, path string, data []byte) {
 	if err != nil {
 		err = fmt.Errorf("create %s: %w", r.path(path), err)
 	}
-	r.note(Event{Kind: kind, Err: err})
+	r.emit(Event{Kind: kind, Err: err})
 }

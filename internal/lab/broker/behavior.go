@@ -26,20 +26,20 @@ func (b *Broker) Behavior() (x Behavior) {
 
 // SetBehavior replaces the broker's behaviour. The new value persists across restarts.
 func (b *Broker) SetBehavior(x Behavior) {
-	b.cluster.do(func() {
+	b.cluster.update(func() {
 		moved := (x.Mode == model.Misadvertised) != (b.behavior.Mode == model.Misadvertised)
 		if b.behavior = x; moved && b.process != nil {
 			b.cluster.spawn(b.process.readvertise)
 		}
-		b.behaviorChanged()
+		b.applyBehavior()
 	})
 }
 
 // CutFromLeader stops the broker from fetching from the given leader, or lets it fetch again if cut
 // is false. The setting persists across restarts.
 func (b *Broker) CutFromLeader(leader int32, cut bool) {
-	b.cluster.do(func() {
+	b.cluster.update(func() {
 		b.cutFrom[leader] = cut
-		b.behaviorChanged()
+		b.applyBehavior()
 	})
 }

@@ -162,7 +162,7 @@ func TestObserverMayCallTheCluster(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.do(func() { b.note(Event{Kind: Started}); b.note(Event{Kind: Stopped}) })
+	c.update(func() { b.emit(Event{Kind: Started}); b.emit(Event{Kind: Stopped}) })
 	if a, b := <-seen, <-seen; a.Kind != Started || b.Kind != Stopped {
 		t.Errorf("saw %s, %s", a.Kind, b.Kind)
 	}

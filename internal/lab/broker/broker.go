@@ -35,31 +35,31 @@ type Broker struct {
 // that belong to a run must call alive before changing anything, so that a killed broker has no
 // further effects.
 type process struct {
-	broker    *Broker
-	ctx       context.Context
-	cancel    context.CancelFunc
-	up        bool // registered and serving
-	stopping  bool
-	replicas  *Replicas
-	session   *session
-	listeners map[string]net.Listener // by name
-	thawed    chan struct{}           // closes when it is frozen no more; nil: nobody waits for that
-	conns     map[*serverConn]struct{}
-	outgoing  map[net.Conn]struct{}
-	held      []chan struct{} // each closes when its answer may go
-	overdue   []func()        // what fell due while it was frozen
-	sending   bool            // proposals are on their way
-	link      *link
-	isr       *Announcements
-	lagCheck  Lags
+	broker           *Broker
+	ctx              context.Context
+	cancel           context.CancelFunc
+	up               bool // registered and serving
+	stopping         bool
+	replicas         *Replicas
+	session          *session
+	listeners        map[string]net.Listener // by name
+	thawed           chan struct{}           // closes when it is frozen no more; nil: nobody waits for that
+	conns            map[*serverConn]struct{}
+	outgoing         map[net.Conn]struct{}
+	heldResponses    []chan struct{} // each closes when its answer may go
+	deferredTasks    []func()        // what fell due while it was frozen
+	sendingProposals bool            // proposals are on their way
+	link             *link
+	announcements    *Announcements
+	lagChecks        Lags
 
-	advertising sync.Mutex // so that the newest addresses are written last
+	advertiseMu sync.Mutex // so that the newest addresses are written last
 }
 
 func (r *process) alive() bool { return r.broker.process == r }
 
-// works tells whether the broker does anything at all.
-func (b *Broker) works() bool {
+// isActive tells whether the broker does anything at all.
+func (b *Broker) isActive() bool {
 	return b.process != nil && b.process.up && b.behavior.Mode != model.Frozen
 }
 
@@ -68,11 +68,11 @@ func (b *Broker) works() bool {
 //
 // Kafka: KafkaServer.startup.
 func (b *Broker) Start(ctx context.Context) error {
-	r := &process{broker: b, isr: NewAnnouncements(b.cluster.clock.Now()), conns: map[*serverConn]struct{}{}, outgoing: map[net.Conn]struct{}{}, lagCheck: Lags{}}
+	r := &process{broker: b, announcements: NewAnnouncements(b.cluster.clock.Now()), conns: map[*serverConn]struct{}{}, outgoing: map[net.Conn]struct{}{}, lagChecks: Lags{}}
 	r.ctx, r.cancel = context.WithCancel(context.Background())
 	first := make(chan error, 1)
 	var err error
-	b.cluster.do(func() {
+	b.cluster.update(func() {
 		switch {
 		case b.cluster.closed:
 			err = errors.New("cluster is closed")
@@ -82,7 +82,7 @@ func (b *Broker) Start(ctx context.Context) error {
 			b.process = r
 			b.disk.Mount(b.cluster.clock.Now())
 			r.replicas = NewReplicas(b.id, b.disk, b.settings.FileDeleteDelay)
-			r.replicas.cache.pool = b.cluster.metadata
+			r.replicas.cache.pool = b.cluster.metadataPool
 			err = r.listen()
 		}
 		if err == nil {
@@ -107,7 +107,7 @@ func (b *Broker) Start(ctx context.Context) error {
 	case <-r.ctx.Done():
 		err = errors.New("it was killed before it was up")
 	}
-	b.cluster.do(func() {
+	b.cluster.update(func() {
 		if err == nil && !r.alive() {
 			err = errors.New("it was killed before it was up")
 		}
@@ -118,7 +118,7 @@ func (b *Broker) Start(ctx context.Context) error {
 			return
 		}
 		r.up = true
-		b.note(Event{Kind: Started})
+		b.emit(Event{Kind: Started})
 		for name, l := range r.listeners {
 			b.cluster.spawn(func() { r.accept(name, l) })
 		}
@@ -158,15 +158,15 @@ func (r *process) bind(name string, port *int32, fixed bool) error {
 // Kill stops the broker abruptly, like kill -9. Its sockets close and its in-memory state is lost,
 // but its disk is kept and its ZooKeeper session lasts until the server expires it. Kill does
 // nothing if the broker is already down.
-func (b *Broker) Kill() { b.cluster.do(func() { b.die(Killed, nil) }) }
+func (b *Broker) Kill() { b.cluster.update(func() { b.terminate(Killed, nil) }) }
 
-// die ends the current run. The lock is held.
-func (b *Broker) die(kind Kind, why error) {
+// terminate ends the current run. The lock is held.
+func (b *Broker) terminate(kind Kind, why error) {
 	if b.process == nil {
 		return
 	}
 	b.process.end()
-	b.note(Event{Kind: kind, Err: why})
+	b.emit(Event{Kind: kind, Err: why})
 }
 
 // end takes the run down: everything of it that blocks is let go. The lock is
@@ -223,11 +223,11 @@ func (b *Broker) endpoint(port int32) model.Endpoint {
 // SessionID returns the broker's ZooKeeper session ID, or 0 if it has no session.
 func (b *Broker) SessionID() int64 { return b.Status().Session }
 
-// later does f after a time, if the process then still lives. The lock is held
+// schedule does f after a time, if the process then still lives. The lock is held
 // now, and when f runs.
-func (r *process) later(d time.Duration, f func()) {
+func (r *process) schedule(d time.Duration, f func()) {
 	c := r.broker.cluster
-	c.agenda.add(c.clock.Now().Add(d), func() {
+	c.tasks.add(c.clock.Now().Add(d), func() {
 		if r.alive() {
 			f()
 		}
@@ -247,8 +247,8 @@ func (r *process) sleep(d time.Duration) bool {
 	}
 }
 
-// behaviorChanged applies the behavior to what is open now.
-func (b *Broker) behaviorChanged() {
+// applyBehavior applies the behavior to what is open now.
+func (b *Broker) applyBehavior() {
 	r := b.process
 	if r == nil {
 		return
@@ -257,15 +257,15 @@ func (b *Broker) behaviorChanged() {
 		r.session.wire.setCut(b.behavior.ZooKeeperCut)
 	}
 	for c := range r.conns {
-		if b.behavior.Mode == model.Refusing || b.behavior.ControllerCut && c.controller {
+		if b.behavior.Mode == model.Refusing || b.behavior.ControllerCut && c.usedByController {
 			c.conn.Close()
 		}
 	}
 	if b.behavior.Mode != model.Silent {
-		for _, free := range r.held {
+		for _, free := range r.heldResponses {
 			close(free)
 		}
-		r.held = nil
+		r.heldResponses = nil
 	}
 	if b.behavior.Mode != model.Frozen {
 		r.thaw()
@@ -283,22 +283,22 @@ func (r *process) thaw() {
 	if r.thawed != nil {
 		close(r.thawed)
 	}
-	overdue := r.overdue
-	r.thawed, r.overdue = nil, nil
+	overdue := r.deferredTasks
+	r.thawed, r.deferredTasks = nil, nil
 	for _, f := range overdue {
 		f()
 	}
 }
 
-// settle sees to what the replicas ask for: sending proposals, checking lag,
+// startPendingWork sees to what the replicas ask for: sending proposals, checking lag,
 // purging deleted logs. The lock is held.
-func (r *process) settle() {
+func (r *process) startPendingWork() {
 	for _, due := range r.replicas.purgeDue {
-		r.broker.cluster.agenda.add(due, func() { r.broker.disk.purge(r.broker.cluster.clock.Now()) })
+		r.broker.cluster.tasks.add(due, func() { r.broker.disk.purge(r.broker.cluster.clock.Now()) })
 	}
 	r.replicas.purgeDue = nil
-	if len(r.replicas.unsent) > 0 && !r.sending && r.broker.works() {
-		r.sending = true
+	if len(r.replicas.unsent) > 0 && !r.sendingProposals && r.broker.isActive() {
+		r.sendingProposals = true
 		if r.broker.settings.InterBrokerProtocol.AlterPartition() {
 			r.broker.cluster.spawn(r.sendProposals)
 		} else {
@@ -314,7 +314,7 @@ func (r *process) settle() {
 // Kafka: ReplicaManager.handleLogDirFailure.
 func (b *Broker) FailLogDir(path string) error {
 	var err error
-	b.cluster.do(func() {
+	b.cluster.update(func() {
 		r := b.process
 		if r == nil || !r.up {
 			err = fmt.Errorf("broker %d is down", b.id)
@@ -325,9 +325,9 @@ func (b *Broker) FailLogDir(path string) error {
 			err = fmt.Errorf("broker %d has no working log directory %s; there are %v", b.id, path, b.disk.paths())
 			return
 		}
-		b.note(Event{Kind: DirFailed, Dir: path})
+		b.emit(Event{Kind: DirFailed, Dir: path})
 		if fatal {
-			b.die(Killed, fmt.Errorf("all log directories of broker %d have failed", b.id))
+			b.terminate(Killed, fmt.Errorf("all log directories of broker %d have failed", b.id))
 			return
 		}
 		b.cluster.spawn(r.announceDir)
@@ -338,14 +338,14 @@ func (b *Broker) FailLogDir(path string) error {
 // RepairLogDir repairs a failed log directory. The repair takes effect the next time the broker starts.
 func (b *Broker) RepairLogDir(path string) error {
 	var err error
-	b.cluster.do(func() { err = b.disk.Repair(path) })
+	b.cluster.update(func() { err = b.disk.Repair(path) })
 	return err
 }
 
 // EraseLogDir deletes all the logs in a log directory. It returns an error unless the directory has
 // failed or the broker is down.
 func (b *Broker) EraseLogDir(path string) (err error) {
-	b.cluster.do(func() {
+	b.cluster.update(func() {
 		switch i := slices.Index(b.disk.paths(), path); {
 		case i < 0:
 			err = fmt.Errorf("no log directory %s; there are %v", path, b.disk.paths())

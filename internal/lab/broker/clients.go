@@ -14,15 +14,15 @@ import (
 //
 // Kafka: Partition.appendRecordsToLeader.
 func (b *Broker) Write(tp model.TopicPartition, n, size int64) (written Range, err error) {
-	b.cluster.do(func() {
+	b.cluster.update(func() {
 		var p *partition
-		if p, err = b.leading(tp); err != nil {
+		if p, err = b.ledPartition(tp); err != nil {
 			return
 		}
 		if err = b.checkMinISR(p); err != nil {
 			return
 		}
-		if written = b.append(p, n, size); p.log.watermark < written.End {
+		if written = b.appendRecords(p, n, size); p.log.watermark < written.End {
 			err = fmt.Errorf("the high watermark of %s does not move", tp)
 		}
 	})
@@ -34,7 +34,7 @@ func (b *Broker) Write(tp model.TopicPartition, n, size int64) (written Range, e
 func (b *Broker) Read(tp model.TopicPartition) (read []Range, err error) {
 	b.cluster.withLock(func() {
 		var p *partition
-		if p, err = b.leading(tp); err == nil {
+		if p, err = b.ledPartition(tp); err == nil {
 			read = p.log.records.upTo(p.log.watermark).ranges()
 		}
 	})
@@ -54,9 +54,9 @@ func (b *Broker) Stored(tp model.TopicPartition) (stored []Range) {
 	return stored
 }
 
-// leading finds a partition for a client that takes this broker for its leader.
-func (b *Broker) leading(tp model.TopicPartition) (*partition, error) {
-	if !b.works() {
+// ledPartition finds a partition for a client that takes this broker for its leader.
+func (b *Broker) ledPartition(tp model.TopicPartition) (*partition, error) {
+	if !b.isActive() {
 		return nil, fmt.Errorf("broker %d, the leader of %s, does not answer", b.id, tp)
 	}
 	p := b.process.replicas.leads(tp)
@@ -73,10 +73,10 @@ func (b *Broker) checkMinISR(p *partition) error {
 	return nil
 }
 
-func (b *Broker) append(p *partition, n, size int64) Range {
+func (b *Broker) appendRecords(p *partition, n, size int64) Range {
 	start := p.log.records.end().offset
 	p.log.records = p.log.records.with(p.leaderEpoch, n, size, time.Now().UnixMilli())
-	b.cluster.written[p.tp] = true
+	b.cluster.hasRecords[p.tp] = true
 	b.cluster.replicate(b, p)
 	return Range{p.leaderEpoch, start, start + n}
 }

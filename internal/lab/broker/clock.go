@@ -18,53 +18,53 @@ type Clock interface {
 	Conn(net.Conn) net.Conn
 }
 
-// An agenda holds the actions that a cluster's brokers have scheduled, ordered by time and then by
+// An taskQueue holds the actions that a cluster's brokers have scheduled, ordered by time and then by
 // insertion. A single timer serves the whole agenda.
-type agenda struct {
-	items []entry
+type taskQueue struct {
+	tasks []task
 	seq   uint64
 }
 
-type entry struct {
+type task struct {
 	at  time.Time
 	seq uint64
 	do  func()
 }
 
-func (a *agenda) Len() int { return len(a.items) }
-func (a *agenda) Less(i, j int) bool {
-	if c := a.items[i].at.Compare(a.items[j].at); c != 0 {
+func (a *taskQueue) Len() int { return len(a.tasks) }
+func (a *taskQueue) Less(i, j int) bool {
+	if c := a.tasks[i].at.Compare(a.tasks[j].at); c != 0 {
 		return c < 0
 	}
-	return a.items[i].seq < a.items[j].seq
+	return a.tasks[i].seq < a.tasks[j].seq
 }
-func (a *agenda) Swap(i, j int) { a.items[i], a.items[j] = a.items[j], a.items[i] }
-func (a *agenda) Push(x any)    { a.items = append(a.items, x.(entry)) }
-func (a *agenda) Pop() any {
-	last := a.items[len(a.items)-1]
-	a.items[len(a.items)-1] = entry{}
-	a.items = a.items[:len(a.items)-1]
+func (a *taskQueue) Swap(i, j int) { a.tasks[i], a.tasks[j] = a.tasks[j], a.tasks[i] }
+func (a *taskQueue) Push(x any)    { a.tasks = append(a.tasks, x.(task)) }
+func (a *taskQueue) Pop() any {
+	last := a.tasks[len(a.tasks)-1]
+	a.tasks[len(a.tasks)-1] = task{}
+	a.tasks = a.tasks[:len(a.tasks)-1]
 	return last
 }
 
 // add enters do at a time.
-func (a *agenda) add(at time.Time, do func()) {
+func (a *taskQueue) add(at time.Time, do func()) {
 	a.seq++
-	heap.Push(a, entry{at: at, seq: a.seq, do: do})
+	heap.Push(a, task{at: at, seq: a.seq, do: do})
 }
 
-// next is the time of the first entry; false when there is none.
-func (a *agenda) next() (time.Time, bool) {
-	if len(a.items) == 0 {
+// nextTime is the time of the first entry; false when there is none.
+func (a *taskQueue) nextTime() (time.Time, bool) {
+	if len(a.tasks) == 0 {
 		return time.Time{}, false
 	}
-	return a.items[0].at, true
+	return a.tasks[0].at, true
 }
 
-// due takes out the first entry if its time has come.
-func (a *agenda) due(now time.Time) (func(), bool) {
-	if at, ok := a.next(); !ok || at.After(now) {
+// popDue takes out the first entry if its time has come.
+func (a *taskQueue) popDue(now time.Time) (func(), bool) {
+	if at, ok := a.nextTime(); !ok || at.After(now) {
 		return nil, false
 	}
-	return heap.Pop(a).(entry).do, true
+	return heap.Pop(a).(task).do, true
 }

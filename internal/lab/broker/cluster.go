@@ -38,32 +38,32 @@ type Cluster struct {
 	cfg   Config
 	clock Clock
 
-	mu       sync.Mutex
-	brokers  map[int32]*Broker
-	order    []int32 // ids, sorted
-	touched  []model.TopicPartition
-	agenda   agenda
-	alarm    func() bool // takes back the clock's next call
-	alarmAt  time.Time
-	events   []Event
-	draining bool
-	closed   bool
-	id       string // of the cluster in ZooKeeper; "" until a broker has read it
-	wg       sync.WaitGroup
+	mu         sync.Mutex
+	brokers    map[int32]*Broker
+	ids        []int32 // ids, sorted
+	touched    []model.TopicPartition
+	tasks      taskQueue
+	stopTimer  func() bool // takes back the clock's next call
+	timerAt    time.Time
+	events     []Event
+	delivering bool
+	closed     bool
+	id         string // of the cluster in ZooKeeper; "" until a broker has read it
+	wg         sync.WaitGroup
 
-	properties map[string]string
-	metadata   metadataPool
+	properties   map[string]string
+	metadataPool metadataPool
 	// leaders are the ids, in order, of the brokers that led a partition when it was last reviewed, or
 	// have begun to since.
 	leaders     map[model.TopicPartition][]int32
-	written     map[model.TopicPartition]bool // the logs of all others are empty
+	hasRecords  map[model.TopicPartition]bool // the logs of all others are empty
 	replication Replication
 
 	// decodeMu is held from decoding a controller's request to carrying it out. Otherwise all brokers would queue
 	// for mu with theirs decoded, which is several times as large.
 	decodeMu sync.Mutex
 	statuses atomic.Pointer[[]Status]
-	recent   recentUpdates // has a lock of its own
+	updates  recentUpdates // has a lock of its own
 }
 
 // New returns a cluster with no brokers.
@@ -80,10 +80,10 @@ func New(cfg Config) *Cluster {
 	if cfg.ClusterID == "" {
 		cfg.ClusterID = base64.RawURLEncoding.EncodeToString([]byte("kstate-lab-clust"))
 	}
-	c := &Cluster{cfg: cfg, clock: cfg.Clock, brokers: map[int32]*Broker{}, metadata: metadataPool{},
-		leaders: map[model.TopicPartition][]int32{}, written: map[model.TopicPartition]bool{}, recent: recentUpdates{clock: cfg.Clock}}
+	c := &Cluster{cfg: cfg, clock: cfg.Clock, brokers: map[int32]*Broker{}, metadataPool: metadataPool{},
+		leaders: map[model.TopicPartition][]int32{}, hasRecords: map[model.TopicPartition]bool{}, updates: recentUpdates{clock: cfg.Clock}}
 	c.statuses.Store(new([]Status))
-	c.replication = Replication{Now: c.clock.Now, CatchUp: c.catchUp, Fetches: c.fetches}
+	c.replication = Replication{Now: c.clock.Now, CatchUp: c.drawCatchUpTime, Fetches: c.isFetching}
 	return c
 }
 
@@ -99,7 +99,7 @@ func (c *Cluster) Add(id int32, s Settings) (*Broker, error) {
 	b := &Broker{cluster: c, id: id, settings: s, port: s.Port, cutFrom: map[int32]bool{},
 		disk: NewDisk(fmt.Sprintf("/lab/broker-%d", id), s.LogDirs)}
 	b.disk.fill(s.Logs, s.LostLogs)
-	c.do(func() {
+	c.update(func() {
 		switch {
 		case c.closed:
 			err = errors.New("cluster is closed")
@@ -107,8 +107,8 @@ func (c *Cluster) Add(id int32, s Settings) (*Broker, error) {
 			err = fmt.Errorf("broker %d already exists", id)
 		default:
 			c.brokers[id] = b
-			c.order = append(c.order, id)
-			slices.Sort(c.order)
+			c.ids = append(c.ids, id)
+			slices.Sort(c.ids)
 		}
 	})
 	if err != nil {
@@ -125,7 +125,7 @@ func (c *Cluster) Broker(id int32) (b *Broker) {
 
 // IDs returns the sorted IDs of all brokers, including stopped ones.
 func (c *Cluster) IDs() (ids []int32) {
-	c.withLock(func() { ids = slices.Clone(c.order) })
+	c.withLock(func() { ids = slices.Clone(c.ids) })
 	return ids
 }
 
@@ -134,7 +134,7 @@ func (c *Cluster) IDs() (ids []int32) {
 func (c *Cluster) Start(ctx context.Context, ids ...int32) error {
 	if len(ids) == 0 {
 		c.withLock(func() {
-			for _, id := range c.order {
+			for _, id := range c.ids {
 				if c.brokers[id].process == nil {
 					ids = append(ids, id)
 				}
@@ -157,25 +157,25 @@ func (c *Cluster) Start(ctx context.Context, ids ...int32) error {
 
 // Close kills all the brokers and waits for their goroutines to exit.
 func (c *Cluster) Close() {
-	c.do(func() {
+	c.update(func() {
 		c.closed = true
-		for _, id := range c.order {
-			c.brokers[id].die(Killed, nil)
+		for _, id := range c.ids {
+			c.brokers[id].terminate(Killed, nil)
 		}
 	})
 	c.wg.Wait()
 }
 
-// do changes the state under the lock and then lets everything follow from it:
+// update changes the state under the lock and then lets everything follow from it:
 // replication, ISR proposals, alarms, events.
-func (c *Cluster) do(f func()) {
+func (c *Cluster) update(f func()) {
 	defer c.clock.Work()()
 	c.mu.Lock()
 	f()
-	c.settle()
+	c.propagate()
 	c.publishStatuses()
 	c.mu.Unlock()
-	c.drain()
+	c.deliverEvents()
 }
 
 // withLock reads the state under the lock.
@@ -185,13 +185,13 @@ func (c *Cluster) withLock(f func()) {
 	f()
 }
 
-// settle runs under the lock until nothing follows from anything.
-func (c *Cluster) settle() {
+// propagate runs under the lock until nothing follows from anything.
+func (c *Cluster) propagate() {
 	for {
 		tps := c.touched
 		c.touched = nil
 		for b := range c.running() {
-			c.noteLeader(b)
+			c.recordLeaderships(b)
 			if tps == nil {
 				tps = b.process.replicas.touched
 			} else {
@@ -208,15 +208,15 @@ func (c *Cluster) settle() {
 		}
 	}
 	for b := range c.running() {
-		b.process.settle()
+		b.process.startPendingWork()
 	}
-	c.setAlarm()
+	c.resetTimer()
 }
 
 // running goes over the brokers that are up, in order.
 func (c *Cluster) running() func(func(*Broker) bool) {
 	return func(yield func(*Broker) bool) {
-		for _, id := range c.order {
+		for _, id := range c.ids {
 			if b := c.brokers[id]; b.process != nil && b.process.up {
 				if !yield(b) {
 					return
@@ -226,8 +226,8 @@ func (c *Cluster) running() func(func(*Broker) bool) {
 	}
 }
 
-// noteLeader finds what a broker has begun to lead: it has touched that.
-func (c *Cluster) noteLeader(b *Broker) {
+// recordLeaderships finds what a broker has begun to lead: it has touched that.
+func (c *Cluster) recordLeaderships(b *Broker) {
 	for _, tp := range b.process.replicas.touched {
 		if b.process.replicas.leads(tp) == nil {
 			continue
@@ -252,15 +252,15 @@ func (c *Cluster) review(tp model.TopicPartition) {
 	}
 	for _, id := range leaders {
 		l := c.brokers[id]
-		if !l.works() {
+		if !l.isActive() {
 			continue
 		}
 		p := l.process.replicas.leads(tp)
 		c.markThrottled(l, p)
-		c.replication.Review(l.process.replicas, l.process.lagCheck, l.settings.ReplicaLagTime, tp, func(d time.Duration, f func()) {
-			l.process.later(d, func() {
-				if !l.works() {
-					l.process.overdue = append(l.process.overdue, f)
+		c.replication.Review(l.process.replicas, l.process.lagChecks, l.settings.ReplicaLagTime, tp, func(d time.Duration, f func()) {
+			l.process.schedule(d, func() {
+				if !l.isActive() {
+					l.process.deferredTasks = append(l.process.deferredTasks, f)
 					return
 				}
 				f()
@@ -274,13 +274,13 @@ func (c *Cluster) review(tp model.TopicPartition) {
 }
 
 // fetches: that broker is up and fetches the partition from that leader.
-func (c *Cluster) fetches(id int32, tp model.TopicPartition, leader, epoch int32) bool {
+func (c *Cluster) isFetching(id int32, tp model.TopicPartition, leader, epoch int32) bool {
 	b := c.brokers[id]
-	return b != nil && b.works() && b.behavior.Mode != model.Lagging && !b.cutFrom[leader] && b.process.replicas.Follows(tp, leader, epoch)
+	return b != nil && b.isActive() && b.behavior.Mode != model.Lagging && !b.cutFrom[leader] && b.process.replicas.Follows(tp, leader, epoch)
 }
 
-// catchUp draws how long that broker takes to catch up with a leader.
-func (c *Cluster) catchUp(id int32) time.Duration {
+// drawCatchUpTime draws how long that broker takes to catch up with a leader.
+func (c *Cluster) drawCatchUpTime(id int32) time.Duration {
 	b := c.brokers[id]
 	return b.settings.CatchUp + c.jitter(b.settings.CatchUpJitter)
 }
@@ -292,33 +292,33 @@ func (c *Cluster) jitter(upTo time.Duration) time.Duration {
 	return time.Duration(c.cfg.Rand.Int64N(int64(upTo) + 1))
 }
 
-// setAlarm has the clock call for the first entry of the agenda.
-func (c *Cluster) setAlarm() {
-	at, ok := c.agenda.next()
+// resetTimer has the clock call for the first entry of the agenda.
+func (c *Cluster) resetTimer() {
+	at, ok := c.tasks.nextTime()
 	if c.closed {
 		ok = false
 	}
-	if c.alarm != nil {
-		if ok && at.Equal(c.alarmAt) {
+	if c.stopTimer != nil {
+		if ok && at.Equal(c.timerAt) {
 			return
 		}
-		c.alarm()
-		c.alarm = nil
+		c.stopTimer()
+		c.stopTimer = nil
 	}
 	if ok {
-		c.alarmAt = at
-		c.alarm = c.clock.AfterFunc(at.Sub(c.clock.Now()), c.ring)
+		c.timerAt = at
+		c.stopTimer = c.clock.AfterFunc(at.Sub(c.clock.Now()), c.runDueTasks)
 	}
 }
 
-func (c *Cluster) ring() {
-	c.do(func() {
-		c.alarm = nil
+func (c *Cluster) runDueTasks() {
+	c.update(func() {
+		c.stopTimer = nil
 		if c.closed {
 			return
 		}
 		for now := c.clock.Now(); ; {
-			f, ok := c.agenda.due(now)
+			f, ok := c.tasks.popDue(now)
 			if !ok {
 				return
 			}
@@ -327,24 +327,24 @@ func (c *Cluster) ring() {
 	})
 }
 
-// drain hands events to the observer. Whoever comes while another one is at it
+// deliverEvents hands events to the observer. Whoever comes while another one is at it
 // leaves its events to that one, so they stay in order and an observer may call
 // the cluster.
-func (c *Cluster) drain() {
+func (c *Cluster) deliverEvents() {
 	for {
 		c.mu.Lock()
-		if c.draining || len(c.events) == 0 {
+		if c.delivering || len(c.events) == 0 {
 			c.mu.Unlock()
 			return
 		}
 		batch := c.events
-		c.events, c.draining = nil, true
+		c.events, c.delivering = nil, true
 		c.mu.Unlock()
 		for _, e := range batch {
 			c.cfg.Observe(e)
 		}
 		c.mu.Lock()
-		c.draining = false
+		c.delivering = false
 		c.mu.Unlock()
 	}
 }

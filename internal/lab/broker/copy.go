@@ -17,13 +17,13 @@ func (c *Cluster) Produce(tp model.TopicPartition, n, size int64) (leader int32,
 	if n < 1 || size < 1 {
 		return model.NoLeader, 0, fmt.Errorf("cannot write %d records of %d bytes", n, size)
 	}
-	c.do(func() {
+	c.update(func() {
 		var b *Broker
 		var p *partition
 		if b, p, err = c.leaderOf(tp); err != nil {
 			return
 		}
-		leader, end = b.id, b.append(p, n, size).End
+		leader, end = b.id, b.appendRecords(p, n, size).End
 	})
 	return leader, end, err
 }
@@ -41,7 +41,7 @@ func (b *Broker) Preload(tp model.TopicPartition, n int64) {
 
 		l.records = l.records.with(firstLeaderEpoch, n, model.DefaultRecordSize, time.Now().UnixMilli())
 		l.watermark = n
-		b.cluster.written[tp] = true
+		b.cluster.hasRecords[tp] = true
 	})
 }
 
@@ -91,7 +91,7 @@ func (c *Cluster) leaderOf(tp model.TopicPartition) (*Broker, *partition, error)
 	case b == nil:
 		return nil, nil, fmt.Errorf("%s has no leader", tp)
 	}
-	p, err := b.leading(tp)
+	p, err := b.ledPartition(tp)
 	return b, p, err
 }
 
@@ -99,7 +99,7 @@ func (c *Cluster) leaderOf(tp model.TopicPartition) (*Broker, *partition, error)
 // high watermark. A follower that has not caught up copies step by step.
 // Kafka: ReplicaFetcherThread, Partition.maybeIncrementLeaderHW.
 func (c *Cluster) replicate(leader *Broker, p *partition) {
-	if !c.written[p.tp] {
+	if !c.hasRecords[p.tp] {
 		return
 	}
 	own := p.log.records
@@ -121,7 +121,7 @@ func (c *Cluster) replicate(leader *Broker, p *partition) {
 			l.watermark = min(l.watermark, has)
 			if has < own.end().offset && !f.copying {
 				f.copying = true
-				leader.process.later(leader.settings.FetchInterval, func() { c.copyStep(leader, p, id, f) })
+				leader.process.schedule(leader.settings.FetchInterval, func() { c.fetchOnce(leader, p, id, f) })
 			}
 		}
 		if slices.Contains(p.isr, id) || p.pending != nil && slices.Contains(p.pending.To.ISR, id) { // Kafka: PartitionState.maximalIsr
@@ -143,19 +143,19 @@ func (c *Cluster) logOn(id int32, tp model.TopicPartition) *log {
 	return nil
 }
 
-// copyStep is one fetch of a follower that is behind. It gets so much that it has everything when its
+// fetchOnce is one fetch of a follower that is behind. It gets so much that it has everything when its
 // time to catch up is over, but no more than a throttle allows.
-func (c *Cluster) copyStep(leader *Broker, p *partition, id int32, f *follower) {
+func (c *Cluster) fetchOnce(leader *Broker, p *partition, id int32, f *follower) {
 	f.copying = false
 	l := c.logOn(id, p.tp)
-	if leader.process.replicas.leads(p.tp) != p || p.followers.find(id) != f || !f.fetching || l == nil || !leader.works() {
+	if leader.process.replicas.leads(p.tp) != p || p.followers.find(id) != f || !f.fetching || l == nil || !leader.isActive() {
 		return
 	}
 	now, interval := c.clock.Now(), leader.settings.FetchInterval
 	has, all := l.records.end(), p.log.records.end()
 	left := max(f.since.Add(f.behind).Sub(now), 0)
 	share := float64(interval) / float64(interval+left)
-	rate, missing := c.throttle(leader.id, id, p.tp), float64(all.bytes-has.bytes)
+	rate, missing := c.throttleRate(leader.id, id, p.tp), float64(all.bytes-has.bytes)
 	if rate > 0 && missing > 0 {
 		share = min(share, rate*interval.Seconds()/missing)
 	}
@@ -178,14 +178,14 @@ func (c *Cluster) markThrottled(leader *Broker, p *partition) {
 		f.throttled = false
 		if len(own) > 0 && !f.caughtUp && !slices.Contains(p.isr, f.id) {
 			l := c.logOn(f.id, p.tp)
-			f.throttled = l != nil && l.records.common(own) < own.end().offset && c.throttle(leader.id, f.id, p.tp) > 0
+			f.throttled = l != nil && l.records.common(own) < own.end().offset && c.throttleRate(leader.id, f.id, p.tp) > 0
 		}
 	}
 }
 
-// throttle is how many bytes a second a follower may copy from a leader; 0: there is no limit.
+// throttleRate is how many bytes a second a follower may copy from a leader; 0: there is no limit.
 // Kafka: ReplicationQuotaManager.
-func (c *Cluster) throttle(leader, follower int32, tp model.TopicPartition) (rate float64) {
+func (c *Cluster) throttleRate(leader, follower int32, tp model.TopicPartition) (rate float64) {
 	for side, id := range map[string]int32{"leader": leader, "follower": follower} {
 		b := c.brokers[id]
 		replicas := strings.Split(b.setting(side+".replication.throttled.replicas", tp.Topic).value, ",")

@@ -46,7 +46,7 @@ func (l *lab) tell(s state, ids ...int32) {
 	s.tp, s.id = t0, idA
 	l.lead(s, ids...)
 	for _, id := range ids {
-		l.c.do(func() {
+		l.c.update(func() {
 			l.c.brokers[id].process.replicas.cache.put(t0.Topic, partitionMetadata{Leader: s.leader, LeaderEpoch: s.epoch})
 		})
 	}
@@ -118,7 +118,7 @@ func TestAThrottleHoldsACopyBack(t *testing.T) {
 	configs := map[string][]byte{
 		model.TopicConfigPath(t0.Topic): model.EncodeConfig(map[string]string{"follower.replication.throttled.replicas": "0:3"}),
 		model.BrokerConfigPath(3):       model.EncodeConfig(map[string]string{"follower.replication.throttled.rate": "2000"})}
-	l.c.do(func() { l.c.cfg.Znode = func(path string) []byte { return configs[path] } })
+	l.c.update(func() { l.c.cfg.Znode = func(path string) []byte { return configs[path] } })
 	l.metadata(1, 2, 3)
 	l.tell(state{leader: 1, epoch: 1, isr: []int32{1, 2}}, 1, 2)
 	l.produce(1000)
@@ -128,7 +128,7 @@ func TestAThrottleHoldsACopyBack(t *testing.T) {
 	if h := l.hosted(1, t0); h.Pending != nil {
 		t.Errorf("a follower that lacks records is proposed for the ISR: %+v", h)
 	}
-	l.c.do(func() { clear(configs) })
+	l.c.update(func() { clear(configs) })
 	clock.move(time.Second)
 	l.expectEnds(1000, 1000, 1000)
 	if h := l.hosted(1, t0); len(h.Pending) != 3 {
@@ -192,7 +192,7 @@ func TestDescribeConfigs(t *testing.T) {
 func TestAClientWithoutACLs(t *testing.T) {
 	for release, dirsCode := range map[model.InterBrokerProtocol]int16{model.IBP_1_0_IV0: 0, model.IBP_2_8_IV1: 0, model.IBP_3_9_IV0: 31} {
 		l := newLab(t, labOptions{brokers: []int32{1}, set: Settings{Release: release, InterBrokerProtocol: release, ClientListener: "CLIENT"}})
-		l.c.do(func() { l.c.brokers[1].process.replicas.cache.put(t0.Topic, partitionMetadata{}) })
+		l.c.update(func() { l.c.brokers[1].process.replicas.cache.put(t0.Topic, partitionMetadata{}) })
 		l.broker(1).SetBehavior(Behavior{Mode: model.Denying})
 		all := ask[*kmsg.MetadataResponse](l, 1, kmsg.NewPtrMetadataRequest())
 		named := ask[*kmsg.MetadataResponse](l, 1, &kmsg.MetadataRequest{Topics: []kmsg.MetadataRequestTopic{{Topic: &t0.Topic}}})

@@ -47,8 +47,8 @@ type Event struct {
 	Err         error
 }
 
-// note hands an event to the observer. The lock is held.
-func (b *Broker) note(e Event) {
+// emit hands an event to the observer. The lock is held.
+func (b *Broker) emit(e Event) {
 	e.At, e.Broker = b.cluster.clock.Now(), b.id
 	if b.cluster.cfg.Observe != nil {
 		b.cluster.events = append(b.cluster.events, e)

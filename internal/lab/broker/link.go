@@ -44,7 +44,7 @@ func (r *process) connect(to model.Endpoint) (*link, error) {
 		return nil, err
 	}
 	conn = r.broker.cluster.clock.Conn(conn)
-	r.broker.cluster.do(func() {
+	r.broker.cluster.update(func() {
 		if !r.alive() || r.broker.behavior.ControllerCut {
 			conn.Close()
 			err = r.cutOff()
@@ -64,7 +64,7 @@ func (r *process) cutOff() error {
 
 func (r *process) disconnect(l *link) {
 	l.conn.Close()
-	r.broker.cluster.do(func() { delete(r.outgoing, l.conn) })
+	r.broker.cluster.update(func() { delete(r.outgoing, l.conn) })
 }
 
 // exchange sends a request and waits for the frame of its response; a timeout of
@@ -151,9 +151,9 @@ func (r *process) ask(build func(controllerMax int16) kmsg.Request) (kmsg.Reques
 			if req == nil {
 				return nil, nil, nil
 			}
-			r.note(Event{Kind: Sent, Request: req})
+			r.emit(Event{Kind: Sent, Request: req})
 			resp, err := r.link.call(req, 0)
-			r.note(Event{Kind: Returned, Request: req, Response: resp, Err: err})
+			r.emit(Event{Kind: Returned, Request: req, Response: resp, Err: err})
 			if err == nil && !saysNotController(resp) {
 				return req, resp, nil
 			}

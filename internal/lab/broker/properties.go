@@ -28,7 +28,7 @@ var kafkaDefaults = map[string]string{
 // The entries supplement each broker's Settings. The brokers report them to clients, but only
 // min.insync.replicas affects their behaviour.
 func (c *Cluster) SetProperties(values map[string]string) {
-	c.do(func() { c.properties = maps.Clone(values) })
+	c.update(func() { c.properties = maps.Clone(values) })
 }
 
 // properties is the broker's server.properties.

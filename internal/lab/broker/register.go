@@ -27,7 +27,7 @@ func (r *process) keepRegistered(first chan<- error) {
 		case <-s.notify:
 		}
 		if s.expired.Swap(false) {
-			r.note(Event{Kind: SessionExpired})
+			r.emit(Event{Kind: SessionExpired})
 		}
 		id := s.conn.SessionID()
 		if s.conn.State() != zk.StateHasSession || id == 0 || id == done {
@@ -35,7 +35,7 @@ func (r *process) keepRegistered(first chan<- error) {
 		}
 		if id != opened {
 			opened = id
-			r.note(Event{Kind: SessionOpened})
+			r.emit(Event{Kind: SessionOpened})
 		}
 		epoch, err := r.register(id, previous)
 		switch {
@@ -43,14 +43,14 @@ func (r *process) keepRegistered(first chan<- error) {
 			continue // the client connects again, and says so
 		case err == nil:
 			previous = id
-			r.broker.cluster.do(func() {
+			r.broker.cluster.update(func() {
 				if r.alive() {
 					r.replicas.Registered(epoch)
-					r.broker.note(Event{Kind: Registered, Epoch: epoch})
+					r.broker.emit(Event{Kind: Registered, Epoch: epoch})
 				}
 			})
 		case first == nil:
-			r.note(Event{Kind: RegistrationFailed, Err: err})
+			r.emit(Event{Kind: RegistrationFailed, Err: err})
 		}
 		done = id
 		if first != nil {
@@ -60,11 +60,11 @@ func (r *process) keepRegistered(first chan<- error) {
 	}
 }
 
-// note reports an event if the process still lives.
-func (r *process) note(e Event) {
-	r.broker.cluster.do(func() {
+// emit reports an event if the process still lives.
+func (r *process) emit(e Event) {
+	r.broker.cluster.update(func() {
 		if r.alive() {
-			r.broker.note(e)
+			r.broker.emit(e)
 		}
 	})
 }
@@ -111,7 +111,7 @@ func (r *process) register(session, previous int64) (int64, error) {
 			if previous != 0 || !r.broker.settings.AwaitOldRegistration {
 				return 0, err
 			}
-			r.note(Event{Kind: RegistrationFailed, Err: err})
+			r.emit(Event{Kind: RegistrationFailed, Err: err})
 			select {
 			case <-gone:
 			case <-r.ctx.Done():
@@ -124,8 +124,8 @@ func (r *process) register(session, previous int64) (int64, error) {
 // readvertise writes the broker's addresses to its registration again. If it is not registered, the next
 // registration has them. Kafka: KafkaZkClient.updateBrokerInfo.
 func (r *process) readvertise() {
-	r.advertising.Lock()
-	defer r.advertising.Unlock()
+	r.advertiseMu.Lock()
+	defer r.advertiseMu.Unlock()
 	_, _ = r.session.conn.Set(r.path(model.BrokerIDPath(r.broker.id)), r.broker.registration(), -1)
 }
 
@@ -156,7 +156,7 @@ func (r *process) prepare() error {
 	if err != nil {
 		return err
 	}
-	r.broker.cluster.do(func() { r.broker.cluster.id = id })
+	r.broker.cluster.update(func() { r.broker.cluster.id = id })
 	return nil
 }
 

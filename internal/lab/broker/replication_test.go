@@ -255,7 +255,7 @@ func TestJitterIsSeeded(t *testing.T) {
 			t.Fatal(err)
 		}
 		for range 20 {
-			d := c.catchUp(1)
+			d := c.drawCatchUpTime(1)
 			if d < time.Second || d > 2*time.Second {
 				t.Errorf("drew %s", d)
 			}

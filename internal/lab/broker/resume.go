@@ -24,7 +24,7 @@ type Memory struct {
 // The state callback must return the contents of a partition's state znode, or nil. Resume uses it
 // to restore the ISR changes that leaders made themselves.
 func (c *Cluster) Resume(memories map[int32]*Memory, resumed func(), state func(model.TopicPartition) *model.LeaderAndIsr) (err error) {
-	c.do(func() {
+	c.update(func() {
 		for b := range c.running() {
 			if m := memories[b.id]; m != nil {
 				err = errors.Join(err, b.resume(m, state))
@@ -39,7 +39,7 @@ func (b *Broker) resume(m *Memory, state func(model.TopicPartition) *model.Leade
 	r := b.process.replicas
 	r.Registered(m.Epoch)
 	for in := bufio.NewReaderSize(&m.Told, pieceBytes); len(m.Told) > 0 || in.Buffered() > 0; {
-		x, err := b.cluster.recent.read(in)
+		x, err := b.cluster.updates.read(in)
 		if err == nil {
 			_, _, err = r.carryOut(b.cluster.clock.Now(), b.settings.Release, x)
 		}
@@ -90,7 +90,7 @@ func (b *Broker) Await(m *Memory, r *model.AlterPartition, v *model.View) func(m
 				got[model.TP(cmp.Or(p.Topic, names[p.TopicID]), p.Partition)] = d
 			}
 		}
-		b.cluster.do(func() {
+		b.cluster.update(func() {
 			if b.process != nil {
 				_, rolledBack := b.process.replicas.Decided(batch, got)
 				b.cluster.touched = append(b.cluster.touched, rolledBack...)

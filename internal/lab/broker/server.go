@@ -16,11 +16,11 @@ import (
 // A serverConn is a connection that a broker has accepted. Its requests are handled one at a time,
 // each after the previous response has been sent.
 type serverConn struct {
-	process    *process
-	conn       net.Conn
-	listener   string
-	ctx        context.Context // ends with the connection
-	controller bool            // a controller's request came on it
+	process          *process
+	conn             net.Conn
+	listener         string
+	ctx              context.Context // ends with the connection
+	usedByController bool            // a controller's request came on it
 }
 
 // accept takes connections until the listener closes.
@@ -36,7 +36,7 @@ func (r *process) accept(name string, l net.Listener) {
 			}
 			continue
 		}
-		r.broker.cluster.do(func() {
+		r.broker.cluster.update(func() {
 			if !r.alive() || r.broker.behavior.Mode == model.Refusing {
 				conn.Close()
 				return
@@ -80,7 +80,7 @@ func (s *serverConn) serve(cancel context.CancelFunc) {
 		}
 	}
 	s.conn.Close()
-	s.process.broker.cluster.do(func() { delete(s.process.conns, s) })
+	s.process.broker.cluster.update(func() { delete(s.process.conns, s) })
 }
 
 // read waits for the next request. From its first byte on, that is work.
@@ -89,7 +89,7 @@ func (s *serverConn) read(in *bufio.Reader) (incoming, error) {
 		return incoming{}, err
 	}
 	defer s.process.broker.cluster.clock.Work()()
-	return s.process.broker.cluster.recent.read(in)
+	return s.process.broker.cluster.updates.read(in)
 }
 
 // awaitThaw waits while the broker is frozen; false if the connection ends first.
@@ -113,7 +113,7 @@ func (s *serverConn) awaitThaw() bool {
 }
 
 func (s *serverConn) bad(err error) {
-	s.process.note(Event{Kind: BadFrame, Err: fmt.Errorf("connection from %s: %w", s.conn.RemoteAddr(), err)})
+	s.process.emit(Event{Kind: BadFrame, Err: fmt.Errorf("connection from %s: %w", s.conn.RemoteAddr(), err)})
 }
 
 // handle takes one frame to its answer; false closes the connection.
@@ -149,7 +149,7 @@ func (s *serverConn) handle(x incoming) bool {
 	if resp != nil && s.write(resp, h.correlation) {
 		e.Kind, e.Response = Answered, resp
 	}
-	s.process.note(e)
+	s.process.emit(e)
 	return e.Kind == Answered
 }
 
@@ -183,7 +183,7 @@ func (s *serverConn) decodeAndCarryOut(e *Event, x incoming, h header, body []by
 // that is held back, what closes when it may go. Nil for both: the connection closes.
 func (s *serverConn) carryOut(e Event, shared *metadataUpdate) (resp kmsg.Response, free chan struct{}) {
 	r, b := s.process, s.process.broker
-	b.cluster.do(func() {
+	b.cluster.update(func() {
 		controls := fromController(e.Request.Key())
 		switch {
 		case !r.alive(), controls && b.behavior.ControllerCut:
@@ -192,17 +192,17 @@ func (s *serverConn) carryOut(e Event, shared *metadataUpdate) (resp kmsg.Respon
 			free = make(chan struct{})
 			return
 		}
-		s.controller = s.controller || controls
+		s.usedByController = s.usedByController || controls
 		e.Kind = Received
-		b.note(e)
+		b.emit(e)
 		resp = b.answer(e.Request, shared, s.listener)
 		switch {
 		case resp == nil:
 			e.Kind = Unanswered
-			b.note(e)
+			b.emit(e)
 		case controls && b.behavior.Mode == model.Silent:
 			free = make(chan struct{})
-			r.held = append(r.held, free)
+			r.heldResponses = append(r.heldResponses, free)
 		}
 	})
 	return resp, free

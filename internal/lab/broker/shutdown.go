@@ -27,7 +27,7 @@ type Shutdown struct {
 func (b *Broker) Stop(ctx context.Context) (Shutdown, error) {
 	var out Shutdown
 	var r *process
-	b.cluster.do(func() {
+	b.cluster.update(func() {
 		if b.process != nil && b.process.up && !b.process.stopping {
 			r = b.process
 			r.stopping = true
@@ -43,7 +43,7 @@ func (b *Broker) Stop(ctx context.Context) (Shutdown, error) {
 		out = r.controlledShutdown(ctx)
 	}
 	var s *session
-	b.cluster.do(func() {
+	b.cluster.update(func() {
 		if r.alive() {
 			r.up = false // handlers stop; sockets close last
 			s = r.session
@@ -54,9 +54,9 @@ func (b *Broker) Stop(ctx context.Context) (Shutdown, error) {
 		return out, fmt.Errorf("broker %d was killed while it stopped", b.id)
 	}
 	s.close()
-	b.cluster.do(func() {
+	b.cluster.update(func() {
 		if r.alive() {
-			b.die(Stopped, out.Err)
+			b.terminate(Stopped, out.Err)
 		}
 	})
 	return out, nil
@@ -111,9 +111,9 @@ func (r *process) askToStop(ctx context.Context) ([]model.TopicPartition, error)
 	req.Version = shutdownVersion(r.broker.settings.InterBrokerProtocol)
 	req.BrokerID = r.broker.id
 	r.broker.cluster.withLock(func() { req.BrokerEpoch = r.replicas.brokerEpoch })
-	r.note(Event{Kind: Sent, Request: req})
+	r.emit(Event{Kind: Sent, Request: req})
 	resp, err := l.call(req, r.broker.settings.ControllerSocketTimeout)
-	r.note(Event{Kind: Returned, Request: req, Response: resp, Err: err})
+	r.emit(Event{Kind: Returned, Request: req, Response: resp, Err: err})
 	if err != nil {
 		return nil, fmt.Errorf("ControlledShutdown to %s: %w", to, err)
 	}

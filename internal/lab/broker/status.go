@@ -37,17 +37,17 @@ func (c *Cluster) Statuses() []Status { return *c.statuses.Load() }
 
 // publishStatuses runs under the lock, after each change.
 func (c *Cluster) publishStatuses() {
-	if slices.EqualFunc(c.Statuses(), c.order, func(s Status, id int32) bool { return s.same(c.brokers[id].status()) }) {
+	if slices.EqualFunc(c.Statuses(), c.ids, func(s Status, id int32) bool { return s.equal(c.brokers[id].status()) }) {
 		return
 	}
-	all := make([]Status, len(c.order))
-	for i, id := range c.order {
+	all := make([]Status, len(c.ids))
+	for i, id := range c.ids {
 		all[i] = c.brokers[id].status()
 	}
 	c.statuses.Store(&all)
 }
 
-func (s Status) same(o Status) bool {
+func (s Status) equal(o Status) bool {
 	sameLost := len(s.Lost) == len(o.Lost) && (len(s.Lost) == 0 || &s.Lost[0] == &o.Lost[0]) // the list is replaced, never changed
 	return sameLost && s.ID == o.ID && s.Up == o.Up && s.Session == o.Session && s.Behavior == o.Behavior && s.Repaired == o.Repaired
 }
@@ -56,7 +56,7 @@ func (s Status) same(o Status) bool {
 // assuming that nothing else happens. It ignores out-of-sync followers that are throttled.
 func (b *Broker) ChangesISR() (changes bool) {
 	b.cluster.withLock(func() {
-		if !b.works() {
+		if !b.isActive() {
 			return
 		}
 		changes = len(b.process.replicas.unsent) > 0
