@@ -33,7 +33,7 @@ func (r *process) sendProposals() {
 				}
 			})
 		}
-		if again && !r.sleep(resendPause) {
+		if again && !r.sleep(resendBackoff) {
 			return
 		}
 	}

@@ -102,17 +102,17 @@ func (r *process) writeState(x *Proposal) (int32, error) {
 		case err == nil:
 			return stat.Version, nil
 		case errors.Is(err, zk.ErrBadVersion):
-			return r.ownWrite(path, record)
-		case !transient(err) || r.ctx.Err() != nil:
+			return r.checkOwnWrite(path, record)
+		case !isConnectionError(err) || r.ctx.Err() != nil:
 			return 0, fmt.Errorf("set %s at version %d: %w", path, x.To.PartitionEpoch, err)
 		}
-		if !r.sleep(redialPause) {
+		if !r.sleep(redialBackoff) {
 			return 0, r.ctx.Err()
 		}
 	}
 }
 
-func (r *process) ownWrite(path string, want model.LeaderIsrAndControllerEpoch) (int32, error) {
+func (r *process) checkOwnWrite(path string, want model.LeaderIsrAndControllerEpoch) (int32, error) {
 	data, stat, err := r.session.conn.Get(path)
 	if err != nil {
 		return 0, fmt.Errorf("read %s after a version conflict: %w", path, err)
@@ -134,24 +134,24 @@ func (r *process) checkAnnouncement() {
 		r.schedule(r.broker.settings.ISRCheck, r.checkAnnouncement)
 		return
 	}
-	r.broker.cluster.spawn(func() { r.create(ISRAnnounced, model.IsrChangePath(""), model.EncodeIsrChange(tps)) })
+	r.broker.cluster.spawn(func() { r.createNotification(ISRAnnounced, model.IsrChangePath(""), model.EncodeIsrChange(tps)) })
 }
 
-// announceDir tells the controller that a log directory has failed.
-func (r *process) announceDir() {
-	r.create(DirAnnounced, model.LogDirEventPath(""), model.EncodeLogDirEvent(r.broker.id))
+// announceDirFailure tells the controller that a log directory has failed.
+func (r *process) announceDirFailure() {
+	r.createNotification(DirAnnounced, model.LogDirEventPath(""), model.EncodeLogDirEvent(r.broker.id))
 }
 
-// create makes a sequential znode, and repeats what a lost connection swallowed:
+// createNotification makes a sequential znode, and repeats what a lost connection swallowed:
 // a second notification does no harm.
-func (r *process) create(kind Kind, path string, data []byte) {
+func (r *process) createNotification(kind Kind, path string, data []byte) {
 	var err error
 	for {
 		_, err = r.session.conn.Create(r.path(path), data, zk.FlagSequence, zk.WorldACL(zk.PermAll))
-		if !transient(err) {
+		if !isConnectionError(err) {
 			break
 		}
-		if !r.sleep(redialPause) {
+		if !r.sleep(redialBackoff) {
 			return
 		}
 	}

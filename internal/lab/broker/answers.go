@@ -9,14 +9,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// answer carries out any request that the broker serves. It has come in on that listener.
-func (b *Broker) answer(req kmsg.Request, shared *metadataUpdate, listener string) kmsg.Response {
+// handleRequest carries out any request that the broker serves. It has come in on that listener.
+func (b *Broker) handleRequest(req kmsg.Request, shared *metadataUpdate, listener string) kmsg.Response {
 	r := b.process.replicas
 	if resp := r.handle(b.cluster.clock.Now(), req, shared); resp != nil {
 		return resp
 	}
 	if b.behavior.Mode == model.Denying {
-		if resp := b.denied(req, listener); resp != nil {
+		if resp := b.deniedResponse(req, listener); resp != nil {
 			return resp
 		}
 	}
@@ -42,7 +42,7 @@ func (b *Broker) answer(req kmsg.Request, shared *metadataUpdate, listener strin
 // apiVersions lists what the release serves. Kafka: ApiVersionManager.
 func (b *Broker) apiVersions(req *kmsg.ApiVersionsRequest) kmsg.Response {
 	resp := req.ResponseKind().(*kmsg.ApiVersionsResponse)
-	for _, key := range slices.Sorted(maps.Keys(served)) {
+	for _, key := range slices.Sorted(maps.Keys(supportedVersions)) {
 		if v, ok := maxVersion(b.settings.Release, key); ok {
 			k := kmsg.NewApiVersionsResponseApiKey()
 			k.ApiKey, k.MaxVersion = key, v

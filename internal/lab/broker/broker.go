@@ -254,7 +254,7 @@ func (b *Broker) applyBehavior() {
 		return
 	}
 	if r.session != nil {
-		r.session.wire.setCut(b.behavior.ZooKeeperCut)
+		r.session.dialer.setCut(b.behavior.ZooKeeperCut)
 	}
 	for c := range r.conns {
 		if b.behavior.Mode == model.Refusing || b.behavior.ControllerCut && c.usedByController {
@@ -330,7 +330,7 @@ func (b *Broker) FailLogDir(path string) error {
 			b.terminate(Killed, fmt.Errorf("all log directories of broker %d have failed", b.id))
 			return
 		}
-		b.cluster.spawn(r.announceDir)
+		b.cluster.spawn(r.announceDirFailure)
 	})
 	return err
 }

@@ -67,7 +67,7 @@ func (b *Broker) ledPartition(tp model.TopicPartition) (*partition, error) {
 }
 
 func (b *Broker) checkMinISR(p *partition) error {
-	if need, _ := strconv.Atoi(b.setting(minISRSetting, p.tp.Topic).value); len(p.isr) < need {
+	if need, _ := strconv.Atoi(b.effectiveConfig(minISRSetting, p.tp.Topic).value); len(p.isr) < need {
 		return fmt.Errorf("%s has %d in-sync replicas, and needs %d", p.tp, len(p.isr), need)
 	}
 	return nil

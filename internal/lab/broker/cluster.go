@@ -63,7 +63,7 @@ type Cluster struct {
 	// for mu with theirs decoded, which is several times as large.
 	decodeMu sync.Mutex
 	statuses atomic.Pointer[[]Status]
-	updates  recentUpdates // has a lock of its own
+	updates  updateDeduplicator // has a lock of its own
 }
 
 // New returns a cluster with no brokers.
@@ -81,7 +81,7 @@ func New(cfg Config) *Cluster {
 		cfg.ClusterID = base64.RawURLEncoding.EncodeToString([]byte("kstate-lab-clust"))
 	}
 	c := &Cluster{cfg: cfg, clock: cfg.Clock, brokers: map[int32]*Broker{}, metadataPool: metadataPool{},
-		leaders: map[model.TopicPartition][]int32{}, hasRecords: map[model.TopicPartition]bool{}, updates: recentUpdates{clock: cfg.Clock}}
+		leaders: map[model.TopicPartition][]int32{}, hasRecords: map[model.TopicPartition]bool{}, updates: updateDeduplicator{clock: cfg.Clock}}
 	c.statuses.Store(new([]Status))
 	c.replication = Replication{Now: c.clock.Now, CatchUp: c.drawCatchUpTime, Fetches: c.isFetching}
 	return c
@@ -353,5 +353,5 @@ func (c *Cluster) deliverEvents() {
 // goroutine of the cluster calls.
 func (c *Cluster) spawn(f func()) { c.wg.Go(f) }
 
-// clusterID is the id in ZooKeeper.
+// createOrGetClusterID is the id in ZooKeeper.
 func (c *Cluster) clusterID() string { return c.id }

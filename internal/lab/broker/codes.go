@@ -59,7 +59,7 @@ const (
 	keyAllocateProducerIDs         int16 = 67
 )
 
-// fromController tells the requests that only a controller sends.
-func fromController(key int16) bool {
+// isControllerRequest tells the requests that only a controller sends.
+func isControllerRequest(key int16) bool {
 	return key == keyLeaderAndISR || key == keyStopReplica || key == keyUpdateMetadata
 }

@@ -188,11 +188,11 @@ func (c *Cluster) markThrottled(leader *Broker, p *partition) {
 func (c *Cluster) throttleRate(leader, follower int32, tp model.TopicPartition) (rate float64) {
 	for side, id := range map[string]int32{"leader": leader, "follower": follower} {
 		b := c.brokers[id]
-		replicas := strings.Split(b.setting(side+".replication.throttled.replicas", tp.Topic).value, ",")
+		replicas := strings.Split(b.effectiveConfig(side+".replication.throttled.replicas", tp.Topic).value, ",")
 		if !slices.Contains(replicas, "*") && !slices.Contains(replicas, fmt.Sprintf("%d:%d", tp.Partition, id)) {
 			continue
 		}
-		limit, _ := strconv.ParseFloat(b.setting(side+".replication.throttled.rate", "").value, 64)
+		limit, _ := strconv.ParseFloat(b.effectiveConfig(side+".replication.throttled.rate", "").value, 64)
 		if limit > 0 && (rate == 0 || limit < rate) {
 			rate = limit
 		}

@@ -2,9 +2,9 @@ package broker
 
 import "github.com/twmb/franz-go/pkg/kmsg"
 
-// denied is the answer to a client that has no ACLs; nil for a request that needs none. Some of these
+// deniedResponse is the answer to a client that has no ACLs; nil for a request that needs none. Some of these
 // answers are empty, without an error. Kafka: KafkaApis, AuthHelper.
-func (b *Broker) denied(req kmsg.Request, listener string) kmsg.Response {
+func (b *Broker) deniedResponse(req kmsg.Request, listener string) kmsg.Response {
 	switch req := req.(type) {
 	case *kmsg.MetadataRequest:
 		none := *req
@@ -21,7 +21,7 @@ func (b *Broker) denied(req kmsg.Request, listener string) kmsg.Response {
 		resp := b.process.replicas.listOffsets(req)
 		for _, t := range resp.Topics {
 			for i, p := range t.Partitions {
-				t.Partitions[i] = noOffsetBecause(p.Partition, codeTopicAuthorizationFailed)
+				t.Partitions[i] = noOffsetResponse(p.Partition, codeTopicAuthorizationFailed)
 			}
 		}
 		return resp

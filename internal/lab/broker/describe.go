@@ -38,7 +38,7 @@ func (r *Replicas) listOffsets(req *kmsg.ListOffsetsRequest) *kmsg.ListOffsetsRe
 
 // offset answers for one partition. Kafka: Partition.fetchOffsetForTimestamp, Partition.getLocalLog.
 func (r *Replicas) offset(req *kmsg.ListOffsetsRequest, tp model.TopicPartition, want kmsg.ListOffsetsRequestTopicPartition) kmsg.ListOffsetsResponseTopicPartition {
-	out := noOffsetBecause(tp.Partition, codeNone)
+	out := noOffsetResponse(tp.Partition, codeNone)
 	p := r.parts[tp]
 	epochGiven := req.Version >= 4 && want.CurrentLeaderEpoch >= 0
 	switch {
@@ -72,7 +72,7 @@ func (r *Replicas) offset(req *kmsg.ListOffsetsRequest, tp model.TopicPartition,
 	return out
 }
 
-func noOffsetBecause(partition int32, code int16) kmsg.ListOffsetsResponseTopicPartition {
+func noOffsetResponse(partition int32, code int16) kmsg.ListOffsetsResponseTopicPartition {
 	p := kmsg.NewListOffsetsResponseTopicPartition()
 	p.Partition, p.ErrorCode, p.Offset = partition, code, noOffset
 	return p
@@ -157,7 +157,7 @@ func (b *Broker) describeConfigs(req *kmsg.DescribeConfigsRequest) kmsg.Response
 		slices.Sort(names)
 		for _, name := range slices.Compact(names) {
 			if len(want.ConfigNames) == 0 || slices.Contains(want.ConfigNames, name) {
-				out.Configs = append(out.Configs, describeSetting(name, b.setting(name, topic)))
+				out.Configs = append(out.Configs, describeSetting(name, b.effectiveConfig(name, topic)))
 			}
 		}
 		resp.Resources = append(resp.Resources, out)
@@ -165,7 +165,7 @@ func (b *Broker) describeConfigs(req *kmsg.DescribeConfigsRequest) kmsg.Response
 	return resp
 }
 
-func describeSetting(name string, s setting) kmsg.DescribeConfigsResponseResourceConfig {
+func describeSetting(name string, s configValue) kmsg.DescribeConfigsResponseResourceConfig {
 	c := kmsg.NewDescribeConfigsResponseResourceConfig()
 	c.Name, c.Source, c.IsDefault = name, s.source, s.source == kmsg.ConfigSourceDefaultConfig
 	if c.IsSensitive = model.IsSecretBrokerSetting(name); !c.IsSensitive {

@@ -36,19 +36,19 @@ func readFrame(r io.Reader, limit int) ([]byte, error) {
 	if n <= atOnce {
 		frame := make([]byte, n)
 		if _, err := io.ReadFull(r, frame); err != nil {
-			return nil, torn(err)
+			return nil, unexpectedEOF(err)
 		}
 		return frame, nil
 	}
 	var buf bytes.Buffer
 	buf.Grow(atOnce)
 	if _, err := io.CopyN(&buf, r, int64(n)); err != nil {
-		return nil, torn(err)
+		return nil, unexpectedEOF(err)
 	}
 	return buf.Bytes(), nil
 }
 
-func torn(err error) error {
+func unexpectedEOF(err error) error {
 	if errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF
 	}
@@ -79,7 +79,7 @@ func parseHeader(frame []byte) (h header, body []byte, err error) {
 	if n > 0 {
 		h.clientID, body = string(body[:n]), body[n:]
 	}
-	if flexible(h.key, h.version) {
+	if isFlexible(h.key, h.version) {
 		if body, err = skipTags(body); err != nil {
 			return h, nil, err
 		}
@@ -87,7 +87,7 @@ func parseHeader(frame []byte) (h header, body []byte, err error) {
 	return h, body, nil
 }
 
-func flexible(key, version int16) bool {
+func isFlexible(key, version int16) bool {
 	req := kmsg.RequestForKey(key)
 	if req == nil {
 		return false

@@ -11,40 +11,40 @@ import (
 )
 
 const (
-	// pieceBytes is the size of a connection's buffer, and of the pieces in which requests are compared.
-	pieceBytes = 32 << 10
+	// chunkBytes is the size of a connection's buffer, and of the pieces in which requests are compared.
+	chunkBytes = 32 << 10
 	// headBytes is where the broker epoch of an UpdateMetadata has to end if the request is to be shared.
 	headBytes = 256
 	// recentFor is how long the brokers may take, on the cluster's clock, to read the same request.
 	recentFor = time.Second
 )
 
-// incoming is a request that has been read from a connection but not yet decoded.
-type incoming struct {
+// encodedRequest is a request that has been read from a connection but not yet decoded.
+type encodedRequest struct {
 	frame []byte // of an UpdateMetadata, only up to the broker epoch
-	last  *piece // the end of its rest; nil for other requests
+	last  *chunk // the end of its rest; nil for other requests
 }
 
-// A piece is a chunk of an encoded UpdateMetadata request. Pieces form a tree in which requests
+// A chunk is a chunk of an encoded UpdateMetadata request. Pieces form a tree in which requests
 // with a common prefix share storage.
-type piece struct {
+type chunk struct {
 	text   string
-	before *piece
-	after  map[string]*piece // by their text
+	before *chunk
+	after  map[string]*chunk // by their text
 
 	once   sync.Once // for the request that ends here
 	update *metadataUpdate
 	err    error
 }
 
-// recentUpdates deduplicates the UpdateMetadata requests that a cluster's brokers receive, which
+// updateDeduplicator deduplicates the UpdateMetadata requests that a cluster's brokers receive, which
 // usually differ only in the header and broker epoch. Each broker still reads the request from its
 // own connection, and only identical bytes are shared.
-type recentUpdates struct {
+type updateDeduplicator struct {
 	clock Clock
 
 	mu    sync.Mutex
-	heads map[updateHead]*piece // empty pieces
+	heads map[updateHead]*chunk // empty pieces
 }
 
 type updateHead struct {
@@ -53,19 +53,19 @@ type updateHead struct {
 	rest       int    // bytes
 }
 
-// read reads the next request. in must have room for pieceBytes.
-func (recent *recentUpdates) read(in *bufio.Reader) (incoming, error) {
+// read reads the next request. in must have room for chunkBytes.
+func (recent *updateDeduplicator) read(in *bufio.Reader) (encodedRequest, error) {
 	start, head, ok := peekUpdate(in)
 	if !ok {
 		frame, err := readFrame(in, maxRequestBytes)
-		return incoming{frame: frame}, err
+		return encodedRequest{frame: frame}, err
 	}
-	x := incoming{frame: slices.Clone(start[4:]), last: recent.first(head)}
+	x := encodedRequest{frame: slices.Clone(start[4:]), last: recent.first(head)}
 	_, _ = in.Discard(len(start)) // it is in the buffer
-	for left := head.rest; left > 0; left -= pieceBytes {
-		text, err := in.Peek(min(left, pieceBytes))
+	for left := head.rest; left > 0; left -= chunkBytes {
+		text, err := in.Peek(min(left, chunkBytes))
 		if err != nil {
-			return incoming{}, torn(err)
+			return encodedRequest{}, unexpectedEOF(err)
 		}
 		x.last = recent.next(x.last, text)
 		_, _ = in.Discard(len(text))
@@ -102,41 +102,41 @@ func peekUpdate(in *bufio.Reader) (start []byte, head updateHead, ok bool) {
 	return start, updateHead{h.version, string(body[:controller]), 4 + size - len(start)}, true
 }
 
-func (recent *recentUpdates) first(head updateHead) *piece {
+func (recent *updateDeduplicator) first(head updateHead) *chunk {
 	recent.mu.Lock()
 	defer recent.mu.Unlock()
 	if recent.heads == nil {
-		recent.heads = map[updateHead]*piece{}
+		recent.heads = map[updateHead]*chunk{}
 		recent.clock.AfterFunc(recentFor, recent.forget)
 	}
 	if recent.heads[head] == nil {
-		recent.heads[head] = &piece{}
+		recent.heads[head] = &chunk{}
 	}
 	return recent.heads[head]
 }
 
-func (recent *recentUpdates) next(p *piece, text []byte) *piece {
+func (recent *updateDeduplicator) next(p *chunk, text []byte) *chunk {
 	recent.mu.Lock()
 	defer recent.mu.Unlock()
 	if known := p.after[string(text)]; known != nil {
 		return known
 	}
 	if p.after == nil {
-		p.after = map[string]*piece{}
+		p.after = map[string]*chunk{}
 	}
-	next := &piece{text: string(text), before: p}
+	next := &chunk{text: string(text), before: p}
 	p.after[next.text] = next
 	return next
 }
 
-func (recent *recentUpdates) forget() {
+func (recent *updateDeduplicator) forget() {
 	recent.mu.Lock()
 	defer recent.mu.Unlock()
 	recent.heads = nil
 }
 
 // decode takes what parseHeader has made of the frame. shared is nil unless the request is shared.
-func (x incoming) decode(h header, body []byte) (req kmsg.Request, shared *metadataUpdate, err error) {
+func (x encodedRequest) decode(h header, body []byte) (req kmsg.Request, shared *metadataUpdate, err error) {
 	p := x.last
 	if p == nil {
 		req, err = parseBody(h, body)
@@ -158,7 +158,7 @@ func (x incoming) decode(h header, body []byte) (req kmsg.Request, shared *metad
 }
 
 // appendAll appends the pieces up to this one, and leaves room for more bytes.
-func (p *piece) appendAll(dst []byte, more int) []byte {
+func (p *chunk) appendAll(dst []byte, more int) []byte {
 	if p == nil {
 		return slices.Grow(dst, more)
 	}

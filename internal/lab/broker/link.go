@@ -25,9 +25,9 @@ type link struct {
 }
 
 const (
-	controllerPause = 100 * time.Millisecond // between polls of the metadata cache
-	resendPause     = 50 * time.Millisecond  // after a top-level error
-	connectTimeout  = 10 * time.Second       // socket.connection.setup.timeout.ms
+	controllerPollInterval = 100 * time.Millisecond // between polls of the metadata cache
+	resendBackoff          = 50 * time.Millisecond  // after a top-level error
+	connectTimeout         = 10 * time.Second       // socket.connection.setup.timeout.ms
 )
 
 // connect opens a connection that ends with the process, or when the broker is
@@ -36,7 +36,7 @@ func (r *process) connect(to model.Endpoint) (*link, error) {
 	cut := false
 	r.broker.cluster.withLock(func() { cut = r.broker.behavior.ControllerCut })
 	if cut {
-		return nil, r.cutOff()
+		return nil, r.cutOffError()
 	}
 	dialer := net.Dialer{Timeout: connectTimeout}
 	conn, err := dialer.DialContext(r.ctx, "tcp", net.JoinHostPort(to.Host, strconv.Itoa(int(to.Port))))
@@ -47,7 +47,7 @@ func (r *process) connect(to model.Endpoint) (*link, error) {
 	r.broker.cluster.update(func() {
 		if !r.alive() || r.broker.behavior.ControllerCut {
 			conn.Close()
-			err = r.cutOff()
+			err = r.cutOffError()
 			return
 		}
 		r.outgoing[conn] = struct{}{}
@@ -58,7 +58,7 @@ func (r *process) connect(to model.Endpoint) (*link, error) {
 	return &link{conn: conn, in: bufio.NewReader(conn), clientID: strconv.Itoa(int(r.broker.id)), alter: -1}, nil
 }
 
-func (r *process) cutOff() error {
+func (r *process) cutOffError() error {
 	return fmt.Errorf("broker %d is cut off from the controller", r.broker.id)
 }
 
@@ -125,9 +125,9 @@ func (l *link) negotiate() error {
 	}
 }
 
-// controller is the controller's endpoint by the metadata cache.
+// controllerEndpoint is the controller's endpoint by the metadata cache.
 // Kafka: MetadataCacheControllerNodeProvider.
-func (r *process) controller() (e model.Endpoint, ok bool) {
+func (r *process) controllerEndpoint() (e model.Endpoint, ok bool) {
 	r.broker.cluster.withLock(func() {
 		m := r.replicas.cache
 		e, ok = m.endpoint(m.controller, r.broker.settings.Listener)
@@ -142,7 +142,7 @@ func (r *process) controller() (e model.Endpoint, ok bool) {
 func (r *process) ask(build func(controllerMax int16) kmsg.Request) (kmsg.Request, kmsg.Response, error) {
 	for r.ctx.Err() == nil {
 		if r.link == nil {
-			if to, ok := r.controller(); ok {
+			if to, ok := r.controllerEndpoint(); ok {
 				r.link = r.reach(to)
 			}
 		}
@@ -160,7 +160,7 @@ func (r *process) ask(build func(controllerMax int16) kmsg.Request) (kmsg.Reques
 			r.disconnect(r.link)
 			r.link = nil
 		}
-		if !r.sleep(controllerPause) {
+		if !r.sleep(controllerPollInterval) {
 			break
 		}
 	}

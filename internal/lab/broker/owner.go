@@ -22,7 +22,7 @@ func (r *Replicas) HandleFrame(now time.Time, release model.InterBrokerProtocol,
 	if len(frame) < 4 {
 		return nil, fmt.Errorf("a frame of %d bytes has no length", len(frame))
 	}
-	resp, correlation, err := r.carryOut(now, release, incoming{frame: frame[4:]})
+	resp, correlation, err := r.decodeAndHandle(now, release, encodedRequest{frame: frame[4:]})
 	if err != nil {
 		return nil, err
 	}
@@ -33,7 +33,7 @@ func (r *Replicas) HandleFrame(now time.Time, release model.InterBrokerProtocol,
 	return response, nil
 }
 
-func (r *Replicas) carryOut(now time.Time, release model.InterBrokerProtocol, x incoming) (_ kmsg.Response, correlation int32, _ error) {
+func (r *Replicas) decodeAndHandle(now time.Time, release model.InterBrokerProtocol, x encodedRequest) (_ kmsg.Response, correlation int32, _ error) {
 	h, body, err := parseHeader(x.frame)
 	if err != nil {
 		return nil, 0, err

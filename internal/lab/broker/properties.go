@@ -48,26 +48,26 @@ func (b *Broker) properties() map[string]string {
 	return all
 }
 
-// A setting is a config's effective value and its source.
-type setting struct {
+// A configValue is a config's effective value and its source.
+type configValue struct {
 	value  string
 	source kmsg.ConfigSource
 }
 
-// setting finds the value that counts for a topic, or without one for the broker.
+// effectiveConfig finds the value that counts for a topic, or without one for the broker.
 // Kafka: DynamicBrokerConfig, LogConfig.fromProps.
-func (b *Broker) setting(name, topic string) setting {
+func (b *Broker) effectiveConfig(name, topic string) configValue {
 	switch value, path := model.FindSetting(name, topic, b.id, b.cluster.cfg.Znode); path {
 	case "":
 	case model.BrokerConfigPath(b.id):
-		return setting{value, kmsg.ConfigSourceDynamicBrokerConfig}
+		return configValue{value, kmsg.ConfigSourceDynamicBrokerConfig}
 	case model.BrokerDefaultConfigPath():
-		return setting{value, kmsg.ConfigSourceDynamicDefaultBrokerConfig}
+		return configValue{value, kmsg.ConfigSourceDynamicDefaultBrokerConfig}
 	default:
-		return setting{value, kmsg.ConfigSourceDynamicTopicConfig}
+		return configValue{value, kmsg.ConfigSourceDynamicTopicConfig}
 	}
 	if value, set := b.properties()[name]; set {
-		return setting{value, kmsg.ConfigSourceStaticBrokerConfig}
+		return configValue{value, kmsg.ConfigSourceStaticBrokerConfig}
 	}
-	return setting{kafkaDefaults[name], kmsg.ConfigSourceDefaultConfig}
+	return configValue{kafkaDefaults[name], kmsg.ConfigSourceDefaultConfig}
 }

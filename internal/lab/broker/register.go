@@ -39,7 +39,7 @@ func (r *process) keepRegistered(first chan<- error) {
 		}
 		epoch, err := r.register(id, previous)
 		switch {
-		case transient(err):
+		case isConnectionError(err):
 			continue // the client connects again, and says so
 		case err == nil:
 			previous = id
@@ -69,8 +69,8 @@ func (r *process) emit(e Event) {
 	})
 }
 
-// transient tells the errors of a connection that went away.
-func transient(err error) bool {
+// isConnectionError tells the errors of a connection that went away.
+func isConnectionError(err error) bool {
 	return errors.Is(err, zk.ErrConnectionClosed) || errors.Is(err, zk.ErrSessionExpired) || errors.Is(err, zk.ErrNoServer) ||
 		errors.Is(err, zk.ErrClosing) || errors.Is(err, zk.ErrSessionMoved)
 }
@@ -79,7 +79,7 @@ func transient(err error) bool {
 // session is taken for a lost reply, one of this process' previous session is
 // replaced, one of anybody else's is an error.
 func (r *process) register(session, previous int64) (int64, error) {
-	if err := r.prepare(); err != nil {
+	if err := r.ensureTopLevelPaths(); err != nil {
 		return 0, err
 	}
 	path := r.path(model.BrokerIDPath(r.broker.id))
@@ -132,10 +132,10 @@ func (r *process) readvertise() {
 // path puts a path below the chroot.
 func (r *process) path(p string) string { return model.JoinChroot(r.broker.cluster.cfg.Chroot, p) }
 
-// prepare makes the persistent znodes and the cluster id, if that was not done
+// ensureTopLevelPaths makes the persistent znodes and the cluster id, if that was not done
 // yet; they are gone when ZooKeeper was started anew.
 // Kafka: KafkaZkClient.createTopLevelPaths, createOrGetClusterId.
-func (r *process) prepare() error {
+func (r *process) ensureTopLevelPaths() error {
 	known := false
 	r.broker.cluster.withLock(func() { known = r.broker.cluster.id != "" })
 	if known {
@@ -152,7 +152,7 @@ func (r *process) prepare() error {
 			return err
 		}
 	}
-	id, err := r.clusterID()
+	id, err := r.createOrGetClusterID()
 	if err != nil {
 		return err
 	}
@@ -176,7 +176,7 @@ func (r *process) makePath(path string, data []byte) error {
 	return nil
 }
 
-func (r *process) clusterID() (string, error) {
+func (r *process) createOrGetClusterID() (string, error) {
 	path := r.path(model.ClusterIDPath)
 	if err := r.makePath(path, model.EncodeClusterID(r.broker.cluster.cfg.ClusterID)); err != nil {
 		return "", err

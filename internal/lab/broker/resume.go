@@ -38,10 +38,10 @@ func (c *Cluster) Resume(memories map[int32]*Memory, resumed func(), state func(
 func (b *Broker) resume(m *Memory, state func(model.TopicPartition) *model.LeaderAndIsr) error {
 	r := b.process.replicas
 	r.Registered(m.Epoch)
-	for in := bufio.NewReaderSize(&m.Told, pieceBytes); len(m.Told) > 0 || in.Buffered() > 0; {
+	for in := bufio.NewReaderSize(&m.Told, chunkBytes); len(m.Told) > 0 || in.Buffered() > 0; {
 		x, err := b.cluster.updates.read(in)
 		if err == nil {
-			_, _, err = r.carryOut(b.cluster.clock.Now(), b.settings.Release, x)
+			_, _, err = r.decodeAndHandle(b.cluster.clock.Now(), b.settings.Release, x)
 		}
 		if err != nil {
 			return fmt.Errorf("tell broker %d what it knew: %w", b.id, err)

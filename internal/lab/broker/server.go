@@ -31,7 +31,7 @@ func (r *process) accept(name string, l net.Listener) {
 			if r.ctx.Err() != nil || errors.Is(err, net.ErrClosed) {
 				return
 			}
-			if !r.sleep(redialPause) { // out of descriptors, most likely
+			if !r.sleep(redialBackoff) { // out of descriptors, most likely
 				return
 			}
 			continue
@@ -52,10 +52,10 @@ func (r *process) accept(name string, l net.Listener) {
 // serve reads frames on one goroutine and handles them on another, so that a
 // connection that closes is noticed while an answer is due.
 func (s *serverConn) serve(cancel context.CancelFunc) {
-	frames := make(chan incoming)
+	frames := make(chan encodedRequest)
 	s.process.broker.cluster.spawn(func() {
 		defer cancel()
-		in := bufio.NewReaderSize(s.conn, pieceBytes)
+		in := bufio.NewReaderSize(s.conn, chunkBytes)
 		for {
 			frame, err := s.read(in)
 			if err != nil {
@@ -84,9 +84,9 @@ func (s *serverConn) serve(cancel context.CancelFunc) {
 }
 
 // read waits for the next request. From its first byte on, that is work.
-func (s *serverConn) read(in *bufio.Reader) (incoming, error) {
+func (s *serverConn) read(in *bufio.Reader) (encodedRequest, error) {
 	if _, err := in.Peek(1); err != nil {
-		return incoming{}, err
+		return encodedRequest{}, err
 	}
 	defer s.process.broker.cluster.clock.Work()()
 	return s.process.broker.cluster.updates.read(in)
@@ -117,7 +117,7 @@ func (s *serverConn) bad(err error) {
 }
 
 // handle takes one frame to its answer; false closes the connection.
-func (s *serverConn) handle(x incoming) bool {
+func (s *serverConn) handle(x encodedRequest) bool {
 	done := s.process.broker.cluster.clock.Work()
 	defer done()
 	h, body, err := parseHeader(x.frame)
@@ -164,9 +164,9 @@ func unsupportedApiVersions(limit int16) kmsg.Response {
 	return resp
 }
 
-// decodeAndCarryOut is carryOut, after it has put the request into e.
-func (s *serverConn) decodeAndCarryOut(e *Event, x incoming, h header, body []byte) (resp kmsg.Response, free chan struct{}) {
-	if fromController(h.key) {
+// decodeAndCarryOut is decodeAndHandle, after it has put the request into e.
+func (s *serverConn) decodeAndCarryOut(e *Event, x encodedRequest, h header, body []byte) (resp kmsg.Response, free chan struct{}) {
+	if isControllerRequest(h.key) {
 		s.process.broker.cluster.decodeMu.Lock()
 		defer s.process.broker.cluster.decodeMu.Unlock()
 	}
@@ -179,12 +179,12 @@ func (s *serverConn) decodeAndCarryOut(e *Event, x incoming, h header, body []by
 	return s.carryOut(*e, shared)
 }
 
-// carryOut has the broker do what a request asks, and returns the answer and, if
+// decodeAndHandle has the broker do what a request asks, and returns the answer and, if
 // that is held back, what closes when it may go. Nil for both: the connection closes.
 func (s *serverConn) carryOut(e Event, shared *metadataUpdate) (resp kmsg.Response, free chan struct{}) {
 	r, b := s.process, s.process.broker
 	b.cluster.update(func() {
-		controls := fromController(e.Request.Key())
+		controls := isControllerRequest(e.Request.Key())
 		switch {
 		case !r.alive(), controls && b.behavior.ControllerCut:
 			return
@@ -195,7 +195,7 @@ func (s *serverConn) carryOut(e Event, shared *metadataUpdate) (resp kmsg.Respon
 		s.usedByController = s.usedByController || controls
 		e.Kind = Received
 		b.emit(e)
-		resp = b.answer(e.Request, shared, s.listener)
+		resp = b.handleRequest(e.Request, shared, s.listener)
 		switch {
 		case resp == nil:
 			e.Kind = Unanswered

@@ -16,14 +16,14 @@ import (
 // session is a broker's ZooKeeper client.
 type session struct {
 	conn    *zk.Conn
-	wire    *zkWire
+	dialer  *zkDialer
 	notify  chan struct{} // something changed; holds one
 	ended   chan struct{} // closed when the client's goroutines are gone
 	expired atomic.Bool   // the server has ended a session since this was last reset
 }
 
 // hosts is a zk.HostProvider that cycles through the servers. It skips the client's usual
-// one-second pause after each round, because zkWire does its own backoff.
+// one-second pause after each round, because zkDialer does its own backoff.
 type hosts struct {
 	servers []string
 	next    int
@@ -55,13 +55,13 @@ func (r *process) openSession() error {
 	if len(c.cfg.ZooKeeper) == 0 {
 		return errors.New("no ZooKeeper address is configured")
 	}
-	s := &session{notify: make(chan struct{}, 1), ended: make(chan struct{}), wire: newZKWire(c.dialZooKeeper, r.broker.behavior.ZooKeeperCut)}
+	s := &session{notify: make(chan struct{}, 1), ended: make(chan struct{}), dialer: newZKDialer(c.dialZooKeeper, r.broker.behavior.ZooKeeperCut)}
 	sendBuffer := smallZnodes
 	if !r.broker.settings.InterBrokerProtocol.AlterPartition() {
 		sendBuffer += 1 << 20 // it announces all its changes of ISRs in one znode
 	}
 	conn, events, err := zk.Connect(c.cfg.ZooKeeper, r.broker.settings.SessionTimeout,
-		zk.WithDialer(s.wire.dial), zk.WithHostProvider(&hosts{}), zk.WithLogger(quiet{}), zk.WithLogInfo(false),
+		zk.WithDialer(s.dialer.dial), zk.WithHostProvider(&hosts{}), zk.WithLogger(quiet{}), zk.WithLogInfo(false),
 		zk.WithMaxBufferSize(smallZnodes), zk.WithMaxConnBufferSize(sendBuffer), zk.WithEventCallback(s.heard))
 	if err != nil {
 		return fmt.Errorf("ZooKeeper client: %w", err)
@@ -110,18 +110,18 @@ func (s *session) close() {
 // The client knows only the polite way, so its connection is cut and it is given
 // a mute server (fakeZKConn) to close its session at.
 func (s *session) drop() {
-	s.wire.die()
+	s.dialer.die()
 	select {
-	case <-s.wire.mute:
+	case <-s.dialer.mute:
 	case <-s.ended:
 	}
 	s.conn.Close()
 	<-s.ended
 }
 
-// A zkWire manages the network connection for a broker's ZooKeeper session. It can be cut
+// A zkDialer manages the network connection for a broker's ZooKeeper session. It can be cut
 // temporarily to simulate a network partition, or permanently to simulate a crash.
-type zkWire struct {
+type zkDialer struct {
 	open func(network, address string, timeout time.Duration) (net.Conn, error)
 
 	mu     sync.Mutex
@@ -133,11 +133,11 @@ type zkWire struct {
 	once   sync.Once
 }
 
-func newZKWire(open func(network, address string, timeout time.Duration) (net.Conn, error), cut bool) *zkWire {
-	return &zkWire{open: open, cut: cut, change: make(chan struct{}), mute: make(chan struct{})}
+func newZKDialer(open func(network, address string, timeout time.Duration) (net.Conn, error), cut bool) *zkDialer {
+	return &zkDialer{open: open, cut: cut, change: make(chan struct{}), mute: make(chan struct{})}
 }
 
-func (w *zkWire) setCut(cut bool) {
+func (w *zkDialer) setCut(cut bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.cut == cut {
@@ -147,7 +147,7 @@ func (w *zkWire) setCut(cut bool) {
 	w.changed()
 }
 
-func (w *zkWire) die() {
+func (w *zkDialer) die() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if !w.dead {
@@ -157,7 +157,7 @@ func (w *zkWire) die() {
 }
 
 // changed wakes a waiting dial, and closes the connection that may no longer be.
-func (w *zkWire) changed() {
+func (w *zkDialer) changed() {
 	close(w.change)
 	w.change = make(chan struct{})
 	if w.conn != nil && (w.cut || w.dead) {
@@ -165,11 +165,11 @@ func (w *zkWire) changed() {
 	}
 }
 
-const redialPause = 50 * time.Millisecond
+const redialBackoff = 50 * time.Millisecond
 
 // dial is what the client calls for each connection. A refusal comes after a
 // pause, so that the client does not spin.
-func (w *zkWire) dial(network, address string, timeout time.Duration) (net.Conn, error) {
+func (w *zkDialer) dial(network, address string, timeout time.Duration) (net.Conn, error) {
 	pause := time.NewTimer(timeout)
 	defer pause.Stop()
 	for {
@@ -191,7 +191,7 @@ func (w *zkWire) dial(network, address string, timeout time.Duration) (net.Conn,
 		if err != nil {
 			select {
 			case <-change:
-			case <-time.After(redialPause):
+			case <-time.After(redialBackoff):
 			}
 			return nil, err
 		}
@@ -221,7 +221,7 @@ type fakeZKConn struct {
 	closed  bool
 }
 
-func newFarewell(w *zkWire) *fakeZKConn {
+func newFarewell(w *zkDialer) *fakeZKConn {
 	f := &fakeZKConn{granted: w.mute, once: &w.once}
 	f.arrived = sync.NewCond(&f.mu)
 	return f

@@ -145,7 +145,7 @@ func shutdownVersion(v model.InterBrokerProtocol) int16 {
 // ZooKeeper, where a controller that is no broker is not found.
 func (r *process) findController() (model.Endpoint, error) {
 	if r.broker.settings.Release.AtLeast(model.IBP_3_0_IV0) {
-		if e, ok := r.controller(); ok {
+		if e, ok := r.controllerEndpoint(); ok {
 			return e, nil
 		}
 		return model.Endpoint{}, errors.New("the metadata cache knows no controller with an address")

@@ -2,10 +2,10 @@ package broker
 
 import "kstate/model"
 
-// served lists the requests that a broker takes, with the highest version by
+// supportedVersions lists the requests that a broker takes, with the highest version by
 // release, oldest first; what is not here closes the connection, as a real
 // broker does with a request that it does not know.
-var served = map[int16][]struct {
+var supportedVersions = map[int16][]struct {
 	since model.InterBrokerProtocol
 	max   int16
 }{
@@ -36,7 +36,7 @@ var served = map[int16][]struct {
 // it takes none.
 func maxVersion(release model.InterBrokerProtocol, key int16) (int16, bool) {
 	best, ok := int16(0), false
-	for _, v := range served[key] {
+	for _, v := range supportedVersions[key] {
 		if release.AtLeast(v.since) {
 			best, ok = v.max, true
 		}
