@@ -24,7 +24,7 @@ func (b *Broker) handleRequest(req kmsg.Request, shared *metadataUpdate, listene
 	case *kmsg.ApiVersionsRequest:
 		return b.apiVersions(req)
 	case *kmsg.MetadataRequest:
-		return r.cache.answer(req, b.cluster.clusterID(), listener)
+		return r.cache.metadataResponse(req, b.cluster.clusterID(), listener)
 	case *kmsg.ListOffsetsRequest:
 		return r.listOffsets(req)
 	case *kmsg.ListGroupsRequest:
@@ -53,7 +53,7 @@ func (b *Broker) apiVersions(req *kmsg.ApiVersionsRequest) kmsg.Response {
 }
 
 // describe is Metadata without topics. Kafka: KafkaApis.handleDescribeCluster.
-func (m *metadata) describe(req *kmsg.DescribeClusterRequest, clusterID, listener string) kmsg.Response {
+func (m *metadataCache) describe(req *kmsg.DescribeClusterRequest, clusterID, listener string) kmsg.Response {
 	resp := req.ResponseKind().(*kmsg.DescribeClusterResponse)
 	if req.Version >= 1 && req.EndpointType == 2 { // controllers: only a KRaft quorum has them
 		resp.ErrorCode = codeUnsupportedEndpointType
@@ -131,9 +131,9 @@ func refuseDeleteTopics(req *kmsg.DeleteTopicsRequest, resp *kmsg.DeleteTopicsRe
 func (r *Replicas) refuseElectLeaders(req *kmsg.ElectLeadersRequest, resp *kmsg.ElectLeadersResponse) {
 	topics := req.Topics
 	if topics == nil {
-		for _, name := range r.cache.names() {
+		for _, name := range r.cache.topicNames() {
 			t := kmsg.ElectLeadersRequestTopic{Topic: name}
-			for _, p := range r.cache.find(name).all() {
+			for _, p := range r.cache.find(name).allPartitions() {
 				t.Partitions = append(t.Partitions, p.Partition)
 			}
 			topics = append(topics, t)

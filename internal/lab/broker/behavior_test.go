@@ -71,7 +71,7 @@ func TestHeldAnswerOfAClosedConnection(t *testing.T) {
 	l := newLab(t, labOptions{brokers: []int32{1}})
 	l.set(Behavior{Mode: model.Silent})
 	p := l.peer(1)
-	if err := p.send(request{4, 5, -1}.stopReplica(stop{t0, -2, true})); err != nil {
+	if err := p.send(request{4, 5, -1}.stopReplica(stopEntry{t0, -2, true})); err != nil {
 		t.Fatal(err)
 	}
 	l.await("the request", func() bool { return l.count(1, Received, keyStopReplica) == 1 })

@@ -195,7 +195,7 @@ func (r *process) end() {
 
 // touchAll has all partitions of the broker reviewed. The lock is held.
 func (r *process) touchAll() {
-	r.broker.cluster.touched = slices.AppendSeq(r.broker.cluster.touched, maps.Keys(r.replicas.parts))
+	r.broker.cluster.touched = slices.AppendSeq(r.broker.cluster.touched, maps.Keys(r.replicas.partitions))
 }
 
 // Address returns the endpoint that the broker listens on, and whether the broker is up.
@@ -293,11 +293,11 @@ func (r *process) thaw() {
 // startPendingWork sees to what the replicas ask for: sending proposals, checking lag,
 // purging deleted logs. The lock is held.
 func (r *process) startPendingWork() {
-	for _, due := range r.replicas.purgeDue {
+	for _, due := range r.replicas.purgeTimes {
 		r.broker.cluster.tasks.add(due, func() { r.broker.disk.purge(r.broker.cluster.clock.Now()) })
 	}
-	r.replicas.purgeDue = nil
-	if len(r.replicas.unsent) > 0 && !r.sendingProposals && r.broker.isActive() {
+	r.replicas.purgeTimes = nil
+	if len(r.replicas.queued) > 0 && !r.sendingProposals && r.broker.isActive() {
 		r.sendingProposals = true
 		if r.broker.settings.InterBrokerProtocol.AlterPartition() {
 			r.broker.cluster.spawn(r.sendProposals)
@@ -353,7 +353,7 @@ func (b *Broker) EraseLogDir(path string) (err error) {
 			err = fmt.Errorf("broker %d uses %s", b.id, path)
 		default:
 			clear(b.disk.dirs[i].logs)
-			b.disk.findLost()
+			b.disk.refreshLost()
 		}
 	})
 	return err

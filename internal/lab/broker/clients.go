@@ -59,7 +59,7 @@ func (b *Broker) ledPartition(tp model.TopicPartition) (*partition, error) {
 	if !b.isActive() {
 		return nil, fmt.Errorf("broker %d, the leader of %s, does not answer", b.id, tp)
 	}
-	p := b.process.replicas.leads(tp)
+	p := b.process.replicas.ledPartition(tp)
 	if p == nil {
 		return nil, fmt.Errorf("broker %d should lead %s, but does not", b.id, tp)
 	}
@@ -75,7 +75,7 @@ func (b *Broker) checkMinISR(p *partition) error {
 
 func (b *Broker) appendRecords(p *partition, n, size int64) Range {
 	start := p.log.records.end().offset
-	p.log.records = p.log.records.with(p.leaderEpoch, n, size, time.Now().UnixMilli())
+	p.log.records = p.log.records.appended(p.leaderEpoch, n, size, time.Now().UnixMilli())
 	b.cluster.hasRecords[p.tp] = true
 	b.cluster.replicate(b, p)
 	return Range{p.leaderEpoch, start, start + n}

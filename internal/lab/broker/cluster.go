@@ -229,7 +229,7 @@ func (c *Cluster) running() func(func(*Broker) bool) {
 // recordLeaderships finds what a broker has begun to lead: it has touched that.
 func (c *Cluster) recordLeaderships(b *Broker) {
 	for _, tp := range b.process.replicas.touched {
-		if b.process.replicas.leads(tp) == nil {
+		if b.process.replicas.ledPartition(tp) == nil {
 			continue
 		}
 		if i, found := slices.BinarySearch(c.leaders[tp], b.id); !found {
@@ -243,7 +243,7 @@ func (c *Cluster) review(tp model.TopicPartition) {
 	before := c.leaders[tp]
 	leaders := slices.DeleteFunc(before, func(id int32) bool {
 		r := c.brokers[id].process
-		return r == nil || r.replicas.leads(tp) == nil
+		return r == nil || r.replicas.ledPartition(tp) == nil
 	})
 	if len(leaders) == 0 {
 		delete(c.leaders, tp)
@@ -255,7 +255,7 @@ func (c *Cluster) review(tp model.TopicPartition) {
 		if !l.isActive() {
 			continue
 		}
-		p := l.process.replicas.leads(tp)
+		p := l.process.replicas.ledPartition(tp)
 		c.markThrottled(l, p)
 		c.replication.Review(l.process.replicas, l.process.lagChecks, l.settings.ReplicaLagTime, tp, func(d time.Duration, f func()) {
 			l.process.schedule(d, func() {
@@ -264,7 +264,7 @@ func (c *Cluster) review(tp model.TopicPartition) {
 					return
 				}
 				f()
-				if l.process.replicas.leads(tp) == p { // a follower may have caught up
+				if l.process.replicas.ledPartition(tp) == p { // a follower may have caught up
 					c.replicate(l, p)
 				}
 			})

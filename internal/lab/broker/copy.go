@@ -39,7 +39,7 @@ func (b *Broker) Preload(tp model.TopicPartition, n int64) {
 			return
 		}
 
-		l.records = l.records.with(firstLeaderEpoch, n, model.DefaultRecordSize, time.Now().UnixMilli())
+		l.records = l.records.appended(firstLeaderEpoch, n, model.DefaultRecordSize, time.Now().UnixMilli())
 		l.watermark = n
 		b.cluster.hasRecords[tp] = true
 	})
@@ -111,7 +111,7 @@ func (c *Cluster) replicate(leader *Broker, p *partition) {
 		}
 		var has int64
 		if l != nil {
-			has = l.records.common(own)
+			has = l.records.commonOffset(own)
 		}
 		if f.fetching && l != nil {
 			if f.caughtUp {
@@ -119,8 +119,8 @@ func (c *Cluster) replicate(leader *Broker, p *partition) {
 			}
 			l.records = own.upTo(has)
 			l.watermark = min(l.watermark, has)
-			if has < own.end().offset && !f.copying {
-				f.copying = true
+			if has < own.end().offset && !f.fetchScheduled {
+				f.fetchScheduled = true
 				leader.process.schedule(leader.settings.FetchInterval, func() { c.fetchOnce(leader, p, id, f) })
 			}
 		}
@@ -146,14 +146,14 @@ func (c *Cluster) logOn(id int32, tp model.TopicPartition) *log {
 // fetchOnce is one fetch of a follower that is behind. It gets so much that it has everything when its
 // time to catch up is over, but no more than a throttle allows.
 func (c *Cluster) fetchOnce(leader *Broker, p *partition, id int32, f *follower) {
-	f.copying = false
+	f.fetchScheduled = false
 	l := c.logOn(id, p.tp)
-	if leader.process.replicas.leads(p.tp) != p || p.followers.find(id) != f || !f.fetching || l == nil || !leader.isActive() {
+	if leader.process.replicas.ledPartition(p.tp) != p || p.followers.find(id) != f || !f.fetching || l == nil || !leader.isActive() {
 		return
 	}
 	now, interval := c.clock.Now(), leader.settings.FetchInterval
 	has, all := l.records.end(), p.log.records.end()
-	left := max(f.since.Add(f.behind).Sub(now), 0)
+	left := max(f.fetchingSince.Add(f.catchUpLeft).Sub(now), 0)
 	share := float64(interval) / float64(interval+left)
 	rate, missing := c.throttleRate(leader.id, id, p.tp), float64(all.bytes-has.bytes)
 	if rate > 0 && missing > 0 {
@@ -166,7 +166,7 @@ func (c *Cluster) fetchOnce(leader *Broker, p *partition, id int32, f *follower)
 		}
 	}
 	if c.markThrottled(leader, p); left == 0 {
-		leader.process.replicas.caughtUp(now, p.tp, id, f.session)
+		leader.process.replicas.markCaughtUp(now, p.tp, id, f.session)
 	}
 	c.replicate(leader, p)
 }
@@ -178,7 +178,7 @@ func (c *Cluster) markThrottled(leader *Broker, p *partition) {
 		f.throttled = false
 		if len(own) > 0 && !f.caughtUp && !slices.Contains(p.isr, f.id) {
 			l := c.logOn(f.id, p.tp)
-			f.throttled = l != nil && l.records.common(own) < own.end().offset && c.throttleRate(leader.id, f.id, p.tp) > 0
+			f.throttled = l != nil && l.records.commonOffset(own) < own.end().offset && c.throttleRate(leader.id, f.id, p.tp) > 0
 		}
 	}
 }

@@ -9,7 +9,7 @@ func (b *Broker) deniedResponse(req kmsg.Request, listener string) kmsg.Response
 	case *kmsg.MetadataRequest:
 		none := *req
 		none.Version, none.Topics = max(req.Version, 1), []kmsg.MetadataRequestTopic{}
-		resp := b.process.replicas.cache.answer(&none, b.cluster.clusterID(), listener).(*kmsg.MetadataResponse)
+		resp := b.process.replicas.cache.metadataResponse(&none, b.cluster.clusterID(), listener).(*kmsg.MetadataResponse)
 		resp.Version = req.Version
 		for _, want := range req.Topics {
 			t := kmsg.NewMetadataResponseTopic()

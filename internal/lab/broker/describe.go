@@ -39,7 +39,7 @@ func (r *Replicas) listOffsets(req *kmsg.ListOffsetsRequest) *kmsg.ListOffsetsRe
 // offset answers for one partition. Kafka: Partition.fetchOffsetForTimestamp, Partition.getLocalLog.
 func (r *Replicas) offset(req *kmsg.ListOffsetsRequest, tp model.TopicPartition, want kmsg.ListOffsetsRequestTopicPartition) kmsg.ListOffsetsResponseTopicPartition {
 	out := noOffsetResponse(tp.Partition, codeNone)
-	p := r.parts[tp]
+	p := r.partitions[tp]
 	epochGiven := req.Version >= 4 && want.CurrentLeaderEpoch >= 0
 	switch {
 	case p == nil && r.cache.find(tp.Topic).partition(tp.Partition) == nil:
@@ -56,15 +56,15 @@ func (r *Replicas) offset(req *kmsg.ListOffsetsRequest, tp model.TopicPartition,
 		out.ErrorCode = codeNotLeaderOrFollower
 	case want.Timestamp == earliestTimestamp:
 		out.Offset = 0
-		_, _, out.LeaderEpoch = p.log.records.search(0)
+		_, _, out.LeaderEpoch = p.log.records.findByTimestamp(0)
 	case want.Timestamp == latestTimestamp && req.ReplicaID == consumerReplica:
 		out.Offset, out.LeaderEpoch = p.log.watermark, p.leaderEpoch
 	case want.Timestamp == latestTimestamp:
 		out.Offset, out.LeaderEpoch = p.log.records.end().offset, p.leaderEpoch
 	case want.Timestamp == maxTimestamp:
-		out.Offset, out.Timestamp, out.LeaderEpoch = p.log.records.search(p.log.records.end().newest)
+		out.Offset, out.Timestamp, out.LeaderEpoch = p.log.records.findByTimestamp(p.log.records.end().newest)
 	case want.Timestamp >= 0:
-		out.Offset, out.Timestamp, out.LeaderEpoch = p.log.records.search(want.Timestamp)
+		out.Offset, out.Timestamp, out.LeaderEpoch = p.log.records.findByTimestamp(want.Timestamp)
 	}
 	if req.Version == 0 && out.Offset != noOffset {
 		out.OldStyleOffsets = []int64{out.Offset}
@@ -95,7 +95,7 @@ func (b *Broker) describeLogDirs(req *kmsg.DescribeLogDirsRequest) kmsg.Response
 				d.Topics = append(d.Topics, kmsg.DescribeLogDirsResponseDirTopic{Topic: tp.Topic})
 			}
 			p := kmsg.DescribeLogDirsResponseDirTopicPartition{Partition: tp.Partition, Size: dir.logs[tp].records.end().bytes}
-			if hosted := b.process.replicas.parts[tp]; hosted == nil || hosted.log == nil {
+			if hosted := b.process.replicas.partitions[tp]; hosted == nil || hosted.log == nil {
 				p.OffsetLag = noOffset
 			}
 			last := &d.Topics[len(d.Topics)-1]
@@ -148,7 +148,7 @@ func (b *Broker) describeConfigs(req *kmsg.DescribeConfigsRequest) kmsg.Response
 			out.ErrorCode, out.ErrorMessage = codeInvalidRequest, new(fmt.Sprintf("wrong broker id: expected %d", b.id))
 		case want.ResourceType != kmsg.ConfigResourceTypeTopic:
 			out.ErrorCode = codeInvalidRequest
-		case !b.process.replicas.cache.knows(want.ResourceName):
+		case !b.process.replicas.cache.hasTopic(want.ResourceName):
 			out.ErrorCode = codeUnknownTopicOrPartition
 		default:
 			topic = want.ResourceName

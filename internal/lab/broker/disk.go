@@ -66,10 +66,10 @@ func (d *Disk) fill(logs, lost []model.TopicPartition) {
 			d.create(tp, model.Uuid{})
 		}
 	}
-	d.findLost()
+	d.refreshLost()
 }
 
-func (d *Disk) findLost() {
+func (d *Disk) refreshLost() {
 	d.lost = nil
 	for _, dir := range d.dirs {
 		if dir.failed {
@@ -98,7 +98,7 @@ func (d *Disk) Mount(now time.Time) {
 			dir.failed, dir.repaired = false, false
 		}
 	}
-	d.findLost()
+	d.refreshLost()
 	d.purge(now)
 }
 

@@ -10,15 +10,15 @@ import (
 
 // A follower holds a partition leader's replication state for one of its followers.
 type follower struct {
-	id           int32
-	fetching     bool
-	session      int // counts the times that fetching began
-	caughtUp     bool
-	lastCaughtUp time.Time
-	since        time.Time     // fetching since
-	behind       time.Duration // fetching still needed; unknownLag: not known yet
-	throttled    bool          // it lacks records, and a throttle holds them back
-	copying      bool          // its next fetch is on the agenda
+	id             int32
+	fetching       bool
+	session        int // counts the times that fetching began
+	caughtUp       bool
+	lastCaughtUp   time.Time
+	fetchingSince  time.Time     // fetching since
+	catchUpLeft    time.Duration // fetching still needed; unknownCatchUpTime: not known yet
+	throttled      bool          // it lacks records, and a throttle holds them back
+	fetchScheduled bool          // its next fetch is on the agenda
 }
 
 // followers lists a partition's followers in replica assignment order.
@@ -34,7 +34,7 @@ func (all followers) find(id int32) *follower {
 	return nil
 }
 
-const unknownLag time.Duration = -1
+const unknownCatchUpTime time.Duration = -1
 
 // A Proposal is an ISR change requested by a partition's leader. It must be confirmed by the
 // controller through AlterPartition or, with older protocols, by a write to ZooKeeper. Proposals
@@ -60,11 +60,11 @@ func (p *partition) resetFollowers(me int32, now time.Time, wasLeader bool) {
 		}
 		f := before.find(id)
 		if f == nil || !wasLeader {
-			f = &follower{id: id, behind: unknownLag}
+			f = &follower{id: id, catchUpLeft: unknownCatchUpTime}
 		}
 		f.pause(now)
 		if slices.Contains(p.isr, id) {
-			f.lastCaughtUp, f.behind = now, 0
+			f.lastCaughtUp, f.catchUpLeft = now, 0
 		}
 		p.followers = append(p.followers, f)
 	}
@@ -76,15 +76,15 @@ func (f *follower) pause(now time.Time) {
 	}
 	f.fetching = false
 	if f.caughtUp {
-		f.caughtUp, f.lastCaughtUp, f.behind = false, now, unknownLag
+		f.caughtUp, f.lastCaughtUp, f.catchUpLeft = false, now, unknownCatchUpTime
 		return
 	}
-	f.behind = max(f.behind-now.Sub(f.since), 1)
+	f.catchUpLeft = max(f.catchUpLeft-now.Sub(f.fetchingSince), 1)
 }
 
-// leads returns the partition if this broker leads it.
-func (r *Replicas) leads(tp model.TopicPartition) *partition {
-	if p := r.parts[tp]; p != nil && p.leader == r.id {
+// ledPartition returns the partition if this broker leads it.
+func (r *Replicas) ledPartition(tp model.TopicPartition) *partition {
+	if p := r.partitions[tp]; p != nil && p.leader == r.id {
 		return p
 	}
 	return nil
@@ -92,15 +92,15 @@ func (r *Replicas) leads(tp model.TopicPartition) *partition {
 
 // Follows reports whether the broker is fetching tp from leader in the given leader epoch.
 func (r *Replicas) Follows(tp model.TopicPartition, leader, epoch int32) bool {
-	p := r.parts[tp]
+	p := r.partitions[tp]
 	return p != nil && p.fetching && p.leader == leader && p.leaderEpoch == epoch
 }
 
-// fetches tells the leader of tp that a follower fetches from it, or no longer.
-// When the follower has to catch up first, the owner calls caughtUp with the
+// setFetching tells the leader of tp that a follower fetches from it, or no longer.
+// When the follower has to catch up first, the owner calls markCaughtUp with the
 // returned session after that time. delay draws how long it takes from nothing.
-func (r *Replicas) fetches(now time.Time, tp model.TopicPartition, id int32, on bool, delay func() time.Duration) (session int, in time.Duration) {
-	p := r.leads(tp)
+func (r *Replicas) setFetching(now time.Time, tp model.TopicPartition, id int32, on bool, delay func() time.Duration) (session int, in time.Duration) {
+	p := r.ledPartition(tp)
 	if p == nil || p.followers.find(id) == nil || p.followers.find(id).fetching == on {
 		return 0, 0
 	}
@@ -109,53 +109,53 @@ func (r *Replicas) fetches(now time.Time, tp model.TopicPartition, id int32, on 
 		f.pause(now)
 		return 0, 0
 	}
-	f.fetching, f.since = true, now
+	f.fetching, f.fetchingSince = true, now
 	f.session++
 	switch {
 	case slices.Contains(p.isr, id):
-		f.behind = 0
-	case f.behind == unknownLag:
-		f.behind = delay()
+		f.catchUpLeft = 0
+	case f.catchUpLeft == unknownCatchUpTime:
+		f.catchUpLeft = delay()
 	}
-	if f.behind <= 0 {
-		r.caughtUp(now, tp, id, f.session)
+	if f.catchUpLeft <= 0 {
+		r.markCaughtUp(now, tp, id, f.session)
 		return 0, 0
 	}
-	return f.session, f.behind
+	return f.session, f.catchUpLeft
 }
 
-// caughtUp: the follower has everything, if that session of fetching is still on.
-func (r *Replicas) caughtUp(now time.Time, tp model.TopicPartition, id int32, session int) {
-	p := r.leads(tp)
+// markCaughtUp: the follower has everything, if that session of fetching is still on.
+func (r *Replicas) markCaughtUp(now time.Time, tp model.TopicPartition, id int32, session int) {
+	p := r.ledPartition(tp)
 	if p == nil || p.followers.find(id) == nil {
 		return
 	}
 	if f := p.followers.find(id); f.fetching && f.session == session && !f.throttled {
 		f.caughtUp, f.lastCaughtUp = true, now
-		r.expand(p)
+		r.maybeExpandISR(p)
 	}
 }
 
-// expand proposes the first follower that is caught up, not in the ISR and alive
+// maybeExpandISR proposes the first follower that is caught up, not in the ISR and alive
 // by the metadata cache. One change at a time.
 // Kafka: Partition.maybeExpandIsr.
-func (r *Replicas) expand(p *partition) {
+func (r *Replicas) maybeExpandISR(p *partition) {
 	if p.pending != nil {
 		return
 	}
 	for _, id := range p.replicas {
-		if f := p.followers.find(id); f != nil && f.caughtUp && !slices.Contains(p.isr, id) && r.cache.alive(id) {
+		if f := p.followers.find(id); f != nil && f.caughtUp && !slices.Contains(p.isr, id) && r.cache.isAlive(id) {
 			r.propose(p, append(slices.Clone(p.isr), id))
 			return
 		}
 	}
 }
 
-// shrink proposes the ISR without the members that have lagged for the given
+// maybeShrinkISR proposes the ISR without the members that have lagged for the given
 // time. It returns when the next one is due; zero when nobody lags.
 // Kafka: Partition.maybeShrinkIsr.
-func (r *Replicas) shrink(now time.Time, tp model.TopicPartition, lag time.Duration) (next time.Time) {
-	p := r.leads(tp)
+func (r *Replicas) maybeShrinkISR(now time.Time, tp model.TopicPartition, lag time.Duration) (next time.Time) {
+	p := r.ledPartition(tp)
 	if p == nil || p.pending != nil {
 		return time.Time{}
 	}
@@ -185,19 +185,19 @@ func (r *Replicas) shrink(now time.Time, tp model.TopicPartition, lag time.Durat
 // same partition is still on its way (a LeaderAndIsr has overtaken it), the new
 // one is not attempted. Kafka: AlterPartitionManager.submit.
 func (r *Replicas) propose(p *partition, isr []int32) {
-	if r.unsent[p.tp] != nil {
+	if r.queued[p.tp] != nil {
 		return
 	}
 	p.pending = &Proposal{TopicPartition: p.tp, TopicID: r.topicID(p), ControllerEpoch: p.controllerEpoch,
 		To: model.LeaderAndIsr{Leader: r.id, LeaderEpoch: p.leaderEpoch, ISR: isr, Recovery: p.recovery, PartitionEpoch: p.partitionEpoch}}
-	r.unsent[p.tp] = p.pending
+	r.queued[p.tp] = p.pending
 }
 
 // Proposals returns the queued ISR changes that are awaiting confirmation, sorted by partition.
 func (r *Replicas) Proposals() []*Proposal {
 	var out []*Proposal
-	for _, tp := range slices.SortedFunc(maps.Keys(r.unsent), model.TopicPartition.Compare) {
-		out = append(out, r.unsent[tp])
+	for _, tp := range slices.SortedFunc(maps.Keys(r.queued), model.TopicPartition.Compare) {
+		out = append(out, r.queued[tp])
 	}
 	return out
 }
@@ -285,17 +285,17 @@ func (r *Replicas) Refused(x *Proposal, code int16) Verdict {
 	case codeUnknownTopicOrPartition, codeUnknownTopicID, codeFencedLeaderEpoch, codeInvalidUpdateVersion, codeInvalidRequest, codeNewLeaderElected:
 		return Stuck
 	}
-	r.unsent[x.TopicPartition] = x
+	r.queued[x.TopicPartition] = x
 	return Again
 }
 
 // decided takes the proposal off the queue and returns its partition if that
 // still waits for it; if not, what the proposal has held up gets its turn.
 func (r *Replicas) decided(x *Proposal) *partition {
-	if r.unsent[x.TopicPartition] == x {
-		delete(r.unsent, x.TopicPartition)
+	if r.queued[x.TopicPartition] == x {
+		delete(r.queued, x.TopicPartition)
 	}
-	if p := r.parts[x.TopicPartition]; p != nil && p.pending == x {
+	if p := r.partitions[x.TopicPartition]; p != nil && p.pending == x {
 		return p
 	}
 	r.Touch(x.TopicPartition)

@@ -14,7 +14,7 @@ import (
 func leading(t *testing.T, isr ...int32) (*Replicas, *partition) {
 	r := newReplicas(t, 1)
 	r.Handle(epoch0, now7.leaderAndISR(state{tp: t0, id: idA, leader: 1, epoch: 4, partitionEpoch: 7, isr: isr}))
-	return r, r.parts[t0]
+	return r, r.partitions[t0]
 }
 
 func after(d time.Duration) time.Time { return epoch0.Add(d) }
@@ -23,25 +23,25 @@ func takes(d time.Duration) func() time.Duration { return func() time.Duration {
 
 func TestFollowerCatchesUpAndIsProposed(t *testing.T) {
 	r, p := leading(t, 1, 2)
-	session, in := r.fetches(epoch0, t0, 3, true, takes(time.Second))
+	session, in := r.setFetching(epoch0, t0, 3, true, takes(time.Second))
 	if in != time.Second || p.pending != nil {
 		t.Fatalf("ready in %s, pending %+v", in, p.pending)
 	}
-	r.caughtUp(after(time.Second), t0, 3, session)
+	r.markCaughtUp(after(time.Second), t0, 3, session)
 	want := model.LeaderAndIsr{Leader: 1, LeaderEpoch: 4, ISR: []int32{1, 2, 3}, PartitionEpoch: 7}
 	if p.pending == nil || !p.pending.To.Equal(want) || p.pending.TopicID != idA || p.pending.ControllerEpoch != 5 {
 		t.Fatalf("proposed %+v", p.pending)
 	}
 	want.PartitionEpoch = 8
 	r.Settled(r.Proposals()[0], want)
-	if !slices.Equal(p.isr, []int32{1, 2, 3}) || p.partitionEpoch != 8 || p.pending != nil || len(r.unsent) != 0 {
+	if !slices.Equal(p.isr, []int32{1, 2, 3}) || p.partitionEpoch != 8 || p.pending != nil || len(r.queued) != 0 {
 		t.Errorf("after the answer %+v", p)
 	}
 }
 
 func TestMembersOfTheISRNeedNoCatchingUp(t *testing.T) {
 	r, p := leading(t, 1, 2)
-	if _, in := r.fetches(epoch0, t0, 2, true, takes(time.Hour)); in != 0 || !p.followers.find(2).caughtUp {
+	if _, in := r.setFetching(epoch0, t0, 2, true, takes(time.Hour)); in != 0 || !p.followers.find(2).caughtUp {
 		t.Errorf("ready in %s, %+v", in, p.followers.find(2))
 	}
 }
@@ -49,17 +49,17 @@ func TestMembersOfTheISRNeedNoCatchingUp(t *testing.T) {
 // TestInterruptedCatchingUpGoesOn: what was fetched from the same leader counts.
 func TestInterruptedCatchingUpGoesOn(t *testing.T) {
 	r, p := leading(t, 1, 2)
-	old, _ := r.fetches(epoch0, t0, 3, true, takes(10*time.Second))
-	r.fetches(after(4*time.Second), t0, 3, false, nil)
-	r.caughtUp(after(10*time.Second), t0, 3, old)
+	old, _ := r.setFetching(epoch0, t0, 3, true, takes(10*time.Second))
+	r.setFetching(after(4*time.Second), t0, 3, false, nil)
+	r.markCaughtUp(after(10*time.Second), t0, 3, old)
 	if p.followers.find(3).caughtUp {
 		t.Error("caught up while it did not fetch")
 	}
-	if _, in := r.fetches(after(20*time.Second), t0, 3, true, takes(time.Hour)); in != 6*time.Second {
+	if _, in := r.setFetching(after(20*time.Second), t0, 3, true, takes(time.Hour)); in != 6*time.Second {
 		t.Errorf("ready in %s, want the missing 6s", in)
 	}
 	r.Handle(after(21*time.Second), now7.leaderAndISR(state{tp: t0, id: idA, leader: 1, epoch: 5, partitionEpoch: 8, isr: []int32{1, 2}}))
-	if _, in := r.fetches(after(30*time.Second), t0, 3, true, takes(time.Hour)); in != 5*time.Second {
+	if _, in := r.setFetching(after(30*time.Second), t0, 3, true, takes(time.Hour)); in != 5*time.Second {
 		t.Errorf("after an epoch of the same leader ready in %s, want 5s", in)
 	}
 }
@@ -67,7 +67,7 @@ func TestInterruptedCatchingUpGoesOn(t *testing.T) {
 func TestDeadFollowerIsNotProposed(t *testing.T) {
 	r, p := leading(t, 1)
 	r.Handle(epoch0, request{8, 5, 100}.updateMetadata(2, []int32{1, 2}))
-	r.fetches(epoch0, t0, 3, true, takes(0))
+	r.setFetching(epoch0, t0, 3, true, takes(0))
 	if p.pending != nil {
 		t.Fatalf("proposed %v with broker 3 not in the cache", p.pending.To.ISR)
 	}
@@ -76,7 +76,7 @@ func TestDeadFollowerIsNotProposed(t *testing.T) {
 	if !slices.Equal(r.touched, []model.TopicPartition{t0}) {
 		t.Fatalf("to look at: %v", r.touched)
 	}
-	r.expand(p)
+	r.maybeExpandISR(p)
 	if p.pending == nil || !slices.Equal(p.pending.To.ISR, []int32{1, 3}) {
 		t.Errorf("proposed %+v", p.pending)
 	}
@@ -85,25 +85,25 @@ func TestDeadFollowerIsNotProposed(t *testing.T) {
 func TestLaggardsAreTakenOut(t *testing.T) {
 	const lag = 30 * time.Second
 	r, p := leading(t, 1, 2, 3)
-	r.fetches(epoch0, t0, 2, true, takes(0))
-	if next := r.shrink(epoch0, t0, lag); !next.Equal(after(lag)) {
+	r.setFetching(epoch0, t0, 2, true, takes(0))
+	if next := r.maybeShrinkISR(epoch0, t0, lag); !next.Equal(after(lag)) {
 		t.Fatalf("next look at %s, want 30s after the leadership began", next.Sub(epoch0))
 	}
-	r.fetches(after(5*time.Second), t0, 3, true, takes(0))
-	if next := r.shrink(after(lag), t0, lag); !next.IsZero() || p.pending != nil {
+	r.setFetching(after(5*time.Second), t0, 3, true, takes(0))
+	if next := r.maybeShrinkISR(after(lag), t0, lag); !next.IsZero() || p.pending != nil {
 		t.Fatalf("next %s, pending %+v: nobody lags", next, p.pending)
 	}
-	r.fetches(after(40*time.Second), t0, 2, false, nil)
-	r.fetches(after(50*time.Second), t0, 3, false, nil)
-	if next := r.shrink(after(69*time.Second), t0, lag); !next.Equal(after(70 * time.Second)) {
+	r.setFetching(after(40*time.Second), t0, 2, false, nil)
+	r.setFetching(after(50*time.Second), t0, 3, false, nil)
+	if next := r.maybeShrinkISR(after(69*time.Second), t0, lag); !next.Equal(after(70 * time.Second)) {
 		t.Fatalf("next look at %s", next.Sub(epoch0))
 	}
-	r.shrink(after(70*time.Second), t0, lag)
+	r.maybeShrinkISR(after(70*time.Second), t0, lag)
 	if p.pending == nil || !slices.Equal(p.pending.To.ISR, []int32{1, 3}) {
 		t.Fatalf("proposed %+v", p.pending)
 	}
 	r.Settled(p.pending, p.pending.To)
-	r.shrink(after(80*time.Second), t0, lag)
+	r.maybeShrinkISR(after(80*time.Second), t0, lag)
 	if p.pending == nil || !slices.Equal(p.pending.To.ISR, []int32{1}) {
 		t.Errorf("proposed %+v", p.pending)
 	}
@@ -128,9 +128,9 @@ func TestRefusals(t *testing.T) {
 		{codeKafkaStorageError, Again, true, true},
 	} {
 		r, p := leading(t, 1, 2)
-		r.fetches(epoch0, t0, 3, true, takes(0))
-		if got := r.Refused(p.pending, c.code); got != c.want || (p.pending != nil) != c.pending || (len(r.unsent) > 0) != c.queued {
-			t.Errorf("code %d: verdict %d, pending %t, queued %t", c.code, got, p.pending != nil, len(r.unsent) > 0)
+		r.setFetching(epoch0, t0, 3, true, takes(0))
+		if got := r.Refused(p.pending, c.code); got != c.want || (p.pending != nil) != c.pending || (len(r.queued) > 0) != c.queued {
+			t.Errorf("code %d: verdict %d, pending %t, queued %t", c.code, got, p.pending != nil, len(r.queued) > 0)
 		}
 		if !slices.Equal(p.isr, []int32{1, 2}) {
 			t.Errorf("code %d: ISR %v", c.code, p.isr)
@@ -145,10 +145,10 @@ func TestRefusals(t *testing.T) {
 // TestOvertakenProposal: a LeaderAndIsr comes while the proposal is on its way.
 func TestOvertakenProposal(t *testing.T) {
 	r, p := leading(t, 1, 2)
-	r.fetches(epoch0, t0, 3, true, takes(0))
+	r.setFetching(epoch0, t0, 3, true, takes(0))
 	first := p.pending
 	r.Handle(epoch0, now7.leaderAndISR(state{tp: t0, id: idA, leader: 1, epoch: 5, partitionEpoch: 8, isr: []int32{1, 2}}))
-	r.fetches(epoch0, t0, 3, true, takes(0))
+	r.setFetching(epoch0, t0, 3, true, takes(0))
 	if p.pending != nil {
 		t.Fatal("a second proposal is attempted while the first is on its way")
 	}
@@ -162,7 +162,7 @@ func TestOvertakenProposal(t *testing.T) {
 	if !slices.Equal(p.isr, []int32{1, 2}) {
 		t.Errorf("ISR %v: the answer was for an earlier state", p.isr)
 	}
-	r.expand(p)
+	r.maybeExpandISR(p)
 	if p.pending == nil || p.pending.To.LeaderEpoch != 5 || p.pending.To.PartitionEpoch != 8 {
 		t.Errorf("proposed %+v", p.pending)
 	}
@@ -174,11 +174,11 @@ func TestAnswersOfAnotherTimeAreIgnored(t *testing.T) {
 		"older partition epoch": func(s *model.LeaderAndIsr) { s.PartitionEpoch-- },
 	} {
 		r, p := leading(t, 1, 2)
-		r.fetches(epoch0, t0, 3, true, takes(0))
+		r.setFetching(epoch0, t0, 3, true, takes(0))
 		state := p.pending.To
 		change(&state)
 		r.Settled(p.pending, state)
-		if p.pending == nil || len(r.unsent) != 0 || !slices.Equal(p.isr, []int32{1, 2}) {
+		if p.pending == nil || len(r.queued) != 0 || !slices.Equal(p.isr, []int32{1, 2}) {
 			t.Errorf("%s: pending %+v, ISR %v", name, p.pending, p.isr)
 		}
 	}
@@ -188,14 +188,14 @@ func TestShutDownStopsFetching(t *testing.T) {
 	r := newReplicas(t, 1)
 	r.ShutDown()
 	_, codes := leaderCodes(r.Handle(epoch0, now7.leaderAndISR(state{tp: t0, leader: 2})))
-	if p := r.parts[t0]; codes[0] != 0 || p.leader != 2 || p.fetching {
+	if p := r.partitions[t0]; codes[0] != 0 || p.leader != 2 || p.fetching {
 		t.Errorf("code %d, %+v", codes[0], p)
 	}
 }
 
 func TestAlterPartitionVersions(t *testing.T) {
 	r, p := leading(t, 1, 2)
-	r.fetches(epoch0, t0, 3, true, takes(0))
+	r.setFetching(epoch0, t0, 3, true, takes(0))
 	for _, c := range []struct {
 		ibp, release  model.InterBrokerProtocol
 		controllerMax int16

@@ -9,10 +9,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// metadata is a broker's metadata cache, built from the UpdateMetadata requests it has received.
+// metadataCache is a broker's metadata cache, built from the UpdateMetadata requests it has received.
 //
 // Kafka: ZkMetadataCache.
-type metadata struct {
+type metadataCache struct {
 	controller int32                 // NoLeader: none
 	brokers    map[int32]*liveBroker // shared: it is replaced, never changed
 	topics     []*topicMetadata      // by pooledTopic.index
@@ -25,29 +25,29 @@ type liveBroker struct {
 	rack      *string
 }
 
-func newMetadata() *metadata {
-	return &metadata{controller: model.NoLeader, pool: metadataPool{}}
+func newMetadataCache() *metadataCache {
+	return &metadataCache{controller: model.NoLeader, pool: metadataPool{}}
 }
 
 // find may return nil, or a topic without partitions, for one that is not known.
-func (m *metadata) find(name string) *topicMetadata {
+func (m *metadataCache) find(name string) *topicMetadata {
 	if pooled := m.pool[name]; pooled != nil && pooled.index < len(m.topics) {
 		return m.topics[pooled.index]
 	}
 	return nil
 }
 
-func (m *metadata) knows(topic string) bool { return len(m.find(topic).all()) > 0 }
+func (m *metadataCache) hasTopic(topic string) bool { return len(m.find(topic).allPartitions()) > 0 }
 
-// names lists the known topics in order.
-func (m *metadata) names() []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(m.pool)), func(name string) bool { return !m.knows(name) })
+// topicNames lists the known topics in order.
+func (m *metadataCache) topicNames() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(m.pool)), func(name string) bool { return !m.hasTopic(name) })
 }
 
-func (m *metadata) alive(id int32) bool { return m.brokers[id] != nil }
+func (m *metadataCache) isAlive(id int32) bool { return m.brokers[id] != nil }
 
 // endpoint is the address of a live broker on a listener.
-func (m *metadata) endpoint(id int32, listener string) (model.Endpoint, bool) {
+func (m *metadataCache) endpoint(id int32, listener string) (model.Endpoint, bool) {
 	b := m.brokers[id]
 	if b == nil {
 		return model.Endpoint{}, false
@@ -65,7 +65,7 @@ func (m *metadata) endpoint(id int32, listener string) (model.Endpoint, bool) {
 // Kafka: KafkaApis.handleUpdateMetadataRequest, ZkMetadataCache.updateMetadata.
 func (r *Replicas) updateMetadata(req *kmsg.UpdateMetadataRequest, u *metadataUpdate) kmsg.Response {
 	resp := req.ResponseKind().(*kmsg.UpdateMetadataResponse)
-	if resp.ErrorCode = r.heed(req.BrokerEpoch, req.ControllerEpoch); resp.ErrorCode != codeNone {
+	if resp.ErrorCode = r.acceptEpochs(req.BrokerEpoch, req.ControllerEpoch); resp.ErrorCode != codeNone {
 		return resp
 	}
 	before := r.cache.brokers
@@ -82,7 +82,7 @@ func (r *Replicas) updateMetadata(req *kmsg.UpdateMetadataRequest, u *metadataUp
 // reviewWaiting has the partitions looked at where a follower is ready for the
 // ISR: a broker has become alive in the cache.
 func (r *Replicas) reviewWaiting() {
-	for tp, p := range r.parts {
+	for tp, p := range r.partitions {
 		if p.leader != r.id {
 			continue
 		}
@@ -95,7 +95,7 @@ func (r *Replicas) reviewWaiting() {
 	}
 }
 
-func (m *metadata) update(u *metadataUpdate) {
+func (m *metadataCache) update(u *metadataUpdate) {
 	m.controller, m.brokers = u.request.ControllerID, u.brokers
 	if m.controller < 0 {
 		m.controller = model.NoLeader
@@ -133,11 +133,11 @@ func endpoints(version int16, b *kmsg.UpdateMetadataRequestLiveBroker) []model.E
 	return out
 }
 
-// answer is the Metadata response for clients of that listener. Topics are not
+// metadataResponse is the Metadata response for clients of that listener. Topics are not
 // created on the way, which is what a broker does whose
 // auto.create.topics.enable is off.
 // Kafka: KafkaApis.handleTopicMetadataRequest, ZkMetadataCache.getTopicMetadata.
-func (m *metadata) answer(req *kmsg.MetadataRequest, clusterID, listener string) kmsg.Response {
+func (m *metadataCache) metadataResponse(req *kmsg.MetadataRequest, clusterID, listener string) kmsg.Response {
 	resp := req.ResponseKind().(*kmsg.MetadataResponse)
 	resp.ClusterID = &clusterID
 	resp.ControllerID = m.controller
@@ -158,24 +158,24 @@ func (m *metadata) answer(req *kmsg.MetadataRequest, clusterID, listener string)
 
 // wanted resolves the topics of a request: none means all (null from version 1
 // on, empty in version 0).
-func (m *metadata) wanted(req *kmsg.MetadataRequest) []kmsg.MetadataRequestTopic {
+func (m *metadataCache) wanted(req *kmsg.MetadataRequest) []kmsg.MetadataRequestTopic {
 	if req.Topics != nil && (req.Version > 0 || len(req.Topics) > 0) {
 		return req.Topics
 	}
 	var out []kmsg.MetadataRequestTopic
-	for _, name := range m.names() {
+	for _, name := range m.topicNames() {
 		out = append(out, kmsg.MetadataRequestTopic{Topic: &name})
 	}
 	return out
 }
 
-func (m *metadata) topic(version int16, want kmsg.MetadataRequestTopic, listener string) kmsg.MetadataResponseTopic {
+func (m *metadataCache) topic(version int16, want kmsg.MetadataRequestTopic, listener string) kmsg.MetadataResponseTopic {
 	t := kmsg.NewMetadataResponseTopic()
 	t.Topic, t.TopicID = want.Topic, want.TopicID
 	if id := model.Uuid(want.TopicID); !id.IsZero() {
 		t.ErrorCode = codeUnknownTopicID
 		for name := range m.pool {
-			if m.find(name).topicID() == id && m.knows(name) {
+			if m.find(name).topicID() == id && m.hasTopic(name) {
 				t.Topic, t.ErrorCode = &name, codeNone
 			}
 		}
@@ -191,8 +191,8 @@ func (m *metadata) topic(version int16, want kmsg.MetadataRequestTopic, listener
 	name := *t.Topic
 	t.TopicID, t.IsInternal = m.find(name).topicID(), model.IsInternalTopic(name)
 	switch {
-	case m.knows(name):
-		for _, p := range m.find(name).all() {
+	case m.hasTopic(name):
+		for _, p := range m.find(name).allPartitions() {
 			t.Partitions = append(t.Partitions, m.partition(version, p, listener))
 		}
 	case model.ValidateTopicName(name) != nil:
@@ -203,7 +203,7 @@ func (m *metadata) topic(version int16, want kmsg.MetadataRequestTopic, listener
 	return t
 }
 
-func (m *metadata) partition(version int16, s *partitionMetadata, listener string) kmsg.MetadataResponseTopicPartition {
+func (m *metadataCache) partition(version int16, s *partitionMetadata, listener string) kmsg.MetadataResponseTopicPartition {
 	p := kmsg.NewMetadataResponseTopicPartition()
 	p.Partition, p.Leader, p.LeaderEpoch = s.Partition, s.Leader, s.LeaderEpoch
 	p.Replicas, p.ISR, p.OfflineReplicas = s.Replicas, s.ISR, s.OfflineReplicas
@@ -223,7 +223,7 @@ func (m *metadata) partition(version int16, s *partitionMetadata, listener strin
 	}
 	_, ok := m.endpoint(s.Leader, listener)
 	switch {
-	case !ok && version >= 6 && m.alive(s.Leader):
+	case !ok && version >= 6 && m.isAlive(s.Leader):
 		p.Leader, p.ErrorCode = model.NoLeader, codeListenerNotFound
 	case !ok:
 		p.Leader, p.ErrorCode = model.NoLeader, codeLeaderNotAvailable

@@ -22,8 +22,8 @@ type topicMetadata struct {
 	partitions []*partitionMetadata // in order
 }
 
-// all is empty for a topic that is not known.
-func (t *topicMetadata) all() []*partitionMetadata {
+// allPartitions is empty for a topic that is not known.
+func (t *topicMetadata) allPartitions() []*partitionMetadata {
 	if t == nil {
 		return nil
 	}
@@ -38,7 +38,7 @@ func (t *topicMetadata) topicID() model.Uuid {
 }
 
 func (t *topicMetadata) search(n int32) (int, bool) {
-	return slices.BinarySearchFunc(t.all(), n, func(p *partitionMetadata, n int32) int { return cmp.Compare(p.Partition, n) })
+	return slices.BinarySearchFunc(t.allPartitions(), n, func(p *partitionMetadata, n int32) int { return cmp.Compare(p.Partition, n) })
 }
 
 // partition is nil if there is none of that number.
@@ -117,7 +117,7 @@ func (u *topicUpdate) apply(from *topicMetadata, pooled *pooledTopic) *topicMeta
 		return u.applied[i].to
 	}
 	to := u.merge(from, pooled)
-	if to.id != pooled.newest.topicID() || !slices.Equal(to.partitions, pooled.newest.all()) {
+	if to.id != pooled.newest.topicID() || !slices.Equal(to.partitions, pooled.newest.allPartitions()) {
 		pooled.newest = to
 	}
 	u.applied = append(u.applied, topicChange{from, pooled.newest})
@@ -126,7 +126,7 @@ func (u *topicUpdate) apply(from *topicMetadata, pooled *pooledTopic) *topicMeta
 
 // merge takes each partition in, or out when its topic is being deleted; the last one takes the id along.
 func (u *topicUpdate) merge(from *topicMetadata, pooled *pooledTopic) *topicMetadata {
-	to := &topicMetadata{id: from.topicID(), partitions: slices.Clone(from.all())}
+	to := &topicMetadata{id: from.topicID(), partitions: slices.Clone(from.allPartitions())}
 	if u.id != nil {
 		to.id = *u.id
 	}

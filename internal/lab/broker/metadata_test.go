@@ -38,15 +38,15 @@ func TestMetadataCache(t *testing.T) {
 	r.Handle(epoch0, now8.updateMetadata(2, []int32{1, 2}, cached{t0, idA, 1}, cached{t1, idA, 2}, cached{u0, idB, 1}))
 	r.Handle(epoch0, now8.updateMetadata(-7, []int32{3}))
 	m := r.cache
-	if m.controller != model.NoLeader || m.alive(1) || !m.alive(3) || len(m.find("t").all()) != 2 {
+	if m.controller != model.NoLeader || m.isAlive(1) || !m.isAlive(3) || len(m.find("t").allPartitions()) != 2 {
 		t.Fatalf("a request without partitions replaces brokers and controller only: %+v", m)
 	}
 	r.Handle(epoch0, now8.updateMetadata(2, nil, cached{t0, idA, model.LeaderDuringDelete}))
-	if len(m.find("t").all()) != 1 || m.find("t").id != idA {
+	if len(m.find("t").allPartitions()) != 1 || m.find("t").id != idA {
 		t.Errorf("leader -2 took %v", m.find("t"))
 	}
 	r.Handle(epoch0, now8.updateMetadata(2, nil, cached{t1, idA, model.LeaderDuringDelete}))
-	if m.knows("t") || !m.find("t").topicID().IsZero() || !m.knows("u") {
+	if m.hasTopic("t") || !m.find("t").topicID().IsZero() || !m.hasTopic("u") {
 		t.Errorf("the topic is still there: %v", m.find("t"))
 	}
 	r.Handle(epoch0, now8.updateMetadata(2, nil, cached{u0, model.Uuid{}, 1}))
@@ -65,7 +65,7 @@ func TestMetadataVersions(t *testing.T) {
 			req.Topics = []kmsg.MetadataRequestTopic{}
 		}
 		in := overTheWire(t, req).(*kmsg.MetadataRequest)
-		raw := appendResponse(nil, r.cache.answer(in, "cid", "PLAINTEXT"), 1)
+		raw := appendResponse(nil, r.cache.metadataResponse(in, "cid", "PLAINTEXT"), 1)
 		resp, err := parseResponse(raw[4:], in, 1)
 		if err != nil {
 			t.Fatalf("version %d: %v", version, err)
@@ -101,7 +101,7 @@ func TestMetadataByName(t *testing.T) {
 			req.Topics = []kmsg.MetadataRequestTopic{}
 		}
 		var codes []int16
-		for _, x := range r.cache.answer(req, "", "PLAINTEXT").(*kmsg.MetadataResponse).Topics {
+		for _, x := range r.cache.metadataResponse(req, "", "PLAINTEXT").(*kmsg.MetadataResponse).Topics {
 			codes = append(codes, x.ErrorCode)
 		}
 		return codes
@@ -124,7 +124,7 @@ func TestListenerNotFound(t *testing.T) {
 	for version, want := range map[int16]int16{5: codeLeaderNotAvailable, 6: codeListenerNotFound} {
 		req := kmsg.NewPtrMetadataRequest()
 		req.Version = version
-		m := r.cache.answer(req, "", "CLIENT").(*kmsg.MetadataResponse)
+		m := r.cache.metadataResponse(req, "", "CLIENT").(*kmsg.MetadataResponse)
 		if got := m.Topics[0].Partitions[0].ErrorCode; got != want || len(m.Brokers) != 0 {
 			t.Errorf("version %d: code %d, brokers %v", version, got, m.Brokers)
 		}

@@ -64,8 +64,8 @@ func (r *Replicas) Touched() []model.TopicPartition {
 // Hosted returns a description of each replica on the broker, sorted by partition.
 func (r *Replicas) Hosted() []Hosted {
 	var out []Hosted
-	for _, tp := range r.hosted() {
-		out = append(out, r.describe(r.parts[tp]))
+	for _, tp := range r.sortedPartitions() {
+		out = append(out, r.describe(r.partitions[tp]))
 	}
 	return out
 }
@@ -87,8 +87,8 @@ type Cached struct {
 // Cached returns the partitions in the broker's metadata cache, in sorted order.
 func (r *Replicas) Cached() []Cached {
 	var out []Cached
-	for _, topic := range r.cache.names() {
-		for _, p := range r.cache.find(topic).all() {
+	for _, topic := range r.cache.topicNames() {
+		for _, p := range r.cache.find(topic).allPartitions() {
 			out = append(out, Cached{model.TP(topic, p.Partition), p.Leader, p.LeaderEpoch, p.ZKVersion, p.ISR})
 		}
 	}
@@ -112,7 +112,7 @@ type Lags map[model.TopicPartition]time.Time
 // replica.lag.time.max.ms. Review schedules work by calling later, which must run the callback
 // after the given delay unless the broker has stopped.
 func (x *Replication) Review(l *Replicas, lags Lags, lag time.Duration, tp model.TopicPartition, later func(time.Duration, func())) {
-	p := l.leads(tp)
+	p := l.ledPartition(tp)
 	if p == nil {
 		return
 	}
@@ -120,18 +120,18 @@ func (x *Replication) Review(l *Replicas, lags Lags, lag time.Duration, tp model
 	for _, f := range p.followers {
 		id := f.id
 		on := x.Fetches(id, tp, l.id, p.leaderEpoch)
-		session, in := l.fetches(now, tp, id, on, func() time.Duration { return x.CatchUp(id) })
+		session, in := l.setFetching(now, tp, id, on, func() time.Duration { return x.CatchUp(id) })
 		if in > 0 {
-			later(in, func() { l.caughtUp(x.Now(), tp, id, session) })
+			later(in, func() { l.markCaughtUp(x.Now(), tp, id, session) })
 		}
 	}
-	l.expand(p)
+	l.maybeExpandISR(p)
 	x.checkLag(l, lags, lag, tp, later)
 }
 
 // checkLag takes laggards out of the ISR now or when they are due.
 func (x *Replication) checkLag(l *Replicas, lags Lags, lag time.Duration, tp model.TopicPartition, later func(time.Duration, func())) {
-	next := l.shrink(x.Now(), tp, lag)
+	next := l.maybeShrinkISR(x.Now(), tp, lag)
 	if at, ok := lags[tp]; next.IsZero() || ok && !at.After(next) {
 		return
 	}

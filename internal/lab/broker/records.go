@@ -24,8 +24,8 @@ func (rs records) end() epochEnd {
 	return rs[len(rs)-1]
 }
 
-// with adds n records of that size.
-func (rs records) with(epoch int32, n, size, now int64) records {
+// appended adds n records of that size.
+func (rs records) appended(epoch int32, n, size, now int64) records {
 	last, oldest := rs.end(), now
 	if len(rs) > 0 && last.epoch == epoch {
 		rs, oldest = rs[:len(rs)-1], last.oldest
@@ -49,8 +49,8 @@ func (rs records) upTo(offset int64) records {
 	return rs
 }
 
-// search finds the first record from a time on. Kafka: UnifiedLog.fetchOffsetByTimestamp.
-func (rs records) search(from int64) (offset, timestamp int64, epoch int32) {
+// findByTimestamp finds the first record from a time on. Kafka: UnifiedLog.fetchOffsetByTimestamp.
+func (rs records) findByTimestamp(from int64) (offset, timestamp int64, epoch int32) {
 	var start int64
 	for _, e := range rs {
 		switch {
@@ -64,9 +64,9 @@ func (rs records) search(from int64) (offset, timestamp int64, epoch int32) {
 	return noOffset, noOffset, noOffset
 }
 
-// common is the offset up to which two logs have the same records.
+// commonOffset is the offset up to which two logs have the same records.
 // Kafka: AbstractFetcherThread.getOffsetTruncationState.
-func (rs records) common(other records) (offset int64) {
+func (rs records) commonOffset(other records) (offset int64) {
 	for i := range min(len(rs), len(other)) {
 		if rs[i].epoch != other[i].epoch {
 			break

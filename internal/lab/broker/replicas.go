@@ -18,17 +18,17 @@ import (
 type Replicas struct {
 	id              int32
 	disk            *Disk
-	cache           *metadata
-	parts           map[model.TopicPartition]*partition
+	cache           *metadataCache
+	partitions      map[model.TopicPartition]*partition
 	brokerEpoch     int64
 	controllerEpoch int32 // highest seen since the start
 	shuttingDown    bool  // no more fetching
 	deleteDelay     time.Duration
 
 	// What the owner has to look after since it last asked.
-	touched  []model.TopicPartition // replication may have started or ended here
-	unsent   map[model.TopicPartition]*Proposal
-	purgeDue []time.Time
+	touched    []model.TopicPartition // replication may have started or ended here
+	queued     map[model.TopicPartition]*Proposal
+	purgeTimes []time.Time
 }
 
 // A partition holds the state of one replica on a broker. Its slices of broker IDs must be replaced
@@ -57,8 +57,8 @@ type partition struct {
 
 // NewReplicas returns the in-memory state of a broker that has just started.
 func NewReplicas(id int32, disk *Disk, fileDeleteDelay time.Duration) *Replicas {
-	return &Replicas{id: id, disk: disk, cache: newMetadata(), parts: map[model.TopicPartition]*partition{},
-		brokerEpoch: unknownBrokerEpoch, unsent: map[model.TopicPartition]*Proposal{}, deleteDelay: fileDeleteDelay}
+	return &Replicas{id: id, disk: disk, cache: newMetadataCache(), partitions: map[model.TopicPartition]*partition{},
+		brokerEpoch: unknownBrokerEpoch, queued: map[model.TopicPartition]*Proposal{}, deleteDelay: fileDeleteDelay}
 }
 
 // Registered sets the broker epoch after the broker has registered in ZooKeeper.
@@ -86,10 +86,10 @@ func (r *Replicas) handle(now time.Time, req kmsg.Request, shared *metadataUpdat
 	return nil
 }
 
-// heed takes the controller epoch of a request, or gives the code by which it is
+// acceptEpochs takes the controller epoch of a request, or gives the code by which it is
 // refused: it is for an earlier registration of this broker, or of an earlier
 // controller. Kafka: ZkBrokerEpochManager.isBrokerEpochStale.
-func (r *Replicas) heed(brokerEpoch int64, controllerEpoch int32) int16 {
+func (r *Replicas) acceptEpochs(brokerEpoch int64, controllerEpoch int32) int16 {
 	switch {
 	case brokerEpoch != unknownBrokerEpoch && brokerEpoch < r.brokerEpoch:
 		return codeStaleBrokerEpoch
@@ -132,11 +132,11 @@ func leaderships(req *kmsg.LeaderAndISRRequest) []leadership {
 func (r *Replicas) leaderAndISR(now time.Time, req *kmsg.LeaderAndISRRequest) kmsg.Response {
 	states := leaderships(req)
 	codes := make([]int16, len(states))
-	if code := r.heed(req.BrokerEpoch, req.ControllerEpoch); code != codeNone {
+	if code := r.acceptEpochs(req.BrokerEpoch, req.ControllerEpoch); code != codeNone {
 		return leaderAndISRAnswer(req, code, states, nil)
 	}
-	if len(r.parts) == 0 { // the first request has them all
-		r.parts = make(map[model.TopicPartition]*partition, len(states))
+	if len(r.partitions) == 0 { // the first request has them all
+		r.partitions = make(map[model.TopicPartition]*partition, len(states))
 	}
 	r.touched = slices.Grow(r.touched, len(states))
 	var leaders, followers []int
@@ -163,10 +163,10 @@ func (r *Replicas) leaderAndISR(now time.Time, req *kmsg.LeaderAndISRRequest) km
 // admit is the check of one partition; an unhosted one is hosted from here on,
 // whatever the outcome.
 func (r *Replicas) admit(s leadership, kraft bool) (code int16, apply bool) {
-	p := r.parts[s.tp]
+	p := r.partitions[s.tp]
 	if p == nil {
 		p = newPartition(s.tp)
-		r.parts[s.tp] = p
+		r.partitions[s.tp] = p
 	}
 	if p.offline {
 		return codeKafkaStorageError, false
@@ -220,7 +220,7 @@ func (r *Replicas) logOf(p *partition) *log {
 // than the known one is skipped with success: it is older than an ISR change
 // that this leader got confirmed. Kafka: Partition.makeLeader.
 func (r *Replicas) makeLeader(now time.Time, s leadership) int16 {
-	p := r.parts[s.tp]
+	p := r.partitions[s.tp]
 	p.fetching = false
 	r.Touch(p.tp)
 	if s.state.ZKVersion < p.partitionEpoch {
@@ -241,8 +241,8 @@ func (r *Replicas) makeLeader(now time.Time, s leadership) int16 {
 // success, unless the metadata cache knows the leader as alive; only the log is
 // made then. Kafka: ReplicaManager.makeFollowers, Partition.makeFollower.
 func (r *Replicas) makeFollower(s leadership) int16 {
-	p := r.parts[s.tp]
-	if !r.cache.alive(s.state.Leader) {
+	p := r.partitions[s.tp]
+	if !r.cache.isAlive(s.state.Leader) {
 		if !r.openLog(p, s) {
 			return codeKafkaStorageError
 		}
@@ -293,7 +293,7 @@ func (r *Replicas) openLog(p *partition, s leadership) bool {
 // goOffline forgets everything about the replica but its name.
 // Kafka: ReplicaManager.markPartitionOffline.
 func (r *Replicas) goOffline(p *partition) {
-	r.parts[p.tp] = &partition{tp: p.tp, offline: true, leader: model.NoLeader, leaderEpoch: initialLeaderEpoch, replicas: p.replicas}
+	r.partitions[p.tp] = &partition{tp: p.tp, offline: true, leader: model.NoLeader, leaderEpoch: initialLeaderEpoch, replicas: p.replicas}
 	r.Touch(p.tp)
 }
 
@@ -307,13 +307,13 @@ func (r *Replicas) FailDir(path string) (failed, fatal bool) {
 		if dir.path != path || dir.failed {
 			continue
 		}
-		for _, tp := range r.hosted() {
-			if p := r.parts[tp]; p.log != nil && p.log.dir == dir {
+		for _, tp := range r.sortedPartitions() {
+			if p := r.partitions[tp]; p.log != nil && p.log.dir == dir {
 				r.goOffline(p)
 			}
 		}
 		dir.failed = true
-		r.disk.findLost()
+		r.disk.refreshLost()
 		return true, r.disk.allFailed()
 	}
 	return false, false
@@ -324,9 +324,9 @@ func (r *Replicas) ShutDown() { r.shuttingDown = true }
 
 func (r *Replicas) Touch(tp model.TopicPartition) { r.touched = append(r.touched, tp) }
 
-// hosted lists the hosted partitions in order.
-func (r *Replicas) hosted() []model.TopicPartition {
-	return slices.SortedFunc(maps.Keys(r.parts), model.TopicPartition.Compare)
+// sortedPartitions lists the hosted partitions in order.
+func (r *Replicas) sortedPartitions() []model.TopicPartition {
+	return slices.SortedFunc(maps.Keys(r.partitions), model.TopicPartition.Compare)
 }
 
 // leaderAndISRAnswer answers each partition with its code, or all with the code

@@ -68,7 +68,7 @@ func (r request) leaderAndISR(states ...state) *kmsg.LeaderAndISRRequest {
 	return req
 }
 
-func (r request) stopReplica(stops ...stop) *kmsg.StopReplicaRequest {
+func (r request) stopReplica(stops ...stopEntry) *kmsg.StopReplicaRequest {
 	req := kmsg.NewPtrStopReplicaRequest()
 	req.Version, req.ControllerID, req.ControllerEpoch, req.BrokerEpoch = r.version, 9, r.controllerEpoch, r.brokerEpoch
 	for _, s := range stops {
@@ -290,7 +290,7 @@ func TestLeaderAndIsrChecks(t *testing.T) {
 				t.Errorf("answered %d %v, want %d [%d]", top, codes, c.top, c.code)
 			}
 			if c.check != nil {
-				c.check(t, r, r.parts[t0])
+				c.check(t, r, r.partitions[t0])
 			}
 		})
 	}
@@ -306,24 +306,24 @@ func TestStopReplicaChecks(t *testing.T) {
 		dirs    int
 		prepare func(*Replicas)
 		req     request
-		send    stop
+		send    stopEntry
 		top     int16
 		codes   []int16
 		gone    bool // the replica
 	}{
-		{name: "stale broker epoch names no partition", prepare: hosted, req: request{4, 5, 99}, send: stop{t0, -2, true}, top: codeStaleBrokerEpoch},
-		{name: "stale controller epoch names no partition", prepare: hosted, req: request{4, 4, 100}, send: stop{t0, -2, true}, top: codeStaleControllerEpoch},
-		{name: "epoch of a deletion", prepare: hosted, req: now4, send: stop{t0, model.EpochDuringDelete, true}, codes: []int16{0}, gone: true},
-		{name: "no epoch", prepare: hosted, req: now4, send: stop{t0, model.NoEpoch, true}, codes: []int16{0}, gone: true},
-		{name: "equal epoch", prepare: hosted, req: now4, send: stop{t0, 4, true}, codes: []int16{0}, gone: true},
-		{name: "higher epoch", prepare: hosted, req: now4, send: stop{t0, 5, true}, codes: []int16{0}, gone: true},
-		{name: "lower epoch", prepare: hosted, req: now4, send: stop{t0, 3, true}, codes: []int16{codeFencedLeaderEpoch}},
-		{name: "without delete the replica stays, unfetched", prepare: hosted, req: now4, send: stop{t0, 4, false}, codes: []int16{0}},
-		{name: "failed directory", dirs: 2, prepare: func(r *Replicas) { hosted(r); r.FailDir("d/0") }, req: now4, send: stop{t0, -2, true}, codes: []int16{codeKafkaStorageError}},
-		{name: "not hosted", req: now4, send: stop{t0, -2, true}, codes: []int16{0}, gone: true},
-		{name: "not hosted, a log was left behind", prepare: func(r *Replicas) { r.disk.create(t0, idA) }, req: now4, send: stop{t0, -2, true}, codes: []int16{0}, gone: true},
-		{name: "version 0", prepare: hosted, req: request{0, 5, -1}, send: stop{t0, 0, true}, codes: []int16{0}, gone: true},
-		{name: "version 2", prepare: hosted, req: request{2, 5, 100}, send: stop{t0, 0, true}, codes: []int16{0}, gone: true},
+		{name: "stale broker epoch names no partition", prepare: hosted, req: request{4, 5, 99}, send: stopEntry{t0, -2, true}, top: codeStaleBrokerEpoch},
+		{name: "stale controller epoch names no partition", prepare: hosted, req: request{4, 4, 100}, send: stopEntry{t0, -2, true}, top: codeStaleControllerEpoch},
+		{name: "epoch of a deletion", prepare: hosted, req: now4, send: stopEntry{t0, model.EpochDuringDelete, true}, codes: []int16{0}, gone: true},
+		{name: "no epoch", prepare: hosted, req: now4, send: stopEntry{t0, model.NoEpoch, true}, codes: []int16{0}, gone: true},
+		{name: "equal epoch", prepare: hosted, req: now4, send: stopEntry{t0, 4, true}, codes: []int16{0}, gone: true},
+		{name: "higher epoch", prepare: hosted, req: now4, send: stopEntry{t0, 5, true}, codes: []int16{0}, gone: true},
+		{name: "lower epoch", prepare: hosted, req: now4, send: stopEntry{t0, 3, true}, codes: []int16{codeFencedLeaderEpoch}},
+		{name: "without delete the replica stays, unfetched", prepare: hosted, req: now4, send: stopEntry{t0, 4, false}, codes: []int16{0}},
+		{name: "failed directory", dirs: 2, prepare: func(r *Replicas) { hosted(r); r.FailDir("d/0") }, req: now4, send: stopEntry{t0, -2, true}, codes: []int16{codeKafkaStorageError}},
+		{name: "not hosted", req: now4, send: stopEntry{t0, -2, true}, codes: []int16{0}, gone: true},
+		{name: "not hosted, a log was left behind", prepare: func(r *Replicas) { r.disk.create(t0, idA) }, req: now4, send: stopEntry{t0, -2, true}, codes: []int16{0}, gone: true},
+		{name: "version 0", prepare: hosted, req: request{0, 5, -1}, send: stopEntry{t0, 0, true}, codes: []int16{0}, gone: true},
+		{name: "version 2", prepare: hosted, req: request{2, 5, 100}, send: stopEntry{t0, 0, true}, codes: []int16{0}, gone: true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := newReplicas(t, max(c.dirs, 1))
@@ -335,7 +335,7 @@ func TestStopReplicaChecks(t *testing.T) {
 			if top != c.top || !slices.Equal(codes, c.codes) {
 				t.Errorf("answered %d %v, want %d %v", top, codes, c.top, c.codes)
 			}
-			p := r.parts[t0]
+			p := r.partitions[t0]
 			if (p == nil) != c.gone {
 				t.Errorf("replica %+v, want gone %t", p, c.gone)
 			}
@@ -357,7 +357,7 @@ func TestStopReplicaChecks(t *testing.T) {
 func TestDeletedLogsStayForAWhile(t *testing.T) {
 	r := newReplicas(t, 1)
 	r.Handle(epoch0, now7.leaderAndISR(state{tp: t0, leader: 1}))
-	r.Handle(epoch0, request{4, 5, 100}.stopReplica(stop{t0, -2, true}))
+	r.Handle(epoch0, request{4, 5, 100}.stopReplica(stopEntry{t0, -2, true}))
 	want := "t-0.00000000000000000000000000000001-delete"
 	if got := r.disk.Dirs()[0].Deleting; !slices.Equal(got, []string{want}) {
 		t.Fatalf("renamed %v, want %s", got, want)
@@ -376,12 +376,12 @@ func TestDirectoryFailure(t *testing.T) {
 	r := newReplicas(t, 2)
 	t1 := model.TP("t", 1)
 	r.Handle(epoch0, now7.leaderAndISR(state{tp: t0, leader: 1}, state{tp: t1, leader: 2}))
-	if a, b := r.parts[t0].log.dir.path, r.parts[t1].log.dir.path; a != "d/0" || b != "d/1" {
+	if a, b := r.partitions[t0].log.dir.path, r.partitions[t1].log.dir.path; a != "d/0" || b != "d/1" {
 		t.Fatalf("logs in %s and %s: want the emptiest directory", a, b)
 	}
 	failed, fatal := r.FailDir("d/0")
-	if !failed || fatal || !r.parts[t0].offline || r.parts[t1].offline {
-		t.Errorf("failed %t, fatal %t, offline %t %t", failed, fatal, r.parts[t0].offline, r.parts[t1].offline)
+	if !failed || fatal || !r.partitions[t0].offline || r.partitions[t1].offline {
+		t.Errorf("failed %t, fatal %t, offline %t %t", failed, fatal, r.partitions[t0].offline, r.partitions[t1].offline)
 	}
 	if failed, _ := r.FailDir("d/0"); failed {
 		t.Error("it failed twice")
@@ -409,7 +409,7 @@ func TestRequestVersions(t *testing.T) {
 		r := newReplicas(t, 1)
 		in := request{version, 5, 100}.leaderAndISR(state{tp: t0, id: idA, leader: 1, epoch: 3, partitionEpoch: 2})
 		top, codes := leaderCodes(r.Handle(epoch0, overTheWire(t, in)))
-		p := r.parts[t0]
+		p := r.partitions[t0]
 		if top != 0 || !slices.Equal(codes, []int16{0}) || p.leader != 1 || p.leaderEpoch != 3 || p.partitionEpoch != 2 || !slices.Equal(p.replicas, []int32{1, 2, 3}) {
 			t.Errorf("LeaderAndIsr %d: %d %v, %+v", version, top, codes, p)
 		}
@@ -420,9 +420,9 @@ func TestRequestVersions(t *testing.T) {
 	for version := int16(0); version <= 4; version++ {
 		r := newReplicas(t, 1)
 		r.Handle(epoch0, now7.leaderAndISR(state{tp: t0, leader: 1, epoch: 3}))
-		in := request{version, 5, 100}.stopReplica(stop{t0, 3, true})
-		if top, codes := stopCodes(r.Handle(epoch0, overTheWire(t, in))); top != 0 || !slices.Equal(codes, []int16{0}) || r.parts[t0] != nil {
-			t.Errorf("StopReplica %d: %d %v, %v", version, top, codes, r.hosted())
+		in := request{version, 5, 100}.stopReplica(stopEntry{t0, 3, true})
+		if top, codes := stopCodes(r.Handle(epoch0, overTheWire(t, in))); top != 0 || !slices.Equal(codes, []int16{0}) || r.partitions[t0] != nil {
+			t.Errorf("StopReplica %d: %d %v, %v", version, top, codes, r.sortedPartitions())
 		}
 	}
 	for version := int16(0); version <= 8; version++ {
@@ -430,7 +430,7 @@ func TestRequestVersions(t *testing.T) {
 		in := request{version, 5, 100}.updateMetadata(3, []int32{1, 3}, cached{t0, idA, 3})
 		code := r.Handle(epoch0, overTheWire(t, in)).(*kmsg.UpdateMetadataResponse).ErrorCode
 		e, ok := r.cache.endpoint(3, "PLAINTEXT")
-		if code != 0 || r.cache.controller != 3 || !ok || e.Port != 9003 || r.cache.alive(2) || r.cache.find("t").partition(0).Leader != 3 {
+		if code != 0 || r.cache.controller != 3 || !ok || e.Port != 9003 || r.cache.isAlive(2) || r.cache.find("t").partition(0).Leader != 3 {
 			t.Errorf("UpdateMetadata %d: %d, %+v", version, code, r.cache)
 		}
 		if got := !r.cache.find("t").id.IsZero(); got != (version >= 7) {

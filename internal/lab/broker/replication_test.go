@@ -358,7 +358,7 @@ func TestDeletedLogIsPurged(t *testing.T) {
 	clock := newHandClock()
 	l := newLab(t, labOptions{clock: clock, brokers: []int32{1}})
 	l.lead(state{tp: t0, id: idA, leader: 1, replicas: []int32{1}, isr: []int32{1}}, 1)
-	l.call(1, request{4, 5, -1}.stopReplica(stop{t0, -2, true}))
+	l.call(1, request{4, 5, -1}.stopReplica(stopEntry{t0, -2, true}))
 	deleting := func() int { return len(l.broker(1).Snapshot().Dirs[0].Deleting) }
 	if deleting() != 1 {
 		t.Fatalf("%d logs are being deleted", deleting())

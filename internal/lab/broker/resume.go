@@ -15,7 +15,7 @@ type Memory struct {
 	Epoch int64       // of that one's registration
 	Told  net.Buffers // the controller's requests that it has carried out, as they come on the wire; Resume uses them up
 
-	asked []*Proposal // see Broker.Await
+	inFlight []*Proposal // see Broker.Await
 }
 
 // Resume loads the original brokers' in-memory state into simulated brokers that have just started. It
@@ -47,7 +47,7 @@ func (b *Broker) resume(m *Memory, state func(model.TopicPartition) *model.Leade
 			return fmt.Errorf("tell broker %d what it knew: %w", b.id, err)
 		}
 	}
-	for tp, p := range r.parts {
+	for tp, p := range r.partitions {
 		if p.leader != b.id {
 			continue
 		}
@@ -55,8 +55,8 @@ func (b *Broker) resume(m *Memory, state func(model.TopicPartition) *model.Leade
 			p.isr, p.partitionEpoch = s.ISR, s.PartitionEpoch
 		}
 	}
-	for _, x := range m.asked {
-		if p := r.leads(x.TopicPartition); p != nil && p.leaderEpoch == x.To.LeaderEpoch {
+	for _, x := range m.inFlight {
+		if p := r.ledPartition(x.TopicPartition); p != nil && p.leaderEpoch == x.To.LeaderEpoch {
 			p.pending = x
 		}
 	}
@@ -79,7 +79,7 @@ func (b *Broker) Await(m *Memory, r *model.AlterPartition, v *model.View) func(m
 			To: model.LeaderAndIsr{Leader: b.id, LeaderEpoch: p.LeaderEpoch, ISR: p.ISR, Recovery: p.Recovery, PartitionEpoch: p.PartitionEpoch}})
 		got[tp] = Decision{Code: codeNotController}
 	}
-	m.asked = append(m.asked, batch...)
+	m.inFlight = append(m.inFlight, batch...)
 	return func(response model.Response) {
 		if a, ok := response.(*model.AlterPartitionResponse); ok {
 			for _, p := range a.Partitions {

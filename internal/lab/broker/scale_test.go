@@ -64,7 +64,7 @@ func TestThirtyBrokersTakeLittleMoreMemoryThanThree(t *testing.T) {
 		}
 	}
 	for _, id := range ids {
-		if got := l.cachedTopic(id); got != l.cachedTopic(2) || len(got.all()) != partitions || got.partition(7).Leader != 2 {
+		if got := l.cachedTopic(id); got != l.cachedTopic(2) || len(got.allPartitions()) != partitions || got.partition(7).Leader != 2 {
 			t.Fatalf("broker %d has a cache of its own", id)
 		}
 	}

@@ -74,8 +74,8 @@ func (b *Broker) snapshot() Snapshot {
 	for _, c := range r.Cached() {
 		s.Cached = append(s.Cached, c.TopicPartition)
 	}
-	for _, tp := range r.hosted() {
-		s.Hosted = append(s.Hosted, r.describe(r.parts[tp]))
+	for _, tp := range r.sortedPartitions() {
+		s.Hosted = append(s.Hosted, r.describe(r.partitions[tp]))
 	}
 	return s
 }

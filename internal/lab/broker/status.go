@@ -59,8 +59,8 @@ func (b *Broker) ChangesISR() (changes bool) {
 		if !b.isActive() {
 			return
 		}
-		changes = len(b.process.replicas.unsent) > 0
-		for _, p := range b.process.replicas.parts {
+		changes = len(b.process.replicas.queued) > 0
+		for _, p := range b.process.replicas.partitions {
 			changes = changes || p.pending == nil && slices.ContainsFunc(p.followers, func(f *follower) bool {
 				return !f.caughtUp && (slices.Contains(p.isr, f.id) || f.fetching && !f.throttled)
 			})
