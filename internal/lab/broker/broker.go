@@ -38,8 +38,8 @@ type process struct {
 	broker           *Broker
 	ctx              context.Context
 	cancel           context.CancelFunc
-	up               bool // registered and serving
-	stopping         bool
+	cluster          *Cluster
+	phase            phase
 	replicas         *Replicas
 	session          *session
 	listeners        map[string]net.Listener // by name
@@ -56,11 +56,37 @@ type process struct {
 	advertiseMu sync.Mutex // so that the newest addresses are written last
 }
 
+// A phase is a stage in the life of a process. A process goes through the phases in order, but
+// skips to phaseEnded if it is killed or fails to start.
+type phase uint8
+
+const (
+	phaseStarting     phase = iota // registering in ZooKeeper, not yet accepting connections
+	phaseServing                   // registered and handling requests
+	phaseShuttingDown              // still handling requests, during the controlled shutdown
+	phaseClosing                   // the request handlers have stopped, but the sockets are still open
+	phaseEnded
+)
+
+// isUp reports whether the broker has finished starting and its request handlers haven't stopped.
+func (b *Broker) isUp() bool {
+	return b.process != nil && (b.process.phase == phaseServing || b.process.phase == phaseShuttingDown)
+}
+
+// updateIfAlive is like Cluster.update, but doesn't call f if the process has ended.
+func (r *process) updateIfAlive(f func()) {
+	r.cluster.update(func() {
+		if r.alive() {
+			f()
+		}
+	})
+}
+
 func (r *process) alive() bool { return r.broker.process == r }
 
 // isActive tells whether the broker does anything at all.
 func (b *Broker) isActive() bool {
-	return b.process != nil && b.process.up && b.behavior.Mode != model.Frozen
+	return b.isUp() && b.behavior.Mode != model.Frozen
 }
 
 // Start opens the broker's listeners, registers it in ZooKeeper and starts serving requests. It
@@ -68,7 +94,7 @@ func (b *Broker) isActive() bool {
 //
 // Kafka: KafkaServer.startup.
 func (b *Broker) Start(ctx context.Context) error {
-	r := &process{broker: b, announcements: NewAnnouncements(b.cluster.clock.Now()), conns: map[*serverConn]struct{}{}, outgoing: map[net.Conn]struct{}{}, lagChecks: Lags{}}
+	r := &process{broker: b, cluster: b.cluster, announcements: NewAnnouncements(b.cluster.clock.Now()), conns: map[*serverConn]struct{}{}, outgoing: map[net.Conn]struct{}{}, lagChecks: Lags{}}
 	r.ctx, r.cancel = context.WithCancel(context.Background())
 	first := make(chan error, 1)
 	var err error
@@ -117,7 +143,7 @@ func (b *Broker) Start(ctx context.Context) error {
 			}
 			return
 		}
-		r.up = true
+		r.phase = phaseServing
 		b.emit(Event{Kind: Started})
 		for name, l := range r.listeners {
 			b.cluster.spawn(func() { r.accept(name, l) })
@@ -174,7 +200,7 @@ func (b *Broker) terminate(kind Kind, why error) {
 func (r *process) end() {
 	b := r.broker
 	b.process = nil
-	r.up = false
+	r.phase = phaseEnded
 	r.cancel()
 	for _, l := range r.listeners {
 		l.Close()
@@ -202,7 +228,7 @@ func (r *process) touchAll() {
 func (b *Broker) Address() (model.Endpoint, bool) {
 	var port int32
 	up := false
-	b.cluster.withLock(func() { port, up = b.port, b.process != nil && b.process.up })
+	b.cluster.withLock(func() { port, up = b.port, b.isUp() })
 	return b.endpoint(port), up
 }
 
@@ -316,7 +342,7 @@ func (b *Broker) FailLogDir(path string) error {
 	var err error
 	b.cluster.update(func() {
 		r := b.process
-		if r == nil || !r.up {
+		if !b.isUp() {
 			err = fmt.Errorf("broker %d is down", b.id)
 			return
 		}

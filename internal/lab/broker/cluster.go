@@ -217,7 +217,7 @@ func (c *Cluster) propagate() {
 func (c *Cluster) running() func(func(*Broker) bool) {
 	return func(yield func(*Broker) bool) {
 		for _, id := range c.ids {
-			if b := c.brokers[id]; b.process != nil && b.process.up {
+			if b := c.brokers[id]; b.isUp() {
 				if !yield(b) {
 					return
 				}

@@ -55,7 +55,7 @@ func (c *Cluster) Writable(tp model.TopicPartition) (err error) {
 			return
 		}
 		for _, id := range p.isr {
-			if f := p.followers.find(id); id != b.id && (f == nil || !f.fetching) {
+			if f := p.followers.find(id); id != b.id && (f == nil || !f.isFetching()) {
 				err = fmt.Errorf("broker %d is in the ISR of %s, but does not fetch", id, tp)
 			}
 		}
@@ -113,8 +113,8 @@ func (c *Cluster) replicate(leader *Broker, p *partition) {
 		if l != nil {
 			has = l.records.commonOffset(own)
 		}
-		if f.fetching && l != nil {
-			if f.caughtUp {
+		if f.isFetching() && l != nil {
+			if f.isCaughtUp() {
 				has = own.end().offset
 			}
 			l.records = own.upTo(has)
@@ -130,7 +130,7 @@ func (c *Cluster) replicate(leader *Broker, p *partition) {
 	}
 	p.log.watermark = max(p.log.watermark, watermark)
 	for _, f := range p.followers {
-		if l := c.logOn(f.id, p.tp); f.fetching && l != nil {
+		if l := c.logOn(f.id, p.tp); f.isFetching() && l != nil {
 			l.watermark = min(p.log.watermark, l.records.end().offset)
 		}
 	}
@@ -148,7 +148,7 @@ func (c *Cluster) logOn(id int32, tp model.TopicPartition) *log {
 func (c *Cluster) fetchOnce(leader *Broker, p *partition, id int32, f *follower) {
 	f.fetchScheduled = false
 	l := c.logOn(id, p.tp)
-	if leader.process.replicas.ledPartition(p.tp) != p || p.followers.find(id) != f || !f.fetching || l == nil || !leader.isActive() {
+	if leader.process.replicas.ledPartition(p.tp) != p || p.followers.find(id) != f || !f.isFetching() || l == nil || !leader.isActive() {
 		return
 	}
 	now, interval := c.clock.Now(), leader.settings.FetchInterval
@@ -176,7 +176,7 @@ func (c *Cluster) markThrottled(leader *Broker, p *partition) {
 	own := p.log.records
 	for _, f := range p.followers {
 		f.throttled = false
-		if len(own) > 0 && !f.caughtUp && !slices.Contains(p.isr, f.id) {
+		if len(own) > 0 && !f.isCaughtUp() && !slices.Contains(p.isr, f.id) {
 			l := c.logOn(f.id, p.tp)
 			f.throttled = l != nil && l.records.commonOffset(own) < own.end().offset && c.throttleRate(leader.id, f.id, p.tp) > 0
 		}

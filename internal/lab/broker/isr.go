@@ -11,15 +11,27 @@ import (
 // A follower holds a partition leader's replication state for one of its followers.
 type follower struct {
 	id             int32
-	fetching       bool
+	state          followerState
 	session        int // counts the times that fetching began
-	caughtUp       bool
 	lastCaughtUp   time.Time
 	fetchingSince  time.Time     // fetching since
 	catchUpLeft    time.Duration // fetching still needed; unknownCatchUpTime: not known yet
 	throttled      bool          // it lacks records, and a throttle holds them back
 	fetchScheduled bool          // its next fetch is on the agenda
 }
+
+// A followerState says how far a follower has come. It is catchingUp when it starts to fetch, and
+// caughtUp once its catch-up time has passed. It returns to notFetching whenever it stops.
+type followerState uint8
+
+const (
+	notFetching followerState = iota
+	catchingUp
+	caughtUp
+)
+
+func (f *follower) isFetching() bool { return f.state != notFetching }
+func (f *follower) isCaughtUp() bool { return f.state == caughtUp }
 
 // followers lists a partition's followers in replica assignment order.
 type followers []*follower
@@ -71,12 +83,13 @@ func (p *partition) resetFollowers(me int32, now time.Time, wasLeader bool) {
 }
 
 func (f *follower) pause(now time.Time) {
-	if !f.fetching {
+	if !f.isFetching() {
 		return
 	}
-	f.fetching = false
-	if f.caughtUp {
-		f.caughtUp, f.lastCaughtUp, f.catchUpLeft = false, now, unknownCatchUpTime
+	wasCaughtUp := f.isCaughtUp()
+	f.state = notFetching
+	if wasCaughtUp {
+		f.lastCaughtUp, f.catchUpLeft = now, unknownCatchUpTime
 		return
 	}
 	f.catchUpLeft = max(f.catchUpLeft-now.Sub(f.fetchingSince), 1)
@@ -101,7 +114,7 @@ func (r *Replicas) Follows(tp model.TopicPartition, leader, epoch int32) bool {
 // returned session after that time. delay draws how long it takes from nothing.
 func (r *Replicas) setFetching(now time.Time, tp model.TopicPartition, id int32, on bool, delay func() time.Duration) (session int, in time.Duration) {
 	p := r.ledPartition(tp)
-	if p == nil || p.followers.find(id) == nil || p.followers.find(id).fetching == on {
+	if p == nil || p.followers.find(id) == nil || p.followers.find(id).isFetching() == on {
 		return 0, 0
 	}
 	f := p.followers.find(id)
@@ -109,7 +122,7 @@ func (r *Replicas) setFetching(now time.Time, tp model.TopicPartition, id int32,
 		f.pause(now)
 		return 0, 0
 	}
-	f.fetching, f.fetchingSince = true, now
+	f.state, f.fetchingSince = catchingUp, now
 	f.session++
 	switch {
 	case slices.Contains(p.isr, id):
@@ -130,8 +143,8 @@ func (r *Replicas) markCaughtUp(now time.Time, tp model.TopicPartition, id int32
 	if p == nil || p.followers.find(id) == nil {
 		return
 	}
-	if f := p.followers.find(id); f.fetching && f.session == session && !f.throttled {
-		f.caughtUp, f.lastCaughtUp = true, now
+	if f := p.followers.find(id); f.isFetching() && f.session == session && !f.throttled {
+		f.state, f.lastCaughtUp = caughtUp, now
 		r.maybeExpandISR(p)
 	}
 }
@@ -144,7 +157,7 @@ func (r *Replicas) maybeExpandISR(p *partition) {
 		return
 	}
 	for _, id := range p.replicas {
-		if f := p.followers.find(id); f != nil && f.caughtUp && !slices.Contains(p.isr, id) && r.cache.isAlive(id) {
+		if f := p.followers.find(id); f != nil && f.isCaughtUp() && !slices.Contains(p.isr, id) && r.cache.isAlive(id) {
 			r.propose(p, append(slices.Clone(p.isr), id))
 			return
 		}
@@ -163,7 +176,7 @@ func (r *Replicas) maybeShrinkISR(now time.Time, tp model.TopicPartition, lag ti
 	for _, id := range p.isr {
 		f := p.followers.find(id)
 		switch {
-		case id == r.id, f != nil && f.caughtUp:
+		case id == r.id, f != nil && f.isCaughtUp():
 			stay = append(stay, id)
 		case f == nil || !now.Before(f.lastCaughtUp.Add(lag)):
 			// out

@@ -41,7 +41,7 @@ func TestFollowerCatchesUpAndIsProposed(t *testing.T) {
 
 func TestMembersOfTheISRNeedNoCatchingUp(t *testing.T) {
 	r, p := leading(t, 1, 2)
-	if _, in := r.setFetching(epoch0, t0, 2, true, takes(time.Hour)); in != 0 || !p.followers.find(2).caughtUp {
+	if _, in := r.setFetching(epoch0, t0, 2, true, takes(time.Hour)); in != 0 || !p.followers.find(2).isCaughtUp() {
 		t.Errorf("ready in %s, %+v", in, p.followers.find(2))
 	}
 }
@@ -52,7 +52,7 @@ func TestInterruptedCatchingUpGoesOn(t *testing.T) {
 	old, _ := r.setFetching(epoch0, t0, 3, true, takes(10*time.Second))
 	r.setFetching(after(4*time.Second), t0, 3, false, nil)
 	r.markCaughtUp(after(10*time.Second), t0, 3, old)
-	if p.followers.find(3).caughtUp {
+	if p.followers.find(3).isCaughtUp() {
 		t.Error("caught up while it did not fetch")
 	}
 	if _, in := r.setFetching(after(20*time.Second), t0, 3, true, takes(time.Hour)); in != 6*time.Second {

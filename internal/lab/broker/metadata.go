@@ -87,7 +87,7 @@ func (r *Replicas) reviewWaiting() {
 			continue
 		}
 		for _, f := range p.followers {
-			if f.caughtUp && !slices.Contains(p.isr, f.id) {
+			if f.isCaughtUp() && !slices.Contains(p.isr, f.id) {
 				r.Touch(tp)
 				break
 			}

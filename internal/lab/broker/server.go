@@ -188,7 +188,7 @@ func (s *serverConn) carryOut(e Event, shared *metadataUpdate) (resp kmsg.Respon
 		switch {
 		case !r.alive(), controls && b.behavior.ControllerCut:
 			return
-		case r.stopping && !r.up: // handlers have stopped, the socket server has not
+		case r.phase == phaseClosing: // handlers have stopped, the socket server has not
 			free = make(chan struct{})
 			return
 		}

@@ -28,9 +28,9 @@ func (b *Broker) Stop(ctx context.Context) (Shutdown, error) {
 	var out Shutdown
 	var r *process
 	b.cluster.update(func() {
-		if b.process != nil && b.process.up && !b.process.stopping {
+		if b.process != nil && b.process.phase == phaseServing {
 			r = b.process
-			r.stopping = true
+			r.phase = phaseShuttingDown
 			r.replicas.ShutDown()
 		}
 	})
@@ -45,7 +45,7 @@ func (b *Broker) Stop(ctx context.Context) (Shutdown, error) {
 	var s *session
 	b.cluster.update(func() {
 		if r.alive() {
-			r.up = false // handlers stop; sockets close last
+			r.phase = phaseClosing // handlers stop; sockets close last
 			s = r.session
 			r.touchAll()
 		}

@@ -68,7 +68,8 @@ func (b *Broker) snapshot() Snapshot {
 		return s
 	}
 	r := b.process.replicas
-	s.Up, s.Stopping = b.process.up, b.process.stopping
+	s.Up = b.isUp()
+	s.Stopping = b.process.phase == phaseShuttingDown || b.process.phase == phaseClosing
 	s.Epoch, s.ControllerEpoch, s.Controller = r.brokerEpoch, r.controllerEpoch, r.cache.controller
 	s.Alive = slices.Sorted(maps.Keys(r.cache.brokers))
 	for _, c := range r.Cached() {
@@ -91,7 +92,7 @@ func (r *Replicas) describe(p *partition) Hosted {
 		h.Pending = slices.Clone(p.pending.To.ISR)
 	}
 	for _, f := range p.followers {
-		if f.caughtUp {
+		if f.isCaughtUp() {
 			h.CaughtUp = append(h.CaughtUp, f.id)
 		}
 	}

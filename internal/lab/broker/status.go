@@ -25,7 +25,7 @@ func (b *Broker) Status() (s Status) {
 func (b *Broker) status() Status {
 	s := Status{ID: b.id, Behavior: b.behavior, Lost: b.disk.lost, Repaired: slices.ContainsFunc(b.disk.dirs, func(dir *logDir) bool { return dir.repaired })}
 	if r := b.process; r != nil && r.session != nil {
-		s.Up, s.Session = r.up, r.session.conn.SessionID()
+		s.Up, s.Session = b.isUp(), r.session.conn.SessionID()
 	}
 	return s
 }
@@ -62,7 +62,7 @@ func (b *Broker) ChangesISR() (changes bool) {
 		changes = len(b.process.replicas.queued) > 0
 		for _, p := range b.process.replicas.partitions {
 			changes = changes || p.pending == nil && slices.ContainsFunc(p.followers, func(f *follower) bool {
-				return !f.caughtUp && (slices.Contains(p.isr, f.id) || f.fetching && !f.throttled)
+				return !f.isCaughtUp() && (slices.Contains(p.isr, f.id) || f.isFetching() && !f.throttled)
 			})
 		}
 	})
