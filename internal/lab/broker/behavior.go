@@ -4,31 +4,35 @@ import "kstate/model"
 
 // Behavior describes the ways in which a simulated broker misbehaves. The zero value is a healthy broker.
 type Behavior struct {
-	// Mode is one of model.Behaviors. A silent broker carries out the controller's
-	// requests and holds the answers back until it is silent no more. A frozen one
-	// carries them out only then.
+	// Mode is one of model.Behaviors. A silent broker executes the controller's requests, but holds
+	// back the responses until its mode changes. A frozen broker doesn't execute them until then.
 	Mode model.Behavior
-	// ControllerCut: nothing passes between broker and controller. Clients are
-	// still served.
+
+	// ControllerCut blocks all traffic between the broker and the controller. Clients are still served.
 	ControllerCut bool
-	// ZooKeeperCut: the connection to ZooKeeper is dropped and no new one can be
-	// made. The session lives until ZooKeeper ends it.
+
+	// ZooKeeperCut drops the connection to ZooKeeper and prevents new ones. The session lasts until
+	// ZooKeeper expires it.
 	ZooKeeperCut bool
+
 	// DiskFilled is the percentage of each disk that other files take.
 	DiskFilled int
 }
 
 // Behavior returns the value last passed to SetBehavior.
-func (b *Broker) Behavior() (x Behavior) {
-	b.cluster.withLock(func() { x = b.behavior })
-	return x
+func (b *Broker) Behavior() (behavior Behavior) {
+	b.cluster.withLock(func() { behavior = b.behavior })
+	return behavior
 }
 
 // SetBehavior replaces the broker's behaviour. The new value persists across restarts.
-func (b *Broker) SetBehavior(x Behavior) {
+func (b *Broker) SetBehavior(behavior Behavior) {
 	b.cluster.update(func() {
-		moved := (x.Mode == model.Misadvertised) != (b.behavior.Mode == model.Misadvertised)
-		if b.behavior = x; moved && b.process != nil {
+		wasMisadvertised := b.behavior.Mode == model.Misadvertised
+		isMisadvertised := behavior.Mode == model.Misadvertised
+		b.behavior = behavior
+
+		if isMisadvertised != wasMisadvertised && b.process != nil {
 			b.cluster.spawn(b.process.readvertise)
 		}
 		b.applyBehavior()
@@ -42,4 +46,54 @@ func (b *Broker) CutFromLeader(leader int32, cut bool) {
 		b.cutFrom[leader] = cut
 		b.applyBehavior()
 	})
+}
+
+// applyBehavior closes the connections that the broker's new behaviour forbids, and releases the
+// work that its old behaviour held up. The caller must hold the lock.
+func (b *Broker) applyBehavior() {
+	proc := b.process
+	if proc == nil {
+		return
+	}
+
+	if proc.session != nil {
+		proc.session.dialer.setCut(b.behavior.ZooKeeperCut)
+	}
+	for c := range proc.conns {
+		cut := b.behavior.ControllerCut && c.usedByController
+		if cut || b.behavior.Mode == model.Refusing {
+			c.conn.Close()
+		}
+	}
+
+	if b.behavior.Mode != model.Silent {
+		for _, release := range proc.heldResponses {
+			close(release)
+		}
+		proc.heldResponses = nil
+	}
+	if b.behavior.Mode != model.Frozen {
+		proc.thaw()
+	}
+
+	if b.behavior.ControllerCut {
+		for c := range proc.outgoing {
+			c.Close()
+		}
+	}
+	proc.touchAll()
+}
+
+// thaw resumes the requests and tasks that have been waiting while the broker was frozen, if any.
+func (proc *process) thaw() {
+	if proc.thawed != nil {
+		close(proc.thawed)
+		proc.thawed = nil
+	}
+
+	tasks := proc.deferredTasks
+	proc.deferredTasks = nil
+	for _, f := range tasks {
+		f()
+	}
 }

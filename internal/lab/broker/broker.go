@@ -273,49 +273,6 @@ func (r *process) sleep(d time.Duration) bool {
 	}
 }
 
-// applyBehavior applies the behavior to what is open now.
-func (b *Broker) applyBehavior() {
-	r := b.process
-	if r == nil {
-		return
-	}
-	if r.session != nil {
-		r.session.dialer.setCut(b.behavior.ZooKeeperCut)
-	}
-	for c := range r.conns {
-		if b.behavior.Mode == model.Refusing || b.behavior.ControllerCut && c.usedByController {
-			c.conn.Close()
-		}
-	}
-	if b.behavior.Mode != model.Silent {
-		for _, free := range r.heldResponses {
-			close(free)
-		}
-		r.heldResponses = nil
-	}
-	if b.behavior.Mode != model.Frozen {
-		r.thaw()
-	}
-	if b.behavior.ControllerCut {
-		for c := range r.outgoing {
-			c.Close()
-		}
-	}
-	r.touchAll()
-}
-
-// thaw lets a broker go on that may have been frozen.
-func (r *process) thaw() {
-	if r.thawed != nil {
-		close(r.thawed)
-	}
-	overdue := r.deferredTasks
-	r.thawed, r.deferredTasks = nil, nil
-	for _, f := range overdue {
-		f()
-	}
-}
-
 // startPendingWork sees to what the replicas ask for: sending proposals, checking lag,
 // purging deleted logs. The lock is held.
 func (r *process) startPendingWork() {
