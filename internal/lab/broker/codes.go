@@ -1,6 +1,6 @@
 package broker
 
-// Error codes of Kafka's protocol that the brokers answer or understand.
+// Error codes of Kafka's protocol that the brokers send or handle.
 // Kafka: org.apache.kafka.common.protocol.Errors.
 const (
 	codeUnknownServerError         int16 = -1
@@ -28,10 +28,16 @@ const (
 	codeIneligibleReplica          int16 = 107
 	codeNewLeaderElected           int16 = 108
 	codeUnsupportedEndpointType    int16 = 115
-	unknownBrokerEpoch             int64 = -1
-	initialLeaderEpoch             int32 = -1 // before the first LeaderAndIsr
-	initialPartitionEpoch          int32 = -1
-	maxRequestBytes                      = 100 << 20 // socket.request.max.bytes
+)
+
+const (
+	unknownBrokerEpoch int64 = -1
+
+	// A replica has these epochs until it has applied a LeaderAndIsr request.
+	initialLeaderEpoch    int32 = -1
+	initialPartitionEpoch int32 = -1
+
+	maxRequestBytes = 100 << 20 // socket.request.max.bytes
 )
 
 // Keys of the requests that the brokers serve or send.
@@ -59,7 +65,7 @@ const (
 	keyAllocateProducerIDs         int16 = 67
 )
 
-// isControllerRequest tells the requests that only a controller sends.
+// isControllerRequest reports whether key belongs to a request that only a controller sends.
 func isControllerRequest(key int16) bool {
 	return key == keyLeaderAndISR || key == keyStopReplica || key == keyUpdateMetadata
 }
