@@ -1,7 +1,6 @@
 package broker
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"path"
@@ -15,67 +14,82 @@ import (
 // only record counts, not the records themselves.
 type Disk struct {
 	dirs    []*logDir
-	lost    []model.TopicPartition // in failed directories; replaced, never changed
-	renamed int                    // makes the names of logs under deletion unique
+	lost    []model.TopicPartition // the logs in failed directories; replaced rather than modified
+	renamed int                    // counts the logs renamed for deletion, to make their names unique
 }
 
+// A logDir is a log directory. Once it has failed, it stays so until it is repaired and mounted again.
 type logDir struct {
 	path     string
 	failed   bool
-	repaired bool // good again at the next mount
+	repaired bool // it has failed, but will work again after the next Mount
 	logs     map[model.TopicPartition]*log
-	deleting []deleting
+	deleting []deletedLog
 }
 
 type log struct {
 	dir       *logDir
-	topicID   model.Uuid // zero: none was ever assigned
+	topicID   model.Uuid // zero if none was ever assigned
 	records   records
 	watermark int64 // the high watermark
 }
 
-// deleting is a log that has been renamed for deletion but is still on disk.
-type deleting struct {
-	name string // topic-partition.<unique>-delete
-	due  time.Time
+// A deletedLog is a log that has been renamed for deletion but is still on disk.
+type deletedLog struct {
+	name    string // topic-partition.<unique>-delete
+	purgeAt time.Time
 }
 
 // NewDisk returns a disk with n healthy log directories, named dir/0, dir/1 and so on.
 func NewDisk(dir string, n int) *Disk {
 	d := &Disk{}
 	for i := range n {
-		d.dirs = append(d.dirs, &logDir{path: fmt.Sprintf("%s/%d", dir, i), logs: map[model.TopicPartition]*log{}})
+		d.addDir(fmt.Sprintf("%s/%d", dir, i))
 	}
 	return d
 }
 
-// fill puts logs on a new disk. One that is in both lists is lost.
+func (d *Disk) addDir(path string) {
+	d.dirs = append(d.dirs, &logDir{path: path, logs: map[model.TopicPartition]*log{}})
+}
+
+// fill puts empty logs on a new disk. The lost ones go in the first directory, which is then marked
+// as failed. A log that is in both lists is lost.
 func (d *Disk) fill(logs, lost []model.TopicPartition) {
 	for _, dir := range d.dirs {
 		dir.logs = make(map[model.TopicPartition]*log, len(logs)/len(d.dirs))
 	}
+
 	first := d.dirs[0]
 	for _, tp := range lost {
-		first.logs[tp], first.failed = &log{dir: first}, true
+		first.logs[tp] = &log{dir: first}
+		first.failed = true
 	}
 	if d.allFailed() {
-		d.dirs = append(d.dirs, &logDir{path: path.Dir(first.path) + "/1", logs: map[model.TopicPartition]*log{}})
+		d.addDir(path.Dir(first.path) + "/1") // a broker needs a working directory
 	}
+
 	for _, tp := range logs {
-		if !first.failed || first.logs[tp] == nil {
+		isLost := first.failed && first.logs[tp] != nil
+		if !isLost {
 			d.create(tp, model.Uuid{})
 		}
 	}
 	d.refreshLost()
 }
 
+// refreshLost recomputes d.lost.
 func (d *Disk) refreshLost() {
 	d.lost = nil
 	for _, dir := range d.dirs {
 		if dir.failed {
-			d.lost = append(d.lost, slices.SortedFunc(maps.Keys(dir.logs), model.TopicPartition.Compare)...)
+			d.lost = append(d.lost, dir.sortedPartitions()...)
 		}
 	}
+}
+
+func (dir *logDir) sortedPartitions() []model.TopicPartition {
+	return slices.SortedFunc(maps.Keys(dir.logs), model.TopicPartition.Compare)
 }
 
 // Repair marks a failed log directory as repaired. The directory and its logs become usable at the
@@ -95,7 +109,8 @@ func (d *Disk) Repair(path string) error {
 func (d *Disk) Mount(now time.Time) {
 	for _, dir := range d.dirs {
 		if dir.repaired {
-			dir.failed, dir.repaired = false, false
+			dir.failed = false
+			dir.repaired = false
 		}
 	}
 	d.refreshLost()
@@ -110,7 +125,7 @@ func (d *Disk) paths() []string {
 	return out
 }
 
-// find looks for a log in the good directories.
+// find returns tp's log if it is in a working directory, or nil.
 func (d *Disk) find(tp model.TopicPartition) *log {
 	for _, dir := range d.dirs {
 		if l := dir.logs[tp]; l != nil && !dir.failed {
@@ -128,8 +143,10 @@ func (d *Disk) allFailed() bool {
 	return !slices.ContainsFunc(d.dirs, func(dir *logDir) bool { return !dir.failed })
 }
 
-// create makes a log in the good directory with the fewest logs, the first of
-// them if there are several; nil when none is good. Kafka: LogManager.nextLogDirs.
+// create creates a log in the working directory that has the fewest logs, preferring the first in a
+// tie. It returns nil if all directories have failed.
+//
+// Kafka: LogManager.nextLogDirs.
 func (d *Disk) create(tp model.TopicPartition, id model.Uuid) *log {
 	var best *logDir
 	for _, dir := range d.dirs {
@@ -140,28 +157,33 @@ func (d *Disk) create(tp model.TopicPartition, id model.Uuid) *log {
 	if best == nil {
 		return nil
 	}
+
 	l := &log{dir: best, topicID: id}
 	best.logs[tp] = l
 	return l
 }
 
-// remove renames the log for deletion; it is gone at due. False when there is
-// no such log in a good directory. Kafka: LogManager.asyncDelete.
-func (d *Disk) remove(tp model.TopicPartition, due time.Time) bool {
+// remove renames tp's log for deletion, to be purged at the given time. It reports whether it found
+// the log in a working directory.
+//
+// Kafka: LogManager.asyncDelete.
+func (d *Disk) remove(tp model.TopicPartition, purgeAt time.Time) bool {
 	l := d.find(tp)
 	if l == nil {
 		return false
 	}
+
 	delete(l.dir.logs, tp)
 	d.renamed++
-	l.dir.deleting = append(l.dir.deleting, deleting{name: fmt.Sprintf("%s.%032x-delete", tp, d.renamed), due: due})
+	name := fmt.Sprintf("%s.%032x-delete", tp, d.renamed)
+	l.dir.deleting = append(l.dir.deleting, deletedLog{name: name, purgeAt: purgeAt})
 	return true
 }
 
-// purge forgets the renamed logs whose time has come.
+// purge removes the renamed logs whose deletion delay has passed.
 func (d *Disk) purge(now time.Time) {
 	for _, dir := range d.dirs {
-		dir.deleting = slices.DeleteFunc(dir.deleting, func(x deleting) bool { return !x.due.After(now) })
+		dir.deleting = slices.DeleteFunc(dir.deleting, func(l deletedLog) bool { return !l.purgeAt.After(now) })
 	}
 }
 
@@ -170,23 +192,19 @@ type LogDir struct {
 	Path     string
 	Failed   bool
 	Logs     []model.TopicPartition // sorted
-	Deleting []string               // renamed logs that are still there
+	Deleting []string               // the names of logs that are renamed for deletion, sorted
 }
 
 // Dirs returns a description of each log directory, in order.
 func (d *Disk) Dirs() []LogDir {
-	var out []LogDir
+	var dirs []LogDir
 	for _, dir := range d.dirs {
-		l := LogDir{Path: dir.path, Failed: dir.failed}
-		for tp := range dir.logs {
-			l.Logs = append(l.Logs, tp)
+		var deleting []string
+		for _, l := range dir.deleting {
+			deleting = append(deleting, l.name)
 		}
-		slices.SortFunc(l.Logs, model.TopicPartition.Compare)
-		for _, x := range dir.deleting {
-			l.Deleting = append(l.Deleting, x.name)
-		}
-		slices.SortFunc(l.Deleting, cmp.Compare)
-		out = append(out, l)
+		slices.Sort(deleting)
+		dirs = append(dirs, LogDir{Path: dir.path, Failed: dir.failed, Logs: dir.sortedPartitions(), Deleting: deleting})
 	}
-	return out
+	return dirs
 }

@@ -12,7 +12,7 @@ import (
 
 const minISRSetting = "min.insync.replicas"
 
-// kafkaDefaults are the settings that the brokers tell although nobody has set them.
+// kafkaDefaults holds the configs that the brokers report even if nobody has set them.
 var kafkaDefaults = map[string]string{
 	minISRSetting:                             "1",
 	model.UncleanSetting:                      "false",
@@ -31,7 +31,7 @@ func (c *Cluster) SetProperties(values map[string]string) {
 	c.update(func() { c.properties = maps.Clone(values) })
 }
 
-// properties is the broker's server.properties.
+// properties returns the contents of the broker's server.properties.
 func (b *Broker) properties() map[string]string {
 	all := map[string]string{}
 	maps.Copy(all, b.cluster.properties)
@@ -54,20 +54,31 @@ type configValue struct {
 	source kmsg.ConfigSource
 }
 
-// effectiveConfig finds the value that counts for a topic, or without one for the broker.
+// noTopic makes effectiveConfig look up the broker's own value.
+const noTopic = ""
+
+// effectiveConfig returns the value of a config that applies to a topic. A dynamic config in
+// ZooKeeper takes precedence over server.properties, which takes precedence over Kafka's default.
+//
 // Kafka: DynamicBrokerConfig, LogConfig.fromProps.
 func (b *Broker) effectiveConfig(name, topic string) configValue {
-	switch value, path := model.FindSetting(name, topic, b.id, b.cluster.cfg.Znode); path {
-	case "":
-	case model.BrokerConfigPath(b.id):
-		return configValue{value, kmsg.ConfigSourceDynamicBrokerConfig}
-	case model.BrokerDefaultConfigPath():
-		return configValue{value, kmsg.ConfigSourceDynamicDefaultBrokerConfig}
-	default:
-		return configValue{value, kmsg.ConfigSourceDynamicTopicConfig}
+	if value, path := model.FindSetting(name, topic, b.id, b.cluster.cfg.Znode); path != "" {
+		return configValue{value, b.dynamicSource(path)}
 	}
-	if value, set := b.properties()[name]; set {
+	if value, ok := b.properties()[name]; ok {
 		return configValue{value, kmsg.ConfigSourceStaticBrokerConfig}
 	}
 	return configValue{kafkaDefaults[name], kmsg.ConfigSourceDefaultConfig}
+}
+
+// dynamicSource returns the source to report for a value from the config znode at path.
+func (b *Broker) dynamicSource(path string) kmsg.ConfigSource {
+	switch path {
+	case model.BrokerConfigPath(b.id):
+		return kmsg.ConfigSourceDynamicBrokerConfig
+	case model.BrokerDefaultConfigPath():
+		return kmsg.ConfigSourceDynamicDefaultBrokerConfig
+	default:
+		return kmsg.ConfigSourceDynamicTopicConfig
+	}
 }

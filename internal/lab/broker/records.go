@@ -2,21 +2,25 @@ package broker
 
 import "slices"
 
-// records summarizes a log's contents with one entry per leader epoch, oldest first. Replicas share
-// these slices, so a slice must be replaced rather than modified.
+// records summarizes a log's contents with one entry per leader epoch, oldest first. For example, a
+// log with 10 records from epoch 0 and 5 from epoch 2 has the entries {epoch: 0, offset: 10} and
+// {epoch: 2, offset: 15}. Replicas share these slices, so a slice must be replaced rather than modified.
 //
 // Kafka: LeaderEpochFileCache.
 type records []epochEnd
 
-// An epochEnd records a log's offset and size at the end of a leader epoch.
+// An epochEnd records a log's end offset and total size at the end of a leader epoch.
 type epochEnd struct {
-	epoch         int32
-	offset, bytes int64
-	// The last record of the epoch has the time newest, and the others oldest; in ms since 1970.
+	epoch  int32
+	offset int64
+	bytes  int64
+
+	// Only two timestamps are kept, in Unix milliseconds. The epoch's last record has the timestamp
+	// newest, and its other records count as having the timestamp oldest.
 	oldest, newest int64
 }
 
-// end is the length of the whole log.
+// end returns the end of the whole log, which is zero if the log is empty.
 func (rs records) end() epochEnd {
 	if len(rs) == 0 {
 		return epochEnd{}
@@ -24,32 +28,58 @@ func (rs records) end() epochEnd {
 	return rs[len(rs)-1]
 }
 
-// appended adds n records of that size.
-func (rs records) appended(epoch int32, n, size, now int64) records {
-	last, oldest := rs.end(), now
-	if len(rs) > 0 && last.epoch == epoch {
-		rs, oldest = rs[:len(rs)-1], last.oldest
+// appended returns the log with n more records of size bytes each.
+func (rs records) appended(epoch int32, n, size, nowMillis int64) records {
+	last := rs.end()
+	next := epochEnd{
+		epoch:  epoch,
+		offset: last.offset + n,
+		bytes:  last.bytes + n*size,
+		oldest: nowMillis,
+		newest: nowMillis,
 	}
-	return append(slices.Clip(rs), epochEnd{epoch, last.offset + n, last.bytes + n*size, oldest, now})
+
+	// If the epoch already has an entry, the new one replaces it.
+	if len(rs) > 0 && last.epoch == epoch {
+		next.oldest = last.oldest
+		rs = rs[:len(rs)-1]
+	}
+	return append(slices.Clip(rs), next)
 }
 
-// upTo is the log truncated to an offset. The records of one epoch count as equally large.
+// upTo returns the log truncated to an offset.
 func (rs records) upTo(offset int64) records {
-	var start epochEnd
-	for i, e := range rs {
-		switch {
-		case offset <= start.offset:
+	var start epochEnd // the end of the previous epoch
+	for i, end := range rs {
+		if offset <= start.offset {
 			return rs[:i]
-		case offset < e.offset:
-			share := float64(offset-start.offset) / float64(e.offset-start.offset)
-			return append(rs[:i:i], epochEnd{e.epoch, offset, start.bytes + int64(share*float64(e.bytes-start.bytes)+0.5), e.oldest, e.oldest})
 		}
-		start = e
+		if offset < end.offset {
+			return append(slices.Clip(rs[:i]), truncateEpoch(start, end, offset))
+		}
+		start = end
 	}
 	return rs
 }
 
-// findByTimestamp finds the first record from a time on. Kafka: UnifiedLog.fetchOffsetByTimestamp.
+// truncateEpoch returns the entry for an epoch that ran from start to end, after truncating it to an
+// offset in between. It assumes that the epoch's records are of equal size.
+func truncateEpoch(start, end epochEnd, offset int64) epochEnd {
+	keptFraction := float64(offset-start.offset) / float64(end.offset-start.offset)
+	keptBytes := int64(keptFraction*float64(end.bytes-start.bytes) + 0.5) // rounded
+	return epochEnd{
+		epoch:  end.epoch,
+		offset: offset,
+		bytes:  start.bytes + keptBytes,
+		oldest: end.oldest,
+		newest: end.oldest,
+	}
+}
+
+// findByTimestamp returns the first record whose timestamp is at least from. If there is none, each
+// result is -1, as in a ListOffsets response.
+//
+// Kafka: UnifiedLog.fetchOffsetByTimestamp.
 func (rs records) findByTimestamp(from int64) (offset, timestamp int64, epoch int32) {
 	var start int64
 	for _, e := range rs {
@@ -64,7 +94,8 @@ func (rs records) findByTimestamp(from int64) (offset, timestamp int64, epoch in
 	return noOffset, noOffset, noOffset
 }
 
-// commonOffset is the offset up to which two logs have the same records.
+// commonOffset returns the offset up to which two logs have the same records.
+//
 // Kafka: AbstractFetcherThread.getOffsetTruncationState.
 func (rs records) commonOffset(other records) (offset int64) {
 	for i := range min(len(rs), len(other)) {
@@ -86,11 +117,12 @@ type Range struct {
 	Start, End int64
 }
 
-func (rs records) ranges() (all []Range) {
+func (rs records) ranges() []Range {
+	var ranges []Range
 	var start int64
 	for _, e := range rs {
-		all = append(all, Range{e.epoch, start, e.offset})
+		ranges = append(ranges, Range{Epoch: e.epoch, Start: start, End: e.offset})
 		start = e.offset
 	}
-	return all
+	return ranges
 }

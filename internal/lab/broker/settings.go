@@ -11,41 +11,41 @@ import (
 // Settings configures a simulated broker. A zero field takes the default given in its comment,
 // which matches Kafka's unless stated otherwise.
 type Settings struct {
-	// InterBrokerProtocol decides how the broker registers, changes the ISR and
-	// shuts down. Default: model.LatestIBP.
+	// InterBrokerProtocol determines how the broker registers, changes an ISR and shuts down. The
+	// default is model.LatestIBP.
 	InterBrokerProtocol model.InterBrokerProtocol
-	// Release is the version of the broker's code: it decides which request
-	// versions it takes. Default: 3.9, whatever the protocol.
+	// Release is the version of the broker's code, which determines the request versions that it
+	// accepts. The default is 3.9, whatever the protocol.
 	Release model.InterBrokerProtocol
 
-	Host     string   // address to listen on and to register; default 127.0.0.1
-	Port     int32    // default: any; a restart tries the port that it had
-	Listener string   // name of the listener for the controller; default PLAINTEXT
-	Aliases  []string // further names under which it is registered
-	// ClientListener is the name of a second listener, on a port of its own; default: none.
-	ClientListener string
-	Rack           string // default: none
-	LogDirs        int    // number of log directories; default 1
-	// Logs and LostLogs are on its disk from the beginning. The lost ones are in the first directory, which has
-	// failed; a second is added if need be.
+	Host           string   // the address to listen on and to register; default 127.0.0.1
+	Port           int32    // default: any free port, which a restart tries to keep
+	Listener       string   // the name of the listener for the controller; default PLAINTEXT
+	Aliases        []string // further names under which that listener is registered
+	ClientListener string   // the name of a second listener, on a port of its own; default: none
+	Rack           string   // default: none
+
+	LogDirs int // the number of log directories; default 1
+	// Logs and LostLogs are on the disk from the beginning. The lost ones are in the first directory,
+	// which then starts out as failed. A second directory is added if that is the only one.
 	Logs, LostLogs []model.TopicPartition
 
 	SessionTimeout time.Duration // zookeeper.session.timeout.ms; default 18s
-	// AwaitOldRegistration: at a start, wait for a registration that an earlier
-	// session left behind to go, instead of failing as Kafka does. (A supervisor
-	// that restarts a failing Kafka comes to the same.) Default: fail.
+	// AwaitOldRegistration makes a starting broker wait for the registration of an earlier session to
+	// disappear, instead of failing as Kafka does. A supervisor that keeps restarting Kafka has the
+	// same effect.
 	AwaitOldRegistration bool
 
-	CatchUp         time.Duration // until a follower outside the ISR has everything; default 0: at once
-	CatchUpJitter   time.Duration // up to so much more, drawn from Config.Rand; default none
+	CatchUp         time.Duration // how long a follower outside the ISR takes to catch up; default 0
+	CatchUpJitter   time.Duration // the most that Config.Rand may add to CatchUp; default 0
 	FetchInterval   time.Duration // between fetches of an idle follower (replica.fetch.wait.max.ms); default 500ms
 	ReplicaLagTime  time.Duration // replica.lag.time.max.ms; default 30s
 	FileDeleteDelay time.Duration // file.delete.delay.ms; default 60s
 
-	// Announcing ISR changes in ZooKeeper (InterBrokerProtocol below 2.7-IV2):
-	// looked at every ISRCheck (2.5s), sent when the last change is ISRLinger
-	// (5s) old or the last announcement ISRMaxDelay (60s).
-	ISRCheck, ISRLinger, ISRMaxDelay time.Duration
+	// With an InterBrokerProtocol below 2.7-IV2, the broker announces its ISR changes in ZooKeeper.
+	ISRCheck    time.Duration // how often it checks whether to announce them; default 2.5s
+	ISRLinger   time.Duration // it does so when the last change is this old; default 5s
+	ISRMaxDelay time.Duration // or when the last announcement is this old; default 60s
 
 	NoControlledShutdown      bool          // controlled.shutdown.enable=false
 	ControlledShutdownRetries int           // controlled.shutdown.max.retries; default 3
@@ -53,52 +53,60 @@ type Settings struct {
 	ControllerSocketTimeout   time.Duration // controller.socket.timeout.ms; default 30s
 }
 
+// withDefaults returns s with its zero fields set to their defaults, and an error if it is invalid.
 func (s Settings) withDefaults() (Settings, error) {
-	set := func(d *time.Duration, def time.Duration) {
-		if *d == 0 {
-			*d = def
-		}
-	}
-	set(&s.SessionTimeout, 18*time.Second)
-	set(&s.FetchInterval, 500*time.Millisecond)
-	set(&s.ReplicaLagTime, 30*time.Second)
-	set(&s.FileDeleteDelay, time.Minute)
-	set(&s.ISRCheck, 2500*time.Millisecond)
-	set(&s.ISRLinger, 5*time.Second)
-	set(&s.ISRMaxDelay, time.Minute)
-	set(&s.ControlledShutdownBackoff, 5*time.Second)
-	set(&s.ControllerSocketTimeout, 30*time.Second)
 	if s.InterBrokerProtocol == model.NoIBP {
 		s.InterBrokerProtocol = model.LatestIBP
 	}
 	if s.Release == model.NoIBP {
 		s.Release = model.IBP_3_9_IV0
 	}
-	if s.Host == "" {
-		s.Host = "127.0.0.1"
+
+	setDefault(&s.Host, "127.0.0.1")
+	setDefault(&s.Listener, "PLAINTEXT")
+	setDefault(&s.LogDirs, 1)
+	setDefault(&s.SessionTimeout, 18*time.Second)
+	setDefault(&s.FetchInterval, 500*time.Millisecond)
+	setDefault(&s.ReplicaLagTime, 30*time.Second)
+	setDefault(&s.FileDeleteDelay, time.Minute)
+	setDefault(&s.ISRCheck, 2500*time.Millisecond)
+	setDefault(&s.ISRLinger, 5*time.Second)
+	setDefault(&s.ISRMaxDelay, time.Minute)
+	setDefault(&s.ControlledShutdownRetries, 3)
+	setDefault(&s.ControlledShutdownBackoff, 5*time.Second)
+	setDefault(&s.ControllerSocketTimeout, 30*time.Second)
+	return s, s.validate()
+}
+
+func setDefault[T comparable](field *T, value T) {
+	var zero T
+	if *field == zero {
+		*field = value
 	}
-	if s.Listener == "" {
-		s.Listener = "PLAINTEXT"
+}
+
+func (s Settings) validate() error {
+	durations := map[string]time.Duration{
+		"SessionTimeout":  s.SessionTimeout,
+		"CatchUp":         s.CatchUp,
+		"CatchUpJitter":   s.CatchUpJitter,
+		"FetchInterval":   s.FetchInterval,
+		"ReplicaLagTime":  s.ReplicaLagTime,
+		"FileDeleteDelay": s.FileDeleteDelay,
 	}
-	if s.LogDirs == 0 {
-		s.LogDirs = 1
-	}
-	if s.ControlledShutdownRetries == 0 {
-		s.ControlledShutdownRetries = 3
-	}
-	for name, d := range map[string]time.Duration{"SessionTimeout": s.SessionTimeout, "CatchUp": s.CatchUp, "CatchUpJitter": s.CatchUpJitter,
-		"FetchInterval": s.FetchInterval, "ReplicaLagTime": s.ReplicaLagTime, "FileDeleteDelay": s.FileDeleteDelay} {
+	for name, d := range durations {
 		if d < 0 {
-			return s, fmt.Errorf("setting %s is negative: %s", name, d)
+			return fmt.Errorf("setting %s is negative: %s", name, d)
 		}
 	}
+
 	switch {
 	case s.ClientListener == s.Listener || slices.Contains(s.Aliases, s.ClientListener):
-		return s, fmt.Errorf("two listeners are called %s", s.ClientListener)
+		return fmt.Errorf("two listeners are called %s", s.ClientListener)
 	case s.LogDirs < 0:
-		return s, fmt.Errorf("setting LogDirs is negative: %d", s.LogDirs)
+		return fmt.Errorf("setting LogDirs is negative: %d", s.LogDirs)
 	case s.Release < s.InterBrokerProtocol:
-		return s, fmt.Errorf("release %s can't speak inter-broker protocol %s", s.Release.Release(), s.InterBrokerProtocol)
+		return fmt.Errorf("release %s can't speak inter-broker protocol %s", s.Release.Release(), s.InterBrokerProtocol)
 	}
-	return s, nil
+	return nil
 }
