@@ -9,8 +9,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// handleRequest carries out any request that the broker serves. It has come in on that listener.
+// handleRequest executes a request that has arrived on the given listener. It returns the response,
+// or nil if the broker has no handler for the request. For shared, see Replicas.handle. The caller
+// must hold the cluster's lock.
 func (b *Broker) handleRequest(req kmsg.Request, shared *metadataUpdate, listener string) kmsg.Response {
+	// The controller's requests come first, since a denying broker rejects only clients.
 	r := b.process.replicas
 	if resp := r.handle(b.cluster.clock.Now(), req, shared); resp != nil {
 		return resp
@@ -20,11 +23,12 @@ func (b *Broker) handleRequest(req kmsg.Request, shared *metadataUpdate, listene
 			return resp
 		}
 	}
+
 	switch req := req.(type) {
 	case *kmsg.ApiVersionsRequest:
 		return b.apiVersions(req)
 	case *kmsg.MetadataRequest:
-		return r.cache.metadataResponse(req, b.cluster.clusterID(), listener)
+		return r.cache.metadataResponse(req, b.cluster.id, listener)
 	case *kmsg.ListOffsetsRequest:
 		return r.listOffsets(req)
 	case *kmsg.ListGroupsRequest:
@@ -34,101 +38,127 @@ func (b *Broker) handleRequest(req kmsg.Request, shared *metadataUpdate, listene
 	case *kmsg.DescribeConfigsRequest:
 		return b.describeConfigs(req)
 	case *kmsg.DescribeClusterRequest:
-		return r.cache.describe(req, b.cluster.clusterID(), listener)
+		return r.cache.describeCluster(req, b.cluster.id, listener)
 	}
-	return r.notController(req)
+	return r.notControllerResponse(req)
 }
 
-// apiVersions lists what the release serves. Kafka: ApiVersionManager.
+// apiVersions lists the requests that the broker's release supports.
+//
+// Kafka: ApiVersionManager.
 func (b *Broker) apiVersions(req *kmsg.ApiVersionsRequest) kmsg.Response {
 	resp := req.ResponseKind().(*kmsg.ApiVersionsResponse)
 	for _, key := range slices.Sorted(maps.Keys(supportedVersions)) {
-		if v, ok := maxVersion(b.settings.Release, key); ok {
-			k := kmsg.NewApiVersionsResponseApiKey()
-			k.ApiKey, k.MaxVersion = key, v
-			resp.ApiKeys = append(resp.ApiKeys, k)
+		if version, ok := maxVersion(b.settings.Release, key); ok {
+			api := kmsg.NewApiVersionsResponseApiKey()
+			api.ApiKey = key
+			api.MaxVersion = version
+			resp.ApiKeys = append(resp.ApiKeys, api)
 		}
 	}
 	return resp
 }
 
-// describe is Metadata without topics. Kafka: KafkaApis.handleDescribeCluster.
-func (m *metadataCache) describe(req *kmsg.DescribeClusterRequest, clusterID, listener string) kmsg.Response {
+// describeCluster responds to DescribeCluster, which is like Metadata without the topics.
+//
+// Kafka: KafkaApis.handleDescribeCluster.
+func (m *metadataCache) describeCluster(req *kmsg.DescribeClusterRequest, clusterID, listener string) kmsg.Response {
+	const endpointTypeController = 2 // only a KRaft quorum has such endpoints
+
 	resp := req.ResponseKind().(*kmsg.DescribeClusterResponse)
-	if req.Version >= 1 && req.EndpointType == 2 { // controllers: only a KRaft quorum has them
+	if req.Version >= 1 && req.EndpointType == endpointTypeController {
 		resp.ErrorCode = codeUnsupportedEndpointType
 		return resp
 	}
-	resp.ClusterID, resp.ControllerID, resp.EndpointType = clusterID, m.controller, req.EndpointType
+
+	resp.ClusterID = clusterID
+	resp.ControllerID = m.controller
+	resp.EndpointType = req.EndpointType
 	for _, id := range slices.Sorted(maps.Keys(m.brokers)) {
 		if e, ok := m.endpoint(id, listener); ok {
 			b := kmsg.NewDescribeClusterResponseBroker()
-			b.NodeID, b.Host, b.Port, b.Rack = id, e.Host, e.Port, m.brokers[id].rack
+			b.NodeID = id
+			b.Host = e.Host
+			b.Port = e.Port
+			b.Rack = m.brokers[id].rack
 			resp.Brokers = append(resp.Brokers, b)
 		}
 	}
 	return resp
 }
 
-// notController is what a broker that is not the controller answers to what only
-// the controller does: NOT_CONTROLLER, where the request has a place for it.
+// notControllerResponse rejects a request that only the controller can execute, or returns nil for
+// any other request. Depending on the API, the error goes at the top level or in each item.
+//
 // Kafka: KafkaApis (handlers of the controller's requests).
-func (r *Replicas) notController(req kmsg.Request) kmsg.Response {
-	const code = codeNotController
-	out := req.ResponseKind()
-	switch resp := out.(type) {
+func (r *Replicas) notControllerResponse(req kmsg.Request) kmsg.Response {
+	response := req.ResponseKind()
+	switch resp := response.(type) {
 	case *kmsg.ControlledShutdownResponse:
-		resp.ErrorCode = codeStaleControllerEpoch // "controller moved" has this code
+		resp.ErrorCode = codeStaleControllerEpoch // the code of Kafka's "controller moved" error
 	case *kmsg.AlterPartitionResponse:
-		resp.ErrorCode = code
+		resp.ErrorCode = codeNotController
 	case *kmsg.AllocateProducerIDsResponse:
-		resp.ErrorCode = code
+		resp.ErrorCode = codeNotController
 	case *kmsg.UpdateFeaturesResponse:
-		resp.ErrorCode = code
+		resp.ErrorCode = codeNotController
 	case *kmsg.AlterPartitionAssignmentsResponse:
-		resp.ErrorCode = code
+		resp.ErrorCode = codeNotController
 	case *kmsg.ListPartitionReassignmentsResponse:
-		resp.ErrorCode = code
+		resp.ErrorCode = codeNotController
 	case *kmsg.CreateTopicsResponse:
-		for _, t := range req.(*kmsg.CreateTopicsRequest).Topics {
-			x := kmsg.NewCreateTopicsResponseTopic()
-			x.Topic, x.ErrorCode = t.Topic, code
-			resp.Topics = append(resp.Topics, x)
-		}
+		rejectCreateTopics(req.(*kmsg.CreateTopicsRequest), resp)
 	case *kmsg.DeleteTopicsResponse:
-		refuseDeleteTopics(req.(*kmsg.DeleteTopicsRequest), resp)
+		rejectDeleteTopics(req.(*kmsg.DeleteTopicsRequest), resp)
 	case *kmsg.CreatePartitionsResponse:
-		for _, t := range req.(*kmsg.CreatePartitionsRequest).Topics {
-			x := kmsg.NewCreatePartitionsResponseTopic()
-			x.Topic, x.ErrorCode = t.Topic, code
-			resp.Topics = append(resp.Topics, x)
-		}
+		rejectCreatePartitions(req.(*kmsg.CreatePartitionsRequest), resp)
 	case *kmsg.ElectLeadersResponse:
-		r.refuseElectLeaders(req.(*kmsg.ElectLeadersRequest), resp)
+		r.rejectElectLeaders(req.(*kmsg.ElectLeadersRequest), resp)
 	case *kmsg.AlterUserSCRAMCredentialsResponse:
-		refuseScram(req.(*kmsg.AlterUserSCRAMCredentialsRequest), resp)
+		rejectAlterScram(req.(*kmsg.AlterUserSCRAMCredentialsRequest), resp)
 	default:
 		return nil
 	}
-	return out
+	return response
 }
 
-func refuseDeleteTopics(req *kmsg.DeleteTopicsRequest, resp *kmsg.DeleteTopicsResponse) {
+func rejectCreateTopics(req *kmsg.CreateTopicsRequest, resp *kmsg.CreateTopicsResponse) {
+	for _, t := range req.Topics {
+		result := kmsg.NewCreateTopicsResponseTopic()
+		result.Topic = t.Topic
+		result.ErrorCode = codeNotController
+		resp.Topics = append(resp.Topics, result)
+	}
+}
+
+func rejectDeleteTopics(req *kmsg.DeleteTopicsRequest, resp *kmsg.DeleteTopicsResponse) {
+	// Older versions fill TopicNames, and newer ones Topics.
 	for _, name := range req.TopicNames {
-		x := kmsg.NewDeleteTopicsResponseTopic()
-		x.Topic, x.ErrorCode = &name, codeNotController
-		resp.Topics = append(resp.Topics, x)
+		result := kmsg.NewDeleteTopicsResponseTopic()
+		result.Topic = &name
+		result.ErrorCode = codeNotController
+		resp.Topics = append(resp.Topics, result)
 	}
 	for _, t := range req.Topics {
-		x := kmsg.NewDeleteTopicsResponseTopic()
-		x.Topic, x.TopicID, x.ErrorCode = t.Topic, t.TopicID, codeNotController
-		resp.Topics = append(resp.Topics, x)
+		result := kmsg.NewDeleteTopicsResponseTopic()
+		result.Topic = t.Topic
+		result.TopicID = t.TopicID
+		result.ErrorCode = codeNotController
+		resp.Topics = append(resp.Topics, result)
 	}
 }
 
-// refuseElectLeaders names each partition; a request without topics means all
-// that the metadata cache knows.
-func (r *Replicas) refuseElectLeaders(req *kmsg.ElectLeadersRequest, resp *kmsg.ElectLeadersResponse) {
+func rejectCreatePartitions(req *kmsg.CreatePartitionsRequest, resp *kmsg.CreatePartitionsResponse) {
+	for _, t := range req.Topics {
+		result := kmsg.NewCreatePartitionsResponseTopic()
+		result.Topic = t.Topic
+		result.ErrorCode = codeNotController
+		resp.Topics = append(resp.Topics, result)
+	}
+}
+
+func (r *Replicas) rejectElectLeaders(req *kmsg.ElectLeadersRequest, resp *kmsg.ElectLeadersResponse) {
+	// A null list stands for all the partitions in the metadata cache.
 	topics := req.Topics
 	if topics == nil {
 		for _, name := range r.cache.topicNames() {
@@ -139,19 +169,21 @@ func (r *Replicas) refuseElectLeaders(req *kmsg.ElectLeadersRequest, resp *kmsg.
 			topics = append(topics, t)
 		}
 	}
+
 	for _, t := range topics {
-		x := kmsg.NewElectLeadersResponseTopic()
-		x.Topic = t.Topic
-		for _, n := range t.Partitions {
+		result := kmsg.NewElectLeadersResponseTopic()
+		result.Topic = t.Topic
+		for _, number := range t.Partitions {
 			p := kmsg.NewElectLeadersResponseTopicPartition()
-			p.Partition, p.ErrorCode = n, codeNotController
-			x.Partitions = append(x.Partitions, p)
+			p.Partition = number
+			p.ErrorCode = codeNotController
+			result.Partitions = append(result.Partitions, p)
 		}
-		resp.Topics = append(resp.Topics, x)
+		resp.Topics = append(resp.Topics, result)
 	}
 }
 
-func refuseScram(req *kmsg.AlterUserSCRAMCredentialsRequest, resp *kmsg.AlterUserSCRAMCredentialsResponse) {
+func rejectAlterScram(req *kmsg.AlterUserSCRAMCredentialsRequest, resp *kmsg.AlterUserSCRAMCredentialsResponse) {
 	var users []string
 	for _, d := range req.Deletions {
 		users = append(users, d.Name)
@@ -160,9 +192,11 @@ func refuseScram(req *kmsg.AlterUserSCRAMCredentialsRequest, resp *kmsg.AlterUse
 		users = append(users, u.Name)
 	}
 	slices.Sort(users)
+
 	for _, user := range slices.Compact(users) {
-		x := kmsg.NewAlterUserSCRAMCredentialsResponseResult()
-		x.User, x.ErrorCode = user, codeNotController
-		resp.Results = append(resp.Results, x)
+		result := kmsg.NewAlterUserSCRAMCredentialsResponseResult()
+		result.User = user
+		result.ErrorCode = codeNotController
+		resp.Results = append(resp.Results, result)
 	}
 }

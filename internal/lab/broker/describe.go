@@ -11,171 +11,241 @@ import (
 	"kstate/model"
 )
 
-// What a client may ask for in ListOffsets, and what stands for "none" in an answer.
+// This file handles the requests with which clients inspect a broker: ListOffsets, DescribeLogDirs
+// and DescribeConfigs.
+
+// The special values of ListOffsets.
 const (
-	debuggingReplica  = -2
-	consumerReplica   = -1
-	latestTimestamp   = -1
-	earliestTimestamp = -2
-	maxTimestamp      = -3
-	noOffset          = -1
+	// Replica IDs.
+	consumerReplica  = -1 // sees only the records below the high watermark
+	debuggingReplica = -2 // may also query a follower
+
+	// Timestamps.
+	latestTimestamp   = -1 // asks for the end of the log
+	earliestTimestamp = -2 // asks for its start
+	maxTimestamp      = -3 // asks for the record with the highest timestamp
+
+	noOffset = -1 // in a response
 )
 
-// listOffsets tells where logs begin and end, and finds records by their time.
+// listOffsets responds with the start or end offsets of logs, or with the offsets for timestamps.
+//
 // Kafka: KafkaApis.handleListOffsetRequest.
 func (r *Replicas) listOffsets(req *kmsg.ListOffsetsRequest) *kmsg.ListOffsetsResponse {
 	resp := req.ResponseKind().(*kmsg.ListOffsetsResponse)
 	for _, t := range req.Topics {
 		topic := kmsg.NewListOffsetsResponseTopic()
 		topic.Topic = t.Topic
-		for _, want := range t.Partitions {
-			topic.Partitions = append(topic.Partitions, r.offset(req, model.TP(t.Topic, want.Partition), want))
+		for _, query := range t.Partitions {
+			topic.Partitions = append(topic.Partitions, r.listOffset(req, t.Topic, query))
 		}
 		resp.Topics = append(resp.Topics, topic)
 	}
 	return resp
 }
 
-// offset answers for one partition. Kafka: Partition.fetchOffsetForTimestamp, Partition.getLocalLog.
-func (r *Replicas) offset(req *kmsg.ListOffsetsRequest, tp model.TopicPartition, want kmsg.ListOffsetsRequestTopicPartition) kmsg.ListOffsetsResponseTopicPartition {
-	out := noOffsetResponse(tp.Partition, codeNone)
+// listOffset returns the result for one partition of req.
+//
+// Kafka: Partition.fetchOffsetForTimestamp, Partition.getLocalLog.
+func (r *Replicas) listOffset(
+	req *kmsg.ListOffsetsRequest, topic string, query kmsg.ListOffsetsRequestTopicPartition,
+) kmsg.ListOffsetsResponseTopicPartition {
+	tp := model.TP(topic, query.Partition)
+	if code := r.checkOffsetQuery(req, tp, query.CurrentLeaderEpoch); code != codeNone {
+		return noOffsetResponse(tp.Partition, code)
+	}
+
 	p := r.partitions[tp]
-	epochGiven := req.Version >= 4 && want.CurrentLeaderEpoch >= 0
+	records := p.log.records
+	result := noOffsetResponse(tp.Partition, codeNone)
+	switch {
+	case query.Timestamp == earliestTimestamp:
+		result.Offset = 0
+		_, _, result.LeaderEpoch = records.findByTimestamp(0)
+	case query.Timestamp == latestTimestamp:
+		result.LeaderEpoch = p.leaderEpoch
+		result.Offset = records.end().offset
+		if req.ReplicaID == consumerReplica {
+			result.Offset = p.log.watermark
+		}
+	case query.Timestamp == maxTimestamp:
+		result.Offset, result.Timestamp, result.LeaderEpoch = records.findByTimestamp(records.end().newest)
+	case query.Timestamp >= 0:
+		result.Offset, result.Timestamp, result.LeaderEpoch = records.findByTimestamp(query.Timestamp)
+	}
+
+	if req.Version == 0 && result.Offset != noOffset {
+		result.OldStyleOffsets = []int64{result.Offset}
+	}
+	return result
+}
+
+// checkOffsetQuery returns codeNone if the broker can list the offsets of tp, or else the error
+// code. The client believes leaderEpoch to be current.
+func (r *Replicas) checkOffsetQuery(req *kmsg.ListOffsetsRequest, tp model.TopicPartition, leaderEpoch int32) int16 {
+	p := r.partitions[tp]
+	hasEpoch := req.Version >= 4 && leaderEpoch >= 0
 	switch {
 	case p == nil && r.cache.find(tp.Topic).partition(tp.Partition) == nil:
-		out.ErrorCode = codeUnknownTopicOrPartition
+		return codeUnknownTopicOrPartition
 	case p == nil:
-		out.ErrorCode = codeNotLeaderOrFollower
+		return codeNotLeaderOrFollower
 	case p.offline:
-		out.ErrorCode = codeKafkaStorageError
-	case epochGiven && want.CurrentLeaderEpoch < p.leaderEpoch:
-		out.ErrorCode = codeFencedLeaderEpoch
-	case epochGiven && want.CurrentLeaderEpoch > p.leaderEpoch:
-		out.ErrorCode = codeUnknownLeaderEpoch
-	case p.log == nil, p.leader != r.id && req.ReplicaID != debuggingReplica:
-		out.ErrorCode = codeNotLeaderOrFollower
-	case want.Timestamp == earliestTimestamp:
-		out.Offset = 0
-		_, _, out.LeaderEpoch = p.log.records.findByTimestamp(0)
-	case want.Timestamp == latestTimestamp && req.ReplicaID == consumerReplica:
-		out.Offset, out.LeaderEpoch = p.log.watermark, p.leaderEpoch
-	case want.Timestamp == latestTimestamp:
-		out.Offset, out.LeaderEpoch = p.log.records.end().offset, p.leaderEpoch
-	case want.Timestamp == maxTimestamp:
-		out.Offset, out.Timestamp, out.LeaderEpoch = p.log.records.findByTimestamp(p.log.records.end().newest)
-	case want.Timestamp >= 0:
-		out.Offset, out.Timestamp, out.LeaderEpoch = p.log.records.findByTimestamp(want.Timestamp)
+		return codeKafkaStorageError
+	case hasEpoch && leaderEpoch < p.leaderEpoch:
+		return codeFencedLeaderEpoch
+	case hasEpoch && leaderEpoch > p.leaderEpoch:
+		return codeUnknownLeaderEpoch
+	case p.log == nil:
+		return codeNotLeaderOrFollower
+	case p.leader != r.id && req.ReplicaID != debuggingReplica:
+		return codeNotLeaderOrFollower
 	}
-	if req.Version == 0 && out.Offset != noOffset {
-		out.OldStyleOffsets = []int64{out.Offset}
-	}
-	return out
+	return codeNone
 }
 
 func noOffsetResponse(partition int32, code int16) kmsg.ListOffsetsResponseTopicPartition {
 	p := kmsg.NewListOffsetsResponseTopicPartition()
-	p.Partition, p.ErrorCode, p.Offset = partition, code, noOffset
+	p.Partition = partition
+	p.ErrorCode = code
+	p.Offset = noOffset
 	return p
-}
-
-// describeLogDirs lists the directories with the logs that were asked for: all if there is no list.
-// Kafka: ReplicaManager.describeLogDirs.
-func (b *Broker) describeLogDirs(req *kmsg.DescribeLogDirsRequest) kmsg.Response {
-	resp := req.ResponseKind().(*kmsg.DescribeLogDirsResponse)
-	for _, dir := range b.disk.dirs {
-		d := kmsg.NewDescribeLogDirsResponseDir()
-		if d.Dir = dir.path; dir.failed {
-			d.ErrorCode = codeKafkaStorageError
-			resp.Dirs = append(resp.Dirs, d)
-			continue
-		}
-		d.TotalBytes, d.UsableBytes = diskBytes, max(0, diskBytes/100*int64(100-b.behavior.DiskFilled)-dir.bytes())
-		for _, tp := range dir.wanted(req) {
-			if n := len(d.Topics); n == 0 || d.Topics[n-1].Topic != tp.Topic {
-				d.Topics = append(d.Topics, kmsg.DescribeLogDirsResponseDirTopic{Topic: tp.Topic})
-			}
-			p := kmsg.DescribeLogDirsResponseDirTopicPartition{Partition: tp.Partition, Size: dir.logs[tp].records.end().bytes}
-			if hosted := b.process.replicas.partitions[tp]; hosted == nil || hosted.log == nil {
-				p.OffsetLag = noOffset
-			}
-			last := &d.Topics[len(d.Topics)-1]
-			last.Partitions = append(last.Partitions, p)
-		}
-		resp.Dirs = append(resp.Dirs, d)
-	}
-	return resp
 }
 
 // diskBytes is the size of the disk of each log directory.
 const diskBytes = 100_000_000_000
 
-func (dir *logDir) bytes() (sum int64) {
+// describeLogDirs responds with each log directory and the requested logs in it.
+//
+// Kafka: ReplicaManager.describeLogDirs.
+func (b *Broker) describeLogDirs(req *kmsg.DescribeLogDirsRequest) kmsg.Response {
+	resp := req.ResponseKind().(*kmsg.DescribeLogDirsResponse)
+	for _, dir := range b.disk.dirs {
+		resp.Dirs = append(resp.Dirs, b.describeLogDir(req, dir))
+	}
+	return resp
+}
+
+func (b *Broker) describeLogDir(req *kmsg.DescribeLogDirsRequest, dir *logDir) kmsg.DescribeLogDirsResponseDir {
+	result := kmsg.NewDescribeLogDirsResponseDir()
+	result.Dir = dir.path
+	if dir.failed {
+		result.ErrorCode = codeKafkaStorageError
+		return result
+	}
+
+	otherFilesBytes := diskBytes / 100 * int64(b.behavior.DiskFilled)
+	result.TotalBytes = diskBytes
+	result.UsableBytes = max(0, diskBytes-otherFilesBytes-dir.logBytes())
+
+	partitions := dir.requestedLogs(req)
+	for i, tp := range partitions {
+		p := kmsg.DescribeLogDirsResponseDirTopicPartition{Partition: tp.Partition, Size: dir.logs[tp].records.end().bytes}
+		if hosted := b.process.replicas.partitions[tp]; hosted == nil || hosted.log == nil {
+			p.OffsetLag = noOffset
+		}
+
+		if i == 0 || tp.Topic != partitions[i-1].Topic {
+			result.Topics = append(result.Topics, kmsg.DescribeLogDirsResponseDirTopic{Topic: tp.Topic})
+		}
+		topic := &result.Topics[len(result.Topics)-1]
+		topic.Partitions = append(topic.Partitions, p)
+	}
+	return result
+}
+
+// logBytes returns the total size of the directory's logs.
+func (dir *logDir) logBytes() (sum int64) {
 	for _, l := range dir.logs {
 		sum += l.records.end().bytes
 	}
 	return sum
 }
 
-// wanted lists the logs that a request asks for, in order.
-func (dir *logDir) wanted(req *kmsg.DescribeLogDirsRequest) (tps []model.TopicPartition) {
+// requestedLogs returns the sorted partitions in dir that req asks for. A null list asks for all.
+func (dir *logDir) requestedLogs(req *kmsg.DescribeLogDirsRequest) []model.TopicPartition {
 	if req.Topics == nil {
-		tps = slices.Collect(maps.Keys(dir.logs))
+		return dir.sortedPartitions()
 	}
+
+	var partitions []model.TopicPartition
 	for _, t := range req.Topics {
-		for _, n := range t.Partitions {
-			if tp := model.TP(t.Topic, n); dir.logs[tp] != nil {
-				tps = append(tps, tp)
+		for _, number := range t.Partitions {
+			if tp := model.TP(t.Topic, number); dir.logs[tp] != nil {
+				partitions = append(partitions, tp)
 			}
 		}
 	}
-	slices.SortFunc(tps, model.TopicPartition.Compare)
-	return slices.Compact(tps)
+	slices.SortFunc(partitions, model.TopicPartition.Compare)
+	return slices.Compact(partitions)
 }
 
-// describeConfigs tells the settings of this broker, or of a topic. Kafka: ConfigHelper.describeConfigs.
+// describeConfigs responds with the configs of this broker or of topics.
+//
+// Kafka: ConfigHelper.describeConfigs.
 func (b *Broker) describeConfigs(req *kmsg.DescribeConfigsRequest) kmsg.Response {
 	resp := req.ResponseKind().(*kmsg.DescribeConfigsResponse)
-	for _, want := range req.Resources {
-		out := kmsg.NewDescribeConfigsResponseResource()
-		out.ResourceType, out.ResourceName = want.ResourceType, want.ResourceName
-		var names []string
-		var topic string
-		switch {
-		case want.ResourceType == kmsg.ConfigResourceTypeBroker && want.ResourceName == strconv.Itoa(int(b.id)):
-			names = slices.Concat(slices.Collect(maps.Keys(kafkaDefaults)), slices.Collect(maps.Keys(b.properties())),
-				b.namesIn(model.BrokerConfigPath(b.id)), b.namesIn(model.BrokerDefaultConfigPath()))
-		case want.ResourceType == kmsg.ConfigResourceTypeBroker:
-			out.ErrorCode, out.ErrorMessage = codeInvalidRequest, new(fmt.Sprintf("wrong broker id: expected %d", b.id))
-		case want.ResourceType != kmsg.ConfigResourceTypeTopic:
-			out.ErrorCode = codeInvalidRequest
-		case !b.process.replicas.cache.hasTopic(want.ResourceName):
-			out.ErrorCode = codeUnknownTopicOrPartition
-		default:
-			topic = want.ResourceName
-			names = append(b.namesIn(model.TopicConfigPath(topic)), minISRSetting, model.UncleanSetting)
-		}
-		slices.Sort(names)
-		for _, name := range slices.Compact(names) {
-			if len(want.ConfigNames) == 0 || slices.Contains(want.ConfigNames, name) {
-				out.Configs = append(out.Configs, describeSetting(name, b.effectiveConfig(name, topic)))
-			}
-		}
-		resp.Resources = append(resp.Resources, out)
+	for _, resource := range req.Resources {
+		resp.Resources = append(resp.Resources, b.describeResource(resource))
 	}
 	return resp
 }
 
-func describeSetting(name string, s configValue) kmsg.DescribeConfigsResponseResourceConfig {
+func (b *Broker) describeResource(resource kmsg.DescribeConfigsRequestResource) kmsg.DescribeConfigsResponseResource {
+	result := kmsg.NewDescribeConfigsResponseResource()
+	result.ResourceType = resource.ResourceType
+	result.ResourceName = resource.ResourceName
+
+	var names []string
+	topic := noTopic
+	switch resource.ResourceType {
+	case kmsg.ConfigResourceTypeBroker:
+		if resource.ResourceName != strconv.Itoa(int(b.id)) {
+			result.ErrorCode = codeInvalidRequest
+			result.ErrorMessage = new(fmt.Sprintf("wrong broker id: expected %d", b.id))
+			return result
+		}
+		names = slices.Concat(
+			slices.Collect(maps.Keys(kafkaDefaults)),
+			slices.Collect(maps.Keys(b.properties())),
+			b.dynamicConfigNames(model.BrokerConfigPath(b.id)),
+			b.dynamicConfigNames(model.BrokerDefaultConfigPath()))
+	case kmsg.ConfigResourceTypeTopic:
+		topic = resource.ResourceName
+		if !b.process.replicas.cache.hasTopic(topic) {
+			result.ErrorCode = codeUnknownTopicOrPartition
+			return result
+		}
+		names = append(b.dynamicConfigNames(model.TopicConfigPath(topic)), minISRSetting, model.UncleanSetting)
+	default:
+		result.ErrorCode = codeInvalidRequest
+		return result
+	}
+
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
+		if len(resource.ConfigNames) == 0 || slices.Contains(resource.ConfigNames, name) {
+			result.Configs = append(result.Configs, describeConfig(name, b.effectiveConfig(name, topic)))
+		}
+	}
+	return result
+}
+
+// describeConfig returns the response's entry for one config. It omits the value of a secret.
+func describeConfig(name string, config configValue) kmsg.DescribeConfigsResponseResourceConfig {
 	c := kmsg.NewDescribeConfigsResponseResourceConfig()
-	c.Name, c.Source, c.IsDefault = name, s.source, s.source == kmsg.ConfigSourceDefaultConfig
-	if c.IsSensitive = model.IsSecretBrokerSetting(name); !c.IsSensitive {
-		c.Value = &s.value
+	c.Name = name
+	c.Source = config.source
+	c.IsDefault = config.source == kmsg.ConfigSourceDefaultConfig
+	c.IsSensitive = model.IsSecretBrokerSetting(name)
+	if !c.IsSensitive {
+		c.Value = &config.value
 	}
 	return c
 }
 
-// namesIn lists the settings in a config znode.
-func (b *Broker) namesIn(path string) []string {
+// dynamicConfigNames returns the names of the configs in the znode at path.
+func (b *Broker) dynamicConfigNames(path string) []string {
 	config, _ := model.DecodeConfig(path, b.cluster.cfg.Znode(path))
 	return slices.Collect(maps.Keys(config))
 }
