@@ -10,61 +10,108 @@ import (
 // substitute one that they advance manually.
 type Clock interface {
 	Now() time.Time
-	// AfterFunc calls ring once, d from now, on any goroutine but never inside
-	// AfterFunc itself. The function it returns takes the call back; it is false if
-	// it came too late.
-	AfterFunc(d time.Duration, ring func()) (stop func() bool)
+
+	// AfterFunc calls f once after d, on any goroutine but never from within AfterFunc itself. The
+	// stop function cancels the call, and returns false if it is too late for that.
+	AfterFunc(d time.Duration, f func()) (stop func() bool)
+
+	// Work pauses the clock until done is called, so that a slow machine doesn't cause timeouts. It
+	// must be safe to call done more than once.
 	Work() (done func())
+
+	// Conn wraps a connection so that its deadlines are measured on this clock.
 	Conn(net.Conn) net.Conn
 }
 
-// An taskQueue holds the actions that a cluster's brokers have scheduled, ordered by time and then by
-// insertion. A single timer serves the whole agenda.
+// resetTimer sets the cluster's timer for the earliest task, or stops it if there is none. The
+// caller must hold the lock.
+func (c *Cluster) resetTimer() {
+	at, hasTask := c.tasks.nextTime()
+	needed := hasTask && !c.closed
+
+	if c.stopTimer != nil {
+		if needed && at.Equal(c.timerAt) {
+			return
+		}
+		c.stopTimer()
+		c.stopTimer = nil
+	}
+	if needed {
+		c.timerAt = at
+		c.stopTimer = c.clock.AfterFunc(at.Sub(c.clock.Now()), c.runDueTasks)
+	}
+}
+
+// runDueTasks is called when the cluster's timer fires.
+func (c *Cluster) runDueTasks() {
+	c.update(func() {
+		c.stopTimer = nil
+		if c.closed {
+			return
+		}
+
+		now := c.clock.Now()
+		for {
+			run, ok := c.tasks.popDue(now)
+			if !ok {
+				return
+			}
+			run()
+		}
+	})
+}
+
+// A taskQueue is a heap of the tasks that a cluster's brokers have scheduled, ordered by time and
+// then by insertion.
 type taskQueue struct {
-	tasks []task
-	seq   uint64
+	tasks   []task
+	lastSeq uint64
 }
 
 type task struct {
 	at  time.Time
-	seq uint64
-	do  func()
+	seq uint64 // orders tasks that have the same time
+	run func()
 }
 
-func (a *taskQueue) Len() int { return len(a.tasks) }
-func (a *taskQueue) Less(i, j int) bool {
-	if c := a.tasks[i].at.Compare(a.tasks[j].at); c != 0 {
-		return c < 0
-	}
-	return a.tasks[i].seq < a.tasks[j].seq
-}
-func (a *taskQueue) Swap(i, j int) { a.tasks[i], a.tasks[j] = a.tasks[j], a.tasks[i] }
-func (a *taskQueue) Push(x any)    { a.tasks = append(a.tasks, x.(task)) }
-func (a *taskQueue) Pop() any {
-	last := a.tasks[len(a.tasks)-1]
-	a.tasks[len(a.tasks)-1] = task{}
-	a.tasks = a.tasks[:len(a.tasks)-1]
-	return last
+func (q *taskQueue) add(at time.Time, run func()) {
+	q.lastSeq++
+	heap.Push(q, task{at: at, seq: q.lastSeq, run: run})
 }
 
-// add enters do at a time.
-func (a *taskQueue) add(at time.Time, do func()) {
-	a.seq++
-	heap.Push(a, task{at: at, seq: a.seq, do: do})
-}
-
-// nextTime is the time of the first entry; false when there is none.
-func (a *taskQueue) nextTime() (time.Time, bool) {
-	if len(a.tasks) == 0 {
+// nextTime returns the time of the earliest task, and reports whether there is one.
+func (q *taskQueue) nextTime() (time.Time, bool) {
+	if len(q.tasks) == 0 {
 		return time.Time{}, false
 	}
-	return a.tasks[0].at, true
+	return q.tasks[0].at, true
 }
 
-// popDue takes out the first entry if its time has come.
-func (a *taskQueue) popDue(now time.Time) (func(), bool) {
-	if at, ok := a.nextTime(); !ok || at.After(now) {
+// popDue removes and returns the earliest task if it is due.
+func (q *taskQueue) popDue(now time.Time) (run func(), ok bool) {
+	if at, ok := q.nextTime(); !ok || at.After(now) {
 		return nil, false
 	}
-	return heap.Pop(a).(task).do, true
+	return heap.Pop(q).(task).run, true
+}
+
+// The remaining methods implement heap.Interface.
+
+func (q *taskQueue) Len() int      { return len(q.tasks) }
+func (q *taskQueue) Swap(i, j int) { q.tasks[i], q.tasks[j] = q.tasks[j], q.tasks[i] }
+func (q *taskQueue) Push(x any)    { q.tasks = append(q.tasks, x.(task)) }
+
+func (q *taskQueue) Less(i, j int) bool {
+	if c := q.tasks[i].at.Compare(q.tasks[j].at); c != 0 {
+		return c < 0
+	}
+	return q.tasks[i].seq < q.tasks[j].seq
+}
+
+func (q *taskQueue) Pop() any {
+	last := len(q.tasks) - 1
+	t := q.tasks[last]
+	q.tasks[last] = task{}
+	q.tasks = q.tasks[:last]
+	return t
 }

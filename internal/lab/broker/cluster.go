@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"iter"
 	"math/rand/v2"
 	"net"
 	"slices"
@@ -20,50 +21,60 @@ import (
 type Config struct {
 	ZooKeeper []string // addresses, HOST:PORT
 	Chroot    string   // "" or /path; created if missing
-	// Dial opens connections to ZooKeeper; nil means net.DialTimeout.
+
+	// Dial opens connections to ZooKeeper. The default is net.DialTimeout.
 	Dial func(network, address string, timeout time.Duration) (net.Conn, error)
-	// ClusterID is written to /cluster/id if there is none; default: one for labs.
+
+	// ClusterID is written to /cluster/id if that znode doesn't exist. The default is a fixed ID.
 	ClusterID string
-	Clock     Clock       // nil: a new clock.Clock
-	Rand      *rand.Rand  // source of jitter; nil: no jitter
-	Observe   func(Event) // nil: nobody looks
-	// Znode returns the data of a znode at once, or nil. The brokers read their dynamic settings with
-	// it, under the cluster's lock. Nil: there are none.
+
+	Clock   Clock       // the default is a new clock.Clock
+	Rand    *rand.Rand  // the source of jitter, or nil for no jitter
+	Observe func(Event) // receives the brokers' events, if it is not nil
+
+	// Znode returns the data of a znode, or nil. The brokers call it under the cluster's lock to read
+	// their dynamic configs, so it must return at once. If Znode is nil, there are no dynamic configs.
 	Znode func(path string) []byte
 }
 
 // A Cluster is a set of simulated brokers that replicate from each other. A single lock guards the state of
 // all the brokers, so each sees the others' changes immediately. The lock is never held during I/O.
 type Cluster struct {
-	cfg   Config
-	clock Clock
+	cfg      Config
+	clock    Clock
+	wg       sync.WaitGroup           // counts the goroutines that spawn has started
+	statuses atomic.Pointer[[]Status] // see Statuses
+	updates  updateDeduplicator       // has a lock of its own
 
-	mu         sync.Mutex
-	brokers    map[int32]*Broker
-	ids        []int32 // ids, sorted
-	touched    []model.TopicPartition
-	tasks      taskQueue
-	stopTimer  func() bool // takes back the clock's next call
-	timerAt    time.Time
-	events     []Event
-	delivering bool
-	closed     bool
-	id         string // of the cluster in ZooKeeper; "" until a broker has read it
-	wg         sync.WaitGroup
-
-	properties   map[string]string
-	metadataPool metadataPool
-	// leaders are the ids, in order, of the brokers that led a partition when it was last reviewed, or
-	// have begun to since.
-	leaders     map[model.TopicPartition][]int32
-	hasRecords  map[model.TopicPartition]bool // the logs of all others are empty
-	replication Replication
-
-	// decodeMu is held from decoding a controller's request to carrying it out. Otherwise all brokers would queue
-	// for mu with theirs decoded, which is several times as large.
+	// decodeMu is held from decoding a controller's request until it has been executed. Otherwise
+	// each broker would wait for mu with a decoded request, which is several times as large.
 	decodeMu sync.Mutex
-	statuses atomic.Pointer[[]Status]
-	updates  updateDeduplicator // has a lock of its own
+
+	mu           sync.Mutex // "the lock" in this package's comments; guards the fields below
+	brokers      map[int32]*Broker
+	ids          []int32 // the keys of brokers, sorted
+	closed       bool
+	id           string            // the cluster ID in ZooKeeper; "" until a broker has read it
+	properties   map[string]string // see SetProperties
+	metadataPool metadataPool
+
+	// Replication. A partition is touched when its replication may have started or stopped, and
+	// stays so until it has been reviewed.
+	replication Replication
+	touched     []model.TopicPartition
+	hasRecords  map[model.TopicPartition]bool // the logs of all other partitions are empty
+	// leaders lists, sorted, the brokers that led a partition at its last review or have started to
+	// lead it since. There can be several, because a former leader may not know of its successor.
+	leaders map[model.TopicPartition][]int32
+
+	// Scheduled tasks. One timer is set for the earliest task.
+	tasks     taskQueue
+	timerAt   time.Time
+	stopTimer func() bool // nil if the timer is not set
+
+	// Events that have yet to be passed to Config.Observe.
+	events     []Event
+	delivering bool // a goroutine is passing events to the observer
 }
 
 // New returns a cluster with no brokers.
@@ -80,8 +91,16 @@ func New(cfg Config) *Cluster {
 	if cfg.ClusterID == "" {
 		cfg.ClusterID = base64.RawURLEncoding.EncodeToString([]byte("kstate-lab-clust"))
 	}
-	c := &Cluster{cfg: cfg, clock: cfg.Clock, brokers: map[int32]*Broker{}, metadataPool: metadataPool{},
-		leaders: map[model.TopicPartition][]int32{}, hasRecords: map[model.TopicPartition]bool{}, updates: updateDeduplicator{clock: cfg.Clock}}
+
+	c := &Cluster{
+		cfg:          cfg,
+		clock:        cfg.Clock,
+		updates:      updateDeduplicator{clock: cfg.Clock},
+		brokers:      map[int32]*Broker{},
+		metadataPool: metadataPool{},
+		hasRecords:   map[model.TopicPartition]bool{},
+		leaders:      map[model.TopicPartition][]int32{},
+	}
 	c.statuses.Store(new([]Status))
 	c.replication = Replication{Now: c.clock.Now, CatchUp: c.drawCatchUpTime, Fetches: c.isFetching}
 	return c
@@ -96,9 +115,17 @@ func (c *Cluster) Add(id int32, s Settings) (*Broker, error) {
 	if id < 0 {
 		return nil, fmt.Errorf("broker id %d is negative", id)
 	}
-	b := &Broker{cluster: c, id: id, settings: s, port: s.Port, cutFrom: map[int32]bool{},
-		disk: NewDisk(fmt.Sprintf("/lab/broker-%d", id), s.LogDirs)}
+
+	b := &Broker{
+		cluster:  c,
+		id:       id,
+		settings: s,
+		disk:     NewDisk(fmt.Sprintf("/lab/broker-%d", id), s.LogDirs),
+		port:     s.Port,
+		cutFrom:  map[int32]bool{},
+	}
 	b.disk.fill(s.Logs, s.LostLogs)
+
 	c.update(func() {
 		switch {
 		case c.closed:
@@ -141,6 +168,7 @@ func (c *Cluster) Start(ctx context.Context, ids ...int32) error {
 			}
 		})
 	}
+
 	errs := make([]error, len(ids))
 	var wg sync.WaitGroup
 	for i, id := range ids {
@@ -166,70 +194,72 @@ func (c *Cluster) Close() {
 	c.wg.Wait()
 }
 
-// update changes the state under the lock and then lets everything follow from it:
-// replication, ISR proposals, alarms, events.
-func (c *Cluster) update(f func()) {
-	defer c.clock.Work()()
-	c.mu.Lock()
-	f()
-	c.propagate()
-	c.publishStatuses()
-	c.mu.Unlock()
-	c.deliverEvents()
-}
+// spawn runs f on a goroutine that Close waits for. The caller must hold the lock, or be such a
+// goroutine itself.
+func (c *Cluster) spawn(f func()) { c.wg.Go(f) }
 
-// withLock reads the state under the lock.
+// withLock calls f with the lock held. Use update instead if other brokers may have to react to f.
 func (c *Cluster) withLock(f func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	f()
 }
 
-// propagate runs under the lock until nothing follows from anything.
+// update calls f with the lock held, and then applies the consequences of f's changes: replication,
+// ISR changes, timers and events.
+func (c *Cluster) update(f func()) {
+	workDone := c.clock.Work()
+	defer workDone()
+
+	c.mu.Lock()
+	f()
+	c.propagate()
+	c.publishStatuses()
+	c.mu.Unlock()
+
+	c.deliverEvents()
+}
+
+// propagate reviews the touched partitions until none is left, since one review can call for
+// another. It then starts or schedules the work that has resulted.
 func (c *Cluster) propagate() {
 	for {
-		tps := c.touched
-		c.touched = nil
 		for b := range c.running() {
 			c.recordLeaderships(b)
-			if tps == nil {
-				tps = b.process.replicas.touched
-			} else {
-				tps = append(tps, b.process.replicas.touched...)
-			}
-			b.process.replicas.touched = nil
 		}
-		if len(tps) == 0 {
+		touched := c.takeTouched()
+		if len(touched) == 0 {
 			break
 		}
-		slices.SortFunc(tps, model.TopicPartition.Compare)
-		for _, tp := range slices.Compact(tps) {
+		for _, tp := range touched {
 			c.review(tp)
 		}
 	}
+
 	for b := range c.running() {
 		b.process.startPendingWork()
 	}
 	c.resetTimer()
 }
 
-// running goes over the brokers that are up, in order.
-func (c *Cluster) running() func(func(*Broker) bool) {
+// running iterates over the brokers that are up, in order of ID.
+func (c *Cluster) running() iter.Seq[*Broker] {
 	return func(yield func(*Broker) bool) {
 		for _, id := range c.ids {
-			if b := c.brokers[id]; b.isUp() {
-				if !yield(b) {
-					return
-				}
+			b := c.brokers[id]
+			if b.isUp() && !yield(b) {
+				return
 			}
 		}
 	}
 }
 
-// recordLeaderships finds what a broker has begun to lead: it has touched that.
+// recordLeaderships adds b to c.leaders for the partitions that it has started to lead. These are
+// among its touched partitions.
 func (c *Cluster) recordLeaderships(b *Broker) {
-	for _, tp := range b.process.replicas.touched {
-		if b.process.replicas.ledPartition(tp) == nil {
+	replicas := b.process.replicas
+	for _, tp := range replicas.touched {
+		if replicas.ledPartition(tp) == nil {
 			continue
 		}
 		if i, found := slices.BinarySearch(c.leaders[tp], b.id); !found {
@@ -238,120 +268,91 @@ func (c *Cluster) recordLeaderships(b *Broker) {
 	}
 }
 
-// review tells the leader of a partition which of its followers fetch, and lets them copy.
+// takeTouched removes and returns the touched partitions of the cluster and of its running brokers,
+// sorted and without duplicates.
+func (c *Cluster) takeTouched() []model.TopicPartition {
+	touched := c.touched
+	c.touched = nil
+	for b := range c.running() {
+		replicas := b.process.replicas
+		if touched == nil {
+			touched = replicas.touched // saves copying a list that can be long
+		} else {
+			touched = append(touched, replicas.touched...)
+		}
+		replicas.touched = nil
+	}
+
+	slices.SortFunc(touched, model.TopicPartition.Compare)
+	return slices.Compact(touched)
+}
+
+// review tells each leader of a partition which of its followers are fetching, and lets those
+// followers replicate.
 func (c *Cluster) review(tp model.TopicPartition) {
+	c.removeFormerLeaders(tp)
+	for _, id := range c.leaders[tp] {
+		leader := c.brokers[id]
+		if !leader.isActive() {
+			continue
+		}
+
+		proc := leader.process
+		p := proc.replicas.ledPartition(tp)
+		schedule := func(delay time.Duration, task func()) {
+			proc.schedule(delay, func() { c.runReviewTask(leader, p, task) })
+		}
+		c.markThrottled(leader, p)
+		c.replication.Review(proc.replicas, proc.lagChecks, leader.settings.ReplicaLagTime, tp, schedule)
+		c.replicate(leader, p)
+	}
+}
+
+// removeFormerLeaders removes from c.leaders the brokers that are down or have stopped leading tp.
+func (c *Cluster) removeFormerLeaders(tp model.TopicPartition) {
 	before := c.leaders[tp]
 	leaders := slices.DeleteFunc(before, func(id int32) bool {
-		r := c.brokers[id].process
-		return r == nil || r.replicas.ledPartition(tp) == nil
+		proc := c.brokers[id].process
+		return proc == nil || proc.replicas.ledPartition(tp) == nil
 	})
 	if len(leaders) == 0 {
 		delete(c.leaders, tp)
 	} else if len(leaders) < len(before) {
 		c.leaders[tp] = leaders
 	}
-	for _, id := range leaders {
-		l := c.brokers[id]
-		if !l.isActive() {
-			continue
-		}
-		p := l.process.replicas.ledPartition(tp)
-		c.markThrottled(l, p)
-		c.replication.Review(l.process.replicas, l.process.lagChecks, l.settings.ReplicaLagTime, tp, func(d time.Duration, f func()) {
-			l.process.schedule(d, func() {
-				if !l.isActive() {
-					l.process.deferredTasks = append(l.process.deferredTasks, f)
-					return
-				}
-				f()
-				if l.process.replicas.ledPartition(tp) == p { // a follower may have caught up
-					c.replicate(l, p)
-				}
-			})
-		})
-		c.replicate(l, p)
+}
+
+// runReviewTask runs a task that a review of p has scheduled, or defers it if the leader isn't active.
+func (c *Cluster) runReviewTask(leader *Broker, p *partition, task func()) {
+	proc := leader.process
+	if !leader.isActive() {
+		proc.deferredTasks = append(proc.deferredTasks, task)
+		return
+	}
+
+	task()
+	// The task may have marked a follower as caught up, which gives it the rest of the log.
+	if proc.replicas.ledPartition(p.tp) == p {
+		c.replicate(leader, p)
 	}
 }
 
-// fetches: that broker is up and fetches the partition from that leader.
+// isFetching reports whether broker id is fetching tp from leader in the given leader epoch.
 func (c *Cluster) isFetching(id int32, tp model.TopicPartition, leader, epoch int32) bool {
 	b := c.brokers[id]
-	return b != nil && b.isActive() && b.behavior.Mode != model.Lagging && !b.cutFrom[leader] && b.process.replicas.Follows(tp, leader, epoch)
+	if b == nil || !b.isActive() {
+		return false
+	}
+	blocked := b.behavior.Mode == model.Lagging || b.cutFrom[leader]
+	return !blocked && b.process.replicas.Follows(tp, leader, epoch)
 }
 
-// drawCatchUpTime draws how long that broker takes to catch up with a leader.
+// drawCatchUpTime returns how long broker id takes to catch up with a leader, with random jitter.
 func (c *Cluster) drawCatchUpTime(id int32) time.Duration {
-	b := c.brokers[id]
-	return b.settings.CatchUp + c.jitter(b.settings.CatchUpJitter)
-}
-
-func (c *Cluster) jitter(upTo time.Duration) time.Duration {
-	if c.cfg.Rand == nil || upTo <= 0 {
-		return 0
+	s := &c.brokers[id].settings
+	if c.cfg.Rand == nil || s.CatchUpJitter <= 0 {
+		return s.CatchUp
 	}
-	return time.Duration(c.cfg.Rand.Int64N(int64(upTo) + 1))
+	jitter := time.Duration(c.cfg.Rand.Int64N(int64(s.CatchUpJitter) + 1))
+	return s.CatchUp + jitter
 }
-
-// resetTimer has the clock call for the first entry of the agenda.
-func (c *Cluster) resetTimer() {
-	at, ok := c.tasks.nextTime()
-	if c.closed {
-		ok = false
-	}
-	if c.stopTimer != nil {
-		if ok && at.Equal(c.timerAt) {
-			return
-		}
-		c.stopTimer()
-		c.stopTimer = nil
-	}
-	if ok {
-		c.timerAt = at
-		c.stopTimer = c.clock.AfterFunc(at.Sub(c.clock.Now()), c.runDueTasks)
-	}
-}
-
-func (c *Cluster) runDueTasks() {
-	c.update(func() {
-		c.stopTimer = nil
-		if c.closed {
-			return
-		}
-		for now := c.clock.Now(); ; {
-			f, ok := c.tasks.popDue(now)
-			if !ok {
-				return
-			}
-			f()
-		}
-	})
-}
-
-// deliverEvents hands events to the observer. Whoever comes while another one is at it
-// leaves its events to that one, so they stay in order and an observer may call
-// the cluster.
-func (c *Cluster) deliverEvents() {
-	for {
-		c.mu.Lock()
-		if c.delivering || len(c.events) == 0 {
-			c.mu.Unlock()
-			return
-		}
-		batch := c.events
-		c.events, c.delivering = nil, true
-		c.mu.Unlock()
-		for _, e := range batch {
-			c.cfg.Observe(e)
-		}
-		c.mu.Lock()
-		c.delivering = false
-		c.mu.Unlock()
-	}
-}
-
-// spawn runs f on a goroutine that Close waits for. The lock is held, or a
-// goroutine of the cluster calls.
-func (c *Cluster) spawn(f func()) { c.wg.Go(f) }
-
-// createOrGetClusterID is the id in ZooKeeper.
-func (c *Cluster) clusterID() string { return c.id }

@@ -60,15 +60,6 @@ func (r *process) keepRegistered(first chan<- error) {
 	}
 }
 
-// emit reports an event if the process still lives.
-func (r *process) emit(e Event) {
-	r.broker.cluster.update(func() {
-		if r.alive() {
-			r.broker.emit(e)
-		}
-	})
-}
-
 // isConnectionError tells the errors of a connection that went away.
 func isConnectionError(err error) bool {
 	return errors.Is(err, zk.ErrConnectionClosed) || errors.Is(err, zk.ErrSessionExpired) || errors.Is(err, zk.ErrNoServer) ||
