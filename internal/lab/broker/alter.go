@@ -1,114 +1,224 @@
 package broker
 
 import (
+	"context"
+	"errors"
+	"time"
+
 	"kstate/model"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// sendProposals asks the controller to change ISRs, one request at a time with
-// all that are waiting. Kafka: DefaultAlterPartitionManager.
-func (r *process) sendProposals() {
+// From inter-broker protocol 2.7-IV2 on, a leader asks the controller to change an ISR by sending
+// it an AlterPartition request. For older protocols, see announce.go.
+
+const (
+	controllerPollInterval = 100 * time.Millisecond // between attempts to reach the controller
+	resendBackoff          = 50 * time.Millisecond  // before proposals are sent again
+
+	// From this version on, AlterPartition identifies topics by ID instead of by name.
+	alterPartitionTopicIDVersion = 2
+)
+
+var errNoAlterPartition = errors.New("the broker or the controller does not support AlterPartition")
+
+// sendProposals sends the queued ISR changes to the controller until none is left. One request is in
+// flight at a time, with all the changes that were queued when it was started.
+//
+// Kafka: DefaultAlterPartitionManager.
+func (proc *process) sendProposals() {
 	for {
-		batch := r.nextProposals()
+		batch := proc.continueSending()
 		if len(batch) == 0 {
 			return
 		}
-		var epoch int64
-		r.broker.cluster.withLock(func() { epoch = r.replicas.brokerEpoch })
-		req, resp, err := r.ask(func(controllerMax int16) kmsg.Request {
-			if req := r.broker.alterPartition(batch, epoch, controllerMax); req != nil {
-				return req
-			}
-			return nil
-		})
-		if err != nil {
+
+		var backOff bool
+		req, resp, err := proc.callAlterPartition(batch)
+		switch {
+		case errors.Is(err, errNoAlterPartition):
+			backOff = true
+		case err != nil:
 			return
+		default:
+			proc.updateIfAlive(func() { backOff = proc.handleAlterPartitionResponse(batch, req.Version, resp) })
 		}
-		again := req == nil // the controller knows no AlterPartition
-		if !again {
-			r.broker.cluster.update(func() {
-				if r.alive() {
-					again = r.takeAlterPartition(batch, req.(*kmsg.AlterPartitionRequest), resp.(*kmsg.AlterPartitionResponse))
-				}
-			})
-		}
-		if again && !r.sleep(resendBackoff) {
+
+		if backOff && !proc.sleep(resendBackoff) {
 			return
 		}
 	}
 }
 
-// alterPartition builds the request in the highest version that both sides know;
-// topic ids, which it names topics by from version 2 on, need the protocol for
-// them and one for each topic. Nil when there is no common version.
+// continueSending returns the queued ISR changes. If there are none, it records that the sending
+// goroutine has finished, so the caller must return.
+func (proc *process) continueSending() (batch []*Proposal) {
+	proc.cluster.update(func() {
+		if proc.alive() {
+			batch = proc.replicas.Proposals()
+		}
+		proc.sendingProposals = len(batch) > 0
+	})
+	return batch
+}
+
+// callAlterPartition sends batch to the controller, and retries until it gets a response without
+// NOT_CONTROLLER. The error is errNoAlterPartition, or context.Canceled if the process has ended.
+//
+// Kafka: NodeToControllerRequestThread.
+func (proc *process) callAlterPartition(batch []*Proposal) (*kmsg.AlterPartitionRequest, *kmsg.AlterPartitionResponse, error) {
+	var brokerEpoch int64
+	proc.cluster.withLock(func() { brokerEpoch = proc.replicas.brokerEpoch })
+
+	for proc.ctx.Err() == nil {
+		if proc.link == nil {
+			proc.link = proc.connectToController()
+		}
+
+		if proc.link != nil {
+			req := proc.broker.alterPartition(batch, brokerEpoch, proc.link.maxAlterPartition)
+			if req == nil {
+				return nil, nil, errNoAlterPartition
+			}
+			response, err := proc.callController(proc.link, req, noTimeout)
+			if err == nil {
+				if resp := response.(*kmsg.AlterPartitionResponse); !hasNotControllerError(resp) {
+					return req, resp, nil
+				}
+			}
+			proc.disconnect(proc.link)
+			proc.link = nil
+		}
+
+		if !proc.sleep(controllerPollInterval) {
+			break
+		}
+	}
+	return nil, nil, context.Canceled
+}
+
+// alterPartitionVersion returns the highest version in which the broker can send batch to a
+// controller that supports versions up to controllerMax. It returns false if there is none.
+func (b *Broker) alterPartitionVersion(batch []*Proposal, controllerMax int16) (int16, bool) {
+	brokerMax, ok := maxVersion(b.settings.Release, keyAlterPartition)
+	if !ok || controllerMax <= unsupported {
+		return 0, false
+	}
+	version := min(brokerMax, controllerMax)
+
+	canUseTopicIDs := b.settings.InterBrokerProtocol.TopicIDs()
+	for _, proposal := range batch {
+		if proposal.TopicID.IsZero() {
+			canUseTopicIDs = false
+		}
+	}
+	if !canUseTopicIDs {
+		version = min(version, alterPartitionTopicIDVersion-1)
+	}
+	return version, true
+}
+
+// alterPartition builds the request for batch, which must be sorted by topic. It returns nil if
+// alterPartitionVersion finds no version.
+//
 // Kafka: DefaultAlterPartitionManager.buildRequest.
-func (b *Broker) alterPartition(batch []*Proposal, epoch int64, controllerMax int16) *kmsg.AlterPartitionRequest {
-	version, ok := maxVersion(b.settings.Release, keyAlterPartition)
-	if !ok || controllerMax < 0 {
+func (b *Broker) alterPartition(batch []*Proposal, brokerEpoch int64, controllerMax int16) *kmsg.AlterPartitionRequest {
+	version, ok := b.alterPartitionVersion(batch, controllerMax)
+	if !ok {
 		return nil
 	}
-	version = min(version, controllerMax)
-	ids := b.settings.InterBrokerProtocol.TopicIDs()
-	for _, x := range batch {
-		ids = ids && !x.TopicID.IsZero()
-	}
-	if !ids {
-		version = min(version, 1)
-	}
+
 	req := kmsg.NewPtrAlterPartitionRequest()
-	req.Version, req.BrokerID, req.BrokerEpoch = version, b.id, epoch
-	for _, x := range batch {
-		if n := len(req.Topics); n == 0 || req.Topics[n-1].Topic != x.TopicPartition.Topic {
+	req.Version = version
+	req.BrokerID = b.id
+	req.BrokerEpoch = brokerEpoch
+
+	for i, proposal := range batch {
+		if i == 0 || proposal.Topic != batch[i-1].Topic {
 			t := kmsg.NewAlterPartitionRequestTopic()
-			t.Topic, t.TopicID = x.TopicPartition.Topic, x.TopicID
+			t.Topic = proposal.Topic
+			t.TopicID = proposal.TopicID
 			req.Topics = append(req.Topics, t)
 		}
-		p := kmsg.NewAlterPartitionRequestTopicPartition()
-		p.Partition, p.LeaderEpoch, p.PartitionEpoch = x.TopicPartition.Partition, x.To.LeaderEpoch, x.To.PartitionEpoch
-		p.NewISR = x.To.ISR
-		for _, id := range x.To.ISR { // brokers of the ZooKeeper era know no epochs of others
-			m := kmsg.NewAlterPartitionRequestTopicPartitionNewEpochISR()
-			m.BrokerID, m.BrokerEpoch = id, unknownBrokerEpoch
-			p.NewEpochISR = append(p.NewEpochISR, m)
-		}
-		if b.settings.InterBrokerProtocol.LeaderRecovery() {
-			p.LeaderRecoveryState = int8(x.To.Recovery)
-		}
-		last := &req.Topics[len(req.Topics)-1]
-		last.Partitions = append(last.Partitions, p)
+		topic := &req.Topics[len(req.Topics)-1]
+		topic.Partitions = append(topic.Partitions, b.alterPartitionEntry(proposal))
 	}
 	return req
 }
 
-// takeAlterPartition applies the answer. It returns whether to pause before the
-// next request. The lock is held.
-func (r *process) takeAlterPartition(batch []*Proposal, req *kmsg.AlterPartitionRequest, resp *kmsg.AlterPartitionResponse) (pause bool) {
+func (b *Broker) alterPartitionEntry(proposal *Proposal) kmsg.AlterPartitionRequestTopicPartition {
+	p := kmsg.NewAlterPartitionRequestTopicPartition()
+	p.Partition = proposal.Partition
+	p.LeaderEpoch = proposal.To.LeaderEpoch
+	p.PartitionEpoch = proposal.To.PartitionEpoch
+	p.NewISR = proposal.To.ISR
+	if b.settings.InterBrokerProtocol.LeaderRecovery() {
+		p.LeaderRecoveryState = int8(proposal.To.Recovery)
+	}
+
+	// A ZooKeeper-mode broker doesn't know the epochs of other brokers.
+	for _, id := range proposal.To.ISR {
+		member := kmsg.NewAlterPartitionRequestTopicPartitionNewEpochISR()
+		member.BrokerID = id
+		member.BrokerEpoch = unknownBrokerEpoch
+		p.NewEpochISR = append(p.NewEpochISR, member)
+	}
+	return p
+}
+
+// hasNotControllerError reports whether resp has NOT_CONTROLLER at the top level or for any partition.
+func hasNotControllerError(resp *kmsg.AlterPartitionResponse) bool {
+	for _, t := range resp.Topics {
+		for _, p := range t.Partitions {
+			if p.ErrorCode == codeNotController {
+				return true
+			}
+		}
+	}
+	return resp.ErrorCode == codeNotController
+}
+
+// handleAlterPartitionResponse applies the controller's response to batch, and reports whether to
+// wait before the next request. The caller must hold the cluster's lock.
+func (proc *process) handleAlterPartitionResponse(batch []*Proposal, version int16, resp *kmsg.AlterPartitionResponse) (backOff bool) {
 	if resp.ErrorCode != codeNone {
 		return true
 	}
-	names := map[model.Uuid]string{}
-	for _, x := range batch {
-		names[x.TopicID] = x.TopicPartition.Topic
+
+	topicNames := map[model.Uuid]string{}
+	for _, proposal := range batch {
+		topicNames[proposal.TopicID] = proposal.Topic
 	}
-	got := map[model.TopicPartition]Decision{}
+	decisions := map[model.TopicPartition]Decision{}
 	for _, t := range resp.Topics {
-		name := t.Topic
-		if req.Version > 1 {
-			name = names[t.TopidID]
+		topic := t.Topic
+		if version >= alterPartitionTopicIDVersion {
+			topic = topicNames[t.TopidID]
 		}
 		for _, p := range t.Partitions {
-			d := Decision{p.ErrorCode, model.LeaderAndIsr{Leader: p.LeaderID, LeaderEpoch: p.LeaderEpoch, ISR: p.ISR,
-				Recovery: model.RecoveryState(p.LeaderRecoveryState), PartitionEpoch: p.PartitionEpoch}}
-			if p.LeaderRecoveryState < 0 || p.LeaderRecoveryState > 1 {
-				d.Code = codeUnknownServerError
-			}
-			got[model.TP(name, p.Partition)] = d
+			decisions[model.TP(topic, p.Partition)] = decisionOf(p)
 		}
 	}
-	pause, rolledBack := r.replicas.Decided(batch, got)
+
+	// If a change was rolled back, the leader proposes it again at the follower's next fetch.
+	backOff, rolledBack := proc.replicas.Decided(batch, decisions)
 	for _, tp := range rolledBack {
-		r.schedule(r.broker.settings.FetchInterval, func() { r.replicas.Touch(tp) })
+		proc.schedule(proc.broker.settings.FetchInterval, func() { proc.replicas.Touch(tp) })
 	}
-	return pause
+	return backOff
+}
+
+func decisionOf(p kmsg.AlterPartitionResponseTopicPartition) Decision {
+	state := model.LeaderAndIsr{
+		Leader:         p.LeaderID,
+		LeaderEpoch:    p.LeaderEpoch,
+		ISR:            p.ISR,
+		Recovery:       model.RecoveryState(p.LeaderRecoveryState),
+		PartitionEpoch: p.PartitionEpoch,
+	}
+	if state.Recovery != model.Recovered && state.Recovery != model.Recovering {
+		return Decision{Code: codeUnknownServerError, State: state}
+	}
+	return Decision{Code: p.ErrorCode, State: state}
 }
