@@ -12,6 +12,10 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
+// Before inter-broker protocol 2.7-IV2, a leader changes an ISR by writing the partition's state
+// znode itself. Some time later, it announces its changes to the controller by creating a
+// notification znode. A broker announces a failed log directory in the same way, with any protocol.
+
 // Announcements batches the ISR changes that a broker has written to ZooKeeper until it is time to
 // notify the controller.
 //
@@ -31,7 +35,8 @@ func NewAnnouncements(now time.Time) *Announcements {
 // which case the caller must schedule a call to Due.
 func (a *Announcements) Add(tp model.TopicPartition, now time.Time) (first bool) {
 	first = !a.Waiting()
-	a.changed[tp], a.lastChange = true, now
+	a.changed[tp] = true
+	a.lastChange = now
 	return first
 }
 
@@ -47,116 +52,128 @@ func (a *Announcements) Due(now time.Time, linger, maxDelay time.Duration) []mod
 	if now.Sub(a.lastChange) <= linger && now.Sub(a.lastSent) <= maxDelay {
 		return nil
 	}
-	tps := slices.SortedFunc(maps.Keys(a.changed), model.TopicPartition.Compare)
+
+	partitions := slices.SortedFunc(maps.Keys(a.changed), model.TopicPartition.Compare)
 	clear(a.changed)
 	a.lastSent = now
-	return tps
+	return partitions
 }
 
-// writeProposals writes the ISR as leaders did before AlterPartition: a plain set
-// of the state znode at the version that the leader knows.
+// writeProposals writes the queued ISR changes to ZooKeeper, one at a time, until none is left.
+//
 // Kafka: ReplicationUtils.updateLeaderAndIsr.
-func (r *process) writeProposals() {
-	for batch := r.nextProposals(); len(batch) > 0; {
-		x := batch[0]
-		version, err := r.writeState(x)
-		if r.ctx.Err() != nil {
+func (proc *process) writeProposals() {
+	for {
+		batch := proc.continueSending()
+		if len(batch) == 0 {
 			return
 		}
-		r.broker.cluster.update(func() {
-			if !r.alive() {
+
+		for _, proposal := range batch {
+			version, err := proc.writeState(proposal)
+			if proc.ctx.Err() != nil {
 				return
 			}
-			r.broker.emit(Event{Kind: ISRWritten, Partition: x.TopicPartition, Err: err})
-			r.replicas.Written(x, version, err == nil)
-			if err == nil && r.announcements.Add(x.TopicPartition, r.broker.cluster.clock.Now()) {
-				r.schedule(r.broker.settings.ISRCheck, r.checkAnnouncement)
-			}
-		})
-		if batch = batch[1:]; len(batch) == 0 {
-			batch = r.nextProposals()
+			proc.updateIfAlive(func() { proc.handleWriteResult(proposal, version, err) })
 		}
 	}
 }
 
-// nextProposals takes all that wait. If there are none, the sending ends.
-func (r *process) nextProposals() (batch []*Proposal) {
-	r.broker.cluster.update(func() {
-		if r.alive() {
-			batch = r.replicas.Proposals()
-		}
-		r.sendingProposals = len(batch) > 0
-	})
-	return batch
-}
-
-// writeState returns the new version. After a lost connection the outcome is
-// unknown, so the write is repeated; a conflict with equal content is our own
-// write, whose reply was lost.
-func (r *process) writeState(x *Proposal) (int32, error) {
-	path := r.path(model.TopicPartitionStatePath(x.TopicPartition))
-	record := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: x.To, ControllerEpoch: x.ControllerEpoch}
+// writeState writes a proposal to its partition's state znode, provided that the znode is still at
+// the version that the leader knows. It returns the new version. If the connection is lost, the
+// outcome is unknown, so it repeats the write.
+func (proc *process) writeState(proposal *Proposal) (version int32, err error) {
+	path := proc.path(model.TopicPartitionStatePath(proposal.TopicPartition))
+	state := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: proposal.To, ControllerEpoch: proposal.ControllerEpoch}
 	for {
-		stat, err := r.session.conn.Set(path, model.EncodePartitionState(record), x.To.PartitionEpoch)
+		stat, err := proc.session.conn.Set(path, model.EncodePartitionState(state), state.PartitionEpoch)
 		switch {
 		case err == nil:
 			return stat.Version, nil
 		case errors.Is(err, zk.ErrBadVersion):
-			return r.checkOwnWrite(path, record)
-		case !isConnectionError(err) || r.ctx.Err() != nil:
-			return 0, fmt.Errorf("set %s at version %d: %w", path, x.To.PartitionEpoch, err)
+			return proc.checkOwnWrite(path, state)
+		case !isConnectionError(err) || proc.ctx.Err() != nil:
+			return 0, fmt.Errorf("set %s at version %d: %w", path, state.PartitionEpoch, err)
 		}
-		if !r.sleep(redialBackoff) {
-			return 0, r.ctx.Err()
+
+		if !proc.sleep(redialBackoff) {
+			return 0, proc.ctx.Err()
 		}
 	}
 }
 
-func (r *process) checkOwnWrite(path string, want model.LeaderIsrAndControllerEpoch) (int32, error) {
-	data, stat, err := r.session.conn.Get(path)
+// checkOwnWrite resolves a version conflict. If the znode already has the wanted contents, it
+// assumes that an earlier write succeeded but lost its response, and returns the znode's version.
+func (proc *process) checkOwnWrite(path string, want model.LeaderIsrAndControllerEpoch) (version int32, err error) {
+	data, stat, err := proc.session.conn.Get(path)
 	if err != nil {
 		return 0, fmt.Errorf("read %s after a version conflict: %w", path, err)
 	}
+
 	got, ok, err := model.DecodePartitionState(path, data)
-	same := ok && err == nil && got.Leader == want.Leader && got.LeaderEpoch == want.LeaderEpoch &&
-		got.ControllerEpoch == want.ControllerEpoch && got.Recovery == want.Recovery && slices.Equal(got.ISR, want.ISR)
-	if !same {
+	isOwnWrite := ok && err == nil &&
+		got.Leader == want.Leader &&
+		got.LeaderEpoch == want.LeaderEpoch &&
+		got.ControllerEpoch == want.ControllerEpoch &&
+		got.Recovery == want.Recovery &&
+		slices.Equal(got.ISR, want.ISR)
+	if !isOwnWrite {
 		return 0, fmt.Errorf("set %s at version %d: it is at %d: %w", path, want.PartitionEpoch, stat.Version, zk.ErrBadVersion)
 	}
 	return stat.Version, nil
 }
 
-// checkAnnouncement notifies the controller of the batched ISR changes if they are due, or
-// schedules another check.
-func (r *process) checkAnnouncement() {
-	tps := r.announcements.Due(r.broker.cluster.clock.Now(), r.broker.settings.ISRLinger, r.broker.settings.ISRMaxDelay)
-	if tps == nil {
-		r.schedule(r.broker.settings.ISRCheck, r.checkAnnouncement)
+// handleWriteResult applies the result of writeState. The caller must hold the cluster's lock.
+func (proc *process) handleWriteResult(proposal *Proposal, version int32, err error) {
+	proc.broker.emit(Event{Kind: ISRWritten, Partition: proposal.TopicPartition, Err: err})
+	proc.replicas.Written(proposal, version, err == nil)
+	if err != nil {
 		return
 	}
-	r.broker.cluster.spawn(func() { r.createNotification(ISRAnnounced, model.IsrChangePath(""), model.EncodeIsrChange(tps)) })
+
+	isFirst := proc.announcements.Add(proposal.TopicPartition, proc.cluster.clock.Now())
+	if isFirst {
+		proc.schedule(proc.broker.settings.ISRCheck, proc.checkAnnouncement)
+	}
 }
 
-// announceDirFailure tells the controller that a log directory has failed.
-func (r *process) announceDirFailure() {
-	r.createNotification(DirAnnounced, model.LogDirEventPath(""), model.EncodeLogDirEvent(r.broker.id))
+// checkAnnouncement notifies the controller of the batched ISR changes if they are due, or
+// schedules another check.
+func (proc *process) checkAnnouncement() {
+	settings := &proc.broker.settings
+	partitions := proc.announcements.Due(proc.cluster.clock.Now(), settings.ISRLinger, settings.ISRMaxDelay)
+	if partitions == nil {
+		proc.schedule(settings.ISRCheck, proc.checkAnnouncement)
+		return
+	}
+
+	proc.cluster.spawn(func() {
+		proc.createNotification(ISRAnnounced, model.IsrChangePath(""), model.EncodeIsrChange(partitions))
+	})
 }
 
-// createNotification makes a sequential znode, and repeats what a lost connection swallowed:
-// a second notification does no harm.
-func (r *process) createNotification(kind Kind, path string, data []byte) {
+// announceDirFailure notifies the controller that a log directory has failed.
+func (proc *process) announceDirFailure() {
+	proc.createNotification(DirAnnounced, model.LogDirEventPath(""), model.EncodeLogDirEvent(proc.broker.id))
+}
+
+// createNotification creates a sequential znode and emits an event of the given kind. It retries if
+// the connection is lost, since a duplicate notification does no harm.
+func (proc *process) createNotification(kind Kind, pathPrefix string, data []byte) {
+	path := proc.path(pathPrefix)
 	var err error
 	for {
-		_, err = r.session.conn.Create(r.path(path), data, zk.FlagSequence, zk.WorldACL(zk.PermAll))
+		_, err = proc.session.conn.Create(path, data, zk.FlagSequence, zk.WorldACL(zk.PermAll))
 		if !isConnectionError(err) {
 			break
 		}
-		if !r.sleep(redialBackoff) {
+		if !proc.sleep(redialBackoff) {
 			return
 		}
 	}
+
 	if err != nil {
-		err = fmt.Errorf("create %s: %w", r.path(path), err)
+		err = fmt.Errorf("create %s: %w", path, err)
 	}
-	r.emit(Event{Kind: kind, Err: err})
+	proc.emit(Event{Kind: kind, Err: err})
 }

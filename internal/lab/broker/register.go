@@ -11,192 +11,231 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
-// errRegistered: another session owns the broker's znode.
+const (
+	noSession  = 0  // the session ID of a ZooKeeper client that has no session
+	anyVersion = -1 // makes a write to ZooKeeper unconditional
+	noJMXPort  = -1
+)
+
+// errRegistered means that another session owns the broker's znode.
 var errRegistered = errors.New("is registered by another session")
 
-// keepRegistered registers the broker in each session that the client gets. The
-// outcome of the first one goes to first.
+// keepRegistered registers the broker once in each ZooKeeper session, until the process ends. It
+// sends the result of the first registration on firstResult, for Broker.Start.
+//
 // Kafka: KafkaZkClient.registerBroker, KafkaController (RegisterBrokerAndReelect).
-func (r *process) keepRegistered(first chan<- error) {
-	s := r.session
-	var opened, done, previous int64 // sessions: the last one, the last dealt with, the last registered in
+func (proc *process) keepRegistered(firstResult chan<- error) {
+	// Each of these holds the ID of a session, or noSession.
+	var (
+		lastOpened     int64 // the last one reported in a SessionOpened event
+		lastHandled    int64 // the last one in which registration succeeded or failed for good
+		lastRegistered int64 // the last one in which it succeeded
+	)
+
+	s := proc.session
 	for {
 		select {
-		case <-r.ctx.Done():
+		case <-proc.ctx.Done():
 			return
 		case <-s.notify:
 		}
+
 		if s.expired.Swap(false) {
-			r.emit(Event{Kind: SessionExpired})
+			proc.emit(Event{Kind: SessionExpired})
 		}
 		id := s.conn.SessionID()
-		if s.conn.State() != zk.StateHasSession || id == 0 || id == done {
+		if s.conn.State() != zk.StateHasSession || id == noSession || id == lastHandled {
 			continue
 		}
-		if id != opened {
-			opened = id
-			r.emit(Event{Kind: SessionOpened})
+		if id != lastOpened {
+			lastOpened = id
+			proc.emit(Event{Kind: SessionOpened})
 		}
-		epoch, err := r.register(id, previous)
-		switch {
-		case isConnectionError(err):
-			continue // the client connects again, and says so
-		case err == nil:
-			previous = id
-			r.broker.cluster.update(func() {
-				if r.alive() {
-					r.replicas.Registered(epoch)
-					r.broker.emit(Event{Kind: Registered, Epoch: epoch})
-				}
+
+		epoch, err := proc.register(id, lastRegistered)
+		if isConnectionError(err) {
+			continue // the client signals s.notify when it has reconnected
+		}
+		isFirst := lastHandled == noSession
+		lastHandled = id
+
+		if err == nil {
+			lastRegistered = id
+			proc.updateIfAlive(func() {
+				proc.replicas.Registered(epoch)
+				proc.broker.emit(Event{Kind: Registered, Epoch: epoch})
 			})
-		case first == nil:
-			r.emit(Event{Kind: RegistrationFailed, Err: err})
 		}
-		done = id
-		if first != nil {
-			first <- err
-			first = nil
+		if isFirst {
+			firstResult <- err
+		} else if err != nil {
+			proc.emit(Event{Kind: RegistrationFailed, Err: err})
 		}
 	}
 }
 
-// isConnectionError tells the errors of a connection that went away.
+// isConnectionError reports whether err means that the connection to ZooKeeper or its session was lost.
 func isConnectionError(err error) bool {
-	return errors.Is(err, zk.ErrConnectionClosed) || errors.Is(err, zk.ErrSessionExpired) || errors.Is(err, zk.ErrNoServer) ||
-		errors.Is(err, zk.ErrClosing) || errors.Is(err, zk.ErrSessionMoved)
+	return errors.Is(err, zk.ErrConnectionClosed) ||
+		errors.Is(err, zk.ErrSessionExpired) ||
+		errors.Is(err, zk.ErrNoServer) ||
+		errors.Is(err, zk.ErrClosing) ||
+		errors.Is(err, zk.ErrSessionMoved)
 }
 
-// register creates the broker's znode and returns its czxid. A znode of this
-// session is taken for a lost reply, one of this process' previous session is
-// replaced, one of anybody else's is an error.
-func (r *process) register(session, previous int64) (int64, error) {
-	if err := r.ensureTopLevelPaths(); err != nil {
+// register creates the broker's znode in the given session and returns the broker epoch, which is
+// the znode's czxid. previousSession is the one in which this process last registered, or noSession.
+func (proc *process) register(session, previousSession int64) (epoch int64, err error) {
+	if err := proc.ensureTopLevelPaths(); err != nil {
 		return 0, err
 	}
-	path := r.path(model.BrokerIDPath(r.broker.id))
-	data := r.broker.registration()
+
+	conn := proc.session.conn
+	path := proc.path(model.BrokerIDPath(proc.broker.id))
+	data := proc.broker.registration()
+	isFirst := previousSession == noSession
 	for {
-		res, err := r.session.conn.Multi(
+		// A create doesn't return the znode's stat, so the data is set in a second operation.
+		results, err := conn.Multi(
 			&zk.CreateRequest{Path: path, Acl: zk.WorldACL(zk.PermAll), Flags: zk.FlagEphemeral},
 			&zk.SetDataRequest{Path: path, Data: data, Version: 0})
 		if err == nil {
-			return res[1].Stat.Czxid, nil
+			return results[1].Stat.Czxid, nil
 		}
 		if !errors.Is(err, zk.ErrNodeExists) {
 			return 0, fmt.Errorf("create %s: %w", path, err)
 		}
-		exists, stat, gone, err := r.session.conn.ExistsW(path)
-		switch {
-		case err != nil:
+
+		// What to do about an existing znode depends on which session owns it.
+		exists, stat, changed, err := conn.ExistsW(path)
+		if err != nil {
 			return 0, fmt.Errorf("look at %s: %w", path, err)
-		case !exists:
+		}
+		if !exists {
 			continue
-		case stat.EphemeralOwner == session:
+		}
+		if stat.EphemeralOwner == session {
+			// An earlier attempt succeeded, but its response was lost.
 			return stat.Czxid, nil
-		case stat.EphemeralOwner == previous && previous != 0:
-			if err := r.session.conn.Delete(path, stat.Version); err != nil && !errors.Is(err, zk.ErrNoNode) {
+		}
+		if !isFirst && stat.EphemeralOwner == previousSession {
+			err := conn.Delete(path, stat.Version)
+			if err != nil && !errors.Is(err, zk.ErrNoNode) {
 				return 0, fmt.Errorf("delete %s of the previous session: %w", path, err)
 			}
-		default:
-			err := fmt.Errorf("create %s: it %w, 0x%x", path, errRegistered, stat.EphemeralOwner)
-			if previous != 0 || !r.broker.settings.AwaitOldRegistration {
-				return 0, err
-			}
-			r.emit(Event{Kind: RegistrationFailed, Err: err})
-			select {
-			case <-gone:
-			case <-r.ctx.Done():
-				return 0, r.ctx.Err()
-			}
+			continue
+		}
+
+		err = fmt.Errorf("create %s: it %w, 0x%x", path, errRegistered, stat.EphemeralOwner)
+		if !isFirst || !proc.broker.settings.AwaitOldRegistration {
+			return 0, err
+		}
+		proc.emit(Event{Kind: RegistrationFailed, Err: err})
+		select {
+		case <-changed:
+		case <-proc.ctx.Done():
+			return 0, proc.ctx.Err()
 		}
 	}
 }
 
-// readvertise writes the broker's addresses to its registration again. If it is not registered, the next
-// registration has them. Kafka: KafkaZkClient.updateBrokerInfo.
-func (r *process) readvertise() {
-	r.advertiseMu.Lock()
-	defer r.advertiseMu.Unlock()
-	_, _ = r.session.conn.Set(r.path(model.BrokerIDPath(r.broker.id)), r.broker.registration(), -1)
+// readvertise writes the broker's current addresses to its registration. It ignores errors: if the
+// broker is not registered, its next registration has the addresses.
+//
+// Kafka: KafkaZkClient.updateBrokerInfo.
+func (proc *process) readvertise() {
+	proc.advertiseMu.Lock()
+	defer proc.advertiseMu.Unlock()
+	path := proc.path(model.BrokerIDPath(proc.broker.id))
+	_, _ = proc.session.conn.Set(path, proc.broker.registration(), anyVersion)
 }
 
-// path puts a path below the chroot.
-func (r *process) path(p string) string { return model.JoinChroot(r.broker.cluster.cfg.Chroot, p) }
+// registration returns the data for the broker's znode.
+func (b *Broker) registration() []byte {
+	address, _ := b.Address()
+	endpoints := []model.Endpoint{address}
+	for _, name := range b.settings.Aliases {
+		alias := address
+		alias.Listener = name
+		endpoints = append(endpoints, alias)
+	}
 
-// ensureTopLevelPaths makes the persistent znodes and the cluster id, if that was not done
-// yet; they are gone when ZooKeeper was started anew.
-// Kafka: KafkaZkClient.createTopLevelPaths, createOrGetClusterId.
-func (r *process) ensureTopLevelPaths() error {
-	known := false
-	r.broker.cluster.withLock(func() { known = r.broker.cluster.id != "" })
-	if known {
-		ok, _, err := r.session.conn.Exists(r.path(model.BrokerIDsPath))
-		if err != nil {
-			return fmt.Errorf("look at %s: %w", r.path(model.BrokerIDsPath), err)
+	// Clients use the client listener if there is one, and otherwise any of the endpoints.
+	clientEndpoints := endpoints
+	if b.settings.ClientListener != "" {
+		clientAddress, _ := b.ClientAddress()
+		endpoints = slices.Insert(endpoints, 0, clientAddress)
+		clientEndpoints = endpoints[:1]
+	}
+	if b.Behavior().Mode == model.Misadvertised {
+		for i := range clientEndpoints {
+			clientEndpoints[i].Port = 0 // no other program can be listening on this port
 		}
-		if ok {
+	}
+
+	info := model.Broker{ID: b.id, Rack: b.settings.Rack, Endpoints: endpoints}
+	version := b.settings.InterBrokerProtocol.BrokerZnodeVersion()
+	return model.EncodeBroker(&info, version, noJMXPort, time.Now().UnixMilli())
+}
+
+// path prefixes a znode's path with the cluster's chroot.
+func (proc *process) path(p string) string { return model.JoinChroot(proc.cluster.cfg.Chroot, p) }
+
+// ensureTopLevelPaths creates Kafka's persistent znodes and the cluster ID. If a broker has done so
+// before, it only checks that they still exist, because ZooKeeper may have restarted without its data.
+//
+// Kafka: KafkaZkClient.createTopLevelPaths, createOrGetClusterId.
+func (proc *process) ensureTopLevelPaths() error {
+	c := proc.cluster
+	var createdBefore bool
+	c.withLock(func() { createdBefore = c.id != "" })
+	if createdBefore {
+		path := proc.path(model.BrokerIDsPath)
+		exists, _, err := proc.session.conn.Exists(path)
+		if err != nil {
+			return fmt.Errorf("look at %s: %w", path, err)
+		}
+		if exists {
 			return nil
 		}
 	}
+
 	for _, p := range model.PersistentPaths() {
-		if err := r.makePath(r.path(p), nil); err != nil {
+		if err := proc.makePath(proc.path(p), nil); err != nil {
 			return err
 		}
 	}
-	id, err := r.createOrGetClusterID()
+	id, err := proc.createOrGetClusterID()
 	if err != nil {
 		return err
 	}
-	r.broker.cluster.update(func() { r.broker.cluster.id = id })
+	c.update(func() { c.id = id })
 	return nil
 }
 
-// makePath creates a persistent znode and what is missing above it; an existing
-// one is left as it is.
-func (r *process) makePath(path string, data []byte) error {
-	_, err := r.session.conn.Create(path, data, 0, zk.WorldACL(zk.PermAll))
-	if errors.Is(err, zk.ErrNoNode) {
-		if err := r.makePath(model.ParentPath(path), nil); err != nil {
-			return err
-		}
-		_, err = r.session.conn.Create(path, data, 0, zk.WorldACL(zk.PermAll))
-	}
-	if err != nil && !errors.Is(err, zk.ErrNodeExists) {
-		return fmt.Errorf("create %s: %w", path, err)
-	}
-	return nil
-}
-
-func (r *process) createOrGetClusterID() (string, error) {
-	path := r.path(model.ClusterIDPath)
-	if err := r.makePath(path, model.EncodeClusterID(r.broker.cluster.cfg.ClusterID)); err != nil {
+func (proc *process) createOrGetClusterID() (string, error) {
+	path := proc.path(model.ClusterIDPath)
+	if err := proc.makePath(path, model.EncodeClusterID(proc.cluster.cfg.ClusterID)); err != nil {
 		return "", err
 	}
-	data, _, err := r.session.conn.Get(path)
+	data, _, err := proc.session.conn.Get(path)
 	if err != nil {
 		return "", fmt.Errorf("read %s: %w", path, err)
 	}
 	return model.DecodeClusterID(path, data)
 }
 
-// registration is the content of the broker's znode.
-func (b *Broker) registration() []byte {
-	e, _ := b.Address()
-	reg := model.Broker{ID: b.id, Rack: b.settings.Rack, Endpoints: []model.Endpoint{e}}
-	for _, name := range b.settings.Aliases {
-		e.Listener = name
-		reg.Endpoints = append(reg.Endpoints, e)
-	}
-	forClients := reg.Endpoints
-	if b.settings.ClientListener != "" {
-		e, _ = b.ClientAddress()
-		reg.Endpoints = slices.Insert(reg.Endpoints, 0, e)
-		forClients = reg.Endpoints[:1]
-	}
-	if b.Behavior().Mode == model.Misadvertised {
-		for i := range forClients {
-			forClients[i].Port = 0 // no other program can listen there
+// makePath creates a persistent znode and any missing ancestors. It leaves an existing znode unchanged.
+func (proc *process) makePath(path string, data []byte) error {
+	_, err := proc.session.conn.Create(path, data, zk.FlagPersistent, zk.WorldACL(zk.PermAll))
+	if errors.Is(err, zk.ErrNoNode) {
+		if err := proc.makePath(model.ParentPath(path), nil); err != nil {
+			return err
 		}
+		_, err = proc.session.conn.Create(path, data, zk.FlagPersistent, zk.WorldACL(zk.PermAll))
 	}
-	return model.EncodeBroker(&reg, b.settings.InterBrokerProtocol.BrokerZnodeVersion(), -1, time.Now().UnixMilli())
+	if err != nil && !errors.Is(err, zk.ErrNodeExists) {
+		return fmt.Errorf("create %s: %w", path, err)
+	}
+	return nil
 }

@@ -12,9 +12,9 @@ import (
 
 // A Shutdown describes the outcome of Broker.Stop.
 type Shutdown struct {
-	Controlled bool                   // the controller agreed
-	Attempts   int                    // requests that were made or could not be made
-	Remaining  []model.TopicPartition // still led, by the last answer
+	Controlled bool                   // the controller agreed to the shutdown
+	Attempts   int                    // includes attempts that didn't reach the controller
+	Remaining  []model.TopicPartition // the partitions still led, if the last attempt got a response
 	Err        error                  // why the last attempt failed
 }
 
@@ -25,133 +25,158 @@ type Shutdown struct {
 //
 // Kafka: KafkaServer.shutdown, controlledShutdown.
 func (b *Broker) Stop(ctx context.Context) (Shutdown, error) {
-	var out Shutdown
-	var r *process
+	proc := b.beginShutdown()
+	if proc == nil {
+		return Shutdown{}, fmt.Errorf("broker %d does not stop: it is not up", b.id)
+	}
+
+	result := proc.controlledShutdown(ctx)
+
+	// The request handlers stop first, then the session ends, and the sockets close last.
+	if !proc.stopHandlers() {
+		return result, fmt.Errorf("broker %d was killed while it stopped", b.id)
+	}
+	proc.session.close()
+	proc.updateIfAlive(func() { b.terminate(Stopped, result.Err) })
+	return result, nil
+}
+
+// beginShutdown moves the broker's process to phaseShuttingDown and returns it. It returns nil if
+// the broker is not up or is already shutting down.
+func (b *Broker) beginShutdown() (proc *process) {
 	b.cluster.update(func() {
 		if b.process != nil && b.process.phase == phaseServing {
-			r = b.process
-			r.phase = phaseShuttingDown
-			r.replicas.ShutDown()
+			proc = b.process
+			proc.phase = phaseShuttingDown
+			proc.replicas.ShutDown()
 		}
 	})
-	if r == nil {
-		return out, fmt.Errorf("broker %d does not stop: it is not up", b.id)
-	}
+	return proc
+}
+
+// stopHandlers moves the process to phaseClosing. It returns false if the process has been killed.
+func (proc *process) stopHandlers() (ok bool) {
+	proc.updateIfAlive(func() {
+		proc.phase = phaseClosing
+		proc.touchAll()
+		ok = true
+	})
+	return ok
+}
+
+// controlledShutdown sends ControlledShutdown requests until the controller agrees or the attempts
+// are used up.
+func (proc *process) controlledShutdown(ctx context.Context) Shutdown {
+	b := proc.broker
 	if b.settings.NoControlledShutdown {
-		out.Err = errors.New("controlled shutdown is disabled")
-	} else {
-		out = r.controlledShutdown(ctx)
+		return Shutdown{Err: errors.New("controlled shutdown is disabled")}
 	}
-	var s *session
-	b.cluster.update(func() {
-		if r.alive() {
-			r.phase = phaseClosing // handlers stop; sockets close last
-			s = r.session
-			r.touchAll()
+
+	var result Shutdown
+	for result.Attempts < b.settings.ControlledShutdownRetries {
+		if result.Attempts > 0 && !proc.awaitShutdownRetry(ctx) {
+			return result
 		}
-	})
-	if s == nil {
-		return out, fmt.Errorf("broker %d was killed while it stopped", b.id)
+
+		result.Attempts++
+		result.Remaining, result.Err = proc.requestShutdown(ctx)
+		if result.Err != nil {
+			continue
+		}
+		if len(result.Remaining) == 0 {
+			result.Controlled = true
+			return result
+		}
+		result.Err = fmt.Errorf("broker %d still leads %s", b.id, model.Plural(len(result.Remaining), "partition"))
 	}
-	s.close()
-	b.cluster.update(func() {
-		if r.alive() {
-			b.terminate(Stopped, out.Err)
-		}
-	})
-	return out, nil
+	return result
 }
 
-// controlledShutdown asks until the controller agrees or the attempts are used up.
-func (r *process) controlledShutdown(ctx context.Context) (out Shutdown) {
-	for out.Attempts < r.broker.settings.ControlledShutdownRetries {
-		if out.Attempts > 0 && !r.pause(ctx) {
-			return out
-		}
-		out.Attempts++
-		if out.Remaining, out.Err = r.askToStop(ctx); out.Err == nil && len(out.Remaining) == 0 {
-			out.Controlled = true
-			return out
-		}
-		if out.Err == nil {
-			out.Err = fmt.Errorf("broker %d still leads %s", r.broker.id, model.Plural(len(out.Remaining), "partition"))
-		}
-	}
-	return out
-}
-
-// pause waits for the retry backoff; false when the context or the process ends.
-func (r *process) pause(ctx context.Context) bool {
-	rung := make(chan struct{})
-	stop := r.broker.cluster.clock.AfterFunc(r.broker.settings.ControlledShutdownBackoff, func() { close(rung) })
+// awaitShutdownRetry waits for the retry backoff. It returns false if ctx or the process ends first.
+func (proc *process) awaitShutdownRetry(ctx context.Context) bool {
+	elapsed := make(chan struct{})
+	stop := proc.cluster.clock.AfterFunc(proc.broker.settings.ControlledShutdownBackoff, func() { close(elapsed) })
 	defer stop()
+
 	select {
-	case <-rung:
+	case <-elapsed:
 		return true
-	case <-r.ctx.Done():
+	case <-proc.ctx.Done():
+		return false
 	case <-ctx.Done():
+		return false
 	}
-	return false
 }
 
-// askToStop is one attempt, over a connection of its own.
-func (r *process) askToStop(ctx context.Context) ([]model.TopicPartition, error) {
-	to, err := r.findController()
+// requestShutdown sends one ControlledShutdown request, over a connection of its own. It returns
+// the partitions that the broker still leads.
+func (proc *process) requestShutdown(ctx context.Context) ([]model.TopicPartition, error) {
+	to, err := proc.findController()
 	if err != nil {
 		return nil, err
 	}
-	l, err := r.connect(to)
+	l, err := proc.connect(to)
 	if err != nil {
 		return nil, err
 	}
-	defer r.disconnect(l)
+	defer proc.disconnect(l)
 	stop := context.AfterFunc(ctx, func() { l.conn.Close() })
 	defer stop()
+
+	b := proc.broker
 	req := kmsg.NewPtrControlledShutdownRequest()
-	req.Version = shutdownVersion(r.broker.settings.InterBrokerProtocol)
-	req.BrokerID = r.broker.id
-	r.broker.cluster.withLock(func() { req.BrokerEpoch = r.replicas.brokerEpoch })
-	r.emit(Event{Kind: Sent, Request: req})
-	resp, err := l.call(req, r.broker.settings.ControllerSocketTimeout)
-	r.emit(Event{Kind: Returned, Request: req, Response: resp, Err: err})
+	req.Version = shutdownVersion(b.settings.InterBrokerProtocol)
+	req.BrokerID = b.id
+	proc.cluster.withLock(func() { req.BrokerEpoch = proc.replicas.brokerEpoch })
+
+	response, err := proc.callController(l, req, b.settings.ControllerSocketTimeout)
 	if err != nil {
 		return nil, fmt.Errorf("ControlledShutdown to %s: %w", to, err)
 	}
-	x := resp.(*kmsg.ControlledShutdownResponse)
-	if x.ErrorCode != codeNone {
-		return nil, fmt.Errorf("ControlledShutdown to %s is answered with error %d", to, x.ErrorCode)
+	resp := response.(*kmsg.ControlledShutdownResponse)
+	if resp.ErrorCode != codeNone {
+		return nil, fmt.Errorf("ControlledShutdown to %s is answered with error %d", to, resp.ErrorCode)
 	}
+
 	var remaining []model.TopicPartition
-	for _, p := range x.PartitionsRemaining {
+	for _, p := range resp.PartitionsRemaining {
 		remaining = append(remaining, model.TP(p.Topic, p.Partition))
 	}
 	return remaining, nil
 }
 
-// shutdownVersion is fixed by the protocol, not negotiated.
-func shutdownVersion(v model.InterBrokerProtocol) int16 {
+// shutdownVersion returns the version of ControlledShutdown to send. The inter-broker protocol
+// determines it, without negotiation.
+func shutdownVersion(ibp model.InterBrokerProtocol) int16 {
 	switch {
-	case v.AtLeast(model.IBP_2_4_IV1):
+	case ibp.AtLeast(model.IBP_2_4_IV1):
 		return 3
-	case v.AtLeast(model.IBP_2_2_IV0):
+	case ibp.AtLeast(model.IBP_2_2_IV0):
 		return 2
-	case v.AtLeast(model.IBP_0_9_0):
+	case ibp.AtLeast(model.IBP_0_9_0):
 		return 1
 	}
 	return 0
 }
 
-// findController looks into the metadata cache; releases before 3.0 look into
-// ZooKeeper, where a controller that is no broker is not found.
-func (r *process) findController() (model.Endpoint, error) {
-	if r.broker.settings.Release.AtLeast(model.IBP_3_0_IV0) {
-		if e, ok := r.controllerEndpoint(); ok {
-			return e, nil
-		}
+// findController returns the controller's endpoint. Releases from 3.0 on take it from the metadata
+// cache, and older ones from ZooKeeper.
+func (proc *process) findController() (model.Endpoint, error) {
+	if !proc.broker.settings.Release.AtLeast(model.IBP_3_0_IV0) {
+		return proc.findControllerInZooKeeper()
+	}
+	e, ok := proc.controllerEndpoint()
+	if !ok {
 		return model.Endpoint{}, errors.New("the metadata cache knows no controller with an address")
 	}
-	path := r.path(model.ControllerPath)
-	data, _, err := r.session.conn.Get(path)
+	return e, nil
+}
+
+// findControllerInZooKeeper reads the controller's ID and then its broker registration. It
+// therefore can't find a controller that is not a broker.
+func (proc *process) findControllerInZooKeeper() (model.Endpoint, error) {
+	path := proc.path(model.ControllerPath)
+	data, _, err := proc.session.conn.Get(path)
 	if err != nil {
 		return model.Endpoint{}, fmt.Errorf("read %s: %w", path, err)
 	}
@@ -159,17 +184,21 @@ func (r *process) findController() (model.Endpoint, error) {
 	if err != nil || !ok {
 		return model.Endpoint{}, fmt.Errorf("%s names no controller: %q", path, data)
 	}
-	path = r.path(model.BrokerIDPath(id))
-	if data, _, err = r.session.conn.Get(path); err != nil {
+
+	path = proc.path(model.BrokerIDPath(id))
+	data, _, err = proc.session.conn.Get(path)
+	if err != nil {
 		return model.Endpoint{}, fmt.Errorf("read the controller's registration %s: %w", path, err)
 	}
-	reg, err := model.DecodeBroker(path, data)
+	registration, err := model.DecodeBroker(path, data)
 	if err != nil {
 		return model.Endpoint{}, err
 	}
-	e, ok := reg.Endpoint(r.broker.settings.Listener)
+
+	listener := proc.broker.settings.Listener
+	e, ok := registration.Endpoint(listener)
 	if !ok {
-		return e, fmt.Errorf("%s has no listener %s: %q", path, r.broker.settings.Listener, data)
+		return e, fmt.Errorf("%s has no listener %s: %q", path, listener, data)
 	}
 	return e, nil
 }
