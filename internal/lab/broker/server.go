@@ -16,199 +16,250 @@ import (
 // A serverConn is a connection that a broker has accepted. Its requests are handled one at a time,
 // each after the previous response has been sent.
 type serverConn struct {
-	process          *process
-	conn             net.Conn
-	listener         string
-	ctx              context.Context // ends with the connection
-	usedByController bool            // a controller's request came on it
+	process  *process
+	conn     net.Conn
+	listener string // the name of the listener that accepted it
+
+	ctx    context.Context // is canceled when the connection or the process ends
+	cancel context.CancelFunc
+
+	usedByController bool // it has carried a request that only a controller sends
 }
 
-// accept takes connections until the listener closes.
-func (r *process) accept(name string, l net.Listener) {
+// accept serves the connections to one listener until the listener is closed.
+func (proc *process) accept(name string, l net.Listener) {
 	for {
 		conn, err := l.Accept()
-		if err != nil {
-			if r.ctx.Err() != nil || errors.Is(err, net.ErrClosed) {
-				return
-			}
-			if !r.sleep(redialBackoff) { // out of descriptors, most likely
-				return
-			}
+		if err == nil {
+			proc.cluster.update(func() { proc.addConn(name, conn) })
 			continue
 		}
-		r.broker.cluster.update(func() {
-			if !r.alive() || r.broker.behavior.Mode == model.Refusing {
-				conn.Close()
-				return
-			}
-			ctx, cancel := context.WithCancel(r.ctx)
-			s := &serverConn{process: r, conn: conn, listener: name, ctx: ctx}
-			r.conns[s] = struct{}{}
-			r.broker.cluster.spawn(func() { s.serve(cancel) })
-		})
+		if proc.ctx.Err() != nil || errors.Is(err, net.ErrClosed) {
+			return
+		}
+
+		// The program has most likely run out of file descriptors, so try again later.
+		if !proc.sleep(redialBackoff) {
+			return
+		}
 	}
 }
 
-// serve reads frames on one goroutine and handles them on another, so that a
-// connection that closes is noticed while an answer is due.
-func (s *serverConn) serve(cancel context.CancelFunc) {
-	frames := make(chan encodedRequest)
-	s.process.broker.cluster.spawn(func() {
-		defer cancel()
-		in := bufio.NewReaderSize(s.conn, chunkBytes)
-		for {
-			frame, err := s.read(in)
-			if err != nil {
-				if !errors.Is(err, io.EOF) && !errors.Is(err, net.ErrClosed) && s.ctx.Err() == nil {
-					s.bad(err)
-				}
-				return
-			}
-			select {
-			case frames <- frame:
-			case <-s.ctx.Done():
-				return
-			}
-		}
-	})
-	for open := true; open; {
-		select {
-		case frame := <-frames:
-			open = s.awaitThaw() && s.handle(frame)
-		case <-s.ctx.Done():
-			open = false
-		}
+// addConn starts to serve a new connection, or refuses it. The caller must hold the cluster's lock.
+func (proc *process) addConn(listener string, conn net.Conn) {
+	if !proc.alive() || proc.broker.behavior.Mode == model.Refusing {
+		conn.Close()
+		return
 	}
+
+	ctx, cancel := context.WithCancel(proc.ctx)
+	s := &serverConn{process: proc, conn: conn, listener: listener, ctx: ctx, cancel: cancel}
+	proc.conns[s] = struct{}{}
+	proc.cluster.spawn(s.serve)
+}
+
+// serve handles the connection's requests and then closes it. It reads them on another goroutine,
+// so that it notices a closed connection while it is holding back a response.
+func (s *serverConn) serve() {
+	c := s.process.cluster
+	requests := make(chan encodedRequest)
+	c.spawn(func() { s.readLoop(requests) })
+	s.handleLoop(requests)
+
 	s.conn.Close()
-	s.process.broker.cluster.update(func() { delete(s.process.conns, s) })
+	c.update(func() { delete(s.process.conns, s) })
 }
 
-// read waits for the next request. From its first byte on, that is work.
+func (s *serverConn) readLoop(requests chan<- encodedRequest) {
+	defer s.cancel()
+	in := bufio.NewReaderSize(s.conn, chunkBytes)
+	for {
+		encoded, err := s.read(in)
+		if err != nil {
+			closed := errors.Is(err, io.EOF) || errors.Is(err, net.ErrClosed) || s.ctx.Err() != nil
+			if !closed {
+				s.reportBadFrame(err)
+			}
+			return
+		}
+
+		select {
+		case requests <- encoded:
+		case <-s.ctx.Done():
+			return
+		}
+	}
+}
+
+// read waits for the next request. It pauses the cluster's clock once the first byte has arrived.
 func (s *serverConn) read(in *bufio.Reader) (encodedRequest, error) {
 	if _, err := in.Peek(1); err != nil {
 		return encodedRequest{}, err
 	}
-	defer s.process.broker.cluster.clock.Work()()
-	return s.process.broker.cluster.updates.read(in)
+
+	workDone := s.process.cluster.clock.Work()
+	defer workDone()
+	return s.process.cluster.updates.read(in)
 }
 
-// awaitThaw waits while the broker is frozen; false if the connection ends first.
-func (s *serverConn) awaitThaw() bool {
-	var thawed chan struct{}
-	s.process.broker.cluster.withLock(func() {
-		if s.process.broker.behavior.Mode == model.Frozen && s.process.thawed == nil {
-			s.process.thawed = make(chan struct{})
+func (s *serverConn) handleLoop(requests <-chan encodedRequest) {
+	for {
+		select {
+		case encoded := <-requests:
+			if !s.awaitThaw() {
+				return
+			}
+			if keepOpen := s.handle(encoded); !keepOpen {
+				return
+			}
+		case <-s.ctx.Done():
+			return
 		}
-		thawed = s.process.thawed
-	})
-	if thawed == nil {
-		return true
 	}
+}
+
+// awaitThaw waits while the broker is frozen. It returns false if the connection ends first.
+func (s *serverConn) awaitThaw() bool {
+	proc := s.process
+	var thawed chan struct{}
+	proc.cluster.withLock(func() {
+		if proc.broker.behavior.Mode == model.Frozen && proc.thawed == nil {
+			proc.thawed = make(chan struct{})
+		}
+		thawed = proc.thawed
+	})
+	return thawed == nil || s.await(thawed)
+}
+
+// await waits for ch to be closed. It returns false if the connection ends first.
+func (s *serverConn) await(ch <-chan struct{}) bool {
 	select {
-	case <-thawed:
+	case <-ch:
 		return true
 	case <-s.ctx.Done():
 		return false
 	}
 }
 
-func (s *serverConn) bad(err error) {
-	s.process.emit(Event{Kind: BadFrame, Err: fmt.Errorf("connection from %s: %w", s.conn.RemoteAddr(), err)})
-}
+// handle executes one request and sends its response.
+func (s *serverConn) handle(encoded encodedRequest) (keepOpen bool) {
+	workDone := s.process.cluster.clock.Work()
+	defer workDone()
 
-// handle takes one frame to its answer; false closes the connection.
-func (s *serverConn) handle(x encodedRequest) bool {
-	done := s.process.broker.cluster.clock.Work()
-	defer done()
-	h, body, err := parseHeader(x.frame)
+	h, body, err := parseHeader(encoded.frame)
 	if err != nil {
-		s.bad(err)
+		s.reportBadFrame(err)
 		return false
 	}
-	if limit, ok := maxVersion(s.process.broker.settings.Release, h.key); !ok || h.version < 0 || h.version > limit {
-		if ok && h.key == keyApiVersions {
-			return s.write(unsupportedApiVersions(limit), h.correlation)
+	release := s.process.broker.settings.Release
+	if err := checkVersion(release, h); err != nil {
+		if highest, ok := maxVersion(release, h.key); ok && h.key == keyApiVersions {
+			return s.write(unsupportedApiVersions(highest), h.correlation)
 		}
-		s.bad(fmt.Errorf("request key %d version %d: %w", h.key, h.version, errVersion))
+		s.reportBadFrame(err)
 		return false
 	}
-	e := Event{ClientID: h.clientID, Correlation: h.correlation}
-	resp, free := s.decodeAndCarryOut(&e, x, h, body)
-	if resp == nil && free == nil {
+
+	call := &serverCall{header: h}
+	if !s.decodeAndExecute(call, encoded, body) {
 		return false
 	}
-	if free != nil {
-		done()
-		select {
-		case <-free:
-		case <-s.ctx.Done():
-			resp = nil
-		}
+
+	connected := true
+	if call.held != nil {
+		workDone() // the clock must run while the response is held back
+		connected = s.await(call.held)
 	}
-	e.Kind = Unanswered
-	if resp != nil && s.write(resp, h.correlation) {
-		e.Kind, e.Response = Answered, resp
+	if !connected || !s.write(call.response, h.correlation) {
+		s.process.emit(call.event(Unanswered))
+		return false
 	}
-	s.process.emit(e)
-	return e.Kind == Answered
+
+	answered := call.event(Answered)
+	answered.Response = call.response
+	s.process.emit(answered)
+	return true
 }
 
-// unsupportedApiVersions is the answer in version 0 that tells a client with
-// which version to ask. Kafka: KafkaApis.handleApiVersionsRequest.
-func unsupportedApiVersions(limit int16) kmsg.Response {
+// A serverCall holds one request while a serverConn handles it.
+type serverCall struct {
+	header   header
+	request  kmsg.Request
+	shared   *metadataUpdate // see encodedRequest.decode
+	response kmsg.Response
+	held     chan struct{} // if not nil, the response must wait until this is closed
+}
+
+func (call *serverCall) event(kind Kind) Event {
+	return Event{Kind: kind, Request: call.request, ClientID: call.header.clientID, Correlation: call.header.correlation}
+}
+
+// decodeAndExecute decodes the request's body into call and executes it.
+func (s *serverConn) decodeAndExecute(call *serverCall, encoded encodedRequest, body []byte) (keepOpen bool) {
+	c := s.process.cluster
+	if isControllerRequest(call.header.key) {
+		c.decodeMu.Lock()
+		defer c.decodeMu.Unlock()
+	}
+
+	var err error
+	call.request, call.shared, err = encoded.decode(call.header, body)
+	if err != nil {
+		s.reportBadFrame(err)
+		return false
+	}
+	c.update(func() { keepOpen = s.execute(call) })
+	return keepOpen
+}
+
+// execute passes a request to the broker, and stores the outcome in call.response and call.held.
+// The caller must hold the cluster's lock.
+func (s *serverConn) execute(call *serverCall) (keepOpen bool) {
+	proc := s.process
+	b := proc.broker
+	fromController := isControllerRequest(call.header.key)
+	if !proc.alive() || (fromController && b.behavior.ControllerCut) {
+		return false
+	}
+	if proc.phase == phaseClosing {
+		// Nothing closes this channel, so the request waits until the connection ends.
+		call.held = make(chan struct{})
+		return true
+	}
+
+	if fromController {
+		s.usedByController = true
+	}
+	b.emit(call.event(Received))
+	call.response = b.handleRequest(call.request, call.shared, s.listener)
+	if call.response == nil {
+		b.emit(call.event(Unanswered))
+		return false
+	}
+
+	if fromController && b.behavior.Mode == model.Silent {
+		call.held = make(chan struct{})
+		proc.heldResponses = append(proc.heldResponses, call.held)
+	}
+	return true
+}
+
+// unsupportedApiVersions returns the version 0 response that tells a client the highest version of
+// ApiVersions that it may use.
+//
+// Kafka: KafkaApis.handleApiVersionsRequest.
+func unsupportedApiVersions(highest int16) kmsg.Response {
+	api := kmsg.NewApiVersionsResponseApiKey()
+	api.ApiKey = keyApiVersions
+	api.MaxVersion = highest
+
 	resp := kmsg.NewPtrApiVersionsResponse()
 	resp.ErrorCode = codeUnsupportedVersion
-	k := kmsg.NewApiVersionsResponseApiKey()
-	k.ApiKey, k.MaxVersion = keyApiVersions, limit
-	resp.ApiKeys = append(resp.ApiKeys, k)
+	resp.ApiKeys = append(resp.ApiKeys, api)
 	return resp
 }
 
-// decodeAndCarryOut is decodeAndHandle, after it has put the request into e.
-func (s *serverConn) decodeAndCarryOut(e *Event, x encodedRequest, h header, body []byte) (resp kmsg.Response, free chan struct{}) {
-	if isControllerRequest(h.key) {
-		s.process.broker.cluster.decodeMu.Lock()
-		defer s.process.broker.cluster.decodeMu.Unlock()
-	}
-	req, shared, err := x.decode(h, body)
-	if err != nil {
-		s.bad(err)
-		return nil, nil
-	}
-	e.Request = req
-	return s.carryOut(*e, shared)
-}
-
-// decodeAndHandle has the broker do what a request asks, and returns the answer and, if
-// that is held back, what closes when it may go. Nil for both: the connection closes.
-func (s *serverConn) carryOut(e Event, shared *metadataUpdate) (resp kmsg.Response, free chan struct{}) {
-	r, b := s.process, s.process.broker
-	b.cluster.update(func() {
-		controls := isControllerRequest(e.Request.Key())
-		switch {
-		case !r.alive(), controls && b.behavior.ControllerCut:
-			return
-		case r.phase == phaseClosing: // handlers have stopped, the socket server has not
-			free = make(chan struct{})
-			return
-		}
-		s.usedByController = s.usedByController || controls
-		e.Kind = Received
-		b.emit(e)
-		resp = b.handleRequest(e.Request, shared, s.listener)
-		switch {
-		case resp == nil:
-			e.Kind = Unanswered
-			b.emit(e)
-		case controls && b.behavior.Mode == model.Silent:
-			free = make(chan struct{})
-			r.heldResponses = append(r.heldResponses, free)
-		}
-	})
-	return resp, free
-}
-
-// write sends an answer.
+// write sends a response and reports whether that succeeded.
 func (s *serverConn) write(resp kmsg.Response, correlation int32) bool {
 	frame := appendResponse(nil, resp, correlation)
 	if frame == nil {
@@ -216,4 +267,8 @@ func (s *serverConn) write(resp kmsg.Response, correlation int32) bool {
 	}
 	_, err := s.conn.Write(frame)
 	return err == nil
+}
+
+func (s *serverConn) reportBadFrame(err error) {
+	s.process.emit(Event{Kind: BadFrame, Err: fmt.Errorf("connection from %s: %w", s.conn.RemoteAddr(), err)})
 }
