@@ -10,157 +10,207 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
+// A controller sends nearly the same UpdateMetadata request to every broker, and the request can be
+// huge. To store and decode it only once, this file splits each such request into two parts:
+//
+//   - The prefix differs between brokers. It has the header, the controller's ID and epoch, and the
+//     broker epoch.
+//   - The rest is read in chunks, which are looked up in a trie that the cluster's brokers share.
+//
+// Requests with the same rest end at the same chunk, which caches the decoded request. Each broker
+// still reads the request from its own connection, and only identical bytes are shared.
+
 const (
-	// chunkBytes is the size of a connection's buffer, and of the pieces in which requests are compared.
+	// chunkBytes is the size of a full chunk, and of a connection's read buffer.
 	chunkBytes = 32 << 10
-	// headBytes is where the broker epoch of an UpdateMetadata has to end if the request is to be shared.
-	headBytes = 256
-	// recentFor is how long the brokers may take, on the cluster's clock, to read the same request.
-	recentFor = time.Second
+	// maxPrefixBytes limits the prefix. A request with a longer one is not shared.
+	maxPrefixBytes = 256
+	// sharingPeriod is how long the tries are kept, on the cluster's clock.
+	sharingPeriod = time.Second
+
+	brokerEpochBytes = 8
 )
 
-// encodedRequest is a request that has been read from a connection but not yet decoded.
+// An encodedRequest is a request that has been read from a connection but not yet decoded.
 type encodedRequest struct {
-	frame []byte // of an UpdateMetadata, only up to the broker epoch
-	last  *chunk // the end of its rest; nil for other requests
+	frame     []byte // without the length; of a shared request, only the prefix
+	lastChunk *chunk // the end of a shared request; nil if the request is not shared
 }
 
-// A chunk is a chunk of an encoded UpdateMetadata request. Pieces form a tree in which requests
-// with a common prefix share storage.
+// A chunk is a node in a trie. The path from the root to a chunk spells the rest of a request.
 type chunk struct {
-	text   string
-	before *chunk
-	after  map[string]*chunk // by their text
+	data     string // empty in a root
+	parent   *chunk
+	children map[string]*chunk // by their data
 
-	once   sync.Once // for the request that ends here
-	update *metadataUpdate
-	err    error
+	// The result of decoding the request that ends with this chunk.
+	decodeOnce sync.Once
+	update     *metadataUpdate
+	err        error
 }
 
-// updateDeduplicator deduplicates the UpdateMetadata requests that a cluster's brokers receive, which
-// usually differ only in the header and broker epoch. Each broker still reads the request from its
-// own connection, and only identical bytes are shared.
+// An updateDeduplicator holds the tries of the UpdateMetadata requests that a cluster's brokers have
+// recently received.
 type updateDeduplicator struct {
 	clock Clock
 
-	mu    sync.Mutex
-	heads map[updateHead]*chunk // empty pieces
+	mu    sync.Mutex // also guards the children of each chunk
+	roots map[trieKey]*chunk
 }
 
-type updateHead struct {
+// A trieKey selects a trie. Requests are shared only if they have the same key.
+type trieKey struct {
 	version    int16
-	controller string // its id and its epoch, as they were sent
-	rest       int    // bytes
+	controller string // the encoded fields that describe the controller
+	restBytes  int
 }
 
-// read reads the next request. in must have room for chunkBytes.
-func (recent *updateDeduplicator) read(in *bufio.Reader) (encodedRequest, error) {
-	start, head, ok := peekUpdate(in)
+// read reads the next request of any type. The buffer of in must hold at least chunkBytes.
+func (d *updateDeduplicator) read(in *bufio.Reader) (encodedRequest, error) {
+	prefix, key, ok := peekUpdatePrefix(in)
 	if !ok {
 		frame, err := readFrame(in, maxRequestBytes)
 		return encodedRequest{frame: frame}, err
 	}
-	x := encodedRequest{frame: slices.Clone(start[4:]), last: recent.first(head)}
-	_, _ = in.Discard(len(start)) // it is in the buffer
-	for left := head.rest; left > 0; left -= chunkBytes {
-		text, err := in.Peek(min(left, chunkBytes))
+
+	// Discard can't fail here, because it skips bytes that Peek has buffered.
+	frame := slices.Clone(prefix[lengthBytes:])
+	_, _ = in.Discard(len(prefix))
+
+	node := d.root(key)
+	for left := key.restBytes; left > 0; left -= chunkBytes {
+		data, err := in.Peek(min(left, chunkBytes))
 		if err != nil {
 			return encodedRequest{}, unexpectedEOF(err)
 		}
-		x.last = recent.next(x.last, text)
-		_, _ = in.Discard(len(text))
+		node = d.child(node, data)
+		_, _ = in.Discard(len(data))
 	}
-	return x, nil
+	return encodedRequest{frame: frame, lastChunk: node}, nil
 }
 
-// peekUpdate returns the beginning of the next frame, from its length to its broker epoch. ok is false
-// unless it is an UpdateMetadata that can be shared. Kafka: UpdateMetadataRequest.json.
-func peekUpdate(in *bufio.Reader) (start []byte, head updateHead, ok bool) {
-	start, err := in.Peek(4)
+// peekUpdatePrefix returns the prefix of the next frame, including its length, without consuming
+// it. ok is false unless the frame is an UpdateMetadata request that can be shared.
+//
+// Kafka: UpdateMetadataRequest.json.
+func peekUpdatePrefix(in *bufio.Reader) (prefix []byte, key trieKey, ok bool) {
+	length, err := in.Peek(lengthBytes)
 	if err != nil {
-		return nil, head, false
+		return nil, trieKey{}, false
 	}
-	size := int(int32(binary.BigEndian.Uint32(start)))
+	size := int(int32(binary.BigEndian.Uint32(length)))
 	if size < 0 || size > maxRequestBytes {
-		return nil, head, false
+		return nil, trieKey{}, false
 	}
-	if start, err = in.Peek(4 + min(size, headBytes)); err != nil {
-		return nil, head, false
+
+	peeked, err := in.Peek(lengthBytes + min(size, maxPrefixBytes))
+	if err != nil {
+		return nil, trieKey{}, false
 	}
-	h, body, err := parseHeader(start[4:])
-	controller, epoch := 8, 0
+	h, body, err := parseHeader(peeked[lengthBytes:])
+	if err != nil || h.key != keyUpdateMetadata {
+		return nil, trieKey{}, false
+	}
+
+	controllerBytes := 8 // its ID and its epoch
 	if h.version >= 8 {
-		controller++ // whether it is a KRaft one
+		controllerBytes++ // whether it is a KRaft controller
 	}
-	if h.version >= 5 {
-		epoch = 8
+	fieldBytes := controllerBytes
+	if hasBrokerEpoch(h.version) {
+		fieldBytes += brokerEpochBytes
 	}
-	if err != nil || h.key != keyUpdateMetadata || len(body) < controller+epoch {
-		return nil, head, false
+	if len(body) < fieldBytes {
+		return nil, trieKey{}, false
 	}
-	start = start[:len(start)-len(body)+controller+epoch]
-	return start, updateHead{h.version, string(body[:controller]), 4 + size - len(start)}, true
+
+	bodyStart := len(peeked) - len(body)
+	prefix = peeked[:bodyStart+fieldBytes]
+	key = trieKey{
+		version:    h.version,
+		controller: string(body[:controllerBytes]),
+		restBytes:  lengthBytes + size - len(prefix),
+	}
+	return prefix, key, true
 }
 
-func (recent *updateDeduplicator) first(head updateHead) *chunk {
-	recent.mu.Lock()
-	defer recent.mu.Unlock()
-	if recent.heads == nil {
-		recent.heads = map[updateHead]*chunk{}
-		recent.clock.AfterFunc(recentFor, recent.forget)
+func hasBrokerEpoch(updateMetadataVersion int16) bool { return updateMetadataVersion >= 5 }
+
+// root returns the root of the trie for key, creating it if necessary.
+func (d *updateDeduplicator) root(key trieKey) *chunk {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.roots == nil {
+		d.roots = map[trieKey]*chunk{}
+		d.clock.AfterFunc(sharingPeriod, d.clear)
 	}
-	if recent.heads[head] == nil {
-		recent.heads[head] = &chunk{}
+	if d.roots[key] == nil {
+		d.roots[key] = &chunk{}
 	}
-	return recent.heads[head]
+	return d.roots[key]
 }
 
-func (recent *updateDeduplicator) next(p *chunk, text []byte) *chunk {
-	recent.mu.Lock()
-	defer recent.mu.Unlock()
-	if known := p.after[string(text)]; known != nil {
-		return known
+// child returns the child of parent that has the given data, creating it if necessary.
+func (d *updateDeduplicator) child(parent *chunk, data []byte) *chunk {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if existing := parent.children[string(data)]; existing != nil {
+		return existing
 	}
-	if p.after == nil {
-		p.after = map[string]*chunk{}
+
+	if parent.children == nil {
+		parent.children = map[string]*chunk{}
 	}
-	next := &chunk{text: string(text), before: p}
-	p.after[next.text] = next
-	return next
+	child := &chunk{data: string(data), parent: parent}
+	parent.children[child.data] = child
+	return child
 }
 
-func (recent *updateDeduplicator) forget() {
-	recent.mu.Lock()
-	defer recent.mu.Unlock()
-	recent.heads = nil
+func (d *updateDeduplicator) clear() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.roots = nil
 }
 
-// decode takes what parseHeader has made of the frame. shared is nil unless the request is shared.
-func (x encodedRequest) decode(h header, body []byte) (req kmsg.Request, shared *metadataUpdate, err error) {
-	p := x.last
-	if p == nil {
+// decode decodes the request, given the results of parseHeader for e.frame. If the request is
+// shared, it also returns the metadataUpdate that the brokers have in common.
+func (e encodedRequest) decode(h header, body []byte) (req kmsg.Request, shared *metadataUpdate, err error) {
+	last := e.lastChunk
+	if last == nil {
 		req, err = parseBody(h, body)
 		return req, nil, err
 	}
-	p.once.Do(func() {
-		if req, p.err = parseBody(h, p.appendAll(slices.Clip(body), 0)); p.err == nil {
-			p.update = newMetadataUpdate(req.(*kmsg.UpdateMetadataRequest))
-		}
-	})
-	if p.err != nil {
-		return nil, nil, p.err
+
+	last.decodeOnce.Do(func() { last.update, last.err = last.decodeUpdate(h, body) })
+	if last.err != nil {
+		return nil, nil, last.err
 	}
-	own := *p.update.request
-	if h.version >= 5 {
-		own.BrokerEpoch = int64(binary.BigEndian.Uint64(body[len(body)-8:]))
+
+	// The cached request may have another broker's epoch. This broker's is at the end of the prefix.
+	own := *last.update.request
+	if hasBrokerEpoch(h.version) {
+		own.BrokerEpoch = int64(binary.BigEndian.Uint64(body[len(body)-brokerEpochBytes:]))
 	}
-	return &own, p.update, nil
+	return &own, last.update, nil
 }
 
-// appendAll appends the pieces up to this one, and leaves room for more bytes.
-func (p *chunk) appendAll(dst []byte, more int) []byte {
-	if p == nil {
-		return slices.Grow(dst, more)
+// decodeUpdate decodes the request whose body starts with bodyPrefix and ends with c.
+func (c *chunk) decodeUpdate(h header, bodyPrefix []byte) (*metadataUpdate, error) {
+	var path []*chunk
+	restBytes := 0
+	for node := c; node != nil; node = node.parent {
+		path = append(path, node)
+		restBytes += len(node.data)
 	}
-	return append(p.before.appendAll(dst, more+len(p.text)), p.text...)
+
+	body := slices.Grow(slices.Clip(bodyPrefix), restBytes)
+	for _, node := range slices.Backward(path) {
+		body = append(body, node.data...)
+	}
+
+	req, err := parseBody(h, body)
+	if err != nil {
+		return nil, err
+	}
+	return newMetadataUpdate(req.(*kmsg.UpdateMetadataRequest)), nil
 }
