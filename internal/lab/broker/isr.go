@@ -201,7 +201,7 @@ func (r *Replicas) propose(p *partition, isr []int32) {
 	if r.queued[p.tp] != nil {
 		return
 	}
-	p.pending = &Proposal{TopicPartition: p.tp, TopicID: r.topicID(p), ControllerEpoch: p.controllerEpoch,
+	p.pending = &Proposal{TopicPartition: p.tp, TopicID: r.loadTopicID(p), ControllerEpoch: p.controllerEpoch,
 		To: model.LeaderAndIsr{Leader: r.id, LeaderEpoch: p.leaderEpoch, ISR: isr, Recovery: p.recovery, PartitionEpoch: p.partitionEpoch}}
 	r.queued[p.tp] = p.pending
 }

@@ -16,19 +16,20 @@ import (
 //
 // Kafka: kafka.server.ReplicaManager, kafka.cluster.Partition.
 type Replicas struct {
-	id              int32
-	disk            *Disk
+	id          int32
+	disk        *Disk
+	deleteDelay time.Duration // file.delete.delay.ms
+
 	cache           *metadataCache
 	partitions      map[model.TopicPartition]*partition
 	brokerEpoch     int64
-	controllerEpoch int32 // highest seen since the start
-	shuttingDown    bool  // no more fetching
-	deleteDelay     time.Duration
+	controllerEpoch int32 // the highest one seen since the broker started
+	shuttingDown    bool
 
-	// What the owner has to look after since it last asked.
-	touched    []model.TopicPartition // replication may have started or ended here
-	queued     map[model.TopicPartition]*Proposal
-	purgeTimes []time.Time
+	// Work for the code that owns this Replicas, and has a clock and a network.
+	touched    []model.TopicPartition             // see Touch
+	queued     map[model.TopicPartition]*Proposal // ISR changes to send
+	purgeTimes []time.Time                        // when to purge deleted logs from the disk
 }
 
 // A partition holds the state of one replica on a broker. Its slices of broker IDs must be replaced
@@ -36,33 +37,51 @@ type Replicas struct {
 //
 // Kafka: HostedPartition, Partition.
 type partition struct {
-	tp              model.TopicPartition
-	offline         bool // its directory failed: nothing else counts
-	log             *log // nil until a LeaderAndIsr applied
-	topicID         model.Uuid
+	tp      model.TopicPartition
+	topicID model.Uuid
+	log     *log // nil until a LeaderAndIsr request has been applied
+	offline bool // its log directory has failed, so the other fields don't apply
+
+	// The state from the controller.
 	leader          int32
 	leaderEpoch     int32
-	controllerEpoch int32 // of the controller that made the leader
+	controllerEpoch int32 // of the controller that elected the leader
 	partitionEpoch  int32
 	recovery        model.RecoveryState
 	replicas        []int32
 	adding          []int32
 	removing        []int32
-	fetching        bool // as a follower
 
-	isr       []int32   // as the leader: committed
-	pending   *Proposal // as the leader: a change that is not decided yet
+	// The state of a follower.
+	fetching bool
+
+	// The state of a leader.
+	isr       []int32   // the committed ISR
+	pending   *Proposal // an ISR change that is not confirmed yet, or nil
 	followers followers
 }
 
 // NewReplicas returns the in-memory state of a broker that has just started.
 func NewReplicas(id int32, disk *Disk, fileDeleteDelay time.Duration) *Replicas {
-	return &Replicas{id: id, disk: disk, cache: newMetadataCache(), partitions: map[model.TopicPartition]*partition{},
-		brokerEpoch: unknownBrokerEpoch, queued: map[model.TopicPartition]*Proposal{}, deleteDelay: fileDeleteDelay}
+	return &Replicas{
+		id:          id,
+		disk:        disk,
+		deleteDelay: fileDeleteDelay,
+		cache:       newMetadataCache(),
+		partitions:  map[model.TopicPartition]*partition{},
+		brokerEpoch: unknownBrokerEpoch,
+		queued:      map[model.TopicPartition]*Proposal{},
+	}
 }
 
 // Registered sets the broker epoch after the broker has registered in ZooKeeper.
 func (r *Replicas) Registered(epoch int64) { r.brokerEpoch = epoch }
+
+// ShutDown marks the broker as shutting down. Replicas that become followers afterwards won't fetch.
+func (r *Replicas) ShutDown() { r.shuttingDown = true }
+
+// Touch records that the replication of tp may have started or stopped. See Touched.
+func (r *Replicas) Touch(tp model.TopicPartition) { r.touched = append(r.touched, tp) }
 
 // Handle handles a LeaderAndIsr, StopReplica or UpdateMetadata request and returns the response. It
 // returns nil for any other type of request.
@@ -70,7 +89,8 @@ func (r *Replicas) Handle(now time.Time, req kmsg.Request) kmsg.Response {
 	return r.handle(now, req, nil)
 }
 
-// handle takes what incoming.decode returns.
+// handle is like Handle. If req is an UpdateMetadata request that other brokers receive too, shared
+// may be the metadataUpdate that they have in common.
 func (r *Replicas) handle(now time.Time, req kmsg.Request, shared *metadataUpdate) kmsg.Response {
 	switch req := req.(type) {
 	case *kmsg.LeaderAndISRRequest:
@@ -86,9 +106,10 @@ func (r *Replicas) handle(now time.Time, req kmsg.Request, shared *metadataUpdat
 	return nil
 }
 
-// acceptEpochs takes the controller epoch of a request, or gives the code by which it is
-// refused: it is for an earlier registration of this broker, or of an earlier
-// controller. Kafka: ZkBrokerEpochManager.isBrokerEpochStale.
+// acceptEpochs returns an error code if a request is for an earlier registration of this broker or
+// from an earlier controller. Otherwise it records the controller epoch and returns codeNone.
+//
+// Kafka: ZkBrokerEpochManager.isBrokerEpochStale.
 func (r *Replicas) acceptEpochs(brokerEpoch int64, controllerEpoch int32) int16 {
 	switch {
 	case brokerEpoch != unknownBrokerEpoch && brokerEpoch < r.brokerEpoch:
@@ -100,201 +121,284 @@ func (r *Replicas) acceptEpochs(brokerEpoch int64, controllerEpoch int32) int16 
 	return codeNone
 }
 
-// leadership is one partition's entry in a LeaderAndIsr request.
-type leadership struct {
-	tp    model.TopicPartition
-	id    model.Uuid
-	state *kmsg.LeaderAndISRRequestTopicPartition
+// A leaderAndISREntry is one partition's entry in a LeaderAndIsr request.
+type leaderAndISREntry struct {
+	tp      model.TopicPartition
+	topicID model.Uuid // zero if the request has none
+	state   *kmsg.LeaderAndISRRequestTopicPartition
+	code    int16 // the error code for the response
 }
 
-func leaderships(req *kmsg.LeaderAndISRRequest) []leadership {
-	n := len(req.PartitionStates)
-	for i := range req.TopicStates {
-		n += len(req.TopicStates[i].PartitionStates)
+// leaderAndISR handles a LeaderAndIsr request. It first checks all the partitions, then applies the
+// states in which this broker is the leader, and then those in which it is a follower.
+//
+// Kafka: ReplicaManager.becomeLeaderOrFollower.
+func (r *Replicas) leaderAndISR(now time.Time, req *kmsg.LeaderAndISRRequest) kmsg.Response {
+	entries := leaderAndISREntries(req)
+	if code := r.acceptEpochs(req.BrokerEpoch, req.ControllerEpoch); code != codeNone {
+		for i := range entries {
+			entries[i].code = code
+		}
+		return leaderAndISRResponse(req, code, entries)
 	}
-	out := make([]leadership, 0, n)
+
+	// The first request lists all of the broker's partitions, so it gives the size of the map.
+	if len(r.partitions) == 0 {
+		r.partitions = make(map[model.TopicPartition]*partition, len(entries))
+	}
+	r.touched = slices.Grow(r.touched, len(entries))
+
+	var toLead, toFollow []*leaderAndISREntry
+	for i := range entries {
+		e := &entries[i]
+		var apply bool
+		e.code, apply = r.admit(e, req.IsKRaftController)
+		if !apply {
+			continue
+		}
+		if e.state.Leader == r.id {
+			toLead = append(toLead, e)
+		} else {
+			toFollow = append(toFollow, e)
+		}
+	}
+
+	for _, e := range toLead {
+		e.code = r.makeLeader(now, e)
+	}
+	for _, e := range toFollow {
+		e.code = r.makeFollower(e)
+	}
+	return leaderAndISRResponse(req, codeNone, entries)
+}
+
+// leaderAndISREntries returns the partitions of a request, in order. Older versions list them
+// directly, and newer ones group them by topic.
+func leaderAndISREntries(req *kmsg.LeaderAndISRRequest) []leaderAndISREntry {
+	count := len(req.PartitionStates)
+	for i := range req.TopicStates {
+		count += len(req.TopicStates[i].PartitionStates)
+	}
+	entries := make([]leaderAndISREntry, 0, count)
+
 	for i := range req.PartitionStates {
 		s := &req.PartitionStates[i]
-		out = append(out, leadership{tp: model.TP(s.Topic, s.Partition), state: s})
+		entries = append(entries, leaderAndISREntry{tp: model.TP(s.Topic, s.Partition), state: s})
 	}
 	for i := range req.TopicStates {
 		t := &req.TopicStates[i]
 		for j := range t.PartitionStates {
 			s := &t.PartitionStates[j]
-			out = append(out, leadership{tp: model.TP(t.Topic, s.Partition), id: t.TopicID, state: s})
+			entries = append(entries, leaderAndISREntry{tp: model.TP(t.Topic, s.Partition), topicID: t.TopicID, state: s})
 		}
 	}
-	return out
+	return entries
 }
 
-// leaderAndISR checks all partitions first, then makes leaders, then followers.
-// Kafka: ReplicaManager.becomeLeaderOrFollower.
-func (r *Replicas) leaderAndISR(now time.Time, req *kmsg.LeaderAndISRRequest) kmsg.Response {
-	states := leaderships(req)
-	codes := make([]int16, len(states))
-	if code := r.acceptEpochs(req.BrokerEpoch, req.ControllerEpoch); code != codeNone {
-		return leaderAndISRAnswer(req, code, states, nil)
-	}
-	if len(r.partitions) == 0 { // the first request has them all
-		r.partitions = make(map[model.TopicPartition]*partition, len(states))
-	}
-	r.touched = slices.Grow(r.touched, len(states))
-	var leaders, followers []int
-	for i, s := range states {
-		var apply bool
-		codes[i], apply = r.admit(s, req.IsKRaftController)
-		switch {
-		case !apply:
-		case s.state.Leader == r.id:
-			leaders = append(leaders, i)
-		default:
-			followers = append(followers, i)
-		}
-	}
-	for _, i := range leaders {
-		codes[i] = r.makeLeader(now, states[i])
-	}
-	for _, i := range followers {
-		codes[i] = r.makeFollower(states[i])
-	}
-	return leaderAndISRAnswer(req, codeNone, states, codes)
-}
-
-// admit is the check of one partition; an unhosted one is hosted from here on,
-// whatever the outcome.
-func (r *Replicas) admit(s leadership, kraft bool) (code int16, apply bool) {
-	p := r.partitions[s.tp]
+// admit decides whether to apply an entry, and returns its error code if not. Whatever the outcome,
+// the broker hosts the partition from then on.
+func (r *Replicas) admit(e *leaderAndISREntry, fromKRaft bool) (code int16, apply bool) {
+	p := r.partitions[e.tp]
 	if p == nil {
-		p = newPartition(s.tp)
-		r.partitions[s.tp] = p
+		p = newPartition(e.tp)
+		r.partitions[e.tp] = p
 	}
 	if p.offline {
 		return codeKafkaStorageError, false
 	}
-	known := r.topicID(p)
-	epoch := s.state.LeaderEpoch
-	switch {
-	case !s.id.IsZero() && !known.IsZero() && s.id != known:
+
+	knownID := r.loadTopicID(p)
+	if !e.topicID.IsZero() && !knownID.IsZero() && e.topicID != knownID {
 		return codeInconsistentTopicID, false
-	case epoch > p.leaderEpoch || kraft && epoch == p.leaderEpoch:
-		if !slices.Contains(s.state.Replicas, r.id) {
-			return codeUnknownTopicOrPartition, false
-		}
-		return codeNone, true
+	}
+
+	epoch := e.state.LeaderEpoch
+	switch {
 	case epoch < p.leaderEpoch:
 		return codeStaleControllerEpoch, false
-	case !s.id.IsZero() && known.IsZero():
-		if p.log == nil {
-			return codeUnknownServerError, false
-		}
-		p.log.topicID, p.topicID = s.id, s.id
-		return codeNone, false
-	case s.id.IsZero() && !known.IsZero() && s.state.Leader != r.id:
-		return codeNone, false
+	case epoch == p.leaderEpoch && !fromKRaft:
+		return r.handleSameEpoch(p, e), false
+	case !slices.Contains(e.state.Replicas, r.id):
+		return codeUnknownTopicOrPartition, false
 	}
-	return codeStaleControllerEpoch, false
+	return codeNone, true
+}
+
+// handleSameEpoch handles an entry that repeats p's leader epoch, and returns its error code. Such
+// an entry is stale unless it adds a topic ID, or comes without the topic ID for a follower.
+func (r *Replicas) handleSameEpoch(p *partition, e *leaderAndISREntry) int16 {
+	addsTopicID := !e.topicID.IsZero() && p.topicID.IsZero()
+	omitsTopicID := e.topicID.IsZero() && !p.topicID.IsZero()
+	switch {
+	case addsTopicID && p.log == nil:
+		return codeUnknownServerError
+	case addsTopicID:
+		p.topicID = e.topicID
+		p.log.topicID = e.topicID
+		return codeNone
+	case omitsTopicID && e.state.Leader != r.id:
+		return codeNone
+	}
+	return codeStaleControllerEpoch
 }
 
 func newPartition(tp model.TopicPartition) *partition {
 	return &partition{tp: tp, leader: model.NoLeader, leaderEpoch: initialLeaderEpoch, partitionEpoch: initialPartitionEpoch}
 }
 
-// topicID is what the replica knows, else what its log on disk says.
-func (r *Replicas) topicID(p *partition) model.Uuid {
+// loadTopicID sets p's topic ID from its log on disk if p has none yet, and returns it.
+func (r *Replicas) loadTopicID(p *partition) model.Uuid {
 	if p.topicID.IsZero() {
-		if l := r.logOf(p); l != nil {
+		if l := r.findLog(p); l != nil {
 			p.topicID = l.topicID
 		}
 	}
 	return p.topicID
 }
 
-func (r *Replicas) logOf(p *partition) *log {
+// findLog returns p's log, even if p hasn't opened it yet. It returns nil if there is none.
+func (r *Replicas) findLog(p *partition) *log {
 	if p.log != nil {
 		return p.log
 	}
 	return r.disk.find(p.tp)
 }
 
-// makeLeader applies a state that names this broker. A partition epoch lower
-// than the known one is skipped with success: it is older than an ISR change
-// that this leader got confirmed. Kafka: Partition.makeLeader.
-func (r *Replicas) makeLeader(now time.Time, s leadership) int16 {
-	p := r.partitions[s.tp]
+// makeLeader applies an entry that names this broker as the leader, and returns its error code.
+//
+// Kafka: Partition.makeLeader.
+func (r *Replicas) makeLeader(now time.Time, e *leaderAndISREntry) int16 {
+	p := r.partitions[e.tp]
 	p.fetching = false
 	r.Touch(p.tp)
-	if s.state.ZKVersion < p.partitionEpoch {
+
+	// Skip an entry that is older than an ISR change that this leader has had confirmed.
+	if e.state.ZKVersion < p.partitionEpoch {
 		return codeNone
 	}
+
 	wasLeader := p.leader == r.id
-	r.assign(p, s)
-	p.isr, p.pending, p.recovery = s.state.ISR, nil, model.Recovered
-	if !r.openLog(p, s) {
+	p.setAssignment(e.state)
+	p.isr = e.state.ISR
+	p.pending = nil
+	p.recovery = model.Recovered
+	if !r.openLog(p, e) {
 		return codeKafkaStorageError
 	}
+
 	p.resetFollowers(r.id, now, wasLeader)
-	p.leader, p.leaderEpoch, p.partitionEpoch = r.id, s.state.LeaderEpoch, s.state.ZKVersion
+	p.setLeader(e.state)
 	return codeNone
 }
 
-// makeFollower applies a state that names another leader. It is skipped, with
-// success, unless the metadata cache knows the leader as alive; only the log is
-// made then. Kafka: ReplicaManager.makeFollowers, Partition.makeFollower.
-func (r *Replicas) makeFollower(s leadership) int16 {
-	p := r.partitions[s.tp]
-	if !r.cache.isAlive(s.state.Leader) {
-		if !r.openLog(p, s) {
+// makeFollower applies an entry that names another leader, and returns its error code.
+//
+// Kafka: ReplicaManager.makeFollowers, Partition.makeFollower.
+func (r *Replicas) makeFollower(e *leaderAndISREntry) int16 {
+	p := r.partitions[e.tp]
+
+	// If the metadata cache doesn't list the leader as alive, only the log is created.
+	if !r.cache.isAlive(e.state.Leader) {
+		if !r.openLog(p, e) {
 			return codeKafkaStorageError
 		}
 		return codeNone
 	}
-	if s.state.ZKVersion < p.partitionEpoch {
+	if e.state.ZKVersion < p.partitionEpoch {
 		return codeNone
 	}
+
 	r.Touch(p.tp)
-	newEpoch := s.state.LeaderEpoch > p.leaderEpoch
-	r.assign(p, s)
-	p.leader, p.leaderEpoch, p.partitionEpoch = s.state.Leader, s.state.LeaderEpoch, s.state.ZKVersion
-	p.isr, p.pending, p.followers = nil, nil, nil
-	p.recovery = model.RecoveryState(s.state.LeaderRecoveryState)
-	if !r.openLog(p, s) {
+	isNewEpoch := e.state.LeaderEpoch > p.leaderEpoch
+	p.setAssignment(e.state)
+	p.setLeader(e.state)
+	p.isr = nil
+	p.pending = nil
+	p.followers = nil
+	p.recovery = model.RecoveryState(e.state.LeaderRecoveryState)
+	if !r.openLog(p, e) {
 		return codeKafkaStorageError
 	}
-	if newEpoch {
+
+	if isNewEpoch {
 		p.fetching = !r.shuttingDown
 	}
 	return codeNone
 }
 
-func (r *Replicas) assign(p *partition, s leadership) {
-	p.controllerEpoch = s.state.ControllerEpoch
-	p.replicas, p.adding, p.removing = s.state.Replicas, s.state.AddingReplicas, s.state.RemovingReplicas
+func (p *partition) setAssignment(state *kmsg.LeaderAndISRRequestTopicPartition) {
+	p.controllerEpoch = state.ControllerEpoch
+	p.replicas = state.Replicas
+	p.adding = state.AddingReplicas
+	p.removing = state.RemovingReplicas
 }
 
-// openLog finds or makes the log; false marks the replica offline. A log that
-// is missing on a broker with a failed directory may be there, so only a
-// replica that is new may be made anew. Kafka: LogManager.getOrCreateLog.
-func (r *Replicas) openLog(p *partition, s leadership) bool {
-	l := r.logOf(p)
-	if l == nil && (s.state.IsNew || !r.disk.anyFailed()) {
-		l = r.disk.create(p.tp, s.id)
+func (p *partition) setLeader(state *kmsg.LeaderAndISRRequestTopicPartition) {
+	p.leader = state.Leader
+	p.leaderEpoch = state.LeaderEpoch
+	p.partitionEpoch = state.ZKVersion
+}
+
+// openLog finds or creates p's log. If it can't, it marks the replica offline and returns false.
+//
+// Kafka: LogManager.getOrCreateLog.
+func (r *Replicas) openLog(p *partition, e *leaderAndISREntry) bool {
+	// If a directory has failed, a missing log may be in it, unless the replica is new.
+	l := r.findLog(p)
+	if l == nil && (e.state.IsNew || !r.disk.anyFailed()) {
+		l = r.disk.create(p.tp, e.topicID)
 	}
 	if l == nil {
-		r.goOffline(p)
+		r.markOffline(p)
 		return false
 	}
+
 	if l.topicID.IsZero() {
-		l.topicID = s.id
+		l.topicID = e.topicID
 	}
-	p.log, p.topicID = l, l.topicID
+	p.log = l
+	p.topicID = l.topicID
 	return true
 }
 
-// goOffline forgets everything about the replica but its name.
-// Kafka: ReplicaManager.markPartitionOffline.
-func (r *Replicas) goOffline(p *partition) {
-	r.partitions[p.tp] = &partition{tp: p.tp, offline: true, leader: model.NoLeader, leaderEpoch: initialLeaderEpoch, replicas: p.replicas}
-	r.Touch(p.tp)
+// leaderAndISRResponse builds the response with the given top-level error code.
+func leaderAndISRResponse(req *kmsg.LeaderAndISRRequest, code int16, entries []leaderAndISREntry) kmsg.Response {
+	results := make([]kmsg.LeaderAndISRResponseTopicPartition, len(entries))
+	for i, e := range entries {
+		results[i] = kmsg.NewLeaderAndISRResponseTopicPartition()
+		results[i].Topic = e.tp.Topic
+		results[i].Partition = e.tp.Partition
+		results[i].ErrorCode = e.code
+	}
+
+	resp := req.ResponseKind().(*kmsg.LeaderAndISRResponse)
+	resp.ErrorCode = code
+	if req.Version < 5 {
+		resp.Partitions = append(resp.Partitions, results...)
+		return resp
+	}
+
+	// From version 5 on, the results are grouped by topic ID. They are in the order of the request,
+	// so each of its topics takes the next few. A topic that it lists twice gets a single group.
+	groupIndex := make(map[string]int, len(req.TopicStates))
+	resp.Topics = slices.Grow(resp.Topics, len(req.TopicStates))
+	for i := range req.TopicStates {
+		topic := &req.TopicStates[i]
+		count := len(topic.PartitionStates)
+		topicResults := slices.Clip(results[:count])
+		results = results[count:]
+
+		if j, seen := groupIndex[topic.Topic]; seen {
+			resp.Topics[j].Partitions = append(resp.Topics[j].Partitions, topicResults...)
+		} else if count > 0 {
+			group := kmsg.NewLeaderAndISRResponseTopic()
+			group.TopicID = topic.TopicID
+			group.Partitions = topicResults
+			groupIndex[topic.Topic] = len(resp.Topics)
+			resp.Topics = append(resp.Topics, group)
+		}
+	}
+	return resp
 }
 
 // FailDir marks a log directory as failed and takes its replicas offline. failed is false if the
@@ -303,62 +407,36 @@ func (r *Replicas) goOffline(p *partition) {
 //
 // Kafka: ReplicaManager.handleLogDirFailure, LogManager.handleLogDirFailure.
 func (r *Replicas) FailDir(path string) (failed, fatal bool) {
-	for _, dir := range r.disk.dirs {
-		if dir.path != path || dir.failed {
-			continue
-		}
-		for _, tp := range r.sortedPartitions() {
-			if p := r.partitions[tp]; p.log != nil && p.log.dir == dir {
-				r.goOffline(p)
-			}
-		}
-		dir.failed = true
-		r.disk.refreshLost()
-		return true, r.disk.allFailed()
+	i := slices.IndexFunc(r.disk.dirs, func(dir *logDir) bool { return dir.path == path && !dir.failed })
+	if i < 0 {
+		return false, false
 	}
-	return false, false
+	dir := r.disk.dirs[i]
+
+	for _, tp := range r.sortedPartitions() {
+		if p := r.partitions[tp]; p.log != nil && p.log.dir == dir {
+			r.markOffline(p)
+		}
+	}
+	dir.failed = true
+	r.disk.refreshLost()
+	return true, r.disk.allFailed()
 }
 
-// ShutDown marks the broker as shutting down. Replicas that become followers afterwards won't fetch.
-func (r *Replicas) ShutDown() { r.shuttingDown = true }
+// markOffline replaces p with an offline replica that keeps only its name and its assignment.
+//
+// Kafka: ReplicaManager.markPartitionOffline.
+func (r *Replicas) markOffline(p *partition) {
+	r.partitions[p.tp] = &partition{
+		tp:          p.tp,
+		offline:     true,
+		leader:      model.NoLeader,
+		leaderEpoch: initialLeaderEpoch,
+		replicas:    p.replicas,
+	}
+	r.Touch(p.tp)
+}
 
-func (r *Replicas) Touch(tp model.TopicPartition) { r.touched = append(r.touched, tp) }
-
-// sortedPartitions lists the hosted partitions in order.
 func (r *Replicas) sortedPartitions() []model.TopicPartition {
 	return slices.SortedFunc(maps.Keys(r.partitions), model.TopicPartition.Compare)
-}
-
-// leaderAndISRAnswer answers each partition with its code, or all with the code
-// of the request. From version 5 on topics are named by id.
-func leaderAndISRAnswer(req *kmsg.LeaderAndISRRequest, code int16, states []leadership, codes []int16) kmsg.Response {
-	resp := req.ResponseKind().(*kmsg.LeaderAndISRResponse)
-	resp.ErrorCode = code
-	all := make([]kmsg.LeaderAndISRResponseTopicPartition, len(states))
-	for i, s := range states {
-		all[i] = kmsg.NewLeaderAndISRResponseTopicPartition()
-		all[i].Topic, all[i].Partition, all[i].ErrorCode = s.tp.Topic, s.tp.Partition, code
-		if codes != nil {
-			all[i].ErrorCode = codes[i]
-		}
-	}
-	if req.Version < 5 {
-		resp.Partitions = append(resp.Partitions, all...)
-		return resp
-	}
-	byTopic := make(map[string]int, len(req.TopicStates))
-	resp.Topics = slices.Grow(resp.Topics, len(req.TopicStates))
-	for i := range req.TopicStates {
-		asked := &req.TopicStates[i]
-		n := len(asked.PartitionStates)
-		if at, again := byTopic[asked.Topic]; again {
-			resp.Topics[at].Partitions = append(resp.Topics[at].Partitions, all[:n]...)
-		} else if n > 0 {
-			t := kmsg.NewLeaderAndISRResponseTopic()
-			t.TopicID, t.Partitions = asked.TopicID, all[:n:n]
-			byTopic[asked.Topic], resp.Topics = len(resp.Topics), append(resp.Topics, t)
-		}
-		all = all[n:]
-	}
-	return resp
 }
