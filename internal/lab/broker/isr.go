@@ -8,17 +8,33 @@ import (
 	"kstate/model"
 )
 
+// This file has the leader's side of replication: it tracks the followers and changes the ISR.
+//
+// No Fetch requests are sent. Instead, Replication.Review tells the leader when a follower starts or
+// stops fetching, and a follower has caught up once it has fetched for its catch-up time.
+//
+// When a follower catches up or lags for too long, the leader makes a Proposal. The proposal is
+// queued (Replicas.queued) until the controller or ZooKeeper has responded to it. It is also pending
+// (partition.pending), which blocks other changes to the partition, until it is confirmed, rolled
+// back or superseded by a LeaderAndIsr request.
+
 // A follower holds a partition leader's replication state for one of its followers.
 type follower struct {
-	id             int32
-	state          followerState
-	session        int // counts the times that fetching began
-	lastCaughtUp   time.Time
-	fetchingSince  time.Time     // fetching since
-	catchUpLeft    time.Duration // fetching still needed; unknownCatchUpTime: not known yet
-	throttled      bool          // it lacks records, and a throttle holds them back
-	fetchScheduled bool          // its next fetch is on the agenda
+	id           int32
+	state        followerState
+	lastCaughtUp time.Time
+
+	// A session is one uninterrupted period of fetching.
+	session       int           // numbers the sessions, so that an earlier one's timer can be ignored
+	fetchingSince time.Time     // the start of the session
+	catchUpLeft   time.Duration // the fetching needed from the start of the session, or unknownCatchUpTime
+
+	throttled      bool // it lacks records, and can't catch up in time because of a throttle
+	fetchScheduled bool // a call to Cluster.fetchOnce is scheduled
 }
+
+// unknownCatchUpTime means that the catch-up time is determined when the follower next starts to fetch.
+const unknownCatchUpTime time.Duration = -1
 
 // A followerState says how far a follower has come. It is catchingUp when it starts to fetch, and
 // caughtUp once its catch-up time has passed. It returns to notFetching whenever it stops.
@@ -33,10 +49,23 @@ const (
 func (f *follower) isFetching() bool { return f.state != notFetching }
 func (f *follower) isCaughtUp() bool { return f.state == caughtUp }
 
+// stopFetching ends the follower's session. A follower that was catching up keeps its progress.
+func (f *follower) stopFetching(now time.Time) {
+	switch f.state {
+	case caughtUp:
+		f.lastCaughtUp = now
+		f.catchUpLeft = unknownCatchUpTime
+	case catchingUp:
+		fetchedFor := now.Sub(f.fetchingSince)
+		f.catchUpLeft = max(f.catchUpLeft-fetchedFor, time.Nanosecond) // 0 would mean caught up
+	}
+	f.state = notFetching
+}
+
 // followers lists a partition's followers in replica assignment order.
 type followers []*follower
 
-// find is nil for a broker that is none.
+// find returns the follower on the given broker, or nil.
 func (all followers) find(id int32) *follower {
 	for _, f := range all {
 		if f.id == id {
@@ -46,56 +75,33 @@ func (all followers) find(id int32) *follower {
 	return nil
 }
 
-const unknownCatchUpTime time.Duration = -1
-
-// A Proposal is an ISR change requested by a partition's leader. It must be confirmed by the
-// controller through AlterPartition or, with older protocols, by a write to ZooKeeper. Proposals
-// are shared and must not be modified.
+// resetFollowers prepares p.followers for a new leader epoch. Members of the ISR count as having
+// been caught up until now. The others keep their progress if the leader is the same as before.
 //
-// Kafka: PendingPartitionChange, AlterPartitionItem.
-type Proposal struct {
-	model.TopicPartition
-	TopicID         model.Uuid
-	To              model.LeaderAndIsr
-	ControllerEpoch int32
-}
-
-// resetFollowers begins a new leadership: members of the ISR count as caught up
-// now, what the others had fetched from this leader is not lost.
 // Kafka: Replica.resetReplicaState.
-func (p *partition) resetFollowers(me int32, now time.Time, wasLeader bool) {
-	before := p.followers
+func (p *partition) resetFollowers(leader int32, now time.Time, wasLeader bool) {
+	previous := p.followers
 	p.followers = make(followers, 0, len(p.replicas))
 	for _, id := range p.replicas {
-		if id == me || p.followers.find(id) != nil {
+		isDuplicate := p.followers.find(id) != nil
+		if id == leader || isDuplicate {
 			continue
 		}
-		f := before.find(id)
+
+		f := previous.find(id)
 		if f == nil || !wasLeader {
 			f = &follower{id: id, catchUpLeft: unknownCatchUpTime}
 		}
-		f.pause(now)
+		f.stopFetching(now)
 		if slices.Contains(p.isr, id) {
-			f.lastCaughtUp, f.catchUpLeft = now, 0
+			f.lastCaughtUp = now
+			f.catchUpLeft = 0
 		}
 		p.followers = append(p.followers, f)
 	}
 }
 
-func (f *follower) pause(now time.Time) {
-	if !f.isFetching() {
-		return
-	}
-	wasCaughtUp := f.isCaughtUp()
-	f.state = notFetching
-	if wasCaughtUp {
-		f.lastCaughtUp, f.catchUpLeft = now, unknownCatchUpTime
-		return
-	}
-	f.catchUpLeft = max(f.catchUpLeft-now.Sub(f.fetchingSince), 1)
-}
-
-// ledPartition returns the partition if this broker leads it.
+// ledPartition returns the broker's replica of tp if the broker leads it, or nil.
 func (r *Replicas) ledPartition(tp model.TopicPartition) *partition {
 	if p := r.partitions[tp]; p != nil && p.leader == r.id {
 		return p
@@ -109,27 +115,34 @@ func (r *Replicas) Follows(tp model.TopicPartition, leader, epoch int32) bool {
 	return p != nil && p.fetching && p.leader == leader && p.leaderEpoch == epoch
 }
 
-// setFetching tells the leader of tp that a follower fetches from it, or no longer.
-// When the follower has to catch up first, the owner calls markCaughtUp with the
-// returned session after that time. delay draws how long it takes from nothing.
-func (r *Replicas) setFetching(now time.Time, tp model.TopicPartition, id int32, on bool, delay func() time.Duration) (session int, in time.Duration) {
+// setFetching tells the leader of tp whether follower id is fetching from it. It calls catchUpTime
+// if the follower starts to catch up from scratch. If wait is positive, the caller must call
+// markCaughtUp with the returned session after that time.
+func (r *Replicas) setFetching(
+	now time.Time, tp model.TopicPartition, id int32, fetching bool, catchUpTime func() time.Duration,
+) (session int, wait time.Duration) {
 	p := r.ledPartition(tp)
-	if p == nil || p.followers.find(id) == nil || p.followers.find(id).isFetching() == on {
+	if p == nil {
 		return 0, 0
 	}
 	f := p.followers.find(id)
-	if !on {
-		f.pause(now)
+	if f == nil || f.isFetching() == fetching {
 		return 0, 0
 	}
-	f.state, f.fetchingSince = catchingUp, now
-	f.session++
-	switch {
-	case slices.Contains(p.isr, id):
-		f.catchUpLeft = 0
-	case f.catchUpLeft == unknownCatchUpTime:
-		f.catchUpLeft = delay()
+	if !fetching {
+		f.stopFetching(now)
+		return 0, 0
 	}
+
+	f.state = catchingUp
+	f.session++
+	f.fetchingSince = now
+	if slices.Contains(p.isr, id) {
+		f.catchUpLeft = 0
+	} else if f.catchUpLeft == unknownCatchUpTime {
+		f.catchUpLeft = catchUpTime()
+	}
+
 	if f.catchUpLeft <= 0 {
 		r.markCaughtUp(now, tp, id, f.session)
 		return 0, 0
@@ -137,138 +150,185 @@ func (r *Replicas) setFetching(now time.Time, tp model.TopicPartition, id int32,
 	return f.session, f.catchUpLeft
 }
 
-// markCaughtUp: the follower has everything, if that session of fetching is still on.
+// markCaughtUp records that follower id has caught up, unless the given session has ended or the
+// follower is throttled.
 func (r *Replicas) markCaughtUp(now time.Time, tp model.TopicPartition, id int32, session int) {
 	p := r.ledPartition(tp)
-	if p == nil || p.followers.find(id) == nil {
+	if p == nil {
 		return
 	}
-	if f := p.followers.find(id); f.isFetching() && f.session == session && !f.throttled {
-		f.state, f.lastCaughtUp = caughtUp, now
-		r.maybeExpandISR(p)
+	f := p.followers.find(id)
+	if f == nil || !f.isFetching() || f.session != session || f.throttled {
+		return
 	}
+
+	f.state = caughtUp
+	f.lastCaughtUp = now
+	r.maybeExpandISR(p)
 }
 
-// maybeExpandISR proposes the first follower that is caught up, not in the ISR and alive
-// by the metadata cache. One change at a time.
+// maybeExpandISR proposes to add one follower to the ISR: the first that has caught up and is alive
+// according to the metadata cache.
+//
 // Kafka: Partition.maybeExpandIsr.
 func (r *Replicas) maybeExpandISR(p *partition) {
 	if p.pending != nil {
 		return
 	}
 	for _, id := range p.replicas {
-		if f := p.followers.find(id); f != nil && f.isCaughtUp() && !slices.Contains(p.isr, id) && r.cache.isAlive(id) {
+		f := p.followers.find(id)
+		if f != nil && f.isCaughtUp() && !slices.Contains(p.isr, id) && r.cache.isAlive(id) {
 			r.propose(p, append(slices.Clone(p.isr), id))
 			return
 		}
 	}
 }
 
-// maybeShrinkISR proposes the ISR without the members that have lagged for the given
-// time. It returns when the next one is due; zero when nobody lags.
+// maybeShrinkISR proposes to remove the members that have lagged for maxLag from tp's ISR. If there
+// are none, it returns the time at which a member that is lagging now will have lagged for that long.
+// It returns the zero time if no further check is needed.
+//
 // Kafka: Partition.maybeShrinkIsr.
-func (r *Replicas) maybeShrinkISR(now time.Time, tp model.TopicPartition, lag time.Duration) (next time.Time) {
+func (r *Replicas) maybeShrinkISR(now time.Time, tp model.TopicPartition, maxLag time.Duration) (nextCheck time.Time) {
 	p := r.ledPartition(tp)
 	if p == nil || p.pending != nil {
 		return time.Time{}
 	}
-	stay := make([]int32, 0, 8) // on the stack
+
+	inSync := make([]int32, 0, 8) // a constant capacity keeps this on the stack
 	for _, id := range p.isr {
 		f := p.followers.find(id)
-		switch {
-		case id == r.id, f != nil && f.isCaughtUp():
-			stay = append(stay, id)
-		case f == nil || !now.Before(f.lastCaughtUp.Add(lag)):
-			// out
-		default:
-			stay = append(stay, id)
-			if due := f.lastCaughtUp.Add(lag); next.IsZero() || due.Before(next) {
-				next = due
+		if id == r.id || (f != nil && f.isCaughtUp()) {
+			inSync = append(inSync, id)
+			continue
+		}
+		if f == nil {
+			continue
+		}
+
+		// A lagging follower stays in the ISR until its deadline.
+		deadline := f.lastCaughtUp.Add(maxLag)
+		if now.Before(deadline) {
+			inSync = append(inSync, id)
+			if nextCheck.IsZero() || deadline.Before(nextCheck) {
+				nextCheck = deadline
 			}
 		}
 	}
-	if len(stay) < len(p.isr) {
-		r.propose(p, slices.Clone(stay))
+
+	if len(inSync) < len(p.isr) {
+		r.propose(p, slices.Clone(inSync))
 		return time.Time{}
 	}
-	return next
+	return nextCheck
 }
 
-// propose makes the change pending and queues it. While an earlier change of the
-// same partition is still on its way (a LeaderAndIsr has overtaken it), the new
-// one is not attempted. Kafka: AlterPartitionManager.submit.
+// A Proposal is an ISR change requested by a partition's leader. It must be confirmed by the
+// controller through AlterPartition or, with older protocols, by a write to ZooKeeper. Proposals
+// are shared and must not be modified.
+//
+// Kafka: PendingPartitionChange, AlterPartitionItem.
+type Proposal struct {
+	model.TopicPartition
+	TopicID         model.Uuid
+	To              model.LeaderAndIsr
+	ControllerEpoch int32
+}
+
+// propose queues a change of p's ISR and makes it pending. It does nothing while an earlier change
+// is still queued, as happens when a LeaderAndIsr request overtakes the response to that change.
+//
+// Kafka: AlterPartitionManager.submit.
 func (r *Replicas) propose(p *partition, isr []int32) {
 	if r.queued[p.tp] != nil {
 		return
 	}
-	p.pending = &Proposal{TopicPartition: p.tp, TopicID: r.loadTopicID(p), ControllerEpoch: p.controllerEpoch,
-		To: model.LeaderAndIsr{Leader: r.id, LeaderEpoch: p.leaderEpoch, ISR: isr, Recovery: p.recovery, PartitionEpoch: p.partitionEpoch}}
+
+	p.pending = &Proposal{
+		TopicPartition:  p.tp,
+		TopicID:         r.loadTopicID(p),
+		ControllerEpoch: p.controllerEpoch,
+		To: model.LeaderAndIsr{
+			Leader:         r.id,
+			LeaderEpoch:    p.leaderEpoch,
+			ISR:            isr,
+			Recovery:       p.recovery,
+			PartitionEpoch: p.partitionEpoch,
+		},
+	}
 	r.queued[p.tp] = p.pending
 }
 
 // Proposals returns the queued ISR changes that are awaiting confirmation, sorted by partition.
 func (r *Replicas) Proposals() []*Proposal {
-	var out []*Proposal
+	var proposals []*Proposal
 	for _, tp := range slices.SortedFunc(maps.Keys(r.queued), model.TopicPartition.Compare) {
-		out = append(out, r.queued[tp])
+		proposals = append(proposals, r.queued[tp])
 	}
-	return out
+	return proposals
 }
 
 // A Decision is the controller's response to one Proposal.
 type Decision struct {
-	Code  int16
-	State model.LeaderAndIsr // without an error
+	Code  int16              // a Kafka error code
+	State model.LeaderAndIsr // the confirmed state, if there is no error
 }
 
-// Decided applies the controller's decisions (got) to a batch of proposed ISR changes. Proposals
-// with no decision stay queued. If pause is true, the caller should wait before sending the next
-// request. The caller should also call Touch for each partition in rolledBack at the next fetch.
+// Decided applies the controller's decisions to a batch of proposed ISR changes. Proposals with no
+// decision stay queued. If pause is true, the caller should wait before sending the next request.
+// The caller should also call Touch for each partition in rolledBack at the next fetch.
 //
 // Kafka: DefaultAlterPartitionManager.handleAlterPartitionResponse.
-func (r *Replicas) Decided(batch []*Proposal, got map[model.TopicPartition]Decision) (pause bool, rolledBack []model.TopicPartition) {
-	for _, x := range batch {
-		d, ok := got[x.TopicPartition]
-		switch {
-		case !ok:
+func (r *Replicas) Decided(batch []*Proposal, decisions map[model.TopicPartition]Decision) (pause bool, rolledBack []model.TopicPartition) {
+	for _, proposal := range batch {
+		decision, ok := decisions[proposal.TopicPartition]
+		if !ok {
 			pause = true
-		case d.Code == codeNone:
-			r.Settled(x, d.State)
-		default:
-			switch r.Refused(x, d.Code) {
-			case Again:
-				pause = true
-			case RolledBack:
-				rolledBack = append(rolledBack, x.TopicPartition)
-			}
+			continue
+		}
+		if decision.Code == codeNone {
+			r.Settled(proposal, decision.State)
+			continue
+		}
+
+		verdict := r.Refused(proposal, decision.Code)
+		switch verdict {
+		case Again:
+			pause = true
+		case RolledBack:
+			rolledBack = append(rolledBack, proposal.TopicPartition)
 		}
 	}
 	return pause, rolledBack
 }
 
-// Written handles the result of an ISR change x that the leader wrote directly to ZooKeeper. The ok argument
+// Written handles the result of an ISR change that the leader wrote directly to ZooKeeper. The ok argument
 // says whether the write succeeded. If it did, version is the new version of the partition state znode.
-func (r *Replicas) Written(x *Proposal, version int32, ok bool) {
+func (r *Replicas) Written(proposal *Proposal, version int32, ok bool) {
 	if !ok {
-		r.Refused(x, codeInvalidUpdateVersion)
+		r.Refused(proposal, codeInvalidUpdateVersion)
 		return
 	}
-	state := x.To
+	state := proposal.To
 	state.PartitionEpoch = version
-	r.Settled(x, state)
+	r.Settled(proposal, state)
 }
 
-// Settled updates a partition with the confirmed state of its proposed ISR change x. It ignores a
+// Settled updates a partition with the confirmed state of its proposed ISR change. It ignores a
 // state with a different leader epoch or an older partition epoch. It also ignores the state if the
-// partition is no longer waiting for x.
+// partition is no longer waiting for the proposal.
 //
 // Kafka: Partition.handleAlterPartitionUpdate.
-func (r *Replicas) Settled(x *Proposal, state model.LeaderAndIsr) {
-	p := r.decided(x)
+func (r *Replicas) Settled(proposal *Proposal, state model.LeaderAndIsr) {
+	p := r.dequeue(proposal)
 	if p == nil || state.LeaderEpoch != p.leaderEpoch || state.PartitionEpoch < p.partitionEpoch {
 		return
 	}
-	p.isr, p.partitionEpoch, p.recovery, p.pending = slices.Clone(state.ISR), state.PartitionEpoch, state.Recovery, nil
+
+	p.isr = slices.Clone(state.ISR)
+	p.partitionEpoch = state.PartitionEpoch
+	p.recovery = state.Recovery
+	p.pending = nil
 	r.Touch(p.tp)
 }
 
@@ -276,41 +336,46 @@ func (r *Replicas) Settled(x *Proposal, state model.LeaderAndIsr) {
 type Verdict uint8
 
 const (
-	Dropped    Verdict = iota // no longer of interest
-	RolledBack                // the ISR is what it was; the next fetch proposes again
-	Stuck                     // pending until the next LeaderAndIsr
-	Again                     // sent again
+	Dropped    Verdict = iota // the partition was no longer waiting for it
+	RolledBack                // it is withdrawn, and may be proposed again at the next fetch
+	Stuck                     // it stays pending until the next LeaderAndIsr request
+	Again                     // it is queued to be sent again
 )
 
-// Refused handles the rejection of proposal x with the given error code and returns what becomes of
+// Refused handles the rejection of a proposal with the given error code and returns what becomes of
 // the proposal.
 //
 // Kafka: Partition.handleAlterPartitionError.
-func (r *Replicas) Refused(x *Proposal, code int16) Verdict {
-	p := r.decided(x)
+func (r *Replicas) Refused(proposal *Proposal, code int16) Verdict {
+	p := r.dequeue(proposal)
 	if p == nil {
 		return Dropped
 	}
+
 	switch code {
 	case codeOperationNotAttempted, codeIneligibleReplica:
 		p.pending = nil
 		return RolledBack
-	case codeUnknownTopicOrPartition, codeUnknownTopicID, codeFencedLeaderEpoch, codeInvalidUpdateVersion, codeInvalidRequest, codeNewLeaderElected:
+	case codeUnknownTopicOrPartition, codeUnknownTopicID, codeFencedLeaderEpoch,
+		codeInvalidUpdateVersion, codeInvalidRequest, codeNewLeaderElected:
 		return Stuck
+	default:
+		r.queued[proposal.TopicPartition] = proposal
+		return Again
 	}
-	r.queued[x.TopicPartition] = x
-	return Again
 }
 
-// decided takes the proposal off the queue and returns its partition if that
-// still waits for it; if not, what the proposal has held up gets its turn.
-func (r *Replicas) decided(x *Proposal) *partition {
-	if r.queued[x.TopicPartition] == x {
-		delete(r.queued, x.TopicPartition)
+// dequeue removes a proposal from the queue. It returns the partition if the proposal is still
+// pending there. Otherwise it returns nil and touches the partition, so that any change that the
+// queued proposal has blocked is proposed.
+func (r *Replicas) dequeue(proposal *Proposal) *partition {
+	tp := proposal.TopicPartition
+	if r.queued[tp] == proposal {
+		delete(r.queued, tp)
 	}
-	if p := r.partitions[x.TopicPartition]; p != nil && p.pending == x {
+	if p := r.partitions[tp]; p != nil && p.pending == proposal {
 		return p
 	}
-	r.Touch(x.TopicPartition)
+	r.Touch(tp)
 	return nil
 }

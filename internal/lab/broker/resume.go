@@ -2,7 +2,6 @@ package broker
 
 import (
 	"bufio"
-	"cmp"
 	"errors"
 	"fmt"
 	"net"
@@ -10,10 +9,16 @@ import (
 	"kstate/model"
 )
 
+// When a cluster is copied into a lab, simulated brokers replace the original ones. This file gives
+// each of them its original's in-memory state, mainly by replaying the controller's requests.
+
 // A Memory holds the in-memory state that a simulated broker inherits from the broker it replaces.
 type Memory struct {
-	Epoch int64       // of that one's registration
-	Told  net.Buffers // the controller's requests that it has carried out, as they come on the wire; Resume uses them up
+	Epoch int64 // the original broker's epoch
+
+	// Told holds the frames of the controller's requests that the original broker has executed.
+	// Resume consumes them.
+	Told net.Buffers
 
 	inFlight []*Proposal // see Broker.Await
 }
@@ -38,63 +43,113 @@ func (c *Cluster) Resume(memories map[int32]*Memory, resumed func(), state func(
 func (b *Broker) resume(m *Memory, state func(model.TopicPartition) *model.LeaderAndIsr) error {
 	r := b.process.replicas
 	r.Registered(m.Epoch)
-	for in := bufio.NewReaderSize(&m.Told, chunkBytes); len(m.Told) > 0 || in.Buffered() > 0; {
-		x, err := b.cluster.updates.read(in)
-		if err == nil {
-			_, _, err = r.decodeAndHandle(b.cluster.clock.Now(), b.settings.Release, x)
-		}
-		if err != nil {
-			return fmt.Errorf("tell broker %d what it knew: %w", b.id, err)
-		}
+	if err := b.replay(&m.Told); err != nil {
+		return fmt.Errorf("tell broker %d what it knew: %w", b.id, err)
 	}
+
+	// A state znode that is newer within the same leader epoch has the leader's own ISR changes.
 	for tp, p := range r.partitions {
 		if p.leader != b.id {
 			continue
 		}
-		if s := state(tp); s != nil && s.LeaderEpoch == p.leaderEpoch && s.PartitionEpoch > p.partitionEpoch {
-			p.isr, p.partitionEpoch = s.ISR, s.PartitionEpoch
+		stored := state(tp)
+		if stored != nil && stored.LeaderEpoch == p.leaderEpoch && stored.PartitionEpoch > p.partitionEpoch {
+			p.isr = stored.ISR
+			p.partitionEpoch = stored.PartitionEpoch
 		}
 	}
-	for _, x := range m.inFlight {
-		if p := r.ledPartition(x.TopicPartition); p != nil && p.leaderEpoch == x.To.LeaderEpoch {
-			p.pending = x
+
+	for _, proposal := range m.inFlight {
+		p := r.ledPartition(proposal.TopicPartition)
+		if p != nil && p.leaderEpoch == proposal.To.LeaderEpoch {
+			p.pending = proposal
 		}
 	}
 	return nil
 }
 
-// Await records in m that the original broker had the AlterPartition request r in flight when the
+// replay consumes and executes the controller's requests in frames, and discards the responses.
+func (b *Broker) replay(frames *net.Buffers) error {
+	in := bufio.NewReaderSize(frames, chunkBytes)
+	for len(*frames) > 0 || in.Buffered() > 0 {
+		encoded, err := b.cluster.updates.read(in)
+		if err != nil {
+			return err
+		}
+		_, _, err = b.process.replicas.decodeAndHandle(b.cluster.clock.Now(), b.settings.Release, encoded)
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Await records in m that the original broker had the AlterPartition request req in flight when the
 // cluster was copied. It returns a callback that delivers the response to b. Passing nil to the
 // callback makes b retry the request. The view v is used to map topic IDs to names.
-func (b *Broker) Await(m *Memory, r *model.AlterPartition, v *model.View) func(model.Response) {
-	names := map[model.Uuid]string{}
+func (b *Broker) Await(m *Memory, req *model.AlterPartition, v *model.View) func(model.Response) {
+	call := &inheritedCall{
+		broker:     b,
+		topicNames: map[model.Uuid]string{},
+		decisions:  map[model.TopicPartition]Decision{},
+	}
 	for t := range v.Topics() {
-		names[t.ID] = t.Name
+		call.topicNames[t.ID] = t.Name
 	}
-	var batch []*Proposal
-	got := map[model.TopicPartition]Decision{}
-	for _, p := range r.Partitions {
-		tp := model.TP(cmp.Or(p.Topic, names[p.TopicID]), p.Partition)
-		batch = append(batch, &Proposal{TopicPartition: tp, TopicID: p.TopicID,
-			To: model.LeaderAndIsr{Leader: b.id, LeaderEpoch: p.LeaderEpoch, ISR: p.ISR, Recovery: p.Recovery, PartitionEpoch: p.PartitionEpoch}})
-		got[tp] = Decision{Code: codeNotController}
-	}
-	m.inFlight = append(m.inFlight, batch...)
-	return func(response model.Response) {
-		if a, ok := response.(*model.AlterPartitionResponse); ok {
-			for _, p := range a.Partitions {
-				d := Decision{Code: int16(p.Error)}
-				if p.Leadership != nil {
-					d.State = p.Leadership.LeaderAndIsr
-				}
-				got[model.TP(cmp.Or(p.Topic, names[p.TopicID]), p.Partition)] = d
-			}
+
+	for _, p := range req.Partitions {
+		tp := model.TP(call.topicName(p.Topic, p.TopicID), p.Partition)
+		to := model.LeaderAndIsr{
+			Leader:         b.id,
+			LeaderEpoch:    p.LeaderEpoch,
+			ISR:            p.ISR,
+			Recovery:       p.Recovery,
+			PartitionEpoch: p.PartitionEpoch,
 		}
-		b.cluster.update(func() {
-			if b.process != nil {
-				_, rolledBack := b.process.replicas.Decided(batch, got)
-				b.cluster.touched = append(b.cluster.touched, rolledBack...)
-			}
-		})
+		call.batch = append(call.batch, &Proposal{TopicPartition: tp, TopicID: p.TopicID, To: to})
+
+		// This error makes the broker retry, unless the response has a decision for the partition.
+		call.decisions[tp] = Decision{Code: codeNotController}
 	}
+	m.inFlight = append(m.inFlight, call.batch...)
+	return call.complete
+}
+
+// An inheritedCall is an AlterPartition request that the original broker sent, and whose response
+// goes to the simulated one.
+type inheritedCall struct {
+	broker     *Broker
+	topicNames map[model.Uuid]string
+	batch      []*Proposal
+	decisions  map[model.TopicPartition]Decision
+}
+
+// topicName returns the name of a topic that a message identifies by name or by ID.
+func (call *inheritedCall) topicName(name string, id model.Uuid) string {
+	if name != "" {
+		return name
+	}
+	return call.topicNames[id]
+}
+
+// complete delivers the response, which may be nil, to the simulated broker.
+func (call *inheritedCall) complete(response model.Response) {
+	if resp, ok := response.(*model.AlterPartitionResponse); ok {
+		for _, p := range resp.Partitions {
+			decision := Decision{Code: int16(p.Error)}
+			if p.Leadership != nil {
+				decision.State = p.Leadership.LeaderAndIsr
+			}
+			tp := model.TP(call.topicName(p.Topic, p.TopicID), p.Partition)
+			call.decisions[tp] = decision
+		}
+	}
+
+	b := call.broker
+	b.cluster.update(func() {
+		if b.process != nil {
+			_, rolledBack := b.process.replicas.Decided(call.batch, call.decisions)
+			b.cluster.touched = append(b.cluster.touched, rolledBack...)
+		}
+	})
 }
