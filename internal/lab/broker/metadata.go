@@ -9,13 +9,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// metadataCache is a broker's metadata cache, built from the UpdateMetadata requests it has received.
+// A metadataCache holds what a broker has learned from UpdateMetadata requests, and is the source of
+// its Metadata responses. The brokers of a cluster share the entries that are equal. See metadataPool.
 //
 // Kafka: ZkMetadataCache.
 type metadataCache struct {
-	controller int32                 // NoLeader: none
-	brokers    map[int32]*liveBroker // shared: it is replaced, never changed
-	topics     []*topicMetadata      // by pooledTopic.index
+	controller int32                 // model.NoLeader if there is none
+	brokers    map[int32]*liveBroker // shared, so it must be replaced rather than modified
+	topics     []*topicMetadata      // indexed by pooledTopic.index
 	pool       metadataPool
 }
 
@@ -29,7 +30,7 @@ func newMetadataCache() *metadataCache {
 	return &metadataCache{controller: model.NoLeader, pool: metadataPool{}}
 }
 
-// find may return nil, or a topic without partitions, for one that is not known.
+// find returns a topic's entry. For an unknown topic, that is nil or an entry without partitions.
 func (m *metadataCache) find(name string) *topicMetadata {
 	if pooled := m.pool[name]; pooled != nil && pooled.index < len(m.topics) {
 		return m.topics[pooled.index]
@@ -37,16 +38,18 @@ func (m *metadataCache) find(name string) *topicMetadata {
 	return nil
 }
 
-func (m *metadataCache) hasTopic(topic string) bool { return len(m.find(topic).allPartitions()) > 0 }
+func (m *metadataCache) hasTopic(name string) bool { return len(m.find(name).allPartitions()) > 0 }
 
-// topicNames lists the known topics in order.
+// topicNames returns the names of the known topics, sorted.
 func (m *metadataCache) topicNames() []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(m.pool)), func(name string) bool { return !m.hasTopic(name) })
+	names := slices.Sorted(maps.Keys(m.pool))
+	return slices.DeleteFunc(names, func(name string) bool { return !m.hasTopic(name) })
 }
 
 func (m *metadataCache) isAlive(id int32) bool { return m.brokers[id] != nil }
 
-// endpoint is the address of a live broker on a listener.
+// endpoint returns a broker's endpoint for a listener. It returns false if the broker is not alive
+// or lacks that listener.
 func (m *metadataCache) endpoint(id int32, listener string) (model.Endpoint, bool) {
 	b := m.brokers[id]
 	if b == nil {
@@ -60,28 +63,32 @@ func (m *metadataCache) endpoint(id int32, listener string) (model.Endpoint, boo
 	return model.Endpoint{}, false
 }
 
-// updateMetadata replaces controller and brokers, and merges the partitions. u is made of req, or of
-// one that differs only in the broker epoch.
+// updateMetadata handles an UpdateMetadata request. The update u must have been made from req, or
+// from a request that differs only in its broker epoch.
+//
 // Kafka: KafkaApis.handleUpdateMetadataRequest, ZkMetadataCache.updateMetadata.
 func (r *Replicas) updateMetadata(req *kmsg.UpdateMetadataRequest, u *metadataUpdate) kmsg.Response {
 	resp := req.ResponseKind().(*kmsg.UpdateMetadataResponse)
-	if resp.ErrorCode = r.acceptEpochs(req.BrokerEpoch, req.ControllerEpoch); resp.ErrorCode != codeNone {
+	resp.ErrorCode = r.acceptEpochs(req.BrokerEpoch, req.ControllerEpoch)
+	if resp.ErrorCode != codeNone {
 		return resp
 	}
-	before := r.cache.brokers
+
+	previousBrokers := r.cache.brokers
 	r.cache.update(u)
+
+	// A follower can join an ISR only while it is alive in the cache, so one may have been waiting.
 	for id := range r.cache.brokers {
-		if before[id] == nil {
-			r.reviewWaiting()
+		if previousBrokers[id] == nil {
+			r.touchExpandable()
 			break
 		}
 	}
 	return resp
 }
 
-// reviewWaiting has the partitions looked at where a follower is ready for the
-// ISR: a broker has become alive in the cache.
-func (r *Replicas) reviewWaiting() {
+// touchExpandable touches the led partitions in which a follower has caught up but is not in the ISR.
+func (r *Replicas) touchExpandable() {
 	for tp, p := range r.partitions {
 		if p.leader != r.id {
 			continue
@@ -95,92 +102,101 @@ func (r *Replicas) reviewWaiting() {
 	}
 }
 
+// update replaces the controller and the live brokers, and merges in the partitions of u.
 func (m *metadataCache) update(u *metadataUpdate) {
-	m.controller, m.brokers = u.request.ControllerID, u.brokers
+	m.brokers = u.brokers
+	m.controller = u.request.ControllerID
 	if m.controller < 0 {
 		m.controller = model.NoLeader
 	}
+
 	for i := range u.topics {
-		pooled := m.pool.add(u.topics[i].name)
+		topic := &u.topics[i]
+		pooled := m.pool.add(topic.name)
 		if pooled.index >= len(m.topics) {
-			m.topics = append(m.topics, make([]*topicMetadata, len(m.pool)-len(m.topics))...)
+			missing := len(m.pool) - len(m.topics)
+			m.topics = append(m.topics, make([]*topicMetadata, missing)...)
 		}
-		m.topics[pooled.index] = u.topics[i].apply(m.topics[pooled.index], pooled)
+		m.topics[pooled.index] = topic.apply(m.topics[pooled.index], pooled)
 	}
 }
 
-// securityProtocols by their number on the wire.
+// securityProtocols is indexed by a protocol's number on the wire.
 var securityProtocols = []string{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}
 
-// endpoints of a broker in the request: one plain address in version 0; below
-// version 3 listeners are called after their protocol.
+// endpoints returns the endpoints of a broker in an UpdateMetadata request. Version 0 has a single
+// plaintext address. Below version 3, listeners are named after their security protocol.
 func endpoints(version int16, b *kmsg.UpdateMetadataRequestLiveBroker) []model.Endpoint {
 	if version == 0 {
 		return []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: b.Host, Port: b.Port}}
 	}
-	var out []model.Endpoint
+
+	var all []model.Endpoint
 	for _, e := range b.Endpoints {
-		protocol := ""
+		endpoint := model.Endpoint{Listener: e.ListenerName, Host: e.Host, Port: e.Port}
 		if i := int(e.SecurityProtocol); i >= 0 && i < len(securityProtocols) {
-			protocol = securityProtocols[i]
+			endpoint.Protocol = securityProtocols[i]
 		}
-		listener := e.ListenerName
 		if version < 3 {
-			listener = protocol
+			endpoint.Listener = endpoint.Protocol
 		}
-		out = append(out, model.Endpoint{Listener: listener, Protocol: protocol, Host: e.Host, Port: e.Port})
+		all = append(all, endpoint)
 	}
-	return out
+	return all
 }
 
-// metadataResponse is the Metadata response for clients of that listener. Topics are not
-// created on the way, which is what a broker does whose
-// auto.create.topics.enable is off.
+// metadataResponse responds to a Metadata request from a client of the given listener. Like a broker
+// with auto.create.topics.enable=false, it creates no topics.
+//
 // Kafka: KafkaApis.handleTopicMetadataRequest, ZkMetadataCache.getTopicMetadata.
 func (m *metadataCache) metadataResponse(req *kmsg.MetadataRequest, clusterID, listener string) kmsg.Response {
 	resp := req.ResponseKind().(*kmsg.MetadataResponse)
 	resp.ClusterID = &clusterID
 	resp.ControllerID = m.controller
+
 	for _, id := range slices.Sorted(maps.Keys(m.brokers)) {
 		e, ok := m.endpoint(id, listener)
 		if !ok {
 			continue
 		}
 		b := kmsg.NewMetadataResponseBroker()
-		b.NodeID, b.Host, b.Port, b.Rack = id, e.Host, e.Port, m.brokers[id].rack
+		b.NodeID = id
+		b.Host = e.Host
+		b.Port = e.Port
+		b.Rack = m.brokers[id].rack
 		resp.Brokers = append(resp.Brokers, b)
 	}
-	for _, want := range m.wanted(req) {
-		resp.Topics = append(resp.Topics, m.topic(req.Version, want, listener))
+
+	for _, requested := range m.requestedTopics(req) {
+		resp.Topics = append(resp.Topics, m.describeTopic(req.Version, requested, listener))
 	}
 	return resp
 }
 
-// wanted resolves the topics of a request: none means all (null from version 1
-// on, empty in version 0).
-func (m *metadataCache) wanted(req *kmsg.MetadataRequest) []kmsg.MetadataRequestTopic {
-	if req.Topics != nil && (req.Version > 0 || len(req.Topics) > 0) {
+// requestedTopics returns the topics that req asks for. A null list asks for all of them, and in
+// version 0 so does an empty list.
+func (m *metadataCache) requestedTopics(req *kmsg.MetadataRequest) []kmsg.MetadataRequestTopic {
+	wantsAll := req.Topics == nil || (req.Version == 0 && len(req.Topics) == 0)
+	if !wantsAll {
 		return req.Topics
 	}
-	var out []kmsg.MetadataRequestTopic
+
+	var topics []kmsg.MetadataRequestTopic
 	for _, name := range m.topicNames() {
-		out = append(out, kmsg.MetadataRequestTopic{Topic: &name})
+		topics = append(topics, kmsg.MetadataRequestTopic{Topic: &name})
 	}
-	return out
+	return topics
 }
 
-func (m *metadataCache) topic(version int16, want kmsg.MetadataRequestTopic, listener string) kmsg.MetadataResponseTopic {
+// describeTopic returns the response's entry for a topic that is requested by ID or by name.
+func (m *metadataCache) describeTopic(version int16, requested kmsg.MetadataRequestTopic, listener string) kmsg.MetadataResponseTopic {
 	t := kmsg.NewMetadataResponseTopic()
-	t.Topic, t.TopicID = want.Topic, want.TopicID
-	if id := model.Uuid(want.TopicID); !id.IsZero() {
-		t.ErrorCode = codeUnknownTopicID
-		for name := range m.pool {
-			if m.find(name).topicID() == id && m.hasTopic(name) {
-				t.Topic, t.ErrorCode = &name, codeNone
-			}
-		}
-		if t.ErrorCode != codeNone {
-			t.Topic = nil
+	t.Topic = requested.Topic
+	t.TopicID = requested.TopicID
+	if id := model.Uuid(requested.TopicID); !id.IsZero() {
+		t.Topic = m.topicNameByID(id)
+		if t.Topic == nil {
+			t.ErrorCode = codeUnknownTopicID
 			return t
 		}
 	}
@@ -188,12 +204,14 @@ func (m *metadataCache) topic(version int16, want kmsg.MetadataRequestTopic, lis
 		t.ErrorCode = codeInvalidRequest
 		return t
 	}
+
 	name := *t.Topic
-	t.TopicID, t.IsInternal = m.find(name).topicID(), model.IsInternalTopic(name)
+	t.TopicID = m.find(name).topicID()
+	t.IsInternal = model.IsInternalTopic(name)
 	switch {
 	case m.hasTopic(name):
 		for _, p := range m.find(name).allPartitions() {
-			t.Partitions = append(t.Partitions, m.partition(version, p, listener))
+			t.Partitions = append(t.Partitions, m.describePartition(version, p, listener))
 		}
 	case model.ValidateTopicName(name) != nil:
 		t.ErrorCode = codeInvalidTopic
@@ -203,32 +221,52 @@ func (m *metadataCache) topic(version int16, want kmsg.MetadataRequestTopic, lis
 	return t
 }
 
-func (m *metadataCache) partition(version int16, s *partitionMetadata, listener string) kmsg.MetadataResponseTopicPartition {
-	p := kmsg.NewMetadataResponseTopicPartition()
-	p.Partition, p.Leader, p.LeaderEpoch = s.Partition, s.Leader, s.LeaderEpoch
-	p.Replicas, p.ISR, p.OfflineReplicas = s.Replicas, s.ISR, s.OfflineReplicas
-	missing := false
-	if version == 0 { // version 0 hides replicas that can't be reached, and says so
-		reachable := func(ids []int32) []int32 {
-			var out []int32
-			for _, id := range ids {
-				if _, ok := m.endpoint(id, listener); ok {
-					out = append(out, id)
-				}
-			}
-			return out
+// topicNameByID returns the name of the known topic with the given ID, or nil.
+func (m *metadataCache) topicNameByID(id model.Uuid) *string {
+	for name := range m.pool {
+		if m.find(name).topicID() == id && m.hasTopic(name) {
+			return new(name)
 		}
-		p.Replicas, p.ISR = reachable(s.Replicas), reachable(s.ISR)
-		missing = len(p.Replicas) < len(s.Replicas) || len(p.ISR) < len(s.ISR)
 	}
-	_, ok := m.endpoint(s.Leader, listener)
-	switch {
-	case !ok && version >= 6 && m.isAlive(s.Leader):
-		p.Leader, p.ErrorCode = model.NoLeader, codeListenerNotFound
-	case !ok:
-		p.Leader, p.ErrorCode = model.NoLeader, codeLeaderNotAvailable
-	case missing:
-		p.ErrorCode = codeReplicaNotAvailable
+	return nil
+}
+
+func (m *metadataCache) describePartition(version int16, cached *partitionMetadata, listener string) kmsg.MetadataResponseTopicPartition {
+	p := kmsg.NewMetadataResponseTopicPartition()
+	p.Partition = cached.Partition
+	p.Leader = cached.Leader
+	p.LeaderEpoch = cached.LeaderEpoch
+	p.Replicas = cached.Replicas
+	p.ISR = cached.ISR
+	p.OfflineReplicas = cached.OfflineReplicas
+
+	// Version 0 omits the replicas that the client can't reach, and reports that as an error.
+	if version == 0 {
+		p.Replicas = m.reachable(cached.Replicas, listener)
+		p.ISR = m.reachable(cached.ISR, listener)
+		if len(p.Replicas) < len(cached.Replicas) || len(p.ISR) < len(cached.ISR) {
+			p.ErrorCode = codeReplicaNotAvailable
+		}
+	}
+
+	// An unreachable leader takes precedence over that error.
+	if _, ok := m.endpoint(cached.Leader, listener); !ok {
+		p.Leader = model.NoLeader
+		p.ErrorCode = codeLeaderNotAvailable
+		if version >= 6 && m.isAlive(cached.Leader) {
+			p.ErrorCode = codeListenerNotFound
+		}
 	}
 	return p
+}
+
+// reachable returns the brokers among ids that are alive and have the given listener.
+func (m *metadataCache) reachable(ids []int32, listener string) []int32 {
+	var reachable []int32
+	for _, id := range ids {
+		if _, ok := m.endpoint(id, listener); ok {
+			reachable = append(reachable, id)
+		}
+	}
+	return reachable
 }

@@ -9,20 +9,23 @@ import (
 	"kstate/model"
 )
 
-// The brokers of a cluster are nearly always told the same. So their caches share what is equal, and only
-// the first broker works out what a request changes: neither memory nor time grows with partitions x brokers.
+// The brokers of a cluster nearly always receive the same metadata. This file keeps the memory and
+// time for their caches from growing with partitions times brokers, in two ways:
+//
+//   - Cache entries are immutable, and a metadataPool lets brokers share those that are equal.
+//   - A topicUpdate remembers its results, so only the first broker with a given entry computes the
+//     new one. The others look it up.
 
 // partitionMetadata is a partition's entry in a broker's metadata cache.
 type partitionMetadata = kmsg.UpdateMetadataRequestTopicPartition
 
 // topicMetadata is a topic's entry in a broker's metadata cache. It is immutable because brokers
-// share it. A nil *topicMetadata has no partitions.
+// share it. Its methods treat nil as a topic with no ID and no partitions.
 type topicMetadata struct {
 	id         model.Uuid
-	partitions []*partitionMetadata // in order
+	partitions []*partitionMetadata // sorted by number
 }
 
-// allPartitions is empty for a topic that is not known.
 func (t *topicMetadata) allPartitions() []*partitionMetadata {
 	if t == nil {
 		return nil
@@ -37,16 +40,19 @@ func (t *topicMetadata) topicID() model.Uuid {
 	return t.id
 }
 
-func (t *topicMetadata) search(n int32) (int, bool) {
-	return slices.BinarySearchFunc(t.allPartitions(), n, func(p *partitionMetadata, n int32) int { return cmp.Compare(p.Partition, n) })
-}
-
-// partition is nil if there is none of that number.
-func (t *topicMetadata) partition(n int32) *partitionMetadata {
-	if i, found := t.search(n); found {
+// partition returns the partition with the given number, or nil.
+func (t *topicMetadata) partition(number int32) *partitionMetadata {
+	if i, found := t.search(number); found {
 		return t.partitions[i]
 	}
 	return nil
+}
+
+// search returns the index at which a partition is, or would be inserted.
+func (t *topicMetadata) search(number int32) (index int, found bool) {
+	return slices.BinarySearchFunc(t.allPartitions(), number, func(p *partitionMetadata, number int32) int {
+		return cmp.Compare(p.Partition, number)
+	})
 }
 
 // A metadataPool lets a cluster's brokers share identical topic metadata. It has an entry for every
@@ -54,10 +60,11 @@ func (t *topicMetadata) partition(n int32) *partitionMetadata {
 type metadataPool map[string]*pooledTopic
 
 type pooledTopic struct {
-	index  int            // in metadata.topics
-	newest *topicMetadata // that was worked out
+	index  int            // the topic's position in each broker's metadataCache.topics
+	newest *topicMetadata // the entry that any broker computed last
 }
 
+// add adds a topic to the pool if it is missing, and returns its entry.
 func (pool metadataPool) add(name string) *pooledTopic {
 	if pool[name] == nil {
 		pool[name] = &pooledTopic{index: len(pool)}
@@ -65,13 +72,22 @@ func (pool metadataPool) add(name string) *pooledTopic {
 	return pool[name]
 }
 
-// intern returns a partition that equals p.
+// intern returns the pooled partition that equals p, or else a copy of p. Keeping p itself would
+// keep its whole request in memory.
 func (pooled *pooledTopic) intern(p *partitionMetadata) *partitionMetadata {
-	if o := pooled.newest.partition(p.Partition); o != nil && o.Leader == p.Leader && o.LeaderEpoch == p.LeaderEpoch && o.ZKVersion == p.ZKVersion &&
-		slices.Equal(o.Replicas, p.Replicas) && slices.Equal(o.ISR, p.ISR) && slices.Equal(o.OfflineReplicas, p.OfflineReplicas) {
-		return o
+	if existing := pooled.newest.partition(p.Partition); existing != nil && samePartitionState(existing, p) {
+		return existing
 	}
-	return new(*p) // p would keep its whole request alive
+	return new(*p)
+}
+
+func samePartitionState(a, b *partitionMetadata) bool {
+	return a.Leader == b.Leader &&
+		a.LeaderEpoch == b.LeaderEpoch &&
+		a.ZKVersion == b.ZKVersion &&
+		slices.Equal(a.Replicas, b.Replicas) &&
+		slices.Equal(a.ISR, b.ISR) &&
+		slices.Equal(a.OfflineReplicas, b.OfflineReplicas)
 }
 
 // A metadataUpdate is a decoded UpdateMetadata request, shared by all the brokers in a metadataPool
@@ -85,9 +101,9 @@ type metadataUpdate struct {
 // A topicUpdate is the part of an UpdateMetadata request that concerns one topic.
 type topicUpdate struct {
 	name       string
-	id         *model.Uuid // nil if the version has no place for it
+	id         *model.Uuid // nil in the versions that don't group partitions by topic
 	partitions []partitionMetadata
-	applied    []topicChange // one for each state in which it has found the topic
+	results    []topicChange // one for each distinct entry that the update was applied to
 }
 
 type topicChange struct{ from, to *topicMetadata }
@@ -98,44 +114,60 @@ func newMetadataUpdate(req *kmsg.UpdateMetadataRequest) *metadataUpdate {
 		b := &req.LiveBrokers[i]
 		u.brokers[b.ID] = &liveBroker{endpoints: endpoints(req.Version, b), rack: b.Rack}
 	}
-	for rest := req.PartitionStates; len(rest) > 0; {
-		n := 1
-		for n < len(rest) && rest[n].Topic == rest[0].Topic {
-			n++
+
+	// Older versions have a flat list of partitions. Split it into runs with the same topic.
+	rest := req.PartitionStates
+	for len(rest) > 0 {
+		topic := rest[0].Topic
+		count := 1
+		for count < len(rest) && rest[count].Topic == topic {
+			count++
 		}
-		u.topics, rest = append(u.topics, topicUpdate{name: rest[0].Topic, partitions: rest[:n]}), rest[n:]
+		u.topics = append(u.topics, topicUpdate{name: topic, partitions: rest[:count]})
+		rest = rest[count:]
 	}
+
 	for _, t := range req.TopicStates {
-		u.topics = append(u.topics, topicUpdate{name: t.Topic, id: new(model.Uuid(t.TopicID)), partitions: t.PartitionStates})
+		id := model.Uuid(t.TopicID)
+		u.topics = append(u.topics, topicUpdate{name: t.Topic, id: &id, partitions: t.PartitionStates})
 	}
 	return u
 }
 
-// apply returns what becomes of a topic.
+// apply returns the entry that results from applying u to from. It records the result in u and in
+// pooled, for other brokers to reuse.
 func (u *topicUpdate) apply(from *topicMetadata, pooled *pooledTopic) *topicMetadata {
-	if i := slices.IndexFunc(u.applied, func(c topicChange) bool { return c.from == from }); i >= 0 {
-		return u.applied[i].to
+	for _, change := range u.results {
+		if change.from == from {
+			return change.to
+		}
 	}
-	to := u.merge(from, pooled)
-	if to.id != pooled.newest.topicID() || !slices.Equal(to.partitions, pooled.newest.allPartitions()) {
-		pooled.newest = to
+
+	merged := u.merge(from, pooled)
+	alreadyPooled := merged.id == pooled.newest.topicID() && slices.Equal(merged.partitions, pooled.newest.allPartitions())
+	if !alreadyPooled {
+		pooled.newest = merged
 	}
-	u.applied = append(u.applied, topicChange{from, pooled.newest})
+	u.results = append(u.results, topicChange{from: from, to: pooled.newest})
 	return pooled.newest
 }
 
-// merge takes each partition in, or out when its topic is being deleted; the last one takes the id along.
+// merge returns a copy of from with u's partitions added or replaced. It removes the partitions that
+// are being deleted, and removes the topic ID along with the last one.
 func (u *topicUpdate) merge(from *topicMetadata, pooled *pooledTopic) *topicMetadata {
 	to := &topicMetadata{id: from.topicID(), partitions: slices.Clone(from.allPartitions())}
 	if u.id != nil {
 		to.id = *u.id
 	}
+
 	for n := range u.partitions {
 		p := &u.partitions[n]
-		switch i, found := to.search(p.Partition); {
-		case p.Leader != model.LeaderDuringDelete && found:
+		i, found := to.search(p.Partition)
+		deleted := p.Leader == model.LeaderDuringDelete
+		switch {
+		case !deleted && found:
 			to.partitions[i] = pooled.intern(p)
-		case p.Leader != model.LeaderDuringDelete:
+		case !deleted:
 			to.partitions = slices.Insert(to.partitions, i, pooled.intern(p))
 		case found && len(to.partitions) == 1:
 			*to = topicMetadata{}
