@@ -11,21 +11,23 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// What an owner of Replicas needs who has no Cluster: a simulation on virtual
-// time brings its own network, clock and ZooKeeper, and the same replicas.
+// Replicas has no network, clock or ZooKeeper client, and relies on its owner for these. The owner
+// is usually a Broker in a Cluster, but a simulation that runs on virtual time brings its own. This
+// file has what such an owner needs to pass requests to Replicas, inspect it and drive replication.
 
 // HandleFrame handles an encoded controller request and returns the encoded response. Both include
 // the length prefix. The request must be LeaderAndIsr, StopReplica or UpdateMetadata, in a version
 // that the given release supports. Otherwise HandleFrame returns an error, where a real broker
 // would close the connection.
 func (r *Replicas) HandleFrame(now time.Time, release model.InterBrokerProtocol, frame []byte) ([]byte, error) {
-	if len(frame) < 4 {
+	if len(frame) < lengthBytes {
 		return nil, fmt.Errorf("a frame of %d bytes has no length", len(frame))
 	}
-	resp, correlation, err := r.decodeAndHandle(now, release, encodedRequest{frame: frame[4:]})
+	resp, correlation, err := r.decodeAndHandle(now, release, encodedRequest{frame: frame[lengthBytes:]})
 	if err != nil {
 		return nil, err
 	}
+
 	response := appendResponse(nil, resp, correlation)
 	if response == nil {
 		return nil, errors.New("a string of the response is too long")
@@ -33,19 +35,23 @@ func (r *Replicas) HandleFrame(now time.Time, release model.InterBrokerProtocol,
 	return response, nil
 }
 
-func (r *Replicas) decodeAndHandle(now time.Time, release model.InterBrokerProtocol, x encodedRequest) (_ kmsg.Response, correlation int32, _ error) {
-	h, body, err := parseHeader(x.frame)
+// decodeAndHandle is like HandleFrame, but leaves the response unencoded.
+func (r *Replicas) decodeAndHandle(
+	now time.Time, release model.InterBrokerProtocol, encoded encodedRequest,
+) (resp kmsg.Response, correlation int32, err error) {
+	h, body, err := parseHeader(encoded.frame)
 	if err != nil {
 		return nil, 0, err
 	}
-	if limit, ok := maxVersion(release, h.key); !ok || h.version < 0 || h.version > limit {
-		return nil, 0, fmt.Errorf("request key %d version %d: %w", h.key, h.version, errVersion)
+	if err := checkVersion(release, h); err != nil {
+		return nil, 0, err
 	}
-	req, shared, err := x.decode(h, body)
+	req, shared, err := encoded.decode(h, body)
 	if err != nil {
 		return nil, 0, err
 	}
-	resp := r.handle(now, req, shared)
+
+	resp = r.handle(now, req, shared)
 	if resp == nil {
 		return nil, 0, fmt.Errorf("request key %d is not a controller's", h.key)
 	}
@@ -55,19 +61,10 @@ func (r *Replicas) decodeAndHandle(now time.Time, release model.InterBrokerProto
 // Touched returns the sorted partitions whose replication may have started or stopped since the
 // previous call. The caller should pass each one to Replication.Review.
 func (r *Replicas) Touched() []model.TopicPartition {
-	tps := r.touched
+	touched := r.touched
 	r.touched = nil
-	slices.SortFunc(tps, model.TopicPartition.Compare)
-	return slices.Compact(tps)
-}
-
-// Hosted returns a description of each replica on the broker, sorted by partition.
-func (r *Replicas) Hosted() []Hosted {
-	var out []Hosted
-	for _, tp := range r.sortedPartitions() {
-		out = append(out, r.describe(r.partitions[tp]))
-	}
-	return out
+	slices.SortFunc(touched, model.TopicPartition.Compare)
+	return slices.Compact(touched)
 }
 
 // Epochs returns the epoch of the broker's current registration and the highest controller epoch
@@ -86,21 +83,31 @@ type Cached struct {
 
 // Cached returns the partitions in the broker's metadata cache, in sorted order.
 func (r *Replicas) Cached() []Cached {
-	var out []Cached
+	var cached []Cached
 	for _, topic := range r.cache.topicNames() {
 		for _, p := range r.cache.find(topic).allPartitions() {
-			out = append(out, Cached{model.TP(topic, p.Partition), p.Leader, p.LeaderEpoch, p.ZKVersion, p.ISR})
+			cached = append(cached, Cached{
+				TopicPartition: model.TP(topic, p.Partition),
+				Leader:         p.Leader,
+				LeaderEpoch:    p.LeaderEpoch,
+				PartitionEpoch: p.ZKVersion,
+				ISR:            p.ISR,
+			})
 		}
 	}
-	return out
+	return cached
 }
 
 // Replication simulates followers catching up and leaders adjusting their ISRs accordingly. Its
 // callbacks run on the caller's goroutine.
 type Replication struct {
-	Now     func() time.Time
-	Fetches func(id int32, tp model.TopicPartition, leader, epoch int32) bool // does that broker follow?
-	CatchUp func(id int32) time.Duration                                      // how long it takes from nothing
+	Now func() time.Time
+
+	// Fetches reports whether broker id is fetching tp from leader in the given leader epoch.
+	Fetches func(id int32, tp model.TopicPartition, leader, epoch int32) bool
+
+	// CatchUp returns how long broker id takes to catch up if it starts with an empty log.
+	CatchUp func(id int32) time.Duration
 }
 
 // Lags records, for each partition, when its leader will next check for lagging followers. It must
@@ -108,36 +115,48 @@ type Replication struct {
 type Lags map[model.TopicPartition]time.Time
 
 // Review records which followers of tp have started or stopped fetching and proposes any resulting
-// ISR change. It does nothing unless broker l leads tp. The lag argument is the broker's
-// replica.lag.time.max.ms. Review schedules work by calling later, which must run the callback
+// ISR change. It does nothing unless leader leads tp. The maxLag argument is that broker's
+// replica.lag.time.max.ms. Review defers work by calling schedule, which must run the callback
 // after the given delay unless the broker has stopped.
-func (x *Replication) Review(l *Replicas, lags Lags, lag time.Duration, tp model.TopicPartition, later func(time.Duration, func())) {
-	p := l.ledPartition(tp)
+func (x *Replication) Review(
+	leader *Replicas, checks Lags, maxLag time.Duration, tp model.TopicPartition, schedule func(time.Duration, func()),
+) {
+	p := leader.ledPartition(tp)
 	if p == nil {
 		return
 	}
+
 	now := x.Now()
 	for _, f := range p.followers {
 		id := f.id
-		on := x.Fetches(id, tp, l.id, p.leaderEpoch)
-		session, in := l.setFetching(now, tp, id, on, func() time.Duration { return x.CatchUp(id) })
-		if in > 0 {
-			later(in, func() { l.markCaughtUp(x.Now(), tp, id, session) })
+		fetching := x.Fetches(id, tp, leader.id, p.leaderEpoch)
+		catchUpTime := func() time.Duration { return x.CatchUp(id) }
+		session, wait := leader.setFetching(now, tp, id, fetching, catchUpTime)
+		if wait > 0 {
+			schedule(wait, func() { leader.markCaughtUp(x.Now(), tp, id, session) })
 		}
 	}
-	l.maybeExpandISR(p)
-	x.checkLag(l, lags, lag, tp, later)
+
+	leader.maybeExpandISR(p)
+	x.checkLag(leader, checks, maxLag, tp, schedule)
 }
 
-// checkLag takes laggards out of the ISR now or when they are due.
-func (x *Replication) checkLag(l *Replicas, lags Lags, lag time.Duration, tp model.TopicPartition, later func(time.Duration, func())) {
-	next := l.maybeShrinkISR(x.Now(), tp, lag)
-	if at, ok := lags[tp]; next.IsZero() || ok && !at.After(next) {
+// checkLag proposes to remove the followers that have lagged for maxLag from tp's ISR. If a follower
+// hasn't lagged for that long yet, it schedules another check.
+func (x *Replication) checkLag(
+	leader *Replicas, checks Lags, maxLag time.Duration, tp model.TopicPartition, schedule func(time.Duration, func()),
+) {
+	nextCheck := leader.maybeShrinkISR(x.Now(), tp, maxLag)
+	if nextCheck.IsZero() {
 		return
 	}
-	lags[tp] = next
-	later(next.Sub(x.Now()), func() {
-		delete(lags, tp)
-		x.checkLag(l, lags, lag, tp, later)
+	if scheduledAt, ok := checks[tp]; ok && !scheduledAt.After(nextCheck) {
+		return
+	}
+
+	checks[tp] = nextCheck
+	schedule(nextCheck.Sub(x.Now()), func() {
+		delete(checks, tp)
+		x.checkLag(leader, checks, maxLag, tp, schedule)
 	})
 }

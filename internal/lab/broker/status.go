@@ -10,10 +10,10 @@ import (
 type Status struct {
 	ID       int32
 	Up       bool
-	Session  int64 // with ZooKeeper; 0 if there is none
+	Session  int64 // the ZooKeeper session ID, or 0 if there is no session
 	Behavior Behavior
-	Lost     []model.TopicPartition // the logs in failed directories; do not change the list
-	Repaired bool                   // they will be back after a restart
+	Lost     []model.TopicPartition // the logs in failed directories; the caller must not modify it
+	Repaired bool                   // a failed directory will be back after a restart
 }
 
 // Status returns the broker's current status.
@@ -23,9 +23,15 @@ func (b *Broker) Status() (s Status) {
 }
 
 func (b *Broker) status() Status {
-	s := Status{ID: b.id, Behavior: b.behavior, Lost: b.disk.lost, Repaired: slices.ContainsFunc(b.disk.dirs, func(dir *logDir) bool { return dir.repaired })}
-	if r := b.process; r != nil && r.session != nil {
-		s.Up, s.Session = b.isUp(), r.session.conn.SessionID()
+	s := Status{
+		ID:       b.id,
+		Behavior: b.behavior,
+		Lost:     b.disk.lost,
+		Repaired: slices.ContainsFunc(b.disk.dirs, func(dir *logDir) bool { return dir.repaired }),
+	}
+	if b.process != nil && b.process.session != nil {
+		s.Up = b.isUp()
+		s.Session = b.process.session.conn.SessionID()
 	}
 	return s
 }
@@ -35,36 +41,55 @@ func (b *Broker) status() Status {
 // not modify the result.
 func (c *Cluster) Statuses() []Status { return *c.statuses.Load() }
 
-// publishStatuses runs under the lock, after each change.
+// publishStatuses updates the result of Statuses. It runs under the lock, after each change.
 func (c *Cluster) publishStatuses() {
-	if slices.EqualFunc(c.Statuses(), c.ids, func(s Status, id int32) bool { return s.equal(c.brokers[id].status()) }) {
+	isCurrent := func(s Status, id int32) bool { return s.equal(c.brokers[id].status()) }
+	if slices.EqualFunc(c.Statuses(), c.ids, isCurrent) {
 		return
 	}
-	all := make([]Status, len(c.ids))
+
+	statuses := make([]Status, len(c.ids))
 	for i, id := range c.ids {
-		all[i] = c.brokers[id].status()
+		statuses[i] = c.brokers[id].status()
 	}
-	c.statuses.Store(&all)
+	c.statuses.Store(&statuses)
 }
 
 func (s Status) equal(o Status) bool {
-	sameLost := len(s.Lost) == len(o.Lost) && (len(s.Lost) == 0 || &s.Lost[0] == &o.Lost[0]) // the list is replaced, never changed
-	return sameLost && s.ID == o.ID && s.Up == o.Up && s.Session == o.Session && s.Behavior == o.Behavior && s.Repaired == o.Repaired
+	// A disk replaces its list of lost logs instead of modifying it, so comparing addresses is enough.
+	sameLost := len(s.Lost) == len(o.Lost) && (len(s.Lost) == 0 || &s.Lost[0] == &o.Lost[0])
+	return sameLost &&
+		s.ID == o.ID &&
+		s.Up == o.Up &&
+		s.Session == o.Session &&
+		s.Behavior == o.Behavior &&
+		s.Repaired == o.Repaired
 }
 
 // ChangesISR reports whether an ISR change is expected for any partition that the broker leads,
 // assuming that nothing else happens. It ignores out-of-sync followers that are throttled.
 func (b *Broker) ChangesISR() (changes bool) {
-	b.cluster.withLock(func() {
-		if !b.isActive() {
-			return
-		}
-		changes = len(b.process.replicas.queued) > 0
-		for _, p := range b.process.replicas.partitions {
-			changes = changes || p.pending == nil && slices.ContainsFunc(p.followers, func(f *follower) bool {
-				return !f.isCaughtUp() && (slices.Contains(p.isr, f.id) || f.isFetching() && !f.throttled)
-			})
-		}
-	})
+	b.cluster.withLock(func() { changes = b.isActive() && b.process.replicas.expectsISRChange() })
 	return changes
+}
+
+func (r *Replicas) expectsISRChange() bool {
+	if len(r.queued) > 0 {
+		return true
+	}
+
+	for _, p := range r.partitions {
+		// A pending change that isn't queued blocks further ones until the next LeaderAndIsr request.
+		if p.pending != nil {
+			continue
+		}
+		for _, f := range p.followers {
+			willLeave := !f.isCaughtUp() && slices.Contains(p.isr, f.id)
+			willJoin := f.state == catchingUp && !f.throttled
+			if willLeave || willJoin {
+				return true
+			}
+		}
+	}
+	return false
 }
