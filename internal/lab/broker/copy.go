@@ -98,33 +98,47 @@ func (c *Cluster) fetchOnce(leader *Broker, p *partition, f *follower) {
 		return
 	}
 
-	// Spread the missing records evenly over this interval and the remaining catch-up time.
+	// Spread the missing records evenly over this interval and the remaining catch-up time. With an
+	// interval of 0.5s and 1.5s left, this fetch gets a quarter of them.
 	now := c.clock.Now()
 	interval := leader.settings.FetchInterval
-	timeLeft := max(f.fetchingSince.Add(f.catchUpLeft).Sub(now), 0)
+	caughtUpAt := f.fetchingSince.Add(f.catchUpLeft)
+	timeLeft := max(caughtUpAt.Sub(now), 0)
 	fraction := float64(interval) / float64(interval+timeLeft)
 
-	// The partitions of a broker share its throttle, so the follower may have to skip this fetch.
 	followerBroker := c.brokers[f.id]
 	rate, throttled := c.throttleRate(leader.id, f.id, p.tp)
-	if !throttled {
+	switch {
+	case !throttled:
 		followerLog.copyFraction(p.log, fraction)
-	} else if !now.Before(followerBroker.throttledUntil) {
-		missingBytes := p.log.records.end().bytes - followerLog.records.end().bytes
-		if missingBytes > 0 {
-			allowedBytes := rate * interval.Seconds()
-			fraction = min(fraction, allowedBytes/float64(missingBytes))
-		}
-		copiedBytes := followerLog.copyFraction(p.log, fraction)
-		quotaSeconds := float64(copiedBytes) / rate
-		followerBroker.throttledUntil = now.Add(time.Duration(quotaSeconds * float64(time.Second)))
+	case now.Before(followerBroker.throttledUntil):
+		// Skip this fetch. The partitions of a broker share its quota, and have used it up.
+	default:
+		quotaUsed := followerLog.copyThrottled(p.log, fraction, rate, interval)
+		followerBroker.throttledUntil = now.Add(quotaUsed)
 	}
 
+	// When its time is over, the follower has caught up unless a throttle still holds it back.
+	// Otherwise replicate schedules its next fetch if it lacks records.
 	c.markThrottled(leader, p)
 	if timeLeft == 0 {
 		replicas.markCaughtUp(now, p.tp, f.id, f.session)
 	}
 	c.replicate(leader, p)
+}
+
+// copyThrottled is like copyFraction, but reduces the fraction to what the rate allows in one
+// interval. It returns how long the copied bytes take at that rate.
+func (l *log) copyThrottled(leaderLog *log, fraction, bytesPerSecond float64, interval time.Duration) (quotaUsed time.Duration) {
+	missingBytes := leaderLog.records.end().bytes - l.records.end().bytes
+	if missingBytes > 0 {
+		allowedBytes := bytesPerSecond * interval.Seconds()
+		fraction = min(fraction, allowedBytes/float64(missingBytes))
+	}
+
+	copiedBytes := l.copyFraction(leaderLog, fraction)
+	seconds := float64(copiedBytes) / bytesPerSecond
+	return time.Duration(seconds * float64(time.Second))
 }
 
 // copyFraction extends l by a fraction of the records that it lacks, but by at least one if it lacks
