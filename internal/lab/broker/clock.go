@@ -15,8 +15,8 @@ type Clock interface {
 	// stop function cancels the call, and returns false if it is too late for that.
 	AfterFunc(d time.Duration, f func()) (stop func() bool)
 
-	// Work pauses the clock until done is called, so that a slow machine doesn't cause timeouts. It
-	// must be safe to call done more than once.
+	// Work pauses the clock until done is called, so that a slow machine doesn't cause timeouts. The
+	// clock may resume if the work appears to be stuck. It must be safe to call done more than once.
 	Work() (done func())
 
 	// Conn wraps a connection so that its deadlines are measured on this clock.

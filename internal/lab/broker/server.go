@@ -20,7 +20,7 @@ type serverConn struct {
 	conn     net.Conn
 	listener string // the name of the listener that accepted it
 
-	ctx    context.Context // is canceled when the connection or the process ends
+	ctx    context.Context // is canceled when readLoop returns or the process ends
 	cancel context.CancelFunc
 
 	usedByController bool // it has carried a request that only a controller sends
