@@ -62,8 +62,8 @@ var supportedOperations = map[ResourceType][]Operation{
 const ClusterName = "kafka-cluster"
 
 const (
-	everybody = "User:*"
-	anywhere  = "*" // any host; also any name, with the pattern LITERAL
+	anyPrincipal = "User:*"
+	wildcard     = "*" // any host; also any name, with the pattern LITERAL
 )
 
 // A Rule is a single ACL entry. Kafka: AclBinding.
@@ -89,10 +89,10 @@ type Request struct {
 // Rules is an immutable set of ACLs, together with the super users and the default for resources
 // that have no ACLs.
 type Rules struct {
-	exact    map[ruleKey][]Rule
-	prefixed map[ResourceType][]Rule
-	super    map[string]bool
-	open     bool
+	literal        map[ruleKey][]Rule
+	prefixed       map[ResourceType][]Rule
+	superUsers     map[string]bool
+	allowIfNoRules bool
 }
 
 type ruleKey struct {
@@ -104,25 +104,25 @@ type ruleKey struct {
 // User:NAME, are allowed to do anything. If everyoneIfNone is true, a resource with no rules is
 // open to everyone. Kafka: super.users, allow.everyone.if.no.acl.found.
 func NewRules(rules []Rule, superUsers []string, everyoneIfNone bool) *Rules {
-	s := &Rules{exact: map[ruleKey][]Rule{}, prefixed: map[ResourceType][]Rule{}, super: map[string]bool{}, open: everyoneIfNone}
+	s := &Rules{literal: map[ruleKey][]Rule{}, prefixed: map[ResourceType][]Rule{}, superUsers: map[string]bool{}, allowIfNoRules: everyoneIfNone}
 	for _, r := range rules {
 		if r.Prefixed {
 			s.prefixed[r.Resource] = append(s.prefixed[r.Resource], r)
 		} else {
-			s.exact[ruleKey{r.Resource, r.Name}] = append(s.exact[ruleKey{r.Resource, r.Name}], r)
+			s.literal[ruleKey{r.Resource, r.Name}] = append(s.literal[ruleKey{r.Resource, r.Name}], r)
 		}
 	}
 	for _, u := range superUsers {
-		s.super[u] = true
+		s.superUsers[u] = true
 	}
 	return s
 }
 
-// about are the rules for a resource.
-func (s *Rules) about(resource ResourceType, name string) []Rule {
-	out := slices.Concat(s.exact[ruleKey{resource, name}], s.exact[ruleKey{resource, anywhere}])
-	if name == anywhere {
-		out = slices.Clone(s.exact[ruleKey{resource, name}])
+// rulesFor are the rules for a resource.
+func (s *Rules) rulesFor(resource ResourceType, name string) []Rule {
+	out := slices.Concat(s.literal[ruleKey{resource, name}], s.literal[ruleKey{resource, wildcard}])
+	if name == wildcard {
+		out = slices.Clone(s.literal[ruleKey{resource, name}])
 	}
 	for _, r := range s.prefixed[resource] {
 		if strings.HasPrefix(name, r.Name) {
@@ -135,18 +135,18 @@ func (s *Rules) about(resource ResourceType, name string) []Rule {
 // Allows reports whether the ACLs permit q. Deny rules take precedence over allow rules, but don't
 // apply to super users. Kafka: AclAuthorizer.authorizeAction.
 func (s *Rules) Allows(q Request) bool {
-	if s.super[q.Principal] {
+	if s.superUsers[q.Principal] {
 		return true
 	}
-	rules := s.about(q.Resource, q.Name)
+	rules := s.rulesFor(q.Resource, q.Name)
 	if len(rules) == 0 {
-		return s.open
+		return s.allowIfNoRules
 	}
 	allowed := false
 	for i := range rules {
 		r := &rules[i]
 		switch {
-		case !r.concerns(q.Principal, q.Host):
+		case !r.appliesTo(q.Principal, q.Host):
 		case r.Deny && (r.Operation == q.Operation || r.Operation == All):
 			return false
 		case !r.Deny && implies(r.Operation, q.Operation):
@@ -156,8 +156,8 @@ func (s *Rules) Allows(q Request) bool {
 	return allowed
 }
 
-func (r *Rule) concerns(principal, host string) bool {
-	return (r.Principal == principal || r.Principal == everybody) && (r.Host == host || r.Host == anywhere)
+func (r *Rule) appliesTo(principal, host string) bool {
+	return (r.Principal == principal || r.Principal == anyPrincipal) && (r.Host == host || r.Host == wildcard)
 }
 
 // implies tells whether permission for one operation includes another.
@@ -177,18 +177,18 @@ func implies(given, wanted Operation) bool {
 // AllowsSome reports whether principal may perform op on at least one resource of the given type.
 // Kafka: Authorizer.authorizeByResourceType.
 func (s *Rules) AllowsSome(principal, host string, op Operation, resource ResourceType) bool {
-	if s.super[principal] {
+	if s.superUsers[principal] {
 		return true
 	}
 	var mine []Rule
 	collect := func(rules []Rule) {
 		for _, r := range rules {
-			if r.concerns(principal, host) {
+			if r.appliesTo(principal, host) {
 				mine = append(mine, r)
 			}
 		}
 	}
-	for k, rules := range s.exact {
+	for k, rules := range s.literal {
 		if k.resource == resource {
 			collect(rules)
 		}
@@ -200,15 +200,15 @@ func (s *Rules) AllowsSome(principal, host string, op Operation, resource Resour
 			case !d.Deny || d.Operation != op && d.Operation != All:
 				return false
 			case d.Prefixed:
-				return r.Name != anywhere && strings.HasPrefix(r.Name, d.Name)
+				return r.Name != wildcard && strings.HasPrefix(r.Name, d.Name)
 			}
-			return d.Name == anywhere || !r.Prefixed && d.Name == r.Name
+			return d.Name == wildcard || !r.Prefixed && d.Name == r.Name
 		})
 	}
 	if slices.ContainsFunc(mine, func(r Rule) bool { return !r.Deny && (r.Operation == op || r.Operation == All) && !denied(&r) }) {
 		return true
 	}
-	return s.open && !denied(&Rule{Name: anywhere})
+	return s.allowIfNoRules && !denied(&Rule{Name: wildcard})
 }
 
 // Operations returns a bit mask of the operations that principal may perform on a resource. A nil
@@ -238,17 +238,17 @@ func (r Rule) String() string {
 	return fmt.Sprintf("%s %s from %s %s on %s %s:%s", verb, r.Principal, r.Host, r.Operation, r.Resource, pattern, r.Name)
 }
 
-// spelled is a word in capitals without underscores and dashes: Kafka's tools write
+// canonicalName is a word in capitals without underscores and dashes: Kafka's tools write
 // TransactionalId, its protocol TRANSACTIONAL_ID.
-func spelled(word string) string {
+func canonicalName(word string) string {
 	return strings.ToUpper(strings.NewReplacer("_", "", "-", "").Replace(strings.TrimSpace(word)))
 }
 
-// named finds a word in a list.
-func named[T ~string](kind, word string, all []T) (T, error) {
+// parseEnum finds a word in a list.
+func parseEnum[T ~string](kind, word string, all []T) (T, error) {
 	var names []string
 	for _, x := range all {
-		if spelled(string(x)) == spelled(word) {
+		if canonicalName(string(x)) == canonicalName(word) {
 			return x, nil
 		}
 		names = append(names, string(x))
@@ -256,13 +256,13 @@ func named[T ~string](kind, word string, all []T) (T, error) {
 	return "", fmt.Errorf("unknown %s %q: use one of %s", kind, word, strings.Join(names, ", "))
 }
 
-// check completes a rule, and says what is wrong with it.
-func (r *Rule) check() error {
+// normalize completes a rule, and says what is wrong with it.
+func (r *Rule) normalize() error {
 	if kind, name, ok := strings.Cut(r.Principal, ":"); !ok || kind == "" || name == "" {
 		return fmt.Errorf("the principal must be TYPE:NAME, such as User:ann or User:*, not %q", r.Principal)
 	}
 	if r.Host == "" {
-		r.Host = anywhere
+		r.Host = wildcard
 	}
 	if r.Resource == Cluster && r.Name == "" {
 		r.Name = ClusterName
@@ -270,7 +270,7 @@ func (r *Rule) check() error {
 	switch {
 	case r.Name == "":
 		return fmt.Errorf("the resource of type %s has no name", r.Resource)
-	case r.Resource == Cluster && r.Name != ClusterName && r.Name != anywhere:
+	case r.Resource == Cluster && r.Name != ClusterName && r.Name != wildcard:
 		return fmt.Errorf("the only resource of type CLUSTER is %s, not %q", ClusterName, r.Name)
 	case r.Operation != All && !slices.Contains(supportedOperations[r.Resource], r.Operation):
 		return fmt.Errorf("the operation %s does not exist for resources of type %s", r.Operation, r.Resource)

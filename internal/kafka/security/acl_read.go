@@ -68,27 +68,27 @@ func readJSON(text []byte) ([]Rule, error) {
 func newRule(principal, host, operation, permission, resource, pattern, name string) (Rule, error) {
 	r := Rule{Principal: principal, Host: host, Name: name}
 	var err error
-	if r.Operation, err = named("operation", operation, operations); err != nil {
+	if r.Operation, err = parseEnum("operation", operation, operations); err != nil {
 		return r, err
 	}
-	if r.Resource, err = named("resource type", resource, ResourceTypes); err != nil {
+	if r.Resource, err = parseEnum("resource type", resource, ResourceTypes); err != nil {
 		return r, err
 	}
-	switch spelled(permission) {
+	switch canonicalName(permission) {
 	case "ALLOW":
 	case "DENY":
 		r.Deny = true
 	default:
 		return r, fmt.Errorf("the permission must be ALLOW or DENY, not %q", permission)
 	}
-	switch spelled(pattern) {
+	switch canonicalName(pattern) {
 	case "LITERAL", "":
 	case "PREFIXED":
 		r.Prefixed = true
 	default:
 		return r, fmt.Errorf("the pattern type must be LITERAL or PREFIXED, not %q", pattern)
 	}
-	return r, r.check()
+	return r, r.normalize()
 }
 
 // ruleFlags are those of kafka-acls.sh that describe a rule. Its other flags say where to write
@@ -149,7 +149,7 @@ func readFlags(words []string) ([]Rule, error) {
 	for _, permission := range []string{"allow", "deny"} {
 		hosts := given[permission+"-host"]
 		if len(hosts) == 0 {
-			hosts = []string{anywhere}
+			hosts = []string{wildcard}
 		}
 		for _, principal := range given[permission+"-principal"] {
 			for _, host := range hosts {

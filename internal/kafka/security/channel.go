@@ -39,7 +39,7 @@ type Channel struct {
 	Credential *Credential // nil without SASL
 	OnConnect  func()      // called when a connection is established, before any handshake; may be nil
 
-	certificate string // whose it is; "" if there is none
+	certificateInfo string // whose it is; "" if there is none
 }
 
 // String describes the channel's protocol and client identity without revealing secrets.
@@ -47,8 +47,8 @@ func (c Channel) String() string {
 	switch {
 	case c.Credential != nil:
 		return fmt.Sprintf("%s, %s", c.Protocol, c.Credential)
-	case c.certificate != "":
-		return fmt.Sprintf("%s with %s", c.Protocol, c.certificate)
+	case c.certificateInfo != "":
+		return fmt.Sprintf("%s with %s", c.Protocol, c.certificateInfo)
 	case c.TLS != nil && len(c.TLS.Certificates) == 0:
 		return fmt.Sprintf("%s without a client certificate", c.Protocol)
 	}
@@ -68,13 +68,13 @@ func (c Channel) Describe(err error) string {
 // unset, it defaults to PLAINTEXT. Kafka: CommonClientConfigs, SslConfigs, SaslConfigs.
 func ClientChannel(s Settings) (c Channel, err error) {
 	const setting = "security.protocol"
-	if err := s.resolved(setting); err != nil {
+	if err := s.checkResolved(setting); err != nil {
 		return c, err
 	}
 	p := Plaintext
 	if text, given := s.Values[setting]; given {
 		if p, err = ParseProtocol(text); err != nil {
-			return c, s.bad(setting, "%v", err)
+			return c, s.settingError(setting, "%v", err)
 		}
 	}
 	if c, err = newChannel(s, p); err == nil && p.SASL() {
@@ -97,7 +97,7 @@ func BrokerChannel(s Settings, listener string, p Protocol) (Channel, error) {
 // newChannel is a channel without its SASL.
 func newChannel(s Settings, p Protocol) (c Channel, err error) {
 	if c.Protocol = p; p.TLS() {
-		c.TLS, c.certificate, err = clientTLS(s, &tls.Config{})
+		c.TLS, c.certificateInfo, err = clientTLS(s, &tls.Config{})
 	}
 	return c, err
 }

@@ -54,8 +54,8 @@ func (c Credential) String() string {
 // GoString returns the same text as String, so that %#v doesn't print the password.
 func (c Credential) GoString() string { return c.String() }
 
-// withOrigin is String for an error, after which the operator has to edit something.
-func (c Credential) withOrigin() string {
+// describeWithOrigin is String for an error, after which the operator has to edit something.
+func (c Credential) describeWithOrigin() string {
 	if c.Origin == "" {
 		return c.String()
 	}
@@ -65,19 +65,19 @@ func (c Credential) withOrigin() string {
 // clientCredential reads sasl.mechanism, and sasl.jaas.config or else the JAAS file.
 // Kafka: JaasContext.loadClientContext.
 func clientCredential(s Settings) (*Credential, error) {
-	if err := s.resolved("sasl."); err != nil {
+	if err := s.checkResolved("sasl."); err != nil {
 		return nil, err
 	}
 	m, err := parseMechanism(cmp.Or(s.get("sasl.mechanism"), string(GSSAPI)))
 	if err != nil {
-		return nil, s.bad("sasl.mechanism", "%v. Use a listener with one of these, or with TLS alone", err)
+		return nil, s.settingError("sasl.mechanism", "%v. Use a listener with one of these, or with TLS alone", err)
 	}
-	e, found, err := s.entry("sasl.jaas.config", m, "KafkaClient")
+	e, found, err := s.loginEntry("sasl.jaas.config", m, "KafkaClient")
 	if err != nil {
 		return nil, err
 	}
 	if !found {
-		return nil, s.noLogin("sasl.jaas.config", "KafkaClient")
+		return nil, s.missingLoginError("sasl.jaas.config", "KafkaClient")
 	}
 	return s.credential(m, e)
 }
@@ -85,7 +85,7 @@ func clientCredential(s Settings) (*Credential, error) {
 // brokerCredential is the login of a broker to the others. It has the mechanism for that, or another
 // one if only that has a username. Kafka: JaasContext.loadServerContext.
 func brokerCredential(s Settings, listener string) (*Credential, error) {
-	if err := s.resolved("sasl."); err != nil {
+	if err := s.checkResolved("sasl."); err != nil {
 		return nil, err
 	}
 	const setting = "sasl.mechanism.inter.broker.protocol"
@@ -97,7 +97,7 @@ func brokerCredential(s Settings, listener string) (*Credential, error) {
 	for _, name := range names {
 		m, err := parseMechanism(name)
 		if err != nil {
-			first = cmp.Or(first, s.bad(setting, "%v. Choose one that the brokers accept with --override", err))
+			first = cmp.Or(first, s.settingError(setting, "%v. Choose one that the brokers accept with --override", err))
 			continue
 		}
 		e, err := s.serverEntry(listener, m)
@@ -113,23 +113,23 @@ func brokerCredential(s Settings, listener string) (*Credential, error) {
 }
 
 func enabledMechanisms(s Settings) []string {
-	if names := words(s.get("sasl.enabled.mechanisms")); len(names) > 0 {
+	if names := splitList(s.get("sasl.enabled.mechanisms")); len(names) > 0 {
 		return names
 	}
 	return []string{string(GSSAPI)}
 }
 
-// entry is the login module in a setting, or else in the first of these sections of the JAAS file.
-func (s Settings) entry(setting string, m Mechanism, sections ...string) (e jaas.Entry, found bool, err error) {
+// loginEntry is the login module in a setting, or else in the first of these sections of the JAAS file.
+func (s Settings) loginEntry(setting string, m Mechanism, sections ...string) (e jaas.Entry, found bool, err error) {
 	text := s.get(setting)
 	if text == "" {
-		return s.Java.entry(m, sections...)
+		return s.Java.loginEntry(m, sections...)
 	}
-	if err := s.resolved(setting); err != nil {
+	if err := s.checkResolved(setting); err != nil {
 		return e, false, err
 	}
-	if e, err = jaas.ParseEntry(text, s.where(setting)); err != nil {
-		return e, false, s.bad(setting, "%v", err)
+	if e, err = jaas.ParseEntry(text, s.origin(setting)); err != nil {
+		return e, false, s.settingError(setting, "%v", err)
 	}
 	return e, true, nil
 }
@@ -141,9 +141,9 @@ func (s Settings) serverEntry(listener string, m Mechanism) (jaas.Entry, error) 
 	if s.get(own) == "" && s.get("sasl.jaas.config") != "" {
 		setting = "sasl.jaas.config"
 	}
-	e, found, err := s.entry(setting, m, strings.ToLower(listener)+".KafkaServer", "KafkaServer")
+	e, found, err := s.loginEntry(setting, m, strings.ToLower(listener)+".KafkaServer", "KafkaServer")
 	if err == nil && !found {
-		err = s.noLogin(listenerPrefix(listener)+own, "KafkaServer")
+		err = s.missingLoginError(listenerPrefix(listener)+own, "KafkaServer")
 	}
 	if err == nil {
 		err = checkModule(e, m)
@@ -151,17 +151,17 @@ func (s Settings) serverEntry(listener string, m Mechanism) (jaas.Entry, error) 
 	return e, err
 }
 
-// noLogin names the two places where a login could have been.
-func (s Settings) noLogin(setting, section string) error {
+// missingLoginError names the two places where a login could have been.
+func (s Settings) missingLoginError(setting, section string) error {
 	if s.Java.file == "" {
-		return bad(setting, "it is missing, and no JAAS file is given (--jaas, or KAFKA_OPTS)")
+		return errorAt(setting, "it is missing, and no JAAS file is given (--jaas, or KAFKA_OPTS)")
 	}
-	return bad(setting, "it is missing, and the JAAS file %s has no section %s", s.Java.file, section)
+	return errorAt(setting, "it is missing, and the JAAS file %s has no section %s", s.Java.file, section)
 }
 
 func checkModule(e jaas.Entry, m Mechanism) error {
 	if !e.Is(loginModules[m]) {
-		return bad(e.Origin, "%s needs a %s, not %s. Is the mechanism right? Unless it is set, it is GSSAPI", m, loginModules[m], Excerpt(e.Module))
+		return errorAt(e.Origin, "%s needs a %s, not %s. Is the mechanism right? Unless it is set, it is GSSAPI", m, loginModules[m], Excerpt(e.Module))
 	}
 	return nil
 }
@@ -173,12 +173,12 @@ func (s Settings) credential(m Mechanism, e jaas.Entry) (*Credential, error) {
 	c := &Credential{Mechanism: m, Origin: e.Origin}
 	var err error
 	if m == GSSAPI {
-		c.tickets, c.service, err = s.brokerTickets(e)
+		c.tickets, c.service, err = s.kerberosClient(e)
 	} else {
 		c.User, c.Password, err = userAndPassword(e)
 	}
 	if err != nil {
-		return nil, bad(e.Origin, "%v", err)
+		return nil, errorAt(e.Origin, "%v", err)
 	}
 	return c, nil
 }
@@ -195,8 +195,8 @@ func userAndPassword(e jaas.Entry) (user, password string, err error) {
 	return user, password, err
 }
 
-// brokerTickets also finds the brokers' service. Kafka: KerberosLogin.getServiceName.
-func (s Settings) brokerTickets(e jaas.Entry) (tickets *kerberos.Client, service string, err error) {
+// kerberosClient also finds the brokers' service. Kafka: KerberosLogin.getServiceName.
+func (s Settings) kerberosClient(e jaas.Entry) (tickets *kerberos.Client, service string, err error) {
 	if service = cmp.Or(e.Options["serviceName"], s.get("sasl.kerberos.service.name")); service == "" {
 		return nil, "", errors.New("it has no serviceName, and sasl.kerberos.service.name is not set. That is the first part of the brokers' principal, usually kafka")
 	}

@@ -16,14 +16,14 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 )
 
-// A login holds the client side of a SASL session and the first message to send.
-type login struct {
+// A saslSession holds the client side of a SASL session and the first message to send.
+type saslSession struct {
 	mechanism Mechanism
 	session   sasl.Session
 	first     []byte
 }
 
-func (c *Credential) begin(ctx context.Context, host string) (l login, err error) {
+func (c *Credential) begin(ctx context.Context, host string) (l saslSession, err error) {
 	begin := plain.Auth{User: c.User, Pass: c.Password}.AsMechanism().Authenticate
 	switch l.mechanism = c.Mechanism; c.Mechanism {
 	case GSSAPI:
@@ -40,12 +40,12 @@ func (c *Credential) begin(ctx context.Context, host string) (l login, err error
 // A LoginError reports a failure to authenticate with a broker. Its message includes the identity
 // that was used.
 type LoginError struct {
-	who string
-	why error
+	identity string
+	cause    error
 }
 
 func (e *LoginError) Error() string {
-	return fmt.Sprintf("cannot authenticate with %s: %v", e.who, e.why)
+	return fmt.Sprintf("cannot authenticate with %s: %v", e.identity, e.cause)
 }
 
 // Dial connects to the host:port address and performs the TLS and SASL handshakes that the protocol
@@ -55,10 +55,10 @@ func (c *Channel) Dial(ctx context.Context, address string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	var l login
+	var l saslSession
 	if c.Credential != nil { // before connecting, so that the broker is not blamed for a slow KDC
 		if l, err = c.Credential.begin(ctx, host); err != nil {
-			return nil, &LoginError{c.Credential.withOrigin(), err}
+			return nil, &LoginError{c.Credential.describeWithOrigin(), err}
 		}
 	}
 	var d net.Dialer
@@ -69,7 +69,7 @@ func (c *Channel) Dial(ctx context.Context, address string) (net.Conn, error) {
 	if c.OnConnect != nil {
 		c.OnConnect()
 	}
-	secured, err := c.secure(ctx, conn, host, l)
+	secured, err := c.handshake(ctx, conn, host, l)
 	if err != nil {
 		conn.Close()
 		if ctx.Err() != nil { // the context closed the connection
@@ -80,7 +80,7 @@ func (c *Channel) Dial(ctx context.Context, address string) (net.Conn, error) {
 	return secured, nil
 }
 
-func (c *Channel) secure(ctx context.Context, conn net.Conn, host string, l login) (net.Conn, error) {
+func (c *Channel) handshake(ctx context.Context, conn net.Conn, host string, l saslSession) (net.Conn, error) {
 	stop := context.AfterFunc(ctx, func() { conn.Close() })
 	defer stop()
 	if c.TLS != nil {
@@ -95,7 +95,7 @@ func (c *Channel) secure(ctx context.Context, conn net.Conn, host string, l logi
 	}
 	if c.Credential != nil {
 		if err := authenticate(conn, l); err != nil {
-			return nil, &LoginError{c.Credential.withOrigin(), err}
+			return nil, &LoginError{c.Credential.describeWithOrigin(), err}
 		}
 	}
 	return conn, nil
@@ -103,11 +103,11 @@ func (c *Channel) secure(ctx context.Context, conn net.Conn, host string, l logi
 
 // authenticate uses SaslHandshake version 1 and SaslAuthenticate version 0, which brokers
 // know since 1.0. Kafka: SaslClientAuthenticator.
-func authenticate(conn net.Conn, l login) error {
+func authenticate(conn net.Conn, l saslSession) error {
 	hello := kmsg.NewPtrSASLHandshakeRequest()
 	hello.Version, hello.Mechanism = 1, string(l.mechanism)
 	answer := hello.ResponseKind().(*kmsg.SASLHandshakeResponse)
-	if err := exchange(conn, hello, answer, 0); err != nil {
+	if err := roundTrip(conn, hello, answer, 0); err != nil {
 		return err
 	}
 	if answer.ErrorCode != 0 {
@@ -125,7 +125,7 @@ func authenticate(conn net.Conn, l login) error {
 		q := kmsg.NewPtrSASLAuthenticateRequest()
 		q.SASLAuthBytes = message
 		a := q.ResponseKind().(*kmsg.SASLAuthenticateResponse)
-		if err := exchange(conn, q, a, id); err != nil {
+		if err := roundTrip(conn, q, a, id); err != nil {
 			return err
 		}
 		if a.ErrorCode != 0 {
@@ -144,12 +144,12 @@ func authenticate(conn net.Conn, l login) error {
 	}
 }
 
-// maxHandshake is the longest answer that is read before authentication, in bytes.
+// maxHandshakeBytes is the longest answer that is read before authentication, in bytes.
 // Kafka: BrokerSecurityConfigs.SASL_SERVER_MAX_RECEIVE_SIZE.
-const maxHandshake = 512 << 10
+const maxHandshakeBytes = 512 << 10
 
-// exchange writes a request and reads its answer, and not a byte more.
-func exchange(conn net.Conn, q kmsg.Request, a kmsg.Response, id int32) error {
+// roundTrip writes a request and reads its answer, and not a byte more.
+func roundTrip(conn net.Conn, q kmsg.Request, a kmsg.Response, id int32) error {
 	frame := kmsg.NewRequestFormatter(kmsg.FormatterClientID("kstate")).AppendRequest(nil, q, id)
 	if _, err := conn.Write(frame); err != nil {
 		return err
@@ -162,7 +162,7 @@ func exchange(conn net.Conn, q kmsg.Request, a kmsg.Response, id int32) error {
 		return err
 	}
 	n := int32(binary.BigEndian.Uint32(head[:]))
-	if n < 4 || n > maxHandshake {
+	if n < 4 || n > maxHandshakeBytes {
 		return fmt.Errorf("the answer claims to have %d bytes: this listener does not use SASL, or it uses TLS", n)
 	}
 	if got := int32(binary.BigEndian.Uint32(head[4:])); got != id {

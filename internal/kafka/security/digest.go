@@ -31,20 +31,20 @@ type digestExchange struct {
 	login            digestLogin
 	uri, clientNonce string
 
-	sent         int
+	step         int
 	realm, nonce string
 }
 
 func (x *digestExchange) Next(challenge []byte) (response []byte, done bool, err error) {
 	fields := digestFields(string(challenge))
-	switch x.sent++; x.sent {
+	switch x.step++; x.step {
 	case 1:
 		return nil, false, nil
 	case 2:
 		if x.realm, x.nonce = fields["realm"], fields["nonce"]; x.nonce == "" {
 			return nil, false, errors.New("the server does not use DIGEST-MD5")
 		}
-		if qop := fields["qop"]; qop != "" && !slices.Contains(words(qop), "auth") {
+		if qop := fields["qop"]; qop != "" && !slices.Contains(splitList(qop), "auth") {
 			return nil, false, errors.New("the server wants SASL to sign or encrypt the connection, which is not supported: use TLS for that")
 		}
 		return fmt.Appendf(nil, "charset=utf-8,username=%s,realm=%s,nonce=%s,nc=00000001,cnonce=%s,digest-uri=%s,response=%s,qop=auth",
@@ -60,7 +60,7 @@ func (x *digestExchange) Next(challenge []byte) (response []byte, done bool, err
 }
 
 func (x *digestExchange) Refused() string {
-	if x.sent == 1 {
+	if x.step == 1 {
 		return "it does not use DIGEST-MD5, so it probably wants Kerberos: give a JAAS file with a Krb5LoginModule"
 	}
 	return fmt.Sprintf("the password is wrong, or the server's JAAS file has no user_%s", x.login.user)
@@ -86,14 +86,14 @@ func latin1IfPossible(text string) string {
 
 var (
 	digestField = regexp.MustCompile(`([\w-]+)=(?:"((?:[^"\\]|\\.)*)"|([^,\s]*))`)
-	escaped     = regexp.MustCompile(`\\(.)`)
+	escapedChar = regexp.MustCompile(`\\(.)`)
 	quoter      = strings.NewReplacer(`\`, `\\`, `"`, `\"`)
 )
 
 func digestFields(message string) map[string]string {
 	fields := map[string]string{}
 	for _, match := range digestField.FindAllStringSubmatch(message, -1) {
-		fields[match[1]] = escaped.ReplaceAllString(match[2], "$1") + match[3]
+		fields[match[1]] = escapedChar.ReplaceAllString(match[2], "$1") + match[3]
 	}
 	return fields
 }

@@ -58,14 +58,14 @@ const nameRulesSetting = "sasl.kerberos.principal.to.local.rules"
 func newGSSAPIServer(s Settings, e jaas.Entry) (*gssapiServer, error) {
 	login, err := s.Java.kerberosLogin(e)
 	if err != nil {
-		return nil, bad(e.Origin, "%v", err)
+		return nil, errorAt(e.Origin, "%v", err)
 	}
 	if err := login.CanAccept(); err != nil {
-		return nil, bad(e.Origin, "cannot authenticate clients as %s: %v", login, err)
+		return nil, errorAt(e.Origin, "cannot authenticate clients as %s: %v", login, err)
 	}
-	names, err := kerberos.NewShortNamer(login.Config.DefaultRealm(), words(s.get(nameRulesSetting)))
+	names, err := kerberos.NewShortNamer(login.Config.DefaultRealm(), splitList(s.get(nameRulesSetting)))
 	if err != nil {
-		return nil, s.bad(nameRulesSetting, "%v", err)
+		return nil, s.settingError(nameRulesSetting, "%v", err)
 	}
 	return &gssapiServer{login, names}, nil
 }

@@ -26,7 +26,7 @@ func verifyWith(config *tls.Config, checkName func(tls.ConnectionState) error) {
 			return fmt.Errorf("%w. Its issuer is %s: add that to the trust store. If it is signed with SHA-1, which is not supported, issue it again", err, s.PeerCertificates[0].Issuer)
 		}
 		if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok && invalid.Reason == x509.Expired {
-			return outOfDate(invalid, s.PeerCertificates)
+			return expiryError(invalid, s.PeerCertificates)
 		}
 		if err != nil {
 			return err
@@ -35,8 +35,8 @@ func verifyWith(config *tls.Config, checkName func(tls.ConnectionState) error) {
 	}
 }
 
-// outOfDate says which certificate it is. Java does not check the dates of one that is itself in the trust store.
-func outOfDate(err x509.CertificateInvalidError, sent []*x509.Certificate) error {
+// expiryError says which certificate it is. Java does not check the dates of one that is itself in the trust store.
+func expiryError(err x509.CertificateInvalidError, sent []*x509.Certificate) error {
 	cert := err.Cert
 	which := "a CA certificate"
 	if cert.Equal(sent[0]) {

@@ -44,9 +44,9 @@ func (j Java) sections() (jaas.File, error) {
 	return j.read()
 }
 
-// entry finds the login module for a mechanism in the first of these sections that exists. If
+// loginEntry finds the login module for a mechanism in the first of these sections that exists. If
 // none is of the mechanism's class, it is the first, so that an error can name it.
-func (j Java) entry(m Mechanism, sections ...string) (e jaas.Entry, found bool, err error) {
+func (j Java) loginEntry(m Mechanism, sections ...string) (e jaas.Entry, found bool, err error) {
 	f, err := j.sections()
 	for _, section := range sections {
 		for _, e := range f[section] {

@@ -22,11 +22,11 @@ type Listener struct {
 	MaxReceive     int           // longest frame before authentication, in bytes
 	Reauthenticate time.Duration // when a client must authenticate again; 0 for never
 
-	users       map[string]string // PLAIN
-	kerberos    *gssapiServer
-	credentials ScramLookup
-	mapper      principalMapper // nil unless a certificate says who the client is
-	checksNames bool            // the brokers require the certificate to name the listener's host
+	plainPasswords map[string]string // PLAIN
+	kerberos       *gssapiServer
+	credentials    ScramLookup
+	mapper         principalMapper // nil unless a certificate says who the client is
+	checksNames    bool            // the brokers require the certificate to name the listener's host
 }
 
 // An Exchange is the server side of a single SASL authentication. Next processes a client message and returns
@@ -53,23 +53,23 @@ func NewListener(name string, p Protocol, all Settings, credentials ScramLookup)
 		}
 	}
 	if p == SSL && s.asksForCertificates() {
-		if err := s.resolved(mappingRulesSetting); err != nil {
+		if err := s.checkResolved(mappingRulesSetting); err != nil {
 			return nil, err
 		}
-		if l.mapper, err = newPrincipalMapper(s.rules(mappingRulesSetting)); err != nil {
-			return nil, s.bad(mappingRulesSetting, "%v", err)
+		if l.mapper, err = newPrincipalMapper(s.nameRules(mappingRulesSetting)); err != nil {
+			return nil, s.settingError(mappingRulesSetting, "%v", err)
 		}
 	}
 	if !p.SASL() {
 		return l, nil
 	}
-	if err := s.resolved("sasl."); err != nil {
+	if err := s.checkResolved("sasl."); err != nil {
 		return nil, err
 	}
-	if l.MaxReceive, err = number(s, "sasl.server.max.receive.size", maxHandshake, 1); err != nil {
+	if l.MaxReceive, err = intSetting(s, "sasl.server.max.receive.size", maxHandshakeBytes, 1); err != nil {
 		return nil, err
 	}
-	millis, err := number(s, "connections.max.reauth.ms", 0, 0)
+	millis, err := intSetting(s, "connections.max.reauth.ms", 0, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -87,12 +87,12 @@ func (l *Listener) enable(s Settings, listener, mechanism string) error {
 	const setting = "sasl.enabled.mechanisms"
 	m, err := parseMechanism(mechanism)
 	if err != nil {
-		return s.bad(setting, "%v. Leave it out with --override %s%s=...", err, listenerPrefix(listener), setting)
+		return s.settingError(setting, "%v. Leave it out with --override %s%s=...", err, listenerPrefix(listener), setting)
 	}
 	l.Mechanisms = append(l.Mechanisms, m)
 	if m == ScramSHA256 || m == ScramSHA512 {
 		if l.credentials == nil {
-			return s.bad(setting, "%s is not possible here, because there are no stored credentials", m)
+			return s.settingError(setting, "%s is not possible here, because there are no stored credentials", m)
 		}
 		return nil
 	}
@@ -102,19 +102,19 @@ func (l *Listener) enable(s Settings, listener, mechanism string) error {
 	case m == GSSAPI:
 		l.kerberos, err = newGSSAPIServer(s, e)
 	default:
-		l.users = below(e.Options, "user_")
+		l.plainPasswords = withPrefixRemoved(e.Options, "user_")
 	}
 	return err
 }
 
-func number(s Settings, name string, otherwise, least int) (int, error) {
+func intSetting(s Settings, name string, otherwise, least int) (int, error) {
 	text, ok := s.Values[name]
 	if !ok {
 		return otherwise, nil
 	}
 	n, err := strconv.ParseInt(strings.TrimSpace(text), 10, 32)
 	if err != nil || int(n) < least {
-		return 0, s.bad(name, "%q is not a number of at least %d", Excerpt(text), least)
+		return 0, s.settingError(name, "%q is not a number of at least %d", Excerpt(text), least)
 	}
 	return int(n), nil
 }
@@ -148,7 +148,7 @@ func (l *Listener) Begin(mechanism string) (Exchange, bool) {
 	case m == GSSAPI:
 		return &gssapiExchange{acceptor: l.kerberos.login.Accept(), names: l.kerberos.names}, true
 	case m == Plain:
-		return &plainExchange{users: l.users}, true
+		return &plainExchange{passwords: l.plainPasswords}, true
 	}
 	return newScram(m, func(user string) (ScramCredential, bool, error) { return l.credentials(user, m) }), true
 }

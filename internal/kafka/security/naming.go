@@ -30,8 +30,8 @@ func NamingWarnings(name string, p Protocol, own Settings, reported map[string]s
 	}
 	compare := func(setting string, split func(string) []string) {
 		_, known := theirs.Values[setting]
-		if known && !slices.Equal(split(ours.rules(setting)), split(theirs.rules(setting))) {
-			add(fmt.Sprintf("the brokers have other %s than kstate (%s)", setting, theirs.rules(setting)), ". Give theirs with --properties")
+		if known && !slices.Equal(split(ours.nameRules(setting)), split(theirs.nameRules(setting))) {
+			add(fmt.Sprintf("the brokers have other %s than kstate (%s)", setting, theirs.nameRules(setting)), ". Give theirs with --properties")
 		}
 	}
 	if p == SSL && (ours.asksForCertificates() || theirs.asksForCertificates()) {
@@ -41,7 +41,7 @@ func NamingWarnings(name string, p Protocol, own Settings, reported map[string]s
 		compare(mappingRulesSetting, mappingRuleTexts)
 	}
 	if p.SASL() && slices.Contains(enabledMechanisms(ours), string(GSSAPI)) {
-		compare(nameRulesSetting, words)
+		compare(nameRulesSetting, splitList)
 	}
 	if class := theirs.get(principalBuilderSetting); !slices.Contains(kafkasPrincipalBuilders, class) {
 		add(fmt.Sprintf("the brokers name clients with a Java class that kstate cannot run (%s=%s)", principalBuilderSetting, Excerpt(class)), "")
@@ -49,8 +49,8 @@ func NamingWarnings(name string, p Protocol, own Settings, reported map[string]s
 	return warnings
 }
 
-// rules is the value of a setting with rules for the names of users, or its default.
-func (s Settings) rules(setting string) string {
+// nameRules is the value of a setting with rules for the names of users, or its default.
+func (s Settings) nameRules(setting string) string {
 	if _, set := s.Values[setting]; !set {
 		return defaultRules
 	}
@@ -86,7 +86,7 @@ func CertificateUser(from, to Settings, listener string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	mapper, err := newPrincipalMapper(to.forListener(listener).rules(mappingRulesSetting))
+	mapper, err := newPrincipalMapper(to.forListener(listener).nameRules(mappingRulesSetting))
 	if err != nil {
 		return "", err
 	}

@@ -30,12 +30,12 @@ const (
 	MaxScramIterations = 16384
 )
 
-var hashes = map[Mechanism]func() hash.Hash{ScramSHA256: sha256.New, ScramSHA512: sha512.New}
+var scramHashes = map[Mechanism]func() hash.Hash{ScramSHA256: sha256.New, ScramSHA512: sha512.New}
 
 // NewScramCredential derives a credential from a password that is already salted and hashed. See
 // RFC 5802, section 3.
 func NewScramCredential(mechanism Mechanism, salt, saltedPassword []byte, iterations int32) ScramCredential {
-	h := hashes[mechanism]
+	h := scramHashes[mechanism]
 	stored := h()
 	stored.Write(mac(h, saltedPassword, "Client Key"))
 	return ScramCredential{Salt: salt, StoredKey: stored.Sum(nil), ServerKey: mac(h, saltedPassword, "Server Key"), Iterations: iterations}
@@ -43,7 +43,7 @@ func NewScramCredential(mechanism Mechanism, salt, saltedPassword []byte, iterat
 
 // DeriveScram derives a SCRAM credential from a plaintext password.
 func DeriveScram(mechanism Mechanism, password string, salt []byte, iterations int32) (ScramCredential, error) {
-	h := hashes[mechanism]
+	h := scramHashes[mechanism]
 	if h == nil {
 		return ScramCredential{}, fmt.Errorf("%s is not a SCRAM mechanism", mechanism)
 	}
@@ -103,19 +103,19 @@ func mac(h func() hash.Hash, key []byte, text string) []byte {
 
 // A scramExchange is the server side of a single SCRAM authentication. Kafka: ScramSaslServer.
 type scramExchange struct {
-	mechanism  Mechanism
-	credential func(user string) (ScramCredential, bool, error)
-	nonce      func() string // the server's part
+	mechanism   Mechanism
+	lookup      func(user string) (ScramCredential, bool, error)
+	serverNonce func() string // the server's part
 
-	user             string
-	known            ScramCredential
-	header           string // gs2 header of the client
-	bare, first, all string // first message of the client without header, answer to it, nonce
-	step             int
+	user                              string
+	known                             ScramCredential
+	gs2Header                         string // gs2 header of the client
+	clientFirstBare, serverFirst, all string // first message of the client without header, answer to it, nonce
+	step                              int
 }
 
 func newScram(mechanism Mechanism, credential func(string) (ScramCredential, bool, error)) *scramExchange {
-	return &scramExchange{mechanism: mechanism, credential: credential, nonce: func() string {
+	return &scramExchange{mechanism: mechanism, lookup: credential, serverNonce: func() string {
 		var b [24]byte
 		_, _ = rand.Read(b[:]) // cannot fail: crypto/rand would end the process
 		return base64.RawStdEncoding.EncodeToString(b[:])
@@ -126,10 +126,10 @@ func (x *scramExchange) Next(message []byte) (answer []byte, done bool, err erro
 	x.step++
 	switch x.step {
 	case 1:
-		answer, err = x.begin(string(message))
+		answer, err = x.handleClientFirst(string(message))
 		return answer, false, err
 	case 2:
-		answer, err = x.finish(string(message))
+		answer, err = x.handleClientFinal(string(message))
 		return answer, err == nil, err
 	}
 	return nil, false, errors.New("the exchange is over")
@@ -142,14 +142,14 @@ func (x *scramExchange) errCredentials() error {
 	return &Refusal{"Authentication failed during authentication due to invalid credentials with SASL mechanism " + string(x.mechanism)}
 }
 
-// begin reads client-first-message: n,[a=authzid],n=user,r=nonce[,extensions].
-func (x *scramExchange) begin(message string) ([]byte, error) {
+// handleClientFirst reads client-first-message: n,[a=authzid],n=user,r=nonce[,extensions].
+func (x *scramExchange) handleClientFirst(message string) ([]byte, error) {
 	parts := strings.SplitN(message, ",", 3)
 	if len(parts) < 3 || parts[0] != "n" && parts[0] != "y" || parts[1] != "" && !strings.HasPrefix(parts[1], "a=") {
 		return nil, errors.New("the first message of SCRAM is malformed")
 	}
-	x.header, x.bare = parts[0]+","+parts[1]+",", parts[2]
-	fields := strings.Split(x.bare, ",")
+	x.gs2Header, x.clientFirstBare = parts[0]+","+parts[1]+",", parts[2]
+	fields := strings.Split(x.clientFirstBare, ",")
 	if len(fields) < 2 || !strings.HasPrefix(fields[0], "n=") || !strings.HasPrefix(fields[1], "r=") || len(fields[1]) == 2 {
 		return nil, errors.New("the first message of SCRAM is malformed")
 	}
@@ -163,7 +163,7 @@ func (x *scramExchange) begin(message string) ([]byte, error) {
 	if as := strings.TrimPrefix(parts[1], "a="); as != "" && as != fields[0][2:] {
 		return nil, &Refusal{"Authentication failed: Client requested an authorization id that is different from username"}
 	}
-	known, ok, err := x.credential(name)
+	known, ok, err := x.lookup(name)
 	switch {
 	case err != nil:
 		return nil, err
@@ -171,13 +171,13 @@ func (x *scramExchange) begin(message string) ([]byte, error) {
 		return nil, x.errCredentials()
 	}
 	x.user, x.known = name, known
-	x.all = fields[1][2:] + x.nonce()
-	x.first = "r=" + x.all + ",s=" + base64.StdEncoding.EncodeToString(known.Salt) + ",i=" + strconv.Itoa(int(known.Iterations))
-	return []byte(x.first), nil
+	x.all = fields[1][2:] + x.serverNonce()
+	x.serverFirst = "r=" + x.all + ",s=" + base64.StdEncoding.EncodeToString(known.Salt) + ",i=" + strconv.Itoa(int(known.Iterations))
+	return []byte(x.serverFirst), nil
 }
 
-// finish reads client-final-message: c=header,r=nonce,p=proof.
-func (x *scramExchange) finish(message string) ([]byte, error) {
+// handleClientFinal reads client-final-message: c=header,r=nonce,p=proof.
+func (x *scramExchange) handleClientFinal(message string) ([]byte, error) {
 	at := strings.LastIndex(message, ",p=")
 	if at < 0 {
 		return nil, errors.New("the last message of SCRAM is malformed")
@@ -185,14 +185,14 @@ func (x *scramExchange) finish(message string) ([]byte, error) {
 	without := message[:at]
 	proof, err := base64.StdEncoding.DecodeString(message[at+3:])
 	fields := strings.Split(without, ",")
-	if err != nil || len(fields) < 2 || fields[0] != "c="+base64.StdEncoding.EncodeToString([]byte(x.header)) {
+	if err != nil || len(fields) < 2 || fields[0] != "c="+base64.StdEncoding.EncodeToString([]byte(x.gs2Header)) {
 		return nil, errors.New("the last message of SCRAM is malformed")
 	}
 	if fields[1] != "r="+x.all {
 		return nil, x.errCredentials()
 	}
-	h := hashes[x.mechanism]
-	signed := x.bare + "," + x.first + "," + without
+	h := scramHashes[x.mechanism]
+	signed := x.clientFirstBare + "," + x.serverFirst + "," + without
 	signature := mac(h, x.known.StoredKey, signed)
 	if len(proof) != len(signature) {
 		return nil, x.errCredentials()
@@ -232,8 +232,8 @@ func unescapeUser(s string) (string, error) {
 // single message with the authorization ID, user name and password, separated by NUL bytes.
 // Kafka: PlainSaslServer.
 type plainExchange struct {
-	users map[string]string
-	user  string
+	passwords map[string]string
+	user      string
 }
 
 func (x *plainExchange) Next(message []byte) (answer []byte, done bool, err error) {
@@ -242,7 +242,7 @@ func (x *plainExchange) Next(message []byte) (answer []byte, done bool, err erro
 		return nil, false, fmt.Errorf("the message of PLAIN has %d parts, not 3", len(parts))
 	}
 	as, name, password := string(parts[0]), string(parts[1]), parts[2]
-	want, known := x.users[name]
+	want, known := x.passwords[name]
 	same := subtle.ConstantTimeCompare([]byte(want), password) == 1
 	switch {
 	case name == "" || len(password) == 0:

@@ -22,7 +22,7 @@ func TestScramOfTheRFC(t *testing.T) {
 		t.Fatal(err)
 	}
 	x := newScram(ScramSHA256, func(user string) (ScramCredential, bool, error) { return known, user == "user", nil })
-	x.nonce = func() string { return "%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0" }
+	x.serverNonce = func() string { return "%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0" }
 	first, done, err := x.Next([]byte("n,,n=user,r=rOprNGfwEbeRWgbNEkqO"))
 	if want := "r=rOprNGfwEbeRWgbNEkqO%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0,s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096"; string(first) != want || done || err != nil {
 		t.Fatalf("%s, %v, %v", first, done, err)
@@ -50,7 +50,7 @@ func talk(m sasl.Mechanism, x Exchange) error {
 }
 
 func TestEveryMechanismWithARealClient(t *testing.T) {
-	l := &Listener{Mechanisms: []Mechanism{Plain, ScramSHA256, ScramSHA512}, users: map[string]string{"a,n=n": "secret"}, credentials: func(user string, mechanism Mechanism) (ScramCredential, bool, error) {
+	l := &Listener{Mechanisms: []Mechanism{Plain, ScramSHA256, ScramSHA512}, plainPasswords: map[string]string{"a,n=n": "secret"}, credentials: func(user string, mechanism Mechanism) (ScramCredential, bool, error) {
 		c, err := DeriveScram(mechanism, "secret", []byte("salt"), 4096)
 		if err == nil {
 			c, err = DecodeScramCredential(c.Encode())
@@ -91,7 +91,7 @@ func TestHostileScramMessages(t *testing.T) {
 	}
 	begin := func() *scramExchange {
 		x := newScram(ScramSHA256, func(string) (ScramCredential, bool, error) { return c, true, nil })
-		x.nonce = func() string { return "S" }
+		x.serverNonce = func() string { return "S" }
 		return x
 	}
 	for _, m := range []string{"", "n", "n,,", "n,,n=a", "n,,n=a,r=", "p=x,,n=a,r=b", "n,b,n=a,r=b", "n,,m=x,n=a,r=b", "n,,n=a=,r=b", "n,,n=a,r=b,tokenauth=true", "n,a=bob,n=a,r=b", "\x00\xff"} {

@@ -32,31 +32,31 @@ func (s Settings) GoString() string { return s.Origin }
 // get leaves out the spaces around a value, as Kafka does even for passwords. Kafka: ConfigDef.parseType.
 func (s Settings) get(name string) string { return strings.TrimSpace(s.Values[name]) }
 
-// resolved fails if a setting with this beginning is among the Unresolved.
-func (s Settings) resolved(prefix string) error {
+// checkResolved fails if a setting with this beginning is among the Unresolved.
+func (s Settings) checkResolved(prefix string) error {
 	for _, name := range slices.Sorted(maps.Keys(s.Unresolved)) {
 		if err := s.Unresolved[name]; err != nil && strings.HasPrefix(name, prefix) {
-			return s.bad(name, "%v", err)
+			return s.settingError(name, "%v", err)
 		}
 	}
 	return nil
 }
 
-// where names a setting and its file.
-func (s Settings) where(name string) string {
+// origin names a setting and its file.
+func (s Settings) origin(name string) string {
 	if s.Origin == "" {
 		return s.prefix + name
 	}
 	return s.prefix + name + " in " + s.Origin
 }
 
-// bad says what is wrong with a setting, or with a section of a JAAS file. The text must have no secret.
-func bad(where, format string, args ...any) error {
+// errorAt says what is wrong with a setting, or with a section of a JAAS file. The text must have no secret.
+func errorAt(where, format string, args ...any) error {
 	return fmt.Errorf("%s: %s", where, fmt.Sprintf(format, args...))
 }
 
-func (s Settings) bad(name, format string, args ...any) error {
-	return fmt.Errorf("%w%s", bad(s.where(name), format, args...), QuotesHint(name, s.Values[name]))
+func (s Settings) settingError(name, format string, args ...any) error {
+	return fmt.Errorf("%w%s", errorAt(s.origin(name), format, args...), QuotesHint(name, s.Values[name]))
 }
 
 // listenerPrefix begins the settings of one listener.
@@ -72,15 +72,15 @@ func (s Settings) forListener(listener string) Settings {
 	values, unresolved := map[string]string{}, map[string]error{}
 	maps.Copy(values, s.Values)
 	maps.Copy(unresolved, s.Unresolved)
-	for name, value := range below(s.Values, prefix) {
+	for name, value := range withPrefixRemoved(s.Values, prefix) {
 		values[name], unresolved[name] = value, s.Unresolved[prefix+name]
 	}
 	s.Values, s.Unresolved = values, unresolved
 	return s
 }
 
-// below has the entries whose names begin with a prefix, without that.
-func below[V any](all map[string]V, prefix string) map[string]V {
+// withPrefixRemoved has the entries whose names begin with a prefix, without that.
+func withPrefixRemoved[V any](all map[string]V, prefix string) map[string]V {
 	out := map[string]V{}
 	for name, value := range all {
 		if rest, ok := strings.CutPrefix(name, prefix); ok {
@@ -90,8 +90,8 @@ func below[V any](all map[string]V, prefix string) map[string]V {
 	return out
 }
 
-// words are the words of a setting, separated by commas.
-func words(text string) []string {
+// splitList are the words of a setting, separated by commas.
+func splitList(text string) []string {
 	var out []string
 	for part := range strings.SplitSeq(text, ",") {
 		if part = strings.TrimSpace(part); part != "" {

@@ -25,11 +25,11 @@ type store struct {
 func (s Settings) readStore(name, inline string) (*store, error) {
 	location, kind := name+".location", name+".type"
 	if is := strings.ToUpper(s.get(kind)); !slices.Contains([]string{"", "JKS", "PKCS12", "PEM", "JCEKS"}, is) {
-		return nil, s.bad(kind, "%q is not supported, only JKS, PKCS12 and PEM. Convert the store with keytool -importkeystore", Excerpt(is))
+		return nil, s.settingError(kind, "%q is not supported, only JKS, PKCS12 and PEM. Convert the store with keytool -importkeystore", Excerpt(is))
 	}
 	switch path := s.get(location); {
 	case s.get(inline) != "" && path != "":
-		return nil, s.bad(inline, "set only this or %s, not both", location)
+		return nil, s.settingError(inline, "set only this or %s, not both", location)
 	case s.get(inline) != "":
 		return &store{data: []byte(s.get(inline)), setting: inline}, nil
 	case path == "":
@@ -37,7 +37,7 @@ func (s Settings) readStore(name, inline string) (*store, error) {
 	default:
 		data, err := userfile.ReadBytes(path)
 		if err != nil {
-			return nil, s.bad(location, "cannot read %s: %v", Excerpt(path), err)
+			return nil, s.settingError(location, "cannot read %s: %v", Excerpt(path), err)
 		}
 		return &store{data, location, path}, nil
 	}
@@ -55,13 +55,13 @@ func (s Settings) storeError(from *store, err error, storePassword, keyPassword 
 	if from.path != "" {
 		err = fmt.Errorf("%s: %w", from.path, err)
 	}
-	return s.bad(setting, "%v", err)
+	return s.settingError(setting, "%v", err)
 }
 
 // trustStore is nil if none is set, which stands for the system's certificates.
 func trustStore(s Settings) (*x509.CertPool, error) {
 	const password = "ssl.truststore.password"
-	if err := s.resolved("ssl.truststore."); err != nil {
+	if err := s.checkResolved("ssl.truststore."); err != nil {
 		return nil, err
 	}
 	from, err := s.readStore("ssl.truststore", "ssl.truststore.certificates")
@@ -79,7 +79,7 @@ func trustStore(s Settings) (*x509.CertPool, error) {
 // store is set.
 func keyStore(s Settings) (own []tls.Certificate, identity string, err error) {
 	const storePassword, inlineKey = "ssl.keystore.password", "ssl.keystore.key"
-	if err := cmp.Or(s.resolved("ssl.keystore."), s.resolved("ssl.key.")); err != nil {
+	if err := cmp.Or(s.checkResolved("ssl.keystore."), s.checkResolved("ssl.key.")); err != nil {
 		return nil, "", err
 	}
 	from, err := s.readStore("ssl.keystore", "ssl.keystore.certificate.chain")
@@ -94,14 +94,14 @@ func keyStore(s Settings) (own []tls.Certificate, identity string, err error) {
 	case from.path != "":
 		own, err = keystore.Identities(from.data, s.get(storePassword), s.get(keyPassword))
 	case s.get(inlineKey) == "":
-		return nil, "", s.bad(inlineKey, "it is missing, and %s is given", from.setting)
+		return nil, "", s.settingError(inlineKey, "it is missing, and %s is given", from.setting)
 	default:
 		own, err = keystore.PEMIdentities(from.data, []byte(s.get(inlineKey)), s.get(keyPassword))
 	}
 	if err != nil {
 		return nil, "", s.storeError(from, err, storePassword, keyPassword)
 	}
-	return own, DescribeCertificate(own[0], cmp.Or(from.path, s.where(from.setting))), nil
+	return own, DescribeCertificate(own[0], cmp.Or(from.path, s.origin(from.setting))), nil
 }
 
 // DescribeCertificate returns a phrase such as "the certificate CN=ann in client.jks" for use in

@@ -13,7 +13,7 @@ import (
 // identity says whose the certificate in the store is.
 // Kafka: DefaultSslEngineFactory.
 func clientTLS(s Settings, given *tls.Config) (config *tls.Config, identity string, err error) {
-	if config, err = versions(s); err != nil {
+	if config, err = baseTLSConfig(s); err != nil {
 		return nil, "", err
 	}
 	if config.RootCAs = given.RootCAs; config.RootCAs == nil {
@@ -30,7 +30,7 @@ func clientTLS(s Settings, given *tls.Config) (config *tls.Config, identity stri
 	case !s.checksNames():
 		verifyWith(config, func(tls.ConnectionState) error { return nil })
 	case set && !strings.EqualFold(s.get(identificationSetting), "https"):
-		return nil, "", s.bad(identificationSetting, "%q is neither https nor empty", Excerpt(algorithm))
+		return nil, "", s.settingError(identificationSetting, "%q is neither https nor empty", Excerpt(algorithm))
 	}
 	return config, identity, nil
 }
@@ -48,7 +48,7 @@ func (s Settings) checksNames() bool {
 // (ssl.truststore.*).
 // Kafka: DefaultSslEngineFactory.
 func serverTLS(s Settings) (*tls.Config, error) {
-	config, err := versions(s)
+	config, err := baseTLSConfig(s)
 	if err != nil {
 		return nil, err
 	}
@@ -56,7 +56,7 @@ func serverTLS(s Settings) (*tls.Config, error) {
 		return nil, err
 	}
 	if config.Certificates == nil {
-		return nil, s.bad("ssl.keystore.location", "a listener with TLS needs a certificate: give this, or ssl.keystore.certificate.chain and ssl.keystore.key")
+		return nil, s.settingError("ssl.keystore.location", "a listener with TLS needs a certificate: give this, or ssl.keystore.certificate.chain and ssl.keystore.key")
 	}
 	if config.ClientCAs, err = trustStore(s); err != nil {
 		return nil, err
@@ -68,18 +68,18 @@ func serverTLS(s Settings) (*tls.Config, error) {
 	case "required":
 		config.ClientAuth = tls.RequireAndVerifyClientCert
 	default:
-		return nil, s.bad("ssl.client.auth", "%q is not none, requested or required", Excerpt(how))
+		return nil, s.settingError("ssl.client.auth", "%q is not none, requested or required", Excerpt(how))
 	}
 	return config, nil
 }
 
 var tlsVersions = map[string]uint16{"TLSv1": tls.VersionTLS10, "TLSv1.1": tls.VersionTLS11, "TLSv1.2": tls.VersionTLS12, "TLSv1.3": tls.VersionTLS13}
 
-// versions reads ssl.cipher.suites and ssl.enabled.protocols. Of the latter only the
+// baseTLSConfig reads ssl.cipher.suites and ssl.enabled.protocols. Of the latter only the
 // lowest and the highest matter; the default is TLS 1.2 and 1.3, as in Kafka.
-func versions(s Settings) (*tls.Config, error) {
+func baseTLSConfig(s Settings) (*tls.Config, error) {
 	config := &tls.Config{MinVersion: tls.VersionTLS12, MaxVersion: tls.VersionTLS13}
-	if err := ciphers(config, s); err != nil {
+	if err := setCipherSuites(config, s); err != nil {
 		return nil, err
 	}
 	text := s.get("ssl.enabled.protocols")
@@ -90,7 +90,7 @@ func versions(s Settings) (*tls.Config, error) {
 	for name := range strings.SplitSeq(text, ",") {
 		v, known := tlsVersions[strings.TrimSpace(name)]
 		if !known {
-			return nil, s.bad("ssl.enabled.protocols", "%q is not one of TLSv1, TLSv1.1, TLSv1.2, TLSv1.3", Excerpt(name))
+			return nil, s.settingError("ssl.enabled.protocols", "%q is not one of TLSv1, TLSv1.1, TLSv1.2, TLSv1.3", Excerpt(name))
 		}
 		if config.MinVersion == 0 || v < config.MinVersion {
 			config.MinVersion = v
@@ -100,18 +100,18 @@ func versions(s Settings) (*tls.Config, error) {
 	return config, nil
 }
 
-// ciphers reads ssl.cipher.suites, which apply up to TLS 1.2. A broker's list often has some that Go
+// setCipherSuites reads ssl.cipher.suites, which apply up to TLS 1.2. A broker's list often has some that Go
 // lacks, such as those with DHE. They are left out.
-func ciphers(config *tls.Config, s Settings) error {
+func setCipherSuites(config *tls.Config, s Settings) error {
 	const setting = "ssl.cipher.suites"
-	names := words(s.get(setting))
+	names := splitList(s.get(setting))
 	for _, suite := range tls.CipherSuites() {
 		if slices.Contains(names, suite.Name) {
 			config.CipherSuites = append(config.CipherSuites, suite.ID)
 		}
 	}
 	if len(names) > 0 && config.CipherSuites == nil {
-		return s.bad(setting, "none of them is supported. Add one that is, such as TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384")
+		return s.settingError(setting, "none of them is supported. Add one that is, such as TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384")
 	}
 	return nil
 }

@@ -41,7 +41,7 @@ func (s Settings) forZooKeeper() Settings {
 		all[prefix+"ssl.endpoint.identification.algorithm"] = ""
 	}
 	maps.Copy(all, s.Values)
-	return Settings{Values: below(all, prefix), Unresolved: below(s.Unresolved, prefix), Origin: s.Origin, prefix: prefix}
+	return Settings{Values: withPrefixRemoved(all, prefix), Unresolved: withPrefixRemoved(s.Unresolved, prefix), Origin: s.Origin, prefix: prefix}
 }
 
 // WantZooKeeperTLS reports whether zookeeper.ssl.client.enable, or the equivalent system property,
@@ -49,14 +49,14 @@ func (s Settings) forZooKeeper() Settings {
 func (s Settings) WantZooKeeperTLS() (on, given bool, err error) {
 	const setting = "ssl.client.enable"
 	s = s.forZooKeeper()
-	if err := s.resolved(setting); err != nil {
+	if err := s.checkResolved(setting); err != nil {
 		return false, true, err
 	}
 	switch text := strings.ToLower(s.get(setting)); text {
 	case "", "true", "false":
 		return text == "true", text != "", nil
 	default:
-		return false, true, s.bad(setting, "%q is not true or false", Excerpt(text))
+		return false, true, s.settingError(setting, "%q is not true or false", Excerpt(text))
 	}
 }
 
@@ -68,7 +68,7 @@ func ZooKeeperTLS(s Settings, given *tls.Config) (config *tls.Config, identity s
 	s = s.forZooKeeper()
 	for _, setting := range []string{"ssl.crl.enable", "ssl.ocsp.enable"} {
 		if model.IsOn(s.get(setting)) {
-			return nil, "", s.bad(setting, "kstate cannot check whether a certificate is revoked. Set it to false, in a copy of the file or with --override")
+			return nil, "", s.settingError(setting, "kstate cannot check whether a certificate is revoked. Set it to false, in a copy of the file or with --override")
 		}
 	}
 	return clientTLS(s, given)
@@ -80,7 +80,7 @@ func ZooKeeperTLS(s Settings, given *tls.Config) (config *tls.Config, identity s
 func (j Java) ZooKeeperLogin() (zkwatch.SASL, error) {
 	named := j.properties["zookeeper.sasl.clientconfig"]
 	section := cmp.Or(named, "Client")
-	e, found, err := j.entry(GSSAPI, section)
+	e, found, err := j.loginEntry(GSSAPI, section)
 	switch {
 	case err != nil:
 		return nil, err
@@ -89,13 +89,13 @@ func (j Java) ZooKeeperLogin() (zkwatch.SASL, error) {
 	case !e.Is(loginModules[GSSAPI]): // any other class will do, also Kafka's PlainLoginModule
 		user, password, err := userAndPassword(e)
 		if err != nil {
-			return nil, bad(e.Origin, "%v", err)
+			return nil, errorAt(e.Origin, "%v", err)
 		}
 		return digestLogin{user, password, e.Origin}, nil
 	}
 	login, err := j.kerberosLogin(e)
 	if err != nil {
-		return nil, bad(e.Origin, "%v", err)
+		return nil, errorAt(e.Origin, "%v", err)
 	}
 	return &zooKeeperGSSAPI{kerberos.NewClient(login), j, e.Origin}, nil
 }
@@ -145,14 +145,14 @@ func (z *zooKeeperGSSAPI) service(host string) kerberos.Service {
 
 type zooKeeperGSSAPIExchange struct {
 	initiator *kerberos.Initiator
-	sent      int
+	step      int
 }
 
 func (x *zooKeeperGSSAPIExchange) Next(challenge []byte) (response []byte, done bool, err error) {
-	switch x.sent++; {
-	case x.sent == 1:
+	switch x.step++; {
+	case x.step == 1:
 		return x.initiator.First, false, nil
-	case x.sent > 2:
+	case x.step > 2:
 		return nil, true, nil
 	case bytes.Contains(challenge, []byte(`nonce="`)):
 		return nil, false, errors.New("the server wants DIGEST-MD5, not Kerberos: give a JAAS file with a username and a password")
