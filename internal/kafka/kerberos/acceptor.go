@@ -40,7 +40,7 @@ type Acceptor struct {
 // Accept returns a new Acceptor that is ready for a client's first message.
 func (l Login) Accept() *Acceptor {
 	a := &Acceptor{login: l}
-	a.next = a.verify
+	a.next = a.verifyTicket
 	return a
 }
 
@@ -51,18 +51,18 @@ func (a *Acceptor) Next(message []byte) (answer []byte, done bool, err error) { 
 // Client returns the authenticated client's principal. It is valid only after Next has reported done.
 func (a *Acceptor) Client() Principal { return a.client }
 
-func (a *Acceptor) verify(token []byte) ([]byte, bool, error) {
+func (a *Acceptor) verifyTicket(token []byte) ([]byte, bool, error) {
 	keys, err := a.login.readKeytab()
 	if err != nil {
 		return nil, false, err
 	}
 	var request messages.APReq
-	if message, ok := unframe(apRequestID, token); !ok || guarded(func() error { return request.Unmarshal(message) }) != nil {
+	if message, ok := unframe(apRequestID, token); !ok || catchPanic(func() error { return request.Unmarshal(message) }) != nil {
 		return nil, false, errors.New("the first message is not a Kerberos ticket")
 	}
 	valid := false
-	err = guarded(func() (err error) {
-		matchVersion(&request.Ticket, keys)
+	err = catchPanic(func() (err error) {
+		matchKeyVersion(&request.Ticket, keys)
 		valid, _, err = service.VerifyAPREQ(&request, service.NewSettings(keys, service.DecodePAC(false)))
 		return err
 	})
@@ -77,19 +77,19 @@ func (a *Acceptor) verify(token []byte) ([]byte, bool, error) {
 	if len(proof.SubKey.KeyValue) > 0 {
 		a.context.key = proof.SubKey
 	}
-	if !slices.Contains(aes, a.context.key.KeyType) {
+	if !slices.Contains(aesKeyTypes, a.context.key.KeyType) {
 		return nil, false, fmt.Errorf("%s uses RC4 or DES, which are not supported: give the principals AES keys", a.client)
 	}
 	if request.APOptions.At(flags.APOptionMutualRequired) == 0 {
-		return a.offer(nil)
+		return a.offerLayers(nil)
 	}
-	a.next = a.offer
+	a.next = a.offerLayers
 	reply, err := mutualReply(proof, granted.Key)
 	return reply, false, err
 }
 
-// matchVersion gives a ticket the version that its key has in the keytab, which need not be the KDC's.
-func matchVersion(t *messages.Ticket, keys *keytab.Keytab) {
+// matchKeyVersion gives a ticket the version that its key has in the keytab, which need not be the KDC's.
+func matchKeyVersion(t *messages.Ticket, keys *keytab.Keytab) {
 	for _, e := range keys.Entries {
 		if e.Key.KeyType == t.EncPart.EType && slices.Equal(e.Principal.Components, t.SName.NameString) && t.Decrypt(e.Key) == nil {
 			t.EncPart.KVNO = int(e.KVNO)
@@ -98,14 +98,14 @@ func matchVersion(t *messages.Ticket, keys *keytab.Keytab) {
 	}
 }
 
-func (a *Acceptor) offer([]byte) ([]byte, bool, error) {
-	a.next = a.finish
+func (a *Acceptor) offerLayers([]byte) ([]byte, bool, error) {
+	a.next = a.checkChosenLayer
 	token, err := a.context.wrap(noSecurityLayer, acceptor)
 	return token, false, err
 }
 
-// finish ignores the name that the client may ask to act as: it is who its ticket says.
-func (a *Acceptor) finish(token []byte) ([]byte, bool, error) {
+// checkChosenLayer ignores the name that the client may ask to act as: it is who its ticket says.
+func (a *Acceptor) checkChosenLayer(token []byte) ([]byte, bool, error) {
 	choice, err := a.context.unwrap(token, initiator)
 	if err != nil {
 		return nil, false, err

@@ -14,16 +14,16 @@ import (
 )
 
 const (
-	// margin is how long a ticket must still be valid to be used again.
-	margin = 5 * time.Second
-	// refusalPause is how long a KDC is left alone after it has refused something. Connections are
+	// reuseMargin is how long a ticket must still be valid to be used again.
+	reuseMargin = 5 * time.Second
+	// rejectionBackoff is how long a KDC is left alone after it has refused something. Connections are
 	// tried every second.
-	refusalPause = time.Minute
-	// oldKeyPause is the same after it has refused a key twice. Active Directory locks a principal
+	rejectionBackoff = time.Minute
+	// oldKeyBackoff is the same after it has refused a key twice. Active Directory locks a principal
 	// after some wrong keys, and this one may be the brokers'.
-	oldKeyPause = time.Hour
-	// outagePause is the same after no KDC has answered.
-	outagePause = 2 * time.Second
+	oldKeyBackoff = time.Hour
+	// outageBackoff is the same after no KDC has answered.
+	outageBackoff = 2 * time.Second
 )
 
 // A Client obtains Kerberos tickets for one Login and reuses them until they expire. If its
@@ -32,18 +32,18 @@ const (
 type Client struct {
 	login Login
 
-	mu       sync.Mutex
-	services map[Service]*ticket
+	mu             sync.Mutex
+	serviceTickets map[Service]*ticket
 
-	kdc      sync.Mutex // held while the KDC is asked; it guards the rest
+	kdcMu    sync.Mutex // held while the KDC is asked; it guards the rest
 	tgt      *ticket
 	renewal  *time.Timer
-	failures map[question]failure
+	failures map[requestKey]failure
 }
 
-// A question is the key under which a failed KDC request is cached. A service ticket request is
+// A requestKey is the key under which a failed KDC request is cached. A service ticket request is
 // identified by its service, and a login by a hash of its keys.
-type question struct {
+type requestKey struct {
 	service Service
 	keys    [sha256.Size]byte // their hash
 }
@@ -55,7 +55,7 @@ type failure struct {
 
 // NewClient returns a Client for login. It doesn't contact the KDC until a ticket is needed.
 func NewClient(login Login) *Client {
-	return &Client{login: login, services: map[Service]*ticket{}, failures: map[question]failure{}}
+	return &Client{login: login, serviceTickets: map[Service]*ticket{}, failures: map[requestKey]failure{}}
 }
 
 // String describes the client's principal and its keytab or ticket cache.
@@ -72,7 +72,7 @@ type Service struct {
 
 // ticketFor does not wrap the error of ctx: the server that the caller wants is not the slow one.
 func (c *Client) ticketFor(ctx context.Context, s Service) (*ticket, error) {
-	if t := c.known(s); t.lasts(margin) {
+	if t := c.cachedTicket(s); t.validFor(reuseMargin) {
 		return t, nil
 	}
 	type result struct {
@@ -92,64 +92,64 @@ func (c *Client) ticketFor(ctx context.Context, s Service) (*ticket, error) {
 	}
 }
 
-func (c *Client) known(s Service) *ticket {
+func (c *Client) cachedTicket(s Service) *ticket {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.services[s]
+	return c.serviceTickets[s]
 }
 
 func (c *Client) fetch(ctx context.Context, s Service) (*ticket, error) {
-	c.kdc.Lock()
-	defer c.kdc.Unlock()
-	if t := c.known(s); t.lasts(margin) {
+	c.kdcMu.Lock()
+	defer c.kdcMu.Unlock()
+	if t := c.cachedTicket(s); t.validFor(reuseMargin) {
 		return t, nil
 	}
 	if ctx.Err() != nil { // nobody waits for it any more
 		return nil, errNoKDC
 	}
-	tgt, err := c.grantingTicket()
+	tgt, err := c.ensureTGT()
 	if err != nil {
 		return nil, err
 	}
-	t, err := c.unlessFailed(question{service: s}, func() (*ticket, error) { return c.search(tgt, s) })
+	t, err := c.requestWithBackoff(requestKey{service: s}, func() (*ticket, error) { return c.requestByAnyName(tgt, s) })
 	if err == nil {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		c.services[s] = t
+		c.serviceTickets[s] = t
 	}
 	return t, err
 }
 
-// unlessFailed asks the KDC, unless the same question has just failed.
-func (c *Client) unlessFailed(q question, ask func() (*ticket, error)) (*ticket, error) {
+// requestWithBackoff asks the KDC, unless the same question has just failed.
+func (c *Client) requestWithBackoff(q requestKey, ask func() (*ticket, error)) (*ticket, error) {
 	last := c.failures[q]
 	if time.Now().Before(last.until) {
 		return nil, last.err
 	}
 	t, err := ask()
-	pause := refusalPause
+	pause := rejectionBackoff
 	switch {
 	case err == nil:
 		delete(c.failures, q)
 		return t, nil
 	case errors.Is(err, errNoKDC):
-		pause = outagePause
+		pause = outageBackoff
 	case errors.Is(err, errOldKey) && errors.Is(last.err, errOldKey):
-		pause = oldKeyPause
+		pause = oldKeyBackoff
 	}
 	c.failures[q] = failure{err, time.Now().Add(pause)}
 	return nil, err
 }
 
-// grantingTicket returns a valid ticket-granting ticket.
-func (c *Client) grantingTicket() (*ticket, error) {
+// ensureTGT returns a valid ticket-granting ticket.
+func (c *Client) ensureTGT() (*ticket, error) {
 	var err error
 	if c.login.UseCache {
-		if err = c.adoptCache(); err == nil && c.tgt.lasts(0) {
+		if err = c.loadCache(); err == nil && c.tgt.validFor(0) {
 			return c.tgt, nil
 		}
 	}
-	if c.tgt.lasts(margin) {
+	if c.tgt.validFor(reuseMargin) {
 		return c.tgt, nil
 	}
 	if !c.login.UseKeytab {
@@ -159,16 +159,16 @@ func (c *Client) grantingTicket() (*ticket, error) {
 	if err != nil {
 		return nil, err
 	}
-	tgt, err := c.unlessFailed(question{keys: sha256.Sum256([]byte(keys.String()))}, func() (*ticket, error) { return c.login.Config.logIn(c.login.principal(), keys) })
+	tgt, err := c.requestWithBackoff(requestKey{keys: sha256.Sum256([]byte(keys.String()))}, func() (*ticket, error) { return c.login.Config.logIn(c.login.principal(), keys) })
 	if err == nil {
 		c.tgt = tgt
 	}
 	return tgt, err
 }
 
-// adoptCache takes the ticket in the cache, unless the own one lasts longer. It keeps to the first
+// loadCache takes the ticket in the cache, unless the own one lasts longer. It keeps to the first
 // identity: a kinit for another purpose must not change who kstate is.
-func (c *Client) adoptCache() error {
+func (c *Client) loadCache() error {
 	login := c.login
 	if c.tgt != nil {
 		login.Principal = c.tgt.client.String()
@@ -179,57 +179,57 @@ func (c *Client) adoptCache() error {
 	}
 	if c.tgt == nil || cached.end.After(c.tgt.end) {
 		c.tgt = cached
-		c.planRenewal()
+		c.scheduleRenewal()
 	}
-	if !c.tgt.lasts(0) {
-		return fmt.Errorf("the ticket expired on %s. Run: %s", c.tgt.end.Local().Format("2006-01-02 at 15:04:05"), login.kinit(c.tgt.client))
+	if !c.tgt.validFor(0) {
+		return fmt.Errorf("the ticket expired on %s. Run: %s", c.tgt.end.Local().Format("2006-01-02 at 15:04:05"), login.kinitCommand(c.tgt.client))
 	}
 	return nil
 }
 
-// planRenewal renews the ticket after half of the time that is left, which leaves time for more
+// scheduleRenewal renews the ticket after half of the time that is left, which leaves time for more
 // tries. It can't wait for the next connection, because an expired ticket is not renewed.
-func (c *Client) planRenewal() {
+func (c *Client) scheduleRenewal() {
 	if c.renewal != nil {
 		c.renewal.Stop()
 	}
-	if !c.tgt.lasts(time.Second) || !c.tgt.renewTill.After(c.tgt.end) {
+	if !c.tgt.validFor(time.Second) || !c.tgt.renewTill.After(c.tgt.end) {
 		return
 	}
 	c.renewal = time.AfterFunc(time.Until(c.tgt.end)/2, func() {
-		c.kdc.Lock()
-		defer c.kdc.Unlock()
+		c.kdcMu.Lock()
+		defer c.kdcMu.Unlock()
 		realm := c.tgt.client.Realm
-		if renewed, err := c.login.Config.grant(c.tgt, ticketService(realm, realm), true); err == nil {
+		if renewed, err := c.login.Config.grant(c.tgt, tgsPrincipal(realm, realm), true); err == nil {
 			c.tgt = renewed
 		}
-		c.planRenewal()
+		c.scheduleRenewal()
 	})
 }
 
-// search gets a ticket for the first name of a service that the KDC knows. Java takes the host's
+// requestByAnyName gets a ticket for the first name of a service that the KDC knows. Java takes the host's
 // canonical name. Here the name as given comes first, so that DNS is mostly not needed.
-func (c *Client) search(tgt *ticket, s Service) (*ticket, error) {
-	t, err := c.grantFor(tgt, s)
+func (c *Client) requestByAnyName(tgt *ticket, s Service) (*ticket, error) {
+	t, err := c.requestServiceTicket(tgt, s)
 	if !errors.Is(err, errUnknownService) || s.Host == "" {
 		return t, err
 	}
 	for _, host := range otherNames(s) {
 		s.Host = host
-		if t, err := c.grantFor(tgt, s); !errors.Is(err, errUnknownService) {
+		if t, err := c.requestServiceTicket(tgt, s); !errors.Is(err, errUnknownService) {
 			return t, err
 		}
 	}
 	return nil, fmt.Errorf("%w. Check the service's name, and connect by the host name that is in the server's principal", err)
 }
 
-func (c *Client) grantFor(tgt *ticket, s Service) (*ticket, error) {
+func (c *Client) requestServiceTicket(tgt *ticket, s Service) (*ticket, error) {
 	config, host := c.login.Config, strings.ToLower(strings.TrimSuffix(s.Host, "."))
 	service := Principal{s.Name, cmp.Or(s.Realm, config.krb5.ResolveRealm(host), tgt.client.Realm)}
 	if host != "" {
 		service.Name += "/" + host
 	}
-	return config.reach(tgt, service)
+	return config.serviceTicket(tgt, service)
 }
 
 // otherNames are the names that the host's addresses have.

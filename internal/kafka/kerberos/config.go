@@ -28,18 +28,18 @@ type Config struct {
 	defaultKeytab string
 	capaths       map[[2]string][]string // the realms between those of a client and of a service
 
-	answered sync.Map // by realm, the route of the last answer
+	lastRoutes sync.Map // by realm, the route of the last answer
 }
 
-// aes are the types of session key that are asked for. gokrb5 can't read GSSAPI's tokens for others.
-var aes = []int32{etypeID.AES256_CTS_HMAC_SHA1_96, etypeID.AES128_CTS_HMAC_SHA1_96, etypeID.AES256_CTS_HMAC_SHA384_192, etypeID.AES128_CTS_HMAC_SHA256_128}
+// aesKeyTypes are the types of session key that are asked for. gokrb5 can't read GSSAPI's tokens for others.
+var aesKeyTypes = []int32{etypeID.AES256_CTS_HMAC_SHA1_96, etypeID.AES128_CTS_HMAC_SHA1_96, etypeID.AES256_CTS_HMAC_SHA384_192, etypeID.AES128_CTS_HMAC_SHA256_128}
 
 // ReadConfig reads the Kerberos configuration from files, a path list in the format of KRB5_CONFIG.
 // If files is empty, it reads the system's default file if that exists. It doesn't use gokrb5's
 // parser, which ignores includes and fails on common settings.
 func ReadConfig(files string) (*Config, error) {
 	c := &Config{name: files, krb5: config.New(), capaths: map[[2]string][]string{}}
-	c.krb5.LibDefaults.DNSLookupKDC, c.krb5.LibDefaults.DefaultTGSEnctypeIDs = true, aes
+	c.krb5.LibDefaults.DNSLookupKDC, c.krb5.LibDefaults.DefaultTGSEnctypeIDs = true, aesKeyTypes
 	if files == "" {
 		c.name = systemConfig()
 	}
@@ -48,7 +48,7 @@ func ReadConfig(files string) (*Config, error) {
 		if _, err := os.Stat(name); errors.Is(err, fs.ErrNotExist) && name != files {
 			continue
 		}
-		if err := r.file(name); err != nil {
+		if err := r.readFile(name); err != nil {
 			return nil, err
 		}
 	}
@@ -65,7 +65,7 @@ func systemConfig() string {
 // SetRealm overrides the default realm and replaces that realm's list of KDCs.
 func (c *Config) SetRealm(realm string, kdcs []string) {
 	c.krb5.LibDefaults.DefaultRealm = realm
-	c.realm(realm).KDC = nil
+	c.ensureRealm(realm).KDC = nil
 	for _, kdc := range kdcs {
 		c.addKDC(realm, kdc)
 	}
@@ -74,7 +74,7 @@ func (c *Config) SetRealm(realm string, kdcs []string) {
 // DefaultRealm returns the default realm, or "" if none is configured.
 func (c *Config) DefaultRealm() string { return c.krb5.LibDefaults.DefaultRealm }
 
-func (c *Config) realm(name string) *config.Realm {
+func (c *Config) ensureRealm(name string) *config.Realm {
 	at := slices.IndexFunc(c.krb5.Realms, func(r config.Realm) bool { return r.Realm == name })
 	if at < 0 {
 		at = len(c.krb5.Realms)
@@ -88,7 +88,7 @@ func (c *Config) addKDC(realm, address string) {
 	if _, _, err := net.SplitHostPort(address); err != nil {
 		address = net.JoinHostPort(strings.Trim(address, "[]"), "88")
 	}
-	r := c.realm(realm)
+	r := c.ensureRealm(realm)
 	r.KDC = append(r.KDC, address)
 }
 
@@ -105,7 +105,7 @@ func (r configReader) first(name string) bool {
 	return first
 }
 
-func (r configReader) file(name string) error {
+func (r configReader) readFile(name string) error {
 	if !r.first(name) {
 		return nil
 	}
@@ -146,7 +146,7 @@ func (r configReader) include(line string) error {
 	name := strings.TrimSpace(line[len(directive):])
 	switch directive {
 	case "include":
-		return r.file(name)
+		return r.readFile(name)
 	case "includedir":
 		entries, err := os.ReadDir(name)
 		if err != nil {
@@ -156,7 +156,7 @@ func (r configReader) include(line string) error {
 			if e.IsDir() || !includedName.MatchString(e.Name()) {
 				continue
 			}
-			if err := r.file(filepath.Join(name, e.Name())); err != nil {
+			if err := r.readFile(filepath.Join(name, e.Name())); err != nil {
 				return err
 			}
 		}

@@ -26,7 +26,7 @@ func (c *Config) asExchange(who Principal, keys *keytab.Keytab, settings *config
 	}
 	data, err := c.send(who.Realm, &request)
 	if refusal, _ := errors.AsType[messages.KRBError](err); refusal.ErrorCode == errorcode.KDC_ERR_PREAUTH_REQUIRED {
-		if request.PAData, err = encryptedTimestamp(keyAskedFor(&refusal, keys)); err != nil {
+		if request.PAData, err = encryptedTimestamp(preauthKey(&refusal, keys)); err != nil {
 			return nil, err
 		}
 		data, err = c.send(who.Realm, &request)
@@ -45,8 +45,8 @@ func (c *Config) asExchange(who Principal, keys *keytab.Keytab, settings *config
 	return ticketOf(who, &reply.KDCRepFields), nil
 }
 
-// keyAskedFor is the key of the first type that the KDC names, or else the best.
-func keyAskedFor(refusal *messages.KRBError, keys *keytab.Keytab) types.EncryptionKey {
+// preauthKey is the key of the first type that the KDC names, or else the best.
+func preauthKey(refusal *messages.KRBError, keys *keytab.Keytab) types.EncryptionKey {
 	var hints types.PADataSequence
 	_ = hints.Unmarshal(refusal.EData) // they are optional
 	for _, hint := range hints {

@@ -70,7 +70,7 @@ func (l Login) readKeytab() (*keytab.Keytab, error) {
 		return nil, fmt.Errorf("cannot read the keytab: %w", err)
 	}
 	all := keytab.New()
-	if guarded(func() error { return all.Unmarshal(data) }) != nil || len(all.Entries) == 0 { // gokrb5's error contains the keys
+	if catchPanic(func() error { return all.Unmarshal(data) }) != nil || len(all.Entries) == 0 { // gokrb5's error contains the keys
 		return nil, errors.New("that file is not a keytab, or it is empty or damaged")
 	}
 	if l.Principal == anyPrincipal {
@@ -96,12 +96,12 @@ func (l Login) cacheName() string {
 	uid := strconv.Itoa(os.Getuid())
 	byDefault := strings.NewReplacer("%{uid}", uid, "%{euid}", uid, "%{TEMP}", os.TempDir()).Replace(l.Config.defaultCache)
 	if byDefault == "" || cacheType(byDefault) != "" {
-		byDefault = usualCache()
+		byDefault = standardCacheFile()
 	}
 	return strings.TrimPrefix(cmp.Or(l.Cache, byDefault), "FILE:")
 }
 
-func usualCache() string {
+func standardCacheFile() string {
 	if uid := os.Getuid(); uid >= 0 {
 		return "/tmp/krb5cc_" + strconv.Itoa(uid)
 	}
@@ -117,8 +117,8 @@ func cacheType(name string) string {
 	return ""
 }
 
-// kinit is the command that fills the ticket cache.
-func (l Login) kinit(who Principal) string {
+// kinitCommand is the command that fills the ticket cache.
+func (l Login) kinitCommand(who Principal) string {
 	return "kinit -c " + model.QuoteTopic("FILE:"+l.cacheName()) + " " + cmp.Or(who.String(), "PRINCIPAL")
 }
 
@@ -126,30 +126,30 @@ func (l Login) kinit(who Principal) string {
 func (l Login) readCache() (*ticket, error) {
 	name, want := l.cacheName(), l.principal()
 	if kind := cacheType(name); kind != "" {
-		return nil, fmt.Errorf("a ticket cache of the type %s is not supported, only a file. Run: export KRB5CCNAME=FILE:%s; kinit %s", kind, usualCache(), cmp.Or(want.String(), "PRINCIPAL"))
+		return nil, fmt.Errorf("a ticket cache of the type %s is not supported, only a file. Run: export KRB5CCNAME=FILE:%s; kinit %s", kind, standardCacheFile(), cmp.Or(want.String(), "PRINCIPAL"))
 	}
 	data, err := userfile.ReadBytes(name)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("cannot read the ticket cache: %w", err)
 	}
 	var cache credentials.CCache
-	if guarded(func() error { return cache.Unmarshal(slices.Clip(data)) }) != nil {
-		return nil, fmt.Errorf("there is no ticket. Run: %s", l.kinit(want))
+	if catchPanic(func() error { return cache.Unmarshal(slices.Clip(data)) }) != nil {
+		return nil, fmt.Errorf("there is no ticket. Run: %s", l.kinitCommand(want))
 	}
 	who := Principal{cache.GetClientPrincipalName().PrincipalNameString(), cache.GetClientRealm()}
 	if want.Name != "" && (want.Name != who.Name || want.Realm != "" && want.Realm != who.Realm) {
-		return nil, fmt.Errorf("the tickets there are those of %s. Run: %s", who, l.kinit(want))
+		return nil, fmt.Errorf("the tickets there are those of %s. Run: %s", who, l.kinitCommand(want))
 	}
-	entry, found := cache.GetEntry(ticketService(who.Realm, who.Realm).wireName())
+	entry, found := cache.GetEntry(tgsPrincipal(who.Realm, who.Realm).wireName())
 	tgt := &ticket{client: who, key: entry.Key, end: entry.EndTime, renewTill: entry.RenewTill}
-	if !found || guarded(func() error { return tgt.Unmarshal(entry.Ticket) }) != nil {
-		return nil, fmt.Errorf("there is no ticket. Run: %s", l.kinit(who))
+	if !found || catchPanic(func() error { return tgt.Unmarshal(entry.Ticket) }) != nil {
+		return nil, fmt.Errorf("there is no ticket. Run: %s", l.kinitCommand(who))
 	}
 	return tgt, nil
 }
 
-// guarded turns a panic into an error. gokrb5 does not check the lengths in what it decodes.
-func guarded(decode func() error) (err error) {
+// catchPanic turns a panic into an error. gokrb5 does not check the lengths in what it decodes.
+func catchPanic(decode func() error) (err error) {
 	defer func() {
 		if recover() != nil {
 			err = errors.New("the data is damaged")

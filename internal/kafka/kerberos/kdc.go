@@ -28,11 +28,11 @@ func ticketOf(who Principal, reply *messages.KDCRepFields) *ticket {
 	return &ticket{reply.Ticket, who, part.Key, part.EndTime, part.RenewTill}
 }
 
-// lasts tells whether the ticket will be valid after that time. It may be nil.
-func (t *ticket) lasts(d time.Duration) bool { return t != nil && time.Until(t.end) > d }
+// validFor tells whether the ticket will be valid after that time. It may be nil.
+func (t *ticket) validFor(d time.Duration) bool { return t != nil && time.Until(t.end) > d }
 
 // keytabTypes are the types of a keytab's keys that can be used, the best first.
-var keytabTypes = append(slices.Clone(aes), etypeID.DES3_CBC_SHA1_KD, etypeID.RC4_HMAC)
+var keytabTypes = append(slices.Clone(aesKeyTypes), etypeID.DES3_CBC_SHA1_KD, etypeID.RC4_HMAC)
 
 // logIn gets a ticket-granting ticket with the newest of a principal's keys.
 func (c *Config) logIn(who Principal, keys *keytab.Keytab) (*ticket, error) {
@@ -53,16 +53,16 @@ func (c *Config) logIn(who Principal, keys *keytab.Keytab) (*ticket, error) {
 	if len(newest.Entries) == 0 {
 		return nil, errors.New("the types of the keytab's keys are not supported: export it with AES keys")
 	}
-	return c.ask(who, func() (*ticket, error) { return c.asExchange(who, newest, &settings) })
+	return c.runExchange(who, func() (*ticket, error) { return c.asExchange(who, newest, &settings) })
 }
 
 // grant gets a ticket for a service from the KDC of its realm, or with renew, the same one again.
 func (c *Config) grant(tgt *ticket, service Principal, renew bool) (*ticket, error) {
-	return c.ask(service, func() (*ticket, error) { return c.tgsExchange(tgt, service, renew) })
+	return c.runExchange(service, func() (*ticket, error) { return c.tgsExchange(tgt, service, renew) })
 }
 
-func (c *Config) ask(about Principal, exchange func() (*ticket, error)) (t *ticket, err error) {
-	err = guarded(func() (err error) {
+func (c *Config) runExchange(about Principal, exchange func() (*ticket, error)) (t *ticket, err error) {
+	err = catchPanic(func() (err error) {
 		t, err = exchange()
 		return err
 	})
@@ -80,7 +80,7 @@ var (
 
 // explain says what an error means for the principal that was asked about.
 func (c *Config) explain(err error, about Principal) error {
-	is := func(code int32) bool { return codeOf(err) == code }
+	is := func(code int32) bool { return kdcErrorCode(err) == code }
 	cause, _ := errors.AsType[krberror.Krberror](err)
 	switch {
 	case is(errorcode.KDC_ERR_S_PRINCIPAL_UNKNOWN):

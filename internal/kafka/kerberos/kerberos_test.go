@@ -69,10 +69,10 @@ func TestKrb5ConfAsDistributionsWriteIt(t *testing.T) {
 	if d := c.krb5.LibDefaults; d.DefaultRealm != "A.TEST" || d.DNSLookupKDC || d.UDPPreferenceLimit != 1 {
 		t.Errorf("%+v", d)
 	}
-	if got := c.realm("A.TEST").KDC; !slices.Equal(got, []string{"[::1]:88", "localhost:1088"}) {
+	if got := c.ensureRealm("A.TEST").KDC; !slices.Equal(got, []string{"[::1]:88", "localhost:1088"}) {
 		t.Errorf("the KDCs: %v", got)
 	}
-	if realm, cache := c.krb5.ResolveRealm("x.b.test"), (Login{Config: c}).cacheName(); realm != "B.TEST" || cache != usualCache() {
+	if realm, cache := c.krb5.ResolveRealm("x.b.test"), (Login{Config: c}).cacheName(); realm != "B.TEST" || cache != standardCacheFile() {
 		t.Errorf("the realm is %q, the cache %q", realm, cache)
 	}
 }
@@ -113,7 +113,7 @@ func TestAWrongKeyIsNotTriedAgainAndAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, asked := NewClient(Login{}), 0
 		for end := time.Now().Add(time.Hour); time.Now().Before(end); time.Sleep(time.Second) {
-			c.unlessFailed(question{}, func() (*ticket, error) { asked++; return nil, errOldKey })
+			c.requestWithBackoff(requestKey{}, func() (*ticket, error) { asked++; return nil, errOldKey })
 		}
 		if asked != 2 {
 			t.Errorf("the KDC was asked %d times in an hour", asked)

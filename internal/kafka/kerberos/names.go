@@ -25,13 +25,13 @@ type nameRule struct {
 	format     string
 	match      *javaregex.Pattern  // may be nil
 	replacer   *javaregex.Replacer // may be nil
-	everywhere bool
+	replaceAll bool
 	letterCase string // L, U or ""
 }
 
 var (
-	ruleSyntax = regexp.MustCompile(`^RULE:\[(\d+):([^\]]*)\](?:\(([^)]*)\))?(?:s/([^/]*)/([^/]*)/(g)?)?/?([LU])?$`)
-	numbered   = regexp.MustCompile(`\$(\d+)`)
+	ruleSyntax      = regexp.MustCompile(`^RULE:\[(\d+):([^\]]*)\](?:\(([^)]*)\))?(?:s/([^/]*)/([^/]*)/(g)?)?/?([LU])?$`)
+	formatParameter = regexp.MustCompile(`\$(\d+)`)
 )
 
 // NewShortNamer parses auth_to_local rules and returns a ShortNamer that applies them. An empty
@@ -59,7 +59,7 @@ func parseNameRule(text string) (r nameRule, err error) {
 	if parts == nil {
 		return r, errors.New("it is neither DEFAULT nor RULE:[N:FORMAT](MATCH)s/FROM/TO/")
 	}
-	r = nameRule{format: parts[2], everywhere: parts[6] != "", letterCase: parts[7]}
+	r = nameRule{format: parts[2], replaceAll: parts[6] != "", letterCase: parts[7]}
 	if r.components, err = strconv.Atoi(parts[1]); err == nil && parts[3] != "" {
 		r.match, err = javaregex.Compile(parts[3])
 	}
@@ -101,7 +101,7 @@ func (r nameRule) apply(components []string, realm string) (name string, applies
 		return "", false, nil
 	}
 	values := append([]string{realm}, components...)
-	name = numbered.ReplaceAllStringFunc(r.format, func(parameter string) string {
+	name = formatParameter.ReplaceAllStringFunc(r.format, func(parameter string) string {
 		if i, err := strconv.Atoi(parameter[1:]); err == nil && i < len(values) {
 			return values[i]
 		}
@@ -126,7 +126,7 @@ func (r nameRule) replace(name string) (string, error) {
 	switch {
 	case r.replacer == nil:
 		return name, nil
-	case r.everywhere:
+	case r.replaceAll:
 		return r.replacer.ReplaceAll(name)
 	}
 	return r.replacer.ReplaceFirst(name)

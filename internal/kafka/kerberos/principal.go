@@ -29,5 +29,5 @@ func (p Principal) wireName() types.PrincipalName {
 	return types.NewPrincipalName(nametype.KRB_NT_PRINCIPAL, p.Name)
 }
 
-// ticketService is the service that grants tickets for a realm, as the KDC of another one knows it.
-func ticketService(realm, knownIn string) Principal { return Principal{"krbtgt/" + realm, knownIn} }
+// tgsPrincipal is the service that grants tickets for a realm, as the KDC of another one knows it.
+func tgsPrincipal(realm, knownIn string) Principal { return Principal{"krbtgt/" + realm, knownIn} }

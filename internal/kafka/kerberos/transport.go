@@ -16,9 +16,9 @@ import (
 // gokrb5's own transport shuffles the KDCs for each message, and waits 5 s for each silent one.
 const (
 	// headStart is how long a KDC has before the next one is asked, too. MIT's client does the same.
-	headStart  = time.Second
-	kdcTimeout = 5 * time.Second
-	maxReply   = 1 << 20
+	headStart     = time.Second
+	kdcTimeout    = 5 * time.Second
+	maxReplyBytes = 1 << 20
 )
 
 // A route is a network ("tcp" or "udp") and an address at which to reach a KDC.
@@ -48,7 +48,7 @@ func (c *Config) listedKDCs(realm string) []string {
 // routesTo begins with the KDC that has answered last.
 func (c *Config) routesTo(realm string, size int) (routes []route) {
 	networks := []string{"udp", "tcp"}
-	last, known := c.answered.Load(realm)
+	last, known := c.lastRoutes.Load(realm)
 	if size > c.krb5.LibDefaults.UDPPreferenceLimit || known && last.(route).network == "tcp" {
 		slices.Reverse(networks)
 	}
@@ -91,8 +91,8 @@ func (c *Config) send(realm string, request interface{ Marshal() ([]byte, error)
 		select {
 		case <-time.After(headStart):
 		case a := <-answers:
-			if code := codeOf(a.err); a.err == nil || code != 0 && code != errorcode.KDC_ERR_SVC_UNAVAILABLE {
-				c.answered.Store(realm, a.route)
+			if code := kdcErrorCode(a.err); a.err == nil || code != 0 && code != errorcode.KDC_ERR_SVC_UNAVAILABLE {
+				c.lastRoutes.Store(realm, a.route)
 				return a.reply, a.err
 			}
 			failed++
@@ -101,8 +101,8 @@ func (c *Config) send(realm string, request interface{ Marshal() ([]byte, error)
 	return nil, errNoKDC
 }
 
-// codeOf is 0 unless a KDC has refused.
-func codeOf(err error) int32 {
+// kdcErrorCode is 0 unless a KDC has refused.
+func kdcErrorCode(err error) int32 {
 	refusal, _ := errors.AsType[messages.KRBError](err)
 	return refusal.ErrorCode
 }
@@ -114,7 +114,7 @@ func (r route) exchange(ctx context.Context, message []byte) ([]byte, error) {
 	}
 	var refusal messages.KRBError
 	switch {
-	case guarded(func() error { return refusal.Unmarshal(reply) }) != nil:
+	case catchPanic(func() error { return refusal.Unmarshal(reply) }) != nil:
 		return reply, nil
 	case refusal.ErrorCode == errorcode.KRB_ERR_RESPONSE_TOO_BIG && r.network == "udp":
 		return route{"tcp", r.address}.exchange(ctx, message)
@@ -146,7 +146,7 @@ func (r route) roundTrip(ctx context.Context, message []byte) ([]byte, error) {
 	if err := binary.Read(conn, binary.BigEndian, &size); err != nil {
 		return nil, err
 	}
-	if size > maxReply {
+	if size > maxReplyBytes {
 		return nil, errors.New("that is no KDC")
 	}
 	reply := make([]byte, size)

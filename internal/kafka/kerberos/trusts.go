@@ -11,24 +11,24 @@ import (
 // maxTrusts ends a circle of referrals.
 const maxTrusts = 10
 
-// grantsIn is the realm for which a ticket gets other tickets; "" for that of an ordinary service.
-func (t *ticket) grantsIn() string {
+// tgtRealm is the realm for which a ticket gets other tickets; "" for that of an ordinary service.
+func (t *ticket) tgtRealm() string {
 	if name := t.SName.NameString; len(name) == 2 && name[0] == "krbtgt" {
 		return name[1]
 	}
 	return ""
 }
 
-// reach gets a ticket for a service, through all realms that lie between.
-func (c *Config) reach(t *ticket, service Principal) (_ *ticket, err error) {
+// serviceTicket gets a ticket for a service, through all realms that lie between.
+func (c *Config) serviceTicket(t *ticket, service Principal) (_ *ticket, err error) {
 	for range maxTrusts {
-		if t.grantsIn() != service.Realm {
-			t, err = c.towards(t, service.Realm)
+		if t.tgtRealm() != service.Realm {
+			t, err = c.crossRealmTGT(t, service.Realm)
 		} else if t, err = c.grant(t, service, false); err == nil {
-			if t.grantsIn() == "" {
+			if t.tgtRealm() == "" {
 				return t, nil
 			}
-			service.Realm = t.grantsIn() // a referral: RFC 6806, section 8
+			service.Realm = t.tgtRealm() // a referral: RFC 6806, section 8
 		}
 		if err != nil {
 			return nil, err
@@ -37,13 +37,13 @@ func (c *Config) reach(t *ticket, service Principal) (_ *ticket, err error) {
 	return nil, fmt.Errorf("no ticket for %s after %d realms: check the trusts, and capaths in %s", service, maxTrusts, c.name)
 }
 
-// towards gets a ticket for a realm, or for the one closest to it that the present realm has a trust with.
-func (c *Config) towards(tgt *ticket, target string) (*ticket, error) {
-	here := tgt.grantsIn()
+// crossRealmTGT gets a ticket for a realm, or for the one closest to it that the present realm has a trust with.
+func (c *Config) crossRealmTGT(tgt *ticket, target string) (*ticket, error) {
+	here := tgt.tgtRealm()
 	path := slices.Concat(c.realmsBetween(tgt.client.Realm, target), []string{target})
 	var unknown error
 	for _, realm := range slices.Backward(path[slices.Index(path, here)+1:]) {
-		t, err := c.grant(tgt, ticketService(realm, here), false)
+		t, err := c.grant(tgt, tgsPrincipal(realm, here), false)
 		if !errors.Is(err, errUnknownService) {
 			return t, err
 		}
@@ -57,7 +57,7 @@ func (c *Config) realmsBetween(from, to string) []string {
 	if listed, ok := c.capaths[[2]string{from, to}]; ok {
 		return slices.DeleteFunc(slices.Clone(listed), func(realm string) bool { return realm == "." })
 	}
-	up, down := lineage(from), lineage(to)
+	up, down := realmAndParents(from), realmAndParents(to)
 	if i := slices.IndexFunc(up, func(realm string) bool { return slices.Contains(down, realm) }); i >= 0 {
 		up, down = up[:i+1], down[:slices.Index(down, up[i])]
 	}
@@ -65,8 +65,8 @@ func (c *Config) realmsBetween(from, to string) []string {
 	return slices.DeleteFunc(append(up, down...), func(realm string) bool { return realm == from || realm == to })
 }
 
-// lineage is a realm, followed by its parents.
-func lineage(realm string) (realms []string) {
+// realmAndParents is a realm, followed by its parents.
+func realmAndParents(realm string) (realms []string) {
 	for realm != "" {
 		realms = append(realms, realm)
 		_, realm, _ = strings.Cut(realm, ".")
