@@ -34,7 +34,7 @@ func ParseEntry(text, origin string) (Entry, error) {
 		return Entry{}, err
 	}
 	p := parser{rest: tokens}
-	e, err := p.entry(origin)
+	e, err := p.parseEntry(origin)
 	if err == nil && len(p.rest) > 0 {
 		err = errors.New("there is something after the first semicolon: give only one login module")
 	}
@@ -54,7 +54,7 @@ func ParseFile(text, name string, properties Properties) (File, error) {
 	}
 	f, p := File{}, parser{rest: tokens}
 	for len(p.rest) > 0 {
-		if err := p.section(f, name); err != nil {
+		if err := p.parseSection(f, name); err != nil {
 			return nil, fmt.Errorf("line %d: %w", p.line, err)
 		}
 	}
@@ -73,16 +73,16 @@ type parser struct {
 	line int // of the last token that was taken
 }
 
-// word takes the next token, unless that is a sign.
-func (p *parser) word() (text string, ok bool) {
-	if len(p.rest) == 0 || p.rest[0].isSign() {
+// takeWord takes the next token, unless that is a sign.
+func (p *parser) takeWord() (text string, ok bool) {
+	if len(p.rest) == 0 || p.rest[0].isPunctuation() {
 		return "", false
 	}
 	return p.take(), true
 }
 
-// sign takes the next token if it is this sign.
-func (p *parser) sign(sign string) bool {
+// accept takes the next token if it is this sign.
+func (p *parser) accept(sign string) bool {
 	return len(p.rest) > 0 && p.rest[0].is(sign) && p.take() == sign
 }
 
@@ -92,48 +92,48 @@ func (p *parser) take() string {
 	return t.text
 }
 
-func (p *parser) section(f File, file string) error {
+func (p *parser) parseSection(f File, file string) error {
 	p.line = p.rest[0].line
-	name, ok := p.word()
-	if !ok || !p.sign("{") {
+	name, ok := p.takeWord()
+	if !ok || !p.accept("{") {
 		return errors.New("a section must begin here, such as Client {")
 	}
 	if _, twice := f[name]; twice {
 		return fmt.Errorf("the section %s appears twice", name)
 	}
 	f[name] = nil
-	for !p.sign("}") {
+	for !p.accept("}") {
 		if len(p.rest) == 0 {
 			return fmt.Errorf("the section %s does not end with };", name)
 		}
-		e, err := p.entry(fmt.Sprintf("section %s of %s", name, file))
+		e, err := p.parseEntry(fmt.Sprintf("section %s of %s", name, file))
 		if err != nil {
 			return err
 		}
 		f[name] = append(f[name], e)
 	}
-	p.sign(";")
+	p.accept(";")
 	return nil
 }
 
 var controlFlags = []string{"required", "requisite", "sufficient", "optional"}
 
-func (p *parser) entry(origin string) (Entry, error) {
-	module, ok := p.word()
+func (p *parser) parseEntry(origin string) (Entry, error) {
+	module, ok := p.takeWord()
 	if !ok {
 		return Entry{}, errors.New(`it is not CLASS required KEY="VALUE" ... ;`)
 	}
-	if flag, _ := p.word(); !slices.Contains(controlFlags, strings.ToLower(flag)) {
+	if flag, _ := p.takeWord(); !slices.Contains(controlFlags, strings.ToLower(flag)) {
 		return Entry{}, errors.New("after the class there must be a flag (required, requisite, sufficient or optional)")
 	}
 	e := Entry{Module: module, Options: map[string]string{}, Origin: origin}
-	for !p.sign(";") {
+	for !p.accept(";") {
 		if len(p.rest) == 0 || p.rest[0].is("}") {
 			return Entry{}, errors.New("the semicolon after the last option is missing")
 		}
-		key, hasKey := p.word()
-		assigned := p.sign("=")
-		value, hasValue := p.word()
+		key, hasKey := p.takeWord()
+		assigned := p.accept("=")
+		value, hasValue := p.takeWord()
 		if !hasKey || !assigned || !hasValue {
 			return Entry{}, fmt.Errorf(`option %d is not KEY="VALUE"`, len(e.Options)+1)
 		}

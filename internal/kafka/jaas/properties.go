@@ -39,11 +39,11 @@ func Path(name string) string {
 	return strings.TrimPrefix(strings.TrimPrefix(name, "file://"), "file:")
 }
 
-var reference = regexp.MustCompile(`\$\{[^}]+\}`)
+var propertyReference = regexp.MustCompile(`\$\{[^}]+\}`)
 
 // expand replaces ${NAME}, and leaves alone what it doesn't know. Java: PropertyExpander.
 func (p Properties) expand(text string) string {
-	return reference.ReplaceAllStringFunc(text, func(whole string) string {
+	return propertyReference.ReplaceAllStringFunc(text, func(whole string) string {
 		if value, ok := p.lookup(whole[2 : len(whole)-1]); ok {
 			return value
 		}

@@ -15,7 +15,7 @@ type token struct {
 }
 
 const (
-	signs = "=;{}"
+	punctuation = "=;{}"
 	// typographicQuotes come with a paste from a web page. Taken as part of a word, they would
 	// make a wrong password.
 	typographicQuotes = "“”„‘’"
@@ -23,7 +23,7 @@ const (
 
 func (t token) is(sign string) bool { return !t.quoted && t.text == sign }
 
-func (t token) isSign() bool { return !t.quoted && strings.Contains(signs, t.text) }
+func (t token) isPunctuation() bool { return !t.quoted && strings.Contains(punctuation, t.text) }
 
 // scan splits a text, and leaves out its comments. After an error, line is where it is.
 // Java: StreamTokenizer.
@@ -45,7 +45,7 @@ func scan(text string) (tokens []token, line int, err error) {
 			return nil, line, errors.New("a comment begins with //, not with #")
 		case strings.ContainsRune(typographicQuotes, r):
 			return nil, line, errors.New(`there is a typographic quotation mark: write " instead`)
-		case strings.ContainsRune(signs, r):
+		case strings.ContainsRune(punctuation, r):
 			tokens = append(tokens, token{text: string(r), line: line})
 		case r == '"' || r == '\'':
 			var word string
@@ -65,7 +65,7 @@ func scan(text string) (tokens []token, line int, err error) {
 
 func wordLength(text string) int {
 	for i, r := range text {
-		if unicode.IsSpace(r) || strings.ContainsRune(signs+`"'`+typographicQuotes, r) || strings.HasPrefix(text[i:], "//") || strings.HasPrefix(text[i:], "/*") {
+		if unicode.IsSpace(r) || strings.ContainsRune(punctuation+`"'`+typographicQuotes, r) || strings.HasPrefix(text[i:], "//") || strings.HasPrefix(text[i:], "/*") {
 			return i
 		}
 	}

@@ -13,10 +13,10 @@ import (
 
 // A Pattern is a compiled regular expression. Java: java.util.regex.Pattern.
 type Pattern struct {
-	anywhere *regexp.Regexp
-	whole    *regexp.Regexp
-	onward   *regexp.Regexp // skips one character, so that ^ cannot match; its group 1 is the match
-	looped   []int          // groups inside a repetition, where Java can keep the text of an abandoned round
+	anywhere       *regexp.Regexp
+	whole          *regexp.Regexp
+	afterFirstChar *regexp.Regexp // skips one character, so that ^ cannot match; its group 1 is the match
+	loopedGroups   []int          // groups inside a repetition, where Java can keep the text of an abandoned round
 }
 
 // Compile parses a regular expression in Java's syntax. It returns an error if expr is invalid or
@@ -36,7 +36,7 @@ func Compile(expr string) (*Pattern, error) {
 	var errs [3]error
 	p.anywhere, errs[0] = regexp.Compile(expr)
 	p.whole, errs[1] = regexp.Compile(`\A(?:` + expr + `)\z`)
-	p.onward, errs[2] = regexp.Compile(`.(` + expr + `)`)
+	p.afterFirstChar, errs[2] = regexp.Compile(`.(` + expr + `)`)
 	if err := errors.Join(errs[:]...); err != nil {
 		return nil, withoutExpression(err)
 	}
@@ -73,7 +73,7 @@ func (p *Pattern) find(text string, offset int) []int {
 		return p.anywhere.FindStringSubmatchIndex(text)
 	}
 	_, size := utf8.DecodeLastRuneInString(text[:offset])
-	groups := p.onward.FindStringSubmatchIndex(text[offset-size:])
+	groups := p.afterFirstChar.FindStringSubmatchIndex(text[offset-size:])
 	if groups == nil {
 		return nil
 	}
@@ -139,7 +139,7 @@ func checkSyntax(expr string) error {
 // groups that are inside a repetition.
 func (p *Pattern) checkLoops(re *syntax.Regexp, inLoop bool) error {
 	if re.Op == syntax.OpCapture && inLoop {
-		p.looped = append(p.looped, re.Cap)
+		p.loopedGroups = append(p.loopedGroups, re.Cap)
 	}
 	subs := re.Sub
 	if re.Op == syntax.OpStar || re.Op == syntax.OpPlus || re.Op == syntax.OpRepeat {

@@ -25,7 +25,7 @@ func (p *Pattern) Replacer(replacement string) (*Replacer, error) {
 			if err != nil {
 				return nil, err
 			}
-			if slices.Contains(p.looped, group) {
+			if slices.Contains(p.loopedGroups, group) {
 				return nil, fmt.Errorf("kstate cannot evaluate group %d as Java does, because it is inside a repetition", group)
 			}
 			fmt.Fprintf(&template, "${%d}", group)

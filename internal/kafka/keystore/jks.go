@@ -113,5 +113,5 @@ func jksIdentity(store jks.KeyStore, alias, password string) (tls.Certificate, e
 		}
 		chain = append(chain, c)
 	}
-	return identity(key, chain)
+	return certificateForKey(key, chain)
 }

@@ -81,9 +81,9 @@ func Identities(data []byte, storePassword, keyPassword string) ([]tls.Certifica
 	return PEMIdentities(data, data, keyPassword)
 }
 
-// identity finds the certificate of a key, and after it those of its issuers. A store has them in
+// certificateForKey finds the certificate of a key, and after it those of its issuers. A store has them in
 // any order, and may have others.
-func identity(key crypto.PrivateKey, all []*x509.Certificate) (tls.Certificate, error) {
+func certificateForKey(key crypto.PrivateKey, all []*x509.Certificate) (tls.Certificate, error) {
 	signer, ok := key.(crypto.Signer)
 	if !ok {
 		return tls.Certificate{}, errKeyType

@@ -13,20 +13,20 @@ import (
 	"kstate/internal/util/userfile"
 )
 
-// pemBlock also matches a block on one line, as a properties file makes it of continued lines.
+// pemBlockPattern also matches a block on one line, as a properties file makes it of continued lines.
 // encoding/pem doesn't. Kafka: DefaultSslEngineFactory.PemParser.
-var pemBlock = regexp.MustCompile(`(?s)-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END`)
+var pemBlockPattern = regexp.MustCompile(`(?s)-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END`)
 
 type block struct{ kind, body string }
 
-// blocks finds those whose kind ends with a suffix.
-func blocks(data []byte, suffix string) ([]block, error) {
+// findPEMBlocks finds those whose kind ends with a suffix.
+func findPEMBlocks(data []byte, suffix string) ([]block, error) {
 	text, err := userfile.Decode(data)
 	if err != nil {
 		return nil, errors.New("it is not a store in JKS, PKCS12 or PEM")
 	}
 	var list []block
-	for _, match := range pemBlock.FindAllStringSubmatch(text, -1) {
+	for _, match := range pemBlockPattern.FindAllStringSubmatch(text, -1) {
 		if strings.HasSuffix(match[1], suffix) {
 			list = append(list, block{match[1], match[2]})
 		}
@@ -34,19 +34,19 @@ func blocks(data []byte, suffix string) ([]block, error) {
 	return list, nil
 }
 
-func (b block) bytes() ([]byte, error) {
+func (b block) decode() ([]byte, error) {
 	return base64.StdEncoding.DecodeString(strings.Join(strings.Fields(b.body), ""))
 }
 
 // pemCertificates leaves out those that Go can't parse, unless that is all of them.
 func pemCertificates(data []byte) (list []*x509.Certificate, err error) {
-	found, err := blocks(data, "CERTIFICATE")
+	found, err := findPEMBlocks(data, "CERTIFICATE")
 	if err != nil {
 		return nil, err
 	}
 	err = errors.New("it has no certificate in JKS, PKCS12 or PEM")
 	for _, b := range found {
-		der, _ := b.bytes() // what is cut short does not parse
+		der, _ := b.decode() // what is cut short does not parse
 		if c, failed := x509.ParseCertificate(der); failed == nil {
 			list = append(list, c)
 		} else {
@@ -69,7 +69,7 @@ func PEMIdentities(certificates, key []byte, password string) ([]tls.Certificate
 	if err != nil {
 		return nil, err
 	}
-	own, err := identity(private, chain)
+	own, err := certificateForKey(private, chain)
 	if err != nil {
 		return nil, err
 	}
@@ -77,7 +77,7 @@ func PEMIdentities(certificates, key []byte, password string) ([]tls.Certificate
 }
 
 func pemKey(data []byte, password string) (key crypto.PrivateKey, err error) {
-	found, err := blocks(data, "PRIVATE KEY")
+	found, err := findPEMBlocks(data, "PRIVATE KEY")
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +87,7 @@ func pemKey(data []byte, password string) (key crypto.PrivateKey, err error) {
 	if strings.Contains(found[0].body, "DEK-Info:") {
 		return nil, errors.New("the key is encrypted in OpenSSL's old format, which is not supported. Convert it: openssl pkcs8 -topk8 -in FILE -out NEW.pem")
 	}
-	der, err := found[0].bytes()
+	der, err := found[0].decode()
 	if err != nil {
 		return nil, errKeyType
 	}

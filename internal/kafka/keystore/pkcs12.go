@@ -38,7 +38,7 @@ func pkcs12Identities(data []byte, password string) ([]tls.Certificate, error) {
 		return nil, fmt.Errorf("this PKCS12 store is damaged or not supported (%v). It must have one key, with the password of the store. "+
 			"Copy that to a new store: keytool -importkeystore -srckeystore FILE -srcalias NAME -destkeystore NEW.p12", err)
 	}
-	own, err := identity(key, append([]*x509.Certificate{first}, others...))
+	own, err := certificateForKey(key, append([]*x509.Certificate{first}, others...))
 	if err != nil {
 		return nil, err
 	}
