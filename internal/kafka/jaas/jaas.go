@@ -33,6 +33,7 @@ func ParseEntry(text, origin string) (Entry, error) {
 	if err != nil {
 		return Entry{}, err
 	}
+
 	p := parser{rest: tokens}
 	e, err := p.parseEntry(origin)
 	if err == nil && len(p.rest) > 0 {
@@ -52,12 +53,15 @@ func ParseFile(text, name string, properties Properties) (File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("line %d: %w", line, err)
 	}
-	f, p := File{}, parser{rest: tokens}
+
+	f := File{}
+	p := parser{rest: tokens}
 	for len(p.rest) > 0 {
 		if err := p.parseSection(f, name); err != nil {
 			return nil, fmt.Errorf("line %d: %w", p.line, err)
 		}
 	}
+
 	for _, entries := range f {
 		for _, e := range entries {
 			for option, value := range e.Options {
@@ -68,12 +72,75 @@ func ParseFile(text, name string, properties Properties) (File, error) {
 	return f, nil
 }
 
+// A parser reads the tokens of a JAAS configuration. A file is a list of named sections, and a
+// section is a list of entries. An entry has a class, a control flag and options:
+//
+//	Client {
+//		org.apache.zookeeper.server.auth.DigestLoginModule required
+//		username="ann" password="secret";
+//	};
 type parser struct {
-	rest []token
-	line int // of the last token that was taken
+	rest []token // the tokens that have not been consumed
+	line int     // the line to report in an error, usually that of the last consumed token
 }
 
-// takeWord takes the next token, unless that is a sign.
+// parseSection consumes one section and adds it to f. There must be at least one token left.
+func (p *parser) parseSection(f File, fileName string) error {
+	p.line = p.rest[0].line
+	name, ok := p.takeWord()
+	if !ok || !p.accept("{") {
+		return errors.New("a section must begin here, such as Client {")
+	}
+	if _, duplicate := f[name]; duplicate {
+		return fmt.Errorf("the section %s appears twice", name)
+	}
+
+	f[name] = nil // the section exists even if it has no entries
+	for !p.accept("}") {
+		if len(p.rest) == 0 {
+			return fmt.Errorf("the section %s does not end with };", name)
+		}
+		e, err := p.parseEntry(fmt.Sprintf("section %s of %s", name, fileName))
+		if err != nil {
+			return err
+		}
+		f[name] = append(f[name], e)
+	}
+	p.accept(";") // optional
+	return nil
+}
+
+var controlFlags = []string{"required", "requisite", "sufficient", "optional"}
+
+// parseEntry consumes one entry, including its final semicolon.
+func (p *parser) parseEntry(origin string) (Entry, error) {
+	module, ok := p.takeWord()
+	if !ok {
+		return Entry{}, errors.New(`it is not CLASS required KEY="VALUE" ... ;`)
+	}
+	flag, _ := p.takeWord()
+	if !slices.Contains(controlFlags, strings.ToLower(flag)) {
+		return Entry{}, errors.New("after the class there must be a flag (required, requisite, sufficient or optional)")
+	}
+
+	e := Entry{Module: module, Options: map[string]string{}, Origin: origin}
+	for !p.accept(";") {
+		if len(p.rest) == 0 || p.rest[0].is("}") {
+			return Entry{}, errors.New("the semicolon after the last option is missing")
+		}
+
+		key, hasKey := p.takeWord()
+		hasEquals := p.accept("=")
+		value, hasValue := p.takeWord()
+		if !hasKey || !hasEquals || !hasValue {
+			return Entry{}, fmt.Errorf(`option %d is not KEY="VALUE"`, len(e.Options)+1)
+		}
+		e.Options[key] = value
+	}
+	return e, nil
+}
+
+// takeWord consumes and returns the next token if it is a word or a quoted string.
 func (p *parser) takeWord() (text string, ok bool) {
 	if len(p.rest) == 0 || p.rest[0].isPunctuation() {
 		return "", false
@@ -81,63 +148,19 @@ func (p *parser) takeWord() (text string, ok bool) {
 	return p.take(), true
 }
 
-// accept takes the next token if it is this sign.
-func (p *parser) accept(sign string) bool {
-	return len(p.rest) > 0 && p.rest[0].is(sign) && p.take() == sign
+// accept consumes the next token if it is the given punctuation, and reports whether it was.
+func (p *parser) accept(symbol string) bool {
+	if len(p.rest) == 0 || !p.rest[0].is(symbol) {
+		return false
+	}
+	p.take()
+	return true
 }
 
+// take consumes the next token, which must exist, and returns its text.
 func (p *parser) take() string {
 	t := p.rest[0]
-	p.rest, p.line = p.rest[1:], t.line
+	p.rest = p.rest[1:]
+	p.line = t.line
 	return t.text
-}
-
-func (p *parser) parseSection(f File, file string) error {
-	p.line = p.rest[0].line
-	name, ok := p.takeWord()
-	if !ok || !p.accept("{") {
-		return errors.New("a section must begin here, such as Client {")
-	}
-	if _, twice := f[name]; twice {
-		return fmt.Errorf("the section %s appears twice", name)
-	}
-	f[name] = nil
-	for !p.accept("}") {
-		if len(p.rest) == 0 {
-			return fmt.Errorf("the section %s does not end with };", name)
-		}
-		e, err := p.parseEntry(fmt.Sprintf("section %s of %s", name, file))
-		if err != nil {
-			return err
-		}
-		f[name] = append(f[name], e)
-	}
-	p.accept(";")
-	return nil
-}
-
-var controlFlags = []string{"required", "requisite", "sufficient", "optional"}
-
-func (p *parser) parseEntry(origin string) (Entry, error) {
-	module, ok := p.takeWord()
-	if !ok {
-		return Entry{}, errors.New(`it is not CLASS required KEY="VALUE" ... ;`)
-	}
-	if flag, _ := p.takeWord(); !slices.Contains(controlFlags, strings.ToLower(flag)) {
-		return Entry{}, errors.New("after the class there must be a flag (required, requisite, sufficient or optional)")
-	}
-	e := Entry{Module: module, Options: map[string]string{}, Origin: origin}
-	for !p.accept(";") {
-		if len(p.rest) == 0 || p.rest[0].is("}") {
-			return Entry{}, errors.New("the semicolon after the last option is missing")
-		}
-		key, hasKey := p.takeWord()
-		assigned := p.accept("=")
-		value, hasValue := p.takeWord()
-		if !hasKey || !assigned || !hasValue {
-			return Entry{}, fmt.Errorf(`option %d is not KEY="VALUE"`, len(e.Options)+1)
-		}
-		e.Options[key] = value
-	}
-	return e, nil
 }

@@ -30,7 +30,8 @@ func (p Properties) Off(name string) bool { return strings.EqualFold(p[name], "f
 
 // FileName returns the JAAS file path set by java.security.auth.login.config, or "" if there is none.
 func (p Properties) FileName() string {
-	name := strings.TrimPrefix(p["java.security.auth.login.config"], "=") // == means "only this file"
+	// A second equals sign, as in -Djava.security.auth.login.config==FILE, means "only this file".
+	name := strings.TrimPrefix(p["java.security.auth.login.config"], "=")
 	return Path(p.expand(name))
 }
 
@@ -39,22 +40,27 @@ func Path(name string) string {
 	return strings.TrimPrefix(strings.TrimPrefix(name, "file://"), "file:")
 }
 
+// propertyReference matches a reference such as ${user.home}.
 var propertyReference = regexp.MustCompile(`\$\{[^}]+\}`)
 
-// expand replaces ${NAME}, and leaves alone what it doesn't know. Java: PropertyExpander.
+// expand replaces each ${NAME} in text with the property's value. It leaves references to unknown
+// properties as they are. Java: PropertyExpander.
 func (p Properties) expand(text string) string {
-	return propertyReference.ReplaceAllStringFunc(text, func(whole string) string {
-		if value, ok := p.lookup(whole[2 : len(whole)-1]); ok {
+	return propertyReference.ReplaceAllStringFunc(text, func(reference string) string {
+		name := reference[len("${") : len(reference)-len("}")]
+		if value, ok := p.lookup(name); ok {
 			return value
 		}
-		return whole
+		return reference
 	})
 }
 
+// lookup returns a property's value. It also knows a few properties that the JVM sets by itself.
 func (p Properties) lookup(name string) (string, bool) {
 	if value, ok := p[name]; ok {
 		return value, true
 	}
+
 	switch name {
 	case "/", "file.separator":
 		return string(os.PathSeparator), true
