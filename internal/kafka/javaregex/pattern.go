@@ -13,10 +13,15 @@ import (
 
 // A Pattern is a compiled regular expression. Java: java.util.regex.Pattern.
 type Pattern struct {
-	anywhere       *regexp.Regexp
-	whole          *regexp.Regexp
-	afterFirstChar *regexp.Regexp // skips one character, so that ^ cannot match; its group 1 is the match
-	loopedGroups   []int          // groups inside a repetition, where Java can keep the text of an abandoned round
+	// The expression is compiled in three forms, because Go's regexp has no calls to match a whole
+	// text or to resume a search at an offset.
+	anywhere       *regexp.Regexp // the expression as it is
+	whole          *regexp.Regexp // anchored at both ends
+	afterFirstChar *regexp.Regexp // any one character, and then the expression as group 1
+
+	// loopedGroups lists the capturing groups inside a repetition. A replacement must not use them,
+	// because Java can keep the text that they captured in an abandoned iteration.
+	loopedGroups []int
 }
 
 // Compile parses a regular expression in Java's syntax. It returns an error if expr is invalid or
@@ -29,17 +34,20 @@ func Compile(expr string) (*Pattern, error) {
 	if err != nil {
 		return nil, withoutExpression(err)
 	}
-	p := &Pattern{}
-	if err := p.checkLoops(tree, false); err != nil {
-		return nil, err
+	if repeatsEmpty(tree) {
+		return nil, errors.New("kstate cannot evaluate a repetition of what can be empty, such as (a*)+, as Java does")
 	}
-	var errs [3]error
-	p.anywhere, errs[0] = regexp.Compile(expr)
-	p.whole, errs[1] = regexp.Compile(`\A(?:` + expr + `)\z`)
-	p.afterFirstChar, errs[2] = regexp.Compile(`.(` + expr + `)`)
-	if err := errors.Join(errs[:]...); err != nil {
+
+	p := &Pattern{loopedGroups: findLoopedGroups(tree)}
+	var anywhereErr, wholeErr, afterErr error
+	p.anywhere, anywhereErr = regexp.Compile(expr)
+	p.whole, wholeErr = regexp.Compile(`\A(?:` + expr + `)\z`)
+	p.afterFirstChar, afterErr = regexp.Compile(`.(` + expr + `)`)
+	if err := errors.Join(anywhereErr, wholeErr, afterErr); err != nil {
 		return nil, withoutExpression(err)
 	}
+
+	// Go accepts duplicate group names, but Java doesn't.
 	for i, name := range p.anywhere.SubexpNames() {
 		if name != "" && p.anywhere.SubexpIndex(name) != i {
 			return nil, errors.New("two groups of the pattern have the same name")
@@ -48,6 +56,8 @@ func Compile(expr string) (*Pattern, error) {
 	return p, nil
 }
 
+// withoutExpression rewrites a syntax error so that it doesn't quote the expression, which may
+// contain a password.
 func withoutExpression(err error) error {
 	if invalid, ok := errors.AsType[*syntax.Error](err); ok {
 		return fmt.Errorf("the pattern is invalid, or needs Java's engine: %s", invalid.Code)
@@ -67,65 +77,94 @@ func (p *Pattern) Matches(text string) (bool, error) {
 	return p.whole.MatchString(text), nil
 }
 
-// find returns the groups of the first match that begins at an offset or later, or nil. Java: Matcher.find.
+// find returns the first match that starts at offset or later, or nil. The result holds a start and
+// an end index for each group, as that of FindStringSubmatchIndex does. Java: Matcher.find.
 func (p *Pattern) find(text string, offset int) []int {
 	if offset == 0 {
 		return p.anywhere.FindStringSubmatchIndex(text)
 	}
-	_, size := utf8.DecodeLastRuneInString(text[:offset])
-	groups := p.afterFirstChar.FindStringSubmatchIndex(text[offset-size:])
-	if groups == nil {
+
+	// In text[offset:], ^ would match at the offset. So start one character earlier, with the form
+	// of the expression that skips a character.
+	_, previousSize := utf8.DecodeLastRuneInString(text[:offset])
+	searchStart := offset - previousSize
+	indexes := p.afterFirstChar.FindStringSubmatchIndex(text[searchStart:])
+	if indexes == nil {
 		return nil
 	}
-	for i := range groups {
-		if groups[i] >= 0 {
-			groups[i] += offset - size
+
+	// Drop the pair of group 0, which includes the skipped character, and make the others relative
+	// to text. A group that took no part in the match keeps its negative indexes.
+	indexes = indexes[2:]
+	for i := range indexes {
+		if indexes[i] >= 0 {
+			indexes[i] += searchStart
 		}
 	}
-	return groups[2:]
+	return indexes
 }
 
-// checkText refuses the characters that the two engines treat differently: line ends and other control characters
-// (., $ and \s), those that take two of Java's chars, and the two that only Go folds to ASCII letters.
+// checkText returns an error if text has a character that the two engines treat differently.
 func checkText(text string) error {
 	const longS, kelvinSign = '\u017f', '\u212a'
 	for _, r := range text {
-		if unicode.In(r, unicode.Cc, unicode.Zl, unicode.Zp) || r >= utf8.RuneError || r == longS || r == kelvinSign {
+		// The engines disagree on these in ., $ and \s.
+		controlOrLineEnd := unicode.In(r, unicode.Cc, unicode.Zl, unicode.Zp)
+		// This covers invalid UTF-8 and the characters that take two of Java's chars.
+		invalidOrWide := r >= utf8.RuneError
+		// Only Go takes these for s and k when it ignores case.
+		foldsToASCII := r == longS || r == kelvinSign
+
+		if controlOrLineEnd || invalidOrWide || foldsToASCII {
 			return fmt.Errorf("kstate cannot match the character %U as Java does", r)
 		}
 	}
 	return nil
 }
 
-// The pieces of a pattern that mean the same in Java and in Go.
+// These match the pieces of a pattern that mean the same in Java and in Go.
 const (
+	// An escape such as \d or \p{Lu}, or escaped ASCII punctuation such as \. or \$.
 	sharedEscape = `\\[dDsSwWtnr]|\\[pP]\{(?:L[lu]?|Nd?)\}|\\[ -/:-@\[-\x60{-~]`
-	sharedClass  = `\[\^?(?:` + sharedEscape + `|[^\\\[\]])+\]`
-	sharedGroup  = `\(\?(?:i?:|<[a-zA-Z][a-zA-Z0-9]*>)`
-	sharedCount  = `\{(?:0|[1-9]\d*)(?:,(?:0|[1-9]\d*)?)?\}`
-	sharedQuote  = `\\Q[^\\]+\\E`
+	// A character class with no other class inside, such as [a-z] or [^\d,].
+	sharedClass = `\[\^?(?:` + sharedEscape + `|[^\\\[\]])+\]`
+
+	sharedGroup  = `\(\?(?:i?:|<[a-zA-Z][a-zA-Z0-9]*>)`      // (?: or (?i: or (?<name>
+	sharedCount  = `\{(?:0|[1-9]\d*)(?:,(?:0|[1-9]\d*)?)?\}` // {2} or {2,} or {2,5}
+	sharedQuote  = `\\Q[^\\]+\\E`                            // \Qa.b\E
+	sharedAnchor = `\\[Az]`                                  // \A or \z
+	sharedChar   = `[^\\\[{]`                                // any single character but \, [ and {
 )
 
 var (
-	leadingFlags = regexp.MustCompile(`^\^?\(\?[is]+\)`)
-	sharedPiece  = regexp.MustCompile(`^(?:` +
-		strings.Join([]string{sharedEscape, sharedClass, sharedGroup, sharedCount, sharedQuote, `\\[Az]`, `[^\\\[{]`}, "|") + `)`)
-	ignoresCase = regexp.MustCompile(`\(\?s*i`)
-	beyondASCII = regexp.MustCompile(`[[:^ascii:]]|\\[pP]`)
+	// sharedPiece matches one shared piece at the start of a text.
+	sharedPiece = regexp.MustCompile(`^(?:` + strings.Join([]string{
+		sharedEscape, sharedClass, sharedGroup, sharedCount, sharedQuote, sharedAnchor, sharedChar,
+	}, "|") + `)`)
+
+	leadingFlags = regexp.MustCompile(`^\^?\(\?[is]+\)`)     // (?i) or ^(?is) at the start
+	ignoresCase  = regexp.MustCompile(`\(\?s*i`)             // (?i or (?si anywhere
+	beyondASCII  = regexp.MustCompile(`[[:^ascii:]]|\\[pP]`) // é or \p
 )
 
-// checkSyntax accepts only pieces that are known to be shared, because Go reads many of Java's others without an
-// error, such as [a-z&&[^x]].
+// checkSyntax returns an error unless expr consists of shared pieces. Go's parser is not enough,
+// because it accepts much of Java's other syntax with a different meaning, such as [a-z&&[^x]].
 func checkSyntax(expr string) error {
 	if ignoresCase.MatchString(expr) && beyondASCII.MatchString(expr) {
 		return errors.New(`kstate cannot evaluate (?i) as Java does in a pattern with \p or characters outside ASCII`)
 	}
-	for rest := expr[len(leadingFlags.FindString(expr)):]; rest != ""; {
+
+	rest := strings.TrimPrefix(expr, leadingFlags.FindString(expr))
+	for rest != "" {
 		piece := sharedPiece.FindString(rest)
+		unknownGroup := piece == "(" && strings.HasPrefix(rest, "(?")
+		unknownClass := piece == "" && rest[0] == '['
+		classIntersection := strings.HasPrefix(piece, "[") && strings.Contains(piece, "&&")
+
 		switch {
-		case piece == "(" && strings.HasPrefix(rest, "(?"):
+		case unknownGroup:
 			return fmt.Errorf("kstate cannot evaluate %.4s... as Java does", rest)
-		case piece == "" && rest[0] == '[', strings.HasPrefix(piece, "[") && strings.Contains(piece, "&&"):
+		case unknownClass, classIntersection:
 			return errors.New(`kstate cannot evaluate a character class as Java does if it is unclosed, or has [, && or an unusual escape in it`)
 		case piece == "":
 			return fmt.Errorf("kstate cannot evaluate %.2s as Java does", rest)
@@ -135,31 +174,51 @@ func checkSyntax(expr string) error {
 	return nil
 }
 
-// checkLoops refuses to repeat what can be empty, because the engines end such a loop differently. It notes the
-// groups that are inside a repetition.
-func (p *Pattern) checkLoops(re *syntax.Regexp, inLoop bool) error {
-	if re.Op == syntax.OpCapture && inLoop {
-		p.loopedGroups = append(p.loopedGroups, re.Cap)
+// repeatsEmpty reports whether re has a repetition whose body can match the empty string. The two
+// engines end such a loop differently.
+func repeatsEmpty(re *syntax.Regexp) bool {
+	if isRepetition(re) && mayBeEmpty(re.Sub[0]) {
+		return true
 	}
-	subs := re.Sub
-	if re.Op == syntax.OpStar || re.Op == syntax.OpPlus || re.Op == syntax.OpRepeat {
-		body := re.Sub[0]
-		if mayBeEmpty(body) {
-			return errors.New("kstate cannot evaluate a repetition of what can be empty, such as (a*)+, as Java does")
-		}
-		if body.Op == syntax.OpCapture && !inLoop { // the repeated group itself has the last round in both
-			subs = body.Sub
-		}
-		inLoop = true
-	}
-	for _, sub := range subs {
-		if err := p.checkLoops(sub, inLoop); err != nil {
-			return err
-		}
-	}
-	return nil
+	return slices.ContainsFunc(re.Sub, repeatsEmpty)
 }
 
+// findLoopedGroups returns the numbers of the capturing groups inside re's repetitions. It omits a
+// group that is itself the body of an outermost repetition, because both engines give that group
+// the text of the last iteration. So for ((a)b)+, it returns only group 2.
+func findLoopedGroups(re *syntax.Regexp) []int {
+	if isRepetition(re) {
+		body := re.Sub[0]
+		if body.Op == syntax.OpCapture {
+			body = body.Sub[0]
+		}
+		return capturingGroups(body)
+	}
+
+	var groups []int
+	for _, sub := range re.Sub {
+		groups = append(groups, findLoopedGroups(sub)...)
+	}
+	return groups
+}
+
+// capturingGroups returns the numbers of all capturing groups in re, including re itself.
+func capturingGroups(re *syntax.Regexp) []int {
+	var groups []int
+	if re.Op == syntax.OpCapture {
+		groups = append(groups, re.Cap)
+	}
+	for _, sub := range re.Sub {
+		groups = append(groups, capturingGroups(sub)...)
+	}
+	return groups
+}
+
+func isRepetition(re *syntax.Regexp) bool {
+	return re.Op == syntax.OpStar || re.Op == syntax.OpPlus || re.Op == syntax.OpRepeat
+}
+
+// mayBeEmpty reports whether re can match without consuming a character.
 func mayBeEmpty(re *syntax.Regexp) bool {
 	switch re.Op {
 	case syntax.OpLiteral, syntax.OpCharClass, syntax.OpAnyChar, syntax.OpAnyCharNotNL, syntax.OpNoMatch:
@@ -169,7 +228,11 @@ func mayBeEmpty(re *syntax.Regexp) bool {
 	case syntax.OpRepeat:
 		return re.Min == 0 || mayBeEmpty(re.Sub[0])
 	case syntax.OpConcat:
-		return !slices.ContainsFunc(re.Sub, func(sub *syntax.Regexp) bool { return !mayBeEmpty(sub) })
+		for _, sub := range re.Sub {
+			if !mayBeEmpty(sub) {
+				return false
+			}
+		}
 	}
 	return true
 }

@@ -32,6 +32,8 @@ func (p *Pattern) Replacer(replacement string) (*Replacer, error) {
 			rest = after
 			continue
 		}
+
+		// Copy one literal byte, which may be escaped. Go's template writes a dollar sign as $$.
 		rest = strings.TrimPrefix(rest, `\`)
 		if rest == "" {
 			return nil, errors.New("the replacement ends with a backslash")
@@ -39,10 +41,11 @@ func (p *Pattern) Replacer(replacement string) (*Replacer, error) {
 		template.WriteString(strings.ReplaceAll(rest[:1], "$", "$$"))
 		rest = rest[1:]
 	}
-	return &Replacer{p, template.String()}, nil
+	return &Replacer{pattern: p, template: template.String()}, nil
 }
 
-// cutGroup reads what follows a $. A number takes as many digits as still name a group.
+// cutGroup parses the text after a $, which starts with {name} or a number. It returns the group's
+// number and the remaining text.
 func (p *Pattern) cutGroup(text string) (group int, rest string, err error) {
 	if braced, ok := strings.CutPrefix(text, "{"); ok {
 		name, rest, closed := strings.Cut(braced, "}")
@@ -52,13 +55,16 @@ func (p *Pattern) cutGroup(text string) (group int, rest string, err error) {
 		}
 		return group, rest, nil
 	}
+
+	// Take digits for as long as they name a group. With three groups, $12 is group 1 and then "2".
 	digits := 0
-	for ; digits < len(text) && '0' <= text[digits] && text[digits] <= '9'; digits++ {
+	for digits < len(text) && '0' <= text[digits] && text[digits] <= '9' {
 		longer := 10*group + int(text[digits]-'0')
 		if longer > p.Groups() {
 			break
 		}
 		group = longer
+		digits++
 	}
 	if digits == 0 {
 		return 0, "", errors.New(`the replacement has a $ that names no group of the pattern; a dollar sign is \$`)
@@ -67,35 +73,49 @@ func (p *Pattern) cutGroup(text string) (group int, rest string, err error) {
 }
 
 // ReplaceFirst returns text with the first match replaced. Java: Matcher.replaceFirst.
-func (r *Replacer) ReplaceFirst(text string) (string, error) { return r.replace(text, false) }
+func (r *Replacer) ReplaceFirst(text string) (string, error) { return r.replace(text, firstMatch) }
 
 // ReplaceAll returns text with every match replaced. Unlike Go's regexp package, it also replaces
 // an empty match that directly follows another match, so .* matches a non-empty text twice. Java:
 // Matcher.replaceAll.
-func (r *Replacer) ReplaceAll(text string) (string, error) { return r.replace(text, true) }
+func (r *Replacer) ReplaceAll(text string) (string, error) { return r.replace(text, everyMatch) }
 
-func (r *Replacer) replace(text string, all bool) (string, error) {
+// A scope says which matches to replace.
+type scope int
+
+const (
+	firstMatch scope = iota
+	everyMatch
+)
+
+func (r *Replacer) replace(text string, which scope) (string, error) {
 	if err := checkText(text); err != nil {
 		return "", err
 	}
+
 	var out []byte
-	copied := 0
-	for offset := 0; ; {
-		groups := r.pattern.find(text, offset)
-		if groups == nil {
+	consumed := 0 // out holds the result for text[:consumed]
+	searchFrom := 0
+	for {
+		match := r.pattern.find(text, searchFrom)
+		if match == nil {
 			break
 		}
-		start, end := groups[0], groups[1]
-		out = append(out, text[copied:start]...)
-		out = r.pattern.anywhere.ExpandString(out, r.template, text, groups)
-		copied, offset = end, end
-		if !all || start == len(text) {
+
+		start, end := match[0], match[1]
+		out = append(out, text[consumed:start]...)
+		out = r.pattern.anywhere.ExpandString(out, r.template, text, match)
+		consumed = end
+		if which == firstMatch || start == len(text) {
 			break
 		}
+
+		// Skip a character after an empty match, which would otherwise be found again.
+		searchFrom = end
 		if start == end {
 			_, size := utf8.DecodeRuneInString(text[end:])
-			offset += size
+			searchFrom += size
 		}
 	}
-	return string(out) + text[copied:], nil
+	return string(out) + text[consumed:], nil
 }
