@@ -14,30 +14,42 @@ import (
 	"kstate/internal/util/userfile"
 )
 
-// openJKS checks the store's password only if there is one. Java: JavaKeyStore.engineLoad.
+// openJKS parses a JKS store. The store's password only protects a digest at the end of the file,
+// so the content can be read without it. As in Java, an empty password is not checked.
+// Java: JavaKeyStore.engineLoad.
 func openJKS(data []byte, password string) (jks.KeyStore, error) {
+	// Load the store without the password first, to tell a damaged store from a wrong password.
 	store := jks.New(jks.WithOrderedAliases(), jks.WithCaseExactAliases())
-	if store.Load(bytes.NewReader(signedWithoutPassword(data)), nil) != nil {
+	if err := store.Load(bytes.NewReader(signedWithoutPassword(data)), nil); err != nil {
 		return store, errors.New("the JKS store is damaged or cut off")
 	}
 	if password == "" {
 		return store, nil
 	}
+
 	encoded, err := jksPassword(password)
-	if err == nil && jks.New().Load(bytes.NewReader(data), encoded) != nil {
-		err = ErrStorePassword
+	if err != nil {
+		return store, err
 	}
-	return store, err
+	if err := jks.New().Load(bytes.NewReader(data), encoded); err != nil {
+		return store, ErrStorePassword
+	}
+	return store, nil
 }
 
-// signedWithoutPassword replaces the digest at the end of a store, because keystore-go always checks it.
+// signedWithoutPassword returns a copy of a store with the digest for the empty password, because
+// keystore-go always checks the digest.
 func signedWithoutPassword(data []byte) []byte {
+	// The digest is the SHA-1 hash of the password, this fixed text and the rest of the file.
+	const digestSalt = "Mighty Aphrodite"
+
 	body := data[:max(len(data)-sha1.Size, 0)]
-	digest := sha1.Sum(slices.Concat([]byte("Mighty Aphrodite"), body))
+	digest := sha1.Sum(slices.Concat([]byte(digestSalt), body))
 	return slices.Concat(body, digest[:])
 }
 
-// jksPassword has one byte for each character, of which keystore-go makes Java's two.
+// jksPassword encodes a password with one byte per character, because keystore-go widens each byte
+// to one of Java's two-byte chars.
 func jksPassword(password string) ([]byte, error) {
 	encoded, ok := userfile.Latin1(password)
 	if !ok {
@@ -46,14 +58,15 @@ func jksPassword(password string) ([]byte, error) {
 	return encoded, nil
 }
 
-// jksTrusted also takes the certificate of each key, as Java does. It leaves out those that Go
-// can't parse: Java's own cacerts has some.
+// jksTrusted returns a store's trusted certificates and, as in Java, the certificate of each private
+// key. It skips certificates that Go can't parse, because Java's own cacerts has some.
 func jksTrusted(data []byte, password string) ([]*x509.Certificate, error) {
 	store, err := openJKS(data, password)
 	if err != nil {
 		return nil, err
 	}
-	var list []*x509.Certificate
+
+	var certs []*x509.Certificate
 	for _, alias := range store.Aliases() {
 		var der []byte
 		if entry, err := store.GetTrustedCertificateEntry(alias); err == nil {
@@ -62,38 +75,39 @@ func jksTrusted(data []byte, password string) ([]*x509.Certificate, error) {
 			der = chain[0].Content
 		}
 		if c, err := x509.ParseCertificate(der); err == nil {
-			list = append(list, c)
+			certs = append(certs, c)
 		}
 	}
-	return list, nil
+	return certs, nil
 }
 
+// jksIdentities returns each of a store's private keys with its certificate chain.
 func jksIdentities(data []byte, storePassword, keyPassword string) ([]tls.Certificate, error) {
 	store, err := openJKS(data, storePassword)
 	if err != nil {
 		return nil, err
 	}
-	var list []tls.Certificate
+
+	var identities []tls.Certificate
 	for _, alias := range store.Aliases() {
 		if !store.IsPrivateKeyEntry(alias) {
 			continue
 		}
-		own, err := jksIdentity(store, alias, keyPassword)
+		identity, err := jksIdentity(store, alias, keyPassword)
 		if err != nil {
 			return nil, fmt.Errorf("entry %s: %w", alias, err)
 		}
-		list = append(list, own)
+		identities = append(identities, identity)
 	}
-	if len(list) == 0 {
+	if len(identities) == 0 {
 		return nil, errNoKey
 	}
-	return list, nil
+	return identities, nil
 }
 
-var errNoKey = errors.New("it has no private key. Is it a trust store?")
-
-func jksIdentity(store jks.KeyStore, alias, password string) (tls.Certificate, error) {
-	encoded, err := jksPassword(password)
+// jksIdentity decrypts the private key with the given alias, and returns it with its chain.
+func jksIdentity(store jks.KeyStore, alias, keyPassword string) (tls.Certificate, error) {
+	encoded, err := jksPassword(keyPassword)
 	if err != nil {
 		return tls.Certificate{}, err
 	}
@@ -105,6 +119,7 @@ func jksIdentity(store jks.KeyStore, alias, password string) (tls.Certificate, e
 	if err != nil {
 		return tls.Certificate{}, errKeyType
 	}
+
 	var chain []*x509.Certificate
 	for _, raw := range entry.CertificateChain {
 		c, err := x509.ParseCertificate(raw.Content)

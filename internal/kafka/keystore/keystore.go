@@ -9,13 +9,17 @@ import (
 	"slices"
 )
 
-// The errors that a caller can trace to one of its settings.
+// These errors let a caller name the setting that has the wrong password.
 var (
 	ErrStorePassword = errors.New("the password of the store is wrong or missing")
 	ErrKeyPassword   = errors.New("the key is encrypted, and its password is wrong or missing")
 )
 
-var errJCEKS = errors.New("JCEKS stores are not supported. Convert it: keytool -importkeystore -srckeystore FILE -srcstoretype JCEKS -destkeystore NEW.p12")
+var (
+	errJCEKS   = errors.New("JCEKS stores are not supported. Convert it: keytool -importkeystore -srckeystore FILE -srcstoretype JCEKS -destkeystore NEW.p12")
+	errNoKey   = errors.New("it has no private key. Is it a trust store?")
+	errKeyType = errors.New("the key is damaged, or of a type that is not supported, such as DSA: use an RSA or EC key")
+)
 
 type format int
 
@@ -26,14 +30,23 @@ const (
 	pkcs12Format
 )
 
+// formatOf detects a store's format from its first bytes. Anything unknown is taken for PEM.
 func formatOf(data []byte) format {
-	const sequence, longLength = 0x30, 0x80 // of ASN.1
+	const (
+		jksMagic   = "\xfe\xed\xfe\xed"
+		jceksMagic = "\xce\xce\xce\xce"
+
+		// PKCS12 has no magic number. It is an ASN.1 sequence whose length is in the long form.
+		sequenceTag   = 0x30
+		longLengthBit = 0x80
+	)
+
 	switch {
-	case bytes.HasPrefix(data, []byte{0xfe, 0xed, 0xfe, 0xed}):
+	case bytes.HasPrefix(data, []byte(jksMagic)):
 		return jksFormat
-	case bytes.HasPrefix(data, []byte{0xce, 0xce, 0xce, 0xce}):
+	case bytes.HasPrefix(data, []byte(jceksMagic)):
 		return jceksFormat
-	case len(data) > 1 && data[0] == sequence && data[1]&longLength != 0:
+	case len(data) > 1 && data[0] == sequenceTag && data[1]&longLengthBit != 0:
 		return pkcs12Format
 	}
 	return pemFormat
@@ -42,26 +55,27 @@ func formatOf(data []byte) format {
 // Trusted parses a trust store and returns its certificates. As in Java, the password may be empty
 // for a JKS store.
 func Trusted(data []byte, password string) (*x509.CertPool, error) {
-	var list []*x509.Certificate
+	var certs []*x509.Certificate
 	var err error
 	switch formatOf(data) {
 	case jksFormat:
-		list, err = jksTrusted(data, password)
+		certs, err = jksTrusted(data, password)
 	case jceksFormat:
 		err = errJCEKS
 	case pkcs12Format:
-		list, err = pkcs12Trusted(data, password)
+		certs, err = pkcs12Trusted(data, password)
 	case pemFormat:
-		list, err = pemCertificates(data)
+		certs, err = pemCertificates(data)
 	}
 	if err != nil {
 		return nil, err
 	}
-	if len(list) == 0 {
+	if len(certs) == 0 {
 		return nil, errors.New("it has no certificate")
 	}
+
 	pool := x509.NewCertPool()
-	for _, c := range list {
+	for _, c := range certs {
 		pool.AddCert(c)
 	}
 	return pool, nil
@@ -81,26 +95,28 @@ func Identities(data []byte, storePassword, keyPassword string) ([]tls.Certifica
 	return PEMIdentities(data, data, keyPassword)
 }
 
-// certificateForKey finds the certificate of a key, and after it those of its issuers. A store has them in
-// any order, and may have others.
-func certificateForKey(key crypto.PrivateKey, all []*x509.Certificate) (tls.Certificate, error) {
+// certificateForKey pairs a private key with its certificate chain: the key's own certificate,
+// followed by those of its issuers. The certs may be in any order and may include unrelated ones.
+func certificateForKey(key crypto.PrivateKey, certs []*x509.Certificate) (tls.Certificate, error) {
 	signer, ok := key.(crypto.Signer)
 	if !ok {
 		return tls.Certificate{}, errKeyType
 	}
-	public, ok := signer.Public().(interface{ Equal(crypto.PublicKey) bool })
-	at := slices.IndexFunc(all, func(c *x509.Certificate) bool { return ok && public.Equal(c.PublicKey) })
-	if at < 0 {
+	public, canCompare := signer.Public().(interface{ Equal(crypto.PublicKey) bool })
+	next := slices.IndexFunc(certs, func(c *x509.Certificate) bool { return canCompare && public.Equal(c.PublicKey) })
+	if next < 0 {
 		return tls.Certificate{}, errors.New("no certificate belongs to the private key")
 	}
-	own := tls.Certificate{PrivateKey: key, Leaf: all[at]}
-	for at >= 0 {
-		last := all[at]
-		own.Certificate = append(own.Certificate, last.Raw)
-		all = slices.DeleteFunc(slices.Clone(all), last.Equal)
-		at = slices.IndexFunc(all, func(c *x509.Certificate) bool { return bytes.Equal(c.RawSubject, last.RawIssuer) })
-	}
-	return own, nil
-}
 
-var errKeyType = errors.New("the key is damaged, or of a type that is not supported, such as DSA: use an RSA or EC key")
+	// Follow the issuers. Each certificate is removed once it is used, so that a self-signed one
+	// ends the chain.
+	identity := tls.Certificate{PrivateKey: key, Leaf: certs[next]}
+	unused := slices.Clone(certs)
+	for next >= 0 {
+		current := unused[next]
+		identity.Certificate = append(identity.Certificate, current.Raw)
+		unused = slices.DeleteFunc(unused, current.Equal)
+		next = slices.IndexFunc(unused, func(c *x509.Certificate) bool { return bytes.Equal(c.RawSubject, current.RawIssuer) })
+	}
+	return identity, nil
+}

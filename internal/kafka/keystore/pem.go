@@ -13,50 +13,65 @@ import (
 	"kstate/internal/util/userfile"
 )
 
-// pemBlockPattern also matches a block on one line, as a properties file makes it of continued lines.
-// encoding/pem doesn't. Kafka: DefaultSslEngineFactory.PemParser.
+// pemBlockPattern matches a PEM block and captures its kind and its body. Unlike encoding/pem, it
+// also accepts a block on a single line, which is what continued lines in a properties file become.
+// Kafka: DefaultSslEngineFactory.PemParser.
 var pemBlockPattern = regexp.MustCompile(`(?s)-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END`)
 
-type block struct{ kind, body string }
+// A pemBlock is a PEM block that has not been decoded yet.
+type pemBlock struct {
+	kind string // such as "CERTIFICATE" or "RSA PRIVATE KEY"
+	body string // base64, with white space and possibly headers
+}
 
-// findPEMBlocks finds those whose kind ends with a suffix.
-func findPEMBlocks(data []byte, suffix string) ([]block, error) {
+// findPEMBlocks returns the blocks in data whose kind ends with kindSuffix.
+func findPEMBlocks(data []byte, kindSuffix string) ([]pemBlock, error) {
 	text, err := userfile.Decode(data)
 	if err != nil {
 		return nil, errors.New("it is not a store in JKS, PKCS12 or PEM")
 	}
-	var list []block
+
+	var blocks []pemBlock
 	for _, match := range pemBlockPattern.FindAllStringSubmatch(text, -1) {
-		if strings.HasSuffix(match[1], suffix) {
-			list = append(list, block{match[1], match[2]})
+		block := pemBlock{kind: match[1], body: match[2]}
+		if strings.HasSuffix(block.kind, kindSuffix) {
+			blocks = append(blocks, block)
 		}
 	}
-	return list, nil
+	return blocks, nil
 }
 
-func (b block) decode() ([]byte, error) {
-	return base64.StdEncoding.DecodeString(strings.Join(strings.Fields(b.body), ""))
+func (b pemBlock) decode() ([]byte, error) {
+	withoutSpace := strings.Join(strings.Fields(b.body), "")
+	return base64.StdEncoding.DecodeString(withoutSpace)
 }
 
-// pemCertificates leaves out those that Go can't parse, unless that is all of them.
-func pemCertificates(data []byte) (list []*x509.Certificate, err error) {
-	found, err := findPEMBlocks(data, "CERTIFICATE")
+// pemCertificates returns the certificates in data. It skips those that Go can't parse, and fails
+// if that leaves none.
+func pemCertificates(data []byte) ([]*x509.Certificate, error) {
+	blocks, err := findPEMBlocks(data, "CERTIFICATE")
 	if err != nil {
 		return nil, err
 	}
-	err = errors.New("it has no certificate in JKS, PKCS12 or PEM")
-	for _, b := range found {
-		der, _ := b.decode() // what is cut short does not parse
-		if c, failed := x509.ParseCertificate(der); failed == nil {
-			list = append(list, c)
-		} else {
-			err = fmt.Errorf("its certificate cannot be read: %w", failed)
+	if len(blocks) == 0 {
+		return nil, errors.New("it has no certificate in JKS, PKCS12 or PEM")
+	}
+
+	var certs []*x509.Certificate
+	var lastErr error
+	for _, block := range blocks {
+		der, _ := block.decode() // a partly decoded certificate fails to parse
+		cert, err := x509.ParseCertificate(der)
+		if err != nil {
+			lastErr = err
+			continue
 		}
+		certs = append(certs, cert)
 	}
-	if len(list) == 0 {
-		return nil, err
+	if len(certs) == 0 {
+		return nil, fmt.Errorf("its certificate cannot be read: %w", lastErr)
 	}
-	return list, nil
+	return certs, nil
 }
 
 // PEMIdentities is like Identities, but takes the certificates and the private key as separate PEM data.
@@ -69,29 +84,35 @@ func PEMIdentities(certificates, key []byte, password string) ([]tls.Certificate
 	if err != nil {
 		return nil, err
 	}
-	own, err := certificateForKey(private, chain)
+
+	identity, err := certificateForKey(private, chain)
 	if err != nil {
 		return nil, err
 	}
-	return []tls.Certificate{own}, nil
+	return []tls.Certificate{identity}, nil
 }
 
-func pemKey(data []byte, password string) (key crypto.PrivateKey, err error) {
-	found, err := findPEMBlocks(data, "PRIVATE KEY")
+// pemKey returns the first private key in data. The password is used only if the key is encrypted.
+func pemKey(data []byte, password string) (crypto.PrivateKey, error) {
+	blocks, err := findPEMBlocks(data, "PRIVATE KEY")
 	if err != nil {
 		return nil, err
 	}
-	if len(found) == 0 {
+	if len(blocks) == 0 {
 		return nil, errNoKey
 	}
-	if strings.Contains(found[0].body, "DEK-Info:") {
+
+	block := blocks[0]
+	if strings.Contains(block.body, "DEK-Info:") {
 		return nil, errors.New("the key is encrypted in OpenSSL's old format, which is not supported. Convert it: openssl pkcs8 -topk8 -in FILE -out NEW.pem")
 	}
-	der, err := found[0].decode()
+	der, err := block.decode()
 	if err != nil {
 		return nil, errKeyType
 	}
-	switch found[0].kind {
+
+	var key crypto.PrivateKey
+	switch block.kind {
 	case "ENCRYPTED PRIVATE KEY":
 		return decryptKey(der, password)
 	case "RSA PRIVATE KEY":
