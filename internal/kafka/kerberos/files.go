@@ -23,13 +23,16 @@ import (
 // whenever they are needed, so a rotated key or a fresh kinit takes effect without a restart.
 type Login struct {
 	Config    *Config
-	Principal string // "" for that of the ticket cache
+	Principal string // "" for the principal of the ticket cache
+
 	UseKeytab bool
 	Keytab    string // "" for the default
-	UseCache  bool
-	Cache     string // as KRB5CCNAME has it; "" for the default
+
+	UseCache bool
+	Cache    string // in the format of KRB5CCNAME; "" for the default
 }
 
+// principal parses l.Principal, adding the default realm if it has none.
 func (l Login) principal() Principal {
 	p := ParsePrincipal(l.Principal)
 	if p.Name != "" {
@@ -47,13 +50,14 @@ func (l Login) String() string {
 	if l.UseKeytab {
 		files = append(files, "the keytab "+l.keytabName())
 	}
-	who := l.principal()
-	if who.Name == "" && l.UseCache {
+
+	principal := l.principal()
+	if principal.Name == "" && l.UseCache {
 		if tgt, _ := l.readCache(); tgt != nil {
-			who = tgt.client
+			principal = tgt.client
 		}
 	}
-	return cmp.Or(who.String(), "an unknown principal") + " with " + strings.Join(files, " or ")
+	return cmp.Or(principal.String(), "an unknown principal") + " with " + strings.Join(files, " or ")
 }
 
 func (l Login) keytabName() string {
@@ -63,42 +67,51 @@ func (l Login) keytabName() string {
 // anyPrincipal lets a listener accept logins for every principal of its keytab.
 const anyPrincipal = "*"
 
-// readKeytab returns the keys of the principal.
+// readKeytab returns the keytab's entries for the login's principal.
 func (l Login) readKeytab() (*keytab.Keytab, error) {
 	data, err := userfile.ReadBytes(l.keytabName())
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the keytab: %w", err)
 	}
+
+	// gokrb5's error must not be passed on, because it contains the keys.
 	all := keytab.New()
-	if catchPanic(func() error { return all.Unmarshal(data) }) != nil || len(all.Entries) == 0 { // gokrb5's error contains the keys
+	err = catchPanic(func() error { return all.Unmarshal(data) })
+	if err != nil || len(all.Entries) == 0 {
 		return nil, errors.New("that file is not a keytab, or it is empty or damaged")
 	}
 	if l.Principal == anyPrincipal {
 		return all, nil
 	}
-	own, who := keytab.New(), l.principal()
+
+	wanted := l.principal().String()
+	own := keytab.New()
 	var others []string
 	for _, e := range all.Entries {
-		if name := e.Principal.String(); name == who.String() {
+		name := e.Principal.String()
+		if name == wanted {
 			own.Entries = append(own.Entries, e)
 		} else if !slices.Contains(others, name) {
 			others = append(others, name)
 		}
 	}
 	if len(own.Entries) == 0 {
-		return nil, fmt.Errorf("the keytab only has keys for %s: name one of them as the principal", model.FirstOf(others, 3, ", "))
+		const maxListed = 3
+		return nil, fmt.Errorf("the keytab only has keys for %s: name one of them as the principal", model.FirstOf(others, maxListed, ", "))
 	}
 	return own, nil
 }
 
-// cacheName prefers a file, as Java does, to a default of krb5.conf that can't be read.
+// cacheName returns the name of the ticket cache. If the default in krb5.conf is not a file, and so
+// can't be read, the standard file is the default, as it is in Java.
 func (l Login) cacheName() string {
 	uid := strconv.Itoa(os.Getuid())
-	byDefault := strings.NewReplacer("%{uid}", uid, "%{euid}", uid, "%{TEMP}", os.TempDir()).Replace(l.Config.defaultCache)
-	if byDefault == "" || cacheType(byDefault) != "" {
-		byDefault = standardCacheFile()
+	parameters := strings.NewReplacer("%{uid}", uid, "%{euid}", uid, "%{TEMP}", os.TempDir())
+	defaultName := parameters.Replace(l.Config.defaultCache)
+	if _, unsupported := unsupportedCacheType(defaultName); defaultName == "" || unsupported {
+		defaultName = standardCacheFile()
 	}
-	return strings.TrimPrefix(cmp.Or(l.Cache, byDefault), "FILE:")
+	return strings.TrimPrefix(cmp.Or(l.Cache, defaultName), "FILE:")
 }
 
 func standardCacheFile() string {
@@ -108,47 +121,56 @@ func standardCacheFile() string {
 	return filepath.Join(os.Getenv("USERPROFILE"), "krb5cc_"+os.Getenv("USERNAME")) // Windows
 }
 
-// cacheType is "" for a cache in a file, and otherwise a word such as KEYRING.
-func cacheType(name string) string {
-	kind, _, typed := strings.Cut(name, ":")
-	if typed && slices.Contains([]string{"KEYRING", "KCM", "DIR", "API", "MSLSA", "MEMORY"}, kind) {
-		return kind
+// unsupportedCacheType returns the type of a cache that is not a file, such as KEYRING for
+// "KEYRING:persistent:1000". It returns false for a file.
+func unsupportedCacheType(name string) (kind string, ok bool) {
+	kind, _, hasType := strings.Cut(name, ":")
+	if hasType && slices.Contains([]string{"KEYRING", "KCM", "DIR", "API", "MSLSA", "MEMORY"}, kind) {
+		return kind, true
 	}
-	return ""
+	return "", false
 }
 
-// kinitCommand is the command that fills the ticket cache.
-func (l Login) kinitCommand(who Principal) string {
-	return "kinit -c " + model.QuoteTopic("FILE:"+l.cacheName()) + " " + cmp.Or(who.String(), "PRINCIPAL")
+// kinitCommand returns the shell command that puts a ticket for p into the login's cache.
+func (l Login) kinitCommand(p Principal) string {
+	return "kinit -c " + model.QuoteTopic("FILE:"+l.cacheName()) + " " + cmp.Or(p.String(), "PRINCIPAL")
 }
 
-// readCache returns the ticket-granting ticket in the cache, also if it has expired.
+// readCache returns the ticket-granting ticket in the cache, even if it has expired.
 func (l Login) readCache() (*ticket, error) {
-	name, want := l.cacheName(), l.principal()
-	if kind := cacheType(name); kind != "" {
-		return nil, fmt.Errorf("a ticket cache of the type %s is not supported, only a file. Run: export KRB5CCNAME=FILE:%s; kinit %s", kind, standardCacheFile(), cmp.Or(want.String(), "PRINCIPAL"))
+	name := l.cacheName()
+	wanted := l.principal()
+	if kind, unsupported := unsupportedCacheType(name); unsupported {
+		return nil, fmt.Errorf("a ticket cache of the type %s is not supported, only a file. Run: export KRB5CCNAME=FILE:%s; kinit %s",
+			kind, standardCacheFile(), cmp.Or(wanted.String(), "PRINCIPAL"))
 	}
+
+	// A missing file is treated like an empty or damaged one, because kinit is the remedy for all.
 	data, err := userfile.ReadBytes(name)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("cannot read the ticket cache: %w", err)
 	}
 	var cache credentials.CCache
 	if catchPanic(func() error { return cache.Unmarshal(slices.Clip(data)) }) != nil {
-		return nil, fmt.Errorf("there is no ticket. Run: %s", l.kinitCommand(want))
+		return nil, fmt.Errorf("there is no ticket. Run: %s", l.kinitCommand(wanted))
 	}
-	who := Principal{cache.GetClientPrincipalName().PrincipalNameString(), cache.GetClientRealm()}
-	if want.Name != "" && (want.Name != who.Name || want.Realm != "" && want.Realm != who.Realm) {
-		return nil, fmt.Errorf("the tickets there are those of %s. Run: %s", who, l.kinitCommand(want))
+
+	owner := Principal{Name: cache.GetClientPrincipalName().PrincipalNameString(), Realm: cache.GetClientRealm()}
+	realmDiffers := wanted.Realm != "" && wanted.Realm != owner.Realm
+	if wanted.Name != "" && (wanted.Name != owner.Name || realmDiffers) {
+		return nil, fmt.Errorf("the tickets there are those of %s. Run: %s", owner, l.kinitCommand(wanted))
 	}
-	entry, found := cache.GetEntry(tgsPrincipal(who.Realm, who.Realm).wireName())
-	tgt := &ticket{client: who, key: entry.Key, end: entry.EndTime, renewTill: entry.RenewTill}
+
+	entry, found := cache.GetEntry(tgsPrincipal(owner.Realm, owner.Realm).wireName())
+	tgt := &ticket{client: owner, key: entry.Key, end: entry.EndTime, renewTill: entry.RenewTill}
 	if !found || catchPanic(func() error { return tgt.Unmarshal(entry.Ticket) }) != nil {
-		return nil, fmt.Errorf("there is no ticket. Run: %s", l.kinitCommand(who))
+		return nil, fmt.Errorf("there is no ticket. Run: %s", l.kinitCommand(owner))
 	}
 	return tgt, nil
 }
 
-// catchPanic turns a panic into an error. gokrb5 does not check the lengths in what it decodes.
+// catchPanic calls decode and turns a panic into an error. gokrb5 panics on damaged input, because
+// it doesn't check the lengths in what it decodes.
 func catchPanic(decode func() error) (err error) {
 	defer func() {
 		if recover() != nil {

@@ -20,7 +20,7 @@ import (
 // in First to the server. It then passes the server's response to Second and sends back the result.
 type Initiator struct {
 	First   []byte
-	Service Principal // for whom the ticket is
+	Service Principal // the service that the ticket is for
 
 	context securityContext
 }
@@ -36,13 +36,19 @@ func (c *Client) Begin(ctx context.Context, s Service) (*Initiator, error) {
 	return initiate(t)
 }
 
+// initiate returns an Initiator whose first message is an AP-REQ. That holds the ticket, and an
+// authenticator with which the client proves that it has the ticket's session key.
 func initiate(t *ticket) (*Initiator, error) {
-	proof, err := types.NewAuthenticator(t.client.Realm, t.client.wireName())
+	authenticator, err := types.NewAuthenticator(t.client.Realm, t.client.wireName())
 	if err != nil {
 		return nil, err
 	}
-	proof.Cksum = types.Checksum{CksumType: chksumtype.GSSAPI, Checksum: contextFlags(gssapi.ContextFlagInteg | gssapi.ContextFlagConf)}
-	request, err := messages.NewAPReq(t.Ticket, t.key, proof)
+	authenticator.Cksum = types.Checksum{
+		CksumType: chksumtype.GSSAPI,
+		Checksum:  authenticatorChecksum(gssapi.ContextFlagInteg | gssapi.ContextFlagConf),
+	}
+
+	request, err := messages.NewAPReq(t.Ticket, t.key, authenticator)
 	if err != nil {
 		return nil, err
 	}
@@ -50,8 +56,13 @@ func initiate(t *ticket) (*Initiator, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	first, err := frame(apRequestID, encoded)
-	return &Initiator{first, Principal{t.SName.PrincipalNameString(), t.Realm}, securityContext{t.key, uint64(proof.SeqNumber)}}, err
+	return &Initiator{
+		First:   first,
+		Service: Principal{Name: t.SName.PrincipalNameString(), Realm: t.Realm},
+		context: securityContext{key: t.key, sequence: uint64(authenticator.SeqNumber)},
+	}, err
 }
 
 // Second verifies the server's offer of security layers and returns the client's reply, which
@@ -61,33 +72,43 @@ func (i *Initiator) Second(offer []byte) ([]byte, error) {
 	switch {
 	case err != nil:
 		return nil, errors.New("the server's answer is not signed with the key of " + i.Service.String())
-	case len(layers) != len(noSecurityLayer) || layers[0]&noSecurityLayer[0] == 0:
+	case len(layers) != len(noSecurityLayer) || layers[0]&noLayerBit == 0:
 		return nil, errors.New("the server wants SASL to sign or encrypt the connection, which is not supported: use TLS for that")
 	}
 	return i.context.wrap(noSecurityLayer, initiator)
 }
 
-// noSecurityLayer is the offer, and the choice, to leave the connection as it is. RFC 4752, section 3.3.
-var noSecurityLayer = []byte{1, 0, 0, 0}
+// noSecurityLayer is both the offer and the choice to leave the connection unprotected. Its first
+// byte is a bit mask of layers, and the other three are the largest message size for a layer.
+// See RFC 4752, section 3.3.
+var noSecurityLayer = []byte{noLayerBit, 0, 0, 0}
 
-// contextFlags is the checksum of an authenticator, without channel bindings. RFC 4121, section 4.1.1.
-func contextFlags(flags uint32) []byte {
-	const bindings = 16
-	field := binary.LittleEndian.AppendUint32(nil, bindings)
-	return binary.LittleEndian.AppendUint32(append(field, make([]byte, bindings)...), flags)
+const noLayerBit = 1
+
+// authenticatorChecksum returns an authenticator's checksum field, which GSSAPI uses for the channel
+// bindings and the context flags. The bindings are left zero. See RFC 4121, section 4.1.1.
+func authenticatorChecksum(flags uint32) []byte {
+	const bindingsSize = 16
+	field := binary.LittleEndian.AppendUint32(nil, bindingsSize)
+	field = append(field, make([]byte, bindingsSize)...)
+	return binary.LittleEndian.AppendUint32(field, flags)
 }
 
-// A context token is the OID of Kerberos, one of these ids, and a message. RFC 4121, section 4.1.
+// A context token consists of the OID of Kerberos, one of these IDs and a Kerberos message.
+// See RFC 4121, section 4.1.
 var (
 	kerberosOID = []byte{0x06, 0x09, 0x2a, 0x86, 0x48, 0x86, 0xf7, 0x12, 0x01, 0x02, 0x02}
 	apRequestID = []byte{1, 0}
 	apReplyID   = []byte{2, 0}
 )
 
+// frame encodes a message as a context token.
 func frame(id, message []byte) ([]byte, error) {
-	return asn1.Marshal(asn1.RawValue{Class: asn1.ClassApplication, IsCompound: true, Bytes: slices.Concat(kerberosOID, id, message)})
+	content := slices.Concat(kerberosOID, id, message)
+	return asn1.Marshal(asn1.RawValue{Class: asn1.ClassApplication, IsCompound: true, Bytes: content})
 }
 
+// unframe returns the message in a context token, or false if it is not a token with the given ID.
 func unframe(id, token []byte) (message []byte, ok bool) {
 	var outer asn1.RawValue
 	if _, err := asn1.Unmarshal(token, &outer); err != nil {
@@ -109,32 +130,45 @@ type sender struct {
 }
 
 var (
-	initiator = sender{0, keyusage.GSSAPI_INITIATOR_SEAL}
-	acceptor  = sender{1, keyusage.GSSAPI_ACCEPTOR_SEAL}
+	initiator = sender{usage: keyusage.GSSAPI_INITIATOR_SEAL}
+	acceptor  = sender{flags: sentByAcceptorFlag, usage: keyusage.GSSAPI_ACCEPTOR_SEAL}
 )
 
+const sentByAcceptorFlag = 1
+
+// wrap returns a wrap token, which holds the payload and its signature.
 func (c securityContext) wrap(payload []byte, from sender) ([]byte, error) {
 	keyType, err := crypto.GetEtype(c.key.KeyType)
 	if err != nil {
 		return nil, err
 	}
-	token := gssapi.WrapToken{Flags: from.flags, EC: uint16(keyType.GetHMACBitLength() / 8), SndSeqNum: c.sequence, Payload: payload}
+
+	checksumBytes := uint16(keyType.GetHMACBitLength() / 8)
+	token := gssapi.WrapToken{Flags: from.flags, EC: checksumBytes, SndSeqNum: c.sequence, Payload: payload}
 	if err := token.SetCheckSum(c.key, from.usage); err != nil {
 		return nil, err
 	}
 	return token.Marshal()
 }
 
+// unwrap verifies a wrap token's signature and returns its payload.
 func (c securityContext) unwrap(data []byte, from sender) ([]byte, error) {
 	var token gssapi.WrapToken
 	if err := token.Unmarshal(data, from == acceptor); err != nil {
 		return nil, err
 	}
-	if body := data[gssapi.HdrLen:]; token.RRC != 0 && len(body) > 0 { // Windows rotates it. RFC 4121, section 4.2.5.
-		by := int(token.RRC) % len(body)
-		body = slices.Concat(body[by:], body[:by])
-		token.Payload, token.CheckSum = body[:len(token.Payload)], body[len(token.Payload):]
+
+	// Windows rotates the bytes after the header to the right, by the count in RRC. Rotate them back,
+	// and split them into payload and checksum again. See RFC 4121, section 4.2.5.
+	body := data[gssapi.HdrLen:]
+	if token.RRC != 0 && len(body) > 0 {
+		rotation := int(token.RRC) % len(body)
+		body = slices.Concat(body[rotation:], body[:rotation])
+		payloadSize := len(token.Payload)
+		token.Payload = body[:payloadSize]
+		token.CheckSum = body[payloadSize:]
 	}
+
 	if ok, _ := token.Verify(c.key, from.usage); !ok {
 		return nil, errors.New("the token has a wrong signature")
 	}

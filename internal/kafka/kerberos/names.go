@@ -17,22 +17,33 @@ type ShortNamer struct {
 	rules        []nameRule
 }
 
-// A nameRule is a parsed auth_to_local rule, either DEFAULT or
-// RULE:[components:format](match)s/from/to/g/L.
+// A nameRule is a parsed auth_to_local rule. DEFAULT takes the first component of a principal in
+// the default realm. Any other rule has the form RULE:[components:format](match)s/from/to/g/L,
+// in which the parts after the brackets are optional.
+//
+// For example, RULE:[2:$1@$0](.*@EXAMPLE.COM)s/@.*// formats kafka/host1@EXAMPLE.COM as
+// kafka@EXAMPLE.COM, finds that this matches, and shortens it to kafka.
 type nameRule struct {
-	isDefault  bool
-	components int
-	format     string
-	match      *javaregex.Pattern  // may be nil
-	replacer   *javaregex.Replacer // may be nil
-	replaceAll bool
-	letterCase string // L, U or ""
+	isDefault bool
+
+	components int                // how many components the principal's name must have
+	format     string             // $0 stands for the realm, and $1, $2, ... for the components
+	match      *javaregex.Pattern // what the formatted name must match; nil for anything
+
+	replacer   *javaregex.Replacer // s/from/to/; nil if the rule has none
+	replaceAll bool                // the flag g
+	letterCase string              // "L" for lower case, "U" for upper case, or ""
 }
 
-var (
-	ruleSyntax      = regexp.MustCompile(`^RULE:\[(\d+):([^\]]*)\](?:\(([^)]*)\))?(?:s/([^/]*)/([^/]*)/(g)?)?/?([LU])?$`)
-	formatParameter = regexp.MustCompile(`\$(\d+)`)
-)
+// ruleSyntax matches a rule other than DEFAULT.
+var ruleSyntax = regexp.MustCompile(`^RULE:` +
+	`\[(?P<components>\d+):(?P<format>[^\]]*)\]` + // [2:$1@$0]
+	`(?:\((?P<match>[^)]*)\))?` + // (.*@EXAMPLE.COM)
+	`(?:s/(?P<from>[^/]*)/(?P<to>[^/]*)/(?P<global>g)?)?` + // s/@.*//g
+	`/?(?P<case>[LU])?$`) // /L
+
+// formatParameter matches a parameter such as $1 in a rule's format.
+var formatParameter = regexp.MustCompile(`\$(\d+)`)
 
 // NewShortNamer parses auth_to_local rules and returns a ShortNamer that applies them. An empty
 // list is equivalent to the single rule DEFAULT.
@@ -51,43 +62,62 @@ func NewShortNamer(defaultRealm string, rules []string) (*ShortNamer, error) {
 	return n, nil
 }
 
-func parseNameRule(text string) (r nameRule, err error) {
+func parseNameRule(text string) (nameRule, error) {
 	if text == "DEFAULT" {
 		return nameRule{isDefault: true}, nil
 	}
-	parts := ruleSyntax.FindStringSubmatch(text)
-	if parts == nil {
-		return r, errors.New("it is neither DEFAULT nor RULE:[N:FORMAT](MATCH)s/FROM/TO/")
+	groups := ruleSyntax.FindStringSubmatch(text)
+	if groups == nil {
+		return nameRule{}, errors.New("it is neither DEFAULT nor RULE:[N:FORMAT](MATCH)s/FROM/TO/")
 	}
-	r = nameRule{format: parts[2], replaceAll: parts[6] != "", letterCase: parts[7]}
-	if r.components, err = strconv.Atoi(parts[1]); err == nil && parts[3] != "" {
-		r.match, err = javaregex.Compile(parts[3])
-	}
-	if err != nil || parts[4] == "" {
-		return r, err
-	}
-	from, err := javaregex.Compile(parts[4])
+	part := func(name string) string { return groups[ruleSyntax.SubexpIndex(name)] }
+
+	components, err := strconv.Atoi(part("components"))
 	if err != nil {
-		return r, err
+		return nameRule{}, err
 	}
-	r.replacer, err = from.Replacer(parts[5])
-	return r, err
+	r := nameRule{
+		components: components,
+		format:     part("format"),
+		replaceAll: part("global") != "",
+		letterCase: part("case"),
+	}
+
+	if part("match") != "" {
+		if r.match, err = javaregex.Compile(part("match")); err != nil {
+			return nameRule{}, err
+		}
+	}
+	if part("from") != "" {
+		from, err := javaregex.Compile(part("from"))
+		if err != nil {
+			return nameRule{}, err
+		}
+		if r.replacer, err = from.Replacer(part("to")); err != nil {
+			return nameRule{}, err
+		}
+	}
+	return r, nil
 }
 
 // ShortName returns the user name for p according to the first matching rule, or an error if no rule matches.
 func (n *ShortNamer) ShortName(p Principal) (string, error) {
 	components := strings.Split(p.Name, "/")
 	for _, r := range n.rules {
-		name, applies := components[0], p.Realm == n.defaultRealm
+		// Start with the result of DEFAULT, which any other rule replaces.
+		name := components[0]
+		applies := p.Realm == n.defaultRealm
 		if !r.isDefault {
 			var err error
-			if name, applies, err = r.apply(components, p.Realm); err != nil {
+			name, applies, err = r.apply(components, p.Realm)
+			if err != nil {
 				return "", fmt.Errorf("%q is refused: %w", p, err)
 			}
 		}
 		if !applies {
 			continue
 		}
+
 		if strings.ContainsAny(name, "/@") {
 			return "", fmt.Errorf("a rule turns %s into %s, but a user's name has no / and no @", p, name)
 		}
@@ -96,13 +126,16 @@ func (n *ShortNamer) ShortName(p Principal) (string, error) {
 	return "", fmt.Errorf("no rule applies to %s", p)
 }
 
+// apply returns the user name that a rule other than DEFAULT gives a principal, if the rule applies.
 func (r nameRule) apply(components []string, realm string) (name string, applies bool, err error) {
 	if len(components) != r.components {
 		return "", false, nil
 	}
+
 	values := append([]string{realm}, components...)
 	name = formatParameter.ReplaceAllStringFunc(r.format, func(parameter string) string {
-		if i, err := strconv.Atoi(parameter[1:]); err == nil && i < len(values) {
+		i, err := strconv.Atoi(strings.TrimPrefix(parameter, "$"))
+		if err == nil && i < len(values) {
 			return values[i]
 		}
 		return parameter
@@ -112,6 +145,7 @@ func (r nameRule) apply(components []string, realm string) (name string, applies
 			return "", false, err
 		}
 	}
+
 	name, err = r.replace(name)
 	switch r.letterCase {
 	case "L":

@@ -12,8 +12,8 @@ type Principal struct{ Name, Realm string }
 
 // ParsePrincipal parses a principal of the form name@REALM. If text has no realm, Realm is left empty.
 func ParsePrincipal(text string) Principal {
-	if at := strings.LastIndex(text, "@"); at >= 0 {
-		return Principal{text[:at], text[at+1:]}
+	if i := strings.LastIndex(text, "@"); i >= 0 {
+		return Principal{Name: text[:i], Realm: text[i+1:]}
 	}
 	return Principal{Name: text}
 }
@@ -25,9 +25,13 @@ func (p Principal) String() string {
 	return p.Name + "@" + p.Realm
 }
 
+// wireName returns the name, without the realm, in the form that Kerberos messages use.
 func (p Principal) wireName() types.PrincipalName {
 	return types.NewPrincipalName(nametype.KRB_NT_PRINCIPAL, p.Name)
 }
 
-// tgsPrincipal is the service that grants tickets for a realm, as the KDC of another one knows it.
-func tgsPrincipal(realm, knownIn string) Principal { return Principal{"krbtgt/" + realm, knownIn} }
+// tgsPrincipal returns the principal of a realm's ticket-granting service, as the KDC of
+// issuingRealm knows it. The two realms differ for a cross-realm trust.
+func tgsPrincipal(realm, issuingRealm string) Principal {
+	return Principal{Name: "krbtgt/" + realm, Realm: issuingRealm}
+}
