@@ -54,7 +54,7 @@ func (c *Config) crossRealmTGT(tgt *ticket, target string) (*ticket, error) {
 
 // realmsBetween are those of capaths. Without that, the way leads up to the common parent, and down again.
 func (c *Config) realmsBetween(from, to string) []string {
-	if listed, ok := c.capaths[[2]string{from, to}]; ok {
+	if listed, ok := c.capaths[realmPair{client: from, service: to}]; ok {
 		return slices.DeleteFunc(slices.Clone(listed), func(realm string) bool { return realm == "." })
 	}
 	up, down := realmAndParents(from), realmAndParents(to)
