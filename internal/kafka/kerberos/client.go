@@ -13,44 +13,49 @@ import (
 	"time"
 )
 
+// reuseMargin is how long a ticket must remain valid to be used again.
+const reuseMargin = 5 * time.Second
+
+// Connections are retried every second, so a failed KDC request is not repeated for a while.
 const (
-	// reuseMargin is how long a ticket must still be valid to be used again.
-	reuseMargin = 5 * time.Second
-	// rejectionBackoff is how long a KDC is left alone after it has refused something. Connections are
-	// tried every second.
-	rejectionBackoff = time.Minute
-	// oldKeyBackoff is the same after it has refused a key twice. Active Directory locks a principal
-	// after some wrong keys, and this one may be the brokers'.
-	oldKeyBackoff = time.Hour
-	// outageBackoff is the same after no KDC has answered.
+	// outageBackoff applies after no KDC has responded.
 	outageBackoff = 2 * time.Second
+	// rejectionBackoff applies after any other failure, such as the KDC rejecting the request.
+	rejectionBackoff = time.Minute
+	// oldKeyBackoff applies after the KDC has rejected the same keys twice. Active Directory locks
+	// a principal after a few wrong keys, and the brokers may be using this principal too.
+	oldKeyBackoff = time.Hour
 )
 
-// A Client obtains Kerberos tickets for one Login and reuses them until they expire. If its
-// ticket-granting ticket came from a ticket cache, it renews that ticket for as long as the KDC
-// allows. It never writes to the cache. A Client is safe for concurrent use.
+// A Client obtains Kerberos tickets for one Login and reuses them until they expire. It first needs
+// a ticket-granting ticket (TGT), with which it asks the KDC for a ticket to each service. If the
+// TGT came from a ticket cache, the Client renews it for as long as the KDC allows. It never writes
+// to the cache. A Client is safe for concurrent use.
 type Client struct {
 	login Login
 
+	// mu guards serviceTickets. It is separate from kdcMu so that a slow KDC doesn't delay the
+	// connections that already have a ticket.
 	mu             sync.Mutex
 	serviceTickets map[Service]*ticket
 
-	kdcMu    sync.Mutex // held while the KDC is asked; it guards the rest
-	tgt      *ticket
+	// kdcMu is held during requests to the KDC, and guards the remaining fields.
+	kdcMu    sync.Mutex
+	tgt      *ticket // nil until the first one is obtained
 	renewal  *time.Timer
 	failures map[requestKey]failure
 }
 
-// A requestKey is the key under which a failed KDC request is cached. A service ticket request is
-// identified by its service, and a login by a hash of its keys.
+// A requestKey is the key under which a failed KDC request is cached. Only one field is set.
 type requestKey struct {
-	service Service
-	keys    [sha256.Size]byte // their hash
+	service    Service           // for a service ticket request
+	keytabHash [sha256.Size]byte // for a login, so that new keys are tried at once
 }
 
+// A failure is the error of a KDC request, and the time at which the request may be repeated.
 type failure struct {
-	err   error
-	until time.Time
+	err     error
+	retryAt time.Time
 }
 
 // NewClient returns a Client for login. It doesn't contact the KDC until a ticket is needed.
@@ -64,26 +69,31 @@ func (c *Client) String() string { return c.login.String() }
 // A Service identifies the Kerberos service that a client authenticates to.
 type Service struct {
 	Name  string // such as kafka
-	Host  string // as it was dialled; "" if Name is all of the principal's name
-	Realm string // "" for that of the host in krb5.conf, or else the client's
+	Host  string // as it was dialled; "" if Name is the principal's whole name
+	Realm string // "" for the host's realm in krb5.conf, or else the client's realm
+
 	// Literal keeps the host's other names from being tried if the KDC doesn't know this one.
 	Literal bool
 }
 
-// ticketFor does not wrap the error of ctx: the server that the caller wants is not the slow one.
+// ticketFor returns a ticket for s, asking the KDC unless a cached one is still valid. If ctx ends
+// first, the error doesn't wrap ctx.Err, so that the caller doesn't blame its server for the delay.
 func (c *Client) ticketFor(ctx context.Context, s Service) (*ticket, error) {
 	if t := c.cachedTicket(s); t.validFor(reuseMargin) {
 		return t, nil
 	}
+
+	// The request may outlive ctx. A ticket that arrives late is cached for the next connection.
 	type result struct {
 		ticket *ticket
 		err    error
 	}
 	done := make(chan result, 1)
-	go func() { // a late ticket serves the next connection
+	go func() {
 		t, err := c.fetch(ctx, s)
 		done <- result{t, err}
 	}()
+
 	select {
 	case r := <-done:
 		return r.ticket, r.err
@@ -98,20 +108,26 @@ func (c *Client) cachedTicket(s Service) *ticket {
 	return c.serviceTickets[s]
 }
 
+// fetch obtains a ticket for s from the KDC and caches it.
 func (c *Client) fetch(ctx context.Context, s Service) (*ticket, error) {
 	c.kdcMu.Lock()
 	defer c.kdcMu.Unlock()
+
+	// During the wait for the lock, another call may have got the ticket, or the caller given up.
 	if t := c.cachedTicket(s); t.validFor(reuseMargin) {
 		return t, nil
 	}
-	if ctx.Err() != nil { // nobody waits for it any more
+	if ctx.Err() != nil {
 		return nil, errNoKDC
 	}
+
 	tgt, err := c.ensureTGT()
 	if err != nil {
 		return nil, err
 	}
-	t, err := c.requestWithBackoff(requestKey{service: s}, func() (*ticket, error) { return c.requestByAnyName(tgt, s) })
+	t, err := c.requestWithBackoff(requestKey{service: s}, func() (*ticket, error) {
+		return c.requestByAnyName(tgt, s)
+	})
 	if err == nil {
 		c.mu.Lock()
 		defer c.mu.Unlock()
@@ -120,32 +136,38 @@ func (c *Client) fetch(ctx context.Context, s Service) (*ticket, error) {
 	return t, err
 }
 
-// requestWithBackoff asks the KDC, unless the same question has just failed.
-func (c *Client) requestWithBackoff(q requestKey, ask func() (*ticket, error)) (*ticket, error) {
-	last := c.failures[q]
-	if time.Now().Before(last.until) {
+// requestWithBackoff calls request, unless the request with this key has failed recently. In that
+// case it returns the earlier error.
+func (c *Client) requestWithBackoff(key requestKey, request func() (*ticket, error)) (*ticket, error) {
+	last := c.failures[key]
+	if time.Now().Before(last.retryAt) {
 		return nil, last.err
 	}
-	t, err := ask()
-	pause := rejectionBackoff
-	switch {
-	case err == nil:
-		delete(c.failures, q)
+
+	t, err := request()
+	if err == nil {
+		delete(c.failures, key)
 		return t, nil
-	case errors.Is(err, errNoKDC):
-		pause = outageBackoff
-	case errors.Is(err, errOldKey) && errors.Is(last.err, errOldKey):
-		pause = oldKeyBackoff
 	}
-	c.failures[q] = failure{err, time.Now().Add(pause)}
+
+	backoff := rejectionBackoff
+	switch {
+	case errors.Is(err, errNoKDC):
+		backoff = outageBackoff
+	case errors.Is(err, errOldKey) && errors.Is(last.err, errOldKey):
+		backoff = oldKeyBackoff
+	}
+	c.failures[key] = failure{err: err, retryAt: time.Now().Add(backoff)}
 	return nil, err
 }
 
-// ensureTGT returns a valid ticket-granting ticket.
+// ensureTGT returns a valid TGT and keeps it in c.tgt. It tries the ticket cache first, then the
+// TGT that the client already has, and finally a login with the keytab.
 func (c *Client) ensureTGT() (*ticket, error) {
-	var err error
+	var cacheErr error
 	if c.login.UseCache {
-		if err = c.loadCache(); err == nil && c.tgt.validFor(0) {
+		cacheErr = c.loadCache()
+		if cacheErr == nil && c.tgt.validFor(0) {
 			return c.tgt, nil
 		}
 	}
@@ -153,22 +175,27 @@ func (c *Client) ensureTGT() (*ticket, error) {
 		return c.tgt, nil
 	}
 	if !c.login.UseKeytab {
-		return nil, err
+		return nil, cacheErr
 	}
+
 	keys, err := c.login.readKeytab()
 	if err != nil {
 		return nil, err
 	}
-	tgt, err := c.requestWithBackoff(requestKey{keys: sha256.Sum256([]byte(keys.String()))}, func() (*ticket, error) { return c.login.Config.logIn(c.login.principal(), keys) })
+	key := requestKey{keytabHash: sha256.Sum256([]byte(keys.String()))}
+	tgt, err := c.requestWithBackoff(key, func() (*ticket, error) {
+		return c.login.Config.logIn(c.login.principal(), keys)
+	})
 	if err == nil {
 		c.tgt = tgt
 	}
 	return tgt, err
 }
 
-// loadCache takes the ticket in the cache, unless the own one lasts longer. It keeps to the first
-// identity: a kinit for another purpose must not change who kstate is.
+// loadCache replaces c.tgt with the TGT in the ticket cache if that one expires later. It returns
+// an error if the cache can't be used, or if both tickets have expired.
 func (c *Client) loadCache() error {
+	// Insist on the first principal. A kinit for another purpose must not change who kstate is.
 	login := c.login
 	if c.tgt != nil {
 		login.Principal = c.tgt.client.String()
@@ -177,18 +204,21 @@ func (c *Client) loadCache() error {
 	if err != nil {
 		return err
 	}
+
 	if c.tgt == nil || cached.end.After(c.tgt.end) {
 		c.tgt = cached
 		c.scheduleRenewal()
 	}
 	if !c.tgt.validFor(0) {
-		return fmt.Errorf("the ticket expired on %s. Run: %s", c.tgt.end.Local().Format("2006-01-02 at 15:04:05"), login.kinitCommand(c.tgt.client))
+		expiry := c.tgt.end.Local().Format("2006-01-02 at 15:04:05")
+		return fmt.Errorf("the ticket expired on %s. Run: %s", expiry, login.kinitCommand(c.tgt.client))
 	}
 	return nil
 }
 
-// scheduleRenewal renews the ticket after half of the time that is left, which leaves time for more
-// tries. It can't wait for the next connection, because an expired ticket is not renewed.
+// scheduleRenewal arranges for the TGT to be renewed after half of its remaining lifetime, which
+// leaves time for more attempts. The renewal can't wait for the next connection, because the KDC
+// doesn't renew an expired ticket.
 func (c *Client) scheduleRenewal() {
 	if c.renewal != nil {
 		c.renewal.Stop()
@@ -196,24 +226,30 @@ func (c *Client) scheduleRenewal() {
 	if !c.tgt.validFor(time.Second) || !c.tgt.renewTill.After(c.tgt.end) {
 		return
 	}
-	c.renewal = time.AfterFunc(time.Until(c.tgt.end)/2, func() {
-		c.kdcMu.Lock()
-		defer c.kdcMu.Unlock()
-		realm := c.tgt.client.Realm
-		if renewed, err := c.login.Config.grant(c.tgt, tgsPrincipal(realm, realm), true); err == nil {
-			c.tgt = renewed
-		}
-		c.scheduleRenewal()
-	})
+	c.renewal = time.AfterFunc(time.Until(c.tgt.end)/2, c.renewTGT)
 }
 
-// requestByAnyName gets a ticket for the first name of a service that the KDC knows. Java takes the host's
-// canonical name. Here the name as given comes first, so that DNS is mostly not needed.
+// renewTGT tries to renew the TGT, and schedules the next attempt whether or not it succeeds.
+func (c *Client) renewTGT() {
+	c.kdcMu.Lock()
+	defer c.kdcMu.Unlock()
+
+	realm := c.tgt.client.Realm
+	renewed, err := c.login.Config.grant(c.tgt, tgsPrincipal(realm, realm), renewTicket)
+	if err == nil {
+		c.tgt = renewed
+	}
+	c.scheduleRenewal()
+}
+
+// requestByAnyName obtains a ticket for s under the first of its host's names that the KDC knows.
+// Java uses the host's canonical name. Here the given name comes first, so DNS is rarely needed.
 func (c *Client) requestByAnyName(tgt *ticket, s Service) (*ticket, error) {
 	t, err := c.requestServiceTicket(tgt, s)
 	if !errors.Is(err, errUnknownService) || s.Host == "" {
 		return t, err
 	}
+
 	for _, host := range otherNames(s) {
 		s.Host = host
 		if t, err := c.requestServiceTicket(tgt, s); !errors.Is(err, errUnknownService) {
@@ -223,27 +259,36 @@ func (c *Client) requestByAnyName(tgt *ticket, s Service) (*ticket, error) {
 	return nil, fmt.Errorf("%w. Check the service's name, and connect by the host name that is in the server's principal", err)
 }
 
+// requestServiceTicket obtains a ticket for the principal NAME/HOST@REALM that s describes.
 func (c *Client) requestServiceTicket(tgt *ticket, s Service) (*ticket, error) {
-	config, host := c.login.Config, strings.ToLower(strings.TrimSuffix(s.Host, "."))
-	service := Principal{s.Name, cmp.Or(s.Realm, config.krb5.ResolveRealm(host), tgt.client.Realm)}
+	config := c.login.Config
+	host := strings.ToLower(strings.TrimSuffix(s.Host, "."))
+	realm := cmp.Or(s.Realm, config.krb5.ResolveRealm(host), tgt.client.Realm)
+
+	service := Principal{Name: s.Name, Realm: realm}
 	if host != "" {
 		service.Name += "/" + host
 	}
 	return config.serviceTicket(tgt, service)
 }
 
-// otherNames are the names that the host's addresses have.
+// otherNames returns the other names that reverse DNS has for the addresses of s.Host. A failed
+// lookup just yields fewer names.
 func otherNames(s Service) (names []string) {
 	if s.Literal {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
+
+	const dnsTimeout = 3 * time.Second
+	ctx, cancel := context.WithTimeout(context.Background(), dnsTimeout)
 	defer cancel()
-	addresses, _ := net.DefaultResolver.LookupHost(ctx, s.Host) // without them there are no other names
+
+	addresses, _ := net.DefaultResolver.LookupHost(ctx, s.Host)
 	for _, address := range addresses {
 		found, _ := net.DefaultResolver.LookupAddr(ctx, address)
 		for _, name := range found {
-			if name = strings.TrimSuffix(name, "."); name != s.Host && !slices.Contains(names, name) {
+			name = strings.TrimSuffix(name, ".")
+			if name != s.Host && !slices.Contains(names, name) {
 				names = append(names, name)
 			}
 		}

@@ -1,7 +1,6 @@
 package kerberos
 
 import (
-	"cmp"
 	"errors"
 
 	"github.com/jcmturner/gokrb5/v8/config"
@@ -15,40 +14,53 @@ import (
 	"github.com/jcmturner/gokrb5/v8/types"
 )
 
-// anyVersion makes gokrb5 take a key whatever its version. ktutil writes any version that it is told.
+// This file implements the two exchanges that a client has with a KDC. In the AS (authentication
+// service) exchange, it uses its own key to obtain a ticket-granting ticket (TGT). In the TGS
+// (ticket-granting service) exchange, it uses a TGT to obtain other tickets.
+
+// anyVersion makes gokrb5 accept a key whatever its version. A keytab's versions can't be relied
+// on, because ktutil writes whichever version it is given.
 const anyVersion = 0
 
-// asExchange asks for a ticket-granting ticket. RFC 4120, section 3.1.
-func (c *Config) asExchange(who Principal, keys *keytab.Keytab, settings *config.Config) (*ticket, error) {
-	request, err := messages.NewASReqForTGT(who.Realm, settings, who.wireName())
+// asExchange requests a TGT for client. See RFC 4120, section 3.1.
+func (c *Config) asExchange(client Principal, keys *keytab.Keytab, settings *config.Config) (*ticket, error) {
+	request, err := messages.NewASReqForTGT(client.Realm, settings, client.wireName())
 	if err != nil {
 		return nil, err
 	}
-	data, err := c.send(who.Realm, &request)
-	if refusal, _ := errors.AsType[messages.KRBError](err); refusal.ErrorCode == errorcode.KDC_ERR_PREAUTH_REQUIRED {
-		if request.PAData, err = encryptedTimestamp(preauthKey(&refusal, keys)); err != nil {
+
+	// The KDC may reject the first request and ask for pre-authentication, a proof of the key.
+	data, err := c.send(client.Realm, &request)
+	rejection, _ := errors.AsType[messages.KRBError](err)
+	if rejection.ErrorCode == errorcode.KDC_ERR_PREAUTH_REQUIRED {
+		request.PAData, err = encryptedTimestamp(preauthKey(&rejection, keys))
+		if err != nil {
 			return nil, err
 		}
-		data, err = c.send(who.Realm, &request)
+		data, err = c.send(client.Realm, &request)
 	}
 	if err != nil {
 		return nil, err
 	}
+
 	var reply messages.ASRep
 	if err := reply.Unmarshal(data); err != nil {
 		return nil, err
 	}
 	reply.EncPart.KVNO = anyVersion
-	if valid, err := reply.Verify(settings, credentials.New(who.Name, who.Realm).WithKeytab(keys), request); !valid {
+	clientKeys := credentials.New(client.Name, client.Realm).WithKeytab(keys)
+	if valid, err := reply.Verify(settings, clientKeys, request); !valid {
 		return nil, err
 	}
-	return ticketOf(who, &reply.KDCRepFields), nil
+	return ticketOf(client, &reply.KDCRepFields), nil
 }
 
-// preauthKey is the key of the first type that the KDC names, or else the best.
-func preauthKey(refusal *messages.KRBError, keys *keytab.Keytab) types.EncryptionKey {
+// preauthKey chooses the key for pre-authentication. It takes the first key type in the KDC's
+// rejection that the keytab has. Failing that, it takes the keytab's first key, which is the best.
+func preauthKey(rejection *messages.KRBError, keys *keytab.Keytab) types.EncryptionKey {
 	var hints types.PADataSequence
-	_ = hints.Unmarshal(refusal.EData) // they are optional
+	_ = hints.Unmarshal(rejection.EData) // the hints are optional
+
 	for _, hint := range hints {
 		offers, _ := hint.GetETypeInfo2() // fails for hints of other kinds
 		for _, offer := range offers {
@@ -62,6 +74,7 @@ func preauthKey(refusal *messages.KRBError, keys *keytab.Keytab) types.Encryptio
 	return keys.Entries[0].Key
 }
 
+// encryptedTimestamp returns the pre-authentication data: the current time, encrypted with key.
 func encryptedTimestamp(key types.EncryptionKey) (types.PADataSequence, error) {
 	now, err := types.GetPAEncTSEncAsnMarshalled()
 	if err != nil {
@@ -75,29 +88,46 @@ func encryptedTimestamp(key types.EncryptionKey) (types.PADataSequence, error) {
 	return types.PADataSequence{{PADataType: patype.PA_ENC_TIMESTAMP, PADataValue: value}}, err
 }
 
-// tgsExchange asks for a ticket to a service. The answer may be a referral. RFC 4120, section 3.3.
-func (c *Config) tgsExchange(tgt *ticket, service Principal, renew bool) (*ticket, error) {
-	// gokrb5 takes the client's realm from the ticket, which is wrong after the first trust.
-	ofClient := tgt.Ticket
-	ofClient.Realm = tgt.client.Realm
-	request, err := messages.NewTGSReq(tgt.client.wireName(), service.Realm, c.krb5, ofClient, tgt.key, service.wireName(), renew)
+// A tgsMode says whether a TGS exchange asks for a new ticket or renews the one that it presents.
+type tgsMode int
+
+const (
+	newTicket tgsMode = iota
+	renewTicket
+)
+
+// tgsExchange requests a ticket for a service. The result may instead be a referral, which is a TGT
+// for another realm. See RFC 4120, section 3.3.
+func (c *Config) tgsExchange(tgt *ticket, service Principal, mode tgsMode) (*ticket, error) {
+	// gokrb5 takes the client's realm from the TGT, which is wrong if another realm issued the TGT.
+	// So build the request from a copy that has the client's realm.
+	inClientRealm := tgt.Ticket
+	inClientRealm.Realm = tgt.client.Realm
+	request, err := messages.NewTGSReq(
+		tgt.client.wireName(), service.Realm, c.krb5, inClientRealm, tgt.key, service.wireName(), mode == renewTicket)
 	if err != nil {
 		return nil, err
 	}
-	var proof messages.APReq
-	if err := proof.Unmarshal(request.PAData[0].PADataValue); err != nil {
+
+	// Put the real TGT back into the AP-REQ that authenticates the request.
+	var apRequest messages.APReq
+	if err := apRequest.Unmarshal(request.PAData[0].PADataValue); err != nil {
 		return nil, err
 	}
-	proof.Ticket = tgt.Ticket
-	if request.PAData[0].PADataValue, err = proof.Marshal(); err != nil {
+	apRequest.Ticket = tgt.Ticket
+	if request.PAData[0].PADataValue, err = apRequest.Marshal(); err != nil {
 		return nil, err
 	}
+
 	data, err := c.send(service.Realm, &request)
 	if err != nil {
 		return nil, err
 	}
+
 	var reply messages.TGSRep
-	if err := cmp.Or(reply.Unmarshal(data), reply.DecryptEncPart(tgt.key)); err != nil {
+	decodeErr := reply.Unmarshal(data)
+	decryptErr := reply.DecryptEncPart(tgt.key)
+	if decodeErr != nil || decryptErr != nil {
 		return nil, errors.New("the KDC's answer cannot be read")
 	}
 	if valid, err := reply.Verify(c.krb5, request); !valid {

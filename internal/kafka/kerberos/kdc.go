@@ -18,56 +18,66 @@ import (
 // A ticket is a Kerberos ticket with its client principal, session key and expiry times.
 type ticket struct {
 	messages.Ticket
-	client         Principal
-	key            types.EncryptionKey
-	end, renewTill time.Time
+	client    Principal
+	key       types.EncryptionKey
+	end       time.Time // when it expires
+	renewTill time.Time // how far renewals can extend it
 }
 
-func ticketOf(who Principal, reply *messages.KDCRepFields) *ticket {
+// ticketOf returns the ticket in a KDC's reply, which must have been decrypted.
+func ticketOf(client Principal, reply *messages.KDCRepFields) *ticket {
 	part := &reply.DecryptedEncPart
-	return &ticket{reply.Ticket, who, part.Key, part.EndTime, part.RenewTill}
+	return &ticket{Ticket: reply.Ticket, client: client, key: part.Key, end: part.EndTime, renewTill: part.RenewTill}
 }
 
-// validFor tells whether the ticket will be valid after that time. It may be nil.
+// validFor reports whether the ticket remains valid for longer than d. A nil ticket doesn't.
 func (t *ticket) validFor(d time.Duration) bool { return t != nil && time.Until(t.end) > d }
 
-// keytabTypes are the types of a keytab's keys that can be used, the best first.
+// keytabTypes lists the key types that can be used to log in, with the best first.
 var keytabTypes = append(slices.Clone(aesKeyTypes), etypeID.DES3_CBC_SHA1_KD, etypeID.RC4_HMAC)
 
-// logIn gets a ticket-granting ticket with the newest of a principal's keys.
-func (c *Config) logIn(who Principal, keys *keytab.Keytab) (*ticket, error) {
-	var version uint32
+// logIn obtains a ticket-granting ticket with the newest version of the client's keys.
+func (c *Config) logIn(client Principal, keys *keytab.Keytab) (*ticket, error) {
+	var newestVersion uint32
 	for _, e := range keys.Entries {
-		version = max(version, e.KVNO)
+		newestVersion = max(newestVersion, e.KVNO)
 	}
-	settings, newest := *c.krb5, keytab.New()
-	settings.LibDefaults.DefaultTktEnctypeIDs = nil // the KDC must choose a type that the keytab has
+
+	// Collect the usable keys of that version, with the best type first.
+	newest := keytab.New()
+	var keyTypes []int32
 	for _, keyType := range keytabTypes {
 		for _, e := range keys.Entries {
-			if e.KVNO == version && e.Key.KeyType == keyType {
+			if e.KVNO == newestVersion && e.Key.KeyType == keyType {
 				newest.Entries = append(newest.Entries, e)
-				settings.LibDefaults.DefaultTktEnctypeIDs = append(settings.LibDefaults.DefaultTktEnctypeIDs, keyType)
+				keyTypes = append(keyTypes, keyType)
 			}
 		}
 	}
 	if len(newest.Entries) == 0 {
 		return nil, errors.New("the types of the keytab's keys are not supported: export it with AES keys")
 	}
-	return c.runExchange(who, func() (*ticket, error) { return c.asExchange(who, newest, &settings) })
+
+	// The KDC must choose a key type that the keytab has.
+	settings := *c.krb5
+	settings.LibDefaults.DefaultTktEnctypeIDs = keyTypes
+	return c.runExchange(client, func() (*ticket, error) { return c.asExchange(client, newest, &settings) })
 }
 
-// grant gets a ticket for a service from the KDC of its realm, or with renew, the same one again.
-func (c *Config) grant(tgt *ticket, service Principal, renew bool) (*ticket, error) {
-	return c.runExchange(service, func() (*ticket, error) { return c.tgsExchange(tgt, service, renew) })
+// grant obtains a ticket for a service from the KDC of the service's realm, or renews tgt.
+func (c *Config) grant(tgt *ticket, service Principal, mode tgsMode) (*ticket, error) {
+	return c.runExchange(service, func() (*ticket, error) { return c.tgsExchange(tgt, service, mode) })
 }
 
-func (c *Config) runExchange(about Principal, exchange func() (*ticket, error)) (t *ticket, err error) {
+// runExchange runs an exchange with a KDC, and turns its error or panic into a message for the
+// operator. The subject is the client of a login, or the service of a ticket request.
+func (c *Config) runExchange(subject Principal, exchange func() (*ticket, error)) (t *ticket, err error) {
 	err = catchPanic(func() (err error) {
 		t, err = exchange()
 		return err
 	})
 	if err != nil {
-		return nil, c.explain(err, about)
+		return nil, c.explain(err, subject)
 	}
 	return t, nil
 }
@@ -78,29 +88,29 @@ var (
 	errNoKDC          = errors.New("no KDC answers")
 )
 
-// explain says what an error means for the principal that was asked about.
-func (c *Config) explain(err error, about Principal) error {
-	is := func(code int32) bool { return kdcErrorCode(err) == code }
-	cause, _ := errors.AsType[krberror.Krberror](err)
+// explain returns an error that says what an exchange's error means for its subject.
+func (c *Config) explain(err error, subject Principal) error {
+	code := kdcErrorCode(err)
+	libraryErr, _ := errors.AsType[krberror.Krberror](err)
 	switch {
-	case is(errorcode.KDC_ERR_S_PRINCIPAL_UNKNOWN):
-		return fmt.Errorf("%w %s", errUnknownService, about)
-	case is(errorcode.KDC_ERR_C_PRINCIPAL_UNKNOWN):
+	case code == errorcode.KDC_ERR_S_PRINCIPAL_UNKNOWN:
+		return fmt.Errorf("%w %s", errUnknownService, subject)
+	case code == errorcode.KDC_ERR_C_PRINCIPAL_UNKNOWN:
 		return errors.New("the KDC does not know this principal")
-	case is(errorcode.KDC_ERR_CLIENT_REVOKED):
+	case code == errorcode.KDC_ERR_CLIENT_REVOKED:
 		return errors.New("the KDC has locked or disabled this principal")
-	case is(errorcode.KDC_ERR_KEY_EXPIRED), is(errorcode.KDC_ERR_NAME_EXP):
+	case code == errorcode.KDC_ERR_KEY_EXPIRED, code == errorcode.KDC_ERR_NAME_EXP:
 		return errors.New("this principal or its password has expired")
-	case is(errorcode.KDC_ERR_PREAUTH_FAILED), cause.RootCause == krberror.DecryptingError:
+	case code == errorcode.KDC_ERR_PREAUTH_FAILED, libraryErr.RootCause == krberror.DecryptingError:
 		return errOldKey
-	case is(errorcode.KRB_AP_ERR_SKEW):
+	case code == errorcode.KRB_AP_ERR_SKEW:
 		return errors.New("the clocks of this host and of the KDC are too far apart")
-	case is(errorcode.KDC_ERR_ETYPE_NOSUPP):
-		return fmt.Errorf("the KDC has no suitable key for %s. RC4 and DES are not supported: give it AES keys", about)
+	case code == errorcode.KDC_ERR_ETYPE_NOSUPP:
+		return fmt.Errorf("the KDC has no suitable key for %s. RC4 and DES are not supported: give it AES keys", subject)
 	case errors.Is(err, errNoKDC):
-		return fmt.Errorf("%w for the realm %s: %s", errNoKDC, about.Realm, c.describeKDCs(about.Realm))
+		return fmt.Errorf("%w for the realm %s: %s", errNoKDC, subject.Realm, c.describeKDCs(subject.Realm))
 	}
-	return fmt.Errorf("no ticket for %s: %w", about, err)
+	return fmt.Errorf("no ticket for %s: %w", subject, err)
 }
 
 func (c *Config) describeKDCs(realm string) string {
