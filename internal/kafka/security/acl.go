@@ -25,11 +25,27 @@ const (
 	DescribeTokens  Operation = "DESCRIBE_TOKENS"
 )
 
-var operations = []Operation{All, Read, Write, Create, Delete, Alter, Describe, ClusterAction, DescribeConfigs, AlterConfigs, IdempotentWrite, CreateTokens, DescribeTokens}
+var operations = []Operation{
+	All, Read, Write, Create, Delete, Alter, Describe, ClusterAction,
+	DescribeConfigs, AlterConfigs, IdempotentWrite, CreateTokens, DescribeTokens,
+}
 
-// operationCodes are those of Kafka's protocol, for sets of operations as bits.
-var operationCodes = map[Operation]int{Read: 3, Write: 4, Create: 5, Delete: 6, Alter: 7, Describe: 8, ClusterAction: 9, DescribeConfigs: 10, AlterConfigs: 11,
-	IdempotentWrite: 12, CreateTokens: 13, DescribeTokens: 14}
+// operationCodes holds each operation's code in Kafka's protocol. The code is also the operation's
+// bit position in a set of operations.
+var operationCodes = map[Operation]int{
+	Read:            3,
+	Write:           4,
+	Create:          5,
+	Delete:          6,
+	Alter:           7,
+	Describe:        8,
+	ClusterAction:   9,
+	DescribeConfigs: 10,
+	AlterConfigs:    11,
+	IdempotentWrite: 12,
+	CreateTokens:    13,
+	DescribeTokens:  14,
+}
 
 // A ResourceType is a kind of resource that ACLs protect, such as a topic or group.
 // Kafka: ResourceType.
@@ -44,11 +60,11 @@ const (
 	User            ResourceType = "USER"
 )
 
-// ResourceTypes are all of them.
+// ResourceTypes lists every resource type.
 var ResourceTypes = []ResourceType{Topic, Group, Cluster, TransactionalID, DelegationToken, User}
 
-// supportedOperations are the operations on a resource besides All. Kafka:
-// AclEntry.supportedOperations.
+// supportedOperations lists the operations other than All that exist for each resource type.
+// Kafka: AclEntry.supportedOperations.
 var supportedOperations = map[ResourceType][]Operation{
 	Topic:           {Read, Write, Create, Describe, Delete, Alter, DescribeConfigs, AlterConfigs},
 	Group:           {Read, Describe, Delete},
@@ -63,7 +79,7 @@ const ClusterName = "kafka-cluster"
 
 const (
 	anyPrincipal = "User:*"
-	wildcard     = "*" // any host; also any name, with the pattern LITERAL
+	wildcard     = "*" // any host, or any resource name in a rule that is not prefixed
 )
 
 // A Rule is a single ACL entry. Kafka: AclBinding.
@@ -72,9 +88,10 @@ type Rule struct {
 	Host      string // an address, or * for all
 	Operation Operation
 	Deny      bool
-	Resource  ResourceType
-	Prefixed  bool   // Name is the beginning of names; else it is one name, or * for all
-	Name      string // kafka-cluster for CLUSTER
+
+	Resource ResourceType
+	Prefixed bool   // Name is a prefix; otherwise it is a whole name, or * for all
+	Name     string // kafka-cluster for CLUSTER
 }
 
 // A Request describes an operation that a principal wants to perform on a resource.
@@ -89,10 +106,11 @@ type Request struct {
 // Rules is an immutable set of ACLs, together with the super users and the default for resources
 // that have no ACLs.
 type Rules struct {
-	literal        map[ruleKey][]Rule
-	prefixed       map[ResourceType][]Rule
+	literal  map[ruleKey][]Rule // the rules that are not prefixed, including those for the name *
+	prefixed map[ResourceType][]Rule
+
 	superUsers     map[string]bool
-	allowIfNoRules bool
+	allowIfNoRules bool // allow.everyone.if.no.acl.found
 }
 
 type ruleKey struct {
@@ -104,32 +122,40 @@ type ruleKey struct {
 // User:NAME, are allowed to do anything. If everyoneIfNone is true, a resource with no rules is
 // open to everyone. Kafka: super.users, allow.everyone.if.no.acl.found.
 func NewRules(rules []Rule, superUsers []string, everyoneIfNone bool) *Rules {
-	s := &Rules{literal: map[ruleKey][]Rule{}, prefixed: map[ResourceType][]Rule{}, superUsers: map[string]bool{}, allowIfNoRules: everyoneIfNone}
+	s := &Rules{
+		literal:        map[ruleKey][]Rule{},
+		prefixed:       map[ResourceType][]Rule{},
+		superUsers:     map[string]bool{},
+		allowIfNoRules: everyoneIfNone,
+	}
+
 	for _, r := range rules {
 		if r.Prefixed {
 			s.prefixed[r.Resource] = append(s.prefixed[r.Resource], r)
 		} else {
-			s.literal[ruleKey{r.Resource, r.Name}] = append(s.literal[ruleKey{r.Resource, r.Name}], r)
+			key := ruleKey{r.Resource, r.Name}
+			s.literal[key] = append(s.literal[key], r)
 		}
 	}
-	for _, u := range superUsers {
-		s.superUsers[u] = true
+	for _, user := range superUsers {
+		s.superUsers[user] = true
 	}
 	return s
 }
 
-// rulesFor are the rules for a resource.
+// rulesFor returns the rules that match a resource by its name, by the wildcard or by a prefix.
 func (s *Rules) rulesFor(resource ResourceType, name string) []Rule {
-	out := slices.Concat(s.literal[ruleKey{resource, name}], s.literal[ruleKey{resource, wildcard}])
-	if name == wildcard {
-		out = slices.Clone(s.literal[ruleKey{resource, name}])
+	matching := slices.Concat(s.literal[ruleKey{resource, name}], s.literal[ruleKey{resource, wildcard}])
+	if name == wildcard { // don't list the wildcard's rules twice
+		matching = slices.Clone(s.literal[ruleKey{resource, name}])
 	}
+
 	for _, r := range s.prefixed[resource] {
 		if strings.HasPrefix(name, r.Name) {
-			out = append(out, r)
+			matching = append(matching, r)
 		}
 	}
-	return out
+	return matching
 }
 
 // Allows reports whether the ACLs permit q. Deny rules take precedence over allow rules, but don't
@@ -142,25 +168,31 @@ func (s *Rules) Allows(q Request) bool {
 	if len(rules) == 0 {
 		return s.allowIfNoRules
 	}
+
 	allowed := false
 	for i := range rules {
 		r := &rules[i]
 		switch {
 		case !r.appliesTo(q.Principal, q.Host):
-		case r.Deny && (r.Operation == q.Operation || r.Operation == All):
+			continue
+		case r.Deny && r.covers(q.Operation):
 			return false
 		case !r.Deny && implies(r.Operation, q.Operation):
-			allowed = true
+			allowed = true // unless a later rule denies it
 		}
 	}
 	return allowed
 }
 
+// appliesTo reports whether the rule applies to a principal that connects from host.
 func (r *Rule) appliesTo(principal, host string) bool {
 	return (r.Principal == principal || r.Principal == anyPrincipal) && (r.Host == host || r.Host == wildcard)
 }
 
-// implies tells whether permission for one operation includes another.
+// covers reports whether the rule names op or All. Implied operations don't count.
+func (r *Rule) covers(op Operation) bool { return r.Operation == op || r.Operation == All }
+
+// implies reports whether permission for one operation includes another.
 // Kafka: AclAuthorizer.matchingAclExists.
 func implies(given, wanted Operation) bool {
 	switch {
@@ -175,40 +207,54 @@ func implies(given, wanted Operation) bool {
 }
 
 // AllowsSome reports whether principal may perform op on at least one resource of the given type.
+// That is so if some allow rule is not cancelled entirely by a deny rule.
 // Kafka: Authorizer.authorizeByResourceType.
 func (s *Rules) AllowsSome(principal, host string, op Operation, resource ResourceType) bool {
 	if s.superUsers[principal] {
 		return true
 	}
-	var mine []Rule
+
+	rules := s.rulesOfClient(principal, host, resource)
+	isEffectiveAllow := func(r Rule) bool { return !r.Deny && r.covers(op) && !isCancelled(&r, op, rules) }
+	if slices.ContainsFunc(rules, isEffectiveAllow) {
+		return true
+	}
+
+	// The default for resources without rules counts as an allow rule for every name.
+	return s.allowIfNoRules && !isCancelled(&Rule{Name: wildcard}, op, rules)
+}
+
+// rulesOfClient returns the rules for a resource type that apply to a principal on a host.
+func (s *Rules) rulesOfClient(principal, host string, resource ResourceType) []Rule {
+	var applicable []Rule
 	collect := func(rules []Rule) {
 		for _, r := range rules {
 			if r.appliesTo(principal, host) {
-				mine = append(mine, r)
+				applicable = append(applicable, r)
 			}
 		}
 	}
-	for k, rules := range s.literal {
-		if k.resource == resource {
+
+	for key, rules := range s.literal {
+		if key.resource == resource {
 			collect(rules)
 		}
 	}
 	collect(s.prefixed[resource])
-	denied := func(r *Rule) bool {
-		return slices.ContainsFunc(mine, func(d Rule) bool {
-			switch {
-			case !d.Deny || d.Operation != op && d.Operation != All:
-				return false
-			case d.Prefixed:
-				return r.Name != wildcard && strings.HasPrefix(r.Name, d.Name)
-			}
-			return d.Name == wildcard || !r.Prefixed && d.Name == r.Name
-		})
-	}
-	if slices.ContainsFunc(mine, func(r Rule) bool { return !r.Deny && (r.Operation == op || r.Operation == All) && !denied(&r) }) {
-		return true
-	}
-	return s.allowIfNoRules && !denied(&Rule{Name: wildcard})
+	return applicable
+}
+
+// isCancelled reports whether one of rules denies op for every name that the allow rule matches.
+func isCancelled(allow *Rule, op Operation, rules []Rule) bool {
+	return slices.ContainsFunc(rules, func(r Rule) bool {
+		switch {
+		case !r.Deny || !r.covers(op):
+			return false
+		case r.Prefixed:
+			return allow.Name != wildcard && strings.HasPrefix(allow.Name, r.Name)
+		}
+		return r.Name == wildcard || (!allow.Prefixed && r.Name == allow.Name)
+	})
 }
 
 // Operations returns a bit mask of the operations that principal may perform on a resource. A nil
@@ -216,7 +262,8 @@ func (s *Rules) AllowsSome(principal, host string, op Operation, resource Resour
 func (s *Rules) Operations(principal, host string, resource ResourceType, name string) int32 {
 	var bits int32
 	for _, op := range supportedOperations[resource] {
-		if s == nil || s.Allows(Request{principal, host, op, resource, name}) {
+		request := Request{Principal: principal, Host: host, Operation: op, Resource: resource, Name: name}
+		if s == nil || s.Allows(request) {
 			bits |= 1 << operationCodes[op]
 		}
 	}
@@ -228,52 +275,13 @@ func Principal(user string) string { return "User:" + user }
 
 // String returns a human-readable description of the rule.
 func (r Rule) String() string {
-	verb, pattern := "allow", "LITERAL"
+	verb := "allow"
 	if r.Deny {
 		verb = "deny"
 	}
+	pattern := "LITERAL"
 	if r.Prefixed {
 		pattern = "PREFIXED"
 	}
 	return fmt.Sprintf("%s %s from %s %s on %s %s:%s", verb, r.Principal, r.Host, r.Operation, r.Resource, pattern, r.Name)
-}
-
-// canonicalName is a word in capitals without underscores and dashes: Kafka's tools write
-// TransactionalId, its protocol TRANSACTIONAL_ID.
-func canonicalName(word string) string {
-	return strings.ToUpper(strings.NewReplacer("_", "", "-", "").Replace(strings.TrimSpace(word)))
-}
-
-// parseEnum finds a word in a list.
-func parseEnum[T ~string](kind, word string, all []T) (T, error) {
-	var names []string
-	for _, x := range all {
-		if canonicalName(string(x)) == canonicalName(word) {
-			return x, nil
-		}
-		names = append(names, string(x))
-	}
-	return "", fmt.Errorf("unknown %s %q: use one of %s", kind, word, strings.Join(names, ", "))
-}
-
-// normalize completes a rule, and says what is wrong with it.
-func (r *Rule) normalize() error {
-	if kind, name, ok := strings.Cut(r.Principal, ":"); !ok || kind == "" || name == "" {
-		return fmt.Errorf("the principal must be TYPE:NAME, such as User:ann or User:*, not %q", r.Principal)
-	}
-	if r.Host == "" {
-		r.Host = wildcard
-	}
-	if r.Resource == Cluster && r.Name == "" {
-		r.Name = ClusterName
-	}
-	switch {
-	case r.Name == "":
-		return fmt.Errorf("the resource of type %s has no name", r.Resource)
-	case r.Resource == Cluster && r.Name != ClusterName && r.Name != wildcard:
-		return fmt.Errorf("the only resource of type CLUSTER is %s, not %q", ClusterName, r.Name)
-	case r.Operation != All && !slices.Contains(supportedOperations[r.Resource], r.Operation):
-		return fmt.Errorf("the operation %s does not exist for resources of type %s", r.Operation, r.Resource)
-	}
-	return nil
 }

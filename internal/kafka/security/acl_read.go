@@ -18,157 +18,193 @@ import (
 //
 // In that format, # starts a comment. Errors identify the offending line or rule.
 func ReadRules(data []byte) ([]Rule, error) {
-	if text := bytes.TrimSpace(data); len(text) > 0 && text[0] == '[' {
+	if text := bytes.TrimSpace(data); bytes.HasPrefix(text, []byte("[")) {
 		return readJSON(text)
 	}
-	var out []Rule
-	n := 0
+
+	var rules []Rule
+	lineNumber := 0
 	for line := range strings.Lines(string(data)) {
-		n++
-		words := strings.Fields(line)
-		if i := slices.IndexFunc(words, func(w string) bool { return w[0] == '#' }); i >= 0 { // a name may contain one
-			words = words[:i]
-		}
-		if len(words) == 0 {
-			continue
-		}
-		if i := slices.IndexFunc(words, func(w string) bool { return strings.ContainsAny(w[:1]+w[len(w)-1:], `"'`) }); i >= 0 {
-			return nil, fmt.Errorf("line %d: %s: leave out the quotes; for names with blanks, use JSON", n, words[i])
-		}
-		rules, err := readFlags(words)
+		lineNumber++
+		lineRules, err := readLine(line)
 		if err != nil {
-			return nil, fmt.Errorf("line %d: %w", n, err)
+			return nil, fmt.Errorf("line %d: %w", lineNumber, err)
 		}
-		out = append(out, rules...)
+		rules = append(rules, lineRules...)
 	}
-	return out, nil
+	return rules, nil
 }
 
 func readJSON(text []byte) ([]Rule, error) {
-	var list []struct{ Principal, Host, Operation, Permission, ResourceType, PatternType, Name string }
+	// The element type has no name, because encoding/json would put the name in its errors.
+	var entries []struct{ Principal, Host, Operation, Permission, ResourceType, PatternType, Name string }
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
-	if err := d.Decode(&list); err != nil {
+	if err := d.Decode(&entries); err != nil {
 		return nil, err
 	}
 	if d.More() {
 		return nil, errors.New("there is something after the array")
 	}
-	var out []Rule
-	for i, x := range list {
-		r, err := newRule(x.Principal, x.Host, x.Operation, x.Permission, x.ResourceType, x.PatternType, x.Name)
+
+	var rules []Rule
+	for i, entry := range entries {
+		r, err := ruleText(entry).parse()
 		if err != nil {
 			return nil, fmt.Errorf("rule %d: %w", i+1, err)
 		}
-		out = append(out, r)
+		rules = append(rules, r)
 	}
-	return out, nil
+	return rules, nil
 }
 
-func newRule(principal, host, operation, permission, resource, pattern, name string) (Rule, error) {
-	r := Rule{Principal: principal, Host: host, Name: name}
-	var err error
-	if r.Operation, err = parseEnum("operation", operation, operations); err != nil {
-		return r, err
+// readLine returns the rules of one line of kafka-acls.sh flags, which may be empty or a comment.
+func readLine(line string) ([]Rule, error) {
+	// A comment starts only at the beginning of a word, because a name may contain a #.
+	words := strings.Fields(line)
+	if i := slices.IndexFunc(words, func(word string) bool { return word[0] == '#' }); i >= 0 {
+		words = words[:i]
 	}
-	if r.Resource, err = parseEnum("resource type", resource, ResourceTypes); err != nil {
-		return r, err
+	if len(words) == 0 {
+		return nil, nil
 	}
-	switch canonicalName(permission) {
-	case "ALLOW":
-	case "DENY":
-		r.Deny = true
-	default:
-		return r, fmt.Errorf("the permission must be ALLOW or DENY, not %q", permission)
+
+	for _, word := range words {
+		if quoted := strings.Trim(word, `"'`) != word; quoted {
+			return nil, fmt.Errorf("%s: leave out the quotes; for names with blanks, use JSON", word)
+		}
 	}
-	switch canonicalName(pattern) {
-	case "LITERAL", "":
-	case "PREFIXED":
-		r.Prefixed = true
-	default:
-		return r, fmt.Errorf("the pattern type must be LITERAL or PREFIXED, not %q", pattern)
+
+	command, err := parseACLCommand(words)
+	if err != nil {
+		return nil, err
 	}
-	return r, r.normalize()
+	return command.rules()
 }
 
-// ruleFlags are those of kafka-acls.sh that describe a rule. Its other flags say where to write
-// it, or stand for several rules.
-var ruleFlags = map[string]bool{"allow-principal": true, "deny-principal": true, "allow-host": true, "deny-host": true, "operation": true,
-	"resource-pattern-type": true, "topic": true, "group": true, "transactional-id": true, "delegation-token": true, "user-principal": true}
+// ruleFlags holds the flags of kafka-acls.sh that describe a rule and need a value. Most of its
+// other flags say where to write the rule, or stand for several rules.
+var ruleFlags = map[string]bool{
+	"allow-principal": true, "deny-principal": true,
+	"allow-host": true, "deny-host": true,
+	"operation": true, "resource-pattern-type": true,
+	"topic": true, "group": true, "transactional-id": true, "delegation-token": true, "user-principal": true,
+}
 
-var resourceFlags = map[string]ResourceType{"topic": Topic, "group": Group, "transactional-id": TransactionalID, "delegation-token": DelegationToken, "user-principal": User}
+// resourceFlags maps the ruleFlags that name a resource to the resource's type.
+var resourceFlags = map[string]ResourceType{
+	"topic":            Topic,
+	"group":            Group,
+	"transactional-id": TransactionalID,
+	"delegation-token": DelegationToken,
+	"user-principal":   User,
+}
 
-// readFlags reads one line. It makes a rule for each combination of principal, host,
-// operation and resource. Kafka: AclCommand.
-func readFlags(words []string) ([]Rule, error) {
-	given := map[string][]string{}
-	type resource struct {
-		kind ResourceType
-		name string
-	}
-	var resources []resource
-	for i := 0; i < len(words); i++ {
-		flag, value, joined := strings.Cut(words[i], "=")
+// An aclCommand holds the flags of one call of kafka-acls.sh. Kafka: AclCommand.
+type aclCommand struct {
+	resources []namedResource
+	values    map[string][]string // the values of the other flags, by flag name without the dashes
+}
+
+type namedResource struct {
+	kind ResourceType
+	name string
+}
+
+// parseACLCommand parses flags of the form --flag VALUE or --flag=VALUE. Flags may be repeated.
+func parseACLCommand(words []string) (*aclCommand, error) {
+	c := &aclCommand{values: map[string][]string{}}
+	for len(words) > 0 {
+		word := words[0]
+		words = words[1:]
+		flag, value, hasValue := strings.Cut(word, "=")
 		flag, isFlag := strings.CutPrefix(flag, "--")
+
 		switch {
 		case !isFlag:
-			return nil, fmt.Errorf("%q is not a flag of kafka-acls", words[i])
+			return nil, fmt.Errorf("%q is not a flag of kafka-acls", word)
 		case flag == "add":
 			continue
-		case flag == "cluster": // its name may be left out
-			if !joined && i+1 < len(words) && !strings.HasPrefix(words[i+1], "--") {
-				i++
-				value = words[i]
+		case flag == "cluster":
+			// The cluster's name is optional.
+			if !hasValue && len(words) > 0 && !strings.HasPrefix(words[0], "--") {
+				value = words[0]
+				words = words[1:]
 			}
-			resources = append(resources, resource{Cluster, value})
+			c.resources = append(c.resources, namedResource{Cluster, value})
 			continue
 		case !ruleFlags[flag]:
 			return nil, fmt.Errorf("--%s is not supported: pass --allow-principal or --deny-principal, --operation, and a resource", flag)
 		}
-		if !joined {
-			if i++; i == len(words) {
+
+		if !hasValue {
+			if len(words) == 0 {
 				return nil, fmt.Errorf("--%s has no value", flag)
 			}
-			value = words[i]
+			value = words[0]
+			words = words[1:]
 		}
 		if kind, ok := resourceFlags[flag]; ok {
-			resources = append(resources, resource{kind, value})
-			continue
+			c.resources = append(c.resources, namedResource{kind, value})
+		} else {
+			c.values[flag] = append(c.values[flag], value)
 		}
-		given[flag] = append(given[flag], value)
 	}
-	pattern := "LITERAL"
-	if p := given["resource-pattern-type"]; len(p) > 0 {
-		pattern = p[len(p)-1]
-	}
-	operations := given["operation"]
-	if len(operations) == 0 {
-		operations = []string{string(All)}
-	}
-	var out []Rule
+	return c, nil
+}
+
+// rules returns a rule for each combination of principal, host, operation and resource.
+func (c *aclCommand) rules() ([]Rule, error) {
+	var rules []Rule
 	for _, permission := range []string{"allow", "deny"} {
-		hosts := given[permission+"-host"]
-		if len(hosts) == 0 {
-			hosts = []string{wildcard}
-		}
-		for _, principal := range given[permission+"-principal"] {
-			for _, host := range hosts {
-				for _, operation := range operations {
-					for _, r := range resources {
-						rule, err := newRule(principal, host, operation, permission, string(r.kind), pattern, r.name)
-						if err != nil {
-							return nil, err
-						}
-						out = append(out, rule)
-					}
+		for _, principal := range c.values[permission+"-principal"] {
+			for _, host := range c.valuesOr(permission+"-host", wildcard) {
+				clientRules, err := c.rulesOfClient(permission, principal, host)
+				if err != nil {
+					return nil, err
 				}
+				rules = append(rules, clientRules...)
 			}
 		}
 	}
-	if len(out) == 0 {
+	if len(rules) == 0 {
 		return nil, errors.New("name a principal (--allow-principal, --deny-principal) and a resource (--topic, --group, --cluster, ...)")
 	}
-	return out, nil
+	return rules, nil
+}
+
+// rulesOfClient returns one principal's and host's rule for each operation and resource.
+func (c *aclCommand) rulesOfClient(permission, principal, host string) ([]Rule, error) {
+	patterns := c.valuesOr("resource-pattern-type", "LITERAL")
+	lastPattern := patterns[len(patterns)-1]
+
+	var rules []Rule
+	for _, operation := range c.valuesOr("operation", string(All)) {
+		for _, resource := range c.resources {
+			r, err := ruleText{
+				Principal:    principal,
+				Host:         host,
+				Operation:    operation,
+				Permission:   permission,
+				ResourceType: string(resource.kind),
+				PatternType:  lastPattern,
+				Name:         resource.name,
+			}.parse()
+			if err != nil {
+				return nil, err
+			}
+			rules = append(rules, r)
+		}
+	}
+	return rules, nil
+}
+
+// valuesOr returns a flag's values, or just defaultValue if the flag was not given.
+func (c *aclCommand) valuesOr(flag, defaultValue string) []string {
+	if values := c.values[flag]; len(values) > 0 {
+		return values
+	}
+	return []string{defaultValue}
 }
 
 // DecodeRules parses one resource's ACLs from its znode data. An entry with an unrecognized value
@@ -178,42 +214,134 @@ func DecodeRules(data []byte, resource ResourceType, prefixed bool, name string)
 	if len(data) == 0 {
 		return nil, nil
 	}
-	var list struct {
+	var znode struct {
 		Version int
 		ACLs    []struct{ Principal, PermissionType, Operation, Host string }
 	}
-	if err := json.Unmarshal(data, &list); err != nil {
+	if err := json.Unmarshal(data, &znode); err != nil {
 		return nil, err
 	}
-	if list.Version != 1 {
-		return nil, fmt.Errorf("the version must be 1, not %d", list.Version)
+	if znode.Version != 1 {
+		return nil, fmt.Errorf("the version must be 1, not %d", znode.Version)
 	}
+
 	pattern := "LITERAL"
 	if prefixed {
 		pattern = "PREFIXED"
 	}
-	var out []Rule
-	for i, x := range list.ACLs {
-		r, err := newRule(x.Principal, x.Host, x.Operation, x.PermissionType, string(resource), pattern, name)
+
+	var rules []Rule
+	for i, entry := range znode.ACLs {
+		r, err := ruleText{
+			Principal:    entry.Principal,
+			Host:         entry.Host,
+			Operation:    entry.Operation,
+			Permission:   entry.PermissionType,
+			ResourceType: string(resource),
+			PatternType:  pattern,
+			Name:         name,
+		}.parse()
 		if err != nil {
 			return nil, fmt.Errorf("entry %d: %w", i+1, err)
 		}
-		out = append(out, r)
+		rules = append(rules, r)
 	}
-	return out, nil
+	return rules, nil
 }
 
 // ReadSuperUsers parses the value of super.users, a semicolon-separated list of principals such as User:NAME.
 func ReadSuperUsers(text string) ([]string, error) {
-	var out []string
+	var users []string
 	for part := range strings.SplitSeq(text, ";") {
-		if part = strings.TrimSpace(part); part == "" {
+		principal := strings.TrimSpace(part)
+		if principal == "" {
 			continue
 		}
-		if kind, name, ok := strings.Cut(part, ":"); !ok || kind == "" || name == "" {
-			return nil, fmt.Errorf("super users must be TYPE:NAME, separated by semicolons, not %q", Excerpt(part))
+		if !isPrincipal(principal) {
+			return nil, fmt.Errorf("super users must be TYPE:NAME, separated by semicolons, not %q", Excerpt(principal))
 		}
-		out = append(out, part)
+		users = append(users, principal)
 	}
-	return out, nil
+	return users, nil
+}
+
+// A ruleText is a rule as it is written in any of the formats, before it has been checked.
+type ruleText struct{ Principal, Host, Operation, Permission, ResourceType, PatternType, Name string }
+
+// parse checks the text and converts it to a Rule.
+func (t ruleText) parse() (Rule, error) {
+	r := Rule{Principal: t.Principal, Host: t.Host, Name: t.Name}
+	var err error
+	if r.Operation, err = parseEnum("operation", t.Operation, operations); err != nil {
+		return Rule{}, err
+	}
+	if r.Resource, err = parseEnum("resource type", t.ResourceType, ResourceTypes); err != nil {
+		return Rule{}, err
+	}
+
+	switch canonicalName(t.Permission) {
+	case "ALLOW":
+		r.Deny = false
+	case "DENY":
+		r.Deny = true
+	default:
+		return Rule{}, fmt.Errorf("the permission must be ALLOW or DENY, not %q", t.Permission)
+	}
+
+	switch canonicalName(t.PatternType) {
+	case "LITERAL", "":
+		r.Prefixed = false
+	case "PREFIXED":
+		r.Prefixed = true
+	default:
+		return Rule{}, fmt.Errorf("the pattern type must be LITERAL or PREFIXED, not %q", t.PatternType)
+	}
+
+	if r.Host == "" {
+		r.Host = wildcard
+	}
+	if r.Resource == Cluster && r.Name == "" {
+		r.Name = ClusterName
+	}
+	return r, r.validate()
+}
+
+func (r *Rule) validate() error {
+	switch {
+	case !isPrincipal(r.Principal):
+		return fmt.Errorf("the principal must be TYPE:NAME, such as User:ann or User:*, not %q", r.Principal)
+	case r.Name == "":
+		return fmt.Errorf("the resource of type %s has no name", r.Resource)
+	case r.Resource == Cluster && r.Name != ClusterName && r.Name != wildcard:
+		return fmt.Errorf("the only resource of type CLUSTER is %s, not %q", ClusterName, r.Name)
+	case r.Operation != All && !slices.Contains(supportedOperations[r.Resource], r.Operation):
+		return fmt.Errorf("the operation %s does not exist for resources of type %s", r.Operation, r.Resource)
+	}
+	return nil
+}
+
+// isPrincipal reports whether text has the form TYPE:NAME.
+func isPrincipal(text string) bool {
+	kind, name, ok := strings.Cut(text, ":")
+	return ok && kind != "" && name != ""
+}
+
+// parseEnum returns the value that word names, in any of Kafka's spellings. The kind is for the
+// error message.
+func parseEnum[T ~string](kind, word string, values []T) (T, error) {
+	var names []string
+	for _, value := range values {
+		if canonicalName(string(value)) == canonicalName(word) {
+			return value, nil
+		}
+		names = append(names, string(value))
+	}
+	return "", fmt.Errorf("unknown %s %q: use one of %s", kind, word, strings.Join(names, ", "))
+}
+
+// canonicalName returns word in upper case, without underscores and dashes. Kafka's tools write
+// TransactionalId where its protocol has TRANSACTIONAL_ID.
+func canonicalName(word string) string {
+	separators := strings.NewReplacer("_", "", "-", "")
+	return strings.ToUpper(separators.Replace(strings.TrimSpace(word)))
 }
