@@ -18,15 +18,17 @@ type ScramLookup func(user string, m Mechanism) (ScramCredential, bool, error)
 type Listener struct {
 	Protocol       Protocol
 	TLS            *tls.Config   // nil without TLS
-	Mechanisms     []Mechanism   // for clients to authenticate; none if they need not
+	Mechanisms     []Mechanism   // the enabled SASL mechanisms; empty without SASL
 	MaxReceive     int           // longest frame before authentication, in bytes
 	Reauthenticate time.Duration // when a client must authenticate again; 0 for never
 
-	plainPasswords map[string]string // PLAIN
-	kerberos       *gssapiServer
-	credentials    ScramLookup
-	mapper         principalMapper // nil unless a certificate says who the client is
-	checksNames    bool            // the brokers require the certificate to name the listener's host
+	// Each kind of SASL login is checked against one of these.
+	plainPasswords map[string]string // for PLAIN, by user name
+	kerberos       *gssapiServer     // for GSSAPI
+	credentials    ScramLookup       // for SCRAM
+
+	mapper      principalMapper // nil unless clients are identified by their certificates
+	checksNames bool            // the brokers require the certificate to name the listener's host
 }
 
 // An Exchange is the server side of a single SASL authentication. Next processes a client message and returns
@@ -46,12 +48,15 @@ func (r *Refusal) Error() string { return r.Text }
 func NewListener(name string, p Protocol, all Settings, credentials ScramLookup) (*Listener, error) {
 	s := all.forListener(name)
 	l := &Listener{Protocol: p, credentials: credentials, checksNames: s.checksNames()}
+
 	var err error
 	if p.TLS() {
 		if l.TLS, err = serverTLS(s); err != nil {
 			return nil, err
 		}
 	}
+
+	// A certificate identifies the client only on a listener without SASL.
 	if p == SSL && s.asksForCertificates() {
 		if err := s.checkResolved(mappingRulesSetting); err != nil {
 			return nil, err
@@ -63,17 +68,21 @@ func NewListener(name string, p Protocol, all Settings, credentials ScramLookup)
 	if !p.SASL() {
 		return l, nil
 	}
+
 	if err := s.checkResolved("sasl."); err != nil {
 		return nil, err
 	}
-	if l.MaxReceive, err = intSetting(s, "sasl.server.max.receive.size", maxHandshakeBytes, 1); err != nil {
+	const minReceiveBytes = 1
+	if l.MaxReceive, err = intSetting(s, "sasl.server.max.receive.size", maxHandshakeBytes, minReceiveBytes); err != nil {
 		return nil, err
 	}
-	millis, err := intSetting(s, "connections.max.reauth.ms", 0, 0)
+	const never = 0 // both the default and the minimum
+	reauthMillis, err := intSetting(s, "connections.max.reauth.ms", never, never)
 	if err != nil {
 		return nil, err
 	}
-	l.Reauthenticate = time.Duration(millis) * time.Millisecond
+	l.Reauthenticate = time.Duration(reauthMillis) * time.Millisecond
+
 	for _, mechanism := range enabledMechanisms(s) {
 		if err := l.enable(s, name, mechanism); err != nil {
 			return nil, err
@@ -82,7 +91,7 @@ func NewListener(name string, p Protocol, all Settings, credentials ScramLookup)
 	return l, nil
 }
 
-// enable adds a mechanism, and what its logins are checked against.
+// enable adds a SASL mechanism to the listener, and loads what its logins are checked against.
 func (l *Listener) enable(s Settings, listener, mechanism string) error {
 	const setting = "sasl.enabled.mechanisms"
 	m, err := parseMechanism(mechanism)
@@ -90,31 +99,37 @@ func (l *Listener) enable(s Settings, listener, mechanism string) error {
 		return s.settingError(setting, "%v. Leave it out with --override %s%s=...", err, listenerPrefix(listener), setting)
 	}
 	l.Mechanisms = append(l.Mechanisms, m)
+
 	if m == ScramSHA256 || m == ScramSHA512 {
 		if l.credentials == nil {
 			return s.settingError(setting, "%s is not possible here, because there are no stored credentials", m)
 		}
 		return nil
 	}
+
 	e, err := s.serverEntry(listener, m)
-	switch {
-	case err != nil:
-	case m == GSSAPI:
-		l.kerberos, err = newGSSAPIServer(s, e)
-	default:
-		l.plainPasswords = withPrefixRemoved(e.Options, "user_")
+	if err != nil {
+		return err
 	}
-	return err
+	if m == GSSAPI {
+		l.kerberos, err = newGSSAPIServer(s, e)
+		return err
+	}
+	// A PlainLoginModule lists its users as options of the form user_NAME="PASSWORD".
+	l.plainPasswords = withPrefixRemoved(e.Options, "user_")
+	return nil
 }
 
-func intSetting(s Settings, name string, otherwise, least int) (int, error) {
+// intSetting returns the value of an integer setting, or defaultValue if it is not set.
+func intSetting(s Settings, name string, defaultValue, minimum int) (int, error) {
 	text, ok := s.Values[name]
 	if !ok {
-		return otherwise, nil
+		return defaultValue, nil
 	}
+
 	n, err := strconv.ParseInt(strings.TrimSpace(text), 10, 32)
-	if err != nil || int(n) < least {
-		return 0, s.settingError(name, "%q is not a number of at least %d", Excerpt(text), least)
+	if err != nil || int(n) < minimum {
+		return 0, s.settingError(name, "%q is not a number of at least %d", Excerpt(text), minimum)
 	}
 	return int(n), nil
 }
@@ -124,7 +139,8 @@ func (l *Listener) SASL() bool { return l != nil && len(l.Mechanisms) > 0 }
 
 // Authenticates reports whether clients must authenticate, either with SASL or with a TLS certificate.
 func (l *Listener) Authenticates() bool {
-	return l.SASL() || l != nil && l.TLS != nil && l.TLS.ClientAuth == tls.RequireAndVerifyClientCert
+	requiresCertificate := l != nil && l.TLS != nil && l.TLS.ClientAuth == tls.RequireAndVerifyClientCert
+	return l.SASL() || requiresCertificate
 }
 
 // UserOf maps a client certificate to a user name on a listener that doesn't use SASL.

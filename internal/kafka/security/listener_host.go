@@ -28,21 +28,27 @@ func (l *Listener) HostWarning(host string) string {
 	return fmt.Sprintf("%v. Clients that check host names, as Java's do by default, will refuse kstate", err)
 }
 
-// checkCertificate checks the certificate that a client of this host is shown. Java: HostnameChecker.
+// checkCertificate returns an error if a Java client that connects to host would be shown a
+// certificate that is not valid for it. Java: HostnameChecker.
 func (l *Listener) checkCertificate(host string) error {
 	if l.TLS == nil {
 		return nil
 	}
+
+	// A client sends a host name, but not an IP address, in its handshake (SNI). The server then
+	// picks a certificate that has the name among its alternative names.
 	isAddress := net.ParseIP(host) != nil
-	namesHost := func(c tls.Certificate) bool { return c.Leaf.VerifyHostname(host) == nil }
-	if !isAddress && slices.ContainsFunc(l.TLS.Certificates, namesHost) { // the client's SNI picks that one
+	hasAlternativeName := func(c tls.Certificate) bool { return c.Leaf.VerifyHostname(host) == nil }
+	if !isAddress && slices.ContainsFunc(l.TLS.Certificates, hasAlternativeName) {
 		return nil
 	}
+
+	// Otherwise the client is shown the first certificate.
 	shown := l.TLS.Certificates[0]
 	if err := checkNames(shown.Leaf, []string{host}); err != nil {
 		return err
 	}
-	if isAddress && !namesHost(shown) {
+	if isAddress && !hasAlternativeName(shown) {
 		return fmt.Errorf("the certificate has %s only as its common name, where Java looks for no IP address", host)
 	}
 	return nil

@@ -18,34 +18,44 @@ const mappingRulesSetting = "ssl.principal.mapping.rules"
 // Kafka: SslPrincipalMapper.
 type principalMapper []mappingRule
 
-// A mappingRule is one entry of ssl.principal.mapping.rules. It is either DEFAULT, which has no
-// pattern, or RULE:pattern/replacement/ with an optional L or U suffix.
+// A mappingRule is one entry of ssl.principal.mapping.rules. It is either DEFAULT, which keeps the
+// whole name, or RULE:pattern/replacement/ with an optional L or U suffix. For example,
+// RULE:^CN=(.*?),O=.*$/$1/L maps CN=Ann,O=example to ann.
 type mappingRule struct {
+	isDefault  bool
 	pattern    *javaregex.Pattern
 	replacer   *javaregex.Replacer
-	letterCase string // L, U or ""
+	letterCase string // "L" for lower case, "U" for upper case, or ""
 }
 
-// nextMappingRule matches one rule and its separator. A comma inside a rule does not end it, and a slash is
-// quoted with a backslash.
+// A mappingRuleText is a rule that has been split into its parts, but not compiled.
+type mappingRuleText struct {
+	whole                            string // such as DEFAULT or RULE:a/b/L
+	pattern, replacement, letterCase string
+}
+
+// nextMappingRule matches one rule and its separator, such as "DEFAULT," or "RULE:a,b/c\/d/L,". A
+// comma inside a rule doesn't end it, and a slash is escaped with a backslash.
 var nextMappingRule = regexp.MustCompile(`^(DEFAULT|RULE:((?:[^/\\]|\\.)*)/((?:[^/\\]|\\.)*)/([LU]?))\s*(?:,|$)`)
 
-// splitMappingRules returns the groups of nextMappingRule for each rule.
-func splitMappingRules(text string) (rules [][]string, err error) {
+// splitMappingRules splits the value of ssl.principal.mapping.rules into its rules.
+func splitMappingRules(text string) (rules []mappingRuleText, err error) {
 	for {
 		text = strings.TrimLeft(text, ", \t\r\n\f")
 		if text == "" {
 			return rules, nil
 		}
-		groups := nextMappingRule.FindStringSubmatch(text)
-		if groups == nil {
+
+		match := nextMappingRule.FindStringSubmatch(text)
+		if match == nil {
 			return nil, fmt.Errorf("rule %d is neither DEFAULT nor RULE:PATTERN/REPLACEMENT/, which may end with L or U", len(rules)+1)
 		}
-		rules = append(rules, groups)
-		text = text[len(groups[0]):]
+		rules = append(rules, mappingRuleText{whole: match[1], pattern: match[2], replacement: match[3], letterCase: match[4]})
+		text = text[len(match[0]):]
 	}
 }
 
+// newPrincipalMapper parses the value of ssl.principal.mapping.rules.
 func newPrincipalMapper(text string) (principalMapper, error) {
 	rules, err := splitMappingRules(text)
 	if err != nil {
@@ -54,65 +64,82 @@ func newPrincipalMapper(text string) (principalMapper, error) {
 	if len(rules) == 0 {
 		return nil, errors.New("there is no rule, so every client with a certificate would be refused. Kafka's default is DEFAULT")
 	}
+
 	mapper := make(principalMapper, len(rules))
-	for i, groups := range rules {
-		if groups[1] == "DEFAULT" {
-			continue
-		}
-		if mapper[i], err = newMappingRule(groups[2], groups[3], groups[4]); err != nil {
+	for i, rule := range rules {
+		if mapper[i], err = newMappingRule(rule); err != nil {
 			return nil, fmt.Errorf("rule %d: %w", i+1, err)
 		}
 	}
 	return mapper, nil
 }
 
-func newMappingRule(pattern, replacement, letterCase string) (r mappingRule, err error) {
-	r.letterCase = letterCase
-	if r.pattern, err = javaregex.Compile(pattern); err != nil {
-		return r, err
+func newMappingRule(text mappingRuleText) (mappingRule, error) {
+	if text.whole == "DEFAULT" {
+		return mappingRule{isDefault: true}, nil
 	}
-	if replacement, err = quoteMissingGroup(replacement, r.pattern.Groups()); err != nil {
-		return r, err
+
+	pattern, err := javaregex.Compile(text.pattern)
+	if err != nil {
+		return mappingRule{}, err
 	}
-	r.replacer, err = r.pattern.Replacer(replacement)
-	return r, err
+	replacement, err := quoteMissingGroup(text.replacement, pattern.Groups())
+	if err != nil {
+		return mappingRule{}, err
+	}
+	replacer, err := pattern.Replacer(replacement)
+	if err != nil {
+		return mappingRule{}, err
+	}
+	return mappingRule{pattern: pattern, replacer: replacer, letterCase: text.letterCase}, nil
 }
 
+// groupReference matches a reference such as $1 in a replacement.
 var groupReference = regexp.MustCompile(`\$([1-9]\d*)`)
 
-// quoteMissingGroup makes text of a reference to a group that the pattern lacks, as in $1@$4. Kafka misplaces the
-// backslash of every further one, and fails on a number that does not fit an int.
+// quoteMissingGroup escapes a reference to a group that the pattern lacks, so that it is taken as
+// text. With one group, $1@$4 becomes $1@\$4.
+//
+// It returns an error where Kafka goes wrong. Kafka misplaces the backslash of every such reference
+// after the first, and fails on a number that doesn't fit an int.
 // Kafka: SslPrincipalMapper.Rule.escapeLiteralBackReferences.
 func quoteMissingGroup(replacement string, groups int) (string, error) {
 	const maxDigits = 9
 	if groups == 0 {
 		return replacement, nil
 	}
-	var missing []int
-	for _, at := range groupReference.FindAllStringSubmatchIndex(replacement, -1) {
-		number := replacement[at[2]:at[3]]
-		if len(number) > maxDigits {
+
+	var missingOffsets []int
+	for _, match := range groupReference.FindAllStringIndex(replacement, -1) {
+		start, end := match[0], match[1]
+		digits := replacement[start+len("$") : end]
+		if len(digits) > maxDigits {
 			return "", errors.New("the replacement has too long a number after a $")
 		}
-		if int(number[0]-'0') > groups {
-			missing = append(missing, at[0])
+		// Only the first digit must name a group, because Java takes surplus digits as text.
+		if firstDigit := int(digits[0] - '0'); firstDigit > groups {
+			missingOffsets = append(missingOffsets, start)
 		}
 	}
-	switch len(missing) {
+
+	switch len(missingOffsets) {
 	case 0:
 		return replacement, nil
 	case 1:
-		return replacement[:missing[0]] + `\` + replacement[missing[0]:], nil
+		offset := missingOffsets[0]
+		return replacement[:offset] + `\` + replacement[offset:], nil
 	}
 	return "", errors.New("the replacement names several groups that the pattern lacks")
 }
 
-// userOf applies the first rule that matches all of the name. Kafka: SslPrincipalMapper.getName.
+// userOf returns the user name given by the first rule that matches the whole distinguished name.
+// Kafka: SslPrincipalMapper.getName.
 func (m principalMapper) userOf(distinguishedName string) (string, error) {
 	for _, r := range m {
-		if r.pattern == nil {
+		if r.isDefault {
 			return distinguishedName, nil
 		}
+
 		matches, err := r.pattern.Matches(distinguishedName)
 		if err != nil {
 			return "", err
@@ -124,10 +151,13 @@ func (m principalMapper) userOf(distinguishedName string) (string, error) {
 	return "", errors.New("no rule applies")
 }
 
-// apply searches the name anew, as Kafka does, so the match that it replaces can be shorter than the name.
+// apply returns the user name for a distinguished name that the rule matches. Like Kafka, it
+// searches the name again, so the match that it replaces can be shorter than the name.
 func (r mappingRule) apply(distinguishedName string) (string, error) {
 	user, err := r.replacer.ReplaceAll(distinguishedName)
-	switch r.letterCase { // unlike package strings, these have Java's special cases, such as ß to SS
+
+	// Unlike package strings, package cases has Java's special cases, such as ß to SS.
+	switch r.letterCase {
 	case "L":
 		user = cases.Lower(language.English).String(user)
 	case "U":

@@ -13,43 +13,61 @@ const (
 	principalBuilderSetting = "principal.builder.class"
 )
 
-// kafkasPrincipalBuilders name users as kstate does: the default since Kafka 1.0, and the one before.
-var kafkasPrincipalBuilders = []string{"",
-	"org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder",
-	"org.apache.kafka.common.security.auth.DefaultPrincipalBuilder",
+// kafkasPrincipalBuilders lists the values of principal.builder.class with which a broker names
+// users as kstate does.
+var kafkasPrincipalBuilders = []string{
+	"", // not set
+	"org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder", // the default since Kafka 1.0
+	"org.apache.kafka.common.security.auth.DefaultPrincipalBuilder",               // the default before that
 }
 
 // NamingWarnings checks that kstate and a broker derive client principals in the same way on the
 // named listener. It compares kstate's settings (own) with the broker's (reported) and returns a
 // warning for each difference. Such differences can make ACLs apply to the wrong users.
 func NamingWarnings(name string, p Protocol, own Settings, reported map[string]string) (warnings []string) {
-	ours, theirs := own.forListener(name), Settings{Values: reported}.forListener(name)
-	add := func(difference, advice string) {
-		warnings = append(warnings, fmt.Sprintf("on listener %s, %s. kstate may name clients differently, and deny what the ACLs allow or the reverse%s",
-			name, difference, advice))
-	}
-	compare := func(setting string, split func(string) []string) {
-		_, known := theirs.Values[setting]
-		if known && !slices.Equal(split(ours.nameRules(setting)), split(theirs.nameRules(setting))) {
-			add(fmt.Sprintf("the brokers have other %s than kstate (%s)", setting, theirs.nameRules(setting)), ". Give theirs with --properties")
-		}
-	}
+	ours := own.forListener(name)
+	theirs := Settings{Values: reported}.forListener(name)
+
 	if p == SSL && (ours.asksForCertificates() || theirs.asksForCertificates()) {
 		if !ours.asksForCertificates() {
-			add("the brokers ask clients for a certificate (ssl.client.auth), and kstate does not", ". Give their settings with --properties")
+			const difference = "the brokers ask clients for a certificate (ssl.client.auth), and kstate does not"
+			warnings = append(warnings, namingWarning(name, difference)+". Give their settings with --properties")
 		}
-		compare(mappingRulesSetting, mappingRuleTexts)
+		if rulesDiffer(ours, theirs, mappingRulesSetting, mappingRuleTexts) {
+			warnings = append(warnings, rulesWarning(name, theirs, mappingRulesSetting))
+		}
 	}
-	if p.SASL() && slices.Contains(enabledMechanisms(ours), string(GSSAPI)) {
-		compare(nameRulesSetting, splitList)
+
+	usesKerberos := p.SASL() && slices.Contains(enabledMechanisms(ours), string(GSSAPI))
+	if usesKerberos && rulesDiffer(ours, theirs, nameRulesSetting, splitList) {
+		warnings = append(warnings, rulesWarning(name, theirs, nameRulesSetting))
 	}
+
 	if class := theirs.get(principalBuilderSetting); !slices.Contains(kafkasPrincipalBuilders, class) {
-		add(fmt.Sprintf("the brokers name clients with a Java class that kstate cannot run (%s=%s)", principalBuilderSetting, Excerpt(class)), "")
+		difference := fmt.Sprintf("the brokers name clients with a Java class that kstate cannot run (%s=%s)", principalBuilderSetting, Excerpt(class))
+		warnings = append(warnings, namingWarning(name, difference))
 	}
 	return warnings
 }
 
-// nameRules is the value of a setting with rules for the names of users, or its default.
+// rulesDiffer reports whether the broker has reported other rules in a setting than kstate has. It
+// compares the rules that split returns, so that the spaces between them don't matter.
+func rulesDiffer(ours, theirs Settings, setting string, split func(string) []string) bool {
+	_, reported := theirs.Values[setting]
+	return reported && !slices.Equal(split(ours.nameRules(setting)), split(theirs.nameRules(setting)))
+}
+
+func rulesWarning(listener string, theirs Settings, setting string) string {
+	difference := fmt.Sprintf("the brokers have other %s than kstate (%s)", setting, theirs.nameRules(setting))
+	return namingWarning(listener, difference) + ". Give theirs with --properties"
+}
+
+func namingWarning(listener, difference string) string {
+	return fmt.Sprintf("on listener %s, %s. kstate may name clients differently, and deny what the ACLs allow or the reverse",
+		listener, difference)
+}
+
+// nameRules returns the value of a setting that maps clients to user names, or Kafka's default.
 func (s Settings) nameRules(setting string) string {
 	if _, set := s.Values[setting]; !set {
 		return defaultRules
@@ -57,16 +75,18 @@ func (s Settings) nameRules(setting string) string {
 	return s.get(setting)
 }
 
+// asksForCertificates reports whether a listener with these settings asks clients for a certificate.
 func (s Settings) asksForCertificates() bool {
-	how := strings.ToLower(s.get("ssl.client.auth"))
-	return how == "required" || how == "requested"
+	clientAuth := strings.ToLower(s.get("ssl.client.auth"))
+	return clientAuth == "required" || clientAuth == "requested"
 }
 
-// mappingRuleTexts are the rules without the spaces between them; nil if they cannot be read.
+// mappingRuleTexts returns the rules in a value of ssl.principal.mapping.rules, or nil if the value
+// is malformed.
 func mappingRuleTexts(text string) (texts []string) {
 	rules, _ := splitMappingRules(text)
-	for _, groups := range rules {
-		texts = append(texts, groups[1])
+	for _, rule := range rules {
+		texts = append(texts, rule.whole)
 	}
 	return texts
 }
@@ -82,13 +102,15 @@ func CertificateUser(from, to Settings, listener string) (string, error) {
 	if len(certificates) != 1 {
 		return "", errors.New("the key store does not have exactly one key")
 	}
-	own, err := x509.ParseCertificate(certificates[0].Certificate[0])
+	leaf, err := x509.ParseCertificate(certificates[0].Certificate[0])
 	if err != nil {
 		return "", err
 	}
-	mapper, err := newPrincipalMapper(to.forListener(listener).nameRules(mappingRulesSetting))
+
+	rules := to.forListener(listener).nameRules(mappingRulesSetting)
+	mapper, err := newPrincipalMapper(rules)
 	if err != nil {
 		return "", err
 	}
-	return mapper.userOf(SubjectName(own))
+	return mapper.userOf(SubjectName(leaf))
 }

@@ -8,16 +8,24 @@ import (
 	"strings"
 )
 
-// dnNames are the attributes that Java writes by name.
+// dnNames maps an attribute's OID to the name that Java writes for it in a distinguished name.
 // Java: X500Principal.getName (RFC 2253).
 var dnNames = map[string]string{
-	"2.5.4.3": "CN", "2.5.4.6": "C", "2.5.4.7": "L", "2.5.4.8": "ST", "2.5.4.10": "O", "2.5.4.11": "OU", "2.5.4.9": "STREET",
-	"0.9.2342.19200300.100.1.25": "DC", "0.9.2342.19200300.100.1.1": "UID",
+	"2.5.4.3":                    "CN",
+	"2.5.4.6":                    "C",
+	"2.5.4.7":                    "L",
+	"2.5.4.8":                    "ST",
+	"2.5.4.9":                    "STREET",
+	"2.5.4.10":                   "O",
+	"2.5.4.11":                   "OU",
+	"0.9.2342.19200300.100.1.1":  "UID",
+	"0.9.2342.19200300.100.1.25": "DC",
 }
 
+// In ASN.1, a distinguished name is a sequence of sets of attributes. Most sets have one attribute.
 type (
 	nameSequence []nameSET
-	nameSET      []namePart // the name must end in SET: asn1 needs that
+	nameSET      []namePart // encoding/asn1 recognizes a set by the suffix SET in the type's name
 	namePart     struct {
 		Type  asn1.ObjectIdentifier
 		Value asn1.RawValue
@@ -32,15 +40,16 @@ func SubjectName(c *x509.Certificate) string {
 	if rest, err := asn1.Unmarshal(c.RawSubject, &name); err != nil || len(rest) > 0 {
 		return c.Subject.String()
 	}
-	var parts []string
+
+	var sets []string
 	for _, set := range slices.Backward(name) {
-		var pairs []string
+		var attributes []string
 		for _, p := range set {
-			pairs = append(pairs, p.String())
+			attributes = append(attributes, p.String())
 		}
-		parts = append(parts, strings.Join(pairs, "+"))
+		sets = append(sets, strings.Join(attributes, "+"))
 	}
-	return strings.Join(parts, ",")
+	return strings.Join(sets, ",")
 }
 
 // String formats the attribute as Java does, as NAME=value for known types and otherwise as a
@@ -55,13 +64,13 @@ func (p namePart) String() string {
 	return p.Type.String() + "=#" + hex.EncodeToString(p.Value.FullBytes)
 }
 
-// escapeName escapes a value as Java does, which is more than necessary.
+// escapeName escapes an attribute's value as Java does, which is more than RFC 2253 requires.
 // Java: AVA.toRFC2253String.
 func escapeName(s string) string {
 	var b strings.Builder
 	for i, r := range s {
-		edge := i == 0 || i+len(string(r)) == len(s)
-		if strings.ContainsRune(`,=+<>#;"\\`, r) || r == ' ' && edge {
+		isFirstOrLast := i == 0 || i+len(string(r)) == len(s)
+		if strings.ContainsRune(`,=+<>#;"\\`, r) || (r == ' ' && isFirstOrLast) {
 			b.WriteByte('\\')
 		}
 		b.WriteRune(r)
