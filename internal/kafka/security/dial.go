@@ -18,23 +18,26 @@ import (
 
 // A saslSession holds the client side of a SASL session and the first message to send.
 type saslSession struct {
-	mechanism Mechanism
-	session   sasl.Session
-	first     []byte
+	mechanism    Mechanism
+	session      sasl.Session
+	firstMessage []byte
 }
 
-func (c *Credential) begin(ctx context.Context, host string) (l saslSession, err error) {
-	begin := plain.Auth{User: c.User, Pass: c.Password}.AsMechanism().Authenticate
-	switch l.mechanism = c.Mechanism; c.Mechanism {
+// begin prepares to authenticate to the broker on host. For GSSAPI, this may contact the KDC.
+func (c *Credential) begin(ctx context.Context, host string) (login saslSession, err error) {
+	start := plain.Auth{User: c.User, Pass: c.Password}.AsMechanism().Authenticate
+	switch c.Mechanism {
 	case GSSAPI:
-		begin = c.beginGSSAPI
+		start = c.beginGSSAPI
 	case ScramSHA256:
-		begin = scram.Auth{User: c.User, Pass: c.Password}.AsSha256Mechanism().Authenticate
+		start = scram.Auth{User: c.User, Pass: c.Password}.AsSha256Mechanism().Authenticate
 	case ScramSHA512:
-		begin = scram.Auth{User: c.User, Pass: c.Password}.AsSha512Mechanism().Authenticate
+		start = scram.Auth{User: c.User, Pass: c.Password}.AsSha512Mechanism().Authenticate
 	}
-	l.session, l.first, err = begin(ctx, host)
-	return l, err
+
+	login.mechanism = c.Mechanism
+	login.session, login.firstMessage, err = start(ctx, host)
+	return login, err
 }
 
 // A LoginError reports a failure to authenticate with a broker. Its message includes the identity
@@ -55,12 +58,15 @@ func (c *Channel) Dial(ctx context.Context, address string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	var l saslSession
-	if c.Credential != nil { // before connecting, so that the broker is not blamed for a slow KDC
-		if l, err = c.Credential.begin(ctx, host); err != nil {
-			return nil, &LoginError{c.Credential.describeWithOrigin(), err}
+
+	// Begin the login before connecting, so that the broker is not blamed for a slow KDC.
+	var login saslSession
+	if c.Credential != nil {
+		if login, err = c.Credential.begin(ctx, host); err != nil {
+			return nil, &LoginError{identity: c.Credential.describeWithOrigin(), cause: err}
 		}
 	}
+
 	var d net.Dialer
 	conn, err := d.DialContext(ctx, "tcp", address)
 	if err != nil {
@@ -69,7 +75,8 @@ func (c *Channel) Dial(ctx context.Context, address string) (net.Conn, error) {
 	if c.OnConnect != nil {
 		c.OnConnect()
 	}
-	secured, err := c.handshake(ctx, conn, host, l)
+
+	secured, err := c.handshake(ctx, conn, host, login)
 	if err != nil {
 		conn.Close()
 		if ctx.Err() != nil { // the context closed the connection
@@ -80,9 +87,12 @@ func (c *Channel) Dial(ctx context.Context, address string) (net.Conn, error) {
 	return secured, nil
 }
 
-func (c *Channel) handshake(ctx context.Context, conn net.Conn, host string, l saslSession) (net.Conn, error) {
+// handshake sets up TLS and then SASL on conn, as far as the channel uses them, and returns the
+// connection to use from then on. It closes conn if ctx ends in the meantime.
+func (c *Channel) handshake(ctx context.Context, conn net.Conn, host string, login saslSession) (net.Conn, error) {
 	stop := context.AfterFunc(ctx, func() { conn.Close() })
 	defer stop()
+
 	if c.TLS != nil {
 		config := c.TLS.Clone()
 		config.ServerName = host
@@ -93,85 +103,104 @@ func (c *Channel) handshake(ctx context.Context, conn net.Conn, host string, l s
 		}
 		conn = encrypted
 	}
+
 	if c.Credential != nil {
-		if err := authenticate(conn, l); err != nil {
-			return nil, &LoginError{c.Credential.describeWithOrigin(), err}
+		if err := authenticate(conn, login); err != nil {
+			return nil, &LoginError{identity: c.Credential.describeWithOrigin(), cause: err}
 		}
 	}
 	return conn, nil
 }
 
-// authenticate uses SaslHandshake version 1 and SaslAuthenticate version 0, which brokers
-// know since 1.0. Kafka: SaslClientAuthenticator.
-func authenticate(conn net.Conn, l saslSession) error {
-	hello := kmsg.NewPtrSASLHandshakeRequest()
-	hello.Version, hello.Mechanism = 1, string(l.mechanism)
-	answer := hello.ResponseKind().(*kmsg.SASLHandshakeResponse)
-	if err := roundTrip(conn, hello, answer, 0); err != nil {
+// authenticate logs in to a broker. A SaslHandshake request selects the mechanism, and
+// SaslAuthenticate requests then carry the mechanism's messages. It uses versions 1 and 0 of these,
+// which brokers support since Kafka 1.0. Kafka: SaslClientAuthenticator.
+func authenticate(conn net.Conn, login saslSession) error {
+	const noError = 0
+	correlationID := int32(0)
+
+	handshake := kmsg.NewPtrSASLHandshakeRequest()
+	handshake.Version = 1
+	handshake.Mechanism = string(login.mechanism)
+	handshakeResponse := handshake.ResponseKind().(*kmsg.SASLHandshakeResponse)
+	if err := roundTrip(conn, handshake, handshakeResponse, correlationID); err != nil {
 		return err
 	}
-	if answer.ErrorCode != 0 {
-		if len(answer.SupportedMechanisms) == 0 {
+	if handshakeResponse.ErrorCode != noError {
+		supported := handshakeResponse.SupportedMechanisms
+		if len(supported) == 0 {
 			return errors.New("this listener does not use SASL")
 		}
-		return fmt.Errorf("the broker refuses the mechanism; it accepts %s", strings.Join(answer.SupportedMechanisms, ", "))
+		return fmt.Errorf("the broker refuses the mechanism; it accepts %s", strings.Join(supported, ", "))
 	}
-	var err error
-	message := l.first
-	for id, done := int32(1), false; ; id++ {
-		if message == nil && done {
+
+	// A session that is done may still have a last message, which the broker must accept.
+	message := login.firstMessage
+	done := false
+	for {
+		if done && message == nil {
 			return nil
 		}
-		q := kmsg.NewPtrSASLAuthenticateRequest()
-		q.SASLAuthBytes = message
-		a := q.ResponseKind().(*kmsg.SASLAuthenticateResponse)
-		if err := roundTrip(conn, q, a, id); err != nil {
+
+		correlationID++
+		request := kmsg.NewPtrSASLAuthenticateRequest()
+		request.SASLAuthBytes = message
+		response := request.ResponseKind().(*kmsg.SASLAuthenticateResponse)
+		if err := roundTrip(conn, request, response, correlationID); err != nil {
 			return err
 		}
-		if a.ErrorCode != 0 {
-			why := fmt.Sprintf("error %d", a.ErrorCode)
-			if a.ErrorMessage != nil {
-				why = *a.ErrorMessage
+		if response.ErrorCode != noError {
+			reason := fmt.Sprintf("error %d", response.ErrorCode)
+			if response.ErrorMessage != nil {
+				reason = *response.ErrorMessage
 			}
-			return fmt.Errorf("the broker refuses it: %s", why)
+			return fmt.Errorf("the broker refuses it: %s", reason)
 		}
 		if done {
 			return nil
 		}
-		if done, message, err = l.session.Challenge(a.SASLAuthBytes); err != nil {
+
+		var err error
+		done, message, err = login.session.Challenge(response.SASLAuthBytes)
+		if err != nil {
 			return err
 		}
 	}
 }
 
-// maxHandshakeBytes is the longest answer that is read before authentication, in bytes.
+// maxHandshakeBytes is the size of the longest response that is read before authentication.
 // Kafka: BrokerSecurityConfigs.SASL_SERVER_MAX_RECEIVE_SIZE.
 const maxHandshakeBytes = 512 << 10
 
-// roundTrip writes a request and reads its answer, and not a byte more.
-func roundTrip(conn net.Conn, q kmsg.Request, a kmsg.Response, id int32) error {
-	frame := kmsg.NewRequestFormatter(kmsg.FormatterClientID("kstate")).AppendRequest(nil, q, id)
-	if _, err := conn.Write(frame); err != nil {
+// roundTrip writes a request and reads its response. It reads nothing beyond the response, because
+// the connection is handed on afterwards.
+func roundTrip(conn net.Conn, request kmsg.Request, response kmsg.Response, correlationID int32) error {
+	formatter := kmsg.NewRequestFormatter(kmsg.FormatterClientID("kstate"))
+	if _, err := conn.Write(formatter.AppendRequest(nil, request, correlationID)); err != nil {
 		return err
 	}
-	var head [8]byte
-	if _, err := io.ReadFull(conn, head[:]); err != nil {
+
+	// A response starts with its size and its correlation ID. The size includes the ID.
+	const sizeBytes, idBytes = 4, 4
+	var header [sizeBytes + idBytes]byte
+	if _, err := io.ReadFull(conn, header[:]); err != nil {
 		if errors.Is(err, io.EOF) {
 			return errors.New("the broker closed the connection: is this listener one with SASL?")
 		}
 		return err
 	}
-	n := int32(binary.BigEndian.Uint32(head[:]))
-	if n < 4 || n > maxHandshakeBytes {
-		return fmt.Errorf("the answer claims to have %d bytes: this listener does not use SASL, or it uses TLS", n)
+	size := int32(binary.BigEndian.Uint32(header[:sizeBytes]))
+	if size < idBytes || size > maxHandshakeBytes {
+		return fmt.Errorf("the answer claims to have %d bytes: this listener does not use SASL, or it uses TLS", size)
 	}
-	if got := int32(binary.BigEndian.Uint32(head[4:])); got != id {
-		return fmt.Errorf("the broker answered request %d instead of %d", got, id)
+	if id := int32(binary.BigEndian.Uint32(header[sizeBytes:])); id != correlationID {
+		return fmt.Errorf("the broker answered request %d instead of %d", id, correlationID)
 	}
-	body := make([]byte, n-4)
+
+	body := make([]byte, size-idBytes)
 	if _, err := io.ReadFull(conn, body); err != nil {
 		return err
 	}
-	a.SetVersion(q.GetVersion())
-	return a.ReadFrom(body)
+	response.SetVersion(request.GetVersion())
+	return response.ReadFrom(body)
 }

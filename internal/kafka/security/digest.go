@@ -24,57 +24,91 @@ func (d digestLogin) String() string { return fmt.Sprintf("%s with DIGEST-MD5 (%
 func (d digestLogin) GoString() string { return d.String() }
 
 func (d digestLogin) Begin(context.Context, string) (zkwatch.SASLExchange, error) {
-	return &digestExchange{login: d, uri: "zookeeper/zk-sasl-md5", clientNonce: rand.Text()}, nil // that name stands for every host
+	// ZooKeeper uses this URI whatever the server's host is.
+	const uri = "zookeeper/zk-sasl-md5"
+	return &digestExchange{login: d, uri: uri, clientNonce: rand.Text()}, nil
 }
 
+// A digestExchange is the client side of a single DIGEST-MD5 authentication. The client opens with
+// an empty message, and the server sends a challenge with a nonce. The client responds with a hash
+// that proves that it knows the password, and the server finally proves the same.
 type digestExchange struct {
-	login            digestLogin
-	uri, clientNonce string
+	login       digestLogin
+	uri         string
+	clientNonce string
 
-	step         int
-	realm, nonce string
+	step         int    // the number of calls to Next so far
+	realm, nonce string // from the server's challenge
 }
+
+// These are the values of digestExchange.step in the calls before the server's proof.
+const (
+	digestOpening  = 1
+	digestResponse = 2
+)
 
 func (x *digestExchange) Next(challenge []byte) (response []byte, done bool, err error) {
 	fields := digestFields(string(challenge))
-	switch x.step++; x.step {
-	case 1:
+	x.step++
+	switch x.step {
+	case digestOpening:
 		return nil, false, nil
-	case 2:
-		if x.realm, x.nonce = fields["realm"], fields["nonce"]; x.nonce == "" {
+
+	case digestResponse:
+		x.realm = fields["realm"]
+		x.nonce = fields["nonce"]
+		if x.nonce == "" {
 			return nil, false, errors.New("the server does not use DIGEST-MD5")
 		}
+		// The quality of protection "auth" means authentication without signing or encryption.
 		if qop := fields["qop"]; qop != "" && !slices.Contains(splitList(qop), "auth") {
 			return nil, false, errors.New("the server wants SASL to sign or encrypt the connection, which is not supported: use TLS for that")
 		}
-		return fmt.Appendf(nil, "charset=utf-8,username=%s,realm=%s,nonce=%s,nc=00000001,cnonce=%s,digest-uri=%s,response=%s,qop=auth",
-			quoted(x.login.user), quoted(x.realm), quoted(x.nonce), quoted(x.clientNonce), quoted(x.uri), x.proof("AUTHENTICATE")), false, nil
+
+		response = fmt.Appendf(nil, "charset=utf-8,username=%s,realm=%s,nonce=%s,nc=00000001,cnonce=%s,digest-uri=%s,response=%s,qop=auth",
+			quoted(x.login.user), quoted(x.realm), quoted(x.nonce), quoted(x.clientNonce), quoted(x.uri), x.proof(clientProofMethod))
+		return response, false, nil
 	}
-	switch proof := fields["rspauth"]; {
-	case proof == "": // zookeeper.allowSaslFailedClients
+
+	serverProof := fields["rspauth"]
+	switch {
+	case serverProof == "":
+		// With zookeeper.allowSaslFailedClients, a server rejects the login without an error.
 		return nil, false, errors.New(x.Refused())
-	case !hmac.Equal([]byte(proof), []byte(x.proof(""))):
+	case !hmac.Equal([]byte(serverProof), []byte(x.proof(serverProofMethod))):
 		return nil, false, errors.New("the server cannot prove that it knows the password")
 	}
 	return nil, true, nil
 }
 
+// Refused returns the likely reason why the server has rejected the last message.
 func (x *digestExchange) Refused() string {
-	if x.step == 1 {
+	if x.step == digestOpening {
 		return "it does not use DIGEST-MD5, so it probably wants Kerberos: give a JAAS file with a Krb5LoginModule"
 	}
 	return fmt.Sprintf("the password is wrong, or the server's JAAS file has no user_%s", x.login.user)
 }
 
-// proof is the client's with the method AUTHENTICATE, and the server's without one. RFC 2831, section 2.1.2.1.
+// The client's proof and the server's differ only in the method that they hash.
+const (
+	clientProofMethod = "AUTHENTICATE"
+	serverProofMethod = ""
+)
+
+// proof returns the hash with which one side shows that it knows the password. The names a1 and a2
+// are those of RFC 2831, section 2.1.2.1.
 func (x *digestExchange) proof(method string) string {
 	hash := func(parts ...string) string {
 		sum := md5.Sum([]byte(strings.Join(parts, ":")))
 		return string(sum[:])
 	}
-	inHex := func(parts ...string) string { return fmt.Sprintf("%x", hash(parts...)) }
+	hexHash := func(parts ...string) string { return fmt.Sprintf("%x", hash(parts...)) }
+
+	const nonceCount, qop = "00000001", "auth"
 	secret := hash(latin1IfPossible(x.login.user), latin1IfPossible(x.realm), latin1IfPossible(x.login.password))
-	return inHex(inHex(secret, x.nonce, x.clientNonce), x.nonce, "00000001", x.clientNonce, "auth", inHex(method, x.uri))
+	a1Hash := hexHash(secret, x.nonce, x.clientNonce)
+	a2Hash := hexHash(method, x.uri)
+	return hexHash(a1Hash, x.nonce, nonceCount, x.clientNonce, qop, a2Hash)
 }
 
 func latin1IfPossible(text string) string {
@@ -85,15 +119,19 @@ func latin1IfPossible(text string) string {
 }
 
 var (
+	// digestField matches a field with a quoted or a bare value, such as nonce="a\"b" or charset=utf-8.
 	digestField = regexp.MustCompile(`([\w-]+)=(?:"((?:[^"\\]|\\.)*)"|([^,\s]*))`)
 	escapedChar = regexp.MustCompile(`\\(.)`)
 	quoter      = strings.NewReplacer(`\`, `\\`, `"`, `\"`)
 )
 
+// digestFields returns the values of a message's fields by name.
 func digestFields(message string) map[string]string {
 	fields := map[string]string{}
 	for _, match := range digestField.FindAllStringSubmatch(message, -1) {
-		fields[match[1]] = escapedChar.ReplaceAllString(match[2], "$1") + match[3]
+		name, quotedValue, bareValue := match[1], match[2], match[3]
+		// At least one of the two values is empty.
+		fields[name] = escapedChar.ReplaceAllString(quotedValue, "$1") + bareValue
 	}
 	return fields
 }

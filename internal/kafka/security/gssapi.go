@@ -13,13 +13,13 @@ import (
 	"kstate/internal/kafka/kerberos"
 )
 
-// beginGSSAPI logs in to the broker on a host.
+// beginGSSAPI obtains a ticket for the broker on host, and returns a session and its first message.
 func (c *Credential) beginGSSAPI(ctx context.Context, host string) (sasl.Session, []byte, error) {
-	i, err := c.tickets.Begin(ctx, kerberos.Service{Name: c.service, Host: host})
+	initiator, err := c.tickets.Begin(ctx, kerberos.Service{Name: c.service, Host: host})
 	if err != nil {
 		return nil, nil, err
 	}
-	return gssapiSession{i}, i.First, nil
+	return gssapiSession{initiator}, initiator.First, nil
 }
 
 const ticketTimeout = 10 * time.Second
@@ -31,6 +31,7 @@ func (c Channel) FetchTickets(ctx context.Context, addresses ...string) {
 	if c.Credential == nil || c.Credential.Mechanism != GSSAPI {
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, ticketTimeout)
 	defer cancel()
 	for _, address := range addresses {
@@ -40,6 +41,8 @@ func (c Channel) FetchTickets(ctx context.Context, addresses ...string) {
 	}
 }
 
+// A gssapiSession adapts a Kerberos initiator to sasl.Session. The broker's only challenge is its
+// offer of security layers.
 type gssapiSession struct{ initiator *kerberos.Initiator }
 
 func (s gssapiSession) Challenge(offer []byte) (done bool, answer []byte, err error) {
@@ -63,24 +66,30 @@ func newGSSAPIServer(s Settings, e jaas.Entry) (*gssapiServer, error) {
 	if err := login.CanAccept(); err != nil {
 		return nil, errorAt(e.Origin, "cannot authenticate clients as %s: %v", login, err)
 	}
-	names, err := kerberos.NewShortNamer(login.Config.DefaultRealm(), splitList(s.get(nameRulesSetting)))
+
+	rules := splitList(s.get(nameRulesSetting))
+	names, err := kerberos.NewShortNamer(login.Config.DefaultRealm(), rules)
 	if err != nil {
 		return nil, s.settingError(nameRulesSetting, "%v", err)
 	}
-	return &gssapiServer{login, names}, nil
+	return &gssapiServer{login: login, names: names}, nil
 }
 
-// checkKeytab fails if clients that connect to this host would ask for tickets that the listener can't read.
+// checkKeytab returns an error if clients that connect to host would ask for tickets that the
+// listener can't decrypt. It accepts any IP address, because clients look up the address's name.
 func (l *Listener) checkKeytab(host string) error {
-	if l.kerberos == nil || net.ParseIP(host) != nil { // clients look up the name of an address
+	if l.kerberos == nil || net.ParseIP(host) != nil {
 		return nil
 	}
-	own := kerberos.ParsePrincipal(l.kerberos.login.Principal)
-	_, expected, hasHost := strings.Cut(own.Name, "/")
-	if !hasHost || strings.HasPrefix(strings.ToLower(expected)+".", strings.ToLower(host)+".") { // Java completes a short name
+
+	// Java completes a short host name, so "broker1" matches kafka/broker1.example.com.
+	principal := kerberos.ParsePrincipal(l.kerberos.login.Principal)
+	_, principalHost, hasHost := strings.Cut(principal.Name, "/")
+	hostMatches := strings.HasPrefix(strings.ToLower(principalHost)+".", strings.ToLower(host)+".")
+	if !hasHost || hostMatches {
 		return nil
 	}
-	return fmt.Errorf("brokers and clients will ask for tickets for %s, but kstate has the keys of %s. Use that host in --listener", host, own)
+	return fmt.Errorf("brokers and clients will ask for tickets for %s, but kstate has the keys of %s. Use that host in --listener", host, principal)
 }
 
 // A gssapiExchange is the server side of a single GSSAPI authentication.
@@ -92,10 +101,13 @@ type gssapiExchange struct {
 }
 
 func (x *gssapiExchange) Next(message []byte) (answer []byte, done bool, err error) {
-	if answer, done, err = x.acceptor.Next(message); !done {
+	answer, done, err = x.acceptor.Next(message)
+	if !done {
 		return answer, false, err
 	}
-	if x.user, err = x.names.ShortName(x.acceptor.Client()); err != nil {
+
+	x.user, err = x.names.ShortName(x.acceptor.Client())
+	if err != nil {
 		return nil, false, fmt.Errorf("%s: %w", nameRulesSetting, err)
 	}
 	return answer, true, nil

@@ -24,7 +24,7 @@ type ScramCredential struct {
 	Iterations                 int32
 }
 
-// Kafka: ScramMechanism, ScramCredentialUtils.
+// These are the limits for a credential's iteration count. Kafka: ScramMechanism, ScramCredentialUtils.
 const (
 	MinScramIterations = 4096
 	MaxScramIterations = 16384
@@ -35,19 +35,24 @@ var scramHashes = map[Mechanism]func() hash.Hash{ScramSHA256: sha256.New, ScramS
 // NewScramCredential derives a credential from a password that is already salted and hashed. See
 // RFC 5802, section 3.
 func NewScramCredential(mechanism Mechanism, salt, saltedPassword []byte, iterations int32) ScramCredential {
-	h := scramHashes[mechanism]
-	stored := h()
-	stored.Write(mac(h, saltedPassword, "Client Key"))
-	return ScramCredential{Salt: salt, StoredKey: stored.Sum(nil), ServerKey: mac(h, saltedPassword, "Server Key"), Iterations: iterations}
+	newHash := scramHashes[mechanism]
+	clientKey := mac(newHash, saltedPassword, "Client Key")
+	return ScramCredential{
+		Salt:       salt,
+		StoredKey:  hashOf(newHash, clientKey),
+		ServerKey:  mac(newHash, saltedPassword, "Server Key"),
+		Iterations: iterations,
+	}
 }
 
 // DeriveScram derives a SCRAM credential from a plaintext password.
 func DeriveScram(mechanism Mechanism, password string, salt []byte, iterations int32) (ScramCredential, error) {
-	h := scramHashes[mechanism]
-	if h == nil {
+	newHash := scramHashes[mechanism]
+	if newHash == nil {
 		return ScramCredential{}, fmt.Errorf("%s is not a SCRAM mechanism", mechanism)
 	}
-	salted, err := pbkdf2.Key(h, password, salt, int(iterations), h().Size())
+
+	salted, err := pbkdf2.Key(newHash, password, salt, int(iterations), newHash().Size())
 	if err != nil {
 		return ScramCredential{}, err
 	}
@@ -58,77 +63,108 @@ func DeriveScram(mechanism Mechanism, password string, salt []byte, iterations i
 // Kafka: ScramCredentialUtils.credentialToString.
 func (c ScramCredential) Encode() string {
 	b64 := base64.StdEncoding.EncodeToString
-	return "salt=" + b64(c.Salt) + ",stored_key=" + b64(c.StoredKey) + ",server_key=" + b64(c.ServerKey) + ",iterations=" + strconv.Itoa(int(c.Iterations))
+	return fmt.Sprintf("salt=%s,stored_key=%s,server_key=%s,iterations=%d",
+		b64(c.Salt), b64(c.StoredKey), b64(c.ServerKey), c.Iterations)
 }
 
 // DecodeScramCredential parses the format produced by ScramCredential.Encode.
 // Kafka: ScramCredentialUtils.credentialFromString.
 func DecodeScramCredential(text string) (ScramCredential, error) {
-	bad := errors.New("not a SCRAM credential: want salt=,stored_key=,server_key=,iterations=")
+	const fieldCount = 4
+	errMalformed := errors.New("not a SCRAM credential: want salt=,stored_key=,server_key=,iterations=")
+
 	fields := map[string]string{}
 	for part := range strings.SplitSeq(text, ",") {
 		name, value, ok := strings.Cut(part, "=")
 		if !ok {
-			return ScramCredential{}, bad
+			return ScramCredential{}, errMalformed
 		}
 		fields[name] = value
 	}
-	if len(fields) != 4 {
-		return ScramCredential{}, bad
+	if len(fields) != fieldCount {
+		return ScramCredential{}, errMalformed
 	}
+
 	var c ScramCredential
-	for name, at := range map[string]*[]byte{"salt": &c.Salt, "stored_key": &c.StoredKey, "server_key": &c.ServerKey} {
-		b, err := base64.StdEncoding.DecodeString(fields[name])
-		if err != nil || len(b) == 0 {
-			return ScramCredential{}, bad
+	base64Fields := map[string]*[]byte{"salt": &c.Salt, "stored_key": &c.StoredKey, "server_key": &c.ServerKey}
+	for name, target := range base64Fields {
+		decoded, err := base64.StdEncoding.DecodeString(fields[name])
+		if err != nil || len(decoded) == 0 {
+			return ScramCredential{}, errMalformed
 		}
-		*at = b
+		*target = decoded
 	}
-	n, err := strconv.ParseInt(fields["iterations"], 10, 32)
-	if err != nil || n < 1 {
-		return ScramCredential{}, bad
+
+	iterations, err := strconv.ParseInt(fields["iterations"], 10, 32)
+	if err != nil || iterations < 1 {
+		return ScramCredential{}, errMalformed
 	}
-	c.Iterations = int32(n)
+	c.Iterations = int32(iterations)
 	return c, nil
 }
 
 // String returns a placeholder, so that the credential is never printed.
 func (ScramCredential) String() string { return "[hidden]" }
 
-func mac(h func() hash.Hash, key []byte, text string) []byte {
-	m := hmac.New(h, key)
+func mac(newHash func() hash.Hash, key []byte, text string) []byte {
+	m := hmac.New(newHash, key)
 	m.Write([]byte(text))
 	return m.Sum(nil)
 }
 
-// A scramExchange is the server side of a single SCRAM authentication. Kafka: ScramSaslServer.
+func hashOf(newHash func() hash.Hash, data []byte) []byte {
+	h := newHash()
+	h.Write(data)
+	return h.Sum(nil)
+}
+
+// A scramExchange is the server side of a single SCRAM authentication (RFC 5802). It has two round
+// trips, in which each side proves that it has a key derived from the password:
+//
+//	client-first  n,,n=USER,r=CLIENT_NONCE
+//	server-first  r=NONCE,s=SALT,i=ITERATIONS
+//	client-final  c=GS2_HEADER,r=NONCE,p=PROOF
+//	server-final  v=SIGNATURE
+//
+// Kafka: ScramSaslServer.
 type scramExchange struct {
 	mechanism   Mechanism
 	lookup      func(user string) (ScramCredential, bool, error)
-	serverNonce func() string // the server's part
+	serverNonce func() string // generates the server's part of the nonce
+	step        int           // the number of client messages so far
 
-	user                              string
-	known                             ScramCredential
-	gs2Header                         string // gs2 header of the client
-	clientFirstBare, serverFirst, all string // first message of the client without header, answer to it, nonce
-	step                              int
+	// The first round trip sets these for the second.
+	user            string
+	credential      ScramCredential
+	gs2Header       string // the start of client-first, such as "n,,"
+	clientFirstBare string // the rest of client-first
+	serverFirst     string
+	nonce           string // the client's part, followed by the server's
 }
 
-func newScram(mechanism Mechanism, credential func(string) (ScramCredential, bool, error)) *scramExchange {
-	return &scramExchange{mechanism: mechanism, lookup: credential, serverNonce: func() string {
-		var b [24]byte
-		_, _ = rand.Read(b[:]) // cannot fail: crypto/rand would end the process
-		return base64.RawStdEncoding.EncodeToString(b[:])
-	}}
+// These are the values of scramExchange.step.
+const (
+	scramClientFirst = 1
+	scramClientFinal = 2
+)
+
+func newScram(mechanism Mechanism, lookup func(user string) (ScramCredential, bool, error)) *scramExchange {
+	return &scramExchange{mechanism: mechanism, lookup: lookup, serverNonce: randomNonce}
+}
+
+func randomNonce() string {
+	var b [24]byte
+	_, _ = rand.Read(b[:]) // cannot fail: crypto/rand would end the process
+	return base64.RawStdEncoding.EncodeToString(b[:])
 }
 
 func (x *scramExchange) Next(message []byte) (answer []byte, done bool, err error) {
 	x.step++
 	switch x.step {
-	case 1:
+	case scramClientFirst:
 		answer, err = x.handleClientFirst(string(message))
 		return answer, false, err
-	case 2:
+	case scramClientFinal:
 		answer, err = x.handleClientFinal(string(message))
 		return answer, err == nil, err
 	}
@@ -137,77 +173,100 @@ func (x *scramExchange) Next(message []byte) (answer []byte, done bool, err erro
 
 func (x *scramExchange) User() string { return x.user }
 
-// errCredentials is all that a refused client is told.
+// errCredentials returns the error for a wrong user or password. It doesn't say which was wrong.
 func (x *scramExchange) errCredentials() error {
 	return &Refusal{"Authentication failed during authentication due to invalid credentials with SASL mechanism " + string(x.mechanism)}
 }
 
-// handleClientFirst reads client-first-message: n,[a=authzid],n=user,r=nonce[,extensions].
+// handleClientFirst looks up the user's credential and returns server-first. The message has the
+// form n,[a=AUTHZID],n=USER,r=NONCE[,EXTENSIONS].
 func (x *scramExchange) handleClientFirst(message string) ([]byte, error) {
-	parts := strings.SplitN(message, ",", 3)
-	if len(parts) < 3 || parts[0] != "n" && parts[0] != "y" || parts[1] != "" && !strings.HasPrefix(parts[1], "a=") {
+	// The first two fields are the GS2 header. The flags n and y both mean no channel binding.
+	bindingFlag, rest, _ := strings.Cut(message, ",")
+	authzField, bare, hasHeader := strings.Cut(rest, ",")
+	authzID, hasAuthzID := strings.CutPrefix(authzField, "a=")
+	validFlag := bindingFlag == "n" || bindingFlag == "y"
+	validAuthz := authzField == "" || hasAuthzID
+	if !hasHeader || !validFlag || !validAuthz {
 		return nil, errors.New("the first message of SCRAM is malformed")
 	}
-	x.gs2Header, x.clientFirstBare = parts[0]+","+parts[1]+",", parts[2]
-	fields := strings.Split(x.clientFirstBare, ",")
-	if len(fields) < 2 || !strings.HasPrefix(fields[0], "n=") || !strings.HasPrefix(fields[1], "r=") || len(fields[1]) == 2 {
+	x.gs2Header = bindingFlag + "," + authzField + ","
+	x.clientFirstBare = bare
+
+	fields := strings.Split(bare, ",")
+	if len(fields) < 2 || !strings.HasPrefix(fields[0], "n=") || !strings.HasPrefix(fields[1], "r=") || fields[1] == "r=" {
 		return nil, errors.New("the first message of SCRAM is malformed")
 	}
-	name, err := unescapeUser(fields[0][2:])
+	escapedUser := strings.TrimPrefix(fields[0], "n=")
+	clientNonce := strings.TrimPrefix(fields[1], "r=")
+	extensions := fields[2:]
+
+	user, err := unescapeUser(escapedUser)
 	if err != nil {
 		return nil, err
 	}
-	if slices.Contains(fields[2:], "tokenauth=true") {
+	if slices.Contains(extensions, "tokenauth=true") {
 		return nil, &Refusal{"delegation tokens are not supported here"}
 	}
-	if as := strings.TrimPrefix(parts[1], "a="); as != "" && as != fields[0][2:] {
+	if authzID != "" && authzID != escapedUser {
 		return nil, &Refusal{"Authentication failed: Client requested an authorization id that is different from username"}
 	}
-	known, ok, err := x.lookup(name)
+
+	credential, found, err := x.lookup(user)
 	switch {
 	case err != nil:
 		return nil, err
-	case !ok, known.Iterations < MinScramIterations:
+	case !found, credential.Iterations < MinScramIterations:
 		return nil, x.errCredentials()
 	}
-	x.user, x.known = name, known
-	x.all = fields[1][2:] + x.serverNonce()
-	x.serverFirst = "r=" + x.all + ",s=" + base64.StdEncoding.EncodeToString(known.Salt) + ",i=" + strconv.Itoa(int(known.Iterations))
+
+	x.user = user
+	x.credential = credential
+	x.nonce = clientNonce + x.serverNonce()
+	salt := base64.StdEncoding.EncodeToString(credential.Salt)
+	x.serverFirst = fmt.Sprintf("r=%s,s=%s,i=%d", x.nonce, salt, credential.Iterations)
 	return []byte(x.serverFirst), nil
 }
 
-// handleClientFinal reads client-final-message: c=header,r=nonce,p=proof.
+// handleClientFinal verifies the client's proof and returns server-final. The message has the form
+// c=GS2_HEADER,r=NONCE,p=PROOF, with the header and the proof in base64.
 func (x *scramExchange) handleClientFinal(message string) ([]byte, error) {
-	at := strings.LastIndex(message, ",p=")
-	if at < 0 {
+	const proofPrefix = ",p="
+	proofStart := strings.LastIndex(message, proofPrefix)
+	if proofStart < 0 {
 		return nil, errors.New("the last message of SCRAM is malformed")
 	}
-	without := message[:at]
-	proof, err := base64.StdEncoding.DecodeString(message[at+3:])
-	fields := strings.Split(without, ",")
-	if err != nil || len(fields) < 2 || fields[0] != "c="+base64.StdEncoding.EncodeToString([]byte(x.gs2Header)) {
+	withoutProof := message[:proofStart]
+	proof, err := base64.StdEncoding.DecodeString(message[proofStart+len(proofPrefix):])
+
+	fields := strings.Split(withoutProof, ",")
+	headerField := "c=" + base64.StdEncoding.EncodeToString([]byte(x.gs2Header))
+	if err != nil || len(fields) < 2 || fields[0] != headerField {
 		return nil, errors.New("the last message of SCRAM is malformed")
 	}
-	if fields[1] != "r="+x.all {
+	if fields[1] != "r="+x.nonce {
 		return nil, x.errCredentials()
 	}
-	h := scramHashes[x.mechanism]
-	signed := x.clientFirstBare + "," + x.serverFirst + "," + without
-	signature := mac(h, x.known.StoredKey, signed)
-	if len(proof) != len(signature) {
+
+	// The proof is the client's key XOR a signature of the messages so far. Recover the key, and
+	// check that its hash is the stored key.
+	newHash := scramHashes[x.mechanism]
+	authMessage := x.clientFirstBare + "," + x.serverFirst + "," + withoutProof
+	clientSignature := mac(newHash, x.credential.StoredKey, authMessage)
+	if len(proof) != len(clientSignature) {
 		return nil, x.errCredentials()
 	}
-	key := make([]byte, len(proof))
-	subtle.XORBytes(key, proof, signature)
-	stored := h()
-	stored.Write(key)
-	if !hmac.Equal(stored.Sum(nil), x.known.StoredKey) {
+	clientKey := make([]byte, len(proof))
+	subtle.XORBytes(clientKey, proof, clientSignature)
+	if !hmac.Equal(hashOf(newHash, clientKey), x.credential.StoredKey) {
 		return nil, x.errCredentials()
 	}
-	return []byte("v=" + base64.StdEncoding.EncodeToString(mac(h, x.known.ServerKey, signed))), nil
+
+	serverSignature := mac(newHash, x.credential.ServerKey, authMessage)
+	return []byte("v=" + base64.StdEncoding.EncodeToString(serverSignature)), nil
 }
 
-// unescapeUser reads a user name in SCRAM, where =2C is a comma and =3D an equals sign.
+// unescapeUser decodes a SCRAM user name, in which =2C stands for a comma and =3D for an equals sign.
 func unescapeUser(s string) (string, error) {
 	var b strings.Builder
 	for s != "" {
@@ -232,7 +291,7 @@ func unescapeUser(s string) (string, error) {
 // single message with the authorization ID, user name and password, separated by NUL bytes.
 // Kafka: PlainSaslServer.
 type plainExchange struct {
-	passwords map[string]string
+	passwords map[string]string // by user name
 	user      string
 }
 
@@ -241,18 +300,22 @@ func (x *plainExchange) Next(message []byte) (answer []byte, done bool, err erro
 	if len(parts) != 3 {
 		return nil, false, fmt.Errorf("the message of PLAIN has %d parts, not 3", len(parts))
 	}
-	as, name, password := string(parts[0]), string(parts[1]), parts[2]
-	want, known := x.passwords[name]
-	same := subtle.ConstantTimeCompare([]byte(want), password) == 1
+	authzID := string(parts[0])
+	user := string(parts[1])
+	password := parts[2]
+
+	expected, userExists := x.passwords[user]
+	passwordMatches := subtle.ConstantTimeCompare([]byte(expected), password) == 1
 	switch {
-	case name == "" || len(password) == 0:
+	case user == "" || len(password) == 0:
 		return nil, false, &Refusal{"Authentication failed: username or password not specified"}
-	case !known || !same:
+	case !userExists || !passwordMatches:
 		return nil, false, &Refusal{"Authentication failed: Invalid username or password"}
-	case as != "" && as != name:
+	case authzID != "" && authzID != user:
 		return nil, false, &Refusal{"Authentication failed: Client requested an authorization id that is different from username"}
 	}
-	x.user = name
+
+	x.user = user
 	return nil, true, nil
 }
 
