@@ -11,19 +11,24 @@ import (
 	"strings"
 )
 
-// verifyWith makes a client check the server's certificate, and leaves its names to checkName. Set
-// RootCAs first.
+// This file verifies a server's certificate in place of crypto/tls, so that host names are matched
+// as Java and ZooKeeper match them, and so that errors say how to fix the problem.
+
+// verifyWith makes a TLS client verify the server's certificate chain and then call checkName. The
+// caller must set config.RootCAs first.
 func verifyWith(config *tls.Config, checkName func(tls.ConnectionState) error) {
 	roots := config.RootCAs
-	config.InsecureSkipVerify = true
+	config.InsecureSkipVerify = true // VerifyConnection replaces the standard verification
 	config.VerifyConnection = func(s tls.ConnectionState) error {
-		between := x509.NewCertPool()
+		leaf := s.PeerCertificates[0]
+		intermediates := x509.NewCertPool()
 		for _, c := range s.PeerCertificates[1:] {
-			between.AddCert(c)
+			intermediates.AddCert(c)
 		}
-		_, err := s.PeerCertificates[0].Verify(x509.VerifyOptions{Roots: roots, Intermediates: between})
+
+		_, err := leaf.Verify(x509.VerifyOptions{Roots: roots, Intermediates: intermediates})
 		if _, untrusted := errors.AsType[x509.UnknownAuthorityError](err); untrusted {
-			return fmt.Errorf("%w. Its issuer is %s: add that to the trust store. If it is signed with SHA-1, which is not supported, issue it again", err, s.PeerCertificates[0].Issuer)
+			return fmt.Errorf("%w. Its issuer is %s: add that to the trust store. If it is signed with SHA-1, which is not supported, issue it again", err, leaf.Issuer)
 		}
 		if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok && invalid.Reason == x509.Expired {
 			return expiryError(invalid, s.PeerCertificates)
@@ -35,15 +40,19 @@ func verifyWith(config *tls.Config, checkName func(tls.ConnectionState) error) {
 	}
 }
 
-// expiryError says which certificate it is. Java does not check the dates of one that is itself in the trust store.
-func expiryError(err x509.CertificateInvalidError, sent []*x509.Certificate) error {
+// expiryError adds to err which certificate is out of date. serverChain is what the server sent.
+func expiryError(err x509.CertificateInvalidError, serverChain []*x509.Certificate) error {
 	cert := err.Cert
 	which := "a CA certificate"
-	if cert.Equal(sent[0]) {
+	if cert.Equal(serverChain[0]) {
 		which = "the server's certificate"
 	}
+
+	// A certificate that is self-signed, or that the server didn't send, must be in the trust store.
+	// Java doesn't check the dates of such a certificate.
 	advice := "renew it"
-	if bytes.Equal(cert.RawSubject, cert.RawIssuer) || !slices.ContainsFunc(sent, cert.Equal) {
+	selfSigned := bytes.Equal(cert.RawSubject, cert.RawIssuer)
+	if selfSigned || !slices.ContainsFunc(serverChain, cert.Equal) {
 		advice += ", also in the trust store. Java clients may still connect, because they ignore the dates of certificates in their trust store"
 	}
 	return fmt.Errorf("%w. That is %s, %s: %s", err, which, cert.Subject, advice)
@@ -65,30 +74,36 @@ func ExpectOwnName(config *tls.Config, hosts ...string) {
 	if config.VerifyConnection != nil {
 		return
 	}
+
 	addresses := slices.DeleteFunc(slices.Clone(hosts), func(host string) bool { return net.ParseIP(host) == nil })
 	verifyWith(config, func(s tls.ConnectionState) error {
-		if s.ServerName == "" { // Go doesn't tell an IP address
+		// Go leaves ServerName empty if an IP address was dialled.
+		if s.ServerName == "" {
 			return checkNames(s.PeerCertificates[0], addresses)
 		}
 		return checkNames(s.PeerCertificates[0], []string{s.ServerName})
 	})
 }
 
-// checkNames takes the common name of a certificate that has no other host names, which Go doesn't.
+// checkNames returns an error unless cert is valid for one of names. Unlike Go, it falls back on
+// the common name if the certificate has no other host names.
 // Java: HostnameChecker. ZooKeeper: ZKHostnameVerifier.
 func checkNames(cert *x509.Certificate, names []string) error {
-	named := *cert
-	if common := cert.Subject.CommonName; len(cert.DNSNames) == 0 && common != "" {
-		if ip := net.ParseIP(common); ip == nil {
-			named.DNSNames = []string{common}
+	// Go looks only at the alternative names, so add the common name to those of a copy.
+	effective := *cert
+	commonName := cert.Subject.CommonName
+	if len(cert.DNSNames) == 0 && commonName != "" {
+		if ip := net.ParseIP(commonName); ip == nil {
+			effective.DNSNames = []string{commonName}
 		} else if len(cert.IPAddresses) == 0 {
-			named.IPAddresses = []net.IP{ip}
+			effective.IPAddresses = []net.IP{ip}
 		}
 	}
-	if slices.ContainsFunc(names, func(name string) bool { return named.VerifyHostname(name) == nil }) {
+
+	if slices.ContainsFunc(names, func(name string) bool { return effective.VerifyHostname(name) == nil }) {
 		return nil
 	}
-	return &nameError{x509.HostnameError{Certificate: &named, Host: strings.Join(names, " or ")}}
+	return &nameError{x509.HostnameError{Certificate: &effective, Host: strings.Join(names, " or ")}}
 }
 
 // A nameError wraps an x509.HostnameError to give it a clearer message.
@@ -97,12 +112,12 @@ type nameError struct{ cause x509.HostnameError }
 func (e *nameError) Unwrap() error { return e.cause }
 
 func (e *nameError) Error() string {
-	has := slices.Clone(e.cause.Certificate.DNSNames)
+	hosts := slices.Clone(e.cause.Certificate.DNSNames)
 	for _, ip := range e.cause.Certificate.IPAddresses {
-		has = append(has, ip.String())
+		hosts = append(hosts, ip.String())
 	}
-	if len(has) == 0 {
-		has = []string{"no host"}
+	if len(hosts) == 0 {
+		hosts = []string{"no host"}
 	}
-	return fmt.Sprintf("the certificate is for %s, not for %s", strings.Join(has, ", "), e.cause.Host)
+	return fmt.Sprintf("the certificate is for %s, not for %s", strings.Join(hosts, ", "), e.cause.Host)
 }

@@ -17,91 +17,120 @@ import (
 type store struct {
 	data    []byte
 	setting string
-	path    string // "" if the setting itself has the content
+	path    string // "" if the content is in the setting itself
 }
 
-// readStore reads the key store or the trust store: from the file in NAME.location, or from the
-// setting inline. It is nil if neither is set.
-func (s Settings) readStore(name, inline string) (*store, error) {
-	location, kind := name+".location", name+".type"
-	if is := strings.ToUpper(s.get(kind)); !slices.Contains([]string{"", "JKS", "PKCS12", "PEM", "JCEKS"}, is) {
-		return nil, s.settingError(kind, "%q is not supported, only JKS, PKCS12 and PEM. Convert the store with keytool -importkeystore", Excerpt(is))
+func (s *store) isFile() bool { return s.path != "" }
+
+// storeTypes lists the accepted values of a store's type setting. The setting has no other effect,
+// because package keystore detects the format from the content.
+var storeTypes = []string{"", "JKS", "PKCS12", "PEM", "JCEKS"}
+
+// readStore reads a key store or trust store, either from the file named by PREFIX.location or from
+// the value of inlineSetting. It returns nil and no error if neither is set.
+func (s Settings) readStore(prefix, inlineSetting string) (*store, error) {
+	typeSetting := prefix + ".type"
+	storeType := strings.ToUpper(s.get(typeSetting))
+	if !slices.Contains(storeTypes, storeType) {
+		return nil, s.settingError(typeSetting, "%q is not supported, only JKS, PKCS12 and PEM. Convert the store with keytool -importkeystore", Excerpt(storeType))
 	}
-	switch path := s.get(location); {
-	case s.get(inline) != "" && path != "":
-		return nil, s.settingError(inline, "set only this or %s, not both", location)
-	case s.get(inline) != "":
-		return &store{data: []byte(s.get(inline)), setting: inline}, nil
+
+	locationSetting := prefix + ".location"
+	path := s.get(locationSetting)
+	inline := s.get(inlineSetting)
+	switch {
+	case inline != "" && path != "":
+		return nil, s.settingError(inlineSetting, "set only this or %s, not both", locationSetting)
+	case inline != "":
+		return &store{data: []byte(inline), setting: inlineSetting}, nil
 	case path == "":
 		return nil, nil
-	default:
-		data, err := userfile.ReadBytes(path)
-		if err != nil {
-			return nil, s.settingError(location, "cannot read %s: %v", Excerpt(path), err)
-		}
-		return &store{data, location, path}, nil
 	}
+
+	data, err := userfile.ReadBytes(path)
+	if err != nil {
+		return nil, s.settingError(locationSetting, "cannot read %s: %v", Excerpt(path), err)
+	}
+	return &store{data: data, setting: locationSetting, path: path}, nil
 }
 
-// storeError names the setting with the password, if that is what is wrong.
-func (s Settings) storeError(from *store, err error, storePassword, keyPassword string) error {
-	setting := from.setting
+// storeError attributes an error in parsing a store to a setting. That is the password's setting if
+// a password is wrong, and otherwise the store's own.
+func (s Settings) storeError(source *store, err error, storePasswordSetting, keyPasswordSetting string) error {
+	setting := source.setting
 	switch {
 	case errors.Is(err, keystore.ErrStorePassword):
-		setting = storePassword
+		setting = storePasswordSetting
 	case errors.Is(err, keystore.ErrKeyPassword):
-		setting = keyPassword
+		setting = keyPasswordSetting
 	}
-	if from.path != "" {
-		err = fmt.Errorf("%s: %w", from.path, err)
+
+	if source.isFile() {
+		err = fmt.Errorf("%s: %w", source.path, err)
 	}
 	return s.settingError(setting, "%v", err)
 }
 
-// trustStore is nil if none is set, which stands for the system's certificates.
+// trustStore returns the certificates in the trust store. If no store is set, it returns nil, which
+// makes crypto/tls use the system's certificates.
 func trustStore(s Settings) (*x509.CertPool, error) {
-	const password = "ssl.truststore.password"
+	const passwordSetting = "ssl.truststore.password"
 	if err := s.checkResolved("ssl.truststore."); err != nil {
 		return nil, err
 	}
-	from, err := s.readStore("ssl.truststore", "ssl.truststore.certificates")
-	if from == nil {
+	source, err := s.readStore("ssl.truststore", "ssl.truststore.certificates")
+	if err != nil || source == nil {
 		return nil, err
 	}
-	pool, err := keystore.Trusted(from.data, s.get(password))
+
+	pool, err := keystore.Trusted(source.data, s.get(passwordSetting))
 	if err != nil {
-		return nil, s.storeError(from, err, password, password)
+		return nil, s.storeError(source, err, passwordSetting, passwordSetting)
 	}
 	return pool, nil
 }
 
-// keyStore reads the own certificates and their keys, and says whose they are. There are none if no
-// store is set.
-func keyStore(s Settings) (own []tls.Certificate, identity string, err error) {
-	const storePassword, inlineKey = "ssl.keystore.password", "ssl.keystore.key"
-	if err := cmp.Or(s.checkResolved("ssl.keystore."), s.checkResolved("ssl.key.")); err != nil {
+// keyStore returns the key store's certificates with their private keys, and a description of the
+// first one. It returns no certificates if no store is set.
+func keyStore(s Settings) (certs []tls.Certificate, identity string, err error) {
+	const (
+		storePasswordSetting = "ssl.keystore.password"
+		inlineKeySetting     = "ssl.keystore.key"
+	)
+	for _, prefix := range []string{"ssl.keystore.", "ssl.key."} {
+		if err := s.checkResolved(prefix); err != nil {
+			return nil, "", err
+		}
+	}
+	source, err := s.readStore("ssl.keystore", "ssl.keystore.certificate.chain")
+	if err != nil || source == nil {
 		return nil, "", err
 	}
-	from, err := s.readStore("ssl.keystore", "ssl.keystore.certificate.chain")
-	if from == nil {
-		return nil, "", err
+
+	// The key's password defaults to the store's. ZooKeeper's client has only the store's, so its
+	// errors name that setting even if it is empty.
+	keyPasswordSetting := "ssl.key.password"
+	forZooKeeper := s.prefix != ""
+	if s.get(keyPasswordSetting) == "" && (s.get(storePasswordSetting) != "" || forZooKeeper) {
+		keyPasswordSetting = storePasswordSetting
 	}
-	keyPassword := "ssl.key.password"
-	if s.get(keyPassword) == "" && (s.get(storePassword) != "" || s.prefix != "") { // ZooKeeper's client has only that
-		keyPassword = storePassword
-	}
+
+	keyPassword := s.get(keyPasswordSetting)
+	inlineKey := s.get(inlineKeySetting)
 	switch {
-	case from.path != "":
-		own, err = keystore.Identities(from.data, s.get(storePassword), s.get(keyPassword))
-	case s.get(inlineKey) == "":
-		return nil, "", s.settingError(inlineKey, "it is missing, and %s is given", from.setting)
+	case source.isFile():
+		certs, err = keystore.Identities(source.data, s.get(storePasswordSetting), keyPassword)
+	case inlineKey == "":
+		return nil, "", s.settingError(inlineKeySetting, "it is missing, and %s is given", source.setting)
 	default:
-		own, err = keystore.PEMIdentities(from.data, []byte(s.get(inlineKey)), s.get(keyPassword))
+		certs, err = keystore.PEMIdentities(source.data, []byte(inlineKey), keyPassword)
 	}
 	if err != nil {
-		return nil, "", s.storeError(from, err, storePassword, keyPassword)
+		return nil, "", s.storeError(source, err, storePasswordSetting, keyPasswordSetting)
 	}
-	return own, DescribeCertificate(own[0], cmp.Or(from.path, s.origin(from.setting))), nil
+
+	origin := cmp.Or(source.path, s.origin(source.setting))
+	return certs, DescribeCertificate(certs[0], origin), nil
 }
 
 // DescribeCertificate returns a phrase such as "the certificate CN=ann in client.jks" for use in

@@ -6,30 +6,37 @@ import (
 	"strings"
 )
 
-// clientTLS is the TLS configuration of a client: whom it trusts (ssl.truststore.*, by
-// default the system's certificates), its own certificate (ssl.keystore.*, optional), the
-// versions (ssl.enabled.protocols), and whether the server's name is checked
-// (ssl.endpoint.identification.algorithm, by default https). A store that given has is not read.
-// identity says whose the certificate in the store is.
+// clientTLS builds a client's TLS configuration. The client trusts the certificates in
+// ssl.truststore.*, or by default the system's, and presents the one in ssl.keystore.*, if any.
+//
+// If given has RootCAs or Certificates, they are used and the corresponding store is not read.
+// identity describes the certificate that was read from the key store.
 // Kafka: DefaultSslEngineFactory.
 func clientTLS(s Settings, given *tls.Config) (config *tls.Config, identity string, err error) {
 	if config, err = baseTLSConfig(s); err != nil {
 		return nil, "", err
 	}
-	if config.RootCAs = given.RootCAs; config.RootCAs == nil {
+
+	config.RootCAs = given.RootCAs
+	if config.RootCAs == nil {
 		if config.RootCAs, err = trustStore(s); err != nil {
 			return nil, "", err
 		}
 	}
-	if config.Certificates = given.Certificates; config.Certificates == nil {
+
+	config.Certificates = given.Certificates
+	if config.Certificates == nil {
 		if config.Certificates, identity, err = keyStore(s); err != nil {
 			return nil, "", err
 		}
 	}
-	switch algorithm, set := s.Values[identificationSetting]; {
+
+	algorithm, isSet := s.Values[identificationSetting]
+	switch {
 	case !s.checksNames():
+		// Verify the certificate chain, but accept any host name.
 		verifyWith(config, func(tls.ConnectionState) error { return nil })
-	case set && !strings.EqualFold(s.get(identificationSetting), "https"):
+	case isSet && !strings.EqualFold(s.get(identificationSetting), "https"):
 		return nil, "", s.settingError(identificationSetting, "%q is neither https nor empty", Excerpt(algorithm))
 	}
 	return config, identity, nil
@@ -37,71 +44,81 @@ func clientTLS(s Settings, given *tls.Config) (config *tls.Config, identity stri
 
 const identificationSetting = "ssl.endpoint.identification.algorithm"
 
-// checksNames tells whether a client with these settings requires a server's certificate to name its host.
+// checksNames reports whether a client with these settings requires a server's certificate to name
+// its host. The setting defaults to https, and only an explicitly empty value turns the check off.
 func (s Settings) checksNames() bool {
-	_, set := s.Values[identificationSetting]
-	return !set || s.get(identificationSetting) != ""
+	_, isSet := s.Values[identificationSetting]
+	return !isSet || s.get(identificationSetting) != ""
 }
 
-// serverTLS is the TLS configuration of a listener: its certificate (ssl.keystore.*),
-// whether clients need one too (ssl.client.auth), and which are trusted
-// (ssl.truststore.*).
-// Kafka: DefaultSslEngineFactory.
+// serverTLS builds a listener's TLS configuration. The listener presents a certificate from
+// ssl.keystore.*. If ssl.client.auth says so, it asks clients for a certificate and verifies that
+// against ssl.truststore.*. Kafka: DefaultSslEngineFactory.
 func serverTLS(s Settings) (*tls.Config, error) {
 	config, err := baseTLSConfig(s)
 	if err != nil {
 		return nil, err
 	}
+
 	if config.Certificates, _, err = keyStore(s); err != nil {
 		return nil, err
 	}
 	if config.Certificates == nil {
 		return nil, s.settingError("ssl.keystore.location", "a listener with TLS needs a certificate: give this, or ssl.keystore.certificate.chain and ssl.keystore.key")
 	}
+
 	if config.ClientCAs, err = trustStore(s); err != nil {
 		return nil, err
 	}
-	switch how := strings.ToLower(s.get("ssl.client.auth")); how {
+	clientAuth := strings.ToLower(s.get("ssl.client.auth"))
+	switch clientAuth {
 	case "none", "":
+		config.ClientAuth = tls.NoClientCert
 	case "requested":
 		config.ClientAuth = tls.VerifyClientCertIfGiven
 	case "required":
 		config.ClientAuth = tls.RequireAndVerifyClientCert
 	default:
-		return nil, s.settingError("ssl.client.auth", "%q is not none, requested or required", Excerpt(how))
+		return nil, s.settingError("ssl.client.auth", "%q is not none, requested or required", Excerpt(clientAuth))
 	}
 	return config, nil
 }
 
-var tlsVersions = map[string]uint16{"TLSv1": tls.VersionTLS10, "TLSv1.1": tls.VersionTLS11, "TLSv1.2": tls.VersionTLS12, "TLSv1.3": tls.VersionTLS13}
+var tlsVersions = map[string]uint16{
+	"TLSv1":   tls.VersionTLS10,
+	"TLSv1.1": tls.VersionTLS11,
+	"TLSv1.2": tls.VersionTLS12,
+	"TLSv1.3": tls.VersionTLS13,
+}
 
-// baseTLSConfig reads ssl.cipher.suites and ssl.enabled.protocols. Of the latter only the
-// lowest and the highest matter; the default is TLS 1.2 and 1.3, as in Kafka.
+// baseTLSConfig returns a configuration with the cipher suites in ssl.cipher.suites and the versions
+// in ssl.enabled.protocols. Only the lowest and highest version matter. As in Kafka, the default is
+// TLS 1.2 and 1.3.
 func baseTLSConfig(s Settings) (*tls.Config, error) {
 	config := &tls.Config{MinVersion: tls.VersionTLS12, MaxVersion: tls.VersionTLS13}
 	if err := setCipherSuites(config, s); err != nil {
 		return nil, err
 	}
-	text := s.get("ssl.enabled.protocols")
-	if text == "" {
+	protocols := s.get("ssl.enabled.protocols")
+	if protocols == "" {
 		return config, nil
 	}
-	config.MinVersion, config.MaxVersion = 0, 0
-	for name := range strings.SplitSeq(text, ",") {
-		v, known := tlsVersions[strings.TrimSpace(name)]
+
+	var versions []uint16
+	for name := range strings.SplitSeq(protocols, ",") {
+		version, known := tlsVersions[strings.TrimSpace(name)]
 		if !known {
 			return nil, s.settingError("ssl.enabled.protocols", "%q is not one of TLSv1, TLSv1.1, TLSv1.2, TLSv1.3", Excerpt(name))
 		}
-		if config.MinVersion == 0 || v < config.MinVersion {
-			config.MinVersion = v
-		}
-		config.MaxVersion = max(config.MaxVersion, v)
+		versions = append(versions, version)
 	}
+	config.MinVersion = slices.Min(versions)
+	config.MaxVersion = slices.Max(versions)
 	return config, nil
 }
 
-// setCipherSuites reads ssl.cipher.suites, which apply up to TLS 1.2. A broker's list often has some that Go
-// lacks, such as those with DHE. They are left out.
+// setCipherSuites applies ssl.cipher.suites, which affects only versions up to TLS 1.2. It skips
+// the suites that Go lacks, such as those with DHE, because a broker's list often has some.
 func setCipherSuites(config *tls.Config, s Settings) error {
 	const setting = "ssl.cipher.suites"
 	names := splitList(s.get(setting))
