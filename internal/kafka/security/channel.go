@@ -19,7 +19,8 @@ const (
 
 // ParseProtocol parses a security.protocol value, ignoring case.
 func ParseProtocol(s string) (Protocol, error) {
-	switch p := Protocol(strings.ToUpper(strings.TrimSpace(s))); p {
+	p := Protocol(strings.ToUpper(strings.TrimSpace(s)))
+	switch p {
 	case Plaintext, SSL, SASLPlaintext, SASLSSL:
 		return p, nil
 	}
@@ -39,7 +40,7 @@ type Channel struct {
 	Credential *Credential // nil without SASL
 	OnConnect  func()      // called when a connection is established, before any handshake; may be nil
 
-	certificateInfo string // whose it is; "" if there is none
+	certificateInfo string // describes the client certificate in messages; "" if there is none
 }
 
 // String describes the channel's protocol and client identity without revealing secrets.
@@ -77,7 +78,9 @@ func ClientChannel(s Settings) (c Channel, err error) {
 			return c, s.settingError(setting, "%v", err)
 		}
 	}
-	if c, err = newChannel(s, p); err == nil && p.SASL() {
+
+	c, err = newChannel(s, p)
+	if err == nil && p.SASL() {
 		c.Credential, err = clientCredential(s)
 	}
 	return c, err
@@ -94,9 +97,10 @@ func BrokerChannel(s Settings, listener string, p Protocol) (Channel, error) {
 	return c, err
 }
 
-// newChannel is a channel without its SASL.
+// newChannel returns a channel with its TLS configuration. The caller adds the SASL credential.
 func newChannel(s Settings, p Protocol) (c Channel, err error) {
-	if c.Protocol = p; p.TLS() {
+	c.Protocol = p
+	if p.TLS() {
 		c.TLS, c.certificateInfo, err = clientTLS(s, &tls.Config{})
 	}
 	return c, err

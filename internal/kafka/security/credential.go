@@ -21,12 +21,18 @@ const (
 	ScramSHA512 Mechanism = "SCRAM-SHA-512"
 )
 
-// loginModules has the class for each mechanism that is supported.
-var loginModules = map[Mechanism]string{GSSAPI: "Krb5LoginModule", Plain: "PlainLoginModule", ScramSHA256: "ScramLoginModule", ScramSHA512: "ScramLoginModule"}
+// loginModules maps each supported mechanism to the class of its JAAS login module.
+var loginModules = map[Mechanism]string{
+	GSSAPI:      "Krb5LoginModule",
+	Plain:       "PlainLoginModule",
+	ScramSHA256: "ScramLoginModule",
+	ScramSHA512: "ScramLoginModule",
+}
 
-// parseMechanism reads a sasl.mechanism.
+// parseMechanism parses a sasl.mechanism value, ignoring case.
 func parseMechanism(s string) (Mechanism, error) {
-	if m := Mechanism(strings.ToUpper(strings.TrimSpace(s))); loginModules[m] != "" {
+	m := Mechanism(strings.ToUpper(strings.TrimSpace(s)))
+	if _, supported := loginModules[m]; supported {
 		return m, nil
 	}
 	return "", fmt.Errorf("%q is not supported, only GSSAPI, PLAIN, SCRAM-SHA-256 and SCRAM-SHA-512", Excerpt(s))
@@ -35,12 +41,13 @@ func parseMechanism(s string) (Mechanism, error) {
 // A Credential holds a client's SASL mechanism and the secrets that it authenticates with.
 type Credential struct {
 	Mechanism Mechanism
-	User      string // not for GSSAPI
-	Password  string
-	Origin    string // where it is written; may be empty
+	User      string // for PLAIN and SCRAM
+	Password  string // for PLAIN and SCRAM
+	Origin    string // the setting or JAAS section that it came from; may be empty
 
-	tickets *kerberos.Client // for GSSAPI
-	service string
+	// These are set only for GSSAPI.
+	tickets *kerberos.Client
+	service string // the brokers' service name, usually kafka
 }
 
 // String describes the mechanism and user, omitting the password.
@@ -54,7 +61,7 @@ func (c Credential) String() string {
 // GoString returns the same text as String, so that %#v doesn't print the password.
 func (c Credential) GoString() string { return c.String() }
 
-// describeWithOrigin is String for an error, after which the operator has to edit something.
+// describeWithOrigin is like String, but adds the origin, so that an error shows what to edit.
 func (c Credential) describeWithOrigin() string {
 	if c.Origin == "" {
 		return c.String()
@@ -62,8 +69,8 @@ func (c Credential) describeWithOrigin() string {
 	return fmt.Sprintf("%s (%s)", c, c.Origin)
 }
 
-// clientCredential reads sasl.mechanism, and sasl.jaas.config or else the JAAS file.
-// Kafka: JaasContext.loadClientContext.
+// clientCredential returns a client's credential for sasl.mechanism. It comes from sasl.jaas.config
+// or, if that is not set, from the JAAS file. Kafka: JaasContext.loadClientContext.
 func clientCredential(s Settings) (*Credential, error) {
 	if err := s.checkResolved("sasl."); err != nil {
 		return nil, err
@@ -72,6 +79,7 @@ func clientCredential(s Settings) (*Credential, error) {
 	if err != nil {
 		return nil, s.settingError("sasl.mechanism", "%v. Use a listener with one of these, or with TLS alone", err)
 	}
+
 	e, found, err := s.loginEntry("sasl.jaas.config", m, "KafkaClient")
 	if err != nil {
 		return nil, err
@@ -82,36 +90,46 @@ func clientCredential(s Settings) (*Credential, error) {
 	return s.credential(m, e)
 }
 
-// brokerCredential is the login of a broker to the others. It has the mechanism for that, or another
-// one if only that has a username. Kafka: JaasContext.loadServerContext.
+// brokerCredential returns the credential with which a broker connects to the others. It prefers
+// the inter-broker mechanism, and otherwise takes the first enabled mechanism that has a usable
+// login. If none has, it returns the first error. Kafka: JaasContext.loadServerContext.
 func brokerCredential(s Settings, listener string) (*Credential, error) {
 	if err := s.checkResolved("sasl."); err != nil {
 		return nil, err
 	}
+
+	// The inter-broker mechanism defaults to GSSAPI, but that is only tried if it is enabled.
 	const setting = "sasl.mechanism.inter.broker.protocol"
-	names := enabledMechanisms(s)
-	if chosen := s.get(setting); chosen != "" || slices.Contains(names, string(GSSAPI)) {
-		names = slices.Insert(names, 0, cmp.Or(chosen, string(GSSAPI)))
+	candidates := enabledMechanisms(s)
+	interBroker := s.get(setting)
+	if interBroker != "" || slices.Contains(candidates, string(GSSAPI)) {
+		candidates = slices.Insert(candidates, 0, cmp.Or(interBroker, string(GSSAPI)))
 	}
-	var first error
-	for _, name := range names {
+
+	var firstErr error
+	for _, name := range candidates {
 		m, err := parseMechanism(name)
 		if err != nil {
-			first = cmp.Or(first, s.settingError(setting, "%v. Choose one that the brokers accept with --override", err))
+			err = s.settingError(setting, "%v. Choose one that the brokers accept with --override", err)
+			firstErr = cmp.Or(firstErr, err)
 			continue
 		}
 		e, err := s.serverEntry(listener, m)
-		if err == nil {
-			var c *Credential
-			if c, err = s.credential(m, e); err == nil {
-				return c, nil
-			}
+		if err != nil {
+			firstErr = cmp.Or(firstErr, err)
+			continue
 		}
-		first = cmp.Or(first, err)
+		c, err := s.credential(m, e)
+		if err != nil {
+			firstErr = cmp.Or(firstErr, err)
+			continue
+		}
+		return c, nil
 	}
-	return nil, first
+	return nil, firstErr
 }
 
+// enabledMechanisms returns the names in sasl.enabled.mechanisms, or Kafka's default.
 func enabledMechanisms(s Settings) []string {
 	if names := splitList(s.get("sasl.enabled.mechanisms")); len(names) > 0 {
 		return names
@@ -119,12 +137,14 @@ func enabledMechanisms(s Settings) []string {
 	return []string{string(GSSAPI)}
 }
 
-// loginEntry is the login module in a setting, or else in the first of these sections of the JAAS file.
+// loginEntry returns the JAAS entry in a setting. If the setting is empty, it looks for an entry in
+// the given sections of the JAAS file.
 func (s Settings) loginEntry(setting string, m Mechanism, sections ...string) (e jaas.Entry, found bool, err error) {
 	text := s.get(setting)
 	if text == "" {
 		return s.Java.loginEntry(m, sections...)
 	}
+
 	if err := s.checkResolved(setting); err != nil {
 		return e, false, err
 	}
@@ -134,24 +154,27 @@ func (s Settings) loginEntry(setting string, m Mechanism, sections ...string) (e
 	return e, true, nil
 }
 
-// serverEntry is a broker's login module for a mechanism on a listener, whose settings these are.
+// serverEntry returns a broker's JAAS entry for a mechanism on a listener. The settings must be the
+// result of forListener. It looks in MECHANISM.sasl.jaas.config, in sasl.jaas.config, and then in
+// the JAAS file's sections LISTENER.KafkaServer and KafkaServer.
 func (s Settings) serverEntry(listener string, m Mechanism) (jaas.Entry, error) {
-	own := strings.ToLower(string(m)) + ".sasl.jaas.config"
-	setting := own
-	if s.get(own) == "" && s.get("sasl.jaas.config") != "" {
+	mechanismSetting := strings.ToLower(string(m)) + ".sasl.jaas.config"
+	setting := mechanismSetting
+	if s.get(mechanismSetting) == "" && s.get("sasl.jaas.config") != "" {
 		setting = "sasl.jaas.config"
 	}
+
 	e, found, err := s.loginEntry(setting, m, strings.ToLower(listener)+".KafkaServer", "KafkaServer")
-	if err == nil && !found {
-		err = s.missingLoginError(listenerPrefix(listener)+own, "KafkaServer")
+	if err != nil {
+		return e, err
 	}
-	if err == nil {
-		err = checkModule(e, m)
+	if !found {
+		return e, s.missingLoginError(listenerPrefix(listener)+mechanismSetting, "KafkaServer")
 	}
-	return e, err
+	return e, checkModule(e, m)
 }
 
-// missingLoginError names the two places where a login could have been.
+// missingLoginError returns an error that names the two places where a login could have been.
 func (s Settings) missingLoginError(setting, section string) error {
 	if s.Java.file == "" {
 		return errorAt(setting, "it is missing, and no JAAS file is given (--jaas, or KAFKA_OPTS)")
@@ -159,6 +182,7 @@ func (s Settings) missingLoginError(setting, section string) error {
 	return errorAt(setting, "it is missing, and the JAAS file %s has no section %s", s.Java.file, section)
 }
 
+// checkModule returns an error unless the entry has the login module that the mechanism needs.
 func checkModule(e jaas.Entry, m Mechanism) error {
 	if !e.Is(loginModules[m]) {
 		return errorAt(e.Origin, "%s needs a %s, not %s. Is the mechanism right? Unless it is set, it is GSSAPI", m, loginModules[m], Excerpt(e.Module))
@@ -166,10 +190,12 @@ func checkModule(e jaas.Entry, m Mechanism) error {
 	return nil
 }
 
+// credential builds the credential for a mechanism from the options of its JAAS entry.
 func (s Settings) credential(m Mechanism, e jaas.Entry) (*Credential, error) {
 	if err := checkModule(e, m); err != nil {
 		return nil, err
 	}
+
 	c := &Credential{Mechanism: m, Origin: e.Origin}
 	var err error
 	if m == GSSAPI {
@@ -184,7 +210,9 @@ func (s Settings) credential(m Mechanism, e jaas.Entry) (*Credential, error) {
 }
 
 func userAndPassword(e jaas.Entry) (user, password string, err error) {
-	switch user, password = e.Options["username"], e.Options["password"]; {
+	user = e.Options["username"]
+	password = e.Options["password"]
+	switch {
 	case e.On("tokenauth"):
 		err = errors.New("delegation tokens (tokenauth) are not supported: authenticate as the token's owner")
 	case user == "":
@@ -195,9 +223,11 @@ func userAndPassword(e jaas.Entry) (user, password string, err error) {
 	return user, password, err
 }
 
-// kerberosClient also finds the brokers' service. Kafka: KerberosLogin.getServiceName.
-func (s Settings) kerberosClient(e jaas.Entry) (tickets *kerberos.Client, service string, err error) {
-	if service = cmp.Or(e.Options["serviceName"], s.get("sasl.kerberos.service.name")); service == "" {
+// kerberosClient returns the Kerberos client for a Krb5LoginModule entry, and the brokers' service
+// name. Kafka: KerberosLogin.getServiceName.
+func (s Settings) kerberosClient(e jaas.Entry) (client *kerberos.Client, service string, err error) {
+	service = cmp.Or(e.Options["serviceName"], s.get("sasl.kerberos.service.name"))
+	if service == "" {
 		return nil, "", errors.New("it has no serviceName, and sasl.kerberos.service.name is not set. That is the first part of the brokers' principal, usually kafka")
 	}
 	login, err := s.Java.kerberosLogin(e)

@@ -17,14 +17,14 @@ import (
 // file: system properties and a JAAS file. The zero value has neither.
 type Java struct {
 	properties jaas.Properties
-	file       string
-	read       func() (jaas.File, error)
+	file       string                    // the path of the JAAS file; "" if there is none
+	read       func() (jaas.File, error) // reads the file on the first call
 }
 
 // NewJava returns a Java with the given system properties and JAAS file path, which may be empty.
 // The file is read once, on first use.
 func NewJava(properties jaas.Properties, file string) Java {
-	return Java{properties, file, sync.OnceValues(func() (f jaas.File, err error) {
+	read := func() (f jaas.File, err error) {
 		text, err := userfile.ReadFile(file)
 		if err == nil {
 			f, err = jaas.ParseFile(text, file, properties)
@@ -33,10 +33,11 @@ func NewJava(properties jaas.Properties, file string) Java {
 			return nil, fmt.Errorf("cannot read the JAAS file %s: %w", file, err)
 		}
 		return f, nil
-	})}
+	}
+	return Java{properties: properties, file: file, read: sync.OnceValues(read)}
 }
 
-// sections is empty without a file.
+// sections returns the sections of the JAAS file, or nil if there is no file.
 func (j Java) sections() (jaas.File, error) {
 	if j.file == "" {
 		return nil, nil
@@ -44,49 +45,68 @@ func (j Java) sections() (jaas.File, error) {
 	return j.read()
 }
 
-// loginEntry finds the login module for a mechanism in the first of these sections that exists. If
-// none is of the mechanism's class, it is the first, so that an error can name it.
+// loginEntry returns the entry for a mechanism from the first of the given sections that has any
+// entries. If none there has the mechanism's login module, it returns the section's first entry, so
+// that an error can name it.
 func (j Java) loginEntry(m Mechanism, sections ...string) (e jaas.Entry, found bool, err error) {
-	f, err := j.sections()
+	file, err := j.sections()
+	if err != nil {
+		return jaas.Entry{}, false, err
+	}
+
 	for _, section := range sections {
-		for _, e := range f[section] {
-			if e.Is(loginModules[m]) {
-				return e, true, nil
+		entries := file[section]
+		for _, entry := range entries {
+			if entry.Is(loginModules[m]) {
+				return entry, true, nil
 			}
 		}
-		if len(f[section]) > 0 {
-			return f[section][0], true, nil
+		if len(entries) > 0 {
+			return entries[0], true, nil
 		}
 	}
-	return e, false, err
+	return jaas.Entry{}, false, nil
 }
 
-// kerberosLogin reads the options of a Krb5LoginModule.
+// kerberosLogin builds a Login from the options of a Krb5LoginModule, the system properties and
+// Kerberos's environment variables.
 func (j Java) kerberosLogin(e jaas.Entry) (kerberos.Login, error) {
-	login := kerberos.Login{Principal: e.Options["principal"],
-		UseKeytab: e.On("useKeyTab"), Keytab: cmp.Or(jaas.Path(e.Options["keyTab"]), os.Getenv("KRB5_KTNAME")),
-		UseCache: e.On("useTicketCache"), Cache: cmp.Or(e.Options["ticketCache"], os.Getenv("KRB5CCNAME"))}
+	login := kerberos.Login{
+		Principal: e.Options["principal"],
+		UseKeytab: e.On("useKeyTab"),
+		Keytab:    cmp.Or(jaas.Path(e.Options["keyTab"]), os.Getenv("KRB5_KTNAME")),
+		UseCache:  e.On("useTicketCache"),
+		Cache:     cmp.Or(e.Options["ticketCache"], os.Getenv("KRB5CCNAME")),
+	}
 	if !login.UseKeytab && !login.UseCache {
 		return login, errors.New("kstate does not ask for a Kerberos password: set useKeyTab=true with keyTab and principal, or run kinit and set useTicketCache=true")
 	}
+
+	configFiles := cmp.Or(j.properties["java.security.krb5.conf"], os.Getenv("KRB5_CONFIG"))
 	var err error
-	if login.Config, err = kerberos.ReadConfig(cmp.Or(j.properties["java.security.krb5.conf"], os.Getenv("KRB5_CONFIG"))); err != nil {
+	if login.Config, err = kerberos.ReadConfig(configFiles); err != nil {
 		return login, err
 	}
-	if realm, kdcs := j.properties["java.security.krb5.realm"], j.properties["java.security.krb5.kdc"]; realm != "" && kdcs != "" {
+
+	// These two properties override krb5.conf, but only together.
+	realm := j.properties["java.security.krb5.realm"]
+	kdcs := j.properties["java.security.krb5.kdc"]
+	if realm != "" && kdcs != "" {
 		login.Config.SetRealm(realm, kdcList(kdcs))
 	}
 	return login, nil
 }
 
-// kdcList splits at colons, as Java does. A number after one is a port.
-func kdcList(text string) (list []string) {
+// kdcList splits a list of KDCs at colons, as Java does. A number after a colon is a port, so
+// "a:88:b" becomes "a:88" and "b".
+func kdcList(text string) (addresses []string) {
 	for part := range strings.SplitSeq(text, ":") {
-		if len(list) > 0 && strings.Trim(part, "0123456789") == "" {
-			list[len(list)-1] += ":" + part
+		isPort := len(addresses) > 0 && strings.Trim(part, "0123456789") == ""
+		if isPort {
+			addresses[len(addresses)-1] += ":" + part
 		} else {
-			list = append(list, part)
+			addresses = append(addresses, part)
 		}
 	}
-	return list
+	return addresses
 }

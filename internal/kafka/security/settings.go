@@ -14,13 +14,15 @@ import (
 // Settings holds a broker's or client's configuration properties, which may contain secrets.
 type Settings struct {
 	Values map[string]string
-	// Unresolved says why a value still has a ${provider:...} in it. That is an error only where the
-	// value is needed.
-	Unresolved map[string]error
-	Origin     string // the file; may be empty
-	Java       Java
 
-	prefix string // what the names in Values lack
+	// Unresolved holds, by setting name, the reason why a value still contains a ${provider:...}
+	// reference. That is an error only if the value is needed.
+	Unresolved map[string]error
+
+	Origin string // the name of the file; may be empty
+	Java   Java
+
+	prefix string // what forZooKeeper has removed from the names, and errors must add again
 }
 
 // String returns only the name of the settings file, because the values may be secret.
@@ -29,10 +31,11 @@ func (s Settings) String() string { return s.Origin }
 // GoString returns the same text as String, so that %#v doesn't print secrets.
 func (s Settings) GoString() string { return s.Origin }
 
-// get leaves out the spaces around a value, as Kafka does even for passwords. Kafka: ConfigDef.parseType.
+// get returns a setting's value without the surrounding spaces. Kafka removes them even from
+// passwords. Kafka: ConfigDef.parseType.
 func (s Settings) get(name string) string { return strings.TrimSpace(s.Values[name]) }
 
-// checkResolved fails if a setting with this beginning is among the Unresolved.
+// checkResolved returns an error if a setting whose name starts with prefix is unresolved.
 func (s Settings) checkResolved(prefix string) error {
 	for _, name := range slices.Sorted(maps.Keys(s.Unresolved)) {
 		if err := s.Unresolved[name]; err != nil && strings.HasPrefix(name, prefix) {
@@ -42,7 +45,7 @@ func (s Settings) checkResolved(prefix string) error {
 	return nil
 }
 
-// origin names a setting and its file.
+// origin returns a setting's full name and its file, for use in messages.
 func (s Settings) origin(name string) string {
 	if s.Origin == "" {
 		return s.prefix + name
@@ -50,36 +53,42 @@ func (s Settings) origin(name string) string {
 	return s.prefix + name + " in " + s.Origin
 }
 
-// errorAt says what is wrong with a setting, or with a section of a JAAS file. The text must have no secret.
+// errorAt returns an error about a setting or a section of a JAAS file. The caller must keep
+// secrets out of the text.
 func errorAt(where, format string, args ...any) error {
 	return fmt.Errorf("%s: %s", where, fmt.Sprintf(format, args...))
 }
 
+// settingError is like errorAt, but names the setting's file, and adds a hint if the value is quoted.
 func (s Settings) settingError(name, format string, args ...any) error {
 	return fmt.Errorf("%w%s", errorAt(s.origin(name), format, args...), QuotesHint(name, s.Values[name]))
 }
 
-// listenerPrefix begins the settings of one listener.
+// listenerPrefix returns the prefix of the settings that apply to only one listener.
 func listenerPrefix(listener string) string {
 	return "listener.name." + strings.ToLower(listener) + "."
 }
 
-// forListener are a broker's settings for one of its listeners: those with the listener's
-// prefix override those without.
-// Kafka: AbstractConfig.valuesWithPrefixOverride.
+// forListener returns a broker's settings as they apply to one of its listeners. Settings with the
+// listener's prefix override those without it. Kafka: AbstractConfig.valuesWithPrefixOverride.
 func (s Settings) forListener(listener string) Settings {
-	prefix := listenerPrefix(listener)
-	values, unresolved := map[string]string{}, map[string]error{}
+	values := map[string]string{}
+	unresolved := map[string]error{}
 	maps.Copy(values, s.Values)
 	maps.Copy(unresolved, s.Unresolved)
+
+	prefix := listenerPrefix(listener)
 	for name, value := range withPrefixRemoved(s.Values, prefix) {
-		values[name], unresolved[name] = value, s.Unresolved[prefix+name]
+		values[name] = value
+		unresolved[name] = s.Unresolved[prefix+name] // nil if the override is resolved
 	}
-	s.Values, s.Unresolved = values, unresolved
+
+	s.Values = values
+	s.Unresolved = unresolved
 	return s
 }
 
-// withPrefixRemoved has the entries whose names begin with a prefix, without that.
+// withPrefixRemoved returns the entries whose names start with prefix, under their names without it.
 func withPrefixRemoved[V any](all map[string]V, prefix string) map[string]V {
 	out := map[string]V{}
 	for name, value := range all {
@@ -90,15 +99,15 @@ func withPrefixRemoved[V any](all map[string]V, prefix string) map[string]V {
 	return out
 }
 
-// splitList are the words of a setting, separated by commas.
+// splitList returns the non-empty items of a comma-separated list, without surrounding spaces.
 func splitList(text string) []string {
-	var out []string
+	var items []string
 	for part := range strings.SplitSeq(text, ",") {
-		if part = strings.TrimSpace(part); part != "" {
-			out = append(out, part)
+		if item := strings.TrimSpace(part); item != "" {
+			items = append(items, item)
 		}
 	}
-	return out
+	return items
 }
 
 // Redacted returns a broker or client setting's value in a form that is safe to display. It returns
@@ -122,10 +131,10 @@ func QuotesHint(name, value string) string {
 	return ". Remove the quotes, which Kafka reads as part of the value"
 }
 
-// maxExcerpt is the most bytes of a value that an error repeats.
+// maxExcerpt is the largest number of a value's bytes that an error quotes.
 const maxExcerpt = 120
 
-// firstWord matches what a name, a number or a path consists of.
+// firstWord matches a name, number or path at the start of a value, such as /etc/kafka/a-1.jks.
 var firstWord = regexp.MustCompile(`^[\pL\pN./_-]*`)
 
 // Excerpt returns the part of a setting's value that is safe to quote in an error. A missing
@@ -136,6 +145,7 @@ func Excerpt(value string) string {
 	if len(value) <= maxExcerpt && !strings.ContainsFunc(value, mayEndKey) && !model.IsSecret(value) {
 		return value
 	}
+
 	word := firstWord.FindString(value[:min(len(value), maxExcerpt)])
 	if word == value {
 		return value
@@ -143,5 +153,6 @@ func Excerpt(value string) string {
 	return word + "..."
 }
 
-// mayEndKey finds the characters between a key and its value, except the colon of addresses.
+// mayEndKey reports whether r could separate a merged setting's key from its value. A colon could
+// too, but it doesn't count, because addresses contain one.
 func mayEndKey(r rune) bool { return r == '=' || unicode.IsSpace(r) || unicode.IsControl(r) }

@@ -19,7 +19,7 @@ import (
 // ZooKeeperTLSSwitch is the setting that turns on TLS to ZooKeeper.
 const ZooKeeperTLSSwitch = "zookeeper.ssl.client.enable"
 
-// tlsProperties are the system properties that stand in for settings. Kafka: ZkConfigs.
+// tlsProperties maps each system property to the setting that it stands in for. Kafka: ZkConfigs.
 var tlsProperties = map[string]string{
 	"zookeeper.client.secure":           ZooKeeperTLSSwitch,
 	"zookeeper.ssl.keyStore.location":   "zookeeper.ssl.keystore.location",
@@ -28,20 +28,27 @@ var tlsProperties = map[string]string{
 	"zookeeper.ssl.trustStore.password": "zookeeper.ssl.truststore.password",
 }
 
-// forZooKeeper has the zookeeper.ssl.* settings under the names of Kafka's own.
+// forZooKeeper returns the zookeeper.* settings without that prefix, so that zookeeper.ssl.* can be
+// read like Kafka's own ssl.*. System properties fill in for settings that are missing.
 func (s Settings) forZooKeeper() Settings {
 	const prefix = "zookeeper."
-	all := map[string]string{}
+	values := map[string]string{}
 	for property, setting := range tlsProperties {
 		if value, ok := s.Java.properties[property]; ok {
-			all[setting] = value
+			values[setting] = value
 		}
 	}
 	if s.Java.properties.Off("zookeeper.ssl.hostnameVerification") {
-		all[prefix+"ssl.endpoint.identification.algorithm"] = ""
+		values[prefix+identificationSetting] = ""
 	}
-	maps.Copy(all, s.Values)
-	return Settings{Values: withPrefixRemoved(all, prefix), Unresolved: withPrefixRemoved(s.Unresolved, prefix), Origin: s.Origin, prefix: prefix}
+	maps.Copy(values, s.Values)
+
+	return Settings{
+		Values:     withPrefixRemoved(values, prefix),
+		Unresolved: withPrefixRemoved(s.Unresolved, prefix),
+		Origin:     s.Origin,
+		prefix:     prefix,
+	}
 }
 
 // WantZooKeeperTLS reports whether zookeeper.ssl.client.enable, or the equivalent system property,
@@ -52,12 +59,15 @@ func (s Settings) WantZooKeeperTLS() (on, given bool, err error) {
 	if err := s.checkResolved(setting); err != nil {
 		return false, true, err
 	}
-	switch text := strings.ToLower(s.get(setting)); text {
-	case "", "true", "false":
-		return text == "true", text != "", nil
-	default:
-		return false, true, s.settingError(setting, "%q is not true or false", Excerpt(text))
+
+	text := strings.ToLower(s.get(setting))
+	switch text {
+	case "":
+		return false, false, nil
+	case "true", "false":
+		return text == "true", true, nil
 	}
+	return false, true, s.settingError(setting, "%q is not true or false", Excerpt(text))
 }
 
 // ZooKeeperTLS builds a TLS client configuration from the zookeeper.ssl.* settings. If
@@ -78,36 +88,46 @@ func ZooKeeperTLS(s Settings, given *tls.Config) (config *tls.Config, identity s
 // file or the file configures only Kafka logins. ZooKeeper: ZooKeeperSaslClient,
 // SecurityUtils.createSaslClient.
 func (j Java) ZooKeeperLogin() (zkwatch.SASL, error) {
-	named := j.properties["zookeeper.sasl.clientconfig"]
-	section := cmp.Or(named, "Client")
+	configuredSection := j.properties["zookeeper.sasl.clientconfig"]
+	section := cmp.Or(configuredSection, "Client")
 	e, found, err := j.loginEntry(GSSAPI, section)
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, err
-	case !found:
-		return nil, j.checkSections(section, named != "")
-	case !e.Is(loginModules[GSSAPI]): // any other class will do, also Kafka's PlainLoginModule
+	}
+	if !found {
+		required := configuredSection != ""
+		return nil, j.checkMissingSection(section, required)
+	}
+
+	// Any login module other than Kerberos's means DIGEST-MD5, even Kafka's PlainLoginModule.
+	if !e.Is(loginModules[GSSAPI]) {
 		user, password, err := userAndPassword(e)
 		if err != nil {
 			return nil, errorAt(e.Origin, "%v", err)
 		}
-		return digestLogin{user, password, e.Origin}, nil
+		return digestLogin{user: user, password: password, origin: e.Origin}, nil
 	}
+
 	login, err := j.kerberosLogin(e)
 	if err != nil {
 		return nil, errorAt(e.Origin, "%v", err)
 	}
-	return &zooKeeperGSSAPI{kerberos.NewClient(login), j, e.Origin}, nil
+	return &zooKeeperGSSAPI{tickets: kerberos.NewClient(login), java: j, origin: e.Origin}, nil
 }
 
-// checkSections is for a file without a section for ZooKeeper. That is fine if it is for the brokers only.
-func (j Java) checkSections(wanted string, required bool) error {
-	f, _ := j.sections() // it has been read
-	names := slices.Sorted(maps.Keys(f))
-	forBrokers := slices.ContainsFunc(names, func(name string) bool { return name == "KafkaClient" || strings.HasSuffix(name, "KafkaServer") })
+// checkMissingSection decides whether it is an error that the JAAS file has no login for ZooKeeper
+// in the wanted section. It is not if there is no file, or if the file seems meant for Kafka alone.
+func (j Java) checkMissingSection(wanted string, required bool) error {
+	file, _ := j.sections() // the caller has already read it without an error
+	names := slices.Sorted(maps.Keys(file))
+	hasKafkaSection := slices.ContainsFunc(names, func(name string) bool {
+		return name == "KafkaClient" || strings.HasSuffix(name, "KafkaServer")
+	})
 	misspelt := slices.ContainsFunc(names, func(name string) bool { return strings.EqualFold(name, wanted) })
+	onlyForKafka := hasKafkaSection && !required && !misspelt
+
 	switch {
-	case j.file == "" || forBrokers && !required && !misspelt:
+	case j.file == "" || onlyForKafka:
 		return nil
 	case len(names) == 0:
 		return fmt.Errorf("the JAAS file %s is empty", j.file)
@@ -125,42 +145,55 @@ type zooKeeperGSSAPI struct {
 func (z *zooKeeperGSSAPI) String() string { return fmt.Sprintf("%s (%s)", z.tickets, z.origin) }
 
 func (z *zooKeeperGSSAPI) Begin(ctx context.Context, host string) (zkwatch.SASLExchange, error) {
-	i, err := z.tickets.Begin(ctx, z.service(host))
+	initiator, err := z.tickets.Begin(ctx, z.service(host))
 	if err != nil {
 		return nil, err
 	}
-	return &zooKeeperGSSAPIExchange{initiator: i}, nil
+	return &zooKeeperGSSAPIExchange{initiator: initiator}, nil
 }
 
-// service is the server's principal. ZooKeeper: SaslServerPrincipal.
+// service returns the Kerberos service of the ZooKeeper server on host. It is zookeeper/HOST, unless
+// system properties say otherwise. ZooKeeper: SaslServerPrincipal.
 func (z *zooKeeperGSSAPI) service(host string) kerberos.Service {
-	p := z.java.properties
-	realm := p["zookeeper.server.realm"]
-	if whole := kerberos.ParsePrincipal(p["zookeeper.server.principal"]); whole.Name != "" {
-		return kerberos.Service{Name: whole.Name, Realm: cmp.Or(whole.Realm, realm)}
+	properties := z.java.properties
+	realm := properties["zookeeper.server.realm"]
+	principal := kerberos.ParsePrincipal(properties["zookeeper.server.principal"])
+	if principal.Name != "" {
+		return kerberos.Service{Name: principal.Name, Realm: cmp.Or(principal.Realm, realm)}
 	}
-	return kerberos.Service{Name: cmp.Or(p["zookeeper.sasl.client.username"], "zookeeper"), Host: host, Realm: realm,
-		Literal: p.Off("zookeeper.sasl.client.canonicalize.hostname")}
+
+	return kerberos.Service{
+		Name:    cmp.Or(properties["zookeeper.sasl.client.username"], "zookeeper"),
+		Host:    host,
+		Realm:   realm,
+		Literal: properties.Off("zookeeper.sasl.client.canonicalize.hostname"),
+	}
 }
 
+// A zooKeeperGSSAPIExchange is the client side of a single GSSAPI authentication. The client sends
+// its ticket, and then its choice of security layer. It is done when the server has accepted that.
 type zooKeeperGSSAPIExchange struct {
 	initiator *kerberos.Initiator
-	step      int
+	step      int // the number of calls to Next so far
 }
 
 func (x *zooKeeperGSSAPIExchange) Next(challenge []byte) (response []byte, done bool, err error) {
-	switch x.step++; {
-	case x.step == 1:
+	const sendTicket, chooseLayer = 1, 2
+	x.step++
+	switch x.step {
+	case sendTicket:
 		return x.initiator.First, false, nil
-	case x.step > 2:
-		return nil, true, nil
-	case bytes.Contains(challenge, []byte(`nonce="`)):
-		return nil, false, errors.New("the server wants DIGEST-MD5, not Kerberos: give a JAAS file with a username and a password")
+	case chooseLayer:
+		if bytes.Contains(challenge, []byte(`nonce="`)) {
+			return nil, false, errors.New("the server wants DIGEST-MD5, not Kerberos: give a JAAS file with a username and a password")
+		}
+		response, err = x.initiator.Second(challenge)
+		return response, false, err
 	}
-	response, err = x.initiator.Second(challenge)
-	return response, false, err
+	return nil, true, nil
 }
 
+// Refused returns the likely reason why the server has rejected the login.
 func (x *zooKeeperGSSAPIExchange) Refused() string {
 	return fmt.Sprintf("the ticket is for %s, and the server may have another principal or an old key. -Dzookeeper.server.principal in KAFKA_OPTS names another", x.initiator.Service)
 }
