@@ -174,8 +174,8 @@ func (s *Rules) Allows(q Request) bool {
 		r := &rules[i]
 		switch {
 		case !r.appliesTo(q.Principal, q.Host):
-			continue
-		case r.Deny && r.covers(q.Operation):
+			// The rule is for another client.
+		case r.Deny && (r.Operation == q.Operation || r.Operation == All):
 			return false
 		case !r.Deny && implies(r.Operation, q.Operation):
 			allowed = true // unless a later rule denies it
@@ -188,9 +188,6 @@ func (s *Rules) Allows(q Request) bool {
 func (r *Rule) appliesTo(principal, host string) bool {
 	return (r.Principal == principal || r.Principal == anyPrincipal) && (r.Host == host || r.Host == wildcard)
 }
-
-// covers reports whether the rule names op or All. Implied operations don't count.
-func (r *Rule) covers(op Operation) bool { return r.Operation == op || r.Operation == All }
 
 // implies reports whether permission for one operation includes another.
 // Kafka: AclAuthorizer.matchingAclExists.
@@ -214,18 +211,7 @@ func (s *Rules) AllowsSome(principal, host string, op Operation, resource Resour
 		return true
 	}
 
-	rules := s.rulesOfClient(principal, host, resource)
-	isEffectiveAllow := func(r Rule) bool { return !r.Deny && r.covers(op) && !isCancelled(&r, op, rules) }
-	if slices.ContainsFunc(rules, isEffectiveAllow) {
-		return true
-	}
-
-	// The default for resources without rules counts as an allow rule for every name.
-	return s.allowIfNoRules && !isCancelled(&Rule{Name: wildcard}, op, rules)
-}
-
-// rulesOfClient returns the rules for a resource type that apply to a principal on a host.
-func (s *Rules) rulesOfClient(principal, host string, resource ResourceType) []Rule {
+	// Collect the rules for this resource type that apply to the client.
 	var applicable []Rule
 	collect := func(rules []Rule) {
 		for _, r := range rules {
@@ -234,27 +220,34 @@ func (s *Rules) rulesOfClient(principal, host string, resource ResourceType) []R
 			}
 		}
 	}
-
 	for key, rules := range s.literal {
 		if key.resource == resource {
 			collect(rules)
 		}
 	}
 	collect(s.prefixed[resource])
-	return applicable
-}
 
-// isCancelled reports whether one of rules denies op for every name that the allow rule matches.
-func isCancelled(allow *Rule, op Operation, rules []Rule) bool {
-	return slices.ContainsFunc(rules, func(r Rule) bool {
-		switch {
-		case !r.Deny || !r.covers(op):
-			return false
-		case r.Prefixed:
-			return allow.Name != wildcard && strings.HasPrefix(allow.Name, r.Name)
-		}
-		return r.Name == wildcard || (!allow.Prefixed && r.Name == allow.Name)
-	})
+	// An allow rule is cancelled if one deny rule covers every name that it matches.
+	isCancelled := func(allow *Rule) bool {
+		return slices.ContainsFunc(applicable, func(r Rule) bool {
+			switch {
+			case !r.Deny || (r.Operation != op && r.Operation != All):
+				return false
+			case r.Prefixed:
+				return allow.Name != wildcard && strings.HasPrefix(allow.Name, r.Name)
+			}
+			return r.Name == wildcard || (!allow.Prefixed && r.Name == allow.Name)
+		})
+	}
+	isEffectiveAllow := func(r Rule) bool {
+		return !r.Deny && (r.Operation == op || r.Operation == All) && !isCancelled(&r)
+	}
+	if slices.ContainsFunc(applicable, isEffectiveAllow) {
+		return true
+	}
+
+	// The default for resources without rules counts as an allow rule for every name.
+	return s.allowIfNoRules && !isCancelled(&Rule{Name: wildcard})
 }
 
 // Operations returns a bit mask of the operations that principal may perform on a resource. A nil

@@ -22,8 +22,7 @@ type principalMapper []mappingRule
 // whole name, or RULE:pattern/replacement/ with an optional L or U suffix. For example,
 // RULE:^CN=(.*?),O=.*$/$1/L maps CN=Ann,O=example to ann.
 type mappingRule struct {
-	isDefault  bool
-	pattern    *javaregex.Pattern
+	pattern    *javaregex.Pattern // nil for DEFAULT
 	replacer   *javaregex.Replacer
 	letterCase string // "L" for lower case, "U" for upper case, or ""
 }
@@ -67,6 +66,9 @@ func newPrincipalMapper(text string) (principalMapper, error) {
 
 	mapper := make(principalMapper, len(rules))
 	for i, rule := range rules {
+		if rule.whole == "DEFAULT" {
+			continue // the zero mappingRule is DEFAULT
+		}
 		if mapper[i], err = newMappingRule(rule); err != nil {
 			return nil, fmt.Errorf("rule %d: %w", i+1, err)
 		}
@@ -74,24 +76,18 @@ func newPrincipalMapper(text string) (principalMapper, error) {
 	return mapper, nil
 }
 
-func newMappingRule(text mappingRuleText) (mappingRule, error) {
-	if text.whole == "DEFAULT" {
-		return mappingRule{isDefault: true}, nil
+// newMappingRule compiles a rule other than DEFAULT.
+func newMappingRule(text mappingRuleText) (r mappingRule, err error) {
+	r.letterCase = text.letterCase
+	if r.pattern, err = javaregex.Compile(text.pattern); err != nil {
+		return r, err
 	}
-
-	pattern, err := javaregex.Compile(text.pattern)
+	replacement, err := quoteMissingGroup(text.replacement, r.pattern.Groups())
 	if err != nil {
-		return mappingRule{}, err
+		return r, err
 	}
-	replacement, err := quoteMissingGroup(text.replacement, pattern.Groups())
-	if err != nil {
-		return mappingRule{}, err
-	}
-	replacer, err := pattern.Replacer(replacement)
-	if err != nil {
-		return mappingRule{}, err
-	}
-	return mappingRule{pattern: pattern, replacer: replacer, letterCase: text.letterCase}, nil
+	r.replacer, err = r.pattern.Replacer(replacement)
+	return r, err
 }
 
 // groupReference matches a reference such as $1 in a replacement.
@@ -136,7 +132,7 @@ func quoteMissingGroup(replacement string, groups int) (string, error) {
 // Kafka: SslPrincipalMapper.getName.
 func (m principalMapper) userOf(distinguishedName string) (string, error) {
 	for _, r := range m {
-		if r.isDefault {
+		if r.pattern == nil { // DEFAULT
 			return distinguishedName, nil
 		}
 
