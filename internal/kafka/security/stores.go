@@ -45,13 +45,13 @@ func (s Settings) readStore(prefix, inlineSetting string) (*store, error) {
 		return &store{data: []byte(inline), setting: inlineSetting}, nil
 	case path == "":
 		return nil, nil
+	default:
+		data, err := userfile.ReadBytes(path)
+		if err != nil {
+			return nil, s.settingError(locationSetting, "cannot read %s: %v", Excerpt(path), err)
+		}
+		return &store{data: data, setting: locationSetting, path: path}, nil
 	}
-
-	data, err := userfile.ReadBytes(path)
-	if err != nil {
-		return nil, s.settingError(locationSetting, "cannot read %s: %v", Excerpt(path), err)
-	}
-	return &store{data: data, setting: locationSetting, path: path}, nil
 }
 
 // storeError attributes an error in parsing a store to a setting. That is the password's setting if
@@ -79,7 +79,7 @@ func trustStore(s Settings) (*x509.CertPool, error) {
 		return nil, err
 	}
 	source, err := s.readStore("ssl.truststore", "ssl.truststore.certificates")
-	if err != nil || source == nil {
+	if source == nil { // no store is set, or it cannot be read
 		return nil, err
 	}
 
@@ -97,13 +97,11 @@ func keyStore(s Settings) (certs []tls.Certificate, identity string, err error) 
 		storePasswordSetting = "ssl.keystore.password"
 		inlineKeySetting     = "ssl.keystore.key"
 	)
-	for _, prefix := range []string{"ssl.keystore.", "ssl.key."} {
-		if err := s.checkResolved(prefix); err != nil {
-			return nil, "", err
-		}
+	if err := cmp.Or(s.checkResolved("ssl.keystore."), s.checkResolved("ssl.key.")); err != nil {
+		return nil, "", err
 	}
 	source, err := s.readStore("ssl.keystore", "ssl.keystore.certificate.chain")
-	if err != nil || source == nil {
+	if source == nil { // no store is set, or it cannot be read
 		return nil, "", err
 	}
 

@@ -7,7 +7,8 @@ import (
 )
 
 // clientTLS builds a client's TLS configuration. The client trusts the certificates in
-// ssl.truststore.*, or by default the system's, and presents the one in ssl.keystore.*, if any.
+// ssl.truststore.*, or by default the system's, and presents the one in ssl.keystore.*, if any. It
+// checks the server's name unless ssl.endpoint.identification.algorithm is set to an empty value.
 //
 // If given has RootCAs or Certificates, they are used and the corresponding store is not read.
 // identity describes the certificate that was read from the key store.
@@ -73,7 +74,7 @@ func serverTLS(s Settings) (*tls.Config, error) {
 	clientAuth := strings.ToLower(s.get("ssl.client.auth"))
 	switch clientAuth {
 	case "none", "":
-		config.ClientAuth = tls.NoClientCert
+		// By default, crypto/tls doesn't ask for a certificate.
 	case "requested":
 		config.ClientAuth = tls.VerifyClientCertIfGiven
 	case "required":
@@ -104,16 +105,17 @@ func baseTLSConfig(s Settings) (*tls.Config, error) {
 		return config, nil
 	}
 
-	var versions []uint16
+	config.MinVersion, config.MaxVersion = 0, 0 // the list replaces the defaults
 	for name := range strings.SplitSeq(protocols, ",") {
 		version, known := tlsVersions[strings.TrimSpace(name)]
 		if !known {
 			return nil, s.settingError("ssl.enabled.protocols", "%q is not one of TLSv1, TLSv1.1, TLSv1.2, TLSv1.3", Excerpt(name))
 		}
-		versions = append(versions, version)
+		if config.MinVersion == 0 || version < config.MinVersion {
+			config.MinVersion = version
+		}
+		config.MaxVersion = max(config.MaxVersion, version)
 	}
-	config.MinVersion = slices.Min(versions)
-	config.MaxVersion = slices.Max(versions)
 	return config, nil
 }
 
