@@ -114,17 +114,15 @@ func brokerCredential(s Settings, listener string) (*Credential, error) {
 			firstErr = cmp.Or(firstErr, err)
 			continue
 		}
+
 		e, err := s.serverEntry(listener, m)
-		if err != nil {
-			firstErr = cmp.Or(firstErr, err)
-			continue
+		if err == nil {
+			var c *Credential
+			if c, err = s.credential(m, e); err == nil {
+				return c, nil
+			}
 		}
-		c, err := s.credential(m, e)
-		if err != nil {
-			firstErr = cmp.Or(firstErr, err)
-			continue
-		}
-		return c, nil
+		firstErr = cmp.Or(firstErr, err)
 	}
 	return nil, firstErr
 }
@@ -165,13 +163,13 @@ func (s Settings) serverEntry(listener string, m Mechanism) (jaas.Entry, error) 
 	}
 
 	e, found, err := s.loginEntry(setting, m, strings.ToLower(listener)+".KafkaServer", "KafkaServer")
-	if err != nil {
-		return e, err
+	if err == nil && !found {
+		err = s.missingLoginError(listenerPrefix(listener)+mechanismSetting, "KafkaServer")
 	}
-	if !found {
-		return e, s.missingLoginError(listenerPrefix(listener)+mechanismSetting, "KafkaServer")
+	if err == nil {
+		err = checkModule(e, m)
 	}
-	return e, checkModule(e, m)
+	return e, err
 }
 
 // missingLoginError returns an error that names the two places where a login could have been.

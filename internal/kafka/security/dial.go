@@ -117,13 +117,13 @@ func (c *Channel) handshake(ctx context.Context, conn net.Conn, host string, log
 // which brokers support since Kafka 1.0. Kafka: SaslClientAuthenticator.
 func authenticate(conn net.Conn, login saslSession) error {
 	const noError = 0
-	correlationID := int32(0)
+	const handshakeID = 0 // the first correlation ID
 
 	handshake := kmsg.NewPtrSASLHandshakeRequest()
 	handshake.Version = 1
 	handshake.Mechanism = string(login.mechanism)
 	handshakeResponse := handshake.ResponseKind().(*kmsg.SASLHandshakeResponse)
-	if err := roundTrip(conn, handshake, handshakeResponse, correlationID); err != nil {
+	if err := roundTrip(conn, handshake, handshakeResponse, handshakeID); err != nil {
 		return err
 	}
 	if handshakeResponse.ErrorCode != noError {
@@ -135,14 +135,13 @@ func authenticate(conn net.Conn, login saslSession) error {
 	}
 
 	// A session that is done may still have a last message, which the broker must accept.
+	var err error
 	message := login.firstMessage
-	done := false
-	for {
-		if done && message == nil {
+	for correlationID, done := int32(handshakeID+1), false; ; correlationID++ {
+		if message == nil && done {
 			return nil
 		}
 
-		correlationID++
 		request := kmsg.NewPtrSASLAuthenticateRequest()
 		request.SASLAuthBytes = message
 		response := request.ResponseKind().(*kmsg.SASLAuthenticateResponse)
@@ -160,9 +159,7 @@ func authenticate(conn net.Conn, login saslSession) error {
 			return nil
 		}
 
-		var err error
-		done, message, err = login.session.Challenge(response.SASLAuthBytes)
-		if err != nil {
+		if done, message, err = login.session.Challenge(response.SASLAuthBytes); err != nil {
 			return err
 		}
 	}

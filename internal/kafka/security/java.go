@@ -49,11 +49,7 @@ func (j Java) sections() (jaas.File, error) {
 // entries. If none there has the mechanism's login module, it returns the section's first entry, so
 // that an error can name it.
 func (j Java) loginEntry(m Mechanism, sections ...string) (e jaas.Entry, found bool, err error) {
-	file, err := j.sections()
-	if err != nil {
-		return jaas.Entry{}, false, err
-	}
-
+	file, err := j.sections() // after an error, file is nil and nothing is found
 	for _, section := range sections {
 		entries := file[section]
 		for _, entry := range entries {
@@ -65,7 +61,7 @@ func (j Java) loginEntry(m Mechanism, sections ...string) (e jaas.Entry, found b
 			return entries[0], true, nil
 		}
 	}
-	return jaas.Entry{}, false, nil
+	return jaas.Entry{}, false, err
 }
 
 // kerberosLogin builds a Login from the options of a Krb5LoginModule, the system properties and

@@ -108,16 +108,16 @@ func (l *Listener) enable(s Settings, listener, mechanism string) error {
 	}
 
 	e, err := s.serverEntry(listener, m)
-	if err != nil {
-		return err
-	}
-	if m == GSSAPI {
+	switch {
+	case err != nil:
+		// There is nothing to load.
+	case m == GSSAPI:
 		l.kerberos, err = newGSSAPIServer(s, e)
-		return err
+	default:
+		// A PlainLoginModule lists its users as options of the form user_NAME="PASSWORD".
+		l.plainPasswords = withPrefixRemoved(e.Options, "user_")
 	}
-	// A PlainLoginModule lists its users as options of the form user_NAME="PASSWORD".
-	l.plainPasswords = withPrefixRemoved(e.Options, "user_")
-	return nil
+	return err
 }
 
 // intSetting returns the value of an integer setting, or defaultValue if it is not set.
@@ -139,8 +139,7 @@ func (l *Listener) SASL() bool { return l != nil && len(l.Mechanisms) > 0 }
 
 // Authenticates reports whether clients must authenticate, either with SASL or with a TLS certificate.
 func (l *Listener) Authenticates() bool {
-	requiresCertificate := l != nil && l.TLS != nil && l.TLS.ClientAuth == tls.RequireAndVerifyClientCert
-	return l.SASL() || requiresCertificate
+	return l.SASL() || (l != nil && l.TLS != nil && l.TLS.ClientAuth == tls.RequireAndVerifyClientCert)
 }
 
 // UserOf maps a client certificate to a user name on a listener that doesn't use SASL.

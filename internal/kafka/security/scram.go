@@ -37,9 +37,12 @@ var scramHashes = map[Mechanism]func() hash.Hash{ScramSHA256: sha256.New, ScramS
 func NewScramCredential(mechanism Mechanism, salt, saltedPassword []byte, iterations int32) ScramCredential {
 	newHash := scramHashes[mechanism]
 	clientKey := mac(newHash, saltedPassword, "Client Key")
+	keyHash := newHash()
+	keyHash.Write(clientKey)
+
 	return ScramCredential{
 		Salt:       salt,
-		StoredKey:  hashOf(newHash, clientKey),
+		StoredKey:  keyHash.Sum(nil),
 		ServerKey:  mac(newHash, saltedPassword, "Server Key"),
 		Iterations: iterations,
 	}
@@ -112,12 +115,6 @@ func mac(newHash func() hash.Hash, key []byte, text string) []byte {
 	return m.Sum(nil)
 }
 
-func hashOf(newHash func() hash.Hash, data []byte) []byte {
-	h := newHash()
-	h.Write(data)
-	return h.Sum(nil)
-}
-
 // A scramExchange is the server side of a single SCRAM authentication (RFC 5802). It has two round
 // trips, in which each side proves that it has a key derived from the password:
 //
@@ -182,18 +179,17 @@ func (x *scramExchange) errCredentials() error {
 // form n,[a=AUTHZID],n=USER,r=NONCE[,EXTENSIONS].
 func (x *scramExchange) handleClientFirst(message string) ([]byte, error) {
 	// The first two fields are the GS2 header. The flags n and y both mean no channel binding.
-	bindingFlag, rest, _ := strings.Cut(message, ",")
-	authzField, bare, hasHeader := strings.Cut(rest, ",")
-	authzID, hasAuthzID := strings.CutPrefix(authzField, "a=")
-	validFlag := bindingFlag == "n" || bindingFlag == "y"
-	validAuthz := authzField == "" || hasAuthzID
-	if !hasHeader || !validFlag || !validAuthz {
+	parts := strings.SplitN(message, ",", 3)
+	if len(parts) < 3 ||
+		(parts[0] != "n" && parts[0] != "y") ||
+		(parts[1] != "" && !strings.HasPrefix(parts[1], "a=")) {
 		return nil, errors.New("the first message of SCRAM is malformed")
 	}
+	bindingFlag, authzField := parts[0], parts[1]
 	x.gs2Header = bindingFlag + "," + authzField + ","
-	x.clientFirstBare = bare
+	x.clientFirstBare = parts[2]
 
-	fields := strings.Split(bare, ",")
+	fields := strings.Split(x.clientFirstBare, ",")
 	if len(fields) < 2 || !strings.HasPrefix(fields[0], "n=") || !strings.HasPrefix(fields[1], "r=") || fields[1] == "r=" {
 		return nil, errors.New("the first message of SCRAM is malformed")
 	}
@@ -208,7 +204,7 @@ func (x *scramExchange) handleClientFirst(message string) ([]byte, error) {
 	if slices.Contains(extensions, "tokenauth=true") {
 		return nil, &Refusal{"delegation tokens are not supported here"}
 	}
-	if authzID != "" && authzID != escapedUser {
+	if authzID := strings.TrimPrefix(authzField, "a="); authzID != "" && authzID != escapedUser {
 		return nil, &Refusal{"Authentication failed: Client requested an authorization id that is different from username"}
 	}
 
@@ -258,7 +254,9 @@ func (x *scramExchange) handleClientFinal(message string) ([]byte, error) {
 	}
 	clientKey := make([]byte, len(proof))
 	subtle.XORBytes(clientKey, proof, clientSignature)
-	if !hmac.Equal(hashOf(newHash, clientKey), x.credential.StoredKey) {
+	keyHash := newHash()
+	keyHash.Write(clientKey)
+	if !hmac.Equal(keyHash.Sum(nil), x.credential.StoredKey) {
 		return nil, x.errCredentials()
 	}
 

@@ -62,12 +62,11 @@ func (s Settings) WantZooKeeperTLS() (on, given bool, err error) {
 
 	text := strings.ToLower(s.get(setting))
 	switch text {
-	case "":
-		return false, false, nil
-	case "true", "false":
-		return text == "true", true, nil
+	case "", "true", "false":
+		return text == "true", text != "", nil
+	default:
+		return false, true, s.settingError(setting, "%q is not true or false", Excerpt(text))
 	}
-	return false, true, s.settingError(setting, "%q is not true or false", Excerpt(text))
 }
 
 // ZooKeeperTLS builds a TLS client configuration from the zookeeper.ssl.* settings. If
@@ -91,16 +90,14 @@ func (j Java) ZooKeeperLogin() (zkwatch.SASL, error) {
 	configuredSection := j.properties["zookeeper.sasl.clientconfig"]
 	section := cmp.Or(configuredSection, "Client")
 	e, found, err := j.loginEntry(GSSAPI, section)
-	if err != nil {
+	switch {
+	case err != nil:
 		return nil, err
-	}
-	if !found {
+	case !found:
 		required := configuredSection != ""
 		return nil, j.checkMissingSection(section, required)
-	}
-
-	// Any login module other than Kerberos's means DIGEST-MD5, even Kafka's PlainLoginModule.
-	if !e.Is(loginModules[GSSAPI]) {
+	case !e.Is(loginModules[GSSAPI]):
+		// Any login module other than Kerberos's means DIGEST-MD5, even Kafka's PlainLoginModule.
 		user, password, err := userAndPassword(e)
 		if err != nil {
 			return nil, errorAt(e.Origin, "%v", err)
@@ -180,17 +177,18 @@ type zooKeeperGSSAPIExchange struct {
 func (x *zooKeeperGSSAPIExchange) Next(challenge []byte) (response []byte, done bool, err error) {
 	const sendTicket, chooseLayer = 1, 2
 	x.step++
-	switch x.step {
-	case sendTicket:
+	switch {
+	case x.step == sendTicket:
 		return x.initiator.First, false, nil
-	case chooseLayer:
-		if bytes.Contains(challenge, []byte(`nonce="`)) {
-			return nil, false, errors.New("the server wants DIGEST-MD5, not Kerberos: give a JAAS file with a username and a password")
-		}
-		response, err = x.initiator.Second(challenge)
-		return response, false, err
+	case x.step > chooseLayer:
+		return nil, true, nil
+	case bytes.Contains(challenge, []byte(`nonce="`)):
+		return nil, false, errors.New("the server wants DIGEST-MD5, not Kerberos: give a JAAS file with a username and a password")
 	}
-	return nil, true, nil
+
+	// The challenge is the server's offer of security layers.
+	response, err = x.initiator.Second(challenge)
+	return response, false, err
 }
 
 // Refused returns the likely reason why the server has rejected the login.
