@@ -145,13 +145,11 @@ func (c *Client) requestWithBackoff(key requestKey, request func() (*ticket, err
 	}
 
 	t, err := request()
-	if err == nil {
-		delete(c.failures, key)
-		return t, nil
-	}
-
 	backoff := rejectionBackoff
 	switch {
+	case err == nil:
+		delete(c.failures, key)
+		return t, nil
 	case errors.Is(err, errNoKDC):
 		backoff = outageBackoff
 	case errors.Is(err, errOldKey) && errors.Is(last.err, errOldKey):
@@ -226,20 +224,17 @@ func (c *Client) scheduleRenewal() {
 	if !c.tgt.validFor(time.Second) || !c.tgt.renewTill.After(c.tgt.end) {
 		return
 	}
-	c.renewal = time.AfterFunc(time.Until(c.tgt.end)/2, c.renewTGT)
-}
 
-// renewTGT tries to renew the TGT, and schedules the next attempt whether or not it succeeds.
-func (c *Client) renewTGT() {
-	c.kdcMu.Lock()
-	defer c.kdcMu.Unlock()
+	c.renewal = time.AfterFunc(time.Until(c.tgt.end)/2, func() {
+		c.kdcMu.Lock()
+		defer c.kdcMu.Unlock()
 
-	realm := c.tgt.client.Realm
-	renewed, err := c.login.Config.grant(c.tgt, tgsPrincipal(realm, realm), renewTicket)
-	if err == nil {
-		c.tgt = renewed
-	}
-	c.scheduleRenewal()
+		realm := c.tgt.client.Realm
+		if renewed, err := c.login.Config.grant(c.tgt, tgsPrincipal(realm, realm), renewTicket); err == nil {
+			c.tgt = renewed
+		}
+		c.scheduleRenewal() // whether or not this attempt has succeeded
+	})
 }
 
 // requestByAnyName obtains a ticket for s under the first of its host's names that the KDC knows.

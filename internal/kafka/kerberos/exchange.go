@@ -1,6 +1,7 @@
 package kerberos
 
 import (
+	"cmp"
 	"errors"
 
 	"github.com/jcmturner/gokrb5/v8/config"
@@ -125,9 +126,7 @@ func (c *Config) tgsExchange(tgt *ticket, service Principal, mode tgsMode) (*tic
 	}
 
 	var reply messages.TGSRep
-	decodeErr := reply.Unmarshal(data)
-	decryptErr := reply.DecryptEncPart(tgt.key)
-	if decodeErr != nil || decryptErr != nil {
+	if err := cmp.Or(reply.Unmarshal(data), reply.DecryptEncPart(tgt.key)); err != nil {
 		return nil, errors.New("the KDC's answer cannot be read")
 	}
 	if valid, err := reply.Verify(c.krb5, request); !valid {

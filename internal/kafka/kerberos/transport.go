@@ -42,8 +42,7 @@ func (c *Config) send(realm string, request interface{ Marshal() ([]byte, error)
 
 	routes := c.routesTo(realm, len(message))
 	attempts := make(chan attempt, len(routes))
-	started, failed := 0, 0
-	for failed < len(routes) {
+	for started, failed := 0, 0; failed < len(routes); {
 		if started < len(routes) {
 			go func(r route) {
 				reply, err := r.exchange(ctx, message)
@@ -56,7 +55,10 @@ func (c *Config) send(realm string, request interface{ Marshal() ([]byte, error)
 		case <-time.After(headStart):
 			// Keep waiting, and add the next route.
 		case a := <-attempts:
-			if a.isFinal() {
+			// If a KDC has granted or rejected the request, no other is needed.
+			code := kdcErrorCode(a.err)
+			rejected := code != errorcode.KDC_ERR_NONE && code != errorcode.KDC_ERR_SVC_UNAVAILABLE
+			if a.err == nil || rejected {
 				c.lastRoutes.Store(realm, a.route)
 				return a.reply, a.err
 			}
@@ -73,35 +75,25 @@ type attempt struct {
 	err   error
 }
 
-// isFinal reports whether the KDC has granted or rejected the request, so that no other is needed.
-func (a attempt) isFinal() bool {
-	code := kdcErrorCode(a.err)
-	rejected := code != errorcode.KDC_ERR_NONE && code != errorcode.KDC_ERR_SVC_UNAVAILABLE
-	return a.err == nil || rejected
-}
-
 // routesTo returns the routes to a realm's KDCs in the order in which to try them. UDP comes before
 // TCP, unless the message is too large or TCP worked last time. On each network, the KDC that
 // responded last comes first.
 func (c *Config) routesTo(realm string, messageBytes int) (routes []route) {
-	stored, _ := c.lastRoutes.Load(realm)
-	last, hasLast := stored.(route)
-
 	networks := []string{"udp", "tcp"}
-	if messageBytes > c.krb5.LibDefaults.UDPPreferenceLimit || last.network == "tcp" {
+	last, hasLast := c.lastRoutes.Load(realm)
+	if messageBytes > c.krb5.LibDefaults.UDPPreferenceLimit || (hasLast && last.(route).network == "tcp") {
 		slices.Reverse(networks)
 	}
 
 	for _, network := range networks {
-		var preferred, others []route
+		networkStart := len(routes)
 		for _, address := range c.kdcsOf(realm, network) {
-			if hasLast && address == last.address {
-				preferred = append(preferred, route{network, address})
-			} else {
-				others = append(others, route{network, address})
+			position := len(routes)
+			if hasLast && last.(route).address == address {
+				position = networkStart
 			}
+			routes = slices.Insert(routes, position, route{network, address})
 		}
-		routes = slices.Concat(routes, preferred, others)
 	}
 	return routes
 }

@@ -1,6 +1,7 @@
 package kerberos
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -16,28 +17,22 @@ const maxTrusts = 10
 
 // serviceTicket obtains a ticket for a service, starting with the TGT t and passing through any
 // realms in between.
-func (c *Config) serviceTicket(t *ticket, service Principal) (*ticket, error) {
+func (c *Config) serviceTicket(t *ticket, service Principal) (_ *ticket, err error) {
 	for range maxTrusts {
-		var err error
 		if t.tgtRealm() != service.Realm {
 			t, err = c.crossRealmTGT(t, service.Realm)
-			if err != nil {
-				return nil, err
+		} else if t, err = c.grant(t, service, newTicket); err == nil {
+			if t.tgtRealm() == "" {
+				return t, nil
 			}
-			continue
-		}
 
-		t, err = c.grant(t, service, newTicket)
+			// The KDC sent another TGT, which refers the client to the service's real realm.
+			// See RFC 6806, section 8.
+			service.Realm = t.tgtRealm()
+		}
 		if err != nil {
 			return nil, err
 		}
-		if t.tgtRealm() == "" {
-			return t, nil
-		}
-
-		// The KDC sent another TGT, which refers the client to the service's real realm.
-		// See RFC 6806, section 8.
-		service.Realm = t.tgtRealm()
 	}
 	return nil, fmt.Errorf("no ticket for %s after %d realms: check the trusts, and capaths in %s", service, maxTrusts, c.name)
 }
@@ -64,9 +59,7 @@ func (c *Config) crossRealmTGT(tgt *ticket, target string) (*ticket, error) {
 		if !errors.Is(err, errUnknownService) {
 			return t, err
 		}
-		if firstErr == nil {
-			firstErr = err
-		}
+		firstErr = cmp.Or(firstErr, err)
 	}
 	return nil, firstErr
 }
