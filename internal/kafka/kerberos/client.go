@@ -165,7 +165,7 @@ func (c *Client) ensureTGT() (*ticket, error) {
 	var cacheErr error
 	if c.login.UseCache {
 		cacheErr = c.loadCache()
-		if cacheErr == nil && c.tgt.validFor(0) {
+		if cacheErr == nil { // loadCache has checked that c.tgt is valid
 			return c.tgt, nil
 		}
 	}
