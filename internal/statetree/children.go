@@ -17,8 +17,8 @@ const (
 	Down Direction = 1
 )
 
-// towards yields a list from the end at which a direction begins.
-func towards[T any](list []T, d Direction) iter.Seq[T] {
+// inDirection yields a list from the end at which a direction begins.
+func inDirection[T any](list []T, d Direction) iter.Seq[T] {
 	return func(yield func(T) bool) {
 		for i := range list {
 			if d == Up {
@@ -47,31 +47,31 @@ func keysOf(c Children) (keys []string) {
 	return keys
 }
 
-// few implements Children for a short list of keys.
-type few struct {
+// keyList implements Children for a short list of keys.
+type keyList struct {
 	parent ID
 	keys   []string
 }
 
 // NoChildren are those of a leaf.
-var NoChildren Children = few{}
+var NoChildren Children = keyList{}
 
 func brokerKeys(ids []int32) Children {
-	c := few{parent: liveBrokers}
+	c := keyList{parent: liveBrokers}
 	for _, id := range ids {
 		c.keys = append(c.keys, itoa(id))
 	}
 	return c
 }
 
-func (c few) Len() int            { return len(c.keys) }
-func (c few) Has(key string) bool { return slices.Contains(c.keys, key) }
+func (c keyList) Len() int            { return len(c.keys) }
+func (c keyList) Has(key string) bool { return slices.Contains(c.keys, key) }
 
-func (c few) Next(key string, d Direction) string {
+func (c keyList) Next(key string, d Direction) string {
 	if i := slices.Index(c.keys, key); i >= 0 && d == Down && i+1 < len(c.keys) { // the usual case
 		return c.keys[i+1]
 	}
-	for k := range towards(c.keys, d) {
+	for k := range inDirection(c.keys, d) {
 		if key == "" || c.parent.isBeyond(k, key, d) {
 			return k
 		}
@@ -124,7 +124,7 @@ type partitions struct{ topic *model.Topic }
 func (c partitions) Len() int { return c.topic.PartitionCount() }
 
 func (c partitions) Has(key string) bool {
-	return isAssigned(c.topic.Partition(number(key)))
+	return isAssigned(c.topic.Partition(parseNumber(key)))
 }
 
 func isAssigned(p *model.Partition) bool { return p != nil && p.Assignment != nil }
@@ -140,7 +140,7 @@ func partitionsTowards(t *model.Topic, d Direction) (next func(int32) (int32, *m
 func (c partitions) Next(key string, d Direction) string {
 	next, from := partitionsTowards(c.topic, d)
 	if key != "" {
-		from = number(key)
+		from = parseNumber(key)
 	}
 	if n, p := next(from); p != nil {
 		return itoa(n)
@@ -153,13 +153,13 @@ type replicas struct{ partition *model.Partition }
 func (c replicas) Len() int { return len(c.partition.Replicas) }
 
 func (c replicas) Has(key string) bool {
-	_, found := c.partition.Replica(number(key))
+	_, found := c.partition.Replica(parseNumber(key))
 	return found
 }
 
 func (c replicas) Next(key string, d Direction) string {
-	for r := range towards(c.partition.Replicas, d) {
-		if key == "" || cmp.Compare(r.Broker, number(key)) == int(d) {
+	for r := range inDirection(c.partition.Replicas, d) {
+		if key == "" || cmp.Compare(r.Broker, parseNumber(key)) == int(d) {
 			return itoa(r.Broker)
 		}
 	}
@@ -189,7 +189,7 @@ func listReassigned(v *model.View) Children {
 }
 
 func (c reassignedPartitions) search(key string) (i int, found bool) {
-	return slices.BinarySearchFunc(c, partitionNamed(key), model.TopicPartition.Compare)
+	return slices.BinarySearchFunc(c, parsePartition(key), model.TopicPartition.Compare)
 }
 
 func (c reassignedPartitions) Len() int { return len(c) }

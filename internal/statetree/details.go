@@ -24,9 +24,9 @@ func (t *Tree) Details(id ID) (d Details) {
 	case fieldRow, groupRow, entryRow:
 		return Details{Notes: t.now.notes(id)}
 	}
-	all := t.now.facts(s)
+	all := t.now.detailValues(s)
 	if t.before != nil && t.before.has(IDOf(s)) {
-		all = withFormer(all, t.before.facts(s))
+		all = withFormer(all, t.before.detailValues(s))
 	}
 	if topic := t.now.view.Topic(s.Topic); topic != nil && !topic.Known && s.Kind != model.ReplicaSubject {
 		d.Notes = append(d.Notes, "The topic is gone, but its states remain in the controller's memory, as they do in Kafka.")
@@ -37,18 +37,18 @@ func (t *Tree) Details(id ID) (d Details) {
 	if t.now.view.DoubtedDeletions.Has(s.Topic) {
 		d.Notes = append(d.Notes, "ZooKeeper does not show which brokers have deleted their replicas.")
 	}
-	if t.now.isOfLogs() {
+	if t.now.isFromLogs() {
 		d.Notes = append(d.Notes, "Showing only what the records have mentioned so far.")
 	}
 	d.Values = all
 	switch {
 	case t.now.znodes == nil:
-	case t.now.unaware, t.now.ofZnodes: // there is no memory to compare, but a znode may still be malformed
+	case t.now.noState, t.now.fromZnodes: // there is no memory to compare, but a znode may still be malformed
 		var stored Details
-		t.now.compare(s, &stored)
+		t.now.compareWithZooKeeper(s, &stored)
 		d.Errors = stored.Errors
 	default:
-		t.now.compare(s, &d)
+		t.now.compareWithZooKeeper(s, &d)
 	}
 	return d
 }
@@ -70,17 +70,17 @@ func (m *moment) notes(id ID) (notes []string) {
 		notes = append(notes, "Running: "+m.Event.Event.String())
 	}
 	if l, ok := m.members(f).(listing); ok && l.omitted > 0 {
-		notes = append(notes, fmt.Sprintf("Showing the first %d of %s.", l.carried, l.total))
+		notes = append(notes, fmt.Sprintf("Showing the first %d of %s.", l.listed, l.total))
 	}
 	return notes
 }
 
-// facts returns the values of a subject, and what other rows say about it.
-func (m *moment) facts(s model.Subject) (v values) {
+// detailValues returns the values of a subject, and what other rows say about it.
+func (m *moment) detailValues(s model.Subject) (v values) {
 	if s.Kind == model.ControllerSubject {
-		return append(m.controllerValues(), m.counts()...)
+		return append(m.controllerValues(), m.controllerCounts()...)
 	}
-	if m.unaware {
+	if m.noState {
 		return nil
 	}
 	v = m.subjectValues(s)
@@ -110,9 +110,9 @@ func (m *moment) facts(s model.Subject) (v values) {
 	return append(v, m.deletionValues(s.Topic)...)
 }
 
-func (m *moment) counts() (v values) {
-	v.addIf(!m.unaware, attrPartitions, numberOf(m.view.PartitionCount()))
-	if !m.unaware && !m.inferred {
+func (m *moment) controllerCounts() (v values) {
+	v.addIf(!m.noState, attrPartitions, numberOf(m.view.PartitionCount()))
+	if !m.noState && !m.inferred {
 		v = append(v, Named("offlinePartitionCount", itoa(m.view.OfflinePartitionCount)))
 		v = append(v, Named("preferredReplicaImbalanceCount", itoa(m.view.PreferredReplicaImbalanceCount)))
 	}
@@ -131,7 +131,7 @@ func (m *moment) topicCounts(t *model.Topic) (v values) {
 	for _, state := range model.PartitionStates {
 		count(state, t.PartitionCounts[state])
 	}
-	if m.isOfLogs() {
+	if m.isFromLogs() {
 		v.add(attrReplicas, unknown)
 	} else {
 		v.add(attrReplicas, numberOf(replicaCount(t)))
@@ -139,7 +139,7 @@ func (m *moment) topicCounts(t *model.Topic) (v values) {
 	for _, state := range model.ReplicaStates {
 		count(state, t.ReplicaCounts[state])
 	}
-	v.addIf(!m.isOfLogs() || t.Reassigning > 0, attrReassigning, numberOf(t.Reassigning))
+	v.addIf(!m.isFromLogs() || t.Reassigning > 0, attrReassigning, numberOf(t.Reassigning))
 	return v
 }
 
@@ -156,7 +156,7 @@ func roleValues(l *model.LeaderIsrAndControllerEpoch, broker int32) (v values) {
 }
 
 func (m *moment) deletionValues(topic string) (v values) {
-	seesRequests := m.ofZnodes && m.Znodes != nil && !m.isUnreadable(model.DeleteTopicsPath)
+	seesRequests := m.fromZnodes && m.Znodes != nil && !m.isUnreadable(model.DeleteTopicsPath)
 	if m.inferred && !seesRequests && !m.view.IsQueued(topic) {
 		v.add(attrToBeDeleted, unknown)
 		return v
@@ -183,7 +183,7 @@ func (m *moment) brokerState(id int32) Datum {
 		return textOf("live")
 	case m.view.IsLiveOrShuttingDown(id):
 		return textOf("shutting down")
-	case m.isOfLogs(), !m.view.ShowsWhoIsDown():
+	case m.isFromLogs(), !m.view.ShowsWhoIsDown():
 		return unknown
 	}
 	return textOf("down")

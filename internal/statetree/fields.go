@@ -10,17 +10,17 @@ import (
 // A field describes a controller variable that the tree shows, such as liveBrokers.
 // Kafka: ControllerContext, KafkaController.
 type field struct {
-	id     ID
-	about  string
-	kind   model.SubjectKind // of its members
-	source string            // the znode from which an observer infers it; empty if there is none
+	id          ID
+	about       string
+	kind        model.SubjectKind // of its members
+	sourceZnode string            // the znode from which an observer infers it; empty if there is none
 
 	// A field has one of these three.
 	members func(*model.View) Children // a set
 	groupOf groupFunc                  // a map of all partitions or replicas, which is shown by value
 	list    func(*moment) listing      // a queue, or other entries that have no subject
 
-	value func(*model.View, model.Subject) string // of a member of the set; nil if they have none
+	memberValue func(*model.View, model.Subject) string // of a member of the set; nil if they have none
 }
 
 const (
@@ -40,19 +40,19 @@ const (
 )
 
 var fields = []*field{{
-	id: liveBrokers, kind: model.BrokerSubject, source: model.BrokerIDsPath,
+	id: liveBrokers, kind: model.BrokerSubject, sourceZnode: model.BrokerIDsPath,
 	about:   "Registered brokers, including any that are shutting down.",
 	members: func(v *model.View) Children { return brokerKeys(v.LiveOrShuttingDown()) },
 }, {
-	id: partitionStates, kind: model.PartitionSubject, source: model.TopicsPath,
+	id: partitionStates, kind: model.PartitionSubject, sourceZnode: model.TopicsPath,
 	about:   "Partitions grouped by state.",
 	groupOf: byPartitionState,
 }, {
-	id: replicaStates, kind: model.ReplicaSubject, source: model.TopicsPath,
+	id: replicaStates, kind: model.ReplicaSubject, sourceZnode: model.TopicsPath,
 	about:   "Replicas grouped by state.",
 	groupOf: byReplicaState,
 }, {
-	id: toBeDeleted, kind: model.TopicSubject, source: model.DeleteTopicsPath,
+	id: toBeDeleted, kind: model.TopicSubject, sourceZnode: model.DeleteTopicsPath,
 	about:   "The deletion queue, with the replicas each topic is waiting for.",
 	members: func(v *model.View) Children { return topicSet{&v.TopicsToBeDeleted} },
 }, {
@@ -60,16 +60,16 @@ var fields = []*field{{
 	about:   "Queued topics whose deletion has started.",
 	members: func(v *model.View) Children { return topicSet{&v.TopicsWithDeletionStarted} },
 }, {
-	id: ineligible, kind: model.TopicSubject, source: model.DeleteTopicsPath,
-	about:   "Queued topics whose deletion is blocked by a broker or a reassignment.",
-	members: func(v *model.View) Children { return topicSet{&v.TopicsIneligibleForDeletion} },
-	value:   func(v *model.View, s model.Subject) string { return v.IneligibleReason(s.Topic).Text() },
+	id: ineligible, kind: model.TopicSubject, sourceZnode: model.DeleteTopicsPath,
+	about:       "Queued topics whose deletion is blocked by a broker or a reassignment.",
+	members:     func(v *model.View) Children { return topicSet{&v.TopicsIneligibleForDeletion} },
+	memberValue: func(v *model.View, s model.Subject) string { return v.IneligibleReason(s.Topic).Text() },
 }, {
-	id: leadershipInfo, kind: model.PartitionSubject, source: model.TopicsPath,
+	id: leadershipInfo, kind: model.PartitionSubject, sourceZnode: model.TopicsPath,
 	about:   "Partitions grouped by leader.",
 	groupOf: byLeader,
 }, {
-	id: Controller + "/partitionsBeingReassigned", kind: model.PartitionSubject, source: model.TopicsPath,
+	id: Controller + "/partitionsBeingReassigned", kind: model.PartitionSubject, sourceZnode: model.TopicsPath,
 	about:   "Partitions being reassigned.",
 	members: listReassigned,
 }, {
@@ -82,9 +82,9 @@ var fields = []*field{{
 	members: func(v *model.View) Children {
 		return brokerKeys(slices.DeleteFunc(slices.Clone(v.LiveOrShuttingDown()), func(id int32) bool { return v.OnOfflineDirs(id) == 0 }))
 	},
-	value: func(v *model.View, s model.Subject) string { return model.Plural(v.OnOfflineDirs(s.Broker), "replica") },
+	memberValue: func(v *model.View, s model.Subject) string { return model.Plural(v.OnOfflineDirs(s.Broker), "replica") },
 }, {
-	id: allTopics, kind: model.TopicSubject, source: model.TopicsPath,
+	id: allTopics, kind: model.TopicSubject, sourceZnode: model.TopicsPath,
 	about:   "Each topic with its partitions and replicas.",
 	members: func(v *model.View) Children { return knownTopics{v} },
 }, {
@@ -110,7 +110,7 @@ var fields = []*field{{
 }}
 
 var fieldKeys = func() Children {
-	c := few{parent: Controller}
+	c := keyList{parent: Controller}
 	for _, f := range fields {
 		c.keys = append(c.keys, f.id.key())
 	}

@@ -45,7 +45,7 @@ func (t *Tree) Find(text string) (rows []string, matches int) {
 		for _, key := range keysOf(t.now.children(parent)) {
 			id := parent.child(key)
 			name := t.Name(id)
-			if containsFold(name, last) && (lower == last || endsInName(id, lower)) {
+			if containsFold(name, last) && (lower == last || matchesPath(id, lower)) {
 				add(id, name == ID(text).key() && id.kind() != memberRow)
 			}
 			if id.IsZnode() || id.Depth() <= 1 {
@@ -63,8 +63,8 @@ func (t *Tree) Find(text string) (rows []string, matches int) {
 	return slices.Clone(rows[:min(len(rows), maxFound)]), len(rows)
 }
 
-// endsInName reports whether a znode's path contains a part, in such a way that their last slashes are the same.
-func endsInName(id ID, part string) bool {
+// matchesPath reports whether a znode's path contains a part, in such a way that their last slashes are the same.
+func matchesPath(id ID, part string) bool {
 	path := strings.ToLower(string(id))
 	start := strings.LastIndexByte(path, '/') - strings.LastIndexByte(part, '/')
 	return id.IsZnode() && start >= 0 && strings.HasPrefix(path[start:], part)

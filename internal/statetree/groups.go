@@ -43,7 +43,7 @@ func groupRank(key string) int {
 	if i := slices.Index(worstFirst, key); i >= 0 {
 		return math.MinInt32 + i
 	}
-	return int(number(key))
+	return int(parseNumber(key))
 }
 
 // A group represents the partitions or replicas that share a value, such as a state or leader. To
@@ -101,7 +101,7 @@ func unitsOf(p *model.Partition, kind model.SubjectKind) []model.ReplicaStatus {
 }
 
 func (m *moment) groupKeys(f *field) Children {
-	return few{f.id, slices.SortedFunc(maps.Keys(m.groups(f)), f.id.compareKeys)}
+	return keyList{f.id, slices.SortedFunc(maps.Keys(m.groups(f)), f.id.compareKeys)}
 }
 
 func (m *moment) groupMembers(f *field, key string) Children {
@@ -159,7 +159,7 @@ func (c selection) search(topic string) (i int, found bool) {
 }
 
 func (c selection) Has(key string) bool {
-	s := subjectNamed(c.kind, key)
+	s := parseSubject(c.kind, key)
 	i, found := c.search(s.Topic)
 	if !found {
 		return false
@@ -170,7 +170,7 @@ func (c selection) Has(key string) bool {
 }
 
 func (c selection) Next(key string, d Direction) string {
-	from := subjectNamed(c.kind, key)
+	from := parseSubject(c.kind, key)
 	i, found := c.search(from.Topic)
 	if d == Up && key == "" {
 		i = len(c.topics) - 1
@@ -191,7 +191,7 @@ func (c selection) nextInTopic(t *model.Topic, from model.Subject, d Direction) 
 		start = from.Partition - int32(d) // it may have more replicas
 	}
 	for n, p := next(start); p != nil; n, p = next(n) {
-		for r := range towards(unitsOf(p, c.kind), d) {
+		for r := range inDirection(unitsOf(p, c.kind), d) {
 			s := model.Subject{Kind: c.kind, Topic: t.Name, Partition: n, Broker: r.Broker}
 			isBeyond := t.Name != from.Topic || compareSubjects(s, from) == int(d)
 			if isBeyond && c.includes(t.Name, p, r) {

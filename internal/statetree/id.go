@@ -169,17 +169,17 @@ func (id ID) Subject() model.Subject {
 	member, rest, isDeeper := strings.Cut(rest, "/")
 	switch {
 	case f.groupOf != nil:
-		return subjectNamed(f.kind, rest)
+		return parseSubject(f.kind, rest)
 	case !isDeeper:
-		return subjectNamed(f.kind, member)
+		return parseSubject(f.kind, member)
 	case f.id != allTopics:
-		return subjectNamed(model.ReplicaSubject, rest)
+		return parseSubject(model.ReplicaSubject, rest)
 	}
 	partition, broker, hasBroker := strings.Cut(rest, "/")
-	s := model.PartitionAsSubject(model.TP(member, number(partition)))
+	s := model.PartitionAsSubject(model.TP(member, parseNumber(partition)))
 	if hasBroker {
 		s.Kind = model.ReplicaSubject
-		s.Broker = number(broker)
+		s.Broker = parseNumber(broker)
 	}
 	return s
 }
@@ -191,7 +191,7 @@ func (id ID) Name() string {
 	case id == ZooKeeper:
 		return "ZooKeeper"
 	case id.kind() == entryRow:
-		return "entry " + itoa(number(id.key())+1)
+		return "entry " + itoa(parseNumber(id.key())+1)
 	case id.Parent() == leadershipInfo:
 		return leaderName(id.key())
 	case s.Kind == model.BrokerSubject:
@@ -234,13 +234,13 @@ func (id ID) FullName() string {
 func (id ID) compareKeys(a, b string) int {
 	switch f := id.field(); {
 	case id == Root:
-		return slices.Index(tops, a) - slices.Index(tops, b)
+		return slices.Index(topLevelKeys, a) - slices.Index(topLevelKeys, b)
 	case id == Controller:
 		return fieldIndex(a) - fieldIndex(b)
 	case f == nil:
 		return strings.Compare(a, b)
 	case f.list != nil, id == liveBrokers:
-		return cmp.Compare(number(a), number(b))
+		return cmp.Compare(parseNumber(a), parseNumber(b))
 	case f.groupOf != nil && id == f.id:
 		return cmp.Compare(groupRank(a), groupRank(b))
 	}
@@ -251,22 +251,22 @@ func compareSubjects(a, b model.Subject) int {
 	return cmp.Or(strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition), cmp.Compare(a.Broker, b.Broker))
 }
 
-var tops = []string{string(Controller), string(ZooKeeper)}
+var topLevelKeys = []string{string(Controller), string(ZooKeeper)}
 
 func itoa[N int | int32 | int64](n N) string { return strconv.FormatInt(int64(n), 10) }
 
-// number, partitionNamed and subjectNamed take keys that this package has made, so they cannot fail.
-func number(key string) int32 {
+// number, parsePartition and parseSubject take keys that this package has made, so they cannot fail.
+func parseNumber(key string) int32 {
 	n, _ := strconv.Atoi(key)
 	return int32(n)
 }
 
-func partitionNamed(key string) model.TopicPartition {
+func parsePartition(key string) model.TopicPartition {
 	tp, _ := model.ParseTopicPartition(key)
 	return tp
 }
 
-func subjectNamed(kind model.SubjectKind, key string) (s model.Subject) {
+func parseSubject(kind model.SubjectKind, key string) (s model.Subject) {
 	if key != "" {
 		s, _ = model.ParseSubject(kind, key)
 	}

@@ -48,8 +48,8 @@ type indexer struct {
 	counters counters
 }
 
-// list adds a changed row to its parent's, and so on upwards.
-func (x *indexer) list(id ID) {
+// markChanged adds a changed row to its parent's, and so on upwards.
+func (x *indexer) markChanged(id ID) {
 	for ; id != Root; id = id.Parent() {
 		siblings := x.changed[string(id.Parent())]
 		if len(siblings) > 0 && siblings[len(siblings)-1] == string(id) {
@@ -65,7 +65,7 @@ func (x *indexer) visitMemory(id ID) {
 		return
 	}
 	if change := x.compare(id); change != Unchanged {
-		x.list(id)
+		x.markChanged(id)
 		x.counters.addRow(id, change, modifications(x.now.values(id), x.before.values(id)))
 	}
 	if !id.hasOwnChildren() {
@@ -117,7 +117,7 @@ func (x *indexer) visitPartition(id ID) {
 
 // listedPartition is empty unless the partition has a row.
 func (m *moment) listedPartition(s model.Subject) *model.Partition {
-	if p := m.partition(s); !m.unaware && m.knowsTopic(s.Topic) && isAssigned(p) {
+	if p := m.partition(s); !m.noState && m.knowsTopic(s.Topic) && isAssigned(p) {
 		return p
 	}
 	return &model.Partition{}
@@ -130,14 +130,14 @@ func (x *indexer) visitSubject(id ID, s model.Subject, existed, exists bool) {
 		return len(modified) == 0
 	})
 	if change != Unchanged {
-		x.list(id)
-		x.listGroups(s, change)
+		x.markChanged(id)
+		x.markGroupsChanged(s, change)
 		x.counters.addRow(id, change, modified)
 	}
 }
 
-// listGroups notes the groups that a changed partition or replica has left and entered. Their order does not matter.
-func (x *indexer) listGroups(s model.Subject, change Change) {
+// markGroupsChanged notes the groups that a changed partition or replica has left and entered. Their order does not matter.
+func (x *indexer) markGroupsChanged(s model.Subject, change Change) {
 	for _, f := range fields {
 		if f.groupOf == nil || f.kind != s.Kind {
 			continue
@@ -153,7 +153,7 @@ func (x *indexer) listGroups(s model.Subject, change Change) {
 			!reflect.DeepEqual(x.before.partition(s).Leadership, x.now.partition(s).Leadership)
 		for _, key := range []Datum{left, entered} {
 			if key.Applies() && (left != entered || hasNewLeadership) {
-				x.changed[string(f.id)] = including(x.changed[string(f.id)], string(f.id.child(key.text)))
+				x.changed[string(f.id)] = addToSet(x.changed[string(f.id)], string(f.id.child(key.text)))
 			}
 		}
 	}
@@ -164,7 +164,7 @@ func (x *indexer) visitZnodes() {
 	slices.SortFunc(paths, comparePaths)
 	for _, path := range slices.Compact(paths) {
 		if change := x.compare(ID(path)); change != Unchanged {
-			x.list(ID(path))
+			x.markChanged(ID(path))
 			x.counters.addZnode(ID(path), change)
 		}
 	}

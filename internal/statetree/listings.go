@@ -11,23 +11,23 @@ import (
 // the entries included in the frame, keyed by position.
 type listing struct {
 	total   Datum
-	carried int
+	listed  int
 	omitted int
 	entry   func(i int) (name, value string)
 }
 
-func (l listing) Len() int            { return l.carried }
-func (l listing) Has(key string) bool { return int(number(key)) < l.carried }
+func (l listing) Len() int            { return l.listed }
+func (l listing) Has(key string) bool { return int(parseNumber(key)) < l.listed }
 
 func (l listing) Next(key string, d Direction) string {
-	i := int(number(key)) + int(d)
+	i := int(parseNumber(key)) + int(d)
 	switch {
-	case d == Up && (key == "" || i >= l.carried):
-		i = l.carried - 1
+	case d == Up && (key == "" || i >= l.listed):
+		i = l.listed - 1
 	case key == "":
 		i = 0
 	}
-	if i < 0 || i >= l.carried {
+	if i < 0 || i >= l.listed {
 		return ""
 	}
 	return itoa(i)
@@ -35,7 +35,7 @@ func (l listing) Next(key string, d Direction) string {
 
 func listEvents(m *moment) listing {
 	entry := func(i int) (string, string) { return m.Queue[i].Event.String(), "" }
-	return listing{total: numberOf(m.QueueLen), carried: len(m.Queue), omitted: m.QueueLen - len(m.Queue), entry: entry}
+	return listing{total: numberOf(m.QueueLen), listed: len(m.Queue), omitted: m.QueueLen - len(m.Queue), entry: entry}
 }
 
 func listBatch(m *moment) listing {
@@ -50,7 +50,7 @@ func listBatch(m *moment) listing {
 		}
 		return e.Kind.String() + " to " + itoa(e.Broker), e.Text
 	}
-	return listing{total: numberOf(open.Total), carried: len(open.Entries), omitted: open.Total - len(open.Entries), entry: entry}
+	return listing{total: numberOf(open.Total), listed: len(open.Entries), omitted: open.Total - len(open.Entries), entry: entry}
 }
 
 func listChannels(m *moment) listing {
@@ -65,7 +65,7 @@ func listChannels(m *moment) listing {
 		}
 		return "to broker " + itoa(c.Broker), itoa(c.Depth) + ", first " + c.Head
 	}
-	return listing{total: numberOf(unanswered), carried: len(m.Channels), entry: entry}
+	return listing{total: numberOf(unanswered), listed: len(m.Channels), entry: entry}
 }
 
 func listSettings(m *moment) listing {
@@ -77,7 +77,7 @@ func listSettings(m *moment) listing {
 		name, value, _ := strings.Cut(settings[i], "=")
 		return name, value
 	}
-	return listing{total: textOf(model.Plural(len(settings), "setting")), carried: len(settings), entry: entry}
+	return listing{total: textOf(model.Plural(len(settings), "setting")), listed: len(settings), entry: entry}
 }
 
 func listWatches(m *moment) listing {
@@ -95,10 +95,10 @@ func listWatches(m *moment) listing {
 		}
 		return g.Path, g.Events
 	}
-	return listing{total: textOf(model.Plural(len(groups), "kind")), carried: len(groups), entry: entry}
+	return listing{total: textOf(model.Plural(len(groups), "kind")), listed: len(groups), entry: entry}
 }
 
 // entry takes an entryRow that exists.
 func (m *moment) entry(id ID) (name, value string) {
-	return id.field().list(m).entry(int(number(id.key())))
+	return id.field().list(m).entry(int(parseNumber(id.key())))
 }

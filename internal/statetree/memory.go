@@ -19,8 +19,8 @@ func (m *moment) values(id ID) (v values) {
 	case groupRow:
 		v.add(attrContent, m.groupSize(id))
 	case memberRow:
-		if f.value != nil {
-			v.add(attrContent, textOf(f.value(m.view, id.Subject())))
+		if f.memberValue != nil {
+			v.add(attrContent, textOf(f.memberValue(m.view, id.Subject())))
 		}
 	case subjectRow, aliasRow:
 		return m.subjectValues(id.Subject())
@@ -34,7 +34,7 @@ func (m *moment) controllerValues() (v values) {
 	} else {
 		v.add(attrControllerID, brokerOrAbsent(m.Controller.ID))
 	}
-	if m.unaware {
+	if m.noState {
 		return v
 	}
 	if m.inferred {
@@ -51,7 +51,7 @@ func (m *moment) subjectValues(s model.Subject) (v values) {
 	const partitionValues = 9 // usually
 	p := m.partition(s)
 	switch t := m.topic(s.Topic); {
-	case s.Kind == model.BrokerSubject && m.isOfLogs() && m.view.Broker(s.Broker) == nil:
+	case s.Kind == model.BrokerSubject && m.isFromLogs() && m.view.Broker(s.Broker) == nil:
 		v.add(attrRegistered, unknown)
 	case s.Kind == model.BrokerSubject:
 		return brokerValues(m.view.Broker(s.Broker))
@@ -69,7 +69,7 @@ func (m *moment) subjectValues(s model.Subject) (v values) {
 			v.add(attrISR, unknown)
 		}
 		v.addAssignment(p.Assignment)
-		v.addIf(!m.isOfLogs() || p.Reassigning, attrReassigning, yesOrNo(p.Reassigning))
+		v.addIf(!m.isFromLogs() || p.Reassigning, attrReassigning, yesOrNo(p.Reassigning))
 		v.addIf(p.Unreadable != "", attrUnreadable, textOf(p.Unreadable))
 	default:
 		r, _ := p.Replica(s.Broker)
@@ -86,7 +86,7 @@ func (m *moment) subjectValues(s model.Subject) (v values) {
 
 // knowsLeadership is false if a partition may have a leader of which kstate has not heard.
 func (m *moment) knowsLeadership(p *model.Partition) bool {
-	return p.Leadership != nil || (p.Unreadable == "" && !m.isOfLogs())
+	return p.Leadership != nil || (p.Unreadable == "" && !m.isFromLogs())
 }
 
 // state takes the name of the state that the view has for a partition or replica of a topic.

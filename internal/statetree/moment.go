@@ -15,16 +15,16 @@ type Znodes interface {
 // A moment holds the data behind the tree's rows at one point in time.
 type moment struct {
 	*model.Moment
-	view     *model.View // is never nil
-	term     *model.Term // nil unless it is the present of kstate's own controller
-	znodes   Znodes      // nil if they are not known, or not masked
-	inferred bool        // the controller is not kstate's own
-	ofZnodes bool        // the view follows from the znodes alone
-	unaware  bool        // kstate is not the controller, and so remembers nothing
+	view       *model.View // is never nil
+	term       *model.Term // nil unless it is the present of kstate's own controller
+	znodes     Znodes      // nil if they are not known, or not masked
+	inferred   bool        // the controller is not kstate's own
+	fromZnodes bool        // the view follows from the znodes alone
+	noState    bool        // kstate is not the controller, and so remembers nothing
 
-	lastTopic *model.Topic        // most rows are about the same topic as the one before
-	sets      map[*field]Children // that have been asked for
-	grouping  grouping
+	lastTopic    *model.Topic        // most rows are about the same topic as the one before
+	membersCache map[*field]Children // that have been asked for
+	grouping     grouping
 }
 
 // FollowsZnodes reports whether f's view of the cluster was inferred from znodes rather than taken
@@ -43,15 +43,15 @@ func newMoment(f *model.Frame, m *model.Moment) *moment {
 	then := model.Frame{Mode: f.Mode, View: m.View, Controller: m.Controller}
 	znodes, _ := m.Znodes.(Znodes)
 	return &moment{
-		view:     then.Cluster(),
-		Moment:   m,
-		term:     f.Term,
-		grouping: grouping{},
-		znodes:   znodes,
-		inferred: f.Mode.Beside(),
-		ofZnodes: FollowsZnodes(f),
-		unaware:  then.Unaware(),
-		sets:     map[*field]Children{},
+		view:         then.Cluster(),
+		Moment:       m,
+		term:         f.Term,
+		grouping:     grouping{},
+		znodes:       znodes,
+		inferred:     f.Mode.Beside(),
+		fromZnodes:   FollowsZnodes(f),
+		noState:      then.Unaware(),
+		membersCache: map[*field]Children{},
 	}
 }
 
@@ -60,10 +60,10 @@ func (m *moment) has(id ID) bool { return m.children(id.Parent()).Has(id.key()) 
 func (m *moment) children(id ID) Children {
 	switch {
 	case id == Root:
-		return few{Root, tops}
+		return keyList{Root, topLevelKeys}
 	case id.IsZnode() && m.znodes != nil:
 		return m.znodes.Children(string(id))
-	case id.IsZnode(), m.unaware:
+	case id.IsZnode(), m.noState:
 		return NoChildren
 	case id == Controller:
 		return fieldKeys
@@ -87,17 +87,17 @@ func (m *moment) children(id ID) Children {
 
 func (m *moment) members(f *field) Children {
 	switch {
-	case m.sets[f] != nil:
+	case m.membersCache[f] != nil:
 	case f.groupOf != nil:
-		m.sets[f] = m.groupKeys(f)
+		m.membersCache[f] = m.groupKeys(f)
 	case f.list != nil && m.inferred:
-		m.sets[f] = NoChildren
+		m.membersCache[f] = NoChildren
 	case f.list != nil:
-		m.sets[f] = f.list(m)
+		m.membersCache[f] = f.list(m)
 	default:
-		m.sets[f] = f.members(m.view)
+		m.membersCache[f] = f.members(m.view)
 	}
-	return m.sets[f]
+	return m.membersCache[f]
 }
 
 func (m *moment) partition(s model.Subject) *model.Partition {
@@ -123,7 +123,7 @@ func (m *moment) knowsTopic(name string) bool {
 // hidesStates reports whether the states of a topic's partitions and replicas are unknown. Those of a deletion
 // leave no trace in ZooKeeper.
 func (m *moment) hidesStates(topic string) bool {
-	return m.ofZnodes && m.view.IsQueued(topic) && !m.view.InferredDeletions.Has(topic)
+	return m.fromZnodes && m.view.IsQueued(topic) && !m.view.InferredDeletions.Has(topic)
 }
 
 // hidesState is hidesStates for one state. Only that of the partitions does not depend on the brokers' responses.
@@ -131,13 +131,13 @@ func (m *moment) hidesState(topic, state string) bool {
 	return m.hidesStates(topic) || (m.view.DoubtedDeletions.Has(topic) && state != model.NonExistentPartition.String())
 }
 
-// isOfLogs reports whether the view has only what a controller has happened to mention.
-func (m *moment) isOfLogs() bool { return m.inferred && !m.ofZnodes }
+// isFromLogs reports whether the view has only what a controller has happened to mention.
+func (m *moment) isFromLogs() bool { return m.inferred && !m.fromZnodes }
 
 // mayLackPartitions reports whether the cluster may have partitions that are not in the view.
 func (m *moment) mayLackPartitions() bool {
 	unreadableTopics, _ := m.view.UnreadableCounts()
-	return m.isOfLogs() || unreadableTopics > 0
+	return m.isFromLogs() || unreadableTopics > 0
 }
 
 // isUnreadable shows no data, so it also takes the unmasked znodes of a frame.
@@ -151,13 +151,13 @@ func (m *moment) whyUnknown(f *field) string {
 	case !m.inferred && f.list != nil && f.list(m).total == unknown:
 		return "it was not recorded for this moment"
 	case !m.inferred || m.members(f).Len() > 0:
-	case m.isOfLogs() && f.list == nil:
+	case m.isFromLogs() && f.list == nil:
 		return "the records mention no members"
 	case f.id == deletionStarted && m.view.InferredDeletions.Len() == m.view.TopicsToBeDeleted.Len() && m.view.InferredDeletions.Len() > 0:
-	case f.source == "":
+	case f.sourceZnode == "":
 		return "only the real controller knows this"
-	case m.isUnreadable(f.source):
-		return f.source + " cannot be read"
+	case m.isUnreadable(f.sourceZnode):
+		return f.sourceZnode + " cannot be read"
 	}
 	return ""
 }

@@ -12,9 +12,9 @@ type storedValues struct {
 	values
 	znodes Znodes
 	errors []string
-	// otherwise has the attributes of the znodes that were read. Those that values lacks are absent, or unknown if
+	// fallback has the attributes of the znodes that were read. Those that values lacks are absent, or unknown if
 	// their znode cannot be read or decoded.
-	otherwise map[attribute]Datum
+	fallback map[attribute]Datum
 }
 
 // storedIn lists what each kind of znode holds.
@@ -27,9 +27,9 @@ var storedIn = map[model.ZnodeKind][]attribute{
 		attrRecovery, attrInISR, attrLeads},
 }
 
-// compare adds to the details of a subject what ZooKeeper has.
-func (m *moment) compare(s model.Subject, d *Details) {
-	stored := storedValues{znodes: m.znodes, otherwise: map[attribute]Datum{attrToBeDeleted: unknown}}
+// compareWithZooKeeper adds to the details of a subject what ZooKeeper has.
+func (m *moment) compareWithZooKeeper(s model.Subject, d *Details) {
+	stored := storedValues{znodes: m.znodes, fallback: map[attribute]Datum{attrToBeDeleted: unknown}}
 	switch s.Kind {
 	case model.ControllerSubject:
 		stored.addController()
@@ -43,9 +43,9 @@ func (m *moment) compare(s model.Subject, d *Details) {
 	if s.Topic != "" && !m.isUnreadable(model.DeleteTopicsPath) {
 		stored.add(attrToBeDeleted, yesOrNo(stored.exists(model.DeleteTopicPath(s.Topic))))
 	}
-	d.Values = values(d.Values).including(stored.values)
+	d.Values = values(d.Values).withKeysOf(stored.values)
 	for i, v := range d.Values {
-		d.Values[i].Stored = stored.get(v.Key, stored.otherwise[v.attribute])
+		d.Values[i].Stored = stored.get(v.Key, stored.fallback[v.attribute])
 	}
 	d.Errors = stored.errors
 }
@@ -65,7 +65,7 @@ func (v *storedValues) read(path string, decode func(model.Znode) error) bool {
 		}
 	}
 	for _, a := range storedIn[model.ParsePath(path).Kind] {
-		v.otherwise[a] = rest
+		v.fallback[a] = rest
 	}
 	return rest.IsKnown()
 }

@@ -157,8 +157,8 @@ func (m *moment) summary(id ID) []Phrase {
 	case kind == entryRow:
 		_, value := m.entry(id)
 		return phraseOf(Normal, value)
-	case kind == memberRow && f.value != nil:
-		return phraseOf(Degraded, f.value(m.view, s))
+	case kind == memberRow && f.memberValue != nil:
+		return phraseOf(Degraded, f.memberValue(m.view, s))
 	case kind == memberRow && m.children(id).Len() > 0:
 		return phraseOf(Normal, "waiting for "+model.Plural(m.children(id).Len(), "replica"))
 	case kind == memberRow:

@@ -36,7 +36,7 @@ func (x Tally) Rows() string {
 type changeKind struct {
 	field       *field // nil for the controller and for znodes
 	subject     model.SubjectKind
-	top         string // the first part of a znode's path, so that the znodes have a useful ancestor
+	topZnode    string // the first part of a znode's path, so that the znodes have a useful ancestor
 	change      Change
 	key         Key
 	former, now Datum // only as far as they make it another kind of change
@@ -88,7 +88,7 @@ func (cs *counters) addRow(id ID, change Change, modified values) {
 
 func (cs *counters) addZnode(id ID, change Change) {
 	top, _, _ := strings.Cut(string(id[1:]), "/")
-	c := cs.add(id, changeKind{top: top, change: change})
+	c := cs.add(id, changeKind{topZnode: top, change: change})
 	for !strings.HasPrefix(string(id+"/"), string(c.ancestor+"/")) {
 		c.ancestor = c.ancestor.Parent()
 	}
@@ -121,13 +121,13 @@ func (cs *counters) addValue(id ID, kind changeKind, v Value) {
 		kind.severity = Degraded
 	}
 	c := cs.add(id, kind)
-	c.removed = including(c.removed, removed...)
-	c.added = including(c.added, added...)
+	c.removed = addToSet(c.removed, removed...)
+	c.added = addToSet(c.added, added...)
 	if len(c.from) <= maxAlternatives {
-		c.from = including(c.from, v.Former.text)
+		c.from = addToSet(c.from, v.Former.text)
 	}
 	if len(c.to) <= maxAlternatives {
-		c.to = including(c.to, v.Now.text)
+		c.to = addToSet(c.to, v.Now.text)
 	}
 }
 
@@ -147,8 +147,8 @@ func (d Datum) sortedBrokers() (ids []string) {
 // shorterFirst puts numbers in order.
 func shorterFirst(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) }
 
-// including adds to a sorted set.
-func including(set []string, texts ...string) []string {
+// addToSet adds to a sorted set.
+func addToSet(set []string, texts ...string) []string {
 	for _, text := range texts {
 		i, found := slices.BinarySearchFunc(set, text, shorterFirst)
 		if !found {

@@ -71,7 +71,7 @@ func (t *Tree) IsKnown(id ID) bool {
 	if id.IsZnode() {
 		return t.now.znodes != nil
 	}
-	return !t.now.unaware
+	return !t.now.noState
 }
 
 // First returns parent's first child if d is Down or its last child if d is Up. It returns Root if
@@ -103,7 +103,7 @@ func (t *Tree) nextChild(parent ID, from string, d Direction) ID {
 	}
 	for id := t.Pinned; len(id) > len(parent); id = id.Parent() {
 		if id.Parent() == parent {
-			consider(few{parent, []string{id.key()}})
+			consider(keyList{parent, []string{id.key()}})
 		}
 	}
 	if nearest == "" {

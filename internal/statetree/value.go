@@ -83,15 +83,15 @@ var labels = [...]string{
 // A Key identifies one of a row's values so that it can be compared between snapshots and with ZooKeeper.
 type Key struct {
 	attribute attribute
-	of        string // the broker, partition, state or name, if the row has several such values
+	qualifier string // the broker, partition, state or name, if the row has several such values
 }
 
 // Label returns the value's display name.
 func (k Key) Label() string {
 	if k.attribute == attrStateCount {
-		return labels[k.attribute] + ShortState(k.of)
+		return labels[k.attribute] + ShortState(k.qualifier)
 	}
-	return labels[k.attribute] + k.of
+	return labels[k.attribute] + k.qualifier
 }
 
 // IsState reports whether k identifies a partition state, a replica state or a count of states.
@@ -213,8 +213,8 @@ func (v values) get(k Key, otherwise Datum) Datum {
 	return otherwise
 }
 
-// including adds the keys that only others have, each after the one that it follows there.
-func (v values) including(others values) values {
+// withKeysOf adds the keys that only others have, each after the one that it follows there.
+func (v values) withKeysOf(others values) values {
 	at := 0
 	for _, other := range others {
 		if v.index(other.Key) < 0 {
@@ -226,7 +226,7 @@ func (v values) including(others values) values {
 }
 
 func withFormer(now, before values) values {
-	now = now.including(before)
+	now = now.withKeysOf(before)
 	for i, v := range now {
 		if former := before.get(v.Key, v.ifMissing()); former != v.Now {
 			now[i].Former = former

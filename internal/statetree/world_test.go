@@ -27,7 +27,7 @@ func (m znodeMap) Znode(path string) model.Znode {
 }
 
 func (m znodeMap) Children(parent string) Children {
-	c := few{parent: ID(parent)}
+	c := keyList{parent: ID(parent)}
 	for path := range m {
 		if ID(path).Parent() == c.parent {
 			c.keys = append(c.keys, ID(path).key())
