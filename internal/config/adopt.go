@@ -19,9 +19,9 @@ const (
 // assumedSource is the source of a value that neither the operator nor a broker has given.
 const assumedSource = "assumed"
 
-// decisive are the settings by which a controller acts differently, each with the value that it has while it is
+// decisiveSettings are the settings by which a controller acts differently, each with the value that it has while it is
 // unknown. These are Kafka's defaults, except that no leader moves unless the cluster is known to want that.
-var decisive = []struct{ name, assumed string }{
+var decisiveSettings = []struct{ name, assumed string }{
 	{AutoRebalance, "false"},
 	{model.UncleanSetting, "false"},
 	{DeleteTopicEnable, "true"},
@@ -29,8 +29,8 @@ var decisive = []struct{ name, assumed string }{
 	{"default.replication.factor", "1"},
 }
 
-// tuning are adopted too, but Kafka's defaults for them need no warning.
-var tuning = []string{ImbalancePercentage, ImbalanceInterval, Protocol, "controller.quota.window.num", engine.TieredStorageSetting}
+// tuningSettings are adopted too, but Kafka's defaults for them need no warning.
+var tuningSettings = []string{ImbalancePercentage, ImbalanceInterval, Protocol, "controller.quota.window.num", engine.TieredStorageSetting}
 
 // Reported holds the settings that one broker reported about itself. The zero value means that no
 // broker has reported any.
@@ -68,11 +68,11 @@ func (c *Controller) Adopt(r Reported) Adopted {
 	}
 	broker := fmt.Sprintf("broker %d", r.Broker)
 	for name, text := range r.Values {
-		if name == MinISR || slices.Contains(tuning, name) || engine.IsTopicDefault(name) {
+		if name == MinISR || slices.Contains(tuningSettings, name) || engine.IsTopicDefault(name) {
 			fill(name, text, broker)
 		}
 	}
-	for _, s := range decisive {
+	for _, s := range decisiveSettings {
 		if text, reported := r.Values[s.name]; reported {
 			fill(s.name, text, broker)
 		}
@@ -111,7 +111,7 @@ func (a Adopted) Assumed() []string {
 
 func (a Adopted) bySource() (sources []string, settings map[string][]string) {
 	var names []string
-	for _, s := range decisive {
+	for _, s := range decisiveSettings {
 		names = append(names, s.name)
 	}
 	if a.Engine.AutoRebalance {

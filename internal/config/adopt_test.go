@@ -27,7 +27,7 @@ func TestUnknownSettingsMoveNoLeader(t *testing.T) {
 	if e := a.Engine; e.AutoRebalance || model.IsOn(e.BrokerConfig[model.UncleanSetting]) || !e.DeleteTopicEnable || e.ReplicationFactor != 1 {
 		t.Errorf("%+v", e)
 	}
-	if len(a.Assumed()) != len(decisive) || a.Origins() != nil {
+	if len(a.Assumed()) != len(decisiveSettings) || a.Origins() != nil {
 		t.Errorf("assumed %q, known %q", a.Assumed(), a.Origins())
 	}
 }

@@ -38,8 +38,8 @@ const (
 // value came from. These settings aren't visible in ZooKeeper. A Broker is immutable. A nil *Broker
 // is valid and has no settings.
 type Broker struct {
-	values map[string]Value
-	file   string // the source that was a whole server.properties; empty if there was none
+	values         map[string]Value
+	completeSource string // the source that was a whole server.properties; empty if there was none
 }
 
 // A Value is a setting's value together with its source, such as "--properties FILE".
@@ -49,8 +49,8 @@ type Value struct {
 	unresolved   error // why Text still has a ${provider:...} in it
 }
 
-// signsOfABroker are settings of which every broker's file has one, and no file of a client or of ZooKeeper.
-var signsOfABroker = []string{ZooKeeperConnect, "broker.id", "node.id", "log.dirs", "log.dir"}
+// brokerOnlySettings are settings of which every broker's file has one, and no file of a client or of ZooKeeper.
+var brokerOnlySettings = []string{ZooKeeperConnect, "broker.id", "node.id", "log.dirs", "log.dir"}
 
 // OfFile returns a Broker for the values read from a file, resolving any references to the file's
 // config.providers. If the file looks like a broker's server.properties, missing settings take
@@ -61,8 +61,8 @@ func OfFile(source string, values map[string]string) *Broker {
 		v := Value{Source: source}
 		v.Text, v.unresolved = resolve(text, values)
 		b.values[name] = v
-		if slices.Contains(signsOfABroker, name) {
-			b.file = source
+		if slices.Contains(brokerOnlySettings, name) {
+			b.completeSource = source
 		}
 	}
 	return b
@@ -78,7 +78,7 @@ func (b *Broker) With(source, name, text string) *Broker {
 func (b *Broker) clone() *Broker {
 	out := &Broker{values: map[string]Value{}}
 	if b != nil {
-		out.file = b.file
+		out.completeSource = b.completeSource
 		maps.Copy(out.values, b.values)
 	}
 	return out
@@ -94,7 +94,7 @@ func (b *Broker) Over(base *Broker) *Broker {
 		base = base.Recorded()
 	}
 	out := b.clone()
-	out.file = cmp.Or(b.file, base.file)
+	out.completeSource = cmp.Or(b.completeSource, base.completeSource)
 	for name, v := range base.values {
 		if _, known := b.Lookup(name); !known {
 			out.values[name] = v
@@ -108,7 +108,7 @@ func (b *Broker) Equal(other *Broker) bool {
 	if b == nil || other == nil {
 		return b == other
 	}
-	return b.file == other.file && maps.Equal(b.values, other.values)
+	return b.completeSource == other.completeSource && maps.Equal(b.values, other.values)
 }
 
 // fileDefaults are the defaults that all releases from 0.11 to 3.9 have in common.
@@ -120,11 +120,11 @@ func (b *Broker) Lookup(name string) (v Value, known bool) {
 	if b == nil {
 		return Value{}, false
 	}
-	if v, known = b.values[name]; known || b.file == "" {
+	if v, known = b.values[name]; known || b.completeSource == "" {
 		return v, known
 	}
 	text, known := fileDefaults[name]
-	return Value{Text: text, Source: b.file}, known
+	return Value{Text: text, Source: b.completeSource}, known
 }
 
 // Switch is like Lookup for a boolean setting.
@@ -136,11 +136,11 @@ func (b *Broker) Switch(name string) (on, known bool) {
 // Says reports whether b has any information that is useful for analyzing a cluster. That means either a
 // complete server.properties or at least one of the main settings that the analysis depends on.
 func (b *Broker) Says() bool {
-	return b.Complete() || slices.ContainsFunc(append([]string{MinISR, CreateTopicPolicy}, judged...), func(name string) bool { _, known := b.Lookup(name); return known })
+	return b.Complete() || slices.ContainsFunc(append([]string{MinISR, CreateTopicPolicy}, sharedWithController...), func(name string) bool { _, known := b.Lookup(name); return known })
 }
 
 // Complete reports whether the settings include a broker's entire server.properties.
-func (b *Broker) Complete() bool { return b != nil && b.file != "" }
+func (b *Broker) Complete() bool { return b != nil && b.completeSource != "" }
 
 // IsKRaft reports whether the settings are those of a KRaft broker or controller.
 func (b *Broker) IsKRaft() bool {
@@ -218,13 +218,13 @@ func (b *Broker) Security() security.Settings {
 	return s
 }
 
-// judged are the settings that a controller has, too, and by which kstate judges a cluster.
-var judged = []string{DeleteTopicEnable, Protocol, SetACL, model.UncleanSetting, engine.TieredStorageSetting}
+// sharedWithController are the settings that a controller has, too, and by which kstate judges a cluster.
+var sharedWithController = []string{DeleteTopicEnable, Protocol, SetACL, model.UncleanSetting, engine.TieredStorageSetting}
 
 // Check validates the main settings that kstate's analysis depends on. It ignores all others, so it
 // doesn't guarantee that kstate can act as the controller with these settings.
 func (b *Broker) Check() error {
-	for _, name := range append([]string{MinISR}, judged...) {
+	for _, name := range append([]string{MinISR}, sharedWithController...) {
 		if _, err := b.Resolved(name); err != nil {
 			return err
 		}
@@ -236,7 +236,7 @@ func (b *Broker) Check() error {
 		}
 	}
 	values := b.Texts()
-	maps.DeleteFunc(values, func(name, _ string) bool { return !slices.Contains(judged, name) })
+	maps.DeleteFunc(values, func(name, _ string) bool { return !slices.Contains(sharedWithController, name) })
 	_, err := b.read(values)
 	return err
 }

@@ -44,7 +44,7 @@ const (
 
 // IsKafka reports whether the settings belong to a broker or a KRaft controller.
 func (p Process) IsKafka() bool {
-	return p.Values[processRoles] != "" || slices.ContainsFunc(signsOfABroker, func(name string) bool { return p.Values[name] != "" })
+	return p.Values[processRoles] != "" || slices.ContainsFunc(brokerOnlySettings, func(name string) bool { return p.Values[name] != "" })
 }
 
 const processRoles = "process.roles"
@@ -53,7 +53,7 @@ const processRoles = "process.roles"
 // such as port, because they also appear in many other files.
 func HasSettings(values map[string]string) bool {
 	for name := range values {
-		if strings.Contains(name, ".") && (Knows(name) || name == processRoles || slices.Contains(signsOfABroker, name)) {
+		if strings.Contains(name, ".") && (Knows(name) || name == processRoles || slices.Contains(brokerOnlySettings, name)) {
 			return true
 		}
 	}
@@ -109,7 +109,7 @@ func OneBroker(all []Process) (Process, error) {
 	first := brokers[0]
 	for _, other := range brokers[1:] {
 		for _, name := range knownSettings() {
-			if (judgesBy(name) || name == ZooKeeperConnect) && first.Values[name] != other.Values[name] {
+			if (affectsAnalysis(name) || name == ZooKeeperConnect) && first.Values[name] != other.Values[name] {
 				return first, fmt.Errorf("the containers %s and %s differ in %s: give the settings of one broker", first.Name, other.Name, name)
 			}
 		}
@@ -176,13 +176,13 @@ func containerInLines(text string) ([]Process, error) {
 	case values == nil:
 		return nil, nil
 	case flag != "":
-		return nil, notFollowed("it", flag)
+		return nil, otherSourceError("it", flag)
 	}
 	return []Process{{Values: values}}, nil
 }
 
-// notFollowed refuses a container whose variables are only a part of its settings: the rest would pass for defaults.
-func notFollowed(container, source string) error {
+// otherSourceError refuses a container whose variables are only a part of its settings: the rest would pass for defaults.
+func otherSourceError(container, source string) error {
 	err := fmt.Errorf("%s takes more settings from %s, which kstate does not follow", container, source)
 	if source == "--override" {
 		return fmt.Errorf("%w: repeat those with kstate's own --override, because env does not show them", err)

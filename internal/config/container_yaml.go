@@ -33,7 +33,7 @@ type yamlSearch struct {
 
 // visit looks for variables in a node, and below it. name is that of the container, as far as it is known.
 func (s *yamlSearch) visit(n *yaml.Node, name string) {
-	if n = aliased(n); len(n.Content) == 0 || s.seen[n.Content[0]] {
+	if n = resolveAlias(n); len(n.Content) == 0 || s.seen[n.Content[0]] {
 		return
 	}
 	s.seen[n.Content[0]] = true
@@ -63,24 +63,24 @@ func (s *yamlSearch) visit(n *yaml.Node, name string) {
 	}
 	for _, key := range []string{"env_file", "envFrom", "extends"} {
 		if _, has := members[key]; has {
-			s.err = notFollowed(cmp.Or(name, "it"), key)
+			s.err = otherSourceError(cmp.Or(name, "it"), key)
 		}
 	}
 	for _, key := range []string{"command", "args", "entrypoint", "Cmd", "Args", "Entrypoint"} {
 		command := members[key]
-		for _, word := range append([]*yaml.Node{&command}, aliased(&command).Content...) {
-			if flag := otherSource.FindString(aliased(word).Value); flag != "" {
-				s.err = notFollowed(cmp.Or(name, "it"), flag)
+		for _, word := range append([]*yaml.Node{&command}, resolveAlias(&command).Content...) {
+			if flag := otherSource.FindString(resolveAlias(word).Value); flag != "" {
+				s.err = otherSourceError(cmp.Or(name, "it"), flag)
 			}
 		}
 	}
 }
 
-func aliased(n *yaml.Node) *yaml.Node { return cmp.Or(n.Alias, n) }
+func resolveAlias(n *yaml.Node) *yaml.Node { return cmp.Or(n.Alias, n) }
 
 // membersOf includes those that << merges. It is nil for what is no valid mapping.
 func membersOf(n *yaml.Node) (members map[string]yaml.Node) {
-	if aliased(n).Kind != yaml.MappingNode || n.Decode(&members) != nil {
+	if resolveAlias(n).Kind != yaml.MappingNode || n.Decode(&members) != nil {
 		return nil
 	}
 	return members
@@ -92,17 +92,17 @@ func variablesIn(n *yaml.Node) map[string]string {
 	variables := map[string]string{}
 	for name, value := range membersOf(n) {
 		if !strings.Contains(name, "=") { // as in an env file with ": " in a value
-			variables[name] = aliased(&value).Value
+			variables[name] = resolveAlias(&value).Value
 		}
 	}
 	if n.Kind != yaml.SequenceNode {
 		return variables
 	}
 	for _, item := range n.Content {
-		name, value, given := strings.Cut(aliased(item).Value, "=")
+		name, value, given := strings.Cut(resolveAlias(item).Value, "=")
 		if members := membersOf(item); members != nil {
 			node, has := members["value"]
-			name, value, given = members["name"].Value, aliased(&node).Value, has
+			name, value, given = members["name"].Value, resolveAlias(&node).Value, has
 		}
 		if !given {
 			value = "${" + name + "}"

@@ -28,8 +28,8 @@ var invisibles = []struct{ bytes, name string }{
 
 var lineEnd = regexp.MustCompile(`\r\n?|\n`)
 
-// forgivenIn takes the bytes of a file. It leaves out comments, which Java takes for settings that nobody reads.
-func forgivenIn(saved []byte) (list []Forgiven) {
+// findEncodingProblems takes the bytes of a file. It leaves out comments, which Java takes for settings that nobody reads.
+func findEncodingProblems(saved []byte) (list []Forgiven) {
 	if strings.Contains(strings.TrimRight(string(saved), "\x00"), "\x00") {
 		return []Forgiven{{0, "UTF-16"}}
 	}

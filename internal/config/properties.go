@@ -48,7 +48,7 @@ func ParseProperties(file userfile.Source) (Properties, error) {
 	if err != nil {
 		return Properties{}, err
 	}
-	out := Properties{Values: map[string]string{}, Lines: map[string]int{}, Forgiven: forgivenIn(saved), text: text}
+	out := Properties{Values: map[string]string{}, Lines: map[string]int{}, Forgiven: findEncodingProblems(saved), text: text}
 	lines := strings.Split(text, "\n")
 	for n := 0; n < len(lines); n++ {
 		line := strings.TrimLeftFunc(lines[n], unicode.IsSpace)

@@ -12,9 +12,9 @@ import (
 	"kstate/internal/util/userfile"
 )
 
-// variable is ${provider:key} or ${provider:path:key}. A path may have a drive letter.
+// providerReference is ${provider:key} or ${provider:path:key}. A path may have a drive letter.
 // Kafka: ConfigTransformer.
-var variable = regexp.MustCompile(`\$\{([^}:]*):(?:([^}]*):)?([^}:]*)\}`)
+var providerReference = regexp.MustCompile(`\$\{([^}:]*):(?:([^}]*):)?([^}:]*)\}`)
 
 // providers are the classes that kstate can stand in for, without their package: Strimzi has its own.
 var providers = map[string]func(path, key string) (string, error){
@@ -26,8 +26,8 @@ var providers = map[string]func(path, key string) (string, error){
 // resolve replaces the variables of the providers that a file's settings declare. After an error the
 // text is unchanged. Kafka: AbstractConfig.resolveConfigVariables.
 func resolve(text string, settings map[string]string) (resolved string, err error) {
-	resolved = variable.ReplaceAllStringFunc(text, func(whole string) string {
-		parts := variable.FindStringSubmatch(whole)
+	resolved = providerReference.ReplaceAllStringFunc(text, func(whole string) string {
+		parts := providerReference.FindStringSubmatch(whole)
 		class := providerClass(parts[1], settings)
 		if class == "" && parts[1] != "file" && parts[1] != "env" { // it may be part of a password
 			return whole

@@ -14,10 +14,10 @@ type Saved struct {
 	Complete bool `json:"complete,omitempty"`
 }
 
-// judgesBy tells whether an answer of kstate's can depend on a setting.
-func judgesBy(name string) bool {
+// affectsAnalysis tells whether an answer of kstate's can depend on a setting.
+func affectsAnalysis(name string) bool {
 	return slices.Contains([]string{MinISR, CreateTopicPolicy, AutoCreateTopics, AutoRebalance, ImbalancePercentage, ImbalanceInterval, OffsetsFactor, TransactionsFactor}, name) ||
-		slices.Contains(judged, name) || engine.IsTopicDefault(name)
+		slices.Contains(sharedWithController, name) || engine.IsTopicDefault(name)
 }
 
 // Saved returns the settings to store in a tree file or bundle, or nil if there are none. It
@@ -28,7 +28,7 @@ func (b *Broker) Saved() *Saved {
 	}
 	s := &Saved{Values: map[string]string{}, Complete: b.Complete()}
 	for name, v := range b.values {
-		if !v.recorded && judgesBy(name) {
+		if !v.recorded && affectsAnalysis(name) {
 			s.Values[name] = v.Text
 		}
 	}
@@ -46,7 +46,7 @@ func (s *Saved) Broker(source string) (*Broker, error) {
 	}
 	b := &Broker{values: map[string]Value{}}
 	if s.Complete {
-		b.file = source
+		b.completeSource = source
 	}
 	for name, text := range s.Values {
 		b.values[name] = Value{Text: text, Source: source}

@@ -31,11 +31,11 @@ type Controller struct {
 	Security          security.Settings // all settings as given, including secrets
 }
 
-// A setting parses the value of one broker setting into c. Any error describes what a valid value looks like.
-type setting func(c *Controller, value string) error
+// A parser parses the value of one broker setting into c. Any error describes what a valid value looks like.
+type parser func(c *Controller, value string) error
 
-// known are the settings that matter to a controller. All others are ignored.
-var known = map[string]setting{
+// parsers are the settings that matter to a controller. All others are ignored.
+var parsers = map[string]parser{
 	"delete.topic.enable":                     boolean(func(c *Controller) *bool { return &c.Engine.DeleteTopicEnable }),
 	"auto.leader.rebalance.enable":            boolean(func(c *Controller) *bool { return &c.Engine.AutoRebalance }),
 	"leader.imbalance.per.broker.percentage":  atLeast(0, func(c *Controller, n int64) { c.Engine.ImbalancePercentage = int(n) }),
@@ -43,7 +43,7 @@ var known = map[string]setting{
 	"num.partitions":                          atLeast(1, func(c *Controller, n int64) { c.Engine.NumPartitions = int32(n) }),
 	"default.replication.factor":              atLeast(1, func(c *Controller, n int64) { c.Engine.ReplicationFactor = int16(n) }),
 	"controller.quota.window.num":             atLeast(1, func(c *Controller, n int64) { c.Engine.QuotaWindows = int(n) }),
-	model.UncleanSetting:                      switchOfBrokers(model.UncleanSetting),
+	model.UncleanSetting:                      brokerConfigBoolean(model.UncleanSetting),
 	"zookeeper.connect":                       func(*Controller, string) error { return nil }, // every command reads it
 	"zookeeper.session.timeout.ms":            atLeast(1, func(c *Controller, n int64) { c.SessionTimeout = time.Duration(n) * time.Millisecond }),
 	"zookeeper.max.in.flight.requests":        atLeast(1, func(c *Controller, n int64) { c.Window = int(n) }),
@@ -51,7 +51,7 @@ var known = map[string]setting{
 	"controller.socket.timeout.ms":            atLeast(1, func(c *Controller, n int64) { c.RequestTimeout = time.Duration(n) * time.Millisecond }),
 	"broker.rack":                             func(c *Controller, v string) error { c.Rack = v; return nil },
 	"inter.broker.protocol.version":           protocolSetting,
-	engine.TieredStorageSetting:               switchOfBrokers(engine.TieredStorageSetting),
+	engine.TieredStorageSetting:               brokerConfigBoolean(engine.TieredStorageSetting),
 	"queued.max.request.bytes": func(c *Controller, v string) (err error) {
 		if c.QueuedBytes, err = strconv.ParseInt(strings.TrimSpace(v), 10, 64); err != nil {
 			err = errors.New("must be a number of bytes, or -1 for no limit")
@@ -81,10 +81,10 @@ var known = map[string]setting{
 	"process.roles":                       rolesSetting,
 }
 
-// last are settings that override others. They are applied at the end, the strongest last.
-var last = []string{"security.inter.broker.protocol", "inter.broker.listener.name", "control.plane.listener.name"}
+// listenerPrecedence are settings that override others. They are applied at the end, the strongest last.
+var listenerPrecedence = []string{"security.inter.broker.protocol", "inter.broker.listener.name", "control.plane.listener.name"}
 
-func boolean(at func(*Controller) *bool) setting {
+func boolean(at func(*Controller) *bool) parser {
 	return func(c *Controller, v string) error {
 		switch strings.ToLower(strings.TrimSpace(v)) {
 		case "true":
@@ -98,7 +98,7 @@ func boolean(at func(*Controller) *bool) setting {
 	}
 }
 
-func atLeast(least int64, put func(*Controller, int64)) setting {
+func atLeast(least int64, put func(*Controller, int64)) parser {
 	return func(c *Controller, v string) error {
 		n, err := strconv.ParseInt(strings.TrimSpace(v), 10, 32)
 		if err != nil || n < least {
@@ -109,20 +109,20 @@ func atLeast(least int64, put func(*Controller, int64)) setting {
 	}
 }
 
-// switchOfBrokers is a setting that is true or false, and that the settings of topics depend on.
-func switchOfBrokers(name string) setting {
+// brokerConfigBoolean is a setting that is true or false, and that the settings of topics depend on.
+func brokerConfigBoolean(name string) parser {
 	return func(c *Controller, v string) error {
 		var on bool
 		if err := boolean(func(*Controller) *bool { return &on })(c, v); err != nil {
 			return err
 		}
-		c.setOfBrokers(name, strconv.FormatBool(on))
+		c.setBrokerConfig(name, strconv.FormatBool(on))
 		return nil
 	}
 }
 
-// setOfBrokers makes a new map, because others may still read the old one.
-func (c *Controller) setOfBrokers(name, value string) {
+// setBrokerConfig makes a new map, because others may still read the old one.
+func (c *Controller) setBrokerConfig(name, value string) {
 	all := map[string]string{}
 	maps.Copy(all, c.Engine.BrokerConfig)
 	all[name] = value
@@ -194,8 +194,8 @@ func (e *Error) Unwrap() error { return e.Err }
 func Read(values map[string]string) (*Controller, error) {
 	c := &Controller{Engine: engine.DefaultConfig(0), Security: security.Settings{Values: values}}
 	c.Engine.IBP = model.NoIBP
-	names := slices.DeleteFunc(slices.Sorted(maps.Keys(values)), func(name string) bool { return slices.Contains(last, name) })
-	for _, name := range slices.Concat(names, last) {
+	names := slices.DeleteFunc(slices.Sorted(maps.Keys(values)), func(name string) bool { return slices.Contains(listenerPrecedence, name) })
+	for _, name := range slices.Concat(names, listenerPrecedence) {
 		if value, given := values[name]; given {
 			if err := c.Set(name, value); err != nil {
 				return nil, err
@@ -208,9 +208,9 @@ func Read(values map[string]string) (*Controller, error) {
 // Set parses one setting into c. It ignores settings that don't affect a controller.
 func (c *Controller) Set(name, value string) error {
 	if engine.IsTopicDefault(name) {
-		c.setOfBrokers(name, value)
+		c.setBrokerConfig(name, value)
 	}
-	read, ok := known[name]
+	read, ok := parsers[name]
 	if !ok {
 		return nil
 	}
@@ -221,4 +221,4 @@ func (c *Controller) Set(name, value string) error {
 }
 
 // Names returns the sorted names of the settings that affect a controller.
-func Names() []string { return slices.Sorted(maps.Keys(known)) }
+func Names() []string { return slices.Sorted(maps.Keys(parsers)) }

@@ -24,8 +24,8 @@ var knownSettings = sync.OnceValue(func() []string {
 var usedSettings = sync.OnceValue(func() []string {
 	connects := regexp.MustCompile(`^(ssl|sasl|security|zookeeper|inter\.broker)\.`)
 	return slices.DeleteFunc(slices.Clone(knownSettings()), func(name string) bool {
-		_, ofController := known[name]
-		return !judgesBy(name) && !ofController && !connects.MatchString(name)
+		_, ofController := parsers[name]
+		return !affectsAnalysis(name) && !ofController && !connects.MatchString(name)
 	})
 })
 

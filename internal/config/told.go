@@ -41,7 +41,7 @@ func WorthKeeping(values map[string]string) map[string]string {
 			return false
 		}
 		// SetACL says how kstate itself writes, which is settled before the brokers are asked.
-		return !judgesBy(name) || name == SetACL || new(Broker).With(BrokersSource, name, text).Check() != nil
+		return !affectsAnalysis(name) || name == SetACL || new(Broker).With(BrokersSource, name, text).Check() != nil
 	})
 	return out
 }
