@@ -11,18 +11,23 @@ import (
 // Kafka: ControllerContext, KafkaController.
 type field struct {
 	id          ID
-	about       string
-	kind        model.SubjectKind // of its members
+	about       string            // a description for the details of its row
+	kind        model.SubjectKind // the kind of its members
 	sourceZnode string            // the znode from which an observer infers it; empty if there is none
 
-	// A field has one of these three.
-	members func(*model.View) Children // a set
-	groupOf groupFunc                  // a map of all partitions or replicas, which is shown by value
-	list    func(*moment) listing      // a queue, or other entries that have no subject
+	// Exactly one of these three is set. It determines what the field's children are.
+	members func(*model.View) Children // for a set: its members
+	groupOf groupFunc                  // for a map of all partitions or replicas: one group for each value
+	list    func(*moment) listing      // for a queue or another list: entries that have no subject
 
-	memberValue func(*model.View, model.Subject) string // of a member of the set; nil if they have none
+	// memberValue returns the text shown next to a member of a set. It is nil if there is no such text.
+	memberValue func(*model.View, model.Subject) string
 }
 
+func (f *field) isGrouped() bool { return f.groupOf != nil }
+func (f *field) isList() bool    { return f.list != nil }
+
+// The IDs of the fields' rows.
 const (
 	liveBrokers     = Controller + "/liveBrokers"
 	partitionStates = Controller + "/partitionStates"
@@ -39,54 +44,72 @@ const (
 	watches         = Controller + "/watches"
 )
 
+// fields lists the children of Controller in the order of the tree.
 var fields = []*field{{
-	id: liveBrokers, kind: model.BrokerSubject, sourceZnode: model.BrokerIDsPath,
-	about:   "Registered brokers, including any that are shutting down.",
-	members: func(v *model.View) Children { return brokerKeys(v.LiveOrShuttingDown()) },
+	id:          liveBrokers,
+	kind:        model.BrokerSubject,
+	sourceZnode: model.BrokerIDsPath,
+	about:       "Registered brokers, including any that are shutting down.",
+	members:     func(v *model.View) Children { return brokerKeys(v.LiveOrShuttingDown()) },
 }, {
-	id: partitionStates, kind: model.PartitionSubject, sourceZnode: model.TopicsPath,
-	about:   "Partitions grouped by state.",
-	groupOf: byPartitionState,
+	id:          partitionStates,
+	kind:        model.PartitionSubject,
+	sourceZnode: model.TopicsPath,
+	about:       "Partitions grouped by state.",
+	groupOf:     byPartitionState,
 }, {
-	id: replicaStates, kind: model.ReplicaSubject, sourceZnode: model.TopicsPath,
-	about:   "Replicas grouped by state.",
-	groupOf: byReplicaState,
+	id:          replicaStates,
+	kind:        model.ReplicaSubject,
+	sourceZnode: model.TopicsPath,
+	about:       "Replicas grouped by state.",
+	groupOf:     byReplicaState,
 }, {
-	id: toBeDeleted, kind: model.TopicSubject, sourceZnode: model.DeleteTopicsPath,
-	about:   "The deletion queue, with the replicas each topic is waiting for.",
-	members: func(v *model.View) Children { return topicSet{&v.TopicsToBeDeleted} },
+	id:          toBeDeleted,
+	kind:        model.TopicSubject,
+	sourceZnode: model.DeleteTopicsPath,
+	about:       "The deletion queue, with the replicas each topic is waiting for.",
+	members:     func(v *model.View) Children { return topicSet{&v.TopicsToBeDeleted} },
 }, {
-	id: deletionStarted, kind: model.TopicSubject,
+	id:      deletionStarted,
+	kind:    model.TopicSubject,
 	about:   "Queued topics whose deletion has started.",
 	members: func(v *model.View) Children { return topicSet{&v.TopicsWithDeletionStarted} },
 }, {
-	id: ineligible, kind: model.TopicSubject, sourceZnode: model.DeleteTopicsPath,
+	id:          ineligible,
+	kind:        model.TopicSubject,
+	sourceZnode: model.DeleteTopicsPath,
 	about:       "Queued topics whose deletion is blocked by a broker or a reassignment.",
 	members:     func(v *model.View) Children { return topicSet{&v.TopicsIneligibleForDeletion} },
 	memberValue: func(v *model.View, s model.Subject) string { return v.IneligibleReason(s.Topic).Text() },
 }, {
-	id: leadershipInfo, kind: model.PartitionSubject, sourceZnode: model.TopicsPath,
-	about:   "Partitions grouped by leader.",
-	groupOf: byLeader,
+	id:          leadershipInfo,
+	kind:        model.PartitionSubject,
+	sourceZnode: model.TopicsPath,
+	about:       "Partitions grouped by leader.",
+	groupOf:     byLeader,
 }, {
-	id: Controller + "/partitionsBeingReassigned", kind: model.PartitionSubject, sourceZnode: model.TopicsPath,
-	about:   "Partitions being reassigned.",
-	members: listReassigned,
+	id:          Controller + "/partitionsBeingReassigned",
+	kind:        model.PartitionSubject,
+	sourceZnode: model.TopicsPath,
+	about:       "Partitions being reassigned.",
+	members:     listReassigned,
 }, {
-	id: Controller + "/shuttingDownBrokerIds", kind: model.BrokerSubject,
+	id:      Controller + "/shuttingDownBrokerIds",
+	kind:    model.BrokerSubject,
 	about:   "Brokers that have requested a controlled shutdown.",
 	members: func(v *model.View) Children { return brokerKeys(v.ShuttingDown()) },
 }, {
-	id: Controller + "/replicasOnOfflineDirs", kind: model.BrokerSubject,
-	about: "Brokers that have reported replicas in a failed log directory.",
-	members: func(v *model.View) Children {
-		return brokerKeys(slices.DeleteFunc(slices.Clone(v.LiveOrShuttingDown()), func(id int32) bool { return v.OnOfflineDirs(id) == 0 }))
-	},
+	id:          Controller + "/replicasOnOfflineDirs",
+	kind:        model.BrokerSubject,
+	about:       "Brokers that have reported replicas in a failed log directory.",
+	members:     brokersWithOfflineDirs,
 	memberValue: func(v *model.View, s model.Subject) string { return model.Plural(v.OnOfflineDirs(s.Broker), "replica") },
 }, {
-	id: allTopics, kind: model.TopicSubject, sourceZnode: model.TopicsPath,
-	about:   "Each topic with its partitions and replicas.",
-	members: func(v *model.View) Children { return knownTopics{v} },
+	id:          allTopics,
+	kind:        model.TopicSubject,
+	sourceZnode: model.TopicsPath,
+	about:       "Each topic with its partitions and replicas.",
+	members:     func(v *model.View) Children { return knownTopics{v} },
 }, {
 	id:    eventQueue,
 	about: "Events queued behind the current one. Kafka: eventManager.queue.",
@@ -109,6 +132,13 @@ var fields = []*field{{
 	list:  listWatches,
 }}
 
+func brokersWithOfflineDirs(v *model.View) Children {
+	brokers := slices.Clone(v.LiveOrShuttingDown())
+	brokers = slices.DeleteFunc(brokers, func(id int32) bool { return v.OnOfflineDirs(id) == 0 })
+	return brokerKeys(brokers)
+}
+
+// fieldKeys holds the keys of Controller's children.
 var fieldKeys = func() Children {
 	c := keyList{parent: Controller}
 	for _, f := range fields {
@@ -117,25 +147,32 @@ var fieldKeys = func() Children {
 	return c
 }()
 
+// fieldIndex returns the position in fields of the field with the given name, or -1.
 func fieldIndex(name string) int {
-	return slices.IndexFunc(fields, func(f *field) bool { return string(f.id[len(Controller+"/"):]) == name })
+	const prefixLen = len(Controller + "/")
+	return slices.IndexFunc(fields, func(f *field) bool { return string(f.id[prefixLen:]) == name })
 }
 
-// content names a field's members if that is short, and otherwise counts them.
+// content returns the value of a field's row. It names the members if that takes few characters,
+// and otherwise counts them.
 func (m *moment) content(f *field) Datum {
-	const longestList = 16
+	const maxLength = 16
+	if m.whyUnknown(f) != "" {
+		return unknown
+	}
+	if f.isList() {
+		return f.list(m).total
+	}
+
+	// Don't collect names that can't possibly fit. The members of allTopics are never named.
 	members := m.members(f)
 	count := textOf(model.Plural(members.Len(), f.kind.String()))
-	switch {
-	case m.whyUnknown(f) != "":
-		return unknown
-	case f.list != nil:
-		return f.list(m).total
-	case members.Len() > longestList, members.Len() > 0 && f.id == allTopics:
+	if members.Len() > maxLength || (f.id == allTopics && members.Len() > 0) {
 		return count
 	}
+
 	names := strings.Join(keysOf(members), ",")
-	if len(names) > longestList {
+	if len(names) > maxLength {
 		return count
 	}
 	return textOf(names)

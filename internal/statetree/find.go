@@ -22,48 +22,80 @@ func (t *Tree) Find(text string) (rows []string, matches int) {
 	if text == "" {
 		return []string{string(ZooKeeper)}, 1
 	}
-	var exact, partial []string
-	add := func(id ID, isExact bool) {
-		if isExact {
-			exact = append(exact, string(id))
-		} else {
-			partial = append(partial, string(id))
-		}
-	}
-	lower := strings.ToLower(text)
-	if tp, err := model.ParseTopicPartition(lower); err == nil {
-		for topic := range t.now.view.Topics() {
-			id := IDOf(model.PartitionAsSubject(model.TP(topic.Name, tp.Partition)))
-			if strings.HasSuffix(strings.ToLower(topic.Name), tp.Topic) && t.Has(id) {
-				add(id, len(topic.Name) == len(tp.Topic))
-			}
-		}
-	}
-	last := ID(lower).key()
-	var visit func(parent ID)
-	visit = func(parent ID) {
-		for _, key := range keysOf(t.now.children(parent)) {
-			id := parent.child(key)
-			name := t.Name(id)
-			if containsFold(name, last) && (lower == last || matchesPath(id, lower)) {
-				add(id, name == ID(text).key() && id.kind() != memberRow)
-			}
-			if id.IsZnode() || id.Depth() <= 1 {
-				visit(id)
-			}
-		}
-	}
-	visit(Root)
-	for _, v := range variablesWith(text) {
-		if !slices.Contains(exact, string(v.row)) && !slices.Contains(partial, string(v.row)) {
-			add(v.row, strings.EqualFold(v.name, text))
-		}
-	}
-	rows = append(exact, partial...)
-	return slices.Clone(rows[:min(len(rows), maxFound)]), len(rows)
+
+	s := rowSearch{tree: t, text: text, lowerText: strings.ToLower(text)}
+	s.findPartitions()
+	s.findNamesBelow(Root)
+	s.findVariables()
+
+	all := append(s.exact, s.partial...)
+	return slices.Clone(all[:min(len(all), maxFound)]), len(all)
 }
 
-// matchesPath reports whether a znode's path contains a part, in such a way that their last slashes are the same.
+// A rowSearch collects the results of one call to Tree.Find.
+type rowSearch struct {
+	tree            *Tree
+	text, lowerText string
+
+	exact, partial []string // the IDs of the matching rows
+}
+
+func (s *rowSearch) add(id ID, isExact bool) {
+	if isExact {
+		s.exact = append(s.exact, string(id))
+	} else {
+		s.partial = append(s.partial, string(id))
+	}
+}
+
+// findPartitions adds the matching partitions, if the text is a partition name.
+func (s *rowSearch) findPartitions() {
+	wanted, err := model.ParseTopicPartition(s.lowerText)
+	if err != nil {
+		return
+	}
+	for topic := range s.tree.now.view.Topics() {
+		id := IDOf(model.PartitionAsSubject(model.TP(topic.Name, wanted.Partition)))
+		if strings.HasSuffix(strings.ToLower(topic.Name), wanted.Topic) && s.tree.Has(id) {
+			isExact := len(topic.Name) == len(wanted.Topic)
+			s.add(id, isExact)
+		}
+	}
+}
+
+// findNamesBelow adds the descendants of parent whose names match. It visits every znode, but goes
+// no deeper into the in-memory state than the children of the fields.
+func (s *rowSearch) findNamesBelow(parent ID) {
+	const fieldDepth = 1
+	lastElement := ID(s.lowerText).key()
+	isPath := lastElement != s.lowerText
+
+	for _, key := range keysOf(s.tree.now.children(parent)) {
+		id := parent.child(key)
+		name := s.tree.Name(id)
+		if containsFold(name, lastElement) && (!isPath || matchesPath(id, s.lowerText)) {
+			// A topic's own row should come before its rows in sets such as topicsToBeDeleted.
+			isExact := name == ID(s.text).key() && id.kind() != memberRow
+			s.add(id, isExact)
+		}
+		if id.IsZnode() || id.Depth() <= fieldDepth {
+			s.findNamesBelow(id)
+		}
+	}
+}
+
+// findVariables adds the rows that stand for matching Kafka variables, unless they were found already.
+func (s *rowSearch) findVariables() {
+	for _, v := range variablesWith(s.text) {
+		row := string(v.row)
+		if !slices.Contains(s.exact, row) && !slices.Contains(s.partial, row) {
+			s.add(v.row, strings.EqualFold(v.name, s.text))
+		}
+	}
+}
+
+// matchesPath reports whether id is a znode whose path contains the lower-case text part, with the
+// last slashes of both aligned. For example, "ers/to" matches /brokers/topics but not its children.
 func matchesPath(id ID, part string) bool {
 	path := strings.ToLower(string(id))
 	start := strings.LastIndexByte(path, '/') - strings.LastIndexByte(part, '/')

@@ -7,16 +7,20 @@ import (
 	"kstate/model"
 )
 
+// A row has a list of Values, each of which is identified by a Key. A Value holds up to three
+// versions of the same property, each as a Datum: the current one, the one before the last step and
+// the one stored in ZooKeeper.
+
 // An attribute identifies a kind of value that a row can have, such as its leader or ISR.
 type attribute uint8
 
 const (
-	attrContent attribute = iota // the only value of its row
-	attrNamed                    // is known only by its name, as a field of a znode's JSON is
-	attrState
-	attrStateCount
-	attrUnreadable
-	attrStat // of a znode
+	attrContent    attribute = iota // the only value of its row, which needs no label
+	attrNamed                       // a value that the Key's qualifier names, such as a field of a znode's JSON
+	attrState                       // the state of a partition, replica or broker
+	attrStateCount                  // how many of a topic's partitions or replicas are in one state
+	attrUnreadable                  // why a znode can't be read
+	attrStat                        // a field of a znode's stat
 
 	attrControllerID
 	attrEpoch
@@ -49,6 +53,8 @@ const (
 	attrLeads
 )
 
+// labels holds the attributes' display names. Key.Label appends the qualifier, which is why some
+// end with a space.
 var labels = [...]string{
 	attrState:           "state",
 	attrStateCount:      "  ",
@@ -100,7 +106,7 @@ func (k Key) IsState() bool {
 	return k.attribute == attrState || k.attribute == attrStateCount || k.attribute == attrReplicaOn
 }
 
-// ifMissing is the value of a row that lacks the key.
+// ifMissing returns the value to assume for a row that lacks the key.
 func (k Key) ifMissing() Datum {
 	if k.attribute == attrStateCount {
 		return numberOf(0)
@@ -115,6 +121,7 @@ func ShortState(name string) string {
 	return strings.TrimPrefix(strings.TrimSuffix(name, "Replica"), "Replica")
 }
 
+// A presence says whether a Datum holds a value, or why it doesn't.
 type presence uint8
 
 const (
@@ -137,7 +144,7 @@ var (
 	unknown = Datum{notKnown, "unknown"}
 )
 
-// textOf is absent for an empty text.
+// textOf returns a Datum that holds s, or absent if s is empty.
 func textOf(s string) Datum {
 	if s == "" {
 		return absent
@@ -149,7 +156,7 @@ func numberOf[N int | int32 | int64](n N) Datum { return textOf(itoa(n)) }
 func yesOrNo(b bool) Datum                      { return textOf(model.YesNo(b)) }
 func idsOf(brokers []int32) Datum               { return textOf(model.JoinIDs(brokers)) }
 
-// brokerOrAbsent takes a leader or a controller, which Kafka sets to -1 if there is none.
+// brokerOrAbsent converts the ID of a leader or a controller, which Kafka sets to -1 if there is none.
 func brokerOrAbsent(id int32) Datum {
 	if id == model.NoLeader {
 		return absent
@@ -163,7 +170,7 @@ func (d Datum) String() string { return d.text }
 func (d Datum) Applies() bool { return d.presence != notApplicable }
 
 // IsKnown reports whether d has a value or is known to be absent.
-func (d Datum) IsKnown() bool { return d.presence > notKnown }
+func (d Datum) IsKnown() bool { return d.presence == present || d.presence == notPresent }
 
 // A Value is one property of a row, such as a partition's leader. It holds the current value and,
 // where applicable, the previous value and the value stored in ZooKeeper.
@@ -182,21 +189,23 @@ func (v Value) Differs() bool {
 	return v.Now.IsKnown() && v.Stored.IsKnown() && v.Now != v.Stored
 }
 
+// values lists a row's values in display order.
 type values []Value
 
 func (v *values) add(a attribute, d Datum) { v.addOf(a, "", d) }
 
-func (v *values) addOf(a attribute, of string, d Datum) {
-	*v = append(*v, Value{Key: Key{a, of}, Now: d})
+// addOf adds one of several values that have the same attribute.
+func (v *values) addOf(a attribute, qualifier string, d Datum) {
+	*v = append(*v, Value{Key: Key{a, qualifier}, Now: d})
 }
 
-// addIf is for the values that most rows lack.
-func (v *values) addIf(has bool, a attribute, d Datum) {
-	if has {
+func (v *values) addIf(condition bool, a attribute, d Datum) {
+	if condition {
 		v.add(a, d)
 	}
 }
 
+// index returns the position of the value with key k, or -1.
 func (v values) index(k Key) int {
 	for i := range v {
 		if v[i].Key == k {
@@ -206,25 +215,29 @@ func (v values) index(k Key) int {
 	return -1
 }
 
-func (v values) get(k Key, otherwise Datum) Datum {
+// get returns the current Datum for key k, or fallback if there is no such value.
+func (v values) get(k Key, fallback Datum) Datum {
 	if i := v.index(k); i >= 0 {
 		return v[i].Now
 	}
-	return otherwise
+	return fallback
 }
 
-// withKeysOf adds the keys that only others have, each after the one that it follows there.
+// withKeysOf returns v with a placeholder (see Key.ifMissing) for each key that only others has.
+// Each is inserted after the key that precedes it in others.
 func (v values) withKeysOf(others values) values {
-	at := 0
+	insertAt := 0
 	for _, other := range others {
 		if v.index(other.Key) < 0 {
-			v = slices.Insert(v, at, Value{Key: other.Key, Now: other.ifMissing()})
+			v = slices.Insert(v, insertAt, Value{Key: other.Key, Now: other.ifMissing()})
 		}
-		at = v.index(other.Key) + 1
+		insertAt = v.index(other.Key) + 1
 	}
 	return v
 }
 
+// withFormer merges a row's values at two moments. It sets Former in those that have changed, and
+// may modify now in place.
 func withFormer(now, before values) values {
 	now = now.withKeysOf(before)
 	for i, v := range now {

@@ -3,46 +3,56 @@ package statetree
 import (
 	"cmp"
 	_ "embed"
+	"slices"
 	"strings"
 
 	"kstate/model"
 )
 
+// variablesFile has a heading, followed by lines of the form "ROW | NOTE | NAME NAME ...". ROW is
+// the key of a field, or empty for Controller itself.
+//
 //go:embed variables.txt
 var variablesFile string
 
 // A variable lets a search for a name from Kafka's source code find the corresponding row. It is
 // needed if the row has a different name, or if the row is a group that may be empty.
 type variable struct {
-	name, note string
-	row        ID
+	name string
+	note string // how it relates to the row, as a sentence without its subject: "is listed here"
+	row  ID
 }
 
-// variablesWith returns those whose names contain a text, in any case.
-func variablesWith(text string) (found []variable) {
-	add := func(name, note string, row ID) {
-		if containsFold(name, text) {
-			found = append(found, variable{name, note, row})
-		}
+// variablesWith returns the variables whose names contain text, ignoring case.
+func variablesWith(text string) []variable {
+	return slices.DeleteFunc(allVariables(), func(v variable) bool { return !containsFold(v.name, text) })
+}
+
+// allVariables returns the partition and replica states, followed by the names in variablesFile.
+func allVariables() []variable {
+	var all []variable
+	for _, state := range model.PartitionStates {
+		name := state.String()
+		all = append(all, variable{name: name, note: "is a value of partitionStates", row: partitionStates.child(name)})
 	}
-	for _, s := range model.PartitionStates {
-		add(s.String(), "is a value of partitionStates", partitionStates.child(s.String()))
+	for _, state := range model.ReplicaStates {
+		name := state.String()
+		all = append(all, variable{name: name, note: "is a value of replicaStates", row: replicaStates.child(name)})
 	}
-	for _, s := range model.ReplicaStates {
-		add(s.String(), "is a value of replicaStates", replicaStates.child(s.String()))
-	}
+
+	const rowColumn, noteColumn, namesColumn = 0, 1, 2
 	_, table, _ := strings.Cut(variablesFile, "\n")
 	for line := range strings.Lines(table) {
 		columns := strings.Split(line, "|")
 		row := Controller
-		if name := strings.TrimSpace(columns[0]); name != "" {
-			row = row.child(name)
+		if key := strings.TrimSpace(columns[rowColumn]); key != "" {
+			row = row.child(key)
 		}
-		for name := range strings.FieldsSeq(columns[2]) {
-			add(name, strings.TrimSpace(columns[1]), row)
+		for name := range strings.FieldsSeq(columns[namesColumn]) {
+			all = append(all, variable{name: name, note: strings.TrimSpace(columns[noteColumn]), row: row})
 		}
 	}
-	return found
+	return all
 }
 
 // WhyFound explains why a search for the given text found a row whose name doesn't contain that
@@ -53,6 +63,8 @@ func WhyFound(id ID, text string) (why string) {
 	if containsFold(id.Name(), text) {
 		return ""
 	}
+
+	// Use the row's first matching variable, unless another one matches exactly.
 	for _, v := range variablesWith(text) {
 		if v.row == id && (why == "" || strings.EqualFold(v.name, text)) {
 			why = v.name + " " + v.note + "."
@@ -61,7 +73,8 @@ func WhyFound(id ID, text string) (why string) {
 	return why
 }
 
-// unqualified trims a search, which may be pasted from Kafka's source.
+// unqualified trims spaces from a search text. It also removes "controllerContext." before a name,
+// because the text may have been pasted from Kafka's source.
 func unqualified(text string) string {
 	text = strings.TrimSpace(text)
 	owner, name, _ := strings.Cut(text, ".")

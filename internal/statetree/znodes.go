@@ -14,9 +14,9 @@ import (
 // A Znode holds a znode's contents and describes how the last step changed it.
 type Znode struct {
 	model.Znode
-	Masked bool
+	Masked bool // secrets in its data were replaced
 	Change Change
-	Former model.Znode // if it is Modified or Removed
+	Former model.Znode // its contents before the last step, if it is Modified or Removed
 }
 
 // Znode returns the znode for row id, which must be a znode row for which [Tree.IsKnown] is true.
@@ -32,28 +32,31 @@ func (t *Tree) Znode(id ID) Znode {
 // IsImplied reports whether z was never read and is known to exist only because it has descendants.
 func IsImplied(z *model.Znode) bool { return z.Data == nil && z.Stat.Czxid == 0 && z.Stat.Ctime == 0 }
 
-// isSameZnode allows for a missing zxid: of a znode that the controller has just created, a mirror learns it later.
+// isSameZnode reports whether a znode is unchanged. It ignores a czxid of 0, which means unknown:
+// when the controller creates a znode, kstate's copy of the tree learns the czxid only later.
 func isSameZnode(a, b model.Znode) bool {
 	wasReplaced := a.Stat.Czxid != b.Stat.Czxid && a.Stat.Czxid != 0 && b.Stat.Czxid != 0
 	return !wasReplaced && a.Stat.Version == b.Stat.Version && a.Err == b.Err && bytes.Equal(a.Data, b.Data)
 }
 
-// The most bytes that a row compares field by field, and that it quotes. The details have all.
+// These limits on the size of a znode's data apply to its row. Its details show all the data.
 const (
-	shortData  = 512
-	quotedData = 20
+	maxComparedBytes = 512 // larger JSON objects aren't compared field by field
+	maxQuotedBytes   = 20  // larger data is described by its size
 )
 
-// znodeValues has each field of a short JSON object.
+// znodeValues returns the values of a znode's row. A short JSON object yields one value for each
+// of its fields, so that a change can be shown as "leader 1 → 2".
 func znodeValues(z model.Znode) (v values) {
 	var object map[string]json.RawMessage
-	if len(z.Data) <= shortData && json.Unmarshal(z.Data, &object) == nil {
+	if len(z.Data) <= maxComparedBytes && json.Unmarshal(z.Data, &object) == nil {
 		for _, name := range slices.Sorted(maps.Keys(object)) {
 			v = append(v, Named(name, string(object[name])))
 		}
 	} else {
 		v = append(v, Named("data", dataText(z.Data)))
 	}
+
 	v.addIf(z.Err != "", attrUnreadable, textOf(z.Err))
 	v.addOf(attrStat, "dataVersion", numberOf(z.Stat.Version))
 	if z.Stat.Czxid != 0 {
@@ -62,15 +65,18 @@ func znodeValues(z model.Znode) (v values) {
 	return v
 }
 
+// dataText returns short, valid UTF-8 data as it is, and the size of any other data.
 func dataText(data []byte) string {
-	if len(data) > quotedData || !utf8.Valid(data) {
+	if len(data) > maxQuotedBytes || !utf8.Valid(data) {
 		return model.Plural(len(data), "byte")
 	}
 	return string(data)
 }
 
+// znodeSummary describes a znode by its data or, if it has only children, by their number.
 func (m *moment) znodeSummary(id ID) string {
-	switch z := m.znodes.Znode(string(id)); {
+	z := m.znodes.Znode(string(id))
+	switch {
 	case z.Err != "":
 		return "cannot be read"
 	case id != ZooKeeper && IsImplied(&z):
