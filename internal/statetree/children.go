@@ -17,7 +17,7 @@ const (
 	Down Direction = 1
 )
 
-// inDirection yields a list from the end at which a direction begins.
+// inDirection iterates over a list forwards if d is Down, and backwards if d is Up.
 func inDirection[T any](list []T, d Direction) iter.Seq[T] {
 	return func(yield func(T) bool) {
 		for i := range list {
@@ -36,12 +36,17 @@ func inDirection[T any](list []T, d Direction) iter.Seq[T] {
 type Children interface {
 	Len() int
 	Has(key string) bool
-	// Next returns the key beyond another one, which need not exist. "" stands for either end.
+	// Next returns the nearest key after the given one in direction d, or "" if there is none. The
+	// given key need not exist. If it is "", Next returns the first key for Down and the last for Up.
 	Next(key string, d Direction) string
 }
 
+// noKey is the position beyond either end of a row's children. See Children.Next.
+const noKey = ""
+
+// keysOf returns all of c's keys, in order.
 func keysOf(c Children) (keys []string) {
-	for key := c.Next("", Down); key != ""; key = c.Next(key, Down) {
+	for key := c.Next(noKey, Down); key != noKey; key = c.Next(key, Down) {
 		keys = append(keys, key)
 	}
 	return keys
@@ -49,11 +54,11 @@ func keysOf(c Children) (keys []string) {
 
 // keyList implements Children for a short list of keys.
 type keyList struct {
-	parent ID
+	parent ID // defines the order of the keys
 	keys   []string
 }
 
-// NoChildren are those of a leaf.
+// NoChildren is the empty set of children.
 var NoChildren Children = keyList{}
 
 func brokerKeys(ids []int32) Children {
@@ -68,29 +73,35 @@ func (c keyList) Len() int            { return len(c.keys) }
 func (c keyList) Has(key string) bool { return slices.Contains(c.keys, key) }
 
 func (c keyList) Next(key string, d Direction) string {
-	if i := slices.Index(c.keys, key); i >= 0 && d == Down && i+1 < len(c.keys) { // the usual case
+	// The usual case, a step down from an existing key, needs no comparison of keys.
+	if i := slices.Index(c.keys, key); i >= 0 && d == Down && i+1 < len(c.keys) {
 		return c.keys[i+1]
 	}
-	for k := range inDirection(c.keys, d) {
-		if key == "" || c.parent.isBeyond(k, key, d) {
-			return k
+
+	for candidate := range inDirection(c.keys, d) {
+		if key == noKey || c.parent.isBeyond(candidate, key, d) {
+			return candidate
 		}
 	}
-	return ""
+	return noKey
 }
 
-// isBeyond reports whether one passes the child from before the child key.
+// isBeyond reports whether key comes after from among the row's children, going in direction d.
 func (id ID) isBeyond(key, from string, d Direction) bool {
-	return id.compareKeys(key, from)*int(d) > 0
+	return d.isForward(id.compareKeys(key, from))
 }
 
+// isForward reports whether a comes after b in direction d, given the result of comparing a with b.
+func (d Direction) isForward(order int) bool { return order*int(d) > 0 }
+
+// topicSet implements Children for a set of topic names, such as topicsToBeDeleted.
 type topicSet struct{ *model.TopicSet }
 
 func (c topicSet) Next(key string, d Direction) (next string) {
 	switch {
 	case d == Down:
 		next, _ = c.After(key)
-	case key == "":
+	case key == noKey:
 		next, _ = c.Last()
 	default:
 		next, _ = c.Before(key)
@@ -98,6 +109,7 @@ func (c topicSet) Next(key string, d Direction) (next string) {
 	return next
 }
 
+// knownTopics implements Children for allTopics.
 type knownTopics struct{ view *model.View }
 
 func (c knownTopics) Len() int            { return c.view.TopicCount }
@@ -108,17 +120,18 @@ func (c knownTopics) Next(key string, d Direction) string {
 	switch {
 	case d == Down:
 		t = c.view.TopicAfter(key)
-	case key == "":
+	case key == noKey:
 		t = c.view.LastTopic()
 	default:
 		t = c.view.TopicBefore(key)
 	}
 	if t == nil {
-		return ""
+		return noKey
 	}
 	return t.Name
 }
 
+// partitions implements Children for a topic. The keys are partition numbers.
 type partitions struct{ topic *model.Topic }
 
 func (c partitions) Len() int { return c.topic.PartitionCount() }
@@ -129,25 +142,35 @@ func (c partitions) Has(key string) bool {
 
 func isAssigned(p *model.Partition) bool { return p != nil && p.Assignment != nil }
 
-// partitionsTowards returns the function that finds the next partition, and the number with which it finds the first.
-func partitionsTowards(t *model.Topic, d Direction) (next func(int32) (int32, *model.Partition), start int32) {
-	if d == Up {
-		return t.PartitionBefore, math.MaxInt32
-	}
-	return t.PartitionAfter, -1
-}
-
 func (c partitions) Next(key string, d Direction) string {
-	next, from := partitionsTowards(c.topic, d)
-	if key != "" {
+	from := beforeFirstPartition(d)
+	if key != noKey {
 		from = parseNumber(key)
 	}
-	if n, p := next(from); p != nil {
+	if n, p := nextPartition(c.topic, from, d); p != nil {
 		return itoa(n)
 	}
-	return ""
+	return noKey
 }
 
+// nextPartition returns t's nearest partition after the number from in direction d, or nil.
+func nextPartition(t *model.Topic, from int32, d Direction) (number int32, p *model.Partition) {
+	if d == Up {
+		return t.PartitionBefore(from)
+	}
+	return t.PartitionAfter(from)
+}
+
+// beforeFirstPartition returns the number from which nextPartition finds the first partition in
+// direction d.
+func beforeFirstPartition(d Direction) int32 {
+	if d == Up {
+		return math.MaxInt32
+	}
+	return -1
+}
+
+// replicas implements Children for a partition. The keys are broker IDs.
 type replicas struct{ partition *model.Partition }
 
 func (c replicas) Len() int { return len(c.partition.Replicas) }
@@ -159,11 +182,11 @@ func (c replicas) Has(key string) bool {
 
 func (c replicas) Next(key string, d Direction) string {
 	for r := range inDirection(c.partition.Replicas, d) {
-		if key == "" || cmp.Compare(r.Broker, parseNumber(key)) == int(d) {
+		if key == noKey || d.isForward(cmp.Compare(r.Broker, parseNumber(key))) {
 			return itoa(r.Broker)
 		}
 	}
-	return ""
+	return noKey
 }
 
 // reassignedPartitions is a sorted list of the partitions being reassigned, which may include
@@ -202,13 +225,16 @@ func (c reassignedPartitions) Has(key string) bool {
 func (c reassignedPartitions) Next(key string, d Direction) string {
 	i, found := c.search(key)
 	switch {
-	case d == Up && key == "":
+	case d == Up && key == noKey:
 		i = len(c) - 1
-	case d == Up || found:
-		i += int(d)
+	case d == Up:
+		i--
+	case found: // if the key is missing, i is already the position after it
+		i++
 	}
+
 	if i < 0 || i >= len(c) {
-		return ""
+		return noKey
 	}
 	return c[i].String()
 }

@@ -11,14 +11,29 @@ import (
 
 // An ID identifies a row by its path and is stable across snapshots. A znode's ID is its path
 // without the chroot. Other IDs start with Controller. For example, Controller/allTopics/orders/0/3
-// is the replica of orders-0 on broker 3.
+// is the replica of orders-0 on broker 3. The last element of a path is the row's key.
+//
+// The shape of an ID determines the row's kind:
+//
+//	/brokers/ids/1                                       znodeRow
+//	Controller                                           controllerRow
+//	Controller/allTopics                                 fieldRow
+//	Controller/allTopics/orders/0                        subjectRow
+//	Controller/topicsToBeDeleted/orders                  memberRow
+//	Controller/topicsToBeDeleted/orders/orders-0@3       aliasRow
+//	Controller/partitionStates/OnlinePartition           groupRow
+//	Controller/partitionStates/OnlinePartition/orders-0  aliasRow
+//	Controller/event queue/0                             entryRow
 type ID string
 
 const (
-	Root       ID = "" // is not shown
+	Root       ID = "" // the invisible parent of the top-level rows; also returned for "no row"
 	Controller ID = "Controller"
 	ZooKeeper  ID = "/"
 )
+
+// topLevelKeys are the keys of Root's children, in order.
+var topLevelKeys = []string{string(Controller), string(ZooKeeper)}
 
 // IDOf returns the ID of the row for a topic, partition, replica or broker. For any other subject,
 // it returns Controller.
@@ -42,13 +57,14 @@ func (id ID) IsZnode() bool { return strings.HasPrefix(string(id), "/") }
 
 // Parent returns the ID of the row's parent, or Root for a top-level row.
 func (id ID) Parent() ID {
-	switch i := strings.LastIndexByte(string(id), '/'); {
-	case i < 0 || id == ZooKeeper:
+	lastSlash := strings.LastIndexByte(string(id), '/')
+	switch {
+	case lastSlash < 0 || id == ZooKeeper:
 		return Root
-	case i == 0:
+	case lastSlash == 0:
 		return ZooKeeper
 	default:
-		return id[:i]
+		return id[:lastSlash]
 	}
 }
 
@@ -60,7 +76,7 @@ func (id ID) Depth() int {
 	return strings.Count(string(id), "/")
 }
 
-// key tells a row from its siblings.
+// key returns the last element of the path, which distinguishes a row from its siblings.
 func (id ID) key() string {
 	if id == ZooKeeper {
 		return string(id)
@@ -75,13 +91,14 @@ func (id ID) child(key string) ID {
 	return id + "/" + ID(key)
 }
 
-// field returns the controller's field that a row is, or is below; nil if there is none.
+// field returns the controller's field that a row shows or belongs to, or nil if there is none.
 func (id ID) field() *field {
 	f, _ := id.split()
 	return f
 }
 
-// split returns that field, and the path below it.
+// split returns the row's field and the rest of its path. For Controller/allTopics/orders/0, these
+// are the field allTopics and "orders/0".
 func (id ID) split() (f *field, below string) {
 	rest, ok := strings.CutPrefix(string(id), string(Controller)+"/")
 	if !ok {
@@ -91,22 +108,24 @@ func (id ID) split() (f *field, below string) {
 	return fields[fieldIndex(name)], below
 }
 
-// A rowKind classifies a row by what it represents.
+// A rowKind classifies a row by what it represents. See ID for examples. A subject is a broker,
+// topic, partition or replica.
 type rowKind uint8
 
 const (
 	znodeRow      rowKind = iota
-	controllerRow         // also Root
-	fieldRow
-	subjectRow // a broker of liveBrokers, or anything below allTopics. Each subject has one
-	memberRow  // says that its subject is in a set
-	groupRow   // has the partitions or replicas with one value
-	aliasRow   // repeats a subjectRow below a group or a queued topic
-	entryRow   // of a listing
+	controllerRow         // Controller, and also Root
+	fieldRow              // a variable of the controller
+	subjectRow            // a subject's own row, below liveBrokers or allTopics
+	memberRow             // a subject's membership in any other set
+	groupRow              // the partitions or replicas that share a state or leader
+	aliasRow              // a repetition of a subjectRow, below a group or a queued topic
+	entryRow              // an entry of a listing
 )
 
 func (id ID) kind() rowKind {
-	switch f, below := id.split(); {
+	f, below := id.split()
+	switch {
 	case id.IsZnode():
 		return znodeRow
 	case f == nil:
@@ -117,9 +136,9 @@ func (id ID) kind() rowKind {
 		return subjectRow
 	case strings.Contains(below, "/"):
 		return aliasRow
-	case f.groupOf != nil:
+	case f.isGrouped():
 		return groupRow
-	case f.list != nil:
+	case f.isList():
 		return entryRow
 	}
 	return memberRow
@@ -133,17 +152,19 @@ func (id ID) IsGroup() bool { return id.kind() == groupRow }
 // topicsToBeDeleted.
 func (id ID) IsMember() bool { return id.kind() == memberRow }
 
-// isGrouped reports whether a row is in a field that only regroups those below allTopics.
+// isGrouped reports whether a row is a grouped field, such as partitionStates, or lies below one.
+// Such a field only rearranges the partitions or replicas below allTopics.
 func (id ID) isGrouped() bool {
 	f := id.field()
-	return f != nil && f.groupOf != nil
+	return f != nil && f.isGrouped()
 }
 
-// hasOwnChildren is false if a row's children are aliases or entries. Those are never compared as its children.
+// hasOwnChildren reports whether a row's children are neither aliases nor list entries. Only such
+// children are compared with those that the row had before the last step.
 func (id ID) hasOwnChildren() bool {
 	switch id.kind() {
 	case fieldRow:
-		return id.field().list == nil
+		return !id.field().isList()
 	case memberRow, groupRow:
 		return false
 	}
@@ -162,21 +183,24 @@ func (id ID) Original() ID {
 // Subject returns the topic, partition, replica or broker that the row describes. It returns the
 // zero Subject for other rows, including znodes.
 func (id ID) Subject() model.Subject {
-	f, rest := id.split()
-	if rest == "" || f.list != nil {
+	f, below := id.split()
+	if below == "" || f.isList() {
 		return model.Subject{}
 	}
-	member, rest, isDeeper := strings.Cut(rest, "/")
+
+	first, rest, hasRest := strings.Cut(below, "/")
 	switch {
-	case f.groupOf != nil:
+	case f.isGrouped(): // GROUP or GROUP/SUBJECT
 		return parseSubject(f.kind, rest)
-	case !isDeeper:
-		return parseSubject(f.kind, member)
-	case f.id != allTopics:
+	case !hasRest: // SUBJECT
+		return parseSubject(f.kind, first)
+	case f.id != allTopics: // QUEUED_TOPIC/REPLICA
 		return parseSubject(model.ReplicaSubject, rest)
 	}
+
+	// The path below allTopics is TOPIC/PARTITION or TOPIC/PARTITION/BROKER.
 	partition, broker, hasBroker := strings.Cut(rest, "/")
-	s := model.PartitionAsSubject(model.TP(member, parseNumber(partition)))
+	s := model.PartitionAsSubject(model.TP(first, parseNumber(partition)))
 	if hasBroker {
 		s.Kind = model.ReplicaSubject
 		s.Broker = parseNumber(broker)
@@ -187,7 +211,8 @@ func (id ID) Subject() model.Subject {
 // Name returns the row's label in the tree, which doesn't repeat its parent's name. For list
 // entries such as queued events, [Tree.Name] is more descriptive.
 func (id ID) Name() string {
-	switch s := id.Subject(); {
+	s := id.Subject()
+	switch {
 	case id == ZooKeeper:
 		return "ZooKeeper"
 	case id.kind() == entryRow:
@@ -198,6 +223,10 @@ func (id ID) Name() string {
 		return "broker " + id.key()
 	case s.Kind != model.ReplicaSubject:
 		return id.key()
+	}
+
+	// A replica's name includes the topic and the partition unless the rows above it show them.
+	switch {
 	case id.isGrouped():
 		return id.FullName()
 	case id.kind() == aliasRow:
@@ -206,9 +235,9 @@ func (id ID) Name() string {
 	return "broker " + id.key()
 }
 
-// leaderName takes the key of a group of partitionLeadershipInfo.
+// leaderName returns the name of the group of partitionLeadershipInfo that has the given key.
 func leaderName(key string) string {
-	if key == absent.text {
+	if key == noLeaderKey {
 		return "no leader"
 	}
 	return "leader " + key
@@ -217,10 +246,10 @@ func leaderName(key string) string {
 // FullName returns a name for the row that makes sense outside the tree, such as "orders-0 on broker 3".
 func (id ID) FullName() string {
 	s := id.Subject()
-	switch kind := id.kind(); {
+	switch {
 	case id.IsZnode() && id != ZooKeeper:
 		return string(id)
-	case kind == memberRow:
+	case id.kind() == memberRow:
 		return id.Name() + " in " + id.Parent().Name()
 	case s.Kind == model.PartitionSubject:
 		return s.Name()
@@ -230,32 +259,36 @@ func (id ID) FullName() string {
 	return id.Name()
 }
 
-// compareKeys orders the children of a row.
+// compareKeys compares the keys of two of a row's children by their order in the tree.
 func (id ID) compareKeys(a, b string) int {
-	switch f := id.field(); {
+	f := id.field()
+	switch {
 	case id == Root:
 		return slices.Index(topLevelKeys, a) - slices.Index(topLevelKeys, b)
 	case id == Controller:
 		return fieldIndex(a) - fieldIndex(b)
-	case f == nil:
+	case f == nil: // a znode
 		return strings.Compare(a, b)
-	case f.list != nil, id == liveBrokers:
+	case f.isList(), id == liveBrokers:
 		return cmp.Compare(parseNumber(a), parseNumber(b))
-	case f.groupOf != nil && id == f.id:
+	case f.isGrouped() && id == f.id:
 		return cmp.Compare(groupRank(a), groupRank(b))
 	}
 	return compareSubjects(id.child(a).Subject(), id.child(b).Subject())
 }
 
 func compareSubjects(a, b model.Subject) int {
-	return cmp.Or(strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition), cmp.Compare(a.Broker, b.Broker))
+	return cmp.Or(
+		strings.Compare(a.Topic, b.Topic),
+		cmp.Compare(a.Partition, b.Partition),
+		cmp.Compare(a.Broker, b.Broker),
+	)
 }
-
-var topLevelKeys = []string{string(Controller), string(ZooKeeper)}
 
 func itoa[N int | int32 | int64](n N) string { return strconv.FormatInt(int64(n), 10) }
 
-// number, parsePartition and parseSubject take keys that this package has made, so they cannot fail.
+// parseNumber, parsePartition and parseSubject parse keys that this package has made, so they ignore
+// errors. An empty key yields the zero value.
 func parseNumber(key string) int32 {
 	n, _ := strconv.Atoi(key)
 	return int32(n)
