@@ -6,7 +6,7 @@ import "slices"
 type Change uint8
 
 const (
-	Unchanged Change = iota // also if that is not known
+	Unchanged Change = iota // also used if there is no earlier snapshot to compare with
 	Modified
 	Added
 	Removed
@@ -26,45 +26,71 @@ func (t *Tree) IsCompared(id ID) bool {
 // events are always Unchanged.
 func (t *Tree) Change(id ID) Change {
 	id = id.Original()
-	change, known := t.changes[id]
-	if !known && id.kind() != entryRow && t.IsCompared(id) {
-		change = t.compare(id)
-		t.changes[id] = change
+	if change, cached := t.changes[id]; cached {
+		return change
 	}
+	if id.kind() == entryRow || !t.IsCompared(id) {
+		return Unchanged
+	}
+
+	change := t.compare(id)
+	t.changes[id] = change
 	return change
 }
 
+// compare computes the change of a row for which IsCompared is true.
 func (t *Tree) compare(id ID) Change {
-	switch {
-	case id.IsZnode():
+	if id.IsZnode() {
 		before := t.before.znodes.Znode(string(id))
 		now := t.now.znodes.Znode(string(id))
-		return changeOf(!before.Missing, !now.Missing, func() bool { return isSameZnode(before, now) })
-	case id.IsGroup() && slices.Contains(t.changed[string(id.Parent())], string(id)): // an empty one is not removed
+		exists := existence{before: !before.Missing, now: !now.Missing}
+		if exists.atBothMoments() && !isSameZnode(before, now) {
+			return Modified
+		}
+		return exists.change()
+	}
+
+	// A group that gains its first member or loses its last counts as modified, too.
+	if id.IsGroup() && slices.Contains(t.changed[string(id.Parent())], string(id)) {
 		return Modified
 	}
-	return changeOf(t.before.has(id), t.now.has(id), func() bool { return t.isEqual(id) })
+
+	exists := existence{before: t.before.has(id), now: t.now.has(id)}
+	if exists.atBothMoments() && !t.isEqual(id) {
+		return Modified
+	}
+	return exists.change()
 }
 
-func changeOf(existed, exists bool, isEqual func() bool) Change {
+// An existence records whether a row existed before the last step and whether it exists now.
+type existence struct {
+	before, now bool
+}
+
+func (e existence) atBothMoments() bool { return e.before && e.now }
+
+// change returns Added, Removed or Unchanged. It doesn't consider the row's values.
+func (e existence) change() Change {
 	switch {
-	case exists && !existed:
+	case e.now && !e.before:
 		return Added
-	case existed && !exists:
+	case e.before && !e.now:
 		return Removed
-	case exists && !isEqual():
-		return Modified
 	}
 	return Unchanged
 }
 
+// isEqual reports whether a row of the in-memory state has the same values at both moments.
 func (t *Tree) isEqual(id ID) bool {
 	if id.isGrouped() {
 		return !t.HasChangesBelow(id)
 	}
+
 	before := t.before.values(id)
 	now := t.now.values(id)
-	if id == requestBatch && (before[0].Now == unknown || now[0].Now == unknown) { // some moments do not keep it
+
+	// Some moments don't keep the request batch. Its only value is then unknown, which is no change.
+	if id == requestBatch && (before[0].Now == unknown || now[0].Now == unknown) {
 		return true
 	}
 	return slices.Equal(before, now)
@@ -79,26 +105,44 @@ func (t *Tree) HasChangesBelow(id ID) bool { return len(t.changed[string(id)]) >
 // ChangeAfter returns the first changed row after id in tree order, or Root if there is none. It
 // skips the descendants of added and removed rows. It also skips group rows (see [ID.IsGroup]),
 // which only repeat the changes of other rows.
-func (t *Tree) ChangeAfter(id ID) (next ID) {
-	if id == Root || t.Change(id) < Added {
-		next = t.changeBelow(id, "")
+func (t *Tree) ChangeAfter(id ID) ID {
+	if id == Root || !t.isAddedOrRemoved(id) {
+		if next := t.changeBelow(id, noKey); next != Root {
+			return next
+		}
 	}
-	for ; next == Root && id != Root; id = id.Parent() {
-		next = t.changeBelow(id.Parent(), id.key())
+
+	// Continue with the row's later siblings, then with those of its parent, and so on.
+	for ; id != Root; id = id.Parent() {
+		if next := t.changeBelow(id.Parent(), id.key()); next != Root {
+			return next
+		}
 	}
-	return next
+	return Root
 }
 
-// changeBelow begins after the child with a key, or with "" at the first.
+func (t *Tree) isAddedOrRemoved(id ID) bool {
+	change := t.Change(id)
+	return change == Added || change == Removed
+}
+
+// changeBelow returns the first changed descendant of parent, or Root if there is none. Unless after
+// is noKey, the search begins with the child that follows that key.
 func (t *Tree) changeBelow(parent ID, after string) ID {
 	for _, path := range t.changed[string(parent)] {
-		switch id := ID(path); {
-		case id.isGrouped(), after != "" && !parent.isBeyond(id.key(), after, Down):
-		case t.Change(id) != Unchanged:
-			return id
-		default:
-			return t.changeBelow(id, "")
+		child := ID(path)
+		if child.isGrouped() {
+			continue
 		}
+		if after != noKey && !parent.isBeyond(child.key(), after, Down) {
+			continue
+		}
+
+		if t.Change(child) != Unchanged {
+			return child
+		}
+		// The child is listed only because one of its descendants has changed.
+		return t.changeBelow(child, noKey)
 	}
 	return Root
 }

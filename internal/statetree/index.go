@@ -19,13 +19,15 @@ type index struct {
 func Index(f *model.Frame, in *model.Inspection) {
 	result := &index{}
 	in.Changed = map[string][]string{}
-	in.Index = result
+	in.Index = result // set before calling New, which would otherwise call Index again
 	x := indexer{Tree: New(f, in), counters: counters{byKind: map[changeKind]*counter{}}}
+
 	result.now = x.now.allGroups()
 	if x.before == nil {
 		return
 	}
 	result.before = x.before.allGroups()
+
 	x.visitMemory(Controller)
 	if x.IsCompared(ZooKeeper) {
 		x.visitZnodes()
@@ -33,41 +35,37 @@ func Index(f *model.Frame, in *model.Inspection) {
 	result.tallies = x.counters.tallies()
 }
 
+// allGroups computes the groups of every grouped field and returns them.
 func (m *moment) allGroups() grouping {
 	for _, f := range fields {
-		if f.groupOf != nil {
+		if f.isGrouped() {
 			m.groups(f)
 		}
 	}
 	return m.grouping
 }
 
-// An indexer walks the whole tree in order and collects its changes.
+// An indexer walks the whole tree in order and compares each row with its state before the last
+// step. It records a changed row twice: in Tree.changed, for navigation, and in the counters, for
+// the tallies.
 type indexer struct {
 	*Tree
 	counters counters
 }
 
-// markChanged adds a changed row to its parent's, and so on upwards.
-func (x *indexer) markChanged(id ID) {
-	for ; id != Root; id = id.Parent() {
-		siblings := x.changed[string(id.Parent())]
-		if len(siblings) > 0 && siblings[len(siblings)-1] == string(id) {
-			return
-		}
-		x.changed[string(id.Parent())] = append(siblings, string(id))
-	}
-}
-
+// visitMemory records the changes of a row of the in-memory state and of its descendants.
 func (x *indexer) visitMemory(id ID) {
+	// Grouped fields are marked along with their members, by markGroupsChanged.
 	isTopic := id.Parent() == allTopics
 	if id.isGrouped() || (isTopic && x.sharesTopic(id.key())) {
 		return
 	}
+
 	if change := x.compare(id); change != Unchanged {
 		x.markChanged(id)
 		x.counters.addRow(id, change, modifications(x.now.values(id), x.before.values(id)))
 	}
+
 	if !id.hasOwnChildren() {
 		return
 	}
@@ -80,42 +78,49 @@ func (x *indexer) visitMemory(id ID) {
 	}
 }
 
-// sharesTopic reports whether a topic is certainly unchanged. Frozen views share what has not changed.
+// sharesTopic reports whether a topic is certainly unchanged. Comparing pointers is enough, because
+// frozen views share the topics that have not changed.
 func (x *indexer) sharesTopic(name string) bool {
-	return x.now.topic(name) == x.before.topic(name) && x.showsStatesAlike(name)
+	return x.now.topic(name) == x.before.topic(name) && x.hidesSameStates(name)
 }
 
-func (x *indexer) showsStatesAlike(topic string) bool {
-	sameDoubt := x.now.view.DoubtedDeletions.Has(topic) == x.before.view.DoubtedDeletions.Has(topic)
-	return sameDoubt && x.now.hidesStates(topic) == x.before.hidesStates(topic)
+// hidesSameStates reports whether both moments show the same states of a topic as unknown. If they
+// don't, the topic's rows can change although its data hasn't.
+func (x *indexer) hidesSameStates(topic string) bool {
+	sameUncertainty := x.now.view.DoubtedDeletions.Has(topic) == x.before.view.DoubtedDeletions.Has(topic)
+	return sameUncertainty && x.now.hidesStates(topic) == x.before.hidesStates(topic)
 }
 
-// visitPartition does the work of visitMemory without looking up each row, which takes seconds in a large cluster.
+// visitPartition is like visitMemory for a partition and its replicas. It reads their data
+// directly, because looking up each row takes seconds in a large cluster.
 func (x *indexer) visitPartition(id ID) {
 	s := id.Subject()
 	before := x.before.listedPartition(s)
 	now := x.now.listedPartition(s)
-	alike := x.showsStatesAlike(s.Topic)
-	if before == now && alike {
+	hidesSameStates := x.hidesSameStates(s.Topic)
+	if before == now && hidesSameStates {
 		return
 	}
-	x.visitSubject(id, s, isAssigned(before), isAssigned(now))
+	x.visitSubject(id, s, existence{before: isAssigned(before), now: isAssigned(now)})
+
+	// Visit the replicas that exist at either moment.
 	var brokers []int32
 	for _, r := range slices.Concat(before.Replicas, now.Replicas) {
 		brokers = append(brokers, r.Broker)
 	}
 	slices.Sort(brokers)
-	s.Kind = model.ReplicaSubject
-	for _, s.Broker = range slices.Compact(brokers) {
-		former, existed := before.Replica(s.Broker)
-		status, exists := now.Replica(s.Broker)
-		if former != status || existed != exists || !alike {
-			x.visitSubject(id.child(itoa(s.Broker)), s, existed, exists)
+	for _, broker := range slices.Compact(brokers) {
+		formerStatus, existed := before.Replica(broker)
+		status, exists := now.Replica(broker)
+		if formerStatus == status && existed == exists && hidesSameStates {
+			continue
 		}
+		replica := model.Subject{Kind: model.ReplicaSubject, Topic: s.Topic, Partition: s.Partition, Broker: broker}
+		x.visitSubject(id.child(itoa(broker)), replica, existence{before: existed, now: exists})
 	}
 }
 
-// listedPartition is empty unless the partition has a row.
+// listedPartition returns the partition s if it has a row, and an empty partition otherwise.
 func (m *moment) listedPartition(s model.Subject) *model.Partition {
 	if p := m.partition(s); !m.noState && m.knowsTopic(s.Topic) && isAssigned(p) {
 		return p
@@ -123,42 +128,73 @@ func (m *moment) listedPartition(s model.Subject) *model.Partition {
 	return &model.Partition{}
 }
 
-func (x *indexer) visitSubject(id ID, s model.Subject, existed, exists bool) {
+// visitSubject records the change of one partition or replica, if there is any.
+func (x *indexer) visitSubject(id ID, s model.Subject, exists existence) {
+	change := exists.change()
 	var modified values
-	change := changeOf(existed, exists, func() bool {
+	if exists.atBothMoments() {
 		modified = modifications(x.now.subjectValues(s), x.before.subjectValues(s))
-		return len(modified) == 0
-	})
-	if change != Unchanged {
-		x.markChanged(id)
-		x.markGroupsChanged(s, change)
-		x.counters.addRow(id, change, modified)
+		if len(modified) > 0 {
+			change = Modified
+		}
+	}
+	if change == Unchanged {
+		return
+	}
+
+	x.markChanged(id)
+	x.markGroupsChanged(s, change)
+	x.counters.addRow(id, change, modified)
+}
+
+// markChanged lists a row among its parent's changed children, and does the same for its ancestors.
+func (x *indexer) markChanged(id ID) {
+	for ; id != Root; id = id.Parent() {
+		parent := string(id.Parent())
+		siblings := x.changed[parent]
+
+		// Rows are visited in order, so a row that is already listed is the last one.
+		if len(siblings) > 0 && siblings[len(siblings)-1] == string(id) {
+			return
+		}
+		x.changed[parent] = append(siblings, string(id))
 	}
 }
 
-// markGroupsChanged notes the groups that a changed partition or replica has left and entered. Their order does not matter.
+// markGroupsChanged marks the groups that a changed partition or replica has left and entered.
+// Unlike other changed rows, groups don't have to be listed in tree order.
 func (x *indexer) markGroupsChanged(s model.Subject, change Change) {
 	for _, f := range fields {
-		if f.groupOf == nil || f.kind != s.Kind {
+		if !f.isGrouped() || f.kind != s.Kind {
 			continue
 		}
-		var left, entered Datum
+
+		var formerGroup, currentGroup Datum
 		if change != Added {
-			left = x.before.groupOf(f, s)
+			formerGroup = x.before.groupOf(f, s)
 		}
 		if change != Removed {
-			entered = x.now.groupOf(f, s)
+			currentGroup = x.now.groupOf(f, s)
 		}
-		hasNewLeadership := f.id == leadershipInfo && left == entered &&
+
+		// partitionLeadershipInfo also holds the ISR and the epochs, so one of its groups can
+		// change even if the partition keeps its leader.
+		moved := formerGroup != currentGroup
+		updatedInPlace := !moved && f.id == leadershipInfo &&
 			!reflect.DeepEqual(x.before.partition(s).Leadership, x.now.partition(s).Leadership)
-		for _, key := range []Datum{left, entered} {
-			if key.Applies() && (left != entered || hasNewLeadership) {
+		if !moved && !updatedInPlace {
+			continue
+		}
+
+		for _, key := range []Datum{formerGroup, currentGroup} {
+			if key.Applies() {
 				x.changed[string(f.id)] = addToSet(x.changed[string(f.id)], string(f.id.child(key.text)))
 			}
 		}
 	}
 }
 
+// visitZnodes records the changes of the znodes, in tree order.
 func (x *indexer) visitZnodes() {
 	paths := append(x.now.znodes.Touched(x.before.znodes), string(ZooKeeper))
 	slices.SortFunc(paths, comparePaths)
@@ -170,11 +206,13 @@ func (x *indexer) visitZnodes() {
 	}
 }
 
-// comparePaths has the order of the tree, in which /a/b comes before /a.b.
+// comparePaths compares znode paths by their order in the tree. A slash sorts before any other
+// character, so that /a/b comes before /a.b.
 func comparePaths(a, b string) int {
 	for i := range min(len(a), len(b)) {
 		switch {
 		case a[i] == b[i]:
+			continue
 		case a[i] == '/':
 			return -1
 		case b[i] == '/':
