@@ -57,8 +57,8 @@ func (t *Tree) Details(id ID) (d Details) {
 func (m *moment) notes(id ID) (notes []string) {
 	f := id.field()
 	if id.kind() == entryRow && m.has(id) {
-		name, value := m.entry(id)
-		return []string{name + "  " + value}
+		entry := m.entry(id)
+		return []string{entry.name + "  " + entry.value}
 	}
 	if id == f.id {
 		notes = append(notes, f.about)

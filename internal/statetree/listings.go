@@ -8,64 +8,99 @@ import (
 )
 
 // A listing implements Children for a field that is a list, such as the event queue. It has only
-// the entries included in the frame, keyed by position.
+// the entries included in the frame, keyed by their position from 0.
 type listing struct {
-	total   Datum
-	listed  int
-	omitted int
-	entry   func(i int) (name, value string)
+	total   Datum // describes the whole list, as the value of the field's row
+	listed  int   // the number of entries that have a row
+	omitted int   // the number of further entries, which the frame doesn't include
+	entry   func(i int) listEntry
+}
+
+// A listEntry holds the texts of one row of a listing.
+type listEntry struct {
+	name, value string
 }
 
 func (l listing) Len() int            { return l.listed }
 func (l listing) Has(key string) bool { return int(parseNumber(key)) < l.listed }
 
 func (l listing) Next(key string, d Direction) string {
-	i := int(parseNumber(key)) + int(d)
+	last := l.listed - 1
+	var next int
 	switch {
-	case d == Up && (key == "" || i >= l.listed):
-		i = l.listed - 1
-	case key == "":
-		i = 0
+	case key == noKey && d == Up:
+		next = last
+	case key == noKey:
+		next = 0
+	case d == Up:
+		next = min(int(parseNumber(key))-1, last) // the key may lie beyond the end of the list
+	default:
+		next = int(parseNumber(key)) + 1
 	}
-	if i < 0 || i >= l.listed {
-		return ""
+
+	if next < 0 || next > last {
+		return noKey
 	}
-	return itoa(i)
+	return itoa(next)
 }
 
+// entry returns the texts of an entryRow, which must exist.
+func (m *moment) entry(id ID) listEntry {
+	position := int(parseNumber(id.key()))
+	return id.field().list(m).entry(position)
+}
+
+// listEvents lists the events that are queued behind the current one.
 func listEvents(m *moment) listing {
-	entry := func(i int) (string, string) { return m.Queue[i].Event.String(), "" }
-	return listing{total: numberOf(m.QueueLen), listed: len(m.Queue), omitted: m.QueueLen - len(m.Queue), entry: entry}
+	return listing{
+		total:   numberOf(m.QueueLen),
+		listed:  len(m.Queue),
+		omitted: m.QueueLen - len(m.Queue),
+		entry:   func(i int) listEntry { return listEntry{name: m.Queue[i].Event.String()} },
+	}
 }
 
+// listBatch lists the requests that have been batched but not yet sent.
 func listBatch(m *moment) listing {
-	open := cmp.Or(m.Open, &model.OpenRequests{})
-	if open.Total == model.NotKept {
+	batch := cmp.Or(m.Open, &model.OpenRequests{})
+	if batch.Total == model.NotKept {
 		return listing{total: unknown}
 	}
-	entry := func(i int) (string, string) {
-		e := open.Entries[i]
-		if e.Kind == model.UpdateMetadataKind { // all receivers get the same
-			return e.Kind.String(), e.Text
-		}
-		return e.Kind.String() + " to " + itoa(e.Broker), e.Text
+	return listing{
+		total:   numberOf(batch.Total),
+		listed:  len(batch.Entries),
+		omitted: batch.Total - len(batch.Entries),
+		entry:   func(i int) listEntry { return batchEntry(batch.Entries[i]) },
 	}
-	return listing{total: numberOf(open.Total), listed: len(open.Entries), omitted: open.Total - len(open.Entries), entry: entry}
 }
 
+func batchEntry(e model.BatchEntry) listEntry {
+	name := e.Kind.String()
+	if e.Kind != model.UpdateMetadataKind { // all brokers receive the same UpdateMetadata
+		name += " to " + itoa(e.Broker)
+	}
+	return listEntry{name: name, value: e.Text}
+}
+
+// listChannels lists each broker's request queue. The total counts the requests in all of them.
 func listChannels(m *moment) listing {
-	unanswered := 0
+	pending := 0
 	for _, c := range m.Channels {
-		unanswered += c.Depth
+		pending += c.Depth
 	}
-	entry := func(i int) (string, string) {
-		c := m.Channels[i]
-		if c.Depth == 0 {
-			return "to broker " + itoa(c.Broker), "0"
-		}
-		return "to broker " + itoa(c.Broker), itoa(c.Depth) + ", first " + c.Head
+	return listing{
+		total:  numberOf(pending),
+		listed: len(m.Channels),
+		entry:  func(i int) listEntry { return channelEntry(m.Channels[i]) },
 	}
-	return listing{total: numberOf(unanswered), listed: len(m.Channels), entry: entry}
+}
+
+func channelEntry(c model.Channel) listEntry {
+	value := itoa(c.Depth)
+	if c.Depth != 0 {
+		value += ", first " + c.Head
+	}
+	return listEntry{name: "to broker " + itoa(c.Broker), value: value}
 }
 
 func listSettings(m *moment) listing {
@@ -73,11 +108,14 @@ func listSettings(m *moment) listing {
 		return listing{total: unknown}
 	}
 	settings := m.term.Settings
-	entry := func(i int) (string, string) {
-		name, value, _ := strings.Cut(settings[i], "=")
-		return name, value
+	return listing{
+		total:  textOf(model.Plural(len(settings), "setting")),
+		listed: len(settings),
+		entry: func(i int) listEntry {
+			name, value, _ := strings.Cut(settings[i], "=")
+			return listEntry{name: name, value: value}
+		},
 	}
-	return listing{total: textOf(model.Plural(len(settings), "setting")), listed: len(settings), entry: entry}
 }
 
 func listWatches(m *moment) listing {
@@ -85,20 +123,20 @@ func listWatches(m *moment) listing {
 		return listing{total: unknown}
 	}
 	groups := m.term.Watches
-	entry := func(i int) (string, string) {
-		g := groups[i]
-		if g.Child {
-			g.Path = "children of " + g.Path
-		}
-		if g.Count > 1 {
-			g.Path += " x " + itoa(g.Count)
-		}
-		return g.Path, g.Events
+	return listing{
+		total:  textOf(model.Plural(len(groups), "kind")),
+		listed: len(groups),
+		entry:  func(i int) listEntry { return watchEntry(groups[i]) },
 	}
-	return listing{total: textOf(model.Plural(len(groups), "kind")), listed: len(groups), entry: entry}
 }
 
-// entry takes an entryRow that exists.
-func (m *moment) entry(id ID) (name, value string) {
-	return id.field().list(m).entry(int(parseNumber(id.key())))
+func watchEntry(g model.WatchGroup) listEntry {
+	name := g.Path
+	if g.Child {
+		name = "children of " + name
+	}
+	if g.Count > 1 {
+		name += " x " + itoa(g.Count)
+	}
+	return listEntry{name: name, value: g.Events}
 }

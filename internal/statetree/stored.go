@@ -12,22 +12,26 @@ type storedValues struct {
 	values
 	znodes Znodes
 	errors []string
-	// fallback has the attributes of the znodes that were read. Those that values lacks are absent, or unknown if
-	// their znode cannot be read or decoded.
+
+	// fallback says what to show for an attribute that has no entry in values. It is absent if the
+	// attribute's znode is missing or lacks it, and unknown if the znode can't be read or decoded.
+	// Values that ZooKeeper doesn't store have no fallback.
 	fallback map[attribute]Datum
 }
 
-// storedIn lists what each kind of znode holds.
+// storedIn lists the attributes that each kind of znode holds.
 var storedIn = map[model.ZnodeKind][]attribute{
 	model.ControllerZnode:      {attrControllerID},
 	model.ControllerEpochZnode: {attrEpoch, attrEpochZkVersion},
 	model.BrokerZnode:          {attrRegistered, attrBrokerEpoch, attrEndpoints, attrRack},
 	model.TopicZnode:           {attrTopicID, attrPartitions, attrReplicas, attrAssignment, attrAdding, attrRemoving},
-	model.PartitionStateZnode: {attrLeader, attrISR, attrLeaderEpoch, attrPartitionEpoch, attrControllerEpoch,
-		attrRecovery, attrInISR, attrLeads},
+	model.PartitionStateZnode: {
+		attrLeader, attrISR, attrLeaderEpoch, attrPartitionEpoch, attrControllerEpoch, attrRecovery, attrInISR, attrLeads,
+	},
 }
 
-// compareWithZooKeeper adds to the details of a subject what ZooKeeper has.
+// compareWithZooKeeper reads a subject's znodes and sets the Stored field of each value in d. It
+// also adds the values that only ZooKeeper has, and any decoding errors.
 func (m *moment) compareWithZooKeeper(s model.Subject, d *Details) {
 	stored := storedValues{znodes: m.znodes, fallback: map[attribute]Datum{attrToBeDeleted: unknown}}
 	switch s.Kind {
@@ -43,6 +47,7 @@ func (m *moment) compareWithZooKeeper(s model.Subject, d *Details) {
 	if s.Topic != "" && !m.isUnreadable(model.DeleteTopicsPath) {
 		stored.add(attrToBeDeleted, yesOrNo(stored.exists(model.DeleteTopicPath(s.Topic))))
 	}
+
 	d.Values = values(d.Values).withKeysOf(stored.values)
 	for i, v := range d.Values {
 		d.Values[i].Stored = stored.get(v.Key, stored.fallback[v.attribute])
@@ -52,22 +57,24 @@ func (m *moment) compareWithZooKeeper(s model.Subject, d *Details) {
 
 func (v *storedValues) exists(path string) bool { return !v.znodes.Znode(path).Missing }
 
-// read calls decode if a znode exists, and reports whether its contents, or its absence, are known.
-func (v *storedValues) read(path string, decode func(model.Znode) error) bool {
+// read calls decode if a znode exists and is readable. It records any decoding error, and sets the
+// fallback of the znode's attributes. It reports whether the znode's contents or its absence are known.
+func (v *storedValues) read(path string, decode func(model.Znode) error) (known bool) {
 	z := v.znodes.Znode(path)
-	rest := absent
+	fallback := absent
 	if z.Err != "" {
-		rest = unknown
+		fallback = unknown
 	} else if !z.Missing {
 		if err := decode(z); err != nil {
 			v.errors = append(v.errors, err.Error())
-			rest = unknown
+			fallback = unknown
 		}
 	}
+
 	for _, a := range storedIn[model.ParsePath(path).Kind] {
-		v.fallback[a] = rest
+		v.fallback[a] = fallback
 	}
-	return rest.IsKnown()
+	return fallback.IsKnown()
 }
 
 func (v *storedValues) addController() {
@@ -85,7 +92,7 @@ func (v *storedValues) addController() {
 }
 
 func (v *storedValues) addBroker(id int32) {
-	var broker *model.Broker
+	var broker *model.Broker // stays nil if the broker isn't registered
 	known := v.read(model.BrokerIDPath(id), func(z model.Znode) error {
 		registration, err := model.DecodeBroker(z.Path, z.Data)
 		broker = &registration.Broker
@@ -97,7 +104,8 @@ func (v *storedValues) addBroker(id int32) {
 	}
 }
 
-func (v *storedValues) topic(name string) (t model.TopicAssignment, known bool) {
+// readTopic decodes a topic's znode. A missing znode yields an empty assignment, which is known.
+func (v *storedValues) readTopic(name string) (t model.TopicAssignment, known bool) {
 	known = v.read(model.TopicPath(name), func(z model.Znode) (err error) {
 		t, _, err = model.DecodeTopic(z.Path, z.Data)
 		return err
@@ -105,35 +113,56 @@ func (v *storedValues) topic(name string) (t model.TopicAssignment, known bool) 
 	return t, known
 }
 
-// addTopic also adds to the details the first assignments that differ.
+// readLeadership decodes a partition's state znode. The result is nil if no leadership is stored.
+func (v *storedValues) readLeadership(tp model.TopicPartition) (leadership *model.LeaderIsrAndControllerEpoch, known bool) {
+	known = v.read(model.TopicPartitionStatePath(tp), func(z model.Znode) error {
+		decoded, present, err := model.DecodePartitionState(z.Path, z.Data)
+		if present {
+			decoded.PartitionEpoch = z.Stat.Version
+			leadership = &decoded
+		}
+		return err
+	})
+	return leadership, known
+}
+
+// addTopic adds a topic's stored values, and the assignments that differ from those in view.
 func (v *storedValues) addTopic(name string, view *model.View, d *Details) {
-	const maxListed = 20
-	t, known := v.topic(name)
+	t, known := v.readTopic(name)
 	if !known {
 		return
 	}
-	v.values = topicValues(t.ID, len(t.Partitions))
+
 	replicas := 0
-	differing := 0
-	var assignments values
 	for _, p := range t.Partitions {
 		replicas += len(p.Replicas)
-		remembered := view.Assignment(model.TP(name, p.Partition))
-		if remembered.Equal(p.ReplicaAssignment) {
+	}
+	v.values = topicValues(t.ID, len(t.Partitions))
+	v.add(attrReplicas, numberOf(replicas))
+	v.addDifferingAssignments(name, t, view, d)
+}
+
+// addDifferingAssignments lists the first partitions whose assignments differ between ZooKeeper and
+// view. It adds the stored assignments to v and the in-memory ones to d.
+func (v *storedValues) addDifferingAssignments(topic string, stored model.TopicAssignment, view *model.View, d *Details) {
+	const maxListed = 20
+	differing := 0
+	for _, p := range stored.Partitions {
+		inMemory := view.Assignment(model.TP(topic, p.Partition))
+		if inMemory.Equal(p.ReplicaAssignment) {
 			continue
 		}
 		differing++
 		if differing <= maxListed {
 			key := Key{attrAssignmentOf, itoa(p.Partition)}
-			d.Values = append(d.Values, Value{Key: key, Now: textOf(assignmentText(remembered))})
-			assignments = append(assignments, Value{Key: key, Now: textOf(assignmentText(p.ReplicaAssignment))})
+			d.Values = append(d.Values, Value{Key: key, Now: textOf(assignmentText(inMemory))})
+			v.values = append(v.values, Value{Key: key, Now: textOf(assignmentText(p.ReplicaAssignment))})
 		}
 	}
+
 	if differing > maxListed {
 		d.Notes = append(d.Notes, fmt.Sprintf("%d assignments differ from ZooKeeper's. The first %d are listed.", differing, maxListed))
 	}
-	v.add(attrReplicas, numberOf(replicas))
-	v.values = append(v.values, assignments...)
 }
 
 func assignmentText(a model.ReplicaAssignment) string {
@@ -143,28 +172,18 @@ func assignmentText(a model.ReplicaAssignment) string {
 	return model.IDsOrNone(a.Replicas) + ", adding " + model.IDsOrNone(a.Adding) + ", removing " + model.IDsOrNone(a.Removing)
 }
 
-// addPartition also takes a replica.
+// addPartition adds the stored values of a partition or replica.
 func (v *storedValues) addPartition(s model.Subject) {
-	var leadership *model.LeaderIsrAndControllerEpoch
-	known := v.read(model.TopicPartitionStatePath(model.TP(s.Topic, s.Partition)), func(z model.Znode) error {
-		l, present, err := model.DecodePartitionState(z.Path, z.Data)
-		if present {
-			leadership = &l
-			l.PartitionEpoch = z.Stat.Version
+	if leadership, known := v.readLeadership(model.TP(s.Topic, s.Partition)); known {
+		if s.Kind == model.ReplicaSubject {
+			v.values = roleValues(leadership, s.Broker)
+		} else {
+			v.addLeadership(leadership)
 		}
-		return err
-	})
-	switch {
-	case !known:
-	case s.Kind == model.ReplicaSubject:
-		v.values = roleValues(leadership, s.Broker)
-	default:
-		v.addLeadership(leadership)
 	}
-	t, known := v.topic(s.Topic)
-	if !known {
-		return
+
+	if t, known := v.readTopic(s.Topic); known {
+		assignment, _ := t.Assignment(s.Partition)
+		v.addAssignment(&assignment)
 	}
-	assignment, _ := t.Assignment(s.Partition)
-	v.addAssignment(&assignment)
 }

@@ -155,8 +155,7 @@ func (m *moment) summary(id ID) []Phrase {
 	case kind == fieldRow:
 		return m.fieldSummary(f)
 	case kind == entryRow:
-		_, value := m.entry(id)
-		return phraseOf(Normal, value)
+		return phraseOf(Normal, m.entry(id).value)
 	case kind == memberRow && f.memberValue != nil:
 		return phraseOf(Degraded, f.memberValue(m.view, s))
 	case kind == memberRow && m.children(id).Len() > 0:

@@ -14,31 +14,36 @@ type Tree struct {
 	// Pinned is a row that is listed even if it does not exist, so that a cursor can stay on it.
 	Pinned ID
 
-	now     *moment
-	before  *moment             // nil if it is not known
-	changed map[string][]string // see model.Inspection.Changed
-	changes map[ID]Change       // that have been asked for
+	// The snapshots. before is nil if the state before the last step is unknown.
+	now, before *moment
+
+	// The results of Index. changed maps a row's ID to the IDs of its children that have changed or
+	// have changed descendants. See model.Inspection.Changed.
+	changed map[string][]string
 	index   *index
+
+	changes map[ID]Change // caches the results of Change
 }
 
 // New returns the tree for frame f. The optional inspection supplies the znodes and the last step's
 // changes. If it is not nil, its Now field must be set.
 func New(f *model.Frame, in *model.Inspection) *Tree {
 	if in == nil {
-		in = &model.Inspection{Now: MomentOf(f)}
-		if n := f.Moment(); FollowsZnodes(f) && n >= f.History.First && n < f.History.End() { // a past frame has no znodes
-			recorded, _ := f.History.Moment(n)
-			in.Now.Znodes = cmp.Or(recorded, in.Now).Znodes
-		}
+		in = inspectionOf(f)
 	}
-	if in.Before != nil && in.Index == nil { // a caller of ui.Run cannot make the index
+
+	// A caller of ui.Run can't build the index, so build it here, in a copy of the inspection.
+	if in.Before != nil && in.Index == nil {
 		in = new(*in)
 		Index(f, in)
 	}
+
 	t := &Tree{now: newMoment(f, in.Now), changed: in.Changed, changes: map[ID]Change{}, index: &index{}}
-	if x, ok := in.Index.(*index); ok {
-		t.index = x
+	if built, ok := in.Index.(*index); ok {
+		t.index = built
 	}
+
+	// Start with the index's groups, so that the moments don't have to visit every partition again.
 	maps.Copy(t.now.grouping, t.index.now)
 	if in.Before != nil {
 		t.before = newMoment(f, in.Before)
@@ -47,16 +52,32 @@ func New(f *model.Frame, in *model.Inspection) *Tree {
 	return t
 }
 
-// Name and FullName are like [ID.Name] and [ID.FullName], but also return descriptive names for
-// list entries such as queued events.
-func (t *Tree) Name(id ID) string     { return cmp.Or(t.entryName(id), id.Name()) }
+// inspectionOf returns an inspection that holds f's own state and no changes.
+func inspectionOf(f *model.Frame) *model.Inspection {
+	now := MomentOf(f)
+
+	// A frame of the past has no znodes, but the history may have them.
+	record := f.Moment()
+	if FollowsZnodes(f) && record >= f.History.First && record < f.History.End() {
+		if recorded, _ := f.History.Moment(record); recorded != nil {
+			now.Znodes = recorded.Znodes
+		}
+	}
+	return &model.Inspection{Now: now}
+}
+
+// Name is like [ID.Name], but also returns descriptive names for list entries such as queued events.
+func (t *Tree) Name(id ID) string { return cmp.Or(t.entryName(id), id.Name()) }
+
+// FullName is like [ID.FullName], with the same names for list entries as [Tree.Name].
 func (t *Tree) FullName(id ID) string { return cmp.Or(t.entryName(id), id.FullName()) }
 
-func (t *Tree) entryName(id ID) (name string) {
-	if id.kind() == entryRow && t.Has(id) {
-		name, _ = t.now.entry(id)
+// entryName returns the name of an existing list entry, or "" for any other row.
+func (t *Tree) entryName(id ID) string {
+	if id.kind() != entryRow || !t.Has(id) {
+		return ""
 	}
-	return name
+	return t.now.entry(id).name
 }
 
 // Len returns the number of children that a row currently has, not counting removed ones.
@@ -76,7 +97,7 @@ func (t *Tree) IsKnown(id ID) bool {
 
 // First returns parent's first child if d is Down or its last child if d is Up. It returns Root if
 // parent has no children.
-func (t *Tree) First(parent ID, d Direction) ID { return t.nextChild(parent, "", d) }
+func (t *Tree) First(parent ID, d Direction) ID { return t.nextChild(parent, noKey, d) }
 
 // Sibling returns the row's next sibling in direction d, or Root if there is none.
 func (t *Tree) Sibling(id ID, d Direction) ID { return t.nextChild(id.Parent(), id.key(), d) }
@@ -84,30 +105,45 @@ func (t *Tree) Sibling(id ID, d Direction) ID { return t.nextChild(id.Parent(), 
 // Children returns an iterator over parent's children, in order.
 func (t *Tree) Children(parent ID) iter.Seq[ID] {
 	return func(yield func(ID) bool) {
-		for id := t.First(parent, Down); id != Root && yield(id); {
-			id = t.Sibling(id, Down)
+		for id := t.First(parent, Down); id != Root; id = t.Sibling(id, Down) {
+			if !yield(id) {
+				return
+			}
 		}
 	}
 }
 
+// nextChild returns parent's next child after the key from in direction d, or Root if there is
+// none. It merges three sorted sources by taking the nearest of their next keys: the current
+// children, the children before the last step, and the pinned row or its ancestor.
 func (t *Tree) nextChild(parent ID, from string, d Direction) ID {
-	nearest := t.now.children(parent).Next(from, d)
-	consider := func(c Children) {
-		key := c.Next(from, d)
-		if key != "" && key != nearest && (nearest == "" || parent.isBeyond(nearest, key, d)) {
-			nearest = key
-		}
-	}
+	next := t.now.children(parent).Next(from, d)
+
 	if t.IsCompared(parent) && parent.hasOwnChildren() {
-		consider(t.before.children(parent))
+		former := t.before.children(parent)
+		next = parent.nearerKey(next, former.Next(from, d), d)
 	}
+
 	for id := t.Pinned; len(id) > len(parent); id = id.Parent() {
 		if id.Parent() == parent {
-			consider(keyList{parent, []string{id.key()}})
+			pinned := keyList{parent, []string{id.key()}}
+			next = parent.nearerKey(next, pinned.Next(from, d), d)
 		}
 	}
-	if nearest == "" {
+
+	if next == noKey {
 		return Root
 	}
-	return parent.child(nearest)
+	return parent.child(next)
+}
+
+// nearerKey returns whichever of two child keys comes first in direction d. Either may be noKey.
+func (id ID) nearerKey(a, b string, d Direction) string {
+	if b == noKey || b == a {
+		return a
+	}
+	if a == noKey || id.isBeyond(a, b, d) {
+		return b
+	}
+	return a
 }
