@@ -9,57 +9,50 @@ import (
 
 // Details holds everything known about a row in the controller's in-memory state.
 type Details struct {
-	Notes  []string
+	Notes  []string // sentences that explain the row, or why something about it is unknown
 	Values []Value
 	Errors []string // about znodes that cannot be decoded
 }
 
 // Details returns the controller's in-memory values for a row, along with the corresponding values in
 // ZooKeeper if they are available. It must not be called for a znode row. The row doesn't have to exist.
-func (t *Tree) Details(id ID) (d Details) {
+func (t *Tree) Details(id ID) Details {
 	s := id.Subject()
 	switch id.kind() {
 	case controllerRow:
 		s.Kind = model.ControllerSubject
 	case fieldRow, groupRow, entryRow:
-		return Details{Notes: t.now.notes(id)}
+		return Details{Notes: t.now.fieldNotes(id)}
 	}
-	all := t.now.detailValues(s)
+
+	d := Details{Values: t.now.detailValues(s), Notes: t.now.subjectNotes(s)}
 	if t.before != nil && t.before.has(IDOf(s)) {
-		all = withFormer(all, t.before.detailValues(s))
+		d.Values = withFormer(d.Values, t.before.detailValues(s))
 	}
-	if topic := t.now.view.Topic(s.Topic); topic != nil && !topic.Known && s.Kind != model.ReplicaSubject {
-		d.Notes = append(d.Notes, "The topic is gone, but its states remain in the controller's memory, as they do in Kafka.")
+	if t.now.znodes == nil {
+		return d
 	}
-	if t.now.hidesStates(s.Topic) {
-		d.Notes = append(d.Notes, "ZooKeeper doesn't store deletion states, and kstate didn't see this deletion's steps.")
+
+	if t.now.noState || t.now.source == fromZnodes {
+		// There is no independent state to compare with, but a znode may still be malformed.
+		var compared Details
+		t.now.compareWithZooKeeper(s, &compared)
+		d.Errors = compared.Errors
+		return d
 	}
-	if t.now.view.DoubtedDeletions.Has(s.Topic) {
-		d.Notes = append(d.Notes, "ZooKeeper does not show which brokers have deleted their replicas.")
-	}
-	if t.now.isFromLogs() {
-		d.Notes = append(d.Notes, "Showing only what the records have mentioned so far.")
-	}
-	d.Values = all
-	switch {
-	case t.now.znodes == nil:
-	case t.now.noState, t.now.fromZnodes: // there is no memory to compare, but a znode may still be malformed
-		var stored Details
-		t.now.compareWithZooKeeper(s, &stored)
-		d.Errors = stored.Errors
-	default:
-		t.now.compareWithZooKeeper(s, &d)
-	}
+	t.now.compareWithZooKeeper(s, &d)
 	return d
 }
 
-// notes describe a row that has no subject.
-func (m *moment) notes(id ID) (notes []string) {
-	f := id.field()
+// fieldNotes describes a field, or one of its groups or list entries.
+func (m *moment) fieldNotes(id ID) []string {
 	if id.kind() == entryRow && m.has(id) {
 		entry := m.entry(id)
 		return []string{entry.name + "  " + entry.value}
 	}
+
+	var notes []string
+	f := id.field()
 	if id == f.id {
 		notes = append(notes, f.about)
 	}
@@ -75,32 +68,57 @@ func (m *moment) notes(id ID) (notes []string) {
 	return notes
 }
 
-// detailValues returns the values of a subject, and what other rows say about it.
-func (m *moment) detailValues(s model.Subject) (v values) {
+// subjectNotes explains why a subject's values may be incomplete or surprising.
+func (m *moment) subjectNotes(s model.Subject) []string {
+	var notes []string
+	if topic := m.view.Topic(s.Topic); topic != nil && !topic.Known && s.Kind != model.ReplicaSubject {
+		notes = append(notes, "The topic is gone, but its states remain in the controller's memory, as they do in Kafka.")
+	}
+	if m.hidesStates(s.Topic) {
+		notes = append(notes, "ZooKeeper doesn't store deletion states, and kstate didn't see this deletion's steps.")
+	}
+	if m.view.DoubtedDeletions.Has(s.Topic) {
+		notes = append(notes, "ZooKeeper does not show which brokers have deleted their replicas.")
+	}
+	if m.source == fromLogs {
+		notes = append(notes, "Showing only what the records have mentioned so far.")
+	}
+	return notes
+}
+
+// detailValues returns a subject's own values, followed by related ones from other rows, such as
+// the states of a partition's replicas.
+func (m *moment) detailValues(s model.Subject) values {
 	if s.Kind == model.ControllerSubject {
 		return append(m.controllerValues(), m.controllerCounts()...)
 	}
 	if m.noState {
 		return nil
 	}
-	v = m.subjectValues(s)
-	switch p := m.partition(s); {
-	case len(v) == 0:
-	case s.Kind == model.BrokerSubject:
+
+	v := m.subjectValues(s)
+	if len(v) == 0 {
+		// A topic can be queued for deletion even if the controller knows nothing else about it.
+		return m.deletionValues(s.Topic)
+	}
+
+	switch s.Kind {
+	case model.BrokerSubject:
 		v.add(attrState, m.brokerState(s.Broker))
 		v.add(attrLeads, numberOf(m.view.Leads(s.Broker)))
 		v.add(attrReplicas, numberOf(m.view.Hosts(s.Broker)))
 		return v
-	case s.Kind == model.TopicSubject:
+	case model.TopicSubject:
 		v = append(v, m.topicCounts(m.view.Topic(s.Topic))...)
-	case s.Kind == model.PartitionSubject:
-		for _, r := range p.Replicas {
+	case model.PartitionSubject:
+		for _, r := range m.partition(s).Replicas {
 			v.addOf(attrReplicaOn, itoa(r.Broker), m.state(s.Topic, r.State.String()))
 			if r.OfflineDir {
 				v = append(v, Named("  log directory on "+itoa(r.Broker), "failed"))
 			}
 		}
-	default:
+	default: // a replica
+		p := m.partition(s)
 		if m.knowsLeadership(p) {
 			v = append(v, roleValues(p.Leadership, s.Broker)...)
 		}
@@ -112,7 +130,7 @@ func (m *moment) detailValues(s model.Subject) (v values) {
 
 func (m *moment) controllerCounts() (v values) {
 	v.addIf(!m.noState, attrPartitions, numberOf(m.view.PartitionCount()))
-	if !m.noState && !m.inferred {
+	if !m.noState && !m.isInferred() {
 		v = append(v, Named("offlinePartitionCount", itoa(m.view.OfflinePartitionCount)))
 		v = append(v, Named("preferredReplicaImbalanceCount", itoa(m.view.PreferredReplicaImbalanceCount)))
 	}
@@ -122,59 +140,67 @@ func (m *moment) controllerCounts() (v values) {
 	return v
 }
 
+// topicCounts counts a topic's partitions and replicas by state. It omits the states that don't
+// occur or that kstate can't know.
 func (m *moment) topicCounts(t *model.Topic) (v values) {
-	count := func(state fmt.Stringer, n int) {
-		if !m.hidesState(t.Name, state.String()) {
-			v.addCount(state, n)
+	for _, state := range model.PartitionStates {
+		if n := t.PartitionCounts[state]; n > 0 && !m.hidesState(t.Name, state.String()) {
+			v.addOf(attrStateCount, state.String(), numberOf(n))
 		}
 	}
-	for _, state := range model.PartitionStates {
-		count(state, t.PartitionCounts[state])
-	}
-	if m.isFromLogs() {
+
+	if m.source == fromLogs {
 		v.add(attrReplicas, unknown)
 	} else {
 		v.add(attrReplicas, numberOf(replicaCount(t)))
 	}
 	for _, state := range model.ReplicaStates {
-		count(state, t.ReplicaCounts[state])
+		if n := t.ReplicaCounts[state]; n > 0 && !m.hidesState(t.Name, state.String()) {
+			v.addOf(attrStateCount, state.String(), numberOf(n))
+		}
 	}
-	v.addIf(!m.isFromLogs() || t.Reassigning > 0, attrReassigning, numberOf(t.Reassigning))
+
+	// Logs can show that there is a reassignment, but not that there is none.
+	v.addIf(m.source != fromLogs || t.Reassigning > 0, attrReassigning, numberOf(t.Reassigning))
 	return v
 }
 
-func (v *values) addCount(state fmt.Stringer, n int) {
-	if n > 0 {
-		v.addOf(attrStateCount, state.String(), numberOf(n))
-	}
-}
-
+// roleValues says whether a broker is in a partition's ISR and whether it is the leader.
 func roleValues(l *model.LeaderIsrAndControllerEpoch, broker int32) (v values) {
 	v.add(attrInISR, yesOrNo(l != nil && slices.Contains(l.ISR, broker)))
 	v.add(attrLeads, yesOrNo(l != nil && l.Leader == broker))
 	return v
 }
 
+// deletionValues says whether a topic is queued for deletion, whether the deletion has started and
+// whether the topic is ineligible.
 func (m *moment) deletionValues(topic string) (v values) {
-	seesRequests := m.fromZnodes && m.Znodes != nil && !m.isUnreadable(model.DeleteTopicsPath)
-	if m.inferred && !seesRequests && !m.view.IsQueued(topic) {
+	// An observer can be sure that a topic isn't queued only if it can read the deletion requests.
+	queued := m.view.IsQueued(topic)
+	seesRequests := m.source == fromZnodes && m.Znodes != nil && !m.isUnreadable(model.DeleteTopicsPath)
+	if m.isInferred() && !queued && !seesRequests {
 		v.add(attrToBeDeleted, unknown)
 		return v
 	}
-	v.add(attrToBeDeleted, yesOrNo(m.view.IsQueued(topic)))
-	started := yesOrNo(m.view.TopicsWithDeletionStarted.Has(topic))
-	if m.inferred && m.view.IsQueued(topic) && !m.view.TopicsWithDeletionStarted.Has(topic) && !m.view.InferredDeletions.Has(topic) {
-		started = unknown
+	v.add(attrToBeDeleted, yesOrNo(queued))
+
+	started := m.view.TopicsWithDeletionStarted.Has(topic)
+	progressUnknown := m.isInferred() && queued && !m.view.InferredDeletions.Has(topic)
+	if !started && progressUnknown {
+		v.addOf(attrNamed, "deletion started", unknown)
+	} else {
+		v.addOf(attrNamed, "deletion started", yesOrNo(started))
 	}
-	v.addOf(attrNamed, "deletion started", started)
-	if m.view.DoubtedDeletions.Has(topic) {
+
+	switch {
+	case m.view.DoubtedDeletions.Has(topic):
 		v.addOf(attrNamed, "ineligible", unknown)
-		return v
+	case m.view.TopicsIneligibleForDeletion.Has(topic):
+		v = append(v, Named("ineligible", "yes: "+m.view.IneligibleReason(topic).Text()))
+	default:
+		v = append(v, Named("ineligible", "no"))
 	}
-	if m.view.TopicsIneligibleForDeletion.Has(topic) {
-		return append(v, Named("ineligible", "yes: "+m.view.IneligibleReason(topic).Text()))
-	}
-	return append(v, Named("ineligible", "no"))
+	return v
 }
 
 func (m *moment) brokerState(id int32) Datum {
@@ -183,7 +209,7 @@ func (m *moment) brokerState(id int32) Datum {
 		return textOf("live")
 	case m.view.IsLiveOrShuttingDown(id):
 		return textOf("shutting down")
-	case m.isFromLogs(), !m.view.ShowsWhoIsDown():
+	case m.source == fromLogs, !m.view.ShowsWhoIsDown():
 		return unknown
 	}
 	return textOf("down")

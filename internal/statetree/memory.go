@@ -7,9 +7,13 @@ import (
 	"kstate/model"
 )
 
-// values returns those of the row itself. It is Modified if one of them changes.
+// This file turns the controller's in-memory state into the values of rows. The values are used for
+// display and to detect changes. Wherever an observer can't know a value, it is unknown or left out.
+
+// values returns a row's own values. The row is Modified if one of them changes.
 func (m *moment) values(id ID) (v values) {
-	switch f := id.field(); id.kind() {
+	f := id.field()
+	switch id.kind() {
 	case znodeRow:
 		return znodeValues(m.znodes.Znode(string(id)))
 	case controllerRow:
@@ -29,15 +33,17 @@ func (m *moment) values(id ID) (v values) {
 }
 
 func (m *moment) controllerValues() (v values) {
-	if m.inferred && m.Controller.Status != model.ControllerActive && m.Controller.ID <= 0 {
+	hasController := m.Controller.Status == model.ControllerActive || m.Controller.ID > 0
+	if m.isInferred() && !hasController {
 		v.add(attrControllerID, unknown)
 	} else {
 		v.add(attrControllerID, brokerOrAbsent(m.Controller.ID))
 	}
+
 	if m.noState {
 		return v
 	}
-	if m.inferred {
+	if m.isInferred() {
 		v.addIf(m.Controller.Epoch > 0, attrEpoch, numberOf(m.Controller.Epoch))
 		return v
 	}
@@ -46,52 +52,77 @@ func (m *moment) controllerValues() (v values) {
 	return v
 }
 
-// subjectValues is empty if the controller remembers nothing of the subject.
+// subjectValues returns the values of a broker, topic, partition or replica. There are none if the
+// controller has no record of the topic or partition.
 func (m *moment) subjectValues(s model.Subject) (v values) {
-	const partitionValues = 9 // usually
-	p := m.partition(s)
-	switch t := m.topic(s.Topic); {
-	case s.Kind == model.BrokerSubject && m.isFromLogs() && m.view.Broker(s.Broker) == nil:
-		v.add(attrRegistered, unknown)
-	case s.Kind == model.BrokerSubject:
-		return brokerValues(m.view.Broker(s.Broker))
-	case s.Kind == model.TopicSubject && t != nil:
+	if s.Kind == model.BrokerSubject {
+		broker := m.view.Broker(s.Broker)
+		if broker == nil && m.source == fromLogs {
+			v.add(attrRegistered, unknown)
+			return v
+		}
+		return brokerValues(broker)
+	}
+
+	t := m.topic(s.Topic)
+	if t == nil {
+		return nil
+	}
+	if s.Kind == model.TopicSubject {
 		v = topicValues(t.ID, t.PartitionCount())
 		v.addIf(t.Unreadable != "", attrUnreadable, textOf(t.Unreadable))
-	case p == nil:
-	case s.Kind == model.PartitionSubject:
-		v = make(values, 0, partitionValues)
-		v.add(attrState, m.state(s.Topic, p.State.String()))
-		if m.knowsLeadership(p) {
-			v.addLeadership(p.Leadership)
-		} else {
-			v.add(attrLeader, unknown)
-			v.add(attrISR, unknown)
-		}
-		v.addAssignment(p.Assignment)
-		v.addIf(!m.isFromLogs() || p.Reassigning, attrReassigning, yesOrNo(p.Reassigning))
-		v.addIf(p.Unreadable != "", attrUnreadable, textOf(p.Unreadable))
-	default:
-		r, _ := p.Replica(s.Broker)
-		v.add(attrState, m.state(s.Topic, r.State.String()))
-		if r.OfflineDir {
-			v = append(v, Named("log directory", "failed"))
-		}
-		if r.DeletionError != model.ErrNone {
-			v = append(v, Named("deletion error", r.DeletionError.String()))
-		}
+		return v
+	}
+
+	p := t.Partition(s.Partition)
+	if p == nil {
+		return nil
+	}
+	if s.Kind == model.PartitionSubject {
+		return m.partitionValues(s.Topic, p)
+	}
+	r, _ := p.Replica(s.Broker)
+	return m.replicaValues(s.Topic, r)
+}
+
+func (m *moment) partitionValues(topic string, p *model.Partition) values {
+	const usualCount = 9
+	v := make(values, 0, usualCount)
+	v.add(attrState, m.state(topic, p.State.String()))
+	if m.knowsLeadership(p) {
+		v.addLeadership(p.Leadership)
+	} else {
+		v.add(attrLeader, unknown)
+		v.add(attrISR, unknown)
+	}
+	v.addAssignment(p.Assignment)
+
+	// Logs can show that there is a reassignment, but not that there is none.
+	v.addIf(m.source != fromLogs || p.Reassigning, attrReassigning, yesOrNo(p.Reassigning))
+	v.addIf(p.Unreadable != "", attrUnreadable, textOf(p.Unreadable))
+	return v
+}
+
+func (m *moment) replicaValues(topic string, r model.ReplicaStatus) (v values) {
+	v.add(attrState, m.state(topic, r.State.String()))
+	if r.OfflineDir {
+		v = append(v, Named("log directory", "failed"))
+	}
+	if r.DeletionError != model.ErrNone {
+		v = append(v, Named("deletion error", r.DeletionError.String()))
 	}
 	return v
 }
 
-// knowsLeadership is false if a partition may have a leader of which kstate has not heard.
+// knowsLeadership reports whether kstate knows a partition's leader and ISR, or knows that it has none.
 func (m *moment) knowsLeadership(p *model.Partition) bool {
-	return p.Leadership != nil || (p.Unreadable == "" && !m.isFromLogs())
+	return p.Leadership != nil || (p.Unreadable == "" && m.source != fromLogs)
 }
 
-// state takes the name of the state that the view has for a partition or replica of a topic.
+// state returns the state to show for a partition or replica of a topic, given the name of its
+// state in the view. The name is empty if the view has no state for it.
 func (m *moment) state(topic, name string) Datum {
-	if m.hidesState(topic, name) || (m.inferred && name == "") {
+	if m.hidesState(topic, name) || (m.isInferred() && name == "") {
 		return unknown
 	}
 	return textOf(name)
@@ -116,9 +147,9 @@ func (v *values) addLeadership(l *model.LeaderIsrAndControllerEpoch) {
 	v.add(attrRecovery, textOf(l.Recovery.String()))
 }
 
-// epochOf takes -1 for an epoch that a log does not name.
 func epochOf(epoch int32) Datum {
-	if epoch == -1 {
+	const notLogged = -1 // the view comes from logs, which did not mention the epoch
+	if epoch == notLogged {
 		return unknown
 	}
 	return numberOf(epoch)
@@ -131,17 +162,23 @@ func (v *values) addAssignment(a *model.ReplicaAssignment) {
 	v.addIf(a.IsBeingReassigned(), attrRemoving, idsOf(a.Removing))
 }
 
+// brokerValues returns the values of a broker's registration. b is nil if the broker isn't registered.
 func brokerValues(b *model.Broker) (v values) {
 	v.add(attrRegistered, yesOrNo(b != nil))
 	if b == nil {
+		return v
+	}
+	v.addIf(b.Epoch != 0, attrBrokerEpoch, numberOf(b.Epoch))
+
+	// Logs can mention a broker without its registration. Its rack is then unknown, too.
+	if len(b.Endpoints) == 0 {
 		return v
 	}
 	var endpoints []string
 	for _, e := range b.Endpoints {
 		endpoints = append(endpoints, e.String())
 	}
-	v.addIf(b.Epoch != 0, attrBrokerEpoch, numberOf(b.Epoch))
-	v.addIf(endpoints != nil, attrEndpoints, textOf(strings.Join(endpoints, " ")))
-	v.addIf(endpoints != nil, attrRack, textOf(b.Rack)) // logs name a broker without its registration
+	v.add(attrEndpoints, textOf(strings.Join(endpoints, " ")))
+	v.add(attrRack, textOf(b.Rack))
 	return v
 }
