@@ -205,7 +205,7 @@ func (c *counter) phrase() Phrase {
 		p.Text = c.field.id.Name()
 	case hasManyLists:
 		p.Label += ":"
-		p.Text = cmp.Or(brokersChange(c.removed, c.added), "changed")
+		p.Text = cmp.Or(brokerDiff{c.removed, c.added}.String(), "changed")
 	default:
 		p.Former = alternatives(c.from)
 		p.Text = alternatives(c.to)
