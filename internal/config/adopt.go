@@ -16,11 +16,16 @@ const (
 	alterConfigPolicy = "alter.config.policy.class.name"
 )
 
+// When kstate replaces a cluster's controller, it should behave like the controller that it replaces.
+// So it adopts the settings that a broker reports, except those that the operator has set. For the
+// most important settings, it assumes a safe value if neither has given one.
+
 // assumedSource is the source of a value that neither the operator nor a broker has given.
 const assumedSource = "assumed"
 
-// decisiveSettings are the settings by which a controller acts differently, each with the value that it has while it is
-// unknown. These are Kafka's defaults, except that no leader moves unless the cluster is known to want that.
+// decisiveSettings lists the settings that change what a controller does, each with the value to
+// assume if it is unknown. The values are Kafka's defaults, except that automatic rebalancing is off:
+// no leader should move unless the cluster is known to want that.
 var decisiveSettings = []struct{ name, assumed string }{
 	{AutoRebalance, "false"},
 	{model.UncleanSetting, "false"},
@@ -29,7 +34,7 @@ var decisiveSettings = []struct{ name, assumed string }{
 	{"default.replication.factor", "1"},
 }
 
-// tuningSettings are adopted too, but Kafka's defaults for them need no warning.
+// tuningSettings are adopted too. If they are unknown, Kafka's defaults apply without a warning.
 var tuningSettings = []string{ImbalancePercentage, ImbalanceInterval, Protocol, "controller.quota.window.num", engine.TieredStorageSetting}
 
 // Reported holds the settings that one broker reported about itself. The zero value means that no
@@ -45,40 +50,49 @@ func (r Reported) Authorizer() string { return strings.TrimSpace(r.Values[author
 // Adopted holds the settings that kstate's controller uses when it replaces a cluster's own controller.
 type Adopted struct {
 	Engine engine.Config
-	Broker *Broker // the same with their sources, and all others that the operator has given
+	Broker *Broker // the same settings with their sources, plus any others that the operator has given
 }
 
 // Adopt returns c's settings, using the values that a broker reported in r for any that the
 // operator didn't set. It never adopts the authorizer. Brokers don't report super.users, so
 // enforcing the ACLs would lock the brokers out.
 func (c *Controller) Adopt(r Reported) Adopted {
-	own, all := *c, c.Given.clone()
-	fill := func(name, text, source string) {
-		if _, given := all.values[name]; given {
-			return
-		}
-		changed := own
-		if changed.Set(name, text) == nil { // a value that kstate does not understand stays unknown
-			own = changed
-			all.values[name] = Value{Text: text, Source: source}
-		}
+	// The first source to provide a valid value wins, so the order below is that of precedence.
+	a := Adopted{Engine: c.Engine, Broker: c.Given.clone()}
+	if a.Engine.IBP != model.NoIBP {
+		a.setIfMissing(Protocol, a.Engine.IBP.String(), "--inter-broker-protocol")
 	}
-	if own.Engine.IBP != model.NoIBP {
-		fill(Protocol, own.Engine.IBP.String(), "--inter-broker-protocol")
-	}
-	broker := fmt.Sprintf("broker %d", r.Broker)
+
+	brokerSource := fmt.Sprintf("broker %d", r.Broker)
 	for name, text := range r.Values {
 		if name == MinISR || slices.Contains(tuningSettings, name) || engine.IsTopicDefault(name) {
-			fill(name, text, broker)
+			a.setIfMissing(name, text, brokerSource)
 		}
 	}
+
 	for _, s := range decisiveSettings {
 		if text, reported := r.Values[s.name]; reported {
-			fill(s.name, text, broker)
+			a.setIfMissing(s.name, text, brokerSource)
 		}
-		fill(s.name, s.assumed, assumedSource)
+		a.setIfMissing(s.name, s.assumed, assumedSource)
 	}
-	return Adopted{own.Engine, all}
+	return a
+}
+
+// setIfMissing applies a setting unless it already has a value. A value that kstate can't parse is
+// ignored, so the setting stays unknown.
+func (a *Adopted) setIfMissing(name, text, source string) {
+	if _, given := a.Broker.values[name]; given {
+		return
+	}
+
+	// Parse into a copy, because Set may change the controller even if it fails.
+	trial := Controller{Engine: a.Engine}
+	if err := trial.Set(name, text); err != nil {
+		return
+	}
+	a.Engine = trial.Engine
+	a.Broker.values[name] = Value{Text: text, Source: source}
 }
 
 // InForce returns the settings to use when analyzing a cluster that this controller is running. The
@@ -109,6 +123,8 @@ func (a Adopted) Assumed() []string {
 	return settings[assumedSource]
 }
 
+// bySource groups the settings that are worth reporting by their source, as NAME=VALUE strings. It
+// also returns the sources in order of first appearance.
 func (a Adopted) bySource() (sources []string, settings map[string][]string) {
 	var names []string
 	for _, s := range decisiveSettings {
@@ -117,8 +133,10 @@ func (a Adopted) bySource() (sources []string, settings map[string][]string) {
 	if a.Engine.AutoRebalance {
 		names = append(names, ImbalancePercentage, ImbalanceInterval)
 	}
+	names = append(names, Protocol)
+
 	settings = map[string][]string{}
-	for _, name := range append(names, Protocol) {
+	for _, name := range names {
 		v, set := a.Broker.values[name]
 		if !set {
 			continue
@@ -140,14 +158,17 @@ const NoAuthorizer = "kstate was not given its settings and checks no ACLs: ever
 // cluster's own controller does. Set ownRules if the operator passed --authorization.
 func (c *Controller) Unenforced(r Reported, ownRules bool) (warnings []string) {
 	_, hasSuperUsers := c.Given.Lookup(superUsers)
-	switch class := r.Authorizer(); {
+	class := r.Authorizer()
+	switch {
 	case ownRules:
+		// The operator's rules take the place of the ACLs, so there is nothing to warn about.
 	case class != "" && c.Authorizer == "":
 		warnings = append(warnings, fmt.Sprintf("the brokers have an authorizer (%s). %s", class, NoAuthorizer))
 	case c.Authorizer != "" && !hasSuperUsers && !c.Given.Complete():
 		warnings = append(warnings, "you set authorizer.class.name without super.users, which brokers do not report, so kstate "+
 			"will deny super users anything that no ACL allows. Pass a broker's server.properties with --properties")
 	}
+
 	for _, name := range []string{CreateTopicPolicy, alterConfigPolicy} {
 		given, _ := c.Given.Lookup(name)
 		if class := strings.TrimSpace(cmp.Or(r.Values[name], given.Text)); class != "" {

@@ -2,7 +2,6 @@ package config
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -12,12 +11,13 @@ import (
 
 // Shown returns the names and values of the controller settings that can be changed from the dashboard.
 func Shown(c engine.Config) []model.SettingValue {
+	uncleanElection := model.IsOn(c.BrokerConfig[model.UncleanSetting])
 	return []model.SettingValue{
-		{Name: model.UncleanSetting, Value: strconv.FormatBool(model.IsOn(c.BrokerConfig[model.UncleanSetting]))},
-		{Name: "delete.topic.enable", Value: strconv.FormatBool(c.DeleteTopicEnable), AtStart: true},
-		{Name: "auto.leader.rebalance.enable", Value: strconv.FormatBool(c.AutoRebalance), AtStart: true},
-		{Name: "leader.imbalance.per.broker.percentage", Value: strconv.Itoa(c.ImbalancePercentage), AtStart: true},
-		{Name: "leader.imbalance.check.interval.seconds", Value: strconv.FormatInt(c.ImbalanceCheckInterval/1000, 10), AtStart: true},
+		{Name: model.UncleanSetting, Value: strconv.FormatBool(uncleanElection)},
+		{Name: DeleteTopicEnable, Value: strconv.FormatBool(c.DeleteTopicEnable), AtStart: true},
+		{Name: AutoRebalance, Value: strconv.FormatBool(c.AutoRebalance), AtStart: true},
+		{Name: ImbalancePercentage, Value: strconv.Itoa(c.ImbalancePercentage), AtStart: true},
+		{Name: ImbalanceInterval, Value: strconv.FormatInt(c.ImbalanceCheckInterval/millisPerSecond, 10), AtStart: true},
 	}
 }
 
@@ -27,36 +27,47 @@ func Shown(c engine.Config) []model.SettingValue {
 // If c names a topic, Change validates the topic config and leaves cfg unchanged.
 func Change(cfg *engine.Config, c model.ChangeSetting) (atStart bool, err error) {
 	if c.Topic != "" {
-		if c.Unset { // also one that Kafka does not know
+		// Any topic config can be removed, even one that Kafka doesn't know.
+		if c.Unset {
 			return false, nil
 		}
 		return false, engine.CheckTopicConfig(c.Name, c.Value)
 	}
-	all := Shown(engine.DefaultConfig(0))
-	i := slices.IndexFunc(all, func(v model.SettingValue) bool { return v.Name == c.Name })
-	if i < 0 {
-		var names []string
-		for _, v := range all {
-			names = append(names, v.Name)
-		}
-		return false, fmt.Errorf("%s is not a setting that can be changed here: choose from %s", c.Name, strings.Join(names, ", "))
+
+	defaultSetting, err := findShown(c.Name)
+	if err != nil {
+		return false, err
 	}
 	value := c.Value
 	if c.Unset {
-		value = all[i].Value
+		value = defaultSetting.Value
 	}
-	s := Controller{Engine: *cfg}
-	if err := s.Set(c.Name, value); err != nil {
+
+	changed := Controller{Engine: *cfg}
+	if err := changed.Set(c.Name, value); err != nil {
 		return false, err
 	}
-	*cfg = s.Engine
-	return all[i].AtStart, nil
+	*cfg = changed.Engine
+	return defaultSetting.AtStart, nil
+}
+
+// findShown returns the named setting of those that Shown lists, with its default value.
+func findShown(name string) (model.SettingValue, error) {
+	var names []string
+	for _, setting := range Shown(engine.DefaultConfig(anyBrokerID)) {
+		if setting.Name == name {
+			return setting, nil
+		}
+		names = append(names, setting.Name)
+	}
+	return model.SettingValue{}, fmt.Errorf("%s is not a setting that can be changed here: choose from %s", name, strings.Join(names, ", "))
 }
 
 // Restore applies settings previously returned by Shown to cfg.
 func Restore(cfg *engine.Config, shown []model.SettingValue) {
-	for _, x := range shown {
-		_, _ = Change(cfg, model.ChangeSetting{Name: x.Name, Value: x.Value}) // a controller has had them, so they are valid
+	for _, setting := range shown {
+		// A controller has run with these values, so they are valid.
+		_, _ = Change(cfg, model.ChangeSetting{Name: setting.Name, Value: setting.Value})
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,112 +17,163 @@ import (
 
 // A Controller holds the parsed settings that kstate needs to act as a cluster's controller.
 type Controller struct {
-	Engine            engine.Config
-	SessionTimeout    time.Duration     // zookeeper.session.timeout.ms; 0 if not set
-	Window            int               // zookeeper.max.in.flight.requests; 0 if not set
-	SetACL            bool              // zookeeper.set.acl
+	Engine engine.Config
+
+	// The connection to ZooKeeper.
+	SessionTimeout time.Duration // zookeeper.session.timeout.ms; 0 if not set
+	Window         int           // zookeeper.max.in.flight.requests; 0 if not set
+	SetACL         bool          // zookeeper.set.acl
+
+	// The controller's registration and its connections to brokers and clients.
 	RequestTimeout    time.Duration     // controller.socket.timeout.ms; 0 if not set
 	Rack              string            // broker.rack
 	QueuedBytes       int64             // queued.max.request.bytes; 0 or less for no limit
 	SecurityProtocols map[string]string // listener.security.protocol.map; nil if not set
-	Authorizer        string            // authorizer.class.name
-	SuperUsers        []string
-	EveryoneIfNone    bool              // allow.everyone.if.no.acl.found
-	Given             *Broker           // the same with their sources; nil if they are not from a Broker
-	Security          security.Settings // all settings as given, including secrets
+
+	// Authorization.
+	Authorizer     string   // authorizer.class.name
+	SuperUsers     []string // super.users
+	EveryoneIfNone bool     // allow.everyone.if.no.acl.found
+
+	// The settings before parsing.
+	Given    *Broker           // with their sources; nil if they didn't come from a Broker
+	Security security.Settings // as plain texts, including secrets
 }
+
+const (
+	millisPerSecond = 1000
+	// anyBrokerID is passed to engine.DefaultConfig where only the default settings matter.
+	anyBrokerID = 0
+)
 
 // A parser parses the value of one broker setting into c. Any error describes what a valid value looks like.
 type parser func(c *Controller, value string) error
 
-// parsers are the settings that matter to a controller. All others are ignored.
+// parsers has an entry for each setting that matters to a controller. All others are ignored.
 var parsers = map[string]parser{
-	"delete.topic.enable":                     boolean(func(c *Controller) *bool { return &c.Engine.DeleteTopicEnable }),
-	"auto.leader.rebalance.enable":            boolean(func(c *Controller) *bool { return &c.Engine.AutoRebalance }),
-	"leader.imbalance.per.broker.percentage":  atLeast(0, func(c *Controller, n int64) { c.Engine.ImbalancePercentage = int(n) }),
-	"leader.imbalance.check.interval.seconds": atLeast(1, func(c *Controller, n int64) { c.Engine.ImbalanceCheckInterval = n * 1000 }),
-	"num.partitions":                          atLeast(1, func(c *Controller, n int64) { c.Engine.NumPartitions = int32(n) }),
-	"default.replication.factor":              atLeast(1, func(c *Controller, n int64) { c.Engine.ReplicationFactor = int16(n) }),
-	"controller.quota.window.num":             atLeast(1, func(c *Controller, n int64) { c.Engine.QuotaWindows = int(n) }),
-	model.UncleanSetting:                      brokerConfigBoolean(model.UncleanSetting),
-	"zookeeper.connect":                       func(*Controller, string) error { return nil }, // every command reads it
-	"zookeeper.session.timeout.ms":            atLeast(1, func(c *Controller, n int64) { c.SessionTimeout = time.Duration(n) * time.Millisecond }),
-	"zookeeper.max.in.flight.requests":        atLeast(1, func(c *Controller, n int64) { c.Window = int(n) }),
-	"zookeeper.set.acl":                       boolean(func(c *Controller) *bool { return &c.SetACL }),
-	"controller.socket.timeout.ms":            atLeast(1, func(c *Controller, n int64) { c.RequestTimeout = time.Duration(n) * time.Millisecond }),
-	"broker.rack":                             func(c *Controller, v string) error { c.Rack = v; return nil },
-	"inter.broker.protocol.version":           protocolSetting,
-	engine.TieredStorageSetting:               brokerConfigBoolean(engine.TieredStorageSetting),
-	"queued.max.request.bytes": func(c *Controller, v string) (err error) {
-		if c.QueuedBytes, err = strconv.ParseInt(strings.TrimSpace(v), 10, 64); err != nil {
-			err = errors.New("must be a number of bytes, or -1 for no limit")
-		}
-		return err
-	},
-	"security.inter.broker.protocol": func(c *Controller, v string) error {
-		c.Engine.InterBrokerListener = strings.ToUpper(v)
-		return nil
-	},
-	"inter.broker.listener.name": func(c *Controller, v string) error {
-		c.Engine.InterBrokerListener = strings.ToUpper(v)
-		return nil
-	},
-	"control.plane.listener.name": func(c *Controller, v string) error {
-		c.Engine.InterBrokerListener = strings.ToUpper(v)
-		return nil
-	},
+	// The controller's decisions.
+	DeleteTopicEnable:             boolean(func(c *Controller, on bool) { c.Engine.DeleteTopicEnable = on }),
+	AutoRebalance:                 boolean(func(c *Controller, on bool) { c.Engine.AutoRebalance = on }),
+	ImbalancePercentage:           atLeast(0, func(c *Controller, n int64) { c.Engine.ImbalancePercentage = int(n) }),
+	ImbalanceInterval:             atLeast(1, func(c *Controller, n int64) { c.Engine.ImbalanceCheckInterval = n * millisPerSecond }),
+	"num.partitions":              atLeast(1, func(c *Controller, n int64) { c.Engine.NumPartitions = int32(n) }),
+	"default.replication.factor":  atLeast(1, func(c *Controller, n int64) { c.Engine.ReplicationFactor = int16(n) }),
+	"controller.quota.window.num": atLeast(1, func(c *Controller, n int64) { c.Engine.QuotaWindows = int(n) }),
+	model.UncleanSetting:          brokerConfigBoolean(model.UncleanSetting),
+	engine.TieredStorageSetting:   brokerConfigBoolean(engine.TieredStorageSetting),
+	Protocol:                      protocolSetting,
+
+	// ZooKeeper. Every command reads zookeeper.connect, so there is nothing to do for it here.
+	ZooKeeperConnect:                   func(*Controller, string) error { return nil },
+	SessionTimeout:                     atLeast(1, func(c *Controller, n int64) { c.SessionTimeout = time.Duration(n) * time.Millisecond }),
+	"zookeeper.max.in.flight.requests": atLeast(1, func(c *Controller, n int64) { c.Window = int(n) }),
+	SetACL:                             boolean(func(c *Controller, on bool) { c.SetACL = on }),
+
+	// Brokers and clients.
+	"controller.socket.timeout.ms":   atLeast(1, func(c *Controller, n int64) { c.RequestTimeout = time.Duration(n) * time.Millisecond }),
+	"broker.rack":                    rackSetting,
+	"queued.max.request.bytes":       queuedBytesSetting,
+	ListenerProtocol:                 listenerSetting,
+	ListenerName:                     listenerSetting,
+	controlPlaneListener:             listenerSetting,
 	"listener.security.protocol.map": protocolMapSetting,
-	"authorizer.class.name":          authorizerSetting,
-	"super.users": func(c *Controller, v string) (err error) {
-		c.SuperUsers, err = security.ReadSuperUsers(v)
-		return err
-	},
-	"allow.everyone.if.no.acl.found":      boolean(func(c *Controller) *bool { return &c.EveryoneIfNone }),
+
+	// Authorization.
+	authorizerClass:                  authorizerSetting,
+	superUsers:                       superUsersSetting,
+	"allow.everyone.if.no.acl.found": boolean(func(c *Controller, on bool) { c.EveryoneIfNone = on }),
+
+	// KRaft, which kstate's controller doesn't support.
 	"zookeeper.metadata.migration.enable": migrationSetting,
-	"process.roles":                       rolesSetting,
+	processRoles:                          rolesSetting,
 }
 
-// listenerPrecedence are settings that override others. They are applied at the end, the strongest last.
-var listenerPrecedence = []string{"security.inter.broker.protocol", "inter.broker.listener.name", "control.plane.listener.name"}
+const controlPlaneListener = "control.plane.listener.name"
 
-func boolean(at func(*Controller) *bool) parser {
-	return func(c *Controller, v string) error {
-		switch strings.ToLower(strings.TrimSpace(v)) {
-		case "true":
-			*at(c) = true
-		case "false":
-			*at(c) = false
-		default:
-			return errors.New("must be true or false")
+// listenerPrecedence lists the settings that select the controller's listener. Read applies them in
+// this order, so each overrides those before it.
+var listenerPrecedence = []string{ListenerProtocol, ListenerName, controlPlaneListener}
+
+// Read parses a broker's settings into a Controller. Any error is of type *Error.
+func Read(values map[string]string) (*Controller, error) {
+	c := &Controller{Engine: engine.DefaultConfig(anyBrokerID), Security: security.Settings{Values: values}}
+	c.Engine.IBP = model.NoIBP
+
+	// Apply the settings in alphabetical order, and then those whose order matters.
+	names := slices.Sorted(maps.Keys(values))
+	names = slices.DeleteFunc(names, func(name string) bool { return slices.Contains(listenerPrecedence, name) })
+	for _, name := range slices.Concat(names, listenerPrecedence) {
+		value, given := values[name]
+		if !given {
+			continue
 		}
+		if err := c.Set(name, value); err != nil {
+			return nil, err
+		}
+	}
+	return c, nil
+}
+
+// Set parses one setting into c. It ignores settings that don't affect a controller.
+func (c *Controller) Set(name, value string) error {
+	if engine.IsTopicDefault(name) {
+		c.setBrokerConfig(name, value)
+	}
+
+	parse, ok := parsers[name]
+	if !ok {
+		return nil
+	}
+	if err := parse(c, value); err != nil {
+		return &Error{Name: name, Value: value, Err: err}
+	}
+	return nil
+}
+
+// Names returns the sorted names of the settings that affect a controller.
+func Names() []string { return slices.Sorted(maps.Keys(parsers)) }
+
+// boolean returns a parser that accepts true or false and passes the result to store.
+func boolean(store func(*Controller, bool)) parser {
+	return func(c *Controller, v string) error {
+		on, err := parseBool(v)
+		if err != nil {
+			return err
+		}
+		store(c, on)
 		return nil
 	}
 }
 
-func atLeast(least int64, put func(*Controller, int64)) parser {
+func parseBool(v string) (bool, error) {
+	switch strings.ToLower(strings.TrimSpace(v)) {
+	case "true":
+		return true, nil
+	case "false":
+		return false, nil
+	}
+	return false, errors.New("must be true or false")
+}
+
+// atLeast returns a parser that accepts a 32-bit number from least up and passes it to store.
+func atLeast(least int64, store func(*Controller, int64)) parser {
 	return func(c *Controller, v string) error {
 		n, err := strconv.ParseInt(strings.TrimSpace(v), 10, 32)
 		if err != nil || n < least {
-			return fmt.Errorf("must be a number from %d to %d", least, 1<<31-1)
+			return fmt.Errorf("must be a number from %d to %d", least, math.MaxInt32)
 		}
-		put(c, n)
+		store(c, n)
 		return nil
 	}
 }
 
-// brokerConfigBoolean is a setting that is true or false, and that the settings of topics depend on.
+// brokerConfigBoolean returns the parser for a boolean setting that topic configs depend on.
 func brokerConfigBoolean(name string) parser {
-	return func(c *Controller, v string) error {
-		var on bool
-		if err := boolean(func(*Controller) *bool { return &on })(c, v); err != nil {
-			return err
-		}
-		c.setBrokerConfig(name, strconv.FormatBool(on))
-		return nil
-	}
+	return boolean(func(c *Controller, on bool) { c.setBrokerConfig(name, strconv.FormatBool(on)) })
 }
 
-// setBrokerConfig makes a new map, because others may still read the old one.
+// setBrokerConfig sets an entry of c.Engine.BrokerConfig. It replaces the map, because copies of
+// the config may still be reading the old one.
 func (c *Controller) setBrokerConfig(name, value string) {
 	all := map[string]string{}
 	maps.Copy(all, c.Engine.BrokerConfig)
@@ -130,17 +182,38 @@ func (c *Controller) setBrokerConfig(name, value string) {
 }
 
 func protocolSetting(c *Controller, v string) (err error) {
-	c.Engine.IBP, err = model.ParseInterBrokerProtocol(security.Excerpt(v)) // its error quotes the text, and no version is cut
+	// The error quotes the text, so pass only an excerpt. Any valid version is short enough to survive.
+	c.Engine.IBP, err = model.ParseInterBrokerProtocol(security.Excerpt(v))
 	if err == nil && c.Engine.IBP > model.LatestIBP {
 		return fmt.Errorf("the last version with a ZooKeeper controller is %s", model.LatestIBP)
 	}
 	return err
 }
 
+func rackSetting(c *Controller, v string) error {
+	c.Rack = v
+	return nil
+}
+
+func queuedBytesSetting(c *Controller, v string) (err error) {
+	c.QueuedBytes, err = strconv.ParseInt(strings.TrimSpace(v), 10, 64)
+	if err != nil {
+		return errors.New("must be a number of bytes, or -1 for no limit")
+	}
+	return nil
+}
+
+func listenerSetting(c *Controller, v string) error {
+	c.Engine.InterBrokerListener = strings.ToUpper(v)
+	return nil
+}
+
+// protocolMapSetting parses a list such as "INTERNAL:PLAINTEXT,EXTERNAL:SASL_SSL".
 func protocolMapSetting(c *Controller, v string) error {
 	c.SecurityProtocols = map[string]string{}
 	for part := range strings.SplitSeq(v, ",") {
-		if part = strings.TrimSpace(part); part == "" {
+		part = strings.TrimSpace(part)
+		if part == "" {
 			continue
 		}
 		name, protocol, ok := strings.Cut(part, ":")
@@ -152,9 +225,8 @@ func protocolMapSetting(c *Controller, v string) error {
 	return nil
 }
 
-func migrationSetting(c *Controller, v string) error {
-	var on bool
-	err := boolean(func(*Controller) *bool { return &on })(c, v)
+func migrationSetting(_ *Controller, v string) error {
+	on, err := parseBool(v)
 	if err == nil && on {
 		return errors.New("kstate cannot take part in a migration to KRaft")
 	}
@@ -163,12 +235,18 @@ func migrationSetting(c *Controller, v string) error {
 
 // authorizerSetting accepts no authorizer, or the one that keeps its rules in ZooKeeper.
 func authorizerSetting(c *Controller, v string) error {
-	switch v = strings.TrimSpace(v); v {
+	v = strings.TrimSpace(v)
+	switch v {
 	case "", "kafka.security.authorizer.AclAuthorizer", "kafka.security.auth.SimpleAclAuthorizer":
 		c.Authorizer = v
 		return nil
 	}
 	return errors.New("kstate cannot run this class: write its rules into a file for --authorization, and remove this setting")
+}
+
+func superUsersSetting(c *Controller, v string) (err error) {
+	c.SuperUsers, err = security.ReadSuperUsers(v)
+	return err
 }
 
 func rolesSetting(_ *Controller, v string) error {
@@ -189,36 +267,3 @@ func (e *Error) Error() string {
 }
 
 func (e *Error) Unwrap() error { return e.Err }
-
-// Read parses a broker's settings into a Controller. Any error is of type *Error.
-func Read(values map[string]string) (*Controller, error) {
-	c := &Controller{Engine: engine.DefaultConfig(0), Security: security.Settings{Values: values}}
-	c.Engine.IBP = model.NoIBP
-	names := slices.DeleteFunc(slices.Sorted(maps.Keys(values)), func(name string) bool { return slices.Contains(listenerPrecedence, name) })
-	for _, name := range slices.Concat(names, listenerPrecedence) {
-		if value, given := values[name]; given {
-			if err := c.Set(name, value); err != nil {
-				return nil, err
-			}
-		}
-	}
-	return c, nil
-}
-
-// Set parses one setting into c. It ignores settings that don't affect a controller.
-func (c *Controller) Set(name, value string) error {
-	if engine.IsTopicDefault(name) {
-		c.setBrokerConfig(name, value)
-	}
-	read, ok := parsers[name]
-	if !ok {
-		return nil
-	}
-	if err := read(c, value); err != nil {
-		return &Error{name, value, err}
-	}
-	return nil
-}
-
-// Names returns the sorted names of the settings that affect a controller.
-func Names() []string { return slices.Sorted(maps.Keys(parsers)) }
