@@ -1,7 +1,6 @@
 package config
 
 import (
-	"cmp"
 	"regexp"
 	"strings"
 	"unicode/utf8"
@@ -15,7 +14,11 @@ type Forgiven struct {
 	What string // such as "a byte order mark"
 }
 
-// invisibles are in UTF-8, but for the last, which is in ISO 8859-1.
+// latin1NoBreakSpace is a no-break space in ISO 8859-1. In UTF-8, the same byte occurs inside
+// ordinary characters, such as "à".
+const latin1NoBreakSpace = "\xa0"
+
+// invisibles lists the byte sequences that an editor doesn't show but that Kafka would misread.
 var invisibles = []struct{ bytes, name string }{
 	{"\ufeff", "a byte order mark"},
 	{"\x1b", "a terminal's colour codes"},
@@ -23,27 +26,44 @@ var invisibles = []struct{ bytes, name string }{
 	{"\u202f", "a no-break space"},
 	{"\u2003", "a wide space"},
 	{"\u3000", "a wide space"},
-	{"\xa0", "a no-break space"},
+	{latin1NoBreakSpace, "a no-break space"},
 }
 
 var lineEnd = regexp.MustCompile(`\r\n?|\n`)
 
-// findEncodingProblems takes the bytes of a file. It leaves out comments, which Java takes for settings that nobody reads.
-func findEncodingProblems(saved []byte) (list []Forgiven) {
-	if strings.Contains(strings.TrimRight(string(saved), "\x00"), "\x00") {
-		return []Forgiven{{0, "UTF-16"}}
+// findEncodingProblems returns the problems in the undecoded bytes of a file, at most one per line.
+func findEncodingProblems(raw []byte) []Forgiven {
+	// NUL bytes indicate UTF-16, unless they only pad the end of the file.
+	if strings.Contains(strings.TrimRight(string(raw), "\x00"), "\x00") {
+		return []Forgiven{{What: "UTF-16"}}
 	}
-	for n, line := range lineEnd.Split(string(saved), -1) {
-		visible, found := line, ""
-		for _, x := range invisibles {
-			if strings.Contains(visible, x.bytes) && (x.bytes != "\xa0" || !utf8.ValidString(visible)) {
-				visible = strings.ReplaceAll(visible, x.bytes, "")
-				found = cmp.Or(found, x.name)
-			}
-		}
-		if visible = strings.TrimSpace(visible); found != "" && visible != "" && visible[0] != '#' && visible[0] != '!' {
-			list = append(list, Forgiven{n + 1, found})
+
+	var problems []Forgiven
+	for i, line := range lineEnd.Split(string(raw), -1) {
+		visible, problem := removeInvisibles(line)
+
+		// Java would take a damaged comment for a setting, but for one that nothing reads.
+		if problem != "" && !isBlankOrComment(strings.TrimSpace(visible)) {
+			problems = append(problems, Forgiven{Line: i + 1, What: problem})
 		}
 	}
-	return list
+	return problems
+}
+
+// removeInvisibles returns a line without its invisible characters. It also returns the name of
+// the first entry of invisibles that occurred, or "" if none did.
+func removeInvisibles(line string) (visible, problem string) {
+	for _, invisible := range invisibles {
+		if !strings.Contains(line, invisible.bytes) {
+			continue
+		}
+		if invisible.bytes == latin1NoBreakSpace && utf8.ValidString(line) {
+			continue
+		}
+		line = strings.ReplaceAll(line, invisible.bytes, "")
+		if problem == "" {
+			problem = invisible.name
+		}
+	}
+	return line, problem
 }

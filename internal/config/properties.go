@@ -27,11 +27,11 @@ func ReadProperties(r io.Reader) (map[string]string, error) {
 // Properties holds the parsed contents of a properties file.
 type Properties struct {
 	Values    map[string]string
-	Lines     map[string]int // in which each value begins
+	Lines     map[string]int // the line on which each setting begins, counted from 1
 	Swallowed []Swallowed
 	Forgiven  []Forgiven
 
-	text string
+	text string // the whole file, which Processes examines in case it has another format
 }
 
 // A Swallowed is a line that looks like a setting but was parsed as a continuation of the previous
@@ -44,108 +44,145 @@ type Swallowed struct {
 // ParseProperties is like ReadProperties but also records line numbers and any lines that are
 // probably mistakes (see Swallowed and Forgiven).
 func ParseProperties(file userfile.Source) (Properties, error) {
-	text, saved, err := userfile.ReadAsSaved(file)
+	text, raw, err := userfile.ReadAsSaved(file)
 	if err != nil {
 		return Properties{}, err
 	}
-	out := Properties{Values: map[string]string{}, Lines: map[string]int{}, Forgiven: findEncodingProblems(saved), text: text}
+
+	p := Properties{Values: map[string]string{}, Lines: map[string]int{}, Forgiven: findEncodingProblems(raw), text: text}
 	lines := strings.Split(text, "\n")
-	for n := 0; n < len(lines); n++ {
-		line := strings.TrimLeftFunc(lines[n], unicode.IsSpace)
-		if line == "" || line[0] == '#' || line[0] == '!' {
+	for i := 0; i < len(lines); i++ {
+		line := strings.TrimLeftFunc(lines[i], unicode.IsSpace)
+		if isBlankOrComment(line) {
 			continue
 		}
-		first := n + 1
+		firstLine := i + 1
+
+		// Join the continuation lines.
 		for continued(line) {
-			if line = line[:len(line)-1]; n+1 < len(lines) {
-				n++
-				next := strings.TrimLeftFunc(lines[n], unicode.IsSpace)
-				if name, _ := splitProperty(next); Knows(name) {
-					out.Swallowed = append(out.Swallowed, Swallowed{n + 1, name})
-				}
-				line += next
+			line = strings.TrimSuffix(line, `\`)
+			if i+1 == len(lines) {
+				break
 			}
+			i++
+			next := strings.TrimLeftFunc(lines[i], unicode.IsSpace)
+			if name, _ := splitProperty(next); Knows(name) {
+				p.Swallowed = append(p.Swallowed, Swallowed{Line: i + 1, Name: name})
+			}
+			line += next
 		}
-		key, value := splitProperty(line)
-		k, err := unescapeProperty(key)
-		if err == nil {
-			value, err = unescapeProperty(value)
-		}
+
+		key, value, err := parseProperty(line)
 		if err != nil {
-			return Properties{}, fmt.Errorf("line %d: %w", n+1, err)
+			return Properties{}, fmt.Errorf("line %d: %w", i+1, err)
 		}
-		k = strings.TrimSpace(k) // a paste may have a no-break space before the =
-		out.Values[k] = value
-		out.Lines[k] = first
+		p.Values[key] = value
+		p.Lines[key] = firstLine
 	}
-	return out, nil
+	return p, nil
+}
+
+// isBlankOrComment reports whether a line without leading white space holds no setting.
+func isBlankOrComment(line string) bool {
+	return line == "" || line[0] == '#' || line[0] == '!'
 }
 
 // continued reports whether the line ends with an odd number of backslashes.
 func continued(line string) bool {
-	return (len(line)-len(strings.TrimRight(line, `\`)))%2 == 1
+	backslashes := len(line) - len(strings.TrimRight(line, `\`))
+	return backslashes%2 == 1
 }
 
+// parseProperty returns the unescaped key and value of a line whose continuations have been joined.
+func parseProperty(line string) (key, value string, err error) {
+	escapedKey, escapedValue := splitProperty(line)
+	if key, err = unescapeProperty(escapedKey); err != nil {
+		return "", "", err
+	}
+	if value, err = unescapeProperty(escapedValue); err != nil {
+		return "", "", err
+	}
+
+	// Pasted text may have a no-break space before the =.
+	return strings.TrimSpace(key), value, nil
+}
+
+// javaSpaces are the characters that Java accepts as white space in a properties file.
+const javaSpaces = " \t\f"
+
+// splitProperty splits a line at the first unescaped =, : or white space. It leaves escape
+// sequences as they are.
 func splitProperty(line string) (key, value string) {
-	i := 0
-	for ; i < len(line) && !strings.ContainsRune("=: \t\f", rune(line[i])); i++ {
-		if line[i] == '\\' {
-			i++
+	keyEnd := 0
+	for keyEnd < len(line) && !strings.ContainsRune("=:"+javaSpaces, rune(line[keyEnd])) {
+		if line[keyEnd] == '\\' {
+			keyEnd++ // skip the escaped character too
 		}
+		keyEnd++
 	}
-	i = min(i, len(line))
-	rest := strings.TrimLeft(line[i:], " \t\f")
-	if rest != "" && (rest[0] == '=' || rest[0] == ':') {
-		rest = strings.TrimLeft(rest[1:], " \t\f")
+	keyEnd = min(keyEnd, len(line))
+
+	value = strings.TrimLeft(line[keyEnd:], javaSpaces)
+	if value != "" && (value[0] == '=' || value[0] == ':') {
+		value = strings.TrimLeft(value[1:], javaSpaces)
 	}
-	return line[:i], rest
+	return line[:keyEnd], value
 }
 
 // errUnicode doesn't quote the text, because it may be part of a password.
 var errUnicode = errors.New(`four hexadecimal digits must follow \u`)
 
+// controlEscapes maps the letter after a backslash to the character that it stands for.
+var controlEscapes = map[string]string{"t": "\t", "n": "\n", "r": "\r", "f": "\f"}
+
+// unescapeProperty replaces the escape sequences in s. A backslash that begins no known sequence
+// is dropped, as in Java.
 func unescapeProperty(s string) (string, error) {
 	if !strings.Contains(s, `\`) {
 		return s, nil
 	}
+
 	var b strings.Builder
-	var units []uint16 // consecutive \u values, which may be surrogate pairs
-	flush := func() {
-		b.WriteString(string(utf16.Decode(units)))
-		units = nil
-	}
-	for len(s) > 0 {
-		if s[0] != '\\' {
-			flush()
-			_, n := utf8.DecodeRuneInString(s)
-			b.WriteString(s[:n])
-			s = s[n:]
-			continue
-		}
-		if len(s) == 1 {
-			break
-		}
-		if s[1] == 'u' {
-			if len(s) < 6 {
-				return "", errUnicode
-			}
-			n, err := strconv.ParseUint(s[2:6], 16, 16)
+	for s != "" {
+		if strings.HasPrefix(s, `\u`) {
+			decoded, rest, err := cutUnicodeEscapes(s)
 			if err != nil {
-				return "", errUnicode
+				return "", err
 			}
-			units = append(units, uint16(n))
-			s = s[6:]
+			b.WriteString(decoded)
+			s = rest
 			continue
 		}
-		flush()
-		_, n := utf8.DecodeRuneInString(s[1:])
-		c := s[1 : 1+n]
-		if escaped, ok := map[string]string{"t": "\t", "n": "\n", "r": "\r", "f": "\f"}[c]; ok {
-			c = escaped
+
+		// Copy one character, which may be escaped.
+		rest, isEscaped := strings.CutPrefix(s, `\`)
+		_, size := utf8.DecodeRuneInString(rest)
+		char := rest[:size]
+		if isEscaped && controlEscapes[char] != "" {
+			char = controlEscapes[char]
 		}
-		b.WriteString(c)
-		s = s[1+n:]
+		b.WriteString(char)
+		s = rest[size:]
 	}
-	flush()
 	return b.String(), nil
+}
+
+// cutUnicodeEscapes decodes the run of \uXXXX sequences at the start of s. They are UTF-16 code
+// units, which must be decoded together because two of them may form a surrogate pair.
+func cutUnicodeEscapes(s string) (decoded, rest string, err error) {
+	const escapeLen = len(`\uXXXX`)
+	var units []uint16
+	for strings.HasPrefix(s, `\u`) {
+		if len(s) < escapeLen {
+			return "", "", errUnicode
+		}
+		digits := s[len(`\u`):escapeLen]
+		unit, err := strconv.ParseUint(digits, 16, 16)
+		if err != nil {
+			return "", "", errUnicode
+		}
+		units = append(units, uint16(unit))
+		s = s[escapeLen:]
+	}
+	return string(utf16.Decode(units)), s, nil
 }

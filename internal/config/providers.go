@@ -12,55 +12,67 @@ import (
 	"kstate/internal/util/userfile"
 )
 
-// providerReference is ${provider:key} or ${provider:path:key}. A path may have a drive letter.
+// providerReference matches ${provider:key} and ${provider:path:key}, as in
+// ${file:/etc/kafka/secrets:password}, and captures the three parts. A path may have a drive letter.
 // Kafka: ConfigTransformer.
 var providerReference = regexp.MustCompile(`\$\{([^}:]*):(?:([^}]*):)?([^}:]*)\}`)
 
-// providers are the classes that kstate can stand in for, without their package: Strimzi has its own.
+// providers maps each config provider class that kstate emulates to its implementation. The names
+// omit the Java package, because Strimzi has classes of the same names in a package of its own.
 var providers = map[string]func(path, key string) (string, error){
 	"FileConfigProvider":      fromProperties,
 	"DirectoryConfigProvider": fromDirectory,
 	"EnvVarConfigProvider":    fromEnvironment,
 }
 
-// resolve replaces the variables of the providers that a file's settings declare. After an error the
-// text is unchanged. Kafka: AbstractConfig.resolveConfigVariables.
-func resolve(text string, settings map[string]string) (resolved string, err error) {
-	resolved = providerReference.ReplaceAllStringFunc(text, func(whole string) string {
-		parts := providerReference.FindStringSubmatch(whole)
-		class := providerClass(parts[1], settings)
-		if class == "" && parts[1] != "file" && parts[1] != "env" { // it may be part of a password
-			return whole
-		}
-		value, failed := provide(parts[1], class, parts[2], parts[3])
-		if failed != nil && err == nil {
-			err = failed
+// resolve replaces the provider references in text with their values, using the providers that a
+// file's settings declare. If any reference fails, it returns text unchanged with the first error.
+// Kafka: AbstractConfig.resolveConfigVariables.
+func resolve(text string, settings map[string]string) (string, error) {
+	var firstErr error
+	resolved := providerReference.ReplaceAllStringFunc(text, func(reference string) string {
+		value, err := resolveReference(reference, settings)
+		if firstErr == nil {
+			firstErr = err
 		}
 		return value
 	})
-	if err != nil {
-		return text, err
+	if firstErr != nil {
+		return text, firstErr
 	}
 	return resolved, nil
 }
 
-// providerClass is "" unless the settings declare a provider of that name.
-func providerClass(name string, settings map[string]string) string {
-	if !slices.Contains(strings.Fields(strings.ReplaceAll(settings["config.providers"], ",", " ")), name) {
-		return ""
-	}
-	return strings.TrimSpace(settings["config.providers."+name+".class"])
-}
+// resolveReference returns the value of one match of providerReference.
+func resolveReference(reference string, settings map[string]string) (string, error) {
+	match := providerReference.FindStringSubmatch(reference)
+	name, path, key := match[1], match[2], match[3]
 
-func provide(name, class, path, key string) (string, error) {
+	class := providerClass(name, settings)
 	if class == "" {
+		// Text that only looks like a reference may be part of a password, so it is left alone.
+		// Only the conventional names indicate that a declaration was forgotten.
+		if name != "file" && name != "env" {
+			return reference, nil
+		}
 		return "", fmt.Errorf("it refers to the provider %s, which needs config.providers=%[1]s and config.providers.%[1]s.class", name)
 	}
-	provider, known := providers[class[strings.LastIndex(class, ".")+1:]]
-	if !known {
+
+	simpleName := class[strings.LastIndex(class, ".")+1:]
+	provider, supported := providers[simpleName]
+	if !supported {
 		return "", fmt.Errorf("the provider %s is not supported. In a copy of the file, take the value from a FileConfigProvider, a DirectoryConfigProvider or an EnvVarConfigProvider", security.Excerpt(class))
 	}
 	return provider(path, key)
+}
+
+// providerClass returns the class of the named provider, or "" if the settings don't declare it.
+func providerClass(name string, settings map[string]string) string {
+	declared := strings.Fields(strings.ReplaceAll(settings["config.providers"], ",", " "))
+	if !slices.Contains(declared, name) {
+		return ""
+	}
+	return strings.TrimSpace(settings["config.providers."+name+".class"])
 }
 
 func fromProperties(path, key string) (string, error) {
@@ -72,6 +84,7 @@ func fromProperties(path, key string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("its value is in %s, which cannot be read: %w", path, err)
 	}
+
 	value, found := values[key]
 	if !found {
 		return "", fmt.Errorf("its value is %s in %s, which has no such key", key, path)
