@@ -1,7 +1,6 @@
 package config
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -10,7 +9,9 @@ import (
 	"strings"
 )
 
-// Images of Kafka write server.properties from variables such as KAFKA_MIN_INSYNC_REPLICAS.
+// Kafka's container images generate server.properties from environment variables such as
+// KAFKA_MIN_INSYNC_REPLICAS, so an operator may have no properties file to give. This file works out
+// what kind of input was given instead, and recovers the settings from its variables.
 
 const (
 	variablePrefix = "KAFKA_"
@@ -22,11 +23,12 @@ const GiveSettings = "Give a server.properties, or the output of env in the runn
 
 // A Process holds the settings of one broker or KRaft controller.
 type Process struct {
-	Name   string // of its container; may be empty
+	Name   string // the name of its container; may be empty
 	Values map[string]string
 	Form   Form
 
-	// These are only for a PropertiesFile.
+	// These are copied from Properties. Lines is set for a PropertiesFile or a ConfigMap, and
+	// Forgiven only for a PropertiesFile.
 	Lines    map[string]int
 	Forgiven []Forgiven
 }
@@ -36,24 +38,27 @@ type Process struct {
 type Form int
 
 const (
-	Variables      Form = iota // of a container, whose image may add more
-	PropertiesFile             // which Kafka reads itself
-	ConfigMap                  // a manifest, with the file in it
+	Variables      Form = iota // a container's environment, to which its image may add more settings
+	PropertiesFile             // a file that Kafka reads itself
+	ConfigMap                  // a Kubernetes manifest that embeds the file
 	BrokersLog                 // the list that a broker logs when it starts, with defaults, null and brackets
 )
 
 // IsKafka reports whether the settings belong to a broker or a KRaft controller.
 func (p Process) IsKafka() bool {
-	return p.Values[processRoles] != "" || slices.ContainsFunc(brokerOnlySettings, func(name string) bool { return p.Values[name] != "" })
+	isSet := func(name string) bool { return p.Values[name] != "" }
+	return isSet(processRoles) || slices.ContainsFunc(brokerOnlySettings, isSet)
 }
 
+// processRoles is set only in KRaft mode.
 const processRoles = "process.roles"
 
 // HasSettings reports whether values contains any Kafka setting. It ignores names without a dot,
 // such as port, because they also appear in many other files.
 func HasSettings(values map[string]string) bool {
 	for name := range values {
-		if strings.Contains(name, ".") && (Knows(name) || name == processRoles || slices.Contains(brokerOnlySettings, name)) {
+		isKafkaSetting := Knows(name) || name == processRoles || slices.Contains(brokerOnlySettings, name)
+		if isKafkaSetting && strings.Contains(name, ".") {
 			return true
 		}
 	}
@@ -61,41 +66,56 @@ func HasSettings(values map[string]string) bool {
 }
 
 var (
+	// describedSetting matches output of kafka-configs, such as "a.b=1 sensitive=false synonyms={}".
 	describedSetting = regexp.MustCompile(`(?m)=.* sensitive=(?:true|false) synonyms=\{`)
-	quotedFile       = regexp.MustCompile(`\.properties"?:\s*".*\\n`)
+	// quotedFile matches a file in one YAML or JSON string, such as `server.properties: "a=1\nb=2"`.
+	quotedFile = regexp.MustCompile(`\.properties"?:\s*".*\\n`)
 )
 
 // Processes returns the settings of each Kafka process that the file describes. An ordinary properties file
 // yields a single Process. A file that defines containers yields one for each container with Kafka
 // environment variables. Client containers are omitted if the file has any servers.
 func (p Properties) Processes() ([]Process, error) {
-	plain := []Process{{Values: p.Values, Form: PropertiesFile, Lines: p.Lines, Forgiven: p.Forgiven}}
-	switch {
-	case describedSetting.MatchString(p.text):
+	if describedSetting.MatchString(p.text) {
 		return nil, errors.New("it is the output of kafka-configs --describe. Give a server.properties, or let kstate ask the brokers with --bootstrap-server")
-	case !HasSettings(p.Values) && quotedFile.MatchString(p.text):
+	}
+	hasSettings := HasSettings(p.Values)
+	if !hasSettings && quotedFile.MatchString(p.text) {
 		return nil, errors.New(`it is a manifest with the file in one quoted string. Give that file: kubectl get configmap NAME -o jsonpath='{.data.server\.properties}'`)
-	case strings.Contains(p.text, "KafkaConfig values:"):
-		plain = []Process{{Values: p.Values, Form: BrokersLog}}
-	case p.Values["apiVersion"] != "":
-		plain = []Process{{Values: p.Values, Form: ConfigMap, Lines: p.Lines}}
 	}
-	if HasSettings(p.Values) || !strings.Contains(p.text, variablePrefix) {
-		return plain, nil
+
+	// Variables count only in a file that has no settings of its own.
+	if hasSettings || !strings.Contains(p.text, variablePrefix) {
+		return []Process{p.asProcess()}, nil
 	}
-	found, err := containersInYAML(p.text)
-	if err == nil && found == nil {
-		found, err = containerInLines(p.text)
+
+	containers, err := containersInYAML(p.text)
+	if err == nil && containers == nil {
+		containers, err = containerInLines(p.text)
 	}
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, fmt.Errorf("%w. %s", err, GiveSettings)
-	case found == nil:
-		return plain, nil
-	case slices.ContainsFunc(found, Process.IsKafka): // the others are clients
-		return slices.DeleteFunc(found, func(p Process) bool { return !p.IsKafka() }), nil
 	}
-	return found, nil
+	if containers == nil {
+		return []Process{p.asProcess()}, nil
+	}
+
+	if slices.ContainsFunc(containers, Process.IsKafka) {
+		isClient := func(c Process) bool { return !c.IsKafka() }
+		containers = slices.DeleteFunc(containers, isClient)
+	}
+	return containers, nil
+}
+
+// asProcess returns the properties themselves as the settings of a single process.
+func (p Properties) asProcess() Process {
+	switch {
+	case strings.Contains(p.text, "KafkaConfig values:"):
+		return Process{Values: p.Values, Form: BrokersLog}
+	case p.Values["apiVersion"] != "":
+		return Process{Values: p.Values, Form: ConfigMap, Lines: p.Lines}
+	}
+	return Process{Values: p.Values, Form: PropertiesFile, Lines: p.Lines, Forgiven: p.Forgiven}
 }
 
 // OneBroker picks the process whose settings will represent the cluster. It returns the first one
@@ -106,10 +126,12 @@ func OneBroker(all []Process) (Process, error) {
 	if len(brokers) == 0 {
 		return all[0], nil
 	}
+
 	first := brokers[0]
 	for _, other := range brokers[1:] {
 		for _, name := range knownSettings() {
-			if (affectsAnalysis(name) || name == ZooKeeperConnect) && first.Values[name] != other.Values[name] {
+			mustAgree := affectsAnalysis(name) || name == ZooKeeperConnect
+			if mustAgree && first.Values[name] != other.Values[name] {
 				return first, fmt.Errorf("the containers %s and %s differ in %s: give the settings of one broker", first.Name, other.Name, name)
 			}
 		}
@@ -117,11 +139,14 @@ func OneBroker(all []Process) (Process, error) {
 	return first, nil
 }
 
+// separators converts the underscores in a variable's name to the punctuation in a setting's name.
 var separators = strings.NewReplacer("___", "-", "__", "_", "_", ".")
 
-// settingsOf is nil if no variable stands for a setting.
+// settingsOf converts environment variables to settings, such as KAFKA_BROKER_ID to broker.id.
+// Bitnami's variables take precedence. It returns nil if no variable stands for a Kafka setting.
 func settingsOf(variables map[string]string) map[string]string {
-	values, bitnami := map[string]string{}, map[string]string{}
+	values := map[string]string{}
+	bitnami := map[string]string{}
 	for name, value := range variables {
 		if rest, ok := strings.CutPrefix(name, bitnamiPrefix); ok {
 			bitnami[separators.Replace(strings.ToLower(rest))] = value
@@ -130,6 +155,7 @@ func settingsOf(variables map[string]string) map[string]string {
 		}
 	}
 	maps.Copy(values, bitnami)
+
 	if !HasSettings(values) {
 		return nil
 	}
@@ -137,51 +163,92 @@ func settingsOf(variables map[string]string) map[string]string {
 }
 
 var (
-	// variableLine is one of an env file, a script, a Dockerfile or kubectl describe.
+	// variableLine matches a whole line that sets one variable, and captures its name and value:
+	//
+	//	KAFKA_BROKER_ID=1                 an env file
+	//	export KAFKA_BROKER_ID="1" # one  a script
+	//	ENV KAFKA_BROKER_ID 1             a Dockerfile
+	//	KAFKA_BROKER_ID:  1               kubectl describe
 	variableLine = regexp.MustCompile(`^(?:export\s+|declare -x |ENV\s+|-\s+)?(KAFKA_\w+)(?:\s*[=:]\s*|\s+)(".*"|'.*'|.*?)(?:\s+#.*|\s+\\)?$`)
-	// variableWord is one among others, as in docker run -e NAME=VALUE.
+	// variableWord captures the same anywhere in a line, as in docker run -e KAFKA_BROKER_ID=1.
 	variableWord = regexp.MustCompile(`\b(KAFKA_\w+)=("[^"]*"|'[^']*'|[^\s"']*)`)
 	// otherSource finds the flags of docker run and kafka-server-start.sh that give more settings.
-	otherSource  = regexp.MustCompile(`--(?:env-file|override)\b`)
+	otherSource = regexp.MustCompile(`--(?:env-file|override)\b`)
+	// variableName captures a variable's name at the start of a word, whatever follows it.
 	variableName = regexp.MustCompile(`(?:^|[\s"'])(KAFKA_\w+)`)
 )
 
-// containerInLines is nil if no variable stands for a setting.
+// containerInLines reads the variables of a single container from text that is not structured,
+// such as an env file or a script. It returns nil if no variable stands for a setting.
 func containerInLines(text string) ([]Process, error) {
 	variables := map[string]string{}
-	flag := ""
-	for n, line := range strings.Split(text, "\n") {
-		if line = strings.TrimSpace(strings.ReplaceAll(line, "\u00a0", " ")); strings.HasPrefix(line, "#") {
+	otherSourceFlag := "" // the first match of otherSource
+	for i, line := range strings.Split(text, "\n") {
+		line = strings.TrimSpace(strings.ReplaceAll(line, "\u00a0", " "))
+		if strings.HasPrefix(line, "#") {
 			continue
 		}
-		flag = cmp.Or(flag, otherSource.FindString(line))
-		pairs := variableWord.FindAllStringSubmatch(line, -1)
-		if m := variableLine.FindStringSubmatch(line); m != nil && len(pairs) <= 1 {
-			pairs = [][]string{m}
+		if otherSourceFlag == "" {
+			otherSourceFlag = otherSource.FindString(line)
 		}
-		if m := variableName.FindStringSubmatch(line); pairs == nil && m != nil && settingsOf(map[string]string{m[1]: ""}) != nil {
-			return nil, fmt.Errorf("line %d names %s, but kstate cannot read its value", n+1, m[1])
+
+		assignments := assignmentsIn(line)
+		if len(assignments) == 0 {
+			if name, found := settingVariableIn(line); found {
+				return nil, fmt.Errorf("line %d names %s, but kstate cannot read its value", i+1, name)
+			}
 		}
-		for _, m := range pairs {
-			name, value := m[1], unquote(m[2])
-			isID := strings.HasSuffix(name, "_BROKER_ID") || strings.HasSuffix(name, "_NODE_ID")
-			if old, twice := variables[name]; twice && isID && old != value {
+		for _, a := range assignments {
+			isID := strings.HasSuffix(a.name, "_BROKER_ID") || strings.HasSuffix(a.name, "_NODE_ID")
+			if earlier, repeated := variables[a.name]; repeated && isID && earlier != a.value {
 				return nil, errors.New("it has the variables of several containers, and kstate cannot tell them apart")
 			}
-			variables[name] = value
+			variables[a.name] = a.value
 		}
 	}
+
 	values := settingsOf(variables)
-	switch {
-	case values == nil:
+	if values == nil {
 		return nil, nil
-	case flag != "":
-		return nil, otherSourceError("it", flag)
+	}
+	if otherSourceFlag != "" {
+		return nil, otherSourceError("it", otherSourceFlag)
 	}
 	return []Process{{Values: values}}, nil
 }
 
-// otherSourceError refuses a container whose variables are only a part of its settings: the rest would pass for defaults.
+// An assignment is an environment variable with its unquoted value.
+type assignment struct {
+	name, value string
+}
+
+// assignmentsIn returns the Kafka variables that a line sets.
+func assignmentsIn(line string) []assignment {
+	// A value may contain unquoted spaces if its variable has the line to itself.
+	matches := variableWord.FindAllStringSubmatch(line, -1)
+	if wholeLine := variableLine.FindStringSubmatch(line); wholeLine != nil && len(matches) <= 1 {
+		matches = [][]string{wholeLine}
+	}
+
+	var assignments []assignment
+	for _, match := range matches {
+		assignments = append(assignments, assignment{name: match[1], value: unquote(match[2])})
+	}
+	return assignments
+}
+
+// settingVariableIn returns the first Kafka variable that a line mentions, if it stands for a setting.
+func settingVariableIn(line string) (name string, found bool) {
+	match := variableName.FindStringSubmatch(line)
+	if match == nil {
+		return "", false
+	}
+	name = match[1]
+	return name, settingsOf(map[string]string{name: ""}) != nil
+}
+
+// otherSourceError rejects a container that takes some of its settings from another source. Those
+// settings would be mistaken for defaults.
 func otherSourceError(container, source string) error {
 	err := fmt.Errorf("%s takes more settings from %s, which kstate does not follow", container, source)
 	if source == "--override" {
@@ -190,12 +257,16 @@ func otherSourceError(container, source string) error {
 	return err
 }
 
+// unquote removes the single or double quotes around a value, if it has any.
 func unquote(value string) string {
-	switch last := len(value) - 1; {
-	case last < 1 || value[0] != value[last]:
-	case value[0] == '\'':
+	last := len(value) - 1
+	if len(value) < 2 || value[0] != value[last] {
+		return value
+	}
+	switch value[0] {
+	case '\'':
 		return value[1:last]
-	case value[0] == '"':
+	case '"':
 		return strings.ReplaceAll(value[1:last], `\"`, `"`)
 	}
 	return value

@@ -10,104 +10,162 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// containersInYAML reads a Compose file, manifests of Kubernetes, the output of docker inspect, or a part
-// of one. It is nil for any other text.
+// This file finds Kafka containers in a Compose file, Kubernetes manifests, the output of docker
+// inspect, or a fragment of any of these. It doesn't follow their schemas. Instead it walks the YAML
+// tree, and takes any mapping or list with Kafka environment variables for a container.
+
+var (
+	// environmentKeys lead from a container to its variables. Any other key may be a container's name.
+	environmentKeys = []string{"environment", "env", "Env", "Config"}
+	// includeKeys give a container more variables from elsewhere.
+	includeKeys = []string{"env_file", "envFrom", "extends"}
+	// commandKeys hold a container's command line, as a string or a list of words.
+	commandKeys = []string{"command", "args", "entrypoint", "Cmd", "Args", "Entrypoint"}
+)
+
+// containersInYAML returns the containers with Kafka settings that text defines. It returns nil
+// and no error if text isn't valid YAML or has no such container.
 func containersInYAML(text string) ([]Process, error) {
 	s := yamlSearch{seen: map[*yaml.Node]bool{}}
-	for decoder := yaml.NewDecoder(strings.NewReader(text)); ; {
+	decoder := yaml.NewDecoder(strings.NewReader(text))
+	for {
 		var document yaml.Node
-		if err := decoder.Decode(&document); err == io.EOF {
+		err := decoder.Decode(&document)
+		if err == io.EOF {
 			return s.found, s.err
-		} else if err != nil {
+		}
+		if err != nil {
 			return nil, nil
 		}
 		s.visit(&document, "")
 	}
 }
 
+// A yamlSearch collects the containers in one or more YAML documents.
 type yamlSearch struct {
 	found []Process
-	err   error
-	seen  map[*yaml.Node]bool // collections by their first entry, so that aliases can't multiply the work
+	err   error // set if a container takes further settings from a source that kstate can't read
+
+	// seen holds the collections that were visited, so that aliases can't multiply the work. Each is
+	// identified by its first entry, because membersOf copies the collection's own node.
+	seen map[*yaml.Node]bool
 }
 
-// visit looks for variables in a node, and below it. name is that of the container, as far as it is known.
+// visit looks for variables in a node and below it. name is the best guess so far at the name of
+// the enclosing container, or "".
 func (s *yamlSearch) visit(n *yaml.Node, name string) {
-	if n = resolveAlias(n); len(n.Content) == 0 || s.seen[n.Content[0]] {
+	n = resolveAlias(n)
+	if len(n.Content) == 0 || s.seen[n.Content[0]] {
 		return
 	}
 	s.seen[n.Content[0]] = true
+
 	if values := settingsOf(variablesIn(n)); values != nil {
 		s.found = append(s.found, Process{Name: name, Values: values})
 		return
 	}
-	if n.Kind != yaml.MappingNode {
-		for _, child := range n.Content {
-			s.visit(child, name)
-		}
+
+	if n.Kind == yaml.MappingNode {
+		s.visitMapping(membersOf(n), name)
 		return
 	}
-	members, before := membersOf(n), len(s.found)
+	for _, child := range n.Content {
+		s.visit(child, name)
+	}
+}
+
+// visitMapping looks for variables in the members of a mapping, which may describe a container.
+func (s *yamlSearch) visitMapping(members map[string]yaml.Node, name string) {
 	name = cmp.Or(members["name"].Value, members["Name"].Value, name)
+	foundBefore := len(s.found)
 	for _, key := range slices.Sorted(maps.Keys(members)) {
-		switch child := members[key]; {
-		case strings.HasPrefix(key, "x-"): // a template of Compose
-		case slices.Contains([]string{"environment", "env", "Env", "Config"}, key):
+		// In Compose, x- marks a template rather than a container.
+		if strings.HasPrefix(key, "x-") {
+			continue
+		}
+		child := members[key]
+		if slices.Contains(environmentKeys, key) {
 			s.visit(&child, name)
-		default:
+		} else {
 			s.visit(&child, key)
 		}
 	}
-	if len(s.found) == before {
-		return
+
+	if len(s.found) > foundBefore {
+		s.checkForOtherSources(members, cmp.Or(name, "it"))
 	}
-	for _, key := range []string{"env_file", "envFrom", "extends"} {
+}
+
+// checkForOtherSources sets s.err if a container has settings besides its own variables.
+func (s *yamlSearch) checkForOtherSources(members map[string]yaml.Node, container string) {
+	for _, key := range includeKeys {
 		if _, has := members[key]; has {
-			s.err = otherSourceError(cmp.Or(name, "it"), key)
+			s.err = otherSourceError(container, key)
 		}
 	}
-	for _, key := range []string{"command", "args", "entrypoint", "Cmd", "Args", "Entrypoint"} {
+
+	for _, key := range commandKeys {
 		command := members[key]
-		for _, word := range append([]*yaml.Node{&command}, resolveAlias(&command).Content...) {
-			if flag := otherSource.FindString(resolveAlias(word).Value); flag != "" {
-				s.err = otherSourceError(cmp.Or(name, "it"), flag)
+		commandAndWords := append([]*yaml.Node{&command}, resolveAlias(&command).Content...)
+		for _, node := range commandAndWords {
+			if flag := otherSource.FindString(resolveAlias(node).Value); flag != "" {
+				s.err = otherSourceError(container, flag)
 			}
 		}
 	}
 }
 
+// resolveAlias returns the node that n refers to if n is an alias, and n itself otherwise.
 func resolveAlias(n *yaml.Node) *yaml.Node { return cmp.Or(n.Alias, n) }
 
-// membersOf includes those that << merges. It is nil for what is no valid mapping.
-func membersOf(n *yaml.Node) (members map[string]yaml.Node) {
-	if resolveAlias(n).Kind != yaml.MappingNode || n.Decode(&members) != nil {
+// membersOf returns the members of a mapping, including those merged in with <<. It returns nil if
+// n is not a valid mapping.
+func membersOf(n *yaml.Node) map[string]yaml.Node {
+	if resolveAlias(n).Kind != yaml.MappingNode {
+		return nil
+	}
+	var members map[string]yaml.Node
+	if err := n.Decode(&members); err != nil {
 		return nil
 	}
 	return members
 }
 
-// variablesIn reads a mapping, a list of NAME=VALUE, or a list of names with values. A value that comes
-// from elsewhere becomes ${NAME}, which no check takes for valid.
+// variablesIn interprets a mapping or a list as environment variables.
 func variablesIn(n *yaml.Node) map[string]string {
 	variables := map[string]string{}
+	if n.Kind == yaml.SequenceNode {
+		for _, item := range n.Content {
+			name, value := variableInListItem(item)
+			variables[name] = value
+		}
+		return variables
+	}
+
 	for name, value := range membersOf(n) {
-		if !strings.Contains(name, "=") { // as in an env file with ": " in a value
+		// A line of an env file such as "NAME=a: b" also parses as a mapping, with the key "NAME=a".
+		if !strings.Contains(name, "=") {
 			variables[name] = resolveAlias(&value).Value
 		}
 	}
-	if n.Kind != yaml.SequenceNode {
-		return variables
-	}
-	for _, item := range n.Content {
-		name, value, given := strings.Cut(resolveAlias(item).Value, "=")
-		if members := membersOf(item); members != nil {
-			node, has := members["value"]
-			name, value, given = members["name"].Value, resolveAlias(&node).Value, has
-		}
-		if !given {
-			value = "${" + name + "}"
-		}
-		variables[name] = value
-	}
 	return variables
+}
+
+// variableInListItem reads "NAME=VALUE" or Kubernetes's {name: NAME, value: VALUE}. If the value
+// comes from elsewhere, it returns ${NAME}, which no check accepts as valid.
+func variableInListItem(item *yaml.Node) (name, value string) {
+	var hasValue bool
+	if members := membersOf(item); members != nil {
+		var valueNode yaml.Node
+		valueNode, hasValue = members["value"]
+		name = members["name"].Value
+		value = resolveAlias(&valueNode).Value
+	} else {
+		name, value, hasValue = strings.Cut(resolveAlias(item).Value, "=")
+	}
+
+	if !hasValue {
+		return name, "${" + name + "}"
+	}
+	return name, value
 }
