@@ -14,7 +14,7 @@ import (
 	"kstate/model"
 )
 
-// The names of the settings by which kstate judges a cluster, besides model.UncleanSetting and
+// The names of the settings that kstate uses to analyze a cluster, besides model.UncleanSetting and
 // engine.TieredStorageSetting.
 const (
 	MinISR              = "min.insync.replicas"
@@ -38,18 +38,22 @@ const (
 // value came from. These settings aren't visible in ZooKeeper. A Broker is immutable. A nil *Broker
 // is valid and has no settings.
 type Broker struct {
-	values         map[string]Value
-	completeSource string // the source that was a whole server.properties; empty if there was none
+	values map[string]Value
+
+	// completeSource names the source that was a broker's entire server.properties, if any. In that
+	// case a missing setting has Kafka's default. Otherwise it is unknown. See Complete.
+	completeSource string
 }
 
 // A Value is a setting's value together with its source, such as "--properties FILE".
 type Value struct {
 	Text, Source string
-	recorded     bool  // see WithRecorded
+	recorded     bool  // the operator didn't supply it; see WithRecorded
 	unresolved   error // why Text still has a ${provider:...} in it
 }
 
-// brokerOnlySettings are settings of which every broker's file has one, and no file of a client or of ZooKeeper.
+// brokerOnlySettings identify a broker's properties file. Every such file has at least one of them,
+// and the files of clients and of ZooKeeper have none.
 var brokerOnlySettings = []string{ZooKeeperConnect, "broker.id", "node.id", "log.dirs", "log.dir"}
 
 // OfFile returns a Broker for the values read from a file, resolving any references to the file's
@@ -75,6 +79,7 @@ func (b *Broker) With(source, name, text string) *Broker {
 	return out
 }
 
+// clone returns a copy that the caller may modify. The copy of nil is an empty Broker.
 func (b *Broker) clone() *Broker {
 	out := &Broker{values: map[string]Value{}}
 	if b != nil {
@@ -87,12 +92,16 @@ func (b *Broker) clone() *Broker {
 // Over returns the settings in b, with any unknown ones filled in from base. If b is a complete
 // server.properties, Over takes from base only the settings that were added by WithRecorded.
 func (b *Broker) Over(base *Broker) *Broker {
-	if b == nil || base == nil {
-		return cmp.Or(b, base)
+	if b == nil {
+		return base
+	}
+	if base == nil {
+		return b
 	}
 	if b.Complete() {
 		base = base.Recorded()
 	}
+
 	out := b.clone()
 	out.completeSource = cmp.Or(b.completeSource, base.completeSource)
 	for name, v := range base.values {
@@ -112,7 +121,13 @@ func (b *Broker) Equal(other *Broker) bool {
 }
 
 // fileDefaults are the defaults that all releases from 0.11 to 3.9 have in common.
-var fileDefaults = map[string]string{MinISR: "1", AutoCreateTopics: "true", model.UncleanSetting: "false", SetACL: "false", engine.TieredStorageSetting: "false"}
+var fileDefaults = map[string]string{
+	MinISR:                      "1",
+	AutoCreateTopics:            "true",
+	model.UncleanSetting:        "false",
+	SetACL:                      "false",
+	engine.TieredStorageSetting: "false",
+}
 
 // Lookup returns the value of the named setting. known is false if the setting wasn't provided and
 // its default can't be assumed.
@@ -120,8 +135,11 @@ func (b *Broker) Lookup(name string) (v Value, known bool) {
 	if b == nil {
 		return Value{}, false
 	}
-	if v, known = b.values[name]; known || b.completeSource == "" {
-		return v, known
+	if given, ok := b.values[name]; ok {
+		return given, true
+	}
+	if !b.Complete() {
+		return Value{}, false
 	}
 	text, known := fileDefaults[name]
 	return Value{Text: text, Source: b.completeSource}, known
@@ -136,7 +154,15 @@ func (b *Broker) Switch(name string) (on, known bool) {
 // Says reports whether b has any information that is useful for analyzing a cluster. That means either a
 // complete server.properties or at least one of the main settings that the analysis depends on.
 func (b *Broker) Says() bool {
-	return b.Complete() || slices.ContainsFunc(append([]string{MinISR, CreateTopicPolicy}, sharedWithController...), func(name string) bool { _, known := b.Lookup(name); return known })
+	if b.Complete() {
+		return true
+	}
+	for _, name := range append([]string{MinISR, CreateTopicPolicy}, sharedWithController...) {
+		if _, known := b.Lookup(name); known {
+			return true
+		}
+	}
+	return false
 }
 
 // Complete reports whether the settings include a broker's entire server.properties.
@@ -168,6 +194,8 @@ func (b *Broker) Listener() string {
 	if !named {
 		v, _ = b.Lookup(ListenerProtocol)
 	}
+
+	// A recorded name is the one that the controller actually used, so it isn't normalized.
 	if v.recorded {
 		return v.Text
 	}
@@ -218,7 +246,7 @@ func (b *Broker) Security() security.Settings {
 	return s
 }
 
-// sharedWithController are the settings that a controller has, too, and by which kstate judges a cluster.
+// sharedWithController lists the main settings that the analysis uses and a Controller also parses.
 var sharedWithController = []string{DeleteTopicEnable, Protocol, SetACL, model.UncleanSetting, engine.TieredStorageSetting}
 
 // Check validates the main settings that kstate's analysis depends on. It ignores all others, so it
@@ -229,12 +257,15 @@ func (b *Broker) Check() error {
 			return err
 		}
 	}
+
 	if v, given := b.Lookup(MinISR); given {
 		if _, valid := b.MinISR(); !valid {
 			return fmt.Errorf("%s: %s must be a number from 1 up, not %.40s%s",
 				v.Source, MinISR, cmp.Or(model.Printable(v.Text), "empty"), security.QuotesHint(MinISR, v.Text))
 		}
 	}
+
+	// Validate the other settings by parsing them as a controller would.
 	values := b.Texts()
 	maps.DeleteFunc(values, func(name, _ string) bool { return !slices.Contains(sharedWithController, name) })
 	_, err := b.read(values)
@@ -249,14 +280,16 @@ func (b *Broker) Controller() (*Controller, error) {
 			return nil, err
 		}
 	}
+
 	c, err := b.read(b.Texts())
-	if err == nil {
-		c.Given = b
+	if err != nil {
+		return nil, err
 	}
-	return c, err
+	c.Given = b
+	return c, nil
 }
 
-// read is Read with an error that names the source.
+// read is like Read, but its error also names the source of the invalid setting.
 func (b *Broker) read(values map[string]string) (*Controller, error) {
 	c, err := Read(values)
 	if e, ok := errors.AsType[*Error](err); ok {

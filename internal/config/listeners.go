@@ -2,8 +2,6 @@ package config
 
 import (
 	"cmp"
-	"maps"
-	"slices"
 	"strings"
 
 	"kstate/internal/kafka/security"
@@ -16,23 +14,41 @@ import (
 // If wanted is empty, it looks up the inter-broker listener instead. In that case, ok is also false
 // if the broker has any plaintext listener.
 func (b *Broker) SecuredListener(wanted string) (name string, p security.Protocol, ok bool) {
-	text := func(setting string) string {
-		value, _ := b.Resolved(setting) // a listener that can't be read is not found
+	protocols := b.listenerProtocols()
+	name = strings.ToUpper(wanted)
+	if wanted == "" {
+		for _, protocol := range protocols {
+			if protocol == security.Plaintext {
+				return "", "", false
+			}
+		}
+		name = b.Listener()
+	}
+
+	p, found := protocols[name]
+	return name, p, found && p != security.Plaintext
+}
+
+// listenerProtocols returns the security protocol of each of the broker's listeners, by upper-case
+// name. It ignores errors in the settings, and just omits the listeners that it can't interpret.
+func (b *Broker) listenerProtocols() map[string]security.Protocol {
+	upperValue := func(setting string) string {
+		value, _ := b.Resolved(setting)
 		return strings.ToUpper(value)
 	}
-	var mapped Controller
-	_ = protocolMapSetting(&mapped, text("listener.security.protocol.map")) // likewise
+	var parsed Controller
+	_ = protocolMapSetting(&parsed, upperValue("listener.security.protocol.map"))
+
+	// The list looks like "INTERNAL://host:9092,SSL://host:9093". A listener that the protocol map
+	// doesn't mention is named after its protocol.
+	listeners := cmp.Or(upperValue("advertised.listeners"), upperValue("listeners"))
 	protocols := map[string]security.Protocol{}
-	for listener := range strings.SplitSeq(cmp.Or(text("advertised.listeners"), text("listeners")), ",") {
+	for listener := range strings.SplitSeq(listeners, ",") {
 		name, _, _ := strings.Cut(strings.TrimSpace(listener), "://")
-		if p, err := security.ParseProtocol(cmp.Or(mapped.SecurityProtocols[name], name)); err == nil {
-			protocols[name] = p
+		protocolName := cmp.Or(parsed.SecurityProtocols[name], name)
+		if protocol, err := security.ParseProtocol(protocolName); err == nil {
+			protocols[name] = protocol
 		}
 	}
-	if wanted == "" && slices.Contains(slices.Collect(maps.Values(protocols)), security.Plaintext) {
-		return "", "", false
-	}
-	name = cmp.Or(strings.ToUpper(wanted), b.Listener())
-	p, ok = protocols[name]
-	return name, p, ok && p != security.Plaintext
+	return protocols
 }

@@ -10,14 +10,24 @@ import (
 // the settings that kstate's analysis depends on, so it contains no secrets.
 type Saved struct {
 	Values map[string]string `json:"values"`
-	// Complete tells that they are from a whole server.properties: what they lack has Kafka's default.
+	// Complete is true if the values come from a whole server.properties, so that missing settings
+	// have Kafka's defaults.
 	Complete bool `json:"complete,omitempty"`
 }
 
-// affectsAnalysis tells whether an answer of kstate's can depend on a setting.
+// analysisSettings lists the settings that the analysis uses, besides sharedWithController and the
+// defaults of topic configs.
+var analysisSettings = []string{
+	MinISR, CreateTopicPolicy, AutoCreateTopics,
+	AutoRebalance, ImbalancePercentage, ImbalanceInterval,
+	OffsetsFactor, TransactionsFactor,
+}
+
+// affectsAnalysis reports whether kstate's analysis of a cluster can depend on a setting.
 func affectsAnalysis(name string) bool {
-	return slices.Contains([]string{MinISR, CreateTopicPolicy, AutoCreateTopics, AutoRebalance, ImbalancePercentage, ImbalanceInterval, OffsetsFactor, TransactionsFactor}, name) ||
-		slices.Contains(sharedWithController, name) || engine.IsTopicDefault(name)
+	return slices.Contains(analysisSettings, name) ||
+		slices.Contains(sharedWithController, name) ||
+		engine.IsTopicDefault(name)
 }
 
 // Saved returns the settings to store in a tree file or bundle, or nil if there are none. It
@@ -26,6 +36,7 @@ func (b *Broker) Saved() *Saved {
 	if b == nil {
 		return nil
 	}
+
 	s := &Saved{Values: map[string]string{}, Complete: b.Complete()}
 	for name, v := range b.values {
 		if !v.recorded && affectsAnalysis(name) {
@@ -44,6 +55,7 @@ func (s *Saved) Broker(source string) (*Broker, error) {
 	if s == nil {
 		return nil, nil
 	}
+
 	b := &Broker{values: map[string]Value{}}
 	if s.Complete {
 		b.completeSource = source

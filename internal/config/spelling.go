@@ -10,23 +10,34 @@ import (
 	"kstate/model"
 )
 
-// otherSettings are those that kstate reads and model.PlainBrokerSettings lacks: secrets, and settings of clients.
-var otherSettings = []string{"config.providers", "security.protocol", "sasl.mechanism", "sasl.jaas.config",
-	"ssl.key.password", "ssl.keystore.password", "ssl.keystore.key", "ssl.keystore.certificate.chain", "ssl.truststore.password", "ssl.truststore.certificates",
-	"zookeeper.ssl.keystore.password", "zookeeper.ssl.truststore.password"}
+// otherSettings lists the settings that kstate reads but model.PlainBrokerSettings lacks. These are
+// secrets and settings of clients.
+var otherSettings = []string{
+	"config.providers", "security.protocol", "sasl.mechanism", "sasl.jaas.config",
+	"ssl.key.password", "ssl.keystore.password", "ssl.keystore.key", "ssl.keystore.certificate.chain",
+	"ssl.truststore.password", "ssl.truststore.certificates",
+	"zookeeper.ssl.keystore.password", "zookeeper.ssl.truststore.password",
+}
 
-// knownSettings are sorted.
+// knownSettings returns the sorted names of all settings that kstate recognizes.
 var knownSettings = sync.OnceValue(func() []string {
-	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(model.PlainBrokerSettings(), otherSettings, Names()))))
+	names := slices.Concat(model.PlainBrokerSettings(), otherSettings, Names())
+	slices.Sort(names)
+	return slices.Compact(names)
 })
 
-// usedSettings are those on which an answer or a connection of kstate's can depend.
+// usedSettings returns the known settings that can affect kstate's analysis, its controller or its
+// connections.
 var usedSettings = sync.OnceValue(func() []string {
-	connects := regexp.MustCompile(`^(ssl|sasl|security|zookeeper|inter\.broker)\.`)
-	return slices.DeleteFunc(slices.Clone(knownSettings()), func(name string) bool {
-		_, ofController := parsers[name]
-		return !affectsAnalysis(name) && !ofController && !connects.MatchString(name)
-	})
+	connectionSetting := regexp.MustCompile(`^(ssl|sasl|security|zookeeper|inter\.broker)\.`)
+	var used []string
+	for _, name := range knownSettings() {
+		_, affectsController := parsers[name]
+		if affectsAnalysis(name) || affectsController || connectionSetting.MatchString(name) {
+			used = append(used, name)
+		}
+	}
+	return used
 })
 
 // Knows reports whether name is a known broker or client setting. Any name that starts with
@@ -42,8 +53,9 @@ func Meant(name string) string {
 	if Knows(name) {
 		return ""
 	}
-	for _, prefix := range []string{bitnamiPrefix, variablePrefix} { // the variables from which images of Kafka write the file
-		name = strings.TrimPrefix(name, prefix)
-	}
+
+	// The name may be that of a container's environment variable, such as KAFKA_BROKER_ID.
+	name = strings.TrimPrefix(name, bitnamiPrefix)
+	name = strings.TrimPrefix(name, variablePrefix)
 	return spell.Meant(name, usedSettings())
 }

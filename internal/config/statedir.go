@@ -5,7 +5,8 @@ import (
 	"path/filepath"
 )
 
-// StateDirHint is for the error of a file that cannot be written to StateDir. Unlike a flag, it helps with all such files.
+// StateDirHint is the advice to give when a file can't be written to StateDir. It suggests the
+// environment variable because, unlike a flag, that helps with all such files.
 const StateDirHint = "set XDG_STATE_HOME to a writable directory"
 
 // StateDir returns the directory for kstate's state files, which is $XDG_STATE_HOME/kstate or, by

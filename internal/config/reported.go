@@ -2,7 +2,7 @@ package config
 
 import "maps"
 
-// The sources of settings that rank above all others, the higher one first.
+// These sources of settings take precedence over all others. They are listed from highest to lowest.
 const (
 	OverrideSource = "--override"
 	inForceSource  = "kstate as the controller"
@@ -35,13 +35,19 @@ func (b *Broker) WithTold(values map[string]string) *Broker {
 // WorthKeeping filters a broker's reported settings, keeping only the valid ones that kstate uses
 // to analyze a cluster.
 func WorthKeeping(values map[string]string) map[string]string {
-	out := maps.Clone(values)
-	maps.DeleteFunc(out, func(name, text string) bool {
-		if name == SessionTimeout { // it decides nothing, but previews quote it
-			return false
-		}
-		// SetACL says how kstate itself writes, which is settled before the brokers are asked.
-		return !affectsAnalysis(name) || name == SetACL || new(Broker).With(BrokersSource, name, text).Check() != nil
-	})
-	return out
+	kept := maps.Clone(values)
+	maps.DeleteFunc(kept, func(name, text string) bool { return !isWorthKeeping(name, text) })
+	return kept
+}
+
+func isWorthKeeping(name, text string) bool {
+	switch name {
+	case SessionTimeout:
+		// It doesn't affect the analysis, but previews quote it.
+		return true
+	case SetACL:
+		// It controls how kstate itself writes, which is decided before the brokers are queried.
+		return false
+	}
+	return affectsAnalysis(name) && new(Broker).With(BrokersSource, name, text).Check() == nil
 }
