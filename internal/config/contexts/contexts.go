@@ -14,7 +14,9 @@ type Context struct {
 	ClusterID string            `json:"cluster_id,omitempty"` // empty until kstate has seen it
 	ReadOnly  bool              `json:"read_only"`
 	Flags     map[string]Values `json:"flags"` // by name, without dashes
-	// Connect is zookeeper.connect as the context's properties had it when it was saved, so that a change shows.
+
+	// Connect is the value that zookeeper.connect had in the context's properties file when the
+	// context was saved. It lets kstate detect that the file has changed.
 	Connect string `json:"zookeeper_connect,omitempty"`
 }
 
@@ -28,10 +30,11 @@ type Set map[string]Context
 // None is the name that stands for no context.
 const None = "none"
 
-// Names go into suggested commands as they are, so they must need no quotes.
+// validName matches names such as "prod-eu.1": a letter or digit, followed by letters, digits, dots,
+// dashes and underscores. Names appear in suggested commands as they are, so they must need no quotes.
 var validName = regexp.MustCompile(`^[\pL\pN][\pL\pN._-]*$`)
 
-// longestName is not part of the expression, which would then take milliseconds to compile.
+// longestName is checked separately, because validName would take milliseconds to compile with it.
 const longestName = 40
 
 // CheckName returns an error if name is not a valid context name.

@@ -19,8 +19,9 @@ type File string
 // DefaultFile returns the path of kstate/contexts.json under $XDG_CONFIG_HOME or, by default, the
 // user's configuration directory.
 func DefaultFile() (File, error) {
+	// os.UserConfigDir honours XDG_CONFIG_HOME only on some systems.
 	dir := os.Getenv("XDG_CONFIG_HOME")
-	if !filepath.IsAbs(dir) { // os.UserConfigDir heeds it only on some systems
+	if !filepath.IsAbs(dir) {
 		var err error
 		if dir, err = os.UserConfigDir(); err != nil {
 			return "", fmt.Errorf("cannot find the contexts file: %w", err)
@@ -34,9 +35,11 @@ func (f File) Read() (Set, error) {
 	text, err := userfile.ReadFile(string(f))
 	if errors.Is(err, fs.ErrNotExist) {
 		return Set{}, nil
-	} else if err != nil {
+	}
+	if err != nil {
 		return nil, fmt.Errorf("%s: %w", f, err)
 	}
+
 	s, err := decode([]byte(text))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", f, err)
@@ -64,7 +67,9 @@ func (f File) Update(change func(Set) error) error {
 	if err := os.MkdirAll(filepath.Dir(string(f)), 0o700); err != nil {
 		return err
 	}
-	path, err := userfile.Target(string(f)) // all links to one file share its lock
+
+	// Follow symbolic links, so that all links to one file share its lock.
+	path, err := userfile.Target(string(f))
 	if err != nil {
 		return fmt.Errorf("%s: %w", f, err)
 	}
@@ -73,6 +78,7 @@ func (f File) Update(change func(Set) error) error {
 		return err
 	}
 	defer filelock.Remove(held)
+
 	s, err := f.Read()
 	if err != nil {
 		return err
@@ -80,6 +86,8 @@ func (f File) Update(change func(Set) error) error {
 	if err := change(s); err != nil {
 		return err
 	}
+
+	// Write the file only if kstate will be able to read it again.
 	data, err := encode(s)
 	if err != nil {
 		return err
@@ -93,23 +101,29 @@ func (f File) Update(change func(Set) error) error {
 	return nil
 }
 
-// lockTimeout is how long another update may keep the lock.
-const lockTimeout = 10 * time.Second
+const (
+	lockTimeout      = 10 * time.Second // how long to wait for another update to finish
+	lockPollInterval = 10 * time.Millisecond
+)
 
-// lock waits until no other process has a file locked.
+// lock creates and locks the file at path, waiting up to lockTimeout if another process holds it.
 func lock(path string) (*os.File, error) {
-	for end := time.Now().Add(lockTimeout); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
+	deadline := time.Now().Add(lockTimeout)
+	for time.Now().Before(deadline) {
 		file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o600)
 		if err != nil {
 			return nil, err
 		}
-		if err = filelock.Try(file); err == nil {
+
+		err = filelock.Try(file)
+		if err == nil {
 			return file, nil
 		}
 		file.Close()
 		if !errors.Is(err, filelock.ErrLocked) {
 			return nil, fmt.Errorf("cannot lock %s: %w", path, err)
 		}
+		time.Sleep(lockPollInterval)
 	}
 	return nil, fmt.Errorf("another kstate is changing the contexts: %s is still locked after %v", path, lockTimeout)
 }

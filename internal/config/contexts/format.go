@@ -2,7 +2,6 @@ package contexts
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,9 +11,10 @@ import (
 	"kstate/internal/util/userfile"
 )
 
-// formatVersion is that of the file; see docs/compatibility.md.
+// formatVersion is the version of the contexts file's format. See docs/compatibility.md.
 const formatVersion = 1
 
+// A document is the top-level JSON object of a contexts file.
 type document struct {
 	Version  int `json:"version"`
 	Contexts Set `json:"contexts"`
@@ -25,12 +25,14 @@ func encode(s Set) ([]byte, error) {
 	return append(data, '\n'), err
 }
 
-// decode is strict, because a field that is misspelt or given twice could make a read-only context
-// writable. Its errors repeat no value: somebody may have put a password there.
+// decode parses a contexts file. It is strict, because a field that is misspelt or given twice could
+// make a read-only context writable. Its errors quote no values, which might be passwords.
 func decode(data []byte) (Set, error) {
 	if len(bytes.TrimSpace(data)) == 0 {
 		return Set{}, nil
 	}
+
+	// Check the version first, because another version may have other fields.
 	var head struct{ Version int }
 	if err := json.Unmarshal(data, &head); err != nil {
 		return nil, explain(data, err)
@@ -38,6 +40,7 @@ func decode(data []byte) (Set, error) {
 	if head.Version != formatVersion {
 		return nil, fmt.Errorf(`its "version" is %d, but this kstate reads version %d`, head.Version, formatVersion)
 	}
+
 	if err := noKeyTwice(json.NewDecoder(bytes.NewReader(data)), data); err != nil {
 		return nil, err
 	}
@@ -47,18 +50,19 @@ func decode(data []byte) (Set, error) {
 	if err := in.Decode(&doc); err != nil {
 		return nil, explain(data, err)
 	}
+
 	for _, name := range doc.Contexts.Names() {
 		if err := CheckName(name); err != nil {
 			return nil, err
 		}
 	}
-	if doc.Contexts == nil { // it was null
+	if doc.Contexts == nil { // the file has "contexts": null
 		return Set{}, nil
 	}
 	return doc.Contexts, nil
 }
 
-// explain says a JSON error without Go's names.
+// explain rewrites an error of encoding/json for the operator, without the names of Go types.
 func explain(data []byte, err error) error {
 	if _, ok := errors.AsType[*json.SyntaxError](err); ok {
 		return userfile.LocateJSONError(data, err)
@@ -67,26 +71,45 @@ func explain(data []byte, err error) error {
 		if e.Field == "" {
 			return errors.New(`it must be an object with "version" and "contexts"`)
 		}
-		wanted := map[reflect.Kind]string{reflect.Int: "a whole number", reflect.Bool: "true or false", reflect.String: "a string"}[e.Type.Kind()]
-		return fmt.Errorf("line %d: %s must be %s", lineAt(data, e.Offset), strings.ToLower(e.Field), cmp.Or(wanted, "an object"))
+		return fmt.Errorf("line %d: %s must be %s", lineAt(data, e.Offset), strings.ToLower(e.Field), describeKind(e.Type.Kind()))
 	}
 	return errors.New(strings.TrimPrefix(err.Error(), "json: "))
 }
 
+// describeKind says which JSON values a field of the given kind accepts.
+func describeKind(kind reflect.Kind) string {
+	switch kind {
+	case reflect.Int:
+		return "a whole number"
+	case reflect.Bool:
+		return "true or false"
+	case reflect.String:
+		return "a string"
+	}
+	return "an object"
+}
+
+// lineAt returns the number of the line that contains a byte offset, counted from 1.
 func lineAt(data []byte, offset int64) int {
 	return 1 + bytes.Count(data[:min(offset, int64(len(data)))], []byte("\n"))
 }
 
-// noKeyTwice reads one value of valid JSON. Of two keys, encoding/json would silently take the last, even
-// if it is in other capitals.
+// noKeyTwice consumes one valid JSON value from in, and returns an error if any object in it repeats
+// a key. encoding/json would silently use the last one, even if the keys differ in case. data is the
+// decoder's whole input, for line numbers.
 func noKeyTwice(in *json.Decoder, data []byte) error {
 	first, err := in.Token()
-	if _, nested := first.(json.Delim); err != nil || !nested {
+	if err != nil {
 		return err
 	}
+	if _, isObjectOrArray := first.(json.Delim); !isObjectOrArray {
+		return nil
+	}
+
+	isObject := first == json.Delim('{')
 	seen := map[string]bool{}
 	for in.More() {
-		if first == json.Delim('{') {
+		if isObject {
 			token, err := in.Token()
 			if err != nil {
 				return err
@@ -101,6 +124,8 @@ func noKeyTwice(in *json.Decoder, data []byte) error {
 			return err
 		}
 	}
+
+	// Consume the closing brace or bracket.
 	_, err = in.Token()
 	return err
 }
@@ -109,7 +134,7 @@ func noKeyTwice(in *json.Decoder, data []byte) error {
 func (v Values) MarshalJSON() ([]byte, error) {
 	switch {
 	case len(v) != 1:
-		return json.Marshal(append([]string{}, v...))
+		return json.Marshal(append([]string{}, v...)) // the copy encodes nil as [] rather than null
 	case v[0] == "true", v[0] == "false":
 		return []byte(v[0]), nil
 	}
@@ -125,10 +150,12 @@ func (v *Values) UnmarshalJSON(data []byte) error {
 			return err
 		}
 	}
+
+	// The first byte of a JSON value shows its type. Numbers and booleans are kept as written.
 	for _, raw := range list {
 		text := string(raw)
 		switch raw[0] {
-		case '{', '[', 'n':
+		case '{', '[', 'n': // an object, a nested list or null
 			return errors.New("the value of a flag must be a string, a number, true or false, or a list of these")
 		case '"':
 			if err := json.Unmarshal(raw, &text); err != nil {
