@@ -3,8 +3,8 @@ package statetree
 import (
 	"cmp"
 	_ "embed"
-	"slices"
 	"strings"
+	"sync"
 
 	"kstate/model"
 )
@@ -25,11 +25,20 @@ type variable struct {
 
 // variablesWith returns the variables whose names contain text, ignoring case.
 func variablesWith(text string) []variable {
-	return slices.DeleteFunc(allVariables(), func(v variable) bool { return !containsFold(v.name, text) })
+	var found []variable
+	for _, v := range allVariables() {
+		if containsFold(v.name, text) {
+			found = append(found, v)
+		}
+	}
+	return found
 }
 
-// allVariables returns the partition and replica states, followed by the names in variablesFile.
-func allVariables() []variable {
+// allVariables caches the result of listVariables, because WhyFound may need it for every frame.
+var allVariables = sync.OnceValue(listVariables)
+
+// listVariables returns the partition and replica states, followed by the names in variablesFile.
+func listVariables() []variable {
 	var all []variable
 	for _, state := range model.PartitionStates {
 		name := state.String()
