@@ -48,13 +48,13 @@ var samplePartitionEnds = map[partitionEnd]string{
 // KindCases leaves out lost records, which have no end, and the two kinds that are told from starts.
 func KindCases() (cases []KindCase) {
 	for _, kind := range slices.Concat(problemKinds, []*problemKind{silentZooKeeper, expiredSession, unknownExit, droppedFollower, staleZnodeVersion}) {
-		if kind.course == routine || kind.losesRecords {
+		if kind.course == harmless || kind.losesRecords {
 			continue
 		}
 		c := KindCase{Title: kind.title, Next: kind.next, End: sampleEnds[kind.until] + samplePartitionEnds[kind.untilEach], BySilence: kind.every > 0,
-			AtOnce: kind.course == passes && kind.every == 0 && kind.outcome == nil}
-		if kind.logged != nil {
-			c.Line = "ERROR x " + strings.ReplaceAll(kind.logged[0], "*", " x ") + " for partition a-1 to node 2"
+			AtOnce: kind.course == transient && kind.every == 0 && kind.outcome == nil}
+		if kind.phrases != nil {
+			c.Line = "ERROR x " + strings.ReplaceAll(kind.phrases[0], "*", " x ") + " for partition a-1 to node 2"
 		}
 		for title, line := range sampleLines {
 			if strings.Contains(kind.title, title) {

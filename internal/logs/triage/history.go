@@ -17,9 +17,9 @@ type history struct {
 	line    int   // current line number; timestamps are too coarse to order one request's lines
 	brokers map[kafkalog.Writer]*broker
 
-	tallies  []*tally            // ordered by first line
-	latest   map[tallyKey]*tally // the newest tally of each problem
-	harmless int                 // number of warnings and errors that healthy brokers also log
+	tallies       []*tally            // ordered by first line
+	latest        map[tallyKey]*tally // the newest tally of each problem
+	harmlessLines int                 // number of warnings and errors that healthy brokers also log
 
 	memberships  map[int32]*membership // by broker ID
 	firstListing int64                 // when a controller first listed the live brokers

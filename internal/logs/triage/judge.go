@@ -47,7 +47,7 @@ func (j *judge) status(t *tally) (status, string) {
 	if why := j.whyEndMayBeMissing(t); why != "" {
 		return mayPass, why
 	}
-	if t.kind.course == passes && !j.isFatal(t) {
+	if t.kind.course == transient && !j.isFatal(t) {
 		return j.statusOfTransient(t, evidence)
 	}
 	if start := j.startAfter(t.run); start != 0 && evidence == "" {
@@ -69,14 +69,14 @@ func (j *judge) recurrence(t *tally) string {
 		return j.recurrence(t.next)
 	}
 	quiet := j.quietAfter(t)
-	isFlapping := t.kind.recurs != "" && t.lines >= flaps*max(1, len(t.partitions), len(t.retired))
+	isFlapping := t.kind.ifRecurs != "" && t.lines >= flaps*max(1, len(t.partitions), len(t.retired))
 	switch {
 	case j.repeated[t.run] && j.endedBy[t.run] == t.kind:
 		return "run after run has ended by it"
 	case t.kind.every > 0 && t.burst.number >= manyBursts && quiet < 2*t.burst.pause:
 		return "it keeps coming back, last after " + roughly(t.burst.pause)
 	case isFlapping && t.run.next == nil && quiet < t.kind.longestPause():
-		return t.kind.recurs
+		return t.kind.ifRecurs
 	}
 	return ""
 }
@@ -98,13 +98,13 @@ func (j *judge) hasEnded(t *tally) (ended bool, evidence string) {
 	}
 	quiet := j.quietAfter(t)
 	start := j.startAfter(t.run)
-	endsWithRun := j.isFatal(t) || (kind.course == lasts && kind.outcome == nil && kind.every == 0)
+	endsWithRun := j.isFatal(t) || (kind.course == persistent && kind.outcome == nil && kind.every == 0)
 	switch {
 	case ended:
 		return true, evidence
 	case t.next != nil:
 		return true, "it then paused for " + roughly(millis(t.next.first-t.last))
-	case endsWithRun && start != 0 && (!kind.eachStart || quiet >= firstRequests):
+	case endsWithRun && start != 0 && (!kind.recursAtStart || quiet >= firstRequests):
 		return true, j.startText(t.broker, start)
 	case kind.every > 0 && quiet > max(t.every(), 2*t.burst.longestGap):
 		return true, "the broker has run for " + roughly(quiet) + " without logging it again"

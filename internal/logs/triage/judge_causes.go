@@ -74,11 +74,11 @@ func (t *tally) explains(other *tally) bool {
 		return false
 	case otherPeer && !t.sharesOwnCertificate(other), otherDir && !other.fatal:
 		return false
-	case t.kind.course == passes && other.fatal:
+	case t.kind.course == transient && other.fatal:
 		return false
 	case t.kind.causes&other.kind.effectOf == stalledBroker && other.burst.began > t.last+aMoment: // it wakes up to all at once
 		return false
-	case other.kind.course == passes: // healthy brokers log it too, and if it outlives the cause, it has another one
+	case other.kind.course == transient: // healthy brokers log it too, and if it outlives the cause, it has another one
 		return other.burst.began >= t.first-aMoment && other.last <= t.last+sameTime
 	case other.kind.every > 0:
 		return other.burst.began >= t.first-sameTime && other.last <= t.last+sameTime

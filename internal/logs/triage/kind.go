@@ -23,26 +23,26 @@ import (
 // A placeholder may expand to one name or several, so the texts avoid verbs that differ between
 // singular and plural.
 type problemKind struct {
-	logged  []string       // phrases to find in a message or its exception; any one suffices, and * is a wildcard
-	details *regexp.Regexp // extracts named values from the message; may be nil
-	strict  bool           // a message must also match details
+	phrases      []string       // phrases to find in a message or its exception; any one suffices, and * is a wildcard
+	details      *regexp.Regexp // extracts named values from the message; may be nil
+	needsDetails bool           // a message must also match details
 
 	title, cause string
 	next         string // what to do; for a transient problem, what to do if it persists
 	// recurs, if set, means that the problem needs action when it keeps recurring for the same
 	// partitions. The text explains this to the user.
-	recurs   string
+	ifRecurs string
 	quoted   bool // also show Kafka's own message, which has more detail than cause
 	severity model.Severity
 
-	losesRecords bool // records were lost, so no later line resolves the problem
-	eachStart    bool // while it lasts, it recurs soon after every broker start
-	course       course
-	every        time.Duration // longest interval at which Kafka repeats the message; 0 if logged once
-	gracePeriod  time.Duration // time allowed for the problem to clear; 0 means defaultGracePeriod
-	until        endLine       // the line that resolves the problem; may be empty
-	untilEach    partitionEnd  // what resolves it for each partition; may be empty
-	outcome      outcome       // a custom check where until and untilEach don't suffice; may be nil
+	losesRecords  bool // records were lost, so no later line resolves the problem
+	recursAtStart bool // while it lasts, it recurs soon after every broker start
+	course        course
+	every         time.Duration // longest interval at which Kafka repeats the message; 0 if logged once
+	gracePeriod   time.Duration // time allowed for the problem to clear; 0 means defaultGracePeriod
+	until         endLine       // the line that resolves the problem; may be empty
+	untilEach     partitionEnd  // what resolves it for each partition; may be empty
+	outcome       outcome       // a custom check where until and untilEach don't suffice; may be nil
 
 	causes   effect // the groups of problems it can cause, if they start at about the same time
 	effectOf effect
@@ -62,9 +62,9 @@ type problemKind struct {
 type course uint8
 
 const (
-	lasts   course = iota // it stays, or it has done harm whose cause should be found
-	passes                // it ends by itself
-	routine               // it is no problem
+	persistent course = iota // it stays, or it has done harm whose cause should be found
+	transient                // it ends by itself
+	harmless                 // it is no problem
 )
 
 // An effect is a bit set of symptoms, such as failed connections or a full disk, that may be caused
@@ -97,7 +97,7 @@ const (
 
 // longestPause is how long a problem may pause, and still count as coming back and not as a new one.
 func (kind *problemKind) longestPause() time.Duration {
-	if kind.recurs != "" {
+	if kind.ifRecurs != "" {
 		return time.Hour
 	}
 	return 15 * time.Minute
@@ -119,7 +119,7 @@ const restart = "restart the broker once kstate check --if-down {id} allows it"
 // problemKinds are tried in their order. An exception that names a cause comes before the lines that carry it.
 var problemKinds = slices.Concat(resourceProblems, []*problemKind{interruptedWork}, startProblems, zooKeeperProblems, listenerProblems, securityProblems,
 	electionProblems, controllerProblems, []*problemKind{leaderlessClient},
-	replicaProblems, connectionProblems, diskProblems, exitProblems, routineWarnings)
+	replicaProblems, connectionProblems, diskProblems, exitProblems, harmlessWarnings)
 
 // gist leaves out the middle of a long message, which is a request or a list of partitions.
 func gist(text string) string {
@@ -135,7 +135,7 @@ func kindOf(logged string) *problemKind {
 	ofClient := isOfClient(logged)
 	for _, kind := range problemKinds {
 		if kind.matches(logged) {
-			if ofClient && kind.course != routine && kind != leaderlessClient && !slices.Contains(resourceProblems, kind) {
+			if ofClient && kind.course != harmless && kind != leaderlessClient && !slices.Contains(resourceProblems, kind) {
 				return nil
 			}
 			return kind
@@ -145,8 +145,8 @@ func kindOf(logged string) *problemKind {
 }
 
 func (kind *problemKind) matches(logged string) bool {
-	hasOne := slices.ContainsFunc(kind.logged, func(phrase string) bool { return hasPhrase(logged, phrase) })
-	return hasOne && (!kind.strict || kind.details.MatchString(logged))
+	hasOne := slices.ContainsFunc(kind.phrases, func(phrase string) bool { return hasPhrase(logged, phrase) })
+	return hasOne && (!kind.needsDetails || kind.details.MatchString(logged))
 }
 
 // isOfClient knows the clients that run inside a broker, such as a metrics reporter. They log the same words as its

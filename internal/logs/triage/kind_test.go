@@ -10,8 +10,8 @@ import (
 // A row that stands too late in the table would never be reached.
 func TestEachPhraseFindsItsKind(t *testing.T) {
 	for _, kind := range problemKinds {
-		for _, phrase := range kind.logged {
-			if got := kindOf(strings.ReplaceAll(phrase, "*", " x ")); got != kind && !kind.strict {
+		for _, phrase := range kind.phrases {
+			if got := kindOf(strings.ReplaceAll(phrase, "*", " x ")); got != kind && !kind.needsDetails {
 				t.Errorf("%q is taken for %+v", phrase, got)
 			}
 		}
@@ -24,10 +24,10 @@ func TestEachKindSaysWhatToDo(t *testing.T) {
 		deletionBehindBroker, deletionBehindReplica, deletionBehindSomeReplica, deletionBehindMove, haltedDeletion, runningDeletion, deletionElsewhere,
 		moveBehindBroker, moveWithoutLeader, runningMove, moveElsewhere}
 	for _, kind := range slices.Concat(problemKinds, told) {
-		if kind.course == routine {
+		if kind.course == harmless {
 			continue
 		}
-		overAtOnce := kind.course == passes && kind.every == 0 && kind.outcome == nil
+		overAtOnce := kind.course == transient && kind.every == 0 && kind.outcome == nil
 		if kind.title == "" || kind.cause == "" || kind.severity == "" || kind.next == "" && !overAtOnce {
 			t.Errorf("%q lacks a title, a cause, a severity or a next step", kind.title)
 		}

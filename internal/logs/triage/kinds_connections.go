@@ -12,7 +12,7 @@ var (
 		title:    "{broker} heard nothing from ZooKeeper for a while",
 		cause:    "the broker stalled (during garbage collection, for example), or ZooKeeper or the network did",
 		next:     "check the ensemble (kstate audit) and the network to it",
-		severity: model.SeverityWarning, course: passes, causes: stalledBroker, effectOf: failedSession, outcome: reconnectedSince,
+		severity: model.SeverityWarning, course: transient, causes: stalledBroker, effectOf: failedSession, outcome: reconnectedSince,
 		until: zooKeeperConnected,
 	}
 	expiredSession = &problemKind{
@@ -20,7 +20,7 @@ var (
 		cause: "ZooKeeper heard nothing for zookeeper.session.timeout.ms, so the cluster counted the broker as down and moved its leaders",
 		next: "look for a pause at that time in the broker's GC log, then for slow fsyncs or an election in ZooKeeper's log; " +
 			"raise zookeeper.session.timeout.ms if it is below 18000",
-		recurs:   "it expires again and again",
+		ifRecurs: "it expires again and again",
 		severity: model.SeverityError, causes: failedSession | stalledBroker, outcome: registeredSince, until: brokerRegistered,
 	}
 )
@@ -28,28 +28,28 @@ var (
 // zooKeeperProblems are those of a broker's client for ZooKeeper.
 var zooKeeperProblems = []*problemKind{
 	{
-		logged:   []string{"Packet len*is out of range", "Unreasonable length"},
+		phrases:  []string{"Packet len*is out of range", "Unreasonable length"},
 		title:    "{broker} got an answer from ZooKeeper that is too large",
 		cause:    "a znode or a list of children is larger than jute.maxbuffer, so the connection is closed on every attempt",
 		next:     "run kstate audit to find the znode; raise -Djute.maxbuffer on the brokers and on ZooKeeper",
 		severity: model.SeverityError, every: timedOut, causes: failedProcess,
 	},
 	{
-		logged: []string{"KeeperErrorCode = NoAuth", "KeeperErrorCode = InvalidACL"},
-		title:  "ZooKeeper denied {broker} access to a znode",
-		cause:  "the znode's ACL does not include the broker's identity. A tool with another login may have created it, or the broker has no login",
+		phrases: []string{"KeeperErrorCode = NoAuth", "KeeperErrorCode = InvalidACL"},
+		title:   "ZooKeeper denied {broker} access to a znode",
+		cause:   "the znode's ACL does not include the broker's identity. A tool with another login may have created it, or the broker has no login",
 		next: "run kstate audit with the brokers' login to find such znodes; compare the Client section of the JAAS file and zookeeper.set.acl with the other brokers'. " +
 			"The log shows a repair only at the broker's next start",
 		severity: model.SeverityError, causes: failedProcess, quoted: true,
 	},
 	{
-		logged:   []string{"SASL configuration failed"},
+		phrases:  []string{"SASL configuration failed"},
 		title:    "{broker} connected to ZooKeeper without a login",
 		cause:    "the JAAS file has no usable Client section. That is harmless unless ZooKeeper requires a login",
-		severity: model.SeverityInfo, course: passes, causes: failedLogin,
+		severity: model.SeverityInfo, course: transient, causes: failedLogin,
 	},
 	{
-		logged: []string{
+		phrases: []string{
 			"ZooKeeperClient*Auth failed", "ZooKeeperClientAuthFailedException", "ZkAuthFailedException",
 			"SASL authentication with Zookeeper Quorum member failed", "SASL authentication failed using login context",
 		},
@@ -59,29 +59,29 @@ var zooKeeperProblems = []*problemKind{
 		severity: model.SeverityError, causes: failedProcess, effectOf: failedLogin,
 	},
 	{
-		logged: []string{"Timed out waiting for connection while in state", "Unable to connect to zookeeper server", "Could not establish session with zookeeper"},
-		title:  "{broker} gave up connecting to ZooKeeper",
-		cause:  "no server in zookeeper.connect answered within zookeeper.connection.timeout.ms: they are down, have no quorum, or cannot be reached",
+		phrases: []string{"Timed out waiting for connection while in state", "Unable to connect to zookeeper server", "Could not establish session with zookeeper"},
+		title:   "{broker} gave up connecting to ZooKeeper",
+		cause:   "no server in zookeeper.connect answered within zookeeper.connection.timeout.ms: they are down, have no quorum, or cannot be reached",
 		next: "check zookeeper.connect, and query each server from the broker's machine (echo srvr | nc HOST 2181); then " +
 			"start the broker",
 		severity: model.SeverityError, causes: failedProcess | failedSession, outcome: startedSince,
 	},
 	{
-		logged: []string{
+		phrases: []string{
 			"Session 0x*for server", "Session 0x*for sever", "Unable to read additional data from server", "Unable to resolve address: ",
 			"KeeperErrorCode = ConnectionLoss", "Unable to canonicalize address", "Socket error occurred: ",
 		},
 		title:    "{broker} lost or could not open a connection to ZooKeeper",
 		cause:    "a ZooKeeper server was down or restarting, had no quorum, or could not be reached; the broker tries the next one",
 		next:     "check zookeeper.connect, and query each server from the broker's machine (echo srvr | nc HOST 2181)",
-		severity: model.SeverityWarning, course: passes, every: 2 * retried, gracePeriod: timedOut / 2, effectOf: failedSession, quoted: true,
+		severity: model.SeverityWarning, course: transient, every: 2 * retried, gracePeriod: timedOut / 2, effectOf: failedSession, quoted: true,
 		until: zooKeeperConnected,
 	},
 	{
-		logged:   []string{"ZooKeeperClientExpiredException", "KeeperErrorCode = Session expired"},
+		phrases:  []string{"ZooKeeperClientExpiredException", "KeeperErrorCode = Session expired"},
 		title:    "{broker} could not finish some work, because the ZooKeeper session had expired",
 		cause:    "the broker opens a new session, and the next controller resumes the work",
-		severity: model.SeverityInfo, course: passes, effectOf: failedSession,
+		severity: model.SeverityInfo, course: transient, effectOf: failedSession,
 	},
 }
 
@@ -93,37 +93,37 @@ const refusedLogin = "[SocketServer *Failed authentication with "
 // listenerProblems are incoming connections that a broker has refused. Kafka: Selector.pollSelectionKeys.
 var listenerProblems = []*problemKind{
 	{
-		logged:  []string{"[SocketServer *Failed authentication with *(SSL handshake failed"},
+		phrases: []string{"[SocketServer *Failed authentication with *(SSL handshake failed"},
 		details: refusedClient,
 		title:   "{clients} failed the TLS handshake with {broker}",
 		cause: "that client or broker speaks plaintext to a TLS listener, does not trust the certificate, or has no acceptable " +
 			"certificate of its own; it may also be a scanner",
 		next:     "find the reason in the log of the program at that address, and check its security.protocol, truststore and keystore",
-		severity: model.SeverityWarning, course: passes, every: timedOut, gracePeriod: timedOut,
+		severity: model.SeverityWarning, course: transient, every: timedOut, gracePeriod: timedOut,
 	},
 	{
-		logged:   []string{refusedLogin + "*credentials with SASL mechanism GSSAPI", refusedLogin + "*GSS initiate failed", refusedLogin + "*(*Kerberos"},
+		phrases:  []string{refusedLogin + "*credentials with SASL mechanism GSSAPI", refusedLogin + "*GSS initiate failed", refusedLogin + "*(*Kerberos"},
 		details:  refusedClient,
 		title:    "{clients} failed to log in to {broker} with Kerberos",
 		cause:    "this node's principal or keytab does not match the host name used to reach it, a keytab is outdated, or the clocks differ",
 		next:     "compare this node's principal and keytab (klist -kt) with the host name and sasl.kerberos.service.name that the program at that address uses",
-		severity: model.SeverityWarning, course: passes, every: timedOut, gracePeriod: timedOut, quoted: true,
+		severity: model.SeverityWarning, course: transient, every: timedOut, gracePeriod: timedOut, quoted: true,
 	},
 	{
-		logged:   []string{refusedLogin + "*credentials with SASL mechanism OAUTHBEARER", refusedLogin + "*invalid_token", refusedLogin + "*insufficient_scope"},
+		phrases:  []string{refusedLogin + "*credentials with SASL mechanism OAUTHBEARER", refusedLogin + "*invalid_token", refusedLogin + "*insufficient_scope"},
 		details:  refusedClient,
 		title:    "{clients} failed to log in to {broker} with an OAuth token",
 		cause:    "the token has expired, or this node does not accept its issuer, audience, scope or signature",
 		next:     "compare the sasl.oauthbearer.* settings and the clocks of this node and of the program at that address",
-		severity: model.SeverityWarning, course: passes, every: timedOut, gracePeriod: timedOut, quoted: true,
+		severity: model.SeverityWarning, course: transient, every: timedOut, gracePeriod: timedOut, quoted: true,
 	},
 	{
-		logged:   []string{refusedLogin},
+		phrases:  []string{refusedLogin},
 		details:  refusedClient,
 		title:    "{clients} failed to log in to {broker}",
 		cause:    "that client or broker has the wrong user name, password or SASL mechanism, or does not use SASL",
 		next:     "check security.protocol, sasl.mechanism and sasl.jaas.config of the program at that address",
-		severity: model.SeverityWarning, course: passes, every: timedOut, gracePeriod: timedOut, quoted: true,
+		severity: model.SeverityWarning, course: transient, every: timedOut, gracePeriod: timedOut, quoted: true,
 	},
 }
 
@@ -131,35 +131,35 @@ var listenerProblems = []*problemKind{
 // KafkaApis.handleFetchRequest, which answers a follower without ClusterAction as if it lacked a topic's ACL.
 var securityProblems = []*problemKind{
 	{
-		logged:   []string{"SslAuthenticationException*CertificateExpiredException"}, // only the end that connects logs it
+		phrases:  []string{"SslAuthenticationException*CertificateExpiredException"}, // only the end that connects logs it
 		title:    "{peer} presented an expired certificate",
 		cause:    "that certificate, or one in its chain, has expired according to the clock on {broker}",
 		next:     "find it with keytool -list -v in the keystore of {peer}, " + renewCertificate,
 		severity: model.SeverityError, every: timedOut, causes: failedHandshake | failedConnection | failedProcess, quoted: true,
 	},
 	{
-		logged:   []string{"CertificateExpiredException", "certificate_expired", "validity check failed", "CertificateNotYetValidException"},
+		phrases:  []string{"CertificateExpiredException", "certificate_expired", "validity check failed", "CertificateNotYetValidException"},
 		title:    "{broker} met an expired certificate",
 		cause:    "the certificate of {peer}, this broker's own certificate or the CA's has expired, or a clock is wrong",
 		next:     "find it with keytool -list -v on the keystores of both ends, " + renewCertificate,
 		severity: model.SeverityError, every: timedOut, causes: failedHandshake | failedConnection | failedProcess, quoted: true,
 	},
 	{
-		logged:   []string{"No subject alternative", "No name matching"},
+		phrases:  []string{"No subject alternative", "No name matching"},
 		title:    "{broker} met a certificate that does not name the broker's address",
 		cause:    "the host in advertised.listeners is not among the certificate's subject alternative names",
 		next:     "issue the certificate for that host, or advertise a name that it covers",
 		severity: model.SeverityError, every: timedOut, causes: failedHandshake | failedConnection | failedProcess, quoted: true,
 	},
 	{
-		logged:   []string{"unable to find valid certification path", "PKIX path", "unknown_ca", "trustAnchors parameter"},
+		phrases:  []string{"unable to find valid certification path", "PKIX path", "unknown_ca", "trustAnchors parameter"},
 		title:    "{broker} met a certificate that is not trusted",
 		cause:    "a truststore is missing the certificate authority that signed the other end's certificate",
 		next:     "add that authority to the truststore of every broker, and check that each keystore has its whole chain",
 		severity: model.SeverityError, every: timedOut, causes: failedHandshake | failedConnection | failedProcess,
 	},
 	{
-		logged: []string{
+		phrases: []string{
 			"Received fatal alert: certificate_", "Received fatal alert: bad_certificate",
 			"Failed to process post-handshake messages", // with TLS 1.3, the refusal of a client's certificate arrives only then
 		},
@@ -170,59 +170,59 @@ var securityProblems = []*problemKind{
 		severity: model.SeverityError, every: timedOut, causes: failedHandshake | failedConnection | failedProcess, effectOf: failedHandshake,
 	},
 	{
-		logged: []string{"failed authentication due to: SSL handshake", "SslAuthenticationException", "SSLHandshakeException"},
-		title:  "the TLS handshake of {broker} with {peer} failed",
-		cause:  "a certificate has expired, is not trusted or is missing, or the two have no protocol in common",
+		phrases: []string{"failed authentication due to: SSL handshake", "SslAuthenticationException", "SSLHandshakeException"},
+		title:   "the TLS handshake of {broker} with {peer} failed",
+		cause:   "a certificate has expired, is not trusted or is missing, or the two have no protocol in common",
 		next: "check the dates and the issuers in both keystores (keytool -list -v). " +
 			"For the controller's connections, the reason is in its controller.log",
 		severity: model.SeverityError, every: timedOut, causes: failedConnection | failedProcess, effectOf: failedHandshake, quoted: true,
 	},
 	{
-		logged:   []string{"UnsupportedSaslMechanismException", "mechanism*not enabled in the server", "IllegalSaslStateException", "Unexpected handshake request"},
+		phrases:  []string{"UnsupportedSaslMechanismException", "mechanism*not enabled in the server", "IllegalSaslStateException", "Unexpected handshake request"},
 		title:    "{peer} did not accept the SASL mechanism of {broker}",
 		cause:    "sasl.mechanism.inter.broker.protocol is not among the other broker's sasl.enabled.mechanisms, or that listener has no SASL",
 		next:     "compare these settings and listener.security.protocol.map on both brokers",
 		severity: model.SeverityError, every: timedOut, causes: failedConnection,
 	},
 	{
-		logged:   []string{"GSS initiate failed", "KrbException"},
+		phrases:  []string{"GSS initiate failed", "KrbException"},
 		title:    "the Kerberos login of {broker} failed",
 		cause:    "the keytab is outdated, the principal does not match the host name, the clocks differ, or the KDC cannot be reached",
 		next:     "try kinit -kt with the broker's keytab and principal, and compare the clocks",
 		severity: model.SeverityError, every: timedOut, causes: failedConnection | failedProcess, quoted: true,
 	},
 	{
-		logged:   []string{"failed authentication due to*mechanism GSSAPI", "SaslAuthenticationException*mechanism GSSAPI"},
+		phrases:  []string{"failed authentication due to*mechanism GSSAPI", "SaslAuthenticationException*mechanism GSSAPI"},
 		title:    "{peer} refused the Kerberos login of {broker}",
 		cause:    "the other node's principal or keytab does not match the host name used to reach it, or the clocks differ",
 		next:     "compare its principal and keytab (klist -kt) with its host name in advertised.listeners or controller.quorum.voters",
 		severity: model.SeverityError, every: timedOut, causes: failedConnection,
 	},
 	{
-		logged:   []string{"failed authentication due to*mechanism OAUTHBEARER", "SaslAuthenticationException*mechanism OAUTHBEARER", "uthentication*invalid_token"},
+		phrases:  []string{"failed authentication due to*mechanism OAUTHBEARER", "SaslAuthenticationException*mechanism OAUTHBEARER", "uthentication*invalid_token"},
 		title:    "{peer} refused the OAuth token of {broker}",
 		cause:    "the token has expired, or the other node does not accept its issuer, audience or signature",
 		next:     "read that node's log for the reason, and compare the sasl.oauthbearer.* settings and the clocks",
 		severity: model.SeverityError, every: timedOut, causes: failedConnection,
 	},
 	{
-		logged: []string{"failed authentication due to", "SaslAuthenticationException", "failed due to authentication error with controller"},
-		title:  "{peer} refused the login of {broker}",
-		cause:  "authentication failed: the user name or password that this broker sends is not the one that the other knows, as after a changed password",
+		phrases: []string{"failed authentication due to", "SaslAuthenticationException", "failed due to authentication error with controller"},
+		title:   "{peer} refused the login of {broker}",
+		cause:   "authentication failed: the user name or password that this broker sends is not the one that the other knows, as after a changed password",
 		next: "correct sasl.jaas.config of the listener for that node (inter-broker or controller), or the user's entry on the other " +
 			"brokers (with SCRAM: in ZooKeeper); a changed file needs a restart (run kstate check --if-down {id} first)",
 		severity: model.SeverityError, every: timedOut, causes: failedConnection,
 	},
 	{
-		logged: []string{"apiKey=VOTE*AuthorizerNotReadyException", "UNKNOWN_SERVER_ERROR in VOTE response"},
-		title:  "the KRaft controllers refused each other's votes",
+		phrases: []string{"apiKey=VOTE*AuthorizerNotReadyException", "UNKNOWN_SERVER_ERROR in VOTE response"},
+		title:   "the KRaft controllers refused each other's votes",
 		cause: "until they have a leader, they accept only super users. Their own user is not one, or is User:ANONYMOUS because " +
 			"ssl.client.auth is not set",
 		next:     "put the controllers' users into super.users; kstate migrate check --properties FILE checks the rest",
 		severity: model.SeverityError, every: retried,
 	},
 	{
-		logged: []string{
+		phrases: []string{
 			"ReplicaFetcher*AuthorizationException", "ReplicaFetcher*AUTHORIZATION_FAILED", "not authorized to send Alter",
 		},
 		title:    "{broker} lacked the ClusterAction ACL, and could not replicate",
@@ -231,14 +231,14 @@ var securityProblems = []*problemKind{
 		severity: model.SeverityError, every: timedOut,
 	},
 	{
-		logged:   []string{"Received error *CLUSTER_AUTHORIZATION_FAILED", "Received error in LeaderAndIsr*ResponseData(errorCode=31,"},
+		phrases:  []string{"Received error *CLUSTER_AUTHORIZATION_FAILED", "Received error in LeaderAndIsr*ResponseData(errorCode=31,"},
 		title:    "{peer} refused the controller's requests: {broker} lacked the ClusterAction ACL",
 		cause:    "the controller's principal is not in super.users there, and has no ClusterAction on the cluster; it does not send a request twice",
 		next:     grantClusterAction + "; then run kstate controller move to resend all state",
 		severity: model.SeverityError, until: controllerElected,
 	},
 	{
-		logged: []string{
+		phrases: []string{
 			"apiKey=LEADER_AND_ISR*ClusterAuthorizationException", "apiKey=UPDATE_METADATA*ClusterAuthorizationException",
 			"apiKey=STOP_REPLICA*ClusterAuthorizationException", "apiKey=ALTER_PARTITION,*ClusterAuthorizationException",
 			"apiKey=ALTER_ISR*ClusterAuthorizationException", "apiKey=CONTROLLED_SHUTDOWN*ClusterAuthorizationException",
@@ -261,7 +261,7 @@ const (
 )
 
 var failedFetch = &problemKind{
-	logged: []string{
+	phrases: []string{
 		"Error in response for fetch request", "Error in fetch", "Error when sending leader epoch request",
 		"ReplicaFetcher*Connection to node", "ReplicaFetcher*Error connecting to node",
 	},
@@ -269,46 +269,46 @@ var failedFetch = &problemKind{
 	cause: "the leader was restarting, has died or is overloaded, or its advertised address cannot be reached; this also stops once " +
 		"another broker becomes the leader",
 	next:     checkPeer,
-	severity: model.SeverityWarning, course: passes, every: retried, effectOf: failedConnection | stalledBroker,
+	severity: model.SeverityWarning, course: transient, every: retried, effectOf: failedConnection | stalledBroker,
 	until: fetcherStopped, outcome: fetchedSince, reword: byConnection,
 }
 
 var unreachedBroker = &problemKind{
-	logged:  []string{"'s connection to broker *was unsuccessful", "fails to send request", "fails to send a request", "targetBrokerId=*Connection to node"},
+	phrases: []string{"'s connection to broker *was unsuccessful", "fails to send request", "fails to send a request", "targetBrokerId=*Connection to node"},
 	details: regexp.MustCompile(`(?:to node \d+ \(/?|to broker )(?P<address>[^\s()]+:\d+)`),
 	title:   "the controller could not reach {peer}",
 	cause: "that broker was stopping or starting, or has died and is still registered, or its advertised address cannot be reached. " +
 		"In the meantime, it receives no updates",
 	next:     checkPeer,
-	severity: model.SeverityError, course: passes, every: retried, effectOf: failedConnection | stalledBroker,
+	severity: model.SeverityError, course: transient, every: retried, effectOf: failedConnection | stalledBroker,
 	until: peerReached, outcome: reachedSince, reword: byConnection,
 }
 
 // connectionProblems are those between brokers. Kafka: RequestSendThread, AbstractFetcherThread, NetworkClient.
 var connectionProblems = []*problemKind{
 	{
-		logged:   []string{"Error connecting to node*UnknownHostException", "Can't resolve address", "UnresolvedAddressException"},
+		phrases:  []string{"Error connecting to node*UnknownHostException", "Can't resolve address", "UnresolvedAddressException"},
 		title:    "{broker} could not resolve the host name of {peer}",
 		cause:    "the name in that broker's advertised.listeners is not in DNS; in Kubernetes this happens while its pod restarts",
 		next:     "correct DNS, or that broker's advertised.listeners",
-		severity: model.SeverityError, course: passes, every: 2 * retried, causes: failedConnection, quoted: true,
+		severity: model.SeverityError, course: transient, every: 2 * retried, causes: failedConnection, quoted: true,
 	},
 	{
-		logged:   []string{"terminated during authentication"},
+		phrases:  []string{"terminated during authentication"},
 		title:    "{peer} closed the connection of {broker} during the login",
 		cause:    "it was stopping, or the two disagree on the listener's security protocol, or an old release has refused the credentials",
 		next:     "read that broker's server.log, and compare listener.security.protocol.map on both",
-		severity: model.SeverityWarning, course: passes, every: retried, gracePeriod: timedOut / 2, effectOf: failedConnection,
+		severity: model.SeverityWarning, course: transient, every: retried, gracePeriod: timedOut / 2, effectOf: failedConnection,
 	},
 	{
-		logged:   []string{"ReplicaFetcher*UnsupportedVersionException", "fails to send*UnsupportedVersionException", "failed due to unsupported version error"},
+		phrases:  []string{"ReplicaFetcher*UnsupportedVersionException", "fails to send*UnsupportedVersionException", "failed due to unsupported version error"},
 		title:    "{peer} did not understand a request of {broker}",
 		cause:    "the other broker runs a release that is older than this one's inter.broker.protocol.version",
 		next:     "keep inter.broker.protocol.version at the oldest release in the cluster until all brokers are upgraded",
 		severity: model.SeverityError, every: timedOut, quoted: true,
 	},
 	{
-		logged:   []string{"BrokerEndPointNotAvailableException"},
+		phrases:  []string{"BrokerEndPointNotAvailableException"},
 		title:    "{broker} found a broker without the listener that it needs",
 		cause:    "the brokers do not all advertise the same listener names",
 		next:     "give every broker the listener in inter.broker.listener.name, and the same other listeners; kstate audit names those that differ",
@@ -317,15 +317,15 @@ var connectionProblems = []*problemKind{
 	unreachedBroker,
 	failedFetch,
 	{
-		logged:   []string{"Connection to node *could not be established", "Error connecting to node", "(channelId=*handshake is not completed"},
+		phrases:  []string{"Connection to node *could not be established", "Error connecting to node", "(channelId=*handshake is not completed"},
 		title:    "{broker} could not connect to {peer}",
 		cause:    "that broker was restarting or is down, or its advertised address cannot be reached",
 		next:     checkPeer,
-		severity: model.SeverityWarning, course: passes, every: retried, effectOf: failedConnection, outcome: peerStartedSince,
+		severity: model.SeverityWarning, course: transient, every: retried, effectOf: failedConnection, outcome: peerStartedSince,
 		reword: byConnection,
 	},
 	{
-		logged:   []string{"InvalidReceiveException"},
+		phrases:  []string{"InvalidReceiveException"},
 		details:  regexp.MustCompile(`size = (?P<size>-?\d+)`),
 		title:    "{broker} received something that is no request of Kafka's, or is too large",
 		cause:    "a client, a scanner or a broker speaks TLS or HTTP to a plaintext listener, or exceeds socket.request.max.bytes (it announced {size} bytes)",

@@ -17,7 +17,7 @@ const beforeAnEmptyStart = "Before starting it without its logs, run kstate audi
 // LogDirFailureChannel, ReplicaManager.handleLogDirFailure.
 var diskProblems = []*problemKind{
 	{
-		logged: []string{"Failed to clean up log*NoSuchFileException", "in dir *NoSuchFileException", "in dir *No such file or directory",
+		phrases: []string{"Failed to clean up log*NoSuchFileException", "in dir *NoSuchFileException", "in dir *No such file or directory",
 			"writing to checkpoint file*No such file or directory"},
 		title:    "{broker} missed a file in {dir}",
 		cause:    "something else has deleted it, such as a /tmp cleaner or a script, or the volume was unmounted; Kafka then fails the whole directory",
@@ -25,17 +25,17 @@ var diskProblems = []*problemKind{
 		severity: model.SeverityError, causes: failedStorage | failedProcess, quoted: true,
 	},
 	{
-		logged: []string{"Error while reading checkpoint file*Malformed line", "Error while reading checkpoint file*Unrecognized version",
+		phrases: []string{"Error while reading checkpoint file*Malformed line", "Error while reading checkpoint file*Unrecognized version",
 			"Error while reading checkpoint file*entries in checkpoint file"},
 		details: regexp.MustCompile(`reading checkpoint file (?P<file>\S+?):? `),
 		title:   "{broker} found a damaged checkpoint file",
 		cause:   "{file} is incomplete or contains zeros, typically after a power cut; a restart alone won't help",
 		next: "run kstate audit to check that other replicas are in sync; then move that file out of the log directory and start the " +
 			"broker, which will recreate it",
-		severity: model.SeverityError, eachStart: true, causes: failedStorage | failedProcess,
+		severity: model.SeverityError, recursAtStart: true, causes: failedStorage | failedProcess,
 	},
 	{
-		logged: []string{
+		phrases: []string{
 			"Shutdown broker because", "Halting broker because dir", "Halting due to unrecoverable I/O error", "Disk error while replicating data",
 			"Error writing to highwatermark file", "Error deleting the log for partition",
 		},
@@ -45,7 +45,7 @@ var diskProblems = []*problemKind{
 		severity: model.SeverityError, effectOf: failedStorage | failedDirectory,
 	},
 	{
-		logged: []string{
+		phrases: []string{
 			"Stopping serving replicas in dir", "Stopping serving logs in dir", "Stopping cleaning logs in dir", "Stopped serving replicas in dir",
 			"they are in the failed log directory", "offline due to failure on log directory",
 			"is already offline due to a previous IO exception", "potentially offline log directories", "Unable to describe replica dirs*is offline",
@@ -56,7 +56,7 @@ var diskProblems = []*problemKind{
 		severity: model.SeverityError, causes: failedDirectory, effectOf: failedStorage,
 	},
 	{
-		logged: []string{
+		phrases: []string{
 			"KafkaStorageException", "Error while *in dir *IOException", "Error while *in dir *FileSystemException", "Error while loading log dir",
 			"Disk error while", "Error while writing to checkpoint file", "Error while reading checkpoint file", "Error while writing to highwatermark file",
 			"Failed to create or validate data directory", "error in one of the threads during logs loading", "Fail to read *under log directory",
@@ -69,14 +69,14 @@ var diskProblems = []*problemKind{
 		severity: model.SeverityError, causes: failedStorage | failedProcess, effectOf: failedStorage, quoted: true,
 	},
 	{
-		logged:   []string{"Found a corrupted index file", "Could not find offset index file", "Error occurred while reading *checkpoint file", "Resetting the recovery checkpoint"},
+		phrases:  []string{"Found a corrupted index file", "Could not find offset index file", "Error occurred while reading *checkpoint file", "Resetting the recovery checkpoint"},
 		title:    "{broker} rebuilt indexes or checkpoints",
 		cause:    "they were incomplete, typically after an unclean shutdown; no records are lost, but startup takes longer",
-		severity: model.SeverityInfo, course: passes,
+		severity: model.SeverityInfo, course: transient,
 	},
 	{
-		logged: []string{"Corruption found in segment", "Found invalid messages in log segment", "Found invalid offset during recovery", "Deleting all segments because"},
-		title:  "{broker} cut off the damaged end of {partitions}",
+		phrases: []string{"Corruption found in segment", "Found invalid messages in log segment", "Found invalid offset during recovery", "Deleting all segments because"},
+		title:   "{broker} cut off the damaged end of {partitions}",
 		cause: "the last writes had not reached the disk before a crash, or files were deleted. The broker will fetch them again if " +
 			"another replica leads",
 		next: "let it finish starting. If this was the only in-sync replica, these records are lost: kstate history partition " +
@@ -84,29 +84,29 @@ var diskProblems = []*problemKind{
 		severity: model.SeverityWarning, outcome: startedSince, quoted: true,
 	},
 	{
-		logged:   []string{"Exception while deleting", "Exception in deleting", "Exception in kafka-delete-logs", "Failed to delete stray partition"},
+		phrases:  []string{"Exception while deleting", "Exception in deleting", "Exception in kafka-delete-logs", "Failed to delete stray partition"},
 		title:    "{broker} could not delete a log",
 		cause:    "the exception that Kafka logged; the files still take up space",
 		next:     "check the owner of the directory that it names, and the volume; the broker tries again at its next start",
 		severity: model.SeverityWarning, effectOf: failedStorage, quoted: true,
 	},
 	{
-		logged: []string{"Found stray partitions", "Loaded stray log", "marked stray and renamed", "marked as stray and renamed"},
-		title:  "{broker} had logs that the controller does not assign to it",
-		cause:  "they were deleted or moved while it was away, or ZooKeeper has lost their topics",
+		phrases: []string{"Found stray partitions", "Loaded stray log", "marked stray and renamed", "marked as stray and renamed"},
+		title:   "{broker} had logs that the controller does not assign to it",
+		cause:   "they were deleted or moved while it was away, or ZooKeeper has lost their topics",
 		next: "check that the broker's zookeeper.connect names the right cluster, and run kstate audit --ask-brokers. " +
 			"Keep these logs until you know that their topics were deleted or moved; the next start lists those that are left",
 		severity: model.SeverityWarning, quoted: true,
 	},
 	{
-		logged:   []string{"as uncleanable", "kafka-log-cleaner-thread*Error due to"},
+		phrases:  []string{"as uncleanable", "kafka-log-cleaner-thread*Error due to"},
 		title:    "{broker} stopped compacting a log",
 		cause:    "the exception that Kafka logged; the log will now grow until the disk is full",
 		next:     "correct what it names, then " + restart,
 		severity: model.SeverityWarning, quoted: true,
 	},
 	{
-		logged:   []string{"Error while changing replica dir", "Unable to alter log dirs"},
+		phrases:  []string{"Error while changing replica dir", "Unable to alter log dirs"},
 		title:    "{broker} could not move {partitions} to another log directory",
 		cause:    "the exception that Kafka logged; the replica stays where it is",
 		next:     "check the target directory, and ask for the move again",

@@ -14,102 +14,102 @@ const untilRestart = ". The broker won't use the directory again until it is res
 // resourceProblems are exceptions of the JVM and the operating system. Kafka fails a log directory for any IOException.
 var resourceProblems = []*problemKind{
 	{
-		logged: []string{"Too many open files"},
-		title:  "{broker} ran out of file descriptors",
-		cause:  "the process reached its limit of open files (every segment and connection counts); the disk is not at fault",
+		phrases: []string{"Too many open files"},
+		title:   "{broker} ran out of file descriptors",
+		cause:   "the process reached its limit of open files (every segment and connection counts); the disk is not at fault",
 		next: "raise the limit (ulimit -n, or LimitNOFILE with systemd) to 100000 or more, then start the broker; if it is still " +
 			"running, " + restart,
 		severity: model.SeverityError, causes: anyFailure | failedConnection,
 	},
 	{
-		logged: []string{"No space left on device", "Disk quota exceeded", "not enough space on the disk"},
-		title:  "{broker} ran out of disk space",
-		cause:  "the volume is full or has no inodes left (df -h, df -i); the disk is not necessarily broken",
+		phrases: []string{"No space left on device", "Disk quota exceeded", "not enough space on the disk"},
+		title:   "{broker} ran out of disk space",
+		cause:   "the volume is full or has no inodes left (df -h, df -i); the disk is not necessarily broken",
 		next: "enlarge the volume or delete files that are not Kafka's, then start the broker; lower the retention of large topics " +
 			"afterwards. Do not delete segment files by hand",
 		severity: model.SeverityError, causes: anyFailure | fullDisk,
 	},
 	{
-		logged: []string{"Map failed", "Native memory allocation (mmap) failed"},
-		title:  "{broker} ran out of memory maps",
+		phrases: []string{"Map failed", "Native memory allocation (mmap) failed"},
+		title:   "{broker} ran out of memory maps",
 		cause: "each segment needs two maps, and the process reached vm.max_map_count, or the address space of a 32-bit JVM, or the " +
 			"machine has no memory left; neither the disk nor the heap is at fault",
 		next:     "raise vm.max_map_count with sysctl to well over twice the number of segments, then start the broker",
 		severity: model.SeverityError, causes: anyFailure,
 	},
 	{
-		logged:   []string{"OutOfMemoryError*irect buffer memory"},
+		phrases:  []string{"OutOfMemoryError*irect buffer memory"},
 		title:    "{broker} ran out of direct memory",
 		cause:    "the JVM's buffers for sockets and files reached -XX:MaxDirectMemorySize, which by default is the size of the heap",
 		next:     "raise that limit or the heap (KAFKA_HEAP_OPTS), then " + restart,
 		severity: model.SeverityError, causes: anyFailure | failedConnection,
 	},
 	{
-		logged:   []string{"OutOfMemoryError*nable to create*native thread"},
+		phrases:  []string{"OutOfMemoryError*nable to create*native thread"},
 		title:    "{broker} could not start a thread",
 		cause:    "the process reached its thread limit, or the machine has no memory left",
 		next:     "raise the limit (ulimit -u, TasksMax with systemd, or the container's), then " + restart,
 		severity: model.SeverityError, causes: anyFailure,
 	},
 	{
-		logged: []string{"OutOfMemoryError"},
-		title:  "{broker} ran out of heap",
+		phrases: []string{"OutOfMemoryError"},
+		title:   "{broker} ran out of heap",
 		cause: "the JVM's heap is too small for its partitions, producers and requests; a client that speaks TLS to a plaintext listener " +
 			"can exhaust a small one. Threads may have died as a result",
 		next:     "raise -Xmx in KAFKA_HEAP_OPTS, then start the broker; if it is still running, " + restart,
 		severity: model.SeverityError, causes: anyFailure | failedConnection,
 	},
 	{
-		logged:   []string{"A fatal error has been detected by the Java Runtime"},
+		phrases:  []string{"A fatal error has been detected by the Java Runtime"},
 		title:    "the JVM of {broker} crashed",
 		cause:    "a fault in the JVM or in native code; SIGBUS may also come from an index that is mapped from a full or failed disk",
 		next:     "read the signal and the problematic frame in the JVM's report, an hs_err file; then start the broker",
 		severity: model.SeverityError, quoted: true,
 	},
 	{
-		logged:   []string{"There is insufficient memory for the Java Runtime"},
+		phrases:  []string{"There is insufficient memory for the Java Runtime"},
 		title:    "the JVM of {broker} got no more memory from the machine",
 		cause:    "the heap is larger than the free memory of the machine or the container, or the process reached vm.max_map_count",
 		next:     "read the JVM's report, an hs_err file; lower -Xmx in KAFKA_HEAP_OPTS or add memory, then start the broker",
 		severity: model.SeverityError,
 	},
 	{
-		logged:   []string{"Could not create the Java Virtual Machine"},
+		phrases:  []string{"Could not create the Java Virtual Machine"},
 		title:    "the JVM of {broker} did not start",
 		cause:    "it refused an option, perhaps after a Java upgrade; the lines before this one name it",
 		next:     "correct KAFKA_OPTS, KAFKA_HEAP_OPTS or KAFKA_JVM_PERFORMANCE_OPTS, and start the broker",
 		severity: model.SeverityError,
 	},
 	{
-		logged:   []string{"Main process exited, code=killed, status=9", "exited with code 137"},
+		phrases:  []string{"Main process exited, code=killed, status=9", "exited with code 137"},
 		title:    "{broker} was killed",
 		cause:    "the kernel's out-of-memory killer, a container's memory limit, or the stop timeout expiring",
 		next:     "check dmesg and the memory limit and the stop timeout of the service or the container; then start the broker",
 		severity: model.SeverityError,
 	},
 	{
-		logged:   []string{"Input/output error", "Read-only file system", "Structure needs cleaning", "Stale file handle"},
+		phrases:  []string{"Input/output error", "Read-only file system", "Structure needs cleaning", "Stale file handle"},
 		title:    "{broker} got an I/O error from the disk of {dir}",
 		cause:    "the disk, its file system or its mount has failed",
 		next:     "check dmesg and df, and repair or remount the volume; kstate audit --ask-brokers shows what depends on it before you replace it" + untilRestart,
 		severity: model.SeverityError, causes: anyFailure, quoted: true,
 	},
 	{
-		logged:   []string{"unsafe memory access"},
+		phrases:  []string{"unsafe memory access"},
 		title:    "{broker} could not write to an index that is mapped into memory",
 		cause:    "the volume is full, or the disk has failed",
 		next:     "check df first, then dmesg; kstate audit --ask-brokers shows what depends on the volume before you replace it" + untilRestart,
 		severity: model.SeverityError, causes: anyFailure, effectOf: fullDisk, quoted: true,
 	},
 	{
-		logged:   []string{"being used by another process", `AccessDeniedException: *:\`, "user-mapped section open"},
+		phrases:  []string{"being used by another process", `AccessDeniedException: *:\`, "user-mapped section open"},
 		title:    "{broker} could not rename or delete a file that is open",
 		cause:    "Windows does not allow that, and Kafka does it whenever it deletes a topic or a segment; the disk is not at fault",
 		next:     "start the broker on Linux, in WSL 2 or in a container with its own volume",
 		severity: model.SeverityError, causes: anyFailure, quoted: true,
 	},
 	{
-		logged:   []string{"java.nio.file.AccessDeniedException", "AccessDeniedException: /", "(Permission denied)", "IOException: Permission denied", "FileSystemException*Operation not permitted"},
+		phrases:  []string{"java.nio.file.AccessDeniedException", "AccessDeniedException: /", "(Permission denied)", "IOException: Permission denied", "FileSystemException*Operation not permitted"},
 		title:    "{broker} may not use a file or a directory",
 		cause:    "it belongs to another user, perhaps after starting as root or with a new volume; the disk is not at fault",
 		next:     "make the broker's user the owner of the path (chown -R, or fsGroup in Kubernetes), then start the broker",
@@ -119,8 +119,8 @@ var resourceProblems = []*problemKind{
 
 // stoppedAtStart is how Kafka answers SIGTERM before it has started. Kafka: KafkaServer.shutdown.
 var stoppedAtStart = &problemKind{
-	logged: []string{"still starting up, cannot shut down"},
-	title:  "{broker} was told to stop before it had started",
+	phrases: []string{"still starting up, cannot shut down"},
+	title:   "{broker} was told to stop before it had started",
 	cause: "something external, such as a liveness probe or the service manager's timeout, sent SIGTERM while it was loading its logs " +
 		"or waiting for ZooKeeper",
 	next: "give it more time (a startup probe, or TimeoutStartSec with systemd), and start it; otherwise the next start " +
@@ -133,24 +133,24 @@ var stoppedAtStart = &problemKind{
 var startProblems = []*problemKind{
 	stoppedAtStart,
 	{ // InetAddress.getLocalHost gives the name twice
-		logged: []string{"UnknownHostException: "},
+		phrases: []string{"UnknownHostException: "},
 		details: regexp.MustCompile(`UnknownHostException: (?P<host>[\w.-]+): [\w.-]+: |` +
 			`ExceptionInInitializerError.*UnknownHostException: (?P<host>[\w.-]+)`),
-		strict:   true,
-		title:    "the machine of {broker} cannot resolve its own name, {host}",
-		cause:    "that name is in neither /etc/hosts nor DNS; until it is, the broker won't start or won't handle requests",
-		next:     "add {host} to /etc/hosts or DNS and restart the broker",
-		severity: model.SeverityError, causes: failedProcess | failedLookup,
+		needsDetails: true,
+		title:        "the machine of {broker} cannot resolve its own name, {host}",
+		cause:        "that name is in neither /etc/hosts nor DNS; until it is, the broker won't start or won't handle requests",
+		next:         "add {host} to /etc/hosts or DNS and restart the broker",
+		severity:     model.SeverityError, causes: failedProcess | failedLookup,
 	},
 	{
-		logged:   []string{"Could not initialize class kafka.network.RequestChannel"},
+		phrases:  []string{"Could not initialize class kafka.network.RequestChannel"},
 		title:    "{broker} could not handle requests",
 		cause:    "a class failed to load at the first request, most often because the machine cannot resolve its own name",
 		next:     "add the output of hostname to /etc/hosts or DNS and restart the broker",
 		severity: model.SeverityError, every: timedOut, effectOf: failedLookup,
 	},
 	{
-		logged: []string{"ephemeral at /brokers/ids/*node already exists", "already registered on the path /brokers/ids/",
+		phrases: []string{"ephemeral at /brokers/ids/*node already exists", "already registered on the path /brokers/ids/",
 			"Fatal error during KafkaServer*NodeExistsException"},
 		details: regexp.MustCompile(`/brokers/ids/(?P<id>\d+)`),
 		title:   "broker {id} cannot register: another process has its id, or the session of its last run has not ended yet",
@@ -160,7 +160,7 @@ var startProblems = []*problemKind{
 		severity: model.SeverityError, causes: failedProcess, outcome: startedSince,
 	},
 	{
-		logged: []string{"Cluster ID *doesn't match stored clusterId", "Invalid cluster.id in: *Expected"},
+		phrases: []string{"Cluster ID *doesn't match stored clusterId", "Invalid cluster.id in: *Expected"},
 		details: regexp.MustCompile(`Cluster ID (?P<given>[\w-]+) doesn't match stored clusterId (?:Some\()?(?P<stored>[\w-]+)|` +
 			`Expected (?P<given>[\w-]+), but read (?P<stored>[\w-]+)`),
 		title: "the broker cannot start: its meta.properties belongs to cluster {stored}, but ZooKeeper has cluster {given}",
@@ -170,7 +170,7 @@ var startProblems = []*problemKind{
 		severity: model.SeverityError, causes: failedProcess, outcome: startedSince,
 	},
 	{
-		logged: []string{"Configured broker*doesn't match stored broker", "Stored node id *doesn't match previous node id"},
+		phrases: []string{"Configured broker*doesn't match stored broker", "Stored node id *doesn't match previous node id"},
 		details: regexp.MustCompile(`Configured broker.?[iI]d (?P<given>\d+) doesn't match stored broker.?[iI]d (?:Some\()?(?P<stored>\d+)|` +
 			`Stored node id (?P<stored>\d+) doesn't match previous node id (?P<given>\d+)`),
 		title:    "broker {given} cannot start: meta.properties in its log directory has the id {stored}",
@@ -179,52 +179,52 @@ var startProblems = []*problemKind{
 		severity: model.SeverityError, causes: failedProcess, outcome: startedSince,
 	},
 	{
-		logged:   []string{"Failed to acquire lock on file .lock"},
+		phrases:  []string{"Failed to acquire lock on file .lock"},
 		title:    "{broker} could not lock a log directory",
 		cause:    "another process is using it, most often this broker's previous process, which has not exited yet",
 		next:     "let that process end, or correct log.dirs; deleting the lock file would let two brokers write the same logs. " + beforeAnEmptyStart,
 		severity: model.SeverityError, causes: failedProcess, outcome: startedSince, quoted: true,
 	},
 	{
-		logged: []string{"Socket server failed to bind", "BindException"},
-		title:  "{broker} could not open a listener",
-		cause:  "another process is using the port, or the address in listeners does not belong to this machine",
+		phrases: []string{"Socket server failed to bind", "BindException"},
+		title:   "{broker} could not open a listener",
+		cause:   "another process is using the port, or the address in listeners does not belong to this machine",
 		next: "find the process (ss -ltnp), or fix the listeners setting; an external address belongs in " +
 			"advertised.listeners. Then restart the broker. Even if it has logged \"started\", it is running without that " +
 			"listener",
 		severity: model.SeverityError, causes: failedProcess, quoted: true,
 	},
 	{ // Kafka: SslFactory.SslEngineValidator
-		logged:   []string{"A client SSLEngine created with the provided settings"},
+		phrases:  []string{"A client SSLEngine created with the provided settings"},
 		title:    "the TLS settings of {broker} failed its own test",
 		cause:    "the broker tries a handshake with itself: its truststore does not accept the certificate in its keystore, or that has expired or has no key",
 		next:     "compare the issuers and the dates in its keystore and its truststore (keytool -list -v), correct them, and start the broker",
 		severity: model.SeverityError, causes: failedProcess, quoted: true,
 	},
 	{
-		logged:   []string{"Configured end points *are already registered by broker"},
+		phrases:  []string{"Configured end points *are already registered by broker"},
 		title:    "{broker} could not register: another broker advertises the same address",
 		cause:    "advertised.listeners was copied, or the broker has a new id while its old registration has not ended",
 		next:     "give each broker its own advertised.listeners, keep its broker.id, and start it",
 		severity: model.SeverityError, causes: failedProcess, outcome: startedSince, quoted: true,
 	},
 	{
-		logged: []string{"is not in the form of topic-partition"},
-		title:  "{broker} found a directory that is not a log in a log directory",
-		cause:  "Kafka treats every directory there as a partition, even lost+found or a backup",
+		phrases: []string{"is not in the form of topic-partition"},
+		title:   "{broker} found a directory that is not a log in a log directory",
+		cause:   "Kafka treats every directory there as a partition, even lost+found or a backup",
 		next: "move that directory out, or move everything else into a directory below the mount point and set log.dirs to that; " +
 			"then start the broker. " + beforeAnEmptyStart,
 		severity: model.SeverityError, causes: failedProcess | failedStorage, outcome: startedSince, quoted: true,
 	},
 	{
-		logged:   []string{"Error while creating ephemeral at /brokers/ids/", "Failed to generate broker.id"},
+		phrases:  []string{"Error while creating ephemeral at /brokers/ids/", "Failed to generate broker.id"},
 		title:    "{broker} could not register in ZooKeeper",
 		cause:    "ZooKeeper refused the write or did not answer; NOAUTH means that the ACL of /brokers does not allow it",
 		next:     "run kstate audit with the brokers' login; then start the broker",
 		severity: model.SeverityError, causes: failedProcess, outcome: startedSince, quoted: true,
 	},
 	{
-		logged:   []string{"Duplicate log directories"},
+		phrases:  []string{"Duplicate log directories"},
 		title:    "{broker} found the same partition in two log directories",
 		cause:    "a replica was created again while its directory was offline, or was copied by hand",
 		next:     "compare the two with kafka-dump-log.sh, move the outdated one out of log.dirs, and start the broker",
@@ -254,7 +254,7 @@ var unknownExit = &problemKind{
 }
 
 var forcedShutdown = &problemKind{
-	logged:   []string{"Proceeding to do an unclean shutdown"},
+	phrases:  []string{"Proceeding to do an unclean shutdown"},
 	title:    "{broker} shut down without handing over all leaders",
 	cause:    "some partitions had no other in-sync replica, or the controller did not answer; they are offline until another replica is elected",
 	next:     "start the broker again; before the next stop, run kstate check --if-down {id}",
@@ -265,7 +265,7 @@ var forcedShutdown = &problemKind{
 // KafkaServer.shutdown, KafkaServer.controlledShutdown.
 var exitProblems = []*problemKind{
 	{
-		logged: []string{
+		phrases: []string{
 			"Exiting Kafka*ConfigException", "Exiting Kafka*requirement failed",
 			"Fatal error during KafkaServer*ConfigException", "Fatal error during KafkaServer*requirement failed",
 		},
@@ -275,7 +275,7 @@ var exitProblems = []*problemKind{
 		severity: model.SeverityError, causes: failedProcess, outcome: startedSince, quoted: true,
 	},
 	{
-		logged:   []string{"Fatal error during KafkaServer shutdown", "error in one of the threads during LogManager shutdown"},
+		phrases:  []string{"Fatal error during KafkaServer shutdown", "error in one of the threads during LogManager shutdown"},
 		title:    "{broker} failed to shut down cleanly",
 		cause:    "the exception that Kafka logged",
 		next:     "start it; it will recover its logs first, which takes longer",
@@ -283,10 +283,10 @@ var exitProblems = []*problemKind{
 	},
 	forcedShutdown,
 	{
-		logged:   []string{"Retrying controlled shutdown", "Error during controlled shutdown", "waiting for the controller to approve controlled shutdown"},
+		phrases:  []string{"Retrying controlled shutdown", "Error during controlled shutdown", "waiting for the controller to approve controlled shutdown"},
 		title:    "{broker} had to retry its controlled shutdown request",
 		cause:    "the controller was changing or busy, or a partition had no other in-sync replica; Kafka tries three times",
-		severity: model.SeverityInfo, course: passes,
+		severity: model.SeverityInfo, course: transient,
 	},
 }
 
@@ -309,14 +309,14 @@ var startLoop = &problemKind{
 
 // interruptedWork is what a thread logs when Kafka itself stops it. It comes before the failures that it looks like.
 var interruptedWork = &problemKind{
-	logged: []string{"Client was shutdown before response was read", "fails to send*InterruptedException", "was unsuccessful*InterruptedException"},
-	course: routine,
+	phrases: []string{"Client was shutdown before response was read", "fails to send*InterruptedException", "was unsuccessful*InterruptedException"},
+	course:  harmless,
 }
 
-// routineWarnings are logged by healthy brokers.
-var routineWarnings = []*problemKind{
+// harmlessWarnings are logged by healthy brokers.
+var harmlessWarnings = []*problemKind{
 	{
-		logged: []string{
+		phrases: []string{
 			"No meta.properties file under dir", "supplied but isn't a known config", "supplied but are not used yet",
 			"Attempting to send response via channel for which there is no open connection", "Failed to register optional signal handler",
 			"leader replied with an unknown offset", "leader epoch is not considered in the OffsetsForLeaderEpoch", "below any replica's tracked epochs",
@@ -331,10 +331,10 @@ var routineWarnings = []*problemKind{
 			// Before 2.6, a tool has asked about a replica that the broker does not have, or not yet.
 			"Error while responding to offset request*ReplicaNotAvailableException",
 		},
-		course: routine,
+		course: harmless,
 	},
 	{ // what clients cause, mostly while leaders and coordinators move; they try again
-		logged: []string{
+		phrases: []string{
 			"Failed to write empty metadata for group", "Failed to persist metadata for group", "Sending empty assignment to member",
 			"Setting empty assignments for members", "has received offset commits from consumers as well", "Attempt to add rejoining member",
 			"Attempted to load offsets and group metadata from*but found no log", "Attempted to load transaction metadata from*but found no log",
@@ -345,6 +345,6 @@ var routineWarnings = []*problemKind{
 			"caused truncation of conflicting entries", "Error registering AppInfo mbean", "Error unregistering AppInfo mbean",
 			"Unexpected error from*Connection reset by peer", "Unexpected error from*Broken pipe", "Failed to send SSL Close message",
 		},
-		course: routine,
+		course: harmless,
 	},
 }

@@ -42,7 +42,7 @@ var (
 	}
 	delayedDeletion = &problemKind{
 		title:  "the deletion of {topics} was put off",
-		course: passes, outcome: func(*judge, *tally) (bool, string) { return true, "the deletion was completed" },
+		course: transient, outcome: func(*judge, *tally) (bool, string) { return true, "the deletion was completed" },
 	}
 	deletionElsewhere = &problemKind{
 		title:    "the deletion of {topics} has not ended in these logs",

@@ -109,13 +109,13 @@ func (r *Reader) readFailure(text string, _ []string) {
 		kind = droppedRecords
 	}
 	run := r.broker.last
-	isProblem := kind != nil && kind.course != routine
+	isProblem := kind != nil && kind.course != harmless
 	switch {
 	case r.line.At < r.history.from && !isProblem:
 	case kind == nil:
 		run.unexplained.add(unexplainedLine(r.line.At, &f))
-	case kind.course == routine:
-		r.history.harmless++
+	case kind.course == harmless:
+		r.history.harmlessLines++
 	case kind == unknownExit && run.phase == failed && r.line.At-run.since < sameTime: // Kafka says twice that it exits
 	default:
 		r.countFailure(kind, m)
@@ -212,7 +212,7 @@ func (r *Reader) dropsCommitted(f *Failure) bool {
 func Explain(messages []string) string {
 	rank := len(problemKinds)
 	for _, logged := range messages {
-		if kind := kindOf(logged); kind != nil && kind.course != routine {
+		if kind := kindOf(logged); kind != nil && kind.course != harmless {
 			rank = min(rank, slices.Index(problemKinds, kind))
 		}
 	}

@@ -49,7 +49,7 @@ type summary struct {
 	problems [earlier + 1][]*problem // by status
 
 	unexplained, unexplainedEarlier unexplained
-	harmless                        int
+	harmlessLines                   int
 }
 
 // Summary returns the conclusions drawn from all the lines read. The current state comes first,
@@ -66,7 +66,7 @@ func (r *Reader) Summary(c Coverage) []model.SummaryEntry {
 	brokers := slices.SortedFunc(maps.Values(j.brokers), func(a, b *broker) int {
 		return cmp.Or(cmp.Compare(a.Broker, b.Broker), cmp.Compare(a.Log, b.Log))
 	})
-	s := &summary{Coverage: c, harmless: j.harmless}
+	s := &summary{Coverage: c, harmlessLines: j.harmlessLines}
 	for _, b := range brokers {
 		j.findStarts(b)
 	}
@@ -182,7 +182,7 @@ func (s *summary) earlier() (entries []model.SummaryEntry) {
 		return nil
 	}
 	entries = slices.Insert(entries, 0, model.SummaryEntry{Text: earlierHeading})
-	if slices.ContainsFunc(s.problems[earlier], func(p *problem) bool { return p.kind.course == lasts }) {
+	if slices.ContainsFunc(s.problems[earlier], func(p *problem) bool { return p.kind.course == persistent }) {
 		entries = append(entries, model.SummaryEntry{Text: "For the cause of an earlier problem, pass --to with a time just after it."})
 	}
 	return entries
@@ -201,8 +201,8 @@ func (u *unexplained) text(e Extent) string {
 
 // leftovers count the harmless warnings, and say what the logs cannot show.
 func (s *summary) leftovers() (entries []model.SummaryEntry) {
-	if s.harmless > 0 {
-		entries = append(entries, model.SummaryEntry{Text: "Harmless: " + model.Plural(s.harmless, "line") + " that healthy brokers log too."})
+	if s.harmlessLines > 0 {
+		entries = append(entries, model.SummaryEntry{Text: "Harmless: " + model.Plural(s.harmlessLines, "line") + " that healthy brokers log too."})
 	}
 	if s.NotGiven != nil {
 		text := "Not read: " + model.FirstOf(s.NotGiven, namesShown, ", ") + ". Kafka has rolled the log, so a cause or recovery may be " +

@@ -111,7 +111,7 @@ func compareProblems(a, b *problem) int {
 	case mayPass, unfinished:
 		return cmp.Or(byStatus, cmp.Compare(a.rank(), b.rank()), newest)
 	}
-	return cmp.Or(byStatus, term.TrueLast(a.kind.course == passes, b.kind.course == passes), newest)
+	return cmp.Or(byStatus, term.TrueLast(a.kind.course == transient, b.kind.course == transient), newest)
 }
 
 // rank is lower for a worse problem.
@@ -164,7 +164,7 @@ func (p *problem) entry(extent Extent) model.SummaryEntry {
 	switch {
 	case p.status != mayPass:
 		detail("Next", next)
-	case kind.course == passes:
+	case kind.course == transient:
 		detail("It usually ends by itself. If it persists", next)
 	default:
 		detail("Next", "kstate audit --ask-brokers shows whether it is over. If not, "+next)

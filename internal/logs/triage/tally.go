@@ -190,7 +190,7 @@ func (h *history) continueAt(t *tally, at int64, s subjects) *tally {
 // isNewOccasion reports whether a line is about another partition, or about a new state of one. Healthy brokers log
 // some problems for a moment at each such change.
 func (t *tally) isNewOccasion(s subjects) bool {
-	if t.kind.course != passes || t.kind.every > retried || len(s.partitions) == 0 {
+	if t.kind.course != transient || t.kind.every > retried || len(s.partitions) == 0 {
 		return false
 	}
 	m, isNamed := t.partitions[s.partitions[0]]
