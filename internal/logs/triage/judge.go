@@ -73,7 +73,7 @@ func (j *judge) recurrence(t *tally) string {
 	switch {
 	case j.repeated[t.run] && j.endedBy[t.run] == t.kind:
 		return "run after run has ended by it"
-	case t.kind.every > 0 && t.burst.number >= manyBursts && quiet < 2*t.burst.pause:
+	case t.kind.repeatsWithin > 0 && t.burst.number >= manyBursts && quiet < 2*t.burst.pause:
 		return "it keeps coming back, last after " + roughly(t.burst.pause)
 	case isFlapping && t.run.next == nil && quiet < t.kind.longestPause():
 		return t.kind.ifRecurs
@@ -91,14 +91,14 @@ func (j *judge) hasEnded(t *tally) (ended bool, evidence string) {
 	switch {
 	case len(t.retired) > 0 && len(t.partitions) == 0:
 		return true, string(kind.untilEach)
-	case kind.outcome != nil:
-		ended, evidence = kind.outcome(j, t)
+	case kind.endCheck != nil:
+		ended, evidence = kind.endCheck(j, t)
 	default:
 		ended, evidence = endedByLine(j, t)
 	}
 	quiet := j.quietAfter(t)
 	start := j.startAfter(t.run)
-	endsWithRun := j.isFatal(t) || (kind.course == persistent && kind.outcome == nil && kind.every == 0)
+	endsWithRun := j.isFatal(t) || (kind.course == persistent && kind.endCheck == nil && kind.repeatsWithin == 0)
 	switch {
 	case ended:
 		return true, evidence
@@ -106,7 +106,7 @@ func (j *judge) hasEnded(t *tally) (ended bool, evidence string) {
 		return true, "it then paused for " + roughly(millis(t.next.first-t.last))
 	case endsWithRun && start != 0 && (!kind.recursAtStart || quiet >= firstRequests):
 		return true, j.startText(t.broker, start)
-	case kind.every > 0 && quiet > max(t.every(), 2*t.burst.longestGap):
+	case kind.repeatsWithin > 0 && quiet > max(t.repeatsWithin(), 2*t.burst.longestGap):
 		return true, "the broker has run for " + roughly(quiet) + " without logging it again"
 	}
 	return false, evidence
@@ -116,11 +116,11 @@ func (j *judge) hasEnded(t *tally) (ended bool, evidence string) {
 func (j *judge) statusOfTransient(t *tally, evidence string) (status, string) {
 	kind := t.kind
 	timeout := cmp.Or(kind.gracePeriod, defaultGracePeriod)
-	if kind.every == 0 {
+	if kind.repeatsWithin == 0 {
 		quiet := j.quietAfter(t)
 		wouldShowEnd := t.run.next == nil && t.run.left == 0 && !t.mayHaveNewLeaders()
 		switch {
-		case kind.outcome == nil:
+		case kind.endCheck == nil:
 			return earlier, "it ends by itself"
 		case wouldShowEnd && quiet >= timeout:
 			return needsAction, evidence + ", " + roughly(quiet) + " later"
@@ -132,8 +132,8 @@ func (j *judge) statusOfTransient(t *tally, evidence string) (status, string) {
 		return needsAction, cmp.Or(evidence, "it has lasted for "+roughly(lasted)+", longer than it normally does")
 	case t.run.next != nil, t.run.phase >= stopped, j.lostAt(t.broker) != 0:
 		return earlier, "it was brief, and that run of the broker has ended"
-	case evidence == "" && lasted < kind.every:
-		return mayPass, "Kafka logs this at least every " + roughly(t.every()) + " while it lasts, so it is over if the broker is running and " +
+	case evidence == "" && lasted < kind.repeatsWithin:
+		return mayPass, "Kafka logs this at least every " + roughly(t.repeatsWithin()) + " while it lasts, so it is over if the broker is running and " +
 			"has not logged it again"
 	}
 	return mayPass, evidence

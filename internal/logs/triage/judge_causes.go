@@ -31,7 +31,7 @@ func (j *judge) findCauses() (causes []*tally) {
 // precedesEnd reports whether a run was stopped or killed right after a problem that can end one, such as a lack of heap.
 func (j *judge) precedesEnd(t *tally) bool {
 	hasEnded := t.run.next != nil || t.run.left != 0
-	return t.kind.causes&anyFailure == anyFailure && hasEnded && millis(j.servedUntil(t.run)-t.last) < shortRun
+	return t.kind.causes&resourceSymptoms == resourceSymptoms && hasEnded && millis(j.servedUntil(t.run)-t.last) < shortRun
 }
 
 // isFatal reports whether a problem or one of its effects has ended a run.
@@ -80,7 +80,7 @@ func (t *tally) explains(other *tally) bool {
 		return false
 	case other.kind.course == transient: // healthy brokers log it too, and if it outlives the cause, it has another one
 		return other.burst.began >= t.first-aMoment && other.last <= t.last+sameTime
-	case other.kind.every > 0:
+	case other.kind.repeatsWithin > 0:
 		return other.burst.began >= t.first-sameTime && other.last <= t.last+sameTime
 	}
 	return other.first >= t.first-sameTime && other.first <= t.last+sameTime

@@ -7,9 +7,9 @@ import (
 	"kstate/model"
 )
 
-// An outcome reports whether later log lines show that a problem is over. It also returns a
+// An endCheck reports whether later log lines show that a problem is over. It also returns a
 // description of the evidence, or "" if there is none.
-type outcome func(j *judge, t *tally) (over bool, text string)
+type endCheck func(j *judge, t *tally) (over bool, text string)
 
 // endedByLine is the usual outcome. It does not trust a line after which the problem has gone on many times.
 func endedByLine(j *judge, t *tally) (bool, string) {
@@ -94,8 +94,8 @@ func peerStartedSince(j *judge, t *tally) (bool, string) {
 	return false, ""
 }
 
-// ledSince and the next outcomes are for the partitions that remain, see history.retire.
-func ledSince(j *judge, t *tally) (bool, string) {
+// stillLeaderless and the next outcomes are for the partitions that remain, see history.retire.
+func stillLeaderless(j *judge, t *tally) (bool, string) {
 	var hosts []int32
 	for tp := range t.partitions {
 		hosts = append(hosts, model.Without(j.cluster.Assignment(tp).Replicas, hosts)...)
@@ -111,12 +111,12 @@ func ledSince(j *judge, t *tally) (bool, string) {
 	return false, text
 }
 
-// followedSince is for a broker's own replica, which it sets up anew at a start.
-func followedSince(j *judge, t *tally) (bool, string) {
+// restartedOrLeaderless is for a broker's own replica, which it sets up anew at a start.
+func restartedOrLeaderless(j *judge, t *tally) (bool, string) {
 	if started, text := startedSince(j, t); started {
 		return true, text
 	}
-	return ledSince(j, t)
+	return stillLeaderless(j, t)
 }
 
 // inSyncSince also accepts another ISR once the leader has restarted: its log has only the partitions that it leads.
@@ -142,16 +142,16 @@ func (t *tally) mayHaveNewLeaders() bool {
 	return len(t.partitions) > 0
 }
 
-func toldSince(_ *judge, t *tally) (bool, string) {
+func stoppedSince(_ *judge, t *tally) (bool, string) {
 	if t.run.next != nil || t.run.phase >= stopped {
 		return true, "the broker has stopped"
 	}
 	return false, "the log shows no new state from the controller"
 }
 
-// askedBriefly takes a refused request for a client's mistake, unless the client keeps asking.
-func askedBriefly(_ *judge, t *tally) (bool, string) {
-	if t.burst.number == 0 && millis(t.last-t.first) < timedOut/2 {
+// clientGaveUp takes a refused request for a client's mistake, unless the client keeps asking.
+func clientGaveUp(_ *judge, t *tally) (bool, string) {
+	if t.burst.number == 0 && millis(t.last-t.first) < timeoutInterval/2 {
 		return true, "the client was told so"
 	}
 	return false, ""

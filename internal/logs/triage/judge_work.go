@@ -118,7 +118,7 @@ func (j *judge) sinceText(w *Work) string {
 	if !w.Requested {
 		text += " or earlier"
 	}
-	if age := millis(j.observedUntil(w) - w.first); age >= retried && j.followsController(w.run, w.last) {
+	if age := millis(j.observedUntil(w) - w.first); age >= retryInterval && j.followsController(w.run, w.last) {
 		text += ", " + roughly(age) + " before the log ends"
 	}
 	return text

@@ -38,14 +38,14 @@ type problemKind struct {
 	losesRecords  bool // records were lost, so no later line resolves the problem
 	recursAtStart bool // while it lasts, it recurs soon after every broker start
 	course        course
-	every         time.Duration // longest interval at which Kafka repeats the message; 0 if logged once
+	repeatsWithin time.Duration // longest interval at which Kafka repeats the message; 0 if logged once
 	gracePeriod   time.Duration // time allowed for the problem to clear; 0 means defaultGracePeriod
 	until         endLine       // the line that resolves the problem; may be empty
 	untilEach     partitionEnd  // what resolves it for each partition; may be empty
-	outcome       outcome       // a custom check where until and untilEach don't suffice; may be nil
+	endCheck      endCheck      // a custom check where until and untilEach don't suffice; may be nil
 
-	causes   effect // the groups of problems it can cause, if they start at about the same time
-	effectOf effect
+	causes   symptom // the groups of problems it can cause, if they start at about the same time
+	effectOf symptom
 
 	// reword, if not nil, returns a cause and next step tailored to p. An empty result selects the
 	// default text.
@@ -67,12 +67,12 @@ const (
 	harmless                 // it is no problem
 )
 
-// An effect is a bit set of symptoms, such as failed connections or a full disk, that may be caused
+// An symptom is a bit set of symptoms, such as failed connections or a full disk, that may be caused
 // by another problem.
-type effect uint16
+type symptom uint16
 
 const (
-	failedStorage effect = 1 << iota
+	failedStorage symptom = 1 << iota
 	failedConnection
 	failedHandshake
 	failedReplica
@@ -87,12 +87,12 @@ const (
 
 const (
 	defaultGracePeriod = 2 * time.Minute
-	// retried is for what Kafka tries again after a backoff of about a second.
-	retried = 10 * time.Second
-	// unansweredFor is for how long Kafka waits for an answer on an open connection, with a margin.
-	unansweredFor = 40 * time.Second
-	// timedOut is for what Kafka tries again after request.timeout.ms, or at a client's next request.
-	timedOut = time.Minute
+	// retryInterval is for what Kafka tries again after a backoff of about a second.
+	retryInterval = 10 * time.Second
+	// responseTimeout is for how long Kafka waits for an answer on an open connection, with a margin.
+	responseTimeout = 40 * time.Second
+	// timeoutInterval is for what Kafka tries again after request.timeout.ms, or at a client's next request.
+	timeoutInterval = time.Minute
 )
 
 // longestPause is how long a problem may pause, and still count as coming back and not as a new one.
@@ -108,21 +108,21 @@ func (kind *problemKind) endsInControllerLog() bool {
 	return kind.untilEach == leaderElected || kind.until == controllerElected || kind.until == moveAccepted
 }
 
-// means is an explain that only names the partition.
-func means(format string) func(model.TopicPartition, string) string {
+// explainAs is an explain that only names the partition.
+func explainAs(format string) func(model.TopicPartition, string) string {
 	return func(tp model.TopicPartition, _ string) string { return fmt.Sprintf(format, tp) }
 }
 
-// restart keeps a step that stops a broker behind the check that protects its partitions.
-const restart = "restart the broker once kstate check --if-down {id} allows it"
+// restartSafely keeps a step that stops a broker behind the check that protects its partitions.
+const restartSafely = "restart the broker once kstate check --if-down {id} allows it"
 
 // problemKinds are tried in their order. An exception that names a cause comes before the lines that carry it.
 var problemKinds = slices.Concat(resourceProblems, []*problemKind{interruptedWork}, startProblems, zooKeeperProblems, listenerProblems, securityProblems,
 	electionProblems, controllerProblems, []*problemKind{leaderlessClient},
 	replicaProblems, connectionProblems, diskProblems, exitProblems, harmlessWarnings)
 
-// gist leaves out the middle of a long message, which is a request or a list of partitions.
-func gist(text string) string {
+// elideMiddle leaves out the middle of a long message, which is a request or a list of partitions.
+func elideMiddle(text string) string {
 	const head, tail = 700, 400
 	if len(text) <= head+tail {
 		return text
@@ -132,7 +132,7 @@ func gist(text string) string {
 
 // kindOf is nil if kstate does not know a message.
 func kindOf(logged string) *problemKind {
-	ofClient := isOfClient(logged)
+	ofClient := isFromClient(logged)
 	for _, kind := range problemKinds {
 		if kind.matches(logged) {
 			if ofClient && kind.course != harmless && kind != leaderlessClient && !slices.Contains(resourceProblems, kind) {
@@ -149,9 +149,9 @@ func (kind *problemKind) matches(logged string) bool {
 	return hasOne && (!kind.needsDetails || kind.details.MatchString(logged))
 }
 
-// isOfClient knows the clients that run inside a broker, such as a metrics reporter. They log the same words as its
+// isFromClient knows the clients that run inside a broker, such as a metrics reporter. They log the same words as its
 // own connections do.
-func isOfClient(text string) bool {
+func isFromClient(text string) bool {
 	return strings.HasPrefix(text, "[Producer ") || strings.HasPrefix(text, "[Consumer ") || strings.HasPrefix(text, "[AdminClient ")
 }
 

@@ -12,7 +12,7 @@ var (
 		title:    "{broker} heard nothing from ZooKeeper for a while",
 		cause:    "the broker stalled (during garbage collection, for example), or ZooKeeper or the network did",
 		next:     "check the ensemble (kstate audit) and the network to it",
-		severity: model.SeverityWarning, course: transient, causes: stalledBroker, effectOf: failedSession, outcome: reconnectedSince,
+		severity: model.SeverityWarning, course: transient, causes: stalledBroker, effectOf: failedSession, endCheck: reconnectedSince,
 		until: zooKeeperConnected,
 	}
 	expiredSession = &problemKind{
@@ -21,7 +21,7 @@ var (
 		next: "look for a pause at that time in the broker's GC log, then for slow fsyncs or an election in ZooKeeper's log; " +
 			"raise zookeeper.session.timeout.ms if it is below 18000",
 		ifRecurs: "it expires again and again",
-		severity: model.SeverityError, causes: failedSession | stalledBroker, outcome: registeredSince, until: brokerRegistered,
+		severity: model.SeverityError, causes: failedSession | stalledBroker, endCheck: registeredSince, until: brokerRegistered,
 	}
 )
 
@@ -32,7 +32,7 @@ var zooKeeperProblems = []*problemKind{
 		title:    "{broker} got an answer from ZooKeeper that is too large",
 		cause:    "a znode or a list of children is larger than jute.maxbuffer, so the connection is closed on every attempt",
 		next:     "run kstate audit to find the znode; raise -Djute.maxbuffer on the brokers and on ZooKeeper",
-		severity: model.SeverityError, every: timedOut, causes: failedProcess,
+		severity: model.SeverityError, repeatsWithin: timeoutInterval, causes: failedProcess,
 	},
 	{
 		phrases: []string{"KeeperErrorCode = NoAuth", "KeeperErrorCode = InvalidACL"},
@@ -64,7 +64,7 @@ var zooKeeperProblems = []*problemKind{
 		cause:   "no server in zookeeper.connect answered within zookeeper.connection.timeout.ms: they are down, have no quorum, or cannot be reached",
 		next: "check zookeeper.connect, and query each server from the broker's machine (echo srvr | nc HOST 2181); then " +
 			"start the broker",
-		severity: model.SeverityError, causes: failedProcess | failedSession, outcome: startedSince,
+		severity: model.SeverityError, causes: failedProcess | failedSession, endCheck: startedSince,
 	},
 	{
 		phrases: []string{
@@ -74,7 +74,7 @@ var zooKeeperProblems = []*problemKind{
 		title:    "{broker} lost or could not open a connection to ZooKeeper",
 		cause:    "a ZooKeeper server was down or restarting, had no quorum, or could not be reached; the broker tries the next one",
 		next:     "check zookeeper.connect, and query each server from the broker's machine (echo srvr | nc HOST 2181)",
-		severity: model.SeverityWarning, course: transient, every: 2 * retried, gracePeriod: timedOut / 2, effectOf: failedSession, quoted: true,
+		severity: model.SeverityWarning, course: transient, repeatsWithin: 2 * retryInterval, gracePeriod: timeoutInterval / 2, effectOf: failedSession, quoted: true,
 		until: zooKeeperConnected,
 	},
 	{
@@ -99,7 +99,7 @@ var listenerProblems = []*problemKind{
 		cause: "that client or broker speaks plaintext to a TLS listener, does not trust the certificate, or has no acceptable " +
 			"certificate of its own; it may also be a scanner",
 		next:     "find the reason in the log of the program at that address, and check its security.protocol, truststore and keystore",
-		severity: model.SeverityWarning, course: transient, every: timedOut, gracePeriod: timedOut,
+		severity: model.SeverityWarning, course: transient, repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval,
 	},
 	{
 		phrases:  []string{refusedLogin + "*credentials with SASL mechanism GSSAPI", refusedLogin + "*GSS initiate failed", refusedLogin + "*(*Kerberos"},
@@ -107,7 +107,7 @@ var listenerProblems = []*problemKind{
 		title:    "{clients} failed to log in to {broker} with Kerberos",
 		cause:    "this node's principal or keytab does not match the host name used to reach it, a keytab is outdated, or the clocks differ",
 		next:     "compare this node's principal and keytab (klist -kt) with the host name and sasl.kerberos.service.name that the program at that address uses",
-		severity: model.SeverityWarning, course: transient, every: timedOut, gracePeriod: timedOut, quoted: true,
+		severity: model.SeverityWarning, course: transient, repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval, quoted: true,
 	},
 	{
 		phrases:  []string{refusedLogin + "*credentials with SASL mechanism OAUTHBEARER", refusedLogin + "*invalid_token", refusedLogin + "*insufficient_scope"},
@@ -115,7 +115,7 @@ var listenerProblems = []*problemKind{
 		title:    "{clients} failed to log in to {broker} with an OAuth token",
 		cause:    "the token has expired, or this node does not accept its issuer, audience, scope or signature",
 		next:     "compare the sasl.oauthbearer.* settings and the clocks of this node and of the program at that address",
-		severity: model.SeverityWarning, course: transient, every: timedOut, gracePeriod: timedOut, quoted: true,
+		severity: model.SeverityWarning, course: transient, repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval, quoted: true,
 	},
 	{
 		phrases:  []string{refusedLogin},
@@ -123,7 +123,7 @@ var listenerProblems = []*problemKind{
 		title:    "{clients} failed to log in to {broker}",
 		cause:    "that client or broker has the wrong user name, password or SASL mechanism, or does not use SASL",
 		next:     "check security.protocol, sasl.mechanism and sasl.jaas.config of the program at that address",
-		severity: model.SeverityWarning, course: transient, every: timedOut, gracePeriod: timedOut, quoted: true,
+		severity: model.SeverityWarning, course: transient, repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval, quoted: true,
 	},
 }
 
@@ -135,28 +135,28 @@ var securityProblems = []*problemKind{
 		title:    "{peer} presented an expired certificate",
 		cause:    "that certificate, or one in its chain, has expired according to the clock on {broker}",
 		next:     "find it with keytool -list -v in the keystore of {peer}, " + renewCertificate,
-		severity: model.SeverityError, every: timedOut, causes: failedHandshake | failedConnection | failedProcess, quoted: true,
+		severity: model.SeverityError, repeatsWithin: timeoutInterval, causes: failedHandshake | failedConnection | failedProcess, quoted: true,
 	},
 	{
 		phrases:  []string{"CertificateExpiredException", "certificate_expired", "validity check failed", "CertificateNotYetValidException"},
 		title:    "{broker} met an expired certificate",
 		cause:    "the certificate of {peer}, this broker's own certificate or the CA's has expired, or a clock is wrong",
 		next:     "find it with keytool -list -v on the keystores of both ends, " + renewCertificate,
-		severity: model.SeverityError, every: timedOut, causes: failedHandshake | failedConnection | failedProcess, quoted: true,
+		severity: model.SeverityError, repeatsWithin: timeoutInterval, causes: failedHandshake | failedConnection | failedProcess, quoted: true,
 	},
 	{
 		phrases:  []string{"No subject alternative", "No name matching"},
 		title:    "{broker} met a certificate that does not name the broker's address",
 		cause:    "the host in advertised.listeners is not among the certificate's subject alternative names",
 		next:     "issue the certificate for that host, or advertise a name that it covers",
-		severity: model.SeverityError, every: timedOut, causes: failedHandshake | failedConnection | failedProcess, quoted: true,
+		severity: model.SeverityError, repeatsWithin: timeoutInterval, causes: failedHandshake | failedConnection | failedProcess, quoted: true,
 	},
 	{
 		phrases:  []string{"unable to find valid certification path", "PKIX path", "unknown_ca", "trustAnchors parameter"},
 		title:    "{broker} met a certificate that is not trusted",
 		cause:    "a truststore is missing the certificate authority that signed the other end's certificate",
 		next:     "add that authority to the truststore of every broker, and check that each keystore has its whole chain",
-		severity: model.SeverityError, every: timedOut, causes: failedHandshake | failedConnection | failedProcess,
+		severity: model.SeverityError, repeatsWithin: timeoutInterval, causes: failedHandshake | failedConnection | failedProcess,
 	},
 	{
 		phrases: []string{
@@ -167,7 +167,7 @@ var securityProblems = []*problemKind{
 		cause: "that certificate has expired, is not trusted or is missing. Neither end of this connection logs which",
 		next: "check its expiry date and issuer in the keystore of {broker} (keytool -list -v). A broker that fails to " +
 			"fetch from {broker} logs the reason in its server.log",
-		severity: model.SeverityError, every: timedOut, causes: failedHandshake | failedConnection | failedProcess, effectOf: failedHandshake,
+		severity: model.SeverityError, repeatsWithin: timeoutInterval, causes: failedHandshake | failedConnection | failedProcess, effectOf: failedHandshake,
 	},
 	{
 		phrases: []string{"failed authentication due to: SSL handshake", "SslAuthenticationException", "SSLHandshakeException"},
@@ -175,35 +175,35 @@ var securityProblems = []*problemKind{
 		cause:   "a certificate has expired, is not trusted or is missing, or the two have no protocol in common",
 		next: "check the dates and the issuers in both keystores (keytool -list -v). " +
 			"For the controller's connections, the reason is in its controller.log",
-		severity: model.SeverityError, every: timedOut, causes: failedConnection | failedProcess, effectOf: failedHandshake, quoted: true,
+		severity: model.SeverityError, repeatsWithin: timeoutInterval, causes: failedConnection | failedProcess, effectOf: failedHandshake, quoted: true,
 	},
 	{
 		phrases:  []string{"UnsupportedSaslMechanismException", "mechanism*not enabled in the server", "IllegalSaslStateException", "Unexpected handshake request"},
 		title:    "{peer} did not accept the SASL mechanism of {broker}",
 		cause:    "sasl.mechanism.inter.broker.protocol is not among the other broker's sasl.enabled.mechanisms, or that listener has no SASL",
 		next:     "compare these settings and listener.security.protocol.map on both brokers",
-		severity: model.SeverityError, every: timedOut, causes: failedConnection,
+		severity: model.SeverityError, repeatsWithin: timeoutInterval, causes: failedConnection,
 	},
 	{
 		phrases:  []string{"GSS initiate failed", "KrbException"},
 		title:    "the Kerberos login of {broker} failed",
 		cause:    "the keytab is outdated, the principal does not match the host name, the clocks differ, or the KDC cannot be reached",
 		next:     "try kinit -kt with the broker's keytab and principal, and compare the clocks",
-		severity: model.SeverityError, every: timedOut, causes: failedConnection | failedProcess, quoted: true,
+		severity: model.SeverityError, repeatsWithin: timeoutInterval, causes: failedConnection | failedProcess, quoted: true,
 	},
 	{
 		phrases:  []string{"failed authentication due to*mechanism GSSAPI", "SaslAuthenticationException*mechanism GSSAPI"},
 		title:    "{peer} refused the Kerberos login of {broker}",
 		cause:    "the other node's principal or keytab does not match the host name used to reach it, or the clocks differ",
 		next:     "compare its principal and keytab (klist -kt) with its host name in advertised.listeners or controller.quorum.voters",
-		severity: model.SeverityError, every: timedOut, causes: failedConnection,
+		severity: model.SeverityError, repeatsWithin: timeoutInterval, causes: failedConnection,
 	},
 	{
 		phrases:  []string{"failed authentication due to*mechanism OAUTHBEARER", "SaslAuthenticationException*mechanism OAUTHBEARER", "uthentication*invalid_token"},
 		title:    "{peer} refused the OAuth token of {broker}",
 		cause:    "the token has expired, or the other node does not accept its issuer, audience or signature",
 		next:     "read that node's log for the reason, and compare the sasl.oauthbearer.* settings and the clocks",
-		severity: model.SeverityError, every: timedOut, causes: failedConnection,
+		severity: model.SeverityError, repeatsWithin: timeoutInterval, causes: failedConnection,
 	},
 	{
 		phrases: []string{"failed authentication due to", "SaslAuthenticationException", "failed due to authentication error with controller"},
@@ -211,7 +211,7 @@ var securityProblems = []*problemKind{
 		cause:   "authentication failed: the user name or password that this broker sends is not the one that the other knows, as after a changed password",
 		next: "correct sasl.jaas.config of the listener for that node (inter-broker or controller), or the user's entry on the other " +
 			"brokers (with SCRAM: in ZooKeeper); a changed file needs a restart (run kstate check --if-down {id} first)",
-		severity: model.SeverityError, every: timedOut, causes: failedConnection,
+		severity: model.SeverityError, repeatsWithin: timeoutInterval, causes: failedConnection,
 	},
 	{
 		phrases: []string{"apiKey=VOTE*AuthorizerNotReadyException", "UNKNOWN_SERVER_ERROR in VOTE response"},
@@ -219,7 +219,7 @@ var securityProblems = []*problemKind{
 		cause: "until they have a leader, they accept only super users. Their own user is not one, or is User:ANONYMOUS because " +
 			"ssl.client.auth is not set",
 		next:     "put the controllers' users into super.users; kstate migrate check --properties FILE checks the rest",
-		severity: model.SeverityError, every: retried,
+		severity: model.SeverityError, repeatsWithin: retryInterval,
 	},
 	{
 		phrases: []string{
@@ -228,7 +228,7 @@ var securityProblems = []*problemKind{
 		title:    "{broker} lacked the ClusterAction ACL, and could not replicate",
 		cause:    "the connection works, but authorization failed: the broker's principal is not in super.users and has no ClusterAction on the cluster",
 		next:     grantClusterAction,
-		severity: model.SeverityError, every: timedOut,
+		severity: model.SeverityError, repeatsWithin: timeoutInterval,
 	},
 	{
 		phrases:  []string{"Received error *CLUSTER_AUTHORIZATION_FAILED", "Received error in LeaderAndIsr*ResponseData(errorCode=31,"},
@@ -269,8 +269,8 @@ var failedFetch = &problemKind{
 	cause: "the leader was restarting, has died or is overloaded, or its advertised address cannot be reached; this also stops once " +
 		"another broker becomes the leader",
 	next:     checkPeer,
-	severity: model.SeverityWarning, course: transient, every: retried, effectOf: failedConnection | stalledBroker,
-	until: fetcherStopped, outcome: fetchedSince, reword: byConnection,
+	severity: model.SeverityWarning, course: transient, repeatsWithin: retryInterval, effectOf: failedConnection | stalledBroker,
+	until: fetcherStopped, endCheck: fetchedSince, reword: narrowConnectionCause,
 }
 
 var unreachedBroker = &problemKind{
@@ -280,8 +280,8 @@ var unreachedBroker = &problemKind{
 	cause: "that broker was stopping or starting, or has died and is still registered, or its advertised address cannot be reached. " +
 		"In the meantime, it receives no updates",
 	next:     checkPeer,
-	severity: model.SeverityError, course: transient, every: retried, effectOf: failedConnection | stalledBroker,
-	until: peerReached, outcome: reachedSince, reword: byConnection,
+	severity: model.SeverityError, course: transient, repeatsWithin: retryInterval, effectOf: failedConnection | stalledBroker,
+	until: peerReached, endCheck: reachedSince, reword: narrowConnectionCause,
 }
 
 // connectionProblems are those between brokers. Kafka: RequestSendThread, AbstractFetcherThread, NetworkClient.
@@ -291,21 +291,21 @@ var connectionProblems = []*problemKind{
 		title:    "{broker} could not resolve the host name of {peer}",
 		cause:    "the name in that broker's advertised.listeners is not in DNS; in Kubernetes this happens while its pod restarts",
 		next:     "correct DNS, or that broker's advertised.listeners",
-		severity: model.SeverityError, course: transient, every: 2 * retried, causes: failedConnection, quoted: true,
+		severity: model.SeverityError, course: transient, repeatsWithin: 2 * retryInterval, causes: failedConnection, quoted: true,
 	},
 	{
 		phrases:  []string{"terminated during authentication"},
 		title:    "{peer} closed the connection of {broker} during the login",
 		cause:    "it was stopping, or the two disagree on the listener's security protocol, or an old release has refused the credentials",
 		next:     "read that broker's server.log, and compare listener.security.protocol.map on both",
-		severity: model.SeverityWarning, course: transient, every: retried, gracePeriod: timedOut / 2, effectOf: failedConnection,
+		severity: model.SeverityWarning, course: transient, repeatsWithin: retryInterval, gracePeriod: timeoutInterval / 2, effectOf: failedConnection,
 	},
 	{
 		phrases:  []string{"ReplicaFetcher*UnsupportedVersionException", "fails to send*UnsupportedVersionException", "failed due to unsupported version error"},
 		title:    "{peer} did not understand a request of {broker}",
 		cause:    "the other broker runs a release that is older than this one's inter.broker.protocol.version",
 		next:     "keep inter.broker.protocol.version at the oldest release in the cluster until all brokers are upgraded",
-		severity: model.SeverityError, every: timedOut, quoted: true,
+		severity: model.SeverityError, repeatsWithin: timeoutInterval, quoted: true,
 	},
 	{
 		phrases:  []string{"BrokerEndPointNotAvailableException"},
@@ -321,8 +321,8 @@ var connectionProblems = []*problemKind{
 		title:    "{broker} could not connect to {peer}",
 		cause:    "that broker was restarting or is down, or its advertised address cannot be reached",
 		next:     checkPeer,
-		severity: model.SeverityWarning, course: transient, every: retried, effectOf: failedConnection, outcome: peerStartedSince,
-		reword: byConnection,
+		severity: model.SeverityWarning, course: transient, repeatsWithin: retryInterval, effectOf: failedConnection, endCheck: peerStartedSince,
+		reword: narrowConnectionCause,
 	},
 	{
 		phrases:  []string{"InvalidReceiveException"},
@@ -330,12 +330,12 @@ var connectionProblems = []*problemKind{
 		title:    "{broker} received something that is no request of Kafka's, or is too large",
 		cause:    "a client, a scanner or a broker speaks TLS or HTTP to a plaintext listener, or exceeds socket.request.max.bytes (it announced {size} bytes)",
 		next:     "find the sender by the address in the line, and correct its security.protocol",
-		severity: model.SeverityWarning, every: timedOut, quoted: true,
+		severity: model.SeverityWarning, repeatsWithin: timeoutInterval, quoted: true,
 	},
 }
 
-// byConnection narrows the causes of a failed connection down by what its lines show.
-func byConnection(p *problem) (cause, next string) {
+// narrowConnectionCause narrows the causes of a failed connection down by what its lines show.
+func narrowConnectionCause(p *problem) (cause, next string) {
 	switch {
 	case p.toItself && p.unanswered < p.lines:
 		address := "its advertised address"

@@ -7,8 +7,8 @@ import (
 	"kstate/model"
 )
 
-// rebalanced is a little more than the default of leader.imbalance.check.interval.seconds.
-const rebalanced = 6 * time.Minute
+// rebalanceInterval is a little more than the default of leader.imbalance.check.interval.seconds.
+const rebalanceInterval = 6 * time.Minute
 
 // controllerMoved comes before the elections that it makes fail.
 var controllerMoved = &problemKind{
@@ -20,7 +20,7 @@ var controllerMoved = &problemKind{
 	title:    "a broker acted as the controller after another had taken over",
 	cause:    "the controller has changed, so the old one's work is rejected; the new one will redo it",
 	next:     "run kstate why controller: two brokers may both believe that they are the controller",
-	severity: model.SeverityWarning, course: transient, every: retried, effectOf: failedSession,
+	severity: model.SeverityWarning, course: transient, repeatsWithin: retryInterval, effectOf: failedSession,
 }
 
 // uncleanElection is a warning only before Kafka 1.1. Later it is told from two states, see NoteUncleanElection.
@@ -40,7 +40,7 @@ var leaderlessClient = &problemKind{
 	cause: "that is normal while a topic is being created. If it persists, the topic has no leader, or the controller cannot reach " +
 		"the broker that the client queried",
 	next:     "a client's log does not show which, so run kstate why topic {topic} --ask-brokers",
-	severity: model.SeverityWarning, course: transient, every: timedOut, gracePeriod: timedOut,
+	severity: model.SeverityWarning, course: transient, repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval,
 }
 
 var offlinePartition = &problemKind{
@@ -48,8 +48,8 @@ var offlinePartition = &problemKind{
 	title:    "{partitions} went offline, and the controller could not elect a leader",
 	cause:    "no in-sync replica is on a live broker: the brokers that were last in sync are down, have a failed log directory, came back with another id, or were reassigned away",
 	next:     "start the brokers that were last in sync, with their data and their ids; kstate audit lists them and detects a changed id",
-	severity: model.SeverityError, untilEach: leaderElected, outcome: ledSince,
-	explain: means("%s is offline, and the controller could not elect a leader: no in-sync replica is on a live broker"),
+	severity: model.SeverityError, untilEach: leaderElected, endCheck: stillLeaderless,
+	explain: explainAs("%s is offline, and the controller could not elect a leader: no in-sync replica is on a live broker"),
 }
 
 // electionProblems are the partitions that the controller could not give a leader. Kafka: ZkPartitionStateMachine,
@@ -62,7 +62,7 @@ var electionProblems = []*problemKind{
 		title:    "{broker} missed a znode of {topics}",
 		cause:    "the topic was being deleted, or its znodes were removed by hand while the brokers still know it",
 		next:     "kstate why topic {topic} --ask-brokers shows what is left of it",
-		severity: model.SeverityWarning, course: transient, every: timedOut, gracePeriod: timedOut,
+		severity: model.SeverityWarning, course: transient, repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval,
 	},
 	uncleanElection,
 	{
@@ -71,24 +71,24 @@ var electionProblems = []*problemKind{
 		title:    "the preferred election of {partitions} failed",
 		cause:    "the first replica is down, shutting down or not in sync; the leader is unchanged",
 		next:     "kstate why partition {partition} shows why that replica is not in sync",
-		severity: model.SeverityInfo, course: transient, every: rebalanced, gracePeriod: 2 * rebalanced, untilEach: leaderElected,
-		explain: means("the preferred election of %s failed: its first replica is down, shutting down or not in sync"),
+		severity: model.SeverityInfo, course: transient, repeatsWithin: rebalanceInterval, gracePeriod: 2 * rebalanceInterval, untilEach: leaderElected,
+		explain: explainAs("the preferred election of %s failed: its first replica is down, shutting down or not in sync"),
 	},
 	{
 		phrases:  []string{"under strategy ControlledShutdown", "No other replicas in ISR *besides shutting down brokers"},
 		title:    "no other replica could take over {partitions} from a broker that was shutting down",
 		cause:    "that broker had the only in-sync replica, so the partition is offline while it is down",
 		next:     "start that broker again; before the next stop, run kstate check --if-down",
-		severity: model.SeverityWarning, untilEach: leaderElected, outcome: ledSince,
-		explain: means("the leader of %s is shutting down, and no other in-sync replica can take over"),
+		severity: model.SeverityWarning, untilEach: leaderElected, endCheck: stillLeaderless,
+		explain: explainAs("the leader of %s is shutting down, and no other in-sync replica can take over"),
 	},
 	{
 		phrases:  []string{"under strategy Reassign", "None of the reassigned replicas"},
 		title:    "the reassignment of {partitions} found no leader",
 		cause:    "no target replica is up and in sync",
 		next:     "start the target brokers; kstate why partition {partition} shows what the move is waiting for",
-		severity: model.SeverityWarning, untilEach: leaderElected, outcome: ledSince,
-		explain: means("the reassignment of %s found no leader: no target replica is up and in sync"),
+		severity: model.SeverityWarning, untilEach: leaderElected, endCheck: stillLeaderless,
+		explain: explainAs("the reassignment of %s found no leader: no target replica is up and in sync"),
 	},
 	offlinePartition,
 	{
@@ -96,22 +96,22 @@ var electionProblems = []*problemKind{
 		title:    "the controller could not give the new {partitions} a leader",
 		cause:    "none of the assigned brokers is up, or a state znode was left by an earlier topic with this name",
 		next:     "start one of these brokers; kstate why partition {partition} names the cause",
-		severity: model.SeverityError, untilEach: leaderElected, outcome: ledSince,
-		explain: means("%s is new, and the controller could not give it a leader"),
+		severity: model.SeverityError, untilEach: leaderElected, endCheck: stillLeaderless,
+		explain: explainAs("%s is new, and the controller could not give it a leader"),
 	},
 	{
 		phrases:  []string{"from OnlinePartition to OnlinePartition", "encountered error while electing leader"},
 		title:    "the controller could not move the leader of {partitions}",
 		cause:    "a preferred election, a shutdown or a reassignment required it, but no suitable replica was in sync; the leader is unchanged",
 		next:     "kstate why partition {partition} shows which replica is not in sync, and why",
-		severity: model.SeverityWarning, course: transient, every: rebalanced, gracePeriod: 2 * rebalanced, untilEach: leaderElected, quoted: true,
+		severity: model.SeverityWarning, course: transient, repeatsWithin: rebalanceInterval, gracePeriod: 2 * rebalanceInterval, untilEach: leaderElected, quoted: true,
 	},
 	{
 		phrases:  []string{"Error completing replica leader election"},
 		title:    "an election for {partitions} that was asked for failed",
 		cause:    "no replica could be elected",
 		next:     "kstate why partition {partition} shows which replica may lead",
-		severity: model.SeverityWarning, untilEach: leaderElected, outcome: ledSince, quoted: true,
+		severity: model.SeverityWarning, untilEach: leaderElected, endCheck: stillLeaderless, quoted: true,
 	},
 }
 
@@ -120,7 +120,7 @@ var noLiveBroker = &problemKind{
 	title:    "{broker} knew of no live broker, not even itself",
 	cause:    "no controller has sent it metadata yet, as in the first seconds after a start; the replication factor is not the cause",
 	next:     "there is no controller, or it cannot reach this broker's advertised listener: kstate audit --ask-brokers shows which",
-	severity: model.SeverityError, course: transient, every: timedOut, gracePeriod: timedOut / 2, until: requestAccepted,
+	severity: model.SeverityError, course: transient, repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval / 2, until: requestAccepted,
 }
 
 // controllerProblems are its other failures, and what brokers lack without it. Kafka: KafkaController,
@@ -132,7 +132,7 @@ var controllerProblems = []*problemKind{
 		title:    "the controller did not answer {broker}, which asked for producer ids",
 		cause:    "the controller is changing, stuck or overloaded, or cannot be reached; meanwhile new idempotent producers may fail to start",
 		next:     "run kstate why controller --ask-brokers",
-		severity: model.SeverityError, course: transient, every: timedOut, effectOf: stalledBroker,
+		severity: model.SeverityError, course: transient, repeatsWithin: timeoutInterval, effectOf: stalledBroker,
 	},
 	{ // not for Kafka's own topics, whose names begin with two underscores
 		phrases:      []string{"Error processing create topic request*larger than available brokers"},
@@ -141,7 +141,7 @@ var controllerProblems = []*problemKind{
 		title:        "{topics} could not be created: {needed} brokers were needed, and the number of live ones was {live}",
 		cause:        "brokers are down, or the client asked for too high a replication factor",
 		next:         "start the missing brokers, which kstate audit lists, or lower the replication factor in the client",
-		severity:     model.SeverityWarning, every: timedOut, outcome: askedBriefly,
+		severity:     model.SeverityWarning, repeatsWithin: timeoutInterval, endCheck: clientGaveUp,
 	},
 	{
 		phrases: []string{"Number of alive brokers", "larger than available brokers"},
@@ -151,14 +151,14 @@ var controllerProblems = []*problemKind{
 		cause: "its replication factor is higher; without __consumer_offsets or __transaction_state, consumer groups or transactions can't work",
 		next: "start the missing brokers; in a smaller cluster, lower offsets.topic.replication.factor and " +
 			"transaction.state.log.replication.factor",
-		severity: model.SeverityError, course: transient, every: timedOut, gracePeriod: timedOut / 2,
+		severity: model.SeverityError, course: transient, repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval / 2,
 	},
 	{
 		phrases:  []string{"Error while electing or becoming controller", "Error while incrementing controller epoch"},
 		title:    "{broker} won the controller's election, and failed to take over",
 		cause:    "the exception that Kafka logged; if it is about a znode, every broker fails the same way, and the cluster has no controller",
 		next:     "run kstate why controller, which identifies any znode that stops a controller",
-		severity: model.SeverityError, every: timedOut, quoted: true,
+		severity: model.SeverityError, repeatsWithin: timeoutInterval, quoted: true,
 	},
 	{
 		phrases:  []string{"Failed to parse the controller info"},
@@ -172,7 +172,7 @@ var controllerProblems = []*problemKind{
 		title:    "a request between the controller and a broker was meant for an earlier registration",
 		cause:    "the broker has just restarted or registered again, and the controller had not noticed yet",
 		next:     "the controller has missed that registration: run kstate audit --ask-brokers",
-		severity: model.SeverityWarning, course: transient, every: retried, effectOf: failedSession,
+		severity: model.SeverityWarning, course: transient, repeatsWithin: retryInterval, effectOf: failedSession,
 	},
 	{
 		phrases:  []string{"due to incompatibilities with finalized features"},

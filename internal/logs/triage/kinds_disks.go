@@ -81,7 +81,7 @@ var diskProblems = []*problemKind{
 			"another replica leads",
 		next: "let it finish starting. If this was the only in-sync replica, these records are lost: kstate history partition " +
 			"{partition} shows who led",
-		severity: model.SeverityWarning, outcome: startedSince, quoted: true,
+		severity: model.SeverityWarning, endCheck: startedSince, quoted: true,
 	},
 	{
 		phrases:  []string{"Exception while deleting", "Exception in deleting", "Exception in kafka-delete-logs", "Failed to delete stray partition"},
@@ -102,7 +102,7 @@ var diskProblems = []*problemKind{
 		phrases:  []string{"as uncleanable", "kafka-log-cleaner-thread*Error due to"},
 		title:    "{broker} stopped compacting a log",
 		cause:    "the exception that Kafka logged; the log will now grow until the disk is full",
-		next:     "correct what it names, then " + restart,
+		next:     "correct what it names, then " + restartSafely,
 		severity: model.SeverityWarning, quoted: true,
 	},
 	{

@@ -20,13 +20,13 @@ var (
 		next:     "read the follower's server.log* with kstate replay; also check its network, disk and load, because a slow or cut link may leave no error",
 		ifRecurs: "it drops out again and again",
 		reword:   blameLeader,
-		severity: model.SeverityWarning, course: transient, effectOf: stalledBroker, untilEach: followerInSync, outcome: inSyncSince,
+		severity: model.SeverityWarning, course: transient, effectOf: stalledBroker, untilEach: followerInSync, endCheck: inSyncSince,
 	}
 	staleZnodeVersion = &problemKind{
 		title:    "{broker} could not write the ISR of {partitions}",
 		cause:    "the controller has changed the state znode, and this broker has not been told; it may no longer be the leader",
 		next:     "the controller's request was lost: kstate audit --ask-brokers confirms that, and kstate controller move resends it",
-		severity: model.SeverityError, course: transient, every: timedOut, gracePeriod: timedOut, effectOf: failedSession,
+		severity: model.SeverityError, course: transient, repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval, effectOf: failedSession,
 		untilEach: replicaReset,
 	}
 )
@@ -38,8 +38,8 @@ var stoppedFollower = &problemKind{
 	cause:    "the leader has a newer epoch, or the fetcher hit an error; fetching resumes when the controller sends the partition's next state",
 	next:     "look for an error just before it; kstate why partition {partition} --ask-brokers shows whether the replica is still behind",
 	severity: model.SeverityWarning, course: transient, effectOf: failedReplica | failedStorage | stalledBroker,
-	untilEach: replicaReset, outcome: toldSince,
-	explain: means("a follower has stopped fetching %s, until the leader epoch changes or it is restarted"),
+	untilEach: replicaReset, endCheck: stoppedSince,
+	explain: explainAs("a follower has stopped fetching %s, until the leader epoch changes or it is restarted"),
 }
 
 // droppedRecords is also told from a high watermark that falls right after a truncation, see Reader.truncated.
@@ -69,7 +69,7 @@ var replicaProblems = []*problemKind{
 		cause: "the leader has just started, or the topic is being created or deleted. If it persists, the topic id in ZooKeeper has " +
 			"changed, or one log belongs to an earlier topic",
 		next:     compareTopicIDs,
-		severity: model.SeverityError, course: transient, every: retried, gracePeriod: retried,
+		severity: model.SeverityError, course: transient, repeatsWithin: retryInterval, gracePeriod: retryInterval,
 	},
 	{
 		phrases:  []string{"NotEnoughReplicas"},
@@ -77,7 +77,7 @@ var replicaProblems = []*problemKind{
 		title:    "{partitions} refused writes with acks=all: too few replicas were in sync",
 		cause:    "followers are down or behind, or min.insync.replicas is higher than the number of replicas",
 		next:     "kstate why partition {partition} shows the missing replicas and how to bring them back",
-		severity: model.SeverityError, every: timedOut, explain: tooFewInSync, untilEach: enoughInSync,
+		severity: model.SeverityError, repeatsWithin: timeoutInterval, explain: tooFewInSync, untilEach: enoughInSync,
 	},
 	{
 		phrases: []string{"Error processing append operation"},
@@ -88,7 +88,7 @@ var replicaProblems = []*problemKind{
 		cause: "the records, or the producer's id, epoch or sequence number, were not acceptable; this does not indicate a problem " +
 			"with leaders or replicas",
 		next:     "read the producer's log, which will show the same error",
-		severity: model.SeverityWarning, course: transient, every: timedOut, quoted: true,
+		severity: model.SeverityWarning, course: transient, repeatsWithin: timeoutInterval, quoted: true,
 	},
 	{
 		phrases: []string{"Exiting because log truncation is not allowed"},
@@ -111,29 +111,29 @@ var replicaProblems = []*problemKind{
 		phrases:  []string{"ReplicaFetcher*RecordTooLargeException"},
 		title:    "{broker} refused a batch of {partitions} that the leader has accepted",
 		cause:    "its message.max.bytes is lower than the leader's",
-		next:     "set the same message.max.bytes on all brokers, then " + restart,
+		next:     "set the same message.max.bytes on all brokers, then " + restartSafely,
 		severity: model.SeverityError, causes: failedReplica,
 	},
 	{
 		phrases:  []string{"greater than replica.fetch.max.bytes"},
 		title:    "{broker} could not fetch a record of {partitions} that is too large",
 		cause:    "max.message.bytes of the topic is higher than replica.fetch.max.bytes",
-		next:     "raise replica.fetch.max.bytes, then " + restart,
-		severity: model.SeverityError, every: timedOut,
+		next:     "raise replica.fetch.max.bytes, then " + restartSafely,
+		severity: model.SeverityError, repeatsWithin: timeoutInterval,
 	},
 	{
 		phrases:  []string{"Found invalid messages during fetch", "Error processing fetch*CorruptRecordException", "ReplicaFetcher*CorruptRecordException"},
 		title:    "{broker} met a damaged record in {partitions}",
 		cause:    "the leader's segment is damaged, or was cut while it was being read",
 		next:     "check the leader's segment with kafka-dump-log.sh, and its disk; keep the other replicas' logs until you know which is intact",
-		severity: model.SeverityError, every: timedOut, causes: failedReplica, quoted: true,
+		severity: model.SeverityError, repeatsWithin: timeoutInterval, causes: failedReplica, quoted: true,
 	},
 	{
 		phrases:  []string{"ReplicaFetcher*KafkaStorageException: Disk error when trying to access", "ReplicaFetcher*KAFKA_STORAGE_ERROR"},
 		title:    "{broker} could not fetch {partitions}: a log directory of {peer} has failed",
 		cause:    "the leader cannot read its log; the controller elects another one if a replica is in sync",
 		next:     "read the leader's server.log* with kstate replay",
-		severity: model.SeverityWarning, course: transient, every: retried, gracePeriod: timedOut / 2,
+		severity: model.SeverityWarning, course: transient, repeatsWithin: retryInterval, gracePeriod: timeoutInterval / 2,
 	},
 	{
 		phrases: []string{"is in an offline log directory", "resides in an offline log directory", "the replica for the partition is offline",
@@ -157,8 +157,8 @@ var replicaProblems = []*problemKind{
 		title:    "{broker} could not follow {partitions}",
 		cause:    "the broker knew of no live leader: the partition is offline, or the leader has just stopped",
 		next:     "kstate why partition {partition} shows whether it has a leader now",
-		severity: model.SeverityWarning, course: transient, untilEach: leaderFollowed, outcome: followedSince,
-		explain: means("the broker cannot follow %s: it knows no live leader"),
+		severity: model.SeverityWarning, course: transient, untilEach: leaderFollowed, endCheck: restartedOrLeaderless,
+		explain: explainAs("the broker cannot follow %s: it knows no live leader"),
 	},
 	{
 		phrases:  []string{"ailed to update ISR", "unexpected top-level error when handling Alter", "was sent but not included in the response"},
@@ -166,14 +166,14 @@ var replicaProblems = []*problemKind{
 		title:    "the controller did not accept a change of the ISR of {partitions}, so the ISR stays as it was",
 		cause:    "the controller was changing or could not write the state znode; the leader will retry",
 		next:     "read the controller's controller.log* with kstate replay, and run kstate why controller",
-		severity: model.SeverityWarning, course: transient, every: retried, gracePeriod: timedOut / 2, quoted: true,
+		severity: model.SeverityWarning, course: transient, repeatsWithin: retryInterval, gracePeriod: timeoutInterval / 2, quoted: true,
 	},
 	{
 		phrases:  []string{"not recognized to be one of the assigned replicas", "is not in assigned replica list", "as itself is not in assigned replica list"},
 		title:    "{broker} and another broker disagreed on the replicas of {partitions}",
 		cause:    "a reassignment has just begun or ended, and one of them had not been told yet",
 		next:     "one of them has missed a request from the controller: run kstate audit --ask-brokers",
-		severity: model.SeverityWarning, course: transient, every: retried,
+		severity: model.SeverityWarning, course: transient, repeatsWithin: retryInterval,
 	},
 	{
 		phrases: []string{
@@ -184,20 +184,20 @@ var replicaProblems = []*problemKind{
 		title:    "a follower asked for {partitions} where the broker did not lead, or no longer did",
 		cause:    "the leader has just changed or started, or the topic is being created or deleted, and one broker learned of it first",
 		next:     "a broker has missed a request from the controller: run kstate why partition {partition} --ask-brokers",
-		severity: model.SeverityWarning, course: transient, every: retried, gracePeriod: timedOut,
+		severity: model.SeverityWarning, course: transient, repeatsWithin: retryInterval, gracePeriod: timeoutInterval,
 	},
 	{
 		phrases:  []string{"alter-partition-channel-manager*Error due to"},
 		title:    "the thread with which {broker} changes ISRs died",
 		cause:    "the exception that Kafka logged, as after the rollback of a migration; no follower joins or leaves the ISRs that it leads",
-		next:     "only a restart brings that thread back: " + restart,
+		next:     "only a restart brings that thread back: " + restartSafely,
 		severity: model.SeverityError, quoted: true,
 	},
 	{
 		phrases:  []string{"ReplicaFetcher*Error due to"},
 		title:    "a fetcher thread of {broker} died",
 		cause:    "the exception that Kafka logged; that thread is not restarted, so all its partitions will fall behind",
-		next:     restart,
+		next:     restartSafely,
 		severity: model.SeverityError, effectOf: failedReplica, quoted: true,
 	},
 	{
@@ -213,7 +213,7 @@ var replicaProblems = []*problemKind{
 		title:    "{peer} answered the fetches of {broker} for {partitions} with an error",
 		cause:    "the error that Kafka logged; the follower tries again",
 		next:     "read the leader's server.log* with kstate replay",
-		severity: model.SeverityWarning, course: transient, every: retried, gracePeriod: timedOut, quoted: true,
+		severity: model.SeverityWarning, course: transient, repeatsWithin: retryInterval, gracePeriod: timeoutInterval, quoted: true,
 	},
 	{
 		phrases: []string{"Error processing fetch*IllegalStateException", "Error processing fetch*KafkaException", "Error processing fetch*IllegalArgumentException"},
@@ -221,7 +221,7 @@ var replicaProblems = []*problemKind{
 		cause:   "the exception that Kafka logged; a segment or its index may be damaged",
 		next: "check the segment with that offset with kafka-dump-log.sh; kstate why partition {partition} shows whether another " +
 			"replica can lead",
-		severity: model.SeverityError, every: timedOut, quoted: true,
+		severity: model.SeverityError, repeatsWithin: timeoutInterval, quoted: true,
 	},
 	stoppedFollower,
 }

@@ -62,7 +62,7 @@ func (r *Reader) meaningOf(text string) *meaning {
 }
 
 func newMeaning(line message, text string) *meaning {
-	m := &meaning{failure: Failure{Logged: text, What: logtext.Shown(text)}, essence: gist(line.text)}
+	m := &meaning{failure: Failure{Logged: text, What: logtext.Shown(text)}, essence: elideMiddle(line.text)}
 	if line.exception != "" {
 		m.failure.Logged += ": " + line.exception
 		m.failure.What = strings.TrimRight(m.failure.What, ":") + ": " + logtext.Shown(line.exception)

@@ -165,12 +165,12 @@ func (h *history) newTally(key tallyKey, r *run) *tally {
 func (h *history) continueAt(t *tally, at int64, s subjects) *tally {
 	const shortestPause = time.Minute
 	gap := millis(at - t.last)
-	hadStopped := t.every() > 0 && gap > t.every()
+	hadStopped := t.repeatsWithin() > 0 && gap > t.repeatsWithin()
 	next := burst{number: t.burst.number + 1, began: at, pause: gap}
 	switch {
 	case hadStopped && t.isNewOccasion(s):
 		next.number = 0
-	case hadStopped && h.showsRecovery(t), gap > max(shortestPause, 2*t.every()):
+	case hadStopped && h.showsRecovery(t), gap > max(shortestPause, 2*t.repeatsWithin()):
 	default:
 		t.burst.longestGap = max(t.burst.longestGap, gap)
 		if t.ended != 0 {
@@ -179,7 +179,7 @@ func (h *history) continueAt(t *tally, at int64, s subjects) *tally {
 		return t
 	}
 	hasRoom := len(h.tallies) < maxTallies/2 // the rest is for new problems
-	if t.kind.every > 0 && next.number <= manyBursts && hasRoom {
+	if t.kind.repeatsWithin > 0 && next.number <= manyBursts && hasRoom {
 		t.next = h.newTally(t.tallyKey, t.run)
 		t = t.next
 	}
@@ -190,7 +190,7 @@ func (h *history) continueAt(t *tally, at int64, s subjects) *tally {
 // isNewOccasion reports whether a line is about another partition, or about a new state of one. Healthy brokers log
 // some problems for a moment at each such change.
 func (t *tally) isNewOccasion(s subjects) bool {
-	if t.kind.course != transient || t.kind.every > retried || len(s.partitions) == 0 {
+	if t.kind.course != transient || t.kind.repeatsWithin > retryInterval || len(s.partitions) == 0 {
 		return false
 	}
 	m, isNamed := t.partitions[s.partitions[0]]
@@ -229,12 +229,12 @@ func (t *tally) isToItself() bool {
 	return t.kind == unreachedBroker && t.peer != unknown && t.peer == t.broker.Broker
 }
 
-// every is the time within which Kafka would log it again, while it lasts.
-func (t *tally) every() time.Duration {
+// repeatsWithin is the time within which Kafka would log it again, while it lasts.
+func (t *tally) repeatsWithin() time.Duration {
 	if t.endsUnanswered {
-		return max(t.kind.every, unansweredFor)
+		return max(t.kind.repeatsWithin, responseTimeout)
 	}
-	return t.kind.every
+	return t.kind.repeatsWithin
 }
 
 func (t *tally) subjects() subjects {
