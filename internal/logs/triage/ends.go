@@ -22,8 +22,8 @@ const (
 	moveAccepted       endLine = "the controller accepted a reassignment"
 )
 
-// noteEnd takes such a line. If peer is not unknown, it ends only the problems with that broker.
-func (b *broker) noteEnd(line endLine, peer int32, at int64) {
+// endProblems takes such a line. If peer is not unknown, it ends only the problems with that broker.
+func (b *broker) endProblems(line endLine, peer int32, at int64) {
 	for t := range b.awaiting[line] {
 		if peer == unknown || peer == t.peer {
 			t.ended = at
@@ -32,8 +32,8 @@ func (b *broker) noteEnd(line endLine, peer int32, at int64) {
 	}
 }
 
-// await is for a problem that has been logged again.
-func (b *broker) await(t *tally) {
+// awaitEndLine is for a problem that has been logged again.
+func (b *broker) awaitEndLine(t *tally) {
 	line := t.kind.until
 	if b.awaiting[line] == nil {
 		b.awaiting[line] = map[*tally]bool{}
@@ -73,16 +73,16 @@ type role struct {
 
 // hasEndedFor reports whether the lines so far show the end of a problem for a partition.
 func (h *history) hasEndedFor(t *tally, tp model.TopicPartition, m mention) bool {
-	if h.gone[tp.Topic] >= m.last || h.deletions[tp.Topic] != nil {
+	if h.topicGoneAt[tp.Topic] >= m.last || h.deletions[tp.Topic] != nil {
 		return true
 	}
 	switch t.kind.untilEach {
 	case leaderElected:
 		return h.hasNewLeader(tp, m)
 	case leaderFollowed:
-		return h.hasNewLeader(tp, m) || t.broker.resets[tp] >= m.line
+		return h.hasNewLeader(tp, m) || t.broker.resetLines[tp] >= m.line
 	case replicaReset:
-		return t.broker.resets[tp] >= m.line
+		return t.broker.resetLines[tp] >= m.line
 	case followerInSync:
 		return slices.Contains(h.newISR(tp, m), t.peer)
 	case enoughInSync:
@@ -134,8 +134,8 @@ func (h *history) retire(t *tally, tp model.TopicPartition) {
 
 // carryOver moves a partition that is still offline to the newest tally. Each controller logs the same outage again.
 func (h *history) carryOver(to *tally, tp model.TopicPartition) {
-	from := h.offline[tp]
-	h.offline[tp] = to
+	from := h.offlineTallies[tp]
+	h.offlineTallies[tp] = to
 	if from == nil || from == to || from.lines == 0 {
 		return
 	}

@@ -12,23 +12,23 @@ import (
 // A history accumulates everything learned from the lines read so far. All times in this package
 // are Unix milliseconds, or 0 if unknown.
 type history struct {
-	cluster Cluster
-	from    int64 // earlier problems are reported only if they still need action
-	line    int   // current line number; timestamps are too coarse to order one request's lines
-	brokers map[kafkalog.Writer]*broker
+	cluster    Cluster
+	from       int64 // earlier problems are reported only if they still need action
+	lineNumber int   // current line number; timestamps are too coarse to order one request's lines
+	brokers    map[kafkalog.Writer]*broker
 
 	tallies       []*tally            // ordered by first line
 	latest        map[tallyKey]*tally // the newest tally of each problem
 	harmlessLines int                 // number of warnings and errors that healthy brokers also log
 
-	memberships  map[int32]*membership // by broker ID
-	firstListing int64                 // when a controller first listed the live brokers
-	// gone has a key for each topic named in a problem. The value is the last time the topic was
+	memberships    map[int32]*membership // by broker ID
+	firstListingAt int64                 // when a controller first listed the live brokers
+	// topicGoneAt has a key for each topic named in a problem. The value is the last time the topic was
 	// known not to exist.
-	gone    map[string]int64
-	roles   map[model.TopicPartition]role   // only for the topics in gone
-	offline map[model.TopicPartition]*tally // each offline partition's latest tally (see carryOver)
-	term    controllerTerm
+	topicGoneAt    map[string]int64
+	roles          map[model.TopicPartition]role   // only for the topics in gone
+	offlineTallies map[model.TopicPartition]*tally // each offline partition's latest tally (see carryOver)
+	term           controllerTerm
 
 	deletions map[string]*Work
 	moves     map[model.TopicPartition]*Work
@@ -37,23 +37,23 @@ type history struct {
 // A broker holds the history of one broker, as recorded in its own log.
 type broker struct {
 	kafkalog.Writer
-	runs []*run // in chronological order
-	last *run
+	runs    []*run // in chronological order
+	lastRun *run
 
 	awaiting    map[endLine]map[*tally]bool
-	resets      map[model.TopicPartition]int   // the last line at which the controller set up or removed each replica
+	resetLines  map[model.TopicPartition]int   // the last line at which the controller set up or removed each replica
 	truncations map[model.TopicPartition]int64 // truncation offsets since the controller's last request for each partition
 }
 
 // A membership records when a broker joined and left the cluster, according to other brokers' logs.
 type membership struct {
-	registered, lost int64 // when the controller last saw the broker join and leave
-	live             bool
+	registeredAt, lostAt int64 // when the controller last saw the broker join and leave
+	live                 bool
 	// lostBy is the run of the controller that lost the broker without a controlled shutdown. It is
 	// cleared when that controller resigns.
-	lostBy   *run
-	stopping bool  // the broker has requested a controlled shutdown
-	joined   int64 // when the broker last joined an ISR
+	lostBy             *run
+	controlledShutdown bool  // the broker has requested a controlled shutdown
+	joinedISRAt        int64 // when the broker last joined an ISR
 }
 
 // A phase is a stage in a broker's life cycle, from startup to exit. Kafka: KafkaServer.startup,
@@ -61,7 +61,7 @@ type membership struct {
 type phase uint8
 
 const (
-	noPhase phase = iota // no line has told
+	unknownPhase phase = iota // no line has told
 	starting
 	loading
 	loaded
@@ -79,32 +79,32 @@ type run struct {
 	previous, next *run
 
 	phase          phase
-	since          int64 // when the phase began
-	launched       int64 // when the process started
-	started        int64 // when the broker became ready
-	left           int64 // when the broker began shutting down or failed
-	lastLine       int64
-	resigned       int64 // when the broker last resigned as controller
+	phaseBeganAt   int64 // when the phase began
+	launchedAt     int64 // when the process started
+	readyAt        int64 // when the broker became ready
+	stoppingAt     int64 // when the broker began shutting down or failed
+	lastLineAt     int64
+	resignedAt     int64 // when the broker last resigned as controller
 	halted         bool  // the broker failed and its process exited immediately
-	startIsMissing bool  // the logs don't include this run's start (see noteAlive)
-	forced         bool  // the broker shut down without handing off all its leaderships
+	startIsMissing bool  // the logs don't include this run's start (see detectMissingStart)
+	forcedStop     bool  // the broker shut down without handing off all its leaderships
 
 	recovery    recovery
 	tallies     []*tally
 	unexplained unexplained
 
 	// These fields summarize the broker's later runs. They are set by judge.findStarts.
-	nextStart     int64
-	longestUptime time.Duration
+	nextReadyAt        int64
+	longestLaterUptime time.Duration
 }
 
 // A recovery tracks a starting broker's progress in loading its logs. Kafka: LogManager.loadLogs,
 // LogLoader.recoverLog.
 type recovery struct {
-	needed   bool                    // the broker has logs to recover
-	unmarked bool                    // no clean shutdown marker was found, which is also true on a first start
-	dirs     map[string]loadProgress // by log directory; releases before 2.7 log neither directory nor total
-	segments string                  // segment recovery progress for the latest log; empty if not logged
+	needed        bool                    // the broker has logs to recover
+	noCleanMarker bool                    // no clean shutdown marker was found, which is also true on a first start
+	dirs          map[string]loadProgress // by log directory; releases before 2.7 log neither directory nor total
+	segments      string                  // segment recovery progress for the latest log; empty if not logged
 }
 
 type loadProgress struct{ done, total int }
@@ -114,8 +114,8 @@ const maxNames = 1000
 
 func newHistory(cluster Cluster, from int64) *history {
 	return &history{cluster: cluster, from: from, brokers: map[kafkalog.Writer]*broker{}, latest: map[tallyKey]*tally{},
-		memberships: map[int32]*membership{}, gone: map[string]int64{}, roles: map[model.TopicPartition]role{},
-		deletions: map[string]*Work{}, moves: map[model.TopicPartition]*Work{}, offline: map[model.TopicPartition]*tally{}}
+		memberships: map[int32]*membership{}, topicGoneAt: map[string]int64{}, roles: map[model.TopicPartition]role{},
+		deletions: map[string]*Work{}, moves: map[model.TopicPartition]*Work{}, offlineTallies: map[model.TopicPartition]*tally{}}
 }
 
 func (h *history) broker(w kafkalog.Writer) *broker {
@@ -125,10 +125,10 @@ func (h *history) broker(w kafkalog.Writer) *broker {
 	if w.Broker != unknown && len(h.brokers) >= maxNames {
 		return h.broker(kafkalog.Writer{Broker: unknown})
 	}
-	b := &broker{Writer: w, awaiting: map[endLine]map[*tally]bool{}, resets: map[model.TopicPartition]int{},
+	b := &broker{Writer: w, awaiting: map[endLine]map[*tally]bool{}, resetLines: map[model.TopicPartition]int{},
 		truncations: map[model.TopicPartition]int64{}}
-	b.last = &run{broker: b}
-	b.runs = []*run{b.last}
+	b.lastRun = &run{broker: b}
+	b.runs = []*run{b.lastRun}
 	h.brokers[w] = b
 	return b
 }
@@ -145,20 +145,20 @@ func (h *history) membership(id int32) *membership {
 }
 
 func (h *history) watches(topic string) bool {
-	_, named := h.gone[topic]
+	_, named := h.topicGoneAt[topic]
 	return named
 }
 
 func (h *history) watchTopic(topic string) {
 	if !h.watches(topic) {
-		h.gone[topic] = 0
+		h.topicGoneAt[topic] = 0
 	}
 }
 
 // isAnyDown reports whether the last run of a broker with a known id has ended.
 func (h *history) isAnyDown() bool {
 	for _, b := range h.brokers {
-		if b.Broker != unknown && b.last.phase >= stopping {
+		if b.Broker != unknown && b.lastRun.phase >= stopping {
 			return true
 		}
 	}
@@ -167,20 +167,20 @@ func (h *history) isAnyDown() bool {
 
 // beginRun ends the last run, in whatever phase it is: a broker that is killed logs no shutdown.
 func (b *broker) beginRun(at int64) {
-	r := &run{broker: b, previous: b.last, launched: at, lastLine: at}
-	b.last.next = r
-	b.last.recovery = recovery{}
-	b.last = r
+	r := &run{broker: b, previous: b.lastRun, launchedAt: at, lastLineAt: at}
+	b.lastRun.next = r
+	b.lastRun.recovery = recovery{}
+	b.lastRun = r
 	b.runs = append(b.runs, r)
 	clear(b.truncations)
 }
 
-// noteAlive takes the time of a line that is not the first of a start. If the process must be gone by then, it shows that
+// detectMissingStart takes the time of a line that is not the first of a start. If the process must be gone by then, it shows that
 // a start is missing, as with a rotated file that was not given, or a log that was filtered.
-func (b *broker) noteAlive(at int64) {
+func (b *broker) detectMissingStart(at int64) {
 	const longestShutdown = time.Hour
 	var lingers time.Duration
-	switch r := b.last; {
+	switch r := b.lastRun; {
 	case r.phase == stopped, r.halted:
 		lingers = millis(aMoment)
 	case r.phase == failed:
@@ -190,15 +190,15 @@ func (b *broker) noteAlive(at int64) {
 	default:
 		return
 	}
-	if millis(at-b.last.since) > lingers {
+	if millis(at-b.lastRun.phaseBeganAt) > lingers {
 		b.beginRun(at)
-		b.last.startIsMissing = true
+		b.lastRun.startIsMissing = true
 	}
 }
 
 // launch begins a run at the line with which a start does, unless the new process has logged another one first.
 func (b *broker) launch(at int64) {
-	if r := b.last; r.startIsMissing && r.phase == noPhase && at-r.launched < sameTime {
+	if r := b.lastRun; r.startIsMissing && r.phase == unknownPhase && at-r.launchedAt < sameTime {
 		r.startIsMissing = false
 		return
 	}
@@ -208,17 +208,17 @@ func (b *broker) launch(at int64) {
 // runAt returns the run to which a line of that time belongs.
 func (b *broker) runAt(at int64) *run {
 	later := b.runs[1:]
-	return b.runs[sort.Search(len(later), func(i int) bool { return later[i].launched > at })]
+	return b.runs[sort.Search(len(later), func(i int) bool { return later[i].launchedAt > at })]
 }
 
 func (r *run) enter(p phase, at int64) {
 	r.phase = p
-	r.since = at
+	r.phaseBeganAt = at
 	switch {
 	case p == running:
-		r.started = at
-	case p >= stopping && r.left == 0:
-		r.left = at
+		r.readyAt = at
+	case p >= stopping && r.stoppingAt == 0:
+		r.stoppingAt = at
 	}
 }
 

@@ -118,7 +118,7 @@ func (j *judge) statusOfTransient(t *tally, evidence string) (status, string) {
 	timeout := cmp.Or(kind.gracePeriod, defaultGracePeriod)
 	if kind.repeatsWithin == 0 {
 		quiet := j.quietAfter(t)
-		wouldShowEnd := t.run.next == nil && t.run.left == 0 && !t.mayHaveNewLeaders()
+		wouldShowEnd := t.run.next == nil && t.run.stoppingAt == 0 && !t.mayHaveNewLeaders()
 		switch {
 		case kind.endCheck == nil:
 			return earlier, "it ends by itself"
@@ -142,7 +142,7 @@ func (j *judge) statusOfTransient(t *tally, evidence string) (status, string) {
 // findStreak marks a broker's last runs if the same problem has ended each. A start disproves only a problem that has
 // stopped starts; the others are over once the broker has run for much longer than it did then.
 func (j *judge) findStreak(b *broker) {
-	r := b.last
+	r := b.lastRun
 	if j.endedBy[r] == nil {
 		r = r.previous
 	}
@@ -152,14 +152,14 @@ func (j *judge) findStreak(b *broker) {
 	var longest time.Duration
 	for ; kind != nil && j.endedBy[r] == kind; r = r.previous {
 		streak = append(streak, r)
-		if r.started != 0 && r.next != nil {
+		if r.readyAt != 0 && r.next != nil {
 			served++
-			longest = max(longest, millis(cmp.Or(r.left, r.next.launched)-r.started))
+			longest = max(longest, millis(cmp.Or(r.stoppingAt, r.next.launchedAt)-r.readyAt))
 		}
 	}
 	isPattern := served >= flaps || (served > 1 && kind != uncleanStop) // an operator may well kill a broker twice
-	mayEndAlike := isPattern && b.last.left == 0 && j.uptime(b.last) < 2*longest
-	if len(streak) > 1 && (j.endedBy[b.last] == kind || mayEndAlike) {
+	mayEndAlike := isPattern && b.lastRun.stoppingAt == 0 && j.uptime(b.lastRun) < 2*longest
+	if len(streak) > 1 && (j.endedBy[b.lastRun] == kind || mayEndAlike) {
 		for _, r := range streak {
 			j.repeated[r] = true
 		}
@@ -168,36 +168,36 @@ func (j *judge) findStreak(b *broker) {
 
 // logEnd is where a broker's log ends, or the span that is asked for.
 func (j *judge) logEnd(b *broker) int64 {
-	return min(max(j.ends[b.Writer].At, b.last.lastLine), j.extent.To)
+	return min(max(j.ends[b.Writer].At, b.lastRun.lastLineAt), j.extent.To)
 }
 
 // servedUntil is the last time at which a run is known to have worked.
 func (j *judge) servedUntil(r *run) int64 {
 	switch {
-	case r.left != 0:
-		return r.left
+	case r.stoppingAt != 0:
+		return r.stoppingAt
 	case r.next != nil: // it was killed, which no line records
-		return r.lastLine
+		return r.lastLineAt
 	}
 	return j.logEnd(r.broker)
 }
 
 func (j *judge) uptime(r *run) time.Duration {
-	if r.started == 0 {
+	if r.readyAt == 0 {
 		return 0
 	}
-	return millis(j.servedUntil(r) - r.started)
+	return millis(j.servedUntil(r) - r.readyAt)
 }
 
 // quietAfter is the longest that a run has gone on without a problem. While a broker is down, its silence proves nothing.
 func (j *judge) quietAfter(t *tally) time.Duration {
-	return max(millis(j.servedUntil(t.run)-t.last), t.run.longestUptime)
+	return max(millis(j.servedUntil(t.run)-t.last), t.run.longestLaterUptime)
 }
 
 // startAfter is when a broker first finished a start after a run; 0 if it has not. If its own log has ended, a
 // controller may have seen that.
 func (j *judge) startAfter(r *run) int64 {
-	return cmp.Or(r.nextStart, j.seenAgain(r.broker))
+	return cmp.Or(r.nextReadyAt, j.seenAgain(r.broker))
 }
 
 // startText does not invent the time of a start that is missing.
@@ -211,13 +211,13 @@ func (j *judge) startText(b *broker, start int64) string {
 // findStarts tells each run what the later ones have achieved. A run whose start is missing counts as started, once it
 // has gone on for long enough.
 func (j *judge) findStarts(b *broker) {
-	for r := b.last; r != nil; r = r.previous {
-		if r.startIsMissing && r.started == 0 && r.phase != failed && millis(j.servedUntil(r)-r.launched) > shortRun {
-			r.started = r.launched
+	for r := b.lastRun; r != nil; r = r.previous {
+		if r.startIsMissing && r.readyAt == 0 && r.phase != failed && millis(j.servedUntil(r)-r.launchedAt) > shortRun {
+			r.readyAt = r.launchedAt
 		}
 		if before := r.previous; before != nil {
-			before.nextStart = cmp.Or(r.started, r.nextStart)
-			before.longestUptime = max(j.uptime(r), r.longestUptime)
+			before.nextReadyAt = cmp.Or(r.readyAt, r.nextReadyAt)
+			before.longestLaterUptime = max(j.uptime(r), r.longestLaterUptime)
 		}
 	}
 }
@@ -226,10 +226,10 @@ func (j *judge) findStarts(b *broker) {
 func (j *judge) lostAt(b *broker) int64 {
 	end := j.logEnd(b)
 	if j.isCutShort(b) { // the log may go on only with the next start
-		end = b.last.lastLine
+		end = b.lastRun.lastLineAt
 	}
-	if m := j.memberships[b.Broker]; m != nil && !m.live && m.lost >= end {
-		return m.lost
+	if m := j.memberships[b.Broker]; m != nil && !m.live && m.lostAt >= end {
+		return m.lostAt
 	}
 	return 0
 }
@@ -237,13 +237,13 @@ func (j *judge) lostAt(b *broker) int64 {
 // seenAgain is when a controller saw a broker come up after the stop with which its log ends; 0 if none did.
 func (j *judge) seenAgain(b *broker) int64 {
 	m := j.memberships[b.Broker]
-	if m == nil || b.last.phase < stopped || m.registered <= j.logEnd(b) {
+	if m == nil || b.lastRun.phase < stopped || m.registeredAt <= j.logEnd(b) {
 		return 0
 	}
-	if mayBeOldSession := m.registered == j.firstListing && m.registered < j.logEnd(b)+sameTime; mayBeOldSession {
+	if mayBeOldSession := m.registeredAt == j.firstListingAt && m.registeredAt < j.logEnd(b)+sameTime; mayBeOldSession {
 		return 0
 	}
-	return m.registered
+	return m.registeredAt
 }
 
 func (j *judge) clock(at int64) string { return j.extent.Clock(at) }

@@ -30,7 +30,7 @@ func (j *judge) findCauses() (causes []*tally) {
 
 // precedesEnd reports whether a run was stopped or killed right after a problem that can end one, such as a lack of heap.
 func (j *judge) precedesEnd(t *tally) bool {
-	hasEnded := t.run.next != nil || t.run.left != 0
+	hasEnded := t.run.next != nil || t.run.stoppingAt != 0
 	return t.kind.causes&resourceSymptoms == resourceSymptoms && hasEnded && millis(j.servedUntil(t.run)-t.last) < shortRun
 }
 
@@ -54,7 +54,7 @@ func causeOf(t *tally) *tally {
 // directCause looks in the same run. A start that fails may also do so by what has ended the run before.
 func directCause(t *tally) *tally {
 	candidates := t.run.tallies
-	if t.run.started == 0 && t.run.previous != nil {
+	if t.run.readyAt == 0 && t.run.previous != nil {
 		candidates = slices.Concat(t.run.previous.tallies, candidates)
 	}
 	for _, cause := range candidates {
@@ -103,18 +103,18 @@ const (
 func (j *judge) findLoops(b *broker) (loops []*tally) {
 	followsShortRun := func(r *run) bool {
 		before := r.previous
-		if before == nil || before.launched <= j.from || before.phase == noPhase {
+		if before == nil || before.launchedAt <= j.from || before.phase == unknownPhase {
 			return false
 		}
 		byError := j.endedBy[before] != nil && j.endedBy[before] != uncleanStop
-		return !byError && millis(r.launched-before.launched) <= shortRun
+		return !byError && millis(r.launchedAt-before.launchedAt) <= shortRun
 	}
-	for r := b.last; r != nil; r = r.previous {
-		loop := tally{tallyKey: tallyKey{kind: startLoop, broker: b, peer: unknown}, run: r, lines: 1, last: r.launched}
+	for r := b.lastRun; r != nil; r = r.previous {
+		loop := tally{tallyKey: tallyKey{kind: startLoop, broker: b, peer: unknown}, run: r, lines: 1, last: r.launchedAt}
 		for ; followsShortRun(r); r = r.previous {
 			loop.lines++
 		}
-		loop.first = r.launched
+		loop.first = r.launchedAt
 		if loop.lines >= startsOfALoop {
 			loops = append(loops, &loop)
 		}

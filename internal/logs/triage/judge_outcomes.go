@@ -21,7 +21,7 @@ func endedByLine(j *judge, t *tally) (bool, string) {
 
 // startedSince is for a problem of a start, which that same start may still overcome.
 func startedSince(j *judge, t *tally) (bool, string) {
-	start := t.run.started
+	start := t.run.readyAt
 	if start <= t.last {
 		start = j.startAfter(t.run)
 	}
@@ -121,7 +121,7 @@ func restartedOrLeaderless(j *judge, t *tally) (bool, string) {
 
 // inSyncSince also accepts another ISR once the leader has restarted: its log has only the partitions that it leads.
 func inSyncSince(j *judge, t *tally) (bool, string) {
-	if m := j.memberships[t.peer]; m != nil && t.run.next != nil && m.joined > t.run.next.launched {
+	if m := j.memberships[t.peer]; m != nil && t.run.next != nil && m.joinedISRAt > t.run.next.launchedAt {
 		return true, "it has joined other ISRs since"
 	}
 	const notBack = "the log does not show it back in sync"
@@ -135,7 +135,7 @@ func inSyncSince(j *judge, t *tally) (bool, string) {
 // is only in the log of the leader.
 func (t *tally) mayHaveNewLeaders() bool {
 	for tp, m := range t.partitions {
-		if t.broker.resets[tp] < m.line {
+		if t.broker.resetLines[tp] < m.line {
 			return false
 		}
 	}

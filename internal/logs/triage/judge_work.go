@@ -25,8 +25,8 @@ func (j *judge) unfinishedWork(offline []model.TopicPartition) (list []*problem)
 			byKey[key] = p
 			list = append(list, p)
 		}
-		if p.since == "" || w.first < p.first {
-			p.first = w.first
+		if p.since == "" || w.firstAt < p.first {
+			p.first = w.firstAt
 			p.since = j.sinceText(w)
 		}
 		about.peers = s.brokers
@@ -50,7 +50,7 @@ func (j *judge) unfinishedWork(offline []model.TopicPartition) (list []*problem)
 
 func (j *judge) standingOfMove(w *Work, isOffline bool) standing {
 	switch down := j.downAmong(w.Target); {
-	case !j.followsController(w.run, w.last):
+	case !j.followsController(w.run, w.lastAt):
 		return standing{moveElsewhere, unfinished, w.Awaited}
 	case len(down) > 0:
 		return standing{moveBehindBroker, needsAction, down}
@@ -65,11 +65,11 @@ func (j *judge) standingOfMove(w *Work, isOffline bool) standing {
 func (j *judge) standingOfDeletion(topic string, isMoving bool) standing {
 	w := j.deletions[topic]
 	byAge := unfinished
-	if millis(j.observedUntil(w)-max(w.first, w.Resumed)) >= defaultGracePeriod {
+	if millis(j.observedUntil(w)-max(w.firstAt, w.Resumed)) >= defaultGracePeriod {
 		byAge = needsAction
 	}
 	switch down := j.downAmong(slices.Concat(w.Awaited, j.hostsOf(topic))); {
-	case !j.followsController(w.run, w.last):
+	case !j.followsController(w.run, w.lastAt):
 		return standing{deletionElsewhere, unfinished, w.Awaited}
 	case !w.Halted:
 		return standing{runningDeletion, byAge, w.Awaited}
@@ -98,7 +98,7 @@ func (j *judge) hostsOf(topic string) (hosts []int32) {
 func (j *judge) downAmong(ids []int32) (down []int32) {
 	for _, id := range ids {
 		m := j.memberships[id]
-		if j.firstListing != 0 && (m == nil || !m.live) {
+		if j.firstListingAt != 0 && (m == nil || !m.live) {
 			down = append(down, id)
 		}
 	}
@@ -107,18 +107,18 @@ func (j *judge) downAmong(ids []int32) (down []int32) {
 
 // observedUntil is the end of the log that would show the end of the work.
 func (j *judge) observedUntil(w *Work) int64 {
-	if w.last < j.term.began {
+	if w.lastAt < j.term.beganAt {
 		return j.logEnd(j.term.run.broker)
 	}
 	return j.logEnd(w.run.broker)
 }
 
 func (j *judge) sinceText(w *Work) string {
-	text := "since " + j.clock(w.first)
+	text := "since " + j.clock(w.firstAt)
 	if !w.Requested {
 		text += " or earlier"
 	}
-	if age := millis(j.observedUntil(w) - w.first); age >= retryInterval && j.followsController(w.run, w.last) {
+	if age := millis(j.observedUntil(w) - w.firstAt); age >= retryInterval && j.followsController(w.run, w.lastAt) {
 		text += ", " + roughly(age) + " before the log ends"
 	}
 	return text

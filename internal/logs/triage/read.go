@@ -56,13 +56,13 @@ func Matters(level model.Level, text string) bool {
 // errors and messages about a broker's startup, shutdown or ZooKeeper session.
 func (r *Reader) Read(l *kafkalog.Line, text string) (reading Reading, taken bool) {
 	r.line = l
-	r.history.line++
+	r.history.lineNumber++
 	r.broker = r.history.broker(l.Writer())
 	r.reading = Reading{}
 	rule, m := rules.Match(text)
 	event := serverEventIn(text)
 	if event != serverStarting && event != serverStarted {
-		r.broker.noteAlive(l.At)
+		r.broker.detectMissingStart(l.At)
 	}
 	switch {
 	case rule != nil:
@@ -72,7 +72,7 @@ func (r *Reader) Read(l *kafkalog.Line, text string) (reading Reading, taken boo
 	case l.Level >= model.Warn:
 		r.readFailure(text, nil)
 	}
-	r.broker.last.lastLine = l.At
+	r.broker.lastRun.lastLineAt = l.At
 	return r.reading, rule != nil || event != "" || l.Level >= model.Warn
 }
 
@@ -91,7 +91,7 @@ func (r *Reader) count(l *kafkalog.Line, kind *problemKind, s subjects) *tally {
 			r.history.carryOver(t, tp)
 		}
 		before := t.partitions[tp]
-		t.partitions[tp] = mention{lines: before.lines + 1, first: cmp.Or(before.first, l.At), last: l.At, line: r.history.line,
+		t.partitions[tp] = mention{lines: before.lines + 1, first: cmp.Or(before.first, l.At), last: l.At, line: r.history.lineNumber,
 			known: r.history.cluster.LoggedLeadership(tp), needed: s.needed}
 	}
 	return t
@@ -119,14 +119,14 @@ func (r *Reader) NoteStaleVersion(l *kafkalog.Line, tp model.TopicPartition) {
 // NoteDeletion records that topic no longer exists as of line l.
 func (r *Reader) NoteDeletion(l *kafkalog.Line, topic string) {
 	if r.history.watches(topic) {
-		r.history.gone[topic] = l.At
+		r.history.topicGoneAt[topic] = l.At
 	}
 }
 
 // NoteISRChange records that tp's leader changed the ISR. The behind map gives each dropped
 // follower's lag in offsets, if it was logged.
 func (r *Reader) NoteISRChange(l *kafkalog.Line, tp model.TopicPartition, from, to []int32, behind map[int32]int64) {
-	r.history.line++
+	r.history.lineNumber++
 	for _, id := range model.Without(from, to) {
 		s := about(tp)
 		s.peers = []int32{id}
@@ -134,23 +134,25 @@ func (r *Reader) NoteISRChange(l *kafkalog.Line, tp model.TopicPartition, from, 
 		t.behind = max(t.behind, behind[id])
 	}
 	for _, id := range model.Without(to, from) {
-		r.history.membership(id).joined = l.At
+		r.history.membership(id).joinedISRAt = l.At
 	}
 }
 
 // NoteReached records that the controller that wrote l has connected to broker.
 func (r *Reader) NoteReached(l *kafkalog.Line, broker int32) {
-	r.history.broker(l.Writer()).noteEnd(peerReached, broker, l.At)
+	r.history.broker(l.Writer()).endProblems(peerReached, broker, l.At)
 }
 
 // NoteControlledShutdown records that the controller has started moving leadership off broker for a
 // controlled shutdown.
-func (r *Reader) NoteControlledShutdown(broker int32) { r.history.membership(broker).stopping = true }
+func (r *Reader) NoteControlledShutdown(broker int32) {
+	r.history.membership(broker).controlledShutdown = true
+}
 
 // NoteResignation records that a controller resigned, as logged in l. After that, its log can't
 // show whether the brokers that it saw fail have come back.
 func (r *Reader) NoteResignation(l *kafkalog.Line) {
-	r.history.broker(l.Writer()).last.resigned = l.At
+	r.history.broker(l.Writer()).lastRun.resignedAt = l.At
 	for _, m := range r.history.memberships {
 		if m.lostBy != nil && m.lostBy.broker.Writer == l.Writer() {
 			m.lostBy = nil
@@ -160,19 +162,19 @@ func (r *Reader) NoteResignation(l *kafkalog.Line) {
 
 // NoteLiveBrokers records the complete list of live brokers, as logged by a controller in l.
 func (r *Reader) NoteLiveBrokers(l *kafkalog.Line, live []int32) {
-	r.history.firstListing = cmp.Or(r.history.firstListing, l.At)
+	r.history.firstListingAt = cmp.Or(r.history.firstListingAt, l.At)
 	for id, m := range r.history.memberships {
 		if m.live && !slices.Contains(live, id) {
 			m.live = false
-			m.lost = l.At
-			if !m.stopping {
-				m.lostBy = r.history.broker(l.Writer()).last
+			m.lostAt = l.At
+			if !m.controlledShutdown {
+				m.lostBy = r.history.broker(l.Writer()).lastRun
 			}
 		}
 	}
 	for _, id := range live {
 		if m := r.history.membership(id); !m.live {
-			*m = membership{registered: l.At, lost: m.lost, live: true, joined: m.joined}
+			*m = membership{registeredAt: l.At, lostAt: m.lostAt, live: true, joinedISRAt: m.joinedISRAt}
 		}
 	}
 }

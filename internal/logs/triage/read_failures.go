@@ -108,7 +108,7 @@ func (r *Reader) readFailure(text string, _ []string) {
 	if r.dropsCommitted(&f) {
 		kind = droppedRecords
 	}
-	run := r.broker.last
+	run := r.broker.lastRun
 	isProblem := kind != nil && kind.course != harmless
 	switch {
 	case r.line.At < r.history.from && !isProblem:
@@ -116,14 +116,14 @@ func (r *Reader) readFailure(text string, _ []string) {
 		run.unexplained.add(unexplainedLine(r.line.At, &f))
 	case kind.course == harmless:
 		r.history.harmlessLines++
-	case kind == unknownExit && run.phase == failed && r.line.At-run.since < sameTime: // Kafka says twice that it exits
+	case kind == unknownExit && run.phase == failed && r.line.At-run.phaseBeganAt < sameTime: // Kafka says twice that it exits
 	default:
 		r.countFailure(kind, m)
 	}
 	if isProblem {
 		r.explain(&f, kind, m)
 	}
-	run.forced = run.forced || kind == forcedShutdown
+	run.forcedStop = run.forcedStop || kind == forcedShutdown
 	if m.exits {
 		run.enter(failed, r.line.At)
 		run.halted = m.halts

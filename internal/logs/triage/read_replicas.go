@@ -12,7 +12,7 @@ import (
 // fetchersReset reads the line that a broker logs for each new state from the controller. That ends a failure.
 // Kafka: AbstractFetcherManager.removeFetcherForPartitions.
 func (r *Reader) fetchersReset(text string, _ []string) {
-	r.broker.noteEnd(requestAccepted, unknown, r.line.At)
+	r.broker.endProblems(requestAccepted, unknown, r.line.At)
 	for name := range strings.FieldsFuncSeq(text, func(c rune) bool { return strings.ContainsRune("(), ", c) }) {
 		if logtext.LeadingPartition(name) == name {
 			tp := logtext.Partition(name)
@@ -24,8 +24,8 @@ func (r *Reader) fetchersReset(text string, _ []string) {
 
 // noteReset passes over a controlled shutdown, which stops each replica and repairs none.
 func (r *Reader) noteReset(tp model.TopicPartition) {
-	if r.history.watches(tp.Topic) && r.broker.last.left == 0 {
-		r.broker.resets[tp] = r.history.line
+	if r.history.watches(tp.Topic) && r.broker.lastRun.stoppingAt == 0 {
+		r.broker.resetLines[tp] = r.history.lineNumber
 	}
 }
 
@@ -43,7 +43,7 @@ func (r *Reader) roleTaken(text string, m []string) {
 		return
 	}
 	_, isr, _ := strings.Cut(rest, " ISR [")
-	taken := role{line: r.history.line, epoch: logtext.Number(m[1]), isr: logtext.Numbers(logtext.Leading(isr, logtext.ListCharacters))}
+	taken := role{line: r.history.lineNumber, epoch: logtext.Number(m[1]), isr: logtext.Numbers(logtext.Leading(isr, logtext.ListCharacters))}
 	if taken.isr != nil || taken.epoch != r.history.roles[tp].epoch {
 		r.history.roles[tp] = taken
 	}
@@ -55,8 +55,8 @@ func (r *Reader) logReplaced(_ string, m []string) { r.noteReset(logtext.Partiti
 
 // metadataUpdated reads a line that Kafka has since 2.6. Kafka: ZkMetadataCache.updateMetadata.
 func (r *Reader) metadataUpdated(_ string, m []string) {
-	r.broker.noteEnd(requestAccepted, unknown, r.line.At)
-	r.history.noteRequestOf(logtext.Number(m[2]), r.line.At)
+	r.broker.endProblems(requestAccepted, unknown, r.line.At)
+	r.history.recordRequestEpoch(logtext.Number(m[2]), r.line.At)
 }
 
 // threadEnded reads that a follower no longer fetches from a leader, so no further request to it can time out.
@@ -67,7 +67,7 @@ func (r *Reader) threadEnded(text string, _ []string) {
 		return
 	}
 	t.endsUnanswered = false
-	if r.broker.last.left == 0 {
-		r.broker.noteEnd(fetcherStopped, t.peer, r.line.At)
+	if r.broker.lastRun.stoppingAt == 0 {
+		r.broker.endProblems(fetcherStopped, t.peer, r.line.At)
 	}
 }

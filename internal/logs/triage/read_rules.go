@@ -81,7 +81,7 @@ func (r *Reader) expired(string, []string) {
 }
 
 func (r *Reader) reconnected(string, []string) {
-	r.broker.noteEnd(zooKeeperConnected, unknown, r.line.At)
+	r.broker.endProblems(zooKeeperConnected, unknown, r.line.At)
 	if r.cutOff[r.line.Author] {
 		delete(r.cutOff, r.line.Author)
 		r.remark(r.line.Author + " is connected to ZooKeeper again")
@@ -102,8 +102,8 @@ func (r *Reader) registered(_ string, m []string) {
 func (r *Reader) noteRegistration() {
 	for _, b := range []*broker{r.broker, r.history.brokers[r.line.UnnamedWriter()]} {
 		if b != nil {
-			b.noteEnd(zooKeeperConnected, unknown, r.line.At)
-			b.noteEnd(brokerRegistered, unknown, r.line.At)
+			b.endProblems(zooKeeperConnected, unknown, r.line.At)
+			b.endProblems(brokerRegistered, unknown, r.line.At)
 		}
 	}
 }
@@ -118,9 +118,9 @@ func (r *Reader) topicsListed(_ string, m []string) {
 	for topic := range strings.SplitSeq(m[1], ", ") {
 		listed[topic] = true
 	}
-	for topic := range r.history.gone {
+	for topic := range r.history.topicGoneAt {
 		if !listed[topic] {
-			r.history.gone[topic] = r.line.At
+			r.history.topicGoneAt[topic] = r.line.At
 		}
 	}
 }

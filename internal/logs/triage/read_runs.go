@@ -39,7 +39,7 @@ func serverEventIn(text string) serverEvent {
 }
 
 func (r *Reader) readServerEvent(event serverEvent) {
-	phase := r.broker.last.phase
+	phase := r.broker.lastRun.phase
 	switch event {
 	case serverStarting:
 		r.broker.launch(r.line.At)
@@ -68,18 +68,18 @@ func (r *Reader) claimUnnamedStart(event serverEvent) {
 	if unnamed == nil || unnamed == r.broker {
 		return
 	}
-	if unnamed.last.isStarting() {
-		unnamed.last.phase = noPhase
+	if unnamed.lastRun.isStarting() {
+		unnamed.lastRun.phase = unknownPhase
 	}
 	if event == serverStarted && !r.history.isAnyDown() {
 		unnamed.beginRun(r.line.At)
-		unnamed.last.started = r.line.At
+		unnamed.lastRun.readyAt = r.line.At
 	}
 }
 
 // enter lists the change of a phase, in words that follow the broker's name.
 func (r *Reader) enter(p phase, what string) {
-	r.broker.last.enter(p, r.line.At)
+	r.broker.lastRun.enter(p, r.line.At)
 	r.remark(r.broker.name() + " " + what)
 }
 
@@ -91,7 +91,7 @@ func (b *broker) name() string {
 }
 
 func (r *Reader) loadingBegins(string, []string) {
-	if r.broker.last.phase != starting {
+	if r.broker.lastRun.phase != starting {
 		r.broker.beginRun(r.line.At)
 	}
 	r.enter(loading, "is loading its logs")
@@ -100,13 +100,13 @@ func (r *Reader) loadingBegins(string, []string) {
 // whileLoading is for the lines that only a starting broker writes, with which an excerpt may begin. It returns nil
 // after a failure or a stop, which the threads that recover logs outlive.
 func (r *Reader) whileLoading() *recovery {
-	switch phase := r.broker.last.phase; {
+	switch phase := r.broker.lastRun.phase; {
 	case phase >= stopping:
 		return nil
 	case phase != loading:
 		r.loadingBegins("", nil)
 	}
-	return &r.broker.last.recovery
+	return &r.broker.lastRun.recovery
 }
 
 func (r *Reader) cleanDirFound(_ string, m []string) {
@@ -125,8 +125,8 @@ func (r *Reader) unmarkedDirFound(string, []string) {
 	if recovery == nil {
 		return
 	}
-	recovery.unmarked = true
-	if r.broker.last.previous.phase == running { // so this is not its first start
+	recovery.noCleanMarker = true
+	if r.broker.lastRun.previous.phase == running { // so this is not its first start
 		r.countUncleanStop()
 	}
 }
@@ -136,13 +136,13 @@ func (r *Reader) unmarkedDirFound(string, []string) {
 const metadataLog = "__cluster_metadata-0"
 
 func (r *Reader) segmentRecovered(_ string, m []string) {
-	isNewReplica := r.broker.last.phase == running // it was created anew, or has moved
+	isNewReplica := r.broker.lastRun.phase == running // it was created anew, or has moved
 	if m[3] == metadataLog || isNewReplica {
 		return
 	}
 	r.noteRecovery()
 	if m[1] != "" {
-		r.broker.last.recovery.segments = m[1] + " of " + m[2] + " segments of " + m[3]
+		r.broker.lastRun.recovery.segments = m[1] + " of " + m[2] + " segments of " + m[3]
 	}
 }
 
@@ -158,7 +158,7 @@ func (r *Reader) noteRecovery() {
 }
 
 func (r *Reader) countUncleanStop() {
-	before := r.broker.last.previous
+	before := r.broker.lastRun.previous
 	isKnown := before.phase == failed || slices.ContainsFunc(before.tallies, func(t *tally) bool { return t.kind == uncleanStop })
 	if !isKnown {
 		r.history.count(before, r.line.At, uncleanStop, subjects{}, "").fatal = true
@@ -168,7 +168,7 @@ func (r *Reader) countUncleanStop() {
 // logLoaded is also logged for each new replica of a running broker, by releases that do not count.
 func (r *Reader) logLoaded(_ string, m []string) {
 	isCounted := m[1] != ""
-	if !isCounted && r.broker.last.phase != loading {
+	if !isCounted && r.broker.lastRun.phase != loading {
 		return
 	}
 	recovery := r.whileLoading()
@@ -184,7 +184,7 @@ func (r *Reader) logLoaded(_ string, m []string) {
 }
 
 func (r *Reader) loadingDone(string, []string) {
-	if r.broker.last.phase < running {
+	if r.broker.lastRun.phase < running {
 		r.enter(loaded, "has loaded its logs")
 	}
 }

@@ -60,7 +60,7 @@ func (r *Reader) Summary(c Coverage) []model.SummaryEntry {
 	for writer, end := range c.Ends { // its last line need not have mattered, nor any other
 		b := j.broker(writer)
 		if end.At <= c.To {
-			b.noteAlive(end.At)
+			b.detectMissingStart(end.At)
 		}
 	}
 	brokers := slices.SortedFunc(maps.Values(j.brokers), func(a, b *broker) int {
@@ -210,7 +210,7 @@ func (s *summary) leftovers() (entries []model.SummaryEntry) {
 		entries = append(entries, model.SummaryEntry{Text: text})
 	}
 	var lacking []string
-	if !slices.ContainsFunc(s.endings, func(e ending) bool { return e.phase != noPhase }) {
+	if !slices.ContainsFunc(s.endings, func(e ending) bool { return e.phase != unknownPhase }) {
 		lacking = append(lacking, "broker starts and stops (server.log and its rolled files)")
 	}
 	if !s.StateChanges {

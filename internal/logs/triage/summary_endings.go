@@ -21,7 +21,7 @@ type ending struct {
 // endings are those of all brokers, the worst first. Other writers get one only if there is no broker.
 func (j *judge) endings(writers []*broker) (endings []ending) {
 	brokers := slices.DeleteFunc(slices.Clone(writers), func(b *broker) bool {
-		return b.last.phase == noPhase && (b.Broker == unknown || !j.ends[b.Writer].OfBroker)
+		return b.lastRun.phase == unknownPhase && (b.Broker == unknown || !j.ends[b.Writer].OfBroker)
 	})
 	if len(brokers) == 0 {
 		text := "the log ends at " + j.clock(j.extent.To)
@@ -32,14 +32,14 @@ func (j *judge) endings(writers []*broker) (endings []ending) {
 		if b.Broker == unknown && len(brokers) > 1 {
 			name += " of " + b.Log
 		}
-		e := ending{SummaryEntry: j.endingOf(name, b.last), phase: b.last.phase}
-		mayRun := e.phase == noPhase || e.phase == running
+		e := ending{SummaryEntry: j.endingOf(name, b.lastRun), phase: b.lastRun.phase}
+		mayRun := e.phase == unknownPhase || e.phase == running
 		e.open = mayRun && !j.isCutShort(b)
 		if lost := j.lostAt(b); mayRun && lost != 0 {
 			e.lost = true
 			e.Severity = model.SeverityWarning
 			e.Text += "; the controller lost it at " + j.clock(lost)
-			if j.memberships[b.Broker].stopping {
+			if j.memberships[b.Broker].controlledShutdown {
 				e.Text += ", after a controlled shutdown"
 				e.open = false
 			}
@@ -55,9 +55,9 @@ func (j *judge) endings(writers []*broker) (endings []ending) {
 func (j *judge) lostWithoutLog() (endings []ending) {
 	for _, id := range slices.Sorted(maps.Keys(j.memberships)) {
 		m := j.memberships[id]
-		isWatched := m.lostBy != nil && m.lostBy.next == nil && m.lostBy.left == 0
+		isWatched := m.lostBy != nil && m.lostBy.next == nil && m.lostBy.stoppingAt == 0
 		if isWatched && j.brokers[kafkalog.Writer{Broker: id}] == nil {
-			text := fmt.Sprintf("the controller lost broker %d at %s, without a controlled shutdown, and has not seen it come back", id, j.clock(m.lost))
+			text := fmt.Sprintf("the controller lost broker %d at %s, without a controlled shutdown, and has not seen it come back", id, j.clock(m.lostAt))
 			endings = append(endings, ending{SummaryEntry: model.SummaryEntry{Severity: model.SeverityWarning, Text: text}, lost: true, open: true})
 		}
 	}
@@ -76,7 +76,7 @@ const (
 )
 
 func (j *judge) endingOf(name string, r *run) model.SummaryEntry {
-	since := j.clock(r.since)
+	since := j.clock(r.phaseBeganAt)
 	unfinished := func(text, next string) model.SummaryEntry {
 		return model.SummaryEntry{Severity: model.SeverityWarning, Text: "the log ends while " + name + " " + text, Details: []string{ifItGrows + next}}
 	}
@@ -84,7 +84,7 @@ func (j *judge) endingOf(name string, r *run) model.SummaryEntry {
 	case starting:
 		return unfinished("is starting, since "+since+": it connects to ZooKeeper, and then loads its logs", ifItHangs)
 	case loading:
-		if r.recovery.needed || r.recovery.unmarked {
+		if r.recovery.needed || r.recovery.noCleanMarker {
 			return unfinished("is recovering its logs after an unclean shutdown, since "+since+r.recovery.progress(),
 				"The broker won't register until this finishes, and restarting it starts the recovery over. "+ifItHangs)
 		}
@@ -100,14 +100,14 @@ func (j *judge) endingOf(name string, r *run) model.SummaryEntry {
 }
 
 func (j *judge) endingOfStopped(name string, r *run) model.SummaryEntry {
-	since := j.clock(r.since)
+	since := j.clock(r.phaseBeganAt)
 	e := model.SummaryEntry{Severity: model.SeverityInfo, Text: name + " shut down cleanly at " + since}
 	switch {
 	case j.endedBy[r] == stoppedAtStart:
 		e = model.SummaryEntry{Severity: model.SeverityError, Text: name + " was stopped from outside at " + since}
 	case r.phase == failed:
 		e = model.SummaryEntry{Severity: model.SeverityError, Text: name + " was stopped by an error at " + since}
-	case r.forced:
+	case r.forcedStop:
 		e = model.SummaryEntry{Severity: model.SeverityWarning, Text: name + " shut down at " + since + ", while it still led partitions"}
 	}
 	back := j.seenAgain(r.broker)
@@ -119,7 +119,7 @@ func (j *judge) endingOfStopped(name string, r *run) model.SummaryEntry {
 	e.Text += "; the controller saw it come back at " + j.clock(back)
 	if m := j.memberships[r.broker.Broker]; !m.live {
 		e.Severity = model.SeverityWarning
-		e.Text += ", and go again at " + j.clock(m.lost)
+		e.Text += ", and go again at " + j.clock(m.lostAt)
 	}
 	e.Text += "; its own log of that time is missing"
 	return e
@@ -129,12 +129,12 @@ func (j *judge) endingOfRunning(name string, r *run) model.SummaryEntry {
 	end := j.logEnd(r.broker)
 	e := model.SummaryEntry{Severity: model.SeverityInfo}
 	switch {
-	case r.phase == noPhase:
+	case r.phase == unknownPhase:
 		e.Text = name + "'s log ends at " + j.clock(end)
 	case j.isCutShort(r.broker):
-		e.Text = name + " started at " + j.clock(r.since) + ", and has logged no shutdown by " + j.clock(end)
+		e.Text = name + " started at " + j.clock(r.phaseBeganAt) + ", and has logged no shutdown by " + j.clock(end)
 	default:
-		e.Text = name + " started at " + j.clock(r.since) + "; its log ends at " + j.clock(end) + " without a shutdown"
+		e.Text = name + " started at " + j.clock(r.phaseBeganAt) + "; its log ends at " + j.clock(end) + " without a shutdown"
 	}
 	return e
 }

@@ -105,7 +105,7 @@ func (h *history) count(r *run, at int64, kind *problemKind, s subjects, excepti
 		t.details = s.details
 	}
 	if kind.until != "" && (t.lines == 0 || t.ended != 0) {
-		r.broker.await(t)
+		r.broker.awaitEndLine(t)
 	}
 	t.lines++
 	t.last = at
@@ -194,12 +194,12 @@ func (t *tally) isNewOccasion(s subjects) bool {
 		return false
 	}
 	m, isNamed := t.partitions[s.partitions[0]]
-	return !isNamed || t.broker.resets[s.partitions[0]] >= m.line
+	return !isNamed || t.broker.resetLines[s.partitions[0]] >= m.line
 }
 
 func (h *history) showsRecovery(t *tally) bool {
 	peer := h.memberships[t.peer]
-	return t.ended != 0 || (peer != nil && peer.joined > t.last)
+	return t.ended != 0 || (peer != nil && peer.joinedISRAt > t.last)
 }
 
 // part returns the tally of some of its partitions.

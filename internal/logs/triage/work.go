@@ -21,8 +21,8 @@ type Work struct {
 	Reason  model.IneligibleReason // why it is ineligible; empty if not logged
 	Resumed int64                  // when the controller last asked the brokers to delete the replicas
 
-	run         *run // the controller run that last logged this work
-	first, last int64
+	run             *run // the controller run that last logged this work
+	firstAt, lastAt int64
 }
 
 // PendingDeletion records that topic is still awaiting deletion at line l and returns the
@@ -40,24 +40,24 @@ func (r *Reader) IsPendingDeletion(topic string) bool { return r.history.deletio
 func (r *Reader) PendingMove(l *kafkalog.Line, tp model.TopicPartition) *Work {
 	w := r.confirm(l, r.history.moves[tp])
 	r.history.moves[tp] = w
-	w.run.broker.noteEnd(moveAccepted, unknown, l.At)
+	w.run.broker.endProblems(moveAccepted, unknown, l.At)
 	return w
 }
 
 func (r *Reader) confirm(l *kafkalog.Line, w *Work) *Work {
 	if w == nil {
-		w = &Work{first: l.At}
+		w = &Work{firstAt: l.At}
 	}
-	w.run = r.history.broker(l.Writer()).last
-	w.last = l.At
+	w.run = r.history.broker(l.Writer()).lastRun
+	w.lastAt = l.At
 	return w
 }
 
 // CompleteDeletion records that topic's deletion finished at line l. If the deletion was delayed,
 // the summary will confirm that it completed.
 func (r *Reader) CompleteDeletion(l *kafkalog.Line, topic string) {
-	if w := r.history.deletions[topic]; w != nil && (w.Halted || w.Resumed-w.first > aMoment) {
-		r.count(l, delayedDeletion, subjects{topics: []string{strings.Clone(topic)}}).first = w.first
+	if w := r.history.deletions[topic]; w != nil && (w.Halted || w.Resumed-w.firstAt > aMoment) {
+		r.count(l, delayedDeletion, subjects{topics: []string{strings.Clone(topic)}}).first = w.firstAt
 	}
 	r.NoteDeletion(l, topic)
 	r.EndDeletion(topic)
