@@ -26,7 +26,7 @@ const (
 func (b *broker) endProblems(line endLine, peer int32, at int64) {
 	for t := range b.awaiting[line] {
 		if peer == unknown || peer == t.peer {
-			t.ended = at
+			t.endedAt = at
 			delete(b.awaiting[line], t)
 		}
 	}
@@ -39,7 +39,7 @@ func (b *broker) awaitEndLine(t *tally) {
 		b.awaiting[line] = map[*tally]bool{}
 	}
 	b.awaiting[line][t] = true
-	t.ended = 0
+	t.endedAt = 0
 }
 
 // A partitionEnd is a condition under which a problem is over for a single partition. Its value is
@@ -54,8 +54,8 @@ const (
 	enoughInSync   partitionEnd = "enough replicas are in sync again"
 )
 
-// A mention summarizes the log lines that report one problem for one partition.
-type mention struct {
+// A partitionTally summarizes the log lines that report one problem for one partition.
+type partitionTally struct {
 	lines       int
 	first, last int64
 	line        int                                // sequence number of the latest line
@@ -72,7 +72,7 @@ type role struct {
 }
 
 // hasEndedFor reports whether the lines so far show the end of a problem for a partition.
-func (h *history) hasEndedFor(t *tally, tp model.TopicPartition, m mention) bool {
+func (h *history) hasEndedFor(t *tally, tp model.TopicPartition, m partitionTally) bool {
 	if h.topicGoneAt[tp.Topic] >= m.last || h.deletions[tp.Topic] != nil {
 		return true
 	}
@@ -92,7 +92,7 @@ func (h *history) hasEndedFor(t *tally, tp model.TopicPartition, m mention) bool
 }
 
 // hasNewLeader compares epochs, because a broker may handle an old request late.
-func (h *history) hasNewLeader(tp model.TopicPartition, m mention) bool {
+func (h *history) hasNewLeader(tp model.TopicPartition, m partitionTally) bool {
 	epoch := int32(unknown)
 	if m.known != nil {
 		epoch = m.known.LeaderEpoch
@@ -105,7 +105,7 @@ func (h *history) hasNewLeader(tp model.TopicPartition, m mention) bool {
 }
 
 // newISR returns nil unless an ISR was logged since. An older one may lack the controller's changes.
-func (h *history) newISR(tp model.TopicPartition, m mention) (isr []int32) {
+func (h *history) newISR(tp model.TopicPartition, m partitionTally) (isr []int32) {
 	if l := h.cluster.LoggedLeadership(tp); l != nil && l != m.known {
 		isr = l.ISR
 	}
@@ -115,20 +115,20 @@ func (h *history) newISR(tp model.TopicPartition, m mention) (isr []int32) {
 	return isr
 }
 
-// retire sets aside a partition for which a problem has ended, so that the rest does not inherit its name or its time.
-func (h *history) retire(t *tally, tp model.TopicPartition) {
+// resolveIfEnded sets aside a partition for which a problem has ended, so that the rest does not inherit its name or its time.
+func (h *history) resolveIfEnded(t *tally, tp model.TopicPartition) {
 	m, isNamed := t.partitions[tp]
 	if !isNamed || t.kind.untilEach == "" || !h.hasEndedFor(t, tp, m) {
 		return
 	}
-	if before, again := t.retired[tp]; again {
+	if before, again := t.resolved[tp]; again {
 		m.first = before.first
 		m.lines += before.lines
 	}
-	if t.retired == nil {
-		t.retired = map[model.TopicPartition]mention{}
+	if t.resolved == nil {
+		t.resolved = map[model.TopicPartition]partitionTally{}
 	}
-	t.retired[tp] = m
+	t.resolved[tp] = m
 	delete(t.partitions, tp)
 }
 
@@ -139,12 +139,12 @@ func (h *history) carryOver(to *tally, tp model.TopicPartition) {
 	if from == nil || from == to || from.lines == 0 {
 		return
 	}
-	h.retire(from, tp)
+	h.resolveIfEnded(from, tp)
 	if m, goesOn := from.partitions[tp]; goesOn {
 		delete(from.partitions, tp)
 		from.lines -= m.lines
 		to.partitions[tp] = m
 		to.lines += m.lines
-		to.first = min(to.first, m.first)
+		to.firstAt = min(to.firstAt, m.first)
 	}
 }

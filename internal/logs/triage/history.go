@@ -182,7 +182,7 @@ func (b *broker) detectMissingStart(at int64) {
 	var lingers time.Duration
 	switch r := b.lastRun; {
 	case r.phase == stopped, r.halted:
-		lingers = millis(aMoment)
+		lingers = millis(momentMillis)
 	case r.phase == failed:
 		lingers = shortRun
 	case r.phase == stopping:
@@ -198,7 +198,7 @@ func (b *broker) detectMissingStart(at int64) {
 
 // launch begins a run at the line with which a start does, unless the new process has logged another one first.
 func (b *broker) launch(at int64) {
-	if r := b.lastRun; r.startIsMissing && r.phase == unknownPhase && at-r.launchedAt < sameTime {
+	if r := b.lastRun; r.startIsMissing && r.phase == unknownPhase && at-r.launchedAt < sameIncidentMillis {
 		r.startIsMissing = false
 		return
 	}

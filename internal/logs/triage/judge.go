@@ -24,7 +24,7 @@ type status uint8
 
 const (
 	needsAction status = iota
-	mayPass            // the log ends too early to show its end, or another log would
+	maybeOver          // the log ends too early to show its end, or another log would
 	unfinished         // work that may well be going on, or have ended in another log
 	earlier
 )
@@ -41,11 +41,11 @@ func (j *judge) status(t *tally) (status, string) {
 	if ended {
 		return earlier, evidence
 	}
-	if t.isToItself() && !t.endsUnanswered && t.last-t.burst.began > firstRequests.Milliseconds() { // no start takes so long to listen
+	if t.isToItself() && !t.endsUnanswered && t.lastAt-t.burst.beganAt > firstRequestsDelay.Milliseconds() { // no start takes so long to listen
 		return needsAction, evidence
 	}
 	if why := j.whyEndMayBeMissing(t); why != "" {
-		return mayPass, why
+		return maybeOver, why
 	}
 	if t.kind.course == transient && !j.isFatal(t) {
 		return j.statusOfTransient(t, evidence)
@@ -69,7 +69,7 @@ func (j *judge) recurrence(t *tally) string {
 		return j.recurrence(t.next)
 	}
 	quiet := j.quietAfter(t)
-	isFlapping := t.kind.ifRecurs != "" && t.lines >= flaps*max(1, len(t.partitions), len(t.retired))
+	isFlapping := t.kind.ifRecurs != "" && t.lines >= flaps*max(1, len(t.partitions), len(t.resolved))
 	switch {
 	case j.repeated[t.run] && j.endedBy[t.run] == t.kind:
 		return "run after run has ended by it"
@@ -81,15 +81,15 @@ func (j *judge) recurrence(t *tally) string {
 	return ""
 }
 
-// firstRequests is by when a broker that has started has got its replicas from the controller.
-const firstRequests = 30 * time.Second
+// firstRequestsDelay is by when a broker that has started has got its replicas from the controller.
+const firstRequestsDelay = 30 * time.Second
 
 // hasEnded looks for the end of a problem: a line that shows it, the silence of a running broker that would repeat it,
 // or, for the broker's own problem, its next start.
 func (j *judge) hasEnded(t *tally) (ended bool, evidence string) {
 	kind := t.kind
 	switch {
-	case len(t.retired) > 0 && len(t.partitions) == 0:
+	case len(t.resolved) > 0 && len(t.partitions) == 0:
 		return true, string(kind.untilEach)
 	case kind.endCheck != nil:
 		ended, evidence = kind.endCheck(j, t)
@@ -103,8 +103,8 @@ func (j *judge) hasEnded(t *tally) (ended bool, evidence string) {
 	case ended:
 		return true, evidence
 	case t.next != nil:
-		return true, "it then paused for " + roughly(millis(t.next.first-t.last))
-	case endsWithRun && start != 0 && (!kind.recursAtStart || quiet >= firstRequests):
+		return true, "it then paused for " + roughly(millis(t.next.firstAt-t.lastAt))
+	case endsWithRun && start != 0 && (!kind.recursAtStart || quiet >= firstRequestsDelay):
 		return true, j.startText(t.broker, start)
 	case kind.repeatsWithin > 0 && quiet > max(t.repeatsWithin(), 2*t.burst.longestGap):
 		return true, "the broker has run for " + roughly(quiet) + " without logging it again"
@@ -125,18 +125,18 @@ func (j *judge) statusOfTransient(t *tally, evidence string) (status, string) {
 		case wouldShowEnd && quiet >= timeout:
 			return needsAction, evidence + ", " + roughly(quiet) + " later"
 		}
-		return mayPass, evidence
+		return maybeOver, evidence
 	}
-	switch lasted := millis(t.last - t.burst.began); {
+	switch lasted := millis(t.lastAt - t.burst.beganAt); {
 	case lasted >= timeout:
 		return needsAction, cmp.Or(evidence, "it has lasted for "+roughly(lasted)+", longer than it normally does")
 	case t.run.next != nil, t.run.phase >= stopped, j.lostAt(t.broker) != 0:
 		return earlier, "it was brief, and that run of the broker has ended"
 	case evidence == "" && lasted < kind.repeatsWithin:
-		return mayPass, "Kafka logs this at least every " + roughly(t.repeatsWithin()) + " while it lasts, so it is over if the broker is running and " +
+		return maybeOver, "Kafka logs this at least every " + roughly(t.repeatsWithin()) + " while it lasts, so it is over if the broker is running and " +
 			"has not logged it again"
 	}
-	return mayPass, evidence
+	return maybeOver, evidence
 }
 
 // findStreak marks a broker's last runs if the same problem has ended each. A start disproves only a problem that has
@@ -191,7 +191,7 @@ func (j *judge) uptime(r *run) time.Duration {
 
 // quietAfter is the longest that a run has gone on without a problem. While a broker is down, its silence proves nothing.
 func (j *judge) quietAfter(t *tally) time.Duration {
-	return max(millis(j.servedUntil(t.run)-t.last), t.run.longestLaterUptime)
+	return max(millis(j.servedUntil(t.run)-t.lastAt), t.run.longestLaterUptime)
 }
 
 // startAfter is when a broker first finished a start after a run; 0 if it has not. If its own log has ended, a
@@ -240,7 +240,7 @@ func (j *judge) seenAgain(b *broker) int64 {
 	if m == nil || b.lastRun.phase < stopped || m.registeredAt <= j.logEnd(b) {
 		return 0
 	}
-	if mayBeOldSession := m.registeredAt == j.firstListingAt && m.registeredAt < j.logEnd(b)+sameTime; mayBeOldSession {
+	if mayBeOldSession := m.registeredAt == j.firstListingAt && m.registeredAt < j.logEnd(b)+sameIncidentMillis; mayBeOldSession {
 		return 0
 	}
 	return m.registeredAt

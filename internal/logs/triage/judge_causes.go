@@ -7,8 +7,8 @@ import (
 
 // How far apart a cause and its effect may be logged, in ms.
 const (
-	sameTime = 60_000
-	aMoment  = 5_000 // if the effect comes first, and healthy brokers log it too
+	sameIncidentMillis = 60_000
+	momentMillis       = 5_000 // if the effect comes first, and healthy brokers log it too
 )
 
 // findCauses returns the tallies that are no effect of another, and notes the effects of each.
@@ -31,7 +31,7 @@ func (j *judge) findCauses() (causes []*tally) {
 // precedesEnd reports whether a run was stopped or killed right after a problem that can end one, such as a lack of heap.
 func (j *judge) precedesEnd(t *tally) bool {
 	hasEnded := t.run.next != nil || t.run.stoppingAt != 0
-	return t.kind.causes&resourceSymptoms == resourceSymptoms && hasEnded && millis(j.servedUntil(t.run)-t.last) < shortRun
+	return t.kind.causes&resourceSymptoms == resourceSymptoms && hasEnded && millis(j.servedUntil(t.run)-t.lastAt) < shortRun
 }
 
 // isFatal reports whether a problem or one of its effects has ended a run.
@@ -76,14 +76,14 @@ func (t *tally) explains(other *tally) bool {
 		return false
 	case t.kind.course == transient && other.fatal:
 		return false
-	case t.kind.causes&other.kind.effectOf == stalledBroker && other.burst.began > t.last+aMoment: // it wakes up to all at once
+	case t.kind.causes&other.kind.effectOf == stalledBroker && other.burst.beganAt > t.lastAt+momentMillis: // it wakes up to all at once
 		return false
 	case other.kind.course == transient: // healthy brokers log it too, and if it outlives the cause, it has another one
-		return other.burst.began >= t.first-aMoment && other.last <= t.last+sameTime
+		return other.burst.beganAt >= t.firstAt-momentMillis && other.lastAt <= t.lastAt+sameIncidentMillis
 	case other.kind.repeatsWithin > 0:
-		return other.burst.began >= t.first-sameTime && other.last <= t.last+sameTime
+		return other.burst.beganAt >= t.firstAt-sameIncidentMillis && other.lastAt <= t.lastAt+sameIncidentMillis
 	}
-	return other.first >= t.first-sameTime && other.first <= t.last+sameTime
+	return other.firstAt >= t.firstAt-sameIncidentMillis && other.firstAt <= t.lastAt+sameIncidentMillis
 }
 
 // sharesOwnCertificate reports whether one of two failed handshakes is a controller's with its own broker. The
@@ -110,11 +110,11 @@ func (j *judge) findLoops(b *broker) (loops []*tally) {
 		return !byError && millis(r.launchedAt-before.launchedAt) <= shortRun
 	}
 	for r := b.lastRun; r != nil; r = r.previous {
-		loop := tally{tallyKey: tallyKey{kind: startLoop, broker: b, peer: unknown}, run: r, lines: 1, last: r.launchedAt}
+		loop := tally{tallyKey: tallyKey{kind: startLoop, broker: b, peer: unknown}, run: r, lines: 1, lastAt: r.launchedAt}
 		for ; followsShortRun(r); r = r.previous {
 			loop.lines++
 		}
-		loop.first = r.launchedAt
+		loop.firstAt = r.launchedAt
 		if loop.lines >= startsOfALoop {
 			loops = append(loops, &loop)
 		}

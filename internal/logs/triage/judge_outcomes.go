@@ -13,16 +13,16 @@ type endCheck func(j *judge, t *tally) (over bool, text string)
 
 // endedByLine is the usual outcome. It does not trust a line after which the problem has gone on many times.
 func endedByLine(j *judge, t *tally) (bool, string) {
-	if t.ended == 0 || t.burst.relapses >= manyBursts {
+	if t.endedAt == 0 || t.burst.relapses >= manyBursts {
 		return false, ""
 	}
-	return true, string(t.kind.until) + " at " + j.clock(t.ended)
+	return true, string(t.kind.until) + " at " + j.clock(t.endedAt)
 }
 
 // startedSince is for a problem of a start, which that same start may still overcome.
 func startedSince(j *judge, t *tally) (bool, string) {
 	start := t.run.readyAt
-	if start <= t.last {
+	if start <= t.lastAt {
 		start = j.startAfter(t.run)
 	}
 	if start == 0 {
@@ -44,8 +44,8 @@ func recoveredSince(j *judge, t *tally) (bool, string) {
 }
 
 func reconnectedSince(j *judge, t *tally) (bool, string) {
-	if t.ended != 0 {
-		return true, string(zooKeeperConnected) + " at " + j.clock(t.ended)
+	if t.endedAt != 0 {
+		return true, string(zooKeeperConnected) + " at " + j.clock(t.endedAt)
 	}
 	if started, text := startedSince(j, t); started {
 		return true, text
@@ -56,8 +56,8 @@ func reconnectedSince(j *judge, t *tally) (bool, string) {
 // registeredSince waits a little, because a stall that has just ended may come again.
 func registeredSince(j *judge, t *tally) (bool, string) {
 	started, text := startedSince(j, t)
-	if t.ended != 0 {
-		return started || j.quietAfter(t) >= defaultGracePeriod, string(brokerRegistered) + " at " + j.clock(t.ended)
+	if t.endedAt != 0 {
+		return started || j.quietAfter(t) >= defaultGracePeriod, string(brokerRegistered) + " at " + j.clock(t.endedAt)
 	}
 	if started {
 		return true, text
@@ -69,7 +69,7 @@ func registeredSince(j *judge, t *tally) (bool, string) {
 // each retry. Nor does it trust one after a request got no answer, as the next may get none either.
 // Kafka: RequestSendThread.brokerReady.
 func reachedSince(j *judge, t *tally) (bool, string) {
-	if t.ended != 0 && t.burst.relapses == 0 && !t.endsUnanswered {
+	if t.endedAt != 0 && t.burst.relapses == 0 && !t.endsUnanswered {
 		return endedByLine(j, t)
 	}
 	return peerStartedSince(j, t)
@@ -88,7 +88,7 @@ func peerStartedSince(j *judge, t *tally) (bool, string) {
 	if t.peer == unknown || peer == nil {
 		return false, ""
 	}
-	if start := j.startAfter(peer.runAt(t.last)); start != 0 {
+	if start := j.startAfter(peer.runAt(t.lastAt)); start != 0 {
 		return true, peer.name() + " started at " + j.clock(start)
 	}
 	return false, ""
@@ -105,7 +105,7 @@ func stillLeaderless(j *judge, t *tally) (bool, string) {
 	if len(hosts) > 0 {
 		text += ", and replicas on " + brokersText(hosts, "")
 	}
-	if down := j.downAmong(hosts); len(down) > 0 && j.followsController(t.run, t.last) {
+	if down := j.downAmong(hosts); len(down) > 0 && j.followsController(t.run, t.lastAt) {
 		text += "; down: " + brokersText(down, "")
 	}
 	return false, text
@@ -125,8 +125,8 @@ func inSyncSince(j *judge, t *tally) (bool, string) {
 		return true, "it has joined other ISRs since"
 	}
 	const notBack = "the log does not show it back in sync"
-	if t.behind > 0 {
-		return false, "it was up to " + model.Plural(int(t.behind), "offset") + " behind when it dropped out, and " + notBack
+	if t.maxLag > 0 {
+		return false, "it was up to " + model.Plural(int(t.maxLag), "offset") + " behind when it dropped out, and " + notBack
 	}
 	return false, notBack
 }
@@ -151,7 +151,7 @@ func stoppedSince(_ *judge, t *tally) (bool, string) {
 
 // clientGaveUp takes a refused request for a client's mistake, unless the client keeps asking.
 func clientGaveUp(_ *judge, t *tally) (bool, string) {
-	if t.burst.number == 0 && millis(t.last-t.first) < timeoutInterval/2 {
+	if t.burst.number == 0 && millis(t.lastAt-t.firstAt) < timeoutInterval/2 {
 		return true, "the client was told so"
 	}
 	return false, ""

@@ -25,8 +25,8 @@ func (j *judge) unfinishedWork(offline []model.TopicPartition) (list []*problem)
 			byKey[key] = p
 			list = append(list, p)
 		}
-		if p.since == "" || w.firstAt < p.first {
-			p.first = w.firstAt
+		if p.since == "" || w.firstAt < p.firstAt {
+			p.firstAt = w.firstAt
 			p.since = j.sinceText(w)
 		}
 		about.peers = s.brokers
@@ -36,7 +36,7 @@ func (j *judge) unfinishedWork(offline []model.TopicPartition) (list []*problem)
 	for _, tp := range slices.SortedFunc(maps.Keys(j.moves), model.TopicPartition.Compare) {
 		isMoving[tp.Topic] = true
 		_, isOffline := slices.BinarySearchFunc(offline, tp, model.TopicPartition.Compare)
-		add(j.moves[tp], j.standingOfMove(j.moves[tp], isOffline), about(tp))
+		add(j.moves[tp], j.standingOfMove(j.moves[tp], isOffline), aboutPartition(tp))
 	}
 	for _, topic := range slices.Sorted(maps.Keys(j.deletions)) {
 		add(j.deletions[topic], j.standingOfDeletion(topic, isMoving[topic]), subjects{topics: []string{topic}})

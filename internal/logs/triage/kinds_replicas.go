@@ -229,7 +229,7 @@ var replicaProblems = []*problemKind{
 // blameLeader is for several followers that one leader has dropped at once.
 func blameLeader(p *problem) (cause, next string) {
 	const atOnce = 2_000 // ms
-	if len(p.brokers) != 1 || len(p.peers) < 2 || p.last-p.first > atOnce {
+	if len(p.brokers) != 1 || len(p.peers) < 2 || p.lastAt-p.firstAt > atOnce {
 		return "", ""
 	}
 	return "they dropped out together, so their leader, {broker}, probably stalled or was cut off",

@@ -86,34 +86,36 @@ func (r *Reader) count(l *kafkalog.Line, kind *problemKind, s subjects) *tally {
 	}
 	for _, tp := range s.partitions {
 		r.history.watchTopic(tp.Topic)
-		r.history.retire(t, tp)
+		r.history.resolveIfEnded(t, tp)
 		if kind == offlinePartition {
 			r.history.carryOver(t, tp)
 		}
 		before := t.partitions[tp]
-		t.partitions[tp] = mention{lines: before.lines + 1, first: cmp.Or(before.first, l.At), last: l.At, line: r.history.lineNumber,
-			known: r.history.cluster.LoggedLeadership(tp), needed: s.needed}
+		t.partitions[tp] = partitionTally{lines: before.lines + 1, first: cmp.Or(before.first, l.At), last: l.At, line: r.history.lineNumber,
+			known: r.history.cluster.LoggedLeadership(tp), needed: s.minISR}
 	}
 	return t
 }
 
 // What follows from the states of partitions is told by the caller, who keeps them.
 
-func about(tp model.TopicPartition) subjects { return subjects{partitions: []model.TopicPartition{tp}} }
+func aboutPartition(tp model.TopicPartition) subjects {
+	return subjects{partitions: []model.TopicPartition{tp}}
+}
 
 // NoteUncleanElection records that an out-of-sync replica became tp's leader, as logged in l.
 func (r *Reader) NoteUncleanElection(l *kafkalog.Line, tp model.TopicPartition) {
-	r.count(l, uncleanElection, about(tp))
+	r.count(l, uncleanElection, aboutPartition(tp))
 }
 
 // NoteOffline records that tp has no leader, as logged by the controller in l.
 func (r *Reader) NoteOffline(l *kafkalog.Line, tp model.TopicPartition) {
-	r.count(l, offlinePartition, about(tp))
+	r.count(l, offlinePartition, aboutPartition(tp))
 }
 
 // NoteStaleVersion records that ZooKeeper rejected a write by tp's leader because of a stale znode version.
 func (r *Reader) NoteStaleVersion(l *kafkalog.Line, tp model.TopicPartition) {
-	r.count(l, staleZnodeVersion, about(tp))
+	r.count(l, staleZnodeVersion, aboutPartition(tp))
 }
 
 // NoteDeletion records that topic no longer exists as of line l.
@@ -128,10 +130,10 @@ func (r *Reader) NoteDeletion(l *kafkalog.Line, topic string) {
 func (r *Reader) NoteISRChange(l *kafkalog.Line, tp model.TopicPartition, from, to []int32, behind map[int32]int64) {
 	r.history.lineNumber++
 	for _, id := range model.Without(from, to) {
-		s := about(tp)
+		s := aboutPartition(tp)
 		s.peers = []int32{id}
 		t := r.count(l, droppedFollower, s)
-		t.behind = max(t.behind, behind[id])
+		t.maxLag = max(t.maxLag, behind[id])
 	}
 	for _, id := range model.Without(to, from) {
 		r.history.membership(id).joinedISRAt = l.At

@@ -116,7 +116,7 @@ func (r *Reader) readFailure(text string, _ []string) {
 		run.unexplained.add(unexplainedLine(r.line.At, &f))
 	case kind.course == harmless:
 		r.history.harmlessLines++
-	case kind == unknownExit && run.phase == failed && r.line.At-run.phaseBeganAt < sameTime: // Kafka says twice that it exits
+	case kind == unknownExit && run.phase == failed && r.line.At-run.phaseBeganAt < sameIncidentMillis: // Kafka says twice that it exits
 	default:
 		r.countFailure(kind, m)
 	}
@@ -140,8 +140,8 @@ func unexplainedLine(at int64, f *Failure) unexplained {
 func (r *Reader) countFailure(kind *problemKind, m *meaning) {
 	t := r.count(r.line, kind, m.subjects)
 	t.fatal = t.fatal || m.exits
-	t.example.offer(m.example)
-	t.noteConnection(m.connection)
+	t.example.keepBetter(m.example)
+	t.addConnectionClues(m.connection)
 }
 
 // explain puts the meaning of a line before Kafka's words.

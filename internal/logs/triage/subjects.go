@@ -18,7 +18,7 @@ type subjects struct {
 	dirs, topics   []string
 	clients        []string          // client addresses
 	details        map[string]string // named values extracted from the first line
-	needed         int               // in-sync replicas required; 0 or less if not logged
+	minISR         int               // in-sync replicas required; 0 or less if not logged
 }
 
 func (kind *problemKind) subjectsIn(logged string) subjects {
@@ -44,7 +44,7 @@ func (kind *problemKind) subjectsIn(logged string) subjects {
 	if topic := s.details["topic"]; topic != "" {
 		s.topics = []string{topic}
 	}
-	s.needed = int(logtext.Number(s.details["needed"]))
+	s.minISR = int(logtext.Number(s.details["needed"]))
 	if client := s.details["client"]; client != "" {
 		s.clients = []string{client}
 	}

@@ -40,7 +40,7 @@ const (
 	earlierHeading = "Earlier:"
 )
 
-var statusHeadings = [...]string{needsAction: "To act on:", mayPass: "Not known to be over when the log ends:", unfinished: "Unfinished work:"}
+var statusHeadings = [...]string{needsAction: "To act on:", maybeOver: "Not known to be over when the log ends:", unfinished: "Unfinished work:"}
 
 // A summary holds the conclusions drawn from the logs, before they are formatted for display.
 type summary struct {
@@ -115,8 +115,8 @@ func (s *summary) verdict() model.SummaryEntry {
 		text = "the controller has lost a broker"
 	case len(s.endings) > 0 && s.endings[0].Severity != model.SeverityInfo:
 		text = "a broker is not serving when its log ends"
-	case len(s.problems[mayPass]) > 0:
-		text = model.Plural(len(s.problems[mayPass]), "problem") + " not known to be over"
+	case len(s.problems[maybeOver]) > 0:
+		text = model.Plural(len(s.problems[maybeOver]), "problem") + " not known to be over"
 	case s.unexplained.lines() > 0:
 		text = "no known problem, but kstate cannot explain " + model.Plural(s.unexplained.lines(), "line")
 	case s.Damaged:

@@ -15,14 +15,14 @@ type problem struct {
 	problemKey
 	subjects
 	connection
-	lines       int
-	first, last int64
-	since       string // for unfinished work, shown instead of the line count and times
-	example     quotation
-	evidence    string // the reason for the latest tally's status
-	effects     []*tally
-	fatal       bool // the problem or one of its effects made a broker exit
-	current     bool // the problem itself is current, not just its aftermath (see isCurrent)
+	lines           int
+	firstAt, lastAt int64
+	since           string // for unfinished work, shown instead of the line count and times
+	example         quotation
+	evidence        string // the reason for the latest tally's status
+	effects         []*tally
+	fatal           bool // the problem or one of its effects made a broker exit
+	current         bool // the problem itself is current, not just its aftermath (see isCurrent)
 }
 
 type problemKey struct {
@@ -42,7 +42,7 @@ func (j *judge) problemsOf(causes []*tally) (list []*problem) {
 		}
 		p := byKey[key]
 		if p == nil {
-			p = &problem{problemKey: key, first: t.first}
+			p = &problem{problemKey: key, firstAt: t.firstAt}
 			byKey[key] = p
 			list = append(list, p)
 		}
@@ -54,18 +54,18 @@ func (j *judge) problemsOf(causes []*tally) (list []*problem) {
 			continue
 		}
 		for tp := range t.partitions {
-			j.retire(t, tp)
+			j.resolveIfEnded(t, tp)
 		}
 		status, evidence := j.status(t)
-		if t.last < j.from && (status != needsAction || t.kind.losesRecords) {
+		if t.lastAt < j.from && (status != needsAction || t.kind.losesRecords) {
 			continue
 		}
 		shown := t
-		if status != earlier && len(t.retired) > 0 && j.recurrence(t) == "" {
-			if over := t.part(t.retired); over.last >= j.from {
+		if status != earlier && len(t.resolved) > 0 && j.recurrence(t) == "" {
+			if over := t.restrictedTo(t.resolved); over.lastAt >= j.from {
 				add(over, earlier, string(t.kind.untilEach))
 			}
-			shown = t.part(t.partitions)
+			shown = t.restrictedTo(t.partitions)
 		}
 		p := add(shown, status, evidence)
 		p.effects = append(p.effects, j.effects[t]...)
@@ -83,13 +83,13 @@ func (j *judge) problemsOf(causes []*tally) (list []*problem) {
 
 func (p *problem) addTally(t *tally, evidence string) {
 	p.add(t.subjects())
-	p.example.offer(t.example)
+	p.example.keepBetter(t.example)
 	p.lines += t.lines
 	p.unanswered += t.unanswered
 	p.loopback = p.loopback || t.loopback
-	p.first = min(p.first, t.first)
-	if t.last >= p.last {
-		p.last = t.last
+	p.firstAt = min(p.firstAt, t.firstAt)
+	if t.lastAt >= p.lastAt {
+		p.lastAt = t.lastAt
 		p.evidence = evidence
 	}
 }
@@ -104,11 +104,11 @@ func (j *judge) isCurrent(t *tally) bool {
 // the newest matters most.
 func compareProblems(a, b *problem) int {
 	byStatus := cmp.Compare(a.status, b.status)
-	newest := cmp.Compare(b.last, a.last)
+	newest := cmp.Compare(b.lastAt, a.lastAt)
 	switch a.status {
 	case needsAction:
 		return cmp.Or(byStatus, term.TrueLast(!a.current, !b.current), cmp.Compare(a.rank(), b.rank()))
-	case mayPass, unfinished:
+	case maybeOver, unfinished:
 		return cmp.Or(byStatus, cmp.Compare(a.rank(), b.rank()), newest)
 	}
 	return cmp.Or(byStatus, term.TrueLast(a.kind.course == transient, b.kind.course == transient), newest)
@@ -129,8 +129,8 @@ func rankOf(s model.Severity) int {
 // entry gives a problem of the present its cause and its next step, and an earlier one a line.
 func (p *problem) entry(extent Extent) model.SummaryEntry {
 	kind := p.kind
-	first := extent.Clock(p.first)
-	last := extent.Clock(p.last)
+	first := extent.Clock(p.firstAt)
+	last := extent.Clock(p.lastAt)
 	when := "at " + first
 	if last != first {
 		when = first + " to " + last
@@ -158,11 +158,11 @@ func (p *problem) entry(extent Extent) model.SummaryEntry {
 	detail("Effects", model.FirstOf(titlesOf(p.effects), namesShown, "; "))
 	detail("Status", p.evidence)
 	next = p.fill(cmp.Or(next, kind.next))
-	if p.status == mayPass {
+	if p.status == maybeOver {
 		e.Severity = model.SeverityWarning
 	}
 	switch {
-	case p.status != mayPass:
+	case p.status != maybeOver:
 		detail("Next", next)
 	case kind.course == transient:
 		detail("It usually ends by itself. If it persists", next)

@@ -24,20 +24,20 @@ type tallyKey struct {
 // the problem recurs after a long pause, it gets a new tally.
 type tally struct {
 	tallyKey
-	run         *run
-	lines       int
-	first, last int64
-	ended       int64 // when a later line first showed that the problem was resolved
-	burst       burst
-	next        *tally // the tally for the next burst; may be nil
+	run             *run
+	lines           int
+	firstAt, lastAt int64
+	endedAt         int64 // when a later line first showed that the problem was resolved
+	burst           burst
+	next            *tally // the tally for the next burst; may be nil
 
-	partitions map[model.TopicPartition]mention
-	retired    map[model.TopicPartition]mention // partitions for which the problem is over (see history.retire)
+	partitions map[model.TopicPartition]partitionTally
+	resolved   map[model.TopicPartition]partitionTally // partitions for which the problem is over (see history.retire)
 	clients    []string
 	details    map[string]string
 	example    quotation
 	fatal      bool  // the problem ended the run
-	behind     int64 // the largest follower lag, in offsets
+	maxLag     int64 // the largest follower lag, in offsets
 
 	connection
 	endsUnanswered bool // the last line is about a request that got no response on an open connection
@@ -46,7 +46,7 @@ type tally struct {
 // A burst describes the most recent uninterrupted series of log lines about a problem.
 type burst struct {
 	number     int // counts from 0
-	began      int64
+	beganAt    int64
 	pause      time.Duration // the gap before this burst
 	longestGap time.Duration // the longest gap between its lines
 	relapses   int           // how often the problem continued after appearing resolved
@@ -64,8 +64,8 @@ type quotation struct {
 	isException bool
 }
 
-// offer keeps the better example of a problem: the first, unless only a later one is an exception.
-func (q *quotation) offer(other quotation) {
+// keepBetter keeps the better example of a problem: the first, unless only a later one is an exception.
+func (q *quotation) keepBetter(other quotation) {
 	if q.text == "" || (other.isException && !q.isException) {
 		*q = other
 	}
@@ -100,15 +100,15 @@ func (h *history) count(r *run, at int64, kind *problemKind, s subjects, excepti
 		t = h.continueAt(t, at, s)
 	}
 	if t.lines == 0 {
-		t.first = at
-		t.burst.began = at
+		t.firstAt = at
+		t.burst.beganAt = at
 		t.details = s.details
 	}
-	if kind.until != "" && (t.lines == 0 || t.ended != 0) {
+	if kind.until != "" && (t.lines == 0 || t.endedAt != 0) {
 		r.broker.awaitEndLine(t)
 	}
 	t.lines++
-	t.last = at
+	t.lastAt = at
 	for _, client := range s.clients {
 		if len(t.clients) < maxNames && !slices.Contains(t.clients, client) {
 			t.clients = append(t.clients, client)
@@ -141,7 +141,7 @@ func (h *history) tallyFor(key tallyKey, r *run, at int64) *tally {
 		key = tallyKey{kind: key.kind, broker: key.broker, peer: unknown}
 	}
 	t := h.latest[key]
-	goesOn := t != nil && t.run == r && millis(at-t.last) <= key.kind.longestPause()
+	goesOn := t != nil && t.run == r && millis(at-t.lastAt) <= key.kind.longestPause()
 	if t == nil || (!goesOn && !isFull) {
 		return h.newTally(key, r)
 	}
@@ -153,7 +153,7 @@ func (h *history) tallyFor(key tallyKey, r *run, at int64) *tally {
 }
 
 func (h *history) newTally(key tallyKey, r *run) *tally {
-	t := &tally{tallyKey: key, run: r, partitions: map[model.TopicPartition]mention{}}
+	t := &tally{tallyKey: key, run: r, partitions: map[model.TopicPartition]partitionTally{}}
 	h.latest[key] = t
 	h.tallies = append(h.tallies, t)
 	r.tallies = append(r.tallies, t)
@@ -164,16 +164,16 @@ func (h *history) newTally(key tallyKey, r *run) *tally {
 // have another cause.
 func (h *history) continueAt(t *tally, at int64, s subjects) *tally {
 	const shortestPause = time.Minute
-	gap := millis(at - t.last)
+	gap := millis(at - t.lastAt)
 	hadStopped := t.repeatsWithin() > 0 && gap > t.repeatsWithin()
-	next := burst{number: t.burst.number + 1, began: at, pause: gap}
+	next := burst{number: t.burst.number + 1, beganAt: at, pause: gap}
 	switch {
 	case hadStopped && t.isNewOccasion(s):
 		next.number = 0
 	case hadStopped && h.showsRecovery(t), gap > max(shortestPause, 2*t.repeatsWithin()):
 	default:
 		t.burst.longestGap = max(t.burst.longestGap, gap)
-		if t.ended != 0 {
+		if t.endedAt != 0 {
 			t.burst.relapses++
 		}
 		return t
@@ -199,26 +199,26 @@ func (t *tally) isNewOccasion(s subjects) bool {
 
 func (h *history) showsRecovery(t *tally) bool {
 	peer := h.memberships[t.peer]
-	return t.ended != 0 || (peer != nil && peer.joinedISRAt > t.last)
+	return t.endedAt != 0 || (peer != nil && peer.joinedISRAt > t.lastAt)
 }
 
-// part returns the tally of some of its partitions.
-func (t *tally) part(partitions map[model.TopicPartition]mention) *tally {
+// restrictedTo returns the tally of some of its partitions.
+func (t *tally) restrictedTo(partitions map[model.TopicPartition]partitionTally) *tally {
 	part := *t
 	part.partitions = partitions
-	part.retired = nil
+	part.resolved = nil
 	part.lines = 0
-	part.first = t.last
-	part.last = t.first
+	part.firstAt = t.lastAt
+	part.lastAt = t.firstAt
 	for _, m := range partitions {
 		part.lines += m.lines
-		part.first = min(part.first, m.first)
-		part.last = max(part.last, m.last)
+		part.firstAt = min(part.firstAt, m.first)
+		part.lastAt = max(part.lastAt, m.last)
 	}
 	return &part
 }
 
-func (t *tally) noteConnection(c connection) {
+func (t *tally) addConnectionClues(c connection) {
 	t.endsUnanswered = c.unanswered > 0
 	t.unanswered += c.unanswered
 	t.loopback = t.loopback || (c.loopback && t.peer != t.broker.Broker)
@@ -239,7 +239,7 @@ func (t *tally) repeatsWithin() time.Duration {
 
 func (t *tally) subjects() subjects {
 	s := subjects{partitions: slices.Collect(maps.Keys(t.partitions)), clients: t.clients, details: t.details}
-	s.partitions = slices.AppendSeq(s.partitions, maps.Keys(t.retired))
+	s.partitions = slices.AppendSeq(s.partitions, maps.Keys(t.resolved))
 	if t.broker.Broker != unknown {
 		s.brokers = []int32{t.broker.Broker}
 	}

@@ -72,12 +72,12 @@ func (j *judge) whyEndMayBeMissing(t *tally) string {
 	if !t.kind.endsInControllerLog() || t.broker.lastRun.stoppingAt != 0 {
 		return ""
 	}
-	if !j.followsController(t.run, t.last) {
+	if !j.followsController(t.run, t.lastAt) {
 		return inAnotherLog
 	}
 	// Before Kafka 2.6, a successful election is logged only at TRACE. Kafka: KafkaController.onBrokerStartup.
 	for _, m := range j.memberships {
-		if t.kind.untilEach == leaderElected && m.registeredAt > max(t.last, j.firstListingAt) {
+		if t.kind.untilEach == leaderElected && m.registeredAt > max(t.lastAt, j.firstListingAt) {
 			return "a broker has registered since; the log shows neither a new leader nor another failure"
 		}
 	}

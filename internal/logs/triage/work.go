@@ -56,8 +56,8 @@ func (r *Reader) confirm(l *kafkalog.Line, w *Work) *Work {
 // CompleteDeletion records that topic's deletion finished at line l. If the deletion was delayed,
 // the summary will confirm that it completed.
 func (r *Reader) CompleteDeletion(l *kafkalog.Line, topic string) {
-	if w := r.history.deletions[topic]; w != nil && (w.Halted || w.Resumed-w.firstAt > aMoment) {
-		r.count(l, delayedDeletion, subjects{topics: []string{strings.Clone(topic)}}).first = w.firstAt
+	if w := r.history.deletions[topic]; w != nil && (w.Halted || w.Resumed-w.firstAt > momentMillis) {
+		r.count(l, delayedDeletion, subjects{topics: []string{strings.Clone(topic)}}).firstAt = w.firstAt
 	}
 	r.NoteDeletion(l, topic)
 	r.EndDeletion(topic)
