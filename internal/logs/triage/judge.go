@@ -8,8 +8,8 @@ import (
 	"kstate/internal/logs/kafkalog"
 )
 
-// A judge decides which problems are still current after all lines have been read.
-type judge struct {
+// A analysis decides which problems are still current after all lines have been read.
+type analysis struct {
 	*history
 	extent Extent
 	ends   map[kafkalog.Writer]kafkalog.LogEnd
@@ -30,7 +30,7 @@ const (
 )
 
 // status also returns what the status rests on, or "" if the kind says it all.
-func (j *judge) status(t *tally) (status, string) {
+func (j *analysis) status(t *tally) (status, string) {
 	if t.kind.losesRecords {
 		return needsAction, ""
 	}
@@ -64,7 +64,7 @@ const (
 )
 
 // recurrence returns "" unless a problem keeps coming back, so that its last end says nothing.
-func (j *judge) recurrence(t *tally) string {
+func (j *analysis) recurrence(t *tally) string {
 	if t.next != nil && t.next.burst.number > 0 {
 		return j.recurrence(t.next)
 	}
@@ -86,7 +86,7 @@ const firstRequestsDelay = 30 * time.Second
 
 // hasEnded looks for the end of a problem: a line that shows it, the silence of a running broker that would repeat it,
 // or, for the broker's own problem, its next start.
-func (j *judge) hasEnded(t *tally) (ended bool, evidence string) {
+func (j *analysis) hasEnded(t *tally) (ended bool, evidence string) {
 	kind := t.kind
 	switch {
 	case len(t.resolved) > 0 && len(t.partitions) == 0:
@@ -113,7 +113,7 @@ func (j *judge) hasEnded(t *tally) (ended bool, evidence string) {
 }
 
 // statusOfTransient is for a problem that ends by itself, and of whose end there is no sign.
-func (j *judge) statusOfTransient(t *tally, evidence string) (status, string) {
+func (j *analysis) statusOfTransient(t *tally, evidence string) (status, string) {
 	kind := t.kind
 	timeout := cmp.Or(kind.gracePeriod, defaultGracePeriod)
 	if kind.repeatsWithin == 0 {
@@ -141,7 +141,7 @@ func (j *judge) statusOfTransient(t *tally, evidence string) (status, string) {
 
 // findStreak marks a broker's last runs if the same problem has ended each. A start disproves only a problem that has
 // stopped starts; the others are over once the broker has run for much longer than it did then.
-func (j *judge) findStreak(b *broker) {
+func (j *analysis) findStreak(b *broker) {
 	r := b.lastRun
 	if j.endedBy[r] == nil {
 		r = r.previous
@@ -167,12 +167,12 @@ func (j *judge) findStreak(b *broker) {
 }
 
 // logEnd is where a broker's log ends, or the span that is asked for.
-func (j *judge) logEnd(b *broker) int64 {
+func (j *analysis) logEnd(b *broker) int64 {
 	return min(max(j.ends[b.Writer].At, b.lastRun.lastLineAt), j.extent.To)
 }
 
 // servedUntil is the last time at which a run is known to have worked.
-func (j *judge) servedUntil(r *run) int64 {
+func (j *analysis) servedUntil(r *run) int64 {
 	switch {
 	case r.stoppingAt != 0:
 		return r.stoppingAt
@@ -182,7 +182,7 @@ func (j *judge) servedUntil(r *run) int64 {
 	return j.logEnd(r.broker)
 }
 
-func (j *judge) uptime(r *run) time.Duration {
+func (j *analysis) uptime(r *run) time.Duration {
 	if r.readyAt == 0 {
 		return 0
 	}
@@ -190,18 +190,18 @@ func (j *judge) uptime(r *run) time.Duration {
 }
 
 // quietAfter is the longest that a run has gone on without a problem. While a broker is down, its silence proves nothing.
-func (j *judge) quietAfter(t *tally) time.Duration {
+func (j *analysis) quietAfter(t *tally) time.Duration {
 	return max(millis(j.servedUntil(t.run)-t.lastAt), t.run.longestLaterUptime)
 }
 
 // startAfter is when a broker first finished a start after a run; 0 if it has not. If its own log has ended, a
 // controller may have seen that.
-func (j *judge) startAfter(r *run) int64 {
+func (j *analysis) startAfter(r *run) int64 {
 	return cmp.Or(r.nextReadyAt, j.seenAgain(r.broker))
 }
 
 // startText does not invent the time of a start that is missing.
-func (j *judge) startText(b *broker, start int64) string {
+func (j *analysis) startText(b *broker, start int64) string {
 	if b.runAt(start).startIsMissing {
 		return "the broker was running again by " + j.clock(start)
 	}
@@ -210,7 +210,7 @@ func (j *judge) startText(b *broker, start int64) string {
 
 // findStarts tells each run what the later ones have achieved. A run whose start is missing counts as started, once it
 // has gone on for long enough.
-func (j *judge) findStarts(b *broker) {
+func (j *analysis) findStarts(b *broker) {
 	for r := b.lastRun; r != nil; r = r.previous {
 		if r.startIsMissing && r.readyAt == 0 && r.phase != failed && millis(j.servedUntil(r)-r.launchedAt) > shortRun {
 			r.readyAt = r.launchedAt
@@ -223,7 +223,7 @@ func (j *judge) findStarts(b *broker) {
 }
 
 // lostAt is when a controller lost a broker after the end of its log; 0 if none did, or it has come back.
-func (j *judge) lostAt(b *broker) int64 {
+func (j *analysis) lostAt(b *broker) int64 {
 	end := j.logEnd(b)
 	if j.isCutShort(b) { // the log may go on only with the next start
 		end = b.lastRun.lastLineAt
@@ -235,7 +235,7 @@ func (j *judge) lostAt(b *broker) int64 {
 }
 
 // seenAgain is when a controller saw a broker come up after the stop with which its log ends; 0 if none did.
-func (j *judge) seenAgain(b *broker) int64 {
+func (j *analysis) seenAgain(b *broker) int64 {
 	m := j.memberships[b.Broker]
 	if m == nil || b.lastRun.phase < stopped || m.registeredAt <= j.logEnd(b) {
 		return 0
@@ -246,7 +246,7 @@ func (j *judge) seenAgain(b *broker) int64 {
 	return m.registeredAt
 }
 
-func (j *judge) clock(at int64) string { return j.extent.Clock(at) }
+func (j *analysis) clock(at int64) string { return j.extent.Clock(at) }
 
 func roughly(d time.Duration) string {
 	switch {

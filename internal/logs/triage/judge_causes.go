@@ -12,7 +12,7 @@ const (
 )
 
 // findCauses returns the tallies that are no effect of another, and notes the effects of each.
-func (j *judge) findCauses() (causes []*tally) {
+func (j *analysis) findCauses() (causes []*tally) {
 	for _, t := range j.tallies {
 		cause := causeOf(t)
 		if cause == t {
@@ -29,13 +29,13 @@ func (j *judge) findCauses() (causes []*tally) {
 }
 
 // precedesEnd reports whether a run was stopped or killed right after a problem that can end one, such as a lack of heap.
-func (j *judge) precedesEnd(t *tally) bool {
+func (j *analysis) precedesEnd(t *tally) bool {
 	hasEnded := t.run.next != nil || t.run.stoppingAt != 0
 	return t.kind.causes&resourceSymptoms == resourceSymptoms && hasEnded && millis(j.servedUntil(t.run)-t.lastAt) < shortRun
 }
 
 // isFatal reports whether a problem or one of its effects has ended a run.
-func (j *judge) isFatal(t *tally) bool {
+func (j *analysis) isFatal(t *tally) bool {
 	return t.fatal || slices.ContainsFunc(j.effects[t], func(effect *tally) bool { return effect.fatal })
 }
 
@@ -100,7 +100,7 @@ const (
 )
 
 // findLoops counts the series of short runs. If an error has ended a run, that is the problem instead.
-func (j *judge) findLoops(b *broker) (loops []*tally) {
+func (j *analysis) findLoops(b *broker) (loops []*tally) {
 	followsShortRun := func(r *run) bool {
 		before := r.previous
 		if before == nil || before.launchedAt <= j.from || before.phase == unknownPhase {

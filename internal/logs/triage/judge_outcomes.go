@@ -9,10 +9,10 @@ import (
 
 // An endCheck reports whether later log lines show that a problem is over. It also returns a
 // description of the evidence, or "" if there is none.
-type endCheck func(j *judge, t *tally) (over bool, text string)
+type endCheck func(j *analysis, t *tally) (over bool, text string)
 
 // endedByLine is the usual outcome. It does not trust a line after which the problem has gone on many times.
-func endedByLine(j *judge, t *tally) (bool, string) {
+func endedByLine(j *analysis, t *tally) (bool, string) {
 	if t.endedAt == 0 || t.burst.relapses >= manyBursts {
 		return false, ""
 	}
@@ -20,7 +20,7 @@ func endedByLine(j *judge, t *tally) (bool, string) {
 }
 
 // startedSince is for a problem of a start, which that same start may still overcome.
-func startedSince(j *judge, t *tally) (bool, string) {
+func startedSince(j *analysis, t *tally) (bool, string) {
 	start := t.run.readyAt
 	if start <= t.lastAt {
 		start = j.startAfter(t.run)
@@ -32,7 +32,7 @@ func startedSince(j *judge, t *tally) (bool, string) {
 }
 
 // recoveredSince leaves a single recovery to the line that says how the log ends.
-func recoveredSince(j *judge, t *tally) (bool, string) {
+func recoveredSince(j *analysis, t *tally) (bool, string) {
 	const cause = "the previous run was killed or crashed (see dmesg), or had a failed log directory"
 	if started, text := startedSince(j, t); started {
 		return true, cause + "; " + text
@@ -43,7 +43,7 @@ func recoveredSince(j *judge, t *tally) (bool, string) {
 	return true, cause
 }
 
-func reconnectedSince(j *judge, t *tally) (bool, string) {
+func reconnectedSince(j *analysis, t *tally) (bool, string) {
 	if t.endedAt != 0 {
 		return true, string(zooKeeperConnected) + " at " + j.clock(t.endedAt)
 	}
@@ -54,7 +54,7 @@ func reconnectedSince(j *judge, t *tally) (bool, string) {
 }
 
 // registeredSince waits a little, because a stall that has just ended may come again.
-func registeredSince(j *judge, t *tally) (bool, string) {
+func registeredSince(j *analysis, t *tally) (bool, string) {
 	started, text := startedSince(j, t)
 	if t.endedAt != 0 {
 		return started || j.quietAfter(t) >= defaultGracePeriod, string(brokerRegistered) + " at " + j.clock(t.endedAt)
@@ -68,14 +68,14 @@ func registeredSince(j *judge, t *tally) (bool, string) {
 // reachedSince does not trust a connection after which the request has failed before: the controller logs one before
 // each retry. Nor does it trust one after a request got no answer, as the next may get none either.
 // Kafka: RequestSendThread.brokerReady.
-func reachedSince(j *judge, t *tally) (bool, string) {
+func reachedSince(j *analysis, t *tally) (bool, string) {
 	if t.endedAt != 0 && t.burst.relapses == 0 && !t.endsUnanswered {
 		return endedByLine(j, t)
 	}
 	return peerStartedSince(j, t)
 }
 
-func fetchedSince(j *judge, t *tally) (bool, string) {
+func fetchedSince(j *analysis, t *tally) (bool, string) {
 	if started, text := peerStartedSince(j, t); started {
 		return true, text
 	}
@@ -83,7 +83,7 @@ func fetchedSince(j *judge, t *tally) (bool, string) {
 }
 
 // peerStartedSince looks into the log of the broker that could not be reached, if that was given.
-func peerStartedSince(j *judge, t *tally) (bool, string) {
+func peerStartedSince(j *analysis, t *tally) (bool, string) {
 	peer := j.brokers[kafkalog.Writer{Broker: t.peer}]
 	if t.peer == unknown || peer == nil {
 		return false, ""
@@ -95,7 +95,7 @@ func peerStartedSince(j *judge, t *tally) (bool, string) {
 }
 
 // stillLeaderless and the next outcomes are for the partitions that remain, see history.retire.
-func stillLeaderless(j *judge, t *tally) (bool, string) {
+func stillLeaderless(j *analysis, t *tally) (bool, string) {
 	var hosts []int32
 	for tp := range t.partitions {
 		hosts = append(hosts, model.Without(j.cluster.Assignment(tp).Replicas, hosts)...)
@@ -112,7 +112,7 @@ func stillLeaderless(j *judge, t *tally) (bool, string) {
 }
 
 // restartedOrLeaderless is for a broker's own replica, which it sets up anew at a start.
-func restartedOrLeaderless(j *judge, t *tally) (bool, string) {
+func restartedOrLeaderless(j *analysis, t *tally) (bool, string) {
 	if started, text := startedSince(j, t); started {
 		return true, text
 	}
@@ -120,7 +120,7 @@ func restartedOrLeaderless(j *judge, t *tally) (bool, string) {
 }
 
 // inSyncSince also accepts another ISR once the leader has restarted: its log has only the partitions that it leads.
-func inSyncSince(j *judge, t *tally) (bool, string) {
+func inSyncSince(j *analysis, t *tally) (bool, string) {
 	if m := j.memberships[t.peer]; m != nil && t.run.next != nil && m.joinedISRAt > t.run.next.launchedAt {
 		return true, "it has joined other ISRs since"
 	}
@@ -142,7 +142,7 @@ func (t *tally) mayHaveNewLeaders() bool {
 	return len(t.partitions) > 0
 }
 
-func stoppedSince(_ *judge, t *tally) (bool, string) {
+func stoppedSince(_ *analysis, t *tally) (bool, string) {
 	if t.run.next != nil || t.run.phase >= stopped {
 		return true, "the broker has stopped"
 	}
@@ -150,7 +150,7 @@ func stoppedSince(_ *judge, t *tally) (bool, string) {
 }
 
 // clientGaveUp takes a refused request for a client's mistake, unless the client keeps asking.
-func clientGaveUp(_ *judge, t *tally) (bool, string) {
+func clientGaveUp(_ *analysis, t *tally) (bool, string) {
 	if t.burst.number == 0 && millis(t.lastAt-t.firstAt) < timeoutInterval/2 {
 		return true, "the client was told so"
 	}

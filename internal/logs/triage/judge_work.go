@@ -15,7 +15,7 @@ type standing struct {
 }
 
 // unfinishedWork has one problem for all the work that stands the same way. offline is sorted.
-func (j *judge) unfinishedWork(offline []model.TopicPartition) (list []*problem) {
+func (j *analysis) unfinishedWork(offline []model.TopicPartition) (list []*problem) {
 	byKey := map[problemKey]*problem{}
 	add := func(w *Work, s standing, about subjects) {
 		key := problemKey{kind: s.kind, status: s.status}
@@ -48,7 +48,7 @@ func (j *judge) unfinishedWork(offline []model.TopicPartition) (list []*problem)
 	return list
 }
 
-func (j *judge) standingOfMove(w *Work, isOffline bool) standing {
+func (j *analysis) standingOfMove(w *Work, isOffline bool) standing {
 	switch down := j.downAmong(w.Target); {
 	case !j.followsController(w.run, w.lastAt):
 		return standing{moveElsewhere, unfinished, w.Awaited}
@@ -62,7 +62,7 @@ func (j *judge) standingOfMove(w *Work, isOffline bool) standing {
 	return standing{runningMove, unfinished, w.Target}
 }
 
-func (j *judge) standingOfDeletion(topic string, isMoving bool) standing {
+func (j *analysis) standingOfDeletion(topic string, isMoving bool) standing {
 	w := j.deletions[topic]
 	byAge := unfinished
 	if millis(j.observedUntil(w)-max(w.firstAt, w.Resumed)) >= defaultGracePeriod {
@@ -85,7 +85,7 @@ func (j *judge) standingOfDeletion(topic string, isMoving bool) standing {
 	return standing{haltedDeletion, byAge, nil}
 }
 
-func (j *judge) hostsOf(topic string) (hosts []int32) {
+func (j *analysis) hostsOf(topic string) (hosts []int32) {
 	if t := j.cluster.Topic(topic); t != nil {
 		for _, p := range t.Partitions() {
 			hosts = append(hosts, model.Without(p.Assignment.Replicas, hosts)...)
@@ -95,7 +95,7 @@ func (j *judge) hostsOf(topic string) (hosts []int32) {
 }
 
 // downAmong returns nil unless a controller has listed the live brokers.
-func (j *judge) downAmong(ids []int32) (down []int32) {
+func (j *analysis) downAmong(ids []int32) (down []int32) {
 	for _, id := range ids {
 		m := j.memberships[id]
 		if j.firstListingAt != 0 && (m == nil || !m.live) {
@@ -106,14 +106,14 @@ func (j *judge) downAmong(ids []int32) (down []int32) {
 }
 
 // observedUntil is the end of the log that would show the end of the work.
-func (j *judge) observedUntil(w *Work) int64 {
+func (j *analysis) observedUntil(w *Work) int64 {
 	if w.lastAt < j.term.beganAt {
 		return j.logEnd(j.term.run.broker)
 	}
 	return j.logEnd(w.run.broker)
 }
 
-func (j *judge) sinceText(w *Work) string {
+func (j *analysis) sinceText(w *Work) string {
 	text := "since " + j.clock(w.firstAt)
 	if !w.Requested {
 		text += " or earlier"
@@ -125,7 +125,7 @@ func (j *judge) sinceText(w *Work) string {
 }
 
 // evidenceOfWork names the brokers that its title does not.
-func (j *judge) evidenceOfWork(p *problem) string {
+func (j *analysis) evidenceOfWork(p *problem) string {
 	switch p.kind {
 	case deletionElsewhere, moveElsewhere, runningDeletion:
 		if len(p.peers) > 0 {

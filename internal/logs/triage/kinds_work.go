@@ -42,7 +42,7 @@ var (
 	}
 	delayedDeletion = &problemKind{
 		title:  "the deletion of {topics} was put off",
-		course: transient, endCheck: func(*judge, *tally) (bool, string) { return true, "the deletion was completed" },
+		course: transient, endCheck: func(*analysis, *tally) (bool, string) { return true, "the deletion was completed" },
 	}
 	deletionElsewhere = &problemKind{
 		title:    "the deletion of {topics} has not ended in these logs",

@@ -23,13 +23,13 @@ const unknown = -1
 type Reader struct {
 	history *history
 
-	line    *kafkalog.Line // the current line
-	broker  *broker        // the broker that wrote the current line
-	reading Reading
+	line   *kafkalog.Line // the current line
+	broker *broker        // the broker that wrote the current line
+	result Reading
 
-	meanings map[message]*meaning
-	cutOff   map[string]bool // the log authors that have lost contact with ZooKeeper
-	lastSaid struct {        // the latest remark, for remarkOnce
+	parsed       map[message]*parsedMessage
+	disconnected map[string]bool // the log authors that have lost contact with ZooKeeper
+	lastSaid     struct {        // the latest remark, for remarkOnce
 		text string
 		at   int64
 	}
@@ -43,7 +43,7 @@ type Reading struct {
 
 // NewReader returns a Reader whose summary omits problems that ended before from, given in Unix milliseconds.
 func NewReader(cluster Cluster, from int64) *Reader {
-	return &Reader{history: newHistory(cluster, from), meanings: map[message]*meaning{}, cutOff: map[string]bool{}}
+	return &Reader{history: newHistory(cluster, from), parsed: map[message]*parsedMessage{}, disconnected: map[string]bool{}}
 }
 
 // Matters reports whether a line with the given level and text could be relevant to Reader.Read.
@@ -58,7 +58,7 @@ func (r *Reader) Read(l *kafkalog.Line, text string) (reading Reading, taken boo
 	r.line = l
 	r.history.lineNumber++
 	r.broker = r.history.broker(l.Writer())
-	r.reading = Reading{}
+	r.result = Reading{}
 	rule, m := rules.Match(text)
 	event := serverEventIn(text)
 	if event != serverStarting && event != serverStarted {
@@ -73,10 +73,10 @@ func (r *Reader) Read(l *kafkalog.Line, text string) (reading Reading, taken boo
 		r.readFailure(text, nil)
 	}
 	r.broker.lastRun.lastLineAt = l.At
-	return r.reading, rule != nil || event != "" || l.Level >= model.Warn
+	return r.result, rule != nil || event != "" || l.Level >= model.Warn
 }
 
-func (r *Reader) remark(text string) { r.reading.Remarks = append(r.reading.Remarks, text) }
+func (r *Reader) remark(text string) { r.result.Remarks = append(r.result.Remarks, text) }
 
 // count takes a line that need not be the one that is being read.
 func (r *Reader) count(l *kafkalog.Line, kind *problemKind, s subjects) *tally {

@@ -25,9 +25,9 @@ type Failure struct {
 // A message holds a log line's text and exception. It is the key under which the line's analysis is cached.
 type message struct{ text, exception string }
 
-// A meaning is the cached analysis of a log message. It holds only the results that don't depend on
+// A parsedMessage is the cached analysis of a log message. It holds only the results that don't depend on
 // other lines.
-type meaning struct {
+type parsedMessage struct {
 	failure     Failure      // with Level and Meaning unset
 	essence     string       // the message shortened by gist, plus its exception
 	kind        *problemKind // nil if the message isn't recognized
@@ -46,23 +46,23 @@ const (
 )
 
 // meaningOf takes the text of the line that is being read, without its author.
-func (r *Reader) meaningOf(text string) *meaning {
+func (r *Reader) meaningOf(text string) *parsedMessage {
 	key := message{r.line.Text, r.line.Exception}
-	if m := r.meanings[key]; m != nil {
+	if m := r.parsed[key]; m != nil {
 		return m
 	}
 	m := newMeaning(key, text)
-	if len(r.meanings) == maxMeanings {
-		clear(r.meanings)
+	if len(r.parsed) == maxMeanings {
+		clear(r.parsed)
 	}
 	if len(key.text) <= longestMeaning {
-		r.meanings[key] = m
+		r.parsed[key] = m
 	}
 	return m
 }
 
-func newMeaning(line message, text string) *meaning {
-	m := &meaning{failure: Failure{Logged: text, What: logtext.Shown(text)}, essence: elideMiddle(line.text)}
+func newMeaning(line message, text string) *parsedMessage {
+	m := &parsedMessage{failure: Failure{Logged: text, What: logtext.Shown(text)}, essence: elideMiddle(line.text)}
 	if line.exception != "" {
 		m.failure.Logged += ": " + line.exception
 		m.failure.What = strings.TrimRight(m.failure.What, ":") + ": " + logtext.Shown(line.exception)
@@ -102,7 +102,7 @@ func (r *Reader) readFailure(text string, _ []string) {
 	m := r.meaningOf(text)
 	f := m.failure
 	f.Level = r.line.Level
-	r.reading.Failure = &f
+	r.result.Failure = &f
 
 	kind := m.kind
 	if r.dropsCommitted(&f) {
@@ -137,7 +137,7 @@ func unexplainedLine(at int64, f *Failure) unexplained {
 	return unexplained{warnings: 1, example: f.What, at: at}
 }
 
-func (r *Reader) countFailure(kind *problemKind, m *meaning) {
+func (r *Reader) countFailure(kind *problemKind, m *parsedMessage) {
 	t := r.count(r.line, kind, m.subjects)
 	t.fatal = t.fatal || m.exits
 	t.example.keepBetter(m.example)
@@ -145,7 +145,7 @@ func (r *Reader) countFailure(kind *problemKind, m *meaning) {
 }
 
 // explain puts the meaning of a line before Kafka's words.
-func (r *Reader) explain(f *Failure, kind *problemKind, m *meaning) {
+func (r *Reader) explain(f *Failure, kind *problemKind, m *parsedMessage) {
 	f.Meaning = m.explanation
 	if m.subjects.partitions != nil {
 		f.Offline = kind == offlinePartition
@@ -170,18 +170,18 @@ func (r *Reader) readKnownFailure(text string, _ []string) {
 	}
 }
 
-// deletionRefused passes over the line without a topic, which every new controller logs if deletion is off.
+// readDisabledDeletion passes over the line without a topic, which every new controller logs if deletion is off.
 // Kafka: TopicDeletionManager.init.
-func (r *Reader) deletionRefused(text string, _ []string) {
+func (r *Reader) readDisabledDeletion(text string, _ []string) {
 	if !strings.Contains(text, "Set() since") {
 		clear(r.history.deletions)
 		r.readFailure(text, nil)
 	}
 }
 
-// truncated notes that a follower has cut its log. That is routine, unless its high watermark falls with it: from 2.7 on,
+// readTruncation notes that a follower has cut its log. That is routine, unless its high watermark falls with it: from 2.7 on,
 // nothing else shows that committed records were dropped. Kafka: UnifiedLog.truncateTo, AbstractFetcherThread.truncate.
-func (r *Reader) truncated(text string, m []string) {
+func (r *Reader) readTruncation(text string, m []string) {
 	offset, err := strconv.ParseInt(m[1], 10, 64)
 	if tp, ok := partitionIn(text); ok && err == nil {
 		r.broker.truncations[tp] = offset

@@ -9,9 +9,9 @@ import (
 
 // What a broker logs when it handles the controller's requests.
 
-// fetchersReset reads the line that a broker logs for each new state from the controller. That ends a failure.
+// readFetcherRemoval reads the line that a broker logs for each new state from the controller. That ends a failure.
 // Kafka: AbstractFetcherManager.removeFetcherForPartitions.
-func (r *Reader) fetchersReset(text string, _ []string) {
+func (r *Reader) readFetcherRemoval(text string, _ []string) {
 	r.broker.endProblems(requestAccepted, unknown, r.line.At)
 	for name := range strings.FieldsFuncSeq(text, func(c rune) bool { return strings.ContainsRune("(), ", c) }) {
 		if logtext.LeadingPartition(name) == name {
@@ -29,8 +29,8 @@ func (r *Reader) noteReset(tp model.TopicPartition) {
 	}
 }
 
-// roleTaken reads the only line at INFO by which a broker shows a new leader. Kafka: Partition.makeLeader, makeFollower.
-func (r *Reader) roleTaken(text string, m []string) {
+// readNewRole reads the only line at INFO by which a broker shows a new leader. Kafka: Partition.makeLeader, makeFollower.
+func (r *Reader) readNewRole(text string, m []string) {
 	head, rest, _ := strings.Cut(text, " starts at ")
 	head, _, _ = strings.Cut(head, " with topic id ")
 	name := logtext.LeadingPartition(head[strings.LastIndexByte(head, ' ')+1:])
@@ -49,19 +49,19 @@ func (r *Reader) roleTaken(text string, m []string) {
 	}
 }
 
-// logReplaced reads that a replica is deleted, or has moved to another directory.
+// readLogReplacement reads that a replica is deleted, or has moved to another directory.
 // Kafka: LogManager.asyncDelete, replaceCurrentWithFutureLog.
-func (r *Reader) logReplaced(_ string, m []string) { r.noteReset(logtext.Partition(m[1])) }
+func (r *Reader) readLogReplacement(_ string, m []string) { r.noteReset(logtext.Partition(m[1])) }
 
-// metadataUpdated reads a line that Kafka has since 2.6. Kafka: ZkMetadataCache.updateMetadata.
-func (r *Reader) metadataUpdated(_ string, m []string) {
+// readMetadataUpdate reads a line that Kafka has since 2.6. Kafka: ZkMetadataCache.updateMetadata.
+func (r *Reader) readMetadataUpdate(_ string, m []string) {
 	r.broker.endProblems(requestAccepted, unknown, r.line.At)
 	r.history.recordRequestEpoch(logtext.Number(m[2]), r.line.At)
 }
 
-// threadEnded reads that a follower no longer fetches from a leader, so no further request to it can time out.
+// readThreadShutdown reads that a follower no longer fetches from a leader, so no further request to it can time out.
 // Kafka: AbstractFetcherManager.shutdownIdleFetcherThreads.
-func (r *Reader) threadEnded(text string, _ []string) {
+func (r *Reader) readThreadShutdown(text string, _ []string) {
 	t := r.history.latest[tallyKey{kind: failedFetch, broker: r.broker, peer: peerIn(text)}]
 	if t == nil || !strings.HasPrefix(text, "[ReplicaFetcher ") {
 		return

@@ -90,7 +90,7 @@ func (b *broker) name() string {
 	return brokersText([]int32{b.Broker}, "")
 }
 
-func (r *Reader) loadingBegins(string, []string) {
+func (r *Reader) readLoadingStart(string, []string) {
 	if r.broker.lastRun.phase != starting {
 		r.broker.beginRun(r.line.At)
 	}
@@ -104,23 +104,23 @@ func (r *Reader) whileLoading() *recovery {
 	case phase >= stopping:
 		return nil
 	case phase != loading:
-		r.loadingBegins("", nil)
+		r.readLoadingStart("", nil)
 	}
 	return &r.broker.lastRun.recovery
 }
 
-func (r *Reader) cleanDirFound(_ string, m []string) {
+func (r *Reader) readDirLogCount(_ string, m []string) {
 	if recovery := r.whileLoading(); recovery != nil {
 		recovery.setProgress(m[2], loadProgress{total: int(logtext.Number(m[1]))})
 	}
 }
 
-func (r *Reader) uncleanDirFound(text string, m []string) {
-	r.cleanDirFound(text, m)
+func (r *Reader) readUncleanDir(text string, m []string) {
+	r.readDirLogCount(text, m)
 	r.noteRecovery()
 }
 
-func (r *Reader) unmarkedDirFound(string, []string) {
+func (r *Reader) readMissingCleanMarker(string, []string) {
 	recovery := r.whileLoading()
 	if recovery == nil {
 		return
@@ -135,7 +135,7 @@ func (r *Reader) unmarkedDirFound(string, []string) {
 // Kafka: KafkaMetadataLog.apply.
 const metadataLog = "__cluster_metadata-0"
 
-func (r *Reader) segmentRecovered(_ string, m []string) {
+func (r *Reader) readSegmentRecovery(_ string, m []string) {
 	isNewReplica := r.broker.lastRun.phase == running // it was created anew, or has moved
 	if m[3] == metadataLog || isNewReplica {
 		return
@@ -165,8 +165,8 @@ func (r *Reader) countUncleanStop() {
 	}
 }
 
-// logLoaded is also logged for each new replica of a running broker, by releases that do not count.
-func (r *Reader) logLoaded(_ string, m []string) {
+// readLogLoaded is also logged for each new replica of a running broker, by releases that do not count.
+func (r *Reader) readLogLoaded(_ string, m []string) {
 	isCounted := m[1] != ""
 	if !isCounted && r.broker.lastRun.phase != loading {
 		return
@@ -183,7 +183,7 @@ func (r *Reader) logLoaded(_ string, m []string) {
 	}
 }
 
-func (r *Reader) loadingDone(string, []string) {
+func (r *Reader) readLoadingEnd(string, []string) {
 	if r.broker.lastRun.phase < running {
 		r.enter(loaded, "has loaded its logs")
 	}

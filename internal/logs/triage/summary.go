@@ -55,7 +55,7 @@ type summary struct {
 // Summary returns the conclusions drawn from all the lines read. The current state comes first,
 // followed by earlier problems.
 func (r *Reader) Summary(c Coverage) []model.SummaryEntry {
-	j := &judge{history: r.history, extent: c.Extent, ends: c.Ends,
+	j := &analysis{history: r.history, extent: c.Extent, ends: c.Ends,
 		effects: map[*tally][]*tally{}, endedBy: map[*run]*problemKind{}, repeated: map[*run]bool{}}
 	for writer, end := range c.Ends { // its last line need not have mattered, nor any other
 		b := j.broker(writer)
@@ -84,7 +84,7 @@ func (r *Reader) Summary(c Coverage) []model.SummaryEntry {
 }
 
 // addUnexplained counts a line as earlier once the broker has finished a later start.
-func (s *summary) addUnexplained(j *judge, b *broker) {
+func (s *summary) addUnexplained(j *analysis, b *broker) {
 	for _, r := range b.runs {
 		switch {
 		case r.unexplained.lines() == 0:

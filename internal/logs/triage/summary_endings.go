@@ -19,7 +19,7 @@ type ending struct {
 }
 
 // endings are those of all brokers, the worst first. Other writers get one only if there is no broker.
-func (j *judge) endings(writers []*broker) (endings []ending) {
+func (j *analysis) endings(writers []*broker) (endings []ending) {
 	brokers := slices.DeleteFunc(slices.Clone(writers), func(b *broker) bool {
 		return b.lastRun.phase == unknownPhase && (b.Broker == unknown || !j.ends[b.Writer].OfBroker)
 	})
@@ -52,7 +52,7 @@ func (j *judge) endings(writers []*broker) (endings []ending) {
 }
 
 // lostWithoutLog are the brokers whose own log was not given, and which an active controller has not seen come back.
-func (j *judge) lostWithoutLog() (endings []ending) {
+func (j *analysis) lostWithoutLog() (endings []ending) {
 	for _, id := range slices.Sorted(maps.Keys(j.memberships)) {
 		m := j.memberships[id]
 		isWatched := m.lostBy != nil && m.lostBy.next == nil && m.lostBy.stoppingAt == 0
@@ -65,7 +65,7 @@ func (j *judge) lostWithoutLog() (endings []ending) {
 }
 
 // isCutShort reports whether a log goes on after the span that is asked for.
-func (j *judge) isCutShort(brokers ...*broker) bool {
+func (j *analysis) isCutShort(brokers ...*broker) bool {
 	return slices.ContainsFunc(brokers, func(b *broker) bool { return j.ends[b.Writer].At > j.extent.To })
 }
 
@@ -75,7 +75,7 @@ const (
 	ifItDied  = "If the process is gone, it was killed or its JVM crashed. Check dmesg, its standard error and its exit code"
 )
 
-func (j *judge) endingOf(name string, r *run) model.SummaryEntry {
+func (j *analysis) endingOf(name string, r *run) model.SummaryEntry {
 	since := j.clock(r.phaseBeganAt)
 	unfinished := func(text, next string) model.SummaryEntry {
 		return model.SummaryEntry{Severity: model.SeverityWarning, Text: "the log ends while " + name + " " + text, Details: []string{ifItGrows + next}}
@@ -99,7 +99,7 @@ func (j *judge) endingOf(name string, r *run) model.SummaryEntry {
 	return j.endingOfRunning(name, r)
 }
 
-func (j *judge) endingOfStopped(name string, r *run) model.SummaryEntry {
+func (j *analysis) endingOfStopped(name string, r *run) model.SummaryEntry {
 	since := j.clock(r.phaseBeganAt)
 	e := model.SummaryEntry{Severity: model.SeverityInfo, Text: name + " shut down cleanly at " + since}
 	switch {
@@ -125,7 +125,7 @@ func (j *judge) endingOfStopped(name string, r *run) model.SummaryEntry {
 	return e
 }
 
-func (j *judge) endingOfRunning(name string, r *run) model.SummaryEntry {
+func (j *analysis) endingOfRunning(name string, r *run) model.SummaryEntry {
 	end := j.logEnd(r.broker)
 	e := model.SummaryEntry{Severity: model.SeverityInfo}
 	switch {

@@ -33,7 +33,7 @@ type problemKey struct {
 }
 
 // problemsOf has each problem once, in the order of a summary.
-func (j *judge) problemsOf(causes []*tally) (list []*problem) {
+func (j *analysis) problemsOf(causes []*tally) (list []*problem) {
 	byKey := map[problemKey]*problem{}
 	add := func(t *tally, status status, evidence string) *problem {
 		key := problemKey{t.kind, status, t.exception, t.isToItself()}
@@ -95,7 +95,7 @@ func (p *problem) addTally(t *tally, evidence string) {
 }
 
 // isCurrent reports whether a problem is of the present by its time, and not only by what it has left behind.
-func (j *judge) isCurrent(t *tally) bool {
+func (j *analysis) isCurrent(t *tally) bool {
 	isOldLoss := t.kind.losesRecords && j.quietAfter(t) > t.kind.longestPause()
 	return j.startAfter(t.run) == 0 && !isOldLoss
 }

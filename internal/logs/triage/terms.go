@@ -54,7 +54,7 @@ func (h *history) endProblemsOfAll(line endLine, at int64) {
 const inAnotherLog = "the broker has stopped being the controller, so the end would be in another broker's log"
 
 // followsController reports whether the logs have every controller from a line of one up to their end.
-func (j *judge) followsController(r *run, at int64) bool {
+func (j *analysis) followsController(r *run, at int64) bool {
 	t := j.term
 	isReplaced := t.epoch > 0 && t.newestEpoch > t.epoch
 	if at < t.completeSince || isReplaced {
@@ -68,7 +68,7 @@ func (j *judge) followsController(r *run, at int64) bool {
 }
 
 // whyEndMayBeMissing returns "" unless a controller's problem may have ended without a line in these logs.
-func (j *judge) whyEndMayBeMissing(t *tally) string {
+func (j *analysis) whyEndMayBeMissing(t *tally) string {
 	if !t.kind.endsInControllerLog() || t.broker.lastRun.stoppingAt != 0 {
 		return ""
 	}
