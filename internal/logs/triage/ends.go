@@ -56,11 +56,11 @@ const (
 
 // A partitionTally summarizes the log lines that report one problem for one partition.
 type partitionTally struct {
-	lines       int
-	first, last int64
-	line        int                                // sequence number of the latest line
-	known       *model.LeaderIsrAndControllerEpoch // the partition's state at that line; may be nil
-	needed      int                                // in-sync replicas required; 0 or less if not logged
+	lines           int
+	firstAt, lastAt int64
+	lastLine        int                                // sequence number of the latest line
+	leadership      *model.LeaderIsrAndControllerEpoch // the partition's state at that line; may be nil
+	minISR          int                                // in-sync replicas required; 0 or less if not logged
 }
 
 // A role describes the latest log line in which a broker became a partition's leader or follower.
@@ -73,20 +73,20 @@ type role struct {
 
 // hasEndedFor reports whether the lines so far show the end of a problem for a partition.
 func (h *history) hasEndedFor(t *tally, tp model.TopicPartition, m partitionTally) bool {
-	if h.topicGoneAt[tp.Topic] >= m.last || h.deletions[tp.Topic] != nil {
+	if h.topicGoneAt[tp.Topic] >= m.lastAt || h.deletions[tp.Topic] != nil {
 		return true
 	}
 	switch t.kind.untilEach {
 	case leaderElected:
 		return h.hasNewLeader(tp, m)
 	case leaderFollowed:
-		return h.hasNewLeader(tp, m) || t.broker.resetLines[tp] >= m.line
+		return h.hasNewLeader(tp, m) || t.broker.resetLines[tp] >= m.lastLine
 	case replicaReset:
-		return t.broker.resetLines[tp] >= m.line
+		return t.broker.resetLines[tp] >= m.lastLine
 	case followerInSync:
 		return slices.Contains(h.newISR(tp, m), t.peer)
 	case enoughInSync:
-		return m.needed > 0 && len(h.newISR(tp, m)) >= m.needed
+		return m.minISR > 0 && len(h.newISR(tp, m)) >= m.minISR
 	}
 	return false
 }
@@ -94,10 +94,10 @@ func (h *history) hasEndedFor(t *tally, tp model.TopicPartition, m partitionTall
 // hasNewLeader compares epochs, because a broker may handle an old request late.
 func (h *history) hasNewLeader(tp model.TopicPartition, m partitionTally) bool {
 	epoch := int32(unknown)
-	if m.known != nil {
-		epoch = m.known.LeaderEpoch
+	if m.leadership != nil {
+		epoch = m.leadership.LeaderEpoch
 	}
-	if taken := h.roles[tp]; taken.line >= m.line && taken.epoch > epoch {
+	if taken := h.roles[tp]; taken.line >= m.lastLine && taken.epoch > epoch {
 		return true
 	}
 	l := h.cluster.LoggedLeadership(tp)
@@ -106,10 +106,10 @@ func (h *history) hasNewLeader(tp model.TopicPartition, m partitionTally) bool {
 
 // newISR returns nil unless an ISR was logged since. An older one may lack the controller's changes.
 func (h *history) newISR(tp model.TopicPartition, m partitionTally) (isr []int32) {
-	if l := h.cluster.LoggedLeadership(tp); l != nil && l != m.known {
+	if l := h.cluster.LoggedLeadership(tp); l != nil && l != m.leadership {
 		isr = l.ISR
 	}
-	if taken := h.roles[tp]; taken.line >= m.line && len(taken.isr) > len(isr) {
+	if taken := h.roles[tp]; taken.line >= m.lastLine && len(taken.isr) > len(isr) {
 		return taken.isr
 	}
 	return isr
@@ -122,7 +122,7 @@ func (h *history) resolveIfEnded(t *tally, tp model.TopicPartition) {
 		return
 	}
 	if before, again := t.resolved[tp]; again {
-		m.first = before.first
+		m.firstAt = before.firstAt
 		m.lines += before.lines
 	}
 	if t.resolved == nil {
@@ -145,6 +145,6 @@ func (h *history) carryOver(to *tally, tp model.TopicPartition) {
 		from.lines -= m.lines
 		to.partitions[tp] = m
 		to.lines += m.lines
-		to.firstAt = min(to.firstAt, m.first)
+		to.firstAt = min(to.firstAt, m.firstAt)
 	}
 }

@@ -93,7 +93,7 @@ type run struct {
 	tallies     []*tally
 	unexplained unexplained
 
-	// These fields summarize the broker's later runs. They are set by judge.findStarts.
+	// These fields summarize the broker's later runs. They are set by judge.summarizeLaterRuns.
 	nextReadyAt        int64
 	longestLaterUptime time.Duration
 }

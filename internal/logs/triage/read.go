@@ -91,8 +91,8 @@ func (r *Reader) count(l *kafkalog.Line, kind *problemKind, s subjects) *tally {
 			r.history.carryOver(t, tp)
 		}
 		before := t.partitions[tp]
-		t.partitions[tp] = partitionTally{lines: before.lines + 1, first: cmp.Or(before.first, l.At), last: l.At, line: r.history.lineNumber,
-			known: r.history.cluster.LoggedLeadership(tp), needed: s.minISR}
+		t.partitions[tp] = partitionTally{lines: before.lines + 1, firstAt: cmp.Or(before.firstAt, l.At), lastAt: l.At, lastLine: r.history.lineNumber,
+			leadership: r.history.cluster.LoggedLeadership(tp), minISR: s.minISR}
 	}
 	return t
 }

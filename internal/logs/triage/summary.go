@@ -55,8 +55,8 @@ type summary struct {
 // Summary returns the conclusions drawn from all the lines read. The current state comes first,
 // followed by earlier problems.
 func (r *Reader) Summary(c Coverage) []model.SummaryEntry {
-	j := &analysis{history: r.history, extent: c.Extent, ends: c.Ends,
-		effects: map[*tally][]*tally{}, endedBy: map[*run]*problemKind{}, repeated: map[*run]bool{}}
+	j := &analysis{history: r.history, extent: c.Extent, logEnds: c.Ends,
+		effects: map[*tally][]*tally{}, stoppedBy: map[*run]*problemKind{}, inStreak: map[*run]bool{}}
 	for writer, end := range c.Ends { // its last line need not have mattered, nor any other
 		b := j.broker(writer)
 		if end.At <= c.To {
@@ -68,11 +68,11 @@ func (r *Reader) Summary(c Coverage) []model.SummaryEntry {
 	})
 	s := &summary{Coverage: c, harmlessLines: j.harmlessLines}
 	for _, b := range brokers {
-		j.findStarts(b)
+		j.summarizeLaterRuns(b)
 	}
-	causes := j.findCauses()
+	causes := j.linkCauses()
 	for _, b := range brokers {
-		j.findStreak(b)
+		j.markStreak(b)
 		causes = append(causes, j.findLoops(b)...)
 		s.addUnexplained(j, b)
 	}
@@ -88,7 +88,7 @@ func (s *summary) addUnexplained(j *analysis, b *broker) {
 	for _, r := range b.runs {
 		switch {
 		case r.unexplained.lines() == 0:
-		case j.startAfter(r) == 0:
+		case j.readyAfter(r) == 0:
 			s.unexplained.add(r.unexplained)
 		default:
 			s.unexplainedEarlier.add(r.unexplained)

@@ -21,11 +21,11 @@ type ending struct {
 // endings are those of all brokers, the worst first. Other writers get one only if there is no broker.
 func (j *analysis) endings(writers []*broker) (endings []ending) {
 	brokers := slices.DeleteFunc(slices.Clone(writers), func(b *broker) bool {
-		return b.lastRun.phase == unknownPhase && (b.Broker == unknown || !j.ends[b.Writer].OfBroker)
+		return b.lastRun.phase == unknownPhase && (b.Broker == unknown || !j.logEnds[b.Writer].OfBroker)
 	})
 	if len(brokers) == 0 {
 		text := "the log ends at " + j.clock(j.extent.To)
-		return []ending{{SummaryEntry: model.SummaryEntry{Severity: model.SeverityInfo, Text: text}, open: !j.isCutShort(writers...)}}
+		return []ending{{SummaryEntry: model.SummaryEntry{Severity: model.SeverityInfo, Text: text}, open: !j.continuesPastExtent(writers...)}}
 	}
 	for _, b := range brokers {
 		name := b.name()
@@ -34,7 +34,7 @@ func (j *analysis) endings(writers []*broker) (endings []ending) {
 		}
 		e := ending{SummaryEntry: j.endingOf(name, b.lastRun), phase: b.lastRun.phase}
 		mayRun := e.phase == unknownPhase || e.phase == running
-		e.open = mayRun && !j.isCutShort(b)
+		e.open = mayRun && !j.continuesPastExtent(b)
 		if lost := j.lostAt(b); mayRun && lost != 0 {
 			e.lost = true
 			e.Severity = model.SeverityWarning
@@ -64,9 +64,9 @@ func (j *analysis) lostWithoutLog() (endings []ending) {
 	return endings
 }
 
-// isCutShort reports whether a log goes on after the span that is asked for.
-func (j *analysis) isCutShort(brokers ...*broker) bool {
-	return slices.ContainsFunc(brokers, func(b *broker) bool { return j.ends[b.Writer].At > j.extent.To })
+// continuesPastExtent reports whether a log goes on after the span that is asked for.
+func (j *analysis) continuesPastExtent(brokers ...*broker) bool {
+	return slices.ContainsFunc(brokers, func(b *broker) bool { return j.logEnds[b.Writer].At > j.extent.To })
 }
 
 const (
@@ -103,14 +103,14 @@ func (j *analysis) endingOfStopped(name string, r *run) model.SummaryEntry {
 	since := j.clock(r.phaseBeganAt)
 	e := model.SummaryEntry{Severity: model.SeverityInfo, Text: name + " shut down cleanly at " + since}
 	switch {
-	case j.endedBy[r] == stoppedAtStart:
+	case j.stoppedBy[r] == stoppedAtStart:
 		e = model.SummaryEntry{Severity: model.SeverityError, Text: name + " was stopped from outside at " + since}
 	case r.phase == failed:
 		e = model.SummaryEntry{Severity: model.SeverityError, Text: name + " was stopped by an error at " + since}
 	case r.forcedStop:
 		e = model.SummaryEntry{Severity: model.SeverityWarning, Text: name + " shut down at " + since + ", while it still led partitions"}
 	}
-	back := j.seenAgain(r.broker)
+	back := j.reregisteredAt(r.broker)
 	if back == 0 {
 		e.Text += " and has not started since"
 		return e
@@ -131,7 +131,7 @@ func (j *analysis) endingOfRunning(name string, r *run) model.SummaryEntry {
 	switch {
 	case r.phase == unknownPhase:
 		e.Text = name + "'s log ends at " + j.clock(end)
-	case j.isCutShort(r.broker):
+	case j.continuesPastExtent(r.broker):
 		e.Text = name + " started at " + j.clock(r.phaseBeganAt) + ", and has logged no shutdown by " + j.clock(end)
 	default:
 		e.Text = name + " started at " + j.clock(r.phaseBeganAt) + "; its log ends at " + j.clock(end) + " without a shutdown"

@@ -97,7 +97,7 @@ func (p *problem) addTally(t *tally, evidence string) {
 // isCurrent reports whether a problem is of the present by its time, and not only by what it has left behind.
 func (j *analysis) isCurrent(t *tally) bool {
 	isOldLoss := t.kind.losesRecords && j.quietAfter(t) > t.kind.longestPause()
-	return j.startAfter(t.run) == 0 && !isOldLoss
+	return j.readyAfter(t.run) == 0 && !isOldLoss
 }
 
 // compareProblems puts the worst first. Among those to act on, the oldest may be the cause of the others; of the rest,

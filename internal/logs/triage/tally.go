@@ -194,7 +194,7 @@ func (t *tally) isNewOccasion(s subjects) bool {
 		return false
 	}
 	m, isNamed := t.partitions[s.partitions[0]]
-	return !isNamed || t.broker.resetLines[s.partitions[0]] >= m.line
+	return !isNamed || t.broker.resetLines[s.partitions[0]] >= m.lastLine
 }
 
 func (h *history) showsRecovery(t *tally) bool {
@@ -212,8 +212,8 @@ func (t *tally) restrictedTo(partitions map[model.TopicPartition]partitionTally)
 	part.lastAt = t.firstAt
 	for _, m := range partitions {
 		part.lines += m.lines
-		part.firstAt = min(part.firstAt, m.first)
-		part.lastAt = max(part.lastAt, m.last)
+		part.firstAt = min(part.firstAt, m.firstAt)
+		part.lastAt = max(part.lastAt, m.lastAt)
 	}
 	return &part
 }

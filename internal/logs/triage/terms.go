@@ -53,8 +53,8 @@ func (h *history) endProblemsOfAll(line endLine, at int64) {
 
 const inAnotherLog = "the broker has stopped being the controller, so the end would be in another broker's log"
 
-// followsController reports whether the logs have every controller from a line of one up to their end.
-func (j *analysis) followsController(r *run, at int64) bool {
+// coversControllersSince reports whether the logs have every controller from a line of one up to their end.
+func (j *analysis) coversControllersSince(r *run, at int64) bool {
 	t := j.term
 	isReplaced := t.epoch > 0 && t.newestEpoch > t.epoch
 	if at < t.completeSince || isReplaced {
@@ -72,7 +72,7 @@ func (j *analysis) whyEndMayBeMissing(t *tally) string {
 	if !t.kind.endsInControllerLog() || t.broker.lastRun.stoppingAt != 0 {
 		return ""
 	}
-	if !j.followsController(t.run, t.lastAt) {
+	if !j.coversControllersSince(t.run, t.lastAt) {
 		return inAnotherLog
 	}
 	// Before Kafka 2.6, a successful election is logged only at TRACE. Kafka: KafkaController.onBrokerStartup.

@@ -50,7 +50,7 @@ func (j *analysis) unfinishedWork(offline []model.TopicPartition) (list []*probl
 
 func (j *analysis) standingOfMove(w *Work, isOffline bool) standing {
 	switch down := j.downAmong(w.Target); {
-	case !j.followsController(w.run, w.lastAt):
+	case !j.coversControllersSince(w.run, w.lastAt):
 		return standing{moveElsewhere, unfinished, w.Awaited}
 	case len(down) > 0:
 		return standing{moveBehindBroker, needsAction, down}
@@ -69,7 +69,7 @@ func (j *analysis) standingOfDeletion(topic string, isMoving bool) standing {
 		byAge = needsAction
 	}
 	switch down := j.downAmong(slices.Concat(w.Awaited, j.hostsOf(topic))); {
-	case !j.followsController(w.run, w.lastAt):
+	case !j.coversControllersSince(w.run, w.lastAt):
 		return standing{deletionElsewhere, unfinished, w.Awaited}
 	case !w.Halted:
 		return standing{runningDeletion, byAge, w.Awaited}
@@ -118,7 +118,7 @@ func (j *analysis) sinceText(w *Work) string {
 	if !w.Requested {
 		text += " or earlier"
 	}
-	if age := millis(j.observedUntil(w) - w.firstAt); age >= retryInterval && j.followsController(w.run, w.lastAt) {
+	if age := millis(j.observedUntil(w) - w.firstAt); age >= retryInterval && j.coversControllersSince(w.run, w.lastAt) {
 		text += ", " + roughly(age) + " before the log ends"
 	}
 	return text

@@ -11,12 +11,12 @@ import (
 // A analysis decides which problems are still current after all lines have been read.
 type analysis struct {
 	*history
-	extent Extent
-	ends   map[kafkalog.Writer]kafkalog.LogEnd
+	extent  Extent
+	logEnds map[kafkalog.Writer]kafkalog.LogEnd
 
-	effects  map[*tally][]*tally   // the effects of each root cause (see findCauses)
-	endedBy  map[*run]*problemKind // the problem that made each run fail or get killed
-	repeated map[*run]bool         // consecutive runs ended by the same problem (see findStreak)
+	effects   map[*tally][]*tally   // the effects of each root cause (see linkCauses)
+	stoppedBy map[*run]*problemKind // the problem that made each run fail or get killed
+	inStreak  map[*run]bool         // consecutive runs ended by the same problem (see markStreak)
 }
 
 // A status is the state of a problem at the end of the logs. Lower values are more serious.
@@ -50,7 +50,7 @@ func (j *analysis) status(t *tally) (status, string) {
 	if t.kind.course == transient && !j.isFatal(t) {
 		return j.statusOfTransient(t, evidence)
 	}
-	if start := j.startAfter(t.run); start != 0 && evidence == "" {
+	if start := j.readyAfter(t.run); start != 0 && evidence == "" {
 		evidence = j.startText(t.broker, start) + ", and has not logged it since"
 	}
 	return needsAction, evidence
@@ -71,7 +71,7 @@ func (j *analysis) recurrence(t *tally) string {
 	quiet := j.quietAfter(t)
 	isFlapping := t.kind.ifRecurs != "" && t.lines >= flaps*max(1, len(t.partitions), len(t.resolved))
 	switch {
-	case j.repeated[t.run] && j.endedBy[t.run] == t.kind:
+	case j.inStreak[t.run] && j.stoppedBy[t.run] == t.kind:
 		return "run after run has ended by it"
 	case t.kind.repeatsWithin > 0 && t.burst.number >= manyBursts && quiet < 2*t.burst.pause:
 		return "it keeps coming back, last after " + roughly(t.burst.pause)
@@ -97,7 +97,7 @@ func (j *analysis) hasEnded(t *tally) (ended bool, evidence string) {
 		ended, evidence = endedByLine(j, t)
 	}
 	quiet := j.quietAfter(t)
-	start := j.startAfter(t.run)
+	start := j.readyAfter(t.run)
 	endsWithRun := j.isFatal(t) || (kind.course == persistent && kind.endCheck == nil && kind.repeatsWithin == 0)
 	switch {
 	case ended:
@@ -139,18 +139,18 @@ func (j *analysis) statusOfTransient(t *tally, evidence string) (status, string)
 	return maybeOver, evidence
 }
 
-// findStreak marks a broker's last runs if the same problem has ended each. A start disproves only a problem that has
+// markStreak marks a broker's last runs if the same problem has ended each. A start disproves only a problem that has
 // stopped starts; the others are over once the broker has run for much longer than it did then.
-func (j *analysis) findStreak(b *broker) {
+func (j *analysis) markStreak(b *broker) {
 	r := b.lastRun
-	if j.endedBy[r] == nil {
+	if j.stoppedBy[r] == nil {
 		r = r.previous
 	}
-	kind := j.endedBy[r]
+	kind := j.stoppedBy[r]
 	var streak []*run
 	var served int
 	var longest time.Duration
-	for ; kind != nil && j.endedBy[r] == kind; r = r.previous {
+	for ; kind != nil && j.stoppedBy[r] == kind; r = r.previous {
 		streak = append(streak, r)
 		if r.readyAt != 0 && r.next != nil {
 			served++
@@ -159,16 +159,16 @@ func (j *analysis) findStreak(b *broker) {
 	}
 	isPattern := served >= flaps || (served > 1 && kind != uncleanStop) // an operator may well kill a broker twice
 	mayEndAlike := isPattern && b.lastRun.stoppingAt == 0 && j.uptime(b.lastRun) < 2*longest
-	if len(streak) > 1 && (j.endedBy[b.lastRun] == kind || mayEndAlike) {
+	if len(streak) > 1 && (j.stoppedBy[b.lastRun] == kind || mayEndAlike) {
 		for _, r := range streak {
-			j.repeated[r] = true
+			j.inStreak[r] = true
 		}
 	}
 }
 
 // logEnd is where a broker's log ends, or the span that is asked for.
 func (j *analysis) logEnd(b *broker) int64 {
-	return min(max(j.ends[b.Writer].At, b.lastRun.lastLineAt), j.extent.To)
+	return min(max(j.logEnds[b.Writer].At, b.lastRun.lastLineAt), j.extent.To)
 }
 
 // servedUntil is the last time at which a run is known to have worked.
@@ -194,10 +194,10 @@ func (j *analysis) quietAfter(t *tally) time.Duration {
 	return max(millis(j.servedUntil(t.run)-t.lastAt), t.run.longestLaterUptime)
 }
 
-// startAfter is when a broker first finished a start after a run; 0 if it has not. If its own log has ended, a
+// readyAfter is when a broker first finished a start after a run; 0 if it has not. If its own log has ended, a
 // controller may have seen that.
-func (j *analysis) startAfter(r *run) int64 {
-	return cmp.Or(r.nextReadyAt, j.seenAgain(r.broker))
+func (j *analysis) readyAfter(r *run) int64 {
+	return cmp.Or(r.nextReadyAt, j.reregisteredAt(r.broker))
 }
 
 // startText does not invent the time of a start that is missing.
@@ -208,9 +208,9 @@ func (j *analysis) startText(b *broker, start int64) string {
 	return "the broker started at " + j.clock(start)
 }
 
-// findStarts tells each run what the later ones have achieved. A run whose start is missing counts as started, once it
+// summarizeLaterRuns tells each run what the later ones have achieved. A run whose start is missing counts as started, once it
 // has gone on for long enough.
-func (j *analysis) findStarts(b *broker) {
+func (j *analysis) summarizeLaterRuns(b *broker) {
 	for r := b.lastRun; r != nil; r = r.previous {
 		if r.startIsMissing && r.readyAt == 0 && r.phase != failed && millis(j.servedUntil(r)-r.launchedAt) > shortRun {
 			r.readyAt = r.launchedAt
@@ -225,7 +225,7 @@ func (j *analysis) findStarts(b *broker) {
 // lostAt is when a controller lost a broker after the end of its log; 0 if none did, or it has come back.
 func (j *analysis) lostAt(b *broker) int64 {
 	end := j.logEnd(b)
-	if j.isCutShort(b) { // the log may go on only with the next start
+	if j.continuesPastExtent(b) { // the log may go on only with the next start
 		end = b.lastRun.lastLineAt
 	}
 	if m := j.memberships[b.Broker]; m != nil && !m.live && m.lostAt >= end {
@@ -234,8 +234,8 @@ func (j *analysis) lostAt(b *broker) int64 {
 	return 0
 }
 
-// seenAgain is when a controller saw a broker come up after the stop with which its log ends; 0 if none did.
-func (j *analysis) seenAgain(b *broker) int64 {
+// reregisteredAt is when a controller saw a broker come up after the stop with which its log ends; 0 if none did.
+func (j *analysis) reregisteredAt(b *broker) int64 {
 	m := j.memberships[b.Broker]
 	if m == nil || b.lastRun.phase < stopped || m.registeredAt <= j.logEnd(b) {
 		return 0

@@ -11,8 +11,8 @@ const (
 	momentMillis       = 5_000 // if the effect comes first, and healthy brokers log it too
 )
 
-// findCauses returns the tallies that are no effect of another, and notes the effects of each.
-func (j *analysis) findCauses() (causes []*tally) {
+// linkCauses returns the tallies that are no effect of another, and notes the effects of each.
+func (j *analysis) linkCauses() (causes []*tally) {
 	for _, t := range j.tallies {
 		cause := causeOf(t)
 		if cause == t {
@@ -20,9 +20,9 @@ func (j *analysis) findCauses() (causes []*tally) {
 		} else {
 			j.effects[cause] = append(j.effects[cause], t)
 		}
-		isFirst := j.endedBy[t.run] == nil
+		isFirst := j.stoppedBy[t.run] == nil
 		if isFirst && (t.fatal || j.precedesEnd(t)) {
-			j.endedBy[t.run] = cause.kind
+			j.stoppedBy[t.run] = cause.kind
 		}
 	}
 	return causes
@@ -106,7 +106,7 @@ func (j *analysis) findLoops(b *broker) (loops []*tally) {
 		if before == nil || before.launchedAt <= j.from || before.phase == unknownPhase {
 			return false
 		}
-		byError := j.endedBy[before] != nil && j.endedBy[before] != uncleanStop
+		byError := j.stoppedBy[before] != nil && j.stoppedBy[before] != uncleanStop
 		return !byError && millis(r.launchedAt-before.launchedAt) <= shortRun
 	}
 	for r := b.lastRun; r != nil; r = r.previous {

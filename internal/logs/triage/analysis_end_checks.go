@@ -23,7 +23,7 @@ func endedByLine(j *analysis, t *tally) (bool, string) {
 func startedSince(j *analysis, t *tally) (bool, string) {
 	start := t.run.readyAt
 	if start <= t.lastAt {
-		start = j.startAfter(t.run)
+		start = j.readyAfter(t.run)
 	}
 	if start == 0 {
 		return false, ""
@@ -37,7 +37,7 @@ func recoveredSince(j *analysis, t *tally) (bool, string) {
 	if started, text := startedSince(j, t); started {
 		return true, cause + "; " + text
 	}
-	if j.endedBy[t.run.previous] == t.kind || j.endedBy[t.run.next] == t.kind {
+	if j.stoppedBy[t.run.previous] == t.kind || j.stoppedBy[t.run.next] == t.kind {
 		return false, "the broker has not finished a start since"
 	}
 	return true, cause
@@ -88,7 +88,7 @@ func peerStartedSince(j *analysis, t *tally) (bool, string) {
 	if t.peer == unknown || peer == nil {
 		return false, ""
 	}
-	if start := j.startAfter(peer.runAt(t.lastAt)); start != 0 {
+	if start := j.readyAfter(peer.runAt(t.lastAt)); start != 0 {
 		return true, peer.name() + " started at " + j.clock(start)
 	}
 	return false, ""
@@ -105,7 +105,7 @@ func stillLeaderless(j *analysis, t *tally) (bool, string) {
 	if len(hosts) > 0 {
 		text += ", and replicas on " + brokersText(hosts, "")
 	}
-	if down := j.downAmong(hosts); len(down) > 0 && j.followsController(t.run, t.lastAt) {
+	if down := j.downAmong(hosts); len(down) > 0 && j.coversControllersSince(t.run, t.lastAt) {
 		text += "; down: " + brokersText(down, "")
 	}
 	return false, text
@@ -135,7 +135,7 @@ func inSyncSince(j *analysis, t *tally) (bool, string) {
 // is only in the log of the leader.
 func (t *tally) mayHaveNewLeaders() bool {
 	for tp, m := range t.partitions {
-		if t.broker.resetLines[tp] < m.line {
+		if t.broker.resetLines[tp] < m.lastLine {
 			return false
 		}
 	}
