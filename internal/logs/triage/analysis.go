@@ -59,8 +59,8 @@ func (j *analysis) status(t *tally) (status, string) {
 const (
 	// manyBursts is more than a rolling restart causes between two brokers.
 	manyBursts = 5
-	// flaps is how often a problem comes for the same partitions before its end is no reassurance.
-	flaps = 3
+	// flappingCount is how often a problem comes for the same partitions before its end is no reassurance.
+	flappingCount = 3
 )
 
 // recurrence returns "" unless a problem keeps coming back, so that its last end says nothing.
@@ -69,7 +69,7 @@ func (j *analysis) recurrence(t *tally) string {
 		return j.recurrence(t.next)
 	}
 	quiet := j.quietAfter(t)
-	isFlapping := t.kind.ifRecurs != "" && t.lines >= flaps*max(1, len(t.partitions), len(t.resolved))
+	isFlapping := t.kind.ifRecurs != "" && t.lines >= flappingCount*max(1, len(t.partitions), len(t.resolved))
 	switch {
 	case j.inStreak[t.run] && j.stoppedBy[t.run] == t.kind:
 		return "run after run has ended by it"
@@ -157,7 +157,7 @@ func (j *analysis) markStreak(b *broker) {
 			longest = max(longest, millis(cmp.Or(r.stoppingAt, r.next.launchedAt)-r.readyAt))
 		}
 	}
-	isPattern := served >= flaps || (served > 1 && kind != uncleanStop) // an operator may well kill a broker twice
+	isPattern := served >= flappingCount || (served > 1 && kind != uncleanStop) // an operator may well kill a broker twice
 	mayEndAlike := isPattern && b.lastRun.stoppingAt == 0 && j.uptime(b.lastRun) < 2*longest
 	if len(streak) > 1 && (j.stoppedBy[b.lastRun] == kind || mayEndAlike) {
 		for _, r := range streak {

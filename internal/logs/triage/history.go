@@ -118,12 +118,12 @@ func newHistory(cluster Cluster, from int64) *history {
 		deletions: map[string]*Work{}, moves: map[model.TopicPartition]*Work{}, offlineTallies: map[model.TopicPartition]*tally{}}
 }
 
-func (h *history) broker(w kafkalog.Writer) *broker {
+func (h *history) ensureBroker(w kafkalog.Writer) *broker {
 	if b := h.brokers[w]; b != nil {
 		return b
 	}
 	if w.Broker != unknown && len(h.brokers) >= maxNames {
-		return h.broker(kafkalog.Writer{Broker: unknown})
+		return h.ensureBroker(kafkalog.Writer{Broker: unknown})
 	}
 	b := &broker{Writer: w, awaiting: map[endLine]map[*tally]bool{}, resetLines: map[model.TopicPartition]int{},
 		truncations: map[model.TopicPartition]int64{}}
@@ -133,7 +133,7 @@ func (h *history) broker(w kafkalog.Writer) *broker {
 	return b
 }
 
-func (h *history) membership(id int32) *membership {
+func (h *history) ensureMembership(id int32) *membership {
 	m := h.memberships[id]
 	if m == nil {
 		m = &membership{}

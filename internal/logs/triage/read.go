@@ -29,7 +29,7 @@ type Reader struct {
 
 	parsed       map[message]*parsedMessage
 	disconnected map[string]bool // the log authors that have lost contact with ZooKeeper
-	lastSaid     struct {        // the latest remark, for remarkOnce
+	lastRemark   struct {        // the latest remark, for remarkOnce
 		text string
 		at   int64
 	}
@@ -57,7 +57,7 @@ func Matters(level model.Level, text string) bool {
 func (r *Reader) Read(l *kafkalog.Line, text string) (reading Reading, taken bool) {
 	r.line = l
 	r.history.lineNumber++
-	r.broker = r.history.broker(l.Writer())
+	r.broker = r.history.ensureBroker(l.Writer())
 	r.result = Reading{}
 	rule, m := rules.Match(text)
 	event := serverEventIn(text)
@@ -80,7 +80,7 @@ func (r *Reader) remark(text string) { r.result.Remarks = append(r.result.Remark
 
 // count takes a line that need not be the one that is being read.
 func (r *Reader) count(l *kafkalog.Line, kind *problemKind, s subjects) *tally {
-	t := r.history.count(r.history.broker(l.Writer()).runAt(l.At), l.At, kind, s, l.Exception)
+	t := r.history.count(r.history.ensureBroker(l.Writer()).runAt(l.At), l.At, kind, s, l.Exception)
 	for _, topic := range s.topics {
 		r.history.watchTopic(topic)
 	}
@@ -136,25 +136,25 @@ func (r *Reader) NoteISRChange(l *kafkalog.Line, tp model.TopicPartition, from, 
 		t.maxLag = max(t.maxLag, behind[id])
 	}
 	for _, id := range model.Without(to, from) {
-		r.history.membership(id).joinedISRAt = l.At
+		r.history.ensureMembership(id).joinedISRAt = l.At
 	}
 }
 
 // NoteReached records that the controller that wrote l has connected to broker.
 func (r *Reader) NoteReached(l *kafkalog.Line, broker int32) {
-	r.history.broker(l.Writer()).endProblems(peerReached, broker, l.At)
+	r.history.ensureBroker(l.Writer()).endProblems(peerReached, broker, l.At)
 }
 
 // NoteControlledShutdown records that the controller has started moving leadership off broker for a
 // controlled shutdown.
 func (r *Reader) NoteControlledShutdown(broker int32) {
-	r.history.membership(broker).controlledShutdown = true
+	r.history.ensureMembership(broker).controlledShutdown = true
 }
 
 // NoteResignation records that a controller resigned, as logged in l. After that, its log can't
 // show whether the brokers that it saw fail have come back.
 func (r *Reader) NoteResignation(l *kafkalog.Line) {
-	r.history.broker(l.Writer()).lastRun.resignedAt = l.At
+	r.history.ensureBroker(l.Writer()).lastRun.resignedAt = l.At
 	for _, m := range r.history.memberships {
 		if m.lostBy != nil && m.lostBy.broker.Writer == l.Writer() {
 			m.lostBy = nil
@@ -170,12 +170,12 @@ func (r *Reader) NoteLiveBrokers(l *kafkalog.Line, live []int32) {
 			m.live = false
 			m.lostAt = l.At
 			if !m.controlledShutdown {
-				m.lostBy = r.history.broker(l.Writer()).lastRun
+				m.lostBy = r.history.ensureBroker(l.Writer()).lastRun
 			}
 		}
 	}
 	for _, id := range live {
-		if m := r.history.membership(id); !m.live {
+		if m := r.history.ensureMembership(id); !m.live {
 			*m = membership{registeredAt: l.At, lostAt: m.lostAt, live: true, joinedISRAt: m.joinedISRAt}
 		}
 	}

@@ -45,8 +45,8 @@ const (
 	longestMeaning = 2048
 )
 
-// meaningOf takes the text of the line that is being read, without its author.
-func (r *Reader) meaningOf(text string) *parsedMessage {
+// parse takes the text of the line that is being read, without its author.
+func (r *Reader) parse(text string) *parsedMessage {
 	key := message{r.line.Text, r.line.Exception}
 	if m := r.parsed[key]; m != nil {
 		return m
@@ -99,7 +99,7 @@ func connectionIn(logged string) (c connection) {
 }
 
 func (r *Reader) readFailure(text string, _ []string) {
-	m := r.meaningOf(text)
+	m := r.parse(text)
 	f := m.failure
 	f.Level = r.line.Level
 	r.result.Failure = &f
@@ -165,7 +165,7 @@ func (r *Reader) explain(f *Failure, kind *problemKind, m *parsedMessage) {
 
 // readKnownFailure passes over a line at INFO that the table does not have.
 func (r *Reader) readKnownFailure(text string, _ []string) {
-	if r.line.Level >= model.Warn || r.meaningOf(text).kind != nil {
+	if r.line.Level >= model.Warn || r.parse(text).kind != nil {
 		r.readFailure(text, nil)
 	}
 }

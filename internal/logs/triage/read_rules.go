@@ -57,12 +57,12 @@ const sameEvent = 2_000
 
 // remarkOnce leaves out what was said a moment ago. It reports whether the remark is new.
 func (r *Reader) remarkOnce(text string) bool {
-	isNew := text != r.lastSaid.text || r.line.At-r.lastSaid.at > sameEvent
+	isNew := text != r.lastRemark.text || r.line.At-r.lastRemark.at > sameEvent
 	if isNew {
 		r.remark(text)
 	}
-	r.lastSaid.text = text
-	r.lastSaid.at = r.line.At
+	r.lastRemark.text = text
+	r.lastRemark.at = r.line.At
 	return isNew
 }
 

@@ -58,7 +58,7 @@ func (r *Reader) Summary(c Coverage) []model.SummaryEntry {
 	j := &analysis{history: r.history, extent: c.Extent, logEnds: c.Ends,
 		effects: map[*tally][]*tally{}, stoppedBy: map[*run]*problemKind{}, inStreak: map[*run]bool{}}
 	for writer, end := range c.Ends { // its last line need not have mattered, nor any other
-		b := j.broker(writer)
+		b := j.ensureBroker(writer)
 		if end.At <= c.To {
 			b.detectMissingStart(end.At)
 		}
@@ -100,7 +100,7 @@ func (s *summary) addUnexplained(j *analysis, b *broker) {
 func (s *summary) verdict() model.SummaryEntry {
 	isOneLost := slices.ContainsFunc(s.endings, func(e ending) bool { return e.lost })
 	var ifAlive string
-	if slices.ContainsFunc(s.endings, func(e ending) bool { return e.open }) {
+	if slices.ContainsFunc(s.endings, func(e ending) bool { return e.mayHaveDied }) {
 		ifAlive = ", unless a broker has died since"
 	}
 	work := s.unfinishedCounts()

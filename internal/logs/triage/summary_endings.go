@@ -13,9 +13,9 @@ import (
 // An ending describes a broker's state at the end of its log.
 type ending struct {
 	model.SummaryEntry
-	phase phase
-	lost  bool // the controller lost the broker, whose log ends abruptly or wasn't given
-	open  bool // no shutdown was logged, so the broker may be running or dead
+	phase       phase
+	lost        bool // the controller lost the broker, whose log ends abruptly or wasn't given
+	mayHaveDied bool // no shutdown was logged, so the broker may be running or dead
 }
 
 // endings are those of all brokers, the worst first. Other writers get one only if there is no broker.
@@ -25,7 +25,7 @@ func (j *analysis) endings(writers []*broker) (endings []ending) {
 	})
 	if len(brokers) == 0 {
 		text := "the log ends at " + j.clock(j.extent.To)
-		return []ending{{SummaryEntry: model.SummaryEntry{Severity: model.SeverityInfo, Text: text}, open: !j.continuesPastExtent(writers...)}}
+		return []ending{{SummaryEntry: model.SummaryEntry{Severity: model.SeverityInfo, Text: text}, mayHaveDied: !j.continuesPastExtent(writers...)}}
 	}
 	for _, b := range brokers {
 		name := b.name()
@@ -34,20 +34,20 @@ func (j *analysis) endings(writers []*broker) (endings []ending) {
 		}
 		e := ending{SummaryEntry: j.endingOf(name, b.lastRun), phase: b.lastRun.phase}
 		mayRun := e.phase == unknownPhase || e.phase == running
-		e.open = mayRun && !j.continuesPastExtent(b)
+		e.mayHaveDied = mayRun && !j.continuesPastExtent(b)
 		if lost := j.lostAt(b); mayRun && lost != 0 {
 			e.lost = true
 			e.Severity = model.SeverityWarning
 			e.Text += "; the controller lost it at " + j.clock(lost)
 			if j.memberships[b.Broker].controlledShutdown {
 				e.Text += ", after a controlled shutdown"
-				e.open = false
+				e.mayHaveDied = false
 			}
 		}
 		endings = append(endings, e)
 	}
 	endings = append(endings, j.lostWithoutLog()...)
-	slices.SortStableFunc(endings, func(a, b ending) int { return cmp.Compare(rankOf(a.Severity), rankOf(b.Severity)) })
+	slices.SortStableFunc(endings, func(a, b ending) int { return cmp.Compare(severityRank(a.Severity), severityRank(b.Severity)) })
 	return endings
 }
 
@@ -58,7 +58,7 @@ func (j *analysis) lostWithoutLog() (endings []ending) {
 		isWatched := m.lostBy != nil && m.lostBy.next == nil && m.lostBy.stoppingAt == 0
 		if isWatched && j.brokers[kafkalog.Writer{Broker: id}] == nil {
 			text := fmt.Sprintf("the controller lost broker %d at %s, without a controlled shutdown, and has not seen it come back", id, j.clock(m.lostAt))
-			endings = append(endings, ending{SummaryEntry: model.SummaryEntry{Severity: model.SeverityWarning, Text: text}, lost: true, open: true})
+			endings = append(endings, ending{SummaryEntry: model.SummaryEntry{Severity: model.SeverityWarning, Text: text}, lost: true, mayHaveDied: true})
 		}
 	}
 	return endings
@@ -175,7 +175,7 @@ func endingEntries(endings []ending) (entries []model.SummaryEntry) {
 		}
 		entries = append(entries[:endingsShown-1], model.SummaryEntry{Severity: rest[0].Severity, Text: text})
 	}
-	if i := slices.IndexFunc(endings, func(e ending) bool { return e.open }); i >= 0 {
+	if i := slices.IndexFunc(endings, func(e ending) bool { return e.mayHaveDied }); i >= 0 {
 		first := &entries[min(i, len(entries)-1)]
 		first.Details = append(first.Details, ifItDied)
 	}

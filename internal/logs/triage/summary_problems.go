@@ -119,10 +119,10 @@ func (p *problem) rank() int {
 	if p.fatal {
 		return -1
 	}
-	return rankOf(p.kind.severity)
+	return severityRank(p.kind.severity)
 }
 
-func rankOf(s model.Severity) int {
+func severityRank(s model.Severity) int {
 	return slices.Index([]model.Severity{model.SeverityError, model.SeverityWarning, model.SeverityInfo}, s)
 }
 

@@ -18,7 +18,7 @@ type controllerTerm struct {
 // or less if the line has no epoch, as in old Kafka releases.
 func (r *Reader) NoteElection(l *kafkalog.Line, epoch int32) {
 	before := r.history.term
-	t := controllerTerm{run: r.history.broker(l.Writer()).lastRun, epoch: epoch, newestEpoch: epoch, beganAt: l.At, completeSince: l.At}
+	t := controllerTerm{run: r.history.ensureBroker(l.Writer()).lastRun, epoch: epoch, newestEpoch: epoch, beganAt: l.At, completeSince: l.At}
 	if epoch == before.epoch+1 {
 		t.completeSince = before.completeSince
 	}

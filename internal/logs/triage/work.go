@@ -48,7 +48,7 @@ func (r *Reader) confirm(l *kafkalog.Line, w *Work) *Work {
 	if w == nil {
 		w = &Work{firstAt: l.At}
 	}
-	w.run = r.history.broker(l.Writer()).lastRun
+	w.run = r.history.ensureBroker(l.Writer()).lastRun
 	w.lastAt = l.At
 	return w
 }
