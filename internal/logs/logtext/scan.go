@@ -12,23 +12,23 @@ import (
 // Characters is a set of bytes.
 type Characters [256]bool
 
-func charactersOf(all string) *Characters {
-	var set Characters
-	for i := range len(all) {
-		set[all[i]] = true
-	}
-	return &set
-}
+const wordBytes = "0123456789_abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 
-const inWords = "0123456789_abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-
-// The sets for Leading.
+// Character sets to pass to Leading.
 var (
 	Digits          = charactersOf("0123456789")
 	ListCharacters  = charactersOf("0123456789, ")
-	WordCharacters  = charactersOf(inWords)
-	TopicCharacters = charactersOf(inWords + ".-")
+	WordCharacters  = charactersOf(wordBytes)
+	TopicCharacters = charactersOf(wordBytes + ".-")
 )
+
+func charactersOf(members string) *Characters {
+	var set Characters
+	for i := range len(members) {
+		set[members[i]] = true
+	}
+	return &set
+}
 
 // Leading returns the longest prefix of text that consists only of characters in set.
 func Leading(text string, set *Characters) string {
@@ -48,7 +48,7 @@ func Number(text string) int32 {
 	return int32(n)
 }
 
-// Numbers parses a list of numbers such as "1, 2".
+// Numbers parses a list of numbers such as "1, 2". It returns nil for an empty list.
 func Numbers(list string) (ids []int32) {
 	for text := range strings.FieldsFuncSeq(list, func(r rune) bool { return r == ',' || r == ' ' }) {
 		if ids == nil {
@@ -59,32 +59,38 @@ func Numbers(list string) (ids []int32) {
 	return ids
 }
 
-// PartitionName is the expression for orders-0, or before Kafka 1.0 [orders,0]. It is a group.
+// PartitionName is a regular expression that captures a partition's name in one group. It matches
+// "orders-0", and also "[orders,0]", as written before Kafka 1.0.
 const PartitionName = `(\[[\w.-]+,\d+\]|[\w.-]+-\d+)`
 
 // Partition parses name, which must match PartitionName.
 func Partition(name string) model.TopicPartition {
 	name = strings.TrimSuffix(strings.TrimPrefix(name, "["), "]")
-	i := max(strings.LastIndexByte(name, ','), strings.LastIndexByte(name, '-'))
-	return model.TP(strings.Clone(name[:i]), Number(name[i+1:]))
+	separator := max(strings.LastIndexByte(name, ','), strings.LastIndexByte(name, '-'))
+	topic := strings.Clone(name[:separator]) // a substring would keep the whole line in memory
+	return model.TP(topic, Number(name[separator+1:]))
 }
 
-// longestText is how much of a message is shown.
-const longestText = 400
+// maxShownBytes is the length at which Shown truncates a message.
+const maxShownBytes = 400
 
 var secretWords = []string{"password", "secret", "jaas", "token", "credential"}
 
-// secretValue is a setting that an exception may quote.
+// secretValue matches a secret setting that an exception may quote, from the secret word to the end
+// of the line. An example is "jaas.config = ..." in "sasl.jaas.config = ...".
 var secretValue = regexp.MustCompile(`(?i)(` + strings.Join(secretWords, "|") + `)[\w.]*["']? ?[=:].*`)
 
 // Shown prepares a log message for display by truncating it and masking any secrets.
 func Shown(text string) string {
-	if len(text) > longestText {
-		text = text[:longestText] + " ..."
+	if len(text) > maxShownBytes {
+		text = text[:maxShownBytes] + " ..."
 	}
+
+	// Skip the regular expression where it can't match. Otherwise it would take most of the time
+	// spent on a log that is full of warnings.
 	lower := strings.ToLower(text)
 	if !slices.ContainsFunc(secretWords, func(word string) bool { return strings.Contains(lower, word) }) {
-		return text // the expression would take most of the time of a log that is full of warnings
+		return text
 	}
 	return secretValue.ReplaceAllString(text, "$1 ... (masked)")
 }
