@@ -7,8 +7,8 @@
 //   - It splits each broker's log into runs, one per process start, and counts the problems in each
 //     run (history.go, tally.go). It also tracks the lines that show a problem has ended (ends.go,
 //     terms.go) and any unfinished deletions and reassignments (work.go).
-//   - After the last line, a judge decides which problems are still current (judge*.go) and writes
-//     the summary (summary*.go).
+//   - After the last line, an analysis decides which problems are still current (analysis*.go) and
+//     writes the summary (summary*.go).
 //
 // Memory use grows with the number of broker starts and of partitions mentioned, but not with
 // repeated lines.

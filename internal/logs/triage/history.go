@@ -9,115 +9,59 @@ import (
 	"kstate/model"
 )
 
-// A history accumulates everything learned from the lines read so far. All times in this package
-// are Unix milliseconds, or 0 if unknown.
+// All times in this package are Unix milliseconds. never is the time of an event that the logs
+// don't show.
+const never = 0
+
+// maxNames bounds the number of brokers, directories and clients that are remembered. No real log
+// has as many.
+const maxNames = 1000
+
+// A history accumulates everything learned from the lines read so far. It splits the log of each
+// broker into runs, one for each lifetime of the process, and counts each run's problems in tallies.
 type history struct {
 	cluster    Cluster
 	from       int64 // earlier problems are reported only if they still need action
-	lineNumber int   // current line number; timestamps are too coarse to order one request's lines
+	lineNumber int   // of the current line; timestamps are too coarse to order one request's lines
 	brokers    map[kafkalog.Writer]*broker
 
-	tallies       []*tally            // ordered by first line
-	latest        map[tallyKey]*tally // the newest tally of each problem
-	harmlessLines int                 // number of warnings and errors that healthy brokers also log
+	// The warnings and errors.
+	tallies        []*tally                        // ordered by first line
+	latest         map[tallyKey]*tally             // the newest tally of each problem
+	offlineTallies map[model.TopicPartition]*tally // each offline partition's latest tally (see carryOver)
+	harmlessLines  int                             // the number of lines that healthy brokers also log
 
+	// A topic is watched once a problem names it. To save memory, the lines that could end a
+	// problem are recorded only for watched topics. topicGoneAt has a key for each of them, and the
+	// value is the last time at which the topic was known not to exist, or never.
+	topicGoneAt map[string]int64
+	roles       map[model.TopicPartition]role
+
+	// The controller's view of the cluster.
+	term           controllerTerm
 	memberships    map[int32]*membership // by broker ID
 	firstListingAt int64                 // when a controller first listed the live brokers
-	// topicGoneAt has a key for each topic named in a problem. The value is the last time the topic was
-	// known not to exist.
-	topicGoneAt    map[string]int64
-	roles          map[model.TopicPartition]role   // only for the topics in gone
-	offlineTallies map[model.TopicPartition]*tally // each offline partition's latest tally (see carryOver)
-	term           controllerTerm
-
-	deletions map[string]*Work
-	moves     map[model.TopicPartition]*Work
+	deletions      map[string]*Work
+	moves          map[model.TopicPartition]*Work
 }
-
-// A broker holds the history of one broker, as recorded in its own log.
-type broker struct {
-	kafkalog.Writer
-	runs    []*run // in chronological order
-	lastRun *run
-
-	awaiting    map[endLine]map[*tally]bool
-	resetLines  map[model.TopicPartition]int   // the last line at which the controller set up or removed each replica
-	truncations map[model.TopicPartition]int64 // truncation offsets since the controller's last request for each partition
-}
-
-// A membership records when a broker joined and left the cluster, according to other brokers' logs.
-type membership struct {
-	registeredAt, lostAt int64 // when the controller last saw the broker join and leave
-	live                 bool
-	// lostBy is the run of the controller that lost the broker without a controlled shutdown. It is
-	// cleared when that controller resigns.
-	lostBy             *run
-	controlledShutdown bool  // the broker has requested a controlled shutdown
-	joinedISRAt        int64 // when the broker last joined an ISR
-}
-
-// A phase is a stage in a broker's life cycle, from startup to exit. Kafka: KafkaServer.startup,
-// KafkaServer.shutdown.
-type phase uint8
-
-const (
-	unknownPhase phase = iota // no line has told
-	starting
-	loading
-	loaded
-	running
-	stopping
-	stopped
-	failed
-)
-
-// A run is the part of a broker's log that covers one process lifetime. It lasts from startup until
-// a shutdown, a failure or the end of the log. Lines before the first logged startup belong to an
-// initial run, which may be empty.
-type run struct {
-	broker         *broker
-	previous, next *run
-
-	phase          phase
-	phaseBeganAt   int64 // when the phase began
-	launchedAt     int64 // when the process started
-	readyAt        int64 // when the broker became ready
-	stoppingAt     int64 // when the broker began shutting down or failed
-	lastLineAt     int64
-	resignedAt     int64 // when the broker last resigned as controller
-	halted         bool  // the broker failed and its process exited immediately
-	startIsMissing bool  // the logs don't include this run's start (see detectMissingStart)
-	forcedStop     bool  // the broker shut down without handing off all its leaderships
-
-	recovery    recovery
-	tallies     []*tally
-	unexplained unexplained
-
-	// These fields summarize the broker's later runs. They are set by judge.summarizeLaterRuns.
-	nextReadyAt        int64
-	longestLaterUptime time.Duration
-}
-
-// A recovery tracks a starting broker's progress in loading its logs. Kafka: LogManager.loadLogs,
-// LogLoader.recoverLog.
-type recovery struct {
-	needed        bool                    // the broker has logs to recover
-	noCleanMarker bool                    // no clean shutdown marker was found, which is also true on a first start
-	dirs          map[string]loadProgress // by log directory; releases before 2.7 log neither directory nor total
-	segments      string                  // segment recovery progress for the latest log; empty if not logged
-}
-
-type loadProgress struct{ done, total int }
-
-// maxNames bounds the brokers, directories and clients that are remembered. No real log has as many.
-const maxNames = 1000
 
 func newHistory(cluster Cluster, from int64) *history {
-	return &history{cluster: cluster, from: from, brokers: map[kafkalog.Writer]*broker{}, latest: map[tallyKey]*tally{},
-		memberships: map[int32]*membership{}, topicGoneAt: map[string]int64{}, roles: map[model.TopicPartition]role{},
-		deletions: map[string]*Work{}, moves: map[model.TopicPartition]*Work{}, offlineTallies: map[model.TopicPartition]*tally{}}
+	return &history{
+		cluster:        cluster,
+		from:           from,
+		brokers:        map[kafkalog.Writer]*broker{},
+		latest:         map[tallyKey]*tally{},
+		offlineTallies: map[model.TopicPartition]*tally{},
+		topicGoneAt:    map[string]int64{},
+		roles:          map[model.TopicPartition]role{},
+		memberships:    map[int32]*membership{},
+		deletions:      map[string]*Work{},
+		moves:          map[model.TopicPartition]*Work{},
+	}
 }
 
+// ensureBroker returns the history of the broker w, creating it if necessary. Once there are
+// maxNames brokers, new broker IDs share one history.
 func (h *history) ensureBroker(w kafkalog.Writer) *broker {
 	if b := h.brokers[w]; b != nil {
 		return b
@@ -125,14 +69,21 @@ func (h *history) ensureBroker(w kafkalog.Writer) *broker {
 	if w.Broker != unknown && len(h.brokers) >= maxNames {
 		return h.ensureBroker(kafkalog.Writer{Broker: unknown})
 	}
-	b := &broker{Writer: w, awaiting: map[endLine]map[*tally]bool{}, resetLines: map[model.TopicPartition]int{},
-		truncations: map[model.TopicPartition]int64{}}
+
+	b := &broker{
+		Writer:      w,
+		awaiting:    map[endLine]map[*tally]bool{},
+		resetLines:  map[model.TopicPartition]int{},
+		truncations: map[model.TopicPartition]int64{},
+	}
 	b.lastRun = &run{broker: b}
 	b.runs = []*run{b.lastRun}
 	h.brokers[w] = b
 	return b
 }
 
+// ensureMembership returns a broker's membership, creating it if necessary. Once there are maxNames
+// memberships, a new one isn't stored.
 func (h *history) ensureMembership(id int32) *membership {
 	m := h.memberships[id]
 	if m == nil {
@@ -145,17 +96,17 @@ func (h *history) ensureMembership(id int32) *membership {
 }
 
 func (h *history) watches(topic string) bool {
-	_, named := h.topicGoneAt[topic]
-	return named
+	_, watched := h.topicGoneAt[topic]
+	return watched
 }
 
 func (h *history) watchTopic(topic string) {
 	if !h.watches(topic) {
-		h.topicGoneAt[topic] = 0
+		h.topicGoneAt[topic] = never
 	}
 }
 
-// isAnyDown reports whether the last run of a broker with a known id has ended.
+// isAnyDown reports whether some broker with a known ID is shutting down, has stopped or has failed.
 func (h *history) isAnyDown() bool {
 	for _, b := range h.brokers {
 		if b.Broker != unknown && b.lastRun.phase >= stopping {
@@ -165,7 +116,38 @@ func (h *history) isAnyDown() bool {
 	return false
 }
 
-// beginRun ends the last run, in whatever phase it is: a broker that is killed logs no shutdown.
+// A membership records when a broker joined and left the cluster, according to other brokers' logs.
+type membership struct {
+	live         bool
+	registeredAt int64 // when the controller last saw the broker join
+	lostAt       int64 // when the controller last saw it leave
+	joinedISRAt  int64 // when the broker last joined an ISR
+
+	controlledShutdown bool // the broker has requested one since it registered
+
+	// lostBy is the run of the controller that lost the broker without a controlled shutdown. It is
+	// cleared when that controller resigns.
+	lostBy *run
+}
+
+// A broker holds the history of one broker, as recorded in its own log.
+type broker struct {
+	kafkalog.Writer
+	runs    []*run // in chronological order; never empty
+	lastRun *run
+
+	// awaiting holds, for each kind of line, the set of problems that such a line would end.
+	awaiting map[endLine]map[*tally]bool
+	// resetLines holds the number of the last line at which each replica was reset, that is, set up
+	// or removed at the controller's request.
+	resetLines map[model.TopicPartition]int
+	// truncations holds the offset to which each replica was truncated since the controller's last
+	// request for it.
+	truncations map[model.TopicPartition]int64
+}
+
+// beginRun starts a new run. The previous run may be in any phase, because a broker that is killed
+// logs no shutdown.
 func (b *broker) beginRun(at int64) {
 	r := &run{broker: b, previous: b.lastRun, launchedAt: at, lastLineAt: at}
 	b.lastRun.next = r
@@ -175,40 +157,96 @@ func (b *broker) beginRun(at int64) {
 	clear(b.truncations)
 }
 
-// detectMissingStart takes the time of a line that is not the first of a start. If the process must be gone by then, it shows that
-// a start is missing, as with a rotated file that was not given, or a log that was filtered.
+// detectMissingStart is called with the time of a line that doesn't announce a start. If the last
+// run's process must have exited by then, it begins a new run. A start can be missing because a
+// rotated file wasn't given, or because the log was filtered.
 func (b *broker) detectMissingStart(at int64) {
 	const longestShutdown = time.Hour
-	var lingers time.Duration
-	switch r := b.lastRun; {
+	r := b.lastRun
+
+	var timeToExit time.Duration
+	switch {
 	case r.phase == stopped, r.halted:
-		lingers = millis(momentMillis)
+		timeToExit = millis(momentMillis)
 	case r.phase == failed:
-		lingers = shortRun
+		timeToExit = shortRun
 	case r.phase == stopping:
-		lingers = longestShutdown
+		timeToExit = longestShutdown
 	default:
 		return
 	}
-	if millis(at-b.lastRun.phaseBeganAt) > lingers {
+
+	if millis(at-r.phaseBeganAt) > timeToExit {
 		b.beginRun(at)
 		b.lastRun.startIsMissing = true
 	}
 }
 
-// launch begins a run at the line with which a start does, unless the new process has logged another one first.
+// launch begins a run at the line that announces a start. If the new process logged something else
+// just before that line, detectMissingStart has already begun the run.
 func (b *broker) launch(at int64) {
-	if r := b.lastRun; r.startIsMissing && r.phase == unknownPhase && at-r.launchedAt < sameIncidentMillis {
+	r := b.lastRun
+	alreadyBegun := r.startIsMissing && r.phase == unknownPhase && at-r.launchedAt < sameIncidentMillis
+	if alreadyBegun {
 		r.startIsMissing = false
 		return
 	}
 	b.beginRun(at)
 }
 
-// runAt returns the run to which a line of that time belongs.
+// runAt returns the last run that was launched at or before the given time, or the initial run.
 func (b *broker) runAt(at int64) *run {
-	later := b.runs[1:]
-	return b.runs[sort.Search(len(later), func(i int) bool { return later[i].launchedAt > at })]
+	last := len(b.runs) - 1
+	i := sort.Search(last, func(i int) bool { return b.runs[i+1].launchedAt > at })
+	return b.runs[i]
+}
+
+// A phase is a stage in a broker's life cycle. The values are in chronological order, and the code
+// compares them. A run may skip phases, and may fail in any of them.
+// Kafka: KafkaServer.startup, KafkaServer.shutdown.
+type phase uint8
+
+const (
+	unknownPhase phase = iota // no line has shown the phase
+	starting                  // connecting to ZooKeeper
+	loading                   // loading or recovering its logs
+	loaded                    // done with its logs, but not serving yet
+	running
+	stopping
+	stopped
+	failed // exiting because of an error
+)
+
+// A run is the part of a broker's log that covers one process lifetime. It lasts from startup until
+// a shutdown, a failure or the end of the log. Lines before the first logged startup belong to an
+// initial run, which may be empty.
+type run struct {
+	broker         *broker
+	previous, next *run
+
+	phase        phase
+	phaseBeganAt int64
+
+	// How the run began.
+	launchedAt     int64 // when the process started
+	readyAt        int64 // when the broker finished starting
+	startIsMissing bool  // the logs don't include this run's start (see detectMissingStart)
+	recovery       recovery
+
+	// What happened during the run.
+	tallies     []*tally
+	unexplained unexplained
+	resignedAt  int64 // when the broker last resigned as controller
+	lastLineAt  int64
+
+	// How the run ended.
+	stoppingAt int64 // when the broker began shutting down or failed
+	halted     bool  // the broker failed and its process exited immediately
+	forcedStop bool  // the broker shut down without handing off all its leaderships
+
+	// These fields summarize the broker's later runs. They are set by analysis.summarizeLaterRuns.
+	nextReadyAt        int64
+	longestLaterUptime time.Duration
 }
 
 func (r *run) enter(p phase, at int64) {
@@ -217,12 +255,31 @@ func (r *run) enter(p phase, at int64) {
 	switch {
 	case p == running:
 		r.readyAt = at
-	case p >= stopping && r.stoppingAt == 0:
+	case p >= stopping && !r.beganToStop():
 		r.stoppingAt = at
 	}
 }
 
-func (r *run) isStarting() bool { return r.phase >= starting && r.phase < running }
+func (r *run) isStarting() bool  { return r.phase >= starting && r.phase < running }
+func (r *run) becameReady() bool { return r.readyAt != never }
+func (r *run) beganToStop() bool { return r.stoppingAt != never }
+func (r *run) isLatest() bool    { return r.next == nil }
+
+// isOngoing reports whether the log shows neither a shutdown, nor a failure, nor a later start.
+func (r *run) isOngoing() bool { return r.isLatest() && !r.beganToStop() }
+
+// A recovery tracks a starting broker's progress in loading its logs.
+// Kafka: LogManager.loadLogs, LogLoader.recoverLog.
+type recovery struct {
+	needed        bool // the broker has logs to recover
+	noCleanMarker bool // no clean shutdown marker was found, which is also true on a first start
+
+	dirs     map[string]loadProgress // by log directory; releases before 2.7 log neither directory nor total
+	segments string                  // segment recovery progress for the latest log; empty if not logged
+}
+
+// A loadProgress counts the partition logs in one log directory.
+type loadProgress struct{ done, total int }
 
 func (r *recovery) setProgress(dir string, p loadProgress) {
 	if r.dirs == nil {
