@@ -10,17 +10,22 @@ import (
 	"kstate/model"
 )
 
-// subjects holds the brokers, partitions and other names mentioned in a problem's log lines. Any of
-// the lists may be empty. Call sort to put them in order.
+// subjects holds the brokers, partitions and other names mentioned in a problem's log lines. They
+// are extracted by subjectsIn, and fill puts them into the problem's texts. Any of the lists may be
+// empty. Call sort to put them in order.
 type subjects struct {
-	brokers, peers []int32
-	partitions     []model.TopicPartition
-	dirs, topics   []string
-	clients        []string          // client addresses
-	details        map[string]string // named values extracted from the first line
-	minISR         int               // in-sync replicas required; 0 or less if not logged
+	brokers    []int32 // the brokers that logged the problem
+	peers      []int32 // the other brokers involved
+	partitions []model.TopicPartition
+	topics     []string
+	dirs       []string
+	clients    []string // client addresses
+
+	details map[string]string // named values extracted from the first line
+	minISR  int               // in-sync replicas required; 0 or less if not logged
 }
 
+// subjectsIn extracts the names from a message of this kind.
 func (kind *problemKind) subjectsIn(logged string) subjects {
 	var s subjects
 	if peer := peerIn(logged); peer != unknown {
@@ -35,78 +40,103 @@ func (kind *problemKind) subjectsIn(logged string) subjects {
 	if kind.details == nil {
 		return s
 	}
+
 	s.details = map[string]string{}
+	groupNames := kind.details.SubexpNames()
 	for i, value := range kind.details.FindStringSubmatch(logged) {
-		if name := kind.details.SubexpNames()[i]; name != "" && value != "" {
-			s.details[name] = strings.Clone(value)
+		if groupNames[i] != "" && value != "" {
+			s.details[groupNames[i]] = strings.Clone(value)
 		}
 	}
+
+	// Three group names have a special meaning.
 	if topic := s.details["topic"]; topic != "" {
 		s.topics = []string{topic}
 	}
-	s.minISR = int(logtext.Number(s.details["needed"]))
 	if client := s.details["client"]; client != "" {
 		s.clients = []string{client}
 	}
+	s.minISR = int(logtext.Number(s.details["needed"]))
 	return s
 }
 
-// peerIn is the broker at the other end of a connection, or unknown.
+// peerIn returns the ID of the broker at the other end of the connection in text, or unknown.
 func peerIn(text string) int32 {
-	if _, rest, ok := strings.Cut(text, "ReplicaFetcherThread-"); ok { // the fetcher's number, then the leader
+	// In "ReplicaFetcherThread-0-2", 0 is the fetcher's number and 2 is the leader.
+	if _, rest, ok := strings.Cut(text, "ReplicaFetcherThread-"); ok {
 		if _, leader, ok := strings.Cut(rest, "-"); ok {
 			return logtext.Number(logtext.Leading(leader, logtext.Digits))
 		}
 	}
-	for _, before := range [...]string{", leaderId=", "targetBrokerId=", " (id: ", " to node ", " from broker ", " to broker "} {
-		if _, rest, ok := strings.Cut(text, before); ok && logtext.Leading(rest, logtext.Digits) != "" {
-			return logtext.Number(logtext.Leading(rest, logtext.Digits))
+
+	for _, marker := range [...]string{", leaderId=", "targetBrokerId=", " (id: ", " to node ", " from broker ", " to broker "} {
+		_, rest, _ := strings.Cut(text, marker)
+		if id := logtext.Leading(rest, logtext.Digits); id != "" {
+			return logtext.Number(id)
 		}
 	}
 	return unknown
 }
 
-// partitionIn is the first partition that a message names as such.
+// partitionIn returns the partition that text is about. Host and thread names can look like
+// partitions too, so the name must follow one of several markers, which are tried in order. Some
+// markers omit their first letter, to match it in either case.
 func partitionIn(text string) (model.TopicPartition, bool) {
-	for _, before := range [...]string{"artition ", "artition=", " for ", "runcating ", "truncate ", " of "} {
-		for _, rest, ok := strings.Cut(text, before); ok; _, rest, ok = strings.Cut(rest, before) {
-			rest = withoutTopicID(rest)
-			name := logtext.LeadingPartition(rest)
-			if name != "" && strings.Trim(logtext.Leading(rest[len(name):], logtext.TopicCharacters), ".") == "" {
-				return logtext.Partition(name), true
-			}
+	for _, marker := range [...]string{"artition ", "artition=", " for ", "runcating ", "truncate ", " of "} {
+		if name := partitionAfter(marker, text); name != "" {
+			return logtext.Partition(name), true
 		}
 	}
 	return model.TopicPartition{}, false
 }
 
-// withoutTopicID skips the id that may stand before a partition since Kafka 3.1. Kafka: TopicIdPartition.toString.
+// partitionAfter returns the first partition name in text that directly follows marker, or "".
+func partitionAfter(marker, text string) string {
+	for {
+		_, rest, found := strings.Cut(text, marker)
+		if !found {
+			return ""
+		}
+		text = withoutTopicID(rest)
+
+		// Reject the start of a longer name, such as "kafka-0.example.com", but allow a full stop.
+		name := logtext.LeadingPartition(text)
+		restOfWord := logtext.Leading(text[len(name):], logtext.TopicCharacters)
+		if name != "" && strings.Trim(restOfWord, ".") == "" {
+			return name
+		}
+	}
+}
+
+// withoutTopicID skips the topic ID that may precede a partition since Kafka 3.1, as in
+// "Qm3VndtnwkB4hv6eoZqG-1:orders-7".
+// Kafka: TopicIdPartition.toString.
 func withoutTopicID(text string) string {
 	const idLength = 22
-	if len(logtext.Leading(text, logtext.TopicCharacters)) == idLength && strings.HasPrefix(text[idLength:], ":") {
-		if rest := text[idLength+1:]; logtext.LeadingPartition(rest) != "" {
-			return rest
-		}
+	if len(logtext.Leading(text, logtext.TopicCharacters)) != idLength {
+		return text
+	}
+	rest, hasColon := strings.CutPrefix(text[idLength:], ":")
+	if hasColon && logtext.LeadingPartition(rest) != "" {
+		return rest
 	}
 	return text
 }
 
-// dirIn is the log directory that a message names, or empty.
+// dirIn returns the log directory that text names, or "".
 func dirIn(text string) string {
-	for _, before := range [...]string{" dir ", " directory ", " dirs in ", " dir="} {
-		_, rest, _ := strings.Cut(text, before)
+	for _, marker := range [...]string{" dir ", " directory ", " dirs in ", " dir="} {
+		_, rest, _ := strings.Cut(text, marker)
 		path, _, _ := strings.Cut(rest, " ")
-		if strings.HasPrefix(path, "/") || strings.Contains(path, `:\`) {
+		isAbsolute := strings.HasPrefix(path, "/") || strings.Contains(path, `:\`)
+		if isAbsolute {
 			return strings.Clone(strings.TrimRight(path, ".,:;]"))
 		}
 	}
 	return ""
 }
 
-// namesShown is how many brokers, partitions or directories a text names.
-const namesShown = 3
-
-// fill puts the subjects into a text of a problemKind.
+// fill replaces the placeholders in one of a problemKind's texts.
 func (s *subjects) fill(text string) string {
 	var b strings.Builder
 	for {
@@ -115,17 +145,25 @@ func (s *subjects) fill(text string) string {
 		if !found {
 			return b.String()
 		}
-		var name string
-		name, text, _ = strings.Cut(rest, "}")
-		b.WriteString(s.named(name))
+		placeholder, after, _ := strings.Cut(rest, "}")
+		b.WriteString(s.expand(placeholder))
+		text = after
 	}
 }
 
-func (s *subjects) named(name string) string {
-	if value := s.details[name]; value != "" {
+// A text lists this many names, and only counts the rest.
+const (
+	namesShown     = 3
+	brokerIDsShown = 6
+)
+
+// expand returns the value of a placeholder, or a generic phrase if the lines didn't provide one.
+func (s *subjects) expand(placeholder string) string {
+	if value := s.details[placeholder]; value != "" {
 		return value
 	}
-	switch name {
+
+	switch placeholder {
 	case "broker":
 		return brokersText(s.brokers, "the broker")
 	case "peer":
@@ -138,6 +176,8 @@ func (s *subjects) named(name string) string {
 		return cmp.Or(model.FirstOf(s.clients, namesShown, ", "), "a client")
 	case "topics":
 		return cmp.Or(model.FirstOf(s.topics, namesShown, ", "), "some topics")
+
+	// The remaining placeholders are arguments of a command, so each is a single word.
 	case "id":
 		if len(s.brokers) == 1 {
 			return strconv.Itoa(int(s.brokers[0]))
@@ -160,16 +200,18 @@ func (s *subjects) named(name string) string {
 	return "(not logged)"
 }
 
-func brokersText(ids []int32, unnamed string) string {
+// brokersText returns a phrase such as "broker 1" or "brokers 1,2", or ifNone for an empty list.
+func brokersText(ids []int32, ifNone string) string {
 	switch len(ids) {
 	case 0:
-		return unnamed
+		return ifNone
 	case 1:
 		return "broker " + model.JoinIDs(ids)
 	}
-	return "brokers " + model.FirstOf(ids, 2*namesShown, ",")
+	return "brokers " + model.FirstOf(ids, brokerIDsShown, ",")
 }
 
+// add appends the names in other. It keeps the first details that it is given.
 func (s *subjects) add(other subjects) {
 	s.brokers = append(s.brokers, other.brokers...)
 	s.peers = append(s.peers, other.peers...)
@@ -182,11 +224,16 @@ func (s *subjects) add(other subjects) {
 	}
 }
 
+// sort sorts each list and removes its duplicates.
 func (s *subjects) sort() {
-	s.brokers = slices.Compact(slices.Sorted(slices.Values(s.brokers)))
-	s.peers = slices.Compact(slices.Sorted(slices.Values(s.peers)))
-	s.topics = slices.Compact(slices.Sorted(slices.Values(s.topics)))
-	s.dirs = slices.Compact(slices.Sorted(slices.Values(s.dirs)))
-	s.clients = slices.Compact(slices.Sorted(slices.Values(s.clients)))
+	s.brokers = sortedSet(s.brokers)
+	s.peers = sortedSet(s.peers)
+	s.topics = sortedSet(s.topics)
+	s.dirs = sortedSet(s.dirs)
+	s.clients = sortedSet(s.clients)
 	s.partitions = slices.Compact(slices.SortedFunc(slices.Values(s.partitions), model.TopicPartition.Compare))
+}
+
+func sortedSet[T cmp.Ordered](list []T) []T {
+	return slices.Compact(slices.Sorted(slices.Values(list)))
 }

@@ -9,6 +9,10 @@ import (
 	"kstate/model"
 )
 
+// Kafka repeats most warnings many times, so the lines are counted rather than stored. Each line is
+// added to the tally for its problem and run. Within a tally, a series of lines without a long gap
+// is a burst. The analysis later uses the bursts to tell a lasting problem from a recurring one.
+
 // A tallyKey identifies a problem for counting. Problems that can be resolved independently have
 // different keys.
 type tallyKey struct {
@@ -24,20 +28,25 @@ type tallyKey struct {
 // the problem recurs after a long pause, it gets a new tally.
 type tally struct {
 	tallyKey
-	run             *run
+	run *run
+
+	// When the problem was logged.
 	lines           int
 	firstAt, lastAt int64
 	endedAt         int64 // when a later line first showed that the problem was resolved
 	burst           burst
 	next            *tally // the tally for the next burst; may be nil
 
+	// What it affects.
 	partitions map[model.TopicPartition]partitionTally
-	resolved   map[model.TopicPartition]partitionTally // partitions for which the problem is over (see history.retire)
+	resolved   map[model.TopicPartition]partitionTally // where it is over (see history.resolveIfEnded)
 	clients    []string
-	details    map[string]string
-	example    quotation
-	fatal      bool  // the problem ended the run
-	maxLag     int64 // the largest follower lag, in offsets
+
+	// What its lines say.
+	details map[string]string
+	example quotation
+	fatal   bool  // the problem ended the run
+	maxLag  int64 // the largest follower lag, in offsets
 
 	connection
 	endsUnanswered bool // the last line is about a request that got no response on an open connection
@@ -45,7 +54,7 @@ type tally struct {
 
 // A burst describes the most recent uninterrupted series of log lines about a problem.
 type burst struct {
-	number     int // counts from 0
+	number     int // how many bursts came before it
 	beganAt    int64
 	pause      time.Duration // the gap before this burst
 	longestGap time.Duration // the longest gap between its lines
@@ -58,55 +67,29 @@ type connection struct {
 	loopback   bool // another broker was dialled at a loopback address
 }
 
-// A quotation is the most informative part of a log line: its exception if it has one, or else its message.
-type quotation struct {
-	text        string
-	isException bool
-}
-
-// keepBetter keeps the better example of a problem: the first, unless only a later one is an exception.
-func (q *quotation) keepBetter(other quotation) {
-	if q.text == "" || (other.isException && !q.isException) {
-		*q = other
-	}
-}
-
-// unexplained counts the warnings and errors that kstate doesn't recognize.
-type unexplained struct {
-	warnings, errors int
-	example          string // the first error, or else the first warning
-	at               int64
-}
-
-func (u *unexplained) add(other unexplained) {
-	if u.example == "" || (u.errors == 0 && other.errors > 0) {
-		u.example = strings.Clone(other.example)
-		u.at = other.at
-	}
-	u.warnings += other.warnings
-	u.errors += other.errors
-}
-
-func (u *unexplained) lines() int { return u.warnings + u.errors }
-
-// maxTallies is more than the pairs of brokers and the kinds of many real incidents. Past it, a line joins the
-// newest tally of its problem, also if that is of an earlier run, and new problems are told apart only by their kind.
+// maxTallies limits memory use. It exceeds the number of broker pairs and problem kinds of many real
+// incidents. Once it is reached, a line joins the newest tally of its problem, even one of an
+// earlier run, and a broker's new problems are told apart only by their kind.
 const maxTallies = 20_000
 
-// count returns the tally of a line, to which the caller may add.
+// count adds a line that r logged to its tally. It returns the tally, to which the caller may add
+// more information.
 func (h *history) count(r *run, at int64, kind *problemKind, s subjects, exception string) *tally {
-	t := h.tallyFor(keyOf(r.broker, kind, s, exception), r, at)
+	t := h.ensureTally(keyOf(r.broker, kind, s, exception), r, at)
 	if t.lines > 0 {
-		t = h.continueAt(t, at, s)
+		t = h.advanceBurst(t, at, s)
 	}
-	if t.lines == 0 {
+
+	isFirstLine := t.lines == 0
+	if isFirstLine {
 		t.firstAt = at
 		t.burst.beganAt = at
 		t.details = s.details
 	}
-	if kind.until != "" && (t.lines == 0 || t.endedAt != 0) {
+	if kind.until != "" && (isFirstLine || t.sawEndLine()) {
 		r.broker.awaitEndLine(t)
 	}
+
 	t.lines++
 	t.lastAt = at
 	for _, client := range s.clients {
@@ -128,6 +111,9 @@ func keyOf(b *broker, kind *problemKind, s subjects, exception string) tallyKey 
 	if len(s.dirs) > 0 {
 		key.dir = s.dirs[0]
 	}
+
+	// If the summary quotes Kafka, each exception class gets its own entry. That excludes failures
+	// of connections and storage, where one problem raises many different exceptions.
 	hasManyExceptions := kind.causes&(failedConnection|failedStorage) != 0 || kind.until == zooKeeperConnected
 	if kind.quoted && !hasManyExceptions {
 		key.exception, _, _ = strings.Cut(exception, ":")
@@ -135,17 +121,23 @@ func keyOf(b *broker, kind *problemKind, s subjects, exception string) tallyKey 
 	return key
 }
 
-func (h *history) tallyFor(key tallyKey, r *run, at int64) *tally {
+// ensureTally returns the tally that a line of r continues, or else a new one.
+func (h *history) ensureTally(key tallyKey, r *run, at int64) *tally {
 	isFull := len(h.tallies) >= maxTallies
 	if isFull && h.latest[key] == nil {
 		key = tallyKey{kind: key.kind, broker: key.broker, peer: unknown}
 	}
+
 	t := h.latest[key]
-	goesOn := t != nil && t.run == r && millis(at-t.lastAt) <= key.kind.longestPause()
-	if t == nil || (!goesOn && !isFull) {
+	if t == nil {
 		return h.newTally(key, r)
 	}
-	if t.run != r {
+	continues := t.run == r && millis(at-t.lastAt) <= key.kind.longestPause()
+	if !continues && !isFull {
+		return h.newTally(key, r)
+	}
+
+	if t.run != r { // there is no room for another tally, so this one moves to r
 		t.run = r
 		r.tallies = append(r.tallies, t)
 	}
@@ -160,25 +152,31 @@ func (h *history) newTally(key tallyKey, r *run) *tally {
 	return t
 }
 
-// continueAt returns the tally of another line. If Kafka had stopped repeating the problem, that is a new one: it may
-// have another cause.
-func (h *history) continueAt(t *tally, at int64, s subjects) *tally {
+// advanceBurst extends t's burst to a further line, or begins a new burst if the problem had
+// paused. It returns the tally for that line. A new burst of a message that Kafka repeats usually
+// gets a new tally, because it may have a different cause.
+func (h *history) advanceBurst(t *tally, at int64, s subjects) *tally {
 	const shortestPause = time.Minute
 	gap := millis(at - t.lastAt)
-	hadStopped := t.repeatsWithin() > 0 && gap > t.repeatsWithin()
-	next := burst{number: t.burst.number + 1, beganAt: at, pause: gap}
-	switch {
-	case hadStopped && t.isNewOccasion(s):
-		next.number = 0
-	case hadStopped && h.showsRecovery(t), gap > max(shortestPause, 2*t.repeatsWithin()):
-	default:
+	interval := t.repeatsWithin()
+
+	missedRepeat := interval > 0 && gap > interval
+	isUnrelated := missedRepeat && t.isNewOccasion(s)
+	hadRecovered := missedRepeat && h.showsRecovery(t)
+	isLongGap := gap > max(shortestPause, 2*interval)
+	if !isUnrelated && !hadRecovered && !isLongGap {
 		t.burst.longestGap = max(t.burst.longestGap, gap)
-		if t.endedAt != 0 {
+		if t.sawEndLine() {
 			t.burst.relapses++
 		}
 		return t
 	}
-	hasRoom := len(h.tallies) < maxTallies/2 // the rest is for new problems
+
+	next := burst{number: t.burst.number + 1, beganAt: at, pause: gap}
+	if isUnrelated {
+		next.number = 0
+	}
+	hasRoom := len(h.tallies) < maxTallies/2 // the other half is reserved for new problems
 	if t.kind.repeatsWithin > 0 && next.number <= manyBursts && hasRoom {
 		t.next = h.newTally(t.tallyKey, t.run)
 		t = t.next
@@ -187,41 +185,30 @@ func (h *history) continueAt(t *tally, at int64, s subjects) *tally {
 	return t
 }
 
-// isNewOccasion reports whether a line is about another partition, or about a new state of one. Healthy brokers log
-// some problems for a moment at each such change.
+// isNewOccasion reports whether a line of a brief, transient problem is about another partition, or
+// about a new state of the same one. Healthy brokers log some problems for a moment at each such
+// change, so this doesn't count as a recurrence.
 func (t *tally) isNewOccasion(s subjects) bool {
 	if t.kind.course != transient || t.kind.repeatsWithin > retryInterval || len(s.partitions) == 0 {
 		return false
 	}
-	m, isNamed := t.partitions[s.partitions[0]]
-	return !isNamed || t.broker.resetLines[s.partitions[0]] >= m.lastLine
+	tp := s.partitions[0]
+	pt, seen := t.partitions[tp]
+	return !seen || t.wasResetSince(tp, pt)
 }
 
+// showsRecovery reports whether t's end line was logged, or its peer joined an ISR, after its last line.
 func (h *history) showsRecovery(t *tally) bool {
 	peer := h.memberships[t.peer]
-	return t.endedAt != 0 || (peer != nil && peer.joinedISRAt > t.lastAt)
+	return t.sawEndLine() || (peer != nil && peer.joinedISRAt > t.lastAt)
 }
 
-// restrictedTo returns the tally of some of its partitions.
-func (t *tally) restrictedTo(partitions map[model.TopicPartition]partitionTally) *tally {
-	part := *t
-	part.partitions = partitions
-	part.resolved = nil
-	part.lines = 0
-	part.firstAt = t.lastAt
-	part.lastAt = t.firstAt
-	for _, m := range partitions {
-		part.lines += m.lines
-		part.firstAt = min(part.firstAt, m.firstAt)
-		part.lastAt = max(part.lastAt, m.lastAt)
-	}
-	return &part
-}
+// sawEndLine reports whether the line given by t.kind.until has followed t's last line.
+func (t *tally) sawEndLine() bool { return t.endedAt != never }
 
-func (t *tally) addConnectionClues(c connection) {
-	t.endsUnanswered = c.unanswered > 0
-	t.unanswered += c.unanswered
-	t.loopback = t.loopback || (c.loopback && t.peer != t.broker.Broker)
+// wasResetSince reports whether the broker's replica of tp was reset after the lines counted in pt.
+func (t *tally) wasResetSince(tp model.TopicPartition, pt partitionTally) bool {
+	return t.broker.resetLines[tp] >= pt.lastLine
 }
 
 // isToItself reports whether a controller has failed to reach its own broker.
@@ -229,7 +216,8 @@ func (t *tally) isToItself() bool {
 	return t.kind == unreachedBroker && t.peer != unknown && t.peer == t.broker.Broker
 }
 
-// repeatsWithin is the time within which Kafka would log it again, while it lasts.
+// repeatsWithin returns the time within which Kafka would log the problem again while it lasts, or
+// 0 if Kafka logs it only once.
 func (t *tally) repeatsWithin() time.Duration {
 	if t.endsUnanswered {
 		return max(t.kind.repeatsWithin, responseTimeout)
@@ -237,8 +225,36 @@ func (t *tally) repeatsWithin() time.Duration {
 	return t.kind.repeatsWithin
 }
 
+func (t *tally) addConnectionClues(c connection) {
+	t.endsUnanswered = c.unanswered > 0
+	t.unanswered += c.unanswered
+	if c.loopback && t.peer != t.broker.Broker {
+		t.loopback = true
+	}
+}
+
+// restrictedTo returns a copy of t that counts only the given partitions.
+func (t *tally) restrictedTo(partitions map[model.TopicPartition]partitionTally) *tally {
+	part := *t
+	part.partitions = partitions
+	part.resolved = nil
+	part.lines = 0
+
+	// Start with t's time range reversed, so that the partitions alone determine the new range.
+	part.firstAt = t.lastAt
+	part.lastAt = t.firstAt
+	for _, pt := range partitions {
+		part.lines += pt.lines
+		part.firstAt = min(part.firstAt, pt.firstAt)
+		part.lastAt = max(part.lastAt, pt.lastAt)
+	}
+	return &part
+}
+
+// subjects returns the names that t's lines mention, including its resolved partitions.
 func (t *tally) subjects() subjects {
-	s := subjects{partitions: slices.Collect(maps.Keys(t.partitions)), clients: t.clients, details: t.details}
+	s := subjects{clients: t.clients, details: t.details}
+	s.partitions = slices.Collect(maps.Keys(t.partitions))
 	s.partitions = slices.AppendSeq(s.partitions, maps.Keys(t.resolved))
 	if t.broker.Broker != unknown {
 		s.brokers = []int32{t.broker.Broker}
@@ -254,5 +270,36 @@ func (t *tally) subjects() subjects {
 	}
 	return s
 }
+
+// A quotation is the most informative part of a log line: its exception if it has one, or else its message.
+type quotation struct {
+	text        string
+	isException bool
+}
+
+// keepBetter replaces q with a later example if q is empty, or if only the later one is an exception.
+func (q *quotation) keepBetter(later quotation) {
+	if q.text == "" || (later.isException && !q.isException) {
+		*q = later
+	}
+}
+
+// unexplained counts the warnings and errors that kstate doesn't recognize.
+type unexplained struct {
+	warnings, errors int
+	example          string // the first error, or else the first warning
+	at               int64  // when the example was logged
+}
+
+func (u *unexplained) add(other unexplained) {
+	if u.example == "" || (u.errors == 0 && other.errors > 0) {
+		u.example = strings.Clone(other.example)
+		u.at = other.at
+	}
+	u.warnings += other.warnings
+	u.errors += other.errors
+}
+
+func (u *unexplained) lines() int { return u.warnings + u.errors }
 
 func millis(n int64) time.Duration { return time.Duration(n) * time.Millisecond }
