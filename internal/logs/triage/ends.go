@@ -6,7 +6,9 @@ import (
 	"kstate/model"
 )
 
-// The lines that end a problem. A kind without one ends by silence, or with the broker's next start: see judge.hasEnded.
+// This file recognizes that a problem has ended, either as a whole (endLine) or for one partition
+// (partitionEnd). A problem with neither ends when Kafka stops repeating it, or when the broker next
+// starts. See analysis.hasEnded.
 
 // An endLine is a kind of log line that shows that a problem is over, such as a ZooKeeper
 // reconnect. Its value is the explanation shown to the user.
@@ -22,24 +24,27 @@ const (
 	moveAccepted       endLine = "the controller accepted a reassignment"
 )
 
-// endProblems takes such a line. If peer is not unknown, it ends only the problems with that broker.
-func (b *broker) endProblems(line endLine, peer int32, at int64) {
-	for t := range b.awaiting[line] {
-		if peer == unknown || peer == t.peer {
-			t.endedAt = at
-			delete(b.awaiting[line], t)
-		}
-	}
-}
-
-// awaitEndLine is for a problem that has been logged again.
+// awaitEndLine marks t as unresolved until b logs the line given by t.kind.until.
 func (b *broker) awaitEndLine(t *tally) {
 	line := t.kind.until
 	if b.awaiting[line] == nil {
 		b.awaiting[line] = map[*tally]bool{}
 	}
 	b.awaiting[line][t] = true
-	t.endedAt = 0
+	t.endedAt = never
+}
+
+// anyPeer tells endProblems to ignore which other broker a problem involves.
+const anyPeer = unknown
+
+// endProblems ends b's problems with the given peer that were waiting for line.
+func (b *broker) endProblems(line endLine, peer int32, at int64) {
+	for t := range b.awaiting[line] {
+		if peer == anyPeer || peer == t.peer {
+			t.endedAt = at
+			delete(b.awaiting[line], t)
+		}
+	}
 }
 
 // A partitionEnd is a condition under which a problem is over for a single partition. Its value is
@@ -58,93 +63,110 @@ const (
 type partitionTally struct {
 	lines           int
 	firstAt, lastAt int64
-	lastLine        int                                // sequence number of the latest line
-	leadership      *model.LeaderIsrAndControllerEpoch // the partition's state at that line; may be nil
-	minISR          int                                // in-sync replicas required; 0 or less if not logged
+
+	// These fields describe the latest line.
+	lastLine   int                                // its line number
+	leadership *model.LeaderIsrAndControllerEpoch // the partition's state at that line; may be nil
+	minISR     int                                // in-sync replicas required; 0 or less if not logged
 }
 
 // A role describes the latest log line in which a broker became a partition's leader or follower.
 // Lines that repeat the recorded epoch without an ISR are ignored.
 type role struct {
-	line  int
-	epoch int32
+	line  int     // the line number
+	epoch int32   // the leader epoch
 	isr   []int32 // logged only by leaders in newer releases
 }
 
-// hasEndedFor reports whether the lines so far show the end of a problem for a partition.
-func (h *history) hasEndedFor(t *tally, tp model.TopicPartition, m partitionTally) bool {
-	if h.topicGoneAt[tp.Topic] >= m.lastAt || h.deletions[tp.Topic] != nil {
-		return true
-	}
-	switch t.kind.untilEach {
-	case leaderElected:
-		return h.hasNewLeader(tp, m)
-	case leaderFollowed:
-		return h.hasNewLeader(tp, m) || t.broker.resetLines[tp] >= m.lastLine
-	case replicaReset:
-		return t.broker.resetLines[tp] >= m.lastLine
-	case followerInSync:
-		return slices.Contains(h.newISR(tp, m), t.peer)
-	case enoughInSync:
-		return m.minISR > 0 && len(h.newISR(tp, m)) >= m.minISR
-	}
-	return false
-}
-
-// hasNewLeader compares epochs, because a broker may handle an old request late.
-func (h *history) hasNewLeader(tp model.TopicPartition, m partitionTally) bool {
-	epoch := int32(unknown)
-	if m.leadership != nil {
-		epoch = m.leadership.LeaderEpoch
-	}
-	if taken := h.roles[tp]; taken.line >= m.lastLine && taken.epoch > epoch {
-		return true
-	}
-	l := h.cluster.LoggedLeadership(tp)
-	return l != nil && l.Leader >= 0 && l.LeaderEpoch > epoch
-}
-
-// newISR returns nil unless an ISR was logged since. An older one may lack the controller's changes.
-func (h *history) newISR(tp model.TopicPartition, m partitionTally) (isr []int32) {
-	if l := h.cluster.LoggedLeadership(tp); l != nil && l != m.leadership {
-		isr = l.ISR
-	}
-	if taken := h.roles[tp]; taken.line >= m.lastLine && len(taken.isr) > len(isr) {
-		return taken.isr
-	}
-	return isr
-}
-
-// resolveIfEnded sets aside a partition for which a problem has ended, so that the rest does not inherit its name or its time.
+// resolveIfEnded moves tp from t.partitions to t.resolved if the problem has ended for it. This
+// keeps the partition's name and times out of the report on the partitions that remain.
 func (h *history) resolveIfEnded(t *tally, tp model.TopicPartition) {
-	m, isNamed := t.partitions[tp]
-	if !isNamed || t.kind.untilEach == "" || !h.hasEndedFor(t, tp, m) {
+	pt, affected := t.partitions[tp]
+	if !affected || t.kind.untilEach == "" || !h.hasEndedFor(t, tp, pt) {
 		return
 	}
-	if before, again := t.resolved[tp]; again {
-		m.firstAt = before.firstAt
-		m.lines += before.lines
+
+	if previous, ok := t.resolved[tp]; ok {
+		pt.firstAt = previous.firstAt
+		pt.lines += previous.lines
 	}
 	if t.resolved == nil {
 		t.resolved = map[model.TopicPartition]partitionTally{}
 	}
-	t.resolved[tp] = m
+	t.resolved[tp] = pt
 	delete(t.partitions, tp)
 }
 
-// carryOver moves a partition that is still offline to the newest tally. Each controller logs the same outage again.
+// hasEndedFor reports whether the lines read so far show that t's problem has ended for tp.
+func (h *history) hasEndedFor(t *tally, tp model.TopicPartition, pt partitionTally) bool {
+	topicIsGone := h.topicGoneAt[tp.Topic] >= pt.lastAt
+	if topicIsGone || h.deletions[tp.Topic] != nil {
+		return true
+	}
+
+	switch t.kind.untilEach {
+	case leaderElected:
+		return h.hasNewLeader(tp, pt)
+	case leaderFollowed:
+		return h.hasNewLeader(tp, pt) || t.wasResetSince(tp, pt)
+	case replicaReset:
+		return t.wasResetSince(tp, pt)
+	case followerInSync:
+		return slices.Contains(h.isrSince(tp, pt), t.peer)
+	case enoughInSync:
+		return pt.minISR > 0 && len(h.isrSince(tp, pt)) >= pt.minISR
+	}
+	return false
+}
+
+// hasNewLeader reports whether tp got a leader after the lines counted in pt. It compares leader
+// epochs, because a broker may handle an old request late.
+func (h *history) hasNewLeader(tp model.TopicPartition, pt partitionTally) bool {
+	oldEpoch := int32(unknown)
+	if pt.leadership != nil {
+		oldEpoch = pt.leadership.LeaderEpoch
+	}
+
+	if role := h.roles[tp]; role.line >= pt.lastLine && role.epoch > oldEpoch {
+		return true
+	}
+	current := h.cluster.LoggedLeadership(tp)
+	return current != nil && current.Leader >= 0 && current.LeaderEpoch > oldEpoch
+}
+
+// isrSince returns an ISR of tp that was logged after the lines counted in pt, or nil. An older ISR
+// is of no use, because it may lack the controller's changes. If both the cluster and a broker's
+// role have a new ISR, the larger one is returned.
+func (h *history) isrSince(tp model.TopicPartition, pt partitionTally) []int32 {
+	var isr []int32
+	if current := h.cluster.LoggedLeadership(tp); current != nil && current != pt.leadership {
+		isr = current.ISR
+	}
+	if role := h.roles[tp]; role.line >= pt.lastLine && len(role.isr) > len(isr) {
+		return role.isr
+	}
+	return isr
+}
+
+// carryOver moves the lines about a partition that is still offline from its previous tally to the
+// newest one. Each new controller logs the same outage again, but it should be reported once.
 func (h *history) carryOver(to *tally, tp model.TopicPartition) {
 	from := h.offlineTallies[tp]
 	h.offlineTallies[tp] = to
 	if from == nil || from == to || from.lines == 0 {
 		return
 	}
+
 	h.resolveIfEnded(from, tp)
-	if m, goesOn := from.partitions[tp]; goesOn {
-		delete(from.partitions, tp)
-		from.lines -= m.lines
-		to.partitions[tp] = m
-		to.lines += m.lines
-		to.firstAt = min(to.firstAt, m.firstAt)
+	pt, stillOffline := from.partitions[tp]
+	if !stillOffline {
+		return
 	}
+
+	delete(from.partitions, tp)
+	from.lines -= pt.lines
+
+	to.partitions[tp] = pt
+	to.lines += pt.lines
+	to.firstAt = min(to.firstAt, pt.firstAt)
 }

@@ -15,20 +15,22 @@ type Work struct {
 	Requested bool    // the logs include the request; otherwise the work may predate its first line
 	Awaited   []int32 // the brokers that the logs say it is waiting for
 
-	Target []int32 // a reassignment's target replicas
+	// For a reassignment.
+	Target []int32 // the target replicas
 
+	// For a deletion.
 	Halted  bool                   // the topic is marked ineligible for deletion
 	Reason  model.IneligibleReason // why it is ineligible; empty if not logged
 	Resumed int64                  // when the controller last asked the brokers to delete the replicas
 
-	run             *run // the controller run that last logged this work
-	firstAt, lastAt int64
+	run             *run  // the controller run that last logged this work
+	firstAt, lastAt int64 // the times of the first and last lines about it
 }
 
 // PendingDeletion records that topic is still awaiting deletion at line l and returns the
 // deletion's Work.
 func (r *Reader) PendingDeletion(l *kafkalog.Line, topic string) *Work {
-	w := r.confirm(l, r.history.deletions[topic])
+	w := r.recordPending(l, r.history.deletions[topic])
 	r.history.deletions[strings.Clone(topic)] = w
 	return w
 }
@@ -38,13 +40,14 @@ func (r *Reader) IsPendingDeletion(topic string) bool { return r.history.deletio
 
 // PendingMove records that tp is being reassigned at line l and returns the reassignment's Work.
 func (r *Reader) PendingMove(l *kafkalog.Line, tp model.TopicPartition) *Work {
-	w := r.confirm(l, r.history.moves[tp])
+	w := r.recordPending(l, r.history.moves[tp])
 	r.history.moves[tp] = w
-	w.run.broker.endProblems(moveAccepted, unknown, l.At)
+	w.run.broker.endProblems(moveAccepted, anyPeer, l.At)
 	return w
 }
 
-func (r *Reader) confirm(l *kafkalog.Line, w *Work) *Work {
+// recordPending records l as the latest line about w. It returns w, or a new Work if w is nil.
+func (r *Reader) recordPending(l *kafkalog.Line, w *Work) *Work {
 	if w == nil {
 		w = &Work{firstAt: l.At}
 	}
@@ -56,9 +59,13 @@ func (r *Reader) confirm(l *kafkalog.Line, w *Work) *Work {
 // CompleteDeletion records that topic's deletion finished at line l. If the deletion was delayed,
 // the summary will confirm that it completed.
 func (r *Reader) CompleteDeletion(l *kafkalog.Line, topic string) {
-	if w := r.history.deletions[topic]; w != nil && (w.Halted || w.Resumed-w.firstAt > momentMillis) {
-		r.count(l, delayedDeletion, subjects{topics: []string{strings.Clone(topic)}}).firstAt = w.firstAt
+	w := r.history.deletions[topic]
+	wasDelayed := w != nil && (w.Halted || w.Resumed-w.firstAt > momentMillis)
+	if wasDelayed {
+		t := r.count(l, delayedDeletion, subjects{topics: []string{strings.Clone(topic)}})
+		t.firstAt = w.firstAt
 	}
+
 	r.NoteDeletion(l, topic)
 	r.EndDeletion(topic)
 	r.EndMoves(func(tp model.TopicPartition) bool { return tp.Topic == topic })
