@@ -1,7 +1,6 @@
 package triage
 
 import (
-	"cmp"
 	"slices"
 
 	"kstate/internal/logs/kafkalog"
@@ -16,23 +15,24 @@ type Cluster interface {
 	Topic(name string) *model.Topic
 }
 
-// unknown stands for a broker or an epoch that no line has given.
+// unknown stands for a broker ID or an epoch that no line has given.
 const unknown = -1
 
 // A Reader analyzes broker log lines, which it must receive in chronological order.
+//
+// Read handles the lines that can be understood without the cluster's state. The caller tracks that
+// state, and reports the events that follow from it through the Note methods.
 type Reader struct {
 	history *history
 
-	line   *kafkalog.Line // the current line
-	broker *broker        // the broker that wrote the current line
+	// The line that is being read.
+	line   *kafkalog.Line
+	broker *broker // the broker that wrote it
 	result Reading
 
-	parsed       map[message]*parsedMessage
-	disconnected map[string]bool // the log authors that have lost contact with ZooKeeper
-	lastRemark   struct {        // the latest remark, for remarkOnce
-		text string
-		at   int64
-	}
+	parsed       map[message]*parsedMessage // the cache of Reader.parse
+	disconnected map[string]bool            // the log authors that have lost contact with ZooKeeper
+	lastRemark   timedRemark                // the latest text passed to remarkOnce
 }
 
 // A Reading holds the entries that one log line adds to the event list.
@@ -43,61 +43,84 @@ type Reading struct {
 
 // NewReader returns a Reader whose summary omits problems that ended before from, given in Unix milliseconds.
 func NewReader(cluster Cluster, from int64) *Reader {
-	return &Reader{history: newHistory(cluster, from), parsed: map[message]*parsedMessage{}, disconnected: map[string]bool{}}
+	return &Reader{
+		history:      newHistory(cluster, from),
+		parsed:       map[message]*parsedMessage{},
+		disconnected: map[string]bool{},
+	}
 }
 
 // Matters reports whether a line with the given level and text could be relevant to Reader.Read.
 func Matters(level model.Level, text string) bool {
-	return level >= model.Warn || rules.Mention(text) || serverEventIn(text) != ""
+	return level >= model.Warn || rules.Mention(text) || serverEventIn(text) != noServerEvent
 }
 
 // Read analyzes log line l, whose message is passed in text without its controller or broker
-// prefix. The taken result reports whether the line was relevant. Relevant lines include warnings,
-// errors and messages about a broker's startup, shutdown or ZooKeeper session.
-func (r *Reader) Read(l *kafkalog.Line, text string) (reading Reading, taken bool) {
-	r.line = l
+// prefix. Relevant lines include warnings, errors and messages about a broker's startup, shutdown
+// or ZooKeeper session.
+func (r *Reader) Read(l *kafkalog.Line, text string) (reading Reading, relevant bool) {
 	r.history.lineNumber++
+	r.line = l
 	r.broker = r.history.ensureBroker(l.Writer())
 	r.result = Reading{}
-	rule, m := rules.Match(text)
+
 	event := serverEventIn(text)
 	if event != serverStarting && event != serverStarted {
 		r.broker.detectMissingStart(l.At)
 	}
+
+	relevant = true
+	rule, m := rules.Match(text)
 	switch {
 	case rule != nil:
 		rule.Read(r, text, m)
-	case event != "":
+	case event != noServerEvent:
 		r.readServerEvent(event)
 	case l.Level >= model.Warn:
 		r.readFailure(text, nil)
+	default:
+		relevant = false
 	}
+
 	r.broker.lastRun.lastLineAt = l.At
-	return r.result, rule != nil || event != "" || l.Level >= model.Warn
+	return r.result, relevant
 }
 
+// remark adds a sentence about the current line to the event list.
 func (r *Reader) remark(text string) { r.result.Remarks = append(r.result.Remarks, text) }
 
-// count takes a line that need not be the one that is being read.
+// count adds l, which need not be the current line, to the tally of a problem and of each partition
+// that it names. It returns the tally.
 func (r *Reader) count(l *kafkalog.Line, kind *problemKind, s subjects) *tally {
-	t := r.history.count(r.history.ensureBroker(l.Writer()).runAt(l.At), l.At, kind, s, l.Exception)
+	h := r.history
+	run := h.ensureBroker(l.Writer()).runAt(l.At)
+	t := h.count(run, l.At, kind, s, l.Exception)
+
 	for _, topic := range s.topics {
-		r.history.watchTopic(topic)
+		h.watchTopic(topic)
 	}
 	for _, tp := range s.partitions {
-		r.history.watchTopic(tp.Topic)
-		r.history.resolveIfEnded(t, tp)
+		h.watchTopic(tp.Topic)
+
+		// If the problem had ended for this partition, the line begins a new occurrence.
+		h.resolveIfEnded(t, tp)
 		if kind == offlinePartition {
-			r.history.carryOver(t, tp)
+			h.carryOver(t, tp)
 		}
-		before := t.partitions[tp]
-		t.partitions[tp] = partitionTally{lines: before.lines + 1, firstAt: cmp.Or(before.firstAt, l.At), lastAt: l.At, lastLine: r.history.lineNumber,
-			leadership: r.history.cluster.LoggedLeadership(tp), minISR: s.minISR}
+
+		pt := t.partitions[tp]
+		if pt.firstAt == never {
+			pt.firstAt = l.At
+		}
+		pt.lines++
+		pt.lastAt = l.At
+		pt.lastLine = h.lineNumber
+		pt.leadership = h.cluster.LoggedLeadership(tp)
+		pt.minISR = s.minISR
+		t.partitions[tp] = pt
 	}
 	return t
 }
-
-// What follows from the states of partitions is told by the caller, who keeps them.
 
 func aboutPartition(tp model.TopicPartition) subjects {
 	return subjects{partitions: []model.TopicPartition{tp}}
@@ -129,14 +152,14 @@ func (r *Reader) NoteDeletion(l *kafkalog.Line, topic string) {
 // follower's lag in offsets, if it was logged.
 func (r *Reader) NoteISRChange(l *kafkalog.Line, tp model.TopicPartition, from, to []int32, behind map[int32]int64) {
 	r.history.lineNumber++
-	for _, id := range model.Without(from, to) {
+	for _, dropped := range model.Without(from, to) {
 		s := aboutPartition(tp)
-		s.peers = []int32{id}
+		s.peers = []int32{dropped}
 		t := r.count(l, droppedFollower, s)
-		t.maxLag = max(t.maxLag, behind[id])
+		t.maxLag = max(t.maxLag, behind[dropped])
 	}
-	for _, id := range model.Without(to, from) {
-		r.history.ensureMembership(id).joinedISRAt = l.At
+	for _, joined := range model.Without(to, from) {
+		r.history.ensureMembership(joined).joinedISRAt = l.At
 	}
 }
 
@@ -164,19 +187,28 @@ func (r *Reader) NoteResignation(l *kafkalog.Line) {
 
 // NoteLiveBrokers records the complete list of live brokers, as logged by a controller in l.
 func (r *Reader) NoteLiveBrokers(l *kafkalog.Line, live []int32) {
-	r.history.firstListingAt = cmp.Or(r.history.firstListingAt, l.At)
-	for id, m := range r.history.memberships {
+	h := r.history
+	if h.firstListingAt == never {
+		h.firstListingAt = l.At
+	}
+
+	for id, m := range h.memberships {
 		if m.live && !slices.Contains(live, id) {
 			m.live = false
 			m.lostAt = l.At
 			if !m.controlledShutdown {
-				m.lostBy = r.history.ensureBroker(l.Writer()).lastRun
+				m.lostBy = h.ensureBroker(l.Writer()).lastRun
 			}
 		}
 	}
+
 	for _, id := range live {
-		if m := r.history.ensureMembership(id); !m.live {
-			*m = membership{registeredAt: l.At, lostAt: m.lostAt, live: true, joinedISRAt: m.joinedISRAt}
+		m := h.ensureMembership(id)
+		if !m.live {
+			m.live = true
+			m.registeredAt = l.At
+			m.controlledShutdown = false
+			m.lostBy = nil
 		}
 	}
 }

@@ -7,67 +7,85 @@ import (
 	"kstate/model"
 )
 
-// What a broker logs when it handles the controller's requests.
+// This file reads the lines that a broker logs when it handles the controller's requests. They are
+// not problems, but they can show that an earlier problem has ended. In particular, many problems
+// end when a replica is reset, which means that the broker sets it up again or removes it.
 
-// readFetcherRemoval reads the line that a broker logs for each new state from the controller. That ends a failure.
+// readFetcherRemoval reads "Removed fetcher for partitions Set(a-0, a-1)". A broker logs this for
+// each new state from the controller, so these replicas have been reset.
 // Kafka: AbstractFetcherManager.removeFetcherForPartitions.
 func (r *Reader) readFetcherRemoval(text string, _ []string) {
-	r.broker.endProblems(requestAccepted, unknown, r.line.At)
-	for name := range strings.FieldsFuncSeq(text, func(c rune) bool { return strings.ContainsRune("(), ", c) }) {
-		if logtext.LeadingPartition(name) == name {
-			tp := logtext.Partition(name)
-			r.noteReset(tp)
+	r.broker.endProblems(requestAccepted, anyPeer, r.line.At)
+
+	isSeparator := func(c rune) bool { return strings.ContainsRune("(), ", c) }
+	for word := range strings.FieldsFuncSeq(text, isSeparator) {
+		if logtext.LeadingPartition(word) == word {
+			tp := logtext.Partition(word)
+			r.recordReset(tp)
 			delete(r.broker.truncations, tp)
 		}
 	}
 }
 
-// noteReset passes over a controlled shutdown, which stops each replica and repairs none.
-func (r *Reader) noteReset(tp model.TopicPartition) {
-	if r.history.watches(tp.Topic) && r.broker.lastRun.stoppingAt == 0 {
+// readNewRole reads the only line at INFO in which a broker shows that a partition has a new leader.
+// An example is "Leader a-0 with topic id Some(x) starts at leader epoch 8 from offset 0, ISR [3,2]".
+// The topic ID and the ISR may be missing.
+// Kafka: Partition.makeLeader, makeFollower.
+func (r *Reader) readNewRole(text string, m []string) {
+	head, state, _ := strings.Cut(text, " starts at ")
+	head, _, _ = strings.Cut(head, " with topic id ")
+	lastWord := head[strings.LastIndexByte(head, ' ')+1:]
+	name := logtext.LeadingPartition(lastWord)
+	if name == "" || strings.Contains(state, "Current leader is -") { // a negative ID means no leader
+		return
+	}
+
+	tp := logtext.Partition(name)
+	r.recordReset(tp)
+	if !r.history.watches(tp.Topic) {
+		return
+	}
+
+	epoch := logtext.Number(m[1])
+	_, isrText, _ := strings.Cut(state, " ISR [")
+	isr := logtext.Numbers(logtext.Leading(isrText, logtext.ListCharacters))
+	if isr != nil || epoch != r.history.roles[tp].epoch {
+		r.history.roles[tp] = role{line: r.history.lineNumber, epoch: epoch, isr: isr}
+	}
+}
+
+// readLogReplacement reads that a replica is being deleted, or has moved to another directory.
+// Kafka: LogManager.asyncDelete, replaceCurrentWithFutureLog.
+func (r *Reader) readLogReplacement(_ string, m []string) { r.recordReset(logtext.Partition(m[1])) }
+
+// recordReset records that the current broker's replica of tp was reset. It ignores resets during a
+// shutdown, which stops every replica but repairs none.
+func (r *Reader) recordReset(tp model.TopicPartition) {
+	if r.history.watches(tp.Topic) && !r.broker.lastRun.beganToStop() {
 		r.broker.resetLines[tp] = r.history.lineNumber
 	}
 }
 
-// readNewRole reads the only line at INFO by which a broker shows a new leader. Kafka: Partition.makeLeader, makeFollower.
-func (r *Reader) readNewRole(text string, m []string) {
-	head, rest, _ := strings.Cut(text, " starts at ")
-	head, _, _ = strings.Cut(head, " with topic id ")
-	name := logtext.LeadingPartition(head[strings.LastIndexByte(head, ' ')+1:])
-	if name == "" || strings.Contains(rest, "Current leader is -") {
-		return
-	}
-	tp := logtext.Partition(name)
-	r.noteReset(tp)
-	if !r.history.watches(tp.Topic) {
-		return
-	}
-	_, isr, _ := strings.Cut(rest, " ISR [")
-	taken := role{line: r.history.lineNumber, epoch: logtext.Number(m[1]), isr: logtext.Numbers(logtext.Leading(isr, logtext.ListCharacters))}
-	if taken.isr != nil || taken.epoch != r.history.roles[tp].epoch {
-		r.history.roles[tp] = taken
-	}
-}
-
-// readLogReplacement reads that a replica is deleted, or has moved to another directory.
-// Kafka: LogManager.asyncDelete, replaceCurrentWithFutureLog.
-func (r *Reader) readLogReplacement(_ string, m []string) { r.noteReset(logtext.Partition(m[1])) }
-
-// readMetadataUpdate reads a line that Kafka has since 2.6. Kafka: ZkMetadataCache.updateMetadata.
+// readMetadataUpdate reads that the broker has applied an UpdateMetadata request. Kafka has logged
+// this since 2.6.
+// Kafka: ZkMetadataCache.updateMetadata.
 func (r *Reader) readMetadataUpdate(_ string, m []string) {
-	r.broker.endProblems(requestAccepted, unknown, r.line.At)
-	r.history.recordRequestEpoch(logtext.Number(m[2]), r.line.At)
+	controllerEpoch := logtext.Number(m[2])
+	r.broker.endProblems(requestAccepted, anyPeer, r.line.At)
+	r.history.recordRequestEpoch(controllerEpoch, r.line.At)
 }
 
-// readThreadShutdown reads that a follower no longer fetches from a leader, so no further request to it can time out.
+// readThreadShutdown reads that a thread has ended. If it is a replica fetcher, the broker has
+// stopped fetching from that leader, so no further request to the leader can time out.
 // Kafka: AbstractFetcherManager.shutdownIdleFetcherThreads.
 func (r *Reader) readThreadShutdown(text string, _ []string) {
 	t := r.history.latest[tallyKey{kind: failedFetch, broker: r.broker, peer: peerIn(text)}]
 	if t == nil || !strings.HasPrefix(text, "[ReplicaFetcher ") {
 		return
 	}
+
 	t.endsUnanswered = false
-	if r.broker.lastRun.stoppingAt == 0 {
+	if !r.broker.lastRun.beganToStop() {
 		r.broker.endProblems(fetcherStopped, t.peer, r.line.At)
 	}
 }

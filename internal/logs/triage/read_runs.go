@@ -8,34 +8,44 @@ import (
 	"kstate/internal/logs/logtext"
 )
 
-// How a broker starts and stops, as its server.log tells.
+// This file reads the lines in server.log that show a broker starting, loading its logs and shutting
+// down. They divide the log into runs, one per process lifetime, and set the phase of each. A log
+// may be an excerpt, so a line from the middle of a start can also begin a run.
 
 // A serverEvent is a startup or shutdown message logged by KafkaServer.
 type serverEvent string
 
 const (
-	serverStarting serverEvent = "starting"
-	serverStarted  serverEvent = "started"
-	serverStopped  serverEvent = "shut down completed"
+	noServerEvent      serverEvent = ""
+	serverStarting     serverEvent = "starting"
+	serverStarted      serverEvent = "started"
+	serverHandingOver  serverEvent = "Starting controlled shutdown"
+	serverShuttingDown serverEvent = "shutting down"
+	serverStopped      serverEvent = "shut down completed"
 )
 
+// serverLine matches "[KafkaServer id=3] started", "[Kafka Server 3], shutting down" and the like.
 var serverLine = regexp.MustCompile(`^\[(?:Kafka ?|Broker)Server (?:id=)?-?\d+\],? (starting|started|Starting controlled shutdown|shutting down|shut down completed)$`)
 
-// serverEventIn returns "" unless a line says that the broker starts or stops.
+// serverEventIn returns the startup or shutdown event that text announces, or noServerEvent.
 func serverEventIn(text string) serverEvent {
-	if text == string(serverStarting) { // it has no head, because the id is not known yet
+	// The first line of a start has no prefix, because the broker doesn't know its ID yet.
+	if text == string(serverStarting) {
 		return serverStarting
 	}
-	if strings.HasPrefix(text, "[KafkaRaftServer ") && strings.HasSuffix(text, "Kafka Server started") { // after a migration
+	// A broker logs this once it has been migrated to KRaft.
+	if strings.HasPrefix(text, "[KafkaRaftServer ") && strings.HasSuffix(text, "Kafka Server started") {
 		return serverStarted
 	}
+
+	// Avoid the cost of the regular expression for most lines.
 	if !strings.HasPrefix(text, "[Kafka") && !strings.HasPrefix(text, "[BrokerServer ") {
-		return ""
+		return noServerEvent
 	}
 	if m := serverLine.FindStringSubmatch(text); m != nil {
 		return serverEvent(m[1])
 	}
-	return ""
+	return noServerEvent
 }
 
 func (r *Reader) readServerEvent(event serverEvent) {
@@ -45,42 +55,46 @@ func (r *Reader) readServerEvent(event serverEvent) {
 		r.broker.launch(r.line.At)
 		r.enter(starting, "is starting")
 	case serverStarted:
-		if phase >= running { // the beginning of this start is missing, or shows no id
+		if phase >= running { // the first lines of this start are missing, or have no broker ID
 			r.broker.beginRun(r.line.At)
 		}
 		r.enter(running, "has started")
+	case serverHandingOver, serverShuttingDown:
+		if phase < stopping {
+			r.enter(stopping, "is shutting down")
+		}
 	case serverStopped:
 		if phase < stopped {
 			r.enter(stopped, "has shut down")
 		}
-	default:
-		if phase < stopping {
-			r.enter(stopping, "is shutting down")
-		}
 	}
-	r.claimUnnamedStart(event)
+	r.updateUnnamedWriter(event)
 }
 
-// claimUnnamedStart is for a log of several brokers, where the first lines of a start do not say whose they are. Nor
-// does a failure, so that is over only once no broker is down.
-func (r *Reader) claimUnnamedStart(event serverEvent) {
+// updateUnnamedWriter handles a file that mixes the lines of several brokers. There, the lines
+// without a broker ID are attributed to an unnamed writer, and a broker's event also affects it.
+func (r *Reader) updateUnnamedWriter(event serverEvent) {
 	unnamed := r.history.brokers[r.line.UnnamedWriter()]
 	if unnamed == nil || unnamed == r.broker {
 		return
 	}
+
+	// The first lines of a start have no ID. Assume that they belonged to this broker.
 	if unnamed.lastRun.isStarting() {
 		unnamed.lastRun.phase = unknownPhase
 	}
+
+	// A failure without an ID could be any broker's, so it is over only once no broker is down.
 	if event == serverStarted && !r.history.isAnyDown() {
 		unnamed.beginRun(r.line.At)
 		unnamed.lastRun.readyAt = r.line.At
 	}
 }
 
-// enter lists the change of a phase, in words that follow the broker's name.
-func (r *Reader) enter(p phase, what string) {
+// enter moves the current run to phase p, and adds a remark made of the broker's name and description.
+func (r *Reader) enter(p phase, description string) {
 	r.broker.lastRun.enter(p, r.line.At)
-	r.remark(r.broker.name() + " " + what)
+	r.remark(r.broker.name() + " " + description)
 }
 
 func (b *broker) name() string {
@@ -97,58 +111,74 @@ func (r *Reader) readLoadingStart(string, []string) {
 	r.enter(loading, "is loading its logs")
 }
 
-// whileLoading is for the lines that only a starting broker writes, with which an excerpt may begin. It returns nil
-// after a failure or a stop, which the threads that recover logs outlive.
-func (r *Reader) whileLoading() *recovery {
-	switch phase := r.broker.lastRun.phase; {
-	case phase >= stopping:
+// ensureLoading puts the broker in the loading phase and returns its recovery. It is called for
+// lines that only a starting broker writes, since an excerpt may begin with one. After a failure or
+// shutdown it does nothing and returns nil, because the recovery threads go on logging for a while.
+func (r *Reader) ensureLoading() *recovery {
+	phase := r.broker.lastRun.phase
+	if phase >= stopping {
 		return nil
-	case phase != loading:
+	}
+	if phase != loading {
 		r.readLoadingStart("", nil)
 	}
 	return &r.broker.lastRun.recovery
 }
 
+// readDirLogCount reads the number of logs in a directory, as in "Skipping recovery of 8 logs from
+// /data since ...".
 func (r *Reader) readDirLogCount(_ string, m []string) {
-	if recovery := r.whileLoading(); recovery != nil {
-		recovery.setProgress(m[2], loadProgress{total: int(logtext.Number(m[1]))})
+	total := int(logtext.Number(m[1]))
+	dir := m[2]
+	if recovery := r.ensureLoading(); recovery != nil {
+		recovery.setProgress(dir, loadProgress{total: total})
 	}
 }
 
+// readUncleanDir reads "Recovering 8 logs from /data since no clean shutdown file was found".
 func (r *Reader) readUncleanDir(text string, m []string) {
 	r.readDirLogCount(text, m)
-	r.noteRecovery()
+	r.recordRecovery()
 }
 
+// readMissingCleanMarker reads "Attempting recovery for all logs ...". A broker also logs this at
+// its first start, so it shows an unclean shutdown only if the broker is known to have run before.
 func (r *Reader) readMissingCleanMarker(string, []string) {
-	recovery := r.whileLoading()
+	recovery := r.ensureLoading()
 	if recovery == nil {
 		return
 	}
 	recovery.noCleanMarker = true
-	if r.broker.lastRun.previous.phase == running { // so this is not its first start
+	if r.broker.lastRun.previous.phase == running {
 		r.countUncleanStop()
 	}
 }
 
-// metadataLog is KRaft's, which a broker also has during a migration. Kafka recovers it at every start.
+// metadataLog is KRaft's log, which a broker also has during a migration. Kafka recovers it at every start.
 // Kafka: KafkaMetadataLog.apply.
 const metadataLog = "__cluster_metadata-0"
 
+// readSegmentRecovery reads "Recovering unflushed segment 0. 1/5 recovered for a-0.". Older releases
+// omit the second sentence.
 func (r *Reader) readSegmentRecovery(_ string, m []string) {
-	isNewReplica := r.broker.lastRun.phase == running // it was created anew, or has moved
-	if m[3] == metadataLog || isNewReplica {
+	done := m[1]
+	total := m[2]
+	partition := m[3]
+
+	// A running broker also logs this when a replica is created or has moved.
+	if partition == metadataLog || r.broker.lastRun.phase == running {
 		return
 	}
-	r.noteRecovery()
-	if m[1] != "" {
-		r.broker.lastRun.recovery.segments = m[1] + " of " + m[2] + " segments of " + m[3]
+
+	r.recordRecovery()
+	if done != "" {
+		r.broker.lastRun.recovery.segments = done + " of " + total + " segments of " + partition
 	}
 }
 
-// noteRecovery learns how the run before has ended, unless an error has told that.
-func (r *Reader) noteRecovery() {
-	recovery := r.whileLoading()
+// recordRecovery records, once per run, that the broker has logs to recover.
+func (r *Reader) recordRecovery() {
+	recovery := r.ensureLoading()
 	if recovery == nil || recovery.needed {
 		return
 	}
@@ -157,30 +187,43 @@ func (r *Reader) noteRecovery() {
 	r.countUncleanStop()
 }
 
+// countUncleanStop records that the previous run ended uncleanly, unless that is already known.
 func (r *Reader) countUncleanStop() {
-	before := r.broker.lastRun.previous
-	isKnown := before.phase == failed || slices.ContainsFunc(before.tallies, func(t *tally) bool { return t.kind == uncleanStop })
-	if !isKnown {
-		r.history.count(before, r.line.At, uncleanStop, subjects{}, "").fatal = true
-	}
-}
-
-// readLogLoaded is also logged for each new replica of a running broker, by releases that do not count.
-func (r *Reader) readLogLoaded(_ string, m []string) {
-	isCounted := m[1] != ""
-	if !isCounted && r.broker.lastRun.phase != loading {
+	previous := r.broker.lastRun.previous
+	alreadyCounted := slices.ContainsFunc(previous.tallies, func(t *tally) bool { return t.kind == uncleanStop })
+	if previous.phase == failed || alreadyCounted {
 		return
 	}
-	recovery := r.whileLoading()
-	switch {
-	case recovery == nil:
-	case isCounted:
-		done := max(recovery.dirs[m[3]].done, int(logtext.Number(m[1])))
-		recovery.setProgress(m[3], loadProgress{done: done, total: int(logtext.Number(m[2]))})
-		recovery.segments = ""
-	default:
-		recovery.setProgress("", loadProgress{done: recovery.dirs[""].done + 1})
+	t := r.history.count(previous, r.line.At, uncleanStop, subjects{}, "")
+	t.fatal = true
+}
+
+// readLogLoaded reads "Completed load of Log(...) ... (3/8 completed in /data)". Older releases omit
+// the progress in parentheses, and also log the line for each new replica of a running broker.
+func (r *Reader) readLogLoaded(_ string, m []string) {
+	done := m[1]
+	total := m[2]
+	dir := m[3]
+
+	hasProgress := done != ""
+	if !hasProgress && r.broker.lastRun.phase != loading {
+		return
 	}
+	recovery := r.ensureLoading()
+	if recovery == nil {
+		return
+	}
+
+	doneBefore := recovery.dirs[dir].done
+	if !hasProgress { // dir is empty too, so all directories share one count
+		recovery.setProgress(dir, loadProgress{done: doneBefore + 1})
+		return
+	}
+	recovery.setProgress(dir, loadProgress{
+		done:  max(doneBefore, int(logtext.Number(done))),
+		total: int(logtext.Number(total)),
+	})
+	recovery.segments = ""
 }
 
 func (r *Reader) readLoadingEnd(string, []string) {
