@@ -11,6 +11,7 @@ import (
 )
 
 // A problemKind is an entry in the table that explains the warnings and errors of Kafka 0.11 to 3.9.
+// The entries are in kinds_*.go.
 //
 // Its texts may contain these placeholders:
 //
@@ -23,30 +24,16 @@ import (
 // A placeholder may expand to one name or several, so the texts avoid verbs that differ between
 // singular and plural.
 type problemKind struct {
-	phrases      []string       // phrases to find in a message or its exception; any one suffices, and * is a wildcard
+	// How to recognize the problem.
+	phrases      []string       // to find in a message or its exception; any one suffices, and * is a wildcard
 	details      *regexp.Regexp // extracts named values from the message; may be nil
 	needsDetails bool           // a message must also match details
 
+	// What the summary says about it.
 	title, cause string
 	next         string // what to do; for a transient problem, what to do if it persists
-	// recurs, if set, means that the problem needs action when it keeps recurring for the same
-	// partitions. The text explains this to the user.
-	ifRecurs string
-	quoted   bool // also show Kafka's own message, which has more detail than cause
-	severity model.Severity
-
-	losesRecords  bool // records were lost, so no later line resolves the problem
-	recursAtStart bool // while it lasts, it recurs soon after every broker start
-	course        course
-	repeatsWithin time.Duration // longest interval at which Kafka repeats the message; 0 if logged once
-	gracePeriod   time.Duration // time allowed for the problem to clear; 0 means defaultGracePeriod
-	until         endLine       // the line that resolves the problem; may be empty
-	untilEach     partitionEnd  // what resolves it for each partition; may be empty
-	endCheck      endCheck      // a custom check where until and untilEach don't suffice; may be nil
-
-	causes   symptom // the groups of problems it can cause, if they start at about the same time
-	effectOf symptom
-
+	quoted       bool   // also show Kafka's own message, which has more detail than cause
+	severity     model.Severity
 	// reword, if not nil, returns a cause and next step tailored to p. An empty result selects the
 	// default text.
 	reword func(p *problem) (cause, next string)
@@ -56,6 +43,26 @@ type problemKind struct {
 	// refusal is set if the message means that a broker rejected the role that the controller
 	// assigned to it. It gives the reason.
 	refusal string
+
+	// How it behaves over time.
+	course        course
+	repeatsWithin time.Duration // longest interval at which Kafka repeats the message; 0 if logged once
+	gracePeriod   time.Duration // time allowed for the problem to clear; 0 means defaultGracePeriod
+	recursAtStart bool          // while it lasts, it recurs soon after every broker start
+	losesRecords  bool          // records were lost, so no later line resolves the problem
+	// ifRecurs, if set, means that the problem needs action when it keeps recurring for the same
+	// partitions. The text explains this to the user.
+	ifRecurs string
+
+	// What shows that it is over. Each of these is optional.
+	until     endLine      // the line that resolves the problem
+	untilEach partitionEnd // what resolves it for each partition
+	endCheck  endCheck     // a custom check where until and untilEach don't suffice
+
+	// One problem is reported as an effect of another if they start at about the same time, and its
+	// effectOf shares a symptom with the other's causes.
+	causes   symptom
+	effectOf symptom
 }
 
 // A course says whether a problem persists, goes away by itself or is harmless.
@@ -64,11 +71,11 @@ type course uint8
 const (
 	persistent course = iota // it stays, or it has done harm whose cause should be found
 	transient                // it ends by itself
-	harmless                 // it is no problem
+	harmless                 // healthy brokers log it too
 )
 
-// An symptom is a bit set of symptoms, such as failed connections or a full disk, that may be caused
-// by another problem.
+// A symptom is a bit set of failures, such as failed connections or a full disk, that link a problem
+// to its effects.
 type symptom uint16
 
 const (
@@ -79,23 +86,100 @@ const (
 	failedProcess
 	failedSession
 	failedLogin
-	failedDirectory // the broker has taken one offline
+	failedDirectory // the broker has taken a log directory offline
 	fullDisk
-	stalledBroker // it was not scheduled for a while, or was cut off
-	failedLookup  // of its own name
+	stalledBroker // the broker was not scheduled for a while, or was cut off from the network
+	failedLookup  // the broker can't resolve its own host name
 )
 
+const defaultGracePeriod = 2 * time.Minute
+
+// These are upper bounds for the time between two repetitions of a message.
 const (
-	defaultGracePeriod = 2 * time.Minute
-	// retryInterval is for what Kafka tries again after a backoff of about a second.
+	// retryInterval applies to operations that Kafka retries after a backoff of about a second.
 	retryInterval = 10 * time.Second
-	// responseTimeout is for how long Kafka waits for an answer on an open connection, with a margin.
+	// responseTimeout is how long Kafka waits for a response on an open connection, plus a margin.
 	responseTimeout = 40 * time.Second
-	// timeoutInterval is for what Kafka tries again after request.timeout.ms, or at a client's next request.
+	// timeoutInterval applies to operations that are retried after request.timeout.ms, or at a
+	// client's next request.
 	timeoutInterval = time.Minute
 )
 
-// longestPause is how long a problem may pause, and still count as coming back and not as a new one.
+// restartSafely is the advice to restart a broker, after the check that protects its partitions.
+const restartSafely = "restart the broker once kstate check --if-down {id} allows it"
+
+// problemKinds is the table of known messages. The first match wins, so an exception that names a
+// cause comes before the more general messages that it may be attached to.
+var problemKinds = slices.Concat(
+	resourceProblems,
+	[]*problemKind{interruptedWork},
+	startProblems,
+	zooKeeperProblems,
+	listenerProblems,
+	securityProblems,
+	electionProblems,
+	controllerProblems,
+	[]*problemKind{leaderlessClient},
+	replicaProblems,
+	connectionProblems,
+	diskProblems,
+	exitProblems,
+	harmlessWarnings,
+)
+
+// kindOf returns the table's entry for a message, or nil if kstate doesn't recognize it.
+func kindOf(logged string) *problemKind {
+	for _, kind := range problemKinds {
+		if !kind.matches(logged) {
+			continue
+		}
+		if isFromClient(logged) && !kind.appliesToClients() {
+			return nil
+		}
+		return kind
+	}
+	return nil
+}
+
+func (kind *problemKind) matches(logged string) bool {
+	if !slices.ContainsFunc(kind.phrases, func(phrase string) bool { return hasPhrase(logged, phrase) }) {
+		return false
+	}
+	return !kind.needsDetails || kind.details.MatchString(logged)
+}
+
+// hasPhrase reports whether text contains phrase, in which * stands for any text.
+func hasPhrase(text, phrase string) bool {
+	for {
+		literal, rest, hasWildcard := strings.Cut(phrase, "*")
+		i := strings.Index(text, literal)
+		if i < 0 {
+			return false
+		}
+		if !hasWildcard {
+			return true
+		}
+		text = text[i+len(literal):]
+		phrase = rest
+	}
+}
+
+// isFromClient reports whether a Kafka client logged text. Clients that run inside a broker, such as
+// a metrics reporter, log the same messages as the broker's own connections do.
+func isFromClient(text string) bool {
+	return strings.HasPrefix(text, "[Producer ") ||
+		strings.HasPrefix(text, "[Consumer ") ||
+		strings.HasPrefix(text, "[AdminClient ")
+}
+
+func (kind *problemKind) appliesToClients() bool {
+	return kind.course == harmless || kind == leaderlessClient || slices.Contains(resourceProblems, kind)
+}
+
+// isProblem reports whether kind, which may be nil, is recognized and not harmless.
+func (kind *problemKind) isProblem() bool { return kind != nil && kind.course != harmless }
+
+// longestPause returns how long a problem may pause and still count as the same problem.
 func (kind *problemKind) longestPause() time.Duration {
 	if kind.ifRecurs != "" {
 		return time.Hour
@@ -103,67 +187,21 @@ func (kind *problemKind) longestPause() time.Duration {
 	return 15 * time.Minute
 }
 
-// endsInControllerLog reports whether it takes the log of the present controller to see the end.
+// endsInControllerLog reports whether the current controller's log is needed to see the problem end.
 func (kind *problemKind) endsInControllerLog() bool {
 	return kind.untilEach == leaderElected || kind.until == controllerElected || kind.until == moveAccepted
 }
 
-// explainAs is an explain that only names the partition.
+// explainAs returns a problemKind.explain function that puts the partition into format.
 func explainAs(format string) func(model.TopicPartition, string) string {
 	return func(tp model.TopicPartition, _ string) string { return fmt.Sprintf(format, tp) }
 }
 
-// restartSafely keeps a step that stops a broker behind the check that protects its partitions.
-const restartSafely = "restart the broker once kstate check --if-down {id} allows it"
-
-// problemKinds are tried in their order. An exception that names a cause comes before the lines that carry it.
-var problemKinds = slices.Concat(resourceProblems, []*problemKind{interruptedWork}, startProblems, zooKeeperProblems, listenerProblems, securityProblems,
-	electionProblems, controllerProblems, []*problemKind{leaderlessClient},
-	replicaProblems, connectionProblems, diskProblems, exitProblems, harmlessWarnings)
-
-// elideMiddle leaves out the middle of a long message, which is a request or a list of partitions.
+// elideMiddle removes the middle of a long message, which is a request or a list of partitions.
 func elideMiddle(text string) string {
-	const head, tail = 700, 400
-	if len(text) <= head+tail {
+	const headBytes, tailBytes = 700, 400
+	if len(text) <= headBytes+tailBytes {
 		return text
 	}
-	return text[:head] + " ... " + text[len(text)-tail:]
-}
-
-// kindOf is nil if kstate does not know a message.
-func kindOf(logged string) *problemKind {
-	ofClient := isFromClient(logged)
-	for _, kind := range problemKinds {
-		if kind.matches(logged) {
-			if ofClient && kind.course != harmless && kind != leaderlessClient && !slices.Contains(resourceProblems, kind) {
-				return nil
-			}
-			return kind
-		}
-	}
-	return nil
-}
-
-func (kind *problemKind) matches(logged string) bool {
-	hasOne := slices.ContainsFunc(kind.phrases, func(phrase string) bool { return hasPhrase(logged, phrase) })
-	return hasOne && (!kind.needsDetails || kind.details.MatchString(logged))
-}
-
-// isFromClient knows the clients that run inside a broker, such as a metrics reporter. They log the same words as its
-// own connections do.
-func isFromClient(text string) bool {
-	return strings.HasPrefix(text, "[Producer ") || strings.HasPrefix(text, "[Consumer ") || strings.HasPrefix(text, "[AdminClient ")
-}
-
-func hasPhrase(text, phrase string) bool {
-	for more := true; more; {
-		var words string
-		words, phrase, more = strings.Cut(phrase, "*")
-		i := strings.Index(text, words)
-		if i < 0 {
-			return false
-		}
-		text = text[i+len(words):]
-	}
-	return true
+	return text[:headBytes] + " ... " + text[len(text)-tailBytes:]
 }
