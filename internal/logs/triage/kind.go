@@ -196,12 +196,3 @@ func (kind *problemKind) endsInControllerLog() bool {
 func explainAs(format string) func(model.TopicPartition, string) string {
 	return func(tp model.TopicPartition, _ string) string { return fmt.Sprintf(format, tp) }
 }
-
-// elideMiddle removes the middle of a long message, which is a request or a list of partitions.
-func elideMiddle(text string) string {
-	const headBytes, tailBytes = 700, 400
-	if len(text) <= headBytes+tailBytes {
-		return text
-	}
-	return text[:headBytes] + " ... " + text[len(text)-tailBytes:]
-}
