@@ -139,33 +139,6 @@ func (j *analysis) statusOfTransient(t *tally, evidence string) (status, string)
 	return maybeOver, evidence
 }
 
-// markStreak marks a broker's last runs if the same problem has ended each. A start disproves only a problem that has
-// stopped starts; the others are over once the broker has run for much longer than it did then.
-func (j *analysis) markStreak(b *broker) {
-	r := b.lastRun
-	if j.stoppedBy[r] == nil {
-		r = r.previous
-	}
-	kind := j.stoppedBy[r]
-	var streak []*run
-	var served int
-	var longest time.Duration
-	for ; kind != nil && j.stoppedBy[r] == kind; r = r.previous {
-		streak = append(streak, r)
-		if r.readyAt != 0 && r.next != nil {
-			served++
-			longest = max(longest, millis(cmp.Or(r.stoppingAt, r.next.launchedAt)-r.readyAt))
-		}
-	}
-	isPattern := served >= flappingCount || (served > 1 && kind != uncleanStop) // an operator may well kill a broker twice
-	mayEndAlike := isPattern && b.lastRun.stoppingAt == 0 && j.uptime(b.lastRun) < 2*longest
-	if len(streak) > 1 && (j.stoppedBy[b.lastRun] == kind || mayEndAlike) {
-		for _, r := range streak {
-			j.inStreak[r] = true
-		}
-	}
-}
-
 // logEnd is where a broker's log ends, or the span that is asked for.
 func (j *analysis) logEnd(b *broker) int64 {
 	return min(max(j.logEnds[b.Writer].At, b.lastRun.lastLineAt), j.extent.To)
