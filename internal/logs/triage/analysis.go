@@ -8,7 +8,12 @@ import (
 	"kstate/internal/logs/kafkalog"
 )
 
-// A analysis decides which problems are still current after all lines have been read.
+// An analysis decides which problems are still current after all lines have been read.
+//
+// Its input is the history: each broker's runs (process lifetimes), and a tally of the lines about
+// each problem in each run. Kafka rarely logs that a problem is over, so the analysis also relies on
+// indirect evidence: a broker that keeps running without repeating the message, or a later start
+// that succeeds. Its main result is a status for each tally.
 type analysis struct {
 	*history
 	extent  Extent
@@ -24,203 +29,268 @@ type status uint8
 
 const (
 	needsAction status = iota
-	maybeOver          // the log ends too early to show its end, or another log would
-	unfinished         // work that may well be going on, or have ended in another log
-	earlier
+	maybeOver          // the log ends too early to show the problem's end, or another log would show it
+	unfinished         // a deletion or reassignment that may be in progress, or have ended in another log
+	earlier            // the problem is over
 )
 
-// status also returns what the status rests on, or "" if the kind says it all.
-func (j *analysis) status(t *tally) (status, string) {
+const (
+	// manyBursts is more bursts of a problem than a rolling restart causes between two brokers.
+	manyBursts = 5
+	// flappingCount is how often a problem must occur before its latest end stops being reassuring.
+	flappingCount = 3
+	// firstRequestsDelay is the time within which a broker that has started gets its replicas from
+	// the controller.
+	firstRequestsDelay = 30 * time.Second
+)
+
+// status returns t's status and the evidence for it, as a phrase for the user. The evidence is empty
+// if there is nothing to add to the description of t's kind.
+func (a *analysis) status(t *tally) (status, string) {
 	if t.kind.losesRecords {
 		return needsAction, ""
 	}
-	if evidence := j.recurrence(t); evidence != "" {
+	if evidence := a.recurrence(t); evidence != "" {
 		return needsAction, evidence
 	}
-	ended, evidence := j.hasEnded(t)
+	ended, evidence := a.hasEnded(t)
 	if ended {
 		return earlier, evidence
 	}
-	if t.isToItself() && !t.endsUnanswered && t.lastAt-t.burst.beganAt > firstRequestsDelay.Milliseconds() { // no start takes so long to listen
+
+	// A controller may fail to connect to its own broker while that is starting, but no start takes
+	// this long to open its listener.
+	if t.isToItself() && !t.endsUnanswered && t.burstLength() > firstRequestsDelay {
 		return needsAction, evidence
 	}
-	if why := j.whyEndMayBeMissing(t); why != "" {
+	if why := a.whyEndMayBeMissing(t); why != "" {
 		return maybeOver, why
 	}
-	if t.kind.course == transient && !j.isFatal(t) {
-		return j.statusOfTransient(t, evidence)
+	if t.kind.course == transient && !a.isFatal(t) {
+		return a.statusOfTransient(t, evidence)
 	}
-	if start := j.readyAfter(t.run); start != 0 && evidence == "" {
-		evidence = j.startText(t.broker, start) + ", and has not logged it since"
+
+	if start := a.readyAfter(t.run); start != never && evidence == "" {
+		evidence = a.startText(t.broker, start) + ", and has not logged it since"
 	}
 	return needsAction, evidence
 }
 
-const (
-	// manyBursts is more than a rolling restart causes between two brokers.
-	manyBursts = 5
-	// flappingCount is how often a problem comes for the same partitions before its end is no reassurance.
-	flappingCount = 3
-)
-
-// recurrence returns "" unless a problem keeps coming back, so that its last end says nothing.
-func (j *analysis) recurrence(t *tally) string {
+// recurrence returns the evidence that a problem keeps coming back, or "" if there is none. Such a
+// problem needs action even if its latest occurrence has ended.
+func (a *analysis) recurrence(t *tally) string {
+	// The last burst of a series decides for all of them.
 	if t.next != nil && t.next.burst.number > 0 {
-		return j.recurrence(t.next)
+		return a.recurrence(t.next)
 	}
-	quiet := j.quietAfter(t)
-	isFlapping := t.kind.ifRecurs != "" && t.lines >= flappingCount*max(1, len(t.partitions), len(t.resolved))
-	switch {
-	case j.inStreak[t.run] && j.stoppedBy[t.run] == t.kind:
+
+	if a.inStreak[t.run] && a.stoppedBy[t.run] == t.kind {
 		return "run after run has ended by it"
-	case t.kind.repeatsWithin > 0 && t.burst.number >= manyBursts && quiet < 2*t.burst.pause:
+	}
+
+	quiet := a.quietAfter(t)
+	hasManyBursts := t.kind.repeatsWithin > 0 && t.burst.number >= manyBursts
+	if hasManyBursts && quiet < 2*t.burst.pause {
 		return "it keeps coming back, last after " + roughly(t.burst.pause)
-	case isFlapping && t.run.next == nil && quiet < t.kind.longestPause():
+	}
+
+	partitions := max(1, len(t.partitions), len(t.resolved))
+	isFlapping := t.kind.ifRecurs != "" && t.lines >= flappingCount*partitions
+	if isFlapping && t.run.isLatest() && quiet < t.kind.longestPause() {
 		return t.kind.ifRecurs
 	}
 	return ""
 }
 
-// firstRequestsDelay is by when a broker that has started has got its replicas from the controller.
-const firstRequestsDelay = 30 * time.Second
-
-// hasEnded looks for the end of a problem: a line that shows it, the silence of a running broker that would repeat it,
-// or, for the broker's own problem, its next start.
-func (j *analysis) hasEnded(t *tally) (ended bool, evidence string) {
+// hasEnded reports whether the logs show that a problem is over. There may be evidence in either case.
+func (a *analysis) hasEnded(t *tally) (ended bool, evidence string) {
 	kind := t.kind
-	switch {
-	case len(t.resolved) > 0 && len(t.partitions) == 0:
+
+	// Look for lines that show the end.
+	if len(t.resolved) > 0 && len(t.partitions) == 0 {
 		return true, string(kind.untilEach)
-	case kind.endCheck != nil:
-		ended, evidence = kind.endCheck(j, t)
-	default:
-		ended, evidence = endedByLine(j, t)
 	}
-	quiet := j.quietAfter(t)
-	start := j.readyAfter(t.run)
-	endsWithRun := j.isFatal(t) || (kind.course == persistent && kind.endCheck == nil && kind.repeatsWithin == 0)
-	switch {
-	case ended:
+	check := kind.endCheck
+	if check == nil {
+		check = endedByLine
+	}
+	ended, evidence = check(a, t)
+	if ended {
 		return true, evidence
-	case t.next != nil:
+	}
+	if t.next != nil {
 		return true, "it then paused for " + roughly(millis(t.next.firstAt-t.lastAt))
-	case endsWithRun && start != 0 && (!kind.recursAtStart || quiet >= firstRequestsDelay):
-		return true, j.startText(t.broker, start)
-	case kind.repeatsWithin > 0 && quiet > max(t.repeatsWithin(), 2*t.burst.longestGap):
+	}
+
+	// A later start ends a problem of the broker's process. If each start brings the problem back,
+	// the broker must also have run for long enough to show it.
+	quiet := a.quietAfter(t)
+	start := a.readyAfter(t.run)
+	lastsUntilRestart := kind.course == persistent && kind.endCheck == nil && kind.repeatsWithin == 0
+	endsWithRun := a.isFatal(t) || lastsUntilRestart
+	mayYetRecur := kind.recursAtStart && quiet < firstRequestsDelay
+	if endsWithRun && start != never && !mayYetRecur {
+		return true, a.startText(t.broker, start)
+	}
+
+	// A message that Kafka repeats is over once a running broker has stopped logging it.
+	if kind.repeatsWithin > 0 && quiet > max(t.repeatsWithin(), 2*t.burst.longestGap) {
 		return true, "the broker has run for " + roughly(quiet) + " without logging it again"
 	}
 	return false, evidence
 }
 
-// statusOfTransient is for a problem that ends by itself, and of whose end there is no sign.
-func (j *analysis) statusOfTransient(t *tally, evidence string) (status, string) {
+// statusOfTransient returns the status of a problem that normally ends by itself, but whose end the
+// logs don't show. It needs action once it has outlasted its grace period.
+func (a *analysis) statusOfTransient(t *tally, evidence string) (status, string) {
 	kind := t.kind
-	timeout := cmp.Or(kind.gracePeriod, defaultGracePeriod)
+	gracePeriod := cmp.Or(kind.gracePeriod, defaultGracePeriod)
+
+	// If Kafka logs the problem only once, measure how long the line that ends it has been missing.
 	if kind.repeatsWithin == 0 {
-		quiet := j.quietAfter(t)
-		wouldShowEnd := t.run.next == nil && t.run.stoppingAt == 0 && !t.mayHaveNewLeaders()
-		switch {
-		case kind.endCheck == nil:
+		if kind.endCheck == nil {
 			return earlier, "it ends by itself"
-		case wouldShowEnd && quiet >= timeout:
+		}
+		quiet := a.quietAfter(t)
+		wouldShowEnd := t.run.isOngoing() && !t.mayHaveNewLeaders()
+		if wouldShowEnd && quiet >= gracePeriod {
 			return needsAction, evidence + ", " + roughly(quiet) + " later"
 		}
 		return maybeOver, evidence
 	}
-	switch lasted := millis(t.lastAt - t.burst.beganAt); {
-	case lasted >= timeout:
+
+	// Otherwise, measure how long Kafka has been repeating it.
+	lasted := t.burstLength()
+	runHasEnded := !t.run.isLatest() || t.run.phase >= stopped || a.lostAt(t.broker) != never
+	switch {
+	case lasted >= gracePeriod:
 		return needsAction, cmp.Or(evidence, "it has lasted for "+roughly(lasted)+", longer than it normally does")
-	case t.run.next != nil, t.run.phase >= stopped, j.lostAt(t.broker) != 0:
+	case runHasEnded:
 		return earlier, "it was brief, and that run of the broker has ended"
 	case evidence == "" && lasted < kind.repeatsWithin:
-		return maybeOver, "Kafka logs this at least every " + roughly(t.repeatsWithin()) + " while it lasts, so it is over if the broker is running and " +
-			"has not logged it again"
+		return maybeOver, "Kafka logs this at least every " + roughly(t.repeatsWithin()) +
+			" while it lasts, so it is over if the broker is running and has not logged it again"
 	}
 	return maybeOver, evidence
 }
 
-// logEnd is where a broker's log ends, or the span that is asked for.
-func (j *analysis) logEnd(b *broker) int64 {
-	return min(max(j.logEnds[b.Writer].At, b.lastRun.lastLineAt), j.extent.To)
-}
+func (t *tally) burstLength() time.Duration { return millis(t.lastAt - t.burst.beganAt) }
 
-// servedUntil is the last time at which a run is known to have worked.
-func (j *analysis) servedUntil(r *run) int64 {
-	switch {
-	case r.stoppingAt != 0:
-		return r.stoppingAt
-	case r.next != nil: // it was killed, which no line records
-		return r.lastLineAt
+// mayHaveNewLeaders reports whether the controller has since sent a new state for each of t's
+// partitions. If so, a follower's return to the ISR may be in the log of another leader.
+func (t *tally) mayHaveNewLeaders() bool {
+	for tp, pt := range t.partitions {
+		if !t.wasResetSince(tp, pt) {
+			return false
+		}
 	}
-	return j.logEnd(r.broker)
+	return len(t.partitions) > 0
 }
 
-func (j *analysis) uptime(r *run) time.Duration {
-	if r.readyAt == 0 {
-		return 0
-	}
-	return millis(j.servedUntil(r) - r.readyAt)
-}
-
-// quietAfter is the longest that a run has gone on without a problem. While a broker is down, its silence proves nothing.
-func (j *analysis) quietAfter(t *tally) time.Duration {
-	return max(millis(j.servedUntil(t.run)-t.lastAt), t.run.longestLaterUptime)
-}
-
-// readyAfter is when a broker first finished a start after a run; 0 if it has not. If its own log has ended, a
-// controller may have seen that.
-func (j *analysis) readyAfter(r *run) int64 {
-	return cmp.Or(r.nextReadyAt, j.reregisteredAt(r.broker))
-}
-
-// startText does not invent the time of a start that is missing.
-func (j *analysis) startText(b *broker, start int64) string {
-	if b.runAt(start).startIsMissing {
-		return "the broker was running again by " + j.clock(start)
-	}
-	return "the broker started at " + j.clock(start)
-}
-
-// summarizeLaterRuns tells each run what the later ones have achieved. A run whose start is missing counts as started, once it
-// has gone on for long enough.
-func (j *analysis) summarizeLaterRuns(b *broker) {
+// summarizeLaterRuns sets nextReadyAt and longestLaterUptime in each of b's runs. A run whose start
+// is missing from the logs counts as having become ready if it lasted for long enough.
+func (a *analysis) summarizeLaterRuns(b *broker) {
 	for r := b.lastRun; r != nil; r = r.previous {
-		if r.startIsMissing && r.readyAt == 0 && r.phase != failed && millis(j.servedUntil(r)-r.launchedAt) > shortRun {
+		mayHaveStarted := r.startIsMissing && !r.becameReady() && r.phase != failed
+		if mayHaveStarted && millis(a.servedUntil(r)-r.launchedAt) > shortRun {
 			r.readyAt = r.launchedAt
 		}
-		if before := r.previous; before != nil {
-			before.nextReadyAt = cmp.Or(r.readyAt, r.nextReadyAt)
-			before.longestLaterUptime = max(j.uptime(r), r.longestLaterUptime)
+
+		if previous := r.previous; previous != nil {
+			previous.nextReadyAt = r.nextReadyAt
+			if r.becameReady() {
+				previous.nextReadyAt = r.readyAt
+			}
+			previous.longestLaterUptime = max(a.uptime(r), r.longestLaterUptime)
 		}
 	}
 }
 
-// lostAt is when a controller lost a broker after the end of its log; 0 if none did, or it has come back.
-func (j *analysis) lostAt(b *broker) int64 {
-	end := j.logEnd(b)
-	if j.continuesPastExtent(b) { // the log may go on only with the next start
-		end = b.lastRun.lastLineAt
-	}
-	if m := j.memberships[b.Broker]; m != nil && !m.live && m.lostAt >= end {
-		return m.lostAt
-	}
-	return 0
+// logEnd returns the time at which b's log ends, or the end of the requested range if that is earlier.
+func (a *analysis) logEnd(b *broker) int64 {
+	lastLineAt := max(a.logEnds[b.Writer].At, b.lastRun.lastLineAt)
+	return min(lastLineAt, a.extent.To)
 }
 
-// reregisteredAt is when a controller saw a broker come up after the stop with which its log ends; 0 if none did.
-func (j *analysis) reregisteredAt(b *broker) int64 {
-	m := j.memberships[b.Broker]
-	if m == nil || b.lastRun.phase < stopped || m.registeredAt <= j.logEnd(b) {
+// continuesPastExtent reports whether b's log goes on after the requested time range.
+func (a *analysis) continuesPastExtent(b *broker) bool {
+	return a.logEnds[b.Writer].At > a.extent.To
+}
+
+// servedUntil returns the last time at which r is known to have been working.
+func (a *analysis) servedUntil(r *run) int64 {
+	switch {
+	case r.beganToStop():
+		return r.stoppingAt
+	case !r.isLatest(): // the process was killed, which no line records
+		return r.lastLineAt
+	}
+	return a.logEnd(r.broker)
+}
+
+func (a *analysis) uptime(r *run) time.Duration {
+	if !r.becameReady() {
 		return 0
 	}
-	if mayBeOldSession := m.registeredAt == j.firstListingAt && m.registeredAt < j.logEnd(b)+sameIncidentMillis; mayBeOldSession {
-		return 0
+	return millis(a.servedUntil(r) - r.readyAt)
+}
+
+// quietAfter returns the longest time for which the broker has run after t's last line, in the same
+// run or a later one. Downtime doesn't count, because a stopped broker's silence proves nothing.
+func (a *analysis) quietAfter(t *tally) time.Duration {
+	return max(millis(a.servedUntil(t.run)-t.lastAt), t.run.longestLaterUptime)
+}
+
+// readyAfter returns when the broker first completed a start after r, or never. If the broker's own
+// log doesn't show a start, a controller's log may.
+func (a *analysis) readyAfter(r *run) int64 {
+	if r.nextReadyAt != never {
+		return r.nextReadyAt
+	}
+	return a.reregisteredAt(r.broker)
+}
+
+// reregisteredAt returns when a controller saw b come back after the stop that ends b's log, or never.
+func (a *analysis) reregisteredAt(b *broker) int64 {
+	m := a.memberships[b.Broker]
+	end := a.logEnd(b)
+	if m == nil || b.lastRun.phase < stopped || m.registeredAt <= end {
+		return never
+	}
+
+	// The first list of live brokers may still include the session of the process that just stopped.
+	mayBeOldSession := m.registeredAt == a.firstListingAt && m.registeredAt < end+sameIncidentMillis
+	if mayBeOldSession {
+		return never
 	}
 	return m.registeredAt
 }
 
-func (j *analysis) clock(at int64) string { return j.extent.Clock(at) }
+// lostAt returns when a controller lost b after the end of b's log. It returns never if no
+// controller did, or if the broker has come back.
+func (a *analysis) lostAt(b *broker) int64 {
+	end := a.logEnd(b)
+	if a.continuesPastExtent(b) { // the later lines may all belong to the next start
+		end = b.lastRun.lastLineAt
+	}
 
+	if m := a.memberships[b.Broker]; m != nil && !m.live && m.lostAt >= end {
+		return m.lostAt
+	}
+	return never
+}
+
+// startText says that b started at the given time, or by that time if the start wasn't logged.
+func (a *analysis) startText(b *broker, start int64) string {
+	if b.runAt(start).startIsMissing {
+		return "the broker was running again by " + a.clock(start)
+	}
+	return "the broker started at " + a.clock(start)
+}
+
+func (a *analysis) clock(at int64) string { return a.extent.Clock(at) }
+
+// roughly formats d in whole seconds, minutes or hours.
 func roughly(d time.Duration) string {
 	switch {
 	case d < 2*time.Minute:

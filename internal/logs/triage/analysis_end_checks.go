@@ -7,123 +7,155 @@ import (
 	"kstate/model"
 )
 
-// An endCheck reports whether later log lines show that a problem is over. It also returns a
-// description of the evidence, or "" if there is none.
-type endCheck func(j *analysis, t *tally) (over bool, text string)
+// An endCheck reports whether later log lines show that the problem counted in t is over. It also
+// returns the evidence either way, as a phrase for the user, or "" if there is none.
+//
+// An entry in the table of problems can choose one of the functions in this file as its
+// problemKind.endCheck. The default is endedByLine.
+type endCheck func(a *analysis, t *tally) (over bool, evidence string)
 
-// endedByLine is the usual outcome. It does not trust a line after which the problem has gone on many times.
-func endedByLine(j *analysis, t *tally) (bool, string) {
-	if t.endedAt == 0 || t.burst.relapses >= manyBursts {
+// endedByLine checks for the line given by t.kind.until. It distrusts that line if the problem has
+// continued after it many times.
+func endedByLine(a *analysis, t *tally) (bool, string) {
+	if !t.sawEndLine() || t.burst.relapses >= manyBursts {
 		return false, ""
 	}
-	return true, string(t.kind.until) + " at " + j.clock(t.endedAt)
+	return true, string(t.kind.until) + " at " + a.clock(t.endedAt)
 }
 
-// startedSince is for a problem of a start, which that same start may still overcome.
-func startedSince(j *analysis, t *tally) (bool, string) {
+// startedSince checks whether the broker has completed a start after t's last line. That may be the
+// same start in which the problem occurred.
+func startedSince(a *analysis, t *tally) (bool, string) {
 	start := t.run.readyAt
 	if start <= t.lastAt {
-		start = j.readyAfter(t.run)
+		start = a.readyAfter(t.run)
 	}
-	if start == 0 {
+	if start == never {
 		return false, ""
 	}
-	return true, j.startText(t.broker, start)
+	return true, a.startText(t.broker, start)
 }
 
-// recoveredSince leaves a single recovery to the line that says how the log ends.
-func recoveredSince(j *analysis, t *tally) (bool, string) {
+// recoveredSince checks an unclean stop. A single one counts as over even during the recovery,
+// because the summary's entry on the broker's state already reports that recovery.
+func recoveredSince(a *analysis, t *tally) (bool, string) {
 	const cause = "the previous run was killed or crashed (see dmesg), or had a failed log directory"
-	if started, text := startedSince(j, t); started {
-		return true, cause + "; " + text
+	if started, evidence := startedSince(a, t); started {
+		return true, cause + "; " + evidence
 	}
-	if j.stoppedBy[t.run.previous] == t.kind || j.stoppedBy[t.run.next] == t.kind {
+
+	isRepeated := a.stoppedBy[t.run.previous] == t.kind || a.stoppedBy[t.run.next] == t.kind
+	if isRepeated {
 		return false, "the broker has not finished a start since"
 	}
 	return true, cause
 }
 
-func reconnectedSince(j *analysis, t *tally) (bool, string) {
-	if t.endedAt != 0 {
-		return true, string(zooKeeperConnected) + " at " + j.clock(t.endedAt)
+// reconnectedSince checks whether the broker has reconnected to ZooKeeper or completed a start.
+func reconnectedSince(a *analysis, t *tally) (bool, string) {
+	if t.sawEndLine() {
+		return true, string(zooKeeperConnected) + " at " + a.clock(t.endedAt)
 	}
-	if started, text := startedSince(j, t); started {
-		return true, text
+	if started, evidence := startedSince(a, t); started {
+		return true, evidence
 	}
 	return false, "the log does not show a new connection"
 }
 
-// registeredSince waits a little, because a stall that has just ended may come again.
-func registeredSince(j *analysis, t *tally) (bool, string) {
-	started, text := startedSince(j, t)
-	if t.endedAt != 0 {
-		return started || j.quietAfter(t) >= defaultGracePeriod, string(brokerRegistered) + " at " + j.clock(t.endedAt)
+// registeredSince checks whether the broker has registered again or completed a start. Without a
+// start, it must also have run quietly for a while, because a stall that has just ended may return.
+func registeredSince(a *analysis, t *tally) (bool, string) {
+	started, evidence := startedSince(a, t)
+	if t.sawEndLine() {
+		over := started || a.quietAfter(t) >= defaultGracePeriod
+		return over, string(brokerRegistered) + " at " + a.clock(t.endedAt)
 	}
 	if started {
-		return true, text
+		return true, evidence
 	}
 	return false, "the log does not show that the broker registered again; check with kstate why broker"
 }
 
-// reachedSince does not trust a connection after which the request has failed before: the controller logs one before
-// each retry. Nor does it trust one after a request got no answer, as the next may get none either.
+// reachedSince checks whether the controller has connected to the peer, or the peer has restarted.
+// A connection proves nothing if the request failed after an earlier one, because the controller
+// logs a connection before each retry. Nor does it if the last request got no response, because the
+// next may get none either.
 // Kafka: RequestSendThread.brokerReady.
-func reachedSince(j *analysis, t *tally) (bool, string) {
-	if t.endedAt != 0 && t.burst.relapses == 0 && !t.endsUnanswered {
-		return endedByLine(j, t)
+func reachedSince(a *analysis, t *tally) (bool, string) {
+	if t.sawEndLine() && t.burst.relapses == 0 && !t.endsUnanswered {
+		return endedByLine(a, t)
 	}
-	return peerStartedSince(j, t)
+	return peerStartedSince(a, t)
 }
 
-func fetchedSince(j *analysis, t *tally) (bool, string) {
-	if started, text := peerStartedSince(j, t); started {
-		return true, text
+// fetchedSince checks whether the leader has restarted, or the broker has stopped following it.
+func fetchedSince(a *analysis, t *tally) (bool, string) {
+	if started, evidence := peerStartedSince(a, t); started {
+		return true, evidence
 	}
-	return endedByLine(j, t)
+	return endedByLine(a, t)
 }
 
-// peerStartedSince looks into the log of the broker that could not be reached, if that was given.
-func peerStartedSince(j *analysis, t *tally) (bool, string) {
-	peer := j.brokers[kafkalog.Writer{Broker: t.peer}]
+// peerStartedSince checks whether the unreachable broker has restarted. It needs that broker's log.
+func peerStartedSince(a *analysis, t *tally) (bool, string) {
+	peer := a.brokers[kafkalog.Writer{Broker: t.peer}]
 	if t.peer == unknown || peer == nil {
 		return false, ""
 	}
-	if start := j.readyAfter(peer.runAt(t.lastAt)); start != 0 {
-		return true, peer.name() + " started at " + j.clock(start)
+	if start := a.readyAfter(peer.runAt(t.lastAt)); start != never {
+		return true, peer.name() + " started at " + a.clock(start)
 	}
 	return false, ""
 }
 
-// stillLeaderless and the next outcomes are for the partitions that remain, see history.retire.
-func stillLeaderless(j *analysis, t *tally) (bool, string) {
+// clientGaveUp treats a rejected request as a client's one-off mistake, unless the client keeps
+// sending it.
+func clientGaveUp(_ *analysis, t *tally) (bool, string) {
+	if t.burst.number == 0 && millis(t.lastAt-t.firstAt) < timeoutInterval/2 {
+		return true, "the client was told so"
+	}
+	return false, ""
+}
+
+// The remaining checks are for problems that end separately for each partition. They see only the
+// partitions that history.resolveIfEnded has left unresolved.
+
+// stillLeaderless never finds the problem over. Its evidence names the brokers that host the
+// partitions, and those of them that are down.
+func stillLeaderless(a *analysis, t *tally) (bool, string) {
 	var hosts []int32
 	for tp := range t.partitions {
-		hosts = append(hosts, model.Without(j.cluster.Assignment(tp).Replicas, hosts)...)
+		hosts = append(hosts, model.Without(a.cluster.Assignment(tp).Replicas, hosts)...)
 	}
 	slices.Sort(hosts)
-	text := "the log shows no new leader"
+
+	evidence := "the log shows no new leader"
 	if len(hosts) > 0 {
-		text += ", and replicas on " + brokersText(hosts, "")
+		evidence += ", and replicas on " + brokersText(hosts, "")
 	}
-	if down := j.downAmong(hosts); len(down) > 0 && j.coversControllersSince(t.run, t.lastAt) {
-		text += "; down: " + brokersText(down, "")
+	if down := a.downAmong(hosts); len(down) > 0 && a.coversControllersSince(t.run, t.lastAt) {
+		evidence += "; down: " + brokersText(down, "")
 	}
-	return false, text
+	return false, evidence
 }
 
-// restartedOrLeaderless is for a broker's own replica, which it sets up anew at a start.
-func restartedOrLeaderless(j *analysis, t *tally) (bool, string) {
-	if started, text := startedSince(j, t); started {
-		return true, text
+// restartedOrLeaderless is like stillLeaderless for a broker's own replicas. Their problem also
+// ends with a start, at which the broker sets them up again.
+func restartedOrLeaderless(a *analysis, t *tally) (bool, string) {
+	if started, evidence := startedSince(a, t); started {
+		return true, evidence
 	}
-	return stillLeaderless(j, t)
+	return stillLeaderless(a, t)
 }
 
-// inSyncSince also accepts another ISR once the leader has restarted: its log has only the partitions that it leads.
-func inSyncSince(j *analysis, t *tally) (bool, string) {
-	if m := j.memberships[t.peer]; m != nil && t.run.next != nil && m.joinedISRAt > t.run.next.launchedAt {
+// inSyncSince checks a follower that dropped out of an ISR. Once the leader has restarted, joining
+// any ISR is enough, because a broker's log covers only the partitions that it currently leads.
+func inSyncSince(a *analysis, t *tally) (bool, string) {
+	follower := a.memberships[t.peer]
+	if follower != nil && !t.run.isLatest() && follower.joinedISRAt > t.run.next.launchedAt {
 		return true, "it has joined other ISRs since"
 	}
+
 	const notBack = "the log does not show it back in sync"
 	if t.maxLag > 0 {
 		return false, "it was up to " + model.Plural(int(t.maxLag), "offset") + " behind when it dropped out, and " + notBack
@@ -131,28 +163,10 @@ func inSyncSince(j *analysis, t *tally) (bool, string) {
 	return false, notBack
 }
 
-// mayHaveNewLeaders reports whether the controller has sent a new state for each partition. The return of a follower
-// is only in the log of the leader.
-func (t *tally) mayHaveNewLeaders() bool {
-	for tp, m := range t.partitions {
-		if t.broker.resetLines[tp] < m.lastLine {
-			return false
-		}
-	}
-	return len(t.partitions) > 0
-}
-
+// stoppedSince checks whether the run in which the problem occurred has ended.
 func stoppedSince(_ *analysis, t *tally) (bool, string) {
-	if t.run.next != nil || t.run.phase >= stopped {
+	if !t.run.isLatest() || t.run.phase >= stopped {
 		return true, "the broker has stopped"
 	}
 	return false, "the log shows no new state from the controller"
-}
-
-// clientGaveUp takes a refused request for a client's mistake, unless the client keeps asking.
-func clientGaveUp(_ *analysis, t *tally) (bool, string) {
-	if t.burst.number == 0 && millis(t.lastAt-t.firstAt) < timeoutInterval/2 {
-		return true, "the client was told so"
-	}
-	return false, ""
 }

@@ -25,7 +25,7 @@ func (j *analysis) endings(writers []*broker) (endings []ending) {
 	})
 	if len(brokers) == 0 {
 		text := "the log ends at " + j.clock(j.extent.To)
-		return []ending{{SummaryEntry: model.SummaryEntry{Severity: model.SeverityInfo, Text: text}, mayHaveDied: !j.continuesPastExtent(writers...)}}
+		return []ending{{SummaryEntry: model.SummaryEntry{Severity: model.SeverityInfo, Text: text}, mayHaveDied: !slices.ContainsFunc(writers, j.continuesPastExtent)}}
 	}
 	for _, b := range brokers {
 		name := b.name()
@@ -62,11 +62,6 @@ func (j *analysis) lostWithoutLog() (endings []ending) {
 		}
 	}
 	return endings
-}
-
-// continuesPastExtent reports whether a log goes on after the span that is asked for.
-func (j *analysis) continuesPastExtent(brokers ...*broker) bool {
-	return slices.ContainsFunc(brokers, func(b *broker) bool { return j.logEnds[b.Writer].At > j.extent.To })
 }
 
 const (
