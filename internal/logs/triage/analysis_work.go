@@ -7,86 +7,99 @@ import (
 	"kstate/model"
 )
 
-// A standing is the state of one deletion or reassignment at the end of the logs.
-type standing struct {
-	kind    *problemKind
+// This file turns the deletions and reassignments that haven't ended (see Work) into problems for
+// the summary. It determines what each is waiting for, and whether that needs action.
+
+// A workState is the state of one deletion or reassignment at the end of the logs.
+type workState struct {
+	kind    *problemKind // one of those in kinds_work.go
 	status  status
 	brokers []int32 // the brokers it is waiting for
 }
 
-// unfinishedWork has one problem for all the work that stands the same way. offline is sorted.
-func (j *analysis) unfinishedWork(offline []model.TopicPartition) (list []*problem) {
-	byKey := map[problemKey]*problem{}
-	add := func(w *Work, s standing, about subjects) {
-		key := problemKey{kind: s.kind, status: s.status}
-		p := byKey[key]
-		if p == nil {
-			p = &problem{problemKey: key, current: true}
-			byKey[key] = p
-			list = append(list, p)
-		}
-		if p.since == "" || w.firstAt < p.firstAt {
-			p.firstAt = w.firstAt
-			p.since = j.sinceText(w)
-		}
-		about.peers = s.brokers
-		p.add(about)
+// unfinishedWork returns one problem for each group of deletions or reassignments that are in the
+// same state. The list of offline partitions must be sorted.
+func (a *analysis) unfinishedWork(offline []model.TopicPartition) []*problem {
+	var problems problemSet
+
+	movingTopics := map[string]bool{}
+	for _, tp := range slices.SortedFunc(maps.Keys(a.moves), model.TopicPartition.Compare) {
+		movingTopics[tp.Topic] = true
+		a.addWork(&problems, a.moves[tp], a.moveState(tp, offline), aboutPartition(tp))
 	}
-	isMoving := map[string]bool{}
-	for _, tp := range slices.SortedFunc(maps.Keys(j.moves), model.TopicPartition.Compare) {
-		isMoving[tp.Topic] = true
-		_, isOffline := slices.BinarySearchFunc(offline, tp, model.TopicPartition.Compare)
-		add(j.moves[tp], j.standingOfMove(j.moves[tp], isOffline), aboutPartition(tp))
+	for _, topic := range slices.Sorted(maps.Keys(a.deletions)) {
+		state := a.deletionState(topic, movingTopics)
+		a.addWork(&problems, a.deletions[topic], state, subjects{topics: []string{topic}})
 	}
-	for _, topic := range slices.Sorted(maps.Keys(j.deletions)) {
-		add(j.deletions[topic], j.standingOfDeletion(topic, isMoving[topic]), subjects{topics: []string{topic}})
-	}
-	for _, p := range list {
+
+	for _, p := range problems.list {
 		p.sort()
-		p.evidence = j.evidenceOfWork(p)
+		p.evidence = a.evidenceOfWork(p)
 	}
-	return list
+	return problems.list
 }
 
-func (j *analysis) standingOfMove(w *Work, isOffline bool) standing {
-	switch down := j.downAmong(w.Target); {
-	case !j.coversControllersSince(w.run, w.lastAt):
-		return standing{moveElsewhere, unfinished, w.Awaited}
+// addWork adds w to the problem for its state. That problem shows the age of its oldest work.
+func (a *analysis) addWork(problems *problemSet, w *Work, state workState, s subjects) {
+	p := problems.ensure(problemKey{kind: state.kind, status: state.status}, w.firstAt)
+	p.current = true
+	if p.since == "" || w.firstAt < p.firstAt {
+		p.firstAt = w.firstAt
+		p.since = a.sinceText(w)
+	}
+	s.peers = state.brokers
+	p.add(s)
+}
+
+func (a *analysis) moveState(tp model.TopicPartition, offline []model.TopicPartition) workState {
+	w := a.moves[tp]
+	down := a.downAmong(w.Target)
+	_, isOffline := slices.BinarySearchFunc(offline, tp, model.TopicPartition.Compare)
+
+	switch {
+	case !a.coversControllersSince(w.run, w.lastAt):
+		return workState{kind: moveElsewhere, status: unfinished, brokers: w.Awaited}
 	case len(down) > 0:
-		return standing{moveBehindBroker, needsAction, down}
-	case isOffline: // that is the problem to act on
-		return standing{moveWithoutLeader, unfinished, nil}
+		return workState{kind: moveBehindBroker, status: needsAction, brokers: down}
+	case isOffline: // the offline partition is already reported as the problem to act on
+		return workState{kind: moveWithoutLeader, status: unfinished}
 	case len(w.Awaited) > 0:
-		return standing{runningMove, unfinished, w.Awaited}
+		return workState{kind: runningMove, status: unfinished, brokers: w.Awaited}
 	}
-	return standing{runningMove, unfinished, w.Target}
+	return workState{kind: runningMove, status: unfinished, brokers: w.Target}
 }
 
-func (j *analysis) standingOfDeletion(topic string, isMoving bool) standing {
-	w := j.deletions[topic]
-	byAge := unfinished
-	if millis(j.observedUntil(w)-max(w.firstAt, w.Resumed)) >= defaultGracePeriod {
-		byAge = needsAction
+func (a *analysis) deletionState(topic string, movingTopics map[string]bool) workState {
+	w := a.deletions[topic]
+	down := a.downAmong(slices.Concat(w.Awaited, a.hostsOf(topic)))
+
+	// Without a known obstacle, a deletion needs action only once it has taken too long.
+	statusByAge := unfinished
+	lastAttemptAt := max(w.firstAt, w.Resumed)
+	if millis(a.observedUntil(w)-lastAttemptAt) >= defaultGracePeriod {
+		statusByAge = needsAction
 	}
-	switch down := j.downAmong(slices.Concat(w.Awaited, j.hostsOf(topic))); {
-	case !j.coversControllersSince(w.run, w.lastAt):
-		return standing{deletionElsewhere, unfinished, w.Awaited}
+
+	switch {
+	case !a.coversControllersSince(w.run, w.lastAt):
+		return workState{kind: deletionElsewhere, status: unfinished, brokers: w.Awaited}
 	case !w.Halted:
-		return standing{runningDeletion, byAge, w.Awaited}
+		return workState{kind: runningDeletion, status: statusByAge, brokers: w.Awaited}
 	case len(down) > 0:
-		return standing{deletionBehindBroker, needsAction, down}
-	case isMoving, w.Reason == model.ReassignmentInProgress:
-		return standing{deletionBehindMove, unfinished, nil}
+		return workState{kind: deletionBehindBroker, status: needsAction, brokers: down}
+	case movingTopics[topic], w.Reason == model.ReassignmentInProgress:
+		return workState{kind: deletionBehindMove, status: unfinished}
 	case len(w.Awaited) > 0:
-		return standing{deletionBehindReplica, needsAction, w.Awaited}
+		return workState{kind: deletionBehindReplica, status: needsAction, brokers: w.Awaited}
 	case w.Reason != "":
-		return standing{deletionBehindSomeReplica, needsAction, nil}
+		return workState{kind: deletionBehindSomeReplica, status: needsAction}
 	}
-	return standing{haltedDeletion, byAge, nil}
+	return workState{kind: haltedDeletion, status: statusByAge}
 }
 
-func (j *analysis) hostsOf(topic string) (hosts []int32) {
-	if t := j.cluster.Topic(topic); t != nil {
+// hostsOf returns the brokers that are known to have a replica of topic.
+func (a *analysis) hostsOf(topic string) (hosts []int32) {
+	if t := a.cluster.Topic(topic); t != nil {
 		for _, p := range t.Partitions() {
 			hosts = append(hosts, model.Without(p.Assignment.Replicas, hosts)...)
 		}
@@ -94,45 +107,52 @@ func (j *analysis) hostsOf(topic string) (hosts []int32) {
 	return hosts
 }
 
-// downAmong returns nil unless a controller has listed the live brokers.
-func (j *analysis) downAmong(ids []int32) (down []int32) {
+// downAmong returns the brokers in ids that are down, or nil if no controller has listed the live brokers.
+func (a *analysis) downAmong(ids []int32) (down []int32) {
+	if a.firstListingAt == never {
+		return nil
+	}
 	for _, id := range ids {
-		m := j.memberships[id]
-		if j.firstListingAt != 0 && (m == nil || !m.live) {
+		if m := a.memberships[id]; m == nil || !m.live {
 			down = append(down, id)
 		}
 	}
 	return down
 }
 
-// observedUntil is the end of the log that would show the end of the work.
-func (j *analysis) observedUntil(w *Work) int64 {
-	if w.lastAt < j.term.beganAt {
-		return j.logEnd(j.term.run.broker)
+// observedUntil returns the end of the controller's log that would show the completion of w.
+func (a *analysis) observedUntil(w *Work) int64 {
+	if w.lastAt < a.term.beganAt { // a later controller has inherited the work
+		return a.logEnd(a.term.run.broker)
 	}
-	return j.logEnd(w.run.broker)
+	return a.logEnd(w.run.broker)
 }
 
-func (j *analysis) sinceText(w *Work) string {
-	text := "since " + j.clock(w.firstAt)
+// sinceText describes the age of w, as in "since 14:00:00, 5 min before the log ends".
+func (a *analysis) sinceText(w *Work) string {
+	text := "since " + a.clock(w.firstAt)
 	if !w.Requested {
 		text += " or earlier"
 	}
-	if age := millis(j.observedUntil(w) - w.firstAt); age >= retryInterval && j.coversControllersSince(w.run, w.lastAt) {
+
+	age := millis(a.observedUntil(w) - w.firstAt)
+	if age >= retryInterval && a.coversControllersSince(w.run, w.lastAt) {
 		text += ", " + roughly(age) + " before the log ends"
 	}
 	return text
 }
 
-// evidenceOfWork names the brokers that its title does not.
-func (j *analysis) evidenceOfWork(p *problem) string {
+// evidenceOfWork names the brokers that p may be waiting for, if its title doesn't. Otherwise it
+// returns "".
+func (a *analysis) evidenceOfWork(p *problem) string {
 	switch p.kind {
 	case deletionElsewhere, moveElsewhere, runningDeletion:
 		if len(p.peers) > 0 {
 			return p.fill("it last waited for {peer}")
 		}
 	case deletionBehindSomeReplica, haltedDeletion:
-		if down := j.downAmong(slices.Sorted(maps.Keys(j.memberships))); len(down) > 0 {
+		allBrokers := slices.Sorted(maps.Keys(a.memberships))
+		if down := a.downAmong(allBrokers); len(down) > 0 {
 			return "the log does not say where the replicas are, but the controller has lost " + brokersText(down, "")
 		}
 	}

@@ -9,20 +9,24 @@ import (
 	"kstate/model"
 )
 
-// A problem is one entry in a log summary. It merges similar occurrences (see tally), which are
-// grouped by problemKey.
+// A problem is one entry in a log summary. The history keeps a separate tally for each broker, run
+// and peer. A problem merges the tallies that share a problemKey, so that an outage that affects
+// many brokers is reported once.
 type problem struct {
 	problemKey
 	subjects
 	connection
+
 	lines           int
 	firstAt, lastAt int64
 	since           string // for unfinished work, shown instead of the line count and times
-	example         quotation
-	evidence        string // the reason for the latest tally's status
-	effects         []*tally
-	fatal           bool // the problem or one of its effects made a broker exit
-	current         bool // the problem itself is current, not just its aftermath (see isCurrent)
+
+	example  quotation
+	evidence string // the reason for the latest tally's status
+	effects  []*tally
+
+	fatal   bool // the problem or one of its effects made a broker exit
+	current bool // the problem itself is current, not just its aftermath (see isCurrent)
 }
 
 type problemKey struct {
@@ -32,56 +36,92 @@ type problemKey struct {
 	toItself  bool // see tally.isToItself
 }
 
-// problemsOf has each problem once, in the order of a summary.
-func (j *analysis) problemsOf(causes []*tally) (list []*problem) {
-	byKey := map[problemKey]*problem{}
-	add := func(t *tally, status status, evidence string) *problem {
-		key := problemKey{t.kind, status, t.exception, t.isToItself()}
-		if status == earlier {
-			key = problemKey{kind: t.kind, status: status} // its one line would not show the difference
-		}
-		p := byKey[key]
-		if p == nil {
-			p = &problem{problemKey: key, firstAt: t.firstAt}
-			byKey[key] = p
-			list = append(list, p)
-		}
-		p.addTally(t, evidence)
-		return p
-	}
+// problemsOf merges the root causes into problems and adds the unfinished work. It returns the
+// problems in the order of the summary.
+func (a *analysis) problemsOf(causes []*tally) []*problem {
+	var problems problemSet
 	for _, t := range causes {
-		if t.lines == 0 { // see carryOver
-			continue
+		if t.lines > 0 { // carryOver may have moved all its lines to a later tally
+			a.addCause(&problems, t)
 		}
-		for tp := range t.partitions {
-			j.resolveIfEnded(t, tp)
-		}
-		status, evidence := j.status(t)
-		if t.lastAt < j.from && (status != needsAction || t.kind.losesRecords) {
-			continue
-		}
-		shown := t
-		if status != earlier && len(t.resolved) > 0 && j.recurrence(t) == "" {
-			if over := t.restrictedTo(t.resolved); over.lastAt >= j.from {
-				add(over, earlier, string(t.kind.untilEach))
-			}
-			shown = t.restrictedTo(t.partitions)
-		}
-		p := add(shown, status, evidence)
-		p.effects = append(p.effects, j.effects[t]...)
-		p.fatal = p.fatal || j.isFatal(t)
-		p.current = p.current || j.isCurrent(t)
 	}
-	for _, p := range list {
+	for _, p := range problems.list {
 		p.sort()
 	}
-	offline := cmp.Or(byKey[problemKey{kind: offlinePartition, status: needsAction}], &problem{})
-	list = append(list, j.unfinishedWork(offline.partitions)...)
+
+	var offline []model.TopicPartition
+	if p := problems.byKey[problemKey{kind: offlinePartition, status: needsAction}]; p != nil {
+		offline = p.partitions
+	}
+	list := append(problems.list, a.unfinishedWork(offline)...)
 	slices.SortStableFunc(list, compareProblems)
 	return list
 }
 
-func (p *problem) addTally(t *tally, evidence string) {
+// addCause determines the status of a root cause and adds it to problems.
+func (a *analysis) addCause(problems *problemSet, t *tally) {
+	for tp := range t.partitions {
+		a.resolveIfEnded(t, tp)
+	}
+	status, evidence := a.status(t)
+
+	// A problem from before the requested time range is reported only if it still needs action.
+	// Lost records are left out too, because they would need action forever.
+	if t.lastAt < a.from && (status != needsAction || t.kind.losesRecords) {
+		return
+	}
+
+	// If the problem is over for some of its partitions, report those separately.
+	remaining := t
+	if status != earlier && len(t.resolved) > 0 && a.recurrence(t) == "" {
+		if over := t.restrictedTo(t.resolved); over.lastAt >= a.from {
+			problems.addTally(over, earlier, string(t.kind.untilEach))
+		}
+		remaining = t.restrictedTo(t.partitions)
+	}
+
+	p := problems.addTally(remaining, status, evidence)
+	p.effects = append(p.effects, a.effects[t]...)
+	p.fatal = p.fatal || a.isFatal(t)
+	p.current = p.current || a.isCurrent(t)
+}
+
+// isCurrent reports whether t itself is recent, rather than only its consequences. It isn't if the
+// broker has completed a later start, or if it is a loss of records that happened long ago.
+func (a *analysis) isCurrent(t *tally) bool {
+	isOldLoss := t.kind.losesRecords && a.quietAfter(t) > t.kind.longestPause()
+	return a.readyAfter(t.run) == never && !isOldLoss
+}
+
+// A problemSet collects one problem for each key. Its zero value is ready to use.
+type problemSet struct {
+	list  []*problem // in order of creation
+	byKey map[problemKey]*problem
+}
+
+// ensure returns the problem with the given key. If there is none, it adds one that began at firstAt.
+func (set *problemSet) ensure(key problemKey, firstAt int64) *problem {
+	if p := set.byKey[key]; p != nil {
+		return p
+	}
+	if set.byKey == nil {
+		set.byKey = map[problemKey]*problem{}
+	}
+	p := &problem{problemKey: key, firstAt: firstAt}
+	set.byKey[key] = p
+	set.list = append(set.list, p)
+	return p
+}
+
+// addTally merges t into the problem to which it belongs, and returns that problem.
+func (set *problemSet) addTally(t *tally, status status, evidence string) *problem {
+	key := problemKey{kind: t.kind, status: status}
+	if status != earlier { // an earlier problem gets one line, which wouldn't show these differences
+		key.exception = t.exception
+		key.toItself = t.isToItself()
+	}
+
+	p := set.ensure(key, t.firstAt)
 	p.add(t.subjects())
 	p.example.keepBetter(t.example)
 	p.lines += t.lines
@@ -92,100 +132,122 @@ func (p *problem) addTally(t *tally, evidence string) {
 		p.lastAt = t.lastAt
 		p.evidence = evidence
 	}
+	return p
 }
 
-// isCurrent reports whether a problem is of the present by its time, and not only by what it has left behind.
-func (j *analysis) isCurrent(t *tally) bool {
-	isOldLoss := t.kind.losesRecords && j.quietAfter(t) > t.kind.longestPause()
-	return j.readyAfter(t.run) == 0 && !isOldLoss
-}
-
-// compareProblems puts the worst first. Among those to act on, the oldest may be the cause of the others; of the rest,
+// compareProblems orders problems from the most to the least important. Equally bad problems that
+// need action keep their order, because the oldest may be the cause of the others. Among the rest,
 // the newest matters most.
 func compareProblems(a, b *problem) int {
-	byStatus := cmp.Compare(a.status, b.status)
-	newest := cmp.Compare(b.lastAt, a.lastAt)
+	if a.status != b.status {
+		return cmp.Compare(a.status, b.status)
+	}
+
+	worstFirst := cmp.Compare(a.rank(), b.rank())
+	newestFirst := cmp.Compare(b.lastAt, a.lastAt)
 	switch a.status {
 	case needsAction:
-		return cmp.Or(byStatus, term.TrueLast(!a.current, !b.current), cmp.Compare(a.rank(), b.rank()))
+		currentFirst := term.TrueLast(!a.current, !b.current)
+		return cmp.Or(currentFirst, worstFirst)
 	case maybeOver, unfinished:
-		return cmp.Or(byStatus, cmp.Compare(a.rank(), b.rank()), newest)
+		return cmp.Or(worstFirst, newestFirst)
+	default:
+		transientLast := term.TrueLast(a.kind.course == transient, b.kind.course == transient)
+		return cmp.Or(transientLast, newestFirst)
 	}
-	return cmp.Or(byStatus, term.TrueLast(a.kind.course == transient, b.kind.course == transient), newest)
 }
 
-// rank is lower for a worse problem.
+// rank returns a number that is lower for a worse problem. A fatal one outranks every severity.
 func (p *problem) rank() int {
 	if p.fatal {
-		return -1
+		return severityRank(model.SeverityError) - 1
 	}
 	return severityRank(p.kind.severity)
 }
 
 func severityRank(s model.Severity) int {
-	return slices.Index([]model.Severity{model.SeverityError, model.SeverityWarning, model.SeverityInfo}, s)
+	worstFirst := []model.Severity{model.SeverityError, model.SeverityWarning, model.SeverityInfo}
+	return slices.Index(worstFirst, s)
 }
 
-// entry gives a problem of the present its cause and its next step, and an earlier one a line.
+// entry formats p for the summary. An earlier problem gets a single line, and the others get details.
 func (p *problem) entry(extent Extent) model.SummaryEntry {
-	kind := p.kind
-	first := extent.Clock(p.firstAt)
-	last := extent.Clock(p.lastAt)
-	when := "at " + first
-	if last != first {
-		when = first + " to " + last
-	}
-	when = cmp.Or(p.since, model.Plural(p.lines, "time")+", "+when)
-	headline := fmt.Sprintf("%s (%s)", p.fill(kind.title), when)
-	if p.status == earlier {
+	headline := fmt.Sprintf("%s (%s)", p.fill(p.kind.title), p.timesText(extent))
+	switch p.status {
+	case earlier:
 		return model.SummaryEntry{Severity: model.SeverityInfo, Text: headline + ": " + p.evidence}
+	case maybeOver:
+		return model.SummaryEntry{Severity: model.SeverityWarning, Text: headline, Details: p.detailLines()}
+	}
+	return model.SummaryEntry{Severity: p.kind.severity, Text: headline, Details: p.detailLines()}
+}
+
+// timesText says how often and when p was logged, as in "3 times, 14:00:01 to 14:00:09".
+func (p *problem) timesText(extent Extent) string {
+	if p.since != "" {
+		return p.since
 	}
 
-	e := model.SummaryEntry{Severity: kind.severity, Text: headline}
-	detail := func(label, text string) {
-		if text != "" {
-			e.Details = append(e.Details, label+": "+text) // no full stop, which would be copied with a command
-		}
+	count := model.Plural(p.lines, "time")
+	first := extent.Clock(p.firstAt)
+	last := extent.Clock(p.lastAt)
+	if first == last {
+		return count + ", at " + first
 	}
+	return count + ", " + first + " to " + last
+}
+
+// detailLines returns the labelled lines that give p's cause, effects, status and next step.
+func (p *problem) detailLines() []string {
+	kind := p.kind
 	var cause, next string
 	if kind.reword != nil {
 		cause, next = kind.reword(p)
 	}
-	detail("Cause", p.fill(cmp.Or(cause, kind.cause)))
-	if kind.quoted {
-		detail("Kafka logged", p.example.text)
-	}
-	detail("Effects", model.FirstOf(titlesOf(p.effects), namesShown, "; "))
-	detail("Status", p.evidence)
+	cause = p.fill(cmp.Or(cause, kind.cause))
 	next = p.fill(cmp.Or(next, kind.next))
-	if p.status == maybeOver {
-		e.Severity = model.SeverityWarning
+
+	lines := appendDetail(nil, "Cause", cause)
+	if kind.quoted {
+		lines = appendDetail(lines, "Kafka logged", p.example.text)
 	}
+	lines = appendDetail(lines, "Effects", model.FirstOf(titlesOf(p.effects), namesShown, "; "))
+	lines = appendDetail(lines, "Status", p.evidence)
+
 	switch {
 	case p.status != maybeOver:
-		detail("Next", next)
+		return appendDetail(lines, "Next", next)
 	case kind.course == transient:
-		detail("It usually ends by itself. If it persists", next)
-	default:
-		detail("Next", "kstate audit --ask-brokers shows whether it is over. If not, "+next)
+		return appendDetail(lines, "It usually ends by itself. If it persists", next)
 	}
-	return e
+	return appendDetail(lines, "Next", "kstate audit --ask-brokers shows whether it is over. If not, "+next)
 }
 
-// titlesOf has one title for each kind.
+// appendDetail appends a labelled line unless text is empty. It adds no full stop, which users would
+// copy along with a command.
+func appendDetail(lines []string, label, text string) []string {
+	if text == "" {
+		return lines
+	}
+	return append(lines, label+": "+text)
+}
+
+// titlesOf returns one title for each kind of problem in tallies, in order of first appearance.
 func titlesOf(tallies []*tally) (titles []string) {
 	var kinds []*problemKind
-	named := map[*problemKind]*subjects{}
+	byKind := map[*problemKind]*subjects{}
 	for _, t := range tallies {
-		if named[t.kind] == nil {
-			named[t.kind] = &subjects{}
+		if byKind[t.kind] == nil {
+			byKind[t.kind] = &subjects{}
 			kinds = append(kinds, t.kind)
 		}
-		named[t.kind].add(t.subjects())
+		byKind[t.kind].add(t.subjects())
 	}
+
 	for _, kind := range kinds {
-		named[kind].sort()
-		titles = append(titles, named[kind].fill(kind.title))
+		s := byKind[kind]
+		s.sort()
+		titles = append(titles, s.fill(kind.title))
 	}
 	return titles
 }
