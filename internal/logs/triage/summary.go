@@ -34,113 +34,153 @@ type Coverage struct {
 	NotGiven     []string // rotated files that weren't read (see kafkalog.Log.NotGiven)
 }
 
-// The headings of a summary.
+// The headings of a summary. They are entries without a severity.
 const (
 	nowHeading     = "Now:"
 	earlierHeading = "Earlier:"
 )
 
-var statusHeadings = [...]string{needsAction: "To act on:", maybeOver: "Not known to be over when the log ends:", unfinished: "Unfinished work:"}
+var statusHeadings = [...]string{
+	needsAction: "To act on:",
+	maybeOver:   "Not known to be over when the log ends:",
+	unfinished:  "Unfinished work:",
+}
 
 // A summary holds the conclusions drawn from the logs, before they are formatted for display.
 type summary struct {
 	Coverage
-	endings  []ending
-	problems [earlier + 1][]*problem // by status
+	endings  []ending                // the state of each broker, the worst first
+	problems [earlier + 1][]*problem // indexed by status
 
-	unexplained, unexplainedEarlier unexplained
-	harmlessLines                   int
+	// The warnings and errors that are not part of any problem.
+	unexplained        unexplained
+	unexplainedEarlier unexplained // those after which the broker has completed a later start
+	harmlessLines      int
 }
 
-// Summary returns the conclusions drawn from all the lines read. The current state comes first,
-// followed by earlier problems.
+// Summary returns the conclusions drawn from all the lines read. It begins with a one-line verdict,
+// followed by the current state, the earlier problems, and notes on what the logs lack.
 func (r *Reader) Summary(c Coverage) []model.SummaryEntry {
-	j := &analysis{history: r.history, extent: c.Extent, logEnds: c.Ends,
-		effects: map[*tally][]*tally{}, stoppedBy: map[*run]*problemKind{}, inStreak: map[*run]bool{}}
-	for writer, end := range c.Ends { // its last line need not have mattered, nor any other
-		b := j.ensureBroker(writer)
+	a := &analysis{
+		history:   r.history,
+		extent:    c.Extent,
+		logEnds:   c.Ends,
+		effects:   map[*tally][]*tally{},
+		stoppedBy: map[*run]*problemKind{},
+		inStreak:  map[*run]bool{},
+	}
+	s := a.summarize(c)
+	return slices.Concat([]model.SummaryEntry{s.verdict()}, s.nowSection(), s.earlierSection(), s.footnotes())
+}
+
+// summarize runs the steps of the analysis. Each depends on the results of those before it.
+func (a *analysis) summarize(c Coverage) *summary {
+	// The Reader sees only relevant lines, so it may have missed the last line of a log, or all of them.
+	for writer, end := range c.Ends {
+		b := a.ensureBroker(writer)
 		if end.At <= c.To {
 			b.detectMissingStart(end.At)
 		}
 	}
-	brokers := slices.SortedFunc(maps.Values(j.brokers), func(a, b *broker) int {
-		return cmp.Or(cmp.Compare(a.Broker, b.Broker), cmp.Compare(a.Log, b.Log))
+
+	brokers := slices.SortedFunc(maps.Values(a.brokers), func(x, y *broker) int {
+		return cmp.Or(cmp.Compare(x.Broker, y.Broker), cmp.Compare(x.Log, y.Log))
 	})
-	s := &summary{Coverage: c, harmlessLines: j.harmlessLines}
 	for _, b := range brokers {
-		j.summarizeLaterRuns(b)
+		a.summarizeLaterRuns(b)
 	}
-	causes := j.linkCauses()
+
+	s := &summary{Coverage: c, harmlessLines: a.harmlessLines}
+	causes := a.linkCauses()
 	for _, b := range brokers {
-		j.markStreak(b)
-		causes = append(causes, j.findLoops(b)...)
-		s.addUnexplained(j, b)
+		a.markStreak(b)
+		causes = append(causes, a.findLoops(b)...)
+		s.addUnexplained(a, b)
 	}
-	for _, p := range j.problemsOf(causes) {
+
+	for _, p := range a.problemsOf(causes) {
 		s.problems[p.status] = append(s.problems[p.status], p)
 	}
-	s.endings = j.endings(brokers)
-	return slices.Concat([]model.SummaryEntry{s.verdict()}, s.now(), s.earlier(), s.leftovers())
+	s.endings = a.endings(brokers)
+	return s
 }
 
-// addUnexplained counts a line as earlier once the broker has finished a later start.
-func (s *summary) addUnexplained(j *analysis, b *broker) {
+func (s *summary) addUnexplained(a *analysis, b *broker) {
 	for _, r := range b.runs {
-		switch {
-		case r.unexplained.lines() == 0:
-		case j.readyAfter(r) == 0:
+		if r.unexplained.lines() == 0 {
+			continue
+		}
+		if a.readyAfter(r) == never {
 			s.unexplained.add(r.unexplained)
-		default:
+		} else {
 			s.unexplainedEarlier.add(r.unexplained)
 		}
 	}
 }
 
-// verdict says "nothing to act on" only if each warning is known to be harmless or over, and no broker has failed.
+// verdict returns the first line of the summary. It says "nothing to act on" only if each warning is
+// known to be harmless or over, no broker has failed, and no work is unfinished.
 func (s *summary) verdict() model.SummaryEntry {
-	isOneLost := slices.ContainsFunc(s.endings, func(e ending) bool { return e.lost })
-	var ifAlive string
-	if slices.ContainsFunc(s.endings, func(e ending) bool { return e.mayHaveDied }) {
-		ifAlive = ", unless a broker has died since"
+	var clauses []string
+	if concern := s.mainConcern(); concern != "" {
+		clauses = append(clauses, concern)
 	}
-	work := s.unfinishedCounts()
-	var text string
-	switch {
-	case len(s.problems[needsAction]) > 0:
-		text = model.Plural(len(s.problems[needsAction]), "problem") + " to act on"
-		if isOneLost {
-			text = "the controller has lost a broker, and " + text
-		}
-	case isOneLost:
-		text = "the controller has lost a broker"
-	case len(s.endings) > 0 && s.endings[0].Severity != model.SeverityInfo:
-		text = "a broker is not serving when its log ends"
-	case len(s.problems[maybeOver]) > 0:
-		text = model.Plural(len(s.problems[maybeOver]), "problem") + " not known to be over"
-	case s.unexplained.lines() > 0:
-		text = "no known problem, but kstate cannot explain " + model.Plural(s.unexplained.lines(), "line")
-	case s.Damaged:
-		text = "no known problem, but a part could not be read"
-	case s.unexplainedEarlier.lines() > 0:
-		text = "no known problem" + ifAlive + ", but kstate cannot explain " + model.Plural(s.unexplainedEarlier.lines(), "line") + " before the last start"
-	case work == "":
-		text = "nothing to act on" + ifAlive
+	if work := s.unfinishedCounts(); work != "" {
+		clauses = append(clauses, work)
 	}
-	if text != "" && work != "" {
-		text += "; "
+	if len(clauses) == 0 {
+		clauses = append(clauses, "nothing to act on"+s.deathCaveat())
 	}
-	text += work
+
 	from := time.UnixMilli(s.From).Format(time.DateTime)
-	return model.SummaryEntry{Text: fmt.Sprintf("Summary of %s to %s: %s.", from, s.Clock(s.To), text)}
+	text := fmt.Sprintf("Summary of %s to %s: %s.", from, s.Clock(s.To), strings.Join(clauses, "; "))
+	return model.SummaryEntry{Text: text}
 }
 
-// unfinishedCounts is of the work that is no problem to act on. It is empty if there is none.
+// mainConcern describes the most serious conclusion, or returns "" if there is no cause for concern.
+func (s *summary) mainConcern() string {
+	brokerLost := slices.ContainsFunc(s.endings, func(e ending) bool { return e.lost })
+	toActOn := len(s.problems[needsAction])
+
+	switch {
+	case brokerLost && toActOn > 0:
+		return "the controller has lost a broker, and " + model.Plural(toActOn, "problem") + " to act on"
+	case toActOn > 0:
+		return model.Plural(toActOn, "problem") + " to act on"
+	case brokerLost:
+		return "the controller has lost a broker"
+	case len(s.endings) > 0 && s.endings[0].Severity != model.SeverityInfo:
+		return "a broker is not serving when its log ends"
+	case len(s.problems[maybeOver]) > 0:
+		return model.Plural(len(s.problems[maybeOver]), "problem") + " not known to be over"
+	case s.unexplained.lines() > 0:
+		return "no known problem, but kstate cannot explain " + model.Plural(s.unexplained.lines(), "line")
+	case s.Damaged:
+		return "no known problem, but a part could not be read"
+	case s.unexplainedEarlier.lines() > 0:
+		lines := model.Plural(s.unexplainedEarlier.lines(), "line")
+		return "no known problem" + s.deathCaveat() + ", but kstate cannot explain " + lines + " before the last start"
+	}
+	return ""
+}
+
+// deathCaveat returns a suffix for a reassuring verdict if a broker's log ends without a shutdown.
+func (s *summary) deathCaveat() string {
+	if slices.ContainsFunc(s.endings, func(e ending) bool { return e.mayHaveDied }) {
+		return ", unless a broker has died since"
+	}
+	return ""
+}
+
+// unfinishedCounts counts the deletions and reassignments that are unfinished but need no action.
+// It returns "" if there are none.
 func (s *summary) unfinishedCounts() string {
 	var deletions, moves int
 	for _, p := range s.problems[unfinished] {
 		deletions += len(p.topics)
 		moves += len(p.partitions)
 	}
+
 	var counts []string
 	if deletions > 0 {
 		counts = append(counts, model.Plural(deletions, "unfinished deletion"))
@@ -151,8 +191,11 @@ func (s *summary) unfinishedCounts() string {
 	return strings.Join(counts, " and ")
 }
 
-func (s *summary) now() []model.SummaryEntry {
-	entries := append([]model.SummaryEntry{{Text: nowHeading}}, endingEntries(s.endings)...)
+// nowSection lists the brokers' states, the problems that may not be over, and the unexplained lines.
+func (s *summary) nowSection() []model.SummaryEntry {
+	entries := []model.SummaryEntry{{Text: nowHeading}}
+	entries = append(entries, endingEntries(s.endings)...)
+
 	for status, heading := range statusHeadings {
 		if len(s.problems[status]) > 0 {
 			entries = append(entries, model.SummaryEntry{Text: heading})
@@ -161,33 +204,39 @@ func (s *summary) now() []model.SummaryEntry {
 			entries = append(entries, p.entry(s.Extent))
 		}
 	}
-	if s.unexplained.lines() == 0 {
-		return entries
-	}
-	entries = append(entries, model.SummaryEntry{Text: "Not explained: " + s.unexplained.text(s.Extent)})
-	if len(s.problems[needsAction]) == 0 {
-		entries = append(entries, model.SummaryEntry{Text: "Next: read these lines in the log; kstate audit --ask-brokers shows whether the cluster has a problem now."})
+
+	if s.unexplained.lines() > 0 {
+		entries = append(entries, model.SummaryEntry{Text: "Not explained: " + s.unexplained.text(s.Extent)})
+		if len(s.problems[needsAction]) == 0 {
+			const next = "Next: read these lines in the log; kstate audit --ask-brokers shows whether the cluster has a problem now."
+			entries = append(entries, model.SummaryEntry{Text: next})
+		}
 	}
 	return entries
 }
 
-func (s *summary) earlier() (entries []model.SummaryEntry) {
-	for _, p := range s.problems[earlier] {
+// earlierSection lists the problems that are over. It returns nil if it has nothing to list.
+func (s *summary) earlierSection() []model.SummaryEntry {
+	problems := s.problems[earlier]
+	if len(problems) == 0 && s.unexplainedEarlier.lines() == 0 {
+		return nil
+	}
+
+	entries := []model.SummaryEntry{{Text: earlierHeading}}
+	for _, p := range problems {
 		entries = append(entries, p.entry(s.Extent))
 	}
 	if s.unexplainedEarlier.lines() > 0 {
-		entries = append(entries, model.SummaryEntry{Severity: model.SeverityInfo, Text: "not explained: " + s.unexplainedEarlier.text(s.Extent)})
+		text := "not explained: " + s.unexplainedEarlier.text(s.Extent)
+		entries = append(entries, model.SummaryEntry{Severity: model.SeverityInfo, Text: text})
 	}
-	if entries == nil {
-		return nil
-	}
-	entries = slices.Insert(entries, 0, model.SummaryEntry{Text: earlierHeading})
-	if slices.ContainsFunc(s.problems[earlier], func(p *problem) bool { return p.kind.course == persistent }) {
+	if slices.ContainsFunc(problems, func(p *problem) bool { return p.kind.course == persistent }) {
 		entries = append(entries, model.SummaryEntry{Text: "For the cause of an earlier problem, pass --to with a time just after it."})
 	}
 	return entries
 }
 
+// text counts the unexplained lines and quotes one of them.
 func (u *unexplained) text(e Extent) string {
 	var counts []string
 	if u.errors > 0 {
@@ -199,28 +248,30 @@ func (u *unexplained) text(e Extent) string {
 	return fmt.Sprintf("%s, such as at %s: %s", strings.Join(counts, " and "), e.Clock(u.at), u.example)
 }
 
-// leftovers count the harmless warnings, and say what the logs cannot show.
-func (s *summary) leftovers() (entries []model.SummaryEntry) {
+// footnotes counts the harmless warnings, and says what these logs can't show.
+func (s *summary) footnotes() (entries []model.SummaryEntry) {
 	if s.harmlessLines > 0 {
-		entries = append(entries, model.SummaryEntry{Text: "Harmless: " + model.Plural(s.harmlessLines, "line") + " that healthy brokers log too."})
-	}
-	if s.NotGiven != nil {
-		text := "Not read: " + model.FirstOf(s.NotGiven, namesShown, ", ") + ". Kafka has rolled the log, so a cause or recovery may be " +
-			"in those files. Pass the directory or a pattern such as server.log*"
+		text := "Harmless: " + model.Plural(s.harmlessLines, "line") + " that healthy brokers log too."
 		entries = append(entries, model.SummaryEntry{Text: text})
 	}
-	var lacking []string
+	if s.NotGiven != nil {
+		text := "Not read: " + model.FirstOf(s.NotGiven, namesShown, ", ") +
+			". Kafka has rolled the log, so a cause or recovery may be in those files. Pass the directory or a pattern such as server.log*"
+		entries = append(entries, model.SummaryEntry{Text: text})
+	}
+
+	var missing []string
 	if !slices.ContainsFunc(s.endings, func(e ending) bool { return e.phase != unknownPhase }) {
-		lacking = append(lacking, "broker starts and stops (server.log and its rolled files)")
+		missing = append(missing, "broker starts and stops (server.log and its rolled files)")
 	}
 	if !s.StateChanges {
-		lacking = append(lacking, "elections, offline or refused partitions, and inherited reassignments (state-change.log)")
+		missing = append(missing, "elections, offline or refused partitions, and inherited reassignments (state-change.log)")
 	}
 	if !s.Controller {
-		lacking = append(lacking, "deletions and reassignments (the controller's controller.log)")
+		missing = append(missing, "deletions and reassignments (the controller's controller.log)")
 	}
-	if lacking != nil {
-		entries = append(entries, model.SummaryEntry{Text: "Not in these logs: " + strings.Join(lacking, "; ") + "."})
+	if len(missing) > 0 {
+		entries = append(entries, model.SummaryEntry{Text: "Not in these logs: " + strings.Join(missing, "; ") + "."})
 	}
 	return entries
 }

@@ -10,7 +10,8 @@ import (
 	"kstate/model"
 )
 
-// An ending describes a broker's state at the end of its log.
+// An ending describes a broker's state at the end of its log: whether it is starting, running or
+// stopped, and what the controller saw of it afterwards. The summary lists these under "Now:".
 type ending struct {
 	model.SummaryEntry
 	phase       phase
@@ -18,129 +19,183 @@ type ending struct {
 	mayHaveDied bool // no shutdown was logged, so the broker may be running or dead
 }
 
-// endings are those of all brokers, the worst first. Other writers get one only if there is no broker.
-func (j *analysis) endings(writers []*broker) (endings []ending) {
-	brokers := slices.DeleteFunc(slices.Clone(writers), func(b *broker) bool {
-		return b.lastRun.phase == unknownPhase && (b.Broker == unknown || !j.logEnds[b.Writer].OfBroker)
-	})
-	if len(brokers) == 0 {
-		text := "the log ends at " + j.clock(j.extent.To)
-		return []ending{{SummaryEntry: model.SummaryEntry{Severity: model.SeverityInfo, Text: text}, mayHaveDied: !slices.ContainsFunc(writers, j.continuesPastExtent)}}
+// endings returns the ending of each broker among the writers of the logs, the worst first. If none
+// of them is known to be a broker, it returns a single ending that says when the logs end.
+func (a *analysis) endings(writers []*broker) []ending {
+	var brokers []*broker
+	for _, b := range writers {
+		isNamedBroker := b.Broker != unknown && a.logEnds[b.Writer].OfBroker
+		if isNamedBroker || b.lastRun.phase != unknownPhase {
+			brokers = append(brokers, b)
+		}
 	}
+	if len(brokers) == 0 {
+		return []ending{{
+			SummaryEntry: model.SummaryEntry{Severity: model.SeverityInfo, Text: "the log ends at " + a.clock(a.extent.To)},
+			mayHaveDied:  !slices.ContainsFunc(writers, a.continuesPastExtent),
+		}}
+	}
+
+	var endings []ending
 	for _, b := range brokers {
 		name := b.name()
 		if b.Broker == unknown && len(brokers) > 1 {
 			name += " of " + b.Log
 		}
-		e := ending{SummaryEntry: j.endingOf(name, b.lastRun), phase: b.lastRun.phase}
-		mayRun := e.phase == unknownPhase || e.phase == running
-		e.mayHaveDied = mayRun && !j.continuesPastExtent(b)
-		if lost := j.lostAt(b); mayRun && lost != 0 {
-			e.lost = true
-			e.Severity = model.SeverityWarning
-			e.Text += "; the controller lost it at " + j.clock(lost)
-			if j.memberships[b.Broker].controlledShutdown {
-				e.Text += ", after a controlled shutdown"
-				e.mayHaveDied = false
-			}
-		}
-		endings = append(endings, e)
+		endings = append(endings, a.endingOf(name, b))
 	}
-	endings = append(endings, j.lostWithoutLog()...)
-	slices.SortStableFunc(endings, func(a, b ending) int { return cmp.Compare(severityRank(a.Severity), severityRank(b.Severity)) })
+	endings = append(endings, a.lostWithoutLog()...)
+
+	slices.SortStableFunc(endings, func(x, y ending) int {
+		return cmp.Compare(severityRank(x.Severity), severityRank(y.Severity))
+	})
 	return endings
 }
 
-// lostWithoutLog are the brokers whose own log was not given, and which an active controller has not seen come back.
-func (j *analysis) lostWithoutLog() (endings []ending) {
-	for _, id := range slices.Sorted(maps.Keys(j.memberships)) {
-		m := j.memberships[id]
-		isWatched := m.lostBy != nil && m.lostBy.next == nil && m.lostBy.stoppingAt == 0
-		if isWatched && j.brokers[kafkalog.Writer{Broker: id}] == nil {
-			text := fmt.Sprintf("the controller lost broker %d at %s, without a controlled shutdown, and has not seen it come back", id, j.clock(m.lostAt))
-			endings = append(endings, ending{SummaryEntry: model.SummaryEntry{Severity: model.SeverityWarning, Text: text}, lost: true, mayHaveDied: true})
+func (a *analysis) endingOf(name string, b *broker) ending {
+	e := ending{phase: b.lastRun.phase}
+	switch e.phase {
+	case starting, loading, loaded, stopping:
+		e.SummaryEntry = a.describeTransition(name, b.lastRun)
+		return e
+	case stopped, failed:
+		e.SummaryEntry = a.describeStopped(name, b.lastRun)
+		return e
+	}
+
+	// By its own log, the broker may still be running. The controller's log may show that it isn't.
+	e.SummaryEntry = model.SummaryEntry{Severity: model.SeverityInfo, Text: a.describeRunning(name, b.lastRun)}
+	e.mayHaveDied = !a.continuesPastExtent(b)
+	if lostAt := a.lostAt(b); lostAt != never {
+		e.lost = true
+		e.Severity = model.SeverityWarning
+		e.Text += "; the controller lost it at " + a.clock(lostAt)
+		if a.memberships[b.Broker].controlledShutdown {
+			e.Text += ", after a controlled shutdown"
+			e.mayHaveDied = false
 		}
+	}
+	return e
+}
+
+// lostWithoutLog returns endings for the brokers whose own log wasn't given, and which a controller
+// that is still active has lost and not seen come back.
+func (a *analysis) lostWithoutLog() (endings []ending) {
+	for _, id := range slices.Sorted(maps.Keys(a.memberships)) {
+		m := a.memberships[id]
+		lostByActiveController := m.lostBy != nil && m.lostBy.isOngoing()
+		hasLog := a.brokers[kafkalog.Writer{Broker: id}] != nil
+		if !lostByActiveController || hasLog {
+			continue
+		}
+
+		text := fmt.Sprintf("the controller lost broker %d at %s, without a controlled shutdown, and has not seen it come back",
+			id, a.clock(m.lostAt))
+		endings = append(endings, ending{
+			SummaryEntry: model.SummaryEntry{Severity: model.SeverityWarning, Text: text},
+			lost:         true,
+			mayHaveDied:  true,
+		})
 	}
 	return endings
 }
 
+// Advice for a log that ends without a completed shutdown.
 const (
 	ifItGrows = "Next: if the log still grows, wait. "
 	ifItHangs = "If the log has stopped growing, check that the process is running, then check its standard error and dmesg"
 	ifItDied  = "If the process is gone, it was killed or its JVM crashed. Check dmesg, its standard error and its exit code"
 )
 
-func (j *analysis) endingOf(name string, r *run) model.SummaryEntry {
-	since := j.clock(r.phaseBeganAt)
-	unfinished := func(text, next string) model.SummaryEntry {
-		return model.SummaryEntry{Severity: model.SeverityWarning, Text: "the log ends while " + name + " " + text, Details: []string{ifItGrows + next}}
+// describeTransition describes a broker whose log ends in the middle of a start or a shutdown.
+func (a *analysis) describeTransition(name string, r *run) model.SummaryEntry {
+	since := a.clock(r.phaseBeganAt)
+	isRecovering := r.recovery.needed || r.recovery.noCleanMarker
+
+	var activity, advice string
+	switch {
+	case r.phase == starting:
+		activity = "is starting, since " + since + ": it connects to ZooKeeper, and then loads its logs"
+		advice = ifItHangs
+	case r.phase == loading && isRecovering:
+		activity = "is recovering its logs after an unclean shutdown, since " + since + r.recovery.progress()
+		advice = "The broker won't register until this finishes, and restarting it starts the recovery over. " + ifItHangs
+	case r.phase == loading:
+		activity = "is loading its logs, since " + since + r.recovery.progress()
+		advice = "The broker won't register until this finishes. " + ifItHangs
+	case r.phase == loaded:
+		activity = "is starting: it had loaded its logs at " + since
+		advice = ifItHangs
+	case r.phase == stopping:
+		activity = "is shutting down, since " + since
+		advice = "If it is killed now, it will have to recover its logs on the next start"
 	}
-	switch r.phase {
-	case starting:
-		return unfinished("is starting, since "+since+": it connects to ZooKeeper, and then loads its logs", ifItHangs)
-	case loading:
-		if r.recovery.needed || r.recovery.noCleanMarker {
-			return unfinished("is recovering its logs after an unclean shutdown, since "+since+r.recovery.progress(),
-				"The broker won't register until this finishes, and restarting it starts the recovery over. "+ifItHangs)
-		}
-		return unfinished("is loading its logs, since "+since+r.recovery.progress(), "The broker won't register until this finishes. "+ifItHangs)
-	case loaded:
-		return unfinished("is starting: it had loaded its logs at "+since, ifItHangs)
-	case stopping:
-		return unfinished("is shutting down, since "+since, "If it is killed now, it will have to recover its logs on the next start")
-	case stopped, failed:
-		return j.endingOfStopped(name, r)
+
+	return model.SummaryEntry{
+		Severity: model.SeverityWarning,
+		Text:     "the log ends while " + name + " " + activity,
+		Details:  []string{ifItGrows + advice},
 	}
-	return j.endingOfRunning(name, r)
 }
 
-func (j *analysis) endingOfStopped(name string, r *run) model.SummaryEntry {
-	since := j.clock(r.phaseBeganAt)
-	e := model.SummaryEntry{Severity: model.SeverityInfo, Text: name + " shut down cleanly at " + since}
+// describeStopped describes a broker whose log ends with a completed shutdown or a failure.
+func (a *analysis) describeStopped(name string, r *run) model.SummaryEntry {
+	stoppedAt := a.clock(r.phaseBeganAt)
+	var e model.SummaryEntry
 	switch {
-	case j.stoppedBy[r] == stoppedAtStart:
-		e = model.SummaryEntry{Severity: model.SeverityError, Text: name + " was stopped from outside at " + since}
+	case a.stoppedBy[r] == stoppedAtStart:
+		e.Severity = model.SeverityError
+		e.Text = name + " was stopped from outside at " + stoppedAt
 	case r.phase == failed:
-		e = model.SummaryEntry{Severity: model.SeverityError, Text: name + " was stopped by an error at " + since}
+		e.Severity = model.SeverityError
+		e.Text = name + " was stopped by an error at " + stoppedAt
 	case r.forcedStop:
-		e = model.SummaryEntry{Severity: model.SeverityWarning, Text: name + " shut down at " + since + ", while it still led partitions"}
+		e.Severity = model.SeverityWarning
+		e.Text = name + " shut down at " + stoppedAt + ", while it still led partitions"
+	default:
+		e.Severity = model.SeverityInfo
+		e.Text = name + " shut down cleanly at " + stoppedAt
 	}
-	back := j.reregisteredAt(r.broker)
-	if back == 0 {
+
+	backAt := a.reregisteredAt(r.broker)
+	if backAt == never {
 		e.Text += " and has not started since"
 		return e
 	}
+
+	// The broker has come back, so the severity depends only on what happened to it afterwards.
 	e.Severity = model.SeverityInfo
-	e.Text += "; the controller saw it come back at " + j.clock(back)
-	if m := j.memberships[r.broker.Broker]; !m.live {
+	e.Text += "; the controller saw it come back at " + a.clock(backAt)
+	if m := a.memberships[r.broker.Broker]; !m.live {
 		e.Severity = model.SeverityWarning
-		e.Text += ", and go again at " + j.clock(m.lostAt)
+		e.Text += ", and go again at " + a.clock(m.lostAt)
 	}
 	e.Text += "; its own log of that time is missing"
 	return e
 }
 
-func (j *analysis) endingOfRunning(name string, r *run) model.SummaryEntry {
-	end := j.logEnd(r.broker)
-	e := model.SummaryEntry{Severity: model.SeverityInfo}
-	switch {
-	case r.phase == unknownPhase:
-		e.Text = name + "'s log ends at " + j.clock(end)
-	case j.continuesPastExtent(r.broker):
-		e.Text = name + " started at " + j.clock(r.phaseBeganAt) + ", and has logged no shutdown by " + j.clock(end)
-	default:
-		e.Text = name + " started at " + j.clock(r.phaseBeganAt) + "; its log ends at " + j.clock(end) + " without a shutdown"
+// describeRunning describes a broker that is running, or whose log doesn't show its phase.
+func (a *analysis) describeRunning(name string, r *run) string {
+	end := a.clock(a.logEnd(r.broker))
+	if r.phase == unknownPhase {
+		return name + "'s log ends at " + end
 	}
-	return e
+
+	started := name + " started at " + a.clock(r.phaseBeganAt)
+	if a.continuesPastExtent(r.broker) {
+		return started + ", and has logged no shutdown by " + end
+	}
+	return started + "; its log ends at " + end + " without a shutdown"
 }
 
-// progress describes how many logs are loaded. It returns "" if that is unknown.
+// progress returns a suffix such as ": 3 of 8 logs done", or "" if the progress is unknown.
 func (r *recovery) progress() string {
 	var sum loadProgress
 	for _, p := range r.dirs {
 		sum.done += p.done
 		sum.total += p.total
 	}
+
 	var text string
 	switch {
 	case sum.total > 0:
@@ -154,25 +209,31 @@ func (r *recovery) progress() string {
 	return text
 }
 
-// endingsShown is how many brokers get an entry of their own.
-const endingsShown = 5
+// maxEndingEntries is the number of entries that the brokers' states may take up in a summary.
+const maxEndingEntries = 5
 
-// endingEntries say once that a killed broker logs no shutdown.
+// endingEntries returns the summary entries for endings, which must be sorted with the worst first.
 func endingEntries(endings []ending) (entries []model.SummaryEntry) {
 	for _, e := range endings {
 		entries = append(entries, e.SummaryEntry)
 	}
-	if len(entries) > endingsShown {
-		rest := entries[endingsShown-1:]
-		text := fmt.Sprintf("%d more brokers are running, or have shut down cleanly, when their logs end", len(rest))
-		if rest[0].Severity != model.SeverityInfo {
-			text = fmt.Sprintf("%d more brokers are not listed, and some of them are not running; pass fewer logs", len(rest))
+
+	// If there are too many, the last entry stands for all the rest.
+	if len(entries) > maxEndingEntries {
+		const listed = maxEndingEntries - 1
+		omitted := len(entries) - listed
+		worstOmitted := entries[listed].Severity
+		text := fmt.Sprintf("%d more brokers are running, or have shut down cleanly, when their logs end", omitted)
+		if worstOmitted != model.SeverityInfo {
+			text = fmt.Sprintf("%d more brokers are not listed, and some of them are not running; pass fewer logs", omitted)
 		}
-		entries = append(entries[:endingsShown-1], model.SummaryEntry{Severity: rest[0].Severity, Text: text})
+		entries = append(entries[:listed], model.SummaryEntry{Severity: worstOmitted, Text: text})
 	}
+
+	// A killed broker logs no shutdown. Mention that once, at the first entry to which it applies.
 	if i := slices.IndexFunc(endings, func(e ending) bool { return e.mayHaveDied }); i >= 0 {
-		first := &entries[min(i, len(entries)-1)]
-		first.Details = append(first.Details, ifItDied)
+		entry := &entries[min(i, len(entries)-1)]
+		entry.Details = append(entry.Details, ifItDied)
 	}
 	return entries
 }
