@@ -6,13 +6,20 @@ import (
 	"kstate/model"
 )
 
-// The problems of a session, of which some releases log the lines at INFO. Kafka: ZooKeeperClient; ZooKeeper: ClientCnxn.
+// This file is the part of the problem table that covers connections: to ZooKeeper, from clients and
+// between brokers. See problemKind for the fields and placeholders. Within a list the first matching
+// entry wins, so specific entries come before general ones.
+
+// These problems of a ZooKeeper session have no phrases. Some releases log them at INFO, so they are
+// recognized by the rules in read_rules.go.
+// Kafka: ZooKeeperClient; ZooKeeper: ClientCnxn.
 var (
 	silentZooKeeper = &problemKind{
 		title:    "{broker} heard nothing from ZooKeeper for a while",
 		cause:    "the broker stalled (during garbage collection, for example), or ZooKeeper or the network did",
 		next:     "check the ensemble (kstate audit) and the network to it",
-		severity: model.SeverityWarning, course: transient, causes: stalledBroker, effectOf: failedSession, endCheck: reconnectedSince,
+		severity: model.SeverityWarning, course: transient,
+		causes: stalledBroker, effectOf: failedSession, endCheck: reconnectedSince,
 		until: zooKeeperConnected,
 	}
 	expiredSession = &problemKind{
@@ -21,11 +28,12 @@ var (
 		next: "look for a pause at that time in the broker's GC log, then for slow fsyncs or an election in ZooKeeper's log; " +
 			"raise zookeeper.session.timeout.ms if it is below 18000",
 		ifRecurs: "it expires again and again",
-		severity: model.SeverityError, causes: failedSession | stalledBroker, endCheck: registeredSince, until: brokerRegistered,
+		severity: model.SeverityError,
+		causes:   failedSession | stalledBroker, endCheck: registeredSince, until: brokerRegistered,
 	}
 )
 
-// zooKeeperProblems are those of a broker's client for ZooKeeper.
+// zooKeeperProblems are the failures of a broker's ZooKeeper client.
 var zooKeeperProblems = []*problemKind{
 	{
 		phrases:  []string{"Packet len*is out of range", "Unreasonable length"},
@@ -74,7 +82,8 @@ var zooKeeperProblems = []*problemKind{
 		title:    "{broker} lost or could not open a connection to ZooKeeper",
 		cause:    "a ZooKeeper server was down or restarting, had no quorum, or could not be reached; the broker tries the next one",
 		next:     "check zookeeper.connect, and query each server from the broker's machine (echo srvr | nc HOST 2181)",
-		severity: model.SeverityWarning, course: transient, repeatsWithin: 2 * retryInterval, gracePeriod: timeoutInterval / 2, effectOf: failedSession, quoted: true,
+		severity: model.SeverityWarning, course: transient,
+		repeatsWithin: 2 * retryInterval, gracePeriod: timeoutInterval / 2, effectOf: failedSession, quoted: true,
 		until: zooKeeperConnected,
 	},
 	{
@@ -88,6 +97,7 @@ var zooKeeperProblems = []*problemKind{
 // refusedClient finds the address in a line such as "Failed authentication with k1/10.0.0.1 (reason)".
 var refusedClient = regexp.MustCompile(`Failed authentication with [^/\s]*/?(?P<client>[\w.:%\[\]-]+) `)
 
+// refusedLogin is the common start of the phrases about a client's failed login.
 const refusedLogin = "[SocketServer *Failed authentication with "
 
 // listenerProblems are incoming connections that a broker has refused. Kafka: Selector.pollSelectionKeys.
@@ -99,7 +109,8 @@ var listenerProblems = []*problemKind{
 		cause: "that client or broker speaks plaintext to a TLS listener, does not trust the certificate, or has no acceptable " +
 			"certificate of its own; it may also be a scanner",
 		next:     "find the reason in the log of the program at that address, and check its security.protocol, truststore and keystore",
-		severity: model.SeverityWarning, course: transient, repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval,
+		severity: model.SeverityWarning, course: transient,
+		repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval,
 	},
 	{
 		phrases:  []string{refusedLogin + "*credentials with SASL mechanism GSSAPI", refusedLogin + "*GSS initiate failed", refusedLogin + "*(*Kerberos"},
@@ -107,7 +118,8 @@ var listenerProblems = []*problemKind{
 		title:    "{clients} failed to log in to {broker} with Kerberos",
 		cause:    "this node's principal or keytab does not match the host name used to reach it, a keytab is outdated, or the clocks differ",
 		next:     "compare this node's principal and keytab (klist -kt) with the host name and sasl.kerberos.service.name that the program at that address uses",
-		severity: model.SeverityWarning, course: transient, repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval, quoted: true,
+		severity: model.SeverityWarning, course: transient,
+		repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval, quoted: true,
 	},
 	{
 		phrases:  []string{refusedLogin + "*credentials with SASL mechanism OAUTHBEARER", refusedLogin + "*invalid_token", refusedLogin + "*insufficient_scope"},
@@ -115,7 +127,8 @@ var listenerProblems = []*problemKind{
 		title:    "{clients} failed to log in to {broker} with an OAuth token",
 		cause:    "the token has expired, or this node does not accept its issuer, audience, scope or signature",
 		next:     "compare the sasl.oauthbearer.* settings and the clocks of this node and of the program at that address",
-		severity: model.SeverityWarning, course: transient, repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval, quoted: true,
+		severity: model.SeverityWarning, course: transient,
+		repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval, quoted: true,
 	},
 	{
 		phrases:  []string{refusedLogin},
@@ -123,51 +136,58 @@ var listenerProblems = []*problemKind{
 		title:    "{clients} failed to log in to {broker}",
 		cause:    "that client or broker has the wrong user name, password or SASL mechanism, or does not use SASL",
 		next:     "check security.protocol, sasl.mechanism and sasl.jaas.config of the program at that address",
-		severity: model.SeverityWarning, course: transient, repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval, quoted: true,
+		severity: model.SeverityWarning, course: transient,
+		repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval, quoted: true,
 	},
 }
 
-// securityProblems are refusals between brokers. Kafka: NetworkClient.processDisconnection, SslFactory,
-// KafkaApis.handleFetchRequest, which answers a follower without ClusterAction as if it lacked a topic's ACL.
+// securityProblems are the TLS, SASL and ACL failures between brokers. A leader responds to a follower
+// that lacks the ClusterAction ACL as if it lacked a topic's ACL.
+// Kafka: NetworkClient.processDisconnection, SslFactory, KafkaApis.handleFetchRequest.
 var securityProblems = []*problemKind{
 	{
-		phrases:  []string{"SslAuthenticationException*CertificateExpiredException"}, // only the end that connects logs it
-		title:    "{peer} presented an expired certificate",
-		cause:    "that certificate, or one in its chain, has expired according to the clock on {broker}",
-		next:     "find it with keytool -list -v in the keystore of {peer}, " + renewCertificate,
-		severity: model.SeverityError, repeatsWithin: timeoutInterval, causes: failedHandshake | failedConnection | failedProcess, quoted: true,
+		phrases:       []string{"SslAuthenticationException*CertificateExpiredException"}, // only the connecting side logs this
+		title:         "{peer} presented an expired certificate",
+		cause:         "that certificate, or one in its chain, has expired according to the clock on {broker}",
+		next:          "find it with keytool -list -v in the keystore of {peer}, " + renewCertificate,
+		severity:      model.SeverityError,
+		repeatsWithin: timeoutInterval, causes: failedHandshake | failedConnection | failedProcess, quoted: true,
 	},
 	{
-		phrases:  []string{"CertificateExpiredException", "certificate_expired", "validity check failed", "CertificateNotYetValidException"},
-		title:    "{broker} met an expired certificate",
-		cause:    "the certificate of {peer}, this broker's own certificate or the CA's has expired, or a clock is wrong",
-		next:     "find it with keytool -list -v on the keystores of both ends, " + renewCertificate,
-		severity: model.SeverityError, repeatsWithin: timeoutInterval, causes: failedHandshake | failedConnection | failedProcess, quoted: true,
+		phrases:       []string{"CertificateExpiredException", "certificate_expired", "validity check failed", "CertificateNotYetValidException"},
+		title:         "{broker} met an expired certificate",
+		cause:         "the certificate of {peer}, this broker's own certificate or the CA's has expired, or a clock is wrong",
+		next:          "find it with keytool -list -v on the keystores of both ends, " + renewCertificate,
+		severity:      model.SeverityError,
+		repeatsWithin: timeoutInterval, causes: failedHandshake | failedConnection | failedProcess, quoted: true,
 	},
 	{
-		phrases:  []string{"No subject alternative", "No name matching"},
-		title:    "{broker} met a certificate that does not name the broker's address",
-		cause:    "the host in advertised.listeners is not among the certificate's subject alternative names",
-		next:     "issue the certificate for that host, or advertise a name that it covers",
-		severity: model.SeverityError, repeatsWithin: timeoutInterval, causes: failedHandshake | failedConnection | failedProcess, quoted: true,
+		phrases:       []string{"No subject alternative", "No name matching"},
+		title:         "{broker} met a certificate that does not name the broker's address",
+		cause:         "the host in advertised.listeners is not among the certificate's subject alternative names",
+		next:          "issue the certificate for that host, or advertise a name that it covers",
+		severity:      model.SeverityError,
+		repeatsWithin: timeoutInterval, causes: failedHandshake | failedConnection | failedProcess, quoted: true,
 	},
 	{
-		phrases:  []string{"unable to find valid certification path", "PKIX path", "unknown_ca", "trustAnchors parameter"},
-		title:    "{broker} met a certificate that is not trusted",
-		cause:    "a truststore is missing the certificate authority that signed the other end's certificate",
-		next:     "add that authority to the truststore of every broker, and check that each keystore has its whole chain",
-		severity: model.SeverityError, repeatsWithin: timeoutInterval, causes: failedHandshake | failedConnection | failedProcess,
+		phrases:       []string{"unable to find valid certification path", "PKIX path", "unknown_ca", "trustAnchors parameter"},
+		title:         "{broker} met a certificate that is not trusted",
+		cause:         "a truststore is missing the certificate authority that signed the other end's certificate",
+		next:          "add that authority to the truststore of every broker, and check that each keystore has its whole chain",
+		severity:      model.SeverityError,
+		repeatsWithin: timeoutInterval, causes: failedHandshake | failedConnection | failedProcess,
 	},
 	{
 		phrases: []string{
 			"Received fatal alert: certificate_", "Received fatal alert: bad_certificate",
-			"Failed to process post-handshake messages", // with TLS 1.3, the refusal of a client's certificate arrives only then
+			"Failed to process post-handshake messages", // TLS 1.3 rejects a client's certificate only after the handshake
 		},
 		title: "{peer} refused the TLS certificate of {broker}",
 		cause: "that certificate has expired, is not trusted or is missing. Neither end of this connection logs which",
 		next: "check its expiry date and issuer in the keystore of {broker} (keytool -list -v). A broker that fails to " +
 			"fetch from {broker} logs the reason in its server.log",
-		severity: model.SeverityError, repeatsWithin: timeoutInterval, causes: failedHandshake | failedConnection | failedProcess, effectOf: failedHandshake,
+		severity:      model.SeverityError,
+		repeatsWithin: timeoutInterval, causes: failedHandshake | failedConnection | failedProcess, effectOf: failedHandshake,
 	},
 	{
 		phrases: []string{"failed authentication due to: SSL handshake", "SslAuthenticationException", "SSLHandshakeException"},
@@ -175,7 +195,8 @@ var securityProblems = []*problemKind{
 		cause:   "a certificate has expired, is not trusted or is missing, or the two have no protocol in common",
 		next: "check the dates and the issuers in both keystores (keytool -list -v). " +
 			"For the controller's connections, the reason is in its controller.log",
-		severity: model.SeverityError, repeatsWithin: timeoutInterval, causes: failedConnection | failedProcess, effectOf: failedHandshake, quoted: true,
+		severity:      model.SeverityError,
+		repeatsWithin: timeoutInterval, causes: failedConnection | failedProcess, effectOf: failedHandshake, quoted: true,
 	},
 	{
 		phrases:  []string{"UnsupportedSaslMechanismException", "mechanism*not enabled in the server", "IllegalSaslStateException", "Unexpected handshake request"},
@@ -185,11 +206,12 @@ var securityProblems = []*problemKind{
 		severity: model.SeverityError, repeatsWithin: timeoutInterval, causes: failedConnection,
 	},
 	{
-		phrases:  []string{"GSS initiate failed", "KrbException"},
-		title:    "the Kerberos login of {broker} failed",
-		cause:    "the keytab is outdated, the principal does not match the host name, the clocks differ, or the KDC cannot be reached",
-		next:     "try kinit -kt with the broker's keytab and principal, and compare the clocks",
-		severity: model.SeverityError, repeatsWithin: timeoutInterval, causes: failedConnection | failedProcess, quoted: true,
+		phrases:       []string{"GSS initiate failed", "KrbException"},
+		title:         "the Kerberos login of {broker} failed",
+		cause:         "the keytab is outdated, the principal does not match the host name, the clocks differ, or the KDC cannot be reached",
+		next:          "try kinit -kt with the broker's keytab and principal, and compare the clocks",
+		severity:      model.SeverityError,
+		repeatsWithin: timeoutInterval, causes: failedConnection | failedProcess, quoted: true,
 	},
 	{
 		phrases:  []string{"failed authentication due to*mechanism GSSAPI", "SaslAuthenticationException*mechanism GSSAPI"},
@@ -252,6 +274,7 @@ var securityProblems = []*problemKind{
 	},
 }
 
+// Advice that several entries share.
 const (
 	renewCertificate   = "renew it, and load the new keystore with kafka-configs.sh or a restart (run kstate check --if-down first)"
 	grantClusterAction = "grant it to the principal that the refusing broker's kafka-authorizer.log shows as denied " +
@@ -269,10 +292,13 @@ var failedFetch = &problemKind{
 	cause: "the leader was restarting, has died or is overloaded, or its advertised address cannot be reached; this also stops once " +
 		"another broker becomes the leader",
 	next:     checkPeer,
-	severity: model.SeverityWarning, course: transient, repeatsWithin: retryInterval, effectOf: failedConnection | stalledBroker,
+	severity: model.SeverityWarning, course: transient,
+	repeatsWithin: retryInterval, effectOf: failedConnection | stalledBroker,
 	until: fetcherStopped, endCheck: fetchedSince, reword: narrowConnectionCause,
 }
 
+// unreachedBroker is the controller's failure to send a request to a broker. Its details capture
+// "k2:9092" from "connection to broker k2:9092" or "Connection to node 2 (k2:9092)".
 var unreachedBroker = &problemKind{
 	phrases: []string{"'s connection to broker *was unsuccessful", "fails to send request", "fails to send a request", "targetBrokerId=*Connection to node"},
 	details: regexp.MustCompile(`(?:to node \d+ \(/?|to broker )(?P<address>[^\s()]+:\d+)`),
@@ -280,25 +306,29 @@ var unreachedBroker = &problemKind{
 	cause: "that broker was stopping or starting, or has died and is still registered, or its advertised address cannot be reached. " +
 		"In the meantime, it receives no updates",
 	next:     checkPeer,
-	severity: model.SeverityError, course: transient, repeatsWithin: retryInterval, effectOf: failedConnection | stalledBroker,
+	severity: model.SeverityError, course: transient,
+	repeatsWithin: retryInterval, effectOf: failedConnection | stalledBroker,
 	until: peerReached, endCheck: reachedSince, reword: narrowConnectionCause,
 }
 
-// connectionProblems are those between brokers. Kafka: RequestSendThread, AbstractFetcherThread, NetworkClient.
+// connectionProblems are the network and protocol failures between brokers.
+// Kafka: RequestSendThread, AbstractFetcherThread, NetworkClient.
 var connectionProblems = []*problemKind{
 	{
 		phrases:  []string{"Error connecting to node*UnknownHostException", "Can't resolve address", "UnresolvedAddressException"},
 		title:    "{broker} could not resolve the host name of {peer}",
 		cause:    "the name in that broker's advertised.listeners is not in DNS; in Kubernetes this happens while its pod restarts",
 		next:     "correct DNS, or that broker's advertised.listeners",
-		severity: model.SeverityError, course: transient, repeatsWithin: 2 * retryInterval, causes: failedConnection, quoted: true,
+		severity: model.SeverityError, course: transient,
+		repeatsWithin: 2 * retryInterval, causes: failedConnection, quoted: true,
 	},
 	{
 		phrases:  []string{"terminated during authentication"},
 		title:    "{peer} closed the connection of {broker} during the login",
 		cause:    "it was stopping, or the two disagree on the listener's security protocol, or an old release has refused the credentials",
 		next:     "read that broker's server.log, and compare listener.security.protocol.map on both",
-		severity: model.SeverityWarning, course: transient, repeatsWithin: retryInterval, gracePeriod: timeoutInterval / 2, effectOf: failedConnection,
+		severity: model.SeverityWarning, course: transient,
+		repeatsWithin: retryInterval, gracePeriod: timeoutInterval / 2, effectOf: failedConnection,
 	},
 	{
 		phrases:  []string{"ReplicaFetcher*UnsupportedVersionException", "fails to send*UnsupportedVersionException", "failed due to unsupported version error"},
@@ -321,7 +351,8 @@ var connectionProblems = []*problemKind{
 		title:    "{broker} could not connect to {peer}",
 		cause:    "that broker was restarting or is down, or its advertised address cannot be reached",
 		next:     checkPeer,
-		severity: model.SeverityWarning, course: transient, repeatsWithin: retryInterval, effectOf: failedConnection, endCheck: peerStartedSince,
+		severity: model.SeverityWarning, course: transient,
+		repeatsWithin: retryInterval, effectOf: failedConnection, endCheck: peerStartedSince,
 		reword: narrowConnectionCause,
 	},
 	{
@@ -334,22 +365,25 @@ var connectionProblems = []*problemKind{
 	},
 }
 
-// narrowConnectionCause narrows the causes of a failed connection down by what its lines show.
+// narrowConnectionCause returns a more specific cause and next step for a failed connection if its
+// lines give a clue. Otherwise it returns empty texts, which select the defaults.
 func narrowConnectionCause(p *problem) (cause, next string) {
+	alwaysConnected := p.unanswered == p.lines
 	switch {
 	case p.toItself && p.unanswered < p.lines:
 		address := "its advertised address"
 		if p.details["address"] != "" {
 			address += " {address}"
 		}
-		return "that is the controller's own broker, so it is running. Unless it was still starting or stopping, " + address + " does not lead to it",
-			"compare its advertised.listeners with its listeners, and try that address from its own host"
-	case p.unanswered == p.lines:
-		return "the connection was open, so the address is right: {peer} closed it, or did not answer within the timeout, which happens " +
-				"when it stops, stalls, is overloaded or is cut off",
-			"read the server.log of {peer}, and check its load and the network between the two; throttle any running reassignment"
+		cause = "that is the controller's own broker, so it is running. Unless it was still starting or stopping, " + address + " does not lead to it"
+		next = "compare its advertised.listeners with its listeners, and try that address from its own host"
+	case alwaysConnected:
+		cause = "the connection was open, so the address is right: {peer} closed it, or did not answer within the timeout, which happens " +
+			"when it stops, stalls, is overloaded or is cut off"
+		next = "read the server.log of {peer}, and check its load and the network between the two; throttle any running reassignment"
 	case p.loopback && p.status == needsAction:
-		return "that broker is down, or its advertised address cannot be reached: it is a loopback address, which works only within the same machine or container", checkPeer
+		cause = "that broker is down, or its advertised address cannot be reached: it is a loopback address, which works only within the same machine or container"
+		next = checkPeer
 	}
-	return "", ""
+	return cause, next
 }

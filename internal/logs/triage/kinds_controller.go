@@ -7,10 +7,14 @@ import (
 	"kstate/model"
 )
 
+// This file is the part of the problem table that covers the controller and its leader elections.
+// See problemKind for the fields and placeholders. Within a list the first matching entry wins, so
+// specific entries come before general ones.
+
 // rebalanceInterval is a little more than the default of leader.imbalance.check.interval.seconds.
 const rebalanceInterval = 6 * time.Minute
 
-// controllerMoved comes before the elections that it makes fail.
+// controllerMoved comes first in electionProblems, because it also makes elections fail.
 var controllerMoved = &problemKind{
 	phrases: []string{
 		"ControllerMovedException", "Controller moved to another broker", "Controller has already moved", "elected but just resigned",
@@ -23,7 +27,8 @@ var controllerMoved = &problemKind{
 	severity: model.SeverityWarning, course: transient, repeatsWithin: retryInterval, effectOf: failedSession,
 }
 
-// uncleanElection is a warning only before Kafka 1.1. Later it is told from two states, see NoteUncleanElection.
+// uncleanElection is logged as a warning only before Kafka 1.1. For later releases, the caller infers
+// it from two successive states of a partition and calls Reader.NoteUncleanElection.
 var uncleanElection = &problemKind{
 	phrases:  []string{"No broker in ISR is alive for *potential data loss"},
 	title:    "the controller elected a leader of {partitions} that was not in sync: possible DATA LOSS",
@@ -32,7 +37,7 @@ var uncleanElection = &problemKind{
 	severity: model.SeverityError, losesRecords: true,
 }
 
-// leaderlessClient is the commonest line in a client's log.
+// leaderlessClient is the most common warning in a client's log.
 var leaderlessClient = &problemKind{
 	phrases: []string{"Error while fetching metadata*=LEADER_NOT_AVAILABLE", "reported a recoverable issue*=LEADER_NOT_AVAILABLE"},
 	details: regexp.MustCompile(`(?P<topic>[\w.-]+)=LEADER_NOT_AVAILABLE`),
@@ -40,7 +45,8 @@ var leaderlessClient = &problemKind{
 	cause: "that is normal while a topic is being created. If it persists, the topic has no leader, or the controller cannot reach " +
 		"the broker that the client queried",
 	next:     "a client's log does not show which, so run kstate why topic {topic} --ask-brokers",
-	severity: model.SeverityWarning, course: transient, repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval,
+	severity: model.SeverityWarning, course: transient,
+	repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval,
 }
 
 var offlinePartition = &problemKind{
@@ -52,8 +58,8 @@ var offlinePartition = &problemKind{
 	explain: explainAs("%s is offline, and the controller could not elect a leader: no in-sync replica is on a live broker"),
 }
 
-// electionProblems are the partitions that the controller could not give a leader. Kafka: ZkPartitionStateMachine,
-// and before 1.1 PartitionLeaderSelector.
+// electionProblems are the controller's failures to elect a partition's leader.
+// Kafka: ZkPartitionStateMachine, and before 1.1 PartitionLeaderSelector.
 var electionProblems = []*problemKind{
 	controllerMoved,
 	{
@@ -62,7 +68,8 @@ var electionProblems = []*problemKind{
 		title:    "{broker} missed a znode of {topics}",
 		cause:    "the topic was being deleted, or its znodes were removed by hand while the brokers still know it",
 		next:     "kstate why topic {topic} --ask-brokers shows what is left of it",
-		severity: model.SeverityWarning, course: transient, repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval,
+		severity: model.SeverityWarning, course: transient,
+		repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval,
 	},
 	uncleanElection,
 	{
@@ -71,7 +78,8 @@ var electionProblems = []*problemKind{
 		title:    "the preferred election of {partitions} failed",
 		cause:    "the first replica is down, shutting down or not in sync; the leader is unchanged",
 		next:     "kstate why partition {partition} shows why that replica is not in sync",
-		severity: model.SeverityInfo, course: transient, repeatsWithin: rebalanceInterval, gracePeriod: 2 * rebalanceInterval, untilEach: leaderElected,
+		severity: model.SeverityInfo, course: transient,
+		repeatsWithin: rebalanceInterval, gracePeriod: 2 * rebalanceInterval, untilEach: leaderElected,
 		explain: explainAs("the preferred election of %s failed: its first replica is down, shutting down or not in sync"),
 	},
 	{
@@ -104,7 +112,8 @@ var electionProblems = []*problemKind{
 		title:    "the controller could not move the leader of {partitions}",
 		cause:    "a preferred election, a shutdown or a reassignment required it, but no suitable replica was in sync; the leader is unchanged",
 		next:     "kstate why partition {partition} shows which replica is not in sync, and why",
-		severity: model.SeverityWarning, course: transient, repeatsWithin: rebalanceInterval, gracePeriod: 2 * rebalanceInterval, untilEach: leaderElected, quoted: true,
+		severity: model.SeverityWarning, course: transient,
+		repeatsWithin: rebalanceInterval, gracePeriod: 2 * rebalanceInterval, untilEach: leaderElected, quoted: true,
 	},
 	{
 		phrases:  []string{"Error completing replica leader election"},
@@ -120,11 +129,13 @@ var noLiveBroker = &problemKind{
 	title:    "{broker} knew of no live broker, not even itself",
 	cause:    "no controller has sent it metadata yet, as in the first seconds after a start; the replication factor is not the cause",
 	next:     "there is no controller, or it cannot reach this broker's advertised listener: kstate audit --ask-brokers shows which",
-	severity: model.SeverityError, course: transient, repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval / 2, until: requestAccepted,
+	severity: model.SeverityError, course: transient,
+	repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval / 2, until: requestAccepted,
 }
 
-// controllerProblems are its other failures, and what brokers lack without it. Kafka: KafkaController,
-// ControllerEventManager, ZkReplicaStateMachine, KafkaApis.
+// controllerProblems are the controller's other failures, and the errors that brokers log when they
+// get no service from it.
+// Kafka: KafkaController, ControllerEventManager, ZkReplicaStateMachine, KafkaApis.
 var controllerProblems = []*problemKind{
 	noLiveBroker,
 	{ // Kafka: RPCProducerIdManager.handleTimeout
@@ -134,7 +145,9 @@ var controllerProblems = []*problemKind{
 		next:     "run kstate why controller --ask-brokers",
 		severity: model.SeverityError, course: transient, repeatsWithin: timeoutInterval, effectOf: stalledBroker,
 	},
-	{ // not for Kafka's own topics, whose names begin with two underscores
+	{
+		// The details match "name='orders' ... factor: 3 larger than available brokers: 2". They exclude
+		// Kafka's internal topics, whose names begin with two underscores. The next entry covers those.
 		phrases:      []string{"Error processing create topic request*larger than available brokers"},
 		details:      regexp.MustCompile(`(?:name='|for topic )(?P<topic>_?[^_' ][\w.-]*).*factor: (?P<needed>\d+) larger than available brokers: (?P<live>\d+)`),
 		needsDetails: true,
@@ -151,7 +164,8 @@ var controllerProblems = []*problemKind{
 		cause: "its replication factor is higher; without __consumer_offsets or __transaction_state, consumer groups or transactions can't work",
 		next: "start the missing brokers; in a smaller cluster, lower offsets.topic.replication.factor and " +
 			"transaction.state.log.replication.factor",
-		severity: model.SeverityError, course: transient, repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval / 2,
+		severity: model.SeverityError, course: transient,
+		repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval / 2,
 	},
 	{
 		phrases:  []string{"Error while electing or becoming controller", "Error while incrementing controller epoch"},
@@ -244,11 +258,15 @@ var controllerProblems = []*problemKind{
 			"the new controller and reject writes until they restart",
 		severity: model.SeverityError, until: controllerElected,
 	},
-	{ // each time that it resumes a reassignment. Kafka: KafkaController.startNewReplicasForReassignedPartition
+	{
+		// The controller logs this whenever it resumes a reassignment.
+		// Kafka: KafkaController.startNewReplicasForReassignedPartition
 		phrases: []string{"to NewReplica failed*should be in the NonExistentReplica states"},
 		course:  harmless,
 	},
-	{ // old releases, for each deletion that finds a broker down. Kafka: TopicDeletionManager.startReplicaDeletion
+	{
+		// Old releases log this for each deletion that finds a broker down.
+		// Kafka: TopicDeletionManager.startReplicaDeletion
 		phrases: []string{"from OfflineReplica to ReplicaDeletionIneligible failed", "from ReplicaDeletionIneligible to ReplicaDeletionIneligible failed"},
 		course:  harmless,
 	},

@@ -6,15 +6,20 @@ import (
 	"kstate/model"
 )
 
+// This file is the part of the problem table that covers log directories. See problemKind for the
+// fields and placeholders. The first matching entry wins, so specific entries come before general ones.
+
+// findDiskError is the advice for a message that reports a failed log directory but not its cause.
 const findDiskError = "read the first exception before this in server.log or its rolled files (kstate replay server.log*). It shows " +
 	"whether the disk is broken or full, or the process hit a limit. The directory stays offline until the broker is restarted"
 
-// beforeAnEmptyStart ends a next step after which a broker may start without its logs.
+// beforeAnEmptyStart is a warning to append to any advice that could lead to starting a broker
+// without its logs.
 const beforeAnEmptyStart = "Before starting it without its logs, run kstate audit. Wherever it was the last in-sync replica, it would " +
 	"lead with no records"
 
-// diskProblems are those of log directories whose exception names no resource. Kafka: LogManager, LogLoader,
-// LogDirFailureChannel, ReplicaManager.handleLogDirFailure.
+// diskProblems are the failures of log directories, other than those that resourceProblems explains.
+// Kafka: LogManager, LogLoader, LogDirFailureChannel, ReplicaManager.handleLogDirFailure.
 var diskProblems = []*problemKind{
 	{
 		phrases: []string{"Failed to clean up log*NoSuchFileException", "in dir *NoSuchFileException", "in dir *No such file or directory",

@@ -6,12 +6,17 @@ import (
 	"kstate/model"
 )
 
-// resourceSymptoms is what a broker can log once it lacks a resource.
+// This file is the part of the problem table that covers the broker's process: its resources, its
+// startup and its exit. It also lists the harmless warnings. See problemKind for the fields and
+// placeholders. Within a list the first matching entry wins, so specific entries come before general ones.
+
+// resourceSymptoms are the failures that the lack of any resource can cause.
 const resourceSymptoms = failedStorage | failedReplica | failedProcess
 
 const untilRestart = ". The broker won't use the directory again until it is restarted"
 
-// resourceProblems are exceptions of the JVM and the operating system. Kafka fails a log directory for any IOException.
+// resourceProblems are errors from the JVM and the operating system. Kafka fails a log directory on
+// any IOException, so many of these look like a broken disk when they are not.
 var resourceProblems = []*problemKind{
 	{
 		phrases: []string{"Too many open files"},
@@ -117,7 +122,8 @@ var resourceProblems = []*problemKind{
 	},
 }
 
-// stoppedAtStart is how Kafka answers SIGTERM before it has started. Kafka: KafkaServer.shutdown.
+// stoppedAtStart is the error that Kafka logs if it receives SIGTERM before it has started.
+// Kafka: KafkaServer.shutdown.
 var stoppedAtStart = &problemKind{
 	phrases: []string{"still starting up, cannot shut down"},
 	title:   "{broker} was told to stop before it had started",
@@ -128,11 +134,13 @@ var stoppedAtStart = &problemKind{
 	severity: model.SeverityError, causes: failedProcess,
 }
 
-// startProblems are why a broker exits at its start. Kafka: KafkaZkClient.CheckedEphemeral, KafkaServer.startup,
-// MetaPropertiesEnsemble.verify, LogManager, SocketServer.
+// startProblems are the reasons for which a broker fails to start.
+// Kafka: KafkaZkClient.CheckedEphemeral, KafkaServer.startup, MetaPropertiesEnsemble.verify, LogManager, SocketServer.
 var startProblems = []*problemKind{
 	stoppedAtStart,
-	{ // InetAddress.getLocalHost gives the name twice
+	{
+		// InetAddress.getLocalHost repeats the name, as in "UnknownHostException: k3: k3: unknown".
+		// That distinguishes the machine's own name from another broker's.
 		phrases: []string{"UnknownHostException: "},
 		details: regexp.MustCompile(`UnknownHostException: (?P<host>[\w.-]+): [\w.-]+: |` +
 			`ExceptionInInitializerError.*UnknownHostException: (?P<host>[\w.-]+)`),
@@ -232,7 +240,8 @@ var startProblems = []*problemKind{
 	},
 }
 
-// exitPhrases are logged by a broker that exits because of an error. After haltPhrases, it does not even shut down.
+// exitPhrases are logged by a broker that exits because of an error. They include haltPhrases, after
+// which the process ends at once, without a shutdown.
 var (
 	exitPhrases = append([]string{
 		"Fatal error during KafkaServer", "Exiting Kafka", "because log truncation is not allowed", "Disk error while replicating data",
@@ -245,7 +254,7 @@ var (
 	}
 )
 
-// unknownExit is for the exitPhrases whose exception kstate does not know.
+// unknownExit is the kind of a message that has one of the exitPhrases but matches no entry in the table.
 var unknownExit = &problemKind{
 	title:    "{broker} exited with an error",
 	cause:    "the exception that Kafka logged",
@@ -261,8 +270,8 @@ var forcedShutdown = &problemKind{
 	severity: model.SeverityWarning, endCheck: startedSince,
 }
 
-// exitProblems are a configuration that Kafka refuses, and the problems of a shutdown. Kafka: KafkaConfig.validateValues,
-// KafkaServer.shutdown, KafkaServer.controlledShutdown.
+// exitProblems are invalid configurations and failures during a shutdown.
+// Kafka: KafkaConfig.validateValues, KafkaServer.shutdown, KafkaServer.controlledShutdown.
 var exitProblems = []*problemKind{
 	{
 		phrases: []string{
@@ -290,7 +299,7 @@ var exitProblems = []*problemKind{
 	},
 }
 
-// uncleanStop is told from the next start.
+// uncleanStop has no message of its own. It is inferred from the log recovery at the next start.
 var uncleanStop = &problemKind{
 	title: "{broker} started after an unclean shutdown",
 	cause: "the previous run was killed, crashed, had too little time to stop, or had a failed log directory",
@@ -299,7 +308,7 @@ var uncleanStop = &problemKind{
 	severity: model.SeverityWarning, endCheck: recoveredSince,
 }
 
-// startLoop is told from the starts, see judge.findLoops.
+// startLoop has no message of its own. It is inferred from the start times by analysis.findLoops.
 var startLoop = &problemKind{
 	title:    "{broker} was started again and again",
 	cause:    "something external, such as a liveness probe, the service manager or the out-of-memory killer, is stopping it soon after each start",
@@ -307,7 +316,8 @@ var startLoop = &problemKind{
 	severity: model.SeverityError, repeatsWithin: shortRun,
 }
 
-// interruptedWork is what a thread logs when Kafka itself stops it. It comes before the failures that it looks like.
+// interruptedWork is what a thread logs when Kafka itself stops it. It resembles a failed connection,
+// so it comes before those in problemKinds.
 var interruptedWork = &problemKind{
 	phrases: []string{"Client was shutdown before response was read", "fails to send*InterruptedException", "was unsuccessful*InterruptedException"},
 	course:  harmless,
@@ -325,15 +335,16 @@ var harmlessWarnings = []*problemKind{
 			"Not sending request *since it is offline", "Setting entity configs without any checks", "Found an orphaned index file",
 			"Connected to an old server; r-o mode", "An exception was thrown while closing send thread", "Non-monotonic update of high watermark",
 			"in-flight flag when no apparent request", "Future replica for partition *latest offset", "Cannot remove replica *leaderAndIsr is empty",
-			"ReplicaAlterLogDirsThread*leader's latest offset", // its leader is the broker's own replica
-			"ephemeral at /controller, node already exists",    // in 1.1 and 2.0, each broker that loses the election
-			"out of range; reset offset to",                    // before 1.1; the warning before it tells what has happened
-			// Before 2.6, a tool has asked about a replica that the broker does not have, or not yet.
+			"ReplicaAlterLogDirsThread*leader's latest offset", // this "leader" is the broker's own replica
+			"ephemeral at /controller, node already exists",    // in 1.1 and 2.0, from each broker that loses the election
+			"out of range; reset offset to",                    // before 1.1; the preceding warning gives the reason
+			// Before 2.6, this is logged when a tool asks about a replica that the broker doesn't have yet, or at all.
 			"Error while responding to offset request*ReplicaNotAvailableException",
 		},
 		course: harmless,
 	},
-	{ // what clients cause, mostly while leaders and coordinators move; they try again
+	{
+		// Clients cause these, mostly while leaders and coordinators move, and then retry.
 		phrases: []string{
 			"Failed to write empty metadata for group", "Failed to persist metadata for group", "Sending empty assignment to member",
 			"Setting empty assignments for members", "has received offset commits from consumers as well", "Attempt to add rejoining member",

@@ -8,11 +8,16 @@ import (
 	"kstate/model"
 )
 
+// This file is the part of the problem table that covers replication. See problemKind for the fields
+// and placeholders. The first matching entry wins, so specific entries come before general ones.
+
 const compareTopicIDs = "compare topic_id in /brokers/topics/{topic} with partition.metadata in each replica's directory. If the " +
 	"replicas agree and you want their records, repair the znode; only the log of an earlier topic may be moved away. A restart fixes " +
 	"neither"
 
-// The problems of an ISR that are logged at INFO. Kafka: Partition.maybeShrinkIsr.
+// These ISR problems have no phrases. Kafka logs them at INFO, and the caller reports them through
+// Reader.NoteISRChange and Reader.NoteStaleVersion.
+// Kafka: Partition.maybeShrinkIsr.
 var (
 	droppedFollower = &problemKind{
 		title:    "{peer} dropped out of the ISR of {partitions}",
@@ -20,18 +25,21 @@ var (
 		next:     "read the follower's server.log* with kstate replay; also check its network, disk and load, because a slow or cut link may leave no error",
 		ifRecurs: "it drops out again and again",
 		reword:   blameLeader,
-		severity: model.SeverityWarning, course: transient, effectOf: stalledBroker, untilEach: followerInSync, endCheck: inSyncSince,
+		severity: model.SeverityWarning, course: transient,
+		effectOf: stalledBroker, untilEach: followerInSync, endCheck: inSyncSince,
 	}
 	staleZnodeVersion = &problemKind{
 		title:    "{broker} could not write the ISR of {partitions}",
 		cause:    "the controller has changed the state znode, and this broker has not been told; it may no longer be the leader",
 		next:     "the controller's request was lost: kstate audit --ask-brokers confirms that, and kstate controller move resends it",
-		severity: model.SeverityError, course: transient, repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval, effectOf: failedSession,
+		severity: model.SeverityError, course: transient,
+		repeatsWithin: timeoutInterval, gracePeriod: timeoutInterval, effectOf: failedSession,
 		untilEach: replicaReset,
 	}
 )
 
-// stoppedFollower is also logged when a fetch overtakes the controller's request, as in every rolling restart.
+// stoppedFollower is transient because it is also logged when a fetch overtakes the controller's
+// request, as happens in every rolling restart.
 var stoppedFollower = &problemKind{
 	phrases:  []string{" marked as failed"},
 	title:    "{broker} stopped fetching {partitions}",
@@ -42,7 +50,8 @@ var stoppedFollower = &problemKind{
 	explain: explainAs("a follower has stopped fetching %s, until the leader epoch changes or it is restarted"),
 }
 
-// droppedRecords is also told from a high watermark that falls right after a truncation, see Reader.truncated.
+// droppedRecords is also inferred from a high watermark that falls after a truncation (see
+// Reader.dropsCommittedRecords).
 var droppedRecords = &problemKind{
 	phrases:  []string{"Truncating *below high watermark", "ReplicaFetcher*eset*fetch offset*leader*s latest offset"},
 	title:    "{broker} dropped records of {partitions} that the leader lacks: possible DATA LOSS",
@@ -51,16 +60,17 @@ var droppedRecords = &problemKind{
 	severity: model.SeverityError, losesRecords: true, quoted: true,
 }
 
-// replicaProblems are those of leaders and followers. Kafka: ReplicaManager, Partition, AbstractFetcherThread,
-// ReplicaFetcherThread, AlterPartitionManager.
+// replicaProblems are the failures of leaders and followers.
+// Kafka: ReplicaManager, Partition, AbstractFetcherThread, ReplicaFetcherThread, AlterPartitionManager.
 var replicaProblems = []*problemKind{
 	{
 		phrases: []string{"does not match the topic I", "InconsistentTopicIdException: Tried to assign"},
 		title:   "{broker} refused {partitions}: the log has another topic id than the controller sends",
 		cause: "the topic id in ZooKeeper has changed, perhaps because an old tool rewrote the znode, or the log belongs to an " +
 			"earlier topic with this name",
-		next:     compareTopicIDs,
-		severity: model.SeverityError, recursAtStart: true, refusal: "its log has another topic ID, as from an earlier topic with this name",
+		next:          compareTopicIDs,
+		severity:      model.SeverityError,
+		recursAtStart: true, refusal: "its log has another topic ID, as from an earlier topic with this name",
 		untilEach: replicaReset,
 	},
 	{
@@ -133,7 +143,8 @@ var replicaProblems = []*problemKind{
 		title:    "{broker} could not fetch {partitions}: a log directory of {peer} has failed",
 		cause:    "the leader cannot read its log; the controller elects another one if a replica is in sync",
 		next:     "read the leader's server.log* with kstate replay",
-		severity: model.SeverityWarning, course: transient, repeatsWithin: retryInterval, gracePeriod: timeoutInterval / 2,
+		severity: model.SeverityWarning, course: transient,
+		repeatsWithin: retryInterval, gracePeriod: timeoutInterval / 2,
 	},
 	{
 		phrases: []string{"is in an offline log directory", "resides in an offline log directory", "the replica for the partition is offline",
@@ -166,7 +177,8 @@ var replicaProblems = []*problemKind{
 		title:    "the controller did not accept a change of the ISR of {partitions}, so the ISR stays as it was",
 		cause:    "the controller was changing or could not write the state znode; the leader will retry",
 		next:     "read the controller's controller.log* with kstate replay, and run kstate why controller",
-		severity: model.SeverityWarning, course: transient, repeatsWithin: retryInterval, gracePeriod: timeoutInterval / 2, quoted: true,
+		severity: model.SeverityWarning, course: transient,
+		repeatsWithin: retryInterval, gracePeriod: timeoutInterval / 2, quoted: true,
 	},
 	{
 		phrases:  []string{"not recognized to be one of the assigned replicas", "is not in assigned replica list", "as itself is not in assigned replica list"},
@@ -213,7 +225,8 @@ var replicaProblems = []*problemKind{
 		title:    "{peer} answered the fetches of {broker} for {partitions} with an error",
 		cause:    "the error that Kafka logged; the follower tries again",
 		next:     "read the leader's server.log* with kstate replay",
-		severity: model.SeverityWarning, course: transient, repeatsWithin: retryInterval, gracePeriod: timeoutInterval, quoted: true,
+		severity: model.SeverityWarning, course: transient,
+		repeatsWithin: retryInterval, gracePeriod: timeoutInterval, quoted: true,
 	},
 	{
 		phrases: []string{"Error processing fetch*IllegalStateException", "Error processing fetch*KafkaException", "Error processing fetch*IllegalArgumentException"},
@@ -226,10 +239,12 @@ var replicaProblems = []*problemKind{
 	stoppedFollower,
 }
 
-// blameLeader is for several followers that one leader has dropped at once.
+// blameLeader returns a cause and next step that point to the leader if it dropped several followers
+// at once. Otherwise it returns empty texts, which select the defaults.
 func blameLeader(p *problem) (cause, next string) {
-	const atOnce = 2_000 // ms
-	if len(p.brokers) != 1 || len(p.peers) < 2 || p.lastAt-p.firstAt > atOnce {
+	const atOnceMillis = 2_000
+	droppedTogether := len(p.brokers) == 1 && len(p.peers) > 1 && p.lastAt-p.firstAt <= atOnceMillis
+	if !droppedTogether {
 		return "", ""
 	}
 	return "they dropped out together, so their leader, {broker}, probably stalled or was cut off",
@@ -237,10 +252,13 @@ func blameLeader(p *problem) (cause, next string) {
 }
 
 var (
+	// tooFewByCount matches "is [1], below required minimum [2]".
 	tooFewByCount = regexp.MustCompile(`is \[(\d+)\], below required minimum \[(\d+)`)
-	tooFewByList  = regexp.MustCompile(`ISR \w*[(\[]([\d, ]*)[)\]] is insufficient to satisfy the min.isr requirement of (\d+)`)
+	// tooFewByList matches "ISR Set(3) is insufficient to satisfy the min.isr requirement of 2".
+	tooFewByList = regexp.MustCompile(`ISR \w*[(\[]([\d, ]*)[)\]] is insufficient to satisfy the min.isr requirement of (\d+)`)
 )
 
+// tooFewInSync explains a rejected write, with the actual and the required ISR size if they were logged.
 func tooFewInSync(tp model.TopicPartition, logged string) string {
 	text := tp.String() + " refuses writes with acks=all: too few replicas are in sync"
 	if m := tooFewByCount.FindStringSubmatch(logged); m != nil {

@@ -2,7 +2,12 @@ package triage
 
 import "kstate/model"
 
-// What a deletion can wait for. Kafka: TopicDeletionManager.resumeDeletions.
+// These kinds describe deletions and reassignments, and match no log message. For unfinished work,
+// analysis.deletionState and analysis.moveState choose among them. In their texts, {peer} stands for
+// the brokers that the work is waiting for.
+
+// The states of a topic deletion.
+// Kafka: TopicDeletionManager.resumeDeletions.
 var (
 	deletionBehindBroker = &problemKind{
 		title:    "the deletion of {topics} is waiting for {peer}",
@@ -40,9 +45,11 @@ var (
 		next:     "kstate why topic {topic} --ask-brokers shows what it is waiting for",
 		severity: model.SeverityWarning,
 	}
+	// delayedDeletion is the only one that has ended (see Reader.CompleteDeletion).
 	delayedDeletion = &problemKind{
-		title:  "the deletion of {topics} was put off",
-		course: transient, endCheck: func(*analysis, *tally) (bool, string) { return true, "the deletion was completed" },
+		title:    "the deletion of {topics} was put off",
+		course:   transient,
+		endCheck: func(*analysis, *tally) (bool, string) { return true, "the deletion was completed" },
 	}
 	deletionElsewhere = &problemKind{
 		title:    "the deletion of {topics} has not ended in these logs",
@@ -52,7 +59,8 @@ var (
 	}
 )
 
-// What a reassignment can wait for. Kafka: KafkaController.isReassignmentComplete.
+// The states of a reassignment.
+// Kafka: KafkaController.isReassignmentComplete.
 var (
 	moveBehindBroker = &problemKind{
 		title:    "the reassignment of {partitions} is waiting for {peer}",

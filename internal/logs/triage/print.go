@@ -8,17 +8,22 @@ import (
 	"kstate/model"
 )
 
-// summaryLines is the length of a printed summary, with the empty line before it.
-const summaryLines = 40
+const (
+	// summaryLines is the maximum length of a printed summary, including the empty line before it.
+	summaryLines = 40
+	// problemsKeptWhole is how many of the worst problems never lose their details to save space.
+	problemsKeptWhole = 4
+)
 
 // Print writes a summary to p, shortening it to fit in 40 lines.
 func Print(p *term.Printer, entries []model.SummaryEntry) {
 	if len(entries) == 0 {
 		return
 	}
+
 	p.Line()
 	for _, e := range shortened(entries, summaryLines-1) {
-		if e.Severity == "" {
+		if isHeading(e) {
 			p.Line(term.Strong.Of(e.Text))
 			continue
 		}
@@ -29,7 +34,10 @@ func Print(p *term.Printer, entries []model.SummaryEntry) {
 	}
 }
 
-// bullet is the sign of a severity on a terminal, and a dash elsewhere.
+// isHeading reports whether e is a heading or a note, rather than an item in a list.
+func isHeading(e model.SummaryEntry) bool { return e.Severity == "" }
+
+// bullet returns the sign for a severity on a terminal, and a dash elsewhere.
 func bullet(p *term.Printer, s model.Severity) string {
 	if p.OnTerminal() {
 		return p.Sign(term.StyleOf(s)).Text
@@ -37,51 +45,69 @@ func bullet(p *term.Printer, s model.Severity) string {
 	return "- "
 }
 
-// keptWhole is how many problems keep their details in any summary.
-const keptWhole = 4
-
-// shortened fits a summary into some lines, and says what it leaves out. What was earlier goes first; then the least bad
-// problems lose their details, and then their lines.
+// shortened fits a summary into limit lines, and adds a note on what it left out. The problems are
+// ordered with the worst first, so it works backwards from the last one.
 func shortened(entries []model.SummaryEntry, limit int) []model.SummaryEntry {
 	length := 0
-	var problems []int // their places
-	heading := ""
-	for i, e := range entries {
-		length += 1 + len(e.Details)
-		if e.Severity == "" {
-			heading = e.Text
-		} else if heading != nowHeading {
-			problems = append(problems, i)
-		}
+	for _, e := range entries {
+		length += lineCount(e)
 	}
 	if length <= limit {
 		return entries
 	}
-	length++ // for the note
+
 	entries = slices.Clone(entries)
-	var dropped, end int
-	dropLast := func() {
-		end = problems[len(problems)-1]
-		problems = problems[:len(problems)-1]
-		length -= 1 + len(entries[end].Details)
-		entries = slices.Delete(entries, end, end+1)
-		dropped++
+	problems := problemIndexes(entries)
+	excess := length + 1 - limit // the note takes a line too
+	kept := len(problems)        // problems[:kept] remain in the summary
+
+	// First drop the earlier problems, which have no details.
+	for excess > 0 && entries[problems[kept-1]].Details == nil {
+		kept--
+		excess--
 	}
-	for length > limit && entries[problems[len(problems)-1]].Details == nil {
-		dropLast()
+
+	// Then remove the details of the least serious problems.
+	withoutDetails := 0
+	for i := kept - 1; excess > 0 && i >= problemsKeptWhole; i-- {
+		e := &entries[problems[i]]
+		excess -= len(e.Details)
+		e.Details = nil
+		withoutDetails++
 	}
-	short := 0
-	for n := len(problems) - 1; n >= keptWhole && length > limit; n-- {
-		length -= len(entries[problems[n]].Details)
-		entries[problems[n]].Details = nil
-		short++
+
+	// Finally drop whole problems, but never the worst.
+	for excess > 0 && kept > 1 {
+		kept--
+		excess -= lineCount(entries[problems[kept]])
 	}
-	for length > limit && len(problems) > 1 {
-		dropLast()
+
+	dropped := problems[kept:]
+	if len(dropped) == 0 {
+		note := fmt.Sprintf("The dashboard shows the details of %s.", model.Plural(withoutDetails, "more problem"))
+		return slices.Insert(entries, problems[kept-1]+1, model.SummaryEntry{Text: note})
 	}
-	if dropped > 0 {
-		return slices.Insert(entries, end, model.SummaryEntry{Text: fmt.Sprintf("... and %d more: the dashboard shows all problems.", dropped)})
+
+	// The note takes the place of the first problem that is dropped.
+	for _, i := range slices.Backward(dropped) {
+		entries = slices.Delete(entries, i, i+1)
 	}
-	note := fmt.Sprintf("The dashboard shows the details of %s.", model.Plural(short, "more problem"))
-	return slices.Insert(entries, problems[len(problems)-1]+1, model.SummaryEntry{Text: note})
+	note := fmt.Sprintf("... and %d more: the dashboard shows all problems.", len(dropped))
+	return slices.Insert(entries, dropped[0], model.SummaryEntry{Text: note})
 }
+
+// problemIndexes returns the positions of the problems in entries. The items directly under
+// nowHeading don't count, because they are the brokers' states.
+func problemIndexes(entries []model.SummaryEntry) (indexes []int) {
+	heading := ""
+	for i, e := range entries {
+		if isHeading(e) {
+			heading = e.Text
+		} else if heading != nowHeading {
+			indexes = append(indexes, i)
+		}
+	}
+	return indexes
+}
+
+func lineCount(e model.SummaryEntry) int { return 1 + len(e.Details) }
