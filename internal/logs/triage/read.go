@@ -56,8 +56,9 @@ func Matters(level model.Level, text string) bool {
 }
 
 // Read analyzes log line l, whose message is passed in text without its controller or broker
-// prefix. Relevant lines include warnings, errors and messages about a broker's startup, shutdown
-// or ZooKeeper session.
+// prefix. It returns the line's entries for the event list, and whether the line was relevant.
+// Relevant lines include warnings, errors and messages about a broker's startup, shutdown or
+// ZooKeeper session.
 func (r *Reader) Read(l *kafkalog.Line, text string) (reading Reading, relevant bool) {
 	r.history.lineNumber++
 	r.line = l
