@@ -27,7 +27,9 @@ var diskProblems = []*problemKind{
 		title:    "{broker} missed a file in {dir}",
 		cause:    "something else has deleted it, such as a /tmp cleaner or a script, or the volume was unmounted; Kafka then fails the whole directory",
 		next:     "mount the volume again, or move the logs out of /tmp and away from such jobs; then start the broker. " + beforeAnEmptyStart,
-		severity: model.SeverityError, causes: failedStorage | failedProcess, quoted: true,
+		quoted:   true,
+		severity: model.SeverityError,
+		causes:   failedStorage | failedProcess,
 	},
 	{
 		phrases: []string{"Error while reading checkpoint file*Malformed line", "Error while reading checkpoint file*Unrecognized version",
@@ -37,7 +39,9 @@ var diskProblems = []*problemKind{
 		cause:   "{file} is incomplete or contains zeros, typically after a power cut; a restart alone won't help",
 		next: "run kstate audit to check that other replicas are in sync; then move that file out of the log directory and start the " +
 			"broker, which will recreate it",
-		severity: model.SeverityError, recursAtStart: true, causes: failedStorage | failedProcess,
+		severity:      model.SeverityError,
+		recursAtStart: true,
+		causes:        failedStorage | failedProcess,
 	},
 	{
 		phrases: []string{
@@ -47,7 +51,8 @@ var diskProblems = []*problemKind{
 		title:    "{broker} shut down because of a fatal storage failure",
 		cause:    "Kafka exits when all its log directories have failed (or just one, before 1.0 and during a migration)",
 		next:     findDiskError,
-		severity: model.SeverityError, effectOf: failedStorage | failedDirectory,
+		severity: model.SeverityError,
+		effectOf: failedStorage | failedDirectory,
 	},
 	{
 		phrases: []string{
@@ -58,7 +63,9 @@ var diskProblems = []*problemKind{
 		title:    "{broker} took {dir} offline",
 		cause:    "Kafka fails a log directory on its first I/O error, so the disk is not necessarily broken",
 		next:     findDiskError,
-		severity: model.SeverityError, causes: failedDirectory, effectOf: failedStorage,
+		severity: model.SeverityError,
+		causes:   failedDirectory,
+		effectOf: failedStorage,
 	},
 	{
 		phrases: []string{
@@ -71,13 +78,17 @@ var diskProblems = []*problemKind{
 		title:    "{broker} could not read or write in {dir}",
 		cause:    "the exception that Kafka logged",
 		next:     "check the file that it names, the volume (df, dmesg) and its mount; the directory stays offline until the broker is restarted",
-		severity: model.SeverityError, causes: failedStorage | failedProcess, effectOf: failedStorage, quoted: true,
+		quoted:   true,
+		severity: model.SeverityError,
+		causes:   failedStorage | failedProcess,
+		effectOf: failedStorage,
 	},
 	{
 		phrases:  []string{"Found a corrupted index file", "Could not find offset index file", "Error occurred while reading *checkpoint file", "Resetting the recovery checkpoint"},
 		title:    "{broker} rebuilt indexes or checkpoints",
 		cause:    "they were incomplete, typically after an unclean shutdown; no records are lost, but startup takes longer",
-		severity: model.SeverityInfo, course: transient,
+		severity: model.SeverityInfo,
+		course:   transient,
 	},
 	{
 		phrases: []string{"Corruption found in segment", "Found invalid messages in log segment", "Found invalid offset during recovery", "Deleting all segments because"},
@@ -86,14 +97,18 @@ var diskProblems = []*problemKind{
 			"another replica leads",
 		next: "let it finish starting. If this was the only in-sync replica, these records are lost: kstate history partition " +
 			"{partition} shows who led",
-		severity: model.SeverityWarning, endCheck: startedSince, quoted: true,
+		quoted:   true,
+		severity: model.SeverityWarning,
+		endCheck: startedSince,
 	},
 	{
 		phrases:  []string{"Exception while deleting", "Exception in deleting", "Exception in kafka-delete-logs", "Failed to delete stray partition"},
 		title:    "{broker} could not delete a log",
 		cause:    "the exception that Kafka logged; the files still take up space",
 		next:     "check the owner of the directory that it names, and the volume; the broker tries again at its next start",
-		severity: model.SeverityWarning, effectOf: failedStorage, quoted: true,
+		quoted:   true,
+		severity: model.SeverityWarning,
+		effectOf: failedStorage,
 	},
 	{
 		phrases: []string{"Found stray partitions", "Loaded stray log", "marked stray and renamed", "marked as stray and renamed"},
@@ -101,20 +116,24 @@ var diskProblems = []*problemKind{
 		cause:   "they were deleted or moved while it was away, or ZooKeeper has lost their topics",
 		next: "check that the broker's zookeeper.connect names the right cluster, and run kstate audit --ask-brokers. " +
 			"Keep these logs until you know that their topics were deleted or moved; the next start lists those that are left",
-		severity: model.SeverityWarning, quoted: true,
+		quoted:   true,
+		severity: model.SeverityWarning,
 	},
 	{
 		phrases:  []string{"as uncleanable", "kafka-log-cleaner-thread*Error due to"},
 		title:    "{broker} stopped compacting a log",
 		cause:    "the exception that Kafka logged; the log will now grow until the disk is full",
 		next:     "correct what it names, then " + restartSafely,
-		severity: model.SeverityWarning, quoted: true,
+		quoted:   true,
+		severity: model.SeverityWarning,
 	},
 	{
-		phrases:  []string{"Error while changing replica dir", "Unable to alter log dirs"},
-		title:    "{broker} could not move {partitions} to another log directory",
-		cause:    "the exception that Kafka logged; the replica stays where it is",
-		next:     "check the target directory, and ask for the move again",
-		severity: model.SeverityWarning, quoted: true, untilEach: replicaReset,
+		phrases:   []string{"Error while changing replica dir", "Unable to alter log dirs"},
+		title:     "{broker} could not move {partitions} to another log directory",
+		cause:     "the exception that Kafka logged; the replica stays where it is",
+		next:      "check the target directory, and ask for the move again",
+		quoted:    true,
+		severity:  model.SeverityWarning,
+		untilEach: replicaReset,
 	},
 }

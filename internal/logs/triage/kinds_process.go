@@ -24,7 +24,8 @@ var resourceProblems = []*problemKind{
 		cause:   "the process reached its limit of open files (every segment and connection counts); the disk is not at fault",
 		next: "raise the limit (ulimit -n, or LimitNOFILE with systemd) to 100000 or more, then start the broker; if it is still " +
 			"running, " + restartSafely,
-		severity: model.SeverityError, causes: resourceSymptoms | failedConnection,
+		severity: model.SeverityError,
+		causes:   resourceSymptoms | failedConnection,
 	},
 	{
 		phrases: []string{"No space left on device", "Disk quota exceeded", "not enough space on the disk"},
@@ -32,7 +33,8 @@ var resourceProblems = []*problemKind{
 		cause:   "the volume is full or has no inodes left (df -h, df -i); the disk is not necessarily broken",
 		next: "enlarge the volume or delete files that are not Kafka's, then start the broker; lower the retention of large topics " +
 			"afterwards. Do not delete segment files by hand",
-		severity: model.SeverityError, causes: resourceSymptoms | fullDisk,
+		severity: model.SeverityError,
+		causes:   resourceSymptoms | fullDisk,
 	},
 	{
 		phrases: []string{"Map failed", "Native memory allocation (mmap) failed"},
@@ -40,21 +42,24 @@ var resourceProblems = []*problemKind{
 		cause: "each segment needs two maps, and the process reached vm.max_map_count, or the address space of a 32-bit JVM, or the " +
 			"machine has no memory left; neither the disk nor the heap is at fault",
 		next:     "raise vm.max_map_count with sysctl to well over twice the number of segments, then start the broker",
-		severity: model.SeverityError, causes: resourceSymptoms,
+		severity: model.SeverityError,
+		causes:   resourceSymptoms,
 	},
 	{
 		phrases:  []string{"OutOfMemoryError*irect buffer memory"},
 		title:    "{broker} ran out of direct memory",
 		cause:    "the JVM's buffers for sockets and files reached -XX:MaxDirectMemorySize, which by default is the size of the heap",
 		next:     "raise that limit or the heap (KAFKA_HEAP_OPTS), then " + restartSafely,
-		severity: model.SeverityError, causes: resourceSymptoms | failedConnection,
+		severity: model.SeverityError,
+		causes:   resourceSymptoms | failedConnection,
 	},
 	{
 		phrases:  []string{"OutOfMemoryError*nable to create*native thread"},
 		title:    "{broker} could not start a thread",
 		cause:    "the process reached its thread limit, or the machine has no memory left",
 		next:     "raise the limit (ulimit -u, TasksMax with systemd, or the container's), then " + restartSafely,
-		severity: model.SeverityError, causes: resourceSymptoms,
+		severity: model.SeverityError,
+		causes:   resourceSymptoms,
 	},
 	{
 		phrases: []string{"OutOfMemoryError"},
@@ -62,14 +67,16 @@ var resourceProblems = []*problemKind{
 		cause: "the JVM's heap is too small for its partitions, producers and requests; a client that speaks TLS to a plaintext listener " +
 			"can exhaust a small one. Threads may have died as a result",
 		next:     "raise -Xmx in KAFKA_HEAP_OPTS, then start the broker; if it is still running, " + restartSafely,
-		severity: model.SeverityError, causes: resourceSymptoms | failedConnection,
+		severity: model.SeverityError,
+		causes:   resourceSymptoms | failedConnection,
 	},
 	{
 		phrases:  []string{"A fatal error has been detected by the Java Runtime"},
 		title:    "the JVM of {broker} crashed",
 		cause:    "a fault in the JVM or in native code; SIGBUS may also come from an index that is mapped from a full or failed disk",
 		next:     "read the signal and the problematic frame in the JVM's report, an hs_err file; then start the broker",
-		severity: model.SeverityError, quoted: true,
+		quoted:   true,
+		severity: model.SeverityError,
 	},
 	{
 		phrases:  []string{"There is insufficient memory for the Java Runtime"},
@@ -97,28 +104,37 @@ var resourceProblems = []*problemKind{
 		title:    "{broker} got an I/O error from the disk of {dir}",
 		cause:    "the disk, its file system or its mount has failed",
 		next:     "check dmesg and df, and repair or remount the volume; kstate audit --ask-brokers shows what depends on it before you replace it" + untilRestart,
-		severity: model.SeverityError, causes: resourceSymptoms, quoted: true,
+		quoted:   true,
+		severity: model.SeverityError,
+		causes:   resourceSymptoms,
 	},
 	{
 		phrases:  []string{"unsafe memory access"},
 		title:    "{broker} could not write to an index that is mapped into memory",
 		cause:    "the volume is full, or the disk has failed",
 		next:     "check df first, then dmesg; kstate audit --ask-brokers shows what depends on the volume before you replace it" + untilRestart,
-		severity: model.SeverityError, causes: resourceSymptoms, effectOf: fullDisk, quoted: true,
+		quoted:   true,
+		severity: model.SeverityError,
+		causes:   resourceSymptoms,
+		effectOf: fullDisk,
 	},
 	{
 		phrases:  []string{"being used by another process", `AccessDeniedException: *:\`, "user-mapped section open"},
 		title:    "{broker} could not rename or delete a file that is open",
 		cause:    "Windows does not allow that, and Kafka does it whenever it deletes a topic or a segment; the disk is not at fault",
 		next:     "start the broker on Linux, in WSL 2 or in a container with its own volume",
-		severity: model.SeverityError, causes: resourceSymptoms, quoted: true,
+		quoted:   true,
+		severity: model.SeverityError,
+		causes:   resourceSymptoms,
 	},
 	{
 		phrases:  []string{"java.nio.file.AccessDeniedException", "AccessDeniedException: /", "(Permission denied)", "IOException: Permission denied", "FileSystemException*Operation not permitted"},
 		title:    "{broker} may not use a file or a directory",
 		cause:    "it belongs to another user, perhaps after starting as root or with a new volume; the disk is not at fault",
 		next:     "make the broker's user the owner of the path (chown -R, or fsGroup in Kubernetes), then start the broker",
-		severity: model.SeverityError, causes: resourceSymptoms, quoted: true,
+		quoted:   true,
+		severity: model.SeverityError,
+		causes:   resourceSymptoms,
 	},
 }
 
@@ -131,7 +147,8 @@ var stoppedAtStart = &problemKind{
 		"or waiting for ZooKeeper",
 	next: "give it more time (a startup probe, or TimeoutStartSec with systemd), and start it; otherwise the next start " +
 		"will end the same way, because recovery starts over",
-	severity: model.SeverityError, causes: failedProcess,
+	severity: model.SeverityError,
+	causes:   failedProcess,
 }
 
 // startProblems are the reasons for which a broker fails to start.
@@ -148,14 +165,17 @@ var startProblems = []*problemKind{
 		title:        "the machine of {broker} cannot resolve its own name, {host}",
 		cause:        "that name is in neither /etc/hosts nor DNS; until it is, the broker won't start or won't handle requests",
 		next:         "add {host} to /etc/hosts or DNS and restart the broker",
-		severity:     model.SeverityError, causes: failedProcess | failedLookup,
+		severity:     model.SeverityError,
+		causes:       failedProcess | failedLookup,
 	},
 	{
-		phrases:  []string{"Could not initialize class kafka.network.RequestChannel"},
-		title:    "{broker} could not handle requests",
-		cause:    "a class failed to load at the first request, most often because the machine cannot resolve its own name",
-		next:     "add the output of hostname to /etc/hosts or DNS and restart the broker",
-		severity: model.SeverityError, repeatsWithin: timeoutInterval, effectOf: failedLookup,
+		phrases:       []string{"Could not initialize class kafka.network.RequestChannel"},
+		title:         "{broker} could not handle requests",
+		cause:         "a class failed to load at the first request, most often because the machine cannot resolve its own name",
+		next:          "add the output of hostname to /etc/hosts or DNS and restart the broker",
+		severity:      model.SeverityError,
+		repeatsWithin: timeoutInterval,
+		effectOf:      failedLookup,
 	},
 	{
 		phrases: []string{"ephemeral at /brokers/ids/*node already exists", "already registered on the path /brokers/ids/",
@@ -165,7 +185,9 @@ var startProblems = []*problemKind{
 		cause:   "its znode in /brokers/ids belongs to another ZooKeeper session",
 		next: "wait for zookeeper.session.timeout.ms, and start it again; if that fails too, kstate why broker {id} shows the address " +
 			"of the process that has the id",
-		severity: model.SeverityError, causes: failedProcess, endCheck: startedSince,
+		severity: model.SeverityError,
+		endCheck: startedSince,
+		causes:   failedProcess,
 	},
 	{
 		phrases: []string{"Cluster ID *doesn't match stored clusterId", "Invalid cluster.id in: *Expected"},
@@ -175,7 +197,9 @@ var startProblems = []*problemKind{
 		cause: "either zookeeper.connect has the wrong servers or chroot, or ZooKeeper has lost its data",
 		next: "correct zookeeper.connect, or restore ZooKeeper's data, and start the broker. Do not delete meta.properties to get past this: " +
 			"the broker would join a cluster that does not know its topics",
-		severity: model.SeverityError, causes: failedProcess, endCheck: startedSince,
+		severity: model.SeverityError,
+		endCheck: startedSince,
+		causes:   failedProcess,
 	},
 	{
 		phrases: []string{"Configured broker*doesn't match stored broker", "Stored node id *doesn't match previous node id"},
@@ -184,14 +208,19 @@ var startProblems = []*problemKind{
 		title:    "broker {given} cannot start: meta.properties in its log directory has the id {stored}",
 		cause:    "broker.id was changed, or the volume belongs to another broker",
 		next:     "set broker.id={stored}, or mount the right volume, and start the broker: replicas are assigned by id",
-		severity: model.SeverityError, causes: failedProcess, endCheck: startedSince,
+		severity: model.SeverityError,
+		endCheck: startedSince,
+		causes:   failedProcess,
 	},
 	{
 		phrases:  []string{"Failed to acquire lock on file .lock"},
 		title:    "{broker} could not lock a log directory",
 		cause:    "another process is using it, most often this broker's previous process, which has not exited yet",
 		next:     "let that process end, or correct log.dirs; deleting the lock file would let two brokers write the same logs. " + beforeAnEmptyStart,
-		severity: model.SeverityError, causes: failedProcess, endCheck: startedSince, quoted: true,
+		quoted:   true,
+		severity: model.SeverityError,
+		endCheck: startedSince,
+		causes:   failedProcess,
 	},
 	{
 		phrases: []string{"Socket server failed to bind", "BindException"},
@@ -200,21 +229,28 @@ var startProblems = []*problemKind{
 		next: "find the process (ss -ltnp), or fix the listeners setting; an external address belongs in " +
 			"advertised.listeners. Then restart the broker. Even if it has logged \"started\", it is running without that " +
 			"listener",
-		severity: model.SeverityError, causes: failedProcess, quoted: true,
+		quoted:   true,
+		severity: model.SeverityError,
+		causes:   failedProcess,
 	},
 	{ // Kafka: SslFactory.SslEngineValidator
 		phrases:  []string{"A client SSLEngine created with the provided settings"},
 		title:    "the TLS settings of {broker} failed its own test",
 		cause:    "the broker tries a handshake with itself: its truststore does not accept the certificate in its keystore, or that has expired or has no key",
 		next:     "compare the issuers and the dates in its keystore and its truststore (keytool -list -v), correct them, and start the broker",
-		severity: model.SeverityError, causes: failedProcess, quoted: true,
+		quoted:   true,
+		severity: model.SeverityError,
+		causes:   failedProcess,
 	},
 	{
 		phrases:  []string{"Configured end points *are already registered by broker"},
 		title:    "{broker} could not register: another broker advertises the same address",
 		cause:    "advertised.listeners was copied, or the broker has a new id while its old registration has not ended",
 		next:     "give each broker its own advertised.listeners, keep its broker.id, and start it",
-		severity: model.SeverityError, causes: failedProcess, endCheck: startedSince, quoted: true,
+		quoted:   true,
+		severity: model.SeverityError,
+		endCheck: startedSince,
+		causes:   failedProcess,
 	},
 	{
 		phrases: []string{"is not in the form of topic-partition"},
@@ -222,21 +258,30 @@ var startProblems = []*problemKind{
 		cause:   "Kafka treats every directory there as a partition, even lost+found or a backup",
 		next: "move that directory out, or move everything else into a directory below the mount point and set log.dirs to that; " +
 			"then start the broker. " + beforeAnEmptyStart,
-		severity: model.SeverityError, causes: failedProcess | failedStorage, endCheck: startedSince, quoted: true,
+		quoted:   true,
+		severity: model.SeverityError,
+		endCheck: startedSince,
+		causes:   failedProcess | failedStorage,
 	},
 	{
 		phrases:  []string{"Error while creating ephemeral at /brokers/ids/", "Failed to generate broker.id"},
 		title:    "{broker} could not register in ZooKeeper",
 		cause:    "ZooKeeper refused the write or did not answer; NOAUTH means that the ACL of /brokers does not allow it",
 		next:     "run kstate audit with the brokers' login; then start the broker",
-		severity: model.SeverityError, causes: failedProcess, endCheck: startedSince, quoted: true,
+		quoted:   true,
+		severity: model.SeverityError,
+		endCheck: startedSince,
+		causes:   failedProcess,
 	},
 	{
 		phrases:  []string{"Duplicate log directories"},
 		title:    "{broker} found the same partition in two log directories",
 		cause:    "a replica was created again while its directory was offline, or was copied by hand",
 		next:     "compare the two with kafka-dump-log.sh, move the outdated one out of log.dirs, and start the broker",
-		severity: model.SeverityError, causes: failedProcess | failedStorage, endCheck: startedSince, quoted: true,
+		quoted:   true,
+		severity: model.SeverityError,
+		endCheck: startedSince,
+		causes:   failedProcess | failedStorage,
 	},
 }
 
@@ -259,7 +304,10 @@ var unknownExit = &problemKind{
 	title:    "{broker} exited with an error",
 	cause:    "the exception that Kafka logged",
 	next:     "correct what it names, and start the broker",
-	severity: model.SeverityError, effectOf: failedProcess, endCheck: startedSince, quoted: true,
+	quoted:   true,
+	severity: model.SeverityError,
+	endCheck: startedSince,
+	effectOf: failedProcess,
 }
 
 var forcedShutdown = &problemKind{
@@ -267,7 +315,8 @@ var forcedShutdown = &problemKind{
 	title:    "{broker} shut down without handing over all leaders",
 	cause:    "some partitions had no other in-sync replica, or the controller did not answer; they are offline until another replica is elected",
 	next:     "start the broker again; before the next stop, run kstate check --if-down {id}",
-	severity: model.SeverityWarning, endCheck: startedSince,
+	severity: model.SeverityWarning,
+	endCheck: startedSince,
 }
 
 // exitProblems are invalid configurations and failures during a shutdown.
@@ -281,21 +330,28 @@ var exitProblems = []*problemKind{
 		title:    "{broker} refused its configuration",
 		cause:    "a setting is missing, has an invalid value, or contradicts another one",
 		next:     "correct the setting that the exception names, and start the broker",
-		severity: model.SeverityError, causes: failedProcess, endCheck: startedSince, quoted: true,
+		quoted:   true,
+		severity: model.SeverityError,
+		endCheck: startedSince,
+		causes:   failedProcess,
 	},
 	{
 		phrases:  []string{"Fatal error during KafkaServer shutdown", "error in one of the threads during LogManager shutdown"},
 		title:    "{broker} failed to shut down cleanly",
 		cause:    "the exception that Kafka logged",
 		next:     "start it; it will recover its logs first, which takes longer",
-		severity: model.SeverityWarning, effectOf: failedProcess, endCheck: startedSince, quoted: true,
+		quoted:   true,
+		severity: model.SeverityWarning,
+		endCheck: startedSince,
+		effectOf: failedProcess,
 	},
 	forcedShutdown,
 	{
 		phrases:  []string{"Retrying controlled shutdown", "Error during controlled shutdown", "waiting for the controller to approve controlled shutdown"},
 		title:    "{broker} had to retry its controlled shutdown request",
 		cause:    "the controller was changing or busy, or a partition had no other in-sync replica; Kafka tries three times",
-		severity: model.SeverityInfo, course: transient,
+		severity: model.SeverityInfo,
+		course:   transient,
 	},
 }
 
@@ -305,15 +361,17 @@ var uncleanStop = &problemKind{
 	cause: "the previous run was killed, crashed, had too little time to stop, or had a failed log directory",
 	next: "if the recovery is still running, let it finish. To find out why it stopped, read the end of that run's log, and look in " +
 		"dmesg for the out-of-memory killer; a service or a pod needs enough time to stop",
-	severity: model.SeverityWarning, endCheck: recoveredSince,
+	severity: model.SeverityWarning,
+	endCheck: recoveredSince,
 }
 
 // startLoop has no message of its own. It is inferred from the start times by analysis.findLoops.
 var startLoop = &problemKind{
-	title:    "{broker} was started again and again",
-	cause:    "something external, such as a liveness probe, the service manager or the out-of-memory killer, is stopping it soon after each start",
-	next:     "check dmesg and the pod's or service's events; a probe must give the broker enough time to load its logs",
-	severity: model.SeverityError, repeatsWithin: shortRun,
+	title:         "{broker} was started again and again",
+	cause:         "something external, such as a liveness probe, the service manager or the out-of-memory killer, is stopping it soon after each start",
+	next:          "check dmesg and the pod's or service's events; a probe must give the broker enough time to load its logs",
+	severity:      model.SeverityError,
+	repeatsWithin: shortRun,
 }
 
 // interruptedWork is what a thread logs when Kafka itself stops it. It resembles a failed connection,
