@@ -31,12 +31,12 @@ func loadFile(t testing.TB, path string) *File {
 	return f
 }
 
-func equal[T any](t *testing.T, what string, have, want T) {
+func equal[T any](t *testing.T, what string, got, want T) {
 	t.Helper()
-	if !reflect.DeepEqual(have, want) {
-		h, _ := json.Marshal(have)
+	if !reflect.DeepEqual(got, want) {
+		g, _ := json.Marshal(got)
 		w, _ := json.Marshal(want)
-		t.Errorf("%s: have %s, want %s", what, h, w)
+		t.Errorf("%s: got %s, want %s", what, g, w)
 	}
 }
 
