@@ -64,3 +64,76 @@ func TestAControllerZnodeOfAnotherSessionIsEdited(t *testing.T) {
 		}
 	}
 }
+
+func TestMissedReturnNeedsASignThatTheControllerHadStarted(t *testing.T) {
+	type stages = []func(*backlogTree)
+	elect := func(b *backlogTree) { b.write(model.ControllerPath, string(model.EncodeController(2, 1, 1, -1)), 1) }
+	electWithNewEpoch := (*backlogTree).takeOver
+	writeState := func(b *backlogTree) { b.lead("u", 1, "1,2,3") }
+	restart := func(b *backlogTree) { b.register(3, "a") }
+	waitLong := func(b *backlogTree) { b.at = ago(time.Minute) }
+	useProtocol26 := func(b *backlogTree) { b.Config.Inferred.Protocol = "2.6" }
+	addStateless := func(b *backlogTree) { b.assign("a", `"0":[4]`) }
+	hideState := func(b *backlogTree) { b.hide(model.TopicPartitionStatePath(model.TP("u", 0))) }
+	useKafka21 := func(b *backlogTree) { b.Config.Inferred.Release = model.Release{}.Until(model.IBP_2_1_IV0) }
+
+	// Broker 3 leads t throughout.
+	for name, c := range map[string]struct {
+		stages stages
+		missed bool
+	}{
+		"the broker returns during the takeover":  {stages: stages{elect, restart}},
+		"it returns long after the election":      {stages: stages{elect, waitLong, restart}, missed: true},
+		"the controller wrote a state before":     {stages: stages{addStateless, elect, writeState, restart}, missed: true},
+		"only a leader wrote a state before":      {stages: stages{electWithNewEpoch, writeState, restart}},
+		"a state was written only afterwards":     {stages: stages{useProtocol26, elect, restart, writeState}},
+		"a hidden state may have been written":    {stages: stages{elect, waitLong, restart, hideState}},
+		"an old release overlooks quick restarts": {stages: stages{useKafka21, elect, waitLong, restart}},
+	} {
+		s := staged(append(stages{func(b *backlogTree) { b.lead("t", 3, "3,1") }}, c.stages...)...)
+
+		status := s.Backlog().Status(TaskID{Kind: HandleReturn, Broker: 3})
+
+		equal(t, name+": missed", status != NotPending, c.missed)
+	}
+}
+
+func TestLedByOmitsWhatTheControllerWouldNotMove(t *testing.T) {
+	for name, stage := range map[string]func(*backlogTree){
+		"another broker leads":        func(b *backlogTree) { b.lead("t", 2, "1,2,3") },
+		"the leader is not a replica": func(b *backlogTree) { b.assign("t", `"0":[2,3]`) },
+		"the topic is being deleted":  func(b *backlogTree) { b.mark("t") },
+		"an ACL protects the state":   func(b *backlogTree) { b.writeProtect(t0StatePath) },
+		"a later controller wrote it": func(b *backlogTree) { b.Apply(stateOf{controllerEpoch: 9, leader: 1, isr: []int32{1}}.znode()) },
+	} {
+		equal(t, name, staged(stage).LedBy(1), []model.TopicPartition{model.TP("u", 0)})
+	}
+}
+
+func TestControllerEdited(t *testing.T) {
+	const ownSession, otherSession = 7, 8
+	for name, c := range map[string]struct {
+		owner        int64 // of /controller; broker 1 is registered in ownSession
+		version      int32
+		reregistered bool // broker 1 registered after /controller was created
+		want         RoleEdit
+	}{
+		"one write kept the ID":                    {owner: ownSession, version: 1, want: RoleUnedited},
+		"two writes may have changed it meanwhile": {owner: ownSession, version: 2, want: RoleMaybeEdited},
+		"one write, and the sessions are unknown":  {owner: fileSession, version: 1, want: RoleMaybeEdited},
+		"the broker's old session has yet to end":  {owner: otherSession, reregistered: true, want: RoleUnedited},
+		"a write named a broker that came later":   {owner: otherSession, reregistered: true, version: 1, want: RoleEdited},
+	} {
+		backlog := staged(func(b *backlogTree) {
+			if c.reregistered {
+				b.register(1, "a")
+			}
+			b.Znodes.Edit(model.BrokerIDPath(1)).Owner = ownSession
+			controller := b.Znodes.Edit(model.ControllerPath)
+			controller.Owner = c.owner
+			controller.Version = c.version
+		}).Backlog()
+
+		equal(t, name, backlog.ControllerEdited(), c.want)
+	}
+}

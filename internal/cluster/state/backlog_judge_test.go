@@ -107,6 +107,7 @@ func TestJudge(t *testing.T) {
 		"obsolete":                       {task: with(deletion(old), obsolete), want: LeftOver, doubt: true},
 		"obsolete, the controller wrote": {task: with(deletion(old), obsolete), scene: busy, want: LeftOver},
 		"obsolete, its queue ends":       {task: with(deletion(old), obsolete), scene: served(old), want: InProgress},
+		"stranded, young":                {task: with(deletion(time.Second), func(x *Task) { x.stranded = true }), want: LeftOver, doubt: true},
 		"obsolete move":                  {task: Task{TaskID: TaskID{Kind: DropMoves}, readyAt: ago(old), obsolete: true}, want: LeftOver},
 
 		"momentary":                 {task: with(deletion(time.Second), momentary), want: InProgress},
@@ -121,6 +122,12 @@ func TestJudge(t *testing.T) {
 		"dead leader, at the first look":  {task: deadLeader, scene: firstLook, want: AgeUnknown},
 		"dead leader, at the second look": {task: deadLeader, want: AgeUnknown, doubt: true},
 		"dead leader, supervised":         {task: deadLeader, scene: func(_ *Backlog, t *Timing) { t.Supervised = true }, want: NotPending},
+		"dead leader, neglected": {task: deadLeader, want: Neglected, doubt: true,
+			scene: func(_ *Backlog, t *Timing) { t.Departed = map[int32]int64{3: ago(lately)} }},
+		"dead leader, neglected, other work is stuck": {task: deadLeader, want: Stuck, doubt: true, scene: func(b *Backlog, t *Timing) {
+			t.Departed = map[int32]int64{3: ago(lately)}
+			beside(deletion(old))(b, t)
+		}},
 		"dead leader, seen to go long ago": {task: deadLeader, want: Stuck, doubt: true,
 			scene: func(_ *Backlog, t *Timing) { t.Departed = map[int32]int64{3: ago(old)} }},
 	} {
@@ -210,6 +217,7 @@ func TestWhatNeedsASecondLook(t *testing.T) {
 		want    bool
 	}{
 		"no controller":           {Backlog{lacksController: true}, true},
+		"an edit of /controller":  {Backlog{suspectedEdit: RoleEdited, confirmedEdit: RoleEdited}, true},
 		"work of unknown age":     {Backlog{tasks: []Task{{Status: AgeUnknown}}}, true},
 		"work that may be damage": {Backlog{tasks: []Task{{Status: InProgress, momentary: true}}}, true},
 		"other work in progress":  {Backlog{tasks: []Task{{Status: InProgress}}}, false},

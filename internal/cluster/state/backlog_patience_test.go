@@ -104,3 +104,46 @@ func TestPatienceWithAVacancyNeedsAWitness(t *testing.T) {
 		t.Errorf("if the controller was gone from the start: got %q, want no patience", got)
 	}
 }
+
+func TestPatienceWithABrokerFailureEndsWhenItIsNeglected(t *testing.T) {
+	for name, c := range map[string]struct {
+		leader int32         // of t; broker 3 goes down
+		after  time.Duration // since kstate saw it go
+		want   Patience
+	}{
+		"a follower has just gone":           {leader: 1, after: 2 * time.Second, want: ForFailure},
+		"a recheck has confirmed that":       {leader: 1, after: 3 * time.Second, want: NoPatience},
+		"a leader has gone":                  {leader: 3, after: 9 * time.Second, want: ForFailure},
+		"the controller has not replaced it": {leader: 3, after: 10 * time.Second, want: NoPatience},
+	} {
+		s := staged(func(b *backlogTree) { b.lead("t", c.leader, "1,2,3") })
+		s.Tick(ago(time.Minute), DefaultTimeouts, false)
+
+		s.Apply(model.Znode{Path: model.BrokerIDPath(3), Missing: true})
+		s.Tick(ago(c.after), DefaultTimeouts, false)
+		s.Tick(backlogNow, DefaultTimeouts, false)
+
+		if got := s.Backlog().Patience(); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestPatienceIsNotGivenForAnEventThatDoesNotApply(t *testing.T) {
+	justDeparted := map[int32]int64{3: backlogNow}
+	for name, c := range map[string]struct {
+		backlog Backlog
+		timing  Timing
+	}{
+		"a broker was down at the first read": {backlog: Backlog{index: map[TaskID]int{}}, timing: Timing{Departed: justDeparted}},
+		"no controller can handle a failure":  {timing: Timing{Departed: justDeparted, Watched: true}},
+		"the vacancy has been filled":         {backlog: Backlog{index: map[TaskID]int{}}, timing: Timing{Vacated: backlogNow, Watched: true}},
+	} {
+		c.timing.Timeouts = DefaultTimeouts
+		c.timing.Now = backlogNow
+
+		if got := new(c.backlog.withStatuses(&c.timing)).Patience(); got != NoPatience {
+			t.Errorf("%s: got %q, want no patience", name, got)
+		}
+	}
+}
