@@ -190,3 +190,89 @@ func TestDeletionThatIsSteppedDuringAFailoverIsNotInherited(t *testing.T) {
 	r.holdAt("move replica")
 	wantPhrase(t, "lost", r.request().Lost, "")
 }
+
+func TestDeletionOffersOnlyTheTopicsThatAreIntact(t *testing.T) {
+	r := blockedDeletion(t)
+	r.remove(model.ControllerPath)
+	r.mark("u")
+
+	r.holdAt("move replica")
+
+	held := r.request()
+	wantPhrase(t, "too late", held.TooLate, "")
+	wantEqual(t, "withdrawn", held.Withdrawal.Deletions, []string{"u"})
+}
+
+func TestDeletionOfThisTermHasCertainlyErasedTheOffsets(t *testing.T) {
+	r := steppedUpTo(t, beforeLogsGo)
+
+	wantPhrase(t, "lost", r.request().Lost, "offsets for t have been deleted")
+}
+
+func TestDeletionIsNeitherOfferedNorOutdatedOnceItsTopicIsGone(t *testing.T) {
+	r := newRig(t)
+	r.mark("t")
+	r.holdAt("call delete /admin/delete_topics/t")
+	r.kill(1)
+
+	for step := r.engine.At(); !strings.HasPrefix(step.String(), "begin"); step = r.engine.At() {
+		r.wantCurrent()
+		if !r.engine.View().KnowsTopic("t") {
+			r.wantNoRequest()
+		}
+		r.Take(step, r.perform(step))
+	}
+}
+
+func TestDeletionIsNotOutdatedByARestartOfItsLeader(t *testing.T) {
+	r := newRig(t)
+	r.preferFollower()
+	r.mark("t")
+	r.holdAt(stateWrite)
+
+	r.restart(1)
+
+	r.wantCurrent()
+}
+
+// The states of t look as if its logs were gone, but the Hold has seen that no broker was told to delete them.
+func TestDeletionThatADropHaltsIsStillKnownToBeIntact(t *testing.T) {
+	r := newRig(t)
+	r.mark("t")
+	r.holdAt(beforeLogsGo)
+	r.kill(3)
+	r.end(hold.Unattended)
+
+	r.start(3)
+	r.holdAt(beforeLogsGo)
+
+	wantPhrase(t, "too late", r.request().TooLate, "")
+}
+
+func TestDeletionIsNotOutdatedDuringADrop(t *testing.T) {
+	r := newRig(t)
+	r.create("u", 4)
+	r.mark("t")
+	r.holdAt("begin")
+	r.markStepped("u")
+	r.notice()
+	r.Release(hold.Unattended)
+	r.holdAt("move partition t-0")
+
+	r.remove(model.DeleteTopicPath("t"))
+
+	r.wantCurrent()
+}
+
+func TestRescueDoesNotUndoAnElectionInTheSameEvent(t *testing.T) {
+	r := newRig(t)
+	r.create("u", 4)
+	r.remove(model.ControllerPath)
+	r.mark("u")
+	r.kill(1)
+	r.holdAt("move partition u-0")
+
+	r.markStepped("t")
+
+	wantEqual(t, "states to restore", r.Stepped().Withdrawal.Leaders, nil)
+}

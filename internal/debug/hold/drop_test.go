@@ -208,3 +208,20 @@ func TestDropWithdrawsADeletionOnce(t *testing.T) {
 	r.Release(hold.Unattended)
 	wantEqual(t, "withdrawn", r.BeginDrop().Input.Withdraw.Deletions, []string{"t"})
 }
+
+func TestJudgeChecksOnlyWritesOnceAllWorkWasFoundSafe(t *testing.T) {
+	r := newRig(t)
+	askPreferred(r)
+	r.holdAt("begin")
+	r.kill(4)
+	r.notice()
+	r.Release(hold.ByKeypress)
+	r.held = false
+	r.runTo("elect")
+
+	r.kill(2) // the preferred replica
+	r.run()
+
+	wantPhrase(t, "the step that is not taken", r.engine.At().String(), stateWrite)
+	wantEqual(t, "verdict", r.Judge(), hold.Stop)
+}

@@ -57,3 +57,25 @@ func TestListingWaitsIfItMightLackAReassignment(t *testing.T) {
 		}
 	}
 }
+
+// A change of settings reports the same controller state as a failover, but loads no reassignments.
+func TestListingDoesNotWaitForAChangeOfSettings(t *testing.T) {
+	r := newRig(t)
+	r.held = true
+
+	r.accept(&model.SettingsLearned{})
+
+	wantEqual(t, "pending events", len(r.Events()), 1)
+	wantEqual(t, "answered", r.ListReassignments(listAll) != nil, true)
+}
+
+func TestListingWaitsIfTheStateBeforeTheEventIsUnknown(t *testing.T) {
+	r := newRig(t)
+	killLeader(r)
+	r.holdAt("move partition")
+
+	r.Adopt(nil, nil)
+
+	wantEqual(t, "the answer", r.ListReassignments(listAll), nil)
+	r.wantNoRequest()
+}

@@ -217,3 +217,64 @@ func TestMoveIsForgottenWithItsTopic(t *testing.T) {
 	r.run()
 	r.wantNoRequest()
 }
+
+func TestMoveThatIsUnwrittenIsNeverTooLate(t *testing.T) {
+	r := newRig(t)
+	r.start(5)
+	r.run()
+	r.move(1, 4, 5)
+	r.run()
+	r.admit(1, 2, 3, 4)
+	r.run()
+	r.kill(1, 2, 3)
+	r.run()
+
+	r.move(2, 4)
+	r.holdAt("begin")
+
+	r.wantUnwritten("the reassignment of t-0")
+}
+
+// The way back is a reassignment too. It can't finish here, because an original replica is down.
+func TestMoveThatWasAbandonedIsNotOfferedAgain(t *testing.T) {
+	r := newRig(t)
+	r.kill(3)
+	r.run()
+	askMove(r)
+	r.holdAt("reply")
+
+	r.abandon()
+
+	r.wantNoRequest()
+}
+
+func TestMoveIsOfferedAgainIfAbandoningItFails(t *testing.T) {
+	r := newRig(t)
+	askMove(r)
+	r.holdAt("reply")
+	r.world.Fault = func(call *model.Call) *model.Result {
+		if call.Writes() && call.Ops[0].Path == model.TopicPath("t") {
+			return &model.Result{Ops: []model.OpResult{{Code: model.CodeNoAuth}}}
+		}
+		return nil
+	}
+
+	r.abandon()
+
+	wantEqual(t, "abandoned", r.outcome.Abandoned, false)
+	wantEqual(t, "what", r.request().What, "the reassignment of t-0")
+}
+
+func TestMoveToANewTargetIsNotOutdatedByAFollowersDeath(t *testing.T) {
+	r := newRig(t)
+	r.start(5)
+	r.run()
+	r.move(1, 1, 2, 4)
+	r.run()
+	r.move(2, 1, 2, 5)
+	r.holdAt(stateWrite)
+
+	r.kill(3)
+
+	r.wantCurrent()
+}

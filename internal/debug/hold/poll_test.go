@@ -114,3 +114,16 @@ func TestLookIsRepeatedOnceTheControllerHasListedTheBrokers(t *testing.T) {
 		wantEqual(t, "after "+step.String(), r.Judge(), want)
 	}
 }
+
+// The watch on a broker's registration can fire before the one that queues the BrokerChange event.
+func TestPollIsStillAwaitedAfterAnUnrelatedEvent(t *testing.T) {
+	r := newRig(t)
+	askPreferred(r)
+	r.holdAt("end")
+	r.accept(&model.WatchFired{Kind: model.NodeDeleted, Path: model.BrokerIDPath(2)})
+
+	end := r.engine.At()
+	r.Take(end, r.perform(end))
+
+	wantEqual(t, "verdict", r.Judge(), hold.Wait)
+}

@@ -91,3 +91,26 @@ func TestRequestInAZnodeThatCannotBeReadIsNoPremise(t *testing.T) {
 		r.wantCurrent()
 	}
 }
+
+func TestRequestInAZnodeMayBeRemovedOnceItIsCarriedOut(t *testing.T) {
+	r := newRig(t)
+	r.moveByZnode(2, 1, 3)
+	r.holdAt("call delete " + model.ReassignPartitionsPath)
+
+	r.remove(model.ReassignPartitionsPath)
+
+	r.wantCurrent()
+}
+
+func TestRequestThatWasWithdrawnDoesNotOutdateLaterEvents(t *testing.T) {
+	r := newRig(t)
+	askPreferredByZnode(r)
+	r.holdAt(stateWrite)
+	r.remove(model.PreferredReplicaElectionPath)
+	r.end(hold.Unattended)
+
+	askMove(r)
+	r.holdAt("begin")
+
+	r.wantCurrent()
+}

@@ -68,3 +68,33 @@ func TestISRChangeIsUrgentUnlessItsTopicIsBeingDeleted(t *testing.T) {
 	}
 	wantEqual(t, "an unknown notification", newRig(t, withoutZnodes).ChangesLiveISR(&model.IsrChangeNotification{}), true)
 }
+
+func TestHoldIsNotForTheOperatorIfOnlyAClientHasAsked(t *testing.T) {
+	r := newRig(t)
+	askMove(r)
+
+	r.holdAt("begin")
+
+	wantEqual(t, "for the operator", r.IsForOperator(), false)
+}
+
+func TestHoldIsForTheOperatorUntilTheQueueIsEmpty(t *testing.T) {
+	r := newRig(t)
+	r.elect(1, model.PreferredElection, t0)
+	r.move(2|hold.OperatorRequestBit, 4)
+
+	r.runTo("begin ApiPartitionReassignment")
+	wantEqual(t, "after a client's event", r.IsForOperator(), true)
+
+	r.run()
+	wantEqual(t, "after the last event", r.IsForOperator(), false)
+}
+
+func TestDelayedMoveByZnodeIsNamedBeforeTheMirrorHasIt(t *testing.T) {
+	r := newRig(t, withoutZnodes)
+	askMoveByZnode(r)
+
+	r.holdAt("call set")
+
+	wantPhrase(t, "delayed", r.DelayedRequest(), "to reassign t-0")
+}
