@@ -53,7 +53,7 @@ func (m *MinISR) TakesWrites(v *model.View, tp model.TopicPartition, p *model.Pa
 }
 
 // TakesWritesWith is like TakesWrites but assumes that only the replicas in isr are in sync. isr
-// must not be empty.
+// must not be empty. It ignores reported stalls and errors, because they concern the present ISR.
 func (m *MinISR) TakesWritesWith(v *model.View, tp model.TopicPartition, isr []int32) Writable {
 	p := *v.Partition(tp) // a copy, so that v is not changed
 	leader := p.Leader()
@@ -62,7 +62,8 @@ func (m *MinISR) TakesWritesWith(v *model.View, tp model.TopicPartition, isr []i
 	}
 
 	p.State = model.OnlinePartition
-	p.Leadership = &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: leader, ISR: isr}}
+	assumed := model.LeaderAndIsr{Leader: leader, ISR: isr, PartitionEpoch: Unknown} // a version that no report has
+	p.Leadership = &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: assumed}
 	return m.TakesWrites(v, tp, &p)
 }
 

@@ -122,3 +122,17 @@ func TestMinISRPrefersTheTopicsOwnValue(t *testing.T) {
 	want := &model.MinISR{Topics: map[string]int{"u": 2, "v": 4}, Brokers: map[int32]int{1: 1, 2: 3, 3: 0}, Capped: true}
 	equal(t, "all values", s.MinISRs(), want)
 }
+
+// Stopping a stalled follower ends the stall, and leaves the question whether the rest of the ISR is enough.
+func TestTakesWritesWithIgnoresReportsAboutThePresentISR(t *testing.T) {
+	for name, stage := range map[string]func(*backlogTree){
+		"the state was never rewritten": nil,
+		"the state was rewritten":       func(b *backlogTree) { b.lead("t", 1, "1,2,3") },
+	} {
+		s := staged(stage, askAll, func(b *backlogTree) { b.reportStall(3) })
+
+		got := s.MinISR().TakesWritesWith(s.View(), t0, []int32{1, 2})
+
+		equal(t, name, got, Writable{Verdict: Undecided, Missing: &MissingFacts{Facts: ServerProperties, Reason: NotGiven}})
+	}
+}
