@@ -17,11 +17,25 @@ import (
 // withStatuses returns a copy of the backlog with every task's status filled in. The copy also
 // holds the conclusions about the controller's health.
 func (b Backlog) withStatuses(t *Timing) Backlog {
+	// Classify each task on its own.
+	queueFront := b.queueFront(t)
 	b.tasks = slices.Clone(b.tasks)
-	b.doubtfulTask = TaskID{}
+	for i, task := range b.tasks {
+		b.tasks[i] = b.withStatus(task, t, queueFront)
+	}
 
-	// Without timestamps, the amount of waiting work is the only evidence.
-	b.stopped = b.piledUp && t.Now == 0
+	// Without timestamps, the amount of waiting work is the only evidence that the controller has stopped.
+	hasStuckTask := slices.ContainsFunc(b.tasks, func(task Task) bool { return task.Status == Stuck })
+	b.stopped = hasStuckTask || (b.piledUp && t.Now == 0)
+
+	// A stopped controller also explains the other late tasks.
+	for i := range b.tasks {
+		task := &b.tasks[i]
+		isLate := task.Status == Overdue || task.Status == Neglected
+		if b.stopped && isLate {
+			task.Status = Stuck
+		}
+	}
 
 	// Just after a write to /controller, the broker registration that it was compared with may
 	// still be an earlier one.
@@ -30,73 +44,64 @@ func (b Backlog) withStatuses(t *Timing) Backlog {
 		b.confirmedEdit = RoleUnedited
 	}
 
-	// Judge each task on its own.
-	queueFront := b.queueFront(t)
-	for i := range b.tasks {
-		task := &b.tasks[i]
-		task.Status = b.judgeTask(task, t, queueFront)
-		if task.Status == InProgress && b.isNeglected(task, t) {
-			task.Status = Neglected
-		}
-		if task.Status == Stuck {
-			b.stopped = true
-		}
-	}
-
-	// If one task proves that the controller has stopped, that also explains the other late tasks.
-	for i := range b.tasks {
-		task := &b.tasks[i]
-		if b.stopped && (task.Status == Overdue || task.Status == Neglected) {
-			task.Status = Stuck
-		}
-		if _, inDoubt := b.ControllerInDoubt(); !inDoubt && castsDoubt(task, t) {
-			b.doubtfulTask = task.TaskID
-		}
-	}
-
-	b.patience = b.judgePatience(t)
+	b.doubtfulTask = b.firstDoubtfulTask(t)
+	b.patience = b.choosePatience(t)
 	return b
 }
 
-// judgeTask returns a task's status and sets its Waited and Idle fields. The last argument must be
-// the result of Backlog.queueFront.
-func (b *Backlog) judgeTask(task *Task, t *Timing, queueFront int64) TaskStatus {
+// withStatus returns a copy of task with its Status, Waited and Idle fields filled in. The last
+// argument must be the result of Backlog.queueFront.
+func (b *Backlog) withStatus(task Task, t *Timing, queueFront int64) Task {
+	times := b.measureTask(&task, t)
+
+	// Only the last case uses the two measurements. The others leave them at 0.
 	task.Waited = 0
 	task.Idle = 0
-	times := b.measureTask(task, t)
-
-	// Handle the tasks that are not judged by these measurements.
 	switch {
 	case t.Supervised:
-		return NotPending // kstate itself is the controller, and is idle or paused
+		task.Status = NotPending // kstate itself is the controller, and is idle or paused
 	case task.Kind == ElectLeader:
-		return b.judgeElection(task, t)
-	case task.momentary && (!times.ageKnown || times.age >= t.RecheckAfter):
-		return NotPending // a state that should be brief counts as damage unless it is known to be recent
+		task.Status = b.electionStatus(&task, t)
+	case task.momentary && t.isYoungerThan(times.readyAt, t.RecheckAfter):
+		task.Status = InProgress
 	case task.momentary:
-		return InProgress
+		task.Status = NotPending // a state that should be brief counts as damage unless it is known to be recent
 	case task.stranded:
-		return LeftOver
-	}
-	if !times.ageKnown || !times.idleKnown {
-		if t.Advanced != 0 && t.Advanced == t.Now {
-			return InProgress // the controller has just been seen working
-		}
-		return AgeUnknown
+		task.Status = LeftOver
+	case !times.known && t.sawProgressJustNow():
+		task.Status = InProgress
+	case !times.known:
+		task.Status = AgeUnknown
+	default:
+		task.Waited = times.waited
+		task.Idle = times.idle
+		task.Status = b.measuredStatus(&task, t, t.queueAdvancesToward(times.readyAt, queueFront))
 	}
 
-	task.Waited = times.waited
-	task.Idle = times.idle
+	if task.Status == InProgress && b.isNeglected(&task, t) {
+		task.Status = Neglected
+	}
+	return task
+}
+
+// sawProgressJustNow reports whether the latest read of the cluster showed the controller working.
+func (t *Timing) sawProgressJustNow() bool { return t.Advanced != 0 && t.Advanced == t.Now }
+
+// measuredStatus returns the status of a task whose Waited and Idle fields are set. queueAdvances is
+// the result of Timing.queueAdvancesToward for the task.
+func (b *Backlog) measuredStatus(task *Task, t *Timing, queueAdvances bool) TaskStatus {
 	controllerAge, _ := t.ageOf(t.toLocalTime(b.electedAt))
-	if times.waited < t.StuckAfter || controllerAge < t.StuckAfter+b.takeoverAllowance {
+	controllerIsNew := controllerAge < t.StuckAfter+b.takeoverAllowance
+	if task.Waited < t.StuckAfter || controllerIsNew {
 		return InProgress
 	}
 
-	status := judgeDelayedTask(task, t, t.queueAdvancesToward(times.readyAt, queueFront))
+	status := delayedStatus(task, t, queueAdvances)
+	isOverdueCreation := task.Kind == CreateTopic && status == Overdue
 	switch {
 	case status == InProgress:
 		return InProgress
-	case task.mayBeRecreated, task.Kind == CreateTopic && status == Overdue:
+	case task.mayBeRecreated || isOverdueCreation:
 		// Clients notice an unfinished topic, and the diagnostic rules report its possible causes.
 		return NotPending
 	case !t.Watched:
@@ -106,8 +111,8 @@ func (b *Backlog) judgeTask(task *Task, t *Timing, queueFront int64) TaskStatus 
 	return status
 }
 
-// judgeDelayedTask returns the status of a task that has made no progress for at least StuckAfter.
-func judgeDelayedTask(task *Task, t *Timing, queueAdvances bool) TaskStatus {
+// delayedStatus returns the status of a task that has made no progress for at least StuckAfter.
+func delayedStatus(task *Task, t *Timing, queueAdvances bool) TaskStatus {
 	controllerWorks := task.Idle < t.StuckAfter
 	brokersKeepLogs := len(task.Undeleted) > 0
 
@@ -143,6 +148,16 @@ func (b *Backlog) isNeglected(task *Task, t *Timing) bool {
 		return t.Watched && task.Idle >= t.RecheckAfter
 	}
 	return false
+}
+
+// firstDoubtfulTask returns the ID of the first task that casts doubt on the controller, or the zero TaskID.
+func (b *Backlog) firstDoubtfulTask(t *Timing) TaskID {
+	for i := range b.tasks {
+		if task := &b.tasks[i]; castsDoubt(task, t) {
+			return task.TaskID
+		}
+	}
+	return TaskID{}
 }
 
 // castsDoubt reports whether task gives enough reason to suspect that the controller has stopped.

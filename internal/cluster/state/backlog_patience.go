@@ -46,8 +46,8 @@ func (b *Backlog) AwaitsElection(topic string) bool {
 	return b.patience.SuspendsJudgement() && b.Status(TaskID{Kind: ElectLeader, Topic: topic}) == InProgress
 }
 
-// judgePatience returns the value for Backlog.Patience. The tasks must already have their statuses.
-func (b *Backlog) judgePatience(t *Timing) Patience {
+// choosePatience returns the value for Backlog.Patience. The tasks must already have their statuses.
+func (b *Backlog) choosePatience(t *Timing) Patience {
 	isInTrouble := b.stopped || b.confirmedEdit != RoleUnedited || b.Tasks(Neglected) != nil
 	if isInTrouble || t.Supervised {
 		return NoPatience
@@ -82,9 +82,9 @@ func (b *Backlog) isTakingOver(t *Timing) bool {
 	return t.TakeoverTime > 0 && t.isYoungerThan(t.toLocalTime(b.electedAt), t.TakeoverTime+b.takeoverAllowance)
 }
 
-// judgeElection returns the status of an ElectLeader task. Once its time is up, the task no longer counts as the
+// electionStatus returns the status of an ElectLeader task. Once its time is up, the task no longer counts as the
 // controller's work, because a failed log directory or an interrupted deletion leaves the same znodes.
-func (b *Backlog) judgeElection(task *Task, t *Timing) TaskStatus {
+func (b *Backlog) electionStatus(task *Task, t *Timing) TaskStatus {
 	hasJustReturned := t.ReturnTime > 0 && t.isYoungerThan(t.toLocalTime(task.readyAt), t.ReturnTime+b.takeoverAllowance)
 	if hasJustReturned || (task.inherited && b.isTakingOver(t)) {
 		return InProgress
