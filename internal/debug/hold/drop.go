@@ -15,14 +15,21 @@ import (
 //	in progress   The engine aborts its event, undoes any withdrawn work and starts a new epoch.
 //	              Take returns the Outcome when that has ended.
 
-// dropState tracks a drop through the states above.
+// dropState tracks a drop through the states above. The next drop can be scheduled while one is in
+// progress. See IsDropDue and IsDropping.
 type dropState struct {
-	scheduled  *Drop // may be nil; only its exit and command are set
-	inProgress *Drop // may be nil
+	scheduled  *dropCause // nil unless a drop is scheduled
+	inProgress *Drop      // nil unless a drop is in progress
 
 	// pausesAfterwards is set from the start of a drop that the operator asked for until the next
 	// Release. The controller pauses again after such a drop.
 	pausesAfterwards bool
+}
+
+// A dropCause records what scheduled a drop.
+type dropCause struct {
+	exit    Exit
+	command model.DropStep // set only if exit is ByKeypress
 }
 
 // An Exit identifies what ended a pause or slow motion.
@@ -40,46 +47,57 @@ const (
 type release struct {
 	exit             Exit
 	lastDelayedEvent uint64 // the sequence number of the last event that a hold kept waiting
-	needsFullReview  bool   // no review has found a step safe since the release
+
+	// scope is how much work Judge reviews. It is allWork from a release until a review has found all
+	// the pending work safe. Otherwise it is nextStep.
+	scope reviewScope
 }
 
 // Release ends a pause or slow motion. Depending on the given Exit, it may arrange for the pending
 // step to be discarded instead of taken. The caller should then let the controller run, but must
 // still check each step with Judge.
 func (h *Hold) Release(by Exit) {
-	mayBeBehind := h.opt.IsHeld() || h.isWatching()
-
-	h.lastRelease.exit = by
-	h.lastRelease.needsFullReview = true
-	for _, q := range h.Events() {
-		h.lastRelease.lastDelayedEvent = max(h.lastRelease.lastDelayedEvent, q.Seq)
-	}
-	h.drops.pausesAfterwards = false
-
 	// A topic's config can change without any input, so nothing that was computed earlier can be trusted.
 	h.revision++
 	h.polls.expire()
 
-	if h.dropsOnRelease(by, mayBeBehind) {
-		h.drops.scheduled = &Drop{exit: by}
+	// This comes before lastRelease is updated, because it depends on the previous release.
+	if h.dropsOnRelease(by) {
+		h.drops.scheduled = &dropCause{exit: by}
+	}
+	h.drops.pausesAfterwards = false
+
+	h.lastRelease.exit = by
+	h.lastRelease.scope = allWork
+	for _, q := range h.Events() {
+		h.lastRelease.lastDelayedEvent = max(h.lastRelease.lastDelayedEvent, q.Seq)
 	}
 }
 
 // dropsOnRelease reports whether the given exit drops the pending step even if that isn't outdated.
-// mayBeBehind is set if the controller was held, or is still catching up after an earlier hold.
-func (h *Hold) dropsOnRelease(by Exit, mayBeBehind bool) bool {
+func (h *Hold) dropsOnRelease(by Exit) bool {
 	// Only a keypress may advance a deletion that the operator requested during a pause.
 	if by != ByKeypress && h.HasStepped() {
 		return true
 	}
-
-	isIdle := h.engine.At() == nil
-	if !h.opt.HasRealBrokers || isIdle || !mayBeBehind || h.IsDropping() {
+	if !h.opt.HasRealBrokers || h.IsDropping() {
 		return false
 	}
 
-	endsEpoch := by == ByResigning || by == ByLosingRole
-	return endsEpoch || (by == Unattended && h.awaitsLossyElection())
+	// A step is at risk only if the controller is held, or is still catching up after an earlier hold.
+	hasStep := h.engine.At() != nil
+	mayBeBehind := h.opt.IsHeld() || h.isWatching()
+	if !hasStep || !mayBeBehind {
+		return false
+	}
+
+	switch by {
+	case ByResigning, ByLosingRole:
+		return true
+	case Unattended:
+		return h.awaitsLossyElection()
+	}
+	return false
 }
 
 // awaitsLossyElection reports whether an election that can lose records has been requested or is
@@ -109,33 +127,37 @@ const (
 // Judge decides whether the next step may be taken now. If the cluster may have changed during a pause, the
 // step must first wait for a fresh ZooKeeper poll. The step is not taken if the poll shows it to be outdated.
 // These checks continue until the controller has caught up with the change.
+//
+// If the step is outdated and no operator is there to decide, Judge schedules a drop and returns Wait.
 func (h *Hold) Judge() Verdict {
 	switch {
 	case h.IsDropDue():
 		return Wait
-	case !h.opt.HasRealBrokers || !h.isWatching() || h.IsDropping():
+	case !h.reviewsSteps():
 		return Proceed
 	case !h.polls.isFresh():
 		return Wait
 	}
 
-	// After a release, review all the pending work. Once that has been found safe, it is enough to
-	// review each step as it comes.
-	scope := nextStep
-	if h.lastRelease.needsFullReview {
-		scope = allWork
-	}
-	if h.reviewPendingWork(scope) == nil {
-		h.lastRelease.needsFullReview = false
+	outdated := h.reviewPendingWork(h.lastRelease.scope)
+	if outdated == nil {
+		// From here on, it is enough to review each step as it comes.
+		h.lastRelease.scope = nextStep
 		return Proceed
 	}
 
-	// The step is outdated. Drop it if nobody is there to decide.
-	if h.lastRelease.exit == Unattended && !h.opt.IsHeld() {
-		h.drops.scheduled = &Drop{exit: Unattended}
-		return Wait
+	operatorIsThere := h.lastRelease.exit != Unattended || h.opt.IsHeld()
+	if operatorIsThere {
+		return Stop
 	}
-	return Stop
+	h.drops.scheduled = &dropCause{exit: Unattended}
+	return Wait
+}
+
+// reviewsSteps reports whether a step must be reviewed before it is taken. That is so while a real
+// cluster may have changed without the controller's noticing, except for the steps of a drop.
+func (h *Hold) reviewsSteps() bool {
+	return h.opt.HasRealBrokers && h.isWatching() && !h.IsDropping()
 }
 
 // RequestDrop handles the operator's command to discard the pending step. It only schedules the drop, which
@@ -143,17 +165,19 @@ func (h *Hold) Judge() Verdict {
 // withdraw or it is too late to withdraw it. Otherwise it returns an error if there is no reason to
 // discard the step.
 func (h *Hold) RequestDrop(c model.DropStep) error {
-	r := h.Request()
-	switch {
-	case !c.Abandon && !h.HasStepped() && h.Outdated() == nil:
+	if c.Abandon {
+		r := h.Request()
+		if r == nil {
+			return errors.New("the controller is not working on an election, a deletion or a reassignment")
+		}
+		if r.TooLate != "" {
+			return errors.New("too late to abandon " + r.What + ": " + r.TooLate)
+		}
+	} else if !h.HasStepped() && h.Outdated() == nil {
 		return errors.New("the step is not outdated")
-	case c.Abandon && r == nil:
-		return errors.New("the controller is not working on an election, a deletion or a reassignment")
-	case c.Abandon && r.TooLate != "":
-		return errors.New("too late to abandon " + r.What + ": " + r.TooLate)
 	}
 
-	h.drops.scheduled = &Drop{exit: ByKeypress, command: c}
+	h.drops.scheduled = &dropCause{exit: ByKeypress, command: c}
 	return nil
 }
 

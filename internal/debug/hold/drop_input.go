@@ -25,9 +25,7 @@ type Drop struct {
 	// the ISRs. It names those brokers and their partitions, and is empty if there are none.
 	StaleISRWarning string
 
-	// The cause of the drop.
-	exit    Exit
-	command model.DropStep // set only if exit is ByKeypress
+	dropCause
 
 	held      *description   // Request in full; may be nil
 	abandoned []*description // the requests that the drop withdraws
@@ -49,8 +47,9 @@ func (d *Drop) AbandonsOnlyDeletions() bool {
 // IsByKeypress reports whether the operator requested the drop and is therefore present to see its outcome.
 func (d *Drop) IsByKeypress() bool { return d.exit == ByKeypress }
 
-// prepareDrop returns a fully populated copy of d, which must have only its exit and command fields set.
-func (h *Hold) prepareDrop(d Drop) *Drop {
+// prepareDrop returns the Drop that the given cause would begin now.
+func (h *Hold) prepareDrop(cause dropCause) *Drop {
+	d := &Drop{dropCause: cause}
 	requests := h.summary()
 	d.held = requests.held
 	d.Request = requests.held.shown()
@@ -67,7 +66,7 @@ func (h *Hold) prepareDrop(d Drop) *Drop {
 	// Describe the drop.
 	in := &d.Input
 	in.Abandons = joinNames(d.abandoned)
-	in.Why = h.reasonFor(&d)
+	in.Why = h.reasonFor(d)
 	in.Pauses = d.IsByKeypress()
 
 	// Withdraw the abandoned requests and reject their clients. Without the controller role, kstate
@@ -92,7 +91,7 @@ func (h *Hold) prepareDrop(d Drop) *Drop {
 	if in.Refuse != nil {
 		in.Spare = h.findSpared(d.abandoned, lossy)
 	}
-	return &d
+	return d
 }
 
 // joinNames returns a phrase that names all the given requests.

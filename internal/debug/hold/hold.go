@@ -70,11 +70,12 @@ type operatorRequests struct {
 // New returns a Hold for a controller that has not started yet.
 func New(opt Options) *Hold {
 	return &Hold{
-		opt:        opt,
-		engine:     opt.Engine,
-		deletions:  map[string]*deletion{},
-		operator:   operatorRequests{znodes: map[string]bool{}, steppedTopics: map[string]bool{}},
-		departures: departures{connected: map[int32]int64{}},
+		opt:         opt,
+		engine:      opt.Engine,
+		deletions:   map[string]*deletion{},
+		operator:    operatorRequests{znodes: map[string]bool{}, steppedTopics: map[string]bool{}},
+		departures:  departures{connected: map[int32]int64{}},
+		lastRelease: release{scope: nextStep},
 	}
 }
 
