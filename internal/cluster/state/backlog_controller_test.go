@@ -137,3 +137,14 @@ func TestControllerEdited(t *testing.T) {
 		equal(t, name, backlog.ControllerEdited(), c.want)
 	}
 }
+
+func TestControllerEditedIgnoresAWriteThatIsTooRecent(t *testing.T) {
+	backlog := staged(func(b *backlogTree) {
+		controller := b.Znodes.Edit(model.ControllerPath)
+		controller.Version = 2
+		controller.Mtime = ago(time.Second)
+	}).Backlog()
+
+	equal(t, "the verdict", backlog.ControllerEdited(), RoleUnedited)
+	equal(t, "there is a new suspicion", backlog.HasNewSuspicion(), true)
+}

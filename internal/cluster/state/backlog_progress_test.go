@@ -48,6 +48,32 @@ func TestDeletionWaitsForTheBrokersThatKeepTheirLogs(t *testing.T) {
 	equal(t, "the brokers", s.DeletionWaitsFor("t"), []int32{2})
 }
 
+func TestDeletionWaitsForABrokerWithAFailedLogDirectory(t *testing.T) {
+	s := staged(func(b *backlogTree) {
+		b.mark("t")
+		b.ask()
+		b.answer(3).Dirs[0].Failed = true
+	})
+
+	equal(t, "the brokers", s.DeletionWaitsFor("t"), []int32{3})
+}
+
+func TestCreationIsAdvancedByTheTopicsFirstZnodes(t *testing.T) {
+	s := staged(func(b *backlogTree) {
+		b.assign("v", `"0":[1,2]`)
+		b.at = ago(time.Minute)
+		b.put(model.TopicPartitionsPath("v"), "")
+	})
+
+	equal(t, "the wait", s.Backlog().Task(TaskID{Kind: CreateTopic, Topic: "v"}).Waited, time.Minute)
+}
+
+func TestDeadLeaderOfSeveralTopicsIsOneTask(t *testing.T) {
+	s := staged((*backlogTree).killLeader, func(b *backlogTree) { b.lead("u", 3, "3,1") })
+
+	equal(t, "the number of tasks", len(s.Backlog().tasks), 1)
+}
+
 // A controller that remembers an earlier topic ignores the new one, so it must not be blamed for that.
 func TestCreationOfARecreatedTopicMayBeIgnored(t *testing.T) {
 	for name, c := range map[string]struct {

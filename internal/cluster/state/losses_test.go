@@ -65,10 +65,13 @@ func TestUncleanElectionNeedsProof(t *testing.T) {
 		"a missed leader may have grown it":  {before: offline, after: stateOf{version: 3, leaderEpoch: 2, leader: 2, isr: only2}},
 	} {
 		s := staged(func(b *backlogTree) { b.Apply(c.before.znode()) })
+		change := c.after.znode()
+		var tracker LossTracker
 
-		_, proven := s.UncleanElection(new(c.after.znode()))
+		tracker.NoteZnode(s, &change)
+		s.Apply(change)
 
-		equal(t, name, proven, c.proven)
+		equal(t, name, tracker.Losses(s, backlogNow) != nil, c.proven)
 	}
 }
 
@@ -258,4 +261,43 @@ func TestLossTrackerForgetsADeletionThatPutsNothingAtRisk(t *testing.T) {
 
 		equal(t, name, tracker.Losses(tree.cluster(), backlogNow), nil)
 	}
+}
+
+func TestLossTrackerKeepsTheLossOfEachPartition(t *testing.T) {
+	s := staged()
+	var tracker LossTracker
+
+	for _, topic := range []string{"t", "u"} {
+		election := stateOf{version: 1, leaderEpoch: 1, leader: 4, isr: []int32{4}}.znode()
+		election.Path = model.TopicPartitionStatePath(model.TP(topic, 0))
+		tracker.NoteZnode(s, &election)
+		s.Apply(election)
+	}
+
+	equal(t, "the number of losses", len(tracker.Losses(s, backlogNow)), 2)
+}
+
+func TestLossTrackerReportsAnUnseenDeletionOnlyUnderANewController(t *testing.T) {
+	var tracker LossTracker
+	tree := newBacklogTree()
+	tree.lead("t", model.NoLeader, "2")
+	tracker.NoteDeletions(tree.cluster(), nil, backlogNow)
+	equal(t, "losses under the same controller", len(tracker.Losses(tree.cluster(), backlogNow)), 0)
+
+	tree.takeOver()
+	equal(t, "losses under a new one", len(tracker.Losses(tree.cluster(), backlogNow)), 1)
+}
+
+func TestLossTrackerRemembersADeletionThatKstateHasBegun(t *testing.T) {
+	var tracker LossTracker
+	tree := newBacklogTree()
+	tree.beginDeletion("t")
+	tree.kill(3)
+	controller := tree.cluster().View()
+	controller.Topic("t").ReplicaCounts[model.ReplicaDeletionSuccessful] = 2
+
+	tracker.NoteDeletions(tree.cluster(), controller, backlogNow)
+	unmarked(tree.Snapshot)
+
+	equal(t, "the number of losses", len(tracker.Losses(tree.cluster(), backlogNow)), 1)
 }

@@ -151,3 +151,13 @@ func TestLossTrackerBelievesKstatesOwnController(t *testing.T) {
 		t.Errorf("%+v", list)
 	}
 }
+
+func TestElectionLosesNothingIfEveryBrokerHasDeletedItsLog(t *testing.T) {
+	s := staged(func(b *backlogTree) {
+		b.lead("t", model.NoLeader, "2")
+		b.ask()
+	})
+
+	equal(t, "half deleted", s.HalfDeleted()["t"], Yes)
+	equal(t, "the condition of a loss", s.ElectionRisks().LossIfElected(t0, 2), NoLossCondition)
+}
