@@ -232,7 +232,7 @@ func TestDeletionIsNotOutdatedByARestartOfItsLeader(t *testing.T) {
 
 	r.restart(1)
 
-	r.wantCurrent()
+	wantEqual(t, "all states are written", r.runTo("send"), true)
 }
 
 // The states of t look as if its logs were gone, but the Hold has seen that no broker was told to delete them.
@@ -249,7 +249,7 @@ func TestDeletionThatADropHaltsIsStillKnownToBeIntact(t *testing.T) {
 	wantPhrase(t, "too late", r.request().TooLate, "")
 }
 
-func TestDeletionIsNotOutdatedDuringADrop(t *testing.T) {
+func TestDeletionThatADropResumesIsNotOffered(t *testing.T) {
 	r := newRig(t)
 	r.create("u", 4)
 	r.mark("t")
@@ -257,11 +257,10 @@ func TestDeletionIsNotOutdatedDuringADrop(t *testing.T) {
 	r.markStepped("u")
 	r.notice()
 	r.Release(hold.Unattended)
+
 	r.holdAt("move partition t-0")
 
-	r.remove(model.DeleteTopicPath("t"))
-
-	r.wantCurrent()
+	r.wantNoRequest()
 }
 
 func TestRescueDoesNotUndoAnElectionInTheSameEvent(t *testing.T) {

@@ -276,5 +276,5 @@ func TestMoveToANewTargetIsNotOutdatedByAFollowersDeath(t *testing.T) {
 
 	r.kill(3)
 
-	r.wantCurrent()
+	wantEqual(t, "all states are written", r.runTo("reply"), true)
 }
