@@ -91,3 +91,40 @@ func TestDescribeLeadersMentionsTheNextPreferredElection(t *testing.T) {
 		}
 	}
 }
+
+func TestDescribeLeadersNamesEachChange(t *testing.T) {
+	t0, t1 := model.TP("t", 0), model.TP("t", 1)
+	viewWith := func(leader int32, assignment model.ReplicaAssignment) *model.View {
+		c := model.NewCluster()
+		c.AddTopic("t")
+		for _, tp := range []model.TopicPartition{t0, t1} {
+			c.UpdateAssignment(tp, assignment)
+			c.PutLeadership(tp, &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: leader}})
+		}
+		return c.Freeze()
+	}
+	finished := model.ReplicaAssignment{Replicas: []int32{2, 1}}
+	running := model.ReplicaAssignment{Replicas: []int32{2, 1}, Adding: []int32{1}}
+
+	for _, c := range []struct {
+		from, to   int32
+		assignment model.ReplicaAssignment
+		moved      []model.TopicPartition
+		want       string
+	}{
+		{from: 1, to: 2, assignment: finished, moved: []model.TopicPartition{t0, t1},
+			want: "2 leaders will change: t-0 (1 -> 2), t-1 (1 -> 2)."},
+		{from: 2, to: 2, assignment: running, moved: []model.TopicPartition{t0},
+			want: "Broker 2 will remain the leader."},
+		{from: 3, to: 1, assignment: finished, moved: []model.TopicPartition{t0},
+			want: "The leader will change from broker 3 to broker 1."},
+		{from: model.NoLeader, to: 2, assignment: finished, moved: []model.TopicPartition{t0},
+			want: "Broker 2 will become the leader."},
+		{from: model.NoLeader, to: model.NoLeader, assignment: finished, moved: []model.TopicPartition{t0},
+			want: "The partition will still have no leader."},
+	} {
+		if got := DescribeLeaders(viewWith(c.from, finished), viewWith(c.to, c.assignment), c.moved); got != c.want {
+			t.Errorf("got %q, want %q", got, c.want)
+		}
+	}
+}
