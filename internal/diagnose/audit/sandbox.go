@@ -24,9 +24,8 @@ type sandbox struct {
 
 	// controller simulates the running controller. It is nil if there is none that can be copied.
 	controller *whatif.Copy
-	// baseline returns the effects of a controller failover with no plan applied, or nil if no
-	// controller could start. Plans are not blamed for these effects.
-	baseline func() *whatif.Difference
+	// baseline simulates a controller failover with no plan applied, on first use.
+	baseline func() baseline
 	// controllerIsBehind is set if the running controller has stopped or has skipped work.
 	controllerIsBehind bool
 
@@ -47,13 +46,27 @@ func newSandbox(part whatif.Part, whole *state.Cluster, startupBlockers []state.
 		controllerIsBehind: isControllerBehind(whole),
 	}
 
-	s.baseline = sync.OnceValue(func() *whatif.Difference {
-		return s.effectsOfFailover(whatif.Successor(part.Snapshot, whole, nil))
-	})
+	s.baseline = sync.OnceValue(s.simulateBaseline)
 	if controller, err := whatif.Adopt(part.Snapshot, whole); err == nil {
 		s.controller = controller
 	}
 	return s
+}
+
+// A baseline is the result of a controller failover with no plan applied. Plans are not blamed for
+// its effects.
+type baseline struct {
+	effects          *whatif.Difference // empty if startup is blocked
+	startupIsBlocked bool
+}
+
+func (s *sandbox) simulateBaseline() baseline {
+	sim, err := whatif.Successor(s.part.Snapshot, s.whole, nil)
+	if err != nil {
+		return baseline{effects: &whatif.Difference{}, startupIsBlocked: true}
+	}
+	defer sim.Close()
+	return baseline{effects: sim.Since(s.before)}
 }
 
 // isControllerBehind reports whether c's controller has stopped or has skipped work.
@@ -69,7 +82,7 @@ func isControllerBehind(c *state.Cluster) bool {
 func (s *sandbox) canCopyController() bool { return s.controller != nil }
 
 // startupWasBlocked reports whether a new controller would fail to start with no plan applied.
-func (s *sandbox) startupWasBlocked() bool { return s.baseline() == nil }
+func (s *sandbox) startupWasBlocked() bool { return s.baseline().startupIsBlocked }
 
 func (s *sandbox) close() {
 	if s.canCopyController() {

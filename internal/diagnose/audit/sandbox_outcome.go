@@ -1,12 +1,10 @@
 package audit
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/diagnose/whatif"
 	"kstate/model"
 )
 
@@ -35,10 +33,11 @@ func (o *outcome) leavesRejected(s model.Subject) bool {
 	return false
 }
 
-// recordHarm records a plan's harm in o, given its immediate effects and its effects after a
-// controller failover. Harm that a failover would cause anyway isn't counted. It returns an error
-// if the plan takes a partition offline.
-func (s *sandbox) recordHarm(o *outcome, immediate, afterFailover *whatif.Difference) error {
+// recordHarm records in o the harm among a plan's effects. Harm that a failover would cause anyway
+// isn't counted. It returns an error if the plan takes a partition offline.
+func (s *sandbox) recordHarm(o *outcome, effects planEffects) error {
+	immediate := effects.immediate
+	afterFailover := effects.afterFailover
 	before := s.before.View()
 	o.harm = harmOf(immediate, before)
 	for _, replica := range slices.Concat(immediate.Rejecting, afterFailover.Rejecting) {
@@ -57,7 +56,7 @@ func (s *sandbox) recordHarm(o *outcome, immediate, afterFailover *whatif.Differ
 		return nil // avoid the cost of simulating the baseline
 	}
 
-	baseline := cmp.Or(s.baseline(), &whatif.Difference{})
+	baseline := s.baseline().effects
 	if caused := distinctExcept(offline, baseline.Offline); caused != nil {
 		return fmt.Errorf("%s would go offline", caused[0])
 	}

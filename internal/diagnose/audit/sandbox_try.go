@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"cmp"
 	"errors"
 
 	"kstate/internal/cluster/state"
@@ -23,36 +22,20 @@ import (
 // try simulates p, followed by a controller failover. It returns an error if the plan fails.
 func (s *sandbox) try(p rules.Plan) (*outcome, error) {
 	sim, err := s.apply(p)
-	if sim != nil {
-		defer sim.Close()
-	}
 	if err != nil {
 		return nil, err
 	}
-	o := &outcome{after: sim.Snapshot(), rejected: map[model.TopicPartition]bool{}}
-
-	afterFailover := s.effectsOfFailover(sim.NextController(s.stateAfter(o).cluster))
-	if afterFailover == nil && s.startupWasBlocked() {
-		afterFailover = s.effectsOfPartialRepair(sim, o, p.Changes())
-	}
-	canFailOver := afterFailover != nil
-
-	// The plan has no immediate effects while there is no controller to act on it.
-	immediate := &whatif.Difference{}
-	switch {
-	case sim.Active():
-		immediate = sim.Since(s.before)
-	case s.canCopyController():
+	defer sim.Close()
+	if s.canCopyController() && !sim.Active() {
 		return nil, errors.New("there would be no controller")
-	case canFailOver && s.startupWasBlocked():
-		// The plan has unblocked startup, so a controller takes over at once.
-		immediate = afterFailover
 	}
 
-	if !canFailOver && !s.startupWasBlocked() {
-		return nil, errors.New("no other controller could take over afterwards")
+	o := &outcome{after: sim.Snapshot(), rejected: map[model.TopicPartition]bool{}}
+	effects, err := s.effectsOf(p, sim, o)
+	if err != nil {
+		return nil, err
 	}
-	if err := s.recordHarm(o, immediate, cmp.Or(afterFailover, immediate)); err != nil {
+	if err := s.recordHarm(o, effects); err != nil {
 		return nil, err
 	}
 
@@ -65,9 +48,10 @@ func (s *sandbox) try(p rules.Plan) (*outcome, error) {
 }
 
 // apply applies p to a copy of the cluster, under the running controller if that can be copied.
-// The caller must close the copy, which may be returned along with an error.
+// The caller must close the copy, unless there is an error.
 func (s *sandbox) apply(p rules.Plan) (*whatif.Copy, error) {
-	if p.Has(rules.MoveController) && !p.Has(rules.StartBroker) && s.whole.Controller().ID < 0 {
+	needsController := p.Has(rules.MoveController) && !p.Has(rules.StartBroker)
+	if needsController && s.whole.Controller().ID < 0 {
 		return nil, errors.New("there is no controller")
 	}
 
@@ -77,7 +61,11 @@ func (s *sandbox) apply(p rules.Plan) (*whatif.Copy, error) {
 	switch {
 	case s.canCopyController() && !replacesStuckController:
 		sim := s.controller.Fork()
-		return sim, sim.Change(p.Changes()...)
+		if err := sim.Change(p.Changes()...); err != nil {
+			sim.Close()
+			return nil, err
+		}
+		return sim, nil
 	case s.checker.EndsController(p) || p.StartsBrokers():
 		return whatif.Successor(s.part.Snapshot, s.whole, p.Changes())
 	default:
@@ -85,36 +73,75 @@ func (s *sandbox) apply(p rules.Plan) (*whatif.Copy, error) {
 	}
 }
 
-// effectsOfFailover takes the results of a simulated failover, and returns how sim differs from the
-// sandbox's initial state. It closes sim. It returns nil if err says that no controller could start.
-func (s *sandbox) effectsOfFailover(sim *whatif.Copy, err error) *whatif.Difference {
-	if err != nil {
-		return nil
-	}
-	defer sim.Close()
-	return sim.Since(s.before)
+// planEffects holds how the cluster differs from the sandbox's initial state at two points in time.
+type planEffects struct {
+	immediate     *whatif.Difference
+	afterFailover *whatif.Difference // the same as immediate if no new controller can start
 }
 
-// effectsOfPartialRepair handles a plan that repairs only some of the topics that block controller
-// startup. Its harm would stay hidden until the others are repaired too, so the failover is
-// simulated without them. It returns nil if the changes aren't a partial repair, or if a controller
-// still can't start.
-func (s *sandbox) effectsOfPartialRepair(sim *whatif.Copy, o *outcome, changes []model.Change) *whatif.Difference {
+// effectsOf returns the effects of p, which has been applied to sim and has left the cluster in
+// o.after. It returns an error if a new controller could start before the plan, but can't after it.
+func (s *sandbox) effectsOf(p rules.Plan, sim *whatif.Copy, o *outcome) (planEffects, error) {
+	afterFailover, starts := s.failOver(sim, s.stateAfter(o).cluster)
+	if !starts {
+		if !s.startupWasBlocked() {
+			return planEffects{}, errors.New("no other controller could take over afterwards")
+		}
+		afterFailover, starts = s.failOverAfterPartialRepair(p, sim, o)
+	}
+
+	var immediate *whatif.Difference
+	switch {
+	case sim.Active():
+		immediate = sim.Since(s.before)
+	case starts && s.startupWasBlocked():
+		// The plan has unblocked startup, so a controller takes over at once.
+		immediate = afterFailover
+	default:
+		// Nothing happens while there is no controller to act on the plan.
+		immediate = &whatif.Difference{}
+	}
+
+	if !starts {
+		afterFailover = immediate
+	}
+	return planEffects{immediate: immediate, afterFailover: afterFailover}, nil
+}
+
+// failOver simulates a controller failover on sim, which it doesn't change, for the topics in the
+// given cluster. If a controller starts, it returns the difference from the sandbox's initial state.
+func (s *sandbox) failOver(sim *whatif.Copy, cluster *state.Cluster) (effects *whatif.Difference, starts bool) {
+	next, err := sim.NextController(cluster)
+	if err != nil {
+		return nil, false
+	}
+	defer next.Close()
+	return next.Since(s.before), true
+}
+
+// failOverAfterPartialRepair is like failOver for a plan that repairs only some of the topics that
+// block controller startup. Its harm would stay hidden until the others are repaired too, so the
+// failover is simulated without them. For any other plan, it reports that no controller starts.
+func (s *sandbox) failOverAfterPartialRepair(
+	p rules.Plan, sim *whatif.Copy, o *outcome,
+) (effects *whatif.Difference, starts bool) {
+	// A blocker that belongs to no topic is listed under "", and never counts as repaired.
 	blocking := map[string]bool{}
 	for _, blocker := range s.startupBlockers {
 		blocking[model.ParsePath(blocker.Path).Topic] = true
 	}
-	blockingBefore := len(blocking)
 
-	for i := range changes {
-		if topic := model.ParsePath(changes[i].Path).Topic; topic != "" {
+	repairsSome := false
+	for _, change := range p.Changes() {
+		if topic := model.ParsePath(change.Path).Topic; topic != "" && blocking[topic] {
 			delete(blocking, topic)
+			repairsSome = true
 		}
 	}
-	if len(blocking) == 0 || len(blocking) == blockingBefore {
-		return nil
+	if !repairsSome || len(blocking) == 0 {
+		return nil, false
 	}
 
 	unblocked := o.after.OnlyTopics(func(topic string) bool { return !blocking[topic] })
-	return s.effectsOfFailover(sim.NextController(state.ClusterOf(unblocked)))
+	return s.failOver(sim, state.ClusterOf(unblocked))
 }
