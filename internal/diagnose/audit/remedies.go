@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"cmp"
 	"slices"
 	"sync"
 
@@ -41,39 +40,41 @@ func (a *Audit) AddRemedies(list []model.Finding) {
 func chooseFixes(f *model.Finding) {
 	f.Fix = rules.SortAdvice(f.Advice)
 
-	reassignmentWithoutFix := f.InProgress && f.Fix == nil &&
-		f.Is(rules.ReassignmentInProgress, rules.ReassignmentThrottled)
+	isRunningReassignment := f.InProgress && f.Is(rules.ReassignmentInProgress, rules.ReassignmentThrottled)
+	hasNoOtherFix := f.Fix == nil
 	for _, advice := range f.Advice {
-		if !advice.Tried && (rules.Of(f).BeyondCopies || reassignmentWithoutFix) {
+		if advice.Tried {
+			continue
+		}
+		if rules.Of(f).BeyondCopies || (isRunningReassignment && hasNoOtherFix) {
 			f.Fix = append(f.Fix, advice.Remedy)
 		}
 	}
 }
 
-// offer adds p as advice to each finding that it would help resolve. It simulates p first if possible.
-func (j *judge) offer(p *rules.Proposal, findings []*model.Finding) {
+// offer adds p as advice to each finding in the group that it would help resolve. It simulates p
+// first if possible.
+func (j *judge) offer(p *rules.Proposal, group []*model.Finding) {
+	findings := group
 	if p.For != nil {
 		findings = []*model.Finding{p.For}
 	}
 
-	// Both results are the same for every finding, and are computed only if some finding needs them.
-	evaluate := sync.OnceValue(func() *evaluation { return j.evaluate(p.Plan) })
-	unsimulatedAdvice := sync.OnceValue(func() model.Advice {
-		advice := j.unsimulatedAdvice(p.Plan)
-		advice.Kind = cmp.Or(p.Named, advice.Kind)
-		return advice
-	})
-
-	if !p.Triable() {
-		for _, f := range findings {
-			if !isRedundant(p, f) {
-				addAdvice(f, unsimulatedAdvice())
-			}
-		}
-		return
+	if p.Triable() {
+		j.offerSimulated(p, findings)
+	} else {
+		j.offerUnsimulated(p, findings)
 	}
+}
 
+// offerSimulated adds p as advice to each finding that it resolves in a simulation. If p is safe by
+// construction, the other findings get it too, without that confirmation.
+func (j *judge) offerSimulated(p *rules.Proposal, findings []*model.Finding) {
 	box := j.sandboxFor(p.Plan)
+	// The evaluation is the same for every finding, and is computed only if some finding needs it.
+	evaluate := sync.OnceValue(func() *evaluation { return j.evaluate(p.Plan) })
+
+	var unconfirmed []*model.Finding
 	for _, f := range findings {
 		f.LeftOut = box.omits(f)
 		if isRedundant(p, f) {
@@ -82,12 +83,31 @@ func (j *judge) offer(p *rules.Proposal, findings []*model.Finding) {
 
 		// A simulation proves nothing unless the sandbox has the problem to begin with.
 		reproduced := !f.LeftOut && !box.checker.Reached(f)
-		switch {
-		case reproduced && box.resolves(evaluate(), f):
+		if reproduced && box.resolves(evaluate(), f) {
 			addAdvice(f, evaluate().advice())
-		case p.Proven: // safe by construction, so it needs no simulation
-			addAdvice(f, unsimulatedAdvice())
+		} else {
+			unconfirmed = append(unconfirmed, f)
 		}
+	}
+
+	if p.Proven {
+		j.offerUnsimulated(p, unconfirmed)
+	}
+}
+
+// offerUnsimulated adds p as advice to each finding that needs it, without simulating p.
+func (j *judge) offerUnsimulated(p *rules.Proposal, findings []*model.Finding) {
+	inNeed := filter(findings, func(f *model.Finding) bool { return !isRedundant(p, f) })
+	if len(inNeed) == 0 {
+		return // avoid the cost of describing the plan
+	}
+
+	advice := j.unsimulatedAdvice(p.Plan)
+	if p.Named != "" {
+		advice.Kind = p.Named
+	}
+	for _, f := range inNeed {
+		addAdvice(f, advice)
 	}
 }
 
@@ -109,8 +129,12 @@ func addAdvice(f *model.Finding, advice model.Advice) {
 // isProportionate reports whether a finding of the given severity justifies the advice's harm. Only
 // informational findings limit the harm.
 func isProportionate(advice model.Advice, severity model.Severity) bool {
+	if severity != model.SeverityInfo || advice.Retreat {
+		return true
+	}
+
 	// Advice that wasn't simulated often warns about writes as a precaution. For example, every
 	// restart does so if the broker hosts a topic with a single replica.
 	onlyWarns := !advice.Tried && advice.Worst() == model.HarmsWrites
-	return severity != model.SeverityInfo || advice.Retreat || advice.Worst() == model.Harmless || onlyWarns
+	return advice.Worst() == model.Harmless || onlyWarns
 }
