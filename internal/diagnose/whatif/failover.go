@@ -1,7 +1,6 @@
 package whatif
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -25,34 +24,17 @@ func Failover(ctx context.Context, snap *state.Snapshot, steps []model.Change) (
 	cluster := state.Decode(ctx, snap)
 	t.recordPossibleLosses(cluster)
 
-	// Decide what to simulate again. Steps can cause an election anywhere. Without steps, another
-	// config could matter only for the partitions that the takeover left offline.
-	mustKeep := PartitionFilter(Everything)
+	// Steps can cause an election anywhere. Without steps, another config could matter only for the
+	// partitions that the takeover left offline.
 	if len(steps) == 0 {
-		mustKeep = InTopics(nil)
 		snap = t.undecidedTopics(snap)
 		cluster = state.Decode(ctx, snap)
 		if cluster.Health().Offline == 0 {
 			return t, nil
 		}
 	}
-
-	if unreadable := cluster.Coverage().Paths(state.TopicSettings); unreadable != nil {
-		paths := model.FirstOf(unreadable, maxNamesInAssumption, ", ")
-		t.Assumed = append(t.Assumed, "nothing is set in "+paths+", which could not be read")
-	}
-
-	// Each alternative is the cluster as it would be if one assumption were wrong. The assumption
-	// matters if the alternative ends up with other leaders.
-	for _, alt := range state.Alternatives(snap, cluster) {
-		other, err := takeOverAndDo(ctx, withoutBystanders(mustKeep, alt.Snapshot, alt.Cluster), steps)
-		if err != nil {
-			return nil, err
-		}
-		if affected := differentLeaders(t.finalPartitions(), other.finalPartitions()); affected != nil {
-			t.Assumed = append(t.Assumed, fmt.Sprintf("%s; otherwise an unclean election will lose records from %s",
-				alt.Assumption, model.FirstOf(affected, maxNamesInAssumption, ", ")))
-		}
+	if err := t.recordAssumptions(ctx, snap, cluster, steps); err != nil {
+		return nil, err
 	}
 	return t, nil
 }
@@ -84,26 +66,21 @@ func takeOverAndDo(ctx context.Context, snap *state.Snapshot, steps []model.Chan
 }
 
 // recordPossibleLosses fills t.PossibleLosses. It checks each partition that was not online before
-// the takeover and gets a leader, either then or in a later step.
+// the takeover and gets a leader, either then or in a later step. It keeps the first reason found.
 func (t *Takeover) recordPossibleLosses(before *state.Cluster) {
-	memories := []*Memory{t.Memory}
-	for _, after := range t.Steps {
-		if after.Memory != nil {
-			memories = append(memories, after.Memory)
-		}
-	}
-
 	possibleLoss := PossibleLoss(before)
+
 	t.PossibleLosses = map[string]string{}
-	for _, memory := range memories {
+	for _, memory := range t.memories() {
 		for name, p := range memory.Partitions {
 			hasLeader := p.Leader != nil && *p.Leader != model.NoLeader
-			if !hasLeader || t.PossibleLosses[name] != "" {
+			_, isRecorded := t.PossibleLosses[name]
+			if !hasLeader || isRecorded {
 				continue
 			}
 
 			tp, _ := model.ParseTopicPartition(name)
-			original := before.View().Partition(tp)
+			original := before.View().Partition(tp) // nil if a step has created the partition
 			if original == nil || original.IsOnline() {
 				continue
 			}
@@ -113,6 +90,37 @@ func (t *Takeover) recordPossibleLosses(before *state.Cluster) {
 			}
 		}
 	}
+}
+
+// recordAssumptions fills t.Assumed for the topics in snap, from which cluster was decoded. The
+// steps must be those that followed the takeover in t.
+func (t *Takeover) recordAssumptions(
+	ctx context.Context, snap *state.Snapshot, cluster *state.Cluster, steps []model.Change,
+) error {
+	if unreadable := cluster.Coverage().Paths(state.TopicSettings); unreadable != nil {
+		paths := model.FirstOf(unreadable, maxNamesInAssumption, ", ")
+		t.Assumed = append(t.Assumed, "nothing is set in "+paths+", which could not be read")
+	}
+
+	// A takeover leaves the bystanders alone, but a step may affect any partition.
+	mustKeep := InTopics(nil)
+	if len(steps) > 0 {
+		mustKeep = Everything
+	}
+
+	// Each alternative is the cluster as it would be if one assumption were wrong. The assumption
+	// matters if the alternative ends up with other leaders.
+	for _, alt := range state.Alternatives(snap, cluster) {
+		other, err := takeOverAndDo(ctx, withoutBystanders(mustKeep, alt.Snapshot, alt.Cluster), steps)
+		if err != nil {
+			return err
+		}
+		if affected := differentLeaders(t.finalPartitions(), other.finalPartitions()); affected != nil {
+			t.Assumed = append(t.Assumed, fmt.Sprintf("%s; otherwise an unclean election will lose records from %s",
+				alt.Assumption, model.FirstOf(affected, maxNamesInAssumption, ", ")))
+		}
+	}
+	return nil
 }
 
 // undecidedTopics returns snap restricted to the topics whose outcome could change under a
@@ -135,15 +143,28 @@ func (t *Takeover) undecidedTopics(snap *state.Snapshot) *state.Snapshot {
 	return snap.OnlyTopics(func(topic string) bool { return undecided[topic] })
 }
 
-// finalPartitions returns the partitions from the most recent controller state recorded in t.
-func (t *Takeover) finalPartitions() map[string]Partition {
-	last := cmp.Or(t.Memory, &Memory{})
+// memories returns the controller's in-memory state after the takeover and after each step, in
+// order. It skips the points at which there was no active controller.
+func (t *Takeover) memories() (memories []*Memory) {
+	if t.Starts {
+		memories = append(memories, t.Memory)
+	}
 	for _, after := range t.Steps {
-		if after.Memory != nil {
-			last = after.Memory
+		if after.Active {
+			memories = append(memories, after.Memory)
 		}
 	}
-	return last.Partitions
+	return memories
+}
+
+// finalPartitions returns the partitions from the most recent controller state recorded in t, or nil
+// if no controller has started.
+func (t *Takeover) finalPartitions() map[string]Partition {
+	memories := t.memories()
+	if len(memories) == 0 {
+		return nil
+	}
+	return memories[len(memories)-1].Partitions
 }
 
 // differentLeaders returns the sorted names of the partitions whose leaders are known in both a and
