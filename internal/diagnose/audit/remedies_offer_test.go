@@ -10,6 +10,7 @@ import (
 
 func TestOfferAddsOnlyAdviceThatIsNeededAndWorks(t *testing.T) {
 	start := startOfBroker3(t, rules.StartBroker)
+	startEmpty := startOfBroker3(t, rules.StartEmptyBroker)
 	move := firstPlan(t, rules.ControllerWatchLost, damage[rules.ControllerWatchLost])
 	manual := rules.Postponed(start) // can't be simulated
 	down := (*cluster).withoutBroker3
@@ -30,6 +31,10 @@ func TestOfferAddsOnlyAdviceThatIsNeededAndWorks(t *testing.T) {
 		"a last resort is needed": {
 			change: down, proposals: []rules.Proposal{{Plan: manual, LastResort: true}}, want: []bool{untried},
 		},
+		"a simulated last resort is not needed": {
+			change: down, proposals: []rules.Proposal{{Plan: start}, {Plan: startEmpty, LastResort: true}}, want: []bool{tried},
+		},
+		"it is meant for another finding": {change: down, proposals: []rules.Proposal{{Plan: start, For: new(brokerDown)}}},
 		"a manual last resort is not needed": {
 			change: down, proposals: []rules.Proposal{{Plan: start}, {Plan: manual, LastResort: true}}, want: []bool{tried},
 		},
