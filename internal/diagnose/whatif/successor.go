@@ -125,7 +125,7 @@ func Unattended(snap *state.Snapshot, whole *state.Cluster, steps []model.Change
 			return nil, errors.New("nobody would do that")
 		}
 		if err := c.applyStep(&steps[i], &After{}); err != nil {
-			return c, err
+			return nil, err
 		}
 	}
 	return c, nil
