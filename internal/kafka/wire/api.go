@@ -51,9 +51,9 @@ type api struct {
 	answer        func(*call, model.Response) (kmsg.Response, bool)
 }
 
-// served is the table of all requests that are served, which ApiVersions reports. For a new
+// servedAPIs is the table of all requests that are served, which ApiVersions reports. For a new
 // kind, add a file and a line here.
-func served() []api {
+func servedAPIs() []api {
 	return []api{
 		produceAPI(),
 		fetchAPI(),
@@ -79,14 +79,14 @@ func served() []api {
 	}
 }
 
-// local makes the api of a request that is answered here.
-func local[Q kmsg.Request](min, max int16, answer func(*call, Q) kmsg.Response) api {
+// localAPI makes the api of a request that is answered here.
+func localAPI[Q kmsg.Request](min, max int16, answer func(*call, Q) kmsg.Response) api {
 	var zero Q
 	return api{key: zero.Key(), min: min, max: max, local: func(c *call) kmsg.Response { return answer(c, c.request.(Q)) }}
 }
 
-// asked makes the api of a request that the controller answers.
-func asked[Q kmsg.Request, A model.Response](min, max int16, ask func(*call, Q) (model.Request, kmsg.Response), answer func(*call, Q, A) kmsg.Response) api {
+// controllerAPI makes the api of a request that the controller answers.
+func controllerAPI[Q kmsg.Request, A model.Response](min, max int16, ask func(*call, Q) (model.Request, kmsg.Response), answer func(*call, Q, A) kmsg.Response) api {
 	var zero Q
 	return api{key: zero.Key(), min: min, max: max,
 		ask: func(c *call) (model.Request, kmsg.Response) { return ask(c, c.request.(Q)) },
@@ -99,24 +99,24 @@ func asked[Q kmsg.Request, A model.Response](min, max int16, ask func(*call, Q) 
 		}}
 }
 
-// refuse answers a request that is not served with UNSUPPORTED_VERSION. If its response
+// unsupportedResponse answers a request that is not served with UNSUPPORTED_VERSION. If its response
 // cannot say so in that version, the connection is closed.
-func refuse(c *call) (kmsg.Response, error) {
+func unsupportedResponse(c *call) (kmsg.Response, error) {
 	key, version := c.request.Key(), c.request.GetVersion()
 	if key == apiVersionsKey {
 		return unsupportedApiVersions(), nil
 	}
 	if version >= 0 && version <= c.request.MaxVersion() {
 		silent := c.request.ResponseKind().AppendTo(nil)
-		if r := refusal(c.request, int16(model.ErrUnsupportedVersion), nil); !bytes.Equal(r.AppendTo(nil), silent) {
+		if r := errorResponse(c.request, int16(model.ErrUnsupportedVersion), nil); !bytes.Equal(r.AppendTo(nil), silent) {
 			return r, nil
 		}
 	}
 	return nil, fmt.Errorf("%s version %d is not served, and its response cannot say so", kmsg.NameForKey(key), version)
 }
 
-// refusal is a response with an error for the whole request, if it has a place for that.
-func refusal(q kmsg.Request, code int16, text *string) kmsg.Response {
+// errorResponse is a response with an error for the whole request, if it has a place for that.
+func errorResponse(q kmsg.Request, code int16, text *string) kmsg.Response {
 	out := q.ResponseKind()
 	fields := reflect.ValueOf(out).Elem()
 	if f := fields.FieldByName("ErrorCode"); f.IsValid() && f.Kind() == reflect.Int16 {
@@ -128,8 +128,8 @@ func refusal(q kmsg.Request, code int16, text *string) kmsg.Response {
 	return out
 }
 
-// byTopic groups results by topic, in the order in which the topics first appear.
-func byTopic[E any](results []E, topic func(*E) string) [][]E {
+// groupByTopic groups results by topic, in the order in which the topics first appear.
+func groupByTopic[E any](results []E, topic func(*E) string) [][]E {
 	var out [][]E
 	at := map[string]int{}
 	for i := range results {
@@ -145,8 +145,8 @@ func byTopic[E any](results []E, topic func(*E) string) [][]E {
 	return out
 }
 
-// message is null for success, else the text or the error's name.
-func message(e model.KafkaError, text string) *string {
+// errorMessage is null for success, else the text or the error's name.
+func errorMessage(e model.KafkaError, text string) *string {
 	switch {
 	case e == model.ErrNone:
 		return nil

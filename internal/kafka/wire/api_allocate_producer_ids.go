@@ -9,10 +9,10 @@ import (
 
 // allocateProducerIDsAPI hands out blocks of producer ids.
 func allocateProducerIDsAPI() api {
-	return asked(0, 0,
+	return controllerAPI(0, 0,
 		func(c *call, q *kmsg.AllocateProducerIDsRequest) (model.Request, kmsg.Response) {
 			if !c.mayCluster(security.ClusterAction) {
-				return nil, refusal(q, clusterDenied, clusterDeniedText)
+				return nil, errorResponse(q, clusterDenied, clusterDeniedText)
 			}
 			return &model.AllocateProducerIDs{BrokerID: q.BrokerID, BrokerEpoch: q.BrokerEpoch}, nil
 		},

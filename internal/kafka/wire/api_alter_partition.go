@@ -10,10 +10,10 @@ import (
 // alterPartitionAPI: version 1 adds the recovery state, and 2 names topics by id. Version
 // 3 has a broker epoch for each member of the ISR, which a ZooKeeper controller ignores.
 func alterPartitionAPI() api {
-	return asked(0, 3,
+	return controllerAPI(0, 3,
 		func(c *call, q *kmsg.AlterPartitionRequest) (model.Request, kmsg.Response) {
 			if !c.mayCluster(security.ClusterAction) {
-				return nil, refusal(q, clusterDenied, clusterDeniedText)
+				return nil, errorResponse(q, clusterDenied, clusterDeniedText)
 			}
 			ask := &model.AlterPartition{Version: q.Version, BrokerID: q.BrokerID, BrokerEpoch: q.BrokerEpoch}
 			for i := range q.Topics {
@@ -39,7 +39,7 @@ func alterPartitionAPI() api {
 			if q.Version >= 2 {
 				topic = func(r *model.AlterPartitionResult) string { return string(r.TopicID[:]) }
 			}
-			for _, of := range byTopic(a.Partitions, topic) {
+			for _, of := range groupByTopic(a.Partitions, topic) {
 				t := kmsg.NewAlterPartitionResponseTopic()
 				t.Topic, t.TopidID = of[0].Topic, of[0].TopicID
 				for i := range of {

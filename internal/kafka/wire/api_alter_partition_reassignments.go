@@ -11,7 +11,7 @@ import (
 
 // alterPartitionReassignmentsAPI: null replicas cancel.
 func alterPartitionReassignmentsAPI() api {
-	return asked(0, 0,
+	return controllerAPI(0, 0,
 		func(c *call, q *kmsg.AlterPartitionAssignmentsRequest) (model.Request, kmsg.Response) {
 			if !c.mayCluster(security.Alter) {
 				return nil, deniedReassignments(q)
@@ -34,15 +34,15 @@ func alterPartitionReassignmentsAPI() api {
 		},
 		func(c *call, q *kmsg.AlterPartitionAssignmentsRequest, a *model.AlterPartitionReassignmentsResponse) kmsg.Response {
 			out := q.ResponseKind().(*kmsg.AlterPartitionAssignmentsResponse)
-			out.ErrorCode, out.ErrorMessage = int16(a.Error), message(a.Error, "")
-			for _, of := range byTopic(a.Partitions, func(r *model.PartitionError) string { return r.Topic }) {
+			out.ErrorCode, out.ErrorMessage = int16(a.Error), errorMessage(a.Error, "")
+			for _, of := range groupByTopic(a.Partitions, func(r *model.PartitionError) string { return r.Topic }) {
 				t := kmsg.NewAlterPartitionAssignmentsResponseTopic()
 				t.Topic = of[0].Topic
 				for _, r := range of {
 					p := kmsg.NewAlterPartitionAssignmentsResponseTopicPartition()
 					p.Partition = r.Partition
 					p.ErrorCode = int16(r.Error)
-					p.ErrorMessage = message(r.Error, a.Message)
+					p.ErrorMessage = errorMessage(r.Error, a.Message)
 					t.Partitions = append(t.Partitions, p)
 				}
 				out.Topics = append(out.Topics, t)

@@ -15,7 +15,7 @@ import (
 // gets is recorded and shown, and this is secret. Kafka:
 // KafkaApis.handleAlterUserScramCredentialsRequest.
 func alterUserScramCredentialsAPI() api {
-	return local(0, 0, func(c *call, q *kmsg.AlterUserSCRAMCredentialsRequest) kmsg.Response {
+	return localAPI(0, 0, func(c *call, q *kmsg.AlterUserSCRAMCredentialsRequest) kmsg.Response {
 		server := c.conn.server
 		out := q.ResponseKind().(*kmsg.AlterUserSCRAMCredentialsResponse)
 		changes := scramChanges(q)
@@ -28,7 +28,7 @@ func alterUserScramCredentialsAPI() api {
 				code, text = server.opt.AlterScram(user, changes[user].credentials)
 			}
 			r := kmsg.NewAlterUserSCRAMCredentialsResponseResult()
-			r.User, r.ErrorCode, r.ErrorMessage = user, int16(code), message(code, text)
+			r.User, r.ErrorCode, r.ErrorMessage = user, int16(code), errorMessage(code, text)
 			out.Results = append(out.Results, r)
 		}
 		return out

@@ -9,10 +9,10 @@ import (
 
 // controlledShutdownAPI: before version 2 it has no broker epoch.
 func controlledShutdownAPI() api {
-	return asked(0, 3,
+	return controllerAPI(0, 3,
 		func(c *call, q *kmsg.ControlledShutdownRequest) (model.Request, kmsg.Response) {
 			if !c.mayCluster(security.ClusterAction) {
-				return nil, refusal(q, clusterDenied, clusterDeniedText)
+				return nil, errorResponse(q, clusterDenied, clusterDeniedText)
 			}
 			ask := &model.ControlledShutdown{BrokerID: q.BrokerID, BrokerEpoch: q.BrokerEpoch}
 			if q.Version < 2 {

@@ -10,7 +10,7 @@ import (
 // createPartitionsAPI: with a null assignment the controller chooses. A topic that is named
 // twice has one result. Kafka: KafkaApis.handleCreatePartitionsRequest.
 func createPartitionsAPI() api {
-	return asked(0, 3,
+	return controllerAPI(0, 3,
 		func(c *call, q *kmsg.CreatePartitionsRequest) (model.Request, kmsg.Response) {
 			ask := &model.CreatePartitions{Mutation: model.Mutation{Strict: q.Version >= strictCreatePartitions, TimeoutMillis: q.TimeoutMillis}, ValidateOnly: q.ValidateOnly}
 			for _, t := range q.Topics {
@@ -35,7 +35,7 @@ func createPartitionsAPI() api {
 				}
 				told[r.Topic] = true
 				t := kmsg.NewCreatePartitionsResponseTopic()
-				t.Topic, t.ErrorCode, t.ErrorMessage = r.Topic, int16(r.Error), message(r.Error, r.Message)
+				t.Topic, t.ErrorCode, t.ErrorMessage = r.Topic, int16(r.Error), errorMessage(r.Error, r.Message)
 				out.Topics = append(out.Topics, t)
 			}
 			return out

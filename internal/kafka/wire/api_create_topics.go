@@ -19,7 +19,7 @@ const (
 // settings are left out: a client can ask a broker for them. Kafka:
 // KafkaApis.handleCreateTopicsRequest.
 func createTopicsAPI() api {
-	return asked(0, 7,
+	return controllerAPI(0, 7,
 		func(c *call, q *kmsg.CreateTopicsRequest) (model.Request, kmsg.Response) {
 			ask := &model.CreateTopics{Mutation: model.Mutation{Strict: q.Version >= strictCreateTopics, TimeoutMillis: q.TimeoutMillis}, ValidateOnly: q.ValidateOnly}
 			all := c.mayCluster(security.Create)
@@ -36,7 +36,7 @@ func createTopicsAPI() api {
 			for i := range a.Topics {
 				r := &a.Topics[i]
 				t := kmsg.NewCreateTopicsResponseTopic()
-				t.Topic, t.ErrorCode, t.ErrorMessage = r.Topic, int16(r.Error), message(r.Error, r.Message)
+				t.Topic, t.ErrorCode, t.ErrorMessage = r.Topic, int16(r.Error), errorMessage(r.Error, r.Message)
 				t.Configs = []kmsg.CreateTopicsResponseTopicConfig{} // Kafka's own client fails with null
 				if r.Error == model.ErrNone {
 					t.TopicID, t.NumPartitions, t.ReplicationFactor = r.ID, r.Partitions, r.ReplicationFactor

@@ -12,7 +12,7 @@ import (
 // deleteTopicsAPI: up to version 5 topics are given by name, from 6 on by name or id.
 // Kafka: KafkaApis.handleDeleteTopicsRequest.
 func deleteTopicsAPI() api {
-	return asked(0, 6,
+	return controllerAPI(0, 6,
 		func(c *call, q *kmsg.DeleteTopicsRequest) (model.Request, kmsg.Response) {
 			ask := &model.DeleteTopics{Mutation: model.Mutation{Strict: q.Version >= strictDeleteTopics, TimeoutMillis: q.TimeoutMillis}, Version: q.Version}
 			for _, name := range q.TopicNames {
@@ -39,7 +39,7 @@ func deleteTopicsAPI() api {
 				if t.TopicID = r.ID; r.Topic != "" || q.Version < 6 {
 					t.Topic = &r.Topic
 				}
-				t.ErrorCode, t.ErrorMessage = int16(r.Error), message(r.Error, r.Message)
+				t.ErrorCode, t.ErrorMessage = int16(r.Error), errorMessage(r.Error, r.Message)
 				out.Topics = append(out.Topics, t)
 			}
 			return out

@@ -12,7 +12,7 @@ import (
 // request came. It names the controller only if that is one of them.
 // Kafka: AuthHelper.computeDescribeClusterResponse.
 func describeClusterAPI() api {
-	return local(0, 1, func(c *call, q *kmsg.DescribeClusterRequest) kmsg.Response {
+	return localAPI(0, 1, func(c *call, q *kmsg.DescribeClusterRequest) kmsg.Response {
 		out := q.ResponseKind().(*kmsg.DescribeClusterResponse)
 		const brokers, controllers = 1, 2
 		if q.Version >= 1 && q.EndpointType != brokers {

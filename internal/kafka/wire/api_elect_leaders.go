@@ -14,7 +14,7 @@ import (
 // of the answer.
 // Kafka: KafkaApis.handleElectLeaders.
 func electLeadersAPI() api {
-	return asked(0, 2,
+	return controllerAPI(0, 2,
 		func(c *call, q *kmsg.ElectLeadersRequest) (model.Request, kmsg.Response) {
 			ask := &model.ElectLeaders{}
 			for _, t := range q.Topics {
@@ -60,12 +60,12 @@ func refusedElections(q *kmsg.ElectLeadersRequest, partitions []model.TopicParti
 
 func electionResults(results []model.ElectionResult) []kmsg.ElectLeadersResponseTopic {
 	var out []kmsg.ElectLeadersResponseTopic
-	for _, of := range byTopic(results, func(r *model.ElectionResult) string { return r.Topic }) {
+	for _, of := range groupByTopic(results, func(r *model.ElectionResult) string { return r.Topic }) {
 		t := kmsg.NewElectLeadersResponseTopic()
 		t.Topic = of[0].Topic
 		for _, r := range of {
 			p := kmsg.NewElectLeadersResponseTopicPartition()
-			p.Partition, p.ErrorCode, p.ErrorMessage = r.Partition, int16(r.Error), message(r.Error, r.Why)
+			p.Partition, p.ErrorCode, p.ErrorMessage = r.Partition, int16(r.Error), errorMessage(r.Error, r.Why)
 			t.Partitions = append(t.Partitions, p)
 		}
 		out = append(out, t)

@@ -9,10 +9,10 @@ import (
 
 // listPartitionReassignmentsAPI: a null list means all.
 func listPartitionReassignmentsAPI() api {
-	return asked(0, 0,
+	return controllerAPI(0, 0,
 		func(c *call, q *kmsg.ListPartitionReassignmentsRequest) (model.Request, kmsg.Response) {
 			if !c.mayCluster(security.Describe) {
-				return nil, refusal(q, clusterDenied, clusterDeniedText)
+				return nil, errorResponse(q, clusterDenied, clusterDeniedText)
 			}
 			ask := &model.ListPartitionReassignments{All: q.Topics == nil}
 			for _, t := range q.Topics {
@@ -25,8 +25,8 @@ func listPartitionReassignmentsAPI() api {
 		},
 		func(c *call, q *kmsg.ListPartitionReassignmentsRequest, a *model.ListPartitionReassignmentsResponse) kmsg.Response {
 			out := q.ResponseKind().(*kmsg.ListPartitionReassignmentsResponse)
-			out.ErrorCode, out.ErrorMessage = int16(a.Error), message(a.Error, "")
-			for _, of := range byTopic(a.Partitions, func(r *model.Reassignment) string { return r.Topic }) {
+			out.ErrorCode, out.ErrorMessage = int16(a.Error), errorMessage(a.Error, "")
+			for _, of := range groupByTopic(a.Partitions, func(r *model.Reassignment) string { return r.Topic }) {
 				t := kmsg.NewListPartitionReassignmentsResponseTopic()
 				t.Topic = of[0].Topic
 				for _, r := range of {

@@ -14,7 +14,7 @@ import (
 // being deleted. It never creates topics. Kafka: KafkaApis.handleTopicMetadataRequest,
 // ZkMetadataCache.
 func metadataAPI() api {
-	return local(0, 12, func(c *call, q *kmsg.MetadataRequest) kmsg.Response {
+	return localAPI(0, 12, func(c *call, q *kmsg.MetadataRequest) kmsg.Response {
 		out := q.ResponseKind().(*kmsg.MetadataResponse)
 		if !validMetadataRequest(q) {
 			for i := range q.Topics {
@@ -23,19 +23,19 @@ func metadataAPI() api {
 			return out
 		}
 		cluster := c.cluster
-		m := metadata{call: c, cluster: &cluster, version: q.Version, alive: map[int32]bool{}}
+		m := metadataBuilder{call: c, cluster: &cluster, version: q.Version, listed: map[int32]bool{}}
 		for _, n := range cluster.nodes(c.conn.listener) {
 			b := kmsg.NewMetadataResponseBroker()
 			b.NodeID, b.Host, b.Port, b.Rack = n.id, n.host, n.port, n.rack
 			out.Brokers = append(out.Brokers, b)
-			m.alive[n.id] = true
+			m.listed[n.id] = true
 		}
 		if cluster.ClusterID != "" {
 			out.ClusterID = &cluster.ClusterID
 		}
 		out.ControllerID = cluster.ControllerID
 		out.Topics = m.topics(q)
-		m.operations(q, out)
+		m.addAuthorizedOperations(q, out)
 		return out
 	})
 }
@@ -57,14 +57,14 @@ func invalidTopic(q *kmsg.MetadataRequestTopic) kmsg.MetadataResponseTopic {
 	return t
 }
 
-type metadata struct {
+type metadataBuilder struct {
 	call    *call
 	cluster *Cluster
 	version int16
-	alive   map[int32]bool // brokers with an endpoint that the client can use
+	listed  map[int32]bool // brokers with an endpoint that the client can use
 }
 
-func (m *metadata) topics(q *kmsg.MetadataRequest) []kmsg.MetadataResponseTopic {
+func (m *metadataBuilder) topics(q *kmsg.MetadataRequest) []kmsg.MetadataResponseTopic {
 	view := m.cluster.View
 	if q.Topics == nil || q.Version == 0 && len(q.Topics) == 0 {
 		var out []kmsg.MetadataResponseTopic
@@ -96,7 +96,7 @@ func (m *metadata) topics(q *kmsg.MetadataRequest) []kmsg.MetadataResponseTopic 
 	return out
 }
 
-func (m *metadata) topicByName(name string) kmsg.MetadataResponseTopic {
+func (m *metadataBuilder) topicByName(name string) kmsg.MetadataResponseTopic {
 	if !m.call.mayTopic(security.Describe, name) { // the answer must not show whether it exists
 		t := kmsg.NewMetadataResponseTopic()
 		t.Topic, t.ErrorCode = &name, int16(model.ErrTopicAuthorizationFailed)
@@ -115,7 +115,7 @@ func (m *metadata) topicByName(name string) kmsg.MetadataResponseTopic {
 }
 
 // topicsByID: if one topic is given by id, all names are ignored.
-func (m *metadata) topicsByID(asked []kmsg.MetadataRequestTopic) []kmsg.MetadataResponseTopic {
+func (m *metadataBuilder) topicsByID(asked []kmsg.MetadataRequestTopic) []kmsg.MetadataResponseTopic {
 	byID := map[model.Uuid]*model.Topic{}
 	for t := range m.cluster.View.Topics() {
 		byID[t.ID] = t
@@ -146,7 +146,7 @@ func (m *metadata) topicsByID(asked []kmsg.MetadataRequestTopic) []kmsg.Metadata
 }
 
 // topic is false for a topic that brokers do not know yet.
-func (m *metadata) topic(t *model.Topic) (kmsg.MetadataResponseTopic, bool) {
+func (m *metadataBuilder) topic(t *model.Topic) (kmsg.MetadataResponseTopic, bool) {
 	out := kmsg.NewMetadataResponseTopic()
 	if t == nil || !t.Known || m.cluster.View.IsQueued(t.Name) {
 		return out, false
@@ -162,13 +162,13 @@ func (m *metadata) topic(t *model.Topic) (kmsg.MetadataResponseTopic, bool) {
 }
 
 // Kafka: ZkMetadataCache.getPartitionMetadata.
-func (m *metadata) partition(tp model.TopicPartition, p *model.Partition) kmsg.MetadataResponseTopicPartition {
+func (m *metadataBuilder) partition(tp model.TopicPartition, p *model.Partition) kmsg.MetadataResponseTopicPartition {
 	l, replicas := p.Leadership, p.Assignment.Replicas
 	out := kmsg.NewMetadataResponseTopicPartition()
 	out.Partition, out.Leader, out.LeaderEpoch = tp.Partition, l.Leader, l.LeaderEpoch
 	out.Replicas, out.ISR = replicas, l.ISR
 	if m.version == 0 { // it allows only brokers that are listed
-		out.Replicas, out.ISR = m.reachable(replicas), m.reachable(l.ISR)
+		out.Replicas, out.ISR = m.onlyListed(replicas), m.onlyListed(l.ISR)
 	}
 	for _, id := range replicas {
 		if !m.cluster.View.IsReplicaOnline(id, tp, false) {
@@ -176,7 +176,7 @@ func (m *metadata) partition(tp model.TopicPartition, p *model.Partition) kmsg.M
 		}
 	}
 	switch {
-	case !m.alive[l.Leader]:
+	case !m.listed[l.Leader]:
 		out.Leader = model.NoLeader
 		out.ErrorCode = int16(errLeaderNotAvailable)
 		if m.version >= 6 && m.isRegistered(l.Leader) {
@@ -188,17 +188,17 @@ func (m *metadata) partition(tp model.TopicPartition, p *model.Partition) kmsg.M
 	return out
 }
 
-func (m *metadata) reachable(ids []int32) []int32 {
-	return slices.DeleteFunc(slices.Clone(ids), func(id int32) bool { return !m.alive[id] })
+func (m *metadataBuilder) onlyListed(ids []int32) []int32 {
+	return slices.DeleteFunc(slices.Clone(ids), func(id int32) bool { return !m.listed[id] })
 }
 
-func (m *metadata) isRegistered(id int32) bool {
+func (m *metadataBuilder) isRegistered(id int32) bool {
 	return slices.ContainsFunc(m.cluster.brokers(), func(b model.Broker) bool { return b.ID == id })
 }
 
-// operations adds, if requested, what the client may do to each topic and, up to version
+// addAuthorizedOperations adds, if requested, what the client may do to each topic and, up to version
 // 10, to the cluster.
-func (m *metadata) operations(q *kmsg.MetadataRequest, out *kmsg.MetadataResponse) {
+func (m *metadataBuilder) addAuthorizedOperations(q *kmsg.MetadataRequest, out *kmsg.MetadataResponse) {
 	if q.IncludeClusterAuthorizedOperations {
 		out.AuthorizedOperations = 0
 		if m.call.mayCluster(security.Describe) {

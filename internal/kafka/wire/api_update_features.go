@@ -11,10 +11,10 @@ import (
 // only one error for the whole request, which is that of the first feature that failed.
 // Kafka: UpdateFeaturesRequest.getFeature.
 func updateFeaturesAPI() api {
-	return asked(0, 2,
+	return controllerAPI(0, 2,
 		func(c *call, q *kmsg.UpdateFeaturesRequest) (model.Request, kmsg.Response) {
 			if !c.mayCluster(security.Alter) {
-				return nil, refusal(q, clusterDenied, clusterDeniedText)
+				return nil, errorResponse(q, clusterDenied, clusterDeniedText)
 			}
 			ask := &model.UpdateFeatures{}
 			for _, u := range q.FeatureUpdates {
@@ -25,10 +25,10 @@ func updateFeaturesAPI() api {
 		},
 		func(c *call, q *kmsg.UpdateFeaturesRequest, a *model.UpdateFeaturesResponse) kmsg.Response {
 			out := q.ResponseKind().(*kmsg.UpdateFeaturesResponse)
-			out.ErrorCode, out.ErrorMessage = int16(a.Error), message(a.Error, a.Message)
+			out.ErrorCode, out.ErrorMessage = int16(a.Error), errorMessage(a.Error, a.Message)
 			for _, f := range a.Features {
 				r := kmsg.NewUpdateFeaturesResponseResult()
-				r.Feature, r.ErrorCode, r.ErrorMessage = f.Feature, int16(f.Error), message(f.Error, f.Message)
+				r.Feature, r.ErrorCode, r.ErrorMessage = f.Feature, int16(f.Error), errorMessage(f.Error, f.Message)
 				out.Results = append(out.Results, r)
 				if q.Version >= 2 && out.ErrorCode == int16(model.ErrNone) {
 					out.ErrorCode, out.ErrorMessage = r.ErrorCode, r.ErrorMessage

@@ -16,7 +16,7 @@ var clientSoftware = regexp.MustCompile(`^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-
 // apiVersionsAPI lists what is served here, and what is passed on to brokers. Features
 // are left out, and their epoch -1 says that they are not known.
 func apiVersionsAPI() api {
-	return local(0, 4, func(c *call, q *kmsg.ApiVersionsRequest) kmsg.Response {
+	return localAPI(0, 4, func(c *call, q *kmsg.ApiVersionsRequest) kmsg.Response {
 		out := q.ResponseKind().(*kmsg.ApiVersionsResponse)
 		if q.Version >= 3 && !(clientSoftware.MatchString(q.ClientSoftwareName) && clientSoftware.MatchString(q.ClientSoftwareVersion)) {
 			out.ErrorCode = int16(model.ErrInvalidRequest)

@@ -42,7 +42,7 @@ func (c *call) operations(resource security.ResourceType, name string) int32 {
 const clusterDenied = int16(model.ErrClusterAuthorizationFailed)
 
 // clusterDeniedText is Kafka's text for that.
-var clusterDeniedText = message(model.ErrClusterAuthorizationFailed, "Cluster authorization failed.")
+var clusterDeniedText = errorMessage(model.ErrClusterAuthorizationFailed, "Cluster authorization failed.")
 
 // authorizeHandOn refuses what the client may not ask any broker, in Kafka's words. This
 // must happen here: a broker gets the request under this process's own identity. The
@@ -58,7 +58,7 @@ func authorizeHandOn(c *call) (denied kmsg.Response, merge func(kmsg.Response)) 
 		return authorizeConfigs(c)
 	case *kmsg.DescribeACLsRequest, *kmsg.DescribeUserSCRAMCredentialsRequest:
 		if !c.mayCluster(security.Describe) {
-			return refusal(q, clusterDenied, clusterDeniedText), nil
+			return errorResponse(q, clusterDenied, clusterDeniedText), nil
 		}
 	case *kmsg.CreateACLsRequest:
 		if !c.mayCluster(security.Alter) {
@@ -82,7 +82,7 @@ func authorizeHandOn(c *call) (denied kmsg.Response, merge func(kmsg.Response)) 
 		}
 	case *kmsg.DescribeClientQuotasRequest:
 		if !c.mayCluster(security.DescribeConfigs) {
-			return refusal(q, clusterDenied, clusterDeniedText), nil
+			return errorResponse(q, clusterDenied, clusterDeniedText), nil
 		}
 	case *kmsg.AlterClientQuotasRequest:
 		if !c.mayCluster(security.AlterConfigs) {
@@ -121,7 +121,7 @@ func authorizeCoordinators(c *call, q *kmsg.FindCoordinatorRequest) (kmsg.Respon
 			return nil, nil
 		}
 		out := q.ResponseKind().(*kmsg.FindCoordinatorResponse)
-		out.ErrorCode, out.ErrorMessage, out.NodeID, out.Port = int16(code), message(code, ""), -1, -1
+		out.ErrorCode, out.ErrorMessage, out.NodeID, out.Port = int16(code), errorMessage(code, ""), -1, -1
 		return out, nil
 	}
 	var allowed []string
@@ -132,7 +132,7 @@ func authorizeCoordinators(c *call, q *kmsg.FindCoordinatorRequest) (kmsg.Respon
 			continue
 		}
 		r := kmsg.NewFindCoordinatorResponseCoordinator()
-		r.Key, r.ErrorCode, r.ErrorMessage, r.NodeID, r.Port = key, int16(code), message(code, ""), -1, -1
+		r.Key, r.ErrorCode, r.ErrorMessage, r.NodeID, r.Port = key, int16(code), errorMessage(code, ""), -1, -1
 		denied = append(denied, r)
 	}
 	add := func(to kmsg.Response) {
@@ -154,7 +154,7 @@ func authorizeConfigs(c *call) (kmsg.Response, func(kmsg.Response)) {
 		}
 		if !may {
 			r := kmsg.NewIncrementalAlterConfigsResponseResource()
-			r.ResourceType, r.ResourceName, r.ErrorCode, r.ErrorMessage = kind, name, int16(code), message(code, "")
+			r.ResourceType, r.ResourceName, r.ErrorCode, r.ErrorMessage = kind, name, int16(code), errorMessage(code, "")
 			denied = append(denied, r)
 		}
 		return !may

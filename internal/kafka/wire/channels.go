@@ -85,14 +85,14 @@ var (
 type Channels struct {
 	opt Options
 
-	mu     sync.Mutex
-	links  map[int32]*link
-	ahead  map[registration]*link // see SendAhead
-	closed bool
-	done   sync.WaitGroup
+	mu      sync.Mutex
+	links   map[int32]*link
+	ahead   map[registration]*link // see SendAhead
+	closed  bool
+	senders sync.WaitGroup
 
-	sharedMu sync.Mutex
-	shared   weak.Pointer[sharedTopics] // of the newest UpdateMetadata
+	lastTopicsMu sync.Mutex
+	lastTopics   weak.Pointer[sharedTopics] // of the newest UpdateMetadata
 }
 
 // NewChannels returns a Channels with no brokers. Use Link to add them.
@@ -156,7 +156,7 @@ func (c *Channels) open(b model.Broker) (*link, error) {
 	}
 	l := newLink(c.opt, b.ID, e)
 	l.brokerEpoch = b.Epoch
-	c.done.Go(l.run)
+	c.senders.Go(l.run)
 	return l, nil
 }
 
@@ -169,11 +169,11 @@ func (c *Channels) Send(broker int32, r model.ControlRequest) error {
 	if l == nil {
 		return fmt.Errorf("%s to broker %d was not sent: %w", r.Kind(), broker, errNoChannel)
 	}
-	q := queued{request: r}
+	q := queuedRequest{request: r}
 	if um, ok := r.(*model.UpdateMetadataRequest); ok {
-		q.shared = c.sharedTopics(um)
+		q.shared = c.sharedTopicsFor(um)
 	}
-	l.put(q)
+	l.enqueue(q)
 	return nil
 }
 
@@ -195,16 +195,16 @@ func (c *Channels) AfterDelivery(broker int32, limit time.Duration, f func()) {
 	}
 }
 
-// sharedTopics finds the encoded part that this request shares with the one before.
-func (c *Channels) sharedTopics(r *model.UpdateMetadataRequest) *sharedTopics {
-	c.sharedMu.Lock()
-	defer c.sharedMu.Unlock()
-	key := keyOf(r)
-	if s := c.shared.Value(); s != nil && s.key == key {
+// sharedTopicsFor finds the encoded part that this request shares with the one before.
+func (c *Channels) sharedTopicsFor(r *model.UpdateMetadataRequest) *sharedTopics {
+	c.lastTopicsMu.Lock()
+	defer c.lastTopicsMu.Unlock()
+	key := topicsKeyOf(r)
+	if s := c.lastTopics.Value(); s != nil && s.key == key {
 		return s
 	}
 	s := &sharedTopics{key: key}
-	c.shared = weak.Make(s)
+	c.lastTopics = weak.Make(s)
 	return s
 }
 
@@ -234,5 +234,5 @@ func (c *Channels) Close() {
 	for _, id := range slices.Sorted(maps.Keys(links)) {
 		links[id].drop()
 	}
-	c.done.Wait()
+	c.senders.Wait()
 }

@@ -16,7 +16,7 @@ func (c *Channels) SendAhead(b model.Broker, r model.ControlRequest) error {
 		}
 		c.ahead[registrationOf(b)] = l
 	}
-	l.put(queued{request: r, ahead: true})
+	l.enqueue(queuedRequest{request: r, ahead: true})
 	return nil
 }
 

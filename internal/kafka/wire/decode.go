@@ -61,7 +61,7 @@ func responseBody(r model.ControlRequest, correlationID int32, frame []byte) ([]
 		return nil, err
 	}
 	frame = frame[4:]
-	if h.Version >= controlAPIs[r.Kind()].flexible {
+	if h.Version >= controlAPIs[r.Kind()].firstFlexible {
 		return skipTags(frame)
 	}
 	return frame, nil

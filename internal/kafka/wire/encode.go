@@ -22,13 +22,13 @@ const (
 // A controlAPI holds a control request's API key, its highest version and the first version that
 // uses flexible encoding.
 type controlAPI struct {
-	key, max, flexible int16
+	key, max, firstFlexible int16
 }
 
 var controlAPIs = map[model.RequestKind]controlAPI{
-	model.LeaderAndIsrKind:   {key: leaderAndIsrKey, max: 7, flexible: 4},
-	model.UpdateMetadataKind: {key: updateMetadataKey, max: 8, flexible: 6},
-	model.StopReplicaKind:    {key: stopReplicaKey, max: 4, flexible: 2},
+	model.LeaderAndIsrKind:   {key: leaderAndIsrKey, max: 7, firstFlexible: 4},
+	model.UpdateMetadataKind: {key: updateMetadataKey, max: 8, firstFlexible: 6},
+	model.StopReplicaKind:    {key: stopReplicaKey, max: 4, firstFlexible: 2},
 }
 
 // A payload is the encoded body of a control request, split into parts that are written in order.
@@ -39,9 +39,9 @@ type payload struct {
 
 func (p *payload) size() int { return len(p.head) + len(p.shared) + len(p.tail) }
 
-// after lists the parts after the frame's header. Empty ones are left out: with TLS each
+// withHeader lists the parts after the frame's header. Empty ones are left out: with TLS each
 // would become a record.
-func (p *payload) after(header []byte) net.Buffers {
+func (p *payload) withHeader(header []byte) net.Buffers {
 	out := net.Buffers{header}
 	for _, part := range [][]byte{p.head, p.shared, p.tail} {
 		if len(part) > 0 {
@@ -87,7 +87,7 @@ func (e *Encoder) Encode(r model.ControlRequest, correlationID int32) (net.Buffe
 		if e.shared == nil {
 			e.shared = map[topicsKey]*sharedTopics{}
 		}
-		key := keyOf(um)
+		key := topicsKeyOf(um)
 		shared = cmp.Or(e.shared[key], &sharedTopics{key: key})
 		e.shared[key] = shared
 	}
@@ -100,14 +100,14 @@ func (e *Encoder) Encode(r model.ControlRequest, correlationID int32) (net.Buffe
 	if err != nil {
 		return nil, err
 	}
-	return p.after(head), nil
+	return p.withHeader(head), nil
 }
 
 // appendFrameHeader appends the length and the request header, for a payload of that size.
 func appendFrameHeader(dst []byte, api controlAPI, h model.RequestHeader, correlationID int32, size int) ([]byte, error) {
 	clientID := strconv.Itoa(int(h.ControllerID))
 	n := 2 + 2 + 4 + 2 + len(clientID) + size
-	flexible := h.Version >= api.flexible
+	flexible := h.Version >= api.firstFlexible
 	if flexible {
 		n++
 	}
@@ -135,7 +135,7 @@ func encodePayload(r model.ControlRequest, shared *sharedTopics) (payload, error
 	if h.Version < 0 || h.Version > api.max {
 		return payload{}, fmt.Errorf("%s has no version %d: 0 to %d exist", r.Kind(), h.Version, api.max)
 	}
-	w := writer{flexible: h.Version >= api.flexible}
+	w := writer{flexible: h.Version >= api.firstFlexible}
 	var p payload
 	switch r := r.(type) {
 	case *model.LeaderAndIsrRequest:
@@ -148,7 +148,7 @@ func encodePayload(r model.ControlRequest, shared *sharedTopics) (payload, error
 		w.updateMetadataHead(r)
 		p.head = w.b
 		if shared == nil {
-			shared = &sharedTopics{key: keyOf(r)}
+			shared = &sharedTopics{key: topicsKeyOf(r)}
 		}
 		if p.shared, err = shared.encode(); err != nil {
 			w.fail(err)
@@ -177,7 +177,7 @@ func (w *writer) leaderAndIsr(r *model.LeaderAndIsrRequest) {
 	if v >= 5 {
 		w.int8(0) // Type: unknown
 	}
-	entries := inOrder(r.Entries, func(e *model.LeaderAndIsrEntry) *model.TopicPartition { return &e.TopicPartition })
+	entries := sortedByPartition(r.Entries, func(e *model.LeaderAndIsrEntry) *model.TopicPartition { return &e.TopicPartition })
 	if v < 2 {
 		w.arrayLen(len(entries))
 		for i := range entries {
@@ -185,7 +185,7 @@ func (w *writer) leaderAndIsr(r *model.LeaderAndIsrRequest) {
 			w.leaderAndIsrEntry(v, &entries[i])
 		}
 	} else {
-		topics(w, entries, func(e *model.LeaderAndIsrEntry) string { return e.Topic }, func(of []model.LeaderAndIsrEntry) {
+		writeTopics(w, entries, func(e *model.LeaderAndIsrEntry) string { return e.Topic }, func(of []model.LeaderAndIsrEntry) {
 			w.string(of[0].Topic)
 			if v >= 5 {
 				w.uuid(of[0].TopicID)
@@ -250,7 +250,7 @@ func (w *writer) stopReplica(r *model.StopReplicaRequest) {
 	if v >= 1 {
 		w.int64(r.BrokerEpoch)
 	}
-	entries := inOrder(r.Entries, func(e *model.StopReplicaEntry) *model.TopicPartition { return &e.TopicPartition })
+	entries := sortedByPartition(r.Entries, func(e *model.StopReplicaEntry) *model.TopicPartition { return &e.TopicPartition })
 	if v < 3 {
 		w.bool(w.oneDeleteFlag(entries))
 	}
@@ -262,7 +262,7 @@ func (w *writer) stopReplica(r *model.StopReplicaRequest) {
 		}
 		return
 	}
-	topics(w, entries, func(e *model.StopReplicaEntry) string { return e.Topic }, func(of []model.StopReplicaEntry) {
+	writeTopics(w, entries, func(e *model.StopReplicaEntry) string { return e.Topic }, func(of []model.StopReplicaEntry) {
 		w.string(of[0].Topic)
 		w.arrayLen(len(of))
 		for i := range of {
@@ -283,20 +283,20 @@ func (w *writer) stopReplica(r *model.StopReplicaRequest) {
 func (w *writer) oneDeleteFlag(entries []model.StopReplicaEntry) bool {
 	for i := range entries {
 		if entries[i].Delete != entries[0].Delete {
-			w.fail(fmt.Errorf("%s is to be deleted and %s is not: versions below 3 take one flag for all", pick(entries, true), pick(entries, false)))
+			w.fail(fmt.Errorf("%s is to be deleted and %s is not: versions below 3 take one flag for all", firstWithDeleteFlag(entries, true), firstWithDeleteFlag(entries, false)))
 			return false
 		}
 	}
 	return len(entries) > 0 && entries[0].Delete
 }
 
-func pick(entries []model.StopReplicaEntry, deleted bool) model.TopicPartition {
+func firstWithDeleteFlag(entries []model.StopReplicaEntry, deleted bool) model.TopicPartition {
 	i := slices.IndexFunc(entries, func(e model.StopReplicaEntry) bool { return e.Delete == deleted })
 	return entries[i].TopicPartition
 }
 
-// topics writes an array of topics with their entries. The entries must be sorted by topic.
-func topics[E any](w *writer, entries []E, topic func(*E) string, write func([]E)) {
+// writeTopics writes an array of topics with their entries. The entries must be sorted by topic.
+func writeTopics[E any](w *writer, entries []E, topic func(*E) string, write func([]E)) {
 	n := 0
 	for i := range entries {
 		if i == 0 || topic(&entries[i]) != topic(&entries[i-1]) {
@@ -314,9 +314,9 @@ func topics[E any](w *writer, entries []E, topic func(*E) string, write func([]E
 	}
 }
 
-// inOrder returns the entries sorted by topic and partition. If they are sorted already,
+// sortedByPartition returns the entries sorted by topic and partition. If they are sorted already,
 // it copies nothing.
-func inOrder[E any](entries []E, tp func(*E) *model.TopicPartition) []E {
+func sortedByPartition[E any](entries []E, tp func(*E) *model.TopicPartition) []E {
 	compare := func(a, b E) int { return tp(&a).Compare(*tp(&b)) }
 	for i := 1; i < len(entries); i++ {
 		if tp(&entries[i-1]).Compare(*tp(&entries[i])) > 0 {

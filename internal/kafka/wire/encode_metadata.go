@@ -31,11 +31,11 @@ type topicsKey struct {
 	version int16
 }
 
-func keyOf(r *model.UpdateMetadataRequest) topicsKey {
+func topicsKeyOf(r *model.UpdateMetadataRequest) topicsKey {
 	return topicsKey{first: unsafe.SliceData(r.Entries), n: len(r.Entries), version: r.Version}
 }
 
-// A sharedTopics caches the encoded partition list for all the UpdateMetadata requests in a batch.
+// A sharedTopicsFor caches the encoded partition list for all the UpdateMetadata requests in a batch.
 // The list is encoded on first use and kept for as long as any of the requests refers to it.
 type sharedTopics struct {
 	key  topicsKey
@@ -46,7 +46,7 @@ type sharedTopics struct {
 
 func (s *sharedTopics) encode() ([]byte, error) {
 	s.once.Do(func() {
-		w := writer{flexible: s.key.version >= controlAPIs[model.UpdateMetadataKind].flexible}
+		w := writer{flexible: s.key.version >= controlAPIs[model.UpdateMetadataKind].firstFlexible}
 		w.updateMetadataTopics(s.key.version, unsafe.Slice(s.key.first, s.key.n))
 		s.b, s.err = w.b, w.err
 	})
@@ -55,7 +55,7 @@ func (s *sharedTopics) encode() ([]byte, error) {
 
 func (w *writer) updateMetadataTopics(v int16, entries []model.UpdateMetadataEntry) {
 	w.b = make([]byte, 0, 8+len(entries)*72)
-	entries = inOrder(entries, func(e *model.UpdateMetadataEntry) *model.TopicPartition { return &e.TopicPartition })
+	entries = sortedByPartition(entries, func(e *model.UpdateMetadataEntry) *model.TopicPartition { return &e.TopicPartition })
 	if v < 5 {
 		w.arrayLen(len(entries))
 		for i := range entries {
@@ -64,7 +64,7 @@ func (w *writer) updateMetadataTopics(v int16, entries []model.UpdateMetadataEnt
 		}
 		return
 	}
-	topics(w, entries, func(e *model.UpdateMetadataEntry) string { return e.Topic }, func(of []model.UpdateMetadataEntry) {
+	writeTopics(w, entries, func(e *model.UpdateMetadataEntry) string { return e.Topic }, func(of []model.UpdateMetadataEntry) {
 		w.string(of[0].Topic)
 		if v >= 7 {
 			w.uuid(of[0].TopicID)

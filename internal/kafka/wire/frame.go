@@ -11,8 +11,8 @@ import (
 // Kafka: socket.request.max.bytes.
 const MaxFrameSize = 100 << 20
 
-// frameGrowth is how much memory a frame gets in advance.
-const frameGrowth = 64 << 10
+// smallFrameSize is how much memory a frame gets in advance.
+const smallFrameSize = 64 << 10
 
 // errFrameSize: the other side does not use Kafka's protocol, or sends too much.
 var errFrameSize = errors.New("frame size out of range")
@@ -24,7 +24,7 @@ func readFrame(r io.Reader, least, most int) ([]byte, error) {
 	return readLargeFrame(r, least, most, func([]byte, int) error { return nil })
 }
 
-// readLargeFrame is readFrame, but asks before it needs more memory than frameGrowth. room
+// readLargeFrame is readFrame, but asks before it needs more memory than smallFrameSize. room
 // gets the beginning of the frame, and its length.
 func readLargeFrame(r io.Reader, least, most int, room func(begin []byte, size int) error) ([]byte, error) {
 	var prefix [4]byte
@@ -35,9 +35,9 @@ func readLargeFrame(r io.Reader, least, most int, room func(begin []byte, size i
 	if n < least || n > most {
 		return nil, fmt.Errorf("%w: %d bytes announced, %d to %d are allowed", errFrameSize, n, least, most)
 	}
-	b := make([]byte, 0, min(n, frameGrowth))
+	b := make([]byte, 0, min(n, smallFrameSize))
 	for len(b) < n {
-		if len(b) == frameGrowth {
+		if len(b) == smallFrameSize {
 			if err := room(b, n); err != nil {
 				return nil, err
 			}

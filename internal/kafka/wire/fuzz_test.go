@@ -28,7 +28,7 @@ func FuzzReadFrame(f *testing.F) {
 				}
 				return
 			}
-			if len(frame) < 8 || len(frame) > len(in)-4 || cap(frame) > max(frameGrowth, 2*len(in)) {
+			if len(frame) < 8 || len(frame) > len(in)-4 || cap(frame) > max(smallFrameSize, 2*len(in)) {
 				t.Fatalf("frame of %d bytes, room for %d, from %d", len(frame), cap(frame), len(in))
 			}
 			if !bytes.Contains(in, frame) {

@@ -14,13 +14,13 @@ import (
 	"kstate/model"
 )
 
-// A queued value is a control request waiting in a broker's send queue.
-type queued struct {
-	request model.ControlRequest
-	shared  *sharedTopics
-	at      int64    // ms since 1970
-	then    []func() // are called when it is answered
-	ahead   bool     // it is not the controller's; see SendAhead
+// A queuedRequest value is a control request waiting in a broker's send queue.
+type queuedRequest struct {
+	request       model.ControlRequest
+	shared        *sharedTopics
+	queuedAt      int64    // ms since 1970
+	afterResponse []func() // are called when it is answered
+	ahead         bool     // it is not the controller's; see SendAhead
 }
 
 // A link is the controller's channel to one broker. Only the goroutine that executes its run method
@@ -34,35 +34,35 @@ type link struct {
 	cancel      context.CancelFunc
 
 	mu        sync.Mutex
-	queue     []queued
+	queue     []queuedRequest
 	headSince int64
 	sent      uint64
 	wake      chan struct{}
 
 	connected atomic.Bool
 
-	// gate is locked while an answer is passed on, and when the link is dropped.
-	gate    sync.Mutex
-	dropped bool
+	// deliveryMu is locked while an answer is passed on, and when the link is dropped.
+	deliveryMu sync.Mutex
+	dropped    bool
 
-	conn        *brokerConn
-	correlation int32
-	rest        func() // tells the clock that the work has ended
+	conn          *brokerConn
+	correlationID int32
+	endWork       func() // tells the clock that the work has ended
 }
 
 func newLink(opt Options, broker int32, e model.Endpoint) *link {
-	l := &link{opt: opt, broker: broker, endpoint: e, wake: make(chan struct{}, 1), rest: func() {}}
+	l := &link{opt: opt, broker: broker, endpoint: e, wake: make(chan struct{}, 1), endWork: func() {}}
 	l.ctx, l.cancel = context.WithCancel(context.Background())
 	return l
 }
 
-func (l *link) put(q queued) {
+func (l *link) enqueue(q queuedRequest) {
 	l.mu.Lock()
-	q.at = l.opt.Now()
+	q.queuedAt = l.opt.Now()
 	l.queue = append(l.queue, q)
 	l.sent++
 	if len(l.queue) == 1 {
-		l.headSince = q.at
+		l.headSince = q.queuedAt
 	}
 	l.mu.Unlock()
 	select {
@@ -71,8 +71,8 @@ func (l *link) put(q queued) {
 	}
 }
 
-// head waits for a request; false if the link was dropped.
-func (l *link) head() (queued, bool) {
+// awaitHead waits for a request; false if the link was dropped.
+func (l *link) awaitHead() (queuedRequest, bool) {
 	for l.ctx.Err() == nil {
 		l.mu.Lock()
 		if len(l.queue) > 0 {
@@ -81,26 +81,26 @@ func (l *link) head() (queued, bool) {
 			return q, true
 		}
 		l.mu.Unlock()
-		l.rest()
+		l.endWork()
 		select {
 		case <-l.wake:
 		case <-l.ctx.Done():
 		}
 	}
-	return queued{}, false
+	return queuedRequest{}, false
 }
 
 // finish removes the first request from the queue and passes on its answer, unless the
 // link was dropped meanwhile.
-func (l *link) finish(q queued, answer model.ControlResponse) {
-	l.gate.Lock()
-	defer l.gate.Unlock()
+func (l *link) finish(q queuedRequest, answer model.ControlResponse) {
+	l.deliveryMu.Lock()
+	defer l.deliveryMu.Unlock()
 	if l.dropped {
 		return
 	}
 	l.mu.Lock()
-	then := l.queue[0].then
-	l.queue[0] = queued{} // frees the request
+	then := l.queue[0].afterResponse
+	l.queue[0] = queuedRequest{} // frees the request
 	l.queue = l.queue[1:]
 	l.headSince = l.opt.Now()
 	l.mu.Unlock()
@@ -120,16 +120,16 @@ func (l *link) afterQueue(f func()) bool {
 		return false
 	}
 	last := &l.queue[len(l.queue)-1]
-	last.then = append(last.then, f)
+	last.afterResponse = append(last.afterResponse, f)
 	return true
 }
 
 // drop ends the link. After it has returned, no more answers are passed on.
 func (l *link) drop() {
 	l.cancel()
-	l.gate.Lock()
+	l.deliveryMu.Lock()
 	l.dropped = true
-	l.gate.Unlock()
+	l.deliveryMu.Unlock()
 	l.mu.Lock()
 	l.queue = nil
 	l.mu.Unlock()
@@ -140,7 +140,7 @@ func (l *link) snapshot() model.Channel {
 	defer l.mu.Unlock()
 	c := model.Channel{Broker: l.broker, Connected: l.connected.Load(), Depth: len(l.queue), Sent: l.sent}
 	if c.Depth > 0 {
-		c.Head, c.HeadSince, c.Waited = l.queue[0].request.String(), l.headSince, l.headSince-l.queue[0].at
+		c.Head, c.HeadSince, c.Waited = l.queue[0].request.String(), l.headSince, l.headSince-l.queue[0].queuedAt
 	}
 	return c
 }
@@ -148,9 +148,9 @@ func (l *link) snapshot() model.Channel {
 // run sends the queued requests one after the other until the link is dropped.
 func (l *link) run() {
 	defer l.disconnect()
-	defer func() { l.rest() }()
+	defer func() { l.endWork() }()
 	for {
-		q, ok := l.head()
+		q, ok := l.awaitHead()
 		if !ok {
 			return
 		}
@@ -174,10 +174,10 @@ func (l *link) run() {
 	}
 }
 
-// work tells the clock that a piece of work begins, in place of the one before.
-func (l *link) work() {
-	before := l.rest
-	l.rest = l.opt.Clock.Work()
+// beginWork tells the clock that a piece of work begins, in place of the one before.
+func (l *link) beginWork() {
+	before := l.endWork
+	l.endWork = l.opt.Clock.Work()
 	before()
 }
 
@@ -186,16 +186,16 @@ func (l *link) pause(d time.Duration) bool {
 	if d <= 0 {
 		return l.ctx.Err() == nil
 	}
-	l.rest()
+	l.endWork()
 	return l.opt.Clock.Sleep(l.ctx, d)
 }
 
-// held waits until hold is closed; false if the link was dropped.
-func (l *link) held(hold <-chan struct{}) bool {
+// awaitRelease waits until hold is closed; false if the link was dropped.
+func (l *link) awaitRelease(hold <-chan struct{}) bool {
 	if hold == nil {
 		return true
 	}
-	l.rest()
+	l.endWork()
 	select {
 	case <-hold:
 		return l.ctx.Err() == nil
@@ -205,23 +205,23 @@ func (l *link) held(hold <-chan struct{}) bool {
 }
 
 // attempt sends a request once and waits for its answer.
-func (l *link) attempt(q queued) (model.ControlResponse, error) {
+func (l *link) attempt(q queuedRequest) (model.ControlResponse, error) {
 	if q.ahead {
 		answer, err := l.exchange(q)
-		return answer, l.explain(q, "sending", err)
+		return answer, l.wrapError(q, "sending", err)
 	}
-	if answer, err := l.intercept(func(i Interceptor) Fault { return i.Request(l.broker, q.request) }); answer != nil || err != nil {
-		return deref(answer), l.explain(q, "sending", err)
+	if answer, err := l.injectFault(func(i Interceptor) Fault { return i.Request(l.broker, q.request) }); answer != nil || err != nil {
+		return deref(answer), l.wrapError(q, "sending", err)
 	}
 	answer, err := l.exchange(q)
 	if err != nil {
-		return answer, l.explain(q, "sending", err)
+		return answer, l.wrapError(q, "sending", err)
 	}
-	instead, err := l.intercept(func(i Interceptor) Fault { return i.Response(l.broker, q.request, &answer) })
+	instead, err := l.injectFault(func(i Interceptor) Fault { return i.Response(l.broker, q.request, &answer) })
 	if instead != nil {
 		answer = *instead
 	}
-	return answer, l.explain(q, "receive the answer to", err)
+	return answer, l.wrapError(q, "receive the answer to", err)
 }
 
 func deref(answer *model.ControlResponse) model.ControlResponse {
@@ -231,21 +231,21 @@ func deref(answer *model.ControlResponse) model.ControlResponse {
 	return *answer
 }
 
-func (l *link) explain(q queued, doing string, err error) error {
+func (l *link) wrapError(q queuedRequest, doing string, err error) error {
 	if err == nil {
 		return nil
 	}
 	return fmt.Errorf("%s %s, broker %d at %s: %w", doing, q.request.Kind(), l.broker, l.endpoint, err)
 }
 
-// intercept carries out a fault.
-func (l *link) intercept(ask func(Interceptor) Fault) (*model.ControlResponse, error) {
+// injectFault carries out a fault.
+func (l *link) injectFault(ask func(Interceptor) Fault) (*model.ControlResponse, error) {
 	if l.opt.Intercept == nil {
 		return nil, nil
 	}
 	f := ask(l.opt.Intercept)
 	switch {
-	case !l.pause(f.Delay) || !l.held(f.Hold):
+	case !l.pause(f.Delay) || !l.awaitRelease(f.Hold):
 		return nil, l.ctx.Err()
 	case f.Drop:
 		return nil, errDropped
@@ -254,8 +254,8 @@ func (l *link) intercept(ask func(Interceptor) Fault) (*model.ControlResponse, e
 }
 
 // exchange connects if necessary, writes the request and reads the answer.
-func (l *link) exchange(q queued) (model.ControlResponse, error) {
-	l.work()
+func (l *link) exchange(q queuedRequest) (model.ControlResponse, error) {
+	l.beginWork()
 	p, err := encodePayload(q.request, q.shared)
 	if err != nil {
 		return model.ControlResponse{}, err
@@ -268,13 +268,13 @@ func (l *link) exchange(q queued) (model.ControlResponse, error) {
 		return model.ControlResponse{}, err
 	}
 	h.ControllerID = l.opt.ControllerID // the client id is that of this process
-	l.correlation++
-	id := l.correlation
+	l.correlationID++
+	id := l.correlationID
 	head, err := appendFrameHeader(nil, controlAPIs[q.request.Kind()], h, id, p.size())
 	if err != nil {
 		return model.ControlResponse{}, err
 	}
-	frame, err := l.roundTrip(p.after(head))
+	frame, err := l.roundTrip(p.withHeader(head))
 	if err != nil {
 		return model.ControlResponse{}, err
 	}
@@ -312,16 +312,16 @@ func (l *link) disconnect() {
 // disconnect is detected even while the connection is idle.
 type brokerConn struct {
 	net.Conn
-	stop    func() bool // ends the closing with the link
-	answers chan []byte
-	closing chan struct{} // closed by close
-	ended   chan struct{} // closed after the last read
-	err     error         // the reason; set before ended is closed
+	stopCloseOnDrop func() bool // ends the closing with the link
+	responses       chan []byte
+	closing         chan struct{} // closed by close
+	ended           chan struct{} // closed after the last read
+	err             error         // the reason; set before ended is closed
 }
 
 func newBrokerConn(ctx context.Context, c net.Conn, connected *atomic.Bool) *brokerConn {
-	b := &brokerConn{Conn: c, answers: make(chan []byte), closing: make(chan struct{}), ended: make(chan struct{})}
-	b.stop = context.AfterFunc(ctx, func() { c.Close() })
+	b := &brokerConn{Conn: c, responses: make(chan []byte), closing: make(chan struct{}), ended: make(chan struct{})}
+	b.stopCloseOnDrop = context.AfterFunc(ctx, func() { c.Close() })
 	connected.Store(true)
 	go func() {
 		defer close(b.ended)
@@ -339,7 +339,7 @@ func (b *brokerConn) read() error {
 			return err
 		}
 		select {
-		case b.answers <- frame:
+		case b.responses <- frame:
 		case <-b.closing:
 			return net.ErrClosed
 		}
@@ -357,10 +357,10 @@ func (l *link) roundTrip(request net.Buffers) ([]byte, error) {
 	if _, err := request.WriteTo(b.Conn); err != nil {
 		return nil, fmt.Errorf("write the request: %w", err)
 	}
-	l.rest() // whether the broker works or hangs is for the broker to say
+	l.endWork() // whether the broker works or hangs is for the broker to say
 	select {
-	case frame := <-b.answers:
-		l.work()
+	case frame := <-b.responses:
+		l.beginWork()
 		return frame, nil
 	case <-b.ended:
 		if errors.Is(b.err, io.EOF) {
@@ -374,7 +374,7 @@ func (l *link) roundTrip(request net.Buffers) ([]byte, error) {
 
 // close ends the connection and its goroutine.
 func (b *brokerConn) close() {
-	b.stop()
+	b.stopCloseOnDrop()
 	close(b.closing)
 	b.Conn.Close()
 	<-b.ended

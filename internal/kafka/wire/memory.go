@@ -12,7 +12,7 @@ import (
 
 // A memory limits the total size of the large requests in progress across all connections. A
 // request counts toward the limit until its response is sent. As long as any capacity remains, the
-// next request is admitted in full, even if it exceeds the limit. Small requests, up to frameGrowth
+// next request is admitted in full, even if it exceeds the limit. Small requests, up to smallFrameSize
 // bytes, never wait. Kafka: SimpleMemoryPool, queued.max.request.bytes.
 type memory struct {
 	limit int64 // bytes; without a limit 0 or less

@@ -30,7 +30,7 @@ func (m *memory) state() (used int64, waiting bool) {
 // slowly sends the beginning of a request, and then nothing more.
 func slowly(c *client, size int) {
 	c.t.Helper()
-	begin := make([]byte, 4+frameGrowth)
+	begin := make([]byte, 4+smallFrameSize)
 	binary.BigEndian.PutUint32(begin, uint32(size))
 	if _, err := c.c.Write(begin); err != nil {
 		c.t.Fatal(err)
@@ -67,7 +67,7 @@ func TestLargeRequestsShareTheirMemory(t *testing.T) {
 	broker := ts.connect()
 	broker.send(alter, 0, 1)
 	question := take(t, ts.asked, "AlterPartition of a broker")
-	if used, _ := ts.brokers.state(); used < frameGrowth {
+	if used, _ := ts.brokers.state(); used < smallFrameSize {
 		t.Errorf("a request needs its memory until it is answered, but has %d bytes", used)
 	}
 	ts.Reply(&model.Reply{RequestID: question.ID, Response: &model.AlterPartitionResponse{}})
@@ -87,7 +87,7 @@ func TestOnlyBrokersUseTheBrokersMemory(t *testing.T) {
 		o.QueuedBytes = 1
 	})
 	c := ts.connect()
-	begin := make([]byte, 4+frameGrowth)
+	begin := make([]byte, 4+smallFrameSize)
 	binary.BigEndian.PutUint32(begin, 1_000_000)
 	binary.BigEndian.PutUint16(begin[4:], 56) // AlterPartition
 	if _, err := c.c.Write(begin); err != nil {

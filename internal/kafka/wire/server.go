@@ -109,7 +109,7 @@ func NewServer(opt ServerOptions) *Server {
 	s := &Server{opt: opt, apis: map[int16]api{}, pending: map[uint64]*pendingRequest{}, held: map[uint64]*heldReply{},
 		listeners: map[net.Listener]bool{}, conns: map[*serverConn]bool{}, stopping: make(chan struct{}),
 		clients: memory{limit: opt.QueuedBytes}, brokers: memory{limit: opt.QueuedBytes}}
-	apis := served()
+	apis := servedAPIs()
 	if opt.AlterScram != nil {
 		apis = append(apis, alterUserScramCredentialsAPI())
 	}

@@ -221,7 +221,7 @@ func (sc *serverConn) handle(frame []byte, slot chan reply) error {
 		return net.ErrClosed // the client turns to a broker
 	}
 	if a.key < 0 { // not served
-		response, err := refuse(c)
+		response, err := unsupportedResponse(c)
 		if err == nil {
 			slot <- reply{call: c, response: response}
 		}

@@ -228,7 +228,7 @@ func (sc *serverConn) refuseIdentity(c *call, err error, slot chan reply) error 
 // authentication, and on listeners without it, they are refused.
 // Kafka: KafkaApis.handleSaslHandshakeRequest, handleSaslAuthenticateRequest.
 func saslHandshakeAPI() api {
-	return local(0, 1, func(_ *call, q *kmsg.SASLHandshakeRequest) kmsg.Response {
+	return localAPI(0, 1, func(_ *call, q *kmsg.SASLHandshakeRequest) kmsg.Response {
 		out := q.ResponseKind().(*kmsg.SASLHandshakeResponse)
 		out.ErrorCode = int16(errIllegalSaslState)
 		return out
@@ -236,7 +236,7 @@ func saslHandshakeAPI() api {
 }
 
 func saslAuthenticateAPI() api {
-	return local(0, 2, func(_ *call, q *kmsg.SASLAuthenticateRequest) kmsg.Response {
+	return localAPI(0, 2, func(_ *call, q *kmsg.SASLAuthenticateRequest) kmsg.Response {
 		out := q.ResponseKind().(*kmsg.SASLAuthenticateResponse)
 		text := "SaslAuthenticate request received after successful authentication"
 		out.ErrorCode, out.ErrorMessage, out.SASLAuthBytes = int16(errIllegalSaslState), &text, []byte{}
