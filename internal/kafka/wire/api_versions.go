@@ -22,7 +22,7 @@ func apiVersionsAPI() api {
 			out.ErrorCode = int16(model.ErrInvalidRequest)
 			return out
 		}
-		apis := c.conn.server.relays()
+		apis := c.conn.server.relayedAPIs()
 		maps.Copy(apis, c.conn.server.apis)
 		for _, key := range slices.Sorted(maps.Keys(apis)) {
 			out.ApiKeys = append(out.ApiKeys, apiVersion(apis[key]))

@@ -44,11 +44,11 @@ const clusterDenied = int16(model.ErrClusterAuthorizationFailed)
 // clusterDeniedText is Kafka's text for that.
 var clusterDeniedText = errorMessage(model.ErrClusterAuthorizationFailed, "Cluster authorization failed.")
 
-// authorizeHandOn refuses what the client may not ask any broker, in Kafka's words. This
+// authorizeForwarding refuses what the client may not ask any broker, in Kafka's words. This
 // must happen here: a broker gets the request under this process's own identity. The
 // answer is nil if everything is allowed. If only a part is, that part is passed on, and
 // merge adds the refusals to the broker's answer.
-func authorizeHandOn(c *call) (denied kmsg.Response, merge func(kmsg.Response)) {
+func authorizeForwarding(c *call) (denied kmsg.Response, merge func(kmsg.Response)) {
 	switch q := c.request.(type) {
 	case *kmsg.FindCoordinatorRequest:
 		return authorizeCoordinators(c, q)
@@ -107,13 +107,13 @@ func authorizeProducer(c *call, q *kmsg.InitProducerIDRequest) kmsg.Response {
 	return nil
 }
 
-const coordinatesTransactions = 1
+const transactionCoordinatorType = 1
 
 // authorizeCoordinators: from version 4 on, a request can be for several.
 // Kafka: KafkaApis.getCoordinator.
 func authorizeCoordinators(c *call, q *kmsg.FindCoordinatorRequest) (kmsg.Response, func(kmsg.Response)) {
 	resource, code := security.Group, errGroupAuthorizationFailed
-	if q.CoordinatorType == coordinatesTransactions {
+	if q.CoordinatorType == transactionCoordinatorType {
 		resource, code = security.TransactionalID, errTransactionalIDAuthorizationFailed
 	}
 	if q.Version < 4 {
@@ -140,7 +140,7 @@ func authorizeCoordinators(c *call, q *kmsg.FindCoordinatorRequest) (kmsg.Respon
 		out.Coordinators = append(out.Coordinators, denied...)
 	}
 	q.CoordinatorKeys = allowed
-	return partly(q, len(allowed), len(denied), add)
+	return partialDenial(q, len(allowed), len(denied), add)
 }
 
 // authorizeConfigs checks a request about settings, resource by resource.
@@ -177,7 +177,7 @@ func authorizeConfigs(c *call) (kmsg.Response, func(kmsg.Response)) {
 		})
 		allowed = len(q.Resources)
 	}
-	return partly(c.request, allowed, len(denied), func(to kmsg.Response) {
+	return partialDenial(c.request, allowed, len(denied), func(to kmsg.Response) {
 		switch out := to.(type) {
 		case *kmsg.DescribeConfigsResponse:
 			for _, d := range denied {
@@ -210,8 +210,8 @@ func refuseAlterClientQuotas(q *kmsg.AlterClientQuotasRequest) kmsg.Response {
 	return out
 }
 
-// partly removes from a request what is not allowed. add puts the refusals into the answer.
-func partly(q kmsg.Request, allowed, denied int, add func(kmsg.Response)) (refusal kmsg.Response, merge func(kmsg.Response)) {
+// partialDenial removes from a request what is not allowed. add puts the refusals into the answer.
+func partialDenial(q kmsg.Request, allowed, denied int, add func(kmsg.Response)) (refusal kmsg.Response, merge func(kmsg.Response)) {
 	switch {
 	case denied == 0:
 		return nil, nil

@@ -147,7 +147,7 @@ func TestWhatIsHandedOnIsJudgedHere(t *testing.T) {
 		o.Relay = &Relay{
 			Versions: func() map[int16]model.VersionRange {
 				all := map[int16]model.VersionRange{}
-				for _, key := range relayed {
+				for _, key := range relayedKeys {
 					all[key] = model.VersionRange{Max: 20}
 				}
 				return all

@@ -21,7 +21,7 @@ func largeMetadata() *kmsg.MetadataRequest {
 	return q
 }
 
-func (m *memory) state() (used int64, waiting bool) {
+func (m *memoryPool) state() (used int64, waiting bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.used, m.freed != nil
@@ -47,17 +47,17 @@ func TestLargeRequestsShareTheirMemory(t *testing.T) {
 	}
 	slow := ts.connect()
 	slowly(slow, 1_000_000)
-	until(t, "the slow request has its memory", func() bool { used, _ := ts.clients.state(); return used == 1_000_000 })
+	until(t, "the slow request has its memory", func() bool { used, _ := ts.clientPool.state(); return used == 1_000_000 })
 	second := largeMetadata()
 	c.send(second, 9, 7)
-	until(t, "the next request waits", func() bool { _, waiting := ts.clients.state(); return waiting })
-	ts.clients.mu.Lock()
-	for s := range ts.clients.receiving {
-		if !s.hurried {
+	until(t, "the next request waits", func() bool { _, waiting := ts.clientPool.state(); return waiting })
+	ts.clientPool.mu.Lock()
+	for s := range ts.clientPool.receiving {
+		if !s.deadlineShortened {
 			t.Error("the slow client need not hurry")
 		}
 	}
-	ts.clients.mu.Unlock()
+	ts.clientPool.mu.Unlock()
 
 	ask[*kmsg.MetadataResponse](ts.connect(), kmsg.NewPtrMetadataRequest(), 9)
 	alter := kmsg.NewPtrAlterPartitionRequest()
@@ -67,7 +67,7 @@ func TestLargeRequestsShareTheirMemory(t *testing.T) {
 	broker := ts.connect()
 	broker.send(alter, 0, 1)
 	question := take(t, ts.asked, "AlterPartition of a broker")
-	if used, _ := ts.brokers.state(); used < smallFrameSize {
+	if used, _ := ts.brokerPool.state(); used < smallFrameSize {
 		t.Errorf("a request needs its memory until it is answered, but has %d bytes", used)
 	}
 	ts.Reply(&model.Reply{RequestID: question.ID, Response: &model.AlterPartitionResponse{}})
@@ -75,7 +75,7 @@ func TestLargeRequestsShareTheirMemory(t *testing.T) {
 
 	slow.c.Close()
 	c.receive(second, 7)
-	for _, m := range []*memory{&ts.clients, &ts.brokers} {
+	for _, m := range []*memoryPool{&ts.clientPool, &ts.brokerPool} {
 		until(t, "all memory is given back", func() bool { used, _ := m.state(); return used == 0 })
 	}
 }
@@ -93,8 +93,8 @@ func TestOnlyBrokersUseTheBrokersMemory(t *testing.T) {
 	if _, err := c.c.Write(begin); err != nil {
 		t.Fatal(err)
 	}
-	until(t, "the request has memory", func() bool { used, _ := ts.clients.state(); return used == 1_000_000 })
-	if used, _ := ts.brokers.state(); used != 0 {
+	until(t, "the request has memory", func() bool { used, _ := ts.clientPool.state(); return used == 1_000_000 })
+	if used, _ := ts.brokerPool.state(); used != 0 {
 		t.Errorf("%d bytes of the brokers' memory are used", used)
 	}
 }

@@ -15,9 +15,9 @@ func (c *call) isSelf(kind kmsg.ConfigResourceType, name string) bool {
 	return self != nil && kind == kmsg.ConfigResourceTypeBroker && name == strconv.Itoa(int(self.ID))
 }
 
-// borrowConfigs turns a question about the configs of this process into one about the broker that will answer it.
+// redirectOwnConfigs turns a question about the configs of this process into one about the broker that will answer it.
 // Tools read the cluster's defaults from its controller. It is nil for other requests.
-func borrowConfigs(c *call, broker int32) answerEdit {
+func redirectOwnConfigs(c *call, broker int32) responseEdit {
 	q, ok := c.request.(*kmsg.DescribeConfigsRequest)
 	if !ok {
 		return nil

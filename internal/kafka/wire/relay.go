@@ -29,10 +29,10 @@ type Relay struct {
 	NoAuthorizer func() bool
 }
 
-// relayed are the keys that are passed on. FindCoordinator, InitProducerId; ACLs:
+// relayedKeys are the keys that are passed on. FindCoordinator, InitProducerId; ACLs:
 // describe, create, delete; settings: describe, alter, alter incrementally; client
 // quotas: describe, alter; SCRAM users: describe.
-var relayed = []int16{10, 22, 29, 30, 31, 32, 33, 44, 48, 49, 50}
+var relayedKeys = []int16{10, 22, 29, 30, 31, 32, 33, 44, 48, 49, 50}
 
 // relayedReads are those of them that change nothing.
 var relayedReads = []kmsg.Key{kmsg.FindCoordinator, kmsg.DescribeACLs, kmsg.DescribeConfigs, kmsg.DescribeClientQuotas,
@@ -43,14 +43,14 @@ const (
 	relayDials   = 3
 )
 
-// relays are the apis that can be passed on now, in the versions that brokers support.
-func (s *Server) relays() map[int16]api {
+// relayedAPIs are the apis that can be passed on now, in the versions that brokers support.
+func (s *Server) relayedAPIs() map[int16]api {
 	out := map[int16]api{}
 	if s.opt.Relay == nil {
 		return out
 	}
 	versions := s.opt.Relay.Versions()
-	for _, key := range relayed {
+	for _, key := range relayedKeys {
 		if r, ok := versions[key]; ok { // only what can be read here
 			out[key] = api{key: key, min: r.Min, max: min(r.Max, kmsg.RequestForKey(key).MaxVersion()), relay: true}
 		}
@@ -58,15 +58,15 @@ func (s *Server) relays() map[int16]api {
 	return out
 }
 
-// find is the api of a key.
-func (s *Server) find(key int16) (api, bool) {
+// findAPI is the api of a key.
+func (s *Server) findAPI(key int16) (api, bool) {
 	if a, ok := s.apis[key]; ok {
 		return a, true
 	}
-	if !slices.Contains(relayed, key) {
+	if !slices.Contains(relayedKeys, key) {
 		return api{}, false
 	}
-	a, ok := s.relays()[key]
+	a, ok := s.relayedAPIs()[key]
 	return a, ok
 }
 
@@ -75,23 +75,23 @@ type forwardedRequest struct {
 	call  *call
 	frame []byte
 	slot  chan<- reply
-	merge answerEdit // adds what this process has refused; may be nil
+	merge responseEdit // adds what this process has refused; may be nil
 }
 
-// An answerEdit modifies a broker's response before it is relayed to the client.
-type answerEdit = func(kmsg.Response)
+// An responseEdit modifies a broker's response before it is relayed to the client.
+type responseEdit = func(kmsg.Response)
 
 // An upstream is a connection to a broker that carries the forwarded requests of a single client
 // connection. It reuses the client's correlation IDs, and responses arrive in request order.
 type upstream struct {
-	sc     *serverConn
-	todo   chan forwardedRequest // has room for all that may be unanswered
-	r      *bufio.Reader
-	broker int32 // at the other end of conn
+	sc       *serverConn
+	requests chan forwardedRequest // has room for all that may be unanswered
+	reader   *bufio.Reader
+	broker   int32 // at the other end of conn
 
-	mu    sync.Mutex
-	conn  net.Conn
-	ended bool
+	mu      sync.Mutex
+	conn    net.Conn
+	aborted bool
 }
 
 // relay answers requests that are about this process or not allowed, and passes on the
@@ -102,7 +102,7 @@ func (sc *serverConn) relay(c *call, frame []byte, slot chan<- reply) error {
 	switch {
 	case c.rules != nil:
 		var refusal kmsg.Response
-		refusal, h.merge = authorizeHandOn(c)
+		refusal, h.merge = authorizeForwarding(c)
 		if refusal != nil {
 			slot <- reply{call: c, response: refusal}
 			return nil
@@ -118,16 +118,16 @@ func (sc *serverConn) relay(c *call, frame []byte, slot chan<- reply) error {
 		slot <- reply{call: c, response: own}
 		return nil
 	}
-	if sc.up == nil {
-		sc.up = &upstream{sc: sc, todo: make(chan forwardedRequest, sc.server.opt.MaxUnanswered)}
-		sc.relaying.Go(sc.up.run)
+	if sc.upstream == nil {
+		sc.upstream = &upstream{sc: sc, requests: make(chan forwardedRequest, sc.server.opt.MaxUnanswered)}
+		sc.relaying.Go(sc.upstream.run)
 	}
-	sc.up.todo <- h
+	sc.upstream.requests <- h
 	return nil
 }
 
-// edited is a broker's answer after the edits.
-func edited(c *call, answer []byte, edits []answerEdit) ([]byte, error) {
+// applyEdits is a broker's answer after the edits.
+func applyEdits(c *call, answer []byte, edits []responseEdit) ([]byte, error) {
 	response := c.request.ResponseKind()
 	body := answer[4:]
 	if response.IsFlexible() {
@@ -158,16 +158,16 @@ func (u *upstream) run() {
 	u.sc.relaying.Go(func() {
 		<-u.sc.closing
 		cancel()
-		u.end()
+		u.abort()
 	})
 	for {
 		select {
 		case <-u.sc.closing:
 			return
-		case h := <-u.todo:
+		case h := <-u.requests:
 			answer, err := u.forward(ctx, h)
 			if err != nil {
-				u.sc.server.failed(u.sc.peer(), fmt.Errorf("pass on a request with key %d to a broker: %w", int16(binary.BigEndian.Uint16(h.frame)), err))
+				u.sc.server.reportFailure(u.sc.peer(), fmt.Errorf("pass on a request with key %d to a broker: %w", int16(binary.BigEndian.Uint16(h.frame)), err))
 				u.sc.close()
 				return
 			}
@@ -182,8 +182,8 @@ func (u *upstream) forward(ctx context.Context, h forwardedRequest) ([]byte, err
 		return nil, err
 	}
 	c := h.call
-	edits := []answerEdit{borrowConfigs(c, u.broker), translateCoordinators(c), h.merge}
-	edits = slices.DeleteFunc(edits, func(edit answerEdit) bool { return edit == nil })
+	edits := []responseEdit{redirectOwnConfigs(c, u.broker), translateCoordinators(c), h.merge}
+	edits = slices.DeleteFunc(edits, func(edit responseEdit) bool { return edit == nil })
 	if len(edits) == 0 {
 		return u.exchange(h.frame)
 	}
@@ -196,7 +196,7 @@ func (u *upstream) forward(ctx context.Context, h forwardedRequest) ([]byte, err
 	if err != nil {
 		return nil, err
 	}
-	return edited(c, answer, edits)
+	return applyEdits(c, answer, edits)
 }
 
 func (u *upstream) exchange(frame []byte) ([]byte, error) {
@@ -207,7 +207,7 @@ func (u *upstream) exchange(frame []byte) ([]byte, error) {
 	if _, err := u.conn.Write(whole); err != nil {
 		return nil, err
 	}
-	answer, err := readFrame(u.r, 4, u.sc.server.opt.MaxFrame)
+	answer, err := readFrame(u.reader, 4, u.sc.server.opt.MaxFrame)
 	if err != nil {
 		return nil, err
 	}
@@ -220,7 +220,7 @@ func (u *upstream) exchange(frame []byte) ([]byte, error) {
 // connect opens a connection if there is none. A broker may have closed the old one
 // between two requests.
 func (u *upstream) connect(ctx context.Context) error {
-	if u.conn != nil && u.stale() {
+	if u.conn != nil && u.isStale() {
 		u.disconnect()
 	}
 	var err error
@@ -233,39 +233,39 @@ func (u *upstream) connect(ctx context.Context) error {
 		c, u.broker, err = u.sc.server.opt.Relay.Dial(dial)
 		cancel()
 		if err == nil {
-			err = u.use(c)
+			err = u.adopt(c)
 		}
 	}
 	return nil
 }
 
-func (u *upstream) use(c net.Conn) error {
+func (u *upstream) adopt(c net.Conn) error {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if u.ended {
+	if u.aborted {
 		c.Close()
 		return net.ErrClosed
 	}
-	u.conn, u.r = c, bufio.NewReader(c)
+	u.conn, u.reader = c, bufio.NewReader(c)
 	return nil
 }
 
-// end stops what is being passed on.
-func (u *upstream) end() {
+// abort stops what is being passed on.
+func (u *upstream) abort() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	u.ended = true
+	u.aborted = true
 	if u.conn != nil {
 		u.conn.Close()
 	}
 }
 
-// stale tells whether the broker has closed the connection.
-func (u *upstream) stale() bool {
+// isStale tells whether the broker has closed the connection.
+func (u *upstream) isStale() bool {
 	if err := u.conn.SetReadDeadline(time.Now().Add(time.Millisecond)); err != nil {
 		return true
 	}
-	_, err := u.r.Peek(1)
+	_, err := u.reader.Peek(1)
 	timeout, ok := errors.AsType[net.Error](err)
 	return !ok || !timeout.Timeout()
 }

@@ -4,7 +4,7 @@ import "github.com/twmb/franz-go/pkg/kmsg"
 
 // translateCoordinators gives coordinators their address on the client's listener: a broker answers with the one
 // on which it was asked. It is nil if there is nothing to translate. Kafka: KafkaApis.getCoordinator.
-func translateCoordinators(c *call) answerEdit {
+func translateCoordinators(c *call) responseEdit {
 	_, finds := c.request.(*kmsg.FindCoordinatorRequest)
 	if !finds || c.conn.listener == c.conn.server.opt.Relay.Listener {
 		return nil

@@ -67,7 +67,7 @@ func TestRelay(t *testing.T) {
 	q := kmsg.NewPtrApiVersionsRequest()
 	var ranges []int16
 	for _, k := range ask[*kmsg.ApiVersionsResponse](c, q, 0).ApiKeys {
-		if slices.Contains(relayed, k.ApiKey) || k.ApiKey == 99 {
+		if slices.Contains(relayedKeys, k.ApiKey) || k.ApiKey == 99 {
 			ranges = append(ranges, k.ApiKey, k.MinVersion, k.MaxVersion)
 		}
 	}
@@ -99,7 +99,7 @@ func TestRelay(t *testing.T) {
 func forwardToBroker1(o *ServerOptions, asked *atomic.Int32) {
 	o.Cluster = func() Cluster { return Cluster{View: goldenCluster().View, Self: &model.Broker{ID: 1000}} }
 	versions := map[int16]model.VersionRange{}
-	for _, key := range relayed {
+	for _, key := range relayedKeys {
 		versions[key] = model.VersionRange{Max: 4}
 	}
 	o.Relay = &Relay{
@@ -135,7 +135,7 @@ func TestNoUncheckedChangeIsForwardedPastAnAuthorizer(t *testing.T) {
 		forwardToBroker1(o, &asked)
 		o.Relay.NoAuthorizer = func() bool { return false }
 	})
-	for _, key := range relayed {
+	for _, key := range relayedKeys {
 		name := kmsg.NameForKey(key)
 		reads := strings.HasPrefix(name, "Describe") || strings.HasPrefix(name, "Find")
 		c := ts.connect()

@@ -65,18 +65,18 @@ type Server struct {
 	opt  ServerOptions
 	apis map[int16]api
 
-	mu        sync.Mutex
-	nextID    uint64
-	pending   map[uint64]*pendingRequest
-	held      map[uint64]*heldReply // replies that wait for the view to change
-	listeners map[net.Listener]bool
-	opened    []func() // each serves a listener when Start is called
-	conns     map[*serverConn]bool
-	closed    bool
-	stopping  chan struct{}
-	clients   memory // for large requests
-	brokers   memory // for those that only brokers send
-	done      sync.WaitGroup
+	mu         sync.Mutex
+	lastID     uint64
+	pending    map[uint64]*pendingRequest
+	held       map[uint64]*heldReply // replies that wait for the view to change
+	listeners  map[net.Listener]bool
+	unstarted  []func() // each serves a listener when Start is called
+	conns      map[*serverConn]bool
+	closed     bool
+	stopping   chan struct{}
+	clientPool memoryPool // for large requests
+	brokerPool memoryPool // for those that only brokers send
+	goroutines sync.WaitGroup
 }
 
 // A pendingRequest is a client request that is waiting for the controller's reply.
@@ -108,7 +108,7 @@ func NewServer(opt ServerOptions) *Server {
 	}
 	s := &Server{opt: opt, apis: map[int16]api{}, pending: map[uint64]*pendingRequest{}, held: map[uint64]*heldReply{},
 		listeners: map[net.Listener]bool{}, conns: map[*serverConn]bool{}, stopping: make(chan struct{}),
-		clients: memory{limit: opt.QueuedBytes}, brokers: memory{limit: opt.QueuedBytes}}
+		clientPool: memoryPool{limit: opt.QueuedBytes}, brokerPool: memoryPool{limit: opt.QueuedBytes}}
 	apis := servedAPIs()
 	if opt.AlterScram != nil {
 		apis = append(apis, alterUserScramCredentialsAPI())
@@ -134,7 +134,7 @@ func (s *Server) Open(address, listener string, how *security.Listener) (net.Add
 		return nil, fmt.Errorf("listen on %s: %w", ln.Addr(), net.ErrClosed)
 	}
 	s.listeners[ln] = true
-	s.opened = append(s.opened, func() { s.accept(ln, listener, how) })
+	s.unstarted = append(s.unstarted, func() { s.accept(ln, listener, how) })
 	return ln.Addr(), nil
 }
 
@@ -145,10 +145,10 @@ func (s *Server) Start() {
 	if s.closed {
 		return
 	}
-	for _, serve := range s.opened {
-		s.done.Go(serve)
+	for _, serve := range s.unstarted {
+		s.goroutines.Go(serve)
 	}
-	s.opened = nil
+	s.unstarted = nil
 }
 
 func (s *Server) accept(ln net.Listener, listener string, how *security.Listener) {
@@ -156,12 +156,12 @@ func (s *Server) accept(ln net.Listener, listener string, how *security.Listener
 		c, err := ln.Accept()
 		switch {
 		case err == nil:
-			s.start(s.opt.Clock.Conn(c), listener, how)
+			s.serve(s.opt.Clock.Conn(c), listener, how)
 			continue
 		case errors.Is(err, net.ErrClosed):
 			return
 		}
-		s.failed(ln.Addr().String(), fmt.Errorf("accept a connection: %w", err))
+		s.reportFailure(ln.Addr().String(), fmt.Errorf("accept a connection: %w", err))
 		select { // out of file descriptors, for example
 		case <-time.After(acceptPause):
 		case <-s.stopping:
@@ -170,7 +170,7 @@ func (s *Server) accept(ln net.Listener, listener string, how *security.Listener
 	}
 }
 
-func (s *Server) start(c net.Conn, listener string, how *security.Listener) {
+func (s *Server) serve(c net.Conn, listener string, how *security.Listener) {
 	sc := newServerConn(s, c, listener, how)
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -179,7 +179,7 @@ func (s *Server) start(c net.Conn, listener string, how *security.Listener) {
 		return
 	}
 	s.conns[sc] = true
-	s.done.Go(func() {
+	s.goroutines.Go(func() {
 		sc.run()
 		s.forget(sc)
 	})
@@ -203,15 +203,15 @@ func (s *Server) forget(sc *serverConn) {
 		}
 	}
 	for id, h := range s.held {
-		if h.question.call.conn == sc {
-			h.stop()
+		if h.pending.call.conn == sc {
+			h.stopTimer()
 			delete(s.held, id)
 		}
 	}
 }
 
-// mutation is the common part of requests that count as mutations; nil for others.
-func mutation(ask model.Request) *model.Mutation {
+// mutationOf is the common part of requests that count as mutations; nil for others.
+func mutationOf(ask model.Request) *model.Mutation {
 	switch a := ask.(type) {
 	case *model.CreateTopics:
 		return &a.Mutation
@@ -223,19 +223,19 @@ func mutation(ask model.Request) *model.Mutation {
 	return nil
 }
 
-// ask passes on a question to the controller.
-func (s *Server) ask(c *call, a api, ask model.Request, ready chan<- reply) {
+// askController passes on a question to the controller.
+func (s *Server) askController(c *call, a api, ask model.Request, ready chan<- reply) {
 	s.mu.Lock()
 	var id uint64
 	if s.opt.NextID != nil {
 		id = s.opt.NextID()
 	} else {
-		s.nextID++
-		id = s.nextID
+		s.lastID++
+		id = s.lastID
 	}
 	s.pending[id] = &pendingRequest{call: c, api: a, ready: ready}
 	s.mu.Unlock()
-	if m := mutation(ask); m != nil && s.opt.Quota != nil {
+	if m := mutationOf(ask); m != nil && s.opt.Quota != nil {
 		m.From, m.Rate = s.opt.Quota(c.conn.identity.user, c.clientID)
 	}
 	s.opt.OnInput(&model.Asked{ID: id, From: c.from(), Request: ask})
@@ -252,7 +252,7 @@ func (s *Server) Reply(r *model.Reply) {
 	if q == nil {
 		return
 	}
-	answer := func() { s.answer(r.RequestID, q, r.Response) }
+	answer := func() { s.sendOrHold(r.RequestID, q, r.Response) }
 	shutdown, ok := q.call.request.(*kmsg.ControlledShutdownRequest)
 	if !ok || s.opt.Channels == nil {
 		answer()
@@ -280,7 +280,7 @@ func (s *Server) Close() {
 	s.mu.Unlock()
 	ended := make(chan struct{})
 	go func() {
-		s.done.Wait()
+		s.goroutines.Wait()
 		close(ended)
 	}()
 	select {
@@ -289,7 +289,7 @@ func (s *Server) Close() {
 	}
 }
 
-func (s *Server) failed(from string, err error) {
+func (s *Server) reportFailure(from string, err error) {
 	if s.opt.OnFailure != nil {
 		s.opt.OnFailure(from, err)
 	}

@@ -27,34 +27,34 @@ const minRequestFrame = 8
 // A serverConn is a connection accepted from a broker or client. One goroutine reads and handles
 // requests, and another writes the responses in request order.
 type serverConn struct {
-	server   *Server
-	c        net.Conn
-	listener string
-	slots    chan slot     // one for each request, in order
-	room     chan struct{} // holds one for each request without an answer
-	once     sync.Once
-	closing  chan struct{}
-	up       *upstream // nil until something is passed on; only for the reading goroutine
-	relaying sync.WaitGroup
-	identity identity // only for the reading goroutine
+	server     *Server
+	conn       net.Conn
+	listener   string
+	slots      chan slot     // one for each request, in order
+	unanswered chan struct{} // holds one for each request without an answer
+	closeOnce  sync.Once
+	closing    chan struct{}
+	upstream   *upstream // nil until something is passed on; only for the reading goroutine
+	relaying   sync.WaitGroup
+	identity   identity // only for the reading goroutine
 }
 
 // A slot is a placeholder for one request's response, so that responses are sent in request order.
 // For a large request, it also holds the request's memory reservation.
 type slot struct {
 	reply  chan reply
-	memory *share
+	memory *reservation
 }
 
 // A reply is the outcome of a client request. It holds a finished response, a controller reply that
 // still has to be converted to a response, or the raw bytes of a broker's response.
 type reply struct {
-	raw      []byte
-	call     *call
-	response kmsg.Response
-	question *pendingRequest
-	answer   model.Response
-	last     bool // the connection is closed after it
+	raw            []byte
+	call           *call
+	response       kmsg.Response
+	pending        *pendingRequest
+	fromController model.Response
+	closeAfter     bool // the connection is closed after it
 }
 
 // A call is a client request together with the context that its handler needs.
@@ -80,28 +80,28 @@ func (c *call) from() string {
 		}
 		return r
 	}, strings.ToValidUTF8(c.clientID, "?"))
-	if r := []rune(id); len(r) > shownClientID {
-		id = string(r[:shownClientID]) + "..."
+	if r := []rune(id); len(r) > maxShownClientID {
+		id = string(r[:maxShownClientID]) + "..."
 	}
 	return id + "@" + c.conn.peer()
 }
 
-const shownClientID = 64
+const maxShownClientID = 64
 
 func newServerConn(s *Server, c net.Conn, listener string, how *security.Listener) *serverConn {
 	if how != nil && how.TLS != nil {
 		c = tls.Server(c, how.TLS)
 	}
-	return &serverConn{server: s, c: c, listener: listener, identity: identity{how: how}, slots: make(chan slot, s.opt.MaxUnanswered),
-		room: make(chan struct{}, s.opt.MaxUnanswered), closing: make(chan struct{})}
+	return &serverConn{server: s, conn: c, listener: listener, identity: identity{config: how}, slots: make(chan slot, s.opt.MaxUnanswered),
+		unanswered: make(chan struct{}, s.opt.MaxUnanswered), closing: make(chan struct{})}
 }
 
-func (sc *serverConn) peer() string { return sc.c.RemoteAddr().String() }
+func (sc *serverConn) peer() string { return sc.conn.RemoteAddr().String() }
 
 func (sc *serverConn) close() {
-	sc.once.Do(func() {
+	sc.closeOnce.Do(func() {
 		close(sc.closing)
-		sc.c.Close()
+		sc.conn.Close()
 	})
 }
 
@@ -113,7 +113,7 @@ func (sc *serverConn) run() {
 		sc.close()
 		written <- err
 	}()
-	err := sc.meet()
+	err := sc.handshake()
 	if err == nil {
 		err = sc.read()
 	}
@@ -125,13 +125,13 @@ func (sc *serverConn) run() {
 	}
 	for _, err := range []error{err, writeErr} {
 		if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, net.ErrClosed) {
-			sc.server.failed(sc.peer(), err)
+			sc.server.reportFailure(sc.peer(), err)
 		}
 	}
 }
 
 func (sc *serverConn) read() error {
-	r := bufio.NewReaderSize(sc.c, 4<<10)
+	r := bufio.NewReaderSize(sc.conn, 4<<10)
 	for {
 		if err := sc.awaitFrame(r); err != nil {
 			return err
@@ -139,7 +139,7 @@ func (sc *serverConn) read() error {
 		frame, needs, err := sc.readFrame(r)
 		switch {
 		case err == nil:
-		case sc.identity.pending() && late(err):
+		case sc.identity.pending() && isTimeout(err):
 			return fmt.Errorf("the client did not authenticate within %v", sc.server.opt.Handshake)
 		case err == io.EOF: // between two frames
 			return err
@@ -147,7 +147,7 @@ func (sc *serverConn) read() error {
 			return fmt.Errorf("read a request: %w", err)
 		}
 		select { // waits if too many are unanswered
-		case sc.room <- struct{}{}:
+		case sc.unanswered <- struct{}{}:
 		case <-sc.closing:
 			needs.free()
 			return net.ErrClosed
@@ -161,21 +161,21 @@ func (sc *serverConn) read() error {
 }
 
 // readFrame reads a request. A large one may have to wait for memory.
-func (sc *serverConn) readFrame(r *bufio.Reader) (frame []byte, needs *share, err error) {
-	least, most := sc.bounds()
+func (sc *serverConn) readFrame(r *bufio.Reader) (frame []byte, needs *reservation, err error) {
+	least, most := sc.frameLimits()
 	frame, err = readLargeFrame(r, least, most, func(begin []byte, size int) error {
-		needs, err = sc.memoryFor(begin).take(sc.c, size, sc.closing)
+		needs, err = sc.poolFor(begin).reserve(sc.conn, size, sc.closing)
 		if err != nil || sc.identity.pending() {
 			return err
 		}
-		return sc.c.SetReadDeadline(time.Now().Add(frameTimeout)) // it may have waited for long
+		return sc.conn.SetReadDeadline(time.Now().Add(frameTimeout)) // it may have waited for long
 	})
 	if err != nil {
 		needs.free()
 		return nil, nil, err
 	}
 	if needs != nil {
-		needs.received()
+		needs.markReceived()
 	}
 	return frame, needs, nil
 }
@@ -183,21 +183,21 @@ func (sc *serverConn) readFrame(r *bufio.Reader) (frame []byte, needs *share, er
 // awaitFrame waits for the next frame: without limit if questions are unanswered, else
 // for the idle time.
 func (sc *serverConn) awaitFrame(r *bufio.Reader) error {
-	if until := sc.identity.until; !until.IsZero() {
-		return sc.c.SetReadDeadline(until) // for the whole frame
+	if until := sc.identity.deadline; !until.IsZero() {
+		return sc.conn.SetReadDeadline(until) // for the whole frame
 	}
 	for {
-		if err := sc.c.SetReadDeadline(time.Now().Add(sc.server.opt.Idle)); err != nil {
+		if err := sc.conn.SetReadDeadline(time.Now().Add(sc.server.opt.Idle)); err != nil {
 			return err
 		}
 		_, err := r.Peek(1)
 		if err == nil {
-			return sc.c.SetReadDeadline(time.Now().Add(frameTimeout))
+			return sc.conn.SetReadDeadline(time.Now().Add(frameTimeout))
 		}
-		if !late(err) {
+		if !isTimeout(err) {
 			return err
 		}
-		if len(sc.room) == 0 {
+		if len(sc.unanswered) == 0 {
 			return fmt.Errorf("no requests for %v", sc.server.opt.Idle)
 		}
 	}
@@ -206,10 +206,10 @@ func (sc *serverConn) awaitFrame(r *bufio.Reader) error {
 // handle fills the slot now, or makes sure that a Reply will. An error closes the
 // connection.
 func (sc *serverConn) handle(frame []byte, slot chan reply) error {
-	if sc.authenticates(frame) {
+	if sc.isAuthFrame(frame) {
 		return sc.authenticate(frame, slot)
 	}
-	if err := sc.identity.expired(); err != nil {
+	if err := sc.identity.checkExpiry(); err != nil {
 		return err
 	}
 	c, a, err := sc.parse(frame)
@@ -243,7 +243,7 @@ func (sc *serverConn) handle(frame []byte, slot chan reply) error {
 		slot <- reply{call: c, response: refusal}
 		return nil
 	}
-	sc.server.ask(c, a, ask, slot)
+	sc.server.askController(c, a, ask, slot)
 	return nil
 }
 
@@ -260,7 +260,7 @@ func (sc *serverConn) parse(frame []byte) (*call, api, error) {
 		return nil, none, fmt.Errorf("request with key %d, which Kafka does not have", key)
 	}
 	c.request.SetVersion(version)
-	a, ok := sc.server.find(key)
+	a, ok := sc.server.findAPI(key)
 	served := ok && version >= a.min && version <= a.max
 	body := frame[minRequestFrame:]
 	if !(key == controlledShutdownKey && version == 0) { // its header has no client id
@@ -311,10 +311,10 @@ func (sc *serverConn) write() error {
 			case r := <-s.reply:
 				err := sc.send(r)
 				s.memory.free()
-				if err != nil || r.last {
+				if err != nil || r.closeAfter {
 					return err
 				}
-				<-sc.room
+				<-sc.unanswered
 			case <-sc.closing:
 				s.memory.free()
 				return nil
@@ -327,28 +327,28 @@ func (sc *serverConn) write() error {
 
 func (sc *serverConn) send(r reply) error {
 	if r.raw != nil {
-		return sc.put(slices.Concat(binary.BigEndian.AppendUint32(nil, uint32(len(r.raw))), r.raw), "a request that was passed on")
+		return sc.writeFrame(slices.Concat(binary.BigEndian.AppendUint32(nil, uint32(len(r.raw))), r.raw), "a request that was passed on")
 	}
 	c, response := r.call, r.response
-	if r.question != nil {
-		c = r.question.call
+	if r.pending != nil {
+		c = r.pending.call
 		var ok bool
-		if response, ok = r.question.api.answer(c, r.answer); !ok {
-			return fmt.Errorf("%s was answered with a %T", kmsg.NameForKey(c.request.Key()), r.answer)
+		if response, ok = r.pending.api.answer(c, r.fromController); !ok {
+			return fmt.Errorf("%s was answered with a %T", kmsg.NameForKey(c.request.Key()), r.fromController)
 		}
 	}
 	frame, err := encodeResponse(response, c.correlationID)
 	if err != nil {
 		return err
 	}
-	return sc.put(frame, kmsg.NameForKey(response.Key()))
+	return sc.writeFrame(frame, kmsg.NameForKey(response.Key()))
 }
 
-func (sc *serverConn) put(frame []byte, to string) error {
-	if err := sc.c.SetWriteDeadline(time.Now().Add(frameTimeout)); err != nil {
+func (sc *serverConn) writeFrame(frame []byte, to string) error {
+	if err := sc.conn.SetWriteDeadline(time.Now().Add(frameTimeout)); err != nil {
 		return err
 	}
-	if _, err := sc.c.Write(frame); err != nil {
+	if _, err := sc.conn.Write(frame); err != nil {
 		return fmt.Errorf("write the answer to %s: %w", to, err)
 	}
 	return nil

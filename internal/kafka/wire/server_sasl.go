@@ -30,75 +30,75 @@ const Anonymous = "ANONYMOUS"
 // An identity holds a connection's user and authentication state. Only the connection's reading
 // goroutine may access it. Kafka: SaslServerAuthenticator, DefaultKafkaPrincipalBuilder.
 type identity struct {
-	how  *security.Listener // nil for a plaintext listener
-	user string
+	config *security.Listener // nil for a plaintext listener
+	user   string
 
-	until    time.Time // when it must have authenticated; zero if it has, or need not
-	asked    bool      // its ApiVersions was answered
-	exchange security.Exchange
-	bare     bool // messages have no header, after SaslHandshake version 0
-	by       string
-	again    bool      // it is authenticating again
-	expires  time.Time // when it must have authenticated again; zero for never
+	deadline         time.Time // when it must have authenticated; zero if it has, or need not
+	versionsSent     bool      // its ApiVersions was answered
+	exchange         security.Exchange
+	rawTokens        bool // messages have no header, after SaslHandshake version 0
+	mechanism        string
+	reauthenticating bool      // it is authenticating again
+	expires          time.Time // when it must have authenticated again; zero for never
 }
 
 // pending tells whether the client must authenticate before any request.
-func (i *identity) pending() bool { return !i.until.IsZero() }
+func (i *identity) pending() bool { return !i.deadline.IsZero() }
 
-// meet does the TLS handshake, which may tell who the client is.
-func (sc *serverConn) meet() error {
+// handshake does the TLS handshake, which may tell who the client is.
+func (sc *serverConn) handshake() error {
 	i := &sc.identity
 	i.user = Anonymous
-	if i.how == nil {
+	if i.config == nil {
 		return nil
 	}
-	i.until = time.Now().Add(sc.server.opt.Handshake)
-	if encrypted, ok := sc.c.(*tls.Conn); ok {
-		ctx, cancel := context.WithDeadline(context.Background(), i.until)
+	i.deadline = time.Now().Add(sc.server.opt.Handshake)
+	if encrypted, ok := sc.conn.(*tls.Conn); ok {
+		ctx, cancel := context.WithDeadline(context.Background(), i.deadline)
 		defer cancel()
 		if err := encrypted.HandshakeContext(ctx); err != nil {
 			return fmt.Errorf("TLS: %w", err)
 		}
-		if shown := encrypted.ConnectionState().PeerCertificates; len(shown) > 0 && !i.how.SASL() {
-			user, err := i.how.UserOf(shown[0])
+		if shown := encrypted.ConnectionState().PeerCertificates; len(shown) > 0 && !i.config.SASL() {
+			user, err := i.config.UserOf(shown[0])
 			if err != nil {
 				return err
 			}
 			i.user = user
 		}
 	}
-	if i.how.SASL() {
+	if i.config.SASL() {
 		return nil // it is anonymous until it authenticates, whatever its certificate says
 	}
-	i.until = time.Time{}
+	i.deadline = time.Time{}
 	return nil
 }
 
-// bounds are the limits for the next frame in bytes. Before authentication they are low,
+// frameLimits are the limits for the next frame in bytes. Before authentication they are low,
 // to protect this process's memory.
-func (sc *serverConn) bounds() (least, most int) {
+func (sc *serverConn) frameLimits() (least, most int) {
 	i := &sc.identity
 	switch {
 	case !i.pending():
 		return minRequestFrame, sc.server.opt.MaxFrame
-	case i.exchange != nil && i.bare:
-		return 0, i.how.MaxReceive
+	case i.exchange != nil && i.rawTokens:
+		return 0, i.config.MaxReceive
 	}
-	return minRequestFrame, i.how.MaxReceive
+	return minRequestFrame, i.config.MaxReceive
 }
 
-// authenticates tells whether a frame is part of an authentication, the first or a later
+// isAuthFrame tells whether a frame is part of an authentication, the first or a later
 // one.
-func (sc *serverConn) authenticates(frame []byte) bool {
+func (sc *serverConn) isAuthFrame(frame []byte) bool {
 	i := &sc.identity
 	if i.pending() {
 		return true
 	}
-	return i.how.SASL() && i.how.Reauthenticate > 0 && int16(binary.BigEndian.Uint16(frame)) == saslHandshakeKey
+	return i.config.SASL() && i.config.Reauthenticate > 0 && int16(binary.BigEndian.Uint16(frame)) == saslHandshakeKey
 }
 
-// expired is an error if the client should have authenticated again.
-func (i *identity) expired() error {
+// checkExpiry is an error if the client should have authenticated again.
+func (i *identity) checkExpiry() error {
 	if i.expires.IsZero() || time.Now().Before(i.expires) {
 		return nil
 	}
@@ -109,8 +109,8 @@ func (i *identity) expired() error {
 // once, a last reply after it was written.
 func (sc *serverConn) authenticate(frame []byte, slot chan reply) error {
 	i := &sc.identity
-	if i.exchange != nil && i.bare {
-		return sc.advance(nil, frame, slot)
+	if i.exchange != nil && i.rawTokens {
+		return sc.continueSASL(nil, frame, slot)
 	}
 	switch key := int16(binary.BigEndian.Uint16(frame)); key { // other requests are not even decoded
 	case apiVersionsKey, saslHandshakeKey, saslAuthenticateKey:
@@ -126,7 +126,7 @@ func (sc *serverConn) authenticate(frame []byte, slot chan reply) error {
 	}
 	switch q := c.request.(type) {
 	case *kmsg.ApiVersionsRequest:
-		if i.asked || i.exchange != nil {
+		if i.versionsSent || i.exchange != nil {
 			break
 		}
 		if a.key < 0 {
@@ -134,57 +134,57 @@ func (sc *serverConn) authenticate(frame []byte, slot chan reply) error {
 			return nil
 		}
 		out := a.local(c)
-		i.asked = out.(*kmsg.ApiVersionsResponse).ErrorCode == int16(model.ErrNone)
+		i.versionsSent = out.(*kmsg.ApiVersionsResponse).ErrorCode == int16(model.ErrNone)
 		slot <- reply{call: c, response: out}
 		return nil
 	case *kmsg.SASLHandshakeRequest:
 		if i.exchange == nil {
-			return sc.choose(c, q, slot)
+			return sc.beginSASL(c, q, slot)
 		}
 	case *kmsg.SASLAuthenticateRequest:
 		if i.exchange != nil {
-			return sc.advance(c, q.SASLAuthBytes, slot)
+			return sc.continueSASL(c, q.SASLAuthBytes, slot)
 		}
 	}
 	return fmt.Errorf("the client sent %s at the wrong moment of the authentication", kmsg.NameForKey(c.request.Key()))
 }
 
-// choose begins an authentication with the client's mechanism.
-func (sc *serverConn) choose(c *call, q *kmsg.SASLHandshakeRequest, slot chan reply) error {
+// beginSASL begins an authentication with the client's mechanism.
+func (sc *serverConn) beginSASL(c *call, q *kmsg.SASLHandshakeRequest, slot chan reply) error {
 	i := &sc.identity
 	out := q.ResponseKind().(*kmsg.SASLHandshakeResponse)
-	for _, m := range i.how.Mechanisms {
+	for _, m := range i.config.Mechanisms {
 		out.SupportedMechanisms = append(out.SupportedMechanisms, string(m))
 	}
-	x, ok := i.how.Begin(q.Mechanism)
+	x, ok := i.config.Begin(q.Mechanism)
 	again := !i.pending()
-	if !ok || again && q.Mechanism != i.by {
+	if !ok || again && q.Mechanism != i.mechanism {
 		out.ErrorCode = int16(errUnsupportedSaslMechanism)
-		slot <- reply{call: c, response: out, last: true}
+		slot <- reply{call: c, response: out, closeAfter: true}
 		return nil
 	}
-	i.exchange, i.bare, i.by, i.again = x, q.Version == 0, q.Mechanism, again
+	i.exchange, i.rawTokens, i.mechanism, i.reauthenticating = x, q.Version == 0, q.Mechanism, again
 	if again {
-		i.until = time.Now().Add(sc.server.opt.Handshake)
+		i.deadline = time.Now().Add(sc.server.opt.Handshake)
 	}
 	slot <- reply{call: c, response: out}
 	return nil
 }
 
-// advance handles one message of the exchange; c is nil if it had no header.
-func (sc *serverConn) advance(c *call, message []byte, slot chan reply) error {
+// continueSASL handles one message of the exchange; c is nil if it had no header.
+func (sc *serverConn) continueSASL(c *call, message []byte, slot chan reply) error {
 	i := &sc.identity
 	answer, done, err := i.exchange.Next(message)
-	if err == nil && done && i.again && i.exchange.User() != i.user {
+	if err == nil && done && i.reauthenticating && i.exchange.User() != i.user {
 		err = &security.Refusal{Text: "Cannot change principals during re-authentication"}
 	}
 	if err != nil {
-		return sc.refuseIdentity(c, err, slot)
+		return sc.rejectAuthentication(c, err, slot)
 	}
 	var lifetime time.Duration
 	if done {
-		i.user, i.exchange, i.until = i.exchange.User(), nil, time.Time{}
-		if lifetime = i.how.Reauthenticate; lifetime > 0 {
+		i.user, i.exchange, i.deadline = i.exchange.User(), nil, time.Time{}
+		if lifetime = i.config.Reauthenticate; lifetime > 0 {
 			i.expires = time.Now().Add(lifetime)
 		}
 	}
@@ -199,14 +199,14 @@ func (sc *serverConn) advance(c *call, message []byte, slot chan reply) error {
 	return nil
 }
 
-// refuseIdentity tells the client after a pause that it failed, and closes the
+// rejectAuthentication tells the client after a pause that it failed, and closes the
 // connection. Details that the client may not know are only in the log.
-func (sc *serverConn) refuseIdentity(c *call, err error, slot chan reply) error {
-	text := "Authentication failed during authentication due to invalid credentials with SASL mechanism " + sc.identity.by
+func (sc *serverConn) rejectAuthentication(c *call, err error, slot chan reply) error {
+	text := "Authentication failed during authentication due to invalid credentials with SASL mechanism " + sc.identity.mechanism
 	if r, ok := errors.AsType[*security.Refusal](err); ok {
 		text = r.Text
 	}
-	sc.server.failed(sc.peer(), fmt.Errorf("authentication with %s failed: %w", sc.identity.by, err))
+	sc.server.reportFailure(sc.peer(), fmt.Errorf("authentication with %s failed: %w", sc.identity.mechanism, err))
 	pause := time.NewTimer(refusalPause)
 	defer pause.Stop()
 	select {
@@ -220,7 +220,7 @@ func (sc *serverConn) refuseIdentity(c *call, err error, slot chan reply) error 
 	out := c.request.ResponseKind().(*kmsg.SASLAuthenticateResponse)
 	out.ErrorCode, out.ErrorMessage = int16(errSaslAuthenticationFailed), &text
 	out.SASLAuthBytes = []byte{}
-	slot <- reply{call: c, response: out, last: true}
+	slot <- reply{call: c, response: out, closeAfter: true}
 	return nil
 }
 
@@ -244,5 +244,5 @@ func saslAuthenticateAPI() api {
 	})
 }
 
-// late tells whether an error is a timeout.
-func late(err error) bool { return errors.Is(err, os.ErrDeadlineExceeded) }
+// isTimeout tells whether an error is a timeout.
+func isTimeout(err error) bool { return errors.Is(err, os.ErrDeadlineExceeded) }

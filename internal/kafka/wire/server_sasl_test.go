@@ -346,7 +346,7 @@ func TestReauthentication(t *testing.T) {
 		}
 	}
 	i := identity{user: "ann", expires: time.Now().Add(-time.Second)}
-	if i.expired() == nil {
+	if i.checkExpiry() == nil {
 		t.Error("a session that is over goes on")
 	}
 	if a := as("bob"); model.KafkaError(a.ErrorCode) != errSaslAuthenticationFailed {
@@ -380,7 +380,7 @@ func FuzzAuthentication(f *testing.F) {
 	f.Fuzz(func(t *testing.T, in []byte) {
 		s := NewServer(ServerOptions{OnInput: func(model.Input) { t.Error("a question came through") }, Cluster: mixedCluster})
 		near, far := net.Pipe()
-		s.start(far, "X", l)
+		s.serve(far, "X", l)
 		go io.Copy(io.Discard, near)
 		near.SetWriteDeadline(time.Now().Add(deadline))
 		near.Write(in) // fails when the server closes the connection first

@@ -9,10 +9,10 @@ import (
 // A heldReply is a controller reply to a topic change. It is held back until the change is visible
 // in the cluster view.
 type heldReply struct {
-	question *pendingRequest
-	answer   model.Response
-	from     int         // topics before this one were shown already
-	stop     func() bool // its timer
+	pending   *pendingRequest
+	answer    model.Response
+	nextTopic int         // topics before this one were shown already
+	stopTimer func() bool // its timer
 }
 
 // shown tells whether the view already shows what the client is about to be told: created
@@ -59,11 +59,11 @@ func shown(q kmsg.Request, a model.Response, v *model.View, from *int) bool {
 	return true
 }
 
-// answer sends the reply now, or when the view shows the change.
-func (s *Server) answer(id uint64, q *pendingRequest, a model.Response) {
-	h := &heldReply{question: q, answer: a}
-	if v := s.opt.Cluster().View; v == nil || shown(q.call.request, a, v, &h.from) {
-		q.ready <- reply{question: q, answer: a} // has room for this one
+// sendOrHold sends the reply now, or when the view shows the change.
+func (s *Server) sendOrHold(id uint64, q *pendingRequest, a model.Response) {
+	h := &heldReply{pending: q, answer: a}
+	if v := s.opt.Cluster().View; v == nil || shown(q.call.request, a, v, &h.nextTopic) {
+		q.ready <- reply{pending: q, fromController: a} // has room for this one
 		return
 	}
 	s.mu.Lock()
@@ -71,7 +71,7 @@ func (s *Server) answer(id uint64, q *pendingRequest, a model.Response) {
 		s.mu.Unlock()
 		return
 	}
-	h.stop = s.opt.Clock.AfterFunc(s.opt.Timeout, func() { s.release(id) })
+	h.stopTimer = s.opt.Clock.AfterFunc(s.opt.Timeout, func() { s.release(id) })
 	s.held[id] = h
 	s.mu.Unlock()
 	s.Viewed() // the view may have changed meanwhile
@@ -84,8 +84,8 @@ func (s *Server) release(id uint64) {
 	delete(s.held, id)
 	s.mu.Unlock()
 	if h != nil {
-		h.stop()
-		h.question.ready <- reply{question: h.question, answer: h.answer}
+		h.stopTimer()
+		h.pending.ready <- reply{pending: h.pending, fromController: h.answer}
 	}
 }
 
@@ -100,7 +100,7 @@ func (s *Server) Viewed() {
 	var ready []uint64
 	v := s.opt.Cluster().View
 	for id, h := range s.held {
-		if v == nil || shown(h.question.call.request, h.answer, v, &h.from) {
+		if v == nil || shown(h.pending.call.request, h.answer, v, &h.nextTopic) {
 			ready = append(ready, id)
 		}
 	}
