@@ -38,16 +38,18 @@ func DialPlain(ctx context.Context, e model.Endpoint) (net.Conn, error) {
 
 // Options configures Channels. OnInput and Listener are required.
 type Options struct {
-	ControllerID   int32
-	Listener       string                      // the name of the listener for requests to brokers
-	Dialer         Dialer                      // default DialPlain
-	OnInput        func(model.Input)           // gets each *model.Responded
-	Intercept      Interceptor                 // may be nil
-	OnFailure      func(broker int32, _ error) // gets each failed attempt, for a log; may be nil
-	RequestTimeout time.Duration               // to connect, and then for an answer; default 30 s
-	RetryPause     time.Duration               // after a failed attempt; default 100 ms
-	Clock          *clock.Clock                // of a lab; default the wall's
-	Now            func() int64                // ms since 1970; default by Clock
+	ControllerID int32
+	Listener     string // the name of the listener on which the brokers are contacted
+	Dialer       Dialer // defaults to DialPlain
+
+	OnInput   func(model.Input)           // receives each *model.Responded
+	Intercept Interceptor                 // may be nil
+	OnFailure func(broker int32, _ error) // receives each failed attempt, for logging; may be nil
+
+	RequestTimeout time.Duration // limits connecting, and then the wait for a response; default 30 s
+	RetryPause     time.Duration // the pause after a failed attempt; default 100 ms
+	Clock          *clock.Clock  // a lab's clock; nil means the wall clock
+	Now            func() int64  // returns Unix milliseconds; defaults to Clock's time
 }
 
 // An Interceptor injects faults into the controller's exchanges with brokers. Its methods are
@@ -55,7 +57,7 @@ type Options struct {
 type Interceptor interface {
 	// Request is called before a request is sent.
 	Request(broker int32, r model.ControlRequest) Fault
-	// Response is called before an answer is passed on.
+	// Response is called before a response is delivered to the controller.
 	Response(broker int32, r model.ControlRequest, answer *model.ControlResponse) Fault
 }
 
@@ -86,13 +88,15 @@ type Channels struct {
 	opt Options
 
 	mu      sync.Mutex
-	links   map[int32]*link
-	ahead   map[registration]*link // see SendAhead
+	links   map[int32]*link        // opened by Link, by broker ID
+	ahead   map[registration]*link // opened by SendAhead, and not yet taken over by Link
 	closed  bool
-	senders sync.WaitGroup
+	senders sync.WaitGroup // one goroutine for each link
 
+	// lastTopics is the encoded partition list of the latest UpdateMetadata request. The pointer is
+	// weak, so that the list can be freed once no queued request needs it.
 	lastTopicsMu sync.Mutex
-	lastTopics   weak.Pointer[sharedTopics] // of the newest UpdateMetadata
+	lastTopics   weak.Pointer[sharedTopics]
 }
 
 // NewChannels returns a Channels with no brokers. Use Link to add them.
@@ -106,8 +110,8 @@ func NewChannels(opt Options) *Channels {
 	if opt.RetryPause <= 0 {
 		opt.RetryPause = DefaultRetryPause
 	}
-	if own := opt.Clock; opt.Now == nil {
-		opt.Now = func() int64 { return own.Now().UnixMilli() }
+	if opt.Now == nil {
+		opt.Now = func() int64 { return opt.Clock.Now().UnixMilli() }
 	}
 	return &Channels{opt: opt, links: map[int32]*link{}, ahead: map[registration]*link{}}
 }
@@ -118,21 +122,20 @@ func NewChannels(opt Options) *Channels {
 // Closing discards the queued requests. It blocks only if the channel is in the middle of an
 // OnInput call. Once Link returns, the closed channel delivers no more responses.
 func (c *Channels) Link(b model.Broker, up bool) error {
-	if !up {
-		c.mu.Lock()
-		l := c.links[b.ID]
-		delete(c.links, b.ID)
-		c.mu.Unlock()
-		if l != nil {
-			l.drop()
-		}
-		return nil
+	if up {
+		return c.addBroker(b)
 	}
+	c.removeBroker(b.ID)
+	return nil
+}
+
+func (c *Channels) addBroker(b model.Broker) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.links[b.ID] != nil {
 		return nil
 	}
+
 	l, err := c.open(b)
 	if err != nil {
 		return err
@@ -142,7 +145,19 @@ func (c *Channels) Link(b model.Broker, up bool) error {
 	return nil
 }
 
-// open returns the channel that SendAhead has opened to a broker, or else a new one. The caller holds c.mu.
+func (c *Channels) removeBroker(id int32) {
+	c.mu.Lock()
+	l := c.links[id]
+	delete(c.links, id)
+	c.mu.Unlock()
+
+	if l != nil {
+		l.drop()
+	}
+}
+
+// open returns the link that SendAhead has opened to b, or else starts a new one. The caller must
+// hold c.mu.
 func (c *Channels) open(b model.Broker) (*link, error) {
 	if l := c.ahead[registrationOf(b)]; l != nil {
 		return l, nil
@@ -150,11 +165,13 @@ func (c *Channels) open(b model.Broker) (*link, error) {
 	if c.closed {
 		return nil, fmt.Errorf("open the channel to broker %d: %w", b.ID, errClosed)
 	}
-	e, ok := b.Endpoint(c.opt.Listener)
+	endpoint, ok := b.Endpoint(c.opt.Listener)
 	if !ok {
-		return nil, fmt.Errorf("open the channel to broker %d: it has no endpoint for listener %s, only %v", b.ID, c.opt.Listener, b.Endpoints)
+		return nil, fmt.Errorf("open the channel to broker %d: it has no endpoint for listener %s, only %v",
+			b.ID, c.opt.Listener, b.Endpoints)
 	}
-	l := newLink(c.opt, b.ID, e)
+
+	l := newLink(c.opt, b.ID, endpoint)
 	l.brokerEpoch = b.Epoch
 	c.senders.Go(l.run)
 	return l, nil
@@ -169,6 +186,7 @@ func (c *Channels) Send(broker int32, r model.ControlRequest) error {
 	if l == nil {
 		return fmt.Errorf("%s to broker %d was not sent: %w", r.Kind(), broker, errNoChannel)
 	}
+
 	q := queuedRequest{request: r}
 	if um, ok := r.(*model.UpdateMetadataRequest); ok {
 		q.shared = c.sharedTopicsFor(um)
@@ -184,28 +202,36 @@ func (c *Channels) AfterDelivery(broker int32, limit time.Duration, f func()) {
 	c.mu.Lock()
 	l := c.links[broker]
 	c.mu.Unlock()
-	once := sync.OnceFunc(f)
-	stop := c.opt.Clock.AfterFunc(limit, once)
+
+	callOnce := sync.OnceFunc(f)
+	stopTimer := c.opt.Clock.AfterFunc(limit, callOnce)
 	delivered := func() {
-		stop()
-		once()
+		stopTimer()
+		callOnce()
 	}
-	if l == nil || !l.afterQueue(delivered) {
+
+	if l == nil {
+		delivered()
+		return
+	}
+	if waiting := l.afterQueue(delivered); !waiting {
 		delivered()
 	}
 }
 
-// sharedTopicsFor finds the encoded part that this request shares with the one before.
+// sharedTopicsFor returns the cache for r's encoded partition list. It reuses the previous
+// request's cache if both requests belong to the same batch, and starts a new one otherwise.
 func (c *Channels) sharedTopicsFor(r *model.UpdateMetadataRequest) *sharedTopics {
 	c.lastTopicsMu.Lock()
 	defer c.lastTopicsMu.Unlock()
+
 	key := topicsKeyOf(r)
-	if s := c.lastTopics.Value(); s != nil && s.key == key {
-		return s
+	if last := c.lastTopics.Value(); last != nil && last.key == key {
+		return last
 	}
-	s := &sharedTopics{key: key}
-	c.lastTopics = weak.Make(s)
-	return s
+	topics := &sharedTopics{key: key}
+	c.lastTopics = weak.Make(topics)
+	return topics
 }
 
 // Snapshot returns the current state of each channel, sorted by broker ID.
@@ -228,6 +254,7 @@ func (c *Channels) Close() {
 	ahead := c.ahead
 	c.ahead = nil
 	c.mu.Unlock()
+
 	for _, l := range ahead {
 		l.drop()
 	}

@@ -8,14 +8,18 @@ import "kstate/model"
 func (c *Channels) SendAhead(b model.Broker, r model.ControlRequest) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
+	// The controller may still be linked to an earlier session of the same broker.
 	l := c.links[b.ID]
 	if l == nil || l.brokerEpoch != b.Epoch {
 		var err error
-		if l, err = c.open(b); err != nil {
+		l, err = c.open(b)
+		if err != nil {
 			return err
 		}
 		c.ahead[registrationOf(b)] = l
 	}
+
 	l.enqueue(queuedRequest{request: r, ahead: true})
 	return nil
 }
@@ -26,6 +30,7 @@ func (c *Channels) DropAhead(b model.Broker) {
 	l := c.ahead[registrationOf(b)]
 	delete(c.ahead, registrationOf(b))
 	c.mu.Unlock()
+
 	if l != nil {
 		l.drop()
 	}

@@ -20,10 +20,6 @@ import (
 	"kstate/model"
 )
 
-// minRequestFrame is the shortest frame with a header: key, version and
-// correlation id.
-const minRequestFrame = 8
-
 // A serverConn is a connection accepted from a broker or client. One goroutine reads and handles
 // requests, and another writes the responses in request order.
 type serverConn struct {
