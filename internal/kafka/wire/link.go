@@ -1,7 +1,6 @@
 package wire
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -14,48 +13,65 @@ import (
 	"kstate/model"
 )
 
-// A queuedRequest value is a control request waiting in a broker's send queue.
-type queuedRequest struct {
-	request       model.ControlRequest
-	shared        *sharedTopics
-	queuedAt      int64    // ms since 1970
-	afterResponse []func() // are called when it is answered
-	ahead         bool     // it is not the controller's; see SendAhead
-}
-
-// A link is the controller's channel to one broker. Only the goroutine that executes its run method
-// uses the connection.
+// A link is the controller's channel to one broker: a queue of requests, and a sender goroutine
+// (run) that works through it.
+//
+// The sender sends the request at the head of the queue and waits for the response. After any
+// failure it disconnects, pauses and sends the same request again. A request leaves the queue only
+// when its response is delivered, or when the link is dropped.
 type link struct {
 	opt         Options
 	broker      int32
 	brokerEpoch int64
 	endpoint    model.Endpoint
-	ctx         context.Context
+	ctx         context.Context // canceled when the link is dropped
 	cancel      context.CancelFunc
 
 	mu        sync.Mutex
 	queue     []queuedRequest
-	headSince int64
-	sent      uint64
-	wake      chan struct{}
+	headSince int64         // when queue[0] became the head, in Unix milliseconds
+	sent      uint64        // how many requests were ever queued
+	wake      chan struct{} // signals the sender after a request is queued
 
-	connected atomic.Bool
-
-	// deliveryMu is locked while an answer is passed on, and when the link is dropped.
+	// deliveryMu is held while a response is delivered, so that drop can wait for that to finish.
+	// It is locked before mu.
 	deliveryMu sync.Mutex
 	dropped    bool
 
-	conn          *brokerConn
-	correlationID int32
-	endWork       func() // tells the clock that the work has ended
+	connected atomic.Bool
+
+	// Only the sender uses the following fields.
+	conn          *brokerConn // nil while disconnected
+	correlationID int32       // of the last request
+
+	// A lab's clock pauses while the sender is busy, so that a slow machine causes no timeouts (see
+	// clock.Clock.Work). The sender calls endWork to let the clock run again before it waits for a
+	// request, a response or a timer. Repeated calls are harmless.
+	endWork func()
+}
+
+// A queuedRequest is a control request waiting in a broker's send queue.
+type queuedRequest struct {
+	request       model.ControlRequest
+	shared        *sharedTopics // set only for UpdateMetadata
+	queuedAt      int64         // in Unix milliseconds
+	afterResponse []func()      // see afterQueue
+	ahead         bool          // it comes from SendAhead, not from the controller
 }
 
 func newLink(opt Options, broker int32, e model.Endpoint) *link {
-	l := &link{opt: opt, broker: broker, endpoint: e, wake: make(chan struct{}, 1), endWork: func() {}}
+	l := &link{
+		opt:      opt,
+		broker:   broker,
+		endpoint: e,
+		wake:     make(chan struct{}, 1),
+		endWork:  func() {},
+	}
 	l.ctx, l.cancel = context.WithCancel(context.Background())
 	return l
 }
 
+// enqueue appends q to the queue and wakes the sender.
 func (l *link) enqueue(q queuedRequest) {
 	l.mu.Lock()
 	q.queuedAt = l.opt.Now()
@@ -65,13 +81,74 @@ func (l *link) enqueue(q queuedRequest) {
 		l.headSince = q.queuedAt
 	}
 	l.mu.Unlock()
+
 	select {
 	case l.wake <- struct{}{}:
 	default:
 	}
 }
 
-// awaitHead waits for a request; false if the link was dropped.
+// afterQueue arranges for f to be called once the broker has responded to the requests that are
+// queued now. If the queue is empty, it does nothing and returns false.
+func (l *link) afterQueue(f func()) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if len(l.queue) == 0 {
+		return false
+	}
+
+	last := &l.queue[len(l.queue)-1]
+	last.afterResponse = append(last.afterResponse, f)
+	return true
+}
+
+// drop stops the sender and discards the queue. Once it returns, no more responses are delivered.
+func (l *link) drop() {
+	l.cancel()
+
+	l.deliveryMu.Lock()
+	l.dropped = true
+	l.deliveryMu.Unlock()
+
+	l.mu.Lock()
+	l.queue = nil
+	l.mu.Unlock()
+}
+
+func (l *link) snapshot() model.Channel {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	c := model.Channel{Broker: l.broker, Connected: l.connected.Load(), Depth: len(l.queue), Sent: l.sent}
+	if c.Depth > 0 {
+		head := &l.queue[0]
+		c.Head = head.request.String()
+		c.HeadSince = l.headSince
+		c.Waited = l.headSince - head.queuedAt
+	}
+	return c
+}
+
+// run sends the queued requests one after the other until the link is dropped.
+func (l *link) run() {
+	defer l.disconnect()
+	defer func() { l.endWork() }() // in a closure, because beginWork replaces endWork
+
+	for {
+		q, ok := l.awaitHead()
+		if !ok {
+			return
+		}
+		response, ok := l.sendWithRetries(q)
+		if !ok {
+			return
+		}
+		l.finish(q, response)
+	}
+}
+
+// awaitHead waits for a request and returns it without removing it from the queue. It returns false
+// if the link was dropped.
 func (l *link) awaitHead() (queuedRequest, bool) {
 	for l.ctx.Err() == nil {
 		l.mu.Lock()
@@ -81,6 +158,7 @@ func (l *link) awaitHead() (queuedRequest, bool) {
 			return q, true
 		}
 		l.mu.Unlock()
+
 		l.endWork()
 		select {
 		case <-l.wake:
@@ -90,98 +168,100 @@ func (l *link) awaitHead() (queuedRequest, bool) {
 	return queuedRequest{}, false
 }
 
-// finish removes the first request from the queue and passes on its answer, unless the
-// link was dropped meanwhile.
-func (l *link) finish(q queuedRequest, answer model.ControlResponse) {
+// sendWithRetries sends q until it gets a response. It returns false if the link was dropped first.
+func (l *link) sendWithRetries(q queuedRequest) (model.ControlResponse, bool) {
+	for {
+		response, err := l.attempt(q)
+		if err == nil {
+			return response, true
+		}
+
+		l.disconnect()
+		if l.ctx.Err() != nil {
+			return model.ControlResponse{}, false
+		}
+		if l.opt.OnFailure != nil {
+			l.opt.OnFailure(l.broker, err)
+		}
+		if !l.pause(l.opt.RetryPause) {
+			return model.ControlResponse{}, false
+		}
+	}
+}
+
+// finish removes q from the head of the queue and delivers its response, unless the link was
+// dropped in the meantime.
+func (l *link) finish(q queuedRequest, response model.ControlResponse) {
 	l.deliveryMu.Lock()
 	defer l.deliveryMu.Unlock()
 	if l.dropped {
 		return
 	}
+
 	l.mu.Lock()
-	then := l.queue[0].afterResponse
-	l.queue[0] = queuedRequest{} // frees the request
+	callbacks := l.queue[0].afterResponse // q is a copy, which lacks those added while it was in flight
+	l.queue[0] = queuedRequest{}          // lets the request be garbage collected
 	l.queue = l.queue[1:]
 	l.headSince = l.opt.Now()
 	l.mu.Unlock()
+
 	if !q.ahead {
-		l.opt.OnInput(&model.Responded{Broker: l.broker, Request: q.request, Response: answer})
+		l.opt.OnInput(&model.Responded{Broker: l.broker, Request: q.request, Response: response})
 	}
-	for _, f := range then {
+	for _, f := range callbacks {
 		f()
 	}
 }
 
-// afterQueue calls f when the requests that are queued now have been answered; false if there are none.
-func (l *link) afterQueue(f func()) bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if len(l.queue) == 0 {
-		return false
-	}
-	last := &l.queue[len(l.queue)-1]
-	last.afterResponse = append(last.afterResponse, f)
-	return true
-}
+// attempt sends a request once and waits for its response. The Interceptor may inject a fault
+// before and after the exchange with the broker.
+func (l *link) attempt(q queuedRequest) (model.ControlResponse, error) {
+	interceptor := l.opt.Intercept
+	intercepted := interceptor != nil && !q.ahead
 
-// drop ends the link. After it has returned, no more answers are passed on.
-func (l *link) drop() {
-	l.cancel()
-	l.deliveryMu.Lock()
-	l.dropped = true
-	l.deliveryMu.Unlock()
-	l.mu.Lock()
-	l.queue = nil
-	l.mu.Unlock()
-}
-
-func (l *link) snapshot() model.Channel {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	c := model.Channel{Broker: l.broker, Connected: l.connected.Load(), Depth: len(l.queue), Sent: l.sent}
-	if c.Depth > 0 {
-		c.Head, c.HeadSince, c.Waited = l.queue[0].request.String(), l.headSince, l.headSince-l.queue[0].queuedAt
-	}
-	return c
-}
-
-// run sends the queued requests one after the other until the link is dropped.
-func (l *link) run() {
-	defer l.disconnect()
-	defer func() { l.endWork() }()
-	for {
-		q, ok := l.awaitHead()
-		if !ok {
-			return
+	if intercepted {
+		fault := interceptor.Request(l.broker, q.request)
+		if err := l.injectFault(fault); err != nil {
+			return model.ControlResponse{}, l.wrapError(q, "sending", err)
 		}
-		for {
-			answer, err := l.attempt(q)
-			if err == nil {
-				l.finish(q, answer)
-				break
-			}
-			l.disconnect()
-			if l.ctx.Err() != nil {
-				return
-			}
-			if l.opt.OnFailure != nil {
-				l.opt.OnFailure(l.broker, err)
-			}
-			if !l.pause(l.opt.RetryPause) {
-				return
-			}
+		if fault.Answer != nil {
+			return *fault.Answer, nil
 		}
 	}
+
+	response, err := l.exchange(q)
+	if err != nil {
+		return model.ControlResponse{}, l.wrapError(q, "sending", err)
+	}
+
+	if intercepted {
+		fault := interceptor.Response(l.broker, q.request, &response)
+		if err := l.injectFault(fault); err != nil {
+			return model.ControlResponse{}, l.wrapError(q, "receive the answer to", err)
+		}
+		if fault.Answer != nil {
+			response = *fault.Answer
+		}
+	}
+	return response, nil
 }
 
-// beginWork tells the clock that a piece of work begins, in place of the one before.
-func (l *link) beginWork() {
-	before := l.endWork
-	l.endWork = l.opt.Clock.Work()
-	before()
+func (l *link) wrapError(q queuedRequest, action string, err error) error {
+	return fmt.Errorf("%s %s, broker %d at %s: %w", action, q.request.Kind(), l.broker, l.endpoint, err)
 }
 
-// pause waits; false if the link was dropped.
+// injectFault applies f's Delay, Hold and Drop. It returns an error if the attempt must fail.
+func (l *link) injectFault(f Fault) error {
+	if !l.pause(f.Delay) || !l.awaitRelease(f.Hold) {
+		return l.ctx.Err()
+	}
+	if f.Drop {
+		return errDropped
+	}
+	return nil
+}
+
+// pause sleeps for d. It returns false if the link was dropped.
 func (l *link) pause(d time.Duration) bool {
 	if d <= 0 {
 		return l.ctx.Err() == nil
@@ -190,11 +270,13 @@ func (l *link) pause(d time.Duration) bool {
 	return l.opt.Clock.Sleep(l.ctx, d)
 }
 
-// awaitRelease waits until hold is closed; false if the link was dropped.
+// awaitRelease waits until hold, if any, is closed. It returns false if the link was dropped
+// during the wait.
 func (l *link) awaitRelease(hold <-chan struct{}) bool {
 	if hold == nil {
 		return true
 	}
+
 	l.endWork()
 	select {
 	case <-hold:
@@ -204,84 +286,73 @@ func (l *link) awaitRelease(hold <-chan struct{}) bool {
 	}
 }
 
-// attempt sends a request once and waits for its answer.
-func (l *link) attempt(q queuedRequest) (model.ControlResponse, error) {
-	if q.ahead {
-		answer, err := l.exchange(q)
-		return answer, l.wrapError(q, "sending", err)
-	}
-	if answer, err := l.injectFault(func(i Interceptor) Fault { return i.Request(l.broker, q.request) }); answer != nil || err != nil {
-		return deref(answer), l.wrapError(q, "sending", err)
-	}
-	answer, err := l.exchange(q)
-	if err != nil {
-		return answer, l.wrapError(q, "sending", err)
-	}
-	instead, err := l.injectFault(func(i Interceptor) Fault { return i.Response(l.broker, q.request, &answer) })
-	if instead != nil {
-		answer = *instead
-	}
-	return answer, l.wrapError(q, "receive the answer to", err)
-}
-
-func deref(answer *model.ControlResponse) model.ControlResponse {
-	if answer == nil {
-		return model.ControlResponse{}
-	}
-	return *answer
-}
-
-func (l *link) wrapError(q queuedRequest, doing string, err error) error {
-	if err == nil {
-		return nil
-	}
-	return fmt.Errorf("%s %s, broker %d at %s: %w", doing, q.request.Kind(), l.broker, l.endpoint, err)
-}
-
-// injectFault carries out a fault.
-func (l *link) injectFault(ask func(Interceptor) Fault) (*model.ControlResponse, error) {
-	if l.opt.Intercept == nil {
-		return nil, nil
-	}
-	f := ask(l.opt.Intercept)
-	switch {
-	case !l.pause(f.Delay) || !l.awaitRelease(f.Hold):
-		return nil, l.ctx.Err()
-	case f.Drop:
-		return nil, errDropped
-	}
-	return f.Answer, nil
-}
-
-// exchange connects if necessary, writes the request and reads the answer.
+// exchange connects if necessary, writes the request and reads the response.
 func (l *link) exchange(q queuedRequest) (model.ControlResponse, error) {
 	l.beginWork()
-	p, err := encodePayload(q.request, q.shared)
+	body, err := encodePayload(q.request, q.shared)
 	if err != nil {
 		return model.ControlResponse{}, err
 	}
 	if err := l.connect(); err != nil {
 		return model.ControlResponse{}, err
 	}
-	h, err := headerOf(q.request)
+
+	header, err := headerOf(q.request)
 	if err != nil {
 		return model.ControlResponse{}, err
 	}
-	h.ControllerID = l.opt.ControllerID // the client id is that of this process
+	header.ControllerID = l.opt.ControllerID // becomes the client ID, which names this process
 	l.correlationID++
-	id := l.correlationID
-	head, err := appendFrameHeader(nil, controlAPIs[q.request.Kind()], h, id, p.size())
+	frameHeader, err := appendFrameHeader(nil, controlAPIs[q.request.Kind()], header, l.correlationID, body.size())
 	if err != nil {
 		return model.ControlResponse{}, err
 	}
-	frame, err := l.roundTrip(p.withHeader(head))
+
+	frame, err := l.roundTrip(body.withHeader(frameHeader))
 	if err != nil {
 		return model.ControlResponse{}, err
 	}
-	return DecodeResponse(q.request, id, frame)
+	return DecodeResponse(q.request, l.correlationID, frame)
 }
 
-// connect opens a connection if there is none that still works.
+// roundTrip writes a request and waits for the next response frame.
+func (l *link) roundTrip(request net.Buffers) ([]byte, error) {
+	timeout := l.opt.RequestTimeout
+	deadline, cancel := l.opt.Clock.WithTimeout(context.Background(), timeout)
+	defer cancel()
+
+	if err := l.conn.SetWriteDeadline(time.Now().Add(timeout)); err != nil {
+		return nil, err
+	}
+	if _, err := request.WriteTo(l.conn.Conn); err != nil {
+		return nil, fmt.Errorf("write the request: %w", err)
+	}
+
+	// A lab's broker pauses the clock itself while it is busy. If it hangs, the timeout must expire.
+	l.endWork()
+	select {
+	case frame := <-l.conn.responses:
+		l.beginWork()
+		return frame, nil
+	case <-l.conn.ended:
+		if errors.Is(l.conn.err, io.EOF) {
+			return nil, errors.New("the broker closed the connection before it answered")
+		}
+		return nil, fmt.Errorf("read the answer: %w", l.conn.err)
+	case <-deadline.Done():
+		return nil, fmt.Errorf("no answer within %v", timeout)
+	}
+}
+
+// beginWork pauses a lab's clock until endWork is called. It ends the previous piece of work only
+// afterwards, so that the clock doesn't run in between.
+func (l *link) beginWork() {
+	endPrevious := l.endWork
+	l.endWork = l.opt.Clock.Work()
+	endPrevious()
+}
+
+// connect opens a connection, unless the current one is still usable.
 func (l *link) connect() error {
 	if l.conn != nil {
 		select {
@@ -291,6 +362,7 @@ func (l *link) connect() error {
 			return nil
 		}
 	}
+
 	ctx, cancel := l.opt.Clock.WithTimeout(l.ctx, l.opt.RequestTimeout)
 	defer cancel()
 	c, err := l.opt.Dialer(ctx, l.endpoint)
@@ -306,76 +378,4 @@ func (l *link) disconnect() {
 		l.conn.close()
 		l.conn = nil
 	}
-}
-
-// A brokerConn is a broker connection with a dedicated goroutine that reads responses, so that a
-// disconnect is detected even while the connection is idle.
-type brokerConn struct {
-	net.Conn
-	stopCloseOnDrop func() bool // ends the closing with the link
-	responses       chan []byte
-	closing         chan struct{} // closed by close
-	ended           chan struct{} // closed after the last read
-	err             error         // the reason; set before ended is closed
-}
-
-func newBrokerConn(ctx context.Context, c net.Conn, connected *atomic.Bool) *brokerConn {
-	b := &brokerConn{Conn: c, responses: make(chan []byte), closing: make(chan struct{}), ended: make(chan struct{})}
-	b.stopCloseOnDrop = context.AfterFunc(ctx, func() { c.Close() })
-	connected.Store(true)
-	go func() {
-		defer close(b.ended)
-		b.err = b.read()
-		connected.Store(false)
-	}()
-	return b
-}
-
-func (b *brokerConn) read() error {
-	r := bufio.NewReaderSize(b.Conn, 16<<10)
-	for {
-		frame, err := readFrame(r, 4, MaxFrameSize)
-		if err != nil {
-			return err
-		}
-		select {
-		case b.responses <- frame:
-		case <-b.closing:
-			return net.ErrClosed
-		}
-	}
-}
-
-// roundTrip writes a request and waits for the next answer.
-func (l *link) roundTrip(request net.Buffers) ([]byte, error) {
-	b, timeout := l.conn, l.opt.RequestTimeout
-	late, cancel := l.opt.Clock.WithTimeout(context.Background(), timeout)
-	defer cancel()
-	if err := b.SetWriteDeadline(time.Now().Add(timeout)); err != nil {
-		return nil, err
-	}
-	if _, err := request.WriteTo(b.Conn); err != nil {
-		return nil, fmt.Errorf("write the request: %w", err)
-	}
-	l.endWork() // whether the broker works or hangs is for the broker to say
-	select {
-	case frame := <-b.responses:
-		l.beginWork()
-		return frame, nil
-	case <-b.ended:
-		if errors.Is(b.err, io.EOF) {
-			return nil, errors.New("the broker closed the connection before it answered")
-		}
-		return nil, fmt.Errorf("read the answer: %w", b.err)
-	case <-late.Done():
-		return nil, fmt.Errorf("no answer within %v", timeout)
-	}
-}
-
-// close ends the connection and its goroutine.
-func (b *brokerConn) close() {
-	b.stopCloseOnDrop()
-	close(b.closing)
-	b.Conn.Close()
-	<-b.ended
 }
