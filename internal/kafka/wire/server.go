@@ -18,76 +18,72 @@ import (
 const (
 	DefaultMaxUnanswered = 64
 	DefaultIdle          = 10 * time.Minute
-	frameTimeout         = time.Minute // to receive the rest of a frame, and to send an answer
-	acceptPause          = 100 * time.Millisecond
-	stopReplicaTimeout   = 3 * time.Second // far below the 30 s that a broker waits for its controlled shutdown
-	closeTimeout         = 5 * time.Second
+	defaultLeave         = 5 * time.Second
+)
+
+const (
+	// frameTimeout limits receiving the rest of a frame that has begun, and sending a response.
+	frameTimeout = time.Minute
+	// acceptPause is the pause after a failure to accept a connection.
+	acceptPause = 100 * time.Millisecond
+	// stopReplicaTimeout is the longest that Reply delays the response to a controlled shutdown. It
+	// is far below the 30 s that the broker waits for that response.
+	stopReplicaTimeout = 3 * time.Second
 )
 
 // ServerOptions configures a Server. OnInput and Cluster are required.
 type ServerOptions struct {
-	OnInput  func(model.Input) // gets each *model.Asked, and a *model.ClientLeft if nobody waits for its Reply any more
-	Cluster  func() Cluster    // the newest data; called on connections' goroutines
-	Relay    *Relay            // nil if nothing is passed on to brokers
-	Channels *Channels         // the controller's, which the answer to a controlled shutdown must not overtake; may be nil
-	// Quota says under which name a client's topic requests are counted, and its
-	// controller_mutation_rate, 0 for none. It may take long. Nil if there are no quotas.
+	// OnInput receives a *model.Asked for each request to the controller, and a *model.ClientLeft
+	// if the client disconnects before the reply.
+	OnInput func(model.Input)
+	// Cluster returns the latest cluster data. It is called on the connections' goroutines.
+	Cluster func() Cluster
+	// Relay configures forwarding to brokers. If it is nil, nothing is forwarded.
+	Relay *Relay
+	// Channels are the controller's channels to the brokers. The response to a controlled shutdown
+	// must not overtake the requests queued there. It may be nil.
+	Channels *Channels
+
+	// Quota returns the name under which a client's topic requests are counted, and the client's
+	// controller_mutation_rate, or 0 if it has none. It may block. It is nil if there are no quotas.
 	Quota func(user, clientID string) (from string, rate float64)
-	// Rules are the present rules of who may do what; nil, or a nil result, allows
-	// everything. It must return at once.
+	// Rules returns the current authorization rules, and must not block. If it is nil or returns
+	// nil, everything is allowed.
 	Rules func() *security.Rules
-	// AlterScram sets a user's SCRAM credentials as in ZooKeeper, and deletes those that
-	// are "". It may take long. If it is nil, the request is not served.
+	// AlterScram sets a user's SCRAM credentials, which are encoded as in ZooKeeper, and deletes
+	// those that are "". It may block. If it is nil, AlterUserScramCredentials is not served.
 	AlterScram func(user string, credentials map[security.Mechanism]string) (_ model.KafkaError, text string)
-	NextID     func() uint64 // numbers for Asked, unique in the process; default 1, 2, ...
-	OnFailure  func(from string, _ error)
-	MaxFrame   int // bytes; default MaxFrameSize
-	// QueuedBytes is how many bytes the large requests of all clients together may have until
-	// they are answered; those that only brokers send have as many again. 0 or less for no
-	// limit. Kafka: queued.max.request.bytes.
-	QueuedBytes   int64
-	MaxUnanswered int           // requests of one connection, before reading pauses; default 64
-	Idle          time.Duration // after which an unused connection is closed; default 10 min
-	// Timeout is how long an answer about topics waits until the view shows the change.
-	// A paused controller changes no view, and clients must not wait long for it. Default
-	// 1 s.
-	Timeout   time.Duration
-	Clock     *clock.Clock  // of a lab, for Timeout and the deadlines of connections; default the wall's
-	Handshake time.Duration // for TLS and SASL together; default 1 min
-	Leave     time.Duration // how long Close waits for answers that are being worked out; default 5 s
+
+	// NextID returns an ID for a model.Asked that is unique in the process. By default, the server
+	// counts from 1.
+	NextID func() uint64
+	// OnFailure receives connection errors together with an address, for logging. It may be nil.
+	OnFailure func(from string, _ error)
+
+	// MaxFrame limits the size of a request, in bytes. The default is MaxFrameSize.
+	MaxFrame int
+	// QueuedBytes limits the total size of all clients' large, unanswered requests. The requests
+	// that only brokers send have a separate limit of the same size. Zero or less means no limit.
+	// Kafka: queued.max.request.bytes.
+	QueuedBytes int64
+	// MaxUnanswered is how many requests a connection may have in progress before the server stops
+	// reading from it. The default is 64.
+	MaxUnanswered int
+
+	// Idle is how long an unused connection stays open. The default is 10 min.
+	Idle time.Duration
+	// Timeout is how long a response to a topic change waits for the view to show the change. It is
+	// short because a paused controller doesn't update the view. The default is 1 s.
+	Timeout time.Duration
+	// Clock is a lab's clock, for Timeout and the connections' deadlines. Nil means the wall clock.
+	Clock *clock.Clock
+	// Handshake limits the TLS and SASL handshakes together. The default is 1 min.
+	Handshake time.Duration
+	// Leave is how long Close waits for responses that are still being built. The default is 5 s.
+	Leave time.Duration
 }
 
-// A Server accepts Kafka requests from brokers and clients. It assigns an ID to each request for
-// the controller and passes it to OnInput. The request then stays pending until Reply is called or
-// the client disconnects. Responses on each connection are sent in request order. A malformed frame
-// closes only the connection that sent it. Kafka: SocketServer, KafkaApis.
-type Server struct {
-	opt  ServerOptions
-	apis map[int16]api
-
-	mu         sync.Mutex
-	lastID     uint64
-	pending    map[uint64]*pendingRequest
-	held       map[uint64]*heldReply // replies that wait for the view to change
-	listeners  map[net.Listener]bool
-	unstarted  []func() // each serves a listener when Start is called
-	conns      map[*serverConn]bool
-	closed     bool
-	stopping   chan struct{}
-	clientPool memoryPool // for large requests
-	brokerPool memoryPool // for those that only brokers send
-	goroutines sync.WaitGroup
-}
-
-// A pendingRequest is a client request that is waiting for the controller's reply.
-type pendingRequest struct {
-	call  *call
-	api   api
-	ready chan<- reply
-}
-
-// NewServer returns a server with no listeners. Use Open to add them.
-func NewServer(opt ServerOptions) *Server {
+func (opt *ServerOptions) setDefaults() {
 	if opt.MaxFrame <= 0 {
 		opt.MaxFrame = MaxFrameSize
 	}
@@ -104,11 +100,59 @@ func NewServer(opt ServerOptions) *Server {
 		opt.Handshake = frameTimeout
 	}
 	if opt.Leave <= 0 {
-		opt.Leave = closeTimeout
+		opt.Leave = defaultLeave
 	}
-	s := &Server{opt: opt, apis: map[int16]api{}, pending: map[uint64]*pendingRequest{}, held: map[uint64]*heldReply{},
-		listeners: map[net.Listener]bool{}, conns: map[*serverConn]bool{}, stopping: make(chan struct{}),
-		clientPool: memoryPool{limit: opt.QueuedBytes}, brokerPool: memoryPool{limit: opt.QueuedBytes}}
+}
+
+// A Server accepts Kafka requests from brokers and clients. It assigns an ID to each request for
+// the controller and passes it to OnInput. The request then stays pending until Reply is called or
+// the client disconnects. Responses on each connection are sent in request order. A malformed frame
+// closes only the connection that sent it. Kafka: SocketServer, KafkaApis.
+type Server struct {
+	opt  ServerOptions
+	apis map[int16]api // by API key
+
+	// The memory for large requests; see poolFor.
+	clientPool memoryPool
+	brokerPool memoryPool
+
+	goroutines sync.WaitGroup // one for each started listener and each connection
+	stopping   chan struct{}  // closed by Close
+
+	mu        sync.Mutex // guards the fields below
+	closed    bool
+	listeners map[net.Listener]bool
+	unstarted []func() // the accept loops that Start has yet to run
+	conns     map[*serverConn]bool
+
+	// The requests for the controller, by ID.
+	lastID  uint64                     // used only if opt.NextID is nil
+	pending map[uint64]*pendingRequest // waiting for the controller's reply
+	held    map[uint64]*heldReply      // replied to, but waiting for the view to change
+}
+
+// A pendingRequest is a client request that is waiting for the controller's reply.
+type pendingRequest struct {
+	call  *call
+	api   api
+	ready chan<- reply // the request's slot in its connection
+}
+
+// NewServer returns a server with no listeners. Use Open to add them.
+func NewServer(opt ServerOptions) *Server {
+	opt.setDefaults()
+	s := &Server{
+		opt:        opt,
+		apis:       map[int16]api{},
+		clientPool: memoryPool{limit: opt.QueuedBytes},
+		brokerPool: memoryPool{limit: opt.QueuedBytes},
+		stopping:   make(chan struct{}),
+		listeners:  map[net.Listener]bool{},
+		conns:      map[*serverConn]bool{},
+		pending:    map[uint64]*pendingRequest{},
+		held:       map[uint64]*heldReply{},
+	}
+
 	apis := servedAPIs()
 	if opt.AlterScram != nil {
 		apis = append(apis, alterUserScramCredentialsAPI())
@@ -121,12 +165,13 @@ func NewServer(opt ServerOptions) *Server {
 
 // Open listens on address and returns the actual address, choosing a free port if the port is 0.
 // Clients can connect immediately but aren't served until Start is called. They are given the
-// brokers' endpoints for the named listener. If how is nil, connections use plaintext.
-func (s *Server) Open(address, listener string, how *security.Listener) (net.Addr, error) {
+// brokers' endpoints for the named listener. If config is nil, connections use plaintext.
+func (s *Server) Open(address, listener string, config *security.Listener) (net.Addr, error) {
 	ln, err := net.Listen("tcp", address)
 	if err != nil {
 		return nil, fmt.Errorf("listen for brokers and clients on %s: %w", address, err)
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.closed {
@@ -134,7 +179,7 @@ func (s *Server) Open(address, listener string, how *security.Listener) (net.Add
 		return nil, fmt.Errorf("listen on %s: %w", ln.Addr(), net.ErrClosed)
 	}
 	s.listeners[ln] = true
-	s.unstarted = append(s.unstarted, func() { s.accept(ln, listener, how) })
+	s.unstarted = append(s.unstarted, func() { s.accept(ln, listener, config) })
 	return ln.Addr(), nil
 }
 
@@ -145,24 +190,28 @@ func (s *Server) Start() {
 	if s.closed {
 		return
 	}
-	for _, serve := range s.unstarted {
-		s.goroutines.Go(serve)
+
+	for _, acceptLoop := range s.unstarted {
+		s.goroutines.Go(acceptLoop)
 	}
 	s.unstarted = nil
 }
 
-func (s *Server) accept(ln net.Listener, listener string, how *security.Listener) {
+// accept serves each connection that arrives on ln, until ln is closed.
+func (s *Server) accept(ln net.Listener, listener string, config *security.Listener) {
 	for {
 		c, err := ln.Accept()
-		switch {
-		case err == nil:
-			s.serve(s.opt.Clock.Conn(c), listener, how)
+		if err == nil {
+			s.serve(s.opt.Clock.Conn(c), listener, config)
 			continue
-		case errors.Is(err, net.ErrClosed):
+		}
+		if errors.Is(err, net.ErrClosed) {
 			return
 		}
+
+		// The error may be temporary, as when the process is out of file descriptors.
 		s.reportFailure(ln.Addr().String(), fmt.Errorf("accept a connection: %w", err))
-		select { // out of file descriptors, for example
+		select {
 		case <-time.After(acceptPause):
 		case <-s.stopping:
 			return
@@ -170,8 +219,10 @@ func (s *Server) accept(ln net.Listener, listener string, how *security.Listener
 	}
 }
 
-func (s *Server) serve(c net.Conn, listener string, how *security.Listener) {
-	sc := newServerConn(s, c, listener, how)
+// serve starts a goroutine that serves c.
+func (s *Server) serve(c net.Conn, listener string, config *security.Listener) {
+	sc := newServerConn(s, c, listener, config)
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.closed {
@@ -181,25 +232,23 @@ func (s *Server) serve(c net.Conn, listener string, how *security.Listener) {
 	s.conns[sc] = true
 	s.goroutines.Go(func() {
 		sc.run()
-		s.forget(sc)
+		for _, id := range s.removeConn(sc) {
+			s.opt.OnInput(&model.ClientLeft{ID: id})
+		}
 	})
 }
 
-// forget drops a connection and its questions, and tells the controller which ones.
-func (s *Server) forget(sc *serverConn) {
-	var left []uint64
-	defer func() {
-		for _, id := range left {
-			s.opt.OnInput(&model.ClientLeft{ID: id})
-		}
-	}()
+// removeConn removes a closed connection and its requests. It returns the IDs of the requests that
+// were still waiting for the controller's reply.
+func (s *Server) removeConn(sc *serverConn) (abandoned []uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	delete(s.conns, sc)
-	for id, q := range s.pending {
-		if q.call.conn == sc {
+	for id, p := range s.pending {
+		if p.call.conn == sc {
 			delete(s.pending, id)
-			left = append(left, id)
+			abandoned = append(abandoned, id)
 		}
 	}
 	for id, h := range s.held {
@@ -208,23 +257,11 @@ func (s *Server) forget(sc *serverConn) {
 			delete(s.held, id)
 		}
 	}
+	return abandoned
 }
 
-// mutationOf is the common part of requests that count as mutations; nil for others.
-func mutationOf(ask model.Request) *model.Mutation {
-	switch a := ask.(type) {
-	case *model.CreateTopics:
-		return &a.Mutation
-	case *model.DeleteTopics:
-		return &a.Mutation
-	case *model.CreatePartitions:
-		return &a.Mutation
-	}
-	return nil
-}
-
-// askController passes on a question to the controller.
-func (s *Server) askController(c *call, a api, ask model.Request, ready chan<- reply) {
+// askController passes a request to the controller. Reply later sends the result to ready.
+func (s *Server) askController(c *call, a api, request model.Request, ready chan<- reply) {
 	s.mu.Lock()
 	var id uint64
 	if s.opt.NextID != nil {
@@ -235,32 +272,49 @@ func (s *Server) askController(c *call, a api, ask model.Request, ready chan<- r
 	}
 	s.pending[id] = &pendingRequest{call: c, api: a, ready: ready}
 	s.mu.Unlock()
-	if m := mutationOf(ask); m != nil && s.opt.Quota != nil {
+
+	if m := mutationOf(request); m != nil && s.opt.Quota != nil {
 		m.From, m.Rate = s.opt.Quota(c.conn.identity.user, c.clientID)
 	}
-	s.opt.OnInput(&model.Asked{ID: id, From: c.from(), Request: ask})
+	s.opt.OnInput(&model.Asked{ID: id, From: c.from(), Request: request})
 }
 
-// Reply sends the controller's reply to a pending request without blocking on the network. It does nothing if
-// the client has disconnected or the request already has a reply. If the request changed topics, the response
-// is delayed until the cluster view shows the change or ServerOptions.Timeout elapses.
+// mutationOf returns the quota fields of a request that counts toward the mutation quota, or nil.
+func mutationOf(request model.Request) *model.Mutation {
+	switch r := request.(type) {
+	case *model.CreateTopics:
+		return &r.Mutation
+	case *model.DeleteTopics:
+		return &r.Mutation
+	case *model.CreatePartitions:
+		return &r.Mutation
+	}
+	return nil
+}
+
+// Reply sends the controller's reply to a pending request without blocking on the network. It does
+// nothing if the client has disconnected or the request already has a reply. If the request changed
+// topics, the response is delayed until the cluster view shows the change or ServerOptions.Timeout
+// elapses.
 func (s *Server) Reply(r *model.Reply) {
 	s.mu.Lock()
-	q := s.pending[r.RequestID]
+	p := s.pending[r.RequestID]
 	delete(s.pending, r.RequestID)
 	s.mu.Unlock()
-	if q == nil {
+	if p == nil {
 		return
 	}
-	answer := func() { s.sendOrHold(r.RequestID, q, r.Response) }
-	shutdown, ok := q.call.request.(*kmsg.ControlledShutdownRequest)
-	if !ok || s.opt.Channels == nil {
-		answer()
+
+	respond := func() { s.sendOrHold(r.RequestID, p, r.Response) }
+	shutdown, isShutdown := p.call.request.(*kmsg.ControlledShutdownRequest)
+	if !isShutdown || s.opt.Channels == nil {
+		respond()
 		return
 	}
-	// With the answer, a broker stops handling requests. If it missed its StopReplica, it would go on fetching,
-	// and its leaders would take it back into the ISR.
-	s.opt.Channels.AfterDelivery(shutdown.BrokerID, stopReplicaTimeout, answer)
+
+	// A broker stops handling requests once its controlled shutdown is confirmed. If it missed its
+	// StopReplica request, it would keep fetching, and its leaders would add it back to the ISR.
+	s.opt.Channels.AfterDelivery(shutdown.BrokerID, stopReplicaTimeout, respond)
 }
 
 // Close closes all listeners and connections and waits for their goroutines to exit. It stops
@@ -278,6 +332,7 @@ func (s *Server) Close() {
 		}
 	}
 	s.mu.Unlock()
+
 	ended := make(chan struct{})
 	go func() {
 		s.goroutines.Wait()

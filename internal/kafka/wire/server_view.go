@@ -6,66 +6,29 @@ import (
 	"kstate/model"
 )
 
-// A heldReply is a controller reply to a topic change. It is held back until the change is visible
-// in the cluster view.
+// A heldReply is a controller reply to a topic change. It is held back until the cluster view shows
+// the change, or until ServerOptions.Timeout elapses. Otherwise a client that asks for metadata
+// right after the response might not see its own change.
 type heldReply struct {
 	pending   *pendingRequest
-	answer    model.Response
-	nextTopic int         // topics before this one were shown already
-	stopTimer func() bool // its timer
+	response  model.Response
+	stopTimer func() bool
+
+	// nextTopic is the index of the first topic in response whose change hasn't been seen yet. It
+	// saves checking a long request from the beginning for each new view.
+	nextTopic int
 }
 
-// shown tells whether the view already shows what the client is about to be told: created
-// topics and partitions with leaders, deleted topics gone. The client may ask for
-// metadata next. from is the first topic to look at, and moves on, so that a long request is
-// not searched again from its beginning for each view.
-// Kafka: DelayedCreatePartitions, DelayedDeleteTopics.
-func shown(q kmsg.Request, a model.Response, v *model.View, from *int) bool {
-	led := func(topic string, partitions int32) bool {
-		for p := range partitions {
-			if v.Leadership(model.TP(topic, p)) == nil {
-				return false
-			}
-		}
-		return true
-	}
-	switch a := a.(type) {
-	case *model.CreateTopicsResponse:
-		if q.(*kmsg.CreateTopicsRequest).ValidateOnly {
-			return true
-		}
-		for ; *from < len(a.Topics); *from++ {
-			if t := &a.Topics[*from]; t.Error == model.ErrNone && !led(t.Topic, t.Partitions) {
-				return false
-			}
-		}
-	case *model.CreatePartitionsResponse:
-		r := q.(*kmsg.CreatePartitionsRequest)
-		if r.ValidateOnly {
-			return true
-		}
-		for ; *from < min(len(a.Topics), len(r.Topics)); *from++ { // both have the same topics
-			if t := &r.Topics[*from]; a.Topics[*from].Error == model.ErrNone && !led(t.Topic, t.Count) {
-				return false
-			}
-		}
-	case *model.DeleteTopicsResponse:
-		for ; *from < len(a.Topics); *from++ {
-			if t := &a.Topics[*from]; t.Error == model.ErrNone && v.KnowsTopic(t.Topic) && !v.IsQueued(t.Topic) {
-				return false
-			}
-		}
-	}
-	return true
-}
-
-// sendOrHold sends the reply now, or when the view shows the change.
-func (s *Server) sendOrHold(id uint64, q *pendingRequest, a model.Response) {
-	h := &heldReply{pending: q, answer: a}
-	if v := s.opt.Cluster().View; v == nil || shown(q.call.request, a, v, &h.nextTopic) {
-		q.ready <- reply{pending: q, fromController: a} // has room for this one
+// sendOrHold sends the controller's reply to request id, either now or when the view shows the
+// change.
+func (s *Server) sendOrHold(id uint64, p *pendingRequest, response model.Response) {
+	h := &heldReply{pending: p, response: response}
+	view := s.opt.Cluster().View
+	if view == nil || h.advance(view) {
+		h.send()
 		return
 	}
+
 	s.mu.Lock()
 	if s.closed {
 		s.mu.Unlock()
@@ -74,19 +37,9 @@ func (s *Server) sendOrHold(id uint64, q *pendingRequest, a model.Response) {
 	h.stopTimer = s.opt.Clock.AfterFunc(s.opt.Timeout, func() { s.release(id) })
 	s.held[id] = h
 	s.mu.Unlock()
-	s.Viewed() // the view may have changed meanwhile
-}
 
-// release sends a held reply, once.
-func (s *Server) release(id uint64) {
-	s.mu.Lock()
-	h := s.held[id]
-	delete(s.held, id)
-	s.mu.Unlock()
-	if h != nil {
-		h.stopTimer()
-		h.pending.ready <- reply{pending: h.pending, fromController: h.answer}
-	}
+	// The view may have changed between the check above and the update of s.held.
+	s.Viewed()
 }
 
 // Viewed sends any delayed replies whose changes are visible in the current cluster view. It must
@@ -98,14 +51,86 @@ func (s *Server) Viewed() {
 		return
 	}
 	var ready []uint64
-	v := s.opt.Cluster().View
+	view := s.opt.Cluster().View
 	for id, h := range s.held {
-		if v == nil || shown(h.pending.call.request, h.answer, v, &h.nextTopic) {
+		if view == nil || h.advance(view) {
 			ready = append(ready, id)
 		}
 	}
 	s.mu.Unlock()
+
 	for _, id := range ready {
 		s.release(id)
 	}
+}
+
+// release sends the held reply to request id, if it is still held.
+func (s *Server) release(id uint64) {
+	s.mu.Lock()
+	h := s.held[id]
+	delete(s.held, id)
+	s.mu.Unlock()
+
+	if h != nil {
+		h.stopTimer()
+		h.send()
+	}
+}
+
+// send passes the reply to the connection. It doesn't block, because the channel has room for it.
+func (h *heldReply) send() {
+	h.pending.ready <- reply{pending: h.pending, fromController: h.response}
+}
+
+// advance moves h.nextTopic past the topics whose changes v shows, and reports whether none remain.
+// New partitions must have a leader, and deleted topics must be gone or queued for deletion. Failed
+// topics and other kinds of replies have nothing to wait for.
+// Kafka: DelayedCreatePartitions, DelayedDeleteTopics.
+func (h *heldReply) advance(v *model.View) (done bool) {
+	switch response := h.response.(type) {
+	case *model.CreateTopicsResponse:
+		request := h.pending.call.request.(*kmsg.CreateTopicsRequest)
+		if request.ValidateOnly {
+			return true
+		}
+		for ; h.nextTopic < len(response.Topics); h.nextTopic++ {
+			t := &response.Topics[h.nextTopic]
+			if t.Error == model.ErrNone && !hasLeaderships(v, t.Topic, t.Partitions) {
+				return false
+			}
+		}
+
+	case *model.CreatePartitionsResponse:
+		request := h.pending.call.request.(*kmsg.CreatePartitionsRequest)
+		if request.ValidateOnly {
+			return true
+		}
+		// Only the request has the partition counts. It lists the same topics as the response.
+		for ; h.nextTopic < min(len(response.Topics), len(request.Topics)); h.nextTopic++ {
+			t := &request.Topics[h.nextTopic]
+			succeeded := response.Topics[h.nextTopic].Error == model.ErrNone
+			if succeeded && !hasLeaderships(v, t.Topic, t.Count) {
+				return false
+			}
+		}
+
+	case *model.DeleteTopicsResponse:
+		for ; h.nextTopic < len(response.Topics); h.nextTopic++ {
+			t := &response.Topics[h.nextTopic]
+			if t.Error == model.ErrNone && v.KnowsTopic(t.Topic) && !v.IsQueued(t.Topic) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// hasLeaderships reports whether v has a leader and ISR for each of a topic's first count partitions.
+func hasLeaderships(v *model.View, topic string, count int32) bool {
+	for p := range count {
+		if v.Leadership(model.TP(topic, p)) == nil {
+			return false
+		}
+	}
+	return true
 }
