@@ -1,26 +1,27 @@
 package wire
 
 import (
-	"encoding/binary"
 	"net"
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/kafka/security"
 )
 
 // A memoryPool limits the total size of the large requests in progress across all connections. A
 // request counts toward the limit until its response is sent. As long as any capacity remains, the
-// next request is admitted in full, even if it exceeds the limit. Small requests, up to smallFrameSize
-// bytes, never wait. Kafka: SimpleMemoryPool, queued.max.request.bytes.
+// next request is admitted in full, even if it exceeds the limit. Small requests, up to
+// smallFrameSize bytes, never wait. Kafka: SimpleMemoryPool, queued.max.request.bytes.
 type memoryPool struct {
-	limit int64 // bytes; without a limit 0 or less
+	limit int64 // in bytes; 0 or less means no limit
 
 	mu        sync.Mutex
 	used      int64
-	receiving map[*reservation]bool
-	freed     chan struct{} // closed when somebody gives back a share
+	receiving map[*reservation]bool // the reservations whose requests are still arriving
+	freed     chan struct{}         // made by the first waiter, and closed when memory is freed
 }
 
 // A reservation is the memory reserved for one large request.
@@ -28,38 +29,37 @@ type reservation struct {
 	pool              *memoryPool
 	size              int64
 	conn              net.Conn
-	deadlineShortened bool
+	deadlineShortened bool // contendedReadTimeout has been applied to conn
 }
 
-// contendedReadTimeout is how long a client may still take for the rest of its request when others wait for
-// memory: it must not keep them waiting by being slow.
+// contendedReadTimeout is how long a client has to send the rest of its request once others are
+// waiting for memory. It keeps a slow client from blocking them.
 const contendedReadTimeout = 10 * time.Second
 
-// reserve waits for memory, until closing is closed.
+// reserve waits until the pool admits a request of size bytes that is arriving on conn. It returns
+// net.ErrClosed if closing is closed first.
 func (m *memoryPool) reserve(conn net.Conn, size int, closing <-chan struct{}) (*reservation, error) {
-	s := &reservation{pool: m, size: int64(size), conn: conn}
+	r := &reservation{pool: m, size: int64(size), conn: conn}
 	for {
 		m.mu.Lock()
 		if m.limit <= 0 || m.used < m.limit {
-			m.used += s.size
+			m.used += r.size
 			if m.receiving == nil {
 				m.receiving = map[*reservation]bool{}
 			}
-			m.receiving[s] = true
+			m.receiving[r] = true
 			m.mu.Unlock()
-			return s, nil
+			return r, nil
 		}
+
+		// The pool is full. Wait until some memory is freed, then try again.
 		if m.freed == nil {
 			m.freed = make(chan struct{})
 		}
 		freed := m.freed
-		for slow := range m.receiving {
-			if !slow.deadlineShortened {
-				slow.deadlineShortened = true
-				_ = slow.conn.SetReadDeadline(time.Now().Add(contendedReadTimeout)) // fails only if it is closed already
-			}
-		}
+		m.shortenDeadlines()
 		m.mu.Unlock()
+
 		select {
 		case <-freed:
 		case <-closing:
@@ -68,41 +68,56 @@ func (m *memoryPool) reserve(conn net.Conn, size int, closing <-chan struct{}) (
 	}
 }
 
-// received: the request is complete, and its client can no longer be too slow.
-func (s *reservation) markReceived() {
-	s.pool.mu.Lock()
-	delete(s.pool.receiving, s)
-	s.pool.mu.Unlock()
+// shortenDeadlines applies contendedReadTimeout, once, to each request that is still arriving. The
+// caller must hold m.mu.
+func (m *memoryPool) shortenDeadlines() {
+	for r := range m.receiving {
+		if !r.deadlineShortened {
+			r.deadlineShortened = true
+			_ = r.conn.SetReadDeadline(time.Now().Add(contendedReadTimeout)) // fails only if it is closed already
+		}
+	}
 }
 
-// free gives it back. It may be called for nil.
-func (s *reservation) free() {
-	if s == nil {
+// markReceived records that the whole request has arrived, which exempts it from shortenDeadlines.
+func (r *reservation) markReceived() {
+	r.pool.mu.Lock()
+	delete(r.pool.receiving, r)
+	r.pool.mu.Unlock()
+}
+
+// free returns the memory to the pool and wakes the waiters. It does nothing if r is nil.
+func (r *reservation) free() {
+	if r == nil {
 		return
 	}
-	m := s.pool
+	m := r.pool
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	delete(m.receiving, s)
-	m.used -= s.size
+
+	delete(m.receiving, r)
+	m.used -= r.size
 	if m.freed != nil {
 		close(m.freed)
 		m.freed = nil
 	}
 }
 
-// brokerOnlyKeys are requests that brokers send to their controller: AlterPartition,
-// ControlledShutdown, AllocateProducerIds. They have memory of their own, so that clients
-// cannot keep them out.
-var brokerOnlyKeys = []int16{56, controlledShutdownKey, 67}
+// brokerOnlyKeys are the requests that brokers send to their controller. They have a pool of their
+// own, so that clients can't starve them.
+var brokerOnlyKeys = []int16{int16(kmsg.AlterPartition), controlledShutdownKey, int16(kmsg.AllocateProducerIDs)}
 
-// poolFor is the memory that a request needs, as its first bytes show.
+// poolFor returns the pool for the request that begins with header. Only a peer that has
+// authenticated and has the ClusterAction permission may use the brokers' pool.
 func (sc *serverConn) poolFor(header []byte) *memoryPool {
 	c := call{conn: sc, user: sc.identity.user}
 	if sc.server.opt.Rules != nil {
 		c.rules = sc.server.opt.Rules()
 	}
-	if !sc.identity.pending() && slices.Contains(brokerOnlyKeys, int16(binary.BigEndian.Uint16(header))) && c.mayCluster(security.ClusterAction) {
+
+	if !sc.identity.pending() &&
+		slices.Contains(brokerOnlyKeys, requestKey(header)) &&
+		c.mayCluster(security.ClusterAction) {
 		return &sc.server.brokerPool
 	}
 	return &sc.server.clientPool
