@@ -51,8 +51,13 @@ type api struct {
 	answer        func(*call, model.Response) (kmsg.Response, bool)
 }
 
-// servedAPIs is the table of all requests that are served, which ApiVersions reports. For a new
-// kind, add a file and a line here.
+// unsupportedAPI stands for a request type or version that the server doesn't handle.
+var unsupportedAPI = api{key: -1}
+
+func (a api) isUnsupported() bool { return a.key == unsupportedAPI.key }
+
+// servedAPIs returns the requests that every Server handles itself, and lists in ApiVersions. To
+// support another request, add a file for it and a line here.
 func servedAPIs() []api {
 	return []api{
 		produceAPI(),

@@ -6,7 +6,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"os"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -243,6 +242,3 @@ func saslAuthenticateAPI() api {
 		return out
 	})
 }
-
-// isTimeout tells whether an error is a timeout.
-func isTimeout(err error) bool { return errors.Is(err, os.ErrDeadlineExceeded) }
