@@ -3,7 +3,6 @@ package wire
 import (
 	"context"
 	"crypto/tls"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"time"
@@ -14,16 +13,27 @@ import (
 	"kstate/model"
 )
 
+// This file authenticates a Server's clients. On a SASL listener, a client must send these requests
+// before any other:
+//
+//  1. ApiVersions, which is optional and may succeed only once.
+//  2. SaslHandshake, to choose a mechanism.
+//  3. The mechanism's tokens, each in a SaslAuthenticate request. After version 0 of SaslHandshake,
+//     they are sent as raw frames without a request header instead.
+//
+// If the listener limits a session's lifetime, the client re-authenticates by repeating steps 2
+// and 3 with the same mechanism and user.
+
 const (
 	saslHandshakeKey    int16 = 17
 	saslAuthenticateKey int16 = 36
 
-	// refusalPause delays the answer after a failed authentication.
+	// refusalPause delays the response to a failed authentication.
 	// Kafka: connection.failed.authentication.delay.ms.
 	refusalPause = 100 * time.Millisecond
 )
 
-// Anonymous is a client that has not authenticated. Kafka: KafkaPrincipal.ANONYMOUS.
+// Anonymous is the user name of a client that has not authenticated. Kafka: KafkaPrincipal.ANONYMOUS.
 const Anonymous = "ANONYMOUS"
 
 // An identity holds a connection's user and authentication state. Only the connection's reading
@@ -32,71 +42,77 @@ type identity struct {
 	config *security.Listener // nil for a plaintext listener
 	user   string
 
-	deadline         time.Time // when it must have authenticated; zero if it has, or need not
-	versionsSent     bool      // its ApiVersions was answered
-	exchange         security.Exchange
-	rawTokens        bool // messages have no header, after SaslHandshake version 0
+	deadline     time.Time // when the authentication in progress times out; zero if there is none
+	expires      time.Time // when the client must have re-authenticated; zero for never
+	versionsSent bool      // the client has used its one ApiVersions request
+
+	// SaslHandshake sets these fields.
+	exchange         security.Exchange // reset to nil when the authentication succeeds
 	mechanism        string
-	reauthenticating bool      // it is authenticating again
-	expires          time.Time // when it must have authenticated again; zero for never
+	rawTokens        bool // tokens have no request header
+	reauthenticating bool
 }
 
-// pending tells whether the client must authenticate before any request.
+// pending reports whether the client must finish authenticating before it sends other requests.
 func (i *identity) pending() bool { return !i.deadline.IsZero() }
 
-// handshake does the TLS handshake, which may tell who the client is.
+// handshake starts the authentication deadline and performs the TLS handshake, if the listener uses
+// TLS. Without SASL that completes the authentication, and the client's certificate names the user.
 func (sc *serverConn) handshake() error {
-	i := &sc.identity
-	i.user = Anonymous
-	if i.config == nil {
+	id := &sc.identity
+	id.user = Anonymous
+	if id.config == nil {
 		return nil
 	}
-	i.deadline = time.Now().Add(sc.server.opt.Handshake)
-	if encrypted, ok := sc.conn.(*tls.Conn); ok {
-		ctx, cancel := context.WithDeadline(context.Background(), i.deadline)
+
+	id.deadline = time.Now().Add(sc.server.opt.Handshake)
+	if tlsConn, ok := sc.conn.(*tls.Conn); ok {
+		ctx, cancel := context.WithDeadline(context.Background(), id.deadline)
 		defer cancel()
-		if err := encrypted.HandshakeContext(ctx); err != nil {
+		if err := tlsConn.HandshakeContext(ctx); err != nil {
 			return fmt.Errorf("TLS: %w", err)
 		}
-		if shown := encrypted.ConnectionState().PeerCertificates; len(shown) > 0 && !i.config.SASL() {
-			user, err := i.config.UserOf(shown[0])
+
+		certificates := tlsConn.ConnectionState().PeerCertificates
+		if len(certificates) > 0 && !id.config.SASL() {
+			user, err := id.config.UserOf(certificates[0])
 			if err != nil {
 				return err
 			}
-			i.user = user
+			id.user = user
 		}
 	}
-	if i.config.SASL() {
-		return nil // it is anonymous until it authenticates, whatever its certificate says
+
+	if id.config.SASL() {
+		return nil // the client is anonymous until it authenticates, whatever its certificate says
 	}
-	i.deadline = time.Time{}
+	id.deadline = time.Time{}
 	return nil
 }
 
-// frameLimits are the limits for the next frame in bytes. Before authentication they are low,
-// to protect this process's memory.
-func (sc *serverConn) frameLimits() (least, most int) {
-	i := &sc.identity
+// frameLimits returns the allowed size of the next frame, in bytes. The maximum is low during
+// authentication, to protect this process's memory.
+func (sc *serverConn) frameLimits() (minSize, maxSize int) {
+	id := &sc.identity
 	switch {
-	case !i.pending():
+	case !id.pending():
 		return minRequestFrame, sc.server.opt.MaxFrame
-	case i.exchange != nil && i.rawTokens:
-		return 0, i.config.MaxReceive
+	case id.exchange != nil && id.rawTokens:
+		return 0, id.config.MaxReceive
 	}
-	return minRequestFrame, i.config.MaxReceive
+	return minRequestFrame, id.config.MaxReceive
 }
 
-// isAuthFrame tells whether a frame is part of an authentication, the first or a later
-// one.
+// isAuthFrame reports whether frame continues an authentication or starts a re-authentication.
 func (sc *serverConn) isAuthFrame(frame []byte) bool {
-	i := &sc.identity
-	if i.pending() {
+	id := &sc.identity
+	if id.pending() {
 		return true
 	}
-	return i.config.SASL() && i.config.Reauthenticate > 0 && int16(binary.BigEndian.Uint16(frame)) == saslHandshakeKey
+	return id.config.SASL() && id.config.Reauthenticate > 0 && requestKey(frame) == saslHandshakeKey
 }
 
-// checkExpiry is an error if the client should have authenticated again.
+// checkExpiry returns an error if the client should have re-authenticated by now.
 func (i *identity) checkExpiry() error {
 	if i.expires.IsZero() || time.Now().Before(i.expires) {
 		return nil
@@ -104,108 +120,128 @@ func (i *identity) checkExpiry() error {
 	return fmt.Errorf("%s has not authenticated again within connections.max.reauth.ms", i.user)
 }
 
-// authenticate handles one frame of the authentication. An error closes the connection at
-// once, a last reply after it was written.
-func (sc *serverConn) authenticate(frame []byte, slot chan reply) error {
-	i := &sc.identity
-	if i.exchange != nil && i.rawTokens {
-		return sc.continueSASL(nil, frame, slot)
+// authenticate handles one frame of an authentication. An error closes the connection at once. A
+// failure that must be reported to the client is instead sent as a reply with closeAfter set.
+func (sc *serverConn) authenticate(frame []byte, ready chan reply) error {
+	id := &sc.identity
+	if id.exchange != nil && id.rawTokens {
+		return sc.continueSASL(nil, frame, ready)
 	}
-	switch key := int16(binary.BigEndian.Uint16(frame)); key { // other requests are not even decoded
-	case apiVersionsKey, saslHandshakeKey, saslAuthenticateKey:
-	default:
+
+	// Reject all other requests without even decoding them.
+	key := requestKey(frame)
+	if key != apiVersionsKey && key != saslHandshakeKey && key != saslAuthenticateKey {
 		return fmt.Errorf("the client sent a request with key %d before it authenticated", key)
 	}
 	c, a, err := sc.parse(frame)
 	if err != nil {
 		return err
 	}
-	if a.key < 0 && c.request.Key() != apiVersionsKey {
-		return fmt.Errorf("the client sent %s version %d before it authenticated", kmsg.NameForKey(c.request.Key()), c.request.GetVersion())
+	if a.isUnsupported() && c.request.Key() != apiVersionsKey {
+		return fmt.Errorf("the client sent %s version %d before it authenticated",
+			kmsg.NameForKey(c.request.Key()), c.request.GetVersion())
 	}
+
+	// Each request is allowed only at its own step. Otherwise, it gets the error at the end.
 	switch q := c.request.(type) {
 	case *kmsg.ApiVersionsRequest:
-		if i.versionsSent || i.exchange != nil {
+		if id.versionsSent || id.exchange != nil {
 			break
 		}
-		if a.key < 0 {
-			slot <- reply{call: c, response: unsupportedApiVersions()}
+		if a.isUnsupported() {
+			ready <- reply{call: c, response: unsupportedApiVersions()}
 			return nil
 		}
 		out := a.local(c)
-		i.versionsSent = out.(*kmsg.ApiVersionsResponse).ErrorCode == int16(model.ErrNone)
-		slot <- reply{call: c, response: out}
+		id.versionsSent = out.(*kmsg.ApiVersionsResponse).ErrorCode == int16(model.ErrNone)
+		ready <- reply{call: c, response: out}
 		return nil
+
 	case *kmsg.SASLHandshakeRequest:
-		if i.exchange == nil {
-			return sc.beginSASL(c, q, slot)
+		if id.exchange == nil {
+			return sc.beginSASL(c, q, ready)
 		}
+
 	case *kmsg.SASLAuthenticateRequest:
-		if i.exchange != nil {
-			return sc.continueSASL(c, q.SASLAuthBytes, slot)
+		if id.exchange != nil {
+			return sc.continueSASL(c, q.SASLAuthBytes, ready)
 		}
 	}
 	return fmt.Errorf("the client sent %s at the wrong moment of the authentication", kmsg.NameForKey(c.request.Key()))
 }
 
-// beginSASL begins an authentication with the client's mechanism.
-func (sc *serverConn) beginSASL(c *call, q *kmsg.SASLHandshakeRequest, slot chan reply) error {
-	i := &sc.identity
+// beginSASL starts an exchange with the mechanism that the client has chosen.
+func (sc *serverConn) beginSASL(c *call, q *kmsg.SASLHandshakeRequest, ready chan reply) error {
+	id := &sc.identity
 	out := q.ResponseKind().(*kmsg.SASLHandshakeResponse)
-	for _, m := range i.config.Mechanisms {
+	for _, m := range id.config.Mechanisms {
 		out.SupportedMechanisms = append(out.SupportedMechanisms, string(m))
 	}
-	x, ok := i.config.Begin(q.Mechanism)
-	again := !i.pending()
-	if !ok || again && q.Mechanism != i.mechanism {
+
+	exchange, supported := id.config.Begin(q.Mechanism)
+	reauthenticating := !id.pending()
+	changesMechanism := reauthenticating && q.Mechanism != id.mechanism
+	if !supported || changesMechanism {
 		out.ErrorCode = int16(errUnsupportedSaslMechanism)
-		slot <- reply{call: c, response: out, closeAfter: true}
+		ready <- reply{call: c, response: out, closeAfter: true}
 		return nil
 	}
-	i.exchange, i.rawTokens, i.mechanism, i.reauthenticating = x, q.Version == 0, q.Mechanism, again
-	if again {
-		i.deadline = time.Now().Add(sc.server.opt.Handshake)
+
+	id.exchange = exchange
+	id.rawTokens = q.Version == 0
+	id.mechanism = q.Mechanism
+	id.reauthenticating = reauthenticating
+	if reauthenticating {
+		id.deadline = time.Now().Add(sc.server.opt.Handshake)
 	}
-	slot <- reply{call: c, response: out}
+	ready <- reply{call: c, response: out}
 	return nil
 }
 
-// continueSASL handles one message of the exchange; c is nil if it had no header.
-func (sc *serverConn) continueSASL(c *call, message []byte, slot chan reply) error {
-	i := &sc.identity
-	answer, done, err := i.exchange.Next(message)
-	if err == nil && done && i.reauthenticating && i.exchange.User() != i.user {
+// continueSASL handles one of the client's tokens. c is nil if the token came as a raw frame.
+func (sc *serverConn) continueSASL(c *call, token []byte, ready chan reply) error {
+	id := &sc.identity
+	serverToken, done, err := id.exchange.Next(token)
+	if err == nil && done && id.reauthenticating && id.exchange.User() != id.user {
 		err = &security.Refusal{Text: "Cannot change principals during re-authentication"}
 	}
 	if err != nil {
-		return sc.rejectAuthentication(c, err, slot)
+		return sc.rejectAuthentication(c, err, ready)
 	}
+
 	var lifetime time.Duration
 	if done {
-		i.user, i.exchange, i.deadline = i.exchange.User(), nil, time.Time{}
-		if lifetime = i.config.Reauthenticate; lifetime > 0 {
-			i.expires = time.Now().Add(lifetime)
+		id.user = id.exchange.User()
+		id.exchange = nil
+		id.deadline = time.Time{}
+		lifetime = id.config.Reauthenticate
+		if lifetime > 0 {
+			id.expires = time.Now().Add(lifetime)
 		}
 	}
+
+	// The copies are not nil even if the token is empty, because an empty token must be sent too.
 	if c == nil {
-		slot <- reply{raw: append([]byte{}, answer...)} // an empty one too
+		ready <- reply{raw: append([]byte{}, serverToken...)}
 		return nil
 	}
 	out := c.request.ResponseKind().(*kmsg.SASLAuthenticateResponse)
-	out.SASLAuthBytes = append([]byte{}, answer...)
+	out.SASLAuthBytes = append([]byte{}, serverToken...)
 	out.SessionLifetimeMillis = lifetime.Milliseconds()
-	slot <- reply{call: c, response: out}
+	ready <- reply{call: c, response: out}
 	return nil
 }
 
-// rejectAuthentication tells the client after a pause that it failed, and closes the
-// connection. Details that the client may not know are only in the log.
-func (sc *serverConn) rejectAuthentication(c *call, err error, slot chan reply) error {
+// rejectAuthentication pauses, tells the client that it failed, and has the connection closed. Only
+// the text of a security.Refusal is meant for the client, so other details are just logged. If c is
+// nil, nothing is sent, because a raw token can't carry an error.
+func (sc *serverConn) rejectAuthentication(c *call, err error, ready chan reply) error {
 	text := "Authentication failed during authentication due to invalid credentials with SASL mechanism " + sc.identity.mechanism
 	if r, ok := errors.AsType[*security.Refusal](err); ok {
 		text = r.Text
 	}
 	sc.server.reportFailure(sc.peer(), fmt.Errorf("authentication with %s failed: %w", sc.identity.mechanism, err))
+
 	pause := time.NewTimer(refusalPause)
 	defer pause.Stop()
 	select {
@@ -213,18 +249,20 @@ func (sc *serverConn) rejectAuthentication(c *call, err error, slot chan reply) 
 	case <-sc.closing:
 		return err
 	}
+
 	if c == nil {
 		return err
 	}
 	out := c.request.ResponseKind().(*kmsg.SASLAuthenticateResponse)
-	out.ErrorCode, out.ErrorMessage = int16(errSaslAuthenticationFailed), &text
+	out.ErrorCode = int16(errSaslAuthenticationFailed)
+	out.ErrorMessage = &text
 	out.SASLAuthBytes = []byte{}
-	slot <- reply{call: c, response: out, closeAfter: true}
+	ready <- reply{call: c, response: out, closeAfter: true}
 	return nil
 }
 
-// saslHandshakeAPI and saslAuthenticateAPI are served before all others. After
-// authentication, and on listeners without it, they are refused.
+// saslHandshakeAPI and saslAuthenticateAPI reject SASL requests that arrive after authentication or
+// on a listener without SASL. During an authentication, serverConn.authenticate handles them instead.
 // Kafka: KafkaApis.handleSaslHandshakeRequest, handleSaslAuthenticateRequest.
 func saslHandshakeAPI() api {
 	return localAPI(0, 1, func(_ *call, q *kmsg.SASLHandshakeRequest) kmsg.Response {
@@ -238,7 +276,9 @@ func saslAuthenticateAPI() api {
 	return localAPI(0, 2, func(_ *call, q *kmsg.SASLAuthenticateRequest) kmsg.Response {
 		out := q.ResponseKind().(*kmsg.SASLAuthenticateResponse)
 		text := "SaslAuthenticate request received after successful authentication"
-		out.ErrorCode, out.ErrorMessage, out.SASLAuthBytes = int16(errIllegalSaslState), &text, []byte{}
+		out.ErrorCode = int16(errIllegalSaslState)
+		out.ErrorMessage = &text
+		out.SASLAuthBytes = []byte{}
 		return out
 	})
 }
