@@ -10,22 +10,26 @@ import (
 	"kstate/model"
 )
 
-// may tells whether the client may do this to a resource. Kafka: AuthHelper.authorize.
+// may reports whether the client may perform op on a resource. Kafka: AuthHelper.authorize.
 func (c *call) may(op security.Operation, resource security.ResourceType, name string) bool {
-	return c.rules == nil || c.rules.Allows(security.Request{Principal: security.Principal(c.user), Host: c.host(), Operation: op, Resource: resource, Name: name})
+	return c.rules == nil || c.rules.Allows(security.Request{
+		Principal: security.Principal(c.user),
+		Host:      c.host(),
+		Operation: op,
+		Resource:  resource,
+		Name:      name,
+	})
 }
 
-// mayCluster is may for the cluster.
 func (c *call) mayCluster(op security.Operation) bool {
 	return c.may(op, security.Cluster, security.ClusterName)
 }
 
-// mayTopic is may for a topic.
 func (c *call) mayTopic(op security.Operation, topic string) bool {
 	return c.may(op, security.Topic, topic)
 }
 
-// host is the client's address.
+// host returns the client's address without its port.
 func (c *call) host() string {
 	host, _, err := net.SplitHostPort(c.conn.peer())
 	if err != nil {
@@ -34,32 +38,41 @@ func (c *call) host() string {
 	return host
 }
 
-// operations is what the client may do to a resource, as bits.
+// operations returns the operations that the client may perform on a resource, as a bit field.
 func (c *call) operations(resource security.ResourceType, name string) int32 {
 	return c.rules.Operations(security.Principal(c.user), c.host(), resource, name)
 }
 
+// clusterDenied and clusterDeniedText are Kafka's error code and message for a client that lacks a
+// permission on the cluster.
 const clusterDenied = int16(model.ErrClusterAuthorizationFailed)
 
-// clusterDeniedText is Kafka's text for that.
 var clusterDeniedText = errorMessage(model.ErrClusterAuthorizationFailed, "Cluster authorization failed.")
 
-// authorizeForwarding refuses what the client may not ask any broker, in Kafka's words. This
-// must happen here: a broker gets the request under this process's own identity. The
-// answer is nil if everything is allowed. If only a part is, that part is passed on, and
-// merge adds the refusals to the broker's answer.
-func authorizeForwarding(c *call) (denied kmsg.Response, merge func(kmsg.Response)) {
+// authorizeForwarding checks the client's permissions for a request that is about to be forwarded.
+// The broker can't do that, because it receives the request under this process's identity. There
+// are three outcomes:
+//
+//   - Everything is allowed, and both results are nil.
+//   - Nothing is allowed, and denied is the response that Kafka would send.
+//   - A part is allowed. The rest is removed from c.request, and merge adds the errors for it to the
+//     broker's response.
+func authorizeForwarding(c *call) (denied kmsg.Response, merge responseEdit) {
 	switch q := c.request.(type) {
 	case *kmsg.FindCoordinatorRequest:
 		return authorizeCoordinators(c, q)
+
 	case *kmsg.InitProducerIDRequest:
 		return authorizeProducer(c, q), nil
+
 	case *kmsg.DescribeConfigsRequest, *kmsg.AlterConfigsRequest, *kmsg.IncrementalAlterConfigsRequest:
 		return authorizeConfigs(c)
+
 	case *kmsg.DescribeACLsRequest, *kmsg.DescribeUserSCRAMCredentialsRequest:
 		if !c.mayCluster(security.Describe) {
 			return errorResponse(q, clusterDenied, clusterDeniedText), nil
 		}
+
 	case *kmsg.CreateACLsRequest:
 		if !c.mayCluster(security.Alter) {
 			out := q.ResponseKind().(*kmsg.CreateACLsResponse)
@@ -70,6 +83,7 @@ func authorizeForwarding(c *call) (denied kmsg.Response, merge func(kmsg.Respons
 			}
 			return out, nil
 		}
+
 	case *kmsg.DeleteACLsRequest:
 		if !c.mayCluster(security.Alter) {
 			out := q.ResponseKind().(*kmsg.DeleteACLsResponse)
@@ -80,10 +94,12 @@ func authorizeForwarding(c *call) (denied kmsg.Response, merge func(kmsg.Respons
 			}
 			return out, nil
 		}
+
 	case *kmsg.DescribeClientQuotasRequest:
 		if !c.mayCluster(security.DescribeConfigs) {
 			return errorResponse(q, clusterDenied, clusterDeniedText), nil
 		}
+
 	case *kmsg.AlterClientQuotasRequest:
 		if !c.mayCluster(security.AlterConfigs) {
 			return refuseAlterClientQuotas(q), nil
@@ -92,38 +108,49 @@ func authorizeForwarding(c *call) (denied kmsg.Response, merge func(kmsg.Respons
 	return nil, nil
 }
 
-// authorizeProducer. Kafka: KafkaApis.handleInitProducerIdRequest.
+// authorizeProducer returns the response that denies a producer ID to the client, or nil if the
+// client may have one. Kafka: KafkaApis.handleInitProducerIdRequest.
 func authorizeProducer(c *call, q *kmsg.InitProducerIDRequest) kmsg.Response {
+	const noProducerID, noProducerEpoch = -1, -1
 	out := q.ResponseKind().(*kmsg.InitProducerIDResponse)
-	out.ProducerID, out.ProducerEpoch = -1, -1
+	out.ProducerID = noProducerID
+	out.ProducerEpoch = noProducerEpoch
+
+	transactional := q.TransactionalID != nil
 	switch {
-	case q.TransactionalID != nil && !c.may(security.Write, security.TransactionalID, *q.TransactionalID):
+	case transactional && !c.may(security.Write, security.TransactionalID, *q.TransactionalID):
 		out.ErrorCode = int16(errTransactionalIDAuthorizationFailed)
 		return out
-	case q.TransactionalID == nil && !c.mayCluster(security.IdempotentWrite) && !c.rules.AllowsSome(security.Principal(c.user), c.host(), security.Write, security.Topic):
+
+	// Other producers need either IdempotentWrite, or Write on at least one topic.
+	case !transactional &&
+		!c.mayCluster(security.IdempotentWrite) &&
+		!c.rules.AllowsSome(security.Principal(c.user), c.host(), security.Write, security.Topic):
 		out.ErrorCode = clusterDenied
 		return out
 	}
 	return nil
 }
 
-const transactionCoordinatorType = 1
-
-// authorizeCoordinators: from version 4 on, a request can be for several.
-// Kafka: KafkaApis.getCoordinator.
-func authorizeCoordinators(c *call, q *kmsg.FindCoordinatorRequest) (kmsg.Response, func(kmsg.Response)) {
+// authorizeCoordinators is authorizeForwarding for FindCoordinator. Kafka: KafkaApis.getCoordinator.
+func authorizeCoordinators(c *call, q *kmsg.FindCoordinatorRequest) (kmsg.Response, responseEdit) {
 	resource, code := security.Group, errGroupAuthorizationFailed
 	if q.CoordinatorType == transactionCoordinatorType {
 		resource, code = security.TransactionalID, errTransactionalIDAuthorizationFailed
 	}
-	if q.Version < 4 {
+
+	if q.Version < firstBatchedFindCoordinator {
 		if c.may(security.Describe, resource, q.CoordinatorKey) {
 			return nil, nil
 		}
 		out := q.ResponseKind().(*kmsg.FindCoordinatorResponse)
-		out.ErrorCode, out.ErrorMessage, out.NodeID, out.Port = int16(code), errorMessage(code, ""), -1, -1
+		out.ErrorCode = int16(code)
+		out.ErrorMessage = errorMessage(code, "")
+		out.NodeID = model.NoBroker
+		out.Port = noPort
 		return out, nil
 	}
+
 	var allowed []string
 	var denied []kmsg.FindCoordinatorResponseCoordinator
 	for _, key := range q.CoordinatorKeys {
@@ -132,67 +159,88 @@ func authorizeCoordinators(c *call, q *kmsg.FindCoordinatorRequest) (kmsg.Respon
 			continue
 		}
 		r := kmsg.NewFindCoordinatorResponseCoordinator()
-		r.Key, r.ErrorCode, r.ErrorMessage, r.NodeID, r.Port = key, int16(code), errorMessage(code, ""), -1, -1
+		r.Key = key
+		r.ErrorCode = int16(code)
+		r.ErrorMessage = errorMessage(code, "")
+		r.NodeID = model.NoBroker
+		r.Port = noPort
 		denied = append(denied, r)
 	}
-	add := func(to kmsg.Response) {
-		out := to.(*kmsg.FindCoordinatorResponse)
-		out.Coordinators = append(out.Coordinators, denied...)
-	}
 	q.CoordinatorKeys = allowed
-	return partialDenial(q, len(allowed), len(denied), add)
+
+	return partialDenial(q, len(allowed), len(denied), func(response kmsg.Response) {
+		out := response.(*kmsg.FindCoordinatorResponse)
+		out.Coordinators = append(out.Coordinators, denied...)
+	})
 }
 
-// authorizeConfigs checks a request about settings, resource by resource.
-// Kafka: ConfigHelper.handleDescribeConfigsRequest, KafkaApis.handleAlterConfigsRequest.
-func authorizeConfigs(c *call) (kmsg.Response, func(kmsg.Response)) {
-	var denied []kmsg.IncrementalAlterConfigsResponseResource
-	deny := func(op security.Operation, kind kmsg.ConfigResourceType, name string) bool {
+// authorizeConfigs is authorizeForwarding for the config requests, which are checked resource by
+// resource. Kafka: ConfigHelper.handleDescribeConfigsRequest, KafkaApis.handleAlterConfigsRequest.
+func authorizeConfigs(c *call) (kmsg.Response, responseEdit) {
+	// recordIfDenied reports whether op is denied on a resource, and if so adds its error to denied.
+	var denied []configDenial
+	recordIfDenied := func(op security.Operation, kind kmsg.ConfigResourceType, name string) bool {
 		may, code := c.mayCluster(op), model.ErrClusterAuthorizationFailed
 		if kind == kmsg.ConfigResourceTypeTopic {
 			may, code = c.mayTopic(op, name), model.ErrTopicAuthorizationFailed
 		}
 		if !may {
 			r := kmsg.NewIncrementalAlterConfigsResponseResource()
-			r.ResourceType, r.ResourceName, r.ErrorCode, r.ErrorMessage = kind, name, int16(code), errorMessage(code, "")
+			r.ResourceType = kind
+			r.ResourceName = name
+			r.ErrorCode = int16(code)
+			r.ErrorMessage = errorMessage(code, "")
 			denied = append(denied, r)
 		}
 		return !may
 	}
+
+	// Leave only the allowed resources in the request.
 	allowed := 0
 	switch q := c.request.(type) {
 	case *kmsg.DescribeConfigsRequest:
 		q.Resources = slices.DeleteFunc(q.Resources, func(r kmsg.DescribeConfigsRequestResource) bool {
-			return deny(security.DescribeConfigs, r.ResourceType, r.ResourceName)
+			return recordIfDenied(security.DescribeConfigs, r.ResourceType, r.ResourceName)
 		})
 		allowed = len(q.Resources)
 	case *kmsg.AlterConfigsRequest:
 		q.Resources = slices.DeleteFunc(q.Resources, func(r kmsg.AlterConfigsRequestResource) bool {
-			return deny(security.AlterConfigs, r.ResourceType, r.ResourceName)
+			return recordIfDenied(security.AlterConfigs, r.ResourceType, r.ResourceName)
 		})
 		allowed = len(q.Resources)
 	case *kmsg.IncrementalAlterConfigsRequest:
 		q.Resources = slices.DeleteFunc(q.Resources, func(r kmsg.IncrementalAlterConfigsRequestResource) bool {
-			return deny(security.AlterConfigs, r.ResourceType, r.ResourceName)
+			return recordIfDenied(security.AlterConfigs, r.ResourceType, r.ResourceName)
 		})
 		allowed = len(q.Resources)
 	}
-	return partialDenial(c.request, allowed, len(denied), func(to kmsg.Response) {
-		switch out := to.(type) {
-		case *kmsg.DescribeConfigsResponse:
-			for _, d := range denied {
-				r := kmsg.NewDescribeConfigsResponseResource()
-				r.ResourceType, r.ResourceName, r.ErrorCode, r.ErrorMessage = d.ResourceType, d.ResourceName, d.ErrorCode, d.ErrorMessage
-				out.Resources = append(out.Resources, r)
-			}
-		case *kmsg.AlterConfigsResponse:
-			for _, d := range denied {
-				out.Resources = append(out.Resources, kmsg.AlterConfigsResponseResource(d))
-			}
-		case *kmsg.IncrementalAlterConfigsResponse:
-			out.Resources = append(out.Resources, denied...)
-		}
+
+	return partialDenial(c.request, allowed, len(denied), func(response kmsg.Response) {
+		addConfigDenials(response, denied)
 	})
+}
+
+// A configDenial is the error for one config resource. All three config responses have its fields.
+type configDenial = kmsg.IncrementalAlterConfigsResponseResource
+
+func addConfigDenials(response kmsg.Response, denied []configDenial) {
+	switch out := response.(type) {
+	case *kmsg.DescribeConfigsResponse:
+		for _, d := range denied {
+			r := kmsg.NewDescribeConfigsResponseResource()
+			r.ResourceType = d.ResourceType
+			r.ResourceName = d.ResourceName
+			r.ErrorCode = d.ErrorCode
+			r.ErrorMessage = d.ErrorMessage
+			out.Resources = append(out.Resources, r)
+		}
+	case *kmsg.AlterConfigsResponse:
+		for _, d := range denied {
+			out.Resources = append(out.Resources, kmsg.AlterConfigsResponseResource(d))
+		}
+	case *kmsg.IncrementalAlterConfigsResponse:
+		out.Resources = append(out.Resources, denied...)
+	}
 }
 
 // refuseAlterClientQuotas refuses each entry, because the response has no error for the
@@ -210,15 +258,16 @@ func refuseAlterClientQuotas(q *kmsg.AlterClientQuotasRequest) kmsg.Response {
 	return out
 }
 
-// partialDenial removes from a request what is not allowed. add puts the refusals into the answer.
-func partialDenial(q kmsg.Request, allowed, denied int, add func(kmsg.Response)) (refusal kmsg.Response, merge func(kmsg.Response)) {
+// partialDenial returns authorizeForwarding's results for a request with the given numbers of
+// allowed and denied items. addErrors adds the errors for the denied items to a response.
+func partialDenial(q kmsg.Request, allowed, denied int, addErrors responseEdit) (kmsg.Response, responseEdit) {
 	switch {
 	case denied == 0:
 		return nil, nil
 	case allowed == 0:
 		out := q.ResponseKind()
-		add(out)
+		addErrors(out)
 		return out, nil
 	}
-	return nil, add
+	return nil, addErrors
 }

@@ -9,62 +9,84 @@ import (
 	"kstate/model"
 )
 
-// isSelf tells whether a resource is this process, as the broker that it is listed as.
+// This process can be listed among the brokers (see Cluster.Self), so tools send it requests about
+// its own broker configs. It has none, and a real broker would reject a request about another
+// broker. This file makes such requests work.
+
+// isSelf reports whether a config resource names this process.
 func (c *call) isSelf(kind kmsg.ConfigResourceType, name string) bool {
 	self := c.cluster.Self
 	return self != nil && kind == kmsg.ConfigResourceTypeBroker && name == strconv.Itoa(int(self.ID))
 }
 
-// redirectOwnConfigs turns a question about the configs of this process into one about the broker that will answer it.
-// Tools read the cluster's defaults from its controller. It is nil for other requests.
+// redirectOwnConfigs rewrites a DescribeConfigs request about this process so that it is about the
+// given broker, because tools read the cluster's defaults from its controller. It returns the edit
+// that makes the response describe this process again. For other requests it returns nil.
 func redirectOwnConfigs(c *call, broker int32) responseEdit {
 	q, ok := c.request.(*kmsg.DescribeConfigsRequest)
 	if !ok {
 		return nil
 	}
-	at := slices.IndexFunc(q.Resources, func(r kmsg.DescribeConfigsRequestResource) bool {
+	i := slices.IndexFunc(q.Resources, func(r kmsg.DescribeConfigsRequestResource) bool {
 		return c.isSelf(r.ResourceType, r.ResourceName)
 	})
-	if at < 0 {
+	if i < 0 {
 		return nil
 	}
-	own := q.Resources[at].ResourceName
-	lender := strconv.Itoa(int(broker))
-	q.Resources[at].ResourceName = lender
+
+	ownID := q.Resources[i].ResourceName
+	brokerID := strconv.Itoa(int(broker))
+	q.Resources[i].ResourceName = brokerID
 	return func(response kmsg.Response) {
-		resources := response.(*kmsg.DescribeConfigsResponse).Resources
-		for i, r := range resources {
-			if r.ResourceType != kmsg.ConfigResourceTypeBroker || r.ResourceName != lender {
-				continue
-			}
-			resources[i].ResourceName = own
-			for j, config := range r.Configs {
-				if config.Name == "broker.id" || config.Name == "node.id" {
-					r.Configs[j].Value = &own
-					r.Configs[j].ConfigSynonyms = nil
-				}
-			}
-			return
+		replaceBrokerID(response.(*kmsg.DescribeConfigsResponse), brokerID, ownID)
+	}
+}
+
+// replaceBrokerID makes the first resource that describes broker oldID describe broker newID.
+func replaceBrokerID(response *kmsg.DescribeConfigsResponse, oldID, newID string) {
+	i := slices.IndexFunc(response.Resources, func(r kmsg.DescribeConfigsResponseResource) bool {
+		return r.ResourceType == kmsg.ConfigResourceTypeBroker && r.ResourceName == oldID
+	})
+	if i < 0 {
+		return
+	}
+
+	resource := &response.Resources[i]
+	resource.ResourceName = newID
+	for j := range resource.Configs {
+		config := &resource.Configs[j]
+		if config.Name == "broker.id" || config.Name == "node.id" {
+			config.Value = &newID
+			config.ConfigSynonyms = nil
 		}
 	}
 }
 
-// alterOwnConfigs answers a change of the configs of this process, which a broker would refuse. Removing one
-// succeeds, as tools remove throttles from every broker; setting one fails. It is nil for other requests.
+// alterOwnConfigs returns the response to an IncrementalAlterConfigs request that is only about
+// this process, or nil for other requests. Deleting a config succeeds, because tools remove
+// throttles from every broker. Any other operation fails.
 func alterOwnConfigs(c *call) kmsg.Response {
 	q, ok := c.request.(*kmsg.IncrementalAlterConfigsRequest)
-	if !ok || len(q.Resources) != 1 || !c.isSelf(q.Resources[0].ResourceType, q.Resources[0].ResourceName) {
+	if !ok || len(q.Resources) != 1 {
 		return nil
 	}
-	out := q.ResponseKind().(*kmsg.IncrementalAlterConfigsResponse)
-	r := kmsg.NewIncrementalAlterConfigsResponseResource()
-	r.ResourceType, r.ResourceName = q.Resources[0].ResourceType, q.Resources[0].ResourceName
-	for _, config := range q.Resources[0].Configs {
+	resource := &q.Resources[0]
+	if !c.isSelf(resource.ResourceType, resource.ResourceName) {
+		return nil
+	}
+
+	result := kmsg.NewIncrementalAlterConfigsResponseResource()
+	result.ResourceType = resource.ResourceType
+	result.ResourceName = resource.ResourceName
+	for _, config := range resource.Configs {
 		if config.Op != kmsg.IncrementalAlterConfigOpDelete {
-			text := "broker " + r.ResourceName + " is only the controller and has no settings: " + config.Name + " can't be set"
-			r.ErrorCode, r.ErrorMessage = int16(model.ErrInvalidRequest), &text
+			text := "broker " + result.ResourceName + " is only the controller and has no settings: " + config.Name + " can't be set"
+			result.ErrorCode = int16(model.ErrInvalidRequest)
+			result.ErrorMessage = &text
 		}
 	}
-	out.Resources = append(out.Resources, r)
+
+	out := q.ResponseKind().(*kmsg.IncrementalAlterConfigsResponse)
+	out.Resources = append(out.Resources, result)
 	return out
 }
