@@ -16,49 +16,46 @@ import (
 	"kstate/model"
 )
 
-// A Relay configures request forwarding. A Server uses it to pass requests to a registered broker when the
-// controller doesn't handle them. Its functions are called from each connection's goroutines.
+// A Relay configures request forwarding. Clients take the controller for an ordinary broker, so
+// they also send it requests that it doesn't handle. A Server checks the client's permissions and
+// forwards those requests to a registered broker under this process's own identity.
+//
+// The functions are called from each connection's goroutines.
 type Relay struct {
-	// Versions are those that every registered broker supports, by api key.
+	// Versions returns the versions that every registered broker supports, by API key.
 	Versions func() map[int16]model.VersionRange
-	// Dial connects to a registered broker on Listener, and returns its id.
+	// Dial connects to a registered broker on Listener, and returns that broker's ID.
 	Dial func(ctx context.Context) (net.Conn, int32, error)
-	// Listener is the inter-broker listener, the only one for which this process has a login.
+	// Listener is the inter-broker listener, the only one for which this process has credentials.
 	Listener string
-	// NoAuthorizer tells that the brokers are known to allow everything to every client.
+	// NoAuthorizer reports whether the brokers are known to allow every client everything.
 	NoAuthorizer func() bool
 }
 
-// relayedKeys are the keys that are passed on. FindCoordinator, InitProducerId; ACLs:
-// describe, create, delete; settings: describe, alter, alter incrementally; client
-// quotas: describe, alter; SCRAM users: describe.
-var relayedKeys = []int16{10, 22, 29, 30, 31, 32, 33, 44, 48, 49, 50}
-
-// relayedReads are those of them that change nothing.
-var relayedReads = []kmsg.Key{kmsg.FindCoordinator, kmsg.DescribeACLs, kmsg.DescribeConfigs, kmsg.DescribeClientQuotas,
-	kmsg.DescribeUserSCRAMCredentials}
-
-const (
-	relayTimeout = 30 * time.Second // to connect, and then for an answer
-	relayDials   = 3
-)
-
-// relayedAPIs are the apis that can be passed on now, in the versions that brokers support.
-func (s *Server) relayedAPIs() map[int16]api {
-	out := map[int16]api{}
-	if s.opt.Relay == nil {
-		return out
-	}
-	versions := s.opt.Relay.Versions()
-	for _, key := range relayedKeys {
-		if r, ok := versions[key]; ok { // only what can be read here
-			out[key] = api{key: key, min: r.Min, max: min(r.Max, kmsg.RequestForKey(key).MaxVersion()), relay: true}
-		}
-	}
-	return out
+// relayedKeys are the requests that are forwarded.
+var relayedKeys = []int16{
+	int16(kmsg.FindCoordinator), int16(kmsg.InitProducerID),
+	int16(kmsg.DescribeACLs), int16(kmsg.CreateACLs), int16(kmsg.DeleteACLs),
+	int16(kmsg.DescribeConfigs), int16(kmsg.AlterConfigs), int16(kmsg.IncrementalAlterConfigs),
+	int16(kmsg.DescribeClientQuotas), int16(kmsg.AlterClientQuotas),
+	int16(kmsg.DescribeUserSCRAMCredentials),
 }
 
-// findAPI is the api of a key.
+// relayedReads are the forwarded requests that count as read-only.
+var relayedReads = []kmsg.Key{
+	kmsg.FindCoordinator,
+	kmsg.DescribeACLs,
+	kmsg.DescribeConfigs,
+	kmsg.DescribeClientQuotas,
+	kmsg.DescribeUserSCRAMCredentials,
+}
+
+const (
+	relayTimeout = 30 * time.Second // limits connecting, and then the wait for a response
+	relayDials   = 3                // attempts to connect for one request
+)
+
+// findAPI returns the api for key, whether the server handles that request itself or forwards it.
 func (s *Server) findAPI(key int16) (api, bool) {
 	if a, ok := s.apis[key]; ok {
 		return a, true
@@ -70,187 +67,247 @@ func (s *Server) findAPI(key int16) (api, bool) {
 	return a, ok
 }
 
+// relayedAPIs returns the requests that can be forwarded now, in the versions that the brokers
+// support and kmsg can decode.
+func (s *Server) relayedAPIs() map[int16]api {
+	apis := map[int16]api{}
+	if s.opt.Relay == nil {
+		return apis
+	}
+
+	versions := s.opt.Relay.Versions()
+	for _, key := range relayedKeys {
+		if supported, ok := versions[key]; ok {
+			maxDecodable := kmsg.RequestForKey(key).MaxVersion()
+			apis[key] = api{key: key, min: supported.Min, max: min(supported.Max, maxDecodable), relay: true}
+		}
+	}
+	return apis
+}
+
 // A forwardedRequest is a client request that is being forwarded to a broker.
 type forwardedRequest struct {
 	call  *call
-	frame []byte
-	slot  chan<- reply
-	merge responseEdit // adds what this process has refused; may be nil
+	frame []byte // as the client sent it, without the length prefix
+	ready chan<- reply
+	merge responseEdit // adds the errors for the parts that were denied; may be nil
 }
 
-// An responseEdit modifies a broker's response before it is relayed to the client.
+// A responseEdit modifies a broker's response before it is relayed to the client.
 type responseEdit = func(kmsg.Response)
 
-// An upstream is a connection to a broker that carries the forwarded requests of a single client
-// connection. It reuses the client's correlation IDs, and responses arrive in request order.
-type upstream struct {
-	sc       *serverConn
-	requests chan forwardedRequest // has room for all that may be unanswered
-	reader   *bufio.Reader
-	broker   int32 // at the other end of conn
-
-	mu      sync.Mutex
-	conn    net.Conn
-	aborted bool
-}
-
-// relay answers requests that are about this process or not allowed, and passes on the
-// rest.
-func (sc *serverConn) relay(c *call, frame []byte, slot chan<- reply) error {
-	h := forwardedRequest{call: c, frame: frame, slot: slot}
+// relay queues a request for forwarding. It responds directly if the request is denied, or if it
+// alters this process's own configs.
+func (sc *serverConn) relay(c *call, frame []byte, ready chan<- reply) error {
+	request := forwardedRequest{call: c, frame: frame, ready: ready}
 	key := kmsg.Key(c.request.Key())
 	switch {
 	case c.rules != nil:
-		var refusal kmsg.Response
-		refusal, h.merge = authorizeForwarding(c)
-		if refusal != nil {
-			slot <- reply{call: c, response: refusal}
+		var denied kmsg.Response
+		denied, request.merge = authorizeForwarding(c)
+		if denied != nil {
+			ready <- reply{call: c, response: denied}
 			return nil
 		}
+
 	case !slices.Contains(relayedReads, key) && !sc.server.opt.Relay.NoAuthorizer():
-		// An error code would be final. Without an answer, a client can ask a broker with its own rights.
+		// The client would take an error code as final. If the connection is closed instead, it can
+		// ask a broker, which checks the client's own permissions.
 		return fmt.Errorf("%s was not forwarded: the brokers may have an authorizer, and kstate has none", key.Name())
 	}
-	if own := alterOwnConfigs(c); own != nil {
-		if h.merge != nil {
-			h.merge(own)
+
+	if response := alterOwnConfigs(c); response != nil {
+		if request.merge != nil {
+			request.merge(response)
 		}
-		slot <- reply{call: c, response: own}
+		ready <- reply{call: c, response: response}
 		return nil
 	}
+
 	if sc.upstream == nil {
 		sc.upstream = &upstream{sc: sc, requests: make(chan forwardedRequest, sc.server.opt.MaxUnanswered)}
 		sc.relaying.Go(sc.upstream.run)
 	}
-	sc.upstream.requests <- h
+	sc.upstream.requests <- request
 	return nil
 }
 
-// applyEdits is a broker's answer after the edits.
-func applyEdits(c *call, answer []byte, edits []responseEdit) ([]byte, error) {
+// An upstream is a connection to a broker that carries the forwarded requests of a single client
+// connection, one at a time. It reuses the client's correlation IDs.
+type upstream struct {
+	sc       *serverConn
+	requests chan forwardedRequest // has room for all of the client's unanswered requests
+
+	reader *bufio.Reader // reads from conn
+	broker int32         // the broker at the other end of conn
+
+	// mu lets abort close conn from another goroutine. Only run's goroutine assigns conn, so it may
+	// read the field without the lock.
+	mu      sync.Mutex
+	conn    net.Conn // nil while disconnected
+	aborted bool
+}
+
+// run forwards requests until the client's connection closes. If a request fails, run closes that
+// connection instead of retrying, because the broker may have executed the request.
+func (u *upstream) run() {
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	defer u.disconnect()
+
+	// Interrupt a dial or an exchange as soon as the client's connection closes.
+	u.sc.relaying.Go(func() {
+		<-u.sc.closing
+		cancel()
+		u.abort()
+	})
+
+	for {
+		select {
+		case <-u.sc.closing:
+			return
+		case request := <-u.requests:
+			response, err := u.forward(ctx, request)
+			if err != nil {
+				err = fmt.Errorf("pass on a request with key %d to a broker: %w", requestKey(request.frame), err)
+				u.sc.server.reportFailure(u.sc.peer(), err)
+				u.sc.close()
+				return
+			}
+			request.ready <- reply{raw: response}
+		}
+	}
+}
+
+// forward sends a request to a broker and returns the response frame for the client, without its
+// length prefix.
+func (u *upstream) forward(ctx context.Context, request forwardedRequest) ([]byte, error) {
+	if err := u.connect(ctx); err != nil {
+		return nil, err
+	}
+
+	c := request.call
+	restoreOwnID := redirectOwnConfigs(c, u.broker)
+	edits := []responseEdit{restoreOwnID, translateCoordinators(c), request.merge}
+	edits = slices.DeleteFunc(edits, func(edit responseEdit) bool { return edit == nil })
+	if len(edits) == 0 {
+		return u.exchange(request.frame)
+	}
+
+	// Authorization or redirectOwnConfigs may have changed c.request, so it is encoded again.
+	formatter := kmsg.NewRequestFormatter(kmsg.FormatterClientID(c.clientID))
+	frame := formatter.AppendRequest(nil, c.request, c.correlationID)
+	if frame == nil {
+		return nil, errLongString
+	}
+	response, err := u.exchange(frame[lengthSize:])
+	if err != nil {
+		return nil, err
+	}
+	return applyEdits(c, response, edits)
+}
+
+// exchange writes a request and reads its response. Neither frame has a length prefix.
+func (u *upstream) exchange(request []byte) ([]byte, error) {
+	if err := u.conn.SetDeadline(time.Now().Add(relayTimeout)); err != nil {
+		return nil, err
+	}
+	if _, err := u.conn.Write(withLengthPrefix(request)); err != nil {
+		return nil, err
+	}
+	response, err := readFrame(u.reader, minResponseFrame, u.sc.server.opt.MaxFrame)
+	if err != nil {
+		return nil, err
+	}
+
+	requestID := binary.BigEndian.Uint32(request[keySize+versionSize:])
+	responseID := binary.BigEndian.Uint32(response)
+	if responseID != requestID {
+		return nil, fmt.Errorf("the broker answered request %d instead of %d", responseID, requestID)
+	}
+	return response, nil
+}
+
+// applyEdits decodes a broker's response to c, edits it and encodes it again. Neither frame has a
+// length prefix.
+func applyEdits(c *call, frame []byte, edits []responseEdit) ([]byte, error) {
 	response := c.request.ResponseKind()
-	body := answer[4:]
+	body := frame[correlationIDSize:]
 	if response.IsFlexible() {
 		var err error
-		if body, err = skipTags(body); err != nil {
+		body, err = skipTags(body)
+		if err != nil {
 			return nil, err
 		}
 	}
 	if err := response.ReadFrom(body); err != nil {
 		return nil, err
 	}
+
 	for _, edit := range edits {
 		edit(response)
 	}
+
 	encoded, err := encodeResponse(response, c.correlationID)
 	if err != nil {
 		return nil, err
 	}
-	return encoded[4:], nil
+	return encoded[lengthSize:], nil
 }
 
-// run passes requests on until the client's connection closes. If one cannot be answered,
-// it closes the connection, because a broker may have carried it out.
-func (u *upstream) run() {
-	ctx, cancel := context.WithCancel(context.Background())
-	defer cancel()
-	defer u.disconnect()
-	u.sc.relaying.Go(func() {
-		<-u.sc.closing
-		cancel()
-		u.abort()
-	})
-	for {
-		select {
-		case <-u.sc.closing:
-			return
-		case h := <-u.requests:
-			answer, err := u.forward(ctx, h)
-			if err != nil {
-				u.sc.server.reportFailure(u.sc.peer(), fmt.Errorf("pass on a request with key %d to a broker: %w", int16(binary.BigEndian.Uint16(h.frame)), err))
-				u.sc.close()
-				return
-			}
-			h.slot <- reply{raw: answer}
-		}
-	}
-}
-
-// forward returns a broker's answer as this process would have given it.
-func (u *upstream) forward(ctx context.Context, h forwardedRequest) ([]byte, error) {
-	if err := u.connect(ctx); err != nil {
-		return nil, err
-	}
-	c := h.call
-	edits := []responseEdit{redirectOwnConfigs(c, u.broker), translateCoordinators(c), h.merge}
-	edits = slices.DeleteFunc(edits, func(edit responseEdit) bool { return edit == nil })
-	if len(edits) == 0 {
-		return u.exchange(h.frame)
-	}
-	formatter := kmsg.NewRequestFormatter(kmsg.FormatterClientID(c.clientID))
-	frame := formatter.AppendRequest(nil, c.request, c.correlationID)
-	if frame == nil {
-		return nil, errLongString
-	}
-	answer, err := u.exchange(frame[4:])
-	if err != nil {
-		return nil, err
-	}
-	return applyEdits(c, answer, edits)
-}
-
-func (u *upstream) exchange(frame []byte) ([]byte, error) {
-	if err := u.conn.SetDeadline(time.Now().Add(relayTimeout)); err != nil {
-		return nil, err
-	}
-	whole := slices.Concat(binary.BigEndian.AppendUint32(nil, uint32(len(frame))), frame)
-	if _, err := u.conn.Write(whole); err != nil {
-		return nil, err
-	}
-	answer, err := readFrame(u.reader, 4, u.sc.server.opt.MaxFrame)
-	if err != nil {
-		return nil, err
-	}
-	if got, want := binary.BigEndian.Uint32(answer), binary.BigEndian.Uint32(frame[4:]); got != want {
-		return nil, fmt.Errorf("the broker answered request %d instead of %d", got, want)
-	}
-	return answer, nil
-}
-
-// connect opens a connection if there is none. A broker may have closed the old one
-// between two requests.
+// connect opens a connection, unless the current one is still usable.
 func (u *upstream) connect(ctx context.Context) error {
-	if u.conn != nil && u.isStale() {
+	if u.conn != nil {
+		if !u.isStale() {
+			return nil
+		}
 		u.disconnect()
 	}
+
 	var err error
-	for i := 0; u.conn == nil; i++ {
-		if i == relayDials {
-			return err
-		}
-		var c net.Conn
-		dial, cancel := context.WithTimeout(ctx, relayTimeout)
-		c, u.broker, err = u.sc.server.opt.Relay.Dial(dial)
-		cancel()
+	for range relayDials {
+		err = u.dial(ctx)
 		if err == nil {
-			err = u.adopt(c)
+			return nil
 		}
 	}
-	return nil
+	return err
 }
 
-func (u *upstream) adopt(c net.Conn) error {
+// dial makes one attempt to connect to a broker.
+func (u *upstream) dial(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, relayTimeout)
+	conn, broker, err := u.sc.server.opt.Relay.Dial(ctx)
+	cancel()
+	if err != nil {
+		return err
+	}
+
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.aborted {
-		c.Close()
+		conn.Close()
 		return net.ErrClosed
 	}
-	u.conn, u.reader = c, bufio.NewReader(c)
+	u.conn = conn
+	u.reader = bufio.NewReader(conn)
+	u.broker = broker
 	return nil
 }
 
-// abort stops what is being passed on.
+// isStale reports whether the idle connection is unusable, usually because the broker has closed
+// it. A brief read from a healthy one times out, since no response is due.
+func (u *upstream) isStale() bool {
+	if err := u.conn.SetReadDeadline(time.Now().Add(time.Millisecond)); err != nil {
+		return true
+	}
+	_, err := u.reader.Peek(1)
+	netErr, ok := errors.AsType[net.Error](err)
+	timedOut := ok && netErr.Timeout()
+	return !timedOut
+}
+
+// abort interrupts the exchange in progress, if any, and prevents new connections.
 func (u *upstream) abort() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -258,16 +315,6 @@ func (u *upstream) abort() {
 	if u.conn != nil {
 		u.conn.Close()
 	}
-}
-
-// isStale tells whether the broker has closed the connection.
-func (u *upstream) isStale() bool {
-	if err := u.conn.SetReadDeadline(time.Now().Add(time.Millisecond)); err != nil {
-		return true
-	}
-	_, err := u.reader.Peek(1)
-	timeout, ok := errors.AsType[net.Error](err)
-	return !ok || !timeout.Timeout()
 }
 
 func (u *upstream) disconnect() {
