@@ -11,13 +11,13 @@ import (
 	"kstate/model"
 )
 
-// Kafka's keys that are used by name.
+// API keys that get special treatment.
 const (
 	controlledShutdownKey int16 = 7
 	apiVersionsKey        int16 = 18
 )
 
-// Errors for clients that the model does not have.
+// Kafka's error codes that are sent to clients but not defined in package model.
 const (
 	errLeaderNotAvailable                 model.KafkaError = 5
 	errReplicaNotAvailable                model.KafkaError = 9
@@ -45,7 +45,7 @@ const (
 //     the reply is for a different kind of request.
 type api struct {
 	key, min, max int16
-	relay         bool // passed on to a broker
+	relay         bool // the request is forwarded to a broker
 	local         func(*call) kmsg.Response
 	ask           func(*call) (model.Request, kmsg.Response)
 	answer        func(*call, model.Response) (kmsg.Response, bool)
@@ -84,43 +84,60 @@ func servedAPIs() []api {
 	}
 }
 
-// localAPI makes the api of a request that is answered here.
-func localAPI[Q kmsg.Request](min, max int16, answer func(*call, Q) kmsg.Response) api {
+// localAPI returns the api for request type Q, to which the server responds by itself.
+func localAPI[Q kmsg.Request](minVersion, maxVersion int16, respond func(*call, Q) kmsg.Response) api {
 	var zero Q
-	return api{key: zero.Key(), min: min, max: max, local: func(c *call) kmsg.Response { return answer(c, c.request.(Q)) }}
+	return api{
+		key:   zero.Key(),
+		min:   minVersion,
+		max:   maxVersion,
+		local: func(c *call) kmsg.Response { return respond(c, c.request.(Q)) },
+	}
 }
 
-// controllerAPI makes the api of a request that the controller answers.
-func controllerAPI[Q kmsg.Request, A model.Response](min, max int16, ask func(*call, Q) (model.Request, kmsg.Response), answer func(*call, Q, A) kmsg.Response) api {
+// controllerAPI returns the api for request type Q, to which the controller replies with an A.
+func controllerAPI[Q kmsg.Request, A model.Response](
+	minVersion, maxVersion int16,
+	ask func(*call, Q) (model.Request, kmsg.Response),
+	answer func(*call, Q, A) kmsg.Response,
+) api {
 	var zero Q
-	return api{key: zero.Key(), min: min, max: max,
+	return api{
+		key: zero.Key(),
+		min: minVersion,
+		max: maxVersion,
 		ask: func(c *call) (model.Request, kmsg.Response) { return ask(c, c.request.(Q)) },
-		answer: func(c *call, a model.Response) (kmsg.Response, bool) {
-			typed, ok := a.(A)
+		answer: func(c *call, response model.Response) (kmsg.Response, bool) {
+			typed, ok := response.(A)
 			if !ok {
 				return nil, false
 			}
 			return answer(c, c.request.(Q), typed), true
-		}}
+		},
+	}
 }
 
-// unsupportedResponse answers a request that is not served with UNSUPPORTED_VERSION. If its response
-// cannot say so in that version, the connection is closed.
+// unsupportedResponse returns an UNSUPPORTED_VERSION response to c. If the response can't express
+// that in the request's version, it returns an error, which closes the connection.
 func unsupportedResponse(c *call) (kmsg.Response, error) {
 	key, version := c.request.Key(), c.request.GetVersion()
 	if key == apiVersionsKey {
 		return unsupportedApiVersions(), nil
 	}
+
 	if version >= 0 && version <= c.request.MaxVersion() {
-		silent := c.request.ResponseKind().AppendTo(nil)
-		if r := errorResponse(c.request, int16(model.ErrUnsupportedVersion), nil); !bytes.Equal(r.AppendTo(nil), silent) {
-			return r, nil
+		// This version has a top-level error code if setting one changes the encoded bytes.
+		withoutError := c.request.ResponseKind().AppendTo(nil)
+		response := errorResponse(c.request, int16(model.ErrUnsupportedVersion), nil)
+		if !bytes.Equal(response.AppendTo(nil), withoutError) {
+			return response, nil
 		}
 	}
 	return nil, fmt.Errorf("%s version %d is not served, and its response cannot say so", kmsg.NameForKey(key), version)
 }
 
-// errorResponse is a response with an error for the whole request, if it has a place for that.
+// errorResponse returns an empty response to q with a top-level error code and message, as far as
+// the response type has those fields.
 func errorResponse(q kmsg.Request, code int16, text *string) kmsg.Response {
 	out := q.ResponseKind()
 	fields := reflect.ValueOf(out).Elem()
@@ -134,23 +151,24 @@ func errorResponse(q kmsg.Request, code int16, text *string) kmsg.Response {
 }
 
 // groupByTopic groups results by topic, in the order in which the topics first appear.
-func groupByTopic[E any](results []E, topic func(*E) string) [][]E {
-	var out [][]E
-	at := map[string]int{}
+func groupByTopic[E any](results []E, topicOf func(*E) string) [][]E {
+	var groups [][]E
+	groupIndex := map[string]int{}
 	for i := range results {
-		name := topic(&results[i])
-		g, ok := at[name]
+		topic := topicOf(&results[i])
+		g, ok := groupIndex[topic]
 		if !ok {
-			g = len(out)
-			at[name] = g
-			out = append(out, nil)
+			g = len(groups)
+			groupIndex[topic] = g
+			groups = append(groups, nil)
 		}
-		out[g] = append(out[g], results[i])
+		groups[g] = append(groups[g], results[i])
 	}
-	return out
+	return groups
 }
 
-// errorMessage is null for success, else the text or the error's name.
+// errorMessage returns the value of an ErrorMessage field: text, or e's name if text is empty. It
+// returns nil for success.
 func errorMessage(e model.KafkaError, text string) *string {
 	switch {
 	case e == model.ErrNone:
@@ -161,13 +179,8 @@ func errorMessage(e model.KafkaError, text string) *string {
 	return &text
 }
 
-// distinct sorts partitions and removes duplicates. With asked, an empty list stays empty
-// and does not become nil, which would mean all.
-func distinct(list []model.TopicPartition, asked bool) []model.TopicPartition {
+// distinct sorts list in place and returns it without duplicates.
+func distinct(list []model.TopicPartition) []model.TopicPartition {
 	slices.SortFunc(list, model.TopicPartition.Compare)
-	list = slices.Compact(list)
-	if list == nil && asked {
-		list = []model.TopicPartition{}
-	}
-	return list
+	return slices.Compact(list)
 }

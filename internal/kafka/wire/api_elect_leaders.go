@@ -9,44 +9,54 @@ import (
 	"kstate/model"
 )
 
-// electLeadersAPI: version 0 has only the preferred election, and no error for the whole
-// request. If the request is for all partitions, those that need no election are left out
-// of the answer.
-// Kafka: KafkaApis.handleElectLeaders.
+// electLeadersAPI handles ElectLeaders. Version 0 has only the preferred election, and no top-level
+// error. Kafka: KafkaApis.handleElectLeaders.
 func electLeadersAPI() api {
-	return controllerAPI(0, 2,
-		func(c *call, q *kmsg.ElectLeadersRequest) (model.Request, kmsg.Response) {
-			ask := &model.ElectLeaders{}
-			for _, t := range q.Topics {
-				for _, p := range t.Partitions {
-					ask.Partitions = append(ask.Partitions, model.TP(t.Topic, p))
-				}
-			}
-			ask.Partitions = distinct(ask.Partitions, q.Topics != nil)
-			if !c.mayCluster(security.Alter) {
-				return nil, refusedElections(q, ask.Partitions, model.ErrClusterAuthorizationFailed, "")
-			}
-			switch {
-			case q.Version == 0 || q.ElectionType == int8(model.PreferredElection):
-			case q.ElectionType == int8(model.UncleanElection):
-				ask.Type = model.UncleanElection
-			default:
-				return nil, refusedElections(q, ask.Partitions, model.ErrUnknownServerError, "the election type is neither 0 (preferred) nor 1 (unclean)")
-			}
-			return ask, nil
-		},
-		func(c *call, q *kmsg.ElectLeadersRequest, a *model.ElectLeadersResponse) kmsg.Response {
-			results := a.Results
-			if q.Topics == nil {
-				results = slices.DeleteFunc(slices.Clone(results), func(r model.ElectionResult) bool { return r.Error == model.ErrElectionNotNeeded })
-			}
-			out := q.ResponseKind().(*kmsg.ElectLeadersResponse)
-			out.Topics = electionResults(results)
-			return out
-		})
+	return controllerAPI(0, 2, askElectLeaders, answerElectLeaders)
 }
 
-// refusedElections has the same error for the request and for each partition.
+func askElectLeaders(c *call, q *kmsg.ElectLeadersRequest) (model.Request, kmsg.Response) {
+	// A null list means all partitions, so an empty one must not become nil.
+	var partitions []model.TopicPartition
+	if q.Topics != nil {
+		partitions = []model.TopicPartition{}
+	}
+	for _, t := range q.Topics {
+		for _, p := range t.Partitions {
+			partitions = append(partitions, model.TP(t.Topic, p))
+		}
+	}
+	partitions = distinct(partitions)
+
+	if !c.mayCluster(security.Alter) {
+		return nil, refusedElections(q, partitions, model.ErrClusterAuthorizationFailed, "")
+	}
+
+	switch {
+	case q.Version == 0 || q.ElectionType == int8(model.PreferredElection):
+		return &model.ElectLeaders{Type: model.PreferredElection, Partitions: partitions}, nil
+	case q.ElectionType == int8(model.UncleanElection):
+		return &model.ElectLeaders{Type: model.UncleanElection, Partitions: partitions}, nil
+	}
+	return nil, refusedElections(q, partitions, model.ErrUnknownServerError,
+		"the election type is neither 0 (preferred) nor 1 (unclean)")
+}
+
+func answerElectLeaders(_ *call, q *kmsg.ElectLeadersRequest, a *model.ElectLeadersResponse) kmsg.Response {
+	// If the request is for all partitions, the response omits those that needed no election.
+	results := a.Results
+	if q.Topics == nil {
+		results = slices.DeleteFunc(slices.Clone(results), func(r model.ElectionResult) bool {
+			return r.Error == model.ErrElectionNotNeeded
+		})
+	}
+
+	out := q.ResponseKind().(*kmsg.ElectLeadersResponse)
+	out.Topics = electionResults(results)
+	return out
+}
+
+// refusedElections returns a response with the same error for the request and for each partition.
 func refusedElections(q *kmsg.ElectLeadersRequest, partitions []model.TopicPartition, code model.KafkaError, why string) kmsg.Response {
 	out := q.ResponseKind().(*kmsg.ElectLeadersResponse)
 	out.ErrorCode = int16(code)
@@ -60,12 +70,14 @@ func refusedElections(q *kmsg.ElectLeadersRequest, partitions []model.TopicParti
 
 func electionResults(results []model.ElectionResult) []kmsg.ElectLeadersResponseTopic {
 	var out []kmsg.ElectLeadersResponseTopic
-	for _, of := range groupByTopic(results, func(r *model.ElectionResult) string { return r.Topic }) {
+	for _, group := range groupByTopic(results, func(r *model.ElectionResult) string { return r.Topic }) {
 		t := kmsg.NewElectLeadersResponseTopic()
-		t.Topic = of[0].Topic
-		for _, r := range of {
+		t.Topic = group[0].Topic
+		for _, r := range group {
 			p := kmsg.NewElectLeadersResponseTopicPartition()
-			p.Partition, p.ErrorCode, p.ErrorMessage = r.Partition, int16(r.Error), errorMessage(r.Error, r.Why)
+			p.Partition = r.Partition
+			p.ErrorCode = int16(r.Error)
+			p.ErrorMessage = errorMessage(r.Error, r.Why)
 			t.Partitions = append(t.Partitions, p)
 		}
 		out = append(out, t)
