@@ -10,25 +10,28 @@ import (
 	"kstate/model"
 )
 
-// alterUserScramCredentialsAPI: brokers leave this request to the controller, so it
-// cannot be passed on to one. It does not go through the engine either: what the engine
-// gets is recorded and shown, and this is secret. Kafka:
-// KafkaApis.handleAlterUserScramCredentialsRequest.
+// alterUserScramCredentialsAPI handles AlterUserScramCredentials. Brokers leave this request to the
+// controller, so it can't be forwarded. It doesn't go through the engine either, because the
+// engine's inputs are recorded and displayed, and credentials are secret.
+// Kafka: KafkaApis.handleAlterUserScramCredentialsRequest.
 func alterUserScramCredentialsAPI() api {
 	return localAPI(0, 0, func(c *call, q *kmsg.AlterUserSCRAMCredentialsRequest) kmsg.Response {
-		server := c.conn.server
 		out := q.ResponseKind().(*kmsg.AlterUserSCRAMCredentialsResponse)
 		changes := scramChanges(q)
 		for _, user := range slices.Sorted(maps.Keys(changes)) {
-			code, text := changes[user].refused, changes[user].why
+			change := changes[user]
+			code, text := change.refused, change.why
 			switch {
 			case !c.mayCluster(security.Alter):
 				code, text = model.ErrClusterAuthorizationFailed, *clusterDeniedText
 			case code == model.ErrNone:
-				code, text = server.opt.AlterScram(user, changes[user].credentials)
+				code, text = c.conn.server.opt.AlterScram(user, change.credentials)
 			}
+
 			r := kmsg.NewAlterUserSCRAMCredentialsResponseResult()
-			r.User, r.ErrorCode, r.ErrorMessage = user, int16(code), errorMessage(code, text)
+			r.User = user
+			r.ErrorCode = int16(code)
+			r.ErrorMessage = errorMessage(code, text)
 			out.Results = append(out.Results, r)
 		}
 		return out
@@ -46,25 +49,26 @@ type scramChange struct {
 	why         string
 }
 
-// scramChanges groups a request by user.
+// scramChanges groups a request's changes by user.
 func scramChanges(q *kmsg.AlterUserSCRAMCredentialsRequest) map[string]*scramChange {
-	out := map[string]*scramChange{}
-	of := func(user string) *scramChange {
-		if out[user] == nil {
-			out[user] = &scramChange{credentials: map[security.Mechanism]string{}}
+	changes := map[string]*scramChange{}
+	changeFor := func(user string) *scramChange {
+		if changes[user] == nil {
+			changes[user] = &scramChange{credentials: map[security.Mechanism]string{}}
 		}
-		return out[user]
+		return changes[user]
 	}
-	for _, x := range q.Deletions {
-		of(x.Name).add(x.Name, x.Mechanism, nil)
+
+	for _, deletion := range q.Deletions {
+		changeFor(deletion.Name).add(deletion.Name, deletion.Mechanism, nil)
 	}
-	for _, x := range q.Upsertions {
-		of(x.Name).add(x.Name, x.Mechanism, &x)
+	for _, upsertion := range q.Upsertions {
+		changeFor(upsertion.Name).add(upsertion.Name, upsertion.Mechanism, &upsertion)
 	}
-	return out
+	return changes
 }
 
-// add adds one credential, which is deleted if set is nil.
+// add validates and records the change of one credential, which is a deletion if set is nil.
 // Kafka: ZkAdminManager.alterUserScramCredentials.
 func (s *scramChange) add(user string, mechanism int8, set *kmsg.AlterUserSCRAMCredentialsRequestUpsertion) {
 	m, known := scramMechanisms[mechanism]

@@ -9,59 +9,78 @@ import (
 	"kstate/model"
 )
 
-// deleteTopicsAPI: up to version 5 topics are given by name, from 6 on by name or id.
-// Kafka: KafkaApis.handleDeleteTopicsRequest.
+// deleteTopicsAPI handles DeleteTopics. Up to version 5 a request lists topic names. From version 6
+// on, each topic has either a name or an ID. Kafka: KafkaApis.handleDeleteTopicsRequest.
 func deleteTopicsAPI() api {
-	return controllerAPI(0, 6,
-		func(c *call, q *kmsg.DeleteTopicsRequest) (model.Request, kmsg.Response) {
-			ask := &model.DeleteTopics{Mutation: model.Mutation{Strict: q.Version >= strictDeleteTopics, TimeoutMillis: q.TimeoutMillis}, Version: q.Version}
-			for _, name := range q.TopicNames {
-				ask.Topics = append(ask.Topics, model.TopicOrID{Topic: name})
-			}
-			for i := range q.Topics {
-				t := model.TopicOrID{ID: q.Topics[i].TopicID}
-				if name := q.Topics[i].Topic; name != nil {
-					t.Topic = *name
-				}
-				ask.Topics = append(ask.Topics, t)
-			}
-			if c.rules != nil {
-				ask.Access = topicAccess(c, ask.Topics)
-			}
-			return ask, nil
-		},
-		func(c *call, q *kmsg.DeleteTopicsRequest, a *model.DeleteTopicsResponse) kmsg.Response {
-			out := q.ResponseKind().(*kmsg.DeleteTopicsResponse)
-			out.ThrottleMillis = a.ThrottleMillis
-			for i := range a.Topics {
-				r := &a.Topics[i]
-				t := kmsg.NewDeleteTopicsResponseTopic()
-				if t.TopicID = r.ID; r.Topic != "" || q.Version < 6 {
-					t.Topic = &r.Topic
-				}
-				t.ErrorCode, t.ErrorMessage = int16(r.Error), errorMessage(r.Error, r.Message)
-				out.Topics = append(out.Topics, t)
-			}
-			return out
-		})
+	return controllerAPI(0, 6, askDeleteTopics, answerDeleteTopics)
 }
 
-// topicAccess is what the client may do to each topic that it wants to delete. For an id,
-// the name is the one that brokers know.
+func askDeleteTopics(c *call, q *kmsg.DeleteTopicsRequest) (model.Request, kmsg.Response) {
+	request := &model.DeleteTopics{
+		Mutation: model.Mutation{Strict: q.Version >= strictDeleteTopics, TimeoutMillis: q.TimeoutMillis},
+		Version:  q.Version,
+	}
+
+	// Each version has only one of these two lists.
+	for _, name := range q.TopicNames {
+		request.Topics = append(request.Topics, model.TopicOrID{Topic: name})
+	}
+	for _, t := range q.Topics {
+		topic := model.TopicOrID{ID: t.TopicID}
+		if t.Topic != nil {
+			topic.Topic = *t.Topic
+		}
+		request.Topics = append(request.Topics, topic)
+	}
+
+	if c.rules != nil {
+		request.Access = topicAccess(c, request.Topics)
+	}
+	return request, nil
+}
+
+func answerDeleteTopics(_ *call, q *kmsg.DeleteTopicsRequest, a *model.DeleteTopicsResponse) kmsg.Response {
+	out := q.ResponseKind().(*kmsg.DeleteTopicsResponse)
+	out.ThrottleMillis = a.ThrottleMillis
+
+	nameRequired := q.Version < 6
+	for i := range a.Topics {
+		r := &a.Topics[i]
+		t := kmsg.NewDeleteTopicsResponseTopic()
+		t.TopicID = r.ID
+		if r.Topic != "" || nameRequired {
+			t.Topic = &r.Topic
+		}
+		t.ErrorCode = int16(r.Error)
+		t.ErrorMessage = errorMessage(r.Error, r.Message)
+		out.Topics = append(out.Topics, t)
+	}
+	return out
+}
+
+// topicAccess returns the client's permissions on each of topics. An ID is resolved to the name
+// that the brokers know it by.
 func topicAccess(c *call, topics []model.TopicOrID) []model.TopicAccess {
-	out := make([]model.TopicAccess, len(topics))
+	view := c.conn.server.opt.Cluster().View
+	usesIDs := slices.ContainsFunc(topics, func(t model.TopicOrID) bool { return !t.ID.IsZero() })
 	names := map[model.Uuid]string{}
-	if view := c.conn.server.opt.Cluster().View; view != nil && slices.ContainsFunc(topics, func(t model.TopicOrID) bool { return !t.ID.IsZero() }) {
+	if view != nil && usesIDs {
 		for t := range view.Topics() {
 			names[t.ID] = t.Name
 		}
 	}
+
+	access := make([]model.TopicAccess, len(topics))
 	for i, t := range topics {
 		name := t.Topic
 		if !t.ID.IsZero() {
 			name = names[t.ID]
 		}
-		out[i] = model.TopicAccess{Topic: name, Describe: c.mayTopic(security.Describe, name), Delete: c.mayTopic(security.Delete, name)}
+		access[i] = model.TopicAccess{
+			Topic:    name,
+			Describe: c.mayTopic(security.Describe, name),
+			Delete:   c.mayTopic(security.Delete, name),
+		}
 	}
-	return out
+	return access
 }

@@ -7,37 +7,50 @@ import (
 	"kstate/model"
 )
 
-// updateFeaturesAPI: version 0 only says whether a downgrade is allowed. Version 2 has
-// only one error for the whole request, which is that of the first feature that failed.
-// Kafka: UpdateFeaturesRequest.getFeature.
+// updateFeaturesAPI handles UpdateFeatures.
 func updateFeaturesAPI() api {
-	return controllerAPI(0, 2,
-		func(c *call, q *kmsg.UpdateFeaturesRequest) (model.Request, kmsg.Response) {
-			if !c.mayCluster(security.Alter) {
-				return nil, errorResponse(q, clusterDenied, clusterDeniedText)
-			}
-			ask := &model.UpdateFeatures{}
-			for _, u := range q.FeatureUpdates {
-				f := model.FeatureUpdate{Feature: u.Feature, MaxLevel: u.MaxVersionLevel, Type: upgradeType(q.Version, &u)}
-				ask.Updates = append(ask.Updates, f)
-			}
-			return ask, nil
-		},
-		func(c *call, q *kmsg.UpdateFeaturesRequest, a *model.UpdateFeaturesResponse) kmsg.Response {
-			out := q.ResponseKind().(*kmsg.UpdateFeaturesResponse)
-			out.ErrorCode, out.ErrorMessage = int16(a.Error), errorMessage(a.Error, a.Message)
-			for _, f := range a.Features {
-				r := kmsg.NewUpdateFeaturesResponseResult()
-				r.Feature, r.ErrorCode, r.ErrorMessage = f.Feature, int16(f.Error), errorMessage(f.Error, f.Message)
-				out.Results = append(out.Results, r)
-				if q.Version >= 2 && out.ErrorCode == int16(model.ErrNone) {
-					out.ErrorCode, out.ErrorMessage = r.ErrorCode, r.ErrorMessage
-				}
-			}
-			return out
-		})
+	return controllerAPI(0, 2, askUpdateFeatures, answerUpdateFeatures)
 }
 
+func askUpdateFeatures(c *call, q *kmsg.UpdateFeaturesRequest) (model.Request, kmsg.Response) {
+	if !c.mayCluster(security.Alter) {
+		return nil, errorResponse(q, clusterDenied, clusterDeniedText)
+	}
+
+	request := &model.UpdateFeatures{}
+	for _, u := range q.FeatureUpdates {
+		request.Updates = append(request.Updates, model.FeatureUpdate{
+			Feature:  u.Feature,
+			MaxLevel: u.MaxVersionLevel,
+			Type:     upgradeType(q.Version, &u),
+		})
+	}
+	return request, nil
+}
+
+func answerUpdateFeatures(_ *call, q *kmsg.UpdateFeaturesRequest, a *model.UpdateFeaturesResponse) kmsg.Response {
+	out := q.ResponseKind().(*kmsg.UpdateFeaturesResponse)
+	out.ErrorCode = int16(a.Error)
+	out.ErrorMessage = errorMessage(a.Error, a.Message)
+
+	for _, f := range a.Features {
+		r := kmsg.NewUpdateFeaturesResponseResult()
+		r.Feature = f.Feature
+		r.ErrorCode = int16(f.Error)
+		r.ErrorMessage = errorMessage(f.Error, f.Message)
+		out.Results = append(out.Results, r)
+
+		// Version 2 has only a top-level error, so the first feature that failed provides it.
+		if q.Version >= 2 && out.ErrorCode == int16(model.ErrNone) {
+			out.ErrorCode = r.ErrorCode
+			out.ErrorMessage = r.ErrorMessage
+		}
+	}
+	return out
+}
+
+// upgradeType returns the kind of change that u asks for. Version 0 only says whether a downgrade
+// is allowed. Kafka: UpdateFeaturesRequest.getFeature.
 func upgradeType(version int16, u *kmsg.UpdateFeaturesRequestFeatureUpdate) model.FeatureUpgradeType {
 	switch {
 	case version == 0 && u.AllowDowngrade:
