@@ -7,7 +7,7 @@ import (
 	"kstate/model"
 )
 
-// allocateProducerIDsAPI hands out blocks of producer ids.
+// allocateProducerIDsAPI handles AllocateProducerIds, by which a broker gets a block of producer IDs.
 func allocateProducerIDsAPI() api {
 	return controllerAPI(0, 0,
 		func(c *call, q *kmsg.AllocateProducerIDsRequest) (model.Request, kmsg.Response) {
@@ -20,7 +20,8 @@ func allocateProducerIDsAPI() api {
 			out := q.ResponseKind().(*kmsg.AllocateProducerIDsResponse)
 			out.ErrorCode = int16(a.Error)
 			if a.Error == model.ErrNone {
-				out.ProducerIDStart, out.ProducerIDLen = a.Start, a.Len
+				out.ProducerIDStart = a.Start
+				out.ProducerIDLen = a.Len
 			}
 			return out
 		})

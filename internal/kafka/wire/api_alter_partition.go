@@ -7,56 +7,73 @@ import (
 	"kstate/model"
 )
 
-// alterPartitionAPI: version 1 adds the recovery state, and 2 names topics by id. Version
-// 3 has a broker epoch for each member of the ISR, which a ZooKeeper controller ignores.
+// alterPartitionAPI handles AlterPartition. Version 1 adds the leader recovery state, and version 2
+// identifies topics by ID. Version 3 adds a broker epoch for each member of the ISR, which a
+// ZooKeeper-mode controller ignores.
 func alterPartitionAPI() api {
-	return controllerAPI(0, 3,
-		func(c *call, q *kmsg.AlterPartitionRequest) (model.Request, kmsg.Response) {
-			if !c.mayCluster(security.ClusterAction) {
-				return nil, errorResponse(q, clusterDenied, clusterDeniedText)
+	return controllerAPI(0, 3, askAlterPartition, answerAlterPartition)
+}
+
+func askAlterPartition(c *call, q *kmsg.AlterPartitionRequest) (model.Request, kmsg.Response) {
+	if !c.mayCluster(security.ClusterAction) {
+		return nil, errorResponse(q, clusterDenied, clusterDeniedText)
+	}
+
+	request := &model.AlterPartition{Version: q.Version, BrokerID: q.BrokerID, BrokerEpoch: q.BrokerEpoch}
+	for i := range q.Topics {
+		t := &q.Topics[i]
+		for j := range t.Partitions {
+			p := &t.Partitions[j]
+
+			// Each version has only one of these two lists.
+			isr := p.NewISR
+			for _, member := range p.NewEpochISR {
+				isr = append(isr, member.BrokerID)
 			}
-			ask := &model.AlterPartition{Version: q.Version, BrokerID: q.BrokerID, BrokerEpoch: q.BrokerEpoch}
-			for i := range q.Topics {
-				t := &q.Topics[i]
-				for j := range t.Partitions {
-					p := &t.Partitions[j]
-					isr := p.NewISR
-					for _, member := range p.NewEpochISR {
-						isr = append(isr, member.BrokerID)
-					}
-					ask.Partitions = append(ask.Partitions, model.AlterPartitionEntry{
-						TopicPartition: model.TP(t.Topic, p.Partition), TopicID: t.TopicID, ISR: isr,
-						LeaderEpoch: p.LeaderEpoch, PartitionEpoch: p.PartitionEpoch, Recovery: model.RecoveryState(p.LeaderRecoveryState),
-					})
-				}
-			}
-			return ask, nil
-		},
-		func(c *call, q *kmsg.AlterPartitionRequest, a *model.AlterPartitionResponse) kmsg.Response {
-			out := q.ResponseKind().(*kmsg.AlterPartitionResponse)
-			out.ErrorCode = int16(a.Error)
-			topic := func(r *model.AlterPartitionResult) string { return r.Topic }
-			if q.Version >= 2 {
-				topic = func(r *model.AlterPartitionResult) string { return string(r.TopicID[:]) }
-			}
-			for _, of := range groupByTopic(a.Partitions, topic) {
-				t := kmsg.NewAlterPartitionResponseTopic()
-				t.Topic, t.TopidID = of[0].Topic, of[0].TopicID
-				for i := range of {
-					t.Partitions = append(t.Partitions, alterPartitionResult(&of[i]))
-				}
-				out.Topics = append(out.Topics, t)
-			}
-			return out
-		})
+
+			request.Partitions = append(request.Partitions, model.AlterPartitionEntry{
+				TopicPartition: model.TP(t.Topic, p.Partition),
+				TopicID:        t.TopicID,
+				ISR:            isr,
+				LeaderEpoch:    p.LeaderEpoch,
+				PartitionEpoch: p.PartitionEpoch,
+				Recovery:       model.RecoveryState(p.LeaderRecoveryState),
+			})
+		}
+	}
+	return request, nil
+}
+
+func answerAlterPartition(_ *call, q *kmsg.AlterPartitionRequest, a *model.AlterPartitionResponse) kmsg.Response {
+	topicOf := func(r *model.AlterPartitionResult) string { return r.Topic }
+	if q.Version >= 2 {
+		topicOf = func(r *model.AlterPartitionResult) string { return string(r.TopicID[:]) }
+	}
+
+	out := q.ResponseKind().(*kmsg.AlterPartitionResponse)
+	out.ErrorCode = int16(a.Error)
+	for _, group := range groupByTopic(a.Partitions, topicOf) {
+		t := kmsg.NewAlterPartitionResponseTopic()
+		t.Topic = group[0].Topic
+		t.TopidID = group[0].TopicID // kmsg misspells this field
+		for i := range group {
+			t.Partitions = append(t.Partitions, alterPartitionResult(&group[i]))
+		}
+		out.Topics = append(out.Topics, t)
+	}
+	return out
 }
 
 func alterPartitionResult(r *model.AlterPartitionResult) kmsg.AlterPartitionResponseTopicPartition {
 	p := kmsg.NewAlterPartitionResponseTopicPartition()
-	p.Partition, p.ErrorCode = r.Partition, int16(r.Error)
+	p.Partition = r.Partition
+	p.ErrorCode = int16(r.Error)
 	if l := r.Leadership; l != nil && r.Error == model.ErrNone {
-		p.LeaderID, p.LeaderEpoch, p.ISR = l.Leader, l.LeaderEpoch, l.ISR
-		p.LeaderRecoveryState, p.PartitionEpoch = int8(l.Recovery), l.PartitionEpoch
+		p.LeaderID = l.Leader
+		p.LeaderEpoch = l.LeaderEpoch
+		p.ISR = l.ISR
+		p.LeaderRecoveryState = int8(l.Recovery)
+		p.PartitionEpoch = l.PartitionEpoch
 	}
 	return p
 }

@@ -7,11 +7,14 @@ import (
 	"kstate/model"
 )
 
-// Requests to a broker about its own data. The controller is listed among the brokers,
-// but it leads no partition, coordinates no group and has no log.
+// This file handles the requests that ask a broker about its own data. The controller is listed
+// among the brokers, but it leads no partition, coordinates no group or transaction, and has no log.
 
-// joinGroupAPI: no group is coordinated here. librdkafka tries Kerberos only with a broker that has this
-// request, by which it knows Kafka 0.9.
+// unknownOffset is the offset that accompanies a partition's error.
+const unknownOffset = -1
+
+// joinGroupAPI rejects every JoinGroup request. It exists because librdkafka recognizes Kafka 0.9
+// by this API, and doesn't try Kerberos with a broker that lacks it.
 func joinGroupAPI() api {
 	return localAPI(0, 9, func(_ *call, q *kmsg.JoinGroupRequest) kmsg.Response {
 		out := q.ResponseKind().(*kmsg.JoinGroupResponse)
@@ -20,12 +23,12 @@ func joinGroupAPI() api {
 	})
 }
 
-// listGroupsAPI: there are no groups here.
+// listGroupsAPI responds with an empty list.
 func listGroupsAPI() api {
 	return localAPI(0, 5, func(_ *call, q *kmsg.ListGroupsRequest) kmsg.Response { return q.ResponseKind() })
 }
 
-// listTransactionsAPI: no transaction is coordinated here.
+// listTransactionsAPI responds with an empty list.
 func listTransactionsAPI() api {
 	return localAPI(0, 1, func(_ *call, q *kmsg.ListTransactionsRequest) kmsg.Response { return q.ResponseKind() })
 }
@@ -33,7 +36,8 @@ func listTransactionsAPI() api {
 // emptyLogDir is the name of the log directory that this process reports.
 const emptyLogDir = "/kstate-has-no-logs"
 
-// describeLogDirsAPI reports one empty directory, because Java's client takes none for a refusal.
+// describeLogDirsAPI reports one empty directory, because the Java client treats a response without
+// directories as a rejection.
 // Kafka: KafkaAdminClient.describeLogDirs.
 func describeLogDirsAPI() api {
 	return localAPI(0, 4, func(c *call, q *kmsg.DescribeLogDirsRequest) kmsg.Response {
@@ -42,6 +46,7 @@ func describeLogDirsAPI() api {
 			out.ErrorCode = clusterDenied
 			return out
 		}
+
 		dir := kmsg.NewDescribeLogDirsResponseDir()
 		dir.Dir = emptyLogDir
 		out.Dirs = append(out.Dirs, dir)
@@ -49,21 +54,23 @@ func describeLogDirsAPI() api {
 	})
 }
 
-// produceAPI: there are no partitions here. If the client wants no answer, none can say
-// so, and the connection is closed, as in Kafka.
+// produceAPI responds with an error for each partition. A client that sets acks=0 expects no
+// response, so its connection is closed instead, as in Kafka.
 func produceAPI() api {
 	return localAPI(0, 11, func(c *call, q *kmsg.ProduceRequest) kmsg.Response {
 		if q.Acks == 0 {
 			return nil
 		}
+
 		out := q.ResponseKind().(*kmsg.ProduceResponse)
-		for i := range q.Topics {
+		for _, topic := range q.Topics {
 			t := kmsg.NewProduceResponseTopic()
-			t.Topic = q.Topics[i].Topic
-			for j := range q.Topics[i].Partitions {
+			t.Topic = topic.Topic
+			for _, partition := range topic.Partitions {
 				p := kmsg.NewProduceResponseTopicPartition()
-				p.Partition, p.ErrorCode = q.Topics[i].Partitions[j].Partition, c.noPartitionError(security.Write, q.Topics[i].Topic)
-				p.BaseOffset = -1
+				p.Partition = partition.Partition
+				p.ErrorCode = c.noPartitionError(security.Write, topic.Topic)
+				p.BaseOffset = unknownOffset
 				t.Partitions = append(t.Partitions, p)
 			}
 			out.Topics = append(out.Topics, t)
@@ -72,17 +79,19 @@ func produceAPI() api {
 	})
 }
 
-// fetchAPI: there are no partitions here, and no sessions.
+// fetchAPI responds with an error for each partition, and creates no fetch session.
 func fetchAPI() api {
 	return localAPI(0, 17, func(c *call, q *kmsg.FetchRequest) kmsg.Response {
 		out := q.ResponseKind().(*kmsg.FetchResponse)
-		for i := range q.Topics {
+		for _, topic := range q.Topics {
 			t := kmsg.NewFetchResponseTopic()
-			t.Topic, t.TopicID = q.Topics[i].Topic, q.Topics[i].TopicID
-			for j := range q.Topics[i].Partitions {
+			t.Topic = topic.Topic
+			t.TopicID = topic.TopicID
+			for _, partition := range topic.Partitions {
 				p := kmsg.NewFetchResponseTopicPartition()
-				p.Partition, p.ErrorCode = q.Topics[i].Partitions[j].Partition, c.noPartitionError(security.Read, q.Topics[i].Topic)
-				p.HighWatermark = -1
+				p.Partition = partition.Partition
+				p.ErrorCode = c.noPartitionError(security.Read, topic.Topic)
+				p.HighWatermark = unknownOffset
 				t.Partitions = append(t.Partitions, p)
 			}
 			out.Topics = append(out.Topics, t)
@@ -91,8 +100,8 @@ func fetchAPI() api {
 	})
 }
 
-// noPartitionError is why a partition cannot be written or read here. If the client may not do
-// that to the topic, this comes first.
+// noPartitionError returns the error code for an attempt to write or read a partition here. A
+// missing permission takes precedence, but isn't checked if the request has only the topic's ID.
 func (c *call) noPartitionError(op security.Operation, topic string) int16 {
 	if topic != "" && !c.mayTopic(op, topic) {
 		return int16(model.ErrTopicAuthorizationFailed)

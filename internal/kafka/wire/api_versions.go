@@ -10,18 +10,20 @@ import (
 	"kstate/model"
 )
 
-// Kafka: ApiVersionsRequest.isValid.
+// clientSoftware matches a valid name or version of a client's software, such as "apache-kafka-java"
+// or "3.9.0". Kafka: ApiVersionsRequest.isValid.
 var clientSoftware = regexp.MustCompile(`^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$`)
 
-// apiVersionsAPI lists what is served here, and what is passed on to brokers. Features
-// are left out, and their epoch -1 says that they are not known.
+// apiVersionsAPI lists the requests that the server handles or forwards. The response has no
+// features, and its default feature epoch of -1 tells the client that they are unknown.
 func apiVersionsAPI() api {
 	return localAPI(0, 4, func(c *call, q *kmsg.ApiVersionsRequest) kmsg.Response {
 		out := q.ResponseKind().(*kmsg.ApiVersionsResponse)
-		if q.Version >= 3 && !(clientSoftware.MatchString(q.ClientSoftwareName) && clientSoftware.MatchString(q.ClientSoftwareVersion)) {
+		if q.Version >= 3 && !hasValidSoftware(q) {
 			out.ErrorCode = int16(model.ErrInvalidRequest)
 			return out
 		}
+
 		apis := c.conn.server.relayedAPIs()
 		maps.Copy(apis, c.conn.server.apis)
 		for _, key := range slices.Sorted(maps.Keys(apis)) {
@@ -31,8 +33,12 @@ func apiVersionsAPI() api {
 	})
 }
 
-// unsupportedApiVersions answers an ApiVersions request of an unknown version: in version
-// 0, which every client can read, with the versions that it may use.
+func hasValidSoftware(q *kmsg.ApiVersionsRequest) bool {
+	return clientSoftware.MatchString(q.ClientSoftwareName) && clientSoftware.MatchString(q.ClientSoftwareVersion)
+}
+
+// unsupportedApiVersions returns the response to an ApiVersions request of an unknown version. It
+// uses version 0, which every client can read, and lists the versions that the client may try.
 // Kafka: ApiVersionsRequest.getErrorResponse.
 func unsupportedApiVersions() kmsg.Response {
 	out := kmsg.NewPtrApiVersionsResponse()
@@ -43,6 +49,8 @@ func unsupportedApiVersions() kmsg.Response {
 
 func apiVersion(a api) kmsg.ApiVersionsResponseApiKey {
 	k := kmsg.NewApiVersionsResponseApiKey()
-	k.ApiKey, k.MinVersion, k.MaxVersion = a.key, a.min, a.max
+	k.ApiKey = a.key
+	k.MinVersion = a.min
+	k.MaxVersion = a.max
 	return k
 }
