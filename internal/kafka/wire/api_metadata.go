@@ -9,85 +9,99 @@ import (
 	"kstate/model"
 )
 
-// metadataAPI answers like a broker that has received all UpdateMetadata requests of the
-// controller: it knows the partitions that have had a leader, in topics that are not
-// being deleted. It never creates topics. Kafka: KafkaApis.handleTopicMetadataRequest,
+// firstMetadataByID is the first version of Metadata in which a topic may be requested by ID, and
+// its name may be null.
+const firstMetadataByID = 12
+
+// metadataAPI responds like a broker that has received all of the controller's UpdateMetadata
+// requests. Such a broker knows the partitions that have had a leader, in topics that aren't being
+// deleted. Topics are never created automatically. Kafka: KafkaApis.handleTopicMetadataRequest,
 // ZkMetadataCache.
 func metadataAPI() api {
-	return localAPI(0, 12, func(c *call, q *kmsg.MetadataRequest) kmsg.Response {
-		out := q.ResponseKind().(*kmsg.MetadataResponse)
-		if !validMetadataRequest(q) {
-			for i := range q.Topics {
-				out.Topics = append(out.Topics, invalidTopic(&q.Topics[i]))
-			}
-			return out
+	return localAPI(0, 12, answerMetadata)
+}
+
+func answerMetadata(c *call, q *kmsg.MetadataRequest) kmsg.Response {
+	out := q.ResponseKind().(*kmsg.MetadataResponse)
+	if !validMetadataRequest(q) {
+		for i := range q.Topics {
+			out.Topics = append(out.Topics, invalidTopic(&q.Topics[i]))
 		}
-		cluster := c.cluster
-		m := metadataBuilder{call: c, cluster: &cluster, version: q.Version, listed: map[int32]bool{}}
-		for _, n := range cluster.nodes(c.conn.listener) {
-			b := kmsg.NewMetadataResponseBroker()
-			b.NodeID, b.Host, b.Port, b.Rack = n.id, n.host, n.port, n.rack
-			out.Brokers = append(out.Brokers, b)
-			m.listed[n.id] = true
-		}
-		if cluster.ClusterID != "" {
-			out.ClusterID = &cluster.ClusterID
-		}
-		out.ControllerID = cluster.ControllerID
-		out.Topics = m.topics(q)
-		m.addAuthorizedOperations(q, out)
 		return out
+	}
+
+	cluster := c.cluster
+	m := metadataBuilder{call: c, cluster: &cluster, version: q.Version, listed: map[int32]bool{}}
+	for _, n := range cluster.nodes(c.conn.listener) {
+		b := kmsg.NewMetadataResponseBroker()
+		b.NodeID = n.id
+		b.Host = n.host
+		b.Port = n.port
+		b.Rack = n.rack
+		out.Brokers = append(out.Brokers, b)
+		m.listed[n.id] = true
+	}
+
+	if cluster.ClusterID != "" {
+		out.ClusterID = &cluster.ClusterID
+	}
+	out.ControllerID = cluster.ControllerID
+	out.Topics = m.topics(q)
+	m.addAuthorizedOperations(q, out)
+	return out
+}
+
+// validMetadataRequest reports whether q identifies its topics in a way that its version allows.
+func validMetadataRequest(q *kmsg.MetadataRequest) bool {
+	if q.Version >= firstMetadataByID {
+		return true
+	}
+	return !slices.ContainsFunc(q.Topics, func(t kmsg.MetadataRequestTopic) bool {
+		return t.Topic == nil || hasTopicID(t)
 	})
 }
 
-// Before version 12 a topic needs a name, and cannot be given by id.
-func validMetadataRequest(q *kmsg.MetadataRequest) bool {
-	return q.Version >= 12 || !slices.ContainsFunc(q.Topics, func(t kmsg.MetadataRequestTopic) bool {
-		return t.Topic == nil || t.TopicID != [16]byte{}
-	})
+func hasTopicID(t kmsg.MetadataRequestTopic) bool { return !model.Uuid(t.TopicID).IsZero() }
+
+// requestedName returns t's name, or "" if the name is null.
+func requestedName(t *kmsg.MetadataRequestTopic) string {
+	if t.Topic == nil {
+		return ""
+	}
+	return *t.Topic
 }
 
 func invalidTopic(q *kmsg.MetadataRequestTopic) kmsg.MetadataResponseTopic {
+	name := requestedName(q)
 	t := kmsg.NewMetadataResponseTopic()
-	name := ""
-	if q.Topic != nil {
-		name = *q.Topic
-	}
-	t.ErrorCode, t.Topic, t.TopicID = int16(model.ErrInvalidRequest), &name, q.TopicID
+	t.Topic = &name
+	t.TopicID = q.TopicID
+	t.ErrorCode = int16(model.ErrInvalidRequest)
 	return t
 }
 
+// A metadataBuilder builds the topics of one Metadata response.
 type metadataBuilder struct {
 	call    *call
 	cluster *Cluster
 	version int16
-	listed  map[int32]bool // brokers with an endpoint that the client can use
+	listed  map[int32]bool // the brokers in the response, which have an endpoint that the client can use
 }
 
+// topics returns an entry for each distinct topic that q requests.
 func (m *metadataBuilder) topics(q *kmsg.MetadataRequest) []kmsg.MetadataResponseTopic {
-	view := m.cluster.View
-	if q.Topics == nil || q.Version == 0 && len(q.Topics) == 0 {
-		var out []kmsg.MetadataResponseTopic
-		for t := range view.Topics() {
-			if !m.call.mayTopic(security.Describe, t.Name) {
-				continue
-			}
-			if known, ok := m.topic(t); ok {
-				out = append(out, known)
-			}
-		}
-		return out
+	// A null list means all topics. Version 0 has no null, and uses an empty list instead.
+	if q.Topics == nil || (q.Version == 0 && len(q.Topics) == 0) {
+		return m.allTopics()
 	}
-	if slices.ContainsFunc(q.Topics, func(t kmsg.MetadataRequestTopic) bool { return t.TopicID != [16]byte{} }) {
+	if slices.ContainsFunc(q.Topics, hasTopicID) {
 		return m.topicsByID(q.Topics)
 	}
+
 	var out []kmsg.MetadataResponseTopic
 	seen := map[string]bool{}
 	for i := range q.Topics {
-		name := ""
-		if q.Topics[i].Topic != nil {
-			name = *q.Topics[i].Topic
-		}
+		name := requestedName(&q.Topics[i])
 		if !seen[name] {
 			seen[name] = true
 			out = append(out, m.topicByName(name))
@@ -96,17 +110,35 @@ func (m *metadataBuilder) topics(q *kmsg.MetadataRequest) []kmsg.MetadataRespons
 	return out
 }
 
+// allTopics returns the topics that the client may describe.
+func (m *metadataBuilder) allTopics() []kmsg.MetadataResponseTopic {
+	var out []kmsg.MetadataResponseTopic
+	for t := range m.cluster.View.Topics() {
+		if !m.call.mayTopic(security.Describe, t.Name) {
+			continue
+		}
+		if entry, ok := m.topic(t); ok {
+			out = append(out, entry)
+		}
+	}
+	return out
+}
+
 func (m *metadataBuilder) topicByName(name string) kmsg.MetadataResponseTopic {
-	if !m.call.mayTopic(security.Describe, name) { // the answer must not show whether it exists
+	// The permission is checked first, so that the response doesn't reveal whether the topic exists.
+	if !m.call.mayTopic(security.Describe, name) {
 		t := kmsg.NewMetadataResponseTopic()
-		t.Topic, t.ErrorCode = &name, int16(model.ErrTopicAuthorizationFailed)
+		t.Topic = &name
+		t.ErrorCode = int16(model.ErrTopicAuthorizationFailed)
 		return t
 	}
 	if t, ok := m.topic(m.cluster.View.Topic(name)); ok {
 		return t
 	}
+
 	t := kmsg.NewMetadataResponseTopic()
-	t.Topic, t.IsInternal = &name, model.IsInternalTopic(name)
+	t.Topic = &name
+	t.IsInternal = model.IsInternalTopic(name)
 	t.ErrorCode = int16(model.ErrUnknownTopicOrPartition)
 	if model.ValidateTopicName(name) != nil {
 		t.ErrorCode = int16(model.ErrInvalidTopicException)
@@ -114,45 +146,56 @@ func (m *metadataBuilder) topicByName(name string) kmsg.MetadataResponseTopic {
 	return t
 }
 
-// topicsByID: if one topic is given by id, all names are ignored.
-func (m *metadataBuilder) topicsByID(asked []kmsg.MetadataRequestTopic) []kmsg.MetadataResponseTopic {
+// topicsByID returns an entry for each distinct ID in requested. It ignores all topic names.
+func (m *metadataBuilder) topicsByID(requested []kmsg.MetadataRequestTopic) []kmsg.MetadataResponseTopic {
 	byID := map[model.Uuid]*model.Topic{}
 	for t := range m.cluster.View.Topics() {
 		byID[t.ID] = t
 	}
+
 	var out []kmsg.MetadataResponseTopic
-	seen := map[model.Uuid]bool{{}: true}
-	for i := range asked {
-		id := model.Uuid(asked[i].TopicID)
-		if seen[id] {
+	seen := map[model.Uuid]bool{}
+	for i := range requested {
+		id := model.Uuid(requested[i].TopicID)
+		if id.IsZero() || seen[id] {
 			continue
 		}
 		seen[id] = true
-		t, ok := m.topic(byID[id])
-		code := model.ErrUnknownTopicID
-		if ok && !m.call.mayTopic(security.Describe, *t.Topic) { // ids are not secret, but names are
-			ok, code = false, model.ErrTopicAuthorizationFailed
-		}
-		if !ok {
-			t = kmsg.NewMetadataResponseTopic()
-			t.ErrorCode, t.TopicID = int16(code), id
-			if m.version < 12 { // there the name may not be null
-				t.Topic = new(string)
-			}
+
+		t, known := m.topic(byID[id])
+		switch {
+		case !known:
+			t = m.topicIDError(id, model.ErrUnknownTopicID)
+		case !m.call.mayTopic(security.Describe, *t.Topic): // IDs are not secret, but names are
+			t = m.topicIDError(id, model.ErrTopicAuthorizationFailed)
 		}
 		out = append(out, t)
 	}
 	return out
 }
 
-// topic is false for a topic that brokers do not know yet.
+// topicIDError returns an entry that has an ID and an error, but no name.
+func (m *metadataBuilder) topicIDError(id model.Uuid, code model.KafkaError) kmsg.MetadataResponseTopic {
+	t := kmsg.NewMetadataResponseTopic()
+	t.TopicID = id
+	t.ErrorCode = int16(code)
+	if m.version < firstMetadataByID {
+		t.Topic = new(string) // the name must not be null
+	}
+	return t
+}
+
+// topic returns t's entry. It returns false if t is nil, or if brokers wouldn't know the topic.
 func (m *metadataBuilder) topic(t *model.Topic) (kmsg.MetadataResponseTopic, bool) {
 	out := kmsg.NewMetadataResponseTopic()
 	if t == nil || !t.Known || m.cluster.View.IsQueued(t.Name) {
 		return out, false
 	}
+
 	name := t.Name
-	out.Topic, out.TopicID, out.IsInternal = &name, t.ID, model.IsInternalTopic(name)
+	out.Topic = &name
+	out.TopicID = t.ID
+	out.IsInternal = model.IsInternalTopic(name)
 	for n, p := range t.Partitions() {
 		if p.Leadership != nil {
 			out.Partitions = append(out.Partitions, m.partition(model.TP(name, n), p))
@@ -161,25 +204,35 @@ func (m *metadataBuilder) topic(t *model.Topic) (kmsg.MetadataResponseTopic, boo
 	return out, len(out.Partitions) > 0
 }
 
+// partition returns the entry for p, which must have a Leadership.
 // Kafka: ZkMetadataCache.getPartitionMetadata.
 func (m *metadataBuilder) partition(tp model.TopicPartition, p *model.Partition) kmsg.MetadataResponseTopicPartition {
-	l, replicas := p.Leadership, p.Assignment.Replicas
+	l := p.Leadership
+	replicas := p.Assignment.Replicas
+
 	out := kmsg.NewMetadataResponseTopicPartition()
-	out.Partition, out.Leader, out.LeaderEpoch = tp.Partition, l.Leader, l.LeaderEpoch
-	out.Replicas, out.ISR = replicas, l.ISR
-	if m.version == 0 { // it allows only brokers that are listed
-		out.Replicas, out.ISR = m.onlyListed(replicas), m.onlyListed(l.ISR)
+	out.Partition = tp.Partition
+	out.Leader = l.Leader
+	out.LeaderEpoch = l.LeaderEpoch
+	out.Replicas = replicas
+	out.ISR = l.ISR
+	if m.version == 0 { // this version may mention only the brokers that it lists
+		out.Replicas = m.onlyListed(replicas)
+		out.ISR = m.onlyListed(l.ISR)
 	}
+
+	const includeShuttingDown = false
 	for _, id := range replicas {
-		if !m.cluster.View.IsReplicaOnline(id, tp, false) {
+		if !m.cluster.View.IsReplicaOnline(id, tp, includeShuttingDown) {
 			out.OfflineReplicas = append(out.OfflineReplicas, id)
 		}
 	}
+
 	switch {
 	case !m.listed[l.Leader]:
 		out.Leader = model.NoLeader
 		out.ErrorCode = int16(errLeaderNotAvailable)
-		if m.version >= 6 && m.isRegistered(l.Leader) {
+		if m.version >= 6 && m.isRegistered(l.Leader) { // it is alive, but not on the client's listener
 			out.ErrorCode = int16(errListenerNotFound)
 		}
 	case len(out.Replicas) < len(replicas) || len(out.ISR) < len(l.ISR):
@@ -196,20 +249,23 @@ func (m *metadataBuilder) isRegistered(id int32) bool {
 	return slices.ContainsFunc(m.cluster.brokers(), func(b model.Broker) bool { return b.ID == id })
 }
 
-// addAuthorizedOperations adds, if requested, what the client may do to each topic and, up to version
-// 10, to the cluster.
+// addAuthorizedOperations adds the client's permissions on the cluster and on each topic, if q
+// requests them. Only versions up to 10 can request those on the cluster.
 func (m *metadataBuilder) addAuthorizedOperations(q *kmsg.MetadataRequest, out *kmsg.MetadataResponse) {
 	if q.IncludeClusterAuthorizedOperations {
-		out.AuthorizedOperations = 0
+		out.AuthorizedOperations = 0 // kmsg's default means "not requested"
 		if m.call.mayCluster(security.Describe) {
 			out.AuthorizedOperations = m.call.operations(security.Cluster, security.ClusterName)
 		}
 	}
+
 	if !q.IncludeTopicAuthorizedOperations {
 		return
 	}
 	for i := range out.Topics {
-		if t := &out.Topics[i]; t.ErrorCode != int16(model.ErrTopicAuthorizationFailed) && t.Topic != nil && len(t.Partitions) > 0 {
+		t := &out.Topics[i]
+		denied := t.ErrorCode == int16(model.ErrTopicAuthorizationFailed)
+		if !denied && t.Topic != nil && len(t.Partitions) > 0 {
 			t.AuthorizedOperations = m.call.operations(security.Topic, *t.Topic)
 		}
 	}
