@@ -2,6 +2,7 @@ package wire
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -23,34 +24,28 @@ func DecodeResponse(r model.ControlRequest, correlationID int32, frame []byte) (
 	if err != nil {
 		return model.ControlResponse{}, err
 	}
+
 	var out model.ControlResponse
 	switch r := r.(type) {
 	case *model.LeaderAndIsrRequest:
 		out, err = decodeLeaderAndIsr(r, body)
 	case *model.UpdateMetadataRequest:
-		answer := kmsg.NewUpdateMetadataResponse()
-		answer.Version = h.Version
-		err = answer.ReadFrom(body)
-		out.Error = model.KafkaError(answer.ErrorCode)
+		out, err = decodeUpdateMetadata(r, body)
 	case *model.StopReplicaRequest:
-		answer := kmsg.NewStopReplicaResponse()
-		answer.Version = h.Version
-		err = answer.ReadFrom(body)
-		out.Error = model.KafkaError(answer.ErrorCode)
-		for _, p := range answer.Partitions {
-			out.Partitions = append(out.Partitions, model.PartitionError{TopicPartition: model.TP(p.Topic, p.Partition), Error: model.KafkaError(p.ErrorCode)})
-		}
+		out, err = decodeStopReplica(r, body)
 	}
 	if err != nil {
-		return model.ControlResponse{}, fmt.Errorf("answer to %s version %d (%d bytes) cannot be decoded: %w", r.Kind(), h.Version, len(frame), err)
+		return model.ControlResponse{}, fmt.Errorf("answer to %s version %d (%d bytes) cannot be decoded: %w",
+			r.Kind(), h.Version, len(frame), err)
 	}
+
 	slices.SortStableFunc(out.Partitions, func(a, b model.PartitionError) int { return a.Compare(b.TopicPartition) })
 	return out, nil
 }
 
-// responseBody removes the response header.
+// responseBody checks the header of a response to r, and returns the rest of the frame.
 func responseBody(r model.ControlRequest, correlationID int32, frame []byte) ([]byte, error) {
-	if len(frame) < 4 {
+	if len(frame) < minResponseFrame {
 		return nil, fmt.Errorf("answer to %s has %d bytes: not even a header", r.Kind(), len(frame))
 	}
 	if got := int32(binary.BigEndian.Uint32(frame)); got != correlationID {
@@ -60,65 +55,82 @@ func responseBody(r model.ControlRequest, correlationID int32, frame []byte) ([]
 	if err != nil {
 		return nil, err
 	}
-	frame = frame[4:]
+
+	frame = frame[correlationIDSize:]
 	if h.Version >= controlAPIs[r.Kind()].firstFlexible {
 		return skipTags(frame)
 	}
 	return frame, nil
 }
 
-// skipTags removes the tagged fields at the end of a flexible header.
+// skipTags returns b without the tagged fields at its start, which end a flexible header. They
+// consist of a count, and then a tag, a size and the data for each field. The numbers are varints.
 func skipTags(b []byte) ([]byte, error) {
-	uvarint := func() (uint64, error) {
-		v, n := binary.Uvarint(b)
-		if n <= 0 {
-			return 0, fmt.Errorf("header ends within its tagged fields")
-		}
-		b = b[n:]
-		return v, nil
+	count, b, err := cutUvarint(b)
+	if err != nil {
+		return nil, err
 	}
-	count, err := uvarint()
-	for ; err == nil && count > 0; count-- {
-		if _, err = uvarint(); err != nil {
-			break
+
+	for range count {
+		_, b, err = cutUvarint(b) // the tag
+		if err != nil {
+			return nil, err
 		}
 		var size uint64
-		if size, err = uvarint(); err == nil && size > uint64(len(b)) {
-			err = fmt.Errorf("tagged field of %d bytes in a header of which %d are left", size, len(b))
+		size, b, err = cutUvarint(b)
+		if err != nil {
+			return nil, err
 		}
-		if err == nil {
-			b = b[size:]
+		if size > uint64(len(b)) {
+			return nil, fmt.Errorf("tagged field of %d bytes in a header of which %d are left", size, len(b))
 		}
+		b = b[size:]
 	}
-	return b, err
+	return b, nil
+}
+
+func cutUvarint(b []byte) (value uint64, rest []byte, err error) {
+	value, n := binary.Uvarint(b)
+	if n <= 0 {
+		return 0, nil, errors.New("header ends within its tagged fields")
+	}
+	return value, b[n:], nil
 }
 
 func decodeLeaderAndIsr(r *model.LeaderAndIsrRequest, body []byte) (model.ControlResponse, error) {
-	answer := kmsg.NewLeaderAndISRResponse()
-	answer.Version = r.Version
-	if err := answer.ReadFrom(body); err != nil {
+	response := kmsg.NewLeaderAndISRResponse()
+	response.Version = r.Version
+	if err := response.ReadFrom(body); err != nil {
 		return model.ControlResponse{}, err
 	}
-	out := model.ControlResponse{Error: model.KafkaError(answer.ErrorCode)}
+
+	out := model.ControlResponse{Error: model.KafkaError(response.ErrorCode)}
 	add := func(topic string, p *kmsg.LeaderAndISRResponseTopicPartition) {
 		if out.Partitions == nil {
 			out.Partitions = make([]model.PartitionError, 0, len(r.Entries))
 		}
-		out.Partitions = append(out.Partitions, model.PartitionError{TopicPartition: model.TP(topic, p.Partition), Error: model.KafkaError(p.ErrorCode)})
+		out.Partitions = append(out.Partitions, partitionError(topic, p.Partition, p.ErrorCode))
 	}
-	for i := range answer.Partitions {
-		add(answer.Partitions[i].Topic, &answer.Partitions[i])
+
+	// Before version 5, the response has a flat list of partitions.
+	for i := range response.Partitions {
+		add(response.Partitions[i].Topic, &response.Partitions[i])
 	}
-	names := make(map[model.Uuid]string, len(answer.Topics))
-	if len(answer.Topics) > 0 {
-		for i := range r.Entries {
-			if e := &r.Entries[i]; !e.TopicID.IsZero() && (i == 0 || e.Topic != r.Entries[i-1].Topic) {
-				names[e.TopicID] = e.Topic
-			}
+	if len(response.Topics) == 0 {
+		return out, nil
+	}
+
+	// Later versions group the partitions by topic ID.
+	names := make(map[model.Uuid]string, len(response.Topics))
+	for i := range r.Entries {
+		e := &r.Entries[i]
+		startsTopic := i == 0 || e.Topic != r.Entries[i-1].Topic
+		if startsTopic && !e.TopicID.IsZero() {
+			names[e.TopicID] = e.Topic
 		}
 	}
-	for i := range answer.Topics {
-		t := &answer.Topics[i]
+	for i := range response.Topics {
+		t := &response.Topics[i]
 		name, ok := names[t.TopicID]
 		if !ok {
 			continue
@@ -128,4 +140,31 @@ func decodeLeaderAndIsr(r *model.LeaderAndIsrRequest, body []byte) (model.Contro
 		}
 	}
 	return out, nil
+}
+
+func decodeUpdateMetadata(r *model.UpdateMetadataRequest, body []byte) (model.ControlResponse, error) {
+	response := kmsg.NewUpdateMetadataResponse()
+	response.Version = r.Version
+	if err := response.ReadFrom(body); err != nil {
+		return model.ControlResponse{}, err
+	}
+	return model.ControlResponse{Error: model.KafkaError(response.ErrorCode)}, nil
+}
+
+func decodeStopReplica(r *model.StopReplicaRequest, body []byte) (model.ControlResponse, error) {
+	response := kmsg.NewStopReplicaResponse()
+	response.Version = r.Version
+	if err := response.ReadFrom(body); err != nil {
+		return model.ControlResponse{}, err
+	}
+
+	out := model.ControlResponse{Error: model.KafkaError(response.ErrorCode)}
+	for _, p := range response.Partitions {
+		out.Partitions = append(out.Partitions, partitionError(p.Topic, p.Partition, p.ErrorCode))
+	}
+	return out, nil
+}
+
+func partitionError(topic string, partition int32, code int16) model.PartitionError {
+	return model.PartitionError{TopicPartition: model.TP(topic, partition), Error: model.KafkaError(code)}
 }

@@ -1,7 +1,6 @@
 package wire
 
 import (
-	"cmp"
 	"encoding/binary"
 	"fmt"
 	"math"
@@ -12,7 +11,10 @@ import (
 	"kstate/model"
 )
 
-// Kafka's keys of the control requests.
+// This file and encode_metadata.go encode the controller's requests to brokers. Each of the writer's
+// methods here follows Kafka's schema for its message, field by field; v is the request's version.
+
+// The API keys of the control requests.
 const (
 	leaderAndIsrKey   int16 = 4
 	stopReplicaKey    int16 = 5
@@ -39,8 +41,8 @@ type payload struct {
 
 func (p *payload) size() int { return len(p.head) + len(p.shared) + len(p.tail) }
 
-// withHeader lists the parts after the frame's header. Empty ones are left out: with TLS each
-// would become a record.
+// withHeader returns the buffers of a whole frame: header, followed by p's parts. Empty parts are
+// left out, because each would become a TLS record.
 func (p *payload) withHeader(header []byte) net.Buffers {
 	out := net.Buffers{header}
 	for _, part := range [][]byte{p.head, p.shared, p.tail} {
@@ -51,7 +53,6 @@ func (p *payload) withHeader(header []byte) net.Buffers {
 	return out
 }
 
-// headerOf returns the header of a control request.
 func headerOf(r model.ControlRequest) (model.RequestHeader, error) {
 	switch r := r.(type) {
 	case *model.LeaderAndIsrRequest:
@@ -88,14 +89,17 @@ func (e *Encoder) Encode(r model.ControlRequest, correlationID int32) (net.Buffe
 			e.shared = map[topicsKey]*sharedTopics{}
 		}
 		key := topicsKeyOf(um)
-		shared = cmp.Or(e.shared[key], &sharedTopics{key: key})
-		e.shared[key] = shared
+		if e.shared[key] == nil {
+			e.shared[key] = &sharedTopics{key: key}
+		}
+		shared = e.shared[key]
 	}
+
 	p, err := encodePayload(r, shared)
 	if err != nil {
 		return nil, err
 	}
-	h, _ := headerOf(r)
+	h, _ := headerOf(r) // can't fail after encodePayload succeeded
 	head, err := appendFrameHeader(nil, controlAPIs[r.Kind()], h, correlationID, p.size())
 	if err != nil {
 		return nil, err
@@ -103,29 +107,31 @@ func (e *Encoder) Encode(r model.ControlRequest, correlationID int32) (net.Buffe
 	return p.withHeader(head), nil
 }
 
-// appendFrameHeader appends the length and the request header, for a payload of that size.
-func appendFrameHeader(dst []byte, api controlAPI, h model.RequestHeader, correlationID int32, size int) ([]byte, error) {
+// appendFrameHeader appends the length prefix and the request header for a payload of payloadSize bytes.
+func appendFrameHeader(dst []byte, api controlAPI, h model.RequestHeader, correlationID int32, payloadSize int) ([]byte, error) {
 	clientID := strconv.Itoa(int(h.ControllerID))
-	n := 2 + 2 + 4 + 2 + len(clientID) + size
 	flexible := h.Version >= api.firstFlexible
+
+	length := keySize + versionSize + correlationIDSize + stringLengthSize + len(clientID) + payloadSize
 	if flexible {
-		n++
+		length++ // for the count of tagged fields
 	}
-	if n > math.MaxInt32 {
-		return nil, fmt.Errorf("a request of %d bytes is too long for one frame of Kafka's protocol", n)
+	if length > math.MaxInt32 {
+		return nil, fmt.Errorf("a request of %d bytes is too long for one frame of Kafka's protocol", length)
 	}
-	w := writer{b: binary.BigEndian.AppendUint32(dst, uint32(n))}
+
+	w := writer{b: binary.BigEndian.AppendUint32(dst, uint32(length))}
 	w.int16(api.key)
 	w.int16(h.Version)
 	w.int32(correlationID)
-	w.string(clientID) // never compact, so that every broker can read it
+	w.string(clientID) // never in the flexible encoding, so that every broker can read it
 	w.flexible = flexible
 	w.endStruct()
 	return w.b, w.err
 }
 
-// encodePayload encodes what follows the header. If shared is not nil, it keeps the part
-// of an UpdateMetadata that is the same for all brokers.
+// encodePayload encodes the body of r. For an UpdateMetadata request, shared caches the partition
+// list, which is the same for all brokers. It may be nil.
 func encodePayload(r model.ControlRequest, shared *sharedTopics) (payload, error) {
 	h, err := headerOf(r)
 	if err != nil {
@@ -135,6 +141,7 @@ func encodePayload(r model.ControlRequest, shared *sharedTopics) (payload, error
 	if h.Version < 0 || h.Version > api.max {
 		return payload{}, fmt.Errorf("%s has no version %d: 0 to %d exist", r.Kind(), h.Version, api.max)
 	}
+
 	w := writer{flexible: h.Version >= api.firstFlexible}
 	var p payload
 	switch r := r.(type) {
@@ -147,13 +154,16 @@ func encodePayload(r model.ControlRequest, shared *sharedTopics) (payload, error
 	case *model.UpdateMetadataRequest:
 		w.updateMetadataHead(r)
 		p.head = w.b
+
 		if shared == nil {
 			shared = &sharedTopics{key: topicsKeyOf(r)}
 		}
-		if p.shared, err = shared.encode(); err != nil {
+		p.shared, err = shared.encode()
+		if err != nil {
 			w.fail(err)
 		}
-		w.b = nil
+
+		w.b = nil // the tail gets a buffer of its own
 		w.liveBrokers(r)
 		p.tail = w.b
 	}
@@ -165,7 +175,9 @@ func encodePayload(r model.ControlRequest, shared *sharedTopics) (payload, error
 
 func (w *writer) leaderAndIsr(r *model.LeaderAndIsrRequest) {
 	v := r.Version
-	w.b = make([]byte, 0, 64+len(r.LiveLeaders)*40+len(r.Entries)*80)
+	const fixedBytes, bytesPerLeader, bytesPerEntry = 64, 40, 80 // estimates
+	w.b = make([]byte, 0, fixedBytes+len(r.LiveLeaders)*bytesPerLeader+len(r.Entries)*bytesPerEntry)
+
 	w.int32(r.ControllerID)
 	if v >= 7 {
 		w.bool(false) // isKRaftController
@@ -177,6 +189,7 @@ func (w *writer) leaderAndIsr(r *model.LeaderAndIsrRequest) {
 	if v >= 5 {
 		w.int8(0) // Type: unknown
 	}
+
 	entries := sortedByPartition(r.Entries, func(e *model.LeaderAndIsrEntry) *model.TopicPartition { return &e.TopicPartition })
 	if v < 2 {
 		w.arrayLen(len(entries))
@@ -185,18 +198,20 @@ func (w *writer) leaderAndIsr(r *model.LeaderAndIsrRequest) {
 			w.leaderAndIsrEntry(v, &entries[i])
 		}
 	} else {
-		writeTopics(w, entries, func(e *model.LeaderAndIsrEntry) string { return e.Topic }, func(of []model.LeaderAndIsrEntry) {
-			w.string(of[0].Topic)
+		topicOf := func(e *model.LeaderAndIsrEntry) string { return e.Topic }
+		writeTopics(w, entries, topicOf, func(partitions []model.LeaderAndIsrEntry) {
+			w.string(partitions[0].Topic)
 			if v >= 5 {
-				w.uuid(of[0].TopicID)
+				w.uuid(partitions[0].TopicID)
 			}
-			w.arrayLen(len(of))
-			for i := range of {
-				w.leaderAndIsrEntry(v, &of[i])
+			w.arrayLen(len(partitions))
+			for i := range partitions {
+				w.leaderAndIsrEntry(v, &partitions[i])
 			}
 			w.endStruct()
 		})
 	}
+
 	w.arrayLen(len(r.LiveLeaders))
 	for _, l := range r.LiveLeaders {
 		w.int32(l.ID)
@@ -207,7 +222,7 @@ func (w *writer) leaderAndIsr(r *model.LeaderAndIsrRequest) {
 	w.endStruct()
 }
 
-// leadership writes the beginning of an entry for a partition with a leader.
+// leadership writes the fields that begin a partition's entry in LeaderAndIsr and UpdateMetadata.
 func (w *writer) leadership(partition int32, l *model.LeaderIsrAndControllerEpoch) {
 	w.int32(partition)
 	w.int32(l.ControllerEpoch)
@@ -223,6 +238,7 @@ func (w *writer) leaderAndIsrEntry(v int16, e *model.LeaderAndIsrEntry) {
 		w.fail(fmt.Errorf("%s has no leadership or no assignment", e.TopicPartition))
 		return
 	}
+
 	w.leadership(e.Partition, l)
 	w.ids(a.Replicas)
 	if v >= 3 {
@@ -240,19 +256,22 @@ func (w *writer) leaderAndIsrEntry(v int16, e *model.LeaderAndIsrEntry) {
 
 func (w *writer) stopReplica(r *model.StopReplicaRequest) {
 	v := r.Version
-	w.b = make([]byte, 0, 64+len(r.Entries)*24)
+	const fixedBytes, bytesPerEntry = 64, 24 // estimates
+	w.b = make([]byte, 0, fixedBytes+len(r.Entries)*bytesPerEntry)
+
 	w.int32(r.ControllerID)
 	if v >= 4 {
-		// It comes before the epoch. kmsg 1.15 has them in the other order.
+		// This flag comes before the controller epoch. kmsg 1.15 has them in the wrong order.
 		w.bool(false) // isKRaftController
 	}
 	w.int32(r.ControllerEpoch)
 	if v >= 1 {
 		w.int64(r.BrokerEpoch)
 	}
+
 	entries := sortedByPartition(r.Entries, func(e *model.StopReplicaEntry) *model.TopicPartition { return &e.TopicPartition })
 	if v < 3 {
-		w.bool(w.oneDeleteFlag(entries))
+		w.commonDeleteFlag(entries)
 	}
 	if v == 0 {
 		w.arrayLen(len(entries))
@@ -262,14 +281,16 @@ func (w *writer) stopReplica(r *model.StopReplicaRequest) {
 		}
 		return
 	}
-	writeTopics(w, entries, func(e *model.StopReplicaEntry) string { return e.Topic }, func(of []model.StopReplicaEntry) {
-		w.string(of[0].Topic)
-		w.arrayLen(len(of))
-		for i := range of {
-			w.int32(of[i].Partition)
+
+	topicOf := func(e *model.StopReplicaEntry) string { return e.Topic }
+	writeTopics(w, entries, topicOf, func(partitions []model.StopReplicaEntry) {
+		w.string(partitions[0].Topic)
+		w.arrayLen(len(partitions))
+		for i := range partitions {
+			w.int32(partitions[i].Partition)
 			if v >= 3 {
-				w.int32(of[i].LeaderEpoch)
-				w.bool(of[i].Delete)
+				w.int32(partitions[i].LeaderEpoch)
+				w.bool(partitions[i].Delete)
 				w.endStruct()
 			}
 		}
@@ -278,51 +299,49 @@ func (w *writer) stopReplica(r *model.StopReplicaRequest) {
 	w.endStruct()
 }
 
-// oneDeleteFlag is the flag of the whole request, which versions before 3 have instead of
-// one for each partition.
-func (w *writer) oneDeleteFlag(entries []model.StopReplicaEntry) bool {
-	for i := range entries {
-		if entries[i].Delete != entries[0].Delete {
-			w.fail(fmt.Errorf("%s is to be deleted and %s is not: versions below 3 take one flag for all", firstWithDeleteFlag(entries, true), firstWithDeleteFlag(entries, false)))
-			return false
-		}
+// commonDeleteFlag writes the single delete flag that StopReplica has before version 3, instead of
+// one for each partition. It fails if the entries disagree.
+func (w *writer) commonDeleteFlag(entries []model.StopReplicaEntry) {
+	deleted := slices.IndexFunc(entries, func(e model.StopReplicaEntry) bool { return e.Delete })
+	kept := slices.IndexFunc(entries, func(e model.StopReplicaEntry) bool { return !e.Delete })
+	if deleted >= 0 && kept >= 0 {
+		w.fail(fmt.Errorf("%s is to be deleted and %s is not: versions below 3 take one flag for all",
+			entries[deleted].TopicPartition, entries[kept].TopicPartition))
+		return
 	}
-	return len(entries) > 0 && entries[0].Delete
+	w.bool(deleted >= 0)
 }
 
-func firstWithDeleteFlag(entries []model.StopReplicaEntry, deleted bool) model.TopicPartition {
-	i := slices.IndexFunc(entries, func(e model.StopReplicaEntry) bool { return e.Delete == deleted })
-	return entries[i].TopicPartition
-}
-
-// writeTopics writes an array of topics with their entries. The entries must be sorted by topic.
-func writeTopics[E any](w *writer, entries []E, topic func(*E) string, write func([]E)) {
-	n := 0
+// writeTopics writes an array with one element for each topic, by calling writeTopic with that
+// topic's entries. The entries must be sorted by topic.
+func writeTopics[E any](w *writer, entries []E, topicOf func(*E) string, writeTopic func([]E)) {
+	topicCount := 0
 	for i := range entries {
-		if i == 0 || topic(&entries[i]) != topic(&entries[i-1]) {
-			n++
+		if i == 0 || topicOf(&entries[i]) != topicOf(&entries[i-1]) {
+			topicCount++
 		}
 	}
-	w.arrayLen(n)
+	w.arrayLen(topicCount)
+
 	for len(entries) > 0 {
 		end := 1
-		for end < len(entries) && topic(&entries[end]) == topic(&entries[0]) {
+		for end < len(entries) && topicOf(&entries[end]) == topicOf(&entries[0]) {
 			end++
 		}
-		write(entries[:end])
+		writeTopic(entries[:end])
 		entries = entries[end:]
 	}
 }
 
-// sortedByPartition returns the entries sorted by topic and partition. If they are sorted already,
-// it copies nothing.
-func sortedByPartition[E any](entries []E, tp func(*E) *model.TopicPartition) []E {
-	compare := func(a, b E) int { return tp(&a).Compare(*tp(&b)) }
+// sortedByPartition returns the entries sorted by topic and partition, without modifying them. It
+// makes a copy only if they aren't sorted already.
+func sortedByPartition[E any](entries []E, partitionOf func(*E) *model.TopicPartition) []E {
 	for i := 1; i < len(entries); i++ {
-		if tp(&entries[i-1]).Compare(*tp(&entries[i])) > 0 {
-			entries = slices.Clone(entries)
-			slices.SortStableFunc(entries, compare)
-			break
+		previous, current := partitionOf(&entries[i-1]), partitionOf(&entries[i])
+		if previous.Compare(*current) > 0 {
+			sorted := slices.Clone(entries)
+			slices.SortStableFunc(sorted, func(a, b E) int { return partitionOf(&a).Compare(*partitionOf(&b)) })
+			return sorted
 		}
 	}
 	return entries

@@ -8,7 +8,11 @@ import (
 	"kstate/model"
 )
 
-// securityProtocols are Kafka's numbers. Kafka: SecurityProtocol.
+// The body of an UpdateMetadata request is encoded in three parts (see payload): a short head, the
+// partition list and the live brokers. The partition list can be very large and is the same for all
+// brokers, so it is encoded only once for each batch of requests.
+
+// securityProtocols maps each security protocol to its ID on the wire. Kafka: SecurityProtocol.
 var securityProtocols = map[string]int16{"PLAINTEXT": 0, "SSL": 1, "SASL_PLAINTEXT": 2, "SASL_SSL": 3}
 
 // updateMetadataHead writes the part that differs between brokers.
@@ -44,17 +48,21 @@ type sharedTopics struct {
 	err  error
 }
 
+// encode returns the encoded partition list, which the caller must not modify.
 func (s *sharedTopics) encode() ([]byte, error) {
 	s.once.Do(func() {
 		w := writer{flexible: s.key.version >= controlAPIs[model.UpdateMetadataKind].firstFlexible}
-		w.updateMetadataTopics(s.key.version, unsafe.Slice(s.key.first, s.key.n))
+		entries := unsafe.Slice(s.key.first, s.key.n) // the slice that topicsKeyOf took apart
+		w.updateMetadataTopics(s.key.version, entries)
 		s.b, s.err = w.b, w.err
 	})
 	return s.b, s.err
 }
 
 func (w *writer) updateMetadataTopics(v int16, entries []model.UpdateMetadataEntry) {
-	w.b = make([]byte, 0, 8+len(entries)*72)
+	const fixedBytes, bytesPerEntry = 8, 72 // estimates
+	w.b = make([]byte, 0, fixedBytes+len(entries)*bytesPerEntry)
+
 	entries = sortedByPartition(entries, func(e *model.UpdateMetadataEntry) *model.TopicPartition { return &e.TopicPartition })
 	if v < 5 {
 		w.arrayLen(len(entries))
@@ -64,14 +72,16 @@ func (w *writer) updateMetadataTopics(v int16, entries []model.UpdateMetadataEnt
 		}
 		return
 	}
-	writeTopics(w, entries, func(e *model.UpdateMetadataEntry) string { return e.Topic }, func(of []model.UpdateMetadataEntry) {
-		w.string(of[0].Topic)
+
+	topicOf := func(e *model.UpdateMetadataEntry) string { return e.Topic }
+	writeTopics(w, entries, topicOf, func(partitions []model.UpdateMetadataEntry) {
+		w.string(partitions[0].Topic)
 		if v >= 7 {
-			w.uuid(of[0].TopicID)
+			w.uuid(partitions[0].TopicID)
 		}
-		w.arrayLen(len(of))
-		for i := range of {
-			w.updateMetadataEntry(v, &of[i])
+		w.arrayLen(len(partitions))
+		for i := range partitions {
+			w.updateMetadataEntry(v, &partitions[i])
 		}
 		w.endStruct()
 	})
@@ -83,6 +93,7 @@ func (w *writer) updateMetadataEntry(v int16, e *model.UpdateMetadataEntry) {
 		w.fail(fmt.Errorf("%s has no leadership", e.TopicPartition))
 		return
 	}
+
 	w.leadership(e.Partition, l)
 	w.ids(e.Replicas)
 	if v >= 4 {
@@ -99,7 +110,7 @@ func (w *writer) liveBrokers(r *model.UpdateMetadataRequest) {
 		b := &r.LiveBrokers[i]
 		w.int32(b.ID)
 		if r.Version == 0 {
-			// Kafka searches for that listener name, whatever its protocol.
+			// Version 0 has a single address. Kafka picks it by listener name, whatever its protocol.
 			e, ok := b.Endpoint("PLAINTEXT")
 			if !ok {
 				w.fail(fmt.Errorf("broker %d has no PLAINTEXT endpoint, the only kind that version 0 knows", b.ID))
@@ -127,6 +138,7 @@ func (w *writer) endpoints(v int16, b *model.Broker) {
 		case v < 3 && e.Listener != e.Protocol:
 			w.fail(fmt.Errorf("broker %d: the listener name %q differs from its protocol %s: versions below 3 cannot name it", b.ID, e.Listener, e.Protocol))
 		}
+
 		w.int32(e.Port)
 		w.string(e.Host)
 		if v >= 3 {

@@ -14,7 +14,7 @@ import (
 type writer struct {
 	b        []byte
 	flexible bool
-	err      error
+	err      error // the first failure, after which b is not a valid message
 }
 
 func (w *writer) int8(v int8)   { w.b = append(w.b, byte(v)) }
@@ -44,15 +44,18 @@ func (w *writer) string(s string) {
 	w.b = append(w.b, s...)
 }
 
+// nullLength is the length of a null string.
+const nullLength = -1
+
 // nullableString writes null for the empty string.
 func (w *writer) nullableString(s string) {
 	switch {
 	case s != "":
 		w.string(s)
 	case w.flexible:
-		w.b = append(w.b, 0)
+		w.b = append(w.b, nullLength+1)
 	default:
-		w.int16(-1)
+		w.int16(nullLength)
 	}
 }
 
@@ -71,14 +74,14 @@ func (w *writer) ids(ids []int32) {
 	}
 }
 
-// endStruct closes a structure.
+// endStruct ends a struct. In flexible versions, it writes a count of zero tagged fields.
 func (w *writer) endStruct() {
 	if w.flexible {
 		w.b = append(w.b, 0)
 	}
 }
 
-// fail keeps the first error.
+// fail records err, unless there already is an error.
 func (w *writer) fail(err error) {
 	if w.err == nil {
 		w.err = err
