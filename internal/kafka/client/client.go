@@ -18,17 +18,17 @@ import (
 	"kstate/model"
 )
 
-// dialTimeout is the time for one connection, with its handshake.
+// dialTimeout limits one connection attempt, including the handshake.
 const dialTimeout = 10 * time.Second
 
-// answerGrace is how much longer than the controller's own limit an answer may take: a
-// controller that waits in vain answers only then.
+// answerGrace is how much longer the client waits than the timeout that it gives the controller. A
+// controller that uses up that timeout responds only afterwards.
 const answerGrace = 5 * time.Second
 
 // A Client sends requests to a cluster's controller. It finds the controller automatically, even
 // after a failover.
 type Client struct {
-	Via     string        // how it gets there, for the operator
+	Via     string        // the addresses and security protocol, for display
 	Timeout time.Duration // how long the controller may take for a change
 
 	cl        *kgo.Client
@@ -69,18 +69,25 @@ func NewReadOnly(bootstrap []string, how security.Channel) (*Client, error) {
 }
 
 func newClient(bootstrap []string, how security.Channel, dial dialFunc) (*Client, error) {
-	// Older brokers know ElectLeaders without a type, which means preferred.
+	// Without a minimum version, an old broker would take any election for a preferred one.
 	oldest := new(kversion.Versions)
 	oldest.SetMaxKeyVersion(kmsg.ElectLeaders.Int16(), minElectLeaders)
-	cl, err := kgo.NewClient(kgo.SeedBrokers(bootstrap...), kgo.ClientID("kstate"), kgo.MinVersions(oldest), kgo.DisableClientMetrics(),
+
+	cl, err := kgo.NewClient(
+		kgo.SeedBrokers(bootstrap...),
+		kgo.ClientID("kstate"),
+		kgo.MinVersions(oldest),
+		kgo.DisableClientMetrics(),
 		kgo.Dialer(func(ctx context.Context, _, address string) (net.Conn, error) {
 			ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 			defer cancel()
 			return dial(ctx, address)
-		}))
+		}),
+	)
 	if err != nil {
 		return nil, fmt.Errorf("make a Kafka client for %v: %w", bootstrap, err)
 	}
+
 	via := strings.Join(bootstrap, ",") + ", " + how.String()
 	return &Client{Via: via, cl: cl, bootstrap: bootstrap, how: how, dial: dial}, nil
 }
@@ -88,7 +95,7 @@ func newClient(bootstrap []string, how security.Channel, dial dialFunc) (*Client
 // Close closes the client's connections.
 func (c *Client) Close() { c.cl.Close() }
 
-func (c *Client) failed(request string, err error) error {
+func (c *Client) wrapError(request string, err error) error {
 	return fmt.Errorf("%s via %v (%s): %w", request, c.bootstrap, c.how.Describe(err), err)
 }
 
@@ -96,8 +103,9 @@ func (c *Client) failed(request string, err error) error {
 // the error text because franz-go has no error type for this case.
 func WantsTLS(err error) bool { return strings.Contains(err.Error(), "tls alert record") }
 
-// failedAtFirst is failed for a client's first request, which shows whether its protocol is the listener's.
-func (c *Client) failedAtFirst(request string, err error) error {
+// wrapFirstError is wrapError for a client's first request. It gives advice if the failure suggests
+// that the listener uses a different security protocol.
+func (c *Client) wrapFirstError(request string, err error) error {
 	const advice = "Give a client's settings for it with --command-config"
 	_, closed := errors.AsType[*kgo.ErrFirstReadEOF](err)
 	switch {
@@ -106,10 +114,10 @@ func (c *Client) failedAtFirst(request string, err error) error {
 	case !c.how.Protocol.SASL() && (closed || errors.Is(err, io.EOF)):
 		err = errors.New("the broker closed the connection, so this listener may require authentication. " + advice)
 	}
-	return c.failed(request, err)
+	return c.wrapError(request, err)
 }
 
-// brokers asks for the brokers and the controller, without topics.
+// brokers returns metadata that lists the brokers and the controller, but no topics.
 func (c *Client) brokers(ctx context.Context) (*kmsg.MetadataResponse, error) {
 	req := kmsg.NewPtrMetadataRequest()
 	req.Topics = []kmsg.MetadataRequestTopic{}
@@ -120,7 +128,7 @@ func (c *Client) brokers(ctx context.Context) (*kmsg.MetadataResponse, error) {
 func (c *Client) ClusterID(ctx context.Context) (string, error) {
 	resp, err := c.brokers(ctx)
 	if err != nil {
-		return "", c.failedAtFirst("Metadata", err)
+		return "", c.wrapFirstError("Metadata", err)
 	}
 	if resp.ClusterID == nil {
 		return "", nil
@@ -134,47 +142,52 @@ func (c *Client) ClusterID(ctx context.Context) (string, error) {
 func (c *Client) ElectLeaders(ctx context.Context, kind model.ElectionType, list []model.TopicPartition, limit time.Duration) ([]model.ElectionResult, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit+answerGrace)
 	defer cancel()
+
 	req := kmsg.NewPtrElectLeadersRequest()
 	req.TimeoutMillis = int32(limit.Milliseconds())
+	req.Topics = electionTopics(list)
 	if kind == model.UncleanElection {
-		req.ElectionType = 1
+		req.ElectionType = int8(model.UncleanElection)
 	}
-	at := map[string]int{}
-	for _, tp := range list {
-		i, known := at[tp.Topic]
-		if !known {
-			i = len(req.Topics)
-			at[tp.Topic] = i
-			t := kmsg.NewElectLeadersRequestTopic()
-			t.Topic = tp.Topic
-			req.Topics = append(req.Topics, t)
-		}
-		req.Topics[i].Partitions = append(req.Topics[i].Partitions, tp.Partition)
-	}
+
 	answer, err := c.sendOnce(ctx, req)
 	if err != nil {
-		return nil, c.failed("ElectLeaders", err)
+		return nil, c.wrapError("ElectLeaders", err)
 	}
 	resp := answer.(*kmsg.ElectLeadersResponse)
 	if resp.ErrorCode != 0 {
-		return nil, &Refusal{"ElectLeaders", model.KafkaError(resp.ErrorCode), ""}
+		return nil, &Refusal{Request: "ElectLeaders", Code: model.KafkaError(resp.ErrorCode)}
 	}
-	var out []model.ElectionResult
-	for i := range resp.Topics {
-		t := &resp.Topics[i]
-		for j := range t.Partitions {
-			p := &t.Partitions[j]
-			out = append(out, model.ElectionResult{TopicPartition: model.TP(t.Topic, p.Partition), Error: model.KafkaError(p.ErrorCode), Why: text(p.ErrorMessage)})
+
+	var results []model.ElectionResult
+	for _, t := range resp.Topics {
+		for _, p := range t.Partitions {
+			results = append(results, model.ElectionResult{
+				TopicPartition: model.TP(t.Topic, p.Partition),
+				Error:          model.KafkaError(p.ErrorCode),
+				Why:            stringOrEmpty(p.ErrorMessage),
+			})
 		}
 	}
-	return out, nil
+	return results, nil
 }
 
-func text(s *string) string {
-	if s == nil {
-		return ""
+// electionTopics groups partitions by topic, in the order in which the topics first appear.
+func electionTopics(partitions []model.TopicPartition) []kmsg.ElectLeadersRequestTopic {
+	var topics []kmsg.ElectLeadersRequestTopic
+	topicIndex := map[string]int{}
+	for _, tp := range partitions {
+		i, known := topicIndex[tp.Topic]
+		if !known {
+			i = len(topics)
+			topicIndex[tp.Topic] = i
+			t := kmsg.NewElectLeadersRequestTopic()
+			t.Topic = tp.Topic
+			topics = append(topics, t)
+		}
+		topics[i].Partitions = append(topics[i].Partitions, tp.Partition)
 	}
-	return *s
+	return topics
 }
 
 // A ReassignResult is the controller's response to one partition's reassignment.
@@ -189,40 +202,64 @@ type ReassignResult struct {
 func (c *Client) Reassign(ctx context.Context, list []model.ReassignmentTarget, limit time.Duration) ([]ReassignResult, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit+answerGrace)
 	defer cancel()
+
 	req := kmsg.NewPtrAlterPartitionAssignmentsRequest()
 	req.TimeoutMillis = int32(limit.Milliseconds())
-	at := map[string]int{}
-	for i := range list {
-		e := &list[i]
-		k, known := at[e.Topic]
-		if !known {
-			k = len(req.Topics)
-			at[e.Topic] = k
-			t := kmsg.NewAlterPartitionAssignmentsRequestTopic()
-			t.Topic = e.Topic
-			req.Topics = append(req.Topics, t)
-		}
-		p := kmsg.NewAlterPartitionAssignmentsRequestTopicPartition()
-		if p.Partition = e.Partition; !e.Cancel {
-			p.Replicas = e.Target
-		}
-		req.Topics[k].Partitions = append(req.Topics[k].Partitions, p)
-	}
+	req.Topics = reassignmentTopics(list)
+
 	answer, err := c.sendOnce(ctx, req)
 	if err != nil {
-		return nil, c.failed("AlterPartitionReassignments", err)
+		return nil, c.wrapError("AlterPartitionReassignments", err)
 	}
 	resp := answer.(*kmsg.AlterPartitionAssignmentsResponse)
 	if resp.ErrorCode != 0 {
-		return nil, &Refusal{"AlterPartitionReassignments", model.KafkaError(resp.ErrorCode), text(resp.ErrorMessage)}
-	}
-	var out []ReassignResult
-	for i := range resp.Topics {
-		t := &resp.Topics[i]
-		for j := range t.Partitions {
-			p := &t.Partitions[j]
-			out = append(out, ReassignResult{model.TP(t.Topic, p.Partition), model.KafkaError(p.ErrorCode), text(p.ErrorMessage)})
+		return nil, &Refusal{
+			Request: "AlterPartitionReassignments",
+			Code:    model.KafkaError(resp.ErrorCode),
+			Message: stringOrEmpty(resp.ErrorMessage),
 		}
 	}
-	return out, nil
+
+	var results []ReassignResult
+	for _, t := range resp.Topics {
+		for _, p := range t.Partitions {
+			results = append(results, ReassignResult{
+				TopicPartition: model.TP(t.Topic, p.Partition),
+				Error:          model.KafkaError(p.ErrorCode),
+				Message:        stringOrEmpty(p.ErrorMessage),
+			})
+		}
+	}
+	return results, nil
+}
+
+// reassignmentTopics groups targets by topic, in the order in which the topics first appear.
+func reassignmentTopics(targets []model.ReassignmentTarget) []kmsg.AlterPartitionAssignmentsRequestTopic {
+	var topics []kmsg.AlterPartitionAssignmentsRequestTopic
+	topicIndex := map[string]int{}
+	for _, target := range targets {
+		i, known := topicIndex[target.Topic]
+		if !known {
+			i = len(topics)
+			topicIndex[target.Topic] = i
+			t := kmsg.NewAlterPartitionAssignmentsRequestTopic()
+			t.Topic = target.Topic
+			topics = append(topics, t)
+		}
+
+		p := kmsg.NewAlterPartitionAssignmentsRequestTopicPartition()
+		p.Partition = target.Partition
+		if !target.Cancel { // a null replica list cancels the reassignment
+			p.Replicas = target.Target
+		}
+		topics[i].Partitions = append(topics[i].Partitions, p)
+	}
+	return topics
+}
+
+func stringOrEmpty(s *string) string {
+	if s == nil {
+		return ""
+	}
+	return *s
 }

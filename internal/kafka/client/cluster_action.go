@@ -14,14 +14,20 @@ import (
 func (n *Node) DeniesClusterAction(ctx context.Context) bool {
 	q := kmsg.NewPtrDescribeClusterRequest()
 	q.IncludeClusterAuthorizedOperations = true
-	a, err := q.RequestWith(ctx, n)
-	if err == nil && a.ClusterAuthorizedOperations > 0 { // from Kafka 2.8 on, and with Describe on the cluster
-		return a.ClusterAuthorizedOperations&(1<<kmsg.ACLOperationClusterAction) == 0
+	resp, err := q.RequestWith(ctx, n)
+
+	// A broker lists the user's permissions only from Kafka 2.8 on, and only if the user may
+	// describe the cluster.
+	if err == nil && resp.ClusterAuthorizedOperations > 0 {
+		const clusterActionBit = 1 << kmsg.ACLOperationClusterAction
+		return resp.ClusterAuthorizedOperations&clusterActionBit == 0
 	}
 	return n.deniesLeaderEpochs(ctx)
 }
 
-// deniesLeaderEpochs asks what ClusterAction allows for every topic, even for one that does not exist.
+// deniesLeaderEpochs reports whether the node denies an OffsetForLeaderEpoch request. ClusterAction
+// allows that request for every topic, even for one that doesn't exist, so a denial proves that the
+// user lacks the permission.
 // Kafka: KafkaApis.handleOffsetForLeaderEpochRequest.
 func (n *Node) deniesLeaderEpochs(ctx context.Context) bool {
 	topic := kmsg.NewOffsetForLeaderEpochRequestTopic()
@@ -29,10 +35,11 @@ func (n *Node) deniesLeaderEpochs(ctx context.Context) bool {
 	topic.Partitions = append(topic.Partitions, kmsg.NewOffsetForLeaderEpochRequestTopicPartition())
 	q := kmsg.NewPtrOffsetForLeaderEpochRequest()
 	q.Topics = append(q.Topics, topic)
-	a, err := q.RequestWith(ctx, n)
-	if err != nil || len(a.Topics) == 0 || len(a.Topics[0].Partitions) == 0 {
+
+	resp, err := q.RequestWith(ctx, n)
+	if err != nil || len(resp.Topics) == 0 || len(resp.Topics[0].Partitions) == 0 {
 		return false
 	}
-	code := model.KafkaError(a.Topics[0].Partitions[0].ErrorCode)
+	code := model.KafkaError(resp.Topics[0].Partitions[0].ErrorCode)
 	return code == model.ErrTopicAuthorizationFailed || code == model.ErrClusterAuthorizationFailed
 }

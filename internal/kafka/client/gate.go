@@ -11,11 +11,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// readingRequests are all that may pass the connection of a Node. FindCoordinator is not among them:
-// it creates __consumer_offsets.
-var readingRequests = []kmsg.Key{kmsg.ApiVersions, kmsg.Metadata, kmsg.DescribeConfigs, kmsg.DescribeLogDirs, kmsg.ListOffsets,
+// readingRequests are the only requests that a read-only connection sends. FindCoordinator is not
+// among them, because it creates __consumer_offsets.
+var readingRequests = []kmsg.Key{
+	kmsg.ApiVersions, kmsg.Metadata, kmsg.DescribeConfigs, kmsg.DescribeLogDirs, kmsg.ListOffsets,
 	kmsg.ListGroups, kmsg.DescribeGroups, kmsg.OffsetFetch, kmsg.DescribeQuorum, kmsg.Fetch,
-	kmsg.DescribeProducers, kmsg.ListTransactions, kmsg.DescribeTransactions, kmsg.DescribeCluster, kmsg.OffsetForLeaderEpoch}
+	kmsg.DescribeProducers, kmsg.ListTransactions, kmsg.DescribeTransactions, kmsg.DescribeCluster,
+	kmsg.OffsetForLeaderEpoch,
+}
 
 // firstHarmlessMetadata is the first version of Metadata that can name a topic without creating it.
 const firstHarmlessMetadata = 4
@@ -29,7 +32,8 @@ func (e *NotReadingError) Error() string {
 
 type dialFunc func(ctx context.Context, address string) (net.Conn, error)
 
-// gated puts the gate on each connection that dial opens, and counts their bytes in traffic.
+// gated returns a dialFunc whose connections are read-only. They add the bytes that they send and
+// receive to traffic.
 func gated(dial dialFunc, traffic *atomic.Int64) dialFunc {
 	return func(ctx context.Context, address string) (net.Conn, error) {
 		conn, err := dial(ctx, address)
@@ -50,13 +54,16 @@ type gatedConn struct {
 // Write sends frame if it is a read-only request. The frame must be exactly one complete request,
 // which is how franz-go writes them.
 func (c gatedConn) Write(frame []byte) (int, error) {
-	const size, key = 4, 2
-	if len(frame) < size+key || int(binary.BigEndian.Uint32(frame)) != len(frame)-size {
+	// A request begins with the length of the rest of the frame, followed by the API key.
+	const lengthSize, keySize = 4, 2
+	if len(frame) < lengthSize+keySize || int(binary.BigEndian.Uint32(frame)) != len(frame)-lengthSize {
 		return 0, fmt.Errorf("%d bytes were not sent: they are not one request", len(frame))
 	}
-	if request := kmsg.Key(binary.BigEndian.Uint16(frame[size:])); !slices.Contains(readingRequests, request) {
-		return 0, &NotReadingError{request}
+	key := kmsg.Key(binary.BigEndian.Uint16(frame[lengthSize:]))
+	if !slices.Contains(readingRequests, key) {
+		return 0, &NotReadingError{Request: key}
 	}
+
 	c.traffic.Add(int64(len(frame)))
 	return c.Conn.Write(frame)
 }

@@ -1,7 +1,6 @@
 package client
 
 import (
-	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -14,8 +13,8 @@ import (
 	"kstate/model"
 )
 
-// ErrTLSOnly says that a server runs at an address, but answers only over a TLS connection that the client
-// cannot make.
+// ErrTLSOnly means that a server is listening at an address, but responds only over a TLS
+// connection that the client can't make.
 var ErrTLSOnly = errors.New("this listener uses TLS")
 
 // APIVersionsBeforeLogin queries the API versions of the node at address without authenticating.
@@ -25,12 +24,14 @@ var ErrTLSOnly = errors.New("this listener uses TLS")
 func (c *Client) APIVersionsBeforeLogin(ctx context.Context, address string) (*kmsg.ApiVersionsResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, nodeTimeout)
 	defer cancel()
+
 	anonymous := c.how
 	anonymous.Credential = nil
 	answer, err := firstAPIVersions(ctx, anonymous, address)
 	if err == nil || anonymous.TLS == nil {
 		return answer, err
 	}
+
 	answer, plainErr := firstAPIVersions(ctx, security.Channel{Protocol: security.Plaintext}, address)
 	if plainErr == nil || errors.Is(plainErr, ErrTLSOnly) {
 		return answer, plainErr
@@ -38,14 +39,9 @@ func (c *Client) APIVersionsBeforeLogin(ctx context.Context, address string) (*k
 	return nil, err
 }
 
-// firstAPIVersions makes ApiVersions the only request of a connection. A client of franz-go would send its
-// own first.
+// firstAPIVersions opens a connection and sends ApiVersions as its only request. It doesn't use a
+// franz-go client, which would send an ApiVersions request of its own first.
 func firstAPIVersions(ctx context.Context, how security.Channel, address string) (*kmsg.ApiVersionsResponse, error) {
-	const (
-		version   = 3 // the first with the migration flag
-		maxAnswer = 1 << 20
-		tlsAlert  = 0x1503 // the record type and the major version
-	)
 	conn, err := how.Dial(ctx, address)
 	if err != nil {
 		return nil, err
@@ -55,32 +51,63 @@ func firstAPIVersions(ctx context.Context, how security.Channel, address string)
 	defer stop()
 
 	q := kmsg.NewPtrApiVersionsRequest()
-	q.Version, q.ClientSoftwareName, q.ClientSoftwareVersion = version, "kstate", "1"
-	if _, err := conn.Write(kmsg.NewRequestFormatter(kmsg.FormatterClientID("kstate")).AppendRequest(nil, q, 0)); err != nil {
-		return nil, cmp.Or(ctx.Err(), err)
+	q.Version = 3 // the first version whose response has the migration flag
+	q.ClientSoftwareName = "kstate"
+	q.ClientSoftwareVersion = "1"
+	const correlationID = 0
+	formatter := kmsg.NewRequestFormatter(kmsg.FormatterClientID("kstate"))
+	if _, err := conn.Write(formatter.AppendRequest(nil, q, correlationID)); err != nil {
+		return nil, ioError(ctx, err)
 	}
-	var head [4]byte
-	if _, err := io.ReadFull(conn, head[:]); err != nil {
-		return nil, cmp.Or(ctx.Err(), err)
-	}
-	size := binary.BigEndian.Uint32(head[:])
-	if size>>16 == tlsAlert {
-		return nil, ErrTLSOnly
-	}
-	const correlationID = 4
-	if size < correlationID || size > maxAnswer {
-		return nil, fmt.Errorf("the answer claims to have %d bytes: this is not Kafka", size)
-	}
-	body := make([]byte, size)
-	if _, err := io.ReadFull(conn, body); err != nil {
-		return nil, cmp.Or(ctx.Err(), err)
-	}
-	answer := q.ResponseKind().(*kmsg.ApiVersionsResponse)
-	if err := answer.ReadFrom(body[correlationID:]); err != nil {
+
+	body, err := readResponseBody(ctx, conn)
+	if err != nil {
 		return nil, err
 	}
-	if answer.ErrorCode != 0 {
-		return nil, &NodeError{kmsg.ApiVersions, model.KafkaError(answer.ErrorCode)}
+	resp := q.ResponseKind().(*kmsg.ApiVersionsResponse)
+	if err := resp.ReadFrom(body); err != nil {
+		return nil, err
 	}
-	return answer, nil
+	if resp.ErrorCode != 0 {
+		return nil, &NodeError{Request: kmsg.ApiVersions, Code: model.KafkaError(resp.ErrorCode)}
+	}
+	return resp, nil
+}
+
+// readResponseBody reads a response from a server that may not be Kafka, and returns the bytes
+// after the correlation ID.
+func readResponseBody(ctx context.Context, conn io.Reader) ([]byte, error) {
+	const (
+		correlationIDSize = 4
+		maxResponseSize   = 1 << 20
+		tlsAlertPrefix    = 0x1503 // the record type "alert", and the major version
+	)
+
+	var prefix [4]byte
+	if _, err := io.ReadFull(conn, prefix[:]); err != nil {
+		return nil, ioError(ctx, err)
+	}
+	// A TLS listener rejects plaintext with an alert, which arrives in place of the length prefix.
+	if binary.BigEndian.Uint16(prefix[:]) == tlsAlertPrefix {
+		return nil, ErrTLSOnly
+	}
+	size := binary.BigEndian.Uint32(prefix[:])
+	if size < correlationIDSize || size > maxResponseSize {
+		return nil, fmt.Errorf("the answer claims to have %d bytes: this is not Kafka", size)
+	}
+
+	frame := make([]byte, size)
+	if _, err := io.ReadFull(conn, frame); err != nil {
+		return nil, ioError(ctx, err)
+	}
+	return frame[correlationIDSize:], nil
+}
+
+// ioError returns the cause of a failed read or write. That is ctx's error if ctx is done, because
+// the connection is closed at that point.
+func ioError(ctx context.Context, err error) error {
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	return err
 }

@@ -1,7 +1,6 @@
 package client
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,7 +20,7 @@ import (
 	"kstate/model"
 )
 
-// nodeTimeout is how long one node may take to answer.
+// nodeTimeout limits a query to one node over a temporary connection.
 const nodeTimeout = 5 * time.Second
 
 // A Node is a read-only client for a single broker or KRaft controller. It doesn't connect until
@@ -39,21 +38,30 @@ func NewNode(address string, how security.Channel, dialTimeout time.Duration) (*
 }
 
 // NewNodeOn is like NewNode but measures connection timeouts with the given clock.
-func NewNodeOn(own *clock.Clock, address string, how security.Channel, dialTimeout time.Duration) (*Node, error) {
+func NewNodeOn(clk *clock.Clock, address string, how security.Channel, dialTimeout time.Duration) (*Node, error) {
 	n := &Node{}
 	how.OnConnect = func() { n.connected.Store(true) }
+	dialReadOnly := gated(how.Dial, &n.traffic)
+	dial := func(ctx context.Context, _, address string) (net.Conn, error) {
+		ctx, cancel := clk.WithTimeout(ctx, dialTimeout)
+		defer cancel()
+		conn, err := dialReadOnly(ctx, address)
+		if err != nil {
+			return nil, err
+		}
+		return clk.Conn(conn), nil
+	}
+
 	oldest := new(kversion.Versions)
 	oldest.SetMaxKeyVersion(kmsg.Metadata.Int16(), firstHarmlessMetadata)
-	cl, err := kgo.NewClient(kgo.SeedBrokers(address), kgo.ClientID("kstate"), kgo.MinVersions(oldest), kgo.DisableClientMetrics(),
-		kgo.Dialer(func(ctx context.Context, _, address string) (net.Conn, error) {
-			ctx, cancel := own.WithTimeout(ctx, dialTimeout)
-			defer cancel()
-			conn, err := gated(how.Dial, &n.traffic)(ctx, address)
-			if err != nil {
-				return nil, err
-			}
-			return own.Conn(conn), nil
-		}))
+
+	cl, err := kgo.NewClient(
+		kgo.SeedBrokers(address),
+		kgo.ClientID("kstate"),
+		kgo.MinVersions(oldest),
+		kgo.DisableClientMetrics(),
+		kgo.Dialer(dial),
+	)
 	if err != nil {
 		return nil, fmt.Errorf("make a Kafka client for %s: %w", address, err)
 	}
@@ -81,27 +89,30 @@ func (n *Node) Close() { n.cl.Close() }
 // APIVersions returns the API versions that the node supports. The request needs no permissions.
 func (n *Node) APIVersions(ctx context.Context) (*kmsg.ApiVersionsResponse, error) {
 	q := kmsg.NewPtrApiVersionsRequest()
-	q.ClientSoftwareName, q.ClientSoftwareVersion = "kstate", "1" // Kafka refuses empty ones
-	a, err := q.RequestWith(ctx, n)
+	q.ClientSoftwareName = "kstate" // Kafka rejects an empty name or version
+	q.ClientSoftwareVersion = "1"
+
+	resp, err := q.RequestWith(ctx, n)
 	if err != nil {
 		return nil, err
 	}
-	if a.ErrorCode != 0 {
-		return nil, &NodeError{kmsg.ApiVersions, model.KafkaError(a.ErrorCode)}
+	if resp.ErrorCode != 0 {
+		return nil, &NodeError{Request: kmsg.ApiVersions, Code: model.KafkaError(resp.ErrorCode)}
 	}
-	return a, nil
+	return resp, nil
 }
 
 // Brokers returns the host:port address of each broker in the node's metadata, keyed by broker ID.
 func (n *Node) Brokers(ctx context.Context) (map[int32]string, error) {
 	q := kmsg.NewPtrMetadataRequest()
 	q.Topics = []kmsg.MetadataRequestTopic{} // brokers only
-	a, err := q.RequestWith(ctx, n)
+	resp, err := q.RequestWith(ctx, n)
 	if err != nil {
 		return nil, err
 	}
+
 	listed := map[int32]string{}
-	for _, b := range a.Brokers {
+	for _, b := range resp.Brokers {
 		listed[b.NodeID] = net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))
 	}
 	return listed, nil
@@ -109,25 +120,30 @@ func (n *Node) Brokers(ctx context.Context) (map[int32]string, error) {
 
 // Settings returns the node's broker configs, omitting sensitive ones. id must be the node's own broker ID.
 func (n *Node) Settings(ctx context.Context, id int32) (map[string]string, error) {
+	resource := kmsg.NewDescribeConfigsRequestResource()
+	resource.ResourceType = kmsg.ConfigResourceTypeBroker
+	resource.ResourceName = strconv.Itoa(int(id))
 	q := kmsg.NewPtrDescribeConfigsRequest()
-	which := kmsg.NewDescribeConfigsRequestResource()
-	which.ResourceType, which.ResourceName = kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(id))
-	q.Resources = append(q.Resources, which)
-	a, err := q.RequestWith(ctx, n)
+	q.Resources = append(q.Resources, resource)
+
+	resp, err := q.RequestWith(ctx, n)
 	if err != nil {
 		return nil, err
 	}
-	if len(a.Resources) == 0 {
+	if len(resp.Resources) == 0 {
 		return nil, errors.New("DescribeConfigs: the answer is empty")
 	}
-	if code := a.Resources[0].ErrorCode; code != 0 {
-		if other, named := expectedID(text(a.Resources[0].ErrorMessage)); named && other != id && model.KafkaError(code) == model.ErrInvalidRequest {
-			return nil, &OtherBrokerError{other}
+	result := &resp.Resources[0]
+	if code := model.KafkaError(result.ErrorCode); code != model.ErrNone {
+		actualID, found := expectedID(stringOrEmpty(result.ErrorMessage))
+		if code == model.ErrInvalidRequest && found && actualID != id {
+			return nil, &OtherBrokerError{ID: actualID}
 		}
-		return nil, &NodeError{kmsg.DescribeConfigs, model.KafkaError(code)}
+		return nil, &NodeError{Request: kmsg.DescribeConfigs, Code: code}
 	}
+
 	settings := map[string]string{}
-	for _, s := range a.Resources[0].Configs {
+	for _, s := range result.Configs {
 		if s.Value != nil && !s.IsSensitive {
 			settings[s.Name] = *s.Value
 		}
@@ -141,7 +157,8 @@ type OtherBrokerError struct{ ID int32 }
 
 func (e *OtherBrokerError) Error() string { return fmt.Sprintf("the address leads to broker %d", e.ID) }
 
-// expectedID finds a broker's own id in its refusal to describe another one. No field has it.
+// expectedID extracts a broker's own ID from the message with which it refuses to describe another
+// broker. The ID follows the word "expected", and no field of the response has it.
 // Kafka: ConfigHelper.describeConfigs.
 func expectedID(message string) (id int32, found bool) {
 	_, rest, _ := strings.Cut(message, " expected ")
@@ -160,10 +177,11 @@ func (e *NodeError) Error() string { return fmt.Sprintf("%s: %s", e.Request.Name
 // At returns a Node for address that uses the client's security settings. The caller must close it.
 func (c *Client) At(address string) (*Node, error) { return NewNode(address, c.how, dialTimeout) }
 
-// askAt asks one question at an address, on a connection of its own.
+// askAt calls ask with a temporary Node for address, and allows it nodeTimeout.
 func askAt[T any](ctx context.Context, c *Client, address string, ask func(context.Context, *Node) (T, error)) (answer T, err error) {
 	ctx, cancel := context.WithTimeout(ctx, nodeTimeout)
 	defer cancel()
+
 	n, err := c.At(address)
 	if err != nil {
 		return answer, err
@@ -174,7 +192,9 @@ func askAt[T any](ctx context.Context, c *Client, address string, ask func(conte
 
 // AskAt calls Node.Request on a temporary connection to address.
 func (c *Client) AskAt(ctx context.Context, address string, q kmsg.Request) (kmsg.Response, error) {
-	return askAt(ctx, c, address, func(ctx context.Context, n *Node) (kmsg.Response, error) { return n.Request(ctx, q) })
+	return askAt(ctx, c, address, func(ctx context.Context, n *Node) (kmsg.Response, error) {
+		return n.Request(ctx, q)
+	})
 }
 
 // FindBrokers queries every bootstrap address and returns the host:port addresses of all the
@@ -182,26 +202,36 @@ func (c *Client) AskAt(ctx context.Context, address string, q kmsg.Request) (kms
 // finds no brokers.
 func (c *Client) FindBrokers(ctx context.Context) (map[int32]string, error) {
 	found := map[int32]string{}
-	var last error
+	var lastErr error
 	for _, address := range c.bootstrap {
-		known, err := askAt(ctx, c, address, func(ctx context.Context, n *Node) (map[int32]string, error) { return n.Brokers(ctx) })
-		last = cmp.Or(err, last)
-		maps.Copy(found, known)
+		listed, err := askAt(ctx, c, address, func(ctx context.Context, n *Node) (map[int32]string, error) {
+			return n.Brokers(ctx)
+		})
+		if err != nil {
+			lastErr = err
+			continue
+		}
+		maps.Copy(found, listed)
 	}
+
 	if len(found) == 0 {
-		return nil, last
+		return nil, lastErr
 	}
 	return found, nil
 }
 
 // APIVersions calls Node.APIVersions on a temporary connection to address.
 func (c *Client) APIVersions(ctx context.Context, address string) (*kmsg.ApiVersionsResponse, error) {
-	return askAt(ctx, c, address, func(ctx context.Context, n *Node) (*kmsg.ApiVersionsResponse, error) { return n.APIVersions(ctx) })
+	return askAt(ctx, c, address, func(ctx context.Context, n *Node) (*kmsg.ApiVersionsResponse, error) {
+		return n.APIVersions(ctx)
+	})
 }
 
 // BrokerSettings calls Node.Settings on a temporary connection to address.
 func (c *Client) BrokerSettings(ctx context.Context, address string, id int32) (map[string]string, error) {
-	return askAt(ctx, c, address, func(ctx context.Context, n *Node) (map[string]string, error) { return n.Settings(ctx, id) })
+	return askAt(ctx, c, address, func(ctx context.Context, n *Node) (map[string]string, error) {
+		return n.Settings(ctx, id)
+	})
 }
 
 // TopicIDs queries the broker at address for all topic IDs, keyed by topic name. The IDs are zero
@@ -211,6 +241,7 @@ func (c *Client) TopicIDs(ctx context.Context, address string) (map[string]model
 	if err != nil {
 		return nil, err
 	}
+
 	ids := map[string]model.Uuid{}
 	for _, t := range r.(*kmsg.MetadataResponse).Topics {
 		if t.Topic != nil {

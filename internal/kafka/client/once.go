@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -11,8 +12,8 @@ import (
 	"kstate/model"
 )
 
-// A request that has certainly not been carried out is sent again, because the controller may be
-// moving.
+// These limit the retries of a request that certainly wasn't executed. Retrying helps while the
+// controller is moving to another broker.
 const (
 	maxSendTries = 20
 	resendPause  = 250 * time.Millisecond
@@ -23,17 +24,18 @@ type unsentError struct{ error }
 
 func (e unsentError) Unwrap() error { return e.error }
 
-// sendOnce sends a request that changes the cluster, so that it is carried out at most once.
-// franz-go would repeat it after a broken connection, and the controller would then refuse what
-// it has just done.
+// sendOnce sends a request that changes the cluster, so that it is executed at most once. franz-go
+// would resend it after a broken connection, and the controller would then reject what it has just
+// done. sendOnce retries only if the request wasn't sent, or if the response is NOT_CONTROLLER.
 func (c *Client) sendOnce(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
-	// A connection of an earlier change may have outlived its login (connections.max.reauth.ms). The broker
-	// would close it at this request, and so leave the outcome open.
+	// An existing connection may have outlived its SASL session (connections.max.reauth.ms). The
+	// broker would close it on receiving this request, which would leave the outcome unknown.
 	fresh, err := newClient(c.bootstrap, c.how, c.dial)
 	if err != nil {
 		return nil, err
 	}
 	defer fresh.Close()
+
 	for try := 1; ; try++ {
 		resp, err := fresh.sendToController(ctx, req)
 		_, unsent := errors.AsType[unsentError](err)
@@ -45,52 +47,63 @@ func (c *Client) sendOnce(ctx context.Context, req kmsg.Request) (kmsg.Response,
 		case err != nil && !unsent:
 			return nil, fmt.Errorf("no answer came (%w), so it may have been carried out: check the cluster before you try again", err)
 		}
-		if try < maxSendTries {
-			select {
-			case <-time.After(resendPause):
-				continue
-			case <-ctx.Done():
-			}
+
+		// The request had no effect, so it is safe to try again.
+		if try < maxSendTries && pauseBeforeResend(ctx) {
+			continue
 		}
 		if unsent {
 			return nil, fmt.Errorf("nothing was sent: %w", err)
 		}
-		return resp, nil
+		return resp, nil // the caller reports its NOT_CONTROLLER error
 	}
 }
 
-// sendToController asks who the controller is, and sends it the request without repeating it.
+// pauseBeforeResend waits for resendPause. It returns false if ctx is done first.
+func pauseBeforeResend(ctx context.Context) bool {
+	select {
+	case <-time.After(resendPause):
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// sendToController finds the controller and sends it req, without retrying.
 func (c *Client) sendToController(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
 	cluster, err := c.brokers(ctx)
 	if err != nil {
 		return nil, unsentError{err}
 	}
-	for _, b := range cluster.Brokers {
-		if b.NodeID != cluster.ControllerID {
-			continue
-		}
-		// A request that changes nothing goes first, so that a controller that can't be reached,
-		// or is too old, doesn't leave the outcome open.
-		controller := c.cl.Broker(int(b.NodeID))
-		ask := kmsg.NewPtrApiVersionsRequest()
-		ask.ClientSoftwareName, ask.ClientSoftwareVersion = "kstate", "unknown" // brokers refuse empty ones
-		versions, err := ask.RequestWith(ctx, controller)
-		if err != nil {
-			return nil, unsentError{err}
-		}
-		if versions.ErrorCode == 0 && !supports(versions, req) {
-			return nil, errTooOld
-		}
-		return controller.Request(ctx, req)
+	isController := func(b kmsg.MetadataResponseBroker) bool { return b.NodeID == cluster.ControllerID }
+	if !slices.ContainsFunc(cluster.Brokers, isController) {
+		return nil, unsentError{errors.New("the brokers know no controller")}
 	}
-	return nil, unsentError{errors.New("the brokers know no controller")}
+	controller := c.cl.Broker(int(cluster.ControllerID))
+
+	// Send a harmless request first. If the controller is unreachable or too old, it is then certain
+	// that req wasn't executed.
+	probe := kmsg.NewPtrApiVersionsRequest()
+	probe.ClientSoftwareName = "kstate" // Kafka rejects an empty name or version
+	probe.ClientSoftwareVersion = "unknown"
+	versions, err := probe.RequestWith(ctx, controller)
+	if err != nil {
+		return nil, unsentError{err}
+	}
+	if versions.ErrorCode == 0 && !supports(versions, req) {
+		return nil, errTooOld
+	}
+
+	return controller.Request(ctx, req)
 }
 
 var errTooOld = errors.New("nothing was sent: the controller is too old for this request, which needs Kafka 2.4")
 
-// minElectLeaders is the first version of ElectLeaders with a type. Before, it means preferred.
+// minElectLeaders is the first version of ElectLeaders that has an election type. Version 0 always
+// means a preferred election.
 const minElectLeaders = 1
 
+// supports reports whether a broker with the given API versions can execute req.
 func supports(versions *kmsg.ApiVersionsResponse, req kmsg.Request) bool {
 	for _, api := range versions.ApiKeys {
 		if api.ApiKey == req.Key() {
@@ -102,12 +115,17 @@ func supports(versions *kmsg.ApiVersionsResponse, req kmsg.Request) bool {
 
 // notController reports whether the broker did nothing, because it is not the controller.
 func notController(resp kmsg.Response) bool {
-	is := func(code int16) bool { return model.KafkaError(code) == model.ErrNotController }
+	const code = int16(model.ErrNotController)
 	switch r := resp.(type) {
 	case *kmsg.AlterPartitionAssignmentsResponse:
-		return is(r.ErrorCode)
+		return r.ErrorCode == code
 	case *kmsg.ElectLeadersResponse:
-		return is(r.ErrorCode) || len(r.Topics) > 0 && len(r.Topics[0].Partitions) > 0 && is(r.Topics[0].Partitions[0].ErrorCode)
+		if r.ErrorCode == code {
+			return true
+		}
+		// The error may also be reported for each partition instead.
+		hasPartition := len(r.Topics) > 0 && len(r.Topics[0].Partitions) > 0
+		return hasPartition && r.Topics[0].Partitions[0].ErrorCode == code
 	}
 	return false
 }
