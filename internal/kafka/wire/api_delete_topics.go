@@ -62,9 +62,9 @@ func answerDeleteTopics(_ *call, q *kmsg.DeleteTopicsRequest, a *model.DeleteTop
 // that the brokers know it by.
 func topicAccess(c *call, topics []model.TopicOrID) []model.TopicAccess {
 	view := c.conn.server.opt.Cluster().View
-	usesIDs := slices.ContainsFunc(topics, func(t model.TopicOrID) bool { return !t.ID.IsZero() })
+	hasID := func(t model.TopicOrID) bool { return !t.ID.IsZero() }
 	names := map[model.Uuid]string{}
-	if view != nil && usesIDs {
+	if view != nil && slices.ContainsFunc(topics, hasID) {
 		for t := range view.Topics() {
 			names[t.ID] = t.Name
 		}

@@ -162,12 +162,13 @@ func (m *metadataBuilder) topicsByID(requested []kmsg.MetadataRequestTopic) []km
 		}
 		seen[id] = true
 
-		t, known := m.topic(byID[id])
-		switch {
-		case !known:
-			t = m.topicIDError(id, model.ErrUnknownTopicID)
-		case !m.call.mayTopic(security.Describe, *t.Topic): // IDs are not secret, but names are
-			t = m.topicIDError(id, model.ErrTopicAuthorizationFailed)
+		t, ok := m.topic(byID[id])
+		code := model.ErrUnknownTopicID
+		if ok && !m.call.mayTopic(security.Describe, *t.Topic) { // IDs are not secret, but names are
+			ok, code = false, model.ErrTopicAuthorizationFailed
+		}
+		if !ok {
+			t = m.topicIDError(id, code)
 		}
 		out = append(out, t)
 	}

@@ -166,19 +166,22 @@ func authorizeCoordinators(c *call, q *kmsg.FindCoordinatorRequest) (kmsg.Respon
 		r.Port = noPort
 		denied = append(denied, r)
 	}
-	q.CoordinatorKeys = allowed
 
-	return partialDenial(q, len(allowed), len(denied), func(response kmsg.Response) {
+	addErrors := func(response kmsg.Response) {
 		out := response.(*kmsg.FindCoordinatorResponse)
 		out.Coordinators = append(out.Coordinators, denied...)
-	})
+	}
+	q.CoordinatorKeys = allowed
+	return partialDenial(q, len(allowed), len(denied), addErrors)
 }
 
 // authorizeConfigs is authorizeForwarding for the config requests, which are checked resource by
 // resource. Kafka: ConfigHelper.handleDescribeConfigsRequest, KafkaApis.handleAlterConfigsRequest.
 func authorizeConfigs(c *call) (kmsg.Response, responseEdit) {
+	// This type serves for all three responses, because each of them has its fields.
+	var denied []kmsg.IncrementalAlterConfigsResponseResource
+
 	// recordIfDenied reports whether op is denied on a resource, and if so adds its error to denied.
-	var denied []configDenial
 	recordIfDenied := func(op security.Operation, kind kmsg.ConfigResourceType, name string) bool {
 		may, code := c.mayCluster(op), model.ErrClusterAuthorizationFailed
 		if kind == kmsg.ConfigResourceTypeTopic {
@@ -216,31 +219,24 @@ func authorizeConfigs(c *call) (kmsg.Response, responseEdit) {
 	}
 
 	return partialDenial(c.request, allowed, len(denied), func(response kmsg.Response) {
-		addConfigDenials(response, denied)
+		switch out := response.(type) {
+		case *kmsg.DescribeConfigsResponse:
+			for _, d := range denied {
+				r := kmsg.NewDescribeConfigsResponseResource()
+				r.ResourceType = d.ResourceType
+				r.ResourceName = d.ResourceName
+				r.ErrorCode = d.ErrorCode
+				r.ErrorMessage = d.ErrorMessage
+				out.Resources = append(out.Resources, r)
+			}
+		case *kmsg.AlterConfigsResponse:
+			for _, d := range denied {
+				out.Resources = append(out.Resources, kmsg.AlterConfigsResponseResource(d))
+			}
+		case *kmsg.IncrementalAlterConfigsResponse:
+			out.Resources = append(out.Resources, denied...)
+		}
 	})
-}
-
-// A configDenial is the error for one config resource. All three config responses have its fields.
-type configDenial = kmsg.IncrementalAlterConfigsResponseResource
-
-func addConfigDenials(response kmsg.Response, denied []configDenial) {
-	switch out := response.(type) {
-	case *kmsg.DescribeConfigsResponse:
-		for _, d := range denied {
-			r := kmsg.NewDescribeConfigsResponseResource()
-			r.ResourceType = d.ResourceType
-			r.ResourceName = d.ResourceName
-			r.ErrorCode = d.ErrorCode
-			r.ErrorMessage = d.ErrorMessage
-			out.Resources = append(out.Resources, r)
-		}
-	case *kmsg.AlterConfigsResponse:
-		for _, d := range denied {
-			out.Resources = append(out.Resources, kmsg.AlterConfigsResponseResource(d))
-		}
-	case *kmsg.IncrementalAlterConfigsResponse:
-		out.Resources = append(out.Resources, denied...)
-	}
 }
 
 // refuseAlterClientQuotas refuses each entry, because the response has no error for the

@@ -57,7 +57,8 @@ type identity struct {
 func (i *identity) pending() bool { return !i.deadline.IsZero() }
 
 // handshake starts the authentication deadline and performs the TLS handshake, if the listener uses
-// TLS. Without SASL that completes the authentication, and the client's certificate names the user.
+// TLS. Without SASL that completes the authentication, and a client certificate, if any,
+// names the user.
 func (sc *serverConn) handshake() error {
 	id := &sc.identity
 	id.user = Anonymous
@@ -73,8 +74,7 @@ func (sc *serverConn) handshake() error {
 			return fmt.Errorf("TLS: %w", err)
 		}
 
-		certificates := tlsConn.ConnectionState().PeerCertificates
-		if len(certificates) > 0 && !id.config.SASL() {
+		if certificates := tlsConn.ConnectionState().PeerCertificates; len(certificates) > 0 && !id.config.SASL() {
 			user, err := id.config.UserOf(certificates[0])
 			if err != nil {
 				return err
@@ -128,9 +128,9 @@ func (sc *serverConn) authenticate(frame []byte, ready chan reply) error {
 		return sc.continueSASL(nil, frame, ready)
 	}
 
-	// Reject all other requests without even decoding them.
-	key := requestKey(frame)
-	if key != apiVersionsKey && key != saslHandshakeKey && key != saslAuthenticateKey {
+	switch key := requestKey(frame); key {
+	case apiVersionsKey, saslHandshakeKey, saslAuthenticateKey:
+	default: // all other requests are rejected without even being decoded
 		return fmt.Errorf("the client sent a request with key %d before it authenticated", key)
 	}
 	c, a, err := sc.parse(frame)
@@ -180,8 +180,7 @@ func (sc *serverConn) beginSASL(c *call, q *kmsg.SASLHandshakeRequest, ready cha
 
 	exchange, supported := id.config.Begin(q.Mechanism)
 	reauthenticating := !id.pending()
-	changesMechanism := reauthenticating && q.Mechanism != id.mechanism
-	if !supported || changesMechanism {
+	if !supported || (reauthenticating && q.Mechanism != id.mechanism) {
 		out.ErrorCode = int16(errUnsupportedSaslMechanism)
 		ready <- reply{call: c, response: out, closeAfter: true}
 		return nil
