@@ -39,7 +39,7 @@ func topicsKeyOf(r *model.UpdateMetadataRequest) topicsKey {
 	return topicsKey{first: unsafe.SliceData(r.Entries), n: len(r.Entries), version: r.Version}
 }
 
-// A sharedTopicsFor caches the encoded partition list for all the UpdateMetadata requests in a batch.
+// A sharedTopics caches the encoded partition list for all the UpdateMetadata requests in a batch.
 // The list is encoded on first use and kept for as long as any of the requests refers to it.
 type sharedTopics struct {
 	key  topicsKey
