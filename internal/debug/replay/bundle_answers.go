@@ -57,10 +57,15 @@ func (m *mask) brokerAnswer(b state.BrokerAnswer, dirs aliases) *state.BrokerAns
 	return &b
 }
 
+// brokerAddress replaces the host in an address with its alias, and a malformed address as a whole.
 func (m *mask) brokerAddress(address string) string {
+	if address == "" {
+		return ""
+	}
+
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
-		return address
+		return maskedText
 	}
 	return net.JoinHostPort(m.hosts.aliasFor("host", host), port)
 }

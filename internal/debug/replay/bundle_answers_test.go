@@ -40,3 +40,16 @@ func TestAMaskHidesEveryNameInTheBrokersAnswers(t *testing.T) {
 		t.Errorf("the original has changed: %s", after)
 	}
 }
+
+func TestMaskHidesAMalformedBrokerAddress(t *testing.T) {
+	for address, want := range map[string]string{
+		"":                  "",
+		"secret-host":       maskedText,
+		"2001:db8::1:9092":  maskedText,
+		"[secret-host:9092": maskedText,
+	} {
+		if got := newMask([]string{"hosts"}).brokerAddress(address); got != want {
+			t.Errorf("%q: got %q, want %q", address, got, want)
+		}
+	}
+}
