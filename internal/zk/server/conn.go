@@ -22,9 +22,9 @@ const (
 	maxHandshake = 1024
 )
 
-// maxUnanswered is how many replies may wait for a client. Beyond that, the server reads
+// maxQueuedReplies is how many replies may wait for a client. Beyond that, the server reads
 // no more requests of this client until it has taken some replies.
-const maxUnanswered = 1000
+const maxQueuedReplies = 1000
 
 // A conn is a client connection. One goroutine reads and executes requests. A second one writes
 // watch events and any replies that the client is slow to read.
@@ -39,10 +39,10 @@ type conn struct {
 	once   sync.Once
 
 	// Guarded by the store's lock.
-	who     *caller
-	serving bool // this connection's own goroutine holds the lock, and will write the events itself
-	mute    bool // drop the reply to the current request
-	scratch []byte
+	caller    *caller
+	executing bool // this connection's own goroutine holds the lock, and will write the events itself
+	dropReply bool // drop the reply to the current request
+	scratch   []byte
 
 	stats connStats
 }
@@ -50,20 +50,20 @@ type conn struct {
 func newConn(s *Server, nc net.Conn, peer string) *conn {
 	c := &conn{
 		server: s, store: s.store, nc: nc, in: bufio.NewReaderSize(nc, 16<<10),
-		out: newOutQueue(nc, s.opt.MaxBacklog), peer: peer, done: make(chan struct{}), who: &caller{},
+		out: newOutQueue(nc, s.opt.MaxBacklog), peer: peer, done: make(chan struct{}), caller: &caller{},
 	}
 	c.stats.since = time.Now()
 	host := "127.0.0.1" // in process
 	if a, err := netip.ParseAddrPort(peer); err == nil {
 		host = a.Addr().Unmap().String()
 	}
-	c.who.addIdentity(identity{"ip", host})
+	c.caller.addIdentity(identity{"ip", host})
 	return c
 }
 
-// shut closes the connection at once and logs the reason. Later calls do nothing. Any
+// closeNow closes the connection at once and logs the reason. Later calls do nothing. Any
 // goroutine may call it, with or without the store's lock.
-func (c *conn) shut(format string, args ...any) {
+func (c *conn) closeNow(format string, args ...any) {
 	c.once.Do(func() {
 		close(c.done)
 		c.out.close()
@@ -78,27 +78,27 @@ func (c *conn) run() {
 	go func() {
 		defer close(writer)
 		if err := c.out.run(); err != nil {
-			c.shut("write: %v", err)
+			c.closeNow("write: %v", err)
 		}
 	}()
-	c.shut("%s", c.converse())
-	c.leave()
+	c.closeNow("%s", c.serveRequests())
+	c.detach()
 	<-writer
 }
 
-// leave removes the connection and its watches from the store. The session stays alive.
-func (c *conn) leave() {
+// detach removes the connection and its watches from the store. The session stays alive.
+func (c *conn) detach() {
 	c.store.mu.Lock()
 	defer c.store.mu.Unlock()
-	c.store.forget(c)
-	if own := c.store.sessions[c.who.session]; own != nil && own.conn == c {
+	c.store.removeWatcher(c)
+	if own := c.store.sessions[c.caller.session]; own != nil && own.conn == c {
 		own.conn = nil
 	}
 }
 
-// converse reads requests and answers them, and returns why it stopped. If a request or a
+// serveRequests reads requests and answers them, and returns why it stopped. If a request or a
 // hook panics, only this connection ends.
-func (c *conn) converse() (reason string) {
+func (c *conn) serveRequests() (reason string) {
 	defer func() {
 		if p := recover(); p != nil {
 			reason = fmt.Sprintf("panic in a request: %v\n%s", p, debug.Stack())
@@ -111,7 +111,7 @@ func (c *conn) converse() (reason string) {
 		return readFailure("the handshake", err)
 	}
 	if answer := c.server.fourLetterWord(string(first)); answer != "" {
-		return c.sayAndClose(answer, string(first))
+		return c.answerAndClose(answer, string(first))
 	}
 	frame, err := c.readFrame(nil, minHandshake, maxHandshake)
 	if err != nil {
@@ -119,7 +119,7 @@ func (c *conn) converse() (reason string) {
 	}
 	greeted()
 	if reason := c.handshake(frame); reason != "" {
-		c.finish(reason)
+		c.closeAfterReplies(reason)
 		return reason
 	}
 	var buf []byte
@@ -130,17 +130,17 @@ func (c *conn) converse() (reason string) {
 		buf, err = c.readFrame(buf, minFrame, maxFrame)
 		if err != nil {
 			if errors.Is(err, io.EOF) {
-				c.finish("the client hung up") // it may have closed only its sending side, and still wait for replies
+				c.closeAfterReplies("the client hung up") // it may have closed only its sending side, and still wait for replies
 			}
 			return readFailure("a request", err)
 		}
 		c.stats.received.Add(1)
 		c.server.stats.received.Add(1)
 		if reason := c.handle(buf); reason != "" {
-			c.finish(reason)
+			c.closeAfterReplies(reason)
 			return reason
 		}
-		if cap(buf) > keepBuffer/4 {
+		if cap(buf) > maxReusedBuffer/4 {
 			buf = nil
 		}
 	}
@@ -198,45 +198,45 @@ func readFrame(in io.Reader, buf []byte, least, most int) ([]byte, error) {
 	return buf, nil
 }
 
-// finish lets the client take the last reply before the connection is closed. Until then
+// closeAfterReplies lets the client take the last reply before the connection is closed. Until then
 // it reads and drops what the client still sends: closing a socket with unread input
 // would reset the connection, and the reply would be lost.
-func (c *conn) finish(reason string) {
+func (c *conn) closeAfterReplies(reason string) {
 	if bytes, _ := c.out.size(); bytes == 0 {
 		return
 	}
-	stop := c.server.opt.Clock.AfterFunc(c.server.opt.HandshakeTimeout, func() { c.shut("%s; it did not take the last reply", reason) })
+	stop := c.server.opt.Clock.AfterFunc(c.server.opt.HandshakeTimeout, func() { c.closeNow("%s; it did not take the last reply", reason) })
 	defer stop()
 	c.out.flush()
 	left := make(chan struct{})
 	go func() {
 		defer close(left)
 		c.out.waitEmpty()
-		c.hangUp(reason)
+		c.closeWrite(reason)
 	}()
 	io.Copy(io.Discard, c.in)
 	<-left
 }
 
-// hangUp closes the sending side, so that the client sees the end, and gives it a second
+// closeWrite closes the sending side, so that the client sees the end, and gives it a second
 // to close its own side. If the connection has no separate sides, it is closed at once;
 // by then every byte has been handed over.
-func (c *conn) hangUp(reason string) {
+func (c *conn) closeWrite(reason string) {
 	half, ok := c.nc.(interface{ CloseWrite() error })
 	if !ok || half.CloseWrite() != nil {
-		c.shut("%s", reason)
+		c.closeNow("%s", reason)
 		return
 	}
 	c.nc.SetReadDeadline(time.Now().Add(time.Second))
 }
 
-// sayAndClose sends the answer to a four-letter word and ends the connection.
-func (c *conn) sayAndClose(text, word string) string {
+// answerAndClose sends the answer to a four-letter word and ends the connection.
+func (c *conn) answerAndClose(text, word string) string {
 	c.nc.SetWriteDeadline(time.Now().Add(c.server.opt.HandshakeTimeout))
 	if _, err := io.WriteString(c.nc, text); err != nil {
 		return fmt.Sprintf("write the answer to %s: %v", word, err)
 	}
-	c.hangUp("answered " + word)
+	c.closeWrite("answered " + word)
 	io.Copy(io.Discard, c.in)
 	return "answered " + word
 }
@@ -247,14 +247,14 @@ func (c *conn) Notify(e Event) {
 	b = putText(putInt32(putInt32(b, int32(e.Type)), 3), e.Path)
 	c.scratch = b
 	c.enqueue(b, false)
-	if !c.serving {
-		c.out.nudge()
+	if !c.executing {
+		c.out.wakeWriter()
 	}
 }
 
 // reply queues the reply to a request. The caller holds the store's lock.
 func (c *conn) reply(xid int32, zxid int64, code Code, body func([]byte) []byte) {
-	if c.mute {
+	if c.dropReply {
 		return
 	}
 	b := putReplyHeader(c.scratch[:0], xid, zxid, code)
@@ -262,7 +262,7 @@ func (c *conn) reply(xid int32, zxid int64, code Code, body func([]byte) []byte)
 		b = body(b)
 	}
 	c.scratch = b
-	if cap(b) > keepBuffer {
+	if cap(b) > maxReusedBuffer {
 		c.scratch = nil
 	}
 	c.enqueue(b, xid > 0)
@@ -272,6 +272,6 @@ func (c *conn) enqueue(b []byte, counted bool) {
 	c.stats.sent.Add(1)
 	c.server.stats.sent.Add(1)
 	if err := c.out.add(b, counted); err != nil {
-		c.shut("%v", err)
+		c.closeNow("%v", err)
 	}
 }

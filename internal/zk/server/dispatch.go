@@ -22,34 +22,34 @@ func (c *conn) handle(frame []byte) (reason string) {
 	code := decodeRequest(r, d.Rest())
 	var v Verdict
 	if c.store.opt.Intercept != nil && r.op != OpPing && code == OK {
-		v = c.store.intercept(r.question(c.who.session, c.peer))
-		c.hold(v)
+		v = c.store.intercept(r.hookRequest(c.caller.session, c.peer))
+		c.delay(v)
 	}
 	if v.Cut == CutBefore {
-		c.shut("cut by a fault before %v %s", r.op, r.path)
+		c.closeNow("cut by a fault before %v %s", r.op, r.path)
 		return "cut"
 	}
 	start := time.Now()
-	reason = c.do(r, code, v)
-	c.server.stats.latency(time.Since(start))
+	reason = c.execute(r, code, v)
+	c.server.stats.recordLatency(time.Since(start))
 	if v.Cut == CutAfter {
-		c.shut("cut by a fault after %v %s", r.op, r.path)
+		c.closeNow("cut by a fault after %v %s", r.op, r.path)
 		return "cut"
 	}
 	return reason
 }
 
-// hold waits as long as the verdict demands. The session does not expire meanwhile,
+// delay waits as long as the verdict demands. The session does not expire meanwhile,
 // because it is the server that is silent, not the client.
-func (c *conn) hold(v Verdict) {
+func (c *conn) delay(v Verdict) {
 	if v.Delay <= 0 && v.Hold == nil {
 		return
 	}
 	s := c.store
 	s.mu.Lock()
-	own := s.sessions[c.who.session]
+	own := s.sessions[c.caller.session]
 	if own != nil {
-		own.held++
+		own.heldRequests++
 	}
 	s.mu.Unlock()
 	c.out.flush() // the client still gets the earlier replies
@@ -69,26 +69,26 @@ func (c *conn) hold(v Verdict) {
 	}
 	s.mu.Lock()
 	if own != nil {
-		own.held--
+		own.heldRequests--
 		s.touch(own)
 	}
 	s.mu.Unlock()
 }
 
-// do carries out a request under the store's lock: it makes the change, queues the events
+// execute carries out a request under the store's lock: it makes the change, queues the events
 // for all watchers, and then queues the reply. So no client can read a change before it
 // gets the event.
-func (c *conn) do(r *request, code Code, v Verdict) (reason string) {
+func (c *conn) execute(r *request, code Code, v Verdict) (reason string) {
 	s := c.store
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	own := s.sessions[c.who.session]
+	own := s.sessions[c.caller.session]
 	if own == nil || own.conn != c {
 		return "its session ended or moved"
 	}
 	s.touch(own)
-	c.serving, c.mute = true, v.DropReply || v.Cut == CutAfter
-	defer func() { c.serving, c.mute = false, false }()
+	c.executing, c.dropReply = true, v.DropReply || v.Cut == CutAfter
+	defer func() { c.executing, c.dropReply = false, false }()
 
 	if code == Unimplemented {
 		c.reply(r.xid, -1, Unimplemented, nil)
@@ -103,7 +103,7 @@ func (c *conn) do(r *request, code Code, v Verdict) (reason string) {
 	if code != OK {
 		zxid := s.zxid
 		if r.op.costsZxid() && r.op != OpReconfig {
-			zxid = s.refuse(c.who, r, code)
+			zxid = s.rejectWrite(c.caller, r, code)
 		}
 		c.reply(r.xid, zxid, code, nil)
 		return ""
@@ -116,7 +116,7 @@ func (c *conn) do(r *request, code Code, v Verdict) (reason string) {
 	case OpMulti:
 		c.multi(r, v)
 	case OpReconfig:
-		c.reply(r.xid, s.refuse(c.who, r, ReconfigDisabled), ReconfigDisabled, nil)
+		c.reply(r.xid, s.rejectWrite(c.caller, r, ReconfigDisabled), ReconfigDisabled, nil)
 	case OpCloseSession:
 		if !s.endSession(own.id, TxnCloseSession) {
 			c.reply(r.xid, s.zxid, SystemError, nil)
@@ -136,15 +136,15 @@ func (c *conn) do(r *request, code Code, v Verdict) (reason string) {
 	return ""
 }
 
-// refuse uses up a zxid for a write that is refused without being tried.
-func (s *Store) refuse(who *caller, r *request, code Code) int64 {
+// rejectWrite uses up a zxid for a write that is refused without being tried.
+func (s *Store) rejectWrite(who *caller, r *request, code Code) int64 {
 	s.begin()
 	s.commit(&Txn{Kind: TxnRequest, Session: who.session, Op: r.op, Code: code, Ops: r.ops, Results: failAt(r.ops, 0, code)})
 	return s.zxid
 }
 
 func (c *conn) write(r *request, v Verdict) {
-	results, zxid := c.store.write(c.who, r.op, r.ops, v)
+	results, zxid := c.store.write(c.caller, r.op, r.ops, v)
 	res := &results[0]
 	c.reply(r.xid, zxid, res.Code, func(b []byte) []byte { return putResult(b, r.op, res) })
 }
@@ -165,7 +165,7 @@ func putResult(b []byte, kind OpCode, res *OpResult) []byte {
 // multi always answers with code OK in the header. If the multi failed, the errors are in
 // the entries.
 func (c *conn) multi(r *request, v Verdict) {
-	results, zxid := c.store.write(c.who, r.op, r.ops, v)
+	results, zxid := c.store.write(c.caller, r.op, r.ops, v)
 	refused := slices.ContainsFunc(results, func(res OpResult) bool { return res.Code != OK })
 	c.reply(r.xid, zxid, OK, func(b []byte) []byte {
 		for i := range results {
@@ -188,7 +188,7 @@ func putMultiError(b []byte, code Code) []byte {
 }
 
 func (c *conn) auth(r *request) (reason string) {
-	if len(c.who.ids) >= maxIdentities || !c.store.authenticate(c.who, r.scheme, r.blob) {
+	if len(c.caller.ids) >= maxIdentities || !c.store.authenticate(c.caller, r.scheme, r.blob) {
 		c.reply(r.xid, 0, AuthFailed, nil)
 		return fmt.Sprintf("auth with scheme %q failed", r.scheme)
 	}
@@ -202,7 +202,7 @@ func (c *conn) watchOp(r *request) {
 	var body func([]byte) []byte
 	switch r.op {
 	case OpAddWatch:
-		bits := bitDataStay | bitChildStay
+		bits := bitDataPersistent | bitChildPersistent
 		if r.mode == 1 {
 			bits |= bitRecursive
 		}
@@ -210,21 +210,21 @@ func (c *conn) watchOp(r *request) {
 		case r.mode != 0 && r.mode != 1:
 			code = MarshallingError
 		default:
-			code = s.arm(c, c.who, r.path, bits)
+			code = s.addWatch(c, c.caller, r.path, bits)
 		}
 		body = func(b []byte) []byte { return putInt32(b, 0) }
 	case OpCheckWatches, OpRemoveWatches:
-		code = s.disarm(c, r.path, r.mode, r.op == OpCheckWatches)
+		code = s.removeWatches(c, r.path, r.mode, r.op == OpCheckWatches)
 	default:
-		code = s.rearm(c, c.who, r.since, r.rearm[0], r.rearm[1], r.rearm[2])
+		code = s.restoreWatches(c, c.caller, r.since, r.rearm[0], r.rearm[1], r.rearm[2])
 		for i, lists := 3, r.rearm; code == OK && i < len(lists); i++ {
-			bits := bitDataStay | bitChildStay
+			bits := bitDataPersistent | bitChildPersistent
 			if i == 4 {
 				bits |= bitRecursive
 			}
 			for _, path := range lists[i] {
 				if code == OK {
-					code = s.arm(c, c.who, path, bits)
+					code = s.addWatch(c, c.caller, path, bits)
 				}
 			}
 		}
@@ -247,7 +247,7 @@ func (c *conn) readOp(r *request) {
 		ok(c.whoAmI)
 		return
 	case OpGetEphemerals:
-		paths := slices.DeleteFunc(s.content.owned(c.who.session), func(p string) bool { return !strings.HasPrefix(p, r.path) })
+		paths := slices.DeleteFunc(s.content.ephemeralsOf(c.caller.session), func(p string) bool { return !strings.HasPrefix(p, r.path) })
 		ok(func(b []byte) []byte { return putTexts(b, paths) })
 		return
 	case OpSync:
@@ -257,7 +257,7 @@ func (c *conn) readOp(r *request) {
 		c.getACL(r)
 		return
 	}
-	n, code := s.read(c.who, r.path)
+	n, code := s.read(c.caller, r.path)
 	if r.op == OpExists && hasNUL(r.path) {
 		code = BadArguments
 	}
@@ -266,7 +266,7 @@ func (c *conn) readOp(r *request) {
 		if r.op == OpGetChildren || r.op == OpGetChildren2 {
 			bit = bitChildOnce
 		}
-		if armed := s.arm(c, c.who, r.path, bit); armed != OK {
+		if armed := s.addWatch(c, c.caller, r.path, bit); armed != OK {
 			code = armed
 		}
 	}
@@ -301,11 +301,11 @@ func (c *conn) getACL(r *request) {
 	switch {
 	case n == nil:
 		c.reply(r.xid, s.zxid, NoNode, nil)
-	case !s.may(c.who, n.ACL, PermRead|PermAdmin):
+	case !s.may(c.caller, n.ACL, PermRead|PermAdmin):
 		c.reply(r.xid, s.zxid, NoAuth, nil)
 	default:
 		entries, stat := n.ACL.Entries, statOf(n)
-		if !s.may(c.who, n.ACL, PermAdmin) {
+		if !s.may(c.caller, n.ACL, PermAdmin) {
 			entries = masked(entries)
 		}
 		c.reply(r.xid, s.zxid, OK, func(b []byte) []byte { return putStat(putACL(b, entries), &stat) })
@@ -319,7 +319,7 @@ func (c *conn) multiRead(reads []readOp) ([]byte, Code) {
 	const usual = 200 // bytes, of a partition's state with its Stat
 	b := make([]byte, 0, min(usual*len(reads), c.server.opt.MaxBacklog))
 	for _, read := range reads {
-		n, code := c.store.read(c.who, read.path)
+		n, code := c.store.read(c.caller, read.path)
 		if code != OK {
 			b = putMultiError(b, code)
 			continue
@@ -333,8 +333,8 @@ func (c *conn) multiRead(reads []readOp) ([]byte, Code) {
 }
 
 func (c *conn) whoAmI(b []byte) []byte {
-	b = putInt32(b, int32(len(c.who.ids)))
-	for _, id := range c.who.ids {
+	b = putInt32(b, int32(len(c.caller.ids)))
+	for _, id := range c.caller.ids {
 		user := id.id
 		if id.scheme == "digest" {
 			user, _, _ = strings.Cut(user, ":")

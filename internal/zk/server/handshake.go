@@ -38,31 +38,31 @@ func (c *conn) handshake(frame []byte) (reason string) {
 	if r.lastZxid > s.zxid {
 		return fmt.Sprintf("the client has seen zxid 0x%x, beyond the last one 0x%x", r.lastZxid, s.zxid)
 	}
-	if r.session != 0 && c.server.cutOff(r.session) {
+	if r.session != 0 && c.server.isPartitioned(r.session) {
 		return fmt.Sprintf("session 0x%x is partitioned away", r.session)
 	}
 	var own *session
 	if r.session == 0 {
-		if own = s.createSession(c.server.clamp(r.timeout)); own == nil {
+		if own = s.createSession(c.server.negotiateTimeout(r.timeout)); own == nil {
 			return "the session could not be logged"
 		}
 	} else {
 		own = s.sessions[r.session]
-		if own == nil || !own.admits(r.passwd) {
+		if own == nil || !own.hasPassword(r.passwd) {
 			c.answerConnect(r, &session{})
 			return fmt.Sprintf("session 0x%x is not alive or its password is wrong", r.session)
 		}
 		// ZooKeeper 3.8.4 drops the old connection even if the password is wrong. We
 		// don't.
 		if old := own.conn; old != nil {
-			s.forget(old)
-			old.shut("session 0x%x moved to %s", own.id, c.peer)
+			s.removeWatcher(old)
+			old.closeNow("session 0x%x moved to %s", own.id, c.peer)
 		}
-		own.timeout = c.server.clamp(r.timeout)
+		own.timeout = c.server.negotiateTimeout(r.timeout)
 		s.touch(own)
 	}
 	own.conn = c
-	c.who.session = own.id
+	c.caller.session = own.id
 	c.answerConnect(r, own)
 	return ""
 }

@@ -99,7 +99,7 @@ func TestAHeldRequestKeepsItsSessionAlive(t *testing.T) {
 	heldNow := func() bool {
 		store.mu.Lock()
 		defer store.mu.Unlock()
-		return store.sessions[c.id].held == 1
+		return store.sessions[c.id].heldRequests == 1
 	}
 	for deadline := time.Now().Add(patience); !heldNow(); {
 		if time.Now().After(deadline) {

@@ -8,8 +8,8 @@ import (
 // sweepEvery is how often the server looks for containers and TTL znodes to remove.
 const sweepEvery = time.Minute
 
-// keepTime ends silent sessions in time, and calls Sweep every minute.
-func (s *Server) keepTime(ctx context.Context) {
+// runTimers ends silent sessions in time, and calls Sweep every minute.
+func (s *Server) runTimers(ctx context.Context) {
 	beat := min(max(s.opt.TickTime/8, 20*time.Millisecond), 250*time.Millisecond)
 	for swept := time.Now(); ; {
 		s.store.ExpireDue()

@@ -60,8 +60,8 @@ func (s *Store) loadOne(z *Znode) error {
 		s.loadPath(z.Path, z.Czxid)
 	}
 	n := s.content.Edit(z.Path)
-	s.content.disown(z.Path, n.Owner)
-	s.content.own(z.Path, z.Owner)
+	s.content.unindexEphemeral(z.Path, n.Owner)
+	s.content.indexEphemeral(z.Path, z.Owner)
 	s.content.bytes += int64(len(z.Data) - len(n.Data) + acl.Bytes - n.ACL.Bytes)
 	n.Data, n.ACL, n.Version, n.Owner = z.Data, acl, z.Version, z.Owner
 	if z.Czxid != 0 {
@@ -85,7 +85,7 @@ func (s *Store) loadPath(path string, czxid int64) {
 		czxid = s.zxid
 	}
 	millis := s.now.UnixMilli()
-	parent := s.content.plant(path, &znodes.Node{ACL: s.internACL(OpenACL), Czxid: czxid, Mzxid: czxid, Pzxid: czxid, Ctime: millis, Mtime: millis})
+	parent := s.content.addLeaf(path, &znodes.Node{ACL: s.internACL(OpenACL), Czxid: czxid, Mzxid: czxid, Pzxid: czxid, Ctime: millis, Mtime: millis})
 	parent.Created++
 	if number, ok := sequenceOf(name); ok && number >= parent.Created {
 		parent.Created = number + 1
@@ -120,11 +120,11 @@ func NewStoreOf(t znodes.Tree, o Options) (s *Store, owner int64) {
 	s.content, s.zxid = content{Tree: t.Fork()}, first
 	t.Walk("/", func(path string, n *znodes.Node) bool {
 		s.zxid = max(s.zxid, n.Czxid, n.Mzxid)
-		s.content.bytes += weight(path, n)
+		s.content.bytes += quotaBytes(path, n)
 		if n.Owner != 0 {
 			own := s.content.Edit(path)
 			own.Owner, own.Czxid = owner, cmp.Or(n.Czxid, first) // a broker's epoch is never 0
-			s.content.own(path, owner)
+			s.content.indexEphemeral(path, owner)
 		}
 		if number, ok := sequenceOf(model.ChildName(path)); ok {
 			parent := s.content.Edit(model.ParentPath(path))

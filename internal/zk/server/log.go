@@ -29,12 +29,12 @@ const (
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 type txnLog struct {
-	file   *os.File
-	write  func(b []byte, at int64) (int, error) // into file; tests make it fail
-	size   int64                                 // everything before this offset is intact
-	buf    []byte
-	broken error
-	full   bool // the last write failed, and that was told
+	file    *os.File
+	write   func(b []byte, at int64) (int, error) // into file; tests make it fail
+	size    int64                                 // everything before this offset is intact
+	buf     []byte
+	broken  error
+	failing bool // the last write failed, and that was told
 }
 
 // Open returns a store that persists its transactions to a log in dir. It restores the znodes and
@@ -152,7 +152,7 @@ func (l *txnLog) start(zxid, millis int64, kind TxnKind, session int64) []byte {
 // all further writes.
 func (s *Store) writeLog(b []byte) error {
 	l := s.log
-	if cap(b) <= keepBuffer {
+	if cap(b) <= maxReusedBuffer {
 		l.buf = b
 	}
 	if l.broken != nil {
@@ -161,8 +161,8 @@ func (s *Store) writeLog(b []byte) error {
 	binary.BigEndian.PutUint32(b, uint32(len(b)-8))
 	binary.BigEndian.PutUint32(b[4:], crc32.Checksum(b[8:], castagnoli))
 	if _, err := l.write(b, l.size); err != nil {
-		if !l.full { // each client tries again and again
-			l.full = true
+		if !l.failing { // each client tries again and again
+			l.failing = true
 			s.logf("ZooKeeper refuses all writes: they cannot be saved: %v", err)
 		}
 		if cut := l.file.Truncate(l.size); cut != nil {
@@ -170,8 +170,8 @@ func (s *Store) writeLog(b []byte) error {
 		}
 		return fmt.Errorf("zkserver: append to the log: %w", err)
 	}
-	if l.full {
-		l.full = false
+	if l.failing {
+		l.failing = false
 		s.logf("ZooKeeper accepts writes again: %s can be written", l.file.Name())
 	}
 	l.size += int64(len(b))

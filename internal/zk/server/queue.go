@@ -17,16 +17,16 @@ type outQueue struct {
 	nc    net.Conn
 	limit int // how many bytes may wait
 
-	mu      sync.Mutex
-	change  sync.Cond // signalled when bytes have been written, and on close
-	pending batch
-	rest    batch  // what flush could not write in time; the writer continues with it
-	spare   []byte // an empty buffer to reuse
-	backlog int    // bytes not written yet
-	replies int    // replies not written yet
-	writing bool   // somebody is writing, or rest is waiting for the writer
-	closed  bool
-	wake    chan struct{} // wakes the writer
+	mu       sync.Mutex
+	progress sync.Cond // signalled when bytes have been written, and on close
+	pending  batch
+	leftover batch  // what flush could not write in time; the writer continues with it
+	spare    []byte // an empty buffer to reuse
+	backlog  int    // bytes not written yet
+	replies  int    // replies not written yet
+	writing  bool   // somebody is writing, or rest is waiting for the writer
+	closed   bool
+	wake     chan struct{} // wakes the writer
 }
 
 // A batch holds bytes to write to a client and the number of replies that they contain.
@@ -39,12 +39,12 @@ type batch struct {
 // leaves the rest to the writer and continues to read requests.
 const readerTimeout = 10 * time.Millisecond
 
-// keepBuffer is the size of the largest buffer that is kept for reuse.
-const keepBuffer = 1 << 20
+// maxReusedBuffer is the size of the largest buffer that is kept for reuse.
+const maxReusedBuffer = 1 << 20
 
 func newOutQueue(nc net.Conn, limit int) *outQueue {
 	q := &outQueue{nc: nc, limit: limit, wake: make(chan struct{}, 1)}
-	q.change.L = &q.mu
+	q.progress.L = &q.mu
 	return q
 }
 
@@ -74,8 +74,8 @@ func (q *outQueue) size() (bytes, replies int) {
 	return q.backlog, q.replies
 }
 
-// nudge wakes the writer.
-func (q *outQueue) nudge() {
+// wakeWriter wakes the writer.
+func (q *outQueue) wakeWriter() {
 	select {
 	case q.wake <- struct{}{}:
 	default:
@@ -90,9 +90,9 @@ func (q *outQueue) flush() error {
 	if q.writing || q.closed || len(q.pending.bytes) == 0 {
 		return nil
 	}
-	err := q.drain(q.swap(), readerTimeout)
+	err := q.drain(q.takePending(), readerTimeout)
 	if errors.Is(err, os.ErrDeadlineExceeded) {
-		q.nudge()
+		q.wakeWriter()
 		return nil
 	}
 	return err
@@ -102,13 +102,13 @@ func (q *outQueue) flush() error {
 // some replies collect, to write them together.
 func (q *outQueue) flushUnless(more bool) error {
 	bytes, replies := q.size()
-	if more && bytes < 64<<10 && replies < maxUnanswered {
+	if more && bytes < 64<<10 && replies < maxQueuedReplies {
 		return nil
 	}
 	if err := q.flush(); err != nil {
 		return err
 	}
-	q.waitFor(maxUnanswered)
+	q.waitForRepliesAtMost(maxQueuedReplies)
 	return nil
 }
 
@@ -121,12 +121,12 @@ func (q *outQueue) run() error {
 		case q.closed:
 			q.mu.Unlock()
 			return nil
-		case len(q.rest.bytes) > 0:
-			b := q.rest
-			q.rest = batch{}
+		case len(q.leftover.bytes) > 0:
+			b := q.leftover
+			q.leftover = batch{}
 			err = q.drain(b, 0)
 		case !q.writing && len(q.pending.bytes) > 0:
-			err = q.drain(q.swap(), 0)
+			err = q.drain(q.takePending(), 0)
 		}
 		q.mu.Unlock()
 		if err != nil {
@@ -152,38 +152,38 @@ func (q *outQueue) drain(b batch, patience time.Duration) error {
 		q.mu.Lock()
 		q.backlog -= n
 		if errors.Is(err, os.ErrDeadlineExceeded) && patience > 0 && !q.closed {
-			q.rest = batch{b.bytes[n:], b.replies}
+			q.leftover = batch{b.bytes[n:], b.replies}
 			return err // writing stays true, because the rest must be written first
 		}
 		if err == nil {
 			q.replies -= b.replies
 		}
-		if cap(b.bytes) <= keepBuffer {
+		if cap(b.bytes) <= maxReusedBuffer {
 			q.spare = b.bytes[:0]
 		}
-		q.change.Broadcast()
+		q.progress.Broadcast()
 		if err != nil || q.closed || len(q.pending.bytes) == 0 {
 			q.writing = false
 			return err
 		}
-		b = q.swap()
+		b = q.takePending()
 	}
 }
 
-// swap takes the pending bytes for writing.
-func (q *outQueue) swap() batch {
+// takePending takes the pending bytes for writing.
+func (q *outQueue) takePending() batch {
 	b := q.pending
 	q.pending, q.spare = batch{bytes: q.spare[:0]}, nil
 	return b
 }
 
-// waitFor blocks until at most the given number of replies is waiting, or the queue is
+// waitForRepliesAtMost blocks until at most the given number of replies is waiting, or the queue is
 // closed.
-func (q *outQueue) waitFor(replies int) {
+func (q *outQueue) waitForRepliesAtMost(replies int) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for !q.closed && q.replies > replies {
-		q.change.Wait()
+		q.progress.Wait()
 	}
 }
 
@@ -192,7 +192,7 @@ func (q *outQueue) waitEmpty() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for !q.closed && (q.writing || len(q.pending.bytes) > 0) {
-		q.change.Wait()
+		q.progress.Wait()
 	}
 }
 
@@ -200,8 +200,8 @@ func (q *outQueue) waitEmpty() {
 func (q *outQueue) close() {
 	q.mu.Lock()
 	q.closed = true
-	q.pending, q.rest, q.spare, q.backlog = batch{}, batch{}, nil, 0
+	q.pending, q.leftover, q.spare, q.backlog = batch{}, batch{}, nil, 0
 	q.mu.Unlock()
-	q.change.Broadcast()
-	q.nudge()
+	q.progress.Broadcast()
+	q.wakeWriter()
 }

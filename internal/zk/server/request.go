@@ -157,8 +157,8 @@ func decodeMultiRead(d *jute.Decoder, r *request) {
 	}
 }
 
-// question returns what an Intercept hook learns about the request.
-func (r *request) question(session int64, peer string) Request {
+// hookRequest returns what an Intercept hook learns about the request.
+func (r *request) hookRequest(session int64, peer string) Request {
 	q := Request{Session: session, Peer: peer, Op: r.op, Ops: r.ops}
 	if r.path != "" && r.ops == nil {
 		q.Paths = []string{r.path}

@@ -39,11 +39,11 @@ type Server struct {
 	start time.Time
 	stats serverStats
 
-	mu        sync.Mutex
-	closed    bool
-	listeners []net.Listener
-	conns     map[*conn]struct{}
-	noSession map[int64]struct{} // sessions cut off by PartitionSession
+	mu          sync.Mutex
+	closed      bool
+	listeners   []net.Listener
+	conns       map[*conn]struct{}
+	partitioned map[int64]struct{} // sessions cut off by PartitionSession
 
 	stop   <-chan struct{}
 	cancel func() // closes stop
@@ -68,13 +68,13 @@ func NewServer(store *Store, o ServerOptions) *Server {
 	if o.Clock == nil {
 		o.Clock = clock.New()
 	}
-	store.serveBy(o.Clock)
+	store.useServerClock(o.Clock)
 	ctx, cancel := context.WithCancel(context.Background())
 	s := &Server{
 		store: store, opt: o, start: time.Now(), conns: map[*conn]struct{}{},
-		noSession: map[int64]struct{}{}, stop: ctx.Done(), cancel: cancel,
+		partitioned: map[int64]struct{}{}, stop: ctx.Done(), cancel: cancel,
 	}
-	s.wg.Go(func() { s.keepTime(ctx) })
+	s.wg.Go(func() { s.runTimers(ctx) })
 	return s
 }
 
@@ -87,8 +87,8 @@ func (s *Server) logf(format string, args ...any) {
 	}
 }
 
-// clamp limits a requested session timeout to what the server allows.
-func (s *Server) clamp(asked time.Duration) time.Duration {
+// negotiateTimeout limits a requested session timeout to what the server allows.
+func (s *Server) negotiateTimeout(asked time.Duration) time.Duration {
 	return min(max(asked, 2*s.opt.TickTime), 20*s.opt.TickTime)
 }
 
@@ -189,7 +189,7 @@ func (s *Server) Close() error {
 			l.Close()
 		}
 		for c := range s.conns {
-			c.shut("the server closes")
+			c.closeNow("the server closes")
 		}
 	}
 	s.mu.Unlock()
@@ -208,8 +208,8 @@ func (s *Server) Cut(session int64) bool {
 	}
 	c := own.conn
 	own.conn = nil
-	s.store.forget(c)
-	c.shut("session 0x%x was cut", session)
+	s.store.removeWatcher(c)
+	c.closeNow("session 0x%x was cut", session)
 	return true
 }
 
@@ -217,7 +217,7 @@ func (s *Server) Cut(session int64) bool {
 // until HealSession is called. The session will expire if the partition outlasts its timeout.
 func (s *Server) PartitionSession(session int64) {
 	s.mu.Lock()
-	s.noSession[session] = struct{}{}
+	s.partitioned[session] = struct{}{}
 	s.mu.Unlock()
 	s.Cut(session)
 }
@@ -226,13 +226,13 @@ func (s *Server) PartitionSession(session int64) {
 func (s *Server) HealSession(session int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	delete(s.noSession, session)
+	delete(s.partitioned, session)
 }
 
-func (s *Server) cutOff(session int64) bool {
+func (s *Server) isPartitioned(session int64) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	_, away := s.noSession[session]
+	_, away := s.partitioned[session]
 	return away
 }
 

@@ -15,12 +15,12 @@ const passwdLen = 16
 
 // session is a client's ZooKeeper session. It can outlive its connection.
 type session struct {
-	id       int64
-	passwd   [passwdLen]byte
-	timeout  time.Duration // 0: the session never expires by itself
-	deadline time.Time
-	conn     *conn // the client's current connection; nil if there is none
-	held     int   // number of requests that an Intercept hook is holding back; the session can't expire meanwhile
+	id           int64
+	passwd       [passwdLen]byte
+	timeout      time.Duration // 0: the session never expires by itself
+	deadline     time.Time
+	conn         *conn // the client's current connection; nil if there is none
+	heldRequests int   // number of requests that an Intercept hook is holding back; the session can't expire meanwhile
 }
 
 // firstSession returns the number before the first session id. Ids are positive and their
@@ -99,7 +99,7 @@ func (s *Store) ExpireDue() []int64 {
 	var due []int64
 	now := s.sessionTime()
 	for id, own := range s.sessions {
-		if own.timeout > 0 && own.held == 0 && !now.Before(own.deadline) {
+		if own.timeout > 0 && own.heldRequests == 0 && !now.Before(own.deadline) {
 			due = append(due, id)
 		}
 	}
@@ -116,7 +116,7 @@ func (s *Store) untilNextDeadline(most time.Duration) time.Duration {
 	defer s.mu.Unlock()
 	now := s.sessionTime()
 	for _, own := range s.sessions {
-		if own.timeout > 0 && own.held == 0 {
+		if own.timeout > 0 && own.heldRequests == 0 {
 			most = min(most, own.deadline.Sub(now))
 		}
 	}
@@ -132,8 +132,8 @@ func (s *Store) sessionTime() time.Time {
 	return s.serverClock.Now()
 }
 
-// serveBy lets the sessions begin anew on the clock of a server.
-func (s *Store) serveBy(c *clock.Clock) {
+// useServerClock lets the sessions begin anew on the clock of a server.
+func (s *Store) useServerClock(c *clock.Clock) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.serverClock = c
@@ -150,7 +150,7 @@ func (s *Store) endSession(id int64, kind TxnKind) bool {
 		return false
 	}
 	s.begin()
-	for _, path := range s.content.owned(id) {
+	for _, path := range s.content.ephemeralsOf(id) {
 		s.removeNode(path)
 	}
 	if !s.commit(&Txn{Kind: kind, Session: id, Op: OpCloseSession}) {
@@ -159,12 +159,12 @@ func (s *Store) endSession(id int64, kind TxnKind) bool {
 	delete(s.sessions, id)
 	if c := own.conn; c != nil && kind == TxnExpireSession {
 		own.conn = nil
-		c.shut("its session 0x%x expired", id)
+		c.closeNow("its session 0x%x expired", id)
 	}
 	return true
 }
 
-// admits reports whether passwd is the session's password.
-func (own *session) admits(passwd []byte) bool {
+// hasPassword reports whether passwd is the session's password.
+func (own *session) hasPassword(passwd []byte) bool {
 	return subtle.ConstantTimeCompare(own.passwd[:], passwd) == 1
 }

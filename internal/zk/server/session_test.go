@@ -13,7 +13,7 @@ import (
 func (s *Store) Ephemerals(id int64) []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.content.owned(id)
+	return s.content.ephemeralsOf(id)
 }
 
 // Touch records a sign of life from a session. It returns false if the session has ended.

@@ -59,10 +59,10 @@ type Store struct {
 	lastSession int64
 	serverClock *clock.Clock // nil until it is served
 
-	watching  map[Watcher]*watching
-	watches   map[string][]*watching
-	recursive int    // how many watches in all are recursive
-	step      uint64 // number of the current event; marks the watchers that already get it
+	watchers         map[Watcher]*watcherState
+	watches          map[string][]*watcherState
+	recursiveWatches int    // how many watches in all are recursive
+	eventSeq         uint64 // number of the current event; marks the watchers that already get it
 
 	tx   tx
 	log  *txnLog
@@ -103,12 +103,12 @@ func emptyStore(o Options) *Store {
 		opt:      o,
 		content:  content{Tree: znodes.New()},
 		sessions: map[int64]*session{},
-		watching: map[Watcher]*watching{},
-		watches:  map[string][]*watching{},
+		watchers: map[Watcher]*watcherState{},
+		watches:  map[string][]*watcherState{},
 		acls:     map[string]*znodes.ACL{},
 	}
 	s.lastSession = s.firstSession()
-	s.plantBuiltins()
+	s.addBuiltins()
 	return s
 }
 
@@ -122,7 +122,7 @@ func (s *Store) Fork() *Store {
 		opt:     Options{Now: s.opt.Now, Random: s.opt.Random, SuperDigest: s.opt.SuperDigest, Limits: s.opt.Limits},
 		content: s.content.fork(), zxid: s.zxid, now: s.now,
 		sessions: make(map[int64]*session, len(s.sessions)), lastSession: s.lastSession, serverClock: s.serverClock,
-		watching: map[Watcher]*watching{}, watches: map[string][]*watching{}, acls: maps.Clone(s.acls),
+		watchers: map[Watcher]*watcherState{}, watches: map[string][]*watcherState{}, acls: maps.Clone(s.acls),
 	}
 	for id, own := range s.sessions {
 		f.sessions[id] = &session{id: id, passwd: own.passwd, timeout: own.timeout, deadline: own.deadline}
@@ -137,13 +137,13 @@ func (s *Store) Znodes() znodes.Tree {
 	return s.content.Tree.Fork()
 }
 
-// plantBuiltins creates the znodes that every ZooKeeper has. No txn has created them, so
+// addBuiltins creates the znodes that every ZooKeeper has. No txn has created them, so
 // they don't count in node.created.
-func (s *Store) plantBuiltins() {
+func (s *Store) addBuiltins() {
 	open := s.internACL(OpenACL)
 	s.content.Edit("/").Data, s.content.Edit("/").ACL = []byte{}, open
 	for _, path := range []string{"/zookeeper", "/zookeeper/config", "/zookeeper/quota"} {
-		s.content.plant(path, &znodes.Node{Data: []byte{}, ACL: open})
+		s.content.addLeaf(path, &znodes.Node{Data: []byte{}, ACL: open})
 	}
 	config := s.content.Edit("/zookeeper/config")
 	config.ACL, config.AVersion = s.internACL([]ACL{{Perms: PermRead, Scheme: "world", ID: "anyone"}}), -1
@@ -200,7 +200,7 @@ func (s *Store) GetW(w Watcher, path string) ([]byte, Stat, Code) {
 	if code != OK {
 		return nil, Stat{}, code
 	}
-	code = s.arm(w, inProcess, path, bitDataOnce)
+	code = s.addWatch(w, inProcess, path, bitDataOnce)
 	return n.Data, statOf(n), code
 }
 
@@ -219,7 +219,7 @@ func (s *Store) ExistsW(w Watcher, path string) (Stat, Code) {
 	if code != OK && code != NoNode {
 		return Stat{}, code
 	}
-	if armed := s.arm(w, inProcess, path, bitDataOnce); armed != OK {
+	if armed := s.addWatch(w, inProcess, path, bitDataOnce); armed != OK {
 		return Stat{}, armed
 	}
 	if n == nil {
@@ -239,7 +239,7 @@ func (s *Store) ChildrenW(w Watcher, path string) ([]string, Stat, Code) {
 	if code != OK {
 		return nil, Stat{}, code
 	}
-	code = s.arm(w, inProcess, path, bitChildOnce)
+	code = s.addWatch(w, inProcess, path, bitChildOnce)
 	return n.Names(), statOf(n), code
 }
 

@@ -20,22 +20,22 @@ type Watcher interface {
 const (
 	bitDataOnce uint8 = 1 << iota
 	bitChildOnce
-	bitDataStay
-	bitChildStay
+	bitDataPersistent
+	bitChildPersistent
 	bitRecursive // makes the persistent watch recursive
 )
 
 const (
-	bitsData = bitDataOnce | bitDataStay
-	bitsAll  = bitDataOnce | bitChildOnce | bitDataStay | bitChildStay
+	bitsData = bitDataOnce | bitDataPersistent
+	bitsAll  = bitDataOnce | bitChildOnce | bitDataPersistent | bitChildPersistent
 )
 
-// A watching value holds the watches that one Watcher has set, keyed by path.
-type watching struct {
-	w     Watcher
-	who   *caller
-	paths map[string]uint8
-	step  uint64 // the last event that it got, see Store.step
+// A watcherState value holds the watches that one Watcher has set, keyed by path.
+type watcherState struct {
+	watcher      Watcher
+	caller       *caller
+	paths        map[string]uint8
+	lastEventSeq uint64 // the last event that it got, see Store.step
 }
 
 // Watch sets a persistent recursive watch that notifies w whenever a znode at or below path is
@@ -43,26 +43,26 @@ type watching struct {
 func (s *Store) Watch(w Watcher, path string) Code {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.arm(w, inProcess, path, bitDataStay|bitChildStay|bitRecursive)
+	return s.addWatch(w, inProcess, path, bitDataPersistent|bitChildPersistent|bitRecursive)
 }
 
 // Unwatch removes all of w's watches.
 func (s *Store) Unwatch(w Watcher) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.forget(w)
+	s.removeWatcher(w)
 }
 
-// arm adds a watch for w at path. It does nothing if w is nil. A persistent and a
+// addWatch adds a watch for w at path. It does nothing if w is nil. A persistent and a
 // recursive watch at the same path replace each other.
-func (s *Store) arm(w Watcher, who *caller, path string, bits uint8) Code {
+func (s *Store) addWatch(w Watcher, who *caller, path string, bits uint8) Code {
 	if w == nil {
 		return OK
 	}
-	wg := s.watching[w]
+	wg := s.watchers[w]
 	if wg == nil {
-		wg = &watching{w: w, who: who, paths: map[string]uint8{}}
-		s.watching[w] = wg
+		wg = &watcherState{watcher: w, caller: who, paths: map[string]uint8{}}
+		s.watchers[w] = wg
 	}
 	old := wg.paths[path]
 	if old == 0 {
@@ -71,8 +71,8 @@ func (s *Store) arm(w Watcher, who *caller, path string, bits uint8) Code {
 		}
 		s.watches[path] = append(s.watches[path], wg)
 	}
-	if bits&bitDataStay != 0 {
-		old &^= bitDataStay | bitChildStay | bitRecursive
+	if bits&bitDataPersistent != 0 {
+		old &^= bitDataPersistent | bitChildPersistent | bitRecursive
 	}
 	s.setBits(wg, path, old|bits)
 	return OK
@@ -80,16 +80,16 @@ func (s *Store) arm(w Watcher, who *caller, path string, bits uint8) Code {
 
 // setBits stores what a watcher waits for at path. It removes the entry if that is
 // nothing.
-func (s *Store) setBits(wg *watching, path string, bits uint8) {
+func (s *Store) setBits(wg *watcherState, path string, bits uint8) {
 	if bits&bitsAll == 0 {
 		bits = 0
 	}
 	old := wg.paths[path]
 	if old&bitRecursive != 0 {
-		s.recursive--
+		s.recursiveWatches--
 	}
 	if bits&bitRecursive != 0 {
-		s.recursive++
+		s.recursiveWatches++
 	}
 	if bits != 0 {
 		wg.paths[path] = bits
@@ -107,16 +107,16 @@ func (s *Store) setBits(wg *watching, path string, bits uint8) {
 	}
 }
 
-// forget removes a watcher and all its watches.
-func (s *Store) forget(w Watcher) {
-	wg := s.watching[w]
+// removeWatcher removes a watcher and all its watches.
+func (s *Store) removeWatcher(w Watcher) {
+	wg := s.watchers[w]
 	if wg == nil {
 		return
 	}
 	for path := range wg.paths {
 		s.setBits(wg, path, 0)
 	}
-	delete(s.watching, w)
+	delete(s.watchers, w)
 }
 
 // publish sends the events of a committed txn, in the order of its changes.
@@ -146,11 +146,11 @@ func (s *Store) publish(changes []change) {
 // several of its watches match. A watcher that may not read the znode gets nothing, but
 // its one-time watch is used up.
 func (s *Store) fire(t model.WatchKind, path string, acl *znodes.ACL) {
-	s.step++
-	var targets []*watching
-	collect := func(wg *watching) {
-		if wg.step != s.step {
-			wg.step = s.step
+	s.eventSeq++
+	var targets []*watcherState
+	collect := func(wg *watcherState) {
+		if wg.lastEventSeq != s.eventSeq {
+			wg.lastEventSeq = s.eventSeq
 			targets = append(targets, wg)
 		}
 	}
@@ -177,7 +177,7 @@ func (s *Store) fire(t model.WatchKind, path string, acl *znodes.ACL) {
 		}
 		i++
 	}
-	if s.recursive > 0 && t != model.NodeChildrenChanged {
+	if s.recursiveWatches > 0 && t != model.NodeChildrenChanged {
 		for at := path; at != "/"; {
 			at, _, _ = splitPath(at)
 			for _, wg := range s.watches[at] {
@@ -188,17 +188,17 @@ func (s *Store) fire(t model.WatchKind, path string, acl *znodes.ACL) {
 		}
 	}
 	for _, wg := range targets {
-		if s.may(wg.who, acl, PermRead) {
-			wg.w.Notify(Event{Type: t, Path: path, Zxid: s.zxid})
+		if s.may(wg.caller, acl, PermRead) {
+			wg.watcher.Notify(Event{Type: t, Path: path, Zxid: s.zxid})
 		}
 	}
 }
 
 // recurses reports whether a watch at a path above the event's path matches the event.
-// removeWatches may have removed one of its two bits; a watch that has only bitChildStay
+// removeWatches may have removed one of its two bits; a watch that has only bitChildPersistent
 // left sees deletions only.
 func recurses(t model.WatchKind, bits uint8) bool {
-	return bits&bitRecursive != 0 && (t == model.NodeDeleted || bits&bitDataStay != 0)
+	return bits&bitRecursive != 0 && (t == model.NodeDeleted || bits&bitDataPersistent != 0)
 }
 
 // fires reports whether a watch at the event's own path matches the event.
@@ -207,15 +207,15 @@ func fires(t model.WatchKind, bits uint8) bool {
 	case model.NodeDeleted:
 		return bits&bitsAll != 0
 	case model.NodeChildrenChanged:
-		return bits&bitChildOnce != 0 || bits&(bitChildStay|bitRecursive) == bitChildStay
+		return bits&bitChildOnce != 0 || bits&(bitChildPersistent|bitRecursive) == bitChildPersistent
 	}
 	return bits&bitsData != 0
 }
 
-// rearm carries out setWatches, which a client sends after a reconnect to get back its
+// restoreWatches carries out setWatches, which a client sends after a reconnect to get back its
 // one-time watches. For each path, the client gets either the event that it has missed
 // since the zxid, or a new watch. As in ZooKeeper, this ignores the ACLs.
-func (s *Store) rearm(w Watcher, who *caller, since int64, data, exist, child []string) Code {
+func (s *Store) restoreWatches(w Watcher, who *caller, since int64, data, exist, child []string) Code {
 	for _, path := range data {
 		n := s.find(path)
 		switch {
@@ -224,14 +224,14 @@ func (s *Store) rearm(w Watcher, who *caller, since int64, data, exist, child []
 		case n.Mzxid > since:
 			s.notifyMissed(w, model.NodeDataChanged, path)
 		default:
-			if code := s.arm(w, who, path, bitDataOnce); code != OK {
+			if code := s.addWatch(w, who, path, bitDataOnce); code != OK {
 				return code
 			}
 		}
 	}
 	for _, path := range exist {
 		if n := s.find(path); n == nil {
-			if code := s.arm(w, who, path, bitDataOnce); code != OK {
+			if code := s.addWatch(w, who, path, bitDataOnce); code != OK {
 				return code
 			}
 		} else {
@@ -246,7 +246,7 @@ func (s *Store) rearm(w Watcher, who *caller, since int64, data, exist, child []
 		case n.Pzxid > since:
 			s.notifyMissed(w, model.NodeChildrenChanged, path)
 		default:
-			if code := s.arm(w, who, path, bitChildOnce); code != OK {
+			if code := s.addWatch(w, who, path, bitChildOnce); code != OK {
 				return code
 			}
 		}
@@ -258,14 +258,14 @@ func (s *Store) notifyMissed(w Watcher, t model.WatchKind, path string) {
 	w.Notify(Event{Type: t, Path: path, Zxid: s.zxid})
 }
 
-// disarm removes watches of one type: 1 is child, 2 is data, 3 is both. If look is true,
+// removeWatches removes watches of one type: 1 is child, 2 is data, 3 is both. If look is true,
 // it only checks whether there are any (checkWatches). As in ZooKeeper 3.8, that includes
 // the watches of other clients.
-func (s *Store) disarm(w Watcher, path string, kind int32, look bool) Code {
+func (s *Store) removeWatches(w Watcher, path string, kind int32, look bool) Code {
 	var mask uint8
 	switch kind {
 	case 1:
-		mask = bitChildOnce | bitChildStay
+		mask = bitChildOnce | bitChildPersistent
 	case 2:
 		mask = bitsData
 	case 3:
@@ -279,12 +279,12 @@ func (s *Store) disarm(w Watcher, path string, kind int32, look bool) Code {
 				return OK
 			}
 		}
-		if s.recursive > 0 && path != "" && path[0] != '/' {
+		if s.recursiveWatches > 0 && path != "" && path[0] != '/' {
 			return MarshallingError // ZooKeeper also looks at the paths above, and fails if the path is not absolute
 		}
 		return NoWatcher
 	}
-	wg := s.watching[w]
+	wg := s.watchers[w]
 	if wg == nil || wg.paths[path]&mask == 0 {
 		return NoWatcher
 	}

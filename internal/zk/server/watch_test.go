@@ -37,13 +37,13 @@ func (s *Store) watchFor(w Watcher, path string, kind WatchKind) Code {
 	case ExistsWatch:
 		bits = bitDataOnce
 	case PersistentWatch:
-		bits = bitDataStay | bitChildStay
+		bits = bitDataPersistent | bitChildPersistent
 	case RecursiveWatch:
-		bits = bitDataStay | bitChildStay | bitRecursive
+		bits = bitDataPersistent | bitChildPersistent | bitRecursive
 	default:
 		return BadArguments
 	}
-	return s.arm(w, inProcess, path, bits)
+	return s.addWatch(w, inProcess, path, bits)
 }
 
 func TestWhatEachWatchFiresOn(t *testing.T) {
@@ -121,8 +121,8 @@ func TestOneShotAndPersistentLiveSideBySide(t *testing.T) {
 	s.watchFor(w, "/w", PersistentWatch) // replaces the recursive one
 	must(t, s, 0, Create("/w/c", nil, 0))
 	wantEvents(t, w, "NodeChildrenChanged /w")
-	if s.recursive != 0 {
-		t.Errorf("%d recursive watches are left", s.recursive)
+	if s.recursiveWatches != 0 {
+		t.Errorf("%d recursive watches are left", s.recursiveWatches)
 	}
 }
 
@@ -134,8 +134,8 @@ func TestUnwatchLeavesNothing(t *testing.T) {
 	s.Unwatch(w)
 	must(t, s, 0, Create("/x", nil, 0))
 	wantEvents(t, w)
-	if len(s.watches)+len(s.watching)+s.recursive != 0 {
-		t.Errorf("left: %v %v %d", s.watches, s.watching, s.recursive)
+	if len(s.watches)+len(s.watchers)+s.recursiveWatches != 0 {
+		t.Errorf("left: %v %v %d", s.watches, s.watchers, s.recursiveWatches)
 	}
 }
 
@@ -247,7 +247,7 @@ func TestWatchesGoWithTheirConnection(t *testing.T) {
 	n := c.reconnected(addr)
 	n.want(OK, OpCreate, createBody("/x", nil, 0))
 	n.quiet()
-	if f := s.Store().figures(); f.watches != 0 {
+	if f := s.Store().stats(); f.watches != 0 {
 		t.Errorf("%d watches are left", f.watches)
 	}
 }

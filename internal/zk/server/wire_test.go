@@ -241,7 +241,7 @@ func TestPipelinedRepliesLeaveInOrder(t *testing.T) {
 	c := connected(t, addr)
 	c.want(OK, OpCreate, createBody("/n", []byte("v"), 0))
 	var all []byte
-	const n = 5000 // more than maxUnanswered
+	const n = 5000 // more than maxQueuedReplies
 	for i := range int32(n) {
 		body := append(putInt32(putInt32(nil, i+100), int32(OpGetData)), watchBody("/n", false)...)
 		all = append(putInt32(all, int32(len(body))), body...)
@@ -400,7 +400,7 @@ func TestCloseLeavesNoGoroutine(t *testing.T) {
 	clients[0].want(OK, OpAddWatch, versionBody("/", 1))
 	rawDial(t, a.String()) // connected, but without a handshake
 	s.Close()
-	if len(store.watching)+len(store.watches) > 0 {
+	if len(store.watchers)+len(store.watches) > 0 {
 		t.Error("watches outlive the server")
 	}
 	for _, c := range clients {
