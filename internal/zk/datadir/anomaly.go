@@ -45,8 +45,8 @@ type Anomaly struct {
 	From, To int64  // the transactions that it is about; 0 if not known
 	Why      string // for damage
 
-	rest  bool  // nothing behind this place can be read
-	cause error // may be nil
+	hidesRest bool  // nothing behind this place can be read
+	cause     error // may be nil
 }
 
 // AboutTree reports whether the anomaly could make the reconstructed tree inaccurate. It returns
@@ -55,15 +55,15 @@ func (d Anomaly) AboutTree() bool {
 	return d.Kind != Unreadable && (d.Kind != Damaged || d.From != 0)
 }
 
-// unopened is the doubt about a file that could not be opened.
-func unopened(path string, err error) *Anomaly {
+// openFailure is the doubt about a file that could not be opened.
+func openFailure(path string, err error) *Anomaly {
 	if e, ok := errors.AsType[syscall.Errno](err); ok {
-		return &Anomaly{Kind: Unreadable, File: path, Why: e.Error(), rest: true}
+		return &Anomaly{Kind: Unreadable, File: path, Why: e.Error(), hidesRest: true}
 	}
 	if errors.Is(err, userfile.ErrUnpackFirst) {
-		return &Anomaly{Kind: Unreadable, File: path, Why: err.Error(), rest: true}
+		return &Anomaly{Kind: Unreadable, File: path, Why: err.Error(), hidesRest: true}
 	}
-	return &Anomaly{Kind: Damaged, File: path, Why: err.Error(), rest: true, cause: err}
+	return &Anomaly{Kind: Damaged, File: path, Why: err.Error(), hidesRest: true, cause: err}
 }
 
 func (d Anomaly) String() string {
@@ -82,14 +82,14 @@ func (d Anomaly) String() string {
 	case Unreadable:
 		return fmt.Sprintf("%s cannot be read: %s", filepath.Base(d.File), d.Why)
 	case Missing:
-		return fmt.Sprintf("%s missing", span(d.From, d.To, "is", "are"))
+		return fmt.Sprintf("%s missing", describeRange(d.From, d.To, "is", "are"))
 	case Undecided:
-		return span(d.From, d.To, "may never have taken effect: another leader took over",
+		return describeRange(d.From, d.To, "may never have taken effect: another leader took over",
 			"may never have taken effect: another leader took over")
 	case Lost:
-		return span(d.From, d.To, "was", "were") + " lost when ZooKeeper restarted from the damaged log"
+		return describeRange(d.From, d.To, "was", "were") + " lost when ZooKeeper restarted from the damaged log"
 	case Cut:
-		return fmt.Sprintf("%s missing: this is the cluster before that", span(d.From, d.To, "is", "are"))
+		return fmt.Sprintf("%s missing: this is the cluster before that", describeRange(d.From, d.To, "is", "are"))
 	case NoLogs:
 		return fmt.Sprintf("there are no transaction logs, so this is the cluster at 0x%x; what came later is not known. %s", d.From-1, LogsApart)
 	case Later:
@@ -98,7 +98,7 @@ func (d Anomaly) String() string {
 	return string(d.Kind)
 }
 
-func span(from, to int64, one, many string) string {
+func describeRange(from, to int64, one, many string) string {
 	if from == to {
 		return fmt.Sprintf("transaction 0x%x %s", from, one)
 	}

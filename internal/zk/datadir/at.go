@@ -14,16 +14,16 @@ import (
 // A gapError indicates that the tree at a zxid can't be reconstructed because earlier transactions
 // are missing.
 type gapError struct {
-	at    int64
-	gap   *Anomaly
-	known Moment   // the last tree before the gap
-	why   *Anomaly // the log that can't be opened; nil if there is none
+	zxid       int64
+	gap        *Anomaly
+	lastKnown  Moment   // the last tree before the gap
+	unreadable *Anomaly // the log that can't be opened; nil if there is none
 }
 
 func (e *gapError) Error() string {
-	text := fmt.Sprintf("the tree at 0x%x is not known: %s. The tree is known at %s", e.at, e.gap, e.known)
-	if e.why != nil {
-		text += ". " + e.why.String()
+	text := fmt.Sprintf("the tree at 0x%x is not known: %s. The tree is known at %s", e.zxid, e.gap, e.lastKnown)
+	if e.unreadable != nil {
+		text += ". " + e.unreadable.String()
 	}
 	return text
 }
@@ -33,16 +33,16 @@ func (e *gapError) Error() string {
 // However, AtEnd fails if a required file exists but can't be opened. Skipping that file would
 // produce an older, possibly empty tree that could be mistaken for the current state.
 func (d *Dir) AtEnd() (*State, []Anomaly, error) {
-	if d.locked != nil {
-		return nil, nil, d.notOpened()
+	if d.lastLogUnreadable != nil {
+		return nil, nil, d.unreadableLogError()
 	}
 	s, doubts, err := d.At(d.Last.Zxid)
 	if gap, ok := errors.AsType[*gapError](err); ok {
-		if gap.why != nil || slices.ContainsFunc(doubts, func(x Anomaly) bool { return x.Kind == Unreadable }) {
+		if gap.unreadable != nil || slices.ContainsFunc(doubts, func(x Anomaly) bool { return x.Kind == Unreadable }) {
 			return nil, nil, err
 		}
 		unread := doubts
-		s, doubts, err = d.At(gap.known.Zxid)
+		s, doubts, err = d.At(gap.lastKnown.Zxid)
 		doubts = append(slices.Concat(unread, doubts), Anomaly{Kind: Cut, From: gap.gap.From, To: gap.gap.To})
 	}
 	if len(d.logs) == 0 && err == nil {
@@ -51,15 +51,15 @@ func (d *Dir) AtEnd() (*State, []Anomaly, error) {
 	return s, doubts, err
 }
 
-func (d *Dir) notOpened() error {
-	return fmt.Errorf("%s, so what happened after %s is not known", d.locked, d.Last)
+func (d *Dir) unreadableLogError() error {
+	return fmt.Errorf("%s, so what happened after %s is not known", d.lastLogUnreadable, d.Last)
 }
 
 // At returns the tree immediately after transaction zxid and any anomalies that affect it. It
 // returns an error if that tree can't be reconstructed from the files.
 func (d *Dir) At(zxid int64) (*State, []Anomaly, error) {
-	if zxid > d.end {
-		return nil, nil, fmt.Errorf("%s ends at 0x%x", d.path, d.end)
+	if zxid > d.lastReadable {
+		return nil, nil, fmt.Errorf("%s ends at 0x%x", d.path, d.lastReadable)
 	}
 	var doubts []Anomaly
 	var unsure *State // grown from a snapshot that may hold later changes
@@ -75,29 +75,29 @@ func (d *Dir) At(zxid int64) (*State, []Anomaly, error) {
 			doubts = append(doubts, *damage)
 			continue
 		}
-		proven, err := d.grow(s, zxid)
+		proven, err := d.advance(s, zxid)
 		switch {
 		case err != nil && len(doubts) > 0:
 			return nil, doubts, fmt.Errorf("%w. %s", err, doubts[0])
 		case err != nil:
 			return nil, nil, err // an older snapshot has the same gap before it
 		case proven || d.written(i, s) <= zxid:
-			s.until = zxid
+			s.containsUpTo = zxid
 		case zxid == d.Last.Zxid: // ZooKeeper itself starts with this tree
-			s.until = s.latest(math.MaxInt64)
+			s.containsUpTo = s.latestZxidUpTo(math.MaxInt64)
 		default:
 			unsure = cmp.Or(unsure, s)
 			continue
 		}
-		return s, append(doubts, d.about(s, zxid)...), nil
+		return s, append(doubts, d.anomaliesAt(s, zxid)...), nil
 	}
 	if d.Complete() {
 		s := emptyState()
-		_, err := d.grow(s, zxid)
-		return s, append(doubts, d.about(s, zxid)...), err
+		_, err := d.advance(s, zxid)
+		return s, append(doubts, d.anomaliesAt(s, zxid)...), err
 	}
 	if unsure != nil {
-		return unsure, append(doubts, d.about(unsure, zxid)...), nil
+		return unsure, append(doubts, d.anomaliesAt(unsure, zxid)...), nil
 	}
 	if len(doubts) > 0 {
 		return nil, nil, fmt.Errorf("%s, and there is no older snapshot", doubts[0])
@@ -116,23 +116,23 @@ func (d *Dir) Complete() bool {
 // after the other, so the next one is a limit.
 func (d *Dir) written(i int, s *State) int64 {
 	switch {
-	case s.until == 0: // the server had not changed anything since it started
-		s.until = s.Zxid
-	case s.until < d.snapshots[i].zxid:
-		s.until = d.end
+	case s.containsUpTo == 0: // the server had not changed anything since it started
+		s.containsUpTo = s.Zxid
+	case s.containsUpTo < d.snapshots[i].zxid:
+		s.containsUpTo = d.lastReadable
 		if i+1 < len(d.snapshots) {
-			s.until = d.snapshots[i+1].zxid
+			s.containsUpTo = d.snapshots[i+1].zxid
 		}
 	}
-	return s.until
+	return s.containsUpTo
 }
 
-// grow applies the transactions up to zxid. It tells whether ZooKeeper's digest proves that
+// advance applies the transactions up to zxid. It tells whether ZooKeeper's digest proves that
 // the tree is right.
-func (d *Dir) grow(s *State, zxid int64) (proven bool, err error) {
+func (d *Dir) advance(s *State, zxid int64) (proven bool, err error) {
 	behind := false // the logs go on behind zxid
 	var closed *Anomaly
-	err = d.each(s.Zxid, func(t *Txn, doubt *Anomaly, _ *logReader) error {
+	err = d.scanLogs(s.Zxid, func(t *Txn, doubt *Anomaly, _ *logReader) error {
 		if doubt != nil && doubt.Kind == Unreadable {
 			closed = doubt
 		}
@@ -155,19 +155,19 @@ func (d *Dir) grow(s *State, zxid int64) (proven bool, err error) {
 	return proven, err
 }
 
-// about lists the doubts that concern the tree at zxid itself.
-func (d *Dir) about(s *State, zxid int64) []Anomaly {
+// anomaliesAt lists the doubts that concern the tree at zxid itself.
+func (d *Dir) anomaliesAt(s *State, zxid int64) []Anomaly {
 	var out []Anomaly
-	if s.until > zxid {
-		out = append(out, Anomaly{Kind: Later, To: s.until})
+	if s.containsUpTo > zxid {
+		out = append(out, Anomaly{Kind: Later, To: s.containsUpTo})
 	}
 	if doubt := d.undecidedAt(zxid); doubt != nil {
 		out = append(out, *doubt)
 	}
-	if zxid == d.Last.Zxid && d.hidden != nil && (d.end > zxid || d.blind) {
-		doubt := *d.hidden
-		if doubt.From = zxid + 1; d.end > zxid {
-			doubt.To = d.end
+	if zxid == d.Last.Zxid && d.tailDamage != nil && (d.lastReadable > zxid || d.tailUnknown) {
+		doubt := *d.tailDamage
+		if doubt.From = zxid + 1; d.lastReadable > zxid {
+			doubt.To = d.lastReadable
 		}
 		out = append(out, doubt)
 	}
@@ -184,10 +184,10 @@ func (d *Dir) undecidedAt(zxid int64) *Anomaly {
 	}
 	last := zxid
 	var found *Anomaly
-	_ = d.each(zxid, func(t *Txn, doubt *Anomaly, _ *logReader) error { // reading it again can't fail in a new way
+	_ = d.scanLogs(zxid, func(t *Txn, doubt *Anomaly, _ *logReader) error { // reading it again can't fail in a new way
 		switch {
 		case doubt != nil && doubt.Kind == Missing && doubt.From > zxid:
-			found = d.undecided(last, doubt.To)
+			found = d.undecidedBeforeGap(last, doubt.To)
 			return errStop
 		case t == nil || t.Doubt == Lost:
 		case t.Zxid>>32 > epoch:
@@ -208,7 +208,7 @@ func (d *Dir) undecidedAt(zxid int64) *Anomaly {
 func (d *Dir) Around(at time.Time) (before, after Moment, err error) {
 	first := 0
 	for i := len(d.logs) - 1; i > 0 && first == 0; i-- {
-		if begins, ok := d.logs[i].begins(); ok && begins <= at.UnixMilli() {
+		if begins, ok := d.logs[i].firstTxnTime(); ok && begins <= at.UnixMilli() {
 			first = i
 		}
 	}
@@ -216,7 +216,7 @@ func (d *Dir) Around(at time.Time) (before, after Moment, err error) {
 	if first > 0 {
 		start = d.logs[first].zxid
 	}
-	err = d.each(start, func(t *Txn, _ *Anomaly, _ *logReader) error {
+	err = d.scanLogs(start, func(t *Txn, _ *Anomaly, _ *logReader) error {
 		switch {
 		case t == nil || t.Doubt == Lost:
 		case t.Time > at.UnixMilli():
@@ -237,8 +237,8 @@ func (d *Dir) Find(at time.Time) (Moment, error) {
 	switch {
 	case err != nil:
 		return before, err
-	case d.locked != nil && after.Zxid == 0:
-		return before, d.notOpened()
+	case d.lastLogUnreadable != nil && after.Zxid == 0:
+		return before, d.unreadableLogError()
 	case d.First.Zxid == 0:
 		return before, fmt.Errorf("%s has no transactions with a time, only snapshots: name a zxid, such as %s", d.path, d.Last)
 	case before.Zxid == 0:

@@ -67,7 +67,7 @@ func TestOneWrongByte(t *testing.T) {
 	if !rounds.Thorough() {
 		step = 61
 	}
-	for at := int64(logHeader); at < records[len(records)-1].to; at += step {
+	for at := int64(fileHeaderBytes); at < records[len(records)-1].to; at += step {
 		b := bytes.Clone(intact)
 		b[at] ^= 0xff
 		if err := os.WriteFile(path, b, 0o644); err != nil {
@@ -228,7 +228,7 @@ func TestLostAtARestart(t *testing.T) {
 		t.Fatal(err)
 	}
 	from := slices.IndexFunc(records, func(r record) bool { return r.zxid == 0x70 })
-	again := append(bytes.Clone(old[:logHeader]), old[records[from].from:]...)
+	again := append(bytes.Clone(old[:fileHeaderBytes]), old[records[from].from:]...)
 	if err := os.WriteFile(filepath.Join(logs, "log.70"), again, 0o644); err != nil {
 		t.Fatal(err)
 	}

@@ -29,12 +29,12 @@ type Dir struct {
 	First, Last Moment // of the transactions in the logs; Last is what ZooKeeper would start with
 	Ends        int64  // time of the last transaction in the logs, in ms since 1970; 0 if there is none
 
-	path            string
-	snapshots, logs []file   // by zxid
-	end             int64    // the last transaction that can be read at all
-	hidden          *Anomaly // the damage in the last log, where ZooKeeper would stop; nil if there is none
-	blind           bool     // more may follow in the last log, but it can't be read
-	locked          *Anomaly // the last log can't be opened; nil if it can
+	path              string
+	snapshots, logs   []file   // by zxid
+	lastReadable      int64    // the last transaction that can be read at all
+	tailDamage        *Anomaly // the damage in the last log, where ZooKeeper would stop; nil if there is none
+	tailUnknown       bool     // more may follow in the last log, but it can't be read
+	lastLogUnreadable *Anomaly // the last log can't be opened; nil if it can
 }
 
 // Open locates one ZooKeeper server's snapshots and transaction logs. Each source may be a data
@@ -45,7 +45,7 @@ func Open(sources ...userfile.Source) (*Dir, error) {
 	d := &Dir{}
 	var names []string
 	for _, s := range sources {
-		if err := d.find(s); err != nil {
+		if err := d.addSource(s); err != nil {
 			return nil, fmt.Errorf("%s: %w", s.Name, err)
 		}
 		names = append(names, s.Name)
@@ -54,11 +54,11 @@ func Open(sources ...userfile.Source) (*Dir, error) {
 	if len(d.logs)+len(d.snapshots) == 0 {
 		return nil, fmt.Errorf("%s: there are no snapshots and no logs of ZooKeeper; name its dataDir, which holds version-2", d.path)
 	}
-	if err := d.ofOneServer(len(sources)); err != nil {
+	if err := d.checkSingleServer(len(sources)); err != nil {
 		return nil, fmt.Errorf("%s: %w", d.path, err)
 	}
-	d.logs, d.snapshots = arrange(d.logs), arrange(d.snapshots)
-	return d, d.limits()
+	d.logs, d.snapshots = sortAndDeduplicate(d.logs), sortAndDeduplicate(d.snapshots)
+	return d, d.findFirstAndLast()
 }
 
 func (d *Dir) String() string { return d.path }
@@ -66,9 +66,9 @@ func (d *Dir) String() string { return d.path }
 // errStop ends each before the last log.
 var errStop = errors.New("stop")
 
-// each reads the logs that a snapshot of this zxid needs. It passes each transaction, and
+// scanLogs reads the logs that a snapshot of this zxid needs. It passes each transaction, and
 // each doubt before the transactions that follow it.
-func (d *Dir) each(snapshot int64, visit func(*Txn, *Anomaly, *logReader) error) error {
+func (d *Dir) scanLogs(snapshot int64, visit func(*Txn, *Anomaly, *logReader) error) error {
 	first := 0
 	for i := range d.logs {
 		if d.logs[i].zxid <= snapshot {
@@ -97,11 +97,11 @@ func (d *Dir) eachIn(f *file, next int64, last *int64, visit func(*Txn, *Anomaly
 	if limit.Passed(err) {
 		return fmt.Errorf("%s: %w", f.path, err)
 	} else if err != nil {
-		return visit(nil, unopened(f.path, err), nil)
+		return visit(nil, openFailure(f.path, err), nil)
 	}
 	defer r.close()
 	var end *Anomaly // a place behind all transactions
-	if doubt != nil && doubt.rest {
+	if doubt != nil && doubt.hidesRest {
 		end = doubt
 	} else if doubt != nil {
 		if err := visit(nil, doubt, r); err != nil {
@@ -133,9 +133,9 @@ func (d *Dir) eachIn(f *file, next int64, last *int64, visit func(*Txn, *Anomaly
 	}
 }
 
-// limits finds the first and the last transaction.
-func (d *Dir) limits() error {
-	if err := d.each(math.MinInt64, func(t *Txn, _ *Anomaly, _ *logReader) error {
+// findFirstAndLast finds the first and the last transaction.
+func (d *Dir) findFirstAndLast() error {
+	if err := d.scanLogs(math.MinInt64, func(t *Txn, _ *Anomaly, _ *logReader) error {
 		if t == nil || t.Doubt == Lost {
 			return nil
 		}
@@ -148,44 +148,44 @@ func (d *Dir) limits() error {
 	if n := len(d.snapshots); n > 0 {
 		newest = d.snapshots[n-1].zxid
 	}
-	err := d.readEnd(newest)
+	err := d.findLast(newest)
 	if err == nil && d.Ends == 0 { // its log has nothing that can be read
-		err = d.readEnd(math.MinInt64)
+		err = d.findLast(math.MinInt64)
 	}
 	if newest > d.Last.Zxid {
 		d.Last = Moment{Zxid: newest}
 	}
-	d.end = max(d.end, d.Last.Zxid)
+	d.lastReadable = max(d.lastReadable, d.Last.Zxid)
 	return err
 }
 
-// readEnd finds the last transaction in the logs that a snapshot needs.
-func (d *Dir) readEnd(snapshot int64) error {
+// findLast finds the last transaction in the logs that a snapshot needs.
+func (d *Dir) findLast(snapshot int64) error {
 	read := false // something in the last log
-	err := d.each(snapshot, func(t *Txn, doubt *Anomaly, r *logReader) error {
+	err := d.scanLogs(snapshot, func(t *Txn, doubt *Anomaly, r *logReader) error {
 		newest := d.logs[len(d.logs)-1].path
 		switch {
 		case doubt != nil && doubt.File == newest && doubt.Kind == Unreadable:
-			d.locked = doubt
+			d.lastLogUnreadable = doubt
 		case doubt != nil && doubt.File == newest && doubt.Kind == Damaged:
-			d.hidden = cmp.Or(d.hidden, doubt)
-			d.blind = d.blind || doubt.rest
+			d.tailDamage = cmp.Or(d.tailDamage, doubt)
+			d.tailUnknown = d.tailUnknown || doubt.hidesRest
 		case t != nil && t.Doubt != Lost:
 			last := r.name == newest
-			if d.end = t.Zxid; !r.hidden || !last {
+			if d.lastReadable = t.Zxid; !r.pastDamage || !last {
 				d.Last, d.Ends = Moment{t.Zxid, t.Time}, t.Time
 			}
 			read = read || last
 		}
 		return nil
 	})
-	d.blind = d.blind || d.hidden != nil && !read
+	d.tailUnknown = d.tailUnknown || d.tailDamage != nil && !read
 	return err
 }
 
-// undecided finds the transactions at the end of an epoch that may never have taken effect:
+// undecidedBeforeGap finds the transactions at the end of an epoch that may never have taken effect:
 // a gap follows them, and no snapshot shows that this server or another one applied them.
-func (d *Dir) undecided(last, gapEnd int64) *Anomaly {
+func (d *Dir) undecidedBeforeGap(last, gapEnd int64) *Anomaly {
 	epoch := last >> 32
 	if gapEnd>>32 == epoch {
 		return nil
@@ -200,7 +200,7 @@ func (d *Dir) undecided(last, gapEnd int64) *Anomaly {
 			agreed = max(agreed, f.zxid)
 		}
 		if s, damage := f.load(); damage == nil {
-			agreed = max(agreed, s.latest(last))
+			agreed = max(agreed, s.latestZxidUpTo(last))
 		}
 		if f.zxid <= last {
 			break

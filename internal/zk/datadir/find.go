@@ -14,12 +14,12 @@ import (
 	"kstate/internal/util/userfile"
 )
 
-// fileName is what ZooKeeper calls its files. Only the name says which transaction a snapshot is of.
-var fileName = regexp.MustCompile(`^(log|snapshot)\.([0-9a-fA-F]{1,16})(?:\.(?:gz|snappy|bz2|zst|zip|xz|lz4))?$`)
+// fileNamePattern is what ZooKeeper calls its files. Only the name says which transaction a snapshot is of.
+var fileNamePattern = regexp.MustCompile(`^(log|snapshot)\.([0-9a-fA-F]{1,16})(?:\.(?:gz|snappy|bz2|zst|zip|xz|lz4))?$`)
 
 // listFor is where a file with this path belongs, or nil.
 func (d *Dir) listFor(path string) (list *[]file, zxid int64) {
-	name := fileName.FindStringSubmatch(filepath.Base(path))
+	name := fileNamePattern.FindStringSubmatch(filepath.Base(path))
 	if name == nil {
 		return nil, 0
 	}
@@ -33,12 +33,12 @@ func (d *Dir) listFor(path string) (list *[]file, zxid int64) {
 	}
 }
 
-// find adds the files in a source. A data directory is not searched any further: it may have backups.
-func (d *Dir) find(s userfile.Source) error {
+// addSource adds the files in a source. A data directory is not searched any further: it may have backups.
+func (d *Dir) addSource(s userfile.Source) error {
 	before := len(d.logs) + len(d.snapshots)
 	if s.IsDir() {
 		for _, dir := range []string{s.Name, filepath.Join(s.Name, "version-2")} {
-			if err := d.list(s, dir); err != nil {
+			if err := d.addDirectory(s, dir); err != nil {
 				return err
 			}
 		}
@@ -52,25 +52,25 @@ func (d *Dir) find(s userfile.Source) error {
 		case list != nil:
 			kept, err := f.Keep()
 			*list = append(*list, file{f.Name, zxid, kept})
-			return within(s, f, err)
+			return withFileName(s, f, err)
 		case f.Format == userfile.ZooKeeperData:
-			return within(s, f, errors.New("it is ZooKeeper's, but has lost its name, such as snapshot.5f3 or log.5f4; give the directory with the files as ZooKeeper named them"))
+			return withFileName(s, f, errors.New("it is ZooKeeper's, but has lost its name, such as snapshot.5f3 or log.5f4; give the directory with the files as ZooKeeper named them"))
 		case f.Format != userfile.Link: // the newest log may be in it
-			return within(s, f, f.Unreadable())
+			return withFileName(s, f, f.Unreadable())
 		}
 		return nil
 	})
 }
 
-// within names the file, unless it is the source itself.
-func within(s userfile.Source, f *userfile.File, err error) error {
+// withFileName names the file, unless it is the source itself.
+func withFileName(s userfile.Source, f *userfile.File, err error) error {
 	if err == nil || f.Name == s.Name {
 		return err
 	}
 	return fmt.Errorf("%s: %w", strings.TrimLeft(strings.TrimPrefix(f.Name, s.Name), `/\`), err)
 }
 
-func (d *Dir) list(in userfile.Source, dir string) error {
+func (d *Dir) addDirectory(in userfile.Source, dir string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
@@ -85,8 +85,8 @@ func (d *Dir) list(in userfile.Source, dir string) error {
 	return nil
 }
 
-// ofOneServer refuses a mix of servers: their logs may differ. Snapshots may be in each place that was named.
-func (d *Dir) ofOneServer(places int) error {
+// checkSingleServer refuses a mix of servers: their logs may differ. Snapshots may be in each place that was named.
+func (d *Dir) checkSingleServer(places int) error {
 	dirs := foldersOf(d.logs)
 	if len(dirs) <= 1 {
 		if dirs = foldersOf(d.snapshots); len(dirs) <= places {
@@ -100,7 +100,7 @@ func foldersOf(files []file) []string {
 	var dirs []string
 	for _, f := range files {
 		dir := filepath.Dir(f.path)
-		if fileName.MatchString(filepath.Base(dir)) { // log.1.zip/log.1
+		if fileNamePattern.MatchString(filepath.Base(dir)) { // log.1.zip/log.1
 			dir = filepath.Dir(dir)
 		}
 		dirs = append(dirs, dir)
@@ -109,8 +109,8 @@ func foldersOf(files []file) []string {
 	return slices.Compact(dirs)
 }
 
-// arrange sorts files by zxid. If somebody has packed a file and kept it, one is enough.
-func arrange(files []file) []file {
+// sortAndDeduplicate sorts files by zxid. If somebody has packed a file and kept it, one is enough.
+func sortAndDeduplicate(files []file) []file {
 	slices.SortFunc(files, func(a, b file) int { return cmp.Or(cmp.Compare(a.zxid, b.zxid), strings.Compare(a.path, b.path)) })
 	return slices.CompactFunc(files, func(a, b file) bool { return a.zxid == b.zxid })
 }

@@ -16,7 +16,7 @@ func tryAll(t *testing.T, dir string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, zxid := range []int64{d.First.Zxid, d.Last.Zxid, d.end, 0, 1} {
+	for _, zxid := range []int64{d.First.Zxid, d.Last.Zxid, d.lastReadable, 0, 1} {
 		_, _, _ = d.At(zxid)
 	}
 	if err := d.Replay(0, math.MaxInt64, nil, func(s Step) error {
@@ -64,7 +64,7 @@ func FuzzRecords(f *testing.F) {
 	}
 	seen := map[Type]bool{}
 	for _, r := range recordsOf(f, filepath.Join(dir, "log.1")) {
-		body := log[r.from+recordHead : r.to-1]
+		body := log[r.from+recordHeaderBytes : r.to-1]
 		if x, err := decodeTxn(body); err == nil && !seen[x.Type] {
 			seen[x.Type] = true
 			f.Add(body, body)

@@ -13,12 +13,12 @@ import (
 )
 
 const (
-	logMagic    = "ZKLG"
-	logHeader   = 16 // bytes before the first record
-	recordHead  = 12 // checksum and length
-	recordMark  = 'B'
-	windowBytes = 1 << 18
-	windowBack  = 1 << 13 // kept before the offset, because resync looks back a little
+	logMagic          = "ZKLG"
+	fileHeaderBytes   = 16 // bytes before the first record
+	recordHeaderBytes = 12 // checksum and length
+	recordMark        = 'B'
+	windowBytes       = 1 << 18
+	lookBackBytes     = 1 << 13 // kept before the offset, because resync looks back a little
 )
 
 // A logReader reads the records in one transaction log. Unlike ZooKeeper, it continues past damaged records.
@@ -28,17 +28,17 @@ type logReader struct {
 	size  int64
 	close func()
 
-	// padded says that zeros end the log, as ZooKeeper takes them to do. Otherwise the
+	// trustPadding says that zeros end the log, as ZooKeeper takes them to do. Otherwise the
 	// reader makes sure that nothing follows them.
-	padded func(last int64) bool
+	trustPadding func(last int64) bool
 
-	offset int64 // of the next record
-	last   int64 // zxid of the last record, or -1
-	hidden bool  // behind damage: ZooKeeper does not read what follows
+	offset     int64 // of the next record
+	lastZxid   int64 // zxid of the last record, or -1
+	pastDamage bool  // behind damage: ZooKeeper does not read what follows
 
-	window []byte // the file from windowAt on
-	at     int64
-	err    error // the first error when reading the file
+	window       []byte // the file from windowAt on
+	windowOffset int64
+	err          error // the first error when reading the file
 }
 
 // bytes returns n bytes of the file, or nil if it does not have them. They are valid until
@@ -47,22 +47,22 @@ func (r *logReader) bytes(offset int64, n int) []byte {
 	if offset+int64(n) > r.size || r.err != nil {
 		return nil
 	}
-	if from := offset - r.at; from >= 0 && from+int64(n) <= int64(len(r.window)) {
+	if from := offset - r.windowOffset; from >= 0 && from+int64(n) <= int64(len(r.window)) {
 		return r.window[from : from+int64(n)]
 	}
-	r.at = max(0, offset-windowBack)
-	want := int(min(int64(max(n, windowBytes))+offset-r.at, r.size-r.at))
+	r.windowOffset = max(0, offset-lookBackBytes)
+	want := int(min(int64(max(n, windowBytes))+offset-r.windowOffset, r.size-r.windowOffset))
 	if cap(r.window) < want {
 		r.window = make([]byte, want)
 	}
 	r.window = r.window[:want]
-	if got, err := r.in.ReadAt(r.window, r.at); got < want {
+	if got, err := r.in.ReadAt(r.window, r.windowOffset); got < want {
 		r.window = r.window[:got]
 		if err != io.EOF {
 			r.err = err
 		}
 	}
-	from := int(offset - r.at)
+	from := int(offset - r.windowOffset)
 	if from+n > len(r.window) {
 		return nil
 	}
@@ -82,7 +82,7 @@ func (r *logReader) record(offset int64) (body []byte, length int64, err error) 
 	if offset == r.size {
 		return nil, 0, errEnd
 	}
-	head := r.bytes(offset, recordHead)
+	head := r.bytes(offset, recordHeaderBytes)
 	if head == nil {
 		return nil, 0, errTorn
 	}
@@ -90,10 +90,10 @@ func (r *logReader) record(offset int64) (body []byte, length int64, err error) 
 	switch {
 	case n == 0 && sum == 0:
 		return nil, 0, errEnd
-	case n < headerLength || n > jute.MaxLength:
+	case n < txnHeaderBytes || n > jute.MaxLength:
 		return nil, 0, fmt.Errorf("a record cannot have %d bytes", n)
 	}
-	length = recordHead + int64(n) + 1
+	length = recordHeaderBytes + int64(n) + 1
 	if offset+length > r.size {
 		return nil, 0, errTorn
 	}
@@ -107,7 +107,7 @@ func (r *logReader) record(offset int64) (body []byte, length int64, err error) 
 	if all == nil {
 		return nil, 0, errTorn
 	}
-	body = all[recordHead : length-1]
+	body = all[recordHeaderBytes : length-1]
 	if uint64(adler32.Checksum(body)) != sum {
 		return nil, 0, errors.New("the checksum of a record is wrong")
 	}
@@ -121,8 +121,8 @@ func (r *logReader) record(offset int64) (body []byte, length int64, err error) 
 // are nil.
 func (r *logReader) next() (*Txn, *Anomaly) {
 	body, length, err := r.record(r.offset)
-	if err == errMark && body != nil && !r.hidden {
-		r.hidden = true // and read it next time
+	if err == errMark && body != nil && !r.pastDamage {
+		r.pastDamage = true // and read it next time
 		return nil, r.damage(err)
 	}
 	if body != nil {
@@ -131,18 +131,18 @@ func (r *logReader) next() (*Txn, *Anomaly) {
 		if bad != nil {
 			r.offset -= length
 			d := r.damage(bad)
-			r.offset, r.hidden = r.offset+length, true
+			r.offset, r.pastDamage = r.offset+length, true
 			return nil, d
 		}
-		r.last = t.Zxid
+		r.lastZxid = t.Zxid
 		return t, nil
 	}
-	if err == errEnd && (r.offset >= r.size || r.padded(r.last)) {
+	if err == errEnd && (r.offset >= r.size || r.trustPadding(r.lastZxid)) {
 		return nil, nil
 	}
 	next := r.resync(r.offset)
 	d := r.damage(err)
-	r.offset, r.hidden = next, true
+	r.offset, r.pastDamage = next, true
 	switch {
 	case next < r.size && err == errEnd:
 		d.Why = "zeros where a record must be"
@@ -158,43 +158,43 @@ func (r *logReader) damage(why error) *Anomaly {
 	if r.err != nil {
 		why = r.err
 	}
-	return &Anomaly{Kind: Damaged, File: r.name, Offset: r.offset, Why: why.Error(), rest: r.err != nil}
+	return &Anomaly{Kind: Damaged, File: r.name, Offset: r.offset, Why: why.Error(), hidesRest: r.err != nil}
 }
 
 // resync finds the next intact record behind a damaged one, or the end of the file. If the
 // damaged record's length is right, nothing inside that record is taken for one.
 func (r *logReader) resync(offset int64) int64 {
-	if head := r.bytes(offset, recordHead); head != nil {
+	if head := r.bytes(offset, recordHeaderBytes); head != nil {
 		n := int64(int32(binary.BigEndian.Uint32(head[8:])))
-		if next := offset + recordHead + n + 1; n >= headerLength && next < r.size && r.follows(next) {
+		if next := offset + recordHeaderBytes + n + 1; n >= txnHeaderBytes && next < r.size && r.isNextRecord(next) {
 			return next
 		}
 	}
 	for offset++; ; offset++ {
 		// A record begins with 4 zeros, and the checksum behind them isn't 0.
-		used := r.nonzero(offset + 4)
+		used := r.findNonzero(offset + 4)
 		if used < 0 {
 			return r.size
 		}
 		offset = max(offset, used-7)
-		if r.follows(offset) {
+		if r.isNextRecord(offset) {
 			return offset
 		}
 	}
 }
 
-// follows tells whether there is an intact record that may come next.
-func (r *logReader) follows(offset int64) bool {
-	head := r.bytes(offset, recordHead)
+// isNextRecord tells whether there is an intact record that may come next.
+func (r *logReader) isNextRecord(offset int64) bool {
+	head := r.bytes(offset, recordHeaderBytes)
 	if head == nil || !bytes.Equal(head[:4], make([]byte, 4)) {
 		return false
 	}
 	body, _, err := r.record(offset)
-	return err == nil && zxidOf(body) > r.last
+	return err == nil && zxidOf(body) > r.lastZxid
 }
 
-// nonzero finds the next byte that isn't zero, or returns -1.
-func (r *logReader) nonzero(offset int64) int64 {
+// findNonzero finds the next byte that isn't zero, or returns -1.
+func (r *logReader) findNonzero(offset int64) int64 {
 	for offset < r.size {
 		b := r.bytes(offset, int(min(4096, r.size-offset)))
 		if b == nil {
@@ -221,19 +221,19 @@ func (f *file) open(padded func(last int64) bool) (r *logReader, doubt *Anomaly,
 		in.Close()
 		return nil, nil, err
 	}
-	r = &logReader{name: f.path, in: in, size: in.Size(), close: in.Close, padded: padded, last: -1, offset: logHeader}
+	r = &logReader{name: f.path, in: in, size: in.Size(), close: in.Close, trustPadding: padded, lastZxid: -1, offset: fileHeaderBytes}
 	if err != nil {
-		doubt = &Anomaly{Kind: Damaged, File: f.path, Offset: r.size, Why: err.Error(), rest: true}
+		doubt = &Anomaly{Kind: Damaged, File: f.path, Offset: r.size, Why: err.Error(), hidesRest: true}
 	}
-	if head := r.bytes(0, logHeader); r.size > 0 && (head == nil || string(head[:4]) != logMagic || head[7] != 2) {
+	if head := r.bytes(0, fileHeaderBytes); r.size > 0 && (head == nil || string(head[:4]) != logMagic || head[7] != 2) {
 		doubt = &Anomaly{Kind: Damaged, File: f.path, Why: "it does not begin as a transaction log of ZooKeeper does"}
 	}
 	r.offset = min(r.offset, r.size)
 	return r, doubt, nil
 }
 
-// begins is the time of the first transaction in a log, in ms since 1970.
-func (f *file) begins() (at int64, ok bool) {
+// firstTxnTime is the time of the first transaction in a log, in ms since 1970.
+func (f *file) firstTxnTime() (at int64, ok bool) {
 	r, _, err := f.open(func(int64) bool { return true })
 	if err != nil {
 		return 0, false

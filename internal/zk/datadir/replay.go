@@ -15,13 +15,13 @@ type Step struct {
 
 // A replay holds the state of a single call to Dir.Replay.
 type replay struct {
-	dir      *Dir
-	from, to int64
-	state    *State
-	whole    bool
-	tried    int       // so many of the snapshots are used or damaged
-	ranges   []Anomaly // Undecided and Lost transactions, in their order
-	visit    func(Step) error
+	dir            *Dir
+	from, to       int64
+	state          *State
+	whole          bool
+	triedSnapshots int       // so many of the snapshots are used or damaged
+	uncertain      []Anomaly // Undecided and Lost transactions, in their order
+	visit          func(Step) error
 }
 
 // Replay calls visit for each transaction with a zxid in the range [from, to]. It also calls visit
@@ -30,10 +30,10 @@ type replay struct {
 // advance which sessions will appear.
 func (d *Dir) Replay(from, to int64, meet func(*Txn), visit func(Step) error) error {
 	r := &replay{dir: d, from: from, to: to, visit: visit, state: newState()}
-	if err := r.look(meet); err != nil {
+	if err := r.findUncertainRanges(meet); err != nil {
 		return err
 	}
-	if err := r.restart(from); err != nil {
+	if err := r.loadSnapshotBefore(from); err != nil {
 		return err
 	}
 	start := int64(math.MinInt64)
@@ -43,30 +43,30 @@ func (d *Dir) Replay(from, to int64, meet func(*Txn), visit func(Step) error) er
 		r.state, r.whole = emptyState(), true
 	}
 	r.state.partial = !r.whole
-	return d.each(start, func(t *Txn, doubt *Anomaly, _ *logReader) error {
+	return d.scanLogs(start, func(t *Txn, doubt *Anomaly, _ *logReader) error {
 		if doubt != nil {
-			return r.doubt(doubt)
+			return r.visitAnomaly(doubt)
 		}
-		return r.txn(t)
+		return r.visitTxn(t)
 	})
 }
 
-// look reads everything once, to find the transactions that did not take effect or were
+// findUncertainRanges reads everything once, to find the transactions that did not take effect or were
 // lost: what comes later shows it.
-func (r *replay) look(meet func(*Txn)) error {
+func (r *replay) findUncertainRanges(meet func(*Txn)) error {
 	var last int64
-	return r.dir.each(r.from, func(t *Txn, doubt *Anomaly, _ *logReader) error {
+	return r.dir.scanLogs(r.from, func(t *Txn, doubt *Anomaly, _ *logReader) error {
 		switch {
 		case doubt != nil && doubt.Kind == Missing:
-			if undecided := r.dir.undecided(last, doubt.To); undecided != nil {
-				r.ranges = append(r.ranges, *undecided)
+			if undecided := r.dir.undecidedBeforeGap(last, doubt.To); undecided != nil {
+				r.uncertain = append(r.uncertain, *undecided)
 			}
 		case doubt != nil:
 		case t.Doubt == Lost:
-			if n := len(r.ranges); n > 0 && r.ranges[n-1].Kind == Lost && r.ranges[n-1].To+1 == t.Zxid {
-				r.ranges[n-1].To = t.Zxid
+			if n := len(r.uncertain); n > 0 && r.uncertain[n-1].Kind == Lost && r.uncertain[n-1].To+1 == t.Zxid {
+				r.uncertain[n-1].To = t.Zxid
 			} else {
-				r.ranges = append(r.ranges, Anomaly{Kind: Lost, From: t.Zxid, To: t.Zxid})
+				r.uncertain = append(r.uncertain, Anomaly{Kind: Lost, From: t.Zxid, To: t.Zxid})
 			}
 		case t.Zxid > r.to && (r.to>>32 == 0 || t.Zxid>>32 > r.to>>32):
 			return errStop // what follows decides nothing about the range
@@ -80,13 +80,13 @@ func (r *replay) look(meet func(*Txn)) error {
 	})
 }
 
-// restart takes the newest snapshot from before a transaction, unless it was tried before.
-func (r *replay) restart(zxid int64) error {
-	tried := r.tried
-	for r.tried < len(r.dir.snapshots) && r.dir.snapshots[r.tried].zxid < zxid {
-		r.tried++
+// loadSnapshotBefore takes the newest snapshot from before a transaction, unless it was tried before.
+func (r *replay) loadSnapshotBefore(zxid int64) error {
+	tried := r.triedSnapshots
+	for r.triedSnapshots < len(r.dir.snapshots) && r.dir.snapshots[r.triedSnapshots].zxid < zxid {
+		r.triedSnapshots++
 	}
-	for i := r.tried - 1; i >= tried; i-- {
+	for i := r.triedSnapshots - 1; i >= tried; i-- {
 		s, damage := r.dir.snapshots[i].load()
 		if damage == nil {
 			r.state, r.whole = s, true
@@ -99,18 +99,18 @@ func (r *replay) restart(zxid int64) error {
 	return nil
 }
 
-func (r *replay) doubt(doubt *Anomaly) error {
+func (r *replay) visitAnomaly(doubt *Anomaly) error {
 	if doubt.Kind == Missing && doubt.To > r.state.Zxid {
 		r.whole, r.state.partial = false, true
 	}
-	atEnd := doubt.rest && doubt.File == r.dir.logs[len(r.dir.logs)-1].path // nobody knows what it hides
+	atEnd := doubt.hidesRest && doubt.File == r.dir.logs[len(r.dir.logs)-1].path // nobody knows what it hides
 	if r.state.Zxid < r.from-1 && doubt.To < r.from && !atEnd || r.state.Zxid >= r.to {
 		return nil // it is before or behind what was asked for
 	}
 	return r.visit(Step{Doubt: doubt, Before: r.state, Whole: r.whole})
 }
 
-func (r *replay) txn(t *Txn) error {
+func (r *replay) visitTxn(t *Txn) error {
 	if t.Zxid > r.to && t.Doubt != Lost {
 		return errStop
 	}
@@ -118,11 +118,11 @@ func (r *replay) txn(t *Txn) error {
 		return nil // the snapshot has it
 	}
 	if !r.whole && t.Doubt != Lost {
-		if err := r.restart(t.Zxid); err != nil {
+		if err := r.loadSnapshotBefore(t.Zxid); err != nil {
 			return err
 		}
 	}
-	if err := r.announce(t); err != nil {
+	if err := r.markUncertain(t); err != nil {
 		return err
 	}
 	if t.Type == CloseSession && t.Ephemeral == nil {
@@ -139,11 +139,11 @@ func (r *replay) txn(t *Txn) error {
 	return nil
 }
 
-// announce marks a transaction that did not take effect or was lost, and reports the doubt
+// markUncertain marks a transaction that did not take effect or was lost, and reports the doubt
 // before the first of them.
-func (r *replay) announce(t *Txn) error {
-	for i := range r.ranges {
-		doubt := &r.ranges[i]
+func (r *replay) markUncertain(t *Txn) error {
+	for i := range r.uncertain {
+		doubt := &r.uncertain[i]
 		if t.Zxid < doubt.From || t.Zxid > doubt.To || (doubt.Kind == Lost) != (t.Doubt == Lost) {
 			continue
 		}

@@ -12,7 +12,7 @@ import (
 
 const (
 	snapshotMagic = "ZKSN"
-	sealedBy      = "/" // ends the list of znodes, and follows each checksum
+	terminator    = "/" // ends the list of znodes, and follows each checksum
 )
 
 // load reads a snapshot into a State, or says where the file is damaged.
@@ -30,7 +30,7 @@ func (f *file) load() (s *State, damage *Anomaly) {
 	})
 	switch {
 	case err != errStop:
-		return nil, unopened(f.path, cmp.Or(err, errors.New("it holds no file")))
+		return nil, openFailure(f.path, cmp.Or(err, errors.New("it holds no file")))
 	case damage != nil:
 		return nil, damage
 	}
@@ -56,11 +56,11 @@ func readSnapshot(d *jute.Decoder) (*State, error) {
 		if d.Err() != nil {
 			break
 		}
-		lists[id] = s.acl(list)
+		lists[id] = s.internACL(list)
 	}
 	for count := int64(1); d.Err() == nil; count++ {
 		path := d.Text()
-		if path == sealedBy {
+		if path == terminator {
 			break
 		}
 		if path == "" && count > 1 { // zeros would be the root again and again
@@ -73,16 +73,16 @@ func readSnapshot(d *jute.Decoder) (*State, error) {
 		n.Version, n.Created, n.AVersion = d.Int32(), d.Int32(), d.Int32()
 		n.Owner, n.Pzxid = d.Int64(), d.Int64()
 		if d.Err() == nil {
-			d.Fail(s.plant(path, n))
+			d.Fail(s.addFromSnapshot(path, n))
 		}
 	}
-	if sum := d.Checksum(); d.Err() == nil && (int64(sum) != d.Int64() || d.Text() != sealedBy) && d.Err() == nil {
+	if sum := d.Checksum(); d.Err() == nil && (int64(sum) != d.Int64() || d.Text() != terminator) && d.Err() == nil {
 		d.Fail(errors.New("the checksum of the snapshot is wrong"))
 	}
 	if d.Err() != nil {
 		return nil, d.Err()
 	}
-	s.until = writtenUntil(d)
+	s.containsUpTo = writtenUntil(d)
 	return s, nil
 }
 
@@ -100,7 +100,7 @@ func writtenUntil(d *jute.Decoder) int64 {
 		zxid := d.Int64()
 		d.Bytes(more)
 		sum := int64(d.Checksum())
-		if d.Int64() != sum || d.Text() != sealedBy || d.Err() != nil {
+		if d.Int64() != sum || d.Text() != terminator || d.Err() != nil {
 			break
 		}
 		until = max(until, zxid)

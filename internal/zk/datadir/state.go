@@ -24,10 +24,10 @@ type State struct {
 	Zxid int64
 	Time int64 // ms since 1970, of the last transaction that was applied; 0 if there was none
 
-	owned  map[int64]map[string]bool // ephemeral znodes of each session
-	digest uint64                    // ZooKeeper's digest of the tree
-	lists  map[string]*znodes.ACL    // access control lists by their text
-	until  int64                     // when the snapshot had been written; -1 if not known
+	owned        map[int64]map[string]bool // ephemeral znodes of each session
+	digest       uint64                    // ZooKeeper's digest of the tree
+	acls         map[string]*znodes.ACL    // access control lists by their text
+	containsUpTo int64                     // when the snapshot had been written; -1 if not known
 
 	// partial says that the tree lacks what was there before. Znodes are then added when a
 	// transaction shows that they exist.
@@ -37,7 +37,7 @@ type State struct {
 var openACL = &znodes.ACL{Entries: []znodes.Permission{{Perms: 31, Scheme: "world", ID: "anyone"}}, Open: true}
 
 func newState() *State {
-	return &State{Tree: znodes.New(), owned: map[int64]map[string]bool{}, lists: map[string]*znodes.ACL{}, until: -1}
+	return &State{Tree: znodes.New(), owned: map[int64]map[string]bool{}, acls: map[string]*znodes.ACL{}, containsUpTo: -1}
 }
 
 // emptyState is the tree of a new ZooKeeper. What its releases create below /zookeeper
@@ -45,7 +45,7 @@ func newState() *State {
 func emptyState() *State {
 	s := newState()
 	for _, path := range []string{"", "/zookeeper", "/zookeeper/quota"} {
-		s.plant(path, &znodes.Node{ACL: openACL, Data: []byte{}})
+		s.addFromSnapshot(path, &znodes.Node{ACL: openACL, Data: []byte{}})
 	}
 	return s
 }
@@ -59,20 +59,20 @@ func Session(n *znodes.Node) int64 {
 	return n.Owner
 }
 
-// acl returns one list for all equal ones.
-func (s *State) acl(list []znodes.Permission) *znodes.ACL {
+// internACL returns one list for all equal ones.
+func (s *State) internACL(list []znodes.Permission) *znodes.ACL {
 	if slices.Equal(list, openACL.Entries) {
 		return openACL
 	}
 	key := fmt.Sprint(list)
-	if s.lists[key] == nil {
-		s.lists[key] = &znodes.ACL{Entries: list}
+	if s.acls[key] == nil {
+		s.acls[key] = &znodes.ACL{Entries: list}
 	}
-	return s.lists[key]
+	return s.acls[key]
 }
 
-// plant adds a znode of a snapshot. The root's path is empty there.
-func (s *State) plant(path string, n *znodes.Node) error {
+// addFromSnapshot adds a znode of a snapshot. The root's path is empty there.
+func (s *State) addFromSnapshot(path string, n *znodes.Node) error {
 	if path == "" {
 		root := s.Tree.Edit("/")
 		root.Data, root.ACL, root.Czxid, root.Mzxid, root.Pzxid = n.Data, n.ACL, n.Czxid, n.Mzxid, n.Pzxid
@@ -85,11 +85,11 @@ func (s *State) plant(path string, n *znodes.Node) error {
 		return fmt.Errorf("znode %q has no parent, or is there twice", path)
 	}
 	s.digest += digestOf(path, n)
-	s.own(path, n)
+	s.indexEphemeral(path, n)
 	return nil
 }
 
-func (s *State) own(path string, n *znodes.Node) {
+func (s *State) indexEphemeral(path string, n *znodes.Node) {
 	if id := Session(n); id != 0 {
 		if s.owned[id] == nil {
 			s.owned[id] = map[string]bool{}
@@ -148,11 +148,11 @@ func (s *State) apply(t *Txn) {
 		delete(s.owned, t.Session)
 	}
 	for i := range t.Ops {
-		s.change(t, &t.Ops[i])
+		s.applyOp(t, &t.Ops[i])
 	}
 }
 
-func (s *State) change(t *Txn, op *Op) {
+func (s *State) applyOp(t *Txn, op *Op) {
 	if parent := model.ParentPath(op.Path); s.partial && parent != "" {
 		s.Tree.Make(parent)
 		if op.Type == SetData {
@@ -167,7 +167,7 @@ func (s *State) change(t *Txn, op *Op) {
 	case SetData, Reconfig:
 		s.edit(op.Path, func(n *znodes.Node) { n.Data, n.Version, n.Mzxid, n.Mtime = op.Data, op.Version, t.Zxid, t.Time })
 	case SetACL:
-		s.edit(op.Path, func(n *znodes.Node) { n.ACL, n.AVersion = s.acl(op.ACL), op.Version })
+		s.edit(op.Path, func(n *znodes.Node) { n.ACL, n.AVersion = s.internACL(op.ACL), op.Version })
 	}
 }
 
@@ -177,7 +177,7 @@ func (s *State) create(t *Txn, op *Op) {
 		return
 	}
 	if s.Tree.Find(op.Path) == nil {
-		n := &znodes.Node{Data: op.Data, ACL: s.acl(op.ACL), Czxid: t.Zxid, Mzxid: t.Zxid, Pzxid: t.Zxid, Ctime: t.Time, Mtime: t.Time}
+		n := &znodes.Node{Data: op.Data, ACL: s.internACL(op.ACL), Czxid: t.Zxid, Mzxid: t.Zxid, Pzxid: t.Zxid, Ctime: t.Time, Mtime: t.Time}
 		switch {
 		case op.Ephemeral:
 			n.Owner = t.Session
@@ -188,7 +188,7 @@ func (s *State) create(t *Txn, op *Op) {
 		}
 		s.Tree.Add(op.Path, n)
 		s.digest += digestOf(op.Path, n)
-		s.own(op.Path, n)
+		s.indexEphemeral(op.Path, n)
 	} else if op.Type != Create {
 		return
 	}
@@ -218,8 +218,8 @@ func (s *State) remove(t *Txn, path string) {
 	s.edit(model.ParentPath(path), func(n *znodes.Node) { n.Pzxid = max(n.Pzxid, t.Zxid) })
 }
 
-// latest is the last transaction up to a limit that left a trace in the tree, or 0.
-func (s *State) latest(limit int64) int64 {
+// latestZxidUpTo is the last transaction up to a limit that left a trace in the tree, or 0.
+func (s *State) latestZxidUpTo(limit int64) int64 {
 	var last int64
 	s.Tree.Walk("/", func(_ string, n *znodes.Node) bool {
 		for _, zxid := range []int64{n.Czxid, n.Mzxid, n.Pzxid} {

@@ -83,7 +83,7 @@ type Op struct {
 	Code    model.Code // of a Refused
 }
 
-const headerLength = 32
+const txnHeaderBytes = 32
 
 // decodeTxn decodes the bytes of a record.
 func decodeTxn(b []byte) (*Txn, error) {
@@ -93,7 +93,7 @@ func decodeTxn(b []byte) (*Txn, error) {
 	case CreateSession:
 		t.Timeout = d.Int32()
 	case CloseSession:
-		t.Ephemeral = decodeClosed(d)
+		t.Ephemeral = decodeEphemeralPaths(d)
 	case Refused:
 		t.Failed, t.Code = true, model.Code(d.Int32())
 	case Multi:
@@ -114,9 +114,9 @@ func decodeTxn(b []byte) (*Txn, error) {
 	return t, nil
 }
 
-// decodeClosed reads the paths at the end of a session. Some releases and settings write none, so
+// decodeEphemeralPaths reads the paths at the end of a session. Some releases and settings write none, so
 // bytes that are no list of paths are left for the digest.
-func decodeClosed(d *jute.Decoder) []string {
+func decodeEphemeralPaths(d *jute.Decoder) []string {
 	list := jute.NewDecoder(d.Rest())
 	var paths []string
 	for range list.Count(1) {

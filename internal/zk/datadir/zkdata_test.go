@@ -324,8 +324,8 @@ func TestWhenASnapshotHadBeenWritten(t *testing.T) {
 		"3.5": {plain, -1}, "3.6": {whole, 0x53}, "3.9": {alone(whole), 0x60}, "3.9 without digests": {alone(plain), 0x60}, "cut": {whole[:len(whole)-1], -1},
 	} {
 		s, err := readSnapshot(jute.NewStreamDecoder(bytes.NewReader(c.data)))
-		if err != nil || s.until != c.want {
-			t.Errorf("%s: %v, until 0x%x, want 0x%x", name, err, s.until, c.want)
+		if err != nil || s.containsUpTo != c.want {
+			t.Errorf("%s: %v, until 0x%x, want 0x%x", name, err, s.containsUpTo, c.want)
 		}
 	}
 }
@@ -384,7 +384,7 @@ func TestDeletedWhileTheSnapshotWasWritten(t *testing.T) {
 		"end of a session": {Zxid: 9, Type: CloseSession, Session: 1, Ephemeral: []string{gone.Path}},
 	} {
 		s := newState()
-		if err := s.plant("/topics", &znodes.Node{ACL: openACL, Czxid: 2, Mzxid: 2, Pzxid: 3, Created: 1}); err != nil {
+		if err := s.addFromSnapshot("/topics", &znodes.Node{ACL: openACL, Czxid: 2, Mzxid: 2, Pzxid: 3, Created: 1}); err != nil {
 			t.Fatal(err)
 		}
 		s.apply(txn)
