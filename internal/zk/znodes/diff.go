@@ -58,7 +58,7 @@ func (t *Tree) Apply(z *model.Znode) {
 	}
 	n := t.Make(z.Path)
 	t.copied += int64(max(0, len(n.Data)-128))
-	n.show(z)
+	n.setFrom(z)
 }
 
 // ApplyWatched is like Apply, for a change reported by a zkwatch.Mirror. It also updates the Pzxid
@@ -90,11 +90,11 @@ func NodeOf(z *model.Znode) *Node {
 		return nil
 	}
 	n := &Node{}
-	n.show(z)
+	n.setFrom(z)
 	return n
 }
 
-func (n *Node) show(z *model.Znode) {
+func (n *Node) setFrom(z *model.Znode) {
 	s := &z.Stat
 	n.Data, n.Czxid, n.Mzxid, n.Ctime, n.Mtime, n.Owner, n.Version = z.Data, s.Czxid, s.Mzxid, s.Ctime, s.Mtime, s.EphemeralOwner, s.Version
 	if n.Code = model.CodeOK; z.Err != "" {

@@ -15,7 +15,7 @@ func (t *Tree) KeepChildren(keep func(name string) bool, parents ...string) {
 				kept = kept.with(t.gen, name, child)
 			}
 		}
-		parent.kids = kept
+		parent.children = kept
 	}
-	t.n = 1 + t.root.Below()
+	t.size = 1 + t.root.Below()
 }

@@ -19,8 +19,8 @@ type Node struct {
 	Created             int32      // number of children ever created: the next sequence number
 	Code                model.Code // why it can't be read, or CodeOK
 
-	kids *children
-	gen  uint64 // the generation in which this copy was made
+	children *children
+	gen      uint64 // the generation in which this copy was made
 }
 
 // An ACL is a znode's access control list. Znodes with identical lists share one ACL.
@@ -38,27 +38,27 @@ type Permission struct {
 }
 
 // Len returns the number of n's children.
-func (n *Node) Len() int { return n.kids.len() }
+func (n *Node) Len() int { return n.children.len() }
 
 // Child returns the child with the given name, or nil if there is none.
-func (n *Node) Child(name string) *Node { return n.kids.get(name) }
+func (n *Node) Child(name string) *Node { return n.children.get(name) }
 
 // Names returns the names of n's children in sorted order.
-func (n *Node) Names() []string { return n.kids.names() }
+func (n *Node) Names() []string { return n.children.names() }
 
 // Children returns an iterator over n's children, sorted by name.
-func (n *Node) Children() iter.Seq2[string, *Node] { return n.kids.all() }
+func (n *Node) Children() iter.Seq2[string, *Node] { return n.children.all() }
 
 // A Tree is a copy-on-write tree of znodes. It must be copied only with Fork.
 type Tree struct {
 	root   *Node
 	gen    uint64
-	n      int
+	size   int
 	copied int64 // see Copied
 }
 
 // New returns a tree that contains only the root node.
-func New() Tree { return Tree{root: &Node{}, n: 1} }
+func New() Tree { return Tree{root: &Node{}, size: 1} }
 
 // Fork returns an independent copy of the tree in constant time.
 func (t *Tree) Fork() Tree {
@@ -73,7 +73,7 @@ func (t *Tree) Subtree(path string) Tree {
 		return New()
 	}
 	sub := t.Fork()
-	sub.root, sub.n = n, 1+n.Below()
+	sub.root, sub.size = n, 1+n.Below()
 	return sub
 }
 
@@ -86,7 +86,7 @@ func (t *Tree) Gen() uint64 { return t.gen }
 func (t *Tree) Copied() int64 { return t.copied }
 
 // Len returns the number of znodes in the tree, including the root.
-func (t *Tree) Len() int { return t.n }
+func (t *Tree) Len() int { return t.size }
 
 // Find returns the node at path, or nil if there is none. The path isn't normalized, so "" and
 // "/a/" match nothing.
@@ -109,14 +109,14 @@ func (t *Tree) Find(path string) *Node {
 
 // Edit returns the node at path for modification, copying it first if it is shared with a fork. It
 // returns nil if there is no such node.
-func (t *Tree) Edit(path string) *Node { return t.reach(path, false) }
+func (t *Tree) Edit(path string) *Node { return t.editPath(path, false) }
 
-// reach makes the way to a node the tree's own, and with create adds what is missing.
-func (t *Tree) reach(path string, create bool) *Node {
+// editPath makes the way to a node the tree's own, and with create adds what is missing.
+func (t *Tree) editPath(path string, create bool) *Node {
 	if path == "" || path[0] != '/' {
 		return nil
 	}
-	t.root = t.own(t.root)
+	t.root = t.unshare(t.root)
 	if path == "/" {
 		return t.root
 	}
@@ -130,11 +130,11 @@ func (t *Tree) reach(path string, create bool) *Node {
 		if child == nil || child.gen != t.gen {
 			if child == nil {
 				child = &Node{gen: t.gen}
-				t.n++
+				t.size++
 			}
-			child = t.own(child)
-			t.copied += n.kids.cost(t.gen, name)
-			n.kids = n.kids.with(t.gen, name, child)
+			child = t.unshare(child)
+			t.copied += n.children.cost(t.gen, name)
+			n.children = n.children.with(t.gen, name, child)
 		}
 		if !found {
 			return child
@@ -143,14 +143,14 @@ func (t *Tree) reach(path string, create bool) *Node {
 	}
 }
 
-// own returns a node that no fork shares: itself or a copy.
-func (t *Tree) own(n *Node) *Node {
+// unshare returns a node that no fork shares: itself or a copy.
+func (t *Tree) unshare(n *Node) *Node {
 	if n.gen == t.gen {
 		return n
 	}
 	t.copied += 160 + int64(min(len(n.Data), 128)) // large data is mostly that of a parent, which stays shared
 	c := *n
-	c.gen, c.kids = t.gen, n.kids.fork()
+	c.gen, c.children = t.gen, n.children.fork()
 	return &c
 }
 
@@ -161,17 +161,17 @@ func (t *Tree) Add(path string, n *Node) (parent *Node) {
 	if parent == nil {
 		return nil
 	}
-	n.gen, n.kids = t.gen, nil
+	n.gen, n.children = t.gen, nil
 	before := parent.Len()
-	t.copied += parent.kids.cost(t.gen, model.ChildName(path))
-	parent.kids = parent.kids.with(t.gen, model.ChildName(path), n)
-	t.n += parent.Len() - before
+	t.copied += parent.children.cost(t.gen, model.ChildName(path))
+	parent.children = parent.children.with(t.gen, model.ChildName(path), n)
+	t.size += parent.Len() - before
 	return parent
 }
 
 // Make is like Edit but creates the node and any missing ancestors.
 func (t *Tree) Make(path string) *Node {
-	return t.reach(path, true)
+	return t.editPath(path, true)
 }
 
 // Remove deletes the node at path and its descendants, and returns its parent, which the caller may
@@ -182,9 +182,9 @@ func (t *Tree) Remove(path string) (parent *Node) {
 		return nil
 	}
 	parent = t.Edit(model.ParentPath(path))
-	t.copied += 160 + int64(len(n.Data)) + parent.kids.cost(t.gen, model.ChildName(path))
-	parent.kids = parent.kids.without(t.gen, model.ChildName(path))
-	t.n -= 1 + n.Below()
+	t.copied += 160 + int64(len(n.Data)) + parent.children.cost(t.gen, model.ChildName(path))
+	parent.children = parent.children.without(t.gen, model.ChildName(path))
+	t.size -= 1 + n.Below()
 	return parent
 }
 
