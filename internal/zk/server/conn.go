@@ -91,8 +91,8 @@ func (c *conn) detach() {
 	c.store.mu.Lock()
 	defer c.store.mu.Unlock()
 	c.store.removeWatcher(c)
-	if own := c.store.sessions[c.caller.session]; own != nil && own.conn == c {
-		own.conn = nil
+	if sess := c.store.sessions[c.caller.session]; sess != nil && sess.conn == c {
+		sess.conn = nil
 	}
 }
 

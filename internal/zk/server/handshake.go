@@ -41,35 +41,35 @@ func (c *conn) handshake(frame []byte) (reason string) {
 	if r.session != 0 && c.server.isPartitioned(r.session) {
 		return fmt.Sprintf("session 0x%x is partitioned away", r.session)
 	}
-	var own *session
+	var sess *session
 	if r.session == 0 {
-		if own = s.createSession(c.server.negotiateTimeout(r.timeout)); own == nil {
+		if sess = s.createSession(c.server.negotiateTimeout(r.timeout)); sess == nil {
 			return "the session could not be logged"
 		}
 	} else {
-		own = s.sessions[r.session]
-		if own == nil || !own.hasPassword(r.passwd) {
+		sess = s.sessions[r.session]
+		if sess == nil || !sess.hasPassword(r.passwd) {
 			c.answerConnect(r, &session{})
 			return fmt.Sprintf("session 0x%x is not alive or its password is wrong", r.session)
 		}
 		// ZooKeeper 3.8.4 drops the old connection even if the password is wrong. We
 		// don't.
-		if old := own.conn; old != nil {
+		if old := sess.conn; old != nil {
 			s.removeWatcher(old)
-			old.closeNow("session 0x%x moved to %s", own.id, c.peer)
+			old.closeNow("session 0x%x moved to %s", sess.id, c.peer)
 		}
-		own.timeout = c.server.negotiateTimeout(r.timeout)
-		s.touch(own)
+		sess.timeout = c.server.negotiateTimeout(r.timeout)
+		s.touch(sess)
 	}
-	own.conn = c
-	c.caller.session = own.id
-	c.answerConnect(r, own)
+	sess.conn = c
+	c.caller.session = sess.id
+	c.answerConnect(r, sess)
 	return ""
 }
 
-func (c *conn) answerConnect(r connectRequest, own *session) {
-	b := putInt32(putInt32(nil, 0), int32(own.timeout/time.Millisecond))
-	b = putBuffer(putInt64(b, own.id), own.passwd[:])
+func (c *conn) answerConnect(r connectRequest, sess *session) {
+	b := putInt32(putInt32(nil, 0), int32(sess.timeout/time.Millisecond))
+	b = putBuffer(putInt64(b, sess.id), sess.passwd[:])
 	if r.hasReadOnly {
 		b = putBool(b, false)
 	}

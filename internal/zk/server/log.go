@@ -65,8 +65,8 @@ func Open(dir string, o Options) (*Store, error) {
 		first = epochZxid(s.clock()) + 1
 	}
 	s.zxid = max(s.zxid, first-1)
-	for _, own := range s.sessions {
-		s.touch(own)
+	for _, sess := range s.sessions {
+		s.touch(sess)
 	}
 	return s, nil
 }
@@ -97,8 +97,8 @@ func (s *Store) appendLog(info *Txn) bool {
 	}
 	b := s.log.start(s.tx.zxid, s.tx.millis, info.Kind, info.Session)
 	if info.Kind == TxnCreateSession {
-		own := s.sessions[info.Session]
-		b = putInt64(append(b, own.passwd[:]...), int64(own.timeout))
+		sess := s.sessions[info.Session]
+		b = putInt64(append(b, sess.passwd[:]...), int64(sess.timeout))
 	}
 	b = putInt32(b, int32(len(s.tx.changes)))
 	for i := range s.tx.changes {
@@ -272,10 +272,10 @@ func (s *Store) replay(payload []byte) error {
 	case TxnLoad:
 		return s.replayLoad(d)
 	case TxnCreateSession:
-		own := &session{id: id}
-		copy(own.passwd[:], d.Bytes(passwdLen))
-		own.timeout = time.Duration(d.Int64())
-		s.sessions[id] = own
+		sess := &session{id: id}
+		copy(sess.passwd[:], d.Bytes(passwdLen))
+		sess.timeout = time.Duration(d.Int64())
+		s.sessions[id] = sess
 		s.lastSession = max(s.lastSession, id)
 	}
 	for n := d.Count(5); n > 0; n-- {

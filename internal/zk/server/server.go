@@ -202,12 +202,12 @@ func (s *Server) Close() error {
 func (s *Server) Cut(session int64) bool {
 	s.store.mu.Lock()
 	defer s.store.mu.Unlock()
-	own := s.store.sessions[session]
-	if own == nil || own.conn == nil {
+	sess := s.store.sessions[session]
+	if sess == nil || sess.conn == nil {
 		return false
 	}
-	c := own.conn
-	own.conn = nil
+	c := sess.conn
+	sess.conn = nil
 	s.store.removeWatcher(c)
 	c.closeNow("session 0x%x was cut", session)
 	return true

@@ -42,27 +42,27 @@ func (s *Store) firstSession() int64 {
 func (s *Store) CreateSession(timeout time.Duration) (id int64, passwd []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	own := s.createSession(timeout)
-	if own == nil {
+	sess := s.createSession(timeout)
+	if sess == nil {
 		return 0, nil
 	}
-	return own.id, slices.Clone(own.passwd[:])
+	return sess.id, slices.Clone(sess.passwd[:])
 }
 
 func (s *Store) createSession(timeout time.Duration) *session {
 	s.begin()
 	s.lastSession++
-	own := &session{id: s.lastSession, timeout: timeout}
-	if _, err := io.ReadFull(s.random(), own.passwd[:]); err != nil {
-		binary.BigEndian.PutUint64(own.passwd[:], uint64(own.id)) // a seeded source has run out
+	sess := &session{id: s.lastSession, timeout: timeout}
+	if _, err := io.ReadFull(s.random(), sess.passwd[:]); err != nil {
+		binary.BigEndian.PutUint64(sess.passwd[:], uint64(sess.id)) // a seeded source has run out
 	}
-	s.touch(own)
-	s.sessions[own.id] = own
-	if !s.commit(&Txn{Kind: TxnCreateSession, Session: own.id}) {
-		delete(s.sessions, own.id)
+	s.touch(sess)
+	s.sessions[sess.id] = sess
+	if !s.commit(&Txn{Kind: TxnCreateSession, Session: sess.id}) {
+		delete(s.sessions, sess.id)
 		return nil
 	}
-	return own
+	return sess
 }
 
 // Sessions returns the IDs of the live sessions in ascending order.
@@ -72,8 +72,8 @@ func (s *Store) Sessions() []int64 {
 	return slices.Sorted(maps.Keys(s.sessions))
 }
 
-func (s *Store) touch(own *session) {
-	own.deadline = s.sessionTime().Add(own.timeout)
+func (s *Store) touch(sess *session) {
+	sess.deadline = s.sessionTime().Add(sess.timeout)
 }
 
 // CloseSession ends a session as if its client had closed it, deleting all its ephemeral znodes in
@@ -98,8 +98,8 @@ func (s *Store) ExpireDue() []int64 {
 	defer s.mu.Unlock()
 	var due []int64
 	now := s.sessionTime()
-	for id, own := range s.sessions {
-		if own.timeout > 0 && own.heldRequests == 0 && !now.Before(own.deadline) {
+	for id, sess := range s.sessions {
+		if sess.timeout > 0 && sess.heldRequests == 0 && !now.Before(sess.deadline) {
 			due = append(due, id)
 		}
 	}
@@ -115,9 +115,9 @@ func (s *Store) untilNextDeadline(most time.Duration) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := s.sessionTime()
-	for _, own := range s.sessions {
-		if own.timeout > 0 && own.heldRequests == 0 {
-			most = min(most, own.deadline.Sub(now))
+	for _, sess := range s.sessions {
+		if sess.timeout > 0 && sess.heldRequests == 0 {
+			most = min(most, sess.deadline.Sub(now))
 		}
 	}
 	return max(most, time.Millisecond)
@@ -137,16 +137,16 @@ func (s *Store) useServerClock(c *clock.Clock) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.serverClock = c
-	for _, own := range s.sessions {
-		s.touch(own)
+	for _, sess := range s.sessions {
+		s.touch(sess)
 	}
 }
 
 // endSession ends a session and deletes its ephemeral znodes, in the order of their
 // paths, in one txn.
 func (s *Store) endSession(id int64, kind TxnKind) bool {
-	own := s.sessions[id]
-	if own == nil {
+	sess := s.sessions[id]
+	if sess == nil {
 		return false
 	}
 	s.begin()
@@ -157,14 +157,14 @@ func (s *Store) endSession(id int64, kind TxnKind) bool {
 		return false
 	}
 	delete(s.sessions, id)
-	if c := own.conn; c != nil && kind == TxnExpireSession {
-		own.conn = nil
+	if c := sess.conn; c != nil && kind == TxnExpireSession {
+		sess.conn = nil
 		c.closeNow("its session 0x%x expired", id)
 	}
 	return true
 }
 
 // hasPassword reports whether passwd is the session's password.
-func (own *session) hasPassword(passwd []byte) bool {
-	return subtle.ConstantTimeCompare(own.passwd[:], passwd) == 1
+func (sess *session) hasPassword(passwd []byte) bool {
+	return subtle.ConstantTimeCompare(sess.passwd[:], passwd) == 1
 }

@@ -124,8 +124,8 @@ func (s *Store) Fork() *Store {
 		sessions: make(map[int64]*session, len(s.sessions)), lastSession: s.lastSession, serverClock: s.serverClock,
 		watchers: map[Watcher]*watcherState{}, watches: map[string][]*watcherState{}, acls: maps.Clone(s.acls),
 	}
-	for id, own := range s.sessions {
-		f.sessions[id] = &session{id: id, passwd: own.passwd, timeout: own.timeout, deadline: own.deadline}
+	for id, sess := range s.sessions {
+		f.sessions[id] = &session{id: id, passwd: sess.passwd, timeout: sess.timeout, deadline: sess.deadline}
 	}
 	return f
 }
