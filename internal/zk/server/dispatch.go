@@ -47,9 +47,9 @@ func (c *conn) delay(v Verdict) {
 	}
 	s := c.store
 	s.mu.Lock()
-	own := s.sessions[c.caller.session]
-	if own != nil {
-		own.heldRequests++
+	sess := s.sessions[c.caller.session]
+	if sess != nil {
+		sess.heldRequests++
 	}
 	s.mu.Unlock()
 	c.out.flush() // the client still gets the earlier replies
@@ -68,9 +68,9 @@ func (c *conn) delay(v Verdict) {
 		}
 	}
 	s.mu.Lock()
-	if own != nil {
-		own.heldRequests--
-		s.touch(own)
+	if sess != nil {
+		sess.heldRequests--
+		s.touch(sess)
 	}
 	s.mu.Unlock()
 }
@@ -82,11 +82,11 @@ func (c *conn) execute(r *request, code Code, v Verdict) (reason string) {
 	s := c.store
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	own := s.sessions[c.caller.session]
-	if own == nil || own.conn != c {
+	sess := s.sessions[c.caller.session]
+	if sess == nil || sess.conn != c {
 		return "its session ended or moved"
 	}
-	s.touch(own)
+	s.touch(sess)
 	c.executing, c.dropReply = true, v.DropReply || v.Cut == CutAfter
 	defer func() { c.executing, c.dropReply = false, false }()
 
@@ -118,7 +118,7 @@ func (c *conn) execute(r *request, code Code, v Verdict) (reason string) {
 	case OpReconfig:
 		c.reply(r.xid, s.rejectWrite(c.caller, r, ReconfigDisabled), ReconfigDisabled, nil)
 	case OpCloseSession:
-		if !s.endSession(own.id, TxnCloseSession) {
+		if !s.endSession(sess.id, TxnCloseSession) {
 			c.reply(r.xid, s.zxid, SystemError, nil)
 			return ""
 		}
@@ -183,12 +183,8 @@ func (c *conn) multi(r *request, v Verdict) {
 	})
 }
 
-func putMultiError(b []byte, code Code) []byte {
-	return putInt32(putMultiHeader(b, -1, false, code), int32(code))
-}
-
 func (c *conn) auth(r *request) (reason string) {
-	if len(c.caller.ids) >= maxIdentities || !c.store.authenticate(c.caller, r.scheme, r.blob) {
+	if len(c.caller.ids) >= maxIdentities || !c.store.authenticate(c.caller, r.scheme, r.credential) {
 		c.reply(r.xid, 0, AuthFailed, nil)
 		return fmt.Sprintf("auth with scheme %q failed", r.scheme)
 	}
@@ -196,40 +192,30 @@ func (c *conn) auth(r *request) (reason string) {
 	return ""
 }
 
+// watchOp answers the requests that only add, check or remove watches.
 func (c *conn) watchOp(r *request) {
 	s := c.store
 	var code Code
-	var body func([]byte) []byte
+	var putBody func([]byte) []byte
 	switch r.op {
 	case OpAddWatch:
-		bits := bitDataPersistent | bitChildPersistent
-		if r.mode == 1 {
-			bits |= bitRecursive
-		}
-		switch {
-		case r.mode != 0 && r.mode != 1:
-			code = MarshallingError
+		switch r.mode {
+		case modePersistent:
+			code = s.addWatch(c, c.caller, r.path, bitsPersistent)
+		case modeRecursive:
+			code = s.addWatch(c, c.caller, r.path, bitsRecursive)
 		default:
-			code = s.addWatch(c, c.caller, r.path, bits)
+			code = MarshallingError
 		}
-		body = func(b []byte) []byte { return putInt32(b, 0) }
-	case OpCheckWatches, OpRemoveWatches:
-		code = s.removeWatches(c, r.path, r.mode, r.op == OpCheckWatches)
-	default:
-		code = s.restoreWatches(c, c.caller, r.since, r.rearm[0], r.rearm[1], r.rearm[2])
-		for i, lists := 3, r.rearm; code == OK && i < len(lists); i++ {
-			bits := bitDataPersistent | bitChildPersistent
-			if i == 4 {
-				bits |= bitRecursive
-			}
-			for _, path := range lists[i] {
-				if code == OK {
-					code = s.addWatch(c, c.caller, path, bits)
-				}
-			}
-		}
+		putBody = func(b []byte) []byte { return putInt32(b, int32(OK)) }
+	case OpCheckWatches:
+		code = s.checkWatches(r.path, r.mode)
+	case OpRemoveWatches:
+		code = s.removeWatches(c, r.path, r.mode)
+	case OpSetWatches, OpSetWatches2:
+		code = s.restoreWatches(c, c.caller, &r.saved)
 	}
-	c.reply(r.xid, s.zxid, code, body)
+	c.reply(r.xid, s.zxid, code, putBody)
 }
 
 // readOp answers reads. It sets the watch under the same lock, and only if the read

@@ -7,12 +7,24 @@ import (
 	"kstate/internal/zk/jute"
 )
 
+// This file holds the parts of ZooKeeper's Jute encoding that requests, replies and the transaction
+// log share. Each put function appends a value to b and returns the extended slice.
+
+const (
+	lengthBytes = 4  // size of the length that precedes a frame, string or buffer
+	nullLength  = -1 // the length of a null buffer
+
+	// The header of a multi's entry has these values where it has no operation or no code.
+	noOp   OpCode = -1
+	noCode Code   = -1
+)
+
 // errMalformed stops a decoder at a value that ZooKeeper would not accept.
 var errMalformed = errors.New("malformed request")
 
 // decodeTexts reads a list of strings, none of which may be null.
 func decodeTexts(d *jute.Decoder) []string {
-	n := d.Count(4)
+	n := d.Count(lengthBytes)
 	out := make([]string, 0, n)
 	for range n {
 		out = append(out, d.NonNullText())
@@ -43,7 +55,7 @@ func putText(b []byte, s string) []byte { return append(putInt32(b, int32(len(s)
 
 func putBuffer(b, data []byte) []byte {
 	if data == nil {
-		return putInt32(b, -1)
+		return putInt32(b, nullLength)
 	}
 	return append(putInt32(b, int32(len(data))), data...)
 }
@@ -59,23 +71,48 @@ func putTexts(b []byte, list []string) []byte {
 func putACL(b []byte, list []ACL) []byte {
 	b = putInt32(b, int32(len(list)))
 	for _, a := range list {
-		b = putText(putText(putInt32(b, a.Perms), a.Scheme), a.ID)
+		b = putInt32(b, a.Perms)
+		b = putText(b, a.Scheme)
+		b = putText(b, a.ID)
 	}
 	return b
 }
 
 func putStat(b []byte, s *Stat) []byte {
-	b = putInt64(putInt64(putInt64(putInt64(b, s.Czxid), s.Mzxid), s.Ctime), s.Mtime)
-	b = putInt32(putInt32(putInt32(b, s.Version), s.CVersion), s.AVersion)
+	b = putInt64(b, s.Czxid)
+	b = putInt64(b, s.Mzxid)
+	b = putInt64(b, s.Ctime)
+	b = putInt64(b, s.Mtime)
+	b = putInt32(b, s.Version)
+	b = putInt32(b, s.CVersion)
+	b = putInt32(b, s.AVersion)
 	b = putInt64(b, s.EphemeralOwner)
-	b = putInt32(putInt32(b, s.DataLength), s.NumChildren)
+	b = putInt32(b, s.DataLength)
+	b = putInt32(b, s.NumChildren)
 	return putInt64(b, s.Pzxid)
 }
 
 func putReplyHeader(b []byte, xid int32, zxid int64, code Code) []byte {
-	return putInt32(putInt64(putInt32(b, xid), zxid), int32(code))
+	b = putInt32(b, xid)
+	b = putInt64(b, zxid)
+	return putInt32(b, int32(code))
 }
 
+// putMultiHeader appends the header that precedes each entry of a multi or multiRead. A last header
+// with done set ends the list.
 func putMultiHeader(b []byte, op OpCode, done bool, code Code) []byte {
-	return putInt32(putBool(putInt32(b, int32(op)), done), int32(code))
+	b = putInt32(b, int32(op))
+	b = putBool(b, done)
+	return putInt32(b, int32(code))
 }
+
+// putMultiSuccess starts an entry for an operation that succeeded. The result must follow.
+func putMultiSuccess(b []byte, op OpCode) []byte { return putMultiHeader(b, op, false, OK) }
+
+// putMultiError appends a whole entry for an operation that failed. Its body repeats the code.
+func putMultiError(b []byte, code Code) []byte {
+	b = putMultiHeader(b, noOp, false, code)
+	return putInt32(b, int32(code))
+}
+
+func putMultiEnd(b []byte) []byte { return putMultiHeader(b, noOp, true, noCode) }

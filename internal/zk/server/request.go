@@ -2,19 +2,29 @@ package server
 
 import "kstate/internal/zk/jute"
 
-// A request is a decoded client request.
+// A request is a decoded client request. The fields after op are set only for the operations that
+// have them.
 type request struct {
-	xid    int32
-	op     OpCode
-	path   string
-	watch  bool
-	mode   int32      // addWatch: the mode; checkWatches and removeWatches: the type
-	ops    []Op       // writes
-	reads  []readOp   // multiRead
-	scheme string     // auth
-	blob   []byte     // auth
-	since  int64      // setWatches
-	rearm  [][]string // setWatches: paths by kind: data, exist, child, persistent, recursive
+	xid int32 // chosen by the client, and repeated in the reply
+	op  OpCode
+
+	path  string
+	watch bool     // exists, getData, getChildren: also set a one-time watch
+	mode  int32    // addWatch: the mode; checkWatches and removeWatches: the watcher type
+	ops   []Op     // a single write, or those of a multi
+	reads []readOp // multiRead
+
+	scheme     string // auth
+	credential []byte // auth
+
+	saved savedWatches // setWatches
+}
+
+// savedWatches lists the watches that a client had before it reconnected.
+type savedWatches struct {
+	lastZxid              int64    // the last transaction that the client has seen
+	data, exist, child    []string // paths with one-time watches
+	persistent, recursive []string // only in setWatches2
 }
 
 type readOp struct {
@@ -29,49 +39,61 @@ func decodeRequest(r *request, body []byte) Code {
 	d := jute.NewDecoder(body)
 	switch r.op {
 	case OpPing, OpWhoAmI, OpCloseSession:
+		// These have no body.
 	case OpCreate, OpCreate2, OpCreateContainer, OpCreateTTL, OpDelete, OpSetData, OpSetACL, OpCheck:
 		r.ops = []Op{decodeOp(d, r.op)}
 		r.path = r.ops[0].Path
 	case OpExists, OpGetData, OpGetChildren, OpGetChildren2:
-		r.path, r.watch = d.NonNullText(), d.Bool()
+		r.path = d.NonNullText()
+		r.watch = d.Bool()
 	case OpGetACL, OpSync, OpCountChildren:
 		r.path = d.NonNullText()
 	case OpGetEphemerals:
 		r.path = d.Text()
 	case OpCheckWatches, OpRemoveWatches, OpAddWatch:
-		r.path, r.mode = d.NonNullText(), d.Int32()
+		r.path = d.NonNullText()
+		r.mode = d.Int32()
 	case OpMulti:
 		decodeMulti(d, r)
 	case OpMultiRead:
 		decodeMultiRead(d, r)
 	case OpReconfig:
-		d.Text()
-		d.Text()
-		d.Text()
-		d.Int64()
+		d.Text()  // joining servers
+		d.Text()  // leaving servers
+		d.Text()  // new members
+		d.Int64() // current config ID
 	case OpAuth:
-		d.Int32()
-		r.scheme, r.blob = d.NonNullText(), d.Buffer()
+		d.Int32() // type, which ZooKeeper doesn't use
+		r.scheme = d.NonNullText()
+		r.credential = d.Buffer()
 	case OpSetWatches, OpSetWatches2:
-		r.since = d.Int64()
-		lists := 3
-		if r.op == OpSetWatches2 {
-			lists = 5
-		}
-		for range lists {
-			r.rearm = append(r.rearm, decodeTexts(d))
-		}
+		r.saved = decodeSavedWatches(d, r.op)
 	case OpSASL:
-		if d.Buffer() == nil {
+		if token := d.Buffer(); token == nil {
 			d.Fail(errMalformed)
 		}
 	default:
 		return Unimplemented
 	}
+
 	if d.Err() != nil {
 		return MarshallingError
 	}
 	return OK
+}
+
+func decodeSavedWatches(d *jute.Decoder, op OpCode) savedWatches {
+	saved := savedWatches{
+		lastZxid: d.Int64(),
+		data:     decodeTexts(d),
+		exist:    decodeTexts(d),
+		child:    decodeTexts(d),
+	}
+	if op == OpSetWatches2 {
+		saved.persistent = decodeTexts(d)
+		saved.recursive = decodeTexts(d)
+	}
+	return saved
 }
 
 // decodeOp reads the body of a write.
@@ -81,11 +103,15 @@ func decodeOp(d *jute.Decoder, kind OpCode) Op {
 	case OpDelete, OpCheck:
 		op.Version = d.Int32()
 	case OpSetData:
-		op.Data, op.Version = d.Buffer(), d.Int32()
+		op.Data = d.Buffer()
+		op.Version = d.Int32()
 	case OpSetACL:
-		op.ACL, op.Version = decodeACL(d), d.Int32()
-	default:
-		op.Data, op.ACL, op.Flags = d.Buffer(), decodeACL(d), d.Int32()
+		op.ACL = decodeACL(d)
+		op.Version = d.Int32()
+	default: // one of the creates
+		op.Data = d.Buffer()
+		op.ACL = decodeACL(d)
+		op.Flags = d.Int32()
 		if kind == OpCreateTTL {
 			op.TTLMillis = d.Int64()
 		}
@@ -93,11 +119,12 @@ func decodeOp(d *jute.Decoder, kind OpCode) Op {
 	return op
 }
 
-// decodeMultiHeader reads the header of the next operation in a multi. It returns false at the
-// end.
-func decodeMultiHeader(d *jute.Decoder) (OpCode, bool) {
-	op, done := OpCode(d.Int32()), d.Bool()
-	d.Int32()
+// decodeMultiHeader reads the header of the next operation in a multi. At the end of the list or
+// after an error, more is false.
+func decodeMultiHeader(d *jute.Decoder) (op OpCode, more bool) {
+	op = OpCode(d.Int32())
+	done := d.Bool()
+	d.Int32() // error code, which matters only in replies
 	return op, !done && d.Err() == nil
 }
 
@@ -121,23 +148,26 @@ func decodeMulti(d *jute.Decoder, r *request) {
 // whether a create makes a container or a TTL znode, not the operation.
 func decodeMultiOp(d *jute.Decoder, kind OpCode) Op {
 	op := decodeOp(d, kind)
-	switch kind {
-	case OpCreate, OpCreate2, OpCreateContainer, OpCreateTTL:
-		switch {
-		case !knownFlags(op.Flags):
-			if kind != OpCreateTTL { // an unknown flag of createTTL is refused later, when its turn comes
-				d.Fail(errMalformed)
-			}
-		case op.Flags == Container:
-			op.Kind = OpCreateContainer
-		case op.Flags == PersistentTTL || op.Flags == SequentialTTL:
-			op.Kind = OpCreateTTL
-			if kind != OpCreateTTL {
-				d.Fail(errMalformed)
-			}
-		case kind == OpCreateTTL:
-			op.Kind = OpCreate
+	isCreate := kind == OpCreate || kind == OpCreate2 || kind == OpCreateContainer || kind == OpCreateTTL
+	if !isCreate {
+		return op
+	}
+
+	switch {
+	case !knownFlags(op.Flags):
+		// A createTTL with unknown flags is rejected only later, when it is executed.
+		if kind != OpCreateTTL {
+			d.Fail(errMalformed)
 		}
+	case op.Flags == Container:
+		op.Kind = OpCreateContainer
+	case op.Flags == PersistentTTL || op.Flags == SequentialTTL:
+		op.Kind = OpCreateTTL
+		if kind != OpCreateTTL { // the request has no field for the TTL
+			d.Fail(errMalformed)
+		}
+	case kind == OpCreateTTL:
+		op.Kind = OpCreate
 	}
 	return op
 }
@@ -153,7 +183,7 @@ func decodeMultiRead(d *jute.Decoder, r *request) {
 			return
 		}
 		r.reads = append(r.reads, readOp{op: kind, path: d.NonNullText()})
-		d.Bool()
+		d.Bool() // the watch flag, which multiRead ignores
 	}
 }
 
