@@ -13,47 +13,68 @@ import (
 	"time"
 )
 
-// The smallest and largest frames that the server accepts. maxFrame is the default of
+// The smallest and largest frames that the server accepts, in bytes. maxFrame is the default of
 // ZooKeeper's jute.maxbuffer.
 const (
-	minFrame     = 8
+	minFrame     = 8 // xid and operation
 	maxFrame     = 0xfffff
-	minHandshake = 28
+	minHandshake = 28 // a connectRequest with an empty password
 	maxHandshake = 1024
 )
 
+// Special values in the headers of replies and watch events.
+const (
+	xidWatchEvent = -1
+	xidPing       = -2
+	noZxid        = -1
+
+	stateSyncConnected = 3 // the session state that a watch event reports
+)
+
 // maxQueuedReplies is how many replies may wait for a client. Beyond that, the server reads
-// no more requests of this client until it has taken some replies.
+// no more of the client's requests until it has read some replies.
 const maxQueuedReplies = 1000
 
-// A conn is a client connection. One goroutine reads and executes requests. A second one writes
+// A conn is a client connection. The client sends a handshake and then requests, each in a frame
+// that starts with its length. One goroutine reads and executes the requests. A second one writes
 // watch events and any replies that the client is slow to read.
+//
+// Several methods return a reason, which is the text to log when the connection ends. An empty
+// reason means that the connection continues.
 type conn struct {
 	server *Server
 	store  *Store
-	nc     net.Conn
-	in     *bufio.Reader
-	out    *outQueue
-	peer   string
-	done   chan struct{} // closed when the connection is shut
-	once   sync.Once
+	peer   string // the client's address, or the name given to Dial
+	stats  connStats
+
+	nc  net.Conn
+	in  *bufio.Reader
+	out *outQueue
+
+	closeOnce sync.Once
+	done      chan struct{} // closed by closeNow
 
 	// Guarded by the store's lock.
 	caller    *caller
-	executing bool // this connection's own goroutine holds the lock, and will write the events itself
-	dropReply bool // drop the reply to the current request
-	scratch   []byte
-
-	stats connStats
+	executing bool   // the reading goroutine is in execute, and will flush any events itself
+	dropReply bool   // an injected fault suppresses the reply to the current request
+	scratch   []byte // reused for encoding frames
 }
 
 func newConn(s *Server, nc net.Conn, peer string) *conn {
 	c := &conn{
-		server: s, store: s.store, nc: nc, in: bufio.NewReaderSize(nc, 16<<10),
-		out: newOutQueue(nc, s.opt.MaxBacklog), peer: peer, done: make(chan struct{}), caller: &caller{},
+		server: s,
+		store:  s.store,
+		peer:   peer,
+		nc:     nc,
+		in:     bufio.NewReaderSize(nc, 16<<10),
+		out:    newOutQueue(nc, s.opt.MaxBacklog),
+		done:   make(chan struct{}),
+		caller: &caller{},
 	}
 	c.stats.since = time.Now()
-	host := "127.0.0.1" // in process
+
+	host := "127.0.0.1" // for an in-memory connection, which has no address
 	if a, err := netip.ParseAddrPort(peer); err == nil {
 		host = a.Addr().Unmap().String()
 	}
@@ -64,7 +85,7 @@ func newConn(s *Server, nc net.Conn, peer string) *conn {
 // closeNow closes the connection at once and logs the reason. Later calls do nothing. Any
 // goroutine may call it, with or without the store's lock.
 func (c *conn) closeNow(format string, args ...any) {
-	c.once.Do(func() {
+	c.closeOnce.Do(func() {
 		close(c.done)
 		c.out.close()
 		c.nc.Close()
@@ -74,16 +95,18 @@ func (c *conn) closeNow(format string, args ...any) {
 
 // run serves the connection until it ends.
 func (c *conn) run() {
-	writer := make(chan struct{})
+	writerDone := make(chan struct{})
 	go func() {
-		defer close(writer)
+		defer close(writerDone)
 		if err := c.out.run(); err != nil {
 			c.closeNow("write: %v", err)
 		}
 	}()
-	c.closeNow("%s", c.serveRequests())
+
+	reason := c.serveClient()
+	c.closeNow("%s", reason)
 	c.detach()
-	<-writer
+	<-writerDone
 }
 
 // detach removes the connection and its watches from the store. The session stays alive.
@@ -96,52 +119,70 @@ func (c *conn) detach() {
 	}
 }
 
-// serveRequests reads requests and answers them, and returns why it stopped. If a request or a
-// hook panics, only this connection ends.
-func (c *conn) serveRequests() (reason string) {
+// serveClient answers a four-letter command, or a handshake and the requests that follow it. It
+// returns why it stopped. If a request or a hook panics, only this connection ends.
+func (c *conn) serveClient() (reason string) {
 	defer func() {
 		if p := recover(); p != nil {
 			reason = fmt.Sprintf("panic in a request: %v\n%s", p, debug.Stack())
 		}
 	}()
-	greeted := c.server.opt.Clock.AfterFunc(c.server.opt.HandshakeTimeout, func() { c.nc.SetReadDeadline(time.Now()) })
-	defer greeted()
-	first, err := c.in.Peek(4)
+
+	interruptRead := func() { c.nc.SetReadDeadline(time.Now()) }
+	stopTimeout := c.server.opt.Clock.AfterFunc(c.server.opt.HandshakeTimeout, interruptRead)
+	defer stopTimeout()
+
+	// The first four bytes are either a command such as "ruok" or the length of the handshake.
+	first, err := c.in.Peek(lengthBytes)
 	if err != nil {
 		return readFailure("the handshake", err)
 	}
 	if answer := c.server.fourLetterWord(string(first)); answer != "" {
 		return c.answerAndClose(answer, string(first))
 	}
-	frame, err := c.readFrame(nil, minHandshake, maxHandshake)
+
+	frame, err := readFrame(c.in, nil, minHandshake, maxHandshake)
 	if err != nil {
 		return readFailure("the handshake", err)
 	}
-	greeted()
+	stopTimeout()
 	if reason := c.handshake(frame); reason != "" {
 		c.closeAfterReplies(reason)
 		return reason
 	}
-	var buf []byte
+	return c.serveRequests()
+}
+
+// serveRequests reads and answers requests until the connection must end, and returns why.
+func (c *conn) serveRequests() (reason string) {
+	var frame []byte
 	for {
-		if err := c.out.flushUnless(c.frameBuffered()); err != nil {
-			return "write: " + err.Error()
+		// While more requests are waiting, let some replies collect, to write them together.
+		if !c.frameBuffered() || c.out.hasFullBatch() {
+			if err := c.out.flush(); err != nil {
+				return "write: " + err.Error()
+			}
+			c.out.waitForRepliesAtMost(maxQueuedReplies)
 		}
-		buf, err = c.readFrame(buf, minFrame, maxFrame)
+
+		var err error
+		frame, err = readFrame(c.in, frame, minFrame, maxFrame)
 		if err != nil {
+			// The client may have closed only its sending side, and still be waiting for replies.
 			if errors.Is(err, io.EOF) {
-				c.closeAfterReplies("the client hung up") // it may have closed only its sending side, and still wait for replies
+				c.closeAfterReplies("the client hung up")
 			}
 			return readFailure("a request", err)
 		}
 		c.stats.received.Add(1)
 		c.server.stats.received.Add(1)
-		if reason := c.handle(buf); reason != "" {
+
+		if reason := c.handle(frame); reason != "" {
 			c.closeAfterReplies(reason)
 			return reason
 		}
-		if cap(buf) > maxReusedBuffer/4 {
-			buf = nil
+		if cap(frame) > maxReusedBuffer/4 {
+			frame = nil
 		}
 	}
 }
@@ -156,37 +197,34 @@ func readFailure(what string, err error) string {
 	return fmt.Sprintf("read %s: %v", what, err)
 }
 
-// frameBuffered reports whether the next request has already arrived. If so, its reply
-// and the ones before it can be written together.
+// frameBuffered reports whether the whole of the next request has already arrived.
 func (c *conn) frameBuffered() bool {
-	if c.in.Buffered() < 4 {
+	if c.in.Buffered() < lengthBytes {
 		return false
 	}
-	head, _ := c.in.Peek(4)
-	n := int(int32(binary.BigEndian.Uint32(head)))
-	return n >= minFrame && c.in.Buffered()-4 >= n
+	head, _ := c.in.Peek(lengthBytes)
+	length := int(int32(binary.BigEndian.Uint32(head)))
+	return length >= minFrame && c.in.Buffered()-lengthBytes >= length
 }
 
-// readFrame reads a length and then that many bytes. buf grows only as bytes arrive, so a
-// client can't make the server allocate memory by claiming a large length.
-func (c *conn) readFrame(buf []byte, least, most int) ([]byte, error) {
-	return readFrame(c.in, buf, least, most)
-}
-
-func readFrame(in io.Reader, buf []byte, least, most int) ([]byte, error) {
-	var head [4]byte
+// readFrame reads a length and then that many bytes, reusing buf. The buffer grows only as bytes
+// arrive, so a client can't make the server allocate memory by claiming a large length.
+func readFrame(in io.Reader, buf []byte, minLength, maxLength int) ([]byte, error) {
+	var head [lengthBytes]byte
 	if _, err := io.ReadFull(in, head[:]); err != nil {
 		return nil, err
 	}
-	n := int(int32(binary.BigEndian.Uint32(head[:])))
-	if n < least || n > most {
-		return nil, fmt.Errorf("frame length %d is not between %d and %d", n, least, most)
+	length := int(int32(binary.BigEndian.Uint32(head[:])))
+	if length < minLength || length > maxLength {
+		return nil, fmt.Errorf("frame length %d is not between %d and %d", length, minLength, maxLength)
 	}
-	const chunk = 32 << 10
+
+	// Each step reads as many bytes as have arrived so far, or minStep if that is more.
+	const minStep = 32 << 10
 	buf = buf[:0]
-	for len(buf) < n {
+	for len(buf) < length {
 		have := len(buf)
-		want := min(n, have+max(chunk, have)) // at most double what has arrived
+		want := min(length, have+max(minStep, have))
 		if cap(buf) < want {
 			buf = append(make([]byte, 0, want), buf...)
 		}
@@ -198,24 +236,27 @@ func readFrame(in io.Reader, buf []byte, least, most int) ([]byte, error) {
 	return buf, nil
 }
 
-// closeAfterReplies lets the client take the last reply before the connection is closed. Until then
-// it reads and drops what the client still sends: closing a socket with unread input
-// would reset the connection, and the reply would be lost.
+// closeAfterReplies lets the client read the queued replies before the connection is closed.
+// Meanwhile it discards whatever the client still sends, because closing a socket with unread
+// input would reset the connection and lose the replies.
 func (c *conn) closeAfterReplies(reason string) {
 	if bytes, _ := c.out.size(); bytes == 0 {
 		return
 	}
-	stop := c.server.opt.Clock.AfterFunc(c.server.opt.HandshakeTimeout, func() { c.closeNow("%s; it did not take the last reply", reason) })
-	defer stop()
+	stopTimeout := c.server.opt.Clock.AfterFunc(c.server.opt.HandshakeTimeout, func() {
+		c.closeNow("%s; it did not take the last reply", reason)
+	})
+	defer stopTimeout()
+
 	c.out.flush()
-	left := make(chan struct{})
+	writeClosed := make(chan struct{})
 	go func() {
-		defer close(left)
+		defer close(writeClosed)
 		c.out.waitEmpty()
 		c.closeWrite(reason)
 	}()
 	io.Copy(io.Discard, c.in)
-	<-left
+	<-writeClosed
 }
 
 // closeWrite closes the sending side, so that the client sees the end, and gives it a second
@@ -243,35 +284,45 @@ func (c *conn) answerAndClose(text, word string) string {
 
 // Notify queues a watch event for the client. The caller must hold the store's lock.
 func (c *conn) Notify(e Event) {
-	b := putReplyHeader(c.scratch[:0], -1, -1, OK)
-	b = putText(putInt32(putInt32(b, int32(e.Type)), 3), e.Path)
+	b := putReplyHeader(c.scratch[:0], xidWatchEvent, noZxid, OK)
+	b = putInt32(b, int32(e.Type))
+	b = putInt32(b, stateSyncConnected)
+	b = putText(b, e.Path)
 	c.scratch = b
-	c.enqueue(b, false)
+
+	c.enqueue(b, uncountedFrame)
 	if !c.executing {
 		c.out.wakeWriter()
 	}
 }
 
-// reply queues the reply to a request. The caller holds the store's lock.
-func (c *conn) reply(xid int32, zxid int64, code Code, body func([]byte) []byte) {
+// reply queues the reply to a request. If code is OK, it calls putBody to append the body; nil means
+// that there is none. The caller must hold the store's lock.
+func (c *conn) reply(xid int32, zxid int64, code Code, putBody func([]byte) []byte) {
 	if c.dropReply {
 		return
 	}
 	b := putReplyHeader(c.scratch[:0], xid, zxid, code)
-	if code == OK && body != nil {
-		b = body(b)
+	if code == OK && putBody != nil {
+		b = putBody(b)
 	}
 	c.scratch = b
 	if cap(b) > maxReusedBuffer {
 		c.scratch = nil
 	}
-	c.enqueue(b, xid > 0)
+
+	kind := uncountedFrame
+	if xid > 0 {
+		kind = replyFrame
+	}
+	c.enqueue(b, kind)
 }
 
-func (c *conn) enqueue(b []byte, counted bool) {
+// enqueue queues a frame, or closes the connection if the client has fallen too far behind.
+func (c *conn) enqueue(b []byte, kind frameKind) {
 	c.stats.sent.Add(1)
 	c.server.stats.sent.Add(1)
-	if err := c.out.add(b, counted); err != nil {
+	if err := c.out.add(b, kind); err != nil {
 		c.closeNow("%v", err)
 	}
 }

@@ -9,24 +9,28 @@ import (
 	"time"
 )
 
-// An outQueue buffers the bytes waiting to be sent to a client. Adding to it never blocks. The
-// goroutine that reads requests usually writes the replies too, to avoid waking another goroutine
-// for each one. The connection's writer goroutine (see run) takes over if the client is slow or if
-// other goroutines have queued watch events.
+// An outQueue buffers the bytes waiting to be sent to a client. Adding to it never blocks.
+//
+// Two goroutines write from it, one at a time. The reader, which executes the requests, usually
+// writes the replies too (see flush), to avoid waking another goroutine for each one. The writer
+// (see run) takes over if the client is slow or if other goroutines have queued watch events.
 type outQueue struct {
 	nc    net.Conn
-	limit int // how many bytes may wait
+	limit int           // how many bytes may wait
+	wake  chan struct{} // wakes the writer
 
 	mu       sync.Mutex
 	progress sync.Cond // signalled when bytes have been written, and on close
-	pending  batch
-	leftover batch  // what flush could not write in time; the writer continues with it
-	spare    []byte // an empty buffer to reuse
-	backlog  int    // bytes not written yet
-	replies  int    // replies not written yet
-	writing  bool   // somebody is writing, or rest is waiting for the writer
+	writing  bool      // a goroutine is in drain, or leftover is waiting for the writer
 	closed   bool
-	wake     chan struct{} // wakes the writer
+
+	pending  batch  // frames that no goroutine has started to write
+	leftover batch  // the part of a batch that flush could not write in time; it precedes pending
+	spare    []byte // an empty buffer for the next pending batch
+
+	// These count what has not been written yet, including a batch that is being written.
+	backlog int // bytes
+	replies int
 }
 
 // A batch holds bytes to write to a client and the number of replies that they contain.
@@ -35,9 +39,24 @@ type batch struct {
 	replies int
 }
 
-// readerTimeout is how long the reading goroutine waits for a slow client. Then it
-// leaves the rest to the writer and continues to read requests.
-const readerTimeout = 10 * time.Millisecond
+// A frameKind says whether a frame counts towards maxQueuedReplies.
+type frameKind uint8
+
+const (
+	replyFrame     frameKind = iota
+	uncountedFrame           // a watch event, or a reply with a reserved xid, such as that to a ping
+)
+
+const (
+	// readerTimeout is how long the reader waits for a slow client. Then it leaves the rest to the
+	// writer and continues to read requests.
+	readerTimeout = 10 * time.Millisecond
+	// noTimeout makes drain wait as long as the client takes.
+	noTimeout = 0
+)
+
+// fullBatchBytes is the size at which collecting more replies for one write stops being useful.
+const fullBatchBytes = 64 << 10
 
 // maxReusedBuffer is the size of the largest buffer that is kept for reuse.
 const maxReusedBuffer = 1 << 20
@@ -49,7 +68,7 @@ func newOutQueue(nc net.Conn, limit int) *outQueue {
 }
 
 // add appends a frame. It returns an error if too many bytes are waiting already.
-func (q *outQueue) add(body []byte, isReply bool) error {
+func (q *outQueue) add(body []byte, kind frameKind) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.closed {
@@ -58,9 +77,11 @@ func (q *outQueue) add(body []byte, isReply bool) error {
 	if q.backlog > q.limit {
 		return fmt.Errorf("the client does not read: %d bytes wait for it, more than %d", q.backlog, q.limit)
 	}
-	q.pending.bytes = append(putInt32(q.pending.bytes, int32(len(body))), body...)
-	q.backlog += 4 + len(body)
-	if isReply {
+
+	q.pending.bytes = putInt32(q.pending.bytes, int32(len(body)))
+	q.pending.bytes = append(q.pending.bytes, body...)
+	q.backlog += lengthBytes + len(body)
+	if kind == replyFrame {
 		q.pending.replies++
 		q.replies++
 	}
@@ -74,7 +95,7 @@ func (q *outQueue) size() (bytes, replies int) {
 	return q.backlog, q.replies
 }
 
-// wakeWriter wakes the writer.
+// wakeWriter signals the writer, unless a signal is already pending.
 func (q *outQueue) wakeWriter() {
 	select {
 	case q.wake <- struct{}{}:
@@ -98,35 +119,30 @@ func (q *outQueue) flush() error {
 	return err
 }
 
-// flushUnless flushes the queue. But if more requests have already arrived, it first lets
-// some replies collect, to write them together.
-func (q *outQueue) flushUnless(more bool) error {
+// hasFullBatch reports whether so much is waiting that the queue should be flushed even though more
+// replies are about to follow.
+func (q *outQueue) hasFullBatch() bool {
 	bytes, replies := q.size()
-	if more && bytes < 64<<10 && replies < maxQueuedReplies {
-		return nil
-	}
-	if err := q.flush(); err != nil {
-		return err
-	}
-	q.waitForRepliesAtMost(maxQueuedReplies)
-	return nil
+	return bytes >= fullBatchBytes || replies >= maxQueuedReplies
 }
 
-// run is the writer. It ends when the queue is closed or a write fails.
+// run is the writer's loop. It ends when the queue is closed or a write fails.
 func (q *outQueue) run() error {
 	for range q.wake {
 		q.mu.Lock()
-		var err error
-		switch {
-		case q.closed:
+		if q.closed {
 			q.mu.Unlock()
 			return nil
+		}
+
+		var err error
+		switch {
 		case len(q.leftover.bytes) > 0:
 			b := q.leftover
 			q.leftover = batch{}
-			err = q.drain(b, 0)
+			err = q.drain(b, noTimeout)
 		case !q.writing && len(q.pending.bytes) > 0:
-			err = q.drain(q.takePending(), 0)
+			err = q.drain(q.takePending(), noTimeout)
 		}
 		q.mu.Unlock()
 		if err != nil {
@@ -136,25 +152,29 @@ func (q *outQueue) run() error {
 	return nil
 }
 
-// drain writes b and everything that is added in the meantime. If patience is not 0, it
-// gives up on a slow client after that time and leaves the rest of b to the writer. The
-// caller holds the lock; drain releases it during each write.
-func (q *outQueue) drain(b batch, patience time.Duration) error {
+// drain writes b and everything that is added in the meantime. If a write exceeds the timeout, it
+// stores the unwritten bytes in q.leftover and returns the error. The caller must hold the lock,
+// which drain releases during each write.
+func (q *outQueue) drain(b batch, timeout time.Duration) error {
 	q.writing = true
 	for {
 		q.mu.Unlock()
 		var deadline time.Time
-		if patience > 0 {
-			deadline = time.Now().Add(patience)
+		if timeout != noTimeout {
+			deadline = time.Now().Add(timeout)
 		}
 		q.nc.SetWriteDeadline(deadline)
 		n, err := q.nc.Write(b.bytes)
 		q.mu.Lock()
+
 		q.backlog -= n
-		if errors.Is(err, os.ErrDeadlineExceeded) && patience > 0 && !q.closed {
+		timedOut := timeout != noTimeout && errors.Is(err, os.ErrDeadlineExceeded)
+		if timedOut && !q.closed {
+			// q.writing stays true, so that nothing overtakes these bytes.
 			q.leftover = batch{b.bytes[n:], b.replies}
-			return err // writing stays true, because the rest must be written first
+			return err
 		}
+
 		if err == nil {
 			q.replies -= b.replies
 		}
@@ -162,6 +182,7 @@ func (q *outQueue) drain(b batch, patience time.Duration) error {
 			q.spare = b.bytes[:0]
 		}
 		q.progress.Broadcast()
+
 		if err != nil || q.closed || len(q.pending.bytes) == 0 {
 			q.writing = false
 			return err
@@ -170,10 +191,11 @@ func (q *outQueue) drain(b batch, patience time.Duration) error {
 	}
 }
 
-// takePending takes the pending bytes for writing.
+// takePending returns the pending batch and starts a new one in the spare buffer.
 func (q *outQueue) takePending() batch {
 	b := q.pending
-	q.pending, q.spare = batch{bytes: q.spare[:0]}, nil
+	q.pending = batch{bytes: q.spare[:0]}
+	q.spare = nil
 	return b
 }
 
@@ -200,8 +222,12 @@ func (q *outQueue) waitEmpty() {
 func (q *outQueue) close() {
 	q.mu.Lock()
 	q.closed = true
-	q.pending, q.leftover, q.spare, q.backlog = batch{}, batch{}, nil, 0
+	q.pending = batch{}
+	q.leftover = batch{}
+	q.spare = nil
+	q.backlog = 0
 	q.mu.Unlock()
+
 	q.progress.Broadcast()
 	q.wakeWriter()
 }

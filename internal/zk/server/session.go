@@ -13,6 +13,10 @@ import (
 
 const passwdLen = 16
 
+// noSession is the session ID of a caller that has no session, and the owner of a znode that is not
+// ephemeral.
+const noSession = 0
+
 // session is a client's ZooKeeper session. It can outlive its connection.
 type session struct {
 	id           int64
