@@ -16,11 +16,15 @@ import (
 	"kstate/model"
 )
 
-// The log is one file of records. A record is the length of its payload (int32), the
-// CRC-32C of the payload (uint32), and the payload. The payload lists what a txn has
-// changed, not what was asked for, so replaying it needs no checks of versions or
-// permissions. A record is written before the reply is sent, but without fsync: the log
-// survives a crash of the process, not of the machine.
+// The transaction log is one file, which starts with logMagic and continues with one record for each
+// transaction:
+//
+//	record:  payload length (uint32), CRC-32C of the payload (uint32), payload
+//	payload: zxid, time, TxnKind, session, then the changes (see appendLog) or znodes (see logLoad)
+//
+// The payload lists what a transaction changed rather than what was requested, so replaying it needs
+// no checks of versions or permissions. A record is written before the reply is sent, but without
+// fsync. The log therefore survives a crash of the process, but not of the machine.
 const (
 	logName  = "zkserver.log"
 	logMagic = "kstate zkserver log 1\n"

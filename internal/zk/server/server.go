@@ -45,8 +45,9 @@ type Server struct {
 	conns       map[*conn]struct{}
 	partitioned map[int64]struct{} // sessions cut off by PartitionSession
 
+	// Close calls cancel, which closes stop, and then waits for the goroutines in wg.
 	stop   <-chan struct{}
-	cancel func() // closes stop
+	cancel func()
 	wg     sync.WaitGroup
 }
 
@@ -68,14 +69,40 @@ func NewServer(store *Store, o ServerOptions) *Server {
 	if o.Clock == nil {
 		o.Clock = clock.New()
 	}
+
 	store.useServerClock(o.Clock)
 	ctx, cancel := context.WithCancel(context.Background())
 	s := &Server{
-		store: store, opt: o, start: time.Now(), conns: map[*conn]struct{}{},
-		partitioned: map[int64]struct{}{}, stop: ctx.Done(), cancel: cancel,
+		store:       store,
+		opt:         o,
+		start:       time.Now(),
+		conns:       map[*conn]struct{}{},
+		partitioned: map[int64]struct{}{},
+		stop:        ctx.Done(),
+		cancel:      cancel,
 	}
 	s.wg.Go(func() { s.runTimers(ctx) })
 	return s
+}
+
+// sweepInterval is how often the server looks for containers and TTL znodes to remove.
+const sweepInterval = time.Minute
+
+// runTimers expires sessions when they time out and calls Sweep periodically, until ctx is done.
+func (s *Server) runTimers(ctx context.Context) {
+	// A session with an earlier deadline may start during a sleep, so each sleep is kept short.
+	maxSleep := min(max(s.opt.TickTime/8, 20*time.Millisecond), 250*time.Millisecond)
+	lastSweep := time.Now()
+	for {
+		s.store.ExpireDue()
+		if !s.opt.Clock.Sleep(ctx, s.store.untilNextDeadline(maxSleep)) {
+			return
+		}
+		if time.Since(lastSweep) >= sweepInterval {
+			lastSweep = time.Now()
+			s.store.Sweep()
+		}
+	}
 }
 
 // Store returns the server's underlying store.
@@ -88,8 +115,8 @@ func (s *Server) logf(format string, args ...any) {
 }
 
 // negotiateTimeout limits a requested session timeout to what the server allows.
-func (s *Server) negotiateTimeout(asked time.Duration) time.Duration {
-	return min(max(asked, 2*s.opt.TickTime), 20*s.opt.TickTime)
+func (s *Server) negotiateTimeout(requested time.Duration) time.Duration {
+	return min(max(requested, 2*s.opt.TickTime), 20*s.opt.TickTime)
 }
 
 var errClosed = errors.New("zkserver: the server is closed")
@@ -131,8 +158,10 @@ func (s *Server) accept(l net.Listener) {
 		if errors.Is(err, net.ErrClosed) {
 			return
 		}
+
+		// There are probably too many open files, so wait for some connections to close.
 		s.logf("accept on %s: %v", l.Addr(), err)
-		select { // probably too many open files: wait until some connections have closed
+		select {
 		case <-time.After(50 * time.Millisecond):
 		case <-s.stop:
 			return
@@ -155,6 +184,7 @@ func (s *Server) Dial(name string) (net.Conn, error) {
 func (s *Server) serve(nc net.Conn, peer string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	var err error
 	switch {
 	case s.closed:
@@ -167,6 +197,7 @@ func (s *Server) serve(nc net.Conn, peer string) error {
 		s.logf("connection of %s refused: %v", peer, err)
 		return err
 	}
+
 	c := newConn(s, nc, peer)
 	s.conns[c] = struct{}{}
 	s.wg.Go(func() {
@@ -232,8 +263,8 @@ func (s *Server) HealSession(session int64) {
 func (s *Server) isPartitioned(session int64) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	_, away := s.partitioned[session]
-	return away
+	_, ok := s.partitioned[session]
+	return ok
 }
 
 // connections lists the open connections, oldest first.

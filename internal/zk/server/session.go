@@ -17,27 +17,46 @@ const passwdLen = 16
 // ephemeral.
 const noSession = 0
 
-// session is a client's ZooKeeper session. It can outlive its connection.
+// A session is a client's ZooKeeper session. It can outlive its connection.
+//
+// Each request moves the session's deadline (see touch). The session ends when its client closes it
+// or the deadline passes. Starting and ending a session are transactions, and consume a zxid each.
 type session struct {
-	id           int64
-	passwd       [passwdLen]byte
-	timeout      time.Duration // 0: the session never expires by itself
+	id     int64
+	passwd [passwdLen]byte
+	conn   *conn // the client's current connection; nil if there is none
+
+	timeout      time.Duration // 0 if the session never expires by itself
 	deadline     time.Time
-	conn         *conn // the client's current connection; nil if there is none
-	heldRequests int   // number of requests that an Intercept hook is holding back; the session can't expire meanwhile
+	heldRequests int // how many requests an Intercept hook is delaying
 }
 
-// firstSession returns the number before the first session id. Ids are positive and their
-// top byte is 0. They come from the clock, so that they are above the ids of earlier
-// processes, or from Options.Random.
-func (s *Store) firstSession() int64 {
+// canExpire reports whether the deadline applies. It doesn't while the server delays a request.
+func (sess *session) canExpire() bool {
+	return sess.timeout > 0 && sess.heldRequests == 0
+}
+
+// sessionIDBase returns the number before the first session ID. IDs are positive, and their top
+// byte is 0. They come from Options.Random if that is set. Otherwise they come from the clock, so
+// that they are above the IDs of earlier processes.
+func (s *Store) sessionIDBase() int64 {
 	if s.opt.Random != nil {
+		const (
+			randomBits = 0x007f_ffff_ffff_0000 // leaves room to count without reaching the top byte
+			minBase    = 1 << 32
+		)
 		var b [8]byte
 		if _, err := io.ReadFull(s.opt.Random, b[:]); err == nil {
-			return int64(binary.BigEndian.Uint64(b[:])&0x007f_ffff_ffff_0000 | 1<<32)
+			return int64(binary.BigEndian.Uint64(b[:])&randomBits | minBase)
 		}
 	}
-	return int64(s.clock().Sub(epochStart)/time.Millisecond) << 17 & 0x00ff_ffff_ffff_ffff
+
+	const (
+		counterBits  = 17 // allows 131,072 sessions per millisecond
+		belowTopByte = 0x00ff_ffff_ffff_ffff
+	)
+	millis := int64(s.clock().Sub(epochStart) / time.Millisecond)
+	return (millis << counterBits) & belowTopByte
 }
 
 // CreateSession starts a session, consuming a zxid, and returns its ID and password. ExpireDue will
@@ -48,11 +67,12 @@ func (s *Store) CreateSession(timeout time.Duration) (id int64, passwd []byte) {
 	defer s.mu.Unlock()
 	sess := s.createSession(timeout)
 	if sess == nil {
-		return 0, nil
+		return noSession, nil
 	}
 	return sess.id, slices.Clone(sess.passwd[:])
 }
 
+// createSession returns a new session, or nil if the transaction log couldn't be written.
 func (s *Store) createSession(timeout time.Duration) *session {
 	s.begin()
 	s.lastSession++
@@ -61,6 +81,8 @@ func (s *Store) createSession(timeout time.Duration) *session {
 		binary.BigEndian.PutUint64(sess.passwd[:], uint64(sess.id)) // a seeded source has run out
 	}
 	s.touch(sess)
+
+	// The session must be registered first, because commit logs its password and timeout.
 	s.sessions[sess.id] = sess
 	if !s.commit(&Txn{Kind: TxnCreateSession, Session: sess.id}) {
 		delete(s.sessions, sess.id)
@@ -76,6 +98,7 @@ func (s *Store) Sessions() []int64 {
 	return slices.Sorted(maps.Keys(s.sessions))
 }
 
+// touch restarts a session's timeout.
 func (s *Store) touch(sess *session) {
 	sess.deadline = s.sessionTime().Add(sess.timeout)
 }
@@ -100,13 +123,15 @@ func (s *Store) Expire(id int64) bool {
 func (s *Store) ExpireDue() []int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	var due []int64
 	now := s.sessionTime()
 	for id, sess := range s.sessions {
-		if sess.timeout > 0 && sess.heldRequests == 0 && !now.Before(sess.deadline) {
+		if sess.canExpire() && !now.Before(sess.deadline) {
 			due = append(due, id)
 		}
 	}
+
 	slices.Sort(due)
 	for _, id := range due {
 		s.endSession(id, TxnExpireSession)
@@ -114,21 +139,24 @@ func (s *Store) ExpireDue() []int64 {
 	return due
 }
 
-// untilNextDeadline is how long no session can expire, or most if that is longer.
-func (s *Store) untilNextDeadline(most time.Duration) time.Duration {
+// untilNextDeadline returns the time until the next session can expire. The result is at most
+// limit and at least a millisecond.
+func (s *Store) untilNextDeadline(limit time.Duration) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
+	wait := limit
 	now := s.sessionTime()
 	for _, sess := range s.sessions {
-		if sess.timeout > 0 && sess.heldRequests == 0 {
-			most = min(most, sess.deadline.Sub(now))
+		if sess.canExpire() {
+			wait = min(wait, sess.deadline.Sub(now))
 		}
 	}
-	return max(most, time.Millisecond)
+	return max(wait, time.Millisecond)
 }
 
-// sessionTime is what deadlines are measured in. A server that is busy or stopped must not blame its
-// clients for their silence.
+// sessionTime returns the current time for session deadlines. By default it uses the server's clock
+// rather than time.Now, so that sessions don't expire because the server was busy or suspended.
 func (s *Store) sessionTime() time.Time {
 	if s.opt.Now != nil {
 		return s.opt.Now()
@@ -136,7 +164,7 @@ func (s *Store) sessionTime() time.Time {
 	return s.serverClock.Now()
 }
 
-// useServerClock lets the sessions begin anew on the clock of a server.
+// useServerClock switches to a server's clock and restarts the session timeouts.
 func (s *Store) useServerClock(c *clock.Clock) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -146,13 +174,14 @@ func (s *Store) useServerClock(c *clock.Clock) {
 	}
 }
 
-// endSession ends a session and deletes its ephemeral znodes, in the order of their
-// paths, in one txn.
+// endSession ends a session and deletes its ephemeral znodes, in the order of their paths, in one
+// transaction. It returns false if there is no such session or the log couldn't be written.
 func (s *Store) endSession(id int64, kind TxnKind) bool {
 	sess := s.sessions[id]
 	if sess == nil {
 		return false
 	}
+
 	s.begin()
 	for _, path := range s.content.ephemeralsOf(id) {
 		s.removeNode(path)
@@ -161,6 +190,8 @@ func (s *Store) endSession(id int64, kind TxnKind) bool {
 		return false
 	}
 	delete(s.sessions, id)
+
+	// A client that closes its session keeps the connection until it has read the reply.
 	if c := sess.conn; c != nil && kind == TxnExpireSession {
 		sess.conn = nil
 		c.closeNow("its session 0x%x expired", id)

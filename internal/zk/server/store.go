@@ -21,25 +21,27 @@ type Limits struct {
 
 // Options configures a Store. The zero value uses the real clock.
 type Options struct {
-	// Now is the clock; it determines when sessions expire, ctime and mtime, and where a new
-	// store begins to count. nil means time.Now, and for the sessions ServerOptions.Clock.
+	// Now is the clock. It determines when sessions expire, ctime and mtime, and a new store's first
+	// zxid and session ID. If it is nil, sessions use ServerOptions.Clock and the rest time.Now.
 	Now func() time.Time
-	// FirstZxid is the zxid of the first txn. 0 means a number from the clock that is
-	// above the zxids of all earlier stores. Otherwise a client of an earlier store could
-	// have seen a higher zxid than this one has, and would be refused forever.
+	// FirstZxid is the zxid of the first transaction. If it is 0, it is derived from the clock, so
+	// that it is above the zxids of all earlier stores. Otherwise a client of an earlier store
+	// could have seen a higher zxid than this one has, and would be refused forever.
 	FirstZxid int64
-	// Random provides the first session id and the passwords; nil means that the id comes
-	// from the clock and the passwords from crypto/rand. With a seeded reader, a run can
-	// be repeated exactly.
+	// Random provides the first session ID and the passwords, so that a run with a seeded reader
+	// can be repeated exactly. If it is nil, the ID comes from the clock and the passwords from
+	// crypto/rand.
 	Random io.Reader
-	// SuperDigest is user:base64(sha1(user:password)) of a user to whom no ACL applies;
-	// empty means that there is none.
+
+	// SuperDigest is user:base64(sha1(user:password)) of a user to whom no ACL applies.
+	// It is empty if there is no such user.
 	SuperDigest string
 	Limits      Limits
-	// OnTxn is called for every txn in order, even for refused ones, before watchers get
+
+	// OnTxn is called for every transaction in order, even for rejected ones, before watchers get
 	// the events.
 	OnTxn func(Txn)
-	// Intercept can delay, fail or cut off requests, see Verdict.
+	// Intercept can delay, fail or cut off requests. See Verdict.
 	Intercept func(Request) Verdict
 	// Log gets a line when Open repairs something, and when the log cannot be written.
 	Log func(line string)
@@ -51,41 +53,41 @@ type Store struct {
 	mu  sync.Mutex
 	opt Options
 
+	// The znodes.
 	content content
-	zxid    int64 // of the last txn
-	now     time.Time
+	acls    map[string]*znodes.ACL // lists that znodes share; see internACL
 
-	sessions    map[int64]*session
-	lastSession int64
-	serverClock *clock.Clock // nil until it is served
-
-	watchers         map[Watcher]*watcherState
-	watches          map[string][]*watcherState
-	recursiveWatches int    // how many watches in all are recursive
-	eventSeq         uint64 // number of the current event; marks the watchers that already get it
-
+	// The transactions.
+	zxid int64     // of the latest transaction
+	now  time.Time // when the latest transaction began
 	tx   tx
-	log  *txnLog
-	acls map[string]*znodes.ACL
+	log  *txnLog // nil unless the store was created by Open
+
+	// The sessions.
+	sessions    map[int64]*session
+	lastSession int64        // the next session's ID is one higher
+	serverClock *clock.Clock // nil until a Server uses the store
+
+	// The watches.
+	watchers         map[Watcher]*watcherState
+	watches          map[string][]*watcherState // by path
+	recursiveWatches int                        // while this is 0, an event needn't visit its ancestors
+	eventSeq         uint64                     // numbers the events, so that no watcher gets one twice
 }
 
 // A tx holds the state of the transaction in progress. Transactions run one at a time, so a store
 // reuses a single tx.
 type tx struct {
 	zxid    int64
-	millis  int64
+	millis  int64 // its time, in Unix milliseconds
 	changes []change
-	before  *content // what to go back to if the txn fails; nil if it can't have changed anything
+	before  *content // the content to restore on failure; nil if a failure can't leave changes behind
 }
 
 // NewStore returns an in-memory store that contains only ZooKeeper's built-in znodes.
 func NewStore(o Options) *Store {
 	s := emptyStore(o)
-	first := o.FirstZxid
-	if first == 0 {
-		first = epochZxid(s.clock()) + 1
-	}
-	s.zxid = first - 1
+	s.zxid = s.firstZxid() - 1
 	return s
 }
 
@@ -107,7 +109,7 @@ func emptyStore(o Options) *Store {
 		watches:  map[string][]*watcherState{},
 		acls:     map[string]*znodes.ACL{},
 	}
-	s.lastSession = s.firstSession()
+	s.lastSession = s.sessionIDBase()
 	s.addBuiltins()
 	return s
 }
@@ -118,11 +120,18 @@ func emptyStore(o Options) *Store {
 func (s *Store) Fork() *Store {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	f := &Store{
-		opt:     Options{Now: s.opt.Now, Random: s.opt.Random, SuperDigest: s.opt.SuperDigest, Limits: s.opt.Limits},
-		content: s.content.fork(), zxid: s.zxid, now: s.now,
-		sessions: make(map[int64]*session, len(s.sessions)), lastSession: s.lastSession, serverClock: s.serverClock,
-		watchers: map[Watcher]*watcherState{}, watches: map[string][]*watcherState{}, acls: maps.Clone(s.acls),
+		opt:         Options{Now: s.opt.Now, Random: s.opt.Random, SuperDigest: s.opt.SuperDigest, Limits: s.opt.Limits},
+		content:     s.content.fork(),
+		acls:        maps.Clone(s.acls),
+		zxid:        s.zxid,
+		now:         s.now,
+		sessions:    make(map[int64]*session, len(s.sessions)),
+		lastSession: s.lastSession,
+		serverClock: s.serverClock,
+		watchers:    map[Watcher]*watcherState{},
+		watches:     map[string][]*watcherState{},
 	}
 	for id, sess := range s.sessions {
 		f.sessions[id] = &session{id: id, passwd: sess.passwd, timeout: sess.timeout, deadline: sess.deadline}
@@ -137,20 +146,36 @@ func (s *Store) Znodes() znodes.Tree {
 	return s.content.Tree.Fork()
 }
 
-// addBuiltins creates the znodes that every ZooKeeper has. No txn has created them, so
-// they don't count in node.created.
+// addBuiltins creates the znodes that every ZooKeeper has. No transaction has created them, so
+// they don't count in their parents' Node.Created.
 func (s *Store) addBuiltins() {
 	open := s.internACL(OpenACL)
-	s.content.Edit("/").Data, s.content.Edit("/").ACL = []byte{}, open
+	root := s.content.Edit("/")
+	root.Data = []byte{}
+	root.ACL = open
 	for _, path := range []string{"/zookeeper", "/zookeeper/config", "/zookeeper/quota"} {
 		s.content.addLeaf(path, &znodes.Node{Data: []byte{}, ACL: open})
 	}
+
+	// As in ZooKeeper, the config is read-only and its ACL has the version -1.
 	config := s.content.Edit("/zookeeper/config")
-	config.ACL, config.AVersion = s.internACL([]ACL{{Perms: PermRead, Scheme: "world", ID: "anyone"}}), -1
+	config.ACL = s.internACL([]ACL{{Perms: PermRead, Scheme: "world", ID: "anyone"}})
+	config.AVersion = -1
+
+	// addLeaf has counted neither the root nor that ACL.
 	s.content.bytes += int64(len("/") + config.ACL.Bytes)
 }
 
+// epochStart is the origin of the zxids and session IDs that are derived from the clock.
 var epochStart = time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// firstZxid returns Options.FirstZxid or its default.
+func (s *Store) firstZxid() int64 {
+	if s.opt.FirstZxid != 0 {
+		return s.opt.FirstZxid
+	}
+	return epochZxid(s.clock()) + 1
+}
 
 // epochZxid returns a zxid above those of all stores that were started earlier: a store
 // would need more than 1,024 txns per microsecond to reach it. A real ensemble counts its
@@ -219,8 +244,8 @@ func (s *Store) ExistsW(w Watcher, path string) (Stat, Code) {
 	if code != OK && code != NoNode {
 		return Stat{}, code
 	}
-	if armed := s.addWatch(w, inProcess, path, bitDataOnce); armed != OK {
-		return Stat{}, armed
+	if watchCode := s.addWatch(w, inProcess, path, bitDataOnce); watchCode != OK {
+		return Stat{}, watchCode
 	}
 	if n == nil {
 		return Stat{}, code
