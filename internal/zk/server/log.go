@@ -116,7 +116,7 @@ func putChange(b []byte, ch *change) []byte {
 	switch ch.kind {
 	case changeCreate:
 		b = putACL(putBuffer(b, ch.data), ch.acl.Entries)
-		b = putInt64(putBool(putInt64(b, ch.node.Owner), ch.timed), ch.ttl)
+		b = putInt64(putBool(putInt64(b, ch.node.Owner), ch.lifetime.timed), ch.lifetime.ttlMillis)
 	case changeData:
 		b = putBuffer(b, ch.data)
 	case changeACL:
@@ -315,7 +315,7 @@ func (s *Store) replayChange(d *jute.Decoder) error {
 		if n.Owner != 0 && s.sessions[n.Owner] == nil {
 			return fmt.Errorf("%s has an owner that is no session", path)
 		}
-		s.addNode(path, n, timed, ttl)
+		s.addNode(path, n, lifetime{timed, ttl})
 	case changeDelete:
 		s.removeNode(path)
 	case changeData:
