@@ -29,6 +29,7 @@ var inProcess = &caller{trusted: true}
 // the znodes keep their lists.
 const maxSharedACLs = 4096
 
+// internACL returns the stored form of a list, which znodes with equal lists share to save memory.
 func (s *Store) internACL(entries []ACL) *znodes.ACL {
 	var key strings.Builder
 	for _, a := range entries {
@@ -42,6 +43,7 @@ func (s *Store) internACL(entries []ACL) *znodes.ACL {
 	if l, ok := s.acls[key.String()]; ok {
 		return l
 	}
+
 	if len(s.acls) >= maxSharedACLs {
 		clear(s.acls)
 	}
@@ -55,21 +57,22 @@ func (s *Store) internACL(entries []ACL) *znodes.ACL {
 
 // acceptACL turns the list that a client asks for into the one to store. It replaces
 // "auth" entries by the digest identities of the caller, and drops duplicates. It returns
-// nil if the answer must be InvalidACL.
-func (s *Store) acceptACL(c *caller, asked []ACL) *znodes.ACL {
-	if asked == nil {
-		asked = OpenACL
+// nil if the request must fail with InvalidACL.
+func (s *Store) acceptACL(c *caller, requested []ACL) *znodes.ACL {
+	if requested == nil {
+		requested = OpenACL
 	}
-	if slices.Equal(asked, OpenACL) {
+	if slices.Equal(requested, OpenACL) {
 		return s.internACL(OpenACL)
 	}
+
 	var out []ACL
 	add := func(a ACL) {
 		if !slices.Contains(out, a) {
 			out = append(out, a)
 		}
 	}
-	for _, a := range asked {
+	for _, a := range requested {
 		if a.Scheme != "auth" {
 			if !validID(a.Scheme, a.ID) {
 				return nil
@@ -77,6 +80,7 @@ func (s *Store) acceptACL(c *caller, asked []ACL) *znodes.ACL {
 			add(a)
 			continue
 		}
+
 		found := false
 		for _, id := range c.ids {
 			if id.scheme == "digest" {
@@ -88,12 +92,14 @@ func (s *Store) acceptACL(c *caller, asked []ACL) *znodes.ACL {
 			return nil
 		}
 	}
+
 	if len(out) == 0 {
 		return nil
 	}
 	return s.internACL(out)
 }
 
+// validID reports whether an ACL entry's scheme is supported and its ID is well-formed.
 func validID(scheme, id string) bool {
 	switch scheme {
 	case "world":
@@ -126,6 +132,7 @@ func parseIP(id string) (netip.Prefix, bool) {
 		}
 		bytes[i] = byte(n)
 	}
+
 	n := 32
 	if found {
 		var err error
@@ -154,6 +161,7 @@ func (s *Store) may(c *caller, l *znodes.ACL, perms int32) bool {
 	return false
 }
 
+// matches reports whether an ACL entry applies to one of the caller's identities.
 func (c *caller) matches(a ACL) bool {
 	if a.Scheme == "world" {
 		return true
@@ -185,11 +193,11 @@ func Digest(credential string) string {
 }
 
 // authenticate adds an identity to the caller. It returns false if the scheme is unknown.
-func (s *Store) authenticate(c *caller, scheme string, blob []byte) bool {
+func (s *Store) authenticate(c *caller, scheme string, credential []byte) bool {
 	var id identity
 	switch scheme {
 	case "digest":
-		id = identity{"digest", Digest(string(blob))}
+		id = identity{"digest", Digest(string(credential))}
 		if id.id == s.opt.SuperDigest {
 			c.addIdentity(identity{"super", ""})
 		}

@@ -28,29 +28,35 @@ func (s *Store) LoadCounting(znodes []Znode, count func(done int) error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.begin()
-	given := make(map[string]struct{}, len(znodes))
-	top := s.zxid
+
+	seen := make(map[string]struct{}, len(znodes))
+	highestZxid := s.zxid
 	for i := range znodes {
 		if err := count(i); err != nil {
 			return err
 		}
+
 		z := &znodes[i]
 		if model.CheckPath(z.Path) != nil {
 			return fmt.Errorf("load znode %q: not a valid path", z.Path)
 		}
-		if _, twice := given[z.Path]; twice {
+		if _, duplicate := seen[z.Path]; duplicate {
 			return fmt.Errorf("load znode %s: given twice", z.Path)
 		}
-		given[z.Path] = struct{}{}
+		seen[z.Path] = struct{}{}
+
 		if err := s.loadOne(z); err != nil {
 			return err
 		}
-		top = max(top, z.Czxid)
+		highestZxid = max(highestZxid, z.Czxid)
 	}
-	s.zxid = top
+
+	s.zxid = highestZxid
 	return s.logLoad(znodes)
 }
 
+// loadOne adds z to the tree. It overwrites a znode that already exists, such as a built-in one or
+// the parent of a znode that was loaded earlier.
 func (s *Store) loadOne(z *Znode) error {
 	acl := s.acceptACL(inProcess, z.ACL)
 	if acl == nil {
@@ -59,46 +65,63 @@ func (s *Store) loadOne(z *Znode) error {
 	if s.find(z.Path) == nil {
 		s.loadPath(z.Path, z.Czxid)
 	}
+
 	n := s.content.Edit(z.Path)
 	s.content.unindexEphemeral(z.Path, n.Owner)
 	s.content.indexEphemeral(z.Path, z.Owner)
 	s.content.bytes += int64(len(z.Data) - len(n.Data) + acl.Bytes - n.ACL.Bytes)
-	n.Data, n.ACL, n.Version, n.Owner = z.Data, acl, z.Version, z.Owner
+
+	n.Data = z.Data
+	n.ACL = acl
+	n.Version = z.Version
+	n.Owner = z.Owner
 	if z.Czxid != 0 {
-		n.Czxid, n.Mzxid, n.Pzxid = z.Czxid, z.Czxid, max(z.Czxid, n.Pzxid)
+		n.Czxid = z.Czxid
+		n.Mzxid = z.Czxid
+		n.Pzxid = max(n.Pzxid, z.Czxid)
 	}
-	if z.Owner != 0 && s.sessions[z.Owner] == nil {
+
+	if z.Owner != noSession && s.sessions[z.Owner] == nil {
 		s.sessions[z.Owner] = &session{id: z.Owner}
 		s.lastSession = max(s.lastSession, z.Owner)
 	}
 	return nil
 }
 
-// loadPath creates the znode and its missing parents, with null data. If a child's name
-// ends in a sequence number, the parent continues counting above it.
+// loadPath creates the znode and its missing parents, with null data. A czxid of 0 stands for the
+// zxid of the load.
 func (s *Store) loadPath(path string, czxid int64) {
 	parentPath, name, _ := splitPath(path)
 	if s.find(parentPath) == nil {
 		s.loadPath(parentPath, czxid)
 	}
+
 	if czxid == 0 {
 		czxid = s.zxid
 	}
 	millis := s.now.UnixMilli()
-	parent := s.content.addLeaf(path, &znodes.Node{ACL: s.internACL(OpenACL), Czxid: czxid, Mzxid: czxid, Pzxid: czxid, Ctime: millis, Mtime: millis})
+	parent := s.content.addLeaf(path, &znodes.Node{
+		ACL:   s.internACL(OpenACL),
+		Czxid: czxid, Mzxid: czxid, Pzxid: czxid,
+		Ctime: millis, Mtime: millis,
+	})
+	parent.Pzxid = max(parent.Pzxid, czxid)
+
+	// If the name ends in a sequence number, the parent must continue counting above it.
 	parent.Created++
 	if number, ok := sequenceOf(name); ok && number >= parent.Created {
 		parent.Created = number + 1
 	}
-	parent.Pzxid = max(parent.Pzxid, czxid)
 }
 
-// sequenceOf returns the number in the last ten digits of a sequential znode's name.
+// sequenceOf returns the number at the end of a sequential znode's name, such as 12 for
+// "isr_change_0000000012".
 func sequenceOf(name string) (int32, bool) {
-	if len(name) < 10 {
+	const sequenceDigits = 10
+	if len(name) < sequenceDigits {
 		return 0, false
 	}
-	digits := name[len(name)-10:]
+	digits := name[len(name)-sequenceDigits:]
 	for i := range digits {
 		if digits[i] < '0' || digits[i] > '9' {
 			return 0, false
@@ -116,14 +139,18 @@ func sequenceOf(name string) (int32, bool) {
 func NewStoreOf(t znodes.Tree, o Options) (s *Store, owner int64) {
 	s = NewStore(o)
 	owner, _ = s.CreateSession(time.Hour)
-	first := s.zxid + 1
-	s.content, s.zxid = content{Tree: t.Fork()}, first
+	s.content = content{Tree: t.Fork()}
+	s.zxid++
+	loadZxid := s.zxid
+
 	t.Walk("/", func(path string, n *znodes.Node) bool {
 		s.zxid = max(s.zxid, n.Czxid, n.Mzxid)
 		s.content.bytes += quotaBytes(path, n)
-		if n.Owner != 0 {
-			own := s.content.Edit(path)
-			own.Owner, own.Czxid = owner, cmp.Or(n.Czxid, first) // a broker's epoch is never 0
+
+		if n.Owner != noSession {
+			ephemeral := s.content.Edit(path)
+			ephemeral.Owner = owner
+			ephemeral.Czxid = cmp.Or(n.Czxid, loadZxid) // a broker's epoch is its czxid, and is never 0
 			s.content.indexEphemeral(path, owner)
 		}
 		if number, ok := sequenceOf(model.ChildName(path)); ok {

@@ -93,10 +93,10 @@ type Event struct {
 type Znode struct {
 	Path    string
 	Data    []byte // nil is null data
-	Owner   int64  // the session that owns it; 0: none, the znode is persistent
+	Owner   int64  // the session that owns it, or 0 if it is persistent
 	Version int32
-	Czxid   int64 // 0: the zxid of the load
-	ACL     []ACL // nil: OpenACL
+	Czxid   int64 // 0 means the zxid of the load
+	ACL     []ACL // nil means OpenACL
 }
 
 // A TxnKind identifies what caused a transaction.
@@ -104,7 +104,7 @@ type TxnKind uint8
 
 // The kinds of txn.
 const (
-	TxnRequest       TxnKind = iota + 1 // a client's write, or a refused one
+	TxnRequest       TxnKind = iota + 1 // a client's write, even a rejected one
 	TxnCreateSession                    // a new session
 	TxnCloseSession                     // a session closed by its client
 	TxnExpireSession                    // a session that was silent for too long, or was ended by Expire
@@ -127,12 +127,12 @@ type Txn struct {
 	Zxid    int64
 	At      time.Time
 	Kind    TxnKind
-	Session int64 // the session that asked, or that starts or ends; 0: the server itself
+	Session int64 // the session that sent the request, or that starts or ends; 0 for the server itself
 	Op      OpCode
-	Code    Code       // OK, or why it was refused
-	Ops     []Op       // what was asked for
+	Code    Code       // OK, or why it was rejected
+	Ops     []Op       // the requested operations
 	Results []OpResult // one for each operation in Ops
-	Changes []Mutation // what was changed, in order; empty if refused
+	Changes []Mutation // the changes, in order; empty if it was rejected
 }
 
 // A Mutation describes a transaction's change to one znode. Before is nil if the znode was created,
