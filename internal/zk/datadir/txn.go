@@ -64,7 +64,7 @@ type Txn struct {
 	// Doubt says why the transaction may not be part of the cluster's history, or is "".
 	Doubt AnomalyKind
 
-	digest    uint64 // of the whole tree after it
+	digest    uint64 // of the whole tree after the transaction
 	hasDigest bool
 }
 
@@ -83,9 +83,18 @@ type Op struct {
 	Code    model.Code // of a Refused
 }
 
-const txnHeaderBytes = 32
+// A record's body has a header, then fields that depend on the type, and from ZooKeeper 3.6 on
+// possibly a digest. The header holds the session, cxid, zxid, time and type.
+const (
+	txnHeaderBytes = 32
+	zxidOffset     = 12    // in the header
+	digestBytes    = 4 + 8 // version and value
+)
 
-// decodeTxn decodes the bytes of a record.
+// nextChildCount, as the Version of a creation, means one more child than the parent has had so far.
+const nextChildCount = -1
+
+// decodeTxn decodes the body of a record.
 func decodeTxn(b []byte) (*Txn, error) {
 	d := jute.NewDecoder(b)
 	t := &Txn{Session: d.Int64(), Cxid: d.Int32(), Zxid: d.Int64(), Time: d.Int64(), Type: Type(d.Int32())}
@@ -95,15 +104,17 @@ func decodeTxn(b []byte) (*Txn, error) {
 	case CloseSession:
 		t.Ephemeral = decodeEphemeralPaths(d)
 	case Refused:
-		t.Failed, t.Code = true, model.Code(d.Int32())
+		t.Failed = true
+		t.Code = model.Code(d.Int32())
 	case Multi:
 		decodeMulti(d, t)
 	default:
 		t.Ops = []Op{decodeOp(d, t.Type)}
 	}
-	if d.Err() == nil && d.Left() == 12 { // ZooKeeper 3.6 and later
-		version := d.Int32()
-		t.digest, t.hasDigest = uint64(d.Int64()), version == digestVersion
+
+	if d.Err() == nil && d.Left() == digestBytes {
+		t.hasDigest = d.Int32() == digestVersion
+		t.digest = uint64(d.Int64())
 	}
 	if d.Left() != 0 {
 		d.Fail(jute.ErrLength)
@@ -114,24 +125,28 @@ func decodeTxn(b []byte) (*Txn, error) {
 	return t, nil
 }
 
-// decodeEphemeralPaths reads the paths at the end of a session. Some releases and settings write none, so
-// bytes that are no list of paths are left for the digest.
+// decodeEphemeralPaths reads the paths that a CloseSession deletes. Some releases and settings write
+// no list, and nothing marks its absence. So it tries a second decoder first, and consumes the bytes
+// only if they form a list of paths that is followed by a digest or by nothing.
 func decodeEphemeralPaths(d *jute.Decoder) []string {
-	list := jute.NewDecoder(d.Rest())
+	trial := jute.NewDecoder(d.Rest())
 	var paths []string
-	for range list.Count(1) {
-		if paths = append(paths, decodePath(list)); list.Err() != nil {
+	for range trial.Count(1) {
+		paths = append(paths, decodePath(trial))
+		if trial.Err() != nil {
 			return nil
 		}
 	}
-	if left := list.Left(); list.Err() != nil || list.Offset() == 0 || left != 0 && left != 12 {
+
+	endsProperly := trial.Left() == 0 || trial.Left() == digestBytes
+	if trial.Err() != nil || trial.Offset() == 0 || !endsProperly {
 		return nil
 	}
-	d.Bytes(int(list.Offset()))
+	d.Bytes(int(trial.Offset()))
 	return paths
 }
 
-// decodeMulti reads the parts of a transaction. If one failed, none took effect.
+// decodeMulti reads the operations of a Multi. If one failed, none took effect.
 func decodeMulti(d *jute.Decoder, t *Txn) {
 	for range d.Count(1) {
 		kind := Type(d.Int32())
@@ -154,12 +169,14 @@ func decodeOp(d *jute.Decoder, kind Type) Op {
 	op := Op{Type: kind}
 	switch kind {
 	case Create, Create2, CreateContainer, CreateTTL:
-		op.Path, op.Data, op.ACL = decodePath(d), d.Buffer(), d.ACL()
+		op.Path = decodePath(d)
+		op.Data = d.Buffer()
+		op.ACL = d.ACL()
 		if kind == Create || kind == Create2 {
 			op.Ephemeral = d.Bool()
 		}
-		op.Version = -1
-		if d.Left() > 0 {
+		op.Version = nextChildCount
+		if d.Left() > 0 { // old logs lack this field
 			op.Version = d.Int32()
 		}
 		if kind == CreateTTL {
@@ -168,11 +185,16 @@ func decodeOp(d *jute.Decoder, kind Type) Op {
 	case Delete, DeleteContainer:
 		op.Path = decodePath(d)
 	case SetData, Reconfig:
-		op.Path, op.Data, op.Version = decodePath(d), d.Buffer(), d.Int32()
+		op.Path = decodePath(d)
+		op.Data = d.Buffer()
+		op.Version = d.Int32()
 	case SetACL:
-		op.Path, op.ACL, op.Version = decodePath(d), d.ACL(), d.Int32()
+		op.Path = decodePath(d)
+		op.ACL = d.ACL()
+		op.Version = d.Int32()
 	case Check:
-		op.Path, op.Version = decodePath(d), d.Int32()
+		op.Path = decodePath(d)
+		op.Version = d.Int32()
 	case Refused:
 		op.Code = model.Code(d.Int32())
 	default:
@@ -182,7 +204,7 @@ func decodeOp(d *jute.Decoder, kind Type) Op {
 }
 
 // zxidOf reads the zxid of a record without decoding the rest.
-func zxidOf(b []byte) int64 { return int64(binary.BigEndian.Uint64(b[12:])) }
+func zxidOf(b []byte) int64 { return int64(binary.BigEndian.Uint64(b[zxidOffset:])) }
 
 // decodePath reads a znode's path, which must begin with a slash.
 func decodePath(d *jute.Decoder) string {
