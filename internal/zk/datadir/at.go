@@ -132,7 +132,8 @@ func (d *Dir) written(i int, s *State) int64 {
 func (d *Dir) advance(s *State, zxid int64) (proven bool, err error) {
 	behind := false // the logs go on behind zxid
 	var closed *Anomaly
-	err = d.scanLogs(s.Zxid, func(t *Txn, doubt *Anomaly, _ *logReader) error {
+	err = d.scanLogs(s.Zxid, func(e logEntry) error {
+		t, doubt := e.txn, e.anomaly
 		if doubt != nil && doubt.Kind == Unreadable {
 			closed = doubt
 		}
@@ -174,35 +175,6 @@ func (d *Dir) anomaliesAt(s *State, zxid int64) []Anomaly {
 	return out
 }
 
-// undecidedAt finds the doubt whether a transaction ever took effect.
-func (d *Dir) undecidedAt(zxid int64) *Anomaly {
-	epoch := zxid >> 32
-	for i := range d.snapshots {
-		if s := d.snapshots[i].zxid; epoch == 0 || s >= zxid && s>>32 == epoch {
-			return nil // it was applied
-		}
-	}
-	last := zxid
-	var found *Anomaly
-	_ = d.scanLogs(zxid, func(t *Txn, doubt *Anomaly, _ *logReader) error { // reading it again can't fail in a new way
-		switch {
-		case doubt != nil && doubt.Kind == Missing && doubt.From > zxid:
-			found = d.undecidedBeforeGap(last, doubt.To)
-			return errStop
-		case t == nil || t.Doubt == Lost:
-		case t.Zxid>>32 > epoch:
-			return errStop
-		default:
-			last = max(last, t.Zxid)
-		}
-		return nil
-	})
-	if found != nil && found.From <= zxid && zxid <= found.To {
-		return found
-	}
-	return nil
-}
-
 // Around returns the last transaction at or before the given time and the first one after it.
 // Either result is the zero Moment if there is no such transaction.
 func (d *Dir) Around(at time.Time) (before, after Moment, err error) {
@@ -216,7 +188,8 @@ func (d *Dir) Around(at time.Time) (before, after Moment, err error) {
 	if first > 0 {
 		start = d.logs[first].zxid
 	}
-	err = d.scanLogs(start, func(t *Txn, _ *Anomaly, _ *logReader) error {
+	err = d.scanLogs(start, func(e logEntry) error {
+		t := e.txn
 		switch {
 		case t == nil || t.Doubt == Lost:
 		case t.Time > at.UnixMilli():

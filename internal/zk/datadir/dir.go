@@ -1,13 +1,9 @@
 package datadir
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
-	"math"
 	"strings"
 
-	"kstate/internal/util/limit"
 	"kstate/internal/util/userfile"
 )
 
@@ -63,151 +59,81 @@ func Open(sources ...userfile.Source) (*Dir, error) {
 
 func (d *Dir) String() string { return d.path }
 
-// errStop ends each before the last log.
-var errStop = errors.New("stop")
-
-// scanLogs reads the logs that a snapshot of this zxid needs. It passes each transaction, and
-// each doubt before the transactions that follow it.
-func (d *Dir) scanLogs(snapshot int64, visit func(*Txn, *Anomaly, *logReader) error) error {
-	first := 0
-	for i := range d.logs {
-		if d.logs[i].zxid <= snapshot {
-			first = i
-		}
-	}
-	last := int64(-1)
-	for i := first; i < len(d.logs); i++ {
-		next := int64(math.MaxInt64)
-		if i+1 < len(d.logs) {
-			next = d.logs[i+1].zxid
-		}
-		if err := d.eachIn(&d.logs[i], next, &last, visit); err == errStop {
-			return nil
-		} else if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// eachIn reads one log. next is the first transaction of the next one: what is there twice
-// was lost when ZooKeeper restarted.
-func (d *Dir) eachIn(f *file, next int64, last *int64, visit func(*Txn, *Anomaly, *logReader) error) error {
-	r, doubt, err := f.open(func(last int64) bool { return last+1 == next })
-	if limit.Passed(err) {
-		return fmt.Errorf("%s: %w", f.path, err)
-	} else if err != nil {
-		return visit(nil, openFailure(f.path, err), nil)
-	}
-	defer r.close()
-	var end *Anomaly // a place behind all transactions
-	if doubt != nil && doubt.hidesRest {
-		end = doubt
-	} else if doubt != nil {
-		if err := visit(nil, doubt, r); err != nil {
-			return err
-		}
-	}
-	for {
-		t, doubt := r.next()
-		switch {
-		case t == nil && doubt == nil && end != nil:
-			return visit(nil, end, r)
-		case t == nil && doubt == nil:
-			return nil
-		case t == nil:
-		case t.Zxid >= next || t.Zxid <= *last:
-			t.Doubt = Lost
-		default:
-			if gap := gapBetween(*last, t.Zxid); gap != nil && *last >= 0 {
-				gap.File, gap.Offset = f.path, r.offset
-				if err := visit(nil, gap, r); err != nil {
-					return err
-				}
-			}
-			*last = t.Zxid
-		}
-		if err := visit(t, doubt, r); err != nil {
-			return err
-		}
-	}
-}
-
-// findFirstAndLast finds the first and the last transaction.
+// findFirstAndLast determines the range of transactions that the files cover.
 func (d *Dir) findFirstAndLast() error {
-	if err := d.scanLogs(math.MinInt64, func(t *Txn, _ *Anomaly, _ *logReader) error {
-		if t == nil || t.Doubt == Lost {
+	err := d.scanLogs(fromFirstLog, func(e logEntry) error {
+		if !e.isRetainedTxn() {
 			return nil
 		}
-		d.First = Moment{t.Zxid, t.Time}
+		d.First = Moment{e.txn.Zxid, e.txn.Time}
 		return errStop
-	}); err != nil {
+	})
+	if err != nil {
 		return err
 	}
-	newest := int64(math.MinInt64)
+
+	// Start at the newest snapshot. Read the older logs only if no transaction is found from there.
+	newestSnapshot := int64(fromFirstLog)
 	if n := len(d.snapshots); n > 0 {
-		newest = d.snapshots[n-1].zxid
+		newestSnapshot = d.snapshots[n-1].zxid
 	}
-	err := d.findLast(newest)
-	if err == nil && d.Ends == 0 { // its log has nothing that can be read
-		err = d.findLast(math.MinInt64)
+	err = d.findLast(newestSnapshot)
+	if err == nil && d.Ends == 0 {
+		err = d.findLast(fromFirstLog)
 	}
-	if newest > d.Last.Zxid {
-		d.Last = Moment{Zxid: newest}
+
+	if newestSnapshot > d.Last.Zxid {
+		d.Last = Moment{Zxid: newestSnapshot}
 	}
 	d.lastReadable = max(d.lastReadable, d.Last.Zxid)
 	return err
 }
 
-// findLast finds the last transaction in the logs that a snapshot needs.
-func (d *Dir) findLast(snapshot int64) error {
-	read := false // something in the last log
-	err := d.scanLogs(snapshot, func(t *Txn, doubt *Anomaly, r *logReader) error {
-		newest := d.logs[len(d.logs)-1].path
-		switch {
-		case doubt != nil && doubt.File == newest && doubt.Kind == Unreadable:
-			d.lastLogUnreadable = doubt
-		case doubt != nil && doubt.File == newest && doubt.Kind == Damaged:
-			d.tailDamage = cmp.Or(d.tailDamage, doubt)
-			d.tailUnknown = d.tailUnknown || doubt.hidesRest
-		case t != nil && t.Doubt != Lost:
-			last := r.name == newest
-			if d.lastReadable = t.Zxid; !r.pastDamage || !last {
-				d.Last, d.Ends = Moment{t.Zxid, t.Time}, t.Time
-			}
-			read = read || last
+// findLast scans the logs from the given zxid on. It records their last transaction and any
+// problems of the last log.
+func (d *Dir) findLast(from int64) error {
+	if len(d.logs) == 0 {
+		return nil
+	}
+	lastLog := d.logs[len(d.logs)-1].path
+
+	lastLogHasTxn := false
+	err := d.scanLogs(from, func(e logEntry) error {
+		if e.anomaly != nil && e.anomaly.File == lastLog {
+			d.recordLastLogAnomaly(e.anomaly)
 		}
+		if !e.isRetainedTxn() {
+			return nil
+		}
+
+		d.lastReadable = e.txn.Zxid
+		if e.log.name == lastLog {
+			lastLogHasTxn = true
+			if e.log.pastDamage {
+				return nil // ZooKeeper would not get this far
+			}
+		}
+		d.Last = Moment{e.txn.Zxid, e.txn.Time}
+		d.Ends = e.txn.Time
 		return nil
 	})
-	d.tailUnknown = d.tailUnknown || d.tailDamage != nil && !read
+
+	if d.tailDamage != nil && !lastLogHasTxn {
+		d.tailUnknown = true
+	}
 	return err
 }
 
-// undecidedBeforeGap finds the transactions at the end of an epoch that may never have taken effect:
-// a gap follows them, and no snapshot shows that this server or another one applied them.
-func (d *Dir) undecidedBeforeGap(last, gapEnd int64) *Anomaly {
-	epoch := last >> 32
-	if gapEnd>>32 == epoch {
-		return nil
-	}
-	agreed := epoch << 32
-	for i := len(d.snapshots) - 1; i >= 0; i-- {
-		f := &d.snapshots[i]
-		if f.zxid > last && i > 0 && d.snapshots[i-1].zxid > last {
-			continue // only the first one behind the gap is needed, and the last one before it
+func (d *Dir) recordLastLogAnomaly(a *Anomaly) {
+	switch a.Kind {
+	case Unreadable:
+		d.lastLogUnreadable = a
+	case Damaged:
+		if d.tailDamage == nil {
+			d.tailDamage = a
 		}
-		if f.zxid>>32 == epoch {
-			agreed = max(agreed, f.zxid)
-		}
-		if s, damage := f.load(); damage == nil {
-			agreed = max(agreed, s.latestZxidUpTo(last))
-		}
-		if f.zxid <= last {
-			break
+		if a.hidesRest {
+			d.tailUnknown = true
 		}
 	}
-	if agreed >= last {
-		return nil
-	}
-	return &Anomaly{Kind: Undecided, From: agreed + 1, To: last}
 }

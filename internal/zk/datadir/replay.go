@@ -43,7 +43,8 @@ func (d *Dir) Replay(from, to int64, meet func(*Txn), visit func(Step) error) er
 		r.state, r.whole = emptyState(), true
 	}
 	r.state.partial = !r.whole
-	return d.scanLogs(start, func(t *Txn, doubt *Anomaly, _ *logReader) error {
+	return d.scanLogs(start, func(e logEntry) error {
+		t, doubt := e.txn, e.anomaly
 		if doubt != nil {
 			return r.visitAnomaly(doubt)
 		}
@@ -55,10 +56,11 @@ func (d *Dir) Replay(from, to int64, meet func(*Txn), visit func(Step) error) er
 // lost: what comes later shows it.
 func (r *replay) findUncertainRanges(meet func(*Txn)) error {
 	var last int64
-	return r.dir.scanLogs(r.from, func(t *Txn, doubt *Anomaly, _ *logReader) error {
+	return r.dir.scanLogs(r.from, func(e logEntry) error {
+		t, doubt := e.txn, e.anomaly
 		switch {
 		case doubt != nil && doubt.Kind == Missing:
-			if undecided := r.dir.undecidedBeforeGap(last, doubt.To); undecided != nil {
+			if undecided := r.dir.undecidedBeforeGap(last, doubt); undecided != nil {
 				r.uncertain = append(r.uncertain, *undecided)
 			}
 		case doubt != nil:

@@ -1,0 +1,75 @@
+package datadir
+
+// A server logs a transaction before the ensemble has committed it. If the leader fails at that
+// point, the next leader may discard the transaction, but it stays in the log. This file identifies
+// the transactions that may have been discarded, which are called Undecided. They are the last ones
+// of an epoch, a gap follows them, and no snapshot shows that a server applied them.
+
+// undecidedAt returns the range of Undecided transactions that includes zxid, or nil.
+func (d *Dir) undecidedAt(zxid int64) *Anomaly {
+	epoch := epochOf(zxid)
+	for _, f := range d.snapshots {
+		// Epoch 0 is that of a standalone server, which commits whatever it logs.
+		appliedInSnapshot := f.zxid >= zxid && epochOf(f.zxid) == epoch
+		if epoch == 0 || appliedInSnapshot {
+			return nil
+		}
+	}
+
+	// Look for a gap between zxid and the next epoch. The error is ignored because the logs have
+	// been read before, and can't fail in a new way.
+	lastBeforeGap := zxid
+	var undecided *Anomaly
+	_ = d.scanLogs(zxid, func(e logEntry) error {
+		if e.isAnomaly(Missing) && e.anomaly.From > zxid {
+			undecided = d.undecidedBeforeGap(lastBeforeGap, e.anomaly)
+			return errStop
+		}
+		if !e.isRetainedTxn() {
+			return nil
+		}
+		if epochOf(e.txn.Zxid) > epoch {
+			return errStop
+		}
+		lastBeforeGap = max(lastBeforeGap, e.txn.Zxid)
+		return nil
+	})
+
+	if undecided != nil && undecided.From <= zxid && zxid <= undecided.To {
+		return undecided
+	}
+	return nil
+}
+
+// undecidedBeforeGap returns the range of Undecided transactions that ends with last, which is the
+// last transaction before the gap. It returns nil if there are none.
+func (d *Dir) undecidedBeforeGap(last int64, gap *Anomaly) *Anomaly {
+	epoch := epochOf(last)
+	if epochOf(gap.To) == epoch {
+		return nil // the leader has not changed
+	}
+
+	// Two snapshots can show what was committed: the first one after last, and the one before that.
+	committed := firstZxidOf(epoch) - 1
+	for i := len(d.snapshots) - 1; i >= 0; i-- {
+		f := &d.snapshots[i]
+		if f.zxid > last && i > 0 && d.snapshots[i-1].zxid > last {
+			continue
+		}
+
+		if epochOf(f.zxid) == epoch {
+			committed = max(committed, f.zxid)
+		}
+		if s, damage := f.load(); damage == nil {
+			committed = max(committed, s.latestZxidUpTo(last))
+		}
+		if f.zxid <= last {
+			break
+		}
+	}
+
+	if committed >= last {
+		return nil
+	}
+	return &Anomaly{Kind: Undecided, From: committed + 1, To: last}
+}
