@@ -1,7 +1,6 @@
 package datadir
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -11,13 +10,18 @@ import (
 	"kstate/internal/util/limit"
 )
 
+// This file reconstructs the tree at a given transaction, by loading an earlier snapshot and applying
+// the logged transactions after it. A snapshot is written while the tree keeps changing, so it can
+// contain changes from after the wanted transaction. If that can't be ruled out, At tries an older
+// snapshot, and as a last resort returns the tree with a Later anomaly.
+
 // A gapError indicates that the tree at a zxid can't be reconstructed because earlier transactions
 // are missing.
 type gapError struct {
 	zxid       int64
 	gap        *Anomaly
-	lastKnown  Moment   // the last tree before the gap
-	unreadable *Anomaly // the log that can't be opened; nil if there is none
+	lastKnown  Moment   // the last transaction before the gap
+	unreadable *Anomaly // a log that can't be opened; nil if there is none
 }
 
 func (e *gapError) Error() string {
@@ -36,19 +40,25 @@ func (d *Dir) AtEnd() (*State, []Anomaly, error) {
 	if d.lastLogUnreadable != nil {
 		return nil, nil, d.unreadableLogError()
 	}
-	s, doubts, err := d.At(d.Last.Zxid)
-	if gap, ok := errors.AsType[*gapError](err); ok {
-		if gap.unreadable != nil || slices.ContainsFunc(doubts, func(x Anomaly) bool { return x.Kind == Unreadable }) {
+
+	s, anomalies, err := d.At(d.Last.Zxid)
+	if gapErr, ok := errors.AsType[*gapError](err); ok {
+		snapshotUnreadable := slices.ContainsFunc(anomalies, func(a Anomaly) bool { return a.Kind == Unreadable })
+		if gapErr.unreadable != nil || snapshotUnreadable {
 			return nil, nil, err
 		}
-		unread := doubts
-		s, doubts, err = d.At(gap.lastKnown.Zxid)
-		doubts = append(slices.Concat(unread, doubts), Anomaly{Kind: Cut, From: gap.gap.From, To: gap.gap.To})
+
+		// Fall back to the tree before the gap.
+		var beforeGap []Anomaly
+		s, beforeGap, err = d.At(gapErr.lastKnown.Zxid)
+		anomalies = slices.Concat(anomalies, beforeGap)
+		anomalies = append(anomalies, Anomaly{Kind: Cut, From: gapErr.gap.From, To: gapErr.gap.To})
 	}
+
 	if len(d.logs) == 0 && err == nil {
-		doubts = append(doubts, Anomaly{Kind: NoLogs, From: s.Zxid + 1})
+		anomalies = append(anomalies, Anomaly{Kind: NoLogs, From: s.Zxid + 1})
 	}
-	return s, doubts, err
+	return s, anomalies, err
 }
 
 func (d *Dir) unreadableLogError() error {
@@ -61,46 +71,57 @@ func (d *Dir) At(zxid int64) (*State, []Anomaly, error) {
 	if zxid > d.lastReadable {
 		return nil, nil, fmt.Errorf("%s ends at 0x%x", d.path, d.lastReadable)
 	}
-	var doubts []Anomaly
-	var unsure *State // grown from a snapshot that may hold later changes
+
+	var damaged []Anomaly // the snapshots that couldn't be loaded
+	var inexact *State    // from the newest snapshot that may contain changes after zxid
 	for i := len(d.snapshots) - 1; i >= 0; i-- {
 		if d.snapshots[i].zxid > zxid {
 			continue
 		}
 		s, damage := d.snapshots[i].load()
-		if damage != nil && limit.Passed(damage.cause) {
-			return nil, nil, fmt.Errorf("%s: %w", damage.File, damage.cause)
-		}
 		if damage != nil {
-			doubts = append(doubts, *damage)
+			if limit.Passed(damage.cause) {
+				return nil, nil, fmt.Errorf("%s: %w", damage.File, damage.cause)
+			}
+			damaged = append(damaged, *damage)
 			continue
 		}
-		proven, err := d.advance(s, zxid)
+
+		// If this fails, older snapshots don't help, because they need the same transactions.
+		digestMatches, err := d.advance(s, zxid)
+		if err != nil {
+			if len(damaged) > 0 {
+				err = fmt.Errorf("%w. %s", err, damaged[0])
+			}
+			return nil, damaged, err
+		}
+
+		s.containsUpTo = d.snapshotBound(i, s)
 		switch {
-		case err != nil && len(doubts) > 0:
-			return nil, doubts, fmt.Errorf("%w. %s", err, doubts[0])
-		case err != nil:
-			return nil, nil, err // an older snapshot has the same gap before it
-		case proven || d.written(i, s) <= zxid:
-			s.containsUpTo = zxid
-		case zxid == d.Last.Zxid: // ZooKeeper itself starts with this tree
+		case digestMatches || s.containsUpTo <= zxid:
+			s.containsUpTo = zxid // the tree is exact
+		case zxid == d.Last.Zxid:
+			// ZooKeeper itself would start with this tree, so accept it with whatever it contains.
 			s.containsUpTo = s.latestZxidUpTo(math.MaxInt64)
 		default:
-			unsure = cmp.Or(unsure, s)
+			if inexact == nil {
+				inexact = s
+			}
 			continue
 		}
-		return s, append(doubts, d.anomaliesAt(s, zxid)...), nil
+		return s, append(damaged, d.anomaliesAt(s, zxid)...), nil
 	}
-	if d.Complete() {
+
+	// No snapshot has given an exact tree.
+	switch {
+	case d.Complete():
 		s := emptyState()
 		_, err := d.advance(s, zxid)
-		return s, append(doubts, d.anomaliesAt(s, zxid)...), err
-	}
-	if unsure != nil {
-		return unsure, append(doubts, d.anomaliesAt(unsure, zxid)...), nil
-	}
-	if len(doubts) > 0 {
-		return nil, nil, fmt.Errorf("%s, and there is no older snapshot", doubts[0])
+		return s, append(damaged, d.anomaliesAt(s, zxid)...), err
+	case inexact != nil:
+		return inexact, append(damaged, d.anomaliesAt(inexact, zxid)...), nil
+	case len(damaged) > 0:
+		return nil, nil, fmt.Errorf("%s, and there is no older snapshot", damaged[0])
 	}
 	return nil, nil, fmt.Errorf("%s has no snapshot from before 0x%x", d.path, zxid)
 }
@@ -109,95 +130,115 @@ func (d *Dir) At(zxid int64) (*State, []Anomaly, error) {
 // the tree can be rebuilt without a snapshot. This matters before ZooKeeper 3.5.3, which doesn't
 // write an initial snapshot of the empty tree.
 func (d *Dir) Complete() bool {
-	return d.First.Zxid == 1 || d.First.Zxid == 1<<32|1
+	// A standalone server starts in epoch 0, and an ensemble in epoch 1.
+	return d.First.Zxid == firstZxidOf(0) || d.First.Zxid == firstZxidOf(1)
 }
 
-// written is the last transaction that can be in snapshot i. ZooKeeper writes one snapshot
-// after the other, so the next one is a limit.
-func (d *Dir) written(i int, s *State) int64 {
+// snapshotBound returns the last transaction whose changes s, which was loaded from snapshot i, can
+// have inherited from that snapshot.
+func (d *Dir) snapshotBound(i int, s *State) int64 {
 	switch {
-	case s.containsUpTo == 0: // the server had not changed anything since it started
-		s.containsUpTo = s.Zxid
-	case s.containsUpTo < d.snapshots[i].zxid:
-		s.containsUpTo = d.lastReadable
-		if i+1 < len(d.snapshots) {
-			s.containsUpTo = d.snapshots[i+1].zxid
-		}
+	case s.containsUpTo == 0:
+		// The server had not changed anything since it started.
+		return s.Zxid
+	case s.containsUpTo >= d.snapshots[i].zxid:
+		// The snapshot's trailer gives the bound.
+		return s.containsUpTo
+	case i+1 < len(d.snapshots):
+		// ZooKeeper finishes one snapshot before it starts the next.
+		return d.snapshots[i+1].zxid
 	}
-	return s.containsUpTo
+	return d.lastReadable
 }
 
-// advance applies the transactions up to zxid. It tells whether ZooKeeper's digest proves that
-// the tree is right.
-func (d *Dir) advance(s *State, zxid int64) (proven bool, err error) {
-	behind := false // the logs go on behind zxid
-	var closed *Anomaly
+// advance applies the transactions up to zxid to s, or returns a gapError if some are missing. It
+// reports whether the digest logged with the last of them matches, which proves that the tree is exact.
+func (d *Dir) advance(s *State, zxid int64) (digestMatches bool, err error) {
+	var unreadable *Anomaly
+	newGapError := func(gap *Anomaly) error {
+		return &gapError{zxid: zxid, gap: gap, lastKnown: Moment{s.Zxid, s.Time}, unreadable: unreadable}
+	}
+
+	passedZxid := false
 	err = d.scanLogs(s.Zxid, func(e logEntry) error {
-		t, doubt := e.txn, e.anomaly
-		if doubt != nil && doubt.Kind == Unreadable {
-			closed = doubt
+		if e.isAnomaly(Unreadable) {
+			unreadable = e.anomaly
 		}
-		if t == nil || t.Doubt == Lost || t.Zxid <= s.Zxid {
+		if !e.isRetainedTxn() || e.txn.Zxid <= s.Zxid {
 			return nil
 		}
+
+		t := e.txn
 		if gap := gapBetween(s.Zxid, t.Zxid); gap != nil && zxid >= gap.From {
-			return &gapError{zxid, gap, Moment{s.Zxid, s.Time}, closed}
+			return newGapError(gap)
 		}
-		if behind = t.Zxid > zxid; behind {
+		if t.Zxid > zxid {
+			passedZxid = true
 			return errStop
 		}
 		s.apply(t)
-		proven = t.hasDigest && t.digest == s.digest
+		digestMatches = t.hasDigest && t.digest == s.digest
 		return nil
 	})
-	if gap := gapBetween(s.Zxid, zxid+1); err == nil && !behind && gap != nil { // only a snapshot has what is missing
-		err = &gapError{zxid, gap, Moment{s.Zxid, s.Time}, closed}
+	if err != nil || passedZxid {
+		return digestMatches, err
 	}
-	return proven, err
+
+	// The logs have ended. They may stop short of zxid if only a newer snapshot covers it.
+	if gap := gapBetween(s.Zxid, zxid+1); gap != nil {
+		return digestMatches, newGapError(gap)
+	}
+	return digestMatches, nil
 }
 
-// anomaliesAt lists the doubts that concern the tree at zxid itself.
+// anomaliesAt returns the reasons why s may not be the cluster's real or latest tree at zxid.
 func (d *Dir) anomaliesAt(s *State, zxid int64) []Anomaly {
-	var out []Anomaly
+	var anomalies []Anomaly
 	if s.containsUpTo > zxid {
-		out = append(out, Anomaly{Kind: Later, To: s.containsUpTo})
+		anomalies = append(anomalies, Anomaly{Kind: Later, To: s.containsUpTo})
 	}
-	if doubt := d.undecidedAt(zxid); doubt != nil {
-		out = append(out, *doubt)
+	if undecided := d.undecidedAt(zxid); undecided != nil {
+		anomalies = append(anomalies, *undecided)
 	}
-	if zxid == d.Last.Zxid && d.tailDamage != nil && (d.lastReadable > zxid || d.tailUnknown) {
-		doubt := *d.tailDamage
-		if doubt.From = zxid + 1; d.lastReadable > zxid {
-			doubt.To = d.lastReadable
+
+	// If ZooKeeper would stop at zxid because of damage, report what the damage hides from it.
+	stopsAtDamage := zxid == d.Last.Zxid && d.tailDamage != nil
+	moreIsReadable := d.lastReadable > zxid
+	if stopsAtDamage && (moreIsReadable || d.tailUnknown) {
+		damage := *d.tailDamage
+		damage.From = zxid + 1
+		if moreIsReadable {
+			damage.To = d.lastReadable
 		}
-		out = append(out, doubt)
+		anomalies = append(anomalies, damage)
 	}
-	return out
+	return anomalies
 }
 
 // Around returns the last transaction at or before the given time and the first one after it.
 // Either result is the zero Moment if there is no such transaction.
 func (d *Dir) Around(at time.Time) (before, after Moment, err error) {
-	first := 0
-	for i := len(d.logs) - 1; i > 0 && first == 0; i-- {
-		if begins, ok := d.logs[i].firstTxnTime(); ok && begins <= at.UnixMilli() {
-			first = i
+	millis := at.UnixMilli()
+
+	// Start at the newest log that begins by that time.
+	from := int64(fromFirstLog)
+	for i := len(d.logs) - 1; i > 0; i-- {
+		if begins, ok := d.logs[i].firstTxnTime(); ok && begins <= millis {
+			from = d.logs[i].zxid
+			break
 		}
 	}
-	start := int64(math.MinInt64)
-	if first > 0 {
-		start = d.logs[first].zxid
-	}
-	err = d.scanLogs(start, func(e logEntry) error {
-		t := e.txn
-		switch {
-		case t == nil || t.Doubt == Lost:
-		case t.Time > at.UnixMilli():
-			after = Moment{t.Zxid, t.Time}
+
+	err = d.scanLogs(from, func(e logEntry) error {
+		if !e.isRetainedTxn() {
+			return nil
+		}
+		moment := Moment{e.txn.Zxid, e.txn.Time}
+		if moment.Time > millis {
+			after = moment
 			return errStop
-		default:
-			before = Moment{t.Zxid, t.Time}
 		}
+		before = moment
 		return nil
 	})
 	return before, after, err
@@ -207,21 +248,28 @@ func (d *Dir) Around(at time.Time) (before, after Moment, err error) {
 // don't cover that time.
 func (d *Dir) Find(at time.Time) (Moment, error) {
 	before, after, err := d.Around(at)
-	switch {
-	case err != nil:
+	if err != nil {
 		return before, err
-	case d.lastLogUnreadable != nil && after.Zxid == 0:
+	}
+
+	pastEnd := after.Zxid == 0
+	switch {
+	case pastEnd && d.lastLogUnreadable != nil:
 		return before, d.unreadableLogError()
 	case d.First.Zxid == 0:
 		return before, fmt.Errorf("%s has no transactions with a time, only snapshots: name a zxid, such as %s", d.path, d.Last)
 	case before.Zxid == 0:
 		return before, fmt.Errorf("%s begins only at %s", d.path, d.First)
-	case after.Zxid != 0:
-		if gap := gapBetween(before.Zxid, after.Zxid); gap != nil {
-			return before, fmt.Errorf("the tree at that time is not known: %s. The tree is known at %s and at %s", gap, before, after)
+	}
+
+	if pastEnd {
+		if before.Zxid > d.Last.Zxid {
+			return d.Last, nil // the later transactions follow damage, where ZooKeeper would stop
 		}
-	case before.Zxid > d.Last.Zxid:
-		return d.Last, nil
+		return before, nil
+	}
+	if gap := gapBetween(before.Zxid, after.Zxid); gap != nil {
+		return before, fmt.Errorf("the tree at that time is not known: %s. The tree is known at %s and at %s", gap, before, after)
 	}
 	return before, nil
 }

@@ -10,7 +10,7 @@ import (
 // A file is a ZooKeeper snapshot or transaction log.
 type file struct {
 	path   string // for messages
-	zxid   int64  // in its name
+	zxid   int64  // from its name: a log's first transaction, or the last one before a snapshot began
 	source userfile.Source
 }
 
@@ -22,15 +22,20 @@ type Moment struct {
 
 // A Dir gives access to one ZooKeeper server's snapshots and transaction logs.
 type Dir struct {
-	First, Last Moment // of the transactions in the logs; Last is what ZooKeeper would start with
-	Ends        int64  // time of the last transaction in the logs, in ms since 1970; 0 if there is none
+	// First is the first transaction in the logs. Last is the one that ZooKeeper would restore if it
+	// started from these files.
+	First, Last Moment
+	Ends        int64 // time of the last transaction in the logs, in ms since 1970; 0 if there is none
 
-	path              string
-	snapshots, logs   []file   // by zxid
+	path            string
+	snapshots, logs []file // sorted by zxid
+
+	// ZooKeeper stops at the first damage in the last log, but this package reads on. These fields
+	// describe what lies beyond Last.
 	lastReadable      int64    // the last transaction that can be read at all
-	tailDamage        *Anomaly // the damage in the last log, where ZooKeeper would stop; nil if there is none
-	tailUnknown       bool     // more may follow in the last log, but it can't be read
-	lastLogUnreadable *Anomaly // the last log can't be opened; nil if it can
+	tailDamage        *Anomaly // the first damage in the last log; nil if there is none
+	tailUnknown       bool     // that damage may hide transactions that can't be read
+	lastLogUnreadable *Anomaly // why the last log can't be opened; nil if it can
 }
 
 // Open locates one ZooKeeper server's snapshots and transaction logs. Each source may be a data
@@ -47,13 +52,16 @@ func Open(sources ...userfile.Source) (*Dir, error) {
 		names = append(names, s.Name)
 	}
 	d.path = strings.Join(names, " and ")
+
 	if len(d.logs)+len(d.snapshots) == 0 {
 		return nil, fmt.Errorf("%s: there are no snapshots and no logs of ZooKeeper; name its dataDir, which holds version-2", d.path)
 	}
 	if err := d.checkSingleServer(len(sources)); err != nil {
 		return nil, fmt.Errorf("%s: %w", d.path, err)
 	}
-	d.logs, d.snapshots = sortAndDeduplicate(d.logs), sortAndDeduplicate(d.snapshots)
+
+	d.logs = sortAndDeduplicate(d.logs)
+	d.snapshots = sortAndDeduplicate(d.snapshots)
 	return d, d.findFirstAndLast()
 }
 
