@@ -1,97 +1,119 @@
 package datadir
 
-import "math"
-
 // A Step is one item visited by Replay, either a transaction or an anomaly.
 type Step struct {
 	Txn   *Txn
 	Doubt *Anomaly
 
 	// Before is the tree before the transaction. It is valid until visit returns. A tree that
-	// is not Whole lacks what was there before the first transaction or a gap.
+	// is not Whole lacks the znodes that existed before the first transaction or before a gap.
 	Before *State
 	Whole  bool
 }
 
-// A replay holds the state of a single call to Dir.Replay.
+// A replay holds the state of a single call to Dir.Replay, which reads the logs twice.
+//
+// The first pass finds the Undecided and Lost transactions, because only later records reveal them.
+// The second pass applies the transactions to a tree and visits them. That tree is partial if there is
+// no snapshot to start from, and after a gap. It becomes whole again at the next intact snapshot.
 type replay struct {
-	dir            *Dir
-	from, to       int64
+	dir      *Dir
+	from, to int64
+	visit    func(Step) error
+
+	uncertain      []Anomaly // ranges of Undecided and Lost transactions, in order
 	state          *State
-	whole          bool
-	triedSnapshots int       // so many of the snapshots are used or damaged
-	uncertain      []Anomaly // Undecided and Lost transactions, in their order
-	visit          func(Step) error
+	triedSnapshots int // the snapshots before this index have been loaded or passed over
 }
 
 // Replay calls visit for each transaction with a zxid in the range [from, to]. It also calls visit
 // for each anomaly, at the point where it occurs among the transactions. If meet is non-nil, Replay
-// first makes an extra pass and calls meet for each transaction. This lets the caller learn in
+// calls it for each transaction during an earlier pass. This lets the caller learn in
 // advance which sessions will appear.
 func (d *Dir) Replay(from, to int64, meet func(*Txn), visit func(Step) error) error {
 	r := &replay{dir: d, from: from, to: to, visit: visit, state: newState()}
+	r.state.partial = true
 	if err := r.findUncertainRanges(meet); err != nil {
 		return err
 	}
+
 	if err := r.loadSnapshotBefore(from); err != nil {
 		return err
 	}
-	start := int64(math.MinInt64)
-	if r.whole {
+	start := int64(fromFirstLog)
+	if r.whole() {
 		start = r.state.Zxid
 	} else if d.Complete() {
-		r.state, r.whole = emptyState(), true
+		r.state = emptyState()
 	}
-	r.state.partial = !r.whole
+
 	return d.scanLogs(start, func(e logEntry) error {
-		t, doubt := e.txn, e.anomaly
-		if doubt != nil {
-			return r.visitAnomaly(doubt)
+		if e.anomaly != nil {
+			return r.visitAnomaly(e.anomaly)
 		}
-		return r.visitTxn(t)
+		return r.visitTxn(e.txn)
 	})
 }
 
-// findUncertainRanges reads everything once, to find the transactions that did not take effect or were
-// lost: what comes later shows it.
+func (r *replay) whole() bool { return !r.state.partial }
+
+// findUncertainRanges makes the first pass, which fills r.uncertain and calls meet.
 func (r *replay) findUncertainRanges(meet func(*Txn)) error {
-	var last int64
+	var lastZxid int64
 	return r.dir.scanLogs(r.from, func(e logEntry) error {
-		t, doubt := e.txn, e.anomaly
-		switch {
-		case doubt != nil && doubt.Kind == Missing:
-			if undecided := r.dir.undecidedBeforeGap(last, doubt); undecided != nil {
+		if e.isAnomaly(Missing) {
+			if undecided := r.dir.undecidedBeforeGap(lastZxid, e.anomaly); undecided != nil {
 				r.uncertain = append(r.uncertain, *undecided)
 			}
-		case doubt != nil:
-		case t.Doubt == Lost:
-			if n := len(r.uncertain); n > 0 && r.uncertain[n-1].Kind == Lost && r.uncertain[n-1].To+1 == t.Zxid {
-				r.uncertain[n-1].To = t.Zxid
-			} else {
-				r.uncertain = append(r.uncertain, Anomaly{Kind: Lost, From: t.Zxid, To: t.Zxid})
-			}
-		case t.Zxid > r.to && (r.to>>32 == 0 || t.Zxid>>32 > r.to>>32):
-			return errStop // what follows decides nothing about the range
-		default:
-			last = t.Zxid
-			if meet != nil {
-				meet(t)
-			}
+		}
+		t := e.txn
+		if t == nil {
+			return nil
+		}
+		if t.Doubt == Lost {
+			r.addLost(t.Zxid)
+			return nil
+		}
+
+		// Whether the range is Undecided shows only at the end of its epoch, so read on until
+		// then. That is unnecessary in epoch 0, which is that of a standalone server.
+		lastEpoch := epochOf(r.to)
+		if t.Zxid > r.to && (lastEpoch == 0 || epochOf(t.Zxid) > lastEpoch) {
+			return errStop
+		}
+		lastZxid = t.Zxid
+		if meet != nil {
+			meet(t)
 		}
 		return nil
 	})
 }
 
-// loadSnapshotBefore takes the newest snapshot from before a transaction, unless it was tried before.
+// addLost adds a Lost transaction to r.uncertain, extending the last range if possible.
+func (r *replay) addLost(zxid int64) {
+	if n := len(r.uncertain); n > 0 {
+		last := &r.uncertain[n-1]
+		if last.Kind == Lost && last.To+1 == zxid {
+			last.To = zxid
+			return
+		}
+	}
+	r.uncertain = append(r.uncertain, Anomaly{Kind: Lost, From: zxid, To: zxid})
+}
+
+// loadSnapshotBefore replaces the tree with the newest intact snapshot from before zxid, if there is
+// one that no earlier call has considered. It reports the damaged snapshots that it tries.
 func (r *replay) loadSnapshotBefore(zxid int64) error {
-	tried := r.triedSnapshots
-	for r.triedSnapshots < len(r.dir.snapshots) && r.dir.snapshots[r.triedSnapshots].zxid < zxid {
+	snapshots := r.dir.snapshots
+	oldest := r.triedSnapshots
+	for r.triedSnapshots < len(snapshots) && snapshots[r.triedSnapshots].zxid < zxid {
 		r.triedSnapshots++
 	}
-	for i := r.triedSnapshots - 1; i >= tried; i-- {
-		s, damage := r.dir.snapshots[i].load()
+
+	for i := r.triedSnapshots - 1; i >= oldest; i-- {
+		s, damage := snapshots[i].load()
 		if damage == nil {
-			r.state, r.whole = s, true
+			r.state = s
 			return nil
 		}
 		if err := r.visit(Step{Doubt: damage, Before: r.state}); err != nil {
@@ -101,29 +123,40 @@ func (r *replay) loadSnapshotBefore(zxid int64) error {
 	return nil
 }
 
-func (r *replay) visitAnomaly(doubt *Anomaly) error {
-	if doubt.Kind == Missing && doubt.To > r.state.Zxid {
-		r.whole, r.state.partial = false, true
+// visitAnomaly reports an anomaly in the logs if it concerns the requested range. A gap also makes
+// the tree partial, unless the snapshot covers it.
+func (r *replay) visitAnomaly(a *Anomaly) error {
+	if a.Kind == Missing && a.To > r.state.Zxid {
+		r.state.partial = true
 	}
-	atEnd := doubt.hidesRest && doubt.File == r.dir.logs[len(r.dir.logs)-1].path // nobody knows what it hides
-	if r.state.Zxid < r.from-1 && doubt.To < r.from && !atEnd || r.state.Zxid >= r.to {
-		return nil // it is before or behind what was asked for
+
+	// If the end of the last log can't be read, it may hold transactions of any later range.
+	logs := r.dir.logs
+	hidesEnd := a.hidesRest && a.File == logs[len(logs)-1].path
+	beforeRange := r.state.Zxid < r.from-1 && a.To < r.from && !hidesEnd
+	afterRange := r.state.Zxid >= r.to
+	if beforeRange || afterRange {
+		return nil
 	}
-	return r.visit(Step{Doubt: doubt, Before: r.state, Whole: r.whole})
+	return r.visit(Step{Doubt: a, Before: r.state, Whole: r.whole()})
 }
 
+// visitTxn reports a transaction if it is in the requested range, and applies it unless it is Lost.
 func (r *replay) visitTxn(t *Txn) error {
-	if t.Zxid > r.to && t.Doubt != Lost {
-		return errStop
-	}
-	if t.Zxid <= r.state.Zxid && t.Doubt != Lost && r.whole {
-		return nil // the snapshot has it
-	}
-	if !r.whole && t.Doubt != Lost {
-		if err := r.loadSnapshotBefore(t.Zxid); err != nil {
-			return err
+	lost := t.Doubt == Lost
+	if !lost {
+		switch {
+		case t.Zxid > r.to:
+			return errStop
+		case !r.whole():
+			if err := r.loadSnapshotBefore(t.Zxid); err != nil {
+				return err
+			}
+		case t.Zxid <= r.state.Zxid:
+			return nil // the snapshot already contains it
 		}
 	}
+
 	if err := r.markUncertain(t); err != nil {
 		return err
 	}
@@ -131,26 +164,32 @@ func (r *replay) visitTxn(t *Txn) error {
 		t.Ephemeral = r.state.Owned(t.Session)
 	}
 	if t.Zxid >= r.from {
-		if err := r.visit(Step{Txn: t, Before: r.state, Whole: r.whole}); err != nil {
+		if err := r.visit(Step{Txn: t, Before: r.state, Whole: r.whole()}); err != nil {
 			return err
 		}
 	}
-	if t.Doubt != Lost {
+
+	if !lost {
 		r.state.apply(t)
 	}
 	return nil
 }
 
-// markUncertain marks a transaction that did not take effect or was lost, and reports the doubt
-// before the first of them.
+// markUncertain sets t.Doubt if t is in one of the uncertain ranges. If t is the first transaction
+// of that range that Replay visits, it also reports the range.
 func (r *replay) markUncertain(t *Txn) error {
 	for i := range r.uncertain {
-		doubt := &r.uncertain[i]
-		if t.Zxid < doubt.From || t.Zxid > doubt.To || (doubt.Kind == Lost) != (t.Doubt == Lost) {
+		a := &r.uncertain[i]
+		// A Lost transaction can share its zxid with a retained one, so the kinds must agree too.
+		inRange := a.From <= t.Zxid && t.Zxid <= a.To
+		kindsAgree := (a.Kind == Lost) == (t.Doubt == Lost)
+		if !inRange || !kindsAgree {
 			continue
 		}
-		if t.Doubt = doubt.Kind; t.Zxid == max(doubt.From, r.from) {
-			return r.visit(Step{Doubt: doubt, Before: r.state, Whole: r.whole})
+
+		t.Doubt = a.Kind
+		if t.Zxid == max(a.From, r.from) {
+			return r.visit(Step{Doubt: a, Before: r.state, Whole: r.whole()})
 		}
 	}
 	return nil
