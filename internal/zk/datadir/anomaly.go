@@ -15,9 +15,9 @@ type AnomalyKind string
 const (
 	// Torn is an incomplete record at the end of a file, as after a crash.
 	Torn AnomalyKind = "torn"
-	// Damaged is a place in a file that can't be read. More can be read behind it.
+	// Damaged is a place in a file that can't be read. Readable data may follow it.
 	Damaged AnomalyKind = "damaged"
-	// Unreadable is a file that can't be opened, for example without the permission.
+	// Unreadable is a file that can't be opened, for example for lack of permission.
 	Unreadable AnomalyKind = "unreadable"
 	// Missing transactions are in no file.
 	Missing AnomalyKind = "missing"
@@ -26,15 +26,15 @@ const (
 	Undecided AnomalyKind = "undecided"
 	// Lost transactions took effect, but ZooKeeper could not read them at its next start.
 	Lost AnomalyKind = "lost"
-	// Cut says that a tree is older than the end of the data, because of missing transactions.
+	// Cut means that a tree is older than the end of the data, because transactions are missing.
 	Cut AnomalyKind = "cut"
-	// NoLogs says that there are only snapshots, so that a tree may be old.
+	// NoLogs means that there are only snapshots, so a tree may be out of date.
 	NoLogs AnomalyKind = "no-logs"
-	// Later changes may be in a tree: the snapshot was still being written.
+	// Later means that a tree may contain later changes, made while its snapshot was being written.
 	Later AnomalyKind = "later"
 )
 
-// LogsApart is what to do if there are no logs.
+// LogsApart is the advice to show if there are no logs.
 const LogsApart = "If the server keeps its logs elsewhere (dataLogDir), name that directory, too"
 
 // An Anomaly describes damaged, missing or uncertain data in a ZooKeeper data directory.
@@ -42,20 +42,22 @@ type Anomaly struct {
 	Kind     AnomalyKind
 	File     string // "" if it isn't about one file
 	Offset   int64  // in the file
-	From, To int64  // the transactions that it is about; 0 if not known
-	Why      string // for damage
+	From, To int64  // the first and last affected zxid; 0 if unknown
+	Why      string // what is wrong with a torn, damaged or unreadable file
 
-	hidesRest bool  // nothing behind this place can be read
-	cause     error // may be nil
+	hidesRest bool  // the rest of the file can't be read
+	cause     error // the underlying error, if it was kept
 }
 
 // AboutTree reports whether the anomaly could make the reconstructed tree inaccurate. It returns
 // false for a damaged or unreadable snapshot, because the tree is then rebuilt from older data.
 func (d Anomaly) AboutTree() bool {
-	return d.Kind != Unreadable && (d.Kind != Damaged || d.From != 0)
+	damagedSnapshot := d.Kind == Damaged && d.From == 0
+	return d.Kind != Unreadable && !damagedSnapshot
 }
 
-// openFailure is the doubt about a file that could not be opened.
+// openFailure returns the anomaly for a file that could not be opened. The file is Unreadable if the
+// system refused or the user must unpack it first, and Damaged otherwise.
 func openFailure(path string, err error) *Anomaly {
 	if e, ok := errors.AsType[syscall.Errno](err); ok {
 		return &Anomaly{Kind: Unreadable, File: path, Why: e.Error(), hidesRest: true}
@@ -98,11 +100,12 @@ func (d Anomaly) String() string {
 	return string(d.Kind)
 }
 
-func describeRange(from, to int64, one, many string) string {
+// describeRange names one or more transactions, followed by the matching form of a predicate.
+func describeRange(from, to int64, singular, plural string) string {
 	if from == to {
-		return fmt.Sprintf("transaction 0x%x %s", from, one)
+		return fmt.Sprintf("transaction 0x%x %s", from, singular)
 	}
-	return fmt.Sprintf("transactions 0x%x to 0x%x %s", from, to, many)
+	return fmt.Sprintf("transactions 0x%x to 0x%x %s", from, to, plural)
 }
 
 // A zxid has the leader's epoch in its upper 32 bits and a counter in the lower 32. The counter goes

@@ -16,6 +16,12 @@ import (
 // digestVersion is the only version of ZooKeeper's digest that there has been.
 const digestVersion = 2
 
+// ZooKeeper marks containers and TTL znodes with special values in the owner field.
+const (
+	containerOwner = math.MinInt64 // only the top bit is set
+	ttlOwnerMark   = -1 << 56      // the top byte is 0xff, and the lower bytes hold the TTL
+)
+
 // A State is the znode tree immediately after a transaction. Its nodes use ZooKeeper's on-disk
 // representation. In particular, Node.Created is the stored cversion, and Node.Owner isn't always a
 // session ID because it also marks container and TTL znodes (see Session).
@@ -24,24 +30,38 @@ type State struct {
 	Zxid int64
 	Time int64 // ms since 1970, of the last transaction that was applied; 0 if there was none
 
-	owned        map[int64]map[string]bool // ephemeral znodes of each session
-	digest       uint64                    // ZooKeeper's digest of the tree
-	acls         map[string]*znodes.ACL    // access control lists by their text
-	containsUpTo int64                     // when the snapshot had been written; -1 if not known
+	owned map[int64]map[string]bool // the set of each session's ephemeral znodes
+	acls  map[string]*znodes.ACL    // the lists that znodes share, by their text
 
-	// partial says that the tree lacks what was there before. Znodes are then added when a
-	// transaction shows that they exist.
+	// digest is ZooKeeper's digest of the tree, the sum of digestOf over all znodes. Each change
+	// subtracts a znode's old value and adds its new one.
+	digest uint64
+
+	// containsUpTo is the last transaction whose changes may be in the tree, or noZxid if that is
+	// unknown. It can exceed Zxid, because the tree kept changing while its snapshot was written.
+	containsUpTo int64
+
+	// partial is set if the tree lacks the znodes from before the first transaction or before a gap.
+	// They are then added when a transaction shows that they exist.
 	partial bool
 }
 
-var openACL = &znodes.ACL{Entries: []znodes.Permission{{Perms: 31, Scheme: "world", ID: "anyone"}}, Open: true}
+// allPermissions combines read, write, create, delete and admin.
+const allPermissions = 31
+
+var openACL = &znodes.ACL{Entries: []znodes.Permission{{Perms: allPermissions, Scheme: "world", ID: "anyone"}}, Open: true}
 
 func newState() *State {
-	return &State{Tree: znodes.New(), owned: map[int64]map[string]bool{}, acls: map[string]*znodes.ACL{}, containsUpTo: -1}
+	return &State{
+		Tree:         znodes.New(),
+		owned:        map[int64]map[string]bool{},
+		acls:         map[string]*znodes.ACL{},
+		containsUpTo: noZxid,
+	}
 }
 
-// emptyState is the tree of a new ZooKeeper. What its releases create below /zookeeper
-// differs, and no transaction says it.
+// emptyState returns the tree of a new ZooKeeper. The znodes below /zookeeper differ between
+// releases, and no transaction records them.
 func emptyState() *State {
 	s := newState()
 	for _, path := range []string{"", "/zookeeper", "/zookeeper/quota"} {
@@ -51,15 +71,15 @@ func emptyState() *State {
 }
 
 // Session returns the ID of the session that owns n, or 0 if n isn't ephemeral. Use it instead of n.Owner,
-// which ZooKeeper also uses to mark containers (only the top bit set) and TTL znodes (top byte 0xff).
+// which ZooKeeper also uses to mark containers and TTL znodes.
 func Session(n *znodes.Node) int64 {
-	if n.Owner == math.MinInt64 || uint64(n.Owner)>>56 == 0xff {
+	if n.Owner == containerOwner || n.Owner&ttlOwnerMark == ttlOwnerMark {
 		return 0
 	}
 	return n.Owner
 }
 
-// internACL returns one list for all equal ones.
+// internACL returns the stored form of a list, which znodes with equal lists share.
 func (s *State) internACL(list []znodes.Permission) *znodes.ACL {
 	if slices.Equal(list, openACL.Entries) {
 		return openACL
@@ -71,22 +91,40 @@ func (s *State) internACL(list []znodes.Permission) *znodes.ACL {
 	return s.acls[key]
 }
 
-// addFromSnapshot adds a znode of a snapshot. The root's path is empty there.
+// addFromSnapshot adds a znode to the tree. As in a snapshot, the root's path is empty.
 func (s *State) addFromSnapshot(path string, n *znodes.Node) error {
 	if path == "" {
-		root := s.Tree.Edit("/")
-		root.Data, root.ACL, root.Czxid, root.Mzxid, root.Pzxid = n.Data, n.ACL, n.Czxid, n.Mzxid, n.Pzxid
-		root.Ctime, root.Mtime, root.Owner = n.Ctime, n.Mtime, n.Owner
-		root.Version, root.AVersion, root.Created = n.Version, n.AVersion, n.Created
-		s.digest += digestOf("/", root)
+		s.setRoot(n)
 		return nil
 	}
-	if path[0] != '/' || s.Tree.Find(path) != nil || s.Tree.Add(path, n) == nil {
+
+	added := false
+	if path[0] == '/' && s.Tree.Find(path) == nil {
+		added = s.Tree.Add(path, n) != nil
+	}
+	if !added {
 		return fmt.Errorf("znode %q has no parent, or is there twice", path)
 	}
 	s.digest += digestOf(path, n)
 	s.indexEphemeral(path, n)
 	return nil
+}
+
+// setRoot copies n's fields to the root, which a Tree always has and can't replace.
+func (s *State) setRoot(n *znodes.Node) {
+	root := s.Tree.Edit("/")
+	root.Data = n.Data
+	root.ACL = n.ACL
+	root.Czxid = n.Czxid
+	root.Mzxid = n.Mzxid
+	root.Pzxid = n.Pzxid
+	root.Ctime = n.Ctime
+	root.Mtime = n.Mtime
+	root.Owner = n.Owner
+	root.Version = n.Version
+	root.AVersion = n.AVersion
+	root.Created = n.Created
+	s.digest += digestOf("/", root)
 }
 
 func (s *State) indexEphemeral(path string, n *znodes.Node) {
@@ -103,7 +141,8 @@ func (s *State) Owned(session int64) []string {
 	return slices.Sorted(maps.Keys(s.owned[session]))
 }
 
-// digestOf is a znode's part of the digest. Below /zookeeper/, nothing counts.
+// digestOf returns a znode's part of the digest, which is the CRC-32 of its path, data and stat.
+// Znodes below /zookeeper/ don't count.
 // ZooKeeper: DigestCalculator.
 func digestOf(path string, n *znodes.Node) uint64 {
 	if strings.HasPrefix(path, "/zookeeper/") {
@@ -112,19 +151,23 @@ func digestOf(path string, n *znodes.Node) uint64 {
 	if path == "/" {
 		path = ""
 	}
-	b := make([]byte, 0, 64)
+
+	stat := make([]byte, 0, 64)
 	for _, v := range []int64{n.Czxid, n.Mzxid, n.Pzxid, n.Ctime, n.Mtime} {
-		b = binary.BigEndian.AppendUint64(b, uint64(v))
+		stat = binary.BigEndian.AppendUint64(stat, uint64(v))
 	}
 	for _, v := range []int32{n.Version, n.Created, n.AVersion} {
-		b = binary.BigEndian.AppendUint32(b, uint32(v))
+		stat = binary.BigEndian.AppendUint32(stat, uint32(v))
 	}
-	b = binary.BigEndian.AppendUint64(b, uint64(n.Owner))
+	stat = binary.BigEndian.AppendUint64(stat, uint64(n.Owner))
+
 	sum := crc32.Update(0, crc32.IEEETable, []byte(path))
-	return uint64(crc32.Update(crc32.Update(sum, crc32.IEEETable, n.Data), crc32.IEEETable, b))
+	sum = crc32.Update(sum, crc32.IEEETable, n.Data)
+	sum = crc32.Update(sum, crc32.IEEETable, stat)
+	return uint64(sum)
 }
 
-// edit changes a znode, if it is there.
+// edit changes a znode, if it exists, and updates the digest.
 func (s *State) edit(path string, change func(*znodes.Node)) {
 	if n := s.Tree.Edit(path); n != nil {
 		s.digest -= digestOf(path, n)
@@ -133,14 +176,16 @@ func (s *State) edit(path string, change func(*znodes.Node)) {
 	}
 }
 
-// apply applies a transaction. The tree may already have some of its changes, because a
-// snapshot can hold later ones: what doesn't fit is ignored, as ZooKeeper does.
+// apply applies a transaction. The tree may already have some of its changes, because a snapshot
+// can contain later ones. As in ZooKeeper, changes that don't fit the tree are ignored.
 // ZooKeeper: DataTree.processTxn.
 func (s *State) apply(t *Txn) {
-	s.Zxid, s.Time = t.Zxid, t.Time
+	s.Zxid = t.Zxid
+	s.Time = t.Time
 	if t.Failed {
 		return
 	}
+
 	if t.Type == CloseSession {
 		for _, path := range slices.Concat(t.Ephemeral, s.Owned(t.Session)) {
 			s.remove(t, path)
@@ -153,72 +198,101 @@ func (s *State) apply(t *Txn) {
 }
 
 func (s *State) applyOp(t *Txn, op *Op) {
+	// Give a partial tree the znodes that must have existed for the operation to succeed.
 	if parent := model.ParentPath(op.Path); s.partial && parent != "" {
 		s.Tree.Make(parent)
 		if op.Type == SetData {
 			s.Tree.Make(op.Path)
 		}
 	}
+
 	switch op.Type {
 	case Create, Create2, CreateContainer, CreateTTL:
 		s.create(t, op)
 	case Delete, DeleteContainer:
 		s.remove(t, op.Path)
 	case SetData, Reconfig:
-		s.edit(op.Path, func(n *znodes.Node) { n.Data, n.Version, n.Mzxid, n.Mtime = op.Data, op.Version, t.Zxid, t.Time })
+		s.edit(op.Path, func(n *znodes.Node) {
+			n.Data = op.Data
+			n.Version = op.Version
+			n.Mzxid = t.Zxid
+			n.Mtime = t.Time
+		})
 	case SetACL:
-		s.edit(op.Path, func(n *znodes.Node) { n.ACL, n.AVersion = s.internACL(op.ACL), op.Version })
+		s.edit(op.Path, func(n *znodes.Node) {
+			n.ACL = s.internACL(op.ACL)
+			n.AVersion = op.Version
+		})
 	}
 }
 
+// create adds a znode and updates its parent's count of created children.
 func (s *State) create(t *Txn, op *Op) {
-	parent := model.ParentPath(op.Path)
-	if parent == "" || s.Tree.Find(parent) == nil {
+	parentPath := model.ParentPath(op.Path)
+	if parentPath == "" || s.Tree.Find(parentPath) == nil {
 		return
 	}
-	if s.Tree.Find(op.Path) == nil {
-		n := &znodes.Node{Data: op.Data, ACL: s.internACL(op.ACL), Czxid: t.Zxid, Mzxid: t.Zxid, Pzxid: t.Zxid, Ctime: t.Time, Mtime: t.Time}
-		switch {
-		case op.Ephemeral:
-			n.Owner = t.Session
-		case op.Type == CreateContainer:
-			n.Owner = math.MinInt64
-		case op.Type == CreateTTL:
-			n.Owner = -1<<56 | op.TTL
+
+	// A snapshot may have the znode already, but its parent as it was before. The parent is then
+	// brought up to date only for a plain Create, as in ZooKeeper.
+	exists := s.Tree.Find(op.Path) != nil
+	if exists && op.Type != Create {
+		return
+	}
+	if !exists {
+		n := &znodes.Node{
+			Data: op.Data, ACL: s.internACL(op.ACL), Owner: ownerOf(t, op),
+			Czxid: t.Zxid, Mzxid: t.Zxid, Pzxid: t.Zxid,
+			Ctime: t.Time, Mtime: t.Time,
 		}
 		s.Tree.Add(op.Path, n)
 		s.digest += digestOf(op.Path, n)
 		s.indexEphemeral(op.Path, n)
-	} else if op.Type != Create {
-		return
 	}
-	s.edit(parent, func(n *znodes.Node) {
+
+	s.edit(parentPath, func(parent *znodes.Node) {
 		created := op.Version
-		if created == -1 {
-			created = n.Created + 1
+		if created == nextChildCount {
+			created = parent.Created + 1
 		}
-		if created > n.Created {
-			n.Created, n.Pzxid = created, t.Zxid
+		if created > parent.Created {
+			parent.Created = created
+			parent.Pzxid = t.Zxid
 		}
 	})
 }
 
-// remove removes a znode. If a snapshot was written while that happened, it may lack the znode, but
-// have its parent as it was before: so the parent is always brought up to date.
+// ownerOf returns the owner field of the znode that op creates.
+func ownerOf(t *Txn, op *Op) int64 {
+	switch {
+	case op.Ephemeral:
+		return t.Session
+	case op.Type == CreateContainer:
+		return containerOwner
+	case op.Type == CreateTTL:
+		return ttlOwnerMark | op.TTL
+	}
+	return 0
+}
+
+// remove removes a znode. It updates the parent even if the znode is gone already, because a
+// snapshot that was written during the deletion may lack the znode but have the old parent.
 func (s *State) remove(t *Txn, path string) {
 	if path == "/" {
 		return
 	}
-	s.Tree.Walk(path, func(path string, n *znodes.Node) bool { // only a damaged log deletes more than one
+
+	// The znode has descendants only if the log is damaged.
+	s.Tree.Walk(path, func(path string, n *znodes.Node) bool {
 		s.digest -= digestOf(path, n)
 		delete(s.owned[Session(n)], path)
 		return true
 	})
 	s.Tree.Remove(path)
-	s.edit(model.ParentPath(path), func(n *znodes.Node) { n.Pzxid = max(n.Pzxid, t.Zxid) })
+	s.edit(model.ParentPath(path), func(parent *znodes.Node) { parent.Pzxid = max(parent.Pzxid, t.Zxid) })
 }
 
-// latestZxidUpTo is the last transaction up to a limit that left a trace in the tree, or 0.
+// latestZxidUpTo returns the highest zxid in the tree's stats that doesn't exceed limit, or 0.
 func (s *State) latestZxidUpTo(limit int64) int64 {
 	var last int64
 	s.Tree.Walk("/", func(_ string, n *znodes.Node) bool {
