@@ -11,28 +11,33 @@ import (
 // are skipped, so comparing two forks of a tree visits only the changed paths and their siblings.
 func Diff(before, now *Tree, changed func(model.Znode)) { diff("", before.root, now.root, changed) }
 
-func diff(path string, a, b *Node, changed func(model.Znode)) {
-	if a == b {
+// diff compares two versions of the subtree at path. A version is nil if the znode doesn't exist in
+// it, and the root's path is empty. Deleted znodes are reported before their parents, and all others
+// after them.
+func diff(path string, before, now *Node, changed func(model.Znode)) {
+	if before == now {
 		return
 	}
-	if a != nil {
-		for name, child := range a.Children() {
-			if b == nil || b.Child(name) == nil {
+
+	if before != nil {
+		for name, child := range before.Children() {
+			if now == nil || now.Child(name) == nil {
 				diff(path+"/"+name, child, nil, changed)
 			}
 		}
 	}
-	if b == nil {
+	if now == nil {
 		changed(model.Znode{Path: path, Missing: true})
 		return
 	}
-	if path != "" && (a == nil || a.Czxid != b.Czxid || a.Version != b.Version || a.Owner != b.Owner || a.Code != b.Code || !bytes.Equal(a.Data, b.Data)) {
-		changed(b.Znode(path))
+
+	if path != "" && (before == nil || isModified(before, now)) {
+		changed(now.Znode(path))
 	}
-	for name, child := range b.Children() {
+	for name, child := range now.Children() {
 		var old *Node
-		if a != nil {
-			old = a.Child(name)
+		if before != nil {
+			old = before.Child(name)
 		}
 		if old != child {
 			diff(path+"/"+name, old, child, changed)
@@ -40,9 +45,24 @@ func diff(path string, a, b *Node, changed func(model.Znode)) {
 	}
 }
 
+func isModified(before, now *Node) bool {
+	return before.Czxid != now.Czxid ||
+		before.Version != now.Version ||
+		before.Owner != now.Owner ||
+		before.Code != now.Code ||
+		!bytes.Equal(before.Data, now.Data)
+}
+
 // Znode converts n to a model.Znode with the given path.
 func (n *Node) Znode(path string) model.Znode {
-	z := model.Znode{Path: path, Data: n.Data, Stat: model.Stat{Czxid: n.Czxid, Mzxid: n.Mzxid, Ctime: n.Ctime, Mtime: n.Mtime, Version: n.Version, EphemeralOwner: n.Owner}}
+	z := model.Znode{Path: path, Data: n.Data, Stat: model.Stat{
+		Czxid:          n.Czxid,
+		Mzxid:          n.Mzxid,
+		Ctime:          n.Ctime,
+		Mtime:          n.Mtime,
+		Version:        n.Version,
+		EphemeralOwner: n.Owner,
+	}}
 	if n.Code != model.CodeOK {
 		z.Err = n.Code.String()
 	}
@@ -57,7 +77,7 @@ func (t *Tree) Apply(z *model.Znode) {
 		return
 	}
 	n := t.Make(z.Path)
-	t.copied += int64(max(0, len(n.Data)-128))
+	t.copied += int64(max(0, len(n.Data)-smallDataBytes))
 	n.setFrom(z)
 }
 
@@ -69,18 +89,24 @@ func (t *Tree) Apply(z *model.Znode) {
 // out of order.
 func (t *Tree) ApplyWatched(z *model.Znode, inOrder bool) {
 	t.Apply(z)
-	isList := z.Path == model.BrokerIDsPath
-	if !isList && model.ParentPath(z.Path) != model.BrokerIDsPath {
+
+	isBrokerList := z.Path == model.BrokerIDsPath
+	if !isBrokerList && model.ParentPath(z.Path) != model.BrokerIDsPath {
 		return
 	}
-	switch list := t.Edit(model.BrokerIDsPath); {
-	case list == nil:
-	case isList:
-		list.Pzxid = z.Stat.Pzxid
+	brokers := t.Edit(model.BrokerIDsPath)
+	if brokers == nil {
+		return
+	}
+
+	switch {
+	case isBrokerList:
+		brokers.Pzxid = z.Stat.Pzxid
 	case !z.Missing:
-		list.Pzxid = max(list.Pzxid, z.Stat.Czxid)
+		brokers.Pzxid = max(brokers.Pzxid, z.Stat.Czxid)
 	case inOrder:
-		list.Pzxid++
+		// The deletion's zxid is unknown, but it is higher than that of the previous change.
+		brokers.Pzxid++
 	}
 }
 
@@ -94,10 +120,18 @@ func NodeOf(z *model.Znode) *Node {
 	return n
 }
 
+// setFrom copies z's data and Stat to n. Any error in reading z is stored as CodeNoAuth.
 func (n *Node) setFrom(z *model.Znode) {
-	s := &z.Stat
-	n.Data, n.Czxid, n.Mzxid, n.Ctime, n.Mtime, n.Owner, n.Version = z.Data, s.Czxid, s.Mzxid, s.Ctime, s.Mtime, s.EphemeralOwner, s.Version
-	if n.Code = model.CodeOK; z.Err != "" {
+	n.Data = z.Data
+	n.Czxid = z.Stat.Czxid
+	n.Mzxid = z.Stat.Mzxid
+	n.Ctime = z.Stat.Ctime
+	n.Mtime = z.Stat.Mtime
+	n.Owner = z.Stat.EphemeralOwner
+	n.Version = z.Stat.Version
+
+	n.Code = model.CodeOK
+	if z.Err != "" {
 		n.Code = model.CodeNoAuth
 	}
 }
@@ -113,8 +147,11 @@ func (t *Tree) Znode(path string) model.Znode {
 // Of returns a fork of the Tree in m.Znodes. It returns false if m doesn't hold a Tree. It is safe
 // to call from any goroutine.
 func Of(m *model.Moment) (Tree, bool) {
-	if t, ok := m.Znodes.(*Tree); ok {
-		return new(*t).Fork(), true
+	shared, ok := m.Znodes.(*Tree)
+	if !ok {
+		return Tree{}, false
 	}
-	return Tree{}, false
+	// Fork modifies its receiver, so call it on a private copy.
+	private := *shared
+	return private.Fork(), true
 }

@@ -7,66 +7,106 @@ import (
 	"kstate/model"
 )
 
+// unknownSession is the owner of a new ephemeral znode if the caller doesn't know its session. An
+// owner of 0 would make the znode persistent.
+const unknownSession = 1
+
 // Learn updates the tree from a completed ZooKeeper call and its result r, and returns the znodes
 // that changed. It applies both reads and writes, but never replaces a znode's data with an older
 // version. Ephemeral znodes created by the call are owned by session.
 func (t *Tree) Learn(call *model.Call, r *model.Result, session int64) (changes []model.Znode) {
-	failed := func(x model.OpResult) bool { return x.Code != model.CodeOK }
-	if r == nil || len(r.Ops) != len(call.Ops) || call.Atomic && slices.ContainsFunc(r.Ops, failed) {
+	if r == nil || len(r.Ops) != len(call.Ops) {
 		return nil
 	}
-	put := func(z model.Znode) {
-		t.Apply(&z)
-		changes = append(changes, z)
+	failed := func(result model.OpResult) bool { return result.Code != model.CodeOK }
+	if call.Atomic && slices.ContainsFunc(r.Ops, failed) {
+		return nil
 	}
+
+	u := callUpdate{tree: t, at: r.At, session: session}
 	for i := range call.Ops {
-		op, x := &call.Ops[i], &r.Ops[i]
-		switch n := t.Find(op.Path); {
-		case x.Check != model.CodeOK || op.Sequential || model.CheckPath(op.Path) != nil:
-		case x.Code == model.CodeNoNode || x.Code == model.CodeOK && op.Kind == model.OpDelete:
-			t.forget(op.Path, put)
-		case x.Code != model.CodeOK:
-		case op.Kind == model.OpChildren:
-			t.learnChildren(op.Path, x.Children, r.At, put)
-		case op.Kind == model.OpCreate && n == nil:
-			z := model.Znode{Path: op.Path, Data: op.Data, Stat: model.Stat{Ctime: r.At, Mtime: r.At}}
-			if op.Ephemeral {
-				z.Stat.EphemeralOwner = cmp.Or(session, 1)
-			}
-			put(z)
-		case n != nil && n.Mzxid >= x.Stat.Mzxid:
-		case op.Kind == model.OpSet:
-			put(model.Znode{Path: op.Path, Data: op.Data, Stat: x.Stat})
-		case op.Kind == model.OpGet:
-			put(model.Znode{Path: op.Path, Data: x.Data, Stat: x.Stat})
-		}
+		u.applyOp(&call.Ops[i], &r.Ops[i])
 	}
-	return changes
+	return u.changes
 }
 
-// forget removes a znode with all below it, children first.
-func (t *Tree) forget(path string, put func(model.Znode)) {
-	if n := t.Find(path); n != nil {
-		for _, name := range n.Names() {
-			t.forget(model.ChildPath(path, name), put)
+// A callUpdate applies the results of one call to a tree, and collects the changes.
+type callUpdate struct {
+	tree    *Tree
+	at      int64 // the result's time, which stands in for the ctime of new znodes
+	session int64
+	changes []model.Znode
+}
+
+func (u *callUpdate) applyOp(op *model.Op, result *model.OpResult) {
+	// An operation shows nothing if its check failed. For a sequential znode, op.Path is only a prefix.
+	if result.Check != model.CodeOK || op.Sequential || model.CheckPath(op.Path) != nil {
+		return
+	}
+	if result.Code == model.CodeNoNode {
+		u.removeSubtree(op.Path)
+		return
+	}
+	if result.Code != model.CodeOK {
+		return
+	}
+
+	n := u.tree.Find(op.Path)
+	resultIsNewer := n == nil || n.Mzxid < result.Stat.Mzxid
+	switch {
+	case op.Kind == model.OpDelete:
+		u.removeSubtree(op.Path)
+	case op.Kind == model.OpChildren:
+		u.applyChildren(op.Path, result.Children)
+	case op.Kind == model.OpCreate && n == nil:
+		z := model.Znode{Path: op.Path, Data: op.Data, Stat: model.Stat{Ctime: u.at, Mtime: u.at}}
+		if op.Ephemeral {
+			z.Stat.EphemeralOwner = cmp.Or(u.session, unknownSession)
 		}
-		put(model.Znode{Path: path, Missing: true})
+		u.put(z)
+	case op.Kind == model.OpSet && resultIsNewer:
+		u.put(model.Znode{Path: op.Path, Data: op.Data, Stat: result.Stat})
+	case op.Kind == model.OpGet && resultIsNewer:
+		u.put(model.Znode{Path: op.Path, Data: result.Data, Stat: result.Stat})
 	}
 }
 
-// learnChildren adds only requests to delete a topic: of other znodes the data matters, which is read next.
-func (t *Tree) learnChildren(path string, names []string, at int64, put func(model.Znode)) {
-	if t.Find(path) == nil {
-		put(model.Znode{Path: path})
+// applyChildren updates the tree from the sorted names of a znode's children.
+func (u *callUpdate) applyChildren(path string, names []string) {
+	if u.tree.Find(path) == nil {
+		u.put(model.Znode{Path: path})
 	}
-	for _, name := range t.Find(path).Names() {
-		if _, there := slices.BinarySearch(names, name); !there {
-			t.forget(model.ChildPath(path, name), put)
+	for _, name := range u.tree.Find(path).Names() {
+		if _, listed := slices.BinarySearch(names, name); !listed {
+			u.removeSubtree(model.ChildPath(path, name))
 		}
+	}
+
+	// A request to delete a topic consists of its name alone. Other new children are added later,
+	// when their data is read.
+	if path != model.DeleteTopicsPath {
+		return
 	}
 	for _, name := range names {
-		if path == model.DeleteTopicsPath && t.Find(path).Child(name) == nil {
-			put(model.Znode{Path: model.DeleteTopicPath(name), Stat: model.Stat{Ctime: at, Mtime: at}})
+		if u.tree.Find(path).Child(name) == nil {
+			u.put(model.Znode{Path: model.DeleteTopicPath(name), Stat: model.Stat{Ctime: u.at, Mtime: u.at}})
 		}
 	}
+}
+
+// removeSubtree removes a znode and its descendants, children first.
+func (u *callUpdate) removeSubtree(path string) {
+	n := u.tree.Find(path)
+	if n == nil {
+		return
+	}
+	for _, name := range n.Names() {
+		u.removeSubtree(model.ChildPath(path, name))
+	}
+	u.put(model.Znode{Path: path, Missing: true})
+}
+
+func (u *callUpdate) put(z model.Znode) {
+	u.tree.Apply(&z)
+	u.changes = append(u.changes, z)
 }

@@ -11,16 +11,16 @@ import (
 // have 400,000 nodes.
 type Node struct {
 	Data                []byte
-	ACL                 *ACL // nil if it is not known
+	ACL                 *ACL // nil if it is unknown
 	Czxid, Mzxid, Pzxid int64
 	Ctime, Mtime        int64 // milliseconds since 1970
 	Owner               int64 // the session of an ephemeral znode, or 0
 	Version, AVersion   int32
-	Created             int32      // number of children ever created: the next sequence number
+	Created             int32      // number of children ever created, which is the next sequence number
 	Code                model.Code // why it can't be read, or CodeOK
 
 	children *children
-	gen      uint64 // the generation in which this copy was made
+	gen      uint64 // the generation in which this copy was made; see Tree
 }
 
 // An ACL is a znode's access control list. Znodes with identical lists share one ACL.
@@ -50,12 +50,25 @@ func (n *Node) Names() []string { return n.children.names() }
 func (n *Node) Children() iter.Seq2[string, *Node] { return n.children.all() }
 
 // A Tree is a copy-on-write tree of znodes. It must be copied only with Fork.
+//
+// Fork starts a new generation in both the original and the copy. A node from an earlier generation
+// may be shared, so a tree copies it, along with its ancestors, before changing it. A node of the
+// tree's current generation is changed in place.
 type Tree struct {
 	root   *Node
 	gen    uint64
-	size   int
+	size   int   // number of nodes
 	copied int64 // see Copied
 }
+
+// Estimates for Tree.Copied.
+const (
+	nodeBytes = 160 // a Node without its data
+
+	// smallDataBytes is how much of a node's data counts when the node is copied. Larger data
+	// mostly belongs to a parent and stays shared, so the rest counts only when Apply replaces it.
+	smallDataBytes = 128
+)
 
 // New returns a tree that contains only the root node.
 func New() Tree { return Tree{root: &Node{}, size: 1} }
@@ -73,7 +86,8 @@ func (t *Tree) Subtree(path string) Tree {
 		return New()
 	}
 	sub := t.Fork()
-	sub.root, sub.size = n, 1+n.Below()
+	sub.root = n
+	sub.size = 1 + n.Below()
 	return sub
 }
 
@@ -97,22 +111,34 @@ func (t *Tree) Find(path string) *Node {
 	if path == "" || path[0] != '/' {
 		return nil
 	}
-	n, rest := t.root, path[1:]
-	for {
-		name, more, found := strings.Cut(rest, "/")
-		if n = n.Child(name); n == nil || !found {
-			return n
+
+	n := t.root
+	for name := range strings.SplitSeq(path[1:], "/") {
+		n = n.Child(name)
+		if n == nil {
+			return nil
 		}
-		rest = more
 	}
+	return n
 }
 
 // Edit returns the node at path for modification, copying it first if it is shared with a fork. It
 // returns nil if there is no such node.
-func (t *Tree) Edit(path string) *Node { return t.editPath(path, false) }
+func (t *Tree) Edit(path string) *Node { return t.editPath(path, stopIfMissing) }
 
-// editPath makes the way to a node the tree's own, and with create adds what is missing.
-func (t *Tree) editPath(path string, create bool) *Node {
+// Make is like Edit but creates the node and any missing ancestors.
+func (t *Tree) Make(path string) *Node { return t.editPath(path, createIfMissing) }
+
+// A missingPolicy says what editPath does about a node that doesn't exist.
+type missingPolicy uint8
+
+const (
+	stopIfMissing missingPolicy = iota
+	createIfMissing
+)
+
+// editPath unshares each node from the root down to path, and returns the last one.
+func (t *Tree) editPath(path string, policy missingPolicy) *Node {
 	if path == "" || path[0] != '/' {
 		return nil
 	}
@@ -120,38 +146,42 @@ func (t *Tree) editPath(path string, create bool) *Node {
 	if path == "/" {
 		return t.root
 	}
-	n, rest := t.root, path[1:]
-	for {
-		name, more, found := strings.Cut(rest, "/")
+
+	n := t.root
+	for name := range strings.SplitSeq(path[1:], "/") {
 		child := n.Child(name)
-		if child == nil && !create {
+		switch {
+		case child == nil && policy == stopIfMissing:
 			return nil
-		}
-		if child == nil || child.gen != t.gen {
-			if child == nil {
-				child = &Node{gen: t.gen}
-				t.size++
-			}
+		case child == nil:
+			child = &Node{gen: t.gen}
+			t.size++
+			t.setChild(n, name, child)
+		case child.gen != t.gen:
 			child = t.unshare(child)
-			t.copied += n.children.cost(t.gen, name)
-			n.children = n.children.with(t.gen, name, child)
+			t.setChild(n, name, child)
 		}
-		if !found {
-			return child
-		}
-		n, rest = child, more
+		n = child
 	}
+	return n
 }
 
-// unshare returns a node that no fork shares: itself or a copy.
+// setChild adds or replaces a child of parent, which must not be shared.
+func (t *Tree) setChild(parent *Node, name string, child *Node) {
+	t.copied += parent.children.cost(t.gen, name)
+	parent.children = parent.children.with(t.gen, name, child)
+}
+
+// unshare returns n if no fork can share it, and otherwise a copy of it.
 func (t *Tree) unshare(n *Node) *Node {
 	if n.gen == t.gen {
 		return n
 	}
-	t.copied += 160 + int64(min(len(n.Data), 128)) // large data is mostly that of a parent, which stays shared
-	c := *n
-	c.gen, c.children = t.gen, n.children.fork()
-	return &c
+	t.copied += nodeBytes + int64(min(len(n.Data), smallDataBytes))
+	clone := *n
+	clone.gen = t.gen
+	clone.children = n.children.fork()
+	return &clone
 }
 
 // Add inserts n at path as a leaf and returns its parent, which the caller may modify. If the
@@ -161,17 +191,13 @@ func (t *Tree) Add(path string, n *Node) (parent *Node) {
 	if parent == nil {
 		return nil
 	}
-	n.gen, n.children = t.gen, nil
-	before := parent.Len()
-	t.copied += parent.children.cost(t.gen, model.ChildName(path))
-	parent.children = parent.children.with(t.gen, model.ChildName(path), n)
-	t.size += parent.Len() - before
-	return parent
-}
 
-// Make is like Edit but creates the node and any missing ancestors.
-func (t *Tree) Make(path string) *Node {
-	return t.editPath(path, true)
+	n.gen = t.gen
+	n.children = nil
+	before := parent.Len()
+	t.setChild(parent, model.ChildName(path), n)
+	t.size += parent.Len() - before // 0 if n has replaced a node
+	return parent
 }
 
 // Remove deletes the node at path and its descendants, and returns its parent, which the caller may
@@ -181,9 +207,11 @@ func (t *Tree) Remove(path string) (parent *Node) {
 	if n == nil || n == t.root {
 		return nil
 	}
+
 	parent = t.Edit(model.ParentPath(path))
-	t.copied += 160 + int64(len(n.Data)) + parent.children.cost(t.gen, model.ChildName(path))
-	parent.children = parent.children.without(t.gen, model.ChildName(path))
+	name := model.ChildName(path)
+	t.copied += nodeBytes + int64(len(n.Data)) + parent.children.cost(t.gen, name)
+	parent.children = parent.children.without(t.gen, name)
 	t.size -= 1 + n.Below()
 	return parent
 }
@@ -220,11 +248,5 @@ func walk(path string, n *Node, visit func(path string, n *Node) bool) bool {
 // HasChildren reports whether the znode at path exists and has children.
 func (t *Tree) HasChildren(path string) bool {
 	n := t.Find(path)
-	if n == nil {
-		return false
-	}
-	for range n.Children() {
-		return true
-	}
-	return false
+	return n != nil && n.Len() > 0
 }
