@@ -17,17 +17,22 @@ const MaxLength = 128 << 20
 // ErrLength means that a length is negative or too large, or that a slice ends too early.
 var ErrLength = errors.New("a length in it is wrong")
 
+// nullLength is the length of a null buffer, string or list.
+const nullLength = -1
+
 // A Decoder reads Jute-encoded values from a byte slice or a stream. After the first error, every
 // read returns a zero value.
+//
+// Integers are big-endian. Buffers, strings and lists start with their length as an int32.
 type Decoder struct {
 	buf []byte
-	pos int // in buf: what is before it is decoded
+	pos int // index in buf of the next byte to decode
 	err error
 
-	// Only for streams.
+	// These are set only for a stream, of which buf holds a part.
 	src    io.Reader
-	offset int64       // of buf[0]
-	sum    hash.Hash32 // of everything before buf[summed]
+	offset int64       // position of buf[0] in the stream
+	sum    hash.Hash32 // checksum of the stream before buf[summed]
 	summed int
 }
 
@@ -87,26 +92,35 @@ func (d *Decoder) Bytes(n int) []byte {
 	return d.buf[d.pos-n : d.pos]
 }
 
-// fill reads on until there are n bytes. The buffer grows only as bytes arrive.
+// fill reads from the stream until n undecoded bytes are buffered. If it can't, it sets d.err and
+// returns false. The buffer grows only as bytes arrive.
 func (d *Decoder) fill(n int) bool {
 	if d.src == nil {
 		d.err = ErrLength
 		return false
 	}
+
+	// Add the decoded bytes to the checksum, and drop them from the buffer.
 	d.Checksum()
 	d.offset += int64(d.pos)
-	d.buf = d.buf[:copy(d.buf, d.buf[d.pos:])]
-	d.pos, d.summed = 0, 0
+	kept := copy(d.buf, d.buf[d.pos:])
+	d.buf = d.buf[:kept]
+	d.pos = 0
+	d.summed = 0
+
+	const minBufferBytes = 64 << 10
 	for len(d.buf) < n {
 		if len(d.buf) == cap(d.buf) {
-			d.buf = append(make([]byte, 0, max(1<<16, 2*cap(d.buf))), d.buf...)
+			larger := make([]byte, 0, max(minBufferBytes, 2*cap(d.buf)))
+			d.buf = append(larger, d.buf...)
 		}
 		got, err := d.src.Read(d.buf[len(d.buf):cap(d.buf)])
 		d.buf = d.buf[:len(d.buf)+got]
 		if err != nil && len(d.buf) < n {
-			if d.err = err; err == io.EOF && len(d.buf) > 0 {
-				d.err = io.ErrUnexpectedEOF
+			if err == io.EOF && len(d.buf) > 0 {
+				err = io.ErrUnexpectedEOF
 			}
+			d.err = err
 			return false
 		}
 	}
@@ -147,7 +161,7 @@ func (d *Decoder) Bool() bool {
 // and a non-nil slice for an empty one.
 func (d *Decoder) Buffer() []byte {
 	n := d.Int32()
-	if n == -1 {
+	if n == nullLength {
 		return nil
 	}
 	b := d.Bytes(int(n))
@@ -160,7 +174,7 @@ func (d *Decoder) Buffer() []byte {
 // Text reads a string. A null string is read as "".
 func (d *Decoder) Text() string {
 	n := d.Int32()
-	if n == -1 {
+	if n == nullLength {
 		return ""
 	}
 	return string(d.Bytes(int(n)))
@@ -174,7 +188,8 @@ func (d *Decoder) NonNullText() string { return string(d.Bytes(int(d.Int32()))) 
 // caller must not use it to size an allocation.
 func (d *Decoder) Count(minSize int) int {
 	n := d.Int32()
-	if n < -1 || d.src == nil && int(n) > d.Left()/minSize {
+	exceedsInput := d.src == nil && int(n) > d.Left()/minSize
+	if n < nullLength || exceedsInput {
 		d.Fail(ErrLength)
 	}
 	if d.err != nil {
@@ -185,8 +200,9 @@ func (d *Decoder) Count(minSize int) int {
 
 // ACL reads an access control list. It returns nil for a null or empty list.
 func (d *Decoder) ACL() []znodes.Permission {
+	const minEntryBytes = 12 // the permissions and the lengths of two strings
 	var list []znodes.Permission
-	for range d.Count(12) {
+	for range d.Count(minEntryBytes) {
 		p := znodes.Permission{Perms: d.Int32(), Scheme: d.Text(), ID: d.Text()}
 		if d.err != nil {
 			return nil
