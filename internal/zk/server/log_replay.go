@@ -18,11 +18,11 @@ import (
 // can leave the last record incomplete, or torn. That record is dropped, but damage before the end
 // of the file is an error.
 
-// The smallest encoded sizes, which limit the counts that a damaged record can claim.
+// Lower bounds on encoded sizes, which limit the counts that a damaged record can claim.
 const (
 	payloadHeaderBytes = 8 + 8 + 1 + 8   // zxid, time, kind and session
 	minChangeBytes     = 1 + lengthBytes // kind and path
-	minLoadedNodeBytes = 36
+	minLoadedNodeBytes = 36              // the fields of a Znode
 )
 
 var (
