@@ -96,23 +96,22 @@ func (d *Dir) At(zxid int64) (*State, []Anomaly, error) {
 			return nil, damaged, err
 		}
 
-		s.containsUpTo = d.snapshotBound(i, s)
-		switch {
-		case digestMatches || s.containsUpTo <= zxid:
-			s.containsUpTo = zxid // the tree is exact
-		case zxid == d.Last.Zxid:
-			// ZooKeeper itself would start with this tree, so accept it with whatever it contains.
-			s.containsUpTo = s.latestZxidUpTo(math.MaxInt64)
-		default:
-			if inexact == nil {
-				inexact = s
-			}
-			continue
+		// At the last transaction, accept even an inexact tree, because ZooKeeper would start with it.
+		s.containsUpTo = d.contentBound(i, s, zxid, digestMatches)
+		exact := s.containsUpTo == zxid
+		if exact || zxid == d.Last.Zxid {
+			return s, append(damaged, d.anomaliesAt(s, zxid)...), nil
 		}
-		return s, append(damaged, d.anomaliesAt(s, zxid)...), nil
+		if inexact == nil {
+			inexact = s
+		}
 	}
+	return d.atWithoutExactSnapshot(zxid, inexact, damaged)
+}
 
-	// No snapshot has given an exact tree.
+// atWithoutExactSnapshot finishes At after no snapshot has given an exact tree. It replays the logs
+// from an empty tree if they are complete, and otherwise settles for inexact, which may be nil.
+func (d *Dir) atWithoutExactSnapshot(zxid int64, inexact *State, damaged []Anomaly) (*State, []Anomaly, error) {
 	switch {
 	case d.Complete():
 		s := emptyState()
@@ -132,6 +131,19 @@ func (d *Dir) At(zxid int64) (*State, []Anomaly, error) {
 func (d *Dir) Complete() bool {
 	// A standalone server starts in epoch 0, and an ensemble in epoch 1.
 	return d.First.Zxid == firstZxidOf(0) || d.First.Zxid == firstZxidOf(1)
+}
+
+// contentBound returns the last transaction whose changes may be in s, which was loaded from
+// snapshot i and advanced to zxid. If the tree is known to be exact, that is zxid itself.
+func (d *Dir) contentBound(i int, s *State, zxid int64, digestMatches bool) int64 {
+	bound := d.snapshotBound(i, s)
+	switch {
+	case digestMatches || bound <= zxid:
+		return zxid
+	case zxid == d.Last.Zxid:
+		return s.latestZxidUpTo(math.MaxInt64) // At keeps this tree, so find out what it really has
+	}
+	return bound
 }
 
 // snapshotBound returns the last transaction whose changes s, which was loaded from snapshot i, can

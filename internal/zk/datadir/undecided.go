@@ -9,9 +9,9 @@ package datadir
 func (d *Dir) undecidedAt(zxid int64) *Anomaly {
 	epoch := epochOf(zxid)
 	for _, f := range d.snapshots {
-		// Epoch 0 is that of a standalone server, which commits whatever it logs.
+		standalone := epoch == 0 // such a server commits whatever it logs
 		appliedInSnapshot := f.zxid >= zxid && epochOf(f.zxid) == epoch
-		if epoch == 0 || appliedInSnapshot {
+		if standalone || appliedInSnapshot {
 			return nil
 		}
 	}
