@@ -7,7 +7,7 @@ import (
 	"kstate/internal/zk/znodes"
 )
 
-// This file answers the requests that read the tree or the session. conn.execute calls read with the
+// This file answers the requests that read the tree or the session. conn.dispatch calls read with the
 // store's lock held, so a read and the watch that it sets are one atomic step.
 
 func (c *conn) read(r *request) {
