@@ -31,8 +31,8 @@ func (a *agenda) add(at int64, do func()) {
 	}
 }
 
-// next removes the first entry and returns it. It returns false if there is none.
-func (a *agenda) next() (entry, bool) {
+// pop removes the first entry and returns it. It returns false if there is none.
+func (a *agenda) pop() (entry, bool) {
 	if len(a.heap) == 0 {
 		return entry{}, false
 	}

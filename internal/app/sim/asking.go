@@ -45,7 +45,7 @@ func (s *Sim) controller(id int32) *controller {
 
 // registeredNow is like registeredController, but does not call the store. It is for code
 // that runs while the store holds its lock.
-func (s *Sim) registeredNow() int32 { return s.watch.holder }
+func (s *Sim) registeredNow() int32 { return s.monitor.controllerID }
 
 // registeredController returns the id in /controller, or NoLeader if there is none.
 func (s *Sim) registeredController() int32 {
@@ -62,8 +62,8 @@ func (s *Sim) registeredController() int32 {
 
 // ask sends a request to a controller. from is the broker that asks, or nil for a client.
 func (s *Sim) ask(c *controller, from *node, a model.Request, then func(model.Response)) {
-	s.asks++
-	x := &asked{id: s.asks, to: c, life: c.life, from: from, then: then}
+	s.lastRequestID++
+	x := &asked{id: s.lastRequestID, to: c, life: c.life, from: from, then: then}
 	life := 0
 	if from != nil {
 		life = from.life
@@ -73,8 +73,8 @@ func (s *Sim) ask(c *controller, from *node, a model.Request, then func(model.Re
 			}
 		}
 	}
-	s.waiting = append(s.waiting, x)
-	s.moved()
+	s.pending = append(s.pending, x)
+	s.markActivity()
 	s.after(s.latency(), func() {
 		if c.eng == nil || c.life != x.life {
 			s.gotAnswer(x.id, nil)
@@ -92,18 +92,18 @@ func (s *Sim) ask(c *controller, from *node, a model.Request, then func(model.Re
 // gotAnswer passes on an answer, unless the request has already been answered or given
 // up.
 func (s *Sim) gotAnswer(id uint64, a model.Response) {
-	i := slices.IndexFunc(s.waiting, func(x *asked) bool { return x.id == id })
+	i := slices.IndexFunc(s.pending, func(x *asked) bool { return x.id == id })
 	if i < 0 {
 		return
 	}
-	x := s.waiting[i]
-	s.waiting = slices.Delete(s.waiting, i, i+1)
+	x := s.pending[i]
+	s.pending = slices.Delete(s.pending, i, i+1)
 	x.then(a)
 }
 
 // answered sends a controller's answer on its way.
 func (s *Sim) answered(c *controller, r *model.Reply) {
-	s.watch.replied(c, r)
+	s.monitor.checkReply(c, r)
 	if s.opt.Trace != nil {
 		if x, ok := r.Response.(*model.AlterPartitionResponse); ok {
 			s.tracef("%s answers #%d: %s %v", c, r.RequestID, x.Error, x.Partitions)
@@ -113,7 +113,7 @@ func (s *Sim) answered(c *controller, r *model.Reply) {
 		}
 	}
 	lost := false
-	for _, x := range s.waiting {
+	for _, x := range s.pending {
 		if x.id == r.RequestID && x.from != nil {
 			lost = x.from.cutFrom[c.id] || x.from.resets(s)
 		}
@@ -128,7 +128,7 @@ func (s *Sim) answered(c *controller, r *model.Reply) {
 
 // hungUp ends all requests to a controller whose process has ended.
 func (s *Sim) hungUp(c *controller) {
-	for _, x := range slices.Clone(s.waiting) {
+	for _, x := range slices.Clone(s.pending) {
 		if x.to == c {
 			id := x.id
 			s.after(s.latency(), func() { s.gotAnswer(id, nil) })

@@ -28,7 +28,7 @@ type channel struct {
 }
 
 func (ch *channel) put(r model.ControlRequest) {
-	ch.c.s.watch.sent(ch, r)
+	ch.c.s.monitor.onRequestQueued(ch, r)
 	ch.queue = append(ch.queue, r)
 	ch.next()
 }
@@ -37,7 +37,7 @@ func (ch *channel) put(r model.ControlRequest) {
 func (ch *channel) drop() {
 	ch.gone = true
 	for _, r := range ch.queue {
-		ch.c.s.watch.missed(ch.c.s.node(ch.broker), r)
+		ch.c.s.monitor.recordMissedDeletions(ch.c.s.node(ch.broker), r)
 	}
 }
 
@@ -108,8 +108,8 @@ func (ch *channel) handled(n *node) {
 	if s.opt.Trace != nil {
 		s.tracef("broker %d takes %s of %s: %s", n.id, describeRequest(req), ch.c, describeAnswer(answer))
 	}
-	s.watch.handled(ch, n, req, &answer)
-	s.moved()
+	s.monitor.onRequestHandled(ch, n, req, &answer)
+	s.markActivity()
 	switch {
 	case n.silent > s.now:
 		s.stats.Unanswered++

@@ -79,7 +79,7 @@ func (c *controller) start() {
 	}
 	c.life++
 	c.eng = engine.New(c.config())
-	c.record.Engine(c.s.ms(), debugger.EncodeSettings(c.eng.Config()))
+	c.record.Engine(c.s.unixMillis(), debugger.EncodeSettings(c.eng.Config()))
 	c.inv = invariants.New(c.eng, c.znode)
 	c.asides, c.alarms, c.channels = map[uint64]model.Step{}, map[string]int{}, map[int32]*channel{}
 	c.marked = map[string]int64{}
@@ -170,7 +170,7 @@ func (c *controller) input(in model.Input) {
 		c.held.tell(in)
 		return
 	}
-	x := model.TimedInput{At: c.s.ms(), Of: in}
+	x := model.TimedInput{At: c.s.unixMillis(), Of: in}
 	c.record.Input(x)
 	c.eng.Accept(x)
 }
@@ -214,7 +214,7 @@ func (c *controller) run() {
 		if call, ok := step.(*model.Call); ok {
 			c.busy = true
 			c.s.tracef("%s: %s", c, step)
-			n := c.record.Step(c.s.ms(), c.eng.EventSeq(), 0, step)
+			n := c.record.Step(c.s.unixMillis(), c.eng.EventSeq(), 0, step)
 			c.zk.do(call, func(f *flight, r model.Result) {
 				c.busy = false
 				c.s.traceResult(c, f, r)
@@ -241,7 +241,7 @@ func (c *controller) runAside() bool {
 			return true
 		}
 		c.asides[a.ID] = a.Step
-		n := c.record.Step(c.s.ms(), 0, a.ID, call)
+		n := c.record.Step(c.s.unixMillis(), 0, a.ID, call)
 		c.zk.do(call, func(_ *flight, r model.Result) {
 			delete(c.asides, a.ID)
 			c.record.Settled(n, call, r)
@@ -259,7 +259,7 @@ func (c *controller) performNow(step model.Step, event, aside uint64) model.Resu
 		c.record.Taken(r.At, event, aside, step)
 		return r
 	}
-	n := c.record.Step(c.s.ms(), event, aside, step)
+	n := c.record.Step(c.s.unixMillis(), event, aside, step)
 	r := c.perform(step)
 	c.record.Settled(n, step, r)
 	return r
@@ -275,9 +275,9 @@ func (c *controller) settle(step model.Step, r model.Result, f *flight) {
 func (c *controller) took(step model.Step, r model.Result, f *flight) {
 	c.s.steps++
 	c.own++
-	c.current, c.s.acting = f, c
-	c.s.watch.took(c, step)
-	if v := c.eng.Epoch(); v != 0 && v < c.s.watch.highest { // writes of the old controller fail now, and so do its events
+	c.current, c.s.checking = f, c
+	c.s.monitor.onStep(c, step)
+	if v := c.eng.Epoch(); v != 0 && v < c.s.monitor.latestEpoch { // writes of the old controller fail now, and so do its events
 		c.inv.Fault("another controller was elected")
 	}
 	if v := c.eng.Epoch(); v == 0 && c.eng.HasOpenRequests() { // it has resigned, and nothing removes them
@@ -292,7 +292,7 @@ func (c *controller) took(step model.Step, r model.Result, f *flight) {
 	if b := c.inv.Violations(); len(b) > 0 && c.s.failure == nil {
 		c.s.fail("%s: %s", c, b[0])
 	}
-	c.s.acting = nil
+	c.s.checking = nil
 }
 
 // ended does what is due at the end of an event.
@@ -306,22 +306,22 @@ func (c *controller) ended(end *model.End) {
 	if c.eng.Epoch() == 0 { // the controller has given up its role and forgotten everything
 		clear(c.excuses)
 		clear(c.marked)
-		if len(c.s.watch.maimed) == 0 {
+		if len(c.s.monitor.damagedTopics) == 0 {
 			c.inv.Resigned()
 		}
 	} else if c.eng.IsActive() && c.term != c.eng.Epoch() {
 		c.term = c.eng.Epoch()
 		c.s.stats.Failovers++
 	}
-	c.s.watch.between(c)
+	c.s.monitor.checkLeaderships(c)
 }
 
 // perform carries out a step that is not a call to ZooKeeper.
 func (c *controller) perform(step model.Step) model.Result {
-	r := model.Result{At: c.s.ms()}
+	r := model.Result{At: c.s.unixMillis()}
 	switch x := step.(type) {
 	case *model.Send:
-		c.s.moved()
+		c.s.markActivity()
 		if ch := c.channels[x.Broker]; ch != nil {
 			if req := c.s.opt.Plant.request(x.Request); req != nil {
 				ch.put(req)
@@ -339,7 +339,7 @@ func (c *controller) perform(step model.Step) model.Result {
 	case *model.Alarm:
 		c.alarm(x)
 	case *model.Draw:
-		r.ID = c.s.uuid()
+		r.ID = c.s.randomTopicID()
 	}
 	return r
 }

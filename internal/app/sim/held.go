@@ -45,7 +45,7 @@ func Hold(opt Options, id int32, steps int) (*Held, error) {
 		s.Close()
 		return nil, fmt.Errorf("seed %d: controller %d does not come as far as %d steps", opt.Seed, id, steps)
 	}
-	h.clock.Store(s.ms())
+	h.clock.Store(s.unixMillis())
 	return h, nil
 }
 
@@ -79,7 +79,7 @@ func (h *Held) Engine() *engine.Engine { return h.c.eng }
 func (h *Held) tell(in model.Input) {
 	h.came++
 	if h.input != nil {
-		h.clock.Store(h.s.ms())
+		h.clock.Store(h.s.unixMillis())
 		h.input(in)
 	}
 }
@@ -90,7 +90,7 @@ func (h *Held) Perform(step model.Step) model.Result {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.over {
-		return model.Result{At: h.s.ms(), Code: model.CodeConnectionLoss}
+		return model.Result{At: h.s.unixMillis(), Code: model.CodeConnectionLoss}
 	}
 	call, ok := step.(*model.Call)
 	if !ok {
@@ -107,19 +107,19 @@ func (h *Held) Perform(step model.Step) model.Result {
 	if !done {
 		out = model.Result{Code: model.CodeConnectionLoss}
 	}
-	out.At = h.s.ms()
+	out.At = h.s.unixMillis()
 	return out
 }
 
 // once lets the next thing happen in the cluster. It returns false if there is nothing
 // left. Failures no longer end the seed, because the user wants to look at them.
 func (h *Held) once() bool {
-	e, ok := h.s.todo.next()
+	e, ok := h.s.agenda.pop()
 	if !ok {
 		return false
 	}
 	h.s.now = e.at
-	h.clock.Store(h.s.ms())
+	h.clock.Store(h.s.unixMillis())
 	e.do()
 	h.s.settle()
 	h.s.failure = nil

@@ -78,7 +78,7 @@ func TestAHeldControllerGoesOnAsItWould(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	found := make(chan string, 1)
-	h.s.failed = func(what string) {
+	h.s.onFailure = func(what string) {
 		select {
 		case found <- what:
 		default:

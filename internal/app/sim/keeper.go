@@ -33,7 +33,7 @@ func (x *session) Notify(e server.Event) {
 	kinds := [...]model.WatchKind{model.NodeCreated: model.NodeCreated, model.NodeDeleted: model.NodeDeleted,
 		model.NodeDataChanged: model.NodeDataChanged, model.NodeChildrenChanged: model.NodeChildrenChanged}
 	if e.Path == model.ControllerPath && e.Type == model.NodeDeleted {
-		x.s.watch.told = e.Zxid
+		x.s.monitor.notifiedZxid = e.Zxid
 	}
 	x.fired = append(x.fired, &model.WatchFired{Path: e.Path, Kind: kinds[e.Type]})
 	if x.up {
@@ -271,7 +271,7 @@ func (f *flight) finish() {
 	for i, other := range f.x.flights {
 		if other == f {
 			f.x.flights = append(f.x.flights[:i:i], f.x.flights[i+1:]...)
-			f.done(model.Result{At: f.x.s.ms(), Ops: f.results})
+			f.done(model.Result{At: f.x.s.unixMillis(), Ops: f.results})
 			return
 		}
 	}
@@ -281,9 +281,9 @@ func (f *flight) finish() {
 func (f *flight) perform(lo, hi int) {
 	x, store := f.x, f.x.s.store
 	f.seen.look(x.s, f.call, lo, hi)
-	x.s.watch.by = x.owner
-	x.s.watch.call = f.call
-	defer x.s.watch.nobody()
+	x.s.monitor.caller = x.owner
+	x.s.monitor.call = f.call
+	defer x.s.monitor.clearCaller()
 	if f.call.Atomic {
 		ops := make([]server.Op, hi-lo)
 		for i := range ops {

@@ -28,8 +28,8 @@ func (s *Sim) atRest() bool {
 	if !s.healed || s.now-s.healedAt < quiet {
 		return false
 	}
-	if s.now-s.active < quiet || !s.still() {
-		if len(s.watch.maimed) > 0 && s.now-s.healedAt > askLimit {
+	if s.now-s.lastActivityAt < quiet || !s.still() {
+		if len(s.monitor.damagedTopics) > 0 && s.now-s.healedAt > askLimit {
 			s.leaveOut(deletedOutside) // leaders ask the controller forever
 			return true
 		}
@@ -50,7 +50,7 @@ func (s *Sim) atRest() bool {
 // forever, or "" if there is none.
 func (s *Sim) restlessFor() string {
 	switch {
-	case len(s.watch.stray) > 0:
+	case len(s.monitor.strayTopics) > 0:
 		return strayReplica
 	case s.unnoticed():
 		return goneUnnoticed
@@ -60,15 +60,15 @@ func (s *Sim) restlessFor() string {
 
 // unnoticed reports whether there is no controller, and nobody was notified of that.
 func (s *Sim) unnoticed() bool {
-	return s.registeredController() == model.NoLeader && s.watch.role != s.watch.told
+	return s.registeredController() == model.NoLeader && s.monitor.vacatedZxid != s.monitor.notifiedZxid
 }
 
 func (s *Sim) still() bool { return s.restless() == "" }
 
 // restless says what is still going on, or returns "" if nothing is.
 func (s *Sim) restless() string {
-	if len(s.waiting) > 0 {
-		return fmt.Sprintf("request #%d to %s has no answer", s.waiting[0].id, s.waiting[0].to)
+	if len(s.pending) > 0 {
+		return fmt.Sprintf("request #%d to %s has no answer", s.pending[0].id, s.pending[0].to)
 	}
 	for _, c := range s.controllers {
 		if !c.idle() {
@@ -92,17 +92,17 @@ func (s *Sim) restless() string {
 // reassigned and never had a leader. Somebody has to repair the topic's znode: after a while,
 // the simulation removes the reassignment from it.
 func (s *Sim) disqualified(topic string) {
-	if s.repairing {
+	if s.repairScheduled {
 		return
 	}
-	s.repairing = true
+	s.repairScheduled = true
 	s.after(2*second, func() {
-		s.repairing = false
+		s.repairScheduled = false
 		a, _ := s.assignment(topic)
 		repaired := false
 		for i := range a.Partitions {
 			p := &a.Partitions[i]
-			if _, _, led := s.state(model.TP(topic, p.Partition)); !led && p.IsBeingReassigned() {
+			if _, _, led := s.partitionState(model.TP(topic, p.Partition)); !led && p.IsBeingReassigned() {
 				p.Adding, p.Removing, repaired = nil, nil, true
 			}
 		}
@@ -130,7 +130,7 @@ type problem struct{ what, topic string }
 // once.
 func (s *Sim) check() (again bool) {
 	var found []problem
-	clear(s.lost)
+	clear(s.deadEndByTopic)
 	add := func(topic, format string, args ...any) {
 		found = append(found, problem{fmt.Sprintf(format, args...), topic})
 	}
@@ -156,7 +156,7 @@ func (s *Sim) check() (again bool) {
 	for _, why := range slices.Sorted(maps.Keys(left)) {
 		s.stats.Excluded[why]++
 	}
-	if s.failure != nil || len(left) == 0 && !s.dropped || s.restarted {
+	if s.failure != nil || len(left) == 0 && !s.sawDroppedLeader || s.restarted {
 		return false
 	}
 	s.restartAll()
@@ -168,7 +168,7 @@ func (s *Sim) check() (again bool) {
 func (s *Sim) restartAll() {
 	s.tracef("an operator restarts everything")
 	s.restarted, s.healedAt = true, s.now
-	s.moved()
+	s.markActivity()
 	for i, c := range s.controllers {
 		s.after(int64(i)*second, c.crash)
 		s.after(int64(i+1)*second+s.plan.sessionTimeout, c.start)
@@ -209,10 +209,10 @@ func (s *Sim) checkPartitions(v *model.View, add func(topic, format string, args
 			tp := model.TP(topic, p.Partition)
 			if len(p.Replicas) == 0 {
 				s.leaveOut(ghostMove)
-				s.lost[topic] = ghostMove
+				s.deadEndByTopic[topic] = ghostMove
 				continue
 			}
-			l, _, ok := s.state(tp)
+			l, _, ok := s.partitionState(tp)
 			if !ok {
 				add(topic, "LIVE2: %s has no state, its replicas are %v", tp, p.Replicas)
 				continue
@@ -221,12 +221,12 @@ func (s *Sim) checkPartitions(v *model.View, add func(topic, format string, args
 			switch {
 			case !slices.ContainsFunc(l.ISR, func(b int32) bool { return slices.Contains(p.Replicas, b) }):
 				s.leaveOut(isrDropped)
-				s.lost[topic] = isrDropped
+				s.deadEndByTopic[topic] = isrDropped
 				continue
 			case l.Leader != model.NoLeader:
 			case online && v.Leadership(tp) != nil && v.Leadership(tp).Leader == model.NoLeader && !s.restarted:
 				s.leaveOut(leaderDropped)
-				s.lost[topic], s.dropped = leaderDropped, true
+				s.deadEndByTopic[topic], s.sawDroppedLeader = leaderDropped, true
 				continue
 			}
 			if !slices.Contains(l.ISR, l.Leader) { // any member could lead, because all brokers are up
@@ -276,13 +276,13 @@ func (s *Sim) checkReassignments(v *model.View, add func(topic, format string, a
 		a, _ := s.assignment(topic)
 		for _, p := range a.Partitions {
 			if len(p.Adding)+len(p.Removing) > 0 {
-				l, _, _ := s.state(model.TP(topic, p.Partition))
+				l, _, _ := s.partitionState(model.TP(topic, p.Partition))
 				add(topic, "LIVE5: the reassignment of %s is not done: %+v, %s", model.TP(topic, p.Partition), p.ReplicaAssignment, l)
 			}
 		}
 	}
 	for _, path := range []string{model.ReassignPartitionsPath, model.PreferredReplicaElectionPath} {
-		if s.has(path) {
+		if s.hasZnode(path) {
 			data, _, _ := s.store.Get(path)
 			add("", "LIVE5: %s is there: %s", path, data)
 		}
@@ -295,7 +295,7 @@ func (s *Sim) checkBrokers(v *model.View, add func(topic, format string, args ..
 	for _, topic := range s.topics() {
 		a, _ := s.assignment(topic)
 		for _, p := range a.Partitions {
-			if l, _, ok := s.state(model.TP(topic, p.Partition)); ok && !v.IsQueued(topic) {
+			if l, _, ok := s.partitionState(model.TP(topic, p.Partition)); ok && !v.IsQueued(topic) {
 				want[model.TP(topic, p.Partition)] = l
 			}
 		}
@@ -307,7 +307,7 @@ func (s *Sim) checkBrokers(v *model.View, add func(topic, format string, args ..
 			l, ok := want[x.TopicPartition]
 			switch {
 			case !ok:
-				if !s.watch.stale[staleKey{n.id, n.life, x.Topic}] {
+				if !s.monitor.staleTopics[staleKey{n.id, n.life, x.Topic}] {
 					add(x.Topic, "LIVE6: broker %d knows %s, which is not there", n.id, x.TopicPartition)
 				} else {
 					s.leaveOut(staleMetadata)
@@ -362,7 +362,7 @@ func (s *Sim) checkMemory(c *controller, v *model.View, add func(topic, format s
 
 // copyTree returns a ZooKeeper with the same znodes, but without a controller.
 func (s *Sim) copyTree() (*server.Store, error) {
-	store := server.NewStore(server.Options{FirstZxid: 1, Now: s.clock, Random: &words{1}})
+	store := server.NewStore(server.Options{FirstZxid: 1, Now: s.clock, Random: &seededBytes{1}})
 	var tree []server.Znode
 	s.store.Walk("/", func(path string, data []byte, stat server.Stat) bool {
 		if path != "/" && path != model.ControllerPath && !strings.HasPrefix(path, "/zookeeper") {
@@ -445,13 +445,13 @@ const anyTopic = "*"
 // excused returns the name of the dead end that explains a problem, or "" if none does.
 // After everything was restarted, only those count that a restart does not repair.
 func (s *Sim) excused(p problem) string {
-	if s.watch.maimed[p.topic] {
+	if s.monitor.damagedTopics[p.topic] {
 		return deletedOutside
 	}
-	if s.watch.stray[p.topic] {
+	if s.monitor.strayTopics[p.topic] {
 		return strayReplica
 	}
-	if why := s.lost[p.topic]; why != "" {
+	if why := s.deadEndByTopic[p.topic]; why != "" {
 		return why
 	}
 	if s.restarted {

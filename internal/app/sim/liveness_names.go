@@ -10,7 +10,7 @@ import (
 func (s *Sim) checkFreeNames(c *controller, add func(topic, format string, args ...any)) {
 	request := &model.CreateTopics{ValidateOnly: true}
 	for _, name := range s.operator.names {
-		if !s.has(model.TopicPath(name)) {
+		if !s.hasZnode(model.TopicPath(name)) {
 			request.Topics = append(request.Topics, model.NewTopic{Topic: name, Partitions: 1, ReplicationFactor: 1})
 		}
 	}
@@ -22,7 +22,7 @@ func (s *Sim) checkFreeNames(c *controller, add func(topic, format string, args 
 	fork := c.eng.Fork()
 	defer fork.Close()
 	copied := world.New(world.Options{Store: store})
-	copied.Push(&model.Asked{ID: s.asks + 1, Request: request})
+	copied.Push(&model.Asked{ID: s.lastRequestID + 1, Request: request})
 	for len(copied.Replies) == 0 {
 		if step, _ := copied.TakeStep(fork); step == nil {
 			add("", "LIVE8: a request to create topics gets no response")

@@ -95,7 +95,7 @@ func (n *node) register() {
 	}
 	b := model.Broker{ID: n.id, Endpoints: []model.Endpoint{{Listener: listener, Protocol: listener, Host: "127.0.0.1", Port: 9_000 + n.id}}}
 	path := model.BrokerIDPath(n.id)
-	data := model.EncodeBroker(&b, n.s.plan.ibp.BrokerZnodeVersion(), -1, n.s.ms())
+	data := model.EncodeBroker(&b, n.s.plan.ibp.BrokerZnodeVersion(), -1, n.s.unixMillis())
 	rs, _ := n.s.store.Multi(n.session, []server.Op{server.Create(path, nil, server.Ephemeral), server.Set(path, data, 0)})
 	if rs[0].Code != server.OK {
 		n.later(registerTry, n.register)
@@ -306,7 +306,7 @@ func (n *node) writeISR() {
 		}
 		record := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: x.To, ControllerEpoch: x.ControllerEpoch}
 		r, _ := n.s.store.Apply(n.session, server.Set(model.TopicPartitionStatePath(x.TopicPartition), model.EncodePartitionState(record), x.To.PartitionEpoch))
-		n.s.moved()
+		n.s.markActivity()
 		n.later(n.s.latency(), func() {
 			written := r.Code == server.OK
 			n.replicas.Written(x, r.Stat.Version, written)
@@ -338,7 +338,7 @@ func (n *node) announce(path string, data []byte) {
 		return
 	}
 	n.s.store.Apply(n.session, server.Create(path, data, server.Sequential))
-	n.s.moved()
+	n.s.markActivity()
 }
 
 // failDir makes one log directory fail. If no good one is left, the broker dies. It

@@ -86,14 +86,14 @@ func (o *operator) active() *controller {
 }
 
 func (o *operator) did(what string, args ...any) {
-	o.s.moved()
+	o.s.markActivity()
 	o.s.stats.Actions++
 	o.s.tracef("operator: "+what, args...)
 }
 
 func (o *operator) create() bool {
 	t := o.name()
-	if o.s.has(model.TopicPath(t)) || o.s.has(model.DeleteTopicPath(t)) {
+	if o.s.hasZnode(model.TopicPath(t)) || o.s.hasZnode(model.DeleteTopicPath(t)) {
 		return false // Kafka refuses to create an existing topic; creating one that is marked for deletion only causes trouble
 	}
 	n := 1 + o.s.rng.IntN(o.s.plan.partitions)
@@ -105,13 +105,13 @@ func (o *operator) create() bool {
 	}
 	a := model.TopicAssignment{Version: 2}
 	if o.s.plan.ibp.TopicIDs() && o.s.percent(80) {
-		a.Version, a.ID = 3, o.s.uuid()
+		a.Version, a.ID = 3, o.s.randomTopicID()
 	}
 	for i := range n {
 		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: int32(i), ReplicaAssignment: model.ReplicaAssignment{Replicas: o.replicas()}})
 	}
 	o.did("creates %s %v", t, a.Partitions)
-	o.s.put(model.TopicPath(t), model.EncodeTopic(a))
+	o.s.createZnode(model.TopicPath(t), model.EncodeTopic(a))
 	return true
 }
 
@@ -132,7 +132,7 @@ func (o *operator) delete() bool {
 	}
 	o.did("marks %s for deletion", t)
 	born := o.born(t)
-	if o.s.put(model.DeleteTopicPath(t), nil) == server.OK && o.s.plan.deletion {
+	if o.s.createZnode(model.DeleteTopicPath(t), nil) == server.OK && o.s.plan.deletion {
 		o.acknowledged(t, born)
 	}
 	return true
@@ -158,19 +158,19 @@ func (o *operator) recreate() bool {
 	}
 	o.did("marks %s for deletion, to create it anew", t)
 	born := o.born(t)
-	if o.s.put(model.DeleteTopicPath(t), nil) == server.OK {
+	if o.s.createZnode(model.DeleteTopicPath(t), nil) == server.OK {
 		o.acknowledged(t, born)
 	}
 	var look func()
 	look = func() {
 		switch {
 		case o.s.healed:
-		case o.s.has(model.TopicPath(t)) || o.s.has(model.DeleteTopicPath(t)):
+		case o.s.hasZnode(model.TopicPath(t)) || o.s.hasZnode(model.DeleteTopicPath(t)):
 			o.s.after(200_000, look)
 		default:
 			o.did("creates %s anew", t)
 			a := model.TopicAssignment{Version: 2, Partitions: []model.PartitionAssignment{{ReplicaAssignment: model.ReplicaAssignment{Replicas: o.replicas()}}}}
-			o.s.put(model.TopicPath(t), model.EncodeTopic(a))
+			o.s.createZnode(model.TopicPath(t), model.EncodeTopic(a))
 		}
 	}
 	o.s.after(200_000, look)
@@ -218,13 +218,13 @@ func (o *operator) cancel() bool {
 
 func (o *operator) reassignByZnode() bool {
 	tp, _, ok := o.partition()
-	if !ok || o.s.has(model.ReassignPartitionsPath) {
+	if !ok || o.s.hasZnode(model.ReassignPartitionsPath) {
 		return false
 	}
 	to := o.replicas()
 	o.did("reassigns %s to %v by znode", tp, to)
 	o.s.stats.Reassignments++
-	o.s.put(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: tp, Replicas: to}}))
+	o.s.createZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: tp, Replicas: to}}))
 	return true
 }
 
@@ -243,11 +243,11 @@ func (o *operator) electUnclean() bool { return o.s.plan.unclean && o.elect(mode
 
 func (o *operator) preferByZnode() bool {
 	tp, _, ok := o.partition()
-	if _, _, led := o.s.state(tp); !ok || !led || o.s.has(model.PreferredReplicaElectionPath) || o.s.has(model.DeleteTopicPath(tp.Topic)) {
+	if _, _, led := o.s.partitionState(tp); !ok || !led || o.s.hasZnode(model.PreferredReplicaElectionPath) || o.s.hasZnode(model.DeleteTopicPath(tp.Topic)) {
 		return false // a partition that never had a leader would stop every new controller
 	}
 	o.did("asks for a preferred election of %s by znode", tp)
-	o.s.put(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{tp}))
+	o.s.createZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{tp}))
 	return true
 }
 
@@ -262,7 +262,7 @@ func (o *operator) configure() bool {
 	o.did("sets unclean.leader.election.enable of %s to %t", t, allow)
 	path := model.TopicConfigPath(t)
 	data := model.EncodeConfig(map[string]string{model.UncleanSetting: fmt.Sprint(allow)})
-	if o.s.put(path, data) == server.NodeExists {
+	if o.s.createZnode(path, data) == server.NodeExists {
 		o.s.apply(server.Set(path, data, -1))
 	}
 	if allow {
@@ -292,17 +292,17 @@ func (o *operator) halfDelete() bool {
 		return false
 	}
 	path := []string{model.TopicPath(tp.Topic), model.TopicPartitionStatePath(tp), model.DeleteTopicPath(tp.Topic), model.TopicPartitionsPath(tp.Topic)}[o.s.rng.IntN(4)]
-	if !o.s.has(path) {
+	if !o.s.hasZnode(path) {
 		return false
 	}
 	o.did("deletes %s", path)
-	o.s.watch.maimed[tp.Topic] = true
+	o.s.monitor.damagedTopics[tp.Topic] = true
 	for _, c := range o.s.controllers {
 		if c.eng != nil {
 			c.inv.Fault("znodes are deleted from outside")
 		}
 	}
-	o.s.remove(path)
+	o.s.deleteRecursive(path)
 	return true
 }
 

@@ -65,7 +65,7 @@ var protocols = []model.InterBrokerProtocol{model.IBP_3_9_IV0, model.IBP_3_9_IV0
 
 const second = 1_000_000 // µs
 
-func draw(r *rand.Rand) plan {
+func randomPlan(r *rand.Rand) plan {
 	one := func(of ...int64) int64 { return of[r.IntN(len(of))] }
 	p := plan{controllers: 2, brokers: 1 + r.IntN(6), topics: 1 + r.IntN(5), partitions: 1 + r.IntN(4), logDirs: 1 + r.IntN(3),
 		ibp: protocols[r.IntN(len(protocols))], deletion: r.IntN(12) > 0, balancer: r.IntN(3) == 0, unclean: r.IntN(4) == 0,

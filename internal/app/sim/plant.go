@@ -28,7 +28,7 @@ func (p Plant) alter(f *flight, op *model.Op) *model.Op {
 	ref := model.ParsePath(op.Path)
 	switch {
 	case p == DeadMemberKept && ref.Kind == model.PartitionStateZnode && op.Kind == model.OpSet:
-		old, _, ok := f.x.s.state(ref.TopicPartition())
+		old, _, ok := f.x.s.partitionState(ref.TopicPartition())
 		l, present, err := model.DecodePartitionState(op.Path, op.Data)
 		if !ok || !present || err != nil || l.LeaderEpoch == old.LeaderEpoch {
 			return op

@@ -61,45 +61,45 @@ func (f *Failure) String() string {
 
 // A Sim is the simulation for a single seed.
 type Sim struct {
-	opt   Options
-	plan  plan
-	rng   *rand.Rand
-	now   int64 // µs since the beginning
-	todo  agenda
-	store *server.Store
+	opt    Options
+	plan   plan
+	rng    *rand.Rand
+	now    int64 // µs since the beginning
+	agenda agenda
+	store  *server.Store
 
 	controllers []*controller
 	nodes       []*node
 	replication broker.Replication
 	operator    *operator
-	watch       *watch
+	monitor     *monitor
 	stats       Stats
 
-	asks      uint64
-	waiting   []*asked
-	steps     int
-	healed    bool
-	healedAt  int64
-	lost      map[string]string // topics that the last check has excused, and why
-	dropped   bool              // the last check has excused a partition without a leader
-	repairing bool              // a topic znode will soon be repaired
-	restarted bool              // everything was restarted, to end one of Kafka's dead ends
-	active    int64             // when anything was last written, sent or requested
-	failure   *Failure
-	failed    func(what string) // called on each failure; may be nil
-	acting    *controller       // the controller whose step is being checked
-	holding   *Held             // waits until it can hold its controller
-	held      *Held             // set once a debugger takes the steps of a controller
+	lastRequestID    uint64
+	pending          []*asked
+	steps            int
+	healed           bool
+	healedAt         int64
+	deadEndByTopic   map[string]string // topics that the last check has excused, and why
+	sawDroppedLeader bool              // the last check has excused a partition without a leader
+	repairScheduled  bool              // a topic znode will soon be repaired
+	restarted        bool              // everything was restarted, to end one of Kafka's dead ends
+	lastActivityAt   int64             // when anything was last written, sent or requested
+	failure          *Failure
+	onFailure        func(what string) // called on each failure; may be nil
+	checking         *controller       // the controller whose step is being checked
+	holding          *Held             // waits until it can hold its controller
+	held             *Held             // set once a debugger takes the steps of a controller
 }
 
 // epoch is the date at which virtual time begins.
 var epoch = time.Date(2024, 10, 25, 0, 0, 0, 0, time.UTC)
 
-// words is a deterministic random source for the embedded ZooKeeper. The same n always produces the
+// seededBytes is a deterministic random source for the embedded ZooKeeper. The same n always produces the
 // same bytes.
-type words struct{ n uint64 }
+type seededBytes struct{ n uint64 }
 
-func (w *words) Read(p []byte) (int, error) {
+func (w *seededBytes) Read(p []byte) (int, error) {
 	for i := 0; i < len(p); i += 8 {
 		w.n += 0x9e3779b97f4a7c15
 		var b [8]byte
@@ -114,13 +114,13 @@ func New(opt Options) *Sim {
 	if opt.Steps <= 0 {
 		opt.Steps = DefaultSteps
 	}
-	s := &Sim{opt: opt, plan: draw(rand.New(rand.NewPCG(opt.Seed, 1))), rng: rand.New(rand.NewPCG(opt.Seed, 2))}
-	s.stats, s.lost = NewStats(), map[string]string{}
-	s.watch = newWatch(s)
-	s.store = server.NewStore(server.Options{FirstZxid: 1, Now: s.clock, Random: &words{opt.Seed}, OnTxn: s.watch.txn})
+	s := &Sim{opt: opt, plan: randomPlan(rand.New(rand.NewPCG(opt.Seed, 1))), rng: rand.New(rand.NewPCG(opt.Seed, 2))}
+	s.stats, s.deadEndByTopic = NewStats(), map[string]string{}
+	s.monitor = newMonitor(s)
+	s.store = server.NewStore(server.Options{FirstZxid: 1, Now: s.clock, Random: &seededBytes{opt.Seed}, OnTxn: s.monitor.onTxn})
 	s.tracef("seed %d: %s", opt.Seed, &s.plan)
 	for _, p := range model.PersistentPaths() {
-		s.put(p, nil)
+		s.createZnode(p, nil)
 	}
 	s.replication = broker.Replication{Now: s.clock, Fetches: s.fetches, CatchUp: s.catchUp}
 	for i := range s.plan.brokers {
@@ -130,12 +130,12 @@ func New(opt Options) *Sim {
 		s.controllers = append(s.controllers, newController(s, int32(1000+i)))
 	}
 	s.operator = newOperator(s)
-	s.begin()
+	s.scheduleStart()
 	return s
 }
 
-// begin schedules the start of all processes, operators and faults.
-func (s *Sim) begin() {
+// scheduleStart schedules the start of all processes, operators and faults.
+func (s *Sim) scheduleStart() {
 	for _, n := range s.nodes {
 		s.after(s.upTo(2*second), n.start)
 	}
@@ -168,7 +168,7 @@ func (s *Sim) step() bool {
 	if s.failure != nil {
 		return false
 	}
-	e, ok := s.todo.next()
+	e, ok := s.agenda.pop()
 	if !ok {
 		s.fail("nothing is left to happen")
 		return false
@@ -184,12 +184,12 @@ func (s *Sim) step() bool {
 
 func (s *Sim) clock() time.Time { return epoch.Add(time.Duration(s.now) * time.Microsecond) }
 
-// ms returns the virtual time in ms, as the engine needs it.
-func (s *Sim) ms() int64 { return s.clock().UnixMilli() }
+// unixMillis returns the virtual time in ms, as the engine needs it.
+func (s *Sim) unixMillis() int64 { return s.clock().UnixMilli() }
 
-func (s *Sim) at(t int64, do func()) { s.todo.add(max(t, s.now), do) }
+func (s *Sim) at(t int64, do func()) { s.agenda.add(max(t, s.now), do) }
 
-func (s *Sim) after(d int64, do func()) { s.todo.add(s.now+max(d, 0), do) }
+func (s *Sim) after(d int64, do func()) { s.agenda.add(s.now+max(d, 0), do) }
 
 // upTo returns a random number from 0 to n.
 func (s *Sim) upTo(n int64) int64 { return s.rng.Int64N(n + 1) }
@@ -223,8 +223,8 @@ func (s *Sim) tracef(format string, args ...any) {
 func (s *Sim) fail(format string, args ...any) {
 	what := fmt.Sprintf(format, args...)
 	s.tracef("FAILED: %s", what)
-	if s.failed != nil {
-		s.failed(what)
+	if s.onFailure != nil {
+		s.onFailure(what)
 	}
 	if s.failure == nil {
 		phase := "while faults happened"
@@ -240,7 +240,7 @@ func (s *Sim) fail(format string, args ...any) {
 
 // culprit returns the controller that a failure is about.
 func (s *Sim) culprit() *controller {
-	for _, c := range []*controller{s.watch.by, s.acting, s.controller(s.registeredNow())} {
+	for _, c := range []*controller{s.monitor.caller, s.checking, s.controller(s.registeredNow())} {
 		if c != nil {
 			return c
 		}
@@ -248,8 +248,8 @@ func (s *Sim) culprit() *controller {
 	return s.controllers[0]
 }
 
-// moved records that something has happened, so the cluster is not at rest.
-func (s *Sim) moved() { s.active = s.now }
+// markActivity records that something has happened, so the cluster is not at rest.
+func (s *Sim) markActivity() { s.lastActivityAt = s.now }
 
 // The next functions change ZooKeeper as somebody from outside would.
 
@@ -258,32 +258,32 @@ func (s *Sim) apply(op server.Op) server.Code {
 	return r.Code
 }
 
-// put creates a znode and its missing parents.
-func (s *Sim) put(path string, data []byte) server.Code {
+// createZnode creates a znode and its missing parents.
+func (s *Sim) createZnode(path string, data []byte) server.Code {
 	for i := 1; i < len(path); i++ {
-		if path[i] == '/' && !s.has(path[:i]) {
+		if path[i] == '/' && !s.hasZnode(path[:i]) {
 			s.apply(server.Create(path[:i], nil, 0))
 		}
 	}
 	return s.apply(server.Create(path, data, 0))
 }
 
-func (s *Sim) has(path string) bool {
+func (s *Sim) hasZnode(path string) bool {
 	_, code := s.store.Exists(path)
 	return code == server.OK
 }
 
-// remove deletes a znode and everything below it.
-func (s *Sim) remove(path string) {
+// deleteRecursive deletes a znode and everything below it.
+func (s *Sim) deleteRecursive(path string) {
 	kids, _, _ := s.store.Children(path)
 	for _, k := range kids {
-		s.remove(path + "/" + k)
+		s.deleteRecursive(path + "/" + k)
 	}
 	s.apply(server.Delete(path, -1))
 }
 
-// state reads a state znode.
-func (s *Sim) state(tp model.TopicPartition) (l model.LeaderIsrAndControllerEpoch, stat server.Stat, ok bool) {
+// partitionState reads a state znode.
+func (s *Sim) partitionState(tp model.TopicPartition) (l model.LeaderIsrAndControllerEpoch, stat server.Stat, ok bool) {
 	path := model.TopicPartitionStatePath(tp)
 	data, stat, code := s.store.Get(path)
 	if code != server.OK {
@@ -311,8 +311,8 @@ func (s *Sim) topics() []string {
 	return names
 }
 
-// uuid returns a random topic id.
-func (s *Sim) uuid() (id model.Uuid) {
+// randomTopicID returns a random topic id.
+func (s *Sim) randomTopicID() (id model.Uuid) {
 	for {
 		binary.BigEndian.PutUint64(id[:8], s.rng.Uint64())
 		binary.BigEndian.PutUint64(id[8:], s.rng.Uint64())

@@ -82,6 +82,6 @@ func (s *Stats) Add(o Stats) {
 func (s *Sim) Stats() Stats {
 	out := NewStats()
 	out.Add(s.stats)
-	out.Seeds, out.Steps, out.VirtualMillis, out.Transactions = 1, s.steps, s.now/1000, s.watch.zxid
+	out.Seeds, out.Steps, out.VirtualMillis, out.Transactions = 1, s.steps, s.now/1000, s.monitor.zxid
 	return out
 }

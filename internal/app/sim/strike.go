@@ -127,7 +127,7 @@ func (s *Sim) strikeZnodes(f Fault) bool {
 func (s *Sim) heal() {
 	s.tracef("healing begins")
 	s.healed, s.healedAt = true, s.now
-	s.moved()
+	s.markActivity()
 	s.tick()
 	for _, c := range s.controllers {
 		c.armed = nil
@@ -142,9 +142,9 @@ func (s *Sim) heal() {
 		}
 		s.after(s.upTo(10*second), n.start)
 	}
-	if s.has(model.ReassignPartitionsPath) {
+	if s.hasZnode(model.ReassignPartitionsPath) {
 		// If this znode was overwritten, the controller ignores it until its next term.
-		s.after(60*second, func() { s.remove(model.ReassignPartitionsPath) })
+		s.after(60*second, func() { s.deleteRecursive(model.ReassignPartitionsPath) })
 	}
 }
 
