@@ -7,8 +7,8 @@ import (
 	"kstate/model"
 )
 
-// asked is a request from a broker or client that is waiting for a controller's response.
-type asked struct {
+// pendingRequest is a request from a broker or client that is waiting for a controller's response.
+type pendingRequest struct {
 	id   uint64
 	to   *controller
 	life int
@@ -43,9 +43,9 @@ func (s *Sim) controller(id int32) *controller {
 	return nil
 }
 
-// registeredNow is like registeredController, but does not call the store. It is for code
+// cachedControllerID is like registeredController, but does not call the store. It is for code
 // that runs while the store holds its lock.
-func (s *Sim) registeredNow() int32 { return s.monitor.controllerID }
+func (s *Sim) cachedControllerID() int32 { return s.monitor.controllerID }
 
 // registeredController returns the id in /controller, or NoLeader if there is none.
 func (s *Sim) registeredController() int32 {
@@ -63,12 +63,12 @@ func (s *Sim) registeredController() int32 {
 // ask sends a request to a controller. from is the broker that asks, or nil for a client.
 func (s *Sim) ask(c *controller, from *node, a model.Request, then func(model.Response)) {
 	s.lastRequestID++
-	x := &asked{id: s.lastRequestID, to: c, life: c.life, from: from, then: then}
+	x := &pendingRequest{id: s.lastRequestID, to: c, life: c.incarnation, from: from, then: then}
 	life := 0
 	if from != nil {
-		life = from.life
+		life = from.incarnation
 		x.then = func(a model.Response) {
-			if from.running && from.life == life {
+			if from.running && from.incarnation == life {
 				then(a)
 			}
 		}
@@ -76,8 +76,8 @@ func (s *Sim) ask(c *controller, from *node, a model.Request, then func(model.Re
 	s.pending = append(s.pending, x)
 	s.markActivity()
 	s.after(s.latency(), func() {
-		if c.eng == nil || c.life != x.life {
-			s.gotAnswer(x.id, nil)
+		if c.eng == nil || c.incarnation != x.life {
+			s.completeRequest(x.id, nil)
 			return
 		}
 		name := "client"
@@ -86,13 +86,13 @@ func (s *Sim) ask(c *controller, from *node, a model.Request, then func(model.Re
 		}
 		c.deliver(func() { c.input(&model.Asked{ID: x.id, From: name, Request: a}) })
 	})
-	s.after(askTimeout, func() { s.gotAnswer(x.id, nil) })
+	s.after(askTimeout, func() { s.completeRequest(x.id, nil) })
 }
 
-// gotAnswer passes on an answer, unless the request has already been answered or given
+// completeRequest passes on an answer, unless the request has already been answered or given
 // up.
-func (s *Sim) gotAnswer(id uint64, a model.Response) {
-	i := slices.IndexFunc(s.pending, func(x *asked) bool { return x.id == id })
+func (s *Sim) completeRequest(id uint64, a model.Response) {
+	i := slices.IndexFunc(s.pending, func(x *pendingRequest) bool { return x.id == id })
 	if i < 0 {
 		return
 	}
@@ -101,8 +101,8 @@ func (s *Sim) gotAnswer(id uint64, a model.Response) {
 	x.then(a)
 }
 
-// answered sends a controller's answer on its way.
-func (s *Sim) answered(c *controller, r *model.Reply) {
+// sendReply sends a controller's answer on its way.
+func (s *Sim) sendReply(c *controller, r *model.Reply) {
 	s.monitor.checkReply(c, r)
 	if s.opt.Trace != nil {
 		if x, ok := r.Response.(*model.AlterPartitionResponse); ok {
@@ -120,18 +120,18 @@ func (s *Sim) answered(c *controller, r *model.Reply) {
 	}
 	id := r.RequestID
 	if lost {
-		s.after(s.latency(), func() { s.gotAnswer(id, nil) })
+		s.after(s.latency(), func() { s.completeRequest(id, nil) })
 		return
 	}
-	s.after(s.latency(), func() { s.gotAnswer(id, r.Response) })
+	s.after(s.latency(), func() { s.completeRequest(id, r.Response) })
 }
 
-// hungUp ends all requests to a controller whose process has ended.
-func (s *Sim) hungUp(c *controller) {
+// failRequestsTo ends all requests to a controller whose process has ended.
+func (s *Sim) failRequestsTo(c *controller) {
 	for _, x := range slices.Clone(s.pending) {
 		if x.to == c {
 			id := x.id
-			s.after(s.latency(), func() { s.gotAnswer(id, nil) })
+			s.after(s.latency(), func() { s.completeRequest(id, nil) })
 		}
 	}
 }

@@ -20,14 +20,14 @@ const (
 type channel struct {
 	c           *controller
 	broker      int32
-	gone        bool
+	closed      bool
 	busy        bool
 	queue       []model.ControlRequest
 	correlation int32
 	stopped     map[model.TopicPartition]bool // the last request for it was to stop, not to delete
 }
 
-func (ch *channel) put(r model.ControlRequest) {
+func (ch *channel) enqueue(r model.ControlRequest) {
 	ch.c.s.monitor.onRequestQueued(ch, r)
 	ch.queue = append(ch.queue, r)
 	ch.next()
@@ -35,14 +35,14 @@ func (ch *channel) put(r model.ControlRequest) {
 
 // drop closes the channel and discards the requests in its queue.
 func (ch *channel) drop() {
-	ch.gone = true
+	ch.closed = true
 	for _, r := range ch.queue {
 		ch.c.s.monitor.recordMissedDeletions(ch.c.s.node(ch.broker), r)
 	}
 }
 
 func (ch *channel) next() {
-	if !ch.busy && !ch.gone && len(ch.queue) > 0 {
+	if !ch.busy && !ch.closed && len(ch.queue) > 0 {
 		ch.busy = true
 		ch.correlation++
 		ch.try()
@@ -51,7 +51,7 @@ func (ch *channel) next() {
 
 // try sends the oldest request, for the first time or again.
 func (ch *channel) try() {
-	if ch.gone {
+	if ch.closed {
 		return
 	}
 	ch.c.s.after(ch.c.s.latency(), ch.arrive)
@@ -68,7 +68,7 @@ func (ch *channel) arrive() {
 	s := ch.c.s
 	n := s.node(ch.broker)
 	switch {
-	case ch.gone:
+	case ch.closed:
 		return
 	case n == nil || !n.up || n.cutFrom[ch.c.id]:
 		ch.again(retryPause)
@@ -77,9 +77,9 @@ func (ch *channel) arrive() {
 		ch.again(retryPause)
 		return
 	}
-	life := n.life
+	life := n.incarnation
 	s.after(n.slow(), func() {
-		if n.life != life || !n.up {
+		if n.incarnation != life || !n.up {
 			ch.again(retryPause)
 			return
 		}
@@ -122,7 +122,7 @@ func (ch *channel) handled(n *node) {
 	}
 	s.after(s.latency(), func() {
 		ch.c.deliver(func() {
-			if ch.gone {
+			if ch.closed {
 				return
 			}
 			ch.c.input(&model.Responded{Broker: ch.broker, Request: req, Response: answer})

@@ -19,39 +19,39 @@ const listener = "PLAINTEXT"
 // session, broker channels and timers. It can crash and restart, and the life field distinguishes
 // its incarnations.
 type controller struct {
-	s    *Sim
-	id   int32
-	life int
-	eng  *engine.Engine // nil: the process is down
-	inv  *invariants.Checker
-	zk   *session
+	s           *Sim
+	id          int32
+	incarnation int
+	eng         *engine.Engine // nil: the process is down
+	inv         *invariants.Checker
+	zk          *session
 
-	paused  bool
-	backlog []func() // what arrived while it was paused
-	freed   int64    // when it will have processed the last of that
+	paused       bool
+	backlog      []func() // what arrived while it was paused
+	backlogUntil int64    // when it will have processed the last of that
 
-	busy      bool // the event thread is waiting for a call
-	asides    map[uint64]model.Step
-	alarms    map[string]int
-	channels  map[int32]*channel
-	armed     []Fault // faults that will strike at one of the next writes
-	leftovers bool    // its batches still contain requests of an earlier term, and nothing removes them
+	awaitingCall bool // the event thread is waiting for a call
+	asides       map[uint64]model.Step
+	alarms       map[string]int
+	channels     map[int32]*channel
+	armedFaults  []Fault // faults that will strike at one of the next writes
+	hasLeftovers bool    // its batches still contain requests of an earlier term, and nothing removes them
 
-	own    int // steps taken in all its lives
-	record *journal.Writer
-	held   *Held // set if a debugger takes its steps
+	steps   int // steps taken in all its lives
+	journal *journal.Writer
+	held    *Held // set if a debugger takes its steps
 
-	term    int32 // the last term that was counted in the statistics
-	excuses map[string]string
-	marked  map[string]int64 // topics marked ineligible for deletion, with the zxid at that moment
-	current *flight          // the call whose result the invariants are checking
-	czxids  map[model.TopicPartition]int64
+	countedEpoch int32 // the last term that was counted in the statistics
+	deadEnds     map[string]string
+	ineligibleAt map[string]int64 // topics marked ineligible for deletion, with the zxid at that moment
+	checkedCall  *zkCall          // the call whose result the invariants are checking
+	stateCzxids  map[model.TopicPartition]int64
 }
 
 func newController(s *Sim, id int32) *controller {
 	c := &controller{s: s, id: id}
 	if s.opt.Of == id {
-		c.record = s.opt.Journal
+		c.journal = s.opt.Journal
 	}
 	return c
 }
@@ -77,15 +77,15 @@ func (c *controller) start() {
 	if c.eng != nil {
 		return
 	}
-	c.life++
+	c.incarnation++
 	c.eng = engine.New(c.config())
-	c.record.Engine(c.s.unixMillis(), debugger.EncodeSettings(c.eng.Config()))
+	c.journal.Engine(c.s.unixMillis(), debugger.EncodeSettings(c.eng.Config()))
 	c.inv = invariants.New(c.eng, c.znode)
 	c.asides, c.alarms, c.channels = map[uint64]model.Step{}, map[string]int{}, map[int32]*channel{}
-	c.marked = map[string]int64{}
-	c.excuses, c.czxids = map[string]string{}, map[model.TopicPartition]int64{}
-	c.busy, c.paused, c.backlog, c.armed, c.freed, c.leftovers = false, false, nil, nil, 0, false
-	c.zk = c.s.open(c)
+	c.ineligibleAt = map[string]int64{}
+	c.deadEnds, c.stateCzxids = map[string]string{}, map[model.TopicPartition]int64{}
+	c.awaitingCall, c.paused, c.backlog, c.armedFaults, c.backlogUntil, c.hasLeftovers = false, false, nil, nil, 0, false
+	c.zk = c.s.openSession(c)
 	c.s.tracef("%s starts, session 0x%x", c, c.zk.id)
 	c.input(&model.Started{Session: c.zk.id})
 	c.run()
@@ -97,21 +97,21 @@ func (c *controller) crash() {
 		return
 	}
 	c.s.tracef("%s crashes", c)
-	c.life++
+	c.incarnation++
 	c.eng.Close()
 	c.eng = nil
 	for _, id := range slices.Sorted(maps.Keys(c.channels)) {
 		c.channels[id].drop()
 	}
-	c.s.hungUp(c)
-	c.zk.end(c.s.upTo(c.s.plan.sessionTimeout))
+	c.s.failRequestsTo(c)
+	c.zk.abandon(c.s.upTo(c.s.plan.sessionTimeout))
 }
 
 // deliver lets something happen in the process: now, or when the process continues.
 func (c *controller) deliver(f func()) {
-	life := c.life
+	life := c.incarnation
 	do := func() {
-		if c.life == life && c.eng != nil {
+		if c.incarnation == life && c.eng != nil {
 			f()
 			c.run()
 		}
@@ -120,8 +120,8 @@ func (c *controller) deliver(f func()) {
 	case c.eng == nil:
 	case c.paused:
 		c.backlog = append(c.backlog, do)
-	case c.freed > c.s.now: // what arrived while it was stopped must come first
-		c.s.at(c.freed, do)
+	case c.backlogUntil > c.s.now: // what arrived while it was stopped must come first
+		c.s.at(c.backlogUntil, do)
 	default:
 		do()
 	}
@@ -133,15 +133,15 @@ func (c *controller) pause(d int64) {
 		return
 	}
 	c.paused = true
-	life, zk := c.life, c.zk
+	life, zk := c.incarnation, c.zk
 	c.s.tracef("%s is stopped for %d ms", c, d/1000)
 	c.s.after(c.s.plan.sessionTimeout, func() {
-		if c.life == life && c.paused && c.zk == zk {
+		if c.incarnation == life && c.paused && c.zk == zk {
 			zk.expire()
 		}
 	})
 	c.s.after(d, func() {
-		if c.life == life {
+		if c.incarnation == life {
 			c.resume()
 		}
 	})
@@ -160,39 +160,39 @@ func (c *controller) resume() {
 		at += c.s.upTo(2_000)
 		c.s.at(at, do)
 	}
-	c.freed, c.backlog = at, nil
+	c.backlogUntil, c.backlog = at, nil
 	c.run()
 }
 
 func (c *controller) input(in model.Input) {
 	c.s.tracef("%s < %s", c, in)
 	if c.held != nil {
-		c.held.tell(in)
+		c.held.forwardInput(in)
 		return
 	}
 	x := model.TimedInput{At: c.s.unixMillis(), Of: in}
-	c.record.Input(x)
+	c.journal.Input(x)
 	c.eng.Accept(x)
 }
 
-// expired tells the process that its session has ended.
-func (c *controller) expired(x *session) {
+// onSessionExpired tells the process that its session has ended.
+func (c *controller) onSessionExpired(x *session) {
 	c.inv.Fault("the session expired")
 	c.input(&model.SessionExpired{})
-	for _, f := range slices.Clone(x.flights) {
-		f.abandon()
+	for _, f := range slices.Clone(x.calls) {
+		f.failExpired()
 	}
 }
 
-// renew opens the next session. It is called when the Expire event has ended.
-func (c *controller) renew() {
-	life := c.life
+// renewSession opens the next session. It is called when the Expire event has ended.
+func (c *controller) renewSession() {
+	life := c.incarnation
 	c.s.after(c.s.latency()*2, func() {
-		if c.life != life || c.eng == nil {
+		if c.incarnation != life || c.eng == nil {
 			return
 		}
 		c.deliver(func() {
-			c.zk = c.s.open(c)
+			c.zk = c.s.openSession(c)
 			c.input(&model.SessionRenewed{Session: c.zk.id})
 		})
 	})
@@ -201,24 +201,24 @@ func (c *controller) renew() {
 // run takes all steps that can be taken now.
 func (c *controller) run() {
 	for c.eng != nil && !c.paused && c.held == nil && c.s.failure == nil {
-		if c.s.hold(c) {
+		if c.s.tryHandOver(c) {
 			return
 		}
 		if c.runAside() {
 			continue
 		}
 		step := c.eng.At()
-		if c.busy || step == nil {
+		if c.awaitingCall || step == nil {
 			return
 		}
 		if call, ok := step.(*model.Call); ok {
-			c.busy = true
+			c.awaitingCall = true
 			c.s.tracef("%s: %s", c, step)
-			n := c.record.Step(c.s.unixMillis(), c.eng.EventSeq(), 0, step)
-			c.zk.do(call, func(f *flight, r model.Result) {
-				c.busy = false
+			n := c.journal.Step(c.s.unixMillis(), c.eng.EventSeq(), 0, step)
+			c.zk.submit(call, func(f *zkCall, r model.Result) {
+				c.awaitingCall = false
 				c.s.traceResult(c, f, r)
-				c.record.Settled(n, step, r)
+				c.journal.Settled(n, step, r)
 				c.settle(step, r, f)
 			})
 			return
@@ -241,10 +241,10 @@ func (c *controller) runAside() bool {
 			return true
 		}
 		c.asides[a.ID] = a.Step
-		n := c.record.Step(c.s.unixMillis(), 0, a.ID, call)
-		c.zk.do(call, func(_ *flight, r model.Result) {
+		n := c.journal.Step(c.s.unixMillis(), 0, a.ID, call)
+		c.zk.submit(call, func(_ *zkCall, r model.Result) {
 			delete(c.asides, a.ID)
-			c.record.Settled(n, call, r)
+			c.journal.Settled(n, call, r)
 			c.eng.SettleAside(a.ID, r)
 		})
 		return true
@@ -256,38 +256,38 @@ func (c *controller) runAside() bool {
 func (c *controller) performNow(step model.Step, event, aside uint64) model.Result {
 	if !debugger.HasExternalEffect(step) {
 		r := c.perform(step)
-		c.record.Taken(r.At, event, aside, step)
+		c.journal.Taken(r.At, event, aside, step)
 		return r
 	}
-	n := c.record.Step(c.s.unixMillis(), event, aside, step)
+	n := c.journal.Step(c.s.unixMillis(), event, aside, step)
 	r := c.perform(step)
-	c.record.Settled(n, step, r)
+	c.journal.Settled(n, step, r)
 	return r
 }
 
 // settle takes a step by giving the engine its result.
-func (c *controller) settle(step model.Step, r model.Result, f *flight) {
+func (c *controller) settle(step model.Step, r model.Result, f *zkCall) {
 	c.eng.Settle(r)
-	c.took(step, r, f)
+	c.checkStep(step, r, f)
 }
 
-// took updates the statistics and checks the invariants after a step.
-func (c *controller) took(step model.Step, r model.Result, f *flight) {
+// checkStep updates the statistics and checks the invariants after a step.
+func (c *controller) checkStep(step model.Step, r model.Result, f *zkCall) {
 	c.s.steps++
-	c.own++
-	c.current, c.s.checking = f, c
+	c.steps++
+	c.checkedCall, c.s.checking = f, c
 	c.s.monitor.onStep(c, step)
 	if v := c.eng.Epoch(); v != 0 && v < c.s.monitor.latestEpoch { // writes of the old controller fail now, and so do its events
 		c.inv.Fault("another controller was elected")
 	}
 	if v := c.eng.Epoch(); v == 0 && c.eng.HasOpenRequests() { // it has resigned, and nothing removes them
-		c.leftovers = true
+		c.hasLeftovers = true
 		c.inv.Fault(leftovers)
 	}
 	c.inv.CheckStep(step, r)
-	c.current = nil
+	c.checkedCall = nil
 	if end, ok := step.(*model.End); ok {
-		c.ended(end)
+		c.onEventEnd(end)
 	}
 	if b := c.inv.Violations(); len(b) > 0 && c.s.failure == nil {
 		c.s.fail("%s: %s", c, b[0])
@@ -295,22 +295,22 @@ func (c *controller) took(step model.Step, r model.Result, f *flight) {
 	c.s.checking = nil
 }
 
-// ended does what is due at the end of an event.
-func (c *controller) ended(end *model.End) {
+// onEventEnd does what is due at the end of an event.
+func (c *controller) onEventEnd(end *model.End) {
 	if _, expire := end.Event.Event.(*model.Expire); expire {
-		c.renew()
+		c.renewSession()
 	}
 	if _, ok := engine.NeverLed(end.Err); ok {
-		c.excuses[anyTopic] = neverLed // the event has stopped halfway, so anything may be missing
+		c.deadEnds[anyTopic] = neverLed // the event has stopped halfway, so anything may be missing
 	}
 	if c.eng.Epoch() == 0 { // the controller has given up its role and forgotten everything
-		clear(c.excuses)
-		clear(c.marked)
+		clear(c.deadEnds)
+		clear(c.ineligibleAt)
 		if len(c.s.monitor.damagedTopics) == 0 {
 			c.inv.Resigned()
 		}
-	} else if c.eng.IsActive() && c.term != c.eng.Epoch() {
-		c.term = c.eng.Epoch()
+	} else if c.eng.IsActive() && c.countedEpoch != c.eng.Epoch() {
+		c.countedEpoch = c.eng.Epoch()
 		c.s.stats.Failovers++
 	}
 	c.s.monitor.checkLeaderships(c)
@@ -323,8 +323,8 @@ func (c *controller) perform(step model.Step) model.Result {
 	case *model.Send:
 		c.s.markActivity()
 		if ch := c.channels[x.Broker]; ch != nil {
-			if req := c.s.opt.Plant.request(x.Request); req != nil {
-				ch.put(req)
+			if req := c.s.opt.Plant.alterRequest(x.Request); req != nil {
+				ch.enqueue(req)
 			}
 		}
 	case *model.Link:
@@ -335,58 +335,58 @@ func (c *controller) perform(step model.Step) model.Result {
 			c.channels[x.Broker.ID] = &channel{c: c, broker: x.Broker.ID}
 		}
 	case *model.Reply:
-		c.s.answered(c, x)
+		c.s.sendReply(c, x)
 	case *model.Alarm:
-		c.alarm(x)
+		c.setAlarm(x)
 	case *model.Draw:
 		r.ID = c.s.randomTopicID()
 	}
 	return r
 }
 
-func (c *controller) alarm(a *model.Alarm) {
+func (c *controller) setAlarm(a *model.Alarm) {
 	c.alarms[a.Name]++
-	n, life, name := c.alarms[a.Name], c.life, a.Name
+	n, life, name := c.alarms[a.Name], c.incarnation, a.Name
 	if a.Cancel {
 		return
 	}
 	c.s.after(a.AfterMillis*1000, func() {
-		if c.life == life && c.eng != nil && c.alarms[name] == n {
+		if c.incarnation == life && c.eng != nil && c.alarms[name] == n {
 			c.deliver(func() { c.input(&model.AlarmRang{Name: name}) })
 		}
 	})
 }
 
-// excuse records a fault from which Kafka's controller does not recover until the next
+// recordDeadEnd records a fault from which Kafka's controller does not recover until the next
 // term, so that the final check accepts what it leaves undone. The topic is the one that
 // the fault concerns.
-func (c *controller) excuse(why, topic string) {
+func (c *controller) recordDeadEnd(why, topic string) {
 	if c.eng != nil {
 		c.inv.Fault(why)
-		c.excuses[topic] = why
+		c.deadEnds[topic] = why
 	}
 }
 
 // idle reports whether the process has nothing to do.
 func (c *controller) idle() bool {
-	return c.eng != nil && !c.paused && !c.busy && c.eng.At() == nil && len(c.asides) == 0 && c.zk.up && c.freed <= c.s.now
+	return c.eng != nil && !c.paused && !c.awaitingCall && c.eng.At() == nil && len(c.asides) == 0 && c.zk.up && c.backlogUntil <= c.s.now
 }
 
 // struck lets a waiting fault strike at a write. unit is the part of the call that is
 // being carried out; before says whether it has yet to happen. struck returns true if the
 // connection is lost.
-func (c *controller) struck(f *flight, unit int, before bool) bool {
-	if len(c.armed) == 0 || !f.call.Ops[f.units[unit][0]].Kind.Writes() || c.held != nil {
+func (c *controller) struck(f *zkCall, unit int, before bool) bool {
+	if len(c.armedFaults) == 0 || !f.call.Ops[f.units[unit][0]].Kind.Writes() || c.held != nil {
 		return false
 	}
-	for i, fault := range c.armed {
+	for i, fault := range c.armedFaults {
 		switch {
 		case fault == LostBefore && before, fault == LostAfter && !before,
 			(fault == MidCallExpiry || fault == MidCallCrash) && !before && len(f.todo) > 0:
 		default:
 			continue
 		}
-		c.armed = slices.Delete(c.armed, i, i+1)
+		c.armedFaults = slices.Delete(c.armedFaults, i, i+1)
 		c.s.tracef("%s: %s at %s", c, fault, f.call)
 		if fault != LostAfter { // LostAfter is counted where the answer is lost
 			c.s.stats.fault(fault)
@@ -398,14 +398,14 @@ func (c *controller) struck(f *flight, unit int, before bool) bool {
 			c.crash()
 			c.s.after(c.s.upTo(10*second), c.start)
 		default:
-			c.zk.lose(c.s.upTo(second))
+			c.zk.interrupt(c.s.upTo(second))
 		}
 		return true
 	}
 	return false
 }
 
-func (s *Sim) traceResult(c *controller, f *flight, r model.Result) {
+func (s *Sim) traceResult(c *controller, f *zkCall, r model.Result) {
 	if s.opt.Trace == nil {
 		return
 	}

@@ -49,10 +49,10 @@ func Hold(opt Options, id int32, steps int) (*Held, error) {
 	return h, nil
 }
 
-// hold reports whether the debugger takes over this controller now.
-func (s *Sim) hold(c *controller) bool {
+// tryHandOver reports whether the debugger takes over this controller now.
+func (s *Sim) tryHandOver(c *controller) bool {
 	h := s.holding
-	if h == nil || h.c != nil || c.id != h.of || c.own < h.at || c.busy || len(c.asides) > 0 || len(c.zk.flights) > 0 || !c.zk.up {
+	if h == nil || h.c != nil || c.id != h.of || c.steps < h.at || c.awaitingCall || len(c.asides) > 0 || len(c.zk.calls) > 0 || !c.zk.up {
 		return false
 	}
 	h.c, c.held, s.held = c, h, h
@@ -75,8 +75,8 @@ func (h *Held) Attach(input func(model.Input)) {
 // Engine returns the held controller's engine.
 func (h *Held) Engine() *engine.Engine { return h.c.eng }
 
-// tell passes on an input. The caller holds the lock.
-func (h *Held) tell(in model.Input) {
+// forwardInput passes on an input. The caller holds the lock.
+func (h *Held) forwardInput(in model.Input) {
 	h.came++
 	if h.input != nil {
 		h.clock.Store(h.s.unixMillis())
@@ -95,13 +95,13 @@ func (h *Held) Perform(step model.Step) model.Result {
 	call, ok := step.(*model.Call)
 	if !ok {
 		r := h.c.perform(step)
-		h.c.own++
+		h.c.steps++
 		return r
 	}
 	var out model.Result
 	done := false
-	h.c.own++
-	h.c.zk.do(call, func(_ *flight, r model.Result) { out, done = r, true })
+	h.c.steps++
+	h.c.zk.submit(call, func(_ *zkCall, r model.Result) { out, done = r, true })
 	for !done && h.once() {
 	}
 	if !done {
@@ -151,7 +151,7 @@ func (h *Held) EventEnded(e model.Event, _ *model.View, _ bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if _, expire := e.(*model.Expire); expire && !h.over {
-		h.c.renew()
+		h.c.renewSession()
 	}
 }
 

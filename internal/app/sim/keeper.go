@@ -19,10 +19,10 @@ type session struct {
 	upAt    int64
 	downAt  int64
 	fired   []model.Input // watch events that the client has not received yet
-	flights []*flight
+	calls   []*zkCall
 }
 
-func (s *Sim) open(owner *controller) *session {
+func (s *Sim) openSession(owner *controller) *session {
 	x := &session{s: s, owner: owner, up: true}
 	x.id, _ = s.store.CreateSession(0)
 	return x
@@ -55,9 +55,9 @@ func (x *session) tell() {
 	})
 }
 
-// lose breaks the connection for a time. If that takes longer than the session timeout,
+// interrupt breaks the connection for a time. If that takes longer than the session timeout,
 // the server ends the session.
-func (x *session) lose(again int64) {
+func (x *session) interrupt(again int64) {
 	if !x.up {
 		return
 	}
@@ -83,7 +83,7 @@ func (x *session) lose(again int64) {
 func (x *session) broken() {
 	x.up = false
 	x.gen++
-	for _, f := range x.flights {
+	for _, f := range x.calls {
 		f.lost()
 	}
 }
@@ -110,42 +110,42 @@ func (x *session) reconnect() {
 	case x.learned || x.up:
 	case x.dead:
 		x.learned = true
-		x.owner.expired(x)
+		x.owner.onSessionExpired(x)
 	default:
 		x.up = true
 		for range x.fired {
 			x.tell()
 		}
-		for _, f := range x.flights {
+		for _, f := range x.calls {
 			f.send()
 		}
 	}
 }
 
-// end is called when the process has ended. The server notices that later.
-func (x *session) end(at int64) {
+// abandon is called when the process has ended. The server notices that later.
+func (x *session) abandon(at int64) {
 	x.broken()
-	x.flights = nil
+	x.calls = nil
 	x.s.after(at, x.expire)
 }
 
-// A flight is a ZooKeeper call that is still waiting for some of its responses. Unless the call is atomic,
+// A zkCall is a ZooKeeper call that is still waiting for some of its responses. Unless the call is atomic,
 // its operations are sent as separate requests, which may interleave with other clients' requests.
-type flight struct {
-	x       *session
-	call    *model.Call
-	results []model.OpResult
-	units   [][2]int // first operation, and the one after the last
-	replyAt []int64  // for each unit, when its answer reaches the client; 0: not carried out yet
-	got     []bool
-	todo    []int // units that still have to be sent
-	done    func(model.Result)
-	seen    seen
+type zkCall struct {
+	session        *session
+	call           *model.Call
+	results        []model.OpResult
+	units          [][2]int // first operation, and the one after the last
+	replyAt        []int64  // for each unit, when its answer reaches the client; 0: not carried out yet
+	got            []bool
+	todo           []int // units that still have to be sent
+	done           func(model.Result)
+	topicExistence topicExistence
 }
 
-// do sends a call. done gets the result once all answers have arrived.
-func (x *session) do(call *model.Call, done func(*flight, model.Result)) {
-	f := &flight{x: x, call: call, results: make([]model.OpResult, len(call.Ops)), seen: seen{}}
+// submit sends a call. done gets the result once all answers have arrived.
+func (x *session) submit(call *model.Call, done func(*zkCall, model.Result)) {
+	f := &zkCall{session: x, call: call, results: make([]model.OpResult, len(call.Ops)), topicExistence: topicExistence{}}
 	if call.Atomic {
 		f.units = [][2]int{{0, len(call.Ops)}}
 	} else {
@@ -156,17 +156,17 @@ func (x *session) do(call *model.Call, done func(*flight, model.Result)) {
 	}
 	f.replyAt, f.got = make([]int64, len(f.units)), make([]bool, len(f.units))
 	f.done = func(r model.Result) { done(f, r) }
-	x.flights = append(x.flights, f)
+	x.calls = append(x.calls, f)
 	switch {
 	case x.learned:
-		x.s.after(1, func() { x.owner.deliver(f.abandon) })
+		x.s.after(1, func() { x.owner.deliver(f.failExpired) })
 	case x.up:
 		f.send()
 	}
 }
 
 // send sends all units that have no answer yet.
-func (f *flight) send() {
+func (f *zkCall) send() {
 	f.todo = f.todo[:0]
 	for u, got := range f.got {
 		if !got {
@@ -174,25 +174,25 @@ func (f *flight) send() {
 		}
 	}
 	if len(f.todo) == 0 { // the last answer had arrived before the connection was lost
-		f.x.s.after(0, func() { f.x.owner.deliver(f.finish) })
+		f.session.s.after(0, func() { f.session.owner.deliver(f.finish) })
 		return
 	}
-	f.x.upAt = max(f.x.upAt, f.x.s.now+f.x.s.latency())
-	f.travel(f.x.upAt)
+	f.session.upAt = max(f.session.upAt, f.session.s.now+f.session.s.latency())
+	f.travel(f.session.upAt)
 }
 
-func (f *flight) travel(at int64) {
-	gen := f.x.gen
-	f.x.s.at(at, func() {
-		if f.x.gen == gen && len(f.todo) > 0 {
+func (f *zkCall) travel(at int64) {
+	gen := f.session.gen
+	f.session.s.at(at, func() {
+		if f.session.gen == gen && len(f.todo) > 0 {
 			f.arrive()
 		}
 	})
 }
 
 // arrive delivers one unit to the server.
-func (f *flight) arrive() {
-	x, s := f.x, f.x.s
+func (f *zkCall) arrive() {
+	x, s := f.session, f.session.s
 	u := f.todo[0]
 	if x.owner.struck(f, u, true) {
 		return
@@ -223,10 +223,10 @@ func (f *flight) arrive() {
 
 // lost is called when the connection is lost. Units whose answers have not arrived will
 // be sent again.
-func (f *flight) lost() {
+func (f *zkCall) lost() {
 	f.todo = f.todo[:0]
 	for u := range f.units {
-		if at := f.replyAt[u]; at != 0 && at <= f.x.s.now {
+		if at := f.replyAt[u]; at != 0 && at <= f.session.s.now {
 			f.got[u] = true
 		} else if at != 0 {
 			f.replyAt[u] = 0
@@ -236,25 +236,25 @@ func (f *flight) lost() {
 }
 
 // forgot is called when an operation was carried out, but its answer was lost.
-func (f *flight) forgot(op *model.Op) {
-	c := f.x.owner
+func (f *zkCall) forgot(op *model.Op) {
+	c := f.session.owner
 	if op.Kind.Writes() {
 		c.s.stats.fault(LostAfter)
 	}
 	ref := model.ParsePath(op.Path)
 	switch {
 	case op.Kind == model.OpCreate:
-		c.excuse(creationLost, ref.Topic)
-	case op.Kind == model.OpSet && ref.Kind == model.PartitionStateZnode && c.excuses != nil:
-		c.excuses[ref.Topic] = changeLost
+		c.recordDeadEnd(creationLost, ref.Topic)
+	case op.Kind == model.OpSet && ref.Kind == model.PartitionStateZnode && c.deadEnds != nil:
+		c.deadEnds[ref.Topic] = changeLost
 	}
 }
 
-// abandon ends the call because the session has ended. Operations without an answer get
+// failExpired ends the call because the session has ended. Operations without an answer get
 // SESSIONEXPIRED.
-func (f *flight) abandon() {
+func (f *zkCall) failExpired() {
 	for u, x := range f.units {
-		if at := f.replyAt[u]; f.got[u] || at != 0 && at <= f.x.s.now {
+		if at := f.replyAt[u]; f.got[u] || at != 0 && at <= f.session.s.now {
 			continue
 		}
 		for i := x[0]; i < x[1]; i++ {
@@ -267,20 +267,20 @@ func (f *flight) abandon() {
 	f.finish()
 }
 
-func (f *flight) finish() {
-	for i, other := range f.x.flights {
+func (f *zkCall) finish() {
+	for i, other := range f.session.calls {
 		if other == f {
-			f.x.flights = append(f.x.flights[:i:i], f.x.flights[i+1:]...)
-			f.done(model.Result{At: f.x.s.unixMillis(), Ops: f.results})
+			f.session.calls = append(f.session.calls[:i:i], f.session.calls[i+1:]...)
+			f.done(model.Result{At: f.session.s.unixMillis(), Ops: f.results})
 			return
 		}
 	}
 }
 
 // perform carries out the operations from lo up to hi on the server, as one unit.
-func (f *flight) perform(lo, hi int) {
-	x, store := f.x, f.x.s.store
-	f.seen.look(x.s, f.call, lo, hi)
+func (f *zkCall) perform(lo, hi int) {
+	x, store := f.session, f.session.s.store
+	f.topicExistence.record(x.s, f.call, lo, hi)
 	x.s.monitor.caller = x.owner
 	x.s.monitor.call = f.call
 	defer x.s.monitor.clearCaller()
@@ -300,22 +300,22 @@ func (f *flight) perform(lo, hi int) {
 	case !op.Kind.Writes():
 		f.results[lo] = x.read(op)
 	case f.call.Fenced:
-		f.results[lo] = f.fenced(x.s.opt.Plant.alter(f, op))
+		f.results[lo] = f.fenced(x.s.opt.Plant.alterWrite(f, op))
 	default:
 		r, _ := store.Apply(x.id, server.OpOf(op))
 		f.results[lo] = r.Model()
 	}
-	f.results[lo] = x.s.opt.Plant.answer(x.s, op, f.results[lo])
-	x.owner.noted(op, &f.results[lo])
+	f.results[lo] = x.s.opt.Plant.alterResult(x.s, op, f.results[lo])
+	x.owner.recordResult(op, &f.results[lo])
 }
 
 // fenced carries out a write, but only if the controller epoch has not changed.
-func (f *flight) fenced(op *model.Op) model.OpResult {
-	if f.x.s.opt.Plant == FenceSkipped {
-		r, _ := f.x.s.store.Apply(f.x.id, server.OpOf(op))
+func (f *zkCall) fenced(op *model.Op) model.OpResult {
+	if f.session.s.opt.Plant == FenceSkipped {
+		r, _ := f.session.s.store.Apply(f.session.id, server.OpOf(op))
 		return r.Model()
 	}
-	rs, _ := f.x.s.store.Multi(f.x.id, []server.Op{server.Check(model.ControllerEpochPath, f.call.Epoch), server.OpOf(op)})
+	rs, _ := f.session.s.store.Multi(f.session.id, []server.Op{server.Check(model.ControllerEpochPath, f.call.Epoch), server.OpOf(op)})
 	if rs[0].Code != server.OK {
 		return model.OpResult{Code: model.CodeRuntimeInconsistency, Check: model.Code(rs[0].Code)}
 	}

@@ -307,7 +307,7 @@ func (s *Sim) checkBrokers(v *model.View, add func(topic, format string, args ..
 			l, ok := want[x.TopicPartition]
 			switch {
 			case !ok:
-				if !s.monitor.staleTopics[staleKey{n.id, n.life, x.Topic}] {
+				if !s.monitor.staleTopics[staleKey{n.id, n.incarnation, x.Topic}] {
 					add(x.Topic, "LIVE6: broker %d knows %s, which is not there", n.id, x.TopicPartition)
 				} else {
 					s.leaveOut(staleMetadata)
@@ -461,19 +461,19 @@ func (s *Sim) excused(p problem) string {
 		return goneUnnoticed
 	}
 	for _, c := range s.controllers {
-		if c.leftovers {
+		if c.hasLeftovers {
 			return leftovers
 		}
 		if !c.eng.IsActive() {
 			continue
 		}
-		if why := c.excuses[p.topic]; why != "" && p.topic != "" {
+		if why := c.deadEnds[p.topic]; why != "" && p.topic != "" {
 			return why
 		}
-		if why := c.excuses[anyTopic]; why != "" {
+		if why := c.deadEnds[anyTopic]; why != "" {
 			return why
 		}
-		if at, marked := c.marked[p.topic]; marked && at < s.operator.born(p.topic) {
+		if at, marked := c.ineligibleAt[p.topic]; marked && at < s.operator.born(p.topic) {
 			return leftoverMark
 		}
 		if s.leaderWaits(p.topic) {

@@ -31,16 +31,16 @@ type node struct {
 	id   int32
 	disk *broker.Disk
 
-	life     int
-	running  bool // the process is running
-	up       bool // registered, and serving requests
-	stopping bool
-	session  int64
-	dead     bool // the session has ended, but the process is still running
-	replicas *broker.Replicas
-	lags     broker.Lags
-	sending  bool // a proposal for an ISR change is on its way
-	isr      *broker.Announcements
+	incarnation int
+	running     bool // the process is running
+	up          bool // registered, and serving requests
+	stopping    bool
+	session     int64
+	dead        bool // the session has ended, but the process is still running
+	replicas    *broker.Replicas
+	lags        broker.Lags
+	sending     bool // a proposal for an ISR change is on its way
+	isr         *broker.Announcements
 
 	cutFrom  map[int32]bool // controllers that this broker can't reach, nor they it
 	cutOff   bool           // from ZooKeeper
@@ -65,7 +65,7 @@ func (n *node) start() {
 	if n.running {
 		return
 	}
-	n.life++
+	n.incarnation++
 	n.running, n.stopping, n.dead, n.sending = true, false, false, false
 	n.disk.Mount(n.s.clock())
 	n.replicas = broker.NewReplicas(n.id, n.disk, fileDelete)
@@ -78,9 +78,9 @@ func (n *node) start() {
 
 // later calls do after a time, if the process has not ended by then.
 func (n *node) later(d int64, do func()) {
-	life := n.life
+	life := n.incarnation
 	n.s.after(d, func() {
-		if n.life == life && n.running {
+		if n.incarnation == life && n.running {
 			do()
 		}
 	})
@@ -116,7 +116,7 @@ func (n *node) die(session int64) {
 		return
 	}
 	n.touchAll()
-	n.life++
+	n.incarnation++
 	n.running, n.up = false, false
 	id := n.session
 	n.s.tracef("broker %d is gone", n.id)

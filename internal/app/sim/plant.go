@@ -23,12 +23,12 @@ const (
 // Plants lists all of them.
 var Plants = []Plant{FenceSkipped, DeadMemberKept, MarkerFirst, StartedWithoutOffline, BadVersionIgnored}
 
-// alter changes a fenced write on its way to ZooKeeper.
-func (p Plant) alter(f *flight, op *model.Op) *model.Op {
+// alterWrite changes a fenced write on its way to ZooKeeper.
+func (p Plant) alterWrite(f *zkCall, op *model.Op) *model.Op {
 	ref := model.ParsePath(op.Path)
 	switch {
 	case p == DeadMemberKept && ref.Kind == model.PartitionStateZnode && op.Kind == model.OpSet:
-		old, _, ok := f.x.s.partitionState(ref.TopicPartition())
+		old, _, ok := f.session.s.partitionState(ref.TopicPartition())
 		l, present, err := model.DecodePartitionState(op.Path, op.Data)
 		if !ok || !present || err != nil || l.LeaderEpoch == old.LeaderEpoch {
 			return op
@@ -43,13 +43,13 @@ func (p Plant) alter(f *flight, op *model.Op) *model.Op {
 		return &changed
 	case p == MarkerFirst && f.call.Purpose == "delete" && ref.Topic != "":
 		path := model.DeleteTopicPath(ref.Topic)
-		f.x.s.store.Multi(f.x.id, []server.Op{server.Check(model.ControllerEpochPath, f.call.Epoch), server.Delete(path, -1)})
+		f.session.s.store.Multi(f.session.id, []server.Op{server.Check(model.ControllerEpochPath, f.call.Epoch), server.Delete(path, -1)})
 	}
 	return op
 }
 
-// answer changes ZooKeeper's answer to a write.
-func (p Plant) answer(s *Sim, op *model.Op, r model.OpResult) model.OpResult {
+// alterResult changes ZooKeeper's answer to a write.
+func (p Plant) alterResult(s *Sim, op *model.Op, r model.OpResult) model.OpResult {
 	if p != BadVersionIgnored || op.Kind != model.OpSet || r.Code != model.CodeBadVersion {
 		return r
 	}
@@ -59,8 +59,8 @@ func (p Plant) answer(s *Sim, op *model.Op, r model.OpResult) model.OpResult {
 	return r
 }
 
-// request changes a request to a broker. It returns nil if nothing must be sent.
-func (p Plant) request(r model.ControlRequest) model.ControlRequest {
+// alterRequest changes a request to a broker. It returns nil if nothing must be sent.
+func (p Plant) alterRequest(r model.ControlRequest) model.ControlRequest {
 	x, ok := r.(*model.StopReplicaRequest)
 	if p != StartedWithoutOffline || !ok {
 		return r

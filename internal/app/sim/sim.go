@@ -76,7 +76,7 @@ type Sim struct {
 	stats       Stats
 
 	lastRequestID    uint64
-	pending          []*asked
+	pending          []*pendingRequest
 	steps            int
 	healed           bool
 	healedAt         int64
@@ -232,7 +232,7 @@ func (s *Sim) fail(format string, args ...any) {
 			phase = "after healing"
 		}
 		c := s.culprit()
-		s.failure = &Failure{Seed: s.opt.Seed, Step: s.steps, Time: s.now / 1000, Phase: phase, Plan: s.plan.String(), Controller: c.id, Own: c.own,
+		s.failure = &Failure{Seed: s.opt.Seed, Step: s.steps, Time: s.now / 1000, Phase: phase, Plan: s.plan.String(), Controller: c.id, Own: c.steps,
 			Again: s.opt.command()}
 	}
 	s.failure.What = append(s.failure.What, what)
@@ -240,7 +240,7 @@ func (s *Sim) fail(format string, args ...any) {
 
 // culprit returns the controller that a failure is about.
 func (s *Sim) culprit() *controller {
-	for _, c := range []*controller{s.monitor.caller, s.checking, s.controller(s.registeredNow())} {
+	for _, c := range []*controller{s.monitor.caller, s.checking, s.controller(s.cachedControllerID())} {
 		if c != nil {
 			return c
 		}

@@ -36,12 +36,12 @@ func (s *Sim) strikeController(f Fault, c *controller) bool {
 	case SessionExpiry:
 		c.zk.expire()
 	case MidCallExpiry, MidCallCrash, LostBefore, LostAfter:
-		if len(c.armed) < 3 {
-			c.armed = append(c.armed, f)
+		if len(c.armedFaults) < 3 {
+			c.armedFaults = append(c.armedFaults, f)
 		}
 		return false
 	case ConnectionLost:
-		c.zk.lose(s.upTo(s.plan.sessionTimeout + s.plan.sessionTimeout/4))
+		c.zk.interrupt(s.upTo(s.plan.sessionTimeout + s.plan.sessionTimeout/4))
 	case ControllerPause:
 		c.pause(s.upTo(2 * s.plan.sessionTimeout))
 	case ControllerCrash:
@@ -130,7 +130,7 @@ func (s *Sim) heal() {
 	s.markActivity()
 	s.tick()
 	for _, c := range s.controllers {
-		c.armed = nil
+		c.armedFaults = nil
 		c.resume()
 		s.after(s.upTo(second), c.start)
 	}

@@ -34,15 +34,15 @@ type monitor struct {
 
 // A staleKey identifies a deleted topic that may stay in a broker's metadata until the broker restarts.
 type staleKey struct {
-	broker int32
-	life   int
-	topic  string
+	broker      int32
+	incarnation int
+	topic       string
 }
 
 // acceptedEpoch records the highest controller epoch that a broker has accepted since it last started.
 type acceptedEpoch struct {
-	life  int
-	epoch int32
+	incarnation int
+	epoch       int32
 }
 
 func newMonitor(s *Sim) *monitor {
@@ -162,11 +162,11 @@ func (w *monitor) onStep(c *controller, step model.Step) {
 		}
 	case *model.Mark:
 		if x.Set == model.IneligibleForDeletion && x.On {
-			if _, already := c.marked[x.Topic]; !already {
-				c.marked[x.Topic] = w.zxid
+			if _, already := c.ineligibleAt[x.Topic]; !already {
+				c.ineligibleAt[x.Topic] = w.zxid
 			}
 		} else if x.Set == model.IneligibleForDeletion {
-			delete(c.marked, x.Topic)
+			delete(c.ineligibleAt, x.Topic)
 		}
 	case *model.MoveReplica:
 		if x.To == model.ReplicaDeletionSuccessful {
@@ -183,7 +183,7 @@ func (w *monitor) onLoggedError(c *controller, err error) {
 	case err == c.eng.TakeoverError():
 		w.s.disqualified(tp.Topic)
 	default:
-		c.excuses[tp.Topic] = neverLed
+		c.deadEnds[tp.Topic] = neverLed
 	}
 }
 
@@ -195,7 +195,7 @@ func (w *monitor) recordMissedDeletions(n *node, r model.ControlRequest) {
 	}
 	for i := range x.Entries {
 		if x.Entries[i].Leadership.Leader == model.LeaderDuringDelete {
-			w.staleTopics[staleKey{n.id, n.life, x.Entries[i].Topic}] = true
+			w.staleTopics[staleKey{n.id, n.incarnation, x.Entries[i].Topic}] = true
 		}
 	}
 }
@@ -214,7 +214,7 @@ func (w *monitor) checkLeaderships(c *controller) {
 				continue
 			}
 			l, stat, ok := w.s.partitionState(tp)
-			if !ok || stat.Czxid != c.czxids[tp] {
+			if !ok || stat.Czxid != c.stateCzxids[tp] {
 				continue
 			}
 			m := p.Leadership
@@ -228,8 +228,8 @@ func (w *monitor) checkLeaderships(c *controller) {
 	}
 }
 
-// noted remembers what a controller has learned about a znode.
-func (c *controller) noted(op *model.Op, r *model.OpResult) {
+// recordResult remembers what a controller has learned about a znode.
+func (c *controller) recordResult(op *model.Op, r *model.OpResult) {
 	w := c.s.monitor
 	if r.Code == model.CodeNoNode || op.Kind == model.OpDelete && r.Code == model.CodeOK {
 		w.absentAt[op.Path] = w.zxid
@@ -238,17 +238,17 @@ func (c *controller) noted(op *model.Op, r *model.OpResult) {
 		return
 	}
 	if ref := model.ParsePath(op.Path); ref.Kind == model.PartitionStateZnode && op.Kind != model.OpDelete && op.Kind != model.OpExists {
-		c.czxids[ref.TopicPartition()] = r.Stat.Czxid
+		c.stateCzxids[ref.TopicPartition()] = r.Stat.Czxid
 	}
 }
 
-// seen records, by path, whether a topic's znodes still existed when its /admin/delete_topics znode
+// topicExistence records, by path, whether a topic's znodes still existed when its /admin/delete_topics znode
 // was deleted. The invariant checks can't read this from ZooKeeper because they run later, when the
 // response arrives.
-type seen map[string]bool
+type topicExistence map[string]bool
 
-// look is called before the operations are carried out.
-func (x seen) look(s *Sim, call *model.Call, lo, hi int) {
+// record is called before the operations are carried out.
+func (x topicExistence) record(s *Sim, call *model.Call, lo, hi int) {
 	w := s.monitor
 	for i := lo; i < hi; i++ {
 		op := &call.Ops[i]
@@ -271,16 +271,16 @@ func (x seen) look(s *Sim, call *model.Call, lo, hi int) {
 func (c *controller) znode(path string) ([]byte, model.Stat, bool) {
 	data, stat, code := c.s.store.Get(path)
 	out, there := stat.Stat, code == server.OK
-	if c.current == nil {
+	if c.checkedCall == nil {
 		return data, out, there
 	}
 	if path == model.ControllerEpochPath { // as at the time of the write, which SIM1 checks
-		out.Version = c.current.call.Epoch
+		out.Version = c.checkedCall.call.Epoch
 		return data, out, there
 	}
 	switch model.ParsePath(path).Kind {
 	case model.TopicZnode, model.ConfigEntityZnode:
-		there = c.current.seen[path] // false if the operation was not carried out
+		there = c.checkedCall.topicExistence[path] // false if the operation was not carried out
 	}
 	return data, out, there
 }
@@ -312,8 +312,8 @@ func (w *monitor) onRequestHandled(ch *channel, n *node, r model.ControlRequest,
 	w.s.stats.Requests++
 	epoch := controllerEpoch(r)
 	h := w.accepted[n.id]
-	if h.life != n.life {
-		h = acceptedEpoch{life: n.life}
+	if h.incarnation != n.incarnation {
+		h = acceptedEpoch{incarnation: n.incarnation}
 	}
 	if a.Error == model.ErrNone {
 		if epoch < h.epoch {
