@@ -27,8 +27,8 @@ func (n *node) ask(a model.Request, then func(model.Response)) {
 		}
 	}
 	c := n.s.controller(id)
-	if c == nil || n.cutFrom[id] {
-		n.later(lookPause, func() { then(nil) })
+	if c == nil || n.cutFromController[id] {
+		n.later(lookupBackoff, func() { then(nil) })
 		return
 	}
 	n.s.ask(c, n, a, then)
@@ -86,7 +86,7 @@ func (s *Sim) ask(c *controller, from *node, a model.Request, then func(model.Re
 		}
 		c.deliver(func() { c.input(&model.Asked{ID: x.id, From: name, Request: a}) })
 	})
-	s.after(askTimeout, func() { s.completeRequest(x.id, nil) })
+	s.after(controllerTimeout, func() { s.completeRequest(x.id, nil) })
 }
 
 // completeRequest passes on an answer, unless the request has already been answered or given
@@ -115,7 +115,7 @@ func (s *Sim) sendReply(c *controller, r *model.Reply) {
 	lost := false
 	for _, x := range s.pending {
 		if x.id == r.RequestID && x.from != nil {
-			lost = x.from.cutFrom[c.id] || x.from.resets(s)
+			lost = x.from.cutFromController[c.id] || x.from.rollReset(s)
 		}
 	}
 	id := r.RequestID

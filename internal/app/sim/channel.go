@@ -70,15 +70,15 @@ func (ch *channel) arrive() {
 	switch {
 	case ch.closed:
 		return
-	case n == nil || !n.up || n.cutFrom[ch.c.id]:
+	case n == nil || !n.up || n.cutFromController[ch.c.id]:
 		ch.again(retryPause)
 		return
-	case n.resets(s):
+	case n.rollReset(s):
 		ch.again(retryPause)
 		return
 	}
 	life := n.incarnation
-	s.after(n.slow(), func() {
+	s.after(n.handlingTime(), func() {
 		if n.incarnation != life || !n.up {
 			ch.again(retryPause)
 			return
@@ -111,11 +111,11 @@ func (ch *channel) handled(n *node) {
 	s.monitor.onRequestHandled(ch, n, req, &answer)
 	s.markActivity()
 	switch {
-	case n.silent > s.now:
+	case n.silentUntil > s.now:
 		s.stats.Unanswered++
 		ch.again(requestTimeout)
 		return
-	case n.resets(s), n.cutFrom[ch.c.id]:
+	case n.rollReset(s), n.cutFromController[ch.c.id]:
 		s.stats.Resent++
 		ch.again(retryPause)
 		return

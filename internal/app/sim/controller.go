@@ -62,12 +62,12 @@ func (c *controller) String() string { return fmt.Sprintf("controller %d", c.id)
 func (c *controller) config() engine.Config {
 	p := &c.s.plan
 	cfg := engine.DefaultConfig(c.id)
-	cfg.IBP, cfg.DeleteTopicEnable, cfg.AutoRebalance, cfg.ImbalanceCheckInterval = p.ibp, p.deletion, p.balancer, p.balancerEvery
-	cfg.Fix = engine.Fixes{ClearBatches: p.clearBatches, GhostStates: p.fixGhosts, HalfDeletedTopics: p.fixHalves}
+	cfg.IBP, cfg.DeleteTopicEnable, cfg.AutoRebalance, cfg.ImbalanceCheckInterval = p.ibp, p.deletion, p.balancer, p.balancerMillis
+	cfg.Fix = engine.Fixes{ClearBatches: p.clearBatches, GhostStates: p.fixGhostStates, HalfDeletedTopics: p.fixHalfDeleted}
 	if p.unclean {
 		cfg.BrokerConfig = map[string]string{model.UncleanSetting: "true"}
 	}
-	cfg.NumPartitions, cfg.ReplicationFactor = int32(p.partitions), int16(p.replication)
+	cfg.NumPartitions, cfg.ReplicationFactor = int32(p.maxPartitions), int16(p.maxReplicas)
 	cfg.Self = &model.Broker{ID: c.id, Endpoints: []model.Endpoint{{Listener: listener, Protocol: listener, Host: "127.0.0.1", Port: 20_000 + c.id}}}
 	return cfg
 }

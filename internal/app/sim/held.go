@@ -121,7 +121,7 @@ func (h *Held) once() bool {
 	h.s.now = e.at
 	h.clock.Store(h.s.unixMillis())
 	e.do()
-	h.s.settle()
+	h.s.updateReplication()
 	h.s.failure = nil
 	return true
 }

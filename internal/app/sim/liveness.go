@@ -18,23 +18,23 @@ const (
 	restLimit  = 60 * 60 * second // after healing: the longest time until the cluster must be at rest
 )
 
-// atRest reports whether the healed cluster has come to rest. If so, it checks the state
+// checkRecovery reports whether the healed cluster has come to rest. If so, it checks the state
 // that the cluster is in.
-func (s *Sim) atRest() bool {
+func (s *Sim) checkRecovery() bool {
 	quiet := int64(settleTime)
 	if s.plan.balancer {
-		quiet = max(quiet, 2*s.plan.balancerEvery*1000+10*second)
+		quiet = max(quiet, 2*s.plan.balancerMillis*1000+10*second)
 	}
 	if !s.healed || s.now-s.healedAt < quiet {
 		return false
 	}
 	if s.now-s.lastActivityAt < quiet || !s.still() {
 		if len(s.monitor.damagedTopics) > 0 && s.now-s.healedAt > askLimit {
-			s.leaveOut(deletedOutside) // leaders ask the controller forever
+			s.countDeadEnd(deletedOutside) // leaders ask the controller forever
 			return true
 		}
 		if why := s.restlessFor(); why != "" && s.now-s.healedAt > askLimit && !s.restarted {
-			s.leaveOut(why)
+			s.countDeadEnd(why)
 			s.restartAll()
 		}
 		if s.now-s.healedAt > restLimit {
@@ -81,17 +81,17 @@ func (s *Sim) restless() string {
 		}
 	}
 	for _, n := range s.nodes {
-		if !n.up || n.sending || n.isr.Waiting() {
+		if !n.up || n.alteringISR || n.isrChanges.Waiting() {
 			return fmt.Sprintf("broker %d is at work", n.id)
 		}
 	}
 	return ""
 }
 
-// disqualified is called when no controller can start because a partition of this topic is
+// scheduleRepair is called when no controller can start because a partition of this topic is
 // reassigned and never had a leader. Somebody has to repair the topic's znode: after a while,
 // the simulation removes the reassignment from it.
-func (s *Sim) disqualified(topic string) {
+func (s *Sim) scheduleRepair(topic string) {
 	if s.repairScheduled {
 		return
 	}
@@ -108,14 +108,14 @@ func (s *Sim) disqualified(topic string) {
 		}
 		if repaired {
 			s.tracef("somebody repairs the znode of %s", topic)
-			s.leaveOut(cannotStart)
+			s.countDeadEnd(cannotStart)
 			s.apply(server.Set(model.TopicPath(topic), model.EncodeTopic(a), -1))
 		}
 	})
 }
 
-// leaveOut counts a problem that is Kafka's own, and not a bug in the engine.
-func (s *Sim) leaveOut(why string) {
+// countDeadEnd counts a problem that is Kafka's own, and not a bug in the engine.
+func (s *Sim) countDeadEnd(why string) {
 	s.tracef("left out: %s", why)
 	s.stats.Excluded[why]++
 }
@@ -208,7 +208,7 @@ func (s *Sim) checkPartitions(v *model.View, add func(topic, format string, args
 		for _, p := range a.Partitions {
 			tp := model.TP(topic, p.Partition)
 			if len(p.Replicas) == 0 {
-				s.leaveOut(ghostMove)
+				s.countDeadEnd(ghostMove)
 				s.deadEndByTopic[topic] = ghostMove
 				continue
 			}
@@ -220,12 +220,12 @@ func (s *Sim) checkPartitions(v *model.View, add func(topic, format string, args
 			online := v.PartitionState(tp) == model.OnlinePartition
 			switch {
 			case !slices.ContainsFunc(l.ISR, func(b int32) bool { return slices.Contains(p.Replicas, b) }):
-				s.leaveOut(isrDropped)
+				s.countDeadEnd(isrDropped)
 				s.deadEndByTopic[topic] = isrDropped
 				continue
 			case l.Leader != model.NoLeader:
 			case online && v.Leadership(tp) != nil && v.Leadership(tp).Leader == model.NoLeader && !s.restarted:
-				s.leaveOut(leaderDropped)
+				s.countDeadEnd(leaderDropped)
 				s.deadEndByTopic[topic], s.sawDroppedLeader = leaderDropped, true
 				continue
 			}
@@ -236,7 +236,7 @@ func (s *Sim) checkPartitions(v *model.View, add func(topic, format string, args
 			if state := v.PartitionState(tp); state != model.OnlinePartition {
 				add(topic, "LIVE2: %s is in %s: %s", tp, state, l)
 			}
-			h, hosted := s.node(l.Leader).host(tp)
+			h, hosted := s.node(l.Leader).hostedReplica(tp)
 			if !hosted || h.Leader != l.Leader || h.LeaderEpoch != l.LeaderEpoch {
 				add(topic, "LIVE3: broker %d does not lead %s in epoch %d, but follows %d in epoch %d (offline: %t)", l.Leader, tp, l.LeaderEpoch, h.Leader, h.LeaderEpoch, h.Offline)
 			}
@@ -254,7 +254,7 @@ func (s *Sim) checkDeletions(v *model.View, add func(topic, format string, args 
 		add(t, "LIVE4: the marker of %s is left", t)
 	}
 	for _, t := range slices.Sorted(maps.Keys(s.operator.deleted)) {
-		if born := s.operator.born(t); born != 0 && born == s.operator.deleted[t] {
+		if born := s.operator.topicCzxid(t); born != 0 && born == s.operator.deleted[t] {
 			add(t, "LIVE4: the deletion of %s was acknowledged, its znode is there", t)
 		}
 	}
@@ -310,7 +310,7 @@ func (s *Sim) checkBrokers(v *model.View, add func(topic, format string, args ..
 				if !s.monitor.staleTopics[staleKey{n.id, n.incarnation, x.Topic}] {
 					add(x.Topic, "LIVE6: broker %d knows %s, which is not there", n.id, x.TopicPartition)
 				} else {
-					s.leaveOut(staleMetadata)
+					s.countDeadEnd(staleMetadata)
 				}
 			case l.Leader != x.Leader || l.LeaderEpoch != x.LeaderEpoch || !slices.Equal(l.ISR, x.ISR):
 				add(x.Topic, "LIVE6: broker %d knows %s as %+v, it is %s", n.id, x.TopicPartition, x, l)
@@ -333,7 +333,7 @@ func (s *Sim) checkBrokers(v *model.View, add func(topic, format string, args ..
 func (s *Sim) checkMemory(c *controller, v *model.View, add func(topic, format string, args ...any)) {
 	fresh, err := s.failover(c)
 	if _, ok := engine.NeverLed(err); ok {
-		s.leaveOut(cannotStart)
+		s.countDeadEnd(cannotStart)
 		return
 	}
 	if err != nil {
@@ -473,7 +473,7 @@ func (s *Sim) excused(p problem) string {
 		if why := c.deadEnds[anyTopic]; why != "" {
 			return why
 		}
-		if at, marked := c.ineligibleAt[p.topic]; marked && at < s.operator.born(p.topic) {
+		if at, marked := c.ineligibleAt[p.topic]; marked && at < s.operator.topicCzxid(p.topic) {
 			return leftoverMark
 		}
 		if s.leaderWaits(p.topic) {

@@ -11,18 +11,18 @@ import (
 )
 
 const (
-	fileDelete  = time.Minute
-	lagTime     = 30 * time.Second
-	fetchPause  = 500_000          // µs between two fetches of a follower that has caught up
-	resendPause = 50_000           // µs
-	lookPause   = 100_000          // µs between two attempts to find the controller
-	isrCheck    = 2_500_000        // µs
-	isrLinger   = 5 * time.Second  // without a change, until changes are announced
-	isrMaxDelay = 60 * time.Second // since the last announcement, at most
-	askTimeout  = 30 * second      // µs to wait for the controller's answer
-	shutdownTry = 3                // attempts
-	shutdownGap = 5 * second       // µs between two attempts
-	registerTry = second           // µs between two attempts to register
+	fileDelete        = time.Minute
+	lagTime           = 30 * time.Second
+	fetchPause        = 500_000          // µs between two fetches of a follower that has caught up
+	resendPause       = 50_000           // µs
+	lookupBackoff     = 100_000          // µs between two attempts to find the controller
+	isrCheck          = 2_500_000        // µs
+	isrLinger         = 5 * time.Second  // without a change, until changes are announced
+	isrMaxDelay       = 60 * time.Second // since the last announcement, at most
+	controllerTimeout = 30 * second      // µs to wait for the controller's answer
+	shutdownTry       = 3                // attempts
+	shutdownGap       = 5 * second       // µs between two attempts
+	registerTry       = second           // µs between two attempts to register
 )
 
 // A node is a simulated broker. Its process can stop and restart, while its disk persists.
@@ -31,26 +31,26 @@ type node struct {
 	id   int32
 	disk *broker.Disk
 
-	incarnation int
-	running     bool // the process is running
-	up          bool // registered, and serving requests
-	stopping    bool
-	session     int64
-	dead        bool // the session has ended, but the process is still running
-	replicas    *broker.Replicas
-	lags        broker.Lags
-	sending     bool // a proposal for an ISR change is on its way
-	isr         *broker.Announcements
+	incarnation    int
+	running        bool // the process is running
+	up             bool // registered, and serving requests
+	stopping       bool
+	session        int64
+	sessionExpired bool // the session has ended, but the process is still running
+	replicas       *broker.Replicas
+	lags           broker.Lags
+	alteringISR    bool // a proposal for an ISR change is on its way
+	isrChanges     *broker.Announcements
 
-	cutFrom  map[int32]bool // controllers that this broker can't reach, nor they it
-	cutOff   bool           // from ZooKeeper
-	silent   int64          // it answers nothing until then
-	slowness int64          // extra µs for each request, at most
-	flaky    int            // percentage of requests whose connection breaks
+	cutFromController map[int32]bool // controllers that this broker can't reach, nor they it
+	cutFromZooKeeper  bool           // from ZooKeeper
+	silentUntil       int64          // it answers nothing until then
+	maxExtraDelay     int64          // extra µs for each request, at most
+	resetPercent      int            // percentage of requests whose connection breaks
 }
 
 func newNode(s *Sim, id int32) *node {
-	return &node{s: s, id: id, disk: broker.NewDisk(fmt.Sprintf("/sim/broker-%d", id), s.plan.logDirs), cutFrom: map[int32]bool{}}
+	return &node{s: s, id: id, disk: broker.NewDisk(fmt.Sprintf("/sim/broker-%d", id), s.plan.logDirs), cutFromController: map[int32]bool{}}
 }
 
 func (s *Sim) node(id int32) *node {
@@ -66,11 +66,11 @@ func (n *node) start() {
 		return
 	}
 	n.incarnation++
-	n.running, n.stopping, n.dead, n.sending = true, false, false, false
+	n.running, n.stopping, n.sessionExpired, n.alteringISR = true, false, false, false
 	n.disk.Mount(n.s.clock())
 	n.replicas = broker.NewReplicas(n.id, n.disk, fileDelete)
 	n.lags = broker.Lags{}
-	n.isr = broker.NewAnnouncements(n.s.clock())
+	n.isrChanges = broker.NewAnnouncements(n.s.clock())
 	n.session, _ = n.s.store.CreateSession(0)
 	n.s.tracef("broker %d starts, session 0x%x", n.id, n.session)
 	n.later(n.s.latency(), n.register)
@@ -89,7 +89,7 @@ func (n *node) later(d int64, do func()) {
 // register creates the broker's znode. If the znode of an earlier session still exists,
 // it tries again later.
 func (n *node) register() {
-	if n.cutOff || n.dead {
+	if n.cutFromZooKeeper || n.sessionExpired {
 		n.later(registerTry, n.register)
 		return
 	}
@@ -125,23 +125,23 @@ func (n *node) die(session int64) {
 
 // expire ends the session of a running broker. The broker registers again when it can.
 func (n *node) expire() {
-	if !n.running || n.dead {
+	if !n.running || n.sessionExpired {
 		return
 	}
-	n.dead = true
+	n.sessionExpired = true
 	n.s.tracef("broker %d: session 0x%x expires", n.id, n.session)
 	n.s.store.Expire(n.session)
 	n.renew()
 }
 
 func (n *node) renew() {
-	if n.cutOff {
+	if n.cutFromZooKeeper {
 		n.later(registerTry, n.renew)
 		return
 	}
 	n.later(n.s.latency(), func() {
 		n.session, _ = n.s.store.CreateSession(0)
-		n.dead = false
+		n.sessionExpired = false
 		n.register()
 	})
 }
@@ -154,19 +154,19 @@ func (n *node) touchAll() {
 	n.s.settleTouched(n)
 }
 
-func (n *node) slow() int64 { return n.s.upTo(1_000) + n.s.upTo(n.slowness) }
+func (n *node) handlingTime() int64 { return n.s.upTo(1_000) + n.s.upTo(n.maxExtraDelay) }
 
-// resets decides at random whether the connection breaks now.
-func (n *node) resets(s *Sim) bool {
-	if n.flaky == 0 || !s.percent(n.flaky) {
+// rollReset decides at random whether the connection breaks now.
+func (n *node) rollReset(s *Sim) bool {
+	if n.resetPercent == 0 || !s.percent(n.resetPercent) {
 		return false
 	}
 	s.stats.fault(BrokerReset)
 	return true
 }
 
-// host describes a replica on this broker.
-func (n *node) host(tp model.TopicPartition) (broker.Hosted, bool) {
+// hostedReplica describes a replica on this broker.
+func (n *node) hostedReplica(tp model.TopicPartition) (broker.Hosted, bool) {
 	if !n.running {
 		return broker.Hosted{}, false
 	}
@@ -185,12 +185,12 @@ func (s *Sim) fetches(id int32, tp model.TopicPartition, leader, epoch int32) bo
 }
 
 func (s *Sim) catchUp(int32) time.Duration {
-	return time.Duration(s.upTo(s.plan.catchUp)) * time.Microsecond
+	return time.Duration(s.upTo(s.plan.maxCatchUp)) * time.Microsecond
 }
 
-// settle lets the brokers react to whatever has just happened: replicas catch up or fall
+// updateReplication lets the brokers react to whatever has just happened: replicas catch up or fall
 // behind, and leaders propose changes of ISRs.
-func (s *Sim) settle() {
+func (s *Sim) updateReplication() {
 	for again := true; again; {
 		again = false
 		for _, n := range s.nodes {
@@ -200,8 +200,8 @@ func (s *Sim) settle() {
 		}
 	}
 	for _, n := range s.nodes {
-		if n.up && !n.sending && len(n.replicas.Proposals()) > 0 {
-			n.sending = true
+		if n.up && !n.alteringISR && len(n.replicas.Proposals()) > 0 {
+			n.alteringISR = true
 			if s.plan.ibp.AlterPartition() {
 				n.propose()
 			} else {
@@ -231,7 +231,7 @@ func (s *Sim) settleTouched(n *node) bool {
 func (n *node) propose() {
 	batch := n.replicas.Proposals()
 	if len(batch) == 0 || !n.up {
-		n.sending = false
+		n.alteringISR = false
 		return
 	}
 	version := int16(1)
@@ -255,7 +255,7 @@ func (n *node) propose() {
 			pause = resendPause
 		}
 		if a == nil {
-			pause = lookPause
+			pause = lookupBackoff
 		}
 		n.later(pause, n.propose)
 	})
@@ -291,16 +291,16 @@ func (n *node) takeProposals(batch []*broker.Proposal, a *model.AlterPartitionRe
 func (n *node) writeISR() {
 	batch := n.replicas.Proposals()
 	if len(batch) == 0 || !n.up {
-		n.sending = false
+		n.alteringISR = false
 		return
 	}
-	if n.cutOff || n.dead {
-		n.later(lookPause, n.writeISR)
+	if n.cutFromZooKeeper || n.sessionExpired {
+		n.later(lookupBackoff, n.writeISR)
 		return
 	}
 	x := batch[0]
 	n.later(n.s.latency(), func() {
-		if n.cutOff || n.dead {
+		if n.cutFromZooKeeper || n.sessionExpired {
 			n.writeISR()
 			return
 		}
@@ -310,7 +310,7 @@ func (n *node) writeISR() {
 		n.later(n.s.latency(), func() {
 			written := r.Code == server.OK
 			n.replicas.Written(x, r.Stat.Version, written)
-			if written && n.isr.Add(x.TopicPartition, n.s.clock()) {
+			if written && n.isrChanges.Add(x.TopicPartition, n.s.clock()) {
 				n.later(isrCheck, n.announceISR)
 			}
 			n.writeISR()
@@ -322,8 +322,8 @@ func (n *node) writeISR() {
 // minute at the latest.
 // Kafka: ZkAlterPartitionManager.maybePropagateIsrChanges.
 func (n *node) announceISR() {
-	if !n.cutOff && !n.dead {
-		if tps := n.isr.Due(n.s.clock(), isrLinger, isrMaxDelay); tps != nil {
+	if !n.cutFromZooKeeper && !n.sessionExpired {
+		if tps := n.isrChanges.Due(n.s.clock(), isrLinger, isrMaxDelay); tps != nil {
 			n.announce(model.IsrChangePath(""), model.EncodeIsrChange(tps))
 			return
 		}
@@ -333,8 +333,8 @@ func (n *node) announceISR() {
 
 // announce creates a sequential znode, which notifies the controller.
 func (n *node) announce(path string, data []byte) {
-	if n.cutOff || n.dead {
-		n.later(lookPause, func() { n.announce(path, data) })
+	if n.cutFromZooKeeper || n.sessionExpired {
+		n.later(lookupBackoff, func() { n.announce(path, data) })
 		return
 	}
 	n.s.store.Apply(n.session, server.Create(path, data, server.Sequential))
@@ -363,8 +363,8 @@ func (n *node) failDir() bool {
 	return true
 }
 
-// repair repairs all log directories. The broker uses them again after a restart.
-func (n *node) repair() (needed bool) {
+// repairDirs repairs all log directories. The broker uses them again after a restart.
+func (n *node) repairDirs() (needed bool) {
 	for _, d := range n.disk.Dirs() {
 		if d.Failed {
 			needed = true

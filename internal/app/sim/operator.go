@@ -18,7 +18,7 @@ type operator struct {
 
 func newOperator(s *Sim) *operator {
 	o := &operator{s: s, deleted: map[string]int64{}}
-	for i := range s.plan.topics {
+	for i := range s.plan.topicNames {
 		o.names = append(o.names, fmt.Sprintf("topic-%d", i))
 	}
 	return o
@@ -37,7 +37,7 @@ func (o *operator) act() {
 	if o.s.healed {
 		return
 	}
-	o.s.after(o.s.around(o.s.plan.actEvery), o.act)
+	o.s.after(o.s.around(o.s.plan.actionInterval), o.act)
 	actions[o.s.rng.IntN(len(actions))](o)
 }
 
@@ -71,12 +71,12 @@ func (o *operator) replicas() []int32 {
 		ids[i] = int32(i + 1)
 	}
 	o.s.rng.Shuffle(len(ids), func(i, j int) { ids[i], ids[j] = ids[j], ids[i] })
-	return ids[:1+o.s.rng.IntN(o.s.plan.replication)]
+	return ids[:1+o.s.rng.IntN(o.s.plan.maxReplicas)]
 }
 
-// active returns a controller that considers itself active. If there is none, it returns
+// pickController returns a controller that considers itself active. If there is none, it returns
 // any controller.
-func (o *operator) active() *controller {
+func (o *operator) pickController() *controller {
 	for _, c := range o.s.controllers {
 		if c.eng != nil && c.eng.IsActive() {
 			return c
@@ -96,11 +96,11 @@ func (o *operator) create() bool {
 	if o.s.hasZnode(model.TopicPath(t)) || o.s.hasZnode(model.DeleteTopicPath(t)) {
 		return false // Kafka refuses to create an existing topic; creating one that is marked for deletion only causes trouble
 	}
-	n := 1 + o.s.rng.IntN(o.s.plan.partitions)
+	n := 1 + o.s.rng.IntN(o.s.plan.maxPartitions)
 	if o.s.percent(50) {
 		o.did("asks to create %s", t)
-		o.s.ask(o.active(), nil, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 5000}, Topics: []model.NewTopic{{Topic: t, Partitions: int32(n),
-			ReplicationFactor: int16(1 + o.s.rng.IntN(o.s.plan.replication))}}}, func(model.Response) {})
+		o.s.ask(o.pickController(), nil, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 5000}, Topics: []model.NewTopic{{Topic: t, Partitions: int32(n),
+			ReplicationFactor: int16(1 + o.s.rng.IntN(o.s.plan.maxReplicas))}}}, func(model.Response) {})
 		return true
 	}
 	a := model.TopicAssignment{Version: 2}
@@ -122,8 +122,8 @@ func (o *operator) delete() bool {
 	}
 	if o.s.percent(40) {
 		o.did("asks to delete %s", t)
-		born := o.born(t)
-		o.s.ask(o.active(), nil, &model.DeleteTopics{Mutation: model.Mutation{TimeoutMillis: 5000}, Version: 5, Topics: []model.TopicOrID{{Topic: t}}}, func(a model.Response) {
+		born := o.topicCzxid(t)
+		o.s.ask(o.pickController(), nil, &model.DeleteTopics{Mutation: model.Mutation{TimeoutMillis: 5000}, Version: 5, Topics: []model.TopicOrID{{Topic: t}}}, func(a model.Response) {
 			if x, ok := a.(*model.DeleteTopicsResponse); ok && len(x.Topics) == 1 && (x.Topics[0].Error == model.ErrNone || x.Topics[0].Error == model.ErrRequestTimedOut) {
 				o.acknowledged(t, born)
 			}
@@ -131,15 +131,15 @@ func (o *operator) delete() bool {
 		return true
 	}
 	o.did("marks %s for deletion", t)
-	born := o.born(t)
+	born := o.topicCzxid(t)
 	if o.s.createZnode(model.DeleteTopicPath(t), nil) == server.OK && o.s.plan.deletion {
 		o.acknowledged(t, born)
 	}
 	return true
 }
 
-// born returns the zxid that created a topic's znode.
-func (o *operator) born(t string) int64 {
+// topicCzxid returns the zxid that created a topic's znode.
+func (o *operator) topicCzxid(t string) int64 {
 	stat, _ := o.s.store.Exists(model.TopicPath(t))
 	return stat.Czxid
 }
@@ -157,7 +157,7 @@ func (o *operator) recreate() bool {
 		return false
 	}
 	o.did("marks %s for deletion, to create it anew", t)
-	born := o.born(t)
+	born := o.topicCzxid(t)
 	if o.s.createZnode(model.DeleteTopicPath(t), nil) == server.OK {
 		o.acknowledged(t, born)
 	}
@@ -179,12 +179,12 @@ func (o *operator) recreate() bool {
 
 func (o *operator) grow() bool {
 	t, a, ok := o.existing()
-	if !ok || len(a.Partitions) >= 2*o.s.plan.partitions {
+	if !ok || len(a.Partitions) >= 2*o.s.plan.maxPartitions {
 		return false
 	}
 	if o.s.percent(50) {
 		o.did("asks to grow %s", t)
-		o.s.ask(o.active(), nil, &model.CreatePartitions{Mutation: model.Mutation{TimeoutMillis: 5000}, Topics: []model.GrownTopic{{Topic: t, Count: int32(len(a.Partitions) + 1)}}}, func(model.Response) {})
+		o.s.ask(o.pickController(), nil, &model.CreatePartitions{Mutation: model.Mutation{TimeoutMillis: 5000}, Topics: []model.GrownTopic{{Topic: t, Count: int32(len(a.Partitions) + 1)}}}, func(model.Response) {})
 		return true
 	}
 	next := a.Partitions[len(a.Partitions)-1].Partition + 1
@@ -202,7 +202,7 @@ func (o *operator) reassign() bool {
 	to := o.replicas()
 	o.did("asks to reassign %s to %v", tp, to)
 	o.s.stats.Reassignments++
-	o.s.ask(o.active(), nil, &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: to}}}, func(model.Response) {})
+	o.s.ask(o.pickController(), nil, &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: to}}}, func(model.Response) {})
 	return true
 }
 
@@ -212,7 +212,7 @@ func (o *operator) cancel() bool {
 		return false
 	}
 	o.did("asks to cancel the reassignment of %s", tp)
-	o.s.ask(o.active(), nil, &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Cancel: true}}}, func(model.Response) {})
+	o.s.ask(o.pickController(), nil, &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Cancel: true}}}, func(model.Response) {})
 	return true
 }
 
@@ -234,7 +234,7 @@ func (o *operator) elect(kind model.ElectionType) bool {
 		a.Partitions = []model.TopicPartition{tp}
 	}
 	o.did("asks for %s elections of %v", kind, a.Partitions)
-	o.s.ask(o.active(), nil, a, func(model.Response) {})
+	o.s.ask(o.pickController(), nil, a, func(model.Response) {})
 	return true
 }
 
@@ -280,7 +280,7 @@ func (o *operator) ask() bool {
 		a = &model.UpdateFeatures{Updates: []model.FeatureUpdate{{Feature: "nothing", MaxLevel: 1, Type: model.Upgrade}}}
 	}
 	o.did("asks %s", a.RequestName())
-	o.s.ask(o.active(), nil, a, func(model.Response) {})
+	o.s.ask(o.pickController(), nil, a, func(model.Response) {})
 	return true
 }
 

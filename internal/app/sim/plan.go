@@ -41,24 +41,24 @@ var Faults = []Fault{SessionExpiry, MidCallExpiry, ConnectionLost, LostBefore, L
 // A plan holds the parameters that are derived from the seed before the simulation starts, such as
 // the cluster's size and the enabled faults.
 type plan struct {
-	controllers, brokers int
-	topics, partitions   int // number of topic names that operators use; most partitions of a new topic
-	replication          int // most replicas of a partition
-	logDirs              int
-	ibp                  model.InterBrokerProtocol
-	deletion, balancer   bool
-	unclean              bool
-	balancerEvery        int64 // ms
-	clearBatches         bool  // this and the next two: which of Kafka's own bugs are fixed, see engine.Fixes
-	fixGhosts            bool
-	fixHalves            bool
-	faults               []Fault // the faults that can happen
-	faultEvery           int64   // µs between two faults, on average
-	actEvery             int64   // µs between two actions of operators, on average
-	busy                 int64   // µs until all faults end
-	latency              int64   // µs one way, typically
-	sessionTimeout       int64   // µs
-	catchUp              int64   // µs until a follower has caught up, at most
+	controllers, brokers      int
+	topicNames, maxPartitions int // number of topic names that operators use; most partitions of a new topic
+	maxReplicas               int // most replicas of a partition
+	logDirs                   int
+	ibp                       model.InterBrokerProtocol
+	deletion, balancer        bool
+	unclean                   bool
+	balancerMillis            int64 // ms
+	clearBatches              bool  // this and the next two: which of Kafka's own bugs are fixed, see engine.Fixes
+	fixGhostStates            bool
+	fixHalfDeleted            bool
+	faults                    []Fault // the faults that can happen
+	faultInterval             int64   // µs between two faults, on average
+	actionInterval            int64   // µs between two actions of operators, on average
+	faultDuration             int64   // µs until all faults end
+	latency                   int64   // µs one way, typically
+	sessionTimeout            int64   // µs
+	maxCatchUp                int64   // µs until a follower has caught up, at most
 }
 
 var protocols = []model.InterBrokerProtocol{model.IBP_3_9_IV0, model.IBP_3_9_IV0, model.IBP_3_0_IV0, model.IBP_2_8_IV0, model.IBP_2_6_IV0, model.IBP_2_4_IV1, model.IBP_1_0_IV0}
@@ -67,12 +67,12 @@ const second = 1_000_000 // µs
 
 func randomPlan(r *rand.Rand) plan {
 	one := func(of ...int64) int64 { return of[r.IntN(len(of))] }
-	p := plan{controllers: 2, brokers: 1 + r.IntN(6), topics: 1 + r.IntN(5), partitions: 1 + r.IntN(4), logDirs: 1 + r.IntN(3),
+	p := plan{controllers: 2, brokers: 1 + r.IntN(6), topicNames: 1 + r.IntN(5), maxPartitions: 1 + r.IntN(4), logDirs: 1 + r.IntN(3),
 		ibp: protocols[r.IntN(len(protocols))], deletion: r.IntN(12) > 0, balancer: r.IntN(3) == 0, unclean: r.IntN(4) == 0,
-		balancerEvery: one(5_000, 20_000, 60_000), clearBatches: r.IntN(8) > 0, fixGhosts: r.IntN(4) == 0, fixHalves: r.IntN(4) == 0,
-		faultEvery: one(500_000, 2*second, 8*second), actEvery: one(500_000, 2*second, 5*second),
-		busy: one(30, 60, 120) * second, latency: one(200, 1_000, 10_000, 40_000), sessionTimeout: one(4, 6, 18) * second, catchUp: one(0, 1, 8) * second}
-	p.replication = 1 + r.IntN(min(4, p.brokers))
+		balancerMillis: one(5_000, 20_000, 60_000), clearBatches: r.IntN(8) > 0, fixGhostStates: r.IntN(4) == 0, fixHalfDeleted: r.IntN(4) == 0,
+		faultInterval: one(500_000, 2*second, 8*second), actionInterval: one(500_000, 2*second, 5*second),
+		faultDuration: one(30, 60, 120) * second, latency: one(200, 1_000, 10_000, 40_000), sessionTimeout: one(4, 6, 18) * second, maxCatchUp: one(0, 1, 8) * second}
+	p.maxReplicas = 1 + r.IntN(min(4, p.brokers))
 	if r.IntN(4) == 0 {
 		p.controllers = 3
 	}
@@ -106,7 +106,7 @@ func (p *plan) String() string {
 		names = append(names, string(f))
 	}
 	return fmt.Sprintf("%d controllers, %d brokers of %d log dirs, %d topics of up to %d partitions x %d, inter-broker protocol %s,%s%s%s%s%s%s latency %d µs, session %d s, %d s of faults: %s",
-		p.controllers, p.brokers, p.logDirs, p.topics, p.partitions, p.replication, p.ibp,
-		on("deletion", p.deletion), on("balancer", p.balancer), on("unclean", p.unclean), on("clear-batches", p.clearBatches), on("ghost-states", p.fixGhosts), on("half-deleted-topics", p.fixHalves),
-		p.latency, p.sessionTimeout/second, p.busy/second, strings.Join(names, ", "))
+		p.controllers, p.brokers, p.logDirs, p.topicNames, p.maxPartitions, p.maxReplicas, p.ibp,
+		on("deletion", p.deletion), on("balancer", p.balancer), on("unclean", p.unclean), on("clear-batches", p.clearBatches), on("ghost-states", p.fixGhostStates), on("half-deleted-topics", p.fixHalfDeleted),
+		p.latency, p.sessionTimeout/second, p.faultDuration/second, strings.Join(names, ", "))
 }

@@ -142,9 +142,9 @@ func (s *Sim) scheduleStart() {
 	for _, c := range s.controllers {
 		s.after(s.upTo(second), c.start)
 	}
-	s.after(s.around(s.plan.actEvery), s.operator.act)
-	s.after(3*second+s.around(s.plan.faultEvery), s.strike)
-	s.after(s.plan.busy, s.heal)
+	s.after(s.around(s.plan.actionInterval), s.operator.act)
+	s.after(3*second+s.around(s.plan.faultInterval), s.injectFault)
+	s.after(s.plan.faultDuration, s.heal)
 }
 
 // Close closes the controllers' engines.
@@ -175,11 +175,11 @@ func (s *Sim) step() bool {
 	}
 	s.now = e.at
 	e.do()
-	s.settle()
+	s.updateReplication()
 	if s.steps > s.opt.Steps {
 		s.fail("no rest after %d steps", s.steps)
 	}
-	return s.failure == nil && s.held == nil && !s.atRest()
+	return s.failure == nil && s.held == nil && !s.checkRecovery()
 }
 
 func (s *Sim) clock() time.Time { return epoch.Add(time.Duration(s.now) * time.Microsecond) }

@@ -5,19 +5,19 @@ import (
 	"kstate/model"
 )
 
-// strike lets one of the seed's faults happen, and schedules the next.
-func (s *Sim) strike() {
+// injectFault lets one of the seed's faults happen, and schedules the next.
+func (s *Sim) injectFault() {
 	if s.healed {
 		return
 	}
-	s.after(s.around(s.plan.faultEvery), s.strike)
+	s.after(s.around(s.plan.faultInterval), s.injectFault)
 	if len(s.plan.faults) == 0 {
 		return
 	}
 	f := s.plan.faults[s.rng.IntN(len(s.plan.faults))]
 	c := s.controllers[s.rng.IntN(len(s.controllers))]
 	n := s.nodes[s.rng.IntN(len(s.nodes))]
-	if active := s.operator.active(); s.percent(50) {
+	if active := s.operator.pickController(); s.percent(50) {
 		c = active
 	}
 	if s.strikeController(f, c) || s.strikeBroker(f, n, c) || s.strikeZnodes(f) {
@@ -77,34 +77,34 @@ func (s *Sim) strikeBroker(f Fault, n *node, c *controller) bool {
 			return false
 		}
 		s.after(s.upTo(60*second), func() {
-			if !s.healed && n.repair() {
+			if !s.healed && n.repairDirs() {
 				n.die(0)
 				s.after(s.upTo(second), n.start)
 			}
 		})
 	case SilentBroker:
-		n.silent = s.now + s.upTo(40*second)
+		n.silentUntil = s.now + s.upTo(40*second)
 	case SlowBroker:
-		n.slowness = s.upTo(2 * second)
-		s.after(s.upTo(20*second), func() { n.slowness = 0 })
+		n.maxExtraDelay = s.upTo(2 * second)
+		s.after(s.upTo(20*second), func() { n.maxExtraDelay = 0 })
 	case BrokerReset:
-		n.flaky = 5 + s.rng.IntN(40)
-		s.after(s.upTo(20*second), func() { n.flaky = 0 })
+		n.resetPercent = 5 + s.rng.IntN(40)
+		s.after(s.upTo(20*second), func() { n.resetPercent = 0 })
 		return false // each lost request is counted on its own
 	case BrokerZooKeeperCut:
-		if n.cutOff {
+		if n.cutFromZooKeeper {
 			return false
 		}
-		n.cutOff = true
+		n.cutFromZooKeeper = true
 		s.after(s.plan.sessionTimeout, func() {
-			if n.cutOff {
+			if n.cutFromZooKeeper {
 				n.expire()
 			}
 		})
-		s.after(s.upTo(2*s.plan.sessionTimeout), func() { n.cutOff = false })
+		s.after(s.upTo(2*s.plan.sessionTimeout), func() { n.cutFromZooKeeper = false })
 	case BrokerControlCut:
-		n.cutFrom[c.id] = true
-		s.after(s.upTo(30*second), func() { delete(n.cutFrom, c.id) })
+		n.cutFromController[c.id] = true
+		s.after(s.upTo(30*second), func() { delete(n.cutFromController, c.id) })
 	default:
 		return false
 	}
@@ -135,9 +135,9 @@ func (s *Sim) heal() {
 		s.after(s.upTo(second), c.start)
 	}
 	for _, n := range s.nodes {
-		n.cutOff, n.silent, n.slowness, n.flaky = false, 0, 0, 0
-		clear(n.cutFrom)
-		if n.repair() && n.running {
+		n.cutFromZooKeeper, n.silentUntil, n.maxExtraDelay, n.resetPercent = false, 0, 0, 0
+		clear(n.cutFromController)
+		if n.repairDirs() && n.running {
 			n.die(0)
 		}
 		s.after(s.upTo(10*second), n.start)

@@ -130,7 +130,7 @@ func (w *monitor) checkStateChange(path string, tp model.TopicPartition, before,
 	if now.LeaderEpoch < old.LeaderEpoch || now.ControllerEpoch < old.ControllerEpoch || w.caller == nil && now.Leader != old.Leader {
 		if w.caller == nil && !w.s.plan.ibp.AlterPartition() {
 			w.strayTopics[tp.Topic] = true // a leader of an earlier topic with this name wrote it; the versions have started again
-			w.s.leaveOut(earlierLeader)
+			w.s.countDeadEnd(earlierLeader)
 			for _, c := range w.s.controllers {
 				if c.eng != nil {
 					c.inv.Overwritten(tp)
@@ -181,7 +181,7 @@ func (w *monitor) onLoggedError(c *controller, err error) {
 	switch {
 	case !ok:
 	case err == c.eng.TakeoverError():
-		w.s.disqualified(tp.Topic)
+		w.s.scheduleRepair(tp.Topic)
 	default:
 		c.deadEnds[tp.Topic] = neverLed
 	}
@@ -339,7 +339,7 @@ func (w *monitor) recordStrayTopics(n *node, r *model.LeaderAndIsrRequest, a *mo
 		case p.Error == model.ErrInconsistentTopicID:
 			w.strayTopics[p.Topic] = true
 		case p.Error == model.ErrStaleControllerEpoch && a.Error == model.ErrNone:
-			h, hosted := n.host(p.TopicPartition)
+			h, hosted := n.hostedReplica(p.TopicPartition)
 			if l, _, ok := w.s.partitionState(p.TopicPartition); hosted && ok && h.LeaderEpoch > l.LeaderEpoch {
 				w.strayTopics[p.Topic] = true
 			}
