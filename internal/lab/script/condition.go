@@ -75,7 +75,7 @@ type (
 	}
 	controllerIs struct{ who string }
 	epochIs      struct{ epoch int32 }
-	at           struct{ step model.Pattern }
+	atStep       struct{ step model.Pattern }
 	znodeIs      struct {
 		path, how, text string
 		version         int32
@@ -89,16 +89,16 @@ type (
 		replica model.Replica
 		n       int
 	}
-	writable  struct{ tp model.TopicPartition }
-	held      struct{ broker int32 }
-	faultsHit struct{}
+	writable    struct{ tp model.TopicPartition }
+	answersHeld struct{ broker int32 }
+	faultsHit   struct{}
 )
 
-// expectation reads what comes after the word expect.
-func expectation(t *tokens) Statement {
-	e := &Expect{Eventually: t.take("eventually")}
-	e.Not = t.take("not")
-	of := conditions[t.one(slices.Sorted(maps.Keys(conditions))...)]
+// parseExpect reads what comes after the word expect.
+func parseExpect(t *tokens) Statement {
+	e := &Expect{Eventually: t.accept("eventually")}
+	e.Not = t.accept("not")
+	of := conditions[t.oneOf(slices.Sorted(maps.Keys(conditions))...)]
 	if of != nil {
 		e.Condition = of(t)
 	}
@@ -108,24 +108,24 @@ func expectation(t *tokens) Statement {
 var conditions = map[string]func(*tokens) Condition{
 	"partition": func(t *tokens) Condition {
 		c := partitionIs{tp: t.partition()}
-		c.state = stateOf(t, model.PartitionStates, shortPartition)
+		c.state = parseState(t, model.PartitionStates, shortPartition)
 		return c
 	},
 	"replica": func(t *tokens) Condition {
 		c := replicaIs{replica: t.replica()}
-		c.state = stateOf(t, model.ReplicaStates, shortReplica)
+		c.state = parseState(t, model.ReplicaStates, shortReplica)
 		return c
 	},
 	"leader": func(t *tokens) Condition {
 		c := leaderIs{tp: t.partition(), leader: model.NoLeader}
-		if !t.take("none") {
+		if !t.accept("none") {
 			c.leader = t.broker()
 		}
 		return c
 	},
 	"isr": func(t *tokens) Condition {
 		c := isrIs{tp: t.partition()}
-		if !t.take("none") {
+		if !t.accept("none") {
 			c.isr = t.ids()
 		}
 		return c
@@ -133,21 +133,21 @@ var conditions = map[string]func(*tokens) Condition{
 	"replicas":    func(t *tokens) Condition { return replicasAre{t.partition(), t.ids()} },
 	"reassigning": func(t *tokens) Condition { return reassigning{t.partition()} },
 	"topic": func(t *tokens) Condition {
-		return topicIs{t.topic(), t.one("exists", "absent") == "exists"}
+		return topicIs{t.topic(), t.oneOf("exists", "absent") == "exists"}
 	},
-	"deletion": deletion,
+	"deletion": parseDeletion,
 	"broker": func(t *tokens) Condition {
-		return brokerIs{t.broker(), t.one("live", "shutting-down", "killed", "down")}
+		return brokerIs{t.broker(), t.oneOf("live", "shutting-down", "killed", "down")}
 	},
-	"controller": func(t *tokens) Condition { return controllerIs{t.one("active", "other", "none")} },
+	"controller": func(t *tokens) Condition { return controllerIs{t.oneOf("active", "other", "none")} },
 	"epoch":      func(t *tokens) Condition { return epochIs{int32(t.number("an epoch", 0, math.MaxInt32))} },
-	"at":         func(t *tokens) Condition { return at{model.Pattern(t.text("a part of the step's text"))} },
-	"happened":   question("happened"),
-	"event":      question("event"),
-	"log":        question("log"),
-	"znode":      znode,
+	"at":         func(t *tokens) Condition { return atStep{model.Pattern(t.text("a part of the step's text"))} },
+	"happened":   questionParser("happened"),
+	"event":      questionParser("event"),
+	"log":        questionParser("log"),
+	"znode":      parseZnode,
 	"disk": func(t *tokens) Condition {
-		c := diskIs{broker: t.broker(), how: t.one("holds", "deleting", "failed")}
+		c := diskIs{broker: t.broker(), how: t.oneOf("holds", "deleting", "failed")}
 		if c.how != "failed" {
 			c.tp = t.partition()
 		}
@@ -157,23 +157,23 @@ var conditions = map[string]func(*tokens) Condition{
 		return recordsAre{t.replica(), t.number("how many records", 0, math.MaxInt32)}
 	},
 	"writable": func(t *tokens) Condition { return writable{t.partition()} },
-	"held":     func(t *tokens) Condition { return held{t.broker()} },
-	"faults":   func(t *tokens) Condition { t.must("hit"); return faultsHit{} },
+	"held":     func(t *tokens) Condition { return answersHeld{t.broker()} },
+	"faults":   func(t *tokens) Condition { t.expect("hit"); return faultsHit{} },
 }
 
-func question(kind string) func(*tokens) Condition {
+func questionParser(kind string) func(*tokens) Condition {
 	return func(t *tokens) Condition {
 		return Question{kind, model.Pattern(t.text("text, in which * is anything"))}
 	}
 }
 
-// stateOf reads a state by its short name.
-func stateOf[S fmt.Stringer](t *tokens, states []S, short func(S) string) (s S) {
+// parseState reads a state by its short name.
+func parseState[S fmt.Stringer](t *tokens, states []S, short func(S) string) (s S) {
 	var words []string
 	for _, x := range states {
 		words = append(words, short(x))
 	}
-	if i := slices.Index(words, t.one(words...)); i >= 0 {
+	if i := slices.Index(words, t.oneOf(words...)); i >= 0 {
 		return states[i]
 	}
 	return s
@@ -192,16 +192,16 @@ func shortReplica(s model.ReplicaState) string {
 
 var deletionStates = []string{"queued", "running", "waiting", "done"}
 
-func deletion(t *tokens) Condition {
-	c := deletionIs{topic: t.topic(), state: t.one(deletionStates...)}
-	if c.state == "waiting" && t.take("because") {
-		c.because = model.IneligibleReason(t.one(names([]model.IneligibleReason{model.OfflineReplicas, model.ReassignmentInProgress, model.ReplicaDeletionFailed})...))
+func parseDeletion(t *tokens) Condition {
+	c := deletionIs{topic: t.topic(), state: t.oneOf(deletionStates...)}
+	if c.state == "waiting" && t.accept("because") {
+		c.because = model.IneligibleReason(t.oneOf(toStrings([]model.IneligibleReason{model.OfflineReplicas, model.ReassignmentInProgress, model.ReplicaDeletionFailed})...))
 	}
 	return c
 }
 
-func znode(t *tokens) Condition {
-	c := znodeIs{path: t.path(), how: t.one("exists", "absent", "contains", "version")}
+func parseZnode(t *tokens) Condition {
+	c := znodeIs{path: t.path(), how: t.oneOf("exists", "absent", "contains", "version")}
 	switch c.how {
 	case "contains":
 		c.text = t.text("a text")
@@ -240,7 +240,7 @@ func (c deletionIs) String() string {
 func (c brokerIs) String() string     { return fmt.Sprintf("broker %d %s", c.broker, c.state) }
 func (c controllerIs) String() string { return "controller " + c.who }
 func (c epochIs) String() string      { return fmt.Sprintf("epoch %d", c.epoch) }
-func (c at) String() string           { return "at " + model.QuoteWord(string(c.step)) }
+func (c atStep) String() string       { return "at " + model.QuoteWord(string(c.step)) }
 
 // String returns the condition in script syntax.
 func (q Question) String() string { return q.Kind + " " + model.QuoteWord(string(q.Pattern)) }
@@ -264,6 +264,6 @@ func (c diskIs) String() string {
 func (c recordsAre) String() string {
 	return fmt.Sprintf("records %s %d", model.QuoteWord(c.replica.String()), c.n)
 }
-func (c writable) String() string { return "writable " + model.QuoteWord(c.tp.String()) }
-func (c held) String() string     { return fmt.Sprintf("held %d", c.broker) }
-func (faultsHit) String() string  { return "faults hit" }
+func (c writable) String() string    { return "writable " + model.QuoteWord(c.tp.String()) }
+func (c answersHeld) String() string { return fmt.Sprintf("held %d", c.broker) }
+func (faultsHit) String() string     { return "faults hit" }

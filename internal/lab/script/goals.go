@@ -17,7 +17,7 @@ func Goals(lines []Line, f *model.Frame, see Surroundings) (out []model.GoalChec
 		}
 		var g model.GoalCheck
 		g.Holds, g.Found = e.Check(f, see)
-		text, twoWay := inWords(e)
+		text, twoWay := describeGoal(e)
 		if g.Text = text; twoWay {
 			g.Found = ""
 		}
@@ -27,8 +27,8 @@ func Goals(lines []Line, f *model.Frame, see Surroundings) (out []model.GoalChec
 	return out, all
 }
 
-// inWords is an expectation for people. twoWay tells that it holds or not, and what was found adds nothing.
-func inWords(e *Expect) (text string, twoWay bool) {
+// describeGoal is an expectation for people. twoWay tells that it holds or not, and what was found adds nothing.
+func describeGoal(e *Expect) (text string, twoWay bool) {
 	either := func(so bool, yes, no string) string {
 		if so != e.Not {
 			return yes

@@ -112,7 +112,7 @@ func (c epochIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
 	return f.Controller.Epoch == c.epoch, fmt.Sprint(f.Controller.Epoch)
 }
 
-func (c at) Holds(f *model.Frame, _ Surroundings) (bool, string) {
+func (c atStep) Holds(f *model.Frame, _ Surroundings) (bool, string) {
 	if f.At == nil {
 		return false, "there is no next step"
 	}
@@ -195,7 +195,7 @@ func (c writable) Holds(_ *model.Frame, see Surroundings) (bool, string) {
 	return true, "writes succeed"
 }
 
-func (c held) Holds(f *model.Frame, _ Surroundings) (bool, string) {
+func (c answersHeld) Holds(f *model.Frame, _ Surroundings) (bool, string) {
 	n := 0
 	for _, h := range f.Held {
 		if h.Broker == c.broker {

@@ -65,8 +65,8 @@ func (p *parser) whole() *ParseError {
 
 // line reads one line.
 func (p *parser) line(number int, line string) *ParseError {
-	t := split(number, line)
-	isProse := len(t.list) > 0 && !t.list[0].quoted && slices.Contains(textWords, t.list[0].text)
+	t := tokenize(number, line)
+	isProse := len(t.words) > 0 && !t.words[0].quoted && slices.Contains(textWords, t.words[0].text)
 	if !isProse { // a comment is never shown, so it may be in any encoding
 		line = strings.TrimSuffix(line, t.comment)
 	}
@@ -78,11 +78,11 @@ func (p *parser) line(number int, line string) *ParseError {
 			return &ParseError{Line: number, Column: utf8.RuneCountInString(line[:i]) + 1, Word: line[i : i+n], Want: "printable UTF-8 text"}
 		}
 	}
-	if len(t.list) == 0 {
+	if len(t.words) == 0 {
 		return nil
 	}
 	p.said = true
-	if first := t.list[0]; isProse {
+	if first := t.words[0]; isProse {
 		rest := strings.Join(strings.Fields(strings.TrimSpace(line)[len(first.text):]), " ")
 		return p.prose(t, first.text, rest)
 	}
@@ -90,24 +90,24 @@ func (p *parser) line(number int, line string) *ParseError {
 		return t.err
 	}
 	switch {
-	case t.take("start:"):
+	case t.accept("start:"):
 		p.section = &p.s.Start
-	case t.take("reached:"):
+	case t.accept("reached:"):
 		p.section = &p.s.Reached
-	case t.take("solution:"):
+	case t.accept("solution:"):
 		p.section = &p.s.Solution
 	case p.section == nil:
 		p.head(t)
 	default:
-		if do := statement(t); t.err == nil {
-			t.done()
+		if do := parseStatement(t); t.err == nil {
+			t.expectEnd()
 			if _, expect := do.(*Expect); p.section == &p.s.Reached && !expect {
 				t.fail(0, "expect: the goal is made of expectations")
 			}
 			*p.section = append(*p.section, Line{number, do})
 		}
 	}
-	t.done()
+	t.expectEnd()
 	return t.err
 }
 
@@ -124,7 +124,7 @@ func (p *parser) prose(t *tokens, word, text string) *ParseError {
 	}
 	switch {
 	case text == "":
-		t.list = t.list[:1]
+		t.words = t.words[:1]
 		t.fail(1, "a text")
 	case word == "say" && p.section == nil, word != "say" && p.section != nil:
 		t.fail(0, map[bool]string{true: "a header line (brokers, topic, ...); say belongs after start: or solution:", false: "an action, fault, stop or expectation; " + word + " belongs before start:"}[word == "say"])
@@ -150,7 +150,7 @@ var headWords = append([]string{"title", "goal", "teaches", "hint", "brokers", "
 // head reads one line of the head, which describes the cluster.
 func (p *parser) head(t *tokens) {
 	s := p.s
-	word := t.one(headWords...)
+	word := t.oneOf(headWords...)
 	switch word {
 	case "brokers":
 		if p.brokers {
@@ -161,7 +161,7 @@ func (p *parser) head(t *tokens) {
 	case "broker":
 		p.special(t)
 	case "topic":
-		c := topic(t)
+		c := parseTopic(t)
 		if slices.ContainsFunc(s.Topics, func(o model.CreateTopic) bool { return o.Topic == c.Topic }) {
 			t.fail(1, "each topic once")
 		}
@@ -179,12 +179,12 @@ func (p *parser) head(t *tokens) {
 		if s.Protocol != "" {
 			t.fail(0, "protocol once")
 		}
-		s.Protocol = protocol(t)
+		s.Protocol = parseProtocol(t)
 	case "listener":
 		if s.ClientListener != "" {
 			t.fail(0, "listener once")
 		}
-		s.ClientListener = read(t, "the name of a listener", func(name string) (string, error) {
+		s.ClientListener = parseWord(t, "the name of a listener", func(name string) (string, error) {
 			if name == "PLAINTEXT" || strings.Trim(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_") != "" {
 				return "", errors.New("capital letters, and not PLAINTEXT")
 			}
@@ -202,8 +202,8 @@ func (p *parser) head(t *tokens) {
 	}
 }
 
-func protocol(t *tokens) string {
-	return read(t, "a version like 2.4", func(v string) (string, error) {
+func parseProtocol(t *tokens) string {
+	return parseWord(t, "a version like 2.4", func(v string) (string, error) {
 		ibp, err := model.ParseInterBrokerProtocol(v)
 		if err == nil && ibp > model.LatestIBP {
 			err = fmt.Errorf("there is no ZooKeeper controller after %s", model.LatestIBP)
@@ -217,14 +217,14 @@ func (p *parser) special(t *tokens) {
 	if slices.ContainsFunc(p.s.Special, func(o Special) bool { return o.Broker == x.Broker }) {
 		t.fail(1, "each broker once")
 	}
-	for first := true; t.err == nil && (first || t.at < len(t.list)); first = false {
-		switch t.one("rack", "dirs", "protocol") {
+	for first := true; t.err == nil && (first || t.next < len(t.words)); first = false {
+		switch t.oneOf("rack", "dirs", "protocol") {
 		case "rack":
 			x.Rack = t.text("the name of a rack")
 		case "dirs":
 			x.LogDirs = t.number("how many log directories", 1, 10)
 		case "protocol":
-			x.Protocol = protocol(t)
+			x.Protocol = parseProtocol(t)
 		}
 	}
 	p.s.Special = append(p.s.Special, x)
@@ -248,18 +248,18 @@ func fits(t *tokens, c model.CreateTopic, brokers int) *ParseError {
 	return t.err
 }
 
-// topic reads a topic: NAME PxR or NAME assignment LISTS, followed by any config
+// parseTopic reads a topic: NAME PxR or NAME assignment LISTS, followed by any config
 // settings.
-func topic(t *tokens) model.CreateTopic {
+func parseTopic(t *tokens) model.CreateTopic {
 	c := model.CreateTopic{Topic: t.topic()}
-	if t.take("assignment") {
-		c.Assignment = read(t, "replica lists like 1,2;2,3", func(s string) ([][]int32, error) { return model.ParseAssignment(s, ";", ",") })
+	if t.accept("assignment") {
+		c.Assignment = parseWord(t, "replica lists like 1,2;2,3", func(s string) ([][]int32, error) { return model.ParseAssignment(s, ";", ",") })
 		c.Partitions = len(c.Assignment)
 		if len(c.Assignment) > 0 {
 			c.ReplicationFactor = len(c.Assignment[0])
 		}
 	} else {
-		shape := read(t, "partitions x replicas, like 3x2, or assignment", func(s string) ([2]int, error) {
+		shape := parseWord(t, "partitions x replicas, like 3x2, or assignment", func(s string) ([2]int, error) {
 			parts, replicas, _ := strings.Cut(s, "x")
 			n, err := strconv.Atoi(parts)
 			m, err2 := strconv.Atoi(replicas)
@@ -272,8 +272,8 @@ func topic(t *tokens) model.CreateTopic {
 	}
 
 	// The word "config" must precede the first setting, and is optional before the others.
-	for t.take("config") || (c.Config != nil && t.atSetting()) {
-		kv := read(t, "a setting like key=value", func(s string) ([2]string, error) {
+	for t.accept("config") || (c.Config != nil && t.atSetting()) {
+		kv := parseWord(t, "a setting like key=value", func(s string) ([2]string, error) {
 			k, v, ok := strings.Cut(s, "=")
 			if !ok || k == "" {
 				return [2]string{}, errors.New("key=value")

@@ -14,9 +14,9 @@ import (
 
 // verbs maps the first word of a statement to the function that reads the rest.
 var verbs = map[string]func(*tokens) Statement{
-	"expect": expectation,
+	"expect": parseExpect,
 	"wait": func(t *tokens) Statement {
-		if t.take("idle") {
+		if t.accept("idle") {
 			return &Wait{Idle: true}
 		}
 		return &Wait{For: t.duration(time.Minute)}
@@ -28,13 +28,13 @@ var verbs = map[string]func(*tokens) Statement{
 		return model.RunUntil{Step: model.Pattern(t.text("a part of the step's text"))}
 	}),
 	"fault": act(func(t *tokens) model.Command { return model.InjectFault{Fault: fault(t)} }),
-	"clear": act(func(t *tokens) model.Command { t.must("faults"); return model.ClearFault{} }),
+	"clear": act(func(t *tokens) model.Command { t.expect("faults"); return model.ClearFault{} }),
 	"release": act(func(t *tokens) model.Command {
-		t.must("answers")
-		if !t.take("of") {
+		t.expect("answers")
+		if !t.accept("of") {
 			return model.ReleaseAnswers{Broker: model.AnyBroker}
 		}
-		t.must("broker")
+		t.expect("broker")
 		return model.ReleaseAnswers{Broker: t.broker()}
 	}),
 }
@@ -43,11 +43,11 @@ func act(of func(*tokens) model.Command) func(*tokens) Statement {
 	return func(t *tokens) Statement { return &Act{of(t)} }
 }
 
-// statement reads one statement. It returns nil if there is an error.
-func statement(t *tokens) Statement {
+// parseStatement reads one statement. It returns nil if there is an error.
+func parseStatement(t *tokens) Statement {
 	words := slices.AppendSeq(append(Actions(), "say"), maps.Keys(verbs))
 	slices.Sort(words)
-	verb := t.one(words...)
+	verb := t.oneOf(words...)
 	if of := verbs[verb]; of != nil {
 		return of(t)
 	}
@@ -59,75 +59,75 @@ func statement(t *tokens) Statement {
 
 func stepBy(t *tokens) model.Command {
 	grains := map[string]model.Grain{"event": model.EventGrain, "batch": model.BatchGrain, "transition": model.TransitionGrain, "phase": model.PhaseGrain, "note": model.NoteGrain, "io": model.IOGrain}
-	return model.StepBy{Grain: grains[t.one("event", "batch", "phase", "transition", "note", "io")]}
+	return model.StepBy{Grain: grains[t.oneOf("event", "batch", "phase", "transition", "note", "io")]}
 }
 
 // actions are the commands that change the cluster.
 var actions = map[string]func(*tokens) model.Command{
-	"kill":  func(t *tokens) model.Command { t.must("broker"); return model.KillBroker{Broker: t.broker()} },
+	"kill":  func(t *tokens) model.Command { t.expect("broker"); return model.KillBroker{Broker: t.broker()} },
 	"start": start,
 	"shut": func(t *tokens) model.Command {
-		t.must("down", "broker")
+		t.expect("down", "broker")
 		return model.ShutDownBroker{Broker: t.broker()}
 	},
-	"create":   func(t *tokens) model.Command { t.must("topic"); return topic(t) },
+	"create":   func(t *tokens) model.Command { t.expect("topic"); return parseTopic(t) },
 	"grow":     grow,
 	"delete":   deleteWhat,
 	"reassign": reassign,
 	"cancel": func(t *tokens) model.Command {
-		t.must("reassignment", "of")
+		t.expect("reassignment", "of")
 		return model.Reassign{TopicPartition: t.partition(), Cancel: true}
 	},
 	"elect": elect,
 	"write": func(t *tokens) model.Command {
-		t.must("znode")
-		return model.WriteZnode{Path: t.path(), Data: []byte(t.data(`its data in quotes; "" is empty`))}
+		t.expect("znode")
+		return model.WriteZnode{Path: t.path(), Data: []byte(t.textOrEmpty(`its data in quotes; "" is empty`))}
 	},
 	"fail": func(t *tokens) model.Command {
-		t.must("log", "dir", "of", "broker")
+		t.expect("log", "dir", "of", "broker")
 		c := model.FailLogDir{Broker: t.broker()}
-		if t.err == nil && t.at < len(t.list) {
+		if t.err == nil && t.next < len(t.words) {
 			c.Dir = t.text("the path of a log directory")
 		}
 		return c
 	},
 	"repair": func(t *tokens) model.Command {
-		t.must("log", "dirs", "of", "broker")
+		t.expect("log", "dirs", "of", "broker")
 		return model.RepairLogDirs{Broker: t.broker()}
 	},
 	"cut": func(t *tokens) model.Command {
-		t.must("broker")
+		t.expect("broker")
 		c := model.CutBroker{Broker: t.broker()}
-		t.must("from")
-		c.From = model.Side(t.one(string(model.ZooKeeperSide), string(model.ControllerSide)))
+		t.expect("from")
+		c.From = model.Side(t.oneOf(string(model.ZooKeeperSide), string(model.ControllerSide)))
 		return c
 	},
 	"fill":    fill,
 	"produce": produce,
-	"heal":    func(t *tokens) model.Command { t.must("broker"); return model.HealBroker{Broker: t.broker()} },
+	"heal":    func(t *tokens) model.Command { t.expect("broker"); return model.HealBroker{Broker: t.broker()} },
 	"make": func(t *tokens) model.Command {
-		t.must("broker")
+		t.expect("broker")
 		c := model.SetBehavior{Broker: t.broker()}
-		c.Behavior = model.Behavior(t.one(names(model.Behaviors)...))
+		c.Behavior = model.Behavior(t.oneOf(toStrings(model.Behaviors)...))
 		return c
 	},
 	"expire": func(t *tokens) model.Command {
-		t.must("session", "of")
-		if t.one("broker", "controller") == "broker" {
+		t.expect("session", "of")
+		if t.oneOf("broker", "controller") == "broker" {
 			return model.ExpireSession{Broker: t.broker()}
 		}
 		return model.ExpireSession{Broker: -1}
 	},
 	"rival": func(t *tokens) model.Command {
-		if t.one("takes", "leaves") == "leaves" {
+		if t.oneOf("takes", "leaves") == "leaves" {
 			return model.RivalLeaves{}
 		}
-		t.must("over")
+		t.expect("over")
 		return model.RivalTakesOver{}
 	},
-	"move": func(t *tokens) model.Command { t.must("controller"); return model.MoveController{} },
+	"move": func(t *tokens) model.Command { t.expect("controller"); return model.MoveController{} },
 	"restart": func(t *tokens) model.Command {
-		if t.one("controller", "broker") == "broker" {
+		if t.oneOf("controller", "broker") == "broker" {
 			return model.RestartBroker{Broker: t.broker()}
 		}
 		return model.RestartController{}
@@ -143,7 +143,7 @@ var actions = map[string]func(*tokens) model.Command{
 // Actions returns the verbs of the statements that change the cluster, in alphabetical order.
 func Actions() []string { return slices.Sorted(maps.Keys(actions)) }
 
-func names[S ~string](list []S) []string {
+func toStrings[S ~string](list []S) []string {
 	var out []string
 	for _, s := range list {
 		out = append(out, string(s))
@@ -152,35 +152,35 @@ func names[S ~string](list []S) []string {
 }
 
 func ofTopic(t *tokens, c model.ChangeSetting) model.Command {
-	if t.take("of") {
-		t.must("topic")
+	if t.accept("of") {
+		t.expect("topic")
 		c.Topic = t.topic()
 	}
 	return c
 }
 
 func start(t *tokens) model.Command {
-	if t.take("new") {
-		t.must("broker")
+	if t.accept("new") {
+		t.expect("broker")
 		return model.StartBroker{Broker: -1}
 	}
-	t.must("broker")
+	t.expect("broker")
 	return model.StartBroker{Broker: t.broker()}
 }
 
 func grow(t *tokens) model.Command {
-	t.must("topic")
+	t.expect("topic")
 	c := model.AddPartitions{Topic: t.topic()}
-	t.must("to")
+	t.expect("to")
 	c.Total = t.number("the total number of partitions", 1, 10000)
 	return c
 }
 
 func fill(t *tokens) model.Command {
-	t.must("disk", "of", "broker")
+	t.expect("disk", "of", "broker")
 	c := model.FillDisk{Broker: t.broker()}
-	t.must("to")
-	c.Percent = read(t, "a share like 97%", func(s string) (int, error) {
+	t.expect("to")
+	c.Percent = parseWord(t, "a share like 97%", func(s string) (int, error) {
 		digits, percent := strings.CutSuffix(s, "%")
 		n, err := strconv.Atoi(digits)
 		if !percent || err != nil || n < 0 || n > 100 {
@@ -195,16 +195,16 @@ const maxRecords = 1_000_000_000
 
 func produce(t *tokens) model.Command {
 	c := model.Produce{Records: t.number("how many records", 1, maxRecords), Size: model.DefaultRecordSize}
-	t.must("to")
+	t.expect("to")
 	c.TopicPartition = t.partition()
-	if t.take("size") {
+	if t.accept("size") {
 		c.Size = t.number("the bytes of one record", 1, 1<<20)
 	}
 	return c
 }
 
 func deleteWhat(t *tokens) model.Command {
-	if t.one("topic", "znode") == "znode" {
+	if t.oneOf("topic", "znode") == "znode" {
 		return model.WriteZnode{Path: t.path(), Delete: true}
 	}
 	return model.DeleteTopic{Topic: t.topic()}
@@ -212,7 +212,7 @@ func deleteWhat(t *tokens) model.Command {
 
 func reassign(t *tokens) model.Command {
 	c := model.Reassign{TopicPartition: t.partition()}
-	t.must("to")
+	t.expect("to")
 	c.Target = t.ids()
 	return c
 }
@@ -223,10 +223,10 @@ func elect(t *tokens) model.Command {
 		words = append(words, s.String())
 	}
 	var c model.RunElection
-	if w := t.one(words...); w != "" {
+	if w := t.oneOf(words...); w != "" {
 		c.Strategy, _ = model.ParseStrategy(w)
 	}
-	switch t.one("all", "topic", "partition", "broker") {
+	switch t.oneOf("all", "topic", "partition", "broker") {
 	case "topic":
 		c.Scope.Subject = model.Subject{Kind: model.TopicSubject, Topic: t.topic()}
 	case "partition":
@@ -243,13 +243,13 @@ var requestKinds = map[string]model.RequestKind{"LeaderAndIsr": model.LeaderAndI
 // fault reads when a fault strikes, and what it does.
 func fault(t *tokens) model.Fault {
 	f := model.Fault{Match: model.FaultMatch{Nth: 1}}
-	if t.take("every") {
+	if t.accept("every") {
 		f.Match.Nth = model.EveryTime
 	} else if n, ok := ordinal(t.peek()); ok {
-		t.at++
+		t.next++
 		f.Match.Nth = n
 	}
-	kind := t.one(append(append(names(model.OpMatches), slices.Sorted(maps.Keys(requestKinds))...), "step")...)
+	kind := t.oneOf(append(append(toStrings(model.OpMatches), slices.Sorted(maps.Keys(requestKinds))...), "step")...)
 	request, isRequest := requestKinds[kind]
 	m := &f.Match
 	switch {
@@ -258,22 +258,22 @@ func fault(t *tokens) model.Fault {
 		m.At, m.Text = model.AtStep, model.Pattern(t.text("a part of the step's text"))
 	case isRequest:
 		m.Request = request
-		if m.At = model.AtAnswer; t.one("answered", "to") == "to" {
+		if m.At = model.AtAnswer; t.oneOf("answered", "to") == "to" {
 			m.At = model.AtSend
 		} else {
-			t.must("by")
+			t.expect("by")
 		}
 		m.Broker = model.AnyBroker
-		if !t.take("any") {
-			t.must("broker")
+		if !t.accept("any") {
+			t.expect("broker")
 			m.Broker = t.broker()
 		} else {
-			t.must("broker")
+			t.expect("broker")
 		}
 	default:
 		m.At, m.Op, m.Path = model.AtOp, model.OpMatch(kind), model.Pattern(t.text("a path, in which * is anything"))
 	}
-	at := t.at
+	at := t.next
 	f.Effect = effect(t, m.At)
 	if t.err == nil {
 		if err := f.Check(); err != nil {
@@ -301,29 +301,29 @@ func effect(t *tokens, at model.FaultPoint) (e model.FaultEffect) {
 	if effects == nil {
 		return e
 	}
-	switch t.one(effects...) {
+	switch t.oneOf(effects...) {
 	case "answers":
 		e.Kind = model.AnswerCode
 		var codes []string
 		for _, c := range model.FaultCodes {
 			codes = append(codes, c.String())
 		}
-		if name := t.one(codes...); name != "" {
+		if name := t.oneOf(codes...); name != "" {
 			e.Code, _ = model.ParseCode(name)
 		}
 	case "fence":
-		t.must("fails")
+		t.expect("fails")
 		e.Kind = model.FenceFails
 	case "leaves":
-		t.must("batch")
-		t.must("dirty")
+		t.expect("batch")
+		t.expect("dirty")
 		e.Kind = model.LeavesDirty
 	case "lost":
-		if e.Kind = model.LostBefore; t.one("before", "after") == "after" {
+		if e.Kind = model.LostBefore; t.oneOf("before", "after") == "after" {
 			e.Kind = model.LostAfter
 		}
 	case "session":
-		t.must("expires")
+		t.expect("expires")
 		e.Kind = model.ExpiresSession
 	case "dropped":
 		e.Kind = model.DropAnswer
@@ -333,9 +333,9 @@ func effect(t *tokens, at model.FaultPoint) (e model.FaultEffect) {
 		e.Kind = model.HoldAnswer
 	case "error":
 		e.Kind = model.ErrorAnswer
-		e.Error = read(t, "an error of Kafka's protocol", model.ParseKafkaError)
+		e.Error = parseWord(t, "an error of Kafka's protocol", model.ParseKafkaError)
 		if t.err == nil && e.Error == model.ErrNone {
-			t.fail(t.at-1, "an error of Kafka's protocol, which NONE is not")
+			t.fail(t.next-1, "an error of Kafka's protocol, which NONE is not")
 		}
 	case "do":
 		e.Kind, e.Do = model.DoFirst, faultAction(t)
@@ -345,8 +345,8 @@ func effect(t *tokens, at model.FaultPoint) (e model.FaultEffect) {
 
 // faultAction reads an action that a fault may carry out.
 func faultAction(t *tokens) model.Command {
-	at := t.at
-	verb := t.one("kill", "fail", "cut", "heal", "make", "expire", "write", "delete", "rival", "move")
+	at := t.next
+	verb := t.oneOf("kill", "fail", "cut", "heal", "make", "expire", "write", "delete", "rival", "move")
 	if verb == "" {
 		return nil
 	}

@@ -44,17 +44,17 @@ type token struct {
 // tokens is a cursor over the words in one line of a script. After the first error, its methods
 // consume no more input.
 type tokens struct {
-	line int
-	list []token
-	at   int
-	end  int // the column after the last word
-	err  *ParseError
+	line      int
+	words     []token
+	next      int
+	endColumn int // the column after the last word
+	err       *ParseError
 
 	comment string // the rest of the line, from its #
 }
 
-// split divides a line into words. It ignores comments, which start with #.
-func split(number int, line string) *tokens {
+// tokenize divides a line into words. It ignores comments, which start with #.
+func tokenize(number int, line string) *tokens {
 	t := &tokens{line: number}
 	column := 1
 	for rest := line; rest != ""; {
@@ -66,17 +66,17 @@ func split(number int, line string) *tokens {
 			continue
 		case r == '#':
 			t.comment = rest
-			t.end = column
+			t.endColumn = column
 			return t
 		case r == '"':
 			quoted, err := strconv.QuotedPrefix(rest)
 			text, err2 := strconv.Unquote(quoted)
 			if err != nil || err2 != nil || !utf8.ValidString(text) {
-				t.list = append(t.list, token{rest, column, true})
+				t.words = append(t.words, token{rest, column, true})
 				t.err = &ParseError{Line: number, Column: column, Word: rest, Want: `text between two ", in which \" is a quote and \\ a backslash`}
 				return t
 			}
-			t.list = append(t.list, token{text, column, true})
+			t.words = append(t.words, token{text, column, true})
 			column += utf8.RuneCountInString(quoted)
 			rest = rest[len(quoted):]
 			continue
@@ -85,11 +85,11 @@ func split(number int, line string) *tokens {
 		if end < 0 {
 			end = len(rest)
 		}
-		t.list = append(t.list, token{rest[:end], column, false})
+		t.words = append(t.words, token{rest[:end], column, false})
 		column += utf8.RuneCountInString(rest[:end])
 		rest = rest[end:]
 	}
-	t.end = column
+	t.endColumn = column
 	return t
 }
 
@@ -98,57 +98,57 @@ func (t *tokens) fail(at int, want string) {
 	if t.err != nil {
 		return
 	}
-	t.err = &ParseError{Line: t.line, Column: max(t.end, 1), Want: want}
-	if at < len(t.list) {
-		t.err.Column, t.err.Word = t.list[at].column, t.list[at].text
+	t.err = &ParseError{Line: t.line, Column: max(t.endColumn, 1), Want: want}
+	if at < len(t.words) {
+		t.err.Column, t.err.Word = t.words[at].column, t.words[at].text
 	}
 }
 
 // peek returns the next word without taking it. It returns "" if the word is in quotes or
 // if there is none.
 func (t *tokens) peek() string {
-	if t.err == nil && t.at < len(t.list) && !t.list[t.at].quoted {
-		return t.list[t.at].text
+	if t.err == nil && t.next < len(t.words) && !t.words[t.next].quoted {
+		return t.words[t.next].text
 	}
 	return ""
 }
 
 // atSetting reports whether the next word looks like key=value. The word may be in quotes.
 func (t *tokens) atSetting() bool {
-	return t.err == nil && t.at < len(t.list) && strings.Contains(t.list[t.at].text, "=")
+	return t.err == nil && t.next < len(t.words) && strings.Contains(t.words[t.next].text, "=")
 }
 
-// take takes the next word if it is the given one.
-func (t *tokens) take(word string) bool {
+// accept takes the next word if it is the given one.
+func (t *tokens) accept(word string) bool {
 	if t.peek() != word {
 		return false
 	}
-	t.at++
+	t.next++
 	return true
 }
 
-// must takes the given words, and fails if one is missing.
-func (t *tokens) must(words ...string) {
+// expect takes the given words, and fails if one is missing.
+func (t *tokens) expect(words ...string) {
 	for _, w := range words {
-		if !t.take(w) {
-			t.fail(t.at, strconv.Quote(w))
+		if !t.accept(w) {
+			t.fail(t.next, strconv.Quote(w))
 			return
 		}
 	}
 }
 
-// one takes the next word, which must be one of the given ones.
-func (t *tokens) one(words ...string) string {
+// oneOf takes the next word, which must be one of the given ones.
+func (t *tokens) oneOf(words ...string) string {
 	w := t.peek()
 	if slices.Contains(words, w) && w != "" {
-		t.at++
+		t.next++
 		return w
 	}
-	t.fail(t.at, oneOf(words))
+	t.fail(t.next, joinAlternatives(words))
 	return ""
 }
 
-func oneOf(words []string) string {
+func joinAlternatives(words []string) string {
 	if len(words) == 1 {
 		return words[0]
 	}
@@ -157,28 +157,28 @@ func oneOf(words []string) string {
 
 // text takes the next word, which must not be empty.
 func (t *tokens) text(want string) string {
-	if t.err == nil && t.at < len(t.list) && t.list[t.at].text != "" {
-		t.at++
-		return t.list[t.at-1].text
+	if t.err == nil && t.next < len(t.words) && t.words[t.next].text != "" {
+		t.next++
+		return t.words[t.next-1].text
 	}
-	t.fail(t.at, want)
+	t.fail(t.next, want)
 	return ""
 }
 
-// data takes the next word, which may be "".
-func (t *tokens) data(want string) string {
-	if t.err == nil && t.at < len(t.list) {
-		t.at++
-		return t.list[t.at-1].text
+// textOrEmpty takes the next word, which may be "".
+func (t *tokens) textOrEmpty(want string) string {
+	if t.err == nil && t.next < len(t.words) {
+		t.next++
+		return t.words[t.next-1].text
 	}
-	t.fail(t.at, want)
+	t.fail(t.next, want)
 	return ""
 }
 
-// read takes the next word and converts it.
-func read[T any](t *tokens, want string, of func(string) (T, error)) T {
+// parseWord takes the next word and converts it.
+func parseWord[T any](t *tokens, want string, of func(string) (T, error)) T {
 	var none T
-	at := t.at
+	at := t.next
 	s := t.text(want)
 	if t.err != nil {
 		return none
@@ -193,7 +193,7 @@ func read[T any](t *tokens, want string, of func(string) (T, error)) T {
 
 // number takes a number between low and high.
 func (t *tokens) number(what string, low, high int) int {
-	return read(t, what, func(s string) (int, error) {
+	return parseWord(t, what, func(s string) (int, error) {
 		n, err := strconv.Atoi(s)
 		if err != nil || n < low || n > high {
 			return 0, fmt.Errorf("a number from %d to %d", low, high)
@@ -206,7 +206,7 @@ func (t *tokens) broker() int32 { return int32(t.number("a broker id", 0, math.M
 
 // duration takes a time in Go's notation, in whole milliseconds.
 func (t *tokens) duration(most time.Duration) time.Duration {
-	return read(t, "a time like 500ms or 2s", func(s string) (time.Duration, error) {
+	return parseWord(t, "a time like 500ms or 2s", func(s string) (time.Duration, error) {
 		d, err := time.ParseDuration(s)
 		if err != nil || d < time.Millisecond || d > most || d%time.Millisecond != 0 {
 			return 0, fmt.Errorf("from 1ms to %s, in whole milliseconds", most)
@@ -216,11 +216,11 @@ func (t *tokens) duration(most time.Duration) time.Duration {
 }
 
 func (t *tokens) ids() []int32 {
-	return read(t, "broker ids as 1,2,3", func(s string) ([]int32, error) { return model.ParseIDs(s, ",") })
+	return parseWord(t, "broker ids as 1,2,3", func(s string) ([]int32, error) { return model.ParseIDs(s, ",") })
 }
 
 func (t *tokens) partition() model.TopicPartition {
-	return read(t, "a partition", func(s string) (model.TopicPartition, error) {
+	return parseWord(t, "a partition", func(s string) (model.TopicPartition, error) {
 		tp, err := model.ParseTopicPartition(s)
 		if err == nil && tp.String() != s {
 			err = fmt.Errorf("it is written %s", tp)
@@ -230,7 +230,7 @@ func (t *tokens) partition() model.TopicPartition {
 }
 
 func (t *tokens) replica() model.Replica {
-	s := read(t, "a replica", func(s string) (model.Subject, error) {
+	s := parseWord(t, "a replica", func(s string) (model.Subject, error) {
 		sub, err := model.ParseSubject(model.ReplicaSubject, s)
 		if err == nil && sub.Name() != s {
 			err = fmt.Errorf("it is written %s", sub.Name())
@@ -241,7 +241,7 @@ func (t *tokens) replica() model.Replica {
 }
 
 func (t *tokens) path() string {
-	return read(t, "the path of a znode", func(s string) (string, error) {
+	return parseWord(t, "the path of a znode", func(s string) (string, error) {
 		if s[0] != '/' || len(s) > 1 && s[len(s)-1] == '/' {
 			return "", fmt.Errorf("it begins with / and does not end in it")
 		}
@@ -250,12 +250,12 @@ func (t *tokens) path() string {
 }
 
 func (t *tokens) topic() string {
-	return read(t, "a topic", func(s string) (string, error) { return s, model.ValidateTopicName(s) })
+	return parseWord(t, "a topic", func(s string) (string, error) { return s, model.ValidateTopicName(s) })
 }
 
-// done fails if there are more words.
-func (t *tokens) done() {
-	if t.err == nil && t.at < len(t.list) {
-		t.fail(t.at, "the end of the line")
+// expectEnd fails if there are more words.
+func (t *tokens) expectEnd() {
+	if t.err == nil && t.next < len(t.words) {
+		t.fail(t.next, "the end of the line")
 	}
 }
