@@ -38,7 +38,7 @@ func Hold(opt Options, id int32, steps int) (*Held, error) {
 		return nil, fmt.Errorf("seed %d has no controller %d", opt.Seed, id)
 	}
 	h := &Held{s: s, of: id, at: steps}
-	s.holding = h
+	s.held = h
 	for s.step() {
 	}
 	if h.c == nil {
@@ -51,11 +51,11 @@ func Hold(opt Options, id int32, steps int) (*Held, error) {
 
 // tryHandOver reports whether the debugger takes over this controller now.
 func (s *Sim) tryHandOver(c *controller) bool {
-	h := s.holding
+	h := s.held
 	if h == nil || h.c != nil || c.id != h.of || c.steps < h.at || c.awaitingCall || len(c.asides) > 0 || len(c.zk.calls) > 0 || !c.zk.up {
 		return false
 	}
-	h.c, c.held, s.held = c, h, h
+	h.c, c.held = c, h
 	return true
 }
 

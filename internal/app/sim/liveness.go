@@ -25,19 +25,19 @@ func (s *Sim) checkRecovery() bool {
 	if s.plan.balancer {
 		quiet = max(quiet, 2*s.plan.balancerMillis*1000+10*second)
 	}
-	if !s.healed || s.now-s.healedAt < quiet {
+	if s.phase == injectingFaults || s.now-s.recoveryStart < quiet {
 		return false
 	}
 	if s.now-s.lastActivityAt < quiet || !s.still() {
-		if len(s.monitor.damagedTopics) > 0 && s.now-s.healedAt > askLimit {
+		if len(s.monitor.damagedTopics) > 0 && s.now-s.recoveryStart > askLimit {
 			s.countDeadEnd(deletedOutside) // leaders ask the controller forever
 			return true
 		}
-		if why := s.restlessFor(); why != "" && s.now-s.healedAt > askLimit && !s.restarted {
+		if why := s.restlessFor(); why != "" && s.now-s.recoveryStart > askLimit && s.phase != restarted {
 			s.countDeadEnd(why)
 			s.restartAll()
 		}
-		if s.now-s.healedAt > restLimit {
+		if s.now-s.recoveryStart > restLimit {
 			s.fail("does not come to rest within %d s after healing: %s", restLimit/second, s.restless())
 		}
 		return false
@@ -156,7 +156,7 @@ func (s *Sim) check() (again bool) {
 	for _, why := range slices.Sorted(maps.Keys(left)) {
 		s.stats.Excluded[why]++
 	}
-	if s.failure != nil || len(left) == 0 && !s.sawDroppedLeader || s.restarted {
+	if s.failure != nil || len(left) == 0 && !s.sawDroppedLeader || s.phase == restarted {
 		return false
 	}
 	s.restartAll()
@@ -167,7 +167,8 @@ func (s *Sim) check() (again bool) {
 // Kafka's dead ends.
 func (s *Sim) restartAll() {
 	s.tracef("an operator restarts everything")
-	s.restarted, s.healedAt = true, s.now
+	s.phase = restarted
+	s.recoveryStart = s.now
 	s.markActivity()
 	for i, c := range s.controllers {
 		s.after(int64(i)*second, c.crash)
@@ -224,7 +225,7 @@ func (s *Sim) checkPartitions(v *model.View, add func(topic, format string, args
 				s.deadEndByTopic[topic] = isrDropped
 				continue
 			case l.Leader != model.NoLeader:
-			case online && v.Leadership(tp) != nil && v.Leadership(tp).Leader == model.NoLeader && !s.restarted:
+			case online && v.Leadership(tp) != nil && v.Leadership(tp).Leader == model.NoLeader && s.phase != restarted:
 				s.countDeadEnd(leaderDropped)
 				s.deadEndByTopic[topic], s.sawDroppedLeader = leaderDropped, true
 				continue
@@ -454,7 +455,7 @@ func (s *Sim) excused(p problem) string {
 	if why := s.deadEndByTopic[p.topic]; why != "" {
 		return why
 	}
-	if s.restarted {
+	if s.phase == restarted {
 		return ""
 	}
 	if s.unnoticed() {

@@ -34,7 +34,7 @@ var actions = []func(*operator) bool{
 
 // act does one thing, and schedules the next.
 func (o *operator) act() {
-	if o.s.healed {
+	if o.s.phase != injectingFaults {
 		return
 	}
 	o.s.after(o.s.around(o.s.plan.actionInterval), o.act)
@@ -164,7 +164,7 @@ func (o *operator) recreate() bool {
 	var look func()
 	look = func() {
 		switch {
-		case o.s.healed:
+		case o.s.phase != injectingFaults:
 		case o.s.hasZnode(model.TopicPath(t)) || o.s.hasZnode(model.DeleteTopicPath(t)):
 			o.s.after(200_000, look)
 		default:

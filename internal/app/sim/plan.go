@@ -63,8 +63,6 @@ type plan struct {
 
 var protocols = []model.InterBrokerProtocol{model.IBP_3_9_IV0, model.IBP_3_9_IV0, model.IBP_3_0_IV0, model.IBP_2_8_IV0, model.IBP_2_6_IV0, model.IBP_2_4_IV1, model.IBP_1_0_IV0}
 
-const second = 1_000_000 // µs
-
 func randomPlan(r *rand.Rand) plan {
 	one := func(of ...int64) int64 { return of[r.IntN(len(of))] }
 	p := plan{controllers: 2, brokers: 1 + r.IntN(6), topicNames: 1 + r.IntN(5), maxPartitions: 1 + r.IntN(4), logDirs: 1 + r.IntN(3),

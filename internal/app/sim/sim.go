@@ -17,11 +17,11 @@ import (
 // Options configures a Sim.
 type Options struct {
 	Seed  uint64
-	Steps int       // the most steps that all controllers may take together; 0: DefaultSteps
+	Steps int       // limits the steps of all controllers together; 0 means DefaultSteps
 	Plant Plant     // a bug to add, to test the simulation itself
 	Trace io.Writer // gets a line for everything that happens; may be nil
-	// Journal records everything that one controller learns and does; nil: no recording.
-	// Of is the id of that controller.
+
+	// Journal, unless it is nil, records the inputs and steps of the controller whose id is Of.
 	Journal *journal.Writer
 	Of      int32
 }
@@ -56,80 +56,105 @@ type Failure struct {
 
 func (f *Failure) String() string {
 	return fmt.Sprintf("seed %d failed %s, at %.3f s of virtual time, step %d (%d of controller %d):\n  %s\n  %s\n  again:     %s\n  dashboard: %s --dashboard",
-		f.Seed, f.Phase, float64(f.Time)/1000, f.Step, f.Own, f.Controller, strings.Join(f.What, "\n  "), f.Plan, f.Again, f.Again)
+		f.Seed, f.Phase, float64(f.Time)/1000, f.Step, f.Own, f.Controller,
+		strings.Join(f.What, "\n  "), f.Plan, f.Again, f.Again)
 }
 
+// Virtual times and delays are int64 microseconds throughout this package, unless a name says
+// otherwise.
+const (
+	millisecond = 1_000
+	second      = 1_000 * millisecond
+)
+
+// startDate is the date at which virtual time begins.
+var startDate = time.Date(2024, 10, 25, 0, 0, 0, 0, time.UTC)
+
+const firstControllerID = 1000
+
 // A Sim is the simulation for a single seed.
+//
+// It is a discrete-event simulation. Everything that happens is an action on the agenda, and
+// actions schedule further actions. Each step jumps to the time of the earliest action and runs it.
+// All actions draw from one random source, so adding or reordering a draw changes every seed.
 type Sim struct {
 	opt    Options
 	plan   plan
 	rng    *rand.Rand
-	now    int64 // µs since the beginning
+	now    int64 // virtual time since the start
 	agenda agenda
-	store  *server.Store
 
-	controllers []*controller
-	nodes       []*node
-	replication broker.Replication
-	operator    *operator
-	monitor     *monitor
-	stats       Stats
+	// The cluster.
+	store         *server.Store // ZooKeeper
+	controllers   []*controller
+	nodes         []*node // the brokers, ordered by id
+	replication   broker.Replication
+	operator      *operator
+	pending       []*pendingRequest // requests that wait for a controller's response
+	lastRequestID uint64
 
-	lastRequestID    uint64
-	pending          []*pendingRequest
-	steps            int
-	healed           bool
-	healedAt         int64
-	deadEndByTopic   map[string]string // topics that the last check has excused, and why
-	sawDroppedLeader bool              // the last check has excused a partition without a leader
-	repairScheduled  bool              // a topic znode will soon be repaired
-	restarted        bool              // everything was restarted, to end one of Kafka's dead ends
-	lastActivityAt   int64             // when anything was last written, sent or requested
-	failure          *Failure
-	onFailure        func(what string) // called on each failure; may be nil
-	checking         *controller       // the controller whose step is being checked
-	holding          *Held             // waits until it can hold its controller
-	held             *Held             // set once a debugger takes the steps of a controller
+	// The progress of the run.
+	phase          phase
+	recoveryStart  int64 // when the faults stopped, or when everything was restarted
+	lastActivityAt int64 // when anything was last written, sent or requested
+	steps          int   // taken by all controllers together
+	stats          Stats
+
+	// The checks and their result.
+	monitor   *monitor
+	checking  *controller // the controller whose step is being checked, if any
+	failure   *Failure
+	onFailure func(what string) // may be nil
+
+	// States from which Kafka's own controller doesn't recover, called dead ends.
+	deadEndByTopic   map[string]string // those that the latest check of the partitions found
+	sawDroppedLeader bool              // a partition was found in the dead end leaderDropped
+	repairScheduled  bool              // see scheduleRepair
+
+	held *Held // set if a debugger is to drive one of the controllers
 }
 
-// epoch is the date at which virtual time begins.
-var epoch = time.Date(2024, 10, 25, 0, 0, 0, 0, time.UTC)
+// A phase is a stage of a simulation. The phases follow each other in this order, and most seeds
+// end without reaching the last.
+type phase int
 
-// seededBytes is a deterministic random source for the embedded ZooKeeper. The same n always produces the
-// same bytes.
-type seededBytes struct{ n uint64 }
-
-func (w *seededBytes) Read(p []byte) (int, error) {
-	for i := 0; i < len(p); i += 8 {
-		w.n += 0x9e3779b97f4a7c15
-		var b [8]byte
-		binary.BigEndian.PutUint64(b[:], w.n^w.n>>29)
-		copy(p[i:], b[:])
-	}
-	return len(p), nil
-}
+const (
+	injectingFaults phase = iota // faults occur and operators are at work
+	healing                      // both have stopped, and the cluster must recover
+	restarted                    // everything was restarted to leave a dead end, and must recover again
+)
 
 // New creates the simulated cluster for opt.Seed. The simulation doesn't start until Run is called.
 func New(opt Options) *Sim {
 	if opt.Steps <= 0 {
 		opt.Steps = DefaultSteps
 	}
-	s := &Sim{opt: opt, plan: randomPlan(rand.New(rand.NewPCG(opt.Seed, 1))), rng: rand.New(rand.NewPCG(opt.Seed, 2))}
-	s.stats, s.deadEndByTopic = NewStats(), map[string]string{}
+
+	const planStream, runStream = 1, 2 // independent random sequences of one seed
+	s := &Sim{
+		opt:            opt,
+		plan:           randomPlan(rand.New(rand.NewPCG(opt.Seed, planStream))),
+		rng:            rand.New(rand.NewPCG(opt.Seed, runStream)),
+		stats:          NewStats(),
+		deadEndByTopic: map[string]string{},
+	}
+	s.tracef("seed %d: %s", opt.Seed, &s.plan)
+
 	s.monitor = newMonitor(s)
 	s.store = server.NewStore(server.Options{FirstZxid: 1, Now: s.clock, Random: &seededBytes{opt.Seed}, OnTxn: s.monitor.onTxn})
-	s.tracef("seed %d: %s", opt.Seed, &s.plan)
-	for _, p := range model.PersistentPaths() {
-		s.createZnode(p, nil)
+	for _, path := range model.PersistentPaths() {
+		s.createZnode(path, nil)
 	}
+
 	s.replication = broker.Replication{Now: s.clock, Fetches: s.fetches, CatchUp: s.catchUp}
 	for i := range s.plan.brokers {
 		s.nodes = append(s.nodes, newNode(s, int32(i+1)))
 	}
 	for i := range s.plan.controllers {
-		s.controllers = append(s.controllers, newController(s, int32(1000+i)))
+		s.controllers = append(s.controllers, newController(s, int32(firstControllerID+i)))
 	}
 	s.operator = newOperator(s)
+
 	s.scheduleStart()
 	return s
 }
@@ -163,53 +188,75 @@ func (s *Sim) Run() *Failure {
 	return s.failure
 }
 
-// step lets the next thing happen. It returns false at the end.
+// step runs the next action and reports whether the simulation should go on.
 func (s *Sim) step() bool {
 	if s.failure != nil {
 		return false
 	}
-	e, ok := s.agenda.pop()
+	next, ok := s.agenda.pop()
 	if !ok {
 		s.fail("nothing is left to happen")
 		return false
 	}
-	s.now = e.at
-	e.do()
+
+	s.now = next.at
+	next.do()
 	s.updateReplication()
 	if s.steps > s.opt.Steps {
 		s.fail("no rest after %d steps", s.steps)
 	}
-	return s.failure == nil && s.held == nil && !s.checkRecovery()
-}
 
-func (s *Sim) clock() time.Time { return epoch.Add(time.Duration(s.now) * time.Microsecond) }
-
-// unixMillis returns the virtual time in ms, as the engine needs it.
-func (s *Sim) unixMillis() int64 { return s.clock().UnixMilli() }
-
-func (s *Sim) at(t int64, do func()) { s.agenda.add(max(t, s.now), do) }
-
-func (s *Sim) after(d int64, do func()) { s.agenda.add(s.now+max(d, 0), do) }
-
-// upTo returns a random number from 0 to n.
-func (s *Sim) upTo(n int64) int64 { return s.rng.Int64N(n + 1) }
-
-// around returns a random time whose average is mean.
-func (s *Sim) around(mean int64) int64 { return 1 + s.rng.Int64N(2*mean) }
-
-// percent returns true in n of 100 cases.
-func (s *Sim) percent(n int) bool { return s.rng.IntN(100) < n }
-
-// latency returns how long a message travels. Now and then one is slow.
-func (s *Sim) latency() int64 {
-	l := s.plan.latency/2 + s.upTo(s.plan.latency)
-	if s.rng.IntN(50) == 0 {
-		l *= 10
+	debuggerTookOver := s.held != nil && s.held.c != nil
+	if s.failure != nil || debuggerTookOver {
+		return false
 	}
-	return l
+	finished := s.checkRecovery()
+	return !finished
 }
 
-// tracef writes a line to the trace.
+// markActivity records that something has happened, so the cluster is not at rest.
+func (s *Sim) markActivity() { s.lastActivityAt = s.now }
+
+// fail records a failure, which ends the seed after the current action.
+func (s *Sim) fail(format string, args ...any) {
+	what := fmt.Sprintf(format, args...)
+	s.tracef("FAILED: %s", what)
+	if s.onFailure != nil {
+		s.onFailure(what)
+	}
+
+	if s.failure == nil {
+		when := "after healing"
+		if s.phase == injectingFaults {
+			when = "while faults happened"
+		}
+		c := s.culprit()
+		s.failure = &Failure{
+			Seed:       s.opt.Seed,
+			Step:       s.steps,
+			Time:       s.now / millisecond,
+			Phase:      when,
+			Plan:       s.plan.String(),
+			Controller: c.id,
+			Own:        c.steps,
+			Again:      s.opt.command(),
+		}
+	}
+	s.failure.What = append(s.failure.What, what)
+}
+
+// culprit returns the controller that most likely caused the current failure.
+func (s *Sim) culprit() *controller {
+	registered := s.controller(s.cachedControllerID())
+	for _, c := range []*controller{s.monitor.caller, s.checking, registered} {
+		if c != nil {
+			return c
+		}
+	}
+	return s.controllers[0]
+}
+
+// tracef writes a line to the trace, if there is one.
 func (s *Sim) tracef(format string, args ...any) {
 	if s.opt.Trace == nil {
 		return
@@ -219,104 +266,45 @@ func (s *Sim) tracef(format string, args ...any) {
 	fmt.Fprintln(s.opt.Trace)
 }
 
-// fail records a failure, which ends the seed.
-func (s *Sim) fail(format string, args ...any) {
-	what := fmt.Sprintf(format, args...)
-	s.tracef("FAILED: %s", what)
-	if s.onFailure != nil {
-		s.onFailure(what)
+func (s *Sim) clock() time.Time { return startDate.Add(time.Duration(s.now) * time.Microsecond) }
+
+func (s *Sim) unixMillis() int64 { return s.clock().UnixMilli() }
+
+// at schedules an action for virtual time t, or for the present if t has passed.
+func (s *Sim) at(t int64, do func()) { s.agenda.add(max(t, s.now), do) }
+
+// after schedules an action to run after a delay.
+func (s *Sim) after(delay int64, do func()) { s.agenda.add(s.now+max(delay, 0), do) }
+
+// upTo returns a random number from 0 to n.
+func (s *Sim) upTo(n int64) int64 { return s.rng.Int64N(n + 1) }
+
+// around returns a random delay whose average is mean.
+func (s *Sim) around(mean int64) int64 { return 1 + s.rng.Int64N(2*mean) }
+
+// percent returns true in n of 100 cases.
+func (s *Sim) percent(n int) bool { return s.rng.IntN(100) < n }
+
+// latency returns a random travel time for a message. One message in 50 is ten times slower.
+func (s *Sim) latency() int64 {
+	l := s.plan.latency/2 + s.upTo(s.plan.latency)
+	if s.rng.IntN(50) == 0 {
+		l *= 10
 	}
-	if s.failure == nil {
-		phase := "while faults happened"
-		if s.healed {
-			phase = "after healing"
-		}
-		c := s.culprit()
-		s.failure = &Failure{Seed: s.opt.Seed, Step: s.steps, Time: s.now / 1000, Phase: phase, Plan: s.plan.String(), Controller: c.id, Own: c.steps,
-			Again: s.opt.command()}
-	}
-	s.failure.What = append(s.failure.What, what)
+	return l
 }
 
-// culprit returns the controller that a failure is about.
-func (s *Sim) culprit() *controller {
-	for _, c := range []*controller{s.monitor.caller, s.checking, s.controller(s.cachedControllerID())} {
-		if c != nil {
-			return c
-		}
-	}
-	return s.controllers[0]
-}
+// pick returns a random element of a list, which must not be empty.
+func pick[T any](r *rand.Rand, list []T) T { return list[r.IntN(len(list))] }
 
-// markActivity records that something has happened, so the cluster is not at rest.
-func (s *Sim) markActivity() { s.lastActivityAt = s.now }
-
-// The next functions change ZooKeeper as somebody from outside would.
-
-func (s *Sim) apply(op server.Op) server.Code {
-	r, _ := s.store.Apply(0, op)
-	return r.Code
-}
-
-// createZnode creates a znode and its missing parents.
-func (s *Sim) createZnode(path string, data []byte) server.Code {
-	for i := 1; i < len(path); i++ {
-		if path[i] == '/' && !s.hasZnode(path[:i]) {
-			s.apply(server.Create(path[:i], nil, 0))
-		}
-	}
-	return s.apply(server.Create(path, data, 0))
-}
-
-func (s *Sim) hasZnode(path string) bool {
-	_, code := s.store.Exists(path)
-	return code == server.OK
-}
-
-// deleteRecursive deletes a znode and everything below it.
-func (s *Sim) deleteRecursive(path string) {
-	kids, _, _ := s.store.Children(path)
-	for _, k := range kids {
-		s.deleteRecursive(path + "/" + k)
-	}
-	s.apply(server.Delete(path, -1))
-}
-
-// partitionState reads a state znode.
-func (s *Sim) partitionState(tp model.TopicPartition) (l model.LeaderIsrAndControllerEpoch, stat server.Stat, ok bool) {
-	path := model.TopicPartitionStatePath(tp)
-	data, stat, code := s.store.Get(path)
-	if code != server.OK {
-		return l, stat, false
-	}
-	l, present, err := model.DecodePartitionState(path, data)
-	l.PartitionEpoch = stat.Version
-	return l, stat, present && err == nil
-}
-
-// assignment reads a topic znode.
-func (s *Sim) assignment(topic string) (model.TopicAssignment, bool) {
-	path := model.TopicPath(topic)
-	data, _, code := s.store.Get(path)
-	if code != server.OK {
-		return model.TopicAssignment{}, false
-	}
-	a, present, err := model.DecodeTopic(path, data)
-	return a, present && err == nil
-}
-
-// topics lists the topic znodes.
-func (s *Sim) topics() []string {
-	names, _, _ := s.store.Children(model.TopicsPath)
-	return names
-}
-
-// randomTopicID returns a random topic id.
-func (s *Sim) randomTopicID() (id model.Uuid) {
+// randomTopicID returns a version 4 UUID that Kafka doesn't reserve.
+func (s *Sim) randomTopicID() model.Uuid {
 	for {
+		var id model.Uuid
 		binary.BigEndian.PutUint64(id[:8], s.rng.Uint64())
 		binary.BigEndian.PutUint64(id[8:], s.rng.Uint64())
-		id[6], id[8] = id[6]&0x0f|0x40, id[8]&0x3f|0x80
+		id[6] = id[6]&0x0f | 0x40 // version 4
+		id[8] = id[8]&0x3f | 0x80 // the variant of RFC 4122
 		if !id.Reserved() {
 			return id
 		}

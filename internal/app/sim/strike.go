@@ -7,7 +7,7 @@ import (
 
 // injectFault lets one of the seed's faults happen, and schedules the next.
 func (s *Sim) injectFault() {
-	if s.healed {
+	if s.phase != injectingFaults {
 		return
 	}
 	s.after(s.around(s.plan.faultInterval), s.injectFault)
@@ -77,7 +77,7 @@ func (s *Sim) strikeBroker(f Fault, n *node, c *controller) bool {
 			return false
 		}
 		s.after(s.upTo(60*second), func() {
-			if !s.healed && n.repairDirs() {
+			if s.phase == injectingFaults && n.repairDirs() {
 				n.die(0)
 				s.after(s.upTo(second), n.start)
 			}
@@ -126,7 +126,8 @@ func (s *Sim) strikeZnodes(f Fault) bool {
 // heal ends all faults and restarts what is down.
 func (s *Sim) heal() {
 	s.tracef("healing begins")
-	s.healed, s.healedAt = true, s.now
+	s.phase = healing
+	s.recoveryStart = s.now
 	s.markActivity()
 	s.tick()
 	for _, c := range s.controllers {
