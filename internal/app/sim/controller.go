@@ -389,7 +389,7 @@ func (c *controller) struck(f *zkCall, unit int, before bool) bool {
 		c.armedFaults = slices.Delete(c.armedFaults, i, i+1)
 		c.s.tracef("%s: %s at %s", c, fault, f.call)
 		if fault != LostAfter { // LostAfter is counted where the answer is lost
-			c.s.stats.fault(fault)
+			c.s.stats.countFault(fault)
 		}
 		switch fault {
 		case MidCallExpiry:

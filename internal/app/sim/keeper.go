@@ -239,7 +239,7 @@ func (f *zkCall) lost() {
 func (f *zkCall) forgot(op *model.Op) {
 	c := f.session.owner
 	if op.Kind.Writes() {
-		c.s.stats.fault(LostAfter)
+		c.s.stats.countFault(LostAfter)
 	}
 	ref := model.ParsePath(op.Path)
 	switch {

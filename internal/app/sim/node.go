@@ -161,7 +161,7 @@ func (n *node) rollReset(s *Sim) bool {
 	if n.resetPercent == 0 || !s.percent(n.resetPercent) {
 		return false
 	}
-	s.stats.fault(BrokerReset)
+	s.stats.countFault(BrokerReset)
 	return true
 }
 

@@ -11,80 +11,133 @@ import (
 // A Fault is a kind of failure that the simulation can inject.
 type Fault string
 
+// Faults of a controller and its ZooKeeper session.
 const (
-	SessionExpiry      Fault = "session expiry"              // a controller's session ends although the controller is healthy
-	MidCallExpiry      Fault = "expiry between two writes"   // the same, after the first write of a call
-	ConnectionLost     Fault = "connection loss"             // a controller's requests and answers on their way are lost, and sent again
-	LostBefore         Fault = "lost before"                 // a write never reaches the server
-	LostAfter          Fault = "lost after"                  // a write is carried out, but its answer is lost
-	ControllerPause    Fault = "controller pause"            // stopped for a while, perhaps longer than its session lasts
-	ControllerCrash    Fault = "controller crash"            // and starts again
-	MidCallCrash       Fault = "crash between two writes"    // after the first write of a call
-	RoleTaken          Fault = "role taken"                  // /controller is deleted from outside
-	BrokerCrash        Fault = "broker crash"                // its session ends later; it starts again
-	BrokerBounce       Fault = "broker bounce"               // stops and starts again at once
-	BrokerShutdown     Fault = "controlled shutdown"         // and starts again
-	LogDirFailure      Fault = "log dir failure"             // repaired when the broker restarts
-	SilentBroker       Fault = "silent broker"               // carries out requests, but does not answer for a while
-	SlowBroker         Fault = "slow broker"                 // needs long for each request
-	BrokerReset        Fault = "broker connection reset"     // a request to a broker, or its answer, is lost and sent again
-	BrokerZooKeeperCut Fault = "partition broker-ZooKeeper"  // its session ends if this takes too long
-	BrokerControlCut   Fault = "partition broker-controller" // between one broker and one controller
-	OutsideWrite       Fault = "BADVERSION race"             // somebody writes a state znode again with the same data
-	HalfDeletion       Fault = "half deletion"               // somebody deletes some of a topic's znodes
+	SessionExpiry   Fault = "session expiry"            // the session ends although the controller is healthy
+	MidCallExpiry   Fault = "expiry between two writes" // the session ends partway through a call
+	ConnectionLost  Fault = "connection loss"           // requests and responses in transit are lost
+	LostBefore      Fault = "lost before"               // a write never reaches the server
+	LostAfter       Fault = "lost after"                // a write is applied, but its response is lost
+	ControllerPause Fault = "controller pause"          // the process stops, perhaps for longer than the session timeout
+	ControllerCrash Fault = "controller crash"          // the process dies and restarts
+	MidCallCrash    Fault = "crash between two writes"  // the process dies partway through a call
+)
+
+// Faults of a broker. A broker that stops is restarted later.
+const (
+	BrokerCrash        Fault = "broker crash"                // it dies, and its session ends later
+	BrokerBounce       Fault = "broker bounce"               // it stops and restarts at once
+	BrokerShutdown     Fault = "controlled shutdown"         // it asks the controller before it stops
+	LogDirFailure      Fault = "log dir failure"             // a directory fails until the broker restarts
+	SilentBroker       Fault = "silent broker"               // it handles requests, but doesn't respond for a while
+	SlowBroker         Fault = "slow broker"                 // it takes long to handle each request
+	BrokerReset        Fault = "broker connection reset"     // some requests or responses are lost
+	BrokerZooKeeperCut Fault = "partition broker-ZooKeeper"  // it can't reach ZooKeeper, and may lose its session
+	BrokerControlCut   Fault = "partition broker-controller" // it can't reach one of the controllers
+)
+
+// Faults in which somebody else changes znodes.
+const (
+	RoleTaken    Fault = "role taken"      // /controller is deleted
+	OutsideWrite Fault = "BADVERSION race" // a state znode is written again with the same data
+	HalfDeletion Fault = "half deletion"   // some of a topic's znodes are deleted
 )
 
 // Faults lists all kinds of faults.
-var Faults = []Fault{SessionExpiry, MidCallExpiry, ConnectionLost, LostBefore, LostAfter, ControllerPause, ControllerCrash, MidCallCrash, RoleTaken,
-	BrokerCrash, BrokerBounce, BrokerShutdown, LogDirFailure, SilentBroker, SlowBroker, BrokerReset, BrokerZooKeeperCut, BrokerControlCut, OutsideWrite, HalfDeletion}
-
-// A plan holds the parameters that are derived from the seed before the simulation starts, such as
-// the cluster's size and the enabled faults.
-type plan struct {
-	controllers, brokers      int
-	topicNames, maxPartitions int // number of topic names that operators use; most partitions of a new topic
-	maxReplicas               int // most replicas of a partition
-	logDirs                   int
-	ibp                       model.InterBrokerProtocol
-	deletion, balancer        bool
-	unclean                   bool
-	balancerMillis            int64 // ms
-	clearBatches              bool  // this and the next two: which of Kafka's own bugs are fixed, see engine.Fixes
-	fixGhostStates            bool
-	fixHalfDeleted            bool
-	faults                    []Fault // the faults that can happen
-	faultInterval             int64   // µs between two faults, on average
-	actionInterval            int64   // µs between two actions of operators, on average
-	faultDuration             int64   // µs until all faults end
-	latency                   int64   // µs one way, typically
-	sessionTimeout            int64   // µs
-	maxCatchUp                int64   // µs until a follower has caught up, at most
+var Faults = []Fault{
+	SessionExpiry, MidCallExpiry, ConnectionLost, LostBefore, LostAfter,
+	ControllerPause, ControllerCrash, MidCallCrash, RoleTaken,
+	BrokerCrash, BrokerBounce, BrokerShutdown, LogDirFailure, SilentBroker, SlowBroker,
+	BrokerReset, BrokerZooKeeperCut, BrokerControlCut,
+	OutsideWrite, HalfDeletion,
 }
 
-var protocols = []model.InterBrokerProtocol{model.IBP_3_9_IV0, model.IBP_3_9_IV0, model.IBP_3_0_IV0, model.IBP_2_8_IV0, model.IBP_2_6_IV0, model.IBP_2_4_IV1, model.IBP_1_0_IV0}
+// percentOfSeeds returns the share of seeds in which the fault is enabled.
+func (f Fault) percentOfSeeds() int {
+	switch f {
+	case HalfDeletion:
+		return 5
+	case OutsideWrite:
+		return 20
+	case SilentBroker, LogDirFailure:
+		return 25
+	}
+	return 40
+}
 
+// A plan holds the parameters that are derived from the seed before the simulation starts, such as
+// the cluster's size and the enabled faults. Times are in µs, except for balancerMillis.
+type plan struct {
+	// The size of the cluster.
+	controllers   int
+	brokers       int
+	logDirs       int // per broker
+	topicNames    int // how many different names the operators use
+	maxPartitions int // of a new topic
+	maxReplicas   int
+
+	// Kafka's settings.
+	ibp            model.InterBrokerProtocol
+	deletion       bool  // delete.topic.enable
+	unclean        bool  // unclean.leader.election.enable
+	balancer       bool  // auto.leader.rebalance.enable
+	balancerMillis int64 // between two checks of the leader imbalance
+	sessionTimeout int64
+
+	// Which of Kafka's own bugs are fixed. See engine.Fixes.
+	clearBatches   bool
+	fixGhostStates bool
+	fixHalfDeleted bool
+
+	// What happens to the cluster, and how fast.
+	faults         []Fault // the faults that can occur
+	faultDuration  int64   // from the start until all faults end
+	faultInterval  int64   // between two faults, on average
+	actionInterval int64   // between two actions of operators, on average
+	latency        int64   // of a typical message, one way
+	maxCatchUp     int64   // the longest that a follower needs to catch up
+}
+
+// protocols are the inter-broker protocols to choose from. The newest is listed twice to make it
+// more likely.
+var protocols = []model.InterBrokerProtocol{
+	model.IBP_3_9_IV0, model.IBP_3_9_IV0, model.IBP_3_0_IV0, model.IBP_2_8_IV0,
+	model.IBP_2_6_IV0, model.IBP_2_4_IV1, model.IBP_1_0_IV0,
+}
+
+// randomPlan draws a plan from r. Reordering the draws would change the plan of every seed.
 func randomPlan(r *rand.Rand) plan {
-	one := func(of ...int64) int64 { return of[r.IntN(len(of))] }
-	p := plan{controllers: 2, brokers: 1 + r.IntN(6), topicNames: 1 + r.IntN(5), maxPartitions: 1 + r.IntN(4), logDirs: 1 + r.IntN(3),
-		ibp: protocols[r.IntN(len(protocols))], deletion: r.IntN(12) > 0, balancer: r.IntN(3) == 0, unclean: r.IntN(4) == 0,
-		balancerMillis: one(5_000, 20_000, 60_000), clearBatches: r.IntN(8) > 0, fixGhostStates: r.IntN(4) == 0, fixHalfDeleted: r.IntN(4) == 0,
-		faultInterval: one(500_000, 2*second, 8*second), actionInterval: one(500_000, 2*second, 5*second),
-		faultDuration: one(30, 60, 120) * second, latency: one(200, 1_000, 10_000, 40_000), sessionTimeout: one(4, 6, 18) * second, maxCatchUp: one(0, 1, 8) * second}
+	oneOf := func(values ...int64) int64 { return pick(r, values) }
+	oneIn := func(n int) bool { return r.IntN(n) == 0 }
+
+	p := plan{
+		controllers:    2,
+		brokers:        1 + r.IntN(6),
+		topicNames:     1 + r.IntN(5),
+		maxPartitions:  1 + r.IntN(4),
+		logDirs:        1 + r.IntN(3),
+		ibp:            pick(r, protocols),
+		deletion:       !oneIn(12),
+		balancer:       oneIn(3),
+		unclean:        oneIn(4),
+		balancerMillis: oneOf(5_000, 20_000, 60_000),
+		clearBatches:   !oneIn(8),
+		fixGhostStates: oneIn(4),
+		fixHalfDeleted: oneIn(4),
+		faultInterval:  oneOf(second/2, 2*second, 8*second),
+		actionInterval: oneOf(second/2, 2*second, 5*second),
+		faultDuration:  oneOf(30, 60, 120) * second,
+		latency:        oneOf(200, 1_000, 10_000, 40_000),
+		sessionTimeout: oneOf(4, 6, 18) * second,
+		maxCatchUp:     oneOf(0, 1, 8) * second,
+	}
 	p.maxReplicas = 1 + r.IntN(min(4, p.brokers))
-	if r.IntN(4) == 0 {
+	if oneIn(4) {
 		p.controllers = 3
 	}
+
 	for _, f := range Faults {
-		chance := 40
-		switch f {
-		case HalfDeletion:
-			chance = 5
-		case OutsideWrite:
-			chance = 20
-		case SilentBroker, LogDirFailure:
-			chance = 25
-		}
-		if r.IntN(100) < chance {
+		if r.IntN(100) < f.percentOfSeeds() {
 			p.faults = append(p.faults, f)
 		}
 	}
@@ -93,18 +146,23 @@ func randomPlan(r *rand.Rand) plan {
 
 // String returns a one-line description of the plan.
 func (p *plan) String() string {
-	on := func(name string, on bool) string {
-		if on {
+	label := func(name string, enabled bool) string {
+		if enabled {
 			return " " + name
 		}
 		return ""
 	}
-	var names []string
+	settings := label("deletion", p.deletion) + label("balancer", p.balancer) + label("unclean", p.unclean)
+	fixes := label("clear-batches", p.clearBatches) +
+		label("ghost-states", p.fixGhostStates) +
+		label("half-deleted-topics", p.fixHalfDeleted)
+
+	var faults []string
 	for _, f := range p.faults {
-		names = append(names, string(f))
+		faults = append(faults, string(f))
 	}
-	return fmt.Sprintf("%d controllers, %d brokers of %d log dirs, %d topics of up to %d partitions x %d, inter-broker protocol %s,%s%s%s%s%s%s latency %d µs, session %d s, %d s of faults: %s",
+
+	return fmt.Sprintf("%d controllers, %d brokers of %d log dirs, %d topics of up to %d partitions x %d, inter-broker protocol %s,%s%s latency %d µs, session %d s, %d s of faults: %s",
 		p.controllers, p.brokers, p.logDirs, p.topicNames, p.maxPartitions, p.maxReplicas, p.ibp,
-		on("deletion", p.deletion), on("balancer", p.balancer), on("unclean", p.unclean), on("clear-batches", p.clearBatches), on("ghost-states", p.fixGhostStates), on("half-deleted-topics", p.fixHalfDeleted),
-		p.latency, p.sessionTimeout/second, p.faultDuration/second, strings.Join(names, ", "))
+		settings, fixes, p.latency, p.sessionTimeout/second, p.faultDuration/second, strings.Join(faults, ", "))
 }

@@ -14,7 +14,7 @@ type Stats struct {
 	Steps            int            `json:"steps"`
 	VirtualMillis    int64          `json:"virtual_ms"`
 	Faults           map[string]int `json:"faults"`
-	Actions          int            `json:"actions"`
+	Actions          int            `json:"actions"` // of operators
 	Failovers        int            `json:"failovers"`
 	Elections        map[string]int `json:"elections"`
 	UncleanElections int            `json:"unclean_elections"`
@@ -22,12 +22,12 @@ type Stats struct {
 	ReplicasDeleted  int            `json:"replicas_deleted"`
 	Reassignments    int            `json:"reassignments"`
 	Uncontrolled     int            `json:"uncontrolled_shutdowns"`
-	Requests         int            `json:"requests"`
+	Requests         int            `json:"requests"` // from controllers to brokers
 	Refused          int            `json:"requests_refused"`
 	Resent           int            `json:"requests_resent"`
 	Unanswered       int            `json:"requests_unanswered"`
 	Transactions     int64          `json:"transactions"`
-	Excluded         map[string]int `json:"excluded"`
+	Excluded         map[string]int `json:"excluded"` // Kafka's own dead ends, which are not failures
 }
 
 // NewStats returns an empty Stats with its maps initialized.
@@ -37,22 +37,27 @@ func NewStats() Stats {
 
 func (s Stats) String() string {
 	var out strings.Builder
-	fmt.Fprintf(&out, "%d seeds: %d steps in %s of virtual time\n", s.Seeds, s.Steps, (time.Duration(s.VirtualMillis) * time.Millisecond).Round(time.Second))
-	fmt.Fprintf(&out, "%d transactions; %d requests to brokers, %d refused, %d sent again, %d unanswered\n", s.Transactions, s.Requests, s.Refused, s.Resent, s.Unanswered)
-	fmt.Fprintf(&out, "%d failovers; %d actions of operators, among them %d deletions, %d reassignments; %d replicas deleted\n", s.Failovers, s.Actions, s.Deletions, s.Reassignments, s.ReplicasDeleted)
-	for _, x := range []struct {
-		title  string
-		counts map[string]int
-	}{{fmt.Sprintf("elections with a leader (%d unclean), by strategy", s.UncleanElections), s.Elections}, {"faults", s.Faults}, {"left out, being Kafka's own dead ends", s.Excluded}} {
-		fmt.Fprintf(&out, "%s:\n", x.title)
-		for _, name := range slices.Sorted(maps.Keys(x.counts)) {
-			fmt.Fprintf(&out, "  %7d  %s\n", x.counts[name], name)
-		}
-	}
+	virtualTime := (time.Duration(s.VirtualMillis) * time.Millisecond).Round(time.Second)
+	fmt.Fprintf(&out, "%d seeds: %d steps in %s of virtual time\n", s.Seeds, s.Steps, virtualTime)
+	fmt.Fprintf(&out, "%d transactions; %d requests to brokers, %d refused, %d sent again, %d unanswered\n",
+		s.Transactions, s.Requests, s.Refused, s.Resent, s.Unanswered)
+	fmt.Fprintf(&out, "%d failovers; %d actions of operators, among them %d deletions, %d reassignments; %d replicas deleted\n",
+		s.Failovers, s.Actions, s.Deletions, s.Reassignments, s.ReplicasDeleted)
+
+	writeCounts(&out, fmt.Sprintf("elections with a leader (%d unclean), by strategy", s.UncleanElections), s.Elections)
+	writeCounts(&out, "faults", s.Faults)
+	writeCounts(&out, "left out, being Kafka's own dead ends", s.Excluded)
 	return out.String()
 }
 
-func (s *Stats) fault(f Fault) { s.Faults[string(f)]++ }
+func writeCounts(out *strings.Builder, title string, counts map[string]int) {
+	fmt.Fprintf(out, "%s:\n", title)
+	for _, name := range slices.Sorted(maps.Keys(counts)) {
+		fmt.Fprintf(out, "  %7d  %s\n", counts[name], name)
+	}
+}
+
+func (s *Stats) countFault(f Fault) { s.Faults[string(f)]++ }
 
 // Add adds the counts in o to s.
 func (s *Stats) Add(o Stats) {
@@ -71,17 +76,25 @@ func (s *Stats) Add(o Stats) {
 	s.Resent += o.Resent
 	s.Unanswered += o.Unanswered
 	s.Transactions += o.Transactions
-	for _, x := range []struct{ to, from map[string]int }{{s.Faults, o.Faults}, {s.Elections, o.Elections}, {s.Excluded, o.Excluded}} {
-		for k, n := range x.from {
-			x.to[k] += n
-		}
+
+	addCounts(s.Faults, o.Faults)
+	addCounts(s.Elections, o.Elections)
+	addCounts(s.Excluded, o.Excluded)
+}
+
+func addCounts(total, counts map[string]int) {
+	for name, n := range counts {
+		total[name] += n
 	}
 }
 
 // Stats returns the simulation's statistics so far.
 func (s *Sim) Stats() Stats {
-	out := NewStats()
-	out.Add(s.stats)
-	out.Seeds, out.Steps, out.VirtualMillis, out.Transactions = 1, s.steps, s.now/1000, s.monitor.zxid
-	return out
+	stats := NewStats()
+	stats.Add(s.stats) // copies the maps
+	stats.Seeds = 1
+	stats.Steps = s.steps
+	stats.VirtualMillis = s.now / millisecond
+	stats.Transactions = s.monitor.zxid
+	return stats
 }

@@ -21,7 +21,7 @@ func (s *Sim) injectFault() {
 		c = active
 	}
 	if s.strikeController(f, c) || s.strikeBroker(f, n, c) || s.strikeZnodes(f) {
-		s.stats.fault(f)
+		s.stats.countFault(f)
 		s.tracef("fault: %s", f)
 	}
 }

@@ -9,7 +9,7 @@ import (
 // An Outcome is the result of simulating one seed.
 type Outcome struct {
 	Seed    uint64
-	Failure *Failure // nil: everything was in order
+	Failure *Failure // nil if all checks passed
 	Stats   Stats
 }
 
@@ -25,29 +25,33 @@ func Play(opt Options) Outcome {
 // calls the each callback with every outcome, in seed order and on the caller's goroutine. It stops
 // early if the callback returns false or ctx is done.
 func Sweep(ctx context.Context, opt Options, n, workers int, each func(Outcome) bool) {
+	// Each seed has its own buffered channel, so workers never block and the order is kept.
 	outcomes := make([]chan Outcome, n)
 	for i := range outcomes {
 		outcomes[i] = make(chan Outcome, 1)
 	}
-	var next atomic.Int64
+
 	var wg sync.WaitGroup
 	ctx, stop := context.WithCancel(ctx)
 	defer wg.Wait()
-	defer stop()
+	defer stop() // runs before Wait, so that the workers end
+
+	var claimed atomic.Int64 // how many seeds the workers have taken
 	for range max(1, workers) {
 		wg.Go(func() {
 			for ctx.Err() == nil {
-				i := int(next.Add(1)) - 1
+				i := int(claimed.Add(1)) - 1
 				if i >= n {
 					return
 				}
-				one := opt
-				one.Seed += uint64(i)
-				one.Trace = nil
-				outcomes[i] <- Play(one)
+				seedOpt := opt
+				seedOpt.Seed += uint64(i)
+				seedOpt.Trace = nil
+				outcomes[i] <- Play(seedOpt)
 			}
 		})
 	}
+
 	for i := range outcomes {
 		select {
 		case o := <-outcomes[i]:
