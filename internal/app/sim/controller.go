@@ -369,40 +369,7 @@ func (c *controller) recordDeadEnd(why, topic string) {
 
 // idle reports whether the process has nothing to do.
 func (c *controller) idle() bool {
-	return c.eng != nil && !c.paused && !c.awaitingCall && c.eng.At() == nil && len(c.asides) == 0 && c.zk.up && c.backlogUntil <= c.s.now
-}
-
-// struck lets a waiting fault strike at a write. unit is the part of the call that is
-// being carried out; before says whether it has yet to happen. struck returns true if the
-// connection is lost.
-func (c *controller) struck(f *zkCall, unit int, before bool) bool {
-	if len(c.armedFaults) == 0 || !f.call.Ops[f.units[unit][0]].Kind.Writes() || c.held != nil {
-		return false
-	}
-	for i, fault := range c.armedFaults {
-		switch {
-		case fault == LostBefore && before, fault == LostAfter && !before,
-			(fault == MidCallExpiry || fault == MidCallCrash) && !before && len(f.todo) > 0:
-		default:
-			continue
-		}
-		c.armedFaults = slices.Delete(c.armedFaults, i, i+1)
-		c.s.tracef("%s: %s at %s", c, fault, f.call)
-		if fault != LostAfter { // LostAfter is counted where the answer is lost
-			c.s.stats.countFault(fault)
-		}
-		switch fault {
-		case MidCallExpiry:
-			c.zk.expire()
-		case MidCallCrash:
-			c.crash()
-			c.s.after(c.s.upTo(10*second), c.start)
-		default:
-			c.zk.interrupt(c.s.upTo(second))
-		}
-		return true
-	}
-	return false
+	return c.eng != nil && !c.paused && !c.awaitingCall && c.eng.At() == nil && len(c.asides) == 0 && c.zk.connected() && c.backlogUntil <= c.s.now
 }
 
 func (s *Sim) traceResult(c *controller, f *zkCall, r model.Result) {

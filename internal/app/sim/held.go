@@ -52,7 +52,7 @@ func Hold(opt Options, id int32, steps int) (*Held, error) {
 // tryHandOver reports whether the debugger takes over this controller now.
 func (s *Sim) tryHandOver(c *controller) bool {
 	h := s.held
-	if h == nil || h.c != nil || c.id != h.of || c.steps < h.at || c.awaitingCall || len(c.asides) > 0 || len(c.zk.calls) > 0 || !c.zk.up {
+	if h == nil || h.c != nil || c.id != h.of || c.steps < h.at || c.awaitingCall || len(c.asides) > 0 || len(c.zk.calls) > 0 || !c.zk.connected() {
 		return false
 	}
 	h.c, c.held = c, h

@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"slices"
+
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -51,6 +53,50 @@ func (s *Sim) strikeController(f Fault, c *controller) bool {
 		return false
 	}
 	return true
+}
+
+// triggerArmedFault is called just before and just after the server executes a request. If the
+// request is a write, it triggers the first armed fault that is due at this point. It reports
+// whether there was one, in which case the connection has broken.
+func (c *controller) triggerArmedFault(call *zkCall, request *zkRequest) bool {
+	if len(c.armedFaults) == 0 || !call.call.Ops[request.first].Kind.Writes() || c.held != nil {
+		return false
+	}
+	i := slices.IndexFunc(c.armedFaults, func(f Fault) bool { return f.isDue(call, request) })
+	if i < 0 {
+		return false
+	}
+	fault := c.armedFaults[i]
+	c.armedFaults = slices.Delete(c.armedFaults, i, i+1)
+
+	c.s.tracef("%s: %s at %s", c, fault, call.call)
+	if fault != LostAfter { // recordLostResponse counts that one
+		c.s.stats.countFault(fault)
+	}
+
+	switch fault {
+	case MidCallExpiry:
+		c.zk.expire()
+	case MidCallCrash:
+		c.crash()
+		c.s.after(c.s.upTo(10*second), c.start)
+	case LostBefore, LostAfter:
+		c.zk.interrupt(c.s.upTo(second))
+	}
+	return true
+}
+
+// isDue reports whether an armed fault applies to a write, given how far the call has come.
+func (f Fault) isDue(call *zkCall, write *zkRequest) bool {
+	switch f {
+	case LostBefore:
+		return !write.executed
+	case LostAfter:
+		return write.executed
+	case MidCallExpiry, MidCallCrash:
+		return write.executed && len(call.inTransit) > 0
+	}
+	return false
 }
 
 func (s *Sim) strikeBroker(f Fault, n *node, c *controller) bool {

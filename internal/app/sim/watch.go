@@ -248,10 +248,9 @@ func (c *controller) recordResult(op *model.Op, r *model.OpResult) {
 type topicExistence map[string]bool
 
 // record is called before the operations are carried out.
-func (x topicExistence) record(s *Sim, call *model.Call, lo, hi int) {
+func (x topicExistence) record(s *Sim, ops []model.Op) {
 	w := s.monitor
-	for i := lo; i < hi; i++ {
-		op := &call.Ops[i]
+	for _, op := range ops {
 		if op.Kind != model.OpDelete {
 			continue
 		}

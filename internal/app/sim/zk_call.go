@@ -1,0 +1,259 @@
+package sim
+
+import (
+	"slices"
+
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// A zkCall is a controller's ZooKeeper call that has not finished yet.
+//
+// An atomic call is a single request. Any other call is one request per operation, and other
+// clients' requests may come between them. The requests reach the server one by one, and the call
+// finishes when the last response reaches the client. If the connection breaks, the requests without
+// a response are sent again after the reconnect, so the server may execute a write twice.
+type zkCall struct {
+	session *session
+	call    *model.Call
+	onDone  func(*zkCall, model.Result)
+
+	requests  []zkRequest
+	inTransit []*zkRequest     // the requests that are on their way to the server, in order
+	results   []model.OpResult // parallel to call.Ops
+
+	topicExistence topicExistence // kept for the invariant checks
+}
+
+// A zkRequest is a part of a call that the server executes in one step.
+type zkRequest struct {
+	first, end int // its operations are call.Ops[first:end]
+
+	executed   bool  // the server has executed it, and the response has not been lost
+	responseAt int64 // if it was executed, when the response reaches the client
+}
+
+func (r *zkRequest) answeredBy(now int64) bool { return r.executed && r.responseAt <= now }
+
+func newZKCall(z *session, call *model.Call, onDone func(*zkCall, model.Result)) *zkCall {
+	c := &zkCall{
+		session:        z,
+		call:           call,
+		onDone:         onDone,
+		results:        make([]model.OpResult, len(call.Ops)),
+		topicExistence: topicExistence{},
+	}
+	if call.Atomic {
+		c.requests = []zkRequest{{first: 0, end: len(call.Ops)}}
+		return c
+	}
+
+	c.requests = make([]zkRequest, len(call.Ops))
+	for i := range call.Ops {
+		c.requests[i] = zkRequest{first: i, end: i + 1}
+	}
+	return c
+}
+
+// send sends the requests that have no response yet.
+func (c *zkCall) send() {
+	z, s := c.session, c.session.s
+
+	c.inTransit = nil
+	for i := range c.requests {
+		if request := &c.requests[i]; !request.answeredBy(s.now) {
+			c.inTransit = append(c.inTransit, request)
+		}
+	}
+	if len(c.inTransit) == 0 { // the last response arrived before the connection broke
+		s.after(0, func() { z.owner.deliver(c.finish) })
+		return
+	}
+	c.scheduleNextRequest(s.latency())
+}
+
+func (c *zkCall) scheduleNextRequest(delay int64) {
+	z := c.session
+	z.lastServerArrival = max(z.lastServerArrival, z.s.now+delay)
+	z.transmit(z.lastServerArrival, c.serveNextRequest)
+}
+
+// serveNextRequest runs when a request reaches the server. It executes the request, and schedules
+// either the following one or the end of the call. A fault may break the connection just before or
+// after the execution.
+func (c *zkCall) serveNextRequest() {
+	if len(c.inTransit) == 0 {
+		return
+	}
+	z, s := c.session, c.session.s
+	request := c.inTransit[0]
+
+	if z.owner.triggerArmedFault(c, request) {
+		return
+	}
+	c.inTransit = c.inTransit[1:]
+	c.execute(request)
+	request.executed = true
+	request.responseAt = z.nextClientArrival()
+	if z.owner.triggerArmedFault(c, request) {
+		return
+	}
+
+	if len(c.inTransit) == 0 {
+		z.transmit(request.responseAt, func() { z.owner.deliver(c.finish) })
+		return
+	}
+
+	// The client pipelines its requests, so they arrive close together. One in 20 lags behind.
+	gap := s.upTo(s.plan.latency / 8)
+	if s.rng.IntN(20) == 0 {
+		gap += s.latency()
+	}
+	c.scheduleNextRequest(gap)
+}
+
+// finish passes the results to onDone, unless the call has already finished or been abandoned.
+func (c *zkCall) finish() {
+	z := c.session
+	i := slices.Index(z.calls, c)
+	if i < 0 {
+		return
+	}
+	z.calls = slices.Concat(z.calls[:i], z.calls[i+1:])
+	c.onDone(c, model.Result{At: z.s.unixMillis(), Ops: c.results})
+}
+
+// failExpired finishes the call after its session has expired. Operations without a response get
+// SESSIONEXPIRED.
+func (c *zkCall) failExpired() {
+	expired := model.OpResult{Code: model.CodeSessionExpired}
+	if c.call.Fenced {
+		expired.Check = model.CodeSessionExpired
+	}
+
+	for _, request := range c.requests {
+		if request.answeredBy(c.session.s.now) {
+			continue
+		}
+		for i := request.first; i < request.end; i++ {
+			c.results[i] = expired
+		}
+	}
+	c.finish()
+}
+
+// onDisconnect discards the requests and responses that are in transit.
+func (c *zkCall) onDisconnect() {
+	c.inTransit = nil
+	for i := range c.requests {
+		request := &c.requests[i]
+		if request.executed && !request.answeredBy(c.session.s.now) {
+			request.executed = false
+			c.recordLostResponse(&c.call.Ops[request.first])
+		}
+	}
+}
+
+// recordLostResponse records that op was executed but its response was lost. Repeating a write then
+// fails with NODEEXISTS or BADVERSION, from which Kafka's controller may not recover. The final
+// checks must know of such a dead end, so that they don't blame the engine.
+func (c *zkCall) recordLostResponse(op *model.Op) {
+	owner := c.session.owner
+	if op.Kind.Writes() {
+		owner.s.stats.countFault(LostAfter)
+	}
+
+	znode := model.ParsePath(op.Path)
+	switch {
+	case op.Kind == model.OpCreate:
+		owner.recordDeadEnd(creationLost, znode.Topic)
+	case op.Kind == model.OpSet && znode.Kind == model.PartitionStateZnode:
+		owner.deadEnds[znode.Topic] = changeLost
+	}
+}
+
+// execute runs a request on the server and stores the outcome in c.results.
+func (c *zkCall) execute(request *zkRequest) {
+	z, s := c.session, c.session.s
+	c.topicExistence.record(s, c.call.Ops[request.first:request.end])
+
+	// The monitor checks each transaction, and needs to know who caused it.
+	s.monitor.caller = z.owner
+	s.monitor.call = c.call
+	defer s.monitor.clearCaller()
+
+	if c.call.Atomic {
+		c.executeMulti()
+		return
+	}
+
+	op := &c.call.Ops[request.first]
+	var result model.OpResult
+	switch {
+	case !op.Kind.Writes():
+		result = c.read(op)
+	case c.call.Fenced:
+		result = c.writeFenced(op)
+	default:
+		result = c.write(op)
+	}
+	result = s.opt.Plant.alterResult(s, op, result)
+	c.results[request.first] = result
+	z.owner.recordResult(op, &result)
+}
+
+// executeMulti runs all of the call's operations as one transaction.
+func (c *zkCall) executeMulti() {
+	ops := make([]server.Op, len(c.call.Ops))
+	for i := range ops {
+		ops[i] = server.OpOf(&c.call.Ops[i])
+	}
+	results, _ := c.session.s.store.Multi(c.session.id, ops)
+	for i, result := range results {
+		c.results[i] = result.Model()
+	}
+}
+
+func (c *zkCall) read(op *model.Op) model.OpResult {
+	store := c.session.s.store
+	var watcher server.Watcher
+	if op.Watch {
+		watcher = c.session
+	}
+
+	var result model.OpResult
+	var stat server.Stat
+	switch op.Kind {
+	case model.OpGet:
+		result.Data, stat, result.Code = store.GetW(watcher, op.Path)
+	case model.OpExists:
+		stat, result.Code = store.ExistsW(watcher, op.Path)
+	default:
+		result.Children, stat, result.Code = store.ChildrenW(watcher, op.Path)
+	}
+	result.Stat = stat.Stat
+	return result
+}
+
+func (c *zkCall) write(op *model.Op) model.OpResult {
+	result, _ := c.session.s.store.Apply(c.session.id, server.OpOf(op))
+	return result.Model()
+}
+
+// writeFenced applies a write only if the controller epoch has not changed. A bug that was planted
+// to test the simulation may alter the write or skip the check.
+func (c *zkCall) writeFenced(op *model.Op) model.OpResult {
+	s := c.session.s
+	op = s.opt.Plant.alterWrite(c, op)
+	if s.opt.Plant == FenceSkipped {
+		return c.write(op)
+	}
+
+	fence := server.Check(model.ControllerEpochPath, c.call.Epoch)
+	results, _ := s.store.Multi(c.session.id, []server.Op{fence, server.OpOf(op)})
+	fenceResult, writeResult := results[0], results[1]
+	if fenceResult.Code != server.OK {
+		return model.OpResult{Code: model.CodeRuntimeInconsistency, Check: fenceResult.Code}
+	}
+	return writeResult.Model()
+}
