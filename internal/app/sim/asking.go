@@ -76,7 +76,7 @@ func (s *Sim) ask(c *controller, from *node, a model.Request, then func(model.Re
 	s.pending = append(s.pending, x)
 	s.markActivity()
 	s.after(s.latency(), func() {
-		if c.eng == nil || c.incarnation != x.life {
+		if !c.running() || c.incarnation != x.life {
 			s.completeRequest(x.id, nil)
 			return
 		}

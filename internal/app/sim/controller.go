@@ -15,37 +15,57 @@ import (
 // listener is the name of the only listener that controllers and brokers have.
 const listener = "PLAINTEXT"
 
-// A controller is a simulated controller process, consisting of an engine and its ZooKeeper
-// session, broker channels and timers. It can crash and restart, and the life field distinguishes
-// its incarnations.
+// localEndpoints returns the endpoints of a controller or broker. Nothing listens on the port.
+func localEndpoints(port int32) []model.Endpoint {
+	return []model.Endpoint{{Listener: listener, Protocol: listener, Host: "127.0.0.1", Port: port}}
+}
+
+// A controller is a simulated controller that can crash, restart and be paused.
+//
+// It drives an engine, which does no I/O itself. The engine accepts inputs and offers one step at a
+// time, such as a ZooKeeper call or a request to a broker. The controller performs the step in the
+// simulated cluster, gives the engine the result and checks the invariants. Everything that reaches
+// the controller from outside goes through deliver.
 type controller struct {
-	s           *Sim
-	id          int32
+	s  *Sim
+	id int32
+
+	// incarnation increases at each start and crash. A scheduled action compares it to find out
+	// whether the process that it was meant for is gone.
 	incarnation int
-	eng         *engine.Engine // nil: the process is down
-	inv         *invariants.Checker
-	zk          *session
+	process
 
+	steps        int             // taken by all incarnations
+	countedEpoch int32           // the last controller epoch that was counted as a failover
+	checkedCall  *zkCall         // the call whose result the invariants are checking, if any
+	journal      *journal.Writer // nil unless this controller is recorded
+	held         *Held           // nil unless a debugger drives this controller
+}
+
+// A process is the part of a controller that is replaced at each start.
+type process struct {
+	eng      *engine.Engine // nil while the process is down
+	zk       *session
+	channels map[int32]*channel // by broker id
+	alarms   map[string]int     // how often each timer was set or cancelled
+
+	// ZooKeeper calls in progress. An aside is an admin request that runs outside the event queue.
+	awaitingCall bool                  // the event thread waits for a call
+	asideCalls   map[uint64]model.Step // the call for which each aside waits, by its id
+
+	// Injected faults.
 	paused       bool
-	backlog      []func() // what arrived while it was paused
-	backlogUntil int64    // when it will have processed the last of that
+	backlog      []func() // what has arrived during the pause
+	backlogUntil int64    // after a pause, when the last of the backlog is delivered
+	armedFaults  []Fault  // faults that wait for one of the next writes
 
-	awaitingCall bool // the event thread is waiting for a call
-	asides       map[uint64]model.Step
-	alarms       map[string]int
-	channels     map[int32]*channel
-	armedFaults  []Fault // faults that will strike at one of the next writes
-	hasLeftovers bool    // its batches still contain requests of an earlier term, and nothing removes them
-
-	steps   int // steps taken in all its lives
-	journal *journal.Writer
-	held    *Held // set if a debugger takes its steps
-
-	countedEpoch int32 // the last term that was counted in the statistics
-	deadEnds     map[string]string
-	ineligibleAt map[string]int64 // topics marked ineligible for deletion, with the zxid at that moment
-	checkedCall  *zkCall          // the call whose result the invariants are checking
-	stateCzxids  map[model.TopicPartition]int64
+	// What the checks know about the process. A dead end is a state from which Kafka's own
+	// controller doesn't recover, and which therefore isn't a failure.
+	inv          *invariants.Checker
+	deadEnds     map[string]string              // by topic, or under anyTopic
+	hasLeftovers bool                           // its batches hold requests of an earlier term
+	ineligibleAt map[string]int64               // the zxid at which each topic became ineligible for deletion
+	stateCzxids  map[model.TopicPartition]int64 // identifies the state znode that it last read or wrote
 }
 
 func newController(s *Sim, id int32) *controller {
@@ -58,48 +78,73 @@ func newController(s *Sim, id int32) *controller {
 
 func (c *controller) String() string { return fmt.Sprintf("controller %d", c.id) }
 
-// config returns the configuration of its engine.
+func (c *controller) running() bool { return c.eng != nil }
+
+// stillRuns reports whether the given incarnation of the process is the one that is running.
+func (c *controller) stillRuns(incarnation int) bool {
+	return c.running() && c.incarnation == incarnation
+}
+
+// idle reports whether the process is running, connected and has nothing to do.
+func (c *controller) idle() bool {
+	if !c.running() || c.paused || c.backlogUntil > c.s.now || !c.zk.connected() {
+		return false
+	}
+	return !c.awaitingCall && len(c.asideCalls) == 0 && c.eng.At() == nil
+}
+
+// config returns the engine configuration that the plan calls for.
 func (c *controller) config() engine.Config {
 	p := &c.s.plan
 	cfg := engine.DefaultConfig(c.id)
-	cfg.IBP, cfg.DeleteTopicEnable, cfg.AutoRebalance, cfg.ImbalanceCheckInterval = p.ibp, p.deletion, p.balancer, p.balancerMillis
+	cfg.Self = &model.Broker{ID: c.id, Endpoints: localEndpoints(20_000 + c.id)}
+	cfg.IBP = p.ibp
+	cfg.DeleteTopicEnable = p.deletion
+	cfg.AutoRebalance = p.balancer
+	cfg.ImbalanceCheckInterval = p.balancerMillis
+	cfg.NumPartitions = int32(p.maxPartitions)
+	cfg.ReplicationFactor = int16(p.maxReplicas)
 	cfg.Fix = engine.Fixes{ClearBatches: p.clearBatches, GhostStates: p.fixGhostStates, HalfDeletedTopics: p.fixHalfDeleted}
 	if p.unclean {
 		cfg.BrokerConfig = map[string]string{model.UncleanSetting: "true"}
 	}
-	cfg.NumPartitions, cfg.ReplicationFactor = int32(p.maxPartitions), int16(p.maxReplicas)
-	cfg.Self = &model.Broker{ID: c.id, Endpoints: []model.Endpoint{{Listener: listener, Protocol: listener, Host: "127.0.0.1", Port: 20_000 + c.id}}}
 	return cfg
 }
 
 // start starts the process, unless it is running.
 func (c *controller) start() {
-	if c.eng != nil {
+	if c.running() {
 		return
 	}
 	c.incarnation++
-	c.eng = engine.New(c.config())
+	c.process = process{
+		eng:          engine.New(c.config()),
+		channels:     map[int32]*channel{},
+		alarms:       map[string]int{},
+		asideCalls:   map[uint64]model.Step{},
+		deadEnds:     map[string]string{},
+		ineligibleAt: map[string]int64{},
+		stateCzxids:  map[model.TopicPartition]int64{},
+	}
 	c.journal.Engine(c.s.unixMillis(), debugger.EncodeSettings(c.eng.Config()))
 	c.inv = invariants.New(c.eng, c.znode)
-	c.asides, c.alarms, c.channels = map[uint64]model.Step{}, map[string]int{}, map[int32]*channel{}
-	c.ineligibleAt = map[string]int64{}
-	c.deadEnds, c.stateCzxids = map[string]string{}, map[model.TopicPartition]int64{}
-	c.awaitingCall, c.paused, c.backlog, c.armedFaults, c.backlogUntil, c.hasLeftovers = false, false, nil, nil, 0, false
 	c.zk = c.s.openSession(c)
+
 	c.s.tracef("%s starts, session 0x%x", c, c.zk.id)
 	c.input(&model.Started{Session: c.zk.id})
 	c.run()
 }
 
-// crash ends the process. Its session ends later.
+// crash ends the process, unless a debugger drives it. Its ZooKeeper session ends later.
 func (c *controller) crash() {
-	if c.eng == nil || c.held != nil {
+	if !c.running() || c.held != nil {
 		return
 	}
 	c.s.tracef("%s crashes", c)
 	c.incarnation++
 	c.eng.Close()
 	c.eng = nil
+
 	for _, id := range slices.Sorted(maps.Keys(c.channels)) {
 		c.channels[id].drop()
 	}
@@ -107,88 +152,97 @@ func (c *controller) crash() {
 	c.zk.abandon(c.s.upTo(c.s.plan.sessionTimeout))
 }
 
-// deliver lets something happen in the process: now, or when the process continues.
-func (c *controller) deliver(f func()) {
-	life := c.incarnation
-	do := func() {
-		if c.incarnation == life && c.eng != nil {
-			f()
-			c.run()
-		}
-	}
-	switch {
-	case c.eng == nil:
-	case c.paused:
-		c.backlog = append(c.backlog, do)
-	case c.backlogUntil > c.s.now: // what arrived while it was stopped must come first
-		c.s.at(c.backlogUntil, do)
-	default:
-		do()
-	}
-}
-
-// pause stops the process for a time, like SIGSTOP.
-func (c *controller) pause(d int64) {
-	if c.eng == nil || c.paused || c.held != nil {
+// pause stops the process for the given duration, like SIGSTOP, unless a debugger drives it.
+func (c *controller) pause(duration int64) {
+	if !c.running() || c.paused || c.held != nil {
 		return
 	}
 	c.paused = true
-	life, zk := c.incarnation, c.zk
-	c.s.tracef("%s is stopped for %d ms", c, d/1000)
+	c.s.tracef("%s is stopped for %d ms", c, duration/millisecond)
+
+	incarnation := c.incarnation
+	zk := c.zk
 	c.s.after(c.s.plan.sessionTimeout, func() {
-		if c.incarnation == life && c.paused && c.zk == zk {
+		if c.incarnation == incarnation && c.paused && c.zk == zk {
 			zk.expire()
 		}
 	})
-	c.s.after(d, func() {
-		if c.incarnation == life {
+	c.s.after(duration, func() {
+		if c.incarnation == incarnation {
 			c.resume()
 		}
 	})
 }
 
-// resume continues a paused process. It processes what has arrived in the meantime bit by
-// bit, while its event thread is already working again.
+// resume continues a paused process. The backlog is delivered gradually, so the event thread works
+// with outdated knowledge for a moment.
 func (c *controller) resume() {
 	if !c.paused {
 		return
 	}
 	c.s.tracef("%s goes on", c)
 	c.paused = false
-	at := c.s.now
-	for _, do := range c.backlog {
-		at += c.s.upTo(2_000)
-		c.s.at(at, do)
+
+	c.backlogUntil = c.s.now
+	for _, delivery := range c.backlog {
+		c.backlogUntil += c.s.upTo(2 * millisecond)
+		c.s.at(c.backlogUntil, delivery)
 	}
-	c.backlogUntil, c.backlog = at, nil
+	c.backlog = nil
 	c.run()
 }
 
+// deliver runs action in the process and then lets the engine take its steps. If the process is
+// paused, that happens after it resumes. If it is down or crashes first, the action is dropped.
+func (c *controller) deliver(action func()) {
+	if !c.running() {
+		return
+	}
+	incarnation := c.incarnation
+	delivery := func() {
+		if c.stillRuns(incarnation) {
+			action()
+			c.run()
+		}
+	}
+
+	switch {
+	case c.paused:
+		c.backlog = append(c.backlog, delivery)
+	case c.backlogUntil > c.s.now: // what arrived during the pause must come first
+		c.s.at(c.backlogUntil, delivery)
+	default:
+		delivery()
+	}
+}
+
+// input gives an input to the engine, or to the debugger that drives it.
 func (c *controller) input(in model.Input) {
 	c.s.tracef("%s < %s", c, in)
 	if c.held != nil {
 		c.held.forwardInput(in)
 		return
 	}
-	x := model.TimedInput{At: c.s.unixMillis(), Of: in}
-	c.journal.Input(x)
-	c.eng.Accept(x)
+	timed := model.TimedInput{At: c.s.unixMillis(), Of: in}
+	c.journal.Input(timed)
+	c.eng.Accept(timed)
 }
 
-// onSessionExpired tells the process that its session has ended.
-func (c *controller) onSessionExpired(x *session) {
+// onSessionExpired tells the engine that its session has ended, and fails the session's calls.
+func (c *controller) onSessionExpired(expired *session) {
 	c.inv.Fault("the session expired")
 	c.input(&model.SessionExpired{})
-	for _, f := range slices.Clone(x.calls) {
-		f.failExpired()
+	for _, call := range slices.Clone(expired.calls) {
+		call.failExpired()
 	}
 }
 
-// renewSession opens the next session. It is called when the Expire event has ended.
+// renewSession opens the next session, which takes a round trip. It is called when the Expire event
+// has ended.
 func (c *controller) renewSession() {
-	life := c.incarnation
+	incarnation := c.incarnation
 	c.s.after(c.s.latency()*2, func() {
-		if c.incarnation != life || c.eng == nil {
+		if !c.stillRuns(incarnation) {
 			return
 		}
 		c.deliver(func() {
@@ -198,104 +252,181 @@ func (c *controller) renewSession() {
 	})
 }
 
-// run takes all steps that can be taken now.
+// In the journal, a step belongs either to an event or to an aside. The other id is zero.
+const noEvent, noAside = 0, 0
+
+// run takes steps until the engine has none left or has to wait for ZooKeeper.
 func (c *controller) run() {
-	for c.eng != nil && !c.paused && c.held == nil && c.s.failure == nil {
+	for c.running() && !c.paused && c.held == nil && c.s.failure == nil {
 		if c.s.tryHandOver(c) {
 			return
 		}
-		if c.runAside() {
+		if c.takeAsideStep() {
 			continue
 		}
+
 		step := c.eng.At()
 		if c.awaitingCall || step == nil {
 			return
 		}
+		c.s.tracef("%s: %s", c, step)
 		if call, ok := step.(*model.Call); ok {
-			c.awaitingCall = true
-			c.s.tracef("%s: %s", c, step)
-			n := c.journal.Step(c.s.unixMillis(), c.eng.EventSeq(), 0, step)
-			c.zk.submit(call, func(f *zkCall, r model.Result) {
-				c.awaitingCall = false
-				c.s.traceResult(c, f, r)
-				c.journal.Settled(n, step, r)
-				c.settle(step, r, f)
-			})
+			c.startCall(call)
 			return
 		}
-		c.s.tracef("%s: %s", c, step)
-		c.settle(step, c.performNow(step, c.eng.EventSeq(), 0), nil)
+		result := c.performAndRecord(step, c.eng.EventSeq(), noAside)
+		c.eng.Settle(result)
+		c.checkStep(step, result)
 	}
 }
 
-// runAside takes one step of a client's request.
-func (c *controller) runAside() bool {
-	for _, a := range c.eng.Asides() {
-		if c.asides[a.ID] == a.Step {
+// startCall starts a ZooKeeper call of the event thread, which waits for the result.
+func (c *controller) startCall(call *model.Call) {
+	c.awaitingCall = true
+	entry := c.journal.Step(c.s.unixMillis(), c.eng.EventSeq(), noAside, call)
+
+	c.zk.submit(call, func(finished *zkCall, result model.Result) {
+		c.awaitingCall = false
+		c.traceResult(call, result)
+		c.journal.Settled(entry, call, result)
+		c.eng.Settle(result)
+
+		c.checkedCall = finished
+		c.checkStep(call, result)
+		c.checkedCall = nil
+	})
+}
+
+// takeAsideStep takes a step of the first aside that isn't waiting for ZooKeeper. It reports whether
+// there was one.
+func (c *controller) takeAsideStep() bool {
+	for _, aside := range c.eng.Asides() {
+		if c.asideCalls[aside.ID] == aside.Step {
 			continue
 		}
-		c.s.tracef("%s #%d: %s", c, a.ID, a.Step)
-		call, ok := a.Step.(*model.Call)
+		c.s.tracef("%s #%d: %s", c, aside.ID, aside.Step)
+
+		call, ok := aside.Step.(*model.Call)
 		if !ok {
-			c.eng.SettleAside(a.ID, c.performNow(a.Step, 0, a.ID))
+			result := c.performAndRecord(aside.Step, noEvent, aside.ID)
+			c.eng.SettleAside(aside.ID, result)
 			return true
 		}
-		c.asides[a.ID] = a.Step
-		n := c.journal.Step(c.s.unixMillis(), 0, a.ID, call)
-		c.zk.submit(call, func(_ *zkCall, r model.Result) {
-			delete(c.asides, a.ID)
-			c.journal.Settled(n, call, r)
-			c.eng.SettleAside(a.ID, r)
+
+		c.asideCalls[aside.ID] = call
+		entry := c.journal.Step(c.s.unixMillis(), noEvent, aside.ID, call)
+		c.zk.submit(call, func(_ *zkCall, result model.Result) {
+			delete(c.asideCalls, aside.ID)
+			c.journal.Settled(entry, call, result)
+			c.eng.SettleAside(aside.ID, result)
 		})
 		return true
 	}
 	return false
 }
 
-// performNow carries out a step that needs no answer from ZooKeeper, and records it.
-func (c *controller) performNow(step model.Step, event, aside uint64) model.Result {
+// performAndRecord is like perform, but also writes the step to the journal.
+func (c *controller) performAndRecord(step model.Step, eventSeq, asideID uint64) model.Result {
 	if !debugger.HasExternalEffect(step) {
-		r := c.perform(step)
-		c.journal.Taken(r.At, event, aside, step)
-		return r
+		result := c.perform(step)
+		c.journal.Taken(result.At, eventSeq, asideID, step)
+		return result
 	}
-	n := c.journal.Step(c.s.unixMillis(), event, aside, step)
-	r := c.perform(step)
-	c.journal.Settled(n, step, r)
-	return r
+	entry := c.journal.Step(c.s.unixMillis(), eventSeq, asideID, step)
+	result := c.perform(step)
+	c.journal.Settled(entry, step, result)
+	return result
 }
 
-// settle takes a step by giving the engine its result.
-func (c *controller) settle(step model.Step, r model.Result, f *zkCall) {
-	c.eng.Settle(r)
-	c.checkStep(step, r, f)
+// perform carries out a step that is not a call to ZooKeeper.
+func (c *controller) perform(step model.Step) model.Result {
+	result := model.Result{At: c.s.unixMillis()}
+	switch step := step.(type) {
+	case *model.Send:
+		c.sendToBroker(step)
+	case *model.Link:
+		c.updateChannel(step)
+	case *model.Reply:
+		c.s.sendReply(c, step)
+	case *model.Alarm:
+		c.setAlarm(step)
+	case *model.Draw:
+		result.ID = c.s.randomTopicID()
+	}
+	return result
 }
 
-// checkStep updates the statistics and checks the invariants after a step.
-func (c *controller) checkStep(step model.Step, r model.Result, f *zkCall) {
+func (c *controller) sendToBroker(send *model.Send) {
+	c.s.markActivity()
+	ch := c.channels[send.Broker]
+	if ch == nil {
+		return
+	}
+	if request := c.s.opt.Plant.alterRequest(send.Request); request != nil {
+		ch.enqueue(request)
+	}
+}
+
+// updateChannel opens or closes the channel to a broker.
+func (c *controller) updateChannel(link *model.Link) {
+	id := link.Broker.ID
+	ch, isOpen := c.channels[id]
+	switch {
+	case link.Up && !isOpen:
+		c.channels[id] = &channel{c: c, broker: id}
+	case !link.Up && isOpen:
+		ch.drop()
+		delete(c.channels, id)
+	}
+}
+
+// setAlarm sets or cancels a timer. Either way, an earlier timer of the same name won't fire.
+func (c *controller) setAlarm(alarm *model.Alarm) {
+	name := alarm.Name
+	c.alarms[name]++
+	if alarm.Cancel {
+		return
+	}
+
+	version := c.alarms[name]
+	incarnation := c.incarnation
+	c.s.after(alarm.AfterMillis*millisecond, func() {
+		if c.stillRuns(incarnation) && c.alarms[name] == version {
+			c.deliver(func() { c.input(&model.AlarmRang{Name: name}) })
+		}
+	})
+}
+
+// checkStep updates the statistics and checks the invariants after a step of the event thread.
+func (c *controller) checkStep(step model.Step, result model.Result) {
 	c.s.steps++
 	c.steps++
-	c.checkedCall, c.s.checking = f, c
+	c.s.checking = c
 	c.s.monitor.onStep(c, step)
-	if v := c.eng.Epoch(); v != 0 && v < c.s.monitor.latestEpoch { // writes of the old controller fail now, and so do its events
+
+	// Some invariants hold only in the absence of faults, so tell the checker about these two.
+	epoch := c.eng.Epoch()
+	if epoch != inactiveEpoch && epoch < c.s.monitor.latestEpoch { // its writes, and so its events, fail
 		c.inv.Fault("another controller was elected")
 	}
-	if v := c.eng.Epoch(); v == 0 && c.eng.HasOpenRequests() { // it has resigned, and nothing removes them
+	if epoch == inactiveEpoch && c.eng.HasOpenRequests() { // it has resigned, and nothing removes them
 		c.hasLeftovers = true
 		c.inv.Fault(leftovers)
 	}
-	c.inv.CheckStep(step, r)
-	c.checkedCall = nil
+
+	c.inv.CheckStep(step, result)
 	if end, ok := step.(*model.End); ok {
 		c.onEventEnd(end)
 	}
-	if b := c.inv.Violations(); len(b) > 0 && c.s.failure == nil {
-		c.s.fail("%s: %s", c, b[0])
+	if violations := c.inv.Violations(); len(violations) > 0 && c.s.failure == nil {
+		c.s.fail("%s: %s", c, violations[0])
 	}
 	c.s.checking = nil
 }
 
-// onEventEnd does what is due at the end of an event.
+// inactiveEpoch is the epoch of an engine that hasn't been elected, or has resigned.
+const inactiveEpoch = 0
+
 func (c *controller) onEventEnd(end *model.End) {
 	if _, expire := end.Event.Event.(*model.Expire); expire {
 		c.renewSession()
@@ -303,81 +434,36 @@ func (c *controller) onEventEnd(end *model.End) {
 	if _, ok := engine.NeverLed(end.Err); ok {
 		c.deadEnds[anyTopic] = neverLed // the event has stopped halfway, so anything may be missing
 	}
-	if c.eng.Epoch() == 0 { // the controller has given up its role and forgotten everything
+
+	switch {
+	case c.eng.Epoch() == inactiveEpoch: // it has no in-memory state, so no dead end remains in it
 		clear(c.deadEnds)
 		clear(c.ineligibleAt)
 		if len(c.s.monitor.damagedTopics) == 0 {
 			c.inv.Resigned()
 		}
-	} else if c.eng.IsActive() && c.countedEpoch != c.eng.Epoch() {
+	case c.eng.IsActive() && c.countedEpoch != c.eng.Epoch():
 		c.countedEpoch = c.eng.Epoch()
 		c.s.stats.Failovers++
 	}
 	c.s.monitor.checkLeaderships(c)
 }
 
-// perform carries out a step that is not a call to ZooKeeper.
-func (c *controller) perform(step model.Step) model.Result {
-	r := model.Result{At: c.s.unixMillis()}
-	switch x := step.(type) {
-	case *model.Send:
-		c.s.markActivity()
-		if ch := c.channels[x.Broker]; ch != nil {
-			if req := c.s.opt.Plant.alterRequest(x.Request); req != nil {
-				ch.enqueue(req)
-			}
-		}
-	case *model.Link:
-		if ch := c.channels[x.Broker.ID]; ch != nil && !x.Up {
-			ch.drop()
-			delete(c.channels, x.Broker.ID)
-		} else if ch == nil && x.Up {
-			c.channels[x.Broker.ID] = &channel{c: c, broker: x.Broker.ID}
-		}
-	case *model.Reply:
-		c.s.sendReply(c, x)
-	case *model.Alarm:
-		c.setAlarm(x)
-	case *model.Draw:
-		r.ID = c.s.randomTopicID()
-	}
-	return r
-}
-
-func (c *controller) setAlarm(a *model.Alarm) {
-	c.alarms[a.Name]++
-	n, life, name := c.alarms[a.Name], c.incarnation, a.Name
-	if a.Cancel {
-		return
-	}
-	c.s.after(a.AfterMillis*1000, func() {
-		if c.incarnation == life && c.eng != nil && c.alarms[name] == n {
-			c.deliver(func() { c.input(&model.AlarmRang{Name: name}) })
-		}
-	})
-}
-
 // recordDeadEnd records a fault from which Kafka's controller does not recover until the next
-// term, so that the final check accepts what it leaves undone. The topic is the one that
-// the fault concerns.
-func (c *controller) recordDeadEnd(why, topic string) {
-	if c.eng != nil {
-		c.inv.Fault(why)
-		c.deadEnds[topic] = why
+// term, so that the final check accepts what it leaves undone for the topic.
+func (c *controller) recordDeadEnd(deadEnd, topic string) {
+	if c.running() {
+		c.inv.Fault(deadEnd)
+		c.deadEnds[topic] = deadEnd
 	}
 }
 
-// idle reports whether the process has nothing to do.
-func (c *controller) idle() bool {
-	return c.eng != nil && !c.paused && !c.awaitingCall && c.eng.At() == nil && len(c.asides) == 0 && c.zk.connected() && c.backlogUntil <= c.s.now
-}
-
-func (s *Sim) traceResult(c *controller, f *zkCall, r model.Result) {
-	if s.opt.Trace == nil {
+func (c *controller) traceResult(call *model.Call, result model.Result) {
+	if c.s.opt.Trace == nil {
 		return
 	}
-	for i := range r.Ops {
-		x := &r.Ops[i]
-		s.tracef("%s:   %s = %s %s v%d %q %v (%q)", c, f.call.Ops[i].String(), x.Code, x.Check, x.Stat.Version, x.Data, x.Children, f.call.Ops[i].Data)
+	for i, r := range result.Ops {
+		op := &call.Ops[i]
+		c.s.tracef("%s:   %s = %s %s v%d %q %v (%q)", c, op.String(), r.Code, r.Check, r.Stat.Version, r.Data, r.Children, op.Data)
 	}
 }

@@ -52,7 +52,7 @@ func Hold(opt Options, id int32, steps int) (*Held, error) {
 // tryHandOver reports whether the debugger takes over this controller now.
 func (s *Sim) tryHandOver(c *controller) bool {
 	h := s.held
-	if h == nil || h.c != nil || c.id != h.of || c.steps < h.at || c.awaitingCall || len(c.asides) > 0 || len(c.zk.calls) > 0 || !c.zk.connected() {
+	if h == nil || h.c != nil || c.id != h.of || c.steps < h.at || c.awaitingCall || len(c.asideCalls) > 0 || len(c.zk.calls) > 0 || !c.zk.connected() {
 		return false
 	}
 	h.c, c.held = c, h
@@ -184,7 +184,7 @@ func (h *Held) Close() {
 	defer h.mu.Unlock()
 	h.over = true
 	for _, c := range h.s.controllers {
-		if c.eng != nil && c != h.c {
+		if c.running() && c != h.c {
 			c.eng.Close()
 		}
 	}

@@ -78,7 +78,7 @@ func (o *operator) replicas() []int32 {
 // any controller.
 func (o *operator) pickController() *controller {
 	for _, c := range o.s.controllers {
-		if c.eng != nil && c.eng.IsActive() {
+		if c.running() && c.eng.IsActive() {
 			return c
 		}
 	}
@@ -298,7 +298,7 @@ func (o *operator) halfDelete() bool {
 	o.did("deletes %s", path)
 	o.s.monitor.damagedTopics[tp.Topic] = true
 	for _, c := range o.s.controllers {
-		if c.eng != nil {
+		if c.running() {
 			c.inv.Fault("znodes are deleted from outside")
 		}
 	}

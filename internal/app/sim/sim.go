@@ -175,7 +175,7 @@ func (s *Sim) scheduleStart() {
 // Close closes the controllers' engines.
 func (s *Sim) Close() {
 	for _, c := range s.controllers {
-		if c.eng != nil {
+		if c.running() {
 			c.eng.Close()
 		}
 	}

@@ -31,7 +31,7 @@ func (s *Sim) injectFault() {
 // strikeController returns true if the fault has happened. Some faults wait for a write;
 // they are counted when they strike.
 func (s *Sim) strikeController(f Fault, c *controller) bool {
-	if c.eng == nil {
+	if !c.running() {
 		return false
 	}
 	switch f {

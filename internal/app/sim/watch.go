@@ -132,7 +132,7 @@ func (w *monitor) checkStateChange(path string, tp model.TopicPartition, before,
 			w.strayTopics[tp.Topic] = true // a leader of an earlier topic with this name wrote it; the versions have started again
 			w.s.countDeadEnd(earlierLeader)
 			for _, c := range w.s.controllers {
-				if c.eng != nil {
+				if c.running() {
 					c.inv.Overwritten(tp)
 				}
 			}
