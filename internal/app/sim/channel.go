@@ -73,7 +73,7 @@ func (ch *channel) arrive() {
 	case n == nil || !n.up || n.cutFromController[ch.c.id]:
 		ch.again(retryPause)
 		return
-	case n.rollReset(s):
+	case n.rollReset():
 		ch.again(retryPause)
 		return
 	}
@@ -115,7 +115,7 @@ func (ch *channel) handled(n *node) {
 		s.stats.Unanswered++
 		ch.again(requestTimeout)
 		return
-	case n.rollReset(s), n.cutFromController[ch.c.id]:
+	case n.rollReset(), n.cutFromController[ch.c.id]:
 		s.stats.Resent++
 		ch.again(retryPause)
 		return

@@ -157,11 +157,11 @@ func (n *node) touchAll() {
 func (n *node) handlingTime() int64 { return n.s.upTo(1_000) + n.s.upTo(n.maxExtraDelay) }
 
 // rollReset decides at random whether the connection breaks now.
-func (n *node) rollReset(s *Sim) bool {
-	if n.resetPercent == 0 || !s.percent(n.resetPercent) {
+func (n *node) rollReset() bool {
+	if n.resetPercent == 0 || !n.s.percent(n.resetPercent) {
 		return false
 	}
-	s.stats.countFault(BrokerReset)
+	n.s.stats.countFault(BrokerReset)
 	return true
 }
 
@@ -249,7 +249,7 @@ func (n *node) propose() {
 		ask.Partitions = append(ask.Partitions, model.AlterPartitionEntry{TopicPartition: x.TopicPartition, TopicID: x.TopicID, ISR: x.To.ISR,
 			LeaderEpoch: x.To.LeaderEpoch, PartitionEpoch: x.To.PartitionEpoch, Recovery: x.To.Recovery})
 	}
-	n.ask(ask, func(a model.Response) {
+	n.askController(ask, func(a model.Response) {
 		pause := int64(0)
 		if a == nil || n.takeProposals(batch, a.(*model.AlterPartitionResponse)) {
 			pause = resendPause
@@ -396,7 +396,7 @@ func (n *node) tryShutDown(left int, then func()) {
 	if !n.s.plan.ibp.AtLeast(model.IBP_2_2_IV0) {
 		epoch = -1
 	}
-	n.ask(&model.ControlledShutdown{BrokerID: n.id, BrokerEpoch: epoch}, func(a model.Response) {
+	n.askController(&model.ControlledShutdown{BrokerID: n.id, BrokerEpoch: epoch}, func(a model.Response) {
 		if x, ok := a.(*model.ControlledShutdownResponse); ok && x.Error == model.ErrNone && len(x.Remaining) == 0 {
 			n.die(0)
 			then()

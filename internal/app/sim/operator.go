@@ -99,7 +99,7 @@ func (o *operator) create() bool {
 	n := 1 + o.s.rng.IntN(o.s.plan.maxPartitions)
 	if o.s.percent(50) {
 		o.did("asks to create %s", t)
-		o.s.ask(o.pickController(), nil, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 5000}, Topics: []model.NewTopic{{Topic: t, Partitions: int32(n),
+		o.s.sendRequest(o.pickController(), nil, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 5000}, Topics: []model.NewTopic{{Topic: t, Partitions: int32(n),
 			ReplicationFactor: int16(1 + o.s.rng.IntN(o.s.plan.maxReplicas))}}}, func(model.Response) {})
 		return true
 	}
@@ -123,7 +123,7 @@ func (o *operator) delete() bool {
 	if o.s.percent(40) {
 		o.did("asks to delete %s", t)
 		born := o.topicCzxid(t)
-		o.s.ask(o.pickController(), nil, &model.DeleteTopics{Mutation: model.Mutation{TimeoutMillis: 5000}, Version: 5, Topics: []model.TopicOrID{{Topic: t}}}, func(a model.Response) {
+		o.s.sendRequest(o.pickController(), nil, &model.DeleteTopics{Mutation: model.Mutation{TimeoutMillis: 5000}, Version: 5, Topics: []model.TopicOrID{{Topic: t}}}, func(a model.Response) {
 			if x, ok := a.(*model.DeleteTopicsResponse); ok && len(x.Topics) == 1 && (x.Topics[0].Error == model.ErrNone || x.Topics[0].Error == model.ErrRequestTimedOut) {
 				o.acknowledged(t, born)
 			}
@@ -184,7 +184,7 @@ func (o *operator) grow() bool {
 	}
 	if o.s.percent(50) {
 		o.did("asks to grow %s", t)
-		o.s.ask(o.pickController(), nil, &model.CreatePartitions{Mutation: model.Mutation{TimeoutMillis: 5000}, Topics: []model.GrownTopic{{Topic: t, Count: int32(len(a.Partitions) + 1)}}}, func(model.Response) {})
+		o.s.sendRequest(o.pickController(), nil, &model.CreatePartitions{Mutation: model.Mutation{TimeoutMillis: 5000}, Topics: []model.GrownTopic{{Topic: t, Count: int32(len(a.Partitions) + 1)}}}, func(model.Response) {})
 		return true
 	}
 	next := a.Partitions[len(a.Partitions)-1].Partition + 1
@@ -202,7 +202,7 @@ func (o *operator) reassign() bool {
 	to := o.replicas()
 	o.did("asks to reassign %s to %v", tp, to)
 	o.s.stats.Reassignments++
-	o.s.ask(o.pickController(), nil, &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: to}}}, func(model.Response) {})
+	o.s.sendRequest(o.pickController(), nil, &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: to}}}, func(model.Response) {})
 	return true
 }
 
@@ -212,7 +212,7 @@ func (o *operator) cancel() bool {
 		return false
 	}
 	o.did("asks to cancel the reassignment of %s", tp)
-	o.s.ask(o.pickController(), nil, &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Cancel: true}}}, func(model.Response) {})
+	o.s.sendRequest(o.pickController(), nil, &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Cancel: true}}}, func(model.Response) {})
 	return true
 }
 
@@ -234,7 +234,7 @@ func (o *operator) elect(kind model.ElectionType) bool {
 		a.Partitions = []model.TopicPartition{tp}
 	}
 	o.did("asks for %s elections of %v", kind, a.Partitions)
-	o.s.ask(o.pickController(), nil, a, func(model.Response) {})
+	o.s.sendRequest(o.pickController(), nil, a, func(model.Response) {})
 	return true
 }
 
@@ -280,7 +280,7 @@ func (o *operator) ask() bool {
 		a = &model.UpdateFeatures{Updates: []model.FeatureUpdate{{Feature: "nothing", MaxLevel: 1, Type: model.Upgrade}}}
 	}
 	o.did("asks %s", a.RequestName())
-	o.s.ask(o.pickController(), nil, a, func(model.Response) {})
+	o.s.sendRequest(o.pickController(), nil, a, func(model.Response) {})
 	return true
 }
 

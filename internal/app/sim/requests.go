@@ -1,0 +1,141 @@
+package sim
+
+import (
+	"slices"
+
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// This file carries requests from brokers and clients to a controller, and the responses back. A
+// request ends at most once: with the controller's response, or with a nil response if the
+// connection breaks or the request times out.
+
+// A pendingRequest is a request that is waiting for a controller's response.
+type pendingRequest struct {
+	id         uint64
+	to         *controller
+	from       *node // nil if a client sent it
+	onResponse func(model.Response)
+}
+
+// askController sends a request to the controller that the broker knows of. onResponse is not
+// called if the broker's process has ended in the meantime.
+func (n *node) askController(request model.Request, onResponse func(model.Response)) {
+	id := n.replicas.Controller()
+	_, isShutdown := request.(*model.ControlledShutdown)
+	if isShutdown && !n.s.plan.ibp.AtLeast(model.IBP_3_0_IV0) {
+		id = n.s.registeredController() // old releases look up the controller in ZooKeeper
+	}
+
+	c := n.s.controller(id)
+	if c == nil || n.cutFromController[id] {
+		n.later(lookupBackoff, func() { onResponse(nil) })
+		return
+	}
+
+	incarnation := n.incarnation
+	n.s.sendRequest(c, n, request, func(response model.Response) {
+		if n.running && n.incarnation == incarnation {
+			onResponse(response)
+		}
+	})
+}
+
+// sendRequest sends a request to a controller. from is the sending broker, or nil for a client.
+func (s *Sim) sendRequest(to *controller, from *node, request model.Request, onResponse func(model.Response)) {
+	s.lastRequestID++
+	id := s.lastRequestID
+	s.pending = append(s.pending, &pendingRequest{id: id, to: to, from: from, onResponse: onResponse})
+	s.markActivity()
+
+	sender := "client"
+	if from != nil {
+		sender = "broker"
+	}
+	incarnation := to.incarnation
+	s.after(s.latency(), func() {
+		if !to.stillRuns(incarnation) {
+			s.completeRequest(id, nil)
+			return
+		}
+		to.deliver(func() { to.input(&model.Asked{ID: id, From: sender, Request: request}) })
+	})
+	s.after(controllerTimeout, func() { s.completeRequest(id, nil) })
+}
+
+// sendReply sends a controller's response. A response to a broker may get lost.
+func (s *Sim) sendReply(c *controller, reply *model.Reply) {
+	s.monitor.checkReply(c, reply)
+	s.traceReply(c, reply)
+
+	response := reply.Response
+	for _, request := range s.pending {
+		if request.id != reply.RequestID || request.from == nil {
+			continue
+		}
+		if request.from.cutFromController[c.id] || request.from.rollReset() {
+			response = nil
+		}
+	}
+	s.after(s.latency(), func() { s.completeRequest(reply.RequestID, response) })
+}
+
+// failRequestsTo ends all requests to a controller whose process has died.
+func (s *Sim) failRequestsTo(c *controller) {
+	for _, request := range s.pending {
+		if request.to == c {
+			s.after(s.latency(), func() { s.completeRequest(request.id, nil) })
+		}
+	}
+}
+
+// completeRequest passes a response to the sender, unless the request has already ended.
+func (s *Sim) completeRequest(id uint64, response model.Response) {
+	i := slices.IndexFunc(s.pending, func(request *pendingRequest) bool { return request.id == id })
+	if i < 0 {
+		return
+	}
+	request := s.pending[i]
+	s.pending = slices.Delete(s.pending, i, i+1)
+	request.onResponse(response)
+}
+
+// traceReply writes the details of an AlterPartition response to the trace.
+func (s *Sim) traceReply(c *controller, reply *model.Reply) {
+	response, ok := reply.Response.(*model.AlterPartitionResponse)
+	if !ok || s.opt.Trace == nil {
+		return
+	}
+	s.tracef("%s answers #%d: %s %v", c, reply.RequestID, response.Error, response.Partitions)
+	for _, p := range response.Partitions {
+		s.tracef("%s answers #%d: %s: %s", c, reply.RequestID, p.TopicPartition, p.Error)
+	}
+}
+
+// controller returns the controller with the given id, or nil.
+func (s *Sim) controller(id int32) *controller {
+	for _, c := range s.controllers {
+		if c.id == id {
+			return c
+		}
+	}
+	return nil
+}
+
+// registeredController returns the id in /controller, or NoLeader if there is none.
+func (s *Sim) registeredController() int32 {
+	data, _, code := s.store.Get(model.ControllerPath)
+	if code != server.OK {
+		return model.NoLeader
+	}
+	id, present, err := model.DecodeController(model.ControllerPath, data)
+	if err != nil || !present {
+		return model.NoLeader
+	}
+	return id
+}
+
+// cachedControllerID is like registeredController, but does not call the store. It is for code
+// that runs while the store holds its lock.
+func (s *Sim) cachedControllerID() int32 { return s.monitor.controllerID }
