@@ -9,128 +9,139 @@ import (
 )
 
 const (
-	retryPause     = 100_000     // µs after a failed attempt
-	requestTimeout = 30 * second // for an answer
+	retryBackoff   = 100 * millisecond // after a failed attempt
+	requestTimeout = 30 * second       // how long a controller waits for a broker's response
+
+	sizePrefixLen = 4 // the bytes at the start of a frame that hold its size
 )
 
 // A channel sends a controller's requests to one broker, in order and one at a time. It retries
 // each request until the broker responds or the channel is dropped.
 //
+// An attempt passes through transmit, arriveAtBroker, handleAtBroker and receiveResponse, with a
+// delay between each two. A fault on the way leads to retryAfter.
+//
 // Kafka: RequestSendThread.
 type channel struct {
-	c           *controller
-	broker      int32
-	closed      bool
-	busy        bool
-	queue       []model.ControlRequest
-	correlation int32
-	stopped     map[model.TopicPartition]bool // the last request for it was to stop, not to delete
+	c      *controller
+	broker int32
+	closed bool
+
+	queue         []model.ControlRequest // the first request is in flight
+	correlationID int32                  // of the request in flight
+
+	// stopped has the partitions whose latest StopReplica request did not ask for deletion. Only
+	// the monitor uses it.
+	stopped map[model.TopicPartition]bool
 }
 
-func (ch *channel) enqueue(r model.ControlRequest) {
-	ch.c.s.monitor.onRequestQueued(ch, r)
-	ch.queue = append(ch.queue, r)
-	ch.next()
+func (ch *channel) enqueue(request model.ControlRequest) {
+	ch.c.s.monitor.onRequestQueued(ch, request)
+	ch.queue = append(ch.queue, request)
+	if len(ch.queue) == 1 {
+		ch.startRequest()
+	}
 }
 
-// drop closes the channel and discards the requests in its queue.
+// drop closes the channel. The requests in its queue are given up.
 func (ch *channel) drop() {
+	s := ch.c.s
 	ch.closed = true
-	for _, r := range ch.queue {
-		ch.c.s.monitor.recordMissedDeletions(ch.c.s.node(ch.broker), r)
+	for _, request := range ch.queue {
+		s.monitor.recordMissedDeletions(s.node(ch.broker), request)
 	}
 }
 
-func (ch *channel) next() {
-	if !ch.busy && !ch.closed && len(ch.queue) > 0 {
-		ch.busy = true
-		ch.correlation++
-		ch.try()
+// startRequest makes the first attempt to send the oldest request.
+func (ch *channel) startRequest() {
+	ch.correlationID++
+	ch.transmit()
+}
+
+func (ch *channel) transmit() {
+	if !ch.closed {
+		ch.c.s.after(ch.c.s.latency(), ch.arriveAtBroker)
 	}
 }
 
-// try sends the oldest request, for the first time or again.
-func (ch *channel) try() {
+// retryAfter makes another attempt after a delay, or once the controller resumes if it is paused.
+func (ch *channel) retryAfter(delay int64) {
+	ch.c.s.after(delay, func() { ch.c.deliver(ch.transmit) })
+}
+
+func (ch *channel) arriveAtBroker() {
 	if ch.closed {
 		return
 	}
-	ch.c.s.after(ch.c.s.latency(), ch.arrive)
-}
-
-// again retries after a pause. If the process is stopped by then, it retries once the
-// process continues.
-func (ch *channel) again(d int64) {
-	ch.c.s.after(d, func() { ch.c.deliver(ch.try) })
-}
-
-// arrive delivers the request to the broker.
-func (ch *channel) arrive() {
 	s := ch.c.s
 	n := s.node(ch.broker)
-	switch {
-	case ch.closed:
-		return
-	case n == nil || !n.up || n.cutFromController[ch.c.id]:
-		ch.again(retryPause)
-		return
-	case n.rollReset():
-		ch.again(retryPause)
+	reachable := n != nil && n.up && !n.cutFromController[ch.c.id]
+	if !reachable || n.rollReset() {
+		ch.retryAfter(retryBackoff)
 		return
 	}
-	life := n.incarnation
+
+	incarnation := n.incarnation
 	s.after(n.handlingTime(), func() {
-		if n.incarnation != life || !n.up {
-			ch.again(retryPause)
+		if n.incarnation != incarnation || !n.up {
+			ch.retryAfter(retryBackoff)
 			return
 		}
-		ch.handled(n)
+		ch.handleAtBroker(n)
 	})
 }
 
-// handled has the broker carry out the request, and sends back the answer.
-func (ch *channel) handled(n *node) {
+// handleAtBroker has the broker execute the request, and sends back the response. Both pass through
+// the real wire encoding.
+func (ch *channel) handleAtBroker(n *node) {
 	s := ch.c.s
-	req := ch.queue[0]
-	frame, err := wire.EncodeRequest(req, ch.correlation)
+	request := ch.queue[0]
+	requestFrame, err := wire.EncodeRequest(request, ch.correlationID)
 	if err != nil {
-		s.fail("%s: %s: %v", ch.c, req, err)
+		s.fail("%s: %s: %v", ch.c, request, err)
 		return
 	}
-	var answer model.ControlResponse
-	out, err := n.replicas.HandleFrame(s.clock(), model.IBP_3_9_IV0, frame)
+
+	var response model.ControlResponse
+	responseFrame, err := n.replicas.HandleFrame(s.clock(), model.IBP_3_9_IV0, requestFrame)
 	if err == nil {
-		answer, err = wire.DecodeResponse(req, ch.correlation, out[4:])
+		response, err = wire.DecodeResponse(request, ch.correlationID, responseFrame[sizePrefixLen:])
 	}
 	if err != nil {
-		s.fail("broker %d takes %s of %s: %v", n.id, req, ch.c, err)
+		s.fail("broker %d takes %s of %s: %v", n.id, request, ch.c, err)
 		return
 	}
+
 	if s.opt.Trace != nil {
-		s.tracef("broker %d takes %s of %s: %s", n.id, describeRequest(req), ch.c, describeAnswer(answer))
+		s.tracef("broker %d takes %s of %s: %s", n.id, describeRequest(request), ch.c, describeResponse(response))
 	}
-	s.monitor.onRequestHandled(ch, n, req, &answer)
+	s.monitor.onRequestHandled(ch, n, request, &response)
 	s.markActivity()
+
 	switch {
 	case n.silentUntil > s.now:
 		s.stats.Unanswered++
-		ch.again(requestTimeout)
-		return
-	case n.rollReset(), n.cutFromController[ch.c.id]:
+		ch.retryAfter(requestTimeout)
+	case n.rollReset() || n.cutFromController[ch.c.id]:
 		s.stats.Resent++
-		ch.again(retryPause)
+		ch.retryAfter(retryBackoff)
+	default:
+		s.after(s.latency(), func() {
+			ch.c.deliver(func() { ch.receiveResponse(response) })
+		})
+	}
+}
+
+// receiveResponse gives the response to the engine and starts the next request.
+func (ch *channel) receiveResponse(response model.ControlResponse) {
+	if ch.closed {
 		return
 	}
-	s.after(s.latency(), func() {
-		ch.c.deliver(func() {
-			if ch.closed {
-				return
-			}
-			ch.c.input(&model.Responded{Broker: ch.broker, Request: req, Response: answer})
-			ch.queue = slices.Delete(ch.queue, 0, 1)
-			ch.busy = false
-			ch.next()
-		})
-	})
+	ch.c.input(&model.Responded{Broker: ch.broker, Request: ch.queue[0], Response: response})
+	ch.queue = slices.Delete(ch.queue, 0, 1)
+	if len(ch.queue) > 0 {
+		ch.startRequest()
+	}
 }
 
 func describeRequest(r model.ControlRequest) string {
@@ -138,16 +149,17 @@ func describeRequest(r model.ControlRequest) string {
 	case *model.LeaderAndIsrRequest:
 		return fmt.Sprintf("%s (epoch %d, broker epoch %d) %v", r.Kind(), r.ControllerEpoch, r.BrokerEpoch, r.Entries)
 	case *model.UpdateMetadataRequest:
-		return fmt.Sprintf("%s (epoch %d, broker epoch %d) %v of %d brokers", r.Kind(), r.ControllerEpoch, r.BrokerEpoch, r.Entries, len(r.LiveBrokers))
+		return fmt.Sprintf("%s (epoch %d, broker epoch %d) %v of %d brokers",
+			r.Kind(), r.ControllerEpoch, r.BrokerEpoch, r.Entries, len(r.LiveBrokers))
 	case *model.StopReplicaRequest:
 		return fmt.Sprintf("%s (epoch %d, broker epoch %d) %v", r.Kind(), r.ControllerEpoch, r.BrokerEpoch, r.Entries)
 	}
 	return r.String()
 }
 
-func describeAnswer(a model.ControlResponse) string {
-	text := a.Error.String()
-	for _, p := range a.Partitions {
+func describeResponse(response model.ControlResponse) string {
+	text := response.Error.String()
+	for _, p := range response.Partitions {
 		if p.Error != model.ErrNone {
 			text += fmt.Sprintf(" %s: %s", p.TopicPartition, p.Error)
 		}

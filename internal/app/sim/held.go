@@ -18,15 +18,18 @@ import (
 //
 // A Held is safe for concurrent use.
 type Held struct {
-	mu    sync.Mutex
-	s     *Sim
-	c     *controller
-	of    int32
-	at    int
-	clock atomic.Int64
-	input func(model.Input) // gives an input to the debugger's session
-	came  int               // number of inputs so far
-	over  bool              // Close was called, but the debugger may still be waiting for a call
+	mu sync.Mutex
+	s  *Sim
+	c  *controller // the held controller; nil until the debugger has taken over
+
+	// Which controller the debugger takes over, and after how many of its steps.
+	controllerID int32
+	afterSteps   int
+
+	clock  atomic.Int64      // virtual time in Unix milliseconds, readable without mu
+	input  func(model.Input) // gives an input to the debugger's session; nil until Attach
+	inputs int               // how many inputs have arrived
+	closed bool              // Close was called, but the debugger may still be waiting for a call
 }
 
 // Hold runs a simulation up to the point where a debugger can take over controller id. The
@@ -37,10 +40,10 @@ func Hold(opt Options, id int32, steps int) (*Held, error) {
 		s.Close()
 		return nil, fmt.Errorf("seed %d has no controller %d", opt.Seed, id)
 	}
-	h := &Held{s: s, of: id, at: steps}
+
+	h := &Held{s: s, controllerID: id, afterSteps: steps}
 	s.held = h
-	for s.step() {
-	}
+	s.Run() // returns early once tryHandOver has set h.c
 	if h.c == nil {
 		s.Close()
 		return nil, fmt.Errorf("seed %d: controller %d does not come as far as %d steps", opt.Seed, id, steps)
@@ -49,20 +52,35 @@ func Hold(opt Options, id int32, steps int) (*Held, error) {
 	return h, nil
 }
 
-// tryHandOver reports whether the debugger takes over this controller now.
+// tryHandOver hands c over to the debugger if it has reached the point that Hold waits for. It
+// reports whether it did.
 func (s *Sim) tryHandOver(c *controller) bool {
 	h := s.held
-	if h == nil || h.c != nil || c.id != h.of || c.steps < h.at || c.awaitingCall || len(c.asideCalls) > 0 || len(c.zk.calls) > 0 || !c.zk.connected() {
+	if h == nil || h.c != nil || c.id != h.controllerID || c.steps < h.afterSteps {
 		return false
 	}
-	h.c, c.held = c, h
+	callInFlight := c.awaitingCall || len(c.asideCalls) > 0 || len(c.zk.calls) > 0
+	if callInFlight || !c.zk.connected() {
+		return false
+	}
+
+	h.c = c
+	c.held = h
 	return true
 }
 
 // Options returns the options for a debugger session on the held controller. The caller must pass
 // the session's Input method to Attach before running the session.
 func (h *Held) Options() debugger.Options {
-	return debugger.Options{Engine: h.c.eng, Env: h, Begun: true, Paused: true, Mode: model.LabMode, Source: fmt.Sprintf("seed %d", h.s.opt.Seed), Clock: h.clock.Load}
+	return debugger.Options{
+		Engine: h.c.eng,
+		Env:    h,
+		Begun:  true,
+		Paused: true,
+		Mode:   model.LabMode,
+		Source: fmt.Sprintf("seed %d", h.s.opt.Seed),
+		Clock:  h.clock.Load,
+	}
 }
 
 // Attach sets the function that receives the controller's inputs.
@@ -75,9 +93,9 @@ func (h *Held) Attach(input func(model.Input)) {
 // Engine returns the held controller's engine.
 func (h *Held) Engine() *engine.Engine { return h.c.eng }
 
-// forwardInput passes on an input. The caller holds the lock.
+// forwardInput gives an input to the debugger. The caller holds h.mu.
 func (h *Held) forwardInput(in model.Input) {
-	h.came++
+	h.inputs++
 	if h.input != nil {
 		h.clock.Store(h.s.unixMillis())
 		h.input(in)
@@ -89,44 +107,42 @@ func (h *Held) forwardInput(in model.Input) {
 func (h *Held) Perform(step model.Step) model.Result {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.over {
+	if h.closed {
 		return model.Result{At: h.s.unixMillis(), Code: model.CodeConnectionLoss}
 	}
+
+	h.c.steps++
 	call, ok := step.(*model.Call)
 	if !ok {
-		r := h.c.perform(step)
-		h.c.steps++
-		return r
+		return h.c.perform(step)
 	}
-	var out model.Result
-	done := false
-	h.c.steps++
-	h.c.zk.submit(call, func(_ *zkCall, r model.Result) { out, done = r, true })
-	for !done && h.once() {
+
+	var result *model.Result
+	h.c.zk.submit(call, func(_ *zkCall, r model.Result) { result = &r })
+	for result == nil {
+		if !h.advance() {
+			return model.Result{At: h.s.unixMillis(), Code: model.CodeConnectionLoss}
+		}
 	}
-	if !done {
-		out = model.Result{Code: model.CodeConnectionLoss}
-	}
-	out.At = h.s.unixMillis()
-	return out
+	return *result
 }
 
-// once lets the next thing happen in the cluster. It returns false if there is nothing
-// left. Failures no longer end the seed, because the user wants to look at them.
-func (h *Held) once() bool {
-	e, ok := h.s.agenda.pop()
+// advance runs the simulation's next action, and reports whether there was one. A failure doesn't
+// end the seed, because the user wants to look at it.
+func (h *Held) advance() bool {
+	next, ok := h.s.agenda.pop()
 	if !ok {
 		return false
 	}
-	h.s.now = e.at
+	h.s.now = next.at
 	h.clock.Store(h.s.unixMillis())
-	e.do()
+	next.do()
 	h.s.updateReplication()
 	h.s.failure = nil
 	return true
 }
 
-// idleLimit is how much virtual time Pass lets go by at most, in µs.
+// idleLimit is the most virtual time that one call of Pass lets go by.
 const idleLimit = 3600 * second
 
 // Pass advances virtual time until the idle controller receives an input. It reports whether one
@@ -134,23 +150,25 @@ const idleLimit = 3600 * second
 func (h *Held) Pass() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.over {
+	if h.closed {
 		return false
 	}
-	came, until := h.came, h.s.now+idleLimit
-	for h.came == came && h.s.now < until {
-		if !h.once() {
+
+	inputsBefore := h.inputs
+	deadline := h.s.now + idleLimit
+	for h.inputs == inputsBefore && h.s.now < deadline {
+		if !h.advance() {
 			return false
 		}
 	}
-	return h.came > came
+	return h.inputs > inputsBefore
 }
 
 // EventEnded opens a new ZooKeeper session after an Expire event.
 func (h *Held) EventEnded(e model.Event, _ *model.View, _ bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if _, expire := e.(*model.Expire); expire && !h.over {
+	if _, expire := e.(*model.Expire); expire && !h.closed {
 		h.c.renewSession()
 	}
 }
@@ -182,7 +200,7 @@ func (h *Held) Brokers(v *model.View) []model.BrokerStatus {
 func (h *Held) Close() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.over = true
+	h.closed = true
 	for _, c := range h.s.controllers {
 		if c.running() && c != h.c {
 			c.eng.Close()

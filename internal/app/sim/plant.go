@@ -20,60 +20,74 @@ const (
 	BadVersionIgnored     Plant = "badversion-ignored"      // a write that failed with BADVERSION is reported as successful
 )
 
-// Plants lists all of them.
+// Plants lists the bugs that can be planted.
 var Plants = []Plant{FenceSkipped, DeadMemberKept, MarkerFirst, StartedWithoutOffline, BadVersionIgnored}
 
-// alterWrite changes a fenced write on its way to ZooKeeper.
-func (p Plant) alterWrite(f *zkCall, op *model.Op) *model.Op {
-	ref := model.ParsePath(op.Path)
+// alterWrite returns the fenced write that ZooKeeper should execute in place of op. For MarkerFirst,
+// it keeps op but deletes the topic's marker beforehand.
+func (p Plant) alterWrite(c *zkCall, op *model.Op) *model.Op {
+	s := c.session.s
+	znode := model.ParsePath(op.Path)
 	switch {
-	case p == DeadMemberKept && ref.Kind == model.PartitionStateZnode && op.Kind == model.OpSet:
-		old, _, ok := f.session.s.partitionState(ref.TopicPartition())
-		l, present, err := model.DecodePartitionState(op.Path, op.Data)
-		if !ok || !present || err != nil || l.LeaderEpoch == old.LeaderEpoch {
-			return op
-		}
-		for _, b := range old.ISR {
-			if !slices.Contains(l.ISR, b) {
-				l.ISR = append(slices.Clone(l.ISR), b)
-			}
-		}
-		changed := *op
-		changed.Data = model.EncodePartitionState(l)
-		return &changed
-	case p == MarkerFirst && f.call.Purpose == "delete" && ref.Topic != "":
-		path := model.DeleteTopicPath(ref.Topic)
-		f.session.s.store.Multi(f.session.id, []server.Op{server.Check(model.ControllerEpochPath, f.call.Epoch), server.Delete(path, -1)})
+	case p == DeadMemberKept && znode.Kind == model.PartitionStateZnode && op.Kind == model.OpSet:
+		return withOldISRMembers(s, znode.TopicPartition(), op)
+	case p == MarkerFirst && c.call.Purpose == "delete" && znode.Topic != "":
+		s.store.Multi(c.session.id, []server.Op{
+			server.Check(model.ControllerEpochPath, c.call.Epoch),
+			server.Delete(model.DeleteTopicPath(znode.Topic), server.AnyVersion),
+		})
 	}
 	return op
 }
 
-// alterResult changes ZooKeeper's answer to a write.
-func (p Plant) alterResult(s *Sim, op *model.Op, r model.OpResult) model.OpResult {
-	if p != BadVersionIgnored || op.Kind != model.OpSet || r.Code != model.CodeBadVersion {
-		return r
+// withOldISRMembers returns a copy of a write to tp's state znode that removes nobody from the ISR.
+// It returns op itself if the write doesn't change the leader epoch.
+func withOldISRMembers(s *Sim, tp model.TopicPartition, op *model.Op) *model.Op {
+	old, _, exists := s.partitionState(tp)
+	state, present, err := model.DecodePartitionState(op.Path, op.Data)
+	if !exists || !present || err != nil || state.LeaderEpoch == old.LeaderEpoch {
+		return op
 	}
-	stat, _ := s.store.Exists(op.Path)
-	r = model.OpResult{Stat: stat.Stat}
-	r.Stat.Version = op.Version + 1
-	return r
-}
 
-// alterRequest changes a request to a broker. It returns nil if nothing must be sent.
-func (p Plant) alterRequest(r model.ControlRequest) model.ControlRequest {
-	x, ok := r.(*model.StopReplicaRequest)
-	if p != StartedWithoutOffline || !ok {
-		return r
-	}
-	changed := *x
-	changed.Entries = nil
-	for _, e := range x.Entries {
-		if e.Delete || e.LeaderEpoch != model.EpochDuringDelete {
-			changed.Entries = append(changed.Entries, e)
+	for _, member := range old.ISR {
+		if !slices.Contains(state.ISR, member) {
+			state.ISR = append(slices.Clone(state.ISR), member)
 		}
 	}
-	if len(changed.Entries) == 0 {
+	altered := *op
+	altered.Data = model.EncodePartitionState(state)
+	return &altered
+}
+
+// alterResult returns the result that the controller should see for op.
+func (p Plant) alterResult(s *Sim, op *model.Op, result model.OpResult) model.OpResult {
+	if p != BadVersionIgnored || op.Kind != model.OpSet || result.Code != model.CodeBadVersion {
+		return result
+	}
+
+	stat, _ := s.store.Exists(op.Path)
+	success := model.OpResult{Stat: stat.Stat}
+	success.Stat.Version = op.Version + 1
+	return success
+}
+
+// alterRequest returns the request that a broker should get in place of request, or nil for none.
+func (p Plant) alterRequest(request model.ControlRequest) model.ControlRequest {
+	stop, ok := request.(*model.StopReplicaRequest)
+	if p != StartedWithoutOffline || !ok {
+		return request
+	}
+
+	altered := *stop
+	altered.Entries = nil
+	for _, e := range stop.Entries {
+		stopsBeforeDeletion := !e.Delete && e.LeaderEpoch == model.EpochDuringDelete
+		if !stopsBeforeDeletion {
+			altered.Entries = append(altered.Entries, e)
+		}
+	}
+	if len(altered.Entries) == 0 {
 		return nil
 	}
-	return &changed
+	return &altered
 }
