@@ -75,7 +75,7 @@ func (ch *channel) arriveAtBroker() {
 	}
 	s := ch.c.s
 	n := s.node(ch.broker)
-	reachable := n != nil && n.up && !n.cutFromController[ch.c.id]
+	reachable := n != nil && n.serving() && !n.cutFromController[ch.c.id]
 	if !reachable || n.rollReset() {
 		ch.retryAfter(retryBackoff)
 		return
@@ -83,7 +83,7 @@ func (ch *channel) arriveAtBroker() {
 
 	incarnation := n.incarnation
 	s.after(n.handlingTime(), func() {
-		if n.incarnation != incarnation || !n.up {
+		if n.incarnation != incarnation || !n.serving() {
 			ch.retryAfter(retryBackoff)
 			return
 		}

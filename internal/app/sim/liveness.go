@@ -81,7 +81,7 @@ func (s *Sim) restless() string {
 		}
 	}
 	for _, n := range s.nodes {
-		if !n.up || n.alteringISR || n.isrChanges.Waiting() {
+		if !n.serving() || n.alteringISR || n.isrChanges.Waiting() {
 			return fmt.Sprintf("broker %d is at work", n.id)
 		}
 	}
@@ -176,7 +176,7 @@ func (s *Sim) restartAll() {
 	}
 	for i, n := range s.nodes {
 		at := 60*second + int64(i)*20*second
-		s.after(at, func() { n.die(0) })
+		s.after(at, func() { n.stop() })
 		s.after(at+2*second, n.start)
 	}
 }
@@ -505,7 +505,7 @@ func stateless(p *model.Partition) bool {
 // and waits to hear from the controller.
 func (s *Sim) leaderWaits(topic string) bool {
 	for _, n := range s.nodes {
-		if !n.up {
+		if !n.serving() {
 			continue
 		}
 		for _, h := range n.replicas.Hosted() {

@@ -11,48 +11,70 @@ import (
 )
 
 const (
-	fileDelete        = time.Minute
-	lagTime           = 30 * time.Second
-	fetchPause        = 500_000          // µs between two fetches of a follower that has caught up
-	resendPause       = 50_000           // µs
-	lookupBackoff     = 100_000          // µs between two attempts to find the controller
-	isrCheck          = 2_500_000        // µs
-	isrLinger         = 5 * time.Second  // without a change, until changes are announced
-	isrMaxDelay       = 60 * time.Second // since the last announcement, at most
-	controllerTimeout = 30 * second      // µs to wait for the controller's answer
-	shutdownTry       = 3                // attempts
-	shutdownGap       = 5 * second       // µs between two attempts
-	registerTry       = second           // µs between two attempts to register
+	fileDeleteDelay = time.Minute // file.delete.delay.ms
+
+	lookupBackoff     = 100 * millisecond // between two attempts to reach the controller or ZooKeeper
+	registerBackoff   = second            // between two attempts to register
+	controllerTimeout = 30 * second       // how long to wait for the controller's response
+
+	shutdownAttempts = 3
+	shutdownBackoff  = 5 * second
+
+	noJMXPort          = -1
+	unknownBrokerEpoch = -1
 )
 
-// A node is a simulated broker. Its process can stop and restart, while its disk persists.
+// A node is a simulated broker. Its process can stop and restart, while its disk persists. This
+// file has its life cycle, and node_isr.go has its work as a partition leader.
 type node struct {
 	s    *Sim
 	id   int32
 	disk *broker.Disk
 
-	incarnation    int
-	running        bool // the process is running
-	up             bool // registered, and serving requests
-	stopping       bool
-	session        int64
-	sessionExpired bool // the session has ended, but the process is still running
-	replicas       *broker.Replicas
-	lags           broker.Lags
-	alteringISR    bool // a proposal for an ISR change is on its way
-	isrChanges     *broker.Announcements
+	// The process. Its incarnation increases at each start and stop, so that a scheduled action can
+	// find out whether the process that it was meant for is gone.
+	state        nodeState
+	incarnation  int
+	shuttingDown bool // a controlled shutdown has begun
 
-	cutFromController map[int32]bool // controllers that this broker can't reach, nor they it
-	cutFromZooKeeper  bool           // from ZooKeeper
-	silentUntil       int64          // it answers nothing until then
-	maxExtraDelay     int64          // extra µs for each request, at most
-	resetPercent      int            // percentage of requests whose connection breaks
+	// Its ZooKeeper session.
+	session        int64
+	sessionExpired bool // the process has yet to open a new one
+
+	// Its replicas.
+	replicas    *broker.Replicas
+	lags        broker.Lags
+	alteringISR bool                  // it is working through its proposed ISR changes
+	isrChanges  *broker.Announcements // written to ZooKeeper, but not yet announced to the controller
+
+	// Injected faults.
+	cutFromController map[int32]bool // the controllers that it can't reach, nor they it
+	cutFromZooKeeper  bool
+	silentUntil       int64 // it sends no responses until then
+	maxExtraDelay     int64 // added at random to the handling of each request
+	resetPercent      int   // the chance that the connection breaks under a message
 }
+
+// A broker goes through these states in order, and may stop at any time. It keeps serving if its
+// session expires.
+type nodeState int
+
+const (
+	nodeStopped  nodeState = iota
+	nodeStarting           // running, but not yet registered in ZooKeeper
+	nodeServing
+)
 
 func newNode(s *Sim, id int32) *node {
-	return &node{s: s, id: id, disk: broker.NewDisk(fmt.Sprintf("/sim/broker-%d", id), s.plan.logDirs), cutFromController: map[int32]bool{}}
+	return &node{
+		s:                 s,
+		id:                id,
+		disk:              broker.NewDisk(fmt.Sprintf("/sim/broker-%d", id), s.plan.logDirs),
+		cutFromController: map[int32]bool{},
+	}
 }
 
+// node returns the broker with the given id, or nil. Broker ids start at 1.
 func (s *Sim) node(id int32) *node {
 	if id < 1 || int(id) > len(s.nodes) {
 		return nil
@@ -60,103 +82,201 @@ func (s *Sim) node(id int32) *node {
 	return s.nodes[id-1]
 }
 
-// start starts the broker's process, unless it is running.
-func (n *node) start() {
-	if n.running {
-		return
-	}
-	n.incarnation++
-	n.running, n.stopping, n.sessionExpired, n.alteringISR = true, false, false, false
-	n.disk.Mount(n.s.clock())
-	n.replicas = broker.NewReplicas(n.id, n.disk, fileDelete)
-	n.lags = broker.Lags{}
-	n.isrChanges = broker.NewAnnouncements(n.s.clock())
-	n.session, _ = n.s.store.CreateSession(0)
-	n.s.tracef("broker %d starts, session 0x%x", n.id, n.session)
-	n.later(n.s.latency(), n.register)
-}
+func (n *node) running() bool { return n.state != nodeStopped }
 
-// later calls do after a time, if the process has not ended by then.
-func (n *node) later(d int64, do func()) {
-	life := n.incarnation
-	n.s.after(d, func() {
-		if n.incarnation == life && n.running {
+func (n *node) serving() bool { return n.state == nodeServing }
+
+func (n *node) canUseZooKeeper() bool { return !n.cutFromZooKeeper && !n.sessionExpired }
+
+// later calls do after a delay, unless the process has ended by then.
+func (n *node) later(delay int64, do func()) {
+	incarnation := n.incarnation
+	n.s.after(delay, func() {
+		if n.incarnation == incarnation && n.running() {
 			do()
 		}
 	})
 }
 
-// register creates the broker's znode. If the znode of an earlier session still exists,
-// it tries again later.
+// start starts the broker's process, unless it is running.
+func (n *node) start() {
+	if n.running() {
+		return
+	}
+	n.state = nodeStarting
+	n.incarnation++
+	n.shuttingDown = false
+
+	n.disk.Mount(n.s.clock())
+	n.replicas = broker.NewReplicas(n.id, n.disk, fileDeleteDelay)
+	n.lags = broker.Lags{}
+	n.alteringISR = false
+	n.isrChanges = broker.NewAnnouncements(n.s.clock())
+
+	n.openSession()
+	n.s.tracef("broker %d starts, session 0x%x", n.id, n.session)
+	n.later(n.s.latency(), n.register)
+}
+
+func (n *node) openSession() {
+	n.session, _ = n.s.store.CreateSession(noTimeout)
+	n.sessionExpired = false
+}
+
+// register creates the broker's znode. It retries while ZooKeeper is out of reach or the znode of
+// an earlier session still exists.
 func (n *node) register() {
-	if n.cutFromZooKeeper || n.sessionExpired {
-		n.later(registerTry, n.register)
+	if !n.canUseZooKeeper() {
+		n.later(registerBackoff, n.register)
 		return
 	}
-	b := model.Broker{ID: n.id, Endpoints: []model.Endpoint{{Listener: listener, Protocol: listener, Host: "127.0.0.1", Port: 9_000 + n.id}}}
+
+	// Like Kafka, set the data in a second operation. Its result has the czxid, which serves as the
+	// broker epoch.
+	info := model.Broker{ID: n.id, Endpoints: localEndpoints(9_000 + n.id)}
 	path := model.BrokerIDPath(n.id)
-	data := model.EncodeBroker(&b, n.s.plan.ibp.BrokerZnodeVersion(), -1, n.s.unixMillis())
-	rs, _ := n.s.store.Multi(n.session, []server.Op{server.Create(path, nil, server.Ephemeral), server.Set(path, data, 0)})
-	if rs[0].Code != server.OK {
-		n.later(registerTry, n.register)
+	data := model.EncodeBroker(&info, n.s.plan.ibp.BrokerZnodeVersion(), noJMXPort, n.s.unixMillis())
+	results, _ := n.s.store.Multi(n.session, []server.Op{server.Create(path, nil, server.Ephemeral), server.Set(path, data, 0)})
+	if results[0].Code != server.OK {
+		n.later(registerBackoff, n.register)
 		return
 	}
-	epoch := rs[1].Stat.Czxid
+	epoch := results[1].Stat.Czxid
+
 	n.later(n.s.latency(), func() {
 		n.s.tracef("broker %d is registered with epoch %d", n.id, epoch)
 		n.replicas.Registered(epoch)
-		n.up = true
-		n.touchAll()
+		n.state = nodeServing
+		n.reviewHostedPartitions()
 	})
 }
 
-// die ends the process. Its ZooKeeper session ends after the given time in µs.
-func (n *node) die(session int64) {
-	if !n.running {
+// die ends the process. Its ZooKeeper session ends after expiryDelay.
+func (n *node) die(expiryDelay int64) {
+	if !n.running() {
 		return
 	}
-	n.touchAll()
+	n.reviewHostedPartitions()
+	n.state = nodeStopped
 	n.incarnation++
-	n.running, n.up = false, false
-	id := n.session
 	n.s.tracef("broker %d is gone", n.id)
-	n.s.after(session, func() { n.s.store.Expire(id) })
+
+	session := n.session
+	n.s.after(expiryDelay, func() { n.s.store.Expire(session) })
 }
+
+// stop ends the process and closes its session without delay.
+func (n *node) stop() { n.die(0) }
 
 // expire ends the session of a running broker. The broker registers again when it can.
 func (n *node) expire() {
-	if !n.running || n.sessionExpired {
+	if !n.running() || n.sessionExpired {
 		return
 	}
 	n.sessionExpired = true
 	n.s.tracef("broker %d: session 0x%x expires", n.id, n.session)
 	n.s.store.Expire(n.session)
-	n.renew()
+	n.renewSession()
 }
 
-func (n *node) renew() {
+func (n *node) renewSession() {
 	if n.cutFromZooKeeper {
-		n.later(registerTry, n.renew)
+		n.later(registerBackoff, n.renewSession)
 		return
 	}
 	n.later(n.s.latency(), func() {
-		n.session, _ = n.s.store.CreateSession(0)
-		n.sessionExpired = false
+		n.openSession()
 		n.register()
 	})
 }
 
-// touchAll has all replicas on this broker checked: who follows whom may have changed.
-func (n *node) touchAll() {
-	for _, h := range n.replicas.Hosted() {
-		n.replicas.Touch(h.TopicPartition)
+// shutDown starts a controlled shutdown, and calls onStopped when the process has ended.
+// Kafka: KafkaServer.controlledShutdown.
+func (n *node) shutDown(onStopped func()) {
+	if !n.serving() || n.shuttingDown {
+		return
 	}
-	n.s.settleTouched(n)
+	n.shuttingDown = true
+	n.replicas.ShutDown()
+	n.tryShutDown(shutdownAttempts, onStopped)
 }
 
-func (n *node) handlingTime() int64 { return n.s.upTo(1_000) + n.s.upTo(n.maxExtraDelay) }
+// tryShutDown asks the controller to move the broker's leaderships away. The broker stops once
+// that has succeeded, or when it has no attempts left.
+func (n *node) tryShutDown(attemptsLeft int, onStopped func()) {
+	if attemptsLeft == 0 {
+		n.s.stats.Uncontrolled++
+		n.stop()
+		onStopped()
+		return
+	}
 
-// rollReset decides at random whether the connection breaks now.
+	epoch, _ := n.replicas.Epochs()
+	if !n.s.plan.ibp.AtLeast(model.IBP_2_2_IV0) {
+		epoch = unknownBrokerEpoch
+	}
+	n.askController(&model.ControlledShutdown{BrokerID: n.id, BrokerEpoch: epoch}, func(r model.Response) {
+		response, ok := r.(*model.ControlledShutdownResponse)
+		if ok && response.Error == model.ErrNone && len(response.Remaining) == 0 {
+			n.stop()
+			onStopped()
+			return
+		}
+		n.later(shutdownBackoff, func() { n.tryShutDown(attemptsLeft-1, onStopped) })
+	})
+}
+
+// failDir makes a random log directory fail, and reports whether one could. The broker dies if it
+// was the last good one.
+func (n *node) failDir() bool {
+	var good []string
+	for _, dir := range n.disk.Dirs() {
+		if !dir.Failed {
+			good = append(good, dir.Path)
+		}
+	}
+	if !n.serving() || len(good) == 0 {
+		return false
+	}
+
+	path := pick(n.s.rng, good)
+	n.s.tracef("broker %d: log directory %s fails", n.id, path)
+	if _, fatal := n.replicas.FailDir(path); fatal {
+		n.die(n.s.upTo(n.s.plan.sessionTimeout))
+		return true
+	}
+	n.later(n.s.latency(), func() { n.notifyController(model.LogDirEventPath(""), model.EncodeLogDirEvent(n.id)) })
+	return true
+}
+
+// repairDirs repairs the failed log directories, and reports whether there were any. The broker
+// uses them again after a restart.
+func (n *node) repairDirs() (repaired bool) {
+	for _, dir := range n.disk.Dirs() {
+		if dir.Failed {
+			n.disk.Repair(dir.Path)
+			repaired = true
+		}
+	}
+	return repaired
+}
+
+// notifyController creates a sequential znode in a folder that the controller watches. It retries
+// while ZooKeeper is out of reach.
+func (n *node) notifyController(pathPrefix string, data []byte) {
+	if !n.canUseZooKeeper() {
+		n.later(lookupBackoff, func() { n.notifyController(pathPrefix, data) })
+		return
+	}
+	n.s.store.Apply(n.session, server.Create(pathPrefix, data, server.Sequential))
+	n.s.markActivity()
+}
+
+// handlingTime returns a random time that the broker needs for a request.
+func (n *node) handlingTime() int64 { return n.s.upTo(millisecond) + n.s.upTo(n.maxExtraDelay) }
+
+// rollReset decides at random whether a connection to the broker breaks now. If so, it counts the
+// fault and returns true.
 func (n *node) rollReset() bool {
 	if n.resetPercent == 0 || !n.s.percent(n.resetPercent) {
 		return false
@@ -165,243 +285,17 @@ func (n *node) rollReset() bool {
 	return true
 }
 
-// hostedReplica describes a replica on this broker.
+// hostedReplica returns the broker's replica of a partition, if it is running and has one.
 func (n *node) hostedReplica(tp model.TopicPartition) (broker.Hosted, bool) {
-	if !n.running {
+	if !n.running() {
 		return broker.Hosted{}, false
 	}
-	all := n.replicas.Hosted()
-	i, ok := slices.BinarySearchFunc(all, tp, func(h broker.Hosted, tp model.TopicPartition) int { return h.TopicPartition.Compare(tp) })
-	if !ok {
+	hosted := n.replicas.Hosted()
+	i, found := slices.BinarySearchFunc(hosted, tp, func(h broker.Hosted, tp model.TopicPartition) int {
+		return h.TopicPartition.Compare(tp)
+	})
+	if !found {
 		return broker.Hosted{}, false
 	}
-	return all[i], true
-}
-
-// fetches reports whether a broker follows the given leader.
-func (s *Sim) fetches(id int32, tp model.TopicPartition, leader, epoch int32) bool {
-	n := s.node(id)
-	return n != nil && n.up && n.replicas.Follows(tp, leader, epoch)
-}
-
-func (s *Sim) catchUp(int32) time.Duration {
-	return time.Duration(s.upTo(s.plan.maxCatchUp)) * time.Microsecond
-}
-
-// updateReplication lets the brokers react to whatever has just happened: replicas catch up or fall
-// behind, and leaders propose changes of ISRs.
-func (s *Sim) updateReplication() {
-	for again := true; again; {
-		again = false
-		for _, n := range s.nodes {
-			if n.running && s.settleTouched(n) {
-				again = true
-			}
-		}
-	}
-	for _, n := range s.nodes {
-		if n.up && !n.alteringISR && len(n.replicas.Proposals()) > 0 {
-			n.alteringISR = true
-			if s.plan.ibp.AlterPartition() {
-				n.propose()
-			} else {
-				n.writeISR()
-			}
-		}
-	}
-}
-
-// settleTouched makes all leaders check the partitions that have changed on a broker. It
-// returns true if there were any.
-func (s *Sim) settleTouched(n *node) bool {
-	tps := n.replicas.Touched()
-	for _, tp := range tps {
-		for _, l := range s.nodes {
-			if l.up {
-				s.replication.Review(l.replicas, l.lags, lagTime, tp, func(d time.Duration, do func()) { l.later(d.Microseconds(), do) })
-			}
-		}
-	}
-	return len(tps) > 0
-}
-
-// propose asks the controller to change ISRs. One request contains all changes that are
-// waiting.
-// Kafka: DefaultAlterPartitionManager.
-func (n *node) propose() {
-	batch := n.replicas.Proposals()
-	if len(batch) == 0 || !n.up {
-		n.alteringISR = false
-		return
-	}
-	version := int16(1)
-	if n.s.plan.ibp.TopicIDs() {
-		version = 2
-	}
-	for _, x := range batch {
-		if x.TopicID.IsZero() {
-			version = 1
-		}
-	}
-	epoch, _ := n.replicas.Epochs()
-	ask := &model.AlterPartition{Version: version, BrokerID: n.id, BrokerEpoch: epoch}
-	for _, x := range batch {
-		ask.Partitions = append(ask.Partitions, model.AlterPartitionEntry{TopicPartition: x.TopicPartition, TopicID: x.TopicID, ISR: x.To.ISR,
-			LeaderEpoch: x.To.LeaderEpoch, PartitionEpoch: x.To.PartitionEpoch, Recovery: x.To.Recovery})
-	}
-	n.askController(ask, func(a model.Response) {
-		pause := int64(0)
-		if a == nil || n.takeProposals(batch, a.(*model.AlterPartitionResponse)) {
-			pause = resendPause
-		}
-		if a == nil {
-			pause = lookupBackoff
-		}
-		n.later(pause, n.propose)
-	})
-}
-
-// takeProposals applies the controller's answer. It returns true if the next request must
-// wait a little.
-func (n *node) takeProposals(batch []*broker.Proposal, a *model.AlterPartitionResponse) (pause bool) {
-	if a.Error != model.ErrNone {
-		return true
-	}
-	got := map[model.TopicPartition]broker.Decision{}
-	for _, x := range batch {
-		for _, r := range a.Partitions {
-			if r.TopicPartition == x.TopicPartition || r.Topic == "" && r.TopicID == x.TopicID && r.Partition == x.Partition {
-				d := broker.Decision{Code: int16(r.Error)}
-				if r.Error == model.ErrNone {
-					d.State = r.Leadership.LeaderAndIsr
-				}
-				got[x.TopicPartition] = d
-			}
-		}
-	}
-	pause, rolledBack := n.replicas.Decided(batch, got)
-	for _, tp := range rolledBack {
-		n.later(fetchPause, func() { n.replicas.Touch(tp) })
-	}
-	return pause
-}
-
-// writeISR writes a new ISR to ZooKeeper, as leaders did before there was AlterPartition.
-// Kafka: ReplicationUtils.updateLeaderAndIsr.
-func (n *node) writeISR() {
-	batch := n.replicas.Proposals()
-	if len(batch) == 0 || !n.up {
-		n.alteringISR = false
-		return
-	}
-	if n.cutFromZooKeeper || n.sessionExpired {
-		n.later(lookupBackoff, n.writeISR)
-		return
-	}
-	x := batch[0]
-	n.later(n.s.latency(), func() {
-		if n.cutFromZooKeeper || n.sessionExpired {
-			n.writeISR()
-			return
-		}
-		record := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: x.To, ControllerEpoch: x.ControllerEpoch}
-		r, _ := n.s.store.Apply(n.session, server.Set(model.TopicPartitionStatePath(x.TopicPartition), model.EncodePartitionState(record), x.To.PartitionEpoch))
-		n.s.markActivity()
-		n.later(n.s.latency(), func() {
-			written := r.Code == server.OK
-			n.replicas.Written(x, r.Stat.Version, written)
-			if written && n.isrChanges.Add(x.TopicPartition, n.s.clock()) {
-				n.later(isrCheck, n.announceISR)
-			}
-			n.writeISR()
-		})
-	})
-}
-
-// announceISR announces ISR changes when there are no new ones for a while, or after a
-// minute at the latest.
-// Kafka: ZkAlterPartitionManager.maybePropagateIsrChanges.
-func (n *node) announceISR() {
-	if !n.cutFromZooKeeper && !n.sessionExpired {
-		if tps := n.isrChanges.Due(n.s.clock(), isrLinger, isrMaxDelay); tps != nil {
-			n.announce(model.IsrChangePath(""), model.EncodeIsrChange(tps))
-			return
-		}
-	}
-	n.later(isrCheck, n.announceISR)
-}
-
-// announce creates a sequential znode, which notifies the controller.
-func (n *node) announce(path string, data []byte) {
-	if n.cutFromZooKeeper || n.sessionExpired {
-		n.later(lookupBackoff, func() { n.announce(path, data) })
-		return
-	}
-	n.s.store.Apply(n.session, server.Create(path, data, server.Sequential))
-	n.s.markActivity()
-}
-
-// failDir makes one log directory fail. If no good one is left, the broker dies. It
-// returns false if nothing could fail.
-func (n *node) failDir() bool {
-	var good []string
-	for _, d := range n.disk.Dirs() {
-		if !d.Failed {
-			good = append(good, d.Path)
-		}
-	}
-	if !n.up || len(good) == 0 {
-		return false
-	}
-	path := good[n.s.rng.IntN(len(good))]
-	n.s.tracef("broker %d: log directory %s fails", n.id, path)
-	if _, fatal := n.replicas.FailDir(path); fatal {
-		n.die(n.s.upTo(n.s.plan.sessionTimeout))
-		return true
-	}
-	n.later(n.s.latency(), func() { n.announce(model.LogDirEventPath(""), model.EncodeLogDirEvent(n.id)) })
-	return true
-}
-
-// repairDirs repairs all log directories. The broker uses them again after a restart.
-func (n *node) repairDirs() (needed bool) {
-	for _, d := range n.disk.Dirs() {
-		if d.Failed {
-			needed = true
-			n.disk.Repair(d.Path)
-		}
-	}
-	return needed
-}
-
-// shutDown starts a controlled shutdown. then is called when the process has ended.
-// Kafka: KafkaServer.controlledShutdown.
-func (n *node) shutDown(then func()) {
-	if !n.up || n.stopping {
-		return
-	}
-	n.stopping = true
-	n.replicas.ShutDown()
-	n.tryShutDown(shutdownTry, then)
-}
-
-func (n *node) tryShutDown(left int, then func()) {
-	if left == 0 {
-		n.s.stats.Uncontrolled++
-		n.die(0)
-		then()
-		return
-	}
-	epoch, _ := n.replicas.Epochs()
-	if !n.s.plan.ibp.AtLeast(model.IBP_2_2_IV0) {
-		epoch = -1
-	}
-	n.askController(&model.ControlledShutdown{BrokerID: n.id, BrokerEpoch: epoch}, func(a model.Response) {
-		if x, ok := a.(*model.ControlledShutdownResponse); ok && x.Error == model.ErrNone && len(x.Remaining) == 0 {
-			n.die(0)
-			then()
-			return
-		}
-		n.later(shutdownGap, func() { n.tryShutDown(left-1, then) })
-	})
+	return hosted[i], true
 }

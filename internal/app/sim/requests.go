@@ -36,7 +36,7 @@ func (n *node) askController(request model.Request, onResponse func(model.Respon
 
 	incarnation := n.incarnation
 	n.s.sendRequest(c, n, request, func(response model.Response) {
-		if n.running && n.incarnation == incarnation {
+		if n.running() && n.incarnation == incarnation {
 			onResponse(response)
 		}
 	})

@@ -102,19 +102,19 @@ func (f Fault) isDue(call *zkCall, write *zkRequest) bool {
 func (s *Sim) strikeBroker(f Fault, n *node, c *controller) bool {
 	switch f {
 	case BrokerCrash:
-		if !n.running {
+		if !n.running() {
 			return false
 		}
 		n.die(s.upTo(s.plan.sessionTimeout))
 		s.after(s.upTo(30*second), n.start)
 	case BrokerBounce:
-		if !n.running {
+		if !n.running() {
 			return false
 		}
 		n.die(s.upTo(s.plan.latency))
 		s.after(s.upTo(2*s.plan.latency), n.start)
 	case BrokerShutdown:
-		if !n.up || n.stopping {
+		if !n.serving() || n.shuttingDown {
 			return false
 		}
 		n.shutDown(func() { s.after(s.upTo(10*second), n.start) })
@@ -124,7 +124,7 @@ func (s *Sim) strikeBroker(f Fault, n *node, c *controller) bool {
 		}
 		s.after(s.upTo(60*second), func() {
 			if s.phase == injectingFaults && n.repairDirs() {
-				n.die(0)
+				n.stop()
 				s.after(s.upTo(second), n.start)
 			}
 		})
@@ -184,8 +184,8 @@ func (s *Sim) heal() {
 	for _, n := range s.nodes {
 		n.cutFromZooKeeper, n.silentUntil, n.maxExtraDelay, n.resetPercent = false, 0, 0, 0
 		clear(n.cutFromController)
-		if n.repairDirs() && n.running {
-			n.die(0)
+		if n.repairDirs() && n.running() {
+			n.stop()
 		}
 		s.after(s.upTo(10*second), n.start)
 	}

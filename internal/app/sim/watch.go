@@ -190,7 +190,7 @@ func (w *monitor) onLoggedError(c *controller, err error) {
 // recordMissedDeletions records topics whose deletion this broker's process may never learn about.
 func (w *monitor) recordMissedDeletions(n *node, r model.ControlRequest) {
 	x, ok := r.(*model.UpdateMetadataRequest)
-	if !ok || !n.running {
+	if !ok || !n.running() {
 		return
 	}
 	for i := range x.Entries {
