@@ -7,7 +7,14 @@ import (
 	"kstate/model"
 )
 
-// injectFault lets one of the seed's faults happen, and schedules the next.
+// This file injects the faults that the plan enables, and ends them all when healing begins.
+//
+// Most faults take effect at once. Those that must hit a ZooKeeper write are only armed: they wait
+// in controller.armedFaults until a write triggers them, and are counted then.
+
+const maxArmedFaults = 3 // per controller
+
+// injectFault injects a random fault, and schedules the next.
 func (s *Sim) injectFault() {
 	if s.phase != injectingFaults {
 		return
@@ -16,36 +23,40 @@ func (s *Sim) injectFault() {
 	if len(s.plan.faults) == 0 {
 		return
 	}
-	f := s.plan.faults[s.rng.IntN(len(s.plan.faults))]
-	c := s.controllers[s.rng.IntN(len(s.controllers))]
-	n := s.nodes[s.rng.IntN(len(s.nodes))]
-	if active := s.operator.pickController(); s.percent(50) {
+
+	fault := pick(s.rng, s.plan.faults)
+	c := pick(s.rng, s.controllers)
+	n := pick(s.rng, s.nodes)
+	active := s.operator.pickController()
+	if s.percent(50) { // faults of the active controller are the more interesting ones
 		c = active
 	}
-	if s.strikeController(f, c) || s.strikeBroker(f, n, c) || s.strikeZnodes(f) {
-		s.stats.countFault(f)
-		s.tracef("fault: %s", f)
+
+	// Each of these ignores the faults of the other two, and reports whether a fault took effect.
+	if s.injectIntoController(fault, c) || s.injectIntoBroker(fault, n, c) || s.injectIntoZnodes(fault) {
+		s.stats.countFault(fault)
+		s.tracef("fault: %s", fault)
 	}
 }
 
-// strikeController returns true if the fault has happened. Some faults wait for a write;
-// they are counted when they strike.
-func (s *Sim) strikeController(f Fault, c *controller) bool {
+func (s *Sim) injectIntoController(fault Fault, c *controller) bool {
 	if !c.running() {
 		return false
 	}
-	switch f {
+
+	timeout := s.plan.sessionTimeout
+	switch fault {
 	case SessionExpiry:
 		c.zk.expire()
 	case MidCallExpiry, MidCallCrash, LostBefore, LostAfter:
-		if len(c.armedFaults) < 3 {
-			c.armedFaults = append(c.armedFaults, f)
+		if len(c.armedFaults) < maxArmedFaults {
+			c.armedFaults = append(c.armedFaults, fault)
 		}
 		return false
 	case ConnectionLost:
-		c.zk.interrupt(s.upTo(s.plan.sessionTimeout + s.plan.sessionTimeout/4))
+		c.zk.interrupt(s.upTo(timeout + timeout/4))
 	case ControllerPause:
-		c.pause(s.upTo(2 * s.plan.sessionTimeout))
+		c.pause(s.upTo(2 * timeout))
 	case ControllerCrash:
 		c.crash()
 		s.after(s.upTo(10*second), c.start)
@@ -99,44 +110,47 @@ func (f Fault) isDue(call *zkCall, write *zkRequest) bool {
 	return false
 }
 
-func (s *Sim) strikeBroker(f Fault, n *node, c *controller) bool {
-	switch f {
+// injectIntoBroker injects a fault into n and schedules its end. Only BrokerControlCut involves c.
+func (s *Sim) injectIntoBroker(fault Fault, n *node, c *controller) bool {
+	switch fault {
 	case BrokerCrash:
 		if !n.running() {
 			return false
 		}
 		n.die(s.upTo(s.plan.sessionTimeout))
 		s.after(s.upTo(30*second), n.start)
+
 	case BrokerBounce:
 		if !n.running() {
 			return false
 		}
 		n.die(s.upTo(s.plan.latency))
 		s.after(s.upTo(2*s.plan.latency), n.start)
+
 	case BrokerShutdown:
 		if !n.serving() || n.shuttingDown {
 			return false
 		}
 		n.shutDown(func() { s.after(s.upTo(10*second), n.start) })
+
 	case LogDirFailure:
 		if !n.failDir() {
 			return false
 		}
-		s.after(s.upTo(60*second), func() {
-			if s.phase == injectingFaults && n.repairDirs() {
-				n.stop()
-				s.after(s.upTo(second), n.start)
-			}
-		})
+		s.after(s.upTo(60*second), func() { s.repairAndRestart(n) })
+
 	case SilentBroker:
 		n.silentUntil = s.now + s.upTo(40*second)
+
 	case SlowBroker:
 		n.maxExtraDelay = s.upTo(2 * second)
 		s.after(s.upTo(20*second), func() { n.maxExtraDelay = 0 })
+
 	case BrokerReset:
 		n.resetPercent = 5 + s.rng.IntN(40)
 		s.after(s.upTo(20*second), func() { n.resetPercent = 0 })
-		return false // each lost request is counted on its own
+		return false // rollReset counts each reset
+
 	case BrokerZooKeeperCut:
 		if n.cutFromZooKeeper {
 			return false
@@ -148,19 +162,32 @@ func (s *Sim) strikeBroker(f Fault, n *node, c *controller) bool {
 			}
 		})
 		s.after(s.upTo(2*s.plan.sessionTimeout), func() { n.cutFromZooKeeper = false })
+
 	case BrokerControlCut:
 		n.cutFromController[c.id] = true
 		s.after(s.upTo(30*second), func() { delete(n.cutFromController, c.id) })
+
 	default:
 		return false
 	}
 	return true
 }
 
-func (s *Sim) strikeZnodes(f Fault) bool {
-	switch f {
+// repairAndRestart ends a broker's log directory failures, unless heal has taken care of them.
+func (s *Sim) repairAndRestart(n *node) {
+	if s.phase != injectingFaults {
+		return
+	}
+	if repaired := n.repairDirs(); repaired {
+		n.stop()
+		s.after(s.upTo(second), n.start)
+	}
+}
+
+func (s *Sim) injectIntoZnodes(fault Fault) bool {
+	switch fault {
 	case RoleTaken:
-		return s.apply(server.Delete(model.ControllerPath, -1)) == server.OK
+		return s.apply(server.Delete(model.ControllerPath, server.AnyVersion)) == server.OK
 	case OutsideWrite:
 		return s.operator.overwrite()
 	case HalfDeletion:
@@ -169,26 +196,32 @@ func (s *Sim) strikeZnodes(f Fault) bool {
 	return false
 }
 
-// heal ends all faults and restarts what is down.
+// heal ends all faults and restarts the processes that are down.
 func (s *Sim) heal() {
 	s.tracef("healing begins")
 	s.phase = healing
 	s.recoveryStart = s.now
 	s.markActivity()
 	s.tick()
+
 	for _, c := range s.controllers {
 		c.armedFaults = nil
 		c.resume()
 		s.after(s.upTo(second), c.start)
 	}
+
 	for _, n := range s.nodes {
-		n.cutFromZooKeeper, n.silentUntil, n.maxExtraDelay, n.resetPercent = false, 0, 0, 0
+		n.cutFromZooKeeper = false
 		clear(n.cutFromController)
-		if n.repairDirs() && n.running() {
+		n.silentUntil = 0
+		n.maxExtraDelay = 0
+		n.resetPercent = 0
+		if repaired := n.repairDirs(); repaired {
 			n.stop()
 		}
 		s.after(s.upTo(10*second), n.start)
 	}
+
 	if s.hasZnode(model.ReassignPartitionsPath) {
 		// If this znode was overwritten, the controller ignores it until its next term.
 		s.after(60*second, func() { s.deleteRecursive(model.ReassignPartitionsPath) })
