@@ -8,13 +8,27 @@ import (
 	"kstate/model"
 )
 
-// An operator simulates the activity of administrators, tools and clients by writing znodes and
-// sending requests to the controller.
+// An operator simulates administrators, tools and clients. Until the faults stop, it takes random
+// actions at random times. Many actions exist in two forms: as a request to the controller, and as
+// a direct write to ZooKeeper, as older tools do it. An action that doesn't fit the state of the
+// cluster does nothing.
 type operator struct {
-	s       *Sim
-	names   []string
-	deleted map[string]int64 // topics whose deletion was accepted, with the zxid that had created them
+	s     *Sim
+	names []string // the few topic names that it uses, so that names are reused
+
+	// deleted has the topics whose deletion was accepted, and which therefore must disappear. The
+	// value is the czxid of the topic's znode, because a later topic of the same name may stay.
+	deleted map[string]int64
 }
+
+// Versions of the data in a topic's znode.
+const (
+	topicZnodeWithoutID = 2
+	topicZnodeWithID    = 3
+)
+
+// withTimeout is the timeout of the requests that create, grow or delete topics.
+var withTimeout = model.Mutation{TimeoutMillis: 5000}
 
 func newOperator(s *Sim) *operator {
 	o := &operator{s: s, deleted: map[string]int64{}}
@@ -24,278 +38,285 @@ func newOperator(s *Sim) *operator {
 	return o
 }
 
-// actions are the things that an operator may do. The more frequent ones are listed
-// several times.
-var actions = []func(*operator) bool{
-	(*operator).create, (*operator).create, (*operator).create, (*operator).delete, (*operator).delete, (*operator).grow, (*operator).recreate,
-	(*operator).reassign, (*operator).reassign, (*operator).cancel, (*operator).reassignByZnode, (*operator).prefer, (*operator).preferByZnode,
-	(*operator).electUnclean, (*operator).configure, (*operator).ask,
+// actions are the things that an operator may do. The more frequent ones are listed several times.
+var actions = []func(*operator){
+	(*operator).create, (*operator).create, (*operator).create,
+	(*operator).delete, (*operator).delete,
+	(*operator).grow,
+	(*operator).recreate,
+	(*operator).reassign, (*operator).reassign,
+	(*operator).cancelReassignment,
+	(*operator).reassignByZnode,
+	(*operator).electPreferred,
+	(*operator).electPreferredByZnode,
+	(*operator).electUnclean,
+	(*operator).configureUnclean,
+	(*operator).sendOtherRequest,
 }
 
-// act does one thing, and schedules the next.
+// act takes a random action, and schedules the next.
 func (o *operator) act() {
 	if o.s.phase != injectingFaults {
 		return
 	}
 	o.s.after(o.s.around(o.s.plan.actionInterval), o.act)
-	actions[o.s.rng.IntN(len(actions))](o)
+	action := pick(o.s.rng, actions)
+	action(o)
 }
 
-func (o *operator) name() string { return o.names[o.s.rng.IntN(len(o.names))] }
-
-// existing picks a topic that has a znode.
-func (o *operator) existing() (string, model.TopicAssignment, bool) {
-	all := o.s.topics()
-	if len(all) == 0 {
-		return "", model.TopicAssignment{}, false
+func (o *operator) create() {
+	topic := pick(o.s.rng, o.names)
+	if o.nameInUse(topic) {
+		return
 	}
-	t := all[o.s.rng.IntN(len(all))]
-	a, ok := o.s.assignment(t)
-	return t, a, ok && len(a.Partitions) > 0
-}
+	partitions := 1 + o.s.rng.IntN(o.s.plan.maxPartitions)
 
-// partition picks a partition of an existing topic.
-func (o *operator) partition() (model.TopicPartition, model.PartitionAssignment, bool) {
-	t, a, ok := o.existing()
-	if !ok {
-		return model.TopicPartition{}, model.PartitionAssignment{}, false
-	}
-	p := a.Partitions[o.s.rng.IntN(len(a.Partitions))]
-	return model.TP(t, p.Partition), p, true
-}
-
-// replicas picks a list of brokers.
-func (o *operator) replicas() []int32 {
-	ids := make([]int32, len(o.s.nodes))
-	for i := range ids {
-		ids[i] = int32(i + 1)
-	}
-	o.s.rng.Shuffle(len(ids), func(i, j int) { ids[i], ids[j] = ids[j], ids[i] })
-	return ids[:1+o.s.rng.IntN(o.s.plan.maxReplicas)]
-}
-
-// pickController returns a controller that considers itself active. If there is none, it returns
-// any controller.
-func (o *operator) pickController() *controller {
-	for _, c := range o.s.controllers {
-		if c.running() && c.eng.IsActive() {
-			return c
-		}
-	}
-	return o.s.controllers[o.s.rng.IntN(len(o.s.controllers))]
-}
-
-func (o *operator) did(what string, args ...any) {
-	o.s.markActivity()
-	o.s.stats.Actions++
-	o.s.tracef("operator: "+what, args...)
-}
-
-func (o *operator) create() bool {
-	t := o.name()
-	if o.s.hasZnode(model.TopicPath(t)) || o.s.hasZnode(model.DeleteTopicPath(t)) {
-		return false // Kafka refuses to create an existing topic; creating one that is marked for deletion only causes trouble
-	}
-	n := 1 + o.s.rng.IntN(o.s.plan.maxPartitions)
 	if o.s.percent(50) {
-		o.did("asks to create %s", t)
-		o.s.sendRequest(o.pickController(), nil, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 5000}, Topics: []model.NewTopic{{Topic: t, Partitions: int32(n),
-			ReplicationFactor: int16(1 + o.s.rng.IntN(o.s.plan.maxReplicas))}}}, func(model.Response) {})
-		return true
+		o.logAction("asks to create %s", topic)
+		c := o.pickController()
+		replicas := 1 + o.s.rng.IntN(o.s.plan.maxReplicas)
+		newTopic := model.NewTopic{Topic: topic, Partitions: int32(partitions), ReplicationFactor: int16(replicas)}
+		o.send(c, &model.CreateTopics{Mutation: withTimeout, Topics: []model.NewTopic{newTopic}})
+		return
 	}
-	a := model.TopicAssignment{Version: 2}
+
+	assignment := model.TopicAssignment{Version: topicZnodeWithoutID}
 	if o.s.plan.ibp.TopicIDs() && o.s.percent(80) {
-		a.Version, a.ID = 3, o.s.randomTopicID()
+		assignment.Version = topicZnodeWithID
+		assignment.ID = o.s.randomTopicID()
 	}
-	for i := range n {
-		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: int32(i), ReplicaAssignment: model.ReplicaAssignment{Replicas: o.replicas()}})
+	for i := range int32(partitions) {
+		assignment.Partitions = append(assignment.Partitions, o.randomAssignment(i))
 	}
-	o.did("creates %s %v", t, a.Partitions)
-	o.s.createZnode(model.TopicPath(t), model.EncodeTopic(a))
-	return true
+	o.logAction("creates %s %v", topic, assignment.Partitions)
+	o.s.createZnode(model.TopicPath(topic), model.EncodeTopic(assignment))
 }
 
-func (o *operator) delete() bool {
-	t, _, ok := o.existing()
+// nameInUse reports whether a topic exists or is marked for deletion. Kafka refuses to create the
+// former, and creating the latter only causes trouble.
+func (o *operator) nameInUse(topic string) bool {
+	return o.s.hasZnode(model.TopicPath(topic)) || o.s.hasZnode(model.DeleteTopicPath(topic))
+}
+
+func (o *operator) delete() {
+	topic, _, ok := o.pickTopic()
 	if !ok {
-		return false
+		return
 	}
 	if o.s.percent(40) {
-		o.did("asks to delete %s", t)
-		born := o.topicCzxid(t)
-		o.s.sendRequest(o.pickController(), nil, &model.DeleteTopics{Mutation: model.Mutation{TimeoutMillis: 5000}, Version: 5, Topics: []model.TopicOrID{{Topic: t}}}, func(a model.Response) {
-			if x, ok := a.(*model.DeleteTopicsResponse); ok && len(x.Topics) == 1 && (x.Topics[0].Error == model.ErrNone || x.Topics[0].Error == model.ErrRequestTimedOut) {
-				o.acknowledged(t, born)
-			}
-		})
-		return true
+		o.logAction("asks to delete %s", topic)
+		o.requestDeletion(topic)
+		return
 	}
-	o.did("marks %s for deletion", t)
-	born := o.topicCzxid(t)
-	if o.s.createZnode(model.DeleteTopicPath(t), nil) == server.OK && o.s.plan.deletion {
-		o.acknowledged(t, born)
-	}
-	return true
+	o.logAction("marks %s for deletion", topic)
+	o.markForDeletion(topic)
 }
 
-// topicCzxid returns the zxid that created a topic's znode.
-func (o *operator) topicCzxid(t string) int64 {
-	stat, _ := o.s.store.Exists(model.TopicPath(t))
-	return stat.Czxid
+func (o *operator) requestDeletion(topic string) {
+	czxid := o.topicCzxid(topic)
+	request := &model.DeleteTopics{Mutation: withTimeout, Version: 5, Topics: []model.TopicOrID{{Topic: topic}}}
+
+	o.s.sendRequest(o.pickController(), nil, request, func(r model.Response) {
+		response, ok := r.(*model.DeleteTopicsResponse)
+		if !ok || len(response.Topics) != 1 {
+			return
+		}
+		// After a timeout, the deletion goes on.
+		if err := response.Topics[0].Error; err == model.ErrNone || err == model.ErrRequestTimedOut {
+			o.expectDeletion(topic, czxid)
+		}
+	})
 }
 
-// acknowledged records that this topic must go. A later topic of the same name may stay.
-func (o *operator) acknowledged(t string, born int64) {
-	o.deleted[t] = born
+func (o *operator) markForDeletion(topic string) {
+	czxid := o.topicCzxid(topic)
+	code := o.s.createZnode(model.DeleteTopicPath(topic), nil)
+	if code == server.OK && o.s.plan.deletion {
+		o.expectDeletion(topic, czxid)
+	}
+}
+
+func (o *operator) expectDeletion(topic string, czxid int64) {
+	o.deleted[topic] = czxid
 	o.s.stats.Deletions++
 }
 
-// recreate deletes a topic and creates it again as soon as its znode is gone.
-func (o *operator) recreate() bool {
-	t, _, ok := o.existing()
+// topicCzxid returns the zxid that created a topic's znode, or 0 if there is no such znode.
+func (o *operator) topicCzxid(topic string) int64 {
+	stat, _ := o.s.store.Exists(model.TopicPath(topic))
+	return stat.Czxid
+}
+
+// recreate deletes a topic and creates it again as soon as it is gone.
+func (o *operator) recreate() {
+	topic, _, ok := o.pickTopic()
 	if !ok || !o.s.plan.deletion {
-		return false
+		return
 	}
-	o.did("marks %s for deletion, to create it anew", t)
-	born := o.topicCzxid(t)
-	if o.s.createZnode(model.DeleteTopicPath(t), nil) == server.OK {
-		o.acknowledged(t, born)
-	}
-	var look func()
-	look = func() {
-		switch {
-		case o.s.phase != injectingFaults:
-		case o.s.hasZnode(model.TopicPath(t)) || o.s.hasZnode(model.DeleteTopicPath(t)):
-			o.s.after(200_000, look)
-		default:
-			o.did("creates %s anew", t)
-			a := model.TopicAssignment{Version: 2, Partitions: []model.PartitionAssignment{{ReplicaAssignment: model.ReplicaAssignment{Replicas: o.replicas()}}}}
-			o.s.createZnode(model.TopicPath(t), model.EncodeTopic(a))
+	o.logAction("marks %s for deletion, to create it anew", topic)
+	o.markForDeletion(topic)
+	o.createWhenGone(topic)
+}
+
+// createWhenGone polls until a topic's name is free, and then creates it with one partition. It
+// gives up when the faults stop.
+func (o *operator) createWhenGone(topic string) {
+	o.s.after(200*millisecond, func() {
+		if o.s.phase != injectingFaults {
+			return
 		}
-	}
-	o.s.after(200_000, look)
-	return true
+		if o.nameInUse(topic) {
+			o.createWhenGone(topic)
+			return
+		}
+
+		o.logAction("creates %s anew", topic)
+		assignment := model.TopicAssignment{
+			Version:    topicZnodeWithoutID,
+			Partitions: []model.PartitionAssignment{o.randomAssignment(0)},
+		}
+		o.s.createZnode(model.TopicPath(topic), model.EncodeTopic(assignment))
+	})
 }
 
-func (o *operator) grow() bool {
-	t, a, ok := o.existing()
-	if !ok || len(a.Partitions) >= 2*o.s.plan.maxPartitions {
-		return false
+// grow adds one partition to a topic.
+func (o *operator) grow() {
+	topic, assignment, ok := o.pickTopic()
+	count := len(assignment.Partitions)
+	if !ok || count >= 2*o.s.plan.maxPartitions {
+		return
 	}
+
 	if o.s.percent(50) {
-		o.did("asks to grow %s", t)
-		o.s.sendRequest(o.pickController(), nil, &model.CreatePartitions{Mutation: model.Mutation{TimeoutMillis: 5000}, Topics: []model.GrownTopic{{Topic: t, Count: int32(len(a.Partitions) + 1)}}}, func(model.Response) {})
-		return true
+		o.logAction("asks to grow %s", topic)
+		grown := model.GrownTopic{Topic: topic, Count: int32(count + 1)}
+		o.send(o.pickController(), &model.CreatePartitions{Mutation: withTimeout, Topics: []model.GrownTopic{grown}})
+		return
 	}
-	next := a.Partitions[len(a.Partitions)-1].Partition + 1
-	a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: next, ReplicaAssignment: model.ReplicaAssignment{Replicas: o.replicas()}})
-	o.did("grows %s", t)
-	o.s.apply(server.Set(model.TopicPath(t), model.EncodeTopic(a), -1))
-	return true
+
+	last := assignment.Partitions[count-1].Partition
+	assignment.Partitions = append(assignment.Partitions, o.randomAssignment(last+1))
+	o.logAction("grows %s", topic)
+	o.s.apply(server.Set(model.TopicPath(topic), model.EncodeTopic(assignment), server.AnyVersion))
 }
 
-func (o *operator) reassign() bool {
-	tp, _, ok := o.partition()
+func (o *operator) reassign() {
+	tp, _, ok := o.pickPartition()
 	if !ok {
-		return false
+		return
 	}
-	to := o.replicas()
-	o.did("asks to reassign %s to %v", tp, to)
+	target := model.ReassignmentTarget{TopicPartition: tp, Target: o.randomReplicas()}
+	o.logAction("asks to reassign %s to %v", tp, target.Target)
 	o.s.stats.Reassignments++
-	o.s.sendRequest(o.pickController(), nil, &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: to}}}, func(model.Response) {})
-	return true
+	o.send(o.pickController(), &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{target}})
 }
 
-func (o *operator) cancel() bool {
-	tp, p, ok := o.partition()
-	if !ok || len(p.Adding)+len(p.Removing) == 0 {
-		return false
+func (o *operator) cancelReassignment() {
+	tp, assignment, ok := o.pickPartition()
+	if !ok || !assignment.IsBeingReassigned() {
+		return
 	}
-	o.did("asks to cancel the reassignment of %s", tp)
-	o.s.sendRequest(o.pickController(), nil, &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Cancel: true}}}, func(model.Response) {})
-	return true
+	target := model.ReassignmentTarget{TopicPartition: tp, Cancel: true}
+	o.logAction("asks to cancel the reassignment of %s", tp)
+	o.send(o.pickController(), &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{target}})
 }
 
-func (o *operator) reassignByZnode() bool {
-	tp, _, ok := o.partition()
+func (o *operator) reassignByZnode() {
+	tp, _, ok := o.pickPartition()
 	if !ok || o.s.hasZnode(model.ReassignPartitionsPath) {
-		return false
+		return
 	}
-	to := o.replicas()
-	o.did("reassigns %s to %v by znode", tp, to)
+	replicas := o.randomReplicas()
+	o.logAction("reassigns %s to %v by znode", tp, replicas)
 	o.s.stats.Reassignments++
-	o.s.createZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: tp, Replicas: to}}))
-	return true
+	data := model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: tp, Replicas: replicas}})
+	o.s.createZnode(model.ReassignPartitionsPath, data)
 }
 
-func (o *operator) elect(kind model.ElectionType) bool {
-	a := &model.ElectLeaders{Type: kind}
-	if tp, _, ok := o.partition(); ok && o.s.percent(80) {
-		a.Partitions = []model.TopicPartition{tp}
+func (o *operator) electPreferred() { o.elect(model.PreferredElection) }
+
+func (o *operator) electUnclean() {
+	if o.s.plan.unclean {
+		o.elect(model.UncleanElection)
 	}
-	o.did("asks for %s elections of %v", kind, a.Partitions)
-	o.s.sendRequest(o.pickController(), nil, a, func(model.Response) {})
-	return true
 }
 
-func (o *operator) prefer() bool       { return o.elect(model.PreferredElection) }
-func (o *operator) electUnclean() bool { return o.s.plan.unclean && o.elect(model.UncleanElection) }
-
-func (o *operator) preferByZnode() bool {
-	tp, _, ok := o.partition()
-	if _, _, led := o.s.partitionState(tp); !ok || !led || o.s.hasZnode(model.PreferredReplicaElectionPath) || o.s.hasZnode(model.DeleteTopicPath(tp.Topic)) {
-		return false // a partition that never had a leader would stop every new controller
+// elect requests an election, usually for one partition and otherwise for all.
+func (o *operator) elect(kind model.ElectionType) {
+	request := &model.ElectLeaders{Type: kind}
+	if tp, _, ok := o.pickPartition(); ok && o.s.percent(80) {
+		request.Partitions = []model.TopicPartition{tp}
 	}
-	o.did("asks for a preferred election of %s by znode", tp)
+	o.logAction("asks for %s elections of %v", kind, request.Partitions)
+	o.send(o.pickController(), request)
+}
+
+func (o *operator) electPreferredByZnode() {
+	tp, _, ok := o.pickPartition()
+	if !ok || o.s.hasZnode(model.PreferredReplicaElectionPath) || o.s.hasZnode(model.DeleteTopicPath(tp.Topic)) {
+		return
+	}
+	if _, _, hasState := o.s.partitionState(tp); !hasState {
+		return // an election for a partition that never had a leader would stop every new controller
+	}
+	o.logAction("asks for a preferred election of %s by znode", tp)
 	o.s.createZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{tp}))
-	return true
 }
 
-// configure allows or forbids unclean leader elections for a topic. If they are allowed,
-// the brokers tell the controllers.
-func (o *operator) configure() bool {
-	t, _, ok := o.existing()
+// configureUnclean allows or forbids unclean leader elections for a topic. If it allows them, it
+// also tells the controllers, as a broker's config handler would.
+func (o *operator) configureUnclean() {
+	topic, _, ok := o.pickTopic()
 	if !ok {
-		return false
+		return
 	}
 	allow := o.s.percent(30)
-	o.did("sets unclean.leader.election.enable of %s to %t", t, allow)
-	path := model.TopicConfigPath(t)
+	o.logAction("sets unclean.leader.election.enable of %s to %t", topic, allow)
+
+	path := model.TopicConfigPath(topic)
 	data := model.EncodeConfig(map[string]string{model.UncleanSetting: fmt.Sprint(allow)})
-	if o.s.createZnode(path, data) == server.NodeExists {
-		o.s.apply(server.Set(path, data, -1))
+	if code := o.s.createZnode(path, data); code == server.NodeExists {
+		o.s.apply(server.Set(path, data, server.AnyVersion))
 	}
-	if allow {
-		for _, c := range o.s.controllers {
-			o.s.after(o.s.latency(), func() { c.deliver(func() { c.input(&model.UncleanEnabled{Topic: t}) }) })
-		}
+
+	if !allow {
+		return
 	}
-	return true
+	for _, c := range o.s.controllers {
+		o.s.after(o.s.latency(), func() {
+			c.deliver(func() { c.input(&model.UncleanEnabled{Topic: topic}) })
+		})
+	}
 }
 
-// ask sends a request that changes no partition.
-func (o *operator) ask() bool {
-	var a model.Request = &model.ListPartitionReassignments{All: true}
+// sendOtherRequest sends a request that changes no partition.
+func (o *operator) sendOtherRequest() {
+	var request model.Request = &model.ListPartitionReassignments{All: true}
 	if o.s.percent(30) {
-		a = &model.UpdateFeatures{Updates: []model.FeatureUpdate{{Feature: "nothing", MaxLevel: 1, Type: model.Upgrade}}}
+		request = &model.UpdateFeatures{Updates: []model.FeatureUpdate{{Feature: "nothing", MaxLevel: 1, Type: model.Upgrade}}}
 	}
-	o.did("asks %s", a.RequestName())
-	o.s.sendRequest(o.pickController(), nil, a, func(model.Response) {})
-	return true
+	o.logAction("asks %s", request.RequestName())
+	o.send(o.pickController(), request)
 }
 
-// halfDelete deletes one of a topic's znodes: the topic itself, its partitions, one
-// state, or the delete marker.
+// halfDelete injects the fault HalfDeletion by deleting one of a topic's znodes, with its children.
+// It reports whether it did.
 func (o *operator) halfDelete() bool {
-	tp, _, ok := o.partition()
+	tp, _, ok := o.pickPartition()
 	if !ok {
 		return false
 	}
-	path := []string{model.TopicPath(tp.Topic), model.TopicPartitionStatePath(tp), model.DeleteTopicPath(tp.Topic), model.TopicPartitionsPath(tp.Topic)}[o.s.rng.IntN(4)]
+	path := pick(o.s.rng, []string{
+		model.TopicPath(tp.Topic),
+		model.TopicPartitionStatePath(tp),
+		model.DeleteTopicPath(tp.Topic),
+		model.TopicPartitionsPath(tp.Topic),
+	})
 	if !o.s.hasZnode(path) {
 		return false
 	}
-	o.did("deletes %s", path)
+
+	o.logAction("deletes %s", path)
 	o.s.monitor.damagedTopics[tp.Topic] = true
 	for _, c := range o.s.controllers {
 		if c.running() {
@@ -306,10 +327,10 @@ func (o *operator) halfDelete() bool {
 	return true
 }
 
-// overwrite writes a state znode again with the same data, so that only its version
-// changes.
+// overwrite injects the fault OutsideWrite by writing a state znode again with the same data, so
+// that only its version changes. It reports whether it did.
 func (o *operator) overwrite() bool {
-	tp, _, ok := o.partition()
+	tp, _, ok := o.pickPartition()
 	if !ok {
 		return false
 	}
@@ -318,7 +339,69 @@ func (o *operator) overwrite() bool {
 	if code != server.OK {
 		return false
 	}
-	o.did("writes %s over", path)
-	o.s.apply(server.Set(path, slices.Clone(data), -1))
+
+	o.logAction("writes %s over", path)
+	o.s.apply(server.Set(path, slices.Clone(data), server.AnyVersion))
 	return true
+}
+
+// logAction counts an action and writes it to the trace.
+func (o *operator) logAction(format string, args ...any) {
+	o.s.markActivity()
+	o.s.stats.Actions++
+	o.s.tracef("operator: "+format, args...)
+}
+
+// send sends a request as a client, and ignores the response.
+func (o *operator) send(to *controller, request model.Request) {
+	o.s.sendRequest(to, nil, request, func(model.Response) {})
+}
+
+// pickController returns a controller that considers itself active, or else a random one.
+func (o *operator) pickController() *controller {
+	for _, c := range o.s.controllers {
+		if c.running() && c.eng.IsActive() {
+			return c
+		}
+	}
+	return pick(o.s.rng, o.s.controllers)
+}
+
+// pickTopic returns a random topic. ok is false if there is none, or if it has no partitions.
+func (o *operator) pickTopic() (topic string, assignment model.TopicAssignment, ok bool) {
+	topics := o.s.topics()
+	if len(topics) == 0 {
+		return "", model.TopicAssignment{}, false
+	}
+	topic = pick(o.s.rng, topics)
+	assignment, ok = o.s.assignment(topic)
+	return topic, assignment, ok && len(assignment.Partitions) > 0
+}
+
+// pickPartition returns a random partition of a random topic.
+func (o *operator) pickPartition() (tp model.TopicPartition, p model.PartitionAssignment, ok bool) {
+	topic, assignment, ok := o.pickTopic()
+	if !ok {
+		return tp, p, false
+	}
+	p = pick(o.s.rng, assignment.Partitions)
+	return model.TP(topic, p.Partition), p, true
+}
+
+func (o *operator) randomAssignment(partition int32) model.PartitionAssignment {
+	return model.PartitionAssignment{
+		Partition:         partition,
+		ReplicaAssignment: model.ReplicaAssignment{Replicas: o.randomReplicas()},
+	}
+}
+
+// randomReplicas returns between one and plan.maxReplicas different broker ids.
+func (o *operator) randomReplicas() []int32 {
+	ids := make([]int32, len(o.s.nodes))
+	for i, n := range o.s.nodes {
+		ids[i] = n.id
+	}
+	o.s.rng.Shuffle(len(ids), func(i, j int) { ids[i], ids[j] = ids[j], ids[i] })
+	count := 1 + o.s.rng.IntN(o.s.plan.maxReplicas)
+	return ids[:count]
 }
