@@ -115,7 +115,7 @@ func (ch *channel) handleAtBroker(n *node) {
 	if s.opt.Trace != nil {
 		s.tracef("broker %d takes %s of %s: %s", n.id, describeRequest(request), ch.c, describeResponse(response))
 	}
-	s.monitor.onRequestHandled(ch, n, request, &response)
+	s.monitor.onRequestHandled(n, request, &response)
 	s.markActivity()
 
 	switch {
