@@ -1,0 +1,177 @@
+package sim
+
+import (
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// A dead end is a state from which Kafka's own controller doesn't recover by itself. The engine
+// behaves like Kafka, so a problem that a dead end explains is counted, but isn't a failure. These
+// are the names of the known dead ends. docs/dev/sim.md describes each of them.
+const (
+	deletedOutside = "znodes of the topic were deleted from outside"
+	goneUnnoticed  = "the role was given up before anybody watched it"
+	neverLed       = "a reassignment of a partition that was never led"
+	staleMetadata  = "a broker missed that the topic's metadata went"
+	leaderStuck    = "a leader waits for the next LeaderAndIsr"
+	leftovers      = "leftovers of a batch outlive the term (KAFKA-12315)"
+	movedWhileGone = "a deletion meets a reassignment"
+	cannotStart    = "no controller can start: a reassignment of a partition that was never led"
+	strayReplica   = "a broker holds on to an earlier topic of that name"
+	isrDropped     = "a reassignment dropped the last member of the ISR"
+	leaderDropped  = "a reassignment dropped the leader, which is not replaced"
+	leftoverMark   = "an ineligible mark outlived the topic that it was for"
+	earlierLeader  = "a leader of an earlier topic wrote its ISR into the new topic's state"
+	changeLost     = "the answer to an ISR change was lost, which a reassignment waited for"
+	ghostMove      = "a reassignment of an earlier topic of that name acts on this one"
+	creationLost   = "the answer to a creation was lost"
+)
+
+// anyTopic is the key in controller.deadEnds for a dead end that may affect every topic.
+const anyTopic = "*"
+
+func (s *Sim) countDeadEnd(deadEnd string) {
+	s.tracef("left out: %s", deadEnd)
+	s.stats.Excluded[deadEnd]++
+}
+
+// deadEndOf returns the dead end that explains a problem with a topic or with the wholeCluster, or
+// "" if none does.
+func (s *Sim) deadEndOf(topic string) string {
+	// A restart doesn't repair these.
+	switch {
+	case s.monitor.damagedTopics[topic]:
+		return deletedOutside
+	case s.monitor.strayTopics[topic]:
+		return strayReplica
+	case s.deadEndByTopic[topic] != "":
+		return s.deadEndByTopic[topic]
+	}
+
+	// The remaining ones can't explain a problem that has survived a restart.
+	if s.phase == restarted {
+		return ""
+	}
+	if s.vacancyUnnoticed() {
+		return goneUnnoticed
+	}
+	for _, c := range s.controllers {
+		if deadEnd := c.deadEndOf(topic); deadEnd != "" {
+			return deadEnd
+		}
+	}
+	return ""
+}
+
+// deadEndOf returns the dead end that the controller is in with respect to a topic, or "".
+func (c *controller) deadEndOf(topic string) string {
+	if c.hasLeftovers {
+		return leftovers
+	}
+	if !c.eng.IsActive() {
+		return ""
+	}
+
+	markedAt, ineligible := c.ineligibleAt[topic]
+	switch {
+	case topic != wholeCluster && c.deadEnds[topic] != "":
+		return c.deadEnds[topic]
+	case c.deadEnds[anyTopic] != "":
+		return c.deadEnds[anyTopic]
+	case ineligible && markedAt < c.s.operator.topicCzxid(topic): // the mark is older than the topic
+		return leftoverMark
+	case c.s.leaderAwaitsController(topic):
+		return leaderStuck
+	case deletionMeetsReassignment(c.eng.View(), topic):
+		return movedWhileGone
+	}
+	return ""
+}
+
+// busyDeadEnd returns the dead end that makes leaders send requests forever, or "" if there is none.
+func (s *Sim) busyDeadEnd() string {
+	switch {
+	case len(s.monitor.strayTopics) > 0:
+		return strayReplica
+	case s.vacancyUnnoticed():
+		return goneUnnoticed
+	}
+	return ""
+}
+
+// vacancyUnnoticed reports whether /controller is missing, and its deletion fired no watch.
+func (s *Sim) vacancyUnnoticed() bool {
+	return s.registeredController() == model.NoLeader && s.monitor.vacatedZxid != s.monitor.notifiedZxid
+}
+
+// leaderAwaitsController reports whether a leader of the topic still has a pending ISR change. In a
+// cluster at rest, that means that the change was rejected and the leader waits for a LeaderAndIsr.
+func (s *Sim) leaderAwaitsController(topic string) bool {
+	for _, n := range s.nodes {
+		if !n.serving() {
+			continue
+		}
+		for _, replica := range n.replicas.Hosted() {
+			if replica.Topic == topic && replica.Leader == n.id && replica.Pending != nil {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// deletionMeetsReassignment reports whether a topic is queued for deletion while a partition is
+// being reassigned or has an assigned replica that doesn't exist. The latter happens if a
+// reassignment adds a replica during the deletion. Then neither of the two can end.
+func deletionMeetsReassignment(v *model.View, topic string) bool {
+	if !v.IsQueued(topic) {
+		return false
+	}
+	for number, p := range v.Topic(topic).Partitions() {
+		if v.IsBeingReassigned(model.TP(topic, number)) {
+			return true
+		}
+		for _, id := range p.Assignment.Replicas {
+			if replica, _ := p.Replica(id); replica.State == model.NonExistentReplica {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// scheduleRepair is called when no controller can start, because a partition of the topic is being
+// reassigned and never had a leader. Somebody has to repair the topic's znode, so the simulation
+// does that after a while.
+func (s *Sim) scheduleRepair(topic string) {
+	if s.repairScheduled {
+		return
+	}
+	s.repairScheduled = true
+	s.after(2*second, func() {
+		s.repairScheduled = false
+		s.repairTopic(topic)
+	})
+}
+
+// repairTopic removes the reassignments of partitions that have no state from the topic's znode.
+func (s *Sim) repairTopic(topic string) {
+	assignment, _ := s.assignment(topic)
+	changed := false
+	for i := range assignment.Partitions {
+		p := &assignment.Partitions[i]
+		_, _, hasState := s.partitionState(model.TP(topic, p.Partition))
+		if !hasState && p.IsBeingReassigned() {
+			p.Adding = nil
+			p.Removing = nil
+			changed = true
+		}
+	}
+	if !changed {
+		return
+	}
+
+	s.tracef("somebody repairs the znode of %s", topic)
+	s.countDeadEnd(cannotStart)
+	s.apply(server.Set(model.TopicPath(topic), model.EncodeTopic(assignment), server.AnyVersion))
+}
