@@ -17,178 +17,204 @@ import (
 type ParseError struct {
 	Name         string // of the script; may be empty
 	Line, Column int    // from 1
-	Word         string // the wrong word; empty: the line ended too early
+	Word         string // the wrong word, or "" if the line ended too early
 	Want         string
 }
 
 // Error returns a message with the position as NAME:LINE:COLUMN, the invalid word and what was expected.
 func (e *ParseError) Error() string {
-	what := "the line ends here"
+	problem := "the line ends here"
 	if e.Word != "" {
-		what = strconv.Quote(e.Word) + " is not understood"
+		problem = strconv.Quote(e.Word) + " is not understood"
 	}
-	at := fmt.Sprintf("%d:%d", e.Line, e.Column)
+	position := fmt.Sprintf("%d:%d", e.Line, e.Column)
 	if e.Name != "" {
-		at = e.Name + ":" + at
+		position = e.Name + ":" + position
 	}
-	return at + ": " + what + ": expected " + e.Want
+	return position + ": " + problem + ": expected " + e.Want
 }
 
 // A token is one word in a line of a script.
 type token struct {
-	text   string
-	column int // from 1, in characters
-	quoted bool
+	text   string // without its quotes
+	column int    // from 1, in characters
+	quoted bool   // a quoted word is never taken for a keyword
 }
 
-// tokens is a cursor over the words in one line of a script. After the first error, its methods
-// consume no more input.
+// tokens is a cursor over the words in one line of a script.
+//
+// Errors are sticky. The first one is stored in err, and from then on the methods consume no input
+// and return zero values. So a parser can read a whole statement and check for an error at the end.
 type tokens struct {
 	line      int
 	words     []token
-	next      int
-	endColumn int // the column after the last word
-	err       *ParseError
+	endColumn int    // where an error about a missing word points
+	comment   string // the rest of the line, from its #
 
-	comment string // the rest of the line, from its #
+	next int // the index of the next word
+	err  *ParseError
 }
 
-// tokenize divides a line into words. It ignores comments, which start with #.
+// tokenize divides a line into words. A word is a run of non-space characters, or a quoted string in
+// Go's syntax. A # at the start of a word begins a comment.
 func tokenize(number int, line string) *tokens {
 	t := &tokens{line: number}
 	column := 1
 	for rest := line; rest != ""; {
-		r, n := utf8.DecodeRuneInString(rest)
-		switch {
-		case unicode.IsSpace(r):
-			rest = rest[n:]
-			column++
-			continue
-		case r == '#':
+		first, size := utf8.DecodeRuneInString(rest)
+		if first == '#' {
 			t.comment = rest
-			t.endColumn = column
-			return t
-		case r == '"':
-			quoted, err := strconv.QuotedPrefix(rest)
-			text, err2 := strconv.Unquote(quoted)
-			if err != nil || err2 != nil || !utf8.ValidString(text) {
-				t.words = append(t.words, token{rest, column, true})
-				t.err = &ParseError{Line: number, Column: column, Word: rest, Want: `text between two ", in which \" is a quote and \\ a backslash`}
+			break
+		}
+
+		var consumed string
+		switch {
+		case unicode.IsSpace(first):
+			consumed = rest[:size]
+		case first == '"':
+			quoted, prefixErr := strconv.QuotedPrefix(rest)
+			text, unquoteErr := strconv.Unquote(quoted)
+			if prefixErr != nil || unquoteErr != nil || !utf8.ValidString(text) {
+				t.words = append(t.words, token{text: rest, column: column, quoted: true})
+				t.fail(len(t.words)-1, `text between two ", in which \" is a quote and \\ a backslash`)
 				return t
 			}
-			t.words = append(t.words, token{text, column, true})
-			column += utf8.RuneCountInString(quoted)
-			rest = rest[len(quoted):]
-			continue
+			consumed = quoted
+			t.words = append(t.words, token{text: text, column: column, quoted: true})
+		default:
+			consumed = rest
+			if end := strings.IndexFunc(rest, unicode.IsSpace); end >= 0 {
+				consumed = rest[:end]
+			}
+			t.words = append(t.words, token{text: consumed, column: column})
 		}
-		end := strings.IndexFunc(rest, unicode.IsSpace)
-		if end < 0 {
-			end = len(rest)
-		}
-		t.words = append(t.words, token{rest[:end], column, false})
-		column += utf8.RuneCountInString(rest[:end])
-		rest = rest[end:]
+
+		column += utf8.RuneCountInString(consumed)
+		rest = rest[len(consumed):]
 	}
 	t.endColumn = column
 	return t
 }
 
-// fail records what was expected at a word. Only the first error counts.
-func (t *tokens) fail(at int, want string) {
+// fail records what was expected in place of the word at index, or at the end of the line if there
+// is no such word. It does nothing if there is an error already.
+func (t *tokens) fail(index int, want string) {
 	if t.err != nil {
 		return
 	}
 	t.err = &ParseError{Line: t.line, Column: max(t.endColumn, 1), Want: want}
-	if at < len(t.words) {
-		t.err.Column, t.err.Word = t.words[at].column, t.words[at].text
+	if index < len(t.words) {
+		t.err.Column = t.words[index].column
+		t.err.Word = t.words[index].text
 	}
 }
+
+// more reports whether there is another word to read.
+func (t *tokens) more() bool { return t.err == nil && t.next < len(t.words) }
 
 // peek returns the next word without taking it. It returns "" if the word is in quotes or
 // if there is none.
 func (t *tokens) peek() string {
-	if t.err == nil && t.next < len(t.words) && !t.words[t.next].quoted {
-		return t.words[t.next].text
+	if !t.more() || t.words[t.next].quoted {
+		return ""
 	}
-	return ""
+	return t.words[t.next].text
 }
 
 // atSetting reports whether the next word looks like key=value. The word may be in quotes.
 func (t *tokens) atSetting() bool {
-	return t.err == nil && t.next < len(t.words) && strings.Contains(t.words[t.next].text, "=")
+	return t.more() && strings.Contains(t.words[t.next].text, "=")
 }
 
-// accept takes the next word if it is the given one.
-func (t *tokens) accept(word string) bool {
-	if t.peek() != word {
+// accept takes the next word if it is the given keyword, and reports whether it did.
+func (t *tokens) accept(keyword string) bool {
+	if t.peek() != keyword {
 		return false
 	}
 	t.next++
 	return true
 }
 
-// expect takes the given words, and fails if one is missing.
-func (t *tokens) expect(words ...string) {
-	for _, w := range words {
-		if !t.accept(w) {
-			t.fail(t.next, strconv.Quote(w))
+// expect takes the given keywords in order, and fails if one is missing.
+func (t *tokens) expect(keywords ...string) {
+	for _, keyword := range keywords {
+		if !t.accept(keyword) {
+			t.fail(t.next, strconv.Quote(keyword))
 			return
 		}
 	}
 }
 
-// oneOf takes the next word, which must be one of the given ones.
-func (t *tokens) oneOf(words ...string) string {
-	w := t.peek()
-	if slices.Contains(words, w) && w != "" {
-		t.next++
-		return w
+// oneOf takes and returns the next word, which must be one of the keywords.
+func (t *tokens) oneOf(keywords ...string) string {
+	word := t.peek()
+	if word == "" || !slices.Contains(keywords, word) {
+		t.fail(t.next, joinAlternatives(keywords))
+		return ""
 	}
-	t.fail(t.next, joinAlternatives(words))
-	return ""
+	t.next++
+	return word
 }
 
+// joinAlternatives returns a list such as "a, b or c".
 func joinAlternatives(words []string) string {
-	if len(words) == 1 {
+	last := len(words) - 1
+	if last == 0 {
 		return words[0]
 	}
-	return strings.Join(words[:len(words)-1], ", ") + " or " + words[len(words)-1]
+	return strings.Join(words[:last], ", ") + " or " + words[last]
 }
 
-// text takes the next word, which must not be empty.
-func (t *tokens) text(want string) string {
-	if t.err == nil && t.next < len(t.words) && t.words[t.next].text != "" {
-		t.next++
-		return t.words[t.next-1].text
+// parseChoice takes a word that is the name of one of the choices, and returns that choice.
+func parseChoice[T any](t *tokens, choices []T, nameOf func(T) string) T {
+	var names []string
+	for _, choice := range choices {
+		names = append(names, nameOf(choice))
 	}
-	t.fail(t.next, want)
-	return ""
-}
 
-// textOrEmpty takes the next word, which may be "".
-func (t *tokens) textOrEmpty(want string) string {
-	if t.err == nil && t.next < len(t.words) {
-		t.next++
-		return t.words[t.next-1].text
-	}
-	t.fail(t.next, want)
-	return ""
-}
-
-// parseWord takes the next word and converts it.
-func parseWord[T any](t *tokens, want string, of func(string) (T, error)) T {
-	var none T
-	at := t.next
-	s := t.text(want)
+	word := t.oneOf(names...)
 	if t.err != nil {
-		return none
+		var zero T
+		return zero
 	}
-	v, err := of(s)
+	return choices[slices.Index(names, word)]
+}
+
+// text takes the next word, which must not be empty. want describes the word for an error message.
+func (t *tokens) text(want string) string {
+	if t.more() && t.words[t.next].text == "" {
+		t.fail(t.next, want)
+	}
+	return t.textOrEmpty(want)
+}
+
+// textOrEmpty is like text, but also accepts the word "".
+func (t *tokens) textOrEmpty(want string) string {
+	if !t.more() {
+		t.fail(t.next, want)
+		return ""
+	}
+	word := t.words[t.next]
+	t.next++
+	return word.text
+}
+
+// parseWord takes the next word and converts it. An error from convert appears in parentheses after
+// want, as in "expected a broker id (a number from 0 to 2147483647)".
+func parseWord[T any](t *tokens, want string, convert func(string) (T, error)) T {
+	var zero T
+	index := t.next
+	word := t.text(want)
+	if t.err != nil {
+		return zero
+	}
+
+	value, err := convert(word)
 	if err != nil {
-		t.fail(at, want+" ("+err.Error()+")")
-		return none
+		t.fail(index, want+" ("+err.Error()+")")
+		return zero
 	}
-	return v
+	return value
 }
 
 // number takes a number between low and high.
@@ -205,11 +231,11 @@ func (t *tokens) number(what string, low, high int) int {
 func (t *tokens) broker() int32 { return int32(t.number("a broker id", 0, math.MaxInt32)) }
 
 // duration takes a time in Go's notation, in whole milliseconds.
-func (t *tokens) duration(most time.Duration) time.Duration {
+func (t *tokens) duration(longest time.Duration) time.Duration {
 	return parseWord(t, "a time like 500ms or 2s", func(s string) (time.Duration, error) {
 		d, err := time.ParseDuration(s)
-		if err != nil || d < time.Millisecond || d > most || d%time.Millisecond != 0 {
-			return 0, fmt.Errorf("from 1ms to %s, in whole milliseconds", most)
+		if err != nil || d < time.Millisecond || d > longest || d%time.Millisecond != 0 {
+			return 0, fmt.Errorf("from 1ms to %s, in whole milliseconds", longest)
 		}
 		return d, nil
 	})
@@ -219,6 +245,7 @@ func (t *tokens) ids() []int32 {
 	return parseWord(t, "broker ids as 1,2,3", func(s string) ([]int32, error) { return model.ParseIDs(s, ",") })
 }
 
+// partition takes a partition in its canonical form, such as orders-0 but not orders-00.
 func (t *tokens) partition() model.TopicPartition {
 	return parseWord(t, "a partition", func(s string) (model.TopicPartition, error) {
 		tp, err := model.ParseTopicPartition(s)
@@ -229,6 +256,7 @@ func (t *tokens) partition() model.TopicPartition {
 	})
 }
 
+// replica takes a replica in its canonical form.
 func (t *tokens) replica() model.Replica {
 	s := parseWord(t, "a replica", func(s string) (model.Subject, error) {
 		sub, err := model.ParseSubject(model.ReplicaSubject, s)
@@ -242,7 +270,8 @@ func (t *tokens) replica() model.Replica {
 
 func (t *tokens) path() string {
 	return parseWord(t, "the path of a znode", func(s string) (string, error) {
-		if s[0] != '/' || len(s) > 1 && s[len(s)-1] == '/' {
+		trailingSlash := s != "/" && strings.HasSuffix(s, "/")
+		if !strings.HasPrefix(s, "/") || trailingSlash {
 			return "", fmt.Errorf("it begins with / and does not end in it")
 		}
 		return s, nil
@@ -255,7 +284,7 @@ func (t *tokens) topic() string {
 
 // expectEnd fails if there are more words.
 func (t *tokens) expectEnd() {
-	if t.err == nil && t.next < len(t.words) {
+	if t.more() {
 		t.fail(t.next, "the end of the line")
 	}
 }
