@@ -14,26 +14,44 @@ import (
 	"kstate/model"
 )
 
-// maxBrokers is the maximum number of simulated brokers in a scenario.
-const maxBrokers = 50
+// A scenario is parsed line by line. It begins with a header that describes the cluster, which is
+// followed by up to three sections of statements:
+//
+//	title A broker dies
+//	brokers 3
+//	topic orders 2x3
+//	start:
+//	  kill broker 1
+//	reached:
+//	  expect broker 1 live
+//	solution:
+//	  start broker 1
+//
+// This file parses the header and the sections. The statements are parsed in statement.go.
+
+const (
+	defaultBrokers = 3
+
+	maxBrokers    = 50
+	maxLogDirs    = 10
+	maxPartitions = 10000
+	maxRecords    = 1_000_000_000
+)
+
+// proseWords begin the lines whose rest is free text, in which quotes and # have no special meaning.
+var proseWords = []string{"title", "goal", "teaches", "hint", "say"}
+
+// headWords can begin a line in the header. Errors list them in this order.
+var headWords = slices.Concat(
+	[]string{"title", "goal", "teaches", "hint", "brokers", "broker", "topic", "records", "set", "protocol", "listener"},
+	timeOrder,
+	[]string{"start:", "reached:", "solution:"},
+)
 
 // Parse parses the text of a scenario. Any error is a *ParseError for the first invalid line.
 func Parse(name, text string) (*Scenario, error) {
-	if limit.Scenario.Check(int64(len(text))) != nil {
-		return nil, &ParseError{Name: name, Line: 1, Column: 1, Word: fmt.Sprintf("%d bytes", len(text)), Want: fmt.Sprintf("at most %d", limit.Scenario.Max)}
-	}
-	p := &parser{s: &Scenario{Name: name, Brokers: 3}}
-	text = strings.TrimPrefix(text, "\ufeff") // some editors write a byte order mark
-	n := 0
-	for line := range strings.SplitSeq(text, "\n") {
-		n++
-		line = strings.TrimSuffix(line, "\r")
-		if err := p.line(n, line); err != nil {
-			err.Name = name
-			return nil, err
-		}
-	}
-	if err := p.whole(); err != nil {
+	p := &parser{s: &Scenario{Name: name, Brokers: defaultBrokers}}
+	if err := p.parse(text); err != nil {
 		err.Name = name
 		return nil, err
 	}
@@ -42,53 +60,64 @@ func Parse(name, text string) (*Scenario, error) {
 
 type parser struct {
 	s       *Scenario
-	section *[]Line // where the next statement goes; nil: still in the head
-	brokers bool    // the number of brokers has been given
-	said    bool    // there was at least one line with content
-	// later holds checks that depend on the number of brokers, which may be given further
-	// down.
-	later []func() *ParseError
+	section *[]Line // the section of s that gets the next statement; nil in the header
+
+	hasContent   bool      // there was a line that is neither blank nor a comment
+	brokersGiven bool      // the header has set the number of brokers
+	topicLines   []*tokens // the line of each entry in s.Topics
 }
 
-// whole makes the checks that need the whole text.
-func (p *parser) whole() *ParseError {
-	if !p.said {
+func (p *parser) inHeader() bool { return p.section == nil }
+
+func (p *parser) parse(text string) *ParseError {
+	if limit.Scenario.Check(int64(len(text))) != nil {
+		return &ParseError{Line: 1, Column: 1, Word: fmt.Sprintf("%d bytes", len(text)), Want: fmt.Sprintf("at most %d", limit.Scenario.Max)}
+	}
+	text = strings.TrimPrefix(text, "\ufeff") // some editors write a byte order mark
+
+	number := 0
+	for line := range strings.SplitSeq(text, "\n") {
+		number++
+		if err := p.parseLine(number, strings.TrimSuffix(line, "\r")); err != nil {
+			return err
+		}
+	}
+	if !p.hasContent {
 		return &ParseError{Line: 1, Column: 1, Want: "a scenario, but the text is empty"}
 	}
-	for _, check := range p.later {
-		if err := check(); err != nil {
+
+	// The topics are checked last, because the number of brokers may be given below them.
+	for i, topic := range p.s.Topics {
+		if err := checkTopicFits(p.topicLines[i], topic, p.s.Brokers); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// line reads one line.
-func (p *parser) line(number int, line string) *ParseError {
+func (p *parser) parseLine(number int, line string) *ParseError {
 	t := tokenize(number, line)
-	isProse := len(t.words) > 0 && !t.words[0].quoted && slices.Contains(textWords, t.words[0].text)
+	isProse := len(t.words) > 0 && !t.words[0].quoted && slices.Contains(proseWords, t.words[0].text)
 	if !isProse { // a comment is never shown, so it may be in any encoding
 		line = strings.TrimSuffix(line, t.comment)
 	}
-	if i := strings.IndexFunc(line, func(r rune) bool {
-		return r != '\t' && !unicode.IsPrint(r) && !unicode.IsSpace(r) || r == utf8.RuneError
-	}); i >= 0 {
-		r, n := utf8.DecodeRuneInString(line[i:])
-		if r != utf8.RuneError || n == 1 {
-			return &ParseError{Line: number, Column: utf8.RuneCountInString(line[:i]) + 1, Word: line[i : i+n], Want: "printable UTF-8 text"}
-		}
+	if err := checkPrintable(number, line); err != nil {
+		return err
 	}
 	if len(t.words) == 0 {
 		return nil
 	}
-	p.said = true
-	if first := t.words[0]; isProse {
-		rest := strings.Join(strings.Fields(strings.TrimSpace(line)[len(first.text):]), " ")
-		return p.prose(t, first.text, rest)
+	p.hasContent = true
+
+	if isProse {
+		t.err = nil // free text may contain unbalanced quotation marks
+		p.parseProse(t, line)
+		return t.err
 	}
 	if t.err != nil {
 		return t.err
 	}
+
 	switch {
 	case t.accept("start:"):
 		p.section = &p.s.Start
@@ -96,194 +125,245 @@ func (p *parser) line(number int, line string) *ParseError {
 		p.section = &p.s.Reached
 	case t.accept("solution:"):
 		p.section = &p.s.Solution
-	case p.section == nil:
-		p.head(t)
+	case p.inHeader():
+		p.parseHeaderLine(t)
 	default:
-		if do := parseStatement(t); t.err == nil {
-			t.expectEnd()
-			if _, expect := do.(*Expect); p.section == &p.s.Reached && !expect {
-				t.fail(0, "expect: the goal is made of expectations")
-			}
-			*p.section = append(*p.section, Line{number, do})
-		}
+		statement := parseStatement(t)
+		t.expectEnd() // this error takes precedence over the one from addStatement
+		p.addStatement(t, statement)
 	}
 	t.expectEnd()
 	return t.err
 }
 
-// textWords are followed by free text, up to the end of the line.
-var textWords = []string{"title", "goal", "teaches", "hint", "say"}
+// checkPrintable returns an error if the line contains a control character or invalid UTF-8.
+func checkPrintable(number int, line string) *ParseError {
+	i := strings.IndexFunc(line, func(r rune) bool {
+		return r == utf8.RuneError || !(unicode.IsPrint(r) || unicode.IsSpace(r))
+	})
+	if i < 0 {
+		return nil
+	}
 
-func (p *parser) prose(t *tokens, word, text string) *ParseError {
-	t.err = nil // free text may contain single quotation marks
-	once := func(to *string) {
-		if *to != "" {
-			t.fail(0, word+" once")
-		}
-		*to = text
+	r, size := utf8.DecodeRuneInString(line[i:])
+	if r == utf8.RuneError && size > 1 { // a correctly encoded U+FFFD, not an invalid byte
+		return nil
 	}
-	switch {
-	case text == "":
-		t.words = t.words[:1]
-		t.fail(1, "a text")
-	case word == "say" && p.section == nil, word != "say" && p.section != nil:
-		t.fail(0, map[bool]string{true: "a header line (brokers, topic, ...); say belongs after start: or solution:", false: "an action, fault, stop or expectation; " + word + " belongs before start:"}[word == "say"])
-	case word == "say":
-		if p.section == &p.s.Reached {
-			t.fail(0, "expect: the goal is made of expectations")
-		}
-		*p.section = append(*p.section, Line{t.line, &Say{text}})
-	case word == "title":
-		once(&p.s.Title)
-	case word == "goal":
-		once(&p.s.Goal)
-	case word == "teaches":
-		p.s.Teaches = append(p.s.Teaches, text)
-	default:
-		p.s.Hints = append(p.s.Hints, text)
-	}
-	return t.err
+	column := utf8.RuneCountInString(line[:i]) + 1
+	return &ParseError{Line: number, Column: column, Word: line[i : i+size], Want: "printable UTF-8 text"}
 }
 
-var headWords = append([]string{"title", "goal", "teaches", "hint", "brokers", "broker", "topic", "records", "set", "protocol", "listener"}, append(slices.Clone(timeOrder), "start:", "reached:", "solution:")...)
+// addStatement adds a statement to the current section.
+func (p *parser) addStatement(t *tokens, statement Statement) {
+	if _, isExpect := statement.(*Expect); p.section == &p.s.Reached && !isExpect {
+		t.fail(keywordIndex, "expect: the goal is made of expectations")
+	}
+	*p.section = append(*p.section, Line{Number: t.line, Do: statement})
+}
 
-// head reads one line of the head, which describes the cluster.
-func (p *parser) head(t *tokens) {
-	s := p.s
-	word := t.oneOf(headWords...)
-	switch word {
-	case "brokers":
-		if p.brokers {
-			t.fail(0, "brokers once")
+// The positions of words in a line, for errors that are found after the word was read.
+const (
+	keywordIndex    = 0
+	argumentIndex   = 1
+	topicSizeIndex  = 2 // 3x2 in "topic orders 3x2"
+	assignmentIndex = 3 // 1,2;2,3 in "topic orders assignment 1,2;2,3"
+)
+
+// failIfRepeated fails a header line that may appear only once, if it has appeared before.
+func failIfRepeated(t *tokens, repeated bool) {
+	if repeated {
+		t.fail(keywordIndex, t.words[keywordIndex].text+" once")
+	}
+}
+
+// parseProse parses a line that begins with one of the proseWords.
+func (p *parser) parseProse(t *tokens, line string) {
+	keyword := t.words[keywordIndex].text
+	text := strings.Join(strings.Fields(line)[argumentIndex:], " ")
+	if text == "" {
+		t.fail(argumentIndex, "a text")
+		return
+	}
+
+	if keyword == "say" {
+		if p.inHeader() {
+			t.fail(keywordIndex, "a header line (brokers, topic, ...); say belongs after start: or solution:")
+			return
 		}
-		p.brokers = true
+		p.addStatement(t, &Say{Text: text})
+		return
+	}
+
+	if !p.inHeader() {
+		t.fail(keywordIndex, "an action, fault, stop or expectation; "+keyword+" belongs before start:")
+		return
+	}
+	switch keyword {
+	case "title":
+		failIfRepeated(t, p.s.Title != "")
+		p.s.Title = text
+	case "goal":
+		failIfRepeated(t, p.s.Goal != "")
+		p.s.Goal = text
+	case "teaches":
+		p.s.Teaches = append(p.s.Teaches, text)
+	case "hint":
+		p.s.Hints = append(p.s.Hints, text)
+	}
+}
+
+// parseHeaderLine parses a line of the header that isn't prose.
+func (p *parser) parseHeaderLine(t *tokens) {
+	s := p.s
+	keyword := t.oneOf(headWords...)
+	if t.err != nil {
+		return
+	}
+
+	switch keyword {
+	case "brokers":
+		failIfRepeated(t, p.brokersGiven)
+		p.brokersGiven = true
 		s.Brokers = t.number("how many brokers", 1, maxBrokers)
 	case "broker":
-		p.special(t)
+		p.parseBrokerOverrides(t)
 	case "topic":
-		c := parseTopic(t)
-		if slices.ContainsFunc(s.Topics, func(o model.CreateTopic) bool { return o.Topic == c.Topic }) {
-			t.fail(1, "each topic once")
+		topic := parseTopic(t)
+		if slices.ContainsFunc(s.Topics, func(other model.CreateTopic) bool { return other.Topic == topic.Topic }) {
+			t.fail(argumentIndex, "each topic once")
 		}
-		s.Topics = append(s.Topics, c)
-		p.later = append(p.later, func() *ParseError { return fits(t, c, s.Brokers) })
+		s.Topics = append(s.Topics, topic)
+		p.topicLines = append(p.topicLines, t)
 	case "records":
-		if s.Records > 0 {
-			t.fail(0, "records once")
-		}
+		failIfRepeated(t, s.Records > 0)
 		s.Records = t.number("how many records", 1, maxRecords)
 	case "set":
+		name := t.text("the name of a setting")
+		value := t.text("its value")
+		s.Settings = append(s.Settings, model.ChangeSetting{Name: name, Value: value})
 		s.settingLines = append(s.settingLines, t.line)
-		s.Settings = append(s.Settings, model.ChangeSetting{Name: t.text("the name of a setting"), Value: t.text("its value")})
 	case "protocol":
-		if s.Protocol != "" {
-			t.fail(0, "protocol once")
-		}
+		failIfRepeated(t, s.Protocol != "")
 		s.Protocol = parseProtocol(t)
 	case "listener":
-		if s.ClientListener != "" {
-			t.fail(0, "listener once")
-		}
-		s.ClientListener = parseWord(t, "the name of a listener", func(name string) (string, error) {
-			if name == "PLAINTEXT" || strings.Trim(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_") != "" {
-				return "", errors.New("capital letters, and not PLAINTEXT")
-			}
-			return name, nil
-		})
-	case "":
-	default:
-		if _, twice := s.Times[word]; twice {
-			t.fail(0, word+" once")
-		}
+		failIfRepeated(t, s.ClientListener != "")
+		s.ClientListener = parseListener(t)
+	default: // the name of one of the scenario's times
+		_, repeated := s.Times[keyword]
+		failIfRepeated(t, repeated)
 		if s.Times == nil {
 			s.Times = map[string]time.Duration{}
 		}
-		s.Times[word] = t.duration(10 * time.Minute)
+		s.Times[keyword] = t.duration(10 * time.Minute)
 	}
+}
+
+// parseBrokerOverrides parses the rest of a line such as "broker 2 rack east dirs 3".
+func (p *parser) parseBrokerOverrides(t *tokens) {
+	overrides := Special{Broker: t.broker()}
+	if slices.ContainsFunc(p.s.Special, func(other Special) bool { return other.Broker == overrides.Broker }) {
+		t.fail(argumentIndex, "each broker once")
+	}
+
+	for { // at least one override is required
+		switch t.oneOf("rack", "dirs", "protocol") {
+		case "rack":
+			overrides.Rack = t.text("the name of a rack")
+		case "dirs":
+			overrides.LogDirs = t.number("how many log directories", 1, maxLogDirs)
+		case "protocol":
+			overrides.Protocol = parseProtocol(t)
+		}
+		if !t.more() {
+			break
+		}
+	}
+	p.s.Special = append(p.s.Special, overrides)
 }
 
 func parseProtocol(t *tokens) string {
-	return parseWord(t, "a version like 2.4", func(v string) (string, error) {
-		ibp, err := model.ParseInterBrokerProtocol(v)
+	return parseWord(t, "a version like 2.4", func(version string) (string, error) {
+		ibp, err := model.ParseInterBrokerProtocol(version)
 		if err == nil && ibp > model.LatestIBP {
 			err = fmt.Errorf("there is no ZooKeeper controller after %s", model.LatestIBP)
 		}
-		return v, err
+		return version, err
 	})
 }
 
-func (p *parser) special(t *tokens) {
-	x := Special{Broker: t.broker()}
-	if slices.ContainsFunc(p.s.Special, func(o Special) bool { return o.Broker == x.Broker }) {
-		t.fail(1, "each broker once")
-	}
-	for first := true; t.err == nil && (first || t.next < len(t.words)); first = false {
-		switch t.oneOf("rack", "dirs", "protocol") {
-		case "rack":
-			x.Rack = t.text("the name of a rack")
-		case "dirs":
-			x.LogDirs = t.number("how many log directories", 1, 10)
-		case "protocol":
-			x.Protocol = parseProtocol(t)
+func parseListener(t *tokens) string {
+	return parseWord(t, "the name of a listener", func(name string) (string, error) {
+		if name == "PLAINTEXT" || strings.Trim(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_") != "" {
+			return "", errors.New("capital letters, and not PLAINTEXT")
 		}
-	}
-	p.s.Special = append(p.s.Special, x)
+		return name, nil
+	})
 }
 
-// fits returns an error if a topic in the head needs more brokers than there are.
-func fits(t *tokens, c model.CreateTopic, brokers int) *ParseError {
-	if c.Assignment == nil {
-		if c.ReplicationFactor > brokers {
-			t.fail(2, fmt.Sprintf("no more replicas than brokers, which are %d", brokers))
+// parseTopic parses a topic such as "orders 3x2" or "orders assignment 1,2;2,3", followed by any
+// configs.
+func parseTopic(t *tokens) model.CreateTopic {
+	topic := model.CreateTopic{Topic: t.topic()}
+	if t.accept("assignment") {
+		topic.Assignment = parseWord(t, "replica lists like 1,2;2,3", func(s string) ([][]int32, error) {
+			return model.ParseAssignment(s, ";", ",")
+		})
+		topic.Partitions = len(topic.Assignment)
+		if len(topic.Assignment) > 0 {
+			topic.ReplicationFactor = len(topic.Assignment[0])
 		}
-		return t.err
+	} else {
+		size := parseWord(t, "partitions x replicas, like 3x2, or assignment", toTopicSize)
+		topic.Partitions = size.partitions
+		topic.ReplicationFactor = size.replicas
 	}
-	for _, list := range c.Assignment {
-		for _, id := range list {
+
+	// The word "config" must precede the first setting, and is optional before the others.
+	for t.accept("config") || (topic.Config != nil && t.atSetting()) {
+		config := parseWord(t, "a setting like key=value", toKeyValue)
+		if topic.Config == nil {
+			topic.Config = map[string]string{}
+		}
+		topic.Config[config.key] = config.value
+	}
+	return topic
+}
+
+type topicSize struct{ partitions, replicas int }
+
+func toTopicSize(word string) (topicSize, error) {
+	left, right, _ := strings.Cut(word, "x")
+	partitions, leftErr := strconv.Atoi(left)
+	replicas, rightErr := strconv.Atoi(right)
+	inRange := partitions >= 1 && partitions <= maxPartitions && replicas >= 1 && replicas <= maxBrokers
+	if leftErr != nil || rightErr != nil || !inRange {
+		return topicSize{}, fmt.Errorf("up to %dx%d", maxPartitions, maxBrokers)
+	}
+	return topicSize{partitions: partitions, replicas: replicas}, nil
+}
+
+type keyValue struct{ key, value string }
+
+func toKeyValue(word string) (keyValue, error) {
+	key, value, ok := strings.Cut(word, "=")
+	if !ok || key == "" {
+		return keyValue{}, errors.New("key=value")
+	}
+	return keyValue{key: key, value: value}, nil
+}
+
+// checkTopicFits returns an error if a topic in the header needs more brokers than there are. t is
+// the topic's line.
+func checkTopicFits(t *tokens, topic model.CreateTopic, brokers int) *ParseError {
+	if topic.Assignment == nil && topic.ReplicationFactor > brokers {
+		t.fail(topicSizeIndex, fmt.Sprintf("no more replicas than brokers, which are %d", brokers))
+	}
+	for _, replicas := range topic.Assignment {
+		for _, id := range replicas {
 			if id < 1 || int(id) > brokers {
-				t.fail(3, fmt.Sprintf("replicas on brokers 1 to %d", brokers))
+				t.fail(assignmentIndex, fmt.Sprintf("replicas on brokers 1 to %d", brokers))
 			}
 		}
 	}
 	return t.err
-}
-
-// parseTopic reads a topic: NAME PxR or NAME assignment LISTS, followed by any config
-// settings.
-func parseTopic(t *tokens) model.CreateTopic {
-	c := model.CreateTopic{Topic: t.topic()}
-	if t.accept("assignment") {
-		c.Assignment = parseWord(t, "replica lists like 1,2;2,3", func(s string) ([][]int32, error) { return model.ParseAssignment(s, ";", ",") })
-		c.Partitions = len(c.Assignment)
-		if len(c.Assignment) > 0 {
-			c.ReplicationFactor = len(c.Assignment[0])
-		}
-	} else {
-		shape := parseWord(t, "partitions x replicas, like 3x2, or assignment", func(s string) ([2]int, error) {
-			parts, replicas, _ := strings.Cut(s, "x")
-			n, err := strconv.Atoi(parts)
-			m, err2 := strconv.Atoi(replicas)
-			if err = errors.Join(err, err2); err != nil || n < 1 || m < 1 || n > 10000 || m > maxBrokers {
-				return [2]int{}, fmt.Errorf("up to 10000x%d", maxBrokers)
-			}
-			return [2]int{n, m}, nil
-		})
-		c.Partitions, c.ReplicationFactor = shape[0], shape[1]
-	}
-
-	// The word "config" must precede the first setting, and is optional before the others.
-	for t.accept("config") || (c.Config != nil && t.atSetting()) {
-		kv := parseWord(t, "a setting like key=value", func(s string) ([2]string, error) {
-			k, v, ok := strings.Cut(s, "=")
-			if !ok || k == "" {
-				return [2]string{}, errors.New("key=value")
-			}
-			return [2]string{k, v}, nil
-		})
-		if c.Config == nil {
-			c.Config = map[string]string{}
-		}
-		c.Config[kv[0]] = kv[1]
-	}
-	return c
 }

@@ -191,8 +191,6 @@ func fill(t *tokens) model.Command {
 	return c
 }
 
-const maxRecords = 1_000_000_000
-
 func produce(t *tokens) model.Command {
 	c := model.Produce{Records: t.number("how many records", 1, maxRecords), Size: model.DefaultRecordSize}
 	t.expect("to")
