@@ -3,7 +3,6 @@ package script
 import (
 	"errors"
 	"maps"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,136 +11,296 @@ import (
 	"kstate/model"
 )
 
-// verbs maps the first word of a statement to the function that reads the rest.
+// The first word of a statement selects a function from verbs or actions, which parses the rest of
+// the line. These functions report errors through their tokens, and their result means nothing if
+// there is one. Go evaluates the calls in a composite literal from left to right, so a literal
+// consumes words in the order in which it is written.
+
+// verbs has the statements that check, wait for or steer the controller.
 var verbs = map[string]func(*tokens) Statement{
-	"expect": parseExpect,
-	"wait": func(t *tokens) Statement {
-		if t.accept("idle") {
-			return &Wait{Idle: true}
-		}
-		return &Wait{For: t.duration(time.Minute)}
-	},
-	"pause":    act(func(*tokens) model.Command { return model.Pause{} }),
-	"continue": act(func(*tokens) model.Command { return model.Continue{} }),
-	"step":     act(stepBy),
-	"until": act(func(t *tokens) model.Command {
-		return model.RunUntil{Step: model.Pattern(t.text("a part of the step's text"))}
-	}),
-	"fault": act(func(t *tokens) model.Command { return model.InjectFault{Fault: fault(t)} }),
-	"clear": act(func(t *tokens) model.Command { t.expect("faults"); return model.ClearFault{} }),
-	"release": act(func(t *tokens) model.Command {
-		t.expect("answers")
-		if !t.accept("of") {
-			return model.ReleaseAnswers{Broker: model.AnyBroker}
-		}
-		t.expect("broker")
-		return model.ReleaseAnswers{Broker: t.broker()}
-	}),
+	"expect":   parseExpect,
+	"wait":     parseWait,
+	"pause":    func(*tokens) Statement { return &Act{model.Pause{}} },
+	"continue": func(*tokens) Statement { return &Act{model.Continue{}} },
+	"step":     parseStep,
+	"until":    func(t *tokens) Statement { return &Act{model.RunUntil{Step: parseStepPattern(t)}} },
+	"fault":    func(t *tokens) Statement { return &Act{model.InjectFault{Fault: parseFault(t)}} },
+	"clear":    parseClear,
+	"release":  parseRelease,
 }
 
-func act(of func(*tokens) model.Command) func(*tokens) Statement {
-	return func(t *tokens) Statement { return &Act{of(t)} }
-}
-
-// parseStatement reads one statement. It returns nil if there is an error.
-func parseStatement(t *tokens) Statement {
-	words := slices.AppendSeq(append(Actions(), "say"), maps.Keys(verbs))
-	slices.Sort(words)
-	verb := t.oneOf(words...)
-	if of := verbs[verb]; of != nil {
-		return of(t)
-	}
-	if of := actions[verb]; of != nil {
-		return &Act{of(t)}
-	}
-	return nil
-}
-
-func stepBy(t *tokens) model.Command {
-	grains := map[string]model.Grain{"event": model.EventGrain, "batch": model.BatchGrain, "transition": model.TransitionGrain, "phase": model.PhaseGrain, "note": model.NoteGrain, "io": model.IOGrain}
-	return model.StepBy{Grain: grains[t.oneOf("event", "batch", "phase", "transition", "note", "io")]}
-}
-
-// actions are the commands that change the cluster.
+// actions has the statements that change the cluster.
 var actions = map[string]func(*tokens) model.Command{
-	"kill":  func(t *tokens) model.Command { t.expect("broker"); return model.KillBroker{Broker: t.broker()} },
-	"start": start,
-	"shut": func(t *tokens) model.Command {
-		t.expect("down", "broker")
-		return model.ShutDownBroker{Broker: t.broker()}
-	},
-	"create":   func(t *tokens) model.Command { t.expect("topic"); return parseTopic(t) },
-	"grow":     grow,
-	"delete":   deleteWhat,
-	"reassign": reassign,
-	"cancel": func(t *tokens) model.Command {
-		t.expect("reassignment", "of")
-		return model.Reassign{TopicPartition: t.partition(), Cancel: true}
-	},
-	"elect": elect,
-	"write": func(t *tokens) model.Command {
-		t.expect("znode")
-		return model.WriteZnode{Path: t.path(), Data: []byte(t.textOrEmpty(`its data in quotes; "" is empty`))}
-	},
-	"fail": func(t *tokens) model.Command {
-		t.expect("log", "dir", "of", "broker")
-		c := model.FailLogDir{Broker: t.broker()}
-		if t.err == nil && t.next < len(t.words) {
-			c.Dir = t.text("the path of a log directory")
-		}
-		return c
-	},
-	"repair": func(t *tokens) model.Command {
-		t.expect("log", "dirs", "of", "broker")
-		return model.RepairLogDirs{Broker: t.broker()}
-	},
-	"cut": func(t *tokens) model.Command {
-		t.expect("broker")
-		c := model.CutBroker{Broker: t.broker()}
-		t.expect("from")
-		c.From = model.Side(t.oneOf(string(model.ZooKeeperSide), string(model.ControllerSide)))
-		return c
-	},
-	"fill":    fill,
-	"produce": produce,
-	"heal":    func(t *tokens) model.Command { t.expect("broker"); return model.HealBroker{Broker: t.broker()} },
-	"make": func(t *tokens) model.Command {
-		t.expect("broker")
-		c := model.SetBehavior{Broker: t.broker()}
-		c.Behavior = model.Behavior(t.oneOf(toStrings(model.Behaviors)...))
-		return c
-	},
-	"expire": func(t *tokens) model.Command {
-		t.expect("session", "of")
-		if t.oneOf("broker", "controller") == "broker" {
-			return model.ExpireSession{Broker: t.broker()}
-		}
-		return model.ExpireSession{Broker: -1}
-	},
-	"rival": func(t *tokens) model.Command {
-		if t.oneOf("takes", "leaves") == "leaves" {
-			return model.RivalLeaves{}
-		}
-		t.expect("over")
-		return model.RivalTakesOver{}
-	},
-	"move": func(t *tokens) model.Command { t.expect("controller"); return model.MoveController{} },
-	"restart": func(t *tokens) model.Command {
-		if t.oneOf("controller", "broker") == "broker" {
-			return model.RestartBroker{Broker: t.broker()}
-		}
-		return model.RestartController{}
-	},
-	"set": func(t *tokens) model.Command {
-		return ofTopic(t, model.ChangeSetting{Name: t.text("the name of a setting"), Value: t.text("its value")})
-	},
-	"unset": func(t *tokens) model.Command {
-		return ofTopic(t, model.ChangeSetting{Name: t.text("the name of a setting"), Unset: true})
-	},
+	// Brokers and their disks.
+	"kill":   func(t *tokens) model.Command { return model.KillBroker{Broker: parseBroker(t)} },
+	"heal":   func(t *tokens) model.Command { return model.HealBroker{Broker: parseBroker(t)} },
+	"start":  parseStart,
+	"shut":   parseShutDown,
+	"cut":    parseCut,
+	"make":   parseMake,
+	"fail":   parseFailLogDir,
+	"repair": parseRepairLogDirs,
+	"fill":   parseFillDisk,
+
+	// The controller, or either kind of process.
+	"move":    parseMoveController,
+	"rival":   parseRival,
+	"restart": parseRestart,
+	"expire":  parseExpire,
+
+	// Topics, configs and znodes.
+	"create":   parseCreate,
+	"grow":     parseGrow,
+	"delete":   parseDelete,
+	"produce":  parseProduce,
+	"reassign": parseReassign,
+	"cancel":   parseCancel,
+	"elect":    parseElect,
+	"set":      parseSet,
+	"unset":    parseUnset,
+	"write":    parseWrite,
 }
 
 // Actions returns the verbs of the statements that change the cluster, in alphabetical order.
 func Actions() []string { return slices.Sorted(maps.Keys(actions)) }
+
+// parseStatement parses any statement but say, which is prose. It returns nil for an unknown verb.
+func parseStatement(t *tokens) Statement {
+	keywords := slices.AppendSeq(Actions(), maps.Keys(verbs))
+	keywords = append(keywords, "say") // so that an error lists it
+	slices.Sort(keywords)
+
+	verb := t.oneOf(keywords...)
+	if parse, ok := verbs[verb]; ok {
+		return parse(t)
+	}
+	if parse, ok := actions[verb]; ok {
+		return &Act{parse(t)}
+	}
+	return nil
+}
+
+func parseWait(t *tokens) Statement {
+	if t.accept("idle") {
+		return &Wait{Idle: true}
+	}
+	return &Wait{For: t.duration(time.Minute)}
+}
+
+var grains = map[string]model.Grain{
+	"event":      model.EventGrain,
+	"batch":      model.BatchGrain,
+	"phase":      model.PhaseGrain,
+	"transition": model.TransitionGrain,
+	"note":       model.NoteGrain,
+	"io":         model.IOGrain,
+}
+
+func parseStep(t *tokens) Statement {
+	grain := t.oneOf("event", "batch", "phase", "transition", "note", "io")
+	return &Act{model.StepBy{Grain: grains[grain]}}
+}
+
+func parseClear(t *tokens) Statement {
+	t.expect("faults")
+	return &Act{model.ClearFault{}}
+}
+
+// parseRelease parses "answers [of broker ID]".
+func parseRelease(t *tokens) Statement {
+	t.expect("answers")
+	release := model.ReleaseAnswers{Broker: model.AnyBroker}
+	if t.accept("of") {
+		release.Broker = parseBroker(t)
+	}
+	return &Act{release}
+}
+
+func parseStart(t *tokens) model.Command {
+	const newBroker = -1 // see model.StartBroker
+	if t.accept("new") {
+		t.expect("broker")
+		return model.StartBroker{Broker: newBroker}
+	}
+	return model.StartBroker{Broker: parseBroker(t)}
+}
+
+func parseShutDown(t *tokens) model.Command {
+	t.expect("down")
+	return model.ShutDownBroker{Broker: parseBroker(t)}
+}
+
+// parseCut parses "broker ID from SIDE".
+func parseCut(t *tokens) model.Command {
+	id := parseBroker(t)
+	t.expect("from")
+	side := t.oneOf(string(model.ZooKeeperSide), string(model.ControllerSide))
+	return model.CutBroker{Broker: id, From: model.Side(side)}
+}
+
+// parseMake parses "broker ID BEHAVIOR".
+func parseMake(t *tokens) model.Command {
+	id := parseBroker(t)
+	behavior := t.oneOf(toStrings(model.Behaviors)...)
+	return model.SetBehavior{Broker: id, Behavior: model.Behavior(behavior)}
+}
+
+func parseFailLogDir(t *tokens) model.Command {
+	t.expect("log", "dir", "of")
+	fail := model.FailLogDir{Broker: parseBroker(t)}
+	if t.more() {
+		fail.Dir = t.text("the path of a log directory")
+	}
+	return fail
+}
+
+func parseRepairLogDirs(t *tokens) model.Command {
+	t.expect("log", "dirs", "of")
+	return model.RepairLogDirs{Broker: parseBroker(t)}
+}
+
+// parseFillDisk parses "disk of broker ID to 97%".
+func parseFillDisk(t *tokens) model.Command {
+	t.expect("disk", "of")
+	id := parseBroker(t)
+	t.expect("to")
+	percent := parseWord(t, "a share like 97%", func(s string) (int, error) {
+		digits, hasSign := strings.CutSuffix(s, "%")
+		n, err := strconv.Atoi(digits)
+		if !hasSign || err != nil || n < 0 || n > 100 {
+			return 0, errors.New("from 0% to 100%")
+		}
+		return n, nil
+	})
+	return model.FillDisk{Broker: id, Percent: percent}
+}
+
+func parseMoveController(t *tokens) model.Command {
+	t.expect("controller")
+	return model.MoveController{}
+}
+
+// parseRival parses "takes over" or "leaves".
+func parseRival(t *tokens) model.Command {
+	if t.oneOf("takes", "leaves") == "leaves" {
+		return model.RivalLeaves{}
+	}
+	t.expect("over")
+	return model.RivalTakesOver{}
+}
+
+func parseRestart(t *tokens) model.Command {
+	if t.oneOf("controller", "broker") == "broker" {
+		return model.RestartBroker{Broker: t.broker()}
+	}
+	return model.RestartController{}
+}
+
+func parseExpire(t *tokens) model.Command {
+	const theController = -1 // see model.ExpireSession
+	t.expect("session", "of")
+	if t.oneOf("broker", "controller") == "broker" {
+		return model.ExpireSession{Broker: t.broker()}
+	}
+	return model.ExpireSession{Broker: theController}
+}
+
+func parseCreate(t *tokens) model.Command {
+	t.expect("topic")
+	return parseTopic(t)
+}
+
+func parseGrow(t *tokens) model.Command {
+	t.expect("topic")
+	topic := t.topic()
+	t.expect("to")
+	total := t.number("the total number of partitions", 1, maxPartitions)
+	return model.AddPartitions{Topic: topic, Total: total}
+}
+
+func parseDelete(t *tokens) model.Command {
+	if t.oneOf("topic", "znode") == "znode" {
+		return model.WriteZnode{Path: t.path(), Delete: true}
+	}
+	return model.DeleteTopic{Topic: t.topic()}
+}
+
+// parseProduce parses "COUNT to PARTITION [size BYTES]".
+func parseProduce(t *tokens) model.Command {
+	const maxRecordSize = 1 << 20
+
+	produce := model.Produce{Size: model.DefaultRecordSize}
+	produce.Records = t.number("how many records", 1, maxRecords)
+	t.expect("to")
+	produce.TopicPartition = t.partition()
+	if t.accept("size") {
+		produce.Size = t.number("the bytes of one record", 1, maxRecordSize)
+	}
+	return produce
+}
+
+func parseReassign(t *tokens) model.Command {
+	tp := t.partition()
+	t.expect("to")
+	return model.Reassign{TopicPartition: tp, Target: t.ids()}
+}
+
+func parseCancel(t *tokens) model.Command {
+	t.expect("reassignment", "of")
+	return model.Reassign{TopicPartition: t.partition(), Cancel: true}
+}
+
+// parseElect parses a strategy and a scope, such as "preferred topic orders".
+func parseElect(t *tokens) model.Command {
+	election := model.RunElection{Strategy: parseChoice(t, model.Strategies, model.Strategy.String)}
+	switch t.oneOf("all", "topic", "partition", "broker") { // the zero scope means all
+	case "topic":
+		election.Scope.Subject = model.Subject{Kind: model.TopicSubject, Topic: t.topic()}
+	case "partition":
+		tp := t.partition()
+		election.Scope.Subject = model.Subject{Kind: model.PartitionSubject, Topic: tp.Topic, Partition: tp.Partition}
+	case "broker":
+		election.Scope.Subject = model.Subject{Kind: model.BrokerSubject, Broker: t.broker()}
+	}
+	return election
+}
+
+func parseSet(t *tokens) model.Command {
+	name := t.text("the name of a setting")
+	value := t.text("its value")
+	return model.ChangeSetting{Name: name, Value: value, Topic: parseOptionalTopic(t)}
+}
+
+func parseUnset(t *tokens) model.Command {
+	name := t.text("the name of a setting")
+	return model.ChangeSetting{Name: name, Unset: true, Topic: parseOptionalTopic(t)}
+}
+
+func parseWrite(t *tokens) model.Command {
+	t.expect("znode")
+	path := t.path()
+	data := t.textOrEmpty(`its data in quotes; "" is empty`)
+	return model.WriteZnode{Path: path, Data: []byte(data)}
+}
+
+// parseBroker parses "broker ID" and returns the id.
+func parseBroker(t *tokens) int32 {
+	t.expect("broker")
+	return t.broker()
+}
+
+// parseOptionalTopic parses "of topic NAME" and returns the name, or "" if the clause is absent.
+func parseOptionalTopic(t *tokens) string {
+	if !t.accept("of") {
+		return ""
+	}
+	t.expect("topic")
+	return t.topic()
+}
+
+func parseStepPattern(t *tokens) model.Pattern {
+	return model.Pattern(t.text("a part of the step's text"))
+}
 
 func toStrings[S ~string](list []S) []string {
 	var out []string
@@ -149,208 +308,4 @@ func toStrings[S ~string](list []S) []string {
 		out = append(out, string(s))
 	}
 	return out
-}
-
-func ofTopic(t *tokens, c model.ChangeSetting) model.Command {
-	if t.accept("of") {
-		t.expect("topic")
-		c.Topic = t.topic()
-	}
-	return c
-}
-
-func start(t *tokens) model.Command {
-	if t.accept("new") {
-		t.expect("broker")
-		return model.StartBroker{Broker: -1}
-	}
-	t.expect("broker")
-	return model.StartBroker{Broker: t.broker()}
-}
-
-func grow(t *tokens) model.Command {
-	t.expect("topic")
-	c := model.AddPartitions{Topic: t.topic()}
-	t.expect("to")
-	c.Total = t.number("the total number of partitions", 1, 10000)
-	return c
-}
-
-func fill(t *tokens) model.Command {
-	t.expect("disk", "of", "broker")
-	c := model.FillDisk{Broker: t.broker()}
-	t.expect("to")
-	c.Percent = parseWord(t, "a share like 97%", func(s string) (int, error) {
-		digits, percent := strings.CutSuffix(s, "%")
-		n, err := strconv.Atoi(digits)
-		if !percent || err != nil || n < 0 || n > 100 {
-			return 0, errors.New("from 0% to 100%")
-		}
-		return n, nil
-	})
-	return c
-}
-
-func produce(t *tokens) model.Command {
-	c := model.Produce{Records: t.number("how many records", 1, maxRecords), Size: model.DefaultRecordSize}
-	t.expect("to")
-	c.TopicPartition = t.partition()
-	if t.accept("size") {
-		c.Size = t.number("the bytes of one record", 1, 1<<20)
-	}
-	return c
-}
-
-func deleteWhat(t *tokens) model.Command {
-	if t.oneOf("topic", "znode") == "znode" {
-		return model.WriteZnode{Path: t.path(), Delete: true}
-	}
-	return model.DeleteTopic{Topic: t.topic()}
-}
-
-func reassign(t *tokens) model.Command {
-	c := model.Reassign{TopicPartition: t.partition()}
-	t.expect("to")
-	c.Target = t.ids()
-	return c
-}
-
-func elect(t *tokens) model.Command {
-	var words []string
-	for _, s := range model.Strategies {
-		words = append(words, s.String())
-	}
-	var c model.RunElection
-	if w := t.oneOf(words...); w != "" {
-		c.Strategy, _ = model.ParseStrategy(w)
-	}
-	switch t.oneOf("all", "topic", "partition", "broker") {
-	case "topic":
-		c.Scope.Subject = model.Subject{Kind: model.TopicSubject, Topic: t.topic()}
-	case "partition":
-		tp := t.partition()
-		c.Scope.Subject = model.Subject{Kind: model.PartitionSubject, Topic: tp.Topic, Partition: tp.Partition}
-	case "broker":
-		c.Scope.Subject = model.Subject{Kind: model.BrokerSubject, Broker: t.broker()}
-	}
-	return c
-}
-
-var requestKinds = map[string]model.RequestKind{"LeaderAndIsr": model.LeaderAndIsrKind, "UpdateMetadata": model.UpdateMetadataKind, "StopReplica": model.StopReplicaKind, "request": 0}
-
-// fault reads when a fault strikes, and what it does.
-func fault(t *tokens) model.Fault {
-	f := model.Fault{Match: model.FaultMatch{Nth: 1}}
-	if t.accept("every") {
-		f.Match.Nth = model.EveryTime
-	} else if n, ok := ordinal(t.peek()); ok {
-		t.next++
-		f.Match.Nth = n
-	}
-	kind := t.oneOf(append(append(toStrings(model.OpMatches), slices.Sorted(maps.Keys(requestKinds))...), "step")...)
-	request, isRequest := requestKinds[kind]
-	m := &f.Match
-	switch {
-	case kind == "":
-	case kind == "step":
-		m.At, m.Text = model.AtStep, model.Pattern(t.text("a part of the step's text"))
-	case isRequest:
-		m.Request = request
-		if m.At = model.AtAnswer; t.oneOf("answered", "to") == "to" {
-			m.At = model.AtSend
-		} else {
-			t.expect("by")
-		}
-		m.Broker = model.AnyBroker
-		if !t.accept("any") {
-			t.expect("broker")
-			m.Broker = t.broker()
-		} else {
-			t.expect("broker")
-		}
-	default:
-		m.At, m.Op, m.Path = model.AtOp, model.OpMatch(kind), model.Pattern(t.text("a path, in which * is anything"))
-	}
-	at := t.next
-	f.Effect = effect(t, m.At)
-	if t.err == nil {
-		if err := f.Check(); err != nil {
-			t.fail(at, "what can be: "+err.Error())
-		}
-	}
-	return f
-}
-
-// ordinal reads 1st, 2nd, 3rd and so on.
-func ordinal(s string) (int, bool) {
-	if len(s) < 3 {
-		return 0, false
-	}
-	n, err := strconv.Atoi(s[:len(s)-2])
-	if err != nil || n < 1 || n > math.MaxInt32 || model.Ordinal(n) != s {
-		return 0, false
-	}
-	return n, true
-}
-
-func effect(t *tokens, at model.FaultPoint) (e model.FaultEffect) {
-	effects := map[model.FaultPoint][]string{model.AtOp: {"answers", "fence", "leaves", "lost", "session", "do"},
-		model.AtAnswer: {"dropped", "delayed", "held", "error", "do"}, model.AtSend: {"do"}, model.AtStep: {"do"}}[at]
-	if effects == nil {
-		return e
-	}
-	switch t.oneOf(effects...) {
-	case "answers":
-		e.Kind = model.AnswerCode
-		var codes []string
-		for _, c := range model.FaultCodes {
-			codes = append(codes, c.String())
-		}
-		if name := t.oneOf(codes...); name != "" {
-			e.Code, _ = model.ParseCode(name)
-		}
-	case "fence":
-		t.expect("fails")
-		e.Kind = model.FenceFails
-	case "leaves":
-		t.expect("batch")
-		t.expect("dirty")
-		e.Kind = model.LeavesDirty
-	case "lost":
-		if e.Kind = model.LostBefore; t.oneOf("before", "after") == "after" {
-			e.Kind = model.LostAfter
-		}
-	case "session":
-		t.expect("expires")
-		e.Kind = model.ExpiresSession
-	case "dropped":
-		e.Kind = model.DropAnswer
-	case "delayed":
-		e.Kind, e.Millis = model.DelayAnswer, t.duration(time.Minute).Milliseconds()
-	case "held":
-		e.Kind = model.HoldAnswer
-	case "error":
-		e.Kind = model.ErrorAnswer
-		e.Error = parseWord(t, "an error of Kafka's protocol", model.ParseKafkaError)
-		if t.err == nil && e.Error == model.ErrNone {
-			t.fail(t.next-1, "an error of Kafka's protocol, which NONE is not")
-		}
-	case "do":
-		e.Kind, e.Do = model.DoFirst, faultAction(t)
-	}
-	return e
-}
-
-// faultAction reads an action that a fault may carry out.
-func faultAction(t *tokens) model.Command {
-	at := t.next
-	verb := t.oneOf("kill", "fail", "cut", "heal", "make", "expire", "write", "delete", "rival", "move")
-	if verb == "" {
-		return nil
-	}
-	c := actions[verb](t)
-	if t.err == nil && !model.CanBeFault(c) {
-		t.fail(at, "an action that is done at once")
-	}
-	return c
 }

@@ -1,0 +1,172 @@
+package script
+
+import (
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+	"time"
+
+	"kstate/model"
+)
+
+// parseFault parses the rest of a fault statement. Its first part says when the fault occurs, and
+// its second part what the effect is. The possible effects depend on the first part.
+//
+//	fault 2nd write /brokers/*                   lost after
+//	fault every StopReplica answered by broker 2 dropped
+//	fault LeaderAndIsr to any broker             do kill broker 1
+//	fault step "delete topic"                    do move controller
+func parseFault(t *tokens) model.Fault {
+	var fault model.Fault
+	fault.Match = parseFaultMatch(t)
+	effectIndex := t.next
+	fault.Effect = parseFaultEffect(t, fault.Match.At)
+	if t.err != nil {
+		return fault
+	}
+
+	if err := fault.Check(); err != nil {
+		t.fail(effectIndex, "what can be: "+err.Error())
+	}
+	return fault
+}
+
+const anyRequestKind model.RequestKind = 0
+
+var requestKinds = map[string]model.RequestKind{
+	"LeaderAndIsr":   model.LeaderAndIsrKind,
+	"UpdateMetadata": model.UpdateMetadataKind,
+	"StopReplica":    model.StopReplicaKind,
+	"request":        anyRequestKind,
+}
+
+// parseFaultMatch parses when a fault occurs: at a step, a request to a broker or a ZooKeeper
+// operation.
+func parseFaultMatch(t *tokens) model.FaultMatch {
+	match := model.FaultMatch{Nth: 1}
+	if t.accept("every") {
+		match.Nth = model.EveryTime
+	} else if n, ok := toOrdinal(t.peek()); ok {
+		t.next++
+		match.Nth = n
+	}
+
+	kinds := slices.Concat(toStrings(model.OpMatches), slices.Sorted(maps.Keys(requestKinds)), []string{"step"})
+	kind := t.oneOf(kinds...)
+	request, isRequest := requestKinds[kind]
+	switch {
+	case kind == "step":
+		match.At = model.AtStep
+		match.Text = parseStepPattern(t)
+	case isRequest:
+		match.Request = request
+		match.At = parseRequestPoint(t)
+		match.Broker = parseBrokerOrAny(t)
+	default:
+		match.At = model.AtOp
+		match.Op = model.OpMatch(kind)
+		match.Path = model.Pattern(t.text("a path, in which * is anything"))
+	}
+	return match
+}
+
+// toOrdinal converts 1st, 2nd, 3rd and so on to a number, and reports whether it could.
+func toOrdinal(word string) (int, bool) {
+	digits := len(word) - len("th")
+	if digits < 1 {
+		return 0, false
+	}
+	n, err := strconv.Atoi(word[:digits])
+	if err != nil || n < 1 || n > math.MaxInt32 || model.Ordinal(n) != word {
+		return 0, false
+	}
+	return n, true
+}
+
+// parseRequestPoint parses "to" or "answered by".
+func parseRequestPoint(t *tokens) model.FaultPoint {
+	if t.oneOf("answered", "to") == "to" {
+		return model.AtSend
+	}
+	t.expect("by")
+	return model.AtAnswer
+}
+
+// parseBrokerOrAny parses "broker ID" or "any broker".
+func parseBrokerOrAny(t *tokens) int32 {
+	if t.accept("any") {
+		t.expect("broker")
+		return model.AnyBroker
+	}
+	return parseBroker(t)
+}
+
+// effectsAt has the first words of the effects that are possible at each point.
+var effectsAt = map[model.FaultPoint][]string{
+	model.AtOp:     {"answers", "fence", "leaves", "lost", "session", "do"},
+	model.AtAnswer: {"dropped", "delayed", "held", "error", "do"},
+	model.AtSend:   {"do"},
+	model.AtStep:   {"do"},
+}
+
+func parseFaultEffect(t *tokens, point model.FaultPoint) model.FaultEffect {
+	var effect model.FaultEffect
+	switch t.oneOf(effectsAt[point]...) {
+	// Effects on a ZooKeeper operation.
+	case "answers":
+		effect.Kind = model.AnswerCode
+		effect.Code = parseChoice(t, model.FaultCodes, model.Code.String)
+	case "fence":
+		t.expect("fails")
+		effect.Kind = model.FenceFails
+	case "leaves":
+		t.expect("batch", "dirty")
+		effect.Kind = model.LeavesDirty
+	case "lost":
+		effect.Kind = model.LostBefore
+		if t.oneOf("before", "after") == "after" {
+			effect.Kind = model.LostAfter
+		}
+	case "session":
+		t.expect("expires")
+		effect.Kind = model.ExpiresSession
+
+	// Effects on a broker's response.
+	case "dropped":
+		effect.Kind = model.DropAnswer
+	case "delayed":
+		effect.Kind = model.DelayAnswer
+		effect.Millis = t.duration(time.Minute).Milliseconds()
+	case "held":
+		effect.Kind = model.HoldAnswer
+	case "error":
+		effect.Kind = model.ErrorAnswer
+		index := t.next
+		effect.Error = parseWord(t, "an error of Kafka's protocol", model.ParseKafkaError)
+		if effect.Error == model.ErrNone {
+			t.fail(index, "an error of Kafka's protocol, which NONE is not")
+		}
+
+	// An effect that is possible anywhere.
+	case "do":
+		effect.Kind = model.DoFirst
+		effect.Do = parseFaultAction(t)
+	}
+	return effect
+}
+
+// parseFaultAction parses an action that a fault may carry out.
+func parseFaultAction(t *tokens) model.Command {
+	verbIndex := t.next
+	verb := t.oneOf("kill", "fail", "cut", "heal", "make", "expire", "write", "delete", "rival", "move")
+	if t.err != nil {
+		return nil
+	}
+
+	command := actions[verb](t)
+	if t.err == nil && !model.CanBeFault(command) {
+		t.fail(verbIndex, "an action that is done at once")
+	}
+	return command
+}
