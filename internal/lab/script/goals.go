@@ -73,7 +73,7 @@ func describeGoal(e *Expect) (text string, twoWay bool) {
 	case epochIs:
 		return fmt.Sprintf("the controller epoch %s %d", is, c.epoch), false
 	case recordsAre:
-		return fmt.Sprintf("replica %s %s %s", c.replica, either(true, "has", "does not have"), model.Plural(c.n, "record")), false
+		return fmt.Sprintf("replica %s %s %s", c.replica, either(true, "has", "does not have"), model.Plural(c.count, "record")), false
 	}
 	return either(true, "", "not ") + e.Condition.String(), false
 }

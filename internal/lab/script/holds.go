@@ -185,7 +185,7 @@ func (c recordsAre) Holds(_ *model.Frame, see Surroundings) (bool, string) {
 	if !found {
 		return false, "no such log"
 	}
-	return end == int64(c.n), model.Plural(int(end), "record")
+	return end == int64(c.count), model.Plural(int(end), "record")
 }
 
 func (c writable) Holds(_ *model.Frame, see Surroundings) (bool, string) {
