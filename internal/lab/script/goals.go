@@ -6,51 +6,62 @@ import (
 	"kstate/model"
 )
 
-// Goals evaluates the expectations in lines against frame f. all reports whether lines is non-empty
-// and every expectation holds.
-func Goals(lines []Line, f *model.Frame, see Surroundings) (out []model.GoalCheck, all bool) {
-	all = len(lines) > 0
-	for _, l := range lines {
-		e, ok := l.Do.(*Expect)
+// Goals evaluates the expectations in lines against frame f. allHold reports whether lines is
+// non-empty and every expectation holds.
+func Goals(lines []Line, f *model.Frame, see Surroundings) (checks []model.GoalCheck, allHold bool) {
+	allHold = len(lines) > 0
+	for _, line := range lines {
+		e, ok := line.Do.(*Expect)
 		if !ok {
 			continue
 		}
-		var g model.GoalCheck
-		g.Holds, g.Found = e.Check(f, see)
-		text, twoWay := describeGoal(e)
-		if g.Text = text; twoWay {
-			g.Found = ""
+
+		holds, found := e.Check(f, see)
+		text, yesOrNo := describeGoal(e)
+		if yesOrNo {
+			found = ""
 		}
-		out = append(out, g)
-		all = all && g.Holds
+		checks = append(checks, model.GoalCheck{Text: text, Holds: holds, Found: found})
+		allHold = allHold && holds
 	}
-	return out, all
+	return checks, allHold
 }
 
-// describeGoal is an expectation for people. twoWay tells that it holds or not, and what was found adds nothing.
-func describeGoal(e *Expect) (text string, twoWay bool) {
-	either := func(so bool, yes, no string) string {
-		if so != e.Not {
-			return yes
+// describeGoal returns an expectation as a sentence. yesOrNo reports that the sentence is simply true
+// or false, so that showing the actual state would add nothing.
+func describeGoal(e *Expect) (text string, yesOrNo bool) {
+	// wording chooses the negative form for "expect not".
+	wording := func(positive, negative string) string {
+		if e.Not {
+			return negative
 		}
-		return no
+		return positive
 	}
-	is := either(true, "is", "is not")
+	is := wording("is", "is not")
+	exists := wording(" exists", " is gone")
+	isGone := wording(" is gone", " exists")
+
 	switch c := e.Condition.(type) {
+	// These are simply true or false.
 	case topicIs:
-		return "topic " + c.topic + either(c.exists, " exists", " is gone"), true
+		if c.exists {
+			return "topic " + c.topic + exists, true
+		}
+		return "topic " + c.topic + isGone, true
 	case znodeIs:
 		switch c.how {
 		case "contains":
-			return c.path + either(true, " contains ", " lacks ") + c.text, true
+			return c.path + wording(" contains ", " lacks ") + c.text, true
 		case "version":
 			return fmt.Sprintf("%s %s at version %d", c.path, is, c.version), true
+		case "exists":
+			return c.path + exists, true
 		}
-		return c.path + either(c.how == "exists", " exists", " is gone"), true
+		return c.path + isGone, true
 	case Question:
-		return fmt.Sprintf("the log %s %q", either(true, "shows", "does not show"), c.Pattern), true
+		return fmt.Sprintf("the log %s %q", wording("shows", "does not show"), c.Pattern), true
 	case writable:
-		return c.tp.String() + either(true, " takes writes", " takes no writes"), true
+		return c.tp.String() + wording(" takes writes", " takes no writes"), true
 	case reassigning:
 		return fmt.Sprintf("%s %s being reassigned", c.tp, is), true
 	case brokerIs:
@@ -60,6 +71,8 @@ func describeGoal(e *Expect) (text string, twoWay bool) {
 		return fmt.Sprintf("broker %d %s %s", c.broker, is, c.state), true
 	case controllerIs:
 		return fmt.Sprintf("%s %s the controller", controllerNames[c.who], is), true
+
+	// For these, the actual value is worth showing.
 	case partitionIs:
 		return fmt.Sprintf("%s %s %s", c.tp, is, shortPartition(c.state)), false
 	case replicaIs:
@@ -69,13 +82,13 @@ func describeGoal(e *Expect) (text string, twoWay bool) {
 	case isrIs:
 		return fmt.Sprintf("the ISR of %s %s %s", c.tp, is, model.IDsOrNone(c.isr)), false
 	case replicasAre:
-		return fmt.Sprintf("the replicas of %s %s %s", c.tp, either(true, "are", "are not"), model.IDsOrNone(c.replicas)), false
+		return fmt.Sprintf("the replicas of %s %s %s", c.tp, wording("are", "are not"), model.IDsOrNone(c.replicas)), false
 	case epochIs:
 		return fmt.Sprintf("the controller epoch %s %d", is, c.epoch), false
 	case recordsAre:
-		return fmt.Sprintf("replica %s %s %s", c.replica, either(true, "has", "does not have"), model.Plural(c.count, "record")), false
+		return fmt.Sprintf("replica %s %s %s", c.replica, wording("has", "does not have"), model.Plural(c.count, "record")), false
 	}
-	return either(true, "", "not ") + e.Condition.String(), false
+	return wording("", "not ") + e.Condition.String(), false
 }
 
 var controllerNames = map[string]string{"active": "kstate", "other": "another process", "none": "nobody"}

@@ -8,7 +8,17 @@ import (
 	"kstate/model"
 )
 
-// The Holds methods implement Condition.
+// This file evaluates the conditions that condition.go defines. Each Holds method returns whether
+// its condition is true, and a short description of the actual state.
+
+// Check reports whether the expectation holds and describes what it actually found.
+func (e *Expect) Check(f *model.Frame, see Surroundings) (holds bool, found string) {
+	holds, found = e.Condition.Holds(f, see)
+	if e.Not {
+		holds = !holds
+	}
+	return holds, found
+}
 
 func (c partitionIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
 	s := f.View.PartitionState(c.tp)
@@ -39,7 +49,9 @@ func (c isrIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
 	if l == nil {
 		return false, "no leadership known"
 	}
-	return slices.Equal(slices.Sorted(slices.Values(l.ISR)), slices.Sorted(slices.Values(c.isr))), model.IDsOrNone(l.ISR)
+	got := slices.Sorted(slices.Values(l.ISR))
+	want := slices.Sorted(slices.Values(c.isr))
+	return slices.Equal(got, want), model.IDsOrNone(l.ISR)
 }
 
 func (c replicasAre) Holds(f *model.Frame, _ Surroundings) (bool, string) {
@@ -57,28 +69,33 @@ func (c reassigning) Holds(f *model.Frame, _ Surroundings) (bool, string) {
 
 func (c topicIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
 	known := f.View.KnowsTopic(c.topic)
-	return known == c.exists, map[bool]string{true: "exists", false: "absent"}[known]
+	return known == c.exists, existsOrAbsent(known)
 }
 
 func (c deletionIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
-	v := f.View
-	state, why := "not being deleted", model.IneligibleReason("")
-	switch {
-	case !v.IsQueued(c.topic) && !v.KnowsTopic(c.topic):
-		state = "done"
-	case !v.IsQueued(c.topic):
-	case v.TopicsIneligibleForDeletion.Has(c.topic):
-		state, why = "waiting", v.IneligibleReason(c.topic)
-	case v.TopicsWithDeletionStarted.Has(c.topic):
-		state = "running"
-	default:
-		state = "queued"
-	}
+	state, reason := deletionState(f.View, c.topic)
 	found := state
-	if why != "" {
-		found += " because " + string(why)
+	if reason != "" {
+		found += " because " + string(reason)
 	}
-	return state == c.state && (c.because == "" || c.because == why), found
+	reasonMatches := c.because == "" || c.because == reason
+	return state == c.state && reasonMatches, found
+}
+
+// deletionState returns how far a topic's deletion has come, and the reason if it is waiting.
+func deletionState(v *model.View, topic string) (string, model.IneligibleReason) {
+	queued := v.IsQueued(topic)
+	switch {
+	case !queued && v.KnowsTopic(topic):
+		return "not being deleted", ""
+	case !queued:
+		return "done", ""
+	case v.TopicsIneligibleForDeletion.Has(topic):
+		return "waiting", v.IneligibleReason(topic)
+	case v.TopicsWithDeletionStarted.Has(topic):
+		return "running", ""
+	}
+	return "queued", ""
 }
 
 func (c brokerIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
@@ -88,7 +105,9 @@ func (c brokerIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
 			state = f.Brokers[i].State
 		}
 	}
-	if state == model.BrokerDead || state == model.BrokerRunning { // these are states of the process; for the controller, the broker is down
+
+	// These two are states of the process. For the controller, the broker is down.
+	if state == model.BrokerDead || state == model.BrokerRunning {
 		state = model.BrokerDown
 	}
 	return string(state) == c.state, string(state)
@@ -129,17 +148,16 @@ func (q Question) Holds(_ *model.Frame, see Surroundings) (bool, string) {
 
 func (c znodeIs) Holds(_ *model.Frame, see Surroundings) (bool, string) {
 	z := see.Znode(c.path)
-	found := ""
-	switch {
-	case z.Err != "":
+	if z.Err != "" {
 		return false, z.Err
-	case z.Missing:
+	}
+	if z.Missing {
 		return c.how == "absent", "absent"
-	default:
-		found = fmt.Sprintf("version %d", z.Stat.Version)
-		if len(z.Data) > 0 {
-			found += ": " + short(string(z.Data))
-		}
+	}
+
+	found := fmt.Sprintf("version %d", z.Stat.Version)
+	if len(z.Data) > 0 {
+		found += ": " + abbreviate(string(z.Data))
 	}
 	switch c.how {
 	case "contains":
@@ -150,34 +168,42 @@ func (c znodeIs) Holds(_ *model.Frame, see Surroundings) (bool, string) {
 	return c.how == "exists", found
 }
 
-func short(s string) string {
-	if r := []rune(s); len(r) > 120 {
-		return string(r[:119]) + "…"
+func abbreviate(s string) string {
+	const maxRunes = 120
+	if runes := []rune(s); len(runes) > maxRunes {
+		return string(runes[:maxRunes-1]) + "…"
 	}
 	return s
 }
 
 func (c diskIs) Holds(_ *model.Frame, see Surroundings) (bool, string) {
-	var found []string
-	holds := false
-	for _, d := range see.Disk(c.broker) {
-		state := d.Path
-		if d.Failed {
-			state += " failed"
-			holds = holds || c.how == "failed"
-		}
-		if !d.Failed && c.how == "holds" && slices.Contains(d.Logs, c.tp) {
-			holds = true
-		}
-		if c.how == "deleting" && slices.ContainsFunc(d.Deleting, func(name string) bool { return strings.HasPrefix(name, c.tp.String()+".") }) {
-			holds = true
-		}
-		found = append(found, fmt.Sprintf("%s: %d logs, %d being deleted", state, len(d.Logs), len(d.Deleting)))
-	}
-	if found == nil {
+	dirs := see.Disk(c.broker)
+	if len(dirs) == 0 {
 		return false, fmt.Sprintf("there is no broker %d", c.broker)
 	}
-	return holds, strings.Join(found, "; ")
+
+	var found []string
+	for _, dir := range dirs {
+		name := dir.Path
+		if dir.Failed {
+			name += " failed"
+		}
+		found = append(found, fmt.Sprintf("%s: %d logs, %d being deleted", name, len(dir.Logs), len(dir.Deleting)))
+	}
+	return slices.ContainsFunc(dirs, c.holdsFor), strings.Join(found, "; ")
+}
+
+func (c diskIs) holdsFor(dir model.LogDir) bool {
+	switch c.how {
+	case "holds":
+		return !dir.Failed && slices.Contains(dir.Logs, c.tp)
+	case "deleting": // a log that awaits deletion has a name like orders-0.ID-delete
+		prefix := c.tp.String() + "."
+		return slices.ContainsFunc(dir.Deleting, func(name string) bool { return strings.HasPrefix(name, prefix) })
+	case "failed":
+		return dir.Failed
+	}
+	return false
 }
 
 func (c recordsAre) Holds(_ *model.Frame, see Surroundings) (bool, string) {
@@ -212,10 +238,4 @@ func (faultsHit) Holds(f *model.Frame, _ Surroundings) (bool, string) {
 		}
 	}
 	return true, fmt.Sprintf("%d faults", len(f.Faults))
-}
-
-// Check reports whether the expectation holds and describes what it actually found.
-func (e *Expect) Check(f *model.Frame, see Surroundings) (holds bool, found string) {
-	holds, found = e.Condition.Holds(f, see)
-	return holds != e.Not, found
 }

@@ -1,6 +1,7 @@
 package script
 
 import (
+	"slices"
 	"sync"
 
 	"kstate/model"
@@ -9,24 +10,23 @@ import (
 // A Witness follows the history and remembers which of a scenario's Question conditions have been
 // satisfied. It is safe for concurrent use.
 type Witness struct {
-	mu   sync.Mutex
-	seen map[Question]bool
-	open int // how many questions have not come true yet
+	mu     sync.Mutex
+	unseen map[Question]bool // the questions that no record has matched yet
+	seen   map[Question]bool
 }
 
 // NewWitness returns a Witness that tracks every Question in s.
 func NewWitness(s *Scenario) *Witness {
-	w := &Witness{seen: map[Question]bool{}}
-	for _, lines := range [][]Line{s.Start, s.Reached, s.Solution} {
-		for _, l := range lines {
-			if e, ok := l.Do.(*Expect); ok {
-				if q, ok := e.Condition.(Question); ok {
-					w.seen[q] = false
-				}
-			}
+	w := &Witness{unseen: map[Question]bool{}, seen: map[Question]bool{}}
+	for _, line := range slices.Concat(s.Start, s.Reached, s.Solution) {
+		e, ok := line.Do.(*Expect)
+		if !ok {
+			continue
+		}
+		if q, ok := e.Condition.(Question); ok {
+			w.unseen[q] = true
 		}
 	}
-	w.open = len(w.seen)
 	return w
 }
 
@@ -34,18 +34,15 @@ func NewWitness(s *Scenario) *Witness {
 func (w *Witness) Record(r model.Record) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.open == 0 {
-		return
-	}
-	for q, seen := range w.seen {
-		if !seen && q.answeredBy(&r) {
+	for q := range w.unseen {
+		if q.matches(&r) {
+			delete(w.unseen, q)
 			w.seen[q] = true
-			w.open--
 		}
 	}
 }
 
-func (q Question) answeredBy(r *model.Record) bool {
+func (q Question) matches(r *model.Record) bool {
 	switch q.Kind {
 	case "event":
 		begin, ok := r.Step.(*model.Begin)
@@ -53,8 +50,12 @@ func (q Question) answeredBy(r *model.Record) bool {
 	case "log":
 		log, ok := r.Step.(*model.Log)
 		return ok && q.Pattern.In(log.Text)
+	default: // "happened" searches all inputs and steps
+		if r.Input != nil && q.Pattern.InLine(r.Input) {
+			return true
+		}
+		return r.Step != nil && q.Pattern.InLine(r.Step)
 	}
-	return r.Input != nil && q.Pattern.InLine(r.Input) || r.Step != nil && q.Pattern.InLine(r.Step)
 }
 
 // Seen reports whether any record so far has matched q.
