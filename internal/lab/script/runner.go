@@ -13,8 +13,7 @@ import (
 
 // A Stage is the lab and controller on which a scenario runs.
 type Stage interface {
-	// Execute waits until a command has been carried out. The error says why it could not
-	// be.
+	// Execute runs a command to completion and returns a description of what it did.
 	Execute(ctx context.Context, c model.Command) (string, error)
 	// Frame returns the current frame.
 	Frame(ctx context.Context) (model.Frame, error)
@@ -31,67 +30,69 @@ type Outcome struct {
 type Runner struct {
 	Stage    Stage
 	See      Surroundings
-	Clock    *clock.Clock // of the lab, for Patience and all waits
-	Patience time.Duration
-	Begin    func(Line)    // called before each line; may be nil
-	Tell     func(Outcome) // called after each line; may be nil
+	Clock    *clock.Clock  // the lab's clock, which measures Patience and all waits
+	Patience time.Duration // how long a line may wait for a condition, a pause or an idle lab
+
+	Begin func(Line)    // called before each line; may be nil
+	Tell  func(Outcome) // called after each line; may be nil
 }
 
-// lookPeriod is how often Run checks a condition that it waits for.
-const lookPeriod = 10 * time.Millisecond
-
-// quiet is how long nothing must happen before the lab counts as idle.
-const quiet = 200 * time.Millisecond
+const (
+	pollInterval = 10 * time.Millisecond  // between two checks of a condition that a line waits for
+	quietTime    = 200 * time.Millisecond // how long nothing must happen before the lab counts as idle
+)
 
 // Run runs lines in order and returns the number of failed expectations, which don't stop the run. It stops
 // with an error if ctx is done or a line can't be executed, because later lines depend on earlier ones.
 func (r *Runner) Run(ctx context.Context, lines []Line) (failed int, err error) {
 	task := progress.Begin(ctx, "playing the scenario", "line")
 	defer task.End()
-	for i, l := range lines {
+
+	for i, line := range lines {
 		task.Set(i, len(lines))
 		if r.Begin != nil {
-			r.Begin(l)
+			r.Begin(line)
 		}
-		o := Outcome{Line: l}
-		o.Text, o.Failed, err = r.line(ctx, l)
+
+		outcome, err := r.runStatement(ctx, line.Do)
 		if err != nil {
-			o.Text, o.Failed = err.Error(), true
-			err = fmt.Errorf("line %d: %s: %w", l.Number, l.Do, err)
+			outcome = Outcome{Text: err.Error(), Failed: true}
 		}
+		outcome.Line = line
 		if r.Tell != nil && ctx.Err() == nil {
-			r.Tell(o)
+			r.Tell(outcome)
 		}
+
 		if err != nil {
-			return failed, err
+			return failed, fmt.Errorf("line %d: %s: %w", line.Number, line.Do, err)
 		}
-		if o.Failed {
+		if outcome.Failed {
 			failed++
 		}
 	}
 	return failed, nil
 }
 
-func (r *Runner) line(ctx context.Context, l Line) (text string, failed bool, err error) {
-	switch do := l.Do.(type) {
+// runStatement runs a statement. It leaves the outcome's Line for the caller to set.
+func (r *Runner) runStatement(ctx context.Context, statement Statement) (Outcome, error) {
+	switch statement := statement.(type) {
 	case *Say:
-		return "", false, nil
+		return Outcome{}, nil
 	case *Wait:
-		return "", false, r.wait(ctx, do)
+		return Outcome{}, r.wait(ctx, statement)
 	case *Expect:
-		return r.expect(ctx, do)
+		return r.expect(ctx, statement)
 	case *Act:
-		text, err = r.act(ctx, do.Command)
-		return text, false, err
+		text, err := r.act(ctx, statement.Command)
+		return Outcome{Text: text}, err
 	}
-	return "", false, fmt.Errorf("a script has no %T", l.Do)
+	return Outcome{}, fmt.Errorf("a script has no %T", statement)
 }
 
-// act carries out a command. If the command runs until the controller is paused, act
-// waits for that.
-func (r *Runner) act(ctx context.Context, c model.Command) (string, error) {
-	held := false
-	switch x := c.(type) {
+// act executes a command and returns a description of what it did. If the command ends with the
+// controller paused, act waits for that and returns no description.
+func (r *Runner) act(ctx context.Context, command model.Command) (string, error) {
+	switch command := command.(type) {
 	case model.StepBy:
 		f, err := r.Stage.Frame(ctx)
 		if err != nil {
@@ -100,113 +101,140 @@ func (r *Runner) act(ctx context.Context, c model.Command) (string, error) {
 		if f.Run != model.Paused {
 			return "", errors.New("the controller is not paused: write pause or until first")
 		}
-		x.Position = f.Position
-		c, held = x, true
+		command.Position = f.Position
+		return r.executeUntilPaused(ctx, command)
 	case model.Pause, model.RunUntil:
-		held = true
+		return r.executeUntilPaused(ctx, command)
 	}
-	text, err := r.Stage.Execute(ctx, c)
-	if err != nil || !held {
+	return r.Stage.Execute(ctx, command)
+}
+
+func (r *Runner) executeUntilPaused(ctx context.Context, command model.Command) (string, error) {
+	if text, err := r.Stage.Execute(ctx, command); err != nil {
 		return text, err
 	}
-	last := ""
-	err = r.await(ctx, func(f *model.Frame) bool {
-		last = "it is " + f.Run.String()
+
+	lastStatus := ""
+	err := r.await(ctx, func(f *model.Frame) bool {
+		lastStatus = "it is " + f.Run.String()
 		if f.At != nil {
-			last += " at " + f.At.String()
+			lastStatus += " at " + f.At.String()
 		}
 		return f.Run == model.Paused
 	})
 	if err != nil {
-		return "", fmt.Errorf("%w: %s", err, last)
+		return "", fmt.Errorf("%w: %s", err, lastStatus)
 	}
 	return "", nil
 }
 
-// await polls the current frame until holds returns true. It returns an error if that takes longer
+// expect checks an expectation. One that doesn't hold is a failed outcome, not an error.
+func (r *Runner) expect(ctx context.Context, e *Expect) (Outcome, error) {
+	if !e.Eventually {
+		f, err := r.Stage.Frame(ctx)
+		if err != nil {
+			return Outcome{}, err
+		}
+		holds, found := e.Check(&f, r.See)
+		return Outcome{Text: found, Failed: !holds}, nil
+	}
+
+	lastFound := ""
+	err := r.await(ctx, func(f *model.Frame) bool {
+		holds, found := e.Check(f, r.See)
+		lastFound = found
+		return holds
+	})
+	switch {
+	case err == nil:
+		return Outcome{Text: lastFound}, nil
+	case ctx.Err() != nil:
+		return Outcome{}, err
+	default:
+		return Outcome{Text: lastFound + ", " + err.Error(), Failed: true}, nil
+	}
+}
+
+func (r *Runner) wait(ctx context.Context, w *Wait) error {
+	if w.Idle {
+		detector := idleDetector{clock: r.Clock}
+		return r.await(ctx, detector.observe)
+	}
+	r.Clock.Sleep(ctx, w.For)
+	return ctx.Err()
+}
+
+// await polls the current frame until done returns true. It returns an error if that takes longer
 // than r.Patience.
-func (r *Runner) await(ctx context.Context, holds func(*model.Frame) bool) error {
-	limit := r.Clock.Now().Add(r.Patience)
-	pause := time.NewTimer(0)
-	defer pause.Stop()
+func (r *Runner) await(ctx context.Context, done func(*model.Frame) bool) error {
+	deadline := r.Clock.Now().Add(r.Patience)
+	timer := time.NewTimer(0)
+	defer timer.Stop()
+
 	for {
-		last := r.Clock.Now().After(limit)
+		// Read the clock first, so that the last frame to be checked is from after the deadline.
+		timedOut := r.Clock.Now().After(deadline)
 		f, err := r.Stage.Frame(ctx)
 		if err != nil {
 			return err
 		}
-		if holds(&f) {
+		if done(&f) {
 			return nil
 		}
-		if last {
+		if timedOut {
 			return fmt.Errorf("timed out after %s", r.Patience)
 		}
-		pause.Reset(lookPeriod)
+
+		timer.Reset(pollInterval)
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-pause.C:
+		case <-timer.C:
 		}
 	}
 }
 
-func (r *Runner) expect(ctx context.Context, e *Expect) (found string, failed bool, err error) {
-	check := func(f *model.Frame) bool {
-		holds, text := e.Check(f, r.See)
-		found = text
-		return holds
-	}
-	if !e.Eventually {
-		f, err := r.Stage.Frame(ctx)
-		if err != nil {
-			return "", true, err
-		}
-		return found, !check(&f), nil
-	}
-	err = r.await(ctx, check)
-	if err != nil && ctx.Err() != nil {
-		return found, true, err
-	}
-	if err != nil {
-		found += ", " + err.Error()
-	}
-	return found, err != nil, nil
+// An idleDetector finds out from successive frames when the lab has been idle for quietTime.
+type idleDetector struct {
+	clock      *clock.Clock
+	lastActive time.Time
+
+	// The progress in the previous frame. A change reveals activity between two frames.
+	position uint64
+	records  int
 }
 
-func (r *Runner) wait(ctx context.Context, w *Wait) error {
-	if !w.Idle {
-		r.Clock.Sleep(ctx, w.For)
-		return ctx.Err()
+// observe records a frame and reports whether the lab has been idle for long enough.
+func (d *idleDetector) observe(f *model.Frame) bool {
+	records := f.History.First + f.History.N
+	if isIdle(f) && f.Position == d.position && records == d.records {
+		return d.clock.Now().Sub(d.lastActive) >= quietTime
 	}
-	var since time.Time
-	position, records := uint64(0), 0
-	return r.await(ctx, func(f *model.Frame) bool {
-		n := f.History.First + f.History.N
-		if !idle(f) || f.Position != position || n != records {
-			since, position, records = r.Clock.Now(), f.Position, n
-			return false
-		}
-		return r.Clock.Now().Sub(since) >= quiet
-	})
+
+	d.lastActive = d.clock.Now()
+	d.position = f.Position
+	d.records = records
+	return false
 }
 
-// idle reports whether the controller has nothing to do and is not waiting for any
-// healthy broker.
-func idle(f *model.Frame) bool {
+// isIdle reports whether the controller has nothing to do and is not waiting for any healthy broker.
+func isIdle(f *model.Frame) bool {
 	if f.At != nil || f.QueueLen > 0 || f.Run == model.Waiting {
 		return false
 	}
-	ill := map[int32]bool{}
+
+	unhealthy := map[int32]bool{}
 	for i := range f.Brokers {
 		if b := &f.Brokers[i]; b.Behavior != "" || b.State != model.BrokerLive {
-			ill[b.ID] = true
+			unhealthy[b.ID] = true
 		}
 	}
-	for _, h := range f.Held {
-		ill[h.Broker] = true
+	for _, response := range f.Held {
+		unhealthy[response.Broker] = true
 	}
+
 	for i := range f.Channels {
-		if c := &f.Channels[i]; c.Depth > 0 && !ill[c.Broker] {
+		if c := &f.Channels[i]; c.Depth > 0 && !unhealthy[c.Broker] {
 			return false
 		}
 	}

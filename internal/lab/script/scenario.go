@@ -16,15 +16,17 @@ type Scenario struct {
 	Teaches []string
 	Hints   []string
 
+	// The cluster.
 	Brokers        int // how many; their ids start at 1
 	Special        []Special
 	Topics         []model.CreateTopic
-	Records        int                   // how many each partition of Topics starts with
-	Settings       []model.ChangeSetting // for the controller and all brokers, from the start
-	Protocol       string                // inter.broker.protocol.version; empty: the newest
-	ClientListener string                // the name of a second listener of all brokers; empty: they have one
-	Times          map[string]time.Duration
+	Records        int                      // how many each partition of Topics starts with
+	Settings       []model.ChangeSetting    // for the controller and all brokers, from the start
+	Protocol       string                   // inter.broker.protocol.version, or "" for the newest
+	ClientListener string                   // the name of a second listener of all brokers, if they have one
+	Times          map[string]time.Duration // overrides DefaultTimes
 
+	// The sections of statements.
 	Start    []Line // sets up the situation
 	Reached  []Line // the goal, as expectations
 	Solution []Line
@@ -44,12 +46,12 @@ func (s *Scenario) SettingLine(i int) int {
 // Special holds a scenario's per-broker overrides, such as the rack or the number of log directories.
 type Special struct {
 	Broker   int32
-	Rack     string // empty: none
-	LogDirs  int    // 0: one
-	Protocol string // its own inter-broker protocol; empty: the scenario's
+	Rack     string // "" for no rack
+	LogDirs  int    // 0 for the default of one
+	Protocol string // its inter-broker protocol, or "" for the scenario's
 }
 
-// The times that a scenario may set, with their defaults.
+// The names of the times that a scenario may set.
 const (
 	SessionTime    = "session"     // ZooKeeper session timeout of brokers and controller
 	BuryTime       = "bury"        // how long the session of a killed broker stays alive
@@ -60,9 +62,16 @@ const (
 )
 
 // DefaultTimes are used for the times that a scenario does not set.
-var DefaultTimes = map[string]time.Duration{SessionTime: 20 * time.Second, BuryTime: 300 * time.Millisecond, LagTime: 2 * time.Second,
-	CatchUpTime: 200 * time.Millisecond, FileDeleteTime: time.Minute, PatienceTime: 30 * time.Second}
+var DefaultTimes = map[string]time.Duration{
+	SessionTime:    20 * time.Second,
+	BuryTime:       300 * time.Millisecond,
+	LagTime:        2 * time.Second,
+	CatchUpTime:    200 * time.Millisecond,
+	FileDeleteTime: time.Minute,
+	PatienceTime:   30 * time.Second,
+}
 
+// timeOrder is the order in which the times are printed.
 var timeOrder = []string{SessionTime, BuryTime, LagTime, CatchUpTime, FileDeleteTime, PatienceTime}
 
 // Time returns the named duration from s.Times, or its default if the scenario doesn't set it.
@@ -135,57 +144,64 @@ func (s *Say) String() string { return "say " + s.Text }
 // line numbers.
 func (s *Scenario) String() string {
 	var b strings.Builder
-	put := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
-	text := func(word, value string) {
-		if value != "" {
-			put("%s %s", word, value)
-		}
+	s.writeHeader(&b)
+	writeSection(&b, "start", s.Start)
+	writeSection(&b, "reached", s.Reached)
+	writeSection(&b, "solution", s.Solution)
+	return b.String()
+}
+
+func (s *Scenario) writeHeader(b *strings.Builder) {
+	writeProse(b, "title", s.Title)
+	writeProse(b, "goal", s.Goal)
+	for _, lesson := range s.Teaches {
+		writeProse(b, "teaches", lesson)
 	}
-	text("title", s.Title)
-	text("goal", s.Goal)
-	for _, t := range s.Teaches {
-		text("teaches", t)
+	for _, hint := range s.Hints {
+		writeProse(b, "hint", hint)
 	}
-	for _, t := range s.Hints {
-		text("hint", t)
-	}
-	put("brokers %d", s.Brokers)
+
+	fmt.Fprintf(b, "brokers %d\n", s.Brokers)
 	if s.Protocol != "" {
-		put("protocol %s", model.QuoteWord(s.Protocol))
+		fmt.Fprintf(b, "protocol %s\n", model.QuoteWord(s.Protocol))
 	}
 	if s.ClientListener != "" {
-		put("listener %s", model.QuoteWord(s.ClientListener))
+		fmt.Fprintf(b, "listener %s\n", model.QuoteWord(s.ClientListener))
 	}
 	if s.Records > 0 {
-		put("records %d", s.Records)
+		fmt.Fprintf(b, "records %d\n", s.Records)
 	}
-	for _, x := range s.Special {
-		put("%s", x)
+
+	for _, overrides := range s.Special {
+		fmt.Fprintln(b, overrides)
 	}
-	for _, t := range s.Topics {
-		put("%s", strings.TrimPrefix(model.CommandText(t), "create "))
+	for _, topic := range s.Topics { // written like the statement "create topic ...", without its verb
+		fmt.Fprintln(b, strings.TrimPrefix(model.CommandText(topic), "create "))
 	}
-	for _, c := range s.Settings {
-		put("%s", model.CommandText(c))
+	for _, setting := range s.Settings {
+		fmt.Fprintln(b, model.CommandText(setting))
 	}
 	for _, name := range timeOrder {
 		if d, ok := s.Times[name]; ok {
-			put("%s %s", name, d)
+			fmt.Fprintf(b, "%s %s\n", name, d)
 		}
 	}
-	for _, part := range []struct {
-		name  string
-		lines []Line
-	}{{"start", s.Start}, {"reached", s.Reached}, {"solution", s.Solution}} {
-		if len(part.lines) == 0 {
-			continue
-		}
-		put("\n%s:", part.name)
-		for _, l := range part.lines {
-			put("  %s", l.Do)
-		}
+}
+
+func writeProse(b *strings.Builder, keyword, text string) {
+	if text != "" {
+		fmt.Fprintf(b, "%s %s\n", keyword, text)
 	}
-	return b.String()
+}
+
+func writeSection(b *strings.Builder, name string, lines []Line) {
+	if len(lines) == 0 {
+		return
+	}
+	fmt.Fprintf(b, "\n%s:\n", name)
+	for _, line := range lines {
+		fmt.Fprintf(b, "  %s\n", line.Do)
+	}
 }
 
 // String returns the broker's settings as a line of script.

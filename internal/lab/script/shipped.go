@@ -34,6 +34,7 @@ func files() []string {
 	return list
 }
 
+// nameOf returns "balancer" for "shipped/14-balancer.kstate".
 func nameOf(file string) string {
 	name := strings.TrimSuffix(path.Base(file), Ending)
 	if order, rest, ok := strings.Cut(name, "-"); ok && strings.Trim(order, "0123456789") == "" {
