@@ -138,19 +138,17 @@ func (p *parser) parseLine(number int, line string) *ParseError {
 
 // checkPrintable returns an error if the line contains a control character or invalid UTF-8.
 func checkPrintable(number int, line string) *ParseError {
-	i := strings.IndexFunc(line, func(r rune) bool {
-		return r == utf8.RuneError || !(unicode.IsPrint(r) || unicode.IsSpace(r))
-	})
-	if i < 0 {
-		return nil
+	column := 1
+	for rest := line; rest != ""; column++ {
+		r, size := utf8.DecodeRuneInString(rest)
+		invalid := r == utf8.RuneError && size == 1 // a correctly encoded U+FFFD is longer
+		printable := unicode.IsPrint(r) || unicode.IsSpace(r)
+		if invalid || !printable {
+			return &ParseError{Line: number, Column: column, Word: rest[:size], Want: "printable UTF-8 text"}
+		}
+		rest = rest[size:]
 	}
-
-	r, size := utf8.DecodeRuneInString(line[i:])
-	if r == utf8.RuneError && size > 1 { // a correctly encoded U+FFFD, not an invalid byte
-		return nil
-	}
-	column := utf8.RuneCountInString(line[:i]) + 1
-	return &ParseError{Line: number, Column: column, Word: line[i : i+size], Want: "printable UTF-8 text"}
+	return nil
 }
 
 // addStatement adds a statement to the current section.

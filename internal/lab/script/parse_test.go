@@ -186,3 +186,17 @@ func TestCommentsMayHaveAnyEncoding(t *testing.T) {
 		t.Error("a title, in which # begins no comment, may have an escape sequence")
 	}
 }
+
+func TestReplacementCharacterHidesNoControlCharacter(t *testing.T) {
+	if _, err := Parse("x", "title a\ufffd"); err != nil {
+		t.Errorf("a title with U+FFFD: got %v, want no error", err)
+	}
+
+	for _, text := range []string{"title a\ufffd\x1b[2J", "title a\ufffd\xff"} {
+		_, err := Parse("x", text)
+		var e *ParseError
+		if !errors.As(err, &e) || e.Column != 9 || e.Want != "printable UTF-8 text" {
+			t.Errorf("%q: got %v, want an error about unprintable text in column 9", text, err)
+		}
+	}
+}
