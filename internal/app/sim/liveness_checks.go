@@ -204,7 +204,8 @@ func (lc *livenessCheck) checkBrokerMetadata() {
 			tp := cached.TopicPartition
 			known[tp] = true
 			want, exists := stored[tp]
-			missedDeletion := lc.s.monitor.staleTopics[staleKey{broker: n.id, incarnation: n.incarnation, topic: tp.Topic}]
+			key := staleKey{broker: n.id, incarnation: n.incarnation, topic: tp.Topic}
+			missedDeletion := lc.s.monitor.staleTopics[key]
 			switch {
 			case !exists && missedDeletion:
 				lc.s.countDeadEnd(staleMetadata)

@@ -136,7 +136,10 @@ func (n *node) register() {
 	info := model.Broker{ID: n.id, Endpoints: localEndpoints(9_000 + n.id)}
 	path := model.BrokerIDPath(n.id)
 	data := model.EncodeBroker(&info, n.s.plan.ibp.BrokerZnodeVersion(), noJMXPort, n.s.unixMillis())
-	results, _ := n.s.store.Multi(n.session, []server.Op{server.Create(path, nil, server.Ephemeral), server.Set(path, data, 0)})
+	results, _ := n.s.store.Multi(n.session, []server.Op{
+		server.Create(path, nil, server.Ephemeral),
+		server.Set(path, data, 0),
+	})
 	if results[0].Code != server.OK {
 		n.later(registerBackoff, n.register)
 		return

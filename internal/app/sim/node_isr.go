@@ -187,7 +187,8 @@ func (n *node) executeISRWrite(p *broker.Proposal) {
 	}
 
 	path := model.TopicPartitionStatePath(p.TopicPartition)
-	data := model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: p.To, ControllerEpoch: p.ControllerEpoch})
+	state := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: p.To, ControllerEpoch: p.ControllerEpoch}
+	data := model.EncodePartitionState(state)
 	result, _ := n.s.store.Apply(n.session, server.Set(path, data, p.To.PartitionEpoch))
 	n.s.markActivity()
 

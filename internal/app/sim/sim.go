@@ -141,7 +141,12 @@ func New(opt Options) *Sim {
 	s.tracef("seed %d: %s", opt.Seed, &s.plan)
 
 	s.monitor = newMonitor(s)
-	s.store = server.NewStore(server.Options{FirstZxid: 1, Now: s.clock, Random: &seededBytes{opt.Seed}, OnTxn: s.monitor.onTxn})
+	s.store = server.NewStore(server.Options{
+		FirstZxid: 1,
+		Now:       s.clock,
+		Random:    &seededBytes{state: opt.Seed},
+		OnTxn:     s.monitor.onTxn,
+	})
 	for _, path := range model.PersistentPaths() {
 		s.createZnode(path, nil)
 	}

@@ -57,7 +57,8 @@ func newZKCall(z *session, call *model.Call, onDone func(*zkCall, model.Result))
 
 // send sends the requests that have no response yet.
 func (c *zkCall) send() {
-	z, s := c.session, c.session.s
+	z := c.session
+	s := z.s
 
 	c.inTransit = nil
 	for i := range c.requests {
@@ -85,7 +86,8 @@ func (c *zkCall) serveNextRequest() {
 	if len(c.inTransit) == 0 {
 		return
 	}
-	z, s := c.session, c.session.s
+	z := c.session
+	s := z.s
 	request := c.inTransit[0]
 
 	if z.owner.triggerArmedFault(c, request) {
@@ -174,7 +176,8 @@ func (c *zkCall) recordLostResponse(op *model.Op) {
 
 // execute runs a request on the server and stores the outcome in c.results.
 func (c *zkCall) execute(request *zkRequest) {
-	z, s := c.session, c.session.s
+	z := c.session
+	s := z.s
 	c.topicExistence.record(s, c.call.Ops[request.first:request.end])
 
 	// The monitor checks each transaction, and needs to know who caused it.
@@ -251,9 +254,8 @@ func (c *zkCall) writeFenced(op *model.Op) model.OpResult {
 
 	fence := server.Check(model.ControllerEpochPath, c.call.Epoch)
 	results, _ := s.store.Multi(c.session.id, []server.Op{fence, server.OpOf(op)})
-	fenceResult, writeResult := results[0], results[1]
-	if fenceResult.Code != server.OK {
+	if fenceResult := results[0]; fenceResult.Code != server.OK {
 		return model.OpResult{Code: model.CodeRuntimeInconsistency, Check: fenceResult.Code}
 	}
-	return writeResult.Model()
+	return results[1].Model()
 }
