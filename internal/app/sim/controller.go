@@ -7,7 +7,6 @@ import (
 
 	"kstate/engine"
 	"kstate/internal/debug/debugger"
-	"kstate/internal/debug/invariants"
 	"kstate/internal/debug/journal"
 	"kstate/model"
 )
@@ -24,8 +23,8 @@ func localEndpoints(port int32) []model.Endpoint {
 //
 // It drives an engine, which does no I/O itself. The engine accepts inputs and offers one step at a
 // time, such as a ZooKeeper call or a request to a broker. The controller performs the step in the
-// simulated cluster, gives the engine the result and checks the invariants. Everything that reaches
-// the controller from outside goes through deliver.
+// simulated cluster, gives the engine the result and checks the invariants (see controller_checks.go).
+// Everything that reaches the controller from outside goes through deliver.
 type controller struct {
 	s  *Sim
 	id int32
@@ -59,13 +58,7 @@ type process struct {
 	backlogUntil int64    // after a pause, when the last of the backlog is delivered
 	armedFaults  []Fault  // faults that wait for one of the next writes
 
-	// What the checks know about the process. A dead end is a state from which Kafka's own
-	// controller doesn't recover, and which therefore isn't a failure.
-	inv          *invariants.Checker
-	deadEnds     map[string]string              // by topic, or under anyTopic
-	hasLeftovers bool                           // its batches hold requests of an earlier term
-	ineligibleAt map[string]int64               // the zxid at which each topic became ineligible for deletion
-	stateCzxids  map[model.TopicPartition]int64 // identifies the state znode that it last read or wrote
+	processChecks
 }
 
 func newController(s *Sim, id int32) *controller {
@@ -118,16 +111,13 @@ func (c *controller) start() {
 	}
 	c.incarnation++
 	c.process = process{
-		eng:          engine.New(c.config()),
-		channels:     map[int32]*channel{},
-		alarms:       map[string]int{},
-		asideCalls:   map[uint64]model.Step{},
-		deadEnds:     map[string]string{},
-		ineligibleAt: map[string]int64{},
-		stateCzxids:  map[model.TopicPartition]int64{},
+		eng:        engine.New(c.config()),
+		channels:   map[int32]*channel{},
+		alarms:     map[string]int{},
+		asideCalls: map[uint64]model.Step{},
 	}
 	c.journal.Engine(c.s.unixMillis(), debugger.EncodeSettings(c.eng.Config()))
-	c.inv = invariants.New(c.eng, c.znode)
+	c.processChecks = newProcessChecks(c)
 	c.zk = c.s.openSession(c)
 
 	c.s.tracef("%s starts, session 0x%x", c, c.zk.id)
@@ -395,67 +385,6 @@ func (c *controller) setAlarm(alarm *model.Alarm) {
 			c.deliver(func() { c.input(&model.AlarmRang{Name: name}) })
 		}
 	})
-}
-
-// checkStep updates the statistics and checks the invariants after a step of the event thread.
-func (c *controller) checkStep(step model.Step, result model.Result) {
-	c.s.steps++
-	c.steps++
-	c.s.checking = c
-	c.s.monitor.onStep(c, step)
-
-	// Some invariants hold only in the absence of faults, so tell the checker about these two.
-	epoch := c.eng.Epoch()
-	if epoch != inactiveEpoch && epoch < c.s.monitor.latestEpoch { // its writes, and so its events, fail
-		c.inv.Fault("another controller was elected")
-	}
-	if epoch == inactiveEpoch && c.eng.HasOpenRequests() { // it has resigned, and nothing removes them
-		c.hasLeftovers = true
-		c.inv.Fault(leftovers)
-	}
-
-	c.inv.CheckStep(step, result)
-	if end, ok := step.(*model.End); ok {
-		c.onEventEnd(end)
-	}
-	if violations := c.inv.Violations(); len(violations) > 0 && c.s.failure == nil {
-		c.s.fail("%s: %s", c, violations[0])
-	}
-	c.s.checking = nil
-}
-
-// inactiveEpoch is the epoch of an engine that hasn't been elected, or has resigned.
-const inactiveEpoch = 0
-
-func (c *controller) onEventEnd(end *model.End) {
-	if _, expire := end.Event.Event.(*model.Expire); expire {
-		c.renewSession()
-	}
-	if _, ok := engine.NeverLed(end.Err); ok {
-		c.deadEnds[anyTopic] = neverLed // the event has stopped halfway, so anything may be missing
-	}
-
-	switch {
-	case c.eng.Epoch() == inactiveEpoch: // it has no in-memory state, so no dead end remains in it
-		clear(c.deadEnds)
-		clear(c.ineligibleAt)
-		if len(c.s.monitor.damagedTopics) == 0 {
-			c.inv.Resigned()
-		}
-	case c.eng.IsActive() && c.countedEpoch != c.eng.Epoch():
-		c.countedEpoch = c.eng.Epoch()
-		c.s.stats.Failovers++
-	}
-	c.s.monitor.checkLeaderships(c)
-}
-
-// recordDeadEnd records a fault from which Kafka's controller does not recover until the next
-// term, so that the final check accepts what it leaves undone for the topic.
-func (c *controller) recordDeadEnd(deadEnd, topic string) {
-	if c.running() {
-		c.inv.Fault(deadEnd)
-		c.deadEnds[topic] = deadEnd
-	}
 }
 
 func (c *controller) traceResult(call *model.Call, result model.Result) {
