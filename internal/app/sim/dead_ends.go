@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"kstate/engine"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -29,6 +30,82 @@ const (
 
 // anyTopic is the key in controller.deadEnds for a dead end that may affect every topic.
 const anyTopic = "*"
+
+// deadEndEvidence holds the signs of dead ends that are collected while the simulation runs. Those
+// that end with a controller's process are in processChecks instead.
+type deadEndEvidence struct {
+	damagedTopics map[string]bool   // topics of which somebody else has deleted znodes
+	strayTopics   map[string]bool   // topics of which a broker still has a predecessor with the same name
+	staleTopics   map[staleKey]bool // deletions that a broker may have missed
+	vacatedZxid   int64             // the last deletion of /controller
+	notifiedZxid  int64             // the last such deletion that fired a session's watch
+}
+
+// A staleKey identifies a deleted topic that may stay in a broker's metadata until the broker restarts.
+type staleKey struct {
+	broker      int32
+	incarnation int
+	topic       string
+}
+
+// recordEarlierLeader records that the leader of an earlier topic with the same name has overwritten
+// tp's state. That can happen while leaders write to ZooKeeper themselves, because the versions of a
+// new znode start at 0 again.
+func (m *monitor) recordEarlierLeader(tp model.TopicPartition) {
+	m.strayTopics[tp.Topic] = true
+	m.s.countDeadEnd(earlierLeader)
+	for _, c := range m.s.controllers {
+		if c.running() {
+			c.inv.Overwritten(tp)
+		}
+	}
+}
+
+// onLoggedError recognizes the dead ends that follow from reassigning a partition that never had a
+// leader. err may be nil.
+func (m *monitor) onLoggedError(c *controller, err error) {
+	tp, ok := engine.NeverLed(err)
+	if !ok {
+		return
+	}
+	if err == c.eng.TakeoverError() {
+		m.s.scheduleRepair(tp.Topic)
+	} else {
+		c.deadEnds[tp.Topic] = neverLed
+	}
+}
+
+// recordMissedDeletions is called for a request that a broker may never apply. If the request
+// removes topics from the metadata, the broker may keep them until it restarts.
+func (m *monitor) recordMissedDeletions(n *node, request model.ControlRequest) {
+	update, ok := request.(*model.UpdateMetadataRequest)
+	if !ok || !n.running() {
+		return
+	}
+	for i := range update.Entries {
+		if e := &update.Entries[i]; e.Leadership.Leader == model.LeaderDuringDelete {
+			m.staleTopics[staleKey{broker: n.id, incarnation: n.incarnation, topic: e.Topic}] = true
+		}
+	}
+}
+
+// recordStrayTopics looks in a LeaderAndIsr response for topics of which the broker still has a
+// predecessor with the same name. Either the topic id is different, or the broker's leader epoch is
+// higher than the one in the znode.
+func (m *monitor) recordStrayTopics(n *node, response *model.ControlResponse) {
+	for _, p := range response.Partitions {
+		switch {
+		case p.Error == model.ErrInconsistentTopicID:
+			m.strayTopics[p.Topic] = true
+		case p.Error == model.ErrStaleControllerEpoch && response.Error == model.ErrNone:
+			replica, hosted := n.hostedReplica(p.TopicPartition)
+			stored, _, hasState := m.s.partitionState(p.TopicPartition)
+			if hosted && hasState && replica.LeaderEpoch > stored.LeaderEpoch {
+				m.strayTopics[p.Topic] = true
+			}
+		}
+	}
+}
 
 func (s *Sim) countDeadEnd(deadEnd string) {
 	s.tracef("left out: %s", deadEnd)

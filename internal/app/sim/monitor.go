@@ -3,7 +3,6 @@ package sim
 import (
 	"slices"
 
-	"kstate/engine"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -13,7 +12,7 @@ import (
 //
 // The simulation calls it for each ZooKeeper transaction, controller step and request to a broker.
 // Along the way, the monitor collects evidence of dead ends. These are states from which Kafka's own
-// controller doesn't recover, and which the final checks therefore accept.
+// controller doesn't recover, and which the final checks therefore accept (see dead_ends.go).
 type monitor struct {
 	s *Sim
 
@@ -35,19 +34,7 @@ type monitor struct {
 	answered       map[uint64]bool         // the ids of the requests that a controller has answered
 	absentAt       map[string]int64        // the zxid at which a controller last deleted a path or found it missing
 
-	// Evidence of dead ends.
-	damagedTopics map[string]bool   // topics of which somebody else has deleted znodes
-	strayTopics   map[string]bool   // topics of which a broker still has a predecessor with the same name
-	staleTopics   map[staleKey]bool // deletions that a broker may have missed
-	vacatedZxid   int64             // the last deletion of /controller
-	notifiedZxid  int64             // the last such deletion that fired a session's watch
-}
-
-// A staleKey identifies a deleted topic that may stay in a broker's metadata until the broker restarts.
-type staleKey struct {
-	broker      int32
-	incarnation int
-	topic       string
+	deadEndEvidence
 }
 
 // An acceptedEpoch is the highest controller epoch that one incarnation of a broker has accepted.
@@ -66,9 +53,11 @@ func newMonitor(s *Sim) *monitor {
 		accepted:       map[int32]acceptedEpoch{},
 		answered:       map[uint64]bool{},
 		absentAt:       map[string]int64{},
-		damagedTopics:  map[string]bool{},
-		strayTopics:    map[string]bool{},
-		staleTopics:    map[staleKey]bool{},
+		deadEndEvidence: deadEndEvidence{
+			damagedTopics: map[string]bool{},
+			strayTopics:   map[string]bool{},
+			staleTopics:   map[staleKey]bool{},
+		},
 	}
 }
 
@@ -212,19 +201,6 @@ func (m *monitor) checkStateChange(tp model.TopicPartition, change *server.Mutat
 	}
 }
 
-// recordEarlierLeader records that the leader of an earlier topic with the same name has overwritten
-// tp's state. That can happen while leaders write to ZooKeeper themselves, because the versions of a
-// new znode start at 0 again.
-func (m *monitor) recordEarlierLeader(tp model.TopicPartition) {
-	m.strayTopics[tp.Topic] = true
-	m.s.countDeadEnd(earlierLeader)
-	for _, c := range m.s.controllers {
-		if c.running() {
-			c.inv.Overwritten(tp)
-		}
-	}
-}
-
 func (m *monitor) traceChange(txn *server.Txn, change *server.Mutation) {
 	if m.s.opt.Trace == nil {
 		return
@@ -263,20 +239,6 @@ func (m *monitor) onStep(c *controller, step model.Step) {
 		if step.To == model.ReplicaDeletionSuccessful {
 			stats.ReplicasDeleted++
 		}
-	}
-}
-
-// onLoggedError recognizes the dead ends that follow from reassigning a partition that never had a
-// leader. err may be nil.
-func (m *monitor) onLoggedError(c *controller, err error) {
-	tp, ok := engine.NeverLed(err)
-	if !ok {
-		return
-	}
-	if err == c.eng.TakeoverError() {
-		m.s.scheduleRepair(tp.Topic)
-	} else {
-		c.deadEnds[tp.Topic] = neverLed
 	}
 }
 
@@ -365,38 +327,6 @@ func (m *monitor) onRequestHandled(n *node, request model.ControlRequest, respon
 
 	if _, ok := request.(*model.LeaderAndIsrRequest); ok {
 		m.recordStrayTopics(n, response)
-	}
-}
-
-// recordMissedDeletions is called for a request that a broker may never apply. If the request
-// removes topics from the metadata, the broker may keep them until it restarts.
-func (m *monitor) recordMissedDeletions(n *node, request model.ControlRequest) {
-	update, ok := request.(*model.UpdateMetadataRequest)
-	if !ok || !n.running() {
-		return
-	}
-	for i := range update.Entries {
-		if e := &update.Entries[i]; e.Leadership.Leader == model.LeaderDuringDelete {
-			m.staleTopics[staleKey{broker: n.id, incarnation: n.incarnation, topic: e.Topic}] = true
-		}
-	}
-}
-
-// recordStrayTopics looks in a LeaderAndIsr response for topics of which the broker still has a
-// predecessor with the same name. Either the topic id is different, or the broker's leader epoch is
-// higher than the one in the znode.
-func (m *monitor) recordStrayTopics(n *node, response *model.ControlResponse) {
-	for _, p := range response.Partitions {
-		switch {
-		case p.Error == model.ErrInconsistentTopicID:
-			m.strayTopics[p.Topic] = true
-		case p.Error == model.ErrStaleControllerEpoch && response.Error == model.ErrNone:
-			replica, hosted := n.hostedReplica(p.TopicPartition)
-			stored, _, hasState := m.s.partitionState(p.TopicPartition)
-			if hosted && hasState && replica.LeaderEpoch > stored.LeaderEpoch {
-				m.strayTopics[p.Topic] = true
-			}
-		}
 	}
 }
 
