@@ -14,7 +14,7 @@ import (
 // its second part what the effect is. The possible effects depend on the first part.
 //
 //	fault 2nd write /brokers/*                   lost after
-//	fault every StopReplica answered by broker 2 dropped
+//	fault every StopReplica answered by broker 2 delayed 2s
 //	fault LeaderAndIsr to any broker             do kill broker 1
 //	fault step "delete topic"                    do move controller
 func parseFault(t *tokens) model.Fault {
