@@ -41,14 +41,14 @@ func (z *zone) offsetAt(at int64) int64 {
 
 // resolve gives a time the offset that the name of its zone stands for, if that is clear.
 func (z *zone) resolve(t *stamp) {
-	if t.name == "" {
+	if t.zoneName == "" {
 		return
 	}
-	if t.name != z.named.name {
-		offset, ok := query.ZoneOffset(t.name, time.UnixMilli(t.wall).Year(), z.location)
-		z.named = stamp{name: t.name, offset: offset.Milliseconds(), zoned: ok}
+	if t.zoneName != z.named.zoneName {
+		offset, ok := query.ZoneOffset(t.zoneName, time.UnixMilli(t.wall).Year(), z.location)
+		z.named = stamp{zoneName: t.zoneName, offset: offset.Milliseconds(), hasOffset: ok}
 	}
-	t.offset, t.zoned = z.named.offset, z.named.zoned
+	t.offset, t.hasOffset = z.named.offset, z.named.hasOffset
 }
 
 // A clock holds the time zone state needed to interpret the timestamps from one file, pod or host.
@@ -69,21 +69,21 @@ func (r *fileReader) timeOf(e *entry, c *clock) int64 {
 	wall, z := e.time.wall, &r.zone
 	z.resolve(&e.time)
 	z.resolve(&e.outer)
-	if e.time.zoned {
+	if e.time.hasOffset {
 		r.log.zones.stated = r.log.zones.stated || e.time.offset != z.offsetAt(wall-e.time.offset)
 		return wall - e.time.offset
 	}
-	if e.outer.zoned {
+	if e.outer.hasOffset {
 		r.learnZone(wall-(e.outer.wall-e.outer.offset), c)
 	}
-	if c.shown.zoned {
+	if c.shown.hasOffset {
 		if c.shown.offset != z.offsetAt(wall-c.shown.offset) {
 			r.log.zones.shownBy, r.log.zones.shown = r.name, c.shown.offset
 		}
 		return wall - c.shown.offset
 	}
-	if r.log.zones.assumedFor = r.name; e.time.name != "" {
-		r.doubtOnce(Ambiguous, fmt.Sprintf("%s: it is not clear which zone %s is, so its times count as local: set TZ to the brokers' zone", r.name, e.time.name))
+	if r.log.zones.assumedFor = r.name; e.time.zoneName != "" {
+		r.doubtOnce(Ambiguous, fmt.Sprintf("%s: it is not clear which zone %s is, so its times count as local: set TZ to the brokers' zone", r.name, e.time.zoneName))
 	}
 	switch offsets := z.offsets(wall); len(offsets) {
 	case 0:
@@ -111,10 +111,10 @@ func (r *fileReader) learnZone(ahead int64, c *clock) {
 	if !isOffset(offset) || max(ahead-offset, offset-ahead) > longestDelay {
 		return
 	}
-	if c.shown.zoned && offset != c.shown.offset && max(offset-c.shown.offset, c.shown.offset-offset) != hour {
+	if c.shown.hasOffset && offset != c.shown.offset && max(offset-c.shown.offset, c.shown.offset-offset) != hour {
 		r.doubtOnce(Ambiguous, r.name+" has two times in each line, and they don't agree on the brokers' time zone, so lines may be out of order")
 	}
-	c.shown = stamp{zoned: true, offset: offset}
+	c.shown = stamp{hasOffset: true, offset: offset}
 }
 
 // brokenHours are the offsets of zones that are not whole hours, in minutes.

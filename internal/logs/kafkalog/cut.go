@@ -23,12 +23,12 @@ type ends struct {
 // isCut takes a line that matters, or may have if it were whole. Warnings and errors may have several lines, and are only quoted.
 func (n *ends) isCut(e *entry, number int) bool {
 	switch {
-	case e.ended, e.bare, e.level >= model.Warn, len(e.text) > keptOfText/2:
+	case e.loggerLast, e.bare, e.level >= model.Warn, len(e.text) > maxTextBytes/2:
 		return false
-	case n.loggerLast && !e.logged, strings.HasSuffix(e.text, ">"), strings.HasSuffix(e.text, "…"): // as less and journalctl mark it
+	case n.loggerLast && !e.hasLogger, strings.HasSuffix(e.text, ">"), strings.HasSuffix(e.text, "…"): // as less and journalctl mark it
 		n.cut.add(number)
 		return true
-	case !e.logged:
+	case !e.hasLogger:
 		n.open.add(number)
 	}
 	n.lastOpen = true
@@ -37,7 +37,7 @@ func (n *ends) isCut(e *entry, number int) bool {
 
 // takeRest takes a line without a time: the rest of a wrapped one, or of a stack trace.
 func (n *ends) takeRest(text string, number int) {
-	n.loggerLast = n.loggerLast || strings.HasSuffix(text, ")") && kafkasLoggerIn(" "+text) >= 0
+	n.loggerLast = n.loggerLast || strings.HasSuffix(text, ")") && indexKafkaLogger(" "+text) >= 0
 	if n.lastOpen && !strings.ContainsAny(text, "$#|/\"") && !strings.Contains(text, "Exception") && // not a prompt either
 		(strings.Contains(text, "artition") || strings.Contains(text, "eplica") || strings.Contains(text, "brokers")) {
 		n.cut.add(number - 1)
@@ -45,8 +45,8 @@ func (n *ends) takeRest(text string, number int) {
 	n.lastOpen = false
 }
 
-// kafkasLoggerIn is the place of the logger after a message, of which the end may be missing, or -1.
-func kafkasLoggerIn(text string) int {
+// indexKafkaLogger is the place of the logger after a message, of which the end may be missing, or -1.
+func indexKafkaLogger(text string) int {
 	i := strings.LastIndex(text, " (")
 	for _, begins := range []string{"state.change", "kafka.controller", "kafka.cluster", "kafka.server", "kafka.zk"} {
 		if i >= 0 && strings.HasPrefix(text[i+len(" ("):], begins) {

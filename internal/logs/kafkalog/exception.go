@@ -9,22 +9,22 @@ import (
 
 // The reason for a warning or an error is mostly in the exception below it.
 
-// thrown describes a stack trace line that names an exception.
-type thrown struct {
+// exceptionLine describes a stack trace line that names an exception.
+type exceptionLine struct {
 	prefix  string // any prefix added by a container or log collector
 	isCause bool   // the line begins with "Caused by: "
 	text    string // the unqualified class name and the message
 }
 
-const keptOfException = 1000
+const maxExceptionBytes = 1000
 
 // isFrame reports whether a line is a frame of a stack trace, without a prefix. Those are most of an outage's log.
 func isFrame(line string) bool { return strings.HasPrefix(line, "at ") && strings.HasSuffix(line, ")") }
 
 // matchException is nil for any other line, such as a frame of the stack. It is a loop, because an expression would
 // take a quarter of the time of an outage's log.
-func matchException(line string) *thrown {
-	line = strings.TrimSpace(line[:min(len(line), keptOfException)])
+func matchException(line string) *exceptionLine {
+	line = strings.TrimSpace(line[:min(len(line), maxExceptionBytes)])
 	if isFrame(line) || (!strings.Contains(line, "Exception") && !strings.Contains(line, "Error")) {
 		return nil
 	}
@@ -33,15 +33,15 @@ func matchException(line string) *thrown {
 			continue
 		}
 		rest, isCause := strings.CutPrefix(line[i:], "Caused by: ")
-		if text := withoutPackage(rest); text != "" {
-			return &thrown{prefix: line[:i], isCause: isCause, text: text}
+		if text := shortException(rest); text != "" {
+			return &exceptionLine{prefix: line[:i], isCause: isCause, text: text}
 		}
 	}
 	return nil
 }
 
-// withoutPackage returns "" unless a text begins with the full name of an exception, which a colon or nothing follows.
-func withoutPackage(text string) string {
+// shortException returns "" unless a text begins with the full name of an exception, which a colon or nothing follows.
+func shortException(text string) string {
 	end := 0
 	for end < len(text) && (isLetter(text[end]) || isDigit(text[end]) || text[end] == '.' || text[end] == '$' || text[end] == '_') {
 		end++
@@ -59,21 +59,21 @@ func withoutPackage(text string) string {
 
 // An exception summarizes a stack trace by its first exception and its root cause.
 type exception struct {
-	first, root string
-	over        bool // a second stack trace has started, so further lines are ignored
-	short       bool // a log collector dropped the causes
+	first, root   string
+	complete      bool // a second stack trace has started, so further lines are ignored
+	causesDropped bool // a log collector dropped the causes
 }
 
 // add takes a result of matchException.
-func (x *exception) add(m *thrown) {
+func (x *exception) add(m *exceptionLine) {
 	switch {
-	case m == nil || x.over:
+	case m == nil || x.complete:
 	case x.first == "":
 		x.first = m.text
 	case m.isCause:
 		x.root = m.text
 	default:
-		x.over = true
+		x.complete = true
 	}
 }
 
@@ -96,7 +96,7 @@ func (f fields) exception(further string) (x exception) {
 	x = exceptionIn(cmp.Or(f.first(traceNames), further))
 	if x.first == "" {
 		x = exceptionIn(f.first(classNames) + ": " + f.first(reasonNames))
-		x.short = x.root == "" && f["kafka.log.trace.class"] != ""
+		x.causesDropped = x.root == "" && f["kafka.log.trace.class"] != ""
 	}
 	if x.first != "" && x.root == "" && f[rootCauseName] != "" {
 		x.add(matchException("Caused by: " + f[rootCauseName]))
@@ -130,7 +130,7 @@ func cutTrace(line string) (message, trace string) {
 
 // parseWithTrace is parsePattern for a line that may have its stack trace in it.
 func parseWithTrace(line string) entry {
-	if isFrame(line) || withoutPackage(line) != "" { // saves looking for a time in all of it
+	if isFrame(line) || shortException(line) != "" { // saves looking for a time in all of it
 		return entry{text: line}
 	}
 	e := parsePattern(line)
@@ -139,7 +139,7 @@ func parseWithTrace(line string) entry {
 	}
 	if message, trace := cutTrace(line); trace != "" {
 		e = parsePattern(message)
-		e.thrown = exceptionIn(trace)
+		e.exception = exceptionIn(trace)
 	}
 	return e
 }
@@ -193,12 +193,12 @@ func (t *traceAbove) take() string {
 // message from the same file, pod or host.
 type warning struct {
 	record
-	thrown exception
+	trace exception
 }
 
 // takeException is false unless an entry is a part of the stack trace of a warning.
 func (r *fileReader) takeException(e *entry) bool {
-	if len(r.warnings) == 0 || e.leveled && !e.bare {
+	if len(r.warnings) == 0 || e.hasLevel && !e.bare {
 		return false
 	}
 	m := matchException(e.text)
@@ -213,9 +213,9 @@ func (r *fileReader) takeException(e *entry) bool {
 	if w == nil {
 		return false
 	}
-	w.apart = w.apart || w.thrown.first == ""
-	w.thrown.add(m)
-	return !e.bare || !w.thrown.over
+	w.apart = w.apart || w.trace.first == ""
+	w.trace.add(m)
+	return !e.bare || !w.trace.complete
 }
 
 // release keeps the warning of an origin, if one waits.
@@ -225,6 +225,6 @@ func (r *fileReader) release(origin int64) error {
 		return nil
 	}
 	delete(r.warnings, origin)
-	w.exception = w.thrown.String()
+	w.exception = w.trace.String()
 	return r.keep(w.record)
 }

@@ -39,13 +39,13 @@ func (f fields) first(names []string) string {
 func (f fields) time() stamp {
 	if seconds := f["instant.epochsecond"]; seconds != "" { // log4j 2
 		nanos, _ := strconv.Atoi(f["instant.nanoofsecond"])
-		return stampOf(fmt.Sprintf("%s.%09d", seconds, nanos))
+		return parseTimeField(fmt.Sprintf("%s.%09d", seconds, nanos))
 	}
-	if t := stampOf(f["date"] + " " + f["time"]); t.wall != 0 {
+	if t := parseTimeField(f["date"] + " " + f["time"]); t.wall != 0 {
 		return t
 	}
 	for _, name := range timeNames {
-		if t := stampOf(f[name]); t.wall != 0 {
+		if t := parseTimeField(f[name]); t.wall != 0 {
 			return t
 		}
 	}
@@ -70,7 +70,7 @@ const dockerChunk = 16 << 10
 // entry reads fields whose message is Kafka's bare message, its whole line, or JSON again.
 func (f fields) entry() entry {
 	message, further, ended := strings.Cut(userfile.Plain(f.first(messageNames)), "\n")
-	if message = plain(message); !ended && len(f["log"]) == dockerChunk {
+	if message = normalize(message); !ended && len(f["log"]) == dockerChunk {
 		message = wholeWords(message)
 	}
 	level, leveled := f.level()
@@ -79,9 +79,9 @@ func (f fields) entry() entry {
 		e = inner[0].entry()
 	}
 	switch t := f.time(); {
-	case e.time.wall == 0 && leveled && !(e.leveled && strings.TrimLeft(e.origin, "[") == ""):
-		e = entry{time: t, level: level, leveled: true, bare: true}
-		e.text = e.withoutTail(message)
+	case e.time.wall == 0 && leveled && !(e.hasLevel && strings.TrimLeft(e.origin, "[") == ""):
+		e = entry{time: t, level: level, hasLevel: true, bare: true}
+		e.text = e.consumeTail(message)
 		if head := f["kafka.log.component"]; head != "" && head != "unknown" { // Filebeat takes it off the message
 			e.text = "[" + head + "] " + e.text
 		}
@@ -90,8 +90,8 @@ func (f fields) entry() entry {
 	case t.hasZone() && !e.outer.hasZone():
 		e.outer = t
 	}
-	if e.level >= model.Warn && e.thrown.first == "" {
-		e.thrown = f.exception(further)
+	if e.level >= model.Warn && e.exception.first == "" {
+		e.exception = f.exception(further)
 	}
 	e.logger = cmp.Or(e.logger, f.first(loggerNames))
 	e.origin = cmp.Or(f.first(originNames), e.origin)
@@ -101,7 +101,7 @@ func (f fields) entry() entry {
 // parseJSON returns the objects with a message, of which an export may have many in one line. A
 // prefix of docker or kubectl may come before it.
 func parseJSON(line string) (found []fields, isJSON bool) {
-	i := strings.Index(line[:min(len(line), longestHead)], "{")
+	i := strings.Index(line[:min(len(line), maxHeadBytes)], "{")
 	if i < 0 || !strings.HasPrefix(strings.TrimLeft(line[i+1:], " \n"), `"`) || parsePattern(line[:i]).text != line[:i] {
 		return nil, false
 	}
@@ -228,11 +228,11 @@ func (f fields) add(prefix string, object map[string]any) {
 type table struct {
 	comma   rune
 	columns []string
-	open    string // the start of a row whose quoted field continues on the next line
+	pending string // the start of a row whose quoted field continues on the next line
 }
 
-// tableOf is nil unless the line is a header.
-func tableOf(line string) *table {
+// parseCSVHeader is nil unless the line is a header.
+func parseCSVHeader(line string) *table {
 	if parsePattern(line).time.wall != 0 {
 		return nil
 	}
@@ -255,21 +255,21 @@ func (t *table) split(row string) []string {
 	return values
 }
 
-// row takes a line. Of a field with several lines, such as a stack trace, only the first and the exceptions are kept.
+// addLine takes a line. Of a field with several lines, such as a stack trace, only the first and the exceptions are kept.
 // whole is false while the row goes on, and f is nil if it does not fit the header.
-func (t *table) row(line string) (f fields, whole bool) {
+func (t *table) addLine(line string) (f fields, whole bool) {
 	odd := strings.Count(line, `"`)%2 == 1
 	switch {
-	case t.open == "" && odd:
-		t.open = line
+	case t.pending == "" && odd:
+		t.pending = line
 		return nil, false
-	case t.open != "" && !odd:
-		if len(t.open) < keptOfText && matchException(line) != nil {
-			t.open += "\n" + line
+	case t.pending != "" && !odd:
+		if len(t.pending) < maxTextBytes && matchException(line) != nil {
+			t.pending += "\n" + line
 		}
 		return nil, false
-	case t.open != "":
-		line, t.open = t.open+"\n"+line, ""
+	case t.pending != "":
+		line, t.pending = t.pending+"\n"+line, ""
 	}
 	values := t.split(line)
 	if len(values) != len(t.columns) {

@@ -21,9 +21,9 @@ type file struct {
 }
 
 const (
-	keptOfLine = 8 << 20  // JSON must be whole to be read
-	keptOfText = 64 << 10 // some messages list all partitions of a cluster
-	headerRows = 10       // an export may have a title before its header
+	maxLineBytes = 8 << 20  // JSON must be whole to be read
+	maxTextBytes = 64 << 10 // some messages list all partitions of a cluster
+	headerRows   = 10       // an export may have a title before its header
 )
 
 // A tally counts lines of one kind and records the first one's line number.
@@ -100,7 +100,7 @@ func (l *Log) readFile(ctx context.Context, f *userfile.File, named bool) error 
 	}
 	r := &fileReader{file: &file{name: f.Name}, log: l, zone: zone{location: l.opt.Zone},
 		origins: map[string]int64{}, said: map[string]bool{}, pieces: map[string]*pieces{}, warnings: map[int64]*warning{}}
-	damage, err := r.scan(ctx, f.Lines(keptOfLine))
+	damage, err := r.scan(ctx, f.Lines(maxLineBytes))
 	if err != nil {
 		return err
 	}
@@ -132,8 +132,8 @@ func (r *fileReader) take(next scanned) error {
 		}
 	}
 	if r.filled++; r.filled <= headerRows && r.entries == 0 && r.table == nil {
-		r.collector = r.collector || collectorLine.MatchString(line[:min(len(line), longestHead)])
-		if r.table = tableOf(line[:min(len(line), keptOfText)]); r.table != nil {
+		r.collector = r.collector || collectorLine.MatchString(line[:min(len(line), maxHeadBytes)])
+		if r.table = parseCSVHeader(line[:min(len(line), maxTextBytes)]); r.table != nil {
 			return nil
 		}
 	}
@@ -152,7 +152,7 @@ func (r *fileReader) take(next scanned) error {
 		return r.addAllOf(line, f.entry())
 	}
 	e := r.line.entry
-	if r.line.unended && r.ends.loggerLast && !e.logged && e.time.wall != 0 {
+	if r.line.unended && r.ends.loggerLast && !e.hasLogger && e.time.wall != 0 {
 		r.log.doubts = append(r.log.doubts, Doubt{r.order.at, Torn, r.name + ": the last line is cut off, so it is left out"})
 		return nil
 	}
@@ -176,15 +176,15 @@ func (r *fileReader) takeObjects(line string, objects []fields) error {
 }
 
 func (r *fileReader) takeRow(line string) error {
-	open := r.table.open
-	switch f, whole := r.table.row(line); {
+	open := r.table.pending
+	switch f, whole := r.table.addLine(line); {
 	case f != nil:
 		return r.addAllOf(cmp.Or(open, line), f.entry())
 	case whole && open != "":
 		return r.add(entry{text: open})
 	case whole: // some exports don't put their fields in quotes
 		return r.add(parsePattern(line))
-	case open != "" && speakerIn(line) >= 0 && parsePattern(line).time.wall != 0: // a stray quote has swallowed it
+	case open != "" && indexControllerPrefix(line) >= 0 && parsePattern(line).time.wall != 0: // a stray quote has swallowed it
 		r.lost.add(r.line.number)
 	}
 	return nil
@@ -192,17 +192,17 @@ func (r *fileReader) takeRow(line string) error {
 
 // looksLikeController is for lines that can't be read: others belong to stack traces or to other programs.
 func looksLikeController(text string) bool {
-	return speakerIn(text) >= 0 || strings.Contains(text, "state.change.logger") || strings.Contains(text, "(kafka.controller.") ||
+	return indexControllerPrefix(text) >= 0 || strings.Contains(text, "state.change.logger") || strings.Contains(text, "(kafka.controller.") ||
 		strings.Contains(text, "hanged partition ") || strings.Contains(text, "hanged state of replica ")
 }
 
 // awaitsException tells whether a stack trace may follow an entry. Kafka logs some failures at INFO.
 func awaitsException(e *entry) bool {
-	return e.level >= model.Warn || strings.Contains(e.text[:min(len(e.text), longestBetween)], "Error processing")
+	return e.level >= model.Warn || strings.Contains(e.text[:min(len(e.text), maxLayoutBytes)], "Error processing")
 }
 
 func (r *fileReader) add(e entry) error {
-	if !e.leveled {
+	if !e.hasLevel {
 		if taken, err := r.takeDeath(&e); taken || err != nil {
 			return err
 		}
@@ -211,7 +211,7 @@ func (r *fileReader) add(e entry) error {
 	if r.takeException(&e) {
 		return nil
 	}
-	if e.time.wall == 0 || !e.leveled && !beginsWithSpeaker(e.text) {
+	if e.time.wall == 0 || !e.hasLevel && !hasControllerPrefix(e.text) {
 		r.log.noteUntimed(&e)
 		if looksLikeController(e.text) && !isRestOfMessage(e) {
 			r.lost.add(r.line.number)
@@ -248,22 +248,22 @@ func (r *fileReader) add(e entry) error {
 	for i := len(r.deaths) - 1; i >= 0 && r.deaths[i].below.time.wall == 0; i-- {
 		r.deaths[i].below = e
 	}
-	r.ends.loggerLast = r.ends.loggerLast || e.ended
-	r.shortTraces = r.shortTraces || e.thrown.short
+	r.ends.loggerLast = r.ends.loggerLast || e.loggerLast
+	r.shortTraces = r.shortTraces || e.exception.causesDropped
 	o.noteEnd(named, at)
 	o.earliest, o.latest = min(cmp.Or(o.earliest, at), at), max(o.latest, at)
 	o.storesLogs = o.storesLogs || isAboutSegments(e.text)
-	if len(e.text) > keptOfText {
-		e.text = wholeWords(e.text[:keptOfText])
+	if len(e.text) > maxTextBytes {
+		e.text = wholeWords(e.text[:maxTextBytes])
 	}
 	matters := r.log.opt.Matters(e.level, e.text)
-	if (matters || beginsWithSpeaker(e.text)) && r.ends.isCut(&e, r.line.number) {
+	if (matters || hasControllerPrefix(e.text)) && r.ends.isCut(&e, r.line.number) {
 		return nil
 	}
 	if !matters {
 		return r.keepSignOfLife(o, record{at: at, source: index, level: e.level, text: e.text})
 	}
-	if !e.leveled {
+	if !e.hasLevel {
 		r.unleveled.add(r.line.number)
 	}
 	if hasAnotherLine(e.text) {
@@ -274,12 +274,12 @@ func (r *fileReader) add(e entry) error {
 	r.log.lines++
 	r.coarse = e.time.coarse && (r.coarse || r.kept == 1)
 	x := record{at: at, number: r.log.lines, burst: r.order.burst, source: index, level: e.level, opens: at == r.order.began, text: e.text}
-	if !e.time.zoned && !o.clock.shown.zoned && len(r.zone.offsets(e.time.wall)) == 1 && o.seemsSetBack(writerOf(e.text), e.time.wall) {
+	if !e.time.hasOffset && !o.clock.shown.hasOffset && len(r.zone.offsets(e.time.wall)) == 1 && o.seemsSetBack(writerOf(e.text), e.time.wall) {
 		x.wentBack = e.time.wall
 	}
 	if awaitsException(&e) {
 		x.above = above
-		r.warnings[index] = &warning{x, e.thrown}
+		r.warnings[index] = &warning{x, e.exception}
 		return nil
 	}
 	return r.keep(x)
@@ -317,7 +317,7 @@ func wholeWords(text string) string { return text[:strings.LastIndexAny(text, ",
 // addAllOf is add for the only entry of a line. If the controller's words are not in it, the layout
 // has been misread.
 func (r *fileReader) addAllOf(line string, e entry) error {
-	if speakerIn(e.text) < 0 && e.level < model.Warn && speakerIn(line) >= 0 {
+	if indexControllerPrefix(e.text) < 0 && e.level < model.Warn && indexControllerPrefix(line) >= 0 {
 		r.lost.add(r.line.number)
 		return nil
 	}
@@ -326,20 +326,20 @@ func (r *fileReader) addAllOf(line string, e entry) error {
 
 // isRestOfMessage is true for the last line of a message with several, which has only the logger.
 func isRestOfMessage(e entry) bool {
-	return !e.leveled && speakerIn(e.text) < 0 && !strings.Contains(e.text, "hanged ") && !strings.Contains(e.text, "Controller ")
+	return !e.hasLevel && indexControllerPrefix(e.text) < 0 && !strings.Contains(e.text, "hanged ") && !strings.Contains(e.text, "Controller ")
 }
 
-// longestBetween is the most that a layout puts between its time and its message.
-const longestBetween = 150
+// maxLayoutBytes is the most that a layout puts between its time and its message.
+const maxLayoutBytes = 150
 
 // hasAnotherLine finds lines that were joined, as when a paste has lost its line ends.
 func hasAnotherLine(text string) bool {
-	i := speakerIn(text[min(1, len(text)):])
-	return i > 0 && parsePattern(text[max(1, i-longestBetween):]).time.wall != 0
+	i := indexControllerPrefix(text[min(1, len(text)):])
+	return i > 0 && parsePattern(text[max(1, i-maxLayoutBytes):]).time.wall != 0
 }
 
 func (o *origin) seemsSetBack(w writer, wall int64) bool {
-	if o.spans[w] == nil && len(o.spans) < maxRemembered && w.id >= 0 {
+	if o.spans[w] == nil && len(o.spans) < maxTracked && w.id >= 0 {
 		o.spans[w] = &span{}
 	}
 	return o.spans[w] != nil && o.spans[w].wentBack(wall)
@@ -361,7 +361,7 @@ const lineExample = "[2026-12-17 03:12:00,123] INFO"
 // report says what was not used, or is not certain.
 func (r *fileReader) report(named bool) {
 	l := r.log
-	if r.table != nil && looksLikeController(r.table.open) {
+	if r.table != nil && looksLikeController(r.table.pending) {
 		r.lost.add(r.line.number)
 	}
 	switch {

@@ -55,8 +55,8 @@ func (r *fileReader) continueJSON(line string) (taken bool, err error) {
 		}
 	}
 	rest := r.openJSON.add(line)
-	if r.openJSON.text.Len() > keptOfLine {
-		r.doubtOnce(Unreadable, fmt.Sprintf("%s has a JSON object of more than %d MB: give one record per line, as jq -c prints them", r.name, keptOfLine>>20))
+	if r.openJSON.text.Len() > maxLineBytes {
+		r.doubtOnce(Unreadable, fmt.Sprintf("%s has a JSON object of more than %d MB: give one record per line, as jq -c prints them", r.name, maxLineBytes>>20))
 	} else if r.openJSON.depth > 0 {
 		return true, nil
 	}

@@ -122,19 +122,19 @@ func (l *Log) doubt(kind DoubtKind, text string) {
 	l.doubts = append(l.doubts, Doubt{Kind: kind, Text: text})
 }
 
-// keptUntimed is more than anybody pastes into a question, in bytes.
-const keptUntimed = 16 << 10
+// maxUntimedBytes is more than anybody pastes into a question, in bytes.
+const maxUntimedBytes = 16 << 10
 
 // noteUntimed takes an entry that has no time.
 func (l *Log) noteUntimed(e *entry) {
-	if l.lines > 0 || l.untimedBytes >= keptUntimed || isFrame(e.text) {
+	if l.lines > 0 || l.untimedBytes >= maxUntimedBytes || isFrame(e.text) {
 		return
 	}
-	text := e.text[:min(len(e.text), keptUntimed)] + "\n"
+	text := e.text[:min(len(e.text), maxUntimedBytes)] + "\n"
 	l.untimedBytes += len(text)
 	l.UntimedWarning = l.UntimedWarning || e.level >= model.Warn
 	thrown := matchException(e.text)
-	if l.Untimed != nil && !e.leveled && thrown != nil && thrown.prefix == "" {
+	if l.Untimed != nil && !e.hasLevel && thrown != nil && thrown.prefix == "" {
 		l.Untimed[len(l.Untimed)-1] += text
 	} else {
 		l.Untimed = append(l.Untimed, text)

@@ -35,7 +35,7 @@ func play(t *testing.T, zone string, texts ...string) (lines []Line, doubts stri
 }
 
 func TestATextLongerThanTheSortersBuffer(t *testing.T) {
-	path := "/hs_err" + strings.Repeat("x", 2*keptOfText)
+	path := "/hs_err" + strings.Repeat("x", 2*maxTextBytes)
 	lines, _ := play(t, "UTC", "[2026-12-17 14:24:16,440] INFO started (kafka.server.KafkaServer)\n# "+jvmCrash+"\n# "+path+"\n")
 	if len(lines) != 2 || !strings.HasSuffix(lines[1].Exception, path) {
 		t.Errorf("%d lines, and the last does not name the report of the crash", len(lines))

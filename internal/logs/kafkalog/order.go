@@ -37,7 +37,7 @@ func writerOf(text string) writer {
 	} else {
 		return writer{cause, -1}
 	}
-	id, n := digits(head[len(strings.TrimRightFunc(head, func(r rune) bool { return r >= '0' && r <= '9' })):])
+	id, n := leadingNumber(head[len(strings.TrimRightFunc(head, func(r rune) bool { return r >= '0' && r <= '9' })):])
 	switch {
 	case n == 0:
 		return writer{cause, -1}
@@ -54,7 +54,7 @@ func writerOf(text string) writer {
 type transition struct{ subject, from, to string }
 
 func transitionIn(text string) (t transition, ok bool) {
-	_, rest, ok := strings.Cut(text[:min(len(text), longestHead)], "hanged ")
+	_, rest, ok := strings.Cut(text[:min(len(text), maxHeadBytes)], "hanged ")
 	if !ok {
 		return t, false
 	}

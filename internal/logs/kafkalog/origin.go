@@ -38,15 +38,15 @@ func (o *origin) author() string {
 // ownID finds the id of the broker that writes a log.
 var ownID = regexp.MustCompile(`(?:\[(?:Controller|Broker|Kafka ?Server|GroupCoordinator|Topic Deletion Manager) (?:id=)?|\[KafkaApi-|\[ReplicaFetcherManager on broker |(?:ReplicaFetcher replicaId|RequestSendThread controllerId|GroupMetadataManager brokerId|SocketServer brokerId|SocketServer listenerType=\w+, nodeId| broker)=|Registered broker |info in ZK for broker )(\d+)`)
 
-// maxRemembered bounds each of the maps that grow with the content of a file.
-const maxRemembered = 1000
+// maxTracked bounds each of the maps that grow with the content of a file.
+const maxTracked = 1000
 
 // name looks for the id of the broker in a line. It is empty if there is none.
 func (o *origin) name(text string) (id string) {
 	if isAboutSegments(text) { // these are most of a server.log, and too different to be remembered
 		return ""
 	}
-	head := text[:min(len(text), longestHead)]
+	head := text[:min(len(text), maxHeadBytes)]
 	if end := strings.IndexByte(head, ']'); end > 0 && head[0] == '[' && !registersAgain(head) {
 		head = head[:end]
 	} else if !strings.Contains(head, "broker ") {
@@ -60,7 +60,7 @@ func (o *origin) name(text string) (id string) {
 		id = strings.Clone(m[1])
 		o.setBroker(id)
 	}
-	if len(o.scanned) < maxRemembered {
+	if len(o.scanned) < maxTracked {
 		o.scanned[strings.Clone(head)] = id
 	}
 	return id
@@ -68,7 +68,7 @@ func (o *origin) name(text string) (id string) {
 
 // noteEnd takes the time of a line, and the broker that it has named, if any.
 func (o *origin) noteEnd(id string, at int64) {
-	if id != "" && (o.ends[id] != 0 || len(o.ends) < maxRemembered) {
+	if id != "" && (o.ends[id] != 0 || len(o.ends) < maxTracked) {
 		o.ends[id] = max(o.ends[id], at)
 	}
 }
@@ -81,7 +81,7 @@ func (o *origin) setBroker(id string) {
 // nameBySetting takes a line without a time. Until a broker has loaded its logs, only the list of its settings has its id.
 func (r *fileReader) nameBySetting(text string) {
 	if id, ok := strings.CutPrefix(text, "broker.id = "); ok && len(r.origins) == 1 {
-		if _, n := digits(id); n > 0 && n == len(id) {
+		if _, n := leadingNumber(id); n > 0 && n == len(id) {
 			r.log.origins[r.lastOrigin].setBroker(id)
 		}
 	}
@@ -106,7 +106,7 @@ func label(prefix string) string {
 func (r *fileReader) originOf(prefix string) (int64, *origin) {
 	name := label(prefix)
 	index, known := r.origins[name]
-	if !known && len(r.origins) > maxRemembered { // the prefixes are no names
+	if !known && len(r.origins) > maxTracked { // the prefixes are no names
 		name = ""
 		index, known = r.origins[name]
 	}

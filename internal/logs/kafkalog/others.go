@@ -81,7 +81,7 @@ func (r *fileReader) takeDeath(e *entry) (taken bool, err error) {
 	if !mayBeReversed {
 		return true, r.addDeath(d, &r.lastTimed, 1)
 	}
-	if len(r.deaths) < maxRemembered {
+	if len(r.deaths) < maxTracked {
 		r.deaths = append(r.deaths, d)
 	}
 	return r.entries > 0, nil // otherwise it may be all that was pasted
@@ -105,7 +105,7 @@ func (r *fileReader) addWaitingDeaths() (err error) {
 
 // addDeath gives it the time of another line, moved by some ms: within one, the order would be lost.
 func (r *fileReader) addDeath(d death, beside *entry, offset int64) error {
-	e := entry{time: beside.time, outer: beside.outer, origin: beside.origin, level: model.Error, leveled: true, logged: true, text: d.text}
+	e := entry{time: beside.time, outer: beside.outer, origin: beside.origin, level: model.Error, hasLevel: true, hasLogger: true, text: d.text}
 	e.time.wall += offset
 	isOfContainer := strings.HasSuffix(beside.origin, "| [") // the line beside it may be of another one
 	if _, known := r.origins[label(d.prefix)]; known {
@@ -124,7 +124,7 @@ func (r *fileReader) deathPhraseIn(text string) int {
 	if isFrame(text) {
 		return -1
 	}
-	if withoutPackage(text) == "" { // the message of an exception only quotes them
+	if shortException(text) == "" { // the message of an exception only quotes them
 		for _, phrase := range deathPhrases {
 			if at := strings.Index(text, phrase); at >= 0 {
 				return at
@@ -145,5 +145,5 @@ func (r *fileReader) takeCrashReport(text string) {
 		return
 	}
 	_, path, _ := strings.Cut(text, "# ")
-	w.thrown.first = "a fatal error, with the details in " + path
+	w.trace.first = "a fatal error, with the details in " + path
 }

@@ -9,17 +9,17 @@ import (
 
 // An entry holds the parts of a parsed log line, regardless of its layout. Any part may be missing.
 type entry struct {
-	time    stamp
-	outer   stamp // the timestamp added by a container or log collector
-	level   model.Level
-	leveled bool
-	logged  bool   // a logger name was found
-	logger  string // the logger name, unless it was truncated
-	ended   bool   // the logger name followed the message, so the message is complete
-	bare    bool   // the message came from a field of its own, with no log4j layout
-	origin  string // the pod, host or file that the line came from
-	text    string
-	thrown  exception // set if the stack trace was in the same record
+	time       stamp
+	outer      stamp // the timestamp added by a container or log collector
+	level      model.Level
+	hasLevel   bool
+	hasLogger  bool   // a logger name was found
+	logger     string // the logger name, unless it was truncated
+	loggerLast bool   // the logger name followed the message, so the message is complete
+	bare       bool   // the message came from a field of its own, with no log4j layout
+	origin     string // the pod, host or file that the line came from
+	text       string
+	exception  exception // set if the stack trace was in the same record
 
 	inZooKeeperLayout bool
 }
@@ -27,17 +27,17 @@ type entry struct {
 var levels = map[string]model.Level{"TRACE": model.Trace, "DEBUG": model.Debug, "INFO": model.Info,
 	"WARN": model.Warn, "WARNING": model.Warn, "ERROR": model.Error, "FATAL": model.Error}
 
-// longestHead is how far into a line its message may begin.
-const longestHead = 1000
+// maxHeadBytes is how far into a line its message may begin.
+const maxHeadBytes = 1000
 
 func isLetter(b byte) bool { return b >= 'a' && b <= 'z' || isUpper(b) }
 func isUpper(b byte) bool  { return b >= 'A' && b <= 'Z' }
 
-// speakers begin the messages that tell of a controller's work.
-var speakers = []string{"[Controller id=", "[Broker id=", "[Topic Deletion Manager ", "[Partition ", "[Controller "}
+// controllerPrefixes begin the messages that tell of a controller's work.
+var controllerPrefixes = []string{"[Controller id=", "[Broker id=", "[Topic Deletion Manager ", "[Partition ", "[Controller "}
 
-func beginsWithSpeaker(s string) bool {
-	for _, name := range speakers {
+func hasControllerPrefix(s string) bool {
+	for _, name := range controllerPrefixes {
 		if strings.HasPrefix(s, name) {
 			return true
 		}
@@ -45,14 +45,14 @@ func beginsWithSpeaker(s string) bool {
 	return false
 }
 
-// speakerIn is the place of the first speaker, or -1.
-func speakerIn(s string) int {
+// indexControllerPrefix is the place of the first speaker, or -1.
+func indexControllerPrefix(s string) int {
 	for i := 0; ; i++ {
 		n := strings.IndexByte(s[i:], '[')
 		if n < 0 {
 			return -1
 		}
-		if i += n; beginsWithSpeaker(s[i:]) {
+		if i += n; hasControllerPrefix(s[i:]) {
 			return i
 		}
 	}
@@ -77,7 +77,7 @@ func levelAt(s string) (level model.Level, n int) {
 // is the rest of another, such as a stack trace, and all of it is the text.
 func parsePattern(line string) entry {
 	e, begins := entry{}, 0
-	for i := 0; i < min(len(line), longestHead); i++ {
+	for i := 0; i < min(len(line), maxHeadBytes); i++ {
 		if i > 0 && (isLetter(line[i-1]) || isDigit(line[i-1])) {
 			continue
 		}
@@ -87,10 +87,10 @@ func parsePattern(line string) entry {
 			continue
 		}
 		level, n := levelAt(line[i:])
-		if n == 0 && !beginsWithSpeaker(line[i:]) {
+		if n == 0 && !hasControllerPrefix(line[i:]) {
 			continue
 		}
-		e.level, e.leveled = level, n > 0
+		e.level, e.hasLevel = level, n > 0
 		e.inZooKeeperLayout = strings.Contains(line[:i], zooKeeperLayout)
 		before := e.time
 		rest := line[i+n:]
@@ -99,11 +99,11 @@ func parsePattern(line string) entry {
 		}
 		backslashes := strings.Contains(line[:i], `":`) || strings.Contains(line[:i], `="`)
 		if field := line[:len(line)-len(strings.TrimLeft(rest, "\",; \t"))]; strings.HasSuffix(field, `"`) { // the message has a column of its own
-			rest = unquoted(line[len(field):], backslashes)
-		} else if quoted(line[:begins]) {
-			rest = unquoted(rest, backslashes)
+			rest = unquoteRest(line[len(field):], backslashes)
+		} else if endsWithOpenQuote(line[:begins]) {
+			rest = unquoteRest(rest, backslashes)
 		}
-		if e.text = e.withoutTail(e.withoutHead(rest)); e.time != before {
+		if e.text = e.consumeTail(e.consumeHead(rest)); e.time != before {
 			begins = i
 		}
 		e.origin = line[:begins]
@@ -120,21 +120,23 @@ func (e *entry) setTime(t stamp) {
 	e.time = t
 }
 
-// quoted reports whether a quote has been opened just before Kafka's own line.
-func quoted(prefix string) bool { return strings.HasSuffix(strings.TrimSuffix(prefix, "["), `"`) }
+// endsWithOpenQuote reports whether a quote has been opened just before Kafka's own line.
+func endsWithOpenQuote(prefix string) bool {
+	return strings.HasSuffix(strings.TrimSuffix(prefix, "["), `"`)
+}
 
-// unquoted is the rest of a field in quotes: of CSV, or with backslashes.
-func unquoted(s string, backslashes bool) string {
+// unquoteRest is the rest of a field in quotes: of CSV, or with backslashes.
+func unquoteRest(s string, backslashes bool) string {
 	var b strings.Builder
 	for i := 0; i < len(s); i++ {
 		switch rest := s[i:]; {
-		case backslashes && fits(rest, `\n`):
+		case backslashes && matchesShape(rest, `\n`):
 			return b.String()
-		case backslashes && fits(rest, `\u003d`): // Gson and Docker write = that way
+		case backslashes && matchesShape(rest, `\u003d`): // Gson and Docker write = that way
 			b.WriteByte('=')
 			i += len(`\u003d`) - 1
 			continue
-		case backslashes && fits(rest, `\?`), !backslashes && fits(rest, `""`):
+		case backslashes && matchesShape(rest, `\?`), !backslashes && matchesShape(rest, `""`):
 			i++
 		case s[i] == '"':
 			return b.String()
@@ -146,12 +148,12 @@ func unquoted(s string, backslashes bool) string {
 
 const separators = " \t-:|,;>"
 
-// withoutHead skips what follows the level: a time, a thread, a logger, a place in the source.
-func (e *entry) withoutHead(s string) string {
+// consumeHead skips what follows the level: a time, a thread, a logger, a place in the source.
+func (e *entry) consumeHead(s string) string {
 	s = strings.TrimLeft(s, " ])")
 	for {
 		s = strings.TrimLeft(s, separators)
-		if beginsWithSpeaker(s) {
+		if hasControllerPrefix(s) {
 			return s
 		}
 		bare := strings.TrimPrefix(s, "[")
@@ -163,8 +165,8 @@ func (e *entry) withoutHead(s string) string {
 		word, rest := firstWord(s)
 		switch name := strings.Trim(word, "[]()<>:,"); {
 		case word == "", strings.HasPrefix(word, "[ZooKeeperClient"), strings.HasPrefix(word, "[KafkaApi-"):
-		case isLogger(name) && !e.logged:
-			e.logged = true
+		case isLogger(name) && !e.hasLogger:
+			e.hasLogger = true
 			e.logger = name
 			s = rest
 			continue
@@ -174,7 +176,7 @@ func (e *entry) withoutHead(s string) string {
 			s = rest
 			continue
 		}
-		if i := speakerIn(s[:min(len(s), longestHead)]); i > 0 {
+		if i := indexControllerPrefix(s[:min(len(s), maxHeadBytes)]); i > 0 {
 			return s[i:]
 		}
 		return s
@@ -185,7 +187,7 @@ func (e *entry) withoutHead(s string) string {
 func firstWord(s string) (word, rest string) {
 	from := 0
 	if strings.HasPrefix(s, "[") {
-		if from = strings.IndexByte(s, ']') + 1; fits(s[from:], "[") {
+		if from = strings.IndexByte(s, ']') + 1; matchesShape(s[from:], "[") {
 			return s[:from], s[from:]
 		}
 	}
@@ -231,12 +233,12 @@ func isThread(name string) bool {
 	return name == "controller-event-thread" || (name == "main" || strings.Contains(name, "-") && !isMessage(name)) && threadName.MatchString(name)
 }
 
-// withoutTail drops what follows the message: a logger, a thread, a level or a time.
-func (e *entry) withoutTail(s string) string {
+// consumeTail drops what follows the message: a logger, a thread, a level or a time.
+func (e *entry) consumeTail(s string) string {
 	for {
 		s = strings.TrimRight(s, " \t")
 		if e.time.wall == 0 {
-			s = e.withoutTime(s)
+			s = e.consumeTrailingTime(s)
 		}
 		i := strings.LastIndexAny(s, " \t")
 		if i < 0 {
@@ -247,14 +249,14 @@ func (e *entry) withoutTail(s string) string {
 		enclosed := word[0] == '(' || word[0] == '['
 		level, isLevel := levels[name]
 		switch {
-		case isLevel && !e.leveled:
-			e.level, e.leveled = level, true
-		case !e.logged && (enclosed || strings.HasPrefix(name, "kafka.") || strings.HasPrefix(name, "state.")) && isLogger(name):
-			e.logged, e.ended = true, true
+		case isLevel && !e.hasLevel:
+			e.level, e.hasLevel = level, true
+		case !e.hasLogger && (enclosed || strings.HasPrefix(name, "kafka.") || strings.HasPrefix(name, "state.")) && isLogger(name):
+			e.hasLogger, e.loggerLast = true, true
 			e.logger = name
 		case enclosed && isThread(name), word == "[]", word[0] == '[' && endsWithLogger(s[:i]):
-		case !e.logged && kafkasLoggerIn(s) >= 0: // more columns follow, or its name is cut off
-			e.logged, e.ended, i = true, true, kafkasLoggerIn(s)
+		case !e.hasLogger && indexKafkaLogger(s) >= 0: // more columns follow, or its name is cut off
+			e.hasLogger, e.loggerLast, i = true, true, indexKafkaLogger(s)
 		default:
 			return s
 		}
@@ -267,11 +269,11 @@ func endsWithLogger(s string) bool {
 	return closed && isLogger(name)
 }
 
-// longestStamp is that of 2026-12-17T14:24:16.440412907+01:00, in brackets.
-const longestStamp = 37
+// maxStampBytes is that of 2026-12-17T14:24:16.440412907+01:00, in brackets.
+const maxStampBytes = 37
 
-func (e *entry) withoutTime(s string) string {
-	for i := max(0, len(s)-longestStamp); i < len(s); i++ {
+func (e *entry) consumeTrailingTime(s string) string {
+	for i := max(0, len(s)-maxStampBytes); i < len(s); i++ {
 		if t, n := stampAt(s[i:]); n > 0 && strings.Trim(s[i+n:], "])") == "" {
 			e.time = t
 			return strings.TrimRight(s[:i], " \t[(|")

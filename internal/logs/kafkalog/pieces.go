@@ -23,7 +23,7 @@ func (r *fileReader) piecesOf(stream string) *pieces {
 }
 
 func (p *pieces) add(text string) {
-	p.text.WriteString(text[:min(len(text), keptOfLine-p.text.Len())])
+	p.text.WriteString(text[:min(len(text), maxLineBytes-p.text.Len())])
 }
 
 // joinCRI takes a line of containerd or CRI-O, in which P marks a piece and F the last one. It returns
@@ -31,7 +31,7 @@ func (p *pieces) add(text string) {
 func (r *fileReader) joinCRI(line string) string {
 	const mark = len(" stdout F ")
 	i := strings.IndexByte(line, ' ') // after the time
-	if i < 1 || !fits(line[i:], " stdout ? ") && !fits(line[i:], " stderr ? ") {
+	if i < 1 || !matchesShape(line[i:], " stdout ? ") && !matchesShape(line[i:], " stderr ? ") {
 		return line
 	}
 	stream, tag := line[i+1:i+len(" stdout")], line[i+mark-2]
@@ -58,7 +58,7 @@ func (r *fileReader) takeObject(line string, f fields) error {
 	if stream != "stdout" && stream != "stderr" || text == "" || last && r.pieces[stream] == nil {
 		return r.addAllOf(line, f.entry())
 	}
-	if p := r.pieces[stream]; p != nil && (beginsLine(text) || p.text.Len() == keptOfLine || len(p.records) > maxRemembered) {
+	if p := r.pieces[stream]; p != nil && (beginsLine(text) || p.text.Len() == maxLineBytes || len(p.records) > maxTracked) {
 		if err := r.giveUp(stream); err != nil {
 			return err
 		}

@@ -23,12 +23,12 @@ type scanned struct {
 
 func (s *scanned) parse(raw string) {
 	s.raw = raw
-	s.text = plain(raw)
+	s.text = normalize(raw)
 	s.entry = parseWithTrace(s.text)
 }
 
-// plain undoes what browsers and chat programs do to spaces, and rsyslog to colours.
-func plain(text string) string {
+// normalize undoes what browsers and chat programs do to spaces, and rsyslog to colours.
+func normalize(text string) string {
 	if strings.Contains(text, "#033[") {
 		text = userfile.Plain(strings.ReplaceAll(text, "#033[", "\x1b["))
 	}

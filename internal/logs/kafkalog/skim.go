@@ -9,14 +9,14 @@ import (
 
 // A question about one topic has no use for nearly all lines of a large log.
 
-// keptAnyway is how many lines are kept whatever Options.About says. They show whether a log tells of a
+// minKeptLines is how many lines are kept whatever Options.About says. They show whether a log tells of a
 // controller at all, and in which order it is.
-const keptAnyway = 1000
+const minKeptLines = 1000
 
 // narrows tells whether lines without Options.About may be left out. In a file without order, all lines
 // are needed to find out whether that does harm.
 func (r *fileReader) narrows() bool {
-	return r.log.opt.About != "" && r.kept >= keptAnyway && !r.order.jumbled()
+	return r.log.opt.About != "" && r.kept >= minKeptLines && !r.order.jumbled()
 }
 
 // A lastLine holds the prefix and suffix of the most recently parsed line, so that similar lines
@@ -34,12 +34,12 @@ type lastLine struct {
 const withMillis = "0000-00-00?00:00:00?000"
 
 func (r *fileReader) lastLineOf(line string, e *entry) lastLine {
-	if r.log.opt.About == "" || !e.leveled || e.level >= model.Warn || e.time.wall == 0 || e.time.coarse || !fits(line[len(e.origin):], withMillis) {
+	if r.log.opt.About == "" || !e.hasLevel || e.level >= model.Warn || e.time.wall == 0 || e.time.coarse || !matchesShape(line[len(e.origin):], withMillis) {
 		return lastLine{}
 	}
 	last := lastLine{second: line[:len(e.origin)+len(withMillis)-3], milli: e.time.wall % second}
 	last.about, last.again = needleFor(r.log.opt.About, line[len(last.second):]), needleFor(last.second, line[len(last.second):])
-	if e.ended {
+	if e.loggerLast {
 		last.logger = line[strings.LastIndexByte(line, ' ')+1:]
 	} else if r.ends.loggerLast {
 		return lastLine{}
@@ -57,7 +57,7 @@ func (r *fileReader) skims(line []byte) bool {
 	if end := len(line) - len(r.last.logger); end < 0 || string(line[end:]) != r.last.logger || line[len(line)-1] == '>' { // see isCut
 		return false
 	}
-	milli, length := digits(string(line[n : n+3]))
+	milli, length := leadingNumber(string(line[n : n+3]))
 	rest := bytes.TrimLeft(line[n+3:], "] ")
 	if length < 3 || int64(milli) < r.last.milli || !beginsWithLevel(rest) || r.last.about.in(rest) || r.last.again.in(rest) {
 		return false
@@ -77,7 +77,7 @@ type needle struct {
 // needleFor takes a sample of the lines that will be searched. text is not empty.
 func needleFor(text, sample string) needle {
 	var counts [256]int32
-	for i := range min(len(sample), longestHead) {
+	for i := range min(len(sample), maxHeadBytes) {
 		counts[sample[i]]++
 	}
 	n := needle{text: text}

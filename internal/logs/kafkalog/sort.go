@@ -168,7 +168,7 @@ func (s *sorter) each(visit func(*record) error) error {
 		runs = append(runs, io.NewSectionReader(run, 0, run.Size()))
 	}
 	for _, run := range runs {
-		c := &cursor{in: bufio.NewReaderSize(run, keptOfText)}
+		c := &cursor{in: bufio.NewReaderSize(run, maxTextBytes)}
 		if err := c.readFrom(c.in); err == nil {
 			heap.Push(&heads, c)
 		} else if err != io.EOF {

@@ -9,11 +9,11 @@ import (
 
 // A stamp is a timestamp as it appears in a log, possibly without a time zone.
 type stamp struct {
-	wall   int64  // wall-clock time in Unix milliseconds, treated as UTC; 0 if absent
-	offset int64  // UTC offset in milliseconds
-	name   string // zone abbreviation such as CET, if no offset was given
-	zoned  bool
-	coarse bool // the timestamp has one-second resolution
+	wall      int64  // wall-clock time in Unix milliseconds, treated as UTC; 0 if absent
+	offset    int64  // UTC offset in milliseconds
+	zoneName  string // zone abbreviation such as CET, if no offset was given
+	hasOffset bool
+	coarse    bool // the timestamp has one-second resolution
 }
 
 const (
@@ -22,12 +22,12 @@ const (
 	hour   = 60 * minute
 )
 
-func (t *stamp) hasZone() bool { return t.zoned || t.name != "" }
+func (t *stamp) hasZone() bool { return t.hasOffset || t.zoneName != "" }
 
 func isDigit(b byte) bool { return b >= '0' && b <= '9' }
 
-// fits compares the beginning of s with a shape, in which 0 is any digit and ? anything.
-func fits(s, shape string) bool {
+// matchesShape compares the beginning of s with a shape, in which 0 is any digit and ? anything.
+func matchesShape(s, shape string) bool {
 	if len(s) < len(shape) {
 		return false
 	}
@@ -39,8 +39,8 @@ func fits(s, shape string) bool {
 	return true
 }
 
-// digits is the number at the beginning of s, and its length.
-func digits(s string) (value, n int) {
+// leadingNumber is the number at the beginning of s, and its length.
+func leadingNumber(s string) (value, n int) {
 	for ; n < len(s) && n < 18 && isDigit(s[n]); n++ {
 		value = value*10 + int(s[n]-'0')
 	}
@@ -48,7 +48,7 @@ func digits(s string) (value, n int) {
 }
 
 func numberAt(s string, from, to int) int {
-	value, _ := digits(s[from:to])
+	value, _ := leadingNumber(s[from:to])
 	return value
 }
 
@@ -60,9 +60,9 @@ var namedDate = regexp.MustCompile(`^(?:(\d\d?)[ /-]([A-Z][a-z][a-z])[ /-]|([A-Z
 func stampAt(s string) (t stamp, n int) {
 	var year, month, day int
 	switch {
-	case fits(s, "0000-00-00?"), fits(s, "0000/00/00?"), fits(s, "0000.00.00?"):
+	case matchesShape(s, "0000-00-00?"), matchesShape(s, "0000/00/00?"), matchesShape(s, "0000.00.00?"):
 		year, month, day, n = numberAt(s, 0, 4), numberAt(s, 5, 7), numberAt(s, 8, 10), 11
-	case fits(s, "00????") && !isDigit(s[3]) && s[2] != ':', fits(s, "0 ???"), fits(s, "??? 0"):
+	case matchesShape(s, "00????") && !isDigit(s[3]) && s[2] != ':', matchesShape(s, "0 ???"), matchesShape(s, "??? 0"):
 		m := namedDate.FindStringSubmatch(s)
 		if m == nil {
 			return t, 0
@@ -75,7 +75,7 @@ func stampAt(s string) (t stamp, n int) {
 	default:
 		return t, 0
 	}
-	if !fits(s[n:], "00:00:00") {
+	if !matchesShape(s[n:], "00:00:00") {
 		return t, 0
 	}
 	h, m, sec := numberAt(s, n, n+2), numberAt(s, n+3, n+5), numberAt(s, n+6, n+8)
@@ -84,12 +84,12 @@ func stampAt(s string) (t stamp, n int) {
 		return t, 0
 	}
 	t.wall, t.coarse, n = date.UnixMilli(), true, n+8
-	if fits(s[n:], ",0") || fits(s[n:], ".0") || fits(s[n:], ":000") {
-		_, length := digits(s[n+1:])
+	if matchesShape(s[n:], ",0") || matchesShape(s[n:], ".0") || matchesShape(s[n:], ":000") {
+		_, length := leadingNumber(s[n+1:])
 		t.wall += int64(numberAt(s[n+1:n+1+min(length, 3)]+"00", 0, 3))
 		t.coarse, n = false, n+1+length
 	}
-	if fits(s[n:], " AM") || fits(s[n:], " PM") {
+	if matchesShape(s[n:], " AM") || matchesShape(s[n:], " PM") {
 		if t.wall -= int64(h-h%12) * hour; s[n+1] == 'P' {
 			t.wall += 12 * hour
 		}
@@ -103,18 +103,18 @@ func (t *stamp) readZone(s string) int {
 	rest := strings.TrimPrefix(s, " ")
 	n := len(s) - len(rest)
 	switch {
-	case fits(s, "Z"):
-		t.zoned = true
+	case matchesShape(s, "Z"):
+		t.hasOffset = true
 		return 1
-	case fits(rest, "UTC"), fits(rest, "GMT"):
-		t.zoned = true
+	case matchesShape(rest, "UTC"), matchesShape(rest, "GMT"):
+		t.hasOffset = true
 		return n + 3 + t.readOffset(rest[3:])
 	}
 	if length := t.readOffset(rest); length > 0 {
 		return n + length
 	}
-	if t.name = zoneNameAt(rest); t.name != "" {
-		return n + len(t.name)
+	if t.zoneName = zoneNameAt(rest); t.zoneName != "" {
+		return n + len(t.zoneName)
 	}
 	return 0
 }
@@ -136,16 +136,16 @@ func zoneNameAt(s string) string {
 
 func (t *stamp) readOffset(s string) (n int) {
 	switch {
-	case !fits(s, "+00") && !fits(s, "-00"):
+	case !matchesShape(s, "+00") && !matchesShape(s, "-00"):
 		return 0
-	case fits(s, "?00:00"):
+	case matchesShape(s, "?00:00"):
 		n = 6
-	case fits(s, "?0000"):
+	case matchesShape(s, "?0000"):
 		n = 5
 	default:
 		n = 3
 	}
-	if t.zoned, t.offset = true, int64(numberAt(s, 1, 3))*hour; n > 3 {
+	if t.hasOffset, t.offset = true, int64(numberAt(s, 1, 3))*hour; n > 3 {
 		t.offset += int64(numberAt(s, n-2, n)) * minute
 	}
 	if s[0] == '-' {
@@ -154,8 +154,8 @@ func (t *stamp) readOffset(s string) (n int) {
 	return n
 }
 
-// stampOf reads a field that has a time, also in seconds or their fractions since 1970.
-func stampOf(field string) stamp {
+// parseTimeField reads a field that has a time, also in seconds or their fractions since 1970.
+func parseTimeField(field string) stamp {
 	if t, n := stampAt(field); n > 0 {
 		return t
 	}
@@ -167,5 +167,5 @@ func stampOf(field string) stamp {
 	if err != nil {
 		return stamp{}
 	}
-	return stamp{wall: int64(ms), zoned: true, coarse: len(field) == 10}
+	return stamp{wall: int64(ms), hasOffset: true, coarse: len(field) == 10}
 }

@@ -25,7 +25,7 @@ func (l *Line) Writer() Writer {
 	id := l.origin.broker
 	if l.origin.mixed {
 		id = ""
-		if m := ownID.FindStringSubmatch(l.Text[:min(len(l.Text), longestBetween)]); m != nil {
+		if m := ownID.FindStringSubmatch(l.Text[:min(len(l.Text), maxLayoutBytes)]); m != nil {
 			id = m[1]
 		}
 	}
