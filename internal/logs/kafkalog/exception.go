@@ -196,8 +196,8 @@ type warning struct {
 	trace exception
 }
 
-// takeException is false unless an entry is a part of the stack trace of a warning.
-func (r *fileReader) takeException(e *entry) bool {
+// attachException is false unless an entry is a part of the stack trace of a warning.
+func (r *fileReader) attachException(e *entry) bool {
 	if len(r.warnings) == 0 || e.hasLevel && !e.bare {
 		return false
 	}
@@ -218,8 +218,8 @@ func (r *fileReader) takeException(e *entry) bool {
 	return !e.bare || !w.trace.complete
 }
 
-// release keeps the warning of an origin, if one waits.
-func (r *fileReader) release(origin int64) error {
+// flushWarning keeps the warning of an origin, if one waits.
+func (r *fileReader) flushWarning(origin int64) error {
 	w := r.warnings[origin]
 	if w == nil {
 		return nil

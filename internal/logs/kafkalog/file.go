@@ -44,36 +44,36 @@ func (t tally) String() string {
 
 type fileReader struct {
 	*file
-	log     *Log
-	zone    zone
-	line    scanned // that is being taken, or else the last one
-	table   *table  // nil unless it is CSV
-	origins map[string]int64
-	said    map[string]bool
-	last    lastLine
-	ends    ends
+	log            *Log
+	zone           zone
+	line           scanned // that is being taken, or else the last one
+	table          *table  // nil unless it is CSV
+	origins        map[string]int64
+	reportedDoubts map[string]bool
+	skim           skimTemplate
+	truncation     truncationDetector
 
 	pieces   map[string]*pieces // by stream
 	openJSON openJSON
 
-	warnings   map[int64]*warning // by origin
-	lastOrigin int64
-	lastTimed  entry // gives its time and its origin to a line of the JVM
-	afterOther bool  // the last line with a time is of a ZooKeeper server
-	above      traceAbove
-	deaths     []death // whose time depends on the order of the file
+	warnings       map[int64]*warning // by origin
+	lastOrigin     int64
+	lastTimed      entry // gives its time and its origin to a line of the JVM
+	afterZooKeeper bool  // the last line with a time is of a ZooKeeper server
+	traceAbove     traceAbove
+	pendingFatals  []fatalMessage // whose time depends on the order of the file
 
-	filled, entries, kept int   // lines that are not empty, that have a time, and that matter
-	lost, unleveled       tally // of those that matter
-	ofOthers              tally // lines of a ZooKeeper server
-	othersWarn            bool  // some of those are warnings or errors
-	collector             bool  // it is the log of the garbage collector
-	shortTraces           bool  // a collector has kept only the first exception of a stack trace
+	nonEmptyLines, entries, kept int   // lines that are not empty, that have a time, and that matter
+	unreadable, withoutLevel     tally // of those that matter
+	zooKeeperLines               tally // lines of a ZooKeeper server
+	zooKeeperWarned              bool  // some of those are warnings or errors
+	isGCLog                      bool  // it is the log of the garbage collector
+	causesDropped                bool  // a collector has kept only the first exception of a stack trace
 }
 
 func (r *fileReader) doubtOnce(kind DoubtKind, text string) {
-	if !r.said[text] {
-		r.said[text] = true
+	if !r.reportedDoubts[text] {
+		r.reportedDoubts[text] = true
 		r.log.doubt(kind, text)
 	}
 }
@@ -99,7 +99,7 @@ func (l *Log) readFile(ctx context.Context, f *userfile.File, named bool) error 
 		return nil
 	}
 	r := &fileReader{file: &file{name: f.Name}, log: l, zone: zone{location: l.opt.Zone},
-		origins: map[string]int64{}, said: map[string]bool{}, pieces: map[string]*pieces{}, warnings: map[int64]*warning{}}
+		origins: map[string]int64{}, reportedDoubts: map[string]bool{}, pieces: map[string]*pieces{}, warnings: map[int64]*warning{}}
 	damage, err := r.scan(ctx, f.Lines(maxLineBytes))
 	if err != nil {
 		return err
@@ -113,10 +113,10 @@ func (l *Log) readFile(ctx context.Context, f *userfile.File, named bool) error 
 	return err
 }
 
-// collectorLine is one of the JVM's garbage collector, before or since Java 9.
-var collectorLine = regexp.MustCompile(`\[gc[], ]|\[(?:Full )?GC |^CommandLine flags: |^(?:OpenJDK|Java HotSpot).* VM \(`)
+// gcLogLine is one of the JVM's garbage collector, before or since Java 9.
+var gcLogLine = regexp.MustCompile(`\[gc[], ]|\[(?:Full )?GC |^CommandLine flags: |^(?:OpenJDK|Java HotSpot).* VM \(`)
 
-func (r *fileReader) take(next scanned) error {
+func (r *fileReader) readLine(next scanned) error {
 	r.line = next
 	if joined := r.joinCRI(next.raw); joined != next.raw {
 		r.line.parse(joined)
@@ -125,47 +125,47 @@ func (r *fileReader) take(next scanned) error {
 	if line == "" {
 		return nil
 	}
-	r.last = lastLine{}
+	r.skim = skimTemplate{}
 	if r.openJSON.depth > 0 {
 		if taken, err := r.continueJSON(line); taken || err != nil {
 			return err
 		}
 	}
-	if r.filled++; r.filled <= headerRows && r.entries == 0 && r.table == nil {
-		r.collector = r.collector || collectorLine.MatchString(line[:min(len(line), maxHeadBytes)])
+	if r.nonEmptyLines++; r.nonEmptyLines <= headerRows && r.entries == 0 && r.table == nil {
+		r.isGCLog = r.isGCLog || gcLogLine.MatchString(line[:min(len(line), maxHeadBytes)])
 		if r.table = parseCSVHeader(line[:min(len(line), maxTextBytes)]); r.table != nil {
 			return nil
 		}
 	}
 	if r.table != nil {
-		return r.takeRow(line)
+		return r.readCSVLine(line)
 	}
 	switch objects, isJSON := parseJSON(line); {
 	case objects != nil:
-		return r.takeObjects(line, objects)
+		return r.addObjects(line, objects)
 	case isJSON:
 		return r.beginJSON(line)
 	case opensObject(line):
 		return r.beginJSON("{")
 	}
 	if f := parseLogfmt(line); f != nil {
-		return r.addAllOf(line, f.entry())
+		return r.addWholeLine(line, f.entry())
 	}
 	e := r.line.entry
-	if r.line.unended && r.ends.loggerLast && !e.hasLogger && e.time.wall != 0 {
+	if r.line.unended && r.truncation.loggerLast && !e.hasLogger && e.time.wall != 0 {
 		r.log.doubts = append(r.log.doubts, Doubt{r.order.at, Torn, r.name + ": the last line is cut off, so it is left out"})
 		return nil
 	}
 	if e.time.wall != 0 {
-		r.ends.measure(line)
+		r.truncation.measure(line)
 	}
-	r.last = r.lastLineOf(line, &e)
-	return r.addAllOf(line, e)
+	r.skim = r.newSkimTemplate(line, &e)
+	return r.addWholeLine(line, e)
 }
 
-func (r *fileReader) takeObjects(line string, objects []fields) error {
+func (r *fileReader) addObjects(line string, objects []fields) error {
 	if len(objects) == 1 {
-		return r.takeObject(line, objects[0])
+		return r.addObject(line, objects[0])
 	}
 	for _, f := range objects {
 		if err := r.add(f.entry()); err != nil {
@@ -175,17 +175,17 @@ func (r *fileReader) takeObjects(line string, objects []fields) error {
 	return nil
 }
 
-func (r *fileReader) takeRow(line string) error {
+func (r *fileReader) readCSVLine(line string) error {
 	open := r.table.pending
 	switch f, whole := r.table.addLine(line); {
 	case f != nil:
-		return r.addAllOf(cmp.Or(open, line), f.entry())
+		return r.addWholeLine(cmp.Or(open, line), f.entry())
 	case whole && open != "":
 		return r.add(entry{text: open})
 	case whole: // some exports don't put their fields in quotes
 		return r.add(parsePattern(line))
 	case open != "" && indexControllerPrefix(line) >= 0 && parsePattern(line).time.wall != 0: // a stray quote has swallowed it
-		r.lost.add(r.line.number)
+		r.unreadable.add(r.line.number)
 	}
 	return nil
 }
@@ -203,34 +203,34 @@ func awaitsException(e *entry) bool {
 
 func (r *fileReader) add(e entry) error {
 	if !e.hasLevel {
-		if taken, err := r.takeDeath(&e); taken || err != nil {
+		if taken, err := r.addIfFatal(&e); taken || err != nil {
 			return err
 		}
-		r.above.add(e.text, &r.order)
+		r.traceAbove.add(e.text, &r.order)
 	}
-	if r.takeException(&e) {
+	if r.attachException(&e) {
 		return nil
 	}
 	if e.time.wall == 0 || !e.hasLevel && !hasControllerPrefix(e.text) {
-		r.log.noteUntimed(&e)
+		r.log.addUntimed(&e)
 		if looksLikeController(e.text) && !isRestOfMessage(e) {
-			r.lost.add(r.line.number)
+			r.unreadable.add(r.line.number)
 		}
-		r.nameBySetting(e.text)
-		r.takeCrashReport(e.text)
-		r.ends.takeRest(e.text, r.line.number)
+		r.detectBrokerSetting(e.text)
+		r.attachCrashReport(e.text)
+		r.truncation.checkContinuation(e.text, r.line.number)
 		return nil
 	}
 	r.entries++
-	r.ends.lastOpen = false
+	r.truncation.mayContinue = false
 	origins := len(r.origins)
-	index, o := r.originOf(e.origin)
+	index, o := r.findOrAddOrigin(e.origin)
 	r.lastOrigin = index
-	above := r.above.take()
+	above := r.traceAbove.take()
 	if w := r.warnings[index]; w != nil && above == "" {
 		w.apart = false // a trace that is written backwards would end with its first line
 	}
-	if err := r.release(index); err != nil {
+	if err := r.flushWarning(index); err != nil {
 		return err
 	}
 	named := o.name(e.text)
@@ -238,18 +238,18 @@ func (r *fileReader) add(e entry) error {
 	r.order.takeRun(at, len(r.origins) > origins)
 	r.order.take(at, e.text)
 	o.noteLogger(&e)
-	r.afterOther = e.isOfZooKeeper()
-	if r.afterOther {
-		r.ofOthers.add(r.line.number)
-		r.othersWarn = r.othersWarn || e.level >= model.Warn
+	r.afterZooKeeper = e.isOfZooKeeper()
+	if r.afterZooKeeper {
+		r.zooKeeperLines.add(r.line.number)
+		r.zooKeeperWarned = r.zooKeeperWarned || e.level >= model.Warn
 		return nil
 	}
 	r.lastTimed = e
-	for i := len(r.deaths) - 1; i >= 0 && r.deaths[i].below.time.wall == 0; i-- {
-		r.deaths[i].below = e
+	for i := len(r.pendingFatals) - 1; i >= 0 && r.pendingFatals[i].below.time.wall == 0; i-- {
+		r.pendingFatals[i].below = e
 	}
-	r.ends.loggerLast = r.ends.loggerLast || e.loggerLast
-	r.shortTraces = r.shortTraces || e.exception.causesDropped
+	r.truncation.loggerLast = r.truncation.loggerLast || e.loggerLast
+	r.causesDropped = r.causesDropped || e.exception.causesDropped
 	o.noteEnd(named, at)
 	o.earliest, o.latest = min(cmp.Or(o.earliest, at), at), max(o.latest, at)
 	o.storesLogs = o.storesLogs || isAboutSegments(e.text)
@@ -257,17 +257,17 @@ func (r *fileReader) add(e entry) error {
 		e.text = wholeWords(e.text[:maxTextBytes])
 	}
 	matters := r.log.opt.Matters(e.level, e.text)
-	if (matters || hasControllerPrefix(e.text)) && r.ends.isCut(&e, r.line.number) {
+	if (matters || hasControllerPrefix(e.text)) && r.truncation.checkMessage(&e, r.line.number) {
 		return nil
 	}
 	if !matters {
 		return r.keepSignOfLife(o, record{at: at, source: index, level: e.level, text: e.text})
 	}
 	if !e.hasLevel {
-		r.unleveled.add(r.line.number)
+		r.withoutLevel.add(r.line.number)
 	}
 	if hasAnotherLine(e.text) {
-		r.lost.add(r.line.number)
+		r.unreadable.add(r.line.number)
 		return nil
 	}
 	r.kept++
@@ -285,27 +285,27 @@ func (r *fileReader) add(e entry) error {
 	return r.keep(x)
 }
 
-// signOfLife is how often a line is kept although it does not matter.
-const signOfLife = 30 * second
+// signOfLifeInterval is how often a line is kept although it does not matter.
+const signOfLifeInterval = 30 * second
 
-// numberOfSign makes such a line the last of its millisecond.
-const numberOfSign = math.MaxInt64
+// signOfLifeSeq makes such a line the last of its millisecond.
+const signOfLifeSeq = math.MaxInt64
 
 // keepSignOfLife keeps the head of a line now and then, which shows until when a broker ran that was killed. Lines
 // without a head may already be of its next process.
 func (r *fileReader) keepSignOfLife(o *origin, x record) error {
-	isDue := max(x.at-o.lastSign, o.lastSign-x.at) >= signOfLife
+	isDue := max(x.at-o.lastSign, o.lastSign-x.at) >= signOfLifeInterval
 	if !isDue || r.log.opt.About != "" || !strings.HasPrefix(x.text, "[") {
 		return nil
 	}
 	o.lastSign = x.at
 	x.text = x.text[:strings.IndexByte(x.text, ']')+1]
-	x.number = numberOfSign
+	x.number = signOfLifeSeq
 	return r.keep(x)
 }
 
 func (r *fileReader) keep(x record) error {
-	if about := r.log.opt.About; r.narrows() && x.wentBack == 0 && !strings.Contains(x.text, about) && !strings.Contains(x.exception+x.above, about) {
+	if about := r.log.opt.About; r.mayFilter() && x.wentBack == 0 && !strings.Contains(x.text, about) && !strings.Contains(x.exception+x.above, about) {
 		return nil
 	}
 	return r.log.sorter.add(x)
@@ -314,11 +314,11 @@ func (r *fileReader) keep(x record) error {
 // wholeWords is for a text that was cut: half a name would be another one.
 func wholeWords(text string) string { return text[:strings.LastIndexAny(text, ", ")+1] }
 
-// addAllOf is add for the only entry of a line. If the controller's words are not in it, the layout
+// addWholeLine is add for the only entry of a line. If the controller's words are not in it, the layout
 // has been misread.
-func (r *fileReader) addAllOf(line string, e entry) error {
+func (r *fileReader) addWholeLine(line string, e entry) error {
 	if indexControllerPrefix(e.text) < 0 && e.level < model.Warn && indexControllerPrefix(line) >= 0 {
-		r.lost.add(r.line.number)
+		r.unreadable.add(r.line.number)
 		return nil
 	}
 	return r.add(e)
@@ -362,39 +362,39 @@ const lineExample = "[2026-12-17 03:12:00,123] INFO"
 func (r *fileReader) report(named bool) {
 	l := r.log
 	if r.table != nil && looksLikeController(r.table.pending) {
-		r.lost.add(r.line.number)
+		r.unreadable.add(r.line.number)
 	}
 	switch {
-	case r.filled == 0:
+	case r.nonEmptyLines == 0:
 		l.skip(r.name, "empty")
 		if named {
 			l.unread = r.name + " is empty"
 		}
-	case r.entries == 0 && r.collector && r.lost.count == 0:
+	case r.entries == 0 && r.isGCLog && r.unreadable.count == 0:
 		l.skip(r.name, "of the garbage collector")
-	case r.entries == 0 && (named || r.lost.count > 0):
+	case r.entries == 0 && (named || r.unreadable.count > 0):
 		l.doubt(Unreadable, r.name+" has no line with a time and a level, as in "+lineExample)
 	case r.entries == 0:
 		l.skip(r.name, "no line with a time and a level")
-	case r.ofOthers.count == r.entries:
+	case r.zooKeeperLines.count == r.entries:
 		l.skip(r.name, "of a ZooKeeper server")
 		if named {
 			l.unread = r.name + " is the log of a ZooKeeper server; give a broker's server.log, controller.log or state-change.log"
 		}
-	case r.lost.count > 0:
-		l.doubt(Unreadable, fmt.Sprintf("%s: %s may be about the controller, but can't be read as one line with a time, as in %s", r.name, r.lost, lineExample))
+	case r.unreadable.count > 0:
+		l.doubt(Unreadable, fmt.Sprintf("%s: %s may be about the controller, but can't be read as one line with a time, as in %s", r.name, r.unreadable, lineExample))
 	}
-	if r.othersWarn && r.ofOthers.count < r.entries {
+	if r.zooKeeperWarned && r.zooKeeperLines.count < r.entries {
 		l.Notes = append(l.Notes, r.name+" was read without the lines that a ZooKeeper server has written into it")
 	}
-	if r.shortTraces {
+	if r.causesDropped {
 		l.Notes = append(l.Notes, r.name+": Filebeat has kept only the first exception of each stack trace, so root causes may be missing")
 	}
-	if doubt := r.ends.doubt(); doubt != "" {
+	if doubt := r.truncation.doubt(); doubt != "" {
 		l.doubt(Unreadable, r.name+": "+doubt)
 	}
-	if r.unleveled.count > 0 {
-		l.doubt(Unreadable, fmt.Sprintf("%s: there is no level in %s, so warnings and errors may be missing", r.name, r.unleveled))
+	if r.withoutLevel.count > 0 {
+		l.doubt(Unreadable, fmt.Sprintf("%s: there is no level in %s, so warnings and errors may be missing", r.name, r.withoutLevel))
 	}
 	if r.kept > 0 {
 		l.files = append(l.files, r.file)

@@ -71,7 +71,7 @@ func (r *fileReader) endJSON() error {
 	text := r.openJSON.text.String()
 	r.openJSON = openJSON{}
 	if objects, _ := parseJSON(text); objects != nil {
-		return r.takeObjects(text, objects)
+		return r.addObjects(text, objects)
 	}
 	first, members, _ := strings.Cut(text, "\n")
 	err := r.add(entry{text: first})

@@ -125,8 +125,8 @@ func (l *Log) doubt(kind DoubtKind, text string) {
 // maxUntimedBytes is more than anybody pastes into a question, in bytes.
 const maxUntimedBytes = 16 << 10
 
-// noteUntimed takes an entry that has no time.
-func (l *Log) noteUntimed(e *entry) {
+// addUntimed takes an entry that has no time.
+func (l *Log) addUntimed(e *entry) {
 	if l.lines > 0 || l.untimedBytes >= maxUntimedBytes || isFrame(e.text) {
 		return
 	}
@@ -224,7 +224,7 @@ func (p *player) take(r *record) error {
 	if p.log.origins[r.source].skipped {
 		return nil
 	}
-	if r.number == numberOfSign { // it has no part in the order of the others, and is no copy
+	if r.number == signOfLifeSeq { // it has no part in the order of the others, and is no copy
 		if err := p.flush(); err != nil {
 			return err
 		}

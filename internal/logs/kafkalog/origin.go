@@ -78,8 +78,8 @@ func (o *origin) setBroker(id string) {
 	o.broker = strings.Clone(id)
 }
 
-// nameBySetting takes a line without a time. Until a broker has loaded its logs, only the list of its settings has its id.
-func (r *fileReader) nameBySetting(text string) {
+// detectBrokerSetting takes a line without a time. Until a broker has loaded its logs, only the list of its settings has its id.
+func (r *fileReader) detectBrokerSetting(text string) {
 	if id, ok := strings.CutPrefix(text, "broker.id = "); ok && len(r.origins) == 1 {
 		if _, n := leadingNumber(id); n > 0 && n == len(id) {
 			r.log.origins[r.lastOrigin].setBroker(id)
@@ -103,7 +103,7 @@ func label(prefix string) string {
 	}), " ")
 }
 
-func (r *fileReader) originOf(prefix string) (int64, *origin) {
+func (r *fileReader) findOrAddOrigin(prefix string) (int64, *origin) {
 	name := label(prefix)
 	index, known := r.origins[name]
 	if !known && len(r.origins) > maxTracked { // the prefixes are no names

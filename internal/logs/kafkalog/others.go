@@ -53,9 +53,9 @@ func (l *Log) skipOtherPrograms() {
 // jvmCrash begins the report of a crash, of which a later line names the file with the details.
 const jvmCrash = "A fatal error has been detected by the Java Runtime"
 
-// deathPhrases begin what a JVM says when it dies or one of its threads does, and what systemd and Docker Compose say
+// fatalPhrases begin what a JVM says when it dies or one of its threads does, and what systemd and Docker Compose say
 // of its death. These lines have no level.
-var deathPhrases = []string{
+var fatalPhrases = []string{
 	"Terminating due to java.", "Aborting due to java.", jvmCrash, "There is insufficient memory for the Java Runtime",
 	`Exception in thread "`, "Exception: java.lang.OutOfMemoryError thrown from", "Could not create the Java Virtual Machine",
 	"kafka.service: Main process exited, code=killed, status=9", "exited with code 137",
@@ -64,47 +64,47 @@ var deathPhrases = []string{
 // outOfMemory is also printed by itself, if the JVM has no memory left to say more.
 const outOfMemory = "java.lang.OutOfMemoryError"
 
-// A death is a message saying that a JVM or one of its threads has died. Such messages have no log level.
-type death struct {
+// A fatalMessage is a message saying that a JVM or one of its threads has died. Such messages have no log level.
+type fatalMessage struct {
 	prefix, text string
 	below        entry // the next timestamped line; zero until it has been read
 }
 
-// takeDeath makes such a line an error just after the line before it. It reports false for any other line.
-func (r *fileReader) takeDeath(e *entry) (taken bool, err error) {
-	at := r.deathPhraseIn(e.text)
+// addIfFatal makes such a line an error just after the line before it. It reports false for any other line.
+func (r *fileReader) addIfFatal(e *entry) (taken bool, err error) {
+	at := r.indexFatalPhrase(e.text)
 	if at < 0 {
 		return false, nil
 	}
-	d := death{prefix: e.origin + strings.TrimRight(e.text[:at], "# "), text: e.text[at:]}
+	d := fatalMessage{prefix: e.origin + strings.TrimRight(e.text[:at], "# "), text: e.text[at:]}
 	mayBeReversed := r.lastTimed.time.wall == 0 || r.order.descents > r.order.ascents
 	if !mayBeReversed {
-		return true, r.addDeath(d, &r.lastTimed, 1)
+		return true, r.addFatal(d, &r.lastTimed, 1)
 	}
-	if len(r.deaths) < maxTracked {
-		r.deaths = append(r.deaths, d)
+	if len(r.pendingFatals) < maxTracked {
+		r.pendingFatals = append(r.pendingFatals, d)
 	}
 	return r.entries > 0, nil // otherwise it may be all that was pasted
 }
 
-// addWaitingDeaths is for the end of a file, whose order is known by then.
-func (r *fileReader) addWaitingDeaths() (err error) {
+// addPendingFatals is for the end of a file, whose order is known by then.
+func (r *fileReader) addPendingFatals() (err error) {
 	offset := int64(-1)
 	if r.order.reversed() {
 		offset = 1
 	}
-	waiting := r.deaths
-	r.deaths = nil
+	waiting := r.pendingFatals
+	r.pendingFatals = nil
 	for _, d := range waiting {
 		if d.below.time.wall != 0 {
-			err = cmp.Or(err, r.addDeath(d, &d.below, offset))
+			err = cmp.Or(err, r.addFatal(d, &d.below, offset))
 		}
 	}
 	return err
 }
 
-// addDeath gives it the time of another line, moved by some ms: within one, the order would be lost.
-func (r *fileReader) addDeath(d death, beside *entry, offset int64) error {
+// addFatal gives it the time of another line, moved by some ms: within one, the order would be lost.
+func (r *fileReader) addFatal(d fatalMessage, beside *entry, offset int64) error {
 	e := entry{time: beside.time, outer: beside.outer, origin: beside.origin, level: model.Error, hasLevel: true, hasLogger: true, text: d.text}
 	e.time.wall += offset
 	isOfContainer := strings.HasSuffix(beside.origin, "| [") // the line beside it may be of another one
@@ -119,27 +119,27 @@ func (r *fileReader) addDeath(d death, beside *entry, offset int64) error {
 	return r.add(e)
 }
 
-// deathPhraseIn returns where such words begin in a line, or -1.
-func (r *fileReader) deathPhraseIn(text string) int {
+// indexFatalPhrase returns where such words begin in a line, or -1.
+func (r *fileReader) indexFatalPhrase(text string) int {
 	if isFrame(text) {
 		return -1
 	}
 	if shortException(text) == "" { // the message of an exception only quotes them
-		for _, phrase := range deathPhrases {
+		for _, phrase := range fatalPhrases {
 			if at := strings.Index(text, phrase); at >= 0 {
 				return at
 			}
 		}
 	}
-	mayBeInTrace := r.afterOther || r.warnings[r.lastOrigin] != nil || r.order.descents >= r.order.ascents
+	mayBeInTrace := r.afterZooKeeper || r.warnings[r.lastOrigin] != nil || r.order.descents >= r.order.ascents
 	if mayBeInTrace || matchException(text) == nil {
 		return -1
 	}
 	return strings.Index(text, outOfMemory)
 }
 
-// takeCrashReport makes the name of a JVM's report the exception of its crash.
-func (r *fileReader) takeCrashReport(text string) {
+// attachCrashReport makes the name of a JVM's report the exception of its crash.
+func (r *fileReader) attachCrashReport(text string) {
 	w := r.warnings[r.lastOrigin]
 	if w == nil || !strings.HasPrefix(w.text, jvmCrash) || !strings.Contains(text, "hs_err") {
 		return

@@ -46,20 +46,20 @@ func (r *fileReader) joinCRI(line string) string {
 		delete(r.pieces, stream)
 		return p.text.String() + line[i+mark:]
 	}
-	r.last = lastLine{}
+	r.skim = skimTemplate{}
 	return ""
 }
 
-// takeObject takes the only object in a line. Docker's pieces lack the line end, but so do whole lines
+// addObject takes the only object in a line. Docker's pieces lack the line end, but so do whole lines
 // that a collector has passed on. So they are joined only when a last piece comes.
-func (r *fileReader) takeObject(line string, f fields) error {
+func (r *fileReader) addObject(line string, f fields) error {
 	stream, text := f["stream"], f["log"]
 	last := strings.HasSuffix(text, "\n") || f["logtag"] == "F" || f["partial_last"] == "true"
 	if stream != "stdout" && stream != "stderr" || text == "" || last && r.pieces[stream] == nil {
-		return r.addAllOf(line, f.entry())
+		return r.addWholeLine(line, f.entry())
 	}
 	if p := r.pieces[stream]; p != nil && (beginsLine(text) || p.text.Len() == maxLineBytes || len(p.records) > maxTracked) {
-		if err := r.giveUp(stream); err != nil {
+		if err := r.flushPieces(stream); err != nil {
 			return err
 		}
 	}
@@ -70,22 +70,22 @@ func (r *fileReader) takeObject(line string, f fields) error {
 	}
 	delete(r.pieces, stream)
 	p.records[0]["log"] = p.text.String()
-	return r.addAllOf(p.text.String(), p.records[0].entry())
+	return r.addWholeLine(p.text.String(), p.records[0].entry())
 }
 
 func beginsLine(text string) bool {
 	return strings.HasPrefix(text, `{"`) || parsePattern(text).time.wall != 0
 }
 
-// giveUp takes each piece of a line that has got no end for a line.
-func (r *fileReader) giveUp(stream string) (err error) {
+// flushPieces takes each piece of a line that has got no end for a line.
+func (r *fileReader) flushPieces(stream string) (err error) {
 	p := r.pieces[stream]
 	delete(r.pieces, stream)
 	if p.records == nil && looksLikeController(p.text.String()) {
-		r.ends.cut.add(r.line.number)
+		r.truncation.cut.add(r.line.number)
 	}
 	for _, f := range p.records {
-		err = cmp.Or(err, r.addAllOf(f["log"], f.entry()))
+		err = cmp.Or(err, r.addWholeLine(f["log"], f.entry()))
 	}
 	return err
 }
@@ -96,11 +96,11 @@ func (r *fileReader) finish() (err error) {
 		err = r.endJSON()
 	}
 	for _, stream := range slices.Sorted(maps.Keys(r.pieces)) {
-		err = cmp.Or(err, r.giveUp(stream))
+		err = cmp.Or(err, r.flushPieces(stream))
 	}
-	err = cmp.Or(err, r.addWaitingDeaths())
+	err = cmp.Or(err, r.addPendingFatals())
 	for origin := range r.warnings {
-		err = cmp.Or(err, r.release(origin))
+		err = cmp.Or(err, r.flushWarning(origin))
 	}
 	return err
 }

@@ -52,7 +52,7 @@ func (r *fileReader) scan(ctx context.Context, lines *userfile.Lines) (damage, e
 			case err != nil:
 				damage = err
 				return nil
-			case skimming && !lines.Unended && r.skims(raw):
+			case skimming && !lines.Unended && r.trySkim(raw):
 				continue
 			}
 			line := scanned{number: lines.Number, unended: lines.Unended}
@@ -63,9 +63,9 @@ func (r *fileReader) scan(ctx context.Context, lines *userfile.Lines) (damage, e
 		}
 	}
 	if skimming {
-		err = parseAll(func(line scanned, _ int) error { return r.take(line) })
+		err = parseAll(func(line scanned, _ int) error { return r.readLine(line) })
 	} else {
-		err = pipeline.Run(parseAll, r.take)
+		err = pipeline.Run(parseAll, r.readLine)
 	}
 	r.line.number = lines.Number // the last ones may have been skimmed
 	return damage, err

@@ -13,57 +13,57 @@ import (
 // controller at all, and in which order it is.
 const minKeptLines = 1000
 
-// narrows tells whether lines without Options.About may be left out. In a file without order, all lines
+// mayFilter tells whether lines without Options.About may be left out. In a file without order, all lines
 // are needed to find out whether that does harm.
-func (r *fileReader) narrows() bool {
+func (r *fileReader) mayFilter() bool {
 	return r.log.opt.About != "" && r.kept >= minKeptLines && !r.order.jumbled()
 }
 
-// A lastLine holds the prefix and suffix of the most recently parsed line, so that similar lines
+// A skimTemplate holds the prefix and suffix of the most recently parsed line, so that similar lines
 // can be skipped without parsing.
-type lastLine struct {
-	second string // the prefix before the milliseconds; empty for unsupported layouts
+type skimTemplate struct {
+	prefix string // the prefix before the milliseconds; empty for unsupported layouts
 	milli  int64
 	logger string // the trailing logger name, if any
 
-	// about searches for Options.About. again searches for a second copy of the line's prefix,
+	// aboutNeedle searches for Options.About. again searches for a second copy of the line's prefix,
 	// which indicates that two lines were joined.
-	about, again needle
+	aboutNeedle, prefixNeedle needle
 }
 
 const withMillis = "0000-00-00?00:00:00?000"
 
-func (r *fileReader) lastLineOf(line string, e *entry) lastLine {
+func (r *fileReader) newSkimTemplate(line string, e *entry) skimTemplate {
 	if r.log.opt.About == "" || !e.hasLevel || e.level >= model.Warn || e.time.wall == 0 || e.time.coarse || !matchesShape(line[len(e.origin):], withMillis) {
-		return lastLine{}
+		return skimTemplate{}
 	}
-	last := lastLine{second: line[:len(e.origin)+len(withMillis)-3], milli: e.time.wall % second}
-	last.about, last.again = needleFor(r.log.opt.About, line[len(last.second):]), needleFor(last.second, line[len(last.second):])
+	last := skimTemplate{prefix: line[:len(e.origin)+len(withMillis)-3], milli: e.time.wall % second}
+	last.aboutNeedle, last.prefixNeedle = needleFor(r.log.opt.About, line[len(last.prefix):]), needleFor(last.prefix, line[len(last.prefix):])
 	if e.loggerLast {
 		last.logger = line[strings.LastIndexByte(line, ' ')+1:]
-	} else if r.ends.loggerLast {
-		return lastLine{}
+	} else if r.truncation.loggerLast {
+		return skimTemplate{}
 	}
 	return last
 }
 
-// skims passes over a line without parsing it, if that would show nothing new: it is one whole line, of
+// trySkim passes over a line without parsing it, if that would show nothing new: it is one whole line, of
 // the same origin and second as the last one, and not earlier.
-func (r *fileReader) skims(line []byte) bool {
-	n := len(r.last.second)
-	if n == 0 || len(line) < n+3 || string(line[:n]) != r.last.second || !r.narrows() {
+func (r *fileReader) trySkim(line []byte) bool {
+	n := len(r.skim.prefix)
+	if n == 0 || len(line) < n+3 || string(line[:n]) != r.skim.prefix || !r.mayFilter() {
 		return false
 	}
-	if end := len(line) - len(r.last.logger); end < 0 || string(line[end:]) != r.last.logger || line[len(line)-1] == '>' { // see isCut
+	if end := len(line) - len(r.skim.logger); end < 0 || string(line[end:]) != r.skim.logger || line[len(line)-1] == '>' { // see checkMessage
 		return false
 	}
 	milli, length := leadingNumber(string(line[n : n+3]))
 	rest := bytes.TrimLeft(line[n+3:], "] ")
-	if length < 3 || int64(milli) < r.last.milli || !beginsWithLevel(rest) || r.last.about.in(rest) || r.last.again.in(rest) {
+	if length < 3 || int64(milli) < r.skim.milli || !beginsWithLevel(rest) || r.skim.aboutNeedle.in(rest) || r.skim.prefixNeedle.in(rest) {
 		return false
 	}
-	r.order.take(r.order.at+int64(milli)-r.last.milli, "")
-	r.last.milli = int64(milli)
+	r.order.take(r.order.at+int64(milli)-r.skim.milli, "")
+	r.skim.milli = int64(milli)
 	return true
 }
 
