@@ -205,7 +205,7 @@ func (r *fileReader) attachException(e *entry) bool {
 	if m == nil || (e.bare && m.prefix != "") { // a collector may give a level to each line
 		return false
 	}
-	index, known := r.origins[label(cmp.Or(e.origin, m.prefix))]
+	index, known := r.origins[originLabel(cmp.Or(e.origin, m.prefix))]
 	if !known {
 		index = r.lastOrigin
 	}
@@ -213,7 +213,7 @@ func (r *fileReader) attachException(e *entry) bool {
 	if w == nil {
 		return false
 	}
-	w.apart = w.apart || w.trace.first == ""
+	w.exceptionBelow = w.exceptionBelow || w.trace.first == ""
 	w.trace.add(m)
 	return !e.bare || !w.trace.complete
 }

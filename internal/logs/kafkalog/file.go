@@ -228,16 +228,16 @@ func (r *fileReader) add(e entry) error {
 	r.lastOrigin = index
 	above := r.traceAbove.take()
 	if w := r.warnings[index]; w != nil && above == "" {
-		w.apart = false // a trace that is written backwards would end with its first line
+		w.exceptionBelow = false // a trace that is written backwards would end with its first line
 	}
 	if err := r.flushWarning(index); err != nil {
 		return err
 	}
-	named := o.name(e.text)
+	named := o.detectBroker(e.text)
 	at := r.timeOf(&e, &o.clock)
-	r.order.takeRun(at, len(r.origins) > origins)
-	r.order.take(at, e.text)
-	o.noteLogger(&e)
+	r.order.markRunStart(at, len(r.origins) > origins)
+	r.order.observe(at, e.text)
+	o.recordLogger(&e)
 	r.afterZooKeeper = e.isOfZooKeeper()
 	if r.afterZooKeeper {
 		r.zooKeeperLines.add(r.line.number)
@@ -250,7 +250,7 @@ func (r *fileReader) add(e entry) error {
 	}
 	r.truncation.loggerLast = r.truncation.loggerLast || e.loggerLast
 	r.causesDropped = r.causesDropped || e.exception.causesDropped
-	o.noteEnd(named, at)
+	o.recordLastLine(named, at)
 	o.earliest, o.latest = min(cmp.Or(o.earliest, at), at), max(o.latest, at)
 	o.storesLogs = o.storesLogs || isAboutSegments(e.text)
 	if len(e.text) > maxTextBytes {
@@ -261,7 +261,7 @@ func (r *fileReader) add(e entry) error {
 		return nil
 	}
 	if !matters {
-		return r.keepSignOfLife(o, record{at: at, source: index, level: e.level, text: e.text})
+		return r.keepSignOfLife(o, record{at: at, originIndex: index, level: e.level, text: e.text})
 	}
 	if !e.hasLevel {
 		r.withoutLevel.add(r.line.number)
@@ -273,12 +273,12 @@ func (r *fileReader) add(e entry) error {
 	r.kept++
 	r.log.lines++
 	r.coarse = e.time.coarse && (r.coarse || r.kept == 1)
-	x := record{at: at, number: r.log.lines, burst: r.order.burst, source: index, level: e.level, opens: at == r.order.began, text: e.text}
-	if !e.time.hasOffset && !o.clock.shown.hasOffset && len(r.zone.offsets(e.time.wall)) == 1 && o.seemsSetBack(writerOf(e.text), e.time.wall) {
-		x.wentBack = e.time.wall
+	x := record{at: at, seq: r.log.lines, burst: r.order.burst, originIndex: index, level: e.level, startsRun: at == r.order.runStart, text: e.text}
+	if !e.time.hasOffset && !o.clock.inferred.hasOffset && len(r.zone.offsets(e.time.wall)) == 1 && o.observeWallTime(componentOf(e.text), e.time.wall) {
+		x.setBackWall = e.time.wall
 	}
 	if awaitsException(&e) {
-		x.above = above
+		x.exceptionAbove = above
 		r.warnings[index] = &warning{x, e.exception}
 		return nil
 	}
@@ -294,18 +294,18 @@ const signOfLifeSeq = math.MaxInt64
 // keepSignOfLife keeps the head of a line now and then, which shows until when a broker ran that was killed. Lines
 // without a head may already be of its next process.
 func (r *fileReader) keepSignOfLife(o *origin, x record) error {
-	isDue := max(x.at-o.lastSign, o.lastSign-x.at) >= signOfLifeInterval
+	isDue := max(x.at-o.lastSignOfLife, o.lastSignOfLife-x.at) >= signOfLifeInterval
 	if !isDue || r.log.opt.About != "" || !strings.HasPrefix(x.text, "[") {
 		return nil
 	}
-	o.lastSign = x.at
+	o.lastSignOfLife = x.at
 	x.text = x.text[:strings.IndexByte(x.text, ']')+1]
-	x.number = signOfLifeSeq
+	x.seq = signOfLifeSeq
 	return r.keep(x)
 }
 
 func (r *fileReader) keep(x record) error {
-	if about := r.log.opt.About; r.mayFilter() && x.wentBack == 0 && !strings.Contains(x.text, about) && !strings.Contains(x.exception+x.above, about) {
+	if about := r.log.opt.About; r.mayFilter() && x.setBackWall == 0 && !strings.Contains(x.text, about) && !strings.Contains(x.exception+x.exceptionAbove, about) {
 		return nil
 	}
 	return r.log.sorter.add(x)
@@ -338,11 +338,11 @@ func hasAnotherLine(text string) bool {
 	return i > 0 && parsePattern(text[max(1, i-maxLayoutBytes):]).time.wall != 0
 }
 
-func (o *origin) seemsSetBack(w writer, wall int64) bool {
+func (o *origin) observeWallTime(w component, wall int64) bool {
 	if o.spans[w] == nil && len(o.spans) < maxTracked && w.id >= 0 {
 		o.spans[w] = &span{}
 	}
-	return o.spans[w] != nil && o.spans[w].wentBack(wall)
+	return o.spans[w] != nil && o.spans[w].observe(wall)
 }
 
 func (r *fileReader) reportDamage(err error) {
@@ -399,8 +399,8 @@ func (r *fileReader) report(named bool) {
 	if r.kept > 0 {
 		l.files = append(l.files, r.file)
 	}
-	r.order.last = nil
+	r.order.transitions = nil
 	for _, i := range r.origins {
-		l.origins[i].spans, l.origins[i].scanned = nil, nil
+		l.origins[i].spans, l.origins[i].brokerByHead = nil, nil
 	}
 }

@@ -150,7 +150,7 @@ func (l *Log) skip(name, why string) { l.skipped[why] = append(l.skipped[why], n
 // namesShown is how many files one note names.
 const namesShown = 10
 
-func listed(names []string) string {
+func formatNames(names []string) string {
 	if more := len(names) - namesShown; more > 0 {
 		return fmt.Sprintf("%s and %d more", strings.Join(names[:namesShown], ", "), more)
 	}
@@ -159,7 +159,7 @@ func listed(names []string) string {
 
 func (l *Log) reportSkipped() {
 	for _, why := range slices.Sorted(maps.Keys(l.skipped)) {
-		l.Notes = append(l.Notes, fmt.Sprintf("skipped (%s): %s", why, listed(l.skipped[why])))
+		l.Notes = append(l.Notes, fmt.Sprintf("skipped (%s): %s", why, formatNames(l.skipped[why])))
 	}
 }
 
@@ -168,10 +168,10 @@ func (l *Log) reportOrder() {
 	for _, f := range l.files {
 		if f.order.reversed() {
 			reversed = append(reversed, f.name)
-		} else if f.order.jumbled() {
+		} else if f.order.unsorted() {
 			jumbled = append(jumbled, f.name)
 		}
-		if f.order.climbs && f.order.falls {
+		if f.order.longAscent && f.order.longDescent {
 			l.doubt(Ambiguous, "a part of "+f.name+" is newest first and a part is not, so the lines of one millisecond may be in the wrong order: give the parts as separate files")
 		}
 		if f.coarse && (len(l.files) > 1 || f.order.descents > 0) {
@@ -179,10 +179,10 @@ func (l *Log) reportOrder() {
 		}
 	}
 	if reversed != nil {
-		l.Notes = append(l.Notes, "read from the end, because the newest line comes first: "+listed(reversed))
+		l.Notes = append(l.Notes, "read from the end, because the newest line comes first: "+formatNames(reversed))
 	}
 	if jumbled != nil {
-		l.Notes = append(l.Notes, "sorted by time: "+listed(jumbled))
+		l.Notes = append(l.Notes, "sorted by time: "+formatNames(jumbled))
 	}
 }
 
@@ -193,8 +193,8 @@ func (l *Log) Play(ctx context.Context, line func(*Line) error, doubt func(Doubt
 	task := progress.Begin(ctx, "analyzing the logs", progress.Lines)
 	defer task.End()
 	task.Set(0, l.sorter.count)
-	p := &player{log: l, task: task, line: line, doubt: doubt, waiting: l.doubts, said: map[string]bool{}}
-	if err = l.sorter.each(p.take); err == nil {
+	p := &player{log: l, task: task, line: line, doubt: doubt, pendingDoubts: l.doubts, reportedDoubts: map[string]bool{}}
+	if err = l.sorter.each(p.add); err == nil {
 		err = p.flush()
 		p.doubtsBefore(math.MaxInt64)
 	}
@@ -202,36 +202,36 @@ func (l *Log) Play(ctx context.Context, line func(*Line) error, doubt func(Doubt
 }
 
 type player struct {
-	log     *Log
-	task    *progress.Task
-	line    func(*Line) error
-	doubt   func(Doubt)
-	waiting []Doubt
-	said    map[string]bool
-	group   []placed // of one millisecond
-	bytes   int      // of the group
-	copies  int
+	log            *Log
+	task           *progress.Task
+	line           func(*Line) error
+	doubt          func(Doubt)
+	pendingDoubts  []Doubt
+	reportedDoubts map[string]bool
+	group          []mergeItem // of one millisecond
+	groupBytes     int         // of the group
+	copies         int
 }
 
 // recordBytes is about the memory of a record without its text.
 const recordBytes = 136
 
-// largestGroup is far more than all brokers write in a millisecond, in bytes.
-const largestGroup = 32 << 20
+// maxGroupBytes is far more than all brokers write in a millisecond, in bytes.
+const maxGroupBytes = 32 << 20
 
-func (p *player) take(r *record) error {
+func (p *player) add(r *record) error {
 	p.task.Add(1)
-	if p.log.origins[r.source].skipped {
+	if p.log.origins[r.originIndex].skipped {
 		return nil
 	}
-	if r.number == signOfLifeSeq { // it has no part in the order of the others, and is no copy
+	if r.seq == signOfLifeSeq { // it has no part in the order of the others, and is no copy
 		if err := p.flush(); err != nil {
 			return err
 		}
-		o := p.log.origins[r.source]
+		o := p.log.origins[r.originIndex]
 		return p.line(&Line{At: r.at, Level: r.level, Text: r.text, Author: o.author(), origin: o})
 	}
-	if len(p.group) > 0 && (r.at != p.group[0].at || p.bytes > largestGroup) {
+	if len(p.group) > 0 && (r.at != p.group[0].at || p.groupBytes > maxGroupBytes) {
 		if r.at == p.group[0].at {
 			p.doubtOnce(Ambiguous, "too many lines have the same time to sort them and to find duplicates")
 		}
@@ -239,37 +239,37 @@ func (p *player) take(r *record) error {
 			return err
 		}
 	}
-	p.group = append(p.group, placed{*r, writerOf(r.text), p.log.origins[r.source]})
-	p.bytes += 4*recordBytes + len(r.text) // with the maps of withoutCopies
+	p.group = append(p.group, mergeItem{*r, componentOf(r.text), p.log.origins[r.originIndex]})
+	p.groupBytes += 4*recordBytes + len(r.text) // with the maps of withoutCopies
 	return nil
 }
 
 func (p *player) flush() error {
 	for _, x := range p.arrange(p.group) {
 		p.doubtsBefore(x.at)
-		if o := &x.file.order; x.wentBack != 0 && !o.jumbled() && o.ascents > o.descents {
-			p.doubtOnce(Ambiguous, fmt.Sprintf("%s: %s seems to come twice, as when daylight saving time ends, so its lines may be mixed up: set TZ to the brokers' zone", x.file.name, hourOf(x.wentBack)))
+		if o := &x.file.order; x.setBackWall != 0 && !o.unsorted() && o.ascents > o.descents {
+			p.doubtOnce(Ambiguous, fmt.Sprintf("%s: %s seems to come twice, as when daylight saving time ends, so its lines may be mixed up: set TZ to the brokers' zone", x.file.name, hourOf(x.setBackWall)))
 		}
-		if (x.apart || x.exception == "") && x.file.order.reversed() {
-			x.exception = x.above
+		if (x.exceptionBelow || x.exception == "") && x.file.order.reversed() {
+			x.exception = x.exceptionAbove
 		}
 		if err := p.line(&Line{At: x.at, Level: x.level, Text: x.text, Author: x.author(), Exception: x.exception, origin: x.origin}); err != nil {
 			return err
 		}
 	}
-	p.group, p.bytes = p.group[:0], 0
+	p.group, p.groupBytes = p.group[:0], 0
 	return nil
 }
 
 func (p *player) doubtsBefore(at int64) {
-	for ; len(p.waiting) > 0 && p.waiting[0].At < at; p.waiting = p.waiting[1:] {
-		p.doubt(p.waiting[0])
+	for ; len(p.pendingDoubts) > 0 && p.pendingDoubts[0].At < at; p.pendingDoubts = p.pendingDoubts[1:] {
+		p.doubt(p.pendingDoubts[0])
 	}
 }
 
 func (p *player) doubtOnce(kind DoubtKind, text string) {
-	if !p.said[text] {
-		p.said[text] = true
+	if !p.reportedDoubts[text] {
+		p.reportedDoubts[text] = true
 		p.doubt(Doubt{Kind: kind, Text: text})
 	}
 }

@@ -14,16 +14,16 @@ type origin struct {
 	log    string // the log's name, shared by all of its rotated files
 
 	earliest, latest int64 // time range of all its lines, in Unix milliseconds
-	lastSign         int64 // time of the last line kept by keepSignOfLife
+	lastSignOfLife   int64 // time of the last line kept by keepSignOfLife
 	storesLogs       bool  // some line is about log segments (see isAboutSegments)
 	kafkaLogger      bool  // some line names a broker logger
 	otherLogger      bool  // some line names another program's logger
 	skipped          bool  // ignored because it isn't a broker's log (see skipOtherPrograms)
 
-	clock   clock
-	spans   map[writer]*span
-	scanned map[string]string // cache for the name method, from line prefix to broker ID
-	ends    map[string]int64  // time of each broker's last line, by broker ID
+	clock        clock
+	spans        map[component]*span
+	brokerByHead map[string]string // cache for the name method, from line prefix to broker ID
+	lastLineAt   map[string]int64  // time of each broker's last line, by broker ID
 }
 
 // author is "broker 3", or "a broker" if that is not clear. The lines of ZooKeeper's client don't
@@ -35,14 +35,14 @@ func (o *origin) author() string {
 	return "broker " + o.broker
 }
 
-// ownID finds the id of the broker that writes a log.
-var ownID = regexp.MustCompile(`(?:\[(?:Controller|Broker|Kafka ?Server|GroupCoordinator|Topic Deletion Manager) (?:id=)?|\[KafkaApi-|\[ReplicaFetcherManager on broker |(?:ReplicaFetcher replicaId|RequestSendThread controllerId|GroupMetadataManager brokerId|SocketServer brokerId|SocketServer listenerType=\w+, nodeId| broker)=|Registered broker |info in ZK for broker )(\d+)`)
+// brokerIDPattern finds the id of the broker that writes a log.
+var brokerIDPattern = regexp.MustCompile(`(?:\[(?:Controller|Broker|Kafka ?Server|GroupCoordinator|Topic Deletion Manager) (?:id=)?|\[KafkaApi-|\[ReplicaFetcherManager on broker |(?:ReplicaFetcher replicaId|RequestSendThread controllerId|GroupMetadataManager brokerId|SocketServer brokerId|SocketServer listenerType=\w+, nodeId| broker)=|Registered broker |info in ZK for broker )(\d+)`)
 
 // maxTracked bounds each of the maps that grow with the content of a file.
 const maxTracked = 1000
 
-// name looks for the id of the broker in a line. It is empty if there is none.
-func (o *origin) name(text string) (id string) {
+// detectBroker looks for the id of the broker in a line. It is empty if there is none.
+func (o *origin) detectBroker(text string) (id string) {
 	if isAboutSegments(text) { // these are most of a server.log, and too different to be remembered
 		return ""
 	}
@@ -52,24 +52,24 @@ func (o *origin) name(text string) (id string) {
 	} else if !strings.Contains(head, "broker ") {
 		return ""
 	}
-	id, known := o.scanned[head]
+	id, known := o.brokerByHead[head]
 	if known {
 		return id
 	}
-	if m := ownID.FindStringSubmatch(head); m != nil {
+	if m := brokerIDPattern.FindStringSubmatch(head); m != nil {
 		id = strings.Clone(m[1])
 		o.setBroker(id)
 	}
-	if len(o.scanned) < maxTracked {
-		o.scanned[strings.Clone(head)] = id
+	if len(o.brokerByHead) < maxTracked {
+		o.brokerByHead[strings.Clone(head)] = id
 	}
 	return id
 }
 
-// noteEnd takes the time of a line, and the broker that it has named, if any.
-func (o *origin) noteEnd(id string, at int64) {
-	if id != "" && (o.ends[id] != 0 || len(o.ends) < maxTracked) {
-		o.ends[id] = max(o.ends[id], at)
+// recordLastLine takes the time of a line, and the broker that it has named, if any.
+func (o *origin) recordLastLine(id string, at int64) {
+	if id != "" && (o.lastLineAt[id] != 0 || len(o.lastLineAt) < maxTracked) {
+		o.lastLineAt[id] = max(o.lastLineAt[id], at)
 	}
 }
 
@@ -92,8 +92,8 @@ func registersAgain(text string) bool {
 	return strings.Contains(text, "ZK") && strings.Contains(text, "info in ZK")
 }
 
-// label is a prefix without what changes from line to line: times, and the line numbers of grep -n.
-func label(prefix string) string {
+// originLabel is a prefix without what changes from line to line: times, and the line numbers of grep -n.
+func originLabel(prefix string) string {
 	if len(prefix) < 2 {
 		return ""
 	}
@@ -104,7 +104,7 @@ func label(prefix string) string {
 }
 
 func (r *fileReader) findOrAddOrigin(prefix string) (int64, *origin) {
-	name := label(prefix)
+	name := originLabel(prefix)
 	index, known := r.origins[name]
 	if !known && len(r.origins) > maxTracked { // the prefixes are no names
 		name = ""
@@ -113,8 +113,8 @@ func (r *fileReader) findOrAddOrigin(prefix string) (int64, *origin) {
 	if !known {
 		index = int64(len(r.log.origins))
 		r.origins[strings.Clone(name)] = index
-		r.log.origins = append(r.log.origins, &origin{file: r.file, log: logName(r.name, name), spans: map[writer]*span{},
-			scanned: map[string]string{}, ends: map[string]int64{}})
+		r.log.origins = append(r.log.origins, &origin{file: r.file, log: logName(r.name, name), spans: map[component]*span{},
+			brokerByHead: map[string]string{}, lastLineAt: map[string]int64{}})
 	}
 	return index, r.log.origins[index]
 }

@@ -28,7 +28,7 @@ func (e *entry) isOfZooKeeper() bool {
 	return e.inZooKeeperLayout || slices.ContainsFunc(zooKeeperLoggers, func(prefix string) bool { return strings.HasPrefix(e.logger, prefix) })
 }
 
-func (o *origin) noteLogger(e *entry) {
+func (o *origin) recordLogger(e *entry) {
 	isKafkas := strings.HasPrefix(e.logger, "kafka.") || strings.HasPrefix(e.logger, "k.") || strings.HasPrefix(e.logger, "state.")
 	o.kafkaLogger = o.kafkaLogger || isKafkas
 	o.otherLogger = o.otherLogger || e.inZooKeeperLayout || (!isKafkas && strings.Contains(e.logger, "."))
@@ -41,7 +41,7 @@ func (l *Log) skipOtherPrograms() {
 		return
 	}
 	for _, o := range l.origins {
-		o.skipped = o.otherLogger && !o.kafkaLogger && o.broker == "" && !o.storesLogs && !kafkasFiles.MatchString(o.log)
+		o.skipped = o.otherLogger && !o.kafkaLogger && o.broker == "" && !o.storesLogs && !brokerLogFile.MatchString(o.log)
 		if o.skipped && o.latest != 0 {
 			l.skip(o.log, "not of a broker")
 			o.earliest = 0
@@ -108,11 +108,11 @@ func (r *fileReader) addFatal(d fatalMessage, beside *entry, offset int64) error
 	e := entry{time: beside.time, outer: beside.outer, origin: beside.origin, level: model.Error, hasLevel: true, hasLogger: true, text: d.text}
 	e.time.wall += offset
 	isOfContainer := strings.HasSuffix(beside.origin, "| [") // the line beside it may be of another one
-	if _, known := r.origins[label(d.prefix)]; known {
+	if _, known := r.origins[originLabel(d.prefix)]; known {
 		e.origin = d.prefix
 	} else if isOfContainer {
 		e.origin = strings.TrimRight(d.prefix, "| ") + " |"
-		if _, known := r.origins[label(e.origin)]; !known {
+		if _, known := r.origins[originLabel(e.origin)]; !known {
 			return nil
 		}
 	}

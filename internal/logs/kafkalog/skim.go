@@ -16,7 +16,7 @@ const minKeptLines = 1000
 // mayFilter tells whether lines without Options.About may be left out. In a file without order, all lines
 // are needed to find out whether that does harm.
 func (r *fileReader) mayFilter() bool {
-	return r.log.opt.About != "" && r.kept >= minKeptLines && !r.order.jumbled()
+	return r.log.opt.About != "" && r.kept >= minKeptLines && !r.order.unsorted()
 }
 
 // A skimTemplate holds the prefix and suffix of the most recently parsed line, so that similar lines
@@ -62,7 +62,7 @@ func (r *fileReader) trySkim(line []byte) bool {
 	if length < 3 || int64(milli) < r.skim.milli || !beginsWithLevel(rest) || r.skim.aboutNeedle.in(rest) || r.skim.prefixNeedle.in(rest) {
 		return false
 	}
-	r.order.take(r.order.at+int64(milli)-r.skim.milli, "")
+	r.order.observe(r.order.at+int64(milli)-r.skim.milli, "")
 	r.skim.milli = int64(milli)
 	return true
 }

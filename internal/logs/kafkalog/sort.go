@@ -14,24 +14,24 @@ import (
 
 // A record is a log line that has been kept for sorting and playback.
 type record struct {
-	at       int64 // Unix milliseconds
-	number   int64 // sequence number across all files
-	burst    int64 // the value of order.burst when the line was read
-	source   int64 // index in Log.origins
-	level    model.Level
-	opens    bool  // its timestamp equals order.began
-	wentBack int64 // its wall-clock time, if the clock seems to have been set back before it
-	text     string
+	at          int64 // Unix milliseconds
+	seq         int64 // sequence number across all files
+	burst       int64 // the value of order.burst when the line was read
+	originIndex int64 // index in Log.origins
+	level       model.Level
+	startsRun   bool  // its timestamp equals order.began
+	setBackWall int64 // its wall-clock time, if the clock seems to have been set back before it
+	text        string
 
-	exception string
-	apart     bool   // the exception was on a separate line and may belong to the next message
-	above     string // the exception to use if the file turns out to be newest first
+	exception      string
+	exceptionBelow bool   // the exception was on a separate line and may belong to the next message
+	exceptionAbove string // the exception to use if the file turns out to be newest first
 }
 
 // A position is the key by which records are sorted chronologically.
 type position struct{ at, number int64 }
 
-func (r *record) position() position { return position{r.at, r.number} }
+func (r *record) position() position { return position{r.at, r.seq} }
 
 func (p position) compare(other position) int {
 	return cmp.Or(cmp.Compare(p.at, other.at), cmp.Compare(p.number, other.number))
@@ -45,29 +45,29 @@ func bit(set bool) int64 {
 }
 
 func (r *record) appendTo(out []byte) []byte {
-	for _, n := range [...]int64{r.at, r.number, r.burst, r.source, int64(r.level), bit(r.opens), bit(r.apart), r.wentBack, int64(len(r.text)), int64(len(r.exception)), int64(len(r.above))} {
+	for _, n := range [...]int64{r.at, r.seq, r.burst, r.originIndex, int64(r.level), bit(r.startsRun), bit(r.exceptionBelow), r.setBackWall, int64(len(r.text)), int64(len(r.exception)), int64(len(r.exceptionAbove))} {
 		out = binary.AppendVarint(out, n)
 	}
 	out = append(out, r.text...)
 	out = append(out, r.exception...)
-	return append(out, r.above...)
+	return append(out, r.exceptionAbove...)
 }
 
 func (r *record) readFrom(in *bufio.Reader) (err error) {
 	var level, opens, apart, textLength, exceptionLength, aboveLength int64
-	for _, n := range [...]*int64{&r.at, &r.number, &r.burst, &r.source, &level, &opens, &apart, &r.wentBack, &textLength, &exceptionLength, &aboveLength} {
+	for _, n := range [...]*int64{&r.at, &r.seq, &r.burst, &r.originIndex, &level, &opens, &apart, &r.setBackWall, &textLength, &exceptionLength, &aboveLength} {
 		if *n, err = binary.ReadVarint(in); err != nil {
 			return err
 		}
 	}
-	r.level, r.opens, r.apart = model.Level(level), opens == 1, apart == 1
+	r.level, r.startsRun, r.exceptionBelow = model.Level(level), opens == 1, apart == 1
 	if r.text, err = readText(in, textLength); err != nil {
 		return err
 	}
 	if r.exception, err = readText(in, exceptionLength); err != nil {
 		return err
 	}
-	r.above, err = readText(in, aboveLength)
+	r.exceptionAbove, err = readText(in, aboveLength)
 	return err
 }
 

@@ -25,7 +25,7 @@ func (l *Line) Writer() Writer {
 	id := l.origin.broker
 	if l.origin.mixed {
 		id = ""
-		if m := ownID.FindStringSubmatch(l.Text[:min(len(l.Text), maxLayoutBytes)]); m != nil {
+		if m := brokerIDPattern.FindStringSubmatch(l.Text[:min(len(l.Text), maxLayoutBytes)]); m != nil {
 			id = m[1]
 		}
 	}
@@ -63,7 +63,7 @@ func (l *Log) Ends() map[Writer]LogEnd {
 			continue
 		}
 		note(o.writer(""), o.latest, false)
-		for id, at := range o.ends {
+		for id, at := range o.lastLineAt {
 			note(o.writer(id), at, true)
 		}
 	}
@@ -103,11 +103,11 @@ func isAboutSegments(text string) bool {
 	return false
 }
 
-// rotation is what log4j and logrotate append to the name of an older file.
-var rotation = regexp.MustCompile(`\.log[.-][\w.-]*`)
+// rotationSuffix is what log4j and logrotate append to the name of an older file.
+var rotationSuffix = regexp.MustCompile(`\.log[.-][\w.-]*`)
 
 func logName(file, label string) string {
-	return rotation.ReplaceAllString(strings.TrimSpace(file+" "+label), ".log")
+	return rotationSuffix.ReplaceAllString(strings.TrimSpace(file+" "+label), ".log")
 }
 
 // rolledName is that of a log, or of one of its older files, but not that of a copy such as server.log.bak.
@@ -133,8 +133,8 @@ func (l *Log) findNotGiven(sources []userfile.Source) {
 	}
 }
 
-// kafkasFiles are the logs that a broker writes into one directory, by Kafka's log4j.properties.
-var kafkasFiles = regexp.MustCompile(`\b(?:server|controller|state-change|log-cleaner|kafka-authorizer|kafka-request)\.log$`)
+// brokerLogFile are the logs that a broker writes into one directory, by Kafka's log4j.properties.
+var brokerLogFile = regexp.MustCompile(`\b(?:server|controller|state-change|log-cleaner|kafka-authorizer|kafka-request)\.log$`)
 
 // joinRotations gives each file of a rotated log the broker's id if only others have it, and the end of that broker's
 // newest file: several brokers may share one log. A log that never shows an id gets that of the others in its directory.
@@ -145,7 +145,7 @@ func (l *Log) joinRotations() {
 	}
 	authorAndLog := func(o *origin) string { return o.author() + " " + o.log }
 	ownLogs := l.joinedBy(authorAndLog)
-	directoryOf := func(o *origin) string { return kafkasFiles.ReplaceAllString(o.log, "") }
+	directoryOf := func(o *origin) string { return brokerLogFile.ReplaceAllString(o.log, "") }
 	directories := l.joinedBy(directoryOf)
 	for _, o := range l.origins {
 		o.latest = ownLogs[authorAndLog(o)].latest
