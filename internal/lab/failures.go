@@ -24,7 +24,7 @@ func (l *Lab) injectFailure(c model.Command) (string, error) {
 	case model.CutBroker:
 		return l.cut(c)
 	case model.HealBroker:
-		return l.behave(c.Broker, "works normally again", func(x *broker.Behavior) { *x = broker.Behavior{} })
+		return l.changeBehavior(c.Broker, "works normally again", func(x *broker.Behavior) { *x = broker.Behavior{} })
 	case model.SetBehavior:
 		return l.setBehavior(c)
 	case model.FillDisk:
@@ -57,7 +57,7 @@ func (l *Lab) writeZnode(c model.WriteZnode) (string, error) {
 	case server.OK:
 		return "set " + c.Path, nil
 	case server.NoNode:
-		if err := l.create(c.Path, c.Data); err != nil {
+		if err := l.ensureZnode(c.Path, c.Data); err != nil {
 			return "", err
 		}
 		return "created " + c.Path, nil
@@ -115,24 +115,24 @@ func (l *Lab) repairLogDirs(id int32) (string, error) {
 }
 
 func (l *Lab) cut(c model.CutBroker) (string, error) {
-	return l.behave(c.Broker, model.Symptom(c), func(x *broker.Behavior) {
+	return l.changeBehavior(c.Broker, model.Symptom(c), func(x *broker.Behavior) {
 		x.ZooKeeperCut = x.ZooKeeperCut || c.From == model.ZooKeeperSide
 		x.ControllerCut = x.ControllerCut || c.From == model.ControllerSide
 	})
 }
 
 func (l *Lab) setBehavior(c model.SetBehavior) (string, error) {
-	return l.behave(c.Broker, model.Symptom(c), func(x *broker.Behavior) { x.Mode = c.Behavior })
+	return l.changeBehavior(c.Broker, model.Symptom(c), func(x *broker.Behavior) { x.Mode = c.Behavior })
 }
 
 func (l *Lab) fillDisk(c model.FillDisk) (string, error) {
 	if c.Percent < 0 || c.Percent > 100 {
 		return "", fmt.Errorf("a disk cannot be %d%% full", c.Percent)
 	}
-	return l.behave(c.Broker, model.Symptom(c), func(x *broker.Behavior) { x.DiskFilled = c.Percent })
+	return l.changeBehavior(c.Broker, model.Symptom(c), func(x *broker.Behavior) { x.DiskFilled = c.Percent })
 }
 
-func (l *Lab) behave(id int32, text string, change func(*broker.Behavior)) (string, error) {
+func (l *Lab) changeBehavior(id int32, text string, change func(*broker.Behavior)) (string, error) {
 	b, err := l.broker(id)
 	if err != nil {
 		return "", err
@@ -198,11 +198,11 @@ func (l *Lab) moveController() (string, error) {
 func (l *Lab) rivalTakesOver() (string, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.rival != 0 {
+	if l.rivalSession != 0 {
 		return "", errors.New("a rival is already the controller")
 	}
 	id := int32(0)
-	if live := l.live(); len(live) > 0 {
+	if live := l.liveBrokers(); len(live) > 0 {
 		id = live[0]
 	}
 	session, _ := l.zk.CreateSession(0)
@@ -229,18 +229,18 @@ func (l *Lab) rivalTakesOver() (string, error) {
 			return "", fmt.Errorf("rival: %s: %s", ops[i].Path, r.Code)
 		}
 	}
-	l.rival = session
+	l.rivalSession = session
 	return fmt.Sprintf("a rival took over as controller %d with epoch %d; it does nothing", id, epoch+1), nil
 }
 
 func (l *Lab) rivalLeaves() (string, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.rival == 0 {
+	if l.rivalSession == 0 {
 		return "", errors.New("there is no rival")
 	}
-	l.zk.Expire(l.rival)
-	l.rival = 0
+	l.zk.Expire(l.rivalSession)
+	l.rivalSession = 0
 	return "the rival has left, and its " + model.ControllerPath + " is gone", nil
 }
 

@@ -63,9 +63,9 @@ type Options struct {
 	Host *Host
 }
 
-// brokerSession is the session timeout of simulated brokers, in ticks. It is the shortest
+// brokerSessionTicks is the session timeout of simulated brokers, in ticks. It is the shortest
 // that the server allows, so that a killed broker is noticed soon.
-const brokerSession = 2
+const brokerSessionTicks = 2
 
 // ClusterID is the default of Options.ClusterID.
 const ClusterID = "a3N0YXRlLWxhYi1jbHVzdA"
@@ -78,17 +78,17 @@ type Lab struct {
 	server  *server.Server
 	brokers *broker.Cluster
 	addr    string
-	losses  losses
+	faults  connectionFaults
 	closed  atomic.Bool
 	random  lockedReader
 
 	standIns map[int32]standIn // by broker id: what to keep of the real registrations
 	listener string            // name of the listener that controller and brokers use between them
 
-	mu       sync.Mutex
-	rival    int64 // ZooKeeper session of the rival controller; 0: there is none
-	last     int32 // highest broker id so far
-	reserved int32 // id of a controller that is not a broker; -1: none
+	mu           sync.Mutex
+	rivalSession int64 // ZooKeeper session of the rival controller; 0: there is none
+	highestID    int32 // highest broker id so far
+	reservedID   int32 // id of a controller that is not a broker; -1: none
 }
 
 // Start starts the ZooKeeper server unless opt.Host is set, writes the initial znodes and starts the brokers.
@@ -99,7 +99,7 @@ func Start(ctx context.Context, opt Options) (*Lab, error) {
 	if opt.Clock == nil {
 		opt.Clock = clock.New()
 	}
-	l := &Lab{opt: opt, reserved: -1, listener: defaultListener, random: lockedReader{from: source(opt.Seed)}}
+	l := &Lab{opt: opt, reservedID: -1, listener: defaultListener, random: lockedReader{from: newRandomSource(opt.Seed)}}
 	if opt.Host != nil && opt.Wipe {
 		if err := opt.Host.Wipe(ctx); err != nil {
 			return nil, err
@@ -117,9 +117,9 @@ func Start(ctx context.Context, opt Options) (*Lab, error) {
 	return l, nil
 }
 
-// source returns a source of random numbers. The same seed gives the same numbers, but
+// newRandomSource returns a source of random numbers. The same seed gives the same numbers, but
 // seed 0 gives different ones each time.
-func source(seed uint64) *rand.ChaCha8 {
+func newRandomSource(seed uint64) *rand.ChaCha8 {
 	var key [32]byte
 	if seed == 0 {
 		_, _ = crand.Read(key[:]) // never returns an error: it ends the process instead
@@ -142,9 +142,9 @@ func (r *lockedReader) Read(b []byte) (int, error) {
 	return r.from.Read(b)
 }
 
-// heard passes a broker's event on. When a broker was killed, it also ends the broker's
+// onBrokerEvent passes a broker's event on. When a broker was killed, it also ends the broker's
 // session after BuryAfter, unless the broker runs again by then.
-func (l *Lab) heard(e broker.Event) {
+func (l *Lab) onBrokerEvent(e broker.Event) {
 	if l.opt.OnBrokerEvent != nil {
 		l.opt.OnBrokerEvent(e)
 	}
@@ -179,19 +179,19 @@ func (l *Lab) openStore() (err error) {
 		return fmt.Errorf("the lab's ZooKeeper data in %s: %w", l.opt.DataDir, err)
 	}
 	l.zk = l.store
-	l.buryDead()
+	l.expireStaleSessions()
 	if l.opt.Wipe {
 		return l.wipe()
 	}
 	return nil
 }
 
-// buryDead ends the sessions that the brokers and the controller of an earlier lab have
+// expireStaleSessions ends the sessions that the brokers and the controller of an earlier lab have
 // left in the data directory. Those processes are gone: otherwise the directory would
 // still be locked.
-func (l *Lab) buryDead() {
+func (l *Lab) expireStaleSessions() {
 	paths := []string{model.ControllerPath}
-	for _, id := range l.live() {
+	for _, id := range l.liveBrokers() {
 		paths = append(paths, model.BrokerIDPath(id))
 	}
 	for _, path := range paths {
@@ -235,18 +235,18 @@ func (l *Lab) populate(ctx context.Context) error {
 			return l.opt.notEmpty()
 		}
 		var znodes []server.Znode
-		ids, znodes = l.takeOver(l.opt.Znodes)
+		ids, znodes = l.adoptBrokers(l.opt.Znodes)
 		if err := l.load(ctx, znodes); err != nil {
 			return err
 		}
 	}
 	for _, path := range model.PersistentPaths() {
-		if err := l.create(path, nil); err != nil {
+		if err := l.ensureZnode(path, nil); err != nil {
 			return err
 		}
 	}
 	if fresh && !l.opt.NoTopics && l.opt.Znodes == nil {
-		if err := l.firstTopics(ids); err != nil {
+		if err := l.createInitialTopics(ids); err != nil {
 			return err
 		}
 		l.preloadRecords()
@@ -265,13 +265,13 @@ func (l *Lab) load(ctx context.Context, znodes []server.Znode) error {
 
 // startBrokers starts those, and adds the others that the lab needs.
 func (l *Lab) startBrokers(ctx context.Context, ids []int32) error {
-	others := slices.DeleteFunc(model.Without(append(l.assigned(), l.opt.Spare...), l.opt.NoBrokers), func(id int32) bool { return id < 0 })
+	others := slices.DeleteFunc(model.Without(append(l.assignedBrokers(), l.opt.Spare...), l.opt.NoBrokers), func(id int32) bool { return id < 0 })
 	all := model.Distinct(slices.Concat(ids, others))
 	task := progress.Begin(ctx, "starting", progress.Brokers)
 	defer task.End()
 	for i, id := range all {
 		task.Set(i, len(all))
-		if err := cmp.Or(ctx.Err(), l.add(id)); err != nil {
+		if err := cmp.Or(ctx.Err(), l.addBroker(id)); err != nil {
 			return err
 		}
 	}
@@ -289,17 +289,17 @@ func (l *Lab) ReserveID(from int32) int32 {
 		from++
 	}
 	l.mu.Lock()
-	l.reserved = from
+	l.reservedID = from
 	l.mu.Unlock()
 	return from
 }
 
-// add creates a broker, but does not start it. It does nothing if the broker exists.
-func (l *Lab) add(id int32) error {
+// addBroker creates a broker, but does not start it. It does nothing if the broker exists.
+func (l *Lab) addBroker(id int32) error {
 	l.mu.Lock()
-	taken := id == l.reserved
+	taken := id == l.reservedID
 	if !taken {
-		l.last = max(l.last, id)
+		l.highestID = max(l.highestID, id)
 	}
 	l.mu.Unlock()
 	if taken {
@@ -319,9 +319,9 @@ func (l *Lab) add(id int32) error {
 	return err
 }
 
-// assigned lists the ids of all brokers that have replicas. It skips topic znodes that it
+// assignedBrokers lists the ids of all brokers that have replicas. It skips topic znodes that it
 // cannot read.
-func (l *Lab) assigned() []int32 {
+func (l *Lab) assignedBrokers() []int32 {
 	ids := map[int32]bool{}
 	l.eachReplica(func(r model.Replica) { ids[r.Broker] = true })
 	return slices.Sorted(maps.Keys(ids))
@@ -364,15 +364,15 @@ func (l *Lab) settings(id int32) broker.Settings {
 		ControllerSocketTimeout: shutdownTimeout}
 }
 
-// firstTopics creates the topics that the lab starts with.
-func (l *Lab) firstTopics(ids []int32) error {
+// createInitialTopics creates the topics that the lab starts with.
+func (l *Lab) createInitialTopics(ids []int32) error {
 	if l.opt.Topics == nil {
-		return l.defaultTopics(len(ids))
+		return l.createDefaultTopics(len(ids))
 	}
 	for _, t := range l.opt.Topics {
 		if t.Assignment == nil {
 			var err error
-			if t.Assignment, err = spread(ids, 0, t.Partitions, t.ReplicationFactor); err != nil {
+			if t.Assignment, err = assignRoundRobin(ids, 0, t.Partitions, t.ReplicationFactor); err != nil {
 				return fmt.Errorf("topic %s: %w", t.Topic, err)
 			}
 		}
@@ -388,13 +388,13 @@ func (l *Lab) SessionTimeout() time.Duration {
 	if l.opt.SessionTimeout > 0 {
 		return l.opt.SessionTimeout
 	}
-	return brokerSession * l.opt.TickTime
+	return brokerSessionTicks * l.opt.TickTime
 }
 
-// defaultTopics creates orders (3 partitions, 3 replicas each), clicks (2 partitions, 2
+// createDefaultTopics creates orders (3 partitions, 3 replicas each), clicks (2 partitions, 2
 // replicas each) and the RiskyTopic (1 partition, 2 replicas, unclean leader election allowed).
 // With fewer brokers there are fewer replicas.
-func (l *Lab) defaultTopics(brokers int) error {
+func (l *Lab) createDefaultTopics(brokers int) error {
 	fit := func(replicas ...int32) []int32 {
 		return slices.DeleteFunc(replicas, func(id int32) bool { return int(id) > brokers })
 	}
@@ -474,7 +474,7 @@ func (l *Lab) statusOf(b broker.Status, s model.BrokerStatus) model.BrokerStatus
 		s.State = model.BrokerDown
 	}
 	s.Behavior, s.BrokenBy = behaviorOf(b.ID, b.Behavior)
-	s.BrokenBy, s.Lost = append(s.BrokenBy, l.lifeOf(b)...), b.Lost
+	s.BrokenBy, s.Lost = append(s.BrokenBy, l.lifecycleCommands(b)...), b.Lost
 	if b.Repaired {
 		s.BrokenBy = append(s.BrokenBy, model.RepairLogDirs{Broker: b.ID})
 	}

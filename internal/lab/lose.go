@@ -9,14 +9,14 @@ import (
 	"kstate/model"
 )
 
-// losses holds the pending connection faults added by Lab.Lose. Each one fires only once.
-type losses struct {
+// connectionFaults holds the pending connection faults added by Lab.Lose. Each one fires only once.
+type connectionFaults struct {
 	armed atomic.Int32 // length of list, so that most requests need no lock
 	mu    sync.Mutex
-	list  []loss
+	list  []connectionFault
 }
 
-type loss struct {
+type connectionFault struct {
 	session int64
 	op      model.Op
 	after   bool
@@ -32,8 +32,8 @@ var opCodes = map[model.OpKind][]server.OpCode{
 	model.OpCheck:    {server.OpCheck},
 }
 
-// is tells whether a request contains the operation.
-func (x *loss) is(r *server.Request) bool {
+// matches tells whether a request contains the operation.
+func (x *connectionFault) matches(r *server.Request) bool {
 	codes := opCodes[x.op.Kind]
 	switch {
 	case r.Session != x.session:
@@ -48,29 +48,29 @@ func (x *loss) is(r *server.Request) bool {
 // that contains op. If after is true, the server executes the request first, but the client still
 // gets no response.
 func (l *Lab) Lose(session int64, op model.Op, after bool) {
-	l.losses.mu.Lock()
-	defer l.losses.mu.Unlock()
-	l.losses.list = append(l.losses.list, loss{session, op, after})
-	l.losses.armed.Add(1)
+	l.faults.mu.Lock()
+	defer l.faults.mu.Unlock()
+	l.faults.list = append(l.faults.list, connectionFault{session, op, after})
+	l.faults.armed.Add(1)
 }
 
 // intercept decides, for each request to the ZooKeeper server, whether to break its
 // connection.
 func (l *Lab) intercept(r server.Request) server.Verdict {
-	if l.losses.armed.Load() == 0 {
+	if l.faults.armed.Load() == 0 {
 		return server.Verdict{}
 	}
-	l.losses.mu.Lock()
-	defer l.losses.mu.Unlock()
-	i := slices.IndexFunc(l.losses.list, func(x loss) bool { return x.is(&r) })
+	l.faults.mu.Lock()
+	defer l.faults.mu.Unlock()
+	i := slices.IndexFunc(l.faults.list, func(x connectionFault) bool { return x.matches(&r) })
 	if i < 0 {
 		return server.Verdict{}
 	}
 	cut := server.CutBefore
-	if l.losses.list[i].after {
+	if l.faults.list[i].after {
 		cut = server.CutAfter
 	}
-	l.losses.list = slices.Delete(l.losses.list, i, i+1)
-	l.losses.armed.Add(-1)
+	l.faults.list = slices.Delete(l.faults.list, i, i+1)
+	l.faults.armed.Add(-1)
 	return server.Verdict{Cut: cut}
 }

@@ -62,8 +62,8 @@ func (l *Lab) startBroker(ctx context.Context, id int32) (string, error) {
 	defer cancel()
 	if id < 0 {
 		l.mu.Lock()
-		next := int64(l.last) + 1
-		if next == int64(l.reserved) {
+		next := int64(l.highestID) + 1
+		if next == int64(l.reservedID) {
 			next++
 		}
 		l.mu.Unlock()
@@ -72,7 +72,7 @@ func (l *Lab) startBroker(ctx context.Context, id int32) (string, error) {
 		}
 		id = int32(next)
 	}
-	if err := l.add(id); err != nil {
+	if err := l.addBroker(id); err != nil {
 		return "", err
 	}
 	if err := l.brokers.Start(ctx, id); err != nil {
@@ -124,8 +124,8 @@ func (l *Lab) topics() []string {
 	return names
 }
 
-// live lists the ids of the registered brokers, in order.
-func (l *Lab) live() []int32 {
+// liveBrokers lists the ids of the registered brokers, in order.
+func (l *Lab) liveBrokers() []int32 {
 	names, _, _ := l.zk.Children(model.BrokerIDsPath)
 	var out []int32
 	for _, n := range names {
@@ -155,7 +155,7 @@ func (l *Lab) createTopic(c model.CreateTopic) (string, error) {
 	}
 	if c.Assignment == nil {
 		var err error
-		if c.Assignment, err = spread(l.live(), 0, c.Partitions, c.ReplicationFactor); err != nil {
+		if c.Assignment, err = assignRoundRobin(l.liveBrokers(), 0, c.Partitions, c.ReplicationFactor); err != nil {
 			return "", fmt.Errorf("topic %s: %w", c.Topic, err)
 		}
 	}
@@ -163,13 +163,13 @@ func (l *Lab) createTopic(c model.CreateTopic) (string, error) {
 	_, _ = l.random.Read(a.ID[:])
 	for i, replicas := range c.Assignment {
 		for _, id := range replicas {
-			if err := l.add(id); err != nil {
+			if err := l.addBroker(id); err != nil {
 				return "", fmt.Errorf("topic %s: %w", c.Topic, err)
 			}
 		}
 		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: int32(i), ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas}})
 	}
-	if err := l.create(model.TopicConfigPath(c.Topic), model.EncodeConfig(c.Config)); err != nil {
+	if err := l.ensureZnode(model.TopicConfigPath(c.Topic), model.EncodeConfig(c.Config)); err != nil {
 		return "", err
 	}
 	if r, _ := l.zk.Apply(0, server.Create(model.TopicPath(c.Topic), model.EncodeTopic(a), 0)); r.Code != server.OK {
@@ -181,9 +181,9 @@ func (l *Lab) createTopic(c model.CreateTopic) (string, error) {
 	return fmt.Sprintf("topic %s created with %s", c.Topic, model.Plural(len(a.Partitions), "partition")), nil
 }
 
-// spread assigns replicas to the brokers in turn. first is the number of the first new
+// assignRoundRobin assigns replicas to the brokers in turn. first is the number of the first new
 // partition.
-func spread(brokers []int32, first, partitions, factor int) ([][]int32, error) {
+func assignRoundRobin(brokers []int32, first, partitions, factor int) ([][]int32, error) {
 	switch {
 	case partitions < 1:
 		return nil, errors.New("at least one partition is needed")
@@ -234,7 +234,7 @@ func (l *Lab) addPartitions(c model.AddPartitions) (string, error) {
 	if have > 0 {
 		factor = len(a.Partitions[0].Replicas)
 	}
-	more, err := spread(l.live(), have, c.Total-have, factor)
+	more, err := assignRoundRobin(l.liveBrokers(), have, c.Total-have, factor)
 	if err != nil {
 		return "", fmt.Errorf("topic %s: %w", c.Topic, err)
 	}
@@ -261,11 +261,11 @@ func (l *Lab) deleteTopic(topic string) (string, error) {
 	return "", fmt.Errorf("create %s: %s", model.DeleteTopicPath(topic), r.Code)
 }
 
-// create creates a znode and its missing parents. It does not change znodes that exist.
-func (l *Lab) create(path string, data []byte) error {
+// ensureZnode creates a znode and its missing parents. It does not change znodes that exist.
+func (l *Lab) ensureZnode(path string, data []byte) error {
 	r, _ := l.zk.Apply(0, server.Create(path, data, 0))
 	if parent := model.ParentPath(path); r.Code == server.NoNode && len(parent) > 1 {
-		if err := l.create(parent, nil); err != nil {
+		if err := l.ensureZnode(parent, nil); err != nil {
 			return err
 		}
 		r, _ = l.zk.Apply(0, server.Create(path, data, 0))

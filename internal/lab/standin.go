@@ -21,11 +21,11 @@ type standIn struct {
 	aliases []string // other names for its only listener
 }
 
-// takeOver prepares a copied tree for the lab. It returns the ids of the registered
+// adoptBrokers prepares a copied tree for the lab. It returns the ids of the registered
 // brokers, and the znodes without the registrations and without /controller: the
 // processes that own these are not here. The simulated brokers keep the ids, racks and
 // listener names. If a registration cannot be read, only its id is kept.
-func (l *Lab) takeOver(znodes []server.Znode) (ids []int32, kept []server.Znode) {
+func (l *Lab) adoptBrokers(znodes []server.Znode) (ids []int32, kept []server.Znode) {
 	kept = make([]server.Znode, 0, len(znodes))
 	names := map[int32][]string{}
 	l.standIns = map[int32]standIn{}
@@ -127,8 +127,8 @@ func (l *Lab) Resume(ctx context.Context, memories map[int32]*broker.Memory, new
 func (l *Lab) RivalSession() int64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.rival, _ = l.store.CreateSession(0)
-	return l.rival
+	l.rivalSession, _ = l.store.CreateSession(0)
+	return l.rivalSession
 }
 
 // Like returns the options that a copy of the lab inherits, which are its timing parameters and broker setup.
@@ -136,8 +136,8 @@ func (l *Lab) Like() Options {
 	return Options{TickTime: l.opt.TickTime, SessionTimeout: l.opt.SessionTimeout, BuryAfter: l.opt.BuryAfter, Setup: l.opt.Setup}
 }
 
-// lifeOf are the commands for a stand-in whose original is not what its registration says.
-func (l *Lab) lifeOf(b broker.Status) []model.Command {
+// lifecycleCommands are the commands for a stand-in whose original is not what its registration says.
+func (l *Lab) lifecycleCommands(b broker.Status) []model.Command {
 	if b.Up {
 		return nil
 	}

@@ -35,7 +35,7 @@ type Host struct {
 
 // connect starts the embedded server unless there is a host, and returns the way there for the brokers.
 func (l *Lab) connect() (broker.Config, error) {
-	cfg := broker.Config{ClusterID: cmp.Or(l.opt.ClusterID, ClusterID), Observe: l.heard, Rand: rand.New(source(l.opt.Seed)), Clock: l.opt.Clock,
+	cfg := broker.Config{ClusterID: cmp.Or(l.opt.ClusterID, ClusterID), Observe: l.onBrokerEvent, Rand: rand.New(newRandomSource(l.opt.Seed)), Clock: l.opt.Clock,
 		Znode: func(path string) []byte { return l.Peek(path).Data }}
 	if host := l.opt.Host; host != nil {
 		l.zk = host

@@ -25,7 +25,7 @@ type Chroot struct {
 	mu         sync.Mutex
 	created    bool                    // or may have been
 	closed     bool                    // the lab may no longer write
-	extra      map[int64]*zkwatch.Conn // those of CreateSession
+	sessions   map[int64]*zkwatch.Conn // those of CreateSession
 	partitions map[string]int          // by topic
 }
 
@@ -35,7 +35,7 @@ func Connect(ctx context.Context, servers []string, timeout time.Duration, onSta
 	const suffixLength = 10 // 50 bits
 	name := model.LabChrootPrefix + strings.ToLower(rand.Text()[:suffixLength])
 	c := &Chroot{address: zkwatch.Address{Servers: servers, Chroot: name}, timeout: timeout,
-		extra: map[int64]*zkwatch.Conn{}, partitions: map[string]int{}}
+		sessions: map[int64]*zkwatch.Conn{}, partitions: map[string]int{}}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	var err error
@@ -81,7 +81,7 @@ func (c *Chroot) Unreachable() error {
 // Wipe deletes everything under the chroot so that a new cluster can use it. The previous cluster
 // must have stopped.
 func (c *Chroot) Wipe(ctx context.Context) error {
-	c.closeExtra()
+	c.closeSessions()
 	c.mu.Lock()
 	clear(c.partitions)
 	c.mu.Unlock()
@@ -140,7 +140,7 @@ func (c *Chroot) Close() error {
 	c.closed = true
 	created := c.created
 	c.mu.Unlock()
-	c.closeExtra()
+	c.closeSessions()
 	for _, session := range c.clients.close() {
 		c.Expire(session)
 	}

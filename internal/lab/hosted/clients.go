@@ -27,7 +27,7 @@ const (
 // clients tracks a lab's ZooKeeper connections and the sessions established on them. The zero value
 // is ready to use.
 type clients struct {
-	ending sync.Mutex // held while a session is ended
+	endSessionMu sync.Mutex // held while a session is ended
 
 	mu        sync.Mutex
 	open      map[*client]bool
@@ -65,7 +65,7 @@ func (all *clients) dial(ctx context.Context, network, address string) (net.Conn
 		conn.Close()
 		return nil, errEnded
 	}
-	c := &client{Conn: conn, all: all}
+	c := &client{Conn: conn, pool: all}
 	all.open[c] = true
 	return c, nil
 }
@@ -101,30 +101,32 @@ func (all *clients) close() []int64 {
 // handshake, so that the lab can close the session later.
 type client struct {
 	net.Conn
-	all      *clients
-	greeting []byte // the first bytes from the server
+	pool      *clients
+	handshake []byte // the first bytes from the server
 }
 
 // The places in a ConnectResponse, which begins with its length and the protocol's version.
 const (
-	timeoutAt    = 8
-	sessionAt    = 12
-	passwordAt   = 24
-	greetingSize = 40
+	timeoutOffset  = 8
+	sessionOffset  = 12
+	passwordOffset = 24
+	handshakeSize  = 40
 )
 
 const opCloseSession = 1<<32 - 11
 
-func isGranted(greeting []byte) bool { return int32(binary.BigEndian.Uint32(greeting[timeoutAt:])) > 0 }
+func isGranted(greeting []byte) bool {
+	return int32(binary.BigEndian.Uint32(greeting[timeoutOffset:])) > 0
+}
 
 func (c *client) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
-	missing := greetingSize - len(c.greeting)
-	c.greeting = append(c.greeting, p[:min(n, missing)]...)
-	if missing > 0 && n >= missing && c.greeting[0] == 0 && isGranted(c.greeting) { // the answer to srvr is text
-		c.all.mu.Lock()
-		c.all.passwords[int64(binary.BigEndian.Uint64(c.greeting[sessionAt:]))] = c.greeting[passwordAt:]
-		c.all.mu.Unlock()
+	missing := handshakeSize - len(c.handshake)
+	c.handshake = append(c.handshake, p[:min(n, missing)]...)
+	if missing > 0 && n >= missing && c.handshake[0] == 0 && isGranted(c.handshake) { // the answer to srvr is text
+		c.pool.mu.Lock()
+		c.pool.passwords[int64(binary.BigEndian.Uint64(c.handshake[sessionOffset:]))] = c.handshake[passwordOffset:]
+		c.pool.mu.Unlock()
 	}
 	if errors.Is(err, io.EOF) { // go-zookeeper leaves the socket of an expired session open
 		c.Close()
@@ -133,17 +135,17 @@ func (c *client) Read(p []byte) (int, error) {
 }
 
 func (c *client) Close() error {
-	c.all.mu.Lock()
-	delete(c.all.open, c)
-	c.all.mu.Unlock()
+	c.pool.mu.Lock()
+	delete(c.pool.open, c)
+	c.pool.mu.Unlock()
 	return c.Conn.Close()
 }
 
 // endSession attaches to a session with its password, and closes it. A client that still runs may take its session back
 // in between, so that is repeated until the server no longer knows the session.
 func (all *clients) endSession(session int64, server string) (ended bool) {
-	all.ending.Lock()
-	defer all.ending.Unlock()
+	all.endSessionMu.Lock()
+	defer all.endSessionMu.Unlock()
 	all.mu.Lock()
 	password := all.passwords[session]
 	all.mu.Unlock()
@@ -179,7 +181,7 @@ func closeSession(server string, session int64, password []byte) (existed bool, 
 	if _, err := conn.Write(withLength(request)); err != nil {
 		return false, err
 	}
-	greeting := make([]byte, greetingSize)
+	greeting := make([]byte, handshakeSize)
 	if _, err := io.ReadFull(conn, greeting); err != nil || !isGranted(greeting) {
 		return false, err
 	}

@@ -85,7 +85,7 @@ func (c *Chroot) Multi(session int64, ops []server.Op) (results []server.OpResul
 			Ephemeral: op.Flags == server.Ephemeral, Sequential: op.Flags == server.Sequential})
 	}
 	c.mu.Lock()
-	conn := c.extra[session]
+	conn := c.sessions[session]
 	if session == 0 && !c.closed {
 		conn = c.conn
 	}
@@ -146,15 +146,15 @@ func (c *Chroot) CreateSession(time.Duration) (id int64, password []byte) {
 	id = conn.State().SessionID
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.extra[id] = conn
+	c.sessions[id] = conn
 	return id, nil
 }
 
 // Expire closes the session if it belongs to the lab, and reports whether it did so.
 func (c *Chroot) Expire(session int64) bool {
 	c.mu.Lock()
-	conn := c.extra[session]
-	delete(c.extra, session)
+	conn := c.sessions[session]
+	delete(c.sessions, session)
 	c.mu.Unlock()
 	if conn != nil {
 		conn.Close()
@@ -163,10 +163,10 @@ func (c *Chroot) Expire(session int64) bool {
 	return c.Unreachable() == nil && c.clients.endSession(session, c.conn.State().Server)
 }
 
-func (c *Chroot) closeExtra() {
+func (c *Chroot) closeSessions() {
 	c.mu.Lock()
-	extra := c.extra
-	c.extra = map[int64]*zkwatch.Conn{}
+	extra := c.sessions
+	c.sessions = map[int64]*zkwatch.Conn{}
 	c.mu.Unlock()
 	for _, conn := range extra {
 		conn.Close()
