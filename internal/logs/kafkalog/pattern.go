@@ -7,112 +7,115 @@ import (
 	"kstate/model"
 )
 
+// This file parses the output of a log4j PatternLayout without knowing its pattern. The parser scans
+// a line for timestamps until it reaches the level. It then strips the layout's remaining fields
+// from both ends of the rest, recognizing each by its shape. What is left is the message:
+//
+//	kafka-0 | [2026-12-17 14:24:16,440] INFO [main] Starting up (kafka.server.KafkaServer)
+//	origin     time                    level head   message     tail
+
 // An entry holds the parts of a parsed log line, regardless of its layout. Any part may be missing.
 type entry struct {
-	time       stamp
-	outer      stamp // the timestamp added by a container or log collector
-	level      model.Level
-	hasLevel   bool
-	hasLogger  bool   // a logger name was found
-	logger     string // the logger name, unless it was truncated
-	loggerLast bool   // the logger name followed the message, so the message is complete
-	bare       bool   // the message came from a field of its own, with no log4j layout
-	origin     string // the pod, host or file that the line came from
-	text       string
-	exception  exception // set if the stack trace was in the same record
+	time   stamp
+	outer  stamp  // the timestamp added by a container or log collector
+	origin string // the line's prefix, which names the pod, host or file that it came from
 
+	level    model.Level
+	hasLevel bool
+
+	logger     string // the logger name, unless it was truncated
+	hasLogger  bool   // the layout included a logger name, even a truncated one
+	loggerLast bool   // the logger name followed the message, so the message is complete
+
+	text      string    // the message
+	exception exception // set if the stack trace was in the same record
+
+	bare              bool // the message came from a field of its own, with no log4j layout
 	inZooKeeperLayout bool
 }
 
-var levels = map[string]model.Level{"TRACE": model.Trace, "DEBUG": model.Debug, "INFO": model.Info,
-	"WARN": model.Warn, "WARNING": model.Warn, "ERROR": model.Error, "FATAL": model.Error}
+var levels = map[string]model.Level{
+	"TRACE":   model.Trace,
+	"DEBUG":   model.Debug,
+	"INFO":    model.Info,
+	"WARN":    model.Warn,
+	"WARNING": model.Warn,
+	"ERROR":   model.Error,
+	"FATAL":   model.Error,
+}
 
 // maxHeadBytes is how far into a line its message may begin.
 const maxHeadBytes = 1000
 
-func isLetter(b byte) bool { return b >= 'a' && b <= 'z' || isUpper(b) }
-func isUpper(b byte) bool  { return b >= 'A' && b <= 'Z' }
+// truncate returns at most the first n bytes of s.
+func truncate(s string, n int) string { return s[:min(len(s), n)] }
 
-// controllerPrefixes begin the messages that tell of a controller's work.
-var controllerPrefixes = []string{"[Controller id=", "[Broker id=", "[Topic Deletion Manager ", "[Partition ", "[Controller "}
-
-func hasControllerPrefix(s string) bool {
-	for _, name := range controllerPrefixes {
-		if strings.HasPrefix(s, name) {
-			return true
-		}
-	}
-	return false
-}
-
-// indexControllerPrefix is the place of the first speaker, or -1.
-func indexControllerPrefix(s string) int {
-	for i := 0; ; i++ {
-		n := strings.IndexByte(s[i:], '[')
-		if n < 0 {
-			return -1
-		}
-		if i += n; hasControllerPrefix(s[i:]) {
-			return i
-		}
-	}
-}
-
-// levelAt reads the level at the beginning of s. n is 0 if there is none.
-func levelAt(s string) (level model.Level, n int) {
-	for n < len(s) && isUpper(s[n]) {
-		n++
-	}
-	if n < len("INFO") || n < len(s) && !strings.ContainsRune(" \t]):|,;>\"", rune(s[n])) {
-		return level, 0
-	}
-	level, ok := levels[s[:n]]
-	if !ok {
-		return level, 0
-	}
-	return level, n
-}
-
-// parsePattern reads a line that a PatternLayout has written. Without a level or a speaker, the line
-// is the rest of another, such as a stack trace, and all of it is the text.
+// parsePattern parses a line that a PatternLayout has written. A line that has neither a level nor
+// one of the controllerPrefixes continues an earlier message, as a stack trace does. All of such a
+// line becomes the entry's text.
 func parsePattern(line string) entry {
-	e, begins := entry{}, 0
+	var e entry
+	timeStart := 0
 	for i := 0; i < min(len(line), maxHeadBytes); i++ {
-		if i > 0 && (isLetter(line[i-1]) || isDigit(line[i-1])) {
+		insideWord := i > 0 && (isLetter(line[i-1]) || isDigit(line[i-1]))
+		if insideWord {
 			continue
 		}
+
 		if t, n := stampAt(line[i:]); n > 0 {
 			e.setTime(t)
-			begins, i = i, i+n-1
+			timeStart = i
+			i += n - 1
 			continue
 		}
+
 		level, n := levelAt(line[i:])
 		if n == 0 && !hasControllerPrefix(line[i:]) {
 			continue
 		}
-		e.level, e.hasLevel = level, n > 0
+		e.level = level
+		e.hasLevel = n > 0
 		e.inZooKeeperLayout = strings.Contains(line[:i], zooKeeperLayout)
-		before := e.time
-		rest := line[i+n:]
-		if e.time.wall == 0 {
-			begins = i
+
+		// The origin is whatever precedes the time or, if there is no time so far, the level.
+		e.origin = line[:i]
+		if e.time.isSet() {
+			e.origin = line[:timeStart]
 		}
-		backslashes := strings.Contains(line[:i], `":`) || strings.Contains(line[:i], `="`)
-		if field := line[:len(line)-len(strings.TrimLeft(rest, "\",; \t"))]; strings.HasSuffix(field, `"`) { // the message has a column of its own
-			rest = unquoteRest(line[len(field):], backslashes)
-		} else if endsWithOpenQuote(line[:begins]) {
-			rest = unquoteRest(rest, backslashes)
+
+		timeBeforeLevel := e.time
+		rest := e.unquotedAfterLevel(line, i, n)
+		rest = e.consumeHead(rest)
+		e.text = e.consumeTail(rest)
+		if e.time != timeBeforeLevel { // Kafka's own time follows the level
+			e.origin = line[:i]
 		}
-		if e.text = e.consumeTail(e.consumeHead(rest)); e.time != before {
-			begins = i
-		}
-		e.origin = line[:begins]
 		return e
 	}
 	return entry{text: line}
 }
 
-// setTime lets the last of several times count: the others were put before the line.
+// isTimedLine reports whether text parses as a log line with a timestamp.
+func isTimedLine(text string) bool {
+	e := parsePattern(text)
+	return e.time.isSet()
+}
+
+// levelAt parses the level at the start of s and returns its length, which is 0 if there is none.
+func levelAt(s string) (level model.Level, n int) {
+	name := upperWordAt(s, " \t]):|,;>\"")
+	if len(name) < len("INFO") {
+		return level, 0
+	}
+	level, ok := levels[name]
+	if !ok {
+		return level, 0
+	}
+	return level, len(name)
+}
+
+// setTime replaces the entry's time. Of several times in a line, the last is Kafka's own. The others
+// were added by containers or collectors, and are useful only if they have a zone.
 func (e *entry) setTime(t stamp) {
 	if e.time.hasZone() {
 		e.outer = e.time
@@ -120,35 +123,60 @@ func (e *entry) setTime(t stamp) {
 	e.time = t
 }
 
-// endsWithOpenQuote reports whether a quote has been opened just before Kafka's own line.
+// unquotedAfterLevel returns the part of line that follows the level. If that part is in a quoted
+// field of CSV, JSON or logfmt, it returns only the rest of that field, unquoted.
+func (e *entry) unquotedAfterLevel(line string, levelStart, levelLen int) string {
+	before := line[:levelStart]
+	after := line[levelStart+levelLen:]
+	backslashEscapes := strings.Contains(before, `":`) || strings.Contains(before, `="`)
+
+	// The message may have a column of its own, as in INFO,"Starting up".
+	message := strings.TrimLeft(after, "\",; \t")
+	if strings.HasSuffix(line[:len(line)-len(message)], `"`) {
+		return unquoteRest(message, backslashEscapes)
+	}
+
+	// Or Kafka's whole line may be one field.
+	if endsWithOpenQuote(e.origin) {
+		return unquoteRest(after, backslashEscapes)
+	}
+	return after
+}
+
+// endsWithOpenQuote reports whether a quote is opened just before Kafka's own line.
 func endsWithOpenQuote(prefix string) bool {
 	return strings.HasSuffix(strings.TrimSuffix(prefix, "["), `"`)
 }
 
-// unquoteRest is the rest of a field in quotes: of CSV, or with backslashes.
-func unquoteRest(s string, backslashes bool) string {
+// unquoteRest unescapes the rest of a quoted field, up to the closing quote or the first escaped
+// line break. Without backslashEscapes, a quote is escaped by doubling it, as in CSV.
+func unquoteRest(s string, backslashEscapes bool) string {
+	const escapedEquals = `\u003d` // as Gson and Docker write it
 	var b strings.Builder
 	for i := 0; i < len(s); i++ {
-		switch rest := s[i:]; {
-		case backslashes && matchesShape(rest, `\n`):
+		rest := s[i:]
+		switch {
+		case backslashEscapes && matchesShape(rest, `\n`):
 			return b.String()
-		case backslashes && matchesShape(rest, `\u003d`): // Gson and Docker write = that way
+		case backslashEscapes && matchesShape(rest, escapedEquals):
 			b.WriteByte('=')
-			i += len(`\u003d`) - 1
-			continue
-		case backslashes && matchesShape(rest, `\?`), !backslashes && matchesShape(rest, `""`):
+			i += len(escapedEquals) - 1
+		case backslashEscapes && matchesShape(rest, `\?`), !backslashEscapes && matchesShape(rest, `""`):
 			i++
+			b.WriteByte(s[i])
 		case s[i] == '"':
 			return b.String()
+		default:
+			b.WriteByte(s[i])
 		}
-		b.WriteByte(s[i])
 	}
 	return b.String()
 }
 
 const separators = " \t-:|,;>"
 
-// consumeHead skips what follows the level: a time, a thread, a logger, a place in the source.
+// consumeHead strips the fields between the level and the message: a time, a thread, a logger or a
+// source location. It stores the time and the logger in e.
 func (e *entry) consumeHead(s string) string {
 	s = strings.TrimLeft(s, " ])")
 	for {
@@ -156,122 +184,115 @@ func (e *entry) consumeHead(s string) string {
 		if hasControllerPrefix(s) {
 			return s
 		}
-		bare := strings.TrimPrefix(s, "[")
-		if t, n := stampAt(bare); n > 0 {
+
+		unbracketed := strings.TrimPrefix(s, "[")
+		if t, n := stampAt(unbracketed); n > 0 {
 			e.setTime(t)
-			s = strings.TrimPrefix(bare[n:], "]")
+			s = strings.TrimPrefix(unbracketed[n:], "]")
 			continue
 		}
+
 		word, rest := firstWord(s)
-		switch name := strings.Trim(word, "[]()<>:,"); {
-		case word == "", strings.HasPrefix(word, "[ZooKeeperClient"), strings.HasPrefix(word, "[KafkaApi-"):
-		case isLogger(name) && !e.hasLogger:
+		if word == "" || strings.HasPrefix(word, "[ZooKeeperClient") || strings.HasPrefix(word, "[KafkaApi-") {
+			break
+		}
+		name := strings.Trim(word, "[]()<>:,")
+		if isLogger(name) && !e.hasLogger {
 			e.hasLogger = true
 			e.logger = name
-			s = rest
-			continue
-		case name != "main" && (strings.HasSuffix(word, "]:") || strings.HasSuffix(word, "],")): // a thread names itself that way in its messages
-		case name == "", isThread(name), word[0] == '[' && word[len(word)-1] == ']' && !strings.ContainsAny(name, " ="),
-			strings.Contains(name, ".scala:"), strings.HasPrefix(rest, " - ") && !strings.Contains(name, " "):
-			s = rest
-			continue
+		} else if !isHeadField(word, name, rest) {
+			break
 		}
-		if i := indexControllerPrefix(s[:min(len(s), maxHeadBytes)]); i > 0 {
-			return s[i:]
-		}
-		return s
+		s = rest
 	}
+
+	// Fields of an unknown shape may remain before a controller's message.
+	if i := indexControllerPrefix(truncate(s, maxHeadBytes)); i > 0 {
+		return s[i:]
+	}
+	return s
 }
 
-// firstWord takes what is in brackets as one word.
-func firstWord(s string) (word, rest string) {
-	from := 0
-	if strings.HasPrefix(s, "[") {
-		if from = strings.IndexByte(s, ']') + 1; matchesShape(s[from:], "[") {
-			return s[:from], s[from:]
-		}
-	}
-	n := strings.IndexAny(s[from:], " \t|")
-	if n < 0 {
-		return "", s // the message must be left
-	}
-	return s[:from+n], s[from+n:]
-}
-
-var (
-	// loggerName may be shortened, as in k.c.KafkaController, and have a method or a line after it.
-	loggerName = regexp.MustCompile(`^(?:(?:[a-z]+\.)+(?:logger|[A-Z][\w$]*)|logger|KafkaController|TopicDeletionManager|RequestSendThread)(?:[.:#@(][\w$.:()]*)?$`)
-	threadName = regexp.MustCompile(`^(?:main|[\w/][^\s=,]*-[^\s=,]*(?:[tT]hread|handler|scheduler|hook)[^\s=,]*|[tT]hread-\d+)$`)
-)
-
-// isLogger spares the usual names and words the expression, which would take a fifth of a replay.
-func isLogger(name string) bool {
-	if isMessage(name) || strings.HasSuffix(name, "Exception") {
+// isHeadField reports whether word belongs to the layout rather than to the message. The name is the
+// word without its punctuation, and rest is the text after it.
+func isHeadField(word, name, rest string) bool {
+	// Some of Kafka's threads start their messages with their own name, as in "[SomeThread]: ".
+	if name != "main" && (strings.HasSuffix(word, "]:") || strings.HasSuffix(word, "],")) {
 		return false
 	}
-	return name == "state.change.logger" || isClassName(name) || loggerName.MatchString(name)
+
+	bracketed := word[0] == '[' && word[len(word)-1] == ']'
+	return name == "" ||
+		isThread(name) ||
+		(bracketed && !strings.ContainsAny(name, " =")) ||
+		strings.Contains(name, ".scala:") ||
+		(strings.HasPrefix(rest, " - ") && !isMessage(name))
 }
 
-// isMessage tells that a word in brackets begins a message, as "Log partition=t-0" does.
-func isMessage(name string) bool { return strings.IndexByte(name, ' ') >= 0 }
-
-// isClassName is true for a name of letters alone, such as kafka.log.LogManager.
-func isClassName(name string) bool {
-	begin := 0 // of the present part
-	for i := range len(name) {
-		switch {
-		case name[i] == '.' && i > begin && !isUpper(name[begin]):
-			begin = i + 1
-		case !isLetter(name[i]), isUpper(name[i]) && !isUpper(name[begin]):
-			return false
+// firstWord splits s after its first word. Text in brackets counts as one word. If s has only one
+// word, it must be the message, so word is "".
+func firstWord(s string) (word, rest string) {
+	afterBracket := 0
+	if strings.HasPrefix(s, "[") {
+		afterBracket = strings.IndexByte(s, ']') + 1
+		if strings.HasPrefix(s[afterBracket:], "[") {
+			return s[:afterBracket], s[afterBracket:]
 		}
 	}
-	return begin > 0 && begin < len(name) && isUpper(name[begin])
+
+	n := strings.IndexAny(s[afterBracket:], " \t|")
+	if n < 0 {
+		return "", s
+	}
+	end := afterBracket + n
+	return s[:end], s[end:]
 }
 
-func isThread(name string) bool {
-	return name == "controller-event-thread" || (name == "main" || strings.Contains(name, "-") && !isMessage(name)) && threadName.MatchString(name)
-}
-
-// consumeTail drops what follows the message: a logger, a thread, a level or a time.
+// consumeTail strips the fields that follow the message: a logger, a thread, a level or a time. It
+// stores the logger, level and time in e.
 func (e *entry) consumeTail(s string) string {
 	for {
 		s = strings.TrimRight(s, " \t")
-		if e.time.wall == 0 {
+		if !e.time.isSet() {
 			s = e.consumeTrailingTime(s)
 		}
-		i := strings.LastIndexAny(s, " \t")
-		if i < 0 {
+
+		end := strings.LastIndexAny(s, " \t") // where s ends once its last word is stripped
+		if end < 0 {
 			return s
 		}
-		word := s[i+1:]
+		word := s[end+1:]
 		name := strings.Trim(word, "[]()")
 		enclosed := word[0] == '(' || word[0] == '['
+		mayBeLogger := enclosed || strings.HasPrefix(name, "kafka.") || strings.HasPrefix(name, "state.")
 		level, isLevel := levels[name]
+
 		switch {
 		case isLevel && !e.hasLevel:
-			e.level, e.hasLevel = level, true
-		case !e.hasLogger && (enclosed || strings.HasPrefix(name, "kafka.") || strings.HasPrefix(name, "state.")) && isLogger(name):
-			e.hasLogger, e.loggerLast = true, true
+			e.level = level
+			e.hasLevel = true
+		case !e.hasLogger && mayBeLogger && isLogger(name):
+			e.hasLogger = true
+			e.loggerLast = true
 			e.logger = name
-		case enclosed && isThread(name), word == "[]", word[0] == '[' && endsWithLogger(s[:i]):
-		case !e.hasLogger && indexKafkaLogger(s) >= 0: // more columns follow, or its name is cut off
-			e.hasLogger, e.loggerLast, i = true, true, indexKafkaLogger(s)
+		case enclosed && isThread(name), word == "[]", word[0] == '[' && endsWithLogger(s[:end]):
+			// A thread or a logging context is stripped but not stored.
+		case !e.hasLogger && indexKafkaLogger(s) >= 0:
+			// The logger's name is truncated, or more columns follow it.
+			e.hasLogger = true
+			e.loggerLast = true
+			end = indexKafkaLogger(s)
 		default:
 			return s
 		}
-		s = strings.TrimSuffix(strings.TrimSuffix(s[:i], " -"), " |")
+		s = strings.TrimSuffix(s[:end], " -")
+		s = strings.TrimSuffix(s, " |")
 	}
 }
 
-func endsWithLogger(s string) bool {
-	name, closed := strings.CutSuffix(s[strings.LastIndexByte(s, '(')+1:], ")")
-	return closed && isLogger(name)
-}
+const maxStampBytes = len("[2026-12-17T14:24:16.440412907+01:00]")
 
-// maxStampBytes is that of 2026-12-17T14:24:16.440412907+01:00, in brackets.
-const maxStampBytes = 37
-
+// consumeTrailingTime strips the timestamp at the end of s, if there is one, and stores it in e.
 func (e *entry) consumeTrailingTime(s string) string {
 	for i := max(0, len(s)-maxStampBytes); i < len(s); i++ {
 		if t, n := stampAt(s[i:]); n > 0 && strings.Trim(s[i+n:], "])") == "" {
@@ -281,3 +302,82 @@ func (e *entry) consumeTrailingTime(s string) string {
 	}
 	return s
 }
+
+// controllerPrefixes start the messages that describe a controller's work.
+var controllerPrefixes = []string{"[Controller id=", "[Broker id=", "[Topic Deletion Manager ", "[Partition ", "[Controller "}
+
+func hasControllerPrefix(s string) bool {
+	for _, prefix := range controllerPrefixes {
+		if strings.HasPrefix(s, prefix) {
+			return true
+		}
+	}
+	return false
+}
+
+// indexControllerPrefix returns the index of the first of the controllerPrefixes in s, or -1.
+func indexControllerPrefix(s string) int {
+	for i := 0; ; i++ {
+		n := strings.IndexByte(s[i:], '[')
+		if n < 0 {
+			return -1
+		}
+		i += n
+		if hasControllerPrefix(s[i:]) {
+			return i
+		}
+	}
+}
+
+var (
+	// loggerName matches names such as state.change.logger, k.c.KafkaController and
+	// KafkaController:70. A method or a line number may follow the name.
+	loggerName = regexp.MustCompile(`^(?:(?:[a-z]+\.)+(?:logger|[A-Z][\w$]*)|logger|KafkaController|TopicDeletionManager|RequestSendThread)(?:[.:#@(][\w$.:()]*)?$`)
+	// threadName matches names such as main, data-plane-kafka-request-handler-0 and Thread-3.
+	threadName = regexp.MustCompile(`^(?:main|[\w/][^\s=,]*-[^\s=,]*(?:[tT]hread|handler|scheduler|hook)[^\s=,]*|[tT]hread-\d+)$`)
+)
+
+// isLogger reports whether name is a logger's. It decides the common cases without loggerName, which
+// would take a fifth of a replay's time.
+func isLogger(name string) bool {
+	if isMessage(name) || strings.HasSuffix(name, "Exception") {
+		return false
+	}
+	return name == "state.change.logger" || isClassName(name) || loggerName.MatchString(name)
+}
+
+// isThread reports whether name is a thread's. It decides the common cases without threadName.
+func isThread(name string) bool {
+	if name == "controller-event-thread" {
+		return true
+	}
+	mayMatch := name == "main" || (strings.Contains(name, "-") && !isMessage(name))
+	return mayMatch && threadName.MatchString(name)
+}
+
+func endsWithLogger(s string) bool {
+	name, closed := strings.CutSuffix(s[strings.LastIndexByte(s, '(')+1:], ")")
+	return closed && isLogger(name)
+}
+
+// isMessage reports whether a word in brackets starts a message, as "Log partition=t-0" does.
+func isMessage(name string) bool { return strings.IndexByte(name, ' ') >= 0 }
+
+// isClassName reports whether name is a lowercase package followed by a capitalized class, using
+// only letters and dots, as in kafka.log.LogManager.
+func isClassName(name string) bool {
+	partStart := 0
+	for i := range len(name) {
+		inPackage := !isUpper(name[partStart])
+		switch {
+		case name[i] == '.' && i > partStart && inPackage:
+			partStart = i + 1
+		case !isLetter(name[i]), isUpper(name[i]) && inPackage:
+			return false
+		}
+	}
+	return partStart > 0 && partStart < len(name) && isUpper(name[partStart])
+}
+
+func isLetter(b byte) bool { return (b >= 'a' && b <= 'z') || isUpper(b) }
+func isUpper(b byte) bool  { return b >= 'A' && b <= 'Z' }
