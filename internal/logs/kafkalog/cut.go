@@ -6,89 +6,129 @@ import (
 	"kstate/model"
 )
 
-// Terminals, pagers and mail cut lines off or wrap them. Half a line would be a false one: "ISR 1,2,3"
-// may have become "ISR 1,2".
-
-// truncationDetector tracks how a file's lines end, in order to detect truncated or wrapped lines.
+// A truncationDetector finds the lines of a file that a terminal, pager or mail program has cut off
+// or wrapped. Half a line would be misleading: "ISR 1,2,3" may have become "ISR 1,2".
+//
+// It uses four signs:
+//   - A line ends with the mark that less or journalctl leaves.
+//   - A line has no logger name, although the file's layout ends each line with one.
+//   - The next line has no time and reads like the rest of a controller's message.
+//   - Many lines end in the same column. If all lines are cut off, this may be the only sign.
 type truncationDetector struct {
-	loggerLast  bool // the file's layout puts the logger name last
-	cut         tally
+	loggerLast  bool  // the file's layout puts the logger name last
+	cut         tally // lines that are known to be cut off or wrapped
 	suspect     tally // lines without a logger name, read before loggerLast was known
 	mayContinue bool  // the previous line didn't end with a logger name, so it may be wrapped
 
-	lines, maxWidth, widestLines int
-	lastWords                    map[string]bool // the distinct last words of the widest lines
+	// Statistics of the line widths, kept by measure.
+	lines       int
+	maxWidth    int
+	widestLines int             // how many lines have maxWidth
+	lastWords   map[string]bool // the distinct last words of those lines
 }
 
-// checkMessage takes a line that matters, or may have if it were whole. Warnings and errors may have several lines, and are only quoted.
-func (n *truncationDetector) checkMessage(e *entry, number int) bool {
-	switch {
-	case e.loggerLast, e.bare, e.level >= model.Warn, len(e.text) > maxTextBytes/2:
+// checkMessage records how a message ends and reports whether it is known to be cut off. Call it for
+// messages that are relevant, or that might be if they were complete. It accepts all warnings and
+// errors, because they may span several lines and are only quoted.
+func (n *truncationDetector) checkMessage(e *entry, lineNumber int) (isCut bool) {
+	if e.loggerLast || e.bare || e.level >= model.Warn || len(e.text) > maxTextBytes/2 {
 		return false
-	case n.loggerLast && !e.hasLogger, strings.HasSuffix(e.text, ">"), strings.HasSuffix(e.text, "…"): // as less and journalctl mark it
-		n.cut.add(number)
+	}
+
+	lacksLogger := n.loggerLast && !e.hasLogger
+	hasMark := strings.HasSuffix(e.text, ">") || strings.HasSuffix(e.text, "…")
+	if lacksLogger || hasMark {
+		n.cut.add(lineNumber)
 		return true
-	case !e.hasLogger:
-		n.suspect.add(number)
+	}
+
+	if !e.hasLogger {
+		n.suspect.add(lineNumber)
 	}
 	n.mayContinue = true
 	return false
 }
 
-// checkContinuation takes a line without a time: the rest of a wrapped one, or of a stack trace.
-func (n *truncationDetector) checkContinuation(text string, number int) {
-	n.loggerLast = n.loggerLast || strings.HasSuffix(text, ")") && indexKafkaLogger(" "+text) >= 0
-	if n.mayContinue && !strings.ContainsAny(text, "$#|/\"") && !strings.Contains(text, "Exception") && // not a prompt either
-		(strings.Contains(text, "artition") || strings.Contains(text, "eplica") || strings.Contains(text, "brokers")) {
-		n.cut.add(number - 1)
+// checkContinuation examines a line without a time, which may be the rest of a wrapped line.
+func (n *truncationDetector) checkContinuation(text string, lineNumber int) {
+	if !n.loggerLast && strings.HasSuffix(text, ")") && indexKafkaLogger(" "+text) >= 0 {
+		n.loggerLast = true
+	}
+	if n.mayContinue && looksWrapped(text) {
+		n.cut.add(lineNumber - 1)
 	}
 	n.mayContinue = false
 }
 
-// indexKafkaLogger is the place of the logger after a message, of which the end may be missing, or -1.
+// looksWrapped reports whether text reads like part of a controller's message, rather than like a
+// shell prompt or a stack trace.
+func looksWrapped(text string) bool {
+	if strings.ContainsAny(text, "$#|/\"") || strings.Contains(text, "Exception") {
+		return false
+	}
+	// The first letters are omitted to match either case.
+	return strings.Contains(text, "artition") || strings.Contains(text, "eplica") || strings.Contains(text, "brokers")
+}
+
+// indexKafkaLogger returns the index of the " (" that introduces one of Kafka's logger names after a
+// message, or -1. The end of the name may be missing.
 func indexKafkaLogger(text string) int {
 	i := strings.LastIndex(text, " (")
-	for _, begins := range []string{"state.change", "kafka.controller", "kafka.cluster", "kafka.server", "kafka.zk"} {
-		if i >= 0 && strings.HasPrefix(text[i+len(" ("):], begins) {
+	if i < 0 {
+		return -1
+	}
+
+	name := text[i+len(" ("):]
+	for _, prefix := range []string{"state.change", "kafka.controller", "kafka.cluster", "kafka.server", "kafka.zk"} {
+		if strings.HasPrefix(name, prefix) {
 			return i
 		}
 	}
 	return -1
 }
 
-// manyEndings is more than whole lines of one length have.
+// manyEndings is more distinct last words than complete lines of one width have.
 const manyEndings = 4
 
-// measure takes a line with a time. If all are cut, only their width shows it.
+// measure adds a timestamped line to the statistics of line widths.
 func (n *truncationDetector) measure(line string) {
-	if n.lines++; len(line) < n.maxWidth || n.loggerLast {
+	n.lines++
+	if len(line) < n.maxWidth || n.loggerLast {
 		return
 	}
 	if len(line) > n.maxWidth {
-		n.maxWidth, n.widestLines, n.lastWords = len(line), 0, map[string]bool{}
+		n.maxWidth = len(line)
+		n.widestLines = 0
+		n.lastWords = map[string]bool{}
 	}
-	if n.widestLines++; len(n.lastWords) < manyEndings {
+	n.widestLines++
+
+	// Words that differ only in their numbers count as one, as do all partitions and times.
+	if len(n.lastWords) < manyEndings {
 		word := line[strings.LastIndexByte(line, ' ')+1:]
-		if strings.Contains(word, "-") { // a partition, or a time
+		if strings.Contains(word, "-") {
 			word = "-"
 		}
 		n.lastWords[strings.Trim(word, "0123456789,.:()[]")] = true
 	}
 }
 
-// doubt is empty if all lines seem whole.
+// doubt describes the truncated lines for the user. It returns "" if all lines seem complete.
 func (n *truncationDetector) doubt() string {
 	const advice = ", so the history is not complete: give the log as Kafka has written it"
+
 	cut := n.cut
 	if n.loggerLast && n.suspect.count > 0 {
-		cut = tally{cut.count + n.suspect.count, n.suspect.first}
+		cut = tally{count: cut.count + n.suspect.count, first: n.suspect.first}
 	}
+	overQuarterAreWidest := 4*n.widestLines > n.lines
+
 	switch {
 	case cut.count == 1:
 		return cut.String() + " is cut off or wrapped" + advice
 	case cut.count > 1:
 		return cut.String() + " are cut off or wrapped" + advice
-	case !n.loggerLast && len(n.lastWords) == manyEndings && 4*n.widestLines > n.lines:
+	case !n.loggerLast && len(n.lastWords) == manyEndings && overQuarterAreWidest:
 		return "many lines end in the same column, as if cut off or wrapped" + advice
 	}
 	return ""
