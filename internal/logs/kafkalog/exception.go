@@ -7,55 +7,12 @@ import (
 	"kstate/model"
 )
 
-// The reason for a warning or an error is mostly in the exception below it.
-
-// exceptionLine describes a stack trace line that names an exception.
-type exceptionLine struct {
-	prefix  string // any prefix added by a container or log collector
-	isCause bool   // the line begins with "Caused by: "
-	text    string // the unqualified class name and the message
-}
-
-const maxExceptionBytes = 1000
-
-// isFrame reports whether a line is a frame of a stack trace, without a prefix. Those are most of an outage's log.
-func isFrame(line string) bool { return strings.HasPrefix(line, "at ") && strings.HasSuffix(line, ")") }
-
-// matchException is nil for any other line, such as a frame of the stack. It is a loop, because an expression would
-// take a quarter of the time of an outage's log.
-func matchException(line string) *exceptionLine {
-	line = strings.TrimSpace(line[:min(len(line), maxExceptionBytes)])
-	if isFrame(line) || (!strings.Contains(line, "Exception") && !strings.Contains(line, "Error")) {
-		return nil
-	}
-	for i := range len(line) {
-		if i > 0 && !strings.ContainsRune(" \t:|]-", rune(line[i-1])) {
-			continue
-		}
-		rest, isCause := strings.CutPrefix(line[i:], "Caused by: ")
-		if text := shortException(rest); text != "" {
-			return &exceptionLine{prefix: line[:i], isCause: isCause, text: text}
-		}
-	}
-	return nil
-}
-
-// shortException returns "" unless a text begins with the full name of an exception, which a colon or nothing follows.
-func shortException(text string) string {
-	end := 0
-	for end < len(text) && (isLetter(text[end]) || isDigit(text[end]) || text[end] == '.' || text[end] == '$' || text[end] == '_') {
-		end++
-	}
-	name := text[:end]
-	isException := strings.HasSuffix(name, "Exception") || strings.HasSuffix(name, "Error")
-	if !isException || (end < len(text) && text[end] != ':') {
-		return ""
-	}
-	if hasPackage := strings.Contains(name, ".") && isLetter(name[0]) && !isUpper(name[0]); !hasPackage {
-		return ""
-	}
-	return text[strings.LastIndexAny(name, ".$")+1:]
-}
+// The reason for a warning or an error is usually in its stack trace. This file finds that trace and
+// summarizes it. A trace can be in any of these places:
+//   - On the lines below the message (see warning).
+//   - On the message's own line, with escaped line breaks (see parseWithTrace).
+//   - In other fields of a JSON or CSV record (see fields.exception).
+//   - On the lines above the message, in a file that is newest first (see traceAbove).
 
 // An exception summarizes a stack trace by its first exception and its root cause.
 type exception struct {
@@ -64,10 +21,12 @@ type exception struct {
 	causesDropped bool // a log collector dropped the causes
 }
 
-// add takes a result of matchException.
+// add adds the next line of the stack trace, as returned by matchException. It ignores nil.
 func (x *exception) add(m *exceptionLine) {
+	if m == nil || x.complete {
+		return
+	}
 	switch {
-	case m == nil || x.complete:
 	case x.first == "":
 		x.first = m.text
 	case m.isCause:
@@ -84,27 +43,67 @@ func (x exception) String() string {
 	return x.first + "; caused by " + x.root
 }
 
-// What log4j's layouts and the collectors call the parts of an exception.
-var (
-	traceNames  = []string{"stack_trace", "stacktrace", "exception.stacktrace", "error.stack_trace", "error.stack", "exception", "throwable", "full_message", "kafka.log.trace.full"}
-	classNames  = []string{"thrown.name", "exception.exception_class", "exception.type", "error.type", "kafka.log.trace.class"}
-	reasonNames = []string{"thrown.message", "exception.exception_message", "exception.message", "error.message", "kafka.log.trace.message"}
-)
-
-// exception looks in the further lines of the message, and in the other fields.
-func (f fields) exception(further string) (x exception) {
-	x = exceptionIn(cmp.Or(f.first(traceNames), further))
-	if x.first == "" {
-		x = exceptionIn(f.first(classNames) + ": " + f.first(reasonNames))
-		x.causesDropped = x.root == "" && f["kafka.log.trace.class"] != ""
-	}
-	if x.first != "" && x.root == "" && f[rootCauseName] != "" {
-		x.add(matchException("Caused by: " + f[rootCauseName]))
-	}
-	return x
+// An exceptionLine is a stack trace line that names an exception.
+type exceptionLine struct {
+	prefix  string // any prefix added by a container or log collector
+	isCause bool   // the line begins with "Caused by: "
+	text    string // the unqualified class name and the message
 }
 
-// exceptionIn reads a stack trace.
+const maxExceptionBytes = 1000
+
+// matchException parses a line that names an exception. It returns nil for any other line, such as a
+// stack frame. A regular expression would take a quarter of the time needed to read an outage's log.
+func matchException(line string) *exceptionLine {
+	line = strings.TrimSpace(truncate(line, maxExceptionBytes))
+	if isFrame(line) {
+		return nil
+	}
+	if !strings.Contains(line, "Exception") && !strings.Contains(line, "Error") {
+		return nil
+	}
+
+	for i := range len(line) {
+		startsWord := i == 0 || strings.ContainsRune(" \t:|]-", rune(line[i-1]))
+		if !startsWord {
+			continue
+		}
+		rest, isCause := strings.CutPrefix(line[i:], "Caused by: ")
+		if text := shortException(rest); text != "" {
+			return &exceptionLine{prefix: line[:i], isCause: isCause, text: text}
+		}
+	}
+	return nil
+}
+
+// isFrame reports whether a line is a stack frame without a prefix. Most lines of an outage's log are.
+func isFrame(line string) bool { return strings.HasPrefix(line, "at ") && strings.HasSuffix(line, ")") }
+
+// shortException shortens "java.io.IOException: disk full" to "IOException: disk full". It returns ""
+// unless text starts with an exception's qualified name, followed by a colon or by nothing.
+func shortException(text string) string {
+	end := 0
+	for end < len(text) && isClassNameByte(text[end]) {
+		end++
+	}
+	name := text[:end]
+
+	isException := strings.HasSuffix(name, "Exception") || strings.HasSuffix(name, "Error")
+	if !isException || (end < len(text) && text[end] != ':') {
+		return ""
+	}
+	hasPackage := strings.Contains(name, ".") && isLetter(name[0]) && !isUpper(name[0])
+	if !hasPackage {
+		return ""
+	}
+	return text[strings.LastIndexAny(name, ".$")+1:]
+}
+
+func isClassNameByte(b byte) bool {
+	return isLetter(b) || isDigit(b) || b == '.' || b == '$' || b == '_'
+}
+
+// exceptionIn summarizes a whole stack trace, whose line breaks may be escaped.
 func exceptionIn(trace string) (x exception) {
 	for line := range strings.Lines(lineBreaks.Replace(trace)) {
 		x.add(matchException(line))
@@ -112,27 +111,67 @@ func exceptionIn(trace string) (x exception) {
 	return x
 }
 
-// escapedBreaks are what rsyslog and log4j's layouts write to keep a stack trace on the line of its message.
-var escapedBreaks = []string{"#012", `\r\n`, `\n`, "\u2028"}
-
-var lineBreaks = strings.NewReplacer("#012", "\n", `\r\n`, "\n", `\n`, "\n", "\u2028", "\n", "#011", "\t", `\t`, "\t")
-
-// cutTrace cuts a line at the escaped line break before its stack trace. trace is empty if there is none.
-func cutTrace(line string) (message, trace string) {
-	for _, escaped := range escapedBreaks {
-		message, trace, found := strings.Cut(line, escaped)
-		if found && exceptionIn(trace).first != "" {
-			return message, trace
-		}
-	}
-	return line, ""
+// A warning is a log record that may be followed by a stack trace. It is buffered until the next
+// message from the same file, pod or host.
+type warning struct {
+	record
+	trace exception
 }
 
-// parseWithTrace is parsePattern for a line that may have its stack trace in it.
+// attachException adds e to the stack trace of a buffered warning. It reports false if e isn't part
+// of such a trace.
+func (r *fileReader) attachException(e *entry) bool {
+	// A level usually starts a new message, but a collector may give one to every line of a trace.
+	if len(r.warnings) == 0 || (e.hasLevel && !e.bare) {
+		return false
+	}
+	m := matchException(e.text)
+	if m == nil || (e.bare && m.prefix != "") {
+		return false
+	}
+
+	index, known := r.origins[originLabel(cmp.Or(e.origin, m.prefix))]
+	if !known {
+		index = r.lastOrigin
+	}
+	w := r.warnings[index]
+	if w == nil {
+		return false
+	}
+
+	if w.trace.first == "" {
+		w.exceptionBelow = true
+	}
+	w.trace.add(m)
+
+	// A collector's record that doesn't continue the first trace is a message of its own.
+	return !e.bare || !w.trace.complete
+}
+
+// flushWarning passes an origin's buffered warning to keep, if there is one.
+func (r *fileReader) flushWarning(originIndex int64) error {
+	w := r.warnings[originIndex]
+	if w == nil {
+		return nil
+	}
+	delete(r.warnings, originIndex)
+	w.exception = w.trace.String()
+	return r.keep(w.record)
+}
+
+// escapedBreaks are what rsyslog and log4j's layouts write to keep a stack trace on the line of its
+// message.
+var escapedBreaks = []string{"#012", `\r\n`, `\n`, "\u2028"}
+
+// lineBreaks restores escaped line breaks and tabs.
+var lineBreaks = strings.NewReplacer("#012", "\n", `\r\n`, "\n", `\n`, "\n", "\u2028", "\n", "#011", "\t", `\t`, "\t")
+
+// parseWithTrace is like parsePattern, but also parses a stack trace that is on the message's line.
 func parseWithTrace(line string) entry {
-	if isFrame(line) || shortException(line) != "" { // saves looking for a time in all of it
+	if isFrame(line) || shortException(line) != "" { // saves searching the whole line for a time
 		return entry{text: line}
 	}
+
 	e := parsePattern(line)
 	if e.level < model.Warn {
 		return e
@@ -144,17 +183,57 @@ func parseWithTrace(line string) entry {
 	return e
 }
 
-// rootCauseName is the field for the innermost of the nested causes of an exception. No layout has that name.
+// cutTrace splits a line at the escaped line break before its stack trace. The trace is "" if there
+// is none.
+func cutTrace(line string) (message, trace string) {
+	for _, escaped := range escapedBreaks {
+		message, trace, found := strings.Cut(line, escaped)
+		if found && exceptionIn(trace).first != "" {
+			return message, trace
+		}
+	}
+	return line, ""
+}
+
+// The field names that log4j's layouts and the log collectors use for the parts of an exception.
+var (
+	traceNames  = []string{"stack_trace", "stacktrace", "exception.stacktrace", "error.stack_trace", "error.stack", "exception", "throwable", "full_message", "kafka.log.trace.full"}
+	classNames  = []string{"thrown.name", "exception.exception_class", "exception.type", "error.type", "kafka.log.trace.class"}
+	reasonNames = []string{"thrown.message", "exception.exception_message", "exception.message", "error.message", "kafka.log.trace.message"}
+)
+
+// rootCauseName is the field in which fields.add stores an exception's innermost cause. No layout
+// uses this name.
 const rootCauseName = "root cause"
 
-// rootCauseOf follows the objects that log4j 2 and logback nest under the name cause.
-func rootCauseOf(cause map[string]any) string {
-	for inner, ok := cause, true; ok; inner, ok = inner["cause"].(map[string]any) {
-		cause = inner
+// exception returns the exception in a record's fields or in moreLines, the lines of its message
+// after the first.
+func (f fields) exception(moreLines string) exception {
+	x := exceptionIn(cmp.Or(f.first(traceNames), moreLines))
+	if x.first == "" {
+		x = exceptionIn(f.first(classNames) + ": " + f.first(reasonNames))
+		fromFilebeat := f["kafka.log.trace.class"] != ""
+		x.causesDropped = fromFilebeat && x.root == ""
 	}
+
+	if x.first != "" && x.root == "" && f[rootCauseName] != "" {
+		x.add(matchException("Caused by: " + f[rootCauseName]))
+	}
+	return x
+}
+
+// rootCauseOf returns the class and message of the innermost of the objects that log4j 2 and logback
+// nest under the name "cause".
+func rootCauseOf(cause map[string]any) string {
+	if inner, ok := cause["cause"].(map[string]any); ok {
+		return rootCauseOf(inner)
+	}
+
 	f := fields{}
 	f.add("", cause)
-	return f.first([]string{"name", "classname", "class", "type", "exception_class"}) + ": " + f.first([]string{"message", "exception_message"})
+	class := f.first([]string{"name", "classname", "class", "type", "exception_class"})
+	message := f.first([]string{"message", "exception_message"})
+	return class + ": " + message
 }
 
 // A traceAbove parses a stack trace that appears upside down, above its log message, as in the
@@ -164,22 +243,27 @@ type traceAbove struct {
 	first string // the exception on the previous line, if it could start a trace
 }
 
-// add takes a line that has no level.
+// add examines a line that has no level.
 func (t *traceAbove) add(text string, o *order) {
 	t.first = ""
-	if o.ascents > o.descents+longStreak {
+	clearlyOldestFirst := o.ascents > o.descents+longStreak
+	if clearlyOldestFirst {
 		return
 	}
-	switch m := matchException(text); {
-	case m == nil:
-	case !m.isCause:
+
+	m := matchException(text)
+	if m == nil {
+		return
+	}
+	if !m.isCause {
 		t.first = m.text
-	case t.root == "":
+	} else if t.root == "" {
 		t.root = m.text
 	}
 }
 
-// take returns the exception, or "" if the lines were no such trace. It begins anew.
+// take returns the summary of the trace and resets t. It returns "" if the lines weren't an
+// upside-down trace.
 func (t *traceAbove) take() string {
 	x := exception{first: t.first, root: t.root}
 	*t = traceAbove{}
@@ -187,44 +271,4 @@ func (t *traceAbove) take() string {
 		return ""
 	}
 	return x.String()
-}
-
-// A warning is a log record that may be followed by a stack trace. It is buffered until the next
-// message from the same file, pod or host.
-type warning struct {
-	record
-	trace exception
-}
-
-// attachException is false unless an entry is a part of the stack trace of a warning.
-func (r *fileReader) attachException(e *entry) bool {
-	if len(r.warnings) == 0 || e.hasLevel && !e.bare {
-		return false
-	}
-	m := matchException(e.text)
-	if m == nil || (e.bare && m.prefix != "") { // a collector may give a level to each line
-		return false
-	}
-	index, known := r.origins[originLabel(cmp.Or(e.origin, m.prefix))]
-	if !known {
-		index = r.lastOrigin
-	}
-	w := r.warnings[index]
-	if w == nil {
-		return false
-	}
-	w.exceptionBelow = w.exceptionBelow || w.trace.first == ""
-	w.trace.add(m)
-	return !e.bare || !w.trace.complete
-}
-
-// flushWarning keeps the warning of an origin, if one waits.
-func (r *fileReader) flushWarning(origin int64) error {
-	w := r.warnings[origin]
-	if w == nil {
-		return nil
-	}
-	delete(r.warnings, origin)
-	w.exception = w.trace.String()
-	return r.keep(w.record)
 }
