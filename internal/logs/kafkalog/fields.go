@@ -2,7 +2,6 @@ package kafkalog
 
 import (
 	"cmp"
-	"encoding/csv"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -14,11 +13,13 @@ import (
 	"kstate/model"
 )
 
-// fields holds the values of a JSON object or CSV row, keyed by lowercase name. Nested objects are
-// flattened with dots, as in "host.name".
+// fields holds one record of a structured log (JSON, logfmt or CSV), keyed by lowercase name. Nested
+// objects are flattened with dots, as in "host.name". Each format is first parsed into fields, which
+// the entry method then interprets.
 type fields map[string]string
 
-// What log4j's layouts, Docker, journald and the collectors call things. The first that is there counts.
+// The field names that log4j's layouts, Docker, journald and the log collectors use, in order of
+// preference.
 var (
 	messageNames = []string{"message", "log", "msg", "_raw", "line", "textpayload", "short_message", "content", "body", "@message", "text"}
 	timeNames    = []string{"timemillis", "@timestamp", "timestamp", "time", "_time", "ts", "date", "datetime", "timegenerated", "__realtime_timestamp"}
@@ -27,6 +28,50 @@ var (
 	originNames  = []string{"kubernetes.pod_name", "kubernetes.pod.name", "pod", "container_name", "container.name", "source_host", "host.name", "hostname", "_hostname", "host"}
 )
 
+// dockerChunk is the length at which Docker splits a line.
+const dockerChunk = 16 << 10
+
+// entry converts the record to an entry. The message field may hold Kafka's bare message, Kafka's
+// whole line, or JSON again. The other fields supply what the message lacks.
+func (f fields) entry() entry {
+	message, moreLines, hasNewline := strings.Cut(userfile.Plain(f.first(messageNames)), "\n")
+	message = normalize(message)
+	if !hasNewline && len(f["log"]) == dockerChunk {
+		message = wholeWords(message)
+	}
+
+	e := parseWithTrace(message)
+	if inner, _ := parseJSON(message); len(inner) == 1 {
+		e = inner[0].entry()
+	}
+
+	recordTime := f.time()
+	recordLevel, recordHasLevel := f.level()
+	startsWithLevel := e.hasLevel && strings.TrimLeft(e.origin, "[") == ""
+	isBare := !e.time.isSet() && !startsWithLevel && recordHasLevel
+	switch {
+	case isBare:
+		e = entry{time: recordTime, level: recordLevel, hasLevel: true, bare: true}
+		e.text = e.consumeTail(message)
+		// Filebeat moves the message's bracketed prefix to a field of its own.
+		if prefix := f["kafka.log.component"]; prefix != "" && prefix != "unknown" {
+			e.text = "[" + prefix + "] " + e.text
+		}
+	case !e.time.isSet():
+		e.time = recordTime
+	case recordTime.hasZone() && !e.outer.hasZone():
+		e.outer = recordTime
+	}
+
+	if e.level >= model.Warn && e.exception.first == "" {
+		e.exception = f.exception(moreLines)
+	}
+	e.logger = cmp.Or(e.logger, f.first(loggerNames))
+	e.origin = cmp.Or(f.first(originNames), e.origin)
+	return e
+}
+
+// first returns the first non-empty value among the named fields, or "".
 func (f fields) first(names []string) string {
 	for _, name := range names {
 		if value := f[name]; value != "" {
@@ -41,93 +86,69 @@ func (f fields) time() stamp {
 		nanos, _ := strconv.Atoi(f["instant.nanoofsecond"])
 		return parseTimeField(fmt.Sprintf("%s.%09d", seconds, nanos))
 	}
-	if t := parseTimeField(f["date"] + " " + f["time"]); t.wall != 0 {
+	if t := parseTimeField(f["date"] + " " + f["time"]); t.isSet() {
 		return t
 	}
 	for _, name := range timeNames {
-		if t := parseTimeField(f[name]); t.wall != 0 {
+		if t := parseTimeField(f[name]); t.isSet() {
 			return t
 		}
 	}
 	return stamp{}
 }
 
-// syslogLevels are those that GELF has as numbers. journald's say nothing: all of stdout has 6.
+// syslogLevels translates GELF's numeric levels. It isn't used for journald, which gives level 6 to
+// all of stdout.
 var syslogLevels = map[string]string{"0": "FATAL", "1": "FATAL", "2": "FATAL", "3": "ERROR", "4": "WARN", "5": "INFO", "6": "INFO", "7": "DEBUG"}
 
 func (f fields) level() (level model.Level, ok bool) {
 	name := strings.ToUpper(strings.TrimSpace(f.first(levelNames)))
-	if f["short_message"] != "" {
+	isGELF := f["short_message"] != ""
+	if isGELF {
 		name = cmp.Or(syslogLevels[name], name)
 	}
 	level, ok = levels[name]
 	return level, ok
 }
 
-// dockerChunk is where Docker splits a line.
-const dockerChunk = 16 << 10
-
-// entry reads fields whose message is Kafka's bare message, its whole line, or JSON again.
-func (f fields) entry() entry {
-	message, further, ended := strings.Cut(userfile.Plain(f.first(messageNames)), "\n")
-	if message = normalize(message); !ended && len(f["log"]) == dockerChunk {
-		message = wholeWords(message)
-	}
-	level, leveled := f.level()
-	e := parseWithTrace(message)
-	if inner, _ := parseJSON(message); len(inner) == 1 {
-		e = inner[0].entry()
-	}
-	switch t := f.time(); {
-	case e.time.wall == 0 && leveled && !(e.hasLevel && strings.TrimLeft(e.origin, "[") == ""):
-		e = entry{time: t, level: level, hasLevel: true, bare: true}
-		e.text = e.consumeTail(message)
-		if head := f["kafka.log.component"]; head != "" && head != "unknown" { // Filebeat takes it off the message
-			e.text = "[" + head + "] " + e.text
-		}
-	case e.time.wall == 0:
-		e.time = t
-	case t.hasZone() && !e.outer.hasZone():
-		e.outer = t
-	}
-	if e.level >= model.Warn && e.exception.first == "" {
-		e.exception = f.exception(further)
-	}
-	e.logger = cmp.Or(e.logger, f.first(loggerNames))
-	e.origin = cmp.Or(f.first(originNames), e.origin)
-	return e
-}
-
-// parseJSON returns the objects with a message, of which an export may have many in one line. A
-// prefix of docker or kubectl may come before it.
+// parseJSON returns the records in a line of JSON. An export may have many in one line, and docker or
+// kubectl may have put a prefix before it. If the JSON is incomplete or has no message, found is nil
+// but isJSON is true.
 func parseJSON(line string) (found []fields, isJSON bool) {
-	i := strings.Index(line[:min(len(line), maxHeadBytes)], "{")
-	if i < 0 || !strings.HasPrefix(strings.TrimLeft(line[i+1:], " \n"), `"`) || parsePattern(line[:i]).text != line[:i] {
+	start := strings.Index(truncate(line, maxHeadBytes), "{")
+	if start < 0 || !strings.HasPrefix(strings.TrimLeft(line[start+1:], " \n"), `"`) {
 		return nil, false
 	}
-	if line[:i] == "[" {
-		i = 0
+	prefix := line[:start]
+	if parsePattern(prefix).text != prefix { // the JSON is only quoted in a log4j message
+		return nil, false
 	}
-	d := json.NewDecoder(strings.NewReader(line[i:]))
+	if prefix == "[" { // the object is the first of an array
+		prefix = ""
+	}
+
+	d := json.NewDecoder(strings.NewReader(line[len(prefix):]))
 	d.UseNumber()
 	var value any
 	if d.Decode(&value) != nil {
 		return nil, true
 	}
+
 	found = objectsIn(value, nil)
 	for _, f := range found {
-		f["host"] = cmp.Or(f["host"], line[:i])
+		f["host"] = cmp.Or(f["host"], prefix)
 	}
 	return found, true
 }
 
-// objectsIn adds the outermost objects that have a message.
+// objectsIn appends to found the outermost objects in a JSON value that have a message.
 func objectsIn(value any, found []fields) []fields {
 	switch v := value.(type) {
 	case []any:
-		for _, x := range v {
-			found = objectsIn(x, found)
+		for _, element := range v {
+			found = objectsIn(element, found)
 		}
+
 	case map[string]any:
 		f := fields{}
 		f.add("", v)
@@ -137,11 +158,14 @@ func objectsIn(value any, found []fields) []fields {
 		if values, ok := v["values"].([]any); ok && v["stream"] != nil {
 			return append(found, lokiLines(v["stream"], values)...)
 		}
+
 		before := len(found)
 		for _, name := range slices.Sorted(maps.Keys(v)) {
 			found = objectsIn(v[name], found)
 		}
-		if inner := found[before:]; len(inner) == 1 { // an envelope may have the time or the level
+
+		// An envelope around a single record may hold that record's time or level.
+		if inner := found[before:]; len(inner) == 1 {
 			maps.Copy(f, inner[0])
 			inner[0] = f
 		}
@@ -149,7 +173,7 @@ func objectsIn(value any, found []fields) []fields {
 	return found
 }
 
-// lokiLines reads a stream in an answer of Loki's API: each value is a time and a line.
+// lokiLines converts a stream in a response from Loki's API. Each value is a time and a line.
 func lokiLines(labels any, values []any) (found []fields) {
 	origin := fmt.Sprint(labels)
 	for _, value := range values {
@@ -160,48 +184,10 @@ func lokiLines(labels any, values []any) (found []fields) {
 	return found
 }
 
-// textOfBytes reads a message of journald, which has one with colours as numbers.
-func textOfBytes(values []any) string {
-	text := make([]byte, len(values))
-	for i, value := range values {
-		number, _ := value.(json.Number)
-		b, err := strconv.ParseUint(number.String(), 10, 8)
-		if err != nil {
-			return ""
-		}
-		text[i] = byte(b)
-	}
-	return string(text)
-}
-
-// parseLogfmt reads a line such as level=info msg="...". It is nil unless all of it is pairs, and one
-// is a message.
-func parseLogfmt(line string) (f fields) {
-	if !isLetter(line[0]) {
-		return nil
-	}
-	for f = (fields{}); line != ""; line = strings.TrimLeft(line, " ") {
-		name, rest, ok := strings.Cut(line, "=")
-		if !ok || strings.Contains(name, " ") {
-			return nil
-		}
-		value, _, _ := strings.Cut(rest, " ")
-		line = rest[len(value):]
-		if quoted, err := strconv.QuotedPrefix(rest); err == nil && rest[0] == '"' {
-			value, _ = strconv.Unquote(quoted)
-			line = rest[len(quoted):]
-		}
-		f[strings.ToLower(name)] = value
-	}
-	if f.first(messageNames) == "" {
-		return nil
-	}
-	return f
-}
-
-// deepestField is that of kafka.log.trace.class.
+// deepestField is the most parts that a useful name has, as in kafka.log.trace.class.
 const deepestField = 4
 
+// add flattens a JSON object into f, putting prefix before each name.
 func (f fields) add(prefix string, object map[string]any) {
 	for name, value := range object {
 		name = prefix + strings.ToLower(name)
@@ -215,69 +201,57 @@ func (f fields) add(prefix string, object map[string]any) {
 				f[name] = textOfBytes(v)
 			}
 		case map[string]any:
+			depth := strings.Count(name, ".") + 1
 			if strings.HasSuffix(name, ".cause") {
 				f[rootCauseName] = rootCauseOf(v)
-			} else if strings.Count(name, ".")+1 < deepestField {
+			} else if depth < deepestField {
 				f.add(name+".", v)
 			}
 		}
 	}
 }
 
-// A table parses the rows of a log that was exported as CSV.
-type table struct {
-	comma   rune
-	columns []string
-	pending string // the start of a row whose quoted field continues on the next line
+// textOfBytes decodes an array of byte values, which is how journald exports a message with color
+// codes. It returns "" for any other array.
+func textOfBytes(values []any) string {
+	text := make([]byte, len(values))
+	for i, value := range values {
+		number, _ := value.(json.Number)
+		b, err := strconv.ParseUint(number.String(), 10, 8)
+		if err != nil {
+			return ""
+		}
+		text[i] = byte(b)
+	}
+	return string(text)
 }
 
-// parseCSVHeader is nil unless the line is a header.
-func parseCSVHeader(line string) *table {
-	if parsePattern(line).time.wall != 0 {
+// parseLogfmt parses a non-empty line such as level=info msg="...". It returns nil unless the line
+// consists of such pairs and one of them is a message.
+func parseLogfmt(line string) fields {
+	if !isLetter(line[0]) {
 		return nil
 	}
-	for _, comma := range ",;\t" {
-		t := &table{comma: comma}
-		for _, name := range t.split(strings.ToLower(line)) {
-			t.columns = append(t.columns, strings.TrimPrefix(strings.TrimSpace(name), "_source."))
-		}
-		if slices.ContainsFunc(t.columns, func(name string) bool { return slices.Contains(messageNames, name) }) {
-			return t
-		}
-	}
-	return nil
-}
 
-func (t *table) split(row string) []string {
-	r := csv.NewReader(strings.NewReader(row))
-	r.Comma, r.LazyQuotes, r.TrimLeadingSpace = t.comma, true, t.comma != '\t'
-	values, _ := r.Read()
-	return values
-}
-
-// addLine takes a line. Of a field with several lines, such as a stack trace, only the first and the exceptions are kept.
-// whole is false while the row goes on, and f is nil if it does not fit the header.
-func (t *table) addLine(line string) (f fields, whole bool) {
-	odd := strings.Count(line, `"`)%2 == 1
-	switch {
-	case t.pending == "" && odd:
-		t.pending = line
-		return nil, false
-	case t.pending != "" && !odd:
-		if len(t.pending) < maxTextBytes && matchException(line) != nil {
-			t.pending += "\n" + line
+	f := fields{}
+	for line != "" {
+		name, rest, ok := strings.Cut(line, "=")
+		if !ok || strings.Contains(name, " ") {
+			return nil
 		}
-		return nil, false
-	case t.pending != "":
-		line, t.pending = t.pending+"\n"+line, ""
+
+		value, _, _ := strings.Cut(rest, " ")
+		length := len(value)
+		if quoted, err := strconv.QuotedPrefix(rest); err == nil && rest[0] == '"' {
+			value, _ = strconv.Unquote(quoted)
+			length = len(quoted)
+		}
+		f[strings.ToLower(name)] = value
+		line = strings.TrimLeft(rest[length:], " ")
 	}
-	values := t.split(line)
-	if len(values) != len(t.columns) {
-		return nil, true
+
+	if f.first(messageNames) == "" {
+		return nil
 	}
-	f = fields{}
-	for i, value := range values {
-		f[t.columns[i]] = value
-	}
-	return f, true
+	return f
 }
