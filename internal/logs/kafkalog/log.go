@@ -5,13 +5,11 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"math"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
-	"kstate/internal/util/progress"
 	"kstate/internal/util/userfile"
 	"kstate/model"
 )
@@ -78,32 +76,47 @@ type Log struct {
 
 	opt     Options
 	sorter  sorter
-	lines   int64
+	lines   int64   // the number of relevant lines so far
 	files   []*file // the files that contain relevant lines
 	origins []*origin
-	zones   zones
+
+	// What the user is told about the input.
 	doubts  []Doubt
-	unread  string
+	zones   zones
+	unread  string              // see Unread
 	skipped map[string][]string // names of skipped files, by reason
 	seen    map[string]bool     // the names of all files encountered
 
-	untimedBytes int
+	untimedBytes int // the total size of Untimed
 }
+
+const defaultMemory = 16 << 20
 
 // Read parses every file in sources and returns their lines as one Log.
 func Read(ctx context.Context, sources []userfile.Source, opt Options) (*Log, error) {
-	l := &Log{opt: opt, sorter: sorter{memory: cmp.Or(opt.Memory, 16<<20)}, skipped: map[string][]string{}, seen: map[string]bool{}}
+	l := &Log{
+		opt:     opt,
+		sorter:  sorter{memory: cmp.Or(opt.Memory, defaultMemory)},
+		skipped: map[string][]string{},
+		seen:    map[string]bool{},
+	}
 	for _, s := range sources {
 		l.seen[filepath.Clean(s.Name)] = true
-		if err := userfile.Walk(s, func(f *userfile.File) error { return l.readFile(ctx, f, f.Name == s.Name) }); err != nil {
+		err := userfile.Walk(s, func(f *userfile.File) error {
+			named := f.Name == s.Name
+			return l.readFile(ctx, f, named)
+		})
+		if err != nil {
 			l.Close()
 			return nil, fmt.Errorf("%s: %w", s.Name, err)
 		}
 	}
+
 	l.sorter.sort()
 	l.findNotGiven(sources)
 	l.joinRotations()
 	l.skipOtherPrograms()
+
 	l.reportSkipped()
 	l.reportZones()
 	l.reportOrder()
@@ -122,19 +135,22 @@ func (l *Log) doubt(kind DoubtKind, text string) {
 	l.doubts = append(l.doubts, Doubt{Kind: kind, Text: text})
 }
 
-// maxUntimedBytes is more than anybody pastes into a question, in bytes.
+// maxUntimedBytes is more than anybody pastes into a question.
 const maxUntimedBytes = 16 << 10
 
-// addUntimed takes an entry that has no time.
+// addUntimed adds an entry without a time to l.Untimed, until the first relevant line is found.
 func (l *Log) addUntimed(e *entry) {
 	if l.lines > 0 || l.untimedBytes >= maxUntimedBytes || isFrame(e.text) {
 		return
 	}
-	text := e.text[:min(len(e.text), maxUntimedBytes)] + "\n"
+	text := truncate(e.text, maxUntimedBytes) + "\n"
 	l.untimedBytes += len(text)
 	l.UntimedWarning = l.UntimedWarning || e.level >= model.Warn
-	thrown := matchException(e.text)
-	if l.Untimed != nil && !e.hasLevel && thrown != nil && thrown.prefix == "" {
+
+	// An exception on a line of its own belongs to the previous message.
+	m := matchException(e.text)
+	onlyException := !e.hasLevel && m != nil && m.prefix == ""
+	if onlyException && l.Untimed != nil {
 		l.Untimed[len(l.Untimed)-1] += text
 	} else {
 		l.Untimed = append(l.Untimed, text)
@@ -163,14 +179,16 @@ func (l *Log) reportSkipped() {
 	}
 }
 
+// reportOrder tells the user about files that aren't oldest first, or whose times are imprecise.
 func (l *Log) reportOrder() {
-	var reversed, jumbled []string
+	var reversed, unsorted []string
 	for _, f := range l.files {
 		if f.order.reversed() {
 			reversed = append(reversed, f.name)
 		} else if f.order.unsorted() {
-			jumbled = append(jumbled, f.name)
+			unsorted = append(unsorted, f.name)
 		}
+
 		if f.order.longAscent && f.order.longDescent {
 			l.doubt(Ambiguous, "a part of "+f.name+" is newest first and a part is not, so the lines of one millisecond may be in the wrong order: give the parts as separate files")
 		}
@@ -178,98 +196,11 @@ func (l *Log) reportOrder() {
 			l.doubt(Ambiguous, f.name+" has only whole seconds, so the lines of one second may be in the wrong order")
 		}
 	}
+
 	if reversed != nil {
 		l.Notes = append(l.Notes, "read from the end, because the newest line comes first: "+formatNames(reversed))
 	}
-	if jumbled != nil {
-		l.Notes = append(l.Notes, "sorted by time: "+formatNames(jumbled))
-	}
-}
-
-// Play calls line for each log line in chronological order, stopping at the first error. It calls
-// doubt for each Doubt when playback reaches the time that the Doubt affects. It returns the number
-// of duplicate lines that it skipped.
-func (l *Log) Play(ctx context.Context, line func(*Line) error, doubt func(Doubt)) (copies int, err error) {
-	task := progress.Begin(ctx, "analyzing the logs", progress.Lines)
-	defer task.End()
-	task.Set(0, l.sorter.count)
-	p := &player{log: l, task: task, line: line, doubt: doubt, pendingDoubts: l.doubts, reportedDoubts: map[string]bool{}}
-	if err = l.sorter.each(p.add); err == nil {
-		err = p.flush()
-		p.doubtsBefore(math.MaxInt64)
-	}
-	return p.copies, err
-}
-
-type player struct {
-	log            *Log
-	task           *progress.Task
-	line           func(*Line) error
-	doubt          func(Doubt)
-	pendingDoubts  []Doubt
-	reportedDoubts map[string]bool
-	group          []mergeItem // of one millisecond
-	groupBytes     int         // of the group
-	copies         int
-}
-
-// recordBytes is about the memory of a record without its text.
-const recordBytes = 136
-
-// maxGroupBytes is far more than all brokers write in a millisecond, in bytes.
-const maxGroupBytes = 32 << 20
-
-func (p *player) add(r *record) error {
-	p.task.Add(1)
-	if p.log.origins[r.originIndex].skipped {
-		return nil
-	}
-	if r.seq == signOfLifeSeq { // it has no part in the order of the others, and is no copy
-		if err := p.flush(); err != nil {
-			return err
-		}
-		o := p.log.origins[r.originIndex]
-		return p.line(&Line{At: r.at, Level: r.level, Text: r.text, Author: o.author(), origin: o})
-	}
-	if len(p.group) > 0 && (r.at != p.group[0].at || p.groupBytes > maxGroupBytes) {
-		if r.at == p.group[0].at {
-			p.doubtOnce(Ambiguous, "too many lines have the same time to sort them and to find duplicates")
-		}
-		if err := p.flush(); err != nil {
-			return err
-		}
-	}
-	p.group = append(p.group, mergeItem{*r, componentOf(r.text), p.log.origins[r.originIndex]})
-	p.groupBytes += 4*recordBytes + len(r.text) // with the maps of withoutCopies
-	return nil
-}
-
-func (p *player) flush() error {
-	for _, x := range p.arrange(p.group) {
-		p.doubtsBefore(x.at)
-		if o := &x.file.order; x.setBackWall != 0 && !o.unsorted() && o.ascents > o.descents {
-			p.doubtOnce(Ambiguous, fmt.Sprintf("%s: %s seems to come twice, as when daylight saving time ends, so its lines may be mixed up: set TZ to the brokers' zone", x.file.name, hourOf(x.setBackWall)))
-		}
-		if (x.exceptionBelow || x.exception == "") && x.file.order.reversed() {
-			x.exception = x.exceptionAbove
-		}
-		if err := p.line(&Line{At: x.at, Level: x.level, Text: x.text, Author: x.author(), Exception: x.exception, origin: x.origin}); err != nil {
-			return err
-		}
-	}
-	p.group, p.groupBytes = p.group[:0], 0
-	return nil
-}
-
-func (p *player) doubtsBefore(at int64) {
-	for ; len(p.pendingDoubts) > 0 && p.pendingDoubts[0].At < at; p.pendingDoubts = p.pendingDoubts[1:] {
-		p.doubt(p.pendingDoubts[0])
-	}
-}
-
-func (p *player) doubtOnce(kind DoubtKind, text string) {
-	if !p.reportedDoubts[text] {
-		p.reportedDoubts[text] = true
-		p.doubt(Doubt{Kind: kind, Text: text})
+	if unsorted != nil {
+		l.Notes = append(l.Notes, "sorted by time: "+formatNames(unsorted))
 	}
 }
