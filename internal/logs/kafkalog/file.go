@@ -338,13 +338,6 @@ func hasAnotherLine(text string) bool {
 	return i > 0 && parsePattern(text[max(1, i-maxLayoutBytes):]).time.wall != 0
 }
 
-func (o *origin) observeWallTime(w component, wall int64) bool {
-	if o.spans[w] == nil && len(o.spans) < maxTracked && w.id >= 0 {
-		o.spans[w] = &span{}
-	}
-	return o.spans[w] != nil && o.spans[w].observe(wall)
-}
-
 func (r *fileReader) reportDamage(err error) {
 	d := Doubt{Kind: Damaged, Text: fmt.Sprintf("%s can't be read from line %d on: %v", r.name, r.line.number+1, err)}
 	if r.order.descents == 0 || mostly(r.order.ascents, r.order.descents) { // all before is whole

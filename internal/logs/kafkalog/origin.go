@@ -6,28 +6,76 @@ import (
 	"strings"
 )
 
-// An origin is a source of log lines: either a whole file or one pod or host within a file.
+// An origin is a source of log lines: either a whole file or one pod or host within a file. Many
+// lines don't name their broker, so the origin remembers the ID from those that do.
 type origin struct {
-	file   *file
-	broker string // the broker ID under which its lines were logged
-	mixed  bool   // its lines come from several brokers
-	log    string // the log's name, shared by all of its rotated files
+	file *file
+	log  string // the log's name, shared by all of its rotated files
 
-	earliest, latest int64 // time range of all its lines, in Unix milliseconds
-	lastSignOfLife   int64 // time of the last line kept by keepSignOfLife
-	storesLogs       bool  // some line is about log segments (see isAboutSegments)
-	kafkaLogger      bool  // some line names a broker logger
-	otherLogger      bool  // some line names another program's logger
-	skipped          bool  // ignored because it isn't a broker's log (see skipOtherPrograms)
+	// The broker that wrote the lines.
+	broker       string            // its ID, or "" if no line has shown it
+	mixed        bool              // the lines come from several brokers
+	brokerByHead map[string]string // the results of detectBroker, by the start of the message
 
-	clock        clock
-	spans        map[component]*span
-	brokerByHead map[string]string // cache for the name method, from line prefix to broker ID
-	lastLineAt   map[string]int64  // time of each broker's last line, by broker ID
+	// Evidence of which program wrote the lines.
+	storesLogs  bool // some line is about log segments (see isAboutSegments)
+	kafkaLogger bool // some line names a broker logger
+	otherLogger bool // some line names another program's logger
+	skipped     bool // ignored because it isn't a broker's log (see skipOtherPrograms)
+
+	// The times of the lines, in Unix milliseconds.
+	earliest, latest int64
+	lastLineAt       map[string]int64 // by broker ID
+	lastSignOfLife   int64            // the last line kept by keepSignOfLife
+
+	clock clock
+	spans map[component]*span // see observeWallTime
 }
 
-// author is "broker 3", or "a broker" if that is not clear. The lines of ZooKeeper's client don't
-// name the broker.
+// maxTracked bounds each of the collections that grow with the content of a file.
+const maxTracked = 1000
+
+// findOrAddOrigin returns the origin of the lines with the given prefix, and its index in Log.origins.
+func (r *fileReader) findOrAddOrigin(prefix string) (int64, *origin) {
+	label := originLabel(prefix)
+	index, known := r.origins[label]
+	if !known && len(r.origins) > maxTracked { // so many prefixes can't be pods or hosts
+		label = ""
+		index, known = r.origins[label]
+	}
+
+	if !known {
+		index = int64(len(r.log.origins))
+		r.origins[strings.Clone(label)] = index
+		r.log.origins = append(r.log.origins, &origin{
+			file:         r.file,
+			log:          logName(r.name, label),
+			brokerByHead: map[string]string{},
+			lastLineAt:   map[string]int64{},
+			spans:        map[component]*span{},
+		})
+	}
+	return index, r.log.origins[index]
+}
+
+// originLabel returns a line's prefix without the parts that change from line to line, which are
+// times and the line numbers of grep -n. For example, "server.log:42:[" becomes "server.log".
+func originLabel(prefix string) string {
+	if len(prefix) < 2 {
+		return ""
+	}
+
+	words := strings.FieldsFunc(prefix, func(r rune) bool { return strings.ContainsRune(" \t:[],\"", r) })
+	words = slices.DeleteFunc(words, func(word string) bool {
+		isNumeric := strings.Trim(word, "0123456789-+.TZ") == ""
+		mayBeIPAddress := strings.Count(word, ".") >= 3
+		return isNumeric && !mayBeIPAddress
+	})
+	return strings.Join(words, " ")
+}
+
+// author returns a name such as "broker 3", or "a broker" if the ID isn't clear. The lines of
+// ZooKeeper's client don't name the broker.
 func (o *origin) author() string {
 	if o.broker == "" || o.mixed {
 		return "a broker"
@@ -35,25 +83,34 @@ func (o *origin) author() string {
 	return "broker " + o.broker
 }
 
-// brokerIDPattern finds the id of the broker that writes a log.
-var brokerIDPattern = regexp.MustCompile(`(?:\[(?:Controller|Broker|Kafka ?Server|GroupCoordinator|Topic Deletion Manager) (?:id=)?|\[KafkaApi-|\[ReplicaFetcherManager on broker |(?:ReplicaFetcher replicaId|RequestSendThread controllerId|GroupMetadataManager brokerId|SocketServer brokerId|SocketServer listenerType=\w+, nodeId| broker)=|Registered broker |info in ZK for broker )(\d+)`)
+// brokerIDPattern captures the ID of the broker that logged a message, as in "[Controller id=3]",
+// "[KafkaApi-3]", "[ReplicaFetcher replicaId=3, ...]" and "Registered broker 3".
+var brokerIDPattern = regexp.MustCompile(`(?:` +
+	`\[(?:Controller|Broker|Kafka ?Server|GroupCoordinator|Topic Deletion Manager) (?:id=)?` +
+	`|\[KafkaApi-` +
+	`|\[ReplicaFetcherManager on broker ` +
+	`|(?:ReplicaFetcher replicaId|RequestSendThread controllerId|GroupMetadataManager brokerId|SocketServer brokerId|SocketServer listenerType=\w+, nodeId| broker)=` +
+	`|Registered broker ` +
+	`|info in ZK for broker ` +
+	`)(\d+)`)
 
-// maxTracked bounds each of the maps that grow with the content of a file.
-const maxTracked = 1000
-
-// detectBroker looks for the id of the broker in a line. It is empty if there is none.
+// detectBroker looks for the logging broker's ID in a message, and records it in o. It returns the
+// ID, or "" if the message has none.
 func (o *origin) detectBroker(text string) (id string) {
-	if isAboutSegments(text) { // these are most of a server.log, and too different to be remembered
+	if isAboutSegments(text) { // these fill most of a server.log, and vary too much to be cached
 		return ""
 	}
-	head := text[:min(len(text), maxHeadBytes)]
+
+	// If the message has a bracketed prefix, searching that is enough, and makes a good cache key.
+	head := truncate(text, maxHeadBytes)
 	if end := strings.IndexByte(head, ']'); end > 0 && head[0] == '[' && !registersAgain(head) {
 		head = head[:end]
 	} else if !strings.Contains(head, "broker ") {
 		return ""
 	}
-	id, known := o.brokerByHead[head]
-	if known {
+
+	id, cached := o.brokerByHead[head]
+	if cached {
 		return id
 	}
 	if m := brokerIDPattern.FindStringSubmatch(head); m != nil {
@@ -66,55 +123,46 @@ func (o *origin) detectBroker(text string) (id string) {
 	return id
 }
 
-// recordLastLine takes the time of a line, and the broker that it has named, if any.
+// registersAgain reports whether a message is about a broker registering again, in which case the ID
+// follows the prefix. The first test is only for speed: a rare letter is faster to search for.
+func registersAgain(text string) bool {
+	return strings.Contains(text, "ZK") && strings.Contains(text, "info in ZK")
+}
+
+// detectBrokerSetting records the broker's ID if an untimed line is its broker.id setting. Until a
+// broker has loaded its logs, only the list of its settings shows the ID.
+func (r *fileReader) detectBrokerSetting(text string) {
+	id, ok := strings.CutPrefix(text, "broker.id = ")
+	if !ok || len(r.origins) != 1 {
+		return
+	}
+	if _, digits := leadingNumber(id); digits > 0 && digits == len(id) {
+		r.log.origins[r.lastOrigin].setBroker(id)
+	}
+}
+
+func (o *origin) setBroker(id string) {
+	if o.broker != "" && o.broker != id {
+		o.mixed = true
+	}
+	o.broker = strings.Clone(id)
+}
+
+// recordLastLine records that a broker logged a line at the given time. It ignores an empty ID.
 func (o *origin) recordLastLine(id string, at int64) {
 	if id != "" && (o.lastLineAt[id] != 0 || len(o.lastLineAt) < maxTracked) {
 		o.lastLineAt[id] = max(o.lastLineAt[id], at)
 	}
 }
 
-func (o *origin) setBroker(id string) {
-	o.mixed = o.mixed || o.broker != "" && o.broker != id
-	o.broker = strings.Clone(id)
-}
-
-// detectBrokerSetting takes a line without a time. Until a broker has loaded its logs, only the list of its settings has its id.
-func (r *fileReader) detectBrokerSetting(text string) {
-	if id, ok := strings.CutPrefix(text, "broker.id = "); ok && len(r.origins) == 1 {
-		if _, n := leadingNumber(id); n > 0 && n == len(id) {
-			r.log.origins[r.lastOrigin].setBroker(id)
+// observeWallTime records the wall-clock time of a component's message, and reports whether the clock
+// seems to have been set back. It tracks only components that have an ID.
+func (o *origin) observeWallTime(c component, wall int64) (setBack bool) {
+	if o.spans[c] == nil {
+		if c.id == noID || len(o.spans) >= maxTracked {
+			return false
 		}
+		o.spans[c] = &span{}
 	}
-}
-
-// registersAgain first looks for what is rare, and so found fast.
-func registersAgain(text string) bool {
-	return strings.Contains(text, "ZK") && strings.Contains(text, "info in ZK")
-}
-
-// originLabel is a prefix without what changes from line to line: times, and the line numbers of grep -n.
-func originLabel(prefix string) string {
-	if len(prefix) < 2 {
-		return ""
-	}
-	words := strings.FieldsFunc(prefix, func(r rune) bool { return strings.ContainsRune(" \t:[],\"", r) })
-	return strings.Join(slices.DeleteFunc(words, func(word string) bool {
-		return strings.Trim(word, "0123456789-+.TZ") == "" && strings.Count(word, ".") < 3 // not an IP address
-	}), " ")
-}
-
-func (r *fileReader) findOrAddOrigin(prefix string) (int64, *origin) {
-	name := originLabel(prefix)
-	index, known := r.origins[name]
-	if !known && len(r.origins) > maxTracked { // the prefixes are no names
-		name = ""
-		index, known = r.origins[name]
-	}
-	if !known {
-		index = int64(len(r.log.origins))
-		r.origins[strings.Clone(name)] = index
-		r.log.origins = append(r.log.origins, &origin{file: r.file, log: logName(r.name, name), spans: map[component]*span{},
-			brokerByHead: map[string]string{}, lastLineAt: map[string]int64{}})
-	}
-	return index, r.log.origins[index]
+	return o.spans[c].observe(wall)
 }

@@ -8,40 +8,57 @@ import (
 	"kstate/model"
 )
 
-// Other programs write into a broker's files: Kafka's script for ZooKeeper uses the same server.log, and the JVM
-// the same standard output.
+// Other programs write into a broker's files. Kafka's script for ZooKeeper uses the same server.log,
+// and the JVM shares the standard output. This file recognizes the lines of ZooKeeper servers and of
+// unrelated programs, which are skipped, and the JVM's fatal messages, which are kept as errors.
 
-// zooKeeperLoggers begin the names of loggers that a ZooKeeper server has, and no broker. It embeds Jetty.
+// zooKeeperLoggers are the prefixes of logger names that a ZooKeeper server uses but a broker
+// doesn't. ZooKeeper embeds Jetty.
 var zooKeeperLoggers = []string{
-	"org.apache.zookeeper.server.", "org.apache.zookeeper.audit.", "org.apache.zookeeper.metrics.", "org.apache.zookeeper.util.ServiceUtils",
-	"o.a.z.s.", "o.a.zookeeper.server.", "org.eclipse.jetty.",
+	"org.apache.zookeeper.server.",
+	"org.apache.zookeeper.audit.",
+	"org.apache.zookeeper.metrics.",
+	"org.apache.zookeeper.util.ServiceUtils",
+	"o.a.z.s.",
+	"o.a.zookeeper.server.",
+	"org.eclipse.jetty.",
 }
 
-// zooKeeperLayout is in each line of a ZooKeeper server that has its own settings for logging.
+// zooKeeperLayout appears in each line of a ZooKeeper server that uses its own logging settings.
 const zooKeeperLayout = "[myid:"
 
-// isOfZooKeeper reports whether a ZooKeeper server has written an entry.
+// isOfZooKeeper reports whether an entry counts as written by a ZooKeeper server.
 func (e *entry) isOfZooKeeper() bool {
-	if strings.HasPrefix(e.logger, "org.apache.zookeeper.common.") { // both log it, so it does not show that the broker runs
+	// Servers and brokers share these loggers, so their routine lines don't show that a broker runs.
+	if strings.HasPrefix(e.logger, "org.apache.zookeeper.common.") {
 		return e.level < model.Warn
 	}
-	return e.inZooKeeperLayout || slices.ContainsFunc(zooKeeperLoggers, func(prefix string) bool { return strings.HasPrefix(e.logger, prefix) })
+	return e.inZooKeeperLayout ||
+		slices.ContainsFunc(zooKeeperLoggers, func(prefix string) bool { return strings.HasPrefix(e.logger, prefix) })
 }
 
+// recordLogger records whether e's logger belongs to Kafka or to another program.
 func (o *origin) recordLogger(e *entry) {
-	isKafkas := strings.HasPrefix(e.logger, "kafka.") || strings.HasPrefix(e.logger, "k.") || strings.HasPrefix(e.logger, "state.")
-	o.kafkaLogger = o.kafkaLogger || isKafkas
-	o.otherLogger = o.otherLogger || e.inZooKeeperLayout || (!isKafkas && strings.Contains(e.logger, "."))
+	isKafka := strings.HasPrefix(e.logger, "kafka.") || strings.HasPrefix(e.logger, "k.") || strings.HasPrefix(e.logger, "state.")
+	if isKafka {
+		o.kafkaLogger = true
+	}
+	if e.inZooKeeperLayout || (!isKafka && strings.Contains(e.logger, ".")) {
+		o.otherLogger = true
+	}
 }
 
-// skipOtherPrograms leaves out the files and containers beside a broker's that have none of Kafka's loggers, such as
-// those of Kafka Connect or of an application. Their clients log the same words as a broker does.
+// skipOtherPrograms marks the origins that belong to other programs, such as Kafka Connect or an
+// application, whose clients log the same messages as a broker. It does nothing unless some origin
+// is clearly a broker.
 func (l *Log) skipOtherPrograms() {
 	if !l.OfBroker() {
 		return
 	}
+
 	for _, o := range l.origins {
-		o.skipped = o.otherLogger && !o.kafkaLogger && o.broker == "" && !o.storesLogs && !brokerLogFile.MatchString(o.log)
+		mayBeBroker := o.kafkaLogger || o.broker != "" || o.storesLogs || brokerLogFile.MatchString(o.log)
+		o.skipped = o.otherLogger && !mayBeBroker
 		if o.skipped && o.latest != 0 {
 			l.skip(o.log, "not of a broker")
 			o.earliest = 0
@@ -50,87 +67,125 @@ func (l *Log) skipOtherPrograms() {
 	}
 }
 
-// jvmCrash begins the report of a crash, of which a later line names the file with the details.
+// jvmCrash starts the JVM's crash message. A later line names the file that has the details.
 const jvmCrash = "A fatal error has been detected by the Java Runtime"
 
-// fatalPhrases begin what a JVM says when it dies or one of its threads does, and what systemd and Docker Compose say
-// of its death. These lines have no level.
+// fatalPhrases start the messages of a JVM that dies or loses a thread, and those in which systemd
+// and Docker Compose report its death.
 var fatalPhrases = []string{
-	"Terminating due to java.", "Aborting due to java.", jvmCrash, "There is insufficient memory for the Java Runtime",
-	`Exception in thread "`, "Exception: java.lang.OutOfMemoryError thrown from", "Could not create the Java Virtual Machine",
-	"kafka.service: Main process exited, code=killed, status=9", "exited with code 137",
+	"Terminating due to java.",
+	"Aborting due to java.",
+	jvmCrash,
+	"There is insufficient memory for the Java Runtime",
+	`Exception in thread "`,
+	"Exception: java.lang.OutOfMemoryError thrown from",
+	"Could not create the Java Virtual Machine",
+	"kafka.service: Main process exited, code=killed, status=9",
+	"exited with code 137",
 }
 
 // outOfMemory is also printed by itself, if the JVM has no memory left to say more.
 const outOfMemory = "java.lang.OutOfMemoryError"
 
-// A fatalMessage is a message saying that a JVM or one of its threads has died. Such messages have no log level.
+// A fatalMessage says that a JVM or one of its threads has died. It has no level or time of its own,
+// so it becomes an error one millisecond away from a neighboring line. Within the same millisecond,
+// its position would be lost.
 type fatalMessage struct {
 	prefix, text string
 	below        entry // the next timestamped line; zero until it has been read
 }
 
-// addIfFatal makes such a line an error just after the line before it. It reports false for any other line.
-func (r *fileReader) addIfFatal(e *entry) (taken bool, err error) {
-	at := r.indexFatalPhrase(e.text)
-	if at < 0 {
+// The time of a fatalMessage relative to its neighbor, in milliseconds.
+const (
+	justBefore int64 = -1
+	justAfter  int64 = 1
+)
+
+// addIfFatal adds e as an error if it is a fatal message. It reports whether that consumes e.
+func (r *fileReader) addIfFatal(e *entry) (consumed bool, err error) {
+	start := r.indexFatalPhrase(e.text)
+	if start < 0 {
 		return false, nil
 	}
-	d := fatalMessage{prefix: e.origin + strings.TrimRight(e.text[:at], "# "), text: e.text[at:]}
-	mayBeReversed := r.lastTimed.time.wall == 0 || r.order.descents > r.order.ascents
+	m := fatalMessage{prefix: e.origin + strings.TrimRight(e.text[:start], "# "), text: e.text[start:]}
+
+	mayBeReversed := !r.lastTimed.time.isSet() || r.order.descents > r.order.ascents
 	if !mayBeReversed {
-		return true, r.addFatal(d, &r.lastTimed, 1)
+		return true, r.addFatal(m, &r.lastTimed, justAfter)
 	}
+
 	if len(r.pendingFatals) < maxTracked {
-		r.pendingFatals = append(r.pendingFatals, d)
+		r.pendingFatals = append(r.pendingFatals, m)
 	}
-	return r.entries > 0, nil // otherwise it may be all that was pasted
+	// If no line had a time so far, the message may be all that was pasted, so the caller needs it too.
+	return r.entries > 0, nil
 }
 
-// addPendingFatals is for the end of a file, whose order is known by then.
-func (r *fileReader) addPendingFatals() (err error) {
-	offset := int64(-1)
+// addPendingFatals adds the fatal messages that had to wait until the file's order was known.
+func (r *fileReader) addPendingFatals() (firstErr error) {
+	offset := justBefore
 	if r.order.reversed() {
-		offset = 1
+		offset = justAfter
 	}
-	waiting := r.pendingFatals
+
+	pending := r.pendingFatals
 	r.pendingFatals = nil
-	for _, d := range waiting {
-		if d.below.time.wall != 0 {
-			err = cmp.Or(err, r.addFatal(d, &d.below, offset))
+	for _, m := range pending {
+		if m.below.time.isSet() {
+			err := r.addFatal(m, &m.below, offset)
+			firstErr = cmp.Or(firstErr, err)
 		}
 	}
-	return err
+	return firstErr
 }
 
-// addFatal gives it the time of another line, moved by some ms: within one, the order would be lost.
-func (r *fileReader) addFatal(d fatalMessage, beside *entry, offset int64) error {
-	e := entry{time: beside.time, outer: beside.outer, origin: beside.origin, level: model.Error, hasLevel: true, hasLogger: true, text: d.text}
+// addFatal adds m as an error, at the time of its neighbor plus offset.
+func (r *fileReader) addFatal(m fatalMessage, neighbor *entry, offset int64) error {
+	e := entry{
+		time:      neighbor.time,
+		outer:     neighbor.outer,
+		origin:    neighbor.origin,
+		level:     model.Error,
+		hasLevel:  true,
+		hasLogger: true,
+		text:      m.text,
+	}
 	e.time.wall += offset
-	isOfContainer := strings.HasSuffix(beside.origin, "| [") // the line beside it may be of another one
-	if _, known := r.origins[originLabel(d.prefix)]; known {
-		e.origin = d.prefix
-	} else if isOfContainer {
-		e.origin = strings.TrimRight(d.prefix, "| ") + " |"
-		if _, known := r.origins[originLabel(e.origin)]; !known {
+
+	// Docker Compose interleaves its containers' lines, so the neighbor's origin can't be used there.
+	isCompose := strings.HasSuffix(neighbor.origin, "| [")
+	if r.hasOrigin(m.prefix) {
+		e.origin = m.prefix
+	} else if isCompose {
+		e.origin = strings.TrimRight(m.prefix, "| ") + " |"
+		if !r.hasOrigin(e.origin) {
 			return nil
 		}
 	}
 	return r.add(e)
 }
 
-// indexFatalPhrase returns where such words begin in a line, or -1.
+func (r *fileReader) hasOrigin(prefix string) bool {
+	_, known := r.origins[originLabel(prefix)]
+	return known
+}
+
+// indexFatalPhrase returns the index at which a fatal message starts in text, or -1.
 func (r *fileReader) indexFatalPhrase(text string) int {
 	if isFrame(text) {
 		return -1
 	}
-	if shortException(text) == "" { // the message of an exception only quotes them
+
+	// An exception's message would only be quoting the phrase.
+	if shortException(text) == "" {
 		for _, phrase := range fatalPhrases {
-			if at := strings.Index(text, phrase); at >= 0 {
-				return at
+			if i := strings.Index(text, phrase); i >= 0 {
+				return i
 			}
 		}
 	}
+
+	// An OutOfMemoryError counts only if it can't be part of a logged stack trace.
 	mayBeInTrace := r.afterZooKeeper || r.warnings[r.lastOrigin] != nil || r.order.descents >= r.order.ascents
 	if mayBeInTrace || matchException(text) == nil {
 		return -1
@@ -138,7 +193,8 @@ func (r *fileReader) indexFatalPhrase(text string) int {
 	return strings.Index(text, outOfMemory)
 }
 
-// attachCrashReport makes the name of a JVM's report the exception of its crash.
+// attachCrashReport adds the path of the JVM's crash report to the buffered crash message, as its
+// exception, if text names that file.
 func (r *fileReader) attachCrashReport(text string) {
 	w := r.warnings[r.lastOrigin]
 	if w == nil || !strings.HasPrefix(w.text, jvmCrash) || !strings.Contains(text, "hs_err") {
