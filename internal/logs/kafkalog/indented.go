@@ -13,9 +13,10 @@ type openJSON struct {
 	depth int // number of unclosed brackets; 0 if no value is in progress
 }
 
-// add takes a line up to the end of the value, and returns the rest.
+// add appends line up to the end of the value, and returns the rest of the line.
 func (j *openJSON) add(line string) (rest string) {
-	end, inString := len(line), false
+	end := len(line)
+	inString := false
 	for i := 0; i < end; i++ {
 		switch b := line[i]; {
 		case b == '\\':
@@ -23,60 +24,83 @@ func (j *openJSON) add(line string) (rest string) {
 		case b == '"':
 			inString = !inString
 		case inString:
+			// Brackets in a string don't count.
 		case b == '{' || b == '[':
 			j.depth++
 		case b == '}' || b == ']':
-			if j.depth--; j.depth == 0 {
+			j.depth--
+			if j.depth == 0 {
 				end = i + 1
 			}
 		}
 	}
+
 	j.text.WriteString(line[:end] + "\n")
 	return line[end:]
 }
 
-// opensObject knows the first line of an indented object.
+// opensObject reports whether line starts a pretty-printed object, as "{", "[{" and ", {" do.
 func opensObject(line string) bool { return strings.TrimLeft(line, "[, ") == "{" }
 
-// beginJSON takes a line of JSON that has no whole message.
+// beginJSON starts a value with a line of JSON in which parseJSON found no record. If the value also
+// ends on that line, the line is treated as plain text.
 func (r *fileReader) beginJSON(line string) error {
-	if r.openJSON.add(line); r.openJSON.depth > 0 {
+	r.openJSON.add(line)
+	if r.openJSON.depth > 0 {
 		return nil
 	}
 	r.openJSON = openJSON{}
 	return r.add(entry{text: line})
 }
 
-// continueJSON takes a line that is a part of the open value. One that stands on its own ends that value.
-func (r *fileReader) continueJSON(line string) (taken bool, err error) {
-	if line[0] != '"' {
-		if objects, _ := parseJSON(line); objects != nil || !strings.HasPrefix(line, `["`) && parsePattern(line).time.wall != 0 {
-			return false, r.endJSON()
-		}
+// continueJSON adds a line to the open value and reports whether it did. A line that is a record of
+// its own ends the value instead, and is left to the caller.
+func (r *fileReader) continueJSON(line string) (consumed bool, err error) {
+	if isSeparateRecord(line) {
+		return false, r.endJSON()
 	}
+
 	rest := r.openJSON.add(line)
 	if r.openJSON.text.Len() > maxLineBytes {
 		r.doubtOnce(Unreadable, fmt.Sprintf("%s has a JSON object of more than %d MB: give one record per line, as jq -c prints them", r.name, maxLineBytes>>20))
 	} else if r.openJSON.depth > 0 {
 		return true, nil
 	}
-	if err = r.endJSON(); opensObject(rest) {
+
+	// The value has ended or is too large. The next may start on the same line, as in "}, {".
+	err = r.endJSON()
+	if opensObject(rest) {
 		r.openJSON.add("{")
 	}
 	return true, err
 }
 
-// endJSON reads the open value, whole or not.
+// isSeparateRecord reports whether a non-empty line is a log record by itself, rather than part of a
+// pretty-printed value.
+func isSeparateRecord(line string) bool {
+	if line[0] == '"' {
+		return false
+	}
+	if objects, _ := parseJSON(line); objects != nil {
+		return true
+	}
+	return !strings.HasPrefix(line, `["`) && isTimedLine(line)
+}
+
+// endJSON closes the open value, whether it is complete or not, and adds its entries.
 func (r *fileReader) endJSON() error {
 	text := r.openJSON.text.String()
 	r.openJSON = openJSON{}
 	if objects, _ := parseJSON(text); objects != nil {
 		return r.addObjects(text, objects)
 	}
+
+	// Even if the value has no record, one of its members may hold a whole line of Kafka's.
 	first, members, _ := strings.Cut(text, "\n")
-	err := r.add(entry{text: first})
-	for line := range strings.Lines(members) { // a member may hold a whole line of Kafka's
-		err = cmp.Or(err, r.add(parsePattern(strings.TrimSpace(line))))
+	firstErr := r.add(entry{text: first})
+	for line := range strings.Lines(members) {
+		err := r.add(parsePattern(strings.TrimSpace(line)))
+		firstErr = cmp.Or(firstErr, err)
 	}
-	return err
+	return firstErr
 }

@@ -7,14 +7,19 @@ import (
 	"strings"
 )
 
-// Containers store a long line in pieces, for stdout and stderr apart.
-
-// pieces reassembles a long log line that a container runtime has split into fragments.
+// pieces reassembles a long log line that a container runtime has split into fragments. The
+// fragments of stdout and stderr may alternate, so a fileReader has one for each stream.
 type pieces struct {
 	text    strings.Builder
-	records []fields // the fragments' JSON records, for Docker logs
+	records []fields // the fragments' JSON records for Docker logs; nil for CRI logs
 }
 
+// add appends a fragment, dropping whatever exceeds maxLineBytes.
+func (p *pieces) add(text string) {
+	p.text.WriteString(truncate(text, maxLineBytes-p.text.Len()))
+}
+
+// piecesOf returns the stream's unfinished line, starting one if needed.
 func (r *fileReader) piecesOf(stream string) *pieces {
 	if r.pieces[stream] == nil {
 		r.pieces[stream] = &pieces{}
@@ -22,85 +27,115 @@ func (r *fileReader) piecesOf(stream string) *pieces {
 	return r.pieces[stream]
 }
 
-func (p *pieces) add(text string) {
-	p.text.WriteString(text[:min(len(text), maxLineBytes-p.text.Len())])
-}
-
-// joinCRI takes a line of containerd or CRI-O, in which P marks a piece and F the last one. It returns
-// nothing for a piece, and any other line as it is.
+// joinCRI reassembles the lines of containerd and CRI-O, which tag a partial line with P and the
+// final fragment with F:
+//
+//	2026-12-17T13:24:16.441Z stdout P the start of a li
+//	2026-12-17T13:24:16.441Z stdout F ne and its end
+//
+// It buffers a partial line and returns "". For the final fragment, it returns the joined line. It
+// returns any other line unchanged.
 func (r *fileReader) joinCRI(line string) string {
-	const mark = len(" stdout F ")
-	i := strings.IndexByte(line, ' ') // after the time
-	if i < 1 || !matchesShape(line[i:], " stdout ? ") && !matchesShape(line[i:], " stderr ? ") {
+	timeEnd := strings.IndexByte(line, ' ')
+	if timeEnd < 1 {
 		return line
 	}
-	stream, tag := line[i+1:i+len(" stdout")], line[i+mark-2]
-	switch p := r.pieces[stream]; {
-	case p == nil && tag == 'P':
-		r.piecesOf(stream).add(line[:i+mark-2] + "F " + line[i+mark:])
-	case p == nil:
+	afterTime := line[timeEnd:]
+	if !matchesShape(afterTime, " stdout ? ") && !matchesShape(afterTime, " stderr ? ") {
 		return line
-	case tag == 'P':
-		p.add(line[i+mark:])
-	default:
+	}
+
+	stream := afterTime[len(" "):len(" stdout")]
+	tagIndex := timeEnd + len(" stdout ")
+	isPartial := line[tagIndex] == 'P'
+	fragment := line[tagIndex+len("P "):]
+
+	p := r.pieces[stream]
+	if !isPartial {
+		if p == nil {
+			return line
+		}
 		delete(r.pieces, stream)
-		return p.text.String() + line[i+mark:]
+		return p.text.String() + fragment
+	}
+
+	if p == nil { // the joined line keeps the first fragment's prefix
+		r.piecesOf(stream).add(line[:tagIndex] + "F " + fragment)
+	} else {
+		p.add(fragment)
 	}
 	r.skim = skimTemplate{}
 	return ""
 }
 
-// addObject takes the only object in a line. Docker's pieces lack the line end, but so do whole lines
-// that a collector has passed on. So they are joined only when a last piece comes.
+// addObject adds the only JSON record in a line, which may be one of Docker's fragments. A fragment
+// lacks the final newline, but so does a complete line that a collector has forwarded. Such records
+// are therefore buffered, and joined only if a final fragment follows.
 func (r *fileReader) addObject(line string, f fields) error {
-	stream, text := f["stream"], f["log"]
-	last := strings.HasSuffix(text, "\n") || f["logtag"] == "F" || f["partial_last"] == "true"
-	if stream != "stdout" && stream != "stderr" || text == "" || last && r.pieces[stream] == nil {
+	stream := f["stream"]
+	text := f["log"]
+	fromContainer := (stream == "stdout" || stream == "stderr") && text != ""
+	isFinal := strings.HasSuffix(text, "\n") || f["logtag"] == "F" || f["partial_last"] == "true"
+	buffered := r.pieces[stream]
+	if !fromContainer || (isFinal && buffered == nil) {
 		return r.addWholeLine(line, f.entry())
 	}
-	if p := r.pieces[stream]; p != nil && (beginsLine(text) || p.text.Len() == maxLineBytes || len(p.records) > maxTracked) {
-		if err := r.flushPieces(stream); err != nil {
-			return err
+
+	if buffered != nil {
+		isFull := buffered.text.Len() == maxLineBytes || len(buffered.records) > maxTracked
+		if isFull || beginsLine(text) {
+			if err := r.flushPieces(stream); err != nil {
+				return err
+			}
 		}
 	}
+
 	p := r.piecesOf(stream)
 	p.add(text)
-	if p.records = append(p.records, f); !last {
+	p.records = append(p.records, f)
+	if !isFinal {
 		return nil
 	}
+
 	delete(r.pieces, stream)
-	p.records[0]["log"] = p.text.String()
-	return r.addWholeLine(p.text.String(), p.records[0].entry())
+	joined := p.records[0]
+	joined["log"] = p.text.String()
+	return r.addWholeLine(joined["log"], joined.entry())
 }
 
+// beginsLine reports whether text starts a log line rather than continuing one.
 func beginsLine(text string) bool {
-	return strings.HasPrefix(text, `{"`) || parsePattern(text).time.wall != 0
+	return strings.HasPrefix(text, `{"`) || isTimedLine(text)
 }
 
-// flushPieces takes each piece of a line that has got no end for a line.
-func (r *fileReader) flushPieces(stream string) (err error) {
+// flushPieces stops waiting for a stream's final fragment. Each of Docker's records then counts as a
+// line of its own. An unfinished CRI line is dropped, and reported if it is about the controller.
+func (r *fileReader) flushPieces(stream string) (firstErr error) {
 	p := r.pieces[stream]
 	delete(r.pieces, stream)
+
 	if p.records == nil && looksLikeController(p.text.String()) {
 		r.truncation.cut.add(r.line.number)
 	}
 	for _, f := range p.records {
-		err = cmp.Or(err, r.addWholeLine(f["log"], f.entry()))
+		err := r.addWholeLine(f["log"], f.entry())
+		firstErr = cmp.Or(firstErr, err)
 	}
-	return err
+	return firstErr
 }
 
-// finish takes what has waited for more lines.
-func (r *fileReader) finish() (err error) {
+// finish flushes everything that is still buffered at the end of the file. It carries on after an
+// error, and returns the first one.
+func (r *fileReader) finish() (firstErr error) {
 	if r.openJSON.depth > 0 {
-		err = r.endJSON()
+		firstErr = r.endJSON()
 	}
 	for _, stream := range slices.Sorted(maps.Keys(r.pieces)) {
-		err = cmp.Or(err, r.flushPieces(stream))
+		firstErr = cmp.Or(firstErr, r.flushPieces(stream))
 	}
-	err = cmp.Or(err, r.addPendingFatals())
-	for origin := range r.warnings {
-		err = cmp.Or(err, r.flushWarning(origin))
+	firstErr = cmp.Or(firstErr, r.addPendingFatals())
+	for originIndex := range r.warnings {
+		firstErr = cmp.Or(firstErr, r.flushWarning(originIndex))
 	}
-	return err
+	return firstErr
 }
