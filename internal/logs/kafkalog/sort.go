@@ -15,13 +15,14 @@ import (
 // A record is a log line that has been kept for sorting and playback.
 type record struct {
 	at          int64 // Unix milliseconds
-	seq         int64 // sequence number across all files
-	burst       int64 // the value of order.burst when the line was read
+	seq         int64 // sequence number across all files, or signOfLifeSeq
 	originIndex int64 // index in Log.origins
 	level       model.Level
-	startsRun   bool  // its timestamp equals order.began
-	setBackWall int64 // its wall-clock time, if the clock seems to have been set back before it
 	text        string
+
+	burst       int64 // the value of order.burst when the line was read
+	startsRun   bool  // its timestamp equals order.runStart
+	setBackWall int64 // its wall-clock time if the clock seems to have been set back before it, or 0
 
 	exception      string
 	exceptionBelow bool   // the exception was on a separate line and may belong to the next message
@@ -29,12 +30,12 @@ type record struct {
 }
 
 // A position is the key by which records are sorted chronologically.
-type position struct{ at, number int64 }
+type position struct{ at, seq int64 }
 
 func (r *record) position() position { return position{r.at, r.seq} }
 
 func (p position) compare(other position) int {
-	return cmp.Or(cmp.Compare(p.at, other.at), cmp.Compare(p.number, other.number))
+	return cmp.Or(cmp.Compare(p.at, other.at), cmp.Compare(p.seq, other.seq))
 }
 
 func bit(set bool) int64 {
@@ -44,23 +45,40 @@ func bit(set bool) int64 {
 	return 0
 }
 
+// appendTo appends the encoded record to out. The encoding is a varint for each number, flag and
+// string length, followed by the three strings.
 func (r *record) appendTo(out []byte) []byte {
-	for _, n := range [...]int64{r.at, r.seq, r.burst, r.originIndex, int64(r.level), bit(r.startsRun), bit(r.exceptionBelow), r.setBackWall, int64(len(r.text)), int64(len(r.exception)), int64(len(r.exceptionAbove))} {
+	header := [...]int64{
+		r.at, r.seq, r.burst, r.originIndex, int64(r.level),
+		bit(r.startsRun), bit(r.exceptionBelow), r.setBackWall,
+		int64(len(r.text)), int64(len(r.exception)), int64(len(r.exceptionAbove)),
+	}
+	for _, n := range header {
 		out = binary.AppendVarint(out, n)
 	}
+
 	out = append(out, r.text...)
 	out = append(out, r.exception...)
 	return append(out, r.exceptionAbove...)
 }
 
+// readFrom decodes the next record into r. It returns io.EOF if there are no more.
 func (r *record) readFrom(in *bufio.Reader) (err error) {
-	var level, opens, apart, textLength, exceptionLength, aboveLength int64
-	for _, n := range [...]*int64{&r.at, &r.seq, &r.burst, &r.originIndex, &level, &opens, &apart, &r.setBackWall, &textLength, &exceptionLength, &aboveLength} {
+	var level, startsRun, exceptionBelow, textLength, exceptionLength, aboveLength int64
+	header := [...]*int64{
+		&r.at, &r.seq, &r.burst, &r.originIndex, &level,
+		&startsRun, &exceptionBelow, &r.setBackWall,
+		&textLength, &exceptionLength, &aboveLength,
+	}
+	for _, n := range header {
 		if *n, err = binary.ReadVarint(in); err != nil {
 			return err
 		}
 	}
-	r.level, r.startsRun, r.exceptionBelow = model.Level(level), opens == 1, apart == 1
+	r.level = model.Level(level)
+	r.startsRun = startsRun == 1
+	r.exceptionBelow = exceptionBelow == 1
+
 	if r.text, err = readText(in, textLength); err != nil {
 		return err
 	}
@@ -77,20 +95,29 @@ func readText(in *bufio.Reader, length int64) (string, error) {
 		_, err := io.ReadFull(in, text)
 		return string(text), err
 	}
+
+	// A text that fits the buffer is copied only once.
 	text, err := in.Peek(int(length))
 	defer in.Discard(len(text))
 	return string(text), err
 }
 
-// A sorter performs an external merge sort on log records. It keeps them encoded even in memory, so
-// that the input lines can be freed and the garbage collector has no pointers to scan.
+// A sorter performs an external merge sort on log records. Whenever the records in memory exceed the
+// limit, it sorts them and writes them to disk as a run. The each method merges the runs.
+//
+// Records are encoded even in memory, so that the input lines can be freed and the garbage collector
+// has no pointers to scan.
 type sorter struct {
-	memory  int // memory limit for records, in bytes
-	count   int // total number of records
+	memory int // memory limit for records, in bytes
+	count  int // total number of records
+
+	// The records in memory. Sorting reorders only the index.
 	encoded []byte
 	index   []slot
-	disk    *userfile.TempFile
-	runs    []*io.SectionReader
+
+	// The records on disk. The file is created by the first spill.
+	disk *userfile.TempFile
+	runs []*io.SectionReader
 }
 
 // A slot locates a record in sorter.encoded.
@@ -99,13 +126,14 @@ type slot struct {
 	from, to int
 }
 
-const slotBytes = 32
+const slotBytes = 32 // the size of a slot
 
 func (s *sorter) add(r record) error {
 	from := len(s.encoded)
 	s.encoded = r.appendTo(s.encoded)
-	s.index = append(s.index, slot{r.position(), from, len(s.encoded)})
+	s.index = append(s.index, slot{position: r.position(), from: from, to: len(s.encoded)})
 	s.count++
+
 	if len(s.encoded)+slotBytes*len(s.index) > s.memory {
 		return s.spill()
 	}
@@ -116,13 +144,14 @@ func (s *sorter) sort() {
 	slices.SortFunc(s.index, func(a, b slot) int { return a.compare(b.position) })
 }
 
-// spill writes the records in memory as a run.
+// spill moves the records in memory to disk, as a sorted run.
 func (s *sorter) spill() (err error) {
 	if s.disk == nil {
 		if s.disk, err = userfile.NewTempFile(); err != nil {
 			return err
 		}
 	}
+
 	s.sort()
 	from := s.disk.Size()
 	if _, err := io.CopyBuffer(s.disk, s.inMemory(), make([]byte, 256<<10)); err != nil {
@@ -130,18 +159,20 @@ func (s *sorter) spill() (err error) {
 	}
 	run, err := s.disk.Since(from)
 	s.runs = append(s.runs, run)
+
 	s.encoded = s.encoded[:0]
 	s.index = s.index[:0]
 	return err
 }
 
-// inMemory reads the records that have not gone to disk, in the order of the index.
+// inMemory returns a reader for the records in memory, in the order of the index.
 func (s *sorter) inMemory() io.Reader { return &slotReader{encoded: s.encoded, slots: s.index} }
 
+// A slotReader reads encoded records in the order of their slots.
 type slotReader struct {
 	encoded []byte
 	slots   []slot
-	rest    []byte // of the record that is being read
+	rest    []byte // the unread part of the current record
 }
 
 func (r *slotReader) Read(into []byte) (n int, err error) {
@@ -153,6 +184,7 @@ func (r *slotReader) Read(into []byte) (n int, err error) {
 			r.rest = r.encoded[r.slots[0].from:r.slots[0].to]
 			r.slots = r.slots[1:]
 		}
+
 		copied := copy(into[n:], r.rest)
 		r.rest = r.rest[copied:]
 		n += copied
@@ -160,27 +192,35 @@ func (r *slotReader) Read(into []byte) (n int, err error) {
 	return n, nil
 }
 
-// each passes the records in their order, any number of times. Those in memory must be sorted.
+// each visits all records in order, and may be called repeatedly. Call sort first.
 func (s *sorter) each(visit func(*record) error) error {
-	var heads cursors
 	runs := []io.Reader{s.inMemory()}
 	for _, run := range s.runs {
 		runs = append(runs, io.NewSectionReader(run, 0, run.Size()))
 	}
+
+	var heads cursors
 	for _, run := range runs {
 		c := &cursor{in: bufio.NewReaderSize(run, maxTextBytes)}
-		if err := c.readFrom(c.in); err == nil {
-			heap.Push(&heads, c)
-		} else if err != io.EOF {
+		err := c.readFrom(c.in)
+		if err == io.EOF {
+			continue
+		}
+		if err != nil {
 			return err
 		}
+		heap.Push(&heads, c)
 	}
+
+	// Visit the earliest record of all runs, and advance its run.
 	for len(heads) > 0 {
 		c := heads[0]
 		if err := visit(&c.record); err != nil {
 			return err
 		}
-		switch err := c.readFrom(c.in); err {
+
+		err := c.readFrom(c.in)
+		switch err {
 		case nil:
 			heap.Fix(&heads, 0)
 		case io.EOF:

@@ -1,7 +1,6 @@
 package kafkalog
 
 import (
-	"cmp"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -9,9 +8,11 @@ import (
 	"strings"
 
 	"kstate/internal/util/userfile"
+	"kstate/model"
 )
 
-// Who has written a line, and how far that broker's log goes.
+// This file tells callers which broker wrote a line and how far that broker's log reaches. A log is
+// usually spread over rotated files, of which only some may show the broker's ID.
 
 // A Writer identifies a broker whose log was read.
 type Writer struct {
@@ -25,20 +26,22 @@ func (l *Line) Writer() Writer {
 	id := l.origin.broker
 	if l.origin.mixed {
 		id = ""
-		if m := brokerIDPattern.FindStringSubmatch(l.Text[:min(len(l.Text), maxLayoutBytes)]); m != nil {
+		if m := brokerIDPattern.FindStringSubmatch(truncate(l.Text, maxLayoutBytes)); m != nil {
 			id = m[1]
 		}
 	}
 	return l.origin.writer(id)
 }
 
+// writer returns the Writer for a broker ID. If the ID is empty or invalid, the Writer has o's log
+// name instead.
 func (o *origin) writer(id string) Writer {
 	if id != "" {
 		if n, err := strconv.ParseInt(id, 10, 32); err == nil {
 			return Writer{Broker: int32(n)}
 		}
 	}
-	return Writer{Broker: -1, Log: o.log}
+	return Writer{Broker: model.NoBroker, Log: o.log}
 }
 
 // UnnamedWriter returns the Writer that represents l's file or pod when the broker ID is unknown.
@@ -54,20 +57,24 @@ type LogEnd struct {
 // lines that contain a broker's ID count as part of its log.
 func (l *Log) Ends() map[Writer]LogEnd {
 	ends := map[Writer]LogEnd{}
-	note := func(w Writer, at int64, ofBroker bool) {
-		ends[w] = LogEnd{At: max(ends[w].At, at), OfBroker: ends[w].OfBroker || ofBroker}
-	}
 	for _, o := range l.origins {
 		if !o.mixed {
-			note(o.writer(o.broker), o.latest, o.broker != "" || o.storesLogs)
+			extendLog(ends, o.writer(o.broker), LogEnd{At: o.latest, OfBroker: o.broker != "" || o.storesLogs})
 			continue
 		}
-		note(o.writer(""), o.latest, false)
+
+		extendLog(ends, o.writer(""), LogEnd{At: o.latest})
 		for id, at := range o.lastLineAt {
-			note(o.writer(id), at, true)
+			extendLog(ends, o.writer(id), LogEnd{At: at, OfBroker: true})
 		}
 	}
 	return ends
+}
+
+// extendLog merges the end of one part of w's log into ends.
+func extendLog(ends map[Writer]LogEnd, w Writer, part LogEnd) {
+	known := ends[w]
+	ends[w] = LogEnd{At: max(known.At, part.At), OfBroker: known.OfBroker || part.OfBroker}
 }
 
 // Extent returns the times of the earliest and latest lines in all the logs, in Unix milliseconds.
@@ -93,7 +100,8 @@ func (l *Log) OfBroker() bool {
 	return false
 }
 
-// isAboutSegments knows the lines that a broker writes when nothing else happens.
+// isAboutSegments reports whether a message is about log segments. A broker writes these even when
+// nothing else happens.
 func isAboutSegments(text string) bool {
 	for _, head := range [...]string{"[Log partition=", "[LocalLog ", "[UnifiedLog ", "[ProducerStateManager ", "Rolled new log segment "} {
 		if strings.HasPrefix(text, head) {
@@ -103,26 +111,32 @@ func isAboutSegments(text string) bool {
 	return false
 }
 
-// rotationSuffix is what log4j and logrotate append to the name of an older file.
+// rotationSuffix matches the end of a file name that log4j or logrotate has extended, as in
+// server.log.2026-12-17-14 and server.log-20261217.gz.
 var rotationSuffix = regexp.MustCompile(`\.log[.-][\w.-]*`)
 
+// logName returns the name that all rotated files of a log share, followed by the origin's label.
 func logName(file, label string) string {
 	return rotationSuffix.ReplaceAllString(strings.TrimSpace(file+" "+label), ".log")
 }
 
-// rolledName is that of a log, or of one of its older files, but not that of a copy such as server.log.bak.
+// rolledName matches server.log and rotated files such as server.log.1, but not a copy such as
+// server.log.bak.
 var rolledName = regexp.MustCompile(`\.log(?:$|[.-]\d)`)
 
-// findNotGiven looks beside the files, because Kafka rolls its logs every hour: a cause is often in the file before.
+// findNotGiven fills l.NotGiven by searching the directories of the sources. Kafka rotates its logs
+// every hour, so the cause of an event is often in the previous file.
 func (l *Log) findNotGiven(sources []userfile.Source) {
 	searched := map[string]bool{}
 	for _, s := range sources {
 		dir, name := filepath.Split(s.Name)
 		log := logName(name, "")
-		if _, onDisk := s.Beside(dir); !onDisk || searched[dir+log] || !rolledName.MatchString(name) {
+		_, onDisk := s.Beside(dir)
+		if !onDisk || searched[dir+log] || !rolledName.MatchString(name) {
 			continue
 		}
 		searched[dir+log] = true
+
 		entries, _ := os.ReadDir(filepath.Clean(dir)) // a file may be readable where its directory is not
 		for _, e := range entries {
 			path := filepath.Join(dir, e.Name())
@@ -133,43 +147,56 @@ func (l *Log) findNotGiven(sources []userfile.Source) {
 	}
 }
 
-// brokerLogFile are the logs that a broker writes into one directory, by Kafka's log4j.properties.
+// brokerLogFile matches the logs that Kafka's default log4j.properties puts into one directory.
 var brokerLogFile = regexp.MustCompile(`\b(?:server|controller|state-change|log-cleaner|kafka-authorizer|kafka-request)\.log$`)
 
-// joinRotations gives each file of a rotated log the broker's id if only others have it, and the end of that broker's
-// newest file: several brokers may share one log. A log that never shows an id gets that of the others in its directory.
+// joinRotations shares the broker ID and the end time among the origins that belong together.
 func (l *Log) joinRotations() {
-	logs := l.joinedBy(func(o *origin) string { return o.log })
+	// A file without a broker ID gets it from the other files of the same log.
+	logs := l.summarizeBy(func(o *origin) string { return o.log })
 	for _, o := range l.origins {
 		o.inheritBroker(logs[o.log])
 	}
+
+	// Each file gets the end time of its log. Several brokers may use one log name, so the key
+	// includes the author.
 	authorAndLog := func(o *origin) string { return o.author() + " " + o.log }
-	ownLogs := l.joinedBy(authorAndLog)
-	directoryOf := func(o *origin) string { return brokerLogFile.ReplaceAllString(o.log, "") }
-	directories := l.joinedBy(directoryOf)
+	brokerLogs := l.summarizeBy(authorAndLog)
 	for _, o := range l.origins {
-		o.latest = ownLogs[authorAndLog(o)].latest
+		o.latest = brokerLogs[authorAndLog(o)].latest
+	}
+
+	// A log that never shows an ID gets it from the other logs in its directory.
+	directoryOf := func(o *origin) string { return brokerLogFile.ReplaceAllString(o.log, "") }
+	directories := l.summarizeBy(directoryOf)
+	for _, o := range l.origins {
 		o.inheritBroker(directories[directoryOf(o)])
 	}
 }
 
-// joinedBy sums up the origins that have the same key.
-func (l *Log) joinedBy(key func(*origin) string) map[string]*origin {
-	joined := map[string]*origin{}
+// summarizeBy combines the origins that have the same key. In each summary, only broker, mixed and
+// latest are set.
+func (l *Log) summarizeBy(keyOf func(*origin) string) map[string]*origin {
+	summaries := map[string]*origin{}
 	for _, o := range l.origins {
-		whole := cmp.Or(joined[key(o)], &origin{})
-		joined[key(o)] = whole
-		whole.latest = max(whole.latest, o.latest)
-		whole.mixed = whole.mixed || o.mixed
+		key := keyOf(o)
+		if summaries[key] == nil {
+			summaries[key] = &origin{}
+		}
+
+		summary := summaries[key]
+		summary.latest = max(summary.latest, o.latest)
+		summary.mixed = summary.mixed || o.mixed
 		if o.broker != "" {
-			whole.setBroker(o.broker)
+			summary.setBroker(o.broker)
 		}
 	}
-	return joined
+	return summaries
 }
 
-func (o *origin) inheritBroker(whole *origin) {
-	if o.broker == "" && !whole.mixed {
-		o.broker = whole.broker
+// inheritBroker gives o the summary's broker ID, if o has none and the summary's is unambiguous.
+func (o *origin) inheritBroker(summary *origin) {
+	if o.broker == "" && !summary.mixed {
+		o.broker = summary.broker
 	}
 }
