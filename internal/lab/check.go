@@ -21,6 +21,7 @@ func (o Options) CheckForCopy() error {
 	if o.Brokers > 0 && !l.isFresh() {
 		return o.notEmpty()
 	}
+
 	listener, err := net.Listen("tcp", o.address())
 	if err != nil {
 		return o.cannotListen(err)
@@ -28,7 +29,7 @@ func (o Options) CheckForCopy() error {
 	return listener.Close()
 }
 
-// isFresh is false if the data directory holds a cluster.
+// isFresh reports whether the lab's ZooKeeper holds no cluster yet.
 func (l *Lab) isFresh() bool {
 	_, code := l.zk.Exists(model.TopicsPath)
 	return code != server.OK

@@ -11,7 +11,6 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -167,53 +166,6 @@ func (l *Lab) expireOwner(path string) (session int64, code server.Code, ended b
 	st, code := l.zk.Exists(path)
 	ended = code == server.OK && st.EphemeralOwner != 0 && l.zk.Expire(st.EphemeralOwner)
 	return st.EphemeralOwner, code, ended
-}
-
-func (l *Lab) openStore() (err error) {
-	if l.opt.DataDir == "" {
-		l.store = server.NewStore(server.Options{Intercept: l.intercept})
-		l.zk = l.store
-		return nil
-	}
-	if l.store, err = server.Open(l.opt.DataDir, server.Options{Intercept: l.intercept, Log: l.opt.Log}); err != nil {
-		return fmt.Errorf("the lab's ZooKeeper data in %s: %w", l.opt.DataDir, err)
-	}
-	l.zk = l.store
-	l.expireStaleSessions()
-	if l.opt.Wipe {
-		return l.wipe()
-	}
-	return nil
-}
-
-// expireStaleSessions ends the sessions that the brokers and the controller of an earlier lab have
-// left in the data directory. Those processes are gone: otherwise the directory would
-// still be locked.
-func (l *Lab) expireStaleSessions() {
-	paths := []string{model.ControllerPath}
-	for _, id := range l.liveBrokers() {
-		paths = append(paths, model.BrokerIDPath(id))
-	}
-	for _, path := range paths {
-		l.expireOwner(path)
-	}
-}
-
-// wipe deletes all znodes except ZooKeeper's own.
-func (l *Lab) wipe() error {
-	var paths []string
-	l.store.Walk("/", func(path string, _ []byte, _ server.Stat) bool {
-		if path != "/" && path != "/zookeeper" && !strings.HasPrefix(path, "/zookeeper/") {
-			paths = append(paths, path)
-		}
-		return true
-	})
-	for _, path := range slices.Backward(paths) { // children first
-		if r, _ := l.store.Apply(0, server.Delete(path, server.AnyVersion)); r.Code != server.OK {
-			return fmt.Errorf("delete %s: %s", path, r.Code)
-		}
-	}
-	return nil
 }
 
 // populate writes the first znodes, unless the data directory already holds a cluster,

@@ -9,19 +9,21 @@ import (
 	"kstate/model"
 )
 
-// connectionFaults holds the pending connection faults added by Lab.Lose. Each one fires only once.
+// connectionFaults holds the pending faults added by Lab.Lose. Each one fires only once.
 type connectionFaults struct {
 	armed atomic.Int32 // length of list, so that most requests need no lock
 	mu    sync.Mutex
 	list  []connectionFault
 }
 
+// A connectionFault drops a session's connection when it sends a request that contains op.
 type connectionFault struct {
 	session int64
 	op      model.Op
-	after   bool
+	after   bool // the server executes the request first
 }
 
+// opCodes lists the opcodes with which a client may send each kind of operation.
 var opCodes = map[model.OpKind][]server.OpCode{
 	model.OpGet:      {server.OpGetData, server.OpMultiRead},
 	model.OpExists:   {server.OpExists},
@@ -32,16 +34,20 @@ var opCodes = map[model.OpKind][]server.OpCode{
 	model.OpCheck:    {server.OpCheck},
 }
 
-// matches tells whether a request contains the operation.
-func (x *connectionFault) matches(r *server.Request) bool {
-	codes := opCodes[x.op.Kind]
-	switch {
-	case r.Session != x.session:
+// matches reports whether r triggers the fault.
+func (f *connectionFault) matches(r *server.Request) bool {
+	if r.Session != f.session {
 		return false
-	case x.op.Kind >= model.OpCreate:
-		return slices.ContainsFunc(r.Ops, func(op server.Op) bool { return op.Path == x.op.Path && slices.Contains(codes, op.Kind) })
 	}
-	return slices.Contains(codes, r.Op) && slices.Contains(r.Paths, x.op.Path)
+
+	// Writes and checks are listed in r.Ops, because they may be part of a transaction.
+	codes := opCodes[f.op.Kind]
+	if f.op.Kind.Writes() || f.op.Kind == model.OpCheck {
+		return slices.ContainsFunc(r.Ops, func(op server.Op) bool {
+			return op.Path == f.op.Path && slices.Contains(codes, op.Kind)
+		})
+	}
+	return slices.Contains(codes, r.Op) && slices.Contains(r.Paths, f.op.Path)
 }
 
 // Lose arranges for the session's ZooKeeper connection to drop the next time it sends a request
@@ -50,7 +56,7 @@ func (x *connectionFault) matches(r *server.Request) bool {
 func (l *Lab) Lose(session int64, op model.Op, after bool) {
 	l.faults.mu.Lock()
 	defer l.faults.mu.Unlock()
-	l.faults.list = append(l.faults.list, connectionFault{session, op, after})
+	l.faults.list = append(l.faults.list, connectionFault{session: session, op: op, after: after})
 	l.faults.armed.Add(1)
 }
 
@@ -60,12 +66,14 @@ func (l *Lab) intercept(r server.Request) server.Verdict {
 	if l.faults.armed.Load() == 0 {
 		return server.Verdict{}
 	}
+
 	l.faults.mu.Lock()
 	defer l.faults.mu.Unlock()
 	i := slices.IndexFunc(l.faults.list, func(x connectionFault) bool { return x.matches(&r) })
 	if i < 0 {
 		return server.Verdict{}
 	}
+
 	cut := server.CutBefore
 	if l.faults.list[i].after {
 		cut = server.CutAfter

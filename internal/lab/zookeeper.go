@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"math/rand/v2"
+	"slices"
+	"strings"
 	"time"
 
 	"kstate/internal/lab/broker"
@@ -15,7 +17,7 @@ import (
 
 // ZooKeeper is the interface through which the lab itself reads and writes znodes. It is
 // implemented by the embedded *server.Store and by *hosted.Chroot, whose methods block on an
-// external server. Session 0 is the lab's own session.
+// external server.
 type ZooKeeper interface {
 	Get(path string) ([]byte, server.Stat, server.Code)
 	Exists(path string) (server.Stat, server.Code)
@@ -26,17 +28,28 @@ type ZooKeeper interface {
 	Expire(session int64) bool
 }
 
+// ownSession is the session argument for the lab's own writes, none of which is ephemeral.
+const ownSession = 0
+
 // A Host is an external ZooKeeper that a lab uses instead of the embedded server.
 type Host struct {
 	*hosted.Chroot
-	// Mirror returns a recent copy of the lab's znodes at once, and an error if that is missing changes.
+	// Mirror returns a recent copy of the lab's znodes without blocking. An error means that the copy
+	// is out of date.
 	Mirror func() (znodes.Tree, error)
 }
 
-// connect starts the embedded server unless there is a host, and returns the way there for the brokers.
+// connect starts the embedded server unless the lab is hosted. It returns the configuration that the
+// brokers need to reach ZooKeeper.
 func (l *Lab) connect() (broker.Config, error) {
-	cfg := broker.Config{ClusterID: cmp.Or(l.opt.ClusterID, ClusterID), Observe: l.onBrokerEvent, Rand: rand.New(newRandomSource(l.opt.Seed)), Clock: l.opt.Clock,
-		Znode: func(path string) []byte { return l.Peek(path).Data }}
+	cfg := broker.Config{
+		ClusterID: cmp.Or(l.opt.ClusterID, ClusterID),
+		Observe:   l.onBrokerEvent,
+		Rand:      rand.New(newRandomSource(l.opt.Seed)),
+		Clock:     l.opt.Clock,
+		Znode:     func(path string) []byte { return l.Peek(path).Data },
+	}
+
 	if host := l.opt.Host; host != nil {
 		l.zk = host
 		l.addr = host.Address().String()
@@ -45,6 +58,7 @@ func (l *Lab) connect() (broker.Config, error) {
 		cfg.Dial = host.DialBroker
 		return cfg, nil
 	}
+
 	if err := l.openStore(); err != nil {
 		return cfg, err
 	}
@@ -58,6 +72,70 @@ func (l *Lab) connect() (broker.Config, error) {
 	l.addr = addr.String()
 	cfg.ZooKeeper = []string{l.addr}
 	return cfg, nil
+}
+
+// openStore opens the embedded server's data tree, in memory or in Options.DataDir.
+func (l *Lab) openStore() (err error) {
+	if l.opt.DataDir == "" {
+		l.store = server.NewStore(server.Options{Intercept: l.intercept})
+		l.zk = l.store
+		return nil
+	}
+
+	l.store, err = server.Open(l.opt.DataDir, server.Options{Intercept: l.intercept, Log: l.opt.Log})
+	if err != nil {
+		return fmt.Errorf("the lab's ZooKeeper data in %s: %w", l.opt.DataDir, err)
+	}
+	l.zk = l.store
+
+	l.expireStaleSessions()
+	if l.opt.Wipe {
+		return l.wipe()
+	}
+	return nil
+}
+
+// expireStaleSessions ends the sessions that an earlier lab's brokers and controller have left in the
+// data directory. Those processes are gone, or else the directory would still be locked.
+func (l *Lab) expireStaleSessions() {
+	paths := []string{model.ControllerPath}
+	for _, id := range l.liveBrokers() {
+		paths = append(paths, model.BrokerIDPath(id))
+	}
+	for _, path := range paths {
+		l.expireOwner(path)
+	}
+}
+
+// wipe deletes all znodes except ZooKeeper's own.
+func (l *Lab) wipe() error {
+	var paths []string
+	l.store.Walk("/", func(path string, _ []byte, _ server.Stat) bool {
+		if path != "/" && path != "/zookeeper" && !strings.HasPrefix(path, "/zookeeper/") {
+			paths = append(paths, path)
+		}
+		return true
+	})
+
+	for _, path := range slices.Backward(paths) { // children first
+		if err := l.deleteZnode(path); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// write applies one operation in the lab's own session.
+func (l *Lab) write(op server.Op) server.Code {
+	result, _ := l.zk.Apply(ownSession, op)
+	return result.Code
+}
+
+func (l *Lab) deleteZnode(path string) error {
+	if code := l.write(server.Delete(path, server.AnyVersion)); code != server.OK {
+		return fmt.Errorf("delete %s: %s", path, code)
+	}
+	return nil
 }
 
 // Read returns the current state of a znode. In a hosted lab, it blocks until the server responds.
@@ -75,7 +153,9 @@ func (l *Lab) Peek(path string) model.Znode {
 	if l.opt.Host == nil {
 		return l.Read(path)
 	}
-	tree, _ := l.opt.Host.Mirror() // a broker, too, keeps its last settings while ZooKeeper is away
+
+	// A stale copy will do. A real broker also keeps its last settings while ZooKeeper is down.
+	tree, _ := l.opt.Host.Mirror()
 	return tree.Znode(path)
 }
 
@@ -88,13 +168,14 @@ func (l *Lab) Znodes() (znodes.Tree, error) {
 	return l.store.Znodes(), nil
 }
 
-// ErrTooManyBrokers and ErrTooManyPartitions are the limits on a Host.
+// ErrTooManyBrokers and ErrTooManyPartitions report that a hosted lab has reached a limit.
 var (
 	ErrTooManyBrokers    = fmt.Errorf("on your ZooKeeper, the lab has at most %d brokers, to stay within %d connections", hosted.MaxBrokers, hosted.MaxConnections)
 	ErrTooManyPartitions = fmt.Errorf("on your ZooKeeper, the lab has at most %d partitions", hosted.MaxPartitions)
 )
 
-// writeError explains why a write has failed.
+// writeError returns the error for a failed write. A Host rejects too many partitions with
+// QUOTAEXCEEDED.
 func writeError(verb, path string, code server.Code) error {
 	if code == model.CodeQuotaExceeded {
 		return ErrTooManyPartitions
