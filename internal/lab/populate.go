@@ -1,0 +1,180 @@
+package lab
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"kstate/internal/util/progress"
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// populate writes the initial znodes and starts the brokers. A lab starts in one of these ways:
+//   - Without brokers, it only serves Options.Znodes or the existing data.
+//   - With Options.Znodes, it is a copy of another cluster, whose brokers it replaces.
+//   - If the data directory already holds a cluster, it continues that cluster.
+//   - Otherwise it is a new cluster, and creates the initial topics.
+func (l *Lab) populate(ctx context.Context) error {
+	fresh := l.isFresh()
+	if l.opt.Brokers == 0 {
+		if !fresh {
+			return nil
+		}
+		return l.load(ctx, l.opt.Znodes)
+	}
+
+	ids := make([]int32, 0, l.opt.Brokers)
+	for i := range l.opt.Brokers {
+		ids = append(ids, int32(i+1))
+	}
+
+	isCopy := l.opt.Znodes != nil
+	if isCopy {
+		if !fresh {
+			return l.opt.notEmpty()
+		}
+		var znodes []server.Znode
+		ids, znodes = l.adoptBrokers(l.opt.Znodes)
+		if err := l.load(ctx, znodes); err != nil {
+			return err
+		}
+	}
+
+	for _, path := range model.PersistentPaths() {
+		if err := l.ensureZnode(path, nil); err != nil {
+			return err
+		}
+	}
+	if fresh && !isCopy && !l.opt.NoTopics {
+		if err := l.createInitialTopics(ids); err != nil {
+			return err
+		}
+		l.preloadRecords()
+	}
+	return l.startBrokers(ctx, ids)
+}
+
+func (l *Lab) load(ctx context.Context, znodes []server.Znode) error {
+	task := progress.Begin(ctx, "filling the lab's ZooKeeper", progress.Znodes)
+	defer task.End()
+	return l.store.LoadCounting(znodes, func(done int) error {
+		task.Set(done, len(znodes))
+		return ctx.Err()
+	})
+}
+
+// createInitialTopics creates Options.Topics on the given brokers, or else the default topics.
+func (l *Lab) createInitialTopics(ids []int32) error {
+	if l.opt.Topics == nil {
+		return l.createDefaultTopics(len(ids))
+	}
+
+	for _, t := range l.opt.Topics {
+		if t.Assignment == nil {
+			assignment, err := assignRoundRobin(ids, 0, t.Partitions, t.ReplicationFactor)
+			if err != nil {
+				return fmt.Errorf("topic %s: %w", t.Topic, err)
+			}
+			t.Assignment = assignment
+		}
+		if _, err := l.createTopic(t); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// createDefaultTopics creates orders, clicks and Options.RiskyTopic. Their assignments are designed
+// for three brokers. With fewer, the partitions have fewer replicas.
+func (l *Lab) createDefaultTopics(brokers int) error {
+	replicas := func(ids ...int32) []int32 {
+		existing := slices.DeleteFunc(ids, func(id int32) bool { return int(id) > brokers })
+		if len(existing) == 0 {
+			return []int32{1}
+		}
+		return existing
+	}
+	topics := []model.CreateTopic{
+		{Topic: "orders", Assignment: [][]int32{replicas(1, 2, 3), replicas(2, 3, 1), replicas(3, 1, 2)}},
+		{Topic: "clicks", Assignment: [][]int32{replicas(1, 2), replicas(2, 1)}},
+		{
+			Topic:      cmp.Or(l.opt.RiskyTopic, "unclean"),
+			Assignment: [][]int32{replicas(2, 3)},
+			Config:     map[string]string{model.UncleanSetting: "true"},
+		},
+	}
+
+	for _, t := range topics {
+		if _, err := l.createTopic(t); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// preloadRecords gives each assigned replica a log with Options.Records records. The brokers must not
+// be running yet.
+func (l *Lab) preloadRecords() {
+	if l.opt.Records == 0 {
+		return
+	}
+
+	l.eachReplica(func(r model.Replica) {
+		if b := l.brokers.Broker(r.Broker); b != nil {
+			b.Preload(r.TopicPartition, l.opt.Records)
+		}
+	})
+}
+
+// startBrokers creates and starts the given brokers. It also creates the spare brokers and any others
+// that have replicas, but leaves them stopped.
+func (l *Lab) startBrokers(ctx context.Context, ids []int32) error {
+	others := append(l.assignedBrokers(), l.opt.Spare...)
+	others = model.Without(others, l.opt.NoBrokers)
+	others = slices.DeleteFunc(others, func(id int32) bool { return id < 0 })
+	all := model.Distinct(slices.Concat(ids, others))
+
+	task := progress.Begin(ctx, "starting", progress.Brokers)
+	defer task.End()
+	for i, id := range all {
+		task.Set(i, len(all))
+		canceled := ctx.Err()
+		addErr := l.addBroker(id)
+		if err := cmp.Or(canceled, addErr); err != nil {
+			return err
+		}
+	}
+	task.Set(len(all), len(all))
+
+	if len(ids) == 0 {
+		return nil
+	}
+	return l.brokers.Start(ctx, ids...)
+}
+
+// assignedBrokers returns the sorted IDs of the brokers that have replicas, as found by eachReplica.
+func (l *Lab) assignedBrokers() []int32 {
+	ids := map[int32]bool{}
+	l.eachReplica(func(r model.Replica) { ids[r.Broker] = true })
+	return slices.Sorted(maps.Keys(ids))
+}
+
+// eachReplica calls visit for each assigned replica. It skips topic znodes that it cannot read.
+func (l *Lab) eachReplica(visit func(model.Replica)) {
+	for _, topic := range l.topics() {
+		a, err := l.readTopic(topic)
+		if err != nil {
+			continue
+		}
+
+		for i := range a.Partitions {
+			p := &a.Partitions[i]
+			for _, id := range p.Replicas {
+				visit(model.Replica{TopicPartition: model.TP(topic, p.Partition), Broker: id})
+			}
+		}
+	}
+}
