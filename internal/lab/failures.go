@@ -43,17 +43,17 @@ func (l *Lab) injectFailure(c model.Command) (string, error) {
 	return "", fmt.Errorf("the lab cannot do %T", c)
 }
 
-// writeZnode writes like any other ZooKeeper client: nothing checks whether the data
-// makes sense.
+// writeZnode writes like any other ZooKeeper client, without checking whether the data makes sense.
 func (l *Lab) writeZnode(c model.WriteZnode) (string, error) {
 	if c.Delete {
-		if r, _ := l.zk.Apply(0, server.Delete(c.Path, server.AnyVersion)); r.Code != server.OK {
-			return "", fmt.Errorf("delete %s: %s", c.Path, r.Code)
+		if err := l.deleteZnode(c.Path); err != nil {
+			return "", err
 		}
 		return "deleted " + c.Path, nil
 	}
-	r, _ := l.zk.Apply(0, server.Set(c.Path, c.Data, server.AnyVersion))
-	switch r.Code {
+
+	code := l.write(server.Set(c.Path, c.Data, server.AnyVersion))
+	switch code {
 	case server.OK:
 		return "set " + c.Path, nil
 	case server.NoNode:
@@ -62,7 +62,7 @@ func (l *Lab) writeZnode(c model.WriteZnode) (string, error) {
 		}
 		return "created " + c.Path, nil
 	}
-	return "", fmt.Errorf("set %s: %s", c.Path, r.Code)
+	return "", fmt.Errorf("set %s: %s", c.Path, code)
 }
 
 func (l *Lab) broker(id int32) (*broker.Broker, error) {
@@ -73,11 +73,13 @@ func (l *Lab) broker(id int32) (*broker.Broker, error) {
 	return b, nil
 }
 
+// failLogDir fails the given log directory or, by default, the broker's first working one.
 func (l *Lab) failLogDir(c model.FailLogDir) (string, error) {
 	b, err := l.broker(c.Broker)
 	if err != nil {
 		return "", err
 	}
+
 	dir := c.Dir
 	for _, d := range b.Dirs() {
 		if dir == "" && !d.Failed {
@@ -87,6 +89,7 @@ func (l *Lab) failLogDir(c model.FailLogDir) (string, error) {
 	if dir == "" {
 		return "", fmt.Errorf("broker %d has no working log directory", c.Broker)
 	}
+
 	if err := b.FailLogDir(dir); err != nil {
 		return "", err
 	}
@@ -98,7 +101,8 @@ func (l *Lab) repairLogDirs(id int32) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	n := 0
+
+	repaired := 0
 	for _, d := range b.Dirs() {
 		if !d.Failed {
 			continue
@@ -106,9 +110,10 @@ func (l *Lab) repairLogDirs(id int32) (string, error) {
 		if err := b.RepairLogDir(d.Path); err != nil {
 			return "", err
 		}
-		n++
+		repaired++
 	}
-	if n == 0 {
+
+	if repaired == 0 {
 		return "", fmt.Errorf("no log directory of broker %d has failed", id)
 	}
 	return fmt.Sprintf("disks of broker %d repaired; restart it to use them", id), nil
@@ -132,50 +137,61 @@ func (l *Lab) fillDisk(c model.FillDisk) (string, error) {
 	return l.changeBehavior(c.Broker, model.Symptom(c), func(x *broker.Behavior) { x.DiskFilled = c.Percent })
 }
 
-func (l *Lab) changeBehavior(id int32, text string, change func(*broker.Behavior)) (string, error) {
+// changeBehavior applies change to a broker's behavior. It returns a description that consists of
+// the broker's name and the symptom.
+func (l *Lab) changeBehavior(id int32, symptom string, change func(*broker.Behavior)) (string, error) {
 	b, err := l.broker(id)
 	if err != nil {
 		return "", err
 	}
-	x := b.Behavior()
-	change(&x)
-	b.SetBehavior(x)
-	return fmt.Sprintf("broker %d %s", id, text), nil
+
+	behavior := b.Behavior()
+	change(&behavior)
+	b.SetBehavior(behavior)
+	return fmt.Sprintf("broker %d %s", id, symptom), nil
 }
 
-// behaviorOf says what is wrong with a broker, and which commands cause that. Both are empty if nothing is.
-func behaviorOf(id int32, x broker.Behavior) (text string, by []model.Command) {
-	var out []string
+// behaviorOf describes what is wrong with a broker, and returns the commands that reproduce it. Both
+// results are empty for a healthy broker.
+func behaviorOf(id int32, x broker.Behavior) (text string, commands []model.Command) {
+	var symptoms []string
 	if x.ZooKeeperCut {
-		out, by = append(out, "cut off from ZooKeeper"), append(by, model.CutBroker{Broker: id, From: model.ZooKeeperSide})
+		symptoms = append(symptoms, "cut off from ZooKeeper")
+		commands = append(commands, model.CutBroker{Broker: id, From: model.ZooKeeperSide})
 	}
 	if x.ControllerCut {
-		out, by = append(out, "cut off from the controller"), append(by, model.CutBroker{Broker: id, From: model.ControllerSide})
+		symptoms = append(symptoms, "cut off from the controller")
+		commands = append(commands, model.CutBroker{Broker: id, From: model.ControllerSide})
 	}
 	if x.Mode != "" && x.Mode != model.Well {
-		out, by = append(out, string(x.Mode)), append(by, model.SetBehavior{Broker: id, Behavior: x.Mode})
+		symptoms = append(symptoms, string(x.Mode))
+		commands = append(commands, model.SetBehavior{Broker: id, Behavior: x.Mode})
 	}
 	if x.DiskFilled > 0 {
-		out, by = append(out, fmt.Sprintf("%d%% full", x.DiskFilled)), append(by, model.FillDisk{Broker: id, Percent: x.DiskFilled})
+		symptoms = append(symptoms, fmt.Sprintf("%d%% full", x.DiskFilled))
+		commands = append(commands, model.FillDisk{Broker: id, Percent: x.DiskFilled})
 	}
-	return strings.Join(out, ", "), by
+	return strings.Join(symptoms, ", "), commands
 }
 
-// expireSession ends a session as if its client had been silent for too long. A negative
-// id means the controller's session.
+// expireSession ends a broker's session as if it had been silent for too long. A negative ID selects
+// the controller's session.
 func (l *Lab) expireSession(id int32) (string, error) {
-	path, who := model.ControllerPath, "the controller"
+	path := model.ControllerPath
+	who := "the controller"
 	if id >= 0 {
-		path, who = model.BrokerIDPath(id), fmt.Sprintf("broker %d", id)
+		path = model.BrokerIDPath(id)
+		who = fmt.Sprintf("broker %d", id)
 	}
+
 	session, code, ended := l.expireOwner(path)
-	if !ended && session != 0 && l.opt.Host != nil {
+	if ended {
+		return who + "'s session expired", nil
+	}
+	if session != 0 && l.opt.Host != nil {
 		return "", fmt.Errorf("session 0x%x of %s was not ended: on your ZooKeeper, the lab closes only its own sessions", session, who)
 	}
-	if !ended {
-		return "", fmt.Errorf("%s has no session: exists %s: %s", who, path, code)
-	}
-	return who + "'s session expired", nil
+	return "", fmt.Errorf("%s has no session: exists %s: %s", who, path, code)
 }
 
 // Expire expires a ZooKeeper session. It returns an error if the session has already ended.
@@ -187,50 +203,67 @@ func (l *Lab) Expire(session int64) error {
 }
 
 func (l *Lab) moveController() (string, error) {
-	if r, _ := l.zk.Apply(0, server.Delete(model.ControllerPath, server.AnyVersion)); r.Code != server.OK {
-		return "", fmt.Errorf("delete %s: %s", model.ControllerPath, r.Code)
+	if err := l.deleteZnode(model.ControllerPath); err != nil {
+		return "", err
 	}
 	return "deleted " + model.ControllerPath + " to trigger a controller election", nil
 }
 
-// rivalTakesOver makes another process the controller. Like a broker that takes over, it
-// raises the controller epoch. It uses the lowest id that is registered.
+// rivalTakesOver makes a rival the controller. A rival is only a ZooKeeper session that holds
+// /controller. It uses the lowest registered broker ID, or 0 if there is none.
 func (l *Lab) rivalTakesOver() (string, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.rivalSession != 0 {
 		return "", errors.New("a rival is already the controller")
 	}
+
 	id := int32(0)
 	if live := l.liveBrokers(); len(live) > 0 {
 		id = live[0]
 	}
 	session, _ := l.zk.CreateSession(0)
-	data, st, code := l.zk.Get(model.ControllerEpochPath)
-	if code != server.OK {
-		l.zk.Expire(session)
-		return "", fmt.Errorf("get %s: %s: no controller was there yet to take over from", model.ControllerEpochPath, code)
-	}
-	epoch, err := model.DecodeControllerEpoch(model.ControllerEpochPath, data)
+	epoch, err := l.claimController(session, id)
 	if err != nil {
 		l.zk.Expire(session)
 		return "", err
 	}
+
+	l.rivalSession = session
+	return fmt.Sprintf("a rival took over as controller %d with epoch %d; it does nothing", id, epoch), nil
+}
+
+// claimController replaces /controller with a znode that session owns. Like a broker that takes over,
+// it increments the controller epoch in the same transaction.
+func (l *Lab) claimController(session int64, id int32) (newEpoch int32, err error) {
+	data, epochStat, code := l.zk.Get(model.ControllerEpochPath)
+	if code != server.OK {
+		return 0, fmt.Errorf("get %s: %s: no controller was there yet to take over from", model.ControllerEpochPath, code)
+	}
+	epoch, err := model.DecodeControllerEpoch(model.ControllerEpochPath, data)
+	if err != nil {
+		return 0, err
+	}
+	newEpoch = epoch + 1
+
 	var ops []server.Op
 	if _, code := l.zk.Exists(model.ControllerPath); code == server.OK {
 		ops = append(ops, server.Delete(model.ControllerPath, server.AnyVersion))
 	}
-	ops = append(ops, server.Create(model.ControllerPath, model.EncodeController(1, id, time.Now().UnixMilli(), model.NoEpoch), server.Ephemeral),
-		server.Set(model.ControllerEpochPath, model.EncodeControllerEpoch(epoch+1), st.Version))
+	const formatVersion = 1
+	controller := model.EncodeController(formatVersion, id, time.Now().UnixMilli(), model.NoEpoch)
+	ops = append(ops,
+		server.Create(model.ControllerPath, controller, server.Ephemeral),
+		server.Set(model.ControllerEpochPath, model.EncodeControllerEpoch(newEpoch), epochStat.Version),
+	)
+
 	results, _ := l.zk.Multi(session, ops)
 	for i, r := range results {
 		if r.Code != server.OK {
-			l.zk.Expire(session)
-			return "", fmt.Errorf("rival: %s: %s", ops[i].Path, r.Code)
+			return 0, fmt.Errorf("rival: %s: %s", ops[i].Path, r.Code)
 		}
 	}
-	l.rivalSession = session
-	return fmt.Sprintf("a rival took over as controller %d with epoch %d; it does nothing", id, epoch+1), nil
+	return newEpoch, nil
 }
 
 func (l *Lab) rivalLeaves() (string, error) {
@@ -239,6 +272,7 @@ func (l *Lab) rivalLeaves() (string, error) {
 	if l.rivalSession == 0 {
 		return "", errors.New("there is no rival")
 	}
+
 	l.zk.Expire(l.rivalSession)
 	l.rivalSession = 0
 	return "the rival has left, and its " + model.ControllerPath + " is gone", nil
@@ -248,39 +282,57 @@ func (l *Lab) rivalLeaves() (string, error) {
 // asks for it.
 // Kafka: ZkConfigRepository, AdminZkClient.changeEntityConfig.
 func (l *Lab) changeSetting(c model.ChangeSetting) (string, error) {
-	kind, name := model.ConfigTypeBrokers, model.DefaultEntity
+	entityType := model.ConfigTypeBrokers
+	entityName := model.DefaultEntity
 	if c.Topic != "" {
 		if _, code := l.zk.Exists(model.TopicPath(c.Topic)); code != server.OK {
 			return "", fmt.Errorf("topic %s does not exist", c.Topic)
 		}
-		kind, name = model.ConfigTypeTopics, c.Topic
+		entityType = model.ConfigTypeTopics
+		entityName = c.Topic
 	}
-	path := model.ConfigEntityPath(kind, name)
-	settings := map[string]string{}
-	if data, _, code := l.zk.Get(path); code == server.OK {
-		var err error
-		if settings, err = model.DecodeConfig(path, data); err != nil {
-			return "", err
-		}
-		if settings == nil {
-			settings = map[string]string{}
-		}
+
+	path := model.ConfigEntityPath(entityType, entityName)
+	settings, err := l.readConfig(path)
+	if err != nil {
+		return "", err
 	}
-	if _, had := settings[c.Name]; c.Unset && !had {
-		return "", fmt.Errorf("%s does not set %s", path, c.Name)
-	}
-	settings[c.Name] = c.Value
 	if c.Unset {
+		if _, isSet := settings[c.Name]; !isSet {
+			return "", fmt.Errorf("%s does not set %s", path, c.Name)
+		}
 		delete(settings, c.Name)
+	} else {
+		settings[c.Name] = c.Value
 	}
 	if _, err := l.writeZnode(model.WriteZnode{Path: path, Data: model.EncodeConfig(settings)}); err != nil {
 		return "", err
 	}
-	change := model.EncodeConfigChange(kind + "/" + name)
-	if r, _ := l.zk.Apply(0, server.Create(model.ConfigChangePath(""), change, server.Sequential)); r.Code != server.OK {
-		return "", fmt.Errorf("announce the change of %s: %s", path, r.Code)
+
+	notification := model.EncodeConfigChange(entityType + "/" + entityName)
+	code := l.write(server.Create(model.ConfigChangePath(""), notification, server.Sequential))
+	if code != server.OK {
+		return "", fmt.Errorf("announce the change of %s: %s", path, code)
 	}
 	return model.CommandText(c) + ": written to " + path + " and announced", nil
+}
+
+// readConfig returns the settings in a config znode, in a map that the caller may change. The map is
+// empty if the znode can't be fetched.
+func (l *Lab) readConfig(path string) (map[string]string, error) {
+	data, _, code := l.zk.Get(path)
+	if code != server.OK {
+		return map[string]string{}, nil
+	}
+
+	settings, err := model.DecodeConfig(path, data)
+	if err != nil {
+		return nil, err
+	}
+	if settings == nil {
+		settings = map[string]string{}
+	}
+	return settings, nil
 }
 
 // Disk returns a broker's log directories and their contents, or nil if there is no such broker.
@@ -289,6 +341,7 @@ func (l *Lab) Disk(id int32) []model.LogDir {
 	if b == nil {
 		return nil
 	}
+
 	var out []model.LogDir
 	for _, d := range b.Dirs() {
 		out = append(out, model.LogDir{Path: d.Path, Failed: d.Failed, Logs: d.Logs, Deleting: d.Deleting})

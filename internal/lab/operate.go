@@ -17,14 +17,16 @@ import (
 // here: the broker gives up after some attempts.
 const startTimeout = 30 * time.Second
 
-// shutdownTimeout is how long a broker waits for the answer to ControlledShutdown. With Kafka's 30 seconds, it would
-// ask again and then give up while the operator still reads the steps.
+// shutdownTimeout is how long a broker waits for the response to ControlledShutdown. With Kafka's 30
+// seconds, it would retry and then give up while the operator is still reading the controller's steps.
 const shutdownTimeout = 10 * time.Minute
 
 // Operate executes an operator command, such as killing a broker, and returns a description of what it did.
 func (l *Lab) Operate(ctx context.Context, c model.Command) (string, error) {
 	text, err := l.operate(ctx, c)
-	if err != nil && l.opt.Host != nil { // what could not be read would be said not to exist
+
+	// If the host is down, err may wrongly claim that something doesn't exist.
+	if err != nil && l.opt.Host != nil {
 		err = cmp.Or(l.opt.Host.Unreachable(), err)
 	}
 	return text, err
@@ -57,20 +59,16 @@ func (l *Lab) operate(ctx context.Context, c model.Command) (string, error) {
 	return l.injectFailure(c)
 }
 
+// startBroker starts a broker, creating it if necessary. A negative ID selects a new broker.
 func (l *Lab) startBroker(ctx context.Context, id int32) (string, error) {
 	ctx, cancel := l.opt.Clock.WithTimeout(ctx, startTimeout)
 	defer cancel()
+
 	if id < 0 {
-		l.mu.Lock()
-		next := int64(l.highestID) + 1
-		if next == int64(l.reservedID) {
-			next++
+		var err error
+		if id, err = l.nextBrokerID(); err != nil {
+			return "", err
 		}
-		l.mu.Unlock()
-		if next > math.MaxInt32 {
-			return "", fmt.Errorf("there is not a broker id beyond %d", math.MaxInt32)
-		}
-		id = int32(next)
 	}
 	if err := l.addBroker(id); err != nil {
 		return "", err
@@ -81,17 +79,35 @@ func (l *Lab) startBroker(ctx context.Context, id int32) (string, error) {
 	return fmt.Sprintf("broker %d started", id), nil
 }
 
+// nextBrokerID returns the ID after the highest so far, skipping the controller's.
+func (l *Lab) nextBrokerID() (int32, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	next := int64(l.highestID) + 1
+	if next == int64(l.reservedID) {
+		next++
+	}
+	if next > math.MaxInt32 {
+		return 0, fmt.Errorf("there is not a broker id beyond %d", math.MaxInt32)
+	}
+	return int32(next), nil
+}
+
+// shutDown stops a broker with a controlled shutdown. If the controller doesn't agree, the broker
+// stops anyway, and shutDown returns both a description and an error.
 func (l *Lab) shutDown(ctx context.Context, id int32) (string, error) {
 	b, err := l.broker(id)
 	if err != nil {
 		return "", err
 	}
-	how, err := b.Stop(ctx)
-	switch {
-	case err != nil:
+
+	result, err := b.Stop(ctx)
+	if err != nil {
 		return "", err
-	case !how.Controlled:
-		err = fmt.Errorf("broker %d shut down, but the controller did not agree in %d attempts: %w", id, how.Attempts, how.Err)
+	}
+	if !result.Controlled {
+		err = fmt.Errorf("broker %d shut down, but the controller did not agree in %d attempts: %w", id, result.Attempts, result.Err)
 	}
 	return fmt.Sprintf("broker %d shut down", id), err
 }
@@ -99,13 +115,16 @@ func (l *Lab) shutDown(ctx context.Context, id int32) (string, error) {
 // restartBroker starts the broker even if the controller did not agree to its shutdown.
 func (l *Lab) restartBroker(ctx context.Context, id int32) (string, error) {
 	b, err := l.broker(id)
-	if err == nil && b.Status().Up {
-		_, err = b.Stop(ctx)
-	}
-	if err == nil {
-		_, err = l.startBroker(ctx, id)
-	}
 	if err != nil {
+		return "", err
+	}
+
+	if b.Status().Up {
+		if _, err := b.Stop(ctx); err != nil {
+			return "", err
+		}
+	}
+	if _, err := l.startBroker(ctx, id); err != nil {
 		return "", err
 	}
 	return fmt.Sprintf("broker %d restarted", id), nil
@@ -124,7 +143,7 @@ func (l *Lab) topics() []string {
 	return names
 }
 
-// liveBrokers lists the ids of the registered brokers, in order.
+// liveBrokers returns the sorted IDs of the registered brokers.
 func (l *Lab) liveBrokers() []int32 {
 	names, _, _ := l.zk.Children(model.BrokerIDsPath)
 	var out []int32
@@ -137,52 +156,74 @@ func (l *Lab) liveBrokers() []int32 {
 	return out
 }
 
-// createTopic writes the config znode and then the topic znode, as a broker does.
+// createTopic writes the config znode and then the topic znode, as a broker does. It creates any
+// broker that the assignment names but the lab doesn't have.
 func (l *Lab) createTopic(c model.CreateTopic) (string, error) {
-	if err := model.ValidateTopicName(c.Topic); err != nil {
+	if err := l.checkNewTopic(c.Topic); err != nil {
 		return "", err
 	}
-	for _, other := range l.topics() {
-		if other == c.Topic {
-			return "", fmt.Errorf("topic %s already exists", c.Topic)
-		}
-		if model.TopicNamesCollide(other, c.Topic) {
-			return "", fmt.Errorf("topic %s collides with topic %s", c.Topic, other)
-		}
-	}
-	if _, code := l.zk.Exists(model.DeleteTopicPath(c.Topic)); code == server.OK {
-		return "", fmt.Errorf("topic %s is marked for deletion", c.Topic)
-	}
 	if c.Assignment == nil {
-		var err error
-		if c.Assignment, err = assignRoundRobin(l.liveBrokers(), 0, c.Partitions, c.ReplicationFactor); err != nil {
+		assignment, err := assignRoundRobin(l.liveBrokers(), 0, c.Partitions, c.ReplicationFactor)
+		if err != nil {
 			return "", fmt.Errorf("topic %s: %w", c.Topic, err)
 		}
+		c.Assignment = assignment
 	}
-	a := model.TopicAssignment{Version: 3}
+
+	const versionWithTopicID = 3
+	a := model.TopicAssignment{Version: versionWithTopicID}
 	_, _ = l.random.Read(a.ID[:])
-	for i, replicas := range c.Assignment {
+	for _, replicas := range c.Assignment {
 		for _, id := range replicas {
 			if err := l.addBroker(id); err != nil {
 				return "", fmt.Errorf("topic %s: %w", c.Topic, err)
 			}
 		}
-		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: int32(i), ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas}})
+		appendPartition(&a, replicas)
 	}
+
 	if err := l.ensureZnode(model.TopicConfigPath(c.Topic), model.EncodeConfig(c.Config)); err != nil {
 		return "", err
 	}
-	if r, _ := l.zk.Apply(0, server.Create(model.TopicPath(c.Topic), model.EncodeTopic(a), 0)); r.Code != server.OK {
-		if r.Code == model.CodeQuotaExceeded {
-			l.zk.Apply(0, server.Delete(model.TopicConfigPath(c.Topic), server.AnyVersion))
-		}
-		return "", writeError("create", model.TopicPath(c.Topic), r.Code)
+	code := l.write(server.Create(model.TopicPath(c.Topic), model.EncodeTopic(a), server.Persistent))
+	if code == model.CodeQuotaExceeded { // leave no config behind on a host
+		l.write(server.Delete(model.TopicConfigPath(c.Topic), server.AnyVersion))
+	}
+	if code != server.OK {
+		return "", writeError("create", model.TopicPath(c.Topic), code)
 	}
 	return fmt.Sprintf("topic %s created with %s", c.Topic, model.Plural(len(a.Partitions), "partition")), nil
 }
 
-// assignRoundRobin assigns replicas to the brokers in turn. first is the number of the first new
-// partition.
+// checkNewTopic returns an error if no topic can be created with the given name.
+func (l *Lab) checkNewTopic(topic string) error {
+	if err := model.ValidateTopicName(topic); err != nil {
+		return err
+	}
+	for _, other := range l.topics() {
+		if other == topic {
+			return fmt.Errorf("topic %s already exists", topic)
+		}
+		if model.TopicNamesCollide(other, topic) {
+			return fmt.Errorf("topic %s collides with topic %s", topic, other)
+		}
+	}
+	if _, code := l.zk.Exists(model.DeleteTopicPath(topic)); code == server.OK {
+		return fmt.Errorf("topic %s is marked for deletion", topic)
+	}
+	return nil
+}
+
+// appendPartition adds a partition with the next number to a.
+func appendPartition(a *model.TopicAssignment, replicas []int32) {
+	a.Partitions = append(a.Partitions, model.PartitionAssignment{
+		Partition:         int32(len(a.Partitions)),
+		ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
+	})
+}
+
+// assignRoundRobin returns the replicas for new partitions, which are numbered from first. Partition p
+// gets factor consecutive brokers, starting with the one at index p and wrapping around.
 func assignRoundRobin(brokers []int32, first, partitions, factor int) ([][]int32, error) {
 	switch {
 	case partitions < 1:
@@ -192,6 +233,7 @@ func assignRoundRobin(brokers []int32, first, partitions, factor int) ([][]int32
 	case factor > len(brokers):
 		return nil, fmt.Errorf("%s need as many brokers, but only %d are up", model.Plural(factor, "replica"), len(brokers))
 	}
+
 	var out [][]int32
 	for p := first; p < first+partitions; p++ {
 		var replicas []int32
@@ -206,13 +248,13 @@ func assignRoundRobin(brokers []int32, first, partitions, factor int) ([][]int32
 func (l *Lab) readTopic(topic string) (model.TopicAssignment, error) {
 	path := model.TopicPath(topic)
 	data, _, code := l.zk.Get(path)
-	switch code {
-	case server.OK:
-	case server.NoNode:
+	if code == server.NoNode {
 		return model.TopicAssignment{}, fmt.Errorf("topic %s does not exist", topic)
-	default:
+	}
+	if code != server.OK {
 		return model.TopicAssignment{}, fmt.Errorf("get %s: %s", path, code)
 	}
+
 	a, present, err := model.DecodeTopic(path, data)
 	if err == nil && !present {
 		err = fmt.Errorf("%s is not JSON", path)
@@ -230,6 +272,8 @@ func (l *Lab) addPartitions(c model.AddPartitions) (string, error) {
 	if c.Total <= have {
 		return "", fmt.Errorf("topic %s already has %s: choose a larger number", c.Topic, model.Plural(have, "partition"))
 	}
+
+	// The new partitions get the replication factor of the first existing one.
 	factor := 1
 	if have > 0 {
 		factor = len(a.Partitions[0].Replicas)
@@ -238,11 +282,13 @@ func (l *Lab) addPartitions(c model.AddPartitions) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("topic %s: %w", c.Topic, err)
 	}
-	for i, replicas := range more {
-		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: int32(have + i), ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas}})
+	for _, replicas := range more {
+		appendPartition(&a, replicas)
 	}
-	if r, _ := l.zk.Apply(0, server.Set(model.TopicPath(c.Topic), model.EncodeTopic(a), server.AnyVersion)); r.Code != server.OK {
-		return "", writeError("set", model.TopicPath(c.Topic), r.Code)
+
+	code := l.write(server.Set(model.TopicPath(c.Topic), model.EncodeTopic(a), server.AnyVersion))
+	if code != server.OK {
+		return "", writeError("set", model.TopicPath(c.Topic), code)
 	}
 	return fmt.Sprintf("topic %s grown to %d partitions", c.Topic, c.Total), nil
 }
@@ -251,27 +297,31 @@ func (l *Lab) deleteTopic(topic string) (string, error) {
 	if _, code := l.zk.Exists(model.TopicPath(topic)); code != server.OK {
 		return "", fmt.Errorf("topic %s does not exist", topic)
 	}
-	r, _ := l.zk.Apply(0, server.Create(model.DeleteTopicPath(topic), nil, 0))
-	switch r.Code {
+
+	code := l.write(server.Create(model.DeleteTopicPath(topic), nil, server.Persistent))
+	switch code {
 	case server.OK:
 		return topic + " marked for deletion", nil
 	case server.NodeExists:
 		return "", fmt.Errorf("topic %s is already marked for deletion", topic)
 	}
-	return "", fmt.Errorf("create %s: %s", model.DeleteTopicPath(topic), r.Code)
+	return "", fmt.Errorf("create %s: %s", model.DeleteTopicPath(topic), code)
 }
 
 // ensureZnode creates a znode and its missing parents. It does not change znodes that exist.
 func (l *Lab) ensureZnode(path string, data []byte) error {
-	r, _ := l.zk.Apply(0, server.Create(path, data, 0))
-	if parent := model.ParentPath(path); r.Code == server.NoNode && len(parent) > 1 {
+	code := l.write(server.Create(path, data, server.Persistent))
+
+	parent := model.ParentPath(path)
+	if code == server.NoNode && len(parent) > len("/") {
 		if err := l.ensureZnode(parent, nil); err != nil {
 			return err
 		}
-		r, _ = l.zk.Apply(0, server.Create(path, data, 0))
+		code = l.write(server.Create(path, data, server.Persistent))
 	}
-	if r.Code != server.OK && r.Code != server.NodeExists {
-		return writeError("create", path, r.Code)
+
+	if code != server.OK && code != server.NodeExists {
+		return writeError("create", path, code)
 	}
 	return nil
 }
