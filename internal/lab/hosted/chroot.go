@@ -22,11 +22,11 @@ type Chroot struct {
 	conn    *zkwatch.Conn // for the lab's own reads and writes
 	clients clients
 
-	mu         sync.Mutex
-	created    bool                    // or may have been
+	mu         sync.Mutex              // guards the fields below
+	created    bool                    // the chroot znode may exist, so Close must delete it
 	closed     bool                    // the lab may no longer write
-	sessions   map[int64]*zkwatch.Conn // those of CreateSession
-	partitions map[string]int          // by topic
+	sessions   map[int64]*zkwatch.Conn // the connections opened by CreateSession, by session ID
+	partitions map[string]int          // the number of partitions, by topic
 }
 
 // Connect picks a random chroot name and connects to servers, waiting up to timeout. It writes
@@ -34,16 +34,27 @@ type Chroot struct {
 func Connect(ctx context.Context, servers []string, timeout time.Duration, onState func(zkwatch.State)) (*Chroot, error) {
 	const suffixLength = 10 // 50 bits
 	name := model.LabChrootPrefix + strings.ToLower(rand.Text()[:suffixLength])
-	c := &Chroot{address: zkwatch.Address{Servers: servers, Chroot: name}, timeout: timeout,
-		sessions: map[int64]*zkwatch.Conn{}, partitions: map[string]int{}}
+	address := zkwatch.Address{Servers: servers, Chroot: name}
+
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	var err error
-	c.conn, err = zkwatch.Dial(ctx, zkwatch.Options{Servers: c.address.String(), SessionTimeout: timeout, Gate: zkwatch.Lab(), OnState: onState})
+	conn, err := zkwatch.Dial(ctx, zkwatch.Options{
+		Servers:        address.String(),
+		SessionTimeout: timeout,
+		Gate:           zkwatch.Lab(),
+		OnState:        onState,
+	})
 	if err != nil {
 		return nil, err
 	}
-	return c, nil
+
+	return &Chroot{
+		address:    address,
+		timeout:    timeout,
+		conn:       conn,
+		sessions:   map[int64]*zkwatch.Conn{},
+		partitions: map[string]int{},
+	}, nil
 }
 
 // Address returns the ZooKeeper servers and the lab's chroot path.
@@ -58,9 +69,12 @@ func (c *Chroot) Options() zkwatch.Options {
 // Create creates the chroot znode.
 func (c *Chroot) Create() error {
 	code := c.do(model.Op{Kind: model.OpCreate, Path: "/"}).Code
+
+	// After an error other than NOAUTH, the server may still have created the znode.
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.created = code != model.CodeNoAuth
+
 	switch code {
 	case model.CodeOK, model.CodeNodeExists: // nobody else knows the name, so the request was repeated
 		return nil
@@ -85,19 +99,31 @@ func (c *Chroot) Wipe(ctx context.Context) error {
 	c.mu.Lock()
 	clear(c.partitions)
 	c.mu.Unlock()
-	return c.remove(ctx, false)
+	return c.remove(ctx, onlyContents)
 }
 
-// remove tries for some seconds: the connection may return, and a client from outside may still be writing.
-func (c *Chroot) remove(ctx context.Context, withRoot bool) error {
+// A removalScope says whether remove deletes the chroot znode itself.
+type removalScope int
+
+const (
+	onlyContents removalScope = iota
+	includingRoot
+)
+
+// remove deletes the lab's znodes. It retries for a few seconds, because a lost connection may return
+// and an outside client may still be writing.
+func (c *Chroot) remove(ctx context.Context, scope removalScope) error {
+	const (
+		attempts = 25
+		pause    = 200 * time.Millisecond
+	)
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	const pause, attempts = 200 * time.Millisecond, 25
+
 	var err error
 	for range attempts {
-		var done bool
-		done, err = c.removeOnce(ctx, withRoot)
-		if done || ctx.Err() != nil {
+		err = c.removeOnce(ctx, scope)
+		if err == nil || ctx.Err() != nil {
 			break
 		}
 		time.Sleep(pause)
@@ -105,32 +131,34 @@ func (c *Chroot) remove(ctx context.Context, withRoot bool) error {
 	return err
 }
 
-func (c *Chroot) removeOnce(ctx context.Context, withRoot bool) (done bool, err error) {
+func (c *Chroot) removeOnce(ctx context.Context, scope removalScope) error {
 	if err := c.Unreachable(); err != nil {
-		return false, err
+		return err
 	}
 	if err := c.conn.Sync(ctx); err != nil {
-		return false, err
+		return err
 	}
 	tree, err := c.conn.ReadTree(ctx, []string{"/"}, nil)
 	if err != nil {
-		return false, err
+		return err
 	}
+
 	call := &model.Call{}
 	for _, z := range slices.Backward(tree) { // children first
-		if z.Path != "/" || withRoot {
+		if z.Path != "/" || scope == includingRoot {
 			call.Ops = append(call.Ops, model.Op{Kind: model.OpDelete, Path: z.Path, Version: model.AnyVersion})
 		}
 	}
 	if call.Ops == nil {
-		return true, nil
+		return nil
 	}
+
 	for i, r := range perform(c.conn, call) {
 		if r.Code != model.CodeOK && r.Code != model.CodeNoNode {
-			return false, fmt.Errorf("delete %s: %s", model.JoinChroot(c.address.Chroot, call.Ops[i].Path), r.Code)
+			return fmt.Errorf("delete %s: %s", model.JoinChroot(c.address.Chroot, call.Ops[i].Path), r.Code)
 		}
 	}
-	return true, nil
+	return nil
 }
 
 // Close disconnects the lab's clients, ends their sessions and deletes the chroot.
@@ -140,14 +168,16 @@ func (c *Chroot) Close() error {
 	c.closed = true
 	created := c.created
 	c.mu.Unlock()
+
 	c.closeSessions()
 	for _, session := range c.clients.close() {
 		c.Expire(session)
 	}
+
 	if !created {
 		return nil
 	}
-	if err := c.remove(context.Background(), true); err != nil {
+	if err := c.remove(context.Background(), includingRoot); err != nil {
 		return fmt.Errorf("could not remove the lab's znode: %w. %s", err, HowToRemove(c.address))
 	}
 	return nil
@@ -168,19 +198,26 @@ func (c *Chroot) Abandoned(ctx context.Context) (labs []zkwatch.Address, err err
 		return nil, err
 	}
 	defer root.Close()
+
 	listing := perform(root, &model.Call{Ops: []model.Op{{Kind: model.OpChildren, Path: "/"}}})[0]
 	if listing.Code != model.CodeOK {
 		return nil, errors.New("cannot look for other labs: list /: " + listing.Code.String())
 	}
+
 	for _, name := range listing.Children {
 		path := "/" + name
 		suffix, isLab := strings.CutPrefix(path, model.LabChrootPrefix)
-		if !isLab || model.ValidateTopicName(suffix) != nil { // only such a name is safe in a command
+		// The user will see the path in a shell command. The characters of a topic name are safe there.
+		if !isLab || model.ValidateTopicName(suffix) != nil {
 			continue
 		}
-		found := perform(root, &model.Call{Ops: []model.Op{
-			{Kind: model.OpExists, Path: path + model.ControllerPath}, {Kind: model.OpExists, Path: path + model.BrokerIDsPath}}})
-		if found[0].Code == model.CodeNoNode && found[1].Stat.NumChildren == 0 {
+
+		results := perform(root, &model.Call{Ops: []model.Op{
+			{Kind: model.OpExists, Path: path + model.ControllerPath},
+			{Kind: model.OpExists, Path: path + model.BrokerIDsPath},
+		}})
+		controller, brokers := results[0], results[1]
+		if controller.Code == model.CodeNoNode && brokers.Stat.NumChildren == 0 {
 			labs = append(labs, zkwatch.Address{Servers: c.address.Servers, Chroot: path})
 		}
 	}

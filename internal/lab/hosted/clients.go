@@ -16,22 +16,24 @@ import (
 )
 
 const (
-	// MaxConnections leaves room for a broker on the same host: ZooKeeper allows 60 from one address.
+	// MaxConnections is the most connections that a lab opens. ZooKeeper allows 60 from one address,
+	// so this leaves room for a real broker on the same host.
 	MaxConnections = 20
-	// maxClients leaves out the lab's own connection, and the one that ends sessions.
+	// maxClients excludes the lab's own connection and the one that ends sessions.
 	maxClients = MaxConnections - 2
-	// MaxBrokers also leaves out the controller, a rival and the mirror.
+	// MaxBrokers is the most brokers that a hosted lab can have. It leaves one connection each for
+	// the controller, a rival controller and the client that mirrors the znodes.
 	MaxBrokers = maxClients - 3
 )
 
 // clients tracks a lab's ZooKeeper connections and the sessions established on them. The zero value
 // is ready to use.
 type clients struct {
-	endSessionMu sync.Mutex // held while a session is ended
+	endSessionMu sync.Mutex // serializes endSession, which has only one connection to spare
 
-	mu        sync.Mutex
+	mu        sync.Mutex // guards the fields below
 	open      map[*client]bool
-	dialing   int
+	dialing   int              // dials in progress, which count toward the limit
 	passwords map[int64][]byte // by session
 	closed    bool
 }
@@ -50,11 +52,13 @@ func (c *Chroot) DialBroker(network, address string, timeout time.Duration) (net
 
 var errEnded = errors.New("the lab has ended")
 
+// dial opens and tracks a connection, unless the lab has reached its limit or has ended.
 func (all *clients) dial(ctx context.Context, network, address string) (net.Conn, error) {
 	if err := all.reserve(); err != nil {
 		return nil, err
 	}
 	conn, err := new(net.Dialer).DialContext(ctx, network, address)
+
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	all.dialing--
@@ -65,20 +69,24 @@ func (all *clients) dial(ctx context.Context, network, address string) (net.Conn
 		conn.Close()
 		return nil, errEnded
 	}
+
 	c := &client{Conn: conn, pool: all}
 	all.open[c] = true
 	return c, nil
 }
 
+// reserve counts a dial toward the limit. The caller decrements all.dialing when the dial is over.
 func (all *clients) reserve() error {
 	all.mu.Lock()
 	defer all.mu.Unlock()
-	switch {
-	case all.closed:
+	if all.closed {
 		return errEnded
-	case len(all.open)+all.dialing >= maxClients:
+	}
+	if len(all.open)+all.dialing >= maxClients {
 		return fmt.Errorf("the lab may have only %d connections", MaxConnections)
-	case all.open == nil:
+	}
+
+	if all.open == nil {
 		all.open = map[*client]bool{}
 		all.passwords = map[int64][]byte{}
 	}
@@ -86,7 +94,7 @@ func (all *clients) reserve() error {
 	return nil
 }
 
-// close cuts all connections for good, and returns the sessions that may still exist.
+// close closes all connections and rejects new ones. It returns the sessions that may still exist.
 func (all *clients) close() []int64 {
 	all.mu.Lock()
 	defer all.mu.Unlock()
@@ -105,7 +113,9 @@ type client struct {
 	handshake []byte // the first bytes from the server
 }
 
-// The places in a ConnectResponse, which begins with its length and the protocol's version.
+// The server's handshake is a ConnectResponse, which starts with these fields:
+//
+//	length (4 bytes), protocol version (4), timeout (4), session ID (8), password length (4), password (16)
 const (
 	timeoutOffset  = 8
 	sessionOffset  = 12
@@ -113,25 +123,42 @@ const (
 	handshakeSize  = 40
 )
 
+// opCloseSession is ZooKeeper's opcode -11 as a uint32.
 const opCloseSession = 1<<32 - 11
 
-func isGranted(greeting []byte) bool {
-	return int32(binary.BigEndian.Uint32(greeting[timeoutOffset:])) > 0
+// isGranted reports whether a handshake grants a session. A timeout of 0 means that it has expired.
+func isGranted(handshake []byte) bool {
+	timeout := int32(binary.BigEndian.Uint32(handshake[timeoutOffset:]))
+	return timeout > 0
 }
 
 func (c *client) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
+
 	missing := handshakeSize - len(c.handshake)
 	c.handshake = append(c.handshake, p[:min(n, missing)]...)
-	if missing > 0 && n >= missing && c.handshake[0] == 0 && isGranted(c.handshake) { // the answer to srvr is text
-		c.pool.mu.Lock()
-		c.pool.passwords[int64(binary.BigEndian.Uint64(c.handshake[sessionOffset:]))] = c.handshake[passwordOffset:]
-		c.pool.mu.Unlock()
+	justCompleted := missing > 0 && n >= missing
+	if justCompleted {
+		c.recordSession()
 	}
+
 	if errors.Is(err, io.EOF) { // go-zookeeper leaves the socket of an expired session open
 		c.Close()
 	}
 	return n, err
+}
+
+// recordSession stores the session's password from the complete handshake.
+func (c *client) recordSession() {
+	// A handshake starts with the zero high byte of its length. The response to srvr is text instead.
+	if c.handshake[0] != 0 || !isGranted(c.handshake) {
+		return
+	}
+	session := int64(binary.BigEndian.Uint64(c.handshake[sessionOffset:]))
+
+	c.pool.mu.Lock()
+	defer c.pool.mu.Unlock()
+	c.pool.passwords[session] = c.handshake[passwordOffset:]
 }
 
 func (c *client) Close() error {
@@ -141,30 +168,37 @@ func (c *client) Close() error {
 	return c.Conn.Close()
 }
 
-// endSession attaches to a session with its password, and closes it. A client that still runs may take its session back
-// in between, so that is repeated until the server no longer knows the session.
+// endSession closes one of the lab's sessions and reports whether it did. A running client may take
+// its session back just before it is closed, so endSession repeats until the server no longer knows it.
 func (all *clients) endSession(session int64, server string) (ended bool) {
 	all.endSessionMu.Lock()
 	defer all.endSessionMu.Unlock()
+
 	all.mu.Lock()
 	password := all.passwords[session]
 	all.mu.Unlock()
+	if password == nil { // the session isn't the lab's, or is known to have ended
+		return false
+	}
+
 	const attempts = 10
-	for attempt := 0; password != nil && attempt < attempts; attempt++ {
+	for attempt := range attempts {
 		existed, err := closeSession(server, session, password)
-		if timeout, ok := errors.AsType[net.Error](err); ok && timeout.Timeout() {
+		if netErr, ok := errors.AsType[net.Error](err); ok && netErr.Timeout() {
 			return false
 		}
 		if err == nil && !existed {
 			all.mu.Lock()
 			delete(all.passwords, session)
 			all.mu.Unlock()
-			return attempt > 0
+			return attempt > 0 // on the first attempt, the session was already gone
 		}
 	}
 	return false
 }
 
+// closeSession attaches to a session on a new connection and asks the server to close it. It reports
+// whether the session still existed.
 func closeSession(server string, session int64, password []byte) (existed bool, err error) {
 	const timeout = 3 * time.Second
 	conn, err := net.DialTimeout("tcp", server, timeout)
@@ -174,26 +208,33 @@ func closeSession(server string, session int64, password []byte) (existed bool, 
 	defer conn.Close()
 	conn.SetDeadline(time.Now().Add(timeout)) // it fails only on a closed connection
 
-	request := make([]byte, 4+8) // the protocol's version, and the last zxid
+	// Send a ConnectRequest. Its protocol version and last seen zxid are both zero.
+	const versionSize, zxidSize = 4, 8
+	request := make([]byte, versionSize+zxidSize)
 	request = binary.BigEndian.AppendUint32(request, uint32(timeout.Milliseconds()))
 	request = binary.BigEndian.AppendUint64(request, uint64(session))
 	request = append(request, withLength(password)...)
 	if _, err := conn.Write(withLength(request)); err != nil {
 		return false, err
 	}
-	greeting := make([]byte, handshakeSize)
-	if _, err := io.ReadFull(conn, greeting); err != nil || !isGranted(greeting) {
+	handshake := make([]byte, handshakeSize)
+	if _, err := io.ReadFull(conn, handshake); err != nil || !isGranted(handshake) {
 		return false, err
 	}
+
+	// Close the session, and wait for the start of the response.
 	const xid = 1
-	request = binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(nil, xid), opCloseSession)
+	request = binary.BigEndian.AppendUint32(nil, xid)
+	request = binary.BigEndian.AppendUint32(request, opCloseSession)
 	if _, err := conn.Write(withLength(request)); err != nil {
 		return true, err
 	}
-	_, err = io.ReadFull(conn, make([]byte, 8)) // the beginning of the answer
+	const lengthAndXidSize = 8
+	_, err = io.ReadFull(conn, make([]byte, lengthAndXidSize))
 	return true, err
 }
 
+// withLength returns data prefixed with its length, as ZooKeeper encodes buffers and packets.
 func withLength(data []byte) []byte {
 	return append(binary.BigEndian.AppendUint32(nil, uint32(len(data))), data...)
 }

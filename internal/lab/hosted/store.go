@@ -10,14 +10,25 @@ import (
 	"kstate/zkwatch"
 )
 
-// This file implements lab.ZooKeeper.
+// This file implements lab.ZooKeeper, the interface through which a lab reads and writes znodes. The
+// methods mimic those of the embedded server's store, but send requests to the external server.
 
 // MaxPartitions is how many partitions a lab may have on a server that is not its own.
 const MaxPartitions = 2000
 
-// isConnected waits only for a connection that has just broken, as when the client moves to another server.
+// Special session IDs.
+const (
+	ownSession    = 0  // stands for the lab's own connection
+	failedSession = -1 // has no connection, so all its writes fail
+)
+
+// isConnected reports whether conn is connected. If the connection has only just broken, as when the
+// client moves to another server, it waits briefly for it to return.
 func isConnected(conn *zkwatch.Conn) bool {
-	const grace, pause = 3 * time.Second, 10 * time.Millisecond
+	const (
+		grace = 3 * time.Second
+		pause = 10 * time.Millisecond
+	)
 	state := conn.State()
 	for state.Phase == zkwatch.Disconnected && time.Since(state.Since) < grace {
 		time.Sleep(pause)
@@ -26,26 +37,38 @@ func isConnected(conn *zkwatch.Conn) bool {
 	return state.Phase == zkwatch.Connected
 }
 
-// perform returns a result for each operation. It does not wait for a server that is down.
+// perform executes a call and returns a result for each operation. If conn is nil or the server is
+// down, the operations fail with CONNECTIONLOSS.
 func perform(conn *zkwatch.Conn, call *model.Call) []model.OpResult {
 	r := model.Result{Code: model.CodeConnectionLoss}
 	if conn != nil && isConnected(conn) {
 		r = conn.Do(call)
 	}
 	if len(r.Ops) != len(call.Ops) {
-		return slices.Repeat([]model.OpResult{{Code: r.Code}}, len(call.Ops))
+		return failAll(call, r.Code)
 	}
 	return r.Ops
+}
+
+// failAll returns a result with the given code for each of the call's operations.
+func failAll(call *model.Call, code server.Code) []model.OpResult {
+	return slices.Repeat([]model.OpResult{{Code: code}}, len(call.Ops))
 }
 
 func (c *Chroot) do(op model.Op) model.OpResult {
 	return perform(c.conn, &model.Call{Ops: []model.Op{op}})[0]
 }
 
-// read sees what the lab's other clients have written through other servers of an ensemble.
+// read performs a read operation. In an ensemble it syncs first, so that it sees what the lab's other
+// clients have written through other servers.
 func (c *Chroot) read(kind model.OpKind, path string) model.OpResult {
-	if c.Unreachable() != nil || (c.conn.HasOtherServers() && c.conn.Sync(context.Background()) != nil) {
+	if c.Unreachable() != nil {
 		return model.OpResult{Code: model.CodeConnectionLoss}
+	}
+	if c.conn.HasOtherServers() {
+		if err := c.conn.Sync(context.Background()); err != nil {
+			return model.OpResult{Code: model.CodeConnectionLoss}
+		}
 	}
 	return c.do(model.Op{Kind: kind, Path: path})
 }
@@ -68,7 +91,11 @@ func (c *Chroot) Children(path string) ([]string, server.Stat, server.Code) {
 	return r.Children, server.Stat{Stat: r.Stat}, r.Code
 }
 
-var opKinds = map[server.OpCode]model.OpKind{server.OpCreate: model.OpCreate, server.OpSetData: model.OpSet, server.OpDelete: model.OpDelete}
+var opKinds = map[server.OpCode]model.OpKind{
+	server.OpCreate:  model.OpCreate,
+	server.OpSetData: model.OpSet,
+	server.OpDelete:  model.OpDelete,
+}
 
 // Apply performs a single write. The returned zxid is always 0.
 func (c *Chroot) Apply(session int64, op server.Op) (server.OpResult, int64) {
@@ -81,15 +108,23 @@ func (c *Chroot) Apply(session int64, op server.Op) (server.OpResult, int64) {
 func (c *Chroot) Multi(session int64, ops []server.Op) (results []server.OpResult, zxid int64) {
 	call := &model.Call{Atomic: len(ops) > 1}
 	for _, op := range ops {
-		call.Ops = append(call.Ops, model.Op{Kind: opKinds[op.Kind], Path: op.Path, Data: op.Data, Version: op.Version,
-			Ephemeral: op.Flags == server.Ephemeral, Sequential: op.Flags == server.Sequential})
+		call.Ops = append(call.Ops, model.Op{
+			Kind:       opKinds[op.Kind],
+			Path:       op.Path,
+			Data:       op.Data,
+			Version:    op.Version,
+			Ephemeral:  op.Flags == server.Ephemeral,
+			Sequential: op.Flags == server.Sequential,
+		})
 	}
+
 	c.mu.Lock()
 	conn := c.sessions[session]
-	if session == 0 && !c.closed {
+	if session == ownSession && !c.closed {
 		conn = c.conn
 	}
 	c.mu.Unlock()
+
 	r := c.WithinLimit(call, func() model.Result { return model.Result{Ops: perform(conn, call)} })
 	for _, x := range r.Ops {
 		results = append(results, server.OpResult{Code: x.Code})
@@ -101,37 +136,57 @@ func (c *Chroot) Multi(session int64, ops []server.Op) (results []server.OpResul
 // is within the limit, WithinLimit runs do to perform it and returns the result. Otherwise it fails
 // every operation with QUOTAEXCEEDED.
 func (c *Chroot) WithinLimit(call *model.Call, do func() model.Result) model.Result {
-	sizes := map[int]int{} // of the topics that it writes, by the index of the operation
-	for i, op := range call.Ops {
-		if op.Kind.Writes() && model.ParentPath(op.Path) == model.TopicsPath {
-			a, _, _ := model.DecodeTopic(op.Path, op.Data) // what cannot be read gets no partitions
-			sizes[i] = len(a.Partitions)
-		}
-	}
-	if len(sizes) == 0 {
+	writes := topicWritesIn(call)
+	if len(writes) == 0 {
 		return do()
 	}
-	total := 0
-	c.mu.Lock()
-	for _, n := range c.partitions {
-		total += n
+	if c.partitionsAfter(writes) > MaxPartitions {
+		return model.Result{At: time.Now().UnixMilli(), Ops: failAll(call, model.CodeQuotaExceeded)}
 	}
-	for i, n := range sizes {
-		total += n - c.partitions[model.ChildName(call.Ops[i].Path)]
-	}
-	c.mu.Unlock()
-	if total > MaxPartitions {
-		return model.Result{At: time.Now().UnixMilli(), Ops: slices.Repeat([]model.OpResult{{Code: model.CodeQuotaExceeded}}, len(call.Ops))}
-	}
+
 	r := do()
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for i, n := range sizes {
-		if i < len(r.Ops) && r.Ops[i].Code == model.CodeOK {
-			c.partitions[model.ChildName(call.Ops[i].Path)] = n
+	for _, w := range writes {
+		if w.opIndex < len(r.Ops) && r.Ops[w.opIndex].Code == model.CodeOK {
+			c.partitions[w.topic] = w.partitions
 		}
 	}
 	return r
+}
+
+// A topicWrite is an operation that creates, changes or deletes a topic's znode.
+type topicWrite struct {
+	opIndex    int // its index in the call
+	topic      string
+	partitions int // how many the topic has afterward; 0 if the data is absent or invalid
+}
+
+func topicWritesIn(call *model.Call) []topicWrite {
+	var writes []topicWrite
+	for i, op := range call.Ops {
+		if op.Kind.Writes() && model.ParentPath(op.Path) == model.TopicsPath {
+			a, _, _ := model.DecodeTopic(op.Path, op.Data)
+			writes = append(writes, topicWrite{opIndex: i, topic: model.ChildName(op.Path), partitions: len(a.Partitions)})
+		}
+	}
+	return writes
+}
+
+// partitionsAfter returns how many partitions the lab would have after the writes.
+func (c *Chroot) partitionsAfter(writes []topicWrite) int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	total := 0
+	for _, n := range c.partitions {
+		total += n
+	}
+	for _, w := range writes {
+		total += w.partitions - c.partitions[w.topic]
+	}
+	return total
 }
 
 // CreateSession opens a session that lasts until Expire is called. If it can't connect, it returns
@@ -141,8 +196,9 @@ func (c *Chroot) CreateSession(time.Duration) (id int64, password []byte) {
 	opt.Gate = zkwatch.Lab()
 	conn, err := zkwatch.Dial(context.Background(), opt)
 	if err != nil {
-		return -1, nil
+		return failedSession, nil
 	}
+
 	id = conn.State().SessionID
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -156,19 +212,27 @@ func (c *Chroot) Expire(session int64) bool {
 	conn := c.sessions[session]
 	delete(c.sessions, session)
 	c.mu.Unlock()
+
 	if conn != nil {
 		conn.Close()
 		return true
 	}
-	return c.Unreachable() == nil && c.clients.endSession(session, c.conn.State().Server)
+
+	// The session may belong to a broker or to the controller.
+	if c.Unreachable() != nil {
+		return false
+	}
+	return c.clients.endSession(session, c.conn.State().Server)
 }
 
+// closeSessions closes the sessions opened by CreateSession.
 func (c *Chroot) closeSessions() {
 	c.mu.Lock()
-	extra := c.sessions
+	sessions := c.sessions
 	c.sessions = map[int64]*zkwatch.Conn{}
 	c.mu.Unlock()
-	for _, conn := range extra {
+
+	for _, conn := range sessions {
 		conn.Close()
 	}
 }
