@@ -140,7 +140,7 @@ func (r *fileReader) attachException(e *entry) bool {
 	}
 
 	if w.trace.first == "" {
-		w.exceptionBelow = true
+		w.exceptionUnsure = true
 	}
 	w.trace.add(m)
 

@@ -260,11 +260,11 @@ func (r *fileReader) addMessage(e *entry) error {
 	isNewOrigin := len(r.origins) > originsBefore
 	r.lastOrigin = index
 
-	// The message ends the stack trace of its origin's previous warning. Unless that trace could
-	// also be read upside down, it certainly belongs to the warning.
+	// The message ends the stack trace of its origin's previous warning. In a file that is newest
+	// first, that trace could be this message's instead, but only if it makes sense upside down.
 	exceptionAbove := r.traceAbove.take()
 	if w := r.warnings[index]; w != nil && exceptionAbove == "" {
-		w.exceptionBelow = false
+		w.exceptionUnsure = false
 	}
 	if err := r.flushWarning(index); err != nil {
 		return err
@@ -297,14 +297,13 @@ func (r *fileReader) addMessage(e *entry) error {
 	o.latest = max(o.latest, at)
 	o.storesLogs = o.storesLogs || isAboutSegments(e.text)
 
-	return r.keepIfRelevant(e, at, exceptionAbove)
+	return r.keepIfRelevant(e, index, at, exceptionAbove)
 }
 
-// keepIfRelevant keeps the message that addMessage has just processed, if it is complete and
-// Options.Matters selects it.
-func (r *fileReader) keepIfRelevant(e *entry, at int64, exceptionAbove string) error {
-	index := r.lastOrigin
-	o := r.log.origins[index]
+// keepIfRelevant makes a record of a message if it is complete and Options.Matters selects it. If a
+// stack trace may follow, the record waits in r.warnings. An irrelevant one may be a sign of life.
+func (r *fileReader) keepIfRelevant(e *entry, originIndex, at int64, exceptionAbove string) error {
+	o := r.log.origins[originIndex]
 	if len(e.text) > maxTextBytes {
 		e.text = wholeWords(e.text[:maxTextBytes])
 	}
@@ -316,7 +315,7 @@ func (r *fileReader) keepIfRelevant(e *entry, at int64, exceptionAbove string) e
 		}
 	}
 	if !relevant {
-		return r.keepSignOfLife(o, record{at: at, originIndex: index, level: e.level, text: e.text})
+		return r.keepSignOfLife(o, record{at: at, originIndex: originIndex, level: e.level, text: e.text})
 	}
 	if !e.hasLevel {
 		r.withoutLevel.add(r.line.number)
@@ -333,7 +332,7 @@ func (r *fileReader) keepIfRelevant(e *entry, at int64, exceptionAbove string) e
 	x := record{
 		at:          at,
 		seq:         r.log.lines,
-		originIndex: index,
+		originIndex: originIndex,
 		level:       e.level,
 		text:        e.text,
 		burst:       r.order.burst,
@@ -351,7 +350,7 @@ func (r *fileReader) keepIfRelevant(e *entry, at int64, exceptionAbove string) e
 
 	if awaitsException(e) {
 		x.exceptionAbove = exceptionAbove
-		r.warnings[index] = &warning{record: x, trace: e.exception}
+		r.warnings[originIndex] = &warning{record: x, trace: e.exception}
 		return nil
 	}
 	return r.keep(x)
@@ -378,7 +377,8 @@ func (r *fileReader) keepSignOfLife(o *origin, x record) error {
 	return r.keep(x)
 }
 
-// keep passes a record to the sorter, unless Options.About filters it out.
+// keep passes a record to the sorter, unless Options.About filters it out. A record before which the
+// clock was set back is exempt, because Play needs it to report the doubt.
 func (r *fileReader) keep(x record) error {
 	if r.mayFilter() && x.setBackWall == 0 {
 		about := r.log.opt.About

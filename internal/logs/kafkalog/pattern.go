@@ -84,7 +84,7 @@ func parsePattern(line string) entry {
 		}
 
 		timeBeforeLevel := e.time
-		rest := e.unquotedAfterLevel(line, i, n)
+		rest := unquotedAfterLevel(line, e.origin, i, n)
 		rest = e.consumeHead(rest)
 		e.text = e.consumeTail(rest)
 		if e.time != timeBeforeLevel { // Kafka's own time follows the level
@@ -125,7 +125,7 @@ func (e *entry) setTime(t stamp) {
 
 // unquotedAfterLevel returns the part of line that follows the level. If that part is in a quoted
 // field of CSV, JSON or logfmt, it returns only the rest of that field, unquoted.
-func (e *entry) unquotedAfterLevel(line string, levelStart, levelLen int) string {
+func unquotedAfterLevel(line, origin string, levelStart, levelLen int) string {
 	before := line[:levelStart]
 	after := line[levelStart+levelLen:]
 	backslashEscapes := strings.Contains(before, `":`) || strings.Contains(before, `="`)
@@ -137,7 +137,7 @@ func (e *entry) unquotedAfterLevel(line string, levelStart, levelLen int) string
 	}
 
 	// Or Kafka's whole line may be one field.
-	if endsWithOpenQuote(e.origin) {
+	if endsWithOpenQuote(origin) {
 		return unquoteRest(after, backslashEscapes)
 	}
 	return after

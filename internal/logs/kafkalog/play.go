@@ -101,7 +101,7 @@ func (p *player) flush() error {
 		}
 
 		// In a file that is newest first, a stack trace is above its message.
-		if (x.exceptionBelow || x.exception == "") && fileOrder.reversed() {
+		if (x.exceptionUnsure || x.exception == "") && fileOrder.reversed() {
 			x.exception = x.exceptionAbove
 		}
 

@@ -24,9 +24,9 @@ type record struct {
 	startsRun   bool  // its timestamp equals order.runStart
 	setBackWall int64 // its wall-clock time if the clock seems to have been set back before it, or 0
 
-	exception      string
-	exceptionBelow bool   // the exception was on a separate line and may belong to the next message
-	exceptionAbove string // the exception to use if the file turns out to be newest first
+	exception       string
+	exceptionUnsure bool   // exception came from the lines below, so it may belong to the next message
+	exceptionAbove  string // the exception to use if the file turns out to be newest first
 }
 
 // A position is the key by which records are sorted chronologically.
@@ -50,7 +50,7 @@ func bit(set bool) int64 {
 func (r *record) appendTo(out []byte) []byte {
 	header := [...]int64{
 		r.at, r.seq, r.burst, r.originIndex, int64(r.level),
-		bit(r.startsRun), bit(r.exceptionBelow), r.setBackWall,
+		bit(r.startsRun), bit(r.exceptionUnsure), r.setBackWall,
 		int64(len(r.text)), int64(len(r.exception)), int64(len(r.exceptionAbove)),
 	}
 	for _, n := range header {
@@ -64,10 +64,10 @@ func (r *record) appendTo(out []byte) []byte {
 
 // readFrom decodes the next record into r. It returns io.EOF if there are no more.
 func (r *record) readFrom(in *bufio.Reader) (err error) {
-	var level, startsRun, exceptionBelow, textLength, exceptionLength, aboveLength int64
+	var level, startsRun, exceptionUnsure, textLength, exceptionLength, aboveLength int64
 	header := [...]*int64{
 		&r.at, &r.seq, &r.burst, &r.originIndex, &level,
-		&startsRun, &exceptionBelow, &r.setBackWall,
+		&startsRun, &exceptionUnsure, &r.setBackWall,
 		&textLength, &exceptionLength, &aboveLength,
 	}
 	for _, n := range header {
@@ -77,7 +77,7 @@ func (r *record) readFrom(in *bufio.Reader) (err error) {
 	}
 	r.level = model.Level(level)
 	r.startsRun = startsRun == 1
-	r.exceptionBelow = exceptionBelow == 1
+	r.exceptionUnsure = exceptionUnsure == 1
 
 	if r.text, err = readText(in, textLength); err != nil {
 		return err
