@@ -24,8 +24,9 @@ import (
 // Options configures a Lab. The zero value starts a ZooKeeper server with no brokers.
 type Options struct {
 	// Brokers is the number of brokers to start, with IDs from 1. If it is 0, only ZooKeeper runs.
+	// With Znodes, any positive number starts the registered brokers instead.
 	Brokers   int
-	NoTopics  bool    // start without the default topics
+	NoTopics  bool    // start without Topics or the default topics
 	Spare     []int32 // additional brokers, which are created but not started
 	NoBrokers []int32 // IDs that get no broker even if replicas are assigned to them
 

@@ -16,7 +16,7 @@ import (
 //   - Without brokers, it only serves Options.Znodes or the existing data.
 //   - With Options.Znodes, it is a copy of another cluster, whose brokers it replaces.
 //   - If the data directory already holds a cluster, it continues that cluster.
-//   - Otherwise it is a new cluster, and creates the initial topics.
+//   - Otherwise it is a new cluster, and creates the initial topics unless Options.NoTopics is set.
 func (l *Lab) populate(ctx context.Context) error {
 	fresh := l.isFresh()
 	if l.opt.Brokers == 0 {
