@@ -17,14 +17,14 @@ import (
 
 var errLink = errors.New("it is a link whose target is not stored with it")
 
-func (w *walk) link(at place) error {
+func (w *walk) visitLink(at place) error {
 	return w.visit(&File{Name: at.name, Format: Link, in: bufio.NewReader(strings.NewReader("")), walk: w})
 }
 
-// tar reads archives that were joined as one. more is true if something else follows.
-func (w *walk) tar(at place, in *bufio.Reader) (more bool, err error) {
+// walkTar reads archives that were joined as one. more is true if something else follows.
+func (w *walk) walkTar(at place, in *bufio.Reader) (more bool, err error) {
 	at.origin = nil
-	blocks := &unendingReader{in}
+	blocks := &noEOFReader{in}
 	for archive := tar.NewReader(blocks); ; {
 		h, err := archive.Next()
 		if err == io.EOF {
@@ -33,9 +33,9 @@ func (w *walk) tar(at place, in *bufio.Reader) (more bool, err error) {
 			}
 		}
 		if err != nil {
-			return false, w.fail(at, damaged(tarFormat, err))
+			return false, w.reportError(at, damaged(tarFormat, err))
 		}
-		if err := w.count(); err != nil {
+		if err := w.countFile(); err != nil {
 			return false, err
 		}
 		switch {
@@ -46,9 +46,9 @@ func (w *walk) tar(at place, in *bufio.Reader) (more bool, err error) {
 			archive = tar.NewReader(blocks)
 		case h.Typeflag == tar.TypeDir, h.Typeflag == tar.TypeXGlobalHeader:
 		case h.Typeflag != tar.TypeReg && h.Size == 0:
-			err = w.link(at.member(h.Name))
+			err = w.visitLink(at.member(h.Name))
 		default:
-			err = w.content(at.member(h.Name), &unpackedReader{archive, tarFormat, w}, nil)
+			err = w.walkContent(at.member(h.Name), &unpackedReader{archive, tarFormat, w}, nil)
 		}
 		if err != nil {
 			return false, err
@@ -56,11 +56,11 @@ func (w *walk) tar(at place, in *bufio.Reader) (more bool, err error) {
 	}
 }
 
-// An unendingReader converts io.EOF to io.ErrUnexpectedEOF. A tar archive has its own end marker,
+// A noEOFReader converts io.EOF to io.ErrUnexpectedEOF. A tar archive has its own end marker,
 // so reaching EOF before the marker means that members may be missing.
-type unendingReader struct{ in io.Reader }
+type noEOFReader struct{ in io.Reader }
 
-func (r *unendingReader) Read(p []byte) (int, error) {
+func (r *noEOFReader) Read(p []byte) (int, error) {
 	n, err := r.in.Read(p)
 	if err == io.EOF && n == 0 {
 		return 0, io.ErrUnexpectedEOF
@@ -70,8 +70,8 @@ func (r *unendingReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// zip needs the list at the end of the archive, so a stream goes to disk first.
-func (w *walk) zip(at place, in io.Reader, whole *io.SectionReader) error {
+// walkZip needs the list at the end of the archive, so a stream goes to disk first.
+func (w *walk) walkZip(at place, in io.Reader, whole *io.SectionReader) error {
 	at.origin = nil
 	if whole == nil {
 		temp, err := NewTempFile()
@@ -80,23 +80,23 @@ func (w *walk) zip(at place, in io.Reader, whole *io.SectionReader) error {
 		}
 		defer temp.Close()
 		if whole, err = temp.Append(in); err != nil {
-			return w.fail(at, err)
+			return w.reportError(at, err)
 		}
 	} else {
-		w.packed += whole.Size()
+		w.packedBytes += whole.Size()
 	}
 	archive, err := zip.NewReader(whole, whole.Size())
 	if err != nil {
-		return w.fail(at, damaged(zipFormat, io.ErrUnexpectedEOF))
+		return w.reportError(at, damaged(zipFormat, io.ErrUnexpectedEOF))
 	}
 	if areJoinedZips(whole, archive.Comment) {
-		return w.fail(at, errors.New("it is several zip files that were concatenated: give each separately"))
+		return w.reportError(at, errors.New("it is several zip files that were concatenated: give each separately"))
 	}
 	for _, f := range archive.File {
-		if err := w.count(); err != nil {
+		if err := w.countFile(); err != nil {
 			return err
 		}
-		if err := w.zipMember(at.member(f.Name), f); err != nil {
+		if err := w.walkZipMember(at.member(f.Name), f); err != nil {
 			return err
 		}
 	}
@@ -108,33 +108,33 @@ func areJoinedZips(whole *io.SectionReader, comment string) bool {
 	const zip64Records = 76
 	var end [22]byte
 	at := whole.Size() - int64(len(end)+len(comment))
-	if _, err := whole.ReadAt(end[:], at); err != nil || !hasShape(end[:], zipEndMagic) {
+	if _, err := whole.ReadAt(end[:], at); err != nil || !hasPattern(end[:], zipEndMagic) {
 		return false
 	}
 	size, offset := binary.LittleEndian.Uint32(end[12:]), binary.LittleEndian.Uint32(end[16:])
 	return offset != math.MaxUint32 && at > int64(offset)+int64(size)+zip64Records
 }
 
-// zipMember reads a member of any mode: one that zip has got from a pipe has that of the pipe.
-func (w *walk) zipMember(at place, f *zip.File) error {
+// walkZipMember reads a member of any mode: one that zip has got from a pipe has that of the pipe.
+func (w *walk) walkZipMember(at place, f *zip.File) error {
 	const encrypted = 1
 	switch {
 	case f.Mode().IsDir() && f.UncompressedSize64 == 0:
 		return nil
 	case f.Mode()&fs.ModeSymlink != 0:
-		return w.link(at)
+		return w.visitLink(at)
 	case f.Flags&encrypted != 0:
-		return w.fail(at, fmt.Errorf("it is protected by a password: %w", ErrUnpackFirst))
+		return w.reportError(at, fmt.Errorf("it is protected by a password: %w", ErrUnpackFirst))
 	}
 	if err := limit.CheckUnpacked(int64(f.CompressedSize64), int64(f.UncompressedSize64)); err != nil {
 		return err
 	}
 	in, err := f.Open()
 	if errors.Is(err, zip.ErrAlgorithm) {
-		return w.fail(at, fmt.Errorf("it is compressed with a method that kstate does not read: %w", ErrUnpackFirst))
+		return w.reportError(at, fmt.Errorf("it is compressed with a method that kstate does not read: %w", ErrUnpackFirst))
 	} else if err != nil {
-		return w.fail(at, damaged(zipFormat, err))
+		return w.reportError(at, damaged(zipFormat, err))
 	}
 	defer in.Close()
-	return w.content(at, &unpackedReader{in, zipFormat, w}, nil)
+	return w.walkContent(at, &unpackedReader{in, zipFormat, w}, nil)
 }

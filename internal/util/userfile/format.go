@@ -82,7 +82,7 @@ func formatOf(head []byte) Format {
 			return s.format
 		}
 	}
-	if isBinary(head[:packingIn(head)]) {
+	if isBinary(head[:packedStart(head)]) {
 		return Binary
 	}
 	return Text
@@ -143,7 +143,7 @@ func damaged(format Format, err error) error {
 	if _, outer := errors.AsType[*damageError](err); outer || limit.Passed(err) {
 		return err
 	}
-	return &damageError{format, withoutName(err)}
+	return &damageError{format, withoutPath(err)}
 }
 
 // largestSnappyBlock is far more than the 32 kB that snappy-java writes.

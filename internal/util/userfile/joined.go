@@ -22,8 +22,8 @@ var packedMarks = []struct {
 // longestMark is that of bzip2.
 const longestMark = 10
 
-// packingIn is where the first packing begins, or the length of the data.
-func packingIn(data []byte) int {
+// packedStart is where the first packing begins, or the length of the data.
+func packedStart(data []byte) int {
 	first := len(data)
 	for _, m := range packedMarks {
 		for from := 0; from+m.rare < first; from++ {
@@ -31,7 +31,7 @@ func packingIn(data []byte) int {
 			if n < 0 {
 				break
 			}
-			if from += n; hasShape(data[from:], m.shape) {
+			if from += n; hasPattern(data[from:], m.shape) {
 				first = from
 			}
 		}
@@ -39,7 +39,7 @@ func packingIn(data []byte) int {
 	return first
 }
 
-func hasShape(data []byte, shape string) bool {
+func hasPattern(data []byte, shape string) bool {
 	for i := range len(shape) {
 		if i == len(data) || shape[i] != '?' && shape[i] != data[i] {
 			return false
@@ -51,9 +51,9 @@ func hasShape(data []byte, shape string) bool {
 // A textPart reads a plain-text section of a stream made of concatenated files. It stops where
 // compressed data begins.
 type textPart struct {
-	in    *bufio.Reader
-	clear int // so many bytes are known to be text
-	ended bool
+	in         *bufio.Reader
+	clear      int // so many bytes are known to be text
+	atNextPart bool
 }
 
 func (t *textPart) Read(p []byte) (int, error) {
@@ -63,8 +63,8 @@ func (t *textPart) Read(p []byte) (int, error) {
 		if len(data) == 0 {
 			return 0, err
 		}
-		if t.clear = packingIn(data); t.clear == 0 {
-			t.ended = true
+		if t.clear = packedStart(data); t.clear == 0 {
+			t.atNextPart = true
 			return 0, io.EOF
 		}
 		if err == nil { // a mark may go on in what has not come yet
@@ -79,9 +79,9 @@ func (t *textPart) Read(p []byte) (int, error) {
 // A gzipPart decompresses consecutive gzip members, stopping where data in another recognized
 // format begins.
 type gzipPart struct {
-	in     *bufio.Reader
-	member gzip.Reader
-	ended  bool
+	in         *bufio.Reader
+	member     gzip.Reader
+	atNextPart bool
 }
 
 func newGzipPart(in *bufio.Reader) (io.Reader, error) {
@@ -106,7 +106,7 @@ func (g *gzipPart) Read(p []byte) (int, error) {
 	if head, _ := g.in.Peek(headSize); head[0] == gzipMagic[0] || formatOf(head) == Binary { // or a damaged member
 		return n, g.nextMember()
 	}
-	g.ended = true
+	g.atNextPart = true
 	return n, io.EOF
 }
 

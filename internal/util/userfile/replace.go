@@ -23,9 +23,9 @@ func Replace(path string, write func(io.Writer) error) error {
 	if IsSpecial(path) {
 		file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
 		if err != nil {
-			return withoutName(err)
+			return withoutPath(err)
 		}
-		return withoutName(cmp.Or(write(file), file.Close()))
+		return withoutPath(cmp.Or(write(file), file.Close()))
 	}
 	file, target, err := createPartial(path)
 	if err != nil {
@@ -37,7 +37,7 @@ func Replace(path string, write func(io.Writer) error) error {
 	}
 	if err != nil {
 		filelock.Remove(file)
-		return withoutName(err)
+		return withoutPath(err)
 	}
 	if err := filelock.Rename(file, target); err != nil {
 		os.Remove(file.Name())
@@ -74,7 +74,7 @@ func createPartial(path string) (file *os.File, target string, err error) {
 	}
 	for range 10 {
 		if file, err = os.CreateTemp(filepath.Dir(target), partialPrefix); err != nil {
-			return nil, "", withoutName(err)
+			return nil, "", withoutPath(err)
 		}
 		if !errors.Is(filelock.Try(file), filelock.ErrLocked) { // on a file system without locks, nobody removes it
 			return file, target, nil

@@ -20,10 +20,10 @@ import (
 type Source struct {
 	Name string // for messages
 
-	path   string
-	stream io.Reader
-	kept   *io.SectionReader // see File.Keep
-	board  context.Context   // see Counted; may be nil
+	path        string
+	stream      io.Reader
+	kept        *io.SectionReader // see File.Keep
+	progressCtx context.Context   // see Counted; may be nil
 
 	ignored []string // see Ignoring
 }
@@ -37,7 +37,7 @@ func Stream(name string, r io.Reader) Source { return Source{Name: name, stream:
 // Beside returns a Source for another file on disk, given by path. The new Source reports its
 // progress in the same way as s. If s itself is not on disk, ok is false.
 func (s Source) Beside(path string) (other Source, ok bool) {
-	return Path(path).Counted(s.board), s.path != ""
+	return Path(path).Counted(s.progressCtx), s.path != ""
 }
 
 // Ignoring returns a copy of s for which [Parse] skips archive members with the given base names.
@@ -65,11 +65,11 @@ var (
 // hold exactly one text file, and most limits its size. A read error takes precedence over any
 // error from parse.
 func Parse[T any](s Source, most limit.Limit, parse func(io.Reader) (T, error)) (T, error) {
-	return only(s, func(f *File) (out T, err error) {
+	return readSingle(s, func(f *File) (out T, err error) {
 		if err := f.NotText(); err != nil {
 			return out, err
 		}
-		in := &bounded{in: newText(f.in, zerosRefused), maxBytes: most}
+		in := &boundedReader{in: newTextReader(f.in, zerosRefused), maxBytes: most}
 		if out, err = parse(in); in.err != nil {
 			err = in.err
 		}
@@ -80,8 +80,8 @@ func Parse[T any](s Source, most limit.Limit, parse func(io.Reader) (T, error)) 
 // namesShown is how many files of an archive an error names.
 const namesShown = 3
 
-// only reads the file in a source that must have exactly one.
-func only[T any](s Source, read func(*File) (T, error)) (out T, err error) {
+// readSingle reads the file in a source that must have exactly one.
+func readSingle[T any](s Source, read func(*File) (T, error)) (out T, err error) {
 	if s.IsDir() {
 		return out, ErrDirectory
 	}
@@ -134,11 +134,11 @@ func Read(s Source, most limit.Limit) (string, error) {
 
 // ReadAsSaved returns the text of a small file along with the bytes that it was decoded from.
 func ReadAsSaved(s Source) (text string, saved []byte, err error) {
-	saved, err = only(s, func(f *File) ([]byte, error) {
+	saved, err = readSingle(s, func(f *File) ([]byte, error) {
 		if err := f.NotText(); err != nil {
 			return nil, err
 		}
-		return io.ReadAll(&bounded{in: f, maxBytes: limit.SmallFile})
+		return io.ReadAll(&boundedReader{in: f, maxBytes: limit.SmallFile})
 	})
 	if err == nil {
 		text, err = Decode(saved)
@@ -152,20 +152,20 @@ func ReadFile(name string) (string, error) { return Read(Path(name), limit.Small
 // ReadBytes returns the unpacked contents of the named file without decoding them as text. The size
 // must not exceed limit.SmallFile.
 func ReadBytes(name string) ([]byte, error) {
-	return only(Path(name), func(f *File) ([]byte, error) {
-		return io.ReadAll(&bounded{in: f, maxBytes: limit.SmallFile})
+	return readSingle(Path(name), func(f *File) ([]byte, error) {
+		return io.ReadAll(&boundedReader{in: f, maxBytes: limit.SmallFile})
 	})
 }
 
-// bounded is a reader that fails once a size limit is exceeded. It records the first error other than io.EOF.
-type bounded struct {
+// boundedReader is a reader that fails once a size limit is exceeded. It records the first error other than io.EOF.
+type boundedReader struct {
 	in       io.Reader
 	maxBytes limit.Limit
 	n        int64
 	err      error
 }
 
-func (b *bounded) Read(p []byte) (n int, err error) {
+func (b *boundedReader) Read(p []byte) (n int, err error) {
 	if b.err != nil {
 		return 0, b.err
 	}
@@ -179,8 +179,8 @@ func (b *bounded) Read(p []byte) (n int, err error) {
 	return n, err
 }
 
-// withoutName leaves the name of the file to the caller.
-func withoutName(err error) error {
+// withoutPath leaves the name of the file to the caller.
+func withoutPath(err error) error {
 	if e, ok := errors.AsType[*fs.PathError](err); ok {
 		return e.Err
 	}

@@ -13,13 +13,13 @@ const maxLinks = 255
 func Target(path string) (string, error) {
 	// The system refuses some links, such as those of other users in /tmp.
 	if _, err := os.Stat(path); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return "", withoutName(err)
+		return "", withoutPath(err)
 	}
 	for range maxLinks {
 		dir, name := filepath.Split(path)
 		dir, err := filepath.EvalSymlinks(dir + ".")
 		if err != nil {
-			return "", withoutName(err)
+			return "", withoutPath(err)
 		}
 		path = filepath.Join(dir, name)
 		next, err := os.Readlink(path)

@@ -45,7 +45,7 @@ func tempError(err error) error {
 	if runtime.GOOS == "windows" {
 		variable = "TMP"
 	}
-	return fmt.Errorf("cannot write a temporary file in %s (%v); set %s to another directory", os.TempDir(), withoutName(err), variable)
+	return fmt.Errorf("cannot write a temporary file in %s (%v); set %s to another directory", os.TempDir(), withoutPath(err), variable)
 }
 
 // Close closes the file and frees its disk space.
@@ -112,16 +112,16 @@ func (f *File) Keep() (Source, error) {
 // Copy is like [File.Keep] but always makes a copy, so [Source.Raw] on the result returns the
 // unpacked bytes.
 func (f *File) Copy() (s Source, err error) {
-	s = Source{Name: f.Name, kept: io.NewSectionReader(bytes.NewReader(nil), 0, 0), board: f.walk.board}
+	s = Source{Name: f.Name, kept: io.NewSectionReader(bytes.NewReader(nil), 0, 0), progressCtx: f.walk.progressCtx}
 	if f.Err != nil || f.Format == Link {
 		return s, f.Unreadable()
 	}
-	if f.walk.store == nil {
-		if f.walk.store, err = NewTempFile(); err != nil {
+	if f.walk.copies == nil {
+		if f.walk.copies, err = NewTempFile(); err != nil {
 			return s, err
 		}
 	}
-	s.kept, err = f.walk.store.Append(f)
+	s.kept, err = f.walk.copies.Append(f)
 	return s, err
 }
 
@@ -145,12 +145,12 @@ func (s Source) Raw() (*Content, error) {
 	}
 	f, err := os.Open(s.path)
 	if err != nil {
-		return nil, withoutName(err)
+		return nil, withoutPath(err)
 	}
 	size, err := f.Seek(0, io.SeekEnd)
 	if err != nil {
 		f.Close()
-		return nil, withoutName(err)
+		return nil, withoutPath(err)
 	}
 	return s.counted(io.NewSectionReader(f, 0, size), func() { f.Close() }), nil
 }

@@ -77,7 +77,7 @@ const (
 	zerosDropped zeroRule = true // a crash or a rotation leaves them in a log
 )
 
-func newText(in *bufio.Reader, zeros zeroRule) io.Reader {
+func newTextReader(in *bufio.Reader, zeros zeroRule) io.Reader {
 	var r io.Reader = in
 	head, _ := in.Peek(headSize) // an error comes again
 	if wide := wideEncoding(head); wide != nil {
@@ -241,7 +241,7 @@ type Lines struct {
 
 // Lines returns a line reader for the log file f. Lines longer than keep bytes are truncated.
 func (f *File) Lines(keep int) *Lines {
-	return &Lines{in: bufio.NewReader(newText(f.in, zerosDropped)), keep: keep}
+	return &Lines{in: bufio.NewReader(newTextReader(f.in, zerosDropped)), keep: keep}
 }
 
 // Next returns the next line without its line ending, or io.EOF after the last line. The slice is

@@ -67,23 +67,23 @@ func (f *File) NotText() error {
 // It stops with an error if visit returns one, a limit is exceeded or s itself can't be opened.
 // Other problems are passed to visit as a File with Err set.
 func Walk(s Source, visit func(*File) error) error {
-	w := &walk{visit: visit, seen: map[string]bool{}, board: s.board}
+	w := &walk{visit: visit, seenDirs: map[string]bool{}, progressCtx: s.progressCtx}
 	switch {
 	case s.stream != nil:
-		return w.stream(s.Name, s.stream)
+		return w.walkStream(s.Name, s.stream)
 	case s.kept != nil:
-		return w.seekable(place{name: s.Name, origin: &s}, s.kept, s.kept.Size())
+		return w.walkSeekable(place{name: s.Name, origin: &s}, s.kept, s.kept.Size())
 	}
-	return w.path(s.path, true)
+	return w.walkPath(s.path, true)
 }
 
 type walk struct {
-	visit            func(*File) error
-	seen             map[string]bool // directories, by their real paths
-	files            int64
-	packed, unpacked int64 // bytes so far
-	store            *TempFile
-	board            context.Context // see Source.Counted
+	visit                      func(*File) error
+	seenDirs                   map[string]bool // directories, by their real paths
+	files                      int64
+	packedBytes, unpackedBytes int64 // bytes so far
+	copies                     *TempFile
+	progressCtx                context.Context // see Source.Counted
 }
 
 // A place is a walk's current position within nested directories and archives.
@@ -97,21 +97,21 @@ func (p place) member(name string) place {
 	return place{name: p.name + path.Clean("/"+strings.ReplaceAll(name, `\`, "/")), depth: p.depth + 1}
 }
 
-func (w *walk) fail(at place, err error) error {
+func (w *walk) reportError(at place, err error) error {
 	if limit.Passed(err) {
 		return err
 	}
-	return w.visit(&File{Name: at.name, Err: withoutName(err), origin: at.origin, walk: w})
+	return w.visit(&File{Name: at.name, Err: withoutPath(err), origin: at.origin, walk: w})
 }
 
-func (w *walk) count() error {
+func (w *walk) countFile() error {
 	w.files++
 	return limit.Files.Check(w.files)
 }
 
-// path walks what has this name on disk. Only if the user has named it may it be a pipe or a device.
-func (w *walk) path(name string, named bool) error {
-	at := place{name: name, origin: new(Path(name).Counted(w.board))}
+// walkPath walks what has this name on disk. Only if the user has named it may it be a pipe or a device.
+func (w *walk) walkPath(name string, named bool) error {
+	at := place{name: name, origin: new(Path(name).Counted(w.progressCtx))}
 	info, err := os.Stat(name)
 	if err == nil && !named && !info.IsDir() && !info.Mode().IsRegular() {
 		err = errors.New("it is not a regular file")
@@ -121,67 +121,67 @@ func (w *walk) path(name string, named bool) error {
 		f, err = os.Open(name)
 	}
 	if err != nil && named {
-		return withUser(withoutName(err))
+		return withUser(withoutPath(err))
 	} else if err != nil {
-		return w.fail(at, err)
+		return w.reportError(at, err)
 	}
 	defer f.Close()
 	switch {
 	case info.IsDir():
-		return w.directory(f)
+		return w.walkDirectory(f)
 	case info.Mode().IsRegular() && info.Size() > 0: // those in /proc have no size
-		return w.seekable(at, f, info.Size())
+		return w.walkSeekable(at, f, info.Size())
 	}
-	return w.stream(name, f)
+	return w.walkStream(name, f)
 }
 
-func (w *walk) directory(dir *os.File) error {
+func (w *walk) walkDirectory(dir *os.File) error {
 	if real, err := filepath.EvalSymlinks(dir.Name()); err == nil {
-		if real, _ = filepath.Abs(real); w.seen[real] {
+		if real, _ = filepath.Abs(real); w.seenDirs[real] {
 			return nil
 		}
-		w.seen[real] = true
+		w.seenDirs[real] = true
 	}
 	names, err := dir.Readdirnames(0)
 	if err != nil {
-		return w.fail(place{name: dir.Name()}, err)
+		return w.reportError(place{name: dir.Name()}, err)
 	}
 	slices.Sort(names)
 	for _, name := range names {
-		if err := w.count(); err != nil {
+		if err := w.countFile(); err != nil {
 			return err
 		}
-		if err := w.path(filepath.Join(dir.Name(), name), false); err != nil {
+		if err := w.walkPath(filepath.Join(dir.Name(), name), false); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (w *walk) stream(name string, r io.Reader) error {
-	c := &counter{of: Source{Name: name, board: w.board}}
+func (w *walk) walkStream(name string, r io.Reader) error {
+	c := &progressCounter{source: Source{Name: name, progressCtx: w.progressCtx}}
 	defer c.end()
-	return w.content(place{name: name}, &packedReader{countedStream{r, c}, w}, nil)
+	return w.walkContent(place{name: name}, &packedReader{countedStream{r, c}, w}, nil)
 }
 
-func (w *walk) seekable(at place, r io.ReaderAt, size int64) error {
+func (w *walk) walkSeekable(at place, r io.ReaderAt, size int64) error {
 	whole := at.origin.counted(io.NewSectionReader(r, 0, size), func() {})
 	defer whole.Close()
-	return w.content(at, &packedReader{whole, w}, whole.SectionReader)
+	return w.walkContent(at, &packedReader{whole, w}, whole.SectionReader)
 }
 
-// content walks a stream. whole has the same bytes, or is nil.
-func (w *walk) content(at place, r io.Reader, whole *io.SectionReader) error {
+// walkContent walks a stream. whole has the same bytes, or is nil.
+func (w *walk) walkContent(at place, r io.Reader, whole *io.SectionReader) error {
 	if err := limit.Nesting.Check(at.depth); err != nil {
 		return err
 	}
 	in := bufio.NewReaderSize(&stickyReader{in: r}, 32<<10)
 	for number, part := 1, at; ; {
-		more, err := w.part(part, in, whole)
+		more, err := w.walkPart(part, in, whole)
 		if err != nil || !more {
 			return err
 		}
-		if err := w.count(); err != nil {
+		if err := w.countFile(); err != nil {
 			return err
 		}
 		number++
@@ -189,25 +189,25 @@ func (w *walk) content(at place, r io.Reader, whole *io.SectionReader) error {
 	}
 }
 
-// part walks what comes next in a stream. more is true if it was read to its end, and another follows.
-func (w *walk) part(at place, in *bufio.Reader, whole *io.SectionReader) (more bool, err error) {
+// walkPart walks what comes next in a stream. more is true if it was read to its end, and another follows.
+func (w *walk) walkPart(at place, in *bufio.Reader, whole *io.SectionReader) (more bool, err error) {
 	head, _ := in.Peek(headSize) // an error comes again
 	format := formatOf(head)
 	if decompress := decompressors[format]; decompress != nil {
 		content, err := decompress(in)
 		if err != nil {
-			return false, w.fail(at, damaged(format, err))
+			return false, w.reportError(at, damaged(format, err))
 		}
 		at.depth++
-		err = w.content(at, &unpackedReader{content, format, w}, nil)
+		err = w.walkContent(at, &unpackedReader{content, format, w}, nil)
 		g, isGzip := content.(*gzipPart)
-		return isGzip && g.ended, err
+		return isGzip && g.atNextPart, err
 	}
 	switch format {
 	case tarFormat:
-		return w.tar(at, in)
+		return w.walkTar(at, in)
 	case zipFormat:
-		return false, w.zip(at, in, whole)
+		return false, w.walkZip(at, in, whole)
 	case finderFormat:
 		return false, nil
 	}
@@ -216,7 +216,7 @@ func (w *walk) part(at place, in *bufio.Reader, whole *io.SectionReader) (more b
 		in = bufio.NewReaderSize(text, headSize)
 	}
 	err = w.visit(&File{Name: at.name, Format: format, in: in, packed: at.depth > 0, origin: at.origin, walk: w})
-	return text.ended, err
+	return text.atNextPart, err
 }
 
 // A packedReader counts the bytes read from a source before unpacking.
@@ -227,8 +227,8 @@ type packedReader struct {
 
 func (r *packedReader) Read(p []byte) (int, error) {
 	n, err := r.in.Read(p)
-	r.walk.packed += int64(n)
-	return n, withoutName(err)
+	r.walk.packedBytes += int64(n)
+	return n, withoutPath(err)
 }
 
 // An unpackedReader counts the bytes produced by unpacking and enforces limit.Unpacked.
@@ -239,11 +239,11 @@ type unpackedReader struct {
 }
 
 func (r *unpackedReader) Read(p []byte) (int, error) {
-	if err := limit.CheckUnpacked(r.walk.packed, r.walk.unpacked); err != nil {
+	if err := limit.CheckUnpacked(r.walk.packedBytes, r.walk.unpackedBytes); err != nil {
 		return 0, err
 	}
 	n, err := r.in.Read(p)
-	if r.walk.unpacked += int64(n); err != nil && err != io.EOF {
+	if r.walk.unpackedBytes += int64(n); err != nil && err != io.EOF {
 		err = damaged(r.format, err)
 	}
 	return n, err
