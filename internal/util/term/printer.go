@@ -20,22 +20,24 @@ import (
 // detects terminals automatically, so only tests need to create one.
 type Terminal struct {
 	io.Writer
-	Width  int // in columns; 0 if it is not known, and then nothing is wrapped
+	Width  int // in columns; 0 means unknown, which turns wrapping off
 	Colors colorprofile.Profile
-	ASCII  bool // it has no other characters
+	ASCII  bool // the terminal can display only ASCII characters
 }
 
-var onlyASCII = regexp.MustCompile(`^(vt\d+|ansi|dumb)$`)
+// asciiTerminals matches values of $TERM such as "vt100".
+var asciiTerminals = regexp.MustCompile(`^(vt\d+|ansi|dumb)$`)
 
 // OnlyASCII reports whether $TERM names a terminal without Unicode support.
-func OnlyASCII() bool { return onlyASCII.MatchString(os.Getenv("TERM")) }
+func OnlyASCII() bool { return asciiTerminals.MatchString(os.Getenv("TERM")) }
 
-// hasLegacyCharset reports whether the locale names a character set other than UTF-8, as zh_CN.GBK does. That is
-// all that a plain command can go by: see anyBackground for why it does not ask the terminal.
+// hasLegacyCharset reports whether the locale names a character set other than UTF-8, as zh_CN.GBK
+// does. A plain command has to rely on the locale, because it must not query the terminal (see
+// anyBackground).
 func hasLegacyCharset() bool {
 	locale := cmp.Or(os.Getenv("LC_ALL"), os.Getenv("LC_CTYPE"), os.Getenv("LANG"))
-	_, charset, isNamed := strings.Cut(strings.ToLower(locale), ".")
-	return isNamed && !strings.HasPrefix(charset, "utf")
+	_, charset, hasCharset := strings.Cut(strings.ToLower(locale), ".")
+	return hasCharset && !strings.HasPrefix(charset, "utf")
 }
 
 // A descriptor is a value with a file descriptor, such as an *os.File.
@@ -55,7 +57,9 @@ func IsInteractive(w io.Writer) bool {
 	if IsTerminal(os.Stdin) {
 		return true
 	}
-	keyboard, err := os.Open(keyboardDevice) // as Bubble Tea does
+
+	// If standard input is redirected, Bubble Tea opens the keyboard device instead.
+	keyboard, err := os.Open(keyboardDevice)
 	if err != nil {
 		return false
 	}
@@ -63,16 +67,22 @@ func IsInteractive(w io.Writer) bool {
 	return true
 }
 
-// terminalOf is nil for a file or a pipe. A dumb terminal counts as one of those.
+// terminalOf returns the terminal that w writes to. It returns nil for a file, a pipe or a terminal
+// that doesn't interpret escape sequences.
 func terminalOf(w io.Writer) *Terminal {
 	if t, ok := w.(*Terminal); ok {
 		return t
 	}
-	if !IsTerminal(w) || os.Getenv("TERM") == "dumb" || !enableEscapes(w.(descriptor).Fd()) {
+	if !IsTerminal(w) || os.Getenv("TERM") == "dumb" {
 		return nil
 	}
+	fd := w.(descriptor).Fd()
+	if !enableEscapes(fd) {
+		return nil
+	}
+
 	t := &Terminal{Writer: w, ASCII: OnlyASCII() || hasLegacyCharset()}
-	t.Width, _, _ = term.GetSize(w.(descriptor).Fd()) // 0 after an error
+	t.Width, _, _ = term.GetSize(fd) // an error leaves the width unknown
 	if os.Getenv("NO_COLOR") == "" {
 		t.Colors = colorprofile.Env(os.Environ())
 	}
@@ -83,16 +93,16 @@ func terminalOf(w io.Writer) *Terminal {
 // lines. Elsewhere, it writes plain, unwrapped lines. Control characters are escaped so that names
 // and payloads can't inject terminal commands.
 type Printer struct {
-	out      *bufio.Writer // keeps the first error
-	terminal *Terminal     // nil for a file or a pipe
-	openings [styleCount]string
+	out      *bufio.Writer      // remembers the first write error
+	terminal *Terminal          // nil for a file or a pipe
+	escapes  [styleCount]string // the escape sequence that starts each style; empty without colours
 }
 
 // NewPrinter returns a Printer that writes to w, detecting whether w is a terminal.
 func NewPrinter(w io.Writer) *Printer {
-	p := &Printer{out: bufio.NewWriterSize(w, 1<<16), terminal: terminalOf(w)}
+	p := &Printer{out: bufio.NewWriterSize(w, 64<<10), terminal: terminalOf(w)}
 	if p.terminal != nil {
-		p.openings = openings(p.terminal.Colors)
+		p.escapes = styleEscapes(p.terminal.Colors)
 	}
 	return p
 }
@@ -129,23 +139,23 @@ func (p *Printer) symbol(s symbol) string {
 	return s.unicode
 }
 
-// hang is how much further the rest of a wrapped line is indented.
-const hang = 2
+// hangingIndent is how many columns further than its first line a wrapped line continues.
+const hangingIndent = 2
 
 // Line prints text on one line, or an empty line if there is no text. If the line wraps, its
 // continuation lines are indented slightly more than the first.
 func (p *Printer) Line(text ...Span) {
 	indent := 0
 	if len(text) > 0 {
-		indent = len(text[0].Text) - len(strings.TrimLeft(text[0].Text, " "))
+		indent = leadingSpaces(text[0].Text)
 	}
-	p.wrap(nil, escaped(text), indent+hang)
+	p.wrap(nil, escaped(text), indent+hangingIndent)
 }
 
 // Item prints label followed by text. If the text wraps, its continuation lines are indented past the label.
 func (p *Printer) Item(label Span, text ...Span) {
-	lead := escaped([]Span{label})
-	p.wrap(lead, escaped(text), widthOf(lead))
+	escapedLabel := escaped([]Span{label})
+	p.wrap(escapedLabel, escaped(text), widthOf(escapedLabel))
 }
 
 // Verdict prints a command's conclusion, prefixed on a terminal with the symbol for style s.
@@ -167,7 +177,7 @@ func (p *Printer) More(n int) {
 // MoreText returns the note that [Printer.More] prints for n omitted entries.
 func MoreText(n int) string { return fmt.Sprintf("... and %d more: %s", n, ShowsAll) }
 
-// ShowsAll tells how to get the whole of a list.
+// ShowsAll tells the user how to see a truncated list in full.
 const ShowsAll = "--limit 0 shows all"
 
 // Fields prints one line of tab-separated fields. The line is never wrapped, because scripts rely
@@ -185,17 +195,18 @@ func (p *Printer) Fields(fields ...Span) {
 // Prompt prints text without a newline, leaving the cursor in place for the user's reply.
 func (p *Printer) Prompt(text ...Span) { p.write(escaped(text)...) }
 
-// write takes texts that are escaped already.
+// write prints each span in its style. The text must already be escaped.
 func (p *Printer) write(text ...Span) {
 	for _, s := range text {
-		if opening := p.openings[s.Style]; opening != "" && strings.TrimSpace(s.Text) != "" {
-			p.out.WriteString(opening + s.Text + ansi.ResetStyle)
+		if start := p.escapes[s.Style]; start != "" && strings.TrimSpace(s.Text) != "" {
+			p.out.WriteString(start + s.Text + ansi.ResetStyle)
 		} else {
 			p.out.WriteString(s.Text)
 		}
 	}
 }
 
+// escaped returns a copy of text in which control characters are escaped.
 func escaped(text []Span) []Span {
 	out := make([]Span, len(text))
 	for i, s := range text {
@@ -204,6 +215,7 @@ func escaped(text []Span) []Span {
 	return out
 }
 
+// widthOf returns the number of columns that text takes on a terminal.
 func widthOf(text []Span) (n int) {
 	for _, s := range text {
 		n += ansi.StringWidth(s.Text)

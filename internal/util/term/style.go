@@ -24,9 +24,9 @@ const (
 	Good
 	Warn
 	Bad
-	Removed // what is down or gone, or replaced by a change
-	// Command is for a shell. On a terminal it gets a line of its own, which is never broken, so that it
-	// can be copied.
+	Removed // something that is down, gone or replaced by a change
+	// Command is a shell command. On a terminal it gets a line of its own, which is never broken, so
+	// that it can be copied.
 	Command
 	styleCount
 )
@@ -87,45 +87,58 @@ type Inks struct{ Good, Warn, Bad, Accent, Next color.Color }
 // An ink is a colour in the terminal's 256-colour palette.
 type ink = ansi.IndexedColor
 
-// palettes has the inks for a dark and for a light background. The usual ones for a dark one are basic
-// colours, which people set up to be readable there; their yellow and cyan are not on white.
-var palettes = map[string][2]Inks{
-	"normal":      {{ansi.Green, ansi.Yellow, ansi.Red, ansi.Cyan, ansi.Magenta}, {ink(28), ink(94), ink(160), ink(24), ink(90)}},
-	"red-green":   {{ink(75), ink(228), ink(208), ink(153), ink(141)}, {ink(27), ink(53), ink(130), ink(24), ink(21)}},
-	"blue-yellow": {{ink(44), ink(218), ink(203), ink(152), ink(51)}, {ink(23), ink(89), ink(160), ink(238), ink(24)}},
+// palettes holds the colours of each palette, by name.
+var palettes = map[string]struct{ dark, light Inks }{
+	// On a dark background, the default palette uses the basic colours, which users configure to be
+	// readable there. Basic yellow and cyan aren't readable on white.
+	"normal": {
+		dark:  Inks{Good: ansi.Green, Warn: ansi.Yellow, Bad: ansi.Red, Accent: ansi.Cyan, Next: ansi.Magenta},
+		light: Inks{Good: ink(28), Warn: ink(94), Bad: ink(160), Accent: ink(24), Next: ink(90)},
+	},
+	"red-green": {
+		dark:  Inks{Good: ink(75), Warn: ink(228), Bad: ink(208), Accent: ink(153), Next: ink(141)},
+		light: Inks{Good: ink(27), Warn: ink(53), Bad: ink(130), Accent: ink(24), Next: ink(21)},
+	},
+	"blue-yellow": {
+		dark:  Inks{Good: ink(44), Warn: ink(218), Bad: ink(203), Accent: ink(152), Next: ink(51)},
+		light: Inks{Good: ink(23), Warn: ink(89), Bad: ink(160), Accent: ink(238), Next: ink(24)},
+	},
 }
 
 // InksOf returns the named palette's colours for a light or dark background. An empty name selects
 // the default palette.
 func InksOf(palette string, light bool) Inks {
-	pair := palettes[cmp.Or(palette, "normal")]
+	inks := palettes[cmp.Or(palette, "normal")]
 	if light {
-		return pair[1]
+		return inks.light
 	}
-	return pair[0]
+	return inks.dark
 }
 
-// anyBackground is the usual palette with a yellow and a cyan that can be read on black and on white.
-// A plain command does not ask the terminal for its background: the answer comes on standard input, and
-// reading it would swallow what the operator has typed or pasted ahead.
+// anyBackground is the default palette with a yellow and a cyan that are readable on both black and
+// white. A plain command doesn't query the terminal for its background. The reply would come on
+// standard input, and reading it would swallow whatever the operator has typed or pasted ahead.
 var anyBackground = Inks{Good: ansi.Green, Warn: ink(136), Bad: ansi.Red, Accent: ink(31)}
 
-// openings are the escape sequences that start each style. They are empty without colours.
-func openings(colors colorprofile.Profile) (out [styleCount]string) {
+// styleEscapes returns the escape sequence that starts each style. The sequences are empty if the
+// terminal has no colours.
+func styleEscapes(colors colorprofile.Profile) (escapes [styleCount]string) {
 	if colors < colorprofile.ANSI {
-		return out
+		return escapes
 	}
-	c := anyBackground
-	if colors == colorprofile.ANSI {
-		c = InksOf("", false)
+	inks := anyBackground
+	if colors == colorprofile.ANSI { // only the 16 basic colours are available
+		inks = palettes["normal"].dark
 	}
-	look := ansi.NewStyle
-	for style, s := range map[Style]ansi.Style{
-		Faint: look().Faint(), Strong: look().Bold(), Heading: look().Bold().ForegroundColor(c.Accent),
-		Good: look().ForegroundColor(c.Good), Warn: look().ForegroundColor(c.Warn), Bad: look().Bold().ForegroundColor(c.Bad),
-		Removed: look().ForegroundColor(c.Bad), Command: look().ForegroundColor(c.Accent),
-	} {
-		out[style] = s.String()
+
+	return [styleCount]string{
+		Faint:   ansi.NewStyle().Faint().String(),
+		Strong:  ansi.NewStyle().Bold().String(),
+		Heading: ansi.NewStyle().Bold().ForegroundColor(inks.Accent).String(),
+		Good:    ansi.NewStyle().ForegroundColor(inks.Good).String(),
+		Warn:    ansi.NewStyle().ForegroundColor(inks.Warn).String(),
+		Bad:     ansi.NewStyle().Bold().ForegroundColor(inks.Bad).String(),
+		Removed: ansi.NewStyle().ForegroundColor(inks.Bad).String(),
+		Command: ansi.NewStyle().ForegroundColor(inks.Accent).String(),
 	}
-	return out
 }

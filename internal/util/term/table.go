@@ -9,8 +9,8 @@ import (
 // A Table holds rows of cells to be printed in aligned columns by [Printer.Table].
 type Table struct {
 	rows     [][]Span
-	captions map[int]Span // by the row below
-	widths   []int
+	captions map[int]Span // by the index of the row below the caption
+	widths   []int        // of the widest cell in each column
 }
 
 // NewTable returns a table with the given column titles. If there are none, the table has no header row.
@@ -37,7 +37,7 @@ func (t *Table) Row(cells ...Span) {
 // Caption adds a line of text above the next row, spanning all columns.
 func (t *Table) Caption(text Span) { t.captions[len(t.rows)] = text }
 
-// gutter stands before each column.
+// gutter is printed before each column.
 const gutter = "  "
 
 // Table prints t with an indent. If the table is wider than the terminal, the last column wraps within its
@@ -47,35 +47,47 @@ func (p *Printer) Table(t *Table) {
 		if caption, ok := t.captions[i]; ok {
 			p.Line(Plain.Of(gutter), caption)
 		}
-		p.row(row, t.widths)
+		p.printRow(row, t.widths)
 	}
 }
 
-func (p *Printer) row(cells []Span, widths []int) {
+// printRow prints one row, padding each cell to the width of its column. The row may have fewer
+// cells than the table has columns.
+func (p *Printer) printRow(cells []Span, widths []int) {
+	const continuationIndent = 2 * len(gutter)
 	var line []Span
-	used := 0
+	lineWidth := 0
+
 	for i, cell := range cells {
-		needs, last := widths[i], i == len(widths)-1
-		if last {
-			needs = min(needs, leastRoom)
+		isLastColumn := i == len(widths)-1
+		needed := widths[i]
+		if isLastColumn {
+			needed = min(needed, minWrapWidth) // the last column can wrap
 		}
-		if i > 0 && !p.holds(used+len(gutter)+needs) {
+
+		// If this column doesn't fit, continue the row on a new line.
+		if i > 0 && !p.fits(lineWidth+len(gutter)+needed) {
 			if widthOf(cells[i:]) == 0 {
-				break
+				break // the new line would be blank
 			}
-			p.wrap(nil, line, 2*len(gutter))
-			line, used = []Span{Plain.Of(gutter)}, len(gutter)
+			p.wrap(nil, line, continuationIndent)
+			line = []Span{Plain.Of(gutter)}
+			lineWidth = len(gutter)
 		}
-		if line, used = append(line, Plain.Of(gutter)), used+len(gutter); last {
-			p.wrap(line, cells[i:], used)
+
+		line = append(line, Plain.Of(gutter))
+		lineWidth += len(gutter)
+		if isLastColumn {
+			p.wrap(line, cells[i:], lineWidth)
 			return
 		}
-		line, used = append(line, cell, Plain.Of(strings.Repeat(" ", widths[i]-ansi.StringWidth(cell.Text)))), used+widths[i]
+
+		padding := strings.Repeat(" ", widths[i]-ansi.StringWidth(cell.Text))
+		line = append(line, cell, Plain.Of(padding))
+		lineWidth += widths[i]
 	}
-	p.wrap(nil, line, 2*len(gutter))
+	p.wrap(nil, line, continuationIndent)
 }
 
-// holds tells whether a row of so many columns needs no wrapping.
-func (p *Printer) holds(columns int) bool {
-	return p.terminal == nil || p.terminal.Width == 0 || columns <= p.terminal.Width
-}
+// fits reports whether a line of the given width can be printed without wrapping.
+func (p *Printer) fits(width int) bool { return !p.wraps() || width <= p.terminal.Width }

@@ -7,166 +7,269 @@ import (
 	"github.com/charmbracelet/x/ansi"
 )
 
-// wrap prints a lead, which is not broken, and a text. Further rows are indented. Both are escaped already.
-// The wrappers of Lip Gloss have no hanging indent, and would break a command.
-func (p *Printer) wrap(lead, text []Span, indent int) {
-	w := wrapper{p: p, row: slices.Clone(lead), used: widthOf(lead)}
-	if p.terminal == nil || p.terminal.Width == 0 {
-		w.row = append(w.row, text...)
-		w.end()
+// Text is wrapped in three steps. splitWords cuts it at spaces, joinInlineCommands joins the words
+// of a kstate command within a sentence, and a wrapper fills lines with the resulting words. Lip
+// Gloss's wrappers aren't used, because they have no hanging indent and would break commands.
+
+// minWrapWidth is the fewest columns that text should be wrapped into. The indent is reduced to
+// leave that many, or just over half the line on a very narrow terminal.
+const minWrapWidth = 24
+
+// wrap prints label, which is never broken, followed by text. Continuation lines are indented by
+// indent columns. Both label and text must already be escaped.
+func (p *Printer) wrap(label, text []Span, indent int) {
+	w := wrapper{printer: p, line: slices.Clone(label), column: widthOf(label)}
+	if !p.wraps() {
+		w.line = append(w.line, text...)
+		w.printLine()
 		return
 	}
+
 	w.width = p.terminal.Width
-	w.indent = min(indent, w.width-min(leastRoom, w.width/2+1))
-	for _, word := range keepCommands(wordsOf(text), w.width-w.indent) {
-		w.add(word)
+	minTextWidth := min(minWrapWidth, w.width/2+1)
+	w.indent = min(indent, w.width-minTextWidth)
+
+	words := joinInlineCommands(splitWords(text), w.width-w.indent)
+	for _, next := range words {
+		w.addWord(next)
 	}
-	w.end()
+	w.printLine()
 }
 
-// leastRoom is the fewest columns that a text is wrapped into. With less, the indent gives way.
-const leastRoom = 24
+// wraps reports whether the output is a terminal of known width.
+func (p *Printer) wraps() bool { return p.terminal != nil && p.terminal.Width != 0 }
 
-// A word is a run of text that wrapping avoids breaking, together with the spaces before it. Its
-// parts may have different styles.
+// A word is a run of text that wrapping avoids breaking.
 type word struct {
-	gap   Span
-	parts []Span
-}
-
-// isPath tells that it names a file or a znode. That is copied too, so it is not broken either.
-func (w word) isPath() bool {
-	return len(w.parts) == 1 && strings.HasPrefix(w.parts[0].Text, "/") && !strings.Contains(strings.TrimRight(w.parts[0].Text, ","), ",")
+	spaces Span   // the spaces before the word, which are dropped at a line break
+	parts  []Span // never empty; the parts may have different styles
 }
 
 func (w word) isCommand() bool { return w.parts[0].Style == Command }
 
-func wordsOf(text []Span) (out []word) {
-	var gap Span
-	open, afterCommand := false, false // open: the last word may go on
-	for _, s := range text {
-		if s.Style == Command {
-			out, gap, open, afterCommand = append(out, word{parts: []Span{s}}), Span{}, false, true
-			continue
-		}
-		if afterCommand { // the end of its row separates it well enough
-			s.Text = strings.TrimLeft(s.Text, ";,. ")
-			afterCommand = s.Text == ""
-		}
-		for rest := s.Text; rest != ""; {
-			if trimmed := strings.TrimLeft(rest, " "); trimmed != rest {
-				gap, open, rest = s.Style.Of(gap.Text+rest[:len(rest)-len(trimmed)]), false, trimmed
-				continue
-			}
-			part, _, _ := strings.Cut(rest, " ")
-			if !open {
-				out, gap = append(out, word{gap: gap}), Span{}
-			}
-			last := &out[len(out)-1]
-			last.parts, open, rest = append(last.parts, s.Style.Of(part)), true, rest[len(part):]
-		}
+func (w word) isFlag() bool { return strings.HasPrefix(w.lastPart(), "--") }
+
+func (w word) lastPart() string { return w.parts[len(w.parts)-1].Text }
+
+// isPath reports whether the word is a single absolute path of a file or znode, as opposed to a
+// comma-separated list. Users copy paths, so a path is never broken.
+func (w word) isPath() bool {
+	if len(w.parts) != 1 {
+		return false
 	}
-	return out
+	text := strings.TrimRight(w.parts[0].Text, ",")
+	return strings.HasPrefix(text, "/") && !strings.Contains(text, ",")
 }
 
-// keepCommands joins the words of a command that stands within a sentence, so that no row ends in the
-// middle of it. Where it ends is not known, so a word too many may be joined, but none beyond room.
-func keepCommands(words []word, room int) (out []word) {
-	const arguments = 3 // as in kstate why topic orders
-	left := 0           // words that may still belong to the command
-	for _, x := range words {
-		text := x.parts[len(x.parts)-1].Text
-		isFlag := strings.HasPrefix(text, "--")
-		if last := len(out) - 1; (left > 1 || left == 1 && isFlag) && !x.isCommand() && widthOf(out[last].parts)+len(x.gap.Text)+widthOf(x.parts) <= room {
-			out[last].parts = slices.Concat(out[last].parts, []Span{x.gap}, x.parts)
-		} else {
-			out, left = append(out, x), 0
+// splitWords splits text at spaces. A word may extend over several spans. A span in the Command
+// style becomes one word, even if it contains spaces.
+func splitWords(text []Span) []word {
+	const (
+		betweenWords = iota
+		inWord       // more text extends the last word
+		afterCommand // the last word is a Command, and at most punctuation has followed it
+	)
+	state := betweenWords
+	var words []word
+	var spaces Span // the spaces since the last word
+
+	for _, span := range text {
+		if span.Style == Command {
+			words = append(words, word{parts: []Span{span}})
+			spaces = Span{}
+			state = afterCommand
+			continue
 		}
-		switch {
-		case x.isCommand() || strings.ContainsAny(text[len(text)-1:], ".,;:)"):
-			left = 0
-		case strings.TrimPrefix(text, "(") == "kstate":
-			left = arguments + 1
-		case left > 0 && isFlag:
-			left = 2 // its value
-		case left > 0:
-			left--
+
+		rest := span.Text
+		if state == afterCommand {
+			// A command ends its line, which makes the punctuation after it unnecessary.
+			rest = strings.TrimLeft(rest, ";,. ")
+		}
+		for rest != "" {
+			if n := leadingSpaces(rest); n > 0 {
+				spaces = span.Style.Of(spaces.Text + rest[:n])
+				rest = rest[n:]
+				state = betweenWords
+				continue
+			}
+
+			if state != inWord {
+				words = append(words, word{spaces: spaces})
+				spaces = Span{}
+				state = inWord
+			}
+			part, _, _ := strings.Cut(rest, " ")
+			current := &words[len(words)-1]
+			current.parts = append(current.parts, span.Style.Of(part))
+			rest = rest[len(part):]
 		}
 	}
-	return out
+	return words
+}
+
+func leadingSpaces(s string) int { return len(s) - len(strings.TrimLeft(s, " ")) }
+
+// joinInlineCommands joins the words of each kstate command within a sentence into one word, so
+// that no line ends in the middle of the command. It stops joining before a word would become
+// wider than maxWidth.
+func joinInlineCommands(words []word, maxWidth int) []word {
+	var joined []word
+	var command inlineCommand
+	for _, next := range words {
+		last := len(joined) - 1
+		if command.accepts(next) && widthOf(joined[last].parts)+len(next.spaces.Text)+widthOf(next.parts) <= maxWidth {
+			joined[last].parts = slices.Concat(joined[last].parts, []Span{next.spaces}, next.parts)
+		} else {
+			joined = append(joined, next)
+			command = inlineCommand{}
+		}
+		command = command.after(next)
+	}
+	return joined
+}
+
+// An inlineCommand tracks a kstate command within a sentence. Nothing marks the end of such a
+// command, so it is taken to be "kstate", up to three arguments, and then flags with one value
+// each, up to the first punctuation. That guess may include a word too many.
+type inlineCommand struct {
+	active        bool // false outside a command
+	argumentsLeft int  // how many more words may follow that aren't flags
+}
+
+// accepts reports whether next may belong to the command.
+func (c inlineCommand) accepts(next word) bool {
+	return c.active && !next.isCommand() && (c.argumentsLeft > 0 || next.isFlag())
+}
+
+// after returns the state that follows w. If c is active, it must have accepted w.
+func (c inlineCommand) after(w word) inlineCommand {
+	const maxArguments = 3 // as in "kstate why topic orders"
+	text := w.lastPart()
+	switch {
+	case w.isCommand() || strings.ContainsAny(text[len(text)-1:], ".,;:)"):
+		return inlineCommand{}
+	case text == "kstate" || text == "(kstate":
+		return inlineCommand{active: true, argumentsLeft: maxArguments}
+	case !c.active:
+		return c
+	case w.isFlag():
+		return inlineCommand{active: true, argumentsLeft: 1}
+	}
+	return inlineCommand{active: true, argumentsLeft: c.argumentsLeft - 1}
 }
 
 // A wrapper lays out words on successive lines of a fixed width.
 type wrapper struct {
-	p             *Printer
-	width, indent int
-	row           []Span
-	used          int  // columns
-	begun         bool // the row has more than its lead or indent
-	closed        bool // it has a command, and takes nothing else
+	printer *Printer
+	width   int // of the terminal, in columns
+	indent  int // of continuation lines
+
+	// The current line, which has not been printed yet.
+	line   []Span
+	column int // the width of line
+	state  lineState
 }
 
-func (w *wrapper) add(x word) {
-	needs := widthOf(x.parts)
-	fits := w.used+len(x.gap.Text)+needs <= w.width
+// A lineState says what a wrapper's current line holds. Each line starts as lineEmpty.
+type lineState uint8
+
+const (
+	lineEmpty      lineState = iota // only the label or the indent
+	lineHasText                     // ordinary words, which more may follow
+	lineHasCommand                  // a Command, which nothing may follow
+)
+
+func (w *wrapper) addWord(next word) {
+	if w.needsBreakBefore(next) {
+		w.breakLine()
+	} else {
+		w.addSpan(next.spaces)
+	}
+
+	// Commands and paths stay whole, even if they overflow the line.
 	switch {
-	case x.isCommand() && !w.begun && !w.closed:
-	case w.closed, x.isCommand(), !fits && (w.begun || w.used > w.indent) && (w.indent+needs <= w.width || x.isPath()):
-		w.next()
-	case !fits && w.used+len(x.gap.Text) >= w.width:
-		w.next()
+	case next.isCommand():
+		w.addSpan(next.parts[0])
+		w.state = lineHasCommand
+	case next.isPath():
+		w.addSpan(next.parts[0])
+		w.state = lineHasText
 	default:
-		w.put(x.gap)
-	}
-	if w.closed = x.isCommand(); w.closed || x.isPath() {
-		w.put(x.parts[0])
-		w.begun = true
-		return
-	}
-	for _, part := range x.parts {
-		w.breakUp(part)
+		for _, part := range next.parts {
+			w.addBreakable(part)
+		}
+		w.state = lineHasText
 	}
 }
 
-// breakUp puts a part of a word. If it is longer than the row, it is broken, best after a comma.
-func (w *wrapper) breakUp(part Span) {
-	for w.used+ansi.StringWidth(part.Text) > w.width {
-		head := ansi.Truncate(part.Text, max(0, w.width-w.used), "")
+// needsBreakBefore reports whether next should start on a new line.
+func (w *wrapper) needsBreakBefore(next word) bool {
+	if next.isCommand() || w.state == lineHasCommand {
+		return w.state != lineEmpty // a command shares its line with no other word
+	}
+
+	start := w.column + len(next.spaces.Text)
+	wordWidth := widthOf(next.parts)
+	if start+wordWidth <= w.width {
+		return false
+	}
+	if start >= w.width {
+		return true
+	}
+
+	// Only part of the word fits. If it would be broken on a new line too, it may as well start here.
+	newLineHasMoreRoom := w.state != lineEmpty || w.column > w.indent
+	wholeOnNewLine := w.indent+wordWidth <= w.width || next.isPath()
+	return newLineHasMoreRoom && wholeOnNewLine
+}
+
+// addBreakable adds part of a word, spreading it over as many lines as it needs. It prefers to
+// break after a comma.
+func (w *wrapper) addBreakable(part Span) {
+	for w.column+ansi.StringWidth(part.Text) > w.width {
+		head := ansi.Truncate(part.Text, max(0, w.width-w.column), "")
 		if comma := strings.LastIndexByte(head, ','); comma > 0 {
 			head = head[:comma+1]
 		}
-		if head == "" && w.used <= w.indent {
-			break // not even one character fits
+		if head == "" && w.column <= w.indent {
+			break // not even a new line has room for one character
 		}
-		w.put(part.Style.Of(head))
-		w.next()
+
+		w.addSpan(part.Style.Of(head))
+		w.breakLine()
 		part.Text = part.Text[len(head):]
 	}
-	w.put(part)
-	w.begun = true
+	w.addSpan(part)
 }
 
-func (w *wrapper) put(s Span) {
-	w.used += ansi.StringWidth(s.Text)
-	if last := len(w.row) - 1; last >= 0 && w.row[last].Style == s.Style {
-		w.row[last].Text += s.Text
+// addSpan appends s to the current line, merging it with the last span if their styles match.
+func (w *wrapper) addSpan(s Span) {
+	w.column += ansi.StringWidth(s.Text)
+	if last := len(w.line) - 1; last >= 0 && w.line[last].Style == s.Style {
+		w.line[last].Text += s.Text
 	} else if s.Text != "" {
-		w.row = append(w.row, s)
+		w.line = append(w.line, s)
 	}
 }
 
-func (w *wrapper) next() {
-	w.end()
-	w.row, w.used, w.begun, w.closed = []Span{Plain.Of(strings.Repeat(" ", w.indent))}, w.indent, false, false
+// breakLine prints the current line and starts an indented one.
+func (w *wrapper) breakLine() {
+	w.printLine()
+	w.line = []Span{Plain.Of(strings.Repeat(" ", w.indent))}
+	w.column = w.indent
+	w.state = lineEmpty
 }
 
-// end prints the row without the spaces at its end.
-func (w *wrapper) end() {
-	for last := len(w.row) - 1; last >= 0; last-- {
-		if w.row[last].Text = strings.TrimRight(w.row[last].Text, " "); w.row[last].Text != "" {
+// printLine prints the current line without its trailing spaces.
+func (w *wrapper) printLine() {
+	for i := len(w.line) - 1; i >= 0; i-- {
+		span := &w.line[i]
+		span.Text = strings.TrimRight(span.Text, " ")
+		if span.Text != "" {
 			break
 		}
 	}
-	w.p.write(w.row...)
-	w.p.out.WriteByte('\n')
+	w.printer.write(w.line...)
+	w.printer.out.WriteByte('\n')
 }
