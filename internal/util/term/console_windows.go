@@ -4,7 +4,8 @@ import "golang.org/x/sys/windows"
 
 const keyboardDevice = "CONIN$"
 
-// enableEscapes reports whether a terminal interprets escape sequences. The classic console does so only on request.
+// enableEscapes asks the console to interpret escape sequences and reports whether it will. The
+// classic console doesn't do so by default.
 func enableEscapes(fd uintptr) bool {
 	console := windows.Handle(fd)
 	var mode uint32

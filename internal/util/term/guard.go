@@ -10,22 +10,22 @@ import (
 	"sync"
 )
 
-// keptOutput is the most output, in bytes, that is kept and written at the end.
-const keptOutput = 64 << 10
+// maxCapturedBytes is the most output that a Guard stores for Release to print.
+const maxCapturedBytes = 64 << 10
 
-// CapturedLines is the most lines of other output that wait to be shown.
+// CapturedLines is the most lines of captured output that may wait for the dashboard to show them.
 const CapturedLines = 64
 
 // A Guard captures stray output, such as log messages, so that it doesn't corrupt the dashboard.
 type Guard struct {
-	terminal *os.File // for the screen
-	stderr   *os.File // where the kept output is written at the end
-	restore  func() error
+	terminal *os.File      // the original standard output
+	stderr   *os.File      // the original standard error
+	restore  func() error  // undoes the redirection and ends the captured stream
 	done     chan struct{} // closed when there is no more output to read
 
-	mu      sync.Mutex
-	kept    bytes.Buffer
-	dropped int // lines that did not fit into kept
+	mu           sync.Mutex
+	captured     bytes.Buffer
+	droppedLines int // lines that did not fit into captured
 }
 
 // Terminal returns the file that the dashboard should draw on.
@@ -35,7 +35,7 @@ func (g *Guard) Terminal() *os.File { return g.terminal }
 // before Release is called, the parent process has exited.
 func (g *Guard) Done() <-chan struct{} { return g.done }
 
-// guardLog keeps only what is logged off the screen.
+// guardLog returns a Guard that captures only the standard logger's output.
 func guardLog(show chan<- string) *Guard {
 	g := &Guard{terminal: os.Stdout, stderr: os.Stderr, done: make(chan struct{})}
 	r, w := io.Pipe()
@@ -44,21 +44,22 @@ func guardLog(show chan<- string) *Guard {
 		log.SetOutput(os.Stderr)
 		return w.Close()
 	}
-	go g.read(r, show)
+	go g.capture(r, show)
 	return g
 }
 
-// read reads other output until its writers are gone. It keeps every line, also those
-// that the screen has no time to show.
-func (g *Guard) read(r io.Reader, show chan<- string) {
+// capture reads lines from r until it ends. It stores each non-empty line for Release, and also
+// sends it to show unless the send would block.
+func (g *Guard) capture(r io.Reader, show chan<- string) {
 	defer close(g.done)
 	lines := bufio.NewReader(r)
 	for {
-		s, err := lines.ReadString('\n')
-		if s = strings.TrimRight(s, "\r\n"); s != "" {
-			g.keep(s)
+		line, err := lines.ReadString('\n')
+		line = strings.TrimRight(line, "\r\n")
+		if line != "" {
+			g.store(line)
 			select {
-			case show <- s:
+			case show <- line:
 			default:
 			}
 		}
@@ -68,14 +69,14 @@ func (g *Guard) read(r io.Reader, show chan<- string) {
 	}
 }
 
-func (g *Guard) keep(s string) {
+func (g *Guard) store(line string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.kept.Len()+len(s) > keptOutput {
-		g.dropped++
+	if g.captured.Len()+len(line) > maxCapturedBytes {
+		g.droppedLines++
 		return
 	}
-	g.kept.WriteString(s + "\n")
+	g.captured.WriteString(line + "\n")
 }
 
 // Release stops capturing output and writes the captured lines to standard error.
@@ -84,10 +85,11 @@ func (g *Guard) Release() {
 		log.Printf("restore the standard output: %v", err)
 	}
 	<-g.done
+
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.stderr.Write(g.kept.Bytes())
-	if g.dropped > 0 {
-		log.Printf("%d more lines of output were dropped while the dashboard was open", g.dropped)
+	g.stderr.Write(g.captured.Bytes())
+	if g.droppedLines > 0 {
+		log.Printf("%d more lines of output were dropped while the dashboard was open", g.droppedLines)
 	}
 }

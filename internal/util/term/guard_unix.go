@@ -34,47 +34,56 @@ func Unattended() bool {
 // because Go stops all goroutines before it writes a crash report. Nothing would be left to read
 // the pipe, so the write would block forever.
 func GuardOutput(show chan<- string) (*Guard, error) {
-	socket := parent()
+	socket := parentSocket()
 	if socket == nil {
 		return guardLog(show), nil
 	}
-	stdout, err := duplicate(1)
+
+	// Keep the original outputs open under other descriptors, and put the socket in their place.
+	stdout, err := duplicate(unix.Stdout)
 	if err != nil {
 		return nil, err
 	}
-	stderr, err := duplicate(2)
+	stderr, err := duplicate(unix.Stderr)
 	if err != nil {
 		return nil, err
 	}
+	if err := redirectOutput(socket, socket); err != nil {
+		return nil, err
+	}
+
 	g := &Guard{terminal: stdout, stderr: stderr, done: make(chan struct{})}
-	if err := redirect(socket, socket); err != nil {
-		return nil, err
-	}
 	g.restore = func() error {
-		err := redirect(stdout, stderr)
-		unix.Shutdown(int(socket.Fd()), unix.SHUT_WR) // then the parent sends the rest, and ends it, too
+		err := redirectOutput(stdout, stderr)
+		// On EOF, the parent echoes the remaining output and shuts down its own side.
+		unix.Shutdown(int(socket.Fd()), unix.SHUT_WR)
 		return err
 	}
-	go g.read(socket, show)
+	go g.capture(socket, show)
 	return g, nil
 }
 
+// duplicate returns a copy of fd that child processes don't inherit.
 func duplicate(fd int) (*os.File, error) {
-	n, err := unix.FcntlInt(uintptr(fd), unix.F_DUPFD_CLOEXEC, 3)
+	const lowestFD = 3 // above the standard streams
+	newFD, err := unix.FcntlInt(uintptr(fd), unix.F_DUPFD_CLOEXEC, lowestFD)
 	if err != nil {
 		return nil, fmt.Errorf("duplicate file descriptor %d: %w", fd, err)
 	}
-	return os.NewFile(uintptr(n), fmt.Sprintf("/dev/fd/%d", fd)), nil
+	return os.NewFile(uintptr(newFD), fmt.Sprintf("/dev/fd/%d", fd)), nil
 }
 
-func redirect(stdout, stderr *os.File) error {
-	for fd, to := range []*os.File{1: stdout, 2: stderr} {
-		if to == nil {
-			continue
-		}
-		if err := unix.Dup2(int(to.Fd()), fd); err != nil {
-			return fmt.Errorf("redirect file descriptor %d: %w", fd, err)
-		}
+// redirectOutput points the process's standard output and standard error at the given files.
+func redirectOutput(stdout, stderr *os.File) error {
+	if err := redirect(unix.Stdout, stdout); err != nil {
+		return err
+	}
+	return redirect(unix.Stderr, stderr)
+}
+
+func redirect(fd int, to *os.File) error {
+	if err := unix.Dup2(int(to.Fd()), fd); err != nil {
+		return fmt.Errorf("redirect file descriptor %d: %w", fd, err)
 	}
 	return nil
 }

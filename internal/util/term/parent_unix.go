@@ -17,51 +17,72 @@ import (
 	"golang.org/x/sys/unix"
 )
 
+// A process that crashes or is killed can't restore the terminal, so the dashboard runs in a child
+// process and the parent cleans up after it. The two are connected by a socket. While the dashboard
+// is open, the child's standard output and standard error go to that socket (see GuardOutput), which
+// is how the parent gets a crash report.
+
 // childEnv is set in the environment of a child that RunInChild has started.
 const childEnv = "KSTATE_SCREEN_CHILD"
 
-// parentFD is the file descriptor at which the child has its socket to the parent.
+// parentFD is the file descriptor of the child's end of the socket.
 const parentFD = 3
 
 // RunInChild reruns the program as a child process and restores the terminal if the child crashes
-// or is killed. See ui.RunInChild for the meaning of the results.
+// or is killed. If ended is false, the caller must do the work itself, because it is the child or no
+// child could be started. Otherwise, code is the child's exit code, or err says how the child died.
 func RunInChild() (code int, ended bool, err error) {
 	if os.Getenv(childEnv) != "" {
 		return 0, false, nil
 	}
+
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT, syscall.SIGABRT)
 	defer signal.Stop(signals)
+
 	terminal := os.Stdout
-	before, _ := term.GetState(terminal.Fd()) // nil without a terminal
+	savedState, _ := term.GetState(terminal.Fd()) // nil without a terminal
 	child, socket, err := startChild()
 	if err != nil {
 		return 0, false, nil
 	}
+
+	// Forward signals to the child. Those that come from the terminal also reach it directly.
 	go func() {
-		for s := range signals { // the terminal sends its own to both processes
+		for s := range signals {
 			child.Process.Signal(s)
 		}
 	}()
-	output := echo(socket)
+	output := echoOutput(socket)
 	child.Wait()
-	end := child.ProcessState
+
+	exit := child.ProcessState
 	reason := crashReason.Find(output)
-	if end.Exited() && (end.ExitCode() != crashCode || reason == nil) {
-		return end.ExitCode(), true, nil
+	crashed := exit.ExitCode() == crashCode && reason != nil
+	if exit.Exited() && !crashed {
+		return exit.ExitCode(), true, nil
 	}
-	if now, _ := term.GetState(terminal.Fd()); now != nil && before != nil && *now != *before { // the screen was open
-		term.Restore(terminal.Fd(), before)
-		terminal.WriteString(leaveScreen)
-	}
+
+	restoreTerminal(terminal, savedState)
 	if reason != nil {
-		return 0, true, crashError(reason, output)
+		return 0, true, saveCrashReport(reason, output)
 	}
-	status, _ := end.Sys().(syscall.WaitStatus)
+	status, _ := exit.Sys().(syscall.WaitStatus)
 	return 0, true, signalError(status.Signal())
 }
 
-// signalError describes a child that a signal has ended, and that has left no reason.
+// restoreTerminal resets the terminal if its state differs from saved, which means that the
+// dashboard was open when the child died.
+func restoreTerminal(terminal *os.File, saved *term.State) {
+	current, _ := term.GetState(terminal.Fd())
+	if current == nil || saved == nil || *current == *saved {
+		return
+	}
+	term.Restore(terminal.Fd(), saved)
+	terminal.WriteString(leaveScreen)
+}
+
+// signalError describes a child that was ended by a signal and left no crash report with the parent.
 func signalError(s syscall.Signal) error {
 	switch s {
 	case syscall.SIGABRT:
@@ -72,57 +93,64 @@ func signalError(s syscall.Signal) error {
 	return fmt.Errorf("killed from outside (signal: %s)", s)
 }
 
-// startChild starts this program again, with a socket between the two processes. While the
-// screen is open, the child's other output goes there.
+// startChild starts this program again and returns the parent's end of a socket to the new process.
 func startChild() (child *exec.Cmd, socket *os.File, err error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, nil, err
 	}
+
 	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM, 0)
 	if err != nil {
 		return nil, nil, err
 	}
 	unix.CloseOnExec(pair[0])
 	unix.CloseOnExec(pair[1])
-	socket, theirs := os.NewFile(uintptr(pair[0]), "child"), os.NewFile(uintptr(pair[1]), "parent")
-	defer theirs.Close()
+	socket = os.NewFile(uintptr(pair[0]), "child")
+	childEnd := os.NewFile(uintptr(pair[1]), "parent")
+	defer childEnd.Close()
+
 	child = exec.Command(self, os.Args[1:]...)
 	child.Args[0] = os.Args[0]
 	child.Env = append(os.Environ(), childEnv+"=1")
 	child.Stdin, child.Stdout, child.Stderr = os.Stdin, os.Stdout, os.Stderr
-	child.ExtraFiles = []*os.File{theirs} // becomes parentFD
+	child.ExtraFiles = []*os.File{childEnd} // becomes parentFD
 	return child, socket, child.Start()
 }
 
-// maxOutput is how much of the child's output is kept, in bytes. The stacks of 10,000
-// goroutines fit into it.
-const maxOutput = 16 << 20
+// maxOutputBytes is how much of the child's output the parent keeps. It is enough for the stacks of
+// 10,000 goroutines.
+const maxOutputBytes = 16 << 20
 
-// echo sends the child's output back, because the screen shows it, and returns the newest of
-// it at the end. A child that crashes writes a long report and reads nothing any more, so
-// reading must never wait for writing.
-func echo(socket *os.File) (output []byte) {
-	back := make(chan []byte, CapturedLines)
-	defer close(back)
+// echoOutput sends the child's output back to it, for the dashboard to show. When the output ends,
+// it returns the most recent part.
+//
+// A crashing child writes a long report and no longer reads, so reading must never wait for writing.
+// Output is not echoed while the queue is full.
+func echoOutput(socket *os.File) (output []byte) {
+	queue := make(chan []byte, CapturedLines)
+	defer close(queue)
 	go func() {
-		for b := range back {
-			socket.Write(b)
+		for chunk := range queue {
+			socket.Write(chunk)
 		}
 		unix.Shutdown(int(socket.Fd()), unix.SHUT_WR)
 	}()
+
 	for {
-		b := make([]byte, 32<<10)
-		n, err := socket.Read(b)
+		chunk := make([]byte, 32<<10)
+		n, err := socket.Read(chunk)
 		if err != nil {
 			return output
 		}
-		if len(output)+n > maxOutput {
-			output = output[len(output)/2:]
+
+		if len(output)+n > maxOutputBytes {
+			output = output[len(output)/2:] // drop the older half
 		}
-		output = append(output, b[:n]...)
+		output = append(output, chunk[:n]...)
+
 		select {
-		case back <- b[:n]:
+		case queue <- chunk[:n]:
 		default:
 		}
 	}
@@ -131,11 +159,13 @@ func echo(socket *os.File) (output []byte) {
 // crashCode is the exit code of a Go program that crashes.
 const crashCode = 2
 
-// crashReason finds the line that says why a Go program has crashed.
+// crashReason matches the line that says why a Go program crashed, such as "panic: send on closed
+// channel" or "SIGQUIT: quit".
 var crashReason = regexp.MustCompile(`(?m)^(panic|fatal error|SIG[A-Z]+): .*`)
 
-// crashError saves the report of a crash, which is often longer than a terminal.
-func crashError(reason, report []byte) error {
+// saveCrashReport writes report, which is often too long for a terminal, to a temporary file. It
+// returns the error that tells the user about the crash.
+func saveCrashReport(reason, report []byte) error {
 	f, err := os.CreateTemp("", "kstate-crash-*.txt")
 	if err == nil {
 		_, err = f.Write(report)
@@ -148,13 +178,23 @@ func crashError(reason, report []byte) error {
 }
 
 // leaveScreen undoes what Bubble Tea may have changed in the terminal.
-var leaveScreen = ansi.ResetModifyOtherKeys + ansi.PopKittyKeyboard(1) + ansi.SetTopBottomMargins(0, 0) +
-	ansi.ResetModeAltScreenSaveCursor + ansi.ResetStyle + ansi.SetModeTextCursorEnable + ansi.ResetModeBracketedPaste +
-	ansi.ResetModeMouseButtonEvent + ansi.ResetModeMouseAnyEvent + ansi.ResetModeMouseExtSgr + ansi.ResetModeFocusEvent +
-	ansi.ResetModeSynchronizedOutput + ansi.ResetModeUnicodeCore + ansi.SetWindowTitle("")
+var leaveScreen = ansi.ResetModifyOtherKeys +
+	ansi.PopKittyKeyboard(1) +
+	ansi.SetTopBottomMargins(0, 0) +
+	ansi.ResetModeAltScreenSaveCursor +
+	ansi.ResetStyle +
+	ansi.SetModeTextCursorEnable +
+	ansi.ResetModeBracketedPaste +
+	ansi.ResetModeMouseButtonEvent +
+	ansi.ResetModeMouseAnyEvent +
+	ansi.ResetModeMouseExtSgr +
+	ansi.ResetModeFocusEvent +
+	ansi.ResetModeSynchronizedOutput +
+	ansi.ResetModeUnicodeCore +
+	ansi.SetWindowTitle("")
 
-// parent is the socket to the process that has started this one with RunInChild, or nil.
-var parent = sync.OnceValue(func() *os.File {
+// parentSocket returns the child's end of the socket, or nil if RunInChild didn't start this process.
+var parentSocket = sync.OnceValue(func() *os.File {
 	if os.Getenv(childEnv) == "" {
 		return nil
 	}
