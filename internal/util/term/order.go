@@ -8,24 +8,41 @@ import (
 
 // NaturalOrder compares a and b, treating runs of digits as numbers so that events-2 sorts before events-10.
 func NaturalOrder(a, b string) int {
-	for x, y := a, b; x != "" && y != ""; {
-		m, n := digits(x), digits(y)
-		if m == 0 || n == 0 {
-			if x[0] != y[0] {
-				return cmp.Compare(x[0], y[0])
-			}
-			m, n = 1, 1
+	restA, restB := a, b
+	for restA != "" && restB != "" {
+		// Compare the next numbers if both strings continue with one, and otherwise the next bytes.
+		lenA, lenB := leadingDigits(restA), leadingDigits(restB)
+		var order int
+		if lenA > 0 && lenB > 0 {
+			order = compareNumbers(restA[:lenA], restB[:lenB])
 		} else {
-			u, v := strings.TrimLeft(x[:m], "0"), strings.TrimLeft(y[:n], "0")
-			if order := cmp.Or(cmp.Compare(len(u), len(v)), strings.Compare(u, v)); order != 0 {
-				return order
-			}
+			order = cmp.Compare(restA[0], restB[0])
+			lenA, lenB = 1, 1
 		}
-		if x, y = x[m:], y[n:]; (x == "") != (y == "") {
-			return cmp.Compare(len(x), len(y))
+		if order != 0 {
+			return order
 		}
+		restA = restA[lenA:]
+		restB = restB[lenB:]
 	}
-	return strings.Compare(a, b)
+
+	// The string that ends first sorts first. If both have ended, they differ at most in leading zeros.
+	return cmp.Or(cmp.Compare(len(restA), len(restB)), strings.Compare(a, b))
+}
+
+// compareNumbers compares two decimal numbers of any length.
+func compareNumbers(a, b string) int {
+	a = strings.TrimLeft(a, "0")
+	b = strings.TrimLeft(b, "0")
+	return cmp.Or(cmp.Compare(len(a), len(b)), strings.Compare(a, b))
+}
+
+// leadingDigits returns the number of digits at the start of s.
+func leadingDigits(s string) (n int) {
+	for n < len(s) && '0' <= s[n] && s[n] <= '9' {
+		n++
+	}
+	return n
 }
 
 // TrueLast compares two booleans, ordering false before true.
@@ -53,20 +70,14 @@ func First[T any](list []T, limit int) []T {
 func Least[T any](list []T, limit int, order func(a, b T) int) []T {
 	least := First(list, limit)
 	slices.SortFunc(least, order)
+
+	// Insert each remaining element that belongs in least, pushing out the largest one.
 	for _, x := range list[len(least):] {
-		if order(x, least[limit-1]) < 0 {
+		if largest := least[limit-1]; order(x, largest) < 0 {
 			i, _ := slices.BinarySearchFunc(least, x, order)
 			copy(least[i+1:], least[i:])
 			least[i] = x
 		}
 	}
 	return least
-}
-
-// digits is how many a text begins with.
-func digits(s string) (n int) {
-	for n < len(s) && '0' <= s[n] && s[n] <= '9' {
-		n++
-	}
-	return n
 }

@@ -4,23 +4,38 @@ import (
 	"strings"
 
 	"github.com/charmbracelet/x/ansi"
+
+	"kstate/model"
 )
 
-// drawBar draws a bar with a text in place of the last one, on a terminal. It leaves the cursor in its line. The bar
-// gets the room that the text leaves, and there is none without a total.
+const (
+	maxBarWidth = 20
+	// A bar shrinks in steps of barWidthStep columns, so that it doesn't change whenever the count
+	// beside it gains a digit.
+	barWidthStep = 5
+)
+
+// drawBar replaces the current line of a terminal with a progress bar and text, and leaves the
+// cursor on that line. The bar gets the room that the text leaves. If total is 0, there is no bar.
 func (p *Printer) drawBar(done, total int, text string) {
-	const widestBar, barStep = 20, 5 // in steps, so that it stays as it is while a count gets longer
-	rest, bar := escaped([]Span{Plain.Of(text)})[0], widestBar
-	if width := p.terminal.Width; width > 0 { // a line that wraps can't be drawn again
-		rest.Text = ansi.Truncate(rest.Text, width-1, "")
-		bar = min(bar, (width-2-ansi.StringWidth(rest.Text))/barStep*barStep)
+	text = model.Printable(text)
+	barWidth := maxBarWidth
+	if p.terminal.Width > 0 {
+		// Leave the last column free, because a line that has wrapped can't be redrawn.
+		lineWidth := p.terminal.Width - 1
+		text = ansi.Truncate(text, lineWidth, "")
+		room := lineWidth - ansi.StringWidth(text) - len(" ")
+		barWidth = min(barWidth, room/barWidthStep*barWidthStep)
 	}
+
 	p.eraseBar()
-	if total > 0 && bar > 0 {
-		filled := bar * done / total
-		p.write(Good.Of(strings.Repeat(p.symbol(symbol{"█", "#"}), filled)), Faint.Of(strings.Repeat(p.symbol(symbol{"░", "."}), bar-filled)), Plain.Of(" "))
+	if total > 0 && barWidth > 0 {
+		filledWidth := barWidth * done / total
+		filled := strings.Repeat(p.symbol(symbol{"█", "#"}), filledWidth)
+		empty := strings.Repeat(p.symbol(symbol{"░", "."}), barWidth-filledWidth)
+		p.write(Good.Of(filled), Faint.Of(empty), Plain.Of(" "))
 	}
-	p.write(rest)
+	p.write(Plain.Of(text))
 }
 
 func (p *Printer) eraseBar() { p.out.WriteString("\r" + ansi.EraseLineRight) }

@@ -18,14 +18,14 @@ type StatusLine struct {
 	terminal io.Writer
 
 	mu         sync.Mutex
-	quietSince time.Time
-	midLine    bool // other output has left the cursor in a line, as a question does
-	drawn      bool
+	quietSince time.Time // when the command last printed something or the user answered a prompt
+	midLine    bool      // other output, such as a prompt, has left the cursor within a line
+	drawn      bool      // the status line is on the screen
 	closed     bool
 }
 
-// patience is how long a command may be silent.
-const patience = time.Second
+// showAfter is how long a command must have printed nothing before the status line appears.
+const showAfter = time.Second
 
 // NewStatusLine returns a StatusLine that draws on stderr. It returns nil if stderr is not a
 // terminal. It also returns nil if stdout is a pipe, because the program reading from the pipe may
@@ -51,29 +51,35 @@ func isPipe(w io.Writer) bool {
 func (l *StatusLine) Show(s progress.Status, busy bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	quiet := time.Since(l.quietSince)
-	if !busy || l.closed || l.midLine || quiet < patience {
+	if !busy || l.closed || l.midLine || quiet < showAfter {
 		l.erase()
 		return
 	}
+
 	p := NewPrinter(l.terminal)
 	p.drawBar(min(s.Done, s.Total), s.Total, statusText(s, quiet, p.terminal.Width))
-	p.Flush() // the command's own output will meet the same error
+	p.Flush() // the command's own output will run into any write error too
 	l.drawn = true
 }
 
-// statusText fits into a line of that width; 0 for any. The count is the last to give way.
+// statusText formats s for a terminal of the given width, which is 0 if unknown. To make the text
+// fit, it first drops the elapsed time and then shortens the description. It keeps the count.
 func statusText(s progress.Status, quiet time.Duration, width int) string {
 	text := fmt.Sprintf("%s (%d s; Ctrl-C quits)", s, quiet/time.Second)
-	if width == 0 || ansi.StringWidth(text) < width {
+	maxWidth := width - 1 // drawBar leaves the last column free
+	if width == 0 || ansi.StringWidth(text) <= maxWidth {
 		return text
 	}
-	if over := ansi.StringWidth(s.String()) - (width - 1); over > 0 {
-		s.What = ansi.Truncate(s.What, max(ansi.StringWidth(s.What)-over, 0), "...")
+
+	if excess := ansi.StringWidth(s.String()) - maxWidth; excess > 0 {
+		s.What = ansi.Truncate(s.What, max(ansi.StringWidth(s.What)-excess, 0), "...")
 	}
 	return s.String()
 }
 
+// erase removes the status line from the screen. The caller must hold l.mu.
 func (l *StatusLine) erase() {
 	if l.drawn {
 		p := NewPrinter(l.terminal)
@@ -112,33 +118,38 @@ func (l *StatusLine) Close() {
 func (l *StatusLine) Share(w io.Writer) io.Writer {
 	if t, ok := w.(*Terminal); ok {
 		shared := *t
-		shared.Writer = &sharing{line: l, w: t.Writer}
+		shared.Writer = &erasingWriter{line: l, w: t.Writer}
 		return &shared
 	}
 	if f, ok := w.(descriptor); ok && IsTerminal(w) {
-		return sharedFile{&sharing{line: l, w: w}, f}
+		return erasingFile{&erasingWriter{line: l, w: w}, f}
 	}
 	return w
 }
 
-type sharing struct {
+// An erasingWriter erases a status line before each write.
+type erasingWriter struct {
 	line *StatusLine
 	w    io.Writer
 }
 
-type sharedFile struct {
-	*sharing
+// An erasingFile is an erasingWriter that exposes the file descriptor, so that IsTerminal still
+// recognizes it.
+type erasingFile struct {
+	*erasingWriter
 	descriptor
 }
 
-func (s *sharing) Write(p []byte) (int, error) {
+func (e *erasingWriter) Write(p []byte) (int, error) {
 	if len(p) == 0 {
 		return 0, nil
 	}
-	l := s.line
+
+	l := e.line
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.erase()
-	l.quietSince, l.midLine = time.Now(), p[len(p)-1] != '\n'
-	return s.w.Write(p)
+	l.quietSince = time.Now()
+	l.midLine = p[len(p)-1] != '\n'
+	return e.w.Write(p)
 }
