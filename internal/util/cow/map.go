@@ -7,33 +7,42 @@ import (
 	"strings"
 )
 
-// A Map is a copy-on-write map with sorted string keys. The zero value is an empty map. Entries are stored in
-// chunks that are shared between copies, and each chunk is copied at most once per generation.
+// A Map is a copy-on-write map with sorted string keys. The zero value is an empty map.
+//
+// The entries are stored in key order, in a list of non-empty chunks. Copies of a Map share both
+// the list and the chunks. Each records the generation that created it. A write in that generation
+// changes it in place, and a write in any other generation copies it first. So each chunk is copied
+// at most once per generation.
 type Map[V any] struct {
 	chunks []*chunk[V]
-	gen    uint64 // generation in which the outer slice was copied
-	n      int    // keys
+	gen    uint64 // the generation that created the chunks slice
+	n      int    // the number of entries
 }
 
 type chunk[V any] struct {
-	gen  uint64
+	gen  uint64 // the generation that created the chunk
 	keys []string
-	vals []V
+	vals []V // vals[i] belongs to keys[i]
 }
 
+// chunkMax is the most entries that a chunk holds.
 const chunkMax = 128
 
-// find returns the chunk and the place where key is or would be.
-func find[V any](m *Map[V], key string) (c, i int, ok bool) {
+// A position identifies the entry m.chunks[chunk].keys[index].
+type position struct{ chunk, index int }
+
+// find returns the position of key, or of the next greater key if key is absent. If there is no
+// greater key, the position's chunk is len(m.chunks).
+func find[V any](m *Map[V], key string) (pos position, found bool) {
 	if m.n == 0 {
-		return 0, 0, false
+		return position{}, false
 	}
-	c = sort.Search(len(m.chunks), func(c int) bool { return last(m.chunks[c].keys) >= key })
-	if c == len(m.chunks) {
-		return c, 0, false
+	pos.chunk = sort.Search(len(m.chunks), func(c int) bool { return last(m.chunks[c].keys) >= key })
+	if pos.chunk == len(m.chunks) {
+		return pos, false
 	}
-	i, ok = slices.BinarySearch(m.chunks[c].keys, key)
-	return c, i, ok
+	pos.index, found = slices.BinarySearch(m.chunks[pos.chunk].keys, key)
+	return pos, found
 }
 
 func last(keys []string) string { return keys[len(keys)-1] }
@@ -43,22 +52,74 @@ func Len[V any](m *Map[V]) int { return m.n }
 
 // Get returns the value for key and reports whether the key is present.
 func Get[V any](m *Map[V], key string) (v V, ok bool) {
-	c, i, ok := find(m, key)
-	if !ok {
+	pos, found := find(m, key)
+	if !found {
 		return v, false
 	}
-	return m.chunks[c].vals[i], true
+	return m.chunks[pos.chunk].vals[pos.index], true
 }
 
 // Has reports whether m contains key.
 func Has[V any](m *Map[V], key string) bool {
-	_, _, ok := find(m, key)
-	return ok
+	_, found := find(m, key)
+	return found
 }
 
-// own copies chunk c if a frozen copy shares it.
-func own[V any](m *Map[V], c int, gen uint64) *chunk[V] {
-	ownOuter(m, gen)
+// Put sets the value for key. It returns the map's own copy of key, which callers can retain
+// without keeping a larger string in memory.
+func Put[V any](m *Map[V], gen uint64, key string, v V) string {
+	pos, found := find(m, key)
+	if found {
+		ch := unshareChunk(m, pos.chunk, gen)
+		ch.vals[pos.index] = v
+		return ch.keys[pos.index]
+	}
+
+	key = strings.Clone(key)
+	pos = makeRoom(m, gen, pos)
+	ch := unshareChunk(m, pos.chunk, gen)
+	ch.keys = slices.Insert(ch.keys, pos.index, key)
+	ch.vals = slices.Insert(ch.vals, pos.index, v)
+	m.n++
+	return key
+}
+
+// Swap replaces the value for key and returns the old value. If the key is not present, it does
+// nothing and ok is false.
+func Swap[V any](m *Map[V], gen uint64, key string, v V) (old V, ok bool) {
+	pos, found := find(m, key)
+	if found {
+		ch := unshareChunk(m, pos.chunk, gen)
+		old = ch.vals[pos.index]
+		ch.vals[pos.index] = v
+	}
+	return old, found
+}
+
+// Remove deletes key from m. It does nothing if the key is not present.
+func Remove[V any](m *Map[V], gen uint64, key string) {
+	pos, found := find(m, key)
+	if !found {
+		return
+	}
+
+	m.n--
+	ch := unshareChunk(m, pos.chunk, gen)
+	ch.keys = slices.Delete(ch.keys, pos.index, pos.index+1)
+	ch.vals = slices.Delete(ch.vals, pos.index, pos.index+1)
+	if len(ch.keys) == 0 {
+		m.chunks = slices.Delete(m.chunks, pos.chunk, pos.chunk+1)
+	}
+}
+
+// unshareChunk makes m.chunks and its chunk c safe to modify in generation gen, copying them if
+// another map may share them. It returns the chunk.
+func unshareChunk[V any](m *Map[V], c int, gen uint64) *chunk[V] {
+	if m.gen != gen {
+		m.chunks = slices.Clone(m.chunks)
+		m.gen = gen
+	}
+
 	ch := m.chunks[c]
 	if ch.gen != gen {
 		ch = &chunk[V]{gen: gen, keys: slices.Clone(ch.keys), vals: slices.Clone(ch.vals)}
@@ -67,81 +128,59 @@ func own[V any](m *Map[V], c int, gen uint64) *chunk[V] {
 	return ch
 }
 
-func ownOuter[V any](m *Map[V], gen uint64) {
-	if m.gen != gen {
-		m.chunks, m.gen = slices.Clone(m.chunks), gen
-	}
-}
-
-// Put sets the value for key. It returns the map's own copy of key, which callers can retain
-// without keeping a larger string in memory.
-func Put[V any](m *Map[V], gen uint64, key string, v V) string {
-	c, i, ok := find(m, key)
-	if ok {
-		ch := own(m, c, gen)
-		ch.vals[i] = v
-		return ch.keys[i]
-	}
-	key = strings.Clone(key)
-	c, i = makeRoom(m, gen, c, i)
-	ch := own(m, c, gen)
-	ch.keys, ch.vals = slices.Insert(ch.keys, i, key), slices.Insert(ch.vals, i, v)
-	m.n++
-	return key
-}
-
-// makeRoom moves the place of a new key into a chunk that is not full.
-func makeRoom[V any](m *Map[V], gen uint64, c, i int) (int, int) {
+// makeRoom prepares for inserting a key at pos, a result of find, by creating or splitting a chunk
+// if necessary. It returns the position at which to insert the key.
+func makeRoom[V any](m *Map[V], gen uint64, pos position) position {
 	if m.n == 0 {
-		m.chunks, m.gen = firstChunk[V](gen), gen
-		return 0, 0
+		m.chunks = firstChunk[V](gen)
+		m.gen = gen
+		return position{}
 	}
-	if c == len(m.chunks) {
-		c, i = c-1, len(m.chunks[c-1].keys)
+	if pos.chunk == len(m.chunks) { // the greatest key goes at the end of the last chunk
+		pos.chunk--
+		pos.index = len(m.chunks[pos.chunk].keys)
 	}
-	if len(m.chunks[c].keys) < chunkMax {
-		return c, i
+	if len(m.chunks[pos.chunk].keys) < chunkMax {
+		return pos
 	}
-	half := chunkMax / 2
-	if i == chunkMax {
-		half = chunkMax // if keys come in order, chunks stay full
+
+	// Split the full chunk in the middle. But if the key goes at its end, start an empty chunk, so
+	// that keys that are added in order leave full chunks behind.
+	split := chunkMax / 2
+	if pos.index == chunkMax {
+		split = chunkMax
 	}
-	ch := own(m, c, gen)
-	right := &chunk[V]{gen: gen, keys: append(make([]string, 0, chunkMax), ch.keys[half:]...), vals: append(make([]V, 0, chunkMax), ch.vals[half:]...)}
-	clear(ch.vals[half:])
-	ch.keys, ch.vals = ch.keys[:half], ch.vals[:half]
-	m.chunks = slices.Insert(m.chunks, c+1, right)
-	if i < half {
-		return c, i
+	left := unshareChunk(m, pos.chunk, gen)
+	right := &chunk[V]{
+		gen:  gen,
+		keys: append(make([]string, 0, chunkMax), left.keys[split:]...),
+		vals: append(make([]V, 0, chunkMax), left.vals[split:]...),
 	}
-	return c + 1, i - half
+	clear(left.vals[split:])
+	left.keys = left.keys[:split]
+	left.vals = left.vals[:split]
+	m.chunks = slices.Insert(m.chunks, pos.chunk+1, right)
+
+	if pos.index < split {
+		return pos
+	}
+	return position{chunk: pos.chunk + 1, index: pos.index - split}
 }
 
-// firstChunk returns the chunks of a new map. Many maps stay tiny, so it has room for two keys in one allocation.
+// firstChunk returns a list with one empty chunk. Many maps stay tiny, so a single allocation holds
+// the list, the chunk and room for two entries.
 func firstChunk[V any](gen uint64) []*chunk[V] {
-	all := &struct {
-		outer [1]*chunk[V]
+	block := &struct {
+		list  [1]*chunk[V]
 		chunk chunk[V]
 		keys  [2]string
 		vals  [2]V
 	}{}
-	all.outer[0] = &all.chunk
-	all.chunk.gen, all.chunk.keys, all.chunk.vals = gen, all.keys[:0], all.vals[:0]
-	return all.outer[:]
-}
-
-// Remove deletes key from m. It does nothing if the key is not present.
-func Remove[V any](m *Map[V], gen uint64, key string) {
-	c, i, ok := find(m, key)
-	if !ok {
-		return
-	}
-	m.n--
-	ch := own(m, c, gen)
-	ch.keys, ch.vals = slices.Delete(ch.keys, i, i+1), slices.Delete(ch.vals, i, i+1)
-	if len(ch.keys) == 0 {
-		m.chunks = slices.Delete(m.chunks, c, c+1)
-	}
+	block.list[0] = &block.chunk
+	block.chunk.gen = gen
+	block.chunk.keys = block.keys[:0]
+	block.chunk.vals = block.vals[:0]
+	return block.list[:]
 }
 
 // Keys returns the keys in sorted order. The result is never nil.
@@ -169,38 +208,41 @@ func All[V any](m *Map[V]) iter.Seq2[string, V] {
 
 // After returns the entry with the smallest key greater than key. If there is none, ok is false.
 func After[V any](m *Map[V], key string) (k string, v V, ok bool) {
-	c, i, found := find(m, key)
+	pos, found := find(m, key)
 	if found {
-		i++
+		pos.index++
 	}
-	if c < len(m.chunks) && i == len(m.chunks[c].keys) {
-		c, i = c+1, 0
+	if pos.chunk < len(m.chunks) && pos.index == len(m.chunks[pos.chunk].keys) {
+		pos = position{chunk: pos.chunk + 1}
 	}
-	if c >= len(m.chunks) {
+	if pos.chunk >= len(m.chunks) {
 		return k, v, false
 	}
-	return m.chunks[c].keys[i], m.chunks[c].vals[i], true
+	ch := m.chunks[pos.chunk]
+	return ch.keys[pos.index], ch.vals[pos.index], true
 }
 
 // Before returns the entry with the largest key less than key. If there is none, ok is false.
 func Before[V any](m *Map[V], key string) (k string, v V, ok bool) {
-	c, i, _ := find(m, key)
-	return back(m, c, i)
+	pos, _ := find(m, key)
+	return entryBefore(m, pos)
 }
 
 // Last returns the entry with the largest key. If m is empty, ok is false.
-func Last[V any](m *Map[V]) (k string, v V, ok bool) { return back(m, len(m.chunks), 0) }
+func Last[V any](m *Map[V]) (k string, v V, ok bool) {
+	return entryBefore(m, position{chunk: len(m.chunks)})
+}
 
-// back is the entry before place i of chunk c.
-func back[V any](m *Map[V], c, i int) (k string, v V, ok bool) {
-	if i == 0 {
-		if c == 0 {
+func entryBefore[V any](m *Map[V], pos position) (k string, v V, ok bool) {
+	if pos.index == 0 {
+		if pos.chunk == 0 {
 			return k, v, false
 		}
-		c--
-		i = len(m.chunks[c].keys)
+		pos.chunk--
+		pos.index = len(m.chunks[pos.chunk].keys)
 	}
-	return m.chunks[c].keys[i-1], m.chunks[c].vals[i-1], true
+	ch := m.chunks[pos.chunk]
+	return ch.keys[pos.index-1], ch.vals[pos.index-1], true
 }
 
 // Shares reports whether m and o share all their storage or are both empty. Two maps share their
@@ -211,15 +253,21 @@ func Shares[V any](m, o *Map[V]) bool {
 
 // Cost estimates how many bytes a write to key would copy, assuming that the values are pointers.
 func Cost[V any](m *Map[V], gen uint64, key string) (bytes int64) {
+	const (
+		pointerBytes = 8
+		chunkBytes   = 64 // the chunk struct itself
+		entryBytes   = 26 // a string header, a pointer and some slack
+	)
 	if m.n == 0 {
 		return 0
 	}
+
 	if m.gen != gen {
-		bytes = 8 * int64(len(m.chunks))
+		bytes = pointerBytes * int64(len(m.chunks))
 	}
-	c, _, _ := find(m, key)
-	if ch := m.chunks[min(c, len(m.chunks)-1)]; ch.gen != gen {
-		bytes += 64 + 26*int64(len(ch.keys))
+	pos, _ := find(m, key)
+	if ch := m.chunks[min(pos.chunk, len(m.chunks)-1)]; ch.gen != gen {
+		bytes += chunkBytes + entryBytes*int64(len(ch.keys))
 	}
 	return bytes
 }
@@ -229,32 +277,32 @@ func Cost[V any](m *Map[V], gen uint64, key string) (bytes int64) {
 func Changed[V comparable](old, now *Map[V]) iter.Seq2[string, V] {
 	return func(yield func(string, V) bool) {
 		for _, ch := range now.chunks {
-			c, i, _ := find(old, ch.keys[0])
-			if c < len(old.chunks) && old.chunks[c] == ch {
+			oldPos, _ := find(old, ch.keys[0])
+			if oldPos.chunk < len(old.chunks) && old.chunks[oldPos.chunk] == ch {
 				continue
 			}
-			for n, key := range ch.keys {
-				found := c < len(old.chunks) && i < len(old.chunks[c].keys) && old.chunks[c].keys[i] == key
+
+			for i, key := range ch.keys {
+				// In old, the key usually follows the previous one, which saves a search.
+				found := hasKeyAt(old, oldPos, key)
 				if !found {
-					c, i, found = find(old, key)
+					oldPos, found = find(old, key)
 				}
-				if (!found || old.chunks[c].vals[i] != ch.vals[n]) && !yield(key, ch.vals[n]) {
+				changed := !found || old.chunks[oldPos.chunk].vals[oldPos.index] != ch.vals[i]
+				if changed && !yield(key, ch.vals[i]) {
 					return
 				}
-				i++ // the next key is usually in the next slot
+				oldPos.index++
 			}
 		}
 	}
 }
 
-// Swap replaces the value for key and returns the old value. If the key is not present, it does
-// nothing and ok is false.
-func Swap[V any](m *Map[V], gen uint64, key string, v V) (old V, ok bool) {
-	c, i, ok := find(m, key)
-	if ok {
-		ch := own(m, c, gen)
-		old = ch.vals[i]
-		ch.vals[i] = v
+// hasKeyAt reports whether key is at pos, which may be out of range.
+func hasKeyAt[V any](m *Map[V], pos position, key string) bool {
+	if pos.chunk >= len(m.chunks) {
+		return false
 	}
-	return old, ok
+	keys := m.chunks[pos.chunk].keys
+	return pos.index < len(keys) && keys[pos.index] == key
 }
