@@ -15,7 +15,7 @@ import (
 func onMadeUpWall(t *testing.T, test func(*testing.T, *Clock)) {
 	synctest.Test(t, func(t *testing.T) {
 		c := New()
-		c.running = func() bool { return true }
+		c.othersRunning = func() bool { return true }
 		test(t, c)
 	})
 }
@@ -73,9 +73,9 @@ func TestEndlessWorkRunsIntoATimeout(t *testing.T) {
 
 func TestStuckWorkRunsIntoATimeout(t *testing.T) {
 	onMadeUpWall(t, func(t *testing.T, c *Clock) {
-		c.running = func() bool { return false }
+		c.othersRunning = func() bool { return false }
 		done := c.Work()
-		takes(t, c, time.Second, time.Second, time.Second+stuckAfter*beat)
+		takes(t, c, time.Second, time.Second, time.Second+stuckAfter*tick)
 		done()
 	})
 }

@@ -14,9 +14,14 @@ func (c *Clock) Conn(nc net.Conn) net.Conn {
 	if c == nil {
 		return nc
 	}
-	return &conn{Conn: nc, read: deadline{clock: c, onWall: nc.SetReadDeadline}, write: deadline{clock: c, onWall: nc.SetWriteDeadline}}
+	return &conn{
+		Conn:  nc,
+		read:  deadline{clock: c, setOnSocket: nc.SetReadDeadline},
+		write: deadline{clock: c, setOnSocket: nc.SetWriteDeadline},
+	}
 }
 
+// A conn retries a read or write that times out before its deadline has passed on the Clock.
 type conn struct {
 	net.Conn
 	read, write deadline
@@ -24,7 +29,8 @@ type conn struct {
 
 func (c *conn) Read(p []byte) (int, error) {
 	for {
-		if n, err := c.Conn.Read(p); n > 0 || !c.read.extended(err) {
+		n, err := c.Conn.Read(p)
+		if n > 0 || !c.read.extendIfEarly(err) {
 			return n, err
 		}
 	}
@@ -33,7 +39,8 @@ func (c *conn) Read(p []byte) (int, error) {
 func (c *conn) Write(p []byte) (written int, err error) {
 	for {
 		n, err := c.Conn.Write(p[written:])
-		if written += n; !c.write.extended(err) {
+		written += n
+		if !c.write.extendIfEarly(err) {
 			return written, err
 		}
 	}
@@ -46,29 +53,35 @@ func (c *conn) SetDeadline(t time.Time) error      { return errors.Join(c.read.s
 // A deadline tracks a connection's read or write deadline on a Clock. The Clock never runs faster
 // than wall time, so the socket's own deadline may expire early but never late.
 type deadline struct {
-	clock  *Clock
-	onWall func(time.Time) error
+	clock       *Clock
+	setOnSocket func(wall time.Time) error
 
 	mu sync.Mutex
-	at time.Time // on the clock
+	at time.Time // the deadline in the Clock's time
 }
 
-func (d *deadline) set(t time.Time) error {
+func (d *deadline) set(wall time.Time) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if !t.IsZero() {
-		d.at = t.Add(-d.clock.Behind())
+	if !wall.IsZero() {
+		d.at = wall.Add(-d.clock.Behind())
 	}
-	return d.onWall(t)
+	return d.setOnSocket(wall)
 }
 
-// extended moves the socket's deadline if err is a timeout that has come too early.
-func (d *deadline) extended(err error) bool {
+// extendIfEarly moves the socket's deadline if err is a timeout that came too early. It reports
+// whether it did, in which case the caller should retry.
+func (d *deadline) extendIfEarly(err error) bool {
 	if !errors.Is(err, os.ErrDeadlineExceeded) {
 		return false
 	}
+
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	left := d.at.Sub(d.clock.Now())
-	return left > 0 && d.onWall(time.Now().Add(max(left, beat))) == nil
+	remaining := d.at.Sub(d.clock.Now())
+	if remaining <= 0 {
+		return false
+	}
+	extended := time.Now().Add(max(remaining, tick))
+	return d.setOnSocket(extended) == nil
 }

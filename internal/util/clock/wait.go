@@ -8,9 +8,9 @@ import (
 
 // Sleep waits until d has elapsed on the clock and returns true. It returns false if ctx is done first.
 func (c *Clock) Sleep(ctx context.Context, d time.Duration) bool {
-	over, cancel := c.WithTimeout(ctx, d)
+	timer, cancel := c.WithTimeout(ctx, d)
 	defer cancel()
-	<-over.Done()
+	<-timer.Done()
 	return ctx.Err() == nil
 }
 
@@ -21,9 +21,10 @@ func (c *Clock) WithTimeout(parent context.Context, d time.Duration) (context.Co
 	if c == nil {
 		return context.WithTimeout(parent, d)
 	}
+
 	ctx, cancel := context.WithCancelCause(parent)
 	stop := c.AfterFunc(d, func() { cancel(context.DeadlineExceeded) })
-	return &timeout{ctx, parent}, func() {
+	return &timeout{Context: ctx, parent: parent}, func() {
 		stop()
 		cancel(nil)
 	}
