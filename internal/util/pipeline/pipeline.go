@@ -2,12 +2,12 @@ package pipeline
 
 import "cmp"
 
-// Values travel in batches, which makes the cost of a channel small beside theirs. A batch is limited by its size in
-// memory, because single values may be large.
+// Values are sent in batches, which makes the cost of the channel negligible. A batch is limited by
+// its size in memory rather than by its length, because a single value may be large.
 const (
 	batchBytes = 128 << 10
-	valueBytes = 200 // about the memory of a value without its text
-	batches    = 4   // that exist at a time
+	valueBytes = 200 // the estimated size of a value without its text
+	batches    = 4   // how many batches exist at a time
 )
 
 // A Put function sends a value to the consumer. textBytes is the length of the text that the value
@@ -21,54 +21,61 @@ type Put[T any] func(value T, textBytes int) error
 // Run returns after the last call to consume has finished. It returns consume's error if there is
 // one, and otherwise produce's.
 func Run[T any](produce func(Put[T]) error, consume func(T) error) error {
-	r := &pipe[T]{full: make(chan []T, batches), empty: make(chan []T, batches)}
-	for range batches - 1 {
-		r.empty <- nil
+	p := &pipe[T]{full: make(chan []T, batches), empty: make(chan []T, batches)}
+	for range batches - 1 { // the remaining one is p.batch
+		p.empty <- nil
 	}
-	go r.drain(consume)
-	err := produce(r.put)
-	r.full <- r.batch
-	close(r.full)
-	for range r.empty { // until the consumer has ended
+
+	go p.drain(consume)
+	produceErr := produce(p.put)
+
+	// Send the last batch and wait for the consumer to end.
+	p.full <- p.batch
+	close(p.full)
+	for range p.empty {
 	}
-	return cmp.Or(r.err, err)
+	return cmp.Or(p.consumeErr, produceErr)
 }
 
+// A pipe circulates a fixed number of batches between the producer and the consumer. The producer
+// blocks when no empty batch is left, which bounds the memory in use.
 type pipe[T any] struct {
-	full  chan []T
-	empty chan []T // closed when the consumer has ended
-	err   error    // of the consumer; may be read once it has ended
+	full       chan []T // to the consumer
+	empty      chan []T // back to the producer; closed when the consumer has ended
+	consumeErr error    // the producer may read it once empty is closed
 
-	batch []T // that is being filled
-	bytes int // of that batch
+	batch []T // the batch that the producer is filling
+	bytes int // the estimated size of batch
 }
 
-func (r *pipe[T]) put(value T, textBytes int) error {
-	r.batch = append(r.batch, value)
-	r.bytes += valueBytes + textBytes
-	if r.bytes < batchBytes {
+func (p *pipe[T]) put(value T, textBytes int) error {
+	p.batch = append(p.batch, value)
+	p.bytes += valueBytes + textBytes
+	if p.bytes < batchBytes {
 		return nil
 	}
-	next, consumes := <-r.empty
-	if !consumes {
-		return r.err
+
+	next, ok := <-p.empty
+	if !ok {
+		return p.consumeErr
 	}
-	r.full <- r.batch
-	r.batch = next
-	r.bytes = 0
+	p.full <- p.batch
+	p.batch = next
+	p.bytes = 0
 	return nil
 }
 
-func (r *pipe[T]) drain(consume func(T) error) {
-	defer close(r.empty)
-	for batch := range r.full {
+// drain passes each value to consume, until the producer has finished or consume fails.
+func (p *pipe[T]) drain(consume func(T) error) {
+	defer close(p.empty)
+	for batch := range p.full {
 		for _, value := range batch {
-			r.err = consume(value)
-			if r.err != nil {
+			p.consumeErr = consume(value)
+			if p.consumeErr != nil {
 				return
 			}
 		}
 		clear(batch)
-		r.empty <- batch[:0]
+		p.empty <- batch[:0]
 	}
 }

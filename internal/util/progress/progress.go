@@ -25,7 +25,7 @@ const (
 	Transactions Unit = "transaction"
 	Lines        Unit = "line"
 	Steps        Unit = "step"
-	Stages       Unit = "stage" // of work whose parts have nothing in common to count
+	Stages       Unit = "stage" // for work whose parts have no common unit
 )
 
 // A Status is a snapshot of a task's progress.
@@ -33,7 +33,7 @@ type Status struct {
 	What  string // such as "reading the cluster"
 	Unit  Unit
 	Done  int
-	Total int // 0 if it is not known
+	Total int // 0 if unknown
 }
 
 // String formats the status for display, as in "reading the cluster: 1,000 of 200,000 znodes".
@@ -111,17 +111,17 @@ func (t *Task) End() {
 
 // A Board tracks running tasks so that their progress can be displayed.
 type Board struct {
-	// Show, if set, is called several times a second while there is a task and a moment longer, and then once
-	// with busy false.
+	// Show, if set, is called several times a second while a task is running and for a moment
+	// afterwards. It is then called once with busy set to false.
 	Show func(s Status, busy bool)
 
 	mu      sync.Mutex
-	tasks   []*Task
-	showing bool
+	tasks   []*Task // the running tasks, oldest first
+	showing bool    // a call to show is scheduled or running
 
-	// only for show
-	last    Status
-	lingers int // how often last may still be shown
+	// These fields need no lock, because only show uses them and its calls don't overlap.
+	last        Status // the last status of a running task
+	repeatsLeft int    // how many more times to show last if no task is running
 }
 
 type boardKey struct{}
@@ -144,13 +144,15 @@ func (b *Board) current() (s Status, busy bool) {
 		return s, false
 	}
 	t := b.tasks[len(b.tasks)-1]
-	return Status{What: t.what, Unit: t.unit, Done: int(t.done.Load()), Total: int(t.total.Load())}, true
+	s = Status{What: t.what, Unit: t.unit, Done: int(t.done.Load()), Total: int(t.total.Load())}
+	return s, true
 }
 
 const (
 	showEvery = 200 * time.Millisecond
-	// lingering is how often a task is shown after its end, so that a line does not blink off before the next.
-	lingering = 4
+	// repeatsAfterEnd is how many more times a task is shown after it has ended, so that the display
+	// doesn't flicker between two tasks.
+	repeatsAfterEnd = 4
 )
 
 func (b *Board) add(t *Task) {
@@ -169,19 +171,24 @@ func (b *Board) remove(t *Task) {
 	b.tasks = slices.DeleteFunc(b.tasks, func(other *Task) bool { return other == t })
 }
 
-// show does not hold the lock while it draws, or a terminal that is stopped would stop the work.
+// show calls b.Show and, unless the board has become idle, schedules its own next call. It doesn't
+// hold the lock during b.Show, because a paused terminal would then block the work.
 func (b *Board) show() {
 	s, busy := b.Current()
 	if busy {
-		b.last, b.lingers = s, lingering
-	} else if b.lingers > 0 {
-		s, busy = b.last, true
-		b.lingers--
+		b.last = s
+		b.repeatsLeft = repeatsAfterEnd
+	} else if b.repeatsLeft > 0 {
+		s = b.last
+		busy = true
+		b.repeatsLeft--
 	}
 	b.Show(s, busy)
+
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.showing = busy || len(b.tasks) > 0; b.showing {
+	b.showing = busy || len(b.tasks) > 0 // a task may have begun during b.Show
+	if b.showing {
 		time.AfterFunc(showEvery, b.show)
 	}
 }

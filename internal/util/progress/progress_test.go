@@ -26,7 +26,7 @@ func TestTheLatestTaskIsShown(t *testing.T) {
 		for len(shown) > 0 {
 			got = append(got, <-shown)
 		}
-		want := slices.Concat([]string{"reading: 1 of 20 znodes", "unpacking: 3 MB"}, slices.Repeat([]string{"reading: 1 of 20 znodes"}, 1+lingering), []string{""})
+		want := slices.Concat([]string{"reading: 1 of 20 znodes", "unpacking: 3 MB"}, slices.Repeat([]string{"reading: 1 of 20 znodes"}, 1+repeatsAfterEnd), []string{""})
 		if !slices.Equal(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// The reasons for which a line is not written, besides the errors of the output.
+// These errors explain why a line was not written. Options.Write may return others.
 var (
 	ErrFull    = errors.New("the output is too slow, or is not being read")
 	ErrTimeout = errors.New("the output does not answer")
@@ -15,23 +15,29 @@ var (
 
 // Options configures a Spool. Write and MaxBytes are required.
 type Options struct {
-	Write    func(lines []byte) error // is never called twice at once
-	MaxBytes int                      // of the lines that wait while Write runs; one line always fits
-	Gap      func(lines int) []byte   // returns the line that stands for those that are missing
+	// Write writes one or more lines to the output. Its calls never overlap.
+	Write func(lines []byte) error
+	// MaxBytes limits the size of the lines that wait while Write runs. One line always fits.
+	MaxBytes int
+	// Gap returns a line to write in place of the given number of lost lines.
+	Gap func(lines int) []byte
 }
 
 // A Spool queues lines and writes them in the background. It is safe for concurrent use. It doesn't
 // need to be closed, because its goroutine runs only while there are lines to write.
+//
+// It holds at most two batches. While one is being written, the other collects new lines.
 type Spool struct {
 	opt Options
 
-	mu       sync.Mutex
-	waiting  *Batch    // nil if no line waits
-	writing  *Batch    // nil if the goroutine does not run
-	busy     time.Time // when that write began
-	unmarked int       // the missing lines that no gap line stands for yet
-	lost     int
-	failure  error // why the newest of them is missing
+	mu           sync.Mutex
+	waiting      *Batch    // nil if no line is waiting
+	writing      *Batch    // nil if the goroutine isn't running
+	writeStarted time.Time // when the goroutine started on that batch
+
+	lost        int   // all lines that were dropped or failed to be written
+	lastFailure error // why the most recent of them was lost
+	pendingGap  int   // lines lost with failed batches, which no gap line has reported yet
 }
 
 // A Batch is a group of lines that are written together.
@@ -39,9 +45,10 @@ type Batch struct {
 	spool   *Spool
 	text    []byte
 	lines   int
-	dropped int // the lines that did not fit in after it
-	done    chan struct{}
-	err     error // valid once done is closed
+	dropped int // the lines after text that didn't fit
+
+	done chan struct{} // closed when the write has ended
+	err  error         // valid once done is closed
 }
 
 // New returns an empty Spool.
@@ -52,64 +59,76 @@ func New(opt Options) *Spool { return &Spool{opt: opt} }
 func (s *Spool) Add(line []byte) (*Batch, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if s.waiting == nil {
 		s.waiting = &Batch{spool: s, done: make(chan struct{})}
 	}
 	b := s.waiting
-	if b.lines > 0 && (b.dropped > 0 || len(b.text)+len(line) > s.opt.MaxBytes) {
+
+	// After one line has been dropped, shorter ones are dropped too, so that there is only one gap.
+	isFull := b.dropped > 0 || len(b.text)+len(line) > s.opt.MaxBytes
+	if isFull && b.lines > 0 {
 		b.dropped++
 		s.lost++
-		s.failure = ErrFull
+		s.lastFailure = ErrFull
 		return nil, ErrFull
 	}
+
 	b.text = append(b.text, line...)
 	b.lines++
 	if s.writing == nil {
 		s.takeWaiting()
-		go s.write(b)
+		go s.writeBatches(b)
 	}
 	return b, nil
 }
 
-// takeWaiting makes the waiting batch, which may be nil, the one that is being written.
+// takeWaiting makes the waiting batch, which may be nil, the one that is being written. The caller
+// must hold s.mu.
 func (s *Spool) takeWaiting() {
 	s.writing = s.waiting
 	s.waiting = nil
-	s.busy = time.Now()
+	s.writeStarted = time.Now()
 }
 
-// write writes one batch after the other, until none waits.
-func (s *Spool) write(b *Batch) {
+// writeBatches writes b and then each following batch, until none is waiting.
+func (s *Spool) writeBatches(b *Batch) {
 	for b != nil {
-		b.err = s.opt.Write(s.withGaps(b))
-		b = s.finish(b)
+		b.err = s.opt.Write(s.textWithGaps(b))
+		b = s.finishAndTakeNext(b)
 	}
 }
 
-// withGaps returns the text of a batch, with a line for those that are missing before it, and one for those after it.
-func (s *Spool) withGaps(b *Batch) []byte {
+// textWithGaps returns b's text, with a gap line for any lines that were lost before it and another
+// for any that were dropped after it.
+func (s *Spool) textWithGaps(b *Batch) []byte {
 	text := b.text
-	if s.opt.Gap != nil && s.unmarked > 0 {
-		text = append(s.opt.Gap(s.unmarked), text...)
+	if s.opt.Gap == nil {
+		return text
 	}
-	if s.opt.Gap != nil && b.dropped > 0 {
+	if s.pendingGap > 0 {
+		text = append(s.opt.Gap(s.pendingGap), text...)
+	}
+	if b.dropped > 0 {
 		text = append(text, s.opt.Gap(b.dropped)...)
 	}
 	return text
 }
 
-// finish returns the next batch, or nil.
-func (s *Spool) finish(b *Batch) *Batch {
+// finishAndTakeNext records the result of writing b. It returns the next batch to write, or nil.
+func (s *Spool) finishAndTakeNext(b *Batch) *Batch {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if b.err == nil {
-		s.unmarked = 0
+		s.pendingGap = 0
 	} else {
-		s.unmarked += b.lines + b.dropped
-		s.lost += b.lines
-		s.failure = b.err
+		s.pendingGap += b.lines + b.dropped
+		s.lost += b.lines // Add has already counted the dropped lines
+		s.lastFailure = b.err
 	}
 	close(b.done)
+
 	s.takeWaiting()
 	return s.writing
 }
@@ -124,21 +143,23 @@ func (b *Batch) Wait(timeout time.Duration) error {
 			return b.err
 		default:
 		}
-		left := timeout - b.spool.busyFor()
-		if left <= 0 {
+
+		// Another write may start during the wait, so the remaining time is computed in each round.
+		remaining := timeout - b.spool.sinceWriteStarted()
+		if remaining <= 0 {
 			return ErrTimeout
 		}
 		select {
 		case <-b.done:
-		case <-time.After(left):
+		case <-time.After(remaining):
 		}
 	}
 }
 
-func (s *Spool) busyFor() time.Duration {
+func (s *Spool) sinceWriteStarted() time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return time.Since(s.busy)
+	return time.Since(s.writeStarted)
 }
 
 // Lost returns the number of lines that were dropped or failed to be written, and the reason for
@@ -146,7 +167,7 @@ func (s *Spool) busyFor() time.Duration {
 func (s *Spool) Lost() (lines int, why error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.lost, s.failure
+	return s.lost, s.lastFailure
 }
 
 // Flush waits for all queued lines to be written, applying timeout as [Batch.Wait] does. If any
@@ -155,20 +176,25 @@ func (s *Spool) Flush(timeout time.Duration) error {
 	s.mu.Lock()
 	batches := []*Batch{s.writing, s.waiting}
 	s.mu.Unlock()
-	late := 0
+
+	unwritten := 0
 	for _, b := range batches {
-		if b != nil && errors.Is(b.Wait(timeout), ErrTimeout) {
-			late += s.linesOf(b)
+		if b == nil {
+			continue
+		}
+		if err := b.Wait(timeout); errors.Is(err, ErrTimeout) {
+			unwritten += s.linesOf(b)
 		}
 	}
+
 	lost, why := s.Lost()
-	if late > 0 {
-		why = ErrTimeout
-	}
-	if lost+late == 0 {
+	if lost+unwritten == 0 {
 		return nil
 	}
-	return fmt.Errorf("lines missing: %d; %w", lost+late, why)
+	if unwritten > 0 {
+		why = ErrTimeout
+	}
+	return fmt.Errorf("lines missing: %d; %w", lost+unwritten, why)
 }
 
 func (s *Spool) linesOf(b *Batch) int {
