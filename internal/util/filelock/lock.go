@@ -5,7 +5,7 @@ import (
 	"os"
 )
 
-// ErrLocked says that somebody else has the file.
+// ErrLocked reports that someone else holds the lock on a file.
 var ErrLocked = errors.New("the file is locked")
 
 // Try locks f without blocking and returns [ErrLocked] if the file is already locked. It also
@@ -15,11 +15,12 @@ func Try(f *os.File) error {
 	if err := lock(f); err != nil {
 		return err
 	}
+
 	opened, err := f.Stat()
 	if err != nil {
 		return err
 	}
-	if named, err := os.Stat(f.Name()); err != nil || !os.SameFile(opened, named) {
+	if atPath, err := os.Stat(f.Name()); err != nil || !os.SameFile(opened, atPath) {
 		return ErrLocked
 	}
 	return nil

@@ -18,7 +18,7 @@ func lock(f *os.File) error {
 
 func unlock(f *os.File) error { return syscall.Flock(int(f.Fd()), syscall.LOCK_UN) }
 
-// closeWith changes the name while the lock still holds.
+// closeWith calls change, which removes or renames f, while f is still locked. It then closes f.
 func closeWith(f *os.File, change func(name string) error) error {
 	defer Close(f)
 	return change(f.Name())

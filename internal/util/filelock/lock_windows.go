@@ -8,7 +8,8 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// lockedByte is far past the end of any file, because a lock on Windows also keeps readers out.
+// lockedByte returns the offset of the one byte that is locked. It is far past the end of any file,
+// because a lock on Windows also keeps readers out.
 func lockedByte() *windows.Overlapped { return &windows.Overlapped{OffsetHigh: math.MaxInt32} }
 
 func lock(f *os.File) error {
@@ -23,7 +24,8 @@ func unlock(f *os.File) error {
 	return windows.UnlockFileEx(windows.Handle(f.Fd()), 0, 1, 0, lockedByte())
 }
 
-// closeWith closes first: Windows does not change the name of a file that anybody has open.
+// closeWith closes f and then calls change, which removes or renames it. Windows allows neither
+// while the file is open.
 func closeWith(f *os.File, change func(name string) error) error {
 	Close(f)
 	return change(f.Name())

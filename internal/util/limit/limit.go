@@ -8,9 +8,9 @@ import (
 
 // A Limit is an upper bound on one kind of input.
 type Limit struct {
-	Of   string // what it applies to
+	Of   string // the kind of input, as it is named in the error message
 	Max  int64
-	Unit string // what it counts, in the plural
+	Unit string // what Max counts, in the plural
 }
 
 const (
@@ -21,7 +21,7 @@ const (
 	bytes = "bytes"
 )
 
-// Files.
+// Limits on files and archives.
 var (
 	SmallFile  = Limit{"a file of settings, rules or keys", 16 * mB, bytes}
 	Scenario   = Limit{"a scenario", 1 * mB, bytes}
@@ -34,11 +34,11 @@ var (
 
 	JSONDepth = Limit{"nested JSON", 1000, "levels"}
 
-	// Unpacked applies only to what has grown very much, so real logs may have any size.
+	// Unpacked applies only to data that expands by more than maxExpansion, so real logs may have any size.
 	Unpacked = Limit{"what unpacks to over 500 times its size", 2 * gB, bytes}
 )
 
-// What is in files, and what is typed.
+// Limits on the contents of files and on typed input.
 var (
 	Znodes    = Limit{"a tree", 5_000_000, "znodes"}
 	PathDepth = Limit{"the path of a znode", 1000, "names"}
@@ -46,16 +46,20 @@ var (
 	Filter    = Limit{"a filter", 4 * kB, bytes}
 )
 
-// All are in the order of the manual.
-var All = []Limit{SmallFile, Scenario, Plan, Tree, Line, PastedLine, JSONDepth, Nesting, Files, Unpacked, Znodes, PathDepth, Replicas, Filter}
+// All lists the limits in the order in which the manual documents them.
+var All = []Limit{
+	SmallFile, Scenario, Plan, Tree, Line, PastedLine, JSONDepth, Nesting, Files, Unpacked,
+	Znodes, PathDepth, Replicas, Filter,
+}
 
-// ratio is far more than logs shrink when they are packed, and half of what gzip makes of zeros.
-const ratio = 500
+// maxExpansion is a compression ratio far above that of real logs, and half of what gzip achieves
+// on zeros.
+const maxExpansion = 500
 
 // CheckUnpacked guards against decompression bombs. It returns an *Error if the unpacked size
 // exceeds both the [Unpacked] limit and 500 times the packed size.
 func CheckUnpacked(packed, unpacked int64) error {
-	if unpacked/ratio <= packed {
+	if unpacked/maxExpansion <= packed {
 		return nil
 	}
 	return Unpacked.Check(unpacked)
@@ -65,7 +69,7 @@ func CheckUnpacked(packed, unpacked int64) error {
 func (l Limit) String() string {
 	switch {
 	case l.Unit != bytes:
-		return grouped(l.Max) + " " + l.Unit
+		return groupDigits(l.Max) + " " + l.Unit
 	case l.Max >= gB:
 		return fmt.Sprintf("%d GB", l.Max/gB)
 	case l.Max >= mB:
@@ -74,11 +78,12 @@ func (l Limit) String() string {
 	return fmt.Sprintf("%d kB", l.Max/kB)
 }
 
-func grouped(n int64) string {
+// groupDigits formats n with commas, as in "100,000".
+func groupDigits(n int64) string {
 	if n < 1000 {
 		return strconv.FormatInt(n, 10)
 	}
-	return fmt.Sprintf("%s,%03d", grouped(n/1000), n%1000)
+	return fmt.Sprintf("%s,%03d", groupDigits(n/1000), n%1000)
 }
 
 // Check returns an *Error if n exceeds the limit.

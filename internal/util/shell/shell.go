@@ -18,8 +18,11 @@ func Quote(word string) string {
 // Word is like [Quote] but returns word unchanged if it needs no quoting.
 func Word(word string) string {
 	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.,:/=@-"
-	isExpanded := strings.HasPrefix(word, "=") || (isWindows && strings.HasPrefix(word, "@")) // by zsh, by PowerShell
-	if word != "" && !isExpanded && strings.Trim(word, plain) == "" {
+	isPlain := word != "" && strings.Trim(word, plain) == ""
+
+	// zsh expands a word that starts with =, and PowerShell one that starts with @.
+	isExpanded := strings.HasPrefix(word, "=") || (isWindows && strings.HasPrefix(word, "@"))
+	if isPlain && !isExpanded {
 		return word
 	}
 	return Quote(word)

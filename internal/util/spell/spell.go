@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// shown is how many names Near returns.
-const shown = 5
+// maxSuggestions is the most names that Near returns.
+const maxSuggestions = 5
 
 // Near returns up to five entries from names that resemble name, closest first. An entry qualifies
 // if it contains name, is contained in it or differs by a few letters. Case is ignored.
@@ -16,72 +16,80 @@ func Near(name string, names []string) []string {
 		name     string
 		distance int
 	}
-	var found []match
-	low := strings.ToLower(name)
-	limit := max(2, len(name)/4)
-	for _, n := range names {
-		l := strings.ToLower(n)
-		d := limit + 1
+	var matches []match
+	lowerName := strings.ToLower(name)
+	maxDistance := max(2, len(name)/4)
+
+	for _, candidate := range names {
+		lower := strings.ToLower(candidate)
+		containsName := name != "" && strings.Contains(lower, lowerName)
+		isPartOfName := len(lower) > 2 && strings.Contains(lowerName, lower)
 		switch {
-		case l == low:
-			d = 0
-		case name != "" && (strings.Contains(l, low) || len(l) > 2 && strings.Contains(low, l)):
-			d = 1
-		case abs(len(n)-len(name)) <= limit:
-			d = distance(low, l)
-		}
-		if d <= limit {
-			found = append(found, match{n, d})
+		case lower == lowerName:
+			matches = append(matches, match{candidate, 0})
+		case containsName || isPartOfName: // ranks like a single typo
+			matches = append(matches, match{candidate, 1})
+		case abs(len(candidate)-len(name)) <= maxDistance:
+			if d := editDistance(lowerName, lower); d <= maxDistance {
+				matches = append(matches, match{candidate, d})
+			}
 		}
 	}
-	slices.SortFunc(found, func(a, b match) int {
+
+	slices.SortFunc(matches, func(a, b match) int {
 		return cmp.Or(cmp.Compare(a.distance, b.distance), strings.Compare(a.name, b.name))
 	})
-	var out []string
-	for _, m := range found[:min(len(found), shown)] {
-		out = append(out, m.name)
+	var closest []string
+	for _, m := range matches[:min(len(matches), maxSuggestions)] {
+		closest = append(closest, m.name)
 	}
-	return out
-}
-
-func abs(n int) int { return max(n, -n) }
-
-// distance is how many letters must be put in, taken out or changed.
-func distance(a, b string) int {
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0] = i + 1
-		for j := range len(b) {
-			up := row[j+1]
-			cost := 1
-			if a[i] == b[j] {
-				cost = 0
-			}
-			row[j+1] = min(up+1, row[j]+1, diagonal+cost)
-			diagonal = up
-		}
-	}
-	return row[len(b)]
+	return closest
 }
 
 // Meant returns the most likely correction for name from names, or "" if none is close enough. It
 // is stricter than [Near], for use where an unknown name may well be valid. It ignores the case of
 // name and treats dots, underscores, hyphens and spaces as equivalent.
 func Meant(name string, names []string) (meant string) {
-	plain := strings.NewReplacer("_", ".", "-", ".", " ", ".")
-	name = plain.Replace(strings.ToLower(name))
-	limit := min(2, len(name)/5)
-	for _, n := range names {
-		if abs(len(n)-len(name)) > limit {
+	toDots := strings.NewReplacer("_", ".", "-", ".", " ", ".")
+	name = toDots.Replace(strings.ToLower(name))
+	maxDistance := min(2, len(name)/5)
+
+	for _, candidate := range names {
+		if abs(len(candidate)-len(name)) > maxDistance {
 			continue
 		}
-		if d := distance(name, plain.Replace(n)); d <= limit {
-			meant, limit = n, d-1
+		if d := editDistance(name, toDots.Replace(candidate)); d <= maxDistance {
+			meant = candidate
+			maxDistance = d - 1 // only a closer candidate can replace this one
 		}
 	}
 	return meant
 }
+
+// editDistance returns the Levenshtein distance: the number of bytes that must be inserted, deleted
+// or replaced to turn a into b.
+func editDistance(a, b string) int {
+	// Only one row of the usual table is kept. Before round i, row[j] is the distance between a[:i]
+	// and b[:j].
+	row := make([]int, len(b)+1)
+	for j := range row {
+		row[j] = j
+	}
+
+	for i := range len(a) {
+		diagonal := row[0]
+		row[0] = i + 1
+		for j := range len(b) {
+			above := row[j+1]
+			replaceCost := 1
+			if a[i] == b[j] {
+				replaceCost = 0
+			}
+			row[j+1] = min(above+1, row[j]+1, diagonal+replaceCost)
+			diagonal = above
+		}
+	}
+	return row[len(b)]
+}
+
+func abs(n int) int { return max(n, -n) }
