@@ -19,12 +19,13 @@ import (
 // A Format is a file's type, as detected from its first bytes.
 type Format string
 
-// The formats that are left when a file is unpacked. Others are packings that kstate can't undo.
+// These are the formats of an unpacked file. If a File has another format, it is compressed or
+// archived in a way that kstate can't read.
 const (
 	Text          Format = "text" // also an empty file
 	Binary        Format = "binary"
 	ZooKeeperData Format = "ZooKeeper's data" // a snapshot or a transaction log
-	Link          Format = "link"             // or a device, in an archive, which has only its name
+	Link          Format = "link"             // a link or device in an archive, which has only a name
 )
 
 const (
@@ -34,7 +35,7 @@ const (
 	snappyFormat Format = "snappy"
 	zipFormat    Format = "zip"
 	tarFormat    Format = "tar"
-	finderFormat Format = "macOS" // what the Finder and macOS's tar put beside each file
+	finderFormat Format = "macOS" // metadata files that the Finder and macOS's tar add
 )
 
 const (
@@ -48,75 +49,89 @@ const (
 	lz4Magic    = "\x04\x22\x4d\x18"
 )
 
+// signatures identifies each format by the magic bytes at an offset, which is usually 0.
 var signatures = []struct {
 	format Format
-	at     int
+	offset int
 	magic  string
 }{
-	{gzipFormat, 0, gzipMagic},
-	{bzip2Format, 4, bzip2Magic},
-	{bzip2Format, 4, "\x17rE8P\x90"}, // an empty one
-	{zstdFormat, 0, zstdMagic},
-	{zstdFormat, 0, "\x50\x2a\x4d\x18"}, // pzstd begins with a frame to skip
-	{snappyFormat, 0, snappyMagic},
-	{zipFormat, 0, zipMagic},
-	{zipFormat, 0, zipEndMagic}, // an empty one
-	{tarFormat, 257, "ustar\x00"},
-	{tarFormat, 257, "ustar  \x00"},
-	{ZooKeeperData, 0, "ZKSN\x00"},
-	{ZooKeeperData, 0, "ZKLG\x00"},
-	{finderFormat, 0, "\x00\x05\x16\x07"},
-	{finderFormat, 0, "\x00\x00\x00\x01Bud1"},
-	{"xz", 0, xzMagic},
-	{"7-Zip", 0, "7z\xbc\xaf\x27\x1c"},
-	{"RAR", 0, "Rar!\x1a\x07"},
-	{"LZ4", 0, lz4Magic},
+	{format: gzipFormat, magic: gzipMagic},
+	{format: bzip2Format, offset: 4, magic: bzip2Magic},
+	{format: bzip2Format, offset: 4, magic: "\x17rE8P\x90"}, // an empty file
+	{format: zstdFormat, magic: zstdMagic},
+	{format: zstdFormat, magic: "\x50\x2a\x4d\x18"}, // pzstd starts with a skippable frame
+	{format: snappyFormat, magic: snappyMagic},
+	{format: zipFormat, magic: zipMagic},
+	{format: zipFormat, magic: zipEndMagic}, // an empty archive
+	{format: tarFormat, offset: 257, magic: "ustar\x00"},
+	{format: tarFormat, offset: 257, magic: "ustar  \x00"},
+	{format: ZooKeeperData, magic: "ZKSN\x00"},
+	{format: ZooKeeperData, magic: "ZKLG\x00"},
+	{format: finderFormat, magic: "\x00\x05\x16\x07"},     // AppleDouble
+	{format: finderFormat, magic: "\x00\x00\x00\x01Bud1"}, // .DS_Store
+	{format: "xz", magic: xzMagic},
+	{format: "7-Zip", magic: "7z\xbc\xaf\x27\x1c"},
+	{format: "RAR", magic: "Rar!\x1a\x07"},
+	{format: "LZ4", magic: lz4Magic},
 }
 
-// headSize is how much of a file decides on its format and its encoding.
+// headSize is how many bytes at the start of a file determine its format and encoding.
 const headSize = 512
 
+// peekHead returns up to headSize bytes without consuming them. It ignores errors, because a walk's
+// readers return them again on the next read (see stickyReader).
+func peekHead(in *bufio.Reader) []byte {
+	head, _ := in.Peek(headSize)
+	return head
+}
+
+// formatOf returns the format of the file that starts with head.
 func formatOf(head []byte) Format {
 	for _, s := range signatures {
-		if len(head) > s.at && bytes.HasPrefix(head[s.at:], []byte(s.magic)) {
+		if len(head) > s.offset && bytes.HasPrefix(head[s.offset:], []byte(s.magic)) {
 			return s.format
 		}
 	}
+
+	// A short text may be followed by a packed file, which must not make it look binary.
 	if isBinary(head[:packedStart(head)]) {
 		return Binary
 	}
 	return Text
 }
 
-// isBinary looks for control characters that no text has. Zeros don't count: logrotate's
-// copytruncate leaves them at the beginning of a log.
+// isBinary reports whether head has several control characters that don't occur in text. Zeros
+// don't count, because logrotate's copytruncate leaves them at the beginning of a log.
 func isBinary(head []byte) bool {
 	if wide := wideEncoding(head); wide != nil {
 		head, _ = wide.NewDecoder().Bytes(head)
 	}
+
+	const tolerated = 2
 	controls := 0
 	for _, b := range head {
-		if b > 0 && b < '\a' || b > '\r' && b < ' ' && b != escape && b != endOfFile {
+		occursInText := b == 0 || ('\a' <= b && b <= '\r') || b == escape || b == endOfFile
+		if b < ' ' && !occursInText {
 			controls++
 		}
 	}
-	return controls > 2
+	return controls > tolerated
 }
 
-// largestWindow is what zstd itself unpacks without being told to take more memory.
-const largestWindow = 128 << 20
-
-// decompressors return the content of a packed stream.
+// decompressors holds, for each compressed format, a function that returns the decompressed stream.
 var decompressors = map[Format]func(*bufio.Reader) (io.Reader, error){
-	gzipFormat:  newGzipPart,
-	bzip2Format: func(r *bufio.Reader) (io.Reader, error) { return bzip2.NewReader(r), nil },
-	zstdFormat: func(r *bufio.Reader) (io.Reader, error) { // without goroutines, it needs no Close
-		return zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(largestWindow))
-	},
-	snappyFormat: func(r *bufio.Reader) (io.Reader, error) {
-		_, err := io.CopyN(io.Discard, r, int64(len(snappyMagic))+8) // two versions follow
-		return &snappyReader{in: r}, err
-	},
+	gzipFormat:   newGzipPart,
+	bzip2Format:  func(r *bufio.Reader) (io.Reader, error) { return bzip2.NewReader(r), nil },
+	zstdFormat:   newZstdReader,
+	snappyFormat: newSnappyReader,
+}
+
+// maxZstdWindow is the largest window that the zstd command accepts by default.
+const maxZstdWindow = 128 << 20
+
+// newZstdReader returns a decoder that starts no goroutines and therefore needn't be closed.
+func newZstdReader(r *bufio.Reader) (io.Reader, error) {
+	return zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(maxZstdWindow))
 }
 
 // A damageError reports that compressed or archived data can't be unpacked any further, usually
@@ -127,20 +142,22 @@ type damageError struct {
 }
 
 func (e *damageError) Error() string {
-	switch _, ofSystem := errors.AsType[syscall.Errno](e.cause); {
-	case ofSystem:
+	_, isSystemError := errors.AsType[syscall.Errno](e.cause)
+	switch {
+	case isSystemError:
 		return e.cause.Error()
 	case errors.Is(e.cause, io.ErrUnexpectedEOF), e.cause == io.EOF:
 		return fmt.Sprintf("its %s data is cut off", e.format)
 	case errors.Is(e.cause, zstd.ErrWindowSizeExceeded), errors.Is(e.cause, zstd.ErrDecoderSizeExceeded):
-		return fmt.Sprintf("it takes more than %d MB of memory to decompress: decompress it first, with zstd -d --long=31", largestWindow>>20)
+		return fmt.Sprintf("it takes more than %d MB of memory to decompress: decompress it first, with zstd -d --long=31", maxZstdWindow>>20)
 	}
 	return fmt.Sprintf("its %s data is damaged", e.format)
 }
 
-// damaged blames the outermost packing that has failed.
+// damaged converts err to a damageError for format. It returns err unchanged if a limit was exceeded
+// or an enclosing format has already failed, so the outermost damage is the one that is reported.
 func damaged(format Format, err error) error {
-	if _, outer := errors.AsType[*damageError](err); outer || limit.Passed(err) {
+	if _, isDamage := errors.AsType[*damageError](err); isDamage || limit.Passed(err) {
 		return err
 	}
 	return &damageError{format, withoutPath(err)}
@@ -153,9 +170,16 @@ const largestSnappyBlock = 16 << 20
 // Snappy data.
 type snappyReader struct {
 	in     io.Reader
-	packed bytes.Buffer
-	block  []byte
-	rest   []byte // of block
+	packed bytes.Buffer // the current block before decompression
+	block  []byte       // the current block after decompression
+	rest   []byte       // the unread part of block
+}
+
+// newSnappyReader skips the stream's header and returns a reader for its blocks.
+func newSnappyReader(r *bufio.Reader) (io.Reader, error) {
+	const headerSize = len(snappyMagic) + 4 + 4 // two version numbers follow the magic bytes
+	_, err := io.CopyN(io.Discard, r, int64(headerSize))
+	return &snappyReader{in: r}, err
 }
 
 func (r *snappyReader) Read(out []byte) (int, error) {
@@ -177,12 +201,16 @@ func (r *snappyReader) nextBlock() error {
 	if length > largestSnappyBlock {
 		return fmt.Errorf("a block cannot have %d bytes", length)
 	}
+
 	r.packed.Reset()
-	if _, err := io.CopyN(&r.packed, r.in, int64(length)); err == io.EOF {
+	_, err := io.CopyN(&r.packed, r.in, int64(length))
+	if err == io.EOF {
 		return io.ErrUnexpectedEOF
-	} else if err != nil {
+	}
+	if err != nil {
 		return err
 	}
+
 	size, err := snappy.DecodedLen(r.packed.Bytes())
 	if err != nil {
 		return err

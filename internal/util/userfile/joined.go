@@ -9,39 +9,55 @@ import (
 	"github.com/klauspost/compress/gzip"
 )
 
-// cat joins files of any packing, as in cat server.log*. Each part is walked as a file of its own.
+// A command such as `cat server.log*` joins plain and packed (compressed or archived) files into one
+// stream. Walk treats each part of such a stream as a file of its own. The readers in this file find
+// the boundaries: they return io.EOF where the next part begins, and leave that part unread.
 
-// packedMarks begin a packing, and are in no text. Each is found by one byte that texts hardly have.
-var packedMarks = []struct {
-	shape string // ? is any byte
-	rare  int    // an index in shape
+// packedSignatures lists the byte sequences that begin packed data and don't occur in text. Each is
+// found by first searching for one of its bytes that is rare in text.
+var packedSignatures = []struct {
+	pattern   string // see hasPattern
+	rareIndex int    // the index of the rare byte in pattern
 }{
-	{gzipMagic, 0}, {zstdMagic, 3}, {xzMagic, 0}, {zipMagic, 3}, {lz4Magic, 0}, {"BZh?" + bzip2Magic, 7},
+	{gzipMagic, 0},
+	{zstdMagic, 3},
+	{xzMagic, 0},
+	{zipMagic, 3},
+	{lz4Magic, 0},
+	{bzip2Pattern, 7},
 }
 
-// longestMark is that of bzip2.
-const longestMark = 10
+const (
+	bzip2Pattern     = "BZh?" + bzip2Magic
+	longestSignature = len(bzip2Pattern)
+)
 
-// packedStart is where the first packing begins, or the length of the data.
+// packedStart returns the offset at which packed data first begins, or len(data) if there is none.
 func packedStart(data []byte) int {
 	first := len(data)
-	for _, m := range packedMarks {
-		for from := 0; from+m.rare < first; from++ {
-			n := bytes.IndexByte(data[from+m.rare:first], m.shape[m.rare])
-			if n < 0 {
+	for _, s := range packedSignatures {
+		for start := 0; start+s.rareIndex < first; start++ {
+			// Skip to the next start that has the rare byte in the right place.
+			skip := bytes.IndexByte(data[start+s.rareIndex:first], s.pattern[s.rareIndex])
+			if skip < 0 {
 				break
 			}
-			if from += n; hasPattern(data[from:], m.shape) {
-				first = from
+			start += skip
+			if hasPattern(data[start:], s.pattern) {
+				first = start
 			}
 		}
 	}
 	return first
 }
 
-func hasPattern(data []byte, shape string) bool {
-	for i := range len(shape) {
-		if i == len(data) || shape[i] != '?' && shape[i] != data[i] {
+// hasPattern reports whether data starts with pattern, in which ? matches any byte.
+func hasPattern(data []byte, pattern string) bool {
+	if len(data) < len(pattern) {
+		return false
+	}
+	for i := range len(pattern) {
+		if pattern[i] != '?' && pattern[i] != data[i] {
 			return false
 		}
 	}
@@ -49,31 +65,44 @@ func hasPattern(data []byte, shape string) bool {
 }
 
 // A textPart reads a plain-text section of a stream made of concatenated files. It stops where
-// compressed data begins.
+// packed data begins.
 type textPart struct {
 	in         *bufio.Reader
-	clear      int // so many bytes are known to be text
-	atNextPart bool
+	knownText  int  // how many of the next bytes are known to be text
+	atNextPart bool // the text has ended, and another part follows
 }
 
 func (t *textPart) Read(p []byte) (int, error) {
-	if t.clear == 0 {
-		_, err := t.in.Peek(longestMark)
-		data, _ := t.in.Peek(t.in.Buffered())
-		if len(data) == 0 {
+	if t.knownText == 0 {
+		if err := t.scanAhead(); err != nil {
 			return 0, err
 		}
-		if t.clear = packedStart(data); t.clear == 0 {
-			t.atNextPart = true
-			return 0, io.EOF
-		}
-		if err == nil { // a mark may go on in what has not come yet
-			t.clear = min(t.clear, len(data)-longestMark+1)
-		}
 	}
-	n, err := t.in.Read(p[:min(len(p), t.clear)])
-	t.clear -= n
+	n, err := t.in.Read(p[:min(len(p), t.knownText)])
+	t.knownText -= n
 	return n, err
+}
+
+// scanAhead searches the buffered input for packed data and sets t.knownText. It returns io.EOF at
+// the end of the text.
+func (t *textPart) scanAhead() error {
+	_, err := t.in.Peek(longestSignature) // fills the buffer
+	data, _ := t.in.Peek(t.in.Buffered())
+	if len(data) == 0 {
+		return err
+	}
+
+	t.knownText = packedStart(data)
+	if t.knownText == 0 {
+		t.atNextPart = true
+		return io.EOF
+	}
+
+	// Unless the input has ended, the last few bytes may be the beginning of a signature.
+	if err == nil {
+		t.knownText = min(t.knownText, len(data)-(longestSignature-1))
+	}
+	return nil
 }
 
 // A gzipPart decompresses consecutive gzip members, stopping where data in another recognized
@@ -81,7 +110,7 @@ func (t *textPart) Read(p []byte) (int, error) {
 type gzipPart struct {
 	in         *bufio.Reader
 	member     gzip.Reader
-	atNextPart bool
+	atNextPart bool // the last member has ended, and another part follows
 }
 
 func newGzipPart(in *bufio.Reader) (io.Reader, error) {
@@ -100,17 +129,20 @@ func (g *gzipPart) Read(p []byte) (int, error) {
 	if err != io.EOF {
 		return n, err
 	}
+
+	// The member has ended. Unrecognized binary data after it is probably a damaged member, so it is
+	// read as one in order to report the damage.
 	if err := skipZeros(g.in); err != nil {
 		return n, err
 	}
-	if head, _ := g.in.Peek(headSize); head[0] == gzipMagic[0] || formatOf(head) == Binary { // or a damaged member
+	if head := peekHead(g.in); head[0] == gzipMagic[0] || formatOf(head) == Binary {
 		return n, g.nextMember()
 	}
 	g.atNextPart = true
 	return n, io.EOF
 }
 
-// skipZeros skips padding. The error is io.EOF if nothing else follows.
+// skipZeros skips padding. It returns io.EOF if nothing else follows.
 func skipZeros(in *bufio.Reader) error {
 	for {
 		if _, err := in.Peek(1); err != nil {
@@ -118,13 +150,14 @@ func skipZeros(in *bufio.Reader) error {
 		}
 		data, _ := in.Peek(in.Buffered())
 		rest := bytes.TrimLeft(data, "\x00")
-		if in.Discard(len(data) - len(rest)); len(rest) > 0 {
+		in.Discard(len(data) - len(rest))
+		if len(rest) > 0 {
 			return nil
 		}
 	}
 }
 
-// part is the place of the file with this number among those that were joined.
+// part returns the place of a later part of the stream at p. Parts are numbered from 1.
 func (p place) part(number int) place {
 	return place{name: fmt.Sprintf("%s (part %d)", p.name, number), depth: p.depth}
 }
