@@ -110,7 +110,7 @@ func isBinary(head []byte) bool {
 	const tolerated = 2
 	controls := 0
 	for _, b := range head {
-		occursInText := b == 0 || ('\a' <= b && b <= '\r') || b == escape || b == endOfFile
+		occursInText := b == 0 || ('\a' <= b && b <= '\r') || b == escape || b == dosEOF
 		if b < ' ' && !occursInText {
 			controls++
 		}

@@ -3,12 +3,9 @@ package userfile
 import (
 	"bufio"
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"io"
-	"math/bits"
 	"strings"
-	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/charmap"
@@ -24,12 +21,6 @@ var (
 	errOddSize = errors.New("it is in UTF-16, but cut off or mixed with another encoding: save it as UTF-8")
 )
 
-const (
-	escape    = 0x1b
-	endOfFile = 0x1a // of DOS
-	byteOrder = '\ufeff'
-)
-
 // Decode converts data, such as the result of [ReadBytes], to text in the same way as [ReadFile].
 func Decode(data []byte) (string, error) {
 	return Read(Stream("", bytes.NewReader(data)), limit.SmallFile)
@@ -41,7 +32,7 @@ func Plain(text string) string {
 	if !strings.ContainsAny(text, "\r\x1b\x00") {
 		return text
 	}
-	plain, _, _ := transform.String(&cleaner{rule: zerosDropped, last: '\n'}, text) // it fails only past limit.Line
+	plain, _, _ := transform.String(newCleaner(zerosDropped), text) // it fails only past limit.Line
 	return plain
 }
 
@@ -51,39 +42,33 @@ func Latin1(text string) (data []byte, ok bool) {
 	return data, err == nil
 }
 
-// wideEncoding goes by the byte order mark, or else by the zeros in the first characters. It is nil
-// unless the text is in UTF-16 or UTF-32.
+// newTextReader returns a reader that converts in to UTF-8 and cleans it up (see cleaner).
+func newTextReader(in *bufio.Reader, zeros zeroRule) io.Reader {
+	var r io.Reader = in
+	if wide := wideEncoding(peekHead(in)); wide != nil {
+		r = transform.NewReader(&evenReader{in: in}, wide.NewDecoder())
+	}
+	return transform.NewReader(r, newCleaner(zeros))
+}
+
+// wideEncoding returns the variant of UTF-16 or UTF-32 that head is in, or nil if it is in neither.
 func wideEncoding(head []byte) encoding.Encoding {
-	begins := func(mark string) bool { return bytes.HasPrefix(head, []byte(mark)) }
+	// UTF-16 without a byte order mark is recognized by the zero halves of its first two characters.
+	looksLittleEndian := len(head) >= 4 && head[0] != 0 && head[1] == 0 && head[2] != 0 && head[3] == 0
+	looksBigEndian := len(head) >= 4 && head[0] == 0 && head[1] != 0 && head[2] == 0 && head[3] != 0
+
+	hasMark := func(mark string) bool { return bytes.HasPrefix(head, []byte(mark)) }
 	switch {
-	case begins("\xff\xfe\x00\x00"):
+	case hasMark("\xff\xfe\x00\x00"):
 		return utf32.UTF32(utf32.LittleEndian, utf32.IgnoreBOM)
-	case begins("\x00\x00\xfe\xff"):
+	case hasMark("\x00\x00\xfe\xff"):
 		return utf32.UTF32(utf32.BigEndian, utf32.IgnoreBOM)
-	case begins("\xff\xfe"), len(head) > 3 && head[0] != 0 && head[1] == 0 && head[2] != 0 && head[3] == 0:
+	case hasMark("\xff\xfe") || looksLittleEndian:
 		return unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM)
-	case begins("\xfe\xff"), len(head) > 3 && head[0] == 0 && head[1] != 0 && head[2] == 0 && head[3] != 0:
+	case hasMark("\xfe\xff") || looksBigEndian:
 		return unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM)
 	}
 	return nil
-}
-
-// A zeroRule specifies whether NUL bytes in a text are dropped or cause an error. It doesn't apply
-// to trailing NUL bytes.
-type zeroRule bool
-
-const (
-	zerosRefused zeroRule = false
-	zerosDropped zeroRule = true // a crash or a rotation leaves them in a log
-)
-
-func newTextReader(in *bufio.Reader, zeros zeroRule) io.Reader {
-	var r io.Reader = in
-	head, _ := in.Peek(headSize) // an error comes again
-	if wide := wideEncoding(head); wide != nil {
-		r = transform.NewReader(&evenReader{in: in}, wide.NewDecoder())
-	}
-	return transform.NewReader(r, &cleaner{rule: zeros, last: '\n'})
 }
 
 // An evenReader returns an error at EOF if it has read an odd number of bytes, which is invalid for
@@ -95,148 +80,21 @@ type evenReader struct {
 
 func (r *evenReader) Read(p []byte) (int, error) {
 	n, err := r.in.Read(p)
-	if r.n += n; err == io.EOF && r.n%2 == 1 {
+	r.n += n
+	if err == io.EOF && r.n%2 == 1 {
 		err = errOddSize
 	}
 	return n, err
 }
 
-// A cleaner is a transformer that converts text to UTF-8 with LF line endings and removes terminal escape
-// sequences and byte order marks. Bytes that aren't valid UTF-8 are interpreted as ISO 8859-1.
-type cleaner struct {
-	transform.NopResetter
-	rule    zeroRule
-	last    byte  // of the output, but CR if the line has ended with that
-	padding int64 // zeros since then
-}
-
-func isPlain(b byte) bool { return b >= ' ' && b < utf8.RuneSelf || b == '\n' || b == '\t' }
-
-// plainRun counts the plain characters at the beginning. It tests 32 at a time, as all of a log goes through here.
-func plainRun(text []byte) int {
-	rest := text
-	for {
-		for len(rest) >= 32 && unusual(rest)|unusual(rest[8:])|unusual(rest[16:])|unusual(rest[24:]) == 0 {
-			rest = rest[32:]
-		}
-		for len(rest) >= 8 && unusual(rest) == 0 {
-			rest = rest[8:]
-		}
-		if len(rest) >= 8 {
-			rest = rest[bits.TrailingZeros64(unusual(rest))/8:]
-		}
-		if len(rest) == 0 || !isPlain(rest[0]) {
-			return len(text) - len(rest)
-		}
-		rest = rest[1:]
-	}
-}
-
-// unusual is 0 unless one of eight bytes is below the space or above ASCII. Its lowest bit is in the first of those.
-func unusual(text []byte) uint64 {
-	const spaces, highBits = 0x2020202020202020, 0x8080808080808080
-	x := binary.LittleEndian.Uint64(text)
-	return (x | (x - spaces)) & highBits
-}
-
-// Transform implements transform.Transformer.
-func (c *cleaner) Transform(dst, src []byte, atEOF bool) (nDst, nSrc int, err error) {
-	for nSrc < len(src) {
-		rest, room := src[nSrc:], dst[nDst:]
-		if len(room) < utf8.UTFMax {
-			return nDst, nSrc, transform.ErrShortDst
-		}
-		if rest[0] == 0 || rest[0] == endOfFile {
-			n := len(rest) - len(bytes.TrimLeft(rest, "\x00\x1a"))
-			nSrc, c.padding = nSrc+n, c.padding+int64(n)
-			if err := limit.Line.Check(c.padding); err != nil {
-				return nDst, nSrc, err
-			}
-			continue
-		}
-		if c.padding > 0 && c.rule == zerosRefused {
-			return nDst, nSrc, errNotText
-		}
-		written, read := c.next(room, rest, atEOF)
-		if read == 0 {
-			return nDst, nSrc, transform.ErrShortSrc
-		}
-		nDst, nSrc, c.padding = nDst+written, nSrc+read, 0
-	}
-	return nDst, nSrc, nil
-}
-
-// next takes a run of plain characters, or one other thing. It reads nothing if it needs more of src.
-func (c *cleaner) next(dst, src []byte, atEOF bool) (written, read int) {
-	switch b := src[0]; {
-	case c.last == '\r' && b == '\n':
-		c.last = b
-		return 0, 1
-	case c.last == '\r' && b == '\r' && len(src) == 1 && !atEOF:
-		return 0, 0
-	case c.last == '\r' && bytes.HasPrefix(src, []byte("\r\n")): // CRLF that was converted twice
-		return 0, 1
-	case b == '\r':
-		c.last, dst[0] = b, '\n'
-		return 1, 1
-	case isPlain(b):
-		read = plainRun(src[:min(len(src), len(dst))])
-		c.last = src[read-1]
-		return copy(dst, src[:read]), read
-	case b == escape:
-		if n, whole := escapeLength(src); whole || atEOF {
-			return 0, n
-		}
-		return 0, 0
-	case !atEOF && !utf8.FullRune(src):
-		return 0, 0
-	}
-	r, size := utf8.DecodeRune(src)
-	switch {
-	case r == byteOrder && (c.last == '\n' || c.last == '\r'): // joined files have marks in the middle
-		return 0, size
-	case size == 1:
-		r = rune(src[0])
-	}
-	c.last = src[0]
-	return utf8.EncodeRune(dst, r), size
-}
-
-// longestEscape is more than a colour or the title of a window takes.
-const longestEscape = 512
-
-// escapeLength measures the sequence at the beginning of src. Of one that is broken, only ESC counts.
-func escapeLength(src []byte) (n int, whole bool) {
-	for i := 1; i < len(src); i++ {
-		b := src[i]
-		switch kind := src[1]; {
-		case i == longestEscape || b == '\n' || b == '\r':
-			return 1, true
-		case kind == ']':
-			if b == '\a' || b == '\\' && src[i-1] == escape {
-				return i + 1, true
-			}
-		case b < ' ' || b > '~':
-			return 1, true
-		case kind == '[':
-			if i > 1 && b >= '@' {
-				return i + 1, true
-			}
-		case b >= '0':
-			return i + 1, true
-		}
-	}
-	return 1, false
-}
-
 // Lines reads a text file line by line.
 type Lines struct {
-	Number  int  // of the last line
-	Unended bool // the file has ended within it
+	Number  int  // the number of the line that Next returned last, starting at 1
+	Unended bool // that line ended at the end of the file, without a line ending
 
-	in   *bufio.Reader
-	keep int
-	long []byte
+	in       *bufio.Reader
+	keep     int    // the most bytes of a line that Next returns
+	longLine []byte // reused for lines that don't fit in the buffer of in
 }
 
 // Lines returns a line reader for the log file f. Lines longer than keep bytes are truncated.
@@ -249,22 +107,36 @@ func (f *File) Lines(keep int) *Lines {
 func (l *Lines) Next() ([]byte, error) {
 	line, err := l.in.ReadSlice('\n')
 	if err == bufio.ErrBufferFull {
-		l.long = append(l.long[:0], line...)
-		for size := len(line); err == bufio.ErrBufferFull; {
-			line, err = l.in.ReadSlice('\n')
-			size += len(line)
-			if err := limit.Line.Check(int64(size)); err != nil {
-				return nil, err
-			}
-			if len(l.long) < l.keep {
-				l.long = append(l.long, line...)
-			}
-		}
-		line = l.long
+		line, err = l.readLongLine(line)
 	}
-	if err != nil && (err != io.EOF || len(line) == 0) {
+	unended := err == io.EOF && len(line) > 0
+	if err != nil && !unended {
 		return nil, err
 	}
-	l.Number, l.Unended = l.Number+1, err == io.EOF
-	return bytes.TrimSuffix(line[:min(len(line), l.keep)], []byte{'\n'}), nil
+
+	l.Number++
+	l.Unended = unended
+	line = line[:min(len(line), l.keep)]
+	return bytes.TrimSuffix(line, []byte{'\n'}), nil
+}
+
+// readLongLine reads the rest of the line that begins with start, and returns the line. It stops
+// storing the line once it has l.keep bytes.
+func (l *Lines) readLongLine(start []byte) ([]byte, error) {
+	l.longLine = append(l.longLine[:0], start...)
+	size := len(start)
+	for {
+		piece, err := l.in.ReadSlice('\n')
+		size += len(piece)
+		if err := limit.Line.Check(int64(size)); err != nil {
+			return nil, err
+		}
+
+		if len(l.longLine) < l.keep {
+			l.longLine = append(l.longLine, piece...)
+		}
+		if err != bufio.ErrBufferFull {
+			return l.longLine, err
+		}
+	}
 }
