@@ -20,12 +20,13 @@ import (
 type Source struct {
 	Name string // for messages
 
-	path        string
-	stream      io.Reader
-	kept        *io.SectionReader // see File.Keep
-	progressCtx context.Context   // see Counted; may be nil
+	// One of these fields says where the data is.
+	path   string
+	stream io.Reader
+	kept   *io.SectionReader // a copy made by File.Keep or File.Copy
 
-	ignored []string // see Ignoring
+	progressCtx context.Context // set by Counted; may be nil
+	ignored     []string        // set by Ignoring
 }
 
 // Path returns a Source for the named file or directory.
@@ -53,79 +54,38 @@ func (s Source) IsDir() bool {
 }
 
 var (
-	// ErrDirectory refuses a directory where one file is needed.
+	// ErrDirectory is returned for a directory where a single file is needed.
 	ErrDirectory = errors.New("it is a directory")
-	// ErrUnpackFirst ends the error about a file that is whole, but that kstate can't unpack.
+	// ErrUnpackFirst is wrapped by the error for a file that is intact but that kstate can't unpack.
 	ErrUnpackFirst = errors.New("decompress it first")
-	// ErrZooKeeperData refuses a snapshot or a transaction log where a text is needed.
+	// ErrZooKeeperData is returned for a snapshot or a transaction log where text is needed.
 	ErrZooKeeperData = errors.New("it is ZooKeeper's own data, which --zookeeper-data reads")
+
+	errEmptyArchive = errors.New("it is an archive without files")
+	errNotRegular   = errors.New("it is not a regular file")
 )
 
 // Parse calls parse on the contents of s, converted to UTF-8 with LF line endings. The source must
-// hold exactly one text file, and most limits its size. A read error takes precedence over any
-// error from parse.
-func Parse[T any](s Source, most limit.Limit, parse func(io.Reader) (T, error)) (T, error) {
-	return readSingle(s, func(f *File) (out T, err error) {
+// hold exactly one text file of at most maxSize. A read error takes precedence over any error from
+// parse.
+func Parse[T any](s Source, maxSize limit.Limit, parse func(io.Reader) (T, error)) (T, error) {
+	return readSingle(s, func(f *File) (result T, err error) {
 		if err := f.NotText(); err != nil {
-			return out, err
+			return result, err
 		}
-		in := &boundedReader{in: newTextReader(f.in, zerosRefused), maxBytes: most}
-		if out, err = parse(in); in.err != nil {
-			err = in.err
-		}
-		return out, err
-	})
-}
 
-// namesShown is how many files of an archive an error names.
-const namesShown = 3
-
-// readSingle reads the file in a source that must have exactly one.
-func readSingle[T any](s Source, read func(*File) (T, error)) (out T, err error) {
-	if s.IsDir() {
-		return out, ErrDirectory
-	}
-	var names []string
-	var readErr error
-	enough := errors.New("enough")
-	none := errors.New("it is an archive without files")
-	err = Walk(s, func(f *File) error {
-		if f.Format == Link {
-			none = errLink
-			return nil
+		in := &boundedReader{in: newTextReader(f.in, zerosRefused), maxBytes: maxSize}
+		result, err = parse(in)
+		if in.err != nil {
+			return result, in.err
 		}
-		if f.Name != s.Name && slices.Contains(s.ignored, filepath.Base(f.Name)) {
-			return nil
-		}
-		switch names = append(names, strings.TrimPrefix(f.Name, s.Name+"/")); {
-		case f.Err != nil:
-			return f.Err
-		case f.Format == ZooKeeperData:
-			return ErrZooKeeperData
-		case len(names) > namesShown:
-			names[namesShown] = "..."
-			return enough
-		case len(names) == 1:
-			if out, readErr = read(f); limit.Passed(readErr) {
-				return readErr
-			}
-		}
-		return nil
+		return result, err
 	})
-	switch {
-	case err != nil && err != enough:
-		return out, err
-	case len(names) == 0:
-		return out, none
-	case len(names) > 1:
-		return out, fmt.Errorf("it is an archive of several files (%s): extract the one that you need", strings.Join(names, ", "))
-	}
-	return out, readErr
 }
 
 // Read returns the entire text of s, decoded as in [Parse].
-func Read(s Source, most limit.Limit) (string, error) {
-	return Parse(s, most, func(r io.Reader) (string, error) {
+func Read(s Source, maxSize limit.Limit) (string, error) {
+	return Parse(s, maxSize, func(r io.Reader) (string, error) {
 		var text strings.Builder
 		_, err := io.Copy(&text, r)
 		return text.String(), err
@@ -157,21 +117,94 @@ func ReadBytes(name string) ([]byte, error) {
 	})
 }
 
-// boundedReader is a reader that fails once a size limit is exceeded. It records the first error other than io.EOF.
+// readSingle calls read on the file in s and returns the result. It fails unless s holds exactly
+// one file, not counting links and ignored members of an archive.
+func readSingle[T any](s Source, read func(*File) (T, error)) (result T, err error) {
+	if s.IsDir() {
+		return result, ErrDirectory
+	}
+
+	v := &singleFileVisitor[T]{source: s, read: read}
+	err = Walk(s, v.visit)
+	switch {
+	case err != nil && err != errStopWalk:
+		return v.result, err
+	case len(v.names) == 0 && v.sawLink:
+		return v.result, errLink
+	case len(v.names) == 0:
+		return v.result, errEmptyArchive
+	case len(v.names) > 1:
+		return v.result, fmt.Errorf("it is an archive of several files (%s): extract the one that you need", strings.Join(v.names, ", "))
+	}
+	return v.result, v.readErr
+}
+
+// maxNamesShown is how many of an archive's files an error message lists.
+const maxNamesShown = 3
+
+// errStopWalk ends readSingle's walk once it has found more files than it can list.
+var errStopWalk = errors.New("enough")
+
+// A singleFileVisitor reads the first file of a walk, and collects the names of any further files
+// for an error message.
+type singleFileVisitor[T any] struct {
+	source Source
+	read   func(*File) (T, error)
+
+	names   []string // of the files so far, relative to source
+	sawLink bool
+	result  T
+	readErr error
+}
+
+func (v *singleFileVisitor[T]) visit(f *File) error {
+	isMember := f.Name != v.source.Name
+	switch {
+	case f.Format == Link:
+		v.sawLink = true
+		return nil
+	case isMember && slices.Contains(v.source.ignored, filepath.Base(f.Name)):
+		return nil
+	case f.Err != nil:
+		return f.Err
+	case f.Format == ZooKeeperData:
+		return ErrZooKeeperData
+	case len(v.names) == maxNamesShown:
+		v.names = append(v.names, "...")
+		return errStopWalk
+	}
+
+	v.names = append(v.names, strings.TrimPrefix(f.Name, v.source.Name+"/"))
+	if len(v.names) > 1 {
+		return nil
+	}
+
+	// Keep walking after an ordinary error, because finding a second file takes precedence over it.
+	v.result, v.readErr = v.read(f)
+	if limit.Passed(v.readErr) {
+		return v.readErr
+	}
+	return nil
+}
+
+// A boundedReader fails once a size limit is exceeded.
 type boundedReader struct {
 	in       io.Reader
 	maxBytes limit.Limit
-	n        int64
-	err      error
+	total    int64 // the bytes read so far
+	err      error // the first error other than io.EOF
 }
 
 func (b *boundedReader) Read(p []byte) (n int, err error) {
 	if b.err != nil {
 		return 0, b.err
 	}
+
 	n, err = b.in.Read(p)
-	if b.n += int64(n); b.n > b.maxBytes.Max {
-		n, err = 0, b.maxBytes.Check(b.n)
+	b.total += int64(n)
+	if limitErr := b.maxBytes.Check(b.total); limitErr != nil {
+		b.err = limitErr
+		return 0, limitErr
 	}
 	if err != io.EOF {
 		b.err = err
@@ -179,21 +212,22 @@ func (b *boundedReader) Read(p []byte) (n int, err error) {
 	return n, err
 }
 
-// withoutPath leaves the name of the file to the caller.
+// withoutPath removes the operation and the path from err, because callers add the file's name.
 func withoutPath(err error) error {
-	if e, ok := errors.AsType[*fs.PathError](err); ok {
-		return e.Err
+	if pathErr, ok := errors.AsType[*fs.PathError](err); ok {
+		return pathErr.Err
 	}
 	return err
 }
 
-// withUser says who lacks a permission, and what to do.
+// withUser adds the current user's name and some advice to a permission error. It returns other
+// errors unchanged.
 func withUser(err error) error {
 	if !errors.Is(err, fs.ErrPermission) {
 		return err
 	}
 	name := strconv.Itoa(os.Geteuid())
-	if u, unknown := user.Current(); unknown == nil {
+	if u, lookupErr := user.Current(); lookupErr == nil {
 		name = u.Username
 	}
 	return fmt.Errorf("%w for the user %s. Run kstate as a user who may read it, such as with sudo -u", err, name)

@@ -3,7 +3,6 @@ package userfile
 import (
 	"bytes"
 	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -20,8 +19,8 @@ type TempFile struct {
 	size int64
 }
 
-// named has the folders of the files that could not be removed while they are open.
-var named sync.Map // *TempFile to string
+// undeletedDirs maps each *TempFile that couldn't be unlinked while open to the path of its directory.
+var undeletedDirs sync.Map
 
 // NewTempFile creates a TempFile in the system's temporary directory ($TMPDIR).
 func NewTempFile() (*TempFile, error) {
@@ -30,12 +29,14 @@ func NewTempFile() (*TempFile, error) {
 		return nil, tempError(err)
 	}
 	file, err := os.OpenFile(filepath.Join(dir, "data"), os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
-	t := &TempFile{file: file}
-	if os.RemoveAll(dir) != nil && err == nil {
-		named.Store(t, dir)
-	}
 	if err != nil {
+		os.RemoveAll(dir)
 		return nil, tempError(err)
+	}
+
+	t := &TempFile{file: file}
+	if err := os.RemoveAll(dir); err != nil {
+		undeletedDirs.Store(t, dir)
 	}
 	return t, nil
 }
@@ -51,7 +52,7 @@ func tempError(err error) error {
 // Close closes the file and frees its disk space.
 func (t *TempFile) Close() {
 	t.file.Close()
-	if dir, ok := named.LoadAndDelete(t); ok {
+	if dir, ok := undeletedDirs.LoadAndDelete(t); ok {
 		os.RemoveAll(dir.(string))
 	}
 }
@@ -59,7 +60,7 @@ func (t *TempFile) Close() {
 // RemoveTempFiles closes and removes any temporary files that couldn't be unlinked while open. Call
 // it before the program exits.
 func RemoveTempFiles() {
-	for t := range named.Range {
+	for t := range undeletedDirs.Range {
 		t.(*TempFile).Close()
 	}
 }
@@ -67,11 +68,11 @@ func RemoveTempFiles() {
 // Write appends p to the file. If p is all zeros, it is stored as a hole to save space, because a
 // ZooKeeper transaction log ends with up to 64 MB of zeros.
 func (t *TempFile) Write(p []byte) (int, error) {
-	skipped := 0
-	if len(p) > 0 && bytes.Count(p, []byte{0}) == len(p) {
-		skipped = len(p)
+	data := p
+	if bytes.Count(p, []byte{0}) == len(p) {
+		data = nil
 	}
-	if _, err := t.file.WriteAt(p[skipped:], t.size); err != nil {
+	if _, err := t.file.WriteAt(data, t.size); err != nil {
 		return 0, tempError(err)
 	}
 	t.size += int64(len(p))
@@ -81,13 +82,14 @@ func (t *TempFile) Write(p []byte) (int, error) {
 // Size returns the number of bytes written so far.
 func (t *TempFile) Size() int64 { return t.size }
 
-// Since returns a reader for the file's contents from offset size to the current end. Typically,
-// size is an earlier result of Size.
-func (t *TempFile) Since(size int64) (*io.SectionReader, error) {
-	if err := t.file.Truncate(t.size); err != nil { // it may end with zeros
-		return io.NewSectionReader(t.file, size, 0), tempError(err)
+// Since returns a reader for the file's contents from offset to the current end. Typically, offset
+// is an earlier result of Size.
+func (t *TempFile) Since(offset int64) (*io.SectionReader, error) {
+	// If the last writes were holes, the file on disk has to be extended to its full size.
+	if err := t.file.Truncate(t.size); err != nil {
+		return io.NewSectionReader(t.file, offset, 0), tempError(err)
 	}
-	return io.NewSectionReader(t.file, size, t.size-size), nil
+	return io.NewSectionReader(t.file, offset, t.size-offset), nil
 }
 
 // Append copies r to the end of the file and returns a reader for the appended data. On error, the
@@ -97,87 +99,4 @@ func (t *TempFile) Append(r io.Reader) (*io.SectionReader, error) {
 	_, readErr := io.Copy(t, r)
 	added, err := t.Since(from)
 	return added, cmp.Or(readErr, err)
-}
-
-// Keep returns a Source for rereading f any number of times, even after the [Walk] callback has
-// returned. A file from a pipe or an archive is copied to a [TempFile]. On error, the Source holds
-// the data that could be read.
-func (f *File) Keep() (Source, error) {
-	if f.origin != nil {
-		return *f.origin, nil
-	}
-	return f.Copy()
-}
-
-// Copy is like [File.Keep] but always makes a copy, so [Source.Raw] on the result returns the
-// unpacked bytes.
-func (f *File) Copy() (s Source, err error) {
-	s = Source{Name: f.Name, kept: io.NewSectionReader(bytes.NewReader(nil), 0, 0), progressCtx: f.walk.progressCtx}
-	if f.Err != nil || f.Format == Link {
-		return s, f.Unreadable()
-	}
-	if f.walk.copies == nil {
-		if f.walk.copies, err = NewTempFile(); err != nil {
-			return s, err
-		}
-	}
-	s.kept, err = f.walk.copies.Append(f)
-	return s, err
-}
-
-// Content provides random access to a file's data.
-type Content struct {
-	*io.SectionReader
-	close func()
-}
-
-// Close releases the resources held by c.
-func (c *Content) Close() { c.close() }
-
-// Raw opens s for random access without unpacking it. The source must be a regular file or the
-// result of [File.Keep] or [File.Copy].
-func (s Source) Raw() (*Content, error) {
-	if s.kept != nil {
-		return s.counted(s.kept, func() {}), nil
-	}
-	if info, err := os.Stat(s.path); err == nil && !info.Mode().IsRegular() || s.stream != nil {
-		return nil, errors.New("it is not a regular file")
-	}
-	f, err := os.Open(s.path)
-	if err != nil {
-		return nil, withoutPath(err)
-	}
-	size, err := f.Seek(0, io.SeekEnd)
-	if err != nil {
-		f.Close()
-		return nil, withoutPath(err)
-	}
-	return s.counted(io.NewSectionReader(f, 0, size), func() { f.Close() }), nil
-}
-
-// Unpack opens the single file in s for random access, decompressing or extracting it if necessary. If the
-// compressed data is corrupt, it returns an error along with the content that precedes the damage.
-func (s Source) Unpack() (c *Content, err error) {
-	err = Walk(s, func(f *File) (err error) {
-		switch {
-		case f.Unreadable() != nil:
-			return f.Unreadable()
-		case c != nil:
-			return errors.New("it is an archive of several files")
-		case !f.packed && f.origin != nil:
-			c, err = s.Raw()
-			return err
-		}
-		temp, err := NewTempFile()
-		if err != nil {
-			return err
-		}
-		unpacked, err := temp.Append(f)
-		c = s.counted(unpacked, temp.Close)
-		return err
-	})
-	if c == nil && err == nil {
-		err = errors.New("it is an archive without files")
-	}
-	return c, err
 }
