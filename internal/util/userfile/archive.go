@@ -17,18 +17,24 @@ import (
 
 var errLink = errors.New("it is a link whose target is not stored with it")
 
+// visitLink visits an archive member that has a name but no contents.
 func (w *walk) visitLink(at place) error {
 	return w.visit(&File{Name: at.name, Format: Link, in: bufio.NewReader(strings.NewReader("")), walk: w})
 }
 
-// walkTar reads archives that were joined as one. more is true if something else follows.
+// walkTar walks the members of a tar archive, treating concatenated archives as one. more is true
+// if data in another format follows.
 func (w *walk) walkTar(at place, in *bufio.Reader) (more bool, err error) {
 	at.origin = nil
 	blocks := &noEOFReader{in}
-	for archive := tar.NewReader(blocks); ; {
-		h, err := archive.Next()
-		if err == io.EOF {
-			if err = skipZeros(in); err == io.EOF { // that has also checked the sum at the end of a packing
+	archive := tar.NewReader(blocks)
+	for {
+		header, err := archive.Next()
+		atEndMarker := err == io.EOF
+		if atEndMarker {
+			// Reading past the padding also makes a decompressor verify its final checksum.
+			err = skipZeros(in)
+			if err == io.EOF {
 				return false, nil
 			}
 		}
@@ -38,22 +44,28 @@ func (w *walk) walkTar(at place, in *bufio.Reader) (more bool, err error) {
 		if err := w.countFile(); err != nil {
 			return false, err
 		}
-		switch {
-		case h == nil:
-			if head, _ := in.Peek(headSize); formatOf(head) != tarFormat {
+
+		if atEndMarker {
+			if formatOf(peekHead(in)) != tarFormat {
 				return true, nil
 			}
 			archive = tar.NewReader(blocks)
-		case h.Typeflag == tar.TypeDir, h.Typeflag == tar.TypeXGlobalHeader:
-		case h.Typeflag != tar.TypeReg && h.Size == 0:
-			err = w.visitLink(at.member(h.Name))
-		default:
-			err = w.walkContent(at.member(h.Name), &unpackedReader{archive, tarFormat, w}, nil)
+			continue
 		}
-		if err != nil {
+		if err := w.walkTarMember(at.member(header.Name), header, archive); err != nil {
 			return false, err
 		}
 	}
+}
+
+func (w *walk) walkTarMember(at place, header *tar.Header, content io.Reader) error {
+	switch {
+	case header.Typeflag == tar.TypeDir, header.Typeflag == tar.TypeXGlobalHeader:
+		return nil
+	case header.Typeflag != tar.TypeReg && header.Size == 0:
+		return w.visitLink(at)
+	}
+	return w.walkContent(at, &unpackedReader{in: content, format: tarFormat, walk: w}, nil)
 }
 
 // A noEOFReader converts io.EOF to io.ErrUnexpectedEOF. A tar archive has its own end marker,
@@ -62,36 +74,40 @@ type noEOFReader struct{ in io.Reader }
 
 func (r *noEOFReader) Read(p []byte) (int, error) {
 	n, err := r.in.Read(p)
-	if err == io.EOF && n == 0 {
-		return 0, io.ErrUnexpectedEOF
-	} else if err == io.EOF {
-		return n, nil
+	if err != io.EOF {
+		return n, err
 	}
-	return n, err
+	if n == 0 {
+		return 0, io.ErrUnexpectedEOF
+	}
+	return n, nil
 }
 
-// walkZip needs the list at the end of the archive, so a stream goes to disk first.
-func (w *walk) walkZip(at place, in io.Reader, whole *io.SectionReader) error {
+// walkZip walks the members of a zip archive. The archive's directory is at its end, so if seekable
+// is nil, walkZip first copies in to a temporary file.
+func (w *walk) walkZip(at place, in io.Reader, seekable *io.SectionReader) error {
 	at.origin = nil
-	if whole == nil {
+	if seekable != nil {
+		w.packedBytes += seekable.Size() // these reads bypass the packedReader
+	} else {
 		temp, err := NewTempFile()
 		if err != nil {
 			return err
 		}
 		defer temp.Close()
-		if whole, err = temp.Append(in); err != nil {
+		if seekable, err = temp.Append(in); err != nil {
 			return w.reportError(at, err)
 		}
-	} else {
-		w.packedBytes += whole.Size()
 	}
-	archive, err := zip.NewReader(whole, whole.Size())
+
+	archive, err := zip.NewReader(seekable, seekable.Size())
 	if err != nil {
 		return w.reportError(at, damaged(zipFormat, io.ErrUnexpectedEOF))
 	}
-	if areJoinedZips(whole, archive.Comment) {
+	if areJoinedZips(seekable, archive.Comment) {
 		return w.reportError(at, errors.New("it is several zip files that were concatenated: give each separately"))
 	}
+
 	for _, f := range archive.File {
 		if err := w.countFile(); err != nil {
 			return err
@@ -103,38 +119,53 @@ func (w *walk) walkZip(at place, in io.Reader, whole *io.SectionReader) error {
 	return nil
 }
 
-// areJoinedZips compares where the list of the last zip says that it ends with where it does.
-func areJoinedZips(whole *io.SectionReader, comment string) bool {
-	const zip64Records = 76
-	var end [22]byte
-	at := whole.Size() - int64(len(end)+len(comment))
-	if _, err := whole.ReadAt(end[:], at); err != nil || !hasPattern(end[:], zipEndMagic) {
+// areJoinedZips reports whether other data, presumably another zip archive, precedes the last archive
+// in data. An archive ends with its directory, an end record and a comment. The end record gives the
+// directory's offset within its own archive, so preceding data puts the record later than expected.
+func areJoinedZips(data *io.SectionReader, comment string) bool {
+	const (
+		endRecordSize    = 22
+		dirSizeField     = 12 // an offset in the end record
+		dirOffsetField   = 16 // an offset in the end record
+		zip64RecordsSize = 76 // these records may lie between the directory and the end record
+	)
+	var record [endRecordSize]byte
+	recordOffset := data.Size() - int64(endRecordSize+len(comment))
+	if _, err := data.ReadAt(record[:], recordOffset); err != nil || !hasPattern(record[:], zipEndMagic) {
 		return false
 	}
-	size, offset := binary.LittleEndian.Uint32(end[12:]), binary.LittleEndian.Uint32(end[16:])
-	return offset != math.MaxUint32 && at > int64(offset)+int64(size)+zip64Records
+
+	dirSize := binary.LittleEndian.Uint32(record[dirSizeField:])
+	dirOffset := binary.LittleEndian.Uint32(record[dirOffsetField:])
+	if dirOffset == math.MaxUint32 { // the real offset is in the Zip64 records
+		return false
+	}
+	return recordOffset > int64(dirOffset)+int64(dirSize)+zip64RecordsSize
 }
 
-// walkZipMember reads a member of any mode: one that zip has got from a pipe has that of the pipe.
+// walkZipMember walks one member of a zip archive. The member need not be a regular file, because
+// zip gives data that it read from a pipe the mode of that pipe.
 func (w *walk) walkZipMember(at place, f *zip.File) error {
-	const encrypted = 1
+	const encryptedFlag = 1
 	switch {
 	case f.Mode().IsDir() && f.UncompressedSize64 == 0:
 		return nil
 	case f.Mode()&fs.ModeSymlink != 0:
 		return w.visitLink(at)
-	case f.Flags&encrypted != 0:
+	case f.Flags&encryptedFlag != 0:
 		return w.reportError(at, fmt.Errorf("it is protected by a password: %w", ErrUnpackFirst))
 	}
 	if err := limit.CheckUnpacked(int64(f.CompressedSize64), int64(f.UncompressedSize64)); err != nil {
 		return err
 	}
+
 	in, err := f.Open()
 	if errors.Is(err, zip.ErrAlgorithm) {
 		return w.reportError(at, fmt.Errorf("it is compressed with a method that kstate does not read: %w", ErrUnpackFirst))
-	} else if err != nil {
+	}
+	if err != nil {
 		return w.reportError(at, damaged(zipFormat, err))
 	}
 	defer in.Close()
-	return w.walkContent(at, &unpackedReader{in, zipFormat, w}, nil)
+	return w.walkContent(at, &unpackedReader{in: in, format: zipFormat, walk: w}, nil)
 }

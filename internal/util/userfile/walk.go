@@ -3,7 +3,6 @@ package userfile
 import (
 	"bufio"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -18,13 +17,13 @@ import (
 // A File is a file found by [Walk]. Reading it returns the unpacked contents, which are available
 // only until the visit function returns.
 type File struct {
-	Name   string // in an archive: logs.tar.gz/broker-1/server.log
+	Name   string // within an archive, a name such as logs.tar.gz/broker-1/server.log
 	Format Format
 	Err    error // why this file, or the rest of this directory or archive, can't be read
 
-	in     *bufio.Reader
-	packed bool
-	origin *Source // nil unless it can be opened again
+	in     *bufio.Reader // nil if Err is set
+	packed bool          // the file came out of an archive or was decompressed
+	origin *Source       // opens the file again; nil if that isn't possible
 	walk   *walk
 }
 
@@ -35,7 +34,7 @@ func (f *File) Begins(text string) bool {
 	if f.Err != nil {
 		return false
 	}
-	head, _ := f.in.Peek(len(text)) // an error comes again
+	head, _ := f.in.Peek(len(text)) // the next read returns any error again
 	return string(head) == text
 }
 
@@ -74,29 +73,191 @@ func Walk(s Source, visit func(*File) error) error {
 	case s.kept != nil:
 		return w.walkSeekable(place{name: s.Name, origin: &s}, s.kept, s.kept.Size())
 	}
-	return w.walkPath(s.path, true)
+	return w.walkRoot(s.path)
 }
 
+// A walk holds the state of one call to Walk.
+//
+// Every file on disk and every stream ends up in walkContent, which splits it into the parts that
+// were concatenated (see joined.go). walkPart detects each part's format. It passes compressed data
+// and the members of archives back to walkContent, and the remaining files to visit.
 type walk struct {
-	visit                      func(*File) error
-	seenDirs                   map[string]bool // directories, by their real paths
-	files                      int64
-	packedBytes, unpackedBytes int64 // bytes so far
-	copies                     *TempFile
-	progressCtx                context.Context // see Source.Counted
+	visit       func(*File) error
+	progressCtx context.Context // see Source.Counted
+	seenDirs    map[string]bool // by real path, so that symbolic links can't cause a loop
+	copies      *TempFile       // holds the files saved by File.Copy; nil until the first one
+
+	// These totals are checked against the limits.
+	files         int64
+	packedBytes   int64
+	unpackedBytes int64
 }
 
 // A place is a walk's current position within nested directories and archives.
 type place struct {
 	name   string
-	depth  int64 // of packings
-	origin *Source
+	depth  int64   // the number of enclosing archives and layers of compression
+	origin *Source // see File.origin
 }
 
+// member returns the place of the named member of the archive at p.
 func (p place) member(name string) place {
-	return place{name: p.name + path.Clean("/"+strings.ReplaceAll(name, `\`, "/")), depth: p.depth + 1}
+	relative := path.Clean("/" + strings.ReplaceAll(name, `\`, "/"))
+	return place{name: p.name + relative, depth: p.depth + 1}
 }
 
+// walkRoot walks the path that the user named, which may also be a pipe or a device.
+func (w *walk) walkRoot(name string) error {
+	info, err := os.Stat(name)
+	if err != nil {
+		return withUser(withoutPath(err))
+	}
+	f, err := os.Open(name)
+	if err != nil {
+		return withUser(withoutPath(err))
+	}
+	defer f.Close()
+	return w.walkOpenFile(f, info)
+}
+
+// walkEntry walks a path that was found in a directory. It doesn't open pipes or devices.
+func (w *walk) walkEntry(name string) error {
+	at := w.placeOnDisk(name)
+	info, err := os.Stat(name)
+	if err != nil {
+		return w.reportError(at, err)
+	}
+	if !info.IsDir() && !info.Mode().IsRegular() {
+		return w.reportError(at, errNotRegular)
+	}
+
+	f, err := os.Open(name)
+	if err != nil {
+		return w.reportError(at, err)
+	}
+	defer f.Close()
+	return w.walkOpenFile(f, info)
+}
+
+func (w *walk) placeOnDisk(name string) place {
+	origin := Path(name).Counted(w.progressCtx)
+	return place{name: name, origin: &origin}
+}
+
+func (w *walk) walkOpenFile(f *os.File, info os.FileInfo) error {
+	switch {
+	case info.IsDir():
+		return w.walkDirectory(f)
+	case info.Mode().IsRegular() && info.Size() > 0: // files in /proc have contents but report no size
+		return w.walkSeekable(w.placeOnDisk(f.Name()), f, info.Size())
+	}
+	return w.walkStream(f.Name(), f)
+}
+
+// walkDirectory walks the entries of dir in sorted order, unless it has walked dir before.
+func (w *walk) walkDirectory(dir *os.File) error {
+	if realPath, err := filepath.EvalSymlinks(dir.Name()); err == nil {
+		realPath, _ = filepath.Abs(realPath)
+		if w.seenDirs[realPath] {
+			return nil
+		}
+		w.seenDirs[realPath] = true
+	}
+
+	names, err := dir.Readdirnames(0)
+	if err != nil {
+		return w.reportError(place{name: dir.Name()}, err)
+	}
+	slices.Sort(names)
+
+	for _, name := range names {
+		if err := w.countFile(); err != nil {
+			return err
+		}
+		if err := w.walkEntry(filepath.Join(dir.Name(), name)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// walkStream walks data that can be read only once.
+func (w *walk) walkStream(name string, r io.Reader) error {
+	counter := &progressCounter{source: Source{Name: name, progressCtx: w.progressCtx}}
+	defer counter.end()
+	return w.walkContent(place{name: name}, &packedReader{in: countedStream{r, counter}, walk: w}, nil)
+}
+
+// walkSeekable walks data that allows random access. at.origin must be set.
+func (w *walk) walkSeekable(at place, r io.ReaderAt, size int64) error {
+	content := at.origin.counted(io.NewSectionReader(r, 0, size), func() {})
+	defer content.Close()
+	return w.walkContent(at, &packedReader{in: content, walk: w}, content.SectionReader)
+}
+
+// walkContent walks each of the concatenated parts of r. Most streams have only one. If seekable
+// is not nil, it provides random access to the same bytes, which saves copying a zip archive.
+func (w *walk) walkContent(at place, r io.Reader, seekable *io.SectionReader) error {
+	if err := limit.Nesting.Check(at.depth); err != nil {
+		return err
+	}
+
+	in := bufio.NewReaderSize(&stickyReader{in: r}, 32<<10)
+	more, err := w.walkPart(at, in, seekable)
+	for number := 2; more && err == nil; number++ {
+		if err := w.countFile(); err != nil {
+			return err
+		}
+		more, err = w.walkPart(at.part(number), in, nil)
+	}
+	return err
+}
+
+// walkPart walks the next part of a stream. more is true if the part was read to its end and
+// another one follows.
+func (w *walk) walkPart(at place, in *bufio.Reader, seekable *io.SectionReader) (more bool, err error) {
+	head := peekHead(in)
+	format := formatOf(head)
+	switch {
+	case decompressors[format] != nil:
+		return w.walkCompressed(at, in, format)
+	case format == tarFormat:
+		return w.walkTar(at, in)
+	case format == zipFormat:
+		return false, w.walkZip(at, in, seekable)
+	case format == finderFormat:
+		return false, nil
+	}
+
+	// Text in a byte-oriented encoding ends where packed data begins. Any other file takes up the
+	// rest of the stream.
+	file := &File{Name: at.name, Format: format, in: in, packed: at.depth > 0, origin: at.origin, walk: w}
+	if format != Text || wideEncoding(head) != nil {
+		return false, w.visit(file)
+	}
+	text := &textPart{in: in}
+	file.in = bufio.NewReaderSize(text, headSize)
+	err = w.visit(file)
+	return text.atNextPart, err
+}
+
+// walkCompressed is walkPart for a compressed part.
+func (w *walk) walkCompressed(at place, in *bufio.Reader, format Format) (more bool, err error) {
+	content, err := decompressors[format](in)
+	if err != nil {
+		return false, w.reportError(at, damaged(format, err))
+	}
+
+	at.depth++
+	err = w.walkContent(at, &unpackedReader{in: content, format: format, walk: w}, nil)
+
+	// Of the decompressors, only gzip's stops at the beginning of another part.
+	gzip, isGzip := content.(*gzipPart)
+	return isGzip && gzip.atNextPart, err
+}
+
+// reportError passes err to visit as an unreadable File. If err means that a limit was exceeded, it
+// returns err instead, which ends the walk.
 func (w *walk) reportError(at place, err error) error {
 	if limit.Passed(err) {
 		return err
@@ -104,119 +265,10 @@ func (w *walk) reportError(at place, err error) error {
 	return w.visit(&File{Name: at.name, Err: withoutPath(err), origin: at.origin, walk: w})
 }
 
+// countFile counts one more file and enforces limit.Files.
 func (w *walk) countFile() error {
 	w.files++
 	return limit.Files.Check(w.files)
-}
-
-// walkPath walks what has this name on disk. Only if the user has named it may it be a pipe or a device.
-func (w *walk) walkPath(name string, named bool) error {
-	at := place{name: name, origin: new(Path(name).Counted(w.progressCtx))}
-	info, err := os.Stat(name)
-	if err == nil && !named && !info.IsDir() && !info.Mode().IsRegular() {
-		err = errors.New("it is not a regular file")
-	}
-	var f *os.File
-	if err == nil {
-		f, err = os.Open(name)
-	}
-	if err != nil && named {
-		return withUser(withoutPath(err))
-	} else if err != nil {
-		return w.reportError(at, err)
-	}
-	defer f.Close()
-	switch {
-	case info.IsDir():
-		return w.walkDirectory(f)
-	case info.Mode().IsRegular() && info.Size() > 0: // those in /proc have no size
-		return w.walkSeekable(at, f, info.Size())
-	}
-	return w.walkStream(name, f)
-}
-
-func (w *walk) walkDirectory(dir *os.File) error {
-	if real, err := filepath.EvalSymlinks(dir.Name()); err == nil {
-		if real, _ = filepath.Abs(real); w.seenDirs[real] {
-			return nil
-		}
-		w.seenDirs[real] = true
-	}
-	names, err := dir.Readdirnames(0)
-	if err != nil {
-		return w.reportError(place{name: dir.Name()}, err)
-	}
-	slices.Sort(names)
-	for _, name := range names {
-		if err := w.countFile(); err != nil {
-			return err
-		}
-		if err := w.walkPath(filepath.Join(dir.Name(), name), false); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (w *walk) walkStream(name string, r io.Reader) error {
-	c := &progressCounter{source: Source{Name: name, progressCtx: w.progressCtx}}
-	defer c.end()
-	return w.walkContent(place{name: name}, &packedReader{countedStream{r, c}, w}, nil)
-}
-
-func (w *walk) walkSeekable(at place, r io.ReaderAt, size int64) error {
-	whole := at.origin.counted(io.NewSectionReader(r, 0, size), func() {})
-	defer whole.Close()
-	return w.walkContent(at, &packedReader{whole, w}, whole.SectionReader)
-}
-
-// walkContent walks a stream. whole has the same bytes, or is nil.
-func (w *walk) walkContent(at place, r io.Reader, whole *io.SectionReader) error {
-	if err := limit.Nesting.Check(at.depth); err != nil {
-		return err
-	}
-	in := bufio.NewReaderSize(&stickyReader{in: r}, 32<<10)
-	for number, part := 1, at; ; {
-		more, err := w.walkPart(part, in, whole)
-		if err != nil || !more {
-			return err
-		}
-		if err := w.countFile(); err != nil {
-			return err
-		}
-		number++
-		part, whole = at.part(number), nil
-	}
-}
-
-// walkPart walks what comes next in a stream. more is true if it was read to its end, and another follows.
-func (w *walk) walkPart(at place, in *bufio.Reader, whole *io.SectionReader) (more bool, err error) {
-	head, _ := in.Peek(headSize) // an error comes again
-	format := formatOf(head)
-	if decompress := decompressors[format]; decompress != nil {
-		content, err := decompress(in)
-		if err != nil {
-			return false, w.reportError(at, damaged(format, err))
-		}
-		at.depth++
-		err = w.walkContent(at, &unpackedReader{content, format, w}, nil)
-		g, isGzip := content.(*gzipPart)
-		return isGzip && g.atNextPart, err
-	}
-	switch format {
-	case tarFormat:
-		return w.walkTar(at, in)
-	case zipFormat:
-		return false, w.walkZip(at, in, whole)
-	case finderFormat:
-		return false, nil
-	}
-	text := &textPart{in: in}
-	if format == Text && wideEncoding(head) == nil {
-		in = bufio.NewReaderSize(text, headSize)
-	}
-	err = w.visit(&File{Name: at.name, Format: format, in: in, packed: at.depth > 0, origin: at.origin, walk: w})
-	return text.atNextPart, err
 }
 
 // A packedReader counts the bytes read from a source before unpacking.
@@ -243,7 +295,8 @@ func (r *unpackedReader) Read(p []byte) (int, error) {
 		return 0, err
 	}
 	n, err := r.in.Read(p)
-	if r.walk.unpackedBytes += int64(n); err != nil && err != io.EOF {
+	r.walk.unpackedBytes += int64(n)
+	if err != nil && err != io.EOF {
 		err = damaged(r.format, err)
 	}
 	return n, err
