@@ -5,10 +5,10 @@ import "os"
 // A Log is an append-only file of lines that several processes may write to. It is not safe for
 // concurrent use by multiple goroutines.
 type Log struct {
-	file    *os.File
-	regular bool
-	tail    *os.File // the same file, for reading; nil if that is not possible
-	midLine bool     // the last write has succeeded, and has not ended its line
+	file      *os.File
+	isRegular bool     // file is not a pipe or a device
+	reader    *os.File // the same file, opened for reading; nil if that isn't possible
+	midLine   bool     // the last write succeeded and left its line for the next write to continue
 }
 
 // OpenLog opens the file at path for appending, creating it if necessary. Unlike most errors in
@@ -18,10 +18,11 @@ func OpenLog(path string) (*Log, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	l := &Log{file: file}
 	if info, err := file.Stat(); err == nil && info.Mode().IsRegular() {
-		l.regular = true
-		l.tail, _ = os.Open(path) // a shared log may be write-only
+		l.isRegular = true
+		l.reader, _ = os.Open(path) // a shared log may be write-only
 	}
 	return l, nil
 }
@@ -32,7 +33,8 @@ func (l *Log) Write(p []byte) (int, error) {
 	if len(p) == 0 {
 		return 0, nil
 	}
-	if !l.midLine && l.torn() {
+
+	if !l.midLine && l.endsInPartialLine() {
 		if _, err := l.file.WriteString("\n"); err != nil {
 			return 0, err
 		}
@@ -42,22 +44,24 @@ func (l *Log) Write(p []byte) (int, error) {
 	return n, err
 }
 
-func (l *Log) torn() bool {
-	if l.tail == nil {
+// endsInPartialLine reports whether the file is known to end with something other than a newline.
+func (l *Log) endsInPartialLine() bool {
+	if l.reader == nil {
 		return false
 	}
-	info, err := l.tail.Stat()
+	info, err := l.reader.Stat()
 	if err != nil || info.Size() == 0 {
 		return false
 	}
+
 	var last [1]byte
-	_, err = l.tail.ReadAt(last[:], info.Size()-1)
+	_, err = l.reader.ReadAt(last[:], info.Size()-1)
 	return err == nil && last[0] != '\n'
 }
 
 // Sync flushes the file to disk. It does nothing for a pipe or a device.
 func (l *Log) Sync() error {
-	if !l.regular {
+	if !l.isRegular {
 		return nil
 	}
 	return l.file.Sync()
@@ -65,8 +69,8 @@ func (l *Log) Sync() error {
 
 // Close closes the file.
 func (l *Log) Close() error {
-	if l.tail != nil {
-		l.tail.Close()
+	if l.reader != nil {
+		l.reader.Close()
 	}
 	return l.file.Close()
 }

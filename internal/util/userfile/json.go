@@ -2,6 +2,7 @@ package userfile
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -28,9 +29,13 @@ func LocateJSONError(text []byte, err error) error {
 	if !ok {
 		return err
 	}
-	before := text[:max(0, min(int(syntax.Offset), len(text))-1)] // Offset includes the offending byte
+
+	// Offset counts the offending byte too.
+	end := min(int(syntax.Offset), len(text))
+	before := text[:max(0, end-1)]
 	line := 1 + bytes.Count(before, []byte("\n"))
-	column := 1 + utf8.RuneCount(before[bytes.LastIndexByte(before, '\n')+1:])
+	lineStart := bytes.LastIndexByte(before, '\n') + 1
+	column := 1 + utf8.RuneCount(before[lineStart:])
 
 	// The decoder reports only the first byte of a character, which reads as an unrelated letter.
 	if char, size := utf8.DecodeRune(text[len(before):]); size > 1 {
@@ -49,50 +54,62 @@ func misplacedCharacter(char rune) error {
 	return fmt.Errorf("JSON cannot have %q there", char)
 }
 
+// A jsonInput is the reader underneath a json.Decoder. It enforces the limits on the size and the
+// nesting of values before the decoder sees the data.
 type jsonInput struct {
-	in      io.Reader
-	decoder *json.Decoder
-	n       int64
+	in        io.Reader
+	decoder   *json.Decoder
+	delivered int64 // the bytes passed to the decoder so far
+	err       error // returned once the data before it has been delivered
 
-	depth             int64
-	inString, escaped bool
-	err               error
+	// The state of trackDepth.
+	depth          int64 // the number of open arrays and objects
+	inString       bool
+	afterBackslash bool // within a string
 }
 
 func (j *jsonInput) Read(p []byte) (n int, err error) {
+	// The decoder buffers a value until it is complete, so its backlog is the size of that value.
 	if j.err == nil {
-		j.err = limit.Line.Check(j.n - j.decoder.InputOffset())
+		backlog := j.delivered - j.decoder.InputOffset()
+		j.err = limit.Line.Check(backlog)
 	}
-	// The decoder scans white space anew after each read, so short reads would take quadratic time.
+
+	// Fill at least half of p. The decoder rescans white space after each read, so short reads
+	// would take quadratic time.
 	for j.err == nil && n < (len(p)+1)/2 {
-		var more int
-		more, j.err = j.in.Read(p[n:])
-		n += j.follow(p[n : n+more])
+		read, readErr := j.in.Read(p[n:])
+		accepted, depthErr := j.trackDepth(p[n : n+read])
+		n += accepted
+		j.err = cmp.Or(depthErr, readErr)
 	}
-	if j.n += int64(n); n > 0 {
-		return n, nil
+
+	if n == 0 {
+		return 0, j.err
 	}
-	return 0, j.err
+	j.delivered += int64(n)
+	return n, nil
 }
 
-// follow returns how much of the data is within limit.JSONDepth.
-func (j *jsonInput) follow(data []byte) int {
+// trackDepth updates the nesting depth for data. It returns len(data), or an error and the number
+// of bytes before the bracket that exceeds limit.JSONDepth.
+func (j *jsonInput) trackDepth(data []byte) (int, error) {
 	for i, b := range data {
 		switch {
-		case j.escaped:
-			j.escaped = false
+		case j.afterBackslash:
+			j.afterBackslash = false
 		case b == '"':
 			j.inString = !j.inString
 		case j.inString:
-			j.escaped = b == '\\'
+			j.afterBackslash = b == '\\'
 		case b == ']' || b == '}':
 			j.depth--
 		case b == '[' || b == '{':
-			if j.depth++; j.depth > limit.JSONDepth.Max {
-				j.err = limit.JSONDepth.Check(j.depth)
-				return i
+			j.depth++
+			if j.depth > limit.JSONDepth.Max {
+				return i, limit.JSONDepth.Check(j.depth)
 			}
 		}
 	}
-	return len(data)
+	return len(data), nil
 }

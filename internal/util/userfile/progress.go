@@ -18,25 +18,29 @@ func (s Source) Counted(ctx context.Context) Source {
 // smallFile bytes have been read, and it ends at EOF.
 type progressCounter struct {
 	source Source
-	size   int64 // 0 if it is not known
-	read   int64
-	task   *progress.Task
+	size   int64          // 0 if unknown
+	offset int64          // where the last read ended
+	task   *progress.Task // nil while no progress is being reported
 }
 
-// smallFile is read too quickly to be shown, in bytes.
+// smallFile is the size in bytes below which a file is read too quickly for progress to be shown.
 const smallFile = 1 << 20
 
+// advanceTo records that a read has ended at offset.
 func (c *progressCounter) advanceTo(offset int64) {
-	switch c.read = offset; {
-	case c.source.progressCtx == nil || offset < smallFile:
-	case offset == c.size:
-		c.end()
-	default:
-		if c.task == nil {
-			c.task = progress.Begin(c.source.progressCtx, "reading "+c.source.Name, progress.Bytes)
-		}
-		c.task.Set(int(offset), int(c.size))
+	c.offset = offset
+	if c.source.progressCtx == nil || offset < smallFile {
+		return
 	}
+	if offset == c.size {
+		c.end()
+		return
+	}
+
+	if c.task == nil {
+		c.task = progress.Begin(c.source.progressCtx, "reading "+c.source.Name, progress.Bytes)
+	}
+	c.task.Set(int(offset), int(c.size))
 }
 
 func (c *progressCounter) end() {
@@ -44,6 +48,7 @@ func (c *progressCounter) end() {
 	c.task = nil
 }
 
+// A countedStream reports the progress of sequential reads.
 type countedStream struct {
 	in io.Reader
 	*progressCounter
@@ -51,10 +56,11 @@ type countedStream struct {
 
 func (r countedStream) Read(p []byte) (int, error) {
 	n, err := r.in.Read(p)
-	r.advanceTo(r.read + int64(n))
+	r.advanceTo(r.offset + int64(n))
 	return n, err
 }
 
+// A countedFile reports the progress of reads at any offset.
 type countedFile struct {
 	in io.ReaderAt
 	*progressCounter
@@ -66,8 +72,15 @@ func (r countedFile) ReadAt(p []byte, offset int64) (int, error) {
 	return n, err
 }
 
-// counted returns content whose reading shows as that of s.
-func (s Source) counted(in *io.SectionReader, close func()) *Content {
-	c := &progressCounter{source: s, size: in.Size()}
-	return &Content{io.NewSectionReader(countedFile{in, c}, 0, in.Size()), func() { c.end(); close() }}
+// counted returns a Content that reads from in and reports its progress under the name of s.
+// Closing the Content calls release.
+func (s Source) counted(in *io.SectionReader, release func()) *Content {
+	counter := &progressCounter{source: s, size: in.Size()}
+	return &Content{
+		SectionReader: io.NewSectionReader(countedFile{in, counter}, 0, in.Size()),
+		close: func() {
+			counter.end()
+			release()
+		},
+	}
 }

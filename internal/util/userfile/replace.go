@@ -13,7 +13,8 @@ import (
 	"kstate/internal/util/filelock"
 )
 
-// partialPrefix begins the name of a file that is still being written. Its writer has it locked.
+// partialPrefix starts the name of a partial file: the temporary file that Replace writes and then
+// renames. Its writer keeps it locked, so an unlocked one was abandoned by a killed process.
 const partialPrefix = ".kstate-partial-"
 
 // Replace atomically replaces the file at path with the output of write, making it readable only by its
@@ -21,29 +22,39 @@ const partialPrefix = ".kstate-partial-"
 // links are followed rather than replaced, and a pipe or device is written to directly.
 func Replace(path string, write func(io.Writer) error) error {
 	if IsSpecial(path) {
-		file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
-		if err != nil {
-			return withoutPath(err)
-		}
-		return withoutPath(cmp.Or(write(file), file.Close()))
+		return writeDirectly(path, write)
 	}
-	file, target, err := createPartial(path)
+
+	partial, target, err := createPartial(path)
 	if err != nil {
 		return err
 	}
-	removeAbandoned(file.Name())
-	if err = write(file); err == nil {
-		err = file.Sync()
+	removeAbandoned(partial.Name())
+
+	err = write(partial)
+	if err == nil {
+		err = partial.Sync()
 	}
 	if err != nil {
-		filelock.Remove(file)
+		filelock.Remove(partial)
 		return withoutPath(err)
 	}
-	if err := filelock.Rename(file, target); err != nil {
-		os.Remove(file.Name())
-		return errors.Unwrap(err)
+
+	if err := filelock.Rename(partial, target); err != nil {
+		os.Remove(partial.Name())
+		return errors.Unwrap(err) // an *os.LinkError would name both paths
 	}
 	return SyncDir(filepath.Dir(target))
+}
+
+func writeDirectly(path string, write func(io.Writer) error) error {
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
+	if err != nil {
+		return withoutPath(err)
+	}
+	writeErr := write(file)
+	closeErr := file.Close()
+	return withoutPath(cmp.Or(writeErr, closeErr))
 }
 
 // WriteFile is like [Replace] but takes the new contents as a byte slice.
@@ -57,7 +68,7 @@ func WriteFile(path string, data []byte) error {
 // CheckCreatable returns an error if [Replace] could not create a file at path, so that callers can
 // fail before doing expensive work. It leaves no file behind.
 func CheckCreatable(path string) error {
-	if IsSpecial(path) { // the reader of a pipe would take a trial for the whole content
+	if IsSpecial(path) { // opening and closing a pipe would make its reader see EOF
 		return nil
 	}
 	file, _, err := createPartial(path)
@@ -67,40 +78,49 @@ func CheckCreatable(path string) error {
 	return filelock.Remove(file)
 }
 
-// createPartial makes a locked file that can be renamed to the target of path.
-func createPartial(path string) (file *os.File, target string, err error) {
-	if target, err = Target(path); err != nil {
+// createPartial resolves the links in path and creates a locked partial file next to the target.
+func createPartial(path string) (partial *os.File, target string, err error) {
+	target, err = Target(path)
+	if err != nil {
 		return nil, "", err
 	}
-	for range 10 {
-		if file, err = os.CreateTemp(filepath.Dir(target), partialPrefix); err != nil {
+
+	// Until the new file is locked, another process may take it for abandoned. If so, try again.
+	const attempts = 10
+	for range attempts {
+		partial, err = os.CreateTemp(filepath.Dir(target), partialPrefix)
+		if err != nil {
 			return nil, "", withoutPath(err)
 		}
-		if !errors.Is(filelock.Try(file), filelock.ErrLocked) { // on a file system without locks, nobody removes it
-			return file, target, nil
+		// Other errors are harmless. On a file system without locks, no process removes the file.
+		if err := filelock.Try(partial); !errors.Is(err, filelock.ErrLocked) {
+			return partial, target, nil
 		}
-		filelock.Remove(file) // another process has taken it for abandoned
+		filelock.Remove(partial)
 	}
 	return nil, "", filelock.ErrLocked
 }
 
-// removeAbandoned removes the partial files that killed processes have left beside our own.
-func removeAbandoned(own string) {
-	dir := filepath.Dir(own)
-	entries, _ := os.ReadDir(dir) // cleaning up is no reason to fail
+// removeAbandoned removes the abandoned partial files in the same directory as ownPartial. It
+// ignores errors, because a failed clean-up is no reason to fail the write.
+func removeAbandoned(ownPartial string) {
+	dir := filepath.Dir(ownPartial)
+	entries, _ := os.ReadDir(dir)
 	for _, e := range entries {
-		if !strings.HasPrefix(e.Name(), partialPrefix) || !e.Type().IsRegular() || e.Name() == filepath.Base(own) {
+		isPartial := strings.HasPrefix(e.Name(), partialPrefix) && e.Type().IsRegular()
+		if !isPartial || e.Name() == filepath.Base(ownPartial) {
 			continue
 		}
+
 		file, err := os.OpenFile(filepath.Join(dir, e.Name()), os.O_RDWR, 0)
 		if err != nil {
 			continue
 		}
-		if filelock.Try(file) == nil {
-			filelock.Remove(file)
-		} else {
+		if err := filelock.Try(file); err != nil {
 			file.Close()
+			continue
 		}
+		filelock.Remove(file)
 	}
 }
 
@@ -110,9 +130,12 @@ func SyncDir(dir string) error {
 	if runtime.GOOS == "windows" {
 		return nil
 	}
+
 	d, err := os.Open(dir)
 	if err == nil {
-		err = cmp.Or(d.Sync(), d.Close())
+		syncErr := d.Sync()
+		closeErr := d.Close()
+		err = cmp.Or(syncErr, closeErr)
 	}
 	if errors.Is(err, os.ErrPermission) || errors.Is(err, syscall.EINVAL) || errors.Is(err, errors.ErrUnsupported) {
 		return nil
