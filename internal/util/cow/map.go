@@ -10,9 +10,9 @@ import (
 // A Map is a copy-on-write map with sorted string keys. The zero value is an empty map.
 //
 // The entries are stored in key order, in a list of non-empty chunks. Copies of a Map share both
-// the list and the chunks. Each records the generation that created it. A write in that generation
-// changes it in place, and a write in any other generation copies it first. So each chunk is copied
-// at most once per generation.
+// the list and the chunks. A write changes the list or a chunk in place if it was created in the
+// write's generation, and copies it first otherwise. So each chunk is copied at most once per
+// generation.
 type Map[V any] struct {
 	chunks []*chunk[V]
 	gen    uint64 // the generation that created the chunks slice

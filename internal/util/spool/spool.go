@@ -37,7 +37,10 @@ type Spool struct {
 
 	lost        int   // all lines that were dropped or failed to be written
 	lastFailure error // why the most recent of them was lost
-	pendingGap  int   // lines lost with failed batches, which no gap line has reported yet
+
+	// pendingGap counts the lines lost with failed batches that no gap line has reported yet. Only
+	// the writing goroutine uses it, so textWithGaps reads it without the lock.
+	pendingGap int
 }
 
 // A Batch is a group of lines that are written together.

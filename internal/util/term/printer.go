@@ -139,7 +139,7 @@ func (p *Printer) symbol(s symbol) string {
 	return s.unicode
 }
 
-// hangingIndent is how many columns further than its first line a wrapped line continues.
+// hangingIndent is the extra indent of a wrapped line's continuation lines, in columns.
 const hangingIndent = 2
 
 // Line prints text on one line, or an empty line if there is no text. If the line wraps, its
