@@ -76,7 +76,7 @@ func (e *forkEnvironment) resumeBrokers(ctx context.Context, o *forkPoint) error
 			if err != nil {
 				return err
 			}
-			memories[id].Told = append(memories[id].Told, encoded...)
+			memories[id].Requests = append(memories[id].Requests, encoded...)
 		}
 		task.Add(1)
 	}

@@ -47,7 +47,7 @@ func brokerSettings(inv *invocation) (*config.Broker, error) {
 	if !config.HasSettings(fileValues) {
 		// The file may have the settings in a format that kstate can't read.
 		inv.reportDoubt(warning + ". " + config.GiveSettings)
-	} else if !broker.Says() {
+	} else if !broker.HasAnalysisSettings() {
 		inv.notify(warning)
 	}
 	return broker, nil

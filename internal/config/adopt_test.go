@@ -44,7 +44,7 @@ func TestTheOperatorWinsOverTheBrokers(t *testing.T) {
 	if !slices.Equal(a.Origins(), want) || a.Assumed() != nil {
 		t.Errorf("known %q, assumed %q", a.Origins(), a.Assumed())
 	}
-	if on, known := a.InForce().WithTold(reported).Switch(AutoRebalance); on || !known {
+	if on, known := a.InForce().WithReported(reported).Switch(AutoRebalance); on || !known {
 		t.Error("plans go by the brokers' setting, not by the controller's")
 	}
 }

@@ -151,9 +151,9 @@ func (b *Broker) Switch(name string) (on, known bool) {
 	return model.IsOn(v.Text), known
 }
 
-// Says reports whether b has any information that is useful for analyzing a cluster. That means either a
+// HasAnalysisSettings reports whether b has any information that is useful for analyzing a cluster. That means either a
 // complete server.properties or at least one of the main settings that the analysis depends on.
-func (b *Broker) Says() bool {
+func (b *Broker) HasAnalysisSettings() bool {
 	if b.Complete() {
 		return true
 	}

@@ -16,10 +16,10 @@ func (b *Broker) Overrides(name string) bool {
 	return v.Source == OverrideSource || v.Source == inForceSource
 }
 
-// WithTold returns b updated with the values that the running brokers reported. Reported values
+// WithReported returns b updated with the values that the running brokers reported. Reported values
 // replace those from a properties file, because the file may be stale or belong to another broker.
 // They don't replace settings for which Overrides returns true.
-func (b *Broker) WithTold(values map[string]string) *Broker {
+func (b *Broker) WithReported(values map[string]string) *Broker {
 	if len(values) == 0 {
 		return b
 	}

@@ -43,7 +43,7 @@ type node struct {
 
 	// Its replicas.
 	replicas    *broker.Replicas
-	lags        broker.Lags
+	lags        broker.LagChecks
 	alteringISR bool                  // it is working through its proposed ISR changes
 	isrChanges  *broker.Announcements // written to ZooKeeper, but not yet announced to the controller
 
@@ -109,7 +109,7 @@ func (n *node) start() {
 
 	n.disk.Mount(n.s.clock())
 	n.replicas = broker.NewReplicas(n.id, n.disk, fileDeleteDelay)
-	n.lags = broker.Lags{}
+	n.lags = broker.LagChecks{}
 	n.alteringISR = false
 	n.isrChanges = broker.NewAnnouncements(n.s.clock())
 
@@ -148,7 +148,7 @@ func (n *node) register() {
 
 	n.later(n.s.latency(), func() {
 		n.s.tracef("broker %d is registered with epoch %d", n.id, epoch)
-		n.replicas.Registered(epoch)
+		n.replicas.SetBrokerEpoch(epoch)
 		n.state = nodeServing
 		n.reviewHostedPartitions()
 	})

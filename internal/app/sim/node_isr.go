@@ -150,7 +150,7 @@ func (n *node) applyAlterPartition(proposals []*broker.Proposal, response *model
 		}
 	}
 
-	mustWait, rolledBack := n.replicas.Decided(proposals, decisions)
+	mustWait, rolledBack := n.replicas.ApplyDecisions(proposals, decisions)
 	for _, tp := range rolledBack { // the leader reconsiders them at the next fetch
 		n.later(fetchInterval, func() { n.replicas.Touch(tp) })
 	}
@@ -194,7 +194,7 @@ func (n *node) executeISRWrite(p *broker.Proposal) {
 
 	n.later(n.s.latency(), func() {
 		written := result.Code == server.OK
-		n.replicas.Written(p, result.Stat.Version, written)
+		n.replicas.ApplyWriteResult(p, result.Stat.Version, written)
 		if written {
 			if first := n.isrChanges.Add(p.TopicPartition, n.s.clock()); first {
 				n.later(isrCheckInterval, n.announceISR)

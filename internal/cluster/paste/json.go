@@ -20,7 +20,7 @@ func (p *parser) readJSON(in io.Reader) error {
 	decoder := userfile.NewJSONDecoder(in)
 	err := decoder.Decode(&m)
 	switch {
-	case limit.Passed(err):
+	case limit.Exceeded(err):
 		return err
 	case errors.Is(err, io.ErrUnexpectedEOF):
 		return errors.New("it begins like the output of kcat -L -J, but is cut off")

@@ -46,7 +46,7 @@ func (r *round) isDisputed(tp model.TopicPartition, p *model.Partition) bool {
 // changes (AlterPartition), rather than writing them to ZooKeeper themselves.
 func (r *round) controllerWritesISR() bool {
 	controller := r.byID[r.cluster.Controller().ID]
-	return controller != nil && new(config.Broker).WithTold(controller.Settings).Protocol().AlterPartition()
+	return controller != nil && new(config.Broker).WithReported(controller.Settings).Protocol().AlterPartition()
 }
 
 // confirmStale records which brokers have metadata for tp that differs from the decided state.

@@ -74,7 +74,7 @@ func (p *DataDir) rebuild(at string) error {
 	}
 
 	// Exceeding one of kstate's limits is a definite error. Any other leaves the state unknown.
-	if limit.Passed(err) {
+	if limit.Exceeded(err) {
 		return err
 	}
 	if err != nil {

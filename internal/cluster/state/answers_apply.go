@@ -15,7 +15,7 @@ func (s *Snapshot) WithAnswers(a BrokerAnswers) *Snapshot {
 	fork.Brokers = a
 
 	controller, _, _ := model.DecodeController(model.ControllerPath, s.Znodes.Znode(model.ControllerPath).Data)
-	fork.Config.Settings = fork.Config.Settings.WithTold(a.settings(controller))
+	fork.Config.Settings = fork.Config.Settings.WithReported(a.settings(controller))
 	if release, known := a.release(); known {
 		fork.Config.Inferred.Release = release
 	}

@@ -140,7 +140,7 @@ func (r *Reader) parseLine(text []byte) (*rawLine, error) {
 	// the nesting depth. That makes for a more helpful error.
 	err := userfile.NewJSONDecoder(bytes.NewReader(text)).Decode(line)
 	previous := r.records.lastNumber()
-	if limit.Passed(err) {
+	if limit.Exceeded(err) {
 		return nil, fmt.Errorf("%s: the line after record %d: %w", r.currentPath(), previous, err)
 	}
 	return nil, fmt.Errorf("%s: the line after record %d is not a journal line", r.currentPath(), previous)
@@ -169,7 +169,7 @@ func (r *Reader) nextBlock() error {
 // blockError describes the failure to read the block at the given offset in the current file. The
 // result is a *CorruptError unless the block exceeds a size limit.
 func (r *Reader) blockError(offset int64, err error) error {
-	if limit.Passed(err) {
+	if limit.Exceeded(err) {
 		return fmt.Errorf("%s: %w", r.currentPath(), err)
 	}
 

@@ -37,7 +37,7 @@ func newBundleSource(path string, files bundleFiles) *Source {
 	play := func(p *Player) error {
 		err := playBundle(p, path, files)
 		switch {
-		case limit.Passed(err):
+		case limit.Exceeded(err):
 			return fmt.Errorf("%s: %w", path, err)
 		case err != nil:
 			return fmt.Errorf("%s is damaged, or is not a kstate bundle: %w", path, err)
@@ -74,7 +74,7 @@ func playBundle(p *Player, path string, files bundleFiles) error {
 	if err == nil {
 		return nil
 	}
-	if _, found := files[pastFile]; !found || limit.Passed(err) || p.ctx.Err() != nil {
+	if _, found := files[pastFile]; !found || limit.Exceeded(err) || p.ctx.Err() != nil {
 		return err
 	}
 

@@ -69,7 +69,7 @@ func playJournal(p *Player, open journalOpener) error {
 // before it are still useful. Exceeding a size limit is an error.
 func endJournal(p *Player, readErr error) error {
 	switch {
-	case limit.Passed(readErr):
+	case limit.Exceeded(readErr):
 		return readErr
 	case errors.Is(readErr, io.ErrUnexpectedEOF):
 		p.Doubt("torn", readErr.Error())

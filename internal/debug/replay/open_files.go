@@ -66,7 +66,7 @@ func (r *recordingFiles) add(f *userfile.File) error {
 		r.bundles[dir][name] = kept
 	}
 
-	if limit.Passed(kept.damage) {
+	if limit.Exceeded(kept.damage) {
 		return kept.damage
 	}
 	return nil

@@ -202,7 +202,7 @@ func (proc *process) handleAlterPartitionResponse(batch []*Proposal, version int
 	}
 
 	// If a change was rolled back, the leader proposes it again at the follower's next fetch.
-	backOff, rolledBack := proc.replicas.Decided(batch, decisions)
+	backOff, rolledBack := proc.replicas.ApplyDecisions(batch, decisions)
 	for _, tp := range rolledBack {
 		proc.schedule(proc.broker.settings.FetchInterval, func() { proc.replicas.Touch(tp) })
 	}

@@ -126,7 +126,7 @@ func (proc *process) checkOwnWrite(path string, want model.LeaderIsrAndControlle
 // handleWriteResult applies the result of writeState. The caller must hold the cluster's lock.
 func (proc *process) handleWriteResult(proposal *Proposal, version int32, err error) {
 	proc.broker.emit(Event{Kind: ISRWritten, Partition: proposal.TopicPartition, Err: err})
-	proc.replicas.Written(proposal, version, err == nil)
+	proc.replicas.ApplyWriteResult(proposal, version, err == nil)
 	if err != nil {
 		return
 	}

@@ -274,12 +274,12 @@ type Decision struct {
 	State model.LeaderAndIsr // the confirmed state, if there is no error
 }
 
-// Decided applies the controller's decisions to a batch of proposed ISR changes. Proposals with no
+// ApplyDecisions applies the controller's decisions to a batch of proposed ISR changes. Proposals with no
 // decision stay queued. If pause is true, the caller should wait before sending the next request.
 // The caller should also call Touch for each partition in rolledBack at the next fetch.
 //
 // Kafka: DefaultAlterPartitionManager.handleAlterPartitionResponse.
-func (r *Replicas) Decided(batch []*Proposal, decisions map[model.TopicPartition]Decision) (pause bool, rolledBack []model.TopicPartition) {
+func (r *Replicas) ApplyDecisions(batch []*Proposal, decisions map[model.TopicPartition]Decision) (pause bool, rolledBack []model.TopicPartition) {
 	for _, proposal := range batch {
 		decision, ok := decisions[proposal.TopicPartition]
 		if !ok {
@@ -302,9 +302,9 @@ func (r *Replicas) Decided(batch []*Proposal, decisions map[model.TopicPartition
 	return pause, rolledBack
 }
 
-// Written handles the result of an ISR change that the leader wrote directly to ZooKeeper. The ok argument
+// ApplyWriteResult handles the result of an ISR change that the leader wrote directly to ZooKeeper. The ok argument
 // says whether the write succeeded. If it did, version is the new version of the partition state znode.
-func (r *Replicas) Written(proposal *Proposal, version int32, ok bool) {
+func (r *Replicas) ApplyWriteResult(proposal *Proposal, version int32, ok bool) {
 	if !ok {
 		r.Refused(proposal, codeInvalidUpdateVersion)
 		return

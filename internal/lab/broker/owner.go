@@ -110,16 +110,16 @@ type Replication struct {
 	CatchUp func(id int32) time.Duration
 }
 
-// Lags records, for each partition, when its leader will next check for lagging followers. It must
+// LagChecks records, for each partition, when its leader will next check for lagging followers. It must
 // be initialized before use.
-type Lags map[model.TopicPartition]time.Time
+type LagChecks map[model.TopicPartition]time.Time
 
 // Review records which followers of tp have started or stopped fetching and proposes any resulting
 // ISR change. It does nothing unless leader leads tp. The maxLag argument is that broker's
 // replica.lag.time.max.ms. Review defers work by calling schedule, which must run the callback
 // after the given delay unless the broker has stopped.
 func (x *Replication) Review(
-	leader *Replicas, checks Lags, maxLag time.Duration, tp model.TopicPartition, schedule func(time.Duration, func()),
+	leader *Replicas, checks LagChecks, maxLag time.Duration, tp model.TopicPartition, schedule func(time.Duration, func()),
 ) {
 	p := leader.ledPartition(tp)
 	if p == nil {
@@ -144,7 +144,7 @@ func (x *Replication) Review(
 // checkLag proposes to remove the followers that have lagged for maxLag from tp's ISR. If a follower
 // hasn't lagged for that long yet, it schedules another check.
 func (x *Replication) checkLag(
-	leader *Replicas, checks Lags, maxLag time.Duration, tp model.TopicPartition, schedule func(time.Duration, func()),
+	leader *Replicas, checks LagChecks, maxLag time.Duration, tp model.TopicPartition, schedule func(time.Duration, func()),
 ) {
 	nextCheck := leader.maybeShrinkISR(x.Now(), tp, maxLag)
 	if nextCheck.IsZero() {

@@ -25,7 +25,7 @@ type process struct {
 
 	// Replication and ISR changes.
 	replicas         *Replicas
-	lagChecks        Lags
+	lagChecks        LagChecks
 	sendingProposals bool // a goroutine is sending ISR changes to the controller or to ZooKeeper
 	announcements    *Announcements
 
@@ -64,7 +64,7 @@ func newProcess(b *Broker) *process {
 		cluster:       b.cluster,
 		ctx:           ctx,
 		cancel:        cancel,
-		lagChecks:     Lags{},
+		lagChecks:     LagChecks{},
 		announcements: NewAnnouncements(b.cluster.clock.Now()),
 		listeners:     map[string]net.Listener{},
 		conns:         map[*serverConn]struct{}{},

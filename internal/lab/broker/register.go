@@ -62,7 +62,7 @@ func (proc *process) keepRegistered(firstResult chan<- error) {
 		if err == nil {
 			lastRegistered = id
 			proc.updateIfAlive(func() {
-				proc.replicas.Registered(epoch)
+				proc.replicas.SetBrokerEpoch(epoch)
 				proc.broker.emit(Event{Kind: Registered, Epoch: epoch})
 			})
 		}

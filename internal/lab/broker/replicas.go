@@ -74,8 +74,8 @@ func NewReplicas(id int32, disk *Disk, fileDeleteDelay time.Duration) *Replicas 
 	}
 }
 
-// Registered sets the broker epoch after the broker has registered in ZooKeeper.
-func (r *Replicas) Registered(epoch int64) { r.brokerEpoch = epoch }
+// SetBrokerEpoch sets the broker epoch after the broker has registered in ZooKeeper.
+func (r *Replicas) SetBrokerEpoch(epoch int64) { r.brokerEpoch = epoch }
 
 // ShutDown marks the broker as shutting down. Replicas that become followers afterwards won't fetch.
 func (r *Replicas) ShutDown() { r.shuttingDown = true }

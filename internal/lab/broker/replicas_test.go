@@ -151,7 +151,7 @@ func stopCodes(resp kmsg.Response) (int16, []int16) {
 func newReplicas(t *testing.T, dirs int) *Replicas {
 	t.Helper()
 	r := NewReplicas(1, NewDisk("d", dirs), time.Minute)
-	r.Registered(100)
+	r.SetBrokerEpoch(100)
 	resp := r.Handle(epoch0, request{8, 5, 100}.updateMetadata(2, []int32{1, 2, 3}))
 	if code := resp.(*kmsg.UpdateMetadataResponse).ErrorCode; code != 0 {
 		t.Fatalf("UpdateMetadata is answered with %d", code)

@@ -16,9 +16,9 @@ import (
 type Memory struct {
 	Epoch int64 // the original broker's epoch
 
-	// Told holds the frames of the controller's requests that the original broker has executed.
+	// Requests holds the frames of the controller's requests that the original broker has executed.
 	// Resume consumes them.
-	Told net.Buffers
+	Requests net.Buffers
 
 	inFlight []*Proposal // see Broker.Await
 }
@@ -42,8 +42,8 @@ func (c *Cluster) Resume(memories map[int32]*Memory, resumed func(), state func(
 
 func (b *Broker) resume(m *Memory, state func(model.TopicPartition) *model.LeaderAndIsr) error {
 	r := b.process.replicas
-	r.Registered(m.Epoch)
-	if err := b.replay(&m.Told); err != nil {
+	r.SetBrokerEpoch(m.Epoch)
+	if err := b.replay(&m.Requests); err != nil {
 		return fmt.Errorf("tell broker %d what it knew: %w", b.id, err)
 	}
 
@@ -148,7 +148,7 @@ func (call *inheritedCall) complete(response model.Response) {
 	b := call.broker
 	b.cluster.update(func() {
 		if b.process != nil {
-			_, rolledBack := b.process.replicas.Decided(call.batch, call.decisions)
+			_, rolledBack := b.process.replicas.ApplyDecisions(call.batch, call.decisions)
 			b.cluster.touched = append(b.cluster.touched, rolledBack...)
 		}
 	})

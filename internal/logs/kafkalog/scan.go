@@ -63,7 +63,7 @@ func (r *fileReader) parseLines(ctx context.Context, lines *userfile.Lines, put 
 		switch {
 		case err == io.EOF:
 			return nil, nil
-		case limit.Passed(err):
+		case limit.Exceeded(err):
 			return nil, err
 		case err != nil:
 			return err, nil // the file is damaged from here on

@@ -173,7 +173,7 @@ func decodeToolFile(text []byte, file any) error {
 
 // explainDecodeError rewords a JSON decoder's error for the user, without the names of Go types.
 func explainDecodeError(text []byte, err error) error {
-	if limit.Passed(err) {
+	if limit.Exceeded(err) {
 		return err
 	}
 	if _, ok := errors.AsType[*json.SyntaxError](err); ok {

@@ -126,7 +126,7 @@ func FuzzJSON(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		var got, want any
 		err := userfile.NewJSONDecoder(strings.NewReader(text)).Decode(&got)
-		if json.NewDecoder(strings.NewReader(text)).Decode(&want); !limit.Passed(err) && !reflect.DeepEqual(got, want) {
+		if json.NewDecoder(strings.NewReader(text)).Decode(&want); !limit.Exceeded(err) && !reflect.DeepEqual(got, want) {
 			t.Errorf("%v, want %v", got, want)
 		}
 	})

@@ -101,9 +101,9 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("too large: kstate's limit for %s is %s", e.Limit.Of, e.Limit)
 }
 
-// Passed reports whether err is or wraps an *Error, meaning that a limit was exceeded. Readers may
+// Exceeded reports whether err is or wraps an *Error, meaning that a limit was exceeded. Readers may
 // skip corrupt data but should stop at this error.
-func Passed(err error) bool {
+func Exceeded(err error) bool {
 	_, ok := errors.AsType[*Error](err)
 	return ok
 }

@@ -15,7 +15,7 @@ func TestTheManualStatesEachLimit(t *testing.T) {
 	table := "|---|---|\n"
 	for _, l := range All {
 		table += fmt.Sprintf("| %s | %s |\n", l.Of, l)
-		if l.Check(l.Max) != nil || !Passed(fmt.Errorf("a file: %w", l.Check(l.Max+1))) {
+		if l.Check(l.Max) != nil || !Exceeded(fmt.Errorf("a file: %w", l.Check(l.Max+1))) {
 			t.Errorf("%s does not end at %d", l.Of, l.Max)
 		}
 	}

@@ -157,7 +157,7 @@ func (e *damageError) Error() string {
 // damaged converts err to a damageError for format. It returns err unchanged if a limit was exceeded
 // or an enclosing format has already failed, so the outermost damage is the one that is reported.
 func damaged(format Format, err error) error {
-	if _, isDamage := errors.AsType[*damageError](err); isDamage || limit.Passed(err) {
+	if _, isDamage := errors.AsType[*damageError](err); isDamage || limit.Exceeded(err) {
 		return err
 	}
 	return &damageError{format, withoutPath(err)}

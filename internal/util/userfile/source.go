@@ -181,7 +181,7 @@ func (v *singleFileVisitor[T]) visit(f *File) error {
 
 	// Keep walking after an ordinary error, because finding a second file takes precedence over it.
 	v.result, v.readErr = v.read(f)
-	if limit.Passed(v.readErr) {
+	if limit.Exceeded(v.readErr) {
 		return v.readErr
 	}
 	return nil

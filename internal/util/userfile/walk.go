@@ -259,7 +259,7 @@ func (w *walk) walkCompressed(at place, in *bufio.Reader, format Format) (more b
 // reportError passes err to visit as an unreadable File. If err means that a limit was exceeded, it
 // returns err instead, which ends the walk.
 func (w *walk) reportError(at place, err error) error {
-	if limit.Passed(err) {
+	if limit.Exceeded(err) {
 		return err
 	}
 	return w.visit(&File{Name: at.name, Err: withoutPath(err), origin: at.origin, walk: w})

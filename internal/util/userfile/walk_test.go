@@ -108,10 +108,10 @@ func TestABombIsRefusedBeforeItIsUnpacked(t *testing.T) {
 	w := zip.NewWriter(&b)
 	w.CreateRaw(&zip.FileHeader{Name: "x", Method: zip.Deflate, UncompressedSize64: 3 << 30})
 	w.Close()
-	if _, err := Read(stream(b.String()), limit.Tree); !limit.Passed(err) {
+	if _, err := Read(stream(b.String()), limit.Tree); !limit.Exceeded(err) {
 		t.Error(err)
 	}
-	if err := NewJSONDecoder(strings.NewReader(strings.Repeat(`{"[":`, 1001))).Decode(new(any)); !limit.Passed(err) {
+	if err := NewJSONDecoder(strings.NewReader(strings.Repeat(`{"[":`, 1001))).Decode(new(any)); !limit.Exceeded(err) {
 		t.Error(err)
 	}
 }

@@ -80,7 +80,7 @@ func (d *Dir) At(zxid int64) (*State, []Anomaly, error) {
 		}
 		s, damage := d.snapshots[i].load()
 		if damage != nil {
-			if limit.Passed(damage.cause) {
+			if limit.Exceeded(damage.cause) {
 				return nil, nil, fmt.Errorf("%s: %w", damage.File, damage.cause)
 			}
 			damaged = append(damaged, *damage)

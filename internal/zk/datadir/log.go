@@ -66,7 +66,7 @@ func (f *file) open(trustPadding func(lastZxid int64) bool) (r *logReader, damag
 	if in == nil {
 		return nil, nil, err
 	}
-	if limit.Passed(err) {
+	if limit.Exceeded(err) {
 		in.Close()
 		return nil, nil, err
 	}

@@ -69,7 +69,7 @@ func (s *logScan) readLog(f *file, nextLogZxid int64) error {
 	// If the next log continues without a gap, no records can be hidden behind the padding.
 	trustPadding := func(lastZxid int64) bool { return lastZxid+1 == nextLogZxid }
 	r, damage, err := f.open(trustPadding)
-	if limit.Passed(err) {
+	if limit.Exceeded(err) {
 		return fmt.Errorf("%s: %w", f.path, err)
 	}
 	if err != nil {
