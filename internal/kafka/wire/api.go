@@ -44,11 +44,11 @@ const (
 //     immediately. Later, answer converts the controller's reply to a response, returning false if
 //     the reply is for a different kind of request.
 type api struct {
-	key, min, max int16
-	relay         bool // the request is forwarded to a broker
-	local         func(*call) kmsg.Response
-	ask           func(*call) (model.Request, kmsg.Response)
-	answer        func(*call, model.Response) (kmsg.Response, bool)
+	key, minVersion, maxVersion int16
+	relay                       bool // the request is forwarded to a broker
+	local                       func(*call) kmsg.Response
+	toController                func(*call) (model.Request, kmsg.Response)
+	toClient                    func(*call, model.Response) (kmsg.Response, bool)
 }
 
 // unsupportedAPI stands for a request type or version that the server doesn't handle.
@@ -88,10 +88,10 @@ func servedAPIs() []api {
 func localAPI[Q kmsg.Request](minVersion, maxVersion int16, respond func(*call, Q) kmsg.Response) api {
 	var zero Q
 	return api{
-		key:   zero.Key(),
-		min:   minVersion,
-		max:   maxVersion,
-		local: func(c *call) kmsg.Response { return respond(c, c.request.(Q)) },
+		key:        zero.Key(),
+		minVersion: minVersion,
+		maxVersion: maxVersion,
+		local:      func(c *call) kmsg.Response { return respond(c, c.request.(Q)) },
 	}
 }
 
@@ -103,11 +103,11 @@ func controllerAPI[Q kmsg.Request, A model.Response](
 ) api {
 	var zero Q
 	return api{
-		key: zero.Key(),
-		min: minVersion,
-		max: maxVersion,
-		ask: func(c *call) (model.Request, kmsg.Response) { return ask(c, c.request.(Q)) },
-		answer: func(c *call, response model.Response) (kmsg.Response, bool) {
+		key:          zero.Key(),
+		minVersion:   minVersion,
+		maxVersion:   maxVersion,
+		toController: func(c *call) (model.Request, kmsg.Response) { return ask(c, c.request.(Q)) },
+		toClient: func(c *call, response model.Response) (kmsg.Response, bool) {
 			typed, ok := response.(A)
 			if !ok {
 				return nil, false

@@ -11,8 +11,8 @@ import (
 func allocateProducerIDsAPI() api {
 	return controllerAPI(0, 0,
 		func(c *call, q *kmsg.AllocateProducerIDsRequest) (model.Request, kmsg.Response) {
-			if !c.mayCluster(security.ClusterAction) {
-				return nil, errorResponse(q, clusterDenied, clusterDeniedText)
+			if !c.allowedOnCluster(security.ClusterAction) {
+				return nil, errorResponse(q, clusterDeniedCode, clusterDeniedText)
 			}
 			return &model.AllocateProducerIDs{BrokerID: q.BrokerID, BrokerEpoch: q.BrokerEpoch}, nil
 		},

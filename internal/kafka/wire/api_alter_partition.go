@@ -11,12 +11,12 @@ import (
 // identifies topics by ID. Version 3 adds a broker epoch for each member of the ISR, which a
 // ZooKeeper-mode controller ignores.
 func alterPartitionAPI() api {
-	return controllerAPI(0, 3, askAlterPartition, answerAlterPartition)
+	return controllerAPI(0, 3, alterPartitionToController, alterPartitionToClient)
 }
 
-func askAlterPartition(c *call, q *kmsg.AlterPartitionRequest) (model.Request, kmsg.Response) {
-	if !c.mayCluster(security.ClusterAction) {
-		return nil, errorResponse(q, clusterDenied, clusterDeniedText)
+func alterPartitionToController(c *call, q *kmsg.AlterPartitionRequest) (model.Request, kmsg.Response) {
+	if !c.allowedOnCluster(security.ClusterAction) {
+		return nil, errorResponse(q, clusterDeniedCode, clusterDeniedText)
 	}
 
 	request := &model.AlterPartition{Version: q.Version, BrokerID: q.BrokerID, BrokerEpoch: q.BrokerEpoch}
@@ -44,7 +44,7 @@ func askAlterPartition(c *call, q *kmsg.AlterPartitionRequest) (model.Request, k
 	return request, nil
 }
 
-func answerAlterPartition(_ *call, q *kmsg.AlterPartitionRequest, a *model.AlterPartitionResponse) kmsg.Response {
+func alterPartitionToClient(_ *call, q *kmsg.AlterPartitionRequest, a *model.AlterPartitionResponse) kmsg.Response {
 	topicOf := func(r *model.AlterPartitionResult) string { return r.Topic }
 	if q.Version >= 2 {
 		topicOf = func(r *model.AlterPartitionResult) string { return string(r.TopicID[:]) }

@@ -12,11 +12,11 @@ import (
 // alterPartitionReassignmentsAPI handles AlterPartitionReassignments. A null replica list cancels a
 // reassignment. If a partition is listed twice, its last entry counts.
 func alterPartitionReassignmentsAPI() api {
-	return controllerAPI(0, 0, askAlterReassignments, answerAlterReassignments)
+	return controllerAPI(0, 0, alterReassignmentsToController, alterReassignmentsToClient)
 }
 
-func askAlterReassignments(c *call, q *kmsg.AlterPartitionAssignmentsRequest) (model.Request, kmsg.Response) {
-	if !c.mayCluster(security.Alter) {
+func alterReassignmentsToController(c *call, q *kmsg.AlterPartitionAssignmentsRequest) (model.Request, kmsg.Response) {
+	if !c.allowedOnCluster(security.Alter) {
 		return nil, deniedReassignments(q)
 	}
 
@@ -39,7 +39,7 @@ func askAlterReassignments(c *call, q *kmsg.AlterPartitionAssignmentsRequest) (m
 	return &model.AlterPartitionReassignments{Partitions: targets}, nil
 }
 
-func answerAlterReassignments(_ *call, q *kmsg.AlterPartitionAssignmentsRequest, a *model.AlterPartitionReassignmentsResponse) kmsg.Response {
+func alterReassignmentsToClient(_ *call, q *kmsg.AlterPartitionAssignmentsRequest, a *model.AlterPartitionReassignmentsResponse) kmsg.Response {
 	out := q.ResponseKind().(*kmsg.AlterPartitionAssignmentsResponse)
 	out.ErrorCode = int16(a.Error)
 	out.ErrorMessage = errorMessage(a.Error, "")
@@ -63,7 +63,7 @@ func answerAlterReassignments(_ *call, q *kmsg.AlterPartitionAssignmentsRequest,
 // for each partition. Kafka: AlterPartitionReassignmentsRequest.getErrorResponse.
 func deniedReassignments(q *kmsg.AlterPartitionAssignmentsRequest) kmsg.Response {
 	out := q.ResponseKind().(*kmsg.AlterPartitionAssignmentsResponse)
-	out.ErrorCode = clusterDenied
+	out.ErrorCode = clusterDeniedCode
 	out.ErrorMessage = clusterDeniedText
 
 	for _, topic := range q.Topics {
@@ -72,7 +72,7 @@ func deniedReassignments(q *kmsg.AlterPartitionAssignmentsRequest) kmsg.Response
 		for _, partition := range topic.Partitions {
 			p := kmsg.NewAlterPartitionAssignmentsResponseTopicPartition()
 			p.Partition = partition.Partition
-			p.ErrorCode = clusterDenied
+			p.ErrorCode = clusterDeniedCode
 			p.ErrorMessage = clusterDeniedText
 			t.Partitions = append(t.Partitions, p)
 		}

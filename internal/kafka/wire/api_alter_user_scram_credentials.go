@@ -22,7 +22,7 @@ func alterUserScramCredentialsAPI() api {
 			change := changes[user]
 			code, text := change.refused, change.why
 			switch {
-			case !c.mayCluster(security.Alter):
+			case !c.allowedOnCluster(security.Alter):
 				code, text = model.ErrClusterAuthorizationFailed, *clusterDeniedText
 			case code == model.ErrNone:
 				code, text = c.conn.server.opt.AlterScram(user, change.credentials)

@@ -42,8 +42,8 @@ const emptyLogDir = "/kstate-has-no-logs"
 func describeLogDirsAPI() api {
 	return localAPI(0, 4, func(c *call, q *kmsg.DescribeLogDirsRequest) kmsg.Response {
 		out := q.ResponseKind().(*kmsg.DescribeLogDirsResponse)
-		if !c.mayCluster(security.Describe) {
-			out.ErrorCode = clusterDenied
+		if !c.allowedOnCluster(security.Describe) {
+			out.ErrorCode = clusterDeniedCode
 			return out
 		}
 
@@ -103,7 +103,7 @@ func fetchAPI() api {
 // noPartitionError returns the error code for an attempt to write or read a partition here. A
 // missing permission takes precedence, but isn't checked if the request has only the topic's ID.
 func (c *call) noPartitionError(op security.Operation, topic string) int16 {
-	if topic != "" && !c.mayTopic(op, topic) {
+	if topic != "" && !c.allowedOnTopic(op, topic) {
 		return int16(model.ErrTopicAuthorizationFailed)
 	}
 	return int16(model.ErrNotLeaderOrFollower)

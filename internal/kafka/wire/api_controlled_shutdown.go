@@ -12,12 +12,12 @@ const unknownBrokerEpoch = -1
 
 // controlledShutdownAPI handles ControlledShutdown.
 func controlledShutdownAPI() api {
-	return controllerAPI(0, 3, askControlledShutdown, answerControlledShutdown)
+	return controllerAPI(0, 3, controlledShutdownToController, controlledShutdownToClient)
 }
 
-func askControlledShutdown(c *call, q *kmsg.ControlledShutdownRequest) (model.Request, kmsg.Response) {
-	if !c.mayCluster(security.ClusterAction) {
-		return nil, errorResponse(q, clusterDenied, clusterDeniedText)
+func controlledShutdownToController(c *call, q *kmsg.ControlledShutdownRequest) (model.Request, kmsg.Response) {
+	if !c.allowedOnCluster(security.ClusterAction) {
+		return nil, errorResponse(q, clusterDeniedCode, clusterDeniedText)
 	}
 
 	request := &model.ControlledShutdown{BrokerID: q.BrokerID, BrokerEpoch: q.BrokerEpoch}
@@ -27,7 +27,7 @@ func askControlledShutdown(c *call, q *kmsg.ControlledShutdownRequest) (model.Re
 	return request, nil
 }
 
-func answerControlledShutdown(_ *call, q *kmsg.ControlledShutdownRequest, a *model.ControlledShutdownResponse) kmsg.Response {
+func controlledShutdownToClient(_ *call, q *kmsg.ControlledShutdownRequest, a *model.ControlledShutdownResponse) kmsg.Response {
 	out := q.ResponseKind().(*kmsg.ControlledShutdownResponse)
 	out.ErrorCode = int16(a.Error)
 	for _, tp := range a.Remaining {

@@ -9,16 +9,16 @@ import (
 
 // createPartitionsAPI handles CreatePartitions. Kafka: KafkaApis.handleCreatePartitionsRequest.
 func createPartitionsAPI() api {
-	return controllerAPI(0, 3, askCreatePartitions, answerCreatePartitions)
+	return controllerAPI(0, 3, createPartitionsToController, createPartitionsToClient)
 }
 
-func askCreatePartitions(c *call, q *kmsg.CreatePartitionsRequest) (model.Request, kmsg.Response) {
+func createPartitionsToController(c *call, q *kmsg.CreatePartitionsRequest) (model.Request, kmsg.Response) {
 	request := &model.CreatePartitions{
 		Mutation:     model.Mutation{Strict: q.Version >= strictCreatePartitions, TimeoutMillis: q.TimeoutMillis},
 		ValidateOnly: q.ValidateOnly,
 	}
 	for _, t := range q.Topics {
-		topic := model.GrownTopic{Topic: t.Topic, Count: t.Count, Denied: !c.mayTopic(security.Alter, t.Topic)}
+		topic := model.GrownTopic{Topic: t.Topic, Count: t.Count, Denied: !c.allowedOnTopic(security.Alter, t.Topic)}
 
 		// A null assignment lets the controller choose the replicas, so an empty one must not become nil.
 		if t.Assignment != nil {
@@ -32,7 +32,7 @@ func askCreatePartitions(c *call, q *kmsg.CreatePartitionsRequest) (model.Reques
 	return request, nil
 }
 
-func answerCreatePartitions(_ *call, q *kmsg.CreatePartitionsRequest, a *model.CreatePartitionsResponse) kmsg.Response {
+func createPartitionsToClient(_ *call, q *kmsg.CreatePartitionsRequest, a *model.CreatePartitionsResponse) kmsg.Response {
 	out := q.ResponseKind().(*kmsg.CreatePartitionsResponse)
 	out.ThrottleMillis = a.ThrottleMillis
 

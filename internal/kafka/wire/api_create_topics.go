@@ -19,25 +19,25 @@ const (
 // and from version 7 on it includes the topic's ID. The topic's configs are left out, because a
 // client can query a broker for them. Kafka: KafkaApis.handleCreateTopicsRequest.
 func createTopicsAPI() api {
-	return controllerAPI(0, 7, askCreateTopics, answerCreateTopics)
+	return controllerAPI(0, 7, createTopicsToController, createTopicsToClient)
 }
 
-func askCreateTopics(c *call, q *kmsg.CreateTopicsRequest) (model.Request, kmsg.Response) {
+func createTopicsToController(c *call, q *kmsg.CreateTopicsRequest) (model.Request, kmsg.Response) {
 	request := &model.CreateTopics{
 		Mutation:     model.Mutation{Strict: q.Version >= strictCreateTopics, TimeoutMillis: q.TimeoutMillis},
 		ValidateOnly: q.ValidateOnly,
 	}
 
-	mayCreateAny := c.mayCluster(security.Create)
+	mayCreateAny := c.allowedOnCluster(security.Create)
 	for i := range q.Topics {
 		t := newTopic(&q.Topics[i])
-		t.Denied = !mayCreateAny && !c.mayTopic(security.Create, t.Topic)
+		t.Denied = !mayCreateAny && !c.allowedOnTopic(security.Create, t.Topic)
 		request.Topics = append(request.Topics, t)
 	}
 	return request, nil
 }
 
-func answerCreateTopics(_ *call, q *kmsg.CreateTopicsRequest, a *model.CreateTopicsResponse) kmsg.Response {
+func createTopicsToClient(_ *call, q *kmsg.CreateTopicsRequest, a *model.CreateTopicsResponse) kmsg.Response {
 	out := q.ResponseKind().(*kmsg.CreateTopicsResponse)
 	out.ThrottleMillis = a.ThrottleMillis
 

@@ -12,10 +12,10 @@ import (
 // deleteTopicsAPI handles DeleteTopics. Up to version 5 a request lists topic names. From version 6
 // on, each topic has either a name or an ID. Kafka: KafkaApis.handleDeleteTopicsRequest.
 func deleteTopicsAPI() api {
-	return controllerAPI(0, 6, askDeleteTopics, answerDeleteTopics)
+	return controllerAPI(0, 6, deleteTopicsToController, deleteTopicsToClient)
 }
 
-func askDeleteTopics(c *call, q *kmsg.DeleteTopicsRequest) (model.Request, kmsg.Response) {
+func deleteTopicsToController(c *call, q *kmsg.DeleteTopicsRequest) (model.Request, kmsg.Response) {
 	request := &model.DeleteTopics{
 		Mutation: model.Mutation{Strict: q.Version >= strictDeleteTopics, TimeoutMillis: q.TimeoutMillis},
 		Version:  q.Version,
@@ -39,7 +39,7 @@ func askDeleteTopics(c *call, q *kmsg.DeleteTopicsRequest) (model.Request, kmsg.
 	return request, nil
 }
 
-func answerDeleteTopics(_ *call, q *kmsg.DeleteTopicsRequest, a *model.DeleteTopicsResponse) kmsg.Response {
+func deleteTopicsToClient(_ *call, q *kmsg.DeleteTopicsRequest, a *model.DeleteTopicsResponse) kmsg.Response {
 	out := q.ResponseKind().(*kmsg.DeleteTopicsResponse)
 	out.ThrottleMillis = a.ThrottleMillis
 
@@ -78,8 +78,8 @@ func topicAccess(c *call, topics []model.TopicOrID) []model.TopicAccess {
 		}
 		access[i] = model.TopicAccess{
 			Topic:    name,
-			Describe: c.mayTopic(security.Describe, name),
-			Delete:   c.mayTopic(security.Delete, name),
+			Describe: c.allowedOnTopic(security.Describe, name),
+			Delete:   c.allowedOnTopic(security.Delete, name),
 		}
 	}
 	return access

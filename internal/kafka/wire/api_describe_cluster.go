@@ -19,10 +19,10 @@ const (
 // arrived. It names the controller only if that is one of them.
 // Kafka: AuthHelper.computeDescribeClusterResponse.
 func describeClusterAPI() api {
-	return localAPI(0, 1, answerDescribeCluster)
+	return localAPI(0, 1, describeClusterResponse)
 }
 
-func answerDescribeCluster(c *call, q *kmsg.DescribeClusterRequest) kmsg.Response {
+func describeClusterResponse(c *call, q *kmsg.DescribeClusterRequest) kmsg.Response {
 	out := q.ResponseKind().(*kmsg.DescribeClusterResponse)
 	if q.Version >= 1 && q.EndpointType != brokerEndpointType {
 		code := errUnsupportedEndpointType
@@ -40,8 +40,8 @@ func answerDescribeCluster(c *call, q *kmsg.DescribeClusterRequest) kmsg.Respons
 	out.ClusterID = c.cluster.ClusterID
 	if q.IncludeClusterAuthorizedOperations {
 		out.ClusterAuthorizedOperations = 0 // kmsg's default means "not requested"
-		if c.mayCluster(security.Describe) {
-			out.ClusterAuthorizedOperations = c.operations(security.Cluster, security.ClusterName)
+		if c.allowedOnCluster(security.Describe) {
+			out.ClusterAuthorizedOperations = c.authorizedOperations(security.Cluster, security.ClusterName)
 		}
 	}
 

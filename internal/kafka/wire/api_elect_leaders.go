@@ -12,10 +12,10 @@ import (
 // electLeadersAPI handles ElectLeaders. Version 0 has only the preferred election, and no top-level
 // error. Kafka: KafkaApis.handleElectLeaders.
 func electLeadersAPI() api {
-	return controllerAPI(0, 2, askElectLeaders, answerElectLeaders)
+	return controllerAPI(0, 2, electLeadersToController, electLeadersToClient)
 }
 
-func askElectLeaders(c *call, q *kmsg.ElectLeadersRequest) (model.Request, kmsg.Response) {
+func electLeadersToController(c *call, q *kmsg.ElectLeadersRequest) (model.Request, kmsg.Response) {
 	// A null list means all partitions, so an empty one must not become nil.
 	var partitions []model.TopicPartition
 	if q.Topics != nil {
@@ -28,7 +28,7 @@ func askElectLeaders(c *call, q *kmsg.ElectLeadersRequest) (model.Request, kmsg.
 	}
 	partitions = distinct(partitions)
 
-	if !c.mayCluster(security.Alter) {
+	if !c.allowedOnCluster(security.Alter) {
 		return nil, refusedElections(q, partitions, model.ErrClusterAuthorizationFailed, "")
 	}
 
@@ -42,7 +42,7 @@ func askElectLeaders(c *call, q *kmsg.ElectLeadersRequest) (model.Request, kmsg.
 		"the election type is neither 0 (preferred) nor 1 (unclean)")
 }
 
-func answerElectLeaders(_ *call, q *kmsg.ElectLeadersRequest, a *model.ElectLeadersResponse) kmsg.Response {
+func electLeadersToClient(_ *call, q *kmsg.ElectLeadersRequest, a *model.ElectLeadersResponse) kmsg.Response {
 	// If the request is for all partitions, the response omits those that needed no election.
 	results := a.Results
 	if q.Topics == nil {

@@ -10,12 +10,12 @@ import (
 // listPartitionReassignmentsAPI handles ListPartitionReassignments. A null topic list means all
 // partitions.
 func listPartitionReassignmentsAPI() api {
-	return controllerAPI(0, 0, askListReassignments, answerListReassignments)
+	return controllerAPI(0, 0, listReassignmentsToController, listReassignmentsToClient)
 }
 
-func askListReassignments(c *call, q *kmsg.ListPartitionReassignmentsRequest) (model.Request, kmsg.Response) {
-	if !c.mayCluster(security.Describe) {
-		return nil, errorResponse(q, clusterDenied, clusterDeniedText)
+func listReassignmentsToController(c *call, q *kmsg.ListPartitionReassignmentsRequest) (model.Request, kmsg.Response) {
+	if !c.allowedOnCluster(security.Describe) {
+		return nil, errorResponse(q, clusterDeniedCode, clusterDeniedText)
 	}
 	if q.Topics == nil {
 		return &model.ListPartitionReassignments{All: true}, nil
@@ -30,7 +30,7 @@ func askListReassignments(c *call, q *kmsg.ListPartitionReassignmentsRequest) (m
 	return &model.ListPartitionReassignments{Partitions: distinct(partitions)}, nil
 }
 
-func answerListReassignments(_ *call, q *kmsg.ListPartitionReassignmentsRequest, a *model.ListPartitionReassignmentsResponse) kmsg.Response {
+func listReassignmentsToClient(_ *call, q *kmsg.ListPartitionReassignmentsRequest, a *model.ListPartitionReassignmentsResponse) kmsg.Response {
 	out := q.ResponseKind().(*kmsg.ListPartitionReassignmentsResponse)
 	out.ErrorCode = int16(a.Error)
 	out.ErrorMessage = errorMessage(a.Error, "")

@@ -18,10 +18,10 @@ const firstMetadataByID = 12
 // deleted. Topics are never created automatically. Kafka: KafkaApis.handleTopicMetadataRequest,
 // ZkMetadataCache.
 func metadataAPI() api {
-	return localAPI(0, 12, answerMetadata)
+	return localAPI(0, 12, metadataResponse)
 }
 
-func answerMetadata(c *call, q *kmsg.MetadataRequest) kmsg.Response {
+func metadataResponse(c *call, q *kmsg.MetadataRequest) kmsg.Response {
 	out := q.ResponseKind().(*kmsg.MetadataResponse)
 	if !validMetadataRequest(q) {
 		for i := range q.Topics {
@@ -114,7 +114,7 @@ func (m *metadataBuilder) topics(q *kmsg.MetadataRequest) []kmsg.MetadataRespons
 func (m *metadataBuilder) allTopics() []kmsg.MetadataResponseTopic {
 	var out []kmsg.MetadataResponseTopic
 	for t := range m.cluster.View.Topics() {
-		if !m.call.mayTopic(security.Describe, t.Name) {
+		if !m.call.allowedOnTopic(security.Describe, t.Name) {
 			continue
 		}
 		if entry, ok := m.topic(t); ok {
@@ -126,7 +126,7 @@ func (m *metadataBuilder) allTopics() []kmsg.MetadataResponseTopic {
 
 func (m *metadataBuilder) topicByName(name string) kmsg.MetadataResponseTopic {
 	// The permission is checked first, so that the response doesn't reveal whether the topic exists.
-	if !m.call.mayTopic(security.Describe, name) {
+	if !m.call.allowedOnTopic(security.Describe, name) {
 		t := kmsg.NewMetadataResponseTopic()
 		t.Topic = &name
 		t.ErrorCode = int16(model.ErrTopicAuthorizationFailed)
@@ -164,7 +164,7 @@ func (m *metadataBuilder) topicsByID(requested []kmsg.MetadataRequestTopic) []km
 
 		t, ok := m.topic(byID[id])
 		code := model.ErrUnknownTopicID
-		if ok && !m.call.mayTopic(security.Describe, *t.Topic) { // IDs are not secret, but names are
+		if ok && !m.call.allowedOnTopic(security.Describe, *t.Topic) { // IDs are not secret, but names are
 			ok, code = false, model.ErrTopicAuthorizationFailed
 		}
 		if !ok {
@@ -255,8 +255,8 @@ func (m *metadataBuilder) isRegistered(id int32) bool {
 func (m *metadataBuilder) addAuthorizedOperations(q *kmsg.MetadataRequest, out *kmsg.MetadataResponse) {
 	if q.IncludeClusterAuthorizedOperations {
 		out.AuthorizedOperations = 0 // kmsg's default means "not requested"
-		if m.call.mayCluster(security.Describe) {
-			out.AuthorizedOperations = m.call.operations(security.Cluster, security.ClusterName)
+		if m.call.allowedOnCluster(security.Describe) {
+			out.AuthorizedOperations = m.call.authorizedOperations(security.Cluster, security.ClusterName)
 		}
 	}
 
@@ -267,7 +267,7 @@ func (m *metadataBuilder) addAuthorizedOperations(q *kmsg.MetadataRequest, out *
 		t := &out.Topics[i]
 		denied := t.ErrorCode == int16(model.ErrTopicAuthorizationFailed)
 		if !denied && t.Topic != nil && len(t.Partitions) > 0 {
-			t.AuthorizedOperations = m.call.operations(security.Topic, *t.Topic)
+			t.AuthorizedOperations = m.call.authorizedOperations(security.Topic, *t.Topic)
 		}
 	}
 }

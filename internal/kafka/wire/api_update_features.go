@@ -9,12 +9,12 @@ import (
 
 // updateFeaturesAPI handles UpdateFeatures.
 func updateFeaturesAPI() api {
-	return controllerAPI(0, 2, askUpdateFeatures, answerUpdateFeatures)
+	return controllerAPI(0, 2, updateFeaturesToController, updateFeaturesToClient)
 }
 
-func askUpdateFeatures(c *call, q *kmsg.UpdateFeaturesRequest) (model.Request, kmsg.Response) {
-	if !c.mayCluster(security.Alter) {
-		return nil, errorResponse(q, clusterDenied, clusterDeniedText)
+func updateFeaturesToController(c *call, q *kmsg.UpdateFeaturesRequest) (model.Request, kmsg.Response) {
+	if !c.allowedOnCluster(security.Alter) {
+		return nil, errorResponse(q, clusterDeniedCode, clusterDeniedText)
 	}
 
 	request := &model.UpdateFeatures{}
@@ -28,7 +28,7 @@ func askUpdateFeatures(c *call, q *kmsg.UpdateFeaturesRequest) (model.Request, k
 	return request, nil
 }
 
-func answerUpdateFeatures(_ *call, q *kmsg.UpdateFeaturesRequest, a *model.UpdateFeaturesResponse) kmsg.Response {
+func updateFeaturesToClient(_ *call, q *kmsg.UpdateFeaturesRequest, a *model.UpdateFeaturesResponse) kmsg.Response {
 	out := q.ResponseKind().(*kmsg.UpdateFeaturesResponse)
 	out.ErrorCode = int16(a.Error)
 	out.ErrorMessage = errorMessage(a.Error, a.Message)

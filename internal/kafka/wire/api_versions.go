@@ -50,7 +50,7 @@ func unsupportedApiVersions() kmsg.Response {
 func apiVersion(a api) kmsg.ApiVersionsResponseApiKey {
 	k := kmsg.NewApiVersionsResponseApiKey()
 	k.ApiKey = a.key
-	k.MinVersion = a.min
-	k.MaxVersion = a.max
+	k.MinVersion = a.minVersion
+	k.MaxVersion = a.maxVersion
 	return k
 }

@@ -10,8 +10,8 @@ import (
 	"kstate/model"
 )
 
-// may reports whether the client may perform op on a resource. Kafka: AuthHelper.authorize.
-func (c *call) may(op security.Operation, resource security.ResourceType, name string) bool {
+// allowed reports whether the client may perform op on a resource. Kafka: AuthHelper.authorize.
+func (c *call) allowed(op security.Operation, resource security.ResourceType, name string) bool {
 	return c.rules == nil || c.rules.Allows(security.Request{
 		Principal: security.Principal(c.user),
 		Host:      c.host(),
@@ -21,12 +21,12 @@ func (c *call) may(op security.Operation, resource security.ResourceType, name s
 	})
 }
 
-func (c *call) mayCluster(op security.Operation) bool {
-	return c.may(op, security.Cluster, security.ClusterName)
+func (c *call) allowedOnCluster(op security.Operation) bool {
+	return c.allowed(op, security.Cluster, security.ClusterName)
 }
 
-func (c *call) mayTopic(op security.Operation, topic string) bool {
-	return c.may(op, security.Topic, topic)
+func (c *call) allowedOnTopic(op security.Operation, topic string) bool {
+	return c.allowed(op, security.Topic, topic)
 }
 
 // host returns the client's address without its port.
@@ -38,14 +38,14 @@ func (c *call) host() string {
 	return host
 }
 
-// operations returns the operations that the client may perform on a resource, as a bit field.
-func (c *call) operations(resource security.ResourceType, name string) int32 {
+// authorizedOperations returns the operations that the client may perform on a resource, as a bit field.
+func (c *call) authorizedOperations(resource security.ResourceType, name string) int32 {
 	return c.rules.Operations(security.Principal(c.user), c.host(), resource, name)
 }
 
-// clusterDenied and clusterDeniedText are Kafka's error code and message for a client that lacks a
+// clusterDeniedCode and clusterDeniedText are Kafka's error code and message for a client that lacks a
 // permission on the cluster.
-const clusterDenied = int16(model.ErrClusterAuthorizationFailed)
+const clusterDeniedCode = int16(model.ErrClusterAuthorizationFailed)
 
 var clusterDeniedText = errorMessage(model.ErrClusterAuthorizationFailed, "Cluster authorization failed.")
 
@@ -69,39 +69,39 @@ func authorizeForwarding(c *call) (denied kmsg.Response, merge responseEdit) {
 		return authorizeConfigs(c)
 
 	case *kmsg.DescribeACLsRequest, *kmsg.DescribeUserSCRAMCredentialsRequest:
-		if !c.mayCluster(security.Describe) {
-			return errorResponse(q, clusterDenied, clusterDeniedText), nil
+		if !c.allowedOnCluster(security.Describe) {
+			return errorResponse(q, clusterDeniedCode, clusterDeniedText), nil
 		}
 
 	case *kmsg.CreateACLsRequest:
-		if !c.mayCluster(security.Alter) {
+		if !c.allowedOnCluster(security.Alter) {
 			out := q.ResponseKind().(*kmsg.CreateACLsResponse)
 			for range q.Creations {
 				r := kmsg.NewCreateACLsResponseResult()
-				r.ErrorCode, r.ErrorMessage = clusterDenied, clusterDeniedText
+				r.ErrorCode, r.ErrorMessage = clusterDeniedCode, clusterDeniedText
 				out.Results = append(out.Results, r)
 			}
 			return out, nil
 		}
 
 	case *kmsg.DeleteACLsRequest:
-		if !c.mayCluster(security.Alter) {
+		if !c.allowedOnCluster(security.Alter) {
 			out := q.ResponseKind().(*kmsg.DeleteACLsResponse)
 			for range q.Filters {
 				r := kmsg.NewDeleteACLsResponseResult()
-				r.ErrorCode, r.ErrorMessage = clusterDenied, clusterDeniedText
+				r.ErrorCode, r.ErrorMessage = clusterDeniedCode, clusterDeniedText
 				out.Results = append(out.Results, r)
 			}
 			return out, nil
 		}
 
 	case *kmsg.DescribeClientQuotasRequest:
-		if !c.mayCluster(security.DescribeConfigs) {
-			return errorResponse(q, clusterDenied, clusterDeniedText), nil
+		if !c.allowedOnCluster(security.DescribeConfigs) {
+			return errorResponse(q, clusterDeniedCode, clusterDeniedText), nil
 		}
 
 	case *kmsg.AlterClientQuotasRequest:
-		if !c.mayCluster(security.AlterConfigs) {
+		if !c.allowedOnCluster(security.AlterConfigs) {
 			return refuseAlterClientQuotas(q), nil
 		}
 	}
@@ -118,15 +118,15 @@ func authorizeProducer(c *call, q *kmsg.InitProducerIDRequest) kmsg.Response {
 
 	transactional := q.TransactionalID != nil
 	switch {
-	case transactional && !c.may(security.Write, security.TransactionalID, *q.TransactionalID):
+	case transactional && !c.allowed(security.Write, security.TransactionalID, *q.TransactionalID):
 		out.ErrorCode = int16(errTransactionalIDAuthorizationFailed)
 		return out
 
 	// Other producers need either IdempotentWrite, or Write on at least one topic.
 	case !transactional &&
-		!c.mayCluster(security.IdempotentWrite) &&
+		!c.allowedOnCluster(security.IdempotentWrite) &&
 		!c.rules.AllowsSome(security.Principal(c.user), c.host(), security.Write, security.Topic):
-		out.ErrorCode = clusterDenied
+		out.ErrorCode = clusterDeniedCode
 		return out
 	}
 	return nil
@@ -140,7 +140,7 @@ func authorizeCoordinators(c *call, q *kmsg.FindCoordinatorRequest) (kmsg.Respon
 	}
 
 	if q.Version < firstBatchedFindCoordinator {
-		if c.may(security.Describe, resource, q.CoordinatorKey) {
+		if c.allowed(security.Describe, resource, q.CoordinatorKey) {
 			return nil, nil
 		}
 		out := q.ResponseKind().(*kmsg.FindCoordinatorResponse)
@@ -154,7 +154,7 @@ func authorizeCoordinators(c *call, q *kmsg.FindCoordinatorRequest) (kmsg.Respon
 	var allowed []string
 	var denied []kmsg.FindCoordinatorResponseCoordinator
 	for _, key := range q.CoordinatorKeys {
-		if c.may(security.Describe, resource, key) {
+		if c.allowed(security.Describe, resource, key) {
 			allowed = append(allowed, key)
 			continue
 		}
@@ -183,9 +183,9 @@ func authorizeConfigs(c *call) (kmsg.Response, responseEdit) {
 
 	// recordIfDenied reports whether op is denied on a resource, and if so adds its error to denied.
 	recordIfDenied := func(op security.Operation, kind kmsg.ConfigResourceType, name string) bool {
-		may, code := c.mayCluster(op), model.ErrClusterAuthorizationFailed
+		may, code := c.allowedOnCluster(op), model.ErrClusterAuthorizationFailed
 		if kind == kmsg.ConfigResourceTypeTopic {
-			may, code = c.mayTopic(op, name), model.ErrTopicAuthorizationFailed
+			may, code = c.allowedOnTopic(op, name), model.ErrTopicAuthorizationFailed
 		}
 		if !may {
 			r := kmsg.NewIncrementalAlterConfigsResponseResource()
@@ -245,7 +245,7 @@ func refuseAlterClientQuotas(q *kmsg.AlterClientQuotasRequest) kmsg.Response {
 	out := q.ResponseKind().(*kmsg.AlterClientQuotasResponse)
 	for _, e := range q.Entries {
 		r := kmsg.NewAlterClientQuotasResponseEntry()
-		r.ErrorCode, r.ErrorMessage = clusterDenied, clusterDeniedText
+		r.ErrorCode, r.ErrorMessage = clusterDeniedCode, clusterDeniedText
 		for _, part := range e.Entity {
 			r.Entity = append(r.Entity, kmsg.AlterClientQuotasResponseEntryEntity(part))
 		}

@@ -117,7 +117,7 @@ func (sc *serverConn) poolFor(header []byte) *memoryPool {
 
 	if !sc.identity.pending() &&
 		slices.Contains(brokerOnlyKeys, requestKey(header)) &&
-		c.mayCluster(security.ClusterAction) {
+		c.allowedOnCluster(security.ClusterAction) {
 		return &sc.server.brokerPool
 	}
 	return &sc.server.clientPool

@@ -117,7 +117,7 @@ func TestTheControllerHearsThatAClientHasGone(t *testing.T) {
 func TestCloseHasABound(t *testing.T) {
 	begun, hang := make(chan struct{}), make(chan struct{})
 	ts := newTestServer(t, func(o *ServerOptions) {
-		o.Leave = time.Millisecond
+		o.CloseTimeout = time.Millisecond
 		o.AlterScram = func(string, map[security.Mechanism]string) (model.KafkaError, string) {
 			close(begun)
 			<-hang

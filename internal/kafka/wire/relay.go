@@ -79,7 +79,7 @@ func (s *Server) relayedAPIs() map[int16]api {
 	for _, key := range relayedKeys {
 		if supported, ok := versions[key]; ok {
 			maxDecodable := kmsg.RequestForKey(key).MaxVersion()
-			apis[key] = api{key: key, min: supported.Min, max: min(supported.Max, maxDecodable), relay: true}
+			apis[key] = api{key: key, minVersion: supported.Min, maxVersion: min(supported.Max, maxDecodable), relay: true}
 		}
 	}
 	return apis

@@ -17,8 +17,8 @@ import (
 // Defaults of ServerOptions. Kafka: connections.max.idle.ms.
 const (
 	DefaultMaxUnanswered = 64
-	DefaultIdle          = 10 * time.Minute
-	defaultLeave         = 5 * time.Second
+	DefaultIdleTimeout   = 10 * time.Minute
+	defaultCloseTimeout  = 5 * time.Second
 )
 
 const (
@@ -70,17 +70,17 @@ type ServerOptions struct {
 	// reading from it. The default is 64.
 	MaxUnanswered int
 
-	// Idle is how long an unused connection stays open. The default is 10 min.
-	Idle time.Duration
-	// Timeout is how long a response to a topic change waits for the view to show the change. It is
+	// IdleTimeout is how long an unused connection stays open. The default is 10 min.
+	IdleTimeout time.Duration
+	// ViewTimeout is how long a response to a topic change waits for the view to show the change. It is
 	// short because a paused controller doesn't update the view. The default is 1 s.
-	Timeout time.Duration
+	ViewTimeout time.Duration
 	// Clock is a lab's clock, for Timeout and the connections' deadlines. Nil means the wall clock.
 	Clock *clock.Clock
-	// Handshake limits the TLS and SASL handshakes together. The default is 1 min.
-	Handshake time.Duration
-	// Leave is how long Close waits for responses that are still being built. The default is 5 s.
-	Leave time.Duration
+	// HandshakeTimeout limits the TLS and SASL handshakes together. The default is 1 min.
+	HandshakeTimeout time.Duration
+	// CloseTimeout is how long Close waits for responses that are still being built. The default is 5 s.
+	CloseTimeout time.Duration
 }
 
 func (opt *ServerOptions) setDefaults() {
@@ -90,17 +90,17 @@ func (opt *ServerOptions) setDefaults() {
 	if opt.MaxUnanswered <= 0 {
 		opt.MaxUnanswered = DefaultMaxUnanswered
 	}
-	if opt.Idle <= 0 {
-		opt.Idle = DefaultIdle
+	if opt.IdleTimeout <= 0 {
+		opt.IdleTimeout = DefaultIdleTimeout
 	}
-	if opt.Timeout <= 0 {
-		opt.Timeout = time.Second
+	if opt.ViewTimeout <= 0 {
+		opt.ViewTimeout = time.Second
 	}
-	if opt.Handshake <= 0 {
-		opt.Handshake = frameTimeout
+	if opt.HandshakeTimeout <= 0 {
+		opt.HandshakeTimeout = frameTimeout
 	}
-	if opt.Leave <= 0 {
-		opt.Leave = defaultLeave
+	if opt.CloseTimeout <= 0 {
+		opt.CloseTimeout = defaultCloseTimeout
 	}
 }
 
@@ -276,7 +276,7 @@ func (s *Server) askController(c *call, a api, request model.Request, ready chan
 	if m := mutationOf(request); m != nil && s.opt.Quota != nil {
 		m.From, m.Rate = s.opt.Quota(c.conn.identity.user, c.clientID)
 	}
-	s.opt.OnInput(&model.Asked{ID: id, From: c.from(), Request: request})
+	s.opt.OnInput(&model.Asked{ID: id, From: c.describeClient(), Request: request})
 }
 
 // mutationOf returns the quota fields of a request that counts toward the mutation quota, or nil.
@@ -340,7 +340,7 @@ func (s *Server) Close() {
 	}()
 	select {
 	case <-ended:
-	case <-time.After(s.opt.Leave):
+	case <-time.After(s.opt.CloseTimeout):
 	}
 }
 

@@ -53,7 +53,7 @@ func (sc *serverConn) parse(frame []byte) (*call, api, error) {
 			return nil, unsupportedAPI, fmt.Errorf("%s version %d: %w", kmsg.NameForKey(key), version, err)
 		}
 	}
-	if !found || version < a.min || version > a.max {
+	if !found || version < a.minVersion || version > a.maxVersion {
 		return c, unsupportedAPI, nil
 	}
 
@@ -92,9 +92,9 @@ func (c *call) readClientID(b []byte) ([]byte, error) {
 // maxShownClientID is how many characters of a client ID are displayed.
 const maxShownClientID = 64
 
-// from describes the client by its ID and address, as in "admin-1@10.0.0.7:51234". Because the
+// describeClient describes the client by its ID and address, as in "admin-1@10.0.0.7:51234". Because the
 // client chooses the ID, unprintable characters are replaced and a long ID is truncated.
-func (c *call) from() string {
+func (c *call) describeClient() string {
 	if c.clientID == "" {
 		return c.conn.peer()
 	}

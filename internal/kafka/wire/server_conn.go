@@ -159,7 +159,7 @@ func (sc *serverConn) awaitFrame(r *bufio.Reader) error {
 	}
 
 	for {
-		if err := sc.conn.SetReadDeadline(time.Now().Add(sc.server.opt.Idle)); err != nil {
+		if err := sc.conn.SetReadDeadline(time.Now().Add(sc.server.opt.IdleTimeout)); err != nil {
 			return err
 		}
 		_, err := r.Peek(1)
@@ -169,7 +169,7 @@ func (sc *serverConn) awaitFrame(r *bufio.Reader) error {
 		case !isTimeout(err):
 			return err
 		case len(sc.unanswered) == 0:
-			return fmt.Errorf("no requests for %v", sc.server.opt.Idle)
+			return fmt.Errorf("no requests for %v", sc.server.opt.IdleTimeout)
 		}
 	}
 }
@@ -202,7 +202,7 @@ func (sc *serverConn) readFrame(r *bufio.Reader) ([]byte, *reservation, error) {
 func (sc *serverConn) wrapReadError(err error) error {
 	switch {
 	case sc.identity.pending() && isTimeout(err):
-		return fmt.Errorf("the client did not authenticate within %v", sc.server.opt.Handshake)
+		return fmt.Errorf("the client did not authenticate within %v", sc.server.opt.HandshakeTimeout)
 	case err == io.EOF: // the client disconnected between two frames
 		return err
 	}
@@ -228,7 +228,7 @@ func (sc *serverConn) handle(frame []byte, ready chan reply) error {
 	// Without a view of the brokers, closing the connection makes the client try a real broker.
 	// Requests for the controller are exempt, because it can respond with NOT_CONTROLLER.
 	c.cluster = sc.server.opt.Cluster()
-	forController := a.ask != nil
+	forController := a.toController != nil
 	if !forController && !c.cluster.hasBrokers() {
 		return net.ErrClosed
 	}
@@ -253,7 +253,7 @@ func (sc *serverConn) handle(frame []byte, ready chan reply) error {
 		ready <- reply{call: c, response: response}
 
 	default:
-		request, rejection := a.ask(c)
+		request, rejection := a.toController(c)
 		if rejection != nil {
 			ready <- reply{call: c, response: rejection}
 			return nil
@@ -298,7 +298,7 @@ func (sc *serverConn) send(r reply) error {
 
 	case r.pending != nil:
 		c := r.pending.call
-		response, ok := r.pending.api.answer(c, r.fromController)
+		response, ok := r.pending.api.toClient(c, r.fromController)
 		if !ok {
 			return fmt.Errorf("%s was answered with a %T", kmsg.NameForKey(c.request.Key()), r.fromController)
 		}

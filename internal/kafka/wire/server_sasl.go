@@ -66,7 +66,7 @@ func (sc *serverConn) handshake() error {
 		return nil
 	}
 
-	id.deadline = time.Now().Add(sc.server.opt.Handshake)
+	id.deadline = time.Now().Add(sc.server.opt.HandshakeTimeout)
 	if tlsConn, ok := sc.conn.(*tls.Conn); ok {
 		ctx, cancel := context.WithDeadline(context.Background(), id.deadline)
 		defer cancel()
@@ -191,7 +191,7 @@ func (sc *serverConn) beginSASL(c *call, q *kmsg.SASLHandshakeRequest, ready cha
 	id.mechanism = q.Mechanism
 	id.reauthenticating = reauthenticating
 	if reauthenticating {
-		id.deadline = time.Now().Add(sc.server.opt.Handshake)
+		id.deadline = time.Now().Add(sc.server.opt.HandshakeTimeout)
 	}
 	ready <- reply{call: c, response: out}
 	return nil

@@ -304,7 +304,7 @@ func TestNothingIsServedBeforeAuthentication(t *testing.T) {
 // Who does not come to an end with it in time is cut off; who does not
 // authenticate again is too.
 func TestAuthenticationHasItsTime(t *testing.T) {
-	ts := newTestServer(t, func(o *ServerOptions) { o.Handshake = 50 * time.Millisecond })
+	ts := newTestServer(t, func(o *ServerOptions) { o.HandshakeTimeout = 50 * time.Millisecond })
 	s := newSecured(t)
 	for _, p := range []security.Protocol{security.SSL, security.SASLPlaintext, security.SASLSSL} {
 		c, err := net.Dial("tcp", s.listen(t, ts, p))

@@ -39,9 +39,9 @@ func newTestServer(t *testing.T, change func(*ServerOptions)) *testServer {
 				ts.left <- s.(*model.ClientLeft)
 			}
 		},
-		Cluster:   goldenCluster,
-		OnFailure: func(_ string, err error) { ts.failures <- err },
-		Timeout:   1, // the view of most tests never changes
+		Cluster:     goldenCluster,
+		OnFailure:   func(_ string, err error) { ts.failures <- err },
+		ViewTimeout: 1, // the view of most tests never changes
 	}
 	if change != nil {
 		change(&opt)
@@ -466,7 +466,7 @@ func TestHostileFramesCloseTheirConnectionOnly(t *testing.T) {
 }
 
 func TestAnIdleConnectionIsClosedUnlessItWaits(t *testing.T) {
-	ts := newTestServer(t, func(o *ServerOptions) { o.Idle = time.Second })
+	ts := newTestServer(t, func(o *ServerOptions) { o.IdleTimeout = time.Second })
 	waits := ts.connect()
 	waits.send(kmsg.NewPtrControlledShutdownRequest(), 3, 1)
 	q := take(t, ts.asked, "question")

@@ -34,7 +34,7 @@ func (s *Server) sendOrHold(id uint64, p *pendingRequest, response model.Respons
 		s.mu.Unlock()
 		return
 	}
-	h.stopTimer = s.opt.Clock.AfterFunc(s.opt.Timeout, func() { s.release(id) })
+	h.stopTimer = s.opt.Clock.AfterFunc(s.opt.ViewTimeout, func() { s.release(id) })
 	s.held[id] = h
 	s.mu.Unlock()
 

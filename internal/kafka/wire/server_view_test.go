@@ -27,7 +27,7 @@ func TestAnswersWaitForTheView(t *testing.T) {
 	show("other", 1)
 	ts := newTestServer(t, func(o *ServerOptions) {
 		o.Cluster = func() Cluster { return Cluster{View: now.Load()} }
-		o.Timeout = time.Hour
+		o.ViewTimeout = time.Hour
 	})
 	create, grow, remove := kmsg.NewPtrCreateTopicsRequest(), kmsg.NewPtrCreatePartitionsRequest(), kmsg.NewPtrDeleteTopicsRequest()
 	create.Topics = []kmsg.CreateTopicsRequestTopic{{Topic: "a"}}
@@ -66,7 +66,7 @@ func TestAnswersWaitForTheView(t *testing.T) {
 	ts.Reply(&model.Reply{RequestID: take(t, ts.asked, "question").ID, Response: &model.CreateTopicsResponse{Topics: []model.CreatedTopic{{Topic: "a", Error: model.ErrInvalidConfig}}}})
 	c.receive(create, 2)
 	// A view that never comes holds nobody for ever.
-	ts.opt.Timeout = 1
+	ts.opt.ViewTimeout = 1
 	c.send(create, 3, 3)
 	ts.Reply(&model.Reply{RequestID: take(t, ts.asked, "question").ID, Response: &model.CreateTopicsResponse{Topics: []model.CreatedTopic{{Topic: "a", Partitions: 2}}}})
 	c.receive(create, 3)
