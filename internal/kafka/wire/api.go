@@ -179,8 +179,8 @@ func errorMessage(e model.KafkaError, text string) *string {
 	return &text
 }
 
-// distinct sorts list in place and returns it without duplicates.
-func distinct(list []model.TopicPartition) []model.TopicPartition {
+// sortAndDeduplicate sorts list in place and returns it without duplicates.
+func sortAndDeduplicate(list []model.TopicPartition) []model.TopicPartition {
 	slices.SortFunc(list, model.TopicPartition.Compare)
 	return slices.Compact(list)
 }

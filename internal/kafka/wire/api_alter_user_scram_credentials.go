@@ -20,7 +20,7 @@ func alterUserScramCredentialsAPI() api {
 		changes := scramChanges(q)
 		for _, user := range slices.Sorted(maps.Keys(changes)) {
 			change := changes[user]
-			code, text := change.refused, change.why
+			code, text := change.errorCode, change.errorText
 			switch {
 			case !c.allowedOnCluster(security.Alter):
 				code, text = model.ErrClusterAuthorizationFailed, *clusterDeniedText
@@ -45,8 +45,8 @@ var scramMechanisms = map[int8]security.Mechanism{1: security.ScramSHA256, 2: se
 // rejected. Credentials are encoded as in ZooKeeper, and an empty string deletes one.
 type scramChange struct {
 	credentials map[security.Mechanism]string
-	refused     model.KafkaError
-	why         string
+	errorCode   model.KafkaError
+	errorText   string
 }
 
 // scramChanges groups a request's changes by user.
@@ -75,15 +75,15 @@ func (s *scramChange) add(user string, mechanism int8, set *kmsg.AlterUserSCRAMC
 	_, twice := s.credentials[m]
 	switch {
 	case user == "":
-		s.refused, s.why = errUnacceptableCredential, "Username must not be empty"
+		s.errorCode, s.errorText = errUnacceptableCredential, "Username must not be empty"
 	case !known:
-		s.refused, s.why = errUnsupportedSaslMechanism, "Unknown SCRAM mechanism"
+		s.errorCode, s.errorText = errUnsupportedSaslMechanism, "Unknown SCRAM mechanism"
 	case set != nil && set.Iterations < security.MinScramIterations:
-		s.refused, s.why = errUnacceptableCredential, "Too few iterations"
+		s.errorCode, s.errorText = errUnacceptableCredential, "Too few iterations"
 	case set != nil && set.Iterations > security.MaxScramIterations:
-		s.refused, s.why = errUnacceptableCredential, "Too many iterations"
+		s.errorCode, s.errorText = errUnacceptableCredential, "Too many iterations"
 	case twice:
-		s.refused, s.why = errDuplicateResource, "A user credential cannot be altered twice in the same request"
+		s.errorCode, s.errorText = errDuplicateResource, "A user credential cannot be altered twice in the same request"
 	case set == nil:
 		s.credentials[m] = ""
 	default:

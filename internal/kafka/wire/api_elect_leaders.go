@@ -26,7 +26,7 @@ func electLeadersToController(c *call, q *kmsg.ElectLeadersRequest) (model.Reque
 			partitions = append(partitions, model.TP(t.Topic, p))
 		}
 	}
-	partitions = distinct(partitions)
+	partitions = sortAndDeduplicate(partitions)
 
 	if !c.allowedOnCluster(security.Alter) {
 		return nil, refusedElections(q, partitions, model.ErrClusterAuthorizationFailed, "")

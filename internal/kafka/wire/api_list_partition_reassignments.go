@@ -27,7 +27,7 @@ func listReassignmentsToController(c *call, q *kmsg.ListPartitionReassignmentsRe
 			partitions = append(partitions, model.TP(t.Topic, p))
 		}
 	}
-	return &model.ListPartitionReassignments{Partitions: distinct(partitions)}, nil
+	return &model.ListPartitionReassignments{Partitions: sortAndDeduplicate(partitions)}, nil
 }
 
 func listReassignmentsToClient(_ *call, q *kmsg.ListPartitionReassignmentsRequest, a *model.ListPartitionReassignmentsResponse) kmsg.Response {

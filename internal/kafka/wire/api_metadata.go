@@ -25,13 +25,13 @@ func metadataResponse(c *call, q *kmsg.MetadataRequest) kmsg.Response {
 	out := q.ResponseKind().(*kmsg.MetadataResponse)
 	if !validMetadataRequest(q) {
 		for i := range q.Topics {
-			out.Topics = append(out.Topics, invalidTopic(&q.Topics[i]))
+			out.Topics = append(out.Topics, invalidRequestEntry(&q.Topics[i]))
 		}
 		return out
 	}
 
 	cluster := c.cluster
-	m := metadataBuilder{call: c, cluster: &cluster, version: q.Version, listed: map[int32]bool{}}
+	m := metadataBuilder{call: c, cluster: &cluster, version: q.Version, listedBrokers: map[int32]bool{}}
 	for _, n := range cluster.nodes(c.conn.listener) {
 		b := kmsg.NewMetadataResponseBroker()
 		b.NodeID = n.id
@@ -39,14 +39,14 @@ func metadataResponse(c *call, q *kmsg.MetadataRequest) kmsg.Response {
 		b.Port = n.port
 		b.Rack = n.rack
 		out.Brokers = append(out.Brokers, b)
-		m.listed[n.id] = true
+		m.listedBrokers[n.id] = true
 	}
 
 	if cluster.ClusterID != "" {
 		out.ClusterID = &cluster.ClusterID
 	}
 	out.ControllerID = cluster.ControllerID
-	out.Topics = m.topics(q)
+	out.Topics = m.requestedTopics(q)
 	m.addAuthorizedOperations(q, out)
 	return out
 }
@@ -71,7 +71,7 @@ func requestedName(t *kmsg.MetadataRequestTopic) string {
 	return *t.Topic
 }
 
-func invalidTopic(q *kmsg.MetadataRequestTopic) kmsg.MetadataResponseTopic {
+func invalidRequestEntry(q *kmsg.MetadataRequestTopic) kmsg.MetadataResponseTopic {
 	name := requestedName(q)
 	t := kmsg.NewMetadataResponseTopic()
 	t.Topic = &name
@@ -82,14 +82,14 @@ func invalidTopic(q *kmsg.MetadataRequestTopic) kmsg.MetadataResponseTopic {
 
 // A metadataBuilder builds the topics of one Metadata response.
 type metadataBuilder struct {
-	call    *call
-	cluster *Cluster
-	version int16
-	listed  map[int32]bool // the brokers in the response, which have an endpoint that the client can use
+	call          *call
+	cluster       *Cluster
+	version       int16
+	listedBrokers map[int32]bool // the brokers in the response, which have an endpoint that the client can use
 }
 
-// topics returns an entry for each distinct topic that q requests.
-func (m *metadataBuilder) topics(q *kmsg.MetadataRequest) []kmsg.MetadataResponseTopic {
+// requestedTopics returns an entry for each distinct topic that q requests.
+func (m *metadataBuilder) requestedTopics(q *kmsg.MetadataRequest) []kmsg.MetadataResponseTopic {
 	// A null list means all topics. Version 0 has no null, and uses an empty list instead.
 	if q.Topics == nil || (q.Version == 0 && len(q.Topics) == 0) {
 		return m.allTopics()
@@ -117,7 +117,7 @@ func (m *metadataBuilder) allTopics() []kmsg.MetadataResponseTopic {
 		if !m.call.allowedOnTopic(security.Describe, t.Name) {
 			continue
 		}
-		if entry, ok := m.topic(t); ok {
+		if entry, ok := m.knownTopicEntry(t); ok {
 			out = append(out, entry)
 		}
 	}
@@ -132,7 +132,7 @@ func (m *metadataBuilder) topicByName(name string) kmsg.MetadataResponseTopic {
 		t.ErrorCode = int16(model.ErrTopicAuthorizationFailed)
 		return t
 	}
-	if t, ok := m.topic(m.cluster.View.Topic(name)); ok {
+	if t, ok := m.knownTopicEntry(m.cluster.View.Topic(name)); ok {
 		return t
 	}
 
@@ -162,21 +162,21 @@ func (m *metadataBuilder) topicsByID(requested []kmsg.MetadataRequestTopic) []km
 		}
 		seen[id] = true
 
-		t, ok := m.topic(byID[id])
+		t, ok := m.knownTopicEntry(byID[id])
 		code := model.ErrUnknownTopicID
 		if ok && !m.call.allowedOnTopic(security.Describe, *t.Topic) { // IDs are not secret, but names are
 			ok, code = false, model.ErrTopicAuthorizationFailed
 		}
 		if !ok {
-			t = m.topicIDError(id, code)
+			t = m.namelessErrorEntry(id, code)
 		}
 		out = append(out, t)
 	}
 	return out
 }
 
-// topicIDError returns an entry that has an ID and an error, but no name.
-func (m *metadataBuilder) topicIDError(id model.Uuid, code model.KafkaError) kmsg.MetadataResponseTopic {
+// namelessErrorEntry returns an entry that has an ID and an error, but no name.
+func (m *metadataBuilder) namelessErrorEntry(id model.Uuid, code model.KafkaError) kmsg.MetadataResponseTopic {
 	t := kmsg.NewMetadataResponseTopic()
 	t.TopicID = id
 	t.ErrorCode = int16(code)
@@ -186,8 +186,8 @@ func (m *metadataBuilder) topicIDError(id model.Uuid, code model.KafkaError) kms
 	return t
 }
 
-// topic returns t's entry. It returns false if t is nil, or if brokers wouldn't know the topic.
-func (m *metadataBuilder) topic(t *model.Topic) (kmsg.MetadataResponseTopic, bool) {
+// knownTopicEntry returns t's entry. It returns false if t is nil, or if brokers wouldn't know the topic.
+func (m *metadataBuilder) knownTopicEntry(t *model.Topic) (kmsg.MetadataResponseTopic, bool) {
 	out := kmsg.NewMetadataResponseTopic()
 	if t == nil || !t.Known || m.cluster.View.IsQueued(t.Name) {
 		return out, false
@@ -199,15 +199,15 @@ func (m *metadataBuilder) topic(t *model.Topic) (kmsg.MetadataResponseTopic, boo
 	out.IsInternal = model.IsInternalTopic(name)
 	for n, p := range t.Partitions() {
 		if p.Leadership != nil {
-			out.Partitions = append(out.Partitions, m.partition(model.TP(name, n), p))
+			out.Partitions = append(out.Partitions, m.partitionEntry(model.TP(name, n), p))
 		}
 	}
 	return out, len(out.Partitions) > 0
 }
 
-// partition returns the entry for p, which must have a Leadership.
+// partitionEntry returns the entry for p, which must have a Leadership.
 // Kafka: ZkMetadataCache.getPartitionMetadata.
-func (m *metadataBuilder) partition(tp model.TopicPartition, p *model.Partition) kmsg.MetadataResponseTopicPartition {
+func (m *metadataBuilder) partitionEntry(tp model.TopicPartition, p *model.Partition) kmsg.MetadataResponseTopicPartition {
 	l := p.Leadership
 	replicas := p.Assignment.Replicas
 
@@ -230,7 +230,7 @@ func (m *metadataBuilder) partition(tp model.TopicPartition, p *model.Partition)
 	}
 
 	switch {
-	case !m.listed[l.Leader]:
+	case !m.listedBrokers[l.Leader]:
 		out.Leader = model.NoLeader
 		out.ErrorCode = int16(errLeaderNotAvailable)
 		if m.version >= 6 && m.isRegistered(l.Leader) { // it is alive, but not on the client's listener
@@ -243,7 +243,7 @@ func (m *metadataBuilder) partition(tp model.TopicPartition, p *model.Partition)
 }
 
 func (m *metadataBuilder) onlyListed(ids []int32) []int32 {
-	return slices.DeleteFunc(slices.Clone(ids), func(id int32) bool { return !m.listed[id] })
+	return slices.DeleteFunc(slices.Clone(ids), func(id int32) bool { return !m.listedBrokers[id] })
 }
 
 func (m *metadataBuilder) isRegistered(id int32) bool {

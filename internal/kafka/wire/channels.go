@@ -87,11 +87,11 @@ var (
 type Channels struct {
 	opt Options
 
-	mu      sync.Mutex
-	links   map[int32]*link        // opened by Link, by broker ID
-	ahead   map[registration]*link // opened by SendAhead, and not yet taken over by Link
-	closed  bool
-	senders sync.WaitGroup // one goroutine for each link
+	mu         sync.Mutex
+	links      map[int32]*link        // opened by Link, by broker ID
+	aheadLinks map[registration]*link // opened by SendAhead, and not yet taken over by Link
+	closed     bool
+	senders    sync.WaitGroup // one goroutine for each link
 
 	// lastTopics is the encoded partition list of the latest UpdateMetadata request. The pointer is
 	// weak, so that the list can be freed once no queued request needs it.
@@ -113,7 +113,7 @@ func NewChannels(opt Options) *Channels {
 	if opt.Now == nil {
 		opt.Now = func() int64 { return opt.Clock.Now().UnixMilli() }
 	}
-	return &Channels{opt: opt, links: map[int32]*link{}, ahead: map[registration]*link{}}
+	return &Channels{opt: opt, links: map[int32]*link{}, aheadLinks: map[registration]*link{}}
 }
 
 // Link opens the channel to broker b if up is true and closes it otherwise. Opening fails if b has
@@ -136,11 +136,11 @@ func (c *Channels) addBroker(b model.Broker) error {
 		return nil
 	}
 
-	l, err := c.open(b)
+	l, err := c.findAheadOrStart(b)
 	if err != nil {
 		return err
 	}
-	delete(c.ahead, registrationOf(b))
+	delete(c.aheadLinks, registrationOf(b))
 	c.links[b.ID] = l
 	return nil
 }
@@ -156,10 +156,10 @@ func (c *Channels) removeBroker(id int32) {
 	}
 }
 
-// open returns the link that SendAhead has opened to b, or else starts a new one. The caller must
+// findAheadOrStart returns the link that SendAhead has opened to b, or else starts a new one. The caller must
 // hold c.mu.
-func (c *Channels) open(b model.Broker) (*link, error) {
-	if l := c.ahead[registrationOf(b)]; l != nil {
+func (c *Channels) findAheadOrStart(b model.Broker) (*link, error) {
+	if l := c.aheadLinks[registrationOf(b)]; l != nil {
 		return l, nil
 	}
 	if c.closed {
@@ -189,7 +189,7 @@ func (c *Channels) Send(broker int32, r model.ControlRequest) error {
 
 	q := queuedRequest{request: r}
 	if um, ok := r.(*model.UpdateMetadataRequest); ok {
-		q.shared = c.sharedTopicsFor(um)
+		q.topics = c.sharedTopicsFor(um)
 	}
 	l.enqueue(q)
 	return nil
@@ -214,7 +214,7 @@ func (c *Channels) AfterDelivery(broker int32, limit time.Duration, f func()) {
 		delivered()
 		return
 	}
-	if waiting := l.afterQueue(delivered); !waiting {
+	if waiting := l.callAfterQueued(delivered); !waiting {
 		delivered()
 	}
 }
@@ -251,8 +251,8 @@ func (c *Channels) Close() {
 	c.closed = true
 	links := c.links
 	c.links = map[int32]*link{}
-	ahead := c.ahead
-	c.ahead = nil
+	ahead := c.aheadLinks
+	c.aheadLinks = nil
 	c.mu.Unlock()
 
 	for _, l := range ahead {

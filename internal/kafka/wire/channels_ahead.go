@@ -13,22 +13,22 @@ func (c *Channels) SendAhead(b model.Broker, r model.ControlRequest) error {
 	l := c.links[b.ID]
 	if l == nil || l.brokerEpoch != b.Epoch {
 		var err error
-		l, err = c.open(b)
+		l, err = c.findAheadOrStart(b)
 		if err != nil {
 			return err
 		}
-		c.ahead[registrationOf(b)] = l
+		c.aheadLinks[registrationOf(b)] = l
 	}
 
-	l.enqueue(queuedRequest{request: r, ahead: true})
+	l.enqueue(queuedRequest{request: r, fromSendAhead: true})
 	return nil
 }
 
 // DropAhead closes the channel that SendAhead opened to b, unless Link has since taken it over.
 func (c *Channels) DropAhead(b model.Broker) {
 	c.mu.Lock()
-	l := c.ahead[registrationOf(b)]
-	delete(c.ahead, registrationOf(b))
+	l := c.aheadLinks[registrationOf(b)]
+	delete(c.aheadLinks, registrationOf(b))
 	c.mu.Unlock()
 
 	if l != nil {

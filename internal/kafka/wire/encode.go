@@ -24,13 +24,13 @@ const (
 // A controlAPI holds a control request's API key, its highest version and the first version that
 // uses flexible encoding.
 type controlAPI struct {
-	key, max, firstFlexible int16
+	key, maxVersion, firstFlexible int16
 }
 
 var controlAPIs = map[model.RequestKind]controlAPI{
-	model.LeaderAndIsrKind:   {key: leaderAndIsrKey, max: 7, firstFlexible: 4},
-	model.UpdateMetadataKind: {key: updateMetadataKey, max: 8, firstFlexible: 6},
-	model.StopReplicaKind:    {key: stopReplicaKey, max: 4, firstFlexible: 2},
+	model.LeaderAndIsrKind:   {key: leaderAndIsrKey, maxVersion: 7, firstFlexible: 4},
+	model.UpdateMetadataKind: {key: updateMetadataKey, maxVersion: 8, firstFlexible: 6},
+	model.StopReplicaKind:    {key: stopReplicaKey, maxVersion: 4, firstFlexible: 2},
 }
 
 // A payload is the encoded body of a control request, split into parts that are written in order.
@@ -138,8 +138,8 @@ func encodePayload(r model.ControlRequest, shared *sharedTopics) (payload, error
 		return payload{}, err
 	}
 	api := controlAPIs[r.Kind()]
-	if h.Version < 0 || h.Version > api.max {
-		return payload{}, fmt.Errorf("%s has no version %d: 0 to %d exist", r.Kind(), h.Version, api.max)
+	if h.Version < 0 || h.Version > api.maxVersion {
+		return payload{}, fmt.Errorf("%s has no version %d: 0 to %d exist", r.Kind(), h.Version, api.maxVersion)
 	}
 
 	w := writer{flexible: h.Version >= api.firstFlexible}

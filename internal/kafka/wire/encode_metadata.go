@@ -31,32 +31,32 @@ func (w *writer) updateMetadataHead(r *model.UpdateMetadataRequest) {
 // Requests from the same batch share one slice of entries, so they have the same key.
 type topicsKey struct {
 	first   *model.UpdateMetadataEntry
-	n       int
+	count   int
 	version int16
 }
 
 func topicsKeyOf(r *model.UpdateMetadataRequest) topicsKey {
-	return topicsKey{first: unsafe.SliceData(r.Entries), n: len(r.Entries), version: r.Version}
+	return topicsKey{first: unsafe.SliceData(r.Entries), count: len(r.Entries), version: r.Version}
 }
 
 // A sharedTopics caches the encoded partition list for all the UpdateMetadata requests in a batch.
 // The list is encoded on first use and kept for as long as any of the requests refers to it.
 type sharedTopics struct {
-	key  topicsKey
-	once sync.Once
-	b    []byte
-	err  error
+	key     topicsKey
+	once    sync.Once
+	encoded []byte
+	err     error
 }
 
 // encode returns the encoded partition list, which the caller must not modify.
 func (s *sharedTopics) encode() ([]byte, error) {
 	s.once.Do(func() {
 		w := writer{flexible: s.key.version >= controlAPIs[model.UpdateMetadataKind].firstFlexible}
-		entries := unsafe.Slice(s.key.first, s.key.n) // the slice that topicsKeyOf took apart
+		entries := unsafe.Slice(s.key.first, s.key.count) // the slice that topicsKeyOf took apart
 		w.updateMetadataTopics(s.key.version, entries)
-		s.b, s.err = w.b, w.err
+		s.encoded, s.err = w.b, w.err
 	})
-	return s.b, s.err
+	return s.encoded, s.err
 }
 
 func (w *writer) updateMetadataTopics(v int16, entries []model.UpdateMetadataEntry) {

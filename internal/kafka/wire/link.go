@@ -27,11 +27,11 @@ type link struct {
 	ctx         context.Context // canceled when the link is dropped
 	cancel      context.CancelFunc
 
-	mu        sync.Mutex
-	queue     []queuedRequest
-	headSince int64         // when queue[0] became the head, in Unix milliseconds
-	sent      uint64        // how many requests were ever queued
-	wake      chan struct{} // signals the sender after a request is queued
+	mu          sync.Mutex
+	queue       []queuedRequest
+	headSince   int64         // when queue[0] became the head, in Unix milliseconds
+	totalQueued uint64        // how many requests were ever queued
+	wake        chan struct{} // signals the sender after a request is queued
 
 	// deliveryMu is held while a response is delivered, so that drop can wait for that to finish.
 	// It is locked before mu.
@@ -53,10 +53,10 @@ type link struct {
 // A queuedRequest is a control request waiting in a broker's send queue.
 type queuedRequest struct {
 	request       model.ControlRequest
-	shared        *sharedTopics // set only for UpdateMetadata
+	topics        *sharedTopics // set only for UpdateMetadata
 	queuedAt      int64         // in Unix milliseconds
-	afterResponse []func()      // see afterQueue
-	ahead         bool          // it comes from SendAhead, not from the controller
+	afterResponse []func()      // see callAfterQueued
+	fromSendAhead bool          // it comes from SendAhead, not from the controller
 }
 
 func newLink(opt Options, broker int32, e model.Endpoint) *link {
@@ -76,7 +76,7 @@ func (l *link) enqueue(q queuedRequest) {
 	l.mu.Lock()
 	q.queuedAt = l.opt.Now()
 	l.queue = append(l.queue, q)
-	l.sent++
+	l.totalQueued++
 	if len(l.queue) == 1 {
 		l.headSince = q.queuedAt
 	}
@@ -88,9 +88,9 @@ func (l *link) enqueue(q queuedRequest) {
 	}
 }
 
-// afterQueue arranges for f to be called once the broker has responded to the requests that are
+// callAfterQueued arranges for f to be called once the broker has responded to the requests that are
 // queued now. If the queue is empty, it does nothing and returns false.
-func (l *link) afterQueue(f func()) bool {
+func (l *link) callAfterQueued(f func()) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.queue) == 0 {
@@ -119,7 +119,7 @@ func (l *link) snapshot() model.Channel {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	c := model.Channel{Broker: l.broker, Connected: l.connected.Load(), Depth: len(l.queue), Sent: l.sent}
+	c := model.Channel{Broker: l.broker, Connected: l.connected.Load(), Depth: len(l.queue), Sent: l.totalQueued}
 	if c.Depth > 0 {
 		head := &l.queue[0]
 		c.Head = head.request.String()
@@ -143,7 +143,7 @@ func (l *link) run() {
 		if !ok {
 			return
 		}
-		l.finish(q, response)
+		l.deliver(q, response)
 	}
 }
 
@@ -189,9 +189,9 @@ func (l *link) sendWithRetries(q queuedRequest) (model.ControlResponse, bool) {
 	}
 }
 
-// finish removes q from the head of the queue and delivers its response, unless the link was
+// deliver removes q from the head of the queue and delivers its response, unless the link was
 // dropped in the meantime.
-func (l *link) finish(q queuedRequest, response model.ControlResponse) {
+func (l *link) deliver(q queuedRequest, response model.ControlResponse) {
 	l.deliveryMu.Lock()
 	defer l.deliveryMu.Unlock()
 	if l.dropped {
@@ -205,7 +205,7 @@ func (l *link) finish(q queuedRequest, response model.ControlResponse) {
 	l.headSince = l.opt.Now()
 	l.mu.Unlock()
 
-	if !q.ahead {
+	if !q.fromSendAhead {
 		l.opt.OnInput(&model.Responded{Broker: l.broker, Request: q.request, Response: response})
 	}
 	for _, f := range callbacks {
@@ -217,7 +217,7 @@ func (l *link) finish(q queuedRequest, response model.ControlResponse) {
 // before and after the exchange with the broker.
 func (l *link) attempt(q queuedRequest) (model.ControlResponse, error) {
 	interceptor := l.opt.Intercept
-	intercepted := interceptor != nil && !q.ahead
+	intercepted := interceptor != nil && !q.fromSendAhead
 
 	if intercepted {
 		fault := interceptor.Request(l.broker, q.request)
@@ -289,7 +289,7 @@ func (l *link) awaitRelease(hold <-chan struct{}) bool {
 // exchange connects if necessary, writes the request and reads the response.
 func (l *link) exchange(q queuedRequest) (model.ControlResponse, error) {
 	l.beginWork()
-	body, err := encodePayload(q.request, q.shared)
+	body, err := encodePayload(q.request, q.topics)
 	if err != nil {
 		return model.ControlResponse{}, err
 	}

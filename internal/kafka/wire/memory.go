@@ -110,12 +110,12 @@ var brokerOnlyKeys = []int16{int16(kmsg.AlterPartition), controlledShutdownKey, 
 // poolFor returns the pool for the request that begins with header. Only a peer that has
 // authenticated and has the ClusterAction permission may use the brokers' pool.
 func (sc *serverConn) poolFor(header []byte) *memoryPool {
-	c := call{conn: sc, user: sc.identity.user}
+	c := call{conn: sc, user: sc.auth.user}
 	if sc.server.opt.Rules != nil {
 		c.rules = sc.server.opt.Rules()
 	}
 
-	if !sc.identity.pending() &&
+	if !sc.auth.mustAuthenticate() &&
 		slices.Contains(brokerOnlyKeys, requestKey(header)) &&
 		c.allowedOnCluster(security.ClusterAction) {
 		return &sc.server.brokerPool

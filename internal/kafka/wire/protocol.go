@@ -122,9 +122,9 @@ func AllTake(brokers []map[int16]model.VersionRange) map[int16]model.VersionRang
 	return common
 }
 
-// milestones lists the API versions that tell a Kafka release from the one before, newest first. A
+// releaseMarkers lists the API versions that tell a Kafka release from the one before, newest first. A
 // broker that supports the API in that version also supports the inter-broker protocol ibp.
-var milestones = []struct {
+var releaseMarkers = []struct {
 	key     kmsg.Key
 	version int16
 	ibp     model.InterBrokerProtocol
@@ -145,10 +145,10 @@ var milestones = []struct {
 	{kmsg.LeaderAndISR, 1, model.IBP_1_0_IV0},
 }
 
-// Protocol infers from a broker's API versions the newest inter-broker protocol that the broker
+// InferProtocol infers from a broker's API versions the newest inter-broker protocol that the broker
 // supports. It distinguishes only the protocol versions that matter to the controller.
-func Protocol(versions map[int16]model.VersionRange) model.InterBrokerProtocol {
-	for _, m := range milestones {
+func InferProtocol(versions map[int16]model.VersionRange) model.InterBrokerProtocol {
+	for _, m := range releaseMarkers {
 		if r, ok := versions[m.key.Int16()]; ok && r.Max >= m.version {
 			return m.ibp
 		}
@@ -178,7 +178,7 @@ func AskProtocol(ctx context.Context, dial Dialer, endpoints []model.Endpoint) (
 	for received := 0; received < needed; {
 		select {
 		case versions := <-responses:
-			lowest = min(lowest, Protocol(versions))
+			lowest = min(lowest, InferProtocol(versions))
 			received++
 		case <-timeout.C:
 			needed = 1

@@ -43,7 +43,7 @@ func TestProtocolOfReleases(t *testing.T) {
 		{"3.5", upTo(15, 7, 4, 3, 0), model.IBP_3_5_IV2},
 		{"3.9", upTo(17, 7, 4, 3, 0), model.IBP_3_9_IV0},
 	} {
-		if got := Protocol(c.versions); got != c.want {
+		if got := InferProtocol(c.versions); got != c.want {
 			t.Errorf("%s speaks %v, want %v", c.release, got, c.want)
 		}
 	}
@@ -89,7 +89,7 @@ func TestAskProtocol(t *testing.T) {
 			return DialPlain(ctx, e)
 		}
 	}
-	if v, err := AskProtocol(t.Context(), late, []model.Endpoint{e, e}); err != nil || v != Protocol(versions) {
+	if v, err := AskProtocol(t.Context(), late, []model.Endpoint{e, e}); err != nil || v != InferProtocol(versions) {
 		t.Errorf("%v, %v", v, err)
 	}
 	ended, cancel := context.WithCancel(t.Context())

@@ -41,8 +41,8 @@ var relayedKeys = []int16{
 	int16(kmsg.DescribeUserSCRAMCredentials),
 }
 
-// relayedReads are the forwarded requests that count as read-only.
-var relayedReads = []kmsg.Key{
+// readOnlyRelayedKeys are the forwarded requests that count as read-only.
+var readOnlyRelayedKeys = []kmsg.Key{
 	kmsg.FindCoordinator,
 	kmsg.DescribeACLs,
 	kmsg.DescribeConfigs,
@@ -87,10 +87,10 @@ func (s *Server) relayedAPIs() map[int16]api {
 
 // A forwardedRequest is a client request that is being forwarded to a broker.
 type forwardedRequest struct {
-	call  *call
-	frame []byte // as the client sent it, without the length prefix
-	ready chan<- reply
-	merge responseEdit // adds the errors for the parts that were denied; may be nil
+	call       *call
+	frame      []byte // as the client sent it, without the length prefix
+	ready      chan<- reply
+	addDenials responseEdit // adds the errors for the parts that were denied; may be nil
 }
 
 // A responseEdit modifies a broker's response before it is relayed to the client.
@@ -104,21 +104,21 @@ func (sc *serverConn) relay(c *call, frame []byte, ready chan<- reply) error {
 	switch {
 	case c.rules != nil:
 		var denied kmsg.Response
-		denied, request.merge = authorizeForwarding(c)
+		denied, request.addDenials = authorizeForwarding(c)
 		if denied != nil {
 			ready <- reply{call: c, response: denied}
 			return nil
 		}
 
-	case !slices.Contains(relayedReads, key) && !sc.server.opt.Relay.NoAuthorizer():
+	case !slices.Contains(readOnlyRelayedKeys, key) && !sc.server.opt.Relay.NoAuthorizer():
 		// The client would take an error code as final. If the connection is closed instead, it can
 		// ask a broker, which checks the client's own permissions.
 		return fmt.Errorf("%s was not forwarded: the brokers may have an authorizer, and kstate has none", key.Name())
 	}
 
 	if response := alterOwnConfigs(c); response != nil {
-		if request.merge != nil {
-			request.merge(response)
+		if request.addDenials != nil {
+			request.addDenials(response)
 		}
 		ready <- reply{call: c, response: response}
 		return nil
@@ -188,7 +188,7 @@ func (u *upstream) forward(ctx context.Context, request forwardedRequest) ([]byt
 
 	c := request.call
 	restoreOwnID := redirectOwnConfigs(c, u.broker)
-	edits := []responseEdit{restoreOwnID, translateCoordinators(c), request.merge}
+	edits := []responseEdit{restoreOwnID, translateCoordinators(c), request.addDenials}
 	edits = slices.DeleteFunc(edits, func(edit responseEdit) bool { return edit == nil })
 	if len(edits) == 0 {
 		return u.exchange(request.frame)

@@ -274,7 +274,7 @@ func (s *Server) askController(c *call, a api, request model.Request, ready chan
 	s.mu.Unlock()
 
 	if m := mutationOf(request); m != nil && s.opt.Quota != nil {
-		m.From, m.Rate = s.opt.Quota(c.conn.identity.user, c.clientID)
+		m.From, m.Rate = s.opt.Quota(c.conn.auth.user, c.clientID)
 	}
 	s.opt.OnInput(&model.Asked{ID: id, From: c.describeClient(), Request: request})
 }

@@ -35,7 +35,7 @@ func (sc *serverConn) parse(frame []byte) (*call, api, error) {
 	correlationID := int32(binary.BigEndian.Uint32(frame[keySize+versionSize:]))
 	rest := frame[minRequestFrame:]
 
-	c := &call{conn: sc, request: kmsg.RequestForKey(key), correlationID: correlationID, user: sc.identity.user}
+	c := &call{conn: sc, request: kmsg.RequestForKey(key), correlationID: correlationID, user: sc.auth.user}
 	if sc.server.opt.Rules != nil {
 		c.rules = sc.server.opt.Rules()
 	}

@@ -42,7 +42,7 @@ type serverConn struct {
 	closing   chan struct{} // closed by close
 
 	// Only the reading goroutine uses identity and upstream.
-	identity identity
+	auth     authState
 	upstream *upstream      // nil until the first request is forwarded
 	relaying sync.WaitGroup // the upstream's goroutines
 }
@@ -79,7 +79,7 @@ func newServerConn(s *Server, c net.Conn, listener string, config *security.List
 		slots:      make(chan slot, s.opt.MaxUnanswered),
 		unanswered: make(chan struct{}, s.opt.MaxUnanswered),
 		closing:    make(chan struct{}),
-		identity:   identity{config: config},
+		auth:       authState{listener: config},
 	}
 }
 
@@ -154,8 +154,8 @@ func (sc *serverConn) read() error {
 // the connection is idle for too long. A client that is waiting for a response is not idle.
 func (sc *serverConn) awaitFrame(r *bufio.Reader) error {
 	// During authentication, one deadline covers both waiting and reading.
-	if sc.identity.pending() {
-		return sc.conn.SetReadDeadline(sc.identity.deadline)
+	if sc.auth.mustAuthenticate() {
+		return sc.conn.SetReadDeadline(sc.auth.deadline)
 	}
 
 	for {
@@ -180,7 +180,7 @@ func (sc *serverConn) readFrame(r *bufio.Reader) ([]byte, *reservation, error) {
 	var memory *reservation
 	reserve := func(start []byte, size int) (err error) {
 		memory, err = sc.poolFor(start).reserve(sc.conn, size, sc.closing)
-		if err != nil || sc.identity.pending() {
+		if err != nil || sc.auth.mustAuthenticate() {
 			return err
 		}
 		// The wait for memory doesn't count against a client that has authenticated.
@@ -201,7 +201,7 @@ func (sc *serverConn) readFrame(r *bufio.Reader) ([]byte, *reservation, error) {
 
 func (sc *serverConn) wrapReadError(err error) error {
 	switch {
-	case sc.identity.pending() && isTimeout(err):
+	case sc.auth.mustAuthenticate() && isTimeout(err):
 		return fmt.Errorf("the client did not authenticate within %v", sc.server.opt.HandshakeTimeout)
 	case err == io.EOF: // the client disconnected between two frames
 		return err
@@ -217,7 +217,7 @@ func (sc *serverConn) handle(frame []byte, ready chan reply) error {
 	if sc.isAuthFrame(frame) {
 		return sc.authenticate(frame, ready)
 	}
-	if err := sc.identity.checkExpiry(); err != nil {
+	if err := sc.auth.checkExpiry(); err != nil {
 		return err
 	}
 	c, a, err := sc.parse(frame)

@@ -28,19 +28,19 @@ const (
 	saslHandshakeKey    int16 = 17
 	saslAuthenticateKey int16 = 36
 
-	// refusalPause delays the response to a failed authentication.
+	// failedAuthDelay delays the response to a failed authentication.
 	// Kafka: connection.failed.authentication.delay.ms.
-	refusalPause = 100 * time.Millisecond
+	failedAuthDelay = 100 * time.Millisecond
 )
 
 // Anonymous is the user name of a client that has not authenticated. Kafka: KafkaPrincipal.ANONYMOUS.
 const Anonymous = "ANONYMOUS"
 
-// An identity holds a connection's user and authentication state. Only the connection's reading
+// An authState holds a connection's user and authentication state. Only the connection's reading
 // goroutine may access it. Kafka: SaslServerAuthenticator, DefaultKafkaPrincipalBuilder.
-type identity struct {
-	config *security.Listener // nil for a plaintext listener
-	user   string
+type authState struct {
+	listener *security.Listener // nil for a plaintext listener
+	user     string
 
 	deadline     time.Time // when the authentication in progress times out; zero if there is none
 	expires      time.Time // when the client must have re-authenticated; zero for never
@@ -53,16 +53,16 @@ type identity struct {
 	reauthenticating bool
 }
 
-// pending reports whether the client must finish authenticating before it sends other requests.
-func (i *identity) pending() bool { return !i.deadline.IsZero() }
+// mustAuthenticate reports whether the client must finish authenticating before it sends other requests.
+func (i *authState) mustAuthenticate() bool { return !i.deadline.IsZero() }
 
 // handshake starts the authentication deadline and performs the TLS handshake, if the listener uses
 // TLS. Without SASL that completes the authentication, and a client certificate, if any,
 // names the user.
 func (sc *serverConn) handshake() error {
-	id := &sc.identity
+	id := &sc.auth
 	id.user = Anonymous
-	if id.config == nil {
+	if id.listener == nil {
 		return nil
 	}
 
@@ -74,8 +74,8 @@ func (sc *serverConn) handshake() error {
 			return fmt.Errorf("TLS: %w", err)
 		}
 
-		if certificates := tlsConn.ConnectionState().PeerCertificates; len(certificates) > 0 && !id.config.SASL() {
-			user, err := id.config.UserOf(certificates[0])
+		if certificates := tlsConn.ConnectionState().PeerCertificates; len(certificates) > 0 && !id.listener.SASL() {
+			user, err := id.listener.UserOf(certificates[0])
 			if err != nil {
 				return err
 			}
@@ -83,7 +83,7 @@ func (sc *serverConn) handshake() error {
 		}
 	}
 
-	if id.config.SASL() {
+	if id.listener.SASL() {
 		return nil // the client is anonymous until it authenticates, whatever its certificate says
 	}
 	id.deadline = time.Time{}
@@ -93,27 +93,27 @@ func (sc *serverConn) handshake() error {
 // frameLimits returns the allowed size of the next frame, in bytes. The maximum is low during
 // authentication, to protect this process's memory.
 func (sc *serverConn) frameLimits() (minSize, maxSize int) {
-	id := &sc.identity
+	id := &sc.auth
 	switch {
-	case !id.pending():
+	case !id.mustAuthenticate():
 		return minRequestFrame, sc.server.opt.MaxFrame
 	case id.exchange != nil && id.rawTokens:
-		return 0, id.config.MaxReceive
+		return 0, id.listener.MaxReceive
 	}
-	return minRequestFrame, id.config.MaxReceive
+	return minRequestFrame, id.listener.MaxReceive
 }
 
 // isAuthFrame reports whether frame continues an authentication or starts a re-authentication.
 func (sc *serverConn) isAuthFrame(frame []byte) bool {
-	id := &sc.identity
-	if id.pending() {
+	id := &sc.auth
+	if id.mustAuthenticate() {
 		return true
 	}
-	return id.config.SASL() && id.config.Reauthenticate > 0 && requestKey(frame) == saslHandshakeKey
+	return id.listener.SASL() && id.listener.Reauthenticate > 0 && requestKey(frame) == saslHandshakeKey
 }
 
 // checkExpiry returns an error if the client should have re-authenticated by now.
-func (i *identity) checkExpiry() error {
+func (i *authState) checkExpiry() error {
 	if i.expires.IsZero() || time.Now().Before(i.expires) {
 		return nil
 	}
@@ -123,7 +123,7 @@ func (i *identity) checkExpiry() error {
 // authenticate handles one frame of an authentication. An error closes the connection at once. A
 // failure that must be reported to the client is instead sent as a reply with closeAfter set.
 func (sc *serverConn) authenticate(frame []byte, ready chan reply) error {
-	id := &sc.identity
+	id := &sc.auth
 	if id.exchange != nil && id.rawTokens {
 		return sc.continueSASL(nil, frame, ready)
 	}
@@ -172,14 +172,14 @@ func (sc *serverConn) authenticate(frame []byte, ready chan reply) error {
 
 // beginSASL starts an exchange with the mechanism that the client has chosen.
 func (sc *serverConn) beginSASL(c *call, q *kmsg.SASLHandshakeRequest, ready chan reply) error {
-	id := &sc.identity
+	id := &sc.auth
 	out := q.ResponseKind().(*kmsg.SASLHandshakeResponse)
-	for _, m := range id.config.Mechanisms {
+	for _, m := range id.listener.Mechanisms {
 		out.SupportedMechanisms = append(out.SupportedMechanisms, string(m))
 	}
 
-	exchange, supported := id.config.Begin(q.Mechanism)
-	reauthenticating := !id.pending()
+	exchange, supported := id.listener.Begin(q.Mechanism)
+	reauthenticating := !id.mustAuthenticate()
 	if !supported || (reauthenticating && q.Mechanism != id.mechanism) {
 		out.ErrorCode = int16(errUnsupportedSaslMechanism)
 		ready <- reply{call: c, response: out, closeAfter: true}
@@ -199,7 +199,7 @@ func (sc *serverConn) beginSASL(c *call, q *kmsg.SASLHandshakeRequest, ready cha
 
 // continueSASL handles one of the client's tokens. c is nil if the token came as a raw frame.
 func (sc *serverConn) continueSASL(c *call, token []byte, ready chan reply) error {
-	id := &sc.identity
+	id := &sc.auth
 	serverToken, done, err := id.exchange.Next(token)
 	if err == nil && done && id.reauthenticating && id.exchange.User() != id.user {
 		err = &security.Refusal{Text: "Cannot change principals during re-authentication"}
@@ -213,7 +213,7 @@ func (sc *serverConn) continueSASL(c *call, token []byte, ready chan reply) erro
 		id.user = id.exchange.User()
 		id.exchange = nil
 		id.deadline = time.Time{}
-		lifetime = id.config.Reauthenticate
+		lifetime = id.listener.Reauthenticate
 		if lifetime > 0 {
 			id.expires = time.Now().Add(lifetime)
 		}
@@ -235,13 +235,13 @@ func (sc *serverConn) continueSASL(c *call, token []byte, ready chan reply) erro
 // the text of a security.Refusal is meant for the client, so other details are just logged. If c is
 // nil, nothing is sent, because a raw token can't carry an error.
 func (sc *serverConn) rejectAuthentication(c *call, err error, ready chan reply) error {
-	text := "Authentication failed during authentication due to invalid credentials with SASL mechanism " + sc.identity.mechanism
+	text := "Authentication failed during authentication due to invalid credentials with SASL mechanism " + sc.auth.mechanism
 	if r, ok := errors.AsType[*security.Refusal](err); ok {
 		text = r.Text
 	}
-	sc.server.reportFailure(sc.peer(), fmt.Errorf("authentication with %s failed: %w", sc.identity.mechanism, err))
+	sc.server.reportFailure(sc.peer(), fmt.Errorf("authentication with %s failed: %w", sc.auth.mechanism, err))
 
-	pause := time.NewTimer(refusalPause)
+	pause := time.NewTimer(failedAuthDelay)
 	defer pause.Stop()
 	select {
 	case <-pause.C:

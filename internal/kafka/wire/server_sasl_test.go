@@ -345,7 +345,7 @@ func TestReauthentication(t *testing.T) {
 			t.Fatalf("%+v", a)
 		}
 	}
-	i := identity{user: "ann", expires: time.Now().Add(-time.Second)}
+	i := authState{user: "ann", expires: time.Now().Add(-time.Second)}
 	if i.checkExpiry() == nil {
 		t.Error("a session that is over goes on")
 	}

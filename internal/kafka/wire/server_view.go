@@ -24,7 +24,7 @@ type heldReply struct {
 func (s *Server) sendOrHold(id uint64, p *pendingRequest, response model.Response) {
 	h := &heldReply{pending: p, response: response}
 	view := s.opt.Cluster().View
-	if view == nil || h.advance(view) {
+	if view == nil || h.skipVisibleChanges(view) {
 		h.send()
 		return
 	}
@@ -53,7 +53,7 @@ func (s *Server) Viewed() {
 	var ready []uint64
 	view := s.opt.Cluster().View
 	for id, h := range s.held {
-		if view == nil || h.advance(view) {
+		if view == nil || h.skipVisibleChanges(view) {
 			ready = append(ready, id)
 		}
 	}
@@ -82,11 +82,11 @@ func (h *heldReply) send() {
 	h.pending.ready <- reply{pending: h.pending, fromController: h.response}
 }
 
-// advance moves h.nextTopic past the topics whose changes v shows, and reports whether none remain.
+// skipVisibleChanges moves h.nextTopic past the topics whose changes v shows, and reports whether none remain.
 // New partitions must have a leader, and deleted topics must be gone or queued for deletion. Failed
 // topics and other kinds of replies have nothing to wait for.
 // Kafka: DelayedCreatePartitions, DelayedDeleteTopics.
-func (h *heldReply) advance(v *model.View) (done bool) {
+func (h *heldReply) skipVisibleChanges(v *model.View) (done bool) {
 	switch response := h.response.(type) {
 	case *model.CreateTopicsResponse:
 		request := h.pending.call.request.(*kmsg.CreateTopicsRequest)
