@@ -21,9 +21,9 @@ import (
 // dialTimeout limits one connection attempt, including the handshake.
 const dialTimeout = 10 * time.Second
 
-// answerGrace is how much longer the client waits than the timeout that it gives the controller. A
+// responseGrace is how much longer the client waits than the timeout that it gives the controller. A
 // controller that uses up that timeout responds only afterwards.
-const answerGrace = 5 * time.Second
+const responseGrace = 5 * time.Second
 
 // A Client sends requests to a cluster's controller. It finds the controller automatically, even
 // after a failover.
@@ -31,9 +31,9 @@ type Client struct {
 	Via     string        // the addresses and security protocol, for display
 	Timeout time.Duration // how long the controller may take for a change
 
-	cl        *kgo.Client
+	kafka     *kgo.Client
 	bootstrap []string
-	how       security.Channel
+	channel   security.Channel
 	dial      dialFunc
 }
 
@@ -65,13 +65,13 @@ func New(bootstrap []string, how security.Channel) (*Client, error) {
 
 // NewReadOnly is like New, but the client's connections block any request that could change the cluster.
 func NewReadOnly(bootstrap []string, how security.Channel) (*Client, error) {
-	return newClient(bootstrap, how, gated(how.Dial, new(atomic.Int64)))
+	return newClient(bootstrap, how, readOnlyDialer(how.Dial, new(atomic.Int64)))
 }
 
 func newClient(bootstrap []string, how security.Channel, dial dialFunc) (*Client, error) {
 	// Without a minimum version, an old broker would take any election for a preferred one.
 	oldest := new(kversion.Versions)
-	oldest.SetMaxKeyVersion(kmsg.ElectLeaders.Int16(), minElectLeaders)
+	oldest.SetMaxKeyVersion(kmsg.ElectLeaders.Int16(), firstTypedElectLeaders)
 
 	cl, err := kgo.NewClient(
 		kgo.SeedBrokers(bootstrap...),
@@ -89,46 +89,46 @@ func newClient(bootstrap []string, how security.Channel, dial dialFunc) (*Client
 	}
 
 	via := strings.Join(bootstrap, ",") + ", " + how.String()
-	return &Client{Via: via, cl: cl, bootstrap: bootstrap, how: how, dial: dial}, nil
+	return &Client{Via: via, kafka: cl, bootstrap: bootstrap, channel: how, dial: dial}, nil
 }
 
 // Close closes the client's connections.
-func (c *Client) Close() { c.cl.Close() }
+func (c *Client) Close() { c.kafka.Close() }
 
 func (c *Client) wrapError(request string, err error) error {
-	return fmt.Errorf("%s via %v (%s): %w", request, c.bootstrap, c.how.Describe(err), err)
+	return fmt.Errorf("%s via %v (%s): %w", request, c.bootstrap, c.channel.Describe(err), err)
 }
 
 // WantsTLS reports whether err shows that a plaintext request reached a TLS listener. It matches
 // the error text because franz-go has no error type for this case.
 func WantsTLS(err error) bool { return strings.Contains(err.Error(), "tls alert record") }
 
-// wrapFirstError is wrapError for a client's first request. It gives advice if the failure suggests
+// wrapErrorWithAdvice is wrapError for a client's first request. It gives advice if the failure suggests
 // that the listener uses a different security protocol.
-func (c *Client) wrapFirstError(request string, err error) error {
+func (c *Client) wrapErrorWithAdvice(request string, err error) error {
 	const advice = "Give a client's settings for it with --command-config"
 	_, closed := errors.AsType[*kgo.ErrFirstReadEOF](err)
 	switch {
 	case WantsTLS(err):
 		err = errors.New("this listener uses TLS. " + advice)
-	case !c.how.Protocol.SASL() && (closed || errors.Is(err, io.EOF)):
+	case !c.channel.Protocol.SASL() && (closed || errors.Is(err, io.EOF)):
 		err = errors.New("the broker closed the connection, so this listener may require authentication. " + advice)
 	}
 	return c.wrapError(request, err)
 }
 
-// brokers returns metadata that lists the brokers and the controller, but no topics.
-func (c *Client) brokers(ctx context.Context) (*kmsg.MetadataResponse, error) {
+// fetchBrokerMetadata returns metadata that lists the brokers and the controller, but no topics.
+func (c *Client) fetchBrokerMetadata(ctx context.Context) (*kmsg.MetadataResponse, error) {
 	req := kmsg.NewPtrMetadataRequest()
 	req.Topics = []kmsg.MetadataRequestTopic{}
-	return req.RequestWith(ctx, c.cl)
+	return req.RequestWith(ctx, c.kafka)
 }
 
 // ClusterID returns the cluster ID that the brokers report, or "" if they report none.
 func (c *Client) ClusterID(ctx context.Context) (string, error) {
-	resp, err := c.brokers(ctx)
+	resp, err := c.fetchBrokerMetadata(ctx)
 	if err != nil {
-		return "", c.wrapFirstError("Metadata", err)
+		return "", c.wrapErrorWithAdvice("Metadata", err)
 	}
 	if resp.ClusterID == nil {
 		return "", nil
@@ -140,7 +140,7 @@ func (c *Client) ClusterID(ctx context.Context) (string, error) {
 // waits up to limit for the new leaders to appear in its metadata. A partition that takes longer is
 // reported as REQUEST_TIMED_OUT, even if its election succeeded.
 func (c *Client) ElectLeaders(ctx context.Context, kind model.ElectionType, list []model.TopicPartition, limit time.Duration) ([]model.ElectionResult, error) {
-	ctx, cancel := context.WithTimeout(ctx, limit+answerGrace)
+	ctx, cancel := context.WithTimeout(ctx, limit+responseGrace)
 	defer cancel()
 
 	req := kmsg.NewPtrElectLeadersRequest()
@@ -200,7 +200,7 @@ type ReassignResult struct {
 // Reassign starts, replaces or cancels reassignments and returns a result for each partition. A successful
 // result means only that the controller accepted the change, which may still be in progress.
 func (c *Client) Reassign(ctx context.Context, list []model.ReassignmentTarget, limit time.Duration) ([]ReassignResult, error) {
-	ctx, cancel := context.WithTimeout(ctx, limit+answerGrace)
+	ctx, cancel := context.WithTimeout(ctx, limit+responseGrace)
 	defer cancel()
 
 	req := kmsg.NewPtrAlterPartitionAssignmentsRequest()

@@ -40,7 +40,7 @@ func TestANodeOnlyReads(t *testing.T) {
 func TestAReadOnlyClientSendsNoChange(t *testing.T) {
 	b := &scriptedBroker{script: []model.KafkaError{model.ErrNone}}
 	open := b.client(t)
-	c, err := NewReadOnly(open.bootstrap, open.how)
+	c, err := NewReadOnly(open.bootstrap, open.channel)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -80,7 +80,7 @@ func TestTheGateTakesOnlyOneWholeRequest(t *testing.T) {
 		"a change behind a read": {slices.Concat(request(kmsg.Metadata), request(kmsg.DeleteTopics)), false},
 		"an empty frame":         {[]byte{0, 0, 0, 0}, false},
 	} {
-		_, err := gatedConn{discardingConn{}, new(atomic.Int64)}.Write(c.frame)
+		_, err := readOnlyConn{discardingConn{}, new(atomic.Int64)}.Write(c.frame)
 		if (err == nil) != c.passes {
 			t.Errorf("%s: %v", name, err)
 		}

@@ -22,10 +22,10 @@ var ErrTLSOnly = errors.New("this listener uses TLS")
 // in plaintext, which is safe because it contains no secrets.
 // Kafka: SaslServerAuthenticator.handleApiVersionsRequest.
 func (c *Client) APIVersionsBeforeLogin(ctx context.Context, address string) (*kmsg.ApiVersionsResponse, error) {
-	ctx, cancel := context.WithTimeout(ctx, nodeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, temporaryNodeTimeout)
 	defer cancel()
 
-	anonymous := c.how
+	anonymous := c.channel
 	anonymous.Credential = nil
 	answer, err := firstAPIVersions(ctx, anonymous, address)
 	if err == nil || anonymous.TLS == nil {

@@ -20,13 +20,13 @@ import (
 	"kstate/model"
 )
 
-// nodeTimeout limits a query to one node over a temporary connection.
-const nodeTimeout = 5 * time.Second
+// temporaryNodeTimeout limits a query to one node over a temporary connection.
+const temporaryNodeTimeout = 5 * time.Second
 
 // A Node is a read-only client for a single broker or KRaft controller. It doesn't connect until
 // the first request.
 type Node struct {
-	cl        *kgo.Client
+	kafka     *kgo.Client
 	traffic   atomic.Int64
 	connected atomic.Bool
 }
@@ -41,7 +41,7 @@ func NewNode(address string, how security.Channel, dialTimeout time.Duration) (*
 func NewNodeOn(clk *clock.Clock, address string, how security.Channel, dialTimeout time.Duration) (*Node, error) {
 	n := &Node{}
 	how.OnConnect = func() { n.connected.Store(true) }
-	dialReadOnly := gated(how.Dial, &n.traffic)
+	dialReadOnly := readOnlyDialer(how.Dial, &n.traffic)
 	dial := func(ctx context.Context, _, address string) (net.Conn, error) {
 		ctx, cancel := clk.WithTimeout(ctx, dialTimeout)
 		defer cancel()
@@ -65,7 +65,7 @@ func NewNodeOn(clk *clock.Clock, address string, how security.Channel, dialTimeo
 	if err != nil {
 		return nil, fmt.Errorf("make a Kafka client for %s: %w", address, err)
 	}
-	n.cl = cl
+	n.kafka = cl
 	return n, nil
 }
 
@@ -74,7 +74,7 @@ func (n *Node) Request(ctx context.Context, q kmsg.Request) (kmsg.Response, erro
 	if m, ok := q.(*kmsg.MetadataRequest); ok && m.AllowAutoTopicCreation {
 		return nil, &NotReadingError{kmsg.Metadata}
 	}
-	return n.cl.SeedBrokers()[0].Request(ctx, q)
+	return n.kafka.SeedBrokers()[0].Request(ctx, q)
 }
 
 // Traffic returns the total number of bytes sent and received so far.
@@ -84,7 +84,7 @@ func (n *Node) Traffic() int64 { return n.traffic.Load() }
 func (n *Node) HasConnected() bool { return n.connected.Load() }
 
 // Close closes the node's connections.
-func (n *Node) Close() { n.cl.Close() }
+func (n *Node) Close() { n.kafka.Close() }
 
 // APIVersions returns the API versions that the node supports. The request needs no permissions.
 func (n *Node) APIVersions(ctx context.Context) (*kmsg.ApiVersionsResponse, error) {
@@ -135,7 +135,7 @@ func (n *Node) Settings(ctx context.Context, id int32) (map[string]string, error
 	}
 	result := &resp.Resources[0]
 	if code := model.KafkaError(result.ErrorCode); code != model.ErrNone {
-		actualID, found := expectedID(stringOrEmpty(result.ErrorMessage))
+		actualID, found := ownIDInRefusal(stringOrEmpty(result.ErrorMessage))
 		if code == model.ErrInvalidRequest && found && actualID != id {
 			return nil, &OtherBrokerError{ID: actualID}
 		}
@@ -157,10 +157,10 @@ type OtherBrokerError struct{ ID int32 }
 
 func (e *OtherBrokerError) Error() string { return fmt.Sprintf("the address leads to broker %d", e.ID) }
 
-// expectedID extracts a broker's own ID from the message with which it refuses to describe another
+// ownIDInRefusal extracts a broker's own ID from the message with which it refuses to describe another
 // broker. The ID follows the word "expected", and no field of the response has it.
 // Kafka: ConfigHelper.describeConfigs.
-func expectedID(message string) (id int32, found bool) {
+func ownIDInRefusal(message string) (id int32, found bool) {
 	_, rest, _ := strings.Cut(message, " expected ")
 	_, err := fmt.Sscanf(rest, "%d", &id)
 	return id, err == nil
@@ -175,11 +175,11 @@ type NodeError struct {
 func (e *NodeError) Error() string { return fmt.Sprintf("%s: %s", e.Request.Name(), e.Code) }
 
 // At returns a Node for address that uses the client's security settings. The caller must close it.
-func (c *Client) At(address string) (*Node, error) { return NewNode(address, c.how, dialTimeout) }
+func (c *Client) At(address string) (*Node, error) { return NewNode(address, c.channel, dialTimeout) }
 
-// askAt calls ask with a temporary Node for address, and allows it nodeTimeout.
-func askAt[T any](ctx context.Context, c *Client, address string, ask func(context.Context, *Node) (T, error)) (answer T, err error) {
-	ctx, cancel := context.WithTimeout(ctx, nodeTimeout)
+// withTemporaryNode calls ask with a temporary Node for address, and allows it temporaryNodeTimeout.
+func withTemporaryNode[T any](ctx context.Context, c *Client, address string, ask func(context.Context, *Node) (T, error)) (answer T, err error) {
+	ctx, cancel := context.WithTimeout(ctx, temporaryNodeTimeout)
 	defer cancel()
 
 	n, err := c.At(address)
@@ -192,7 +192,7 @@ func askAt[T any](ctx context.Context, c *Client, address string, ask func(conte
 
 // AskAt calls Node.Request on a temporary connection to address.
 func (c *Client) AskAt(ctx context.Context, address string, q kmsg.Request) (kmsg.Response, error) {
-	return askAt(ctx, c, address, func(ctx context.Context, n *Node) (kmsg.Response, error) {
+	return withTemporaryNode(ctx, c, address, func(ctx context.Context, n *Node) (kmsg.Response, error) {
 		return n.Request(ctx, q)
 	})
 }
@@ -204,7 +204,7 @@ func (c *Client) FindBrokers(ctx context.Context) (map[int32]string, error) {
 	found := map[int32]string{}
 	var lastErr error
 	for _, address := range c.bootstrap {
-		listed, err := askAt(ctx, c, address, func(ctx context.Context, n *Node) (map[int32]string, error) {
+		listed, err := withTemporaryNode(ctx, c, address, func(ctx context.Context, n *Node) (map[int32]string, error) {
 			return n.Brokers(ctx)
 		})
 		if err != nil {
@@ -222,14 +222,14 @@ func (c *Client) FindBrokers(ctx context.Context) (map[int32]string, error) {
 
 // APIVersions calls Node.APIVersions on a temporary connection to address.
 func (c *Client) APIVersions(ctx context.Context, address string) (*kmsg.ApiVersionsResponse, error) {
-	return askAt(ctx, c, address, func(ctx context.Context, n *Node) (*kmsg.ApiVersionsResponse, error) {
+	return withTemporaryNode(ctx, c, address, func(ctx context.Context, n *Node) (*kmsg.ApiVersionsResponse, error) {
 		return n.APIVersions(ctx)
 	})
 }
 
 // BrokerSettings calls Node.Settings on a temporary connection to address.
 func (c *Client) BrokerSettings(ctx context.Context, address string, id int32) (map[string]string, error) {
-	return askAt(ctx, c, address, func(ctx context.Context, n *Node) (map[string]string, error) {
+	return withTemporaryNode(ctx, c, address, func(ctx context.Context, n *Node) (map[string]string, error) {
 		return n.Settings(ctx, id)
 	})
 }

@@ -30,7 +30,7 @@ func (e unsentError) Unwrap() error { return e.error }
 func (c *Client) sendOnce(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
 	// An existing connection may have outlived its SASL session (connections.max.reauth.ms). The
 	// broker would close it on receiving this request, which would leave the outcome unknown.
-	fresh, err := newClient(c.bootstrap, c.how, c.dial)
+	fresh, err := newClient(c.bootstrap, c.channel, c.dial)
 	if err != nil {
 		return nil, err
 	}
@@ -40,7 +40,7 @@ func (c *Client) sendOnce(ctx context.Context, req kmsg.Request) (kmsg.Response,
 		resp, err := fresh.sendToController(ctx, req)
 		_, unsent := errors.AsType[unsentError](err)
 		switch {
-		case err == nil && !notController(resp):
+		case err == nil && !isNotControllerError(resp):
 			return resp, nil
 		case errors.Is(err, errTooOld):
 			return nil, err
@@ -71,7 +71,7 @@ func pauseBeforeResend(ctx context.Context) bool {
 
 // sendToController finds the controller and sends it req, without retrying.
 func (c *Client) sendToController(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
-	cluster, err := c.brokers(ctx)
+	cluster, err := c.fetchBrokerMetadata(ctx)
 	if err != nil {
 		return nil, unsentError{err}
 	}
@@ -79,7 +79,7 @@ func (c *Client) sendToController(ctx context.Context, req kmsg.Request) (kmsg.R
 	if !slices.ContainsFunc(cluster.Brokers, isController) {
 		return nil, unsentError{errors.New("the brokers know no controller")}
 	}
-	controller := c.cl.Broker(int(cluster.ControllerID))
+	controller := c.kafka.Broker(int(cluster.ControllerID))
 
 	// Send a harmless request first. If the controller is unreachable or too old, it is then certain
 	// that req wasn't executed.
@@ -99,22 +99,22 @@ func (c *Client) sendToController(ctx context.Context, req kmsg.Request) (kmsg.R
 
 var errTooOld = errors.New("nothing was sent: the controller is too old for this request, which needs Kafka 2.4")
 
-// minElectLeaders is the first version of ElectLeaders that has an election type. Version 0 always
+// firstTypedElectLeaders is the first version of ElectLeaders that has an election type. Version 0 always
 // means a preferred election.
-const minElectLeaders = 1
+const firstTypedElectLeaders = 1
 
 // supports reports whether a broker with the given API versions can execute req.
 func supports(versions *kmsg.ApiVersionsResponse, req kmsg.Request) bool {
 	for _, api := range versions.ApiKeys {
 		if api.ApiKey == req.Key() {
-			return api.ApiKey != kmsg.ElectLeaders.Int16() || api.MaxVersion >= minElectLeaders
+			return api.ApiKey != kmsg.ElectLeaders.Int16() || api.MaxVersion >= firstTypedElectLeaders
 		}
 	}
 	return false
 }
 
-// notController reports whether the broker did nothing, because it is not the controller.
-func notController(resp kmsg.Response) bool {
+// isNotControllerError reports whether the broker did nothing, because it is not the controller.
+func isNotControllerError(resp kmsg.Response) bool {
 	const code = int16(model.ErrNotController)
 	switch r := resp.(type) {
 	case *kmsg.AlterPartitionAssignmentsResponse:
