@@ -25,7 +25,7 @@ const (
 	DescribeTokens  Operation = "DESCRIBE_TOKENS"
 )
 
-var operations = []Operation{
+var allOperations = []Operation{
 	All, Read, Write, Create, Delete, Alter, Describe, ClusterAction,
 	DescribeConfigs, AlterConfigs, IdempotentWrite, CreateTokens, DescribeTokens,
 }

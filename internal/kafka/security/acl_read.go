@@ -272,7 +272,7 @@ type ruleText struct{ Principal, Host, Operation, Permission, ResourceType, Patt
 func (t ruleText) parse() (Rule, error) {
 	r := Rule{Principal: t.Principal, Host: t.Host, Name: t.Name}
 	var err error
-	if r.Operation, err = parseEnum("operation", t.Operation, operations); err != nil {
+	if r.Operation, err = parseEnum("operation", t.Operation, allOperations); err != nil {
 		return Rule{}, err
 	}
 	if r.Resource, err = parseEnum("resource type", t.ResourceType, ResourceTypes); err != nil {

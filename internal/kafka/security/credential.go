@@ -80,14 +80,14 @@ func clientCredential(s Settings) (*Credential, error) {
 		return nil, s.settingError("sasl.mechanism", "%v. Use a listener with one of these, or with TLS alone", err)
 	}
 
-	e, found, err := s.loginEntry("sasl.jaas.config", m, "KafkaClient")
+	e, found, err := s.findJAASEntry("sasl.jaas.config", m, "KafkaClient")
 	if err != nil {
 		return nil, err
 	}
 	if !found {
 		return nil, s.missingLoginError("sasl.jaas.config", "KafkaClient")
 	}
-	return s.credential(m, e)
+	return s.credentialFromEntry(m, e)
 }
 
 // brokerCredential returns the credential with which a broker connects to the others. It prefers
@@ -115,10 +115,10 @@ func brokerCredential(s Settings, listener string) (*Credential, error) {
 			continue
 		}
 
-		e, err := s.serverEntry(listener, m)
+		e, err := s.brokerJAASEntry(listener, m)
 		if err == nil {
 			var c *Credential
-			if c, err = s.credential(m, e); err == nil {
+			if c, err = s.credentialFromEntry(m, e); err == nil {
 				return c, nil
 			}
 		}
@@ -135,34 +135,34 @@ func enabledMechanisms(s Settings) []string {
 	return []string{string(GSSAPI)}
 }
 
-// loginEntry returns the JAAS entry in a setting. If the setting is empty, it looks for an entry in
+// findJAASEntry returns the JAAS entry in a setting. If the setting is empty, it looks for an entry in
 // the given sections of the JAAS file.
-func (s Settings) loginEntry(setting string, m Mechanism, sections ...string) (e jaas.Entry, found bool, err error) {
+func (s Settings) findJAASEntry(setting string, m Mechanism, sections ...string) (e jaas.Entry, found bool, err error) {
 	text := s.get(setting)
 	if text == "" {
-		return s.Java.loginEntry(m, sections...)
+		return s.Java.findEntryInFile(m, sections...)
 	}
 
 	if err := s.checkResolved(setting); err != nil {
 		return e, false, err
 	}
-	if e, err = jaas.ParseEntry(text, s.origin(setting)); err != nil {
+	if e, err = jaas.ParseEntry(text, s.describeSetting(setting)); err != nil {
 		return e, false, s.settingError(setting, "%v", err)
 	}
 	return e, true, nil
 }
 
-// serverEntry returns a broker's JAAS entry for a mechanism on a listener. The settings must be the
+// brokerJAASEntry returns a broker's JAAS entry for a mechanism on a listener. The settings must be the
 // result of forListener. It looks in MECHANISM.sasl.jaas.config, in sasl.jaas.config, and then in
 // the JAAS file's sections LISTENER.KafkaServer and KafkaServer.
-func (s Settings) serverEntry(listener string, m Mechanism) (jaas.Entry, error) {
+func (s Settings) brokerJAASEntry(listener string, m Mechanism) (jaas.Entry, error) {
 	mechanismSetting := strings.ToLower(string(m)) + ".sasl.jaas.config"
 	setting := mechanismSetting
 	if s.get(mechanismSetting) == "" && s.get("sasl.jaas.config") != "" {
 		setting = "sasl.jaas.config"
 	}
 
-	e, found, err := s.loginEntry(setting, m, strings.ToLower(listener)+".KafkaServer", "KafkaServer")
+	e, found, err := s.findJAASEntry(setting, m, strings.ToLower(listener)+".KafkaServer", "KafkaServer")
 	if err == nil && !found {
 		err = s.missingLoginError(listenerPrefix(listener)+mechanismSetting, "KafkaServer")
 	}
@@ -188,8 +188,8 @@ func checkModule(e jaas.Entry, m Mechanism) error {
 	return nil
 }
 
-// credential builds the credential for a mechanism from the options of its JAAS entry.
-func (s Settings) credential(m Mechanism, e jaas.Entry) (*Credential, error) {
+// credentialFromEntry builds the credential for a mechanism from the options of its JAAS entry.
+func (s Settings) credentialFromEntry(m Mechanism, e jaas.Entry) (*Credential, error) {
 	if err := checkModule(e, m); err != nil {
 		return nil, err
 	}

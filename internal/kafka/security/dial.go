@@ -23,8 +23,8 @@ type saslSession struct {
 	firstMessage []byte
 }
 
-// begin prepares to authenticate to the broker on host. For GSSAPI, this may contact the KDC.
-func (c *Credential) begin(ctx context.Context, host string) (login saslSession, err error) {
+// beginSASL prepares to authenticate to the broker on host. For GSSAPI, this may contact the KDC.
+func (c *Credential) beginSASL(ctx context.Context, host string) (login saslSession, err error) {
 	start := plain.Auth{User: c.User, Pass: c.Password}.AsMechanism().Authenticate
 	switch c.Mechanism {
 	case GSSAPI:
@@ -62,7 +62,7 @@ func (c *Channel) Dial(ctx context.Context, address string) (net.Conn, error) {
 	// Begin the login before connecting, so that the broker is not blamed for a slow KDC.
 	var login saslSession
 	if c.Credential != nil {
-		if login, err = c.Credential.begin(ctx, host); err != nil {
+		if login, err = c.Credential.beginSASL(ctx, host); err != nil {
 			return nil, &LoginError{identity: c.Credential.describeWithOrigin(), cause: err}
 		}
 	}

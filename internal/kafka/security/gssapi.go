@@ -56,7 +56,7 @@ type gssapiServer struct {
 	names *kerberos.ShortNamer
 }
 
-const nameRulesSetting = "sasl.kerberos.principal.to.local.rules"
+const kerberosRulesSetting = "sasl.kerberos.principal.to.local.rules"
 
 func newGSSAPIServer(s Settings, e jaas.Entry) (*gssapiServer, error) {
 	login, err := s.Java.kerberosLogin(e)
@@ -67,10 +67,10 @@ func newGSSAPIServer(s Settings, e jaas.Entry) (*gssapiServer, error) {
 		return nil, errorAt(e.Origin, "cannot authenticate clients as %s: %v", login, err)
 	}
 
-	rules := splitList(s.get(nameRulesSetting))
+	rules := splitList(s.get(kerberosRulesSetting))
 	names, err := kerberos.NewShortNamer(login.Config.DefaultRealm(), rules)
 	if err != nil {
-		return nil, s.settingError(nameRulesSetting, "%v", err)
+		return nil, s.settingError(kerberosRulesSetting, "%v", err)
 	}
 	return &gssapiServer{login: login, names: names}, nil
 }
@@ -108,7 +108,7 @@ func (x *gssapiExchange) Next(message []byte) (answer []byte, done bool, err err
 
 	x.user, err = x.names.ShortName(x.acceptor.Client())
 	if err != nil {
-		return nil, false, fmt.Errorf("%s: %w", nameRulesSetting, err)
+		return nil, false, fmt.Errorf("%s: %w", kerberosRulesSetting, err)
 	}
 	return answer, true, nil
 }

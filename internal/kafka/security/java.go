@@ -45,10 +45,10 @@ func (j Java) sections() (jaas.File, error) {
 	return j.read()
 }
 
-// loginEntry returns the entry for a mechanism from the first of the given sections that has any
+// findEntryInFile returns the entry for a mechanism from the first of the given sections that has any
 // entries. If none there has the mechanism's login module, it returns the section's first entry, so
 // that an error can name it.
-func (j Java) loginEntry(m Mechanism, sections ...string) (e jaas.Entry, found bool, err error) {
+func (j Java) findEntryInFile(m Mechanism, sections ...string) (e jaas.Entry, found bool, err error) {
 	file, err := j.sections() // after an error, file is nil and nothing is found
 	for _, section := range sections {
 		entries := file[section]

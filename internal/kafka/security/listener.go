@@ -25,10 +25,10 @@ type Listener struct {
 	// Each kind of SASL login is checked against one of these.
 	plainPasswords map[string]string // for PLAIN, by user name
 	kerberos       *gssapiServer     // for GSSAPI
-	credentials    ScramLookup       // for SCRAM
+	lookUpScram    ScramLookup       // for SCRAM
 
-	mapper      principalMapper // nil unless clients are identified by their certificates
-	checksNames bool            // the brokers require the certificate to name the listener's host
+	mapper        principalMapper // nil unless clients are identified by their certificates
+	hostMustMatch bool            // the brokers require the certificate to name the listener's host
 }
 
 // An Exchange is the server side of a single SASL authentication. Next processes a client message and returns
@@ -47,7 +47,7 @@ func (r *Refusal) Error() string { return r.Text }
 // NewListener builds a Listener with the given name and protocol from a broker's settings.
 func NewListener(name string, p Protocol, all Settings, credentials ScramLookup) (*Listener, error) {
 	s := all.forListener(name)
-	l := &Listener{Protocol: p, credentials: credentials, checksNames: s.checksNames()}
+	l := &Listener{Protocol: p, lookUpScram: credentials, hostMustMatch: s.verifiesHostNames()}
 
 	var err error
 	if p.TLS() {
@@ -58,11 +58,11 @@ func NewListener(name string, p Protocol, all Settings, credentials ScramLookup)
 
 	// A certificate identifies the client only on a listener without SASL.
 	if p == SSL && s.asksForCertificates() {
-		if err := s.checkResolved(mappingRulesSetting); err != nil {
+		if err := s.checkResolved(certificateRulesSetting); err != nil {
 			return nil, err
 		}
-		if l.mapper, err = newPrincipalMapper(s.nameRules(mappingRulesSetting)); err != nil {
-			return nil, s.settingError(mappingRulesSetting, "%v", err)
+		if l.mapper, err = newPrincipalMapper(s.rulesOrDefault(certificateRulesSetting)); err != nil {
+			return nil, s.settingError(certificateRulesSetting, "%v", err)
 		}
 	}
 	if !p.SASL() {
@@ -101,13 +101,13 @@ func (l *Listener) enable(s Settings, listener, mechanism string) error {
 	l.Mechanisms = append(l.Mechanisms, m)
 
 	if m == ScramSHA256 || m == ScramSHA512 {
-		if l.credentials == nil {
+		if l.lookUpScram == nil {
 			return s.settingError(setting, "%s is not possible here, because there are no stored credentials", m)
 		}
 		return nil
 	}
 
-	e, err := s.serverEntry(listener, m)
+	e, err := s.brokerJAASEntry(listener, m)
 	switch {
 	case err != nil:
 		// There is nothing to load.
@@ -148,7 +148,7 @@ func (l *Listener) UserOf(c *x509.Certificate) (string, error) {
 	name := SubjectName(c)
 	user, err := l.mapper.userOf(name)
 	if err != nil {
-		return "", fmt.Errorf("%s: %q is refused: %w", mappingRulesSetting, name, err)
+		return "", fmt.Errorf("%s: %q is refused: %w", certificateRulesSetting, name, err)
 	}
 	return user, nil
 }
@@ -165,5 +165,5 @@ func (l *Listener) Begin(mechanism string) (Exchange, bool) {
 	case m == Plain:
 		return &plainExchange{passwords: l.plainPasswords}, true
 	}
-	return newScram(m, func(user string) (ScramCredential, bool, error) { return l.credentials(user, m) }), true
+	return newScram(m, func(user string) (ScramCredential, bool, error) { return l.lookUpScram(user, m) }), true
 }

@@ -11,7 +11,7 @@ import (
 // brokers and clients will accept them. It ignores a certificate mismatch if the brokers don't
 // verify host names (see HostWarning).
 func (l *Listener) CheckHost(host string) error {
-	if err := l.checkCertificate(host); err != nil && l.checksNames {
+	if err := l.checkCertificate(host); err != nil && l.hostMustMatch {
 		return fmt.Errorf("%w, so brokers and clients would refuse kstate. Use a host of the certificate in --listener, "+
 			"or give kstate a key store for this host (ssl.keystore.location)", err)
 	}

@@ -34,7 +34,7 @@ func TestTheCertificateMustNameTheListenersHost(t *testing.T) {
 		{store{common("127.0.0.1")}, "127.0.0.1", "only as its common name"},
 		{store{named("a.test"), common("b.test")}, "b.test", "is for a.test, not for b.test"},
 	} {
-		l := &Listener{TLS: &tls.Config{}, checksNames: true}
+		l := &Listener{TLS: &tls.Config{}, hostMustMatch: true}
 		for _, leaf := range c.store {
 			l.TLS.Certificates = append(l.TLS.Certificates, tls.Certificate{Leaf: &leaf})
 		}

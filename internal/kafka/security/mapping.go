@@ -12,7 +12,7 @@ import (
 	"kstate/internal/kafka/javaregex"
 )
 
-const mappingRulesSetting = "ssl.principal.mapping.rules"
+const certificateRulesSetting = "ssl.principal.mapping.rules"
 
 // A principalMapper maps the distinguished name in a client certificate to a user name.
 // Kafka: SslPrincipalMapper.

@@ -129,7 +129,7 @@ func TestABadRuleIsNamedButNotRepeated(t *testing.T) {
 }
 
 func TestWhenTheBrokersNameClientsDifferently(t *testing.T) {
-	const auth, rules, short = "ssl.client.auth", mappingRulesSetting, "RULE:CN=(.*)/$1/,DEFAULT"
+	const auth, rules, short = "ssl.client.auth", certificateRulesSetting, "RULE:CN=(.*)/$1/,DEFAULT"
 	for name, c := range map[string]struct {
 		p            Protocol
 		own, brokers listenerSettings
@@ -141,13 +141,13 @@ func TestWhenTheBrokersNameClientsDifferently(t *testing.T) {
 		"no certificates":       {SSL, nil, listenerSettings{auth: "none", rules: short}, ""},
 		"SASL names the client": {SASLSSL, listenerSettings{auth: "required"}, listenerSettings{auth: "required", rules: short}, ""},
 		"another listener":      {SSL, listenerSettings{auth: "required"}, listenerSettings{rules: "DEFAULT", "listener.name.y." + rules: short}, ""},
-		"Kafka's builder":       {SSL, nil, listenerSettings{principalBuilderSetting: kafkasPrincipalBuilders[1]}, ""},
+		"Kafka's builder":       {SSL, nil, listenerSettings{principalBuilderSetting: standardPrincipalBuilders[1]}, ""},
 
 		"kstate lacks rules":    {SSL, listenerSettings{auth: "required"}, listenerSettings{rules: short}, rules + " than kstate (" + short},
 		"the brokers lack them": {SSL, listenerSettings{auth: "requested", rules: short}, listenerSettings{rules: "DEFAULT"}, rules},
 		"this listener":         {SSL, listenerSettings{auth: "required"}, listenerSettings{rules: "DEFAULT", "listener.name.x." + rules: short}, short},
 		"kstate does not ask":   {SSL, nil, listenerSettings{auth: "required", rules: "DEFAULT"}, auth},
-		"Kerberos":              {SASLPlaintext, nil, listenerSettings{nameRulesSetting: "RULE:[1:$1]/L,DEFAULT"}, nameRulesSetting},
+		"Kerberos":              {SASLPlaintext, nil, listenerSettings{kerberosRulesSetting: "RULE:[1:$1]/L,DEFAULT"}, kerberosRulesSetting},
 		"another builder":       {SSL, nil, listenerSettings{principalBuilderSetting: "com.example.Names"}, "com.example.Names"},
 	} {
 		got := NamingWarnings("X", c.p, Settings{Values: c.own}, c.brokers)

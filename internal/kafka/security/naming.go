@@ -13,9 +13,9 @@ const (
 	principalBuilderSetting = "principal.builder.class"
 )
 
-// kafkasPrincipalBuilders lists the values of principal.builder.class with which a broker names
+// standardPrincipalBuilders lists the values of principal.builder.class with which a broker names
 // users as kstate does.
-var kafkasPrincipalBuilders = []string{
+var standardPrincipalBuilders = []string{
 	"", // not set
 	"org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder", // the default since Kafka 1.0
 	"org.apache.kafka.common.security.auth.DefaultPrincipalBuilder",               // the default before that
@@ -33,17 +33,17 @@ func NamingWarnings(name string, p Protocol, own Settings, reported map[string]s
 			const difference = "the brokers ask clients for a certificate (ssl.client.auth), and kstate does not"
 			warnings = append(warnings, namingWarning(name, difference)+". Give their settings with --properties")
 		}
-		if rulesDiffer(ours, theirs, mappingRulesSetting, mappingRuleTexts) {
-			warnings = append(warnings, rulesWarning(name, theirs, mappingRulesSetting))
+		if rulesDiffer(ours, theirs, certificateRulesSetting, mappingRuleTexts) {
+			warnings = append(warnings, rulesWarning(name, theirs, certificateRulesSetting))
 		}
 	}
 
 	usesKerberos := p.SASL() && slices.Contains(enabledMechanisms(ours), string(GSSAPI))
-	if usesKerberos && rulesDiffer(ours, theirs, nameRulesSetting, splitList) {
-		warnings = append(warnings, rulesWarning(name, theirs, nameRulesSetting))
+	if usesKerberos && rulesDiffer(ours, theirs, kerberosRulesSetting, splitList) {
+		warnings = append(warnings, rulesWarning(name, theirs, kerberosRulesSetting))
 	}
 
-	if class := theirs.get(principalBuilderSetting); !slices.Contains(kafkasPrincipalBuilders, class) {
+	if class := theirs.get(principalBuilderSetting); !slices.Contains(standardPrincipalBuilders, class) {
 		difference := fmt.Sprintf("the brokers name clients with a Java class that kstate cannot run (%s=%s)", principalBuilderSetting, Excerpt(class))
 		warnings = append(warnings, namingWarning(name, difference))
 	}
@@ -54,11 +54,11 @@ func NamingWarnings(name string, p Protocol, own Settings, reported map[string]s
 // compares the rules that split returns, so that the spaces between them don't matter.
 func rulesDiffer(ours, theirs Settings, setting string, split func(string) []string) bool {
 	_, reported := theirs.Values[setting]
-	return reported && !slices.Equal(split(ours.nameRules(setting)), split(theirs.nameRules(setting)))
+	return reported && !slices.Equal(split(ours.rulesOrDefault(setting)), split(theirs.rulesOrDefault(setting)))
 }
 
 func rulesWarning(listener string, theirs Settings, setting string) string {
-	difference := fmt.Sprintf("the brokers have other %s than kstate (%s)", setting, theirs.nameRules(setting))
+	difference := fmt.Sprintf("the brokers have other %s than kstate (%s)", setting, theirs.rulesOrDefault(setting))
 	return namingWarning(listener, difference) + ". Give theirs with --properties"
 }
 
@@ -67,8 +67,8 @@ func namingWarning(listener, difference string) string {
 		listener, difference)
 }
 
-// nameRules returns the value of a setting that maps clients to user names, or Kafka's default.
-func (s Settings) nameRules(setting string) string {
+// rulesOrDefault returns the value of a setting that maps clients to user names, or Kafka's default.
+func (s Settings) rulesOrDefault(setting string) string {
 	if _, set := s.Values[setting]; !set {
 		return defaultRules
 	}
@@ -95,7 +95,7 @@ func mappingRuleTexts(text string) (texts []string) {
 // a server's listener. The client's settings are in from, and the server's are in to. The client's
 // key store must contain exactly one key.
 func CertificateUser(from, to Settings, listener string) (string, error) {
-	certificates, _, err := keyStore(from.forListener(listener))
+	certificates, _, err := loadKeyStore(from.forListener(listener))
 	if err != nil {
 		return "", err
 	}
@@ -107,7 +107,7 @@ func CertificateUser(from, to Settings, listener string) (string, error) {
 		return "", err
 	}
 
-	rules := to.forListener(listener).nameRules(mappingRulesSetting)
+	rules := to.forListener(listener).rulesOrDefault(certificateRulesSetting)
 	mapper, err := newPrincipalMapper(rules)
 	if err != nil {
 		return "", err

@@ -36,14 +36,14 @@ var scramHashes = map[Mechanism]func() hash.Hash{ScramSHA256: sha256.New, ScramS
 // RFC 5802, section 3.
 func NewScramCredential(mechanism Mechanism, salt, saltedPassword []byte, iterations int32) ScramCredential {
 	newHash := scramHashes[mechanism]
-	clientKey := mac(newHash, saltedPassword, "Client Key")
+	clientKey := hmacOf(newHash, saltedPassword, "Client Key")
 	keyHash := newHash()
 	keyHash.Write(clientKey)
 
 	return ScramCredential{
 		Salt:       salt,
 		StoredKey:  keyHash.Sum(nil),
-		ServerKey:  mac(newHash, saltedPassword, "Server Key"),
+		ServerKey:  hmacOf(newHash, saltedPassword, "Server Key"),
 		Iterations: iterations,
 	}
 }
@@ -109,7 +109,7 @@ func DecodeScramCredential(text string) (ScramCredential, error) {
 // String returns a placeholder, so that the credential is never printed.
 func (ScramCredential) String() string { return "[hidden]" }
 
-func mac(newHash func() hash.Hash, key []byte, text string) []byte {
+func hmacOf(newHash func() hash.Hash, key []byte, text string) []byte {
 	m := hmac.New(newHash, key)
 	m.Write([]byte(text))
 	return m.Sum(nil)
@@ -170,8 +170,8 @@ func (x *scramExchange) Next(message []byte) (answer []byte, done bool, err erro
 
 func (x *scramExchange) User() string { return x.user }
 
-// errCredentials returns the error for a wrong user or password. It doesn't say which was wrong.
-func (x *scramExchange) errCredentials() error {
+// invalidCredentialsError returns the error for a wrong user or password. It doesn't say which was wrong.
+func (x *scramExchange) invalidCredentialsError() error {
 	return &Refusal{"Authentication failed during authentication due to invalid credentials with SASL mechanism " + string(x.mechanism)}
 }
 
@@ -213,7 +213,7 @@ func (x *scramExchange) handleClientFirst(message string) ([]byte, error) {
 	case err != nil:
 		return nil, err
 	case !found, credential.Iterations < MinScramIterations:
-		return nil, x.errCredentials()
+		return nil, x.invalidCredentialsError()
 	}
 
 	x.user = user
@@ -241,26 +241,26 @@ func (x *scramExchange) handleClientFinal(message string) ([]byte, error) {
 		return nil, errors.New("the last message of SCRAM is malformed")
 	}
 	if fields[1] != "r="+x.nonce {
-		return nil, x.errCredentials()
+		return nil, x.invalidCredentialsError()
 	}
 
 	// The proof is the client's key XOR a signature of the messages so far. Recover the key, and
 	// check that its hash is the stored key.
 	newHash := scramHashes[x.mechanism]
 	authMessage := x.clientFirstBare + "," + x.serverFirst + "," + withoutProof
-	clientSignature := mac(newHash, x.credential.StoredKey, authMessage)
+	clientSignature := hmacOf(newHash, x.credential.StoredKey, authMessage)
 	if len(proof) != len(clientSignature) {
-		return nil, x.errCredentials()
+		return nil, x.invalidCredentialsError()
 	}
 	clientKey := make([]byte, len(proof))
 	subtle.XORBytes(clientKey, proof, clientSignature)
 	keyHash := newHash()
 	keyHash.Write(clientKey)
 	if !hmac.Equal(keyHash.Sum(nil), x.credential.StoredKey) {
-		return nil, x.errCredentials()
+		return nil, x.invalidCredentialsError()
 	}
 
-	serverSignature := mac(newHash, x.credential.ServerKey, authMessage)
+	serverSignature := hmacOf(newHash, x.credential.ServerKey, authMessage)
 	return []byte("v=" + base64.StdEncoding.EncodeToString(serverSignature)), nil
 }
 

@@ -50,7 +50,7 @@ func talk(m sasl.Mechanism, x Exchange) error {
 }
 
 func TestEveryMechanismWithARealClient(t *testing.T) {
-	l := &Listener{Mechanisms: []Mechanism{Plain, ScramSHA256, ScramSHA512}, plainPasswords: map[string]string{"a,n=n": "secret"}, credentials: func(user string, mechanism Mechanism) (ScramCredential, bool, error) {
+	l := &Listener{Mechanisms: []Mechanism{Plain, ScramSHA256, ScramSHA512}, plainPasswords: map[string]string{"a,n=n": "secret"}, lookUpScram: func(user string, mechanism Mechanism) (ScramCredential, bool, error) {
 		c, err := DeriveScram(mechanism, "secret", []byte("salt"), 4096)
 		if err == nil {
 			c, err = DecodeScramCredential(c.Encode())

@@ -22,7 +22,7 @@ type Settings struct {
 	Origin string // the name of the file; may be empty
 	Java   Java
 
-	prefix string // what forZooKeeper has removed from the names, and errors must add again
+	removedPrefix string // what forZooKeeper has removed from the names, and errors must add again
 }
 
 // String returns only the name of the settings file, because the values may be secret.
@@ -45,12 +45,12 @@ func (s Settings) checkResolved(prefix string) error {
 	return nil
 }
 
-// origin returns a setting's full name and its file, for use in messages.
-func (s Settings) origin(name string) string {
+// describeSetting returns a setting's full name and its file, for use in messages.
+func (s Settings) describeSetting(name string) string {
 	if s.Origin == "" {
-		return s.prefix + name
+		return s.removedPrefix + name
 	}
-	return s.prefix + name + " in " + s.Origin
+	return s.removedPrefix + name + " in " + s.Origin
 }
 
 // errorAt returns an error about a setting or a section of a JAAS file. The caller must keep
@@ -61,7 +61,7 @@ func errorAt(where, format string, args ...any) error {
 
 // settingError is like errorAt, but names the setting's file, and adds a hint if the value is quoted.
 func (s Settings) settingError(name, format string, args ...any) error {
-	return fmt.Errorf("%w%s", errorAt(s.origin(name), format, args...), QuotesHint(name, s.Values[name]))
+	return fmt.Errorf("%w%s", errorAt(s.describeSetting(name), format, args...), QuotesHint(name, s.Values[name]))
 }
 
 // listenerPrefix returns the prefix of the settings that apply to only one listener.

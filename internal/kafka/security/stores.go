@@ -13,14 +13,14 @@ import (
 	"kstate/internal/util/userfile"
 )
 
-// A store holds the contents of a key store or trust store, and the setting and file that they came from.
-type store struct {
+// A rawStore holds the contents of a key store or trust store, and the setting and file that they came from.
+type rawStore struct {
 	data    []byte
 	setting string
 	path    string // "" if the content is in the setting itself
 }
 
-func (s *store) isFile() bool { return s.path != "" }
+func (s *rawStore) isFile() bool { return s.path != "" }
 
 // storeTypes lists the accepted values of a store's type setting. The setting has no other effect,
 // because package keystore detects the format from the content.
@@ -28,7 +28,7 @@ var storeTypes = []string{"", "JKS", "PKCS12", "PEM", "JCEKS"}
 
 // readStore reads a key store or trust store, either from the file named by PREFIX.location or from
 // the value of inlineSetting. It returns nil and no error if neither is set.
-func (s Settings) readStore(prefix, inlineSetting string) (*store, error) {
+func (s Settings) readStore(prefix, inlineSetting string) (*rawStore, error) {
 	typeSetting := prefix + ".type"
 	storeType := strings.ToUpper(s.get(typeSetting))
 	if !slices.Contains(storeTypes, storeType) {
@@ -42,7 +42,7 @@ func (s Settings) readStore(prefix, inlineSetting string) (*store, error) {
 	case inline != "" && path != "":
 		return nil, s.settingError(inlineSetting, "set only this or %s, not both", locationSetting)
 	case inline != "":
-		return &store{data: []byte(inline), setting: inlineSetting}, nil
+		return &rawStore{data: []byte(inline), setting: inlineSetting}, nil
 	case path == "":
 		return nil, nil
 	default:
@@ -50,13 +50,13 @@ func (s Settings) readStore(prefix, inlineSetting string) (*store, error) {
 		if err != nil {
 			return nil, s.settingError(locationSetting, "cannot read %s: %v", Excerpt(path), err)
 		}
-		return &store{data: data, setting: locationSetting, path: path}, nil
+		return &rawStore{data: data, setting: locationSetting, path: path}, nil
 	}
 }
 
 // storeError attributes an error in parsing a store to a setting. That is the password's setting if
 // a password is wrong, and otherwise the store's own.
-func (s Settings) storeError(source *store, err error, storePasswordSetting, keyPasswordSetting string) error {
+func (s Settings) storeError(source *rawStore, err error, storePasswordSetting, keyPasswordSetting string) error {
 	setting := source.setting
 	switch {
 	case errors.Is(err, keystore.ErrStorePassword):
@@ -71,9 +71,9 @@ func (s Settings) storeError(source *store, err error, storePasswordSetting, key
 	return s.settingError(setting, "%v", err)
 }
 
-// trustStore returns the certificates in the trust store. If no store is set, it returns nil, which
+// loadTrustStore returns the certificates in the trust store. If no store is set, it returns nil, which
 // makes crypto/tls use the system's certificates.
-func trustStore(s Settings) (*x509.CertPool, error) {
+func loadTrustStore(s Settings) (*x509.CertPool, error) {
 	const passwordSetting = "ssl.truststore.password"
 	if err := s.checkResolved("ssl.truststore."); err != nil {
 		return nil, err
@@ -90,9 +90,9 @@ func trustStore(s Settings) (*x509.CertPool, error) {
 	return pool, nil
 }
 
-// keyStore returns the key store's certificates with their private keys, and a description of the
+// loadKeyStore returns the key store's certificates with their private keys, and a description of the
 // first one. It returns no certificates if no store is set.
-func keyStore(s Settings) (certs []tls.Certificate, identity string, err error) {
+func loadKeyStore(s Settings) (certs []tls.Certificate, identity string, err error) {
 	const (
 		storePasswordSetting = "ssl.keystore.password"
 		inlineKeySetting     = "ssl.keystore.key"
@@ -108,7 +108,7 @@ func keyStore(s Settings) (certs []tls.Certificate, identity string, err error) 
 	// The key's password defaults to the store's. ZooKeeper's client has only the store's, so its
 	// errors name that setting even if it is empty.
 	keyPasswordSetting := "ssl.key.password"
-	forZooKeeper := s.prefix != ""
+	forZooKeeper := s.removedPrefix != ""
 	if s.get(keyPasswordSetting) == "" && (s.get(storePasswordSetting) != "" || forZooKeeper) {
 		keyPasswordSetting = storePasswordSetting
 	}
@@ -127,7 +127,7 @@ func keyStore(s Settings) (certs []tls.Certificate, identity string, err error) 
 		return nil, "", s.storeError(source, err, storePasswordSetting, keyPasswordSetting)
 	}
 
-	origin := cmp.Or(source.path, s.origin(source.setting))
+	origin := cmp.Or(source.path, s.describeSetting(source.setting))
 	return certs, DescribeCertificate(certs[0], origin), nil
 }
 

@@ -20,21 +20,21 @@ func clientTLS(s Settings, given *tls.Config) (config *tls.Config, identity stri
 
 	config.RootCAs = given.RootCAs
 	if config.RootCAs == nil {
-		if config.RootCAs, err = trustStore(s); err != nil {
+		if config.RootCAs, err = loadTrustStore(s); err != nil {
 			return nil, "", err
 		}
 	}
 
 	config.Certificates = given.Certificates
 	if config.Certificates == nil {
-		if config.Certificates, identity, err = keyStore(s); err != nil {
+		if config.Certificates, identity, err = loadKeyStore(s); err != nil {
 			return nil, "", err
 		}
 	}
 
 	algorithm, isSet := s.Values[identificationSetting]
 	switch {
-	case !s.checksNames():
+	case !s.verifiesHostNames():
 		// Verify the certificate chain, but accept any host name.
 		verifyWith(config, func(tls.ConnectionState) error { return nil })
 	case isSet && !strings.EqualFold(s.get(identificationSetting), "https"):
@@ -45,9 +45,9 @@ func clientTLS(s Settings, given *tls.Config) (config *tls.Config, identity stri
 
 const identificationSetting = "ssl.endpoint.identification.algorithm"
 
-// checksNames reports whether a client with these settings requires a server's certificate to name
+// verifiesHostNames reports whether a client with these settings requires a server's certificate to name
 // its host. The setting defaults to https, and only an explicitly empty value turns the check off.
-func (s Settings) checksNames() bool {
+func (s Settings) verifiesHostNames() bool {
 	_, isSet := s.Values[identificationSetting]
 	return !isSet || s.get(identificationSetting) != ""
 }
@@ -61,14 +61,14 @@ func serverTLS(s Settings) (*tls.Config, error) {
 		return nil, err
 	}
 
-	if config.Certificates, _, err = keyStore(s); err != nil {
+	if config.Certificates, _, err = loadKeyStore(s); err != nil {
 		return nil, err
 	}
 	if config.Certificates == nil {
 		return nil, s.settingError("ssl.keystore.location", "a listener with TLS needs a certificate: give this, or ssl.keystore.certificate.chain and ssl.keystore.key")
 	}
 
-	if config.ClientCAs, err = trustStore(s); err != nil {
+	if config.ClientCAs, err = loadTrustStore(s); err != nil {
 		return nil, err
 	}
 	clientAuth := strings.ToLower(s.get("ssl.client.auth"))

@@ -44,10 +44,10 @@ func (s Settings) forZooKeeper() Settings {
 	maps.Copy(values, s.Values)
 
 	return Settings{
-		Values:     withPrefixRemoved(values, prefix),
-		Unresolved: withPrefixRemoved(s.Unresolved, prefix),
-		Origin:     s.Origin,
-		prefix:     prefix,
+		Values:        withPrefixRemoved(values, prefix),
+		Unresolved:    withPrefixRemoved(s.Unresolved, prefix),
+		Origin:        s.Origin,
+		removedPrefix: prefix,
 	}
 }
 
@@ -89,7 +89,7 @@ func ZooKeeperTLS(s Settings, given *tls.Config) (config *tls.Config, identity s
 func (j Java) ZooKeeperLogin() (zkwatch.SASL, error) {
 	configuredSection := j.properties["zookeeper.sasl.clientconfig"]
 	section := cmp.Or(configuredSection, "Client")
-	e, found, err := j.loginEntry(GSSAPI, section)
+	e, found, err := j.findEntryInFile(GSSAPI, section)
 	switch {
 	case err != nil:
 		return nil, err
