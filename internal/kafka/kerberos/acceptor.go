@@ -69,7 +69,7 @@ func (a *Acceptor) verifyTicket(token []byte) (response []byte, done bool, err e
 	}
 
 	var request messages.APReq
-	message, ok := unframe(apRequestID, token)
+	message, ok := decodeContextToken(apRequestID, token)
 	if !ok || catchPanic(func() error { return request.Unmarshal(message) }) != nil {
 		return nil, false, errors.New("the first message is not a Kerberos ticket")
 	}
@@ -123,14 +123,14 @@ func matchKeyVersion(t *messages.Ticket, keys *keytab.Keytab) {
 
 func (a *Acceptor) offerLayers([]byte) (response []byte, done bool, err error) {
 	a.next = a.checkChosenLayer
-	response, err = a.context.wrap(noSecurityLayer, acceptor)
+	response, err = a.context.wrap(noSecurityLayer, serverSender)
 	return response, false, err
 }
 
 // checkChosenLayer verifies that the client has chosen no security layer. It ignores the
 // authorization ID that may follow the choice, because the ticket alone says who the client is.
 func (a *Acceptor) checkChosenLayer(token []byte) (response []byte, done bool, err error) {
-	choice, err := a.context.unwrap(token, initiator)
+	choice, err := a.context.unwrap(token, clientSender)
 	if err != nil {
 		return nil, false, err
 	}
@@ -163,7 +163,7 @@ func mutualReply(authenticator *types.Authenticator, sessionKey types.Encryption
 	if err != nil {
 		return nil, err
 	}
-	return frame(apReplyID, encoded)
+	return encodeContextToken(apReplyID, encoded)
 }
 
 func marshalWithApplicationTag(value any, tag int) ([]byte, error) {

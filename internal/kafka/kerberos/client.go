@@ -90,7 +90,7 @@ func (c *Client) ticketFor(ctx context.Context, s Service) (*ticket, error) {
 	}
 	done := make(chan result, 1)
 	go func() {
-		t, err := c.fetch(ctx, s)
+		t, err := c.fetchAndCache(ctx, s)
 		done <- result{t, err}
 	}()
 
@@ -98,7 +98,7 @@ func (c *Client) ticketFor(ctx context.Context, s Service) (*ticket, error) {
 	case r := <-done:
 		return r.ticket, r.err
 	case <-ctx.Done():
-		return nil, fmt.Errorf("%w in time; see %s", errNoKDC, c.login.Config.name)
+		return nil, fmt.Errorf("%w in time; see %s", errNoKDC, c.login.Config.fileNames)
 	}
 }
 
@@ -108,8 +108,8 @@ func (c *Client) cachedTicket(s Service) *ticket {
 	return c.serviceTickets[s]
 }
 
-// fetch obtains a ticket for s from the KDC and caches it.
-func (c *Client) fetch(ctx context.Context, s Service) (*ticket, error) {
+// fetchAndCache obtains a ticket for s from the KDC and caches it.
+func (c *Client) fetchAndCache(ctx context.Context, s Service) (*ticket, error) {
 	c.kdcMu.Lock()
 	defer c.kdcMu.Unlock()
 
@@ -126,7 +126,7 @@ func (c *Client) fetch(ctx context.Context, s Service) (*ticket, error) {
 		return nil, err
 	}
 	t, err := c.requestWithBackoff(requestKey{service: s}, func() (*ticket, error) {
-		return c.requestByAnyName(tgt, s)
+		return c.tryHostNames(tgt, s)
 	})
 	if err == nil {
 		c.mu.Lock()
@@ -203,12 +203,12 @@ func (c *Client) loadCache() error {
 		return err
 	}
 
-	if c.tgt == nil || cached.end.After(c.tgt.end) {
+	if c.tgt == nil || cached.expiresAt.After(c.tgt.expiresAt) {
 		c.tgt = cached
 		c.scheduleRenewal()
 	}
 	if !c.tgt.validFor(0) {
-		expiry := c.tgt.end.Local().Format("2006-01-02 at 15:04:05")
+		expiry := c.tgt.expiresAt.Local().Format("2006-01-02 at 15:04:05")
 		return fmt.Errorf("the ticket expired on %s. Run: %s", expiry, login.kinitCommand(c.tgt.client))
 	}
 	return nil
@@ -221,31 +221,31 @@ func (c *Client) scheduleRenewal() {
 	if c.renewal != nil {
 		c.renewal.Stop()
 	}
-	if !c.tgt.validFor(time.Second) || !c.tgt.renewTill.After(c.tgt.end) {
+	if !c.tgt.validFor(time.Second) || !c.tgt.renewTill.After(c.tgt.expiresAt) {
 		return
 	}
 
-	c.renewal = time.AfterFunc(time.Until(c.tgt.end)/2, func() {
+	c.renewal = time.AfterFunc(time.Until(c.tgt.expiresAt)/2, func() {
 		c.kdcMu.Lock()
 		defer c.kdcMu.Unlock()
 
 		realm := c.tgt.client.Realm
-		if renewed, err := c.login.Config.grant(c.tgt, tgsPrincipal(realm, realm), renewTicket); err == nil {
+		if renewed, err := c.login.Config.requestFromTGS(c.tgt, tgsPrincipal(realm, realm), renewTicket); err == nil {
 			c.tgt = renewed
 		}
 		c.scheduleRenewal() // whether or not this attempt has succeeded
 	})
 }
 
-// requestByAnyName obtains a ticket for s under the first of its host's names that the KDC knows.
+// tryHostNames obtains a ticket for s under the first of its host's names that the KDC knows.
 // Java uses the host's canonical name. Here the given name comes first, so DNS is rarely needed.
-func (c *Client) requestByAnyName(tgt *ticket, s Service) (*ticket, error) {
+func (c *Client) tryHostNames(tgt *ticket, s Service) (*ticket, error) {
 	t, err := c.requestServiceTicket(tgt, s)
 	if !errors.Is(err, errUnknownService) || s.Host == "" {
 		return t, err
 	}
 
-	for _, host := range otherNames(s) {
+	for _, host := range reverseDNSNames(s) {
 		s.Host = host
 		if t, err := c.requestServiceTicket(tgt, s); !errors.Is(err, errUnknownService) {
 			return t, err
@@ -264,12 +264,12 @@ func (c *Client) requestServiceTicket(tgt *ticket, s Service) (*ticket, error) {
 	if host != "" {
 		service.Name += "/" + host
 	}
-	return config.serviceTicket(tgt, service)
+	return config.requestAcrossRealms(tgt, service)
 }
 
-// otherNames returns the other names that reverse DNS has for the addresses of s.Host. A failed
+// reverseDNSNames returns the other names that reverse DNS has for the addresses of s.Host. A failed
 // lookup just yields fewer names.
-func otherNames(s Service) (names []string) {
+func reverseDNSNames(s Service) (names []string) {
 	if s.Literal {
 		return nil
 	}

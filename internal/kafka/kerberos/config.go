@@ -22,8 +22,8 @@ import (
 
 // A Config holds the krb5.conf settings that are needed to log in.
 type Config struct {
-	name string         // the list of files, for messages
-	krb5 *config.Config // the settings that are kept in gokrb5's form
+	fileNames string         // the list of files, for messages
+	krb5      *config.Config // the settings that are kept in gokrb5's form
 
 	defaultCache  string                 // default_ccache_name
 	defaultKeytab string                 // default_keytab_name
@@ -46,15 +46,15 @@ var aesKeyTypes = []int32{
 // If files is empty, it reads the system's default file if that exists. It doesn't use gokrb5's
 // parser, which ignores includes and fails on common settings.
 func ReadConfig(files string) (*Config, error) {
-	c := &Config{name: files, krb5: config.New(), capaths: map[realmPair][]string{}}
+	c := &Config{fileNames: files, krb5: config.New(), capaths: map[realmPair][]string{}}
 	c.krb5.LibDefaults.DNSLookupKDC = true
 	c.krb5.LibDefaults.DefaultTGSEnctypeIDs = aesKeyTypes
 	if files == "" {
-		c.name = systemConfig()
+		c.fileNames = systemConfig()
 	}
 
 	r := configReader{Config: c, seen: map[string]bool{}}
-	for _, name := range filepath.SplitList(c.name) {
+	for _, name := range filepath.SplitList(c.fileNames) {
 		// A missing file is an error only if it is the one file that the caller has named.
 		optional := name != files
 		if _, err := os.Stat(name); optional && errors.Is(err, fs.ErrNotExist) {

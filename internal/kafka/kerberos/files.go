@@ -162,7 +162,7 @@ func (l Login) readCache() (*ticket, error) {
 	}
 
 	entry, found := cache.GetEntry(tgsPrincipal(owner.Realm, owner.Realm).wireName())
-	tgt := &ticket{client: owner, key: entry.Key, end: entry.EndTime, renewTill: entry.RenewTill}
+	tgt := &ticket{client: owner, key: entry.Key, expiresAt: entry.EndTime, renewTill: entry.RenewTill}
 	if !found || catchPanic(func() error { return tgt.Unmarshal(entry.Ticket) }) != nil {
 		return nil, fmt.Errorf("there is no ticket. Run: %s", l.kinitCommand(owner))
 	}

@@ -33,12 +33,12 @@ func (c *Client) Begin(ctx context.Context, s Service) (*Initiator, error) {
 	if err != nil {
 		return nil, err
 	}
-	return initiate(t)
+	return newInitiator(t)
 }
 
-// initiate returns an Initiator whose first message is an AP-REQ. That holds the ticket, and an
+// newInitiator returns an Initiator whose first message is an AP-REQ. That holds the ticket, and an
 // authenticator with which the client proves that it has the ticket's session key.
-func initiate(t *ticket) (*Initiator, error) {
+func newInitiator(t *ticket) (*Initiator, error) {
 	authenticator, err := types.NewAuthenticator(t.client.Realm, t.client.wireName())
 	if err != nil {
 		return nil, err
@@ -57,7 +57,7 @@ func initiate(t *ticket) (*Initiator, error) {
 		return nil, err
 	}
 
-	first, err := frame(apRequestID, encoded)
+	first, err := encodeContextToken(apRequestID, encoded)
 	return &Initiator{
 		First:   first,
 		Service: Principal{Name: t.SName.PrincipalNameString(), Realm: t.Realm},
@@ -68,14 +68,14 @@ func initiate(t *ticket) (*Initiator, error) {
 // Second verifies the server's offer of security layers and returns the client's reply, which
 // selects no layer. It returns an error if the server requires one.
 func (i *Initiator) Second(offer []byte) ([]byte, error) {
-	layers, err := i.context.unwrap(offer, acceptor)
+	layers, err := i.context.unwrap(offer, serverSender)
 	switch {
 	case err != nil:
 		return nil, errors.New("the server's answer is not signed with the key of " + i.Service.String())
 	case len(layers) != len(noSecurityLayer) || layers[0]&noLayerBit == 0:
 		return nil, errors.New("the server wants SASL to sign or encrypt the connection, which is not supported: use TLS for that")
 	}
-	return i.context.wrap(noSecurityLayer, initiator)
+	return i.context.wrap(noSecurityLayer, clientSender)
 }
 
 // noSecurityLayer is both the offer and the choice to leave the connection unprotected. Its first
@@ -102,14 +102,14 @@ var (
 	apReplyID   = []byte{2, 0}
 )
 
-// frame encodes a message as a context token.
-func frame(id, message []byte) ([]byte, error) {
+// encodeContextToken encodes a message as a context token.
+func encodeContextToken(id, message []byte) ([]byte, error) {
 	content := slices.Concat(kerberosOID, id, message)
 	return asn1.Marshal(asn1.RawValue{Class: asn1.ClassApplication, IsCompound: true, Bytes: content})
 }
 
-// unframe returns the message in a context token, or false if it is not a token with the given ID.
-func unframe(id, token []byte) (message []byte, ok bool) {
+// decodeContextToken returns the message in a context token, or false if it is not a token with the given ID.
+func decodeContextToken(id, token []byte) (message []byte, ok bool) {
 	var outer asn1.RawValue
 	if _, err := asn1.Unmarshal(token, &outer); err != nil {
 		return nil, false
@@ -130,8 +130,8 @@ type sender struct {
 }
 
 var (
-	initiator = sender{usage: keyusage.GSSAPI_INITIATOR_SEAL}
-	acceptor  = sender{flags: sentByAcceptorFlag, usage: keyusage.GSSAPI_ACCEPTOR_SEAL}
+	clientSender = sender{usage: keyusage.GSSAPI_INITIATOR_SEAL}
+	serverSender = sender{flags: sentByAcceptorFlag, usage: keyusage.GSSAPI_ACCEPTOR_SEAL}
 )
 
 const sentByAcceptorFlag = 1
@@ -154,7 +154,7 @@ func (c securityContext) wrap(payload []byte, from sender) ([]byte, error) {
 // unwrap verifies a wrap token's signature and returns its payload.
 func (c securityContext) unwrap(data []byte, from sender) ([]byte, error) {
 	var token gssapi.WrapToken
-	if err := token.Unmarshal(data, from == acceptor); err != nil {
+	if err := token.Unmarshal(data, from == serverSender); err != nil {
 		return nil, err
 	}
 

@@ -20,18 +20,18 @@ type ticket struct {
 	messages.Ticket
 	client    Principal
 	key       types.EncryptionKey
-	end       time.Time // when it expires
+	expiresAt time.Time // when it expires
 	renewTill time.Time // how far renewals can extend it
 }
 
 // ticketOf returns the ticket in a KDC's reply, which must have been decrypted.
 func ticketOf(client Principal, reply *messages.KDCRepFields) *ticket {
 	part := &reply.DecryptedEncPart
-	return &ticket{Ticket: reply.Ticket, client: client, key: part.Key, end: part.EndTime, renewTill: part.RenewTill}
+	return &ticket{Ticket: reply.Ticket, client: client, key: part.Key, expiresAt: part.EndTime, renewTill: part.RenewTill}
 }
 
 // validFor reports whether the ticket remains valid for longer than d. A nil ticket doesn't.
-func (t *ticket) validFor(d time.Duration) bool { return t != nil && time.Until(t.end) > d }
+func (t *ticket) validFor(d time.Duration) bool { return t != nil && time.Until(t.expiresAt) > d }
 
 // keytabTypes lists the key types that can be used to log in, with the best first.
 var keytabTypes = append(slices.Clone(aesKeyTypes), etypeID.DES3_CBC_SHA1_KD, etypeID.RC4_HMAC)
@@ -64,8 +64,8 @@ func (c *Config) logIn(client Principal, keys *keytab.Keytab) (*ticket, error) {
 	return c.runExchange(client, func() (*ticket, error) { return c.asExchange(client, newest, &settings) })
 }
 
-// grant obtains a ticket for a service from the KDC of the service's realm, or renews tgt.
-func (c *Config) grant(tgt *ticket, service Principal, mode tgsMode) (*ticket, error) {
+// requestFromTGS obtains a ticket for a service from the KDC of the service's realm, or renews tgt.
+func (c *Config) requestFromTGS(tgt *ticket, service Principal, mode tgsMode) (*ticket, error) {
 	return c.runExchange(service, func() (*ticket, error) { return c.tgsExchange(tgt, service, mode) })
 }
 
@@ -77,7 +77,7 @@ func (c *Config) runExchange(subject Principal, exchange func() (*ticket, error)
 		return err
 	})
 	if err != nil {
-		return nil, c.explain(err, subject)
+		return nil, c.describeFailure(err, subject)
 	}
 	return t, nil
 }
@@ -88,8 +88,8 @@ var (
 	errNoKDC          = errors.New("no KDC answers")
 )
 
-// explain returns an error that says what an exchange's error means for its subject.
-func (c *Config) explain(err error, subject Principal) error {
+// describeFailure returns an error that says what an exchange's error means for its subject.
+func (c *Config) describeFailure(err error, subject Principal) error {
 	code := kdcErrorCode(err)
 	libraryErr, _ := errors.AsType[krberror.Krberror](err)
 	switch {
@@ -115,7 +115,7 @@ func (c *Config) explain(err error, subject Principal) error {
 
 func (c *Config) describeKDCs(realm string) string {
 	if listed := c.listedKDCs(realm); len(listed) > 0 {
-		return "tried " + strings.Join(listed, ", ") + " from " + c.name
+		return "tried " + strings.Join(listed, ", ") + " from " + c.fileNames
 	}
-	return c.name + " names none. Add the realm there, or set KRB5_CONFIG to a file that has it"
+	return c.fileNames + " names none. Add the realm there, or set KRB5_CONFIG to a file that has it"
 }

@@ -139,19 +139,19 @@ func TestAListenerAcceptsOnlyItsOwnTickets(t *testing.T) {
 		}
 	}
 
-	client, server := must(initiate(valid)), listener.Accept()
+	client, server := must(newInitiator(valid)), listener.Accept()
 	offer, done, err := server.Next(client.First)
 	if err != nil || done {
 		t.Fatal(done, err)
 	}
-	if _, err := must(initiate(issue(own, now))).Second(offer); err == nil {
+	if _, err := must(newInitiator(issue(own, now))).Second(offer); err == nil {
 		t.Error("an offer with another key was taken")
 	}
 	finish(client, server, offer)
 	for name, token := range map[string][]byte{
 		"used before": client.First,
-		"another key": must(initiate(issue(keysOf("kafka/h", "two"), now.Add(time.Hour)))).First,
-		"expired":     must(initiate(issue(own, now.Add(-time.Hour)))).First,
+		"another key": must(newInitiator(issue(keysOf("kafka/h", "two"), now.Add(time.Hour)))).First,
+		"expired":     must(newInitiator(issue(own, now.Add(-time.Hour)))).First,
 		"cut off":     client.First[:100],
 		"empty":       nil,
 	} {
@@ -160,15 +160,15 @@ func TestAListenerAcceptsOnlyItsOwnTickets(t *testing.T) {
 		}
 	}
 
-	client, server = must(initiate(valid)), listener.Accept()
+	client, server = must(newInitiator(valid)), listener.Accept()
 	var request messages.APReq
-	message, _ := unframe(apRequestID, client.First)
+	message, _ := decodeContextToken(apRequestID, client.First)
 	must(0, request.Unmarshal(message))
 	types.SetFlag(&request.APOptions, flags.APOptionMutualRequired)
-	token, _, err := server.Next(must(frame(apRequestID, must(request.Marshal()))))
+	token, _, err := server.Next(must(encodeContextToken(apRequestID, must(request.Marshal()))))
 	var reply messages.APRep
 	var part messages.EncAPRepPart
-	message, _ = unframe(apReplyID, must(token, err))
+	message, _ = decodeContextToken(apReplyID, must(token, err))
 	must(0, reply.Unmarshal(message))
 	must(0, part.Unmarshal(must(crypto.DecryptEncPart(reply.EncPart, valid.key, keyusage.AP_REP_ENCPART))))
 	if uint64(part.SequenceNumber) != client.context.sequence {

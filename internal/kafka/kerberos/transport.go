@@ -17,10 +17,10 @@ import (
 // shuffles the KDCs for each message and waits 5 s for each one that is silent.
 
 const (
-	// headStart is how long a KDC may take before the next one is asked as well. MIT's client does
+	// nextRouteDelay is how long a KDC may take before the next one is asked as well. MIT's client does
 	// the same.
-	headStart  = time.Second
-	kdcTimeout = 5 * time.Second
+	nextRouteDelay = time.Second
+	kdcTimeout     = 5 * time.Second
 
 	maxReplyBytes    = 1 << 20
 	maxDatagramBytes = 1 << 16
@@ -30,7 +30,7 @@ const (
 type route struct{ network, address string }
 
 // send sends a request to a realm's KDCs and returns the first reply. It starts with one route, and
-// adds the next whenever a route fails or headStart passes. If the KDC rejects the request, the
+// adds the next whenever a route fails or nextRouteDelay passes. If the KDC rejects the request, the
 // error is a messages.KRBError.
 func (c *Config) send(realm string, request interface{ Marshal() ([]byte, error) }) ([]byte, error) {
 	message, err := request.Marshal()
@@ -52,7 +52,7 @@ func (c *Config) send(realm string, request interface{ Marshal() ([]byte, error)
 		}
 
 		select {
-		case <-time.After(headStart):
+		case <-time.After(nextRouteDelay):
 			// Keep waiting, and add the next route.
 		case a := <-attempts:
 			// If a KDC has granted or rejected the request, no other is needed.
@@ -87,7 +87,7 @@ func (c *Config) routesTo(realm string, messageBytes int) (routes []route) {
 
 	for _, network := range networks {
 		networkStart := len(routes)
-		for _, address := range c.kdcsOf(realm, network) {
+		for _, address := range c.listedOrDiscoveredKDCs(realm, network) {
 			position := len(routes)
 			if hasLast && last.(route).address == address {
 				position = networkStart
@@ -98,9 +98,9 @@ func (c *Config) routesTo(realm string, messageBytes int) (routes []route) {
 	return routes
 }
 
-// kdcsOf returns the addresses of a realm's KDCs in the order of krb5.conf. If that lists none, it
+// listedOrDiscoveredKDCs returns the addresses of a realm's KDCs in the order of krb5.conf. If that lists none, it
 // returns those in DNS.
-func (c *Config) kdcsOf(realm, network string) (addresses []string) {
+func (c *Config) listedOrDiscoveredKDCs(realm, network string) (addresses []string) {
 	if listed := c.listedKDCs(realm); len(listed) > 0 {
 		return listed
 	}

@@ -15,13 +15,13 @@ import (
 // maxTrusts limits the number of tickets on the way to a service, in case referrals form a circle.
 const maxTrusts = 10
 
-// serviceTicket obtains a ticket for a service, starting with the TGT t and passing through any
+// requestAcrossRealms obtains a ticket for a service, starting with the TGT t and passing through any
 // realms in between.
-func (c *Config) serviceTicket(t *ticket, service Principal) (_ *ticket, err error) {
+func (c *Config) requestAcrossRealms(t *ticket, service Principal) (_ *ticket, err error) {
 	for range maxTrusts {
 		if t.tgtRealm() != service.Realm {
 			t, err = c.crossRealmTGT(t, service.Realm)
-		} else if t, err = c.grant(t, service, newTicket); err == nil {
+		} else if t, err = c.requestFromTGS(t, service, newTicket); err == nil {
 			if t.tgtRealm() == "" {
 				return t, nil
 			}
@@ -34,7 +34,7 @@ func (c *Config) serviceTicket(t *ticket, service Principal) (_ *ticket, err err
 			return nil, err
 		}
 	}
-	return nil, fmt.Errorf("no ticket for %s after %d realms: check the trusts, and capaths in %s", service, maxTrusts, c.name)
+	return nil, fmt.Errorf("no ticket for %s after %d realms: check the trusts, and capaths in %s", service, maxTrusts, c.fileNames)
 }
 
 // tgtRealm returns the realm in which a TGT obtains other tickets, or "" if t is not a TGT.
@@ -55,7 +55,7 @@ func (c *Config) crossRealmTGT(tgt *ticket, target string) (*ticket, error) {
 
 	var firstErr error
 	for _, realm := range slices.Backward(remaining) {
-		t, err := c.grant(tgt, tgsPrincipal(realm, current), newTicket)
+		t, err := c.requestFromTGS(tgt, tgsPrincipal(realm, current), newTicket)
 		if !errors.Is(err, errUnknownService) {
 			return t, err
 		}
