@@ -100,7 +100,7 @@ func (a *Adopted) setIfMissing(name, text, source string) {
 func (a Adopted) InForce() *Broker {
 	b := OfEngine(a.Engine).Over(a.Broker)
 	for _, s := range Shown(a.Engine) {
-		b = b.WithRecorded(inForceSource, s.Name, s.Value)
+		b = b.WithRecorded(runningControllerSource, s.Name, s.Value)
 	}
 	return b
 }

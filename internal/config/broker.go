@@ -40,9 +40,9 @@ const (
 type Broker struct {
 	values map[string]Value
 
-	// completeSource names the source that was a broker's entire server.properties, if any. In that
+	// wholeFileSource names the source that was a broker's entire server.properties, if any. In that
 	// case a missing setting has Kafka's default. Otherwise it is unknown. See Complete.
-	completeSource string
+	wholeFileSource string
 }
 
 // A Value is a setting's value together with its source, such as "--properties FILE".
@@ -66,7 +66,7 @@ func OfFile(source string, values map[string]string) *Broker {
 		v.Text, v.unresolved = resolve(text, values)
 		b.values[name] = v
 		if slices.Contains(brokerOnlySettings, name) {
-			b.completeSource = source
+			b.wholeFileSource = source
 		}
 	}
 	return b
@@ -83,7 +83,7 @@ func (b *Broker) With(source, name, text string) *Broker {
 func (b *Broker) clone() *Broker {
 	out := &Broker{values: map[string]Value{}}
 	if b != nil {
-		out.completeSource = b.completeSource
+		out.wholeFileSource = b.wholeFileSource
 		maps.Copy(out.values, b.values)
 	}
 	return out
@@ -103,7 +103,7 @@ func (b *Broker) Over(base *Broker) *Broker {
 	}
 
 	out := b.clone()
-	out.completeSource = cmp.Or(b.completeSource, base.completeSource)
+	out.wholeFileSource = cmp.Or(b.wholeFileSource, base.wholeFileSource)
 	for name, v := range base.values {
 		if _, known := b.Lookup(name); !known {
 			out.values[name] = v
@@ -117,11 +117,11 @@ func (b *Broker) Equal(other *Broker) bool {
 	if b == nil || other == nil {
 		return b == other
 	}
-	return b.completeSource == other.completeSource && maps.Equal(b.values, other.values)
+	return b.wholeFileSource == other.wholeFileSource && maps.Equal(b.values, other.values)
 }
 
-// fileDefaults are the defaults that all releases from 0.11 to 3.9 have in common.
-var fileDefaults = map[string]string{
+// kafkaDefaults are the defaults that all releases from 0.11 to 3.9 have in common.
+var kafkaDefaults = map[string]string{
 	MinISR:                      "1",
 	AutoCreateTopics:            "true",
 	model.UncleanSetting:        "false",
@@ -141,8 +141,8 @@ func (b *Broker) Lookup(name string) (v Value, known bool) {
 	if !b.Complete() {
 		return Value{}, false
 	}
-	text, known := fileDefaults[name]
-	return Value{Text: text, Source: b.completeSource}, known
+	text, known := kafkaDefaults[name]
+	return Value{Text: text, Source: b.wholeFileSource}, known
 }
 
 // Switch is like Lookup for a boolean setting.
@@ -157,7 +157,7 @@ func (b *Broker) HasAnalysisSettings() bool {
 	if b.Complete() {
 		return true
 	}
-	for _, name := range append([]string{MinISR, CreateTopicPolicy}, sharedWithController...) {
+	for _, name := range append([]string{MinISR, CreateTopicPolicy}, analysisAndControllerSettings...) {
 		if _, known := b.Lookup(name); known {
 			return true
 		}
@@ -166,7 +166,7 @@ func (b *Broker) HasAnalysisSettings() bool {
 }
 
 // Complete reports whether the settings include a broker's entire server.properties.
-func (b *Broker) Complete() bool { return b != nil && b.completeSource != "" }
+func (b *Broker) Complete() bool { return b != nil && b.wholeFileSource != "" }
 
 // IsKRaft reports whether the settings are those of a KRaft broker or controller.
 func (b *Broker) IsKRaft() bool {
@@ -246,13 +246,13 @@ func (b *Broker) Security() security.Settings {
 	return s
 }
 
-// sharedWithController lists the main settings that the analysis uses and a Controller also parses.
-var sharedWithController = []string{DeleteTopicEnable, Protocol, SetACL, model.UncleanSetting, engine.TieredStorageSetting}
+// analysisAndControllerSettings lists the main settings that the analysis uses and a Controller also parses.
+var analysisAndControllerSettings = []string{DeleteTopicEnable, Protocol, SetACL, model.UncleanSetting, engine.TieredStorageSetting}
 
 // Check validates the main settings that kstate's analysis depends on. It ignores all others, so it
 // doesn't guarantee that kstate can act as the controller with these settings.
 func (b *Broker) Check() error {
-	for _, name := range append([]string{MinISR}, sharedWithController...) {
+	for _, name := range append([]string{MinISR}, analysisAndControllerSettings...) {
 		if _, err := b.Resolved(name); err != nil {
 			return err
 		}
@@ -267,8 +267,8 @@ func (b *Broker) Check() error {
 
 	// Validate the other settings by parsing them as a controller would.
 	values := b.Texts()
-	maps.DeleteFunc(values, func(name, _ string) bool { return !slices.Contains(sharedWithController, name) })
-	_, err := b.read(values)
+	maps.DeleteFunc(values, func(name, _ string) bool { return !slices.Contains(analysisAndControllerSettings, name) })
+	_, err := b.parseNamingSource(values)
 	return err
 }
 
@@ -281,7 +281,7 @@ func (b *Broker) Controller() (*Controller, error) {
 		}
 	}
 
-	c, err := b.read(b.Texts())
+	c, err := b.parseNamingSource(b.Texts())
 	if err != nil {
 		return nil, err
 	}
@@ -289,8 +289,8 @@ func (b *Broker) Controller() (*Controller, error) {
 	return c, nil
 }
 
-// read is like Read, but its error also names the source of the invalid setting.
-func (b *Broker) read(values map[string]string) (*Controller, error) {
+// parseNamingSource is like Read, but its error also names the source of the invalid setting.
+func (b *Broker) parseNamingSource(values map[string]string) (*Controller, error) {
 	c, err := Read(values)
 	if e, ok := errors.AsType[*Error](err); ok {
 		return nil, fmt.Errorf("%s: %w", b.values[e.Name].Source, e)

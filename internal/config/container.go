@@ -139,19 +139,19 @@ func OneBroker(all []Process) (Process, error) {
 	return first, nil
 }
 
-// separators converts the underscores in a variable's name to the punctuation in a setting's name.
-var separators = strings.NewReplacer("___", "-", "__", "_", "_", ".")
+// underscoreReplacer converts the underscores in a variable's name to the punctuation in a setting's name.
+var underscoreReplacer = strings.NewReplacer("___", "-", "__", "_", "_", ".")
 
-// settingsOf converts environment variables to settings, such as KAFKA_BROKER_ID to broker.id.
+// settingsFromVariables converts environment variables to settings, such as KAFKA_BROKER_ID to broker.id.
 // Bitnami's variables take precedence. It returns nil if no variable stands for a Kafka setting.
-func settingsOf(variables map[string]string) map[string]string {
+func settingsFromVariables(variables map[string]string) map[string]string {
 	values := map[string]string{}
 	bitnami := map[string]string{}
 	for name, value := range variables {
 		if rest, ok := strings.CutPrefix(name, bitnamiPrefix); ok {
-			bitnami[separators.Replace(strings.ToLower(rest))] = value
+			bitnami[underscoreReplacer.Replace(strings.ToLower(rest))] = value
 		} else if rest, ok := strings.CutPrefix(name, variablePrefix); ok {
-			values[separators.Replace(strings.ToLower(rest))] = value
+			values[underscoreReplacer.Replace(strings.ToLower(rest))] = value
 		}
 	}
 	maps.Copy(values, bitnami)
@@ -163,33 +163,33 @@ func settingsOf(variables map[string]string) map[string]string {
 }
 
 var (
-	// variableLine matches a whole line that sets one variable, and captures its name and value:
+	// wholeLineAssignment matches a whole line that sets one variable, and captures its name and value:
 	//
 	//	KAFKA_BROKER_ID=1                 an env file
 	//	export KAFKA_BROKER_ID="1" # one  a script
 	//	ENV KAFKA_BROKER_ID 1             a Dockerfile
 	//	KAFKA_BROKER_ID:  1               kubectl describe
-	variableLine = regexp.MustCompile(`^(?:export\s+|declare -x |ENV\s+|-\s+)?(KAFKA_\w+)(?:\s*[=:]\s*|\s+)(".*"|'.*'|.*?)(?:\s+#.*|\s+\\)?$`)
-	// variableWord captures the same anywhere in a line, as in docker run -e KAFKA_BROKER_ID=1.
-	variableWord = regexp.MustCompile(`\b(KAFKA_\w+)=("[^"]*"|'[^']*'|[^\s"']*)`)
-	// otherSource finds the flags of docker run and kafka-server-start.sh that give more settings.
-	otherSource = regexp.MustCompile(`--(?:env-file|override)\b`)
-	// variableName captures a variable's name at the start of a word, whatever follows it.
-	variableName = regexp.MustCompile(`(?:^|[\s"'])(KAFKA_\w+)`)
+	wholeLineAssignment = regexp.MustCompile(`^(?:export\s+|declare -x |ENV\s+|-\s+)?(KAFKA_\w+)(?:\s*[=:]\s*|\s+)(".*"|'.*'|.*?)(?:\s+#.*|\s+\\)?$`)
+	// inlineAssignment captures the same anywhere in a line, as in docker run -e KAFKA_BROKER_ID=1.
+	inlineAssignment = regexp.MustCompile(`\b(KAFKA_\w+)=("[^"]*"|'[^']*'|[^\s"']*)`)
+	// extraSettingsFlag finds the flags of docker run and kafka-server-start.sh that give more settings.
+	extraSettingsFlag = regexp.MustCompile(`--(?:env-file|override)\b`)
+	// mentionedVariable captures a variable's name at the start of a word, whatever follows it.
+	mentionedVariable = regexp.MustCompile(`(?:^|[\s"'])(KAFKA_\w+)`)
 )
 
 // containerInLines reads the variables of a single container from text that is not structured,
 // such as an env file or a script. It returns nil if no variable stands for a setting.
 func containerInLines(text string) ([]Process, error) {
 	variables := map[string]string{}
-	otherSourceFlag := "" // the first match of otherSource
+	otherSourceFlag := "" // the first match of extraSettingsFlag
 	for i, line := range strings.Split(text, "\n") {
 		line = strings.TrimSpace(strings.ReplaceAll(line, "\u00a0", " "))
 		if strings.HasPrefix(line, "#") {
 			continue
 		}
 		if otherSourceFlag == "" {
-			otherSourceFlag = otherSource.FindString(line)
+			otherSourceFlag = extraSettingsFlag.FindString(line)
 		}
 
 		assignments := assignmentsIn(line)
@@ -207,12 +207,12 @@ func containerInLines(text string) ([]Process, error) {
 		}
 	}
 
-	values := settingsOf(variables)
+	values := settingsFromVariables(variables)
 	if values == nil {
 		return nil, nil
 	}
 	if otherSourceFlag != "" {
-		return nil, otherSourceError("it", otherSourceFlag)
+		return nil, extraSettingsError("it", otherSourceFlag)
 	}
 	return []Process{{Values: values}}, nil
 }
@@ -225,8 +225,8 @@ type assignment struct {
 // assignmentsIn returns the Kafka variables that a line sets.
 func assignmentsIn(line string) []assignment {
 	// A value may contain unquoted spaces if its variable has the line to itself.
-	matches := variableWord.FindAllStringSubmatch(line, -1)
-	if wholeLine := variableLine.FindStringSubmatch(line); wholeLine != nil && len(matches) <= 1 {
+	matches := inlineAssignment.FindAllStringSubmatch(line, -1)
+	if wholeLine := wholeLineAssignment.FindStringSubmatch(line); wholeLine != nil && len(matches) <= 1 {
 		matches = [][]string{wholeLine}
 	}
 
@@ -239,17 +239,17 @@ func assignmentsIn(line string) []assignment {
 
 // settingVariableIn returns the first Kafka variable that a line mentions, if it stands for a setting.
 func settingVariableIn(line string) (name string, found bool) {
-	match := variableName.FindStringSubmatch(line)
+	match := mentionedVariable.FindStringSubmatch(line)
 	if match == nil {
 		return "", false
 	}
 	name = match[1]
-	return name, settingsOf(map[string]string{name: ""}) != nil
+	return name, settingsFromVariables(map[string]string{name: ""}) != nil
 }
 
-// otherSourceError rejects a container that takes some of its settings from another source. Those
+// extraSettingsError rejects a container that takes some of its settings from another source. Those
 // settings would be mistaken for defaults.
-func otherSourceError(container, source string) error {
+func extraSettingsError(container, source string) error {
 	err := fmt.Errorf("%s takes more settings from %s, which kstate does not follow", container, source)
 	if source == "--override" {
 		return fmt.Errorf("%w: repeat those with kstate's own --override, because env does not show them", err)

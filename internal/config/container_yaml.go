@@ -60,7 +60,7 @@ func (s *yamlSearch) visit(n *yaml.Node, name string) {
 	}
 	s.seen[n.Content[0]] = true
 
-	if values := settingsOf(variablesIn(n)); values != nil {
+	if values := settingsFromVariables(variablesIn(n)); values != nil {
 		s.found = append(s.found, Process{Name: name, Values: values})
 		return
 	}
@@ -92,15 +92,15 @@ func (s *yamlSearch) visitMapping(members map[string]yaml.Node, name string) {
 	}
 
 	if len(s.found) > foundBefore {
-		s.checkForOtherSources(members, cmp.Or(name, "it"))
+		s.checkForExtraSettings(members, cmp.Or(name, "it"))
 	}
 }
 
-// checkForOtherSources sets s.err if a container has settings besides its own variables.
-func (s *yamlSearch) checkForOtherSources(members map[string]yaml.Node, container string) {
+// checkForExtraSettings sets s.err if a container has settings besides its own variables.
+func (s *yamlSearch) checkForExtraSettings(members map[string]yaml.Node, container string) {
 	for _, key := range includeKeys {
 		if _, has := members[key]; has {
-			s.err = otherSourceError(container, key)
+			s.err = extraSettingsError(container, key)
 		}
 	}
 
@@ -108,8 +108,8 @@ func (s *yamlSearch) checkForOtherSources(members map[string]yaml.Node, containe
 		command := members[key]
 		commandAndWords := append([]*yaml.Node{&command}, resolveAlias(&command).Content...)
 		for _, node := range commandAndWords {
-			if flag := otherSource.FindString(resolveAlias(node).Value); flag != "" {
-				s.err = otherSourceError(container, flag)
+			if flag := extraSettingsFlag.FindString(resolveAlias(node).Value); flag != "" {
+				s.err = extraSettingsError(container, flag)
 			}
 		}
 	}

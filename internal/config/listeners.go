@@ -37,7 +37,7 @@ func (b *Broker) listenerProtocols() map[string]security.Protocol {
 		return strings.ToUpper(value)
 	}
 	var parsed Controller
-	_ = protocolMapSetting(&parsed, upperValue("listener.security.protocol.map"))
+	_ = parseProtocolMap(&parsed, upperValue("listener.security.protocol.map"))
 
 	// The list looks like "INTERNAL://host:9092,SSL://host:9093". A listener that the protocol map
 	// doesn't mention is named after its protocol.

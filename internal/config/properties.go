@@ -59,7 +59,7 @@ func ParseProperties(file userfile.Source) (Properties, error) {
 		firstLine := i + 1
 
 		// Join the continuation lines.
-		for continued(line) {
+		for endsInContinuation(line) {
 			line = strings.TrimSuffix(line, `\`)
 			if i+1 == len(lines) {
 				break
@@ -87,8 +87,8 @@ func isBlankOrComment(line string) bool {
 	return line == "" || line[0] == '#' || line[0] == '!'
 }
 
-// continued reports whether the line ends with an odd number of backslashes.
-func continued(line string) bool {
+// endsInContinuation reports whether the line ends with an odd number of backslashes.
+func endsInContinuation(line string) bool {
 	backslashes := len(line) - len(strings.TrimRight(line, `\`))
 	return backslashes%2 == 1
 }

@@ -21,7 +21,7 @@ func (b *Broker) WithRecorded(source, name, text string) *Broker {
 // Recorded returns a copy of b that contains only the settings added by WithRecorded.
 func (b *Broker) Recorded() *Broker {
 	out := b.clone()
-	out.completeSource = ""
+	out.wholeFileSource = ""
 	maps.DeleteFunc(out.values, func(_ string, v Value) bool { return !v.recorded })
 	return out
 }

@@ -4,16 +4,16 @@ import "maps"
 
 // These sources of settings take precedence over all others. They are listed from highest to lowest.
 const (
-	OverrideSource = "--override"
-	inForceSource  = "kstate as the controller"
-	BrokersSource  = "the brokers"
+	OverrideSource          = "--override"
+	runningControllerSource = "kstate as the controller"
+	BrokersSource           = "the brokers"
 )
 
 // Overrides reports whether the named setting comes from --override or from kstate's own running
 // controller. Such settings take precedence over values reported by brokers.
 func (b *Broker) Overrides(name string) bool {
 	v, _ := b.Lookup(name)
-	return v.Source == OverrideSource || v.Source == inForceSource
+	return v.Source == OverrideSource || v.Source == runningControllerSource
 }
 
 // WithReported returns b updated with the values that the running brokers reported. Reported values

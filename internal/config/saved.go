@@ -15,9 +15,9 @@ type Saved struct {
 	Complete bool `json:"complete,omitempty"`
 }
 
-// analysisSettings lists the settings that the analysis uses, besides sharedWithController and the
+// otherAnalysisSettings lists the settings that the analysis uses, besides analysisAndControllerSettings and the
 // defaults of topic configs.
-var analysisSettings = []string{
+var otherAnalysisSettings = []string{
 	MinISR, CreateTopicPolicy, AutoCreateTopics,
 	AutoRebalance, ImbalancePercentage, ImbalanceInterval,
 	OffsetsFactor, TransactionsFactor,
@@ -25,8 +25,8 @@ var analysisSettings = []string{
 
 // affectsAnalysis reports whether kstate's analysis of a cluster can depend on a setting.
 func affectsAnalysis(name string) bool {
-	return slices.Contains(analysisSettings, name) ||
-		slices.Contains(sharedWithController, name) ||
+	return slices.Contains(otherAnalysisSettings, name) ||
+		slices.Contains(analysisAndControllerSettings, name) ||
 		engine.IsTopicDefault(name)
 }
 
@@ -58,7 +58,7 @@ func (s *Saved) Broker(source string) (*Broker, error) {
 
 	b := &Broker{values: map[string]Value{}}
 	if s.Complete {
-		b.completeSource = source
+		b.wholeFileSource = source
 	}
 	for name, text := range s.Values {
 		b.values[name] = Value{Text: text, Source: source}

@@ -52,40 +52,40 @@ type parser func(c *Controller, value string) error
 // parsers has an entry for each setting that matters to a controller. All others are ignored.
 var parsers = map[string]parser{
 	// The controller's decisions.
-	DeleteTopicEnable:             boolean(func(c *Controller, on bool) { c.Engine.DeleteTopicEnable = on }),
-	AutoRebalance:                 boolean(func(c *Controller, on bool) { c.Engine.AutoRebalance = on }),
-	ImbalancePercentage:           atLeast(0, func(c *Controller, n int64) { c.Engine.ImbalancePercentage = int(n) }),
-	ImbalanceInterval:             atLeast(1, func(c *Controller, n int64) { c.Engine.ImbalanceCheckInterval = n * millisPerSecond }),
-	"num.partitions":              atLeast(1, func(c *Controller, n int64) { c.Engine.NumPartitions = int32(n) }),
-	"default.replication.factor":  atLeast(1, func(c *Controller, n int64) { c.Engine.ReplicationFactor = int16(n) }),
-	"controller.quota.window.num": atLeast(1, func(c *Controller, n int64) { c.Engine.QuotaWindows = int(n) }),
-	model.UncleanSetting:          brokerConfigBoolean(model.UncleanSetting),
-	engine.TieredStorageSetting:   brokerConfigBoolean(engine.TieredStorageSetting),
-	Protocol:                      protocolSetting,
+	DeleteTopicEnable:             booleanParser(func(c *Controller, on bool) { c.Engine.DeleteTopicEnable = on }),
+	AutoRebalance:                 booleanParser(func(c *Controller, on bool) { c.Engine.AutoRebalance = on }),
+	ImbalancePercentage:           numberParser(0, func(c *Controller, n int64) { c.Engine.ImbalancePercentage = int(n) }),
+	ImbalanceInterval:             numberParser(1, func(c *Controller, n int64) { c.Engine.ImbalanceCheckInterval = n * millisPerSecond }),
+	"num.partitions":              numberParser(1, func(c *Controller, n int64) { c.Engine.NumPartitions = int32(n) }),
+	"default.replication.factor":  numberParser(1, func(c *Controller, n int64) { c.Engine.ReplicationFactor = int16(n) }),
+	"controller.quota.window.num": numberParser(1, func(c *Controller, n int64) { c.Engine.QuotaWindows = int(n) }),
+	model.UncleanSetting:          brokerConfigParser(model.UncleanSetting),
+	engine.TieredStorageSetting:   brokerConfigParser(engine.TieredStorageSetting),
+	Protocol:                      parseProtocolVersion,
 
 	// ZooKeeper. Every command reads zookeeper.connect, so there is nothing to do for it here.
 	ZooKeeperConnect:                   func(*Controller, string) error { return nil },
-	SessionTimeout:                     atLeast(1, func(c *Controller, n int64) { c.SessionTimeout = time.Duration(n) * time.Millisecond }),
-	"zookeeper.max.in.flight.requests": atLeast(1, func(c *Controller, n int64) { c.Window = int(n) }),
-	SetACL:                             boolean(func(c *Controller, on bool) { c.SetACL = on }),
+	SessionTimeout:                     numberParser(1, func(c *Controller, n int64) { c.SessionTimeout = time.Duration(n) * time.Millisecond }),
+	"zookeeper.max.in.flight.requests": numberParser(1, func(c *Controller, n int64) { c.Window = int(n) }),
+	SetACL:                             booleanParser(func(c *Controller, on bool) { c.SetACL = on }),
 
 	// Brokers and clients.
-	"controller.socket.timeout.ms":   atLeast(1, func(c *Controller, n int64) { c.RequestTimeout = time.Duration(n) * time.Millisecond }),
-	"broker.rack":                    rackSetting,
-	"queued.max.request.bytes":       queuedBytesSetting,
-	ListenerProtocol:                 listenerSetting,
-	ListenerName:                     listenerSetting,
-	controlPlaneListener:             listenerSetting,
-	"listener.security.protocol.map": protocolMapSetting,
+	"controller.socket.timeout.ms":   numberParser(1, func(c *Controller, n int64) { c.RequestTimeout = time.Duration(n) * time.Millisecond }),
+	"broker.rack":                    parseRack,
+	"queued.max.request.bytes":       parseQueuedBytes,
+	ListenerProtocol:                 parseListenerName,
+	ListenerName:                     parseListenerName,
+	controlPlaneListener:             parseListenerName,
+	"listener.security.protocol.map": parseProtocolMap,
 
 	// Authorization.
-	authorizerClass:                  authorizerSetting,
-	superUsers:                       superUsersSetting,
-	"allow.everyone.if.no.acl.found": boolean(func(c *Controller, on bool) { c.EveryoneIfNone = on }),
+	authorizerClass:                  parseAuthorizer,
+	superUsers:                       parseSuperUsers,
+	"allow.everyone.if.no.acl.found": booleanParser(func(c *Controller, on bool) { c.EveryoneIfNone = on }),
 
 	// KRaft, which kstate's controller doesn't support.
-	"zookeeper.metadata.migration.enable": migrationSetting,
-	processRoles:                          rolesSetting,
+	"zookeeper.metadata.migration.enable": rejectMigration,
+	processRoles:                          rejectRoles,
 }
 
 const controlPlaneListener = "control.plane.listener.name"
@@ -133,8 +133,8 @@ func (c *Controller) Set(name, value string) error {
 // Names returns the sorted names of the settings that affect a controller.
 func Names() []string { return slices.Sorted(maps.Keys(parsers)) }
 
-// boolean returns a parser that accepts true or false and passes the result to store.
-func boolean(store func(*Controller, bool)) parser {
+// booleanParser returns a parser that accepts true or false and passes the result to store.
+func booleanParser(store func(*Controller, bool)) parser {
 	return func(c *Controller, v string) error {
 		on, err := parseBool(v)
 		if err != nil {
@@ -155,8 +155,8 @@ func parseBool(v string) (bool, error) {
 	return false, errors.New("must be true or false")
 }
 
-// atLeast returns a parser that accepts a 32-bit number from least up and passes it to store.
-func atLeast(least int64, store func(*Controller, int64)) parser {
+// numberParser returns a parser that accepts a 32-bit number from least up and passes it to store.
+func numberParser(least int64, store func(*Controller, int64)) parser {
 	return func(c *Controller, v string) error {
 		n, err := strconv.ParseInt(strings.TrimSpace(v), 10, 32)
 		if err != nil || n < least {
@@ -167,9 +167,9 @@ func atLeast(least int64, store func(*Controller, int64)) parser {
 	}
 }
 
-// brokerConfigBoolean returns the parser for a boolean setting that topic configs depend on.
-func brokerConfigBoolean(name string) parser {
-	return boolean(func(c *Controller, on bool) { c.setBrokerConfig(name, strconv.FormatBool(on)) })
+// brokerConfigParser returns the parser for a boolean setting that topic configs depend on.
+func brokerConfigParser(name string) parser {
+	return booleanParser(func(c *Controller, on bool) { c.setBrokerConfig(name, strconv.FormatBool(on)) })
 }
 
 // setBrokerConfig sets an entry of c.Engine.BrokerConfig. It replaces the map, because copies of
@@ -181,7 +181,7 @@ func (c *Controller) setBrokerConfig(name, value string) {
 	c.Engine.BrokerConfig = all
 }
 
-func protocolSetting(c *Controller, v string) (err error) {
+func parseProtocolVersion(c *Controller, v string) (err error) {
 	// The error quotes the text, so pass only an excerpt. Any valid version is short enough to survive.
 	c.Engine.IBP, err = model.ParseInterBrokerProtocol(security.Excerpt(v))
 	if err == nil && c.Engine.IBP > model.LatestIBP {
@@ -190,12 +190,12 @@ func protocolSetting(c *Controller, v string) (err error) {
 	return err
 }
 
-func rackSetting(c *Controller, v string) error {
+func parseRack(c *Controller, v string) error {
 	c.Rack = v
 	return nil
 }
 
-func queuedBytesSetting(c *Controller, v string) (err error) {
+func parseQueuedBytes(c *Controller, v string) (err error) {
 	c.QueuedBytes, err = strconv.ParseInt(strings.TrimSpace(v), 10, 64)
 	if err != nil {
 		return errors.New("must be a number of bytes, or -1 for no limit")
@@ -203,13 +203,13 @@ func queuedBytesSetting(c *Controller, v string) (err error) {
 	return nil
 }
 
-func listenerSetting(c *Controller, v string) error {
+func parseListenerName(c *Controller, v string) error {
 	c.Engine.InterBrokerListener = strings.ToUpper(v)
 	return nil
 }
 
-// protocolMapSetting parses a list such as "INTERNAL:PLAINTEXT,EXTERNAL:SASL_SSL".
-func protocolMapSetting(c *Controller, v string) error {
+// parseProtocolMap parses a list such as "INTERNAL:PLAINTEXT,EXTERNAL:SASL_SSL".
+func parseProtocolMap(c *Controller, v string) error {
 	c.SecurityProtocols = map[string]string{}
 	for part := range strings.SplitSeq(v, ",") {
 		part = strings.TrimSpace(part)
@@ -225,7 +225,7 @@ func protocolMapSetting(c *Controller, v string) error {
 	return nil
 }
 
-func migrationSetting(_ *Controller, v string) error {
+func rejectMigration(_ *Controller, v string) error {
 	on, err := parseBool(v)
 	if err == nil && on {
 		return errors.New("kstate cannot take part in a migration to KRaft")
@@ -233,8 +233,8 @@ func migrationSetting(_ *Controller, v string) error {
 	return err
 }
 
-// authorizerSetting accepts no authorizer, or the one that keeps its rules in ZooKeeper.
-func authorizerSetting(c *Controller, v string) error {
+// parseAuthorizer accepts no authorizer, or the one that keeps its rules in ZooKeeper.
+func parseAuthorizer(c *Controller, v string) error {
 	v = strings.TrimSpace(v)
 	switch v {
 	case "", "kafka.security.authorizer.AclAuthorizer", "kafka.security.auth.SimpleAclAuthorizer":
@@ -244,12 +244,12 @@ func authorizerSetting(c *Controller, v string) error {
 	return errors.New("kstate cannot run this class: write its rules into a file for --authorization, and remove this setting")
 }
 
-func superUsersSetting(c *Controller, v string) (err error) {
+func parseSuperUsers(c *Controller, v string) (err error) {
 	c.SuperUsers, err = security.ReadSuperUsers(v)
 	return err
 }
 
-func rolesSetting(_ *Controller, v string) error {
+func rejectRoles(_ *Controller, v string) error {
 	if strings.TrimSpace(v) != "" {
 		return errors.New("roles are for KRaft clusters, which have no ZooKeeper controller")
 	}
