@@ -10,7 +10,6 @@ import (
 	"strconv"
 	"sync"
 	"time"
-	"weak"
 
 	"kstate/internal/util/clock"
 	"kstate/model"
@@ -48,36 +47,13 @@ type Options struct {
 
 	RequestTimeout time.Duration // limits connecting, and then the wait for a response; default 30 s
 	RetryPause     time.Duration // the pause after a failed attempt; default 100 ms
-	Clock          *clock.Clock  // a lab's clock; nil means the wall clock
+	Clock          *clock.Clock  // a simulated clock; nil means the wall clock
 	Now            func() int64  // returns Unix milliseconds; defaults to Clock's time
-}
-
-// An Interceptor injects faults into the controller's exchanges with brokers. Its methods are
-// called on the goroutine that sends to the broker, and are called again for every retry.
-type Interceptor interface {
-	// Request is called before a request is sent.
-	Request(broker int32, r model.ControlRequest) Fault
-	// Response is called before a response is delivered to the controller.
-	Response(broker int32, r model.ControlRequest, answer *model.ControlResponse) Fault
-}
-
-// A Fault is a failure to inject into one request or response. The zero value does nothing.
-//
-// The broker's sender first sleeps for Delay and then waits until Hold is closed. Later requests
-// are blocked in the meantime. Next, if Drop is set, the connection is dropped and the request is
-// resent. Otherwise, a non-nil Answer replaces the broker's response. If the Fault came from
-// Interceptor.Request, Drop and Answer take effect before the broker receives the request.
-type Fault struct {
-	Delay  time.Duration
-	Hold   <-chan struct{}
-	Drop   bool
-	Answer *model.ControlResponse
 }
 
 var (
 	errNoChannel = errors.New("there is no connection to this broker")
 	errClosed    = errors.New("all connections are closed")
-	errDropped   = errors.New("dropped by an injected fault")
 )
 
 // Channels manages the controller's connections to the brokers. Each broker has an unbounded queue,
@@ -87,16 +63,15 @@ var (
 type Channels struct {
 	opt Options
 
+	// Link opens a broker's link when the controller learns of the broker. SendAhead may open it
+	// earlier, and then it stays in aheadLinks until Link takes it over.
 	mu         sync.Mutex
-	links      map[int32]*link        // opened by Link, by broker ID
-	aheadLinks map[registration]*link // opened by SendAhead, and not yet taken over by Link
+	links      map[int32]*link        // by broker ID
+	aheadLinks map[registration]*link // by broker ID and epoch
 	closed     bool
 	senders    sync.WaitGroup // one goroutine for each link
 
-	// lastTopics is the encoded partition list of the latest UpdateMetadata request. The pointer is
-	// weak, so that the list can be freed once no queued request needs it.
-	lastTopicsMu sync.Mutex
-	lastTopics   weak.Pointer[sharedTopics]
+	topicsCache topicsCache
 }
 
 // NewChannels returns a Channels with no brokers. Use Link to add them.
@@ -156,8 +131,8 @@ func (c *Channels) removeBroker(id int32) {
 	}
 }
 
-// findAheadOrStart returns the link that SendAhead has opened to b, or else starts a new one. The caller must
-// hold c.mu.
+// findAheadOrStart returns the link that SendAhead has opened to b, or else starts a new one. The
+// caller must hold c.mu.
 func (c *Channels) findAheadOrStart(b model.Broker) (*link, error) {
 	if l := c.aheadLinks[registrationOf(b)]; l != nil {
 		return l, nil
@@ -189,7 +164,7 @@ func (c *Channels) Send(broker int32, r model.ControlRequest) error {
 
 	q := queuedRequest{request: r}
 	if um, ok := r.(*model.UpdateMetadataRequest); ok {
-		q.topics = c.sharedTopicsFor(um)
+		q.topics = c.topicsCache.forRequest(um)
 	}
 	l.enqueue(q)
 	return nil
@@ -217,21 +192,6 @@ func (c *Channels) AfterDelivery(broker int32, limit time.Duration, f func()) {
 	if waiting := l.callAfterQueued(delivered); !waiting {
 		delivered()
 	}
-}
-
-// sharedTopicsFor returns the cache for r's encoded partition list. It reuses the previous
-// request's cache if both requests belong to the same batch, and starts a new one otherwise.
-func (c *Channels) sharedTopicsFor(r *model.UpdateMetadataRequest) *sharedTopics {
-	c.lastTopicsMu.Lock()
-	defer c.lastTopicsMu.Unlock()
-
-	key := topicsKeyOf(r)
-	if last := c.lastTopics.Value(); last != nil && last.key == key {
-		return last
-	}
-	topics := &sharedTopics{key: key}
-	c.lastTopics = weak.Make(topics)
-	return topics
 }
 
 // Snapshot returns the current state of each channel, sorted by broker ID.

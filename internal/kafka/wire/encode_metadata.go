@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"sync"
 	"unsafe"
+	"weak"
 
 	"kstate/model"
 )
@@ -57,6 +58,28 @@ func (s *sharedTopics) encode() ([]byte, error) {
 		s.encoded, s.err = w.b, w.err
 	})
 	return s.encoded, s.err
+}
+
+// A topicsCache remembers the partition list of the latest UpdateMetadata request. The pointer is
+// weak, so that the list can be freed once no queued request needs it.
+type topicsCache struct {
+	mu   sync.Mutex
+	last weak.Pointer[sharedTopics]
+}
+
+// forRequest returns the sharedTopics for r. It reuses that of the previous request if both belong
+// to the same batch, and starts a new one otherwise.
+func (c *topicsCache) forRequest(r *model.UpdateMetadataRequest) *sharedTopics {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	key := topicsKeyOf(r)
+	if last := c.last.Value(); last != nil && last.key == key {
+		return last
+	}
+	topics := &sharedTopics{key: key}
+	c.last = weak.Make(topics)
+	return topics
 }
 
 func (w *writer) updateMetadataTopics(v int16, entries []model.UpdateMetadataEntry) {

@@ -163,7 +163,7 @@ func TestReceiversShareTheListOfPartitions(t *testing.T) {
 	second.BrokerEpoch = 72
 	older := *first
 	older.Version = 7
-	a, b := c.sharedTopicsFor(first), c.sharedTopicsFor(&second)
+	a, b := c.topicsCache.forRequest(first), c.topicsCache.forRequest(&second)
 	if a != b {
 		t.Error("the same entries for two brokers are encoded twice")
 	}
@@ -176,12 +176,12 @@ func TestReceiversShareTheListOfPartitions(t *testing.T) {
 	if err != nil || !slices.Equal(alone.bytes(), two.bytes()) {
 		t.Errorf("shared %x\n alone %x, %v", two.bytes(), alone.bytes(), err)
 	}
-	if c.sharedTopicsFor(&older) == a {
+	if c.topicsCache.forRequest(&older) == a {
 		t.Error("another version shares the encoding")
 	}
 	fewer := *first
 	fewer.Entries = fewer.Entries[:2]
-	if c.sharedTopicsFor(&fewer) == a {
+	if c.topicsCache.forRequest(&fewer) == a {
 		t.Error("fewer entries share the encoding")
 	}
 }

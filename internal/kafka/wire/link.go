@@ -2,10 +2,7 @@ package wire
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
-	"net"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -27,7 +24,7 @@ type link struct {
 	ctx         context.Context // canceled when the link is dropped
 	cancel      context.CancelFunc
 
-	mu          sync.Mutex
+	mu          sync.Mutex // guards queue, headSince and totalQueued
 	queue       []queuedRequest
 	headSince   int64         // when queue[0] became the head, in Unix milliseconds
 	totalQueued uint64        // how many requests were ever queued
@@ -38,16 +35,12 @@ type link struct {
 	deliveryMu sync.Mutex
 	dropped    bool
 
-	connected atomic.Bool
+	connected atomic.Bool // set by conn, and read by snapshot
 
 	// Only the sender uses the following fields.
 	conn          *brokerConn // nil while disconnected
 	correlationID int32       // of the last request
-
-	// A lab's clock pauses while the sender is busy, so that a slow machine causes no timeouts (see
-	// clock.Clock.Work). The sender calls endWork to let the clock run again before it waits for a
-	// request, a response or a timer. Repeated calls are harmless.
-	endWork func()
+	clockHold     clockHold
 }
 
 // A queuedRequest is a control request waiting in a broker's send queue.
@@ -65,7 +58,6 @@ func newLink(opt Options, broker int32, e model.Endpoint) *link {
 		broker:   broker,
 		endpoint: e,
 		wake:     make(chan struct{}, 1),
-		endWork:  func() {},
 	}
 	l.ctx, l.cancel = context.WithCancel(context.Background())
 	return l
@@ -132,7 +124,7 @@ func (l *link) snapshot() model.Channel {
 // run sends the queued requests one after the other until the link is dropped.
 func (l *link) run() {
 	defer l.disconnect()
-	defer func() { l.endWork() }() // in a closure, because beginWork replaces endWork
+	defer l.clockHold.release()
 
 	for {
 		q, ok := l.awaitHead()
@@ -159,7 +151,7 @@ func (l *link) awaitHead() (queuedRequest, bool) {
 		}
 		l.mu.Unlock()
 
-		l.endWork()
+		l.clockHold.release()
 		select {
 		case <-l.wake:
 		case <-l.ctx.Done():
@@ -250,132 +242,11 @@ func (l *link) wrapError(q queuedRequest, action string, err error) error {
 	return fmt.Errorf("%s %s, broker %d at %s: %w", action, q.request.Kind(), l.broker, l.endpoint, err)
 }
 
-// injectFault applies f's Delay, Hold and Drop. It returns an error if the attempt must fail.
-func (l *link) injectFault(f Fault) error {
-	if !l.pause(f.Delay) || !l.awaitRelease(f.Hold) {
-		return l.ctx.Err()
-	}
-	if f.Drop {
-		return errDropped
-	}
-	return nil
-}
-
 // pause sleeps for d. It returns false if the link was dropped.
 func (l *link) pause(d time.Duration) bool {
 	if d <= 0 {
 		return l.ctx.Err() == nil
 	}
-	l.endWork()
+	l.clockHold.release()
 	return l.opt.Clock.Sleep(l.ctx, d)
-}
-
-// awaitRelease waits until hold, if any, is closed. It returns false if the link was dropped
-// during the wait.
-func (l *link) awaitRelease(hold <-chan struct{}) bool {
-	if hold == nil {
-		return true
-	}
-
-	l.endWork()
-	select {
-	case <-hold:
-		return l.ctx.Err() == nil
-	case <-l.ctx.Done():
-		return false
-	}
-}
-
-// exchange connects if necessary, writes the request and reads the response.
-func (l *link) exchange(q queuedRequest) (model.ControlResponse, error) {
-	l.beginWork()
-	body, err := encodePayload(q.request, q.topics)
-	if err != nil {
-		return model.ControlResponse{}, err
-	}
-	if err := l.connect(); err != nil {
-		return model.ControlResponse{}, err
-	}
-
-	header, err := headerOf(q.request)
-	if err != nil {
-		return model.ControlResponse{}, err
-	}
-	header.ControllerID = l.opt.ControllerID // becomes the client ID, which names this process
-	l.correlationID++
-	frameHeader, err := appendFrameHeader(nil, controlAPIs[q.request.Kind()], header, l.correlationID, body.size())
-	if err != nil {
-		return model.ControlResponse{}, err
-	}
-
-	frame, err := l.roundTrip(body.withHeader(frameHeader))
-	if err != nil {
-		return model.ControlResponse{}, err
-	}
-	return DecodeResponse(q.request, l.correlationID, frame)
-}
-
-// roundTrip writes a request and waits for the next response frame.
-func (l *link) roundTrip(request net.Buffers) ([]byte, error) {
-	timeout := l.opt.RequestTimeout
-	deadline, cancel := l.opt.Clock.WithTimeout(context.Background(), timeout)
-	defer cancel()
-
-	if err := l.conn.SetWriteDeadline(time.Now().Add(timeout)); err != nil {
-		return nil, err
-	}
-	if _, err := request.WriteTo(l.conn.Conn); err != nil {
-		return nil, fmt.Errorf("write the request: %w", err)
-	}
-
-	// A lab's broker pauses the clock itself while it is busy. If it hangs, the timeout must expire.
-	l.endWork()
-	select {
-	case frame := <-l.conn.responses:
-		l.beginWork()
-		return frame, nil
-	case <-l.conn.ended:
-		if errors.Is(l.conn.err, io.EOF) {
-			return nil, errors.New("the broker closed the connection before it answered")
-		}
-		return nil, fmt.Errorf("read the answer: %w", l.conn.err)
-	case <-deadline.Done():
-		return nil, fmt.Errorf("no answer within %v", timeout)
-	}
-}
-
-// beginWork pauses a lab's clock until endWork is called. It ends the previous piece of work only
-// afterwards, so that the clock doesn't run in between.
-func (l *link) beginWork() {
-	endPrevious := l.endWork
-	l.endWork = l.opt.Clock.Work()
-	endPrevious()
-}
-
-// connect opens a connection, unless the current one is still usable.
-func (l *link) connect() error {
-	if l.conn != nil {
-		select {
-		case <-l.conn.ended:
-			l.disconnect() // the broker closed it between two requests
-		default:
-			return nil
-		}
-	}
-
-	ctx, cancel := l.opt.Clock.WithTimeout(l.ctx, l.opt.RequestTimeout)
-	defer cancel()
-	c, err := l.opt.Dialer(ctx, l.endpoint)
-	if err != nil {
-		return fmt.Errorf("connecting: %w", err)
-	}
-	l.conn = newBrokerConn(l.ctx, l.opt.Clock.Conn(c), &l.connected)
-	return nil
-}
-
-func (l *link) disconnect() {
-	if l.conn != nil {
-		l.conn.close()
-		l.conn = nil
-	}
 }
