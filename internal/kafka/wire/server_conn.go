@@ -17,8 +17,12 @@ import (
 	"kstate/model"
 )
 
-// requestBufferSize is the size of a serverConn's read buffer, in bytes.
-const requestBufferSize = 4 << 10
+const (
+	// requestBufferSize is the size of a serverConn's read buffer, in bytes.
+	requestBufferSize = 4 << 10
+	// frameTimeout limits receiving the rest of a frame that has begun, and sending a response.
+	frameTimeout = time.Minute
+)
 
 // A serverConn is a connection accepted from a broker or client.
 //

@@ -7,7 +7,7 @@ import (
 )
 
 // A heldReply is a controller reply to a topic change. It is held back until the cluster view shows
-// the change, or until ServerOptions.Timeout elapses. Otherwise a client that asks for metadata
+// the change, or until ServerOptions.ViewTimeout elapses. Otherwise a client that asks for metadata
 // right after the response might not see its own change.
 type heldReply struct {
 	pending   *pendingRequest
@@ -82,9 +82,9 @@ func (h *heldReply) send() {
 	h.pending.ready <- reply{pending: h.pending, fromController: h.response}
 }
 
-// skipVisibleChanges moves h.nextTopic past the topics whose changes v shows, and reports whether none remain.
-// New partitions must have a leader, and deleted topics must be gone or queued for deletion. Failed
-// topics and other kinds of replies have nothing to wait for.
+// skipVisibleChanges moves h.nextTopic past the topics whose changes v shows, and reports whether
+// none remain. New partitions must have a leader, and deleted topics must be gone or queued for
+// deletion. Failed topics and other kinds of replies have nothing to wait for.
 // Kafka: DelayedCreatePartitions, DelayedDeleteTopics.
 func (h *heldReply) skipVisibleChanges(v *model.View) (done bool) {
 	switch response := h.response.(type) {
