@@ -106,7 +106,7 @@ func (sc *serverConn) relay(c *call, frame []byte, ready chan<- reply) error {
 		var denied kmsg.Response
 		denied, request.addDenials = authorizeForwarding(c)
 		if denied != nil {
-			ready <- reply{call: c, response: denied}
+			ready <- localReply{call: c, response: denied}
 			return nil
 		}
 
@@ -120,7 +120,7 @@ func (sc *serverConn) relay(c *call, frame []byte, ready chan<- reply) error {
 		if request.addDenials != nil {
 			request.addDenials(response)
 		}
-		ready <- reply{call: c, response: response}
+		ready <- localReply{call: c, response: response}
 		return nil
 	}
 
@@ -174,7 +174,7 @@ func (u *upstream) run() {
 				u.sc.close()
 				return
 			}
-			request.ready <- reply{raw: response}
+			request.ready <- rawReply(response)
 		}
 	}
 }

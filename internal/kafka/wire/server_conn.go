@@ -14,7 +14,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/kafka/security"
-	"kstate/model"
 )
 
 const (
@@ -29,7 +28,8 @@ const (
 // Responses must be sent in request order, but they can become ready in any order. So the reading
 // goroutine queues an empty slot for each request before it handles the request. Whoever has the
 // result fills the slot: the reader itself, Server.Reply, or the upstream connection to a broker.
-// The writing goroutine takes the slots in order, waits for each to be filled and sends it.
+// The writing goroutine takes the slots in order, waits for each to be filled and sends it. This
+// file has the reading side, and server_reply.go the writing side.
 type serverConn struct {
 	server   *Server
 	conn     net.Conn
@@ -45,31 +45,10 @@ type serverConn struct {
 	closeOnce sync.Once
 	closing   chan struct{} // closed by close
 
-	// Only the reading goroutine uses identity and upstream.
+	// Only the reading goroutine uses auth and upstream.
 	auth     authState
 	upstream *upstream      // nil until the first request is forwarded
 	relaying sync.WaitGroup // the upstream's goroutines
-}
-
-// A slot is a placeholder for one request's response.
-type slot struct {
-	reply  chan reply   // buffered, and filled at most once
-	memory *reservation // nil unless the request is large
-}
-
-// A reply is the outcome of a client request. It has one of three forms.
-type reply struct {
-	// A response that the server built itself.
-	call       *call
-	response   kmsg.Response
-	closeAfter bool // close the connection once the response is sent
-
-	// The controller's reply, which the writing goroutine converts to a response.
-	pending        *pendingRequest
-	fromController model.Response
-
-	// An encoded frame without its length prefix: a broker's response or a raw SASL token.
-	raw []byte
 }
 
 func newServerConn(s *Server, c net.Conn, listener string, config *security.Listener) *serverConn {
@@ -175,6 +154,7 @@ func (sc *serverConn) awaitFrame(r *bufio.Reader) error {
 		case len(sc.unanswered) == 0:
 			return fmt.Errorf("no requests for %v", sc.server.opt.IdleTimeout)
 		}
+		// The client is silent because it is waiting for a response, so keep waiting too.
 	}
 }
 
@@ -229,7 +209,7 @@ func (sc *serverConn) handle(frame []byte, ready chan reply) error {
 		return err
 	}
 
-	// Without a view of the brokers, closing the connection makes the client try a real broker.
+	// If the server knows no brokers, it closes the connection, so that the client tries a real broker.
 	// Requests for the controller are exempt, because it can respond with NOT_CONTROLLER.
 	c.cluster = sc.server.opt.Cluster()
 	forController := a.toController != nil
@@ -243,7 +223,7 @@ func (sc *serverConn) handle(frame []byte, ready chan reply) error {
 		if err != nil {
 			return err
 		}
-		ready <- reply{call: c, response: response}
+		ready <- localReply{call: c, response: response}
 
 	case a.relay:
 		return sc.relay(c, frame, ready)
@@ -254,80 +234,15 @@ func (sc *serverConn) handle(frame []byte, ready chan reply) error {
 			return fmt.Errorf("%s without an answer cannot be served, and only closing the connection can say so",
 				kmsg.NameForKey(a.key))
 		}
-		ready <- reply{call: c, response: response}
+		ready <- localReply{call: c, response: response}
 
 	default:
 		request, rejection := a.toController(c)
 		if rejection != nil {
-			ready <- reply{call: c, response: rejection}
+			ready <- localReply{call: c, response: rejection}
 			return nil
 		}
 		sc.server.askController(c, a, request, ready)
-	}
-	return nil
-}
-
-// write sends the responses in request order, until the connection is closed or must be closed.
-func (sc *serverConn) write() error {
-	for {
-		var next slot
-		select {
-		case next = <-sc.slots:
-		case <-sc.closing:
-			return nil
-		}
-
-		var r reply
-		select {
-		case r = <-next.reply:
-		case <-sc.closing:
-			next.memory.free()
-			return nil
-		}
-
-		err := sc.send(r)
-		next.memory.free()
-		if err != nil || r.closeAfter {
-			return err
-		}
-		<-sc.unanswered
-	}
-}
-
-// send encodes r, if necessary, and writes it.
-func (sc *serverConn) send(r reply) error {
-	switch {
-	case r.raw != nil:
-		return sc.writeFrame(withLengthPrefix(r.raw), "a request that was passed on")
-
-	case r.pending != nil:
-		c := r.pending.call
-		response, ok := r.pending.api.toClient(c, r.fromController)
-		if !ok {
-			return fmt.Errorf("%s was answered with a %T", kmsg.NameForKey(c.request.Key()), r.fromController)
-		}
-		return sc.writeResponse(response, c.correlationID)
-
-	default:
-		return sc.writeResponse(r.response, r.call.correlationID)
-	}
-}
-
-func (sc *serverConn) writeResponse(response kmsg.Response, correlationID int32) error {
-	frame, err := encodeResponse(response, correlationID)
-	if err != nil {
-		return err
-	}
-	return sc.writeFrame(frame, kmsg.NameForKey(response.Key()))
-}
-
-// writeFrame writes a frame that includes its length prefix. requestName is for the error message.
-func (sc *serverConn) writeFrame(frame []byte, requestName string) error {
-	if err := sc.conn.SetWriteDeadline(time.Now().Add(frameTimeout)); err != nil {
-		return err
-	}
-	if _, err := sc.conn.Write(frame); err != nil {
-		return fmt.Errorf("write the answer to %s: %w", requestName, err)
 	}
 	return nil
 }

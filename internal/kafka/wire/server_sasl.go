@@ -33,6 +33,10 @@ const (
 	failedAuthDelay = 100 * time.Millisecond
 )
 
+// invalidCredentialsText is Kafka's message for a failed authentication. The mechanism's name
+// follows it.
+const invalidCredentialsText = "Authentication failed during authentication due to invalid credentials with SASL mechanism "
+
 // Anonymous is the user name of a client that has not authenticated. Kafka: KafkaPrincipal.ANONYMOUS.
 const Anonymous = "ANONYMOUS"
 
@@ -53,78 +57,79 @@ type authState struct {
 	reauthenticating bool
 }
 
-// mustAuthenticate reports whether the client must finish authenticating before it sends other requests.
-func (i *authState) mustAuthenticate() bool { return !i.deadline.IsZero() }
+// mustAuthenticate reports whether the client must finish authenticating before it sends other
+// requests.
+func (a *authState) mustAuthenticate() bool { return !a.deadline.IsZero() }
 
 // handshake starts the authentication deadline and performs the TLS handshake, if the listener uses
 // TLS. Without SASL that completes the authentication, and a client certificate, if any,
 // names the user.
 func (sc *serverConn) handshake() error {
-	id := &sc.auth
-	id.user = Anonymous
-	if id.listener == nil {
+	auth := &sc.auth
+	auth.user = Anonymous
+	if auth.listener == nil {
 		return nil
 	}
 
-	id.deadline = time.Now().Add(sc.server.opt.HandshakeTimeout)
+	auth.deadline = time.Now().Add(sc.server.opt.HandshakeTimeout)
 	if tlsConn, ok := sc.conn.(*tls.Conn); ok {
-		ctx, cancel := context.WithDeadline(context.Background(), id.deadline)
+		ctx, cancel := context.WithDeadline(context.Background(), auth.deadline)
 		defer cancel()
 		if err := tlsConn.HandshakeContext(ctx); err != nil {
 			return fmt.Errorf("TLS: %w", err)
 		}
 
-		if certificates := tlsConn.ConnectionState().PeerCertificates; len(certificates) > 0 && !id.listener.SASL() {
-			user, err := id.listener.UserOf(certificates[0])
+		if certificates := tlsConn.ConnectionState().PeerCertificates; len(certificates) > 0 && !auth.listener.SASL() {
+			user, err := auth.listener.UserOf(certificates[0])
 			if err != nil {
 				return err
 			}
-			id.user = user
+			auth.user = user
 		}
 	}
 
-	if id.listener.SASL() {
+	if auth.listener.SASL() {
 		return nil // the client is anonymous until it authenticates, whatever its certificate says
 	}
-	id.deadline = time.Time{}
+	auth.deadline = time.Time{}
 	return nil
 }
 
 // frameLimits returns the allowed size of the next frame, in bytes. The maximum is low during
 // authentication, to protect this process's memory.
 func (sc *serverConn) frameLimits() (minSize, maxSize int) {
-	id := &sc.auth
+	auth := &sc.auth
 	switch {
-	case !id.mustAuthenticate():
+	case !auth.mustAuthenticate():
 		return minRequestFrame, sc.server.opt.MaxFrame
-	case id.exchange != nil && id.rawTokens:
-		return 0, id.listener.MaxReceive
+	case auth.exchange != nil && auth.rawTokens:
+		return 0, auth.listener.MaxReceive
 	}
-	return minRequestFrame, id.listener.MaxReceive
+	return minRequestFrame, auth.listener.MaxReceive
 }
 
 // isAuthFrame reports whether frame continues an authentication or starts a re-authentication.
 func (sc *serverConn) isAuthFrame(frame []byte) bool {
-	id := &sc.auth
-	if id.mustAuthenticate() {
+	auth := &sc.auth
+	if auth.mustAuthenticate() {
 		return true
 	}
-	return id.listener.SASL() && id.listener.Reauthenticate > 0 && requestKey(frame) == saslHandshakeKey
+	return auth.listener.SASL() && auth.listener.Reauthenticate > 0 && requestKey(frame) == saslHandshakeKey
 }
 
 // checkExpiry returns an error if the client should have re-authenticated by now.
-func (i *authState) checkExpiry() error {
-	if i.expires.IsZero() || time.Now().Before(i.expires) {
+func (a *authState) checkExpiry() error {
+	if a.expires.IsZero() || time.Now().Before(a.expires) {
 		return nil
 	}
-	return fmt.Errorf("%s has not authenticated again within connections.max.reauth.ms", i.user)
+	return fmt.Errorf("%s has not authenticated again within connections.max.reauth.ms", a.user)
 }
 
 // authenticate handles one frame of an authentication. An error closes the connection at once. A
 // failure that must be reported to the client is instead sent as a reply with closeAfter set.
 func (sc *serverConn) authenticate(frame []byte, ready chan reply) error {
-	id := &sc.auth
-	if id.exchange != nil && id.rawTokens {
+	auth := &sc.auth
+	if auth.exchange != nil && auth.rawTokens {
 		return sc.continueSASL(nil, frame, ready)
 	}
 
@@ -145,25 +150,25 @@ func (sc *serverConn) authenticate(frame []byte, ready chan reply) error {
 	// Each request is allowed only at its own step. Otherwise, it gets the error at the end.
 	switch q := c.request.(type) {
 	case *kmsg.ApiVersionsRequest:
-		if id.versionsSent || id.exchange != nil {
+		if auth.versionsSent || auth.exchange != nil {
 			break
 		}
 		if a.isUnsupported() {
-			ready <- reply{call: c, response: unsupportedApiVersions()}
+			ready <- localReply{call: c, response: unsupportedApiVersions()}
 			return nil
 		}
 		out := a.local(c)
-		id.versionsSent = out.(*kmsg.ApiVersionsResponse).ErrorCode == int16(model.ErrNone)
-		ready <- reply{call: c, response: out}
+		auth.versionsSent = out.(*kmsg.ApiVersionsResponse).ErrorCode == int16(model.ErrNone)
+		ready <- localReply{call: c, response: out}
 		return nil
 
 	case *kmsg.SASLHandshakeRequest:
-		if id.exchange == nil {
+		if auth.exchange == nil {
 			return sc.beginSASL(c, q, ready)
 		}
 
 	case *kmsg.SASLAuthenticateRequest:
-		if id.exchange != nil {
+		if auth.exchange != nil {
 			return sc.continueSASL(c, q.SASLAuthBytes, ready)
 		}
 	}
@@ -172,36 +177,36 @@ func (sc *serverConn) authenticate(frame []byte, ready chan reply) error {
 
 // beginSASL starts an exchange with the mechanism that the client has chosen.
 func (sc *serverConn) beginSASL(c *call, q *kmsg.SASLHandshakeRequest, ready chan reply) error {
-	id := &sc.auth
+	auth := &sc.auth
 	out := q.ResponseKind().(*kmsg.SASLHandshakeResponse)
-	for _, m := range id.listener.Mechanisms {
+	for _, m := range auth.listener.Mechanisms {
 		out.SupportedMechanisms = append(out.SupportedMechanisms, string(m))
 	}
 
-	exchange, supported := id.listener.Begin(q.Mechanism)
-	reauthenticating := !id.mustAuthenticate()
-	if !supported || (reauthenticating && q.Mechanism != id.mechanism) {
+	exchange, supported := auth.listener.Begin(q.Mechanism)
+	reauthenticating := !auth.mustAuthenticate()
+	if !supported || (reauthenticating && q.Mechanism != auth.mechanism) {
 		out.ErrorCode = int16(errUnsupportedSaslMechanism)
-		ready <- reply{call: c, response: out, closeAfter: true}
+		ready <- localReply{call: c, response: out, closeAfter: true}
 		return nil
 	}
 
-	id.exchange = exchange
-	id.rawTokens = q.Version == 0
-	id.mechanism = q.Mechanism
-	id.reauthenticating = reauthenticating
+	auth.exchange = exchange
+	auth.rawTokens = q.Version == 0
+	auth.mechanism = q.Mechanism
+	auth.reauthenticating = reauthenticating
 	if reauthenticating {
-		id.deadline = time.Now().Add(sc.server.opt.HandshakeTimeout)
+		auth.deadline = time.Now().Add(sc.server.opt.HandshakeTimeout)
 	}
-	ready <- reply{call: c, response: out}
+	ready <- localReply{call: c, response: out}
 	return nil
 }
 
 // continueSASL handles one of the client's tokens. c is nil if the token came as a raw frame.
 func (sc *serverConn) continueSASL(c *call, token []byte, ready chan reply) error {
-	id := &sc.auth
-	serverToken, done, err := id.exchange.Next(token)
-	if err == nil && done && id.reauthenticating && id.exchange.User() != id.user {
+	auth := &sc.auth
+	serverToken, done, err := auth.exchange.Next(token)
+	if err == nil && done && auth.reauthenticating && auth.exchange.User() != auth.user {
 		err = &security.Refusal{Text: "Cannot change principals during re-authentication"}
 	}
 	if err != nil {
@@ -210,24 +215,24 @@ func (sc *serverConn) continueSASL(c *call, token []byte, ready chan reply) erro
 
 	var lifetime time.Duration
 	if done {
-		id.user = id.exchange.User()
-		id.exchange = nil
-		id.deadline = time.Time{}
-		lifetime = id.listener.Reauthenticate
+		auth.user = auth.exchange.User()
+		auth.exchange = nil
+		auth.deadline = time.Time{}
+		lifetime = auth.listener.Reauthenticate
 		if lifetime > 0 {
-			id.expires = time.Now().Add(lifetime)
+			auth.expires = time.Now().Add(lifetime)
 		}
 	}
 
-	// The copies are not nil even if the token is empty, because an empty token must be sent too.
+	// The token is sent even if it is empty.
 	if c == nil {
-		ready <- reply{raw: append([]byte{}, serverToken...)}
+		ready <- rawReply(append([]byte{}, serverToken...))
 		return nil
 	}
 	out := c.request.ResponseKind().(*kmsg.SASLAuthenticateResponse)
 	out.SASLAuthBytes = append([]byte{}, serverToken...)
 	out.SessionLifetimeMillis = lifetime.Milliseconds()
-	ready <- reply{call: c, response: out}
+	ready <- localReply{call: c, response: out}
 	return nil
 }
 
@@ -235,7 +240,7 @@ func (sc *serverConn) continueSASL(c *call, token []byte, ready chan reply) erro
 // the text of a security.Refusal is meant for the client, so other details are just logged. If c is
 // nil, nothing is sent, because a raw token can't carry an error.
 func (sc *serverConn) rejectAuthentication(c *call, err error, ready chan reply) error {
-	text := "Authentication failed during authentication due to invalid credentials with SASL mechanism " + sc.auth.mechanism
+	text := invalidCredentialsText + sc.auth.mechanism
 	if r, ok := errors.AsType[*security.Refusal](err); ok {
 		text = r.Text
 	}
@@ -256,28 +261,6 @@ func (sc *serverConn) rejectAuthentication(c *call, err error, ready chan reply)
 	out.ErrorCode = int16(errSaslAuthenticationFailed)
 	out.ErrorMessage = &text
 	out.SASLAuthBytes = []byte{}
-	ready <- reply{call: c, response: out, closeAfter: true}
+	ready <- localReply{call: c, response: out, closeAfter: true}
 	return nil
-}
-
-// saslHandshakeAPI and saslAuthenticateAPI reject SASL requests that arrive after authentication or
-// on a listener without SASL. During an authentication, serverConn.authenticate handles them instead.
-// Kafka: KafkaApis.handleSaslHandshakeRequest, handleSaslAuthenticateRequest.
-func saslHandshakeAPI() api {
-	return localAPI(0, 1, func(_ *call, q *kmsg.SASLHandshakeRequest) kmsg.Response {
-		out := q.ResponseKind().(*kmsg.SASLHandshakeResponse)
-		out.ErrorCode = int16(errIllegalSaslState)
-		return out
-	})
-}
-
-func saslAuthenticateAPI() api {
-	return localAPI(0, 2, func(_ *call, q *kmsg.SASLAuthenticateRequest) kmsg.Response {
-		out := q.ResponseKind().(*kmsg.SASLAuthenticateResponse)
-		text := "SaslAuthenticate request received after successful authentication"
-		out.ErrorCode = int16(errIllegalSaslState)
-		out.ErrorMessage = &text
-		out.SASLAuthBytes = []byte{}
-		return out
-	})
 }

@@ -79,7 +79,7 @@ func (s *Server) release(id uint64) {
 
 // send passes the reply to the connection. It doesn't block, because the channel has room for it.
 func (h *heldReply) send() {
-	h.pending.ready <- reply{pending: h.pending, fromController: h.response}
+	h.pending.ready <- controllerReply{pending: h.pending, fromController: h.response}
 }
 
 // skipVisibleChanges moves h.nextTopic past the topics whose changes v shows, and reports whether
