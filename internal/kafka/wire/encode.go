@@ -11,8 +11,8 @@ import (
 	"kstate/model"
 )
 
-// This file and encode_metadata.go encode the controller's requests to brokers. Each of the writer's
-// methods here follows Kafka's schema for its message, field by field; v is the request's version.
+// This file builds the frames of the controller's requests to brokers, which are called control
+// requests. Their bodies are encoded in encode_partitions.go and encode_metadata.go.
 
 // The API keys of the control requests.
 const (
@@ -34,9 +34,11 @@ var controlAPIs = map[model.RequestKind]controlAPI{
 }
 
 // A payload is the encoded body of a control request, split into parts that are written in order.
-// The middle part may be shared with requests to other brokers.
+// Only UpdateMetadata has more than a head.
 type payload struct {
-	head, shared, tail []byte
+	head   []byte
+	shared []byte // the partition list, which the requests to other brokers use too
+	tail   []byte // the live brokers
 }
 
 func (p *payload) size() int { return len(p.head) + len(p.shared) + len(p.tail) }
@@ -65,8 +67,9 @@ func headerOf(r model.ControlRequest) (model.RequestHeader, error) {
 	return model.RequestHeader{}, fmt.Errorf("%T is not a control request", r)
 }
 
-// EncodeRequest returns the complete frame for a control request, encoded as Kafka's own controller would
-// send it. The client ID is the controller's ID, Type is 0 (unknown) and isKRaftController is false.
+// EncodeRequest returns the complete frame for a control request, encoded as Kafka's own controller
+// would send it. The client ID is the controller's ID, Type is 0 (unknown) and isKRaftController is
+// false.
 //
 // It returns an error if the request's version can't represent its contents. For example,
 // UpdateMetadata doesn't support custom listener names before version 3.
@@ -80,34 +83,39 @@ func EncodeRequest(r model.ControlRequest, correlationID int32) ([]byte, error) 
 // common. The zero value is ready to use.
 type Encoder struct{ shared map[topicsKey]*sharedTopics }
 
-// Encode is like EncodeRequest but returns the frame as separate buffers. The caller must not modify them,
-// because UpdateMetadata requests from the same batch share the buffer that lists the partitions.
+// Encode is like EncodeRequest but returns the frame as separate buffers. The caller must not modify
+// them, because UpdateMetadata requests from the same batch share the buffer that lists the partitions.
 func (e *Encoder) Encode(r model.ControlRequest, correlationID int32) (net.Buffers, error) {
-	var shared *sharedTopics
+	var topics *sharedTopics
 	if um, ok := r.(*model.UpdateMetadataRequest); ok {
-		if e.shared == nil {
-			e.shared = map[topicsKey]*sharedTopics{}
-		}
-		key := topicsKeyOf(um)
-		if e.shared[key] == nil {
-			e.shared[key] = &sharedTopics{key: key}
-		}
-		shared = e.shared[key]
+		topics = e.ensureTopics(topicsKeyOf(um))
+	}
+	body, err := encodePayload(r, topics)
+	if err != nil {
+		return nil, err
 	}
 
-	p, err := encodePayload(r, shared)
+	header, _ := headerOf(r) // can't fail after encodePayload succeeded
+	frameHeader, err := appendFrameHeader(nil, controlAPIs[r.Kind()], header, correlationID, body.size())
 	if err != nil {
 		return nil, err
 	}
-	h, _ := headerOf(r) // can't fail after encodePayload succeeded
-	head, err := appendFrameHeader(nil, controlAPIs[r.Kind()], h, correlationID, p.size())
-	if err != nil {
-		return nil, err
-	}
-	return p.withHeader(head), nil
+	return body.withHeader(frameHeader), nil
 }
 
-// appendFrameHeader appends the length prefix and the request header for a payload of payloadSize bytes.
+// ensureTopics returns the shared partition list for key, adding it if there is none.
+func (e *Encoder) ensureTopics(key topicsKey) *sharedTopics {
+	if e.shared == nil {
+		e.shared = map[topicsKey]*sharedTopics{}
+	}
+	if e.shared[key] == nil {
+		e.shared[key] = &sharedTopics{key: key}
+	}
+	return e.shared[key]
+}
+
+// appendFrameHeader appends the length prefix and the request header for a payload of payloadSize
+// bytes.
 func appendFrameHeader(dst []byte, api controlAPI, h model.RequestHeader, correlationID int32, payloadSize int) ([]byte, error) {
 	clientID := strconv.Itoa(int(h.ControllerID))
 	flexible := h.Version >= api.firstFlexible
@@ -171,178 +179,4 @@ func encodePayload(r model.ControlRequest, shared *sharedTopics) (payload, error
 		return payload{}, fmt.Errorf("%s version %d cannot be encoded: %w", r.Kind(), h.Version, w.err)
 	}
 	return p, nil
-}
-
-func (w *writer) leaderAndIsr(r *model.LeaderAndIsrRequest) {
-	v := r.Version
-	const fixedBytes, bytesPerLeader, bytesPerEntry = 64, 40, 80 // estimates
-	w.b = make([]byte, 0, fixedBytes+len(r.LiveLeaders)*bytesPerLeader+len(r.Entries)*bytesPerEntry)
-
-	w.int32(r.ControllerID)
-	if v >= 7 {
-		w.bool(false) // isKRaftController
-	}
-	w.int32(r.ControllerEpoch)
-	if v >= 2 {
-		w.int64(r.BrokerEpoch)
-	}
-	if v >= 5 {
-		w.int8(0) // Type: unknown
-	}
-
-	entries := sortedByPartition(r.Entries, func(e *model.LeaderAndIsrEntry) *model.TopicPartition { return &e.TopicPartition })
-	if v < 2 {
-		w.arrayLen(len(entries))
-		for i := range entries {
-			w.string(entries[i].Topic)
-			w.leaderAndIsrEntry(v, &entries[i])
-		}
-	} else {
-		topicOf := func(e *model.LeaderAndIsrEntry) string { return e.Topic }
-		writeTopics(w, entries, topicOf, func(partitions []model.LeaderAndIsrEntry) {
-			w.string(partitions[0].Topic)
-			if v >= 5 {
-				w.uuid(partitions[0].TopicID)
-			}
-			w.arrayLen(len(partitions))
-			for i := range partitions {
-				w.leaderAndIsrEntry(v, &partitions[i])
-			}
-			w.endStruct()
-		})
-	}
-
-	w.arrayLen(len(r.LiveLeaders))
-	for _, l := range r.LiveLeaders {
-		w.int32(l.ID)
-		w.string(l.Host)
-		w.int32(l.Port)
-		w.endStruct()
-	}
-	w.endStruct()
-}
-
-// leadership writes the fields that begin a partition's entry in LeaderAndIsr and UpdateMetadata.
-func (w *writer) leadership(partition int32, l *model.LeaderIsrAndControllerEpoch) {
-	w.int32(partition)
-	w.int32(l.ControllerEpoch)
-	w.int32(l.Leader)
-	w.int32(l.LeaderEpoch)
-	w.ids(l.ISR)
-	w.int32(l.PartitionEpoch)
-}
-
-func (w *writer) leaderAndIsrEntry(v int16, e *model.LeaderAndIsrEntry) {
-	l, a := e.Leadership, e.Assignment
-	if l == nil || a == nil {
-		w.fail(fmt.Errorf("%s has no leadership or no assignment", e.TopicPartition))
-		return
-	}
-
-	w.leadership(e.Partition, l)
-	w.ids(a.Replicas)
-	if v >= 3 {
-		w.ids(a.Adding)
-		w.ids(a.Removing)
-	}
-	if v >= 1 {
-		w.bool(e.IsNew)
-	}
-	if v >= 6 {
-		w.int8(int8(e.Recovery))
-	}
-	w.endStruct()
-}
-
-func (w *writer) stopReplica(r *model.StopReplicaRequest) {
-	v := r.Version
-	const fixedBytes, bytesPerEntry = 64, 24 // estimates
-	w.b = make([]byte, 0, fixedBytes+len(r.Entries)*bytesPerEntry)
-
-	w.int32(r.ControllerID)
-	if v >= 4 {
-		// This flag comes before the controller epoch. kmsg 1.15 has them in the wrong order.
-		w.bool(false) // isKRaftController
-	}
-	w.int32(r.ControllerEpoch)
-	if v >= 1 {
-		w.int64(r.BrokerEpoch)
-	}
-
-	entries := sortedByPartition(r.Entries, func(e *model.StopReplicaEntry) *model.TopicPartition { return &e.TopicPartition })
-	if v < 3 {
-		w.commonDeleteFlag(entries)
-	}
-	if v == 0 {
-		w.arrayLen(len(entries))
-		for i := range entries {
-			w.string(entries[i].Topic)
-			w.int32(entries[i].Partition)
-		}
-		return
-	}
-
-	topicOf := func(e *model.StopReplicaEntry) string { return e.Topic }
-	writeTopics(w, entries, topicOf, func(partitions []model.StopReplicaEntry) {
-		w.string(partitions[0].Topic)
-		w.arrayLen(len(partitions))
-		for i := range partitions {
-			w.int32(partitions[i].Partition)
-			if v >= 3 {
-				w.int32(partitions[i].LeaderEpoch)
-				w.bool(partitions[i].Delete)
-				w.endStruct()
-			}
-		}
-		w.endStruct()
-	})
-	w.endStruct()
-}
-
-// commonDeleteFlag writes the single delete flag that StopReplica has before version 3, instead of
-// one for each partition. It fails if the entries disagree.
-func (w *writer) commonDeleteFlag(entries []model.StopReplicaEntry) {
-	deleted := slices.IndexFunc(entries, func(e model.StopReplicaEntry) bool { return e.Delete })
-	kept := slices.IndexFunc(entries, func(e model.StopReplicaEntry) bool { return !e.Delete })
-	if deleted >= 0 && kept >= 0 {
-		w.fail(fmt.Errorf("%s is to be deleted and %s is not: versions below 3 take one flag for all",
-			entries[deleted].TopicPartition, entries[kept].TopicPartition))
-		return
-	}
-	w.bool(deleted >= 0)
-}
-
-// writeTopics writes an array with one element for each topic, by calling writeTopic with that
-// topic's entries. The entries must be sorted by topic.
-func writeTopics[E any](w *writer, entries []E, topicOf func(*E) string, writeTopic func([]E)) {
-	topicCount := 0
-	for i := range entries {
-		if i == 0 || topicOf(&entries[i]) != topicOf(&entries[i-1]) {
-			topicCount++
-		}
-	}
-	w.arrayLen(topicCount)
-
-	for len(entries) > 0 {
-		end := 1
-		for end < len(entries) && topicOf(&entries[end]) == topicOf(&entries[0]) {
-			end++
-		}
-		writeTopic(entries[:end])
-		entries = entries[end:]
-	}
-}
-
-// sortedByPartition returns the entries sorted by topic and partition, without modifying them. It
-// makes a copy only if they aren't sorted already.
-func sortedByPartition[E any](entries []E, partitionOf func(*E) *model.TopicPartition) []E {
-	for i := 1; i < len(entries); i++ {
-		previous, current := partitionOf(&entries[i-1]), partitionOf(&entries[i])
-		if previous.Compare(*current) > 0 {
-			sorted := slices.Clone(entries)
-			slices.SortStableFunc(sorted, func(a, b E) int { return partitionOf(&a).Compare(*partitionOf(&b)) })
-			return sorted
-		}
-	}
-	return entries
 }
