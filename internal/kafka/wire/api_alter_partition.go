@@ -11,7 +11,7 @@ import (
 // identifies topics by ID. Version 3 adds a broker epoch for each member of the ISR, which a
 // ZooKeeper-mode controller ignores.
 func alterPartitionAPI() api {
-	return controllerAPI(0, 3, alterPartitionToController, alterPartitionToClient)
+	return controllerAPI(upToVersion(3), alterPartitionToController, alterPartitionToClient)
 }
 
 func alterPartitionToController(c *call, q *kmsg.AlterPartitionRequest) (model.Request, kmsg.Response) {

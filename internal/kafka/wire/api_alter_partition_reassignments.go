@@ -12,7 +12,7 @@ import (
 // alterPartitionReassignmentsAPI handles AlterPartitionReassignments. A null replica list cancels a
 // reassignment. If a partition is listed twice, its last entry counts.
 func alterPartitionReassignmentsAPI() api {
-	return controllerAPI(0, 0, alterReassignmentsToController, alterReassignmentsToClient)
+	return controllerAPI(upToVersion(0), alterReassignmentsToController, alterReassignmentsToClient)
 }
 
 func alterReassignmentsToController(c *call, q *kmsg.AlterPartitionAssignmentsRequest) (model.Request, kmsg.Response) {

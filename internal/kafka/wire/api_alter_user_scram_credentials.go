@@ -15,7 +15,7 @@ import (
 // engine's inputs are recorded and displayed, and credentials are secret.
 // Kafka: KafkaApis.handleAlterUserScramCredentialsRequest.
 func alterUserScramCredentialsAPI() api {
-	return localAPI(0, 0, func(c *call, q *kmsg.AlterUserSCRAMCredentialsRequest) kmsg.Response {
+	return localAPI(upToVersion(0), func(c *call, q *kmsg.AlterUserSCRAMCredentialsRequest) kmsg.Response {
 		out := q.ResponseKind().(*kmsg.AlterUserSCRAMCredentialsResponse)
 		changes := scramChanges(q)
 		for _, user := range slices.Sorted(maps.Keys(changes)) {
@@ -68,25 +68,25 @@ func scramChanges(q *kmsg.AlterUserSCRAMCredentialsRequest) map[string]*scramCha
 	return changes
 }
 
-// add validates and records the change of one credential, which is a deletion if set is nil.
+// add validates and records the change of one credential, which is a deletion if upsertion is nil.
 // Kafka: ZkAdminManager.alterUserScramCredentials.
-func (s *scramChange) add(user string, mechanism int8, set *kmsg.AlterUserSCRAMCredentialsRequestUpsertion) {
+func (s *scramChange) add(user string, mechanism int8, upsertion *kmsg.AlterUserSCRAMCredentialsRequestUpsertion) {
 	m, known := scramMechanisms[mechanism]
-	_, twice := s.credentials[m]
+	_, alreadyChanged := s.credentials[m]
 	switch {
 	case user == "":
 		s.errorCode, s.errorText = errUnacceptableCredential, "Username must not be empty"
 	case !known:
 		s.errorCode, s.errorText = errUnsupportedSaslMechanism, "Unknown SCRAM mechanism"
-	case set != nil && set.Iterations < security.MinScramIterations:
+	case upsertion != nil && upsertion.Iterations < security.MinScramIterations:
 		s.errorCode, s.errorText = errUnacceptableCredential, "Too few iterations"
-	case set != nil && set.Iterations > security.MaxScramIterations:
+	case upsertion != nil && upsertion.Iterations > security.MaxScramIterations:
 		s.errorCode, s.errorText = errUnacceptableCredential, "Too many iterations"
-	case twice:
+	case alreadyChanged:
 		s.errorCode, s.errorText = errDuplicateResource, "A user credential cannot be altered twice in the same request"
-	case set == nil:
+	case upsertion == nil:
 		s.credentials[m] = ""
 	default:
-		s.credentials[m] = security.NewScramCredential(m, set.Salt, set.SaltedPassword, set.Iterations).Encode()
+		s.credentials[m] = security.NewScramCredential(m, upsertion.Salt, upsertion.SaltedPassword, upsertion.Iterations).Encode()
 	}
 }

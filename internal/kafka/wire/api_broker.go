@@ -16,7 +16,7 @@ const unknownOffset = -1
 // joinGroupAPI rejects every JoinGroup request. It exists because librdkafka recognizes Kafka 0.9
 // by this API, and doesn't try Kerberos with a broker that lacks it.
 func joinGroupAPI() api {
-	return localAPI(0, 9, func(_ *call, q *kmsg.JoinGroupRequest) kmsg.Response {
+	return localAPI(upToVersion(9), func(_ *call, q *kmsg.JoinGroupRequest) kmsg.Response {
 		out := q.ResponseKind().(*kmsg.JoinGroupResponse)
 		out.ErrorCode = int16(errNotCoordinator)
 		return out
@@ -25,12 +25,12 @@ func joinGroupAPI() api {
 
 // listGroupsAPI responds with an empty list.
 func listGroupsAPI() api {
-	return localAPI(0, 5, func(_ *call, q *kmsg.ListGroupsRequest) kmsg.Response { return q.ResponseKind() })
+	return localAPI(upToVersion(5), func(_ *call, q *kmsg.ListGroupsRequest) kmsg.Response { return q.ResponseKind() })
 }
 
 // listTransactionsAPI responds with an empty list.
 func listTransactionsAPI() api {
-	return localAPI(0, 1, func(_ *call, q *kmsg.ListTransactionsRequest) kmsg.Response { return q.ResponseKind() })
+	return localAPI(upToVersion(1), func(_ *call, q *kmsg.ListTransactionsRequest) kmsg.Response { return q.ResponseKind() })
 }
 
 // emptyLogDir is the name of the log directory that this process reports.
@@ -40,7 +40,7 @@ const emptyLogDir = "/kstate-has-no-logs"
 // directories as a rejection.
 // Kafka: KafkaAdminClient.describeLogDirs.
 func describeLogDirsAPI() api {
-	return localAPI(0, 4, func(c *call, q *kmsg.DescribeLogDirsRequest) kmsg.Response {
+	return localAPI(upToVersion(4), func(c *call, q *kmsg.DescribeLogDirsRequest) kmsg.Response {
 		out := q.ResponseKind().(*kmsg.DescribeLogDirsResponse)
 		if !c.allowedOnCluster(security.Describe) {
 			out.ErrorCode = clusterDeniedCode
@@ -57,7 +57,7 @@ func describeLogDirsAPI() api {
 // produceAPI responds with an error for each partition. A client that sets acks=0 expects no
 // response, so its connection is closed instead, as in Kafka.
 func produceAPI() api {
-	return localAPI(0, 11, func(c *call, q *kmsg.ProduceRequest) kmsg.Response {
+	return localAPI(upToVersion(11), func(c *call, q *kmsg.ProduceRequest) kmsg.Response {
 		if q.Acks == 0 {
 			return nil
 		}
@@ -81,7 +81,7 @@ func produceAPI() api {
 
 // fetchAPI responds with an error for each partition, and creates no fetch session.
 func fetchAPI() api {
-	return localAPI(0, 17, func(c *call, q *kmsg.FetchRequest) kmsg.Response {
+	return localAPI(upToVersion(17), func(c *call, q *kmsg.FetchRequest) kmsg.Response {
 		out := q.ResponseKind().(*kmsg.FetchResponse)
 		for _, topic := range q.Topics {
 			t := kmsg.NewFetchResponseTopic()

@@ -12,7 +12,7 @@ const unknownBrokerEpoch = -1
 
 // controlledShutdownAPI handles ControlledShutdown.
 func controlledShutdownAPI() api {
-	return controllerAPI(0, 3, controlledShutdownToController, controlledShutdownToClient)
+	return controllerAPI(upToVersion(3), controlledShutdownToController, controlledShutdownToClient)
 }
 
 func controlledShutdownToController(c *call, q *kmsg.ControlledShutdownRequest) (model.Request, kmsg.Response) {

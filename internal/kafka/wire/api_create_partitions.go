@@ -9,7 +9,7 @@ import (
 
 // createPartitionsAPI handles CreatePartitions. Kafka: KafkaApis.handleCreatePartitionsRequest.
 func createPartitionsAPI() api {
-	return controllerAPI(0, 3, createPartitionsToController, createPartitionsToClient)
+	return controllerAPI(upToVersion(3), createPartitionsToController, createPartitionsToClient)
 }
 
 func createPartitionsToController(c *call, q *kmsg.CreatePartitionsRequest) (model.Request, kmsg.Response) {
@@ -20,7 +20,8 @@ func createPartitionsToController(c *call, q *kmsg.CreatePartitionsRequest) (mod
 	for _, t := range q.Topics {
 		topic := model.GrownTopic{Topic: t.Topic, Count: t.Count, Denied: !c.allowedOnTopic(security.Alter, t.Topic)}
 
-		// A null assignment lets the controller choose the replicas, so an empty one must not become nil.
+		// A null assignment lets the controller choose the replicas, so an empty one must not
+		// become nil.
 		if t.Assignment != nil {
 			topic.Assignment = [][]int32{}
 		}

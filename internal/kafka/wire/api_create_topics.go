@@ -19,7 +19,7 @@ const (
 // and from version 7 on it includes the topic's ID. The topic's configs are left out, because a
 // client can query a broker for them. Kafka: KafkaApis.handleCreateTopicsRequest.
 func createTopicsAPI() api {
-	return controllerAPI(0, 7, createTopicsToController, createTopicsToClient)
+	return controllerAPI(upToVersion(7), createTopicsToController, createTopicsToClient)
 }
 
 func createTopicsToController(c *call, q *kmsg.CreateTopicsRequest) (model.Request, kmsg.Response) {

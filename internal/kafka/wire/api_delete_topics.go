@@ -12,7 +12,7 @@ import (
 // deleteTopicsAPI handles DeleteTopics. Up to version 5 a request lists topic names. From version 6
 // on, each topic has either a name or an ID. Kafka: KafkaApis.handleDeleteTopicsRequest.
 func deleteTopicsAPI() api {
-	return controllerAPI(0, 6, deleteTopicsToController, deleteTopicsToClient)
+	return controllerAPI(upToVersion(6), deleteTopicsToController, deleteTopicsToClient)
 }
 
 func deleteTopicsToController(c *call, q *kmsg.DeleteTopicsRequest) (model.Request, kmsg.Response) {

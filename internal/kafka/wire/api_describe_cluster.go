@@ -19,7 +19,7 @@ const (
 // arrived. It names the controller only if that is one of them.
 // Kafka: AuthHelper.computeDescribeClusterResponse.
 func describeClusterAPI() api {
-	return localAPI(0, 1, describeClusterResponse)
+	return localAPI(upToVersion(1), describeClusterResponse)
 }
 
 func describeClusterResponse(c *call, q *kmsg.DescribeClusterRequest) kmsg.Response {

@@ -12,7 +12,7 @@ import (
 // electLeadersAPI handles ElectLeaders. Version 0 has only the preferred election, and no top-level
 // error. Kafka: KafkaApis.handleElectLeaders.
 func electLeadersAPI() api {
-	return controllerAPI(0, 2, electLeadersToController, electLeadersToClient)
+	return controllerAPI(upToVersion(2), electLeadersToController, electLeadersToClient)
 }
 
 func electLeadersToController(c *call, q *kmsg.ElectLeadersRequest) (model.Request, kmsg.Response) {

@@ -10,7 +10,7 @@ import (
 // listPartitionReassignmentsAPI handles ListPartitionReassignments. A null topic list means all
 // partitions.
 func listPartitionReassignmentsAPI() api {
-	return controllerAPI(0, 0, listReassignmentsToController, listReassignmentsToClient)
+	return controllerAPI(upToVersion(0), listReassignmentsToController, listReassignmentsToClient)
 }
 
 func listReassignmentsToController(c *call, q *kmsg.ListPartitionReassignmentsRequest) (model.Request, kmsg.Response) {

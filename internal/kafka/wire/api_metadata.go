@@ -9,16 +9,20 @@ import (
 	"kstate/model"
 )
 
-// firstMetadataByID is the first version of Metadata in which a topic may be requested by ID, and
-// its name may be null.
-const firstMetadataByID = 12
+const (
+	// firstListenerNotFound is the first version of Metadata that may report LISTENER_NOT_FOUND.
+	firstListenerNotFound = 6
+	// firstMetadataByID is the first version of Metadata in which a topic may be requested by ID, and
+	// its name may be null.
+	firstMetadataByID = 12
+)
 
 // metadataAPI responds like a broker that has received all of the controller's UpdateMetadata
 // requests. Such a broker knows the partitions that have had a leader, in topics that aren't being
 // deleted. Topics are never created automatically. Kafka: KafkaApis.handleTopicMetadataRequest,
 // ZkMetadataCache.
 func metadataAPI() api {
-	return localAPI(0, 12, metadataResponse)
+	return localAPI(upToVersion(12), metadataResponse)
 }
 
 func metadataResponse(c *call, q *kmsg.MetadataRequest) kmsg.Response {
@@ -186,7 +190,8 @@ func (m *metadataBuilder) namelessErrorEntry(id model.Uuid, code model.KafkaErro
 	return t
 }
 
-// knownTopicEntry returns t's entry. It returns false if t is nil, or if brokers wouldn't know the topic.
+// knownTopicEntry returns t's entry. It returns false if t is nil, or if brokers wouldn't know the
+// topic.
 func (m *metadataBuilder) knownTopicEntry(t *model.Topic) (kmsg.MetadataResponseTopic, bool) {
 	out := kmsg.NewMetadataResponseTopic()
 	if t == nil || !t.Known || m.cluster.View.IsQueued(t.Name) {
@@ -233,7 +238,8 @@ func (m *metadataBuilder) partitionEntry(tp model.TopicPartition, p *model.Parti
 	case !m.listedBrokers[l.Leader]:
 		out.Leader = model.NoLeader
 		out.ErrorCode = int16(errLeaderNotAvailable)
-		if m.version >= 6 && m.isRegistered(l.Leader) { // it is alive, but not on the client's listener
+		if m.version >= firstListenerNotFound && m.isRegistered(l.Leader) {
+			// The leader is alive, but has no endpoint on the client's listener.
 			out.ErrorCode = int16(errListenerNotFound)
 		}
 	case len(out.Replicas) < len(replicas) || len(out.ISR) < len(l.ISR):

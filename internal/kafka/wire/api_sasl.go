@@ -6,7 +6,7 @@ import "github.com/twmb/franz-go/pkg/kmsg"
 // on a listener without SASL. During an authentication, serverConn.authenticate handles them instead.
 // Kafka: KafkaApis.handleSaslHandshakeRequest, handleSaslAuthenticateRequest.
 func saslHandshakeAPI() api {
-	return localAPI(0, 1, func(_ *call, q *kmsg.SASLHandshakeRequest) kmsg.Response {
+	return localAPI(upToVersion(1), func(_ *call, q *kmsg.SASLHandshakeRequest) kmsg.Response {
 		out := q.ResponseKind().(*kmsg.SASLHandshakeResponse)
 		out.ErrorCode = int16(errIllegalSaslState)
 		return out
@@ -14,7 +14,7 @@ func saslHandshakeAPI() api {
 }
 
 func saslAuthenticateAPI() api {
-	return localAPI(0, 2, func(_ *call, q *kmsg.SASLAuthenticateRequest) kmsg.Response {
+	return localAPI(upToVersion(2), func(_ *call, q *kmsg.SASLAuthenticateRequest) kmsg.Response {
 		out := q.ResponseKind().(*kmsg.SASLAuthenticateResponse)
 		text := "SaslAuthenticate request received after successful authentication"
 		out.ErrorCode = int16(errIllegalSaslState)

@@ -9,7 +9,7 @@ import (
 
 // updateFeaturesAPI handles UpdateFeatures.
 func updateFeaturesAPI() api {
-	return controllerAPI(0, 2, updateFeaturesToController, updateFeaturesToClient)
+	return controllerAPI(upToVersion(2), updateFeaturesToController, updateFeaturesToClient)
 }
 
 func updateFeaturesToController(c *call, q *kmsg.UpdateFeaturesRequest) (model.Request, kmsg.Response) {

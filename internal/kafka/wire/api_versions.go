@@ -17,7 +17,7 @@ var clientSoftware = regexp.MustCompile(`^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-
 // apiVersionsAPI lists the requests that the server handles or forwards. The response has no
 // features, and its default feature epoch of -1 tells the client that they are unknown.
 func apiVersionsAPI() api {
-	return localAPI(0, 4, func(c *call, q *kmsg.ApiVersionsRequest) kmsg.Response {
+	return localAPI(upToVersion(4), func(c *call, q *kmsg.ApiVersionsRequest) kmsg.Response {
 		out := q.ResponseKind().(*kmsg.ApiVersionsResponse)
 		if q.Version >= 3 && !hasValidSoftware(q) {
 			out.ErrorCode = int16(model.ErrInvalidRequest)

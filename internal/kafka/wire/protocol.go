@@ -174,14 +174,14 @@ func AskProtocol(ctx context.Context, dial Dialer, endpoints []model.Endpoint) (
 	timeout := time.NewTimer(probeTimeout)
 	defer timeout.Stop()
 	lowest := model.LatestIBP
-	needed := len(endpoints)
-	for received := 0; received < needed; {
+	awaited := len(endpoints) // how many responses to wait for
+	for received := 0; received < awaited; {
 		select {
 		case versions := <-responses:
 			lowest = min(lowest, InferProtocol(versions))
 			received++
 		case <-timeout.C:
-			needed = 1
+			awaited = 1 // from now on, any one response is enough
 		case <-ctx.Done():
 			return model.NoIBP, ctx.Err()
 		}
@@ -189,7 +189,8 @@ func AskProtocol(ctx context.Context, dial Dialer, endpoints []model.Endpoint) (
 	return lowest, nil
 }
 
-// Missing returns the sorted names of the listeners that exist on at least one of brokers but not on self.
+// Missing returns the sorted names of the listeners that exist on at least one of brokers but not
+// on self.
 func Missing(brokers []model.Broker, self model.Broker) []string {
 	var out []string
 	for _, b := range brokers {

@@ -86,7 +86,7 @@ func (h *heldReply) send() {
 // none remain. New partitions must have a leader, and deleted topics must be gone or queued for
 // deletion. Failed topics and other kinds of replies have nothing to wait for.
 // Kafka: DelayedCreatePartitions, DelayedDeleteTopics.
-func (h *heldReply) skipVisibleChanges(v *model.View) (done bool) {
+func (h *heldReply) skipVisibleChanges(v *model.View) (allVisible bool) {
 	switch response := h.response.(type) {
 	case *model.CreateTopicsResponse:
 		request := h.pending.call.request.(*kmsg.CreateTopicsRequest)
