@@ -41,8 +41,8 @@ func (c *Client) APIVersionsBeforeLogin(ctx context.Context, address string) (*k
 
 // firstAPIVersions opens a connection and sends ApiVersions as its only request. It doesn't use a
 // franz-go client, which would send an ApiVersions request of its own first.
-func firstAPIVersions(ctx context.Context, how security.Channel, address string) (*kmsg.ApiVersionsResponse, error) {
-	conn, err := how.Dial(ctx, address)
+func firstAPIVersions(ctx context.Context, channel security.Channel, address string) (*kmsg.ApiVersionsResponse, error) {
+	conn, err := channel.Dial(ctx, address)
 	if err != nil {
 		return nil, err
 	}

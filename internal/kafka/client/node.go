@@ -33,15 +33,15 @@ type Node struct {
 
 // NewNode returns a Node for the given host:port address. dialTimeout limits each connection
 // attempt, including the handshake.
-func NewNode(address string, how security.Channel, dialTimeout time.Duration) (*Node, error) {
-	return NewNodeOn(nil, address, how, dialTimeout)
+func NewNode(address string, channel security.Channel, dialTimeout time.Duration) (*Node, error) {
+	return NewNodeOn(nil, address, channel, dialTimeout)
 }
 
 // NewNodeOn is like NewNode but measures connection timeouts with the given clock.
-func NewNodeOn(clk *clock.Clock, address string, how security.Channel, dialTimeout time.Duration) (*Node, error) {
+func NewNodeOn(clk *clock.Clock, address string, channel security.Channel, dialTimeout time.Duration) (*Node, error) {
 	n := &Node{}
-	how.OnConnect = func() { n.connected.Store(true) }
-	dialReadOnly := readOnlyDialer(how.Dial, &n.traffic)
+	channel.OnConnect = func() { n.connected.Store(true) }
+	dialReadOnly := readOnlyDialer(channel.Dial, &n.traffic)
 	dial := func(ctx context.Context, _, address string) (net.Conn, error) {
 		ctx, cancel := clk.WithTimeout(ctx, dialTimeout)
 		defer cancel()
@@ -55,7 +55,7 @@ func NewNodeOn(clk *clock.Clock, address string, how security.Channel, dialTimeo
 	oldest := new(kversion.Versions)
 	oldest.SetMaxKeyVersion(kmsg.Metadata.Int16(), firstHarmlessMetadata)
 
-	cl, err := kgo.NewClient(
+	kafka, err := kgo.NewClient(
 		kgo.SeedBrokers(address),
 		kgo.ClientID("kstate"),
 		kgo.MinVersions(oldest),
@@ -65,7 +65,7 @@ func NewNodeOn(clk *clock.Clock, address string, how security.Channel, dialTimeo
 	if err != nil {
 		return nil, fmt.Errorf("make a Kafka client for %s: %w", address, err)
 	}
-	n.kafka = cl
+	n.kafka = kafka
 	return n, nil
 }
 
@@ -118,7 +118,8 @@ func (n *Node) Brokers(ctx context.Context) (map[int32]string, error) {
 	return listed, nil
 }
 
-// Settings returns the node's broker configs, omitting sensitive ones. id must be the node's own broker ID.
+// Settings returns the node's broker configs, omitting sensitive ones. id must be the node's own
+// broker ID.
 func (n *Node) Settings(ctx context.Context, id int32) (map[string]string, error) {
 	resource := kmsg.NewDescribeConfigsRequestResource()
 	resource.ResourceType = kmsg.ConfigResourceTypeBroker
