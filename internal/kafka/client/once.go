@@ -39,12 +39,14 @@ func (c *Client) sendOnce(ctx context.Context, req kmsg.Request) (kmsg.Response,
 	for try := 1; ; try++ {
 		resp, err := fresh.sendToController(ctx, req)
 		_, unsent := errors.AsType[unsentError](err)
+		reachedController := err == nil && !isNotControllerError(resp)
+		outcomeUnknown := err != nil && !unsent
 		switch {
-		case err == nil && !isNotControllerError(resp):
+		case reachedController:
 			return resp, nil
 		case errors.Is(err, errTooOld):
 			return nil, err
-		case err != nil && !unsent:
+		case outcomeUnknown:
 			return nil, fmt.Errorf("no answer came (%w), so it may have been carried out: check the cluster before you try again", err)
 		}
 
@@ -99,8 +101,8 @@ func (c *Client) sendToController(ctx context.Context, req kmsg.Request) (kmsg.R
 
 var errTooOld = errors.New("nothing was sent: the controller is too old for this request, which needs Kafka 2.4")
 
-// firstTypedElectLeaders is the first version of ElectLeaders that has an election type. Version 0 always
-// means a preferred election.
+// firstTypedElectLeaders is the first version of ElectLeaders that has an election type. Version 0
+// always means a preferred election.
 const firstTypedElectLeaders = 1
 
 // supports reports whether a broker with the given API versions can execute req.
