@@ -1,119 +1,15 @@
 package security
 
 import (
-	"bytes"
 	"crypto/hmac"
-	"crypto/pbkdf2"
 	"crypto/rand"
-	"crypto/sha256"
-	"crypto/sha512"
 	"crypto/subtle"
 	"encoding/base64"
 	"errors"
 	"fmt"
-	"hash"
 	"slices"
-	"strconv"
 	"strings"
 )
-
-// A ScramCredential holds the salt and derived keys that a server stores in place of a SCRAM user's
-// password. It must be kept secret.
-type ScramCredential struct {
-	Salt, StoredKey, ServerKey []byte
-	Iterations                 int32
-}
-
-// These are the limits for a credential's iteration count. Kafka: ScramMechanism, ScramCredentialUtils.
-const (
-	MinScramIterations = 4096
-	MaxScramIterations = 16384
-)
-
-var scramHashes = map[Mechanism]func() hash.Hash{ScramSHA256: sha256.New, ScramSHA512: sha512.New}
-
-// NewScramCredential derives a credential from a password that is already salted and hashed. See
-// RFC 5802, section 3.
-func NewScramCredential(mechanism Mechanism, salt, saltedPassword []byte, iterations int32) ScramCredential {
-	newHash := scramHashes[mechanism]
-	clientKey := hmacOf(newHash, saltedPassword, "Client Key")
-	keyHash := newHash()
-	keyHash.Write(clientKey)
-
-	return ScramCredential{
-		Salt:       salt,
-		StoredKey:  keyHash.Sum(nil),
-		ServerKey:  hmacOf(newHash, saltedPassword, "Server Key"),
-		Iterations: iterations,
-	}
-}
-
-// DeriveScram derives a SCRAM credential from a plaintext password.
-func DeriveScram(mechanism Mechanism, password string, salt []byte, iterations int32) (ScramCredential, error) {
-	newHash := scramHashes[mechanism]
-	if newHash == nil {
-		return ScramCredential{}, fmt.Errorf("%s is not a SCRAM mechanism", mechanism)
-	}
-
-	salted, err := pbkdf2.Key(newHash, password, salt, int(iterations), newHash().Size())
-	if err != nil {
-		return ScramCredential{}, err
-	}
-	return NewScramCredential(mechanism, salt, salted, iterations), nil
-}
-
-// Encode returns the credential in the format that Kafka stores in ZooKeeper.
-// Kafka: ScramCredentialUtils.credentialToString.
-func (c ScramCredential) Encode() string {
-	b64 := base64.StdEncoding.EncodeToString
-	return fmt.Sprintf("salt=%s,stored_key=%s,server_key=%s,iterations=%d",
-		b64(c.Salt), b64(c.StoredKey), b64(c.ServerKey), c.Iterations)
-}
-
-// DecodeScramCredential parses the format produced by ScramCredential.Encode.
-// Kafka: ScramCredentialUtils.credentialFromString.
-func DecodeScramCredential(text string) (ScramCredential, error) {
-	const fieldCount = 4
-	errMalformed := errors.New("not a SCRAM credential: want salt=,stored_key=,server_key=,iterations=")
-
-	fields := map[string]string{}
-	for part := range strings.SplitSeq(text, ",") {
-		name, value, ok := strings.Cut(part, "=")
-		if !ok {
-			return ScramCredential{}, errMalformed
-		}
-		fields[name] = value
-	}
-	if len(fields) != fieldCount {
-		return ScramCredential{}, errMalformed
-	}
-
-	var c ScramCredential
-	base64Fields := map[string]*[]byte{"salt": &c.Salt, "stored_key": &c.StoredKey, "server_key": &c.ServerKey}
-	for name, target := range base64Fields {
-		decoded, err := base64.StdEncoding.DecodeString(fields[name])
-		if err != nil || len(decoded) == 0 {
-			return ScramCredential{}, errMalformed
-		}
-		*target = decoded
-	}
-
-	iterations, err := strconv.ParseInt(fields["iterations"], 10, 32)
-	if err != nil || iterations < 1 {
-		return ScramCredential{}, errMalformed
-	}
-	c.Iterations = int32(iterations)
-	return c, nil
-}
-
-// String returns a placeholder, so that the credential is never printed.
-func (ScramCredential) String() string { return "[hidden]" }
-
-func hmacOf(newHash func() hash.Hash, key []byte, text string) []byte {
-	m := hmac.New(newHash, key)
-	m.Write([]byte(text))
-	return m.Sum(nil)
-}
 
 // A scramExchange is the server side of a single SCRAM authentication (RFC 5802). It has two round
 // trips, in which each side proves that it has a key derived from the password:
@@ -145,6 +41,12 @@ const (
 	scramClientFinal = 2
 )
 
+// These are Kafka's messages to a client that fails to authenticate.
+const (
+	invalidCredentialsText = "Authentication failed during authentication due to invalid credentials with SASL mechanism "
+	authzIDMismatchText    = "Authentication failed: Client requested an authorization id that is different from username"
+)
+
 func newScram(mechanism Mechanism, lookup func(user string) (ScramCredential, bool, error)) *scramExchange {
 	return &scramExchange{mechanism: mechanism, lookup: lookup, serverNonce: randomNonce}
 }
@@ -170,9 +72,10 @@ func (x *scramExchange) Next(message []byte) (answer []byte, done bool, err erro
 
 func (x *scramExchange) User() string { return x.user }
 
-// invalidCredentialsError returns the error for a wrong user or password. It doesn't say which was wrong.
+// invalidCredentialsError returns the error for a wrong user or password. It doesn't say which was
+// wrong.
 func (x *scramExchange) invalidCredentialsError() error {
-	return &Refusal{"Authentication failed during authentication due to invalid credentials with SASL mechanism " + string(x.mechanism)}
+	return &Refusal{invalidCredentialsText + string(x.mechanism)}
 }
 
 // handleClientFirst looks up the user's credential and returns server-first. The message has the
@@ -205,7 +108,7 @@ func (x *scramExchange) handleClientFirst(message string) ([]byte, error) {
 		return nil, &Refusal{"delegation tokens are not supported here"}
 	}
 	if authzID := strings.TrimPrefix(authzField, "a="); authzID != "" && authzID != escapedUser {
-		return nil, &Refusal{"Authentication failed: Client requested an authorization id that is different from username"}
+		return nil, &Refusal{authzIDMismatchText}
 	}
 
 	credential, found, err := x.lookup(user)
@@ -284,37 +187,3 @@ func unescapeUser(s string) (string, error) {
 	}
 	return b.String(), nil
 }
-
-// A plainExchange is the server side of a PLAIN authentication (RFC 4616). The client sends a
-// single message with the authorization ID, user name and password, separated by NUL bytes.
-// Kafka: PlainSaslServer.
-type plainExchange struct {
-	passwords map[string]string // by user name
-	user      string
-}
-
-func (x *plainExchange) Next(message []byte) (answer []byte, done bool, err error) {
-	parts := bytes.Split(message, []byte{0})
-	if len(parts) != 3 {
-		return nil, false, fmt.Errorf("the message of PLAIN has %d parts, not 3", len(parts))
-	}
-	authzID := string(parts[0])
-	user := string(parts[1])
-	password := parts[2]
-
-	expected, userExists := x.passwords[user]
-	passwordMatches := subtle.ConstantTimeCompare([]byte(expected), password) == 1
-	switch {
-	case user == "" || len(password) == 0:
-		return nil, false, &Refusal{"Authentication failed: username or password not specified"}
-	case !userExists || !passwordMatches:
-		return nil, false, &Refusal{"Authentication failed: Invalid username or password"}
-	case authzID != "" && authzID != user:
-		return nil, false, &Refusal{"Authentication failed: Client requested an authorization id that is different from username"}
-	}
-
-	x.user = user
-	return nil, true, nil
-}
-
-func (x *plainExchange) User() string { return x.user }
