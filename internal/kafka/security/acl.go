@@ -94,6 +94,22 @@ type Rule struct {
 	Name     string // kafka-cluster for CLUSTER
 }
 
+// String returns a human-readable description of the rule.
+func (r Rule) String() string {
+	verb := "allow"
+	if r.Deny {
+		verb = "deny"
+	}
+	pattern := "LITERAL"
+	if r.Prefixed {
+		pattern = "PREFIXED"
+	}
+	return fmt.Sprintf("%s %s from %s %s on %s %s:%s", verb, r.Principal, r.Host, r.Operation, r.Resource, pattern, r.Name)
+}
+
+// Principal returns the ACL principal for a user name, in the form User:NAME.
+func Principal(user string) string { return "User:" + user }
+
 // A Request describes an operation that a principal wants to perform on a resource.
 type Request struct {
 	Principal string // User:NAME
@@ -261,20 +277,4 @@ func (s *Rules) Operations(principal, host string, resource ResourceType, name s
 		}
 	}
 	return bits
-}
-
-// Principal returns the ACL principal for a user name, in the form User:NAME.
-func Principal(user string) string { return "User:" + user }
-
-// String returns a human-readable description of the rule.
-func (r Rule) String() string {
-	verb := "allow"
-	if r.Deny {
-		verb = "deny"
-	}
-	pattern := "LITERAL"
-	if r.Prefixed {
-		pattern = "PREFIXED"
-	}
-	return fmt.Sprintf("%s %s from %s %s on %s %s:%s", verb, r.Principal, r.Host, r.Operation, r.Resource, pattern, r.Name)
 }
