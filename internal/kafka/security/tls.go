@@ -10,22 +10,22 @@ import (
 // ssl.truststore.*, or by default the system's, and presents the one in ssl.keystore.*, if any. It
 // checks the server's name unless ssl.endpoint.identification.algorithm is set to an empty value.
 //
-// If given has RootCAs or Certificates, they are used and the corresponding store is not read.
+// If preloaded has RootCAs or Certificates, they are used and the corresponding store is not read.
 // identity describes the certificate that was read from the key store.
 // Kafka: DefaultSslEngineFactory.
-func clientTLS(s Settings, given *tls.Config) (config *tls.Config, identity string, err error) {
+func clientTLS(s Settings, preloaded *tls.Config) (config *tls.Config, identity string, err error) {
 	if config, err = baseTLSConfig(s); err != nil {
 		return nil, "", err
 	}
 
-	config.RootCAs = given.RootCAs
+	config.RootCAs = preloaded.RootCAs
 	if config.RootCAs == nil {
 		if config.RootCAs, err = loadTrustStore(s); err != nil {
 			return nil, "", err
 		}
 	}
 
-	config.Certificates = given.Certificates
+	config.Certificates = preloaded.Certificates
 	if config.Certificates == nil {
 		if config.Certificates, identity, err = loadKeyStore(s); err != nil {
 			return nil, "", err
@@ -45,8 +45,8 @@ func clientTLS(s Settings, given *tls.Config) (config *tls.Config, identity stri
 
 const identificationSetting = "ssl.endpoint.identification.algorithm"
 
-// verifiesHostNames reports whether a client with these settings requires a server's certificate to name
-// its host. The setting defaults to https, and only an explicitly empty value turns the check off.
+// verifiesHostNames reports whether a client with these settings requires a server's certificate to
+// name its host. The setting defaults to https, and only an explicitly empty value turns the check off.
 func (s Settings) verifiesHostNames() bool {
 	_, isSet := s.Values[identificationSetting]
 	return !isSet || s.get(identificationSetting) != ""

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"maps"
@@ -12,76 +11,11 @@ import (
 	"strings"
 
 	"kstate/internal/kafka/kerberos"
-	"kstate/model"
 	"kstate/zkwatch"
 )
 
-// ZooKeeperTLSSwitch is the setting that turns on TLS to ZooKeeper.
-const ZooKeeperTLSSwitch = "zookeeper.ssl.client.enable"
-
-// tlsProperties maps each system property to the setting that it stands in for. Kafka: ZkConfigs.
-var tlsProperties = map[string]string{
-	"zookeeper.client.secure":           ZooKeeperTLSSwitch,
-	"zookeeper.ssl.keyStore.location":   "zookeeper.ssl.keystore.location",
-	"zookeeper.ssl.keyStore.password":   "zookeeper.ssl.keystore.password",
-	"zookeeper.ssl.trustStore.location": "zookeeper.ssl.truststore.location",
-	"zookeeper.ssl.trustStore.password": "zookeeper.ssl.truststore.password",
-}
-
-// forZooKeeper returns the zookeeper.* settings without that prefix, so that zookeeper.ssl.* can be
-// read like Kafka's own ssl.*. System properties fill in for settings that are missing.
-func (s Settings) forZooKeeper() Settings {
-	const prefix = "zookeeper."
-	values := map[string]string{}
-	for property, setting := range tlsProperties {
-		if value, ok := s.Java.properties[property]; ok {
-			values[setting] = value
-		}
-	}
-	if s.Java.properties.Off("zookeeper.ssl.hostnameVerification") {
-		values[prefix+identificationSetting] = ""
-	}
-	maps.Copy(values, s.Values)
-
-	return Settings{
-		Values:        withPrefixRemoved(values, prefix),
-		Unresolved:    withPrefixRemoved(s.Unresolved, prefix),
-		Origin:        s.Origin,
-		removedPrefix: prefix,
-	}
-}
-
-// WantZooKeeperTLS reports whether zookeeper.ssl.client.enable, or the equivalent system property,
-// enables TLS for ZooKeeper. given is false if neither is set.
-func (s Settings) WantZooKeeperTLS() (on, given bool, err error) {
-	const setting = "ssl.client.enable"
-	s = s.forZooKeeper()
-	if err := s.checkResolved(setting); err != nil {
-		return false, true, err
-	}
-
-	text := strings.ToLower(s.get(setting))
-	switch text {
-	case "", "true", "false":
-		return text == "true", text != "", nil
-	default:
-		return false, true, s.settingError(setting, "%q is not true or false", Excerpt(text))
-	}
-}
-
-// ZooKeeperTLS builds a TLS client configuration from the zookeeper.ssl.* settings. If
-// given.RootCAs or given.Certificates is set, it is used instead of the trust store or key store.
-// If a client certificate is loaded from the key store, identity describes it. The caller must
-// specify the expected server names with ExpectNames or ExpectOwnName.
-func ZooKeeperTLS(s Settings, given *tls.Config) (config *tls.Config, identity string, err error) {
-	s = s.forZooKeeper()
-	for _, setting := range []string{"ssl.crl.enable", "ssl.ocsp.enable"} {
-		if model.IsOn(s.get(setting)) {
-			return nil, "", s.settingError(setting, "kstate cannot check whether a certificate is revoked. Set it to false, in a copy of the file or with --override")
-		}
-	}
-	return clientTLS(s, given)
-}
+// This file finds the SASL login for ZooKeeper in the JAAS file, and implements the one with
+// Kerberos (GSSAPI). The other kind, DIGEST-MD5, is in digest.go.
 
 // ZooKeeperLogin returns the ZooKeeper SASL login from the JAAS file. It returns nil if there is no
 // file or the file configures only Kafka logins. ZooKeeper: ZooKeeperSaslClient,
@@ -129,7 +63,7 @@ func (j Java) checkMissingSection(wanted string, required bool) error {
 	case len(names) == 0:
 		return fmt.Errorf("the JAAS file %s is empty", j.file)
 	}
-	return fmt.Errorf("the JAAS file %s has no login module in a section %s, which is for ZooKeeper. It has: %s", j.file, wanted, strings.Join(names, ", "))
+	return fmt.Errorf(missingSectionFormat, j.file, wanted, strings.Join(names, ", "))
 }
 
 // A zooKeeperGSSAPI authenticates to ZooKeeper with Kerberos.
@@ -183,7 +117,7 @@ func (x *zooKeeperGSSAPIExchange) Next(challenge []byte) (response []byte, done 
 	case x.step > chooseLayer:
 		return nil, true, nil
 	case bytes.Contains(challenge, []byte(`nonce="`)):
-		return nil, false, errors.New("the server wants DIGEST-MD5, not Kerberos: give a JAAS file with a username and a password")
+		return nil, false, errors.New(wantsDigestText)
 	}
 
 	// The challenge is the server's offer of security layers.
@@ -193,5 +127,12 @@ func (x *zooKeeperGSSAPIExchange) Next(challenge []byte) (response []byte, done 
 
 // Refused returns the likely reason why the server has rejected the login.
 func (x *zooKeeperGSSAPIExchange) Refused() string {
-	return fmt.Sprintf("the ticket is for %s, and the server may have another principal or an old key. -Dzookeeper.server.principal in KAFKA_OPTS names another", x.initiator.Service)
+	return fmt.Sprintf(ticketRefusedFormat, x.initiator.Service)
 }
+
+// These are the longer messages about a ZooKeeper login.
+const (
+	missingSectionFormat = "the JAAS file %s has no login module in a section %s, which is for ZooKeeper. It has: %s"
+	wantsDigestText      = "the server wants DIGEST-MD5, not Kerberos: give a JAAS file with a username and a password"
+	ticketRefusedFormat  = "the ticket is for %s, and the server may have another principal or an old key. -Dzookeeper.server.principal in KAFKA_OPTS names another"
+)
