@@ -16,7 +16,10 @@ import (
 )
 
 // A digestLogin authenticates to ZooKeeper with DIGEST-MD5 (RFC 2831).
-type digestLogin struct{ user, password, origin string }
+type digestLogin struct {
+	user, password string
+	origin         string // the JAAS section that they came from, for messages
+}
 
 func (d digestLogin) String() string { return fmt.Sprintf("%s with DIGEST-MD5 (%s)", d.user, d.origin) }
 
@@ -43,18 +46,21 @@ type digestExchange struct {
 
 // These are the values of digestExchange.step in the calls before the server's proof.
 const (
-	digestOpening  = 1
-	digestResponse = 2
+	digestOpeningStep  = 1
+	digestResponseStep = 2
 )
+
+// digestResponseFormat is the client's response to the challenge.
+const digestResponseFormat = "charset=utf-8,username=%s,realm=%s,nonce=%s,nc=00000001,cnonce=%s,digest-uri=%s,response=%s,qop=auth"
 
 func (x *digestExchange) Next(challenge []byte) (response []byte, done bool, err error) {
 	fields := digestFields(string(challenge))
 	x.step++
 	switch x.step {
-	case digestOpening:
+	case digestOpeningStep:
 		return nil, false, nil
 
-	case digestResponse:
+	case digestResponseStep:
 		x.realm = fields["realm"]
 		x.nonce = fields["nonce"]
 		if x.nonce == "" {
@@ -65,11 +71,12 @@ func (x *digestExchange) Next(challenge []byte) (response []byte, done bool, err
 			return nil, false, errors.New("the server wants SASL to sign or encrypt the connection, which is not supported: use TLS for that")
 		}
 
-		response = fmt.Appendf(nil, "charset=utf-8,username=%s,realm=%s,nonce=%s,nc=00000001,cnonce=%s,digest-uri=%s,response=%s,qop=auth",
+		response = fmt.Appendf(nil, digestResponseFormat,
 			quoted(x.login.user), quoted(x.realm), quoted(x.nonce), quoted(x.clientNonce), quoted(x.uri), x.proof(clientProofMethod))
 		return response, false, nil
 	}
 
+	// Any later message from the server is its proof.
 	serverProof := fields["rspauth"]
 	switch {
 	case serverProof == "":
@@ -83,7 +90,7 @@ func (x *digestExchange) Next(challenge []byte) (response []byte, done bool, err
 
 // Refused returns the likely reason why the server has rejected the last message.
 func (x *digestExchange) Refused() string {
-	if x.step == digestOpening {
+	if x.step == digestOpeningStep {
 		return "it does not use DIGEST-MD5, so it probably wants Kerberos: give a JAAS file with a Krb5LoginModule"
 	}
 	return fmt.Sprintf("the password is wrong, or the server's JAAS file has no user_%s", x.login.user)

@@ -28,7 +28,7 @@ func verifyWith(config *tls.Config, checkName func(tls.ConnectionState) error) {
 
 		_, err := leaf.Verify(x509.VerifyOptions{Roots: roots, Intermediates: intermediates})
 		if _, untrusted := errors.AsType[x509.UnknownAuthorityError](err); untrusted {
-			return fmt.Errorf("%w. Its issuer is %s: add that to the trust store. If it is signed with SHA-1, which is not supported, issue it again", err, leaf.Issuer)
+			return fmt.Errorf(untrustedIssuerFormat, err, leaf.Issuer)
 		}
 		if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok && invalid.Reason == x509.Expired {
 			return expiryError(invalid, s.PeerCertificates)
@@ -53,7 +53,7 @@ func expiryError(err x509.CertificateInvalidError, serverChain []*x509.Certifica
 	advice := "renew it"
 	selfSigned := bytes.Equal(cert.RawSubject, cert.RawIssuer)
 	if selfSigned || !slices.ContainsFunc(serverChain, cert.Equal) {
-		advice += ", also in the trust store. Java clients may still connect, because they ignore the dates of certificates in their trust store"
+		advice += trustStoreExpiryAdvice
 	}
 	return fmt.Errorf("%w. That is %s, %s: %s", err, which, cert.Subject, advice)
 }
@@ -121,3 +121,9 @@ func (e *nameError) Error() string {
 	}
 	return fmt.Sprintf("the certificate is for %s, not for %s", strings.Join(hosts, ", "), e.cause.Host)
 }
+
+// These are the longer error messages.
+const (
+	untrustedIssuerFormat  = "%w. Its issuer is %s: add that to the trust store. If it is signed with SHA-1, which is not supported, issue it again"
+	trustStoreExpiryAdvice = ", also in the trust store. Java clients may still connect, because they ignore the dates of certificates in their trust store"
+)

@@ -8,6 +8,9 @@ import (
 	"strings"
 )
 
+// A listener derives a client's user name, to which ACLs refer, from its TLS certificate or Kerberos
+// principal by configurable rules. This file finds where kstate's rules differ from the brokers'.
+
 const (
 	defaultRules            = "DEFAULT"
 	principalBuilderSetting = "principal.builder.class"
