@@ -79,27 +79,30 @@ type attempt struct {
 // TCP, unless the message is too large or TCP worked last time. On each network, the KDC that
 // responded last comes first.
 func (c *Config) routesTo(realm string, messageBytes int) (routes []route) {
+	stored, _ := c.lastRoutes.Load(realm)
+	last, hasLast := stored.(route)
+
 	networks := []string{"udp", "tcp"}
-	last, hasLast := c.lastRoutes.Load(realm)
-	if messageBytes > c.krb5.LibDefaults.UDPPreferenceLimit || (hasLast && last.(route).network == "tcp") {
+	if messageBytes > c.krb5.LibDefaults.UDPPreferenceLimit || last.network == "tcp" {
 		slices.Reverse(networks)
 	}
 
 	for _, network := range networks {
-		networkStart := len(routes)
+		var preferred, others []route
 		for _, address := range c.listedOrDiscoveredKDCs(realm, network) {
-			position := len(routes)
-			if hasLast && last.(route).address == address {
-				position = networkStart
+			if hasLast && address == last.address {
+				preferred = append(preferred, route{network, address})
+			} else {
+				others = append(others, route{network, address})
 			}
-			routes = slices.Insert(routes, position, route{network, address})
 		}
+		routes = slices.Concat(routes, preferred, others)
 	}
 	return routes
 }
 
-// listedOrDiscoveredKDCs returns the addresses of a realm's KDCs in the order of krb5.conf. If that lists none, it
-// returns those in DNS.
+// listedOrDiscoveredKDCs returns the addresses of a realm's KDCs in the order of krb5.conf. If that
+// lists none, it returns those in DNS.
 func (c *Config) listedOrDiscoveredKDCs(realm, network string) (addresses []string) {
 	if listed := c.listedKDCs(realm); len(listed) > 0 {
 		return listed
