@@ -1,11 +1,5 @@
 package config
 
-import (
-	"slices"
-
-	"kstate/engine"
-)
-
 // Saved is the form in which broker settings are stored in tree files and bundles. It includes only
 // the settings that kstate's analysis depends on, so it contains no secrets.
 type Saved struct {
@@ -13,21 +7,6 @@ type Saved struct {
 	// Complete is true if the values come from a whole server.properties, so that missing settings
 	// have Kafka's defaults.
 	Complete bool `json:"complete,omitempty"`
-}
-
-// otherAnalysisSettings lists the settings that the analysis uses, besides analysisAndControllerSettings and the
-// defaults of topic configs.
-var otherAnalysisSettings = []string{
-	MinISR, CreateTopicPolicy, AutoCreateTopics,
-	AutoRebalance, ImbalancePercentage, ImbalanceInterval,
-	OffsetsFactor, TransactionsFactor,
-}
-
-// affectsAnalysis reports whether kstate's analysis of a cluster can depend on a setting.
-func affectsAnalysis(name string) bool {
-	return slices.Contains(otherAnalysisSettings, name) ||
-		slices.Contains(analysisAndControllerSettings, name) ||
-		engine.IsTopicDefault(name)
 }
 
 // Saved returns the settings to store in a tree file or bundle, or nil if there are none. It
