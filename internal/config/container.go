@@ -72,16 +72,23 @@ var (
 	quotedFile = regexp.MustCompile(`\.properties"?:\s*".*\\n`)
 )
 
-// Processes returns the settings of each Kafka process that the file describes. An ordinary properties file
-// yields a single Process. A file that defines containers yields one for each container with Kafka
-// environment variables. Client containers are omitted if the file has any servers.
+// These errors reject two inputs that look like settings, but that kstate cannot read.
+var (
+	errDescribeOutput = errors.New("it is the output of kafka-configs --describe. Give a server.properties, or let kstate ask the brokers with --bootstrap-server")
+	errQuotedFile     = errors.New(`it is a manifest with the file in one quoted string. Give that file: kubectl get configmap NAME -o jsonpath='{.data.server\.properties}'`)
+)
+
+// Processes returns the settings of each Kafka process that the file describes. An ordinary
+// properties file yields a single Process. A file that defines containers yields one for each
+// container with Kafka environment variables. Client containers are omitted if the file has any
+// servers.
 func (p Properties) Processes() ([]Process, error) {
 	if describedSetting.MatchString(p.text) {
-		return nil, errors.New("it is the output of kafka-configs --describe. Give a server.properties, or let kstate ask the brokers with --bootstrap-server")
+		return nil, errDescribeOutput
 	}
 	hasSettings := HasSettings(p.Values)
 	if !hasSettings && quotedFile.MatchString(p.text) {
-		return nil, errors.New(`it is a manifest with the file in one quoted string. Give that file: kubectl get configmap NAME -o jsonpath='{.data.server\.properties}'`)
+		return nil, errQuotedFile
 	}
 
 	// Variables count only in a file that has no settings of its own.
@@ -90,7 +97,7 @@ func (p Properties) Processes() ([]Process, error) {
 	}
 
 	containers, err := containersInYAML(p.text)
-	if err == nil && containers == nil {
+	if err == nil && containers == nil { // it is not YAML, or YAML without a container
 		containers, err = containerInLines(p.text)
 	}
 	if err != nil {
@@ -132,18 +139,21 @@ func OneBroker(all []Process) (Process, error) {
 		for _, name := range knownSettings() {
 			mustAgree := affectsAnalysis(name) || name == ZooKeeperConnect
 			if mustAgree && first.Values[name] != other.Values[name] {
-				return first, fmt.Errorf("the containers %s and %s differ in %s: give the settings of one broker", first.Name, other.Name, name)
+				return first, fmt.Errorf("the containers %s and %s differ in %s: give the settings of one broker",
+					first.Name, other.Name, name)
 			}
 		}
 	}
 	return first, nil
 }
 
-// underscoreReplacer converts the underscores in a variable's name to the punctuation in a setting's name.
+// underscoreReplacer converts the underscores in a variable's name to the punctuation in a
+// setting's name.
 var underscoreReplacer = strings.NewReplacer("___", "-", "__", "_", "_", ".")
 
-// settingsFromVariables converts environment variables to settings, such as KAFKA_BROKER_ID to broker.id.
-// Bitnami's variables take precedence. It returns nil if no variable stands for a Kafka setting.
+// settingsFromVariables converts environment variables to settings, such as KAFKA_BROKER_ID to
+// broker.id. Bitnami's variables take precedence. It returns nil if no variable stands for a Kafka
+// setting.
 func settingsFromVariables(variables map[string]string) map[string]string {
 	values := map[string]string{}
 	bitnami := map[string]string{}
@@ -162,91 +172,6 @@ func settingsFromVariables(variables map[string]string) map[string]string {
 	return values
 }
 
-var (
-	// wholeLineAssignment matches a whole line that sets one variable, and captures its name and value:
-	//
-	//	KAFKA_BROKER_ID=1                 an env file
-	//	export KAFKA_BROKER_ID="1" # one  a script
-	//	ENV KAFKA_BROKER_ID 1             a Dockerfile
-	//	KAFKA_BROKER_ID:  1               kubectl describe
-	wholeLineAssignment = regexp.MustCompile(`^(?:export\s+|declare -x |ENV\s+|-\s+)?(KAFKA_\w+)(?:\s*[=:]\s*|\s+)(".*"|'.*'|.*?)(?:\s+#.*|\s+\\)?$`)
-	// inlineAssignment captures the same anywhere in a line, as in docker run -e KAFKA_BROKER_ID=1.
-	inlineAssignment = regexp.MustCompile(`\b(KAFKA_\w+)=("[^"]*"|'[^']*'|[^\s"']*)`)
-	// extraSettingsFlag finds the flags of docker run and kafka-server-start.sh that give more settings.
-	extraSettingsFlag = regexp.MustCompile(`--(?:env-file|override)\b`)
-	// mentionedVariable captures a variable's name at the start of a word, whatever follows it.
-	mentionedVariable = regexp.MustCompile(`(?:^|[\s"'])(KAFKA_\w+)`)
-)
-
-// containerInLines reads the variables of a single container from text that is not structured,
-// such as an env file or a script. It returns nil if no variable stands for a setting.
-func containerInLines(text string) ([]Process, error) {
-	variables := map[string]string{}
-	otherSourceFlag := "" // the first match of extraSettingsFlag
-	for i, line := range strings.Split(text, "\n") {
-		line = strings.TrimSpace(strings.ReplaceAll(line, "\u00a0", " "))
-		if strings.HasPrefix(line, "#") {
-			continue
-		}
-		if otherSourceFlag == "" {
-			otherSourceFlag = extraSettingsFlag.FindString(line)
-		}
-
-		assignments := assignmentsIn(line)
-		if len(assignments) == 0 {
-			if name, found := settingVariableIn(line); found {
-				return nil, fmt.Errorf("line %d names %s, but kstate cannot read its value", i+1, name)
-			}
-		}
-		for _, a := range assignments {
-			isID := strings.HasSuffix(a.name, "_BROKER_ID") || strings.HasSuffix(a.name, "_NODE_ID")
-			if earlier, repeated := variables[a.name]; repeated && isID && earlier != a.value {
-				return nil, errors.New("it has the variables of several containers, and kstate cannot tell them apart")
-			}
-			variables[a.name] = a.value
-		}
-	}
-
-	values := settingsFromVariables(variables)
-	if values == nil {
-		return nil, nil
-	}
-	if otherSourceFlag != "" {
-		return nil, extraSettingsError("it", otherSourceFlag)
-	}
-	return []Process{{Values: values}}, nil
-}
-
-// An assignment is an environment variable with its unquoted value.
-type assignment struct {
-	name, value string
-}
-
-// assignmentsIn returns the Kafka variables that a line sets.
-func assignmentsIn(line string) []assignment {
-	// A value may contain unquoted spaces if its variable has the line to itself.
-	matches := inlineAssignment.FindAllStringSubmatch(line, -1)
-	if wholeLine := wholeLineAssignment.FindStringSubmatch(line); wholeLine != nil && len(matches) <= 1 {
-		matches = [][]string{wholeLine}
-	}
-
-	var assignments []assignment
-	for _, match := range matches {
-		assignments = append(assignments, assignment{name: match[1], value: unquote(match[2])})
-	}
-	return assignments
-}
-
-// settingVariableIn returns the first Kafka variable that a line mentions, if it stands for a setting.
-func settingVariableIn(line string) (name string, found bool) {
-	match := mentionedVariable.FindStringSubmatch(line)
-	if match == nil {
-		return "", false
-	}
-	name = match[1]
-	return name, settingsFromVariables(map[string]string{name: ""}) != nil
-}
-
 // extraSettingsError rejects a container that takes some of its settings from another source. Those
 // settings would be mistaken for defaults.
 func extraSettingsError(container, source string) error {
@@ -255,19 +180,4 @@ func extraSettingsError(container, source string) error {
 		return fmt.Errorf("%w: repeat those with kstate's own --override, because env does not show them", err)
 	}
 	return err
-}
-
-// unquote removes the single or double quotes around a value, if it has any.
-func unquote(value string) string {
-	last := len(value) - 1
-	if len(value) < 2 || value[0] != value[last] {
-		return value
-	}
-	switch value[0] {
-	case '\'':
-		return value[1:last]
-	case '"':
-		return strings.ReplaceAll(value[1:last], `\"`, `"`)
-	}
-	return value
 }

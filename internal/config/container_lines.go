@@ -1,0 +1,115 @@
+package config
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+)
+
+// This file reads a container's Kafka variables, such as KAFKA_BROKER_ID=1, from text that has no
+// structure: an env file, a script, a Dockerfile or a docker run command.
+
+var (
+	// wholeLineAssignment matches a whole line that sets one variable, and captures its name and value:
+	//
+	//	KAFKA_BROKER_ID=1                 an env file
+	//	export KAFKA_BROKER_ID="1" # one  a script
+	//	ENV KAFKA_BROKER_ID 1             a Dockerfile
+	//	KAFKA_BROKER_ID:  1               kubectl describe
+	wholeLineAssignment = regexp.MustCompile(`^(?:export\s+|declare -x |ENV\s+|-\s+)?(KAFKA_\w+)(?:\s*[=:]\s*|\s+)(".*"|'.*'|.*?)(?:\s+#.*|\s+\\)?$`)
+	// inlineAssignment captures the same anywhere in a line, as in docker run -e KAFKA_BROKER_ID=1.
+	inlineAssignment = regexp.MustCompile(`\b(KAFKA_\w+)=("[^"]*"|'[^']*'|[^\s"']*)`)
+	// extraSettingsFlag finds the flags of docker run and kafka-server-start.sh that give more
+	// settings.
+	extraSettingsFlag = regexp.MustCompile(`--(?:env-file|override)\b`)
+	// mentionedVariable captures a variable's name at the start of a word, whatever follows it.
+	mentionedVariable = regexp.MustCompile(`(?:^|[\s"'])(KAFKA_\w+)`)
+)
+
+// containerInLines reads the variables of a single container from text that is not structured,
+// such as an env file or a script. It returns nil if no variable stands for a setting.
+func containerInLines(text string) ([]Process, error) {
+	const noBreakSpace = "\u00a0"
+
+	variables := map[string]string{}
+	firstExtraFlag := ""
+	for i, line := range strings.Split(text, "\n") {
+		line = strings.TrimSpace(strings.ReplaceAll(line, noBreakSpace, " "))
+		if strings.HasPrefix(line, "#") {
+			continue
+		}
+		if firstExtraFlag == "" {
+			firstExtraFlag = extraSettingsFlag.FindString(line)
+		}
+
+		assignments := assignmentsIn(line)
+		if len(assignments) == 0 {
+			if name, found := settingVariableIn(line); found {
+				return nil, fmt.Errorf("line %d names %s, but kstate cannot read its value", i+1, name)
+			}
+		}
+		for _, a := range assignments {
+			// A second, different broker ID means a second container.
+			isID := strings.HasSuffix(a.name, "_BROKER_ID") || strings.HasSuffix(a.name, "_NODE_ID")
+			if earlier, repeated := variables[a.name]; repeated && isID && earlier != a.value {
+				return nil, errors.New("it has the variables of several containers, and kstate cannot tell them apart")
+			}
+			variables[a.name] = a.value
+		}
+	}
+
+	values := settingsFromVariables(variables)
+	if values == nil {
+		return nil, nil
+	}
+	if firstExtraFlag != "" {
+		return nil, extraSettingsError("it", firstExtraFlag)
+	}
+	return []Process{{Values: values}}, nil
+}
+
+// An assignment is an environment variable with its unquoted value.
+type assignment struct {
+	name, value string
+}
+
+// assignmentsIn returns the Kafka variables that a line sets.
+func assignmentsIn(line string) []assignment {
+	// A value may contain unquoted spaces if its variable has the line to itself.
+	matches := inlineAssignment.FindAllStringSubmatch(line, -1)
+	if wholeLine := wholeLineAssignment.FindStringSubmatch(line); wholeLine != nil && len(matches) <= 1 {
+		matches = [][]string{wholeLine}
+	}
+
+	var assignments []assignment
+	for _, match := range matches {
+		assignments = append(assignments, assignment{name: match[1], value: unquote(match[2])})
+	}
+	return assignments
+}
+
+// settingVariableIn returns the first Kafka variable that a line mentions, if it stands for a setting.
+func settingVariableIn(line string) (name string, found bool) {
+	match := mentionedVariable.FindStringSubmatch(line)
+	if match == nil {
+		return "", false
+	}
+	name = match[1]
+	return name, settingsFromVariables(map[string]string{name: ""}) != nil
+}
+
+// unquote removes the single or double quotes around a value, if it has any.
+func unquote(value string) string {
+	last := len(value) - 1
+	if len(value) < 2 || value[0] != value[last] {
+		return value
+	}
+	switch value[0] {
+	case '\'':
+		return value[1:last]
+	case '"':
+		return strings.ReplaceAll(value[1:last], `\"`, `"`)
+	}
+	return value
+}
