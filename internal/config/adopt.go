@@ -1,7 +1,6 @@
 package config
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -35,7 +34,9 @@ var decisiveSettings = []struct{ name, assumed string }{
 }
 
 // tuningSettings are adopted too. If they are unknown, Kafka's defaults apply without a warning.
-var tuningSettings = []string{ImbalancePercentage, ImbalanceInterval, Protocol, "controller.quota.window.num", engine.TieredStorageSetting}
+var tuningSettings = []string{
+	ImbalancePercentage, ImbalanceInterval, Protocol, "controller.quota.window.num", engine.TieredStorageSetting,
+}
 
 // Reported holds the settings that one broker reported about itself. The zero value means that no
 // broker has reported any.
@@ -49,8 +50,8 @@ func (r Reported) Authorizer() string { return strings.TrimSpace(r.Values[author
 
 // Adopted holds the settings that kstate's controller uses when it replaces a cluster's own controller.
 type Adopted struct {
-	Engine engine.Config
-	Broker *Broker // the same settings with their sources, plus any others that the operator has given
+	Engine engine.Config // the parsed settings
+	Broker *Broker       // the same settings with their sources, plus any others that the operator has given
 }
 
 // Adopt returns c's settings, using the values that a broker reported in r for any that the
@@ -99,6 +100,8 @@ func (a *Adopted) setIfMissing(name, text, source string) {
 // controller's own values take precedence over those reported by the brokers.
 func (a Adopted) InForce() *Broker {
 	b := OfEngine(a.Engine).Over(a.Broker)
+
+	// Give the settings that the dashboard can change a source that outranks the brokers' reports.
 	for _, s := range Shown(a.Engine) {
 		b = b.WithRecorded(runningControllerSource, s.Name, s.Value)
 	}
@@ -147,33 +150,4 @@ func (a Adopted) bySource() (sources []string, settings map[string][]string) {
 		settings[v.Source] = append(settings[v.Source], name+"="+strings.TrimSpace(v.Text))
 	}
 	return sources, settings
-}
-
-// NoAuthorizer ends a warning that the brokers have an authorizer and kstate has none.
-const NoAuthorizer = "kstate was not given its settings and checks no ACLs: every client that can connect may create, change and delete " +
-	"topics and SCRAM users. It forwards reads under the brokers' login, but not changes to configs, ACLs or quotas. Pass a broker's " +
-	"server.properties with --properties, or rules with --authorization"
-
-// Unenforced returns warnings about any ACLs and policies that kstate won't enforce, although the
-// cluster's own controller does. Set ownRules if the operator passed --authorization.
-func (c *Controller) Unenforced(r Reported, ownRules bool) (warnings []string) {
-	_, hasSuperUsers := c.Given.Lookup(superUsers)
-	class := r.Authorizer()
-	switch {
-	case ownRules:
-		// The operator's rules take the place of the ACLs, so there is nothing to warn about.
-	case class != "" && c.Authorizer == "":
-		warnings = append(warnings, fmt.Sprintf("the brokers have an authorizer (%s). %s", class, NoAuthorizer))
-	case c.Authorizer != "" && !hasSuperUsers && !c.Given.Complete():
-		warnings = append(warnings, "you set authorizer.class.name without super.users, which brokers do not report, so kstate "+
-			"will deny super users anything that no ACL allows. Pass a broker's server.properties with --properties")
-	}
-
-	for _, name := range []string{CreateTopicPolicy, alterConfigPolicy} {
-		given, _ := c.Given.Lookup(name)
-		if class := strings.TrimSpace(cmp.Or(r.Values[name], given.Text)); class != "" {
-			warnings = append(warnings, fmt.Sprintf("the brokers have a policy (%s=%s). kstate cannot run Java classes, so it does not apply to the requests that kstate answers", name, class))
-		}
-	}
-	return warnings
 }
