@@ -7,8 +7,8 @@ import (
 	"kstate/model"
 )
 
-// This file has the permission checks that the request handlers use. A call without rules (ACLs) is
-// allowed everything.
+// This file has the permission checks that the request handlers use. A call without rules (ACLs)
+// passes them all, but serverConn.relay may still refuse to forward it.
 
 // allowed reports whether the client may perform op on a resource. Kafka: AuthHelper.authorize.
 func (c *call) allowed(op security.Operation, resource security.ResourceType, name string) bool {

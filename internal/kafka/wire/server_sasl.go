@@ -43,7 +43,7 @@ const Anonymous = "ANONYMOUS"
 // An authState holds a connection's user and authentication state. Only the connection's reading
 // goroutine may access it. Kafka: SaslServerAuthenticator, DefaultKafkaPrincipalBuilder.
 type authState struct {
-	listener *security.Listener // nil for a plaintext listener
+	listener *security.Listener // the listener's TLS and SASL settings; nil for plaintext
 	user     string
 
 	deadline     time.Time // when the authentication in progress times out; zero if there is none
