@@ -36,7 +36,7 @@ const (
 // is valid and has no settings.
 //
 // Most values are supplied by the operator. The others are called recorded: they come from kstate's
-// own controller or from a saved tree file (see WithRecorded).
+// own controller, a saved tree file or a bundle (see WithRecorded).
 type Broker struct {
 	values map[string]Value
 

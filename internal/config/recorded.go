@@ -11,7 +11,7 @@ import (
 const controllerSource = "kstate's controller"
 
 // WithRecorded is like With but marks the setting as one that the operator didn't supply. Such
-// settings come from kstate's own controller or from the config stored in a tree file.
+// settings come from kstate's own controller or from the config stored in a tree file or bundle.
 func (b *Broker) WithRecorded(source, name, text string) *Broker {
 	out := b.clone()
 	out.values[name] = Value{Text: text, Source: source, recorded: true}
