@@ -16,7 +16,7 @@ func adminCommand() *cobra.Command {
 With --headless, there is no way to confirm, so nothing is written. Cancelling a reassignment requires --bootstrap-server. For an unclean election, pass --bootstrap-server or --ask-brokers, or press "a".`,
 		Example: `  kstate admin --zookeeper zk1:2181/kafka`,
 		RunE:    handler(runAdmin),
-	}, zookeeperFlags(), writeFlags(), recordingFlags(), requestFlags(), dashboardFlags())
+	}, zookeeperFlags(), auditAndSettingsFlags(), recordingFlags(), controllerRequestFlags(), dashboardFlags())
 }
 
 func runAdmin(inv *invocation) error {
@@ -35,7 +35,7 @@ func runAdmin(inv *invocation) error {
 
 	a := &admin.Administrator{Ctx: inv.ctx}
 	defer a.Close()
-	if a.Brokers, err = optionalBrokers(inv); err != nil {
+	if a.Brokers, err = optionalBrokerClient(inv); err != nil {
 		return err
 	}
 

@@ -16,13 +16,13 @@ import (
 // This file decides whether and how kstate queries the brokers for what ZooKeeper doesn't show,
 // such as the state of their logs. A probe.Prober sends the queries.
 
-// askFlags returns the flags that let a command query the brokers.
-func askFlags() flags {
-	return askFlagsWith("also query the brokers, using the listener at these addresses")
+// brokerQueryFlags returns the flags that let a command query the brokers.
+func brokerQueryFlags() flags {
+	return brokerQueryFlagsWithUsage("also query the brokers, using the listener at these addresses")
 }
 
-// askFlagsWith is like askFlags, for a command in which --bootstrap-server has a further purpose.
-func askFlagsWith(bootstrapUsage string) flags {
+// brokerQueryFlagsWithUsage is like brokerQueryFlags, for a command in which --bootstrap-server has a further purpose.
+func brokerQueryFlagsWithUsage(bootstrapUsage string) flags {
 	return slices.Concat(
 		boolFlag("ask-brokers", "also query each broker's status, leadership and logs, using its registered address (read-only)"),
 		stringFlag("listener-name", "NAME", "query the brokers on this listener (default: the first that matches security.protocol in --command-config)"),
@@ -30,15 +30,15 @@ func askFlagsWith(bootstrapUsage string) flags {
 		clientFlags(bootstrapUsage))
 }
 
-// brokerQueryFlagNames lists the flags that have no purpose other than querying the brokers.
-var brokerQueryFlagNames = []string{"ask-brokers", "listener-name", "ask-everything"}
+// queryOnlyFlagNames lists the flags that have no purpose other than querying the brokers.
+var queryOnlyFlagNames = []string{"ask-brokers", "listener-name", "ask-everything"}
 
 // queriesBrokers reports whether the command can query the brokers and a flag tells it to.
 func queriesBrokers(inv *invocation) bool {
 	if !inv.accepts("ask-brokers") {
 		return false
 	}
-	return inv.hasAny(brokerQueryFlagNames...) || inv.hasAny("bootstrap-server", "command-config")
+	return inv.hasAny(queryOnlyFlagNames...) || inv.hasAny("bootstrap-server", "command-config")
 }
 
 // optionalProber returns a prober if the flags say to query the brokers, and otherwise nil.
@@ -55,7 +55,7 @@ const brokerPollInterval = 5 * time.Second
 // newPoller returns the poller that queries the brokers for the dashboard. It is on from the start
 // if the flags say so. Otherwise the operator can turn it on with a key.
 func newPoller(inv *invocation) (*analysis.Poller, error) {
-	if inv.has("headless") && slices.ContainsFunc(brokerQueryFlagNames, inv.onCommandLine) {
+	if inv.has("headless") && slices.ContainsFunc(queryOnlyFlagNames, inv.onCommandLine) {
 		return nil, inv.usageErrorf("broker responses are shown only on the dashboard. Without it, use kstate check --ask-brokers")
 	}
 	prober, err := newProber(inv)
@@ -118,15 +118,15 @@ func rejectBrokerQueries(inv *invocation) error {
 	// A dry run may name --bootstrap-server, to show the request that it would send. So may the
 	// read-only modes of kstate reassign.
 	contactsBootstrap := inv.has("bootstrap-server") && !inv.hasAny("dry-run", "list", "verify")
-	if inv.hasAny(brokerQueryFlagNames...) || contactsBootstrap {
+	if inv.hasAny(queryOnlyFlagNames...) || contactsBootstrap {
 		return inv.usageErrorf("querying brokers requires --zookeeper. To save their responses to a file, run kstate export --ask-brokers")
 	}
 	return nil
 }
 
-// brokerQueryArguments returns the flags with which a suggested command queries the brokers as this
+// askBrokersArguments returns the flags with which a suggested command queries the brokers as this
 // command did. It omits --bootstrap-server, which would change how some commands write.
-func brokerQueryArguments(inv *invocation, answers state.BrokerAnswers) string {
+func askBrokersArguments(inv *invocation, answers state.BrokerAnswers) string {
 	if !answers.Asked() || !inv.has("zookeeper") {
 		return ""
 	}

@@ -16,10 +16,10 @@ import (
 // This file builds a Kafka client from --bootstrap-server and --command-config, which work as they
 // do in Kafka's own tools.
 
-// requestFlags returns askFlags for a command that can also send its change to the controller.
+// controllerRequestFlags returns brokerQueryFlags for a command that can also send its change to the controller.
 // Some changes can't be made by writing a znode.
-func requestFlags() flags {
-	return askFlagsWith("also query the brokers, and send the change to the controller over the Kafka protocol instead of writing to ZooKeeper")
+func controllerRequestFlags() flags {
+	return brokerQueryFlagsWithUsage("also query the brokers, and send the change to the controller over the Kafka protocol instead of writing to ZooKeeper")
 }
 
 // clientFlags returns the flags that say how to reach the brokers.
@@ -67,7 +67,7 @@ func clientChannel(inv *invocation) (security.Channel, error) {
 		return *inv.fileCache.client, nil
 	}
 
-	settings, err := securitySettings(inv, "command-config")
+	settings, err := securitySettingsInFile(inv, "command-config")
 	if err != nil {
 		return security.Channel{}, err
 	}
@@ -83,8 +83,8 @@ func clientChannel(inv *invocation) (security.Channel, error) {
 	return channel, nil
 }
 
-// openBrokers returns a client for the brokers in --bootstrap-server. It doesn't connect yet.
-func openBrokers(inv *invocation) (*client.Client, error) {
+// newBrokerClient returns a client for the brokers in --bootstrap-server. It doesn't connect yet.
+func newBrokerClient(inv *invocation) (*client.Client, error) {
 	servers, err := bootstrapServers(inv)
 	if err != nil {
 		return nil, err

@@ -104,7 +104,7 @@ func addBundleSources(inv *invocation, opt *replay.BundleOptions) error {
 		opt.Past = &replay.PastOptions{File: inv.file(inv.text("journal"))}
 	}
 	if opt.Cluster == nil {
-		if opt.Past.Given, err = brokerSettings(inv); err != nil {
+		if opt.Past.Given, err = analysisSettings(inv); err != nil {
 			return err
 		}
 	}

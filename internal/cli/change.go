@@ -16,8 +16,8 @@ import (
 // followTimeout is the default of --timeout: how long kstate waits for the outcome of a change.
 const followTimeout = time.Minute
 
-// writeFlags returns the flags of all commands that can write to a live cluster.
-func writeFlags() flags {
+// auditAndSettingsFlags returns the flags of all commands that can write to a live cluster.
+func auditAndSettingsFlags() flags {
 	return slices.Concat(auditLogFlag(), settingsFlags())
 }
 
@@ -33,7 +33,7 @@ func changeFlags() flags {
 		boolFlag("yes", "skip the confirmation prompt"),
 		durationFlag("timeout", inMilliseconds, 0, maxTimeout, "how long to wait for the outcome (default 1m; 0: do not wait)"),
 		intFlag("limit", "N", 0, unbounded, "limit the expected outcome and the list of new leaders to N lines each (default: up to 40 on a terminal, otherwise all; 0: all)"),
-		writeFlags(),
+		auditAndSettingsFlags(),
 		jsonFlags())
 }
 
@@ -127,7 +127,7 @@ func openPlanner(inv *invocation, a *admin.Administrator) error {
 	}
 
 	a.Planner.Pace = paceOf(inv)
-	if a.Brokers, err = optionalBrokers(inv); err != nil {
+	if a.Brokers, err = optionalBrokerClient(inv); err != nil {
 		return err
 	}
 	a.Probe, err = optionalProber(inv)
@@ -153,7 +153,7 @@ func connectAdmin(inv *invocation, a *admin.Administrator, settings admin.Settin
 
 // loadSavedCluster reads the cluster in --tree or --zookeeper-data, and sets a.Saved and a.Planner.
 func loadSavedCluster(inv *invocation, a *admin.Administrator, settings admin.Settings) error {
-	from, err := sourceWith(inv, settings.Broker)
+	from, err := sourceWithSettings(inv, settings.Broker)
 	if err != nil {
 		return err
 	}
@@ -168,7 +168,7 @@ func loadSavedCluster(inv *invocation, a *admin.Administrator, settings admin.Se
 
 // adminSettings returns the settings that a plan depends on, such as those in --properties.
 func adminSettings(inv *invocation) (admin.Settings, error) {
-	broker, err := brokerSettings(inv)
+	broker, err := analysisSettings(inv)
 	return admin.Settings{
 		Broker:   broker,
 		Context:  inv.context.name,

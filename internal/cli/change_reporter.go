@@ -213,7 +213,7 @@ func (c *changeReporter) reportElections(final *admin.Progress) {
 
 // printRestoreCommand prints the command that restores the replica order saved in file.
 func (c *changeReporter) printRestoreCommand(file string) {
-	command := "kstate elect restore " + model.QuoteTopic(file) + liveClusterArguments(c.inv) + brokerArguments(c.inv)
+	command := "kstate elect restore " + model.QuoteTopic(file) + liveClusterArguments(c.inv) + brokerConnectionArguments(c.inv)
 	c.printLine(term.Plain.Of("To restore the replica order: "), term.Command.Of(command))
 }
 

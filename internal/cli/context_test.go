@@ -220,7 +220,7 @@ func TestAReadOnlyContextClosesTheGates(t *testing.T) {
 	if opt, err := zookeeperOptions(inv); err != nil || !opt.ReadOnly || opt.ClusterID != "P" {
 		t.Errorf("%+v, %v", opt, err)
 	}
-	brokers, err := openBrokers(inv)
+	brokers, err := newBrokerClient(inv)
 	if err != nil {
 		t.Fatal(err)
 	}

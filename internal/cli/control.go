@@ -66,7 +66,7 @@ kstate takes the controller's configuration from the brokers; --properties and -
 		durationFlag("dead-man", inSeconds, 0, unbounded*time.Second, "resume a paused controller only after this long without a keypress "+
 			"(0: never). With this flag, a broker failure won't end the pause, and a second broker failure could cause data loss "+
 			"(default: 2m for your own request, otherwise 20s)"),
-		fixFlag(), askFlags(), recordingFlags(), dashboardFlags())
+		fixFlag(), brokerQueryFlags(), recordingFlags(), dashboardFlags())
 }
 
 func runControl(inv *invocation) error {
@@ -138,7 +138,7 @@ func controlOptions(inv *invocation) (app.ControlOptions, error) {
 		opt.ResumeOnBrokerDeath = true
 	}
 
-	if opt.Time, err = timeOptions(inv, historyMB, noBreakpointFile); err != nil {
+	if opt.Time, err = historyOptions(inv, liveHistoryMB, noBreakpointFile); err != nil {
 		return opt, err
 	}
 	if opt.Poller, err = newPoller(inv); err != nil {

@@ -24,7 +24,7 @@ func dashboardFlags() flags {
 		boolFlag("headless", "run without a terminal"),
 		repeated(stringFlag("break", "CONDITION", "set a breakpoint, such as state=OfflinePartition or method=onPartitionDeletion")),
 		fileFlag("breakpoints", "FILE", "load breakpoints from this file and save changes to it"),
-		megabytesFlag("history-size", fmt.Sprintf("memory limit for the history (default %d, or %d in a replay)", historyMB, replayMB)),
+		megabytesFlag("history-size", fmt.Sprintf("memory limit for the history (default %d, or %d in a replay)", liveHistoryMB, replayHistoryMB)),
 		boolFlag("no-color", "disable colour (same as setting NO_COLOR)"),
 		choiceFlag("colors", "PALETTE", ui.Palettes, "colour palette: normal, red-green or blue-yellow (the last two are for colour blindness)"),
 		choiceFlag("background", "SHADE", []string{"dark", "light"}, "terminal background: dark or light (default: auto-detect)"),
@@ -35,16 +35,16 @@ func dashboardFlags() flags {
 
 // The defaults of --history-size, for a live dashboard and for a replay.
 const (
-	historyMB = 128
-	replayMB  = 512
+	liveHistoryMB   = 128
+	replayHistoryMB = 512
 )
 
-// noBreakpointFile tells timeOptions to save breakpoints only if --breakpoints names a file.
+// noBreakpointFile tells historyOptions to save breakpoints only if --breakpoints names a file.
 const noBreakpointFile = ""
 
-// timeOptions reads the flags for the dashboard's history and breakpoints. defaultMB is the default
+// historyOptions reads the flags for the dashboard's history and breakpoints. defaultMB is the default
 // of --history-size, and defaultFile that of --breakpoints.
-func timeOptions(inv *invocation, defaultMB int, defaultFile string) (app.TimeOptions, error) {
+func historyOptions(inv *invocation, defaultMB int, defaultFile string) (app.TimeOptions, error) {
 	if inv.has("headless") {
 		if inv.hasAny("break", "breakpoints") {
 			return app.TimeOptions{}, inv.usageErrorf("breakpoints need the dashboard, because there is no other way to continue")

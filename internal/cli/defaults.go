@@ -48,7 +48,7 @@ import (
 
 // connectionFlags returns the flags that have an environment variable and can be saved in a context.
 func connectionFlags() flags {
-	all := slices.Concat(zookeeperFlags(), askFlags(), settingsFlags())
+	all := slices.Concat(zookeeperFlags(), brokerQueryFlags(), settingsFlags())
 	return slices.DeleteFunc(all, func(f *pflag.Flag) bool {
 		return f.Name == "context" || f.Name == "ask-everything" || f.Name == "override"
 	})

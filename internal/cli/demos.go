@@ -23,7 +23,7 @@ func printDemos(ctx context.Context, out io.Writer) error {
 	demoLab, err := app.StartLab(ctx, app.LabOptions{
 		Cluster:     lab.Options{Brokers: defaultLabBrokers, Seed: 1, RiskyTopic: riskyTopic},
 		KeepLeaders: true,
-		Time:        app.TimeOptions{HistoryBytes: historyMB * megabyte},
+		Time:        app.TimeOptions{HistoryBytes: liveHistoryMB * megabyte},
 	})
 	if err != nil {
 		return err

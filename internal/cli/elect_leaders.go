@@ -31,7 +31,7 @@ func electBalanceCommand() *cobra.Command {
 	},
 		boolFlag("all", "all partitions (the default)"),
 		topicFlag("balance only this topic's leaders"),
-		saveFlag(), paceFlags(), requestFlags(), changeFlags())
+		saveFlag(), paceFlags(), controllerRequestFlags(), changeFlags())
 }
 
 func runElectBalance(inv *invocation) error {
@@ -52,7 +52,7 @@ func electDrainCommand() *cobra.Command {
 		brokerListFlag("broker", "the brokers to drain"),
 		stringFlag("rack", "RACK", "drain all brokers with this broker.rack"),
 		topicFlag("only this topic's partitions"),
-		saveFlag(), paceFlags(), requestFlags(), changeFlags())
+		saveFlag(), paceFlags(), controllerRequestFlags(), changeFlags())
 }
 
 func runElectDrain(inv *invocation) error {
@@ -89,7 +89,7 @@ func electRestoreCommand() *cobra.Command {
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate elect restore order.json --zookeeper zk1:2181/kafka`,
 		RunE:        handler(runElectRestore),
-	}, paceFlags(), requestFlags(), changeFlags())
+	}, paceFlags(), controllerRequestFlags(), changeFlags())
 }
 
 func runElectRestore(inv *invocation) error {

@@ -157,7 +157,7 @@ func checkElectionScope(inv *invocation) error {
 // flags select a whole topic or the whole cluster.
 func namedPartitions(inv *invocation) ([]model.TopicPartition, error) {
 	if inv.has(electionFileFlagName) {
-		return readFile(inv, electionFileFlagName, toolfile.ReadElection)
+		return parseFileInFlag(inv, electionFileFlagName, toolfile.ReadElection)
 	}
 	var named []model.TopicPartition
 	for _, n := range partitionsOf(inv) {

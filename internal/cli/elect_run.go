@@ -31,7 +31,7 @@ func electRunCommand() *cobra.Command {
 		boolFlag("all", "all partitions"),
 		topicFlag("only this topic's partitions"),
 		partitionsFlag(),
-		electionFileFlag(), paceFlags(), requestFlags(), changeFlags())
+		electionFileFlag(), paceFlags(), controllerRequestFlags(), changeFlags())
 }
 
 func runElection(inv *invocation) error {
@@ -75,7 +75,7 @@ func electListed(inv *invocation, strategy model.Strategy) error {
 	if inv.text(electionFileFlagName) == "-" && !inv.hasAny("yes", "dry-run") {
 		return inv.usageErrorf("--%s -: you cannot confirm while the file comes from standard input; pass --yes or --dry-run", electionFileFlagName)
 	}
-	partitions, err := readFile(inv, electionFileFlagName, toolfile.ReadElection)
+	partitions, err := parseFileInFlag(inv, electionFileFlagName, toolfile.ReadElection)
 	if err != nil {
 		return err
 	}

@@ -41,7 +41,7 @@ func runFailover(inv *invocation) error {
 	var steps []model.Change
 	if inv.has("steps") {
 		var err error
-		if steps, err = readFile(inv, "steps", whatif.ReadSteps); err != nil {
+		if steps, err = parseFileInFlag(inv, "steps", whatif.ReadSteps); err != nil {
 			return err
 		}
 	}

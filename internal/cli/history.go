@@ -31,7 +31,7 @@ With --json, each line is an object with the fields "at" (milliseconds since 197
 		Example: `  kstate history partition orders-3 --zookeeper-data /var/lib/zookeeper
   kstate history partition orders-3 broker-*/state-change.log*`,
 		RunE: queryHandler(runPartitionHistory),
-	}, recordedFlags(), jsonFlags())
+	}, replayInputFlags(), jsonFlags())
 }
 
 func runPartitionHistory(inv *invocation) error {
@@ -44,7 +44,7 @@ func runPartitionHistory(inv *invocation) error {
 	}
 
 	files := inv.args[1:]
-	opt, err := pastOptions(inv, files)
+	opt, err := replayInputOptions(inv, files)
 	if err != nil {
 		return err
 	}

@@ -134,7 +134,7 @@ func labOptions(inv *invocation) (app.LabOptions, error) {
 	}
 
 	var err error
-	if opt.Given, err = brokerSettings(inv); err != nil {
+	if opt.Given, err = analysisSettings(inv); err != nil {
 		return opt, err
 	}
 	if opt.Given != nil && len(inv.args) > 0 {
@@ -151,7 +151,7 @@ func labOptions(inv *invocation) (app.LabOptions, error) {
 	if dir := opt.Cluster.DataDir; dir != "" {
 		breakpointFile = filepath.Join(dir, "breakpoints.json")
 	}
-	opt.Time, err = timeOptions(inv, historyMB, breakpointFile)
+	opt.Time, err = historyOptions(inv, liveHistoryMB, breakpointFile)
 	return opt, err
 }
 

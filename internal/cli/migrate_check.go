@@ -29,7 +29,7 @@ kstate compares the configuration files for the KRaft controllers and brokers wi
 		RunE: queryHandler(runMigrateCheck),
 	},
 		znodeFlags(),
-		brokerFlags(),
+		bootstrapOnlyFlags(),
 		repeated(fileFlag("properties", "FILE", "server.properties file to check, from a broker (in either mode) or a KRaft controller; the "+
 			"first file also supplies the ZooKeeper address and TLS settings")),
 		overrideFlag(),
@@ -44,11 +44,11 @@ func runMigrateCheck(inv *invocation) error {
 
 	// Unlike other commands, this one checks each file in --properties and the overrides
 	// separately, so the source gets no settings.
-	overrides, err := withOverrides(inv, nil)
+	overrides, err := addOverridesAndValidate(inv, nil)
 	if err != nil {
 		return err
 	}
-	from, err := sourceWith(inv, nil)
+	from, err := sourceWithSettings(inv, nil)
 	if err != nil {
 		return err
 	}
@@ -57,7 +57,7 @@ func runMigrateCheck(inv *invocation) error {
 		return err
 	}
 
-	brokers, err := optionalBrokers(inv)
+	brokers, err := optionalBrokerClient(inv)
 	if err != nil {
 		return err
 	}
@@ -92,7 +92,7 @@ func runMigrateCheck(inv *invocation) error {
 func readProcesses(inv *invocation) ([]migrate.Process, error) {
 	var all []migrate.Process
 	for _, name := range inv.flagValues["properties"] {
-		settings, err := inv.properties("properties", name)
+		settings, err := inv.readPropertiesFile("properties", name)
 		if err != nil {
 			return nil, err
 		}
@@ -105,15 +105,15 @@ func readProcesses(inv *invocation) ([]migrate.Process, error) {
 	return all, nil
 }
 
-// brokerFlags returns the flags for a command that queries the brokers only through --bootstrap-server.
-func brokerFlags() flags {
+// bootstrapOnlyFlags returns the flags for a command that queries the brokers only through --bootstrap-server.
+func bootstrapOnlyFlags() flags {
 	return clientFlags("also query the brokers for information that is not in ZooKeeper")
 }
 
-// optionalBrokers returns a client for --bootstrap-server, or nil without that flag.
-func optionalBrokers(inv *invocation) (*client.Client, error) {
+// optionalBrokerClient returns a client for --bootstrap-server, or nil without that flag.
+func optionalBrokerClient(inv *invocation) (*client.Client, error) {
 	if !inv.has("bootstrap-server") {
 		return nil, nil
 	}
-	return openBrokers(inv)
+	return newBrokerClient(inv)
 }

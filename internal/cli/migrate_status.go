@@ -49,7 +49,7 @@ func migrateStatusCommand() *cobra.Command {
 	},
 		znodeFlags(),
 		repeated(settingsFlags()), // repeated affects only the first of them, --properties
-		brokerFlags(),
+		bootstrapOnlyFlags(),
 		choiceFlag("until", "STEP", []string{"dual-write", "kraft", "finalizable"}, "wait for a step: dual-write (the metadata is copied), kraft (all brokers run in KRaft mode) or finalizable"),
 		durationFlag("timeout", inMilliseconds, 0, maxTimeout, "how long to wait with --until (default 0: no limit)"),
 		jsonFlags())
@@ -60,7 +60,7 @@ func runMigrateStatus(inv *invocation) error {
 	if err != nil {
 		return err
 	}
-	brokers, err := optionalBrokers(inv)
+	brokers, err := optionalBrokerClient(inv)
 	if err != nil {
 		return err
 	}

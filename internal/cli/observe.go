@@ -20,11 +20,11 @@ func observeCommand() *cobra.Command {
 A controller that has not reacted to a change for 90 seconds is reported as unresponsive. The dashboard shows the progress of any ongoing KRaft migration. Pass --bootstrap-server to see each broker's mode as well.`,
 		Example: `  kstate observe --zookeeper zk1:2181,zk2:2181/kafka`,
 		RunE:    handler(runObserve),
-	}, zookeeperFlags(), settingsFlags(), askFlags(), recordingFlags(), dashboardFlags())
+	}, zookeeperFlags(), settingsFlags(), brokerQueryFlags(), recordingFlags(), dashboardFlags())
 }
 
 func runObserve(inv *invocation) error {
-	settings, err := brokerSettings(inv)
+	settings, err := analysisSettings(inv)
 	if err != nil {
 		return err
 	}
@@ -62,10 +62,10 @@ func runObserver(inv *invocation, opt app.ObserveOptions) error {
 	opt.Say = inv.notify
 
 	var err error
-	if opt.Time, err = timeOptions(inv, historyMB, noBreakpointFile); err != nil {
+	if opt.Time, err = historyOptions(inv, liveHistoryMB, noBreakpointFile); err != nil {
 		return err
 	}
-	if opt.Brokers, err = optionalBrokers(inv); err != nil {
+	if opt.Brokers, err = optionalBrokerClient(inv); err != nil {
 		return err
 	}
 	if opt.Brokers != nil {

@@ -42,7 +42,7 @@ With --replace-broker or --replication-factor, kstate chooses the new brokers. I
 		boolFlag("cancel", "cancel the running reassignments of these partitions; needs --bootstrap-server"),
 		boolFlag("list", "list the running reassignments"),
 		boolFlag("verify", "show reassignment progress for these partitions"),
-		repairFlags(), paceFlags(), requestFlags(), changeFlags())
+		repairFlags(), paceFlags(), controllerRequestFlags(), changeFlags())
 }
 
 func runReassign(inv *invocation) error {
@@ -107,7 +107,7 @@ func reassignmentsInFile(inv *invocation) ([]model.PartitionReassignment, error)
 		return nil, inv.usageErrorf("--reassignment-json-file -: you cannot confirm while the file comes from standard input; pass --yes or --dry-run")
 	}
 
-	plan, err := readFile(inv, "reassignment-json-file", toolfile.ReadReassignments)
+	plan, err := parseFileInFlag(inv, "reassignment-json-file", toolfile.ReadReassignments)
 	if err != nil {
 		return nil, err
 	}

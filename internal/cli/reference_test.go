@@ -35,7 +35,7 @@ func documented(c *cobra.Command) []*cobra.Command {
 func flagGroups() (groups []helpTopic) {
 	for _, topic := range helpTopics() {
 		if topic.name == "changes" {
-			topic.flags, _ = splitShared(slices.Concat(changeFlags(), paceFlags(), requestFlags()), slices.Concat(sourceFlags(), jsonFlags()))
+			topic.flags, _ = splitShared(slices.Concat(changeFlags(), paceFlags(), controllerRequestFlags()), slices.Concat(sourceFlags(), jsonFlags()))
 		}
 		if topic.flags != nil {
 			groups = append(groups, topic)

@@ -49,16 +49,16 @@ When reading ZooKeeper's data, kstate lists transactions by default. Pass --tran
   kstate replay --zookeeper-data /var/lib/zookeeper --json | jq 'select(.path == "/kafka/controller")'`,
 		RunE: handler(runReplay),
 	},
-		recordedFlags(),
+		replayInputFlags(),
 		momentFlag("at", "open the dashboard at this moment (default: the end)"),
 		boolFlag("transitions", "with --zookeeper-data, list the cluster's state changes and the inferred controller steps instead of transactions"),
 		settingsFlags(), jsonFlags(), dashboardFlags())
 }
 
-// recordedFlags returns the flags that select a recording and a time range. pastOptions reads them.
-func recordedFlags() flags {
+// replayInputFlags returns the flags that select a recording and a time range. replayInputOptions reads them.
+func replayInputFlags() flags {
 	return slices.Concat(
-		dataFlag("read the history from ZooKeeper's transaction logs"),
+		zookeeperDataFlag("read the history from ZooKeeper's transaction logs"),
 		stringFlag("chroot", "/PATH", "with --zookeeper-data, the cluster's chroot"),
 		repeated(fileFlag("from-state-change-log", "FILE...", "read Kafka's logs from files, directories or archives in any layout or order, "+
 			"as with the FILE argument (-: standard input). Times without a zone are treated as local, so set TZ to the brokers' zone")),
@@ -66,8 +66,8 @@ func recordedFlags() flags {
 		momentFlag("to", "end time (default: the end of the data)"))
 }
 
-// pastOptions returns the recording that the flags and the file arguments select.
-func pastOptions(inv *invocation, files []string) (replay.PastOptions, error) {
+// replayInputOptions returns the recording that the flags and the file arguments select.
+func replayInputOptions(inv *invocation, files []string) (replay.PastOptions, error) {
 	opt := replay.PastOptions{
 		Data:          inv.filesNamed(inv.flagValues["zookeeper-data"]),
 		At:            inv.text("at"),
@@ -113,7 +113,7 @@ func expandPatterns(names []string) []string {
 }
 
 func runReplay(inv *invocation) error {
-	opt, err := pastOptions(inv, inv.args)
+	opt, err := replayInputOptions(inv, inv.args)
 	if err != nil {
 		return err
 	}
@@ -134,11 +134,11 @@ func runReplay(inv *invocation) error {
 
 // showReplay opens the recording in the dashboard.
 func showReplay(inv *invocation, opt replay.PastOptions) error {
-	timeOpt, err := timeOptions(inv, replayMB, noBreakpointFile)
+	timeOpt, err := historyOptions(inv, replayHistoryMB, noBreakpointFile)
 	if err != nil {
 		return err
 	}
-	if opt.Given, err = brokerSettings(inv); err != nil {
+	if opt.Given, err = analysisSettings(inv); err != nil {
 		return err
 	}
 

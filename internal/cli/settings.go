@@ -14,7 +14,7 @@ import (
 
 // This file reads broker settings from --properties and --override. They serve three purposes:
 //
-//   - brokerSettings supplies the configs that ZooKeeper doesn't store, for analyzing a cluster.
+//   - analysisSettings supplies the configs that ZooKeeper doesn't store, for analyzing a cluster.
 //   - connectionSettings supplies the ZooKeeper address, and the TLS and SASL settings.
 //   - controllerSettings configures kstate's own controller.
 //
@@ -33,16 +33,16 @@ func overrideFlag() flags {
 	return repeated(stringFlag("override", "KEY=VALUE", "set a broker config, overriding --properties"))
 }
 
-// brokerSettings returns the settings for analyzing a cluster, or nil without the flags. It warns
+// analysisSettings returns the settings for analyzing a cluster, or nil without the flags. It warns
 // if --properties has none of the settings that matter.
-func brokerSettings(inv *invocation) (*config.Broker, error) {
-	broker, err := readSettings(inv)
+func analysisSettings(inv *invocation) (*config.Broker, error) {
+	broker, err := mergedSettings(inv)
 	if err != nil || !inv.has("properties") {
 		return broker, err
 	}
 
 	name := inv.text("properties")
-	fileValues := inv.fileCache.properties[name][0].Values // readSettings has cached the file
+	fileValues := inv.fileCache.properties[name][0].Values // mergedSettings has cached the file
 	warning := "--properties " + name + " is not a broker's server.properties: it has none of the configs that affect the result, so those are still unknown"
 	if !config.HasSettings(fileValues) {
 		// The file may have the settings in a format that kstate can't read.
@@ -60,7 +60,7 @@ func connectionSettings(inv *invocation) (*config.Broker, security.Settings, err
 	var broker *config.Broker
 	var origins []string
 	for _, name := range inv.flagValues["properties"] {
-		inFile, err := settingsIn(inv, "properties", name)
+		inFile, err := settingsInFile(inv, "properties", name)
 		if err != nil {
 			return nil, security.Settings{}, err
 		}
@@ -87,7 +87,7 @@ func connectionSettings(inv *invocation) (*config.Broker, security.Settings, err
 
 // controllerSettings returns the configuration for kstate control.
 func controllerSettings(inv *invocation) (*config.Controller, error) {
-	broker, err := readSettings(inv)
+	broker, err := mergedSettings(inv)
 	if err != nil {
 		return nil, err
 	}
@@ -110,10 +110,10 @@ func controllerSettings(inv *invocation) (*config.Controller, error) {
 	return settings, nil
 }
 
-// securitySettings returns the TLS and SASL settings in the file that a flag names.
-func securitySettings(inv *invocation, flag string) (security.Settings, error) {
+// securitySettingsInFile returns the TLS and SASL settings in the file that a flag names.
+func securitySettingsInFile(inv *invocation, flag string) (security.Settings, error) {
 	name := inv.text(flag)
-	inFile, err := settingsIn(inv, flag, name)
+	inFile, err := settingsInFile(inv, flag, name)
 
 	settings := inFile.Security()
 	settings.Origin = name
@@ -155,23 +155,23 @@ func (inv *invocation) addAddressFromSettings() error {
 	return inv.usageErrorf("which cluster? --properties %s has no zookeeper.connect. Pass a broker's server.properties, or --zookeeper", inv.text("properties"))
 }
 
-// readSettings merges the files in --properties and then --override. Later values win.
-func readSettings(inv *invocation) (*config.Broker, error) {
+// mergedSettings merges the files in --properties and then --override. Later values win.
+func mergedSettings(inv *invocation) (*config.Broker, error) {
 	var merged *config.Broker
 	for _, name := range inv.flagValues["properties"] {
-		inFile, err := settingsIn(inv, "properties", name)
+		inFile, err := settingsInFile(inv, "properties", name)
 		if err != nil {
 			return nil, err
 		}
 		merged = inFile.Over(merged)
 	}
-	return withOverrides(inv, merged)
+	return addOverridesAndValidate(inv, merged)
 }
 
-// settingsIn returns the settings in the file that flag names, with their config providers resolved.
+// settingsInFile returns the settings in the file that flag names, with their config providers resolved.
 // If the file describes several containers, config.OneBroker picks one, or fails if they disagree.
-func settingsIn(inv *invocation, flag, name string) (*config.Broker, error) {
-	processes, err := inv.properties(flag, name)
+func settingsInFile(inv *invocation, flag, name string) (*config.Broker, error) {
+	processes, err := inv.readPropertiesFile(flag, name)
 	if err != nil {
 		return nil, err
 	}
@@ -184,10 +184,10 @@ func settingsIn(inv *invocation, flag, name string) (*config.Broker, error) {
 	return config.OfFile(origin, broker.Values), nil
 }
 
-// properties reads and caches a properties file that flag names. It returns the settings of at
+// readPropertiesFile reads and caches a properties file that flag names. It returns the settings of at
 // least one process. There can be several only for --properties, whose file may instead list the
 // environment variables of containers.
-func (inv *invocation) properties(flag, name string) ([]config.Process, error) {
+func (inv *invocation) readPropertiesFile(flag, name string) ([]config.Process, error) {
 	if processes, ok := inv.fileCache.properties[name]; ok {
 		return processes, nil
 	}
@@ -226,8 +226,8 @@ func (inv *invocation) warnMisspelledSettings(flag, name string, process config.
 	}
 }
 
-// withOverrides is like addOverrides, but also validates all the resulting settings.
-func withOverrides(inv *invocation, broker *config.Broker) (*config.Broker, error) {
+// addOverridesAndValidate is like addOverrides, but also validates all the resulting settings.
+func addOverridesAndValidate(inv *invocation, broker *config.Broker) (*config.Broker, error) {
 	broker, err := addOverrides(inv, broker)
 	if err != nil {
 		return nil, err

@@ -25,7 +25,7 @@ import (
 // snapshotOf also reads its znodes, and loadCluster decodes them too.
 
 // sourceFlags returns the flags that say which cluster to read, and that supply what its znodes don't show.
-func sourceFlags() flags { return slices.Concat(znodeFlags(), askFlags(), settingsFlags()) }
+func sourceFlags() flags { return slices.Concat(znodeFlags(), brokerQueryFlags(), settingsFlags()) }
 
 // znodeFlags returns the flags that say where the znodes come from.
 func znodeFlags() flags {
@@ -54,13 +54,13 @@ func serversFlag(name, placeholder, usage string) flags {
 // dataDirFlags returns the flags that select a cluster and a moment in ZooKeeper's data directory.
 func dataDirFlags() flags {
 	return slices.Concat(
-		dataFlag("read ZooKeeper's snapshots and transaction logs, without a server"),
+		zookeeperDataFlag("read ZooKeeper's snapshots and transaction logs, without a server"),
 		stringFlag("chroot", "/PATH", "with --zookeeper-data, the cluster's chroot (default: auto-detect if there is only one)"),
 		momentFlag("at", "with --zookeeper-data, show the cluster as of this time: "+source.MomentHelp+" (default: the end of the data)"))
 }
 
-// dataFlag returns --zookeeper-data. purpose is the beginning of its description.
-func dataFlag(purpose string) flags {
+// zookeeperDataFlag returns --zookeeper-data. purpose is the beginning of its description.
+func zookeeperDataFlag(purpose string) flags {
 	return repeated(fileFlag("zookeeper-data", "DIR", purpose+"; pass the data directory, a parent directory or an archive (include both "+
 		"dataDir and dataLogDir if they differ)"))
 }
@@ -107,16 +107,16 @@ func sourceOf(inv *invocation) (source.Source, error) {
 	if err := checkOneSource(inv); err != nil {
 		return nil, err
 	}
-	settings, err := brokerSettings(inv)
+	settings, err := analysisSettings(inv)
 	if err != nil {
 		return nil, err
 	}
-	return sourceWith(inv, settings)
+	return sourceWithSettings(inv, settings)
 }
 
-// sourceWith returns the source that the flags name, with the given settings. It reads files at
+// sourceWithSettings returns the source that the flags name, with the given settings. It reads files at
 // once, but doesn't connect to a live cluster. Call checkOneSource first.
-func sourceWith(inv *invocation, settings *config.Broker) (source.Source, error) {
+func sourceWithSettings(inv *invocation, settings *config.Broker) (source.Source, error) {
 	if !inv.has("zookeeper") {
 		if err := rejectBrokerQueries(inv); err != nil {
 			return nil, err
@@ -335,8 +335,8 @@ func (inv *invocation) filesNamed(names []string) (files []userfile.Source) {
 	return files
 }
 
-// readFile parses the file that a flag names, such as a reassignment plan.
-func readFile[T any](inv *invocation, flag string, parse func(io.Reader) (T, error)) (T, error) {
+// parseFileInFlag parses the file that a flag names, such as a reassignment plan.
+func parseFileInFlag[T any](inv *invocation, flag string, parse func(io.Reader) (T, error)) (T, error) {
 	out, err := userfile.Parse(inv.file(inv.text(flag)), limit.Plan, parse)
 	if err != nil {
 		err = source.Tag(errBadFile, fmt.Errorf("--%s %s: %w", flag, inv.text(flag), err))

@@ -18,7 +18,7 @@ import (
 
 // commandTarget returns the flags and addresses for the commands that remedies suggest.
 func commandTarget(inv *invocation, from source.Source, answers state.BrokerAnswers) rules.Target {
-	target := rules.Target{Flags: clusterArguments(inv, from) + brokerQueryArguments(inv, answers)}
+	target := rules.Target{Flags: clusterArguments(inv, from) + askBrokersArguments(inv, answers)}
 	if files := sourceFileArguments(inv); files != "" {
 		target.WhyFlags = files + settingsArguments(inv)
 	}
@@ -119,15 +119,15 @@ func loginArguments(inv *invocation) string {
 	return arguments
 }
 
-// brokerArguments repeats the flags on the command line that say how to reach the brokers.
-func brokerArguments(inv *invocation) string {
+// brokerConnectionArguments repeats the flags on the command line that say how to reach the brokers.
+func brokerConnectionArguments(inv *invocation) string {
 	var arguments string
 	for _, name := range []string{"bootstrap-server", "listener-name", "command-config"} {
 		if inv.onCommandLine(name) {
 			arguments += " --" + name + " " + model.QuoteTopic(inv.text(name))
 		}
 	}
-	if arguments == "" && slices.ContainsFunc(brokerQueryFlagNames, inv.onCommandLine) {
+	if arguments == "" && slices.ContainsFunc(queryOnlyFlagNames, inv.onCommandLine) {
 		return " --ask-brokers"
 	}
 	return arguments

@@ -19,8 +19,8 @@ import (
 // This file has kstate topics list and kstate topics describe. topics_change.go has the subcommands
 // that change topics.
 
-// topicFlags returns the flags that select topics.
-func topicFlags() flags {
+// topicFilterFlags returns the flags that select topics.
+func topicFilterFlags() flags {
 	return slices.Concat(
 		withCompletion(stringFlag("topic", "REGEX", "only topics whose full name matches; separate multiple expressions with commas"), completeTopics),
 		boolFlag("exclude-internal", "exclude Kafka's internal topics"))
@@ -33,7 +33,7 @@ func topicsListCommand() *cobra.Command {
 		Short:      "List topics, marking any that are being deleted or cannot be read",
 		Example:    `  kstate topics list --zookeeper zk1:2181/kafka --topic 'orders.*'`,
 		RunE:       queryHandler(listTopics),
-	}, znodeFlags(), settingsFlags(), topicFlags(), jsonFlags())
+	}, znodeFlags(), settingsFlags(), topicFilterFlags(), jsonFlags())
 }
 
 func listTopics(inv *invocation) error {
@@ -66,7 +66,7 @@ func topicsDescribeCommand() *cobra.Command {
 		Example: `  kstate topics describe orders --zookeeper zk1:2181/kafka
   kstate topics describe --unavailable-partitions --tree tree.json`,
 		RunE: queryHandler(describeTopics),
-	}, znodeFlags(), settingsFlags(), topicFlags(),
+	}, znodeFlags(), settingsFlags(), topicFilterFlags(),
 		boolFlag("unavailable-partitions", "only partitions that are not online"),
 		boolFlag("under-replicated-partitions", "only partitions with out-of-sync replicas"),
 		boolFlag("under-min-isr-partitions", "only online partitions with fewer in-sync replicas than min.insync.replicas"),

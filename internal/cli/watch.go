@@ -34,7 +34,7 @@ The command runs until you press Ctrl-C or the program reading its output exits.
 		Example: `  kstate watch --zookeeper zk1:2181/kafka | jq 'select(.type == "deletion")'`,
 		RunE:    handler(runWatch),
 	},
-		zookeeperFlags(), settingsFlags(), brokerFlags(),
+		zookeeperFlags(), settingsFlags(), bootstrapOnlyFlags(),
 		boolFlag("json", "print JSON (the default)"),
 		choiceFlag("format", "FORMAT", []string{formatJSON}, "output format; only json is supported"))
 }
@@ -44,11 +44,11 @@ func runWatch(inv *invocation) error {
 	signal.Ignore(syscall.SIGPIPE)
 	defer signal.Reset(syscall.SIGPIPE)
 
-	settings, err := brokerSettings(inv)
+	settings, err := analysisSettings(inv)
 	if err != nil {
 		return err
 	}
-	brokers, err := optionalBrokers(inv)
+	brokers, err := optionalBrokerClient(inv)
 	if err != nil {
 		return err
 	}

@@ -111,7 +111,7 @@ func tlsSettings(
 	inv *invocation, servers zkwatch.Address, requestedByFlag bool,
 ) (settings security.Settings, enabled bool, err error) {
 	if name := inv.text("zk-tls-config-file"); name != "" {
-		if settings, err = securitySettings(inv, "zk-tls-config-file"); err != nil {
+		if settings, err = securitySettingsInFile(inv, "zk-tls-config-file"); err != nil {
 			return settings, false, err
 		}
 		enabledInFile, switchIsSet, err := settings.WantZooKeeperTLS()
