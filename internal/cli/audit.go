@@ -119,7 +119,7 @@ func writeAudit(inv *invocation, result *audit.Result) error {
 		_, err := fmt.Fprintf(out, "%s\nNo findings at severity %s or above.\n", rules.Size(result.Cluster), severityOf(inv))
 		return err
 	}
-	namesPerLine := inv.limit(terminalNamesPerLine, defaultNamesPerLine)
+	namesPerLine := inv.listLimit(terminalNamesPerLine, defaultNamesPerLine)
 	return rules.WriteFindings(out, result.Cluster, shown, namesPerLine, result.Target)
 }
 

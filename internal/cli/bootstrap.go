@@ -104,7 +104,7 @@ func newBrokerClient(inv *invocation) (*client.Client, error) {
 	}
 
 	// --timeout 0 means not to wait for a change's outcome, but the request itself still needs time.
-	c.Timeout = max(inv.duration("timeout", followTimeout), time.Second)
+	c.Timeout = max(inv.duration("timeout", defaultOutcomeTimeout), time.Second)
 	return c, nil
 }
 

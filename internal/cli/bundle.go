@@ -48,7 +48,7 @@ func runBundle(inv *invocation) error {
 
 	opt := replay.BundleOptions{
 		Last:  inv.duration("minutes", defaultBundleSpan),
-		Bytes: inv.bytes("history-size", bundleMB),
+		Bytes: inv.sizeInBytes("history-size", bundleMB),
 		Versions: replay.Versions{
 			Kstate: version(),
 			Made:   now.UnixMilli(),
@@ -90,7 +90,7 @@ func addBundleSources(inv *invocation, opt *replay.BundleOptions) error {
 	case inv.has("zookeeper-data") && !inv.has("journal"):
 		err = cmp.Or(checkOneSource(inv), checkChroot(inv))
 		opt.Past = &replay.PastOptions{
-			Data:          inv.filesNamed(inv.flagValues["zookeeper-data"]),
+			Data:          inv.inputFiles(inv.flagValues["zookeeper-data"]),
 			ReplayOptions: source.ReplayOptions{Chroot: inv.text("chroot"), To: inv.text("at")},
 		}
 	case !treeFromJournal:
@@ -101,7 +101,7 @@ func addBundleSources(inv *invocation, opt *replay.BundleOptions) error {
 	}
 
 	if inv.has("journal") {
-		opt.Past = &replay.PastOptions{File: inv.file(inv.text("journal"))}
+		opt.Past = &replay.PastOptions{File: inv.inputFile(inv.text("journal"))}
 	}
 	if opt.Cluster == nil {
 		if opt.Past.Given, err = analysisSettings(inv); err != nil {

@@ -13,8 +13,8 @@ import (
 // function that plans the change to runOperation. That opens the cluster, calls the function, and
 // lets a changeReporter show the plan, ask for confirmation and follow the outcome.
 
-// followTimeout is the default of --timeout: how long kstate waits for the outcome of a change.
-const followTimeout = time.Minute
+// defaultOutcomeTimeout is the default of --timeout: how long kstate waits for the outcome of a change.
+const defaultOutcomeTimeout = time.Minute
 
 // auditAndSettingsFlags returns the flags of all commands that can write to a live cluster.
 func auditAndSettingsFlags() flags {
@@ -37,8 +37,8 @@ func changeFlags() flags {
 		jsonFlags())
 }
 
-// changeDetail is the last paragraph of these commands' help.
-const changeDetail = `
+// planAndConfirmHelp is the last paragraph of these commands' help.
+const planAndConfirmHelp = `
 
 kstate prints the plan and asks you to confirm it. See kstate help changes.`
 
@@ -65,9 +65,9 @@ func runOperation(inv *invocation, plan func(*admin.Administrator) (*admin.Opera
 		return err
 	})
 	if err != nil && inv.has("json") {
-		// This can't be left to reportFailure, because deleteTopics may join the error with one
+		// This can't be left to reportCommandFailure, because deleteTopics may join the error with one
 		// that has been reported already.
-		return writeFailure(inv.console.out, inv.command, err)
+		return writeJSONFailure(inv.console.out, inv.command, err)
 	}
 	if err != nil {
 		return err
@@ -81,7 +81,7 @@ func runOperation(inv *invocation, plan func(*admin.Administrator) (*admin.Opera
 
 	if err != nil {
 		reporter.report.failureJSON = failureOf(err)
-		err = &reportedError{err}
+		err = &alreadyInJSONError{err}
 	}
 	return errors.Join(err, writeJSON(inv.console.out, reporter.report))
 }
@@ -171,7 +171,7 @@ func adminSettings(inv *invocation) (admin.Settings, error) {
 	broker, err := analysisSettings(inv)
 	return admin.Settings{
 		Broker:   broker,
-		Context:  inv.context.name,
+		Context:  inv.savedContext.name,
 		Identity: inv.hasAny("zookeeper-digest", "zookeeper-tls-cert"),
 	}, err
 }

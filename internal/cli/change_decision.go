@@ -35,16 +35,16 @@ const (
 	maxLineRows = 4  // for one line on a confirmScreen that would otherwise overflow
 )
 
-// fitToScreen is the limit that makes writeDecision print as many lines as fit into maxPlanRows.
+// fitToScreen is the limit that makes writeShortPlan print as many lines as fit into maxPlanRows.
 const fitToScreen = -1
 
 // maxFailedChecksShown limits the failed checks on a confirmScreen. A list of partitions may fail
 // one check for each.
 const maxFailedChecksShown = 3
 
-// writeDecision prints the short form of a plan, which omits the exact writes. limit is the maximum
+// writeShortPlan prints the short form of a plan, which omits the exact writes. limit is the maximum
 // number of lines for the expected outcome and for the further warnings, or noLimit or fitToScreen.
-func writeDecision(w io.Writer, plan *model.Plan, limit int) error {
+func writeShortPlan(w io.Writer, plan *model.Plan, limit int) error {
 	screen := layOutConfirmScreen(plan)
 	checks := model.PlanText{Kind: model.PlanHolds, Text: checksText(plan)}
 
@@ -61,7 +61,7 @@ func writeDecision(w io.Writer, plan *model.Plan, limit int) error {
 		freeRows -= rowsOf(warnings...)
 		notes = linesThatFit(notes, min(freeRows, screenRows))
 		freeRows -= rowsOf(notes...)
-		expected = linesThatFit(expected, min(freeRows, defaultLimit))
+		expected = linesThatFit(expected, min(freeRows, defaultListLimit))
 	} else {
 		warnings = term.First(warnings, limit)
 		expected = term.First(expected, limit)

@@ -181,7 +181,7 @@ func TestADecisionFitsForAnySizeOfPlan(t *testing.T) {
 		printed := func(limit int) string {
 			var text strings.Builder
 			var w io.Writer = &term.Terminal{Writer: &text, Width: screenColumns}
-			if err := writeDecision(w, plan, limit); err != nil {
+			if err := writeShortPlan(w, plan, limit); err != nil {
 				t.Fatal(err)
 			}
 			p := term.NewPrinter(w)

@@ -34,7 +34,7 @@ func (c *changeReporter) run(op *admin.Operation) error {
 		DryRun:   c.inv.has("dry-run"),
 		AuditLog: c.inv.text("audit-log"),
 		Wrote:    func() { c.recordWrite(op.Plan()) },
-		Timeout:  c.inv.duration("timeout", followTimeout),
+		Timeout:  c.inv.duration("timeout", defaultOutcomeTimeout),
 		Tell:     c.printProgress,
 	}
 	if !c.inv.has("yes") {
@@ -95,10 +95,10 @@ func (c *changeReporter) showPlan(plan *model.Plan) error {
 	// A terminal gets the whole plan only if the operator has asked for a dry run.
 	wantsWholePlan := dryRun && !c.inv.briefPlan
 	if !wantsWholePlan && term.NewPrinter(out).OnTerminal() {
-		return writeDecision(out, plan, c.inv.number("limit", fitToScreen))
+		return writeShortPlan(out, plan, c.inv.number("limit", fitToScreen))
 	}
 
-	if err := writePlan(out, plan, c.inv.limit(defaultLimit, noLimit)); err != nil {
+	if err := writeFullPlan(out, plan, c.inv.listLimit(defaultListLimit, noLimit)); err != nil {
 		return err
 	}
 	wouldWrite := plan.Refused() == "" && plan.Nothing == ""
@@ -208,7 +208,7 @@ func (c *changeReporter) reportElections(final *admin.Progress) {
 	if p.OnTerminal() && final.Batches.Of > 1 {
 		elections = slices.DeleteFunc(slices.Clone(elections), electedWithoutIssue)
 	}
-	printElected(p, elections, c.inv.limit(defaultLimit, noLimit))
+	printElected(p, elections, c.inv.listLimit(defaultListLimit, noLimit))
 }
 
 // printRestoreCommand prints the command that restores the replica order saved in file.

@@ -24,9 +24,9 @@ var planStyles = map[model.PlanTextKind]term.Style{
 	model.PlanNew:     term.Good,
 }
 
-// writePlan prints a plan with its checks and exact writes. It shortens the expected outcome to
+// writeFullPlan prints a plan with its checks and exact writes. It shortens the expected outcome to
 // limit lines, unless limit is noLimit or the change may lose data.
-func writePlan(w io.Writer, whole *model.Plan, limit int) error {
+func writeFullPlan(w io.Writer, whole *model.Plan, limit int) error {
 	plan := *whole
 	shown := term.First(plan.Expect, limit)
 	if omitted := len(plan.Expect) - len(shown); omitted > 0 && plan.Risk != model.MayLoseData {

@@ -79,8 +79,8 @@ type checkResult struct {
 	// decides whether the check passes, instead of Healthy.
 	IfDown *audit.Outage `json:"if_down,omitempty"`
 
-	coverage state.Coverage // the facts that are unknown because znodes could not be read
-	audit    *audit.Result
+	unread  state.Coverage // the facts that are unknown because znodes could not be read
+	audited *audit.Result
 }
 
 func runCheck(inv *invocation) error {
@@ -139,7 +139,7 @@ func evaluateCheck(inv *invocation) (*checkResult, error) {
 	if result.IfDown != nil {
 		result.Ignored += len(result.IfDown.Ignored)
 	} else if verdict.Healthy == state.Undecided {
-		return nil, undecidedError(inv, result.coverage, verdict.Doubt)
+		return nil, undecidedError(inv, result.unread, verdict.Doubt)
 	}
 	if result.passed() && len(inv.doubts) > 0 {
 		return nil, inv.uncertainResultError(inv.doubts[0])
@@ -166,8 +166,8 @@ func newCheckResult(audited *audit.Result, verdict *audit.Verdict) *checkResult 
 		NotKnown:     verdict.NotKnown,
 		Found:        map[model.Severity]int{model.SeverityError: 0, model.SeverityWarning: 0},
 		Health:       audited.Cluster.Health(),
-		coverage:     audited.Cluster.Coverage().Unread(),
-		audit:        audited,
+		unread:       audited.Cluster.Coverage().Unread(),
+		audited:      audited,
 	}
 
 	counted := audited.Counted()
@@ -243,7 +243,7 @@ func stoppingBrokers(inv *invocation, view *model.View) ([]int32, error) {
 // KRaft. It queries the brokers that are still in ZooKeeper mode, and marks the stop as unsafe if
 // their responses speak against it.
 func (c *checkResult) confirmStopInDualWrite(inv *invocation, from source.Source) error {
-	cluster := c.audit.Cluster
+	cluster := c.audited.Cluster
 	live, _ := from.(source.Live) // the zero value has no prober
 	looksSafe := c.IfDown != nil && c.IfDown.Safe
 	if !looksSafe || live.Brokers == nil || !cluster.View().KRaft {
@@ -311,7 +311,7 @@ func (c *checkResult) resultLine(inv *invocation) string {
 		return line + c.caveats()
 	}
 
-	if missing := c.coverage.CheckFacts(state.AllFacts); missing != nil && !strings.Contains(line, missing.Path) {
+	if missing := c.unread.CheckFacts(state.AllFacts); missing != nil && !strings.Contains(line, missing.Path) {
 		line += "; there may be other problems: " + missing.Why()
 	}
 	return line
@@ -343,7 +343,7 @@ func (c *checkResult) caveats() string {
 		if c.IfDown != nil { // querying would help even during a migration; see confirmStopInDualWrite
 			text = "; " + state.NotAsked
 		} else {
-			text = "; " + state.WhyNotAsked(c.audit.Cluster.View())
+			text = "; " + state.WhyNotAsked(c.audited.Cluster.View())
 		}
 	}
 	if len(c.NotKnown) > 0 {

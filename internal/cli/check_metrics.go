@@ -18,15 +18,15 @@ import (
 
 // writeMetrics prints the result for Prometheus. Unless clusterLabel is empty, every series has it.
 func (c *checkResult) writeMetrics(out io.Writer, clusterLabel string) error {
-	cluster := c.audit.Cluster
+	cluster := c.audited.Cluster
 
-	m := metrics{cluster: clusterLabel}
+	m := metrics{clusterLabel: clusterLabel}
 	m.addVerdict(c)
 	m.addFindings(c)
 	m.addUnknowns(cluster)
 	m.addBrokers(cluster)
-	m.addController(c.audit)
-	m.addDeletions(c.audit)
+	m.addController(c.audited)
+	m.addDeletions(c.audited)
 	m.addReassignments(cluster)
 	if znode, exists := cluster.Znode(model.ClusterIDPath); exists {
 		if id, err := model.DecodeClusterID(znode.Path, znode.Data); err == nil {
@@ -69,21 +69,21 @@ func (m *metrics) addMayStop(brokers []int32, value int) {
 
 func (m *metrics) addFindings(c *checkResult) {
 	for _, severity := range slices.Sorted(maps.Keys(c.Found)) {
-		m.addCount(gaugeFindings, c.Found[severity], c.coverage.CheckFacts(state.AllFacts), string(severity))
+		m.addCount(gaugeFindings, c.Found[severity], c.unread.CheckFacts(state.AllFacts), string(severity))
 	}
 	for _, count := range c.partitionCounts() {
-		m.addCount(gaugePartitions, count.n, c.coverage.CheckFacts(count.needs), count.name)
+		m.addCount(gaugePartitions, count.n, c.unread.CheckFacts(count.needs), count.name)
 	}
 
 	type series struct{ kind, severity string }
 	counts := map[series]int{}
-	for _, f := range c.audit.Counted() {
+	for _, f := range c.audited.Counted() {
 		counts[series{kind: f.Kind, severity: string(f.Severity)}]++
 	}
 	for s, n := range counts {
 		m.add(gaugeKinds, n, s.kind, s.severity)
 	}
-	slices.Sort(m.lines[gaugeKinds]) // they were added in map order
+	slices.Sort(m.samples[gaugeKinds]) // they were added in map order
 
 	m.add(gaugeIgnored, c.Ignored)
 }

@@ -38,7 +38,7 @@ func writeMonitorFailure(out io.Writer, args []string, err error) error {
 // failureMetrics returns the samples for a check that has no result. They answer its question with
 // "no", unless the brokers in question are unknown.
 func failureMetrics(args []string) *metrics {
-	m := &metrics{cluster: rawFlag(args, "cluster-label")}
+	m := &metrics{clusterLabel: rawFlag(args, "cluster-label")}
 	m.add(gaugeUp, 0)
 
 	ifDown := rawFlag(args, "if-down")
@@ -129,5 +129,5 @@ func (c *checkResult) partitionCounts() []monitorCount {
 // isReliable reports whether a count may be published. A 0 may not if an unreadable znode could be
 // the reason for it, because it would clear an alert.
 func (c *checkResult) isReliable(count monitorCount) bool {
-	return count.n > 0 || c.coverage.CheckFacts(count.needs) == nil
+	return count.n > 0 || c.unread.CheckFacts(count.needs) == nil
 }

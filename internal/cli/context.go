@@ -65,7 +65,7 @@ func loadContext(name string) (contextInUse, flagLayer, error) {
 }
 
 func (inv *invocation) useContext(c contextInUse) {
-	inv.context = c
+	inv.savedContext = c
 	if c.readOnly {
 		inv.readOnlyContext = c.name
 	}
@@ -144,12 +144,12 @@ func (inv *invocation) checkWritable() error {
 			envVarName("read-only"), commandName(inv.command))
 
 	case inv.readOnlyContext == "":
-		if inv.context.name != "" && inv.context.clusterID == "" {
-			inv.notify(noClusterIDWarning(inv.context.name))
+		if inv.savedContext.name != "" && inv.savedContext.clusterID == "" {
+			inv.notify(noClusterIDWarning(inv.savedContext.name))
 		}
 		return nil
 
-	case inv.context.name == "":
+	case inv.savedContext.name == "":
 		// The context in KSTATE_CONTEXT is not in use, but may be the same cluster under another name.
 		return fmt.Errorf("nothing was written: %s is %s, which is read-only. If this is another cluster, add --context %s",
 			envVarName("context"), inv.readOnlyContext, contexts.None)

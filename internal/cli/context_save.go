@@ -86,7 +86,7 @@ func saveContext(inv *invocation) error {
 		if err := checkNameAvailable(inv, all, name); err != nil {
 			return err
 		}
-		all[name] = keepGuards(inv, name, all[name], c)
+		all[name] = carryOverSafeguards(inv, name, all[name], c)
 		return nil
 	})
 	if err != nil {
@@ -162,10 +162,10 @@ func connectToSave(inv *invocation) string {
 	return connect
 }
 
-// keepGuards returns the context that replaces old, which is zero if the name was free. It carries
+// carryOverSafeguards returns the context that replaces old, which is zero if the name was free. It carries
 // over the read-only mark and the cluster id where they still apply, and warns if the id is
 // missing or different.
-func keepGuards(inv *invocation, name string, old, c contexts.Context) contexts.Context {
+func carryOverSafeguards(inv *invocation, name string, old, c contexts.Context) contexts.Context {
 	if old.ReadOnly && !c.ReadOnly && !inv.has("read-write") {
 		c.ReadOnly = true
 		inv.notify(fmt.Sprintf("context %s stays read-only. To allow changes, add --read-write", name))
@@ -225,7 +225,7 @@ func testContext(inv *invocation) error {
 		return reader.withOrigins(err)
 	}
 
-	if id == "" || reader.context.clusterID != "" {
+	if id == "" || reader.savedContext.clusterID != "" {
 		return nil
 	}
 	return saveClusterID(inv, name, id)

@@ -53,8 +53,8 @@ func flagsAfterDefaults(t *testing.T, line string) (flags, said string) {
 			got = append(got, name+"="+inv.text(name))
 		}
 	}
-	if inv.context.name != "" {
-		got = append(got, "in "+inv.context.name+"/"+inv.context.clusterID)
+	if inv.savedContext.name != "" {
+		got = append(got, "in "+inv.savedContext.name+"/"+inv.savedContext.clusterID)
 	}
 	if inv.readOnly() {
 		got = append(got, "read-only")

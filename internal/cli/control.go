@@ -21,11 +21,11 @@ import (
 
 // How long a paused controller waits for a keypress before it resumes, unless --dead-man is given.
 const (
-	defaultDeadMan = 20 * time.Second
+	defaultPauseLimit = 20 * time.Second
 
-	// readingTime applies instead while only the operator's own request is waiting. Reading one
+	// ownRequestPauseLimit applies instead while only the operator's own request is waiting. Reading one
 	// step can take half a minute.
-	readingTime = 2 * time.Minute
+	ownRequestPauseLimit = 2 * time.Minute
 )
 
 // firstFreeID is the app.ControlOptions.ID that lets the controller choose its own broker id.
@@ -111,7 +111,7 @@ func runControl(inv *invocation) error {
 	// On the dashboard, Ctrl-C is an ordinary key. SIGHUP means that the terminal is gone.
 	ctx, stop := signal.NotifyContext(context.WithoutCancel(inv.ctx), syscall.SIGTERM, syscall.SIGHUP)
 	defer stop()
-	return control.Run(ctx, func(ctx context.Context, s app.Screen) error { return runDashboard(ctx, inv, s) })
+	return control.Run(ctx, func(ctx context.Context, s app.Screen) error { return showDashboardUntil(ctx, inv, s) })
 }
 
 // controlOptions reads and validates the flags and the files that they name. It doesn't connect.
@@ -123,18 +123,18 @@ func controlOptions(inv *invocation) (app.ControlOptions, error) {
 
 	opt := app.ControlOptions{
 		Settings:    settings,
-		Context:     inv.context.name,
+		Context:     inv.savedContext.name,
 		ID:          int32(inv.number("id", firstFreeID)),
 		TakeOver:    inv.has("take-over"),
 		Paused:      inv.has("paused"),
 		AllowFaults: inv.has("allow-faults"),
-		DeadMan:     inv.duration("dead-man", defaultDeadMan),
+		DeadMan:     inv.duration("dead-man", defaultPauseLimit),
 		Journal:     journalOptions(inv),
 		AuditLog:    inv.text("audit-log"),
 		Say:         inv.notify,
 	}
 	if !inv.has("dead-man") {
-		opt.ReadingTime = readingTime
+		opt.ReadingTime = ownRequestPauseLimit
 		opt.ResumeOnBrokerDeath = true
 	}
 
@@ -197,7 +197,7 @@ func readAuthorizationRules(inv *invocation, settings *config.Controller) (*secu
 		return nil, inv.usageErrorf("--authorization %s: authorizer.class.name is set too; pass only one of them", name)
 	}
 
-	text, err := userfile.Read(inv.file(name), limit.SmallFile)
+	text, err := userfile.Read(inv.inputFile(name), limit.SmallFile)
 	if err != nil {
 		return nil, fmt.Errorf("--authorization %s: %w", name, err)
 	}

@@ -53,7 +53,7 @@ func historyOptions(inv *invocation, defaultMB int, defaultFile string) (app.Tim
 	}
 
 	opt := app.TimeOptions{
-		HistoryBytes: inv.bytes("history-size", defaultMB),
+		HistoryBytes: inv.sizeInBytes("history-size", defaultMB),
 		Breakpoints:  &debugger.Breakpoints{},
 	}
 	if file := cmp.Or(inv.text("breakpoints"), defaultFile); file != "" {
@@ -104,11 +104,11 @@ func requireTerminal(inv *invocation) error {
 func showDashboard(inv *invocation, screen app.Screen) error {
 	ctx, stop := signal.NotifyContext(context.WithoutCancel(inv.ctx), syscall.SIGTERM)
 	defer stop()
-	return runDashboard(ctx, inv, screen)
+	return showDashboardUntil(ctx, inv, screen)
 }
 
-// runDashboard runs the dashboard until the operator quits or ctx ends.
-func runDashboard(ctx context.Context, inv *invocation, screen app.Screen) error {
+// showDashboardUntil runs the dashboard until the operator quits or ctx ends.
+func showDashboardUntil(ctx context.Context, inv *invocation, screen app.Screen) error {
 	inv.statusLine.Close()
 	inv.workingTask.End()
 

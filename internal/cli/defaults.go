@@ -116,7 +116,7 @@ func (inv *invocation) addressFlag() string {
 func (inv *invocation) addDefaultsFor(addressFlag string) error {
 	inv.warnUnknownVariables()
 	var err error
-	if inv.readOnlyByEnv, err = inv.readOnlyVariable(); err != nil {
+	if inv.readOnlyByEnv, err = inv.parseReadOnlyEnv(); err != nil {
 		return err
 	}
 
@@ -140,7 +140,7 @@ func (inv *invocation) addDefaultsFor(addressFlag string) error {
 		return err
 	}
 	propertiesFromContext := !inv.has("properties")
-	contextOrigin := func(string) string { return "context " + inv.context.name }
+	contextOrigin := func(string) string { return "context " + inv.savedContext.name }
 	if err := inv.fillFlags(addressFlag, fromContext, contextOrigin); err != nil {
 		return err
 	}
@@ -204,7 +204,7 @@ func (inv *invocation) envForContext(fromEnv, fromContext flagLayer) flagLayer {
 		envValue, contextValue := fromEnv.text(flag), fromContext.text(flag)
 		same := envValue == contextValue || (flag == "zookeeper" && sameAddress(envValue, contextValue))
 		if !same {
-			inv.notify(fmt.Sprintf("the KSTATE_ variables are not used, because %s differs from context %s", envVarName(flag), inv.context.name))
+			inv.notify(fmt.Sprintf("the KSTATE_ variables are not used, because %s differs from context %s", envVarName(flag), inv.savedContext.name))
 			return nil
 		}
 	}
@@ -289,7 +289,7 @@ func (inv *invocation) checkProperties(addressFlag string, propertiesFromContext
 	}
 
 	address := inv.text(addressFlag)
-	unchangedSinceSaved := sameAddress(connect, inv.context.connect)
+	unchangedSinceSaved := sameAddress(connect, inv.savedContext.connect)
 	if sameAddress(connect, address) || unchangedSinceSaved {
 		return nil
 	}
@@ -299,7 +299,7 @@ func (inv *invocation) checkProperties(addressFlag string, propertiesFromContext
 	case propertiesFromContext && setting.Source != config.OverrideSource:
 		// The context's own file has changed since the context was saved.
 		inv.notify(fmt.Sprintf("context %s uses %s, but zookeeper.connect in %s is %s. If the cluster has moved, save the context again with --replace",
-			inv.context.name, address, inv.text("properties"), connect))
+			inv.savedContext.name, address, inv.text("properties"), connect))
 	case sharesServer(connect, address):
 		// Addresses with a common server and the same chroot count as the same cluster.
 	case inv.onCommandLine(addressFlag):
@@ -349,7 +349,7 @@ func (inv *invocation) withOrigins(err error) error {
 		return err
 	}
 	if hasType[*zkwatch.WrongClusterError](err) {
-		note := fmt.Sprintf("context %s is for another cluster: check the address, or save it again with --replace", inv.context.name)
+		note := fmt.Sprintf("context %s is for another cluster: check the address, or save it again with --replace", inv.savedContext.name)
 		return &notedError{error: err, note: note}
 	}
 

@@ -11,8 +11,8 @@ import (
 
 // This file has the subcommands of kstate elect that change leaders by reordering replica lists.
 
-// savingDetail is a sentence in the help of the commands that have saveFlag.
-const savingDetail = ` kstate first saves the current replica order to a file so that kstate elect restore can undo the change.`
+// savedOrderHelp is a sentence in the help of the commands that have saveFlag.
+const savedOrderHelp = ` kstate first saves the current replica order to a file so that kstate elect restore can undo the change.`
 
 func saveFlag() flags {
 	return fileFlag("save", "FILE", "save the current replica order here (default: a new file in kstate/orders under $XDG_STATE_HOME or ~/.local/state); "+
@@ -24,7 +24,7 @@ func electBalanceCommand() *cobra.Command {
 		Use:   "balance",
 		Short: "Spread leaders evenly across brokers",
 		Long: `kstate finds the most even distribution that the in-sync replicas allow, changing as few leaders as possible. It moves each chosen leader to the front of the replica list and elects it. No data is copied. Partitions whose preferred replica is down are left alone.` +
-			savingDetail + batchDetail + changeDetail,
+			savedOrderHelp + batchingHelp + planAndConfirmHelp,
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate elect balance --zookeeper zk1:2181/kafka`,
 		RunE:        handler(runElectBalance),
@@ -43,7 +43,7 @@ func electDrainCommand() *cobra.Command {
 		Use:   "drain",
 		Short: "Move leadership off the specified brokers",
 		Long: `Each partition led by these brokers gets a new leader from its other in-sync replicas. kstate spreads the new leaders as evenly as possible. The drained brokers move to the end of each affected replica list so that the automatic balancer does not elect them again. No data is copied. If any partitions can't get a new leader, kstate lists them and exits with 2, even with --dry-run.` +
-			savingDetail + batchDetail + changeDetail,
+			savedOrderHelp + batchingHelp + planAndConfirmHelp,
 		Annotations: changeExits.annotations(),
 		Example: `  kstate elect drain --broker 3 --save order.json --zookeeper zk1:2181/kafka
   kstate elect drain --rack eu-1a --zookeeper zk1:2181/kafka`,
@@ -85,7 +85,7 @@ func electRestoreCommand() *cobra.Command {
 		Use:   "restore FILE",
 		Short: "Restore the replica order saved by balance or drain",
 		Long: `kstate restores the replica order for each partition in the file and elects the preferred replica. Partitions that have changed in the meantime are reported and skipped. If a preferred replica is not in sync yet, kstate restores the order without electing that replica and exits with 2. Run the command again once the replica has caught up. A file saved from another cluster is rejected.` +
-			batchDetail + changeDetail,
+			batchingHelp + planAndConfirmHelp,
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate elect restore order.json --zookeeper zk1:2181/kafka`,
 		RunE:        handler(runElectRestore),
@@ -96,7 +96,7 @@ func runElectRestore(inv *invocation) error {
 	if len(inv.args) != 1 {
 		return inv.usageErrorf("which order? Pass one file saved by elect balance or elect drain")
 	}
-	savedOrder, err := order.Read(inv.file(inv.args[0]))
+	savedOrder, err := order.Read(inv.inputFile(inv.args[0]))
 	if err != nil {
 		return source.Tag(errBadFile, err)
 	}

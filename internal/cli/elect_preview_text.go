@@ -68,7 +68,7 @@ func newPreviewPrinter(inv *invocation, elections []whatif.Election, cluster *st
 	p := &previewPrinter{
 		Printer:   term.NewPrinter(inv.console.out),
 		cluster:   cluster,
-		limit:     inv.limit(terminalLimit, noLimit),
+		limit:     inv.listLimit(terminalLimit, noLimit),
 		elections: elections,
 		results:   make([]model.PreviewResult, len(elections)),
 	}

@@ -20,7 +20,7 @@ func electRunCommand() *cobra.Command {
 		Short: "Elect leaders",
 		Long: `A preferred election covers only partitions that are not led by their preferred replica. An unclean election covers only partitions without a live leader and requires --bootstrap-server. The other strategies cannot be triggered externally, so kstate tells you what to do instead.
 
---leader moves the given broker to the front of the replica list and then elects it. If the broker is not in sync, electing it requires an unclean election, which Kafka allows only for a partition without a leader. Pass --strategy preferred to prevent an unclean election.` + batchDetail + changeDetail,
+--leader moves the given broker to the front of the replica list and then elects it. If the broker is not in sync, electing it requires an unclean election, which Kafka allows only for a partition without a leader. Pass --strategy preferred to prevent an unclean election.` + batchingHelp + planAndConfirmHelp,
 		Annotations: changeExits.annotations(),
 		Example: `  kstate elect run --strategy preferred --all --zookeeper zk1:2181/kafka
   kstate elect run --leader 2 --topic orders --partition 0 --zookeeper zk1:2181/kafka`,
@@ -92,8 +92,8 @@ func electionFileFlag() flags {
 	return fileFlag(electionFileFlagName, "FILE", "read the partitions from this file, in kafka-leader-election format (-: standard input)")
 }
 
-// batchDetail is a paragraph in the help of the commands that elect leaders or reorder replicas.
-const batchDetail = `
+// batchingHelp is a paragraph in the help of the commands that elect leaders or reorder replicas.
+const batchingHelp = `
 
 Large changes run in batches. If the command is interrupted, run it again to continue.`
 

@@ -36,9 +36,9 @@ func flagsFromEnv() flagLayer {
 	return layer
 }
 
-// readOnlyVariable returns the value of KSTATE_READ_ONLY. True applies to every cluster, whereas
+// parseReadOnlyEnv returns the value of KSTATE_READ_ONLY. True applies to every cluster, whereas
 // false doesn't make a read-only context writable.
-func (inv *invocation) readOnlyVariable() (bool, error) {
+func (inv *invocation) parseReadOnlyEnv() (bool, error) {
 	variable := envVarName("read-only")
 	text := os.Getenv(variable)
 	if text == "" {

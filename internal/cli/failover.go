@@ -58,7 +58,7 @@ func runFailover(inv *invocation) error {
 	if inv.has("json") {
 		err = writeJSON(inv.console.out, takeover)
 	} else {
-		err = writeTakeover(inv.console.out, takeover, inv.number("limit", defaultLimit))
+		err = writeTakeover(inv.console.out, takeover, inv.number("limit", defaultListLimit))
 	}
 	if err == nil && !takeover.Starts {
 		return &exitCodeError{code: exitFound}

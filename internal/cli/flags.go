@@ -166,8 +166,8 @@ const (
 // megabytesFlag returns a flag for a size in megabytes. invocation.bytes reads it.
 func megabytesFlag(name, usage string) flags { return intFlag(name, "MB", 1, maxMegabytes, usage) }
 
-// bytes returns the value of a megabytesFlag, converted to bytes.
-func (inv *invocation) bytes(name string, fallbackMB int) int64 {
+// sizeInBytes returns the value of a megabytesFlag, converted to bytes.
+func (inv *invocation) sizeInBytes(name string, fallbackMB int) int64 {
 	return int64(inv.number(name, fallbackMB)) * megabyte
 }
 

@@ -50,7 +50,7 @@ func runPartitionHistory(inv *invocation) error {
 	}
 	opt.Only = model.TopicPartitionStatePath(tp)
 
-	return printLines(inv, opt, func(r *replay.Recording, print func(*replay.Line) error) ([]model.SummaryEntry, error) {
+	return printRecording(inv, opt, func(r *replay.Recording, print func(*replay.Line) error) ([]model.SummaryEntry, error) {
 		found, err := r.Leadership(tp, r.Span, print)
 		if err == nil && !found {
 			err = source.Tag(source.ErrNotFound, fmt.Errorf("there is nothing about the leader of %s in %s", tp, r.Name))

@@ -35,7 +35,7 @@ type invocation struct {
 	// The sources of the connection flags. addDefaults sets these fields.
 	flagOrigins       map[string]string // for each flag that isn't on the command line, its source
 	addressInSettings bool              // --zookeeper was taken from zookeeper.connect
-	context           contextInUse      // zero if no context is used
+	savedContext      contextInUse      // zero if no context is used
 	fileCache         connectionFileCache
 
 	// The reasons to forbid all writes. See checkWritable.
@@ -140,15 +140,15 @@ func (inv *invocation) number(name string, fallback int) int {
 // noLimit is the value of --limit that shows everything.
 const noLimit = 0
 
-// limit returns the value of --limit, whose default depends on whether the output is a terminal.
-func (inv *invocation) limit(onTerminal, elsewhere int) int {
+// listLimit returns the value of --limit, whose default depends on whether the output is a terminal.
+func (inv *invocation) listLimit(onTerminal, elsewhere int) int {
 	if term.NewPrinter(inv.console.out).OnTerminal() {
 		return inv.number("limit", onTerminal)
 	}
 	return inv.number("limit", elsewhere)
 }
 
-// usageErrorf returns a usage error for this command.
+// commandUsageErrorf returns a usage error for this command.
 func (inv *invocation) usageErrorf(format string, args ...any) error {
-	return usageErrorf(inv.command, format, args...)
+	return commandUsageErrorf(inv.command, format, args...)
 }

@@ -21,7 +21,7 @@ func recordingFlags() flags {
 func journalOptions(inv *invocation) journal.Options {
 	return journal.Options{
 		Path:     inv.text("journal"),
-		MaxBytes: inv.bytes("journal-size", defaultJournalMB),
+		MaxBytes: inv.sizeInBytes("journal-size", defaultJournalMB),
 		Header:   journal.Header{Kstate: version()},
 	}
 }

@@ -15,7 +15,7 @@ import (
 )
 
 // With --json, a failure must appear on standard output too, where scripts look for it. A command
-// that prints JSON lines gets a last line with the error (writeFailure), and so does one that has
+// that prints JSON lines gets a last line with the error (writeJSONFailure), and so does one that has
 // printed nothing. If a command has printed its one object, the error is added to that (jsonDocument).
 
 // The values of --format that every command with --json accepts.
@@ -83,15 +83,15 @@ type failureLine struct {
 	What string `json:"what"`
 }
 
-// A reportedError wraps an error that has already been written to the JSON output.
-type reportedError struct{ error }
+// A alreadyInJSONError wraps an error that has already been written to the JSON output.
+type alreadyInJSONError struct{ error }
 
-func (e *reportedError) Unwrap() error { return e.error }
+func (e *alreadyInJSONError) Unwrap() error { return e.error }
 
-// writeFailure prints an error as one line of JSON, unless the output already covers it. It returns
+// writeJSONFailure prints an error as one line of JSON, unless the output already covers it. It returns
 // the error, marked so that it isn't written again.
-func writeFailure(w io.Writer, c *cobra.Command, err error) error {
-	if isBareExitCode(err) || hasType[*reportedError](err) {
+func writeJSONFailure(w io.Writer, c *cobra.Command, err error) error {
+	if isBareExitCode(err) || hasType[*alreadyInJSONError](err) {
 		return err
 	}
 
@@ -103,7 +103,7 @@ func writeFailure(w io.Writer, c *cobra.Command, err error) error {
 	} else {
 		encoder.Encode(failure)
 	}
-	return &reportedError{err}
+	return &alreadyInJSONError{err}
 }
 
 // A jsonDocument streams a JSON object to out but holds back the closing brace. This lets kstate
@@ -154,7 +154,7 @@ func (d *jsonDocument) finish(err error) error {
 		writeJSON(&object, failure) // encoding two strings into a buffer can't fail
 		afterBrace := bytes.TrimPrefix(object.Bytes(), []byte("{"))
 		end = fmt.Appendf(nil, "%s,%s", bytes.TrimSpace(beforeBrace), afterBrace)
-		err = &reportedError{err}
+		err = &alreadyInJSONError{err}
 	}
 
 	if _, writeErr := d.out.Write(end); writeErr != nil {
@@ -166,7 +166,7 @@ func (d *jsonDocument) finish(err error) error {
 // failureToAppend returns the fields to add to a printed result, given the command's error. ok is
 // false if there are none. Finding a problem in the cluster is not a failure.
 func failureToAppend(err error) (failure failureJSON, ok bool) {
-	if err == nil || hasType[*reportedError](err) {
+	if err == nil || hasType[*alreadyInJSONError](err) {
 		return failureJSON{}, false
 	}
 

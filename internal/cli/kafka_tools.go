@@ -35,11 +35,11 @@ func topicActionToCommand(args []string) []string {
 
 // The advice that several entries of flagAlternatives share.
 const (
-	noThrottle = "kstate sets no throttle. Start the reassignment with kafka-reassign-partitions --execute --throttle, or set the rates with kafka-configs"
-	noPlans    = "kstate plans only repairs (--replace-broker, --replication-factor), and does not balance data. kafka-reassign-partitions --generate does, and --reassignment-json-file reads what that prints"
-	noSettings = "kafka-configs --alter changes the configuration of a topic"
-	noBrokers  = "topics are read from ZooKeeper; pass --zookeeper, or save the output of kafka-topics --describe and pass it to --tree"
-	oneAction  = "pass one of list, describe, create, alter and delete"
+	throttleAdvice     = "kstate sets no throttle. Start the reassignment with kafka-reassign-partitions --execute --throttle, or set the rates with kafka-configs"
+	planningAdvice     = "kstate plans only repairs (--replace-broker, --replication-factor), and does not balance data. kafka-reassign-partitions --generate does, and --reassignment-json-file reads what that prints"
+	topicConfigAdvice  = "kafka-configs --alter changes the configuration of a topic"
+	useZooKeeperAdvice = "topics are read from ZooKeeper; pass --zookeeper, or save the output of kafka-topics --describe and pass it to --tree"
+	oneActionAdvice    = "pass one of list, describe, create, alter and delete"
 )
 
 // flagAlternatives has advice for flags that users may expect but kstate lacks. It is keyed by the
@@ -53,16 +53,16 @@ var flagAlternatives = map[string]map[string]string{
 		"--timeout": "pass --zookeeper-timeout, or use kstate check --timeout",
 	},
 	"topics": {
-		"--bootstrap-server": noBrokers,
-		"--command-config":   noBrokers,
-		"--config":           noSettings,
-		"--delete-config":    noSettings,
+		"--bootstrap-server": useZooKeeperAdvice,
+		"--command-config":   useZooKeeperAdvice,
+		"--config":           topicConfigAdvice,
+		"--delete-config":    topicConfigAdvice,
 
-		"--list":     oneAction,
-		"--describe": oneAction,
-		"--create":   oneAction,
-		"--alter":    oneAction,
-		"--delete":   oneAction,
+		"--list":     oneActionAdvice,
+		"--describe": oneActionAdvice,
+		"--create":   oneActionAdvice,
+		"--alter":    oneActionAdvice,
+		"--delete":   oneActionAdvice,
 
 		"--if-exists":          "if there is no such topic, kstate changes nothing and ends with exit code 1. A script can ask first, with kstate topics describe NAME",
 		"--if-not-exists":      "if the topic exists, kstate changes nothing and ends with exit code 1. A script can ask first, with kstate topics describe NAME",
@@ -73,13 +73,13 @@ var flagAlternatives = map[string]map[string]string{
 		"--partition-size-limit-per-response": "ZooKeeper needs no such limit; --read-rate slows the reading down",
 	},
 	"reassign": {
-		"--throttle":                        noThrottle,
-		"--replica-alter-log-dirs-throttle": noThrottle,
+		"--throttle":                        throttleAdvice,
+		"--replica-alter-log-dirs-throttle": throttleAdvice,
 
-		"--generate":                 noPlans,
-		"--topics-to-move-json-file": noPlans,
-		"--broker-list":              noPlans,
-		"--disable-rack-aware":       noPlans,
+		"--generate":                 planningAdvice,
+		"--topics-to-move-json-file": planningAdvice,
+		"--broker-list":              planningAdvice,
+		"--disable-rack-aware":       planningAdvice,
 
 		"--preserve-throttles":                 "leave it out: kstate removes no throttle, as kafka-reassign-partitions --verify does",
 		"--additional":                         "leave it out: with --bootstrap-server, kstate adds to the running reassignments",

@@ -245,7 +245,7 @@ func loadScenario(inv *invocation, arg string) (*script.Scenario, error) {
 	text, builtIn := script.Text(arg)
 	if !builtIn {
 		var err error
-		text, err = userfile.Read(inv.file(arg), limit.Scenario)
+		text, err = userfile.Read(inv.inputFile(arg), limit.Scenario)
 		looksLikePath := strings.ContainsAny(arg, "./\\")
 		if errors.Is(err, os.ErrNotExist) && !looksLikePath {
 			return nil, inv.usageErrorf("%q is neither a file nor one of the built-in scenarios (%s)", arg, strings.Join(script.Names(), ", "))

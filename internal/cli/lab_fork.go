@@ -127,7 +127,7 @@ func forkCluster(inv *invocation) ([]server.Znode, *model.ForkOrigin, error) {
 	// The context's name is only displayed. As the lab's own context, it would aim the suggested
 	// commands at the original cluster.
 	origin := &model.ForkOrigin{Source: conn.Address().String(), At: start.UnixMilli()}
-	if name := inv.context.name; name != "" {
+	if name := inv.savedContext.name; name != "" {
 		origin.Source = name + " (" + origin.Source + ")"
 	}
 

@@ -179,7 +179,7 @@ func checkHostedLabFlags(inv *invocation) error {
 // lab uses nothing else from that context, but the ban may be meant for this very server.
 func checkHostWritable(inv *invocation) error {
 	var err error
-	if inv.readOnlyByEnv, err = inv.readOnlyVariable(); err != nil {
+	if inv.readOnlyByEnv, err = inv.parseReadOnlyEnv(); err != nil {
 		return err
 	}
 

@@ -99,18 +99,18 @@ func run(ctx context.Context, args []string, streams console) int {
 	root.SetArgs(normalized)
 	executed, err := root.ExecuteContextC(ctx)
 	if err != nil {
-		return reportFailure(executed, args, streams, err)
+		return reportCommandFailure(executed, args, streams, err)
 	}
 	return exitOK
 }
 
-// reportFailure prints a command's error and returns the exit code. If a program reads the output,
+// reportCommandFailure prints a command's error and returns the exit code. If a program reads the output,
 // the error is also written to standard output, in the format that the program expects.
-func reportFailure(c *cobra.Command, args []string, streams console, err error) int {
+func reportCommandFailure(c *cobra.Command, args []string, streams console, err error) int {
 	isCheck := commandName(c) == "check"
 	switch {
 	case wantsJSON(args) || commandName(c) == "watch":
-		err = writeFailure(streams.out, c, err)
+		err = writeJSONFailure(streams.out, c, err)
 	case isCheck:
 		err = writeMonitorFailure(streams.out, args, err)
 	}

@@ -13,7 +13,7 @@ func migrateBackCommand() *cobra.Command {
 		Short: "Roll back a KRaft migration so that a broker is the controller again",
 		Long: `First restart each KRaft broker in ZooKeeper mode with zookeeper.metadata.migration.enable=true. Then stop all KRaft controllers. The command refuses to run until you have done so.
 
-In a single transaction, kstate deletes /controller and /migration and sets the controller epoch higher than any epoch in use. Without the higher epoch, some partitions would reject acks=all writes after the next failure (KAFKA-20488).` + changeDetail,
+In a single transaction, kstate deletes /controller and /migration and sets the controller epoch higher than any epoch in use. Without the higher epoch, some partitions would reject acks=all writes after the next failure (KAFKA-20488).` + planAndConfirmHelp,
 		Annotations: changeExits.annotations(),
 		Example: `  kstate migrate back --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092
   kstate migrate back --clean --zookeeper zk1:2181/kafka --bootstrap-server broker1:9092`,

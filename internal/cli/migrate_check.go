@@ -72,7 +72,7 @@ func runMigrateCheck(inv *invocation) error {
 	if inv.has("json") {
 		err = result.WriteJSON(inv.console.out)
 	} else {
-		err = result.WriteText(inv.console.out, inv.limit(terminalNamesPerLine, defaultNamesPerLine))
+		err = result.WriteText(inv.console.out, inv.listLimit(terminalNamesPerLine, defaultNamesPerLine))
 	}
 	if err != nil {
 		return err

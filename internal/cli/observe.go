@@ -57,7 +57,7 @@ func runObserver(inv *invocation, opt app.ObserveOptions) error {
 	setGCPercent(observerGCPercent)
 
 	opt.Source = inv.text("zookeeper")
-	opt.Context = inv.context.name
+	opt.Context = inv.savedContext.name
 	opt.Journal = journalOptions(inv)
 	opt.Say = inv.notify
 

@@ -75,15 +75,15 @@ var gauges = [...]struct {
 
 // metrics collects the samples for each gauge in the Prometheus text format.
 type metrics struct {
-	cluster string                // the "cluster" label of every series; omitted if empty
-	lines   [len(gauges)][]string // the samples of each gauge
+	clusterLabel string                // the "cluster" label of every series; omitted if empty
+	samples      [len(gauges)][]string // the samples of each gauge
 }
 
 // add records a sample. labelValues must have one value for each of the gauge's labels.
 func (m *metrics) add(g gauge, n int, labelValues ...string) {
 	var labels []string
-	if m.cluster != "" {
-		labels = append(labels, labelPair("cluster", m.cluster))
+	if m.clusterLabel != "" {
+		labels = append(labels, labelPair("cluster", m.clusterLabel))
 	}
 	for i, name := range gauges[g].labels {
 		labels = append(labels, labelPair(name, labelValues[i]))
@@ -93,15 +93,15 @@ func (m *metrics) add(g gauge, n int, labelValues ...string) {
 	if len(labels) > 0 {
 		series += "{" + strings.Join(labels, ",") + "}"
 	}
-	m.lines[g] = append(m.lines[g], fmt.Sprintf("%s %d\n", series, n))
+	m.samples[g] = append(m.samples[g], fmt.Sprintf("%s %d\n", series, n))
 }
 
 // String returns the samples grouped by gauge. It omits gauges without samples.
 func (m *metrics) String() string {
 	var b strings.Builder
 	for i, g := range gauges {
-		if len(m.lines[i]) > 0 {
-			fmt.Fprintf(&b, "# HELP %s %s\n# TYPE %s gauge\n%s", g.name, g.help, g.name, strings.Join(m.lines[i], ""))
+		if len(m.samples[i]) > 0 {
+			fmt.Fprintf(&b, "# HELP %s %s\n# TYPE %s gauge\n%s", g.name, g.help, g.name, strings.Join(m.samples[i], ""))
 		}
 	}
 	return b.String()

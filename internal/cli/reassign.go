@@ -25,7 +25,7 @@ func reassignCommand() *cobra.Command {
 
 With --replace-broker or --replication-factor, kstate chooses the new brokers. It spreads the replicas across racks first, then prefers the brokers with the fewest replicas. No other replicas are moved. If some partitions cannot be reassigned now, kstate lists them as skipped and exits with 2. If you repeat the command while the reassignments are running, kstate waits for them to finish.
 
---list and --verify are read-only. If you also query the brokers, the output shows how much data has been copied and the estimated time remaining. --verify exits with 2 if some partitions do not match the target assignment.` + changeDetail,
+--list and --verify are read-only. If you also query the brokers, the output shows how much data has been copied and the estimated time remaining. --verify exits with 2 if some partitions do not match the target assignment.` + planAndConfirmHelp,
 		Annotations: changeExits.annotations(),
 		Example: `  kstate reassign --topic orders --partition 0 --replicas 4,5 --zookeeper zk1:2181/kafka
   kstate reassign --replace-broker 3 --zookeeper zk1:2181/kafka

@@ -73,7 +73,7 @@ func writeReference(b *strings.Builder, c *cobra.Command) {
 		fmt.Fprintf(b, "\n```sh\n%s\n```\n", strings.ReplaceAll(strings.TrimPrefix(c.Example, "  "), "\n  ", "\n"))
 	}
 	if c.Long != "" {
-		fmt.Fprintf(b, "\n%s\n", strings.TrimSuffix(c.Long, changeDetail))
+		fmt.Fprintf(b, "\n%s\n", strings.TrimSuffix(c.Long, planAndConfirmHelp))
 	}
 	own, links := flagsOf(c), []string{}
 	for _, group := range flagGroups() {

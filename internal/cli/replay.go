@@ -69,7 +69,7 @@ func replayInputFlags() flags {
 // replayInputOptions returns the recording that the flags and the file arguments select.
 func replayInputOptions(inv *invocation, files []string) (replay.PastOptions, error) {
 	opt := replay.PastOptions{
-		Data:          inv.filesNamed(inv.flagValues["zookeeper-data"]),
+		Data:          inv.inputFiles(inv.flagValues["zookeeper-data"]),
 		At:            inv.text("at"),
 		Derive:        inv.has("transitions"),
 		Say:           inv.notify,
@@ -91,9 +91,9 @@ func replayInputOptions(inv *invocation, files []string) (replay.PastOptions, er
 
 	// With --from-state-change-log, the arguments are logs too. Otherwise, their kind is detected.
 	if len(logs) > 0 {
-		opt.Logs = inv.filesNamed(expandPatterns(slices.Concat(logs, files)))
+		opt.Logs = inv.inputFiles(expandPatterns(slices.Concat(logs, files)))
 	} else {
-		opt.Files = inv.filesNamed(expandPatterns(files))
+		opt.Files = inv.inputFiles(expandPatterns(files))
 	}
 	return opt, nil
 }
@@ -156,7 +156,7 @@ func listReplay(inv *invocation, opt replay.PastOptions) error {
 	if opt.Data != nil && !opt.Derive {
 		return listTransactions(inv, opt)
 	}
-	return printLines(inv, opt, func(r *replay.Recording, print func(*replay.Line) error) ([]model.SummaryEntry, error) {
+	return printRecording(inv, opt, func(r *replay.Recording, print func(*replay.Line) error) ([]model.SummaryEntry, error) {
 		return r.LinesAndSummary(r.Span, print)
 	})
 }
@@ -173,11 +173,11 @@ func asReplayUsageError(inv *invocation, err error) error {
 	return err
 }
 
-// A lister calls print for each line that it selects from the recording r. It may also return a summary.
-type lister func(r *replay.Recording, print func(*replay.Line) error) ([]model.SummaryEntry, error)
+// A lineSelector calls print for each line that it selects from the recording r. It may also return a summary.
+type lineSelector func(r *replay.Recording, print func(*replay.Line) error) ([]model.SummaryEntry, error)
 
-// printLines opens a recording and prints the lines that list selects from it.
-func printLines(inv *invocation, opt replay.PastOptions, list lister) error {
+// printRecording opens a recording and prints the lines that list selects from it.
+func printRecording(inv *invocation, opt replay.PastOptions, list lineSelector) error {
 	// The lines are buffered, so a message that was printed at once could appear in the middle of one.
 	var messages messageQueue
 	opt.Say = messages.add

@@ -192,7 +192,7 @@ func (inv *invocation) readPropertiesFile(flag, name string) ([]config.Process, 
 		return processes, nil
 	}
 
-	file, err := config.ParseProperties(inv.file(name))
+	file, err := config.ParseProperties(inv.inputFile(name))
 	processes := []config.Process{{Values: file.Values}}
 	if err == nil && flag == "properties" {
 		processes, err = file.Processes()

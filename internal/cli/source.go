@@ -167,7 +167,7 @@ func zookeeperOptionsFrom(inv *invocation, addressFlag string) (zkwatch.Options,
 		ReadRate:       inv.number("read-rate", 0), // 0 means no limit
 		Gate:           zkwatch.ReadOnly(),
 		ReadOnly:       inv.readOnly(),
-		ClusterID:      inv.context.clusterID,
+		ClusterID:      inv.savedContext.clusterID,
 	}
 
 	servers, err := zkwatch.ParseServers(opt.Servers)
@@ -193,7 +193,7 @@ func openDataDir(inv *invocation) (*source.DataDir, error) {
 		return nil, err
 	}
 	dir, err := untilInterrupted(inv, func() (*source.DataDir, error) {
-		return source.OpenDataDir(inv.filesNamed(inv.flagValues["zookeeper-data"]), inv.text("chroot"), inv.text("at"))
+		return source.OpenDataDir(inv.inputFiles(inv.flagValues["zookeeper-data"]), inv.text("chroot"), inv.text("at"))
 	})
 	if err != nil {
 		return nil, inv.interruptedOr(fmt.Errorf("--zookeeper-data: %w", err))
@@ -316,8 +316,8 @@ func (inv *invocation) uncertainResultError(why string) error {
 	return source.Unknown(errors.New("the readable znodes show no problems, but the check is incomplete: " + why))
 }
 
-// file returns the named file, whose reading shows up as progress. The name - stands for standard input.
-func (inv *invocation) file(name string) userfile.Source {
+// inputFile returns the named file, whose reading shows up as progress. The name - stands for standard input.
+func (inv *invocation) inputFile(name string) userfile.Source {
 	if name != "-" {
 		return userfile.Path(name).Counted(inv.ctx)
 	}
@@ -327,17 +327,17 @@ func (inv *invocation) file(name string) userfile.Source {
 	return userfile.Stream("standard input", inv.console.in).Counted(inv.ctx)
 }
 
-// filesNamed returns the named files, sorted and without duplicates.
-func (inv *invocation) filesNamed(names []string) (files []userfile.Source) {
+// inputFiles returns the named files, sorted and without duplicates.
+func (inv *invocation) inputFiles(names []string) (files []userfile.Source) {
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
-		files = append(files, inv.file(name))
+		files = append(files, inv.inputFile(name))
 	}
 	return files
 }
 
 // parseFileInFlag parses the file that a flag names, such as a reassignment plan.
 func parseFileInFlag[T any](inv *invocation, flag string, parse func(io.Reader) (T, error)) (T, error) {
-	out, err := userfile.Parse(inv.file(inv.text(flag)), limit.Plan, parse)
+	out, err := userfile.Parse(inv.inputFile(inv.text(flag)), limit.Plan, parse)
 	if err != nil {
 		err = source.Tag(errBadFile, fmt.Errorf("--%s %s: %w", flag, inv.text(flag), err))
 	}

@@ -7,8 +7,8 @@ import (
 	"kstate/internal/cluster/source"
 )
 
-// defaultLimit is the usual default of --limit: how many entries of a list the text output shows.
-const defaultLimit = 40
+// defaultListLimit is the usual default of --limit: how many entries of a list the text output shows.
+const defaultListLimit = 40
 
 func stateCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
@@ -49,7 +49,7 @@ func runState(inv *invocation) error {
 	if inv.has("json") {
 		err = result.WriteJSON(inv.console.out)
 	} else {
-		err = result.WriteText(inv.console.out, inv.number("limit", defaultLimit))
+		err = result.WriteText(inv.console.out, inv.number("limit", defaultListLimit))
 	}
 	return loaded.finish(err)
 }

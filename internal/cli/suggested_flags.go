@@ -84,10 +84,10 @@ func settingsArguments(inv *invocation) string {
 // then protect the suggested command too.
 func addressArguments(inv *invocation, from source.Source) string {
 	var arguments string
-	if name := cmp.Or(inv.context.name, inv.text("context")); name != "" {
+	if name := cmp.Or(inv.savedContext.name, inv.text("context")); name != "" {
 		arguments = " --context " + name
 	}
-	if inv.context.name == "" || inv.onCommandLine("zookeeper") {
+	if inv.savedContext.name == "" || inv.onCommandLine("zookeeper") {
 		arguments += " --zookeeper " + from.String()
 	}
 	return arguments

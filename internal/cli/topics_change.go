@@ -21,7 +21,7 @@ func topicsCreateCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
 		Use:         "create TOPIC",
 		Short:       "Create a topic",
-		Long:        "Replicas are spread across the live brokers using Kafka's algorithm. If every broker has a rack, replicas are also spread across racks." + changeDetail,
+		Long:        "Replicas are spread across the live brokers using Kafka's algorithm. If every broker has a rack, replicas are also spread across racks." + planAndConfirmHelp,
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate topics create orders --partitions 6 --replication-factor 3 --zookeeper zk1:2181/kafka`,
 		RunE:        handler(withTopic(createTopic)),
@@ -39,7 +39,7 @@ func topicsAlterCommand() *cobra.Command {
 		Use:               "alter TOPIC",
 		ValidArgsFunction: completeTopics,
 		Short:             "Add partitions to a topic",
-		Long:              "This command cannot change the topic's configuration. --replica-assignment lists only the new partitions, whereas kafka-topics expects the existing ones too." + changeDetail,
+		Long:              "This command cannot change the topic's configuration. --replica-assignment lists only the new partitions, whereas kafka-topics expects the existing ones too." + planAndConfirmHelp,
 		Annotations:       changeExits.annotations(),
 		Example:           `  kstate topics alter orders --partitions 12 --zookeeper zk1:2181/kafka`,
 		RunE:              handler(withTopic(alterTopic)),
@@ -58,7 +58,7 @@ func topicsDeleteCommand() *cobra.Command {
 
 A client that still uses a deleted topic will recreate it if auto.create.topics.enable is on. With --ask-brokers, the plan shows that setting and which consumer groups read the topic.
 
-Use --cancel to stop a stuck deletion and keep the topic. kstate first shows what is left of the topic. The topic's committed consumer offsets are usually gone, and transactions that ended during the deletion may be wrongly committed or aborted. Cancelling also forces a controller election because the current controller still has the deletion queued. If the deletion request was removed from ZooKeeper by hand, add --ask-brokers.` + changeDetail,
+Use --cancel to stop a stuck deletion and keep the topic. kstate first shows what is left of the topic. The topic's committed consumer offsets are usually gone, and transactions that ended during the deletion may be wrongly committed or aborted. Cancelling also forces a controller election because the current controller still has the deletion queued. If the deletion request was removed from ZooKeeper by hand, add --ask-brokers.` + planAndConfirmHelp,
 		Annotations: changeExits.annotations(),
 		Example:     `  kstate topics delete orders --zookeeper zk1:2181/kafka`,
 		RunE:        handler(withTopic(deleteTopics)),

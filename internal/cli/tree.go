@@ -27,7 +27,7 @@ var pasteCommands = []string{"state", "audit", "check", "why", "topics list", "t
 func loadTree(inv *invocation) (*state.Snapshot, error) {
 	name := inv.text("tree")
 	parsed, err := untilInterrupted(inv, func() (*paste.Result, error) {
-		return userfile.Parse(replay.TreeOf(inv.file(name)), limit.Tree, paste.Read)
+		return userfile.Parse(replay.TreeOf(inv.inputFile(name)), limit.Tree, paste.Read)
 	})
 	if errors.Is(err, userfile.ErrDirectory) {
 		return nil, fmt.Errorf("tree file %s: %w; for ZooKeeper's own files, pass --zookeeper-data", name, err)

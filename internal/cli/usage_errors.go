@@ -15,9 +15,9 @@ import (
 
 // This file builds the errors for an unknown command or a bad flag, with a suggestion if there is one.
 
-// usageErrorf returns a usage error that ends with c's synopsis and a pointer to its help. Errors
+// commandUsageErrorf returns a usage error that ends with c's synopsis and a pointer to its help. Errors
 // among the arguments are formatted with errorText.
-func usageErrorf(c *cobra.Command, format string, args ...any) error {
+func commandUsageErrorf(c *cobra.Command, format string, args ...any) error {
 	for i, arg := range args {
 		if err, ok := arg.(error); ok {
 			args[i] = errorText(err)
@@ -112,21 +112,21 @@ func subcommandFor(group *cobra.Command, word string) *cobra.Command {
 // doesn't repeat what follows a "=", because that may be a password.
 func explainFlagError(c *cobra.Command, err error) error {
 	if e, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
-		return usageErrorf(c, "--%s %v", e.GetFlag().Name, e.Unwrap())
+		return commandUsageErrorf(c, "--%s %v", e.GetFlag().Name, e.Unwrap())
 	}
 	if e, ok := errors.AsType[*pflag.ValueRequiredError](err); ok {
-		return usageErrorf(c, "--%s needs a value: %s", e.GetFlag().Name, e.GetFlag().Value.Type())
+		return commandUsageErrorf(c, "--%s needs a value: %s", e.GetFlag().Name, e.GetFlag().Value.Type())
 	}
 
 	flag, _, _ := strings.Cut(unknownFlagIn(err), "=")
 	group, _, _ := strings.Cut(commandName(c), " ")
 	if alternative, ok := flagAlternatives[group][flag]; ok {
-		return usageErrorf(c, "%s has no flag %s: %s", commandName(c), flag, alternative)
+		return commandUsageErrorf(c, "%s has no flag %s: %s", commandName(c), flag, alternative)
 	}
 	if suggestions := suggestFlags(c, flag); len(suggestions) > 0 {
-		return usageErrorf(c, "%s has no flag %s; did you mean --%s?", commandName(c), flag, strings.Join(suggestions, " or --"))
+		return commandUsageErrorf(c, "%s has no flag %s; did you mean --%s?", commandName(c), flag, strings.Join(suggestions, " or --"))
 	}
-	return usageErrorf(c, "%s has no flag %s", commandName(c), flag)
+	return commandUsageErrorf(c, "%s has no flag %s", commandName(c), flag)
 }
 
 // unknownFlagIn returns the flag that the parser did not recognize, with its dashes, or "".

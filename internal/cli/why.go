@@ -21,7 +21,7 @@ import (
 // defaultCauses is how many causes and table rows the text output shows.
 const defaultCauses = 40
 
-const whyDetail = `Each cause is shown with its evidence (the znode's path, version and content) and a remedy. Related audit findings are included. The output also lists anything that cannot be determined from ZooKeeper.`
+const whyHelp = `Each cause is shown with its evidence (the znode's path, version and content) and a remedy. Related audit findings are included. The output also lists anything that cannot be determined from ZooKeeper.`
 
 var whyExits = exitCodeHelp{
 	exitOK:    "nothing is blocked or unavailable; there may be warnings",
@@ -98,7 +98,7 @@ func whySubcommand(spec whySpec) *cobra.Command {
 		Use:               use,
 		ValidArgsFunction: spec.complete,
 		Short:             spec.summary,
-		Long:              whyDetail,
+		Long:              whyHelp,
 		Annotations:       whyExits.annotations(),
 		Example:           example + " --zookeeper zk1:2181/kafka",
 		RunE:              queryHandler(func(inv *invocation) error { return runWhy(inv, spec.kind) }),
