@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"kstate/internal/config/contexts"
 	"kstate/model"
 )
 
@@ -82,6 +83,33 @@ func (v *flagValue) Set(text string) error {
 	}
 	v.values = append(v.values, values...)
 	return nil
+}
+
+// parseFlagValues validates values from a context or a variable, and returns them as the parser
+// would have stored them. A boolean flag that is false has no value. f itself is not changed.
+func parseFlagValues(f *pflag.Flag, values contexts.Values) ([]string, error) {
+	scratch := *valueOf(f)
+	scratch.values = nil
+	if len(values) > 1 && !scratch.repeatable {
+		return nil, errors.New("takes only one value")
+	}
+
+	for _, text := range values {
+		if scratch.placeholder == boolKind {
+			on, err := strconv.ParseBool(text)
+			if err != nil {
+				return nil, errors.New("must be true or false")
+			}
+			if !on {
+				continue
+			}
+			text = "true"
+		}
+		if err := scratch.Set(text); err != nil {
+			return nil, err
+		}
+	}
+	return scratch.values, nil
 }
 
 func newFlag(name, usage string, v flagValue) flags {

@@ -148,7 +148,7 @@ func (inv *invocation) listLimit(onTerminal, elsewhere int) int {
 	return inv.number("limit", elsewhere)
 }
 
-// commandUsageErrorf returns a usage error for this command.
+// usageErrorf returns a usage error for this command.
 func (inv *invocation) usageErrorf(format string, args ...any) error {
 	return commandUsageErrorf(inv.command, format, args...)
 }

@@ -83,7 +83,7 @@ type failureLine struct {
 	What string `json:"what"`
 }
 
-// A alreadyInJSONError wraps an error that has already been written to the JSON output.
+// An alreadyInJSONError wraps an error that has already been written to the JSON output.
 type alreadyInJSONError struct{ error }
 
 func (e *alreadyInJSONError) Unwrap() error { return e.error }
