@@ -152,8 +152,7 @@ func runWhy(inv *invocation, kind model.SubjectKind) error {
 		}
 	}
 
-	loaded := &loadedCluster{cluster: audited.Cluster, name: from.String(), stderr: inv.console.err}
-	untrustworthy := loaded.finish(nil)
+	untrustworthy := reportZnodeErrors(inv.console.err, from.String(), audited.Cluster)
 	switch {
 	case writeErr != nil:
 		return writeErr
