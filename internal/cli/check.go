@@ -1,26 +1,18 @@
 package cli
 
 import (
-	"fmt"
-	"slices"
-	"strings"
-
 	"github.com/spf13/cobra"
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/audit"
-	"kstate/internal/diagnose/leaders"
 	"kstate/internal/diagnose/rules"
-	"kstate/internal/kafka/client"
-	"kstate/internal/ops/migrate"
-	"kstate/internal/util/term"
 	"kstate/model"
 )
 
 // kstate check answers one of two questions: whether the cluster is healthy or, with --if-down,
-// whether some brokers are safe to stop. This file computes the result and prints it as text or
-// JSON. check_monitors.go and check_metrics.go have the formats for Nagios and Prometheus.
+// whether some brokers are safe to stop. This file computes the result, and check_outage.go
+// simulates the stop. check_text.go, check_monitors.go and check_metrics.go print the result.
 
 func checkCommand() *cobra.Command {
 	return withFlags(&cobra.Command{
@@ -132,15 +124,16 @@ func evaluateCheck(inv *invocation) (*checkResult, error) {
 	if result.IfDown, err = simulateOutage(inv, audited); err != nil {
 		return nil, err
 	}
-	if err := result.confirmStopInDualWrite(inv, from); err != nil {
-		return nil, err
-	}
-
 	if result.IfDown != nil {
+		if err := result.confirmStopInDualWrite(inv, from); err != nil {
+			return nil, err
+		}
 		result.Ignored += len(result.IfDown.Ignored)
 	} else if verdict.Healthy == state.Undecided {
 		return nil, undecidedError(inv, result.unread, verdict.Doubt)
 	}
+
+	// A check must not pass on data that may be incomplete or stale.
 	if result.passed() && len(inv.doubts) > 0 {
 		return nil, inv.uncertainResultError(inv.doubts[0])
 	}
@@ -180,174 +173,10 @@ func newCheckResult(audited *audit.Result, verdict *audit.Verdict) *checkResult 
 	return result
 }
 
-// simulateOutage returns the effect of stopping the brokers in --if-down and --if-down-rack, or
-// nil without these flags.
-func simulateOutage(inv *invocation, audited *audit.Result) (*audit.Outage, error) {
-	if inv.has("if-down-rack") {
-		if err := checkRacksKnown(audited.Cluster); err != nil {
-			return nil, err
-		}
-	}
-
-	view := audited.Cluster.View()
-	stopping, err := stoppingBrokers(inv, view)
-	if err != nil || len(stopping) == 0 {
-		return nil, err
-	}
-	outage, err := audited.IfDown(inv.ctx, stopping...)
-	if err != nil {
-		return nil, err
-	}
-
-	if caveat := leaders.RackUnknown(view, stopping); caveat != "" && inv.has("if-down-rack") {
-		outage.Reason += ". " + caveat
-	}
-	return outage, nil
-}
-
-// checkRacksKnown returns an error if a running broker's registration, which has its rack, may be
-// unreadable or missing.
-func checkRacksKnown(cluster *state.Cluster) error {
-	if missing := cluster.Coverage().Unread().CheckFacts(state.Registrations); missing != nil {
-		return fmt.Errorf("cannot tell which brokers are in the rack: %w", missing)
-	}
-	if !cluster.View().KRaft {
-		return nil
-	}
-
-	for _, id := range cluster.View().Assigned() {
-		if !cluster.Lookup(model.BrokerIDPath(id)).Exists {
-			return source.Unknown(fmt.Errorf("cannot tell whether broker %d is in the rack: brokers in KRaft mode are not registered in ZooKeeper. Name the brokers with --if-down", id))
-		}
-	}
-	return nil
-}
-
-// stoppingBrokers returns the brokers in --if-down and --if-down-rack, sorted and without duplicates.
-func stoppingBrokers(inv *invocation, view *model.View) ([]int32, error) {
-	ids := inv.brokers("if-down")
-	if !inv.has("if-down-rack") {
-		return ids, nil
-	}
-
-	inRack, err := leaders.InRack(view, inv.text("if-down-rack"))
-	if err != nil {
-		return nil, source.Tag(source.ErrNotFound, err)
-	}
-	ids = append(ids, inRack...)
-	slices.Sort(ids)
-	return slices.Compact(ids), nil
-}
-
-// confirmStopInDualWrite double-checks a stop that looks safe in ZooKeeper during a migration to
-// KRaft. It queries the brokers that are still in ZooKeeper mode, and marks the stop as unsafe if
-// their responses speak against it.
-func (c *checkResult) confirmStopInDualWrite(inv *invocation, from source.Source) error {
-	cluster := c.audited.Cluster
-	live, _ := from.(source.Live) // the zero value has no prober
-	looksSafe := c.IfDown != nil && c.IfDown.Safe
-	if !looksSafe || live.Brokers == nil || !cluster.View().KRaft {
-		return nil
-	}
-
-	addresses, err := live.Brokers.Addresses(inv.ctx, cluster)
-	if err != nil {
-		return source.Unknown(err)
-	}
-	if addresses == nil { // no broker is in ZooKeeper mode
-		return nil
-	}
-	brokers, err := client.NewReadOnly(addresses, live.Brokers.Channel)
-	if err != nil {
-		return err
-	}
-	defer brokers.Close()
-
-	objection, err := migrate.AgainstAStop(inv.ctx, cluster, brokers, c.IfDown.Brokers)
-	if objection != "" {
-		c.IfDown.Safe = false
-		c.IfDown.Reason = objection
-	}
-	c.BrokersAsked = true
-	return err
-}
-
 // passed reports whether the brokers are safe to stop or, without --if-down, whether the cluster is healthy.
 func (c *checkResult) passed() bool {
 	if c.IfDown != nil {
 		return c.IfDown.Safe
 	}
 	return c.Healthy
-}
-
-// write prints the result in the format that the flags select.
-func (c *checkResult) write(inv *invocation) error {
-	out := inv.console.out
-	line := c.resultLine(inv)
-	switch {
-	case inv.has("json"):
-		return writeJSON(out, c)
-	case inv.text("format") == formatNagios:
-		return c.writeNagios(out, line)
-	case inv.text("format") == formatPrometheus:
-		return c.writeMetrics(out, inv.text("cluster-label"))
-	}
-
-	style := resultStyles[c.nagiosState()]
-	p := term.NewPrinter(out)
-	p.Verdict(style, style.Of(line))
-	return p.Flush()
-}
-
-var resultStyles = [...]term.Style{nagiosOK: term.Good, nagiosWarning: term.Warn, nagiosCritical: term.Bad}
-
-// resultLine returns the result as one line of text, with its caveats.
-func (c *checkResult) resultLine(inv *invocation) string {
-	line := c.headline()
-	if inv.has("ignore") {
-		line += "; " + model.Plural(c.Ignored, "finding") + " ignored"
-	}
-	if c.passed() {
-		return line + c.caveats()
-	}
-
-	if missing := c.unread.CheckFacts(state.AllFacts); missing != nil && !strings.Contains(line, missing.Path) {
-		line += "; there may be other problems: " + missing.Why()
-	}
-	return line
-}
-
-// headline returns the answer to the question that the check was asked.
-func (c *checkResult) headline() string {
-	if outage := c.IfDown; outage != nil {
-		if outage.Safe {
-			return fmt.Sprintf("safe to stop %s: %s", state.NameBrokers(outage.Brokers), outage.Reason)
-		}
-		return fmt.Sprintf("do not stop %s: %s", state.NameBrokers(outage.Brokers), outage.Reason)
-	}
-
-	text := c.Verdict
-	if c.Healthy && !c.BrokersAsked {
-		text += " according to ZooKeeper"
-	}
-	if c.Healthy && c.Assumed != "" {
-		text += ", assuming " + c.Assumed
-	}
-	return text
-}
-
-// caveats returns clauses that say what a check that has passed did not examine.
-func (c *checkResult) caveats() string {
-	var text string
-	if !c.BrokersAsked {
-		if c.IfDown != nil { // querying would help even during a migration; see confirmStopInDualWrite
-			text = "; " + state.NotAsked
-		} else {
-			text = "; " + state.WhyNotAsked(c.audited.Cluster.View())
-		}
-	}
-	if len(c.NotKnown) > 0 {
-		text += "; unknown: " + strings.Join(c.NotKnown, "; ")
-	}
-	return text
 }

@@ -1,0 +1,111 @@
+package cli
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/audit"
+	"kstate/internal/diagnose/leaders"
+	"kstate/internal/kafka/client"
+	"kstate/internal/ops/migrate"
+	"kstate/model"
+)
+
+// This file answers the question of kstate check --if-down and --if-down-rack: whether some brokers
+// are safe to stop together. The stop is simulated on an in-memory copy of the cluster.
+
+// simulateOutage returns the effect of stopping the brokers in --if-down and --if-down-rack, or
+// nil without these flags.
+func simulateOutage(inv *invocation, audited *audit.Result) (*audit.Outage, error) {
+	if inv.has("if-down-rack") {
+		if err := checkRacksKnown(audited.Cluster); err != nil {
+			return nil, err
+		}
+	}
+
+	view := audited.Cluster.View()
+	stopping, err := stoppingBrokers(inv, view)
+	if err != nil || len(stopping) == 0 {
+		return nil, err
+	}
+	outage, err := audited.IfDown(inv.ctx, stopping...)
+	if err != nil {
+		return nil, err
+	}
+
+	if caveat := leaders.RackUnknown(view, stopping); caveat != "" && inv.has("if-down-rack") {
+		outage.Reason += ". " + caveat
+	}
+	return outage, nil
+}
+
+const msgKRaftRackUnknown = "cannot tell whether broker %d is in the rack: brokers in KRaft mode are not registered in ZooKeeper. Name the brokers with --if-down"
+
+// checkRacksKnown returns an error if a running broker's registration, which has its rack, may be
+// unreadable or missing.
+func checkRacksKnown(cluster *state.Cluster) error {
+	if missing := cluster.Coverage().Unread().CheckFacts(state.Registrations); missing != nil {
+		return fmt.Errorf("cannot tell which brokers are in the rack: %w", missing)
+	}
+	if !cluster.View().KRaft {
+		return nil
+	}
+
+	for _, id := range cluster.View().Assigned() {
+		if !cluster.Lookup(model.BrokerIDPath(id)).Exists {
+			return source.Unknown(fmt.Errorf(msgKRaftRackUnknown, id))
+		}
+	}
+	return nil
+}
+
+// stoppingBrokers returns the brokers in --if-down and --if-down-rack, sorted and without duplicates.
+func stoppingBrokers(inv *invocation, view *model.View) ([]int32, error) {
+	ids := inv.brokers("if-down")
+	if !inv.has("if-down-rack") {
+		return ids, nil
+	}
+
+	inRack, err := leaders.InRack(view, inv.text("if-down-rack"))
+	if err != nil {
+		return nil, source.Tag(source.ErrNotFound, err)
+	}
+	ids = append(ids, inRack...)
+	slices.Sort(ids)
+	return slices.Compact(ids), nil
+}
+
+// confirmStopInDualWrite double-checks a stop that looks safe in ZooKeeper during a migration to
+// KRaft. It queries the brokers that are still in ZooKeeper mode, and marks the stop as unsafe if
+// their responses speak against it. c.IfDown must be set.
+func (c *checkResult) confirmStopInDualWrite(inv *invocation, from source.Source) error {
+	cluster := c.audited.Cluster
+	live, _ := from.(source.Live) // the zero value has no prober
+	canQueryBrokers := live.Brokers != nil
+	if !c.IfDown.Safe || !canQueryBrokers || !cluster.View().KRaft {
+		return nil
+	}
+
+	addresses, err := live.Brokers.Addresses(inv.ctx, cluster)
+	if err != nil {
+		return source.Unknown(err)
+	}
+	if addresses == nil { // no broker is in ZooKeeper mode
+		return nil
+	}
+	brokers, err := client.NewReadOnly(addresses, live.Brokers.Channel)
+	if err != nil {
+		return err
+	}
+	defer brokers.Close()
+
+	objection, err := migrate.AgainstAStop(inv.ctx, cluster, brokers, c.IfDown.Brokers)
+	if objection != "" {
+		c.IfDown.Safe = false
+		c.IfDown.Reason = objection
+	}
+	c.BrokersAsked = true
+	return err
+}

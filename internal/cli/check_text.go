@@ -1,0 +1,85 @@
+package cli
+
+import (
+	"fmt"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/util/term"
+	"kstate/model"
+)
+
+// This file prints the result of kstate check. As text, the result is one line: a headline such as
+// "safe to stop broker 3: ...", followed by caveats.
+
+// write prints the result in the format that the flags select.
+func (c *checkResult) write(inv *invocation) error {
+	out := inv.console.out
+	line := c.resultLine(inv)
+	switch {
+	case inv.has("json"):
+		return writeJSON(out, c)
+	case inv.text("format") == formatNagios:
+		return c.writeNagios(out, line)
+	case inv.text("format") == formatPrometheus:
+		return c.writeMetrics(out, inv.text("cluster-label"))
+	}
+
+	style := resultStyles[c.nagiosState()]
+	p := term.NewPrinter(out)
+	p.Verdict(style, style.Of(line))
+	return p.Flush()
+}
+
+var resultStyles = [...]term.Style{nagiosOK: term.Good, nagiosWarning: term.Warn, nagiosCritical: term.Bad}
+
+// resultLine returns the result as one line of text, with its caveats.
+func (c *checkResult) resultLine(inv *invocation) string {
+	line := c.headline()
+	if inv.has("ignore") {
+		line += "; " + model.Plural(c.Ignored, "finding") + " ignored"
+	}
+	if c.passed() {
+		return line + c.caveats()
+	}
+
+	if missing := c.unread.CheckFacts(state.AllFacts); missing != nil && !strings.Contains(line, missing.Path) {
+		line += "; there may be other problems: " + missing.Why()
+	}
+	return line
+}
+
+// headline returns the answer to the question that the check was asked.
+func (c *checkResult) headline() string {
+	if outage := c.IfDown; outage != nil {
+		if outage.Safe {
+			return fmt.Sprintf("safe to stop %s: %s", state.NameBrokers(outage.Brokers), outage.Reason)
+		}
+		return fmt.Sprintf("do not stop %s: %s", state.NameBrokers(outage.Brokers), outage.Reason)
+	}
+
+	text := c.Verdict
+	if c.Healthy && !c.BrokersAsked {
+		text += " according to ZooKeeper"
+	}
+	if c.Healthy && c.Assumed != "" {
+		text += ", assuming " + c.Assumed
+	}
+	return text
+}
+
+// caveats returns clauses that say what a check that has passed did not examine.
+func (c *checkResult) caveats() string {
+	var text string
+	if !c.BrokersAsked {
+		if c.IfDown != nil { // querying would help even during a migration; see confirmStopInDualWrite
+			text = "; " + state.NotAsked
+		} else {
+			text = "; " + state.WhyNotAsked(c.audited.Cluster.View())
+		}
+	}
+	if len(c.NotKnown) > 0 {
+		text += "; unknown: " + strings.Join(c.NotKnown, "; ")
+	}
+	return text
+}
