@@ -2,9 +2,7 @@ package cli
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"strings"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
@@ -13,8 +11,13 @@ import (
 	"kstate/model"
 )
 
-// terminalLimit is the default length of each list in a preview on a terminal. A pipe gets everything.
-const terminalLimit = 10
+const (
+	// defaultPreviewRows is the default length of each list on a terminal. A pipe gets everything.
+	defaultPreviewRows = 10
+
+	// maxNamesInCaveat limits the partitions or znodes that one sentence names, whatever --limit says.
+	maxNamesInCaveat = 10
+)
 
 // A previewPrinter prints the results of kstate elect preview as text. The output begins with the
 // overall outcome. It then lists the leader counts by broker, the partitions that get a new leader,
@@ -24,16 +27,26 @@ type previewPrinter struct {
 	cluster *state.Cluster // as it is before the elections
 	limit   int            // the maximum length of each list, or noLimit
 
-	// results[i] is the effect of elections[i]. Both are in natural order of their partitions.
-	elections []whatif.Election
-	results   []model.PreviewResult
-	summary   model.ElectionPreview
+	previews []previewedElection // in natural order of their partitions
+	summary  model.ElectionPreview
+}
+
+func newPreviewPrinter(inv *invocation, elections []whatif.Election, cluster *state.Cluster) *previewPrinter {
+	previews, summary := compareWithCluster(elections, cluster.View())
+	return &previewPrinter{
+		Printer:  term.NewPrinter(inv.console.out),
+		cluster:  cluster,
+		limit:    inv.listLimit(defaultPreviewRows, noLimit),
+		previews: previews,
+		summary:  summary,
+	}
 }
 
 // write prints the whole preview. risky lists the assumptions that could hide a loss of data.
 func (p *previewPrinter) write(strategy model.Strategy, risky []whatif.RiskyAssumption) error {
 	p.printOutcome(risky)
-	p.Line(term.Faint.Sprintf("Preview: %s election, %s. Nothing was changed.", strategy, model.Plural(len(p.elections), "partition")))
+	partitions := model.Plural(len(p.previews), "partition")
+	p.Line(term.Faint.Sprintf("Preview: %s election, %s. Nothing was changed.", strategy, partitions))
 	if strategy == model.PreferredStrategy {
 		p.suggestReordering()
 	}
@@ -45,9 +58,9 @@ func (p *previewPrinter) write(strategy model.Strategy, risky []whatif.RiskyAssu
 	p.printUnchanged(model.NotNeeded, term.Plain, "no election needed")
 
 	// For a single partition, there is room to explain each replica even if nothing changes.
-	if len(p.elections) == 1 && p.summary.Tally.Changes() == 0 {
+	if len(p.previews) == 1 && p.summary.Tally.Changes() == 0 {
 		p.Section("replicas:")
-		for _, candidate := range p.elections[0].Candidates {
+		for _, candidate := range p.previews[0].election.Candidates {
 			p.Line(term.Plain.Of("  " + candidate.String()))
 		}
 	}
@@ -56,81 +69,19 @@ func (p *previewPrinter) write(strategy model.Strategy, risky []whatif.RiskyAssu
 	return p.Flush()
 }
 
-// newPreviewPrinter sorts the elections in place, and works out their effects.
-func newPreviewPrinter(inv *invocation, elections []whatif.Election, cluster *state.Cluster) *previewPrinter {
-	slices.SortFunc(elections, func(a, b whatif.Election) int {
-		if a.Partition.Topic == b.Partition.Topic {
-			return a.Partition.Compare(b.Partition)
-		}
-		return term.NaturalOrder(a.Partition.Topic, b.Partition.Topic)
-	})
-
-	p := &previewPrinter{
-		Printer:   term.NewPrinter(inv.console.out),
-		cluster:   cluster,
-		limit:     inv.listLimit(terminalLimit, noLimit),
-		elections: elections,
-		results:   make([]model.PreviewResult, len(elections)),
-	}
-	for i := range elections {
-		p.results[i] = previewResult(&elections[i], cluster.View())
-	}
-	p.summary.Summarize(cluster.View(), p.results)
-	return p
-}
-
-// previewResult compares an election on the copy with the real cluster. A partition also counts as
-// changed if it already got its leader when the copy's controller took over.
-func previewResult(e *whatif.Election, view *model.View) model.PreviewResult {
-	r := model.PreviewResult{TopicPartition: e.Partition, OldLeader: model.NoLeader}
-	if partition := view.Partition(e.Partition); partition != nil {
-		r.OldLeader = partition.Leader()
-	}
-	r.Verdict.Unclean = e.Unclean || (e.Pending != nil && e.Pending.LosesRecords)
-
-	switch {
-	case e.Leader != nil:
-		r.Verdict.Leader = *e.Leader
-	case e.Pending != nil:
-		r.Verdict.Leader = e.Pending.Leader
-	case *e.Error == model.ErrElectionNotNeeded.String():
-		r.Error = model.ErrElectionNotNeeded
-	default:
-		r.Error = model.ErrUnknownServerError // all other errors have the same effect
-		r.Why = describeObstacles(e)
-	}
-	return r
-}
-
-// describeObstacles says why an election has failed. Partitions that fail for the same reason get
-// the same text, so that they can be grouped by it.
-func describeObstacles(e *whatif.Election) string {
-	text := e.Reason
-	if *e.Error == model.ErrEligibleLeadersNotAvailable.String() {
-		for _, candidate := range e.Candidates {
-			if obstacle := candidate.Obstacle(); !strings.Contains(text, obstacle) {
-				text += "; " + obstacle
-			}
-		}
-	}
-
-	text = strings.TrimPrefix(text, "; ")
-	return strings.TrimSpace(text + " (" + *e.Error + ")")
-}
-
 // printOutcome prints how many leaders change and whether that is safe, followed by the assumptions
 // on which the safety depends.
 func (p *previewPrinter) printOutcome(risky []whatif.RiskyAssumption) {
 	notAdvised := 0
-	for i := range p.elections {
-		e := &p.elections[i]
+	for _, preview := range p.previews {
+		e := preview.election
 		if e.NotAdvised != "" || (e.Pending != nil && e.Pending.NotAdvised != "") {
 			notAdvised++
 		}
 	}
 	var unclean []model.TopicPartition
-	for _, i := range p.indexesWith(model.ChangesUncleanly) {
-		unclean = append(unclean, p.results[i].TopicPartition)
+	for _, preview := range p.withEffect(model.ChangesUncleanly) {
+		unclean = append(unclean, preview.result.TopicPartition)
 	}
 
 	tally := p.summary.Tally
@@ -158,7 +109,7 @@ func (p *previewPrinter) printOutcome(risky []whatif.RiskyAssumption) {
 
 	for _, r := range risky {
 		p.Line(term.Warn.Sprintf("Assuming %s. Otherwise, the controller's next election will lose records from %s.",
-			r.Assumption, model.FirstOf(r.Lost, terminalLimit, ", ")))
+			r.Assumption, model.FirstOf(r.Lost, maxNamesInCaveat, ", ")))
 	}
 }
 
@@ -170,9 +121,9 @@ func (p *previewPrinter) suggestReordering() {
 		p.Line(term.Warn.Of("Warning: "+warning+". To even it out instead, run "), term.Command.Of("kstate elect balance"))
 	}
 
-	for i := range p.elections {
+	for _, preview := range p.previews {
 		// Examine each topic once, at its first partition, provided that its assignment is known.
-		tp := p.elections[i].Partition
+		tp := preview.election.Partition
 		if tp.Partition != 0 || p.cluster.CheckTopicFacts(tp.Topic, state.Assignments) != nil {
 			continue
 		}
@@ -211,21 +162,22 @@ func (p *previewPrinter) printLeaderCounts() {
 
 // printChanges lists the partitions that get another leader, starting with the harmful changes.
 func (p *previewPrinter) printChanges() {
-	changed := slices.Concat(p.indexesWith(model.ChangesUncleanly), p.indexesWith(model.ChangesLeader))
+	changed := slices.Concat(p.withEffect(model.ChangesUncleanly), p.withEffect(model.ChangesLeader))
 	if len(changed) == 0 {
 		return
 	}
-	isHarmless := func(i int) bool { return !p.results[i].Verdict.Unclean && p.elections[i].NotAdvised == "" }
-	slices.SortStableFunc(changed, func(a, b int) int { return term.TrueLast(isHarmless(a), isHarmless(b)) })
+	slices.SortStableFunc(changed, func(a, b previewedElection) int {
+		return term.TrueLast(a.isHarmless(), b.isHarmless())
+	})
 
 	shown := term.First(changed, p.limit)
 	table := term.NewTable("partition", "leader", "isr", "why")
-	for _, i := range shown {
-		result := &p.results[i]
-		election := &p.elections[i]
+	for _, preview := range shown {
+		result := &preview.result
+		election := preview.election
 
 		style := term.Plain
-		if !isHarmless(i) {
+		if !preview.isHarmless() {
 			style = term.Removed
 		}
 		isr := "-"
@@ -244,34 +196,6 @@ func (p *previewPrinter) printChanges() {
 	p.More(len(changed) - len(shown))
 }
 
-// changeText describes the data that a change of leader would lose, and the candidates for leader.
-func changeText(e *whatif.Election) string {
-	var text string
-	candidates := e.Candidates
-	notAdvised := e.NotAdvised
-	if pending := e.Pending; pending != nil {
-		candidates = pending.Candidates
-		notAdvised = pending.NotAdvised
-
-		text = fmt.Sprintf("currently leaderless. The controller's next election will pick broker %d", pending.Leader)
-		if pending.LosesRecords {
-			text += ", which is not in sync, so any records it is missing will be LOST"
-		}
-		text += pending.Prospect.Text()
-	} else if e.Unclean {
-		text = "unclean: any records it is missing will be lost"
-	}
-	text += e.Prospect.Text()
-
-	for _, candidate := range candidates {
-		if candidate.Unfit == notAdvised { // the text already gives this reason
-			candidate.Unfit = ""
-		}
-		text += "; " + candidate.String()
-	}
-	return strings.TrimPrefix(text, "; ")
-}
-
 // printUnchanged lists the partitions with an effect that keeps their leader, grouped by reason.
 func (p *previewPrinter) printUnchanged(effect model.ElectionEffect, style term.Style, title string) {
 	hasOtherEffect := func(g model.PreviewGroup) bool { return g.Effect != effect }
@@ -280,8 +204,8 @@ func (p *previewPrinter) printUnchanged(effect model.ElectionEffect, style term.
 		return
 	}
 	partitionsByReason := map[string][]model.TopicPartition{}
-	for _, i := range p.indexesWith(effect) {
-		r := &p.results[i]
+	for _, preview := range p.withEffect(effect) {
+		r := &preview.result
 		partitionsByReason[r.Why] = append(partitionsByReason[r.Why], r.TopicPartition)
 	}
 
@@ -318,10 +242,11 @@ func (p *previewPrinter) printUnchanged(effect model.ElectionEffect, style term.
 func (p *previewPrinter) printCaveats() {
 	view := p.cluster.View()
 	switch {
-	case p.cluster.Pasted():
+	case p.cluster.Pasted(): // the input is another tool's output, which may not list the live brokers
 		p.Line()
-		if absent := model.Without(view.Assigned(), view.Live()); view.Unlisted && len(absent) > 0 {
-			p.Line(term.Faint.Of("Assuming " + state.NameBrokers(absent) + " cannot lead."))
+		notSeenLive := model.Without(view.Assigned(), view.Live())
+		if view.Unlisted && len(notSeenLive) > 0 {
+			p.Line(term.Faint.Of("Assuming " + state.NameBrokers(notSeenLive) + " cannot lead."))
 		}
 	case p.summary.Tally.Changes() > 0 && !p.cluster.BrokerAnswers().Asked():
 		p.Line()
@@ -333,13 +258,13 @@ func (p *previewPrinter) printCaveats() {
 	}
 }
 
-// indexesWith returns the indexes of the results that have the given effect.
-func (p *previewPrinter) indexesWith(effect model.ElectionEffect) []int {
-	var indexes []int
-	for i := range p.results {
-		if p.results[i].Effect() == effect {
-			indexes = append(indexes, i)
+// withEffect returns the elections that have the given effect.
+func (p *previewPrinter) withEffect(effect model.ElectionEffect) []previewedElection {
+	var matching []previewedElection
+	for _, preview := range p.previews {
+		if preview.result.Effect() == effect {
+			matching = append(matching, preview)
 		}
 	}
-	return indexes
+	return matching
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 
 	"github.com/spf13/cobra"
 
@@ -85,13 +84,6 @@ func electListed(inv *invocation, strategy model.Strategy) error {
 	})
 }
 
-// electionFileFlagName is the same as in kafka-leader-election.
-const electionFileFlagName = "path-to-json-file"
-
-func electionFileFlag() flags {
-	return fileFlag(electionFileFlagName, "FILE", "read the partitions from this file, in kafka-leader-election format (-: standard input)")
-}
-
 // batchingHelp is a paragraph in the help of the commands that elect leaders or reorder replicas.
 const batchingHelp = `
 
@@ -112,26 +104,4 @@ func paceOf(inv *invocation) leaders.Pace {
 		BatchSize: inv.number("batch-size", 0), // 0 selects the default for the kind of change
 		Pause:     inv.duration("pause", leaders.DefaultPause),
 	}
-}
-
-func partitionsFlag() flags {
-	return commaSeparated(intFlag("partition", "N", 0, unbounded, "only these partitions of the topic"))
-}
-
-// partitionsOf returns the numbers in --partition, sorted and without duplicates.
-func partitionsOf(inv *invocation) (partitions []int32) {
-	for _, text := range inv.flagValues["partition"] {
-		n, _ := strconv.Atoi(text) // the flag has already checked its value
-		partitions = append(partitions, int32(n))
-	}
-	slices.Sort(partitions)
-	return slices.Compact(partitions)
-}
-
-func strategyNames() []string {
-	var names []string
-	for _, strategy := range model.Strategies {
-		names = append(names, strategy.String())
-	}
-	return names
 }

@@ -1,0 +1,101 @@
+package cli
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"kstate/internal/ops/toolfile"
+	"kstate/model"
+)
+
+// kstate elect preview and kstate elect run select their strategy and their partitions with the same
+// flags. This file declares and reads those flags.
+
+// electionStrategy returns the strategy for kstate elect preview or kstate elect run, once it has
+// checked the flags that select the partitions.
+func electionStrategy(inv *invocation) (model.Strategy, error) {
+	if err := checkElectionScope(inv); err != nil {
+		return 0, err
+	}
+
+	if !inv.has("strategy") {
+		if inv.has("leader") { // the named leader is elected even if it is not in sync
+			return model.OfflineUncleanStrategy, nil
+		}
+		return model.PreferredStrategy, nil
+	}
+	strategy, err := model.ParseStrategy(inv.text("strategy"))
+	if err != nil {
+		return 0, inv.usageErrorf("--strategy: %v", err)
+	}
+	return strategy, nil
+}
+
+// checkElectionScope checks that the flags name a cluster and select its partitions in one way.
+// If both are missing, the error says so at once.
+func checkElectionScope(inv *invocation) error {
+	var missing []string
+	if !inv.hasAny("all", "topic", electionFileFlagName) {
+		missing = append(missing, "which partitions? Pass --all or --topic")
+	}
+
+	// checkOneSource has a better message for a command line with only --bootstrap-server.
+	if inv.accepts("tree") && countSourceFlags(inv) == 0 && !inv.has("bootstrap-server") {
+		missing = append(missing, whichCluster)
+	}
+
+	switch {
+	case len(missing) > 0:
+		return inv.usageErrorf("%s", strings.Join(missing, "; "))
+	case inv.has("all") && inv.has("topic"):
+		return inv.usageErrorf("which partitions? Pass only one of --all and --topic")
+	case inv.has(electionFileFlagName) && inv.hasAny("all", "topic", "leader"):
+		return inv.usageErrorf("--%s names the partitions; omit --all, --topic and --leader", electionFileFlagName)
+	case inv.has("partition") && !inv.has("topic"):
+		return inv.usageErrorf("--partition needs --topic")
+	}
+	return nil
+}
+
+// namedPartitions returns the partitions that the flags list individually. It returns nil if the
+// flags select a whole topic or the whole cluster.
+func namedPartitions(inv *invocation) ([]model.TopicPartition, error) {
+	if inv.has(electionFileFlagName) {
+		return parseFileInFlag(inv, electionFileFlagName, toolfile.ReadElection)
+	}
+	var named []model.TopicPartition
+	for _, n := range partitionsOf(inv) {
+		named = append(named, model.TP(inv.text("topic"), n))
+	}
+	return named, nil
+}
+
+// electionFileFlagName is the same as in kafka-leader-election.
+const electionFileFlagName = "path-to-json-file"
+
+func electionFileFlag() flags {
+	return fileFlag(electionFileFlagName, "FILE", "read the partitions from this file, in kafka-leader-election format (-: standard input)")
+}
+
+func partitionsFlag() flags {
+	return commaSeparated(intFlag("partition", "N", 0, unbounded, "only these partitions of the topic"))
+}
+
+// partitionsOf returns the numbers in --partition, sorted and without duplicates.
+func partitionsOf(inv *invocation) (partitions []int32) {
+	for _, text := range inv.flagValues["partition"] {
+		n, _ := strconv.Atoi(text) // the flag has already checked its value
+		partitions = append(partitions, int32(n))
+	}
+	slices.Sort(partitions)
+	return slices.Compact(partitions)
+}
+
+func strategyNames() []string {
+	var names []string
+	for _, strategy := range model.Strategies {
+		names = append(names, strategy.String())
+	}
+	return names
+}
