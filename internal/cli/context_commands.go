@@ -15,7 +15,7 @@ import (
 )
 
 // This file has the subcommands of kstate context. The two that connect to a cluster, save and
-// test, are implemented in context_save.go.
+// test, are in context_save.go and context_verify.go.
 
 func contextCommand() *cobra.Command {
 	list := contextListCommand()
