@@ -2,12 +2,10 @@ package cli
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
 	"kstate/engine"
-	"kstate/internal/cluster/source"
 	"kstate/internal/config"
 	"kstate/internal/kafka/security"
 )
@@ -33,6 +31,15 @@ func overrideFlag() flags {
 	return repeated(stringFlag("override", "KEY=VALUE", "set a broker config, overriding --properties"))
 }
 
+// The messages for a file in --properties that lacks what kstate needs.
+const (
+	msgNoRelevantSettings = "--properties %s is not a broker's server.properties: it has none of the configs that affect the result, so those are still unknown"
+	msgKRaftProperties    = "--properties %s is for a KRaft node: it sets process.roles and has no zookeeper.connect. " +
+		"kstate can't read a live cluster without ZooKeeper, but audit, why and state accept the output of kafka-topics --describe with --tree FILE. " +
+		"If the cluster is still migrating, pass --zookeeper"
+	msgNoConnectSetting = "which cluster? --properties %s has no zookeeper.connect. Pass a broker's server.properties, or --zookeeper"
+)
+
 // analysisSettings returns the settings for analyzing a cluster, or nil without the flags. It warns
 // if --properties has none of the settings that matter.
 func analysisSettings(inv *invocation) (*config.Broker, error) {
@@ -43,7 +50,7 @@ func analysisSettings(inv *invocation) (*config.Broker, error) {
 
 	name := inv.text("properties")
 	fileValues := inv.fileCache.properties[name][0].Values // mergedSettings has cached the file
-	warning := "--properties " + name + " is not a broker's server.properties: it has none of the configs that affect the result, so those are still unknown"
+	warning := fmt.Sprintf(msgNoRelevantSettings, name)
 	if !config.HasSettings(fileValues) {
 		// The file may have the settings in a format that kstate can't read.
 		inv.reportDoubt(warning + ". " + config.GiveSettings)
@@ -65,7 +72,8 @@ func connectionSettings(inv *invocation) (*config.Broker, security.Settings, err
 			return nil, security.Settings{}, err
 		}
 		_, hasAddress := inFile.Lookup(config.ZooKeeperConnect)
-		if hasAddress || broker == nil {
+		isFirstFile := broker == nil
+		if hasAddress || isFirstFile {
 			broker = inFile
 			origins = []string{name}
 		}
@@ -148,11 +156,9 @@ func (inv *invocation) addAddressFromSettings() error {
 		return nil
 	}
 	if broker.IsKRaft() {
-		return inv.usageErrorf("--properties %s is for a KRaft node: it sets process.roles and has no zookeeper.connect. "+
-			"kstate can't read a live cluster without ZooKeeper, but audit, why and state accept the output of kafka-topics --describe with --tree FILE. "+
-			"If the cluster is still migrating, pass --zookeeper", inv.text("properties"))
+		return inv.usageErrorf(msgKRaftProperties, inv.text("properties"))
 	}
-	return inv.usageErrorf("which cluster? --properties %s has no zookeeper.connect. Pass a broker's server.properties, or --zookeeper", inv.text("properties"))
+	return inv.usageErrorf(msgNoConnectSetting, inv.text("properties"))
 }
 
 // mergedSettings merges the files in --properties and then --override. Later values win.
@@ -166,110 +172,6 @@ func mergedSettings(inv *invocation) (*config.Broker, error) {
 		merged = inFile.Over(merged)
 	}
 	return addOverridesAndValidate(inv, merged)
-}
-
-// settingsInFile returns the settings in the file that flag names, with their config providers resolved.
-// If the file describes several containers, config.OneBroker picks one, or fails if they disagree.
-func settingsInFile(inv *invocation, flag, name string) (*config.Broker, error) {
-	processes, err := inv.readPropertiesFile(flag, name)
-	if err != nil {
-		return nil, err
-	}
-
-	origin := "--" + flag + " " + name
-	broker, err := config.OneBroker(processes)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", origin, err)
-	}
-	return config.OfFile(origin, broker.Values), nil
-}
-
-// readPropertiesFile reads and caches a properties file that flag names. It returns the settings of at
-// least one process. There can be several only for --properties, whose file may instead list the
-// environment variables of containers.
-func (inv *invocation) readPropertiesFile(flag, name string) ([]config.Process, error) {
-	if processes, ok := inv.fileCache.properties[name]; ok {
-		return processes, nil
-	}
-
-	file, err := config.ParseProperties(inv.inputFile(name))
-	processes := []config.Process{{Values: file.Values}}
-	if err == nil && flag == "properties" {
-		processes, err = file.Processes()
-	}
-	if err != nil {
-		return nil, source.Tag(errBadFile, fmt.Errorf("--%s %s: %w", flag, name, err))
-	}
-
-	if inv.fileCache.properties == nil {
-		inv.fileCache.properties = map[string][]config.Process{}
-	}
-	inv.fileCache.properties[name] = processes
-
-	for _, setting := range file.Swallowed {
-		inv.notify(fmt.Sprintf("--%s %s: %s in line %d has no effect, in Kafka either: the line before it ends with a backslash, which joins the two",
-			flag, name, setting.Name, setting.Line))
-	}
-	for _, process := range processes {
-		inv.warnMisspelledSettings(flag, name, process)
-	}
-	return processes, nil
-}
-
-// warnMisspelledSettings warns about each key that resembles a setting that the process lacks.
-func (inv *invocation) warnMisspelledSettings(flag, name string, process config.Process) {
-	for _, key := range slices.Sorted(maps.Keys(process.Values)) {
-		corrected := config.Meant(key)
-		if _, alsoSet := process.Values[corrected]; corrected != "" && !alsoSet {
-			inv.notify(fmt.Sprintf("--%s %s: %s is not a known setting, so it has no effect; did you mean %s?", flag, name, key, corrected))
-		}
-	}
-}
-
-// addOverridesAndValidate is like addOverrides, but also validates all the resulting settings.
-func addOverridesAndValidate(inv *invocation, broker *config.Broker) (*config.Broker, error) {
-	broker, err := addOverrides(inv, broker)
-	if err != nil {
-		return nil, err
-	}
-	if err := broker.Check(); err != nil {
-		return nil, inv.usageErrorf("%v", err)
-	}
-	return broker, nil
-}
-
-// addOverrides returns the broker's settings with --override applied.
-func addOverrides(inv *invocation, broker *config.Broker) (*config.Broker, error) {
-	for _, override := range inv.flagValues["override"] {
-		key, value, isPair := strings.Cut(override, "=")
-		key = strings.TrimSpace(key)
-		if !isPair || key == "" {
-			// A password may follow a colon or a space, so the error repeats only what precedes them.
-			firstWord, _, _ := strings.Cut(strings.ReplaceAll(key, ":", " "), " ")
-			return nil, inv.usageErrorf("--override %s...: must be KEY=VALUE", firstWord)
-		}
-		broker = broker.With(config.OverrideSource, key, value)
-	}
-	return broker, nil
-}
-
-// warnUnknownOverrides warns about keys in --override that Kafka doesn't know. They aren't errors,
-// because they may belong to a plugin.
-func (inv *invocation) warnUnknownOverrides() {
-	for _, override := range inv.flagValues["override"] {
-		key, _, isPair := strings.Cut(override, "=")
-		key = strings.TrimSpace(key)
-		mayHoldPassword := strings.ContainsAny(key, ": ")
-		if !isPair || key == "" || config.Knows(key) || mayHoldPassword {
-			continue
-		}
-
-		text := "--override " + key + ": not a known broker setting, so it has no effect"
-		if corrected := config.Meant(key); corrected != "" {
-			text += "; did you mean " + corrected + "?"
-		}
-		inv.notify(text)
-	}
 }
 
 // fixFlag returns the flag that selects which known bugs of Kafka's controller to fix. readFixes reads it.
