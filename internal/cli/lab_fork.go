@@ -26,7 +26,7 @@ func forkFlags() flags {
 	for _, f := range zookeeperFlags() {
 		switch f.Name {
 		case "zookeeper":
-			// The address is in --fork. The lab's own --zookeeper means something else.
+			continue // the address is in --fork, and the lab's own --zookeeper means something else
 		case "context":
 			adapted = append(adapted, contextFlag("start from a copy of this context's cluster, as with --fork")...)
 		case "read-rate":

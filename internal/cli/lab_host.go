@@ -17,13 +17,22 @@ import (
 	"kstate/internal/lab/hosted"
 	"kstate/internal/util/shell"
 	"kstate/internal/util/term"
-	"kstate/model"
 	"kstate/zkwatch"
 )
 
 // This file has kstate lab --zookeeper, which runs the lab under a new chroot on an existing
 // ZooKeeper server, called the host. Because that writes to the server, only the command line can
-// select it, and no variable, context or file. The hints that suggest such a lab are here too.
+// select it, and no variable, context or file.
+
+// The messages about a host that the lab can't use, or that an earlier lab has used.
+const (
+	msgHostNeedsLogin  = "ZooKeeper %s %w, and the lab's simulated brokers have no login. Leave out --zookeeper to use the built-in one"
+	msgHostIsSecured   = "--%s: the lab's simulated brokers have neither TLS nor a login, so --zookeeper needs a server that asks for neither"
+	msgHostWithContext = "pass --zookeeper or --context, not both: --context copies a cluster into the built-in ZooKeeper"
+	msgHostWithChroot  = "--zookeeper: leave out the chroot, because the lab makes its own. To look at the cluster there:\n" +
+		"  kstate observe --zookeeper %s\nTo practise on a copy of it:\n  kstate lab --fork %[1]s"
+	msgAbandonedLab = "%s has no controller and no broker, so it seems to be left from a lab that was killed. %s"
+)
 
 // runOnHost creates a chroot on the host, runs a lab in it, and removes it again.
 func runOnHost(inv *invocation, opt app.LabOptions) error {
@@ -61,8 +70,7 @@ func connectToHost(inv *invocation) (*hosted.Chroot, error) {
 	doneConnecting()
 
 	if errors.Is(err, zkwatch.ErrLoginRequired) {
-		err = fmt.Errorf("ZooKeeper %s %w, and the lab's simulated brokers have no login. Leave out --zookeeper to use the built-in one",
-			address, zkwatch.ErrLoginRequired)
+		err = fmt.Errorf(msgHostNeedsLogin, address, zkwatch.ErrLoginRequired)
 	}
 	if err != nil {
 		return nil, inv.interruptedOr(source.DialError(err))
@@ -104,7 +112,7 @@ func warnOfAbandonedLabs(inv *invocation, chroot *hosted.Chroot) {
 	abandoned, err := chroot.Abandoned(inv.ctx)
 	warnIfError(inv, err)
 	for _, other := range abandoned {
-		inv.notify(other.Chroot + " has no controller and no broker, so it seems to be left from a lab that was killed. " + hosted.HowToRemove(other))
+		inv.notify(fmt.Sprintf(msgAbandonedLab, other.Chroot, hosted.HowToRemove(other)))
 	}
 }
 
@@ -147,12 +155,12 @@ func checkHostedLabFlags(inv *invocation) error {
 			// It applies to the host too.
 		case "context":
 			if inv.hasContextFlag() { // --context none is allowed
-				return inv.usageErrorf("pass --zookeeper or --context, not both: --context copies a cluster into the built-in ZooKeeper")
+				return inv.usageErrorf(msgHostWithContext)
 			}
 		case "read-rate":
 			return inv.usageErrorf("--read-rate needs --fork")
 		default:
-			return inv.usageErrorf("--%s: the lab's simulated brokers have neither TLS nor a login, so --zookeeper needs a server that asks for neither", f.Name)
+			return inv.usageErrorf(msgHostIsSecured, f.Name)
 		}
 	}
 
@@ -161,8 +169,7 @@ func checkHostedLabFlags(inv *invocation) error {
 		return inv.usageErrorf("--zookeeper: %v", err)
 	}
 	if address.Chroot != "" {
-		return inv.usageErrorf("--zookeeper: leave out the chroot, because the lab makes its own. To look at the cluster there:\n"+
-			"  kstate observe --zookeeper %s\nTo practise on a copy of it:\n  kstate lab --fork %[1]s", shell.Word(address.String()))
+		return inv.usageErrorf(msgHostWithChroot, shell.Word(address.String()))
 	}
 
 	brokers := inv.number("brokers", defaultLabBrokers)
@@ -194,80 +201,4 @@ func checkHostWritable(inv *invocation) error {
 		}
 	}
 	return inv.checkWritable()
-}
-
-// checkZooKeeperHasCommand returns an error if a command line without a command has --zookeeper.
-// The default command is the lab, which would write to a server that the user may only want to read.
-func checkZooKeeperHasCommand(args []string) error {
-	value, found := findZooKeeperFlag(beforeDoubleDash(args))
-	if !found {
-		return nil
-	}
-
-	// An invalid address may contain a password, so it must not be printed.
-	address, err := zkwatch.ParseServers(trimServerComma(value))
-	if err != nil {
-		address = zkwatch.Address{Servers: []string{"HOST:PORT"}}
-	}
-	return &usageError{
-		text: "--zookeeper needs a command, such as audit or topics list. Nothing was written",
-		help: fmt.Sprintf(
-			"To look at the Kafka cluster there, read-only:\n  kstate observe --zookeeper %s\n"+
-				"To run kstate's controller and simulated brokers there, in a new znode:\n  kstate lab --zookeeper %s\n",
-			shell.Word(address.String()), shell.Word(strings.Join(address.Servers, ","))),
-	}
-}
-
-// findZooKeeperFlag returns the value of the first --zookeeper in unparsed arguments.
-func findZooKeeperFlag(args []string) (value string, found bool) {
-	for i, arg := range args {
-		flag, value, hasValue := strings.Cut(arg, "=")
-		name, isFlag := strings.CutPrefix(flag, "--")
-		if !isFlag || currentFlagName(nil, name) != "zookeeper" {
-			continue
-		}
-		if !hasValue && i+1 < len(args) {
-			value = args[i+1]
-		}
-		return value, true
-	}
-	return "", false
-}
-
-// dataLossWarning precedes the suggestion of a lab, because a server that has lost its data looks
-// just like a new one.
-const dataLossWarning = "If there was a cluster here, ZooKeeper has lost its data. Restore it before any broker restarts."
-
-// labHint returns the lines to add to the error for a server without any Kafka cluster. It returns
-// "" for other errors.
-func labHint(err error) string {
-	noKafka, ok := errors.AsType[*zkwatch.NoKafkaError](err)
-	if !ok || len(noKafka.Candidates) > 0 {
-		return ""
-	}
-
-	servers := strings.Join(noKafka.Address.Servers, ",")
-	if len(noKafka.Labs) == 0 {
-		return "\n" + dataLossWarning + "\nTo run a simulated cluster on this server:\n  kstate lab --zookeeper " + shell.Word(servers)
-	}
-
-	hint := "\nThe server has the znodes of a simulated cluster. To look at that, give its chroot:"
-	for _, chroot := range noKafka.Labs {
-		hint += "\n  --zookeeper " + shell.Word(servers+chroot)
-	}
-	return hint
-}
-
-// suggestLab prints a hint if a live cluster has neither brokers nor topics. kstate control leaves
-// such an empty tree on a server that had no cluster.
-func suggestLab(inv *invocation, view *model.View) {
-	servers, _, _ := strings.Cut(inv.text("zookeeper"), "/")
-	if servers == "" || inv.has("json") {
-		return
-	}
-
-	knownToBeEmpty := view.ShowsWhoIsDown() && view.TopicCount == 0 && len(view.Brokers()) == 0
-	if knownToBeEmpty {
-		inv.notify("no brokers or topics found. " + dataLossWarning + "\nFor simulated brokers on this server:\n  kstate lab --zookeeper " + shell.Word(servers))
-	}
 }
