@@ -4,9 +4,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
-
-	"github.com/charmbracelet/x/ansi"
 
 	"kstate/internal/util/term"
 	"kstate/model"
@@ -35,6 +32,13 @@ const (
 	maxLineRows = 4  // for one line on a confirmScreen that would otherwise overflow
 )
 
+// The most rows that each list above the confirmScreen may take, unless --limit is given.
+const (
+	maxWarningRows  = 48
+	maxNoteRows     = 24
+	maxExpectedRows = 40
+)
+
 // fitToScreen is the limit that makes writeShortPlan print as many lines as fit into maxPlanRows.
 const fitToScreen = -1
 
@@ -52,16 +56,19 @@ func writeShortPlan(w io.Writer, plan *model.Plan, limit int) error {
 	notes := indentedFacts(plan.Notes)
 	expected := indentedFacts(plan.Expect)
 	if limit == fitToScreen {
-		const blankRows = 2        // around the line about the checks
-		const listOverhead = 3 * 3 // each list may have a blank row, a heading and an "and N more"
-		freeRows := maxPlanRows - screenRows - rowsOf(checks) - blankRows - listOverhead
+		const (
+			blankRows       = 2 // around the line about the checks
+			lists           = 3
+			overheadPerList = 3 // a blank row, a heading and an "and N more"
+		)
+		freeRows := maxPlanRows - screenRows - rowsOf(checks) - blankRows - lists*overheadPerList
 
-		// The lists share the free rows in order of importance, and each has a maximum of its own.
-		warnings = linesThatFit(warnings, min(freeRows, maxPlanRows/2))
+		// The lists share the free rows in order of importance.
+		warnings = linesThatFit(warnings, min(freeRows, maxWarningRows))
 		freeRows -= rowsOf(warnings...)
-		notes = linesThatFit(notes, min(freeRows, screenRows))
+		notes = linesThatFit(notes, min(freeRows, maxNoteRows))
 		freeRows -= rowsOf(notes...)
-		expected = linesThatFit(expected, min(freeRows, defaultListLimit))
+		expected = linesThatFit(expected, min(freeRows, maxExpectedRows))
 	} else {
 		warnings = term.First(warnings, limit)
 		expected = term.First(expected, limit)
@@ -111,7 +118,7 @@ func layOutConfirmScreen(plan *model.Plan) *confirmScreen {
 	}
 
 	// A refusal stays whole, because it says what to do instead and no prompt follows it.
-	if plan.Refused() == "" {
+	if refused := plan.Refused() != ""; !refused {
 		screen.head = shortenLines(screen.head)
 	}
 
@@ -175,106 +182,4 @@ func printList(p *term.Printer, heading string, lines []model.PlanText, total in
 	if omitted := total - len(lines); omitted > 0 {
 		p.Line(term.Faint.Sprintf("  ... and %s: %s", model.Plural(omitted, "more line"), term.ShowsAll))
 	}
-}
-
-// printQuestion prints the confirmation prompt, and leaves the cursor at its end.
-func printQuestion(p *term.Printer, plan *model.Plan) {
-	const (
-		beforeAnswer = "Type "
-		cancelHint   = "Anything else cancels: "
-	)
-	answer := plan.Asks()
-	afterAnswer := " to write this change."
-	if plan.Erases || onlyDeletes(plan) {
-		afterAnswer = " to write this deletion."
-	}
-	p.Prompt(term.Plain.Of(beforeAnswer), term.Heading.Of(answer), term.Plain.Of(afterAnswer))
-
-	// Break the line if the typed answer wouldn't fit at its end.
-	widthOnceTyped := len(beforeAnswer + answer + afterAnswer + " " + cancelHint + answer)
-	if p.OnTerminal() && widthOnceTyped >= screenColumns {
-		p.Line()
-	} else {
-		p.Prompt(term.Plain.Of(" "))
-	}
-	p.Prompt(term.Plain.Of(cancelHint))
-}
-
-// onlyDeletes reports whether a plan does nothing but delete znodes.
-func onlyDeletes(plan *model.Plan) bool {
-	isOtherWrite := func(w model.PlannedWrite) bool { return w.Op.Kind.Writes() && w.Op.Kind != model.OpDelete }
-	return len(plan.Writes) > 0 && !slices.ContainsFunc(plan.Writes, isOtherWrite)
-}
-
-// linesThatFit returns the longest prefix of lines that fits into the given number of rows.
-func linesThatFit(lines []model.PlanText, rows int) []model.PlanText {
-	for i, line := range lines {
-		rows -= rowsOf(line)
-		if rows < 0 {
-			return lines[:i]
-		}
-	}
-	return lines
-}
-
-// shortenLines returns a copy of lines in which those with more than maxLineRows have lost their
-// middle. The middle of a long line is usually a list of names.
-func shortenLines(lines []model.PlanText) []model.PlanText {
-	const step = screenColumns / 10
-
-	lines = slices.Clone(lines)
-	for i := range lines {
-		// Wrapping at words wastes part of each row, so keep less and less until the line fits.
-		whole := []rune(lines[i].Text)
-		keep := min(len(whole), maxLineRows*screenColumns) / 2
-		for keep > 0 && rowsOf(lines[i]) > maxLineRows {
-			lines[i].Text = elideMiddle(whole, keep)
-			keep -= step
-		}
-	}
-	return lines
-}
-
-// elideMiddle keeps up to keep runes at each end of text, and replaces the rest with "[...]". It
-// cuts between words, unless that would lose about half of an end or more.
-func elideMiddle(text []rune, keep int) string {
-	start := string(text[:keep])
-	if space := strings.LastIndexByte(start, ' '); space > len(start)/2 {
-		start = start[:space]
-	}
-
-	end := string(text[len(text)-keep:])
-	if space := strings.IndexByte(end, ' '); space >= 0 && space < len(end)/2 {
-		end = end[space+1:]
-	}
-	return start + " [...] " + end
-}
-
-// rowsOf returns the number of rows that lines take on the screen.
-func rowsOf(lines ...model.PlanText) int {
-	return countRows(func(p *term.Printer) { printPlanLines(p, lines...) })
-}
-
-// questionRows returns the number of rows that the prompt and the typed answer take.
-func questionRows(plan *model.Plan) int {
-	return countRows(func(p *term.Printer) {
-		printQuestion(p, plan)
-		p.Prompt(term.Plain.Of(plan.Asks()))
-	})
-}
-
-// countRows returns the number of rows that write fills on a screen with screenColumns.
-func countRows(write func(*term.Printer)) int {
-	var text strings.Builder
-	p := term.NewPrinter(&term.Terminal{Writer: &text, Width: screenColumns})
-	write(p)
-	p.Flush() // writing to a Builder cannot fail
-
-	// The printer doesn't break a long path or name, but the terminal does.
-	rows := 0
-	for line := range strings.Lines(text.String()) {
-		wrappedRows := (ansi.StringWidth(line) + screenColumns - 1) / screenColumns // rounded up
-		rows += max(1, wrappedRows)
-	}
-	return rows
 }

@@ -1,11 +1,8 @@
 package cli
 
 import (
-	"bufio"
-	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"time"
 
@@ -42,14 +39,22 @@ func (c *changeReporter) run(op *admin.Operation) error {
 	}
 	final, err := op.Run(opt)
 	c.progressTask.End()
+	err = c.finish(op, final, err)
 
+	// A reordering that is in effect, through this run or an earlier one, can be undone.
 	plan := op.Plan()
-	alreadyApplied := plan.Nothing != "" && !opt.DryRun
-	if plan.OrderFile != "" && (c.report.Written || alreadyApplied) {
-		defer c.printRestoreCommand(plan.OrderFile) // it follows the outcome
+	nothingToDo := plan.Nothing != ""
+	inEffect := c.report.Written || (nothingToDo && !opt.DryRun)
+	if plan.OrderFile != "" && inEffect {
+		c.printRestoreCommand(plan.OrderFile)
 	}
+	return err
+}
 
-	if err != nil && plan.Refused() != "" {
+// finish reports how a change has ended, and marks its error with the reason and the exit code.
+// final is the last update on the change, or nil if there was none.
+func (c *changeReporter) finish(op *admin.Operation, final *admin.Progress, err error) error {
+	if err != nil && op.Plan().Refused() != "" {
 		return source.Tag(errRefused, err)
 	}
 	if hasType[*source.UnknownError](err) {
@@ -122,7 +127,7 @@ func (c *changeReporter) confirm(plan *model.Plan) (string, error) {
 // recordWrite is called once the znodes are written, or the controller has accepted the request.
 func (c *changeReporter) recordWrite(plan *model.Plan) {
 	c.report.Written = true
-	if len(plan.Request) == 0 {
+	if wroteZnodes := len(plan.Request) == 0; wroteZnodes {
 		c.printLine(term.Strong.Of("written"))
 	}
 }
@@ -141,15 +146,20 @@ func (c *changeReporter) printProgress(update admin.Progress) {
 	defer p.Flush()
 	now := time.Now().Format("15:04:05")
 
-	if b := update.Batches; b != nil && b.Of > 1 && !b.Over {
-		c.updateStatusLine(fmt.Sprintf("%d of %d batches done", b.Batch, b.Of), b.Done, b.Total)
+	// A change in several batches is counted on the status line or, without one, in a line per batch.
+	batches := update.Batches
+	betweenBatches := batches != nil && batches.Of > 1 && !batches.Over
+	if betweenBatches {
+		finished, total := batches.Batch, batches.Of
+		c.updateStatusLine(fmt.Sprintf("%d of %d batches done", finished, total), batches.Done, batches.Total)
 		if !p.OnTerminal() || c.progressTask == nil {
-			p.Line(term.Plain.Sprintf("%s %d of %d batches, %d of %d partitions", now, b.Batch, b.Of, b.Done, b.Total))
+			p.Line(term.Plain.Sprintf("%s %d of %d batches, %d of %d partitions",
+				now, finished, total, batches.Done, batches.Total))
 		}
 		return
 	}
 
-	// The first update of a large reassignment gets a line of its own too.
+	// A large reassignment is counted on the status line. Only its first update gets a line too.
 	if p.OnTerminal() && update.Moves > maxMovesListed {
 		alreadyOnStatusLine := c.progressTask != nil
 		c.updateStatusLine("reassigning", update.Moved, update.Moves)
@@ -213,7 +223,8 @@ func (c *changeReporter) reportElections(final *admin.Progress) {
 
 // printRestoreCommand prints the command that restores the replica order saved in file.
 func (c *changeReporter) printRestoreCommand(file string) {
-	command := "kstate elect restore " + model.QuoteTopic(file) + liveClusterArguments(c.inv) + brokerConnectionArguments(c.inv)
+	connection := liveClusterArguments(c.inv) + brokerConnectionArguments(c.inv)
+	command := "kstate elect restore " + model.QuoteTopic(file) + connection
 	c.printLine(term.Plain.Of("To restore the replica order: "), term.Command.Of(command))
 }
 
@@ -235,39 +246,4 @@ func (c *changeReporter) printLine(text ...term.Span) {
 		p.Line(text...)
 		p.Flush() // a write error must not stop the change
 	}
-}
-
-// prompt prints a question and returns the line that the operator types. It returns an error after
-// Ctrl-C, although the read itself can't be stopped.
-func (inv *invocation) prompt(out io.Writer, writeQuestion func(*term.Printer)) (string, error) {
-	if f, ok := inv.console.in.(*os.File); ok && !term.IsTerminal(f) {
-		return "", inv.usageErrorf("cannot ask for confirmation because standard input is not a terminal; pass --yes to skip the prompt")
-	}
-	p := term.NewPrinter(out)
-	writeQuestion(p)
-	if err := p.Flush(); err != nil {
-		return "", err
-	}
-
-	lines := make(chan string, 1)
-	go func() {
-		line, _ := bufio.NewReader(inv.console.in).ReadString('\n') // empty after an error
-		lines <- line
-	}()
-	var answer string
-	select {
-	case answer = <-lines:
-		inv.statusLine.Answered()
-	case <-inv.ctx.Done():
-	}
-
-	// An interruption overrides whatever was typed.
-	if inv.ctx.Err() != nil {
-		fmt.Fprintln(out)
-		return "", source.Tag(errInterrupted, errors.New("interrupted: nothing was written"))
-	}
-	if answer == "" {
-		return "", errors.New("not confirmed: nothing was written")
-	}
-	return answer, nil
 }
