@@ -1,19 +1,12 @@
 package cli
 
 import (
-	"cmp"
-	"fmt"
 	"io"
-	"net"
 	"slices"
-	"strings"
 
 	"kstate/internal/diagnose/placement"
-	"kstate/internal/diagnose/rules"
 	"kstate/internal/ops/admin"
 	"kstate/internal/util/limit"
-	"kstate/internal/util/shell"
-	"kstate/internal/util/term"
 	"kstate/internal/util/userfile"
 	"kstate/model"
 )
@@ -21,12 +14,6 @@ import (
 // A repair is a reassignment for which kstate chooses the brokers: --replace-broker or
 // --replication-factor. kstate can't throttle the replication that a repair causes. With --out, it
 // therefore saves the plan for Kafka's own tools and prints the commands that run it with a throttle.
-
-const (
-	reassignTool   = "kafka-reassign-partitions.sh"
-	configsTool    = "kafka-configs.sh"
-	sampleThrottle = "50000000" // bytes per second
-)
 
 func repairFlags() flags {
 	return slices.Concat(
@@ -139,19 +126,6 @@ func exportRepair(inv *invocation, goal placement.Goal) error {
 	return err
 }
 
-func printInstructions(w io.Writer, lines []string) error {
-	p := term.NewPrinter(w)
-	p.Line(term.Strong.Of("--out: the cluster was not changed"))
-	for _, line := range lines {
-		if isCommand := strings.HasPrefix(line, reassignTool) || strings.HasPrefix(line, configsTool); isCommand {
-			p.Item(term.Plain.Of("  "), term.Command.Of(line))
-		} else {
-			p.Line(term.Plain.Of(line))
-		}
-	}
-	return p.Flush()
-}
-
 // saveRepair writes the file for kafka-reassign-partitions, and returns the lines that say how to
 // run it. zookeeper is the cluster's address.
 func saveRepair(inv *invocation, repair *admin.Repair, zookeeper string) ([]string, error) {
@@ -174,91 +148,4 @@ func saveMoves(name string, moves []model.PartitionReassignment) error {
 		_, err := w.Write(append(model.EncodeReassignPartitions(moves), '\n'))
 		return err
 	})
-}
-
-// repairInstructions returns the sentences and commands that say how to run the plan in a file with
-// Kafka's tools. connection is the result of toolConnection.
-func repairInstructions(repair *admin.Repair, file, connection string) []string {
-	tool := reassignTool + connection + " --reassignment-json-file " + model.QuoteTopic(file)
-	execute := tool + " --execute"
-	if repair.ToolAsksBrokers() && repair.Cluster.View().ReassigningCount() > 0 {
-		execute += " --additional"
-	}
-
-	var lines []string
-	saved := "the plan is saved in " + file + ". "
-	if repair.ToolCanThrottle() {
-		lines = append(lines, saved+"Start it with a limit, in bytes per second:", execute+" --throttle "+sampleThrottle)
-	} else if throttle := throttleCommands(repair.Throttle(), connection); len(throttle) > 0 {
-		lines = append(lines, saved+"Kafka's tool cannot set a throttle while a broker involved in the move is down, so set it yourself, in bytes per second:")
-		lines = append(lines, throttle...)
-		lines = append(lines, passwordNote, fmt.Sprintf("after all %d commands above, start the plan:", len(throttle)), execute)
-	} else {
-		lines = append(lines, saved+"It copies no data. Start it:", execute)
-	}
-
-	lines = append(lines, "repeat this until no reassignment is running; it will then remove the throttle:", tool+" --verify")
-	if repair.ToolAsksBrokers() && !repair.Cluster.Release().Has(model.IBP_2_6_IV0) {
-		lines = append(lines, "before Kafka 2.6, pass these tools --zookeeper instead of --bootstrap-server")
-	}
-	return lines
-}
-
-// throttleCommands returns the kafka-configs commands that set a throttle. The tool changes one
-// broker or topic at a time.
-func throttleCommands(throttle admin.Throttle, connection string) []string {
-	alter := configsTool + connection + " --alter --entity-type "
-
-	var commands []string
-	for _, id := range throttle.Brokers {
-		commands = append(commands, fmt.Sprintf(
-			"%sbrokers --entity-name %d --add-config leader.replication.throttled.rate=%s,follower.replication.throttled.rate=%[3]s",
-			alter, id, sampleThrottle))
-	}
-	for _, t := range throttle.Topics {
-		replicas := fmt.Sprintf("leader.replication.throttled.replicas=[%s],follower.replication.throttled.replicas=[%s]",
-			strings.Join(t.Leaders, ","), strings.Join(t.Followers, ","))
-		commands = append(commands, fmt.Sprintf(
-			"%stopics --entity-name %s --add-config %s", alter, model.QuoteTopic(t.Topic), shell.Quote(replicas)))
-	}
-	return commands
-}
-
-// passwordNote explains an error of kafka-configs that doesn't say what to do.
-// Kafka: ConfigCommand.alterConfig.
-const passwordNote = "if the tool asks for \"sensitive broker config entries\", repeat that broker's dynamic passwords in its --add-config"
-
-// toolConnection returns the flags with which Kafka's tools reach the cluster. "..." stands for a
-// value that the operator has to fill in.
-func toolConnection(inv *invocation, repair *admin.Repair, zookeeper string) string {
-	if !repair.ToolAsksBrokers() {
-		if !inv.has("zookeeper") { // the cluster was read from a file
-			zookeeper = "..."
-		}
-		return " --zookeeper " + model.QuoteTopic(zookeeper)
-	}
-
-	servers := cmp.Or(inv.text("bootstrap-server"), rules.OfCluster(repair.Cluster).Bootstrap())
-	arguments := " --bootstrap-server " + model.QuoteTopic(servers)
-	switch {
-	case inv.has("command-config"):
-		arguments += " --command-config " + model.QuoteTopic(inv.text("command-config"))
-	case isSecured(repair.Cluster.View(), strings.Split(servers, ",")):
-		// kstate may have logged in with the settings in --properties, but the tools can't.
-		arguments += " --command-config ..."
-	}
-	return arguments
-}
-
-// isSecured reports whether one of the addresses belongs to a listener with TLS or SASL.
-func isSecured(view *model.View, addresses []string) bool {
-	for _, broker := range view.Brokers() {
-		for _, endpoint := range broker.Endpoints {
-			address := net.JoinHostPort(endpoint.Host, fmt.Sprint(endpoint.Port))
-			if endpoint.Protocol != "PLAINTEXT" && slices.Contains(addresses, address) {
-				return true
-			}
-		}
-	}
-	return false
 }

@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -135,7 +134,11 @@ func runWhy(inv *invocation, kind model.SubjectKind) error {
 		return err
 	}
 	audited.Target = commandTarget(inv, from, snap.Brokers)
+	return printExplanation(inv, audited, subject, from.String())
+}
 
+// printExplanation explains a subject, and returns the error that determines the exit code.
+func printExplanation(inv *invocation, audited *audit.Audit, subject model.Subject, sourceName string) error {
 	// Explaining can be slow, because the remedies are tried on a copy of the cluster.
 	task := audited.CountTries(inv.ctx)
 	explanation, explainErr := audited.Explain(subject)
@@ -152,7 +155,7 @@ func runWhy(inv *invocation, kind model.SubjectKind) error {
 		}
 	}
 
-	untrustworthy := reportZnodeErrors(inv.console.err, from.String(), audited.Cluster)
+	untrustworthy := reportZnodeErrors(inv.console.err, sourceName, audited.Cluster)
 	switch {
 	case writeErr != nil:
 		return writeErr
@@ -167,65 +170,6 @@ func runWhy(inv *invocation, kind model.SubjectKind) error {
 		return &exitCodeError{code: exitUnknown}
 	}
 	return nil
-}
-
-// A subjectPart is a flag that gives one part of a subject's name.
-type subjectPart struct {
-	flag      string
-	separator string // precedes the flag's value in the name
-}
-
-// subjectParts lists the flags that can replace the argument. For example, --topic orders
-// --partition 0 --broker 3 stands for orders-0@3.
-var subjectParts = map[model.SubjectKind][]subjectPart{
-	model.TopicSubject:     {{"topic", ""}},
-	model.PartitionSubject: {{"topic", ""}, {"partition", "-"}},
-	model.ReplicaSubject:   {{"topic", ""}, {"partition", "-"}, {"broker", "@"}},
-	model.BrokerSubject:    {{"broker", ""}},
-}
-
-func subjectFlags(kind model.SubjectKind) flags {
-	var list flags
-	for _, part := range subjectParts[kind] {
-		usage := "the " + part.flag + " (alternative to the argument)"
-		if part.flag == "topic" {
-			list = append(list, topicFlag(usage)...)
-		} else {
-			list = append(list, intFlag(part.flag, "N", 0, unbounded, usage)...)
-		}
-	}
-	return list
-}
-
-// subjectOf returns the subject that is named either by one argument or by all of its flags.
-func subjectOf(inv *invocation, kind model.SubjectKind) (model.Subject, error) {
-	parts := subjectParts[kind]
-	var name string
-	var flagNames []string
-	partsGiven := 0
-	for _, part := range parts {
-		flagNames = append(flagNames, "--"+part.flag)
-		if inv.has(part.flag) {
-			name += part.separator + inv.text(part.flag)
-			partsGiven++
-		}
-	}
-
-	byArgument := len(inv.args) == 1 && partsGiven == 0
-	byFlags := len(inv.args) == 0 && partsGiven == len(parts)
-	if !byArgument && !byFlags {
-		_, placeholder, _ := strings.Cut(inv.command.Use, " ")
-		return model.Subject{}, inv.usageErrorf("which %s? Pass one %s, or %s", kind, placeholder, strings.Join(flagNames, " and "))
-	}
-	if byArgument {
-		name = inv.args[0]
-	}
-
-	subject, err := model.ParseSubject(kind, name)
-	if err != nil {
-		return subject, inv.usageErrorf("%v", err)
-	}
-	return subject, nil
 }
 
 // snapshotAbout reads as much of the cluster as is needed to explain a subject. For a healthy
