@@ -10,7 +10,6 @@ import (
 	"kstate/internal/debug/analysis"
 	"kstate/internal/kafka/security"
 	"kstate/internal/util/clock"
-	"kstate/model"
 )
 
 // This file decides whether and how kstate queries the brokers for what ZooKeeper doesn't show,
@@ -41,6 +40,13 @@ func queriesBrokers(inv *invocation) bool {
 	return inv.hasAny(queryOnlyFlagNames...) || inv.hasAny("bootstrap-server", "command-config")
 }
 
+// The errors for broker queries that are not possible.
+const (
+	msgQueriesNeedDashboard = "broker responses are shown only on the dashboard. Without it, use kstate check --ask-brokers"
+	msgQueriesNeedZooKeeper = "querying brokers requires --zookeeper. To save their responses to a file, run kstate export --ask-brokers"
+	msgBrokerLoginFailed    = "cannot connect to the brokers with their own settings: %w. Correct that, or pass a client's settings with --command-config"
+)
+
 // optionalProber returns a prober if the flags say to query the brokers, and otherwise nil.
 func optionalProber(inv *invocation) (*probe.Prober, error) {
 	if !queriesBrokers(inv) {
@@ -56,7 +62,7 @@ const brokerPollInterval = 5 * time.Second
 // if the flags say so. Otherwise the operator can turn it on with a key.
 func newPoller(inv *invocation) (*analysis.Poller, error) {
 	if inv.has("headless") && slices.ContainsFunc(queryOnlyFlagNames, inv.onCommandLine) {
-		return nil, inv.usageErrorf("broker responses are shown only on the dashboard. Without it, use kstate check --ask-brokers")
+		return nil, inv.usageErrorf(msgQueriesNeedDashboard)
 	}
 	prober, err := newProber(inv)
 	return analysis.NewPoller(prober, brokerPollInterval, queriesBrokers(inv)), err
@@ -80,7 +86,7 @@ func newProber(inv *invocation) (*probe.Prober, error) {
 
 	// There are no client settings, so try the brokers' own.
 	if err := useBrokerLogin(inv, p); err != nil {
-		p.NoChannel = fmt.Errorf("cannot connect to the brokers with their own settings: %w. Correct that, or pass a client's settings with --command-config", err)
+		p.NoChannel = fmt.Errorf(msgBrokerLoginFailed, err)
 	}
 
 	// If no flag asks for queries, the dashboard reports this error when the operator turns them on.
@@ -119,7 +125,7 @@ func rejectBrokerQueries(inv *invocation) error {
 	// read-only modes of kstate reassign.
 	contactsBootstrap := inv.has("bootstrap-server") && !inv.hasAny("dry-run", "list", "verify")
 	if inv.hasAny(queryOnlyFlagNames...) || contactsBootstrap {
-		return inv.usageErrorf("querying brokers requires --zookeeper. To save their responses to a file, run kstate export --ask-brokers")
+		return inv.usageErrorf(msgQueriesNeedZooKeeper)
 	}
 	return nil
 }
@@ -133,10 +139,10 @@ func askBrokersArguments(inv *invocation, answers state.BrokerAnswers) string {
 
 	arguments := " --ask-brokers"
 	if ids := answers.IDs(); len(ids) > 0 && inv.hasAny("listener-name", "bootstrap-server") {
-		arguments += " --listener-name " + model.QuoteTopic(answers.Brokers[ids[0]].Listener)
+		arguments += " --listener-name " + quoteArgument(answers.Brokers[ids[0]].Listener)
 	}
 	if inv.onCommandLine("command-config") {
-		arguments += " --command-config " + model.QuoteTopic(inv.text("command-config"))
+		arguments += " --command-config " + quoteArgument(inv.text("command-config"))
 	}
 	return arguments
 }

@@ -22,6 +22,11 @@ func controllerRequestFlags() flags {
 	return brokerQueryFlagsWithUsage("also query the brokers, and send the change to the controller over the Kafka protocol instead of writing to ZooKeeper")
 }
 
+// bootstrapOnlyFlags returns the flags for a command that queries the brokers only through --bootstrap-server.
+func bootstrapOnlyFlags() flags {
+	return clientFlags("also query the brokers for information that is not in ZooKeeper")
+}
+
 // clientFlags returns the flags that say how to reach the brokers.
 func clientFlags(bootstrapUsage string) flags {
 	return slices.Concat(
@@ -35,13 +40,19 @@ var listenerPrefix = regexp.MustCompile(`^[\w.-]+://`)
 
 const maxPort = 65535
 
+// The messages about credentials that are in the wrong place or missing.
+const (
+	msgCredentialsInAddress = "--bootstrap-server ...@%s: must be HOST:PORT[,...], and credentials belong in the file for --command-config"
+	msgNoSecurityProtocol   = "--command-config %s has no line security.protocol=..., so kstate connects to brokers in PLAINTEXT and does not authenticate"
+)
+
 // bootstrapServers returns the addresses in --bootstrap-server, each as HOST:PORT.
 func bootstrapServers(inv *invocation) ([]string, error) {
 	list := inv.text("bootstrap-server")
 
 	// The text before an "@" may contain a password, so the error must not repeat it.
 	if at := strings.LastIndex(list, "@"); at >= 0 {
-		return nil, inv.usageErrorf("--bootstrap-server ...@%s: must be HOST:PORT[,...], and credentials belong in the file for --command-config", list[at+1:])
+		return nil, inv.usageErrorf(msgCredentialsInAddress, list[at+1:])
 	}
 
 	var servers []string
@@ -76,7 +87,7 @@ func clientChannel(inv *invocation) (security.Channel, error) {
 		return channel, fmt.Errorf("--command-config: %w", err)
 	}
 	if _, hasProtocol := settings.Values["security.protocol"]; !hasProtocol {
-		inv.notify(fmt.Sprintf("--command-config %s has no line security.protocol=..., so kstate connects to brokers in PLAINTEXT and does not authenticate", settings.Origin))
+		inv.notify(fmt.Sprintf(msgNoSecurityProtocol, settings.Origin))
 	}
 
 	inv.fileCache.client = &channel
@@ -116,4 +127,12 @@ func splitPort(address string) (host string, port int, err error) {
 	}
 	port, err = strconv.Atoi(text)
 	return host, port, err
+}
+
+// optionalBrokerClient returns a client for --bootstrap-server, or nil without that flag.
+func optionalBrokerClient(inv *invocation) (*client.Client, error) {
+	if !inv.has("bootstrap-server") {
+		return nil, nil
+	}
+	return newBrokerClient(inv)
 }

@@ -87,7 +87,7 @@ func addBundleSources(inv *invocation, opt *replay.BundleOptions) error {
 	var err error
 	treeFromJournal := inv.has("journal") && countSourceFlags(inv) == 0 && !inv.has("at")
 	switch {
-	case inv.has("zookeeper-data") && !inv.has("journal"):
+	case inv.has("zookeeper-data") && !inv.has("journal"): // the data supplies both
 		err = cmp.Or(checkOneSource(inv), checkChroot(inv))
 		opt.Past = &replay.PastOptions{
 			Data:          inv.inputFiles(inv.flagValues["zookeeper-data"]),

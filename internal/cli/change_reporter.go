@@ -224,7 +224,7 @@ func (c *changeReporter) reportElections(final *admin.Progress) {
 // printRestoreCommand prints the command that restores the replica order saved in file.
 func (c *changeReporter) printRestoreCommand(file string) {
 	connection := liveClusterArguments(c.inv) + brokerConnectionArguments(c.inv)
-	command := "kstate elect restore " + model.QuoteTopic(file) + connection
+	command := "kstate elect restore " + quoteArgument(file) + connection
 	c.printLine(term.Plain.Of("To restore the replica order: "), term.Command.Of(command))
 }
 

@@ -170,14 +170,15 @@ func (m *metrics) addReassignments(cluster *state.Cluster) {
 	m.addCount(gaugeReassignments, len(moves), cluster.CheckFacts(state.Assignments))
 
 	// A reassignment is blocked while one of its target replicas is on a dead broker.
-	dead := map[int32]bool{}
+	states := map[int32]model.BrokerState{}
 	for _, b := range cluster.Brokers() {
-		dead[b.ID] = b.State == model.BrokerDead
+		states[b.ID] = b.State
 	}
+	isDead := func(id int32) bool { return states[id] == model.BrokerDead }
 	blocked := 0
 	for _, move := range moves {
 		target := model.Without(move.Replicas, move.Removing)
-		if slices.ContainsFunc(target, func(id int32) bool { return dead[id] }) {
+		if slices.ContainsFunc(target, isDead) {
 			blocked++
 		}
 	}

@@ -134,14 +134,21 @@ func absolutePath(path string) string {
 // readOnly reports whether KSTATE_READ_ONLY or a context forbids all writes.
 func (inv *invocation) readOnly() bool { return inv.readOnlyByEnv || inv.readOnlyContext != "" }
 
+// The errors for a write that is forbidden.
+const (
+	msgReadOnlyByEnv         = "nothing was written: %s is set. Unset it to let kstate %s write"
+	msgUnusedContextReadOnly = "nothing was written: %s is %s, which is read-only. If this is another cluster, add --context %s"
+	msgReadOnlyTryDryRun     = "nothing was written: context %s is read-only. --dry-run shows the plan"
+	msgReadOnlyTryObserve    = "context %s is read-only, and kstate %s writes. To watch the cluster: kstate observe --context %[1]s"
+)
+
 // checkWritable returns an error if writes are forbidden. The connections would reject the writes
 // anyway, but later and with a less helpful message. If writes are allowed, it warns about a
 // context that can't verify the cluster's id.
 func (inv *invocation) checkWritable() error {
 	switch {
 	case inv.readOnlyByEnv:
-		return fmt.Errorf("nothing was written: %s is set. Unset it to let kstate %s write",
-			envVarName("read-only"), commandName(inv.command))
+		return fmt.Errorf(msgReadOnlyByEnv, envVarName("read-only"), commandName(inv.command))
 
 	case inv.readOnlyContext == "":
 		if inv.savedContext.name != "" && inv.savedContext.clusterID == "" {
@@ -151,15 +158,13 @@ func (inv *invocation) checkWritable() error {
 
 	case inv.savedContext.name == "":
 		// The context in KSTATE_CONTEXT is not in use, but may be the same cluster under another name.
-		return fmt.Errorf("nothing was written: %s is %s, which is read-only. If this is another cluster, add --context %s",
-			envVarName("context"), inv.readOnlyContext, contexts.None)
+		return fmt.Errorf(msgUnusedContextReadOnly, envVarName("context"), inv.readOnlyContext, contexts.None)
 
 	case inv.accepts("dry-run"):
-		return fmt.Errorf("nothing was written: context %s is read-only. --dry-run shows the plan", inv.readOnlyContext)
+		return fmt.Errorf(msgReadOnlyTryDryRun, inv.readOnlyContext)
 
 	default:
-		return fmt.Errorf("context %s is read-only, and kstate %s writes. To watch the cluster: kstate observe --context %[1]s",
-			inv.readOnlyContext, commandName(inv.command))
+		return fmt.Errorf(msgReadOnlyTryObserve, inv.readOnlyContext, commandName(inv.command))
 	}
 }
 

@@ -158,6 +158,8 @@ func controlOptions(inv *invocation) (app.ControlOptions, error) {
 	return opt, err
 }
 
+const msgACLNeedsCredentials = "zookeeper.set.acl is true, but there are no credentials for ZooKeeper. Pass the brokers' JAAS file with --jaas, or their certificate with zookeeper.ssl.keystore.location"
+
 // controlledZooKeeper returns the options for the controller's connection to ZooKeeper. Flags take
 // precedence over the broker settings.
 func controlledZooKeeper(inv *invocation, settings *config.Controller) (zkwatch.Options, error) {
@@ -180,7 +182,7 @@ func controlledZooKeeper(inv *invocation, settings *config.Controller) (zkwatch.
 	if settings.SetACL {
 		opt.SASLOptional = false
 		if opt.SASL == nil && opt.Digest == "" && opt.TLSIdentity == "" {
-			return opt, inv.usageErrorf("zookeeper.set.acl is true, but there are no credentials for ZooKeeper. Pass the brokers' JAAS file with --jaas, or their certificate with zookeeper.ssl.keystore.location")
+			return opt, inv.usageErrorf(msgACLNeedsCredentials)
 		}
 	}
 	return opt, nil

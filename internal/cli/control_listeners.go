@@ -12,6 +12,16 @@ import (
 	"kstate/internal/kafka/security"
 )
 
+// The messages for listeners that kstate control cannot use.
+const (
+	msgNoInterBrokerListener = "kstate uses %s as the inter-broker listener; pass a --listener with that name, not only %s, or --override inter.broker.listener.name=NAME"
+	msgWildcardListener      = "--listener %s: this address is advertised to brokers and clients, so it needs a host they can reach"
+	msgListenerNotInMap      = "listener.security.protocol.map has only %s; pass --listener NAME://HOST:PORT for those that the brokers use"
+	msgNoProtocolMap         = "which security protocol does each --listener use? Pass a broker's server.properties with " +
+		"--properties, or --override listener.security.protocol.map=%s (or other protocols, " +
+		"with their ssl.* and sasl.* settings)"
+)
+
 // parseListeners returns the listeners in --listener, on which kstate control accepts brokers and
 // clients. A malformed flag is an error at once. Problems with the settings are collected into one
 // error, so that the operator can fix them all together.
@@ -46,9 +56,7 @@ func parseListeners(inv *invocation, settings *config.Controller) ([]env.Listene
 		problems = append(problems, unmappedListenersProblem(settings, unmappedNames))
 	}
 	if interBroker := settings.Engine.InterBrokerListener; !slices.Contains(names, interBroker) {
-		problems = append(problems, fmt.Sprintf(
-			"kstate uses %s as the inter-broker listener; pass a --listener with that name, not only %s, or --override inter.broker.listener.name=NAME",
-			interBroker, strings.Join(names, ", ")))
+		problems = append(problems, fmt.Sprintf(msgNoInterBrokerListener, interBroker, strings.Join(names, ", ")))
 	}
 	problems = append(problems, securityProblems(settings, listeners)...)
 
@@ -70,7 +78,7 @@ func parseListener(inv *invocation, text string) (env.Listener, error) {
 		return listener, inv.usageErrorf("--listener %s: must be NAME://HOST:PORT or HOST:PORT", text)
 	}
 	if isWildcard := host == "" || net.ParseIP(host).IsUnspecified(); isWildcard {
-		return listener, inv.usageErrorf("--listener %s: this address is advertised to brokers and clients, so it needs a host they can reach", text)
+		return listener, inv.usageErrorf(msgWildcardListener, text)
 	}
 	return listener, nil
 }
@@ -100,17 +108,14 @@ func listenerProtocol(settings *config.Controller, name string) (security.Protoc
 func unmappedListenersProblem(settings *config.Controller, names []string) string {
 	if settings.SecurityProtocols != nil {
 		mappedNames := slices.Sorted(maps.Keys(settings.SecurityProtocols))
-		return fmt.Sprintf("listener.security.protocol.map has only %s; pass --listener NAME://HOST:PORT for those that the brokers use",
-			strings.Join(mappedNames, ", "))
+		return fmt.Sprintf(msgListenerNotInMap, strings.Join(mappedNames, ", "))
 	}
 
 	var sampleMap []string
 	for _, name := range names {
 		sampleMap = append(sampleMap, name+":PLAINTEXT")
 	}
-	return fmt.Sprintf("which security protocol does each --listener use? Pass a broker's server.properties with "+
-		"--properties, or --override listener.security.protocol.map=%s (or other protocols, "+
-		"with their ssl.* and sasl.* settings)", strings.Join(sampleMap, ","))
+	return fmt.Sprintf(msgNoProtocolMap, strings.Join(sampleMap, ","))
 }
 
 // securityProblems checks the TLS and SASL settings of the listeners and of the connections to

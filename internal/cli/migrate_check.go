@@ -7,7 +7,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"kstate/internal/cluster/source"
-	"kstate/internal/kafka/client"
 	"kstate/internal/ops/migrate"
 )
 
@@ -103,17 +102,4 @@ func readProcesses(inv *invocation) ([]migrate.Process, error) {
 		all = append(all, processes...)
 	}
 	return all, nil
-}
-
-// bootstrapOnlyFlags returns the flags for a command that queries the brokers only through --bootstrap-server.
-func bootstrapOnlyFlags() flags {
-	return clientFlags("also query the brokers for information that is not in ZooKeeper")
-}
-
-// optionalBrokerClient returns a client for --bootstrap-server, or nil without that flag.
-func optionalBrokerClient(inv *invocation) (*client.Client, error) {
-	if !inv.has("bootstrap-server") {
-		return nil, nil
-	}
-	return newBrokerClient(inv)
 }

@@ -19,8 +19,8 @@ import (
 // all of them.
 var milestones = map[string]func(*migrate.Status) bool{
 	"dual-write": func(status *migrate.Status) bool {
-		inDualWrite := status.Is(migrate.DualWrite) && status.NotTold == nil
-		return inDualWrite || status.Is(migrate.Finalized)
+		allBrokersSynced := status.NotTold == nil // none is still waiting for KRaft's metadata
+		return (status.Is(migrate.DualWrite) && allBrokersSynced) || status.Is(migrate.Finalized)
 	},
 	"kraft": func(status *migrate.Status) bool {
 		return len(status.Brokers(migrate.KRaftMode)) == len(status.Modes)
@@ -145,7 +145,7 @@ func awaitStep(inv *invocation, step string, from source.Source, brokers *client
 		switch {
 		case err != nil:
 			message = errorText(err)
-		case reached(status) || slices.ContainsFunc(status.Dangers, migrate.Danger.Lasts):
+		case reached(status), slices.ContainsFunc(status.Dangers, migrate.Danger.Lasts):
 			return status, nil
 		default:
 			lastStatus = status

@@ -39,7 +39,7 @@ func sourceFileArguments(inv *invocation) string {
 			if value == "-" { // standard input can't be read again
 				value = "..."
 			}
-			arguments += " --" + name + " " + model.QuoteTopic(value)
+			arguments += " --" + name + " " + quoteArgument(value)
 		}
 	}
 	return arguments
@@ -57,10 +57,11 @@ func clusterArguments(inv *invocation, from source.Source) string {
 
 // liveClusterArguments is clusterArguments for the cluster in --zookeeper, if there is one.
 func liveClusterArguments(inv *invocation) string {
-	if !inv.has("zookeeper") {
-		return clusterArguments(inv, nil)
+	var from source.Source // nil leaves the address to be filled in
+	if inv.has("zookeeper") {
+		from = source.Live{ZooKeeper: zkwatch.Options{Servers: inv.text("zookeeper")}}
 	}
-	return clusterArguments(inv, source.Live{ZooKeeper: zkwatch.Options{Servers: inv.text("zookeeper")}})
+	return clusterArguments(inv, from)
 }
 
 // settingsArguments repeats the brokers' settings, without which a command could reach a different
@@ -68,13 +69,13 @@ func liveClusterArguments(inv *invocation) string {
 func settingsArguments(inv *invocation) string {
 	var arguments string
 	if inv.onCommandLine("properties") {
-		arguments += " --properties " + model.QuoteTopic(inv.text("properties"))
+		arguments += " --properties " + quoteArgument(inv.text("properties"))
 	}
 	for _, override := range inv.flagValues["override"] {
 		key, value, _ := strings.Cut(override, "=")
 		key = strings.TrimSpace(key)
 		if !model.IsSecretBrokerSetting(key) && !strings.HasPrefix(key, "listener.name.") {
-			arguments += " --override " + key + "=" + model.QuoteTopic(value)
+			arguments += " --override " + key + "=" + quoteArgument(value)
 		}
 	}
 	return arguments
@@ -109,7 +110,7 @@ func loginArguments(inv *invocation) string {
 			continue
 		}
 		for _, value := range inv.flagValues[name] {
-			word := model.QuoteTopic(value)
+			word := quoteArgument(value)
 			if name == "zookeeper-digest" && !strings.HasPrefix(value, "@") {
 				word = rules.BlankLogin
 			}
@@ -124,7 +125,7 @@ func brokerConnectionArguments(inv *invocation) string {
 	var arguments string
 	for _, name := range []string{"bootstrap-server", "listener-name", "command-config"} {
 		if inv.onCommandLine(name) {
-			arguments += " --" + name + " " + model.QuoteTopic(inv.text(name))
+			arguments += " --" + name + " " + quoteArgument(inv.text(name))
 		}
 	}
 	if arguments == "" && slices.ContainsFunc(queryOnlyFlagNames, inv.onCommandLine) {
@@ -132,3 +133,7 @@ func brokerConnectionArguments(inv *invocation) string {
 	}
 	return arguments
 }
+
+// quoteArgument makes a value, such as a path or an address, safe to paste into a shell. It follows
+// the rule for topic names, which quotes all but plain words.
+func quoteArgument(value string) string { return model.QuoteTopic(value) }

@@ -23,6 +23,9 @@ import (
 // Any other command would conclude that a missing znode doesn't exist.
 var pasteCommands = []string{"state", "audit", "check", "why", "topics list", "topics describe", "elect preview", "export", "lab"}
 
+const msgPasteNotEnough = "%s needs the cluster's znodes, and %s has only what %s shows. Pass --zookeeper, or a file " +
+	"saved from ZooKeeper by kstate export. These commands accept pasted output: %s"
+
 // loadTree reads the file in --tree, and prints the parser's notes and doubts.
 func loadTree(inv *invocation) (*state.Snapshot, error) {
 	name := inv.text("tree")
@@ -38,8 +41,7 @@ func loadTree(inv *invocation) (*state.Snapshot, error) {
 
 	snap := parsed.Snapshot
 	if snap.Config.Pasted() && !acceptsPaste(inv.command) {
-		return nil, source.Unknown(fmt.Errorf("%s needs the cluster's znodes, and %s has only what %s shows. Pass --zookeeper, or a file "+
-			"saved from ZooKeeper by kstate export. These commands accept pasted output: %s",
+		return nil, source.Unknown(fmt.Errorf(msgPasteNotEnough,
 			commandName(inv.command), name, snap.Config.Paste.Tool, strings.Join(pasteCommands, ", ")))
 	}
 

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 	"time"
-	_ "time/tzdata" // a container may have no zone database
+	_ "time/tzdata"
 
 	"github.com/spf13/pflag"
 )
@@ -57,22 +57,29 @@ func adoptZone() {
 // (,M3.5.0,M10.5.0/3). A name may also be in angle brackets, as in <+03>-3.
 var posixTZ = regexp.MustCompile(`^([A-Za-z]{3,}|<[\w+-]+>)[+-]?\d[\d:]*(?:([A-Za-z]{3,}|<[\w+-]+>)[\d:+-]*(,.+)?)?$`)
 
+// The warnings about TZ.
+const (
+	msgInvalidZone      = "TZ=%.60s is not a time zone, so kstate uses UTC; for example, TZ=Europe/Berlin"
+	msgZoneWithoutDates = "TZ=%s does not say when daylight saving time begins and ends, so kstate assumes US dates. Prefer a name such as TZ=Europe/Berlin"
+	msgZoneSignInverted = "TZ=%s means %s, because POSIX counts westwards. If you meant the opposite, flip the sign"
+)
+
 // posixZone returns the zone for a POSIX rule, or nil if tz is invalid. It also returns a warning
 // if the rule is invalid or may not mean what the user thinks.
 func posixZone(tz string) (zone *time.Location, warning string) {
 	groups := posixTZ.FindStringSubmatch(tz)
 	zone, err := time.LoadLocationFromTZData(tz, zoneFile(tz))
 	if groups == nil || err != nil || time.Now().In(zone).Format("MST") == invalidZoneName {
-		return nil, fmt.Sprintf("TZ=%.60s is not a time zone, so kstate uses UTC; for example, TZ=Europe/Berlin", tz)
+		return nil, fmt.Sprintf(msgInvalidZone, tz)
 	}
 
 	standardName, daylightName, changeDates := groups[1], groups[2], groups[3]
 	offset := time.Now().In(zone).Format("-07:00")
 	switch {
 	case daylightName != "" && changeDates == "":
-		warning = fmt.Sprintf("TZ=%s does not say when daylight saving time begins and ends, so kstate assumes US dates. Prefer a name such as TZ=Europe/Berlin", tz)
+		warning = fmt.Sprintf(msgZoneWithoutDates, tz)
 	case (standardName == "UTC" || standardName == "GMT") && offset != "+00:00":
-		warning = fmt.Sprintf("TZ=%s means %s, because POSIX counts westwards. If you meant the opposite, flip the sign", tz, offset)
+		warning = fmt.Sprintf(msgZoneSignInverted, tz, offset)
 	}
 	return zone, warning
 }

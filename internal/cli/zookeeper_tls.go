@@ -29,6 +29,13 @@ func zookeeperTLSFlags() flags {
 		repeated(stringFlag("zookeeper-tls-server-name", "NAME", "verify server certificates against this name instead of the host name")))
 }
 
+// The messages about incomplete or unused TLS settings.
+const (
+	msgPEMNeedsPassword    = "it needs a password. Name it and its password in a file for --zk-tls-config-file (zookeeper.ssl.keystore.*, zookeeper.ssl.truststore.*)"
+	msgTLSNotTurnedOn      = "--zk-tls-config-file %s does not turn TLS on: add %s=true to it, or pass --zookeeper-tls"
+	msgOtherPortWithoutTLS = "connecting without TLS, because the port is not that of zookeeper.connect in %s. To use its stores here too: --zookeeper-tls"
+)
+
 // addTLS sets up TLS to the servers in opt, if the flags or the settings turn it on.
 func addTLS(inv *invocation, opt *zkwatch.Options, servers zkwatch.Address) error {
 	fromFlags, identity, err := certificatesInFlags(inv)
@@ -100,7 +107,7 @@ func certificatesInFlags(inv *invocation) (partial *tls.Config, identity string,
 // password can be given. It returns other errors unchanged.
 func explainMissingPassword(err error) error {
 	if errors.Is(err, keystore.ErrKeyPassword) || errors.Is(err, keystore.ErrStorePassword) {
-		return errors.New("it needs a password. Name it and its password in a file for --zk-tls-config-file (zookeeper.ssl.keystore.*, zookeeper.ssl.truststore.*)")
+		return errors.New(msgPEMNeedsPassword)
 	}
 	return err
 }
@@ -116,8 +123,7 @@ func tlsSettings(
 		}
 		enabledInFile, switchIsSet, err := settings.WantZooKeeperTLS()
 		if !switchIsSet && !requestedByFlag {
-			return settings, false, fmt.Errorf("--zk-tls-config-file %s does not turn TLS on: add %s=true to it, or pass --zookeeper-tls",
-				name, security.ZooKeeperTLSSwitch)
+			return settings, false, fmt.Errorf(msgTLSNotTurnedOn, name, security.ZooKeeperTLSSwitch)
 		}
 		return settings, enabledInFile || requestedByFlag, err
 	}
@@ -139,7 +145,7 @@ func tlsSettings(
 	// ZooKeeper often has one port with TLS and one without.
 	connect, _ := broker.Resolved(config.ZooKeeperConnect)
 	if !requestedByFlag && sharesNoPort(connect, servers) {
-		inv.notify(fmt.Sprintf("connecting without TLS, because the port is not that of zookeeper.connect in %s. To use its stores here too: --zookeeper-tls", settings.Origin))
+		inv.notify(fmt.Sprintf(msgOtherPortWithoutTLS, settings.Origin))
 		return settings, false, nil
 	}
 	return settings, true, nil
