@@ -20,7 +20,8 @@ func brokerQueryFlags() flags {
 	return brokerQueryFlagsWithUsage("also query the brokers, using the listener at these addresses")
 }
 
-// brokerQueryFlagsWithUsage is like brokerQueryFlags, for a command in which --bootstrap-server has a further purpose.
+// brokerQueryFlagsWithUsage is like brokerQueryFlags, for a command in which --bootstrap-server has
+// a further purpose.
 func brokerQueryFlagsWithUsage(bootstrapUsage string) flags {
 	return slices.Concat(
 		boolFlag("ask-brokers", "also query each broker's status, leadership and logs, using its registered address (read-only)"),

@@ -16,13 +16,14 @@ import (
 // This file builds a Kafka client from --bootstrap-server and --command-config, which work as they
 // do in Kafka's own tools.
 
-// controllerRequestFlags returns brokerQueryFlags for a command that can also send its change to the controller.
-// Some changes can't be made by writing a znode.
+// controllerRequestFlags returns brokerQueryFlags for a command that can also send its change to
+// the controller. Some changes can't be made by writing a znode.
 func controllerRequestFlags() flags {
 	return brokerQueryFlagsWithUsage("also query the brokers, and send the change to the controller over the Kafka protocol instead of writing to ZooKeeper")
 }
 
-// bootstrapOnlyFlags returns the flags for a command that queries the brokers only through --bootstrap-server.
+// bootstrapOnlyFlags returns the flags for a command that queries the brokers only through
+// --bootstrap-server.
 func bootstrapOnlyFlags() flags {
 	return clientFlags("also query the brokers for information that is not in ZooKeeper")
 }

@@ -86,8 +86,8 @@ func runOperation(inv *invocation, plan func(*admin.Administrator) (*admin.Opera
 	return errors.Join(err, writeJSON(inv.console.out, reporter.report))
 }
 
-// withPlanner opens the cluster with openPlanner, and then calls plan. Planning changes nothing, so Ctrl-C
-// ends the wait at once. The reads of an abandoned plan stop when the caller closes a.
+// withPlanner opens the cluster with openPlanner, and then calls plan. Planning changes nothing, so
+// Ctrl-C ends the wait at once. The reads of an abandoned plan stop when the caller closes a.
 func withPlanner(inv *invocation, a *admin.Administrator, plan func() error) error {
 	if err := openPlanner(inv, a); err != nil {
 		return err

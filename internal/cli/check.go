@@ -173,7 +173,8 @@ func newCheckResult(audited *audit.Result, verdict *audit.Verdict) *checkResult 
 	return result
 }
 
-// passed reports whether the brokers are safe to stop or, without --if-down, whether the cluster is healthy.
+// passed reports whether the brokers are safe to stop or, without --if-down, whether the cluster is
+// healthy.
 func (c *checkResult) passed() bool {
 	if c.IfDown != nil {
 		return c.IfDown.Safe

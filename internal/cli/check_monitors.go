@@ -109,8 +109,8 @@ func (c *checkResult) writeNagios(out io.Writer, text string) error {
 	return err
 }
 
-// A monitorCount is a named number reported to a monitoring system. It is accurate only if all the cluster
-// facts in needs could be read.
+// A monitorCount is a named number reported to a monitoring system. It is accurate only if all the
+// cluster facts in needs could be read.
 type monitorCount struct {
 	name  string
 	n     int

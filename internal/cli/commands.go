@@ -10,7 +10,8 @@ func init() { cobra.EnableCommandSorting = false }
 // A commandBuilder constructs a top-level command.
 type commandBuilder func() *cobra.Command
 
-// helpSections lists the top-level commands under their headings in the help. Register new commands here.
+// helpSections lists the top-level commands under their headings in the help. Register new commands
+// here.
 var helpSections = []struct {
 	title    string
 	commands []commandBuilder

@@ -140,8 +140,8 @@ func connectToSave(inv *invocation) string {
 	return connect
 }
 
-// carryOverSafeguards returns the context that replaces old, which is zero if the name was free. It carries
-// over the read-only mark and the cluster id where they still apply, and warns if the id is
+// carryOverSafeguards returns the context that replaces old, which is zero if the name was free. It
+// carries over the read-only mark and the cluster id where they still apply, and warns if the id is
 // missing or different.
 func carryOverSafeguards(inv *invocation, name string, old, c contexts.Context) contexts.Context {
 	if old.ReadOnly && !c.ReadOnly && !inv.has("read-write") {

@@ -36,8 +36,8 @@ func (inv *invocation) withOrigins(err error) error {
 	return &notedError{error: err, note: strings.Join(notes, "; ")}
 }
 
-// describeOrigins lists the flags from other sources than the command line, as in
-// "--jaas from KSTATE_JAAS; --properties, --zookeeper from context prod". It returns "" if there are none.
+// describeOrigins lists the flags from other sources than the command line, as in "--jaas from
+// KSTATE_JAAS; --properties, --zookeeper from context prod". It returns "" if there are none.
 func (inv *invocation) describeOrigins() string {
 	flagsByOrigin := map[string][]string{}
 	for _, name := range slices.Sorted(maps.Keys(inv.flagOrigins)) {

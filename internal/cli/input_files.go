@@ -12,7 +12,8 @@ import (
 
 // This file opens the files that flags and arguments name.
 
-// inputFile returns the named file, whose reading shows up as progress. The name - stands for standard input.
+// inputFile returns the named file, whose reading shows up as progress. The name - stands for
+// standard input.
 func (inv *invocation) inputFile(name string) userfile.Source {
 	if name != "-" {
 		return userfile.Path(name).Counted(inv.ctx)

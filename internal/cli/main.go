@@ -104,8 +104,8 @@ func run(ctx context.Context, args []string, streams console) int {
 	return exitOK
 }
 
-// reportCommandFailure prints a command's error and returns the exit code. If a program reads the output,
-// the error is also written to standard output, in the format that the program expects.
+// reportCommandFailure prints a command's error and returns the exit code. If a program reads the
+// output, the error is also written to standard output, in the format that the program expects.
 func reportCommandFailure(c *cobra.Command, args []string, streams console, err error) int {
 	isCheck := commandName(c) == "check"
 	switch {

@@ -47,7 +47,8 @@ When reading ZooKeeper's data, kstate lists transactions by default. Pass --tran
 		settingsFlags(), jsonFlags(), dashboardFlags())
 }
 
-// replayInputFlags returns the flags that select a recording and a time range. replayInputOptions reads them.
+// replayInputFlags returns the flags that select a recording and a time range. replayInputOptions
+// reads them.
 func replayInputFlags() flags {
 	return slices.Concat(
 		zookeeperDataFlag("read the history from ZooKeeper's transaction logs"),

@@ -33,7 +33,8 @@ func selectAllLines(r *replay.Recording, print func(*replay.Line) error) ([]mode
 	return r.LinesAndSummary(r.Span, print)
 }
 
-// A lineSelector calls print for each line that it selects from the recording r. It may also return a summary.
+// A lineSelector calls print for each line that it selects from the recording r. It may also return
+// a summary.
 type lineSelector func(r *replay.Recording, print func(*replay.Line) error) ([]model.SummaryEntry, error)
 
 // printRecording opens a recording and prints the lines that selectLines chooses from it.

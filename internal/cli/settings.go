@@ -174,7 +174,8 @@ func mergedSettings(inv *invocation) (*config.Broker, error) {
 	return addOverridesAndValidate(inv, merged)
 }
 
-// fixFlag returns the flag that selects which known bugs of Kafka's controller to fix. readFixes reads it.
+// fixFlag returns the flag that selects which known bugs of Kafka's controller to fix. readFixes
+// reads it.
 func fixFlag() flags {
 	return stringFlag("fix", "NAME[,NAME]", "fix these known bugs in Kafka's controller (default: behave as Kafka does): "+strings.Join(engine.FixNames, ", "))
 }

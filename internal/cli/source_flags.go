@@ -14,7 +14,8 @@ import (
 // This file declares the flags that say where a cluster is read from, and checks that they name
 // exactly one source. source.go opens that source.
 
-// sourceFlags returns the flags that say which cluster to read, and that supply what its znodes don't show.
+// sourceFlags returns the flags that say which cluster to read, and that supply what its znodes
+// don't show.
 func sourceFlags() flags { return slices.Concat(znodeFlags(), brokerQueryFlags(), settingsFlags()) }
 
 // znodeFlags returns the flags that say where the znodes come from.
