@@ -13,9 +13,9 @@ import (
 	"kstate/zkwatch"
 )
 
-// This file has kstate context save, which stores connection flags under a name. It first tries the
-// connection and records the cluster's id, by which later commands detect another cluster at the
-// same address.
+// This file has kstate context save, which stores connection flags under a name. Unless --offline
+// is given, it first tries the connection and records the cluster's id, by which later commands
+// detect another cluster at the same address.
 
 func contextSaveCommand() *cobra.Command {
 	return withFlags(&cobra.Command{

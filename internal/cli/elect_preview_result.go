@@ -19,7 +19,8 @@ type previewedElection struct {
 	result   model.PreviewResult
 }
 
-// isHarmless reports whether the election loses no data, and nothing speaks against its winner.
+// isHarmless reports whether the election loses no data and is not marked NotAdvised. It ignores
+// that mark on a pending election.
 func (e previewedElection) isHarmless() bool {
 	return !e.result.Verdict.Unclean && e.election.NotAdvised == ""
 }

@@ -19,8 +19,8 @@ import (
 // all of them.
 var milestones = map[string]func(*migrate.Status) bool{
 	"dual-write": func(status *migrate.Status) bool {
-		allBrokersSynced := status.NotTold == nil // none is still waiting for KRaft's metadata
-		return (status.Is(migrate.DualWrite) && allBrokersSynced) || status.Is(migrate.Finalized)
+		noneWaiting := status.NotTold == nil // no broker is known to lack KRaft's metadata
+		return (status.Is(migrate.DualWrite) && noneWaiting) || status.Is(migrate.Finalized)
 	},
 	"kraft": func(status *migrate.Status) bool {
 		return len(status.Brokers(migrate.KRaftMode)) == len(status.Modes)
