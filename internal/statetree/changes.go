@@ -16,7 +16,7 @@ const (
 // before the last step.
 func (t *Tree) IsCompared(id ID) bool {
 	if id.IsZnode() {
-		return t.before != nil && t.before.znodes != nil && t.now.znodes != nil
+		return t.before != nil && t.before.maskedZnodes != nil && t.now.maskedZnodes != nil
 	}
 	return t.before != nil
 }
@@ -26,7 +26,7 @@ func (t *Tree) IsCompared(id ID) bool {
 // events are always Unchanged.
 func (t *Tree) Change(id ID) Change {
 	id = id.Original()
-	if change, cached := t.changes[id]; cached {
+	if change, cached := t.changeCache[id]; cached {
 		return change
 	}
 	if id.kind() == entryRow || !t.IsCompared(id) {
@@ -34,15 +34,15 @@ func (t *Tree) Change(id ID) Change {
 	}
 
 	change := t.compare(id)
-	t.changes[id] = change
+	t.changeCache[id] = change
 	return change
 }
 
 // compare computes the change of a row for which IsCompared is true.
 func (t *Tree) compare(id ID) Change {
 	if id.IsZnode() {
-		before := t.before.znodes.Znode(string(id))
-		now := t.now.znodes.Znode(string(id))
+		before := t.before.maskedZnodes.Znode(string(id))
+		now := t.now.maskedZnodes.Znode(string(id))
 		exists := existence{before: !before.Missing, now: !now.Missing}
 		if exists.atBothMoments() && !isSameZnode(before, now) {
 			return Modified
@@ -51,7 +51,7 @@ func (t *Tree) compare(id ID) Change {
 	}
 
 	// A group that gains its first member or loses its last counts as modified, too.
-	if id.IsGroup() && slices.Contains(t.changed[string(id.Parent())], string(id)) {
+	if id.IsGroup() && slices.Contains(t.changedChildren[string(id.Parent())], string(id)) {
 		return Modified
 	}
 
@@ -82,12 +82,12 @@ func (e existence) change() Change {
 
 // isEqual reports whether a row of the in-memory state has the same values at both moments.
 func (t *Tree) isEqual(id ID) bool {
-	if id.isGrouped() {
+	if id.inGroupedField() {
 		return !t.HasChangesBelow(id)
 	}
 
-	before := t.before.values(id)
-	now := t.now.values(id)
+	before := t.before.rowValues(id)
+	now := t.now.rowValues(id)
 
 	// Some moments don't keep the request batch. Its only value is then unknown, which is no change.
 	if id == requestBatch && (before[0].Now == unknown || now[0].Now == unknown) {
@@ -100,7 +100,7 @@ func (t *Tree) isEqual(id ID) bool {
 func (t *Tree) Tallies() []Tally { return t.index.tallies }
 
 // HasChangesBelow reports whether any descendant of a row has changed.
-func (t *Tree) HasChangesBelow(id ID) bool { return len(t.changed[string(id)]) > 0 }
+func (t *Tree) HasChangesBelow(id ID) bool { return len(t.changedChildren[string(id)]) > 0 }
 
 // ChangeAfter returns the first changed row after id in tree order, or Root if there is none. It
 // skips the descendants of added and removed rows. It also skips group rows (see [ID.IsGroup]),
@@ -129,9 +129,9 @@ func (t *Tree) isAddedOrRemoved(id ID) bool {
 // changeBelow returns the first changed descendant of parent, or Root if there is none. Unless after
 // is noKey, the search begins with the child that follows that key.
 func (t *Tree) changeBelow(parent ID, after string) ID {
-	for _, path := range t.changed[string(parent)] {
+	for _, path := range t.changedChildren[string(parent)] {
 		child := ID(path)
-		if child.isGrouped() {
+		if child.inGroupedField() {
 			continue
 		}
 		if after != noKey && !parent.isBeyond(child.key(), after, Down) {

@@ -29,11 +29,11 @@ func (t *Tree) Details(id ID) Details {
 	if t.before != nil && t.before.has(IDOf(s)) {
 		d.Values = withFormer(d.Values, t.before.detailValues(s))
 	}
-	if t.now.znodes == nil {
+	if t.now.maskedZnodes == nil {
 		return d
 	}
 
-	if t.now.noState || t.now.source == fromZnodes {
+	if t.now.controllerInactive || t.now.source == fromZnodes {
 		// There is no independent state to compare with, but a znode may still be malformed.
 		var compared Details
 		t.now.compareWithZooKeeper(s, &compared)
@@ -74,7 +74,7 @@ func (m *moment) subjectNotes(s model.Subject) []string {
 	if topic := m.view.Topic(s.Topic); topic != nil && !topic.Known && s.Kind != model.ReplicaSubject {
 		notes = append(notes, "The topic is gone, but its states remain in the controller's memory, as they do in Kafka.")
 	}
-	if m.hidesStates(s.Topic) {
+	if m.isDeletionUntracked(s.Topic) {
 		notes = append(notes, "ZooKeeper doesn't store deletion states, and kstate didn't see this deletion's steps.")
 	}
 	if m.view.DoubtedDeletions.Has(s.Topic) {
@@ -92,7 +92,7 @@ func (m *moment) detailValues(s model.Subject) values {
 	if s.Kind == model.ControllerSubject {
 		return append(m.controllerValues(), m.controllerCounts()...)
 	}
-	if m.noState {
+	if m.controllerInactive {
 		return nil
 	}
 
@@ -112,7 +112,7 @@ func (m *moment) detailValues(s model.Subject) values {
 		v = append(v, m.topicCounts(m.view.Topic(s.Topic))...)
 	case model.PartitionSubject:
 		for _, r := range m.partition(s).Replicas {
-			v.addOf(attrReplicaOn, itoa(r.Broker), m.state(s.Topic, r.State.String()))
+			v.addQualified(attrReplicaOn, itoa(r.Broker), m.state(s.Topic, r.State.String()))
 			if r.OfflineDir {
 				v = append(v, Named("  log directory on "+itoa(r.Broker), "failed"))
 			}
@@ -123,14 +123,14 @@ func (m *moment) detailValues(s model.Subject) values {
 			v = append(v, roleValues(p.Leadership, s.Broker)...)
 		}
 		v.addAssignment(p.Assignment)
-		v.addOf(attrNamed, "broker", m.brokerState(s.Broker))
+		v.addQualified(attrNamed, "broker", m.brokerState(s.Broker))
 	}
 	return append(v, m.deletionValues(s.Topic)...)
 }
 
 func (m *moment) controllerCounts() (v values) {
-	v.addIf(!m.noState, attrPartitions, numberOf(m.view.PartitionCount()))
-	if !m.noState && !m.isInferred() {
+	v.addIf(!m.controllerInactive, attrPartitions, numberOf(m.view.PartitionCount()))
+	if !m.controllerInactive && !m.isInferred() {
 		v = append(v, Named("offlinePartitionCount", itoa(m.view.OfflinePartitionCount)))
 		v = append(v, Named("preferredReplicaImbalanceCount", itoa(m.view.PreferredReplicaImbalanceCount)))
 	}
@@ -144,8 +144,8 @@ func (m *moment) controllerCounts() (v values) {
 // occur or that kstate can't know.
 func (m *moment) topicCounts(t *model.Topic) (v values) {
 	for _, state := range model.PartitionStates {
-		if n := t.PartitionCounts[state]; n > 0 && !m.hidesState(t.Name, state.String()) {
-			v.addOf(attrStateCount, state.String(), numberOf(n))
+		if n := t.PartitionCounts[state]; n > 0 && !m.isStateUnknown(t.Name, state.String()) {
+			v.addQualified(attrStateCount, state.String(), numberOf(n))
 		}
 	}
 
@@ -155,8 +155,8 @@ func (m *moment) topicCounts(t *model.Topic) (v values) {
 		v.add(attrReplicas, numberOf(replicaCount(t)))
 	}
 	for _, state := range model.ReplicaStates {
-		if n := t.ReplicaCounts[state]; n > 0 && !m.hidesState(t.Name, state.String()) {
-			v.addOf(attrStateCount, state.String(), numberOf(n))
+		if n := t.ReplicaCounts[state]; n > 0 && !m.isStateUnknown(t.Name, state.String()) {
+			v.addQualified(attrStateCount, state.String(), numberOf(n))
 		}
 	}
 
@@ -187,14 +187,14 @@ func (m *moment) deletionValues(topic string) (v values) {
 	started := m.view.TopicsWithDeletionStarted.Has(topic)
 	progressUnknown := m.isInferred() && queued && !m.view.InferredDeletions.Has(topic)
 	if !started && progressUnknown {
-		v.addOf(attrNamed, "deletion started", unknown)
+		v.addQualified(attrNamed, "deletion started", unknown)
 	} else {
-		v.addOf(attrNamed, "deletion started", yesOrNo(started))
+		v.addQualified(attrNamed, "deletion started", yesOrNo(started))
 	}
 
 	switch {
 	case m.view.DoubtedDeletions.Has(topic):
-		v.addOf(attrNamed, "ineligible", unknown)
+		v.addQualified(attrNamed, "ineligible", unknown)
 	case m.view.TopicsIneligibleForDeletion.Has(topic):
 		v = append(v, Named("ineligible", "yes: "+m.view.IneligibleReason(topic).Text()))
 	default:

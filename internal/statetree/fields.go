@@ -12,19 +12,19 @@ import (
 type field struct {
 	id          ID
 	about       string            // a description for the details of its row
-	kind        model.SubjectKind // the kind of its members
+	memberKind  model.SubjectKind // the kind of its members
 	sourceZnode string            // the znode from which an observer infers it; empty if there is none
 
 	// Exactly one of these three is set. It determines what the field's children are.
-	members func(*model.View) Children // for a set: its members
-	groupOf groupFunc                  // for a map of all partitions or replicas: one group for each value
+	set     func(*model.View) Children // for a set: its members
+	groupBy groupFunc                  // for a map of all partitions or replicas: one group for each value
 	list    func(*moment) listing      // for a queue or another list: entries that have no subject
 
 	// memberValue returns the text shown next to a member of a set. It is nil if there is no such text.
 	memberValue func(*model.View, model.Subject) string
 }
 
-func (f *field) isGrouped() bool { return f.groupOf != nil }
+func (f *field) isGrouped() bool { return f.groupBy != nil }
 func (f *field) isList() bool    { return f.list != nil }
 
 // The IDs of the fields' rows.
@@ -47,69 +47,69 @@ const (
 // fields lists the children of Controller in the order of the tree.
 var fields = []*field{{
 	id:          liveBrokers,
-	kind:        model.BrokerSubject,
+	memberKind:  model.BrokerSubject,
 	sourceZnode: model.BrokerIDsPath,
 	about:       "Registered brokers, including any that are shutting down.",
-	members:     func(v *model.View) Children { return brokerKeys(v.LiveOrShuttingDown()) },
+	set:         func(v *model.View) Children { return brokerKeys(v.LiveOrShuttingDown()) },
 }, {
 	id:          partitionStates,
-	kind:        model.PartitionSubject,
+	memberKind:  model.PartitionSubject,
 	sourceZnode: model.TopicsPath,
 	about:       "Partitions grouped by state.",
-	groupOf:     byPartitionState,
+	groupBy:     byPartitionState,
 }, {
 	id:          replicaStates,
-	kind:        model.ReplicaSubject,
+	memberKind:  model.ReplicaSubject,
 	sourceZnode: model.TopicsPath,
 	about:       "Replicas grouped by state.",
-	groupOf:     byReplicaState,
+	groupBy:     byReplicaState,
 }, {
 	id:          toBeDeleted,
-	kind:        model.TopicSubject,
+	memberKind:  model.TopicSubject,
 	sourceZnode: model.DeleteTopicsPath,
 	about:       "The deletion queue, with the replicas each topic is waiting for.",
-	members:     func(v *model.View) Children { return topicSet{&v.TopicsToBeDeleted} },
+	set:         func(v *model.View) Children { return topicSet{&v.TopicsToBeDeleted} },
 }, {
-	id:      deletionStarted,
-	kind:    model.TopicSubject,
-	about:   "Queued topics whose deletion has started.",
-	members: func(v *model.View) Children { return topicSet{&v.TopicsWithDeletionStarted} },
+	id:         deletionStarted,
+	memberKind: model.TopicSubject,
+	about:      "Queued topics whose deletion has started.",
+	set:        func(v *model.View) Children { return topicSet{&v.TopicsWithDeletionStarted} },
 }, {
 	id:          ineligible,
-	kind:        model.TopicSubject,
+	memberKind:  model.TopicSubject,
 	sourceZnode: model.DeleteTopicsPath,
 	about:       "Queued topics whose deletion is blocked by a broker or a reassignment.",
-	members:     func(v *model.View) Children { return topicSet{&v.TopicsIneligibleForDeletion} },
+	set:         func(v *model.View) Children { return topicSet{&v.TopicsIneligibleForDeletion} },
 	memberValue: func(v *model.View, s model.Subject) string { return v.IneligibleReason(s.Topic).Text() },
 }, {
 	id:          leadershipInfo,
-	kind:        model.PartitionSubject,
+	memberKind:  model.PartitionSubject,
 	sourceZnode: model.TopicsPath,
 	about:       "Partitions grouped by leader.",
-	groupOf:     byLeader,
+	groupBy:     byLeader,
 }, {
 	id:          Controller + "/partitionsBeingReassigned",
-	kind:        model.PartitionSubject,
+	memberKind:  model.PartitionSubject,
 	sourceZnode: model.TopicsPath,
 	about:       "Partitions being reassigned.",
-	members:     listReassigned,
+	set:         listReassigned,
 }, {
-	id:      Controller + "/shuttingDownBrokerIds",
-	kind:    model.BrokerSubject,
-	about:   "Brokers that have requested a controlled shutdown.",
-	members: func(v *model.View) Children { return brokerKeys(v.ShuttingDown()) },
+	id:         Controller + "/shuttingDownBrokerIds",
+	memberKind: model.BrokerSubject,
+	about:      "Brokers that have requested a controlled shutdown.",
+	set:        func(v *model.View) Children { return brokerKeys(v.ShuttingDown()) },
 }, {
 	id:          Controller + "/replicasOnOfflineDirs",
-	kind:        model.BrokerSubject,
+	memberKind:  model.BrokerSubject,
 	about:       "Brokers that have reported replicas in a failed log directory.",
-	members:     brokersWithOfflineDirs,
+	set:         brokersWithOfflineDirs,
 	memberValue: func(v *model.View, s model.Subject) string { return model.Plural(v.OnOfflineDirs(s.Broker), "replica") },
 }, {
 	id:          allTopics,
-	kind:        model.TopicSubject,
+	memberKind:  model.TopicSubject,
 	sourceZnode: model.TopicsPath,
 	about:       "Each topic with its partitions and replicas.",
-	members:     func(v *model.View) Children { return knownTopics{v} },
+	set:         func(v *model.View) Children { return knownTopics{v} },
 }, {
 	id:    eventQueue,
 	about: "Events queued behind the current one. Kafka: eventManager.queue.",
@@ -166,7 +166,7 @@ func (m *moment) content(f *field) Datum {
 
 	// Don't collect names that can't possibly fit. The members of allTopics are never named.
 	members := m.members(f)
-	count := textOf(model.Plural(members.Len(), f.kind.String()))
+	count := textOf(model.Plural(members.Len(), f.memberKind.String()))
 	if members.Len() > maxLength || (f.id == allTopics && members.Len() > 0) {
 		return count
 	}

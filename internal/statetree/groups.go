@@ -75,22 +75,22 @@ func (g *group) addMember(t *model.Topic) {
 	g.count++
 }
 
-// A grouping maps a controller field and a value to the group of partitions or replicas that have
+// A groupsByField maps a controller field and a value to the group of partitions or replicas that have
 // that value. It covers only the fields that are displayed in groups, such as partitionStates.
-type grouping map[*field]map[string]*group
+type groupsByField map[*field]map[string]*group
 
 // groups returns a field's groups by key, and caches them. It has to visit every partition unless
 // the result is already cached or came with the index.
 func (m *moment) groups(f *field) map[string]*group {
-	if cached := m.grouping[f]; cached != nil {
+	if cached := m.groupsCache[f]; cached != nil {
 		return cached
 	}
 
 	groups := map[string]*group{}
 	for t := range m.view.Topics() {
 		for n, p := t.PartitionAfter(beforeFirstPartition(Down)); p != nil; n, p = t.PartitionAfter(n) {
-			for _, r := range unitsOf(p, f.kind) {
-				key := f.groupOf(m, t.Name, p, r).text
+			for _, r := range unitsOf(p, f.memberKind) {
+				key := f.groupBy(m, t.Name, p, r).text
 				g := groups[key]
 				if g == nil {
 					g = &group{}
@@ -100,15 +100,15 @@ func (m *moment) groups(f *field) map[string]*group {
 			}
 		}
 	}
-	m.grouping[f] = groups
+	m.groupsCache[f] = groups
 	return groups
 }
 
-// groupOf returns the value by which f groups a partition or replica, which must exist.
-func (m *moment) groupOf(f *field, s model.Subject) Datum {
+// groupValue returns the value by which f groups a partition or replica, which must exist.
+func (m *moment) groupValue(f *field, s model.Subject) Datum {
 	p := m.partition(s)
 	r, _ := p.Replica(s.Broker)
-	return f.groupOf(m, s.Topic, p, r)
+	return f.groupBy(m, s.Topic, p, r)
 }
 
 // wholePartition holds a single placeholder that stands for a partition itself.
@@ -129,9 +129,9 @@ func (m *moment) groupKeys(f *field) Children {
 
 func (m *moment) groupMembers(f *field, key string) Children {
 	includes := func(topic string, p *model.Partition, r model.ReplicaStatus) bool {
-		return f.groupOf(m, topic, p, r).text == key
+		return f.groupBy(m, topic, p, r).text == key
 	}
-	return selection{group: cmp.Or(m.groups(f)[key], &group{}), kind: f.kind, includes: includes}
+	return selection{group: cmp.Or(m.groups(f)[key], &group{}), kind: f.memberKind, includes: includes}
 }
 
 // groupSize returns the number of a group's members. The size of an empty group is unknown if it
@@ -158,7 +158,7 @@ func (m *moment) awaitedReplicas(topic string) Children {
 	// If the deletion's progress is unknown, an online replica may have been deleted already. Only
 	// the offline ones are certain to remain.
 	skipped := model.ReplicaDeletionSuccessful
-	if m.hidesStates(topic) {
+	if m.isDeletionUntracked(topic) {
 		skipped = model.OnlineReplica
 	}
 

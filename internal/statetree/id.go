@@ -152,9 +152,9 @@ func (id ID) IsGroup() bool { return id.kind() == groupRow }
 // topicsToBeDeleted.
 func (id ID) IsMember() bool { return id.kind() == memberRow }
 
-// isGrouped reports whether a row is a grouped field, such as partitionStates, or lies below one.
+// inGroupedField reports whether a row is a grouped field, such as partitionStates, or lies below one.
 // Such a field only rearranges the partitions or replicas below allTopics.
-func (id ID) isGrouped() bool {
+func (id ID) inGroupedField() bool {
 	f := id.field()
 	return f != nil && f.isGrouped()
 }
@@ -191,9 +191,9 @@ func (id ID) Subject() model.Subject {
 	first, rest, hasRest := strings.Cut(below, "/")
 	switch {
 	case f.isGrouped(): // GROUP or GROUP/SUBJECT
-		return parseSubject(f.kind, rest)
+		return parseSubject(f.memberKind, rest)
 	case !hasRest: // SUBJECT
-		return parseSubject(f.kind, first)
+		return parseSubject(f.memberKind, first)
 	case f.id != allTopics: // QUEUED_TOPIC/REPLICA
 		return parseSubject(model.ReplicaSubject, rest)
 	}
@@ -227,7 +227,7 @@ func (id ID) Name() string {
 
 	// A replica's name includes the topic and the partition unless the rows above it show them.
 	switch {
-	case id.isGrouped():
+	case id.inGroupedField():
 		return id.FullName()
 	case id.kind() == aliasRow:
 		return itoa(s.Partition) + " on broker " + itoa(s.Broker)

@@ -10,7 +10,7 @@ import (
 // An index caches the results that require traversing the whole cluster. It is immutable once Index
 // has returned.
 type index struct {
-	now, before grouping
+	now, before groupsByField
 	tallies     []Tally
 }
 
@@ -20,7 +20,7 @@ func Index(f *model.Frame, in *model.Inspection) {
 	result := &index{}
 	in.Changed = map[string][]string{}
 	in.Index = result // set before calling New, which would otherwise call Index again
-	x := indexer{Tree: New(f, in), counters: counters{byKind: map[changeKind]*counter{}}}
+	x := indexer{Tree: New(f, in), counters: counterSet{byKind: map[changeKind]*counter{}}}
 
 	result.now = x.now.allGroups()
 	if x.before == nil {
@@ -36,13 +36,13 @@ func Index(f *model.Frame, in *model.Inspection) {
 }
 
 // allGroups computes the groups of every grouped field and returns them.
-func (m *moment) allGroups() grouping {
+func (m *moment) allGroups() groupsByField {
 	for _, f := range fields {
 		if f.isGrouped() {
 			m.groups(f)
 		}
 	}
-	return m.grouping
+	return m.groupsCache
 }
 
 // An indexer walks the whole tree in order and compares each row with its state before the last
@@ -50,20 +50,20 @@ func (m *moment) allGroups() grouping {
 // the tallies.
 type indexer struct {
 	*Tree
-	counters counters
+	counters counterSet
 }
 
 // visitMemory records the changes of a row of the in-memory state and of its descendants.
 func (x *indexer) visitMemory(id ID) {
 	// Grouped fields are marked along with their members, by markGroupsChanged.
 	isTopic := id.Parent() == allTopics
-	if id.isGrouped() || (isTopic && x.sharesTopic(id.key())) {
+	if id.inGroupedField() || (isTopic && x.sharesTopic(id.key())) {
 		return
 	}
 
 	if change := x.compare(id); change != Unchanged {
 		x.markChanged(id)
-		x.counters.addRow(id, change, modifications(x.now.values(id), x.before.values(id)))
+		x.counters.addRow(id, change, modifications(x.now.rowValues(id), x.before.rowValues(id)))
 	}
 
 	if !id.hasOwnChildren() {
@@ -81,14 +81,14 @@ func (x *indexer) visitMemory(id ID) {
 // sharesTopic reports whether a topic is certainly unchanged. Comparing pointers is enough, because
 // frozen views share the topics that have not changed.
 func (x *indexer) sharesTopic(name string) bool {
-	return x.now.topic(name) == x.before.topic(name) && x.hidesSameStates(name)
+	return x.now.topic(name) == x.before.topic(name) && x.sameStatesUnknown(name)
 }
 
-// hidesSameStates reports whether both moments show the same states of a topic as unknown. If they
+// sameStatesUnknown reports whether both moments show the same states of a topic as unknown. If they
 // don't, the topic's rows can change although its data hasn't.
-func (x *indexer) hidesSameStates(topic string) bool {
+func (x *indexer) sameStatesUnknown(topic string) bool {
 	sameUncertainty := x.now.view.DoubtedDeletions.Has(topic) == x.before.view.DoubtedDeletions.Has(topic)
-	return sameUncertainty && x.now.hidesStates(topic) == x.before.hidesStates(topic)
+	return sameUncertainty && x.now.isDeletionUntracked(topic) == x.before.isDeletionUntracked(topic)
 }
 
 // visitPartition is like visitMemory for a partition and its replicas. It reads their data
@@ -97,7 +97,7 @@ func (x *indexer) visitPartition(id ID) {
 	s := id.Subject()
 	before := x.before.listedPartition(s)
 	now := x.now.listedPartition(s)
-	hidesSameStates := x.hidesSameStates(s.Topic)
+	hidesSameStates := x.sameStatesUnknown(s.Topic)
 	if before == now && hidesSameStates {
 		return
 	}
@@ -122,7 +122,7 @@ func (x *indexer) visitPartition(id ID) {
 
 // listedPartition returns the partition s if it has a row, and an empty partition otherwise.
 func (m *moment) listedPartition(s model.Subject) *model.Partition {
-	if p := m.partition(s); !m.noState && m.knowsTopic(s.Topic) && isAssigned(p) {
+	if p := m.partition(s); !m.controllerInactive && m.knowsTopic(s.Topic) && isAssigned(p) {
 		return p
 	}
 	return &model.Partition{}
@@ -151,13 +151,13 @@ func (x *indexer) visitSubject(id ID, s model.Subject, exists existence) {
 func (x *indexer) markChanged(id ID) {
 	for ; id != Root; id = id.Parent() {
 		parent := string(id.Parent())
-		siblings := x.changed[parent]
+		siblings := x.changedChildren[parent]
 
 		// Rows are visited in order, so a row that is already listed is the last one.
 		if len(siblings) > 0 && siblings[len(siblings)-1] == string(id) {
 			return
 		}
-		x.changed[parent] = append(siblings, string(id))
+		x.changedChildren[parent] = append(siblings, string(id))
 	}
 }
 
@@ -165,16 +165,16 @@ func (x *indexer) markChanged(id ID) {
 // Unlike other changed rows, groups don't have to be listed in tree order.
 func (x *indexer) markGroupsChanged(s model.Subject, change Change) {
 	for _, f := range fields {
-		if !f.isGrouped() || f.kind != s.Kind {
+		if !f.isGrouped() || f.memberKind != s.Kind {
 			continue
 		}
 
 		var formerGroup, currentGroup Datum
 		if change != Added {
-			formerGroup = x.before.groupOf(f, s)
+			formerGroup = x.before.groupValue(f, s)
 		}
 		if change != Removed {
-			currentGroup = x.now.groupOf(f, s)
+			currentGroup = x.now.groupValue(f, s)
 		}
 
 		// partitionLeadershipInfo also holds the ISR and the epochs, so one of its groups can
@@ -188,7 +188,7 @@ func (x *indexer) markGroupsChanged(s model.Subject, change Change) {
 
 		for _, key := range []Datum{formerGroup, currentGroup} {
 			if key.Applies() {
-				x.changed[string(f.id)] = addToSet(x.changed[string(f.id)], string(f.id.child(key.text)))
+				x.changedChildren[string(f.id)] = addToSet(x.changedChildren[string(f.id)], string(f.id.child(key.text)))
 			}
 		}
 	}
@@ -196,7 +196,7 @@ func (x *indexer) markGroupsChanged(s model.Subject, change Change) {
 
 // visitZnodes records the changes of the znodes, in tree order.
 func (x *indexer) visitZnodes() {
-	paths := append(x.now.znodes.Touched(x.before.znodes), string(ZooKeeper))
+	paths := append(x.now.maskedZnodes.Touched(x.before.maskedZnodes), string(ZooKeeper))
 	slices.SortFunc(paths, comparePaths)
 	for _, path := range slices.Compact(paths) {
 		if change := x.compare(ID(path)); change != Unchanged {

@@ -10,12 +10,12 @@ import (
 // This file turns the controller's in-memory state into the values of rows. The values are used for
 // display and to detect changes. Wherever an observer can't know a value, it is unknown or left out.
 
-// values returns a row's own values. The row is Modified if one of them changes.
-func (m *moment) values(id ID) (v values) {
+// rowValues returns a row's own values. The row is Modified if one of them changes.
+func (m *moment) rowValues(id ID) (v values) {
 	f := id.field()
 	switch id.kind() {
 	case znodeRow:
-		return znodeValues(m.znodes.Znode(string(id)))
+		return znodeValues(m.maskedZnodes.Znode(string(id)))
 	case controllerRow:
 		return m.controllerValues()
 	case fieldRow:
@@ -40,7 +40,7 @@ func (m *moment) controllerValues() (v values) {
 		v.add(attrControllerID, brokerOrAbsent(m.Controller.ID))
 	}
 
-	if m.noState {
+	if m.controllerInactive {
 		return v
 	}
 	if m.isInferred() {
@@ -122,7 +122,7 @@ func (m *moment) knowsLeadership(p *model.Partition) bool {
 // state returns the state to show for a partition or replica of a topic, given the name of its
 // state in the view. The name is empty if the view has no state for it.
 func (m *moment) state(topic, name string) Datum {
-	if m.hidesState(topic, name) || (m.isInferred() && name == "") {
+	if m.isStateUnknown(topic, name) || (m.isInferred() && name == "") {
 		return unknown
 	}
 	return textOf(name)

@@ -28,18 +28,18 @@ type moment struct {
 	*model.Moment
 
 	// The controller's in-memory state.
-	view    *model.View // never nil
-	source  viewSource
-	noState bool        // kstate's own controller isn't active, so there is no state to show
-	term    *model.Term // nil unless the frame shows the present of kstate's own controller
+	view               *model.View // never nil
+	source             viewSource
+	controllerInactive bool        // kstate's own controller isn't active, so there is no state to show
+	term               *model.Term // nil unless the frame shows the present of kstate's own controller
 
-	// znodes is the embedded Moment's snapshot if its secrets are masked, and nil otherwise.
-	znodes Znodes
+	// maskedZnodes is the embedded Moment's snapshot if its secrets are masked, and nil otherwise.
+	maskedZnodes Znodes
 
 	// Caches, which are filled on demand.
 	lastTopic    *model.Topic // consecutive rows are usually about the same topic
 	membersCache map[*field]Children
-	grouping     grouping
+	groupsCache  groupsByField
 }
 
 // FollowsZnodes reports whether f's view of the cluster was inferred from znodes rather than taken
@@ -66,14 +66,14 @@ func newMoment(f *model.Frame, m *model.Moment) *moment {
 	frameAtMoment := model.Frame{Mode: f.Mode, View: m.View, Controller: m.Controller}
 	maskedZnodes, _ := m.Znodes.(Znodes)
 	return &moment{
-		Moment:       m,
-		view:         frameAtMoment.Cluster(),
-		source:       viewSourceOf(f),
-		noState:      frameAtMoment.Unaware(),
-		term:         f.Term,
-		znodes:       maskedZnodes,
-		membersCache: map[*field]Children{},
-		grouping:     grouping{},
+		Moment:             m,
+		view:               frameAtMoment.Cluster(),
+		source:             viewSourceOf(f),
+		controllerInactive: frameAtMoment.Unaware(),
+		term:               f.Term,
+		maskedZnodes:       maskedZnodes,
+		membersCache:       map[*field]Children{},
+		groupsCache:        groupsByField{},
 	}
 }
 
@@ -98,9 +98,9 @@ func (m *moment) children(id ID) Children {
 	switch {
 	case id == Root:
 		return keyList{Root, topLevelKeys}
-	case id.IsZnode() && m.znodes != nil:
-		return m.znodes.Children(string(id))
-	case id.IsZnode(), m.noState:
+	case id.IsZnode() && m.maskedZnodes != nil:
+		return m.maskedZnodes.Children(string(id))
+	case id.IsZnode(), m.controllerInactive:
 		return NoChildren
 	case id == Controller:
 		return fieldKeys
@@ -142,7 +142,7 @@ func (m *moment) members(f *field) Children {
 	case f.isList():
 		members = f.list(m)
 	default:
-		members = f.members(m.view)
+		members = f.set(m.view)
 	}
 	m.membersCache[f] = members
 	return members
@@ -171,17 +171,17 @@ func (m *moment) knowsTopic(name string) bool {
 	return t != nil && t.Known
 }
 
-// hidesStates reports whether the states of a topic's partitions and replicas are unknown. A
+// isDeletionUntracked reports whether the states of a topic's partitions and replicas are unknown. A
 // deletion's states leave no trace in ZooKeeper, so an observer knows them only if it has inferred
 // the deletion's progress.
-func (m *moment) hidesStates(topic string) bool {
+func (m *moment) isDeletionUntracked(topic string) bool {
 	return m.source == fromZnodes && m.view.IsQueued(topic) && !m.view.InferredDeletions.Has(topic)
 }
 
-// hidesState is like hidesStates for one state. If it is uncertain which brokers have responded to
+// isStateUnknown is like isDeletionUntracked for one state. If it is uncertain which brokers have responded to
 // a deletion, only NonExistentPartition is shown, because it doesn't depend on their responses.
-func (m *moment) hidesState(topic, state string) bool {
-	if m.hidesStates(topic) {
+func (m *moment) isStateUnknown(topic, state string) bool {
+	if m.isDeletionUntracked(topic) {
 		return true
 	}
 	return m.view.DoubtedDeletions.Has(topic) && state != model.NonExistentPartition.String()

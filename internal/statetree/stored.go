@@ -33,7 +33,7 @@ var storedIn = map[model.ZnodeKind][]attribute{
 // compareWithZooKeeper reads a subject's znodes and sets the Stored field of each value in d. It
 // also adds the values that only ZooKeeper has, and any decoding errors.
 func (m *moment) compareWithZooKeeper(s model.Subject, d *Details) {
-	stored := storedValues{znodes: m.znodes, fallback: map[attribute]Datum{attrToBeDeleted: unknown}}
+	stored := storedValues{znodes: m.maskedZnodes, fallback: map[attribute]Datum{attrToBeDeleted: unknown}}
 	switch s.Kind {
 	case model.ControllerSubject:
 		stored.addController()

@@ -44,17 +44,17 @@ func (t *Tree) Summary(id ID) []Phrase {
 	}
 
 	// A grouped field and the members of its groups only repeat changes that allTopics shows.
-	if t.Change(id) == Modified && !id.isGrouped() {
+	if t.Change(id) == Modified && !id.inGroupedField() {
 		return t.changeSummary(id)
 	}
-	return t.now.summary(id)
+	return t.now.currentSummary(id)
 }
 
 // groupSizePhrase describes a group by its number of members, as in "3" or "2 → 3".
 func (t *Tree) groupSizePhrase(id ID) Phrase {
-	groupValues := t.now.values(id)
+	groupValues := t.now.rowValues(id)
 	if t.before != nil {
-		groupValues = withFormer(groupValues, t.before.values(id))
+		groupValues = withFormer(groupValues, t.before.rowValues(id))
 	}
 	size := groupValues[0] // a group has no other value
 
@@ -68,7 +68,7 @@ func (t *Tree) groupSizePhrase(id ID) Phrase {
 // changeSummary describes how the last step modified a row.
 func (t *Tree) changeSummary(id ID) []Phrase {
 	// For a set of brokers, the difference is easier to read than the old and the new list.
-	if f := id.field(); id.kind() == fieldRow && f.kind == model.BrokerSubject {
+	if f := id.field(); id.kind() == fieldRow && f.memberKind == model.BrokerSubject {
 		before := keysOf(t.before.members(f))
 		now := keysOf(t.now.members(f))
 		if change := diffBrokers(before, now); !change.isEmpty() {
@@ -77,7 +77,7 @@ func (t *Tree) changeSummary(id ID) []Phrase {
 	}
 
 	var phrases []Phrase
-	for _, v := range modifications(t.now.values(id), t.before.values(id)) {
+	for _, v := range modifications(t.now.rowValues(id), t.before.rowValues(id)) {
 		phrase := v.Phrase()
 		if v.IsState() {
 			// "DeletionStarted → DeletionSuccessful" would not fit into a row.

@@ -5,13 +5,13 @@ import "kstate/model"
 // This file describes the current value of a row in a few words, for Tree.Summary. Topics,
 // partitions and replicas report their worst problem if they have one.
 
-// summary describes a row that exists and is not a group.
-func (m *moment) summary(id ID) []Phrase {
+// currentSummary describes a row that exists and is not a group.
+func (m *moment) currentSummary(id ID) []Phrase {
 	switch id.kind() {
 	case znodeRow:
 		return onePhrase(Normal, m.znodeSummary(id))
 	case controllerRow:
-		epoch := m.values(id).get(Key{attribute: attrEpoch}, unknown)
+		epoch := m.rowValues(id).get(Key{attribute: attrEpoch}, unknown)
 		return onePhrase(Normal, "epoch "+epoch.text)
 	case fieldRow:
 		return m.fieldSummary(id.field())

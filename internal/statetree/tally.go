@@ -49,8 +49,8 @@ type changeKind struct {
 
 	// Which value of a modified row has changed. former and now are set only if they are states,
 	// absent or unknown. So "leader 1 → 2" is counted with "leader 2 → 3", but not with "leader 1 → none".
-	key         Key
-	former, now Datum
+	key                         Key
+	formerCategory, newCategory Datum
 }
 
 // A counter accumulates the changes of one kind, which become a Tally.
@@ -59,19 +59,19 @@ type counter struct {
 	count int
 	first ID
 
-	ancestor ID         // for znodes: the deepest path that includes them all
-	from, to []string   // for modified values: the first distinct old and new texts, sorted
-	brokers  brokerDiff // for lists of brokers: those removed from or added to any of the lists
+	ancestor              ID         // for znodes: the deepest path that includes them all
+	formerTexts, newTexts []string   // for modified values: the first distinct old and new texts, sorted
+	brokers               brokerDiff // for lists of brokers: those removed from or added to any of the lists
 }
 
-// counters holds one counter for each kind of change.
-type counters struct {
+// counterSet holds one counter for each kind of change.
+type counterSet struct {
 	byKind map[changeKind]*counter
 	all    []*counter // in tree order of their first rows
 }
 
 // add counts a change of the given kind and returns its counter.
-func (cs *counters) add(id ID, kind changeKind) *counter {
+func (cs *counterSet) add(id ID, kind changeKind) *counter {
 	c := cs.byKind[kind]
 	if c == nil {
 		c = &counter{changeKind: kind, first: id, ancestor: id}
@@ -83,7 +83,7 @@ func (cs *counters) add(id ID, kind changeKind) *counter {
 }
 
 // addRow counts the change of a row of the in-memory state. Each value in modified counts separately.
-func (cs *counters) addRow(id ID, change Change, modified values) {
+func (cs *counterSet) addRow(id ID, change Change, modified values) {
 	kind := changeKind{field: id.field(), subject: id.Subject().Kind, change: change}
 
 	// A field's change is counted through its members. The exception is a modified list, whose
@@ -110,7 +110,7 @@ func (cs *counters) addRow(id ID, change Change, modified values) {
 	cs.add(id, kind)
 }
 
-func (cs *counters) addZnode(id ID, change Change) {
+func (cs *counterSet) addZnode(id ID, change Change) {
 	top, _, _ := strings.Cut(strings.TrimPrefix(string(id), "/"), "/")
 	c := cs.add(id, changeKind{topZnode: top, change: change})
 
@@ -124,14 +124,14 @@ func (cs *counters) addZnode(id ID, change Change) {
 const maxAlternatives = 5
 
 // addValue counts the change of one of a row's values.
-func (cs *counters) addValue(id ID, kind changeKind, v Value) {
+func (cs *counterSet) addValue(id ID, kind changeKind, v Value) {
 	kind.key = v.Key
 	kind.severity = v.Phrase().Severity
-	if v.IsState() || v.Former.presence != present {
-		kind.former = v.Former
+	if v.IsState() || v.Former.presence != valuePresent {
+		kind.formerCategory = v.Former
 	}
-	if v.IsState() || v.Now.presence != present {
-		kind.now = v.Now
+	if v.IsState() || v.Now.presence != valuePresent {
+		kind.newCategory = v.Now
 	}
 
 	var diff brokerDiff
@@ -155,17 +155,17 @@ func (cs *counters) addValue(id ID, kind changeKind, v Value) {
 	c.brokers.added = addToSet(c.brokers.added, diff.added...)
 
 	// Keep one text more than the limit, to show that it was exceeded.
-	if len(c.from) <= maxAlternatives {
-		c.from = addToSet(c.from, v.Former.text)
+	if len(c.formerTexts) <= maxAlternatives {
+		c.formerTexts = addToSet(c.formerTexts, v.Former.text)
 	}
-	if len(c.to) <= maxAlternatives {
-		c.to = addToSet(c.to, v.Now.text)
+	if len(c.newTexts) <= maxAlternatives {
+		c.newTexts = addToSet(c.newTexts, v.Now.text)
 	}
 }
 
 // tallies returns a Tally for each counter, the most severe first. It may reorder and shorten
 // cs.all, so call it last.
-func (cs *counters) tallies() []Tally {
+func (cs *counterSet) tallies() []Tally {
 	// The queues grow and shrink at most steps, so they appear only if nothing else has changed.
 	hasOtherChanges := slices.ContainsFunc(cs.all, func(c *counter) bool { return !c.isQueue() })
 	if hasOtherChanges {
@@ -200,7 +200,7 @@ var (
 // phrase describes the changes that c has counted.
 func (c *counter) phrase() Phrase {
 	p := Phrase{Label: c.key.Label(), Severity: c.severity}
-	hasSeveralTransitions := len(c.from) > 1 || len(c.to) > 1
+	hasSeveralTransitions := len(c.formerTexts) > 1 || len(c.newTexts) > 1
 	switch {
 	case c.first.IsZnode(): // "set below /brokers/topics"
 		p.Label = znodeVerbs[c.change]
@@ -221,8 +221,8 @@ func (c *counter) phrase() Phrase {
 			p.Text = c.brokers.String()
 		}
 	default: // "leader 1 or 2 → 3"
-		p.Former = alternatives(c.from)
-		p.Text = alternatives(c.to)
+		p.Former = alternatives(c.formerTexts)
+		p.Text = alternatives(c.newTexts)
 	}
 
 	if c.key.IsState() {
@@ -249,7 +249,7 @@ func (k Key) isBrokerList() bool {
 
 // sortedBrokers splits a Datum made by idsOf into its broker IDs, in numeric order.
 func (d Datum) sortedBrokers() []string {
-	if d.presence != present {
+	if d.presence != valuePresent {
 		return nil
 	}
 	ids := strings.Split(d.text, ",")

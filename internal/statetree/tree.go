@@ -19,10 +19,10 @@ type Tree struct {
 
 	// The results of Index. changed maps a row's ID to the IDs of its children that have changed or
 	// have changed descendants. See model.Inspection.Changed.
-	changed map[string][]string
-	index   *index
+	changedChildren map[string][]string
+	index           *index
 
-	changes map[ID]Change // caches the results of Change
+	changeCache map[ID]Change // caches the results of Change
 }
 
 // New returns the tree for frame f. The optional inspection supplies the znodes and the last step's
@@ -38,16 +38,16 @@ func New(f *model.Frame, in *model.Inspection) *Tree {
 		Index(f, in)
 	}
 
-	t := &Tree{now: newMoment(f, in.Now), changed: in.Changed, changes: map[ID]Change{}, index: &index{}}
+	t := &Tree{now: newMoment(f, in.Now), changedChildren: in.Changed, changeCache: map[ID]Change{}, index: &index{}}
 	if built, ok := in.Index.(*index); ok {
 		t.index = built
 	}
 
 	// Start with the index's groups, so that the moments don't have to visit every partition again.
-	maps.Copy(t.now.grouping, t.index.now)
+	maps.Copy(t.now.groupsCache, t.index.now)
 	if in.Before != nil {
 		t.before = newMoment(f, in.Before)
-		maps.Copy(t.before.grouping, t.index.before)
+		maps.Copy(t.before.groupsCache, t.index.before)
 	}
 	return t
 }
@@ -90,9 +90,9 @@ func (t *Tree) Has(id ID) bool { return t.now.has(id) }
 // a znode row, and the controller's in-memory state for any other row.
 func (t *Tree) IsKnown(id ID) bool {
 	if id.IsZnode() {
-		return t.now.znodes != nil
+		return t.now.maskedZnodes != nil
 	}
-	return !t.now.noState
+	return !t.now.controllerInactive
 }
 
 // First returns parent's first child if d is Down or its last child if d is Up. It returns Root if

@@ -73,7 +73,7 @@ func TestTreeGroupsEachPartitionAndReplicaOnce(t *testing.T) {
 				}
 			}
 		}
-		got := slices.DeleteFunc(checkRows(t, w.tree(), Controller), func(id ID) bool { return !id.isGrouped() || id == id.Original() })
+		got := slices.DeleteFunc(checkRows(t, w.tree(), Controller), func(id ID) bool { return !id.inGroupedField() || id == id.Original() })
 		slices.Sort(got)
 		if !slices.Equal(got, slices.Sorted(maps.Keys(want))) {
 			t.Fatalf("seed %d: the groups have %v, want %v", seed, got, want)

@@ -126,9 +126,9 @@ type presence uint8
 
 const (
 	notApplicable presence = iota
-	notKnown
-	notPresent
-	present
+	valueUnknown
+	valueAbsent
+	valuePresent
 )
 
 // A Datum is a value as reported by one source, such as the controller or ZooKeeper. It either
@@ -140,8 +140,8 @@ type Datum struct {
 }
 
 var (
-	absent  = Datum{notPresent, "none"}
-	unknown = Datum{notKnown, "unknown"}
+	absent  = Datum{valueAbsent, "none"}
+	unknown = Datum{valueUnknown, "unknown"}
 )
 
 // textOf returns a Datum that holds s, or absent if s is empty.
@@ -149,7 +149,7 @@ func textOf(s string) Datum {
 	if s == "" {
 		return absent
 	}
-	return Datum{present, s}
+	return Datum{valuePresent, s}
 }
 
 func numberOf[N int | int32 | int64](n N) Datum { return textOf(itoa(n)) }
@@ -170,7 +170,7 @@ func (d Datum) String() string { return d.text }
 func (d Datum) Applies() bool { return d.presence != notApplicable }
 
 // IsKnown reports whether d has a value or is known to be absent.
-func (d Datum) IsKnown() bool { return d.presence == present || d.presence == notPresent }
+func (d Datum) IsKnown() bool { return d.presence == valuePresent || d.presence == valueAbsent }
 
 // A Value is one property of a row, such as a partition's leader. It holds the current value and,
 // where applicable, the previous value and the value stored in ZooKeeper.
@@ -192,10 +192,10 @@ func (v Value) Differs() bool {
 // values lists a row's values in display order.
 type values []Value
 
-func (v *values) add(a attribute, d Datum) { v.addOf(a, "", d) }
+func (v *values) add(a attribute, d Datum) { v.addQualified(a, "", d) }
 
-// addOf adds one of several values that have the same attribute.
-func (v *values) addOf(a attribute, qualifier string, d Datum) {
+// addQualified adds one of several values that have the same attribute.
+func (v *values) addQualified(a attribute, qualifier string, d Datum) {
 	*v = append(*v, Value{Key: Key{a, qualifier}, Now: d})
 }
 

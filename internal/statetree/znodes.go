@@ -22,9 +22,9 @@ type Znode struct {
 // Znode returns the znode for row id, which must be a znode row for which [Tree.IsKnown] is true.
 func (t *Tree) Znode(id ID) Znode {
 	path := string(id)
-	z := Znode{Znode: t.now.znodes.Znode(path), Masked: t.now.znodes.IsMasked(path), Change: t.Change(id)}
+	z := Znode{Znode: t.now.maskedZnodes.Znode(path), Masked: t.now.maskedZnodes.IsMasked(path), Change: t.Change(id)}
 	if z.Change != Unchanged {
-		z.Former = t.before.znodes.Znode(path)
+		z.Former = t.before.maskedZnodes.Znode(path)
 	}
 	return z
 }
@@ -58,9 +58,9 @@ func znodeValues(z model.Znode) (v values) {
 	}
 
 	v.addIf(z.Err != "", attrUnreadable, textOf(z.Err))
-	v.addOf(attrStat, "dataVersion", numberOf(z.Stat.Version))
+	v.addQualified(attrStat, "dataVersion", numberOf(z.Stat.Version))
 	if z.Stat.Czxid != 0 {
-		v.addOf(attrStat, "cZxid", textOf(fmt.Sprintf("%#x", z.Stat.Czxid)))
+		v.addQualified(attrStat, "cZxid", textOf(fmt.Sprintf("%#x", z.Stat.Czxid)))
 	}
 	return v
 }
@@ -75,7 +75,7 @@ func dataText(data []byte) string {
 
 // znodeSummary describes a znode by its data or, if it has only children, by their number.
 func (m *moment) znodeSummary(id ID) string {
-	z := m.znodes.Znode(string(id))
+	z := m.maskedZnodes.Znode(string(id))
 	switch {
 	case z.Err != "":
 		return "cannot be read"
