@@ -59,8 +59,8 @@ func (m *moment) fieldNotes(id ID) []string {
 	if why := m.whyUnknown(f); why != "" {
 		return append(notes, "Unknown: "+why+".")
 	}
-	if id == eventQueue && m.Event != nil {
-		notes = append(notes, "Running: "+m.Event.Event.String())
+	if id == eventQueue && m.recorded.Event != nil {
+		notes = append(notes, "Running: "+m.recorded.Event.Event.String())
 	}
 	if l, ok := m.members(f).(listing); ok && l.omitted > 0 {
 		notes = append(notes, fmt.Sprintf("Showing the first %d of %s.", l.listed, l.total))
@@ -177,7 +177,7 @@ func roleValues(l *model.LeaderIsrAndControllerEpoch, broker int32) (v values) {
 func (m *moment) deletionValues(topic string) (v values) {
 	// An observer can be sure that a topic isn't queued only if it can read the deletion requests.
 	queued := m.view.IsQueued(topic)
-	seesRequests := m.source == fromZnodes && m.Znodes != nil && !m.isUnreadable(model.DeleteTopicsPath)
+	seesRequests := m.source == fromZnodes && m.recorded.Znodes != nil && !m.isUnreadable(model.DeleteTopicsPath)
 	if m.isInferred() && !queued && !seesRequests {
 		v.add(attrToBeDeleted, unknown)
 		return v

@@ -75,14 +75,13 @@ func (g *group) addMember(t *model.Topic) {
 	g.count++
 }
 
-// A groupsByField maps a controller field and a value to the group of partitions or replicas that have
-// that value. It covers only the fields that are displayed in groups, such as partitionStates.
+// A groupsByField holds the groups of the grouped fields, by field and then by the group's key.
 type groupsByField map[*field]map[string]*group
 
 // groups returns a field's groups by key, and caches them. It has to visit every partition unless
 // the result is already cached or came with the index.
 func (m *moment) groups(f *field) map[string]*group {
-	if cached := m.groupsCache[f]; cached != nil {
+	if cached := m.cache.groups[f]; cached != nil {
 		return cached
 	}
 
@@ -100,7 +99,7 @@ func (m *moment) groups(f *field) map[string]*group {
 			}
 		}
 	}
-	m.groupsCache[f] = groups
+	m.cache.groups[f] = groups
 	return groups
 }
 

@@ -42,12 +42,12 @@ func (m *moment) allGroups() groupsByField {
 			m.groups(f)
 		}
 	}
-	return m.groupsCache
+	return m.cache.groups
 }
 
 // An indexer walks the whole tree in order and compares each row with its state before the last
-// step. It records a changed row twice: in Tree.changed, for navigation, and in the counters, for
-// the tallies.
+// step. It records a changed row twice: in Tree.changedChildren, for navigation, and in the
+// counters, for the tallies.
 type indexer struct {
 	*Tree
 	counters counterSet
@@ -97,8 +97,8 @@ func (x *indexer) visitPartition(id ID) {
 	s := id.Subject()
 	before := x.before.listedPartition(s)
 	now := x.now.listedPartition(s)
-	hidesSameStates := x.sameStatesUnknown(s.Topic)
-	if before == now && hidesSameStates {
+	sameStatesUnknown := x.sameStatesUnknown(s.Topic)
+	if before == now && sameStatesUnknown {
 		return
 	}
 	x.visitSubject(id, s, existence{before: isAssigned(before), now: isAssigned(now)})
@@ -112,7 +112,7 @@ func (x *indexer) visitPartition(id ID) {
 	for _, broker := range slices.Compact(brokers) {
 		formerStatus, existed := before.Replica(broker)
 		status, exists := now.Replica(broker)
-		if formerStatus == status && existed == exists && hidesSameStates {
+		if formerStatus == status && existed == exists && sameStatesUnknown {
 			continue
 		}
 		replica := model.Subject{Kind: model.ReplicaSubject, Topic: s.Topic, Partition: s.Partition, Broker: broker}

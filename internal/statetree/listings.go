@@ -53,16 +53,16 @@ func (m *moment) entry(id ID) listEntry {
 // listEvents lists the events that are queued behind the current one.
 func listEvents(m *moment) listing {
 	return listing{
-		total:   numberOf(m.QueueLen),
-		listed:  len(m.Queue),
-		omitted: m.QueueLen - len(m.Queue),
-		entry:   func(i int) listEntry { return listEntry{name: m.Queue[i].Event.String()} },
+		total:   numberOf(m.recorded.QueueLen),
+		listed:  len(m.recorded.Queue),
+		omitted: m.recorded.QueueLen - len(m.recorded.Queue),
+		entry:   func(i int) listEntry { return listEntry{name: m.recorded.Queue[i].Event.String()} },
 	}
 }
 
 // listBatch lists the requests that have been batched but not yet sent.
 func listBatch(m *moment) listing {
-	batch := cmp.Or(m.Open, &model.OpenRequests{})
+	batch := cmp.Or(m.recorded.Open, &model.OpenRequests{})
 	if batch.Total == model.NotKept {
 		return listing{total: unknown}
 	}
@@ -85,13 +85,13 @@ func batchEntry(e model.BatchEntry) listEntry {
 // listChannels lists each broker's request queue. The total counts the requests in all of them.
 func listChannels(m *moment) listing {
 	pending := 0
-	for _, c := range m.Channels {
+	for _, c := range m.recorded.Channels {
 		pending += c.Depth
 	}
 	return listing{
 		total:  numberOf(pending),
-		listed: len(m.Channels),
-		entry:  func(i int) listEntry { return channelEntry(m.Channels[i]) },
+		listed: len(m.recorded.Channels),
+		entry:  func(i int) listEntry { return channelEntry(m.recorded.Channels[i]) },
 	}
 }
 

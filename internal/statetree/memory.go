@@ -33,18 +33,18 @@ func (m *moment) rowValues(id ID) (v values) {
 }
 
 func (m *moment) controllerValues() (v values) {
-	hasController := m.Controller.Status == model.ControllerActive || m.Controller.ID > 0
+	hasController := m.recorded.Controller.Status == model.ControllerActive || m.recorded.Controller.ID > 0
 	if m.isInferred() && !hasController {
 		v.add(attrControllerID, unknown)
 	} else {
-		v.add(attrControllerID, brokerOrAbsent(m.Controller.ID))
+		v.add(attrControllerID, brokerOrAbsent(m.recorded.Controller.ID))
 	}
 
 	if m.controllerInactive {
 		return v
 	}
 	if m.isInferred() {
-		v.addIf(m.Controller.Epoch > 0, attrEpoch, numberOf(m.Controller.Epoch))
+		v.addIf(m.recorded.Controller.Epoch > 0, attrEpoch, numberOf(m.recorded.Controller.Epoch))
 		return v
 	}
 	v.add(attrEpoch, numberOf(m.view.Epoch))

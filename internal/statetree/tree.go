@@ -17,8 +17,8 @@ type Tree struct {
 	// The snapshots. before is nil if the state before the last step is unknown.
 	now, before *moment
 
-	// The results of Index. changed maps a row's ID to the IDs of its children that have changed or
-	// have changed descendants. See model.Inspection.Changed.
+	// The results of Index. changedChildren maps a row's ID to the IDs of its children that have
+	// changed or have changed descendants. See model.Inspection.Changed.
 	changedChildren map[string][]string
 	index           *index
 
@@ -44,10 +44,10 @@ func New(f *model.Frame, in *model.Inspection) *Tree {
 	}
 
 	// Start with the index's groups, so that the moments don't have to visit every partition again.
-	maps.Copy(t.now.groupsCache, t.index.now)
+	maps.Copy(t.now.cache.groups, t.index.now)
 	if in.Before != nil {
 		t.before = newMoment(f, in.Before)
-		maps.Copy(t.before.groupsCache, t.index.before)
+		maps.Copy(t.before.cache.groups, t.index.before)
 	}
 	return t
 }
@@ -64,6 +64,26 @@ func inspectionOf(f *model.Frame) *model.Inspection {
 		}
 	}
 	return &model.Inspection{Now: now}
+}
+
+// FollowsZnodes reports whether f's view of the cluster was inferred from znodes rather than taken
+// from a controller's in-memory state or from logs.
+func FollowsZnodes(f *model.Frame) bool {
+	return f.Mode.Beside() && (f.Past == nil || !f.Past.NoZnodes)
+}
+
+// MomentOf returns the parts of f that are needed to build a tree.
+func MomentOf(f *model.Frame) *model.Moment {
+	return &model.Moment{
+		View:       f.View,
+		Znodes:     f.Znodes,
+		Controller: f.Controller,
+		Event:      f.Event,
+		Queue:      f.Queue,
+		QueueLen:   f.QueueLen,
+		Open:       f.Open,
+		Channels:   f.Channels,
+	}
 }
 
 // Name is like [ID.Name], but also returns descriptive names for list entries such as queued events.

@@ -11,6 +11,16 @@ import (
 	"kstate/model"
 )
 
+// Znodes is a snapshot of the znode tree in a model.Inspection, with secrets masked.
+type Znodes interface {
+	model.Znodes
+	Children(path string) Children
+	// IsMasked reports whether a znode's data was replaced, in whole or in part.
+	IsMasked(path string) bool
+	// Touched lists at least the paths at which an earlier tree differs, in any order.
+	Touched(before Znodes) []string
+}
+
 // A Znode holds a znode's contents and describes how the last step changed it.
 type Znode struct {
 	model.Znode
