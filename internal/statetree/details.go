@@ -33,14 +33,13 @@ func (t *Tree) Details(id ID) Details {
 		return d
 	}
 
-	if t.now.controllerInactive || t.now.source == fromZnodes {
-		// There is no independent state to compare with, but a znode may still be malformed.
-		var compared Details
-		t.now.compareWithZooKeeper(s, &compared)
-		d.Errors = compared.Errors
-		return d
+	// A view that is empty or comes from the znodes isn't worth comparing with them, but a znode
+	// may still be malformed.
+	stored := t.now.readStored(s)
+	d.Errors = stored.decodeErrors
+	if !t.now.controllerInactive && t.now.source != fromZnodes {
+		d.addStored(&stored)
 	}
-	t.now.compareWithZooKeeper(s, &d)
 	return d
 }
 
@@ -68,20 +67,29 @@ func (m *moment) fieldNotes(id ID) []string {
 	return notes
 }
 
+const (
+	noteTopicGone         = "The topic is gone, but its states remain in the controller's memory, as they do in Kafka."
+	noteDeletionUntracked = "ZooKeeper doesn't store deletion states, and kstate didn't see this deletion's steps."
+	noteResponsesUnknown  = "ZooKeeper does not show which brokers have deleted their replicas."
+	noteFromLogs          = "Showing only what the records have mentioned so far."
+)
+
 // subjectNotes explains why a subject's values may be incomplete or surprising.
 func (m *moment) subjectNotes(s model.Subject) []string {
 	var notes []string
-	if topic := m.view.Topic(s.Topic); topic != nil && !topic.Known && s.Kind != model.ReplicaSubject {
-		notes = append(notes, "The topic is gone, but its states remain in the controller's memory, as they do in Kafka.")
+	topic := m.view.Topic(s.Topic)
+	onlyStatesRemain := topic != nil && !topic.Known
+	if onlyStatesRemain && s.Kind != model.ReplicaSubject {
+		notes = append(notes, noteTopicGone)
 	}
 	if m.isDeletionUntracked(s.Topic) {
-		notes = append(notes, "ZooKeeper doesn't store deletion states, and kstate didn't see this deletion's steps.")
+		notes = append(notes, noteDeletionUntracked)
 	}
 	if m.view.DoubtedDeletions.Has(s.Topic) {
-		notes = append(notes, "ZooKeeper does not show which brokers have deleted their replicas.")
+		notes = append(notes, noteResponsesUnknown)
 	}
 	if m.source == fromLogs {
-		notes = append(notes, "Showing only what the records have mentioned so far.")
+		notes = append(notes, noteFromLogs)
 	}
 	return notes
 }
@@ -192,8 +200,9 @@ func (m *moment) deletionValues(topic string) (v values) {
 		v.addQualified(attrNamed, "deletion started", yesOrNo(started))
 	}
 
+	responsesUnknown := m.view.DoubtedDeletions.Has(topic)
 	switch {
-	case m.view.DoubtedDeletions.Has(topic):
+	case responsesUnknown:
 		v.addQualified(attrNamed, "ineligible", unknown)
 	case m.view.TopicsIneligibleForDeletion.Has(topic):
 		v = append(v, Named("ineligible", "yes: "+m.view.IneligibleReason(topic).Text()))

@@ -1,22 +1,136 @@
 package statetree
 
 import (
+	"errors"
 	"fmt"
 
 	"kstate/model"
 )
 
-// storedValues collects the values that ZooKeeper holds for a subject, reading the znodes as a
-// newly elected controller would. It has no partition or replica states, which ZooKeeper doesn't store.
-type storedValues struct {
-	values
+// A row's details show what ZooKeeper holds next to the controller's in-memory values. This file
+// reads those stored values from the znodes, as a newly elected controller would. They include no
+// partition or replica states, which ZooKeeper doesn't store.
+
+// A storedState is what ZooKeeper holds for the controller or for one broker, topic, partition or replica.
+type storedState struct {
 	znodes Znodes
-	errors []string
+
+	values       values
+	decodeErrors []string
+	assignments  assignmentDiff // only for a topic
 
 	// fallback says what to show for an attribute that has no entry in values. It is absent if the
 	// attribute's znode is missing or lacks it, and unknown if the znode can't be read or decoded.
-	// Values that ZooKeeper doesn't store have no fallback.
+	// Attributes that ZooKeeper doesn't store have no fallback.
 	fallback map[attribute]Datum
+}
+
+// readStored reads the znodes of a subject. m.maskedZnodes must not be nil.
+func (m *moment) readStored(subject model.Subject) storedState {
+	s := storedState{znodes: m.maskedZnodes, fallback: map[attribute]Datum{attrToBeDeleted: unknown}}
+	switch subject.Kind {
+	case model.ControllerSubject:
+		s.readControllerID()
+		s.readControllerEpoch()
+	case model.BrokerSubject:
+		s.readBroker(subject.Broker)
+	case model.TopicSubject:
+		s.readTopic(subject.Topic, m.view)
+	default:
+		s.readPartitionOrReplica(subject)
+	}
+
+	if subject.Topic != "" && !m.isUnreadable(model.DeleteTopicsPath) {
+		deletionRequest := s.znodes.Znode(model.DeleteTopicPath(subject.Topic))
+		s.values.add(attrToBeDeleted, yesOrNo(!deletionRequest.Missing))
+	}
+	return s
+}
+
+// addStored sets the Stored field of each value in d, and adds the values that only ZooKeeper has.
+func (d *Details) addStored(s *storedState) {
+	inMemory := values(append(d.Values, s.assignments.inMemory...))
+	d.Values = inMemory.withKeysOf(s.values)
+	for i, v := range d.Values {
+		d.Values[i].Stored = s.values.get(v.Key, s.fallback[v.attribute])
+	}
+
+	if s.assignments.count > maxListedAssignments {
+		d.Notes = append(d.Notes, fmt.Sprintf(manyAssignmentsDiffer, s.assignments.count, maxListedAssignments))
+	}
+}
+
+func (s *storedState) readControllerID() {
+	z := s.znodes.Znode(model.ControllerPath)
+	if !hasData(z) {
+		s.recordOutcome(model.ControllerPath, readError(z))
+		return
+	}
+	id, present, err := model.DecodeController(z.Path, z.Data)
+	s.recordOutcome(model.ControllerPath, err)
+	s.values.addIf(present && err == nil, attrControllerID, brokerOrAbsent(id))
+}
+
+func (s *storedState) readControllerEpoch() {
+	z := s.znodes.Znode(model.ControllerEpochPath)
+	if !hasData(z) {
+		s.recordOutcome(model.ControllerEpochPath, readError(z))
+		return
+	}
+	epoch, err := model.DecodeControllerEpoch(z.Path, z.Data)
+	s.recordOutcome(model.ControllerEpochPath, err)
+	s.values.addIf(err == nil, attrEpoch, numberOf(epoch))
+	s.values.add(attrEpochZkVersion, numberOf(z.Stat.Version))
+}
+
+func (s *storedState) readBroker(id int32) {
+	path := model.BrokerIDPath(id)
+	broker, err := decodeBroker(s.znodes.Znode(path))
+	s.recordOutcome(path, err)
+	if err == nil {
+		s.values = brokerValues(broker)
+	}
+}
+
+// readTopic reads a topic's values, including the assignments that differ from those in view.
+func (s *storedState) readTopic(name string, view *model.View) {
+	path := model.TopicPath(name)
+	topic, err := decodeTopic(s.znodes.Znode(path))
+	s.recordOutcome(path, err)
+	if err != nil {
+		return
+	}
+
+	replicas := 0
+	for _, p := range topic.Partitions {
+		replicas += len(p.Replicas)
+	}
+	s.values = topicValues(topic.ID, len(topic.Partitions))
+	s.values.add(attrReplicas, numberOf(replicas))
+
+	s.assignments = diffAssignments(name, topic, view)
+	s.values = append(s.values, s.assignments.stored...)
+}
+
+func (s *storedState) readPartitionOrReplica(subject model.Subject) {
+	statePath := model.TopicPartitionStatePath(model.TP(subject.Topic, subject.Partition))
+	leadership, err := decodeLeadership(s.znodes.Znode(statePath))
+	s.recordOutcome(statePath, err)
+	if err == nil {
+		if subject.Kind == model.ReplicaSubject {
+			s.values = roleValues(leadership, subject.Broker)
+		} else {
+			s.values.addLeadership(leadership)
+		}
+	}
+
+	topicPath := model.TopicPath(subject.Topic)
+	topic, err := decodeTopic(s.znodes.Znode(topicPath))
+	s.recordOutcome(topicPath, err)
+	if err == nil {
+		assignment, _ := topic.Assignment(subject.Partition)
+		s.values.addAssignment(&assignment)
+	}
 }
 
 // storedIn lists the attributes that each kind of znode holds.
@@ -26,164 +140,103 @@ var storedIn = map[model.ZnodeKind][]attribute{
 	model.BrokerZnode:          {attrRegistered, attrBrokerEpoch, attrEndpoints, attrRack},
 	model.TopicZnode:           {attrTopicID, attrPartitions, attrReplicas, attrAssignment, attrAdding, attrRemoving},
 	model.PartitionStateZnode: {
-		attrLeader, attrISR, attrLeaderEpoch, attrPartitionEpoch, attrControllerEpoch, attrRecovery, attrInISR, attrLeads,
+		attrLeader, attrISR, attrLeaderEpoch, attrPartitionEpoch, attrControllerEpoch, attrRecovery,
+		attrInISR, attrLeads,
 	},
 }
 
-// compareWithZooKeeper reads a subject's znodes and sets the Stored field of each value in d. It
-// also adds the values that only ZooKeeper has, and any decoding errors.
-func (m *moment) compareWithZooKeeper(s model.Subject, d *Details) {
-	stored := storedValues{znodes: m.maskedZnodes, fallback: map[attribute]Datum{attrToBeDeleted: unknown}}
-	switch s.Kind {
-	case model.ControllerSubject:
-		stored.addController()
-	case model.BrokerSubject:
-		stored.addBroker(s.Broker)
-	case model.TopicSubject:
-		stored.addTopic(s.Topic, m.view, d)
-	default:
-		stored.addPartition(s)
-	}
-	if s.Topic != "" && !m.isUnreadable(model.DeleteTopicsPath) {
-		stored.add(attrToBeDeleted, yesOrNo(stored.exists(model.DeleteTopicPath(s.Topic))))
-	}
-
-	d.Values = values(d.Values).withKeysOf(stored.values)
-	for i, v := range d.Values {
-		d.Values[i].Stored = stored.get(v.Key, stored.fallback[v.attribute])
-	}
-	d.Errors = stored.errors
-}
-
-func (v *storedValues) exists(path string) bool { return !v.znodes.Znode(path).Missing }
-
-// read calls decode if a znode exists and is readable. It records any decoding error, and sets the
-// fallback of the znode's attributes. It reports whether the znode's contents or its absence are known.
-func (v *storedValues) read(path string, decode func(model.Znode) error) (known bool) {
-	z := v.znodes.Znode(path)
+// recordOutcome sets the fallback of a znode's attributes, given the error from reading and
+// decoding it, which may be nil. It also collects decoding errors.
+func (s *storedState) recordOutcome(path string, err error) {
 	fallback := absent
-	if z.Err != "" {
+	if err != nil {
 		fallback = unknown
-	} else if !z.Missing {
-		if err := decode(z); err != nil {
-			v.errors = append(v.errors, err.Error())
-			fallback = unknown
-		}
 	}
-
 	for _, a := range storedIn[model.ParsePath(path).Kind] {
-		v.fallback[a] = fallback
+		s.fallback[a] = fallback
 	}
-	return fallback.IsKnown()
-}
 
-func (v *storedValues) addController() {
-	v.read(model.ControllerPath, func(z model.Znode) error {
-		id, present, err := model.DecodeController(z.Path, z.Data)
-		v.addIf(present && err == nil, attrControllerID, brokerOrAbsent(id))
-		return err
-	})
-	v.read(model.ControllerEpochPath, func(z model.Znode) error {
-		epoch, err := model.DecodeControllerEpoch(z.Path, z.Data)
-		v.addIf(err == nil, attrEpoch, numberOf(epoch))
-		v.add(attrEpochZkVersion, numberOf(z.Stat.Version))
-		return err
-	})
-}
-
-func (v *storedValues) addBroker(id int32) {
-	var broker *model.Broker // stays nil if the broker isn't registered
-	known := v.read(model.BrokerIDPath(id), func(z model.Znode) error {
-		registration, err := model.DecodeBroker(z.Path, z.Data)
-		broker = &registration.Broker
-		broker.Epoch = z.Stat.Czxid
-		return err
-	})
-	if known {
-		v.values = brokerValues(broker)
+	if err != nil && err != errUnreadable {
+		s.decodeErrors = append(s.decodeErrors, err.Error())
 	}
 }
 
-// readTopic decodes a topic's znode. A missing znode yields an empty assignment, which is known.
-func (v *storedValues) readTopic(name string) (t model.TopicAssignment, known bool) {
-	known = v.read(model.TopicPath(name), func(z model.Znode) (err error) {
-		t, _, err = model.DecodeTopic(z.Path, z.Data)
-		return err
-	})
-	return t, known
-}
+var errUnreadable = errors.New("the znode cannot be read")
 
-// readLeadership decodes a partition's state znode. The result is nil if no leadership is stored.
-func (v *storedValues) readLeadership(tp model.TopicPartition) (leadership *model.LeaderIsrAndControllerEpoch, known bool) {
-	known = v.read(model.TopicPartitionStatePath(tp), func(z model.Znode) error {
-		decoded, present, err := model.DecodePartitionState(z.Path, z.Data)
-		if present {
-			decoded.PartitionEpoch = z.Stat.Version
-			leadership = &decoded
-		}
-		return err
-	})
-	return leadership, known
-}
+func hasData(z model.Znode) bool { return z.Err == "" && !z.Missing }
 
-// addTopic adds a topic's stored values, and the assignments that differ from those in view.
-func (v *storedValues) addTopic(name string, view *model.View, d *Details) {
-	t, known := v.readTopic(name)
-	if !known {
-		return
+// readError returns errUnreadable if reading z has failed. A missing znode is no error.
+func readError(z model.Znode) error {
+	if z.Err != "" {
+		return errUnreadable
 	}
-
-	replicas := 0
-	for _, p := range t.Partitions {
-		replicas += len(p.Replicas)
-	}
-	v.values = topicValues(t.ID, len(t.Partitions))
-	v.add(attrReplicas, numberOf(replicas))
-	v.addDifferingAssignments(name, t, view, d)
+	return nil
 }
 
-// addDifferingAssignments lists the first partitions whose assignments differ between ZooKeeper and
-// view. It adds the stored assignments to v and the in-memory ones to d.
-func (v *storedValues) addDifferingAssignments(topic string, stored model.TopicAssignment, view *model.View, d *Details) {
-	const maxListed = 20
-	differing := 0
+// decodeBroker returns a broker's registration, or nil if the broker isn't registered.
+func decodeBroker(z model.Znode) (*model.Broker, error) {
+	if !hasData(z) {
+		return nil, readError(z)
+	}
+	registration, err := model.DecodeBroker(z.Path, z.Data)
+	registration.Broker.Epoch = z.Stat.Czxid
+	return &registration.Broker, err
+}
+
+// decodeTopic returns a topic's assignment, which is empty if the znode is missing.
+func decodeTopic(z model.Znode) (model.TopicAssignment, error) {
+	if !hasData(z) {
+		return model.TopicAssignment{}, readError(z)
+	}
+	topic, _, err := model.DecodeTopic(z.Path, z.Data)
+	return topic, err
+}
+
+// decodeLeadership returns the contents of a partition's state znode, or nil if it has none.
+func decodeLeadership(z model.Znode) (*model.LeaderIsrAndControllerEpoch, error) {
+	if !hasData(z) {
+		return nil, readError(z)
+	}
+	leadership, present, err := model.DecodePartitionState(z.Path, z.Data)
+	if !present {
+		return nil, err
+	}
+	leadership.PartitionEpoch = z.Stat.Version
+	return &leadership, err
+}
+
+const (
+	maxListedAssignments  = 20
+	manyAssignmentsDiffer = "%d assignments differ from ZooKeeper's. The first %d are listed."
+)
+
+// An assignmentDiff describes the partitions of a topic whose assignments in the controller's
+// memory differ from those in ZooKeeper.
+type assignmentDiff struct {
+	count            int
+	inMemory, stored values // both versions of the first maxListedAssignments
+}
+
+func diffAssignments(name string, stored model.TopicAssignment, view *model.View) (diff assignmentDiff) {
 	for _, p := range stored.Partitions {
-		inMemory := view.Assignment(model.TP(topic, p.Partition))
+		inMemory := view.Assignment(model.TP(name, p.Partition))
 		if inMemory.Equal(p.ReplicaAssignment) {
 			continue
 		}
-		differing++
-		if differing <= maxListed {
-			key := Key{attrAssignmentOf, itoa(p.Partition)}
-			d.Values = append(d.Values, Value{Key: key, Now: textOf(assignmentText(inMemory))})
-			v.values = append(v.values, Value{Key: key, Now: textOf(assignmentText(p.ReplicaAssignment))})
+		diff.count++
+		if diff.count <= maxListedAssignments {
+			partition := itoa(p.Partition)
+			diff.inMemory.addQualified(attrAssignmentOf, partition, textOf(assignmentText(inMemory)))
+			diff.stored.addQualified(attrAssignmentOf, partition, textOf(assignmentText(p.ReplicaAssignment)))
 		}
 	}
-
-	if differing > maxListed {
-		d.Notes = append(d.Notes, fmt.Sprintf("%d assignments differ from ZooKeeper's. The first %d are listed.", differing, maxListed))
-	}
+	return diff
 }
 
 func assignmentText(a model.ReplicaAssignment) string {
-	if !a.IsBeingReassigned() {
-		return model.IDsOrNone(a.Replicas)
+	text := model.IDsOrNone(a.Replicas)
+	if a.IsBeingReassigned() {
+		text += ", adding " + model.IDsOrNone(a.Adding) + ", removing " + model.IDsOrNone(a.Removing)
 	}
-	return model.IDsOrNone(a.Replicas) + ", adding " + model.IDsOrNone(a.Adding) + ", removing " + model.IDsOrNone(a.Removing)
-}
-
-// addPartition adds the stored values of a partition or replica.
-func (v *storedValues) addPartition(s model.Subject) {
-	if leadership, known := v.readLeadership(model.TP(s.Topic, s.Partition)); known {
-		if s.Kind == model.ReplicaSubject {
-			v.values = roleValues(leadership, s.Broker)
-		} else {
-			v.addLeadership(leadership)
-		}
-	}
-
-	if t, known := v.readTopic(s.Topic); known {
-		assignment, _ := t.Assignment(s.Partition)
-		v.addAssignment(&assignment)
-	}
+	return text
 }
