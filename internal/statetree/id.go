@@ -171,8 +171,8 @@ func (id ID) hasOwnChildren() bool {
 	return true
 }
 
-// Original returns the ID of the row that id is an alias for, or id itself if it is not an alias. An alias is
-// a row that repeats another row. For example, a partition is listed again under its state.
+// Original returns the ID of the row that an alias repeats, or id itself if it is not an alias. For
+// example, a partition under allTopics is repeated under its state.
 func (id ID) Original() ID {
 	if id.kind() == aliasRow {
 		return IDOf(id.Subject())
@@ -206,57 +206,6 @@ func (id ID) Subject() model.Subject {
 		s.Broker = parseNumber(broker)
 	}
 	return s
-}
-
-// Name returns the row's label in the tree, which doesn't repeat its parent's name. For list
-// entries such as queued events, [Tree.Name] is more descriptive.
-func (id ID) Name() string {
-	s := id.Subject()
-	switch {
-	case id == ZooKeeper:
-		return "ZooKeeper"
-	case id.kind() == entryRow:
-		return "entry " + itoa(parseNumber(id.key())+1)
-	case id.Parent() == leadershipInfo:
-		return leaderName(id.key())
-	case s.Kind == model.BrokerSubject:
-		return "broker " + id.key()
-	case s.Kind != model.ReplicaSubject:
-		return id.key()
-	}
-
-	// A replica's name includes the topic and the partition unless the rows above it show them.
-	switch {
-	case id.inGroupedField():
-		return id.FullName()
-	case id.kind() == aliasRow:
-		return itoa(s.Partition) + " on broker " + itoa(s.Broker)
-	}
-	return "broker " + id.key()
-}
-
-// leaderName returns the name of the group of partitionLeadershipInfo that has the given key.
-func leaderName(key string) string {
-	if key == noLeaderKey {
-		return "no leader"
-	}
-	return "leader " + key
-}
-
-// FullName returns a name for the row that makes sense outside the tree, such as "orders-0 on broker 3".
-func (id ID) FullName() string {
-	s := id.Subject()
-	switch {
-	case id.IsZnode() && id != ZooKeeper:
-		return string(id)
-	case id.kind() == memberRow:
-		return id.Name() + " in " + id.Parent().Name()
-	case s.Kind == model.PartitionSubject:
-		return s.Name()
-	case s.Kind == model.ReplicaSubject:
-		return model.TP(s.Topic, s.Partition).String() + " on broker " + itoa(s.Broker)
-	}
-	return id.Name()
 }
 
 // compareKeys compares the keys of two of a row's children by their order in the tree.
