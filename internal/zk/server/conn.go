@@ -98,7 +98,7 @@ func (c *conn) run() {
 	writerDone := make(chan struct{})
 	go func() {
 		defer close(writerDone)
-		if err := c.out.run(); err != nil {
+		if err := c.out.runWriter(); err != nil {
 			c.closeNow("write: %v", err)
 		}
 	}()
@@ -240,7 +240,7 @@ func readFrame(in io.Reader, buf []byte, minLength, maxLength int) ([]byte, erro
 // Meanwhile it discards whatever the client still sends, because closing a socket with unread
 // input would reset the connection and lose the replies.
 func (c *conn) closeAfterReplies(reason string) {
-	if bytes, _ := c.out.size(); bytes == 0 {
+	if c.out.backlog().bytes == 0 {
 		return
 	}
 	stopTimeout := c.server.opt.Clock.AfterFunc(c.server.opt.HandshakeTimeout, func() {

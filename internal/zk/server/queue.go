@@ -11,25 +11,40 @@ import (
 
 // An outQueue buffers the bytes waiting to be sent to a client. Adding to it never blocks.
 //
-// Two goroutines write from it, one at a time. The reader, which executes the requests, usually
-// writes the replies too (see flush), to avoid waking another goroutine for each one. The writer
-// (see run) takes over if the client is slow or if other goroutines have queued watch events.
+// There are two ways to send them, of which only one is in use at a time. The goroutine that
+// executes the requests usually sends the replies itself, with flush, which saves waking another
+// goroutine for each reply. A background goroutine in runWriter takes over if the client is slow,
+// and sends the watch events that other goroutines have queued.
 type outQueue struct {
-	nc    net.Conn
-	limit int           // how many bytes may wait
-	wake  chan struct{} // wakes the writer
+	nc       net.Conn
+	maxBytes int           // how many bytes may wait
+	wake     chan struct{} // wakes the background writer
 
 	mu       sync.Mutex
 	progress sync.Cond // signalled when bytes have been written, and on close
-	writing  bool      // a goroutine is in drain, or leftover is waiting for the writer
+	state    sendState
 	closed   bool
 
 	pending  batch  // frames that no goroutine has started to write
-	leftover batch  // the part of a batch that flush could not write in time; it precedes pending
+	leftover batch  // in the state handedOver: the bytes that flush could not write in time
 	spare    []byte // an empty buffer for the next pending batch
 
-	// These count what has not been written yet, including a batch that is being written.
-	backlog int // bytes
+	unsent backlog
+}
+
+// A sendState says whether an outQueue's bytes are being sent. A queue goes from idle to sending
+// and back. If flush times out, it passes through handedOver to sending again.
+type sendState uint8
+
+const (
+	idle       sendState = iota
+	sending              // a goroutine is in drain
+	handedOver           // leftover waits for the background writer, and nothing may overtake it
+)
+
+// A backlog counts what has not been written yet, including a batch that is being written.
+type backlog struct {
+	bytes   int
 	replies int
 }
 
@@ -48,9 +63,8 @@ const (
 )
 
 const (
-	// readerTimeout is how long the reader waits for a slow client. Then it leaves the rest to the
-	// writer and continues to read requests.
-	readerTimeout = 10 * time.Millisecond
+	// flushTimeout is how long flush waits for a slow client, during which no requests are read.
+	flushTimeout = 10 * time.Millisecond
 	// noTimeout makes drain wait as long as the client takes.
 	noTimeout = 0
 )
@@ -61,8 +75,8 @@ const fullBatchBytes = 64 << 10
 // maxReusedBuffer is the size of the largest buffer that is kept for reuse.
 const maxReusedBuffer = 1 << 20
 
-func newOutQueue(nc net.Conn, limit int) *outQueue {
-	q := &outQueue{nc: nc, limit: limit, wake: make(chan struct{}, 1)}
+func newOutQueue(nc net.Conn, maxBytes int) *outQueue {
+	q := &outQueue{nc: nc, maxBytes: maxBytes, wake: make(chan struct{}, 1)}
 	q.progress.L = &q.mu
 	return q
 }
@@ -74,28 +88,35 @@ func (q *outQueue) add(body []byte, kind frameKind) error {
 	if q.closed {
 		return nil
 	}
-	if q.backlog > q.limit {
-		return fmt.Errorf("the client does not read: %d bytes wait for it, more than %d", q.backlog, q.limit)
+	if q.unsent.bytes > q.maxBytes {
+		return fmt.Errorf("the client does not read: %d bytes wait for it, more than %d", q.unsent.bytes, q.maxBytes)
 	}
 
 	q.pending.bytes = putInt32(q.pending.bytes, int32(len(body)))
 	q.pending.bytes = append(q.pending.bytes, body...)
-	q.backlog += lengthBytes + len(body)
+	q.unsent.bytes += lengthBytes + len(body)
 	if kind == replyFrame {
 		q.pending.replies++
-		q.replies++
+		q.unsent.replies++
 	}
 	return nil
 }
 
-// size returns how many bytes and replies are waiting.
-func (q *outQueue) size() (bytes, replies int) {
+// backlog returns how much is waiting to be sent.
+func (q *outQueue) backlog() backlog {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.backlog, q.replies
+	return q.unsent
 }
 
-// wakeWriter signals the writer, unless a signal is already pending.
+// hasFullBatch reports whether so much is waiting that the queue should be flushed even though more
+// replies are about to follow.
+func (q *outQueue) hasFullBatch() bool {
+	unsent := q.backlog()
+	return unsent.bytes >= fullBatchBytes || unsent.replies >= maxQueuedReplies
+}
+
+// wakeWriter signals the background writer, unless a signal is already pending.
 func (q *outQueue) wakeWriter() {
 	select {
 	case q.wake <- struct{}{}:
@@ -103,15 +124,16 @@ func (q *outQueue) wakeWriter() {
 	}
 }
 
-// flush writes the waiting bytes, unless another goroutine is writing. If the client does
-// not take them within readerTimeout, the writer does the rest.
+// flush writes the waiting bytes, unless another goroutine is doing so. If the client does not take
+// them within flushTimeout, the background writer does the rest.
 func (q *outQueue) flush() error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.writing || q.closed || len(q.pending.bytes) == 0 {
+	if q.closed || q.state != idle || len(q.pending.bytes) == 0 {
 		return nil
 	}
-	err := q.drain(q.takePending(), readerTimeout)
+
+	err := q.drain(q.takePending(), flushTimeout)
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		q.wakeWriter()
 		return nil
@@ -119,64 +141,57 @@ func (q *outQueue) flush() error {
 	return err
 }
 
-// hasFullBatch reports whether so much is waiting that the queue should be flushed even though more
-// replies are about to follow.
-func (q *outQueue) hasFullBatch() bool {
-	bytes, replies := q.size()
-	return bytes >= fullBatchBytes || replies >= maxQueuedReplies
-}
-
-// run is the writer's loop. It ends when the queue is closed or a write fails.
-func (q *outQueue) run() error {
+// runWriter is the background writer's loop. It ends when the queue is closed or a write fails.
+func (q *outQueue) runWriter() error {
 	for range q.wake {
-		q.mu.Lock()
-		if q.closed {
-			q.mu.Unlock()
-			return nil
-		}
-
 		var err error
-		switch {
-		case len(q.leftover.bytes) > 0:
-			b := q.leftover
-			q.leftover = batch{}
-			err = q.drain(b, noTimeout)
-		case !q.writing && len(q.pending.bytes) > 0:
-			err = q.drain(q.takePending(), noTimeout)
+		q.mu.Lock()
+		closed := q.closed
+		if !closed {
+			err = q.drainInBackground()
 		}
 		q.mu.Unlock()
-		if err != nil {
+
+		if closed || err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+// drainInBackground writes whatever flush isn't writing. The caller must hold the lock.
+func (q *outQueue) drainInBackground() error {
+	switch {
+	case q.state == handedOver:
+		b := q.leftover
+		q.leftover = batch{}
+		return q.drain(b, noTimeout)
+	case q.state == idle && len(q.pending.bytes) > 0:
+		return q.drain(q.takePending(), noTimeout)
+	}
+	return nil
+}
+
 // drain writes b and everything that is added in the meantime. If a write exceeds the timeout, it
-// stores the unwritten bytes in q.leftover and returns the error. The caller must hold the lock,
-// which drain releases during each write.
+// hands the rest of that batch over to the background writer and returns the error. The caller must
+// hold the lock, which drain releases during each write.
 func (q *outQueue) drain(b batch, timeout time.Duration) error {
-	q.writing = true
+	q.state = sending
 	for {
 		q.mu.Unlock()
-		var deadline time.Time
-		if timeout != noTimeout {
-			deadline = time.Now().Add(timeout)
-		}
-		q.nc.SetWriteDeadline(deadline)
-		n, err := q.nc.Write(b.bytes)
+		n, err := writeWithin(q.nc, b.bytes, timeout)
 		q.mu.Lock()
+		q.unsent.bytes -= n
 
-		q.backlog -= n
 		timedOut := timeout != noTimeout && errors.Is(err, os.ErrDeadlineExceeded)
 		if timedOut && !q.closed {
-			// q.writing stays true, so that nothing overtakes these bytes.
-			q.leftover = batch{b.bytes[n:], b.replies}
+			q.leftover = batch{bytes: b.bytes[n:], replies: b.replies}
+			q.state = handedOver
 			return err
 		}
 
 		if err == nil {
-			q.replies -= b.replies
+			q.unsent.replies -= b.replies
 		}
 		if cap(b.bytes) <= maxReusedBuffer {
 			q.spare = b.bytes[:0]
@@ -184,11 +199,20 @@ func (q *outQueue) drain(b batch, timeout time.Duration) error {
 		q.progress.Broadcast()
 
 		if err != nil || q.closed || len(q.pending.bytes) == 0 {
-			q.writing = false
+			q.state = idle
 			return err
 		}
 		b = q.takePending()
 	}
+}
+
+func writeWithin(nc net.Conn, data []byte, timeout time.Duration) (int, error) {
+	var deadline time.Time
+	if timeout != noTimeout {
+		deadline = time.Now().Add(timeout)
+	}
+	nc.SetWriteDeadline(deadline)
+	return nc.Write(data)
 }
 
 // takePending returns the pending batch and starts a new one in the spare buffer.
@@ -204,7 +228,7 @@ func (q *outQueue) takePending() batch {
 func (q *outQueue) waitForRepliesAtMost(replies int) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	for !q.closed && q.replies > replies {
+	for !q.closed && q.unsent.replies > replies {
 		q.progress.Wait()
 	}
 }
@@ -213,19 +237,19 @@ func (q *outQueue) waitForRepliesAtMost(replies int) {
 func (q *outQueue) waitEmpty() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	for !q.closed && (q.writing || len(q.pending.bytes) > 0) {
+	for !q.closed && (q.state != idle || len(q.pending.bytes) > 0) {
 		q.progress.Wait()
 	}
 }
 
-// close drops the waiting bytes and ends the writer.
+// close drops the waiting bytes and ends the background writer.
 func (q *outQueue) close() {
 	q.mu.Lock()
 	q.closed = true
 	q.pending = batch{}
 	q.leftover = batch{}
 	q.spare = nil
-	q.backlog = 0
+	q.unsent.bytes = 0
 	q.mu.Unlock()
 
 	q.progress.Broadcast()
