@@ -99,7 +99,7 @@ func (s *Store) loadPath(path string, czxid int64) {
 	if czxid == 0 {
 		czxid = s.zxid
 	}
-	millis := s.now.UnixMilli()
+	millis := s.lastTxnAt.UnixMilli()
 	parent := s.content.addLeaf(path, &znodes.Node{
 		ACL:   s.internACL(OpenACL),
 		Czxid: czxid, Mzxid: czxid, Pzxid: czxid,

@@ -142,7 +142,7 @@ func (s *Store) replay(payload []byte) error {
 
 	// This takes the place of begin.
 	s.zxid = max(s.zxid, zxid)
-	s.now = time.UnixMilli(millis)
+	s.lastTxnAt = time.UnixMilli(millis)
 	s.tx.zxid = s.zxid
 	s.tx.millis = millis
 	s.tx.changes = s.tx.changes[:0]

@@ -55,7 +55,7 @@ func (s *Store) sessionIDBase() int64 {
 		counterBits  = 17 // allows 131,072 sessions per millisecond
 		belowTopByte = 0x00ff_ffff_ffff_ffff
 	)
-	millis := int64(s.clock().Sub(epochStart) / time.Millisecond)
+	millis := int64(s.currentTime().Sub(clockOrigin) / time.Millisecond)
 	return (millis << counterBits) & belowTopByte
 }
 

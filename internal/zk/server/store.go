@@ -58,10 +58,10 @@ type Store struct {
 	acls    map[string]*znodes.ACL // lists that znodes share; see internACL
 
 	// The transactions.
-	zxid int64     // of the latest transaction
-	now  time.Time // when the latest transaction began
-	tx   tx
-	log  *txnLog // nil unless the store was created by Open
+	zxid      int64     // of the latest transaction
+	lastTxnAt time.Time // when the latest transaction began
+	tx        tx
+	log       *txnLog // nil unless the store was created by Open
 
 	// The sessions.
 	sessions    map[int64]*session
@@ -81,7 +81,9 @@ type tx struct {
 	zxid    int64
 	millis  int64 // its time, in Unix milliseconds
 	changes []change
-	before  *content // the content to restore on failure; nil if a failure can't leave changes behind
+
+	// rollbackPoint is the content to restore on failure. It is nil if a failure can't leave changes behind.
+	rollbackPoint *content
 }
 
 // NewStore returns an in-memory store that contains only ZooKeeper's built-in znodes.
@@ -126,7 +128,7 @@ func (s *Store) Fork() *Store {
 		content:     s.content.fork(),
 		acls:        maps.Clone(s.acls),
 		zxid:        s.zxid,
-		now:         s.now,
+		lastTxnAt:   s.lastTxnAt,
 		sessions:    make(map[int64]*session, len(s.sessions)),
 		lastSession: s.lastSession,
 		serverClock: s.serverClock,
@@ -166,26 +168,28 @@ func (s *Store) addBuiltins() {
 	s.content.bytes += int64(len("/") + config.ACL.Bytes)
 }
 
-// epochStart is the origin of the zxids and session IDs that are derived from the clock.
-var epochStart = time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)
+// clockOrigin is the origin of the zxids and session IDs that are derived from the clock.
+var clockOrigin = time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)
 
 // firstZxid returns Options.FirstZxid or its default.
 func (s *Store) firstZxid() int64 {
 	if s.opt.FirstZxid != 0 {
 		return s.opt.FirstZxid
 	}
-	return epochZxid(s.clock()) + 1
+	return zxidFromTime(s.currentTime()) + 1
 }
 
-// epochZxid returns a zxid above those of all stores that were started earlier: a store
-// would need more than 1,024 txns per microsecond to reach it. A real ensemble counts its
-// epochs in the upper half. Whole seconds there would be too coarse, because a lab that
-// is reset starts its next store within the same second.
-func epochZxid(now time.Time) int64 {
-	return int64(now.Sub(epochStart)/time.Microsecond) << 10
+// zxidFromTime returns a zxid above those of all stores that were started earlier, unless one of them
+// has run more than 1,024 transactions per microsecond.
+//
+// A real ensemble counts its epochs in the upper half of the zxid. Putting seconds there would be
+// too coarse, because a lab that is reset starts its next store within the same second.
+func zxidFromTime(now time.Time) int64 {
+	const zxidsPerMicrosecond = 1024
+	return int64(now.Sub(clockOrigin)/time.Microsecond) * zxidsPerMicrosecond
 }
 
-func (s *Store) clock() time.Time {
+func (s *Store) currentTime() time.Time {
 	if s.opt.Now != nil {
 		return s.opt.Now()
 	}
@@ -211,84 +215,4 @@ func (s *Store) Len() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.content.Len()
-}
-
-// Get returns the data and Stat of the znode at path, or the code NoNode if it doesn't exist. Null
-// data is returned as nil.
-func (s *Store) Get(path string) ([]byte, Stat, Code) { return s.GetW(nil, path) }
-
-// GetW is like Get. If the znode exists, it also sets a one-time data watch for w.
-func (s *Store) GetW(w Watcher, path string) ([]byte, Stat, Code) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	n, code := s.read(inProcess, path)
-	if code != OK {
-		return nil, Stat{}, code
-	}
-	code = s.addWatch(w, inProcess, path, bitDataOnce)
-	return n.Data, statOf(n), code
-}
-
-// Exists returns the Stat of the znode at path, or the code NoNode if it doesn't exist.
-func (s *Store) Exists(path string) (Stat, Code) { return s.ExistsW(nil, path) }
-
-// ExistsW is like Exists. It also sets a one-time data watch for w, even if the znode
-// does not exist.
-func (s *Store) ExistsW(w Watcher, path string) (Stat, Code) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if hasNUL(path) {
-		return Stat{}, BadArguments
-	}
-	n, code := s.read(inProcess, path)
-	if code != OK && code != NoNode {
-		return Stat{}, code
-	}
-	if watchCode := s.addWatch(w, inProcess, path, bitDataOnce); watchCode != OK {
-		return Stat{}, watchCode
-	}
-	if n == nil {
-		return Stat{}, code
-	}
-	return statOf(n), OK
-}
-
-// Children returns the sorted child names and the Stat of the znode at path.
-func (s *Store) Children(path string) ([]string, Stat, Code) { return s.ChildrenW(nil, path) }
-
-// ChildrenW is like Children. It also sets a one-time child watch for w.
-func (s *Store) ChildrenW(w Watcher, path string) ([]string, Stat, Code) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	n, code := s.read(inProcess, path)
-	if code != OK {
-		return nil, Stat{}, code
-	}
-	code = s.addWatch(w, inProcess, path, bitChildOnce)
-	return n.Names(), statOf(n), code
-}
-
-// Walk calls visit for the znode at path and each of its descendants, stopping if visit returns
-// false. Parents are visited before their children, and siblings in name order. The store is locked
-// during the walk, so visit must not call it. Walk returns NoNode if path doesn't exist.
-func (s *Store) Walk(path string, visit func(path string, data []byte, stat Stat) bool) Code {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if _, code := s.read(inProcess, path); code != OK {
-		return code
-	}
-	s.content.Walk(path, func(path string, n *znodes.Node) bool { return visit(path, n.Data, statOf(n)) })
-	return OK
-}
-
-// read returns the node at path if the caller may read it.
-func (s *Store) read(c *caller, path string) (*znodes.Node, Code) {
-	n := s.find(path)
-	if n == nil {
-		return nil, NoNode
-	}
-	if !s.may(c, n.ACL, PermRead) {
-		return nil, NoAuth
-	}
-	return n, OK
 }
