@@ -228,29 +228,3 @@ func (c *conn) auth(r *request) (reason string) {
 	c.reply(r.xid, authZxid, OK, nil)
 	return ""
 }
-
-// watchOp answers the requests that only add, check or remove watches.
-func (c *conn) watchOp(r *request) {
-	s := c.store
-	var code Code
-	var putBody func([]byte) []byte
-	switch r.op {
-	case OpAddWatch:
-		switch r.mode {
-		case modePersistent:
-			code = s.addWatch(c, c.caller, r.path, bitsPersistent)
-		case modeRecursive:
-			code = s.addWatch(c, c.caller, r.path, bitsRecursive)
-		default:
-			code = MarshallingError
-		}
-		putBody = func(b []byte) []byte { return putInt32(b, int32(OK)) }
-	case OpCheckWatches:
-		code = s.checkWatches(r.path, r.mode)
-	case OpRemoveWatches:
-		code = s.removeWatches(c, r.path, r.mode)
-	case OpSetWatches, OpSetWatches2:
-		code = s.restoreWatches(c, c.caller, &r.saved)
-	}
-	c.reply(r.xid, s.zxid, code, putBody)
-}

@@ -24,7 +24,7 @@ const (
 func (s *Store) watchFor(w Watcher, path string, kind WatchKind) Code {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var bits uint8
+	var bits watchBits
 	switch kind {
 	case DataWatch, ChildWatch:
 		if _, code := s.read(inProcess, path); code != OK {
