@@ -70,9 +70,9 @@ type Store struct {
 
 	// The watches.
 	watchers         map[Watcher]*watcherState
-	watches          map[string][]*watcherState // by path
-	recursiveWatches int                        // while this is 0, an event needn't visit its ancestors
-	eventSeq         uint64                     // numbers the events, so that no watcher gets one twice
+	watchersByPath   map[string][]*watcherState
+	recursiveWatches int    // while this is 0, an event needn't visit its ancestors
+	eventSeq         uint64 // numbers the events, so that no watcher gets one twice
 }
 
 // A tx holds the state of the transaction in progress. Transactions run one at a time, so a store
@@ -104,12 +104,12 @@ func emptyStore(o Options) *Store {
 		o.Limits.Watches = 2_000_000
 	}
 	s := &Store{
-		opt:      o,
-		content:  content{Tree: znodes.New()},
-		sessions: map[int64]*session{},
-		watchers: map[Watcher]*watcherState{},
-		watches:  map[string][]*watcherState{},
-		acls:     map[string]*znodes.ACL{},
+		opt:            o,
+		content:        content{Tree: znodes.New()},
+		sessions:       map[int64]*session{},
+		watchers:       map[Watcher]*watcherState{},
+		watchersByPath: map[string][]*watcherState{},
+		acls:           map[string]*znodes.ACL{},
 	}
 	s.lastSession = s.sessionIDBase()
 	s.addBuiltins()
@@ -124,16 +124,16 @@ func (s *Store) Fork() *Store {
 	defer s.mu.Unlock()
 
 	f := &Store{
-		opt:         Options{Now: s.opt.Now, Random: s.opt.Random, SuperDigest: s.opt.SuperDigest, Limits: s.opt.Limits},
-		content:     s.content.fork(),
-		acls:        maps.Clone(s.acls),
-		zxid:        s.zxid,
-		lastTxnAt:   s.lastTxnAt,
-		sessions:    make(map[int64]*session, len(s.sessions)),
-		lastSession: s.lastSession,
-		serverClock: s.serverClock,
-		watchers:    map[Watcher]*watcherState{},
-		watches:     map[string][]*watcherState{},
+		opt:            Options{Now: s.opt.Now, Random: s.opt.Random, SuperDigest: s.opt.SuperDigest, Limits: s.opt.Limits},
+		content:        s.content.fork(),
+		acls:           maps.Clone(s.acls),
+		zxid:           s.zxid,
+		lastTxnAt:      s.lastTxnAt,
+		sessions:       make(map[int64]*session, len(s.sessions)),
+		lastSession:    s.lastSession,
+		serverClock:    s.serverClock,
+		watchers:       map[Watcher]*watcherState{},
+		watchersByPath: map[string][]*watcherState{},
 	}
 	for id, sess := range s.sessions {
 		f.sessions[id] = &session{id: id, passwd: sess.passwd, timeout: sess.timeout, deadline: sess.deadline}

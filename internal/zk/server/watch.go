@@ -11,8 +11,8 @@ type Watcher interface {
 }
 
 // The store indexes watches in two directions. Store.watchers maps each Watcher to a watcherState,
-// which has a bit set for every path that it watches. Store.watches maps each path to the
-// watcherStates that have bits for it, oldest first. addWatch and setBits keep the two in step.
+// which lists the paths that it watches. Store.watchersByPath maps each path to the watcherStates
+// that watch it, oldest first. addWatch and setBits keep the two in step.
 
 // watchBits is the set of watches that one watcher has at one path. One-time and persistent watches
 // can exist side by side. In ZooKeeper 3.8, one replaces the other (ZOOKEEPER-4466).
@@ -26,22 +26,23 @@ const (
 	bitRecursive // makes the persistent watch recursive
 )
 
+// Combinations of the bits.
 const (
-	bitsData  = bitDataOnce | bitDataPersistent
-	bitsChild = bitChildOnce | bitChildPersistent
-	bitsAll   = bitsData | bitsChild
+	anyDataWatch  = bitDataOnce | bitDataPersistent
+	anyChildWatch = bitChildOnce | bitChildPersistent
+	anyWatch      = anyDataWatch | anyChildWatch
 
 	// The two kinds of watch that an addWatch request can set.
-	bitsPersistent = bitDataPersistent | bitChildPersistent
-	bitsRecursive  = bitsPersistent | bitRecursive
+	persistentWatch = bitDataPersistent | bitChildPersistent
+	recursiveWatch  = persistentWatch | bitRecursive
 )
 
 // A watcherState holds the watches that one Watcher has set.
 type watcherState struct {
 	watcher      Watcher
-	caller       *caller              // whose permissions decide which events the watcher may get
-	paths        map[string]watchBits // the watch bits, by path
-	lastEventSeq uint64               // the last event that matched; see Store.eventSeq
+	caller       *caller // whose permissions decide which events the watcher may get
+	bitsByPath   map[string]watchBits
+	lastEventSeq uint64 // the last event that matched; see Store.eventSeq
 }
 
 // Watch sets a persistent recursive watch that notifies w whenever a znode at or below path is
@@ -49,7 +50,7 @@ type watcherState struct {
 func (s *Store) Watch(w Watcher, path string) Code {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.addWatch(w, inProcess, path, bitsRecursive)
+	return s.addWatch(w, inProcess, path, recursiveWatch)
 }
 
 // Unwatch removes all of w's watches.
@@ -67,51 +68,51 @@ func (s *Store) addWatch(w Watcher, who *caller, path string, bits watchBits) Co
 	}
 	state := s.watchers[w]
 	if state == nil {
-		state = &watcherState{watcher: w, caller: who, paths: map[string]watchBits{}}
+		state = &watcherState{watcher: w, caller: who, bitsByPath: map[string]watchBits{}}
 		s.watchers[w] = state
 	}
 
-	old := state.paths[path]
+	old := state.bitsByPath[path]
 	if old == 0 { // w's first watch at this path
-		if len(state.paths) >= s.opt.Limits.Watches {
+		if len(state.bitsByPath) >= s.opt.Limits.Watches {
 			return QuotaExceeded
 		}
-		s.watches[path] = append(s.watches[path], state)
+		s.watchersByPath[path] = append(s.watchersByPath[path], state)
 	}
 	if bits&bitDataPersistent != 0 {
-		old &^= bitsRecursive
+		old &^= recursiveWatch
 	}
 	s.setBits(state, path, old|bits)
 	return OK
 }
 
 // setBits replaces a watcher's watches at path. If no watch is left, it removes the path from the
-// watcher and the watcher from s.watches[path].
+// watcher and the watcher from s.watchersByPath[path].
 func (s *Store) setBits(state *watcherState, path string, bits watchBits) {
-	if bits&bitsAll == 0 {
+	if bits&anyWatch == 0 {
 		bits = 0 // bitRecursive alone is not a watch
 	}
 
-	if state.paths[path]&bitRecursive != 0 {
+	if state.bitsByPath[path]&bitRecursive != 0 {
 		s.recursiveWatches--
 	}
 	if bits&bitRecursive != 0 {
 		s.recursiveWatches++
 	}
 	if bits != 0 {
-		state.paths[path] = bits
+		state.bitsByPath[path] = bits
 		return
 	}
 
-	delete(state.paths, path)
-	list := s.watches[path]
+	delete(state.bitsByPath, path)
+	list := s.watchersByPath[path]
 	if i := slices.Index(list, state); i >= 0 {
 		list = slices.Delete(list, i, i+1)
 	}
 	if len(list) == 0 {
-		delete(s.watches, path)
+		delete(s.watchersByPath, path)
 	} else {
-		s.watches[path] = list
+		s.watchersByPath[path] = list
 	}
 }
 
@@ -121,7 +122,7 @@ func (s *Store) removeWatcher(w Watcher) {
 	if state == nil {
 		return
 	}
-	for path := range state.paths {
+	for path := range state.bitsByPath {
 		s.setBits(state, path, 0)
 	}
 	delete(s.watchers, w)

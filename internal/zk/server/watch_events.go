@@ -12,7 +12,7 @@ import (
 // publish sends the events of a committed transaction, in the order of its changes. A change of an
 // ACL causes no event.
 func (s *Store) publish(changes []change) {
-	if len(s.watches) == 0 {
+	if len(s.watchersByPath) == 0 {
 		return
 	}
 	for i := range changes {
@@ -42,8 +42,8 @@ func (s *Store) fire(kind model.WatchKind, path string, acl *znodes.ACL) {
 	if s.recursiveWatches > 0 && kind != model.NodeChildrenChanged {
 		for ancestor := path; ancestor != "/"; {
 			ancestor, _, _ = splitPath(ancestor)
-			for _, state := range s.watches[ancestor] {
-				if matchesFromAncestor(kind, state.paths[ancestor]) {
+			for _, state := range s.watchersByPath[ancestor] {
+				if matchesFromAncestor(kind, state.bitsByPath[ancestor]) {
 					targets = s.appendTarget(targets, state)
 				}
 			}
@@ -68,16 +68,16 @@ func (s *Store) triggerWatchesAt(kind model.WatchKind, path string) (targets []*
 		usedUp = bitChildOnce
 	}
 
-	list := s.watches[path]
+	list := s.watchersByPath[path]
 	for i := 0; i < len(list); {
 		state := list[i]
-		bits := state.paths[path]
+		bits := state.bitsByPath[path]
 		if matchesAtPath(kind, bits) {
 			targets = s.appendTarget(targets, state)
 		}
 		if bits&usedUp != 0 {
 			s.setBits(state, path, bits&^usedUp)
-			list = s.watches[path]
+			list = s.watchersByPath[path]
 		}
 
 		// If setBits has removed the watcher from the list, the next one has moved to index i.
@@ -101,13 +101,13 @@ func (s *Store) appendTarget(targets []*watcherState, state *watcherState) []*wa
 func matchesAtPath(kind model.WatchKind, bits watchBits) bool {
 	switch kind {
 	case model.NodeDeleted:
-		return bits&bitsAll != 0
+		return bits&anyWatch != 0
 	case model.NodeChildrenChanged:
 		// A recursive watch gets the child's own event instead.
 		persistent := bits&bitChildPersistent != 0 && bits&bitRecursive == 0
 		return persistent || bits&bitChildOnce != 0
 	}
-	return bits&bitsData != 0
+	return bits&anyDataWatch != 0
 }
 
 // matchesFromAncestor reports whether the watches at an ancestor of an event's path match the event.

@@ -27,9 +27,9 @@ func (c *conn) watchOp(r *request) {
 	case OpAddWatch:
 		switch r.mode {
 		case modePersistent:
-			code = s.addWatch(c, c.caller, r.path, bitsPersistent)
+			code = s.addWatch(c, c.caller, r.path, persistentWatch)
 		case modeRecursive:
-			code = s.addWatch(c, c.caller, r.path, bitsRecursive)
+			code = s.addWatch(c, c.caller, r.path, recursiveWatch)
 		default:
 			code = MarshallingError
 		}
@@ -51,12 +51,12 @@ func (s *Store) restoreWatches(w Watcher, who *caller, saved *savedWatches) Code
 		return code
 	}
 	for _, path := range saved.persistent {
-		if code := s.addWatch(w, who, path, bitsPersistent); code != OK {
+		if code := s.addWatch(w, who, path, persistentWatch); code != OK {
 			return code
 		}
 	}
 	for _, path := range saved.recursive {
-		if code := s.addWatch(w, who, path, bitsRecursive); code != OK {
+		if code := s.addWatch(w, who, path, recursiveWatch); code != OK {
 			return code
 		}
 	}
@@ -115,8 +115,8 @@ func (s *Store) checkWatches(path string, watcherType int32) Code {
 	if !ok {
 		return MarshallingError
 	}
-	for _, state := range s.watches[path] {
-		if state.paths[path]&mask != 0 {
+	for _, state := range s.watchersByPath[path] {
+		if state.bitsByPath[path]&mask != 0 {
 			return OK
 		}
 	}
@@ -136,21 +136,21 @@ func (s *Store) removeWatches(w Watcher, path string, watcherType int32) Code {
 		return MarshallingError
 	}
 	state := s.watchers[w]
-	if state == nil || state.paths[path]&mask == 0 {
+	if state == nil || state.bitsByPath[path]&mask == 0 {
 		return NoWatcher
 	}
-	s.setBits(state, path, state.paths[path]&^mask)
+	s.setBits(state, path, state.bitsByPath[path]&^mask)
 	return OK
 }
 
 func bitsOfWatcherType(watcherType int32) (bits watchBits, ok bool) {
 	switch watcherType {
 	case watcherTypeChildren:
-		return bitsChild, true
+		return anyChildWatch, true
 	case watcherTypeData:
-		return bitsData, true
+		return anyDataWatch, true
 	case watcherTypeAny:
-		return bitsAll, true
+		return anyWatch, true
 	}
 	return 0, false
 }

@@ -134,8 +134,8 @@ func TestUnwatchLeavesNothing(t *testing.T) {
 	s.Unwatch(w)
 	must(t, s, 0, Create("/x", nil, 0))
 	wantEvents(t, w)
-	if len(s.watches)+len(s.watchers)+s.recursiveWatches != 0 {
-		t.Errorf("left: %v %v %d", s.watches, s.watchers, s.recursiveWatches)
+	if len(s.watchersByPath)+len(s.watchers)+s.recursiveWatches != 0 {
+		t.Errorf("left: %v %v %d", s.watchersByPath, s.watchers, s.recursiveWatches)
 	}
 }
 

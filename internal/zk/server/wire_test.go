@@ -400,7 +400,7 @@ func TestCloseLeavesNoGoroutine(t *testing.T) {
 	clients[0].want(OK, OpAddWatch, versionBody("/", 1))
 	rawDial(t, a.String()) // connected, but without a handshake
 	s.Close()
-	if len(store.watchers)+len(store.watches) > 0 {
+	if len(store.watchers)+len(store.watchersByPath) > 0 {
 		t.Error("watches outlive the server")
 	}
 	for _, c := range clients {
