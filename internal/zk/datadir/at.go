@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"time"
 
 	"kstate/internal/util/limit"
 )
@@ -225,71 +224,4 @@ func (d *Dir) anomaliesAt(s *State, zxid int64) []Anomaly {
 		anomalies = append(anomalies, damage)
 	}
 	return anomalies
-}
-
-// Around returns the last transaction at or before the given time and the first one after it.
-// Either result is the zero Moment if there is no such transaction.
-func (d *Dir) Around(at time.Time) (before, after Moment, err error) {
-	millis := at.UnixMilli()
-
-	// Start at the newest log that begins by that time.
-	from := int64(fromFirstLog)
-	for i := len(d.logs) - 1; i > 0; i-- {
-		if begins, ok := d.logs[i].firstTxnTime(); ok && begins <= millis {
-			from = d.logs[i].zxid
-			break
-		}
-	}
-
-	err = d.scanLogs(from, func(e logEntry) error {
-		if !e.isRetainedTxn() {
-			return nil
-		}
-		moment := Moment{e.txn.Zxid, e.txn.Time}
-		if moment.Time > millis {
-			after = moment
-			return errStop
-		}
-		before = moment
-		return nil
-	})
-	return before, after, err
-}
-
-// Find returns the last transaction at or before the given time. It returns an error if the files
-// don't cover that time.
-func (d *Dir) Find(at time.Time) (Moment, error) {
-	before, after, err := d.Around(at)
-	if err != nil {
-		return before, err
-	}
-
-	pastEnd := after.Zxid == 0
-	switch {
-	case pastEnd && d.lastLogUnreadable != nil:
-		return before, d.unreadableLogError()
-	case d.First.Zxid == 0:
-		return before, fmt.Errorf("%s has no transactions with a time, only snapshots: name a zxid, such as %s", d.path, d.Last)
-	case before.Zxid == 0:
-		return before, fmt.Errorf("%s begins only at %s", d.path, d.First)
-	}
-
-	if pastEnd {
-		if before.Zxid > d.Last.Zxid {
-			return d.Last, nil // the later transactions follow damage, where ZooKeeper would stop
-		}
-		return before, nil
-	}
-	if gap := gapBetween(before.Zxid, after.Zxid); gap != nil {
-		return before, fmt.Errorf("the tree at that time is not known: %s. The tree is known at %s and at %s", gap, before, after)
-	}
-	return before, nil
-}
-
-// String formats the zxid in hexadecimal, followed by the local time if it is known.
-func (m Moment) String() string {
-	if m.Time == 0 {
-		return fmt.Sprintf("0x%x", m.Zxid)
-	}
-	return fmt.Sprintf("0x%x (%s)", m.Zxid, time.UnixMilli(m.Time).Format("2006-01-02 15:04:05.000"))
 }

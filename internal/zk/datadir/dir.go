@@ -3,6 +3,7 @@ package datadir
 import (
 	"fmt"
 	"strings"
+	"time"
 
 	"kstate/internal/util/userfile"
 )
@@ -18,6 +19,14 @@ type file struct {
 type Moment struct {
 	Zxid int64
 	Time int64 // ms since 1970; 0 if not known
+}
+
+// String formats the zxid in hexadecimal, followed by the local time if it is known.
+func (m Moment) String() string {
+	if m.Time == 0 {
+		return fmt.Sprintf("0x%x", m.Zxid)
+	}
+	return fmt.Sprintf("0x%x (%s)", m.Zxid, time.UnixMilli(m.Time).Format("2006-01-02 15:04:05.000"))
 }
 
 // A Dir gives access to one ZooKeeper server's snapshots and transaction logs.

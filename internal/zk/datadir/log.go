@@ -1,12 +1,10 @@
 package datadir
 
 import (
-	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"hash/adler32"
-	"io"
 
 	"kstate/internal/util/limit"
 	"kstate/internal/zk/jute"
@@ -27,41 +25,33 @@ const (
 	recordMark        = 'B'
 )
 
-const (
-	windowBytes   = 1 << 18 // how much of the file a logReader reads ahead
-	lookBackBytes = 1 << 13 // how much it keeps before the offset, because resync steps back a little
-)
-
 // A logReader reads the records in one transaction log. Unlike ZooKeeper, it continues past damaged records.
 type logReader struct {
 	name  string
-	in    io.ReaderAt
-	size  int64
+	file  fileWindow
 	close func()
 
-	// trustPadding reports whether zeros after the given transaction may be taken for the end of the
-	// log, as ZooKeeper does. If not, the reader searches the rest of the file for records.
-	trustPadding func(lastZxid int64) bool
+	// endsAfter reports whether the log is known to end with the given transaction. If it isn't,
+	// zeros may be damage rather than padding, so the reader searches the rest of the file for records.
+	endsAfter func(lastZxid int64) bool
 
 	offset     int64 // of the next record
 	lastZxid   int64 // of the last record, or noZxid
 	pastDamage bool  // the reader has passed the point at which ZooKeeper would stop
-
-	window       []byte // a cached part of the file
-	windowOffset int64
-	err          error // the first error when reading the file
 }
 
-// Reasons why logReader.record finds no intact record.
+// Reasons why logReader.readRecord finds no intact record.
 var (
-	errEnd  = errors.New("end") // there is only padding, or nothing
-	errTorn = errors.New("the file ends in it")
-	errMark = errors.New("the mark at the end of the record is wrong")
+	errEndOfLog  = errors.New("end") // there is only padding, or nothing
+	errTorn      = errors.New("the file ends in it")
+	errWrongMark = errors.New("the mark at the end of the record is wrong")
 )
+
+const notALog = "it does not begin as a transaction log of ZooKeeper does"
 
 // open opens a log, which may be compressed. ZooKeeper doesn't compress logs, but operators do. It
 // returns an anomaly along with the reader if the header is wrong or unpacking stopped early.
-func (f *file) open(trustPadding func(lastZxid int64) bool) (r *logReader, damage *Anomaly, err error) {
+func (f *file) open(endsAfter func(lastZxid int64) bool) (r *logReader, damage *Anomaly, err error) {
 	in, err := f.source.Unpack()
 	if in == nil {
 		return nil, nil, err
@@ -72,21 +62,20 @@ func (f *file) open(trustPadding func(lastZxid int64) bool) (r *logReader, damag
 	}
 
 	r = &logReader{
-		name:         f.path,
-		in:           in,
-		size:         in.Size(),
-		close:        in.Close,
-		trustPadding: trustPadding,
-		lastZxid:     noZxid,
+		name:      f.path,
+		file:      fileWindow{in: in, size: in.Size()},
+		close:     in.Close,
+		endsAfter: endsAfter,
+		lastZxid:  noZxid,
 	}
-	r.offset = min(fileHeaderBytes, r.size)
+	r.offset = min(fileHeaderBytes, r.file.size)
 
-	if err != nil {
-		damage = &Anomaly{Kind: Damaged, File: f.path, Offset: r.size, Why: err.Error(), hidesRest: true}
+	if err != nil { // only the start of the file could be unpacked
+		damage = &Anomaly{Kind: Damaged, File: f.path, Offset: r.file.size, Why: err.Error(), hidesRest: true}
 	}
-	header := r.bytes(0, fileHeaderBytes)
-	if r.size > 0 && !isFileHeader(header, logMagic) {
-		damage = &Anomaly{Kind: Damaged, File: f.path, Why: "it does not begin as a transaction log of ZooKeeper does"}
+	header := r.file.bytes(0, fileHeaderBytes)
+	if r.file.size > 0 && !isFileHeader(header, logMagic) {
+		damage = &Anomaly{Kind: Damaged, File: f.path, Why: notALog}
 	}
 	return r, damage, nil
 }
@@ -103,21 +92,21 @@ func isFileHeader(header []byte, magic string) bool {
 // next returns either the next transaction or an anomaly for the next place that can't be read. At
 // the end of the log, both are nil.
 func (r *logReader) next() (*Txn, *Anomaly) {
-	body, length, err := r.record(r.offset)
+	body, length, err := r.readRecord(r.offset)
 	if body == nil {
 		return nil, r.skipUnreadable(err)
 	}
 
 	// If only the mark is wrong, the transaction is intact, but ZooKeeper would stop here. Report
 	// that first without advancing, so that the next call returns the transaction.
-	if err == errMark && !r.pastDamage {
+	if err == errWrongMark && !r.pastDamage {
 		r.pastDamage = true
-		return nil, r.damage(err)
+		return nil, r.anomalyHere(err)
 	}
 
 	t, err := decodeTxn(body)
 	if err != nil {
-		damage := r.damage(err)
+		damage := r.anomalyHere(err)
 		r.offset += length
 		r.pastDamage = true
 		return nil, damage
@@ -127,37 +116,37 @@ func (r *logReader) next() (*Txn, *Anomaly) {
 	return t, nil
 }
 
-// skipUnreadable advances to the next intact record after record has failed with err. It returns an
-// anomaly for the skipped bytes, or nil if the log has simply ended.
+// skipUnreadable advances to the next intact record after readRecord has failed with err. It
+// returns an anomaly for the skipped bytes, or nil if the log has simply ended.
 func (r *logReader) skipUnreadable(err error) *Anomaly {
-	if err == errEnd && (r.offset >= r.size || r.trustPadding(r.lastZxid)) {
+	if err == errEndOfLog && (r.offset >= r.file.size || r.endsAfter(r.lastZxid)) {
 		return nil
 	}
 
 	next := r.resync(r.offset)
-	damage := r.damage(err)
+	damage := r.anomalyHere(err)
 	r.offset = next
 	r.pastDamage = true
 
-	moreRecords := next < r.size
+	moreRecords := next < r.file.size
 	switch {
-	case err == errEnd && moreRecords:
+	case err == errEndOfLog && moreRecords:
 		damage.Why = "zeros where a record must be"
-	case err == errEnd:
-		return nil
-	case !moreRecords && r.err == nil:
+	case err == errEndOfLog:
+		return nil // the zeros were padding after all
+	case !moreRecords && r.file.err == nil:
 		damage.Kind = Torn
 	}
 	return damage
 }
 
-// record checks the record at an offset, and returns its body and its total length in the file. If
-// there is an error, the body is nil, except that errMark may come with an intact body.
-func (r *logReader) record(offset int64) (body []byte, length int64, err error) {
-	if offset == r.size {
-		return nil, 0, errEnd
+// readRecord checks the record at an offset, and returns its body and its total length in the file. If
+// there is an error, the body is nil, except that errWrongMark may come with an intact body.
+func (r *logReader) readRecord(offset int64) (body []byte, length int64, err error) {
+	if offset == r.file.size {
+		return nil, 0, errEndOfLog
 	}
-	header := r.bytes(offset, recordHeaderBytes)
+	header := r.file.bytes(offset, recordHeaderBytes)
 	if header == nil {
 		return nil, 0, errTorn
 	}
@@ -166,12 +155,12 @@ func (r *logReader) record(offset int64) (body []byte, length int64, err error) 
 	bodyBytes := bodyLength(header)
 	switch {
 	case bodyBytes == 0 && checksum == 0:
-		return nil, 0, errEnd
+		return nil, 0, errEndOfLog
 	case bodyBytes < txnHeaderBytes || bodyBytes > jute.MaxLength:
 		return nil, 0, fmt.Errorf("a record cannot have %d bytes", bodyBytes)
 	}
 	length = recordLength(bodyBytes)
-	if offset+length > r.size {
+	if offset+length > r.file.size {
 		return nil, 0, errTorn
 	}
 
@@ -179,12 +168,12 @@ func (r *logReader) record(offset int64) (body []byte, length int64, err error) 
 	markIndex := length - 1
 	if bodyBytes > windowBytes {
 		mark := make([]byte, 1)
-		if _, err := r.in.ReadAt(mark, offset+markIndex); err != nil || mark[0] != recordMark {
-			return nil, 0, errMark
+		if _, err := r.file.in.ReadAt(mark, offset+markIndex); err != nil || mark[0] != recordMark {
+			return nil, 0, errWrongMark
 		}
 	}
 
-	record := r.bytes(offset, int(length))
+	record := r.file.bytes(offset, int(length))
 	if record == nil {
 		return nil, 0, errTorn
 	}
@@ -193,7 +182,7 @@ func (r *logReader) record(offset int64) (body []byte, length int64, err error) 
 		return nil, 0, errors.New("the checksum of a record is wrong")
 	}
 	if record[markIndex] != recordMark {
-		return body, length, errMark
+		return body, length, errWrongMark
 	}
 	return body, length, nil
 }
@@ -206,12 +195,12 @@ func bodyLength(header []byte) int64 {
 // recordLength returns the size of a whole record, including its header and mark.
 func recordLength(bodyBytes int64) int64 { return recordHeaderBytes + bodyBytes + 1 }
 
-// damage returns an anomaly at the current offset. An error in reading the file overrides why.
-func (r *logReader) damage(why error) *Anomaly {
-	if r.err != nil {
-		why = r.err
+// anomalyHere returns an anomaly at the current offset. An error in reading the file overrides why.
+func (r *logReader) anomalyHere(why error) *Anomaly {
+	if r.file.err != nil {
+		why = r.file.err
 	}
-	return &Anomaly{Kind: Damaged, File: r.name, Offset: r.offset, Why: why.Error(), hidesRest: r.err != nil}
+	return &Anomaly{Kind: Damaged, File: r.name, Offset: r.offset, Why: why.Error(), hidesRest: r.file.err != nil}
 }
 
 // leadingZeros is how many zero bytes every record starts with, because its 32-bit checksum is
@@ -222,20 +211,20 @@ const leadingZeros = 4
 func (r *logReader) resync(offset int64) int64 {
 	// Try the damaged record's length first. If it is right, nothing in the record's data can be
 	// mistaken for a record.
-	if header := r.bytes(offset, recordHeaderBytes); header != nil {
+	if header := r.file.bytes(offset, recordHeaderBytes); header != nil {
 		bodyBytes := bodyLength(header)
 		next := offset + recordLength(bodyBytes)
-		if bodyBytes >= txnHeaderBytes && next < r.size && r.isNextRecord(next) {
+		if bodyBytes >= txnHeaderBytes && next < r.file.size && r.isNextRecord(next) {
 			return next
 		}
 	}
 
-	// Otherwise try each offset, but skip long runs of zeros. A checksum isn't 0, so a record
-	// starts no earlier than where the next nonzero byte would be its checksum's last.
+	// Otherwise try each offset, but skip long runs of zeros. A record's checksum contains a
+	// nonzero byte, so the record starts at most checksumBytes-1 before the next such byte.
 	for offset++; ; offset++ {
-		nonzero, found := r.findNonzero(offset + leadingZeros)
+		nonzero, found := r.file.findNonzero(offset + leadingZeros)
 		if !found {
-			return r.size
+			return r.file.size
 		}
 		offset = max(offset, nonzero-(checksumBytes-1))
 		if r.isNextRecord(offset) {
@@ -246,83 +235,10 @@ func (r *logReader) resync(offset int64) int64 {
 
 // isNextRecord reports whether offset has an intact record with a higher zxid than the last one.
 func (r *logReader) isNextRecord(offset int64) bool {
-	header := r.bytes(offset, recordHeaderBytes)
+	header := r.file.bytes(offset, recordHeaderBytes)
 	if header == nil || binary.BigEndian.Uint32(header[:leadingZeros]) != 0 {
 		return false
 	}
-	body, _, err := r.record(offset)
+	body, _, err := r.readRecord(offset)
 	return err == nil && zxidOf(body) > r.lastZxid
-}
-
-// findNonzero returns the position of the first nonzero byte at or after offset.
-func (r *logReader) findNonzero(offset int64) (position int64, found bool) {
-	const chunkBytes = 4096
-	for offset < r.size {
-		b := r.bytes(offset, int(min(chunkBytes, r.size-offset)))
-		if b == nil {
-			return 0, false
-		}
-		if !allZero(b) {
-			zeros := len(b) - len(bytes.TrimLeft(b, "\x00"))
-			return offset + int64(zeros), true
-		}
-		offset += int64(len(b))
-	}
-	return 0, false
-}
-
-// allZero reports whether b has only zeros. It uses bytes.Count, which is many times faster than a
-// search, because each log ends with up to 64 MB of zeros.
-func allZero(b []byte) bool { return bytes.Count(b, []byte{0}) == len(b) }
-
-// bytes returns the n bytes at offset, or nil if they can't be read. They are valid until the next call.
-func (r *logReader) bytes(offset int64, n int) []byte {
-	end := offset + int64(n)
-	if end > r.size || r.err != nil {
-		return nil
-	}
-	if offset < r.windowOffset || end > r.windowEnd() {
-		r.moveWindow(offset, n)
-		if end > r.windowEnd() {
-			return nil
-		}
-	}
-	return r.window[offset-r.windowOffset : end-r.windowOffset]
-}
-
-func (r *logReader) windowEnd() int64 { return r.windowOffset + int64(len(r.window)) }
-
-// moveWindow reads the n bytes at offset and their surroundings. If reading fails, the window ends early.
-func (r *logReader) moveWindow(offset int64, n int) {
-	start := max(0, offset-lookBackBytes)
-	end := min(offset+int64(max(n, windowBytes)), r.size)
-	want := int(end - start)
-	if cap(r.window) < want {
-		r.window = make([]byte, want)
-	}
-	r.window = r.window[:want]
-	r.windowOffset = start
-
-	if got, err := r.in.ReadAt(r.window, start); got < want {
-		r.window = r.window[:got]
-		if err != io.EOF {
-			r.err = err
-		}
-	}
-}
-
-// firstTxnTime returns the time of the first transaction in a log, in Unix milliseconds. It returns
-// false if the log's first record can't be read.
-func (f *file) firstTxnTime() (millis int64, ok bool) {
-	r, _, err := f.open(func(int64) bool { return true })
-	if err != nil {
-		return 0, false
-	}
-	defer r.close()
-
-	t, _ := r.next()
-	if t == nil {
-		return 0, false
-	}
-	return t.Time, true
 }

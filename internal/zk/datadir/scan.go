@@ -67,8 +67,8 @@ func (d *Dir) scanLogs(from int64, visit func(logEntry) error) error {
 // readLog visits the entries of one log. nextLogZxid is the first transaction of the following log.
 func (s *logScan) readLog(f *file, nextLogZxid int64) error {
 	// If the next log continues without a gap, no records can be hidden behind the padding.
-	trustPadding := func(lastZxid int64) bool { return lastZxid+1 == nextLogZxid }
-	r, damage, err := f.open(trustPadding)
+	endsAfter := func(lastZxid int64) bool { return lastZxid+1 == nextLogZxid }
+	r, damage, err := f.open(endsAfter)
 	if limit.Exceeded(err) {
 		return fmt.Errorf("%s: %w", f.path, err)
 	}
