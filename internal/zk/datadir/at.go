@@ -36,7 +36,7 @@ func (e *gapError) Error() string {
 // However, AtEnd fails if a required file exists but can't be opened. Skipping that file would
 // produce an older, possibly empty tree that could be mistaken for the current state.
 func (d *Dir) AtEnd() (*State, []Anomaly, error) {
-	if d.lastLogUnreadable != nil {
+	if d.tail.openFailure != nil {
 		return nil, nil, d.unreadableLogError()
 	}
 
@@ -61,14 +61,14 @@ func (d *Dir) AtEnd() (*State, []Anomaly, error) {
 }
 
 func (d *Dir) unreadableLogError() error {
-	return fmt.Errorf("%s, so what happened after %s is not known", d.lastLogUnreadable, d.Last)
+	return fmt.Errorf("%s, so what happened after %s is not known", d.tail.openFailure, d.Last)
 }
 
 // At returns the tree immediately after transaction zxid and any anomalies that affect it. It
 // returns an error if that tree can't be reconstructed from the files.
 func (d *Dir) At(zxid int64) (*State, []Anomaly, error) {
-	if zxid > d.lastReadable {
-		return nil, nil, fmt.Errorf("%s ends at 0x%x", d.path, d.lastReadable)
+	if zxid > d.tail.lastReadable {
+		return nil, nil, fmt.Errorf("%s ends at 0x%x", d.path, d.tail.lastReadable)
 	}
 
 	var damaged []Anomaly // the snapshots that couldn't be loaded
@@ -113,7 +113,7 @@ func (d *Dir) At(zxid int64) (*State, []Anomaly, error) {
 func (d *Dir) atWithoutExactSnapshot(zxid int64, inexact *State, damaged []Anomaly) (*State, []Anomaly, error) {
 	switch {
 	case d.Complete():
-		s := emptyState()
+		s := freshServerState()
 		_, err := d.advance(s, zxid)
 		return s, append(damaged, d.anomaliesAt(s, zxid)...), err
 	case inexact != nil:
@@ -159,7 +159,7 @@ func (d *Dir) snapshotBound(i int, s *State) int64 {
 		// ZooKeeper finishes one snapshot before it starts the next.
 		return d.snapshots[i+1].zxid
 	}
-	return d.lastReadable
+	return d.tail.lastReadable
 }
 
 // advance applies the transactions up to zxid to s, or returns a gapError if some are missing. It
@@ -213,13 +213,13 @@ func (d *Dir) anomaliesAt(s *State, zxid int64) []Anomaly {
 	}
 
 	// If ZooKeeper would stop at zxid because of damage, report what the damage hides from it.
-	stopsAtDamage := zxid == d.Last.Zxid && d.tailDamage != nil
-	moreIsReadable := d.lastReadable > zxid
-	if stopsAtDamage && (moreIsReadable || d.tailUnknown) {
-		damage := *d.tailDamage
+	stopsAtDamage := zxid == d.Last.Zxid && d.tail.damage != nil
+	moreIsReadable := d.tail.lastReadable > zxid
+	if stopsAtDamage && (moreIsReadable || d.tail.mayHideTxns) {
+		damage := *d.tail.damage
 		damage.From = zxid + 1
 		if moreIsReadable {
-			damage.To = d.lastReadable
+			damage.To = d.tail.lastReadable
 		}
 		anomalies = append(anomalies, damage)
 	}

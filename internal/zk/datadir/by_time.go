@@ -46,7 +46,7 @@ func (d *Dir) Find(at time.Time) (Moment, error) {
 
 	pastEnd := after.Zxid == 0
 	switch {
-	case pastEnd && d.lastLogUnreadable != nil:
+	case pastEnd && d.tail.openFailure != nil:
 		return before, d.unreadableLogError()
 	case d.First.Zxid == 0:
 		return before, fmt.Errorf("%s has no transactions with a time, only snapshots: name a zxid, such as %s", d.path, d.Last)

@@ -38,14 +38,19 @@ type Dir struct {
 
 	path            string
 	snapshots, logs []file // sorted by zxid
-
-	// ZooKeeper stops at the first damage in the last log, but this package reads on. These fields
-	// describe what lies beyond Last.
-	lastReadable      int64    // the last transaction that can be read at all
-	tailDamage        *Anomaly // the first damage in the last log; nil if there is none
-	tailUnknown       bool     // that damage may hide transactions that can't be read
-	lastLogUnreadable *Anomaly // why the last log can't be opened; nil if it can
+	tail            tail
 }
+
+// A tail describes what lies beyond Dir.Last. ZooKeeper stops at the first damage in the last log,
+// but this package reads on.
+type tail struct {
+	lastReadable int64    // the last transaction that can be read at all
+	damage       *Anomaly // the first damage in the last log; nil if there is none
+	mayHideTxns  bool     // that damage may hide transactions that can't be read
+	openFailure  *Anomaly // why the last log can't be opened; nil if it can
+}
+
+const noDataFiles = "there are no snapshots and no logs of ZooKeeper; name its dataDir, which holds version-2"
 
 // Open locates one ZooKeeper server's snapshots and transaction logs. Each source may be a data
 // directory, a directory above it or an archive. If the server stores snapshots and logs
@@ -63,7 +68,7 @@ func Open(sources ...userfile.Source) (*Dir, error) {
 	d.path = strings.Join(names, " and ")
 
 	if len(d.logs)+len(d.snapshots) == 0 {
-		return nil, fmt.Errorf("%s: there are no snapshots and no logs of ZooKeeper; name its dataDir, which holds version-2", d.path)
+		return nil, fmt.Errorf("%s: %s", d.path, noDataFiles)
 	}
 	if err := d.checkSingleServer(len(sources)); err != nil {
 		return nil, fmt.Errorf("%s: %w", d.path, err)
@@ -95,14 +100,15 @@ func (d *Dir) findFirstAndLast() error {
 		newestSnapshot = d.snapshots[n-1].zxid
 	}
 	err = d.findLast(newestSnapshot)
-	if err == nil && d.Ends == 0 {
+	foundTxn := d.Ends != 0
+	if err == nil && !foundTxn {
 		err = d.findLast(fromFirstLog)
 	}
 
 	if newestSnapshot > d.Last.Zxid {
 		d.Last = Moment{Zxid: newestSnapshot}
 	}
-	d.lastReadable = max(d.lastReadable, d.Last.Zxid)
+	d.tail.lastReadable = max(d.tail.lastReadable, d.Last.Zxid)
 	return err
 }
 
@@ -117,13 +123,13 @@ func (d *Dir) findLast(from int64) error {
 	lastLogHasTxn := false
 	err := d.scanLogs(from, func(e logEntry) error {
 		if e.anomaly != nil && e.anomaly.File == lastLog {
-			d.recordLastLogAnomaly(e.anomaly)
+			d.tail.addAnomaly(e.anomaly)
 		}
 		if !e.isRetainedTxn() {
 			return nil
 		}
 
-		d.lastReadable = e.txn.Zxid
+		d.tail.lastReadable = e.txn.Zxid
 		if e.log.name == lastLog {
 			lastLogHasTxn = true
 			if e.log.pastDamage {
@@ -135,22 +141,23 @@ func (d *Dir) findLast(from int64) error {
 		return nil
 	})
 
-	if d.tailDamage != nil && !lastLogHasTxn {
-		d.tailUnknown = true
+	if d.tail.damage != nil && !lastLogHasTxn {
+		d.tail.mayHideTxns = true
 	}
 	return err
 }
 
-func (d *Dir) recordLastLogAnomaly(a *Anomaly) {
+// addAnomaly records a problem of the last log.
+func (t *tail) addAnomaly(a *Anomaly) {
 	switch a.Kind {
 	case Unreadable:
-		d.lastLogUnreadable = a
+		t.openFailure = a
 	case Damaged:
-		if d.tailDamage == nil {
-			d.tailDamage = a
+		if t.damage == nil {
+			t.damage = a
 		}
 		if a.hidesRest {
-			d.tailUnknown = true
+			t.mayHideTxns = true
 		}
 	}
 }

@@ -16,7 +16,7 @@ func tryAll(t *testing.T, dir string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, zxid := range []int64{d.First.Zxid, d.Last.Zxid, d.lastReadable, 0, 1} {
+	for _, zxid := range []int64{d.First.Zxid, d.Last.Zxid, d.tail.lastReadable, 0, 1} {
 		_, _, _ = d.At(zxid)
 	}
 	if err := d.Replay(0, math.MaxInt64, nil, func(s Step) error {

@@ -44,7 +44,7 @@ func (d *Dir) Replay(from, to int64, meet func(*Txn), visit func(Step) error) er
 	if r.whole() {
 		start = r.state.Zxid
 	} else if d.Complete() {
-		r.state = emptyState()
+		r.state = freshServerState()
 	}
 
 	return d.scanLogs(start, func(e logEntry) error {

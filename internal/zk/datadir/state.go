@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"kstate/internal/zk/znodes"
-	"kstate/model"
 )
 
 // digestVersion is the only version of ZooKeeper's digest that there has been.
@@ -30,8 +29,8 @@ type State struct {
 	Zxid int64
 	Time int64 // ms since 1970, of the last transaction that was applied; 0 if there was none
 
-	owned map[int64]map[string]bool // the set of each session's ephemeral znodes
-	acls  map[string]*znodes.ACL    // the lists that znodes share, by their text
+	ephemerals map[int64]map[string]bool // the set of each session's ephemeral znodes
+	acls       map[string]*znodes.ACL    // the lists that znodes share, by their text
 
 	// digest is ZooKeeper's digest of the tree, the sum of digestOf over all znodes. Each change
 	// subtracts a znode's old value and adds its new one.
@@ -54,15 +53,15 @@ var openACL = &znodes.ACL{Entries: []znodes.Permission{{Perms: allPermissions, S
 func newState() *State {
 	return &State{
 		Tree:         znodes.New(),
-		owned:        map[int64]map[string]bool{},
+		ephemerals:   map[int64]map[string]bool{},
 		acls:         map[string]*znodes.ACL{},
 		containsUpTo: noZxid,
 	}
 }
 
-// emptyState returns the tree of a new ZooKeeper. The znodes below /zookeeper differ between
+// freshServerState returns the tree of a new ZooKeeper. The znodes below /zookeeper differ between
 // releases, and no transaction records them.
-func emptyState() *State {
+func freshServerState() *State {
 	s := newState()
 	for _, path := range []string{"", "/zookeeper", "/zookeeper/quota"} {
 		s.addFromSnapshot(path, &znodes.Node{ACL: openACL, Data: []byte{}})
@@ -129,16 +128,16 @@ func (s *State) setRoot(n *znodes.Node) {
 
 func (s *State) indexEphemeral(path string, n *znodes.Node) {
 	if id := Session(n); id != 0 {
-		if s.owned[id] == nil {
-			s.owned[id] = map[string]bool{}
+		if s.ephemerals[id] == nil {
+			s.ephemerals[id] = map[string]bool{}
 		}
-		s.owned[id][path] = true
+		s.ephemerals[id][path] = true
 	}
 }
 
 // Owned returns the sorted paths of a session's ephemeral znodes.
 func (s *State) Owned(session int64) []string {
-	return slices.Sorted(maps.Keys(s.owned[session]))
+	return slices.Sorted(maps.Keys(s.ephemerals[session]))
 }
 
 // digestOf returns a znode's part of the digest, which is the CRC-32 of its path, data and stat.
@@ -165,131 +164,6 @@ func digestOf(path string, n *znodes.Node) uint64 {
 	sum = crc32.Update(sum, crc32.IEEETable, n.Data)
 	sum = crc32.Update(sum, crc32.IEEETable, stat)
 	return uint64(sum)
-}
-
-// edit changes a znode, if it exists, and updates the digest.
-func (s *State) edit(path string, change func(*znodes.Node)) {
-	if n := s.Tree.Edit(path); n != nil {
-		s.digest -= digestOf(path, n)
-		change(n)
-		s.digest += digestOf(path, n)
-	}
-}
-
-// apply applies a transaction. The tree may already have some of its changes, because a snapshot
-// can contain later ones. As in ZooKeeper, changes that don't fit the tree are ignored.
-// ZooKeeper: DataTree.processTxn.
-func (s *State) apply(t *Txn) {
-	s.Zxid = t.Zxid
-	s.Time = t.Time
-	if t.Failed {
-		return
-	}
-
-	if t.Type == CloseSession {
-		for _, path := range slices.Concat(t.Ephemeral, s.Owned(t.Session)) {
-			s.remove(t, path)
-		}
-		delete(s.owned, t.Session)
-	}
-	for i := range t.Ops {
-		s.applyOp(t, &t.Ops[i])
-	}
-}
-
-func (s *State) applyOp(t *Txn, op *Op) {
-	// Give a partial tree the znodes that must have existed for the operation to succeed.
-	if parent := model.ParentPath(op.Path); s.partial && parent != "" {
-		s.Tree.Make(parent)
-		if op.Type == SetData {
-			s.Tree.Make(op.Path)
-		}
-	}
-
-	switch op.Type {
-	case Create, Create2, CreateContainer, CreateTTL:
-		s.create(t, op)
-	case Delete, DeleteContainer:
-		s.remove(t, op.Path)
-	case SetData, Reconfig:
-		s.edit(op.Path, func(n *znodes.Node) {
-			n.Data = op.Data
-			n.Version = op.Version
-			n.Mzxid = t.Zxid
-			n.Mtime = t.Time
-		})
-	case SetACL:
-		s.edit(op.Path, func(n *znodes.Node) {
-			n.ACL = s.internACL(op.ACL)
-			n.AVersion = op.Version
-		})
-	}
-}
-
-// create adds a znode and updates its parent's count of created children.
-func (s *State) create(t *Txn, op *Op) {
-	parentPath := model.ParentPath(op.Path)
-	if parentPath == "" || s.Tree.Find(parentPath) == nil {
-		return
-	}
-
-	// A snapshot may have the znode already, but its parent as it was before. The parent is then
-	// brought up to date only for a plain Create, as in ZooKeeper.
-	exists := s.Tree.Find(op.Path) != nil
-	if exists && op.Type != Create {
-		return
-	}
-	if !exists {
-		n := &znodes.Node{
-			Data: op.Data, ACL: s.internACL(op.ACL), Owner: ownerOf(t, op),
-			Czxid: t.Zxid, Mzxid: t.Zxid, Pzxid: t.Zxid,
-			Ctime: t.Time, Mtime: t.Time,
-		}
-		s.Tree.Add(op.Path, n)
-		s.digest += digestOf(op.Path, n)
-		s.indexEphemeral(op.Path, n)
-	}
-
-	s.edit(parentPath, func(parent *znodes.Node) {
-		created := op.Version
-		if created == nextChildCount {
-			created = parent.Created + 1
-		}
-		if created > parent.Created {
-			parent.Created = created
-			parent.Pzxid = t.Zxid
-		}
-	})
-}
-
-// ownerOf returns the owner field of the znode that op creates.
-func ownerOf(t *Txn, op *Op) int64 {
-	switch {
-	case op.Ephemeral:
-		return t.Session
-	case op.Type == CreateContainer:
-		return containerOwner
-	case op.Type == CreateTTL:
-		return ttlOwnerMark | op.TTL
-	}
-	return 0
-}
-
-// remove removes a znode. It updates the parent even if the znode is gone already, because a
-// snapshot that was written during the deletion may lack the znode but have the old parent.
-func (s *State) remove(t *Txn, path string) {
-	if path == "/" {
-		return
-	}
-
-	// The znode has descendants only if the log is damaged.
-	s.Tree.Walk(path, func(path string, n *znodes.Node) bool {
-		s.digest -= digestOf(path, n)
-		delete(s.owned[Session(n)], path)
-		return true
-	})
-	s.Tree.Remove(path)
-	s.edit(model.ParentPath(path), func(parent *znodes.Node) { parent.Pzxid = max(parent.Pzxid, t.Zxid) })
 }
 
 // latestZxidUpTo returns the highest zxid in the tree's stats that doesn't exceed limit, or 0.
