@@ -51,9 +51,9 @@ type Anomaly struct {
 
 // AboutTree reports whether the anomaly could make the reconstructed tree inaccurate. It returns
 // false for a damaged or unreadable snapshot, because the tree is then rebuilt from older data.
-func (d Anomaly) AboutTree() bool {
-	damagedSnapshot := d.Kind == Damaged && d.From == 0
-	return d.Kind != Unreadable && !damagedSnapshot
+func (a Anomaly) AboutTree() bool {
+	damagedSnapshot := a.Kind == Damaged && a.From == 0
+	return a.Kind != Unreadable && !damagedSnapshot
 }
 
 // openFailure returns the anomaly for a file that could not be opened. The file is Unreadable if the
@@ -68,67 +68,61 @@ func openFailure(path string, err error) *Anomaly {
 	return &Anomaly{Kind: Damaged, File: path, Why: err.Error(), hidesRest: true, cause: err}
 }
 
-func (d Anomaly) String() string {
-	at := fmt.Sprintf("%s, byte %d", filepath.Base(d.File), d.Offset)
-	switch d.Kind {
+// String describes the anomaly for the user.
+func (a Anomaly) String() string {
+	place := fmt.Sprintf("%s, byte %d", filepath.Base(a.File), a.Offset)
+	switch a.Kind {
 	case Torn:
-		return fmt.Sprintf("%s: the last record is incomplete, as after a crash (%s)", at, d.Why)
+		return fmt.Sprintf("%s: the last record is incomplete, as after a crash (%s)", place, a.Why)
 	case Damaged:
-		text := fmt.Sprintf("%s: damaged: %s", at, d.Why)
-		if d.To != 0 {
-			text += fmt.Sprintf(". This is the cluster before that; the log goes on to 0x%x", d.To)
-		} else if d.From != 0 {
-			text += fmt.Sprintf(". This is the cluster at 0x%x; what came later is not known", d.From-1)
-		}
-		return text
+		return fmt.Sprintf("%s: damaged: %s%s", place, a.Why, a.effectOfDamage())
 	case Unreadable:
-		return fmt.Sprintf("%s cannot be read: %s", filepath.Base(d.File), d.Why)
+		return fmt.Sprintf("%s cannot be read: %s", filepath.Base(a.File), a.Why)
 	case Missing:
-		return fmt.Sprintf("%s missing", describeRange(d.From, d.To, "is", "are"))
+		return a.transactions() + a.verb(" is", " are") + " missing"
 	case Undecided:
-		return describeRange(d.From, d.To, "may never have taken effect: another leader took over",
-			"may never have taken effect: another leader took over")
+		return a.transactions() + " may never have taken effect: another leader took over"
 	case Lost:
-		return describeRange(d.From, d.To, "was", "were") + " lost when ZooKeeper restarted from the damaged log"
+		return a.transactions() + a.verb(" was", " were") + " lost when ZooKeeper restarted from the damaged log"
 	case Cut:
-		return fmt.Sprintf("%s missing: this is the cluster before that", describeRange(d.From, d.To, "is", "are"))
+		return a.transactions() + a.verb(" is", " are") + " missing: this is the cluster before that"
 	case NoLogs:
-		return fmt.Sprintf("there are no transaction logs, so this is the cluster at 0x%x; what came later is not known. %s", d.From-1, LogsApart)
+		return fmt.Sprintf(noLogsFormat, a.From-1, LogsApart)
 	case Later:
-		return fmt.Sprintf("the tree may hold some later changes, up to 0x%x: its snapshot was still being written", d.To)
+		return fmt.Sprintf(laterFormat, a.To)
 	}
-	return string(d.Kind)
+	return string(a.Kind)
 }
 
-// describeRange names one or more transactions, followed by the matching form of a predicate.
-func describeRange(from, to int64, singular, plural string) string {
-	if from == to {
-		return fmt.Sprintf("transaction 0x%x %s", from, singular)
+const (
+	noLogsFormat = "there are no transaction logs, so this is the cluster at 0x%x; what came later is not known. %s"
+	laterFormat  = "the tree may hold some later changes, up to 0x%x: its snapshot was still being written"
+)
+
+// effectOfDamage returns a further sentence that says which transactions the damage keeps out of
+// the tree, or "" if the anomaly names none.
+func (a Anomaly) effectOfDamage() string {
+	switch {
+	case a.To != 0:
+		return fmt.Sprintf(". This is the cluster before that; the log goes on to 0x%x", a.To)
+	case a.From != 0:
+		return fmt.Sprintf(". This is the cluster at 0x%x; what came later is not known", a.From-1)
 	}
-	return fmt.Sprintf("transactions 0x%x to 0x%x %s", from, to, plural)
+	return ""
 }
 
-// A zxid has the leader's epoch in its upper 32 bits and a counter in the lower 32. The counter goes
-// up by 1 with each transaction, and starts at 1 in each epoch.
-const counterBits = 32
-
-// noZxid stands for a transaction that is unknown or doesn't exist.
-const noZxid = -1
-
-func epochOf(zxid int64) int64 { return zxid >> counterBits }
-
-// firstZxidOf returns the zxid of an epoch's first transaction.
-func firstZxidOf(epoch int64) int64 { return epoch<<counterBits | 1 }
-
-// gapBetween returns the transactions that are missing between two consecutive records, or nil.
-// The zxids don't show whether any are missing at the end of an epoch.
-func gapBetween(before, after int64) *Anomaly {
-	expected := before + 1
-	if epochOf(after) > epochOf(before) {
-		expected = firstZxidOf(epochOf(after))
+// transactions names the affected transactions.
+func (a Anomaly) transactions() string {
+	if a.From == a.To {
+		return fmt.Sprintf("transaction 0x%x", a.From)
 	}
-	if after <= expected {
-		return nil
+	return fmt.Sprintf("transactions 0x%x to 0x%x", a.From, a.To)
+}
+
+// verb returns the form of a verb that agrees with a.transactions.
+func (a Anomaly) verb(singular, plural string) string {
+	if a.From == a.To {
+		return singular
 	}
-	return &Anomaly{Kind: Missing, From: expected, To: after - 1}
+	return plural
 }

@@ -96,9 +96,10 @@ func (d *Dir) At(zxid int64) (*State, []Anomaly, error) {
 		}
 
 		// At the last transaction, accept even an inexact tree, because ZooKeeper would start with it.
-		s.containsUpTo = d.contentBound(i, s, zxid, digestMatches)
+		s.containsUpTo = d.lastChangeInTree(i, s, zxid, digestMatches)
 		exact := s.containsUpTo == zxid
-		if exact || zxid == d.Last.Zxid {
+		isLastTxn := zxid == d.Last.Zxid
+		if exact || isLastTxn {
 			return s, append(damaged, d.anomaliesAt(s, zxid)...), nil
 		}
 		if inexact == nil {
@@ -128,14 +129,13 @@ func (d *Dir) atWithoutExactSnapshot(zxid int64, inexact *State, damaged []Anoma
 // the tree can be rebuilt without a snapshot. This matters before ZooKeeper 3.5.3, which doesn't
 // write an initial snapshot of the empty tree.
 func (d *Dir) Complete() bool {
-	// A standalone server starts in epoch 0, and an ensemble in epoch 1.
-	return d.First.Zxid == firstZxidOf(0) || d.First.Zxid == firstZxidOf(1)
+	return d.First.Zxid == firstZxidOf(standaloneEpoch) || d.First.Zxid == firstZxidOf(standaloneEpoch+1)
 }
 
-// contentBound returns the last transaction whose changes may be in s, which was loaded from
+// lastChangeInTree returns the last transaction whose changes may be in s, which was loaded from
 // snapshot i and advanced to zxid. If the tree is known to be exact, that is zxid itself.
-func (d *Dir) contentBound(i int, s *State, zxid int64, digestMatches bool) int64 {
-	bound := d.snapshotBound(i, s)
+func (d *Dir) lastChangeInTree(i int, s *State, zxid int64, digestMatches bool) int64 {
+	bound := d.lastChangeInSnapshot(i, s)
 	switch {
 	case digestMatches || bound <= zxid:
 		return zxid
@@ -145,12 +145,15 @@ func (d *Dir) contentBound(i int, s *State, zxid int64, digestMatches bool) int6
 	return bound
 }
 
-// snapshotBound returns the last transaction whose changes s, which was loaded from snapshot i, can
-// have inherited from that snapshot.
-func (d *Dir) snapshotBound(i int, s *State) int64 {
+// nothingSinceStart is the zxid in a snapshot's trailer if the server had not changed anything since
+// it started.
+const nothingSinceStart = 0
+
+// lastChangeInSnapshot returns the last transaction whose changes may be in snapshot i, from which
+// s was loaded.
+func (d *Dir) lastChangeInSnapshot(i int, s *State) int64 {
 	switch {
-	case s.containsUpTo == 0:
-		// The server had not changed anything since it started.
+	case s.containsUpTo == nothingSinceStart:
 		return s.Zxid
 	case s.containsUpTo >= d.snapshots[i].zxid:
 		// The snapshot's trailer gives the bound.
@@ -167,10 +170,10 @@ func (d *Dir) snapshotBound(i int, s *State) int64 {
 func (d *Dir) advance(s *State, zxid int64) (digestMatches bool, err error) {
 	var unreadable *Anomaly
 	newGapError := func(gap *Anomaly) error {
-		return &gapError{zxid: zxid, gap: gap, lastKnown: Moment{s.Zxid, s.Time}, unreadable: unreadable}
+		return &gapError{zxid: zxid, gap: gap, lastKnown: Moment{Zxid: s.Zxid, Time: s.Time}, unreadable: unreadable}
 	}
 
-	passedZxid := false
+	reachedLaterTxn := false
 	err = d.scanLogs(s.Zxid, func(e logEntry) error {
 		if e.isAnomaly(Unreadable) {
 			unreadable = e.anomaly
@@ -184,14 +187,14 @@ func (d *Dir) advance(s *State, zxid int64) (digestMatches bool, err error) {
 			return newGapError(gap)
 		}
 		if t.Zxid > zxid {
-			passedZxid = true
+			reachedLaterTxn = true
 			return errStop
 		}
 		s.apply(t)
 		digestMatches = t.hasDigest && t.digest == s.digest
 		return nil
 	})
-	if err != nil || passedZxid {
+	if err != nil || reachedLaterTxn {
 		return digestMatches, err
 	}
 

@@ -36,6 +36,11 @@ func (d *Dir) Around(at time.Time) (before, after Moment, err error) {
 	return before, after, err
 }
 
+const (
+	onlySnapshotsFormat = "%s has no transactions with a time, only snapshots: name a zxid, such as %s"
+	timeInGapFormat     = "the tree at that time is not known: %s. The tree is known at %s and at %s"
+)
+
 // Find returns the last transaction at or before the given time. It returns an error if the files
 // don't cover that time.
 func (d *Dir) Find(at time.Time) (Moment, error) {
@@ -49,7 +54,7 @@ func (d *Dir) Find(at time.Time) (Moment, error) {
 	case pastEnd && d.tail.openFailure != nil:
 		return before, d.unreadableLogError()
 	case d.First.Zxid == 0:
-		return before, fmt.Errorf("%s has no transactions with a time, only snapshots: name a zxid, such as %s", d.path, d.Last)
+		return before, fmt.Errorf(onlySnapshotsFormat, d.path, d.Last)
 	case before.Zxid == 0:
 		return before, fmt.Errorf("%s begins only at %s", d.path, d.First)
 	}
@@ -61,7 +66,7 @@ func (d *Dir) Find(at time.Time) (Moment, error) {
 		return before, nil
 	}
 	if gap := gapBetween(before.Zxid, after.Zxid); gap != nil {
-		return before, fmt.Errorf("the tree at that time is not known: %s. The tree is known at %s and at %s", gap, before, after)
+		return before, fmt.Errorf(timeInGapFormat, gap, before, after)
 	}
 	return before, nil
 }

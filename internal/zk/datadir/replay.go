@@ -13,7 +13,9 @@ type Step struct {
 
 // A replay holds the state of a single call to Dir.Replay, which reads the logs twice.
 //
-// The first pass finds the Undecided and Lost transactions, because only later records reveal them.
+// The first pass finds the logged transactions that may never have taken effect (Undecided) or that
+// ZooKeeper dropped at a restart (Lost), because only later records reveal them.
+//
 // The second pass applies the transactions to a tree and visits them. That tree is partial if there is
 // no snapshot to start from, and after a gap. It becomes whole again at the next intact snapshot.
 type replay struct {
@@ -27,13 +29,13 @@ type replay struct {
 }
 
 // Replay calls visit for each transaction with a zxid in the range [from, to]. It also calls visit
-// for each anomaly, at the point where it occurs among the transactions. If meet is non-nil, Replay
+// for each anomaly, at the point where it occurs among the transactions. If preview is non-nil, Replay
 // calls it for each transaction during an earlier pass. This lets the caller learn in
 // advance which sessions will appear.
-func (d *Dir) Replay(from, to int64, meet func(*Txn), visit func(Step) error) error {
+func (d *Dir) Replay(from, to int64, preview func(*Txn), visit func(Step) error) error {
 	r := &replay{dir: d, from: from, to: to, visit: visit, state: newState()}
 	r.state.partial = true
-	if err := r.findUncertainRanges(meet); err != nil {
+	if err := r.findUncertainRanges(preview); err != nil {
 		return err
 	}
 
@@ -41,7 +43,7 @@ func (d *Dir) Replay(from, to int64, meet func(*Txn), visit func(Step) error) er
 		return err
 	}
 	start := int64(fromFirstLog)
-	if r.whole() {
+	if r.treeIsWhole() {
 		start = r.state.Zxid
 	} else if d.Complete() {
 		r.state = freshServerState()
@@ -49,16 +51,16 @@ func (d *Dir) Replay(from, to int64, meet func(*Txn), visit func(Step) error) er
 
 	return d.scanLogs(start, func(e logEntry) error {
 		if e.anomaly != nil {
-			return r.visitAnomaly(e.anomaly)
+			return r.replayAnomaly(e.anomaly)
 		}
-		return r.visitTxn(e.txn)
+		return r.replayTxn(e.txn)
 	})
 }
 
-func (r *replay) whole() bool { return !r.state.partial }
+func (r *replay) treeIsWhole() bool { return !r.state.partial }
 
-// findUncertainRanges makes the first pass, which fills r.uncertain and calls meet.
-func (r *replay) findUncertainRanges(meet func(*Txn)) error {
+// findUncertainRanges makes the first pass, which fills r.uncertain and calls preview.
+func (r *replay) findUncertainRanges(preview func(*Txn)) error {
 	var lastZxid int64
 	return r.dir.scanLogs(r.from, func(e logEntry) error {
 		if e.isAnomaly(Missing) {
@@ -76,14 +78,15 @@ func (r *replay) findUncertainRanges(meet func(*Txn)) error {
 		}
 
 		// Whether the range is Undecided shows only at the end of its epoch, so read on until
-		// then. That is unnecessary in epoch 0, which is that of a standalone server.
+		// then. A standalone server commits whatever it logs.
 		lastEpoch := epochOf(r.to)
-		if t.Zxid > r.to && (lastEpoch == 0 || epochOf(t.Zxid) > lastEpoch) {
+		rangeIsDecided := lastEpoch == standaloneEpoch || epochOf(t.Zxid) > lastEpoch
+		if t.Zxid > r.to && rangeIsDecided {
 			return errStop
 		}
 		lastZxid = t.Zxid
-		if meet != nil {
-			meet(t)
+		if preview != nil {
+			preview(t)
 		}
 		return nil
 	})
@@ -123,9 +126,9 @@ func (r *replay) loadSnapshotBefore(zxid int64) error {
 	return nil
 }
 
-// visitAnomaly reports an anomaly in the logs if it concerns the requested range. A gap also makes
+// replayAnomaly reports an anomaly in the logs if it concerns the requested range. A gap also makes
 // the tree partial, unless the snapshot covers it.
-func (r *replay) visitAnomaly(a *Anomaly) error {
+func (r *replay) replayAnomaly(a *Anomaly) error {
 	if a.Kind == Missing && a.To > r.state.Zxid {
 		r.state.partial = true
 	}
@@ -138,41 +141,45 @@ func (r *replay) visitAnomaly(a *Anomaly) error {
 	if beforeRange || afterRange {
 		return nil
 	}
-	return r.visit(Step{Doubt: a, Before: r.state, Whole: r.whole()})
+	return r.visit(Step{Doubt: a, Before: r.state, Whole: r.treeIsWhole()})
 }
 
-// visitTxn reports a transaction if it is in the requested range, and applies it unless it is Lost.
-func (r *replay) visitTxn(t *Txn) error {
-	lost := t.Doubt == Lost
-	if !lost {
-		switch {
-		case t.Zxid > r.to:
-			return errStop
-		case !r.whole():
-			if err := r.loadSnapshotBefore(t.Zxid); err != nil {
-				return err
-			}
-		case t.Zxid <= r.state.Zxid:
-			return nil // the snapshot already contains it
-		}
+// replayTxn reports a transaction if it is in the requested range, and applies it unless it is Lost.
+func (r *replay) replayTxn(t *Txn) error {
+	if t.Doubt == Lost {
+		return r.reportTxn(t)
+	}
+	if t.Zxid > r.to {
+		return errStop
 	}
 
+	if !r.treeIsWhole() {
+		if err := r.loadSnapshotBefore(t.Zxid); err != nil {
+			return err
+		}
+	} else if t.Zxid <= r.state.Zxid {
+		return nil // the snapshot already contains it
+	}
+
+	if err := r.reportTxn(t); err != nil {
+		return err
+	}
+	r.state.apply(t)
+	return nil
+}
+
+// reportTxn fills in t's Doubt and Ephemeral fields, and visits it unless it precedes the requested range.
+func (r *replay) reportTxn(t *Txn) error {
 	if err := r.markUncertain(t); err != nil {
 		return err
 	}
 	if t.Type == CloseSession && t.Ephemeral == nil {
 		t.Ephemeral = r.state.Owned(t.Session)
 	}
-	if t.Zxid >= r.from {
-		if err := r.visit(Step{Txn: t, Before: r.state, Whole: r.whole()}); err != nil {
-			return err
-		}
+	if t.Zxid < r.from {
+		return nil
 	}
-
-	if !lost {
-		r.state.apply(t)
-	}
-	return nil
+	return r.visit(Step{Txn: t, Before: r.state, Whole: r.treeIsWhole()})
 }
 
 // markUncertain sets t.Doubt if t is in one of the uncertain ranges. If t is the first transaction
@@ -189,7 +196,7 @@ func (r *replay) markUncertain(t *Txn) error {
 
 		t.Doubt = a.Kind
 		if t.Zxid == max(a.From, r.from) {
-			return r.visit(Step{Doubt: a, Before: r.state, Whole: r.whole()})
+			return r.visit(Step{Doubt: a, Before: r.state, Whole: r.treeIsWhole()})
 		}
 	}
 	return nil

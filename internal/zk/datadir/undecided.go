@@ -1,5 +1,10 @@
 package datadir
 
+import (
+	"slices"
+	"sort"
+)
+
 // A server logs a transaction before the ensemble has committed it. If the leader fails at that
 // point, the next leader may discard the transaction, but it stays in the log. This file identifies
 // the transactions that may have been discarded, which are called Undecided. They are the last ones
@@ -9,7 +14,7 @@ package datadir
 func (d *Dir) undecidedAt(zxid int64) *Anomaly {
 	epoch := epochOf(zxid)
 	for _, f := range d.snapshots {
-		standalone := epoch == 0 // such a server commits whatever it logs
+		standalone := epoch == standaloneEpoch // such a server commits whatever it logs
 		appliedInSnapshot := f.zxid >= zxid && epochOf(f.zxid) == epoch
 		if standalone || appliedInSnapshot {
 			return nil
@@ -44,32 +49,33 @@ func (d *Dir) undecidedAt(zxid int64) *Anomaly {
 // undecidedBeforeGap returns the range of Undecided transactions that ends with last, which is the
 // last transaction before the gap. It returns nil if there are none.
 func (d *Dir) undecidedBeforeGap(last int64, gap *Anomaly) *Anomaly {
-	epoch := epochOf(last)
-	if epochOf(gap.To) == epoch {
+	if epochOf(gap.To) == epochOf(last) {
 		return nil // the leader has not changed
 	}
 
-	// Two snapshots can show what was committed: the first one after last, and the one before that.
-	committed := firstZxidOf(epoch) - 1
-	for i := len(d.snapshots) - 1; i >= 0; i-- {
-		f := &d.snapshots[i]
-		if f.zxid > last && i > 0 && d.snapshots[i-1].zxid > last {
-			continue
-		}
+	committed := d.lastCommittedUpTo(last)
+	if committed >= last {
+		return nil
+	}
+	return &Anomaly{Kind: Undecided, From: committed + 1, To: last}
+}
 
+// lastCommittedUpTo returns the highest zxid that the snapshots show to be committed, for the part
+// of last's epoch that ends with last. If they show none, it returns the zxid before the epoch's first.
+func (d *Dir) lastCommittedUpTo(last int64) int64 {
+	// Two snapshots can tell: the first one after last, and the one before that.
+	firstAfter := sort.Search(len(d.snapshots), func(i int) bool { return d.snapshots[i].zxid > last })
+	nearest := d.snapshots[max(firstAfter-1, 0):min(firstAfter+1, len(d.snapshots))]
+
+	epoch := epochOf(last)
+	committed := firstZxidOf(epoch) - 1
+	for _, f := range slices.Backward(nearest) {
 		if epochOf(f.zxid) == epoch {
 			committed = max(committed, f.zxid)
 		}
 		if s, damage := f.load(); damage == nil {
 			committed = max(committed, s.latestZxidUpTo(last))
 		}
-		if f.zxid <= last {
-			break
-		}
 	}
-
-	if committed >= last {
-		return nil
-	}
-	return &Anomaly{Kind: Undecided, From: committed + 1, To: last}
+	return committed
 }
