@@ -15,7 +15,15 @@ import (
 	"kstate/internal/util/limit"
 )
 
-var errLink = errors.New("it is a link whose target is not stored with it")
+// This file walks the members of tar and zip archives for Walk. A member can't be opened again on
+// its own, so its place has no origin.
+
+var (
+	errLink          = errors.New("it is a link whose target is not stored with it")
+	errJoinedZips    = errors.New("it is several zip files that were concatenated: give each separately")
+	errEncrypted     = fmt.Errorf("it is protected by a password: %w", ErrUnpackFirst)
+	errUnknownMethod = fmt.Errorf("it is compressed with a method that kstate does not read: %w", ErrUnpackFirst)
+)
 
 // visitLink visits an archive member that has a name but no contents.
 func (w *walk) visitLink(at place) error {
@@ -23,7 +31,7 @@ func (w *walk) visitLink(at place) error {
 }
 
 // walkTar walks the members of a tar archive, treating concatenated archives as one. more is true
-// if data in another format follows.
+// if data in another format follows, which the caller walks as the next part of the stream.
 func (w *walk) walkTar(at place, in *bufio.Reader) (more bool, err error) {
 	at.origin = nil
 	blocks := &noEOFReader{in}
@@ -65,7 +73,7 @@ func (w *walk) walkTarMember(at place, header *tar.Header, content io.Reader) er
 	case header.Typeflag != tar.TypeReg && header.Size == 0:
 		return w.visitLink(at)
 	}
-	return w.walkContent(at, &unpackedReader{in: content, format: tarFormat, walk: w}, nil)
+	return w.walkContent(at, &unpackLimiter{in: content, format: tarFormat, walk: w}, nil)
 }
 
 // A noEOFReader converts io.EOF to io.ErrUnexpectedEOF. A tar archive has its own end marker,
@@ -88,7 +96,7 @@ func (r *noEOFReader) Read(p []byte) (int, error) {
 func (w *walk) walkZip(at place, in io.Reader, seekable *io.SectionReader) error {
 	at.origin = nil
 	if seekable != nil {
-		w.packedBytes += seekable.Size() // these reads bypass the packedReader
+		w.packedBytes += seekable.Size() // these reads bypass the inputCounter
 	} else {
 		temp, err := NewTempFile()
 		if err != nil {
@@ -105,7 +113,7 @@ func (w *walk) walkZip(at place, in io.Reader, seekable *io.SectionReader) error
 		return w.reportError(at, damaged(zipFormat, io.ErrUnexpectedEOF))
 	}
 	if areJoinedZips(seekable, archive.Comment) {
-		return w.reportError(at, errors.New("it is several zip files that were concatenated: give each separately"))
+		return w.reportError(at, errJoinedZips)
 	}
 
 	for _, f := range archive.File {
@@ -153,7 +161,7 @@ func (w *walk) walkZipMember(at place, f *zip.File) error {
 	case f.Mode()&fs.ModeSymlink != 0:
 		return w.visitLink(at)
 	case f.Flags&encryptedFlag != 0:
-		return w.reportError(at, fmt.Errorf("it is protected by a password: %w", ErrUnpackFirst))
+		return w.reportError(at, errEncrypted)
 	}
 	if err := limit.CheckUnpacked(int64(f.CompressedSize64), int64(f.UncompressedSize64)); err != nil {
 		return err
@@ -161,11 +169,11 @@ func (w *walk) walkZipMember(at place, f *zip.File) error {
 
 	in, err := f.Open()
 	if errors.Is(err, zip.ErrAlgorithm) {
-		return w.reportError(at, fmt.Errorf("it is compressed with a method that kstate does not read: %w", ErrUnpackFirst))
+		return w.reportError(at, errUnknownMethod)
 	}
 	if err != nil {
 		return w.reportError(at, damaged(zipFormat, err))
 	}
 	defer in.Close()
-	return w.walkContent(at, &unpackedReader{in: in, format: zipFormat, walk: w}, nil)
+	return w.walkContent(at, &unpackLimiter{in: in, format: zipFormat, walk: w}, nil)
 }

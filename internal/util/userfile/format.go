@@ -29,13 +29,13 @@ const (
 )
 
 const (
-	gzipFormat   Format = "gzip"
-	bzip2Format  Format = "bzip2"
-	zstdFormat   Format = "zstd"
-	snappyFormat Format = "snappy"
-	zipFormat    Format = "zip"
-	tarFormat    Format = "tar"
-	finderFormat Format = "macOS" // metadata files that the Finder and macOS's tar add
+	gzipFormat        Format = "gzip"
+	bzip2Format       Format = "bzip2"
+	zstdFormat        Format = "zstd"
+	snappyFormat      Format = "snappy"
+	zipFormat         Format = "zip"
+	tarFormat         Format = "tar"
+	macMetadataFormat Format = "macOS" // metadata files that the Finder and macOS's tar add
 )
 
 const (
@@ -67,8 +67,8 @@ var signatures = []struct {
 	{format: tarFormat, offset: 257, magic: "ustar  \x00"},
 	{format: ZooKeeperData, magic: "ZKSN\x00"},
 	{format: ZooKeeperData, magic: "ZKLG\x00"},
-	{format: finderFormat, magic: "\x00\x05\x16\x07"},     // AppleDouble
-	{format: finderFormat, magic: "\x00\x00\x00\x01Bud1"}, // .DS_Store
+	{format: macMetadataFormat, magic: "\x00\x05\x16\x07"},     // AppleDouble
+	{format: macMetadataFormat, magic: "\x00\x00\x00\x01Bud1"}, // .DS_Store
 	{format: "xz", magic: xzMagic},
 	{format: "7-Zip", magic: "7z\xbc\xaf\x27\x1c"},
 	{format: "RAR", magic: "Rar!\x1a\x07"},

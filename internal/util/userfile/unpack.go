@@ -1,0 +1,119 @@
+package userfile
+
+import (
+	"bufio"
+	"io"
+
+	"kstate/internal/util/limit"
+)
+
+// This file is the half of Walk that looks inside a file or stream. "Packed" means compressed or
+// archived. A stream may consist of several files that were concatenated, which are called its
+// parts (see joined.go). Packed parts are unpacked and walked in turn, and all others are visited.
+
+// walkContent walks each of the concatenated parts of r. Most streams have only one. If seekable
+// is not nil, it provides random access to the same bytes, which saves copying a zip archive.
+func (w *walk) walkContent(at place, r io.Reader, seekable *io.SectionReader) error {
+	if err := limit.Nesting.Check(at.depth); err != nil {
+		return err
+	}
+
+	const bufferBytes = 32 << 10
+	in := bufio.NewReaderSize(&stickyReader{in: r}, bufferBytes)
+	more, err := w.walkPart(at, in, seekable)
+	for number := 2; more && err == nil; number++ {
+		if err := w.countFile(); err != nil {
+			return err
+		}
+		more, err = w.walkPart(at.part(number), in, nil)
+	}
+	return err
+}
+
+// walkPart walks the next part of a stream. more is true if the part was read to its end and
+// another one follows.
+func (w *walk) walkPart(at place, in *bufio.Reader, seekable *io.SectionReader) (more bool, err error) {
+	head := peekHead(in)
+	format := formatOf(head)
+	switch {
+	case decompressors[format] != nil:
+		return w.walkCompressed(at, in, format)
+	case format == tarFormat:
+		return w.walkTar(at, in)
+	case format == zipFormat:
+		return false, w.walkZip(at, in, seekable)
+	case format == macMetadataFormat:
+		return false, nil
+	}
+
+	// Text in a byte-oriented encoding ends where packed data begins. Any other file takes up the
+	// rest of the stream.
+	file := &File{Name: at.name, Format: format, in: in, packed: at.depth > 0, origin: at.origin, walk: w}
+	if format != Text || wideEncoding(head) != nil {
+		return false, w.visit(file)
+	}
+	text := &textPart{in: in}
+	file.in = bufio.NewReaderSize(text, headSize)
+	err = w.visit(file)
+	return text.atNextPart, err
+}
+
+// walkCompressed is walkPart for a compressed part.
+func (w *walk) walkCompressed(at place, in *bufio.Reader, format Format) (more bool, err error) {
+	content, err := decompressors[format](in)
+	if err != nil {
+		return false, w.reportError(at, damaged(format, err))
+	}
+
+	at.depth++
+	err = w.walkContent(at, &unpackLimiter{in: content, format: format, walk: w}, nil)
+
+	// Of the decompressors, only gzip's stops at the beginning of another part.
+	gzip, isGzip := content.(*gzipPart)
+	return isGzip && gzip.atNextPart, err
+}
+
+// An inputCounter counts the bytes read from a source before unpacking.
+type inputCounter struct {
+	in   io.Reader
+	walk *walk
+}
+
+func (r *inputCounter) Read(p []byte) (int, error) {
+	n, err := r.in.Read(p)
+	r.walk.packedBytes += int64(n)
+	return n, withoutPath(err)
+}
+
+// An unpackLimiter counts the bytes produced by unpacking and enforces limit.Unpacked.
+type unpackLimiter struct {
+	in     io.Reader
+	format Format
+	walk   *walk
+}
+
+func (r *unpackLimiter) Read(p []byte) (int, error) {
+	if err := limit.CheckUnpacked(r.walk.packedBytes, r.walk.unpackedBytes); err != nil {
+		return 0, err
+	}
+	n, err := r.in.Read(p)
+	r.walk.unpackedBytes += int64(n)
+	if err != nil && err != io.EOF {
+		err = damaged(r.format, err)
+	}
+	return n, err
+}
+
+// A stickyReader returns its first error from every later Read. It is needed because a bufio.Reader
+// reports an error only once and a terminal can deliver more input after EOF.
+type stickyReader struct {
+	in  io.Reader
+	err error
+}
+
+func (r *stickyReader) Read(p []byte) (n int, err error) {
+	if r.err == nil {
+		n, r.err = r.in.Read(p)
+	}
+	return n, r.err
+}
