@@ -69,7 +69,7 @@ func (c *cleaner) Transform(dst, src []byte, atEOF bool) (nDst, nSrc int, err er
 		}
 
 		written, read := c.convertNext(room, rest, atEOF)
-		if read == 0 {
+		if read == needMoreInput {
 			return nDst, nSrc, transform.ErrShortSrc
 		}
 		nDst += written
@@ -79,8 +79,12 @@ func (c *cleaner) Transform(dst, src []byte, atEOF bool) (nDst, nSrc int, err er
 	return nDst, nSrc, nil
 }
 
+// needMoreInput is the number of bytes read from an item that is cut off at the end of the input.
+const needMoreInput = 0
+
 // convertNext converts the item at the start of src: a run of plain characters, a byte of a line
-// ending, an escape sequence or one other character. If it needs more input to decide, read is 0.
+// ending, an escape sequence or one other character. If it needs more input to decide, read
+// is needMoreInput.
 func (c *cleaner) convertNext(dst, src []byte, atEOF bool) (written, read int) {
 	b := src[0]
 
@@ -92,7 +96,7 @@ func (c *cleaner) convertNext(dst, src []byte, atEOF bool) (written, read int) {
 			c.position = atLineStart
 			return 0, 1
 		case b == '\r' && len(src) == 1 && !atEOF:
-			return 0, 0
+			return 0, needMoreInput
 		case bytes.HasPrefix(src, []byte("\r\n")):
 			return 0, 1
 		}
@@ -113,7 +117,7 @@ func (c *cleaner) convertNext(dst, src []byte, atEOF bool) (written, read int) {
 	case b == escape:
 		n, complete := escapeLength(src)
 		if !complete && !atEOF {
-			return 0, 0
+			return 0, needMoreInput
 		}
 		return 0, n
 	}
@@ -123,7 +127,7 @@ func (c *cleaner) convertNext(dst, src []byte, atEOF bool) (written, read int) {
 // convertRune is convertNext for a non-ASCII character or an unusual control character.
 func (c *cleaner) convertRune(dst, src []byte, atEOF bool) (written, read int) {
 	if !atEOF && !utf8.FullRune(src) {
-		return 0, 0
+		return 0, needMoreInput
 	}
 
 	r, size := utf8.DecodeRune(src)
@@ -145,7 +149,11 @@ func isPlain(b byte) bool { return (b >= ' ' && b < utf8.RuneSelf) || b == '\n' 
 func plainRun(text []byte) int {
 	rest := text
 	for {
-		for len(rest) >= 32 && specialBytes(rest)|specialBytes(rest[8:])|specialBytes(rest[16:])|specialBytes(rest[24:]) == 0 {
+		for len(rest) >= 32 {
+			special := specialBytes(rest) | specialBytes(rest[8:]) | specialBytes(rest[16:]) | specialBytes(rest[24:])
+			if special != 0 {
+				break
+			}
 			rest = rest[32:]
 		}
 		for len(rest) >= 8 && specialBytes(rest) == 0 {
