@@ -12,7 +12,7 @@ import (
 // The entries are stored in key order, in a list of non-empty chunks. Copies of a Map share both
 // the list and the chunks. A write changes the list or a chunk in place if it was created in the
 // write's generation, and copies it first otherwise. So each chunk is copied at most once per
-// generation.
+// generation. The caller passes the generation to each write as gen (see the package comment).
 type Map[V any] struct {
 	chunks []*chunk[V]
 	gen    uint64 // the generation that created the chunks slice
@@ -243,66 +243,4 @@ func entryBefore[V any](m *Map[V], pos position) (k string, v V, ok bool) {
 	}
 	ch := m.chunks[pos.chunk]
 	return ch.keys[pos.index-1], ch.vals[pos.index-1], true
-}
-
-// Shares reports whether m and o share all their storage or are both empty. Two maps share their
-// storage if one is a copy of the other and neither has been modified since.
-func Shares[V any](m, o *Map[V]) bool {
-	return m.n == o.n && (m.n == 0 || &m.chunks[0] == &o.chunks[0])
-}
-
-// Cost estimates how many bytes a write to key would copy, assuming that the values are pointers.
-func Cost[V any](m *Map[V], gen uint64, key string) (bytes int64) {
-	const (
-		pointerBytes = 8
-		chunkBytes   = 64 // the chunk struct itself
-		entryBytes   = 26 // a string header, a pointer and some slack
-	)
-	if m.n == 0 {
-		return 0
-	}
-
-	if m.gen != gen {
-		bytes = pointerBytes * int64(len(m.chunks))
-	}
-	pos, _ := find(m, key)
-	if ch := m.chunks[min(pos.chunk, len(m.chunks)-1)]; ch.gen != gen {
-		bytes += chunkBytes + entryBytes*int64(len(ch.keys))
-	}
-	return bytes
-}
-
-// Changed returns an iterator over the entries that were added or modified between old and now, in
-// key order. It skips the chunks that the two maps share.
-func Changed[V comparable](old, now *Map[V]) iter.Seq2[string, V] {
-	return func(yield func(string, V) bool) {
-		for _, ch := range now.chunks {
-			oldPos, _ := find(old, ch.keys[0])
-			if oldPos.chunk < len(old.chunks) && old.chunks[oldPos.chunk] == ch {
-				continue
-			}
-
-			for i, key := range ch.keys {
-				// In old, the key usually follows the previous one, which saves a search.
-				found := hasKeyAt(old, oldPos, key)
-				if !found {
-					oldPos, found = find(old, key)
-				}
-				changed := !found || old.chunks[oldPos.chunk].vals[oldPos.index] != ch.vals[i]
-				if changed && !yield(key, ch.vals[i]) {
-					return
-				}
-				oldPos.index++
-			}
-		}
-	}
-}
-
-// hasKeyAt reports whether key is at pos, which may be out of range.
-func hasKeyAt[V any](m *Map[V], pos position, key string) bool {
-	if pos.chunk >= len(m.chunks) {
-		return false
-	}
-	keys := m.chunks[pos.chunk].keys
-	return pos.index < len(keys) && keys[pos.index] == key
 }
