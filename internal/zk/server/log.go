@@ -15,7 +15,7 @@ import (
 // transaction:
 //
 //	record:  payload length (uint32), CRC-32C of the payload (uint32), payload
-//	payload: zxid, time, TxnKind, session, then the changes (see appendLog) or znodes (see logLoad)
+//	payload: zxid, time, TxnKind, session, then the changes (see logTxn) or znodes (see logLoad)
 //
 // The payload lists what a transaction changed rather than what was requested, so replaying it needs
 // no checks of versions or permissions. A record is written before the reply is sent, but without
@@ -40,8 +40,8 @@ type txnLog struct {
 	size  int64                                 // everything before this offset is intact
 	buf   []byte                                // reused for encoding records
 
-	failing bool  // the last write failed, as on a full disk, but the next one may succeed
-	broken  error // if set, no write is attempted again; os.ErrClosed after Store.Close
+	lastWriteFailed bool  // as on a full disk; the next write may succeed
+	fatalErr        error // if set, no write is attempted again; os.ErrClosed after Store.Close
 }
 
 // Open returns a store that persists its transactions to a log in dir. It restores the znodes and
@@ -82,10 +82,10 @@ func Open(dir string, o Options) (*Store, error) {
 func (s *Store) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.log == nil || errors.Is(s.log.broken, os.ErrClosed) {
+	if s.log == nil || errors.Is(s.log.fatalErr, os.ErrClosed) {
 		return nil
 	}
-	s.log.broken = os.ErrClosed
+	s.log.fatalErr = os.ErrClosed
 	return filelock.Close(s.log.file)
 }
 
@@ -95,14 +95,14 @@ func (s *Store) logf(format string, args ...any) {
 	}
 }
 
-// appendLog writes the current transaction to the log, if there is one. If that fails, it returns
+// logTxn writes the current transaction to the log, if there is one. If that fails, it returns
 // false, and the file contains nothing of the transaction.
-func (s *Store) appendLog(info *Txn) bool {
+func (s *Store) logTxn(info *Txn) bool {
 	if s.log == nil {
 		return true
 	}
 
-	b := s.log.start(s.tx.zxid, s.tx.millis, info.Kind, info.Session)
+	b := s.log.startRecord(s.tx.zxid, s.tx.millis, info.Kind, info.Session)
 	if info.Kind == TxnCreateSession {
 		sess := s.sessions[info.Session]
 		b = append(b, sess.passwd[:]...)
@@ -112,7 +112,7 @@ func (s *Store) appendLog(info *Txn) bool {
 	for i := range s.tx.changes {
 		b = putChange(b, &s.tx.changes[i])
 	}
-	return s.writeLog(b) == nil
+	return s.appendRecord(b) == nil
 }
 
 func putChange(b []byte, ch *change) []byte {
@@ -123,7 +123,7 @@ func putChange(b []byte, ch *change) []byte {
 		b = putBuffer(b, ch.data)
 		b = putACL(b, ch.acl.Entries)
 		b = putInt64(b, ch.node.Owner)
-		b = putBool(b, ch.lifetime.timed)
+		b = putBool(b, ch.lifetime.sweepable)
 		b = putInt64(b, ch.lifetime.ttlMillis)
 	case changeData:
 		b = putBuffer(b, ch.data)
@@ -139,7 +139,7 @@ func (s *Store) logLoad(znodes []Znode) error {
 		return nil
 	}
 
-	b := s.log.start(s.tx.zxid, s.tx.millis, TxnLoad, noSession)
+	b := s.log.startRecord(s.tx.zxid, s.tx.millis, TxnLoad, noSession)
 	b = putInt32(b, int32(len(znodes)))
 	for i := range znodes {
 		z := &znodes[i]
@@ -154,11 +154,11 @@ func (s *Store) logLoad(znodes []Znode) error {
 		b = putInt32(b, z.Version)
 		b = putInt64(b, z.Czxid)
 	}
-	return s.writeLog(b)
+	return s.appendRecord(b)
 }
 
-// start begins a record, leaving room for the header that writeLog fills in.
-func (l *txnLog) start(zxid, millis int64, kind TxnKind, session int64) []byte {
+// startRecord begins a record, leaving room for the header that appendRecord fills in.
+func (l *txnLog) startRecord(zxid, millis int64, kind TxnKind, session int64) []byte {
 	var header [recordHeaderBytes]byte
 	b := append(l.buf[:0], header[:]...)
 	b = putInt64(b, zxid)
@@ -167,16 +167,16 @@ func (l *txnLog) start(zxid, millis int64, kind TxnKind, session int64) []byte {
 	return putInt64(b, session)
 }
 
-// writeLog fills in the record's header and appends the record to the file. If writing fails, it
+// appendRecord fills in the record's header and appends the record to the file. If writing fails, it
 // truncates the file after the last intact record. If that fails as well, the store rejects all
 // further writes.
-func (s *Store) writeLog(record []byte) error {
+func (s *Store) appendRecord(record []byte) error {
 	l := s.log
 	if cap(record) <= maxReusedBuffer {
 		l.buf = record
 	}
-	if l.broken != nil {
-		return fmt.Errorf("zkserver: the log is not writable: %w", l.broken)
+	if l.fatalErr != nil {
+		return fmt.Errorf("zkserver: the log is not writable: %w", l.fatalErr)
 	}
 
 	payload := record[recordHeaderBytes:]
@@ -185,18 +185,18 @@ func (s *Store) writeLog(record []byte) error {
 
 	if _, err := l.write(record, l.size); err != nil {
 		// Clients keep retrying, so report only the first failure.
-		if !l.failing {
-			l.failing = true
+		if !l.lastWriteFailed {
+			l.lastWriteFailed = true
 			s.logf("ZooKeeper refuses all writes: they cannot be saved: %v", err)
 		}
 		if truncateErr := l.file.Truncate(l.size); truncateErr != nil {
-			l.broken = errors.Join(err, truncateErr)
+			l.fatalErr = errors.Join(err, truncateErr)
 		}
 		return fmt.Errorf("zkserver: append to the log: %w", err)
 	}
 
-	if l.failing {
-		l.failing = false
+	if l.lastWriteFailed {
+		l.lastWriteFailed = false
 		s.logf("ZooKeeper accepts writes again: %s can be written", l.file.Name())
 	}
 	l.size += int64(len(record))

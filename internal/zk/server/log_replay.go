@@ -194,7 +194,7 @@ func (s *Store) replayChange(d *jute.Decoder) error {
 		acl := s.internACL(decodeACL(d))
 		n := s.newNode(data, acl)
 		n.Owner = d.Int64()
-		life := lifetime{timed: d.Bool(), ttlMillis: d.Int64()}
+		life := lifetime{sweepable: d.Bool(), ttlMillis: d.Int64()}
 		if n.Owner != noSession && s.sessions[n.Owner] == nil {
 			return fmt.Errorf("%s has an owner that is no session", path)
 		}

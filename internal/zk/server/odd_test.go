@@ -23,21 +23,21 @@ func TestOddRequestsAreAnsweredAsZooKeeperDoes(t *testing.T) {
 
 	// createContainer always creates a container, whatever its flags are.
 	c.want(OK, OpCreateContainer, createBody("/c", nil, Ephemeral))
-	if owner("/c") != 0 || cow.Len(&s.Store().content.timed) != 1 {
-		t.Errorf("createContainer with flags 1: owner %x, %d containers", owner("/c"), cow.Len(&s.Store().content.timed))
+	if owner("/c") != 0 || cow.Len(&s.Store().content.sweepable) != 1 {
+		t.Errorf("createContainer with flags 1: owner %x, %d containers", owner("/c"), cow.Len(&s.Store().content.sweepable))
 	}
 	c.want(BadArguments, OpCreateContainer, createBody("/c2", nil, PersistentTTL))
 
 	// In a multi, the flags decide what is created, not the operation.
 	multi := func(p part) []byte { t.Helper(); return c.want(OK, OpMulti, multiBody(p)).body }
-	if op, _ := decodeMultiHeader(jute.NewDecoder(multi(part{OpCreate, createBody("/m4", nil, Container)}))); op != OpCreate2 || cow.Len(&s.Store().content.timed) != 2 {
-		t.Errorf("create with flags 4 in a multi: answered as %v, %d containers", op, cow.Len(&s.Store().content.timed))
+	if op, _ := decodeMultiHeader(jute.NewDecoder(multi(part{OpCreate, createBody("/m4", nil, Container)}))); op != OpCreate2 || cow.Len(&s.Store().content.sweepable) != 2 {
+		t.Errorf("create with flags 4 in a multi: answered as %v, %d containers", op, cow.Len(&s.Store().content.sweepable))
 	}
-	if op, _ := decodeMultiHeader(jute.NewDecoder(multi(part{OpCreateContainer, createBody("/m0", nil, Persistent)}))); op != OpCreate2 || cow.Len(&s.Store().content.timed) != 3 {
-		t.Errorf("createContainer with flags 0 in a multi: answered as %v, %d containers", op, cow.Len(&s.Store().content.timed))
+	if op, _ := decodeMultiHeader(jute.NewDecoder(multi(part{OpCreateContainer, createBody("/m0", nil, Persistent)}))); op != OpCreate2 || cow.Len(&s.Store().content.sweepable) != 3 {
+		t.Errorf("createContainer with flags 0 in a multi: answered as %v, %d containers", op, cow.Len(&s.Store().content.sweepable))
 	}
-	if op, _ := decodeMultiHeader(jute.NewDecoder(multi(part{OpCreateTTL, ttlBody("/m1", Persistent, 1000)}))); op != OpCreate || cow.Len(&s.Store().content.timed) != 3 {
-		t.Errorf("createTTL with flags 0 in a multi: answered as %v, %d containers and TTL znodes", op, cow.Len(&s.Store().content.timed))
+	if op, _ := decodeMultiHeader(jute.NewDecoder(multi(part{OpCreateTTL, ttlBody("/m1", Persistent, 1000)}))); op != OpCreate || cow.Len(&s.Store().content.sweepable) != 3 {
+		t.Errorf("createTTL with flags 0 in a multi: answered as %v, %d containers and TTL znodes", op, cow.Len(&s.Store().content.sweepable))
 	}
 	for _, flags := range []int32{-1, 7, PersistentTTL} { // the first two don't exist, the last one needs a time to live
 		c.want(MarshallingError, OpMulti, multiBody(part{OpCreate, createBody("/m", nil, flags)}))

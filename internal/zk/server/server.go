@@ -152,7 +152,7 @@ func (s *Server) accept(l net.Listener) {
 	for {
 		nc, err := l.Accept()
 		if err == nil {
-			s.serve(nc, nc.RemoteAddr().String())
+			s.startConn(nc, nc.RemoteAddr().String())
 			continue
 		}
 		if errors.Is(err, net.ErrClosed) {
@@ -173,15 +173,15 @@ func (s *Server) accept(l net.Listener) {
 // name identifies the client in Request.Peer.
 func (s *Server) Dial(name string) (net.Conn, error) {
 	client, server := net.Pipe()
-	if err := s.serve(server, name); err != nil {
+	if err := s.startConn(server, name); err != nil {
 		client.Close()
 		return nil, err
 	}
 	return client, nil
 }
 
-// serve handles a connection in its own goroutine, or closes it if it must be refused.
-func (s *Server) serve(nc net.Conn, peer string) error {
+// startConn handles a connection in its own goroutine, or closes it if it must be refused.
+func (s *Server) startConn(nc net.Conn, peer string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 

@@ -104,8 +104,8 @@ func (s *Store) create(c *caller, op *Op) OpResult {
 		}
 		n.Owner = c.session
 	}
-	timed := op.Kind == OpCreateContainer || op.Kind == OpCreateTTL
-	s.addNode(path, n, lifetime{timed: timed, ttlMillis: op.TTLMillis})
+	sweepable := op.Kind == OpCreateContainer || op.Kind == OpCreateTTL
+	s.addNode(path, n, lifetime{sweepable: sweepable, ttlMillis: op.TTLMillis})
 	return OpResult{Path: path, Stat: statOf(n)}
 }
 
@@ -123,8 +123,8 @@ func (s *Store) addNode(path string, n *znodes.Node, life lifetime) {
 	parent := s.content.addLeaf(path, n)
 	parent.Created++
 	parent.Pzxid = s.tx.zxid
-	if life.timed {
-		cow.Put(&s.content.timed, s.content.Gen(), path, life.ttlMillis)
+	if life.sweepable {
+		cow.Put(&s.content.sweepable, s.content.Gen(), path, life.ttlMillis)
 	}
 
 	s.tx.changes = append(s.tx.changes, change{
