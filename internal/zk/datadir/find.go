@@ -56,6 +56,8 @@ func (d *Dir) addSource(s userfile.Source) error {
 	return userfile.Walk(s, func(f *userfile.File) error { return withFileName(s, f, d.addFile(f)) })
 }
 
+var errRenamedFile = errors.New("it is ZooKeeper's, but has lost its name, such as snapshot.5f3 or log.5f4; give the directory with the files as ZooKeeper named them")
+
 // addFile adds f if it is a snapshot or log. It returns an error if skipping f could lose data.
 func (d *Dir) addFile(f *userfile.File) error {
 	list, zxid := d.listFor(f.Name)
@@ -65,7 +67,7 @@ func (d *Dir) addFile(f *userfile.File) error {
 		*list = append(*list, file{path: f.Name, zxid: zxid, source: source})
 		return err
 	case f.Format == userfile.ZooKeeperData:
-		return errors.New("it is ZooKeeper's, but has lost its name, such as snapshot.5f3 or log.5f4; give the directory with the files as ZooKeeper named them")
+		return errRenamedFile
 	case f.Format == userfile.Link:
 		return nil
 	}

@@ -16,7 +16,7 @@ type Type int32
 const (
 	CreateSession   Type = -10
 	CloseSession    Type = -11
-	Refused         Type = -1
+	Refused         Type = -1 // a request that the server rejected; ZooKeeper calls it "error"
 	Create          Type = 1
 	Delete          Type = 2
 	SetData         Type = 5
@@ -31,9 +31,20 @@ const (
 )
 
 var typeNames = map[Type]string{
-	CreateSession: "createSession", CloseSession: "closeSession", Refused: "error", Create: "create", Delete: "delete",
-	SetData: "setData", SetACL: "setACL", Check: "check", Multi: "multi", Create2: "create2", Reconfig: "reconfig",
-	CreateContainer: "createContainer", DeleteContainer: "deleteContainer", CreateTTL: "createTTL",
+	CreateSession:   "createSession",
+	CloseSession:    "closeSession",
+	Refused:         "error",
+	Create:          "create",
+	Delete:          "delete",
+	SetData:         "setData",
+	SetACL:          "setACL",
+	Check:           "check",
+	Multi:           "multi",
+	Create2:         "create2",
+	Reconfig:        "reconfig",
+	CreateContainer: "createContainer",
+	DeleteContainer: "deleteContainer",
+	CreateTTL:       "createTTL",
 }
 
 // String returns ZooKeeper's name for the type.
@@ -52,16 +63,17 @@ type Txn struct {
 	Time    int64 // ms since 1970, by the clock of the leader
 	Type    Type
 
-	Ops     []Op       // one, or those of a Multi; none for Refused and sessions
-	Failed  bool       // nothing was changed: a Refused, or a Multi with one inside
-	Code    model.Code // why a Refused failed
-	Timeout int32      // ms, of CreateSession
+	Ops     []Op       // the single operation, or those of a Multi; empty for Refused and the session types
+	Failed  bool       // nothing was changed, because the type is Refused or a Multi contains a Refused
+	Code    model.Code // for Refused: the error that the client got
+	Timeout int32      // for CreateSession: the session's timeout, in milliseconds
 
 	// Ephemeral lists the znodes that CloseSession deletes. Before ZooKeeper 3.6 the log does
 	// not have them; then Replay adds those that it knows of.
 	Ephemeral []string
 
-	// Doubt says why the transaction may not be part of the cluster's history, or is "".
+	// Doubt is Undecided or Lost if the transaction may not be part of the cluster's history, and
+	// otherwise empty.
 	Doubt AnomalyKind
 
 	digest    uint64 // of the whole tree after the transaction
@@ -78,9 +90,9 @@ type Op struct {
 	TTL       int64 // ms
 
 	// Version is the version after the change, of the data or of the ACL. For a creation, it
-	// is how many children the parent has ever had, or -1 for one more than before.
+	// is how many children the parent has ever had, or nextChildCount (-1) if the log doesn't say.
 	Version int32
-	Code    model.Code // of a Refused
+	Code    model.Code // for Refused: the error
 }
 
 // A record's body has a header, then fields that depend on the type, and from ZooKeeper 3.6 on
