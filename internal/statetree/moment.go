@@ -5,7 +5,9 @@ import "kstate/model"
 // A moment holds the data behind the tree's rows at one point in time, and says which rows exist
 // then. A Tree has one for the present and may have one for the time before the last step.
 type moment struct {
-	recorded *model.Moment // supplies the controller's status and its queues
+	// recorded supplies the controller's status and its queues. Its Znodes may be unmasked, so their
+	// data must never be shown: use maskedZnodes.
+	recorded *model.Moment
 
 	view               *model.View // the controller's in-memory state; never nil
 	source             viewSource  // where view comes from
