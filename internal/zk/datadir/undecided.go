@@ -53,16 +53,17 @@ func (d *Dir) undecidedBeforeGap(last int64, gap *Anomaly) *Anomaly {
 		return nil // the leader has not changed
 	}
 
-	committed := d.lastCommittedUpTo(last)
+	committed := d.committedInEpochOf(last)
 	if committed >= last {
 		return nil
 	}
 	return &Anomaly{Kind: Undecided, From: committed + 1, To: last}
 }
 
-// lastCommittedUpTo returns the highest zxid that the snapshots show to be committed, for the part
-// of last's epoch that ends with last. If they show none, it returns the zxid before the epoch's first.
-func (d *Dir) lastCommittedUpTo(last int64) int64 {
+// committedInEpochOf returns the zxid up to which the snapshots near last show the transactions of
+// last's epoch to be committed. That may be beyond last. If they show none, it returns the zxid
+// before the epoch's first.
+func (d *Dir) committedInEpochOf(last int64) int64 {
 	// Two snapshots can tell: the first one after last, and the one before that.
 	firstAfter := sort.Search(len(d.snapshots), func(i int) bool { return d.snapshots[i].zxid > last })
 	nearest := d.snapshots[max(firstAfter-1, 0):min(firstAfter+1, len(d.snapshots))]
