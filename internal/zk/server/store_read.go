@@ -2,8 +2,8 @@ package server
 
 import "kstate/internal/zk/znodes"
 
-// These methods read a Store without a connection. Those that end in W also set a one-time watch,
-// as in go-zookeeper, unless the Watcher is nil.
+// The exported methods in this file read a Store without a connection. Those that end in W also set a
+// one-time watch, as in go-zookeeper, unless the Watcher is nil.
 
 // Get returns the data and Stat of the znode at path, or the code NoNode if it doesn't exist. Null
 // data is returned as nil.

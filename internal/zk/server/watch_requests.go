@@ -18,7 +18,7 @@ const (
 	watcherTypeAny      = 3
 )
 
-// watchOp answers the requests that only add, check or remove watches.
+// watchOp executes a request about watches and queues its reply. The caller must hold the store's lock.
 func (c *conn) watchOp(r *request) {
 	s := c.store
 	var code Code

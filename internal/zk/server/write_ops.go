@@ -8,10 +8,11 @@ import (
 	"kstate/model"
 )
 
-// This file implements the operations that a write transaction consists of (see write.go). Each has
-// two halves. The first, such as create or setData, checks the request and the caller's permissions.
-// The second, such as addNode or writeData, changes the tree and records the change in Store.tx. The
-// replay of the log calls the second half alone. All of them need the store's lock.
+// This file implements the operations that a write transaction consists of (see write.go). Except
+// for checkVersion, each has two halves. The first, such as create or setData, checks the request and
+// the caller's permissions. The second, such as addNode or writeData, changes the tree and records the
+// change in Store.tx. The replay of the log calls the second half alone. The methods in this file need
+// the store's lock.
 
 // apply executes one operation of the current transaction.
 func (s *Store) apply(c *caller, op *Op) OpResult {
