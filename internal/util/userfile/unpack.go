@@ -9,7 +9,8 @@ import (
 
 // This file is the half of Walk that looks inside a file or stream. "Packed" means compressed or
 // archived. A stream may consist of several files that were concatenated, which are called its
-// parts (see joined.go). Packed parts are unpacked and walked in turn, and all others are visited.
+// parts (see joined.go). A packed part is unpacked and walked in turn if kstate can read its format.
+// macOS metadata is skipped, and all other parts are visited.
 
 // walkContent walks each of the concatenated parts of r. Most streams have only one. If seekable
 // is not nil, it provides random access to the same bytes, which saves copying a zip archive.
