@@ -38,15 +38,15 @@ type controller struct {
 	countedEpoch int32           // the last controller epoch that was counted as a failover
 	checkedCall  *zkCall         // the call whose result the invariants are checking, if any
 	journal      *journal.Writer // nil unless this controller is recorded
-	held         *Held           // nil unless a debugger drives this controller
+	heldBy       *Held           // nil unless a debugger drives this controller
 }
 
 // A process is the part of a controller that is replaced at each start.
 type process struct {
-	eng      *engine.Engine // nil while the process is down
-	zk       *session
-	channels map[int32]*channel // by broker id
-	alarms   map[string]int     // how often each timer was set or cancelled
+	eng           *engine.Engine // nil while the process is down
+	zk            *session
+	channels      map[int32]*channel // by broker id
+	alarmVersions map[string]int     // how often each timer was set or cancelled
 
 	// ZooKeeper calls in progress. An aside is an admin request that runs outside the event queue.
 	awaitingCall bool                  // the event thread waits for a call
@@ -94,7 +94,7 @@ func (c *controller) config() engine.Config {
 	cfg.IBP = p.ibp
 	cfg.DeleteTopicEnable = p.deletion
 	cfg.AutoRebalance = p.balancer
-	cfg.ImbalanceCheckInterval = p.balancerMillis
+	cfg.ImbalanceCheckInterval = p.balancerInterval
 	cfg.NumPartitions = int32(p.maxPartitions)
 	cfg.ReplicationFactor = int16(p.maxReplicas)
 	cfg.Fix = engine.Fixes{ClearBatches: p.clearBatches, GhostStates: p.fixGhostStates, HalfDeletedTopics: p.fixHalfDeleted}
@@ -111,10 +111,10 @@ func (c *controller) start() {
 	}
 	c.incarnation++
 	c.process = process{
-		eng:        engine.New(c.config()),
-		channels:   map[int32]*channel{},
-		alarms:     map[string]int{},
-		asideCalls: map[uint64]model.Step{},
+		eng:           engine.New(c.config()),
+		channels:      map[int32]*channel{},
+		alarmVersions: map[string]int{},
+		asideCalls:    map[uint64]model.Step{},
 	}
 	c.journal.Engine(c.s.unixMillis(), debugger.EncodeSettings(c.eng.Config()))
 	c.processChecks = newProcessChecks(c)
@@ -127,7 +127,7 @@ func (c *controller) start() {
 
 // crash ends the process, unless a debugger drives it. Its ZooKeeper session ends later.
 func (c *controller) crash() {
-	if !c.running() || c.held != nil {
+	if !c.running() || c.heldBy != nil {
 		return
 	}
 	c.s.tracef("%s crashes", c)
@@ -144,7 +144,7 @@ func (c *controller) crash() {
 
 // pause stops the process for the given duration, like SIGSTOP, unless a debugger drives it.
 func (c *controller) pause(duration int64) {
-	if !c.running() || c.paused || c.held != nil {
+	if !c.running() || c.paused || c.heldBy != nil {
 		return
 	}
 	c.paused = true
@@ -209,8 +209,8 @@ func (c *controller) deliver(action func()) {
 // input gives an input to the engine, or to the debugger that drives it.
 func (c *controller) input(in model.Input) {
 	c.s.tracef("%s < %s", c, in)
-	if c.held != nil {
-		c.held.forwardInput(in)
+	if c.heldBy != nil {
+		c.heldBy.forwardInput(in)
 		return
 	}
 	timed := model.TimedInput{At: c.s.unixMillis(), Of: in}
@@ -220,7 +220,7 @@ func (c *controller) input(in model.Input) {
 
 // onSessionExpired tells the engine that its session has ended, and fails the session's calls.
 func (c *controller) onSessionExpired(expired *session) {
-	c.inv.Fault("the session expired")
+	c.checker.Fault("the session expired")
 	c.input(&model.SessionExpired{})
 	for _, call := range slices.Clone(expired.calls) {
 		call.failExpired()
@@ -247,7 +247,7 @@ const noEvent, noAside = 0, 0
 
 // run takes steps until the engine has none left or has to wait for ZooKeeper.
 func (c *controller) run() {
-	for c.running() && !c.paused && c.held == nil && c.s.failure == nil {
+	for c.running() && !c.paused && c.heldBy == nil && c.s.failure == nil {
 		if c.s.tryHandOver(c) {
 			return
 		}
@@ -373,15 +373,15 @@ func (c *controller) updateChannel(link *model.Link) {
 // setAlarm sets or cancels a timer. Either way, an earlier timer of the same name won't fire.
 func (c *controller) setAlarm(alarm *model.Alarm) {
 	name := alarm.Name
-	c.alarms[name]++
+	c.alarmVersions[name]++
 	if alarm.Cancel {
 		return
 	}
 
-	version := c.alarms[name]
+	version := c.alarmVersions[name]
 	incarnation := c.incarnation
 	c.s.after(alarm.AfterMillis*millisecond, func() {
-		if c.stillRuns(incarnation) && c.alarms[name] == version {
+		if c.stillRuns(incarnation) && c.alarmVersions[name] == version {
 			c.deliver(func() { c.input(&model.AlarmRang{Name: name}) })
 		}
 	})

@@ -13,18 +13,18 @@ import (
 
 // processChecks holds what the checks know about one incarnation of a controller.
 type processChecks struct {
-	inv         *invariants.Checker
+	checker     *invariants.Checker
 	stateCzxids map[model.TopicPartition]int64 // identifies the state znode that it last read or wrote
 
 	// Evidence of dead ends.
-	deadEnds     map[string]string // by topic, or under anyTopic
-	hasLeftovers bool              // its batches hold requests of an earlier term
-	ineligibleAt map[string]int64  // the zxid at which each topic became ineligible for deletion
+	deadEnds      map[string]string // by topic, or under anyTopic
+	hasStaleBatch bool              // its batches hold requests of an earlier term
+	ineligibleAt  map[string]int64  // the zxid at which each topic became ineligible for deletion
 }
 
 func newProcessChecks(c *controller) processChecks {
 	return processChecks{
-		inv:          invariants.New(c.eng, c.znode),
+		checker:      invariants.New(c.eng, c.znode),
 		stateCzxids:  map[model.TopicPartition]int64{},
 		deadEnds:     map[string]string{},
 		ineligibleAt: map[string]int64{},
@@ -41,18 +41,18 @@ func (c *controller) checkStep(step model.Step, result model.Result) {
 	// Some invariants hold only in the absence of faults, so tell the checker about these two.
 	epoch := c.eng.Epoch()
 	if epoch != inactiveEpoch && epoch < c.s.monitor.latestEpoch { // its writes, and so its events, fail
-		c.inv.Fault("another controller was elected")
+		c.checker.Fault("another controller was elected")
 	}
 	if epoch == inactiveEpoch && c.eng.HasOpenRequests() { // it has resigned, and nothing removes them
-		c.hasLeftovers = true
-		c.inv.Fault(leftovers)
+		c.hasStaleBatch = true
+		c.checker.Fault(batchOutlivedTerm)
 	}
 
-	c.inv.CheckStep(step, result)
+	c.checker.CheckStep(step, result)
 	if end, ok := step.(*model.End); ok {
 		c.onEventEnd(end)
 	}
-	if violations := c.inv.Violations(); len(violations) > 0 && c.s.failure == nil {
+	if violations := c.checker.Violations(); len(violations) > 0 && c.s.failure == nil {
 		c.s.fail("%s: %s", c, violations[0])
 	}
 	c.s.checking = nil
@@ -66,7 +66,7 @@ func (c *controller) onEventEnd(end *model.End) {
 		c.renewSession()
 	}
 	if _, ok := engine.NeverLed(end.Err); ok {
-		c.deadEnds[anyTopic] = neverLed // the event has stopped halfway, so anything may be missing
+		c.deadEnds[anyTopic] = reassignedBeforeFirstLeader // the event has stopped halfway, so anything may be missing
 	}
 
 	switch {
@@ -74,7 +74,7 @@ func (c *controller) onEventEnd(end *model.End) {
 		clear(c.deadEnds)
 		clear(c.ineligibleAt)
 		if len(c.s.monitor.damagedTopics) == 0 {
-			c.inv.Resigned()
+			c.checker.Resigned()
 		}
 	case c.eng.IsActive() && c.countedEpoch != c.eng.Epoch():
 		c.countedEpoch = c.eng.Epoch()
@@ -83,11 +83,11 @@ func (c *controller) onEventEnd(end *model.End) {
 	c.s.monitor.checkLeaderships(c)
 }
 
-// recordDeadEnd records a fault from which Kafka's controller does not recover until the next
+// recordLastingFault records a fault from which Kafka's controller does not recover until the next
 // term, so that the final check accepts what it leaves undone for the topic.
-func (c *controller) recordDeadEnd(deadEnd, topic string) {
+func (c *controller) recordLastingFault(deadEnd, topic string) {
 	if c.running() {
-		c.inv.Fault(deadEnd)
+		c.checker.Fault(deadEnd)
 		c.deadEnds[topic] = deadEnd
 	}
 }

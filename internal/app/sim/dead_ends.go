@@ -10,22 +10,22 @@ import (
 // behaves like Kafka, so a problem that a dead end explains is counted, but isn't a failure. These
 // are the names of the known dead ends. docs/dev/sim.md describes each of them.
 const (
-	deletedOutside = "znodes of the topic were deleted from outside"
-	goneUnnoticed  = "the role was given up before anybody watched it"
-	neverLed       = "a reassignment of a partition that was never led"
-	staleMetadata  = "a broker missed that the topic's metadata went"
-	leaderStuck    = "a leader waits for the next LeaderAndIsr"
-	leftovers      = "leftovers of a batch outlive the term (KAFKA-12315)"
-	movedWhileGone = "a deletion meets a reassignment"
-	cannotStart    = "no controller can start: a reassignment of a partition that was never led"
-	strayReplica   = "a broker holds on to an earlier topic of that name"
-	isrDropped     = "a reassignment dropped the last member of the ISR"
-	leaderDropped  = "a reassignment dropped the leader, which is not replaced"
-	leftoverMark   = "an ineligible mark outlived the topic that it was for"
-	earlierLeader  = "a leader of an earlier topic wrote its ISR into the new topic's state"
-	changeLost     = "the answer to an ISR change was lost, which a reassignment waited for"
-	ghostMove      = "a reassignment of an earlier topic of that name acts on this one"
-	creationLost   = "the answer to a creation was lost"
+	znodesDeletedOutside        = "znodes of the topic were deleted from outside"
+	controllerZnodeUnwatched    = "the role was given up before anybody watched it"
+	reassignedBeforeFirstLeader = "a reassignment of a partition that was never led"
+	staleMetadata               = "a broker missed that the topic's metadata went"
+	isrChangeRejected           = "a leader waits for the next LeaderAndIsr"
+	batchOutlivedTerm           = "leftovers of a batch outlive the term (KAFKA-12315)"
+	reassignedDuringDeletion    = "a deletion meets a reassignment"
+	noControllerCanStart        = "no controller can start: a reassignment of a partition that was never led"
+	replicaOfEarlierTopic       = "a broker holds on to an earlier topic of that name"
+	reassignmentDroppedISR      = "a reassignment dropped the last member of the ISR"
+	reassignmentDroppedLeader   = "a reassignment dropped the leader, which is not replaced"
+	staleIneligibleMark         = "an ineligible mark outlived the topic that it was for"
+	isrOfEarlierTopic           = "a leader of an earlier topic wrote its ISR into the new topic's state"
+	isrResponseLost             = "the answer to an ISR change was lost, which a reassignment waited for"
+	reassignmentOfEarlierTopic  = "a reassignment of an earlier topic of that name acts on this one"
+	createResponseLost          = "the answer to a creation was lost"
 )
 
 // anyTopic is the key in controller.deadEnds for a dead end that may affect every topic.
@@ -34,15 +34,15 @@ const anyTopic = "*"
 // deadEndEvidence holds the signs of dead ends that are collected while the simulation runs. Those
 // that end with a controller's process are in processChecks instead.
 type deadEndEvidence struct {
-	damagedTopics map[string]bool   // topics of which somebody else has deleted znodes
-	strayTopics   map[string]bool   // topics of which a broker still has a predecessor with the same name
-	staleTopics   map[staleKey]bool // deletions that a broker may have missed
-	vacatedZxid   int64             // the last deletion of /controller
-	notifiedZxid  int64             // the last such deletion that fired a session's watch
+	damagedTopics         map[string]bool         // topics of which somebody else has deleted znodes
+	topicsWithOldReplicas map[string]bool         // topics of which a broker still has a predecessor with the same name
+	missedDeletions       map[missedDeletion]bool // deletions that a broker may have missed
+	vacatedZxid           int64                   // the last deletion of /controller
+	notifiedZxid          int64                   // the last such deletion that fired a session's watch
 }
 
-// A staleKey identifies a deleted topic that may stay in a broker's metadata until the broker restarts.
-type staleKey struct {
+// A missedDeletion identifies a deleted topic that may stay in a broker's metadata until the broker restarts.
+type missedDeletion struct {
 	broker      int32
 	incarnation int
 	topic       string
@@ -52,11 +52,11 @@ type staleKey struct {
 // tp's state. That can happen while leaders write to ZooKeeper themselves, because the versions of a
 // new znode start at 0 again.
 func (m *monitor) recordEarlierLeader(tp model.TopicPartition) {
-	m.strayTopics[tp.Topic] = true
-	m.s.countDeadEnd(earlierLeader)
+	m.topicsWithOldReplicas[tp.Topic] = true
+	m.s.countDeadEnd(isrOfEarlierTopic)
 	for _, c := range m.s.controllers {
 		if c.running() {
-			c.inv.Overwritten(tp)
+			c.checker.Overwritten(tp)
 		}
 	}
 }
@@ -71,7 +71,7 @@ func (m *monitor) onLoggedError(c *controller, err error) {
 	if err == c.eng.TakeoverError() {
 		m.s.scheduleRepair(tp.Topic)
 	} else {
-		c.deadEnds[tp.Topic] = neverLed
+		c.deadEnds[tp.Topic] = reassignedBeforeFirstLeader
 	}
 }
 
@@ -84,24 +84,24 @@ func (m *monitor) recordMissedDeletions(n *node, request model.ControlRequest) {
 	}
 	for i := range update.Entries {
 		if e := &update.Entries[i]; e.Leadership.Leader == model.LeaderDuringDelete {
-			m.staleTopics[staleKey{broker: n.id, incarnation: n.incarnation, topic: e.Topic}] = true
+			m.missedDeletions[missedDeletion{broker: n.id, incarnation: n.incarnation, topic: e.Topic}] = true
 		}
 	}
 }
 
-// recordStrayTopics looks in a LeaderAndIsr response for topics of which the broker still has a
+// recordOldReplicas looks in a LeaderAndIsr response for topics of which the broker still has a
 // predecessor with the same name. Either the topic id is different, or the broker's leader epoch is
 // higher than the one in the znode.
-func (m *monitor) recordStrayTopics(n *node, response *model.ControlResponse) {
+func (m *monitor) recordOldReplicas(n *node, response *model.ControlResponse) {
 	for _, p := range response.Partitions {
 		switch {
 		case p.Error == model.ErrInconsistentTopicID:
-			m.strayTopics[p.Topic] = true
+			m.topicsWithOldReplicas[p.Topic] = true
 		case p.Error == model.ErrStaleControllerEpoch && response.Error == model.ErrNone:
 			replica, hosted := n.hostedReplica(p.TopicPartition)
 			stored, _, hasState := m.s.partitionState(p.TopicPartition)
 			if hosted && hasState && replica.LeaderEpoch > stored.LeaderEpoch {
-				m.strayTopics[p.Topic] = true
+				m.topicsWithOldReplicas[p.Topic] = true
 			}
 		}
 	}
@@ -118,9 +118,9 @@ func (s *Sim) deadEndOf(topic string) string {
 	// A restart doesn't repair these.
 	switch {
 	case s.monitor.damagedTopics[topic]:
-		return deletedOutside
-	case s.monitor.strayTopics[topic]:
-		return strayReplica
+		return znodesDeletedOutside
+	case s.monitor.topicsWithOldReplicas[topic]:
+		return replicaOfEarlierTopic
 	case s.deadEndByTopic[topic] != "":
 		return s.deadEndByTopic[topic]
 	}
@@ -130,20 +130,20 @@ func (s *Sim) deadEndOf(topic string) string {
 		return ""
 	}
 	if s.vacancyUnnoticed() {
-		return goneUnnoticed
+		return controllerZnodeUnwatched
 	}
 	for _, c := range s.controllers {
-		if deadEnd := c.deadEndOf(topic); deadEnd != "" {
+		if deadEnd := c.deadEndInMemory(topic); deadEnd != "" {
 			return deadEnd
 		}
 	}
 	return ""
 }
 
-// deadEndOf returns the dead end that the controller is in with respect to a topic, or "".
-func (c *controller) deadEndOf(topic string) string {
-	if c.hasLeftovers {
-		return leftovers
+// deadEndInMemory returns the dead end that the controller is in with respect to a topic, or "".
+func (c *controller) deadEndInMemory(topic string) string {
+	if c.hasStaleBatch {
+		return batchOutlivedTerm
 	}
 	if !c.eng.IsActive() {
 		return ""
@@ -156,11 +156,11 @@ func (c *controller) deadEndOf(topic string) string {
 	case c.deadEnds[anyTopic] != "":
 		return c.deadEnds[anyTopic]
 	case ineligible && markedAt < c.s.operator.topicCzxid(topic): // the mark is older than the topic
-		return leftoverMark
+		return staleIneligibleMark
 	case c.s.leaderAwaitsController(topic):
-		return leaderStuck
+		return isrChangeRejected
 	case deletionMeetsReassignment(c.eng.View(), topic):
-		return movedWhileGone
+		return reassignedDuringDeletion
 	}
 	return ""
 }
@@ -168,10 +168,10 @@ func (c *controller) deadEndOf(topic string) string {
 // busyDeadEnd returns the dead end that makes leaders send requests forever, or "" if there is none.
 func (s *Sim) busyDeadEnd() string {
 	switch {
-	case len(s.monitor.strayTopics) > 0:
-		return strayReplica
+	case len(s.monitor.topicsWithOldReplicas) > 0:
+		return replicaOfEarlierTopic
 	case s.vacancyUnnoticed():
-		return goneUnnoticed
+		return controllerZnodeUnwatched
 	}
 	return ""
 }
@@ -249,6 +249,6 @@ func (s *Sim) repairTopic(topic string) {
 	}
 
 	s.tracef("somebody repairs the znode of %s", topic)
-	s.countDeadEnd(cannotStart)
+	s.countDeadEnd(noControllerCanStart)
 	s.apply(server.Set(model.TopicPath(topic), model.EncodeTopic(assignment), server.AnyVersion))
 }

@@ -28,7 +28,7 @@ func (s *Sim) injectFault() {
 	c := pick(s.rng, s.controllers)
 	n := pick(s.rng, s.nodes)
 	active := s.operator.pickController()
-	if s.percent(50) { // faults of the active controller are the more interesting ones
+	if s.chance(50) { // faults of the active controller are the more interesting ones
 		c = active
 	}
 
@@ -70,7 +70,7 @@ func (s *Sim) injectIntoController(fault Fault, c *controller) bool {
 // request is a write, it triggers the first armed fault that is due at this point. It reports
 // whether there was one, in which case the connection has broken.
 func (c *controller) triggerArmedFault(call *zkCall, request *zkRequest) bool {
-	if len(c.armedFaults) == 0 || !call.call.Ops[request.first].Kind.Writes() || c.held != nil {
+	if len(c.armedFaults) == 0 || !call.call.Ops[request.first].Kind.Writes() || c.heldBy != nil {
 		return false
 	}
 	i := slices.IndexFunc(c.armedFaults, func(f Fault) bool { return f.isDue(call, request) })
@@ -202,7 +202,7 @@ func (s *Sim) heal() {
 	s.phase = healing
 	s.recoveryStart = s.now
 	s.markActivity()
-	s.tick()
+	s.keepTimeRunning()
 
 	for _, c := range s.controllers {
 		c.armedFaults = nil
@@ -228,5 +228,5 @@ func (s *Sim) heal() {
 	}
 }
 
-// tick makes sure that virtual time goes on even if nothing else happens.
-func (s *Sim) tick() { s.after(5*second, s.tick) }
+// keepTimeRunning makes sure that virtual time goes on even if nothing else happens.
+func (s *Sim) keepTimeRunning() { s.after(5*second, s.keepTimeRunning) }

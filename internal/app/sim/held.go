@@ -26,10 +26,10 @@ type Held struct {
 	controllerID int32
 	afterSteps   int
 
-	clock  atomic.Int64      // virtual time in Unix milliseconds, readable without mu
-	input  func(model.Input) // gives an input to the debugger's session; nil until Attach
-	inputs int               // how many inputs have arrived
-	closed bool              // Close was called, but the debugger may still be waiting for a call
+	nowMillis  atomic.Int64      // virtual time in Unix milliseconds, readable without mu
+	onInput    func(model.Input) // gives an input to the debugger's session; nil until Attach
+	inputCount int               // how many inputs have arrived
+	closed     bool              // Close was called, but the debugger may still be waiting for a call
 }
 
 // Hold runs a simulation up to the point where a debugger can take over controller id. The
@@ -48,7 +48,7 @@ func Hold(opt Options, id int32, steps int) (*Held, error) {
 		s.Close()
 		return nil, fmt.Errorf("seed %d: controller %d does not come as far as %d steps", opt.Seed, id, steps)
 	}
-	h.clock.Store(s.unixMillis())
+	h.nowMillis.Store(s.unixMillis())
 	return h, nil
 }
 
@@ -65,7 +65,7 @@ func (s *Sim) tryHandOver(c *controller) bool {
 	}
 
 	h.c = c
-	c.held = h
+	c.heldBy = h
 	return true
 }
 
@@ -79,7 +79,7 @@ func (h *Held) Options() debugger.Options {
 		Paused: true,
 		Mode:   model.LabMode,
 		Source: fmt.Sprintf("seed %d", h.s.opt.Seed),
-		Clock:  h.clock.Load,
+		Clock:  h.nowMillis.Load,
 	}
 }
 
@@ -87,7 +87,7 @@ func (h *Held) Options() debugger.Options {
 func (h *Held) Attach(input func(model.Input)) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.input = input
+	h.onInput = input
 }
 
 // Engine returns the held controller's engine.
@@ -95,10 +95,10 @@ func (h *Held) Engine() *engine.Engine { return h.c.eng }
 
 // forwardInput gives an input to the debugger. The caller holds h.mu.
 func (h *Held) forwardInput(in model.Input) {
-	h.inputs++
-	if h.input != nil {
-		h.clock.Store(h.s.unixMillis())
-		h.input(in)
+	h.inputCount++
+	if h.onInput != nil {
+		h.nowMillis.Store(h.s.unixMillis())
+		h.onInput(in)
 	}
 }
 
@@ -135,7 +135,7 @@ func (h *Held) advance() bool {
 		return false
 	}
 	h.s.now = next.at
-	h.clock.Store(h.s.unixMillis())
+	h.nowMillis.Store(h.s.unixMillis())
 	next.do()
 	h.s.updateReplication()
 	h.s.failure = nil
@@ -154,14 +154,14 @@ func (h *Held) Pass() bool {
 		return false
 	}
 
-	inputsBefore := h.inputs
+	inputsBefore := h.inputCount
 	deadline := h.s.now + idleLimit
-	for h.inputs == inputsBefore && h.s.now < deadline {
+	for h.inputCount == inputsBefore && h.s.now < deadline {
 		if !h.advance() {
 			return false
 		}
 	}
-	return h.inputs > inputsBefore
+	return h.inputCount > inputsBefore
 }
 
 // EventEnded opens a new ZooKeeper session after an Expire event.
@@ -183,7 +183,7 @@ func (h *Held) Channels() []model.Channel { return nil }
 
 // Connection always reports that ZooKeeper is connected.
 func (h *Held) Connection() model.Connection {
-	return model.Connection{Connected: true, Text: "connected", Since: h.clock.Load()}
+	return model.Connection{Connected: true, Text: "connected", Since: h.nowMillis.Load()}
 }
 
 // Brokers returns each broker's status according to the controller's view v.

@@ -44,13 +44,13 @@ func (s *Sim) quietTime() int64 {
 	if !s.plan.balancer {
 		return minQuietTime
 	}
-	return max(minQuietTime, 2*s.plan.balancerMillis*millisecond+10*second)
+	return max(minQuietTime, 2*s.plan.balancerInterval*millisecond+10*second)
 }
 
 // unfinishedWork describes something that is still going on, or returns "" if nothing is.
 func (s *Sim) unfinishedWork() string {
-	if len(s.pending) > 0 {
-		return fmt.Sprintf("request #%d to %s has no answer", s.pending[0].id, s.pending[0].to)
+	if len(s.pendingRequests) > 0 {
+		return fmt.Sprintf("request #%d to %s has no answer", s.pendingRequests[0].id, s.pendingRequests[0].to)
 	}
 	for _, c := range s.controllers {
 		if !c.idle() {
@@ -78,7 +78,7 @@ func (s *Sim) handleBusyCluster() (finished bool) {
 		return false
 	}
 	if len(s.monitor.damagedTopics) > 0 { // a restart wouldn't bring the znodes back
-		s.countDeadEnd(deletedOutside)
+		s.countDeadEnd(znodesDeletedOutside)
 		return true
 	}
 

@@ -86,7 +86,7 @@ func (lc *livenessCheck) checkPartitions() {
 // checkPartition checks that a partition is online and has a leader that knows its role.
 func (lc *livenessCheck) checkPartition(tp model.TopicPartition, replicas []int32) {
 	if len(replicas) == 0 {
-		lc.recordDeadEnd(ghostMove, tp.Topic)
+		lc.recordDeadEnd(reassignmentOfEarlierTopic, tp.Topic)
 		return
 	}
 	stored, _, ok := lc.s.partitionState(tp)
@@ -97,7 +97,7 @@ func (lc *livenessCheck) checkPartition(tp model.TopicPartition, replicas []int3
 
 	isAssigned := func(id int32) bool { return slices.Contains(replicas, id) }
 	if !slices.ContainsFunc(stored.ISR, isAssigned) {
-		lc.recordDeadEnd(isrDropped, tp.Topic)
+		lc.recordDeadEnd(reassignmentDroppedISR, tp.Topic)
 		return
 	}
 
@@ -106,7 +106,7 @@ func (lc *livenessCheck) checkPartition(tp model.TopicPartition, replicas []int3
 	cached := lc.view.Leadership(tp)
 	leaderless := stored.Leader == model.NoLeader && cached != nil && cached.Leader == model.NoLeader
 	if leaderless && state == model.OnlinePartition && lc.s.phase != restarted {
-		lc.recordDeadEnd(leaderDropped, tp.Topic)
+		lc.recordDeadEnd(reassignmentDroppedLeader, tp.Topic)
 		lc.s.sawDroppedLeader = true
 		return
 	}
@@ -144,7 +144,7 @@ func (lc *livenessCheck) checkDeletions() {
 		lc.addf(topic, "LIVE4: the marker of %s is left", topic)
 	}
 
-	deleted := lc.s.operator.deleted
+	deleted := lc.s.operator.acceptedDeletions
 	for _, topic := range slices.Sorted(maps.Keys(deleted)) {
 		if czxid := lc.s.operator.topicCzxid(topic); czxid != 0 && czxid == deleted[topic] {
 			lc.addf(topic, "LIVE4: the deletion of %s was acknowledged, its znode is there", topic)
@@ -204,10 +204,10 @@ func (lc *livenessCheck) checkBrokerMetadata() {
 			tp := cached.TopicPartition
 			known[tp] = true
 			want, exists := stored[tp]
-			key := staleKey{broker: n.id, incarnation: n.incarnation, topic: tp.Topic}
-			missedDeletion := lc.s.monitor.staleTopics[key]
+			key := missedDeletion{broker: n.id, incarnation: n.incarnation, topic: tp.Topic}
+			mayHaveMissed := lc.s.monitor.missedDeletions[key]
 			switch {
-			case !exists && missedDeletion:
+			case !exists && mayHaveMissed:
 				lc.s.countDeadEnd(staleMetadata)
 			case !exists:
 				lc.addf(tp.Topic, "LIVE6: broker %d knows %s, which is not there", n.id, tp)
@@ -229,7 +229,7 @@ func (lc *livenessCheck) checkBrokerMetadata() {
 func (lc *livenessCheck) checkAgainstFailover() {
 	fresh, err := lc.viewAfterFailover()
 	if _, ok := engine.NeverLed(err); ok {
-		lc.s.countDeadEnd(cannotStart)
+		lc.s.countDeadEnd(noControllerCanStart)
 		return
 	}
 	if err != nil {
@@ -306,7 +306,7 @@ func describePartition(p *model.Partition) string {
 // of the controller validate the request, so that the simulation itself is unaffected.
 func (lc *livenessCheck) checkFreeNames() {
 	request := &model.CreateTopics{ValidateOnly: true}
-	for _, name := range lc.s.operator.names {
+	for _, name := range lc.s.operator.topicNames {
 		if !lc.s.hasZnode(model.TopicPath(name)) {
 			request.Topics = append(request.Topics, model.NewTopic{Topic: name, Partitions: 1, ReplicationFactor: 1})
 		}

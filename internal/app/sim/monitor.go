@@ -28,11 +28,11 @@ type monitor struct {
 	topicCzxids  map[string]int64 // the zxid that created each existing topic's znode
 
 	// The history that the invariants refer to.
-	sessionByFence map[int32]int64         // the session that has written under each epochVersion
-	uncleanTopics  map[string]bool         // topics for which unclean elections were allowed at any time
-	accepted       map[int32]acceptedEpoch // by broker id
-	answered       map[uint64]bool         // the ids of the requests that a controller has answered
-	absentAt       map[string]int64        // the zxid at which a controller last deleted a path or found it missing
+	sessionByFence   map[int32]int64         // the session that has written under each epochVersion
+	uncleanTopics    map[string]bool         // topics for which unclean elections were allowed at any time
+	acceptedEpochs   map[int32]acceptedEpoch // by broker id
+	answeredRequests map[uint64]bool         // the ids of the requests that a controller has answered
+	absentAt         map[string]int64        // the zxid at which a controller last deleted a path or found it missing
 
 	deadEndEvidence
 }
@@ -45,18 +45,18 @@ type acceptedEpoch struct {
 
 func newMonitor(s *Sim) *monitor {
 	return &monitor{
-		s:              s,
-		epochVersion:   -1, // the znode doesn't exist yet
-		topicCzxids:    map[string]int64{},
-		sessionByFence: map[int32]int64{},
-		uncleanTopics:  map[string]bool{},
-		accepted:       map[int32]acceptedEpoch{},
-		answered:       map[uint64]bool{},
-		absentAt:       map[string]int64{},
+		s:                s,
+		epochVersion:     -1, // the znode doesn't exist yet
+		topicCzxids:      map[string]int64{},
+		sessionByFence:   map[int32]int64{},
+		uncleanTopics:    map[string]bool{},
+		acceptedEpochs:   map[int32]acceptedEpoch{},
+		answeredRequests: map[uint64]bool{},
+		absentAt:         map[string]int64{},
 		deadEndEvidence: deadEndEvidence{
-			damagedTopics: map[string]bool{},
-			strayTopics:   map[string]bool{},
-			staleTopics:   map[staleKey]bool{},
+			damagedTopics:         map[string]bool{},
+			topicsWithOldReplicas: map[string]bool{},
+			missedDeletions:       map[missedDeletion]bool{},
 		},
 	}
 }
@@ -161,7 +161,7 @@ func (m *monitor) checkMarkerDeletion(topic string) {
 	}
 
 	// The controller took the marker for that of an earlier topic, or of none. So this topic stays.
-	delete(m.s.operator.deleted, topic)
+	delete(m.s.operator.acceptedDeletions, topic)
 }
 
 // isRecreated reports whether the znode with the given czxid was created after a controller had
@@ -274,10 +274,10 @@ func (m *monitor) checkLeaderships(c *controller) {
 
 // checkReply checks that no request is answered twice (SIM8).
 func (m *monitor) checkReply(c *controller, reply *model.Reply) {
-	if m.answered[reply.RequestID] {
+	if m.answeredRequests[reply.RequestID] {
 		m.s.fail("SIM8: %s answers request #%d a second time", c, reply.RequestID)
 	}
-	m.answered[reply.RequestID] = true
+	m.answeredRequests[reply.RequestID] = true
 }
 
 // onRequestQueued is called when a controller puts a request into a channel. It checks that a
@@ -308,7 +308,7 @@ func (m *monitor) onRequestQueued(ch *channel, request model.ControlRequest) {
 // broker accepts no older controller epoch after a newer one (SIM7).
 func (m *monitor) onRequestHandled(n *node, request model.ControlRequest, response *model.ControlResponse) {
 	m.s.stats.Requests++
-	highest := m.accepted[n.id]
+	highest := m.acceptedEpochs[n.id]
 	if highest.incarnation != n.incarnation {
 		highest = acceptedEpoch{incarnation: n.incarnation}
 	}
@@ -323,10 +323,10 @@ func (m *monitor) onRequestHandled(n *node, request model.ControlRequest, respon
 		m.s.stats.Refused++
 		m.recordMissedDeletions(n, request)
 	}
-	m.accepted[n.id] = highest
+	m.acceptedEpochs[n.id] = highest
 
 	if _, ok := request.(*model.LeaderAndIsrRequest); ok {
-		m.recordStrayTopics(n, response)
+		m.recordOldReplicas(n, response)
 	}
 }
 

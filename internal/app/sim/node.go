@@ -88,8 +88,8 @@ func (n *node) serving() bool { return n.state == nodeServing }
 
 func (n *node) canUseZooKeeper() bool { return !n.cutFromZooKeeper && !n.sessionExpired }
 
-// later calls do after a delay, unless the process has ended by then.
-func (n *node) later(delay int64, do func()) {
+// afterIfAlive calls do after a delay, unless the process has ended by then.
+func (n *node) afterIfAlive(delay int64, do func()) {
 	incarnation := n.incarnation
 	n.s.after(delay, func() {
 		if n.incarnation == incarnation && n.running() {
@@ -115,7 +115,7 @@ func (n *node) start() {
 
 	n.openSession()
 	n.s.tracef("broker %d starts, session 0x%x", n.id, n.session)
-	n.later(n.s.latency(), n.register)
+	n.afterIfAlive(n.s.latency(), n.register)
 }
 
 func (n *node) openSession() {
@@ -127,7 +127,7 @@ func (n *node) openSession() {
 // an earlier session still exists.
 func (n *node) register() {
 	if !n.canUseZooKeeper() {
-		n.later(registerBackoff, n.register)
+		n.afterIfAlive(registerBackoff, n.register)
 		return
 	}
 
@@ -141,12 +141,12 @@ func (n *node) register() {
 		server.Set(path, data, 0),
 	})
 	if results[0].Code != server.OK {
-		n.later(registerBackoff, n.register)
+		n.afterIfAlive(registerBackoff, n.register)
 		return
 	}
 	epoch := results[1].Stat.Czxid
 
-	n.later(n.s.latency(), func() {
+	n.afterIfAlive(n.s.latency(), func() {
 		n.s.tracef("broker %d is registered with epoch %d", n.id, epoch)
 		n.replicas.SetBrokerEpoch(epoch)
 		n.state = nodeServing
@@ -184,10 +184,10 @@ func (n *node) expire() {
 
 func (n *node) renewSession() {
 	if n.cutFromZooKeeper {
-		n.later(registerBackoff, n.renewSession)
+		n.afterIfAlive(registerBackoff, n.renewSession)
 		return
 	}
-	n.later(n.s.latency(), func() {
+	n.afterIfAlive(n.s.latency(), func() {
 		n.openSession()
 		n.register()
 	})
@@ -225,7 +225,7 @@ func (n *node) tryShutDown(attemptsLeft int, onStopped func()) {
 			onStopped()
 			return
 		}
-		n.later(shutdownBackoff, func() { n.tryShutDown(attemptsLeft-1, onStopped) })
+		n.afterIfAlive(shutdownBackoff, func() { n.tryShutDown(attemptsLeft-1, onStopped) })
 	})
 }
 
@@ -248,7 +248,7 @@ func (n *node) failDir() bool {
 		n.die(n.s.upTo(n.s.plan.sessionTimeout))
 		return true
 	}
-	n.later(n.s.latency(), func() { n.notifyController(model.LogDirEventPath(""), model.EncodeLogDirEvent(n.id)) })
+	n.afterIfAlive(n.s.latency(), func() { n.notifyController(model.LogDirEventPath(""), model.EncodeLogDirEvent(n.id)) })
 	return true
 }
 
@@ -268,7 +268,7 @@ func (n *node) repairDirs() (repaired bool) {
 // while ZooKeeper is out of reach.
 func (n *node) notifyController(pathPrefix string, data []byte) {
 	if !n.canUseZooKeeper() {
-		n.later(lookupBackoff, func() { n.notifyController(pathPrefix, data) })
+		n.afterIfAlive(lookupBackoff, func() { n.notifyController(pathPrefix, data) })
 		return
 	}
 	n.s.store.Apply(n.session, server.Create(pathPrefix, data, server.Sequential))
@@ -281,7 +281,7 @@ func (n *node) handlingTime() int64 { return n.s.upTo(millisecond) + n.s.upTo(n.
 // rollReset decides at random whether a connection to the broker breaks now. If so, it counts the
 // fault and returns true.
 func (n *node) rollReset() bool {
-	if n.resetPercent == 0 || !n.s.percent(n.resetPercent) {
+	if n.resetPercent == 0 || !n.s.chance(n.resetPercent) {
 		return false
 	}
 	n.s.stats.countFault(BrokerReset)

@@ -69,7 +69,7 @@ func (n *node) reviewTouchedPartitions() bool {
 			if !leader.serving() {
 				continue
 			}
-			schedule := func(delay time.Duration, do func()) { leader.later(delay.Microseconds(), do) }
+			schedule := func(delay time.Duration, do func()) { leader.afterIfAlive(delay.Microseconds(), do) }
 			n.s.replication.Review(leader.replicas, leader.lags, maxFollowerLag, tp, schedule)
 		}
 	}
@@ -99,11 +99,11 @@ func (n *node) sendAlterPartition() {
 
 	n.askController(n.alterPartitionRequest(proposals), func(response model.Response) {
 		if response == nil {
-			n.later(lookupBackoff, n.sendAlterPartition)
+			n.afterIfAlive(lookupBackoff, n.sendAlterPartition)
 			return
 		}
 		backoff := n.applyAlterPartition(proposals, response.(*model.AlterPartitionResponse))
-		n.later(backoff, n.sendAlterPartition)
+		n.afterIfAlive(backoff, n.sendAlterPartition)
 	})
 }
 
@@ -152,7 +152,7 @@ func (n *node) applyAlterPartition(proposals []*broker.Proposal, response *model
 
 	mustWait, rolledBack := n.replicas.ApplyDecisions(proposals, decisions)
 	for _, tp := range rolledBack { // the leader reconsiders them at the next fetch
-		n.later(fetchInterval, func() { n.replicas.Touch(tp) })
+		n.afterIfAlive(fetchInterval, func() { n.replicas.Touch(tp) })
 	}
 	if mustWait {
 		return resendBackoff
@@ -170,12 +170,12 @@ func (n *node) writeISR() {
 		return
 	}
 	if !n.canUseZooKeeper() {
-		n.later(lookupBackoff, n.writeISR)
+		n.afterIfAlive(lookupBackoff, n.writeISR)
 		return
 	}
 
 	proposal := proposals[0]
-	n.later(n.s.latency(), func() { n.executeISRWrite(proposal) })
+	n.afterIfAlive(n.s.latency(), func() { n.executeISRWrite(proposal) })
 }
 
 // executeISRWrite runs when a leader's write reaches ZooKeeper. Once the response is back, writeISR
@@ -192,12 +192,12 @@ func (n *node) executeISRWrite(p *broker.Proposal) {
 	result, _ := n.s.store.Apply(n.session, server.Set(path, data, p.To.PartitionEpoch))
 	n.s.markActivity()
 
-	n.later(n.s.latency(), func() {
+	n.afterIfAlive(n.s.latency(), func() {
 		written := result.Code == server.OK
 		n.replicas.ApplyWriteResult(p, result.Stat.Version, written)
 		if written {
 			if first := n.isrChanges.Add(p.TopicPartition, n.s.clock()); first {
-				n.later(isrCheckInterval, n.announceISR)
+				n.afterIfAlive(isrCheckInterval, n.announceISR)
 			}
 		}
 		n.writeISR()
@@ -214,5 +214,5 @@ func (n *node) announceISR() {
 			return
 		}
 	}
-	n.later(isrCheckInterval, n.announceISR)
+	n.afterIfAlive(isrCheckInterval, n.announceISR)
 }

@@ -13,12 +13,12 @@ import (
 // a direct write to ZooKeeper, as older tools do it. An action that doesn't fit the state of the
 // cluster does nothing.
 type operator struct {
-	s     *Sim
-	names []string // the few topic names that it uses, so that names are reused
+	s          *Sim
+	topicNames []string // the few topic names that it uses, so that names are reused
 
-	// deleted has the topics whose deletion was accepted, and which therefore must disappear. The
+	// acceptedDeletions has the topics whose deletion was accepted, and which therefore must disappear. The
 	// value is the czxid of the topic's znode, because a later topic of the same name may stay.
-	deleted map[string]int64
+	acceptedDeletions map[string]int64
 }
 
 // Versions of the data in a topic's znode.
@@ -27,13 +27,13 @@ const (
 	topicZnodeWithID    = 3
 )
 
-// withTimeout is the timeout of the requests that create, grow or delete topics.
-var withTimeout = model.Mutation{TimeoutMillis: 5000}
+// topicMutation is the timeout of the requests that create, grow or delete topics.
+var topicMutation = model.Mutation{TimeoutMillis: 5000}
 
 func newOperator(s *Sim) *operator {
-	o := &operator{s: s, deleted: map[string]int64{}}
-	for i := range s.plan.topicNames {
-		o.names = append(o.names, fmt.Sprintf("topic-%d", i))
+	o := &operator{s: s, acceptedDeletions: map[string]int64{}}
+	for i := range s.plan.topicNameCount {
+		o.topicNames = append(o.topicNames, fmt.Sprintf("topic-%d", i))
 	}
 	return o
 }
@@ -65,30 +65,30 @@ func (o *operator) act() {
 }
 
 func (o *operator) create() {
-	topic := pick(o.s.rng, o.names)
+	topic := pick(o.s.rng, o.topicNames)
 	if o.nameInUse(topic) {
 		return
 	}
 	partitions := 1 + o.s.rng.IntN(o.s.plan.maxPartitions)
 
-	if o.s.percent(50) {
-		o.logAction("asks to create %s", topic)
+	if o.s.chance(50) {
+		o.recordAction("asks to create %s", topic)
 		c := o.pickController()
 		replicas := 1 + o.s.rng.IntN(o.s.plan.maxReplicas)
 		newTopic := model.NewTopic{Topic: topic, Partitions: int32(partitions), ReplicationFactor: int16(replicas)}
-		o.send(c, &model.CreateTopics{Mutation: withTimeout, Topics: []model.NewTopic{newTopic}})
+		o.send(c, &model.CreateTopics{Mutation: topicMutation, Topics: []model.NewTopic{newTopic}})
 		return
 	}
 
 	assignment := model.TopicAssignment{Version: topicZnodeWithoutID}
-	if o.s.plan.ibp.TopicIDs() && o.s.percent(80) {
+	if o.s.plan.ibp.TopicIDs() && o.s.chance(80) {
 		assignment.Version = topicZnodeWithID
 		assignment.ID = o.s.randomTopicID()
 	}
 	for i := range int32(partitions) {
 		assignment.Partitions = append(assignment.Partitions, o.randomAssignment(i))
 	}
-	o.logAction("creates %s %v", topic, assignment.Partitions)
+	o.recordAction("creates %s %v", topic, assignment.Partitions)
 	o.s.createZnode(model.TopicPath(topic), model.EncodeTopic(assignment))
 }
 
@@ -103,18 +103,18 @@ func (o *operator) delete() {
 	if !ok {
 		return
 	}
-	if o.s.percent(40) {
-		o.logAction("asks to delete %s", topic)
+	if o.s.chance(40) {
+		o.recordAction("asks to delete %s", topic)
 		o.requestDeletion(topic)
 		return
 	}
-	o.logAction("marks %s for deletion", topic)
+	o.recordAction("marks %s for deletion", topic)
 	o.markForDeletion(topic)
 }
 
 func (o *operator) requestDeletion(topic string) {
 	czxid := o.topicCzxid(topic)
-	request := &model.DeleteTopics{Mutation: withTimeout, Version: 5, Topics: []model.TopicOrID{{Topic: topic}}}
+	request := &model.DeleteTopics{Mutation: topicMutation, Version: 5, Topics: []model.TopicOrID{{Topic: topic}}}
 
 	o.s.sendRequest(o.pickController(), nil, request, func(r model.Response) {
 		response, ok := r.(*model.DeleteTopicsResponse)
@@ -137,7 +137,7 @@ func (o *operator) markForDeletion(topic string) {
 }
 
 func (o *operator) expectDeletion(topic string, czxid int64) {
-	o.deleted[topic] = czxid
+	o.acceptedDeletions[topic] = czxid
 	o.s.stats.Deletions++
 }
 
@@ -153,7 +153,7 @@ func (o *operator) recreate() {
 	if !ok || !o.s.plan.deletion {
 		return
 	}
-	o.logAction("marks %s for deletion, to create it anew", topic)
+	o.recordAction("marks %s for deletion, to create it anew", topic)
 	o.markForDeletion(topic)
 	o.createWhenGone(topic)
 }
@@ -170,7 +170,7 @@ func (o *operator) createWhenGone(topic string) {
 			return
 		}
 
-		o.logAction("creates %s anew", topic)
+		o.recordAction("creates %s anew", topic)
 		assignment := model.TopicAssignment{
 			Version:    topicZnodeWithoutID,
 			Partitions: []model.PartitionAssignment{o.randomAssignment(0)},
@@ -187,16 +187,16 @@ func (o *operator) grow() {
 		return
 	}
 
-	if o.s.percent(50) {
-		o.logAction("asks to grow %s", topic)
+	if o.s.chance(50) {
+		o.recordAction("asks to grow %s", topic)
 		grown := model.GrownTopic{Topic: topic, Count: int32(count + 1)}
-		o.send(o.pickController(), &model.CreatePartitions{Mutation: withTimeout, Topics: []model.GrownTopic{grown}})
+		o.send(o.pickController(), &model.CreatePartitions{Mutation: topicMutation, Topics: []model.GrownTopic{grown}})
 		return
 	}
 
 	last := assignment.Partitions[count-1].Partition
 	assignment.Partitions = append(assignment.Partitions, o.randomAssignment(last+1))
-	o.logAction("grows %s", topic)
+	o.recordAction("grows %s", topic)
 	o.s.apply(server.Set(model.TopicPath(topic), model.EncodeTopic(assignment), server.AnyVersion))
 }
 
@@ -206,7 +206,7 @@ func (o *operator) reassign() {
 		return
 	}
 	target := model.ReassignmentTarget{TopicPartition: tp, Target: o.randomReplicas()}
-	o.logAction("asks to reassign %s to %v", tp, target.Target)
+	o.recordAction("asks to reassign %s to %v", tp, target.Target)
 	o.s.stats.Reassignments++
 	o.send(o.pickController(), &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{target}})
 }
@@ -217,7 +217,7 @@ func (o *operator) cancelReassignment() {
 		return
 	}
 	target := model.ReassignmentTarget{TopicPartition: tp, Cancel: true}
-	o.logAction("asks to cancel the reassignment of %s", tp)
+	o.recordAction("asks to cancel the reassignment of %s", tp)
 	o.send(o.pickController(), &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{target}})
 }
 
@@ -227,7 +227,7 @@ func (o *operator) reassignByZnode() {
 		return
 	}
 	replicas := o.randomReplicas()
-	o.logAction("reassigns %s to %v by znode", tp, replicas)
+	o.recordAction("reassigns %s to %v by znode", tp, replicas)
 	o.s.stats.Reassignments++
 	data := model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: tp, Replicas: replicas}})
 	o.s.createZnode(model.ReassignPartitionsPath, data)
@@ -244,10 +244,10 @@ func (o *operator) electUnclean() {
 // elect requests an election, usually for one partition and otherwise for all.
 func (o *operator) elect(kind model.ElectionType) {
 	request := &model.ElectLeaders{Type: kind}
-	if tp, _, ok := o.pickPartition(); ok && o.s.percent(80) {
+	if tp, _, ok := o.pickPartition(); ok && o.s.chance(80) {
 		request.Partitions = []model.TopicPartition{tp}
 	}
-	o.logAction("asks for %s elections of %v", kind, request.Partitions)
+	o.recordAction("asks for %s elections of %v", kind, request.Partitions)
 	o.send(o.pickController(), request)
 }
 
@@ -259,7 +259,7 @@ func (o *operator) electPreferredByZnode() {
 	if _, _, hasState := o.s.partitionState(tp); !hasState {
 		return // an election for a partition that never had a leader would stop every new controller
 	}
-	o.logAction("asks for a preferred election of %s by znode", tp)
+	o.recordAction("asks for a preferred election of %s by znode", tp)
 	o.s.createZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{tp}))
 }
 
@@ -270,8 +270,8 @@ func (o *operator) configureUnclean() {
 	if !ok {
 		return
 	}
-	allow := o.s.percent(30)
-	o.logAction("sets unclean.leader.election.enable of %s to %t", topic, allow)
+	allow := o.s.chance(30)
+	o.recordAction("sets unclean.leader.election.enable of %s to %t", topic, allow)
 
 	path := model.TopicConfigPath(topic)
 	data := model.EncodeConfig(map[string]string{model.UncleanSetting: fmt.Sprint(allow)})
@@ -292,10 +292,10 @@ func (o *operator) configureUnclean() {
 // sendOtherRequest sends a request that changes no partition.
 func (o *operator) sendOtherRequest() {
 	var request model.Request = &model.ListPartitionReassignments{All: true}
-	if o.s.percent(30) {
+	if o.s.chance(30) {
 		request = &model.UpdateFeatures{Updates: []model.FeatureUpdate{{Feature: "nothing", MaxLevel: 1, Type: model.Upgrade}}}
 	}
-	o.logAction("asks %s", request.RequestName())
+	o.recordAction("asks %s", request.RequestName())
 	o.send(o.pickController(), request)
 }
 
@@ -316,11 +316,11 @@ func (o *operator) halfDelete() bool {
 		return false
 	}
 
-	o.logAction("deletes %s", path)
+	o.recordAction("deletes %s", path)
 	o.s.monitor.damagedTopics[tp.Topic] = true
 	for _, c := range o.s.controllers {
 		if c.running() {
-			c.inv.Fault("znodes are deleted from outside")
+			c.checker.Fault("znodes are deleted from outside")
 		}
 	}
 	o.s.deleteRecursive(path)
@@ -340,13 +340,13 @@ func (o *operator) overwrite() bool {
 		return false
 	}
 
-	o.logAction("writes %s over", path)
+	o.recordAction("writes %s over", path)
 	o.s.apply(server.Set(path, slices.Clone(data), server.AnyVersion))
 	return true
 }
 
-// logAction counts an action and writes it to the trace.
-func (o *operator) logAction(format string, args ...any) {
+// recordAction counts an action and writes it to the trace.
+func (o *operator) recordAction(format string, args ...any) {
 	o.s.markActivity()
 	o.s.stats.Actions++
 	o.s.tracef("operator: "+format, args...)

@@ -66,23 +66,23 @@ func (f Fault) percentOfSeeds() int {
 }
 
 // A plan holds the parameters that are derived from the seed before the simulation starts, such as
-// the cluster's size and the enabled faults. Times are in µs, except for balancerMillis.
+// the cluster's size and the enabled faults. Times are in µs, except for balancerInterval.
 type plan struct {
 	// The size of the cluster.
-	controllers   int
-	brokers       int
-	logDirs       int // per broker
-	topicNames    int // how many different names the operators use
-	maxPartitions int // of a new topic
-	maxReplicas   int
+	controllers    int
+	brokers        int
+	logDirs        int // per broker
+	topicNameCount int // how many different names the operators use
+	maxPartitions  int // of a new topic
+	maxReplicas    int
 
 	// Kafka's settings.
-	ibp            model.InterBrokerProtocol
-	deletion       bool  // delete.topic.enable
-	unclean        bool  // unclean.leader.election.enable
-	balancer       bool  // auto.leader.rebalance.enable
-	balancerMillis int64 // between two checks of the leader imbalance
-	sessionTimeout int64
+	ibp              model.InterBrokerProtocol
+	deletion         bool  // delete.topic.enable
+	unclean          bool  // unclean.leader.election.enable
+	balancer         bool  // auto.leader.rebalance.enable
+	balancerInterval int64 // between two checks of the leader imbalance
+	sessionTimeout   int64
 
 	// Which of Kafka's own bugs are fixed. See engine.Fixes.
 	clearBatches   bool
@@ -111,25 +111,25 @@ func randomPlan(r *rand.Rand) plan {
 	oneIn := func(n int) bool { return r.IntN(n) == 0 }
 
 	p := plan{
-		controllers:    2,
-		brokers:        1 + r.IntN(6),
-		topicNames:     1 + r.IntN(5),
-		maxPartitions:  1 + r.IntN(4),
-		logDirs:        1 + r.IntN(3),
-		ibp:            pick(r, protocols),
-		deletion:       !oneIn(12),
-		balancer:       oneIn(3),
-		unclean:        oneIn(4),
-		balancerMillis: oneOf(5_000, 20_000, 60_000),
-		clearBatches:   !oneIn(8),
-		fixGhostStates: oneIn(4),
-		fixHalfDeleted: oneIn(4),
-		faultInterval:  oneOf(second/2, 2*second, 8*second),
-		actionInterval: oneOf(second/2, 2*second, 5*second),
-		faultDuration:  oneOf(30, 60, 120) * second,
-		latency:        oneOf(200, 1_000, 10_000, 40_000),
-		sessionTimeout: oneOf(4, 6, 18) * second,
-		maxCatchUp:     oneOf(0, 1, 8) * second,
+		controllers:      2,
+		brokers:          1 + r.IntN(6),
+		topicNameCount:   1 + r.IntN(5),
+		maxPartitions:    1 + r.IntN(4),
+		logDirs:          1 + r.IntN(3),
+		ibp:              pick(r, protocols),
+		deletion:         !oneIn(12),
+		balancer:         oneIn(3),
+		unclean:          oneIn(4),
+		balancerInterval: oneOf(5_000, 20_000, 60_000),
+		clearBatches:     !oneIn(8),
+		fixGhostStates:   oneIn(4),
+		fixHalfDeleted:   oneIn(4),
+		faultInterval:    oneOf(second/2, 2*second, 8*second),
+		actionInterval:   oneOf(second/2, 2*second, 5*second),
+		faultDuration:    oneOf(30, 60, 120) * second,
+		latency:          oneOf(200, 1_000, 10_000, 40_000),
+		sessionTimeout:   oneOf(4, 6, 18) * second,
+		maxCatchUp:       oneOf(0, 1, 8) * second,
 	}
 	p.maxReplicas = 1 + r.IntN(min(4, p.brokers))
 	if oneIn(4) {
@@ -163,6 +163,6 @@ func (p *plan) String() string {
 	}
 
 	return fmt.Sprintf("%d controllers, %d brokers of %d log dirs, %d topics of up to %d partitions x %d, inter-broker protocol %s,%s%s latency %d µs, session %d s, %d s of faults: %s",
-		p.controllers, p.brokers, p.logDirs, p.topicNames, p.maxPartitions, p.maxReplicas, p.ibp,
+		p.controllers, p.brokers, p.logDirs, p.topicNameCount, p.maxPartitions, p.maxReplicas, p.ibp,
 		settings, fixes, p.latency, p.sessionTimeout/second, p.faultDuration/second, strings.Join(faults, ", "))
 }

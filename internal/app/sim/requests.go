@@ -30,7 +30,7 @@ func (n *node) askController(request model.Request, onResponse func(model.Respon
 
 	c := n.s.controller(id)
 	if c == nil || n.cutFromController[id] {
-		n.later(lookupBackoff, func() { onResponse(nil) })
+		n.afterIfAlive(lookupBackoff, func() { onResponse(nil) })
 		return
 	}
 
@@ -46,7 +46,7 @@ func (n *node) askController(request model.Request, onResponse func(model.Respon
 func (s *Sim) sendRequest(to *controller, from *node, request model.Request, onResponse func(model.Response)) {
 	s.lastRequestID++
 	id := s.lastRequestID
-	s.pending = append(s.pending, &pendingRequest{id: id, to: to, from: from, onResponse: onResponse})
+	s.pendingRequests = append(s.pendingRequests, &pendingRequest{id: id, to: to, from: from, onResponse: onResponse})
 	s.markActivity()
 
 	sender := "client"
@@ -70,7 +70,7 @@ func (s *Sim) sendReply(c *controller, reply *model.Reply) {
 	s.traceReply(c, reply)
 
 	response := reply.Response
-	for _, request := range s.pending {
+	for _, request := range s.pendingRequests {
 		if request.id != reply.RequestID || request.from == nil {
 			continue
 		}
@@ -83,7 +83,7 @@ func (s *Sim) sendReply(c *controller, reply *model.Reply) {
 
 // failRequestsTo ends all requests to a controller whose process has died.
 func (s *Sim) failRequestsTo(c *controller) {
-	for _, request := range s.pending {
+	for _, request := range s.pendingRequests {
 		if request.to == c {
 			s.after(s.latency(), func() { s.completeRequest(request.id, nil) })
 		}
@@ -92,12 +92,12 @@ func (s *Sim) failRequestsTo(c *controller) {
 
 // completeRequest passes a response to the sender, unless the request has already ended.
 func (s *Sim) completeRequest(id uint64, response model.Response) {
-	i := slices.IndexFunc(s.pending, func(request *pendingRequest) bool { return request.id == id })
+	i := slices.IndexFunc(s.pendingRequests, func(request *pendingRequest) bool { return request.id == id })
 	if i < 0 {
 		return
 	}
-	request := s.pending[i]
-	s.pending = slices.Delete(s.pending, i, i+1)
+	request := s.pendingRequests[i]
+	s.pendingRequests = slices.Delete(s.pendingRequests, i, i+1)
 	request.onResponse(response)
 }
 

@@ -85,13 +85,13 @@ type Sim struct {
 	agenda agenda
 
 	// The cluster.
-	store         *server.Store // ZooKeeper
-	controllers   []*controller
-	nodes         []*node // the brokers, ordered by id
-	replication   broker.Replication
-	operator      *operator
-	pending       []*pendingRequest // requests that wait for a controller's response
-	lastRequestID uint64
+	store           *server.Store // ZooKeeper
+	controllers     []*controller
+	nodes           []*node // the brokers, ordered by id
+	replication     broker.Replication
+	operator        *operator
+	pendingRequests []*pendingRequest // requests that wait for a controller's response
+	lastRequestID   uint64
 
 	// The progress of the run.
 	phase          phase
@@ -108,7 +108,7 @@ type Sim struct {
 
 	// States from which Kafka's own controller doesn't recover, called dead ends.
 	deadEndByTopic   map[string]string // those that the latest check of the partitions found
-	sawDroppedLeader bool              // a partition was found in the dead end leaderDropped
+	sawDroppedLeader bool              // a partition was found in the dead end reassignmentDroppedLeader
 	repairScheduled  bool              // see scheduleRepair
 
 	held *Held // set if a debugger is to drive one of the controllers
@@ -287,8 +287,8 @@ func (s *Sim) upTo(n int64) int64 { return s.rng.Int64N(n + 1) }
 // around returns a random delay whose average is mean.
 func (s *Sim) around(mean int64) int64 { return 1 + s.rng.Int64N(2*mean) }
 
-// percent returns true in n of 100 cases.
-func (s *Sim) percent(n int) bool { return s.rng.IntN(100) < n }
+// chance returns true in n of 100 cases.
+func (s *Sim) chance(n int) bool { return s.rng.IntN(100) < n }
 
 // latency returns a random travel time for a message. One message in 50 is ten times slower.
 func (s *Sim) latency() int64 {

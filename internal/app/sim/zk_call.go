@@ -168,9 +168,9 @@ func (c *zkCall) recordLostResponse(op *model.Op) {
 	znode := model.ParsePath(op.Path)
 	switch {
 	case op.Kind == model.OpCreate:
-		owner.recordDeadEnd(creationLost, znode.Topic)
+		owner.recordLastingFault(createResponseLost, znode.Topic)
 	case op.Kind == model.OpSet && znode.Kind == model.PartitionStateZnode:
-		owner.deadEnds[znode.Topic] = changeLost
+		owner.deadEnds[znode.Topic] = isrResponseLost
 	}
 }
 
