@@ -1,5 +1,7 @@
 package sim
 
+import "time"
+
 // An agenda is a queue of scheduled actions, ordered by virtual time. Actions scheduled for the
 // same time run in the order they were added.
 type agenda struct {
@@ -8,12 +10,12 @@ type agenda struct {
 }
 
 type scheduledAction struct {
-	at  int64
+	at  time.Duration
 	seq uint64 // orders actions that have the same time
 	do  func()
 }
 
-func (a *agenda) add(at int64, do func()) {
+func (a *agenda) add(at time.Duration, do func()) {
 	a.lastSeq++
 	a.heap = append(a.heap, scheduledAction{at: at, seq: a.lastSeq, do: do})
 	a.siftUp(len(a.heap) - 1)

@@ -3,14 +3,15 @@ package sim
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"kstate/internal/kafka/wire"
 	"kstate/model"
 )
 
 const (
-	retryBackoff   = 100 * millisecond // after a failed attempt
-	requestTimeout = 30 * second       // how long a controller waits for a broker's response
+	retryBackoff   = 100 * time.Millisecond // after a failed attempt
+	requestTimeout = 30 * time.Second       // how long a controller waits for a broker's response
 
 	sizePrefixLen = 4 // the bytes at the start of a frame that hold its size
 )
@@ -65,7 +66,7 @@ func (ch *channel) transmit() {
 }
 
 // retryAfter makes another attempt after a delay, or once the controller resumes if it is paused.
-func (ch *channel) retryAfter(delay int64) {
+func (ch *channel) retryAfter(delay time.Duration) {
 	ch.c.s.after(delay, func() { ch.c.deliver(ch.transmit) })
 }
 

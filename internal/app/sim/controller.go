@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"kstate/engine"
 	"kstate/internal/debug/debugger"
@@ -54,9 +55,9 @@ type process struct {
 
 	// Injected faults.
 	paused       bool
-	backlog      []func() // what has arrived during the pause
-	backlogUntil int64    // after a pause, when the last of the backlog is delivered
-	armedFaults  []Fault  // faults that wait for one of the next writes
+	backlog      []func()      // what has arrived during the pause
+	backlogUntil time.Duration // after a pause, when the last of the backlog is delivered
+	armedFaults  []Fault       // faults that wait for one of the next writes
 
 	processChecks
 }
@@ -94,7 +95,7 @@ func (c *controller) config() engine.Config {
 	cfg.IBP = p.ibp
 	cfg.DeleteTopicEnable = p.deletion
 	cfg.AutoRebalance = p.balancer
-	cfg.ImbalanceCheckInterval = p.balancerInterval
+	cfg.ImbalanceCheckInterval = p.balancerInterval.Milliseconds()
 	cfg.NumPartitions = int32(p.maxPartitions)
 	cfg.ReplicationFactor = int16(p.maxReplicas)
 	cfg.Fix = engine.Fixes{ClearBatches: p.clearBatches, GhostStates: p.fixGhostStates, HalfDeletedTopics: p.fixHalfDeleted}
@@ -143,12 +144,12 @@ func (c *controller) crash() {
 }
 
 // pause stops the process for the given duration, like SIGSTOP, unless a debugger drives it.
-func (c *controller) pause(duration int64) {
+func (c *controller) pause(duration time.Duration) {
 	if !c.running() || c.paused || c.heldBy != nil {
 		return
 	}
 	c.paused = true
-	c.s.tracef("%s is stopped for %d ms", c, duration/millisecond)
+	c.s.tracef("%s is stopped for %d ms", c, duration.Milliseconds())
 
 	incarnation := c.incarnation
 	zk := c.zk
@@ -175,7 +176,7 @@ func (c *controller) resume() {
 
 	c.backlogUntil = c.s.now
 	for _, delivery := range c.backlog {
-		c.backlogUntil += c.s.upTo(2 * millisecond)
+		c.backlogUntil += c.s.upTo(2 * time.Millisecond)
 		c.s.at(c.backlogUntil, delivery)
 	}
 	c.backlog = nil
@@ -380,7 +381,7 @@ func (c *controller) setAlarm(alarm *model.Alarm) {
 
 	version := c.alarmVersions[name]
 	incarnation := c.incarnation
-	c.s.after(alarm.AfterMillis*millisecond, func() {
+	c.s.after(time.Duration(alarm.AfterMillis)*time.Millisecond, func() {
 		if c.stillRuns(incarnation) && c.alarmVersions[name] == version {
 			c.deliver(func() { c.input(&model.AlarmRang{Name: name}) })
 		}

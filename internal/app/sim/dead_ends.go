@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"time"
+
 	"kstate/engine"
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -225,7 +227,7 @@ func (s *Sim) scheduleRepair(topic string) {
 		return
 	}
 	s.repairScheduled = true
-	s.after(2*second, func() {
+	s.after(2*time.Second, func() {
 		s.repairScheduled = false
 		s.repairTopic(topic)
 	})

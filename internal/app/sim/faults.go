@@ -2,6 +2,7 @@ package sim
 
 import (
 	"slices"
+	"time"
 
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -59,7 +60,7 @@ func (s *Sim) injectIntoController(fault Fault, c *controller) bool {
 		c.pause(s.upTo(2 * timeout))
 	case ControllerCrash:
 		c.crash()
-		s.after(s.upTo(10*second), c.start)
+		s.after(s.upTo(10*time.Second), c.start)
 	default:
 		return false
 	}
@@ -90,9 +91,9 @@ func (c *controller) triggerArmedFault(call *zkCall, request *zkRequest) bool {
 		c.zk.expire()
 	case MidCallCrash:
 		c.crash()
-		c.s.after(c.s.upTo(10*second), c.start)
+		c.s.after(c.s.upTo(10*time.Second), c.start)
 	case LostBefore, LostAfter:
-		c.zk.interrupt(c.s.upTo(second))
+		c.zk.interrupt(c.s.upTo(time.Second))
 	}
 	return true
 }
@@ -118,7 +119,7 @@ func (s *Sim) injectIntoBroker(fault Fault, n *node, c *controller) bool {
 			return false
 		}
 		n.die(s.upTo(s.plan.sessionTimeout))
-		s.after(s.upTo(30*second), n.start)
+		s.after(s.upTo(30*time.Second), n.start)
 
 	case BrokerBounce:
 		if !n.running() {
@@ -131,24 +132,24 @@ func (s *Sim) injectIntoBroker(fault Fault, n *node, c *controller) bool {
 		if !n.serving() || n.shuttingDown {
 			return false
 		}
-		n.shutDown(func() { s.after(s.upTo(10*second), n.start) })
+		n.shutDown(func() { s.after(s.upTo(10*time.Second), n.start) })
 
 	case LogDirFailure:
 		if !n.failDir() {
 			return false
 		}
-		s.after(s.upTo(60*second), func() { s.repairAndRestart(n) })
+		s.after(s.upTo(60*time.Second), func() { s.repairAndRestart(n) })
 
 	case SilentBroker:
-		n.silentUntil = s.now + s.upTo(40*second)
+		n.silentUntil = s.now + s.upTo(40*time.Second)
 
 	case SlowBroker:
-		n.maxExtraDelay = s.upTo(2 * second)
-		s.after(s.upTo(20*second), func() { n.maxExtraDelay = 0 })
+		n.maxExtraDelay = s.upTo(2 * time.Second)
+		s.after(s.upTo(20*time.Second), func() { n.maxExtraDelay = 0 })
 
 	case BrokerReset:
 		n.resetPercent = 5 + s.rng.IntN(40)
-		s.after(s.upTo(20*second), func() { n.resetPercent = 0 })
+		s.after(s.upTo(20*time.Second), func() { n.resetPercent = 0 })
 		return false // rollReset counts each reset
 
 	case BrokerZooKeeperCut:
@@ -165,7 +166,7 @@ func (s *Sim) injectIntoBroker(fault Fault, n *node, c *controller) bool {
 
 	case BrokerControlCut:
 		n.cutFromController[c.id] = true
-		s.after(s.upTo(30*second), func() { delete(n.cutFromController, c.id) })
+		s.after(s.upTo(30*time.Second), func() { delete(n.cutFromController, c.id) })
 
 	default:
 		return false
@@ -180,7 +181,7 @@ func (s *Sim) repairAndRestart(n *node) {
 	}
 	if repaired := n.repairDirs(); repaired {
 		n.stop()
-		s.after(s.upTo(second), n.start)
+		s.after(s.upTo(time.Second), n.start)
 	}
 }
 
@@ -207,7 +208,7 @@ func (s *Sim) heal() {
 	for _, c := range s.controllers {
 		c.armedFaults = nil
 		c.resume()
-		s.after(s.upTo(second), c.start)
+		s.after(s.upTo(time.Second), c.start)
 	}
 
 	for _, n := range s.nodes {
@@ -219,14 +220,14 @@ func (s *Sim) heal() {
 		if repaired := n.repairDirs(); repaired {
 			n.stop()
 		}
-		s.after(s.upTo(10*second), n.start)
+		s.after(s.upTo(10*time.Second), n.start)
 	}
 
 	if s.hasZnode(model.ReassignPartitionsPath) {
 		// If this znode was overwritten, the controller ignores it until its next term.
-		s.after(60*second, func() { s.deleteRecursive(model.ReassignPartitionsPath) })
+		s.after(60*time.Second, func() { s.deleteRecursive(model.ReassignPartitionsPath) })
 	}
 }
 
 // keepTimeRunning makes sure that virtual time goes on even if nothing else happens.
-func (s *Sim) keepTimeRunning() { s.after(5*second, s.keepTimeRunning) }
+func (s *Sim) keepTimeRunning() { s.after(5*time.Second, s.keepTimeRunning) }

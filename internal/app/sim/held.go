@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"kstate/engine"
 	"kstate/internal/debug/debugger"
@@ -143,7 +144,7 @@ func (h *Held) advance() bool {
 }
 
 // idleLimit is the most virtual time that one call of Pass lets go by.
-const idleLimit = 3600 * second
+const idleLimit = time.Hour
 
 // Pass advances virtual time until the idle controller receives an input. It reports whether one
 // arrived before the time limit.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 )
 
 // This file decides how a simulation ends. Once the faults have stopped, the cluster must come to
@@ -12,9 +13,9 @@ import (
 // operator would do it, and the cluster must come to rest and pass the checks again.
 
 const (
-	minQuietTime = 75 * second      // how long nothing must happen before the cluster counts as at rest
-	deadEndWait  = 300 * second     // how long to wait for a cluster that a dead end keeps busy
-	restLimit    = 60 * 60 * second // how long any cluster may take to come to rest
+	minQuietTime = 75 * time.Second // how long nothing must happen before the cluster counts as at rest
+	deadEndWait  = 5 * time.Minute  // how long to wait for a cluster that a dead end keeps busy
+	restLimit    = time.Hour        // how long any cluster may take to come to rest
 )
 
 // checkRecovery is called after each action. It runs the final checks if the cluster has come to
@@ -40,11 +41,11 @@ func (s *Sim) checkRecovery() (finished bool) {
 
 // quietTime returns how long nothing must happen before the cluster counts as at rest. It leaves
 // the leader balancer time for two runs.
-func (s *Sim) quietTime() int64 {
+func (s *Sim) quietTime() time.Duration {
 	if !s.plan.balancer {
 		return minQuietTime
 	}
-	return max(minQuietTime, 2*s.plan.balancerInterval*millisecond+10*second)
+	return max(minQuietTime, 2*s.plan.balancerInterval+10*time.Second)
 }
 
 // unfinishedWork describes something that is still going on, or returns "" if nothing is.
@@ -88,7 +89,7 @@ func (s *Sim) handleBusyCluster() (finished bool) {
 		return false
 	}
 	if s.now-s.recoveryStart > restLimit {
-		s.fail("does not come to rest within %d s after healing: %s", restLimit/second, s.unfinishedWork())
+		s.fail("does not come to rest within %d s after healing: %s", int(restLimit.Seconds()), s.unfinishedWork())
 	}
 	return false
 }
@@ -122,13 +123,13 @@ func (s *Sim) restartAll() {
 	s.markActivity()
 
 	for i, c := range s.controllers {
-		crashAfter := int64(i) * second
+		crashAfter := time.Duration(i) * time.Second
 		s.after(crashAfter, c.crash)
-		s.after(crashAfter+s.plan.sessionTimeout+second, c.start)
+		s.after(crashAfter+s.plan.sessionTimeout+time.Second, c.start)
 	}
 	for i, n := range s.nodes {
-		stopAfter := 60*second + int64(i)*20*second
+		stopAfter := 60*time.Second + time.Duration(i)*20*time.Second
 		s.after(stopAfter, n.stop)
-		s.after(stopAfter+2*second, n.start)
+		s.after(stopAfter+2*time.Second, n.start)
 	}
 }

@@ -13,12 +13,12 @@ import (
 const (
 	fileDeleteDelay = time.Minute // file.delete.delay.ms
 
-	lookupBackoff     = 100 * millisecond // between two attempts to reach the controller or ZooKeeper
-	registerBackoff   = second            // between two attempts to register
-	controllerTimeout = 30 * second       // how long to wait for the controller's response
+	lookupBackoff     = 100 * time.Millisecond // between two attempts to reach the controller or ZooKeeper
+	registerBackoff   = time.Second            // between two attempts to register
+	controllerTimeout = 30 * time.Second       // how long to wait for the controller's response
 
 	shutdownAttempts = 3
-	shutdownBackoff  = 5 * second
+	shutdownBackoff  = 5 * time.Second
 
 	noJMXPort          = -1
 	unknownBrokerEpoch = -1
@@ -50,9 +50,9 @@ type node struct {
 	// Injected faults.
 	cutFromController map[int32]bool // the controllers that it can't reach, nor they it
 	cutFromZooKeeper  bool
-	silentUntil       int64 // it sends no responses until then
-	maxExtraDelay     int64 // added at random to the handling of each request
-	resetPercent      int   // the chance that the connection breaks under a message
+	silentUntil       time.Duration // it sends no responses until then
+	maxExtraDelay     time.Duration // added at random to the handling of each request
+	resetPercent      int           // the chance that the connection breaks under a message
 }
 
 // A broker goes through these states in order, and may stop at any time. It keeps serving if its
@@ -89,7 +89,7 @@ func (n *node) serving() bool { return n.state == nodeServing }
 func (n *node) canUseZooKeeper() bool { return !n.cutFromZooKeeper && !n.sessionExpired }
 
 // afterIfAlive calls do after a delay, unless the process has ended by then.
-func (n *node) afterIfAlive(delay int64, do func()) {
+func (n *node) afterIfAlive(delay time.Duration, do func()) {
 	incarnation := n.incarnation
 	n.s.after(delay, func() {
 		if n.incarnation == incarnation && n.running() {
@@ -155,7 +155,7 @@ func (n *node) register() {
 }
 
 // die ends the process. Its ZooKeeper session ends after expiryDelay.
-func (n *node) die(expiryDelay int64) {
+func (n *node) die(expiryDelay time.Duration) {
 	if !n.running() {
 		return
 	}
@@ -276,7 +276,9 @@ func (n *node) notifyController(pathPrefix string, data []byte) {
 }
 
 // handlingTime returns a random time that the broker needs for a request.
-func (n *node) handlingTime() int64 { return n.s.upTo(millisecond) + n.s.upTo(n.maxExtraDelay) }
+func (n *node) handlingTime() time.Duration {
+	return n.s.upTo(time.Millisecond) + n.s.upTo(n.maxExtraDelay)
+}
 
 // rollReset decides at random whether a connection to the broker breaks now. If so, it counts the
 // fault and returns true.

@@ -14,15 +14,15 @@ import (
 // inter-broker protocol, it writes the state znode itself and announces the change later.
 
 const (
-	maxFollowerLag = 30 * time.Second  // replica.lag.time.max.ms
-	fetchInterval  = 500 * millisecond // between two fetches of a follower that has caught up
-	resendBackoff  = 50 * millisecond  // after an AlterPartition request has failed
+	maxFollowerLag = 30 * time.Second       // replica.lag.time.max.ms
+	fetchInterval  = 500 * time.Millisecond // between two fetches of a follower that has caught up
+	resendBackoff  = 50 * time.Millisecond  // after an AlterPartition request has failed
 
 	// Changes that were written to ZooKeeper are announced once there has been no new one for
 	// isrLinger, or no announcement for isrMaxDelay.
 	isrLinger        = 5 * time.Second
 	isrMaxDelay      = 60 * time.Second
-	isrCheckInterval = 2_500 * millisecond
+	isrCheckInterval = 2_500 * time.Millisecond
 )
 
 // updateReplication lets the brokers react to the action that has just run: replicas catch up or
@@ -69,7 +69,7 @@ func (n *node) reviewTouchedPartitions() bool {
 			if !leader.serving() {
 				continue
 			}
-			schedule := func(delay time.Duration, do func()) { leader.afterIfAlive(delay.Microseconds(), do) }
+			schedule := func(delay time.Duration, do func()) { leader.afterIfAlive(delay.Truncate(resolution), do) }
 			n.s.replication.Review(leader.replicas, leader.lags, maxFollowerLag, tp, schedule)
 		}
 	}
@@ -83,9 +83,7 @@ func (s *Sim) fetches(follower int32, tp model.TopicPartition, leader, epoch int
 }
 
 // catchUp returns a random time that a follower needs to catch up.
-func (s *Sim) catchUp(int32) time.Duration {
-	return time.Duration(s.upTo(s.plan.maxCatchUp)) * time.Microsecond
-}
+func (s *Sim) catchUp(int32) time.Duration { return s.upTo(s.plan.maxCatchUp) }
 
 // sendAlterPartition sends all proposed ISR changes to the controller in one request. It repeats
 // that until no proposal is left.
@@ -130,7 +128,7 @@ func (n *node) alterPartitionRequest(proposals []*broker.Proposal) *model.AlterP
 
 // applyAlterPartition applies the controller's response to the proposals. It returns how long to
 // wait before the next request.
-func (n *node) applyAlterPartition(proposals []*broker.Proposal, response *model.AlterPartitionResponse) (backoff int64) {
+func (n *node) applyAlterPartition(proposals []*broker.Proposal, response *model.AlterPartitionResponse) (backoff time.Duration) {
 	if response.Error != model.ErrNone {
 		return resendBackoff
 	}

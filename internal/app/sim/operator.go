@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -161,7 +162,7 @@ func (o *operator) recreate() {
 // createWhenGone polls until a topic's name is free, and then creates it with one partition. It
 // gives up when the faults stop.
 func (o *operator) createWhenGone(topic string) {
-	o.s.after(200*millisecond, func() {
+	o.s.after(200*time.Millisecond, func() {
 		if o.s.phase != injectingFaults {
 			return
 		}

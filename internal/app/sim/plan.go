@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"strings"
+	"time"
 
 	"kstate/model"
 )
@@ -66,7 +67,7 @@ func (f Fault) percentOfSeeds() int {
 }
 
 // A plan holds the parameters that are derived from the seed before the simulation starts, such as
-// the cluster's size and the enabled faults. Times are in µs, except for balancerInterval.
+// the cluster's size and the enabled faults.
 type plan struct {
 	// The size of the cluster.
 	controllers    int
@@ -78,11 +79,11 @@ type plan struct {
 
 	// Kafka's settings.
 	ibp              model.InterBrokerProtocol
-	deletion         bool  // delete.topic.enable
-	unclean          bool  // unclean.leader.election.enable
-	balancer         bool  // auto.leader.rebalance.enable
-	balancerInterval int64 // between two checks of the leader imbalance
-	sessionTimeout   int64
+	deletion         bool          // delete.topic.enable
+	unclean          bool          // unclean.leader.election.enable
+	balancer         bool          // auto.leader.rebalance.enable
+	balancerInterval time.Duration // between two checks of the leader imbalance
+	sessionTimeout   time.Duration
 
 	// Which of Kafka's own bugs are fixed. See engine.Fixes.
 	clearBatches   bool
@@ -90,12 +91,12 @@ type plan struct {
 	fixHalfDeleted bool
 
 	// What happens to the cluster, and how fast.
-	faults         []Fault // the faults that can occur
-	faultDuration  int64   // from the start until all faults end
-	faultInterval  int64   // between two faults, on average
-	actionInterval int64   // between two actions of operators, on average
-	latency        int64   // of a typical message, one way
-	maxCatchUp     int64   // the longest that a follower needs to catch up
+	faults         []Fault       // the faults that can occur
+	faultDuration  time.Duration // from the start until all faults end
+	faultInterval  time.Duration // between two faults, on average
+	actionInterval time.Duration // between two actions of operators, on average
+	latency        time.Duration // of a typical message, one way
+	maxCatchUp     time.Duration // the longest that a follower needs to catch up
 }
 
 // protocols are the inter-broker protocols to choose from. The newest is listed twice to make it
@@ -107,7 +108,8 @@ var protocols = []model.InterBrokerProtocol{
 
 // randomPlan draws a plan from r. Reordering the draws would change the plan of every seed.
 func randomPlan(r *rand.Rand) plan {
-	oneOf := func(values ...int64) int64 { return pick(r, values) }
+	const ms, s = time.Millisecond, time.Second
+	oneOf := func(values ...time.Duration) time.Duration { return pick(r, values) }
 	oneIn := func(n int) bool { return r.IntN(n) == 0 }
 
 	p := plan{
@@ -120,16 +122,16 @@ func randomPlan(r *rand.Rand) plan {
 		deletion:         !oneIn(12),
 		balancer:         oneIn(3),
 		unclean:          oneIn(4),
-		balancerInterval: oneOf(5_000, 20_000, 60_000),
+		balancerInterval: oneOf(5*s, 20*s, 60*s),
 		clearBatches:     !oneIn(8),
 		fixGhostStates:   oneIn(4),
 		fixHalfDeleted:   oneIn(4),
-		faultInterval:    oneOf(second/2, 2*second, 8*second),
-		actionInterval:   oneOf(second/2, 2*second, 5*second),
-		faultDuration:    oneOf(30, 60, 120) * second,
-		latency:          oneOf(200, 1_000, 10_000, 40_000),
-		sessionTimeout:   oneOf(4, 6, 18) * second,
-		maxCatchUp:       oneOf(0, 1, 8) * second,
+		faultInterval:    oneOf(500*ms, 2*s, 8*s),
+		actionInterval:   oneOf(500*ms, 2*s, 5*s),
+		faultDuration:    oneOf(30*s, 60*s, 120*s),
+		latency:          oneOf(200*time.Microsecond, 1*ms, 10*ms, 40*ms),
+		sessionTimeout:   oneOf(4*s, 6*s, 18*s),
+		maxCatchUp:       oneOf(0, 1*s, 8*s),
 	}
 	p.maxReplicas = 1 + r.IntN(min(4, p.brokers))
 	if oneIn(4) {
@@ -162,7 +164,10 @@ func (p *plan) String() string {
 		faults = append(faults, string(f))
 	}
 
-	return fmt.Sprintf("%d controllers, %d brokers of %d log dirs, %d topics of up to %d partitions x %d, inter-broker protocol %s,%s%s latency %d µs, session %d s, %d s of faults: %s",
-		p.controllers, p.brokers, p.logDirs, p.topicNameCount, p.maxPartitions, p.maxReplicas, p.ibp,
-		settings, fixes, p.latency, p.sessionTimeout/second, p.faultDuration/second, strings.Join(faults, ", "))
+	cluster := fmt.Sprintf("%d controllers, %d brokers of %d log dirs", p.controllers, p.brokers, p.logDirs)
+	topics := fmt.Sprintf("%d topics of up to %d partitions x %d", p.topicNameCount, p.maxPartitions, p.maxReplicas)
+	timing := fmt.Sprintf("latency %d µs, session %.0f s, %.0f s of faults",
+		p.latency.Microseconds(), p.sessionTimeout.Seconds(), p.faultDuration.Seconds())
+	return fmt.Sprintf("%s, %s, inter-broker protocol %s,%s%s %s: %s",
+		cluster, topics, p.ibp, settings, fixes, timing, strings.Join(faults, ", "))
 }

@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"encoding/binary"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -60,16 +59,6 @@ func (f *Failure) String() string {
 		strings.Join(f.What, "\n  "), f.Plan, f.Again, f.Again)
 }
 
-// Virtual times and delays are int64 microseconds throughout this package, unless a name says
-// otherwise.
-const (
-	millisecond = 1_000
-	second      = 1_000 * millisecond
-)
-
-// startDate is the date at which virtual time begins.
-var startDate = time.Date(2024, 10, 25, 0, 0, 0, 0, time.UTC)
-
 const firstControllerID = 1000
 
 // A Sim is the simulation for a single seed.
@@ -81,7 +70,7 @@ type Sim struct {
 	opt    Options
 	plan   plan
 	rng    *rand.Rand
-	now    int64 // virtual time since the start
+	now    time.Duration // virtual time since the start
 	agenda agenda
 
 	// The cluster.
@@ -95,9 +84,9 @@ type Sim struct {
 
 	// The progress of the run.
 	phase          phase
-	recoveryStart  int64 // when the faults stopped, or when everything was restarted
-	lastActivityAt int64 // when anything was last written, sent or requested
-	steps          int   // taken by all controllers together
+	recoveryStart  time.Duration // when the faults stopped, or when everything was restarted
+	lastActivityAt time.Duration // when anything was last written, sent or requested
+	steps          int           // taken by all controllers together
 	stats          Stats
 
 	// The checks and their result.
@@ -167,13 +156,13 @@ func New(opt Options) *Sim {
 // scheduleStart schedules the start of all processes, operators and faults.
 func (s *Sim) scheduleStart() {
 	for _, n := range s.nodes {
-		s.after(s.upTo(2*second), n.start)
+		s.after(s.upTo(2*time.Second), n.start)
 	}
 	for _, c := range s.controllers {
-		s.after(s.upTo(second), c.start)
+		s.after(s.upTo(time.Second), c.start)
 	}
 	s.after(s.around(s.plan.actionInterval), s.operator.act)
-	s.after(3*second+s.around(s.plan.faultInterval), s.injectFault)
+	s.after(3*time.Second+s.around(s.plan.faultInterval), s.injectFault)
 	s.after(s.plan.faultDuration, s.heal)
 }
 
@@ -239,7 +228,7 @@ func (s *Sim) fail(format string, args ...any) {
 		s.failure = &Failure{
 			Seed:       s.opt.Seed,
 			Step:       s.steps,
-			Time:       s.now / millisecond,
+			Time:       s.now.Milliseconds(),
 			Phase:      when,
 			Plan:       s.plan.String(),
 			Controller: c.id,
@@ -266,52 +255,9 @@ func (s *Sim) tracef(format string, args ...any) {
 	if s.opt.Trace == nil {
 		return
 	}
-	fmt.Fprintf(s.opt.Trace, "%10d.%06d ", s.now/second, s.now%second)
+	seconds := int64(s.now / time.Second)
+	microseconds := (s.now % time.Second).Microseconds()
+	fmt.Fprintf(s.opt.Trace, "%10d.%06d ", seconds, microseconds)
 	fmt.Fprintf(s.opt.Trace, format, args...)
 	fmt.Fprintln(s.opt.Trace)
-}
-
-func (s *Sim) clock() time.Time { return startDate.Add(time.Duration(s.now) * time.Microsecond) }
-
-func (s *Sim) unixMillis() int64 { return s.clock().UnixMilli() }
-
-// at schedules an action for virtual time t, or for the present if t has passed.
-func (s *Sim) at(t int64, do func()) { s.agenda.add(max(t, s.now), do) }
-
-// after schedules an action to run after a delay.
-func (s *Sim) after(delay int64, do func()) { s.agenda.add(s.now+max(delay, 0), do) }
-
-// upTo returns a random number from 0 to n.
-func (s *Sim) upTo(n int64) int64 { return s.rng.Int64N(n + 1) }
-
-// around returns a random delay whose average is mean.
-func (s *Sim) around(mean int64) int64 { return 1 + s.rng.Int64N(2*mean) }
-
-// chance returns true in n of 100 cases.
-func (s *Sim) chance(n int) bool { return s.rng.IntN(100) < n }
-
-// latency returns a random travel time for a message. One message in 50 is ten times slower.
-func (s *Sim) latency() int64 {
-	l := s.plan.latency/2 + s.upTo(s.plan.latency)
-	if s.rng.IntN(50) == 0 {
-		l *= 10
-	}
-	return l
-}
-
-// pick returns a random element of a list, which must not be empty.
-func pick[T any](r *rand.Rand, list []T) T { return list[r.IntN(len(list))] }
-
-// randomTopicID returns a version 4 UUID that Kafka doesn't reserve.
-func (s *Sim) randomTopicID() model.Uuid {
-	for {
-		var id model.Uuid
-		binary.BigEndian.PutUint64(id[:8], s.rng.Uint64())
-		binary.BigEndian.PutUint64(id[8:], s.rng.Uint64())
-		id[6] = id[6]&0x0f | 0x40 // version 4
-		id[8] = id[8]&0x3f | 0x80 // the variant of RFC 4122
-		if !id.Reserved() {
-			return id
-		}
-	}
 }

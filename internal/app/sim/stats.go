@@ -94,7 +94,7 @@ func (s *Sim) Stats() Stats {
 	stats.Add(s.stats) // copies the maps
 	stats.Seeds = 1
 	stats.Steps = s.steps
-	stats.VirtualMillis = s.now / millisecond
+	stats.VirtualMillis = s.now.Milliseconds()
 	stats.Transactions = s.monitor.zxid
 	return stats
 }

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"slices"
+	"time"
 
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -29,11 +30,11 @@ type zkCall struct {
 type zkRequest struct {
 	first, end int // its operations are call.Ops[first:end]
 
-	executed   bool  // the server has executed it, and the response has not been lost
-	responseAt int64 // if it was executed, when the response reaches the client
+	executed   bool          // the server has executed it, and the response has not been lost
+	responseAt time.Duration // if it was executed, when the response reaches the client
 }
 
-func (r *zkRequest) answeredBy(now int64) bool { return r.executed && r.responseAt <= now }
+func (r *zkRequest) answeredBy(now time.Duration) bool { return r.executed && r.responseAt <= now }
 
 func newZKCall(z *session, call *model.Call, onDone func(*zkCall, model.Result)) *zkCall {
 	c := &zkCall{
@@ -73,7 +74,7 @@ func (c *zkCall) send() {
 	c.scheduleNextRequest(s.latency())
 }
 
-func (c *zkCall) scheduleNextRequest(delay int64) {
+func (c *zkCall) scheduleNextRequest(delay time.Duration) {
 	z := c.session
 	z.lastServerArrival = max(z.lastServerArrival, z.s.now+delay)
 	z.transmit(z.lastServerArrival, c.serveNextRequest)

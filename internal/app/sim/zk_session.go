@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"time"
+
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -20,8 +22,8 @@ type session struct {
 	connection int // increases each time the connection breaks
 
 	// When the latest message in each direction arrives. No later message may overtake it.
-	lastServerArrival int64
-	lastClientArrival int64
+	lastServerArrival time.Duration
+	lastClientArrival time.Duration
 
 	events []model.Input // watch events that the client has not received yet
 	calls  []*zkCall     // calls that have not finished
@@ -58,7 +60,7 @@ func (z *session) submit(call *model.Call, onDone func(*zkCall, model.Result)) {
 	case sessionConnected:
 		c.send()
 	case sessionExpiryReported:
-		z.s.after(1, func() { z.owner.deliver(c.failExpired) })
+		z.s.after(time.Microsecond, func() { z.owner.deliver(c.failExpired) })
 	}
 }
 
@@ -88,7 +90,7 @@ func (z *session) sendEvent() {
 }
 
 // transmit calls onArrival at the given time, unless the connection has broken by then.
-func (z *session) transmit(arrival int64, onArrival func()) {
+func (z *session) transmit(arrival time.Duration, onArrival func()) {
 	sentOn := z.connection
 	z.s.at(arrival, func() {
 		if z.connection == sentOn {
@@ -98,14 +100,14 @@ func (z *session) transmit(arrival int64, onArrival func()) {
 }
 
 // nextClientArrival reserves and returns the arrival time of a message that the server sends now.
-func (z *session) nextClientArrival() int64 {
+func (z *session) nextClientArrival() time.Duration {
 	z.lastClientArrival = max(z.lastClientArrival, z.s.now+z.s.latency())
 	return z.lastClientArrival
 }
 
 // interrupt breaks the connection for the given duration. If that is longer than the session
 // timeout, the server ends the session.
-func (z *session) interrupt(duration int64) {
+func (z *session) interrupt(duration time.Duration) {
 	if !z.connected() {
 		return
 	}
@@ -176,7 +178,7 @@ func (z *session) expire() {
 }
 
 // abandon is called when the controller's process has died. The server notices after expiryDelay.
-func (z *session) abandon(expiryDelay int64) {
+func (z *session) abandon(expiryDelay time.Duration) {
 	z.disconnect()
 	z.calls = nil
 	z.s.after(expiryDelay, z.expire)
