@@ -116,15 +116,15 @@ func (s *Sim) countDeadEnd(deadEnd string) {
 
 // deadEndOf returns the dead end that explains a problem with a topic or with the wholeCluster, or
 // "" if none does.
-func (s *Sim) deadEndOf(topic string) string {
+func (s *Sim) deadEndOf(topic string, report livenessReport) string {
 	// A restart doesn't repair these.
 	switch {
 	case s.monitor.damagedTopics[topic]:
 		return znodesDeletedOutside
 	case s.monitor.topicsWithOldReplicas[topic]:
 		return replicaOfEarlierTopic
-	case s.deadEndByTopic[topic] != "":
-		return s.deadEndByTopic[topic]
+	case report.deadEndByTopic[topic] != "":
+		return report.deadEndByTopic[topic]
 	}
 
 	// The remaining ones can't explain a problem that has survived a restart.
@@ -253,4 +253,9 @@ func (s *Sim) repairTopic(topic string) {
 	s.tracef("somebody repairs the znode of %s", topic)
 	s.countDeadEnd(noControllerCanStart)
 	s.apply(server.Set(model.TopicPath(topic), model.EncodeTopic(assignment), server.AnyVersion))
+}
+
+// mayHaveMissedDeletion reports whether a broker may have missed a topic's deletion since it started.
+func (m *monitor) mayHaveMissedDeletion(n *node, topic string) bool {
+	return m.missedDeletions[missedDeletion{broker: n.id, incarnation: n.incarnation, topic: topic}]
 }

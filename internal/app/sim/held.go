@@ -17,7 +17,7 @@ import (
 // longer affect that controller. Virtual time stops while the controller is paused at a step. It
 // advances while the controller is idle or making a ZooKeeper call.
 //
-// A Held is safe for concurrent use.
+// A Held serves as the debugger.Environment of that controller, and is safe for concurrent use.
 type Held struct {
 	mu sync.Mutex
 	s  *Sim
@@ -45,7 +45,7 @@ func Hold(opt Options, id int32, steps int) (*Held, error) {
 	h := &Held{s: s, controllerID: id, afterSteps: steps}
 	s.held = h
 	s.Run() // returns early once tryHandOver has set h.c
-	if h.c == nil {
+	if !h.hasTakenOver() {
 		s.Close()
 		return nil, fmt.Errorf("seed %d: controller %d does not come as far as %d steps", opt.Seed, id, steps)
 	}
@@ -53,11 +53,14 @@ func Hold(opt Options, id int32, steps int) (*Held, error) {
 	return h, nil
 }
 
+// hasTakenOver reports whether the debugger drives the controller yet.
+func (h *Held) hasTakenOver() bool { return h.c != nil }
+
 // tryHandOver hands c over to the debugger if it has reached the point that Hold waits for. It
 // reports whether it did.
 func (s *Sim) tryHandOver(c *controller) bool {
 	h := s.held
-	if h == nil || h.c != nil || c.id != h.controllerID || c.steps < h.afterSteps {
+	if h == nil || h.hasTakenOver() || c.id != h.controllerID || c.steps < h.afterSteps {
 		return false
 	}
 	callInFlight := c.awaitingCall || len(c.asideCalls) > 0 || len(c.zk.calls) > 0

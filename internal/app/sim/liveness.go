@@ -30,8 +30,9 @@ func (s *Sim) checkRecovery() (finished bool) {
 	}
 
 	s.tracef("at rest")
-	foundDeadEnd := s.reportProblems(s.findProblems())
-	needsRestart := foundDeadEnd || s.sawDroppedLeader
+	report := s.checkLiveness()
+	foundDeadEnd := s.failUnexplainedProblems(report)
+	needsRestart := foundDeadEnd || report.needsRestart
 	if needsRestart && s.failure == nil && s.phase != restarted {
 		s.restartAll()
 		return false
@@ -94,12 +95,12 @@ func (s *Sim) handleBusyCluster() (finished bool) {
 	return false
 }
 
-// reportProblems fails the seed for each problem that no dead end explains, and counts the dead ends
-// that explain the others. It reports whether there were any such dead ends.
-func (s *Sim) reportProblems(problems []problem) (foundDeadEnd bool) {
+// failUnexplainedProblems fails the seed for each problem that no dead end explains, and counts the
+// dead ends that explain the others. It reports whether there were any such dead ends.
+func (s *Sim) failUnexplainedProblems(report livenessReport) (foundDeadEnd bool) {
 	deadEnds := map[string]bool{}
-	for _, p := range problems {
-		deadEnd := s.deadEndOf(p.topic)
+	for _, p := range report.problems {
+		deadEnd := s.deadEndOf(p.topic, report)
 		if deadEnd == "" {
 			s.fail("%s", p.text)
 			continue

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/engine"
-	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -16,10 +14,18 @@ import (
 // running. It collects violations of the rules that docs/dev/sim.md lists as LIVE1 to LIVE8. Some
 // dead ends, from which Kafka doesn't recover either, are recognized and counted on the spot.
 type livenessCheck struct {
-	s        *Sim
-	active   *controller
-	view     *model.View // the active controller's in-memory state
-	problems []problem
+	s      *Sim
+	active *controller
+	view   *model.View // the active controller's in-memory state
+
+	report livenessReport
+}
+
+// A livenessReport is the result of a livenessCheck.
+type livenessReport struct {
+	problems       []problem
+	deadEndByTopic map[string]string // the dead ends found in partitions, which explain their topic's problems
+	needsRestart   bool              // one of those dead ends lasts only until the next controller
 }
 
 // A problem is a defect that remains after the cluster has come to rest.
@@ -28,15 +34,15 @@ type problem struct {
 	text  string
 }
 
+// wholeCluster is the topic of a problem that concerns no particular one.
 const wholeCluster = ""
 
-// findProblems runs all liveness checks. It also fills s.deadEndByTopic.
-func (s *Sim) findProblems() []problem {
-	clear(s.deadEndByTopic)
-	lc := &livenessCheck{s: s}
+// checkLiveness runs all liveness checks.
+func (s *Sim) checkLiveness() livenessReport {
+	lc := &livenessCheck{s: s, report: livenessReport{deadEndByTopic: map[string]string{}}}
 	lc.active = lc.checkActiveController()
 	if lc.active == nil {
-		return lc.problems
+		return lc.report
 	}
 
 	lc.view = lc.active.eng.View()
@@ -46,11 +52,11 @@ func (s *Sim) findProblems() []problem {
 	lc.checkBrokerMetadata()
 	lc.checkAgainstFailover()
 	lc.checkFreeNames()
-	return lc.problems
+	return lc.report
 }
 
 func (lc *livenessCheck) addf(topic, format string, args ...any) {
-	lc.problems = append(lc.problems, problem{topic: topic, text: fmt.Sprintf(format, args...)})
+	lc.report.problems = append(lc.report.problems, problem{topic: topic, text: fmt.Sprintf(format, args...)})
 }
 
 // checkActiveController checks that exactly one controller is active and that /controller names it.
@@ -107,7 +113,7 @@ func (lc *livenessCheck) checkPartition(tp model.TopicPartition, replicas []int3
 	leaderless := stored.Leader == model.NoLeader && cached != nil && cached.Leader == model.NoLeader
 	if leaderless && state == model.OnlinePartition && lc.s.phase != restarted {
 		lc.recordDeadEnd(reassignmentDroppedLeader, tp.Topic)
-		lc.s.sawDroppedLeader = true
+		lc.report.needsRestart = true
 		return
 	}
 
@@ -129,7 +135,7 @@ func (lc *livenessCheck) checkPartition(tp model.TopicPartition, replicas []int3
 // recordDeadEnd counts a dead end, and lets it explain the topic's other problems.
 func (lc *livenessCheck) recordDeadEnd(deadEnd, topic string) {
 	lc.s.countDeadEnd(deadEnd)
-	lc.s.deadEndByTopic[topic] = deadEnd
+	lc.report.deadEndByTopic[topic] = deadEnd
 }
 
 // checkDeletions checks that no deletion is unfinished, and that deleted topics are gone.
@@ -185,29 +191,15 @@ func (lc *livenessCheck) checkReassignments() {
 
 // checkBrokerMetadata checks that the metadata cache of each broker agrees with the znodes.
 func (lc *livenessCheck) checkBrokerMetadata() {
-	var partitions []model.TopicPartition // the keys of stored, in a deterministic order
-	stored := map[model.TopicPartition]model.LeaderIsrAndControllerEpoch{}
-	for _, topic := range lc.s.topics() {
-		assignment, _ := lc.s.assignment(topic)
-		for _, p := range assignment.Partitions {
-			tp := model.TP(topic, p.Partition)
-			if state, _, ok := lc.s.partitionState(tp); ok && !lc.view.IsQueued(topic) {
-				partitions = append(partitions, tp)
-				stored[tp] = state
-			}
-		}
-	}
-
+	partitions, stored := lc.storedStates()
 	for _, n := range lc.s.nodes {
 		known := map[model.TopicPartition]bool{}
 		for _, cached := range n.replicas.Cached() {
 			tp := cached.TopicPartition
 			known[tp] = true
 			want, exists := stored[tp]
-			key := missedDeletion{broker: n.id, incarnation: n.incarnation, topic: tp.Topic}
-			mayHaveMissed := lc.s.monitor.missedDeletions[key]
 			switch {
-			case !exists && mayHaveMissed:
+			case !exists && lc.s.monitor.mayHaveMissedDeletion(n, tp.Topic):
 				lc.s.countDeadEnd(staleMetadata)
 			case !exists:
 				lc.addf(tp.Topic, "LIVE6: broker %d knows %s, which is not there", n.id, tp)
@@ -224,139 +216,20 @@ func (lc *livenessCheck) checkBrokerMetadata() {
 	}
 }
 
-// checkAgainstFailover checks that the controller's in-memory state is the same as that of a new
-// controller, which has just read all znodes.
-func (lc *livenessCheck) checkAgainstFailover() {
-	fresh, err := lc.viewAfterFailover()
-	if _, ok := engine.NeverLed(err); ok {
-		lc.s.countDeadEnd(noControllerCanStart)
-		return
-	}
-	if err != nil {
-		lc.addf(wholeCluster, "LIVE7: %v", err)
-		return
-	}
-
-	for topic := range lc.view.Topics() {
-		for number, partition := range topic.Partitions() {
-			tp := model.TP(topic.Name, number)
-			freshPartition := fresh.Partition(tp)
-			if freshPartition == nil || freshPartition.Assignment == nil {
-				lc.addf(topic.Name, "LIVE7: a failover does not know %s", tp)
-				continue
-			}
-			if got, want := describePartition(partition), describePartition(freshPartition); got != want {
-				lc.addf(topic.Name, "LIVE7: %s: memory has %s, a failover makes %s", tp, got, want)
+// storedStates reads the state znodes of the topics that aren't queued for deletion. It also returns
+// their partitions as a list, whose order is deterministic.
+func (lc *livenessCheck) storedStates() ([]model.TopicPartition, map[model.TopicPartition]model.LeaderIsrAndControllerEpoch) {
+	var partitions []model.TopicPartition
+	states := map[model.TopicPartition]model.LeaderIsrAndControllerEpoch{}
+	for _, topic := range lc.s.topics() {
+		assignment, _ := lc.s.assignment(topic)
+		for _, p := range assignment.Partitions {
+			tp := model.TP(topic, p.Partition)
+			if state, _, ok := lc.s.partitionState(tp); ok && !lc.view.IsQueued(topic) {
+				partitions = append(partitions, tp)
+				states[tp] = state
 			}
 		}
 	}
-	for topic := range fresh.Topics() {
-		if !lc.view.KnowsTopic(topic.Name) {
-			lc.addf(topic.Name, "LIVE7: memory does not know %s", topic.Name)
-		}
-	}
-}
-
-// viewAfterFailover starts a new controller on a copy of ZooKeeper, and returns its in-memory state
-// once it is idle. Its brokers never respond.
-func (lc *livenessCheck) viewAfterFailover() (*model.View, error) {
-	const unusedID, maxSteps = 2000, 50_000
-
-	store, err := lc.s.copyStore()
-	if err != nil {
-		return nil, err
-	}
-	sandbox := world.New(world.Options{Store: store})
-	cfg := lc.active.config()
-	cfg.ID = unusedID
-	eng := engine.New(cfg)
-	defer eng.Close()
-
-	sandbox.Push(&model.Started{Session: sandbox.Session})
-	idle := false
-	for i := 0; i < maxSteps && !idle; i++ {
-		step, _ := sandbox.TakeStep(eng)
-		idle = step == nil
-	}
-	if !idle || !eng.IsActive() {
-		return nil, fmt.Errorf("a new controller cannot start: %w", eng.TakeoverError())
-	}
-	return eng.View(), nil
-}
-
-// describePartition lists what a failover must reproduce. During a reassignment that includes no
-// leader epoch, because every new controller raises it.
-func describePartition(p *model.Partition) string {
-	text := fmt.Sprint(p.State, *p.Assignment)
-	if l := p.Leadership; l != nil {
-		text += fmt.Sprint(" leader ", l.Leader, " isr ", l.ISR, " ", l.Recovery)
-		if !p.Assignment.IsBeingReassigned() {
-			text += fmt.Sprint(" epoch ", l.LeaderEpoch)
-		}
-	}
-	for _, r := range p.Replicas {
-		if slices.Contains(p.Assignment.Replicas, r.Broker) { // other replicas may have states left over from earlier
-			text += fmt.Sprint(" ", r.Broker, ":", r.State)
-		}
-	}
-	return text
-}
-
-// checkFreeNames checks that every topic which ZooKeeper does not have can be created. It has a fork
-// of the controller validate the request, so that the simulation itself is unaffected.
-func (lc *livenessCheck) checkFreeNames() {
-	request := &model.CreateTopics{ValidateOnly: true}
-	for _, name := range lc.s.operator.topicNames {
-		if !lc.s.hasZnode(model.TopicPath(name)) {
-			request.Topics = append(request.Topics, model.NewTopic{Topic: name, Partitions: 1, ReplicationFactor: 1})
-		}
-	}
-
-	store, err := lc.s.copyStore()
-	if err != nil {
-		lc.addf(wholeCluster, "LIVE8: %v", err)
-		return
-	}
-	fork := lc.active.eng.Fork()
-	defer fork.Close()
-	sandbox := world.New(world.Options{Store: store})
-
-	sandbox.Push(&model.Asked{ID: lc.s.lastRequestID + 1, Request: request})
-	for len(sandbox.Replies) == 0 {
-		if step, _ := sandbox.TakeStep(fork); step == nil {
-			lc.addf(wholeCluster, "LIVE8: a request to create topics gets no response")
-			return
-		}
-	}
-
-	response := sandbox.Replies[0].Response.(*model.CreateTopicsResponse)
-	for _, t := range response.Topics {
-		if t.Error != model.ErrNone {
-			lc.addf(t.Topic, "LIVE8: ZooKeeper does not have %s, but creating it fails with %s", t.Topic, t.Error)
-		}
-	}
-}
-
-// copyStore returns a ZooKeeper with the same znodes, but without /controller.
-func (s *Sim) copyStore() (*server.Store, error) {
-	var znodes []server.Znode
-	s.store.Walk("/", func(path string, data []byte, stat server.Stat) bool {
-		builtIn := path == "/" || strings.HasPrefix(path, "/zookeeper")
-		if !builtIn && path != model.ControllerPath {
-			znodes = append(znodes, server.Znode{
-				Path:    path,
-				Data:    data,
-				Owner:   stat.EphemeralOwner,
-				Version: stat.Version,
-				Czxid:   stat.Czxid,
-			})
-		}
-		return true
-	})
-
-	store := server.NewStore(server.Options{FirstZxid: 1, Now: s.clock, Random: &seededBytes{state: 1}})
-	if err := store.Load(znodes); err != nil {
-		return nil, fmt.Errorf("copying the tree: %w", err)
-	}
-	return store, nil
+	return partitions, states
 }

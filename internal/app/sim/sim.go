@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
-	"strings"
 	"time"
 
 	"kstate/internal/debug/journal"
@@ -25,39 +24,8 @@ type Options struct {
 	Of      int32
 }
 
-// command returns the command line that plays this seed again.
-func (o *Options) command() string {
-	c := fmt.Sprintf("kstate sim --seed %d", o.Seed)
-	if o.Plant != NoPlant {
-		c += " --plant " + string(o.Plant)
-	}
-	if o.Steps != DefaultSteps {
-		c += fmt.Sprintf(" --max-steps %d", o.Steps)
-	}
-	return c
-}
-
 // DefaultSteps is more than any successful seed needs.
 const DefaultSteps = 400_000
-
-// A Failure describes why a seed's simulation failed.
-type Failure struct {
-	Seed       uint64   `json:"seed"`
-	What       []string `json:"what"`            // what was wrong, in the order in which it was found
-	Step       int      `json:"step"`            // how many steps all controllers together had taken
-	Time       int64    `json:"virtual_ms"`      // virtual time since the beginning, in ms
-	Phase      string   `json:"phase"`           // whether faults were still happening
-	Plan       string   `json:"plan"`            // the kind of cluster, and the possible faults
-	Controller int32    `json:"controller"`      // the controller that caused it, otherwise the registered one, otherwise the first
-	Own        int      `json:"controller_step"` // how many steps this controller had taken
-	Again      string   `json:"again"`           // the command that plays this seed again
-}
-
-func (f *Failure) String() string {
-	return fmt.Sprintf("seed %d failed %s, at %.3f s of virtual time, step %d (%d of controller %d):\n  %s\n  %s\n  again:     %s\n  dashboard: %s --dashboard",
-		f.Seed, f.Phase, float64(f.Time)/1000, f.Step, f.Own, f.Controller,
-		strings.Join(f.What, "\n  "), f.Plan, f.Again, f.Again)
-}
 
 const firstControllerID = 1000
 
@@ -81,6 +49,7 @@ type Sim struct {
 	operator        *operator
 	pendingRequests []*pendingRequest // requests that wait for a controller's response
 	lastRequestID   uint64
+	repairScheduled bool // an operator is about to repair a znode; see scheduleRepair
 
 	// The progress of the run.
 	phase          phase
@@ -94,11 +63,6 @@ type Sim struct {
 	checking  *controller // the controller whose step is being checked, if any
 	failure   *Failure
 	onFailure func(what string) // may be nil
-
-	// States from which Kafka's own controller doesn't recover, called dead ends.
-	deadEndByTopic   map[string]string // those that the latest check of the partitions found
-	sawDroppedLeader bool              // a partition was found in the dead end reassignmentDroppedLeader
-	repairScheduled  bool              // see scheduleRepair
 
 	held *Held // set if a debugger is to drive one of the controllers
 }
@@ -121,11 +85,10 @@ func New(opt Options) *Sim {
 
 	const planStream, runStream = 1, 2 // independent random sequences of one seed
 	s := &Sim{
-		opt:            opt,
-		plan:           randomPlan(rand.New(rand.NewPCG(opt.Seed, planStream))),
-		rng:            rand.New(rand.NewPCG(opt.Seed, runStream)),
-		stats:          NewStats(),
-		deadEndByTopic: map[string]string{},
+		opt:   opt,
+		plan:  randomPlan(rand.New(rand.NewPCG(opt.Seed, planStream))),
+		rng:   rand.New(rand.NewPCG(opt.Seed, runStream)),
+		stats: NewStats(),
 	}
 	s.tracef("seed %d: %s", opt.Seed, &s.plan)
 
@@ -200,8 +163,7 @@ func (s *Sim) step() bool {
 		s.fail("no rest after %d steps", s.steps)
 	}
 
-	debuggerTookOver := s.held != nil && s.held.c != nil
-	if s.failure != nil || debuggerTookOver {
+	if s.failure != nil || (s.held != nil && s.held.hasTakenOver()) {
 		return false
 	}
 	finished := s.checkRecovery()
@@ -210,45 +172,6 @@ func (s *Sim) step() bool {
 
 // markActivity records that something has happened, so the cluster is not at rest.
 func (s *Sim) markActivity() { s.lastActivityAt = s.now }
-
-// fail records a failure, which ends the seed after the current action.
-func (s *Sim) fail(format string, args ...any) {
-	what := fmt.Sprintf(format, args...)
-	s.tracef("FAILED: %s", what)
-	if s.onFailure != nil {
-		s.onFailure(what)
-	}
-
-	if s.failure == nil {
-		when := "after healing"
-		if s.phase == injectingFaults {
-			when = "while faults happened"
-		}
-		c := s.culprit()
-		s.failure = &Failure{
-			Seed:       s.opt.Seed,
-			Step:       s.steps,
-			Time:       s.now.Milliseconds(),
-			Phase:      when,
-			Plan:       s.plan.String(),
-			Controller: c.id,
-			Own:        c.steps,
-			Again:      s.opt.command(),
-		}
-	}
-	s.failure.What = append(s.failure.What, what)
-}
-
-// culprit returns the controller that most likely caused the current failure.
-func (s *Sim) culprit() *controller {
-	registered := s.controller(s.cachedControllerID())
-	for _, c := range []*controller{s.monitor.caller, s.checking, registered} {
-		if c != nil {
-			return c
-		}
-	}
-	return s.controllers[0]
-}
 
 // tracef writes a line to the trace, if there is one.
 func (s *Sim) tracef(format string, args ...any) {
