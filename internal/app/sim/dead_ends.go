@@ -1,16 +1,10 @@
 package sim
 
-import (
-	"time"
-
-	"kstate/engine"
-	"kstate/internal/zk/server"
-	"kstate/model"
-)
+import "kstate/model"
 
 // A dead end is a state from which Kafka's own controller doesn't recover by itself. The engine
 // behaves like Kafka, so a problem that a dead end explains is counted, but isn't a failure. These
-// are the names of the known dead ends. docs/dev/sim.md describes each of them.
+// are the known dead ends, with their names in the statistics. docs/dev/sim.md describes each of them.
 const (
 	znodesDeletedOutside        = "znodes of the topic were deleted from outside"
 	controllerZnodeUnwatched    = "the role was given up before anybody watched it"
@@ -32,82 +26,6 @@ const (
 
 // anyTopic is the key in controller.deadEnds for a dead end that may affect every topic.
 const anyTopic = "*"
-
-// deadEndEvidence holds the signs of dead ends that are collected while the simulation runs. Those
-// that end with a controller's process are in processChecks instead.
-type deadEndEvidence struct {
-	damagedTopics         map[string]bool         // topics of which somebody else has deleted znodes
-	topicsWithOldReplicas map[string]bool         // topics of which a broker still has a predecessor with the same name
-	missedDeletions       map[missedDeletion]bool // deletions that a broker may have missed
-	vacatedZxid           int64                   // the last deletion of /controller
-	notifiedZxid          int64                   // the last such deletion that fired a session's watch
-}
-
-// A missedDeletion identifies a deleted topic that may stay in a broker's metadata until the broker restarts.
-type missedDeletion struct {
-	broker      int32
-	incarnation int
-	topic       string
-}
-
-// recordEarlierLeader records that the leader of an earlier topic with the same name has overwritten
-// tp's state. That can happen while leaders write to ZooKeeper themselves, because the versions of a
-// new znode start at 0 again.
-func (m *monitor) recordEarlierLeader(tp model.TopicPartition) {
-	m.topicsWithOldReplicas[tp.Topic] = true
-	m.s.countDeadEnd(isrOfEarlierTopic)
-	for _, c := range m.s.controllers {
-		if c.running() {
-			c.checker.Overwritten(tp)
-		}
-	}
-}
-
-// onLoggedError recognizes the dead ends that follow from reassigning a partition that never had a
-// leader. err may be nil.
-func (m *monitor) onLoggedError(c *controller, err error) {
-	tp, ok := engine.NeverLed(err)
-	if !ok {
-		return
-	}
-	if err == c.eng.TakeoverError() {
-		m.s.scheduleRepair(tp.Topic)
-	} else {
-		c.deadEnds[tp.Topic] = reassignedBeforeFirstLeader
-	}
-}
-
-// recordMissedDeletions is called for a request that a broker may never apply. If the request
-// removes topics from the metadata, the broker may keep them until it restarts.
-func (m *monitor) recordMissedDeletions(n *node, request model.ControlRequest) {
-	update, ok := request.(*model.UpdateMetadataRequest)
-	if !ok || !n.running() {
-		return
-	}
-	for i := range update.Entries {
-		if e := &update.Entries[i]; e.Leadership.Leader == model.LeaderDuringDelete {
-			m.missedDeletions[missedDeletion{broker: n.id, incarnation: n.incarnation, topic: e.Topic}] = true
-		}
-	}
-}
-
-// recordOldReplicas looks in a LeaderAndIsr response for topics of which the broker still has a
-// predecessor with the same name. Either the topic id is different, or the broker's leader epoch is
-// higher than the one in the znode.
-func (m *monitor) recordOldReplicas(n *node, response *model.ControlResponse) {
-	for _, p := range response.Partitions {
-		switch {
-		case p.Error == model.ErrInconsistentTopicID:
-			m.topicsWithOldReplicas[p.Topic] = true
-		case p.Error == model.ErrStaleControllerEpoch && response.Error == model.ErrNone:
-			replica, hosted := n.hostedReplica(p.TopicPartition)
-			stored, _, hasState := m.s.partitionState(p.TopicPartition)
-			if hosted && hasState && replica.LeaderEpoch > stored.LeaderEpoch {
-				m.topicsWithOldReplicas[p.Topic] = true
-			}
-		}
-	}
-}
 
 func (s *Sim) countDeadEnd(deadEnd string) {
 	s.tracef("left out: %s", deadEnd)
@@ -217,45 +135,4 @@ func deletionMeetsReassignment(v *model.View, topic string) bool {
 		}
 	}
 	return false
-}
-
-// scheduleRepair is called when no controller can start, because a partition of the topic is being
-// reassigned and never had a leader. Somebody has to repair the topic's znode, so the simulation
-// does that after a while.
-func (s *Sim) scheduleRepair(topic string) {
-	if s.repairScheduled {
-		return
-	}
-	s.repairScheduled = true
-	s.after(2*time.Second, func() {
-		s.repairScheduled = false
-		s.repairTopic(topic)
-	})
-}
-
-// repairTopic removes the reassignments of partitions that have no state from the topic's znode.
-func (s *Sim) repairTopic(topic string) {
-	assignment, _ := s.assignment(topic)
-	changed := false
-	for i := range assignment.Partitions {
-		p := &assignment.Partitions[i]
-		_, _, hasState := s.partitionState(model.TP(topic, p.Partition))
-		if !hasState && p.IsBeingReassigned() {
-			p.Adding = nil
-			p.Removing = nil
-			changed = true
-		}
-	}
-	if !changed {
-		return
-	}
-
-	s.tracef("somebody repairs the znode of %s", topic)
-	s.countDeadEnd(noControllerCanStart)
-	s.apply(server.Set(model.TopicPath(topic), model.EncodeTopic(assignment), server.AnyVersion))
-}
-
-// mayHaveMissedDeletion reports whether a broker may have missed a topic's deletion since it started.
-func (m *monitor) mayHaveMissedDeletion(n *node, topic string) bool {
-	return m.missedDeletions[missedDeletion{broker: n.id, incarnation: n.incarnation, topic: topic}]
 }

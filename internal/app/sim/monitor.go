@@ -53,11 +53,7 @@ func newMonitor(s *Sim) *monitor {
 		acceptedEpochs:   map[int32]acceptedEpoch{},
 		answeredRequests: map[uint64]bool{},
 		absentAt:         map[string]int64{},
-		deadEndEvidence: deadEndEvidence{
-			damagedTopics:         map[string]bool{},
-			topicsWithOldReplicas: map[string]bool{},
-			missedDeletions:       map[missedDeletion]bool{},
-		},
+		deadEndEvidence:  newDeadEndEvidence(),
 	}
 }
 
