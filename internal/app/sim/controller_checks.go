@@ -40,7 +40,7 @@ func (c *controller) checkStep(step model.Step, result model.Result) {
 
 	// Some invariants hold only in the absence of faults, so tell the checker about these two.
 	epoch := c.eng.Epoch()
-	if epoch != inactiveEpoch && epoch < c.s.monitor.latestEpoch { // its writes, and so its events, fail
+	if epoch != inactiveEpoch && epoch < c.s.monitor.zk.controllerEpoch { // its writes, and so its events, fail
 		c.checker.Fault("another controller was elected")
 	}
 	if epoch == inactiveEpoch && c.eng.HasOpenRequests() { // it has resigned, and nothing removes them
@@ -97,7 +97,7 @@ func (c *controller) recordResult(op *model.Op, result *model.OpResult) {
 	m := c.s.monitor
 	succeeded := result.Code == model.CodeOK
 	if result.Code == model.CodeNoNode || (succeeded && op.Kind == model.OpDelete) {
-		m.absentAt[op.Path] = m.zxid
+		m.absentAt[op.Path] = m.zk.zxid
 	}
 
 	if !succeeded || op.Kind == model.OpDelete || op.Kind == model.OpExists {

@@ -1,6 +1,9 @@
 package sim
 
-import "kstate/model"
+import (
+	"kstate/engine"
+	"kstate/model"
+)
 
 // A dead end is a state from which Kafka's own controller doesn't recover by itself. The engine
 // behaves like Kafka, so a problem that a dead end explains is counted, but isn't a failure. These
@@ -98,7 +101,7 @@ func (s *Sim) busyDeadEnd() string {
 
 // vacancyUnnoticed reports whether /controller is missing, and its deletion fired no watch.
 func (s *Sim) vacancyUnnoticed() bool {
-	return s.registeredController() == model.NoLeader && s.monitor.vacatedZxid != s.monitor.notifiedZxid
+	return s.registeredController() == engine.NoController && s.monitor.vacatedZxid != s.monitor.notifiedZxid
 }
 
 // leaderAwaitsController reports whether a leader of the topic still has a pending ISR change. In a

@@ -3,6 +3,7 @@ package sim
 import (
 	"slices"
 
+	"kstate/engine"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -10,50 +11,54 @@ import (
 // A monitor checks the cluster-wide invariants, which docs/dev/sim.md lists as SIM1 to SIM9.
 // Individual controllers are checked separately by invariants.Checker.
 //
-// The simulation calls it for each ZooKeeper transaction, controller step and request to a broker.
-// Along the way, the monitor collects evidence of dead ends. These are states from which Kafka's own
-// controller doesn't recover, and which the final checks therefore accept (see dead_ends.go).
+// This file has its checks of ZooKeeper's transactions, and monitor_controllers.go has those of the
+// controllers' steps and requests. Along the way, the monitor collects evidence of dead ends, which
+// are states from which Kafka's own controller doesn't recover (see dead_end_evidence.go).
 type monitor struct {
 	s *Sim
+
+	zk zkSummary
 
 	// The call that ZooKeeper is executing. Both are nil unless it comes from a controller.
 	caller *controller
 	call   *model.Call
 
-	// A summary of ZooKeeper's state, because the store can't be read during a transaction.
-	zxid         int64
-	controllerID int32            // the id in /controller
-	latestEpoch  int32            // the data of /controller_epoch
-	epochVersion int32            // the version of /controller_epoch, which fences the controllers' writes
-	topicCzxids  map[string]int64 // the zxid that created each existing topic's znode
-
-	// The history that the invariants refer to.
-	sessionByFence   map[int32]int64         // the session that has written under each epochVersion
-	uncleanTopics    map[string]bool         // topics for which unclean elections were allowed at any time
-	acceptedEpochs   map[int32]acceptedEpoch // by broker id
-	answeredRequests map[uint64]bool         // the ids of the requests that a controller has answered
-	absentAt         map[string]int64        // the zxid at which a controller last deleted a path or found it missing
-
+	writeHistory
+	requestHistory
 	deadEndEvidence
 }
 
-// An acceptedEpoch is the highest controller epoch that one incarnation of a broker has accepted.
-type acceptedEpoch struct {
-	incarnation int
-	epoch       int32
+// A zkSummary is what the monitor needs of ZooKeeper's state, because the store can't be read during
+// a transaction.
+type zkSummary struct {
+	zxid            int64
+	controllerID    int32            // the id in /controller
+	controllerEpoch int32            // the data of /controller_epoch
+	fence           int32            // the version of /controller_epoch, which a controller's writes must name
+	topicCzxids     map[string]int64 // the zxid that created each existing topic's znode
+}
+
+// noFence is the fence until /controller_epoch is created.
+const noFence = -1
+
+// writeHistory is what the checks of ZooKeeper's transactions remember about earlier ones.
+type writeHistory struct {
+	sessionByFence map[int32]int64  // the session that has written under each fence
+	uncleanTopics  map[string]bool  // topics for which unclean elections were allowed at any time
+	absentAt       map[string]int64 // the zxid at which a controller last deleted a path or found it missing
 }
 
 func newMonitor(s *Sim) *monitor {
 	return &monitor{
-		s:                s,
-		epochVersion:     -1, // the znode doesn't exist yet
-		topicCzxids:      map[string]int64{},
-		sessionByFence:   map[int32]int64{},
-		uncleanTopics:    map[string]bool{},
-		acceptedEpochs:   map[int32]acceptedEpoch{},
-		answeredRequests: map[uint64]bool{},
-		absentAt:         map[string]int64{},
-		deadEndEvidence:  newDeadEndEvidence(),
+		s:  s,
+		zk: zkSummary{fence: noFence, topicCzxids: map[string]int64{}},
+		writeHistory: writeHistory{
+			sessionByFence: map[int32]int64{},
+			uncleanTopics:  map[string]bool{},
+			absentAt:       map[string]int64{},
+		},
+		requestHistory:  requestHistory{acceptedEpochs: map[int32]acceptedEpoch{}, answeredRequests: map[uint64]bool{}},
+		deadEndEvidence: newDeadEndEvidence(),
 	}
 }
 
@@ -64,7 +69,7 @@ func (m *monitor) clearCaller() {
 
 // onTxn is called for each ZooKeeper transaction. It must not call the store.
 func (m *monitor) onTxn(txn server.Txn) {
-	m.zxid = txn.Zxid
+	m.zk.zxid = txn.Zxid
 	if len(txn.Changes) == 0 {
 		return
 	}
@@ -86,9 +91,9 @@ func (m *monitor) onTxn(txn server.Txn) {
 		if change.Path != model.ControllerEpochPath || change.After == nil {
 			continue
 		}
-		m.epochVersion = change.After.Stat.Version
+		m.zk.fence = change.After.Stat.Version
 		if epoch, err := model.DecodeControllerEpoch(change.Path, change.After.Data); err == nil {
-			m.latestEpoch = epoch
+			m.zk.controllerEpoch = epoch
 		}
 	}
 }
@@ -97,8 +102,8 @@ func (m *monitor) onTxn(txn server.Txn) {
 // session has written under it (SIM2).
 func (m *monitor) checkFence(session int64) {
 	fence := m.call.Epoch
-	if fence != m.epochVersion {
-		m.s.fail("SIM1: %s wrote under fence %d, the controller epoch's version is %d: %s", m.caller, fence, m.epochVersion, m.call)
+	if fence != m.zk.fence {
+		m.s.fail("SIM1: %s wrote under fence %d, the controller epoch's version is %d: %s", m.caller, fence, m.zk.fence, m.call)
 	}
 	if earlier, known := m.sessionByFence[fence]; known && earlier != session {
 		m.s.fail("SIM2: sessions 0x%x and 0x%x both wrote under fence %d", earlier, session, fence)
@@ -115,16 +120,16 @@ func (m *monitor) onChange(change *server.Mutation) {
 	switch znode.Kind {
 	case model.ControllerZnode:
 		if deleted {
-			m.vacatedZxid = m.zxid
-			m.controllerID = model.NoLeader
+			m.vacatedZxid = m.zk.zxid
+			m.zk.controllerID = engine.NoController
 		} else {
-			m.controllerID, _, _ = model.DecodeController(change.Path, change.After.Data)
+			m.zk.controllerID, _, _ = model.DecodeController(change.Path, change.After.Data)
 		}
 	case model.TopicZnode:
 		if created {
-			m.topicCzxids[znode.Topic] = change.After.Stat.Czxid
+			m.zk.topicCzxids[znode.Topic] = change.After.Stat.Czxid
 		} else if deleted {
-			delete(m.topicCzxids, znode.Topic)
+			delete(m.zk.topicCzxids, znode.Topic)
 		}
 	case model.DeleteTopicZnode:
 		if deleted && m.caller != nil {
@@ -148,7 +153,7 @@ func (m *monitor) onChange(change *server.Mutation) {
 // checkMarkerDeletion is called when a controller deletes a topic's marker in /admin/delete_topics.
 // If the deletion had begun, the topic must be gone (SIM9). A new topic of the same name may exist.
 func (m *monitor) checkMarkerDeletion(topic string) {
-	czxid, exists := m.topicCzxids[topic]
+	czxid, exists := m.zk.topicCzxids[topic]
 	if !exists || !m.s.plan.deletion || m.damagedTopics[topic] {
 		return
 	}
@@ -156,7 +161,7 @@ func (m *monitor) checkMarkerDeletion(topic string) {
 		m.s.fail("SIM9: %s deletes the marker of %s, whose znode is there", m.caller, topic)
 	}
 
-	// The controller took the marker for that of an earlier topic, or of none. So this topic stays.
+	// The controller has discarded the marker as outdated, so the final checks must let this topic stay.
 	delete(m.s.operator.acceptedDeletions, topic)
 }
 
@@ -183,7 +188,8 @@ func (m *monitor) checkStateChange(tp model.TopicPartition, change *server.Mutat
 	leaderChanged := after.Leader != before.Leader
 	epochWentDown := after.LeaderEpoch < before.LeaderEpoch || after.ControllerEpoch < before.ControllerEpoch
 	if epochWentDown || (leaderChanged && !byController) {
-		if !byController && !m.s.plan.ibp.AlterPartition() {
+		leadersWriteState := !m.s.plan.ibp.AlterPartition()
+		if !byController && leadersWriteState {
 			m.recordEarlierLeader(tp)
 			return
 		}
@@ -206,135 +212,4 @@ func (m *monitor) traceChange(txn *server.Txn, change *server.Mutation) {
 		return
 	}
 	m.s.tracef("zxid %d (0x%x) %s v%d %q", txn.Zxid, txn.Session, change.Path, change.After.Stat.Version, change.After.Data)
-}
-
-// onStep updates the statistics and the evidence of dead ends after a controller's step.
-func (m *monitor) onStep(c *controller, step model.Step) {
-	stats := &m.s.stats
-	switch step := step.(type) {
-	case *model.Log:
-		m.onLoggedError(c, step.Err)
-	case *model.Elect:
-		if step.Verdict.Leader == model.NoLeader {
-			return
-		}
-		stats.Elections[step.Verdict.Strategy.String()]++
-		if step.Verdict.Unclean {
-			stats.UncleanElections++
-		}
-	case *model.Mark:
-		if step.Set != model.IneligibleForDeletion {
-			return
-		}
-		if !step.On {
-			delete(c.ineligibleAt, step.Topic)
-		} else if _, already := c.ineligibleAt[step.Topic]; !already {
-			c.ineligibleAt[step.Topic] = m.zxid
-		}
-	case *model.MoveReplica:
-		if step.To == model.ReplicaDeletionSuccessful {
-			stats.ReplicasDeleted++
-		}
-	}
-}
-
-// checkLeaderships compares a controller's in-memory state with the state znodes after each event.
-// It must not know a future version, and the same version must have the same content (SIM5).
-func (m *monitor) checkLeaderships(c *controller) {
-	replaced := c.eng.Epoch() < m.latestEpoch // and so it gets no more updates
-	if !c.eng.IsActive() || replaced || m.s.failure != nil {
-		return
-	}
-
-	for topic := range c.eng.View().Topics() {
-		for number, partition := range topic.Partitions() {
-			cached := partition.Leadership
-			if cached == nil {
-				continue
-			}
-			tp := model.TP(topic.Name, number)
-			stored, stat, ok := m.s.partitionState(tp)
-			if !ok || stat.Czxid != c.stateCzxids[tp] { // the znode that it knows is gone
-				continue
-			}
-
-			switch {
-			case cached.PartitionEpoch > stat.Version:
-				m.s.fail("SIM5: %s takes %s for version %d, it is %d", c, tp, cached.PartitionEpoch, stat.Version)
-			case cached.PartitionEpoch == stat.Version && !cached.LeaderAndIsr.Equal(stored.LeaderAndIsr):
-				m.s.fail("SIM5: %s holds %s for %s, the znode has %s", c, cached, tp, stored)
-			}
-		}
-	}
-}
-
-// checkReply checks that no request is answered twice (SIM8).
-func (m *monitor) checkReply(c *controller, reply *model.Reply) {
-	if m.answeredRequests[reply.RequestID] {
-		m.s.fail("SIM8: %s answers request #%d a second time", c, reply.RequestID)
-	}
-	m.answeredRequests[reply.RequestID] = true
-}
-
-// onRequestQueued is called when a controller puts a request into a channel. It checks that a
-// replica is stopped before it is deleted (SIM6).
-func (m *monitor) onRequestQueued(ch *channel, request model.ControlRequest) {
-	for _, n := range m.s.nodes {
-		if ch.c.channels[n.id] == nil {
-			m.recordMissedDeletions(n, request)
-		}
-	}
-
-	stop, ok := request.(*model.StopReplicaRequest)
-	if !ok {
-		return
-	}
-	if ch.stopped == nil {
-		ch.stopped = map[model.TopicPartition]bool{}
-	}
-	for _, e := range stop.Entries {
-		if e.Delete && !ch.stopped[e.TopicPartition] {
-			m.s.fail("SIM6: %s tells broker %d to delete %s, which it has not told to stop", ch.c, ch.broker, e.TopicPartition)
-		}
-		ch.stopped[e.TopicPartition] = !e.Delete
-	}
-}
-
-// onRequestHandled is called when a broker has handled a controller's request. It checks that the
-// broker accepts no older controller epoch after a newer one (SIM7).
-func (m *monitor) onRequestHandled(n *node, request model.ControlRequest, response *model.ControlResponse) {
-	m.s.stats.Requests++
-	highest := m.acceptedEpochs[n.id]
-	if highest.incarnation != n.incarnation {
-		highest = acceptedEpoch{incarnation: n.incarnation}
-	}
-
-	if response.Error == model.ErrNone {
-		epoch := controllerEpoch(request)
-		if epoch < highest.epoch {
-			m.s.fail("SIM7: broker %d takes %s of epoch %d after one of epoch %d", n.id, request.Kind(), epoch, highest.epoch)
-		}
-		highest.epoch = max(highest.epoch, epoch)
-	} else {
-		m.s.stats.Refused++
-		m.recordMissedDeletions(n, request)
-	}
-	m.acceptedEpochs[n.id] = highest
-
-	if _, ok := request.(*model.LeaderAndIsrRequest); ok {
-		m.recordOldReplicas(n, response)
-	}
-}
-
-// controllerEpoch returns the controller epoch of a request, or -1 for an unknown kind of request.
-func controllerEpoch(request model.ControlRequest) int32 {
-	switch request := request.(type) {
-	case *model.LeaderAndIsrRequest:
-		return request.ControllerEpoch
-	case *model.UpdateMetadataRequest:
-		return request.ControllerEpoch
-	case *model.StopReplicaRequest:
-		return request.ControllerEpoch
-	}
-	return -1
 }

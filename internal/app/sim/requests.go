@@ -3,6 +3,7 @@ package sim
 import (
 	"slices"
 
+	"kstate/engine"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -123,19 +124,19 @@ func (s *Sim) controller(id int32) *controller {
 	return nil
 }
 
-// registeredController returns the id in /controller, or NoLeader if there is none.
+// registeredController returns the id in /controller, or engine.NoController if there is none.
 func (s *Sim) registeredController() int32 {
 	data, _, code := s.store.Get(model.ControllerPath)
 	if code != server.OK {
-		return model.NoLeader
+		return engine.NoController
 	}
 	id, present, err := model.DecodeController(model.ControllerPath, data)
 	if err != nil || !present {
-		return model.NoLeader
+		return engine.NoController
 	}
 	return id
 }
 
 // cachedControllerID is like registeredController, but does not call the store. It is for code
 // that runs while the store holds its lock.
-func (s *Sim) cachedControllerID() int32 { return s.monitor.controllerID }
+func (s *Sim) cachedControllerID() int32 { return s.monitor.zk.controllerID }

@@ -95,6 +95,6 @@ func (s *Sim) Stats() Stats {
 	stats.Seeds = 1
 	stats.Steps = s.steps
 	stats.VirtualMillis = s.now.Milliseconds()
-	stats.Transactions = s.monitor.zxid
+	stats.Transactions = s.monitor.zk.zxid
 	return stats
 }
