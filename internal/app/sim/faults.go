@@ -197,6 +197,52 @@ func (s *Sim) injectIntoZnodes(fault Fault) bool {
 	return false
 }
 
+// halfDelete injects the fault HalfDeletion by deleting one of a topic's znodes, with its children.
+// It reports whether it did.
+func (o *operator) halfDelete() bool {
+	tp, _, ok := o.pickPartition()
+	if !ok {
+		return false
+	}
+	path := pick(o.s.rng, []string{
+		model.TopicPath(tp.Topic),
+		model.TopicPartitionStatePath(tp),
+		model.DeleteTopicPath(tp.Topic),
+		model.TopicPartitionsPath(tp.Topic),
+	})
+	if !o.s.hasZnode(path) {
+		return false
+	}
+
+	o.recordAction("deletes %s", path)
+	o.s.monitor.damagedTopics[tp.Topic] = true
+	for _, c := range o.s.controllers {
+		if c.running() {
+			c.checker.Fault("znodes are deleted from outside")
+		}
+	}
+	o.s.deleteRecursive(path)
+	return true
+}
+
+// overwrite injects the fault OutsideWrite by writing a state znode again with the same data, so
+// that only its version changes. It reports whether it did.
+func (o *operator) overwrite() bool {
+	tp, _, ok := o.pickPartition()
+	if !ok {
+		return false
+	}
+	path := model.TopicPartitionStatePath(tp)
+	data, _, code := o.s.store.Get(path)
+	if code != server.OK {
+		return false
+	}
+
+	o.recordAction("writes %s over", path)
+	o.s.apply(server.Set(path, slices.Clone(data), server.AnyVersion))
+	return true
+}
+
 // heal ends all faults and restarts the processes that are down.
 func (s *Sim) heal() {
 	s.tracef("healing begins")

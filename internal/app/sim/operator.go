@@ -2,8 +2,6 @@ package sim
 
 import (
 	"fmt"
-	"slices"
-	"time"
 
 	"kstate/internal/zk/server"
 	"kstate/model"
@@ -12,24 +10,15 @@ import (
 // An operator simulates administrators, tools and clients. Until the faults stop, it takes random
 // actions at random times. Many actions exist in two forms: as a request to the controller, and as
 // a direct write to ZooKeeper, as older tools do it. An action that doesn't fit the state of the
-// cluster does nothing.
+// cluster does nothing. The actions that create, grow and delete topics are in operator_topics.go.
 type operator struct {
 	s          *Sim
 	topicNames []string // the few topic names that it uses, so that names are reused
 
-	// acceptedDeletions has the topics whose deletion was accepted, and which therefore must disappear. The
-	// value is the czxid of the topic's znode, because a later topic of the same name may stay.
+	// acceptedDeletions has the topics that must disappear. The value is the zxid that created the
+	// topic's znode (its czxid), because a later topic of the same name may stay.
 	acceptedDeletions map[string]int64
 }
-
-// Versions of the data in a topic's znode.
-const (
-	topicZnodeWithoutID = 2
-	topicZnodeWithID    = 3
-)
-
-// topicMutation is the timeout of the requests that create, grow or delete topics.
-var topicMutation = model.Mutation{TimeoutMillis: 5000}
 
 func newOperator(s *Sim) *operator {
 	o := &operator{s: s, acceptedDeletions: map[string]int64{}}
@@ -63,142 +52,6 @@ func (o *operator) act() {
 	o.s.after(o.s.around(o.s.plan.actionInterval), o.act)
 	action := pick(o.s.rng, actions)
 	action(o)
-}
-
-func (o *operator) create() {
-	topic := pick(o.s.rng, o.topicNames)
-	if o.nameInUse(topic) {
-		return
-	}
-	partitions := 1 + o.s.rng.IntN(o.s.plan.maxPartitions)
-
-	if o.s.chance(50) {
-		o.recordAction("asks to create %s", topic)
-		c := o.pickController()
-		replicas := 1 + o.s.rng.IntN(o.s.plan.maxReplicas)
-		newTopic := model.NewTopic{Topic: topic, Partitions: int32(partitions), ReplicationFactor: int16(replicas)}
-		o.send(c, &model.CreateTopics{Mutation: topicMutation, Topics: []model.NewTopic{newTopic}})
-		return
-	}
-
-	assignment := model.TopicAssignment{Version: topicZnodeWithoutID}
-	if o.s.plan.ibp.TopicIDs() && o.s.chance(80) {
-		assignment.Version = topicZnodeWithID
-		assignment.ID = o.s.randomTopicID()
-	}
-	for i := range int32(partitions) {
-		assignment.Partitions = append(assignment.Partitions, o.randomAssignment(i))
-	}
-	o.recordAction("creates %s %v", topic, assignment.Partitions)
-	o.s.createZnode(model.TopicPath(topic), model.EncodeTopic(assignment))
-}
-
-// nameInUse reports whether a topic exists or is marked for deletion. Kafka refuses to create the
-// former, and creating the latter only causes trouble.
-func (o *operator) nameInUse(topic string) bool {
-	return o.s.hasZnode(model.TopicPath(topic)) || o.s.hasZnode(model.DeleteTopicPath(topic))
-}
-
-func (o *operator) delete() {
-	topic, _, ok := o.pickTopic()
-	if !ok {
-		return
-	}
-	if o.s.chance(40) {
-		o.recordAction("asks to delete %s", topic)
-		o.requestDeletion(topic)
-		return
-	}
-	o.recordAction("marks %s for deletion", topic)
-	o.markForDeletion(topic)
-}
-
-func (o *operator) requestDeletion(topic string) {
-	czxid := o.topicCzxid(topic)
-	request := &model.DeleteTopics{Mutation: topicMutation, Version: 5, Topics: []model.TopicOrID{{Topic: topic}}}
-
-	o.s.sendRequest(o.pickController(), nil, request, func(r model.Response) {
-		response, ok := r.(*model.DeleteTopicsResponse)
-		if !ok || len(response.Topics) != 1 {
-			return
-		}
-		// After a timeout, the deletion goes on.
-		if err := response.Topics[0].Error; err == model.ErrNone || err == model.ErrRequestTimedOut {
-			o.expectDeletion(topic, czxid)
-		}
-	})
-}
-
-func (o *operator) markForDeletion(topic string) {
-	czxid := o.topicCzxid(topic)
-	code := o.s.createZnode(model.DeleteTopicPath(topic), nil)
-	if code == server.OK && o.s.plan.deletion {
-		o.expectDeletion(topic, czxid)
-	}
-}
-
-func (o *operator) expectDeletion(topic string, czxid int64) {
-	o.acceptedDeletions[topic] = czxid
-	o.s.stats.Deletions++
-}
-
-// topicCzxid returns the zxid that created a topic's znode, or 0 if there is no such znode.
-func (o *operator) topicCzxid(topic string) int64 {
-	stat, _ := o.s.store.Exists(model.TopicPath(topic))
-	return stat.Czxid
-}
-
-// recreate deletes a topic and creates it again as soon as it is gone.
-func (o *operator) recreate() {
-	topic, _, ok := o.pickTopic()
-	if !ok || !o.s.plan.deletion {
-		return
-	}
-	o.recordAction("marks %s for deletion, to create it anew", topic)
-	o.markForDeletion(topic)
-	o.createWhenGone(topic)
-}
-
-// createWhenGone polls until a topic's name is free, and then creates it with one partition. It
-// gives up when the faults stop.
-func (o *operator) createWhenGone(topic string) {
-	o.s.after(200*time.Millisecond, func() {
-		if o.s.phase != injectingFaults {
-			return
-		}
-		if o.nameInUse(topic) {
-			o.createWhenGone(topic)
-			return
-		}
-
-		o.recordAction("creates %s anew", topic)
-		assignment := model.TopicAssignment{
-			Version:    topicZnodeWithoutID,
-			Partitions: []model.PartitionAssignment{o.randomAssignment(0)},
-		}
-		o.s.createZnode(model.TopicPath(topic), model.EncodeTopic(assignment))
-	})
-}
-
-// grow adds one partition to a topic.
-func (o *operator) grow() {
-	topic, assignment, ok := o.pickTopic()
-	count := len(assignment.Partitions)
-	if !ok || count >= 2*o.s.plan.maxPartitions {
-		return
-	}
-
-	if o.s.chance(50) {
-		o.recordAction("asks to grow %s", topic)
-		grown := model.GrownTopic{Topic: topic, Count: int32(count + 1)}
-		o.send(o.pickController(), &model.CreatePartitions{Mutation: topicMutation, Topics: []model.GrownTopic{grown}})
-		return
-	}
-
-	last := assignment.Partitions[count-1].Partition
-	assignment.Partitions = append(assignment.Partitions, o.randomAssignment(last+1))
-	o.recordAction("grows %s", topic)
-	o.s.apply(server.Set(model.TopicPath(topic), model.EncodeTopic(assignment), server.AnyVersion))
 }
 
 func (o *operator) reassign() {
@@ -300,52 +153,6 @@ func (o *operator) sendOtherRequest() {
 	o.send(o.pickController(), request)
 }
 
-// halfDelete injects the fault HalfDeletion by deleting one of a topic's znodes, with its children.
-// It reports whether it did.
-func (o *operator) halfDelete() bool {
-	tp, _, ok := o.pickPartition()
-	if !ok {
-		return false
-	}
-	path := pick(o.s.rng, []string{
-		model.TopicPath(tp.Topic),
-		model.TopicPartitionStatePath(tp),
-		model.DeleteTopicPath(tp.Topic),
-		model.TopicPartitionsPath(tp.Topic),
-	})
-	if !o.s.hasZnode(path) {
-		return false
-	}
-
-	o.recordAction("deletes %s", path)
-	o.s.monitor.damagedTopics[tp.Topic] = true
-	for _, c := range o.s.controllers {
-		if c.running() {
-			c.checker.Fault("znodes are deleted from outside")
-		}
-	}
-	o.s.deleteRecursive(path)
-	return true
-}
-
-// overwrite injects the fault OutsideWrite by writing a state znode again with the same data, so
-// that only its version changes. It reports whether it did.
-func (o *operator) overwrite() bool {
-	tp, _, ok := o.pickPartition()
-	if !ok {
-		return false
-	}
-	path := model.TopicPartitionStatePath(tp)
-	data, _, code := o.s.store.Get(path)
-	if code != server.OK {
-		return false
-	}
-
-	o.recordAction("writes %s over", path)
-	o.s.apply(server.Set(path, slices.Clone(data), server.AnyVersion))
-	return true
-}
-
 // recordAction counts an action and writes it to the trace.
 func (o *operator) recordAction(format string, args ...any) {
 	o.s.markActivity()
@@ -355,7 +162,7 @@ func (o *operator) recordAction(format string, args ...any) {
 
 // send sends a request as a client, and ignores the response.
 func (o *operator) send(to *controller, request model.Request) {
-	o.s.sendRequest(to, nil, request, func(model.Response) {})
+	o.s.sendRequest(to, fromClient, request, func(model.Response) {})
 }
 
 // pickController returns a controller that considers itself active, or else a random one.

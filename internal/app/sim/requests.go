@@ -12,11 +12,14 @@ import (
 // request ends at most once: with the controller's response, or with a nil response if the
 // connection breaks or the request times out.
 
+// fromClient takes the place of the sending broker in a client's request.
+var fromClient *node
+
 // A pendingRequest is a request that is waiting for a controller's response.
 type pendingRequest struct {
 	id         uint64
 	to         *controller
-	from       *node // nil if a client sent it
+	from       *node // or fromClient
 	onResponse func(model.Response)
 }
 
@@ -43,7 +46,7 @@ func (n *node) askController(request model.Request, onResponse func(model.Respon
 	})
 }
 
-// sendRequest sends a request to a controller. from is the sending broker, or nil for a client.
+// sendRequest sends a request to a controller. from is the sending broker, or fromClient.
 func (s *Sim) sendRequest(to *controller, from *node, request model.Request, onResponse func(model.Response)) {
 	s.lastRequestID++
 	id := s.lastRequestID
@@ -51,7 +54,7 @@ func (s *Sim) sendRequest(to *controller, from *node, request model.Request, onR
 	s.markActivity()
 
 	sender := "client"
-	if from != nil {
+	if from != fromClient {
 		sender = "broker"
 	}
 	incarnation := to.incarnation
@@ -72,7 +75,7 @@ func (s *Sim) sendReply(c *controller, reply *model.Reply) {
 
 	response := reply.Response
 	for _, request := range s.pendingRequests {
-		if request.id != reply.RequestID || request.from == nil {
+		if request.id != reply.RequestID || request.from == fromClient {
 			continue
 		}
 		if request.from.cutFromController[c.id] || request.from.rollReset() {
