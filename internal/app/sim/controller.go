@@ -15,7 +15,12 @@ import (
 // listener is the name of the only listener that controllers and brokers have.
 const listener = "PLAINTEXT"
 
-// localEndpoints returns the endpoints of a controller or broker. Nothing listens on the port.
+// The port of a controller or broker is its id plus one of these. Nothing listens on it.
+const (
+	controllerPortBase = 20_000
+	brokerPortBase     = 9_000
+)
+
 func localEndpoints(port int32) []model.Endpoint {
 	return []model.Endpoint{{Listener: listener, Protocol: listener, Host: "127.0.0.1", Port: port}}
 }
@@ -23,9 +28,8 @@ func localEndpoints(port int32) []model.Endpoint {
 // A controller is a simulated controller that can crash, restart and be paused.
 //
 // It drives an engine, which does no I/O itself. The engine accepts inputs and offers one step at a
-// time, such as a ZooKeeper call or a request to a broker. The controller performs the step in the
-// simulated cluster, gives the engine the result and checks the invariants (see controller_checks.go).
-// Everything that reaches the controller from outside goes through deliver.
+// time, such as a ZooKeeper call or a request to a broker. This file has the life cycle of the process,
+// and delivers its inputs. controller_steps.go performs the steps, and controller_checks.go checks them.
 type controller struct {
 	s  *Sim
 	id int32
@@ -53,13 +57,16 @@ type process struct {
 	awaitingCall bool                  // the event thread waits for a call
 	asideCalls   map[uint64]model.Step // the call for which each aside waits, by its id
 
-	// Injected faults.
+	armedFaults []Fault // injected faults that wait for one of the next writes
+	pauseState
+	processChecks
+}
+
+// pauseState holds back the inputs of a process that is stopped as if by SIGSTOP.
+type pauseState struct {
 	paused       bool
 	backlog      []func()      // what has arrived during the pause
 	backlogUntil time.Duration // after a pause, when the last of the backlog is delivered
-	armedFaults  []Fault       // faults that wait for one of the next writes
-
-	processChecks
 }
 
 func newController(s *Sim, id int32) *controller {
@@ -91,7 +98,7 @@ func (c *controller) idle() bool {
 func (c *controller) config() engine.Config {
 	p := &c.s.plan
 	cfg := engine.DefaultConfig(c.id)
-	cfg.Self = &model.Broker{ID: c.id, Endpoints: localEndpoints(20_000 + c.id)}
+	cfg.Self = &model.Broker{ID: c.id, Endpoints: localEndpoints(controllerPortBase + c.id)}
 	cfg.IBP = p.ibp
 	cfg.DeleteTopicEnable = p.deletion
 	cfg.AutoRebalance = p.balancer
@@ -140,7 +147,8 @@ func (c *controller) crash() {
 		c.channels[id].drop()
 	}
 	c.s.failRequestsTo(c)
-	c.zk.abandon(c.s.upTo(c.s.plan.sessionTimeout))
+	expiryDelay := c.s.upTo(c.s.plan.sessionTimeout)
+	c.zk.abandon(expiryDelay)
 }
 
 // pause stops the process for the given duration, like SIGSTOP, unless a debugger drives it.
@@ -153,7 +161,7 @@ func (c *controller) pause(duration time.Duration) {
 
 	incarnation := c.incarnation
 	zk := c.zk
-	c.s.after(c.s.plan.sessionTimeout, func() {
+	c.s.after(c.s.plan.sessionTimeout, func() { // a stopped process sends no heartbeats
 		if c.incarnation == incarnation && c.paused && c.zk == zk {
 			zk.expire()
 		}
@@ -241,159 +249,4 @@ func (c *controller) renewSession() {
 			c.input(&model.SessionRenewed{Session: c.zk.id})
 		})
 	})
-}
-
-// In the journal, a step belongs either to an event or to an aside. The other id is zero.
-const noEvent, noAside = 0, 0
-
-// run takes steps until the engine has none left or has to wait for ZooKeeper.
-func (c *controller) run() {
-	for c.running() && !c.paused && c.heldBy == nil && c.s.failure == nil {
-		if c.s.tryHandOver(c) {
-			return
-		}
-		if c.takeAsideStep() {
-			continue
-		}
-
-		step := c.eng.At()
-		if c.awaitingCall || step == nil {
-			return
-		}
-		c.s.tracef("%s: %s", c, step)
-		if call, ok := step.(*model.Call); ok {
-			c.startCall(call)
-			return
-		}
-		result := c.performAndRecord(step, c.eng.EventSeq(), noAside)
-		c.eng.Settle(result)
-		c.checkStep(step, result)
-	}
-}
-
-// startCall starts a ZooKeeper call of the event thread, which waits for the result.
-func (c *controller) startCall(call *model.Call) {
-	c.awaitingCall = true
-	entry := c.journal.Step(c.s.unixMillis(), c.eng.EventSeq(), noAside, call)
-
-	c.zk.submit(call, func(finished *zkCall, result model.Result) {
-		c.awaitingCall = false
-		c.traceResult(call, result)
-		c.journal.Settled(entry, call, result)
-		c.eng.Settle(result)
-
-		c.checkedCall = finished
-		c.checkStep(call, result)
-		c.checkedCall = nil
-	})
-}
-
-// takeAsideStep takes a step of the first aside that isn't waiting for ZooKeeper. It reports whether
-// there was one.
-func (c *controller) takeAsideStep() bool {
-	for _, aside := range c.eng.Asides() {
-		if c.asideCalls[aside.ID] == aside.Step {
-			continue
-		}
-		c.s.tracef("%s #%d: %s", c, aside.ID, aside.Step)
-
-		call, ok := aside.Step.(*model.Call)
-		if !ok {
-			result := c.performAndRecord(aside.Step, noEvent, aside.ID)
-			c.eng.SettleAside(aside.ID, result)
-			return true
-		}
-
-		c.asideCalls[aside.ID] = call
-		entry := c.journal.Step(c.s.unixMillis(), noEvent, aside.ID, call)
-		c.zk.submit(call, func(_ *zkCall, result model.Result) {
-			delete(c.asideCalls, aside.ID)
-			c.journal.Settled(entry, call, result)
-			c.eng.SettleAside(aside.ID, result)
-		})
-		return true
-	}
-	return false
-}
-
-// performAndRecord is like perform, but also writes the step to the journal.
-func (c *controller) performAndRecord(step model.Step, eventSeq, asideID uint64) model.Result {
-	if !debugger.HasExternalEffect(step) {
-		result := c.perform(step)
-		c.journal.Taken(result.At, eventSeq, asideID, step)
-		return result
-	}
-	entry := c.journal.Step(c.s.unixMillis(), eventSeq, asideID, step)
-	result := c.perform(step)
-	c.journal.Settled(entry, step, result)
-	return result
-}
-
-// perform carries out a step that is not a call to ZooKeeper.
-func (c *controller) perform(step model.Step) model.Result {
-	result := model.Result{At: c.s.unixMillis()}
-	switch step := step.(type) {
-	case *model.Send:
-		c.sendToBroker(step)
-	case *model.Link:
-		c.updateChannel(step)
-	case *model.Reply:
-		c.s.sendReply(c, step)
-	case *model.Alarm:
-		c.setAlarm(step)
-	case *model.Draw:
-		result.ID = c.s.randomTopicID()
-	}
-	return result
-}
-
-func (c *controller) sendToBroker(send *model.Send) {
-	c.s.markActivity()
-	ch := c.channels[send.Broker]
-	if ch == nil {
-		return
-	}
-	if request := c.s.opt.Plant.alterRequest(send.Request); request != nil {
-		ch.enqueue(request)
-	}
-}
-
-// updateChannel opens or closes the channel to a broker.
-func (c *controller) updateChannel(link *model.Link) {
-	id := link.Broker.ID
-	ch, isOpen := c.channels[id]
-	switch {
-	case link.Up && !isOpen:
-		c.channels[id] = &channel{c: c, broker: id}
-	case !link.Up && isOpen:
-		ch.drop()
-		delete(c.channels, id)
-	}
-}
-
-// setAlarm sets or cancels a timer. Either way, an earlier timer of the same name won't fire.
-func (c *controller) setAlarm(alarm *model.Alarm) {
-	name := alarm.Name
-	c.alarmVersions[name]++
-	if alarm.Cancel {
-		return
-	}
-
-	version := c.alarmVersions[name]
-	incarnation := c.incarnation
-	c.s.after(time.Duration(alarm.AfterMillis)*time.Millisecond, func() {
-		if c.stillRuns(incarnation) && c.alarmVersions[name] == version {
-			c.deliver(func() { c.input(&model.AlarmRang{Name: name}) })
-		}
-	})
-}
-
-func (c *controller) traceResult(call *model.Call, result model.Result) {
-	if c.s.opt.Trace == nil {
-		return
-	}
-	for i, r := range result.Ops {
-		op := &call.Ops[i]
-		c.s.tracef("%s:   %s = %s %s v%d %q %v (%q)", c, op.String(), r.Code, r.Check, r.Stat.Version, r.Data, r.Children, op.Data)
-	}
 }

@@ -133,7 +133,7 @@ func (n *node) register() {
 
 	// Like Kafka, set the data in a second operation. Its result has the czxid, which serves as the
 	// broker epoch.
-	info := model.Broker{ID: n.id, Endpoints: localEndpoints(9_000 + n.id)}
+	info := model.Broker{ID: n.id, Endpoints: localEndpoints(brokerPortBase + n.id)}
 	path := model.BrokerIDPath(n.id)
 	data := model.EncodeBroker(&info, n.s.plan.ibp.BrokerZnodeVersion(), noJMXPort, n.s.unixMillis())
 	results, _ := n.s.store.Multi(n.session, []server.Op{
