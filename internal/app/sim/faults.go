@@ -33,8 +33,9 @@ func (s *Sim) injectFault() {
 		c = active
 	}
 
-	// Each of these ignores the faults of the other two, and reports whether a fault took effect.
-	if s.injectIntoController(fault, c) || s.injectIntoBroker(fault, n, c) || s.injectIntoZnodes(fault) {
+	// Each of these ignores the faults of the other two.
+	tookEffect := s.injectIntoController(fault, c) || s.injectIntoBroker(fault, n, c) || s.injectIntoZnodes(fault)
+	if tookEffect {
 		s.stats.countFault(fault)
 		s.tracef("fault: %s", fault)
 	}
@@ -53,7 +54,7 @@ func (s *Sim) injectIntoController(fault Fault, c *controller) bool {
 		if len(c.armedFaults) < maxArmedFaults {
 			c.armedFaults = append(c.armedFaults, fault)
 		}
-		return false
+		return false // it takes effect in triggerArmedFault
 	case ConnectionLost:
 		c.zk.interrupt(s.upTo(timeout + timeout/4))
 	case ControllerPause:
@@ -109,80 +110,6 @@ func (f Fault) isDue(call *zkCall, write *zkRequest) bool {
 		return write.executed && len(call.inTransit) > 0
 	}
 	return false
-}
-
-// injectIntoBroker injects a fault into n and schedules its end. Only BrokerControlCut involves c.
-func (s *Sim) injectIntoBroker(fault Fault, n *node, c *controller) bool {
-	switch fault {
-	case BrokerCrash:
-		if !n.running() {
-			return false
-		}
-		n.die(s.upTo(s.plan.sessionTimeout))
-		s.after(s.upTo(30*time.Second), n.start)
-
-	case BrokerBounce:
-		if !n.running() {
-			return false
-		}
-		n.die(s.upTo(s.plan.latency))
-		s.after(s.upTo(2*s.plan.latency), n.start)
-
-	case BrokerShutdown:
-		if !n.serving() || n.shuttingDown {
-			return false
-		}
-		n.shutDown(func() { s.after(s.upTo(10*time.Second), n.start) })
-
-	case LogDirFailure:
-		if !n.failDir() {
-			return false
-		}
-		s.after(s.upTo(60*time.Second), func() { s.repairAndRestart(n) })
-
-	case SilentBroker:
-		n.silentUntil = s.now + s.upTo(40*time.Second)
-
-	case SlowBroker:
-		n.maxExtraDelay = s.upTo(2 * time.Second)
-		s.after(s.upTo(20*time.Second), func() { n.maxExtraDelay = 0 })
-
-	case BrokerReset:
-		n.resetPercent = 5 + s.rng.IntN(40)
-		s.after(s.upTo(20*time.Second), func() { n.resetPercent = 0 })
-		return false // rollReset counts each reset
-
-	case BrokerZooKeeperCut:
-		if n.cutFromZooKeeper {
-			return false
-		}
-		n.cutFromZooKeeper = true
-		s.after(s.plan.sessionTimeout, func() {
-			if n.cutFromZooKeeper {
-				n.expire()
-			}
-		})
-		s.after(s.upTo(2*s.plan.sessionTimeout), func() { n.cutFromZooKeeper = false })
-
-	case BrokerControlCut:
-		n.cutFromController[c.id] = true
-		s.after(s.upTo(30*time.Second), func() { delete(n.cutFromController, c.id) })
-
-	default:
-		return false
-	}
-	return true
-}
-
-// repairAndRestart ends a broker's log directory failures, unless heal has taken care of them.
-func (s *Sim) repairAndRestart(n *node) {
-	if s.phase != injectingFaults {
-		return
-	}
-	if repaired := n.repairDirs(); repaired {
-		n.stop()
-		s.after(s.upTo(time.Second), n.start)
-	}
 }
 
 func (s *Sim) injectIntoZnodes(fault Fault) bool {
@@ -258,11 +185,7 @@ func (s *Sim) heal() {
 	}
 
 	for _, n := range s.nodes {
-		n.cutFromZooKeeper = false
-		clear(n.cutFromController)
-		n.silentUntil = 0
-		n.maxExtraDelay = 0
-		n.resetPercent = 0
+		n.nodeFaults = noNodeFaults()
 		if repaired := n.repairDirs(); repaired {
 			n.stop()
 		}

@@ -13,9 +13,8 @@ import (
 const (
 	fileDeleteDelay = time.Minute // file.delete.delay.ms
 
-	lookupBackoff     = 100 * time.Millisecond // between two attempts to reach the controller or ZooKeeper
-	registerBackoff   = time.Second            // between two attempts to register
-	controllerTimeout = 30 * time.Second       // how long to wait for the controller's response
+	zooKeeperBackoff = 100 * time.Millisecond // between two attempts to write while ZooKeeper is out of reach
+	registerBackoff  = time.Second            // between two attempts to open a session or to register
 
 	shutdownAttempts = 3
 	shutdownBackoff  = 5 * time.Second
@@ -25,7 +24,7 @@ const (
 )
 
 // A node is a simulated broker. Its process can stop and restart, while its disk persists. This
-// file has its life cycle, and node_isr.go has its work as a partition leader.
+// file has its life cycle, node_isr.go its work as a partition leader, and node_faults.go its faults.
 type node struct {
 	s    *Sim
 	id   int32
@@ -47,12 +46,7 @@ type node struct {
 	alteringISR bool                  // it is working through its proposed ISR changes
 	isrChanges  *broker.Announcements // written to ZooKeeper, but not yet announced to the controller
 
-	// Injected faults.
-	cutFromController map[int32]bool // the controllers that it can't reach, nor they it
-	cutFromZooKeeper  bool
-	silentUntil       time.Duration // it sends no responses until then
-	maxExtraDelay     time.Duration // added at random to the handling of each request
-	resetPercent      int           // the chance that the connection breaks under a message
+	nodeFaults
 }
 
 // A broker goes through these states in order, and may stop at any time. It keeps serving if its
@@ -67,10 +61,10 @@ const (
 
 func newNode(s *Sim, id int32) *node {
 	return &node{
-		s:                 s,
-		id:                id,
-		disk:              broker.NewDisk(fmt.Sprintf("/sim/broker-%d", id), s.plan.logDirs),
-		cutFromController: map[int32]bool{},
+		s:          s,
+		id:         id,
+		disk:       broker.NewDisk(fmt.Sprintf("/sim/broker-%d", id), s.plan.logDirs),
+		nodeFaults: noNodeFaults(),
 	}
 }
 
@@ -133,12 +127,13 @@ func (n *node) register() {
 
 	// Like Kafka, set the data in a second operation. Its result has the czxid, which serves as the
 	// broker epoch.
+	const initialVersion = 0
 	info := model.Broker{ID: n.id, Endpoints: localEndpoints(brokerPortBase + n.id)}
 	path := model.BrokerIDPath(n.id)
 	data := model.EncodeBroker(&info, n.s.plan.ibp.BrokerZnodeVersion(), noJMXPort, n.s.unixMillis())
 	results, _ := n.s.store.Multi(n.session, []server.Op{
 		server.Create(path, nil, server.Ephemeral),
-		server.Set(path, data, 0),
+		server.Set(path, data, initialVersion),
 	})
 	if results[0].Code != server.OK {
 		n.afterIfAlive(registerBackoff, n.register)
@@ -229,65 +224,15 @@ func (n *node) tryShutDown(attemptsLeft int, onStopped func()) {
 	})
 }
 
-// failDir makes a random log directory fail, and reports whether one could. The broker dies if it
-// was the last good one.
-func (n *node) failDir() bool {
-	var good []string
-	for _, dir := range n.disk.Dirs() {
-		if !dir.Failed {
-			good = append(good, dir.Path)
-		}
-	}
-	if !n.serving() || len(good) == 0 {
-		return false
-	}
-
-	path := pick(n.s.rng, good)
-	n.s.tracef("broker %d: log directory %s fails", n.id, path)
-	if _, fatal := n.replicas.FailDir(path); fatal {
-		n.die(n.s.upTo(n.s.plan.sessionTimeout))
-		return true
-	}
-	n.afterIfAlive(n.s.latency(), func() { n.notifyController(model.LogDirEventPath(""), model.EncodeLogDirEvent(n.id)) })
-	return true
-}
-
-// repairDirs repairs the failed log directories, and reports whether there were any. The broker
-// uses them again after a restart.
-func (n *node) repairDirs() (repaired bool) {
-	for _, dir := range n.disk.Dirs() {
-		if dir.Failed {
-			n.disk.Repair(dir.Path)
-			repaired = true
-		}
-	}
-	return repaired
-}
-
 // notifyController creates a sequential znode in a folder that the controller watches. It retries
 // while ZooKeeper is out of reach.
 func (n *node) notifyController(pathPrefix string, data []byte) {
 	if !n.canUseZooKeeper() {
-		n.afterIfAlive(lookupBackoff, func() { n.notifyController(pathPrefix, data) })
+		n.afterIfAlive(zooKeeperBackoff, func() { n.notifyController(pathPrefix, data) })
 		return
 	}
 	n.s.store.Apply(n.session, server.Create(pathPrefix, data, server.Sequential))
 	n.s.markActivity()
-}
-
-// handlingTime returns a random time that the broker needs for a request.
-func (n *node) handlingTime() time.Duration {
-	return n.s.upTo(time.Millisecond) + n.s.upTo(n.maxExtraDelay)
-}
-
-// rollReset decides at random whether a connection to the broker breaks now. If so, it counts the
-// fault and returns true.
-func (n *node) rollReset() bool {
-	if n.resetPercent == 0 || !n.s.chance(n.resetPercent) {
-		return false
-	}
-	n.s.stats.countFault(BrokerReset)
-	return true
 }
 
 // hostedReplica returns the broker's replica of a partition, if it is running and has one.

@@ -97,7 +97,7 @@ func (n *node) sendAlterPartition() {
 
 	n.askController(n.alterPartitionRequest(proposals), func(response model.Response) {
 		if response == nil {
-			n.afterIfAlive(lookupBackoff, n.sendAlterPartition)
+			n.afterIfAlive(controllerBackoff, n.sendAlterPartition)
 			return
 		}
 		backoff := n.applyAlterPartition(proposals, response.(*model.AlterPartitionResponse))
@@ -168,7 +168,7 @@ func (n *node) writeISR() {
 		return
 	}
 	if !n.canUseZooKeeper() {
-		n.afterIfAlive(lookupBackoff, n.writeISR)
+		n.afterIfAlive(zooKeeperBackoff, n.writeISR)
 		return
 	}
 

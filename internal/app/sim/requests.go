@@ -2,6 +2,7 @@ package sim
 
 import (
 	"slices"
+	"time"
 
 	"kstate/engine"
 	"kstate/internal/zk/server"
@@ -11,6 +12,11 @@ import (
 // This file carries requests from brokers and clients to a controller, and the responses back. A
 // request ends at most once: with the controller's response, or with a nil response if the
 // connection breaks or the request times out.
+
+const (
+	controllerBackoff = 100 * time.Millisecond // between two attempts to reach the controller
+	controllerTimeout = 30 * time.Second       // how long to wait for the controller's response
+)
 
 // fromClient takes the place of the sending broker in a client's request.
 var fromClient *node
@@ -34,7 +40,7 @@ func (n *node) askController(request model.Request, onResponse func(model.Respon
 
 	c := n.s.controller(id)
 	if c == nil || n.cutFromController[id] {
-		n.afterIfAlive(lookupBackoff, func() { onResponse(nil) })
+		n.afterIfAlive(controllerBackoff, func() { onResponse(nil) })
 		return
 	}
 
