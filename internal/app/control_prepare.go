@@ -30,16 +30,16 @@ type TakenError struct {
 
 func (e *TakenError) Error() string { return fmt.Sprintf("%d: %s", e.ID, e.Why) }
 
-// prepare checks the cluster, creates the chroot if it is missing, and sets the controller's ID and
-// configs. Its own connection is read-only.
-func (c *Control) prepare(ctx context.Context) (clusterID string, err error) {
+// prepare checks the cluster, creates the chroot if it is missing, and chooses the controller's ID. It
+// also stores the settings that the brokers report. Its own connection is read-only.
+func (c *Control) prepare(ctx context.Context) (identity controllerIdentity, err error) {
 	opt := c.opt.ZooKeeper
 	opt.Gate = zkwatch.ReadOnly()
 	ctx, cancel := context.WithTimeout(ctx, opt.SessionTimeout)
 	defer cancel()
 	conn, err := zkwatch.Dial(ctx, opt)
 	if err != nil {
-		return "", source.DialError(err)
+		return identity, source.DialError(err)
 	}
 	defer conn.Close()
 	defer func() {
@@ -51,33 +51,34 @@ func (c *Control) prepare(ctx context.Context) (clusterID string, err error) {
 
 	zr := &znodeReader{conn}
 	if err := zr.refuseKRaft(); err != nil {
-		return "", err
+		return identity, err
 	}
 	// Check the chroot first, so that nothing is created under a wrong one.
 	if err := source.CheckChroot(ctx, conn); err != nil {
-		return "", err
+		return identity, err
 	}
 	if err := c.makeChroot(ctx, conn); err != nil {
-		return "", err
+		return identity, err
 	}
 	if opt.SetACL {
 		if err := zr.refuseOtherIdentity(ctx); err != nil {
-			return "", err
+			return identity, err
 		}
 	}
 
-	c.id, err = zr.chooseID(c.opt.ID, c.opt.Settings.Engine.InterBrokerListener)
+	identity.id, err = zr.chooseID(c.opt.ID, c.opt.Settings.Engine.InterBrokerListener)
 	if err != nil {
-		return "", err
+		return identity, err
 	}
 
 	known := c.settings.query(context.WithoutCancel(ctx), zr) // it has a timeout of its own
 	c.settings.current.Store(known)
-	c.brokerConfig, err = zr.dynamicSettings(known.Engine.BrokerConfig, c.id)
+	identity.brokerConfig, err = zr.dynamicSettings(known.Engine.BrokerConfig, identity.id)
 	if err != nil {
-		return "", err
+		return identity, err
 	}
-	return zr.clusterID()
+	identity.clusterID, err = zr.clusterID()
+	return identity, err
 }
 
 // refuseKRaft returns an error if a KRaft controller leads the cluster or is migrating it, because

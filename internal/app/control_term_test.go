@@ -186,7 +186,7 @@ func TestLeaveDeletesOnlyItsOwnControllerZnode(t *testing.T) {
 		t.Cleanup(conn.Close)
 		b.store.Apply(conn.State().SessionID, server.Create(model.ControllerPath, nil, server.Ephemeral))
 		row.change(b, conn)
-		err = (&Control{conns: &env.Live{Conn: conn}}).deleteControllerZnode()
+		err = (&Control{runResources: runResources{conns: &env.Live{Conn: conn}}}).deleteControllerZnode()
 		if kept := b.controllerOwner() != 0; kept != row.kept || (err != nil) != row.fails {
 			t.Errorf("%s: /controller is kept: %t; %v", name, kept, err)
 		}
@@ -258,7 +258,9 @@ func TestOnlyABrokerCountsAsASuccessor(t *testing.T) {
 		if holder != engine.NoController {
 			b.write(server.Create(model.ControllerPath, model.EncodeController(2, holder, 1, -1), server.Ephemeral))
 		}
-		c := &Control{id: firstOwnID, opt: b.options, admin: &admin.Administrator{Ctx: t.Context()}}
+		c := &Control{opt: b.options}
+		c.id = firstOwnID
+		c.admin = &admin.Administrator{Ctx: t.Context()}
 		if err := c.admin.Connect(b.options.ZooKeeper, admin.Settings{}, true); err != nil {
 			t.Fatal(err)
 		}
