@@ -5,15 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"kstate/engine"
-	"kstate/internal/cluster/state"
-	"kstate/internal/config"
-	"kstate/internal/diagnose/rules"
 	"kstate/internal/kafka/security"
-	"kstate/internal/kafka/wire"
 	"kstate/model"
 )
 
@@ -31,8 +26,8 @@ const (
 	// unreachableLimit is how long it stays while no broker responds. A broker that has died loses
 	// its registration sooner than that.
 	unreachableLimit = 30 * time.Second
-	// maxReasons is how many different errors a message names.
-	maxReasons = 3
+	// vacancyPollPeriod is how often an unfit kstate checks whether it may join the election.
+	vacancyPollPeriod = 250 * time.Millisecond
 )
 
 // awaitFitness keeps kstate out of the election for a vacant /controller while it is unfit. It
@@ -53,7 +48,7 @@ func (c *Control) awaitFitness() bool {
 		if c.freshSurvey(c.admin.Ctx).checkFitness() == nil {
 			return true
 		}
-		time.Sleep(followPeriod)
+		time.Sleep(vacancyPollPeriod)
 	}
 	return false
 }
@@ -108,8 +103,7 @@ func (s *brokerSurvey) checkFitness() error {
 	if len(s.contacts) == 0 || slices.ContainsFunc(s.contacts, accepts) {
 		return nil
 	}
-	return fmt.Errorf("no broker accepts kstate (%s). It needs to reach their inter-broker listener using the login from a broker's --properties",
-		s.describeFailures())
+	return fmt.Errorf(noBrokerAcceptsFormat, s.describeFailures())
 }
 
 // gracePeriod returns how long an unfit kstate stays the controller.
@@ -121,75 +115,4 @@ func (s *brokerSurvey) gracePeriod() time.Duration {
 		}
 	}
 	return unreachableLimit
-}
-
-// describeFailures lists the brokers that don't accept kstate, grouped by their error. It returns ""
-// if all brokers accept it.
-func (s *brokerSurvey) describeFailures() string {
-	var reasons []string // in order of first appearance
-	brokersByReason := map[string][]int32{}
-	for _, c := range s.contacts {
-		if c.err == nil {
-			continue
-		}
-		reason := c.err.Error()
-		if loginErr, ok := errors.AsType[*security.LoginError](c.err); ok {
-			reason = loginErr.Error()
-		}
-		if len(reasons) >= maxReasons && !slices.Contains(reasons, reason) {
-			reason = "other errors"
-		}
-		if !slices.Contains(reasons, reason) {
-			reasons = append(reasons, reason)
-		}
-		brokersByReason[reason] = append(brokersByReason[reason], c.ID)
-	}
-
-	var clauses []string
-	for _, reason := range reasons {
-		brokers := brokersByReason[reason]
-		slices.Sort(brokers)
-		clauses = append(clauses, state.NameBrokers(brokers)+": "+reason)
-	}
-	return strings.Join(clauses, "; ")
-}
-
-// warnings describes what would not work with self as the controller.
-func (s *brokerSurvey) warnings(self model.Broker) (warnings []string) {
-	if failures := s.describeFailures(); failures != "" && s.checkFitness() == nil {
-		warnings = append(warnings, fmt.Sprintf("some brokers do not accept kstate and won't receive its leader updates (%s)", failures))
-	}
-
-	brokers := s.brokers()
-	if missing := wire.Missing(brokers, self); len(missing) > 0 {
-		warnings = append(warnings, missingListeners(missing))
-	}
-
-	for _, own := range self.Endpoints {
-		isRemote := func(b model.Broker) bool {
-			e, ok := b.Endpoint(own.Listener)
-			return ok && !rules.IsLocalHost(e.Host)
-		}
-		if i := slices.IndexFunc(brokers, isRemote); i >= 0 && rules.IsLocalHost(own.Host) {
-			warnings = append(warnings, fmt.Sprintf("%s is a loopback or link-local address, unlike broker %d's, so brokers "+
-				"and clients on other machines cannot reach the controller. Set --listener to a host that they can reach",
-				own, brokers[i].ID))
-		}
-	}
-	return warnings
-}
-
-func missingListeners(names []string) string {
-	return fmt.Sprintf("clients on these listeners cannot find the controller: %s; pass a --listener for each", strings.Join(names, ", "))
-}
-
-// authorizerWarning returns a warning if kstate has no authorization of its own and the survey
-// doesn't show whether the brokers have an authorizer. Otherwise it returns "".
-func (c *Control) authorizerWarning(s *brokerSurvey) string {
-	reported, err := s.reportedSettings()
-	hasOwn := c.opt.Rules != nil || c.opt.Settings.Authorizer != ""
-	if hasOwn || s.noAuthorizer() || reported.Authorizer() != "" || errors.Is(err, errNoBroker) {
-		return ""
-	}
-	return "the brokers may have an authorizer. " + config.NoAuthorizer
 }

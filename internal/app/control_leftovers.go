@@ -20,6 +20,8 @@ import (
 const (
 	// leftoversTimeout is how long the search for leftovers may delay kstate's exit.
 	leftoversTimeout = 15 * time.Second
+	// delistingPollPeriod is how often a broker is queried while its metadata lists kstate.
+	delistingPollPeriod = 50 * time.Millisecond
 	// maxLeftovers is how many partitions a warning names.
 	maxLeftovers = 100
 )
@@ -91,7 +93,7 @@ func (c *Control) unknownLeftovers(err error) []string {
 // they count kstate as a broker when they create a topic. It reports whether some broker may still
 // list kstate.
 func (c *Control) awaitDelisting(zr *znodeReader) (stillListed bool) {
-	ctx, cancel := context.WithTimeout(context.Background(), c.timeout(successorTimeout))
+	ctx, cancel := context.WithTimeout(context.Background(), c.opt.atLeastMinTimeout(successorTimeout))
 	defer cancel()
 
 	brokers, _ := zr.registeredBrokers() // the caller's next read reports a failure
@@ -130,6 +132,6 @@ func (c *Control) staysListedBy(ctx context.Context, b model.Broker) (listed boo
 		if !listed {
 			return false
 		}
-		time.Sleep(successorPollPeriod)
+		time.Sleep(delistingPollPeriod)
 	}
 }

@@ -38,7 +38,8 @@ func (c *Control) stepDown() (report []string) {
 		report = append(report, "your last change was still being written. If it arrives, the next controller will carry it out")
 	}
 
-	if err := resign(c.timeout(resignTimeout), c.Session().Resign, c.deleteControllerZnode); err != nil {
+	timeout := c.opt.atLeastMinTimeout(resignTimeout)
+	if err := resign(timeout, c.Session().Resign, c.deleteControllerZnode); err != nil {
 		report = append(report, err.Error())
 	}
 	if dropOutcome := c.drops.unseenOutcome.Load(); dropOutcome != nil {
@@ -48,26 +49,39 @@ func (c *Control) stepDown() (report []string) {
 
 	outcome := "kstate is not the controller"
 	if t := c.term.Load(); t != nil {
-		t.end()
-		// The last read may begin when the wait is nearly over, so it gets as much time again.
-		outcome = withTimeout(2*c.timeout(successorTimeout), unknownSuccessor, c.awaitSuccessor)
-		plan := c.rolePlan("resign as the controller")
-		if err := c.admin.Audit.End(plan, c.conns.Conn.State().SessionID, outcome); err != nil {
+		var err error
+		outcome, err = c.endLastTerm(t)
+		if err != nil {
 			report = append(report, err.Error())
 		}
 	}
 	report = append(report, "stopped; "+outcome)
 
-	// Warn of replicas that the brokers have assigned to kstate's ID.
-	noAnswer := c.unknownLeftovers(errNoAnswer)
-	switch {
-	case outcome == unknownSuccessor:
-		report = append(report, noAnswer...)
-	case c.hadTerm.Load():
-		leftovers := withTimeout(c.timeout(leftoversTimeout), noAnswer, c.findLeftovers)
-		report = append(report, leftovers...)
+	zooKeeperResponds := outcome != unknownSuccessor
+	return append(report, c.leftoversAtExit(zooKeeperResponds)...)
+}
+
+// endLastTerm ends the term from which kstate has resigned, and describes who has taken over. It
+// returns an error if it can't record that in the audit log.
+func (c *Control) endLastTerm(t *term) (outcome string, err error) {
+	t.end()
+
+	// The last read may begin when the wait is nearly over, so it gets as much time again.
+	outcome = withTimeout(2*c.opt.atLeastMinTimeout(successorTimeout), unknownSuccessor, c.awaitSuccessor)
+	plan := c.rolePlan("resign as the controller")
+	return outcome, c.admin.Audit.End(plan, c.conns.Conn.State().SessionID, outcome)
+}
+
+// leftoversAtExit returns warnings about replicas that the brokers may have assigned to kstate's ID.
+func (c *Control) leftoversAtExit(zooKeeperResponds bool) []string {
+	cannotTell := c.unknownLeftovers(errNoAnswer)
+	if !zooKeeperResponds {
+		return cannotTell
 	}
-	return report
+	if !c.hadTerm.Load() {
+		return nil
+	}
+	return withTimeout(c.opt.atLeastMinTimeout(leftoversTimeout), cannotTell, c.findLeftovers)
 }
 
 // awaitLastWrite waits for the operator's writes, and reports whether they finished in time. A
@@ -75,7 +89,7 @@ func (c *Control) stepDown() (report []string) {
 // arriving after it has been withdrawn.
 func (c *Control) awaitLastWrite() (finished bool) {
 	const onTimeout = false
-	return withTimeout(c.timeout(lastWriteTimeout), onTimeout, func() bool {
+	return withTimeout(c.opt.atLeastMinTimeout(lastWriteTimeout), onTimeout, func() bool {
 		c.admin.AwaitWrites()
 		return true
 	})
@@ -134,7 +148,7 @@ func (c *Control) deleteControllerZnode() error {
 // awaitSuccessor waits for a broker to take over from kstate, and describes the outcome.
 func (c *Control) awaitSuccessor() string {
 	zr := c.reader()
-	timeout := c.timeout(successorTimeout)
+	timeout := c.opt.atLeastMinTimeout(successorTimeout)
 	for start := time.Now(); time.Since(start) < timeout; time.Sleep(successorPollPeriod) {
 		controller, err := zr.controllerID()
 		if err != nil {
@@ -150,8 +164,9 @@ func (c *Control) awaitSuccessor() string {
 	return fmt.Sprintf("kstate is not the controller, and no broker has taken over within %v. See: kstate why controller", timeout)
 }
 
-// timeout returns the usual timeout, raised to ControlOptions.MinTimeout.
-func (c *Control) timeout(usual time.Duration) time.Duration { return max(usual, c.opt.MinTimeout) }
+func (o *ControlOptions) atLeastMinTimeout(usual time.Duration) time.Duration {
+	return max(usual, o.MinTimeout)
+}
 
 // withTimeout returns the result of work, or onTimeout if work takes longer than limit. In that case
 // work keeps running. It is for calls to ZooKeeper, which wait for a lost connection until that is closed.

@@ -48,7 +48,7 @@ type knownSettings struct {
 	warnings []string
 }
 
-// query surveys the brokers, and combines their configs with the operator's settings.
+// query stores a new survey of the brokers, and combines their configs with the operator's settings.
 func (s *clusterSettings) query(ctx context.Context, zr *znodeReader) *knownSettings {
 	reported, err := s.fetchConfigs(ctx, zr)
 	known := &knownSettings{
@@ -62,15 +62,19 @@ func (s *clusterSettings) query(ctx context.Context, zr *znodeReader) *knownSett
 	}
 
 	if assumed := known.Assumed(); assumed != nil {
-		why := fmt.Sprintf("broker %d does not report them", known.broker)
-		if err != nil {
-			why = err.Error()
-		}
-		known.warnings = append(known.warnings, fmt.Sprintf(
-			"some settings are unknown (%s). Until a broker reports them, kstate assumes %s. Pass them with --properties or --override",
-			why, strings.Join(assumed, ", ")))
+		known.warnings = append(known.warnings, known.assumptionWarning(assumed))
 	}
 	return known
+}
+
+// assumptionWarning returns the warning that kstate has to assume the values of some settings.
+func (k *knownSettings) assumptionWarning(assumed []string) string {
+	const format = "some settings are unknown (%s). Until a broker reports them, kstate assumes %s. Pass them with --properties or --override"
+	why := fmt.Sprintf("broker %d does not report them", k.broker)
+	if k.err != nil {
+		why = k.err.Error()
+	}
+	return fmt.Sprintf(format, why, strings.Join(assumed, ", "))
 }
 
 // fetchConfigs makes and stores a new survey. It returns the configs of the controller, or else of
@@ -127,16 +131,18 @@ func (c *Control) learnSettings(ctx context.Context) {
 	s.queryMu.Lock()
 	defer s.queryMu.Unlock()
 
-	// As in Kafka, a controller that has its settings keeps them during its term. A query then serves
-	// only to replace a survey in which no broker has reported its configs.
+	// As in Kafka, a controller that has its settings keeps them during its term.
 	old := s.current.Load()
-	frozen := old.err == nil && c.term.Load() != nil
-	if _, surveyErr := s.survey.Load().reportedSettings(); frozen && surveyErr == nil {
+	if old.err == nil && c.term.Load() != nil {
+		if _, err := s.survey.Load().reportedSettings(); err != nil {
+			s.query(ctx, c.reader()) // only to replace a survey in which no broker has reported its configs
+		}
 		return
 	}
+
 	latest := s.query(ctx, c.reader())
 	knowsLess := latest.err != nil && old.err == nil
-	if frozen || knowsLess || ctx.Err() != nil {
+	if knowsLess || ctx.Err() != nil {
 		return
 	}
 
