@@ -85,7 +85,7 @@ func (e *forkEnvironment) resumeBrokers(ctx context.Context, o *forkPoint) error
 	if err := e.Resume(ctx, memories, newestEpoch); err != nil {
 		return err
 	}
-	o.reproduceFailures(ctx, e.Lab)
+	o.reproduceFailures(ctx, e.simulatedCluster)
 	for _, id := range stopAtOnce {
 		e.shutDown(ctx, id)
 	}

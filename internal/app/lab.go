@@ -54,9 +54,9 @@ type LabOptions struct {
 // The Lab and its debugger session outlast both (see labEnvironment.Restart).
 type Lab struct {
 	callbacks
-	opt    LabOptions    // opt.Cluster describes the next cluster
-	config engine.Config // the config of the next controller
-	plain  plainLab      // what those two return to after a scenario
+	opt   LabOptions
+	next  labSetup // for the next restart or reset; scenarios and the operator change it
+	plain labSetup // what next returns to when the operator leaves a scenario
 
 	// These fields stay the same across resets.
 	host          *lab.Host // nil with the embedded ZooKeeper
@@ -74,10 +74,10 @@ type Lab struct {
 	closed        bool
 }
 
-// plainLab holds the cluster options and controller config that a lab uses when no scenario is running.
-type plainLab struct {
-	cluster lab.Options
-	config  engine.Config
+// A labSetup describes a cluster and a controller to start.
+type labSetup struct {
+	cluster    lab.Options
+	controller engine.Config
 }
 
 // StartLab starts a simulated cluster and its controller. If opt.Scenario is set, the scenario's
@@ -108,12 +108,12 @@ func startLab(ctx context.Context, opt LabOptions, report ScenarioReport) (*Lab,
 func newLab(opt LabOptions) *Lab {
 	l := &Lab{
 		opt:         opt,
-		config:      controllerConfig(opt),
+		next:        labSetup{cluster: opt.Cluster, controller: controllerConfig(opt)},
 		host:        opt.Cluster.Host,
 		clock:       clock.New(),
 		stopSession: func() {},
 	}
-	l.opt.Cluster.Clock = l.clock
+	l.next.cluster.Clock = l.clock
 	if opt.Time.Breakpoints == nil {
 		l.opt.Time.Breakpoints = &debugger.Breakpoints{}
 	}
@@ -124,15 +124,15 @@ func newLab(opt LabOptions) *Lab {
 
 	// The cluster's log also goes into the history.
 	callerLog := opt.Cluster.Log
-	l.opt.Cluster.Log = func(text string) {
+	l.next.cluster.Log = func(text string) {
 		l.input(&model.Remarked{Text: text})
 		if callerLog != nil {
 			callerLog(text)
 		}
 	}
 
-	l.plain = plainLab{cluster: l.opt.Cluster, config: l.config}
-	l.plain.config.BrokerConfig = maps.Clone(l.config.BrokerConfig)
+	l.plain = l.next
+	l.plain.controller.BrokerConfig = maps.Clone(l.next.controller.BrokerConfig)
 	return l
 }
 
@@ -161,7 +161,7 @@ func controllerConfig(opt LabOptions) engine.Config {
 // run starts the cluster, the recording and the debugger session. If point is not nil, the session
 // runs its fork instead of a new controller. After an error, the caller must close the lab.
 func (l *Lab) run(ctx context.Context, point *forkPoint, report ScenarioReport) error {
-	eng, environment, err := l.startCluster(ctx)
+	controller, err := l.startCluster(ctx)
 	if err != nil {
 		return err
 	}
@@ -172,8 +172,8 @@ func (l *Lab) run(ctx context.Context, point *forkPoint, report ScenarioReport) 
 	}
 
 	options := debugger.Options{
-		Engine:           eng,
-		Env:              environment,
+		Engine:           controller.engine,
+		Env:              controller.environment,
 		Mode:             model.LabMode,
 		Source:           l.source(),
 		ForkOf:           l.opt.ForkOf,
@@ -192,7 +192,7 @@ func (l *Lab) run(ctx context.Context, point *forkPoint, report ScenarioReport) 
 	}
 	if point == nil {
 		l.session.Store(debugger.NewSession(options))
-	} else if err := l.newForkSession(ctx, point, options); err != nil {
+	} else if err := l.newForkSession(ctx, point, controller.environment, options); err != nil {
 		return err
 	}
 	l.stopSession = runSession(ctx, l.Session())
@@ -201,12 +201,12 @@ func (l *Lab) run(ctx context.Context, point *forkPoint, report ScenarioReport) 
 
 // newForkSession creates a session with point's fork in place of options.Engine, and prepares the
 // cluster for that fork.
-func (l *Lab) newForkSession(ctx context.Context, point *forkPoint, options debugger.Options) error {
-	environment := &forkEnvironment{labEnvironment: options.Env.(*labEnvironment)}
+func (l *Lab) newForkSession(ctx context.Context, point *forkPoint, base *labEnvironment, options debugger.Options) error {
+	environment := &forkEnvironment{labEnvironment: base}
 	options.Engine = point.fork.Engine
 	options.Env = environment
 	options.Fork = point.fork
-	options.Begun = true
+	options.Begun = true // the fork must not start again
 	l.session.Store(debugger.NewSession(options))
 	return environment.resume(ctx, point)
 }

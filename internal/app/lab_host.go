@@ -92,13 +92,3 @@ func (l *Lab) checkCommand(c model.Command) error {
 	}
 	return checkHostedCommand(c)
 }
-
-// Perform implements debugger.Environment. If the lab uses an external ZooKeeper, Perform rejects
-// controller writes that would exceed hosted.MaxPartitions. The check is needed because clients can
-// create topics through the controller.
-func (e *labEnvironment) Perform(s model.Step) model.Result {
-	if call, ok := s.(*model.Call); ok && e.owner.host != nil {
-		return e.owner.host.WithinLimit(call, func() model.Result { return e.Live.Perform(s) })
-	}
-	return e.Live.Perform(s)
-}

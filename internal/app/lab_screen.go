@@ -41,7 +41,7 @@ func (l *Lab) timeOptions() TimeOptions {
 		Pause:          labPollPeriod,
 		ContactTimeout: 2 * labPollPeriod,
 		Clock:          l.clock,
-		StandIns:       len(l.opt.Cluster.Znodes) > 0,
+		StandIns:       len(l.next.cluster.Znodes) > 0,
 	}
 	// In a copy, polling is off at first, because its empty logs say nothing about the original's.
 	pollingOn := l.opt.ForkOf == nil

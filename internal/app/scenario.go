@@ -83,14 +83,14 @@ func CheckScenario(s *script.Scenario) error { return applySettings(s, &engine.C
 
 // prepareScenario configures the lab's next cluster and controller for s. The report may be nil.
 func (l *Lab) prepareScenario(s *script.Scenario, report ScenarioReport) error {
-	l.config = engine.DefaultConfig(labControllerID)
-	l.config.Fix = l.opt.Fix
-	l.config.AutoRebalance = false // it would interfere; a scenario that needs it turns it on
-	if err := applySettings(s, &l.config); err != nil {
+	l.next.controller = engine.DefaultConfig(labControllerID)
+	l.next.controller.Fix = l.opt.Fix
+	l.next.controller.AutoRebalance = false // it would interfere; a scenario that needs it turns it on
+	if err := applySettings(s, &l.next.controller); err != nil {
 		return err
 	}
 
-	cluster := &l.opt.Cluster
+	cluster := &l.next.cluster
 	cluster.Brokers = s.Brokers
 	cluster.Topics = s.Topics
 	cluster.NoTopics = s.Topics == nil
@@ -143,7 +143,7 @@ func applyBrokerSettings(s *script.Scenario, id int32, settings *broker.Settings
 // offeredScenarios returns the scenarios that the operator can start. A lab with data of its own
 // offers none.
 func (l *Lab) offeredScenarios() (list []model.Scenario) {
-	if l.opt.Cluster.Znodes != nil || l.opt.Cluster.DataDir != "" {
+	if l.next.cluster.Znodes != nil || l.next.cluster.DataDir != "" {
 		return nil
 	}
 	for _, name := range script.Names() {
