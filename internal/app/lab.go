@@ -255,7 +255,7 @@ func (l *Lab) recorded(r model.Record) {
 		l.opt.onRecord(r)
 	}
 	if s := l.scenario.Load(); s != nil {
-		s.record(r)
+		s.onRecord(r)
 	}
 }
 

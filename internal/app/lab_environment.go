@@ -52,7 +52,7 @@ func (e *labEnvironment) LoseConnection(op model.Op, after bool) {
 // Scenario implements debugger.Lab.
 func (e *labEnvironment) Scenario(f *model.Frame) *model.Scenario {
 	if s := e.owner.scenario.Load(); s != nil {
-		return s.update(f)
+		return s.onFrame(f)
 	}
 	return nil
 }
