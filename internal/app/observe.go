@@ -45,11 +45,7 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 
-	mode := model.ObserveMode
-	if opt.Admin != nil {
-		mode = model.AdminMode
-	}
-	recording, err := createJournal(opt.Journal, journal.Header{Mode: mode, Source: opt.Source})
+	recording, err := createJournal(opt.Journal, journal.Header{Mode: opt.mode(), Source: opt.Source})
 	if err != nil {
 		return err
 	}
@@ -59,75 +55,106 @@ func Observe(ctx context.Context, opt ObserveOptions, show func(Screen) error) e
 		}
 	}()
 
-	options := observe.Options{
-		Conn:             opt.Conn,
-		Source:           opt.Source,
-		Context:          opt.Context,
-		Config:           state.DefaultConfig().With(opt.Given),
-		Admin:            opt.Admin,
-		Migration:        migrate.Follow(ctx, opt.Brokers),
-		HistoryBytes:     opt.Time.HistoryBytes,
-		OnFirstInference: debug.FreeOSMemory,
-	}
-	if show != nil {
-		diagnosed := make(chan struct{})
-		options.FirstDiagnosis = diagnosed
-		opt.Time.onDiagnosed = sync.OnceFunc(func() { close(diagnosed) })
-	}
-	if recording != nil {
-		options.Journal = recording.DashboardStatus
-		options.Recorded = append(options.Recorded, recording.Seen)
-	}
-	var observer *observe.Observer // declared early, because the log's callback needs it
-	if opt.StateChangeLog != nil {
-		log := &debugger.StateChangeLog{W: opt.StateChangeLog}
-		options.Recorded = append(options.Recorded, func(r model.Record) {
-			controller := observer.ControllerStatus()
-			log.Record(controller.ID, controller.Epoch, r)
-			if err := log.Err(); err != nil {
-				cancel(err)
-			}
-		})
-	}
-
-	observer = observe.New(options)
+	o := &observation{opt: opt, recording: recording, show: show, end: cancel}
+	o.createObserver(ctx)
 	ended := make(chan error, 1)
-	go func() { ended <- observer.Run(ctx) }()
-
-	var showErr error
-	if show == nil {
-		printer := noticePrinter{say: opt.Say}
-		consumeFrames(ctx, observer, printer.printNotices)
-	} else {
-		showErr = show(observerScreen(ctx, observer, opt))
-	}
+	go func() { ended <- o.observer.Run(ctx) }()
+	displayErr := o.display(ctx)
 
 	// The observer must have stopped before its recording is closed.
 	cancel(nil)
 	runErr := <-ended
-	if showErr != nil {
-		return showErr
+	if displayErr != nil {
+		return displayErr
 	}
 	return exitError(ctx, runErr)
 }
 
-// observerScreen returns the Screen for an observer's dashboard, with history and simulated copies.
-func observerScreen(ctx context.Context, o *observe.Observer, opt ObserveOptions) Screen {
-	snapshot := func(context.Context) (*state.Snapshot, error) {
-		tree, dualWrite, ok := o.Tree()
-		if !ok {
-			return nil, analysis.ErrLoading
-		}
-		snap := state.SnapshotOf(tree, opt.Given)
-		snap.Config.DualWrite = dualWrite
-		snap.ObservedChanges = o.ObservedChanges()
-		return snap, nil
+func (opt *ObserveOptions) mode() model.Mode {
+	if opt.Admin != nil {
+		return model.AdminMode
+	}
+	return model.ObserveMode
+}
+
+// An observation connects an observer to its outputs during a call of Observe.
+type observation struct {
+	opt      ObserveOptions
+	observer *observe.Observer
+	end      context.CancelCauseFunc // makes Observe return
+
+	// Each of the outputs may be nil.
+	recording *journal.Writer
+	log       *debugger.StateChangeLog
+	show      func(Screen) error
+
+	onDiagnosed func() // tells the observer that the dashboard has its first findings
+}
+
+func (o *observation) createObserver(ctx context.Context) {
+	options := observe.Options{
+		Conn:             o.opt.Conn,
+		Source:           o.opt.Source,
+		Context:          o.opt.Context,
+		Config:           state.DefaultConfig().With(o.opt.Given),
+		Admin:            o.opt.Admin,
+		Migration:        migrate.Follow(ctx, o.opt.Brokers),
+		HistoryBytes:     o.opt.Time.HistoryBytes,
+		OnFirstInference: debug.FreeOSMemory,
+	}
+	if o.show != nil {
+		// Inferring the controller's state is expensive, so the dashboard's findings come first.
+		diagnosed := make(chan struct{})
+		options.FirstDiagnosis = diagnosed
+		o.onDiagnosed = sync.OnceFunc(func() { close(diagnosed) })
+	}
+	if o.recording != nil {
+		options.Journal = o.recording.DashboardStatus
+		options.Recorded = append(options.Recorded, o.recording.Seen)
+	}
+	if o.opt.StateChangeLog != nil {
+		o.log = &debugger.StateChangeLog{W: o.opt.StateChangeLog}
+		options.Recorded = append(options.Recorded, o.writeLog)
+	}
+	o.observer = observe.New(options)
+}
+
+// writeLog writes a record to the state change log, and ends the observation if that fails.
+func (o *observation) writeLog(r model.Record) {
+	controller := o.observer.ControllerStatus()
+	o.log.Record(controller.ID, controller.Epoch, r)
+	if err := o.log.Err(); err != nil {
+		o.end(err)
+	}
+}
+
+// display shows the dashboard, or prints the observer's notices if there is none. It returns when
+// the operator quits or the observer stops.
+func (o *observation) display(ctx context.Context) error {
+	if o.show == nil {
+		printer := noticePrinter{say: o.opt.Say}
+		consumeFrames(ctx, o.observer, printer.printNotices)
+		return nil
 	}
 
-	timeOpt := opt.Time
-	timeOpt.poller = opt.Poller
-	timeOpt.decode = o.Decode
-	return withForks(ctx, Screen{Frames: o.Frames(), Do: o.Do}, snapshot, timeOpt)
+	timeOpt := o.opt.Time
+	timeOpt.poller = o.opt.Poller
+	timeOpt.decode = o.observer.Decode
+	timeOpt.onDiagnosed = o.onDiagnosed
+	present := Screen{Frames: o.observer.Frames(), Do: o.observer.Do}
+	return o.show(withForks(ctx, present, o.snapshot, timeOpt))
+}
+
+// snapshot is the observation's snapshotFunc.
+func (o *observation) snapshot(context.Context) (*state.Snapshot, error) {
+	tree, dualWrite, ok := o.observer.Tree()
+	if !ok {
+		return nil, analysis.ErrLoading
+	}
+	snap := state.SnapshotOf(tree, o.opt.Given)
+	snap.Config.DualWrite = dualWrite
+	snap.ObservedChanges = o.observer.ObservedChanges()
+	return snap, nil
 }
 
 // Watch monitors a live cluster and passes each event to the callback. It runs until ctx is done or the
@@ -188,7 +215,8 @@ func exitError(ctx context.Context, runErr error) error {
 	}
 
 	cause := context.Cause(ctx)
-	if cause == nil || errors.Is(cause, context.Canceled) || errors.Is(cause, context.DeadlineExceeded) || oserr.IsBrokenPipe(cause) {
+	stopped := errors.Is(cause, context.Canceled) || errors.Is(cause, context.DeadlineExceeded)
+	if cause == nil || stopped || oserr.IsBrokenPipe(cause) {
 		return nil
 	}
 	return cause
