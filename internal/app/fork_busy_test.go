@@ -103,8 +103,8 @@ func TestACopyOfAHalfDeletedTopicWarns(t *testing.T) {
 		snap.Apply(model.Znode{Path: model.TopicPartitionStatePath(model.TP("load-00000", 0)), Data: model.EncodePartitionState(l)})
 		return snap, err
 	}
-	copied := startCopyAt(t.Context(), halfDeleted, shown, TimeOptions{})
-	if copied.err != nil || copied.level != model.Warn || !strings.Contains(copied.greeting, "unfinished deletion of load-00000") {
-		t.Errorf("%q, %v", copied.greeting, copied.err)
+	copied, err := startCopyAt(t.Context(), halfDeleted, shown, TimeOptions{})
+	if err != nil || copied.greeting.level != model.Warn || !strings.Contains(copied.greeting.text, "unfinished deletion of load-00000") {
+		t.Errorf("%q, %v", copied.greeting.text, err)
 	}
 }

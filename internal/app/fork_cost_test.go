@@ -136,8 +136,8 @@ func BenchmarkCopyIntoTheLab(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
 				ctx, discard := context.WithCancel(b.Context())
-				if f := startCopyAt(ctx, now, shown, TimeOptions{HistoryBytes: 128 << 20}); f.err != nil || f.level != model.Info {
-					b.Fatal(f.greeting, f.err)
+				if f, err := startCopyAt(ctx, now, shown, TimeOptions{HistoryBytes: 128 << 20}); err != nil || f.greeting.level != model.Info {
+					b.Fatal(f.greeting.text, err)
 				}
 				discard()
 			}

@@ -32,7 +32,9 @@ type forkSwitch struct {
 	notices       model.Notices // the notices of the original and the copies, renumbered as one list
 }
 
-// A switchState says what a forkSwitch shows. Rehearse{On: true} leads from showingOriginal to
+// A switchState says what a forkSwitch shows. The operator asks for a copy with the command Rehearse.
+//
+// Rehearse{On: true} leads from showingOriginal to
 // makingCopy, and from there to showingCopy once the copy runs. ResetLab leads from showingCopy back
 // to makingCopy. Rehearse{On: false}, or a copy that fails to start, leads back to showingOriginal.
 type switchState int
@@ -48,7 +50,12 @@ type pendingCopy struct {
 	cancel   func()               // stops the copy, whether it has started yet or not
 	status   string               // the latest progress
 	progress chan progress.Status // holds only the newest status
-	done     chan labCopy
+	done     chan copyResult
+}
+
+type copyResult struct {
+	copy labCopy
+	err  error
 }
 
 // withForks wraps s in a Screen that can show the past, and continue from any moment in a simulated copy.
@@ -113,18 +120,18 @@ func (r *forkSwitch) handleLiveFrame(f model.Frame) {
 func (r *forkSwitch) handleCopyFrame(f model.Frame) {
 	original := *r.liveFrame.Present()
 	if original.Attention == nil {
-		original.Attention = r.copy.finalAttention
+		original.Attention = r.copy.baseline.finalAttention
 	}
 	f.Original = &original
-	f.ForkedAt = r.copy.forkedAt
-	f.ForkedView = r.copy.forkedView
+	f.ForkedAt = r.copy.baseline.record
+	f.ForkedView = r.copy.baseline.view
 
 	r.copy.breakpoints = f.Breakpoints
 	r.show(f, &r.copy.noticeSeq)
 }
 
 func (r *forkSwitch) handleCommand(ctx context.Context, c model.Command) {
-	// Only the original's controller needs to know that the operator is still there.
+	// KeepPaused says that the operator is still there, which matters only to the original's controller.
 	if _, ok := c.(model.KeepPaused); ok {
 		r.live.Do(c)
 		return
@@ -137,7 +144,9 @@ func (r *forkSwitch) handleCommand(ctx context.Context, c model.Command) {
 			r.live.Do(c)
 		} else if rehearse.On {
 			shown := r.liveFrame
-			r.beginCopying(ctx, func(ctx context.Context) labCopy { return startCopyAt(ctx, r.snapshot, &shown, r.opt) })
+			r.beginCopying(ctx, func(ctx context.Context) (labCopy, error) {
+				return startCopyAt(ctx, r.snapshot, &shown, r.opt)
+			})
 		}
 
 	case makingCopy:
@@ -170,13 +179,13 @@ func (r *forkSwitch) resetCopy(ctx context.Context) {
 	old := r.copy
 	old.stop()
 	r.resets++
-	r.beginCopying(ctx, func(ctx context.Context) labCopy { return old.recreate(ctx, old.breakpoints) })
+	r.beginCopying(ctx, func(ctx context.Context) (labCopy, error) { return old.recreate(ctx, old.breakpoints) })
 }
 
 // beginCopying calls start in the background. The copy must end with the context that start is given.
-func (r *forkSwitch) beginCopying(ctx context.Context, start func(context.Context) labCopy) {
+func (r *forkSwitch) beginCopying(ctx context.Context, start func(context.Context) (labCopy, error)) {
 	statuses := make(chan progress.Status, 1)
-	done := make(chan labCopy, 1)
+	done := make(chan copyResult, 1)
 	board := &progress.Board{Show: func(s progress.Status, busy bool) {
 		if busy {
 			sendLatest(statuses, s)
@@ -190,13 +199,14 @@ func (r *forkSwitch) beginCopying(ctx context.Context, start func(context.Contex
 	r.showOriginal()
 
 	go func() {
-		done <- start(ctx)
+		started, err := start(ctx)
+		done <- copyResult{started, err}
 		context.AfterFunc(ctx, func() { time.AfterFunc(freeMemoryDelay, debug.FreeOSMemory) })
 	}()
 }
 
 // finishCopying switches to a copy that has started, or reports why it hasn't.
-func (r *forkSwitch) finishCopying(result labCopy) {
+func (r *forkSwitch) finishCopying(result copyResult) {
 	if result.err != nil {
 		r.pending.cancel()
 		r.returnToOriginal(model.Error, "the cluster could not be copied: "+result.err.Error())
@@ -204,10 +214,10 @@ func (r *forkSwitch) finishCopying(result labCopy) {
 	}
 
 	r.state = showingCopy
-	r.copy = result
+	r.copy = result.copy
 	r.copy.stop = r.pending.cancel
 	r.pending = pendingCopy{}
-	r.addNotice(result.level, result.greeting)
+	r.addNotice(r.copy.greeting.level, r.copy.greeting.text)
 }
 
 // returnToOriginal forgets the copy, which the caller has stopped, and shows the original with a notice.

@@ -286,7 +286,7 @@ func TestACopyOfAJournalHasTheSettingsThatWereReadLater(t *testing.T) {
 	if z := o.tree.Znode(model.TopicConfigPath("u")); !strings.Contains(string(z.Data), model.UncleanSetting) {
 		t.Errorf("the settings of u are %q", z.Data)
 	}
-	if level, text := o.greeting(); level != model.Warn || !strings.Contains(text, "no settings for new, orders, so defaults") {
-		t.Errorf("%v: %s", level, text)
+	if g := o.greeting(); g.level != model.Warn || !strings.Contains(g.text, "no settings for new, orders, so defaults") {
+		t.Errorf("%v: %s", g.level, g.text)
 	}
 }
