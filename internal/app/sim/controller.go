@@ -30,6 +30,7 @@ func localEndpoints(port int32) []model.Endpoint {
 // It drives an engine, which does no I/O itself. The engine accepts inputs and offers one step at a
 // time, such as a ZooKeeper call or a request to a broker. This file has the life cycle of the process,
 // and delivers its inputs. controller_steps.go performs the steps, and controller_checks.go checks them.
+// Everything that reaches the controller from outside goes through deliver.
 type controller struct {
 	s  *Sim
 	id int32

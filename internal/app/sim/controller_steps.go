@@ -42,7 +42,7 @@ func (c *controller) run() {
 }
 
 // canStep reports whether the simulation may take the engine's steps. If a debugger holds the
-// controller, that takes them instead.
+// controller, the debugger takes them instead.
 func (c *controller) canStep() bool {
 	return c.running() && !c.paused && c.heldBy == nil && c.s.failure == nil
 }

@@ -9,7 +9,7 @@
 // cluster's shape and which faults can occur. Each seed enables only some of the faults, because a few at a
 // time reach deeper states than all of them together (swarm testing).
 //
-// An invariants.Checker checks each controller after every step. The code in monitor.go checks
+// An invariants.Checker checks each controller after every step. A monitor checks
 // cluster-wide invariants after every ZooKeeper transaction and broker request, and liveness.go
 // checks that the cluster recovers once the faults have stopped. Kafka itself can't recover from a
 // few known states. Each of these is recognized by name and counted instead of being reported as a

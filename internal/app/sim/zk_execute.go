@@ -6,8 +6,8 @@ import (
 )
 
 // This file is the server's side of a controller's ZooKeeper call (zkCall). It translates the engine's
-// operations into those of the store. A bug that was planted to test the simulation (Plant) takes
-// effect here, by altering a write or its result.
+// operations into those of the store. A bug that was planted to test the simulation (Plant) may alter
+// a write or its result here, or skip the check of the controller epoch.
 
 // execute runs a request on the server and stores the outcome in c.results.
 func (c *zkCall) execute(request *zkRequest) {
