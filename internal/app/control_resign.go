@@ -164,6 +164,7 @@ func (c *Control) awaitSuccessor() string {
 	return fmt.Sprintf("kstate is not the controller, and no broker has taken over within %v. See: kstate why controller", timeout)
 }
 
+// atLeastMinTimeout returns the usual timeout, raised to o.MinTimeout.
 func (o *ControlOptions) atLeastMinTimeout(usual time.Duration) time.Duration {
 	return max(usual, o.MinTimeout)
 }

@@ -76,7 +76,7 @@ func (c *Control) setUp(ctx context.Context) error {
 	return nil
 }
 
-// runController runs the controller's session for as long as it is displayed, and then steps down.
+// runController runs the controller's session until the operator quits or ctx ends, and then steps down.
 func (c *Control) runController(ctx context.Context, show func(context.Context, Screen) error) error {
 	// The session must outlive ctx, because it has to resign.
 	stopSession := runSession(context.WithoutCancel(ctx), c.Session())

@@ -93,8 +93,8 @@ func (l *lookahead) scan() {
 	}
 }
 
-// isPending reports whether a record belongs to a pending event. That includes a takeover which
-// had yet to read the topics, because the fork has no znodes without those reads.
+// isPending reports whether a record belongs to a pending event. Until the topics have been read,
+// every record counts, because the fork needs the reads of the controller's takeover.
 func (l *lookahead) isPending(r *model.Record) bool {
 	inPendingEvent := r.EventSeq != 0 && r.EventSeq <= l.lastPendingEvent
 	return inPendingEvent || l.awaitsTakeover()

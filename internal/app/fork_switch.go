@@ -34,9 +34,9 @@ type forkSwitch struct {
 
 // A switchState says what a forkSwitch shows. The operator asks for a copy with the command Rehearse.
 //
-// Rehearse{On: true} leads from showingOriginal to
-// makingCopy, and from there to showingCopy once the copy runs. ResetLab leads from showingCopy back
-// to makingCopy. Rehearse{On: false}, or a copy that fails to start, leads back to showingOriginal.
+// Rehearse{On: true} leads from showingOriginal to makingCopy, and from there to showingCopy once the
+// copy runs. ResetLab leads from showingCopy back to makingCopy. Rehearse{On: false}, or a copy that
+// fails to start, leads back to showingOriginal.
 type switchState int
 
 const (

@@ -54,9 +54,9 @@ type LabOptions struct {
 // The Lab and its debugger session outlast both (see labEnvironment.Restart).
 type Lab struct {
 	callbacks
-	opt   LabOptions
-	next  labSetup // for the next restart or reset; scenarios and the operator change it
-	plain labSetup // what next returns to when the operator leaves a scenario
+	opt   LabOptions // opt.Cluster stays as it was given, so use next.cluster instead
+	next  labSetup   // for the next restart or reset; scenarios and the operator change it
+	plain labSetup   // what next returns to when the operator leaves a scenario
 
 	// These fields stay the same across resets.
 	host          *lab.Host // nil with the embedded ZooKeeper

@@ -13,7 +13,7 @@ import (
 // The methods in this file wait until a lab's controller has caught up with its work.
 
 const (
-	// idleTimeout limits the waits after which the caller can also go on with a busy controller.
+	// idleTimeout is how long awaitIdle waits. Its callers then go on, even if the controller is busy.
 	idleTimeout = time.Second
 	// takeoverTimeout is how long the new controller of a copy may take to reach all brokers.
 	takeoverTimeout = time.Minute
