@@ -127,13 +127,13 @@ func (a *Administrator) Plan(c model.Command) (observe.Operation, error) {
 
 	run := a.lastRun.Load()
 	if op.plan.batches != nil && run != nil && !run.isOver() {
-		op.plan.refuse("no other leader change is in progress", "leaders are already being moved; wait for that to finish or stop it")
+		op.plan.refuseAndClear("no other leader change is in progress", "leaders are already being moved; wait for that to finish or stop it")
 	}
 
 	// The dashboard follows only what it has written itself. It must not present work that is still
 	// running as nothing to do.
 	if UnderWay(op.Plan()) {
-		op.plan.refuse("the change was not requested before", op.plan.Nothing)
+		op.plan.refuseAndClear("the change was not requested before", op.plan.Nothing)
 	}
 	return op, nil
 }

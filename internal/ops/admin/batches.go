@@ -45,10 +45,10 @@ func (d *draft) planBatches(cluster leaders.Cluster, changes []model.LeaderChang
 	elects := leaders.Elects(changes)
 	d.checkBatchRequests(changes, via)
 	if via == viaZooKeeper && reorders {
-		d.checkNoRequest(model.ReassignPartitionsPath, "reassignment")
+		d.checkNoPendingRequest(model.ReassignPartitionsPath, "reassignment")
 	}
 	if via == viaZooKeeper && elects {
-		d.checkNoRequest(model.PreferredReplicaElectionPath, "election")
+		d.checkNoPendingRequest(model.PreferredReplicaElectionPath, "election")
 	}
 	if d.refused() {
 		return
@@ -61,7 +61,7 @@ func (d *draft) planBatches(cluster leaders.Cluster, changes []model.LeaderChang
 	d.warnOfBetterLogs(changes)
 	d.planFirstBatch(cluster, b)
 	d.plan.batches = b
-	d.plan.Topics = topicsOf(partitionsOf(b.simulated))
+	d.plan.Topics = topicsOf(partitionsOfChanges(b.simulated))
 	d.plan.Follow = "replica order and leaders until the controller has finished"
 
 	if reorders && elects {
@@ -70,7 +70,7 @@ func (d *draft) planBatches(cluster leaders.Cluster, changes []model.LeaderChang
 	if len(b.list) > 1 {
 		d.addNote("this is the first of %d batches of up to %s, %v apart. Before each one, kstate skips partitions that have changed and stops if the cluster's health has degraded",
 			len(b.list), model.Plural(len(b.list[0]), "partition"), pace.Pause)
-		d.warnOfUnaskedTargets(cluster.View, changes)
+		d.warnOfUncheckableLeaders(cluster.View, changes)
 	}
 }
 
@@ -98,21 +98,21 @@ func (d *draft) checkBatchRequests(changes []model.LeaderChange, via string) {
 		if c.Election == model.OfflineUncleanStrategy {
 			alternative := fmt.Sprintf("set %s=true for the topic and move the controller. For the commands, see: kstate why %s",
 				model.UncleanSetting, model.PartitionAsSubject(c.TopicPartition).Arguments())
-			d.checkRequest(via, "for an unclean election", alternative)
+			d.checkRequestSupported(via, "for an unclean election", alternative)
 			return
 		}
 	}
 
 	if leaders.Reorders(changes) {
-		d.checkRequest(via, "to reorder replicas", throughZooKeeper)
+		d.checkRequestSupported(via, "to reorder replicas", throughZooKeeper)
 	} else {
-		d.checkRequest(via, "for this election", throughZooKeeper)
+		d.checkRequestSupported(via, "for this election", throughZooKeeper)
 	}
 }
 
-// checkNoRequest checks that the request znode at path doesn't exist, because there can be only one
+// checkNoPendingRequest checks that the request znode at path doesn't exist, because there can be only one
 // request of each kind. It reports whether the check passed.
-func (d *draft) checkNoRequest(path, kind string) bool {
+func (d *draft) checkNoPendingRequest(path, kind string) bool {
 	what := "no other " + kind + " is waiting"
 	if !d.get(path).Missing {
 		d.refuse(what, "the controller has not finished the last %s yet (%s exists). Wait until it "+
@@ -151,7 +151,7 @@ func (d *draft) requestReorder(v *model.View, reorders []model.PartitionReassign
 	}
 
 	// If a topic has changed since the survey, an outdated replica list would move its data.
-	for _, topic := range topicsOf(partitionsMoved(reorders)) {
+	for _, topic := range topicsOf(partitionsOfMoves(reorders)) {
 		d.requireUnchanged(d.topicZnodes[topic])
 	}
 	d.createParents(model.ReassignPartitionsPath)
@@ -231,7 +231,7 @@ func partitionsToElect(changes []model.LeaderChange, strategy model.Strategy) (p
 	return partitions
 }
 
-func partitionsOf(changes []model.LeaderChange) []model.TopicPartition {
+func partitionsOfChanges(changes []model.LeaderChange) []model.TopicPartition {
 	partitions := make([]model.TopicPartition, len(changes))
 	for i := range changes {
 		partitions[i] = changes[i].TopicPartition

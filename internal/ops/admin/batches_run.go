@@ -75,7 +75,7 @@ func (c *Operation) newRun(stopCtx context.Context, opt RunOptions) *batchRun {
 
 // run executes the batches. Its results are those of Operation.Run.
 func (r *batchRun) run() (*Progress, error) {
-	if err := r.plan.saveFile(); err != nil {
+	if err := r.plan.saveOrder(); err != nil {
 		return nil, err
 	}
 
@@ -165,7 +165,7 @@ func (r *batchRun) checkNotWorse(lastBatch []model.LeaderChange) (err error) {
 	var current *model.View
 	if time.Now().Before(r.nextFullRead) {
 		d := r.newStep()
-		current = d.surveyOf(partitionsOf(lastBatch)).View
+		current = d.surveyPartitions(partitionsOfChanges(lastBatch)).View
 		err = d.failure()
 	} else {
 		current, err = r.readAll()

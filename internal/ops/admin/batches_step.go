@@ -188,7 +188,7 @@ func (r *batchRun) send(d *draft, sendRequest func() (string, error)) error {
 		return err
 	}
 
-	d.plan.laterStep = r.wrote
+	d.plan.hasWrittenEarlierSteps = r.wrote
 	step := &Operation{admin: r.admin, plan: d.plan}
 	if r.via == viaZooKeeper {
 		d.requireSameEpoch()
@@ -265,7 +265,7 @@ func awaitGone(ctx context.Context, from Source, path string) (gone bool, err er
 
 func (r *batchRun) readState() (batchState, error) {
 	d := r.newStep()
-	cluster := d.surveyOf(partitionsOf(r.rollout.Batch()))
+	cluster := d.surveyPartitions(partitionsOfChanges(r.rollout.Batch()))
 	return batchState{cluster: cluster, nextStep: d}, d.failure()
 }
 

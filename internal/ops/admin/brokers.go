@@ -133,8 +133,8 @@ func (d *draft) addNoteOnNewLeaders() {
 	}
 }
 
-// warnOfUnaskedTargets warns of the live new leaders that kstate can't check between two batches.
-func (d *draft) warnOfUnaskedTargets(v *model.View, changes []model.LeaderChange) {
+// warnOfUncheckableLeaders warns of the live new leaders that kstate can't check between two batches.
+func (d *draft) warnOfUncheckableLeaders(v *model.View, changes []model.LeaderChange) {
 	var unchecked []int32
 	for _, id := range leaders.Targets(changes) {
 		if v.IsLive(id) && !d.planner.brokerResponses().HasAnswered(id) {

@@ -55,7 +55,7 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 		"producer's next one, so read_committed consumers may miss committed records or see aborted ones")
 	d.plan.Outcome = total.String()
 
-	d.moveController()
+	d.planControllerElection()
 	d.checkSize(splitTheChange)
 	d.plan.followCancellation(topics)
 	return d.finish()
@@ -181,7 +181,7 @@ func (d *draft) describeKept(topic string, kept keptPartitions) {
 // followCancellation wraps the follower of the plan's controller move, if it has one, in a
 // cancelDeletionFollower.
 func (p *Plan) followCancellation(topics []string) {
-	newMoveFollower := p.follower
+	newMoveFollower := p.newFollower
 	if newMoveFollower == nil {
 		return
 	}
@@ -189,7 +189,7 @@ func (p *Plan) followCancellation(topics []string) {
 	for _, topic := range topics {
 		p.Watch = append(p.Watch, model.TopicPath(topic))
 	}
-	p.follower = func() Follower {
+	p.newFollower = func() Follower {
 		return &cancelDeletionFollower{move: newMoveFollower(), topics: topics, czxids: p.effects.topics}
 	}
 }

@@ -19,15 +19,15 @@ func (p *Planner) MoveController() (*Plan, error) {
 		return d.finish()
 	}
 
-	d.moveController()
+	d.planControllerElection()
 	d.plan.onlyMovesController = true
 	d.plan.Outcome = fmt.Sprintf("One of %s will take over.", model.Plural(len(d.brokers()), "broker"))
 	return d.finish()
 }
 
-// moveController adds the deletion of /controller to the plan, with a follower that waits for the
+// planControllerElection adds the deletion of /controller to the plan, with a follower that waits for the
 // next controller. It does nothing if there is no controller.
-func (d *draft) moveController() {
+func (d *draft) planControllerElection() {
 	controller := d.get(model.ControllerPath)
 	epoch := d.get(model.ControllerEpochPath)
 	if controller.Missing {
@@ -66,7 +66,7 @@ func (d *draft) moveController() {
 		oldEpoch = anyEpoch
 	}
 	d.plan.Follow = "which broker becomes the controller"
-	d.plan.follower = func() Follower {
+	d.plan.newFollower = func() Follower {
 		return &controllerMoveFollower{from: oldID, epoch: oldEpoch, czxid: controller.Stat.Czxid}
 	}
 }

@@ -42,7 +42,7 @@ func (d *draft) finish() (*Plan, error) {
 
 	// A plan with nothing to write keeps its follower if it waits for earlier work (see UnderWay).
 	p := d.plan
-	isIdle := p.Nothing != "" && p.follower == nil
+	isIdle := p.Nothing != "" && p.newFollower == nil
 	if p.Refused() != "" || isIdle {
 		p.clearActions()
 	}

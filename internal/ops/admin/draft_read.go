@@ -32,7 +32,7 @@ func (d *draft) getAll(paths ...string) []model.Znode {
 	for i, path := range paths {
 		ops[i] = model.Op{Kind: model.OpGet, Path: path}
 	}
-	results := d.call(ops...)
+	results := d.readOps(ops...)
 
 	znodes := make([]model.Znode, len(paths))
 	for i, path := range paths {
@@ -44,20 +44,20 @@ func (d *draft) getAll(paths ...string) []model.Znode {
 
 // children returns the sorted names of a znode's children.
 func (d *draft) children(path string) []string {
-	result := d.call(model.Op{Kind: model.OpChildren, Path: path})[0]
+	result := d.readOps(model.Op{Kind: model.OpChildren, Path: path})[0]
 	names := slices.Clone(result.Children)
 	slices.Sort(names)
 	return names
 }
 
-// call performs reads and returns one result for each, even after a failure. A missing znode is
+// readOps performs reads and returns one result for each, even after a failure. A missing znode is
 // not a failure.
-func (d *draft) call(ops ...model.Op) []model.OpResult {
+func (d *draft) readOps(ops ...model.Op) []model.OpResult {
 	if d.err != nil || len(ops) == 0 {
 		return make([]model.OpResult, len(ops))
 	}
 
-	result := d.do(&model.Call{Purpose: "plan", Ops: ops})
+	result := d.doWithProgress(&model.Call{Purpose: "plan", Ops: ops})
 	if len(result.Ops) != len(ops) {
 		d.err = &ReadError{Path: ops[0].Path, Code: result.Code}
 		return make([]model.OpResult, len(ops))
@@ -71,8 +71,8 @@ func (d *draft) call(ops ...model.Op) []model.OpResult {
 	return result.Ops
 }
 
-// do passes a call to the Source and updates the progress display. It leaves d.err alone.
-func (d *draft) do(c *model.Call) model.Result {
+// doWithProgress passes a call to the Source and updates the progress display. It leaves d.err alone.
+func (d *draft) doWithProgress(c *model.Call) model.Result {
 	if conn, isLive := d.planner.Source.(*zkwatch.Conn); isLive && d.reading != nil {
 		return conn.DoCounting(c, d.reading.Add)
 	}

@@ -59,7 +59,7 @@ func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state
 	// If the abandoned request can stop the balancer, describeAbandonment mentions the balancer instead.
 	balancerIsOn, _ := snap.Config.Settings.Switch(config.AutoRebalance)
 	requestCoversBalancer := c.Abandon && f.Request.Withdrawal.StopBalancer
-	if count := imbalanced(whole); balancerIsOn && count > 0 && !requestCoversBalancer {
+	if count := countImbalanced(whole); balancerIsOn && count > 0 && !requestCoversBalancer {
 		p.warnOf(sideEffect, "%s", balancerWarning(count))
 	}
 
@@ -155,10 +155,10 @@ func isMoreThanOneElection(b *model.BatchProgress) bool {
 	return b != nil && !b.Over && (b.Of > 1 || !b.OnlyElects)
 }
 
-// continuingDeletes reports whether the plan drops a step, and the paused controller would delete a
+// wouldDeleteWithoutDrop reports whether the plan drops a step, and the paused controller would delete a
 // marked topic even if it simply continued. If in doubt, it reports false.
 // Kafka: KafkaController.processTopicDeletion, TopicDeletionManager.onPartitionDeletion.
-func (p *Plan) continuingDeletes(topic string) bool {
+func (p *Plan) wouldDeleteWithoutDrop(topic string) bool {
 	if !p.dropsStep() {
 		return false
 	}

@@ -22,7 +22,7 @@ func TestElectionsLeaveOutPartitionsWithoutAState(t *testing.T) {
 			t.Errorf("%s: writes %s with the notes %q", name, w, preferred.Notes)
 		}
 		unclean, err := planner(f, Settings{}).Elect(model.OfflineUncleanStrategy, "", nil, "a broker")
-		if err != nil || !slices.Equal(partitionsOf(unclean.Leaders.Changes), []model.TopicPartition{model.TP("t", 1)}) {
+		if err != nil || !slices.Equal(partitionsOfChanges(unclean.Leaders.Changes), []model.TopicPartition{model.TP("t", 1)}) {
 			t.Errorf("%s: an unclean election for %v, %v; want only t-1", name, unclean.Request, err)
 		}
 		if meant, _ := planner(f, Settings{}).Elect(model.PreferredStrategy, "u", nil, ""); !strings.Contains(meant.Refused(), "u-0") {

@@ -46,7 +46,7 @@ func (a *Administrator) checkEngine(p *Plan) error {
 
 	urgent, err := a.Engine.Urgent(a.Ctx)
 	if urgent != "" {
-		p.refuse("the controller has nothing urgent to do",
+		p.refuseAndClear("the controller has nothing urgent to do",
 			urgent+", and the paused controller has not handled that yet; let it continue first")
 	}
 	return err

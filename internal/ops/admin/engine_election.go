@@ -46,12 +46,12 @@ func (p *Planner) electInEngine(strategy model.Strategy, scope electionScope) (*
 		return d.finish()
 	}
 
-	partitions := partitionsOf(changes)
+	partitions := partitionsOfChanges(changes)
 	title := fmt.Sprintf("%s election for %s", strategy, model.Plural(len(partitions), "partition"))
 	d.addRequest(title, viaEngine, whatif.Names(partitions), &model.OperatorElects{Strategy: strategy, Partitions: partitions})
 	d.plan.Topics = topicsOf(partitions)
 	d.plan.Follow = "the leaders"
-	d.plan.follower = func() Follower { return &engineElectionFollower{changes: changes} }
+	d.plan.newFollower = func() Follower { return &engineElectionFollower{changes: changes} }
 	return d.finish()
 }
 

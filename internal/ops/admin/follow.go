@@ -295,7 +295,7 @@ func (f *reassignmentFollower) isListedIn(request model.Znode) bool {
 	if err != nil {
 		return true
 	}
-	listed := setOf(partitionsMoved(entries))
+	listed := setOf(partitionsOfMoves(entries))
 	return slices.ContainsFunc(f.list, func(move model.PartitionReassignment) bool { return listed[move.TopicPartition] })
 }
 

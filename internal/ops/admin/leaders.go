@@ -91,7 +91,7 @@ func (d *draft) elect(strategy model.Strategy, scope electionScope, via string) 
 
 	elections, eligible := d.planElections(cluster.View, strategy, scope)
 	d.plan.Leaders = elections
-	d.plan.Instead = wayWithoutLoss(cluster.View, elections)
+	d.plan.Instead = describeLosslessAlternative(cluster.View, elections)
 	if d.refused() {
 		return
 	}
@@ -122,7 +122,7 @@ func (d *draft) whyNoElection(strategy model.Strategy, eligible int) string {
 // surveyElection checks that the topics and partitions in scope exist, and surveys them.
 func (d *draft) surveyElection(scope electionScope) leaders.Cluster {
 	if scope.listed == nil {
-		return d.surveyScope(scope.topic, scope.partitions)
+		return d.surveyTopicOrAll(scope.topic, scope.partitions)
 	}
 
 	partitionsByTopic := map[string][]int32{}
@@ -136,8 +136,8 @@ func (d *draft) surveyElection(scope electionScope) leaders.Cluster {
 	return d.survey(topics, scope.has)
 }
 
-// surveyScope is like surveyElection for partitions of one topic, or for the whole cluster if topic is empty.
-func (d *draft) surveyScope(topic string, partitions []int32) leaders.Cluster {
+// surveyTopicOrAll is like surveyElection for partitions of one topic, or for the whole cluster if topic is empty.
+func (d *draft) surveyTopicOrAll(topic string, partitions []int32) leaders.Cluster {
 	if topic == "" {
 		return d.surveyAll()
 	}
@@ -167,7 +167,7 @@ func (d *draft) planElections(v *model.View, strategy model.Strategy, scope elec
 	inScope := d.partitionsInScope(v, scope)
 	elections, stateless := state.ToElect(v, strategy, inScope)
 	if isPreferred && !scope.namesPartitions() {
-		elections = d.withoutMoves(v, elections)
+		elections = d.withoutMovingPartitions(v, elections)
 	}
 	if len(elections) > 0 {
 		d.addNoteOnNewLeaders()
@@ -179,7 +179,7 @@ func (d *draft) planElections(v *model.View, strategy model.Strategy, scope elec
 		change.Loss = d.knownLoss(&elections[i])
 		plan.Changes = append(plan.Changes, change)
 	}
-	leaderCounts := d.describeElections(v, elections)
+	leaderCounts := d.expectElections(v, elections)
 
 	// The effect on the balance is known only if v has the leaders of all the partitions of its topics.
 	coversWholeTopics := !scope.namesPartitions() || len(inScope) == v.PartitionCount()
@@ -220,9 +220,9 @@ func (d *draft) partitionsInScope(v *model.View, scope electionScope) (inScope [
 	return inScope
 }
 
-// withoutMoves skips the partitions that are being reassigned, because their first replica may be a
+// withoutMovingPartitions skips the partitions that are being reassigned, because their first replica may be a
 // new one that is still catching up.
-func (d *draft) withoutMoves(v *model.View, elections []model.PreviewResult) (kept []model.PreviewResult) {
+func (d *draft) withoutMovingPartitions(v *model.View, elections []model.PreviewResult) (kept []model.PreviewResult) {
 	var moving []model.TopicPartition
 	for _, e := range elections {
 		if leaders.IsMoving(v.Partition(e.TopicPartition)) {
@@ -244,13 +244,13 @@ func explainStateless(partitions []model.TopicPartition) string {
 		model.FirstOf(partitions, maxListed, ", "), model.PartitionAsSubject(partitions[0]).Arguments())
 }
 
-// describeElections adds the elections to the expected results, those of Kafka's internal topics
+// expectElections adds the elections to the expected results, those of Kafka's internal topics
 // last, and sums them up in the plan's Outcome. It returns their effect on each broker's leader count.
-func (d *draft) describeElections(v *model.View, elections []model.PreviewResult) []model.LeaderCount {
+func (d *draft) expectElections(v *model.View, elections []model.PreviewResult) []model.LeaderCount {
 	sorted := slices.Clone(elections)
 	slices.SortStableFunc(sorted, func(a, b model.PreviewResult) int { return model.InternalLast(a.Topic, b.Topic) })
 	for i := range sorted {
-		d.expect("%s: %s", sorted[i].TopicPartition, d.describeElection(&sorted[i]))
+		d.expect("%s: %s", sorted[i].TopicPartition, d.electionResultText(&sorted[i]))
 	}
 
 	var preview model.ElectionPreview
@@ -259,8 +259,8 @@ func (d *draft) describeElections(v *model.View, elections []model.PreviewResult
 	return preview.Leaders
 }
 
-// describeElection describes the predicted result of one election, as in "leader 2 -> 1".
-func (d *draft) describeElection(r *model.PreviewResult) string {
+// electionResultText describes the predicted result of one election, as in "leader 2 -> 1".
+func (d *draft) electionResultText(r *model.PreviewResult) string {
 	from := "leader " + model.LeaderName(r.OldLeader)
 	to := r.Verdict.Leader
 	switch {
@@ -289,7 +289,7 @@ func (d *draft) warnOfWorseBalance(v *model.View, counts []model.LeaderCount, sc
 }
 
 // warnOfFailingElections warns of the elections that are predicted to fail. If all of them are, it
-// also sets Plan.electsNobody.
+// also sets Plan.allElectionsFail.
 func (d *draft) warnOfFailingElections(elections []model.PreviewResult) {
 	var failing []model.TopicPartition
 	for _, e := range elections {
@@ -299,14 +299,14 @@ func (d *draft) warnOfFailingElections(elections []model.PreviewResult) {
 	}
 	if len(failing) > 0 {
 		d.warn("no new leader can be elected right now for %s: %s", model.Plural(len(failing), "partition"), rules.Examples(failing))
-		d.plan.electsNobody = len(failing) == len(elections)
+		d.plan.allElectionsFail = len(failing) == len(elections)
 	}
 }
 
-// wayWithoutLoss returns a sentence that names brokers whose return would make the plan's unclean
+// describeLosslessAlternative returns a sentence that names brokers whose return would make the plan's unclean
 // elections unnecessary. It returns "" if there is no unclean election, or if one of them has no
 // in-sync replica on a broker that is down.
-func wayWithoutLoss(v *model.View, plan *model.LeaderPlan) string {
+func describeLosslessAlternative(v *model.View, plan *model.LeaderPlan) string {
 	up := v.LiveOrShuttingDown()
 	var toStart []int32
 	for _, c := range plan.Changes {

@@ -20,7 +20,7 @@ func TestAnUncleanElectionNamesTheWayWithoutLoss(t *testing.T) {
 			c.PutLeadership(tp, &model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: model.NoLeader, ISR: isr}})
 			plan.Changes = append(plan.Changes, model.LeaderChange{TopicPartition: tp, Unclean: true})
 		}
-		if got := wayWithoutLoss(c.Freeze(), plan); got != want {
+		if got := describeLosslessAlternative(c.Freeze(), plan); got != want {
 			t.Errorf("with the ISRs %v: %q", isrs, got)
 		}
 	}

@@ -17,7 +17,7 @@ import (
 func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*Plan, error) {
 	topic := command.Scope.Subject.Topic
 	d := p.newDraft("change leaders", topic)
-	cluster := d.surveyScope(topic, command.Partitions)
+	cluster := d.surveyTopicOrAll(topic, command.Partitions)
 	if d.err != nil {
 		return d.finish()
 	}
@@ -43,7 +43,7 @@ func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*P
 	if len(leaderPlan.Changes) == 0 {
 		// A balance only concerns the present. The other goals promise a lasting order, on which the
 		// operator's next step may rely, so no reassignment may be about to change it.
-		if command.Goal == model.BalanceLeaders || d.checkNoneQueued(topic) {
+		if command.Goal == model.BalanceLeaders || d.checkNoQueuedMoves(topic) {
 			d.plan.Nothing = leaderPlan.Outcome
 		}
 		return d.finish()
@@ -52,14 +52,14 @@ func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*P
 	d.plan.Outcome = leaderPlan.Outcome
 	if leaderPlan.LosesRecords() {
 		d.plan.Risk = model.MayLoseData
-		d.plan.Instead = wayWithoutLoss(cluster.View, leaderPlan)
+		d.plan.Instead = describeLosslessAlternative(cluster.View, leaderPlan)
 		if why := NoWayFromOutside(model.OfflineUncleanStrategy, via != viaZooKeeper); why != "" {
 			d.refuse("the election can be requested", "broker %d is not in sync, and %s", command.Leader, why)
 		}
 	}
 	d.addNoteOnNewLeaders()
 	d.planBatches(cluster, leaderPlan.Changes, via, func(later *draft) (*model.View, *model.LeaderPlan) {
-		after := later.surveyScope(topic, command.Partitions)
+		after := later.surveyTopicOrAll(topic, command.Partitions)
 		return after.View, leaders.Plan(after, command)
 	})
 	return d.finish()
@@ -156,8 +156,8 @@ func (d *draft) planOrderFile(v *model.View, plan *model.LeaderPlan, path string
 	d.plan.order = leaders.Remember(v, plan, f.Order)
 }
 
-// saveFile saves the previous replica order, if the plan has a file for it.
-func (p *Plan) saveFile() error {
+// saveOrder saves the previous replica order, if the plan has a file for it.
+func (p *Plan) saveOrder() error {
 	if p.file == nil {
 		return nil
 	}

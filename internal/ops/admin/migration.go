@@ -198,7 +198,7 @@ func (d *draft) forceElection(znodes migrationZnodes, newEpoch int32) {
 func (d *draft) followRollback(epoch int32) {
 	d.plan.Follow = "the cluster until a broker is the controller and every partition has a leader"
 	d.plan.Watch = []string{model.TopicsPath}
-	d.plan.follower = func() Follower { return &rollbackFollower{epoch: epoch} }
+	d.plan.newFollower = func() Follower { return &rollbackFollower{epoch: epoch} }
 }
 
 // followEarlierRollback handles a rollback that may have been written earlier, but hasn't taken

@@ -85,7 +85,7 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 	// Don't ask the operator to confirm elections that will all fail. A script that has confirmed in
 	// advance goes ahead, and gets the controller's responses.
 	needsConfirmation := opt.Ask != nil
-	if needsConfirmation && c.plan.electsNobody {
+	if needsConfirmation && c.plan.allElectionsFail {
 		const why = "no leader can be elected now, so nothing was written"
 		return &Progress{State: "refused", Result: Partly, Text: why}, errors.New(why)
 	}
@@ -124,7 +124,7 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 // runWithoutWriting is the rest of Run for a dry run, or for a plan that has nothing to write.
 func (c *Operation) runWithoutWriting(opt *RunOptions) (end *Progress, err error) {
 	if !opt.DryRun {
-		if err := c.plan.saveFile(); err != nil {
+		if err := c.plan.saveOrder(); err != nil {
 			return nil, err
 		}
 	}

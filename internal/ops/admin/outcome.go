@@ -58,8 +58,8 @@ func (t *replicaTally) largestShare() string {
 	return fmt.Sprintf(" (%d of them to broker %d)", most, busiest)
 }
 
-// withReplicas returns a phrase such as "2 partitions with 4 replicas on brokers 1, 2 and 3".
-func withReplicas(partitions []model.PartitionAssignment) string {
+// describePartitions returns a phrase such as "2 partitions with 4 replicas on brokers 1, 2 and 3".
+func describePartitions(partitions []model.PartitionAssignment) string {
 	var replicas replicaTally
 	for i := range partitions {
 		replicas.add(partitions[i].Replicas)

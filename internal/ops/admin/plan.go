@@ -17,7 +17,7 @@ type Plan struct {
 	ACLs   map[string]string // maps each new znode to the znode whose ACL it copies
 
 	// For any kind of change.
-	follower     func() Follower     // nil if there is nothing to follow
+	newFollower  func() Follower     // nil if there is nothing to follow
 	auditRequest []string            // like Request, but with every partition listed, for the audit log
 	effects      effects             // the consequences that a recheck must predict again
 	severities   map[string]severity // by the text of each warning
@@ -39,19 +39,19 @@ type Plan struct {
 	shortfall string                        // describes the part of the repair that the plan leaves out
 
 	// For elections and replica reorders, which run in batches.
-	batches      *batches          // nil in other plans
-	electsNobody bool              // every election of the plan is expected to fail
-	file         *order.File       // where to save the replica order; nil if it isn't saved
-	order        *model.SavedOrder // the order to save in file
-	laterStep    bool              // the plan is one step of a batch run that has written earlier steps
+	batches                *batches          // nil in other plans
+	allElectionsFail       bool              // every election of the plan is expected to fail
+	file                   *order.File       // where to save the replica order; nil if it isn't saved
+	order                  *model.SavedOrder // the order to save in file
+	hasWrittenEarlierSteps bool              // the plan is one step of a batch run that has written earlier steps
 }
 
 // Follower returns a new Follower for the change, or nil if there is nothing to follow.
 func (p *Plan) Follower() Follower {
-	if p.follower == nil {
+	if p.newFollower == nil {
 		return nil
 	}
-	return p.follower()
+	return p.newFollower()
 }
 
 // Check adds the result of a precondition check to a plan that has already been built. The what argument
@@ -66,8 +66,8 @@ func (p *Plan) Check(what string, ok bool, saw string) {
 // pass is Check for a precondition that holds.
 func (p *Plan) pass(what, evidence string) { p.Check(what, true, evidence) }
 
-// refuse is Check for a precondition that doesn't hold.
-func (p *Plan) refuse(what, reason string) { p.Check(what, false, reason) }
+// refuseAndClear is Check for a precondition that doesn't hold.
+func (p *Plan) refuseAndClear(what, reason string) { p.Check(what, false, reason) }
 
 // clearActions leaves the plan with nothing to write, send or follow.
 func (p *Plan) clearActions() {
@@ -76,19 +76,19 @@ func (p *Plan) clearActions() {
 	p.batches = nil
 	p.Follow = ""
 	p.Watch = nil
-	p.follower = nil
+	p.newFollower = nil
 }
 
 // isFailover reports whether a new controller term is the point of the plan. A cancelled deletion
-// moves the controller too, but only as a means (see movesController).
+// moves the controller too, but only as a means (see startsControllerTerm).
 func (p *Plan) isFailover() bool { return p.takeover || p.onlyMovesController }
 
 // dropsStep reports whether the plan comes from PlanDrop. Such a plan counts as a takeover, in which
 // kstate's own controller succeeds itself.
 func (p *Plan) dropsStep() bool { return p.pausedFrame != nil }
 
-// movesController reports whether the plan starts a new controller term, for whatever purpose.
-func (p *Plan) movesController() bool {
+// startsControllerTerm reports whether the plan starts a new controller term, for whatever purpose.
+func (p *Plan) startsControllerTerm() bool {
 	return p.takeover || hasOp(p, model.OpDelete, model.ControllerPath)
 }
 

@@ -73,7 +73,7 @@ type trial struct {
 // simulate runs one trial, taking the snapshot's settings as given, and adds its results to the plan.
 func (a *Administrator) simulate(p *Plan, before decodedSnapshot) (err error) {
 	disputed := disputedPartitions(p, before.cluster)
-	if p.movesController() {
+	if p.startsControllerTerm() {
 		if err := checkFailover(a.Ctx, p, before); err != nil || p.Refused() != "" {
 			return err
 		}
@@ -108,11 +108,11 @@ func (a *Administrator) simulate(p *Plan, before decodedSnapshot) (err error) {
 // simulateChange carries out a plan under a copy of the current controller. It returns no trial and
 // no error if that controller can't be copied, or if the simulation refuses the plan.
 func (a *Administrator) simulateChange(p *Plan, before decodedSnapshot) (*trial, error) {
-	if p.movesController() {
+	if p.startsControllerTerm() {
 		warnOfBalancer(p, before)
 		before = before.unsettled(a.Ctx)
 	}
-	successor := takeoverCheck{plan: p, before: before}
+	successor := successorCheck{plan: p, before: before}
 	steps := p.simulationSteps()
 
 	// The controller may fail before it has seen a write, so a successor must cope with the bare write.
@@ -142,7 +142,7 @@ func (a *Administrator) simulateChange(p *Plan, before decodedSnapshot) (*trial,
 	a.reportStage(changeTried)
 
 	diff := whatif.Compare(unchanged, changed)
-	if p.movesController() {
+	if p.startsControllerTerm() {
 		// The copy of the current controller has begun every pending deletion. The real one may be
 		// stuck before that, so compare with the real cluster instead.
 		diff.Erased = changed.Since(before.cluster).Erased
@@ -158,7 +158,7 @@ func (a *Administrator) simulateChange(p *Plan, before decodedSnapshot) (*trial,
 		return nil, err
 	}
 	successor.report()
-	a.reportStage(takeoverTried)
+	a.reportStage(successorTried)
 	return &trial{diff: diff, start: decodeSnapshot(a.Ctx, unchanged.Snapshot()), end: end}, nil
 }
 
@@ -181,14 +181,14 @@ func applySteps(ctx context.Context, c *whatif.Copy, steps []simulationStep) (er
 // takes a partition offline.
 func refuseHarm(p *Plan, diff *whatif.Difference) {
 	if diff.NoController != nil {
-		p.refuse(workingControllerCheck, "no other broker can become the controller: "+diff.NoController.Error())
+		p.refuseAndClear(workingControllerCheck, "no other broker can become the controller: "+diff.NoController.Error())
 		return
 	}
 
 	_, sendsReassignment := p.Ask.(*model.AlterPartitionReassignments)
 	reassigns := sendsReassignment || hasOp(p, model.OpCreate, model.ReassignPartitionsPath)
 	if reassigns && len(diff.Offline) > 0 {
-		p.refuse("each partition keeps a leader",
+		p.refuseAndClear("each partition keeps a leader",
 			"the only in-sync replica would be removed from "+model.FirstOf(diff.Offline, namesShown, ", "))
 	}
 }
@@ -197,7 +197,7 @@ func refuseHarm(p *Plan, diff *whatif.Difference) {
 // disputed partitions (see disputedPartitions).
 func (p *Plan) setRisk(diff *whatif.Difference, disputed []model.TopicPartition) {
 	// A deletion that would happen anyway is not a risk of this plan.
-	deleted := slices.DeleteFunc(slices.Concat(diff.Erased, diff.Gone), p.continuingDeletes)
+	deleted := slices.DeleteFunc(slices.Concat(diff.Erased, diff.Gone), p.wouldDeleteWithoutDrop)
 	switch {
 	case len(diff.Lost) > 0 || len(diff.Guessed) > 0 || len(deleted) > 0:
 		p.Risk = model.MayLoseData
@@ -221,7 +221,7 @@ func checkFailover(ctx context.Context, p *Plan, s decodedSnapshot) error {
 	for _, finding := range rules.OfCluster(s.cluster).With(rules.Facts{StartupBlockers: blockers}).Findings() {
 		kind := rules.KindOf(&finding)
 		if kind == rules.ControllerCannotStart {
-			p.refuse(workingControllerCheck, finding.Text)
+			p.refuseAndClear(workingControllerCheck, finding.Text)
 			return nil
 		}
 		if slices.Contains(rules.HarmByNextController, kind) {
@@ -242,8 +242,8 @@ func checkFailover(ctx context.Context, p *Plan, s decodedSnapshot) error {
 	return nil
 }
 
-// A takeoverCheck determines whether a change would prevent other brokers from becoming the controller.
-type takeoverCheck struct {
+// A successorCheck determines whether a change would prevent other brokers from becoming the controller.
+type successorCheck struct {
 	plan       *Plan
 	before     decodedSnapshot
 	oldBlocker string // a znode that prevents a takeover both before the change and in the last run
@@ -251,7 +251,7 @@ type takeoverCheck struct {
 
 // run tests whether a new controller could start in a state that the change leads to. It refuses the
 // plan if the startup fails on a znode that wasn't a problem before the change.
-func (c *takeoverCheck) run(ctx context.Context, after decodedSnapshot) error {
+func (c *successorCheck) run(ctx context.Context, after decodedSnapshot) error {
 	c.oldBlocker = ""
 	blockers, err := whatif.StartupBlockers(ctx, after.snap, after.cluster)
 	if err != nil || len(blockers) == 0 {
@@ -266,7 +266,7 @@ func (c *takeoverCheck) run(ctx context.Context, after decodedSnapshot) error {
 		name := cmp.Or(blocker.Path, blocker.Err)
 		isOld := slices.ContainsFunc(oldBlockers, func(old state.ZnodeError) bool { return old.Path == blocker.Path })
 		if !isOld {
-			c.plan.refuse(workingControllerCheck, "afterwards, no broker could become the controller: startup would fail on "+name)
+			c.plan.refuseAndClear(workingControllerCheck, "afterwards, no broker could become the controller: startup would fail on "+name)
 			return nil
 		}
 		c.oldBlocker = name
@@ -275,7 +275,7 @@ func (c *takeoverCheck) run(ctx context.Context, after decodedSnapshot) error {
 }
 
 // report adds the result of the last run to a plan that has passed it.
-func (c *takeoverCheck) report() {
+func (c *successorCheck) report() {
 	if c.oldBlocker == "" {
 		c.plan.pass(workingControllerCheck, "tested on a copy of the affected topics, including a failover")
 		return
@@ -292,7 +292,7 @@ const (
 	clusterRead
 	writeTried
 	changeTried
-	takeoverTried
+	successorTried
 	planChecked
 )
 

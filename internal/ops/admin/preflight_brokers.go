@@ -118,7 +118,7 @@ func disputedPartitions(p *Plan, s *state.Cluster) (disputed []model.TopicPartit
 			disputed = append(disputed, tp)
 			continue
 		}
-		if !p.movesController() || reported.Missing {
+		if !p.startsControllerTerm() || reported.Missing {
 			continue
 		}
 		if inSyncOnlyInZooKeeper := model.Without(s.View().Partition(tp).ISR(), reported.ISR); len(inSyncOnlyInZooKeeper) > 0 {

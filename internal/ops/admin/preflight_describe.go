@@ -89,7 +89,7 @@ func describeCompletedDeletions(p *Plan, topics []string) {
 		case hasOp(p, model.OpDelete, marker):
 			p.warnOf(lossOfRecords, "nothing in ZooKeeper is blocking the deletion of %s, so it may finish before you cancel it",
 				topic)
-		case p.continuingDeletes(topic):
+		case p.wouldDeleteWithoutDrop(topic):
 			p.warnOf(lossOfRecords, "only the pause is holding back the deletion of %s; it will continue and delete all records",
 				topic)
 		default:

@@ -51,7 +51,7 @@ func checkStable(p *Plan, s *state.Cluster) error {
 		return nil
 	}
 
-	if p.movesController() {
+	if p.startsControllerTerm() {
 		// A new controller leaves a partition alone if it has a leader.
 		unstable = unstable.Only(func(ref model.ZnodeRef) bool {
 			t := s.View().Topic(ref.Topic)

@@ -77,7 +77,7 @@ func (c *Operation) makePlan() (*Plan, error) {
 	// The preflight reads its copy after the plan was made, so a conflict means that a znode has
 	// changed in between.
 	if e, ok := errors.AsType[*whatif.WriteError](err); ok && e.Conflict() {
-		plan.refuse("the cluster has not changed since the plan", e.Path+" changed during planning; try again")
+		plan.refuseAndClear("the cluster has not changed since the plan", e.Path+" changed during planning; try again")
 		return plan, nil
 	}
 	if _, ok := errors.AsType[*ReadError](err); ok {

@@ -13,7 +13,7 @@ import (
 // to ZooKeeper, whereas AskReassignment sends it to the controller.
 // Kafka: ReassignPartitionsCommand.executeAssignment.
 func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
-	topics := topicsOf(partitionsMoved(list))
+	topics := topicsOf(partitionsOfMoves(list))
 	confirmWord := ""
 	if len(topics) == 1 {
 		confirmWord = topics[0]
@@ -28,7 +28,7 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 	if handled := d.planAsReorder(list, viaZooKeeper); handled {
 		return d.finish()
 	}
-	if !d.checkNoRequest(model.ReassignPartitionsPath, "reassignment") {
+	if !d.checkNoPendingRequest(model.ReassignPartitionsPath, "reassignment") {
 		return d.finish()
 	}
 
@@ -154,7 +154,7 @@ func (d *draft) checkMove(move model.PartitionReassignment, assignment *model.To
 // planAsReorder plans a reassignment in batches if it changes only the order of replicas. It reports
 // whether it has dealt with the reassignment, by either planning or refusing it.
 func (d *draft) planAsReorder(list []model.PartitionReassignment, via string) (handled bool) {
-	partitions := partitionsMoved(list)
+	partitions := partitionsOfMoves(list)
 	cluster := d.survey(topicsOf(partitions), nil)
 	v := cluster.View
 
@@ -195,7 +195,7 @@ func (d *draft) planAsReorder(list []model.PartitionReassignment, via string) (h
 	d.plan.Outcome = model.Plural(len(changes), "reordered partition") + ". No data will be copied."
 	d.plan.moved = partitions
 	d.planBatches(cluster, changes, via, func(later *draft) (*model.View, *model.LeaderPlan) {
-		return later.surveyOf(partitions).View, &model.LeaderPlan{} // a reorder has no goal beyond its changes
+		return later.surveyPartitions(partitions).View, &model.LeaderPlan{} // a reorder has no goal beyond its changes
 	})
 	return true
 }
@@ -203,13 +203,13 @@ func (d *draft) planAsReorder(list []model.PartitionReassignment, via string) (h
 // followMoves makes the plan follow the moves until they have finished. The description tells the
 // operator what is followed.
 func (p *Plan) followMoves(description string, moves []model.PartitionReassignment) {
-	p.moved = partitionsMoved(moves)
+	p.moved = partitionsOfMoves(moves)
 	p.Follow = description
 	p.Watch = []string{model.ReassignPartitionsPath}
 	for _, topic := range topicsOf(p.moved) {
 		p.Watch = append(p.Watch, model.TopicPath(topic))
 	}
-	p.follower = func() Follower { return &reassignmentFollower{list: moves, expected: p.effects.partitions} }
+	p.newFollower = func() Follower { return &reassignmentFollower{list: moves, expected: p.effects.partitions} }
 }
 
 // expectMove records the effects of one partition's reassignment, and checks that a replica that it
@@ -300,7 +300,7 @@ func (d *draft) warnOfShrinking() {
 // warnOfOtherMoves warns if other reassignments than the plan's own are already loading the brokers.
 // In that case, Kafka's tool would start none without --additional.
 func (d *draft) warnOfOtherMoves(moves []model.PartitionReassignment) {
-	own := setOf(partitionsMoved(moves))
+	own := setOf(partitionsOfMoves(moves))
 	running, unreadable := d.runningMoves()
 	others := slices.DeleteFunc(running, func(tp model.TopicPartition) bool { return own[tp] })
 

@@ -118,7 +118,7 @@ func (d *draft) planRepair(repair *Repair, skipped []string, via string) (plan *
 
 	plan.repair = repair
 	plan.Expect = slices.Insert(plan.Expect, 0, copySummary(plan.copies))
-	if len(repair.Running) > 0 && plan.follower != nil {
+	if len(repair.Running) > 0 && plan.newFollower != nil {
 		plan.Outcome += fmt.Sprintf(" It will also wait for %s.", model.Plural(len(repair.Running), "running reassignment"))
 		plan.Notes = append(plan.Notes, stillMoving(repair.Running))
 		plan.followMoves(plan.Follow, allMoves)
@@ -129,7 +129,7 @@ func (d *draft) planRepair(repair *Repair, skipped []string, via string) (plan *
 		tp := move.TopicPartition
 		surveyed := repair.Cluster.View().Assignment(tp).Replicas
 		if plan.Refused() == "" && !slices.Equal(surveyed, plan.effects.partitions[tp].from) {
-			plan.refuse("the cluster has not changed since the plan", tp.String()+" has changed: try again")
+			plan.refuseAndClear("the cluster has not changed since the plan", tp.String()+" has changed: try again")
 		}
 	}
 	return plan, nil
@@ -138,7 +138,7 @@ func (d *draft) planRepair(repair *Repair, skipped []string, via string) (plan *
 // planRepairWithoutMoves completes the plan of a repair that has nothing to start. The plan waits for
 // running moves, is refused, or says why there is nothing to do.
 func (d *draft) planRepairWithoutMoves(repair *Repair, goal placement.Goal, skipped []string) {
-	if !d.checkNoneQueued(goal.Topic) {
+	if !d.checkNoQueuedMoves(goal.Topic) {
 		return
 	}
 

@@ -52,7 +52,7 @@ func (r *Repair) ToolCanThrottle() bool {
 	}
 
 	v := r.Cluster.View()
-	involved := partitionsMoved(r.Moves)
+	involved := partitionsOfMoves(r.Moves)
 	for _, running := range Moves(v) {
 		involved = append(involved, model.TP(running.Topic, running.Partition))
 	}
@@ -92,7 +92,7 @@ func (r *Repair) Throttle() (throttle Throttle) {
 	}
 
 	brokers := map[int32]bool{}
-	for _, topic := range topicsOf(partitionsMoved(r.Moves)) {
+	for _, topic := range topicsOf(partitionsOfMoves(r.Moves)) {
 		t := TopicThrottle{Topic: topic}
 		for n, p := range v.Topic(topic).Partitions() {
 			target, planned := targets[model.TP(topic, n)]

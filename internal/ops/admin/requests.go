@@ -44,11 +44,11 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 		title += " of topic " + topics[0]
 	}
 	d := p.newDraft(title, confirmWord)
-	if cancellations > 0 && !d.checkRequest(via, "to cancel a reassignment", abandonMoves) {
+	if cancellations > 0 && !d.checkRequestSupported(via, "to cancel a reassignment", abandonMoves) {
 		return d.finish()
 	}
 
-	moves, assignments := d.planTargets(list, topics)
+	moves, assignments := d.planTargetsByTopic(list, topics)
 	if d.refused() {
 		return d.finish()
 	}
@@ -65,7 +65,7 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 		if handled := d.planAsReorder(moves, via); handled {
 			return d.finish()
 		}
-		if !d.checkRequest(via, "to reassign partitions", throughZooKeeper) {
+		if !d.checkRequestSupported(via, "to reassign partitions", throughZooKeeper) {
 			return d.finish()
 		}
 	}
@@ -91,9 +91,9 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 	return d.finish()
 }
 
-// planTargets checks and plans the entries of a request, topic by topic. It returns the replicas
+// planTargetsByTopic checks and plans the entries of a request, topic by topic. It returns the replicas
 // that each partition will end up with, and the topics' current assignments.
-func (d *draft) planTargets(
+func (d *draft) planTargetsByTopic(
 	list []model.ReassignmentTarget, topics []string,
 ) (moves []model.PartitionReassignment, assignments map[string]model.TopicAssignment) {
 	assignments = map[string]model.TopicAssignment{}
@@ -211,7 +211,7 @@ func (d *draft) addRequest(title, via string, lines []string, request model.Requ
 	}
 }
 
-// These are the alternatives that checkRequest offers for a change that a znode can request too, and
+// These are the alternatives that checkRequestSupported offers for a change that a znode can request too, and
 // for a cancellation.
 const (
 	throughZooKeeper = "pass --ask-brokers instead of --bootstrap-server, so that kstate writes to ZooKeeper"
@@ -219,10 +219,10 @@ const (
 		", then move the controller. The partitions will then keep both their old and new replicas"
 )
 
-// checkRequest refuses the plan and reports false if the controller is too old for a request. The
+// checkRequestSupported refuses the plan and reports false if the controller is too old for a request. The
 // refusal names the request's purpose and an alternative. Both of kstate's requests came with Kafka
 // 2.4: AlterPartitionReassignments, and ElectLeaders with an election type.
-func (d *draft) checkRequest(via, purpose, alternative string) bool {
+func (d *draft) checkRequestSupported(via, purpose, alternative string) bool {
 	if via == viaZooKeeper || via == viaEngine || via == viaTool {
 		return true
 	}

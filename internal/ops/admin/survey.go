@@ -43,8 +43,8 @@ func (d *draft) survey(topics []string, wanted func(model.TopicPartition) bool) 
 // surveyAll surveys the whole cluster.
 func (d *draft) surveyAll() leaders.Cluster { return d.survey(nil, nil) }
 
-// surveyOf surveys the given partitions.
-func (d *draft) surveyOf(partitions []model.TopicPartition) leaders.Cluster {
+// surveyPartitions surveys the given partitions.
+func (d *draft) surveyPartitions(partitions []model.TopicPartition) leaders.Cluster {
 	wanted := setOf(partitions)
 	return d.survey(topicsOf(partitions), func(tp model.TopicPartition) bool { return wanted[tp] })
 }

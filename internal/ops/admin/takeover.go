@@ -19,7 +19,7 @@ import (
 func (a *Administrator) TakeOver() (*Operation, error) {
 	op, err := a.Prepare(func(p *Planner) (*Plan, error) {
 		d := p.newDraft("take over as the controller", "controller")
-		d.takeOver(a.Engine)
+		d.planTakeover(a.Engine)
 		return d.finish()
 	})
 	if err != nil {
@@ -33,8 +33,8 @@ func (a *Administrator) TakeOver() (*Operation, error) {
 	return op, nil
 }
 
-// takeOver plans a takeover by e. The plan has no writes, because the engine makes them itself.
-func (d *draft) takeOver(e Engine) {
+// planTakeover plans a takeover by e. The plan has no writes, because the engine makes them itself.
+func (d *draft) planTakeover(e Engine) {
 	p := d.plan
 	p.takeover = true
 	p.engineID = e.ID()
@@ -63,7 +63,7 @@ func (d *draft) takeOver(e Engine) {
 	p.auditRequest = p.Request
 	d.warnOfBrokers()
 	p.Follow = "who becomes the controller"
-	p.follower = func() Follower { return &takeoverFollower{from: p.oldController, self: e.ID()} }
+	p.newFollower = func() Follower { return &takeoverFollower{from: p.oldController, self: e.ID()} }
 }
 
 // simulateTakeover is like simulateChange, but for a takeover. It needs no copy of the current
@@ -175,7 +175,7 @@ func warnOfBalancer(p *Plan, s decodedSnapshot) {
 	if mayBeOn := on || (!known && !p.takeover); !mayBeOn {
 		return
 	}
-	count := imbalanced(s.cluster)
+	count := countImbalanced(s.cluster)
 	if count == 0 {
 		return
 	}
@@ -191,8 +191,8 @@ func warnOfBalancer(p *Plan, s decodedSnapshot) {
 	}
 }
 
-// imbalanced counts the partitions whose preferred replica could lead, but doesn't.
-func imbalanced(c *state.Cluster) (count int) {
+// countImbalanced counts the partitions whose preferred replica could lead, but doesn't.
+func countImbalanced(c *state.Cluster) (count int) {
 	v := c.View()
 	allPartitions := engine.PartitionsOf(v, model.Subject{})
 	elections, _ := state.ToElect(v, model.PreferredStrategy, allPartitions)

@@ -43,13 +43,13 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 	d.warnOf(lossOfRecords, "all records in the topic will be lost. %s", undo)
 	d.warnOfRecreatedTopic(topic)
 
-	d.plan.Outcome = "This will delete " + withReplicas(assignment.Partitions) + "."
+	d.plan.Outcome = "This will delete " + describePartitions(assignment.Partitions) + "."
 	d.describeErasedData(topic, topicZnode.Stat.Czxid)
 	d.describeTieredData(topic)
 
 	d.plan.Follow = "the deletion until the topic is gone or the request is rejected"
 	d.plan.Watch = []string{model.TopicPath(topic), model.ReassignPartitionsPath}
-	d.plan.follower = func() Follower { return &deletionFollower{topic: topic, czxid: topicZnode.Stat.Czxid} }
+	d.plan.newFollower = func() Follower { return &deletionFollower{topic: topic, czxid: topicZnode.Stat.Czxid} }
 	return d.finish()
 }
 
@@ -94,7 +94,7 @@ func (d *draft) describeTieredData(topic string) {
 	}
 
 	path := model.TopicConfigPath(topic)
-	read := d.do(&model.Call{Purpose: "plan", Ops: []model.Op{{Kind: model.OpGet, Path: path}}})
+	read := d.doWithProgress(&model.Call{Purpose: "plan", Ops: []model.Op{{Kind: model.OpGet, Path: path}}})
 	if len(read.Ops) != 1 || read.Ops[0].Code != model.CodeOK {
 		return
 	}

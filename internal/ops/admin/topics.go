@@ -18,7 +18,7 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 	d.plan.Topics = []string{c.Topic}
 	d.checkNewName(c.Topic)
 	d.checkConfig(c.Config)
-	d.checkCount(c.Partitions)
+	d.checkPartitionLimit(c.Partitions)
 
 	brokers := d.brokers()
 	replicaLists := c.Assignment
@@ -55,10 +55,10 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 			policy.Text)
 	}
 
-	d.plan.Outcome = "This will create " + withReplicas(assignment.Partitions) + "."
+	d.plan.Outcome = "This will create " + describePartitions(assignment.Partitions) + "."
 	d.plan.Follow = "each partition until it has a leader"
 	d.plan.Watch = []string{topicPath}
-	d.plan.follower = func() Follower {
+	d.plan.newFollower = func() Follower {
 		return &newPartitionsFollower{topic: c.Topic, to: int32(len(assignment.Partitions))}
 	}
 	return d.finish()
@@ -147,7 +147,7 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 	d.checkNotBeingDeleted(c.Topic)
 	d.checkNotReassigning(c.Topic, &assignment)
 	d.checkCanGrow(c, &assignment)
-	d.checkCount(c.Total)
+	d.checkPartitionLimit(c.Total)
 	brokers := d.brokers()
 	if d.refused() {
 		return d.finish()
@@ -169,10 +169,10 @@ func (p *Planner) AddPartitions(c model.AddPartitions) (*Plan, error) {
 	d.checkSize(splitTheChange)
 	d.warnOf(lossOfService, "keyed records will map to different partitions than before, and partitions can't be removed later")
 
-	d.plan.Outcome = fmt.Sprintf("This will add %s, for a total of %d partitions.", withReplicas(added), c.Total)
+	d.plan.Outcome = fmt.Sprintf("This will add %s, for a total of %d partitions.", describePartitions(added), c.Total)
 	d.plan.Follow = "each new partition until it has a leader"
 	d.plan.Watch = []string{model.TopicPath(c.Topic)}
-	d.plan.follower = func() Follower {
+	d.plan.newFollower = func() Follower {
 		return &newPartitionsFollower{topic: c.Topic, czxid: before.Stat.Czxid, from: int32(oldCount), to: int32(c.Total)}
 	}
 	return d.finish()
@@ -359,7 +359,7 @@ func (d *draft) checkLive(replicaLists [][]int32, liveBrokers []model.Broker) {
 	}
 }
 
-func (d *draft) checkCount(partitions int) {
+func (d *draft) checkPartitionLimit(partitions int) {
 	if partitions > model.MostPartitions {
 		d.refuse("the topic znode can hold its partitions", "%d partitions do not fit into one znode (jute.maxbuffer): create fewer",
 			partitions)

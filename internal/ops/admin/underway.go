@@ -43,7 +43,7 @@ func (d *draft) awaitMoves(running []model.PartitionReassignment) {
 
 func stillMoving(running []model.PartitionReassignment) string {
 	return fmt.Sprintf("the reassignment of %s is still running: %s",
-		model.Plural(len(running), "partition"), model.FirstOf(partitionsMoved(running), maxListed, ", "))
+		model.Plural(len(running), "partition"), model.FirstOf(partitionsOfMoves(running), maxListed, ", "))
 }
 
 // alreadyRunning returns the moves in list that are running, provided that all the others are
@@ -85,10 +85,10 @@ func (d *draft) requestedMoves() map[model.TopicPartition][]int32 {
 	return targets
 }
 
-// checkNoneQueued protects a plan whose last survey shows that its goal has been reached. If a
+// checkNoQueuedMoves protects a plan whose last survey shows that its goal has been reached. If a
 // reassignment that the controller hasn't started is about to change that, it refuses the plan and
 // reports false. It looks at one topic, or at all topics if topic is empty.
-func (d *draft) checkNoneQueued(topic string) bool {
+func (d *draft) checkNoQueuedMoves(topic string) bool {
 	var queued []model.TopicPartition
 	for tp, target := range d.requestedMoves() {
 		inScope := topic == "" || tp.Topic == topic
@@ -117,7 +117,7 @@ func (d *draft) refuseQueued(queued []model.TopicPartition) {
 		model.FirstOf(queued, maxListed, ", "))
 }
 
-func partitionsMoved(moves []model.PartitionReassignment) []model.TopicPartition {
+func partitionsOfMoves(moves []model.PartitionReassignment) []model.TopicPartition {
 	partitions := make([]model.TopicPartition, len(moves))
 	for i := range moves {
 		partitions[i] = moves[i].TopicPartition

@@ -200,7 +200,7 @@ func (d *draft) showsMoves(request *model.Op) bool {
 
 	// Read the request first, because the controller removes an entry after it has changed the topic.
 	requested := d.requestedMoves()
-	v := d.surveyOf(partitionsMoved(moves)).View
+	v := d.surveyPartitions(partitionsOfMoves(moves)).View
 	for _, move := range moves {
 		isRequested := slices.Equal(requested[move.TopicPartition], move.Replicas)
 		isTarget := slices.Equal(v.Assignment(move.TopicPartition).Target(), move.Replicas)
@@ -215,7 +215,7 @@ func (d *draft) showsMoves(request *model.Op) bool {
 // of them was before the write.
 func (d *draft) showsElection(request *model.Op) bool {
 	partitions, _ := model.DecodePreferredReplicaElection(request.Path, request.Data)
-	v := d.surveyOf(partitions).View
+	v := d.surveyPartitions(partitions).View
 	return slices.ContainsFunc(partitions, func(tp model.TopicPartition) bool {
 		l := v.Leadership(tp)
 		replicas := v.Assignment(tp).Replicas
