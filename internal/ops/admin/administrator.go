@@ -39,8 +39,8 @@ type Administrator struct {
 	Saved    *state.Snapshot // the snapshot that Planner reads if Conn is nil
 	Held     atomic.Bool     // the Engine is paused or in slow motion
 
-	stages  *progress.Task // planning progress (see CountStages); may be nil
-	checker leaderChecker  // replaces Probe during a change; nil except in tests
+	stages          *progress.Task // planning progress (see CountStages); may be nil
+	checkerOverride leaderChecker  // replaces Probe during a change; nil except in tests
 
 	// The dashboard's state.
 	unfinished sync.Map                         // set of the *Operation values that are written but unfinished
@@ -155,21 +155,21 @@ func (a *Administrator) prepareCommand(c model.Command) (*Operation, error) {
 			return a.TakeOver()
 		}
 	case model.Reassign:
-		return a.planReassignment(c)
+		return a.prepareReassignCommand(c)
 	case model.RunElection:
-		return a.planElection(c)
+		return a.prepareElectionCommand(c)
 	case model.MoveLeaders:
 		if c.Order == nil {
 			c.Order = a.SavedOrder()
 		}
-		return a.planLeaders(c)
+		return a.prepareLeadersCommand(c)
 	}
 	return nil, fmt.Errorf("only the controller itself can do that (%T)", c)
 }
 
-// planReassignment prepares the dashboard's reassignment of one partition, or its cancellation. It
+// prepareReassignCommand prepares the dashboard's reassignment of one partition, or its cancellation. It
 // writes a znode unless the command is a cancellation or kstate is the controller.
-func (a *Administrator) planReassignment(c model.Reassign) (*Operation, error) {
+func (a *Administrator) prepareReassignCommand(c model.Reassign) (*Operation, error) {
 	if !c.Cancel && a.Engine == nil {
 		return a.Prepare(func(p *Planner) (*Plan, error) {
 			return p.Reassign([]model.PartitionReassignment{{TopicPartition: c.TopicPartition, Replicas: c.Target}})
@@ -186,8 +186,8 @@ func (a *Administrator) planReassignment(c model.Reassign) (*Operation, error) {
 	}
 
 	// Operation.Write doesn't look for rejected partitions, so the request itself must fail on one.
-	op.request = func(ctx context.Context) (string, error) {
-		results, err := a.reassign(ctx, targets)
+	op.callController = func(ctx context.Context) (string, error) {
+		results, err := a.alterReassignments(ctx, targets)
 		for _, r := range results {
 			if r.Error != model.ErrNone {
 				return "", fmt.Errorf("%s: %s %s", r.TopicPartition, r.Error, r.Message)
@@ -198,8 +198,8 @@ func (a *Administrator) planReassignment(c model.Reassign) (*Operation, error) {
 	return op, nil
 }
 
-// planElection prepares the dashboard's election, choosing the route by its strategy.
-func (a *Administrator) planElection(c model.RunElection) (*Operation, error) {
+// prepareElectionCommand prepares the dashboard's election, choosing the route by its strategy.
+func (a *Administrator) prepareElectionCommand(c model.RunElection) (*Operation, error) {
 	const canSendRequests = true // through the fallback client, if need be
 	if why := NoWayFromOutside(c.Strategy, canSendRequests); why != "" && a.Engine == nil {
 		return nil, errors.New(why)

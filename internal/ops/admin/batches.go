@@ -14,12 +14,12 @@ import (
 // steps: first its reorders, then its elections, one strategy at a time. A batchRun replans each step
 // from the cluster's current state, so the plan's Writes and Request show only the start of the change.
 type batches struct {
-	list      [][]model.LeaderChange
-	via       string        // the route to the controller, or viaZooKeeper
-	pause     time.Duration // between two batches
-	release   model.Release
-	simulated []model.LeaderChange // the changes that the preflight simulates
-	remaining remainingFunc
+	list          [][]model.LeaderChange
+	via           string        // the route to the controller, or viaZooKeeper
+	pause         time.Duration // between two batches
+	release       model.Release
+	simulated     []model.LeaderChange // the changes that the preflight simulates
+	findRemaining remainingFunc
 }
 
 // A remainingFunc checks for remaining work after the last batch. It rereads the cluster and returns
@@ -30,12 +30,12 @@ type remainingFunc func(*draft) (*model.View, *model.LeaderPlan)
 func (d *draft) planBatches(cluster leaders.Cluster, changes []model.LeaderChange, via string, remaining remainingFunc) {
 	pace := d.planner.Pace
 	b := &batches{
-		list:      leaders.Batches(changes, pace.BatchSize),
-		via:       via,
-		pause:     pace.Pause,
-		release:   cluster.Release,
-		simulated: d.changesToSimulate(changes),
-		remaining: remaining,
+		list:          leaders.Batches(changes, pace.BatchSize),
+		via:           via,
+		pause:         pace.Pause,
+		release:       cluster.Release,
+		simulated:     d.changesToSimulate(changes),
+		findRemaining: remaining,
 	}
 	if len(b.simulated) < len(changes) {
 		d.addNote("the test on a copy covered %d of the partitions, including all the unusual ones", len(b.simulated))
@@ -104,9 +104,9 @@ func (d *draft) checkBatchRequests(changes []model.LeaderChange, via string) {
 	}
 
 	if leaders.Reorders(changes) {
-		d.checkRequestSupported(via, "to reorder replicas", throughZooKeeper)
+		d.checkRequestSupported(via, "to reorder replicas", adviceUseZooKeeper)
 	} else {
-		d.checkRequestSupported(via, "for this election", throughZooKeeper)
+		d.checkRequestSupported(via, "for this election", adviceUseZooKeeper)
 	}
 }
 

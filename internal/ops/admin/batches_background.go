@@ -30,11 +30,11 @@ func (c *Operation) startBatches() (string, error) {
 	b := &backgroundRun{stop: stop, unclean: c.plan.Leaders.LosesRecords(), over: make(chan struct{})}
 	firstWrite := make(chan struct{})
 	run := c.newRun(ctx, RunOptions{
-		Timeout: a.stepTimeout(),
+		Timeout: a.dashboardStepTimeout(),
 		Wrote:   func() { close(firstWrite) },
 		Tell:    b.setProgress,
 	})
-	b.last = Progress{State: "running", Text: awaitsController, Batches: run.rollout.Progress()}
+	b.last = Progress{State: "running", Text: awaitingControllerText, Batches: run.rollout.Progress()}
 	c.background = b
 	a.lastRun.Store(b)
 

@@ -43,10 +43,10 @@ type batchRun struct {
 	rollout         *leaders.Rollout                              // tracks the current batch and each partition's result
 	wrote           bool                                          // at least one step has been written or sent
 	electionResults map[model.TopicPartition]model.ElectionResult // the controller's responses for the current batch, if any
-	end             Progress                                      // the final report; batches add to it, and conclude completes it
+	final           Progress                                      // the final report; batches add to it, and conclude completes it
 
 	// For the health check between batches.
-	before       *model.View // the whole cluster before the first batch
+	initialView  *model.View // the whole cluster before the first batch
 	nextFullRead time.Time   // when to read the whole cluster again
 }
 
@@ -91,33 +91,33 @@ func (r *batchRun) run() (*Progress, error) {
 	defer unregister()
 	r.workCtx = workCtx
 
-	runErr := r.runAll()
+	runErr := r.runBatches()
 	if runErr != nil && !r.wrote {
 		return nil, runErr
 	}
 	err := r.conclude(runErr)
-	r.opt.Tell(r.end)
+	r.opt.Tell(r.final)
 
-	if r.end.Result == Open && err == nil {
+	if r.final.Result == Open && err == nil {
 		return nil, nil // the run wasn't followed, so there is no end to record
 	}
 	if r.wrote {
-		err = errors.Join(err, r.admin.recordEnd(&r.plan.Plan, r.end.summary()))
+		err = errors.Join(err, r.admin.recordEnd(&r.plan.Plan, r.final.summary()))
 	}
-	return &r.end, err
+	return &r.final, err
 }
 
-// runAll runs the batches in order. The error says why it stopped early.
-func (r *batchRun) runAll() (err error) {
+// runBatches runs the batches in order. The error says why it stopped early.
+func (r *batchRun) runBatches() (err error) {
 	if len(r.list) > 1 {
-		if r.before, err = r.readAll(); err != nil {
+		if r.initialView, err = r.readAll(); err != nil {
 			return err
 		}
 	}
 
 	for {
 		batch := r.rollout.Batch()
-		if err := r.runBatch(); err != nil {
+		if err := r.runCurrentBatch(); err != nil {
 			return err
 		}
 		if wasLast := r.rollout.Batch() == nil; wasLast {
@@ -125,7 +125,7 @@ func (r *batchRun) runAll() (err error) {
 		}
 
 		r.report("running", r.rollout.Text())
-		if badLeaders := badLeadersText(r.end.Leads); badLeaders != "" {
+		if badLeaders := badLeadersText(r.final.Leads); badLeaders != "" {
 			return errors.New(badLeaders)
 		}
 
@@ -145,12 +145,12 @@ func (r *batchRun) runAll() (err error) {
 // recordRemaining rereads the cluster after the last batch, and records in the rollout what is still
 // left to do.
 func (r *batchRun) recordRemaining() error {
-	if !r.opt.follows() {
+	if !r.opt.waitsForOutcome() {
 		return nil
 	}
 
 	d := r.newStep()
-	v, remaining := r.remaining(d)
+	v, remaining := r.findRemaining(d)
 	if d.err != nil {
 		return d.failure()
 	}
@@ -174,8 +174,8 @@ func (r *batchRun) checkNotWorse(lastBatch []model.LeaderChange) (err error) {
 		return err
 	}
 
-	drained := leaders.Drained(r.before, r.plan.Leaders.Command)
-	if why := leaders.Worse(r.before, current, drained...); why != "" {
+	drained := leaders.Drained(r.initialView, r.plan.Leaders.Command)
+	if why := leaders.Worse(r.initialView, current, drained...); why != "" {
 		return errors.New(why)
 	}
 	return nil
@@ -192,9 +192,9 @@ func (r *batchRun) readAll() (*model.View, error) {
 	return v, d.failure()
 }
 
-// conclude completes r.end, given the error of runAll, and returns the error for the operator.
+// conclude completes r.end, given the error of runBatches, and returns the error for the operator.
 func (r *batchRun) conclude(runErr error) error {
-	end := &r.end
+	end := &r.final
 	end.State = "partly"
 	end.Result = Partly
 	end.Text = r.rollout.Text()
@@ -214,9 +214,9 @@ func (r *batchRun) conclude(runErr error) error {
 	followed := runErr == nil
 	if !followed {
 		if end.Batches.Batch == 0 { // no batch has finished
-			end.Text = notFollowed
+			end.Text = notFollowedText
 		} else {
-			end.Text += "; the rest is " + notFollowed
+			end.Text += "; the rest is " + notFollowedText
 		}
 	}
 	shortfall := leaders.Shortfall(r.plan.Leaders)
@@ -250,7 +250,7 @@ func (r *batchRun) conclude(runErr error) error {
 // concludeAbandoned is the rest of conclude for a run whose request is being withdrawn. It waits
 // until the result of the withdrawal is known.
 func (r *batchRun) concludeAbandoned(abandonment *Abandonment) error {
-	end := &r.end
+	end := &r.final
 	if confirmed := abandonment.await(); !confirmed {
 		end.Text = fmt.Sprintf("%v; %s", abandonment, end.Text)
 		return source.Unknown(errors.New(end.Text))
@@ -264,7 +264,7 @@ func (r *batchRun) concludeAbandoned(abandonment *Abandonment) error {
 
 // concludeStopped is the rest of conclude for a run that has ended early.
 func (r *batchRun) concludeStopped(runErr error) error {
-	end := &r.end
+	end := &r.final
 	if errors.Is(runErr, errUnfinished) {
 		end.State = "running"
 		end.Result = Open
@@ -272,7 +272,7 @@ func (r *batchRun) concludeStopped(runErr error) error {
 		if r.stopCtx.Err() != nil {
 			return source.Unknown(fmt.Errorf("written, but kstate was stopped before it finished: %s", end.Text))
 		}
-		return source.Unknown(fmt.Errorf("written, but not finished within %v: %s", r.timeout(), end.Text))
+		return source.Unknown(fmt.Errorf("written, but not finished within %v: %s", r.stepTimeout(), end.Text))
 	}
 
 	end.State = "stopped"
@@ -325,5 +325,5 @@ func (r *batchRun) report(state, text string) {
 	r.opt.Tell(Progress{State: state, Text: text, Batches: r.rollout.Progress()})
 }
 
-// timeout returns how long to wait for one step.
-func (r *batchRun) timeout() time.Duration { return cmp.Or(r.opt.Timeout, batchTimeout) }
+// stepTimeout returns how long to wait for one step.
+func (r *batchRun) stepTimeout() time.Duration { return cmp.Or(r.opt.Timeout, batchTimeout) }

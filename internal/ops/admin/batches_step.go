@@ -16,14 +16,14 @@ import (
 // preferred election picks the first replica.
 
 const (
-	// pollPeriod is how often kstate checks whether the controller has finished a step.
-	pollPeriod = 20 * time.Millisecond
+	// requestPollInterval is how often kstate checks whether the controller has finished a step.
+	requestPollInterval = 20 * time.Millisecond
 	// reorderTries is how often a reorder is attempted if its topics keep changing before the write.
 	reorderTries = 3
 	// changedSincePlan is the ElectionOutcome.Error of a partition that was left out of its batch.
 	changedSincePlan = "CHANGED_SINCE_PLAN"
-	// awaitsController is the progress text right after the first write.
-	awaitsController = "waiting for the controller"
+	// awaitingControllerText is the progress text right after the first write.
+	awaitingControllerText = "waiting for the controller"
 )
 
 // A batchState holds the latest state of the current batch's partitions and a draft for its next step.
@@ -32,8 +32,8 @@ type batchState struct {
 	nextStep *draft
 }
 
-// runBatch reorders the replicas of the current batch, elects its leaders and records the results.
-func (r *batchRun) runBatch() error {
+// runCurrentBatch reorders the replicas of the current batch, elects its leaders and records the results.
+func (r *batchRun) runCurrentBatch() error {
 	r.electionResults = map[model.TopicPartition]model.ElectionResult{}
 	if r.admin.canQueryBrokers() {
 		if err := r.checkTargetsRespond(); err != nil {
@@ -105,7 +105,7 @@ func (r *batchRun) reorder() (batchState, error) {
 		}
 
 		current.nextStep.requestReorder(current.cluster.View, reorders, r.via)
-		err = r.send(current.nextStep, func() (string, error) { return r.sendReorderRequest(reorders) })
+		err = r.sendStep(current.nextStep, func() (string, error) { return r.sendReorderRequest(reorders) })
 		if failedVersionCheck(err) && attempt < reorderTries {
 			continue
 		}
@@ -117,7 +117,7 @@ func (r *batchRun) reorder() (batchState, error) {
 		if endsBatch && r.leavesBatchUnfollowed() {
 			return batchState{}, errNotFollowed
 		}
-		return r.await(model.ReassignPartitionsPath)
+		return r.awaitStep(model.ReassignPartitionsPath)
 	}
 }
 
@@ -130,14 +130,14 @@ func failedVersionCheck(err error) bool {
 // sendReorderRequest asks the controller for a reorder, and drops the partitions that it rejects
 // from the batch. It returns a summary for the audit log.
 func (r *batchRun) sendReorderRequest(reorders []model.PartitionReassignment) (string, error) {
-	results, err := r.admin.reassign(r.workCtx, leaders.ReorderRequest(reorders).Partitions)
+	results, err := r.admin.alterReassignments(r.workCtx, leaders.ReorderRequest(reorders).Partitions)
 	accepted := 0
 	for _, result := range results {
 		if result.Error == model.ErrNone {
 			accepted++
 			continue
 		}
-		r.end.Denied = append(r.end.Denied, result)
+		r.final.Denied = append(r.final.Denied, result)
 		r.rollout.Drop(result.TopicPartition, "the controller rejected the new order: "+result.Error.String())
 	}
 	return fmt.Sprintf("%d of %d accepted", accepted, len(results)), err
@@ -151,7 +151,7 @@ func (r *batchRun) elect(current batchState, strategy model.Strategy) (batchStat
 	}
 
 	current.nextStep.requestElection(strategy, partitions, r.via)
-	err := r.send(current.nextStep, func() (string, error) { return r.sendElectionRequest(strategy, partitions) })
+	err := r.sendStep(current.nextStep, func() (string, error) { return r.sendElectionRequest(strategy, partitions) })
 	if err != nil {
 		return batchState{}, err
 	}
@@ -159,7 +159,7 @@ func (r *batchRun) elect(current batchState, strategy model.Strategy) (batchStat
 	if r.leavesBatchUnfollowed() {
 		return batchState{}, errNotFollowed
 	}
-	return r.await(model.PreferredReplicaElectionPath)
+	return r.awaitStep(model.PreferredReplicaElectionPath)
 }
 
 // sendElectionRequest asks the controller for an election and stores its results. It returns a
@@ -181,9 +181,9 @@ func (r *batchRun) sendElectionRequest(strategy model.Strategy, partitions []mod
 	return text, err
 }
 
-// send records a step in the audit log and carries it out. Depending on the run's route, it either
-// writes the draft's znodes or calls sendRequest.
-func (r *batchRun) send(d *draft, sendRequest func() (string, error)) error {
+// sendStep records a step in the audit log and carries it out. Depending on the run's route, it either
+// writes the draft's znodes or calls sendToController.
+func (r *batchRun) sendStep(d *draft, sendRequest func() (string, error)) error {
 	if err := d.failure(); err != nil {
 		return err
 	}
@@ -193,7 +193,7 @@ func (r *batchRun) send(d *draft, sendRequest func() (string, error)) error {
 	if r.via == viaZooKeeper {
 		d.requireSameEpoch()
 	} else {
-		step.request = func(context.Context) (string, error) { return sendRequest() }
+		step.callController = func(context.Context) (string, error) { return sendRequest() }
 	}
 	if _, err := step.send(r.workCtx); err != nil {
 		return err
@@ -202,7 +202,7 @@ func (r *batchRun) send(d *draft, sendRequest func() (string, error)) error {
 	if !r.wrote {
 		r.wrote = true
 		r.opt.Wrote()
-		r.report("running", awaitsController)
+		r.report("running", awaitingControllerText)
 	}
 	return nil
 }
@@ -212,17 +212,17 @@ func (r *batchRun) send(d *draft, sendRequest func() (string, error)) error {
 func (r *batchRun) leavesBatchUnfollowed() bool {
 	p := r.rollout.Progress()
 	isLastBatch := p.Batch == p.Of-1
-	return r.via == viaZooKeeper && !r.opt.follows() && isLastBatch
+	return r.via == viaZooKeeper && !r.opt.waitsForOutcome() && isLastBatch
 }
 
-// await waits until the controller has handled a step, and then returns the batch's state. The
+// awaitStep waits until the controller has handled a step, and then returns the batch's state. The
 // controller finishes all its writes before it responds to a request or removes the request's znode.
-func (r *batchRun) await(requestPath string) (batchState, error) {
+func (r *batchRun) awaitStep(requestPath string) (batchState, error) {
 	if r.via != viaZooKeeper {
 		return r.readState() // the controller has already responded
 	}
 
-	ctx, cancel := context.WithTimeout(r.workCtx, r.timeout())
+	ctx, cancel := context.WithTimeout(r.workCtx, r.stepTimeout())
 	defer cancel()
 	gone, err := awaitGone(ctx, r.planner.Source, requestPath)
 	if err != nil {
@@ -253,7 +253,7 @@ func awaitGone(ctx context.Context, from Source, path string) (gone bool, err er
 		}
 
 		select {
-		case <-time.After(pollPeriod):
+		case <-time.After(requestPollInterval):
 		case <-ctx.Done():
 			if expired { // even if there is a new session by now, it has not read the znode
 				return false, source.Unknown(errDisconnected)
@@ -290,7 +290,7 @@ func (r *batchRun) recordOutcomes(v *model.View) {
 			r.rollout.Drop(o.TopicPartition, o.Why)
 		}
 	}
-	r.end.Leads = append(r.end.Leads, outcomes...)
+	r.final.Leads = append(r.final.Leads, outcomes...)
 }
 
 // outcomeOf returns the result of a partition's election. The znodes decide whether it succeeded,

@@ -70,7 +70,7 @@ func TestARefusedStepSendsNoRequest(t *testing.T) {
 	run.workCtx = t.Context()
 	run.via = "a broker"
 	r.apply(server.Set(model.ControllerPath, []byte(kraftOwner), -1))
-	err := run.send(run.newStep(), func() (string, error) { return "sent", nil })
+	err := run.sendStep(run.newStep(), func() (string, error) { return "sent", nil })
 	wantError(t, err, "KRaft controller 3000", false)
 }
 

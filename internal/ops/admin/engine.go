@@ -52,9 +52,9 @@ func (a *Administrator) checkEngine(p *Plan) error {
 	return err
 }
 
-// execute writes the plan to ZooKeeper. If there is an Engine, execute notifies it first, because
+// writeZnodes writes the plan to ZooKeeper. If there is an Engine, execute notifies it first, because
 // ZooKeeper doesn't show who has made a request.
-func (c *Operation) execute(ctx context.Context) error {
+func (c *Operation) writeZnodes(ctx context.Context) error {
 	a := c.admin
 	if a.Engine == nil {
 		return Execute(ctx, a.Conn, c.plan, a.Audit, a.reconnectTimeout)
@@ -85,9 +85,9 @@ func (a *Administrator) AwaitWrites() {
 	defer a.writing.Unlock()
 }
 
-// stepTimeout returns how long the dashboard waits for one step of a batch. It is long in control
+// dashboardStepTimeout returns how long the dashboard waits for one step of a batch. It is long in control
 // mode, where the operator may be stepping through the controller's work.
-func (a *Administrator) stepTimeout() time.Duration {
+func (a *Administrator) dashboardStepTimeout() time.Duration {
 	if a.Engine != nil {
 		return time.Hour
 	}
@@ -108,8 +108,8 @@ func (a *Administrator) electLeaders(ctx context.Context, r *model.ElectLeaders)
 	return response.(*model.ElectLeadersResponse).Results, nil
 }
 
-// reassign sends an AlterPartitionReassignments request to the Engine, or else to the cluster's controller.
-func (a *Administrator) reassign(ctx context.Context, targets []model.ReassignmentTarget) ([]client.ReassignResult, error) {
+// alterReassignments sends an AlterPartitionReassignments request to the Engine, or else to the cluster's controller.
+func (a *Administrator) alterReassignments(ctx context.Context, targets []model.ReassignmentTarget) ([]client.ReassignResult, error) {
 	if a.Engine == nil {
 		c := a.requestClient()
 		return c.Reassign(ctx, targets, c.Timeout)

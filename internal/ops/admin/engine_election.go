@@ -19,7 +19,7 @@ func (a *Administrator) electInEngine(strategy model.Strategy, scope electionSco
 		return nil, err
 	}
 
-	op.request = func(ctx context.Context) (string, error) {
+	op.callController = func(ctx context.Context) (string, error) {
 		_, err := a.Engine.Ask(ctx, op.plan.Ask)
 		return "the controller ran the election", err
 	}

@@ -26,7 +26,7 @@ func Execute(ctx context.Context, conn *zkwatch.Conn, p *Plan, log *Audit, timeo
 		return fmt.Errorf("%s, because it could not be recorded first: %w", p.notWritten(), err)
 	}
 
-	if err := write(ctx, conn, p, timeout); err != nil {
+	if err := sendTransaction(ctx, conn, p, timeout); err != nil {
 		_ = log.Outcome(&p.Plan, session, err.Error()) // the write's own error matters more
 		return err
 	}
@@ -59,8 +59,8 @@ func mayHaveWritten(err error) bool {
 	return ok && failure.Unknown
 }
 
-// write sends the plan's transaction and turns a failure into an error for the operator.
-func write(ctx context.Context, conn *zkwatch.Conn, p *Plan, timeout time.Duration) error {
+// sendTransaction sends the plan's transaction and turns a failure into an error for the operator.
+func sendTransaction(ctx context.Context, conn *zkwatch.Conn, p *Plan, timeout time.Duration) error {
 	ops := opsOf(p)
 	var writes []model.Op // ops without the version checks
 	for _, op := range ops {

@@ -310,7 +310,7 @@ func TestFailureOfALaterStepDoesNotDenyTheEarlierOnes(t *testing.T) {
 			step := &draft{planner: s.planner, plan: s.plan(deletes("t"))}
 			breakStep(s, a)
 			run := &batchRun{batches: &batches{}, admin: a, workCtx: t.Context(), wrote: wrote}
-			text := fmt.Sprint(run.send(step, nil))
+			text := fmt.Sprint(run.sendStep(step, nil))
 			deniesAll := strings.Contains(text, "nothing was written")
 			deniesStep := strings.Contains(text, "this step was not written, but the earlier ones were")
 			if deniesAll == wrote || deniesStep != wrote {

@@ -23,9 +23,9 @@ const fallbackTimeout = time.Minute
 
 var errBrokersNotQueried = errors.New("an unclean election needs a connection to the brokers; close this and press a to query them")
 
-// planLeaders prepares the dashboard's change of leaders. If the new leader is out of sync, the
+// prepareLeadersCommand prepares the dashboard's change of leaders. If the new leader is out of sync, the
 // change needs an unclean election, and so it may need the fallback client.
-func (a *Administrator) planLeaders(c model.MoveLeaders) (*Operation, error) {
+func (a *Administrator) prepareLeadersCommand(c model.MoveLeaders) (*Operation, error) {
 	const defaultOrderFile = ""
 	op, err := a.MoveLeaders(c, defaultOrderFile)
 	if err != nil {

@@ -37,11 +37,11 @@ type leaderChecker interface {
 
 // CheckLeadersWith replaces the leader checker with c. It lets tests supply results that a real
 // Prober would return only after a timeout.
-func (a *Administrator) CheckLeadersWith(c leaderChecker) { a.checker = c }
+func (a *Administrator) CheckLeadersWith(c leaderChecker) { a.checkerOverride = c }
 
 func (a *Administrator) leaderChecker() leaderChecker {
-	if a.checker != nil {
-		return a.checker
+	if a.checkerOverride != nil {
+		return a.checkerOverride
 	}
 	return a.Probe
 }

@@ -35,8 +35,8 @@ type Operation struct {
 	seed      [32]byte // seeds the plan's random choices, so that the recheck repeats them
 
 	// For a change that is sent to the controller.
-	request   func(context.Context) (string, error) // sends it, and summarizes the response
-	rejection func() *Progress                      // if set, describes what the controller rejected, or returns nil
+	callController func(context.Context) (string, error) // sends it, and summarizes the response
+	rejection      func() *Progress                      // if set, describes what the controller rejected, or returns nil
 
 	// Set once the change is under way.
 	follower    Follower
@@ -55,11 +55,11 @@ type RunOptions struct {
 	Tell     func(Progress)                              // called with each progress update
 }
 
-// follows reports whether to wait for the outcome of the change.
-func (opt *RunOptions) follows() bool { return opt.Timeout != 0 }
+// waitsForOutcome reports whether to wait for the outcome of the change.
+func (opt *RunOptions) waitsForOutcome() bool { return opt.Timeout != 0 }
 
-// notFollowed is the final message for a change whose outcome kstate doesn't wait for.
-const notFollowed = "not followed (--timeout 0), so the outcome is unknown"
+// notFollowedText is the final message for a change whose outcome kstate doesn't wait for.
+const notFollowedText = "not followed (--timeout 0), so the outcome is unknown"
 
 // maxUncheckedAge is how old a plan that needs no confirmation may be and still skip the recheck. A
 // second plan would be no more current.
@@ -157,8 +157,8 @@ func (c *Operation) sendAndFollow(opt *RunOptions) (*Progress, error) {
 		}
 	}
 
-	if !opt.follows() {
-		opt.Tell(Progress{State: "requested", Text: notFollowed})
+	if !opt.waitsForOutcome() {
+		opt.Tell(Progress{State: "requested", Text: notFollowedText})
 		return nil, nil
 	}
 	if c.follower == nil {
@@ -217,21 +217,21 @@ var errDisconnected = errors.New("the ZooKeeper connection was lost, so the outc
 // a message for the operator. Cancelling ctx ends the wait for ZooKeeper after a lost response.
 func (c *Operation) send(ctx context.Context) (string, error) {
 	c.follower = c.plan.Follower()
-	if c.request != nil {
-		return c.sendRequest()
+	if c.callController != nil {
+		return c.sendToController()
 	}
 
 	c.admin.writing.RLock()
 	defer c.admin.writing.RUnlock()
-	err := c.execute(ctx)
+	err := c.writeZnodes(ctx)
 	if e, ok := errors.AsType[*WriteError](err); ok && (e.Unknown || e.Code == model.CodeNoAuth) {
 		err = source.Unknown(err)
 	}
 	return "written", err
 }
 
-// sendRequest sends the request to the controller, between its two records in the audit log.
-func (c *Operation) sendRequest() (string, error) {
+// sendToController sends the request to the controller, between its two records in the audit log.
+func (c *Operation) sendToController() (string, error) {
 	session := c.admin.Conn.State().SessionID
 	intent := c.plan.Plan
 	intent.Request = c.plan.auditRequest
@@ -239,7 +239,7 @@ func (c *Operation) sendRequest() (string, error) {
 		return "", fmt.Errorf("nothing was sent because it could not be recorded first: %w", err)
 	}
 
-	text, err := c.request(c.admin.Ctx)
+	text, err := c.callController(c.admin.Ctx)
 	outcome := text
 	if err != nil {
 		outcome = err.Error()

@@ -139,7 +139,7 @@ func TestFailuresAroundARequest(t *testing.T) {
 				r.audit.Close()
 			}
 			sent := false
-			r.operation.request = func(context.Context) (string, error) {
+			r.operation.callController = func(context.Context) (string, error) {
 				sent = true
 				if c.logFailsAfter {
 					r.audit.Close()

@@ -89,7 +89,7 @@ func (a *Administrator) prepareReassignment(plan PlanFunc) (*Operation, error) {
 
 	if request, ok := op.plan.Ask.(*model.AlterPartitionReassignments); ok {
 		call := &reassignmentCall{admin: a, targets: request.Partitions}
-		op.request = call.send
+		op.callController = call.send
 		op.rejection = call.rejection
 	}
 	return op, nil
@@ -104,7 +104,7 @@ type reassignmentCall struct {
 }
 
 func (c *reassignmentCall) send(ctx context.Context) (string, error) {
-	results, err := c.admin.reassign(ctx, c.targets)
+	results, err := c.admin.alterReassignments(ctx, c.targets)
 	for _, r := range results {
 		if r.Error != model.ErrNone {
 			c.rejected = append(c.rejected, r)

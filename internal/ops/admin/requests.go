@@ -44,7 +44,7 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 		title += " of topic " + topics[0]
 	}
 	d := p.newDraft(title, confirmWord)
-	if cancellations > 0 && !d.checkRequestSupported(via, "to cancel a reassignment", abandonMoves) {
+	if cancellations > 0 && !d.checkRequestSupported(via, "to cancel a reassignment", adviceAbandonMoves) {
 		return d.finish()
 	}
 
@@ -65,7 +65,7 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 		if handled := d.planAsReorder(moves, via); handled {
 			return d.finish()
 		}
-		if !d.checkRequestSupported(via, "to reassign partitions", throughZooKeeper) {
+		if !d.checkRequestSupported(via, "to reassign partitions", adviceUseZooKeeper) {
 			return d.finish()
 		}
 	}
@@ -87,7 +87,7 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 	d.addRequest("AlterPartitionReassignments: "+title, via, lines, &model.AlterPartitionReassignments{Partitions: list})
 	d.plan.Topics = topics
 	d.plan.Outcome = d.moved.String()
-	d.plan.followMoves(untilMoved, moves)
+	d.plan.followMoves(followUntilMoved, moves)
 	return d.finish()
 }
 
@@ -214,8 +214,8 @@ func (d *draft) addRequest(title, via string, lines []string, request model.Requ
 // These are the alternatives that checkRequestSupported offers for a change that a znode can request too, and
 // for a cancellation.
 const (
-	throughZooKeeper = "pass --ask-brokers instead of --bootstrap-server, so that kstate writes to ZooKeeper"
-	abandonMoves     = "wait for it, or abandon all moves: delete " + model.ReassignPartitionsPath +
+	adviceUseZooKeeper = "pass --ask-brokers instead of --bootstrap-server, so that kstate writes to ZooKeeper"
+	adviceAbandonMoves = "wait for it, or abandon all moves: delete " + model.ReassignPartitionsPath +
 		", then move the controller. The partitions will then keep both their old and new replicas"
 )
 

@@ -26,7 +26,7 @@ func (a *Administrator) TakeOver() (*Operation, error) {
 		return nil, err
 	}
 
-	op.request = func(context.Context) (string, error) {
+	op.callController = func(context.Context) (string, error) {
 		a.Engine.TakeOver(op.plan.oldController)
 		return "requested", nil
 	}

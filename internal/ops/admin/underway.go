@@ -19,8 +19,8 @@ func UnderWay(p *model.Plan) bool { return p.Nothing != "" && p.Follow != "" }
 
 // awaitEarlier follows a plan that is UnderWay. It writes nothing, so the audit log gets no record.
 func (c *Operation) awaitEarlier(opt *RunOptions) (*Progress, error) {
-	if !opt.follows() {
-		opt.Tell(Progress{State: "running", Text: notFollowed})
+	if !opt.waitsForOutcome() {
+		opt.Tell(Progress{State: "running", Text: notFollowedText})
 		return nil, nil
 	}
 	if opt.DryRun {
@@ -32,13 +32,13 @@ func (c *Operation) awaitEarlier(opt *RunOptions) (*Progress, error) {
 	return c.follow(opt, "requested earlier")
 }
 
-// untilMoved is the Plan.Follow of a reassignment that has no request znode of its own to watch.
-const untilMoved = "each partition until it has been reassigned"
+// followUntilMoved is the Plan.Follow of a reassignment that has no request znode of its own to watch.
+const followUntilMoved = "each partition until it has been reassigned"
 
 // awaitMoves makes the plan only wait for reassignments that are already running.
 func (d *draft) awaitMoves(running []model.PartitionReassignment) {
 	d.plan.Nothing = stillMoving(running)
-	d.plan.followMoves(untilMoved, running)
+	d.plan.followMoves(followUntilMoved, running)
 }
 
 func stillMoving(running []model.PartitionReassignment) string {

@@ -84,7 +84,7 @@ func (s *sentWrite) awaitVerdict(ctx context.Context, found chan<- verdict) {
 			found <- v
 			return
 		}
-		time.Sleep(pollInterval)
+		time.Sleep(followerPollInterval)
 	}
 }
 
@@ -111,11 +111,11 @@ func (s *sentWrite) tryVerdict(ctx context.Context) (v verdict, isFinal bool) {
 // delayed it. Resuming a session ends its old connection. A session that kstate has given up lasts
 // for its timeout and one more server tick, which is at most half the timeout.
 func (s *sentWrite) mayStillArrive() bool {
-	return !s.resumed() && time.Since(s.at) < s.session.Timeout*3/2
+	return !s.hasSameSession() && time.Since(s.at) < s.session.Timeout*3/2
 }
 
-// resumed reports whether the connection still has the session of the write.
-func (s *sentWrite) resumed() bool { return s.conn.State().SessionID == s.session.SessionID }
+// hasSameSession reports whether the connection still has the session of the write.
+func (s *sentWrite) hasSameSession() bool { return s.conn.State().SessionID == s.session.SessionID }
 
 // readVerdict compares the znodes with how they were before the write and would be after it. The
 // transaction is atomic, so one untouched znode disproves it. Other clients may write the same data,
@@ -159,7 +159,7 @@ func (s *sentWrite) isUntouched(d *draft, w *model.PlannedWrite, current model.Z
 // outage may have ended that kstate's session, which would have removed the znode too.
 func (s *sentWrite) mayHaveExpired(w *model.PlannedWrite) bool {
 	owner, _ := model.DecodeControllerRegistration(w.Op.Path, w.Before.Data)
-	return owner.Outsider && !s.resumed()
+	return owner.Outsider && !s.hasSameSession()
 }
 
 // showsWrite reports whether a znode that has been touched is as the write left it, or as the

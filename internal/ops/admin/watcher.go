@@ -31,13 +31,13 @@ func Watch(conn *zkwatch.Conn, p *Plan) (*Watcher, error) {
 // Close stops watching.
 func (w *Watcher) Close() { w.mirror.Close() }
 
-// pollInterval is how often a Follower is polled when no znode has changed.
-const pollInterval = 100 * time.Millisecond
+// followerPollInterval is how often a Follower is polled when no znode has changed.
+const followerPollInterval = 100 * time.Millisecond
 
 // Follow polls f until the change has a result or stop is closed, calling report whenever the
 // progress changes. It returns the latest progress.
 func (w *Watcher) Follow(f Follower, stop <-chan struct{}, report func(Progress)) (Progress, error) {
-	ticker := time.NewTicker(pollInterval)
+	ticker := time.NewTicker(followerPollInterval)
 	defer ticker.Stop()
 
 	last := Progress{State: "written", Text: "no effect yet"}
