@@ -52,11 +52,11 @@ func (c *Operation) startBatches() (string, error) {
 	}
 
 	// The run has saved the previous replica order, so the dashboard can offer to restore it.
-	if c.plan.file != nil {
+	if c.plan.election.orderFile != nil {
 		a.savedOrder.Store(&model.SavedOrder{
-			What:       c.plan.order.What,
-			File:       c.plan.file.Path,
-			Partitions: c.plan.order.Partitions,
+			What:       c.plan.election.previousOrder.What,
+			File:       c.plan.election.orderFile.Path,
+			Partitions: c.plan.election.previousOrder.Partitions,
 			Earlier:    a.SavedOrder(),
 		})
 	}

@@ -241,8 +241,8 @@ func (r *batchRun) conclude(runErr error) error {
 	}
 	end.State = "done"
 	end.Result = Done
-	if r.plan.file != nil {
-		return r.plan.file.Finish()
+	if r.plan.election.orderFile != nil {
+		return r.plan.election.orderFile.Finish()
 	}
 	return nil
 }

@@ -188,7 +188,7 @@ func (r *batchRun) sendStep(d *draft, sendRequest func() (string, error)) error 
 		return err
 	}
 
-	d.plan.hasWrittenEarlierSteps = r.wrote
+	d.plan.election.isLaterStep = r.wrote
 	step := &Operation{admin: r.admin, plan: d.plan}
 	if r.via == viaZooKeeper {
 		d.requireSameEpoch()

@@ -20,7 +20,7 @@ func (p *Planner) MoveController() (*Plan, error) {
 	}
 
 	d.planControllerElection()
-	d.plan.onlyMovesController = true
+	d.plan.failover.kind = brokerElection
 	d.plan.Outcome = fmt.Sprintf("One of %s will take over.", model.Plural(len(d.brokers()), "broker"))
 	return d.finish()
 }

@@ -21,14 +21,12 @@ import (
 // resulting failover. Frame f holds the pending step. The snap argument is the cluster's snapshot,
 // and whole is its decoded state.
 func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state.Snapshot, whole *state.Cluster) *model.Plan {
+	withdrawal := f.Request.Withdrawn(c).WithStepped(f.Stepped)
+	withdrawal.Gone = f.Gone
 	p := &Plan{
-		effects:     newEffects(),
-		takeover:    true,
-		engineID:    f.Controller.ID,
-		pausedFrame: f,
-		withdrawal:  f.Request.Withdrawn(c).WithStepped(f.Stepped),
+		effects:  newEffects(),
+		failover: failoverDetails{kind: droppedStep, engineID: f.Controller.ID, pausedFrame: f, withdrawal: withdrawal},
 	}
-	p.withdrawal.Gone = f.Gone
 	p.Source = f.Source
 	p.Context = f.Context
 	p.ClusterID, _ = model.DecodeClusterID(model.ClusterIDPath, snap.Znodes.Znode(model.ClusterIDPath).Data) // it is only shown
@@ -89,8 +87,8 @@ func abandonedRequests(f *model.Frame, c model.DropStep) (requests []*model.Held
 // simulateDrop is the preflight of a drop. If the drop can't be tested, the plan only gets a warning.
 func simulateDrop(ctx context.Context, p *Plan, before decodedSnapshot) {
 	hasElectionRequest := !before.snap.Znodes.Znode(model.PreferredReplicaElectionPath).Missing
-	if p.withdrawal.Deletions != nil || p.withdrawal.Leaders != nil || hasElectionRequest {
-		before = decodeSnapshot(ctx, afterWithdrawal(before.snap, &p.withdrawal))
+	if p.failover.withdrawal.Deletions != nil || p.failover.withdrawal.Leaders != nil || hasElectionRequest {
+		before = decodeSnapshot(ctx, afterWithdrawal(before.snap, &p.failover.withdrawal))
 	}
 	simulator := &Administrator{Ctx: ctx}
 	if err := simulateUnknownSettings(p, before, simulator.simulate); err != nil {
@@ -159,12 +157,12 @@ func isMoreThanOneElection(b *model.BatchProgress) bool {
 // marked topic even if it simply continued. If in doubt, it reports false.
 // Kafka: KafkaController.processTopicDeletion, TopicDeletionManager.onPartitionDeletion.
 func (p *Plan) wouldDeleteWithoutDrop(topic string) bool {
-	if !p.dropsStep() {
+	if p.failover.kind != droppedStep {
 		return false
 	}
 
 	// Nothing may be blocking the deletion now.
-	f := p.pausedFrame
+	f := p.failover.pausedFrame
 	if !f.View.KnowsTopic(topic) || f.View.TopicsIneligibleForDeletion.Has(topic) {
 		return false
 	}
@@ -201,6 +199,6 @@ func (p *Plan) wouldDeleteWithoutDrop(topic string) bool {
 // knowsLogsAreIntact reports whether the plan drops a step, and the paused controller has not had any
 // of a topic's logs deleted.
 func (p *Plan) knowsLogsAreIntact(topic string) bool {
-	isNotQueued := p.dropsStep() && !p.pausedFrame.View.IsQueued(topic)
-	return isNotQueued || slices.Contains(p.withdrawal.Deletions, topic)
+	isNotQueued := p.failover.kind == droppedStep && !p.failover.pausedFrame.View.IsQueued(topic)
+	return isNotQueued || slices.Contains(p.failover.withdrawal.Deletions, topic)
 }

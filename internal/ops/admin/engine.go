@@ -40,7 +40,7 @@ const viaEngine = "kstate's own controller"
 // checkEngine refuses a plan if the paused controller has urgent work. ZooKeeper doesn't show the
 // effects of that work yet, so the plan can't have taken them into account.
 func (a *Administrator) checkEngine(p *Plan) error {
-	if a.Engine == nil || p.takeover {
+	if a.Engine == nil || p.failover.isByEngine() {
 		return nil
 	}
 

@@ -289,7 +289,7 @@ func (d *draft) warnOfWorseBalance(v *model.View, counts []model.LeaderCount, sc
 }
 
 // warnOfFailingElections warns of the elections that are predicted to fail. If all of them are, it
-// also sets Plan.allElectionsFail.
+// also sets electionDetails.allFail.
 func (d *draft) warnOfFailingElections(elections []model.PreviewResult) {
 	var failing []model.TopicPartition
 	for _, e := range elections {
@@ -299,7 +299,7 @@ func (d *draft) warnOfFailingElections(elections []model.PreviewResult) {
 	}
 	if len(failing) > 0 {
 		d.warn("no new leader can be elected right now for %s: %s", model.Plural(len(failing), "partition"), rules.Examples(failing))
-		d.plan.allElectionsFail = len(failing) == len(elections)
+		d.plan.election.allFail = len(failing) == len(elections)
 	}
 }
 

@@ -152,16 +152,16 @@ func (d *draft) planOrderFile(v *model.View, plan *model.LeaderPlan, path string
 		d.addNote("kstate will first save the current replica order to %s", f.Path)
 	}
 	d.plan.OrderFile = f.Path
-	d.plan.file = f
-	d.plan.order = leaders.Remember(v, plan, f.Order)
+	d.plan.election.orderFile = f
+	d.plan.election.previousOrder = leaders.Remember(v, plan, f.Order)
 }
 
 // saveOrder saves the previous replica order, if the plan has a file for it.
 func (p *Plan) saveOrder() error {
-	if p.file == nil {
+	if p.election.orderFile == nil {
 		return nil
 	}
-	if err := p.file.Save(*p.order); err != nil {
+	if err := p.election.orderFile.Save(*p.election.previousOrder); err != nil {
 		return fmt.Errorf("nothing was written because the previous order could not be saved: %w", err)
 	}
 	return nil

@@ -85,7 +85,7 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 	// Don't ask the operator to confirm elections that will all fail. A script that has confirmed in
 	// advance goes ahead, and gets the controller's responses.
 	needsConfirmation := opt.Ask != nil
-	if needsConfirmation && c.plan.allElectionsFail {
+	if needsConfirmation && c.plan.election.allFail {
 		const why = "no leader can be elected now, so nothing was written"
 		return &Progress{State: "refused", Result: Partly, Text: why}, errors.New(why)
 	}
@@ -115,8 +115,8 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 		return c.newRun(c.admin.Ctx, opt).run()
 	}
 	end, err = c.sendAndFollow(&opt)
-	if err == nil && c.plan.shortfall != "" {
-		return partlyDone(c.plan.shortfall)
+	if err == nil && c.plan.reassignment.shortfall != "" {
+		return partlyDone(c.plan.reassignment.shortfall)
 	}
 	return end, err
 }
@@ -133,7 +133,7 @@ func (c *Operation) runWithoutWriting(opt *RunOptions) (end *Progress, err error
 	}
 
 	// A dry run doesn't wait for earlier work, so its error gives way to a shortfall.
-	shortfall := cmp.Or(c.plan.shortfall, leaders.Shortfall(c.plan.Leaders))
+	shortfall := cmp.Or(c.plan.reassignment.shortfall, leaders.Shortfall(c.plan.Leaders))
 	if shortfall != "" && (err == nil || opt.DryRun) {
 		return partlyDone(shortfall)
 	}

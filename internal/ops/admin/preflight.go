@@ -80,7 +80,7 @@ func (a *Administrator) simulate(p *Plan, before decodedSnapshot) (err error) {
 	}
 
 	var t *trial
-	if p.takeover {
+	if p.failover.isByEngine() {
 		t, err = a.simulateTakeover(p, before)
 	} else {
 		t, err = a.simulateChange(p, before)
@@ -94,10 +94,10 @@ func (a *Administrator) simulate(p *Plan, before decodedSnapshot) (err error) {
 	t.diff.Dismiss(p.knowsLogsAreIntact)
 	p.effects.addTrial(t.diff, startView, endView)
 	describeTrial(p, t.diff, t.start, t.end)
-	if len(p.moved) > 0 {
-		p.Outcome += " " + whatif.DescribeLeaders(startView, endView, p.moved)
+	if len(p.reassignment.partitions) > 0 {
+		p.Outcome += " " + whatif.DescribeLeaders(startView, endView, p.reassignment.partitions)
 	}
-	if p.isFailover() {
+	if p.failover.kind != noFailover {
 		describeFailover(p, startView)
 	}
 	p.setRisk(t.diff, disputed)

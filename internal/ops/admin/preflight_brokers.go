@@ -19,7 +19,7 @@ func warnOfCopying(p *Plan, s *state.Cluster) {
 	var throttled []model.TopicPartition
 	var firstLimit string
 	var missing *state.MissingFacts // the first reason why kstate can't tell
-	for _, move := range p.copies {
+	for _, move := range p.reassignment.copies {
 		if limit := checker.Throttle(move.TopicPartition, move.Replicas); limit != "" {
 			if len(throttled) == 0 {
 				firstLimit = limit
@@ -47,16 +47,16 @@ func warnOfCopying(p *Plan, s *state.Cluster) {
 	}
 	if missing != nil {
 		p.warnOf(sideEffect, "kstate can't tell whether a throttle will limit how fast %s is copied: %s", rest, missing.Why())
-	} else if len(throttled) < len(p.copies) {
+	} else if len(throttled) < len(p.reassignment.copies) {
 		p.warnOf(sideEffect, "%s will be copied at full speed%s", rest, howToThrottle(p))
 	}
 }
 
 func howToThrottle(p *Plan) string {
 	switch {
-	case p.byTool:
+	case p.reassignment.byTool:
 		return " unless you throttle it"
-	case p.repair != nil:
+	case p.reassignment.repair != nil:
 		return "; pass --out FILE to save the plan and print throttled commands instead"
 	}
 	return "; kafka-reassign-partitions --throttle can limit it"

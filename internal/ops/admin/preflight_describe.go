@@ -72,7 +72,7 @@ func describeErasedTopics(p *Plan, diff *whatif.Difference, before decodedSnapsh
 
 		if consequence := rules.IfDeleted(topic); consequence != "" {
 			p.warnOf(lossOfRecords, "the deletion of %s will continue: %s", topic, consequence)
-		} else if p.isFailover() && getsStuck {
+		} else if p.failover.kind != noFailover && getsStuck {
 			p.warnOf(lossOfRecords, "the deletion of %s will continue and delete records", topic)
 		}
 	}

@@ -24,7 +24,10 @@ func TestAPlanNeedsItsTopicsToHoldStill(t *testing.T) {
 	} {
 		snap := state.NewSnapshot("")
 		snap.UnstablePaths = state.UnstablePaths{c.changing}
-		p := &Plan{takeover: c.takeover}
+		p := &Plan{}
+		if c.takeover {
+			p.failover.kind = engineTakeover
+		}
 		p.Topics = c.topics
 		if err := checkStable(p, state.ClusterOf(snap)); (err != nil) != c.refused {
 			t.Errorf("%+v: %v", c, err)

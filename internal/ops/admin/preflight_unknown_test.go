@@ -40,7 +40,9 @@ func TestAVerdictNamesOnlyAnAssumptionThatMatters(t *testing.T) {
 
 func TestAPlanThatAnotherValueWouldRefuseIsUntestable(t *testing.T) {
 	refuseIfUnclean := func(p *Plan, s decodedSnapshot) error {
-		p.Check(workingControllerCheck, !s.snap.Config.UncleanElection(), "it depends on the setting")
+		if s.snap.Config.UncleanElection() {
+			p.refuseAndClear(workingControllerCheck, "it depends on the setting")
+		}
 		return nil
 	}
 	degraded := world(stateOfT0, `{"controller_epoch":7,"leader":2,"version":1,"leader_epoch":3,"isr":[2]}`).Snapshot()

@@ -50,7 +50,7 @@ func (c *Operation) recheck() error {
 	// time, so the new plan may have chosen another.
 	fresh.Number = c.plan.Number
 	fresh.OrderFile = c.plan.OrderFile
-	fresh.file = c.plan.file
+	fresh.election.orderFile = c.plan.election.orderFile
 	c.plan = fresh
 	return nil
 }

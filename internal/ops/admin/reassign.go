@@ -48,7 +48,7 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 	d.plan.Outcome = d.moved.String()
 	d.warnOfShrinking()
 	d.warnOfOtherMoves(list)
-	if len(d.plan.copies) > 0 && !release.Has(model.IBP_2_4_IV0) {
+	if len(d.plan.reassignment.copies) > 0 && !release.Has(model.IBP_2_4_IV0) {
 		d.warn("Kafka before 2.4 cannot cancel a reassignment, and yours is %s", release)
 	}
 	d.plan.followMoves("the request and each partition until the controller has removed the old replicas", list)
@@ -193,7 +193,7 @@ func (d *draft) planAsReorder(list []model.PartitionReassignment, via string) (h
 
 	d.plan.Leaders = &model.LeaderPlan{What: d.plan.What, Changes: changes}
 	d.plan.Outcome = model.Plural(len(changes), "reordered partition") + ". No data will be copied."
-	d.plan.moved = partitions
+	d.plan.reassignment.partitions = partitions
 	d.planBatches(cluster, changes, via, func(later *draft) (*model.View, *model.LeaderPlan) {
 		return later.surveyPartitions(partitions).View, &model.LeaderPlan{} // a reorder has no goal beyond its changes
 	})
@@ -203,10 +203,10 @@ func (d *draft) planAsReorder(list []model.PartitionReassignment, via string) (h
 // followMoves makes the plan follow the moves until they have finished. The description tells the
 // operator what is followed.
 func (p *Plan) followMoves(description string, moves []model.PartitionReassignment) {
-	p.moved = partitionsOfMoves(moves)
+	p.reassignment.partitions = partitionsOfMoves(moves)
 	p.Follow = description
 	p.Watch = []string{model.ReassignPartitionsPath}
-	for _, topic := range topicsOf(p.moved) {
+	for _, topic := range topicsOf(p.reassignment.partitions) {
 		p.Watch = append(p.Watch, model.TopicPath(topic))
 	}
 	p.newFollower = func() Follower { return &reassignmentFollower{list: moves, expected: p.effects.partitions} }
@@ -222,7 +222,7 @@ func (d *draft) expectMove(tp model.TopicPartition, current model.ReplicaAssignm
 
 	original := current.Origin()
 	if added := model.Without(target, original); len(added) > 0 {
-		d.plan.copies = append(d.plan.copies, model.PartitionReassignment{TopicPartition: tp, Replicas: added})
+		d.plan.reassignment.copies = append(d.plan.reassignment.copies, model.PartitionReassignment{TopicPartition: tp, Replicas: added})
 	}
 	if len(target) < len(original) {
 		d.shrunk = append(d.shrunk, shrinking{partition: tp, before: len(original), after: len(target)})

@@ -26,7 +26,7 @@ func (a *Administrator) Repair(goal placement.Goal) (*Operation, error) {
 
 // Repair returns the reassignment that kstate chose, or nil if the operation isn't a repair or has
 // nothing to reassign.
-func (c *Operation) Repair() *Repair { return c.plan.repair }
+func (c *Operation) Repair() *Repair { return c.plan.reassignment.repair }
 
 // Repair plans a reassignment that achieves goal, skipping any partitions that can't be reassigned right now.
 func (p *Planner) Repair(goal placement.Goal, via string) (*Plan, error) {
@@ -116,8 +116,8 @@ func (d *draft) planRepair(repair *Repair, skipped []string, via string) (plan *
 		return plan, nil
 	}
 
-	plan.repair = repair
-	plan.Expect = slices.Insert(plan.Expect, 0, copySummary(plan.copies))
+	plan.reassignment.repair = repair
+	plan.Expect = slices.Insert(plan.Expect, 0, copySummary(plan.reassignment.copies))
 	if len(repair.Running) > 0 && plan.newFollower != nil {
 		plan.Outcome += fmt.Sprintf(" It will also wait for %s.", model.Plural(len(repair.Running), "running reassignment"))
 		plan.Notes = append(plan.Notes, stillMoving(repair.Running))
@@ -166,7 +166,7 @@ func (p *Plan) setShortfall(reasons []string) {
 		p.warn("skipped: %s", reason)
 	}
 	if len(reasons) > 0 {
-		p.shortfall = "skipped: " + strings.Join(reasons, "; ")
+		p.reassignment.shortfall = "skipped: " + strings.Join(reasons, "; ")
 	}
 }
 
@@ -183,7 +183,7 @@ func (p *Plan) warnOfRefilling(v *model.View, goal placement.Goal) {
 	var refilled []int32
 	for _, id := range slices.Sorted(maps.Keys(removalsByBroker)) {
 		isBeingEmptied := removalsByBroker[id] == v.Hosts(id)
-		getsCopy := slices.ContainsFunc(p.copies, func(c model.PartitionReassignment) bool { return slices.Contains(c.Replicas, id) })
+		getsCopy := slices.ContainsFunc(p.reassignment.copies, func(c model.PartitionReassignment) bool { return slices.Contains(c.Replicas, id) })
 		if isBeingEmptied && getsCopy {
 			refilled = append(refilled, id)
 		}

@@ -31,7 +31,7 @@ func (p *Planner) repairByTool(goal placement.Goal, via string) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	plan.byTool = true
+	plan.reassignment.byTool = true
 	return plan, nil
 }
 

@@ -32,7 +32,7 @@ func TestAThrottleLeavesOutDeadBrokers(t *testing.T) {
 		if err != nil || p.Refused() != "" {
 			t.Fatal(name, p, err)
 		}
-		if byTool, have := p.repair.ToolCanThrottle(), p.repair.Throttle(); byTool != c.byTool || !reflect.DeepEqual(have, c.want) {
+		if byTool, have := p.reassignment.repair.ToolCanThrottle(), p.reassignment.repair.Throttle(); byTool != c.byTool || !reflect.DeepEqual(have, c.want) {
 			t.Errorf("%s: by the tool: %v; %+v, want %+v", name, byTool, have, c.want)
 		}
 	}

@@ -58,7 +58,7 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 		// meant to get around a controller that ignores it.
 		if running := alreadyRunning(moves, assignments, nil); running != nil {
 			d.plan.Expect = nil
-			d.plan.copies = nil
+			d.plan.reassignment.copies = nil
 			d.awaitMoves(running)
 			return d.finish()
 		}
@@ -259,14 +259,16 @@ func (d *draft) controllerRelease() model.Release {
 	return d.release()
 }
 
-// SameCluster adds a check to p that the brokers and ZooKeeper belong to the same cluster. The id
-// argument is the cluster ID reported by the brokers at address via.
+// SameCluster refuses p unless the brokers and ZooKeeper belong to the same cluster. The id argument
+// is the cluster ID reported by the brokers at address via.
 func (p *Plan) SameCluster(id, via string) {
+	const what = "the brokers belong to this cluster"
 	saw := fmt.Sprintf("%s belongs to cluster %s", via, id)
 	if id != p.ClusterID {
-		saw += fmt.Sprintf(", but ZooKeeper belongs to %s; check the addresses", p.ClusterID)
+		p.refuseAndClear(what, fmt.Sprintf("%s, but ZooKeeper belongs to %s; check the addresses", saw, p.ClusterID))
+		return
 	}
-	p.Check("the brokers belong to this cluster", id == p.ClusterID, saw)
+	p.pass(what, saw)
 }
 
 // Targets converts moves to the entries of a request that starts them or, if cancel is set, cancels them.

@@ -27,7 +27,7 @@ func (a *Administrator) TakeOver() (*Operation, error) {
 	}
 
 	op.callController = func(context.Context) (string, error) {
-		a.Engine.TakeOver(op.plan.oldController)
+		a.Engine.TakeOver(op.plan.failover.oldController)
 		return "requested", nil
 	}
 	return op, nil
@@ -36,18 +36,18 @@ func (a *Administrator) TakeOver() (*Operation, error) {
 // planTakeover plans a takeover by e. The plan has no writes, because the engine makes them itself.
 func (d *draft) planTakeover(e Engine) {
 	p := d.plan
-	p.takeover = true
-	p.engineID = e.ID()
+	p.failover.kind = engineTakeover
+	p.failover.engineID = e.ID()
 
 	// The engine's terms replace the draft's warning that nothing happens without a controller.
 	var refusal error
 	p.Notes, p.Warnings, refusal = e.Terms()
 
-	p.oldController = engine.NoController
+	p.failover.oldController = engine.NoController
 	firstWrite := "create " + model.ControllerPath
 	if z := d.get(model.ControllerPath); !z.Missing {
-		p.oldController, _, _ = model.DecodeController(z.Path, z.Data) // checkController has refused an invalid one
-		p.What = fmt.Sprintf("take over from broker %d as the controller", p.oldController)
+		p.failover.oldController, _, _ = model.DecodeController(z.Path, z.Data) // checkController has refused an invalid one
+		p.What = fmt.Sprintf("take over from broker %d as the controller", p.failover.oldController)
 		firstWrite = fmt.Sprintf("replace %s, which is %s", z.Path, z.Data)
 	}
 	if refusal != nil {
@@ -63,18 +63,18 @@ func (d *draft) planTakeover(e Engine) {
 	p.auditRequest = p.Request
 	d.warnOfBrokers()
 	p.Follow = "who becomes the controller"
-	p.newFollower = func() Follower { return &takeoverFollower{from: p.oldController, self: e.ID()} }
+	p.newFollower = func() Follower { return &takeoverFollower{from: p.failover.oldController, self: e.ID()} }
 }
 
 // simulateTakeover is like simulateChange, but for a takeover. It needs no copy of the current
 // controller, which may be gone or hung.
 func (a *Administrator) simulateTakeover(p *Plan, whole decodedSnapshot) (*trial, error) {
-	before := whole.unsettled(a.Ctx, p.withdrawal.Gone...)
+	before := whole.unsettled(a.Ctx, p.failover.withdrawal.Gone...)
 	withoutController := before.snap.Fork()
 	withoutController.Znodes.Remove(model.ControllerPath)
-	withoutController.Config.ControllerID = p.engineID
+	withoutController.Config.ControllerID = p.failover.engineID
 
-	after, err := whatif.NewTerm(withoutController, whole.cluster, p.withdrawal)
+	after, err := whatif.NewTerm(withoutController, whole.cluster, p.failover.withdrawal)
 	if err != nil {
 		return nil, err
 	}
@@ -108,7 +108,7 @@ func describeFailover(p *Plan, before *model.View) {
 	}
 
 	withdrawn := map[model.TopicPartition]bool{}
-	for _, r := range p.withdrawal.Reassignments {
+	for _, r := range p.failover.withdrawal.Reassignments {
 		withdrawn[r.TopicPartition] = true
 	}
 	for t := range before.Topics() {
@@ -133,9 +133,9 @@ func describeFailover(p *Plan, before *model.View) {
 
 	subject := "The failover"
 	switch {
-	case p.dropsStep():
+	case p.failover.kind == droppedStep:
 		subject = "Starting a new controller epoch"
-	case p.mayRebalance:
+	case p.failover.mayRebalance:
 		subject = "The failover itself"
 	}
 	p.Outcome = strings.TrimSpace(p.Outcome + " " + subject + " " + work.predicate() + ".")
@@ -172,7 +172,7 @@ func (w failoverWork) predicate() string {
 func warnOfBalancer(p *Plan, s decodedSnapshot) {
 	// If the setting is unknown, assume that a broker has it on. kstate's own controller doesn't.
 	on, known := s.snap.Config.Settings.Switch(config.AutoRebalance)
-	if mayBeOn := on || (!known && !p.takeover); !mayBeOn {
+	if mayBeOn := on || (!known && !p.failover.isByEngine()); !mayBeOn {
 		return
 	}
 	count := countImbalanced(s.cluster)
@@ -180,9 +180,9 @@ func warnOfBalancer(p *Plan, s decodedSnapshot) {
 		return
 	}
 
-	p.mayRebalance = true
+	p.failover.mayRebalance = true
 	switch {
-	case p.takeover:
+	case p.failover.isByEngine():
 		p.warn("%s. To prevent that, pass --override %s=false", balancerWarning(count), config.AutoRebalance)
 	case known:
 		p.warn("%s", balancerWarning(count))
