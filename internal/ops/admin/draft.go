@@ -80,17 +80,7 @@ func (d *draft) addNote(format string, args ...any) {
 	d.plan.Notes = append(d.plan.Notes, fmt.Sprintf(format, args...))
 }
 
-// maxExpectLines limits the length of Plan.Expect.
-const maxExpectLines = 1000
-
-// expect adds a line to the plan's expected results. Past the limit, a last line says that there are more.
-func (d *draft) expect(format string, args ...any) {
-	if len(d.plan.Expect) < maxExpectLines {
-		d.plan.Expect = append(d.plan.Expect, fmt.Sprintf(format, args...))
-	} else if len(d.plan.Expect) == maxExpectLines {
-		d.plan.Expect = append(d.plan.Expect, model.ExpectRest+"more")
-	}
-}
+func (d *draft) expect(format string, args ...any) { d.plan.expect(format, args...) }
 
 // checkController refuses the plan if the cluster belongs to a KRaft controller. It also reads the
 // controller epoch for requireSameEpoch.

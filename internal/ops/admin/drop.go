@@ -15,6 +15,8 @@ import (
 // controller then withdraws any abandoned requests and starts a new term. It does all of that itself,
 // because its unfinished work would block any other change. So the plan made here has no writes and
 // no Operation. It only shows the operator what will happen.
+//
+// To abandon a request is to withdraw it from ZooKeeper, so that the new term doesn't resume it.
 
 // PlanDrop returns a plan for discarding the step at which the controller is paused (see
 // model.DropStep). Discarding a step starts a new controller epoch, so PlanDrop simulates the
@@ -32,27 +34,8 @@ func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state
 	p.ClusterID, _ = model.DecodeClusterID(model.ClusterIDPath, snap.Znodes.Znode(model.ClusterIDPath).Data) // it is only shown
 
 	abandoned := abandonedRequests(f, c)
-	if len(abandoned) == 0 {
-		p.What = "drop the outdated step"
-		p.Confirm = "drop"
-	} else {
-		p.What = "abandon " + abandoned[0].What
-		p.Confirm = "abandon"
-	}
-	if len(abandoned) > 1 {
-		p.What += " along with " + abandoned[1].What
-	}
-
+	p.What, p.Confirm = dropTitle(abandoned)
 	simulateDrop(ctx, p, decodedSnapshot{snap: snap, cluster: whole})
-
-	if f.Gone != nil {
-		p.Outcome = fmt.Sprintf("First kstate will take %s out of the ISRs, as after any failure. %s",
-			state.NameBrokers(f.Gone), p.Outcome)
-	}
-	if c.Abandon && f.Request.Withdrawal.Deletions == nil && isMoreThanOneElection(f.Batches) {
-		p.Notes = append(p.Notes, "this will also stop: "+f.Batches.What+
-			". Completed batches and any new replica order will remain; to undo a balance or drain, run kstate elect restore")
-	}
 
 	// If the abandoned request can stop the balancer, describeAbandonment mentions the balancer instead.
 	balancerIsOn, _ := snap.Config.Settings.Switch(config.AutoRebalance)
@@ -61,13 +44,7 @@ func PlanDrop(ctx context.Context, f *model.Frame, c model.DropStep, snap *state
 		p.warnOf(sideEffect, "%s", balancerWarning(count))
 	}
 
-	// Each description goes in front of the Outcome, so add the last one first.
-	for _, request := range slices.Backward(abandoned) {
-		describeAbandonment(p, request, c.Prevent)
-	}
-	if len(abandoned) > 0 && f.Request != nil && !slices.Contains(abandoned, f.Request) {
-		p.Notes = append(p.Notes, "this will not withdraw "+f.Request.What)
-	}
+	describeDrop(p, c, abandoned)
 	p.rankWarnings()
 	return &p.Plan
 }
@@ -84,11 +61,23 @@ func abandonedRequests(f *model.Frame, c model.DropStep) (requests []*model.Held
 	return requests
 }
 
+// dropTitle returns the title of a drop's plan, and the word that the operator types to confirm it.
+func dropTitle(abandoned []*model.HeldRequest) (title, confirmWord string) {
+	switch len(abandoned) {
+	case 0:
+		return "drop the outdated step", "drop"
+	case 1:
+		return "abandon " + abandoned[0].What, "abandon"
+	}
+	return "abandon " + abandoned[0].What + " along with " + abandoned[1].What, "abandon"
+}
+
 // simulateDrop is the preflight of a drop. If the drop can't be tested, the plan only gets a warning.
 func simulateDrop(ctx context.Context, p *Plan, before decodedSnapshot) {
+	withdrawal := &p.failover.withdrawal
 	hasElectionRequest := !before.snap.Znodes.Znode(model.PreferredReplicaElectionPath).Missing
-	if p.failover.withdrawal.Deletions != nil || p.failover.withdrawal.Leaders != nil || hasElectionRequest {
-		before = decodeSnapshot(ctx, afterWithdrawal(before.snap, &p.failover.withdrawal))
+	if withdrawal.Deletions != nil || withdrawal.Leaders != nil || hasElectionRequest {
+		before = decodeSnapshot(ctx, afterWithdrawal(before.snap, withdrawal))
 	}
 	simulator := &Administrator{Ctx: ctx}
 	if err := simulateUnknownSettings(p, before, simulator.simulate); err != nil {
@@ -131,6 +120,30 @@ func afterWithdrawal(snap *state.Snapshot, w *model.Withdrawal) *state.Snapshot 
 		after.Znodes.Apply(&z)
 	}
 	return after
+}
+
+const whatRemainsOfBatches = "Completed batches and any new replica order will remain; " +
+	"to undo a balance or drain, run kstate elect restore"
+
+// describeDrop adds the consequences of a drop that come before the new controller term.
+func describeDrop(p *Plan, c model.DropStep, abandoned []*model.HeldRequest) {
+	f := p.failover.pausedFrame
+	if f.Gone != nil {
+		p.Outcome = fmt.Sprintf("First kstate will take %s out of the ISRs, as after any failure. %s",
+			state.NameBrokers(f.Gone), p.Outcome)
+	}
+	stopsBatches := c.Abandon && f.Request.Withdrawal.Deletions == nil
+	if stopsBatches && isMoreThanOneElection(f.Batches) {
+		p.Notes = append(p.Notes, "this will also stop: "+f.Batches.What+". "+whatRemainsOfBatches)
+	}
+
+	// Each description goes in front of the Outcome, so add the last one first.
+	for _, request := range slices.Backward(abandoned) {
+		describeAbandonment(p, request, c.Prevent)
+	}
+	if len(abandoned) > 0 && f.Request != nil && !slices.Contains(abandoned, f.Request) {
+		p.Notes = append(p.Notes, "this will not withdraw "+f.Request.What)
+	}
 }
 
 // describeAbandonment puts the consequences of abandoning a request at the start of the plan's Outcome.
@@ -199,6 +212,7 @@ func (p *Plan) wouldDeleteWithoutDrop(topic string) bool {
 // knowsLogsAreIntact reports whether the plan drops a step, and the paused controller has not had any
 // of a topic's logs deleted.
 func (p *Plan) knowsLogsAreIntact(topic string) bool {
-	isNotQueued := p.failover.kind == droppedStep && !p.failover.pausedFrame.View.IsQueued(topic)
-	return isNotQueued || slices.Contains(p.failover.withdrawal.Deletions, topic)
+	drop := &p.failover
+	isNotQueued := drop.kind == droppedStep && !drop.pausedFrame.View.IsQueued(topic)
+	return isNotQueued || slices.Contains(drop.withdrawal.Deletions, topic)
 }

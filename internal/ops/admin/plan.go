@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"fmt"
 	"slices"
 
 	"kstate/internal/ops/order"
@@ -76,6 +77,18 @@ func (p *Plan) clearActions() {
 	p.Follow = ""
 	p.Watch = nil
 	p.newFollower = nil
+}
+
+// maxExpectLines limits the length of Plan.Expect.
+const maxExpectLines = 1000
+
+// expect adds a line to the plan's expected results. Past the limit, a last line says that there are more.
+func (p *Plan) expect(format string, args ...any) {
+	if len(p.Expect) < maxExpectLines {
+		p.Expect = append(p.Expect, fmt.Sprintf(format, args...))
+	} else if len(p.Expect) == maxExpectLines {
+		p.Expect = append(p.Expect, model.ExpectRest+"more")
+	}
 }
 
 // hasOp reports whether the plan's transaction has an operation of the given kind on path.
