@@ -3,9 +3,11 @@ package admin
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -165,4 +167,28 @@ func (d *draft) checkNotBeingDeleted(topic string) bool {
 	}
 	d.pass(what, "%s does not exist", marker.Path)
 	return d.err == nil
+}
+
+// release returns the range of Kafka releases that the brokers may run. Unless the brokers were
+// queried, it infers the range from the formats of some znodes.
+func (d *draft) release() model.Release {
+	if d.planner.queried != nil {
+		return d.planner.queried.Release()
+	}
+
+	paths := []string{model.ControllerPath, model.FeaturePath}
+	for _, id := range model.BrokerIDs(d.brokers()) {
+		paths = append(paths, model.BrokerIDPath(id))
+	}
+	paths = append(paths, d.sampleTopicPaths()...)
+
+	// A znode that can't be read only leaves the range wider, so it must not fail the plan.
+	znodes, _ := model.ReadZnodes(d.planner.Source.Do, "plan", paths...)
+	dataByPath := map[string][]byte{}
+	for _, z := range znodes {
+		if !z.Missing {
+			dataByPath[z.Path] = z.Data
+		}
+	}
+	return state.Infer(maps.All(dataByPath)).With(d.planner.Settings.Broker).Release()
 }

@@ -6,10 +6,8 @@ import (
 	"strings"
 
 	"kstate/engine"
-	"kstate/internal/cluster/state"
 	"kstate/internal/kafka/security"
 	"kstate/internal/util/spell"
-	"kstate/model"
 )
 
 // checkConfig checks the config of a new topic. No broker validates it before it is stored, and some
@@ -73,28 +71,4 @@ func suggestSetting(name string) string {
 		return ""
 	}
 	return "; did you mean " + similar[0] + "?"
-}
-
-// release returns the range of Kafka releases that the brokers may run. Unless the brokers were
-// queried, it infers the range from the formats of some znodes.
-func (d *draft) release() model.Release {
-	if d.planner.queried != nil {
-		return d.planner.queried.Release()
-	}
-
-	paths := []string{model.ControllerPath, model.FeaturePath}
-	for _, id := range model.BrokerIDs(d.brokers()) {
-		paths = append(paths, model.BrokerIDPath(id))
-	}
-	paths = append(paths, d.sampleTopicPaths()...)
-
-	// A znode that can't be read only leaves the range wider, so it must not fail the plan.
-	znodes, _ := model.ReadZnodes(d.planner.Source.Do, "plan", paths...)
-	dataByPath := map[string][]byte{}
-	for _, z := range znodes {
-		if !z.Missing {
-			dataByPath[z.Path] = z.Data
-		}
-	}
-	return state.Infer(maps.All(dataByPath)).With(d.planner.Settings.Broker).Release()
 }

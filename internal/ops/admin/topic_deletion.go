@@ -20,8 +20,7 @@ func (p *Planner) DeleteTopic(topic string) (*Plan, error) {
 		return d.finish()
 	}
 	if model.IsInternalTopic(topic) {
-		d.refuse("the topic is not internal", "%s is one of Kafka's internal topics, which kstate won't delete. Without it, %s",
-			topic, rules.IfDeleted(topic))
+		d.refuse("the topic is not internal", refuseInternalTopic, topic, rules.IfDeleted(topic))
 	}
 	d.checkNotBeingDeleted(topic)
 	d.checkDeletionEnabled()
@@ -64,8 +63,7 @@ func (d *draft) checkDeletionEnabled() {
 		if enabled {
 			d.pass(what, "%s is true", flag.Path)
 		} else {
-			d.refuse(what, "%s is false, so LinkedIn's Kafka would drop the request and keep the topic regardless of server.properties. Set it to "+
-				"true first; if the brokers run another distribution, delete it", flag.Path)
+			d.refuse(what, refuseDeletionFlagOff, flag.Path)
 		}
 		return
 	}
@@ -80,8 +78,7 @@ func (d *draft) checkDeletionEnabled() {
 		d.pass(what, "%s is not set and has defaulted to true since Kafka 1.0", config.DeleteTopicEnable)
 		return
 	}
-	d.warnOfUnknown(hindrance, config.DeleteTopicEnable, "ZooKeeper does not show %s. If it is false, the controller will ignore the "+
-		"request and keep the topic. Pass it with --properties or --override so that kstate can check", config.DeleteTopicEnable)
+	d.warnOfUnknown(hindrance, config.DeleteTopicEnable, warnDeletionMayBeOff, config.DeleteTopicEnable)
 }
 
 // describeTieredData adds that a deletion also erases a topic's remote log segments, which the
@@ -104,3 +101,12 @@ func (d *draft) describeTieredData(topic string) {
 		d.plan.Outcome += " Its data in tiered storage will be erased too."
 	}
 }
+
+// The longer messages about deleting a topic.
+const (
+	refuseInternalTopic   = "%s is one of Kafka's internal topics, which kstate won't delete. Without it, %s"
+	refuseDeletionFlagOff = "%s is false, so LinkedIn's Kafka would drop the request and keep the topic regardless of server.properties. Set it to " +
+		"true first; if the brokers run another distribution, delete it"
+	warnDeletionMayBeOff = "ZooKeeper does not show %s. If it is false, the controller will ignore the " +
+		"request and keep the topic. Pass it with --properties or --override so that kstate can check"
+)

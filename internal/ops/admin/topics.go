@@ -2,9 +2,7 @@ package admin
 
 import (
 	"encoding/binary"
-	"slices"
 
-	"kstate/engine"
 	"kstate/internal/config"
 	"kstate/model"
 )
@@ -38,8 +36,7 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 	}
 	isUnreplicated := len(replicaLists) > 0 && len(replicaLists[0]) == 1
 	if isUnreplicated && len(brokers) > 1 {
-		d.warnOf(lossOfService, "the replication factor is 1, so a partition will be offline while its broker is down and lost if that "+
-			"broker's disk fails")
+		d.warnOf(lossOfService, warnUnreplicated)
 	}
 	d.warnOfOldLogs(c.Topic)
 
@@ -49,8 +46,7 @@ func (p *Planner) CreateTopic(c model.CreateTopic) (*Plan, error) {
 	d.create(topicPath, encodeTopic(assignment))
 	d.checkSize(splitTheChange)
 	if policy, _ := p.Settings.Broker.Lookup(config.CreateTopicPolicy); policy.Text != "" {
-		d.warn("the brokers apply the policy %s to new topics, but kstate cannot run it. To enforce it, use kafka-topics --bootstrap-server",
-			policy.Text)
+		d.warn(warnPolicyBypassed, policy.Text)
 	}
 
 	d.plan.Outcome = "This will create " + describePartitions(assignment.Partitions) + "."
@@ -78,7 +74,8 @@ func (d *draft) checkNewName(topic string) {
 	}
 	d.pass("the name is valid", "%s", topic)
 
-	if exists := !d.get(model.TopicPath(topic)).Missing; exists {
+	exists := !d.get(model.TopicPath(topic)).Missing
+	if exists {
 		if d.get(model.DeleteTopicPath(topic)).Missing {
 			d.refuse("the name is available", "topic %s already exists", topic)
 		} else {
@@ -91,9 +88,7 @@ func (d *draft) checkNewName(topic string) {
 
 	for _, other := range d.children(model.TopicsPath) {
 		if model.TopicNamesCollide(other, topic) {
-			d.refuse("its metric names are unique",
-				"topic %s already exists and would have the same metric names, which do not distinguish '.' from '_'. Choose another name",
-				other)
+			d.refuse("its metric names are unique", refuseMetricCollision, other)
 			return
 		}
 	}
@@ -132,119 +127,10 @@ func (d *draft) writeTopicConfig(before model.Znode, overrides map[string]string
 	d.set(before, model.EncodeConfig(overrides))
 }
 
-// A placementSpec holds the numeric arguments of engine.PlaceReplicas.
-type placementSpec struct {
-	firstPartition, count    int
-	replicationFactor        int
-	startIndex, replicaShift int
-}
-
-// placeReplicas returns the replica lists of new partitions. If they can't be placed on the given
-// brokers, it refuses the plan and returns nil.
-func (d *draft) placeReplicas(brokers []model.Broker, spec placementSpec) [][]int32 {
-	const what = "the replicas can be placed"
-	ids := model.BrokerIDs(brokers)
-	lists, err := engine.PlaceReplicas(brokers, spec.count, spec.replicationFactor,
-		spec.firstPartition, spec.startIndex, spec.replicaShift)
-	if err == nil {
-		d.pass(what, "using brokers %s", model.JoinIDs(ids))
-		return lists
-	}
-
-	withRack := 0
-	for _, b := range brokers {
-		if b.Rack != "" {
-			withRack++
-		}
-	}
-	if 0 < withRack && withRack < len(brokers) {
-		d.refuse(what, "only %d of %d brokers have a rack, so Kafka cannot place the replicas; choose the "+
-			"brokers yourself with --replica-assignment", withRack, len(brokers))
-	} else {
-		d.refuse(what, "%v (live brokers: %s)", err, model.IDsOrNone(ids))
-	}
-	return nil
-}
-
-// checkAssignment checks the replica lists of new partitions, which are numbered from
-// firstPartition. Each must be as long as partition0, the replica list of the topic's partition 0.
-// For a new topic, pass nil.
-// Kafka: AdminZkClient.validateTopicCreate, validateReplicaAssignment.
-func (d *draft) checkAssignment(replicaLists [][]int32, firstPartition int, partition0 []int32) {
-	const what = "the assignment is valid"
-	if len(replicaLists) == 0 {
-		d.refuse(what, "the assignment has no partitions")
-		return
-	}
-	if partition0 == nil {
-		partition0 = replicaLists[0]
-	}
-	factor := len(partition0)
-
-	for i, replicas := range replicaLists {
-		partition := firstPartition + i
-		switch {
-		case len(replicas) == 0:
-			d.refuse(what, "partition %d has no replicas", partition)
-			return
-		case model.Repeats(replicas):
-			d.refuse(what, "partition %d has the same broker twice: %s", partition, model.JoinIDs(replicas))
-			return
-		case len(replicas) != factor:
-			d.refuse(what, "partition %d has %s, but the others have %d; all need the same number",
-				partition, model.Plural(len(replicas), "replica"), factor)
-			return
-		case slices.Min(replicas) < 0:
-			d.refuse(what, "partition %d has a negative broker id: %s", partition, model.JoinIDs(replicas))
-			return
-		}
-	}
-	d.pass(what, "%s with %s each", model.Plural(len(replicaLists), "partition"), model.Plural(factor, "replica"))
-}
-
-// checkLive checks that each replica in the lists is on one of the live brokers.
-func (d *draft) checkLive(replicaLists [][]int32, liveBrokers []model.Broker) {
-	live := model.BrokerIDs(liveBrokers)
-	var down []int32
-	for _, replicas := range replicaLists {
-		down = append(down, model.Without(replicas, live)...)
-	}
-	slices.Sort(down)
-	down = slices.Compact(down)
-
-	const what = "the brokers are up"
-	switch len(down) {
-	case 0:
-		d.pass(what, "%s", model.IDsOrNone(live))
-	case 1:
-		d.refuse(what, "broker %s is down or does not exist; choose from %s", model.JoinIDs(down), model.IDsOrNone(live))
-	default:
-		d.refuse(what, "brokers %s are down or do not exist; choose from %s", model.JoinIDs(down), model.IDsOrNone(live))
-	}
-}
-
-func (d *draft) checkPartitionLimit(partitions int) {
-	if partitions > model.MostPartitions {
-		d.refuse("the topic znode can hold its partitions", "%d partitions do not fit into one znode (jute.maxbuffer): create fewer",
-			partitions)
-	}
-}
-
-// expectNewPartition adds a new partition to the plan's expected results, and checks that its
-// preferred replica can lead.
-func (d *draft) expectNewPartition(topic string, p *model.PartitionAssignment) {
-	tp := model.TP(topic, p.Partition)
-	d.checkPreferred(tp, p.Replicas, "Choose the brokers with --replica-assignment")
-	d.plan.effects.partitions[tp] = effect{from: p.Replicas, to: p.Replicas}
-	d.expect("%s: replicas %s", tp, model.JoinIDs(p.Replicas))
-}
-
-// numberPartitions turns replica lists into partitions that are numbered from first.
-func numberPartitions(replicaLists [][]int32, first int) []model.PartitionAssignment {
-	partitions := make([]model.PartitionAssignment, len(replicaLists))
-	for i, replicas := range replicaLists {
-		partitions[i].Partition = int32(first + i)
-		partitions[i].Replicas = replicas
-	}
-	return partitions
-}
+// The longer messages about a new topic.
+const (
+	warnUnreplicated = "the replication factor is 1, so a partition will be offline while its broker is down and lost if that " +
+		"broker's disk fails"
+	warnPolicyBypassed    = "the brokers apply the policy %s to new topics, but kstate cannot run it. To enforce it, use kafka-topics --bootstrap-server"
+	refuseMetricCollision = "topic %s already exists and would have the same metric names, which do not distinguish '.' from '_'. Choose another name"
+)
