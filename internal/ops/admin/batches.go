@@ -55,7 +55,7 @@ func (d *draft) planBatches(cluster leaders.Cluster, changes []model.LeaderChang
 	}
 
 	for _, c := range changes {
-		d.plan.effects.topics[c.Topic] = d.topicZnodes[c.Topic].Stat.Czxid
+		d.plan.effects.topics[c.Topic] = d.lastSurvey.topicZnodes[c.Topic].Stat.Czxid
 		d.plan.effects.partitions[c.TopicPartition] = effect{from: c.From, to: c.To, leader: new(c.Leader), losesRecords: c.Unclean}
 	}
 	d.warnOfBetterLogs(changes)
@@ -82,7 +82,7 @@ func (d *draft) changesToSimulate(changes []model.LeaderChange) []model.LeaderCh
 		return changes
 	}
 
-	suspect := setOf(whatif.SuspectTopics(d.surveyed))
+	suspect := setOf(whatif.SuspectTopics(d.lastSurvey.cluster))
 	var sample []model.LeaderChange
 	for i, c := range changes {
 		if i < leaders.ReorderBatch || c.Unclean || suspect[c.Topic] {
@@ -152,7 +152,7 @@ func (d *draft) requestReorder(v *model.View, reorders []model.PartitionReassign
 
 	// If a topic has changed since the survey, an outdated replica list would move its data.
 	for _, topic := range topicsOf(partitionsOfMoves(reorders)) {
-		d.requireUnchanged(d.topicZnodes[topic])
+		d.requireUnchanged(d.lastSurvey.topicZnodes[topic])
 	}
 	d.createParents(model.ReassignPartitionsPath)
 	d.create(model.ReassignPartitionsPath, model.EncodeReassignPartitions(reorders))

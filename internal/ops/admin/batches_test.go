@@ -57,7 +57,7 @@ check /controller_epoch v4 v4
 func TestTheCopyHasEveryUncleanChange(t *testing.T) {
 	changes := slices.Repeat([]model.LeaderChange{{From: []int32{1, 2}, To: []int32{2, 1}}}, leaders.ReorderBatch+2)
 	changes[len(changes)-1].Unclean = true
-	tried := (&draft{surveyed: state.ClusterOf(world().Snapshot())}).changesToSimulate(changes)
+	tried := (&draft{lastSurvey: surveyResult{cluster: state.ClusterOf(world().Snapshot())}}).changesToSimulate(changes)
 	if len(tried) != leaders.ReorderBatch+1 || !tried[len(tried)-1].Unclean {
 		t.Errorf("%d are tried, the last one is %+v", len(tried), tried[len(tried)-1])
 	}

@@ -3,7 +3,6 @@ package admin
 import (
 	"fmt"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/util/progress"
 	"kstate/model"
 )
@@ -18,20 +17,14 @@ type draft struct {
 	plan    *Plan
 	err     error // the first read that failed
 
-	// Results of earlier reads. Each is nil until it has been read.
-	cachedBrokers []model.Broker         // see brokers
-	cachedRelease *model.Release         // the Kafka release, for survey
-	epochZnode    *model.Znode           // /controller_epoch, as read by checkController
-	topicZnodes   map[string]model.Znode // the topic znodes of the last survey, by name
-	surveyed      *state.Cluster         // the result of the last survey
+	// Results of earlier reads. Each is zero until it has been read.
+	cachedBrokers []model.Broker // see brokers
+	cachedRelease *model.Release // the Kafka release, for survey
+	epochZnode    *model.Znode   // /controller_epoch, as read by checkController
+	lastSurvey    surveyResult
 
 	reading *progress.Task // shows the progress of a survey's reads; may be nil
-
-	// Collected partition by partition, for the plan's summary and warnings.
-	moved    moveTally
-	shrunk   []shrinking // the partitions that will have fewer replicas
-	replaced []string    // the running reassignments whose target will change
-	skipped  int         // the number of partitions excluded from an election
+	moves   moveSummary    // collected while a reassignment is planned
 }
 
 // finish returns the plan, or the error of the first failed read.
@@ -102,8 +95,7 @@ func (d *draft) checkController() {
 	case err != nil:
 		d.refuse(what, "%v", err)
 	case registration.IsKRaft():
-		d.refuse(what, "KRaft controller %d (epoch %d) has taken over, so a change in ZooKeeper would either be ignored or break "+
-			"the migration. Use Kafka's own tools", registration.Broker, registration.KRaftEpoch)
+		d.refuse(what, refuseKRaftController, registration.Broker, registration.KRaftEpoch)
 	default:
 		d.pass(what, "broker %d is the controller", registration.Broker)
 	}
@@ -183,7 +175,13 @@ func (d *draft) checkSize(advice string) {
 		size += len(op.Data) + len(op.Path) + opOverheadBytes
 	}
 	if size > maxTransactionBytes {
-		d.refuse("the change fits in one ZooKeeper transaction",
-			"the change is %d bytes, but ZooKeeper accepts only 1048575 at once (jute.maxbuffer): %s", size, advice)
+		d.refuse("the change fits in one ZooKeeper transaction", refuseTooLarge, size, advice)
 	}
 }
+
+// The longer messages of a draft's own checks.
+const (
+	refuseKRaftController = "KRaft controller %d (epoch %d) has taken over, so a change in ZooKeeper would either be ignored or break " +
+		"the migration. Use Kafka's own tools"
+	refuseTooLarge = "the change is %d bytes, but ZooKeeper accepts only 1048575 at once (jute.maxbuffer): %s"
+)

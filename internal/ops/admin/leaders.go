@@ -1,14 +1,12 @@
 package admin
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
-	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
 
@@ -89,14 +87,14 @@ func (d *draft) elect(strategy model.Strategy, scope electionScope, via string) 
 		return
 	}
 
-	elections, eligible := d.planElections(cluster.View, strategy, scope)
+	elections, counts := d.planElections(cluster.View, strategy, scope)
 	d.plan.Leaders = elections
 	d.plan.Instead = describeLosslessAlternative(cluster.View, elections)
 	if d.refused() {
 		return
 	}
 	if len(elections.Changes) == 0 {
-		d.plan.Nothing = d.whyNoElection(strategy, eligible)
+		d.plan.Nothing = d.whyNoElection(strategy, counts)
 		return
 	}
 
@@ -105,18 +103,6 @@ func (d *draft) elect(strategy model.Strategy, scope electionScope, via string) 
 		remaining, _ := later.planElections(v, strategy, scope)
 		return v, remaining
 	})
-}
-
-// whyNoElection says that none of the eligible partitions needs an election.
-func (d *draft) whyNoElection(strategy model.Strategy, eligible int) string {
-	subject := "every partition"
-	if d.skipped > 0 {
-		subject = "every eligible partition"
-	}
-	if strategy == model.PreferredStrategy {
-		return fmt.Sprintf("%s is already led by its preferred replica (%d checked)", subject, eligible)
-	}
-	return fmt.Sprintf("an unclean election is not needed: %s has a live leader (%d)", subject, eligible)
 }
 
 // surveyElection checks that the topics and partitions in scope exist, and surveys them.
@@ -158,16 +144,25 @@ func (d *draft) checkPartitions(topic string, partitions []int32) {
 	}
 }
 
-// planElections returns the elections that the partitions in scope need, and describes them in the
-// draft. It also returns how many of the partitions were eligible for an election.
-func (d *draft) planElections(v *model.View, strategy model.Strategy, scope electionScope) (plan *model.LeaderPlan, eligible int) {
+// partitionCounts divides the partitions in an election's scope into two groups.
+type partitionCounts struct {
+	eligible int // they get an election if they need one
+	skipped  int // they are being reassigned or have no state
+}
+
+// planElections returns the elections that the partitions in scope need, and describes them in the draft.
+func (d *draft) planElections(
+	v *model.View, strategy model.Strategy, scope electionScope,
+) (plan *model.LeaderPlan, counts partitionCounts) {
 	plan = &model.LeaderPlan{What: d.plan.What}
 	isPreferred := strategy == model.PreferredStrategy
 
 	inScope := d.partitionsInScope(v, scope)
 	elections, stateless := state.ToElect(v, strategy, inScope)
 	if isPreferred && !scope.namesPartitions() {
-		elections = d.withoutMovingPartitions(v, elections)
+		notMoving := d.withoutMovingPartitions(v, elections)
+		counts.skipped += len(elections) - len(notMoving)
+		elections = notMoving
 	}
 	if len(elections) > 0 {
 		d.addNoteOnNewLeaders()
@@ -186,7 +181,9 @@ func (d *draft) planElections(v *model.View, strategy model.Strategy, scope elec
 	if isPreferred && coversWholeTopics {
 		d.warnOfWorseBalance(v, leaderCounts, scope)
 	}
-	d.warnOfFailingElections(elections)
+	if failing := d.warnOfFailingElections(elections); failing > 0 {
+		d.plan.election.allFail = failing == len(elections)
+	}
 
 	// Partitions without a state are skipped. If the operator has named them, or if there are no
 	// others, the plan is refused instead.
@@ -196,10 +193,11 @@ func (d *draft) planElections(v *model.View, strategy model.Strategy, scope elec
 			d.refuse("the partitions have a state", "%s", why)
 		} else {
 			d.addNote("%s skipped. %s", model.Plural(len(stateless), "partition"), why)
-			d.skipped += len(stateless)
+			counts.skipped += len(stateless)
 		}
 	}
-	return plan, len(inScope) - d.skipped
+	counts.eligible = len(inScope) - counts.skipped
+	return plan, counts
 }
 
 // partitionsInScope returns the partitions of v that scope selects. It skips the topics that are
@@ -212,7 +210,10 @@ func (d *draft) partitionsInScope(v *model.View, scope electionScope) (inScope [
 		}
 		for n, p := range t.Partitions() {
 			tp := model.TP(t.Name, n)
-			if scope.has(tp) && (scope.broker == model.NoBroker || slices.Contains(p.Assignment.Replicas, scope.broker)) {
+			if !scope.has(tp) {
+				continue
+			}
+			if scope.broker == model.NoBroker || slices.Contains(p.Assignment.Replicas, scope.broker) {
 				inScope = append(inScope, tp)
 			}
 		}
@@ -233,104 +234,7 @@ func (d *draft) withoutMovingPartitions(v *model.View, elections []model.Preview
 	}
 
 	if len(moving) > 0 {
-		d.skipped += len(moving)
 		d.addNote("%s", &model.LeaderSkip{Why: leaders.BeingMoved, Partitions: moving})
 	}
 	return kept
-}
-
-func explainStateless(partitions []model.TopicPartition) string {
-	return fmt.Sprintf("Kafka cannot run an election for a partition that never had a leader, or whose state or replicas are missing: %s. See: kstate why %s",
-		model.FirstOf(partitions, maxListed, ", "), model.PartitionAsSubject(partitions[0]).Arguments())
-}
-
-// expectElections adds the elections to the expected results, those of Kafka's internal topics
-// last, and sums them up in the plan's Outcome. It returns their effect on each broker's leader count.
-func (d *draft) expectElections(v *model.View, elections []model.PreviewResult) []model.LeaderCount {
-	sorted := slices.Clone(elections)
-	slices.SortStableFunc(sorted, func(a, b model.PreviewResult) int { return model.InternalLast(a.Topic, b.Topic) })
-	for i := range sorted {
-		d.expect("%s: %s", sorted[i].TopicPartition, d.electionResultText(&sorted[i]))
-	}
-
-	var preview model.ElectionPreview
-	preview.Summarize(v, sorted)
-	d.plan.Outcome = preview.Tally.String()
-	return preview.Leaders
-}
-
-// electionResultText describes the predicted result of one election, as in "leader 2 -> 1".
-func (d *draft) electionResultText(r *model.PreviewResult) string {
-	from := "leader " + model.LeaderName(r.OldLeader)
-	to := r.Verdict.Leader
-	switch {
-	case r.Error != model.ErrNone:
-		return from + " (unchanged because " + r.Why + ")"
-	case r.Verdict.Unclean:
-		return fmt.Sprintf("%s -> %d, UNCLEAN: %s", from, to, cmp.Or(d.knownLoss(r), "any records it is missing will be lost"))
-	case r.Verdict.Strategy == model.OfflineUncleanStrategy && d.planner.queried == nil:
-		return fmt.Sprintf("%s -> %d, which is in sync, unless its log directory has failed", from, to)
-	case r.Verdict.Strategy == model.OfflineUncleanStrategy:
-		return fmt.Sprintf("%s -> %d, which is in sync", from, to)
-	}
-	return fmt.Sprintf("%s -> %d", from, to)
-}
-
-// warnOfWorseBalance warns if the elections will leave the leaders less evenly spread over the brokers.
-func (d *draft) warnOfWorseBalance(v *model.View, counts []model.LeaderCount, scope electionScope) {
-	warning := leaders.LessEven(v, counts)
-	if warning == "" {
-		return
-	}
-	if scope.topic != "" || scope.namesPartitions() {
-		warning += ", not counting other topics"
-	}
-	d.warn("%s. To even it out instead, run kstate elect balance", warning)
-}
-
-// warnOfFailingElections warns of the elections that are predicted to fail. If all of them are, it
-// also sets electionDetails.allFail.
-func (d *draft) warnOfFailingElections(elections []model.PreviewResult) {
-	var failing []model.TopicPartition
-	for _, e := range elections {
-		if e.Error != model.ErrNone {
-			failing = append(failing, e.TopicPartition)
-		}
-	}
-	if len(failing) > 0 {
-		d.warn("no new leader can be elected right now for %s: %s", model.Plural(len(failing), "partition"), rules.Examples(failing))
-		d.plan.election.allFail = len(failing) == len(elections)
-	}
-}
-
-// describeLosslessAlternative returns a sentence that names brokers whose return would make the plan's unclean
-// elections unnecessary. It returns "" if there is no unclean election, or if one of them has no
-// in-sync replica on a broker that is down.
-func describeLosslessAlternative(v *model.View, plan *model.LeaderPlan) string {
-	up := v.LiveOrShuttingDown()
-	var toStart []int32
-	for _, c := range plan.Changes {
-		if !c.Unclean {
-			continue
-		}
-		downInSync := model.Without(v.Partition(c.TopicPartition).ISR(), up)
-		if len(downInSync) == 0 {
-			return ""
-		}
-
-		// One in-sync replica is enough, so name another broker only if none of them is named yet.
-		isCovered := slices.ContainsFunc(downInSync, func(id int32) bool { return slices.Contains(toStart, id) })
-		if !isCovered {
-			toStart = append(toStart, downInSync[0])
-		}
-	}
-	slices.Sort(toStart)
-
-	switch len(toStart) {
-	case 0:
-		return ""
-	case 1:
-		return fmt.Sprintf("To avoid data loss, start broker %d instead, if it still has its data.", toStart[0])
-	}
-	return fmt.Sprintf("To avoid data loss, start brokers %s instead, if they still have their data.", model.JoinIDs(toStart))
 }

@@ -207,7 +207,7 @@ func (d *draft) followRollback(epoch int32) {
 func (d *draft) followEarlierRollback() {
 	d.surveyAll()
 	follower := &rollbackFollower{epoch: anyEpoch}
-	current := follower.Poll(d.surveyed, time.Time{})
+	current := follower.Poll(d.lastSurvey.cluster, time.Time{})
 	switch {
 	case current.Blocked:
 		d.warn("%s. See: kstate audit", current.Text)

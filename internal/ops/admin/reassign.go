@@ -45,7 +45,7 @@ func (p *Planner) Reassign(list []model.PartitionReassignment) (*Plan, error) {
 	}
 	d.checkSize(sizeAdvice)
 
-	d.plan.Outcome = d.moved.String()
+	d.plan.Outcome = d.moves.tally.String()
 	d.warnOfShrinking()
 	d.warnOfOtherMoves(list)
 	if len(d.plan.reassignment.copies) > 0 && !release.Has(model.IBP_2_4_IV0) {
@@ -212,20 +212,27 @@ func (p *Plan) followMoves(description string, moves []model.PartitionReassignme
 	p.newFollower = func() Follower { return &reassignmentFollower{list: moves, expected: p.effects.partitions} }
 }
 
+// A moveSummary collects what a plan's reassignments do, for its Outcome and its warnings.
+type moveSummary struct {
+	tally    moveTally
+	shrunk   []shrinking // the partitions that will have fewer replicas
+	replaced []string    // the running reassignments whose target will change
+}
+
 // expectMove records the effects of one partition's reassignment, and checks that a replica that it
 // promotes can lead.
 func (d *draft) expectMove(tp model.TopicPartition, current model.ReplicaAssignment, target []int32) {
 	change := describeReplicaChange(current.Replicas, target)
 	d.expect("%s: %s -> %s%s", tp, model.JoinIDs(current.Replicas), model.JoinIDs(target), change)
 	d.plan.effects.partitions[tp] = effect{from: current.Replicas, to: target}
-	d.moved.add(current, target)
+	d.moves.tally.add(current, target)
 
 	original := current.Origin()
 	if added := model.Without(target, original); len(added) > 0 {
 		d.plan.reassignment.copies = append(d.plan.reassignment.copies, model.PartitionReassignment{TopicPartition: tp, Replicas: added})
 	}
 	if len(target) < len(original) {
-		d.shrunk = append(d.shrunk, shrinking{partition: tp, before: len(original), after: len(target)})
+		d.moves.shrunk = append(d.moves.shrunk, shrinking{partition: tp, before: len(original), after: len(target)})
 	}
 	if d.promotesFirstReplica(tp, target) {
 		d.checkPreferred(tp, target, "Put another broker first")
@@ -287,12 +294,12 @@ func (s shrinking) compare(other shrinking) int {
 // few, it names only the worst.
 func (d *draft) warnOfShrinking() {
 	const maxWarnings = 3
-	slices.SortStableFunc(d.shrunk, shrinking.compare)
-	if len(d.shrunk) > maxWarnings {
-		d.warnOf(lossOfService, "%s, and %d more partitions will have fewer replicas too", d.shrunk[0], len(d.shrunk)-1)
+	slices.SortStableFunc(d.moves.shrunk, shrinking.compare)
+	if len(d.moves.shrunk) > maxWarnings {
+		d.warnOf(lossOfService, "%s, and %d more partitions will have fewer replicas too", d.moves.shrunk[0], len(d.moves.shrunk)-1)
 		return
 	}
-	for _, s := range d.shrunk {
+	for _, s := range d.moves.shrunk {
 		d.warnOf(lossOfService, "%s", s)
 	}
 }

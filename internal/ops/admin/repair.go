@@ -82,7 +82,7 @@ func (d *draft) chooseMoves(goal placement.Goal) *Repair {
 
 	queried := d.planner.queried
 	isUnfit := func(id int32) bool { return queried != nil && queried.MayLead(id).Objection() != "" }
-	repair := &Repair{Result: placement.Plan(v, goal, isUnfit), Cluster: d.surveyed}
+	repair := &Repair{Result: placement.Plan(v, goal, isUnfit), Cluster: d.lastSurvey.cluster}
 
 	// Before Kafka 2.4, a topic's znode has the target of a running reassignment in another order.
 	requested := d.requestedMoves()
@@ -219,8 +219,8 @@ func describeUnknownBrokers(v *model.View, ids []int32) string {
 // unparsableTopics returns the topics of the last survey whose znode is invalid. They may have
 // replicas on any broker.
 func (d *draft) unparsableTopics() (topics []string) {
-	for _, name := range slices.Sorted(maps.Keys(d.topicZnodes)) {
-		if _, unparsable := d.surveyed.ZnodeError(model.TopicPath(name)); unparsable {
+	for _, name := range slices.Sorted(maps.Keys(d.lastSurvey.topicZnodes)) {
+		if _, unparsable := d.lastSurvey.cluster.ZnodeError(model.TopicPath(name)); unparsable {
 			topics = append(topics, name)
 		}
 	}

@@ -70,8 +70,8 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 		}
 	}
 
-	if len(d.replaced) > 0 {
-		d.warn("this will replace the running reassignment of %s", model.FirstOf(d.replaced, maxListed, ", "))
+	if len(d.moves.replaced) > 0 {
+		d.warn("this will replace the running reassignment of %s", model.FirstOf(d.moves.replaced, maxListed, ", "))
 	}
 	if startsMoves := cancellations < len(list); startsMoves {
 		d.warnOfShrinking()
@@ -86,7 +86,7 @@ func (p *Planner) AskReassignment(list []model.ReassignmentTarget, via string) (
 	}
 	d.addRequest("AlterPartitionReassignments: "+title, via, lines, &model.AlterPartitionReassignments{Partitions: list})
 	d.plan.Topics = topics
-	d.plan.Outcome = d.moved.String()
+	d.plan.Outcome = d.moves.tally.String()
 	d.plan.followMoves(followUntilMoved, moves)
 	return d.finish()
 }
@@ -136,7 +136,7 @@ func (d *draft) planTarget(target *model.ReassignmentTarget, assignment *model.T
 			return nil, false
 		}
 		d.expect("%s: back to %s", tp, model.JoinIDs(current.Origin()))
-		d.moved.add(current, current.Origin())
+		d.moves.tally.add(current, current.Origin())
 		return current.Origin(), true
 	}
 
@@ -147,7 +147,7 @@ func (d *draft) planTarget(target *model.ReassignmentTarget, assignment *model.T
 		return nil, false
 	}
 	if current.IsBeingReassigned() && !slices.Equal(current.Target(), replicas) {
-		d.replaced = append(d.replaced, fmt.Sprintf("%s (to %s)", tp, model.JoinIDs(current.Target())))
+		d.moves.replaced = append(d.moves.replaced, fmt.Sprintf("%s (to %s)", tp, model.JoinIDs(current.Target())))
 	}
 	d.expectMove(tp, current, replicas)
 

@@ -9,14 +9,23 @@ import (
 	"kstate/model"
 )
 
+// A survey is a bulk read of the znodes that elections and reassignments depend on: the brokers, the
+// pending requests, and some or all topics with their partition states.
+
 // statesPerCall limits how many partition states are read at once, to bound memory use.
 const statesPerCall = 20_000
+
+// A surveyResult holds the znodes that a survey has read.
+type surveyResult struct {
+	cluster     *state.Cluster         // all of them, decoded
+	topicZnodes map[string]model.Znode // by topic name
+}
 
 // survey reads the part of the cluster that an election or a reorder depends on, in a few round
 // trips. It reads the given topics, or all topics if that is nil. Of their partitions, it reads the
 // states of the wanted ones, or of all if wanted is nil.
 //
-// The znodes also remain available in d.surveyed and d.topicZnodes until the next survey.
+// The znodes also remain available in d.lastSurvey.
 func (d *draft) survey(topics []string, wanted func(model.TopicPartition) bool) leaders.Cluster {
 	if d.cachedRelease == nil {
 		d.cachedRelease = new(d.release())
@@ -27,11 +36,11 @@ func (d *draft) survey(topics []string, wanted func(model.TopicPartition) bool) 
 
 	cluster := state.NewCluster(state.Config{Inferred: state.Inferred{Release: *d.cachedRelease}})
 	d.readBrokersAndRequests(cluster)
-	d.readTopics(cluster, topics)
+	topicZnodes := d.readTopics(cluster, topics)
 	d.readPartitionStates(cluster, wanted)
 	cluster.SetBrokerAnswers(d.planner.brokerResponses())
 
-	d.surveyed = cluster
+	d.lastSurvey = surveyResult{cluster: cluster, topicZnodes: topicZnodes}
 	return leaders.Cluster{
 		View:      cluster.View(),
 		Release:   cluster.Release(),
@@ -65,19 +74,21 @@ func (d *draft) readBrokersAndRequests(cluster *state.Cluster) {
 	}
 }
 
-func (d *draft) readTopics(cluster *state.Cluster, topics []string) {
+// readTopics adds the topics to cluster, and returns their znodes by topic name.
+func (d *draft) readTopics(cluster *state.Cluster, topics []string) map[string]model.Znode {
 	var paths []string
 	for _, topic := range topics {
 		paths = append(paths, model.TopicPath(topic))
 	}
 
-	d.topicZnodes = map[string]model.Znode{}
+	znodes := map[string]model.Znode{}
 	d.startProgress(progress.Topics, len(paths))
 	for i, z := range d.getAll(paths...) {
-		d.topicZnodes[topics[i]] = z
+		znodes[topics[i]] = z
 		cluster.Apply(z)
 	}
 	d.reading.End()
+	return znodes
 }
 
 func (d *draft) readPartitionStates(cluster *state.Cluster, wanted func(model.TopicPartition) bool) {

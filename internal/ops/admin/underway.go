@@ -92,7 +92,7 @@ func (d *draft) checkNoQueuedMoves(topic string) bool {
 	var queued []model.TopicPartition
 	for tp, target := range d.requestedMoves() {
 		inScope := topic == "" || tp.Topic == topic
-		partition := d.surveyed.View().Partition(tp)
+		partition := d.lastSurvey.cluster.View().Partition(tp)
 		if !inScope || partition == nil || partition.Assignment == nil {
 			continue
 		}
