@@ -83,7 +83,7 @@ func (d *draft) checkDeletionEnabled() {
 
 // describeTieredData adds that a deletion also erases a topic's remote log segments, which the
 // brokers don't count in its size. An unreadable config must not prevent the deletion, so the read
-// bypasses draft.call.
+// bypasses draft.readOps.
 // Kafka: RemoteLogManager.stopPartitions.
 func (d *draft) describeTieredData(topic string) {
 	if d.err != nil {
