@@ -2,7 +2,9 @@ package admin
 
 import (
 	"fmt"
+	"time"
 
+	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -36,9 +38,7 @@ func (d *draft) planControllerElection() {
 
 	d.pass("there is a controller to move", "%s at version %d, %s", controller.Path, controller.Stat.Version, controller.Data)
 	if isPersistent := controller.Stat.EphemeralOwner == 0; isPersistent {
-		d.refuse("it is tied to a session",
-			"%s is a persistent znode, created by hand or left behind by a migration. No broker can become the controller until you delete it",
-			controller.Path)
+		d.refuse("it is tied to a session", refusePersistentController, controller.Path)
 	}
 	if epoch.Missing {
 		d.refuse("the epoch is known", "the controller's epoch is unknown, because %s does not exist", epoch.Path)
@@ -55,10 +55,8 @@ func (d *draft) planControllerElection() {
 	if len(brokers) < 2 {
 		d.warn("the same controller may take over again, because fewer than two brokers are up")
 	}
-	d.expect("a broker (possibly the same one) will become the controller, reload everything from ZooKeeper, and send LeaderAndIsr and " +
-		"UpdateMetadata to all brokers")
-	d.warnOf(sideEffect, "no leaders can be elected and no topics created or deleted until the new controller has started, which can "+
-		"take many seconds on a large cluster")
+	d.expect(expectNewController)
+	d.warnOf(sideEffect, warnNoControllerMeanwhile)
 
 	oldID, _, _ := model.DecodeController(controller.Path, controller.Data)
 	oldEpoch, err := model.DecodeControllerEpoch(epoch.Path, epoch.Data)
@@ -70,3 +68,36 @@ func (d *draft) planControllerElection() {
 		return &controllerMoveFollower{from: oldID, epoch: oldEpoch, czxid: controller.Stat.Czxid}
 	}
 }
+
+// A controllerMoveFollower waits for a new controller to be elected. Its fields describe the old one.
+type controllerMoveFollower struct {
+	from  int32 // its broker ID
+	epoch int32
+	czxid int64 // the czxid of its /controller znode
+}
+
+func (f *controllerMoveFollower) Poll(s *state.Cluster, _ time.Time) Progress {
+	c := s.Controller()
+	z, exists := s.Znode(model.ControllerPath)
+
+	// The new epoch and the new znode may become visible in either order, so wait for both.
+	isOldZnode := exists && z.Stat.Czxid == f.czxid
+	switch {
+	case c.Epoch <= f.epoch || isOldZnode:
+		return Progress{State: "running", Text: fmt.Sprintf("waiting for broker %d to resign; no broker has taken over yet", f.from)}
+	case c.ID < 0:
+		return Progress{State: "running", Text: "there is no controller"}
+	case c.ID == f.from:
+		return Progress{State: "done", Result: Done, Text: fmt.Sprintf("broker %d is the controller again, epoch %d", c.ID, c.Epoch)}
+	}
+	return Progress{State: "done", Result: Done, Text: fmt.Sprintf("broker %d is the controller, epoch %d", c.ID, c.Epoch)}
+}
+
+// The longer messages about moving the controller.
+const (
+	refusePersistentController = "%s is a persistent znode, created by hand or left behind by a migration. No broker can become the controller until you delete it"
+	expectNewController        = "a broker (possibly the same one) will become the controller, reload everything from ZooKeeper, and send LeaderAndIsr and " +
+		"UpdateMetadata to all brokers"
+	warnNoControllerMeanwhile = "no leaders can be elected and no topics created or deleted until the new controller has started, which can " +
+		"take many seconds on a large cluster"
+)

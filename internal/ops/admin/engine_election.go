@@ -55,6 +55,10 @@ func (p *Planner) electInEngine(strategy model.Strategy, scope electionScope) (*
 	return d.finish()
 }
 
+// engineElectionTimeout is how long the planned leaders may take to become visible. The election has
+// no request znode whose removal would show that it is over.
+const engineElectionTimeout = 3 * time.Second
+
 // An engineElectionFollower checks whether an election run by kstate's own controller produced the
 // planned leaders.
 type engineElectionFollower struct {
@@ -76,11 +80,10 @@ func (f *engineElectionFollower) Poll(s *state.Cluster, now time.Time) Progress 
 		return Progress{State: "done", Result: Done, Text: text}
 	}
 
-	// This election has no request znode, so wait as long as for a request that was never seen.
 	if f.missedSince.IsZero() {
 		f.missedSince = now
 	}
-	if now.Sub(f.missedSince) < unseenRequestTimeout {
+	if now.Sub(f.missedSince) < engineElectionTimeout {
 		return Progress{State: "running", Text: text}
 	}
 	return Progress{State: "partly", Result: Partly, Text: text + "; not " + model.FirstOf(missed, maxListed, ", ")}

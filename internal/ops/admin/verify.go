@@ -75,6 +75,9 @@ func (s *sentWrite) verify(ctx context.Context, timeout time.Duration, e *WriteE
 	return e
 }
 
+// rereadInterval is the pause between two attempts to reach a verdict.
+const rereadInterval = 100 * time.Millisecond
+
 // awaitVerdict rereads the cluster, in a new session if need be, until it can send a final verdict
 // on found. It gives up if ctx is done or the connection is closed. It closes found in any case.
 func (s *sentWrite) awaitVerdict(ctx context.Context, found chan<- verdict) {
@@ -84,7 +87,7 @@ func (s *sentWrite) awaitVerdict(ctx context.Context, found chan<- verdict) {
 			found <- v
 			return
 		}
-		time.Sleep(followerPollInterval)
+		time.Sleep(rereadInterval)
 	}
 }
 
