@@ -52,39 +52,6 @@ func (a *Administrator) checkEngine(p *Plan) error {
 	return err
 }
 
-// writeZnodes writes the plan to ZooKeeper. If there is an Engine, execute notifies it first, because
-// ZooKeeper doesn't show who has made a request.
-func (c *Operation) writeZnodes(ctx context.Context) error {
-	a := c.admin
-	if a.Engine == nil {
-		return Execute(ctx, a.Conn, c.plan, a.Audit, a.reconnectTimeout)
-	}
-
-	var created []string
-	for i := range c.plan.Writes {
-		if op := &c.plan.Writes[i].Op; op.Kind == model.OpCreate {
-			created = append(created, op.Path)
-		}
-	}
-
-	err := a.Engine.AnnounceWrite(ctx, created, c.plannedAt)
-	if err != nil {
-		err = fmt.Errorf("%s: %w", c.plan.notWritten(), err)
-	} else {
-		err = Execute(ctx, a.Conn, c.plan, a.Audit, a.reconnectTimeout)
-	}
-	if !mayHaveWritten(err) {
-		a.Engine.RetractWrite(created)
-	}
-	return err
-}
-
-// AwaitWrites blocks until all writes in progress have finished.
-func (a *Administrator) AwaitWrites() {
-	a.writing.Lock()
-	defer a.writing.Unlock()
-}
-
 // dashboardStepTimeout returns how long the dashboard waits for one step of a batch. It is long in control
 // mode, where the operator may be stepping through the controller's work.
 func (a *Administrator) dashboardStepTimeout() time.Duration {

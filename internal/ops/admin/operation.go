@@ -12,9 +12,7 @@ import (
 	"time"
 
 	"kstate/internal/cluster/source"
-	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/leaders"
-	"kstate/internal/kafka/client"
 	"kstate/internal/util/progress"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -24,7 +22,7 @@ import (
 // observe.Operation methods instead: Plan, then Write once the operator has confirmed, then Poll.
 //
 // A plan with batches is handed to a batchRun. Any other plan is sent as a request to the controller
-// if the request field is set, and written to ZooKeeper if not.
+// if callController is set, and written to ZooKeeper if not.
 type Operation struct {
 	admin *Administrator
 
@@ -65,6 +63,10 @@ const notFollowedText = "not followed (--timeout 0), so the outcome is unknown"
 // second plan would be no more current.
 const maxUncheckedAge = 250 * time.Millisecond
 
+// defaultReconnectTimeout is how long Run waits for ZooKeeper after a lost response, if
+// RunOptions.Timeout is 0.
+const defaultReconnectTimeout = time.Minute
+
 // Run executes the operation. It shows the plan, asks for confirmation, rechecks the plan, writes
 // it and follows the outcome. It returns the last progress, or nil if there is none.
 //
@@ -96,12 +98,8 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 		}
 	}
 	if needsConfirmation {
-		typed, err := opt.Ask(p.Asks())
-		if err != nil {
+		if err := confirm(p, opt.Ask); err != nil {
 			return nil, err
-		}
-		if !p.Accepts(strings.TrimSpace(typed)) {
-			return nil, fmt.Errorf("you did not type %s, so nothing was written", p.Asks())
 		}
 	}
 	if needsConfirmation || time.Since(c.plannedAt) > maxUncheckedAge {
@@ -110,15 +108,27 @@ func (c *Operation) Run(opt RunOptions) (end *Progress, err error) {
 		}
 	}
 
-	c.admin.reconnectTimeout = cmp.Or(opt.Timeout, batchTimeout)
+	c.admin.reconnectTimeout = cmp.Or(opt.Timeout, defaultReconnectTimeout)
 	if c.plan.batches != nil {
 		return c.newRun(c.admin.Ctx, opt).run()
 	}
 	end, err = c.sendAndFollow(&opt)
-	if err == nil && c.plan.reassignment.shortfall != "" {
-		return partlyDone(c.plan.reassignment.shortfall)
+	if shortfall := c.plan.reassignment.shortfall; err == nil && shortfall != "" {
+		return partlyDone(shortfall)
 	}
 	return end, err
+}
+
+// confirm prompts the operator, and returns an error unless the plan's confirmation word is typed.
+func confirm(p *model.Plan, prompt func(word string) (string, error)) error {
+	typed, err := prompt(p.Asks())
+	if err != nil {
+		return err
+	}
+	if !p.Accepts(strings.TrimSpace(typed)) {
+		return fmt.Errorf("you did not type %s, so nothing was written", p.Asks())
+	}
+	return nil
 }
 
 // runWithoutWriting is the rest of Run for a dry run, or for a plan that has nothing to write.
@@ -132,7 +142,8 @@ func (c *Operation) runWithoutWriting(opt *RunOptions) (end *Progress, err error
 		end, err = c.awaitEarlier(opt)
 	}
 
-	// A dry run doesn't wait for earlier work, so its error gives way to a shortfall.
+	// A shortfall is the part of the goal that the plan leaves out. In a dry run, err only says that
+	// earlier work wasn't awaited, so the shortfall matters more.
 	shortfall := cmp.Or(c.plan.reassignment.shortfall, leaders.Shortfall(c.plan.Leaders))
 	if shortfall != "" && (err == nil || opt.DryRun) {
 		return partlyDone(shortfall)
@@ -213,123 +224,11 @@ func (c *Operation) follow(opt *RunOptions, howStarted string) (*Progress, error
 
 var errDisconnected = errors.New("the ZooKeeper connection was lost, so the outcome is unknown")
 
-// send records the plan in the audit log, and then writes its znodes or sends its request. It returns
-// a message for the operator. Cancelling ctx ends the wait for ZooKeeper after a lost response.
-func (c *Operation) send(ctx context.Context) (string, error) {
-	c.follower = c.plan.Follower()
-	if c.callController != nil {
-		return c.sendToController()
-	}
-
-	c.admin.writing.RLock()
-	defer c.admin.writing.RUnlock()
-	err := c.writeZnodes(ctx)
-	if e, ok := errors.AsType[*WriteError](err); ok && (e.Unknown || e.Code == model.CodeNoAuth) {
-		err = source.Unknown(err)
-	}
-	return "written", err
-}
-
-// sendToController sends the request to the controller, between its two records in the audit log.
-func (c *Operation) sendToController() (string, error) {
-	session := c.admin.Conn.State().SessionID
-	intent := c.plan.Plan
-	intent.Request = c.plan.auditRequest
-	if err := c.admin.Audit.Intent(&intent, session); err != nil {
-		return "", fmt.Errorf("nothing was sent because it could not be recorded first: %w", err)
-	}
-
-	text, err := c.callController(c.admin.Ctx)
-	outcome := text
-	if err != nil {
-		outcome = err.Error()
-	}
-	if auditErr := c.admin.Audit.Outcome(c.Plan(), session, outcome); auditErr != nil {
-		return text, errors.Join(err, fmt.Errorf("the request was sent, but its outcome could not be recorded: %w", auditErr))
-	}
-	if err == nil {
-		return text, nil
-	}
-
-	// Only a refusal is a definite failure. A lack of permission is an UnknownError, as it is for a write.
-	if refusal, ok := errors.AsType[*client.Refusal](err); ok && !refusal.Unauthorized() {
-		return text, err
-	}
-	return text, source.Unknown(err)
-}
-
-// Plan returns the plan for the operator to confirm.
-func (c *Operation) Plan() *model.Plan { return &c.plan.Plan }
-
-// Write rechecks a confirmed plan and then executes it. It returns a message for the operator.
-func (c *Operation) Write() (string, error) {
-	if err := c.recheck(); err != nil {
-		return "", err
-	}
-	if c.plan.batches != nil {
-		return c.startBatches()
-	}
-
-	text, err := c.send(c.admin.Ctx)
-	if err == nil && c.follower != nil {
-		c.admin.unfinished.Store(c, nil)
-	}
-	return text, err
-}
-
-// Poll reports the change's progress according to the znodes in s. Once the change has ended, it
-// records that in the audit log.
-func (c *Operation) Poll(s *state.Cluster, now time.Time) (state string, line model.PlanLine, done bool) {
-	if c.background != nil {
-		return c.background.poll(now)
-	}
-	if c.follower == nil {
-		return "done", model.PlanLine{At: now.UnixMilli(), Text: "the controller has responded"}, true
-	}
-
-	current := c.pollForDashboard(s, now)
-	line = model.PlanLine{At: now.UnixMilli(), Level: model.Info, Text: current.summary()}
-	if current.Result == Open {
-		return current.State, line, false
-	}
-
-	if current.Result == Partly || current.Result == Refused {
-		line.Level = model.Warn
-	}
-	c.admin.unfinished.Delete(c)
-	if err := c.admin.recordEnd(c.Plan(), line.Text); err != nil {
-		line.Level = model.Error
-		line.Text += "; " + err.Error()
-	}
-	return current.State, line, true
-}
-
-// pollForDashboard polls the follower, and corrects its result where the dashboard knows more than
-// the znodes show.
-func (c *Operation) pollForDashboard(s *state.Cluster, now time.Time) Progress {
-	if withdrawal := c.abandonment.Load().progress(); withdrawal != nil {
-		return *withdrawal
-	}
-
-	current := c.follower.Poll(s, now)
-	if !c.plan.Erases {
-		return current
-	}
-
-	// A deletion's follower would blame the brokers for the time that passes during a pause.
-	if current.Result == Open && c.admin.Held.Load() {
-		return Progress{State: "held", Text: "the controller is paused or in slow motion"}
-	}
-	if current.Blocked {
-		current.Text = "the deletion queue shows what is blocking it"
-	}
-	return current
-}
-
 // StatusCommand returns a command line, without connection flags, that shows the change's current status.
 func (c *Operation) StatusCommand() string {
 	p := c.plan
-	hasLaterBatches := p.batches != nil && len(p.batches.list) > 1 // Topics may lack their topics
+	// With several batches, p.Topics may list only the topics that were simulated.
+	hasLaterBatches := p.batches != nil && len(p.batches.list) > 1
 	switch {
 	case len(p.Topics) == 0:
 		return "kstate why controller"
@@ -339,9 +238,4 @@ func (c *Operation) StatusCommand() string {
 		return "kstate why topic " + model.QuoteTopic(p.Topics[0])
 	}
 	return "kstate topics describe --topic " + model.QuoteTopic(regexp.QuoteMeta(p.Topics[0]))
-}
-
-// recordEnd records the final result of a change in the audit log.
-func (a *Administrator) recordEnd(p *model.Plan, text string) error {
-	return a.Audit.End(p, a.Conn.State().SessionID, text)
 }

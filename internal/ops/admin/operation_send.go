@@ -1,0 +1,98 @@
+package admin
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"kstate/internal/cluster/source"
+	"kstate/internal/kafka/client"
+	"kstate/model"
+)
+
+// Operation.Run, Operation.Write and each step of a batch run all change the cluster through send. It
+// records the change in the audit log before and after. An error for which the change may have
+// happened, or which is due to missing permissions, becomes a source.UnknownError.
+
+// send records the plan in the audit log, and then writes its znodes or sends its request. It returns
+// a message for the operator. Cancelling ctx ends the wait for ZooKeeper after a lost response.
+func (c *Operation) send(ctx context.Context) (string, error) {
+	c.follower = c.plan.Follower()
+	if c.callController != nil {
+		return c.sendToController()
+	}
+
+	c.admin.writing.RLock()
+	defer c.admin.writing.RUnlock()
+	err := c.writeZnodes(ctx)
+	if e, ok := errors.AsType[*WriteError](err); ok && (e.Unknown || e.Code == model.CodeNoAuth) {
+		err = source.Unknown(err)
+	}
+	return "written", err
+}
+
+// sendToController sends the request to the controller, between its two records in the audit log.
+func (c *Operation) sendToController() (string, error) {
+	session := c.admin.Conn.State().SessionID
+	intent := c.plan.Plan
+	intent.Request = c.plan.auditRequest
+	if err := c.admin.Audit.Intent(&intent, session); err != nil {
+		return "", fmt.Errorf("nothing was sent because it could not be recorded first: %w", err)
+	}
+
+	text, err := c.callController(c.admin.Ctx)
+	outcome := text
+	if err != nil {
+		outcome = err.Error()
+	}
+	if auditErr := c.admin.Audit.Outcome(c.Plan(), session, outcome); auditErr != nil {
+		return text, errors.Join(err, fmt.Errorf("the request was sent, but its outcome could not be recorded: %w", auditErr))
+	}
+	if err == nil {
+		return text, nil
+	}
+
+	// Only a refusal is a definite failure. A lack of permission is an UnknownError, as it is for a write.
+	if refusal, ok := errors.AsType[*client.Refusal](err); ok && !refusal.Unauthorized() {
+		return text, err
+	}
+	return text, source.Unknown(err)
+}
+
+// writeZnodes writes the plan to ZooKeeper. If there is an Engine, it is notified first, because
+// ZooKeeper doesn't show who has made a request.
+func (c *Operation) writeZnodes(ctx context.Context) error {
+	a := c.admin
+	if a.Engine == nil {
+		return Execute(ctx, a.Conn, c.plan, a.Audit, a.reconnectTimeout)
+	}
+
+	var created []string
+	for i := range c.plan.Writes {
+		if op := &c.plan.Writes[i].Op; op.Kind == model.OpCreate {
+			created = append(created, op.Path)
+		}
+	}
+
+	err := a.Engine.AnnounceWrite(ctx, created, c.plannedAt)
+	if err != nil {
+		err = fmt.Errorf("%s: %w", c.plan.notWritten(), err)
+	} else {
+		err = Execute(ctx, a.Conn, c.plan, a.Audit, a.reconnectTimeout)
+	}
+	if !mayHaveWritten(err) {
+		a.Engine.RetractWrite(created)
+	}
+	return err
+}
+
+// AwaitWrites blocks until all writes in progress have finished.
+func (a *Administrator) AwaitWrites() {
+	a.writing.Lock()
+	defer a.writing.Unlock()
+}
+
+// recordEnd records the final result of a change in the audit log.
+func (a *Administrator) recordEnd(p *model.Plan, text string) error {
+	return a.Audit.End(p, a.Conn.State().SessionID, text)
+}
