@@ -21,7 +21,7 @@ type Abandonment struct {
 // affected operations wait for it. If stopsBatches is set, Abandon also stops any running batches.
 func (a *Administrator) Abandon(w model.Withdrawal, stopsBatches bool) *Abandonment {
 	attempt := &Abandonment{settled: make(chan struct{})}
-	if run := a.lastRun.Load(); run != nil && stopsBatches {
+	if run := a.dashboard.lastRun.Load(); run != nil && stopsBatches {
 		run.stop(attempt)
 	}
 
@@ -29,7 +29,7 @@ func (a *Administrator) Abandon(w model.Withdrawal, stopsBatches bool) *Abandonm
 	for _, r := range w.Reassignments {
 		reassignedTopics = append(reassignedTopics, r.Topic)
 	}
-	for key := range a.unfinished.Range {
+	for key := range a.dashboard.unfinished.Range {
 		op := key.(*Operation)
 		withdrawnTopics := reassignedTopics
 		if isDeletion := op.plan.Erases; isDeletion {
@@ -44,7 +44,7 @@ func (a *Administrator) Abandon(w model.Withdrawal, stopsBatches bool) *Abandonm
 
 // ElectsUncleanly reports whether a batch run is in progress and includes an unclean election.
 func (a *Administrator) ElectsUncleanly() bool {
-	run := a.lastRun.Load()
+	run := a.dashboard.lastRun.Load()
 	return run != nil && run.unclean && !run.isOver()
 }
 

@@ -36,7 +36,7 @@ func (c *Operation) startBatches() (string, error) {
 	})
 	b.last = Progress{State: "running", Text: awaitingControllerText, Batches: run.rollout.Progress()}
 	c.background = b
-	a.lastRun.Store(b)
+	a.dashboard.lastRun.Store(b)
 
 	go func() {
 		defer stop(nil)
@@ -53,7 +53,7 @@ func (c *Operation) startBatches() (string, error) {
 
 	// The run has saved the previous replica order, so the dashboard can offer to restore it.
 	if c.plan.election.orderFile != nil {
-		a.savedOrder.Store(&model.SavedOrder{
+		a.dashboard.savedOrder.Store(&model.SavedOrder{
 			What:       c.plan.election.previousOrder.What,
 			File:       c.plan.election.orderFile.Path,
 			Partitions: c.plan.election.previousOrder.Partitions,
@@ -99,7 +99,7 @@ func (b *backgroundRun) poll(now time.Time) (state string, line model.PlanLine, 
 
 // Batches implements observe.Administrator.
 func (a *Administrator) Batches() *model.BatchProgress {
-	b := a.lastRun.Load()
+	b := a.dashboard.lastRun.Load()
 	if b == nil {
 		return nil
 	}
@@ -116,7 +116,7 @@ func (a *Administrator) Batches() *model.BatchProgress {
 
 // StopBatches implements observe.Administrator.
 func (a *Administrator) StopBatches() bool {
-	b := a.lastRun.Load()
+	b := a.dashboard.lastRun.Load()
 	if b == nil || b.isOver() {
 		return false
 	}
@@ -125,7 +125,7 @@ func (a *Administrator) StopBatches() bool {
 }
 
 // SavedOrder implements observe.Administrator.
-func (a *Administrator) SavedOrder() *model.SavedOrder { return a.savedOrder.Load() }
+func (a *Administrator) SavedOrder() *model.SavedOrder { return a.dashboard.savedOrder.Load() }
 
 // orderPeriod is how often the dashboard polls for a replica order saved by another kstate process.
 const orderPeriod = 3 * time.Second
@@ -135,7 +135,7 @@ const orderPeriod = 3 * time.Second
 func (a *Administrator) FollowOrders() {
 	clusterID := a.Planner.newDraftAllowingKRaft("", "").plan.ClusterID // the draft serves only to read the ID
 	newestPath := order.NewestPath(clusterID)
-	a.savedOrder.Store(order.Newest(clusterID))
+	a.dashboard.savedOrder.Store(order.Newest(clusterID))
 	go a.pollOrders(clusterID, newestPath)
 }
 
@@ -151,7 +151,7 @@ func (a *Administrator) pollOrders(clusterID, loadedPath string) {
 
 		if path := order.NewestPath(clusterID); path != loadedPath {
 			loadedPath = path
-			a.savedOrder.Store(order.Newest(clusterID))
+			a.dashboard.savedOrder.Store(order.Newest(clusterID))
 		}
 	}
 }

@@ -62,7 +62,7 @@ func (a *Administrator) connectFallback() (*client.Client, error) {
 	if !a.canQueryBrokers() {
 		return nil, errBrokersNotQueried
 	}
-	if c := a.fallback.Load(); c != nil {
+	if c := a.dashboard.fallback.Load(); c != nil {
 		return c, nil
 	}
 
@@ -86,7 +86,7 @@ func (a *Administrator) connectFallback() (*client.Client, error) {
 		return nil, err
 	}
 	c.Timeout = fallbackTimeout
-	a.fallback.Store(c)
+	a.dashboard.fallback.Store(c)
 	return c, nil
 }
 
@@ -98,5 +98,5 @@ func (a *Administrator) requestClient() *client.Client {
 	if a.Brokers != nil {
 		return a.Brokers
 	}
-	return a.fallback.Load()
+	return a.dashboard.fallback.Load()
 }

@@ -25,7 +25,7 @@ func (c *Operation) Write() (string, error) {
 
 	text, err := c.send(c.admin.Ctx)
 	if err == nil && c.follower != nil {
-		c.admin.unfinished.Store(c, nil)
+		c.admin.dashboard.unfinished.Store(c, nil)
 	}
 	return text, err
 }
@@ -49,7 +49,7 @@ func (c *Operation) Poll(s *state.Cluster, now time.Time) (state string, line mo
 	if current.Result == Partly || current.Result == Refused {
 		line.Level = model.Warn
 	}
-	c.admin.unfinished.Delete(c)
+	c.admin.dashboard.unfinished.Delete(c)
 	if err := c.admin.recordEnd(c.Plan(), line.Text); err != nil {
 		line.Level = model.Error
 		line.Text += "; " + err.Error()

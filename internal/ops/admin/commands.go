@@ -1,0 +1,147 @@
+package admin
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"kstate/internal/cluster/observe"
+	"kstate/internal/diagnose/leaders"
+	"kstate/model"
+)
+
+// The dashboard asks for a change with a model.Command. This file turns each kind of command into an
+// Operation, and chooses its route: a znode in ZooKeeper, a request to the cluster's controller, or a
+// request to kstate's own controller (the Engine).
+
+// Plan prepares an operation for a dashboard command. It doesn't change the cluster.
+func (a *Administrator) Plan(c model.Command) (observe.Operation, error) {
+	op, err := a.prepareCommand(c)
+	if err != nil {
+		return nil, err
+	}
+
+	run := a.dashboard.lastRun.Load()
+	if op.plan.batches != nil && run != nil && !run.isOver() {
+		op.plan.refuseAndClear("no other leader change is in progress", "leaders are already being moved; wait for that to finish or stop it")
+	}
+
+	// The dashboard follows only what it has written itself. It must not present work that is still
+	// running as nothing to do.
+	if UnderWay(op.Plan()) {
+		op.plan.refuseAndClear("the change was not requested before", op.plan.Nothing)
+	}
+	return op, nil
+}
+
+func (a *Administrator) prepareCommand(c model.Command) (*Operation, error) {
+	switch c := c.(type) {
+	case model.CreateTopic:
+		return a.Prepare(func(p *Planner) (*Plan, error) { return p.CreateTopic(c) })
+	case model.AddPartitions:
+		return a.Prepare(func(p *Planner) (*Plan, error) { return p.AddPartitions(c) })
+	case model.DeleteTopic:
+		return a.Prepare(func(p *Planner) (*Plan, error) { return p.DeleteTopic(c.Topic) })
+	case model.CancelDeletion:
+		return a.Prepare(func(p *Planner) (*Plan, error) { return p.CancelDeletion(c.Topic) })
+	case model.MoveController:
+		return a.Prepare((*Planner).MoveController)
+	case model.TakeOver:
+		if a.Engine != nil {
+			return a.TakeOver()
+		}
+	case model.Reassign:
+		return a.prepareReassignCommand(c)
+	case model.RunElection:
+		return a.prepareElectionCommand(c)
+	case model.MoveLeaders:
+		if c.Order == nil {
+			c.Order = a.SavedOrder()
+		}
+		return a.prepareLeadersCommand(c)
+	}
+	return nil, fmt.Errorf("only the controller itself can do that (%T)", c)
+}
+
+// prepareReassignCommand prepares the dashboard's reassignment of one partition, or its cancellation. It
+// writes a znode unless the command is a cancellation or kstate is the controller.
+func (a *Administrator) prepareReassignCommand(c model.Reassign) (*Operation, error) {
+	if !c.Cancel && a.Engine == nil {
+		return a.Prepare(func(p *Planner) (*Plan, error) {
+			return p.Reassign([]model.PartitionReassignment{{TopicPartition: c.TopicPartition, Replicas: c.Target}})
+		})
+	}
+	if a.via() == viaZooKeeper {
+		return nil, errors.New(NoCancelFromOutside)
+	}
+
+	targets := []model.ReassignmentTarget{{TopicPartition: c.TopicPartition, Target: c.Target, Cancel: c.Cancel}}
+	op, err := a.AskReassignment(targets)
+	if err != nil {
+		return nil, err
+	}
+
+	// Operation.Write doesn't look for rejected partitions, so the request itself must fail on one.
+	op.callController = func(ctx context.Context) (string, error) {
+		results, err := a.alterReassignments(ctx, targets)
+		for _, r := range results {
+			if r.Error != model.ErrNone {
+				return "", fmt.Errorf("%s: %s %s", r.TopicPartition, r.Error, r.Message)
+			}
+		}
+		return "accepted", err
+	}
+	return op, nil
+}
+
+// prepareElectionCommand prepares the dashboard's election, choosing the route by its strategy.
+func (a *Administrator) prepareElectionCommand(c model.RunElection) (*Operation, error) {
+	const canSendRequests = true // through the fallback client, if need be
+	if why := NoWayFromOutside(c.Strategy, canSendRequests); why != "" && a.Engine == nil {
+		return nil, errors.New(why)
+	}
+
+	scope := electionScopeOf(c)
+
+	// Kafka has a request only for the strategies in leaders.Elections.
+	if !slices.Contains(leaders.Elections, c.Strategy) {
+		return a.electInEngine(c.Strategy, scope)
+	}
+
+	// Every Kafka release accepts a preferred election through ZooKeeper.
+	if c.Strategy == model.PreferredStrategy {
+		if scope.broker != model.NoBroker {
+			return a.Prepare(func(p *Planner) (*Plan, error) { return p.ElectOnBroker(scope.broker) })
+		}
+		return a.Prepare(func(p *Planner) (*Plan, error) {
+			return p.Elect(c.Strategy, scope.topic, scope.partitions, viaZooKeeper)
+		})
+	}
+
+	// An unclean election needs a request to the controller.
+	if scope.broker != model.NoBroker {
+		return nil, errors.New("an unclean election applies to a partition, a topic or all partitions, not to a broker")
+	}
+	if a.lacksRoute() {
+		return a.prepareViaFallback(func(p *Planner, via string) (*Plan, error) {
+			return p.Elect(c.Strategy, scope.topic, scope.partitions, via)
+		})
+	}
+	return a.Elect(c.Strategy, scope.topic, scope.partitions)
+}
+
+// electionScopeOf returns the partitions that an election command selects.
+func electionScopeOf(c model.RunElection) electionScope {
+	scope := electionScope{broker: model.NoBroker, onlyOffline: c.Scope.OnlyOffline}
+	switch subject := c.Scope.Subject; subject.Kind {
+	case model.TopicSubject:
+		scope.topic = subject.Topic
+	case model.PartitionSubject, model.ReplicaSubject:
+		scope.topic = subject.Topic
+		scope.partitions = []int32{subject.Partition}
+	case model.BrokerSubject:
+		scope.broker = subject.Broker
+	}
+	return scope
+}
