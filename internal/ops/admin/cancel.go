@@ -39,9 +39,7 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 			d.refuse("the request can be removed", "%s has znodes below it: delete them first", marker.Path)
 		}
 
-		d.warnOf(lossOfService,
-			"once the controller has read the request, the brokers delete the consumers' committed offsets for %s; cancelling does not restore them",
-			topic)
+		d.warnOf(lossOfService, warnOffsetsDeleted, topic)
 		kept := d.keepPartitions(topic, &assignment)
 		d.describeKept(topic, kept)
 		total.add(kept)
@@ -51,8 +49,7 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 	}
 
 	// Kafka: TransactionMarkerChannelManager.addTxnMarkersToBrokerQueue skips a partition that the broker has forgotten.
-	d.warnOf(lossOfService, "a transaction that ended during the deletion will either hang, or commit or abort with its "+
-		"producer's next one, so read_committed consumers may miss committed records or see aborted ones")
+	d.warnOf(lossOfService, warnTransactionsBroken)
 	d.plan.Outcome = total.String()
 
 	d.planControllerElection()
@@ -61,9 +58,9 @@ func (p *Planner) CancelDeletion(topics ...string) (*Plan, error) {
 	return d.finish()
 }
 
-// checkDeleting checks that a topic is being deleted, and reports whether it is. Without a marker,
-// the brokers must show that the topic's logs are gone. Otherwise the new ISR could replace replicas
-// that have all the records.
+// checkDeleting checks that a topic is being deleted, and reports whether it is. The marker is its
+// znode in /admin/delete_topics. If that is missing, the brokers must show that the topic's logs are
+// gone. Otherwise the new ISR could replace replicas that have all the records.
 func (d *draft) checkDeleting(topic string, marker model.Znode) bool {
 	const what = "the topic is marked for deletion"
 	switch {
@@ -71,12 +68,10 @@ func (d *draft) checkDeleting(topic string, marker model.Znode) bool {
 		d.pass(what, "%s exists", marker.Path)
 		return true
 	case d.planner.queried == nil:
-		d.refuse(what, "there is no request to delete %s: %s does not exist. If it was removed by hand, add --ask-brokers",
-			topic, marker.Path)
+		d.refuse(what, refuseNoMarker, topic, marker.Path)
 		return false
 	case d.planner.queried.HalfDeleted()[topic] != state.Yes:
-		d.refuse(what, "there is no request to delete %s: %s does not exist, and the brokers show no sign of deleted logs",
-			topic, marker.Path)
+		d.refuse(what, refuseNoSignOfDeletion, topic, marker.Path)
 		return false
 	}
 	d.pass(what, "%s does not exist, but the live brokers have deleted their logs", marker.Path)
@@ -92,6 +87,14 @@ type keptPartitions struct {
 	// doubtful lists the brokers that are down together with another replica of an offline
 	// partition. Any of them may have deleted its log before it went down.
 	doubtful []int32
+}
+
+// addOffline counts an offline partition, given its replicas that are down.
+func (k *keptPartitions) addOffline(down []int32) {
+	k.offline++
+	if len(down) > 1 {
+		k.doubtful = append(k.doubtful, model.Without(down, k.doubtful)...)
+	}
 }
 
 // add adds the partitions of another topic. It ignores the doubtful brokers, which are reported by topic.
@@ -129,30 +132,33 @@ func (d *draft) keepPartitions(topic string, assignment *model.TopicAssignment) 
 		case !deletionBegun:
 			kept.untouched++
 			d.requireUnchanged(z)
-			continue
 		case len(isr) == 0:
 			kept.empty = append(kept.empty, tp)
 			d.requireUnchanged(z)
-			continue
-		}
-
-		kept.offline++
-		outlook := "which may still have its records; the others may have been told to delete them"
-		if down := model.Without(partition.Replicas, live); len(down) > 1 {
-			kept.doubtful = append(kept.doubtful, model.Without(down, kept.doubtful)...)
-			outlook = "which may have deleted its records; save the logs of " + state.NameBrokers(down) + " first"
-		}
-		d.expect("%s: offline until you start broker %s, %s", tp, model.JoinIDs(isr), outlook)
-
-		if slices.Equal(leadership.ISR, isr) {
-			d.requireUnchanged(z)
-		} else {
-			leadership.ISR = isr
-			d.setKeepingForeignFields(z, model.EncodePartitionState(leadership))
+		default:
+			down := model.Without(partition.Replicas, live)
+			kept.addOffline(down)
+			d.expectOffline(tp, isr, down)
+			if slices.Equal(leadership.ISR, isr) {
+				d.requireUnchanged(z)
+			} else {
+				leadership.ISR = isr
+				d.setKeepingForeignFields(z, model.EncodePartitionState(leadership))
+			}
 		}
 	}
 	slices.Sort(kept.doubtful)
 	return kept
+}
+
+// expectOffline describes a partition that stays offline until a broker in its new ISR returns. The
+// down argument lists all its replicas that are down.
+func (d *draft) expectOffline(tp model.TopicPartition, isr, down []int32) {
+	outlook := "which may still have its records; the others may have been told to delete them"
+	if len(down) > 1 {
+		outlook = "which may have deleted its records; save the logs of " + state.NameBrokers(down) + " first"
+	}
+	d.expect("%s: offline until you start broker %s, %s", tp, model.JoinIDs(isr), outlook)
 }
 
 // describeKept adds the effects and warnings that follow from what is left of a topic.
@@ -165,16 +171,13 @@ func (d *draft) describeKept(topic string, kept keptPartitions) {
 		d.expect("%s: %s unchanged, because the deletion had not reached them", topic, model.Plural(kept.untouched, "partition"))
 	}
 	if len(kept.doubtful) > 0 {
-		d.warnOf(lossOfRecords, "any of %s may have deleted its logs for %s before it went down. If such a broker leads, the others "+
-			"will delete their records too, so save a copy of those logs before you start any of them",
-			state.NameBrokers(kept.doubtful), topic)
+		d.warnOf(lossOfRecords, warnDoubtfulLogs, state.NameBrokers(kept.doubtful), topic)
 	}
 	if kept.offline > 0 {
 		d.warnOf(lossOfRecords, "records that were written to %s after the surviving broker went down are gone", topic)
 	}
 	if len(kept.empty) > 0 {
-		d.warnOf(lossOfRecords, "these partitions will come back empty, because every broker that had their records may have been told "+
-			"to delete them: %s", model.FirstOf(kept.empty, maxListed, ", "))
+		d.warnOf(lossOfRecords, warnComesBackEmpty, model.FirstOf(kept.empty, maxListed, ", "))
 	}
 }
 
@@ -220,3 +223,16 @@ func (f *cancelDeletionFollower) Poll(s *state.Cluster, now time.Time) Progress 
 	text := failover.Text + ", but the old controller has finished the deletion of " + strings.Join(deleted, ", ")
 	return Progress{State: "partly", Result: Partly, Text: text}
 }
+
+// The longer messages about cancelling a deletion.
+const (
+	warnOffsetsDeleted     = "once the controller has read the request, the brokers delete the consumers' committed offsets for %s; cancelling does not restore them"
+	warnTransactionsBroken = "a transaction that ended during the deletion will either hang, or commit or abort with its " +
+		"producer's next one, so read_committed consumers may miss committed records or see aborted ones"
+	warnDoubtfulLogs = "any of %s may have deleted its logs for %s before it went down. If such a broker leads, the others " +
+		"will delete their records too, so save a copy of those logs before you start any of them"
+	warnComesBackEmpty = "these partitions will come back empty, because every broker that had their records may have been told " +
+		"to delete them: %s"
+	refuseNoMarker         = "there is no request to delete %s: %s does not exist. If it was removed by hand, add --ask-brokers"
+	refuseNoSignOfDeletion = "there is no request to delete %s: %s does not exist, and the brokers show no sign of deleted logs"
+)

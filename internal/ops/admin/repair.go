@@ -44,8 +44,8 @@ func (p *Planner) Repair(goal placement.Goal, via string) (*Plan, error) {
 	}
 	skipped := repair.reasonsLeftOut(goal)
 	if topics := d.unparsableTopics(); len(topics) > 0 && goal.Topic == "" {
-		skipped = append(skipped,
-			model.FirstOf(topics, maxListed, ", ")+" can't be reassigned because the topic's znode cannot be read. See: kstate audit")
+		const why = " can't be reassigned because the topic's znode cannot be read. See: kstate audit"
+		skipped = append(skipped, model.FirstOf(topics, maxListed, ", ")+why)
 	}
 	if len(repair.Moves) == 0 {
 		d.planRepairWithoutMoves(repair, goal, skipped)
@@ -62,16 +62,6 @@ func (p *Planner) Repair(goal placement.Goal, via string) (*Plan, error) {
 	}
 	plan.warnOfRefilling(v, goal)
 	return plan, nil
-}
-
-func repairTitle(goal placement.Goal) string {
-	switch {
-	case goal.Replace == nil:
-		return fmt.Sprintf("raise the replication factor of %s to %d", goal.Topic, goal.Factor)
-	case goal.Topic != "":
-		return fmt.Sprintf("replace %s in topic %s", state.NameBrokers(goal.Replace), goal.Topic)
-	}
-	return "replace " + state.NameBrokers(goal.Replace)
 }
 
 // chooseMoves surveys the cluster and chooses the new replicas.
@@ -96,13 +86,8 @@ func (d *draft) chooseMoves(goal placement.Goal) *Repair {
 
 // planRepair plans a repair's moves like any other reassignment. The result is a new plan with the
 // draft's title. The skipped argument explains the partitions that the repair leaves out.
-func (d *draft) planRepair(repair *Repair, skipped []string, via string) (plan *Plan, err error) {
-	if via == viaZooKeeper || (via == viaTool && !repair.ToolAsksBrokers()) {
-		plan, err = d.planner.Reassign(repair.Moves)
-	} else {
-		const cancel = false
-		plan, err = d.planner.AskReassignment(Targets(repair.Moves, cancel), via)
-	}
+func (d *draft) planRepair(repair *Repair, skipped []string, via string) (*Plan, error) {
+	plan, err := d.planner.reassignVia(repair, via)
 	if err != nil {
 		return nil, err
 	}
@@ -124,15 +109,30 @@ func (d *draft) planRepair(repair *Repair, skipped []string, via string) (plan *
 		plan.followMoves(plan.Follow, allMoves)
 	}
 
-	// The new plan has reread the topics. They must still have the replicas that the moves were chosen for.
+	plan.checkMovesStillApply(repair)
+	return plan, nil
+}
+
+// reassignVia plans a repair's moves as a znode or as a request, whichever the route needs.
+func (p *Planner) reassignVia(repair *Repair, via string) (*Plan, error) {
+	toolWritesZnode := via == viaTool && !repair.ToolAsksBrokers()
+	if via == viaZooKeeper || toolWritesZnode {
+		return p.Reassign(repair.Moves)
+	}
+	const cancel = false
+	return p.AskReassignment(Targets(repair.Moves, cancel), via)
+}
+
+// checkMovesStillApply refuses the plan unless the partitions still have the replicas that the moves
+// were chosen for. The plan has read the topics again since that choice.
+func (p *Plan) checkMovesStillApply(repair *Repair) {
 	for _, move := range repair.Moves {
 		tp := move.TopicPartition
 		surveyed := repair.Cluster.View().Assignment(tp).Replicas
-		if plan.Refused() == "" && !slices.Equal(surveyed, plan.effects.partitions[tp].from) {
-			plan.refuseAndClear("the cluster has not changed since the plan", tp.String()+" has changed: try again")
+		if p.Refused() == "" && !slices.Equal(surveyed, p.effects.partitions[tp].from) {
+			p.refuseAndClear("the cluster has not changed since the plan", tp.String()+" has changed: try again")
 		}
 	}
-	return plan, nil
 }
 
 // planRepairWithoutMoves completes the plan of a repair that has nothing to start. The plan waits for
@@ -170,52 +170,6 @@ func (p *Plan) setShortfall(reasons []string) {
 	}
 }
 
-// warnOfRefilling warns if a repair copies replicas to a broker that the running reassignments are
-// emptying. They are probably replacing that broker, which the repair would undo.
-func (p *Plan) warnOfRefilling(v *model.View, goal placement.Goal) {
-	removalsByBroker := map[int32]int{}
-	for _, move := range Moves(v) {
-		for _, id := range move.Removing {
-			removalsByBroker[id]++
-		}
-	}
-
-	var refilled []int32
-	for _, id := range slices.Sorted(maps.Keys(removalsByBroker)) {
-		isBeingEmptied := removalsByBroker[id] == v.Hosts(id)
-		getsCopy := slices.ContainsFunc(p.reassignment.copies, func(c model.PartitionReassignment) bool { return slices.Contains(c.Replicas, id) })
-		if isBeingEmptied && getsCopy {
-			refilled = append(refilled, id)
-		}
-	}
-	if len(refilled) == 0 {
-		return
-	}
-
-	advice := ""
-	if goal.Replace != nil {
-		advice = ". To avoid that, pass --replace-broker " + model.JoinIDs(slices.Concat(goal.Replace, refilled))
-	}
-	p.warn("running reassignments are moving every replica off %s, but this will put new ones there%s",
-		state.NameBrokers(refilled), advice)
-}
-
-// describeUnknownBrokers returns a message about those of the brokers that are neither live nor have
-// any replicas, or "" if there are none.
-func describeUnknownBrokers(v *model.View, ids []int32) string {
-	var unknown []int32
-	for _, id := range ids {
-		if !v.IsLive(id) && v.Hosts(id) == 0 {
-			unknown = append(unknown, id)
-		}
-	}
-	if len(unknown) == 0 {
-		return ""
-	}
-	return fmt.Sprintf("found no registration or replicas for %s. Either it has already been replaced, or the id is wrong (registered: %s)",
-		state.NameBrokers(unknown), model.IDsOrNone(v.Live()))
-}
-
 // unparsableTopics returns the topics of the last survey whose znode is invalid. They may have
 // replicas on any broker.
 func (d *draft) unparsableTopics() (topics []string) {
@@ -225,80 +179,6 @@ func (d *draft) unparsableTopics() (topics []string) {
 		}
 	}
 	return topics
-}
-
-// copySummary says how many new replicas each broker gets.
-func copySummary(copies []model.PartitionReassignment) string {
-	var added replicaTally
-	for _, move := range copies {
-		added.add(move.Replicas)
-	}
-	if added.total == 0 {
-		return "no data will be copied"
-	}
-
-	var shares []string
-	for _, id := range slices.Sorted(maps.Keys(added.byBroker)) {
-		shares = append(shares, fmt.Sprintf("%s to broker %d", model.Plural(added.byBroker[id], "replica"), id))
-	}
-	return fmt.Sprintf("this will copy data for %s (%s)", model.Plural(len(copies), "partition"), strings.Join(shares, ", "))
-}
-
-// reasonsLeftOut explains why partitions can't be reassigned, with one message for each group of
-// partitions that need the same advice.
-func (r *Repair) reasonsLeftOut(goal placement.Goal) (reasons []string) {
-	for _, obstacle := range slices.Sorted(maps.Keys(r.LeftOut)) {
-		// An election helps a partition without a leader only if one of its replicas is up.
-		var electable, others []model.TopicPartition
-		for _, tp := range r.LeftOut[obstacle] {
-			if obstacle == placement.NoLeader && r.hasReplicaUp(tp) {
-				electable = append(electable, tp)
-			} else {
-				others = append(others, tp)
-			}
-		}
-
-		for _, group := range [][]model.TopicPartition{electable, others} {
-			if len(group) > 0 {
-				why := r.explain(obstacle, group[0], goal)
-				reasons = append(reasons, model.FirstOf(group, maxListed, ", ")+" can't be reassigned because "+why)
-			}
-		}
-	}
-	return reasons
-}
-
-func (r *Repair) hasReplicaUp(tp model.TopicPartition) bool {
-	v := r.Cluster.View()
-	return slices.ContainsFunc(v.Assignment(tp).Replicas, v.IsLive)
-}
-
-// explain describes an obstacle and what to do about it, using one of its partitions as the example.
-func (r *Repair) explain(obstacle placement.Obstacle, example model.TopicPartition, goal placement.Goal) string {
-	live := r.Cluster.View().Live()
-	see := "See: kstate why " + model.PartitionAsSubject(example).Arguments()
-	if down := model.Without(goal.Replace, live); len(down) > 0 {
-		see = fmt.Sprintf("See: kstate why broker %d", down[0])
-	}
-
-	switch obstacle {
-	case placement.Deleting:
-		return "the topic is being deleted. " + see
-	case placement.NoLeader:
-		if !r.hasReplicaUp(example) {
-			return "there is no live replica to copy from, so an election won't help. " + see
-		}
-		return "there is no leader to copy from. Elect one first. " + see
-	case placement.ReplicaDown:
-		return "the reassignment would wait for another replica, which is offline. " + see
-	}
-
-	// The remaining obstacle is a lack of brokers.
-	if goal.Replace == nil || goal.AllowFewer {
-		remaining := model.IDsOrNone(model.Without(live, goal.Replace))
-		return fmt.Sprintf("too few brokers can take a replica (up: %s). Add a broker", remaining)
-	}
-	return "too few brokers would remain. Add a broker, or pass --allow-fewer-replicas"
 }
 
 // WithoutDeadBrokers returns reassignments that remove the dead brokers from the repair's
