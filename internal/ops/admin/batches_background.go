@@ -52,11 +52,11 @@ func (c *Operation) startBatches() (string, error) {
 	}
 
 	// The run has saved the previous replica order, so the dashboard can offer to restore it.
-	if c.plan.election.orderFile != nil {
+	if election := &c.plan.election; election.orderFile != nil {
 		a.dashboard.savedOrder.Store(&model.SavedOrder{
-			What:       c.plan.election.previousOrder.What,
-			File:       c.plan.election.orderFile.Path,
-			Partitions: c.plan.election.previousOrder.Partitions,
+			What:       election.previousOrder.What,
+			File:       election.orderFile.Path,
+			Partitions: election.previousOrder.Partitions,
 			Earlier:    a.SavedOrder(),
 		})
 	}

@@ -25,12 +25,13 @@ const (
 )
 
 // A batchRun executes a plan's batches, one after another. Between two batches, it pauses and checks
-// that the cluster's health hasn't degraded. The steps within a batch are in batches_step.go.
+// that the cluster's health hasn't degraded. The steps within a batch are in batches_step.go,
+// and the final report is in batches_report.go.
 //
 // If the operator stops the run, it tries to finish the current batch first, so that no partition
 // is left with a new replica order but without its election.
 type batchRun struct {
-	*batches
+	batches *batches
 	admin   *Administrator
 	planner *Planner // a separate Planner, because the dashboard keeps planning concurrently
 	plan    *Plan
@@ -43,10 +44,14 @@ type batchRun struct {
 	rollout         *leaders.Rollout                              // tracks the current batch and each partition's result
 	wrote           bool                                          // at least one step has been written or sent
 	electionResults map[model.TopicPartition]model.ElectionResult // the controller's responses for the current batch, if any
-	final           Progress                                      // the final report; batches add to it, and conclude completes it
+	final           Progress                                      // the report at the end of the run
 
-	// For the health check between batches.
-	initialView  *model.View // the whole cluster before the first batch
+	health healthCheck
+}
+
+// healthCheck holds the state of the check that runs between two batches.
+type healthCheck struct {
+	baseline     *model.View // the whole cluster before the first batch
 	nextFullRead time.Time   // when to read the whole cluster again
 }
 
@@ -82,7 +87,7 @@ func (r *batchRun) run() (*Progress, error) {
 	// workCtx ends a grace period after stopCtx. A single batch without reorders needs no grace,
 	// because nothing follows its first write.
 	grace := stopGrace
-	if len(r.list) == 1 && !leaders.Reorders(r.list[0]) {
+	if len(r.batches.list) == 1 && !leaders.Reorders(r.batches.list[0]) {
 		grace = 0
 	}
 	workCtx, giveUp := context.WithCancel(context.WithoutCancel(r.stopCtx))
@@ -109,8 +114,8 @@ func (r *batchRun) run() (*Progress, error) {
 
 // runBatches runs the batches in order. The error says why it stopped early.
 func (r *batchRun) runBatches() (err error) {
-	if len(r.list) > 1 {
-		if r.initialView, err = r.readAll(); err != nil {
+	if len(r.batches.list) > 1 {
+		if r.health.baseline, err = r.readAll(); err != nil {
 			return err
 		}
 	}
@@ -131,7 +136,7 @@ func (r *batchRun) runBatches() (err error) {
 
 		select {
 		case <-r.stopCtx.Done():
-		case <-time.After(r.pause):
+		case <-time.After(r.batches.pause):
 		}
 		if r.stopCtx.Err() != nil {
 			return errInterrupted
@@ -150,7 +155,7 @@ func (r *batchRun) recordRemaining() error {
 	}
 
 	d := r.newStep()
-	v, remaining := r.findRemaining(d)
+	v, remaining := r.batches.findRemaining(d)
 	if d.err != nil {
 		return d.failure()
 	}
@@ -163,7 +168,7 @@ func (r *batchRun) recordRemaining() error {
 // Between two full reads, it sees only the brokers, the controller and the last batch.
 func (r *batchRun) checkNotWorse(lastBatch []model.LeaderChange) (err error) {
 	var current *model.View
-	if time.Now().Before(r.nextFullRead) {
+	if time.Now().Before(r.health.nextFullRead) {
 		d := r.newStep()
 		current = d.surveyPartitions(partitionsOfChanges(lastBatch)).View
 		err = d.failure()
@@ -174,8 +179,8 @@ func (r *batchRun) checkNotWorse(lastBatch []model.LeaderChange) (err error) {
 		return err
 	}
 
-	drained := leaders.Drained(r.initialView, r.plan.Leaders.Command)
-	if why := leaders.Worse(r.initialView, current, drained...); why != "" {
+	drained := leaders.Drained(r.health.baseline, r.plan.Leaders.Command)
+	if why := leaders.Worse(r.health.baseline, current, drained...); why != "" {
 		return errors.New(why)
 	}
 	return nil
@@ -187,106 +192,10 @@ func (r *batchRun) readAll() (*model.View, error) {
 	d := r.newStep()
 	v := d.surveyAll().View
 	if v.PartitionCount() > smallCluster {
-		r.nextFullRead = time.Now().Add((fullReadShare - 1) * time.Since(began))
+		readTime := time.Since(began)
+		r.health.nextFullRead = time.Now().Add((fullReadShare - 1) * readTime)
 	}
 	return v, d.failure()
-}
-
-// conclude completes r.end, given the error of runBatches, and returns the error for the operator.
-func (r *batchRun) conclude(runErr error) error {
-	end := &r.final
-	end.State = "partly"
-	end.Result = Partly
-	end.Text = r.rollout.Text()
-	end.Missed = r.rollout.Misses()
-	end.Pending = r.rollout.Pending()
-	end.Batches = r.rollout.Progress()
-	end.Batches.Over = true
-
-	if abandonment, ok := errors.AsType[*Abandonment](context.Cause(r.stopCtx)); ok {
-		return r.concludeAbandoned(abandonment)
-	}
-	if runErr != nil && !errors.Is(runErr, errNotFollowed) {
-		return r.concludeStopped(runErr)
-	}
-
-	// Every step has been written. What remains is to say whether that has achieved the goal.
-	followed := runErr == nil
-	if !followed {
-		if end.Batches.Batch == 0 { // no batch has finished
-			end.Text = notFollowedText
-		} else {
-			end.Text += "; the rest is " + notFollowedText
-		}
-	}
-	shortfall := leaders.Shortfall(r.plan.Leaders)
-	if shortfall != "" {
-		end.Text += "; " + shortfall
-	}
-	badLeaders := badLeadersText(end.Leads)
-	if badLeaders != "" {
-		end.Text = badLeaders + "; " + end.Text
-	}
-
-	if len(end.Missed) > 0 || shortfall != "" {
-		if followed && r.rollout.Done() == 0 && badLeaders == "" {
-			end.State = "refused"
-		}
-		return errors.New(end.Text)
-	}
-	if !followed {
-		end.State = "requested"
-		end.Result = Open
-		return nil
-	}
-	end.State = "done"
-	end.Result = Done
-	if r.plan.election.orderFile != nil {
-		return r.plan.election.orderFile.Finish()
-	}
-	return nil
-}
-
-// concludeAbandoned is the rest of conclude for a run whose request is being withdrawn. It waits
-// until the result of the withdrawal is known.
-func (r *batchRun) concludeAbandoned(abandonment *Abandonment) error {
-	end := &r.final
-	if confirmed := abandonment.await(); !confirmed {
-		end.Text = fmt.Sprintf("%v; %s", abandonment, end.Text)
-		return source.Unknown(errors.New(end.Text))
-	}
-
-	end.State = "abandoned"
-	end.Result = Refused
-	end.Text = r.rollout.Abandoned()
-	return errors.New(end.Text)
-}
-
-// concludeStopped is the rest of conclude for a run that has ended early.
-func (r *batchRun) concludeStopped(runErr error) error {
-	end := &r.final
-	if errors.Is(runErr, errUnfinished) {
-		end.State = "running"
-		end.Result = Open
-		end.Text = fmt.Sprintf("%v; %s", runErr, end.Text)
-		if r.stopCtx.Err() != nil {
-			return source.Unknown(fmt.Errorf("written, but kstate was stopped before it finished: %s", end.Text))
-		}
-		return source.Unknown(fmt.Errorf("written, but not finished within %v: %s", r.stepTimeout(), end.Text))
-	}
-
-	end.State = "stopped"
-	if errors.Is(runErr, errInterrupted) {
-		end.Text = r.rollout.Interrupted()
-		return errors.New(end.Text)
-	}
-
-	end.Text = r.rollout.Stopped(runErr.Error())
-	if _, isUnknown := errors.AsType[*source.UnknownError](runErr); isUnknown {
-		end.Result = Open
-		return source.Unknown(errors.New(end.Text))
-	}
-	return errors.New(end.Text)
 }
 
 // newStep begins the draft of a step, based on current data. The step has the number of the whole
@@ -300,11 +209,11 @@ func (r *batchRun) newStep() *draft {
 		Context:   r.plan.Context,
 		ClusterID: r.plan.ClusterID,
 	}
-	if len(r.list) > 1 {
-		step.What += fmt.Sprintf(" (batch %d of %d)", r.rollout.Progress().Batch+1, len(r.list))
+	if len(r.batches.list) > 1 {
+		step.What += fmt.Sprintf(" (batch %d of %d)", r.rollout.Progress().Batch+1, len(r.batches.list))
 	}
 
-	d := &draft{planner: r.planner, plan: step, cachedRelease: &r.release}
+	d := &draft{planner: r.planner, plan: step, cachedRelease: &r.batches.release}
 	d.err = catchUp(context.WithoutCancel(r.workCtx), r.admin.Conn)
 	d.checkController()
 	return d

@@ -20,8 +20,6 @@ const (
 	requestPollInterval = 20 * time.Millisecond
 	// reorderTries is how often a reorder is attempted if its topics keep changing before the write.
 	reorderTries = 3
-	// changedSincePlan is the ElectionOutcome.Error of a partition that was left out of its batch.
-	changedSincePlan = "CHANGED_SINCE_PLAN"
 	// awaitingControllerText is the progress text right after the first write.
 	awaitingControllerText = "waiting for the controller"
 )
@@ -36,10 +34,10 @@ type batchState struct {
 func (r *batchRun) runCurrentBatch() error {
 	r.electionResults = map[model.TopicPartition]model.ElectionResult{}
 	if r.admin.canQueryBrokers() {
-		if err := r.checkTargetsRespond(); err != nil {
+		if err := r.checkNewLeadersRespond(); err != nil {
 			return err
 		}
-		if err := r.checkTargetsFetch(); err != nil {
+		if err := r.checkNewLeadersFetch(); err != nil {
 			return err
 		}
 	}
@@ -53,7 +51,7 @@ func (r *batchRun) runCurrentBatch() error {
 	// even healthy followers pause right after a reorder.
 	batch := r.rollout.Batch()
 	if leaders.Reorders(batch) && leaders.Elects(batch) && r.admin.canQueryBrokers() {
-		if err := r.checkTargetsRespond(); err != nil {
+		if err := r.checkNewLeadersRespond(); err != nil {
 			return err
 		}
 	}
@@ -69,16 +67,18 @@ func (r *batchRun) runCurrentBatch() error {
 	return nil
 }
 
-// checkTargetsRespond checks that the batch's new leaders still respond. ZooKeeper shows a killed
+// checkNewLeadersRespond checks that the batch's new leaders still respond. ZooKeeper shows a killed
 // broker as up and in sync until its session ends.
-func (r *batchRun) checkTargetsRespond() error {
-	targets := leaders.Targets(r.rollout.Batch())
-	return r.errorFor(r.admin.leaderChecker().Lost(r.workCtx, r.planner.brokerResponses(), targets))
+func (r *batchRun) checkNewLeadersRespond() error {
+	newLeaders := leaders.Targets(r.rollout.Batch())
+	problem := r.admin.leaderChecker().Lost(r.workCtx, r.planner.brokerResponses(), newLeaders)
+	return r.errorFor(problem)
 }
 
-// checkTargetsFetch checks that the batch's new leaders keep up with the old ones.
-func (r *batchRun) checkTargetsFetch() error {
-	return r.errorFor(r.admin.leaderChecker().NotFetching(r.workCtx, r.planner.brokerResponses(), r.rollout.Batch()))
+// checkNewLeadersFetch checks that the batch's new leaders keep up with the old ones.
+func (r *batchRun) checkNewLeadersFetch() error {
+	problem := r.admin.leaderChecker().NotFetching(r.workCtx, r.planner.brokerResponses(), r.rollout.Batch())
+	return r.errorFor(problem)
 }
 
 // errorFor turns a problem found by the leaderChecker into an error. It returns nil for "".
@@ -104,7 +104,7 @@ func (r *batchRun) reorder() (batchState, error) {
 			return current, nil
 		}
 
-		current.nextStep.requestReorder(current.cluster.View, reorders, r.via)
+		current.nextStep.requestReorder(current.cluster.View, reorders, r.batches.via)
 		err = r.sendStep(current.nextStep, func() (string, error) { return r.sendReorderRequest(reorders) })
 		if failedVersionCheck(err) && attempt < reorderTries {
 			continue
@@ -150,7 +150,7 @@ func (r *batchRun) elect(current batchState, strategy model.Strategy) (batchStat
 		return current, nil
 	}
 
-	current.nextStep.requestElection(strategy, partitions, r.via)
+	current.nextStep.requestElection(strategy, partitions, r.batches.via)
 	err := r.sendStep(current.nextStep, func() (string, error) { return r.sendElectionRequest(strategy, partitions) })
 	if err != nil {
 		return batchState{}, err
@@ -182,7 +182,7 @@ func (r *batchRun) sendElectionRequest(strategy model.Strategy, partitions []mod
 }
 
 // sendStep records a step in the audit log and carries it out. Depending on the run's route, it either
-// writes the draft's znodes or calls sendToController.
+// writes the draft's znodes or calls sendRequest.
 func (r *batchRun) sendStep(d *draft, sendRequest func() (string, error)) error {
 	if err := d.failure(); err != nil {
 		return err
@@ -190,7 +190,7 @@ func (r *batchRun) sendStep(d *draft, sendRequest func() (string, error)) error 
 
 	d.plan.election.isLaterStep = r.wrote
 	step := &Operation{admin: r.admin, plan: d.plan}
-	if r.via == viaZooKeeper {
+	if r.batches.via == viaZooKeeper {
 		d.requireSameEpoch()
 	} else {
 		step.callController = func(context.Context) (string, error) { return sendRequest() }
@@ -211,14 +211,15 @@ func (r *batchRun) sendStep(d *draft, sendRequest func() (string, error)) error 
 // step. Even with a timeout of 0, it has to wait for every batch but the last.
 func (r *batchRun) leavesBatchUnfollowed() bool {
 	p := r.rollout.Progress()
-	isLastBatch := p.Batch == p.Of-1
-	return r.via == viaZooKeeper && !r.opt.waitsForOutcome() && isLastBatch
+	index, count := p.Batch, p.Of
+	isLastBatch := index == count-1
+	return r.batches.via == viaZooKeeper && !r.opt.waitsForOutcome() && isLastBatch
 }
 
 // awaitStep waits until the controller has handled a step, and then returns the batch's state. The
 // controller finishes all its writes before it responds to a request or removes the request's znode.
 func (r *batchRun) awaitStep(requestPath string) (batchState, error) {
-	if r.via != viaZooKeeper {
+	if r.batches.via != viaZooKeeper {
 		return r.readState() // the controller has already responded
 	}
 
@@ -267,68 +268,4 @@ func (r *batchRun) readState() (batchState, error) {
 	d := r.newStep()
 	cluster := d.surveyPartitions(partitionsOfChanges(r.rollout.Batch()))
 	return batchState{cluster: cluster, nextStep: d}, d.failure()
-}
-
-// recordOutcomes adds the outcomes of the batch's elections to r.end. It asks the new leaders whether
-// they lead, and drops a partition from the batch if its leader refuses or doesn't respond.
-func (r *batchRun) recordOutcomes(v *model.View) {
-	const noElection model.Strategy = 0
-	var outcomes []ElectionOutcome
-	timeout := leadTimeout
-	for _, change := range r.rollout.Batch() {
-		if change.Election != noElection {
-			outcomes = append(outcomes, r.outcomeOf(v, &change))
-		}
-		if change.Reorders() {
-			timeout += reorderDelay
-		}
-	}
-
-	r.admin.verifyLeaders(r.workCtx, r.planner.brokerResponses(), outcomes, timeout)
-	for _, o := range outcomes {
-		if o.Error == notServing || o.Error == notAnswering {
-			r.rollout.Drop(o.TopicPartition, o.Why)
-		}
-	}
-	r.final.Leads = append(r.final.Leads, outcomes...)
-}
-
-// outcomeOf returns the result of a partition's election. The znodes decide whether it succeeded,
-// because a controller whose metadata cache is late responds with REQUEST_TIMED_OUT even though it
-// has elected a leader.
-func (r *batchRun) outcomeOf(v *model.View, change *model.LeaderChange) ElectionOutcome {
-	tp := change.TopicPartition
-	o := ElectionOutcome{TopicPartition: tp, Leader: model.NoLeader, ISR: []int32{}}
-	if l := v.Leadership(tp); l != nil {
-		o.Leader = l.Leader
-		o.ISR = l.ISR
-	}
-	if why := r.rollout.Dropped(tp); why != "" {
-		o.Error = changedSincePlan
-		o.Why = why
-		return o
-	}
-
-	responseError := r.electionResults[tp].Error
-	whyMissed := leaders.Missed(v, change)
-	if whyMissed == "" {
-		if responseError == model.ErrRequestTimedOut {
-			o.Why = "according to the state znode; the controller did not respond in time"
-		}
-		return o
-	}
-
-	// Use the controller's error if there is one. Otherwise use the error that a request would have got.
-	o.Why = whyMissed
-	switch {
-	case responseError != model.ErrNone:
-		o.Error = responseError.String()
-	case len(v.Assignment(tp).Replicas) == 0:
-		o.Error = model.ErrUnknownTopicOrPartition.String()
-	case change.Election == model.PreferredStrategy:
-		o.Error = model.ErrPreferredLeaderNotAvailable.String()
-	default:
-		o.Error = model.ErrEligibleLeadersNotAvailable.String()
-	}
-	return o
 }

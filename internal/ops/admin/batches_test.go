@@ -68,7 +68,7 @@ func TestARefusedStepSendsNoRequest(t *testing.T) {
 	r := newConfirmedRun(t, world(), elects("t"))
 	run := r.operation.newRun(t.Context(), r.options)
 	run.workCtx = t.Context()
-	run.via = "a broker"
+	run.batches.via = "a broker"
 	r.apply(server.Set(model.ControllerPath, []byte(kraftOwner), -1))
 	err := run.sendStep(run.newStep(), func() (string, error) { return "sent", nil })
 	wantError(t, err, "KRaft controller 3000", false)
