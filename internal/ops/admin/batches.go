@@ -56,7 +56,12 @@ func (d *draft) planBatches(cluster leaders.Cluster, changes []model.LeaderChang
 
 	for _, c := range changes {
 		d.plan.effects.topics[c.Topic] = d.lastSurvey.topicZnodes[c.Topic].Stat.Czxid
-		d.plan.effects.partitions[c.TopicPartition] = effect{from: c.From, to: c.To, leader: new(c.Leader), losesRecords: c.Unclean}
+		d.plan.effects.partitions[c.TopicPartition] = effect{
+			from:         c.From,
+			to:           c.To,
+			leader:       new(c.Leader),
+			losesRecords: c.Unclean,
+		}
 	}
 	d.warnOfBetterLogs(changes)
 	d.planFirstBatch(cluster, b)
@@ -68,8 +73,7 @@ func (d *draft) planBatches(cluster leaders.Cluster, changes []model.LeaderChang
 		d.addNote("the elections will run once the controller has changed the order")
 	}
 	if len(b.list) > 1 {
-		d.addNote("this is the first of %d batches of up to %s, %v apart. Before each one, kstate skips partitions that have changed and stops if the cluster's health has degraded",
-			len(b.list), model.Plural(len(b.list[0]), "partition"), pace.Pause)
+		d.addNote(noteFirstBatch, len(b.list), model.Plural(len(b.list[0]), "partition"), pace.Pause)
 		d.warnOfUncheckableLeaders(cluster.View, changes)
 	}
 }
@@ -96,7 +100,7 @@ func (d *draft) changesToSimulate(changes []model.LeaderChange) []model.LeaderCh
 func (d *draft) checkBatchRequests(changes []model.LeaderChange, via string) {
 	for _, c := range changes {
 		if c.Election == model.OfflineUncleanStrategy {
-			alternative := fmt.Sprintf("set %s=true for the topic and move the controller. For the commands, see: kstate why %s",
+			alternative := fmt.Sprintf(adviceEnableUnclean,
 				model.UncleanSetting, model.PartitionAsSubject(c.TopicPartition).Arguments())
 			d.checkRequestSupported(via, "for an unclean election", alternative)
 			return
@@ -115,8 +119,7 @@ func (d *draft) checkBatchRequests(changes []model.LeaderChange, via string) {
 func (d *draft) checkNoPendingRequest(path, kind string) bool {
 	what := "no other " + kind + " is waiting"
 	if !d.get(path).Missing {
-		d.refuse(what, "the controller has not finished the last %s yet (%s exists). Wait until it "+
-			"has, or see what is blocking it: kstate why controller", kind, path)
+		d.refuse(what, refuseRequestPending, kind, path)
 		return false
 	}
 	d.pass(what, "%s does not exist", path)
@@ -171,49 +174,6 @@ func (d *draft) requestElection(strategy model.Strategy, partitions []model.Topi
 	d.create(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(partitions))
 }
 
-// A simulationStep is either writes or a request to apply to a simulated copy of the cluster.
-type simulationStep struct {
-	writes  []model.Op
-	request model.Request
-}
-
-// simulationSteps returns the steps that the preflight applies to its copy. For a plan with batches,
-// all the simulated changes form a single batch.
-func (p *Plan) simulationSteps() []simulationStep {
-	b := p.batches
-	if b == nil {
-		return []simulationStep{{writes: opsOf(p), request: p.Ask}}
-	}
-
-	var reorders []model.PartitionReassignment
-	for _, c := range b.simulated {
-		if c.Reorders() {
-			reorders = append(reorders, model.PartitionReassignment{TopicPartition: c.TopicPartition, Replicas: c.To})
-		}
-	}
-
-	var steps []simulationStep
-	if len(reorders) > 0 {
-		data := model.EncodeReassignPartitions(reorders)
-		steps = append(steps, b.stepFor(leaders.ReorderRequest(reorders), model.ReassignPartitionsPath, data))
-	}
-	for _, strategy := range leaders.Elections {
-		if partitions := partitionsToElect(b.simulated, strategy); len(partitions) > 0 {
-			data := model.EncodePreferredReplicaElection(partitions)
-			steps = append(steps, b.stepFor(electionRequest(strategy, partitions), model.PreferredReplicaElectionPath, data))
-		}
-	}
-	return steps
-}
-
-// stepFor returns a step that either sends the request or creates the equivalent znode, depending on b's route.
-func (b *batches) stepFor(request model.Request, path string, data []byte) simulationStep {
-	if b.via == viaZooKeeper {
-		return simulationStep{writes: []model.Op{{Kind: model.OpCreate, Path: path, Data: data}}}
-	}
-	return simulationStep{request: request}
-}
-
 func electionRequest(strategy model.Strategy, partitions []model.TopicPartition) *model.ElectLeaders {
 	if strategy == model.OfflineUncleanStrategy {
 		return &model.ElectLeaders{Type: model.UncleanElection, Partitions: partitions}
@@ -238,3 +198,11 @@ func partitionsOfChanges(changes []model.LeaderChange) []model.TopicPartition {
 	}
 	return partitions
 }
+
+// The longer messages about batches.
+const (
+	noteFirstBatch       = "this is the first of %d batches of up to %s, %v apart. Before each one, kstate skips partitions that have changed and stops if the cluster's health has degraded"
+	adviceEnableUnclean  = "set %s=true for the topic and move the controller. For the commands, see: kstate why %s"
+	refuseRequestPending = "the controller has not finished the last %s yet (%s exists). Wait until it " +
+		"has, or see what is blocking it: kstate why controller"
+)

@@ -1,16 +1,13 @@
 package admin
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
 
 	"kstate/engine"
 	"kstate/internal/cluster/state"
-	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
-	"kstate/internal/util/progress"
 	"kstate/model"
 )
 
@@ -18,9 +15,6 @@ import (
 // into a simulation, runs a controller on that copy and applies the plan. One such run is a trial.
 // Comparing the copy before and after the trial gives the plan its predicted effects, its warnings
 // and its risk. Trials are repeated for settings whose value is unknown (see preflight_unknown.go).
-
-// workingControllerCheck names the check that a change leaves the cluster able to elect a controller.
-const workingControllerCheck = "the cluster will have a working controller"
 
 // preflight tests a plan on a copy of the cluster and adds the results to the plan. It refuses the
 // plan if the current controller would stop working, if the change would keep other brokers from
@@ -52,9 +46,9 @@ func decodeSnapshot(ctx context.Context, snap *state.Snapshot) decodedSnapshot {
 	return decodedSnapshot{snap: snap, cluster: state.Decode(ctx, snap)}
 }
 
-// unsettled narrows s to the topics that a new controller would act on, and those with a replica on
+// narrowForFailover narrows s to the topics that a new controller would act on, and those with a replica on
 // one of the failed brokers.
-func (s decodedSnapshot) unsettled(ctx context.Context, failedBrokers ...int32) decodedSnapshot {
+func (s decodedSnapshot) narrowForFailover(ctx context.Context, failedBrokers ...int32) decodedSnapshot {
 	topics := whatif.UnsettledTopics(s.cluster)
 	for _, id := range failedBrokers {
 		for _, tp := range engine.PartitionsOf(s.cluster.View(), model.Subject{Kind: model.BrokerSubject, Broker: id}) {
@@ -86,7 +80,7 @@ func (a *Administrator) simulate(p *Plan, before decodedSnapshot) (err error) {
 		t, err = a.simulateChange(p, before)
 	}
 	if t == nil {
-		return err
+		return err // nil if the plan was refused, or if the controller couldn't be copied
 	}
 
 	startView := t.start.cluster.View()
@@ -110,7 +104,7 @@ func (a *Administrator) simulate(p *Plan, before decodedSnapshot) (err error) {
 func (a *Administrator) simulateChange(p *Plan, before decodedSnapshot) (*trial, error) {
 	if p.startsControllerTerm() {
 		warnOfBalancer(p, before)
-		before = before.unsettled(a.Ctx)
+		before = before.narrowForFailover(a.Ctx)
 	}
 	successor := successorCheck{plan: p, before: before}
 	steps := p.simulationSteps()
@@ -130,7 +124,7 @@ func (a *Administrator) simulateChange(p *Plan, before decodedSnapshot) (*trial,
 	// Apply the plan to one of two copies, and compare them.
 	unchanged, err := whatif.AdoptFor(a.Ctx, whatif.Everything, before.snap, before.cluster)
 	if err != nil {
-		p.Notes = append(p.Notes, fmt.Sprintf("kstate could not test this on a copy, because the controller's behaviour cannot be predicted: %v", err))
+		p.Notes = append(p.Notes, fmt.Sprintf(noteUntested, err))
 		return nil, nil
 	}
 	defer unchanged.Close()
@@ -162,21 +156,6 @@ func (a *Administrator) simulateChange(p *Plan, before decodedSnapshot) (*trial,
 	return &trial{diff: diff, start: decodeSnapshot(a.Ctx, unchanged.Snapshot()), end: end}, nil
 }
 
-func applySteps(ctx context.Context, c *whatif.Copy, steps []simulationStep) (err error) {
-	defer c.CountSteps(ctx, "simulating the plan on a copy").End()
-	for _, step := range steps {
-		if step.request != nil {
-			_, err = c.Ask(step.request)
-		} else {
-			err = c.Write(step.writes)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // refuseHarm refuses a plan that leaves the cluster without a controller, and a reassignment that
 // takes a partition offline.
 func refuseHarm(p *Plan, diff *whatif.Difference) {
@@ -197,111 +176,21 @@ func refuseHarm(p *Plan, diff *whatif.Difference) {
 // disputed partitions (see disputedPartitions).
 func (p *Plan) setRisk(diff *whatif.Difference, disputed []model.TopicPartition) {
 	// A deletion that would happen anyway is not a risk of this plan.
-	deleted := slices.DeleteFunc(slices.Concat(diff.Erased, diff.Gone), p.wouldDeleteWithoutDrop)
+	deletedTopics := slices.DeleteFunc(slices.Concat(diff.Erased, diff.Gone), p.wouldDeleteWithoutDrop)
+	mayLoseInElection := len(diff.Lost) > 0 || len(diff.Guessed) > 0
 	switch {
-	case len(diff.Lost) > 0 || len(diff.Guessed) > 0 || len(deleted) > 0:
+	case mayLoseInElection || len(deletedTopics) > 0:
 		p.Risk = model.MayLoseData
 	case disputed != nil:
-		p.warnOf(lossOfService, "a copy can't show what this does, because the brokers disagree with the znodes for %s. See: kstate "+
-			"audit --ask-brokers", model.FirstOf(disputed, namesShown, ", "))
+		p.warnOf(lossOfService, warnDisputed, model.FirstOf(disputed, namesShown, ", "))
 	case p.Risk == model.Untested:
 		p.Risk = model.NoDataLoss
 	}
 }
 
-// checkFailover checks a plan that starts a new controller. It refuses the plan if no controller can
-// start, and warns of the damage that a new one would do.
-func checkFailover(ctx context.Context, p *Plan, s decodedSnapshot) error {
-	blockers, err := whatif.StartupBlockers(ctx, s.snap, s.cluster)
-	if err != nil {
-		return err
-	}
-
-	var damage []string
-	for _, finding := range rules.OfCluster(s.cluster).With(rules.Facts{StartupBlockers: blockers}).Findings() {
-		kind := rules.KindOf(&finding)
-		if kind == rules.ControllerCannotStart {
-			p.refuseAndClear(workingControllerCheck, finding.Text)
-			return nil
-		}
-		if slices.Contains(rules.HarmByNextController, kind) {
-			damage = append(damage, finding.Text)
-		}
-	}
-	if len(damage) == 0 {
-		return nil
-	}
-
-	p.Risk = model.MayLoseData
-	for _, text := range damage[:min(len(damage), namesShown)] {
-		p.warnOf(lossOfRecords, "%s", text)
-	}
-	if more := len(damage) - namesShown; more > 0 {
-		p.warnOf(lossOfRecords, "and %d more like these (see kstate audit)", more)
-	}
-	return nil
-}
-
-// A successorCheck determines whether a change would prevent other brokers from becoming the controller.
-type successorCheck struct {
-	plan       *Plan
-	before     decodedSnapshot
-	oldBlocker string // a znode that prevents a takeover both before the change and in the last run
-}
-
-// run tests whether a new controller could start in a state that the change leads to. It refuses the
-// plan if the startup fails on a znode that wasn't a problem before the change.
-func (c *successorCheck) run(ctx context.Context, after decodedSnapshot) error {
-	c.oldBlocker = ""
-	blockers, err := whatif.StartupBlockers(ctx, after.snap, after.cluster)
-	if err != nil || len(blockers) == 0 {
-		return err
-	}
-	oldBlockers, err := whatif.StartupBlockers(ctx, c.before.snap, c.before.cluster)
-	if err != nil {
-		return err
-	}
-
-	for _, blocker := range blockers {
-		name := cmp.Or(blocker.Path, blocker.Err)
-		isOld := slices.ContainsFunc(oldBlockers, func(old state.ZnodeError) bool { return old.Path == blocker.Path })
-		if !isOld {
-			c.plan.refuseAndClear(workingControllerCheck, "afterwards, no broker could become the controller: startup would fail on "+name)
-			return nil
-		}
-		c.oldBlocker = name
-	}
-	return nil
-}
-
-// report adds the result of the last run to a plan that has passed it.
-func (c *successorCheck) report() {
-	if c.oldBlocker == "" {
-		c.plan.pass(workingControllerCheck, "tested on a copy of the affected topics, including a failover")
-		return
-	}
-	c.plan.pass("the current controller will still work", "tested on a copy")
-	c.plan.Warnings = append(c.plan.Warnings, "with or without this change, no other broker can become the controller: "+
-		"startup fails on "+c.oldBlocker+". See: kstate why controller")
-}
-
-// The stages of making a plan, for the progress indicator. Each is named for the work that ends it.
+// The messages for a plan that the copy says little about.
 const (
-	planStarted = iota
-	planMade
-	clusterRead
-	writeTried
-	changeTried
-	successorTried
-	planChecked
+	noteUntested = "kstate could not test this on a copy, because the controller's behaviour cannot be predicted: %v"
+	warnDisputed = "a copy can't show what this does, because the brokers disagree with the znodes for %s. See: kstate " +
+		"audit --ask-brokers"
 )
-
-// CountStages starts a progress indicator that shows which stage of planning is running. The caller
-// must end the returned task to stop it.
-func (a *Administrator) CountStages() *progress.Task {
-	a.stages = progress.Begin(a.Ctx, "planning and testing on a copy", progress.Stages)
-	a.reportStage(planStarted)
-	return a.stages
-}
-
-func (a *Administrator) reportStage(stage int) { a.stages.Set(stage, planChecked) }

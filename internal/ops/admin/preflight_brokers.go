@@ -15,41 +15,50 @@ import (
 
 // warnOfCopying says whether a throttle will limit how fast the plan's new replicas get their data.
 func warnOfCopying(p *Plan, s *state.Cluster) {
+	found := findThrottles(p.reassignment.copies, s)
+
+	rest := "the data"
+	if len(found.throttled) > 0 {
+		rest = "the other data"
+		p.warn("an existing throttle will limit replication for %s: %s. Use kafka-configs to change it",
+			model.FirstOf(found.throttled, maxListed, ", "), found.firstLimit)
+	}
+	if found.missing != nil {
+		p.warnOf(sideEffect, "kstate can't tell whether a throttle will limit how fast %s is copied: %s", rest, found.missing.Why())
+	} else if len(found.throttled) < len(p.reassignment.copies) {
+		p.warnOf(sideEffect, "%s will be copied at full speed%s", rest, howToThrottle(p))
+	}
+}
+
+// throttleFindings says which replication throttles apply to a plan's new replicas.
+type throttleFindings struct {
+	throttled  []model.TopicPartition // the partitions that are known to be throttled
+	firstLimit string                 // describes the throttle of throttled[0]
+	missing    *state.MissingFacts    // the first reason why kstate can't tell for another partition, or nil
+}
+
+func findThrottles(copies []model.PartitionReassignment, s *state.Cluster) (found throttleFindings) {
 	checker := rules.OfCluster(s)
-	var throttled []model.TopicPartition
-	var firstLimit string
-	var missing *state.MissingFacts // the first reason why kstate can't tell
-	for _, move := range p.reassignment.copies {
+	for _, move := range copies {
 		if limit := checker.Throttle(move.TopicPartition, move.Replicas); limit != "" {
-			if len(throttled) == 0 {
-				firstLimit = limit
+			if len(found.throttled) == 0 {
+				found.firstLimit = limit
 			}
-			throttled = append(throttled, move.TopicPartition)
+			found.throttled = append(found.throttled, move.TopicPartition)
 			continue
 		}
-		if missing != nil {
+		if found.missing != nil {
 			continue
 		}
 
 		// A throttle has two parts: the topic's config lists the replicas, and the brokers' has the rate.
 		if checker.HasThrottle(move.Topic) {
-			missing = s.CheckFacts(state.BrokerSettings)
+			found.missing = s.CheckFacts(state.BrokerSettings)
 		} else {
-			missing = s.CheckTopicFacts(move.Topic, state.TopicSettings)
+			found.missing = s.CheckTopicFacts(move.Topic, state.TopicSettings)
 		}
 	}
-
-	rest := "the data"
-	if len(throttled) > 0 {
-		rest = "the other data"
-		p.warn("an existing throttle will limit replication for %s: %s. Use kafka-configs to change it",
-			model.FirstOf(throttled, maxListed, ", "), firstLimit)
-	}
-	if missing != nil {
-		p.warnOf(sideEffect, "kstate can't tell whether a throttle will limit how fast %s is copied: %s", rest, missing.Why())
-	} else if len(throttled) < len(p.reassignment.copies) {
-		p.warnOf(sideEffect, "%s will be copied at full speed%s", rest, howToThrottle(p))
-	}
+	return found
 }
 
 func howToThrottle(p *Plan) string {

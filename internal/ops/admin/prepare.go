@@ -11,6 +11,7 @@ import (
 
 	"kstate/internal/cluster/source"
 	"kstate/internal/diagnose/whatif"
+	"kstate/internal/util/progress"
 	"kstate/zkwatch"
 )
 
@@ -115,3 +116,24 @@ func catchUp(ctx context.Context, conn *zkwatch.Conn) error {
 	}
 	return nil
 }
+
+// The stages of making a plan, for the progress indicator. Each is named for the work that ends it.
+const (
+	planStarted = iota
+	planMade
+	clusterRead
+	writeTried
+	changeTried
+	successorTried
+	planChecked
+)
+
+// CountStages starts a progress indicator that shows which stage of planning is running. The caller
+// must end the returned task to stop it.
+func (a *Administrator) CountStages() *progress.Task {
+	a.stages = progress.Begin(a.Ctx, "planning and testing on a copy", progress.Stages)
+	a.reportStage(planStarted)
+	return a.stages
+}
+
+func (a *Administrator) reportStage(stage int) { a.stages.Set(stage, planChecked) }

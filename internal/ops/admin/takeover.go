@@ -65,7 +65,7 @@ func (d *draft) planTakeover(e Engine) {
 // simulateTakeover is like simulateChange, but for a takeover. It needs no copy of the current
 // controller, which may be gone or hung.
 func (a *Administrator) simulateTakeover(p *Plan, whole decodedSnapshot) (*trial, error) {
-	before := whole.unsettled(a.Ctx, p.failover.withdrawal.Gone...)
+	before := whole.narrowForFailover(a.Ctx, p.failover.withdrawal.Gone...)
 	withoutController := before.snap.Fork()
 	withoutController.Znodes.Remove(model.ControllerPath)
 	withoutController.Config.ControllerID = p.failover.engineID
