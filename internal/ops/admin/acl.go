@@ -45,15 +45,13 @@ func (d *draft) aclFor(path string) string {
 		return aclText(grants)
 	case setACL:
 		if settings.Identity {
-			d.warnOnce("only kstate's identity will be able to change the new znodes, so the brokers must authenticate to ZooKeeper with " +
-				"the same identity")
+			d.warnOnce(warnOnlyKstateMayChange)
 		} else {
 			d.warnOnce("ZooKeeper will reject this: %s", setACLWithoutLogin)
 		}
 		return "auth::cdrwa, world:anyone:r" // see zkwatch.Options.SetACL
 	case settings.Identity && !settings.Broker.Complete():
-		d.warnOnce("anyone will be able to change the znodes that kstate creates; if the brokers use zookeeper.set.acl, pass --override " +
-			"zookeeper.set.acl=true")
+		d.warnOnce(warnAnyoneMayChange)
 	}
 	return "world:anyone:cdrwa"
 }
@@ -214,3 +212,11 @@ func aclText(grants []zkwatch.Grant) string {
 	}
 	return strings.Join(entries, ", ")
 }
+
+// The warnings about the ACL of new znodes.
+const (
+	warnOnlyKstateMayChange = "only kstate's identity will be able to change the new znodes, " +
+		"so the brokers must authenticate to ZooKeeper with the same identity"
+	warnAnyoneMayChange = "anyone will be able to change the znodes that kstate creates; " +
+		"if the brokers use zookeeper.set.acl, pass --override zookeeper.set.acl=true"
+)

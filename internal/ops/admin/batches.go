@@ -201,8 +201,9 @@ func partitionsOfChanges(changes []model.LeaderChange) []model.TopicPartition {
 
 // The longer messages about batches.
 const (
-	noteFirstBatch       = "this is the first of %d batches of up to %s, %v apart. Before each one, kstate skips partitions that have changed and stops if the cluster's health has degraded"
+	noteFirstBatch = "this is the first of %d batches of up to %s, %v apart. Before each one, " +
+		"kstate skips partitions that have changed and stops if the cluster's health has degraded"
 	adviceEnableUnclean  = "set %s=true for the topic and move the controller. For the commands, see: kstate why %s"
-	refuseRequestPending = "the controller has not finished the last %s yet (%s exists). Wait until it " +
-		"has, or see what is blocking it: kstate why controller"
+	refuseRequestPending = "the controller has not finished the last %s yet (%s exists). Wait until it has, " +
+		"or see what is blocking it: kstate why controller"
 )

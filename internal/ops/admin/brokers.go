@@ -127,7 +127,7 @@ func (d *draft) warnOfBrokers() {
 // addNoteOnNewLeaders says how much kstate knows about whether the new leaders can lead.
 func (d *draft) addNoteOnNewLeaders() {
 	if d.planner.queried != nil {
-		d.addNote("a broker that is cut off from the controller can only be detected after a change, so kstate will check the new leaders afterwards")
+		d.addNote(noteLeadersCheckedLater)
 	} else if d.planner.queryFailure == "" {
 		d.addNote("ZooKeeper does not show whether the new leaders can lead; %s", state.NotAsked)
 	}
@@ -142,8 +142,7 @@ func (d *draft) warnOfUncheckableLeaders(v *model.View, changes []model.LeaderCh
 		}
 	}
 	if len(unchecked) > 0 {
-		d.warn("kstate can't query %s between batches (--ask-brokers). A broker that dies or hangs in the meantime can still be elected "+
-			"until ZooKeeper shows it as down or out of sync", state.NameBrokers(unchecked))
+		d.warn(warnUncheckableLeaders, state.NameBrokers(unchecked))
 	}
 }
 
@@ -187,9 +186,9 @@ func (d *draft) warnOfBetterLogs(changes []model.LeaderChange) {
 	}
 
 	first := affected[0]
-	d.warnOf(lossOfRecords,
-		model.WarnBetterReplica+"%s. For %s, %s. To elect broker %d: kstate elect run --leader %[4]d --topic %s --partition %d",
-		model.FirstOf(affected, maxListed, ", "), first, firstLogs, firstLogs.Best(), model.QuoteTopic(first.Topic), first.Partition)
+	d.warnOf(lossOfRecords, warnBetterReplica,
+		model.FirstOf(affected, maxListed, ", "), first, firstLogs, firstLogs.Best(),
+		model.QuoteTopic(first.Topic), first.Partition)
 }
 
 // warnOfOldLogs warns of brokers that still have logs of an earlier topic with a new topic's name.
@@ -197,8 +196,7 @@ func (d *draft) warnOfOldLogs(topic string) {
 	responses := d.planner.brokerResponses()
 	for _, id := range responses.IDs() {
 		if len(responses.Brokers[id].Strays[topic]) > 0 {
-			d.warnOf(lossOfService, "broker %d still has logs from an earlier topic %s, so it would reject the new partitions or serve the "+
-				"old records. See: kstate why broker %[1]d --ask-brokers", id, topic)
+			d.warnOf(lossOfService, warnOldLogs, id, topic)
 		}
 	}
 }
@@ -218,3 +216,16 @@ func (d *draft) describeErasedData(topic string, czxid int64) {
 		d.plan.Outcome += " The topic's size is unknown."
 	}
 }
+
+// The longer messages that are based on the brokers' responses.
+const (
+	noteLeadersCheckedLater = "a broker that is cut off from the controller can only be detected after a change, " +
+		"so kstate will check the new leaders afterwards"
+	warnUncheckableLeaders = "kstate can't query %s between batches (--ask-brokers). " +
+		"A broker that dies or hangs in the meantime can still be elected until ZooKeeper shows it as down or " +
+		"out of sync"
+	warnBetterReplica = model.WarnBetterReplica +
+		"%s. For %s, %s. To elect broker %d: kstate elect run --leader %[4]d --topic %s --partition %d"
+	warnOldLogs = "broker %d still has logs from an earlier topic %s, " +
+		"so it would reject the new partitions or serve the old records. See: kstate why broker %[1]d --ask-brokers"
+)

@@ -226,13 +226,18 @@ func (f *cancelDeletionFollower) Poll(s *state.Cluster, now time.Time) Progress 
 
 // The longer messages about cancelling a deletion.
 const (
-	warnOffsetsDeleted     = "once the controller has read the request, the brokers delete the consumers' committed offsets for %s; cancelling does not restore them"
-	warnTransactionsBroken = "a transaction that ended during the deletion will either hang, or commit or abort with its " +
-		"producer's next one, so read_committed consumers may miss committed records or see aborted ones"
-	warnDoubtfulLogs = "any of %s may have deleted its logs for %s before it went down. If such a broker leads, the others " +
-		"will delete their records too, so save a copy of those logs before you start any of them"
-	warnComesBackEmpty = "these partitions will come back empty, because every broker that had their records may have been told " +
-		"to delete them: %s"
-	refuseNoMarker         = "there is no request to delete %s: %s does not exist. If it was removed by hand, add --ask-brokers"
-	refuseNoSignOfDeletion = "there is no request to delete %s: %s does not exist, and the brokers show no sign of deleted logs"
+	warnOffsetsDeleted = "once the controller has read the request, " +
+		"the brokers delete the consumers' committed offsets for %s; cancelling does not restore them"
+	warnTransactionsBroken = "a transaction that ended during the deletion will either hang, " +
+		"or commit or abort with its producer's next one, " +
+		"so read_committed consumers may miss committed records or see aborted ones"
+	warnDoubtfulLogs = "any of %s may have deleted its logs for %s before it went down. " +
+		"If such a broker leads, the others will delete their records too, " +
+		"so save a copy of those logs before you start any of them"
+	warnComesBackEmpty = "these partitions will come back empty, " +
+		"because every broker that had their records may have been told to delete them: %s"
+	refuseNoMarker = "there is no request to delete %s: %s does not exist. If it was removed by hand, " +
+		"add --ask-brokers"
+	refuseNoSignOfDeletion = "there is no request to delete %s: %s does not exist, " +
+		"and the brokers show no sign of deleted logs"
 )

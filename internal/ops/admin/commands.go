@@ -24,7 +24,8 @@ func (a *Administrator) Plan(c model.Command) (observe.Operation, error) {
 
 	run := a.dashboard.lastRun.Load()
 	if op.plan.batches != nil && run != nil && !run.isOver() {
-		op.plan.refuseAndClear("no other leader change is in progress", "leaders are already being moved; wait for that to finish or stop it")
+		op.plan.refuseAndClear("no other leader change is in progress",
+			"leaders are already being moved; wait for that to finish or stop it")
 	}
 
 	// The dashboard follows only what it has written itself. It must not present work that is still

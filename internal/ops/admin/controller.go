@@ -95,9 +95,10 @@ func (f *controllerMoveFollower) Poll(s *state.Cluster, _ time.Time) Progress {
 
 // The longer messages about moving the controller.
 const (
-	refusePersistentController = "%s is a persistent znode, created by hand or left behind by a migration. No broker can become the controller until you delete it"
-	expectNewController        = "a broker (possibly the same one) will become the controller, reload everything from ZooKeeper, and send LeaderAndIsr and " +
-		"UpdateMetadata to all brokers"
-	warnNoControllerMeanwhile = "no leaders can be elected and no topics created or deleted until the new controller has started, which can " +
-		"take many seconds on a large cluster"
+	refusePersistentController = "%s is a persistent znode, created by hand or left behind by a migration. " +
+		"No broker can become the controller until you delete it"
+	expectNewController = "a broker (possibly the same one) will become the controller, " +
+		"reload everything from ZooKeeper, and send LeaderAndIsr and UpdateMetadata to all brokers"
+	warnNoControllerMeanwhile = "no leaders can be elected and no topics created or deleted until the new controller " +
+		"has started, which can take many seconds on a large cluster"
 )

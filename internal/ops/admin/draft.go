@@ -181,7 +181,7 @@ func (d *draft) checkSize(advice string) {
 
 // The longer messages of a draft's own checks.
 const (
-	refuseKRaftController = "KRaft controller %d (epoch %d) has taken over, so a change in ZooKeeper would either be ignored or break " +
-		"the migration. Use Kafka's own tools"
+	refuseKRaftController = "KRaft controller %d (epoch %d) has taken over, " +
+		"so a change in ZooKeeper would either be ignored or break the migration. Use Kafka's own tools"
 	refuseTooLarge = "the change is %d bytes, but ZooKeeper accepts only 1048575 at once (jute.maxbuffer): %s"
 )

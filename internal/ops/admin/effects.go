@@ -84,7 +84,8 @@ func (e *effects) addTrial(diff *whatif.Difference, before, after *model.View) {
 			rejectsWrites: rejecting[tp],
 		}
 
-		onlyISRChanged := slices.Equal(seen.from, seen.to) && change.Before.Leader() == change.After.Leader() && !seen.rejectsWrites
+		sameLeader := change.Before.Leader() == change.After.Leader()
+		onlyISRChanged := slices.Equal(seen.from, seen.to) && sameLeader && !seen.rejectsWrites
 		isBeingDeleted := e.partitions[tp].deleted || after.IsQueued(tp.Topic)
 		if !onlyISRChanged && !isBeingDeleted {
 			e.partitions[tp] = seen

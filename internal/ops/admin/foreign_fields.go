@@ -26,9 +26,9 @@ func (d *draft) setKeepingForeignFields(before model.Znode, data []byte) {
 	tail := bytes.TrimPrefix(foreignJSON, []byte("{"))
 	d.set(before, slices.Concat(head, []byte(","), tail))
 
-	d.warn("%s has fields that kstate doesn't write and will leave unchanged: %s. If they belong to another Kafka distribution, "+
-		"prefer that distribution's own tool",
-		before.Path, strings.Join(slices.Sorted(maps.Keys(foreign)), ", "))
+	const warning = "%s has fields that kstate doesn't write and will leave unchanged: %s. " +
+		"If they belong to another Kafka distribution, prefer that distribution's own tool"
+	d.warn(warning, before.Path, strings.Join(slices.Sorted(maps.Keys(foreign)), ", "))
 }
 
 // foreignFields returns the fields of oldData that newData lacks, or nil unless both are JSON objects.

@@ -10,6 +10,10 @@ import (
 	"kstate/zkwatch"
 )
 
+// During a migration to KRaft, a KRaft controller claims /controller and records its progress in
+// /migration. Both znodes outlast that controller, so no broker can take over until they are removed.
+// This file plans their removal.
+
 // A Migration holds the facts needed to roll back a migration to KRaft.
 type Migration struct {
 	Highest  int32    // the highest controller epoch found anywhere
@@ -84,7 +88,7 @@ func (d *draft) planRollback(m Migration, znodes migrationZnodes) {
 	needsElection := blocksBrokers(znodes.controller) || highestEpoch > storedEpoch
 
 	d.checkNoKRaft(m)
-	d.check("no topic would be emptied", len(m.Lost) == 0, "%s", lostText(m.Lost))
+	d.check("no topic would be emptied", len(m.Lost) == 0, "%s", describeLostTopicIDs(m.Lost))
 	if needsElection {
 		d.checkCanRaiseEpoch(highestEpoch)
 	}
@@ -100,20 +104,19 @@ func (d *draft) planRollback(m Migration, znodes migrationZnodes) {
 	for _, text := range m.Warnings {
 		d.warnOf(lossOfRecords, "%s", text)
 	}
-	d.warnOf(lossOfRecords, "anything the KRaft controllers had not yet written to ZooKeeper will be lost, such as the latest topics "+
-		"and ISR changes")
+	d.warnOf(lossOfRecords, warnKRaftChangesLost)
 
 	d.plan.Outcome = deletesMigrationOnly
 	if needsElection {
-		d.plan.Outcome = fmt.Sprintf("This will raise the controller epoch from %d to %d, and one of %s will become the controller.",
+		d.plan.Outcome = fmt.Sprintf(outcomeRaisesEpoch,
 			storedEpoch, highestEpoch+1, model.Plural(len(d.brokers()), "broker"))
 		d.forceElection(znodes, highestEpoch+1)
 	}
 	if !znodes.migration.Missing {
 		d.delete(znodes.migration)
 	}
-	d.addNote("afterwards, restart each broker without zookeeper.metadata.migration.enable or the KRaft controller settings")
-	d.addNote("wait a minute before the first restart: a broker that has not heard from the new controller yet takes five minutes to stop")
+	d.addNote(noteRestartBrokers)
+	d.addNote(noteWaitBeforeRestart)
 }
 
 func (d *draft) checkNoKRaft(m Migration) {
@@ -142,8 +145,7 @@ func (d *draft) checkCanRaiseEpoch(highest int32) {
 	}
 
 	if highest >= maxEpoch {
-		d.refuse("the controller's epoch can be raised",
-			"the highest epoch is %d, and Kafka can't count further. Correct it in %s, %s, %s or the state of a partition",
+		d.refuse("the controller's epoch can be raised", refuseEpochOverflow,
 			highest, model.ControllerEpochPath, model.ControllerPath, model.MigrationPath)
 	}
 }
@@ -168,15 +170,13 @@ func describeOwner(controller model.Znode) string {
 	return fmt.Sprintf("it is broker %d", owner.Broker)
 }
 
-// lostText explains why no controller may be elected while these topics lack their IDs. For an
+// describeLostTopicIDs explains why no controller may be elected while these topics lack their IDs. For an
 // empty list, it says that all is well.
-func lostText(topics []string) string {
+func describeLostTopicIDs(topics []string) string {
 	if len(topics) == 0 {
 		return "each has its id"
 	}
-	return "these topics have lost their id: " + model.FirstOf(topics, namesShown, ", ") + ". The next controller would generate one, and the " +
-		"brokers would refuse to serve the topic. Write the old id back first, as topic_id in the znode below " + model.TopicsPath +
-		": kafka-topics.sh --describe shows it"
+	return fmt.Sprintf(refuseLostTopicIDs, model.FirstOf(topics, namesShown, ", "), model.TopicsPath)
 }
 
 // forceElection plans to store newEpoch and delete /controller, so that a broker becomes the
@@ -238,3 +238,20 @@ func (f *rollbackFollower) Poll(s *state.Cluster, _ time.Time) Progress {
 	}
 	return Progress{State: "done", Result: Done, Text: who + "; every partition has a leader"}
 }
+
+// The longer messages about a rollback.
+const (
+	warnKRaftChangesLost = "anything the KRaft controllers had not yet written to ZooKeeper will be lost, " +
+		"such as the latest topics and ISR changes"
+	outcomeRaisesEpoch = "This will raise the controller epoch from %d to %d, " +
+		"and one of %s will become the controller."
+	noteRestartBrokers = "afterwards, restart each broker without zookeeper.metadata.migration.enable or the " +
+		"KRaft controller settings"
+	noteWaitBeforeRestart = "wait a minute before the first restart: " +
+		"a broker that has not heard from the new controller yet takes five minutes to stop"
+	refuseLostTopicIDs = "these topics have lost their id: %s. The next controller would generate one, " +
+		"and the brokers would refuse to serve the topic. Write the old id back first, " +
+		"as topic_id in the znode below %s: kafka-topics.sh --describe shows it"
+	refuseEpochOverflow = "the highest epoch is %d, and Kafka can't count further. Correct it in %s, %s, " +
+		"%s or the state of a partition"
+)

@@ -36,7 +36,7 @@ func TestTakingAMigrationBack(t *testing.T) {
 		"clean":                    {world("/migration", copied), Migration{Highest: 41}, true, "delete /migration v4 v4 \n"},
 		"clean, KRaft still there": {both, Migration{Highest: 41}, true, "/controller belongs to KRaft controller 3000; omit --clean"},
 		"clean, broken":            {world("/controller", "x", "/migration", copied), Migration{}, true, "/controller names no broker; omit --clean"},
-		"a topic has lost its id":  {both, Migration{Lost: []string{"t"}}, false, lostText([]string{"t"})},
+		"a topic has lost its id":  {both, Migration{Lost: []string{"t"}}, false, describeLostTopicIDs([]string{"t"})},
 		"the same, clean":          {world("/migration", copied), Migration{Lost: []string{"t"}, Hidden: "/brokers/topics/t"}, true, "delete /migration v4 v4 \n"},
 		"the last epoch but one":   {both, Migration{Highest: 2147483645}, false, "set /controller_epoch v4 v4 2147483646\ndelete /controller v4 v4 \ndelete /migration v4 v4 \n"},
 		"the last epoch":           {both, Migration{Highest: 2147483646}, false, "the highest epoch is 2147483646, and Kafka can't count further. Correct it in /controller_epoch, /controller, /migration or the state of a partition"},

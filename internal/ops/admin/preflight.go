@@ -190,7 +190,8 @@ func (p *Plan) setRisk(diff *whatif.Difference, disputed []model.TopicPartition)
 
 // The messages for a plan that the copy says little about.
 const (
-	noteUntested = "kstate could not test this on a copy, because the controller's behaviour cannot be predicted: %v"
-	warnDisputed = "a copy can't show what this does, because the brokers disagree with the znodes for %s. See: kstate " +
-		"audit --ask-brokers"
+	noteUntested = "kstate could not test this on a copy, " +
+		"because the controller's behaviour cannot be predicted: %v"
+	warnDisputed = "a copy can't show what this does, " +
+		"because the brokers disagree with the znodes for %s. See: kstate audit --ask-brokers"
 )

@@ -24,7 +24,8 @@ func warnOfCopying(p *Plan, s *state.Cluster) {
 			model.FirstOf(found.throttled, maxListed, ", "), found.firstLimit)
 	}
 	if found.missing != nil {
-		p.warnOf(sideEffect, "kstate can't tell whether a throttle will limit how fast %s is copied: %s", rest, found.missing.Why())
+		p.warnOf(sideEffect, "kstate can't tell whether a throttle will limit how fast %s is copied: %s",
+			rest, found.missing.Why())
 	} else if len(found.throttled) < len(p.reassignment.copies) {
 		p.warnOf(sideEffect, "%s will be copied at full speed%s", rest, howToThrottle(p))
 	}
@@ -130,7 +131,8 @@ func disputedPartitions(p *Plan, s *state.Cluster) (disputed []model.TopicPartit
 		if !p.startsControllerTerm() || reported.Missing {
 			continue
 		}
-		if inSyncOnlyInZooKeeper := model.Without(s.View().Partition(tp).ISR(), reported.ISR); len(inSyncOnlyInZooKeeper) > 0 {
+		inSyncOnlyInZooKeeper := model.Without(s.View().Partition(tp).ISR(), reported.ISR)
+		if len(inSyncOnlyInZooKeeper) > 0 {
 			disputed = append(disputed, tp)
 		}
 	}

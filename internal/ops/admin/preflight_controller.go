@@ -74,7 +74,8 @@ func (c *successorCheck) run(ctx context.Context, after decodedSnapshot) error {
 		name := cmp.Or(blocker.Path, blocker.Err)
 		isOld := slices.ContainsFunc(oldBlockers, func(old state.ZnodeError) bool { return old.Path == blocker.Path })
 		if !isOld {
-			c.plan.refuseAndClear(workingControllerCheck, "afterwards, no broker could become the controller: startup would fail on "+name)
+			c.plan.refuseAndClear(workingControllerCheck,
+				"afterwards, no broker could become the controller: startup would fail on "+name)
 			return nil
 		}
 		c.oldBlocker = name

@@ -16,8 +16,7 @@ const namesShown = 12
 func describeTrial(p *Plan, diff *whatif.Difference, before, after decodedSnapshot) {
 	describeLosses(p, diff)
 	if len(diff.Guessed) > 0 {
-		p.warnOf(lossOfRecords, "records will be LOST if any of a partition's replicas was not in sync "+
-			"(ZooKeeper no longer shows which were): %s", model.FirstOf(diff.Guessed, namesShown, ", "))
+		p.warnOf(lossOfRecords, warnLossIfOutOfSync, model.FirstOf(diff.Guessed, namesShown, ", "))
 	}
 	describeErasedTopics(p, diff, before)
 
@@ -26,8 +25,7 @@ func describeTrial(p *Plan, diff *whatif.Difference, before, after decodedSnapsh
 		ignored = append(ignored, r.TopicPartition)
 	}
 	if len(ignored) > 0 {
-		p.warnOf(lossOfService, "afterwards ZooKeeper will look healthy, but brokers will ignore the controller for %s. See: "+
-			"kstate audit", model.FirstOf(slices.Compact(ignored), namesShown, ", "))
+		p.warnOf(lossOfService, warnBrokersIgnoreController, model.FirstOf(slices.Compact(ignored), namesShown, ", "))
 	}
 
 	if len(diff.Online) > 0 {
@@ -55,8 +53,7 @@ func describeLosses(p *Plan, diff *whatif.Difference) {
 		p.warnOf(lossOfRecords, "records will be LOST from %s%s. Check the logs first: kstate audit --ask-brokers",
 			lost, condition)
 	case slices.ContainsFunc(diff.Losses, func(l whatif.Loss) bool { return l.All }):
-		p.warnOf(lossOfRecords, "empty replicas will be elected, and records will be LOST: %s. To keep what is left, see: "+
-			"kstate audit --ask-brokers", lost)
+		p.warnOf(lossOfRecords, warnEmptyReplicasElected, lost)
 	default:
 		p.warnOf(lossOfRecords, "out-of-sync replicas will be elected, and records will be LOST: %s", lost)
 	}
@@ -87,11 +84,9 @@ func describeCompletedDeletions(p *Plan, topics []string) {
 		case hasOp(p, model.OpCreate, marker):
 			p.Expect = append(p.Expect, "nothing is blocking the deletion")
 		case hasOp(p, model.OpDelete, marker):
-			p.warnOf(lossOfRecords, "nothing in ZooKeeper is blocking the deletion of %s, so it may finish before you cancel it",
-				topic)
+			p.warnOf(lossOfRecords, warnMayFinishFirst, topic)
 		case p.wouldDeleteWithoutDrop(topic):
-			p.warnOf(lossOfRecords, "only the pause is holding back the deletion of %s; it will continue and delete all records",
-				topic)
+			p.warnOf(lossOfRecords, warnOnlyPauseHoldsBack, topic)
 		default:
 			p.warnOf(lossOfRecords, "a blocked deletion will resume: %s will be deleted", topic)
 		}
@@ -117,3 +112,17 @@ func warnOfNewFindings(p *Plan, diff *whatif.Difference, before, after decodedSn
 		p.warnOf(lossOfService, "afterwards, %s", text)
 	}
 }
+
+// The longer warnings about a trial.
+const (
+	warnLossIfOutOfSync = "records will be LOST if any of a partition's replicas was not in sync (ZooKeeper no " +
+		"longer shows which were): %s"
+	warnBrokersIgnoreController = "afterwards ZooKeeper will look healthy, " +
+		"but brokers will ignore the controller for %s. See: kstate audit"
+	warnEmptyReplicasElected = "empty replicas will be elected, and records will be LOST: %s. To keep what is left, " +
+		"see: kstate audit --ask-brokers"
+	warnMayFinishFirst = "nothing in ZooKeeper is blocking the deletion of %s, " +
+		"so it may finish before you cancel it"
+	warnOnlyPauseHoldsBack = "only the pause is holding back the deletion of %s; " +
+		"it will continue and delete all records"
+)

@@ -74,6 +74,7 @@ func (p *Plan) addAssumption(a state.Assumption, ifWrong *Plan) {
 	}
 	if len(alsoLost) > 0 {
 		p.effects.atRisk = append(p.effects.atRisk, alsoLost...)
-		p.warnOf(lossOfRecords, "unless %s is %s, records will be LOST from %s", a.Setting, a.Value, model.FirstOf(alsoLost, namesShown, ", "))
+		p.warnOf(lossOfRecords, "unless %s is %s, records will be LOST from %s",
+			a.Setting, a.Value, model.FirstOf(alsoLost, namesShown, ", "))
 	}
 }

@@ -226,5 +226,6 @@ func (p *Plan) followMoves(description string, moves []model.PartitionReassignme
 // The longer reasons for refusing a move.
 const (
 	refuseRepeatedBroker = "the new replicas for %s contain the same broker twice: %s"
-	refuseAlreadyMoving  = "%s is already being reassigned (replicas %s, adding %s, removing %s). Wait until that is done, or pass --bootstrap-server to replace it"
+	refuseAlreadyMoving  = "%s is already being reassigned (replicas %s, adding %s, removing %s). " +
+		"Wait until that is done, or pass --bootstrap-server to replace it"
 )

@@ -97,7 +97,8 @@ func (d *draft) warnOfShrinking() {
 	const maxWarnings = 3
 	slices.SortStableFunc(d.moves.shrunk, shrinking.compare)
 	if len(d.moves.shrunk) > maxWarnings {
-		d.warnOf(lossOfService, "%s, and %d more partitions will have fewer replicas too", d.moves.shrunk[0], len(d.moves.shrunk)-1)
+		d.warnOf(lossOfService, "%s, and %d more partitions will have fewer replicas too",
+			d.moves.shrunk[0], len(d.moves.shrunk)-1)
 		return
 	}
 	for _, s := range d.moves.shrunk {

@@ -35,13 +35,9 @@ func (d *draft) warnOfRecreatedTopic(topic string) {
 	case known:
 		d.addNote("%s is false (from %s), so producers and consumers won't recreate the topic", setting, given.Source)
 	case responses.Asked():
-		d.warnOfUnknown(sideEffect, setting,
-			"the brokers did not report whether %s is on. If it is (the default), %s. Pass --properties to find out",
-			setting, danger)
+		d.warnOfUnknown(sideEffect, setting, warnAutoCreateUnreported, setting, danger)
 	default:
-		d.warnOfUnknown(sideEffect, setting,
-			"ZooKeeper does not show %s. If it is on (the default), %s. Pass --ask-brokers or --properties to find out",
-			setting, danger)
+		d.warnOfUnknown(sideEffect, setting, warnAutoCreateUnknown, setting, danger)
 	}
 	d.warnOfReaders(topic)
 }
@@ -67,9 +63,7 @@ func (d *draft) warnOfReaders(topic string) {
 		d.warnOf(lossOfService, "consumer groups are still reading the topic: %s", nameGroups(readers.Subscribed))
 	}
 	if len(readers.Committed) > 0 {
-		d.warnOf(lossOfService,
-			"consumer groups have offsets for the topic but no subscribed members: %s. They have either stopped or assign partitions manually",
-			nameGroups(readers.Committed))
+		d.warnOf(lossOfService, warnIdleGroups, nameGroups(readers.Committed))
 	}
 
 	foundGroups := len(readers.Subscribed) > 0 || len(readers.Committed) > 0
@@ -88,3 +82,13 @@ func (d *draft) warnOfReaders(topic string) {
 func nameGroups(groups []string) string {
 	return model.Printable(model.FirstOf(groups, namesShown, ", "))
 }
+
+// The longer warnings about the clients of a deleted topic.
+const (
+	warnAutoCreateUnreported = "the brokers did not report whether %s is on. If it is (the default), %s. " +
+		"Pass --properties to find out"
+	warnAutoCreateUnknown = "ZooKeeper does not show %s. If it is on (the default), %s. " +
+		"Pass --ask-brokers or --properties to find out"
+	warnIdleGroups = "consumer groups have offsets for the topic but no subscribed members: %s. " +
+		"They have either stopped or assign partitions manually"
+)

@@ -146,6 +146,8 @@ func (p *Plan) warnOfRefilling(v *model.View, goal placement.Goal) {
 
 // The longer messages about a repair.
 const (
-	unknownBrokersText = "found no registration or replicas for %s. Either it has already been replaced, or the id is wrong (registered: %s)"
-	warnRefilling      = "running reassignments are moving every replica off %s, but this will put new ones there%s"
+	unknownBrokersText = "found no registration or replicas for %s. Either it has already been replaced, " +
+		"or the id is wrong (registered: %s)"
+	warnRefilling = "running reassignments are moving every replica off %s, " +
+		"but this will put new ones there%s"
 )

@@ -29,8 +29,9 @@ func (d *draft) checkConfig(config map[string]string) {
 			return
 		}
 		if problem.StopsBrokers == engine.Perhaps {
-			d.refuse(what, "%s, and older brokers would fail to restart. Yours run Kafka %s; confirm that they are new enough with "+
-				"--properties or --override inter.broker.protocol.version=...", problem.Text, release)
+			const reason = "%s, and older brokers would fail to restart. Yours run Kafka %s; " +
+				"confirm that they are new enough with --properties or --override inter.broker.protocol.version=..."
+			d.refuse(what, reason, problem.Text, release)
 			return
 		}
 	}

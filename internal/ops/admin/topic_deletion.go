@@ -105,8 +105,9 @@ func (d *draft) describeTieredData(topic string) {
 // The longer messages about deleting a topic.
 const (
 	refuseInternalTopic   = "%s is one of Kafka's internal topics, which kstate won't delete. Without it, %s"
-	refuseDeletionFlagOff = "%s is false, so LinkedIn's Kafka would drop the request and keep the topic regardless of server.properties. Set it to " +
-		"true first; if the brokers run another distribution, delete it"
-	warnDeletionMayBeOff = "ZooKeeper does not show %s. If it is false, the controller will ignore the " +
-		"request and keep the topic. Pass it with --properties or --override so that kstate can check"
+	refuseDeletionFlagOff = "%s is false, so LinkedIn's Kafka would drop the request and keep the topic " +
+		"regardless of server.properties. Set it to true first; if the brokers run another distribution, delete it"
+	warnDeletionMayBeOff = "ZooKeeper does not show %s. If it is false, " +
+		"the controller will ignore the request and keep the topic. " +
+		"Pass it with --properties or --override so that kstate can check"
 )

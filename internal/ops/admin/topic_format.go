@@ -56,11 +56,9 @@ func (d *draft) clusterTopicFormat() topicFormat {
 	features, err := model.DecodeFeatures(z.Path, z.Data)
 	format := topicFormat{version: topicVersion(d.release()), hasID: !z.Missing && err == nil && features.Version >= 2}
 	if format.hasID {
-		d.addNote("topic id: yes, because %s has version 2, which brokers write from inter-broker protocol 3.3 on",
-			model.FeaturePath)
+		d.addNote(noteIDByFeature, model.FeaturePath)
 	} else {
-		d.addNote("topic id: no, because there is no other topic to compare with, and %s does not show protocol 3.3 or newer; a "+
-			"controller that uses topic ids will add one", model.FeaturePath)
+		d.addNote(noteNoEvidenceForID, model.FeaturePath)
 	}
 	return format
 }
@@ -114,3 +112,11 @@ func encodeTopic(assignment model.TopicAssignment) []byte {
 	}
 	return model.EncodeTopic(assignment)
 }
+
+// The longer notes on the evidence for a format.
+const (
+	noteIDByFeature = "topic id: yes, because %s has version 2, " +
+		"which brokers write from inter-broker protocol 3.3 on"
+	noteNoEvidenceForID = "topic id: no, because there is no other topic to compare with, " +
+		"and %s does not show protocol 3.3 or newer; a controller that uses topic ids will add one"
+)

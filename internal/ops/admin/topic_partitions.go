@@ -143,7 +143,10 @@ func (d *draft) replicasOfAddedPartitions(c model.AddPartitions, old *model.Topi
 
 // The longer messages about adding partitions.
 const (
-	warnKeysWillMove      = "keyed records will map to different partitions than before, and partitions can't be removed later"
-	refusePartitionMoving = "partition %d is being reassigned (replicas %s, adding %s, removing %s). Wait until that is done, or cancel it"
-	refuseNumberingGap    = "topic %s has %s, and one of them is numbered %d: a new partition would get the same number"
+	warnKeysWillMove = "keyed records will map to different partitions than before, " +
+		"and partitions can't be removed later"
+	refusePartitionMoving = "partition %d is being reassigned (replicas %s, adding %s, removing %s). " +
+		"Wait until that is done, or cancel it"
+	refuseNumberingGap = "topic %s has %s, and one of them is numbered %d: " +
+		"a new partition would get the same number"
 )

@@ -128,7 +128,7 @@ func numberPartitions(replicaLists [][]int32, first int) []model.PartitionAssign
 
 // The longer reasons for refusing new partitions.
 const (
-	refuseMixedRacks = "only %d of %d brokers have a rack, so Kafka cannot place the replicas; choose the " +
-		"brokers yourself with --replica-assignment"
+	refuseMixedRacks = "only %d of %d brokers have a rack, so Kafka cannot place the replicas; " +
+		"choose the brokers yourself with --replica-assignment"
 	refuseTooManyPartitions = "%d partitions do not fit into one znode (jute.maxbuffer): create fewer"
 )

@@ -129,8 +129,10 @@ func (d *draft) writeTopicConfig(before model.Znode, overrides map[string]string
 
 // The longer messages about a new topic.
 const (
-	warnUnreplicated = "the replication factor is 1, so a partition will be offline while its broker is down and lost if that " +
-		"broker's disk fails"
-	warnPolicyBypassed    = "the brokers apply the policy %s to new topics, but kstate cannot run it. To enforce it, use kafka-topics --bootstrap-server"
-	refuseMetricCollision = "topic %s already exists and would have the same metric names, which do not distinguish '.' from '_'. Choose another name"
+	warnUnreplicated = "the replication factor is 1, " +
+		"so a partition will be offline while its broker is down and lost if that broker's disk fails"
+	warnPolicyBypassed = "the brokers apply the policy %s to new topics, but kstate cannot run it. " +
+		"To enforce it, use kafka-topics --bootstrap-server"
+	refuseMetricCollision = "topic %s already exists and would have the same metric names, " +
+		"which do not distinguish '.' from '_'. Choose another name"
 )

@@ -111,10 +111,9 @@ func (d *draft) checkNoQueuedMoves(topic string) bool {
 
 // refuseQueued refuses a plan because of requested reassignments that the controller hasn't started.
 func (d *draft) refuseQueued(queued []model.TopicPartition) {
-	d.refuse("no other reassignment is waiting",
-		"a reassignment of %s has been requested, but the controller has not started it yet. Wait until it has, or see what is blocking "+
-			"it: kstate why controller",
-		model.FirstOf(queued, maxListed, ", "))
+	const reason = "a reassignment of %s has been requested, but the controller has not started it yet. " +
+		"Wait until it has, or see what is blocking it: kstate why controller"
+	d.refuse("no other reassignment is waiting", reason, model.FirstOf(queued, maxListed, ", "))
 }
 
 func partitionsOfMoves(moves []model.PartitionReassignment) []model.TopicPartition {
