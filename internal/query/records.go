@@ -6,6 +6,9 @@ import (
 	"kstate/model"
 )
 
+// A history record holds either a step that the controller took, with its result, or an input that the
+// controller received. This file defines the fields by which a query selects such records.
+
 // A Record is the row type for queries on history records. When a breakpoint is checked against a
 // finding, Finding is set and the embedded record is empty.
 type Record struct {

@@ -26,10 +26,10 @@ var (
 
 	// timeOfDayPattern matches "14:05", "2:05:09 PM CET" or "T14:05:09.123+01:00" within a text.
 	timeOfDayPattern = regexp.MustCompile(`(?i)(?:^|[ T_])` +
-		`(\d{1,2}):(\d\d)` + // the hour and minute
-		`(?::(\d\d)(?:[.,](\d{1,9}))?)?` + // the second and its fraction
-		`(?: ?([AP]M)\b)?` +
-		`(?: ?((?:UTC|GMT)?[+-]\d\d?(?::?\d\d)?|[A-Z]{1,5})` + // the zone, as an offset or a name
+		`(?P<hour>\d{1,2}):(?P<minute>\d\d)` +
+		`(?::(?P<second>\d\d)(?:[.,](?P<fraction>\d{1,9}))?)?` +
+		`(?: ?(?P<amOrPM>[AP]M)\b)?` +
+		`(?: ?(?P<zone>(?:UTC|GMT)?[+-]\d\d?(?::?\d\d)?|[A-Z]{1,5})` + // an offset or a name
 		`(?: [A-Z]{3,5})?)?` + // the name that Go prints after an offset, which is ignored
 		`(?: |$)`)
 )
@@ -98,18 +98,19 @@ func cutTimeOfDay(text string) (clock timeOfDay, rest string, err error) {
 	if m == nil {
 		return timeOfDay{}, text, nil
 	}
+	group := func(name string) string { return m[timeOfDayPattern.SubexpIndex(name)] }
 	clock = timeOfDay{
-		hour:       int(parseDigits(m[1])),
-		minute:     int(parseDigits(m[2])),
-		second:     int(parseDigits(m[3])),
-		nanosecond: int(parseNanoseconds(m[4])),
-		zone:       strings.ToUpper(m[6]),
+		hour:       int(parseDigits(group("hour"))),
+		minute:     int(parseDigits(group("minute"))),
+		second:     int(parseDigits(group("second"))),
+		nanosecond: int(parseNanoseconds(group("fraction"))),
+		zone:       strings.ToUpper(group("zone")),
 	}
 	if clock.hour > 23 || clock.minute > 59 || clock.second > 59 {
 		return timeOfDay{}, "", ErrNoTime
 	}
 
-	if amOrPM := strings.ToUpper(m[5]); amOrPM != "" {
+	if amOrPM := strings.ToUpper(group("amOrPM")); amOrPM != "" {
 		if clock.hour == 0 || clock.hour > 12 {
 			return timeOfDay{}, "", ErrNoTime
 		}

@@ -179,12 +179,13 @@ func (t *translation[R]) compareNumber(f *Field[R], op, value string) (string, e
 	}
 
 	// These comparisons are about the IDs in a list of brokers, instead of its length.
+	comparesIDs := f.One
 	switch {
 	case op == ":" && f.Brokers != nil:
 		return operand + " in " + t.useVariable(f), nil
-	case f.One && op == "!=":
+	case comparesIDs && op == "!=":
 		return operand + " not in " + t.useVariable(f), nil
-	case f.One:
+	case comparesIDs:
 		return fmt.Sprintf("any(%s, # %s %s)", t.useVariable(f), op, operand), nil
 	}
 
