@@ -15,8 +15,8 @@ import (
 
 // The values of "kind" and "format" in the files that this version reads and writes.
 const (
-	kind   = "replica-order"
-	format = 1
+	fileKind   = "replica-order"
+	fileFormat = 1
 )
 
 // A File holds a saved replica order, along with its path and the cluster that it belongs to.
@@ -57,8 +57,8 @@ type partitionJSON struct {
 //	]}
 func (f *File) encode() ([]byte, error) {
 	head, err := json.Marshal(headJSON{
-		Kind:      kind,
-		Format:    format,
+		Kind:      fileKind,
+		Format:    fileFormat,
 		ClusterID: f.ClusterID,
 		What:      f.Order.What,
 		SavedAt:   f.SavedAt,
@@ -173,12 +173,12 @@ func checkFormat(data []byte) error {
 
 	// A field of the wrong type stays zero, and is reported here.
 	switch {
-	case version.Kind != kind:
-		return fmt.Errorf(`it is not a file that kstate elect balance or drain has saved: "kind" is not %q`, kind)
-	case version.Format > format:
-		return fmt.Errorf("it has format %d, which a newer kstate has written; this one reads format %d", version.Format, format)
-	case version.Format != format:
-		return fmt.Errorf(`"format" must be the number %d`, format)
+	case version.Kind != fileKind:
+		return fmt.Errorf(`it is not a file that kstate elect balance or drain has saved: "kind" is not %q`, fileKind)
+	case version.Format > fileFormat:
+		return fmt.Errorf("it has format %d, which a newer kstate has written; this one reads format %d", version.Format, fileFormat)
+	case version.Format != fileFormat:
+		return fmt.Errorf(`"format" must be the number %d`, fileFormat)
 	}
 	return nil
 }

@@ -29,7 +29,7 @@ func For(path, clusterID, what string, v *model.View) (*File, error) {
 	case unfinished && leaders.InEffect(v, last.Order):
 		return last, nil
 	case path == "":
-		return newInStateDir(clusterID, what)
+		return newDefaultFile(clusterID, what)
 	case unfinished: // that run was undone or changed nothing, so its file may be overwritten
 		return &File{Path: path, ClusterID: clusterID, exists: true}, nil
 	}
@@ -50,7 +50,7 @@ func Last(path, clusterID, what string) *File {
 
 	paths := []string{path}
 	if path == "" {
-		paths = inStateDir(clusterID, fileName(what)+"-")
+		paths = listSavedPaths(clusterID, safeName(what)+"-")
 	}
 	for _, path := range paths {
 		if f, err := Open(path); err == nil && f.ClusterID == clusterID && f.Order.What == what {
@@ -66,7 +66,7 @@ const maxLinked = 10
 // Newest returns the cluster's most recently saved replica order in config.StateDir, or nil if
 // there is none or it can't be read. The result's Earlier field links to older orders.
 func Newest(clusterID string) *model.SavedOrder {
-	paths := inStateDir(clusterID, "")
+	paths := listSavedPaths(clusterID, "")
 	var newest, oldest *model.SavedOrder
 	for _, path := range paths[:min(len(paths), maxLinked)] {
 		f, err := Open(path)
@@ -85,7 +85,7 @@ func Newest(clusterID string) *model.SavedOrder {
 
 // NewestPath returns the path of the file that Newest reads first, or "" if there is none.
 func NewestPath(clusterID string) string {
-	if paths := inStateDir(clusterID, ""); len(paths) > 0 {
+	if paths := listSavedPaths(clusterID, ""); len(paths) > 0 {
 		return paths[0]
 	}
 	return ""
@@ -95,15 +95,15 @@ func NewestPath(clusterID string) string {
 // there is orders/CLUSTER/WHAT-20060102-150405.json, so the suffixes sort by time.
 const suffixLayout = "20060102-150405.json"
 
-// dirOf returns the directory for a cluster's files in config.StateDir.
-func dirOf(clusterID string) (string, error) {
+// clusterDir returns the directory for a cluster's files in config.StateDir.
+func clusterDir(clusterID string) (string, error) {
 	dir, err := config.StateDir()
-	return filepath.Join(dir, "orders", cmp.Or(fileName(clusterID), "cluster")), err
+	return filepath.Join(dir, "orders", cmp.Or(safeName(clusterID), "cluster")), err
 }
 
-// inStateDir returns the paths of a cluster's files whose names start with prefix, newest first.
-func inStateDir(clusterID, prefix string) (paths []string) {
-	dir, err := dirOf(clusterID)
+// listSavedPaths returns the paths of a cluster's files whose names start with prefix, newest first.
+func listSavedPaths(clusterID, prefix string) (paths []string) {
+	dir, err := clusterDir(clusterID)
 	if err != nil {
 		return nil
 	}
@@ -124,30 +124,30 @@ func timeSuffix(name string) string { return name[max(0, len(name)-len(suffixLay
 // saveElsewhereHint is added to errors about config.StateDir.
 const saveElsewhereHint = config.StateDirHint + ", or pass --save FILE"
 
-// newInStateDir returns a File with a new path in config.StateDir.
-func newInStateDir(clusterID, what string) (*File, error) {
-	dir, err := dirOf(clusterID)
+// newDefaultFile returns a File with a new path in config.StateDir.
+func newDefaultFile(clusterID, what string) (*File, error) {
+	dir, err := clusterDir(clusterID)
 	if err != nil {
 		return nil, fmt.Errorf("there is no home directory for the earlier order: %w; %s", err, saveElsewhereHint)
 	}
 
 	// The names show which file is the newest, so the time must be later than in all existing ones.
 	at := time.Now().UTC()
-	if paths := inStateDir(clusterID, ""); len(paths) > 0 {
+	if paths := listSavedPaths(clusterID, ""); len(paths) > 0 {
 		newest, _ := time.Parse(suffixLayout, timeSuffix(paths[0]))
 		if earliest := newest.Add(time.Second); at.Before(earliest) {
 			at = earliest
 		}
 	}
 
-	name := fileName(what) + "-" + at.Format(suffixLayout)
+	name := safeName(what) + "-" + at.Format(suffixLayout)
 	return &File{Path: filepath.Join(dir, name), ClusterID: clusterID}, nil
 }
 
 var unsafeInNames = regexp.MustCompile(`[^A-Za-z0-9_]+`)
 
-// fileName makes text safe for use in a file's name. For example, "drain 1,2" becomes "drain-1-2".
-func fileName(text string) string {
+// safeName makes text safe for use in a file's name. For example, "drain 1,2" becomes "drain-1-2".
+func safeName(text string) string {
 	const longest = 100
 	name := strings.Trim(unsafeInNames.ReplaceAllString(text, "-"), "-")
 	return name[:min(len(name), longest)]
@@ -165,7 +165,7 @@ func (f *File) Save(order model.SavedOrder) error {
 	}
 
 	err := f.create()
-	stateDir, _ := dirOf(f.ClusterID)
+	stateDir, _ := clusterDir(f.ClusterID)
 	if err != nil && filepath.Dir(f.Path) == stateDir {
 		return fmt.Errorf("%w; %s", err, saveElsewhereHint)
 	}
