@@ -114,8 +114,8 @@ func (d *draft) checkBatchRequests(changes []model.LeaderChange, via string) {
 	}
 }
 
-// checkNoPendingRequest checks that the request znode at path doesn't exist, because there can be only one
-// request of each kind. It reports whether the check passed.
+// checkNoPendingRequest checks that the request znode at path doesn't exist, because there can be only
+// one request of each kind. It reports whether the check passed.
 func (d *draft) checkNoPendingRequest(path, kind string) bool {
 	what := "no other " + kind + " is waiting"
 	if !d.get(path).Missing {

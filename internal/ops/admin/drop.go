@@ -79,7 +79,7 @@ func simulateDrop(ctx context.Context, p *Plan, before decodedSnapshot) {
 	if withdrawal.Deletions != nil || withdrawal.Leaders != nil || hasElectionRequest {
 		before = decodeSnapshot(ctx, afterWithdrawal(before.snap, withdrawal))
 	}
-	simulator := &Administrator{Ctx: ctx}
+	simulator := &Administrator{Ctx: ctx} // a trial needs no connection
 	if err := simulateUnknownSettings(p, before, simulator.simulate); err != nil {
 		p.warn("%v", err)
 	}
@@ -128,9 +128,9 @@ const whatRemainsOfBatches = "Completed batches and any new replica order will r
 // describeDrop adds the consequences of a drop that come before the new controller term.
 func describeDrop(p *Plan, c model.DropStep, abandoned []*model.HeldRequest) {
 	f := p.failover.pausedFrame
-	if f.Gone != nil {
+	if failedBrokers := f.Gone; failedBrokers != nil {
 		p.Outcome = fmt.Sprintf("First kstate will take %s out of the ISRs, as after any failure. %s",
-			state.NameBrokers(f.Gone), p.Outcome)
+			state.NameBrokers(failedBrokers), p.Outcome)
 	}
 	stopsBatches := c.Abandon && f.Request.Withdrawal.Deletions == nil
 	if stopsBatches && isMoreThanOneElection(f.Batches) {
@@ -173,19 +173,26 @@ func (p *Plan) wouldDeleteWithoutDrop(topic string) bool {
 	if p.failover.kind != droppedStep {
 		return false
 	}
-
-	// Nothing may be blocking the deletion now.
 	f := p.failover.pausedFrame
-	if !f.View.KnowsTopic(topic) || f.View.TopicsIneligibleForDeletion.Has(topic) {
+	return isDeletable(f.View, topic) && reachesDeletionFirst(f, topic)
+}
+
+// isDeletable reports whether the controller knows a topic and nothing is blocking its deletion now.
+func isDeletable(v *model.View, topic string) bool {
+	if !v.KnowsTopic(topic) || v.TopicsIneligibleForDeletion.Has(topic) {
 		return false
 	}
-	for n, partition := range f.View.Topic(topic).Partitions() {
-		if partition.Reassigning || !allOnline(f.View, model.TP(topic, n), partition.Assignment.Replicas) {
+	for n, partition := range v.Topic(topic).Partitions() {
+		if partition.Reassigning || !allOnline(v, model.TP(topic, n), partition.Assignment.Replicas) {
 			return false
 		}
 	}
+	return true
+}
 
-	// The controller must also get to the deletion before any reassignment that could block it.
+// reachesDeletionFirst reports whether the controller's current and queued events lead to a topic's
+// deletion before any reassignment that could block it.
+func reachesDeletionFirst(f *model.Frame, topic string) bool {
 	events := f.Queue
 	if f.Event != nil {
 		events = append([]model.QueuedEvent{*f.Event}, events...)
@@ -195,7 +202,8 @@ func (p *Plan) wouldDeleteWithoutDrop(topic string) bool {
 		case *model.ZkPartitionReassignment:
 			return false // the frame does not show which topics it blocks
 		case *model.ApiPartitionReassignment:
-			if slices.ContainsFunc(event.Request.Partitions, func(t model.ReassignmentTarget) bool { return t.Topic == topic }) {
+			isOfTopic := func(t model.ReassignmentTarget) bool { return t.Topic == topic }
+			if slices.ContainsFunc(event.Request.Partitions, isOfTopic) {
 				return false
 			}
 		case *model.TopicDeletion:

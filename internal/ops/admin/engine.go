@@ -52,8 +52,8 @@ func (a *Administrator) checkEngine(p *Plan) error {
 	return err
 }
 
-// dashboardStepTimeout returns how long the dashboard waits for one step of a batch. It is long in control
-// mode, where the operator may be stepping through the controller's work.
+// dashboardStepTimeout returns how long the dashboard waits for one step of a batch. It is long in
+// control mode, where the operator may be stepping through the controller's work.
 func (a *Administrator) dashboardStepTimeout() time.Duration {
 	if a.Engine != nil {
 		return time.Hour
@@ -75,7 +75,8 @@ func (a *Administrator) electLeaders(ctx context.Context, r *model.ElectLeaders)
 	return response.(*model.ElectLeadersResponse).Results, nil
 }
 
-// alterReassignments sends an AlterPartitionReassignments request to the Engine, or else to the cluster's controller.
+// alterReassignments sends an AlterPartitionReassignments request to the Engine, or else to the
+// cluster's controller.
 func (a *Administrator) alterReassignments(ctx context.Context, targets []model.ReassignmentTarget) ([]client.ReassignResult, error) {
 	if a.Engine == nil {
 		c := a.requestClient()

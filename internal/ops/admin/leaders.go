@@ -122,7 +122,8 @@ func (d *draft) surveyElection(scope electionScope) leaders.Cluster {
 	return d.survey(topics, scope.has)
 }
 
-// surveyTopicOrAll is like surveyElection for partitions of one topic, or for the whole cluster if topic is empty.
+// surveyTopicOrAll is like surveyElection for partitions of one topic, or for the whole cluster if
+// topic is empty.
 func (d *draft) surveyTopicOrAll(topic string, partitions []int32) leaders.Cluster {
 	if topic == "" {
 		return d.surveyAll()
@@ -221,8 +222,8 @@ func (d *draft) partitionsInScope(v *model.View, scope electionScope) (inScope [
 	return inScope
 }
 
-// withoutMovingPartitions skips the partitions that are being reassigned, because their first replica may be a
-// new one that is still catching up.
+// withoutMovingPartitions skips the partitions that are being reassigned, because their first replica
+// may be a new one that is still catching up.
 func (d *draft) withoutMovingPartitions(v *model.View, elections []model.PreviewResult) (kept []model.PreviewResult) {
 	var moving []model.TopicPartition
 	for _, e := range elections {

@@ -92,9 +92,9 @@ func (d *draft) warnOfFailingElections(elections []model.PreviewResult) int {
 	return len(failing)
 }
 
-// describeLosslessAlternative returns a sentence that names brokers whose return would make the plan's unclean
-// elections unnecessary. It returns "" if there is no unclean election, or if one of them has no
-// in-sync replica on a broker that is down.
+// describeLosslessAlternative returns a sentence that names brokers whose return would make the plan's
+// unclean elections unnecessary. It returns "" if there is no unclean election, or if one of them has
+// no in-sync replica on a broker that is down.
 func describeLosslessAlternative(v *model.View, plan *model.LeaderPlan) string {
 	up := v.LiveOrShuttingDown()
 	var toStart []int32

@@ -170,8 +170,8 @@ func describeOwner(controller model.Znode) string {
 	return fmt.Sprintf("it is broker %d", owner.Broker)
 }
 
-// describeLostTopicIDs explains why no controller may be elected while these topics lack their IDs. For an
-// empty list, it says that all is well.
+// describeLostTopicIDs explains why no controller may be elected while these topics lack their IDs. For
+// an empty list, it says that all is well.
 func describeLostTopicIDs(topics []string) string {
 	if len(topics) == 0 {
 		return "each has its id"

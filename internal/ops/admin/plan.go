@@ -82,7 +82,8 @@ func (p *Plan) clearActions() {
 // maxExpectLines limits the length of Plan.Expect.
 const maxExpectLines = 1000
 
-// expect adds a line to the plan's expected results. Past the limit, a last line says that there are more.
+// expect adds a line to the plan's expected results. Past the limit, a last line says that there are
+// more.
 func (p *Plan) expect(format string, args ...any) {
 	if len(p.Expect) < maxExpectLines {
 		p.Expect = append(p.Expect, fmt.Sprintf(format, args...))

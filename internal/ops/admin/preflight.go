@@ -46,8 +46,8 @@ func decodeSnapshot(ctx context.Context, snap *state.Snapshot) decodedSnapshot {
 	return decodedSnapshot{snap: snap, cluster: state.Decode(ctx, snap)}
 }
 
-// narrowForFailover narrows s to the topics that a new controller would act on, and those with a replica on
-// one of the failed brokers.
+// narrowForFailover narrows s to the topics that a new controller would act on, and those with a
+// replica on one of the failed brokers.
 func (s decodedSnapshot) narrowForFailover(ctx context.Context, failedBrokers ...int32) decodedSnapshot {
 	topics := whatif.UnsettledTopics(s.cluster)
 	for _, id := range failedBrokers {
@@ -68,7 +68,7 @@ type trial struct {
 func (a *Administrator) simulate(p *Plan, before decodedSnapshot) (err error) {
 	disputed := disputedPartitions(p, before.cluster)
 	if p.startsControllerTerm() {
-		if err := checkFailover(a.Ctx, p, before); err != nil || p.Refused() != "" {
+		if err := checkNewController(a.Ctx, p, before); err != nil || p.Refused() != "" {
 			return err
 		}
 	}

@@ -17,9 +17,9 @@ import (
 // workingControllerCheck names the check that a change leaves the cluster able to elect a controller.
 const workingControllerCheck = "the cluster will have a working controller"
 
-// checkFailover checks a plan that starts a new controller. It refuses the plan if no controller can
+// checkNewController checks a plan that starts a new controller. It refuses the plan if no controller can
 // start, and warns of the damage that a new one would do.
-func checkFailover(ctx context.Context, p *Plan, s decodedSnapshot) error {
+func checkNewController(ctx context.Context, p *Plan, s decodedSnapshot) error {
 	blockers, err := whatif.StartupBlockers(ctx, s.snap, s.cluster)
 	if err != nil {
 		return err

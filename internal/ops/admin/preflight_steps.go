@@ -46,7 +46,8 @@ func (p *Plan) simulationSteps() []simulationStep {
 	return steps
 }
 
-// stepFor returns a step that either sends the request or creates the equivalent znode, depending on b's route.
+// stepFor returns a step that either sends the request or creates the equivalent znode, depending on
+// b's route.
 func (b *batches) stepFor(request model.Request, path string, data []byte) simulationStep {
 	if b.via == viaZooKeeper {
 		return simulationStep{writes: []model.Op{{Kind: model.OpCreate, Path: path, Data: data}}}

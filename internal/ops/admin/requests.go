@@ -37,16 +37,16 @@ func (d *draft) addRequest(title, via string, lines []string, request model.Requ
 	}
 }
 
-// These are the alternatives that checkRequestSupported offers for a change that a znode can request too, and
-// for a cancellation.
+// These are the alternatives that checkRequestSupported offers for a change that a znode can request
+// too, and for a cancellation.
 const (
 	adviceUseZooKeeper = "pass --ask-brokers instead of --bootstrap-server, so that kstate writes to ZooKeeper"
 	adviceAbandonMoves = "wait for it, or abandon all moves: delete " + model.ReassignPartitionsPath +
 		", then move the controller. The partitions will then keep both their old and new replicas"
 )
 
-// checkRequestSupported refuses the plan and reports false if the controller is too old for a request. The
-// refusal names the request's purpose and an alternative. Both of kstate's requests came with Kafka
+// checkRequestSupported refuses the plan and reports false if the controller is too old for a request.
+// The refusal names the request's purpose and an alternative. Both of kstate's requests came with Kafka
 // 2.4: AlterPartitionReassignments, and ElectLeaders with an election type.
 func (d *draft) checkRequestSupported(via, purpose, alternative string) bool {
 	if via == viaZooKeeper || via == viaEngine || via == viaTool {
