@@ -11,8 +11,8 @@ import (
 )
 
 // During a migration to KRaft, a KRaft controller claims /controller and records its progress in
-// /migration. Both znodes outlast that controller, so no broker can take over until they are removed.
-// This file plans their removal.
+// /migration. Both znodes outlast that controller, and no broker can take over while its /controller
+// exists. This file plans their removal.
 
 // A Migration holds the facts needed to roll back a migration to KRaft.
 type Migration struct {

@@ -11,8 +11,9 @@ import (
 )
 
 // Operation.Run, Operation.Write and each step of a batch run all change the cluster through send. It
-// records the change in the audit log before and after. An error for which the change may have
-// happened, or which is due to missing permissions, becomes a source.UnknownError.
+// records the change in the audit log before and after. If it is unknown whether the change has
+// happened, or if permissions are missing, the error is a source.UnknownError. Another error doesn't
+// prove that nothing has changed, because the second audit record may be what has failed.
 
 // send records the plan in the audit log, and then writes its znodes or sends its request. It returns
 // a message for the operator. Cancelling ctx ends the wait for ZooKeeper after a lost response.

@@ -10,7 +10,8 @@ import (
 
 // A Plan extends the model.Plan shown to the operator with the data that kstate needs to execute
 // and follow it. It acts in one of three ways: by the transaction in Writes, by the request in Ask,
-// or by a series of these in batches.
+// or by a series of these in batches. A takeover and a dropped step use none of them, because the
+// engine acts by itself.
 type Plan struct {
 	model.Plan
 	Topics []string          // the affected topics; nil means all
@@ -24,7 +25,7 @@ type Plan struct {
 	effects      effects             // the predicted consequences, which must still hold right before the write
 	severities   map[string]severity // by the text of each warning
 
-	// Each of these is zero unless the plan is of its kind.
+	// Details that only some kinds of change need.
 	failover     failoverDetails
 	reassignment reassignmentDetails
 	election     electionDetails

@@ -9,8 +9,8 @@ import (
 )
 
 // A move is the reassignment of one partition. A reorder is a move that keeps the same brokers and only
-// changes their order, so it copies no data. A list of nothing but reorders runs in batches, like
-// elections.
+// changes their order, so it copies no data. A list of nothing but reorders normally runs in batches,
+// like elections (see planAsReorder).
 
 // Reassign plans the reassignment of partitions to the replicas given in list. It writes the request
 // to ZooKeeper, whereas AskReassignment sends it to the controller.
