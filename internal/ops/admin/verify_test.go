@@ -57,7 +57,7 @@ func TestVerdictWaitsForAWriteThatMayStillArrive(t *testing.T) {
 	w := s.sent(s.plan(deletes("t")), s.conn.Zxid())
 	w.session.SessionID++ // kstate has given that one up
 	s.syncs.Store(0)
-	time.AfterFunc(3*followerPollInterval, func() { s.store.Apply(0, server.Create(model.DeleteTopicPath("t"), nil, 0)) })
+	time.AfterFunc(3*rereadInterval, func() { s.store.Apply(0, server.Create(model.DeleteTopicPath("t"), nil, 0)) })
 	if got := s.verdictOf(w); got != applied || s.syncs.Load() == 0 {
 		t.Errorf("verdict %d after %d syncs", got, s.syncs.Load())
 	}
