@@ -179,13 +179,12 @@ func (t *translation[R]) compareNumber(f *Field[R], op, value string) (string, e
 	}
 
 	// These comparisons are about the IDs in a list of brokers, instead of its length.
-	comparesIDs := f.One
 	switch {
 	case op == ":" && f.Brokers != nil:
 		return operand + " in " + t.useVariable(f), nil
-	case comparesIDs && op == "!=":
+	case f.One && op == "!=":
 		return operand + " not in " + t.useVariable(f), nil
-	case comparesIDs:
+	case f.One:
 		return fmt.Sprintf("any(%s, # %s %s)", t.useVariable(f), op, operand), nil
 	}
 
