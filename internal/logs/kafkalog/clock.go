@@ -37,9 +37,9 @@ type clock struct {
 // resolves the zone names in e.
 func (r *fileReader) timeOf(e *entry, c *clock) int64 {
 	wall := e.time.wall
-	evidence := &r.log.zones
+	evidence := &r.log.zoneEvidence
 	r.zone.resolve(&e.time)
-	r.zone.resolve(&e.outer)
+	r.zone.resolve(&e.outerTime)
 
 	if e.time.hasOffset {
 		at := wall - e.time.offset
@@ -49,8 +49,8 @@ func (r *fileReader) timeOf(e *entry, c *clock) int64 {
 		return at
 	}
 
-	if e.outer.hasOffset {
-		outerAt := e.outer.wall - e.outer.offset
+	if e.outerTime.hasOffset {
+		outerAt := e.outerTime.wall - e.outerTime.offset
 		r.inferZone(wall-outerAt, c)
 	}
 	if c.inferred.hasOffset {
@@ -218,8 +218,8 @@ func isDSTChangeNight(wall int64) bool {
 	return false
 }
 
-// zones collects evidence about time zones from all the files.
-type zones struct {
+// zoneEvidence collects evidence about time zones from all the files.
+type zoneEvidence struct {
 	assumedFor  string // a file whose timestamps have no time zone
 	statedOther bool   // some timestamps specify a zone that differs from Options.Zone
 
@@ -229,16 +229,16 @@ type zones struct {
 
 // reportZones tells the user if there is evidence that the brokers aren't in Options.Zone.
 func (l *Log) reportZones() {
-	z := l.zones
+	z := l.zoneEvidence
 	inferredZone := time.FixedZone("", int(z.inferredOffset/second))
 	name := time.Unix(0, 0).In(inferredZone).Format("UTC-07:00")
 
 	switch {
 	case z.inferredFrom != "" && z.assumedFor != "":
-		l.doubt(Ambiguous, fmt.Sprintf("%s shows that the brokers' time zone is %s, but times in %s count as local: set TZ to the brokers' zone", z.inferredFrom, name, z.assumedFor))
+		l.addDoubt(Ambiguous, fmt.Sprintf("%s shows that the brokers' time zone is %s, but times in %s count as local: set TZ to the brokers' zone", z.inferredFrom, name, z.assumedFor))
 	case z.inferredFrom != "":
 		l.Notes = append(l.Notes, fmt.Sprintf("%s shows that the brokers' time zone is %s; times are printed in yours", z.inferredFrom, name))
 	case z.statedOther && z.assumedFor != "":
-		l.doubt(Ambiguous, fmt.Sprintf("some times have a time zone that is not yours, and those in %s have none and count as local. If that is wrong, set TZ to the brokers' zone", z.assumedFor))
+		l.addDoubt(Ambiguous, fmt.Sprintf("some times have a time zone that is not yours, and those in %s have none and count as local. If that is wrong, set TZ to the brokers' zone", z.assumedFor))
 	}
 }

@@ -15,12 +15,12 @@ import (
 //   - The next line has no time and reads like the rest of a controller's message.
 //   - Many lines end in the same column. If all lines are cut off, this may be the only sign.
 type truncationDetector struct {
-	loggerLast  bool  // the file's layout puts the logger name last
-	cut         tally // lines that are known to be cut off or wrapped
-	suspect     tally // lines without a logger name, read before loggerLast was known
-	mayContinue bool  // the previous line didn't end with a logger name, so it may be wrapped
+	loggerLast  bool      // the file's layout puts the logger name last
+	cut         lineCount // lines that are known to be cut off or wrapped
+	suspect     lineCount // lines without a logger name, read before loggerLast was known
+	mayContinue bool      // the previous line didn't end with a logger name, so it may be wrapped
 
-	// Statistics of the line widths, kept by measure.
+	// Statistics of the line widths, kept by recordWidth.
 	lines       int
 	maxWidth    int
 	widestLines int             // how many lines have maxWidth
@@ -90,8 +90,8 @@ func indexKafkaLogger(text string) int {
 // manyEndings is more distinct last words than complete lines of one width have.
 const manyEndings = 4
 
-// measure adds a timestamped line to the statistics of line widths.
-func (n *truncationDetector) measure(line string) {
+// recordWidth adds a timestamped line to the statistics of line widths.
+func (n *truncationDetector) recordWidth(line string) {
 	n.lines++
 	if len(line) < n.maxWidth || n.loggerLast {
 		return
@@ -113,13 +113,13 @@ func (n *truncationDetector) measure(line string) {
 	}
 }
 
-// doubt describes the truncated lines for the user. It returns "" if all lines seem complete.
-func (n *truncationDetector) doubt() string {
+// describe returns a doubt about the truncated lines for the user. It returns "" if all lines seem complete.
+func (n *truncationDetector) describe() string {
 	const advice = ", so the history is not complete: give the log as Kafka has written it"
 
 	cut := n.cut
 	if n.loggerLast && n.suspect.count > 0 {
-		cut = tally{count: cut.count + n.suspect.count, first: n.suspect.first}
+		cut = lineCount{count: cut.count + n.suspect.count, first: n.suspect.first}
 	}
 	overQuarterAreWidest := 4*n.widestLines > n.lines
 

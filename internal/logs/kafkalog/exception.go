@@ -9,7 +9,7 @@ import (
 
 // The reason for a warning or an error is usually in its stack trace. This file finds that trace and
 // summarizes it. A trace can be in any of these places:
-//   - On the lines below the message (see warning).
+//   - On the lines below the message (see pendingWarning).
 //   - On the message's own line, with escaped line breaks (see parseWithTrace).
 //   - In other fields of a JSON or CSV record (see fields.exception).
 //   - On the lines above the message, in a file that is newest first (see traceAbove).
@@ -111,9 +111,9 @@ func exceptionIn(trace string) (x exception) {
 	return x
 }
 
-// A warning is a log record that may be followed by a stack trace. It is buffered until the next
+// A pendingWarning is a log record that may be followed by a stack trace. It is buffered until the next
 // message from the same file, pod or host.
-type warning struct {
+type pendingWarning struct {
 	record
 	trace exception
 }
@@ -130,7 +130,7 @@ func (r *fileReader) attachException(e *entry) bool {
 		return false
 	}
 
-	index, known := r.origins[originLabel(cmp.Or(e.origin, m.prefix))]
+	index, known := r.originIndexes[originLabel(cmp.Or(e.origin, m.prefix))]
 	if !known {
 		index = r.lastOrigin
 	}
@@ -148,7 +148,7 @@ func (r *fileReader) attachException(e *entry) bool {
 	return !e.bare || !w.trace.complete
 }
 
-// flushWarning passes an origin's buffered warning to keep, if there is one.
+// flushWarning passes an origin's buffered warning to storeRecord, if there is one.
 func (r *fileReader) flushWarning(originIndex int64) error {
 	w := r.warnings[originIndex]
 	if w == nil {
@@ -156,7 +156,7 @@ func (r *fileReader) flushWarning(originIndex int64) error {
 	}
 	delete(r.warnings, originIndex)
 	w.exception = w.trace.String()
-	return r.keep(w.record)
+	return r.storeRecord(w.record)
 }
 
 // escapedBreaks are what rsyslog and log4j's layouts write to keep a stack trace on the line of its

@@ -59,8 +59,8 @@ func (f fields) entry() entry {
 		}
 	case !e.time.isSet():
 		e.time = recordTime
-	case recordTime.hasZone() && !e.outer.hasZone():
-		e.outer = recordTime
+	case recordTime.hasZone() && !e.outerTime.hasZone():
+		e.outerTime = recordTime
 	}
 
 	if e.level >= model.Warn && e.exception.first == "" {

@@ -46,19 +46,19 @@ type fileReader struct {
 	line scanned // the current line, or the last one once the file has ended
 
 	// The state of the formats in which a record can span several lines.
-	table    *table             // nil unless the file is CSV
-	pieces   map[string]*pieces // by stream
-	openJSON openJSON
+	table      *table                // nil unless the file is CSV
+	splitLines map[string]*splitLine // by stream
+	openJSON   openJSON
 
 	// What is known from earlier messages.
-	origins        map[string]int64 // indexes into Log.origins, by originLabel
+	originIndexes  map[string]int64 // indexes into Log.origins, by originLabel
 	lastOrigin     int64            // the index of the last message's origin
 	lastTimed      entry            // the last message, not counting a ZooKeeper server's
 	afterZooKeeper bool             // the last message came from a ZooKeeper server
 	skim           skimTemplate
 
 	// What is buffered until later lines have been read.
-	warnings      map[int64]*warning // by origin index
+	warnings      map[int64]*pendingWarning // by origin index
 	traceAbove    traceAbove
 	pendingFatals []fatalMessage // their time depends on the order of the file
 
@@ -71,7 +71,7 @@ type fileReader struct {
 // readFile reads one file. The named argument is true if the user named the file, and false if it
 // was found in a directory or an archive.
 func (l *Log) readFile(ctx context.Context, f *userfile.File, named bool) error {
-	l.seen[filepath.Clean(f.Name)] = true
+	l.seenFiles[filepath.Clean(f.Name)] = true
 	if l.opt.Divert != nil {
 		if taken, err := l.opt.Divert(f); taken || err != nil {
 			return err
@@ -85,8 +85,8 @@ func (l *Log) readFile(ctx context.Context, f *userfile.File, named bool) error 
 		case f.Unreadable() == nil && !named:
 			l.skip(f.Name, "not text")
 		default:
-			l.unread = fmt.Sprintf("%s can't be read: %v", f.Name, err)
-			l.doubt(Unreadable, l.unread)
+			l.unreadReason = fmt.Sprintf("%s can't be read: %v", f.Name, err)
+			l.addDoubt(Unreadable, l.unreadReason)
 		}
 		return nil
 	}
@@ -95,9 +95,9 @@ func (l *Log) readFile(ctx context.Context, f *userfile.File, named bool) error 
 		file:           &file{name: f.Name},
 		log:            l,
 		zone:           zone{location: l.opt.Zone},
-		pieces:         map[string]*pieces{},
-		origins:        map[string]int64{},
-		warnings:       map[int64]*warning{},
+		splitLines:     map[string]*splitLine{},
+		originIndexes:  map[string]int64{},
+		warnings:       map[int64]*pendingWarning{},
 		reportedDoubts: map[string]bool{},
 	}
 	damage, err := r.scan(ctx, f.Lines(maxLineBytes))
@@ -137,7 +137,7 @@ func (r *fileReader) readLine(next scanned) error {
 
 	// The first lines show whether the file is a garbage collection log or CSV.
 	r.nonEmptyLines++
-	if r.nonEmptyLines <= headerRows && r.entries == 0 && r.table == nil {
+	if r.nonEmptyLines <= headerRows && r.timedMessages == 0 && r.table == nil {
 		r.isGCLog = r.isGCLog || gcLogLine.MatchString(truncate(line, maxHeadBytes))
 		r.table = parseCSVHeader(truncate(line, maxTextBytes))
 		if r.table != nil {
@@ -172,10 +172,10 @@ func (r *fileReader) readCSVLine(line string) error {
 	case f != nil:
 		return r.addWholeLine(cmp.Or(rowStart, line), f.entry())
 	case complete && rowStart != "":
-		return r.add(entry{text: rowStart})
+		return r.addEntry(entry{text: rowStart})
 	case complete:
 		// The row doesn't match the header, because some exports don't quote their fields.
-		return r.add(parsePattern(line))
+		return r.addEntry(parsePattern(line))
 	case rowStart != "" && indexControllerPrefix(line) >= 0 && isTimedLine(line):
 		// A stray quote has made a controller's line part of an earlier row.
 		r.unreadable.add(r.line.number)
@@ -189,7 +189,7 @@ func (r *fileReader) addObjects(line string, objects []fields) error {
 		return r.addObject(line, objects[0])
 	}
 	for _, f := range objects {
-		if err := r.add(f.entry()); err != nil {
+		if err := r.addEntry(f.entry()); err != nil {
 			return err
 		}
 	}
@@ -205,7 +205,7 @@ func (r *fileReader) addPatternLine(line string, e entry) error {
 			r.log.doubts = append(r.log.doubts, Doubt{At: r.order.at, Kind: Torn, Text: text})
 			return nil
 		}
-		r.truncation.measure(line)
+		r.truncation.recordWidth(line)
 	}
 
 	r.skim = r.newSkimTemplate(line, &e)
@@ -219,11 +219,11 @@ func (r *fileReader) addWholeLine(line string, e entry) error {
 		r.unreadable.add(r.line.number)
 		return nil
 	}
-	return r.add(e)
+	return r.addEntry(e)
 }
 
-// add processes one entry, whatever format it came from.
-func (r *fileReader) add(e entry) error {
+// addEntry processes one entry, whatever format it came from.
+func (r *fileReader) addEntry(e entry) error {
 	if !e.hasLevel {
 		if consumed, err := r.addIfFatal(&e); consumed || err != nil {
 			return err
@@ -252,12 +252,12 @@ func (r *fileReader) add(e entry) error {
 
 // addMessage processes an entry that starts a new message.
 func (r *fileReader) addMessage(e *entry) error {
-	r.entries++
+	r.timedMessages++
 	r.truncation.mayContinue = false
 
-	originsBefore := len(r.origins)
+	originsBefore := len(r.originIndexes)
 	index, o := r.findOrAddOrigin(e.origin)
-	isNewOrigin := len(r.origins) > originsBefore
+	isNewOrigin := len(r.originIndexes) > originsBefore
 	r.lastOrigin = index
 
 	// The message ends the stack trace of its origin's previous warning. In a file that is newest
@@ -273,11 +273,11 @@ func (r *fileReader) addMessage(e *entry) error {
 	// Every message is evidence of the file's order and of the program that wrote it.
 	brokerID := o.detectBroker(e.text)
 	at := r.timeOf(e, &o.clock)
-	r.order.markRunStart(at, isNewOrigin)
+	r.order.markPartStart(at, isNewOrigin)
 	r.order.observe(at, e.text)
 	o.recordLogger(e)
 
-	r.afterZooKeeper = e.isOfZooKeeper()
+	r.afterZooKeeper = e.isFromZooKeeperServer()
 	if r.afterZooKeeper {
 		r.zooKeeperLines.add(r.line.number)
 		r.zooKeeperWarned = r.zooKeeperWarned || e.level >= model.Warn
@@ -325,18 +325,18 @@ func (r *fileReader) keepIfRelevant(e *entry, originIndex, at int64, exceptionAb
 		return nil
 	}
 
-	r.kept++
-	r.log.lines++
-	r.coarse = e.time.coarse && (r.coarse || r.kept == 1) // true if all kept lines are coarse
+	r.relevantMessages++
+	r.log.relevantLines++
+	r.coarse = e.time.coarse && (r.coarse || r.relevantMessages == 1) // true if all kept lines are coarse
 
 	x := record{
 		at:          at,
-		seq:         r.log.lines,
+		seq:         r.log.relevantLines,
 		originIndex: originIndex,
 		level:       e.level,
 		text:        e.text,
 		burst:       r.order.burst,
-		startsRun:   at == r.order.runStart,
+		startsPart:  at == r.order.partStart,
 	}
 
 	// If the time was assumed to be in Options.Zone and DST doesn't explain a jump back there, the
@@ -350,10 +350,10 @@ func (r *fileReader) keepIfRelevant(e *entry, originIndex, at int64, exceptionAb
 
 	if awaitsException(e) {
 		x.exceptionAbove = exceptionAbove
-		r.warnings[originIndex] = &warning{record: x, trace: e.exception}
+		r.warnings[originIndex] = &pendingWarning{record: x, trace: e.exception}
 		return nil
 	}
-	return r.keep(x)
+	return r.storeRecord(x)
 }
 
 const (
@@ -374,12 +374,12 @@ func (r *fileReader) keepSignOfLife(o *origin, x record) error {
 	o.lastSignOfLife = x.at
 	x.text = x.text[:strings.IndexByte(x.text, ']')+1]
 	x.seq = signOfLifeSeq
-	return r.keep(x)
+	return r.storeRecord(x)
 }
 
-// keep passes a record to the sorter, unless Options.About filters it out. A record before which the
+// storeRecord passes a record to the sorter, unless Options.About filters it out. A record before which the
 // clock was set back is exempt, because Play needs it to report the doubt.
-func (r *fileReader) keep(x record) error {
+func (r *fileReader) storeRecord(x record) error {
 	if r.mayFilter() && x.setBackWall == 0 {
 		about := r.log.opt.About
 		if !strings.Contains(x.text, about) && !strings.Contains(x.exception+x.exceptionAbove, about) {

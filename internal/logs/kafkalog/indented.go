@@ -50,7 +50,7 @@ func (r *fileReader) beginJSON(line string) error {
 		return nil
 	}
 	r.openJSON = openJSON{}
-	return r.add(entry{text: line})
+	return r.addEntry(entry{text: line})
 }
 
 // continueJSON adds a line to the open value and reports whether it did. A line that is a record of
@@ -97,9 +97,9 @@ func (r *fileReader) endJSON() error {
 
 	// Even if the value has no record, one of its members may hold a whole line of Kafka's.
 	first, members, _ := strings.Cut(text, "\n")
-	firstErr := r.add(entry{text: first})
+	firstErr := r.addEntry(entry{text: first})
 	for line := range strings.Lines(members) {
-		err := r.add(parsePattern(strings.TrimSpace(line)))
+		err := r.addEntry(parsePattern(strings.TrimSpace(line)))
 		firstErr = cmp.Or(firstErr, err)
 	}
 	return firstErr

@@ -74,18 +74,18 @@ type Log struct {
 	// UntimedWarning is true if any message in Untimed is a warning or an error.
 	UntimedWarning bool
 
-	opt     Options
-	sorter  sorter
-	lines   int64   // the number of relevant lines so far
-	files   []*file // the files that contain relevant lines
-	origins []*origin
+	opt           Options
+	sorter        sorter
+	relevantLines int64   // the number of relevant lines so far
+	files         []*file // the files that contain relevant lines
+	origins       []*origin
 
 	// What the user is told about the input.
-	doubts  []Doubt
-	zones   zones
-	unread  string              // see Unread
-	skipped map[string][]string // names of skipped files, by reason
-	seen    map[string]bool     // the names of all files encountered
+	doubts       []Doubt
+	zoneEvidence zoneEvidence
+	unreadReason string              // see Unread
+	skipped      map[string][]string // names of skipped files, by reason
+	seenFiles    map[string]bool     // the names of all files encountered
 
 	untimedBytes int // the total size of Untimed
 }
@@ -95,13 +95,13 @@ const defaultMemory = 16 << 20
 // Read parses every file in sources and returns their lines as one Log.
 func Read(ctx context.Context, sources []userfile.Source, opt Options) (*Log, error) {
 	l := &Log{
-		opt:     opt,
-		sorter:  sorter{memory: cmp.Or(opt.Memory, defaultMemory)},
-		skipped: map[string][]string{},
-		seen:    map[string]bool{},
+		opt:       opt,
+		sorter:    sorter{memory: cmp.Or(opt.Memory, defaultMemory)},
+		skipped:   map[string][]string{},
+		seenFiles: map[string]bool{},
 	}
 	for _, s := range sources {
-		l.seen[filepath.Clean(s.Name)] = true
+		l.seenFiles[filepath.Clean(s.Name)] = true
 		err := userfile.Walk(s, func(f *userfile.File) error {
 			named := f.Name == s.Name
 			return l.readFile(ctx, f, named)
@@ -113,7 +113,7 @@ func Read(ctx context.Context, sources []userfile.Source, opt Options) (*Log, er
 	}
 
 	l.sorter.sort()
-	l.findNotGiven(sources)
+	l.findOmittedRotations(sources)
 	l.joinRotations()
 	l.skipOtherPrograms()
 
@@ -131,7 +131,7 @@ func (l *Log) Close() {
 	}
 }
 
-func (l *Log) doubt(kind DoubtKind, text string) {
+func (l *Log) addDoubt(kind DoubtKind, text string) {
 	l.doubts = append(l.doubts, Doubt{Kind: kind, Text: text})
 }
 
@@ -140,7 +140,7 @@ const maxUntimedBytes = 16 << 10
 
 // addUntimed adds an entry without a time to l.Untimed, until the first relevant line is found.
 func (l *Log) addUntimed(e *entry) {
-	if l.lines > 0 || l.untimedBytes >= maxUntimedBytes || isFrame(e.text) {
+	if l.relevantLines > 0 || l.untimedBytes >= maxUntimedBytes || isFrame(e.text) {
 		return
 	}
 	text := truncate(e.text, maxUntimedBytes) + "\n"
@@ -159,7 +159,7 @@ func (l *Log) addUntimed(e *entry) {
 
 // Unread explains why a file yielded no lines, for example because it is empty or unreadable. It
 // returns "" if there is no specific reason, as when a file simply contains no Kafka log lines.
-func (l *Log) Unread() string { return l.unread }
+func (l *Log) Unread() string { return l.unreadReason }
 
 func (l *Log) skip(name, why string) { l.skipped[why] = append(l.skipped[why], name) }
 
@@ -190,10 +190,10 @@ func (l *Log) reportOrder() {
 		}
 
 		if f.order.longAscent && f.order.longDescent {
-			l.doubt(Ambiguous, "a part of "+f.name+" is newest first and a part is not, so the lines of one millisecond may be in the wrong order: give the parts as separate files")
+			l.addDoubt(Ambiguous, "a part of "+f.name+" is newest first and a part is not, so the lines of one millisecond may be in the wrong order: give the parts as separate files")
 		}
 		if f.coarse && (len(l.files) > 1 || f.order.descents > 0) {
-			l.doubt(Ambiguous, f.name+" has only whole seconds, so the lines of one second may be in the wrong order")
+			l.addDoubt(Ambiguous, f.name+" has only whole seconds, so the lines of one second may be in the wrong order")
 		}
 	}
 

@@ -73,7 +73,7 @@ func comparePositions(a, b *mergeItem) int {
 //	3: it begins in this millisecond
 func (x *mergeItem) rotationRank() int {
 	o := &x.file.order
-	beginsNow := x.at == o.earliest || (x.startsRun && !o.reversed() && !o.unsorted())
+	beginsNow := x.at == o.earliest || (x.startsPart && !o.reversed() && !o.unsorted())
 	endsLater := x.at < o.latest
 
 	result := 0

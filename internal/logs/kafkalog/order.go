@@ -23,7 +23,7 @@ type order struct {
 
 	// The times that the file covers.
 	earliest, latest int64
-	runStart         int64 // time of the first line; for concatenated files, that of the current one
+	partStart        int64 // time of the first line; for concatenated files, that of the current one
 
 	// The current burst.
 	at          int64
@@ -40,14 +40,14 @@ const (
 	fewSubjects = 8
 )
 
-// markRunStart updates runStart if the line at the given time seems to start another file. cat and
+// markPartStart updates partStart if the line at the given time seems to start another file. cat and
 // grep concatenate rotated files in the order of their names. Call it before observe.
-func (o *order) markRunStart(at int64, newOrigin bool) {
+func (o *order) markPartStart(at int64, newOrigin bool) {
 	isFirstLine := o.burst == 0
 	jumpsBack := at < o.at-jitter
 	jumpsAhead := at > o.at+jitter
 	if isFirstLine || jumpsBack || (newOrigin && jumpsAhead) {
-		o.runStart = at
+		o.partStart = at
 	}
 }
 

@@ -38,15 +38,15 @@ const maxTracked = 1000
 // findOrAddOrigin returns the origin of the lines with the given prefix, and its index in Log.origins.
 func (r *fileReader) findOrAddOrigin(prefix string) (int64, *origin) {
 	label := originLabel(prefix)
-	index, known := r.origins[label]
-	if !known && len(r.origins) > maxTracked { // so many prefixes can't be pods or hosts
+	index, known := r.originIndexes[label]
+	if !known && len(r.originIndexes) > maxTracked { // so many prefixes can't be pods or hosts
 		label = ""
-		index, known = r.origins[label]
+		index, known = r.originIndexes[label]
 	}
 
 	if !known {
 		index = int64(len(r.log.origins))
-		r.origins[strings.Clone(label)] = index
+		r.originIndexes[strings.Clone(label)] = index
 		r.log.origins = append(r.log.origins, &origin{
 			file:         r.file,
 			log:          logName(r.name, label),
@@ -133,7 +133,7 @@ func registersAgain(text string) bool {
 // broker has loaded its logs, only the list of its settings shows the ID.
 func (r *fileReader) detectBrokerSetting(text string) {
 	id, ok := strings.CutPrefix(text, "broker.id = ")
-	if !ok || len(r.origins) != 1 {
+	if !ok || len(r.originIndexes) != 1 {
 		return
 	}
 	if _, digits := leadingNumber(id); digits > 0 && digits == len(id) {

@@ -27,8 +27,8 @@ var zooKeeperLoggers = []string{
 // zooKeeperLayout appears in each line of a ZooKeeper server that uses its own logging settings.
 const zooKeeperLayout = "[myid:"
 
-// isOfZooKeeper reports whether an entry counts as written by a ZooKeeper server.
-func (e *entry) isOfZooKeeper() bool {
+// isFromZooKeeperServer reports whether an entry counts as written by a ZooKeeper server.
+func (e *entry) isFromZooKeeperServer() bool {
 	// Servers and brokers share these loggers, so their routine lines don't show that a broker runs.
 	if strings.HasPrefix(e.logger, "org.apache.zookeeper.common.") {
 		return e.level < model.Warn
@@ -118,7 +118,7 @@ func (r *fileReader) addIfFatal(e *entry) (consumed bool, err error) {
 		r.pendingFatals = append(r.pendingFatals, m)
 	}
 	// If no line had a time so far, the message may be all that was pasted, so the caller needs it too.
-	return r.entries > 0, nil
+	return r.timedMessages > 0, nil
 }
 
 // addPendingFatals adds the fatal messages that had to wait until the file's order was known.
@@ -143,7 +143,7 @@ func (r *fileReader) addPendingFatals() (firstErr error) {
 func (r *fileReader) addFatal(m fatalMessage, neighbor *entry, offset int64) error {
 	e := entry{
 		time:      neighbor.time,
-		outer:     neighbor.outer,
+		outerTime: neighbor.outerTime,
 		origin:    neighbor.origin,
 		level:     model.Error,
 		hasLevel:  true,
@@ -162,11 +162,11 @@ func (r *fileReader) addFatal(m fatalMessage, neighbor *entry, offset int64) err
 			return nil
 		}
 	}
-	return r.add(e)
+	return r.addEntry(e)
 }
 
 func (r *fileReader) hasOrigin(prefix string) bool {
-	_, known := r.origins[originLabel(prefix)]
+	_, known := r.originIndexes[originLabel(prefix)]
 	return known
 }
 

@@ -16,9 +16,9 @@ import (
 
 // An entry holds the parts of a parsed log line, regardless of its layout. Any part may be missing.
 type entry struct {
-	time   stamp
-	outer  stamp  // the timestamp added by a container or log collector
-	origin string // the line's prefix, which names the pod, host or file that it came from
+	time      stamp
+	outerTime stamp  // the timestamp added by a container or log collector
+	origin    string // the line's prefix, which names the pod, host or file that it came from
 
 	level    model.Level
 	hasLevel bool
@@ -118,7 +118,7 @@ func levelAt(s string) (level model.Level, n int) {
 // were added by containers or collectors, and are useful only if they have a zone.
 func (e *entry) setTime(t stamp) {
 	if e.time.hasZone() {
-		e.outer = e.time
+		e.outerTime = e.time
 	}
 	e.time = t
 }
@@ -226,7 +226,7 @@ func isHeadField(word, name, rest string) bool {
 		isThread(name) ||
 		(bracketed && !strings.ContainsAny(name, " =")) ||
 		strings.Contains(name, ".scala:") ||
-		(strings.HasPrefix(rest, " - ") && !isMessage(name))
+		(strings.HasPrefix(rest, " - ") && !isMessagePrefix(name))
 }
 
 // firstWord splits s after its first word. Text in brackets counts as one word. If s has only one
@@ -340,7 +340,7 @@ var (
 // isLogger reports whether name is a logger's. It decides the common cases without loggerName, which
 // would take a fifth of a replay's time.
 func isLogger(name string) bool {
-	if isMessage(name) || strings.HasSuffix(name, "Exception") {
+	if isMessagePrefix(name) || strings.HasSuffix(name, "Exception") {
 		return false
 	}
 	return name == "state.change.logger" || isClassName(name) || loggerName.MatchString(name)
@@ -351,7 +351,7 @@ func isThread(name string) bool {
 	if name == "controller-event-thread" {
 		return true
 	}
-	mayMatch := name == "main" || (strings.Contains(name, "-") && !isMessage(name))
+	mayMatch := name == "main" || (strings.Contains(name, "-") && !isMessagePrefix(name))
 	return mayMatch && threadName.MatchString(name)
 }
 
@@ -360,8 +360,8 @@ func endsWithLogger(s string) bool {
 	return closed && isLogger(name)
 }
 
-// isMessage reports whether a word in brackets starts a message, as "Log partition=t-0" does.
-func isMessage(name string) bool { return strings.IndexByte(name, ' ') >= 0 }
+// isMessagePrefix reports whether a word in brackets starts a message, as "Log partition=t-0" does.
+func isMessagePrefix(name string) bool { return strings.IndexByte(name, ' ') >= 0 }
 
 // isClassName reports whether name is a lowercase package followed by a capitalized class, using
 // only letters and dots, as in kafka.log.LogManager.

@@ -7,24 +7,24 @@ import (
 	"strings"
 )
 
-// pieces reassembles a long log line that a container runtime has split into fragments. The
+// A splitLine reassembles a long log line that a container runtime has split into fragments. The
 // fragments of stdout and stderr may alternate, so a fileReader has one for each stream.
-type pieces struct {
+type splitLine struct {
 	text    strings.Builder
 	records []fields // the fragments' JSON records for Docker logs; nil for CRI logs
 }
 
 // add appends a fragment, dropping whatever exceeds maxLineBytes.
-func (p *pieces) add(text string) {
+func (p *splitLine) add(text string) {
 	p.text.WriteString(truncate(text, maxLineBytes-p.text.Len()))
 }
 
-// piecesOf returns the stream's unfinished line, starting one if needed.
-func (r *fileReader) piecesOf(stream string) *pieces {
-	if r.pieces[stream] == nil {
-		r.pieces[stream] = &pieces{}
+// ensureSplitLine returns the stream's unfinished line, starting one if needed.
+func (r *fileReader) ensureSplitLine(stream string) *splitLine {
+	if r.splitLines[stream] == nil {
+		r.splitLines[stream] = &splitLine{}
 	}
-	return r.pieces[stream]
+	return r.splitLines[stream]
 }
 
 // joinCRI reassembles the lines of containerd and CRI-O, which tag a partial line with P and the
@@ -50,17 +50,17 @@ func (r *fileReader) joinCRI(line string) string {
 	isPartial := line[tagIndex] == 'P'
 	fragment := line[tagIndex+len("P "):]
 
-	p := r.pieces[stream]
+	p := r.splitLines[stream]
 	if !isPartial {
 		if p == nil {
 			return line
 		}
-		delete(r.pieces, stream)
+		delete(r.splitLines, stream)
 		return p.text.String() + fragment
 	}
 
 	if p == nil { // the joined line keeps the first fragment's prefix
-		r.piecesOf(stream).add(line[:tagIndex] + "F " + fragment)
+		r.ensureSplitLine(stream).add(line[:tagIndex] + "F " + fragment)
 	} else {
 		p.add(fragment)
 	}
@@ -76,7 +76,7 @@ func (r *fileReader) addObject(line string, f fields) error {
 	text := f["log"]
 	fromContainer := (stream == "stdout" || stream == "stderr") && text != ""
 	isFinal := strings.HasSuffix(text, "\n") || f["logtag"] == "F" || f["partial_last"] == "true"
-	buffered := r.pieces[stream]
+	buffered := r.splitLines[stream]
 	if !fromContainer || (isFinal && buffered == nil) {
 		return r.addWholeLine(line, f.entry())
 	}
@@ -84,20 +84,20 @@ func (r *fileReader) addObject(line string, f fields) error {
 	if buffered != nil {
 		isFull := buffered.text.Len() == maxLineBytes || len(buffered.records) > maxTracked
 		if isFull || beginsLine(text) {
-			if err := r.flushPieces(stream); err != nil {
+			if err := r.flushSplitLine(stream); err != nil {
 				return err
 			}
 		}
 	}
 
-	p := r.piecesOf(stream)
+	p := r.ensureSplitLine(stream)
 	p.add(text)
 	p.records = append(p.records, f)
 	if !isFinal {
 		return nil
 	}
 
-	delete(r.pieces, stream)
+	delete(r.splitLines, stream)
 	joined := p.records[0]
 	joined["log"] = p.text.String()
 	return r.addWholeLine(joined["log"], joined.entry())
@@ -108,11 +108,11 @@ func beginsLine(text string) bool {
 	return strings.HasPrefix(text, `{"`) || isTimedLine(text)
 }
 
-// flushPieces stops waiting for a stream's final fragment. Each of Docker's records then counts as a
+// flushSplitLine stops waiting for a stream's final fragment. Each of Docker's records then counts as a
 // line of its own. An unfinished CRI line is dropped, and reported if it is about the controller.
-func (r *fileReader) flushPieces(stream string) (firstErr error) {
-	p := r.pieces[stream]
-	delete(r.pieces, stream)
+func (r *fileReader) flushSplitLine(stream string) (firstErr error) {
+	p := r.splitLines[stream]
+	delete(r.splitLines, stream)
 
 	if p.records == nil && looksLikeController(p.text.String()) {
 		r.truncation.cut.add(r.line.number)
@@ -130,8 +130,8 @@ func (r *fileReader) finish() (firstErr error) {
 	if r.openJSON.depth > 0 {
 		firstErr = r.endJSON()
 	}
-	for _, stream := range slices.Sorted(maps.Keys(r.pieces)) {
-		firstErr = cmp.Or(firstErr, r.flushPieces(stream))
+	for _, stream := range slices.Sorted(maps.Keys(r.splitLines)) {
+		firstErr = cmp.Or(firstErr, r.flushSplitLine(stream))
 	}
 	firstErr = cmp.Or(firstErr, r.addPendingFatals())
 	for originIndex := range r.warnings {

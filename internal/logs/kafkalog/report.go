@@ -5,31 +5,31 @@ import "fmt"
 // fileStats holds what a fileReader has found out about the lines of a file. When the file ends,
 // fileReader.report turns it into doubts and notes for the user.
 type fileStats struct {
-	nonEmptyLines int
-	entries       int // messages with a time
-	kept          int // messages that Options.Matters selected and that were usable
+	nonEmptyLines    int
+	timedMessages    int // messages with a time
+	relevantMessages int // messages that Options.Matters selected and that were usable
 
-	unreadable   tally // lines that may be relevant but couldn't be parsed
-	withoutLevel tally // relevant lines that have no level
+	unreadable   lineCount // lines that may be relevant but couldn't be parsed
+	withoutLevel lineCount // relevant lines that have no level
 
-	zooKeeperLines  tally // lines that a ZooKeeper server wrote
-	zooKeeperWarned bool  // some of them are warnings or errors
+	zooKeeperLines  lineCount // lines that a ZooKeeper server wrote
+	zooKeeperWarned bool      // some of them are warnings or errors
 
 	isGCLog       bool // the file looks like the JVM's garbage collection log
 	causesDropped bool // a collector has kept only the first exception of a stack trace
 }
 
-// A tally counts lines of one kind and records the first one's line number.
-type tally struct{ count, first int }
+// A lineCount counts lines of one kind and records the first one's line number.
+type lineCount struct{ count, first int }
 
-func (t *tally) add(line int) {
+func (t *lineCount) add(line int) {
 	t.count++
 	if t.count == 1 {
 		t.first = line
 	}
 }
 
-func (t tally) String() string {
+func (t lineCount) String() string {
 	if t.count == 1 {
 		return fmt.Sprintf("line %d", t.first)
 	}
@@ -50,43 +50,43 @@ func (r *fileReader) report(named bool) {
 	case r.nonEmptyLines == 0:
 		l.skip(r.name, "empty")
 		if named {
-			l.unread = r.name + " is empty"
+			l.unreadReason = r.name + " is empty"
 		}
-	case r.entries == 0 && r.isGCLog && r.unreadable.count == 0:
+	case r.timedMessages == 0 && r.isGCLog && r.unreadable.count == 0:
 		l.skip(r.name, "of the garbage collector")
-	case r.entries == 0 && (named || r.unreadable.count > 0):
-		l.doubt(Unreadable, r.name+" has no line with a time and a level, as in "+lineExample)
-	case r.entries == 0:
+	case r.timedMessages == 0 && (named || r.unreadable.count > 0):
+		l.addDoubt(Unreadable, r.name+" has no line with a time and a level, as in "+lineExample)
+	case r.timedMessages == 0:
 		l.skip(r.name, "no line with a time and a level")
-	case r.zooKeeperLines.count == r.entries:
+	case r.zooKeeperLines.count == r.timedMessages:
 		l.skip(r.name, "of a ZooKeeper server")
 		if named {
-			l.unread = r.name + " is the log of a ZooKeeper server; give a broker's server.log, controller.log or state-change.log"
+			l.unreadReason = r.name + " is the log of a ZooKeeper server; give a broker's server.log, controller.log or state-change.log"
 		}
 	case r.unreadable.count > 0:
-		l.doubt(Unreadable, fmt.Sprintf("%s: %s may be about the controller, but can't be read as one line with a time, as in %s", r.name, r.unreadable, lineExample))
+		l.addDoubt(Unreadable, fmt.Sprintf("%s: %s may be about the controller, but can't be read as one line with a time, as in %s", r.name, r.unreadable, lineExample))
 	}
 
-	if r.zooKeeperWarned && r.zooKeeperLines.count < r.entries {
+	if r.zooKeeperWarned && r.zooKeeperLines.count < r.timedMessages {
 		l.Notes = append(l.Notes, r.name+" was read without the lines that a ZooKeeper server has written into it")
 	}
 	if r.causesDropped {
 		l.Notes = append(l.Notes, r.name+": Filebeat has kept only the first exception of each stack trace, so root causes may be missing")
 	}
-	if doubt := r.truncation.doubt(); doubt != "" {
-		l.doubt(Unreadable, r.name+": "+doubt)
+	if doubt := r.truncation.describe(); doubt != "" {
+		l.addDoubt(Unreadable, r.name+": "+doubt)
 	}
 	if r.withoutLevel.count > 0 {
-		l.doubt(Unreadable, fmt.Sprintf("%s: there is no level in %s, so warnings and errors may be missing", r.name, r.withoutLevel))
+		l.addDoubt(Unreadable, fmt.Sprintf("%s: there is no level in %s, so warnings and errors may be missing", r.name, r.withoutLevel))
 	}
 
-	if r.kept > 0 {
+	if r.relevantMessages > 0 {
 		l.files = append(l.files, r.file)
 	}
 
 	// Free the maps that were needed only for reading.
 	r.order.transitions = nil
-	for _, i := range r.origins {
+	for _, i := range r.originIndexes {
 		l.origins[i].spans = nil
 		l.origins[i].brokerByHead = nil
 	}
@@ -102,7 +102,7 @@ func (r *fileReader) reportDamage(err error) {
 	}
 	r.log.doubts = append(r.log.doubts, d)
 
-	if r.entries > 0 {
+	if r.timedMessages > 0 {
 		const named = false // the damage is explanation enough if the file yields nothing
 		r.report(named)
 	}
@@ -112,6 +112,6 @@ func (r *fileReader) reportDamage(err error) {
 func (r *fileReader) doubtOnce(kind DoubtKind, text string) {
 	if !r.reportedDoubts[text] {
 		r.reportedDoubts[text] = true
-		r.log.doubt(kind, text)
+		r.log.addDoubt(kind, text)
 	}
 }

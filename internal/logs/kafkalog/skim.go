@@ -18,7 +18,7 @@ const minKeptLines = 1000
 // mayFilter reports whether lines that lack Options.About may be dropped. In an unsorted file, all
 // lines are needed to find out whether the missing order does harm.
 func (r *fileReader) mayFilter() bool {
-	return r.log.opt.About != "" && r.kept >= minKeptLines && !r.order.unsorted()
+	return r.log.opt.About != "" && r.relevantMessages >= minKeptLines && !r.order.unsorted()
 }
 
 // A skimTemplate holds the parts of the most recently parsed line with which later lines are

@@ -21,7 +21,7 @@ type record struct {
 	text        string
 
 	burst       int64 // the value of order.burst when the line was read
-	startsRun   bool  // its timestamp equals order.runStart
+	startsPart  bool  // its timestamp equals order.partStart
 	setBackWall int64 // its wall-clock time if the clock seems to have been set back before it, or 0
 
 	exception       string
@@ -50,7 +50,7 @@ func bit(set bool) int64 {
 func (r *record) appendTo(out []byte) []byte {
 	header := [...]int64{
 		r.at, r.seq, r.burst, r.originIndex, int64(r.level),
-		bit(r.startsRun), bit(r.exceptionUnsure), r.setBackWall,
+		bit(r.startsPart), bit(r.exceptionUnsure), r.setBackWall,
 		int64(len(r.text)), int64(len(r.exception)), int64(len(r.exceptionAbove)),
 	}
 	for _, n := range header {
@@ -76,7 +76,7 @@ func (r *record) readFrom(in *bufio.Reader) (err error) {
 		}
 	}
 	r.level = model.Level(level)
-	r.startsRun = startsRun == 1
+	r.startsPart = startsRun == 1
 	r.exceptionUnsure = exceptionUnsure == 1
 
 	if r.text, err = readText(in, textLength); err != nil {

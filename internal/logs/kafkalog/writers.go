@@ -120,19 +120,19 @@ func logName(file, label string) string {
 	return rotationSuffix.ReplaceAllString(strings.TrimSpace(file+" "+label), ".log")
 }
 
-// rolledName matches server.log and rotated files such as server.log.1, but not a copy such as
+// rotatedFileName matches server.log and rotated files such as server.log.1, but not a copy such as
 // server.log.bak.
-var rolledName = regexp.MustCompile(`\.log(?:$|[.-]\d)`)
+var rotatedFileName = regexp.MustCompile(`\.log(?:$|[.-]\d)`)
 
-// findNotGiven fills l.NotGiven by searching the directories of the sources. Kafka rotates its logs
+// findOmittedRotations fills l.NotGiven by searching the directories of the sources. Kafka rotates its logs
 // every hour, so the cause of an event is often in the previous file.
-func (l *Log) findNotGiven(sources []userfile.Source) {
+func (l *Log) findOmittedRotations(sources []userfile.Source) {
 	searched := map[string]bool{}
 	for _, s := range sources {
 		dir, name := filepath.Split(s.Name)
 		log := logName(name, "")
 		_, onDisk := s.Beside(dir)
-		if !onDisk || searched[dir+log] || !rolledName.MatchString(name) {
+		if !onDisk || searched[dir+log] || !rotatedFileName.MatchString(name) {
 			continue
 		}
 		searched[dir+log] = true
@@ -140,7 +140,7 @@ func (l *Log) findNotGiven(sources []userfile.Source) {
 		entries, _ := os.ReadDir(filepath.Clean(dir)) // a file may be readable where its directory is not
 		for _, e := range entries {
 			path := filepath.Join(dir, e.Name())
-			if logName(e.Name(), "") == log && rolledName.MatchString(e.Name()) && !l.seen[path] {
+			if logName(e.Name(), "") == log && rotatedFileName.MatchString(e.Name()) && !l.seenFiles[path] {
 				l.NotGiven = append(l.NotGiven, path)
 			}
 		}
