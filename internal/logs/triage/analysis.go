@@ -44,13 +44,13 @@ const (
 	firstRequestsDelay = 30 * time.Second
 )
 
-// status returns t's status and the evidence for it, as a phrase for the user. The evidence is empty
+// statusOf returns t's status and the evidence for it, as a phrase for the user. The evidence is empty
 // if there is nothing to add to the description of t's kind.
-func (a *analysis) status(t *tally) (status, string) {
+func (a *analysis) statusOf(t *tally) (status, string) {
 	if t.kind.losesRecords {
 		return needsAction, ""
 	}
-	if evidence := a.recurrence(t); evidence != "" {
+	if evidence := a.recurrenceEvidence(t); evidence != "" {
 		return needsAction, evidence
 	}
 	ended, evidence := a.hasEnded(t)
@@ -60,7 +60,7 @@ func (a *analysis) status(t *tally) (status, string) {
 
 	// A controller may fail to connect to its own broker while that is starting, but no start takes
 	// this long to open its listener.
-	if t.isToItself() && !t.endsUnanswered && t.burstLength() > firstRequestsDelay {
+	if t.isToOwnBroker() && !t.lastWasUnanswered && t.burstLength() > firstRequestsDelay {
 		return needsAction, evidence
 	}
 	if why := a.whyEndMayBeMissing(t); why != "" {
@@ -70,34 +70,34 @@ func (a *analysis) status(t *tally) (status, string) {
 		return a.statusOfTransient(t, evidence)
 	}
 
-	if start := a.readyAfter(t.run); start != never && evidence == "" {
+	if start := a.restartTimeAfter(t.run); start != never && evidence == "" {
 		evidence = a.startText(t.broker, start) + ", and has not logged it since"
 	}
 	return needsAction, evidence
 }
 
-// recurrence returns the evidence that a problem keeps coming back, or "" if there is none. Such a
+// recurrenceEvidence returns the evidence that a problem keeps coming back, or "" if there is none. Such a
 // problem needs action even if its latest occurrence has ended.
-func (a *analysis) recurrence(t *tally) string {
+func (a *analysis) recurrenceEvidence(t *tally) string {
 	// The last burst of a series decides for all of them.
-	if t.next != nil && t.next.burst.number > 0 {
-		return a.recurrence(t.next)
+	if t.nextBurst != nil && t.nextBurst.burst.number > 0 {
+		return a.recurrenceEvidence(t.nextBurst)
 	}
 
 	if a.inStreak[t.run] && a.stoppedBy[t.run] == t.kind {
 		return "run after run has ended by it"
 	}
 
-	quiet := a.quietAfter(t)
+	quiet := a.uptimeSince(t)
 	hasManyBursts := t.kind.repeatsWithin > 0 && t.burst.number >= manyBursts
 	if hasManyBursts && quiet < 2*t.burst.pause {
 		return "it keeps coming back, last after " + roughly(t.burst.pause)
 	}
 
 	partitions := max(1, len(t.partitions), len(t.resolved))
-	isFlapping := t.kind.ifRecurs != "" && t.lines >= flappingCount*partitions
+	isFlapping := t.kind.ifFlapping != "" && t.lines >= flappingCount*partitions
 	if isFlapping && t.run.isLatest() && quiet < t.kind.longestPause() {
-		return t.kind.ifRecurs
+		return t.kind.ifFlapping
 	}
 	return ""
 }
@@ -118,14 +118,14 @@ func (a *analysis) hasEnded(t *tally) (ended bool, evidence string) {
 	if ended {
 		return true, evidence
 	}
-	if t.next != nil {
-		return true, "it then paused for " + roughly(millis(t.next.firstAt-t.lastAt))
+	if t.nextBurst != nil {
+		return true, "it then paused for " + roughly(millis(t.nextBurst.firstAt-t.lastAt))
 	}
 
 	// A later start ends a problem of the broker's process. If each start brings the problem back,
 	// the broker must also have run for long enough to show it.
-	quiet := a.quietAfter(t)
-	start := a.readyAfter(t.run)
+	quiet := a.uptimeSince(t)
+	start := a.restartTimeAfter(t.run)
 	lastsUntilRestart := kind.course == persistent && kind.endCheck == nil && kind.repeatsWithin == 0
 	endsWithRun := a.isFatal(t) || lastsUntilRestart
 	mayYetRecur := kind.recursAtStart && quiet < firstRequestsDelay
@@ -134,7 +134,7 @@ func (a *analysis) hasEnded(t *tally) (ended bool, evidence string) {
 	}
 
 	// A message that Kafka repeats is over once a running broker has stopped logging it.
-	if kind.repeatsWithin > 0 && quiet > max(t.repeatsWithin(), 2*t.burst.longestGap) {
+	if kind.repeatsWithin > 0 && quiet > max(t.repeatInterval(), 2*t.burst.longestGap) {
 		return true, "the broker has run for " + roughly(quiet) + " without logging it again"
 	}
 	return false, evidence
@@ -151,7 +151,7 @@ func (a *analysis) statusOfTransient(t *tally, evidence string) (status, string)
 		if kind.endCheck == nil {
 			return earlier, "it ends by itself"
 		}
-		quiet := a.quietAfter(t)
+		quiet := a.uptimeSince(t)
 		wouldShowEnd := t.run.isOngoing() && !t.mayHaveNewLeaders()
 		if wouldShowEnd && quiet >= gracePeriod {
 			return needsAction, evidence + ", " + roughly(quiet) + " later"
@@ -168,7 +168,7 @@ func (a *analysis) statusOfTransient(t *tally, evidence string) (status, string)
 	case runHasEnded:
 		return earlier, "it was brief, and that run of the broker has ended"
 	case evidence == "" && lasted < kind.repeatsWithin:
-		return maybeOver, "Kafka logs this at least every " + roughly(t.repeatsWithin()) +
+		return maybeOver, "Kafka logs this at least every " + roughly(t.repeatInterval()) +
 			" while it lasts, so it is over if the broker is running and has not logged it again"
 	}
 	return maybeOver, evidence
@@ -235,15 +235,15 @@ func (a *analysis) uptime(r *run) time.Duration {
 	return millis(a.servedUntil(r) - r.readyAt)
 }
 
-// quietAfter returns the longest time for which the broker has run after t's last line, in the same
+// uptimeSince returns the longest time for which the broker has run after t's last line, in the same
 // run or a later one. Downtime doesn't count, because a stopped broker's silence proves nothing.
-func (a *analysis) quietAfter(t *tally) time.Duration {
+func (a *analysis) uptimeSince(t *tally) time.Duration {
 	return max(millis(a.servedUntil(t.run)-t.lastAt), t.run.longestLaterUptime)
 }
 
-// readyAfter returns when the broker first completed a start after r, or never. If the broker's own
+// restartTimeAfter returns when the broker first completed a start after r, or never. If the broker's own
 // log doesn't show a start, a controller's log may.
-func (a *analysis) readyAfter(r *run) int64 {
+func (a *analysis) restartTimeAfter(r *run) int64 {
 	if r.nextReadyAt != never {
 		return r.nextReadyAt
 	}

@@ -20,7 +20,7 @@ func endedByLine(a *analysis, t *tally) (bool, string) {
 	if !t.sawEndLine() || t.burst.relapses >= manyBursts {
 		return false, ""
 	}
-	return true, string(t.kind.until) + " at " + a.clock(t.endedAt)
+	return true, string(t.kind.until) + " at " + a.clock(t.endLineAt)
 }
 
 // startedSince checks whether the broker has completed a start after t's last line. That may be the
@@ -28,7 +28,7 @@ func endedByLine(a *analysis, t *tally) (bool, string) {
 func startedSince(a *analysis, t *tally) (bool, string) {
 	start := t.run.readyAt
 	if start <= t.lastAt {
-		start = a.readyAfter(t.run)
+		start = a.restartTimeAfter(t.run)
 	}
 	if start == never {
 		return false, ""
@@ -54,7 +54,7 @@ func recoveredSince(a *analysis, t *tally) (bool, string) {
 // reconnectedSince checks whether the broker has reconnected to ZooKeeper or completed a start.
 func reconnectedSince(a *analysis, t *tally) (bool, string) {
 	if t.sawEndLine() {
-		return true, string(zooKeeperConnected) + " at " + a.clock(t.endedAt)
+		return true, string(zooKeeperConnected) + " at " + a.clock(t.endLineAt)
 	}
 	if started, evidence := startedSince(a, t); started {
 		return true, evidence
@@ -67,8 +67,8 @@ func reconnectedSince(a *analysis, t *tally) (bool, string) {
 func registeredSince(a *analysis, t *tally) (bool, string) {
 	started, evidence := startedSince(a, t)
 	if t.sawEndLine() {
-		over := started || a.quietAfter(t) >= defaultGracePeriod
-		return over, string(brokerRegistered) + " at " + a.clock(t.endedAt)
+		over := started || a.uptimeSince(t) >= defaultGracePeriod
+		return over, string(brokerRegistered) + " at " + a.clock(t.endLineAt)
 	}
 	if started {
 		return true, evidence
@@ -82,7 +82,7 @@ func registeredSince(a *analysis, t *tally) (bool, string) {
 // next may get none either.
 // Kafka: RequestSendThread.brokerReady.
 func reachedSince(a *analysis, t *tally) (bool, string) {
-	if t.sawEndLine() && t.burst.relapses == 0 && !t.endsUnanswered {
+	if t.sawEndLine() && t.burst.relapses == 0 && !t.lastWasUnanswered {
 		return endedByLine(a, t)
 	}
 	return peerStartedSince(a, t)
@@ -102,7 +102,7 @@ func peerStartedSince(a *analysis, t *tally) (bool, string) {
 	if t.peer == unknown || peer == nil {
 		return false, ""
 	}
-	if start := a.readyAfter(peer.runAt(t.lastAt)); start != never {
+	if start := a.restartTimeAfter(peer.runAt(t.lastAt)); start != never {
 		return true, peer.name() + " started at " + a.clock(start)
 	}
 	return false, ""

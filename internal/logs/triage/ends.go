@@ -31,7 +31,7 @@ func (b *broker) awaitEndLine(t *tally) {
 		b.awaiting[line] = map[*tally]bool{}
 	}
 	b.awaiting[line][t] = true
-	t.endedAt = never
+	t.endLineAt = never
 }
 
 // anyPeer tells endProblems to ignore which other broker a problem involves.
@@ -41,7 +41,7 @@ const anyPeer = unknown
 func (b *broker) endProblems(line endLine, peer int32, at int64) {
 	for t := range b.awaiting[line] {
 		if peer == anyPeer || peer == t.peer {
-			t.endedAt = at
+			t.endLineAt = at
 			delete(b.awaiting[line], t)
 		}
 	}

@@ -36,7 +36,7 @@ type problemKind struct {
 	severity     model.Severity
 	// reword, if not nil, returns a cause and next step tailored to p. An empty result selects the
 	// default text.
-	reword func(p *problem) (cause, next string)
+	tailorAdvice func(p *problem) (cause, next string)
 
 	// explain, if not nil, describes a single line about a partition in more detail than the title does.
 	explain func(tp model.TopicPartition, logged string) string
@@ -50,9 +50,9 @@ type problemKind struct {
 	gracePeriod   time.Duration // time allowed for the problem to clear; 0 means defaultGracePeriod
 	recursAtStart bool          // while it lasts, it recurs soon after every broker start
 	losesRecords  bool          // records were lost, so no later line resolves the problem
-	// ifRecurs, if set, means that the problem needs action when it keeps recurring for the same
+	// ifFlapping, if set, means that the problem needs action when it keeps recurring for the same
 	// partitions. The text explains this to the user.
-	ifRecurs string
+	ifFlapping string
 
 	// What shows that it is over. Each of these is optional.
 	until     endLine      // the line that resolves the problem
@@ -181,7 +181,7 @@ func (kind *problemKind) isProblem() bool { return kind != nil && kind.course !=
 
 // longestPause returns how long a problem may pause and still count as the same problem.
 func (kind *problemKind) longestPause() time.Duration {
-	if kind.ifRecurs != "" {
+	if kind.ifFlapping != "" {
 		return time.Hour
 	}
 	return 15 * time.Minute

@@ -30,11 +30,11 @@ var (
 		cause: "ZooKeeper heard nothing for zookeeper.session.timeout.ms, so the cluster counted the broker as down and moved its leaders",
 		next: "look for a pause at that time in the broker's GC log, then for slow fsyncs or an election in ZooKeeper's log; " +
 			"raise zookeeper.session.timeout.ms if it is below 18000",
-		severity: model.SeverityError,
-		ifRecurs: "it expires again and again",
-		until:    brokerRegistered,
-		endCheck: registeredSince,
-		causes:   failedSession | stalledBroker,
+		severity:   model.SeverityError,
+		ifFlapping: "it expires again and again",
+		until:      brokerRegistered,
+		endCheck:   registeredSince,
+		causes:     failedSession | stalledBroker,
 	}
 )
 
@@ -351,7 +351,7 @@ var failedFetch = &problemKind{
 		"another broker becomes the leader",
 	next:          checkPeer,
 	severity:      model.SeverityWarning,
-	reword:        narrowConnectionCause,
+	tailorAdvice:  narrowConnectionCause,
 	course:        transient,
 	repeatsWithin: retryInterval,
 	until:         fetcherStopped,
@@ -369,7 +369,7 @@ var unreachedBroker = &problemKind{
 		"In the meantime, it receives no updates",
 	next:          checkPeer,
 	severity:      model.SeverityError,
-	reword:        narrowConnectionCause,
+	tailorAdvice:  narrowConnectionCause,
 	course:        transient,
 	repeatsWithin: retryInterval,
 	until:         peerReached,
@@ -428,7 +428,7 @@ var connectionProblems = []*problemKind{
 		cause:         "that broker was restarting or is down, or its advertised address cannot be reached",
 		next:          checkPeer,
 		severity:      model.SeverityWarning,
-		reword:        narrowConnectionCause,
+		tailorAdvice:  narrowConnectionCause,
 		course:        transient,
 		repeatsWithin: retryInterval,
 		endCheck:      peerStartedSince,
@@ -451,7 +451,7 @@ var connectionProblems = []*problemKind{
 func narrowConnectionCause(p *problem) (cause, next string) {
 	alwaysConnected := p.unanswered == p.lines
 	switch {
-	case p.toItself && p.unanswered < p.lines:
+	case p.toOwnBroker && p.unanswered < p.lines:
 		address := "its advertised address"
 		if p.details["address"] != "" {
 			address += " {address}"

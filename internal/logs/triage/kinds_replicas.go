@@ -20,16 +20,16 @@ const compareTopicIDs = "compare topic_id in /brokers/topics/{topic} with partit
 // Kafka: Partition.maybeShrinkIsr.
 var (
 	droppedFollower = &problemKind{
-		title:     "{peer} dropped out of the ISR of {partitions}",
-		cause:     "the follower did not catch up within replica.lag.time.max.ms: it was down, slow or refused, or the leader itself stalled",
-		next:      "read the follower's server.log* with kstate replay; also check its network, disk and load, because a slow or cut link may leave no error",
-		severity:  model.SeverityWarning,
-		reword:    blameLeader,
-		course:    transient,
-		ifRecurs:  "it drops out again and again",
-		untilEach: followerInSync,
-		endCheck:  inSyncSince,
-		effectOf:  stalledBroker,
+		title:        "{peer} dropped out of the ISR of {partitions}",
+		cause:        "the follower did not catch up within replica.lag.time.max.ms: it was down, slow or refused, or the leader itself stalled",
+		next:         "read the follower's server.log* with kstate replay; also check its network, disk and load, because a slow or cut link may leave no error",
+		severity:     model.SeverityWarning,
+		tailorAdvice: blameLeader,
+		course:       transient,
+		ifFlapping:   "it drops out again and again",
+		untilEach:    followerInSync,
+		endCheck:     inSyncSince,
+		effectOf:     stalledBroker,
 	}
 	staleZnodeVersion = &problemKind{
 		title:         "{broker} could not write the ISR of {partitions}",
@@ -131,13 +131,13 @@ var replicaProblems = []*problemKind{
 	},
 	droppedRecords,
 	{
-		phrases:  []string{"eset*fetch offset*start offset"},
-		title:    "{broker} started copying {partitions} again from the leader's first record",
-		cause:    "the replica is new, or it fell so far behind that the leader's retention deleted the records it needed",
-		next:     "check the follower's network, disk and load, or reduce the write load; a restart won't help",
-		severity: model.SeverityWarning,
-		course:   transient,
-		ifRecurs: "this keeps happening, so it is copying too slowly to keep up",
+		phrases:    []string{"eset*fetch offset*start offset"},
+		title:      "{broker} started copying {partitions} again from the leader's first record",
+		cause:      "the replica is new, or it fell so far behind that the leader's retention deleted the records it needed",
+		next:       "check the follower's network, disk and load, or reduce the write load; a restart won't help",
+		severity:   model.SeverityWarning,
+		course:     transient,
+		ifFlapping: "this keeps happening, so it is copying too slowly to keep up",
 	},
 	{
 		phrases:  []string{"ReplicaFetcher*RecordTooLargeException"},

@@ -26,7 +26,7 @@ type parsedMessage struct {
 	subjects    subjects
 	explanation string // the result of problemKind.explain, if any
 	example     quotation
-	connection  connection
+	connection  connectionClues
 }
 
 // An exitMode says whether a message means that the broker is exiting because of an error, and how.
@@ -48,16 +48,16 @@ const (
 // broker prefix.
 func (r *Reader) parse(text string) *parsedMessage {
 	key := message{text: r.line.Text, exception: r.line.Exception}
-	if m := r.parsed[key]; m != nil {
+	if m := r.messageCache[key]; m != nil {
 		return m
 	}
 
 	m := parseMessage(key, text)
-	if len(r.parsed) == maxCachedMessages {
-		clear(r.parsed)
+	if len(r.messageCache) == maxCachedMessages {
+		clear(r.messageCache)
 	}
 	if len(key.text) <= maxCachedBytes {
-		r.parsed[key] = m
+		r.messageCache[key] = m
 	}
 	return m
 }
@@ -91,7 +91,7 @@ func parseMessage(line message, unprefixed string) *parsedMessage {
 	quoted := logtext.Shown(cmp.Or(line.exception, line.text))
 	m.example = quotation{text: strings.Clone(quoted), isException: hasException}
 	if m.kind.effectOf&failedConnection != 0 {
-		m.connection = connectionIn(m.condensed)
+		m.connection = connectionCluesIn(m.condensed)
 	}
 	return m
 }
@@ -116,8 +116,8 @@ func exitModeOf(logged string) exitMode {
 	return orderlyExit
 }
 
-func connectionIn(logged string) connection {
-	var c connection
+func connectionCluesIn(logged string) connectionClues {
+	var c connectionClues
 	if strings.Contains(logged, "disconnected before the response was read") {
 		c.unanswered = 1
 	}

@@ -30,7 +30,7 @@ type Reader struct {
 	broker *broker // the broker that wrote it
 	result Reading
 
-	parsed       map[message]*parsedMessage // the cache of Reader.parse
+	messageCache map[message]*parsedMessage // the cache of Reader.parse
 	disconnected map[string]bool            // the log authors that have lost contact with ZooKeeper
 	lastRemark   timedRemark                // the latest text passed to remarkOnce
 }
@@ -45,7 +45,7 @@ type Reading struct {
 func NewReader(cluster Cluster, from int64) *Reader {
 	return &Reader{
 		history:      newHistory(cluster, from),
-		parsed:       map[message]*parsedMessage{},
+		messageCache: map[message]*parsedMessage{},
 		disconnected: map[string]bool{},
 	}
 }
@@ -90,12 +90,12 @@ func (r *Reader) Read(l *kafkalog.Line, text string) (reading Reading, relevant 
 // remark adds a sentence about the current line to the event list.
 func (r *Reader) remark(text string) { r.result.Remarks = append(r.result.Remarks, text) }
 
-// count adds l, which need not be the current line, to the tally of a problem and of each partition
+// countProblem adds l, which need not be the current line, to the tally of a problem and of each partition
 // that it names. It returns the tally.
-func (r *Reader) count(l *kafkalog.Line, kind *problemKind, s subjects) *tally {
+func (r *Reader) countProblem(l *kafkalog.Line, kind *problemKind, s subjects) *tally {
 	h := r.history
 	run := h.ensureBroker(l.Writer()).runAt(l.At)
-	t := h.count(run, l.At, kind, s, l.Exception)
+	t := h.addToTally(run, l.At, kind, s, l.Exception)
 
 	for _, topic := range s.topics {
 		h.watchTopic(topic)
@@ -129,17 +129,17 @@ func aboutPartition(tp model.TopicPartition) subjects {
 
 // NoteUncleanElection records that an out-of-sync replica became tp's leader, as logged in l.
 func (r *Reader) NoteUncleanElection(l *kafkalog.Line, tp model.TopicPartition) {
-	r.count(l, uncleanElection, aboutPartition(tp))
+	r.countProblem(l, uncleanElection, aboutPartition(tp))
 }
 
 // NoteOffline records that tp has no leader, as logged by the controller in l.
 func (r *Reader) NoteOffline(l *kafkalog.Line, tp model.TopicPartition) {
-	r.count(l, offlinePartition, aboutPartition(tp))
+	r.countProblem(l, offlinePartition, aboutPartition(tp))
 }
 
 // NoteStaleVersion records that ZooKeeper rejected a write by tp's leader because of a stale znode version.
 func (r *Reader) NoteStaleVersion(l *kafkalog.Line, tp model.TopicPartition) {
-	r.count(l, staleZnodeVersion, aboutPartition(tp))
+	r.countProblem(l, staleZnodeVersion, aboutPartition(tp))
 }
 
 // NoteDeletion records that topic no longer exists as of line l.
@@ -156,7 +156,7 @@ func (r *Reader) NoteISRChange(l *kafkalog.Line, tp model.TopicPartition, from, 
 	for _, dropped := range model.Without(from, to) {
 		s := aboutPartition(tp)
 		s.peers = []int32{dropped}
-		t := r.count(l, droppedFollower, s)
+		t := r.countProblem(l, droppedFollower, s)
 		t.maxLag = max(t.maxLag, behind[dropped])
 	}
 	for _, joined := range model.Without(to, from) {

@@ -38,7 +38,7 @@ func (r *Reader) readFailure(text string, _ []string) {
 	switch {
 	case kind.isProblem():
 		r.countFailure(kind, m)
-		r.explain(&f, kind, m)
+		r.explainFailure(&f, kind, m)
 	case r.line.At < r.history.from:
 		// Before the requested time range, only problems are counted.
 	case kind == nil:
@@ -88,7 +88,7 @@ func (r *Reader) countFailure(kind *problemKind, m *parsedMessage) {
 		return
 	}
 
-	t := r.count(r.line, kind, m.subjects)
+	t := r.countProblem(r.line, kind, m.subjects)
 	if m.exit != noExit {
 		t.fatal = true
 	}
@@ -96,8 +96,8 @@ func (r *Reader) countFailure(kind *problemKind, m *parsedMessage) {
 	t.addConnectionClues(m.connection)
 }
 
-// explain sets f.Meaning and f.Offline, and puts the meaning before Kafka's message in f.What.
-func (r *Reader) explain(f *Failure, kind *problemKind, m *parsedMessage) {
+// explainFailure sets f.Meaning and f.Offline, and puts the meaning before Kafka's message in f.What.
+func (r *Reader) explainFailure(f *Failure, kind *problemKind, m *parsedMessage) {
 	f.Meaning = m.explanation
 	if m.subjects.partitions != nil {
 		f.Offline = kind == offlinePartition

@@ -84,7 +84,7 @@ func (r *Reader) readThreadShutdown(text string, _ []string) {
 		return
 	}
 
-	t.endsUnanswered = false
+	t.lastWasUnanswered = false
 	if !r.broker.lastRun.beganToStop() {
 		r.broker.endProblems(fetcherStopped, t.peer, r.line.At)
 	}

@@ -8,8 +8,8 @@ import (
 )
 
 var (
-	rule     = logtext.NewRule[*Reader]
-	anything = logtext.Expression(`^`)
+	rule    = logtext.NewRule[*Reader]
+	anyText = logtext.Expression(`^`)
 )
 
 // rules lists the lines that have their own handler, at any log level. Each rule consists of a
@@ -22,7 +22,7 @@ var rules = logtext.NewRules([]logtext.Rule[*Reader]{
 	rule("Unable to reconnect to ZooKeeper service, session ", logtext.Expression(`^\w+ has expired`), (*Reader).readSessionExpiry),
 	rule("zookeeper state changed ", logtext.Expression(`^\(Expired\)`), (*Reader).readSessionExpiry),
 	rule("] Session expired", logtext.Expression(`^\.`), (*Reader).readSessionExpiry),
-	rule("Session establishment complete on server", anything, (*Reader).readReconnect),
+	rule("Session establishment complete on server", anyText, (*Reader).readReconnect),
 	rule("re-registering broker info in ZK for broker ", logtext.Expression(`^(\d+)`), (*Reader).readReregistration),
 	rule("Registered broker ", logtext.Expression(`^(\d+) at path`), (*Reader).readRegistration),
 
@@ -30,38 +30,38 @@ var rules = logtext.NewRules([]logtext.Rule[*Reader]{
 	rule("Loading logs", logtext.Expression(`^(?:\.$| from log dirs)`), (*Reader).readLoadingStart),
 	rule("Skipping recovery of ", logtext.Expression(`^(\d+) logs from (.+) since `), (*Reader).readDirLogCount),
 	rule("Recovering ", logtext.Expression(`^([1-9]\d*) logs from (.+) since no `), (*Reader).readUncleanDir),
-	rule("Attempting recovery for all logs", anything, (*Reader).readMissingCleanMarker),
+	rule("Attempting recovery for all logs", anyText, (*Reader).readMissingCleanMarker),
 	rule("Recovering unflushed segment ", logtext.Expression(`^\d+(?:\. (\d+)/(\d+) recovered for ([\w.-]+)\.)?`), (*Reader).readSegmentRecovery),
 	rule("Completed load of ", logtext.Expression(`^[Ll]og(?:.* \((\d+)/(\d+) (?:completed|loaded) in (.+)\)$)?`), (*Reader).readLogLoaded),
-	rule("Logs loading complete", anything, (*Reader).readLoadingEnd),
+	rule("Logs loading complete", anyText, (*Reader).readLoadingEnd),
 	rule("Loaded ", logtext.Expression(`^\d+ logs in \d`), (*Reader).readLoadingEnd),
 
 	// Changes to replicas and to the controller, which can end a problem. See also read_replicas.go.
-	rule("Removed fetcher for partitions ", anything, (*Reader).readFetcherRemoval),
+	rule("Removed fetcher for partitions ", anyText, (*Reader).readFetcherRemoval),
 	rule(" starts at ", logtext.Expression(`^[Ll]eader [Ee]poch (\d+)`), (*Reader).readNewRole),
 	rule("Log for partition ", logtext.Format("%p is renamed to"), (*Reader).readLogReplacement),
 	rule("replaced with the future replica for ", logtext.Format("%p"), (*Reader).readLogReplacement),
 	rule("partitions from metadata cache in response to ", logtext.Format("UpdateMetadata request sent by controller %d epoch %d"), (*Reader).readMetadataUpdate),
 	rule("[ControllerEventThread controllerId=", logtext.Format("%d] Starting"), (*Reader).readControllerStart),
-	rule("] Shutdown completed", anything, (*Reader).readThreadShutdown),
+	rule("] Shutdown completed", anyText, (*Reader).readThreadShutdown),
 	rule("] Truncating to offset ", logtext.Format("%d"), (*Reader).readTruncation),
 	rule("Current list of topics in the cluster: ", logtext.Expression(`^\w*\((.*)\)$`), (*Reader).readTopicList),
 
 	// Failures that some releases log at INFO. See read_failures.go.
-	rule("Socket error occurred: ", anything, (*Reader).readFailure),
-	rule("Unable to read additional data from server", anything, (*Reader).readFailure),
-	rule("] Failed authentication with ", anything, (*Reader).readKnownFailure),
-	rule("since delete topic is disabled", anything, (*Reader).readDisabledDeletion),
-	rule("Error processing create topic request", anything, (*Reader).readKnownFailure),
-	rule("Skipping reassignment of", anything, (*Reader).readKnownFailure),
-	rule("Stopping serving replicas in dir", anything, (*Reader).readKnownFailure),
+	rule("Socket error occurred: ", anyText, (*Reader).readFailure),
+	rule("Unable to read additional data from server", anyText, (*Reader).readFailure),
+	rule("] Failed authentication with ", anyText, (*Reader).readKnownFailure),
+	rule("since delete topic is disabled", anyText, (*Reader).readDisabledDeletion),
+	rule("Error processing create topic request", anyText, (*Reader).readKnownFailure),
+	rule("Skipping reassignment of", anyText, (*Reader).readKnownFailure),
+	rule("Stopping serving replicas in dir", anyText, (*Reader).readKnownFailure),
 	rule("as the leader reported an error: ", logtext.Expression(`^(?:\w+_AUTHORIZATION_FAILED|KAFKA_STORAGE_ERROR)`), (*Reader).readKnownFailure),
-	rule("Retrying controlled shutdown", anything, (*Reader).readKnownFailure),
+	rule("Retrying controlled shutdown", anyText, (*Reader).readKnownFailure),
 })
 
 func (r *Reader) readSilence(_ string, m []string) {
 	r.disconnected[r.line.Author] = true
-	r.count(r.line, silentZooKeeper, subjects{})
+	r.countProblem(r.line, silentZooKeeper, subjects{})
 
 	seconds := float64(logtext.Number(m[1])) / 1000
 	r.remarkOnce(fmt.Sprintf(
@@ -73,7 +73,7 @@ func (r *Reader) readSessionExpiry(string, []string) {
 	r.disconnected[r.line.Author] = true
 	isNew := r.remarkOnce("the ZooKeeper session of " + r.line.Author + " expired, so the cluster counts it as down")
 	if isNew {
-		r.count(r.line, expiredSession, subjects{})
+		r.countProblem(r.line, expiredSession, subjects{})
 	}
 }
 

@@ -53,19 +53,19 @@ func (r *Reader) readServerEvent(event serverEvent) {
 	switch event {
 	case serverStarting:
 		r.broker.launch(r.line.At)
-		r.enter(starting, "is starting")
+		r.enterPhase(starting, "is starting")
 	case serverStarted:
 		if phase >= running { // the first lines of this start are missing, or have no broker ID
 			r.broker.beginRun(r.line.At)
 		}
-		r.enter(running, "has started")
+		r.enterPhase(running, "has started")
 	case serverHandingOver, serverShuttingDown:
 		if phase < stopping {
-			r.enter(stopping, "is shutting down")
+			r.enterPhase(stopping, "is shutting down")
 		}
 	case serverStopped:
 		if phase < stopped {
-			r.enter(stopped, "has shut down")
+			r.enterPhase(stopped, "has shut down")
 		}
 	}
 	r.updateUnnamedWriter(event)
@@ -91,8 +91,8 @@ func (r *Reader) updateUnnamedWriter(event serverEvent) {
 	}
 }
 
-// enter moves the current run to phase p, and adds a remark made of the broker's name and description.
-func (r *Reader) enter(p phase, description string) {
+// enterPhase moves the current run to phase p, and adds a remark made of the broker's name and description.
+func (r *Reader) enterPhase(p phase, description string) {
 	r.broker.lastRun.enter(p, r.line.At)
 	r.remark(r.broker.name() + " " + description)
 }
@@ -108,7 +108,7 @@ func (r *Reader) readLoadingStart(string, []string) {
 	if r.broker.lastRun.phase != starting {
 		r.broker.beginRun(r.line.At)
 	}
-	r.enter(loading, "is loading its logs")
+	r.enterPhase(loading, "is loading its logs")
 }
 
 // ensureLoading puts the broker in the loading phase and returns its recovery. It is called for
@@ -194,7 +194,7 @@ func (r *Reader) countUncleanStop() {
 	if previous.phase == failed || alreadyCounted {
 		return
 	}
-	t := r.history.count(previous, r.line.At, uncleanStop, subjects{}, "")
+	t := r.history.addToTally(previous, r.line.At, uncleanStop, subjects{}, "")
 	t.fatal = true
 }
 
@@ -228,6 +228,6 @@ func (r *Reader) readLogLoaded(_ string, m []string) {
 
 func (r *Reader) readLoadingEnd(string, []string) {
 	if r.broker.lastRun.phase < running {
-		r.enter(loaded, "has loaded its logs")
+		r.enterPhase(loaded, "has loaded its logs")
 	}
 }

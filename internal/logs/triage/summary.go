@@ -49,8 +49,8 @@ var statusHeadings = [...]string{
 // A summary holds the conclusions drawn from the logs, before they are formatted for display.
 type summary struct {
 	Coverage
-	endings  []ending                // the state of each broker, the worst first
-	problems [earlier + 1][]*problem // indexed by status
+	brokerStates []brokerState           // the state of each broker, the worst first
+	problems     [earlier + 1][]*problem // indexed by status
 
 	// The warnings and errors that are not part of any problem.
 	unexplained        unexplained
@@ -101,7 +101,7 @@ func (a *analysis) summarize(c Coverage) *summary {
 	for _, p := range a.problemsOf(causes) {
 		s.problems[p.status] = append(s.problems[p.status], p)
 	}
-	s.endings = a.endings(brokers)
+	s.brokerStates = a.brokerStates(brokers)
 	return s
 }
 
@@ -110,7 +110,7 @@ func (s *summary) addUnexplained(a *analysis, b *broker) {
 		if r.unexplained.lines() == 0 {
 			continue
 		}
-		if a.readyAfter(r) == never {
+		if a.restartTimeAfter(r) == never {
 			s.unexplained.add(r.unexplained)
 		} else {
 			s.unexplainedEarlier.add(r.unexplained)
@@ -139,7 +139,7 @@ func (s *summary) verdict() model.SummaryEntry {
 
 // mainConcern describes the most serious conclusion, or returns "" if there is no cause for concern.
 func (s *summary) mainConcern() string {
-	brokerLost := slices.ContainsFunc(s.endings, func(e ending) bool { return e.lost })
+	brokerLost := slices.ContainsFunc(s.brokerStates, func(e brokerState) bool { return e.lost })
 	toActOn := len(s.problems[needsAction])
 
 	switch {
@@ -149,7 +149,7 @@ func (s *summary) mainConcern() string {
 		return model.Plural(toActOn, "problem") + " to act on"
 	case brokerLost:
 		return "the controller has lost a broker"
-	case len(s.endings) > 0 && s.endings[0].Severity != model.SeverityInfo:
+	case len(s.brokerStates) > 0 && s.brokerStates[0].Severity != model.SeverityInfo:
 		return "a broker is not serving when its log ends"
 	case len(s.problems[maybeOver]) > 0:
 		return model.Plural(len(s.problems[maybeOver]), "problem") + " not known to be over"
@@ -166,7 +166,7 @@ func (s *summary) mainConcern() string {
 
 // deathCaveat returns a suffix for a reassuring verdict if a broker's log ends without a shutdown.
 func (s *summary) deathCaveat() string {
-	if slices.ContainsFunc(s.endings, func(e ending) bool { return e.mayHaveDied }) {
+	if slices.ContainsFunc(s.brokerStates, func(e brokerState) bool { return e.mayHaveDied }) {
 		return ", unless a broker has died since"
 	}
 	return ""
@@ -194,7 +194,7 @@ func (s *summary) unfinishedCounts() string {
 // nowSection lists the brokers' states, the problems that may not be over, and the unexplained lines.
 func (s *summary) nowSection() []model.SummaryEntry {
 	entries := []model.SummaryEntry{{Text: nowHeading}}
-	entries = append(entries, endingEntries(s.endings)...)
+	entries = append(entries, brokerStateEntries(s.brokerStates)...)
 
 	for status, heading := range statusHeadings {
 		if len(s.problems[status]) > 0 {
@@ -261,7 +261,7 @@ func (s *summary) footnotes() (entries []model.SummaryEntry) {
 	}
 
 	var missing []string
-	if !slices.ContainsFunc(s.endings, func(e ending) bool { return e.phase != unknownPhase }) {
+	if !slices.ContainsFunc(s.brokerStates, func(e brokerState) bool { return e.phase != unknownPhase }) {
 		missing = append(missing, "broker starts and stops (server.log and its rolled files)")
 	}
 	if !s.StateChanges {

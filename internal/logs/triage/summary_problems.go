@@ -15,7 +15,7 @@ import (
 type problem struct {
 	problemKey
 	subjects
-	connection
+	connectionClues
 
 	lines           int
 	firstAt, lastAt int64
@@ -30,10 +30,10 @@ type problem struct {
 }
 
 type problemKey struct {
-	kind      *problemKind
-	status    status
-	exception string
-	toItself  bool // see tally.isToItself
+	kind        *problemKind
+	status      status
+	exception   string
+	toOwnBroker bool // see tally.isToOwnBroker
 }
 
 // problemsOf merges the root causes into problems and adds the unfinished work. It returns the
@@ -63,7 +63,7 @@ func (a *analysis) addCause(problems *problemSet, t *tally) {
 	for tp := range t.partitions {
 		a.resolveIfEnded(t, tp)
 	}
-	status, evidence := a.status(t)
+	status, evidence := a.statusOf(t)
 
 	// A problem from before the requested time range is reported only if it still needs action.
 	// Lost records are left out too, because they would need action forever.
@@ -73,7 +73,7 @@ func (a *analysis) addCause(problems *problemSet, t *tally) {
 
 	// If the problem is over for some of its partitions, report those separately.
 	remaining := t
-	if status != earlier && len(t.resolved) > 0 && a.recurrence(t) == "" {
+	if status != earlier && len(t.resolved) > 0 && a.recurrenceEvidence(t) == "" {
 		if over := t.restrictedTo(t.resolved); over.lastAt >= a.from {
 			problems.addTally(over, earlier, string(t.kind.untilEach))
 		}
@@ -89,8 +89,8 @@ func (a *analysis) addCause(problems *problemSet, t *tally) {
 // isCurrent reports whether t itself is recent, rather than only its consequences. It isn't if the
 // broker has completed a later start, or if it is a loss of records that happened long ago.
 func (a *analysis) isCurrent(t *tally) bool {
-	isOldLoss := t.kind.losesRecords && a.quietAfter(t) > t.kind.longestPause()
-	return a.readyAfter(t.run) == never && !isOldLoss
+	isOldLoss := t.kind.losesRecords && a.uptimeSince(t) > t.kind.longestPause()
+	return a.restartTimeAfter(t.run) == never && !isOldLoss
 }
 
 // A problemSet collects one problem for each key. Its zero value is ready to use.
@@ -118,7 +118,7 @@ func (set *problemSet) addTally(t *tally, status status, evidence string) *probl
 	key := problemKey{kind: t.kind, status: status}
 	if status != earlier { // an earlier problem gets one line, which wouldn't show these differences
 		key.exception = t.exception
-		key.toItself = t.isToItself()
+		key.toOwnBroker = t.isToOwnBroker()
 	}
 
 	p := set.ensure(key, t.firstAt)
@@ -201,8 +201,8 @@ func (p *problem) timesText(extent Extent) string {
 func (p *problem) detailLines() []string {
 	kind := p.kind
 	var cause, next string
-	if kind.reword != nil {
-		cause, next = kind.reword(p)
+	if kind.tailorAdvice != nil {
+		cause, next = kind.tailorAdvice(p)
 	}
 	cause = p.fill(cmp.Or(cause, kind.cause))
 	next = p.fill(cmp.Or(next, kind.next))

@@ -33,9 +33,9 @@ type tally struct {
 	// When the problem was logged.
 	lines           int
 	firstAt, lastAt int64
-	endedAt         int64 // when a later line first showed that the problem was resolved
+	endLineAt       int64 // when a later line first showed that the problem was resolved
 	burst           burst
-	next            *tally // the tally for the next burst; may be nil
+	nextBurst       *tally // the tally for the next burst; may be nil
 
 	// What it affects.
 	partitions map[model.TopicPartition]partitionTally
@@ -48,8 +48,8 @@ type tally struct {
 	fatal   bool  // the problem ended the run
 	maxLag  int64 // the largest follower lag, in offsets
 
-	connection
-	endsUnanswered bool // the last line is about a request that got no response on an open connection
+	connectionClues
+	lastWasUnanswered bool // the last line is about a request that got no response on an open connection
 }
 
 // A burst describes the most recent uninterrupted series of log lines about a problem.
@@ -61,8 +61,8 @@ type burst struct {
 	relapses   int           // how often the problem continued after appearing resolved
 }
 
-// A connection holds clues to the cause of a connection failure, taken from its log lines.
-type connection struct {
+// connectionClues holds clues to the cause of a connection failure, taken from its log lines.
+type connectionClues struct {
 	unanswered int  // number of lines in which an open connection gave no response
 	loopback   bool // another broker was dialled at a loopback address
 }
@@ -72,9 +72,9 @@ type connection struct {
 // earlier run, and a broker's new problems are told apart only by their kind.
 const maxTallies = 20_000
 
-// count adds a line that r logged to its tally. It returns the tally, to which the caller may add
+// addToTally adds a line that r logged to its tally. It returns the tally, to which the caller may add
 // more information.
-func (h *history) count(r *run, at int64, kind *problemKind, s subjects, exception string) *tally {
+func (h *history) addToTally(r *run, at int64, kind *problemKind, s subjects, exception string) *tally {
 	t := h.ensureTally(keyOf(r.broker, kind, s, exception), r, at)
 	if t.lines > 0 {
 		t = h.advanceBurst(t, at, s)
@@ -158,10 +158,10 @@ func (h *history) newTally(key tallyKey, r *run) *tally {
 func (h *history) advanceBurst(t *tally, at int64, s subjects) *tally {
 	const shortestPause = time.Minute
 	gap := millis(at - t.lastAt)
-	interval := t.repeatsWithin()
+	interval := t.repeatInterval()
 
 	missedRepeat := interval > 0 && gap > interval
-	isUnrelated := missedRepeat && t.isNewOccasion(s)
+	isUnrelated := missedRepeat && t.isUnrelatedChange(s)
 	hadRecovered := missedRepeat && h.showsRecovery(t)
 	isLongGap := gap > max(shortestPause, 2*interval)
 	if !isUnrelated && !hadRecovered && !isLongGap {
@@ -178,17 +178,17 @@ func (h *history) advanceBurst(t *tally, at int64, s subjects) *tally {
 	}
 	hasRoom := len(h.tallies) < maxTallies/2 // the other half is reserved for new problems
 	if t.kind.repeatsWithin > 0 && next.number <= manyBursts && hasRoom {
-		t.next = h.newTally(t.tallyKey, t.run)
-		t = t.next
+		t.nextBurst = h.newTally(t.tallyKey, t.run)
+		t = t.nextBurst
 	}
 	t.burst = next
 	return t
 }
 
-// isNewOccasion reports whether a line of a brief, transient problem is about another partition, or
+// isUnrelatedChange reports whether a line of a brief, transient problem is about another partition, or
 // about a new state of the same one. Healthy brokers log some problems for a moment at each such
 // change, so this doesn't count as a recurrence.
-func (t *tally) isNewOccasion(s subjects) bool {
+func (t *tally) isUnrelatedChange(s subjects) bool {
 	if t.kind.course != transient || t.kind.repeatsWithin > retryInterval || len(s.partitions) == 0 {
 		return false
 	}
@@ -204,29 +204,29 @@ func (h *history) showsRecovery(t *tally) bool {
 }
 
 // sawEndLine reports whether the line given by t.kind.until has followed t's last line.
-func (t *tally) sawEndLine() bool { return t.endedAt != never }
+func (t *tally) sawEndLine() bool { return t.endLineAt != never }
 
 // wasResetSince reports whether the broker's replica of tp was reset after the lines counted in pt.
 func (t *tally) wasResetSince(tp model.TopicPartition, pt partitionTally) bool {
 	return t.broker.resetLines[tp] >= pt.lastLine
 }
 
-// isToItself reports whether a controller has failed to reach its own broker.
-func (t *tally) isToItself() bool {
+// isToOwnBroker reports whether a controller has failed to reach its own broker.
+func (t *tally) isToOwnBroker() bool {
 	return t.kind == unreachedBroker && t.peer != unknown && t.peer == t.broker.Broker
 }
 
-// repeatsWithin returns the time within which Kafka would log the problem again while it lasts, or
+// repeatInterval returns the time within which Kafka would log the problem again while it lasts, or
 // 0 if Kafka logs it only once.
-func (t *tally) repeatsWithin() time.Duration {
-	if t.endsUnanswered {
+func (t *tally) repeatInterval() time.Duration {
+	if t.lastWasUnanswered {
 		return max(t.kind.repeatsWithin, responseTimeout)
 	}
 	return t.kind.repeatsWithin
 }
 
-func (t *tally) addConnectionClues(c connection) {
-	t.endsUnanswered = c.unanswered > 0
+func (t *tally) addConnectionClues(c connectionClues) {
+	t.lastWasUnanswered = c.unanswered > 0
 	t.unanswered += c.unanswered
 	if c.loopback && t.peer != t.broker.Broker {
 		t.loopback = true

@@ -62,7 +62,7 @@ func (r *Reader) CompleteDeletion(l *kafkalog.Line, topic string) {
 	w := r.history.deletions[topic]
 	wasDelayed := w != nil && (w.Halted || w.Resumed-w.firstAt > momentMillis)
 	if wasDelayed {
-		t := r.count(l, delayedDeletion, subjects{topics: []string{strings.Clone(topic)}})
+		t := r.countProblem(l, delayedDeletion, subjects{topics: []string{strings.Clone(topic)}})
 		t.firstAt = w.firstAt
 	}
 

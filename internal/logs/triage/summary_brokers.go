@@ -10,18 +10,18 @@ import (
 	"kstate/model"
 )
 
-// An ending describes a broker's state at the end of its log: whether it is starting, running or
+// A brokerState describes a broker's state at the end of its log: whether it is starting, running or
 // stopped, and what the controller saw of it afterwards. The summary lists these under "Now:".
-type ending struct {
+type brokerState struct {
 	model.SummaryEntry
 	phase       phase
 	lost        bool // the controller lost the broker, whose log ends abruptly or wasn't given
 	mayHaveDied bool // no shutdown was logged, so the broker may be running or dead
 }
 
-// endings returns the ending of each broker among the writers of the logs, the worst first. If none
-// of them is known to be a broker, it returns a single ending that says when the logs end.
-func (a *analysis) endings(writers []*broker) []ending {
+// brokerStates returns the state of each broker among the writers of the logs, the worst first. If none
+// of them is known to be a broker, it returns a single state that says when the logs end.
+func (a *analysis) brokerStates(writers []*broker) []brokerState {
 	var brokers []*broker
 	for _, b := range writers {
 		isNamedBroker := b.Broker != unknown && a.logEnds[b.Writer].OfBroker
@@ -30,30 +30,30 @@ func (a *analysis) endings(writers []*broker) []ending {
 		}
 	}
 	if len(brokers) == 0 {
-		return []ending{{
+		return []brokerState{{
 			SummaryEntry: model.SummaryEntry{Severity: model.SeverityInfo, Text: "the log ends at " + a.clock(a.extent.To)},
 			mayHaveDied:  !slices.ContainsFunc(writers, a.continuesPastExtent),
 		}}
 	}
 
-	var endings []ending
+	var states []brokerState
 	for _, b := range brokers {
 		name := b.name()
 		if b.Broker == unknown && len(brokers) > 1 {
 			name += " of " + b.Log
 		}
-		endings = append(endings, a.endingOf(name, b))
+		states = append(states, a.brokerStateOf(name, b))
 	}
-	endings = append(endings, a.lostWithoutLog()...)
+	states = append(states, a.lostWithoutLog()...)
 
-	slices.SortStableFunc(endings, func(x, y ending) int {
+	slices.SortStableFunc(states, func(x, y brokerState) int {
 		return cmp.Compare(severityRank(x.Severity), severityRank(y.Severity))
 	})
-	return endings
+	return states
 }
 
-func (a *analysis) endingOf(name string, b *broker) ending {
-	e := ending{phase: b.lastRun.phase}
+func (a *analysis) brokerStateOf(name string, b *broker) brokerState {
+	e := brokerState{phase: b.lastRun.phase}
 	switch e.phase {
 	case starting, loading, loaded, stopping:
 		e.SummaryEntry = a.describeTransition(name, b.lastRun)
@@ -78,9 +78,9 @@ func (a *analysis) endingOf(name string, b *broker) ending {
 	return e
 }
 
-// lostWithoutLog returns endings for the brokers whose own log wasn't given, and which a controller
+// lostWithoutLog returns states for the brokers whose own log wasn't given, and which a controller
 // that is still active has lost and not seen come back.
-func (a *analysis) lostWithoutLog() (endings []ending) {
+func (a *analysis) lostWithoutLog() (states []brokerState) {
 	for _, id := range slices.Sorted(maps.Keys(a.memberships)) {
 		m := a.memberships[id]
 		lostByActiveController := m.lostBy != nil && m.lostBy.isOngoing()
@@ -91,13 +91,13 @@ func (a *analysis) lostWithoutLog() (endings []ending) {
 
 		text := fmt.Sprintf("the controller lost broker %d at %s, without a controlled shutdown, and has not seen it come back",
 			id, a.clock(m.lostAt))
-		endings = append(endings, ending{
+		states = append(states, brokerState{
 			SummaryEntry: model.SummaryEntry{Severity: model.SeverityWarning, Text: text},
 			lost:         true,
 			mayHaveDied:  true,
 		})
 	}
-	return endings
+	return states
 }
 
 // Advice for a log that ends without a completed shutdown.
@@ -209,18 +209,18 @@ func (r *recovery) progress() string {
 	return text
 }
 
-// maxEndingEntries is the number of entries that the brokers' states may take up in a summary.
-const maxEndingEntries = 5
+// maxBrokerEntries is the number of entries that the brokers' states may take up in a summary.
+const maxBrokerEntries = 5
 
-// endingEntries returns the summary entries for endings, which must be sorted with the worst first.
-func endingEntries(endings []ending) (entries []model.SummaryEntry) {
-	for _, e := range endings {
+// brokerStateEntries returns the summary entries for states, which must be sorted with the worst first.
+func brokerStateEntries(states []brokerState) (entries []model.SummaryEntry) {
+	for _, e := range states {
 		entries = append(entries, e.SummaryEntry)
 	}
 
 	// If there are too many, the last entry stands for all the rest.
-	if len(entries) > maxEndingEntries {
-		const listed = maxEndingEntries - 1
+	if len(entries) > maxBrokerEntries {
+		const listed = maxBrokerEntries - 1
 		omitted := len(entries) - listed
 		worstOmitted := entries[listed].Severity
 		text := fmt.Sprintf("%d more brokers are running, or have shut down cleanly, when their logs end", omitted)
@@ -231,7 +231,7 @@ func endingEntries(endings []ending) (entries []model.SummaryEntry) {
 	}
 
 	// A killed broker logs no shutdown. Mention that once, at the first entry to which it applies.
-	if i := slices.IndexFunc(endings, func(e ending) bool { return e.mayHaveDied }); i >= 0 {
+	if i := slices.IndexFunc(states, func(e brokerState) bool { return e.mayHaveDied }); i >= 0 {
 		entry := &entries[min(i, len(entries)-1)]
 		entry.Details = append(entry.Details, ifItDied)
 	}
