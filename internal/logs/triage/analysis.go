@@ -89,7 +89,7 @@ func (a *analysis) recurrenceEvidence(t *tally) string {
 	}
 
 	quiet := a.uptimeSince(t)
-	hasManyBursts := t.kind.repeatsWithin > 0 && t.burst.number >= manyBursts
+	hasManyBursts := t.kind.isRepeated() && t.burst.number >= manyBursts
 	if hasManyBursts && quiet < 2*t.burst.pause {
 		return "it keeps coming back, last after " + roughly(t.burst.pause)
 	}
@@ -126,7 +126,7 @@ func (a *analysis) hasEnded(t *tally) (ended bool, evidence string) {
 	// the broker must also have run for long enough to show it.
 	quiet := a.uptimeSince(t)
 	start := a.restartTimeAfter(t.run)
-	lastsUntilRestart := kind.course == persistent && kind.endCheck == nil && kind.repeatsWithin == 0
+	lastsUntilRestart := kind.course == persistent && kind.endCheck == nil && !kind.isRepeated()
 	endsWithRun := a.isFatal(t) || lastsUntilRestart
 	mayYetRecur := kind.recursAtStart && quiet < firstRequestsDelay
 	if endsWithRun && start != never && !mayYetRecur {
@@ -134,7 +134,7 @@ func (a *analysis) hasEnded(t *tally) (ended bool, evidence string) {
 	}
 
 	// A message that Kafka repeats is over once a running broker has stopped logging it.
-	if kind.repeatsWithin > 0 && quiet > max(t.repeatInterval(), 2*t.burst.longestGap) {
+	if kind.isRepeated() && quiet > max(t.repeatInterval(), 2*t.burst.longestGap) {
 		return true, "the broker has run for " + roughly(quiet) + " without logging it again"
 	}
 	return false, evidence
@@ -147,7 +147,7 @@ func (a *analysis) statusOfTransient(t *tally, evidence string) (status, string)
 	gracePeriod := cmp.Or(kind.gracePeriod, defaultGracePeriod)
 
 	// If Kafka logs the problem only once, measure how long the line that ends it has been missing.
-	if kind.repeatsWithin == 0 {
+	if !kind.isRepeated() {
 		if kind.endCheck == nil {
 			return earlier, "it ends by itself"
 		}

@@ -112,7 +112,7 @@ func (t *tally) coincidesWith(effect *tally) bool {
 	case effect.kind.course == transient:
 		// Healthy brokers log this too, so it must not begin noticeably before the cause.
 		return effect.burst.beganAt >= t.firstAt-momentMillis && effect.lastAt <= latest
-	case effect.kind.repeatsWithin > 0:
+	case effect.kind.isRepeated():
 		return effect.burst.beganAt >= earliest && effect.lastAt <= latest
 	}
 	return effect.firstAt >= earliest && effect.firstAt <= latest

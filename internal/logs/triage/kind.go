@@ -44,15 +44,9 @@ type problemKind struct {
 	// assigned to it. It gives the reason.
 	refusal string
 
-	// How it behaves over time.
-	course        course
-	repeatsWithin time.Duration // longest interval at which Kafka repeats the message; 0 if logged once
-	gracePeriod   time.Duration // time allowed for the problem to clear; 0 means defaultGracePeriod
-	recursAtStart bool          // while it lasts, it recurs soon after every broker start
-	losesRecords  bool          // records were lost, so no later line resolves the problem
-	// ifFlapping, if set, means that the problem needs action when it keeps recurring for the same
-	// partitions. The text explains this to the user.
-	ifFlapping string
+	course       course
+	losesRecords bool // records were lost, so no later line resolves the problem
+	timing
 
 	// What shows that it is over. Each of these is optional.
 	until     endLine      // the line that resolves the problem
@@ -64,6 +58,20 @@ type problemKind struct {
 	causes   symptom
 	effectOf symptom
 }
+
+// A timing says when Kafka logs a problem again, and how long the problem may last.
+type timing struct {
+	repeatsWithin time.Duration // longest interval at which Kafka repeats the message; 0 if logged once
+	gracePeriod   time.Duration // time allowed for the problem to clear; 0 means defaultGracePeriod
+	recursAtStart bool          // while it lasts, it recurs soon after every broker start
+
+	// ifFlapping, if set, means that the problem needs action when it keeps recurring for the same
+	// partitions. The text explains this to the user.
+	ifFlapping string
+}
+
+// isRepeated reports whether Kafka keeps logging the problem while it lasts.
+func (t *timing) isRepeated() bool { return t.repeatsWithin > 0 }
 
 // A course says whether a problem persists, goes away by itself or is harmless.
 type course uint8

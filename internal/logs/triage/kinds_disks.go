@@ -39,9 +39,9 @@ var diskProblems = []*problemKind{
 		cause:   "{file} is incomplete or contains zeros, typically after a power cut; a restart alone won't help",
 		next: "run kstate audit to check that other replicas are in sync; then move that file out of the log directory and start the " +
 			"broker, which will recreate it",
-		severity:      model.SeverityError,
-		recursAtStart: true,
-		causes:        failedStorage | failedProcess,
+		severity: model.SeverityError,
+		timing:   timing{recursAtStart: true},
+		causes:   failedStorage | failedProcess,
 	},
 	{
 		phrases: []string{

@@ -169,13 +169,13 @@ var startProblems = []*problemKind{
 		causes:       failedProcess | failedLookup,
 	},
 	{
-		phrases:       []string{"Could not initialize class kafka.network.RequestChannel"},
-		title:         "{broker} could not handle requests",
-		cause:         "a class failed to load at the first request, most often because the machine cannot resolve its own name",
-		next:          "add the output of hostname to /etc/hosts or DNS and restart the broker",
-		severity:      model.SeverityError,
-		repeatsWithin: timeoutInterval,
-		effectOf:      failedLookup,
+		phrases:  []string{"Could not initialize class kafka.network.RequestChannel"},
+		title:    "{broker} could not handle requests",
+		cause:    "a class failed to load at the first request, most often because the machine cannot resolve its own name",
+		next:     "add the output of hostname to /etc/hosts or DNS and restart the broker",
+		severity: model.SeverityError,
+		timing:   timing{repeatsWithin: timeoutInterval},
+		effectOf: failedLookup,
 	},
 	{
 		phrases: []string{"ephemeral at /brokers/ids/*node already exists", "already registered on the path /brokers/ids/",
@@ -367,11 +367,11 @@ var uncleanStop = &problemKind{
 
 // startLoop has no message of its own. It is inferred from the start times by analysis.findLoops.
 var startLoop = &problemKind{
-	title:         "{broker} was started again and again",
-	cause:         "something external, such as a liveness probe, the service manager or the out-of-memory killer, is stopping it soon after each start",
-	next:          "check dmesg and the pod's or service's events; a probe must give the broker enough time to load its logs",
-	severity:      model.SeverityError,
-	repeatsWithin: shortRun,
+	title:    "{broker} was started again and again",
+	cause:    "something external, such as a liveness probe, the service manager or the out-of-memory killer, is stopping it soon after each start",
+	next:     "check dmesg and the pod's or service's events; a probe must give the broker enough time to load its logs",
+	severity: model.SeverityError,
+	timing:   timing{repeatsWithin: shortRun},
 }
 
 // interruptedWork is what a thread logs when Kafka itself stops it. It resembles a failed connection,

@@ -177,7 +177,7 @@ func (h *history) advanceBurst(t *tally, at int64, s subjects) *tally {
 		next.number = 0
 	}
 	hasRoom := len(h.tallies) < maxTallies/2 // the other half is reserved for new problems
-	if t.kind.repeatsWithin > 0 && next.number <= manyBursts && hasRoom {
+	if t.kind.isRepeated() && next.number <= manyBursts && hasRoom {
 		t.nextBurst = h.newTally(t.tallyKey, t.run)
 		t = t.nextBurst
 	}
