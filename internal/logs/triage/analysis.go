@@ -108,9 +108,9 @@ func (a *analysis) hasEnded(t *tally) (ended bool, evidence string) {
 
 	// Look for lines that show the end.
 	if len(t.resolved) > 0 && len(t.partitions) == 0 {
-		return true, string(kind.untilEach)
+		return true, string(kind.end.perPartition)
 	}
-	check := kind.endCheck
+	check := kind.end.check
 	if check == nil {
 		check = endedByLine
 	}
@@ -126,7 +126,7 @@ func (a *analysis) hasEnded(t *tally) (ended bool, evidence string) {
 	// the broker must also have run for long enough to show it.
 	quiet := a.uptimeSince(t)
 	start := a.restartTimeAfter(t.run)
-	lastsUntilRestart := kind.course == persistent && kind.endCheck == nil && !kind.isRepeated()
+	lastsUntilRestart := kind.course == persistent && kind.end.check == nil && !kind.isRepeated()
 	endsWithRun := a.isFatal(t) || lastsUntilRestart
 	mayYetRecur := kind.recursAtStart && quiet < firstRequestsDelay
 	if endsWithRun && start != never && !mayYetRecur {
@@ -148,7 +148,7 @@ func (a *analysis) statusOfTransient(t *tally, evidence string) (status, string)
 
 	// If Kafka logs the problem only once, measure how long the line that ends it has been missing.
 	if !kind.isRepeated() {
-		if kind.endCheck == nil {
+		if kind.end.check == nil {
 			return earlier, "it ends by itself"
 		}
 		quiet := a.uptimeSince(t)

@@ -14,13 +14,13 @@ import (
 // problemKind.endCheck. The default is endedByLine.
 type endCheck func(a *analysis, t *tally) (over bool, evidence string)
 
-// endedByLine checks for the line given by t.kind.until. It distrusts that line if the problem has
+// endedByLine checks for the line given by t.kind.end.line. It distrusts that line if the problem has
 // continued after it many times.
 func endedByLine(a *analysis, t *tally) (bool, string) {
 	if !t.sawEndLine() || t.burst.relapses >= manyBursts {
 		return false, ""
 	}
-	return true, string(t.kind.until) + " at " + a.clock(t.endLineAt)
+	return true, string(t.kind.end.line) + " at " + a.clock(t.endLineAt)
 }
 
 // startedSince checks whether the broker has completed a start after t's last line. That may be the

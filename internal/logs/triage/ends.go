@@ -24,9 +24,9 @@ const (
 	moveAccepted       endLine = "the controller accepted a reassignment"
 )
 
-// awaitEndLine marks t as unresolved until b logs the line given by t.kind.until.
+// awaitEndLine marks t as unresolved until b logs the line given by t.kind.end.line.
 func (b *broker) awaitEndLine(t *tally) {
-	line := t.kind.until
+	line := t.kind.end.line
 	if b.awaiting[line] == nil {
 		b.awaiting[line] = map[*tally]bool{}
 	}
@@ -82,7 +82,7 @@ type role struct {
 // keeps the partition's name and times out of the report on the partitions that remain.
 func (h *history) resolveIfEnded(t *tally, tp model.TopicPartition) {
 	pt, affected := t.partitions[tp]
-	if !affected || t.kind.untilEach == "" || !h.hasEndedFor(t, tp, pt) {
+	if !affected || t.kind.end.perPartition == "" || !h.hasEndedFor(t, tp, pt) {
 		return
 	}
 
@@ -104,7 +104,7 @@ func (h *history) hasEndedFor(t *tally, tp model.TopicPartition, pt partitionTal
 		return true
 	}
 
-	switch t.kind.untilEach {
+	switch t.kind.end.perPartition {
 	case leaderElected:
 		return h.hasNewLeader(tp, pt)
 	case leaderFollowed:

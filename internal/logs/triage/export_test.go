@@ -51,8 +51,8 @@ func KindCases() (cases []KindCase) {
 		if kind.course == harmless || kind.losesRecords {
 			continue
 		}
-		c := KindCase{Title: kind.title, Next: kind.next, End: sampleEnds[kind.until] + samplePartitionEnds[kind.untilEach], BySilence: kind.repeatsWithin > 0,
-			AtOnce: kind.course == transient && kind.repeatsWithin == 0 && kind.endCheck == nil}
+		c := KindCase{Title: kind.title, Next: kind.next, End: sampleEnds[kind.end.line] + samplePartitionEnds[kind.end.perPartition], BySilence: kind.repeatsWithin > 0,
+			AtOnce: kind.course == transient && kind.repeatsWithin == 0 && kind.end.check == nil}
 		if kind.phrases != nil {
 			c.Line = "ERROR x " + strings.ReplaceAll(kind.phrases[0], "*", " x ") + " for partition a-1 to node 2"
 		}

@@ -47,11 +47,7 @@ type problemKind struct {
 	course       course
 	losesRecords bool // records were lost, so no later line resolves the problem
 	timing
-
-	// What shows that it is over. Each of these is optional.
-	until     endLine      // the line that resolves the problem
-	untilEach partitionEnd // what resolves it for each partition
-	endCheck  endCheck     // a custom check where until and untilEach don't suffice
+	end endSigns
 
 	// One problem is reported as an effect of another if they start at about the same time, and its
 	// effectOf shares a symptom with the other's causes.
@@ -72,6 +68,13 @@ type timing struct {
 
 // isRepeated reports whether Kafka keeps logging the problem while it lasts.
 func (t *timing) isRepeated() bool { return t.repeatsWithin > 0 }
+
+// endSigns lists the evidence that a problem is over. Each field is optional.
+type endSigns struct {
+	line         endLine      // a later log line that resolves the whole problem
+	perPartition partitionEnd // the condition that resolves it for one partition
+	check        endCheck     // a custom check for cases in which the other two don't suffice
+}
 
 // A course says whether a problem persists, goes away by itself or is harmless.
 type course uint8
@@ -197,7 +200,7 @@ func (kind *problemKind) longestPause() time.Duration {
 
 // endsInControllerLog reports whether the current controller's log is needed to see the problem end.
 func (kind *problemKind) endsInControllerLog() bool {
-	return kind.untilEach == leaderElected || kind.until == controllerElected || kind.until == moveAccepted
+	return kind.end.perPartition == leaderElected || kind.end.line == controllerElected || kind.end.line == moveAccepted
 }
 
 // explainAs returns a problemKind.explain function that puts the partition into format.

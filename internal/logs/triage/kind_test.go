@@ -27,7 +27,7 @@ func TestEachKindSaysWhatToDo(t *testing.T) {
 		if kind.course == harmless {
 			continue
 		}
-		overAtOnce := kind.course == transient && kind.repeatsWithin == 0 && kind.endCheck == nil
+		overAtOnce := kind.course == transient && kind.repeatsWithin == 0 && kind.end.check == nil
 		if kind.title == "" || kind.cause == "" || kind.severity == "" || kind.next == "" && !overAtOnce {
 			t.Errorf("%q lacks a title, a cause, a severity or a next step", kind.title)
 		}

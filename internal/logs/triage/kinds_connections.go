@@ -21,8 +21,7 @@ var (
 		next:     "check the ensemble (kstate audit) and the network to it",
 		severity: model.SeverityWarning,
 		course:   transient,
-		until:    zooKeeperConnected,
-		endCheck: reconnectedSince,
+		end:      endSigns{line: zooKeeperConnected, check: reconnectedSince},
 		causes:   stalledBroker,
 		effectOf: failedSession,
 	}
@@ -33,8 +32,7 @@ var (
 			"raise zookeeper.session.timeout.ms if it is below 18000",
 		severity: model.SeverityError,
 		timing:   timing{ifFlapping: "it expires again and again"},
-		until:    brokerRegistered,
-		endCheck: registeredSince,
+		end:      endSigns{line: brokerRegistered, check: registeredSince},
 		causes:   failedSession | stalledBroker,
 	}
 )
@@ -87,7 +85,7 @@ var zooKeeperProblems = []*problemKind{
 		next: "check zookeeper.connect, and query each server from the broker's machine (echo srvr | nc HOST 2181); then " +
 			"start the broker",
 		severity: model.SeverityError,
-		endCheck: startedSince,
+		end:      endSigns{check: startedSince},
 		causes:   failedProcess | failedSession,
 	},
 	{
@@ -102,7 +100,7 @@ var zooKeeperProblems = []*problemKind{
 		severity: model.SeverityWarning,
 		course:   transient,
 		timing:   timing{repeatsWithin: 2 * retryInterval, gracePeriod: 30 * time.Second},
-		until:    zooKeeperConnected,
+		end:      endSigns{line: zooKeeperConnected},
 		effectOf: failedSession,
 	},
 	{
@@ -310,7 +308,7 @@ var securityProblems = []*problemKind{
 		cause:    "the controller's principal is not in super.users there, and has no ClusterAction on the cluster; it does not send a request twice",
 		next:     grantClusterAction + "; then run kstate controller move to resend all state",
 		severity: model.SeverityError,
-		until:    controllerElected,
+		end:      endSigns{line: controllerElected},
 	},
 	{
 		phrases: []string{
@@ -324,7 +322,7 @@ var securityProblems = []*problemKind{
 		cause:    "the sender's principal is not in super.users, and has no ClusterAction on the cluster; kafka-authorizer.log names it",
 		next:     grantClusterAction + "; if the sender was the controller, run kstate controller move to resend all state",
 		severity: model.SeverityError,
-		until:    requestAccepted,
+		end:      endSigns{line: requestAccepted},
 	},
 }
 
@@ -350,8 +348,7 @@ var failedFetch = &problemKind{
 	tailorAdvice: narrowConnectionCause,
 	course:       transient,
 	timing:       timing{repeatsWithin: retryInterval},
-	until:        fetcherStopped,
-	endCheck:     fetchedSince,
+	end:          endSigns{line: fetcherStopped, check: fetchedSince},
 	effectOf:     failedConnection | stalledBroker,
 }
 
@@ -368,8 +365,7 @@ var unreachedBroker = &problemKind{
 	tailorAdvice: narrowConnectionCause,
 	course:       transient,
 	timing:       timing{repeatsWithin: retryInterval},
-	until:        peerReached,
-	endCheck:     reachedSince,
+	end:          endSigns{line: peerReached, check: reachedSince},
 	effectOf:     failedConnection | stalledBroker,
 }
 
@@ -413,7 +409,7 @@ var connectionProblems = []*problemKind{
 		next:     "give every broker the listener in inter.broker.listener.name, and the same other listeners; kstate audit names those that differ",
 		quoted:   true,
 		severity: model.SeverityError,
-		until:    controllerElected,
+		end:      endSigns{line: controllerElected},
 	},
 	unreachedBroker,
 	failedFetch,
@@ -426,7 +422,7 @@ var connectionProblems = []*problemKind{
 		tailorAdvice: narrowConnectionCause,
 		course:       transient,
 		timing:       timing{repeatsWithin: retryInterval},
-		endCheck:     peerStartedSince,
+		end:          endSigns{check: peerStartedSince},
 		effectOf:     failedConnection,
 	},
 	{

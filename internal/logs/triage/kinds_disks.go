@@ -99,7 +99,7 @@ var diskProblems = []*problemKind{
 			"{partition} shows who led",
 		quoted:   true,
 		severity: model.SeverityWarning,
-		endCheck: startedSince,
+		end:      endSigns{check: startedSince},
 	},
 	{
 		phrases:  []string{"Exception while deleting", "Exception in deleting", "Exception in kafka-delete-logs", "Failed to delete stray partition"},
@@ -128,12 +128,12 @@ var diskProblems = []*problemKind{
 		severity: model.SeverityWarning,
 	},
 	{
-		phrases:   []string{"Error while changing replica dir", "Unable to alter log dirs"},
-		title:     "{broker} could not move {partitions} to another log directory",
-		cause:     "the exception that Kafka logged; the replica stays where it is",
-		next:      "check the target directory, and ask for the move again",
-		quoted:    true,
-		severity:  model.SeverityWarning,
-		untilEach: replicaReset,
+		phrases:  []string{"Error while changing replica dir", "Unable to alter log dirs"},
+		title:    "{broker} could not move {partitions} to another log directory",
+		cause:    "the exception that Kafka logged; the replica stays where it is",
+		next:     "check the target directory, and ask for the move again",
+		quoted:   true,
+		severity: model.SeverityWarning,
+		end:      endSigns{perPartition: replicaReset},
 	},
 }

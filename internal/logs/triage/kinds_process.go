@@ -186,7 +186,7 @@ var startProblems = []*problemKind{
 		next: "wait for zookeeper.session.timeout.ms, and start it again; if that fails too, kstate why broker {id} shows the address " +
 			"of the process that has the id",
 		severity: model.SeverityError,
-		endCheck: startedSince,
+		end:      endSigns{check: startedSince},
 		causes:   failedProcess,
 	},
 	{
@@ -198,7 +198,7 @@ var startProblems = []*problemKind{
 		next: "correct zookeeper.connect, or restore ZooKeeper's data, and start the broker. Do not delete meta.properties to get past this: " +
 			"the broker would join a cluster that does not know its topics",
 		severity: model.SeverityError,
-		endCheck: startedSince,
+		end:      endSigns{check: startedSince},
 		causes:   failedProcess,
 	},
 	{
@@ -209,7 +209,7 @@ var startProblems = []*problemKind{
 		cause:    "broker.id was changed, or the volume belongs to another broker",
 		next:     "set broker.id={stored}, or mount the right volume, and start the broker: replicas are assigned by id",
 		severity: model.SeverityError,
-		endCheck: startedSince,
+		end:      endSigns{check: startedSince},
 		causes:   failedProcess,
 	},
 	{
@@ -219,7 +219,7 @@ var startProblems = []*problemKind{
 		next:     "let that process end, or correct log.dirs; deleting the lock file would let two brokers write the same logs. " + beforeAnEmptyStart,
 		quoted:   true,
 		severity: model.SeverityError,
-		endCheck: startedSince,
+		end:      endSigns{check: startedSince},
 		causes:   failedProcess,
 	},
 	{
@@ -249,7 +249,7 @@ var startProblems = []*problemKind{
 		next:     "give each broker its own advertised.listeners, keep its broker.id, and start it",
 		quoted:   true,
 		severity: model.SeverityError,
-		endCheck: startedSince,
+		end:      endSigns{check: startedSince},
 		causes:   failedProcess,
 	},
 	{
@@ -260,7 +260,7 @@ var startProblems = []*problemKind{
 			"then start the broker. " + beforeAnEmptyStart,
 		quoted:   true,
 		severity: model.SeverityError,
-		endCheck: startedSince,
+		end:      endSigns{check: startedSince},
 		causes:   failedProcess | failedStorage,
 	},
 	{
@@ -270,7 +270,7 @@ var startProblems = []*problemKind{
 		next:     "run kstate audit with the brokers' login; then start the broker",
 		quoted:   true,
 		severity: model.SeverityError,
-		endCheck: startedSince,
+		end:      endSigns{check: startedSince},
 		causes:   failedProcess,
 	},
 	{
@@ -280,7 +280,7 @@ var startProblems = []*problemKind{
 		next:     "compare the two with kafka-dump-log.sh, move the outdated one out of log.dirs, and start the broker",
 		quoted:   true,
 		severity: model.SeverityError,
-		endCheck: startedSince,
+		end:      endSigns{check: startedSince},
 		causes:   failedProcess | failedStorage,
 	},
 }
@@ -306,7 +306,7 @@ var unknownExit = &problemKind{
 	next:     "correct what it names, and start the broker",
 	quoted:   true,
 	severity: model.SeverityError,
-	endCheck: startedSince,
+	end:      endSigns{check: startedSince},
 	effectOf: failedProcess,
 }
 
@@ -316,7 +316,7 @@ var forcedShutdown = &problemKind{
 	cause:    "some partitions had no other in-sync replica, or the controller did not answer; they are offline until another replica is elected",
 	next:     "start the broker again; before the next stop, run kstate check --if-down {id}",
 	severity: model.SeverityWarning,
-	endCheck: startedSince,
+	end:      endSigns{check: startedSince},
 }
 
 // exitProblems are invalid configurations and failures during a shutdown.
@@ -332,7 +332,7 @@ var exitProblems = []*problemKind{
 		next:     "correct the setting that the exception names, and start the broker",
 		quoted:   true,
 		severity: model.SeverityError,
-		endCheck: startedSince,
+		end:      endSigns{check: startedSince},
 		causes:   failedProcess,
 	},
 	{
@@ -342,7 +342,7 @@ var exitProblems = []*problemKind{
 		next:     "start it; it will recover its logs first, which takes longer",
 		quoted:   true,
 		severity: model.SeverityWarning,
-		endCheck: startedSince,
+		end:      endSigns{check: startedSince},
 		effectOf: failedProcess,
 	},
 	forcedShutdown,
@@ -362,7 +362,7 @@ var uncleanStop = &problemKind{
 	next: "if the recovery is still running, let it finish. To find out why it stopped, read the end of that run's log, and look in " +
 		"dmesg for the out-of-memory killer; a service or a pod needs enough time to stop",
 	severity: model.SeverityWarning,
-	endCheck: recoveredSince,
+	end:      endSigns{check: recoveredSince},
 }
 
 // startLoop has no message of its own. It is inferred from the start times by analysis.findLoops.

@@ -47,9 +47,9 @@ var (
 	}
 	// delayedDeletion is the only one that has ended (see Reader.CompleteDeletion).
 	delayedDeletion = &problemKind{
-		title:    "the deletion of {topics} was put off",
-		course:   transient,
-		endCheck: func(*analysis, *tally) (bool, string) { return true, "the deletion was completed" },
+		title:  "the deletion of {topics} was put off",
+		course: transient,
+		end:    endSigns{check: func(*analysis, *tally) (bool, string) { return true, "the deletion was completed" }},
 	}
 	deletionElsewhere = &problemKind{
 		title:    "the deletion of {topics} has not ended in these logs",

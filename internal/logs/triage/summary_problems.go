@@ -75,7 +75,7 @@ func (a *analysis) addCause(problems *problemSet, t *tally) {
 	remaining := t
 	if status != earlier && len(t.resolved) > 0 && a.recurrenceEvidence(t) == "" {
 		if over := t.restrictedTo(t.resolved); over.lastAt >= a.from {
-			problems.addTally(over, earlier, string(t.kind.untilEach))
+			problems.addTally(over, earlier, string(t.kind.end.perPartition))
 		}
 		remaining = t.restrictedTo(t.partitions)
 	}

@@ -86,7 +86,7 @@ func (h *history) addToTally(r *run, at int64, kind *problemKind, s subjects, ex
 		t.burst.beganAt = at
 		t.details = s.details
 	}
-	if kind.until != "" && (isFirstLine || t.sawEndLine()) {
+	if kind.end.line != "" && (isFirstLine || t.sawEndLine()) {
 		r.broker.awaitEndLine(t)
 	}
 
@@ -114,7 +114,7 @@ func keyOf(b *broker, kind *problemKind, s subjects, exception string) tallyKey 
 
 	// If the summary quotes Kafka, each exception class gets its own entry. That excludes failures
 	// of connections and storage, where one problem raises many different exceptions.
-	hasManyExceptions := kind.causes&(failedConnection|failedStorage) != 0 || kind.until == zooKeeperConnected
+	hasManyExceptions := kind.causes&(failedConnection|failedStorage) != 0 || kind.end.line == zooKeeperConnected
 	if kind.quoted && !hasManyExceptions {
 		key.exception, _, _ = strings.Cut(exception, ":")
 	}
@@ -203,7 +203,7 @@ func (h *history) showsRecovery(t *tally) bool {
 	return t.sawEndLine() || (peer != nil && peer.joinedISRAt > t.lastAt)
 }
 
-// sawEndLine reports whether the line given by t.kind.until has followed t's last line.
+// sawEndLine reports whether the line given by t.kind.end.line has followed t's last line.
 func (t *tally) sawEndLine() bool { return t.endLineAt != never }
 
 // wasResetSince reports whether the broker's replica of tp was reset after the lines counted in pt.

@@ -99,7 +99,7 @@ func (a *analysis) whyEndMayBeMissing(t *tally) string {
 
 	// A broker that registers triggers an election. Before Kafka 2.6, a successful election is
 	// logged only at TRACE. Kafka: KafkaController.onBrokerStartup.
-	if t.kind.untilEach == leaderElected {
+	if t.kind.end.perPartition == leaderElected {
 		for _, m := range a.memberships {
 			if m.registeredAt > max(t.lastAt, a.firstListingAt) {
 				return "a broker has registered since; the log shows neither a new leader nor another failure"
