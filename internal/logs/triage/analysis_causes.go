@@ -38,7 +38,7 @@ func (a *analysis) linkCauses() (causes []*tally) {
 // precedesEnd reports whether t is a lack of a resource, such as heap, soon after which the broker
 // was stopped or killed.
 func (a *analysis) precedesEnd(t *tally) bool {
-	lacksResource := t.kind.causes&resourceSymptoms == resourceSymptoms
+	lacksResource := t.kind.links.leadsTo&resourceSymptoms == resourceSymptoms
 	return lacksResource && !t.run.isOngoing() && millis(a.servedUntil(t.run)-t.lastAt) < shortRun
 }
 
@@ -50,7 +50,7 @@ func (a *analysis) isFatal(t *tally) bool {
 // rootCause follows the chain of causes from t and returns its last tally, which may be t itself.
 // TestNoProblemIsItsOwnCause checks that the table has no cycles.
 func rootCause(t *tally) *tally {
-	for t.kind.effectOf != 0 {
+	for t.kind.links.followsFrom != 0 {
 		cause := directCause(t)
 		if cause == nil {
 			break
@@ -78,7 +78,7 @@ func directCause(t *tally) *tally {
 
 // explains reports whether effect, a tally of the same broker, is plausibly a consequence of t.
 func (t *tally) explains(effect *tally) bool {
-	symptoms := t.kind.causes & effect.kind.effectOf
+	symptoms := t.kind.links.leadsTo & effect.kind.links.followsFrom
 	if symptoms == 0 || t.kind == effect.kind {
 		return false
 	}
@@ -122,7 +122,7 @@ func (t *tally) coincidesWith(effect *tally) bool {
 // own broker. The certificate that fails there is the same one that it presents to all other brokers.
 func (t *tally) sharesOwnCertificate(effect *tally) bool {
 	self := t.broker.Broker
-	return effect.kind.effectOf&failedHandshake != 0 && (t.peer == self || effect.peer == self)
+	return effect.kind.links.followsFrom&failedHandshake != 0 && (t.peer == self || effect.peer == self)
 }
 
 // markStreak adds b's most recent runs to a.inStreak if the same problem ended each of them, and

@@ -11,7 +11,8 @@ import (
 )
 
 // A problemKind is an entry in the table that explains the warnings and errors of Kafka 0.11 to 3.9.
-// The entries are in kinds_*.go.
+// It says how to recognize a problem, what to tell the user, and how to decide that the problem is
+// over. The entries are in kinds_*.go.
 //
 // Its texts may contain these placeholders:
 //
@@ -24,22 +25,21 @@ import (
 // A placeholder may expand to one name or several, so the texts avoid verbs that differ between
 // singular and plural.
 type problemKind struct {
-	// How to recognize the problem.
 	phrases      []string       // to find in a message or its exception; any one suffices, and * is a wildcard
 	details      *regexp.Regexp // extracts named values from the message; may be nil
 	needsDetails bool           // a message must also match details
 
-	// What the summary says about it.
-	title, cause string
-	next         string // what to do; for a transient problem, what to do if it persists
-	quoted       bool   // also show Kafka's own message, which has more detail than cause
-	severity     model.Severity
-	// reword, if not nil, returns a cause and next step tailored to p. An empty result selects the
-	// default text.
-	tailorAdvice func(p *problem) (cause, next string)
+	title    string
+	cause    string
+	next     string // what to do; for a transient problem, what to do if it persists
+	quoted   bool   // also show Kafka's own message, which has more detail than cause
+	severity model.Severity
 
-	// explain, if not nil, describes a single line about a partition in more detail than the title does.
-	explain func(tp model.TopicPartition, logged string) string
+	// tailorAdvice, if not nil, returns a cause and next step that fit p better than the fields above.
+	// An empty result selects the field's text.
+	tailorAdvice func(p *problem) (cause, next string)
+	// describeLine, if not nil, describes a single line about a partition in more detail than the title.
+	describeLine func(tp model.TopicPartition, logged string) string
 	// refusal is set if the message means that a broker rejected the role that the controller
 	// assigned to it. It gives the reason.
 	refusal string
@@ -47,12 +47,8 @@ type problemKind struct {
 	course       course
 	losesRecords bool // records were lost, so no later line resolves the problem
 	timing
-	end endSigns
-
-	// One problem is reported as an effect of another if they start at about the same time, and its
-	// effectOf shares a symptom with the other's causes.
-	causes   symptom
-	effectOf symptom
+	end   endSigns
+	links causalLinks
 }
 
 // A timing says when Kafka logs a problem again, and how long the problem may last.
@@ -74,6 +70,14 @@ type endSigns struct {
 	line         endLine      // a later log line that resolves the whole problem
 	perPartition partitionEnd // the condition that resolves it for one partition
 	check        endCheck     // a custom check for cases in which the other two don't suffice
+}
+
+// causalLinks connects a problem to its causes and effects. Problem B is reported as an effect of
+// problem A if A leads to a symptom from which B follows, and both start at about the same time. For
+// example, "ran out of disk space" leads to failedStorage, from which "took {dir} offline" follows.
+type causalLinks struct {
+	leadsTo     symptom
+	followsFrom symptom
 }
 
 // A course says whether a problem persists, goes away by itself or is harmless.
@@ -203,7 +207,7 @@ func (kind *problemKind) endsInControllerLog() bool {
 	return kind.end.perPartition == leaderElected || kind.end.line == controllerElected || kind.end.line == moveAccepted
 }
 
-// explainAs returns a problemKind.explain function that puts the partition into format.
-func explainAs(format string) func(model.TopicPartition, string) string {
+// describeAs returns a problemKind.explain function that puts the partition into format.
+func describeAs(format string) func(model.TopicPartition, string) string {
 	return func(tp model.TopicPartition, _ string) string { return fmt.Sprintf(format, tp) }
 }

@@ -48,7 +48,7 @@ func TestNoProblemIsItsOwnCause(t *testing.T) {
 	follow = func(path []*problemKind) {
 		last := path[len(path)-1]
 		for _, kind := range problemKinds {
-			if kind == last || last.causes&kind.effectOf == 0 {
+			if kind == last || last.links.leadsTo&kind.links.followsFrom == 0 {
 				continue
 			}
 			if slices.Contains(path, kind) {

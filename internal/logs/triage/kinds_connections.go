@@ -22,8 +22,7 @@ var (
 		severity: model.SeverityWarning,
 		course:   transient,
 		end:      endSigns{line: zooKeeperConnected, check: reconnectedSince},
-		causes:   stalledBroker,
-		effectOf: failedSession,
+		links:    causalLinks{leadsTo: stalledBroker, followsFrom: failedSession},
 	}
 	expiredSession = &problemKind{
 		title: "the ZooKeeper session of {broker} expired",
@@ -33,7 +32,7 @@ var (
 		severity: model.SeverityError,
 		timing:   timing{ifFlapping: "it expires again and again"},
 		end:      endSigns{line: brokerRegistered, check: registeredSince},
-		causes:   failedSession | stalledBroker,
+		links:    causalLinks{leadsTo: failedSession | stalledBroker},
 	}
 )
 
@@ -46,7 +45,7 @@ var zooKeeperProblems = []*problemKind{
 		next:     "run kstate audit to find the znode; raise -Djute.maxbuffer on the brokers and on ZooKeeper",
 		severity: model.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
-		causes:   failedProcess,
+		links:    causalLinks{leadsTo: failedProcess},
 	},
 	{
 		phrases: []string{"KeeperErrorCode = NoAuth", "KeeperErrorCode = InvalidACL"},
@@ -56,7 +55,7 @@ var zooKeeperProblems = []*problemKind{
 			"The log shows a repair only at the broker's next start",
 		quoted:   true,
 		severity: model.SeverityError,
-		causes:   failedProcess,
+		links:    causalLinks{leadsTo: failedProcess},
 	},
 	{
 		phrases:  []string{"SASL configuration failed"},
@@ -64,7 +63,7 @@ var zooKeeperProblems = []*problemKind{
 		cause:    "the JAAS file has no usable Client section. That is harmless unless ZooKeeper requires a login",
 		severity: model.SeverityInfo,
 		course:   transient,
-		causes:   failedLogin,
+		links:    causalLinks{leadsTo: failedLogin},
 	},
 	{
 		phrases: []string{
@@ -75,8 +74,7 @@ var zooKeeperProblems = []*problemKind{
 		cause:    "the Client section of the JAAS file is missing, or has a wrong password, keytab or principal",
 		next:     "correct that section; if ZooKeeper needs no login, set -Dzookeeper.sasl.client=false. The broker reads both only at startup",
 		severity: model.SeverityError,
-		causes:   failedProcess,
-		effectOf: failedLogin,
+		links:    causalLinks{leadsTo: failedProcess, followsFrom: failedLogin},
 	},
 	{
 		phrases: []string{"Timed out waiting for connection while in state", "Unable to connect to zookeeper server", "Could not establish session with zookeeper"},
@@ -86,7 +84,7 @@ var zooKeeperProblems = []*problemKind{
 			"start the broker",
 		severity: model.SeverityError,
 		end:      endSigns{check: startedSince},
-		causes:   failedProcess | failedSession,
+		links:    causalLinks{leadsTo: failedProcess | failedSession},
 	},
 	{
 		phrases: []string{
@@ -101,7 +99,7 @@ var zooKeeperProblems = []*problemKind{
 		course:   transient,
 		timing:   timing{repeatsWithin: 2 * retryInterval, gracePeriod: 30 * time.Second},
 		end:      endSigns{line: zooKeeperConnected},
-		effectOf: failedSession,
+		links:    causalLinks{followsFrom: failedSession},
 	},
 	{
 		phrases:  []string{"ZooKeeperClientExpiredException", "KeeperErrorCode = Session expired"},
@@ -109,7 +107,7 @@ var zooKeeperProblems = []*problemKind{
 		cause:    "the broker opens a new session, and the next controller resumes the work",
 		severity: model.SeverityInfo,
 		course:   transient,
-		effectOf: failedSession,
+		links:    causalLinks{followsFrom: failedSession},
 	},
 }
 
@@ -179,7 +177,7 @@ var securityProblems = []*problemKind{
 		quoted:   true,
 		severity: model.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
-		causes:   failedHandshake | failedConnection | failedProcess,
+		links:    causalLinks{leadsTo: failedHandshake | failedConnection | failedProcess},
 	},
 	{
 		phrases:  []string{"CertificateExpiredException", "certificate_expired", "validity check failed", "CertificateNotYetValidException"},
@@ -189,7 +187,7 @@ var securityProblems = []*problemKind{
 		quoted:   true,
 		severity: model.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
-		causes:   failedHandshake | failedConnection | failedProcess,
+		links:    causalLinks{leadsTo: failedHandshake | failedConnection | failedProcess},
 	},
 	{
 		phrases:  []string{"No subject alternative", "No name matching"},
@@ -199,7 +197,7 @@ var securityProblems = []*problemKind{
 		quoted:   true,
 		severity: model.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
-		causes:   failedHandshake | failedConnection | failedProcess,
+		links:    causalLinks{leadsTo: failedHandshake | failedConnection | failedProcess},
 	},
 	{
 		phrases:  []string{"unable to find valid certification path", "PKIX path", "unknown_ca", "trustAnchors parameter"},
@@ -208,7 +206,7 @@ var securityProblems = []*problemKind{
 		next:     "add that authority to the truststore of every broker, and check that each keystore has its whole chain",
 		severity: model.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
-		causes:   failedHandshake | failedConnection | failedProcess,
+		links:    causalLinks{leadsTo: failedHandshake | failedConnection | failedProcess},
 	},
 	{
 		phrases: []string{
@@ -221,8 +219,7 @@ var securityProblems = []*problemKind{
 			"fetch from {broker} logs the reason in its server.log",
 		severity: model.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
-		causes:   failedHandshake | failedConnection | failedProcess,
-		effectOf: failedHandshake,
+		links:    causalLinks{leadsTo: failedHandshake | failedConnection | failedProcess, followsFrom: failedHandshake},
 	},
 	{
 		phrases: []string{"failed authentication due to: SSL handshake", "SslAuthenticationException", "SSLHandshakeException"},
@@ -233,8 +230,7 @@ var securityProblems = []*problemKind{
 		quoted:   true,
 		severity: model.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
-		causes:   failedConnection | failedProcess,
-		effectOf: failedHandshake,
+		links:    causalLinks{leadsTo: failedConnection | failedProcess, followsFrom: failedHandshake},
 	},
 	{
 		phrases:  []string{"UnsupportedSaslMechanismException", "mechanism*not enabled in the server", "IllegalSaslStateException", "Unexpected handshake request"},
@@ -243,7 +239,7 @@ var securityProblems = []*problemKind{
 		next:     "compare these settings and listener.security.protocol.map on both brokers",
 		severity: model.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
-		causes:   failedConnection,
+		links:    causalLinks{leadsTo: failedConnection},
 	},
 	{
 		phrases:  []string{"GSS initiate failed", "KrbException"},
@@ -253,7 +249,7 @@ var securityProblems = []*problemKind{
 		quoted:   true,
 		severity: model.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
-		causes:   failedConnection | failedProcess,
+		links:    causalLinks{leadsTo: failedConnection | failedProcess},
 	},
 	{
 		phrases:  []string{"failed authentication due to*mechanism GSSAPI", "SaslAuthenticationException*mechanism GSSAPI"},
@@ -262,7 +258,7 @@ var securityProblems = []*problemKind{
 		next:     "compare its principal and keytab (klist -kt) with its host name in advertised.listeners or controller.quorum.voters",
 		severity: model.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
-		causes:   failedConnection,
+		links:    causalLinks{leadsTo: failedConnection},
 	},
 	{
 		phrases:  []string{"failed authentication due to*mechanism OAUTHBEARER", "SaslAuthenticationException*mechanism OAUTHBEARER", "uthentication*invalid_token"},
@@ -271,7 +267,7 @@ var securityProblems = []*problemKind{
 		next:     "read that node's log for the reason, and compare the sasl.oauthbearer.* settings and the clocks",
 		severity: model.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
-		causes:   failedConnection,
+		links:    causalLinks{leadsTo: failedConnection},
 	},
 	{
 		phrases: []string{"failed authentication due to", "SaslAuthenticationException", "failed due to authentication error with controller"},
@@ -281,7 +277,7 @@ var securityProblems = []*problemKind{
 			"brokers (with SCRAM: in ZooKeeper); a changed file needs a restart (run kstate check --if-down {id} first)",
 		severity: model.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
-		causes:   failedConnection,
+		links:    causalLinks{leadsTo: failedConnection},
 	},
 	{
 		phrases: []string{"apiKey=VOTE*AuthorizerNotReadyException", "UNKNOWN_SERVER_ERROR in VOTE response"},
@@ -349,7 +345,7 @@ var failedFetch = &problemKind{
 	course:       transient,
 	timing:       timing{repeatsWithin: retryInterval},
 	end:          endSigns{line: fetcherStopped, check: fetchedSince},
-	effectOf:     failedConnection | stalledBroker,
+	links:        causalLinks{followsFrom: failedConnection | stalledBroker},
 }
 
 // unreachedBroker is the controller's failure to send a request to a broker. Its details capture
@@ -366,7 +362,7 @@ var unreachedBroker = &problemKind{
 	course:       transient,
 	timing:       timing{repeatsWithin: retryInterval},
 	end:          endSigns{line: peerReached, check: reachedSince},
-	effectOf:     failedConnection | stalledBroker,
+	links:        causalLinks{followsFrom: failedConnection | stalledBroker},
 }
 
 // connectionProblems are the network and protocol failures between brokers.
@@ -381,7 +377,7 @@ var connectionProblems = []*problemKind{
 		severity: model.SeverityError,
 		course:   transient,
 		timing:   timing{repeatsWithin: 2 * retryInterval},
-		causes:   failedConnection,
+		links:    causalLinks{leadsTo: failedConnection},
 	},
 	{
 		phrases:  []string{"terminated during authentication"},
@@ -391,7 +387,7 @@ var connectionProblems = []*problemKind{
 		severity: model.SeverityWarning,
 		course:   transient,
 		timing:   timing{repeatsWithin: retryInterval, gracePeriod: 30 * time.Second},
-		effectOf: failedConnection,
+		links:    causalLinks{followsFrom: failedConnection},
 	},
 	{
 		phrases:  []string{"ReplicaFetcher*UnsupportedVersionException", "fails to send*UnsupportedVersionException", "failed due to unsupported version error"},
@@ -423,7 +419,7 @@ var connectionProblems = []*problemKind{
 		course:       transient,
 		timing:       timing{repeatsWithin: retryInterval},
 		end:          endSigns{check: peerStartedSince},
-		effectOf:     failedConnection,
+		links:        causalLinks{followsFrom: failedConnection},
 	},
 	{
 		phrases:  []string{"InvalidReceiveException"},

@@ -29,7 +29,7 @@ var diskProblems = []*problemKind{
 		next:     "mount the volume again, or move the logs out of /tmp and away from such jobs; then start the broker. " + beforeAnEmptyStart,
 		quoted:   true,
 		severity: model.SeverityError,
-		causes:   failedStorage | failedProcess,
+		links:    causalLinks{leadsTo: failedStorage | failedProcess},
 	},
 	{
 		phrases: []string{"Error while reading checkpoint file*Malformed line", "Error while reading checkpoint file*Unrecognized version",
@@ -41,7 +41,7 @@ var diskProblems = []*problemKind{
 			"broker, which will recreate it",
 		severity: model.SeverityError,
 		timing:   timing{recursAtStart: true},
-		causes:   failedStorage | failedProcess,
+		links:    causalLinks{leadsTo: failedStorage | failedProcess},
 	},
 	{
 		phrases: []string{
@@ -52,7 +52,7 @@ var diskProblems = []*problemKind{
 		cause:    "Kafka exits when all its log directories have failed (or just one, before 1.0 and during a migration)",
 		next:     findDiskError,
 		severity: model.SeverityError,
-		effectOf: failedStorage | failedDirectory,
+		links:    causalLinks{followsFrom: failedStorage | failedDirectory},
 	},
 	{
 		phrases: []string{
@@ -64,8 +64,7 @@ var diskProblems = []*problemKind{
 		cause:    "Kafka fails a log directory on its first I/O error, so the disk is not necessarily broken",
 		next:     findDiskError,
 		severity: model.SeverityError,
-		causes:   failedDirectory,
-		effectOf: failedStorage,
+		links:    causalLinks{leadsTo: failedDirectory, followsFrom: failedStorage},
 	},
 	{
 		phrases: []string{
@@ -80,8 +79,7 @@ var diskProblems = []*problemKind{
 		next:     "check the file that it names, the volume (df, dmesg) and its mount; the directory stays offline until the broker is restarted",
 		quoted:   true,
 		severity: model.SeverityError,
-		causes:   failedStorage | failedProcess,
-		effectOf: failedStorage,
+		links:    causalLinks{leadsTo: failedStorage | failedProcess, followsFrom: failedStorage},
 	},
 	{
 		phrases:  []string{"Found a corrupted index file", "Could not find offset index file", "Error occurred while reading *checkpoint file", "Resetting the recovery checkpoint"},
@@ -108,7 +106,7 @@ var diskProblems = []*problemKind{
 		next:     "check the owner of the directory that it names, and the volume; the broker tries again at its next start",
 		quoted:   true,
 		severity: model.SeverityWarning,
-		effectOf: failedStorage,
+		links:    causalLinks{followsFrom: failedStorage},
 	},
 	{
 		phrases: []string{"Found stray partitions", "Loaded stray log", "marked stray and renamed", "marked as stray and renamed"},

@@ -25,7 +25,7 @@ var resourceProblems = []*problemKind{
 		next: "raise the limit (ulimit -n, or LimitNOFILE with systemd) to 100000 or more, then start the broker; if it is still " +
 			"running, " + restartSafely,
 		severity: model.SeverityError,
-		causes:   resourceSymptoms | failedConnection,
+		links:    causalLinks{leadsTo: resourceSymptoms | failedConnection},
 	},
 	{
 		phrases: []string{"No space left on device", "Disk quota exceeded", "not enough space on the disk"},
@@ -34,7 +34,7 @@ var resourceProblems = []*problemKind{
 		next: "enlarge the volume or delete files that are not Kafka's, then start the broker; lower the retention of large topics " +
 			"afterwards. Do not delete segment files by hand",
 		severity: model.SeverityError,
-		causes:   resourceSymptoms | fullDisk,
+		links:    causalLinks{leadsTo: resourceSymptoms | fullDisk},
 	},
 	{
 		phrases: []string{"Map failed", "Native memory allocation (mmap) failed"},
@@ -43,7 +43,7 @@ var resourceProblems = []*problemKind{
 			"machine has no memory left; neither the disk nor the heap is at fault",
 		next:     "raise vm.max_map_count with sysctl to well over twice the number of segments, then start the broker",
 		severity: model.SeverityError,
-		causes:   resourceSymptoms,
+		links:    causalLinks{leadsTo: resourceSymptoms},
 	},
 	{
 		phrases:  []string{"OutOfMemoryError*irect buffer memory"},
@@ -51,7 +51,7 @@ var resourceProblems = []*problemKind{
 		cause:    "the JVM's buffers for sockets and files reached -XX:MaxDirectMemorySize, which by default is the size of the heap",
 		next:     "raise that limit or the heap (KAFKA_HEAP_OPTS), then " + restartSafely,
 		severity: model.SeverityError,
-		causes:   resourceSymptoms | failedConnection,
+		links:    causalLinks{leadsTo: resourceSymptoms | failedConnection},
 	},
 	{
 		phrases:  []string{"OutOfMemoryError*nable to create*native thread"},
@@ -59,7 +59,7 @@ var resourceProblems = []*problemKind{
 		cause:    "the process reached its thread limit, or the machine has no memory left",
 		next:     "raise the limit (ulimit -u, TasksMax with systemd, or the container's), then " + restartSafely,
 		severity: model.SeverityError,
-		causes:   resourceSymptoms,
+		links:    causalLinks{leadsTo: resourceSymptoms},
 	},
 	{
 		phrases: []string{"OutOfMemoryError"},
@@ -68,7 +68,7 @@ var resourceProblems = []*problemKind{
 			"can exhaust a small one. Threads may have died as a result",
 		next:     "raise -Xmx in KAFKA_HEAP_OPTS, then start the broker; if it is still running, " + restartSafely,
 		severity: model.SeverityError,
-		causes:   resourceSymptoms | failedConnection,
+		links:    causalLinks{leadsTo: resourceSymptoms | failedConnection},
 	},
 	{
 		phrases:  []string{"A fatal error has been detected by the Java Runtime"},
@@ -106,7 +106,7 @@ var resourceProblems = []*problemKind{
 		next:     "check dmesg and df, and repair or remount the volume; kstate audit --ask-brokers shows what depends on it before you replace it" + untilRestart,
 		quoted:   true,
 		severity: model.SeverityError,
-		causes:   resourceSymptoms,
+		links:    causalLinks{leadsTo: resourceSymptoms},
 	},
 	{
 		phrases:  []string{"unsafe memory access"},
@@ -115,8 +115,7 @@ var resourceProblems = []*problemKind{
 		next:     "check df first, then dmesg; kstate audit --ask-brokers shows what depends on the volume before you replace it" + untilRestart,
 		quoted:   true,
 		severity: model.SeverityError,
-		causes:   resourceSymptoms,
-		effectOf: fullDisk,
+		links:    causalLinks{leadsTo: resourceSymptoms, followsFrom: fullDisk},
 	},
 	{
 		phrases:  []string{"being used by another process", `AccessDeniedException: *:\`, "user-mapped section open"},
@@ -125,7 +124,7 @@ var resourceProblems = []*problemKind{
 		next:     "start the broker on Linux, in WSL 2 or in a container with its own volume",
 		quoted:   true,
 		severity: model.SeverityError,
-		causes:   resourceSymptoms,
+		links:    causalLinks{leadsTo: resourceSymptoms},
 	},
 	{
 		phrases:  []string{"java.nio.file.AccessDeniedException", "AccessDeniedException: /", "(Permission denied)", "IOException: Permission denied", "FileSystemException*Operation not permitted"},
@@ -134,7 +133,7 @@ var resourceProblems = []*problemKind{
 		next:     "make the broker's user the owner of the path (chown -R, or fsGroup in Kubernetes), then start the broker",
 		quoted:   true,
 		severity: model.SeverityError,
-		causes:   resourceSymptoms,
+		links:    causalLinks{leadsTo: resourceSymptoms},
 	},
 }
 
@@ -148,7 +147,7 @@ var stoppedAtStart = &problemKind{
 	next: "give it more time (a startup probe, or TimeoutStartSec with systemd), and start it; otherwise the next start " +
 		"will end the same way, because recovery starts over",
 	severity: model.SeverityError,
-	causes:   failedProcess,
+	links:    causalLinks{leadsTo: failedProcess},
 }
 
 // startProblems are the reasons for which a broker fails to start.
@@ -166,7 +165,7 @@ var startProblems = []*problemKind{
 		cause:        "that name is in neither /etc/hosts nor DNS; until it is, the broker won't start or won't handle requests",
 		next:         "add {host} to /etc/hosts or DNS and restart the broker",
 		severity:     model.SeverityError,
-		causes:       failedProcess | failedLookup,
+		links:        causalLinks{leadsTo: failedProcess | failedLookup},
 	},
 	{
 		phrases:  []string{"Could not initialize class kafka.network.RequestChannel"},
@@ -175,7 +174,7 @@ var startProblems = []*problemKind{
 		next:     "add the output of hostname to /etc/hosts or DNS and restart the broker",
 		severity: model.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
-		effectOf: failedLookup,
+		links:    causalLinks{followsFrom: failedLookup},
 	},
 	{
 		phrases: []string{"ephemeral at /brokers/ids/*node already exists", "already registered on the path /brokers/ids/",
@@ -187,7 +186,7 @@ var startProblems = []*problemKind{
 			"of the process that has the id",
 		severity: model.SeverityError,
 		end:      endSigns{check: startedSince},
-		causes:   failedProcess,
+		links:    causalLinks{leadsTo: failedProcess},
 	},
 	{
 		phrases: []string{"Cluster ID *doesn't match stored clusterId", "Invalid cluster.id in: *Expected"},
@@ -199,7 +198,7 @@ var startProblems = []*problemKind{
 			"the broker would join a cluster that does not know its topics",
 		severity: model.SeverityError,
 		end:      endSigns{check: startedSince},
-		causes:   failedProcess,
+		links:    causalLinks{leadsTo: failedProcess},
 	},
 	{
 		phrases: []string{"Configured broker*doesn't match stored broker", "Stored node id *doesn't match previous node id"},
@@ -210,7 +209,7 @@ var startProblems = []*problemKind{
 		next:     "set broker.id={stored}, or mount the right volume, and start the broker: replicas are assigned by id",
 		severity: model.SeverityError,
 		end:      endSigns{check: startedSince},
-		causes:   failedProcess,
+		links:    causalLinks{leadsTo: failedProcess},
 	},
 	{
 		phrases:  []string{"Failed to acquire lock on file .lock"},
@@ -220,7 +219,7 @@ var startProblems = []*problemKind{
 		quoted:   true,
 		severity: model.SeverityError,
 		end:      endSigns{check: startedSince},
-		causes:   failedProcess,
+		links:    causalLinks{leadsTo: failedProcess},
 	},
 	{
 		phrases: []string{"Socket server failed to bind", "BindException"},
@@ -231,7 +230,7 @@ var startProblems = []*problemKind{
 			"listener",
 		quoted:   true,
 		severity: model.SeverityError,
-		causes:   failedProcess,
+		links:    causalLinks{leadsTo: failedProcess},
 	},
 	{ // Kafka: SslFactory.SslEngineValidator
 		phrases:  []string{"A client SSLEngine created with the provided settings"},
@@ -240,7 +239,7 @@ var startProblems = []*problemKind{
 		next:     "compare the issuers and the dates in its keystore and its truststore (keytool -list -v), correct them, and start the broker",
 		quoted:   true,
 		severity: model.SeverityError,
-		causes:   failedProcess,
+		links:    causalLinks{leadsTo: failedProcess},
 	},
 	{
 		phrases:  []string{"Configured end points *are already registered by broker"},
@@ -250,7 +249,7 @@ var startProblems = []*problemKind{
 		quoted:   true,
 		severity: model.SeverityError,
 		end:      endSigns{check: startedSince},
-		causes:   failedProcess,
+		links:    causalLinks{leadsTo: failedProcess},
 	},
 	{
 		phrases: []string{"is not in the form of topic-partition"},
@@ -261,7 +260,7 @@ var startProblems = []*problemKind{
 		quoted:   true,
 		severity: model.SeverityError,
 		end:      endSigns{check: startedSince},
-		causes:   failedProcess | failedStorage,
+		links:    causalLinks{leadsTo: failedProcess | failedStorage},
 	},
 	{
 		phrases:  []string{"Error while creating ephemeral at /brokers/ids/", "Failed to generate broker.id"},
@@ -271,7 +270,7 @@ var startProblems = []*problemKind{
 		quoted:   true,
 		severity: model.SeverityError,
 		end:      endSigns{check: startedSince},
-		causes:   failedProcess,
+		links:    causalLinks{leadsTo: failedProcess},
 	},
 	{
 		phrases:  []string{"Duplicate log directories"},
@@ -281,7 +280,7 @@ var startProblems = []*problemKind{
 		quoted:   true,
 		severity: model.SeverityError,
 		end:      endSigns{check: startedSince},
-		causes:   failedProcess | failedStorage,
+		links:    causalLinks{leadsTo: failedProcess | failedStorage},
 	},
 }
 
@@ -307,7 +306,7 @@ var unknownExit = &problemKind{
 	quoted:   true,
 	severity: model.SeverityError,
 	end:      endSigns{check: startedSince},
-	effectOf: failedProcess,
+	links:    causalLinks{followsFrom: failedProcess},
 }
 
 var forcedShutdown = &problemKind{
@@ -333,7 +332,7 @@ var exitProblems = []*problemKind{
 		quoted:   true,
 		severity: model.SeverityError,
 		end:      endSigns{check: startedSince},
-		causes:   failedProcess,
+		links:    causalLinks{leadsTo: failedProcess},
 	},
 	{
 		phrases:  []string{"Fatal error during KafkaServer shutdown", "error in one of the threads during LogManager shutdown"},
@@ -343,7 +342,7 @@ var exitProblems = []*problemKind{
 		quoted:   true,
 		severity: model.SeverityWarning,
 		end:      endSigns{check: startedSince},
-		effectOf: failedProcess,
+		links:    causalLinks{followsFrom: failedProcess},
 	},
 	forcedShutdown,
 	{

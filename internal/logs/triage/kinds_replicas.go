@@ -29,7 +29,7 @@ var (
 		course:       transient,
 		timing:       timing{ifFlapping: "it drops out again and again"},
 		end:          endSigns{perPartition: followerInSync, check: inSyncSince},
-		effectOf:     stalledBroker,
+		links:        causalLinks{followsFrom: stalledBroker},
 	}
 	staleZnodeVersion = &problemKind{
 		title:    "{broker} could not write the ISR of {partitions}",
@@ -39,22 +39,22 @@ var (
 		course:   transient,
 		timing:   timing{repeatsWithin: timeoutInterval, gracePeriod: time.Minute},
 		end:      endSigns{perPartition: replicaReset},
-		effectOf: failedSession,
+		links:    causalLinks{followsFrom: failedSession},
 	}
 )
 
 // stoppedFollower is transient because it is also logged when a fetch overtakes the controller's
 // request, as happens in every rolling restart.
 var stoppedFollower = &problemKind{
-	phrases:  []string{" marked as failed"},
-	title:    "{broker} stopped fetching {partitions}",
-	cause:    "the leader has a newer epoch, or the fetcher hit an error; fetching resumes when the controller sends the partition's next state",
-	next:     "look for an error just before it; kstate why partition {partition} --ask-brokers shows whether the replica is still behind",
-	severity: model.SeverityWarning,
-	explain:  explainAs("a follower has stopped fetching %s, until the leader epoch changes or it is restarted"),
-	course:   transient,
-	end:      endSigns{perPartition: replicaReset, check: stoppedSince},
-	effectOf: failedReplica | failedStorage | stalledBroker,
+	phrases:      []string{" marked as failed"},
+	title:        "{broker} stopped fetching {partitions}",
+	cause:        "the leader has a newer epoch, or the fetcher hit an error; fetching resumes when the controller sends the partition's next state",
+	next:         "look for an error just before it; kstate why partition {partition} --ask-brokers shows whether the replica is still behind",
+	severity:     model.SeverityWarning,
+	describeLine: describeAs("a follower has stopped fetching %s, until the leader epoch changes or it is restarted"),
+	course:       transient,
+	end:          endSigns{perPartition: replicaReset, check: stoppedSince},
+	links:        causalLinks{followsFrom: failedReplica | failedStorage | stalledBroker},
 }
 
 // droppedRecords is also inferred from a high watermark that falls after a truncation (see
@@ -94,15 +94,15 @@ var replicaProblems = []*problemKind{
 		timing:   timing{repeatsWithin: retryInterval, gracePeriod: 10 * time.Second},
 	},
 	{
-		phrases:  []string{"NotEnoughReplicas"},
-		details:  regexp.MustCompile(`(?:required minimum \[|min.isr requirement of )(?P<needed>\d+)`),
-		title:    "{partitions} refused writes with acks=all: too few replicas were in sync",
-		cause:    "followers are down or behind, or min.insync.replicas is higher than the number of replicas",
-		next:     "kstate why partition {partition} shows the missing replicas and how to bring them back",
-		severity: model.SeverityError,
-		explain:  tooFewInSync,
-		timing:   timing{repeatsWithin: timeoutInterval},
-		end:      endSigns{perPartition: enoughInSync},
+		phrases:      []string{"NotEnoughReplicas"},
+		details:      regexp.MustCompile(`(?:required minimum \[|min.isr requirement of )(?P<needed>\d+)`),
+		title:        "{partitions} refused writes with acks=all: too few replicas were in sync",
+		cause:        "followers are down or behind, or min.insync.replicas is higher than the number of replicas",
+		next:         "kstate why partition {partition} shows the missing replicas and how to bring them back",
+		severity:     model.SeverityError,
+		describeLine: tooFewInSync,
+		timing:       timing{repeatsWithin: timeoutInterval},
+		end:          endSigns{perPartition: enoughInSync},
 	},
 	{
 		phrases: []string{"Error processing append operation"},
@@ -142,7 +142,7 @@ var replicaProblems = []*problemKind{
 		cause:    "its message.max.bytes is lower than the leader's",
 		next:     "set the same message.max.bytes on all brokers, then " + restartSafely,
 		severity: model.SeverityError,
-		causes:   failedReplica,
+		links:    causalLinks{leadsTo: failedReplica},
 	},
 	{
 		phrases:  []string{"greater than replica.fetch.max.bytes"},
@@ -160,7 +160,7 @@ var replicaProblems = []*problemKind{
 		quoted:   true,
 		severity: model.SeverityError,
 		timing:   timing{repeatsWithin: timeoutInterval},
-		causes:   failedReplica,
+		links:    causalLinks{leadsTo: failedReplica},
 	},
 	{
 		phrases:  []string{"ReplicaFetcher*KafkaStorageException: Disk error when trying to access", "ReplicaFetcher*KAFKA_STORAGE_ERROR"},
@@ -179,7 +179,7 @@ var replicaProblems = []*problemKind{
 		next:     findDiskError,
 		severity: model.SeverityError,
 		refusal:  "a log directory has failed",
-		effectOf: failedStorage,
+		links:    causalLinks{followsFrom: failedStorage},
 	},
 	{
 		phrases: []string{"Skipped the become-leader state change", "Skipped the become-follower state change", "Error while processing LeaderAndIsr request",
@@ -193,14 +193,14 @@ var replicaProblems = []*problemKind{
 		end:      endSigns{perPartition: replicaReset},
 	},
 	{
-		phrases:  []string{"cannot become follower since the new leader"},
-		title:    "{broker} could not follow {partitions}",
-		cause:    "the broker knew of no live leader: the partition is offline, or the leader has just stopped",
-		next:     "kstate why partition {partition} shows whether it has a leader now",
-		severity: model.SeverityWarning,
-		explain:  explainAs("the broker cannot follow %s: it knows no live leader"),
-		course:   transient,
-		end:      endSigns{perPartition: leaderFollowed, check: restartedOrLeaderless},
+		phrases:      []string{"cannot become follower since the new leader"},
+		title:        "{broker} could not follow {partitions}",
+		cause:        "the broker knew of no live leader: the partition is offline, or the leader has just stopped",
+		next:         "kstate why partition {partition} shows whether it has a leader now",
+		severity:     model.SeverityWarning,
+		describeLine: describeAs("the broker cannot follow %s: it knows no live leader"),
+		course:       transient,
+		end:          endSigns{perPartition: leaderFollowed, check: restartedOrLeaderless},
 	},
 	{
 		phrases:  []string{"ailed to update ISR", "unexpected top-level error when handling Alter", "was sent but not included in the response"},
@@ -250,7 +250,7 @@ var replicaProblems = []*problemKind{
 		next:     restartSafely,
 		quoted:   true,
 		severity: model.SeverityError,
-		effectOf: failedReplica,
+		links:    causalLinks{followsFrom: failedReplica},
 	},
 	{
 		phrases:  []string{"Unexpected error occurred while processing data", "Unexpected error occurred during truncation"},
@@ -260,7 +260,7 @@ var replicaProblems = []*problemKind{
 		quoted:   true,
 		severity: model.SeverityError,
 		end:      endSigns{perPartition: replicaReset},
-		causes:   failedReplica,
+		links:    causalLinks{leadsTo: failedReplica},
 	},
 	{
 		phrases:  []string{"Error for partition", "Error getting offset for partition"},

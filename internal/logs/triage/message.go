@@ -85,12 +85,12 @@ func parseMessage(line message, unprefixed string) *parsedMessage {
 	}
 
 	m.subjects = m.kind.subjectsIn(m.condensed)
-	if m.kind.explain != nil && m.subjects.partitions != nil {
-		m.explanation = m.kind.explain(m.failure.Partition, m.condensed)
+	if m.kind.describeLine != nil && m.subjects.partitions != nil {
+		m.explanation = m.kind.describeLine(m.failure.Partition, m.condensed)
 	}
 	quoted := logtext.Shown(cmp.Or(line.exception, line.text))
 	m.example = quotation{text: strings.Clone(quoted), isException: hasException}
-	if m.kind.effectOf&failedConnection != 0 {
+	if m.kind.links.followsFrom&failedConnection != 0 {
 		m.connection = connectionCluesIn(m.condensed)
 	}
 	return m

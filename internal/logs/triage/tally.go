@@ -114,7 +114,7 @@ func keyOf(b *broker, kind *problemKind, s subjects, exception string) tallyKey 
 
 	// If the summary quotes Kafka, each exception class gets its own entry. That excludes failures
 	// of connections and storage, where one problem raises many different exceptions.
-	hasManyExceptions := kind.causes&(failedConnection|failedStorage) != 0 || kind.end.line == zooKeeperConnected
+	hasManyExceptions := kind.links.leadsTo&(failedConnection|failedStorage) != 0 || kind.end.line == zooKeeperConnected
 	if kind.quoted && !hasManyExceptions {
 		key.exception, _, _ = strings.Cut(exception, ":")
 	}
