@@ -19,9 +19,8 @@ type analysis struct {
 	extent  Extent
 	logEnds map[kafkalog.Writer]kafkalog.LogEnd
 
-	effects   map[*tally][]*tally   // the effects of each root cause (see linkCauses)
-	stoppedBy map[*run]*problemKind // the problem that made each run fail or get killed
-	inStreak  map[*run]bool         // consecutive runs ended by the same problem (see markStreak)
+	causeGraph
+	inCrashStreak map[*run]bool // the set of runs in any broker's unresolvedStreak
 }
 
 // A status is the state of a problem at the end of the logs. Lower values are more serious.
@@ -84,7 +83,7 @@ func (a *analysis) recurrenceEvidence(t *tally) string {
 		return a.recurrenceEvidence(t.nextBurst)
 	}
 
-	if a.inStreak[t.run] && a.stoppedBy[t.run] == t.kind {
+	if a.inCrashStreak[t.run] && a.stoppedBy[t.run] == t.kind {
 		return "run after run has ended by it"
 	}
 
@@ -119,7 +118,7 @@ func (a *analysis) hasEnded(t *tally) (ended bool, evidence string) {
 		return true, evidence
 	}
 	if t.nextBurst != nil {
-		return true, "it then paused for " + roughly(millis(t.nextBurst.firstAt-t.lastAt))
+		return true, "it then paused for " + roughly(elapsed(t.lastAt, t.nextBurst.firstAt))
 	}
 
 	// A later start ends a problem of the broker's process. If each start brings the problem back,
@@ -174,7 +173,7 @@ func (a *analysis) statusOfTransient(t *tally, evidence string) (status, string)
 	return maybeOver, evidence
 }
 
-func (t *tally) burstLength() time.Duration { return millis(t.lastAt - t.burst.beganAt) }
+func (t *tally) burstLength() time.Duration { return elapsed(t.burst.beganAt, t.lastAt) }
 
 // mayHaveNewLeaders reports whether the controller has since sent a new state for each of t's
 // partitions. If so, a follower's return to the ISR may be in the log of another leader.
@@ -190,9 +189,10 @@ func (t *tally) mayHaveNewLeaders() bool {
 // summarizeLaterRuns sets nextReadyAt and longestLaterUptime in each of b's runs. A run whose start
 // is missing from the logs counts as having become ready if it lasted for long enough.
 func (a *analysis) summarizeLaterRuns(b *broker) {
+	const longestFailedStart = 5 * time.Minute
 	for r := b.lastRun; r != nil; r = r.previous {
 		mayHaveStarted := r.startIsMissing && !r.becameReady() && r.phase != failed
-		if mayHaveStarted && millis(a.servedUntil(r)-r.launchedAt) > shortRun {
+		if mayHaveStarted && elapsed(r.launchedAt, a.servedUntil(r)) > longestFailedStart {
 			r.readyAt = r.launchedAt
 		}
 
@@ -232,13 +232,13 @@ func (a *analysis) uptime(r *run) time.Duration {
 	if !r.becameReady() {
 		return 0
 	}
-	return millis(a.servedUntil(r) - r.readyAt)
+	return elapsed(r.readyAt, a.servedUntil(r))
 }
 
 // uptimeSince returns the longest time for which the broker has run after t's last line, in the same
 // run or a later one. Downtime doesn't count, because a stopped broker's silence proves nothing.
 func (a *analysis) uptimeSince(t *tally) time.Duration {
-	return max(millis(a.servedUntil(t.run)-t.lastAt), t.run.longestLaterUptime)
+	return max(elapsed(t.lastAt, a.servedUntil(t.run)), t.run.longestLaterUptime)
 }
 
 // restartTimeAfter returns when the broker first completed a start after r, or never. If the broker's own

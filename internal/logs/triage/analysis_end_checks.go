@@ -111,7 +111,7 @@ func peerStartedSince(a *analysis, t *tally) (bool, string) {
 // clientGaveUp treats a rejected request as a client's one-off mistake, unless the client keeps
 // sending it.
 func clientGaveUp(_ *analysis, t *tally) (bool, string) {
-	if t.burst.number == 0 && millis(t.lastAt-t.firstAt) < timeoutInterval/2 {
+	if t.burst.number == 0 && elapsed(t.firstAt, t.lastAt) < timeoutInterval/2 {
 		return true, "the client was told so"
 	}
 	return false, ""

@@ -76,7 +76,7 @@ func (a *analysis) deletionState(topic string, movingTopics map[string]bool) wor
 	// Without a known obstacle, a deletion needs action only once it has taken too long.
 	statusByAge := unfinished
 	lastAttemptAt := max(w.firstAt, w.Resumed)
-	if millis(a.observedUntil(w)-lastAttemptAt) >= defaultGracePeriod {
+	if elapsed(lastAttemptAt, a.observedUntil(w)) >= defaultGracePeriod {
 		statusByAge = needsAction
 	}
 
@@ -135,7 +135,7 @@ func (a *analysis) sinceText(w *Work) string {
 		text += " or earlier"
 	}
 
-	age := millis(a.observedUntil(w) - w.firstAt)
+	age := elapsed(w.firstAt, a.observedUntil(w))
 	if age >= retryInterval && a.coversControllersSince(w.run, w.lastAt) {
 		text += ", " + roughly(age) + " before the log ends"
 	}

@@ -13,6 +13,8 @@ import (
 // don't show.
 const never = 0
 
+func elapsed(from, to int64) time.Duration { return time.Duration(to-from) * time.Millisecond }
+
 // maxNames bounds the number of brokers, directories and clients that are remembered. No real log
 // has as many.
 const maxNames = 1000
@@ -161,22 +163,22 @@ func (b *broker) beginRun(at int64) {
 // run's process must have exited by then, it begins a new run. A start can be missing because a
 // rotated file wasn't given, or because the log was filtered.
 func (b *broker) detectMissingStart(at int64) {
-	const longestShutdown = time.Hour
 	r := b.lastRun
 
+	// The process may go on logging for this long after it has entered its last phase.
 	var timeToExit time.Duration
 	switch {
 	case r.phase == stopped, r.halted:
-		timeToExit = millis(momentMillis)
+		timeToExit = 5 * time.Second
 	case r.phase == failed:
-		timeToExit = shortRun
+		timeToExit = 5 * time.Minute
 	case r.phase == stopping:
-		timeToExit = longestShutdown
+		timeToExit = time.Hour
 	default:
 		return
 	}
 
-	if millis(at-r.phaseBeganAt) > timeToExit {
+	if elapsed(r.phaseBeganAt, at) > timeToExit {
 		b.beginRun(at)
 		b.lastRun.startIsMissing = true
 	}

@@ -243,7 +243,7 @@ var startLoop = &problemKind{
 	cause:    "something external, such as a liveness probe, the service manager or the out-of-memory killer, is stopping it soon after each start",
 	next:     "check dmesg and the pod's or service's events; a probe must give the broker enough time to load its logs",
 	severity: model.SeverityError,
-	timing:   timing{repeatsWithin: shortRun},
+	timing:   timing{repeatsWithin: maxLoopInterval},
 }
 
 // interruptedWork is what a thread logs when Kafka itself stops it. It resembles a failed connection,

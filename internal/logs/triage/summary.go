@@ -61,14 +61,7 @@ type summary struct {
 // Summary returns the conclusions drawn from all the lines read. It begins with a one-line verdict,
 // followed by the current state, the earlier problems, and notes on what the logs lack.
 func (r *Reader) Summary(c Coverage) []model.SummaryEntry {
-	a := &analysis{
-		history:   r.history,
-		extent:    c.Extent,
-		logEnds:   c.Ends,
-		effects:   map[*tally][]*tally{},
-		stoppedBy: map[*run]*problemKind{},
-		inStreak:  map[*run]bool{},
-	}
+	a := &analysis{history: r.history, extent: c.Extent, logEnds: c.Ends, inCrashStreak: map[*run]bool{}}
 	s := a.summarize(c)
 	return slices.Concat([]model.SummaryEntry{s.verdict()}, s.nowSection(), s.earlierSection(), s.footnotes())
 }
@@ -91,9 +84,12 @@ func (a *analysis) summarize(c Coverage) *summary {
 	}
 
 	s := &summary{Coverage: c, harmlessLines: a.harmlessLines}
-	causes := a.linkCauses()
+	a.causeGraph = a.buildCauseGraph()
+	causes := slices.Clone(a.rootCauses)
 	for _, b := range brokers {
-		a.markStreak(b)
+		for _, r := range a.unresolvedStreak(b) {
+			a.inCrashStreak[r] = true
+		}
 		causes = append(causes, a.findLoops(b)...)
 		s.addUnexplained(a, b)
 	}

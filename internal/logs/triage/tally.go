@@ -132,7 +132,7 @@ func (h *history) ensureTally(key tallyKey, r *run, at int64) *tally {
 	if t == nil {
 		return h.newTally(key, r)
 	}
-	continues := t.run == r && millis(at-t.lastAt) <= key.kind.longestPause()
+	continues := t.run == r && elapsed(t.lastAt, at) <= key.kind.longestPause()
 	if !continues && !isFull {
 		return h.newTally(key, r)
 	}
@@ -157,7 +157,7 @@ func (h *history) newTally(key tallyKey, r *run) *tally {
 // gets a new tally, because it may have a different cause.
 func (h *history) advanceBurst(t *tally, at int64, s subjects) *tally {
 	const shortestPause = time.Minute
-	gap := millis(at - t.lastAt)
+	gap := elapsed(t.lastAt, at)
 	interval := t.repeatInterval()
 
 	missedRepeat := interval > 0 && gap > interval
@@ -301,5 +301,3 @@ func (u *unexplained) add(other unexplained) {
 }
 
 func (u *unexplained) lines() int { return u.warnings + u.errors }
-
-func millis(n int64) time.Duration { return time.Duration(n) * time.Millisecond }

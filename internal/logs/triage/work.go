@@ -59,8 +59,9 @@ func (r *Reader) recordPending(l *kafkalog.Line, w *Work) *Work {
 // CompleteDeletion records that topic's deletion finished at line l. If the deletion was delayed,
 // the summary will confirm that it completed.
 func (r *Reader) CompleteDeletion(l *kafkalog.Line, topic string) {
+	const maxPromptStartMillis = 5_000
 	w := r.history.deletions[topic]
-	wasDelayed := w != nil && (w.Halted || w.Resumed-w.firstAt > momentMillis)
+	wasDelayed := w != nil && (w.Halted || w.Resumed-w.firstAt > maxPromptStartMillis)
 	if wasDelayed {
 		t := r.countProblem(l, delayedDeletion, subjects{topics: []string{strings.Clone(topic)}})
 		t.firstAt = w.firstAt
