@@ -2,6 +2,7 @@ package triage
 
 import (
 	"slices"
+	"time"
 
 	"kstate/internal/logs/kafkalog"
 	"kstate/model"
@@ -9,6 +10,9 @@ import (
 
 // An endCheck reports whether later log lines show that the problem counted in t is over. It also
 // returns the evidence either way, as a phrase for the user, or "" if there is none.
+//
+// A tally counts the lines about one problem during one run, which is one lifetime of the broker's
+// process. Its peer is the other broker that those lines name.
 //
 // An entry in the table of problems can choose one of the functions in this file as its
 // problemKind.endCheck. The default is endedByLine.
@@ -111,7 +115,8 @@ func peerStartedSince(a *analysis, t *tally) (bool, string) {
 // clientGaveUp treats a rejected request as a client's one-off mistake, unless the client keeps
 // sending it.
 func clientGaveUp(_ *analysis, t *tally) (bool, string) {
-	if t.burst.number == 0 && elapsed(t.firstAt, t.lastAt) < timeoutInterval/2 {
+	const longestOneOff = 30 * time.Second
+	if t.burst.number == 0 && elapsed(t.firstAt, t.lastAt) < longestOneOff {
 		return true, "the client was told so"
 	}
 	return false, ""

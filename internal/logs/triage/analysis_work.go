@@ -3,6 +3,7 @@ package triage
 import (
 	"maps"
 	"slices"
+	"time"
 
 	"kstate/model"
 )
@@ -135,8 +136,9 @@ func (a *analysis) sinceText(w *Work) string {
 		text += " or earlier"
 	}
 
+	const minAgeShown = 10 * time.Second
 	age := elapsed(w.firstAt, a.observedUntil(w))
-	if age >= retryInterval && a.coversControllersSince(w.run, w.lastAt) {
+	if age >= minAgeShown && a.coversControllersSince(w.run, w.lastAt) {
 		text += ", " + roughly(age) + " before the log ends"
 	}
 	return text
