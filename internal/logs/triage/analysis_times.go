@@ -9,7 +9,7 @@ import (
 // is one lifetime of a broker's process, and it is ready once its startup has completed. Times are
 // Unix milliseconds, and never stands for an event that the logs don't show.
 
-// summarizeLaterRuns sets nextReadyAt and longestLaterUptime in each of b's runs. A run whose start
+// summarizeLaterRuns sets the field later in each of b's runs. A run whose start
 // is missing from the logs counts as having become ready if it lasted for long enough.
 func (a *analysis) summarizeLaterRuns(b *broker) {
 	const longestFailedStart = 5 * time.Minute
@@ -20,11 +20,11 @@ func (a *analysis) summarizeLaterRuns(b *broker) {
 		}
 
 		if previous := r.previous; previous != nil {
-			previous.nextReadyAt = r.nextReadyAt
+			previous.later.firstReadyAt = r.later.firstReadyAt
 			if r.becameReady() {
-				previous.nextReadyAt = r.readyAt
+				previous.later.firstReadyAt = r.readyAt
 			}
-			previous.longestLaterUptime = max(a.uptime(r), r.longestLaterUptime)
+			previous.later.longestUptime = max(a.uptime(r), r.later.longestUptime)
 		}
 	}
 }
@@ -61,14 +61,14 @@ func (a *analysis) uptime(r *run) time.Duration {
 // uptimeSince returns the longest time for which the broker has run after t's last line, in the same
 // run or a later one. Downtime doesn't count, because a stopped broker's silence proves nothing.
 func (a *analysis) uptimeSince(t *tally) time.Duration {
-	return max(elapsed(t.lastAt, a.servedUntil(t.run)), t.run.longestLaterUptime)
+	return max(elapsed(t.lastAt, a.servedUntil(t.run)), t.run.later.longestUptime)
 }
 
 // restartTimeAfter returns when the broker first completed a start after r, or never. If the broker's own
 // log doesn't show a start, a controller's log may.
 func (a *analysis) restartTimeAfter(r *run) int64 {
-	if r.nextReadyAt != never {
-		return r.nextReadyAt
+	if r.later.firstReadyAt != never {
+		return r.later.firstReadyAt
 	}
 	return a.reregisteredAt(r.broker)
 }

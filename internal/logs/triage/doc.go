@@ -5,7 +5,7 @@
 //
 //   - The Reader classifies each line using a table of known problems (read_*.go, kinds_*.go).
 //   - It splits each broker's log into runs, one per process start, and counts the problems in each
-//     run (history.go, tally.go). It also tracks the lines that show a problem has ended (ends.go,
+//     run (runs.go, tally.go). It also tracks the lines that show a problem has ended (ends.go,
 //     terms.go) and any unfinished deletions and reassignments (work.go).
 //   - After the last line, an analysis decides which problems are still current (analysis*.go) and
 //     writes the summary (summary*.go).

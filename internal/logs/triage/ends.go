@@ -99,7 +99,7 @@ func (h *history) resolveIfEnded(t *tally, tp model.TopicPartition) {
 
 // hasEndedFor reports whether the lines read so far show that t's problem has ended for tp.
 func (h *history) hasEndedFor(t *tally, tp model.TopicPartition, pt partitionTally) bool {
-	topicIsGone := h.topicGoneAt[tp.Topic] >= pt.lastAt
+	topicIsGone := h.watched[tp.Topic].goneAt >= pt.lastAt
 	if topicIsGone || h.deletions[tp.Topic] != nil {
 		return true
 	}

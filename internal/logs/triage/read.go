@@ -145,7 +145,7 @@ func (r *Reader) NoteStaleVersion(l *kafkalog.Line, tp model.TopicPartition) {
 // NoteDeletion records that topic no longer exists as of line l.
 func (r *Reader) NoteDeletion(l *kafkalog.Line, topic string) {
 	if r.history.watches(topic) {
-		r.history.topicGoneAt[topic] = l.At
+		r.history.watched[topic] = watchedTopic{goneAt: l.At}
 	}
 }
 

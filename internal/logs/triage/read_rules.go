@@ -121,9 +121,9 @@ func (r *Reader) readTopicList(_ string, m []string) {
 		listed[topic] = true
 	}
 
-	for topic := range r.history.topicGoneAt {
+	for topic := range r.history.watched {
 		if !listed[topic] {
-			r.history.topicGoneAt[topic] = r.line.At
+			r.history.watched[topic] = watchedTopic{goneAt: r.line.At}
 		}
 	}
 }
