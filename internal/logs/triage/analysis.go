@@ -193,8 +193,6 @@ func (a *analysis) statusOfTransient(t *tally, evidence string) (status, string)
 	return maybeOver, evidence
 }
 
-func (t *tally) burstLength() time.Duration { return elapsed(t.burst.beganAt, t.lastAt) }
-
 // mayHaveNewLeaders reports whether the controller has since sent a new state for each of t's
 // partitions. If so, a follower's return to the ISR may be in the log of another leader.
 func (t *tally) mayHaveNewLeaders() bool {

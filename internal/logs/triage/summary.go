@@ -40,6 +40,14 @@ const (
 	earlierHeading = "Earlier:"
 )
 
+// The fixed sentences of a summary.
+const (
+	nextForUnexplained = "Next: read these lines in the log; kstate audit --ask-brokers shows whether the cluster has a problem now."
+	hintForEarlier     = "For the cause of an earlier problem, pass --to with a time just after it."
+	harmlessFormat     = "Harmless: %s that healthy brokers log too."
+	notReadFormat      = "Not read: %s. Kafka has rolled the log, so a cause or recovery may be in those files. Pass the directory or a pattern such as server.log*"
+)
+
 var statusHeadings = [...]string{
 	needsAction: "To act on:",
 	maybeOver:   "Not known to be over when the log ends:",
@@ -114,79 +122,6 @@ func (s *summary) addUnexplained(a *analysis, b *broker) {
 	}
 }
 
-// verdict returns the first line of the summary. It says "nothing to act on" only if each warning is
-// known to be harmless or over, no broker has failed, and no work is unfinished.
-func (s *summary) verdict() model.SummaryEntry {
-	var clauses []string
-	if concern := s.mainConcern(); concern != "" {
-		clauses = append(clauses, concern)
-	}
-	if work := s.unfinishedCounts(); work != "" {
-		clauses = append(clauses, work)
-	}
-	if len(clauses) == 0 {
-		clauses = append(clauses, "nothing to act on"+s.deathCaveat())
-	}
-
-	from := time.UnixMilli(s.From).Format(time.DateTime)
-	text := fmt.Sprintf("Summary of %s to %s: %s.", from, s.Clock(s.To), strings.Join(clauses, "; "))
-	return model.SummaryEntry{Text: text}
-}
-
-// mainConcern describes the most serious conclusion, or returns "" if there is no cause for concern.
-func (s *summary) mainConcern() string {
-	brokerLost := slices.ContainsFunc(s.brokerStates, func(e brokerState) bool { return e.lost })
-	toActOn := len(s.problems[needsAction])
-
-	switch {
-	case brokerLost && toActOn > 0:
-		return "the controller has lost a broker, and " + model.Plural(toActOn, "problem") + " to act on"
-	case toActOn > 0:
-		return model.Plural(toActOn, "problem") + " to act on"
-	case brokerLost:
-		return "the controller has lost a broker"
-	case len(s.brokerStates) > 0 && s.brokerStates[0].Severity != model.SeverityInfo:
-		return "a broker is not serving when its log ends"
-	case len(s.problems[maybeOver]) > 0:
-		return model.Plural(len(s.problems[maybeOver]), "problem") + " not known to be over"
-	case s.unexplained.lines() > 0:
-		return "no known problem, but kstate cannot explain " + model.Plural(s.unexplained.lines(), "line")
-	case s.Damaged:
-		return "no known problem, but a part could not be read"
-	case s.unexplainedEarlier.lines() > 0:
-		lines := model.Plural(s.unexplainedEarlier.lines(), "line")
-		return "no known problem" + s.deathCaveat() + ", but kstate cannot explain " + lines + " before the last start"
-	}
-	return ""
-}
-
-// deathCaveat returns a suffix for a reassuring verdict if a broker's log ends without a shutdown.
-func (s *summary) deathCaveat() string {
-	if slices.ContainsFunc(s.brokerStates, func(e brokerState) bool { return e.mayHaveDied }) {
-		return ", unless a broker has died since"
-	}
-	return ""
-}
-
-// unfinishedCounts counts the deletions and reassignments that are unfinished but need no action.
-// It returns "" if there are none.
-func (s *summary) unfinishedCounts() string {
-	var deletions, moves int
-	for _, p := range s.problems[unfinished] {
-		deletions += len(p.topics)
-		moves += len(p.partitions)
-	}
-
-	var counts []string
-	if deletions > 0 {
-		counts = append(counts, model.Plural(deletions, "unfinished deletion"))
-	}
-	if moves > 0 {
-		counts = append(counts, model.Plural(moves, "unfinished reassignment"))
-	}
-	return strings.Join(counts, " and ")
-}
-
 // nowSection lists the brokers' states, the problems that may not be over, and the unexplained lines.
 func (s *summary) nowSection() []model.SummaryEntry {
 	entries := []model.SummaryEntry{{Text: nowHeading}}
@@ -204,8 +139,7 @@ func (s *summary) nowSection() []model.SummaryEntry {
 	if s.unexplained.lines() > 0 {
 		entries = append(entries, model.SummaryEntry{Text: "Not explained: " + s.unexplained.text(s.Extent)})
 		if len(s.problems[needsAction]) == 0 {
-			const next = "Next: read these lines in the log; kstate audit --ask-brokers shows whether the cluster has a problem now."
-			entries = append(entries, model.SummaryEntry{Text: next})
+			entries = append(entries, model.SummaryEntry{Text: nextForUnexplained})
 		}
 	}
 	return entries
@@ -227,7 +161,7 @@ func (s *summary) earlierSection() []model.SummaryEntry {
 		entries = append(entries, model.SummaryEntry{Severity: model.SeverityInfo, Text: text})
 	}
 	if slices.ContainsFunc(problems, func(p *problem) bool { return p.kind.course == persistent }) {
-		entries = append(entries, model.SummaryEntry{Text: "For the cause of an earlier problem, pass --to with a time just after it."})
+		entries = append(entries, model.SummaryEntry{Text: hintForEarlier})
 	}
 	return entries
 }
@@ -247,12 +181,11 @@ func (u *unexplained) text(e Extent) string {
 // footnotes counts the harmless warnings, and says what these logs can't show.
 func (s *summary) footnotes() (entries []model.SummaryEntry) {
 	if s.harmlessLines > 0 {
-		text := "Harmless: " + model.Plural(s.harmlessLines, "line") + " that healthy brokers log too."
+		text := fmt.Sprintf(harmlessFormat, model.Plural(s.harmlessLines, "line"))
 		entries = append(entries, model.SummaryEntry{Text: text})
 	}
 	if s.NotGiven != nil {
-		text := "Not read: " + model.FirstOf(s.NotGiven, namesShown, ", ") +
-			". Kafka has rolled the log, so a cause or recovery may be in those files. Pass the directory or a pattern such as server.log*"
+		text := fmt.Sprintf(notReadFormat, model.FirstOf(s.NotGiven, namesShown, ", "))
 		entries = append(entries, model.SummaryEntry{Text: text})
 	}
 

@@ -4,14 +4,12 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"kstate/model"
 )
 
 // Kafka repeats most warnings many times, so the lines are counted rather than stored. Each line is
-// added to the tally for its problem and run. Within a tally, a series of lines without a long gap
-// is a burst. The analysis later uses the bursts to tell a lasting problem from a recurring one.
+// added to the tally for its problem and run. A run is one lifetime of a broker's process.
 
 // A tallyKey identifies a problem for counting. Problems that can be resolved independently have
 // different keys.
@@ -30,35 +28,28 @@ type tally struct {
 	tallyKey
 	run *run
 
-	// When the problem was logged.
 	lines           int
 	firstAt, lastAt int64
 	endLineAt       int64 // when a later line first showed that the problem was resolved
 	burst           burst
 	nextBurst       *tally // the tally for the next burst; may be nil
 
-	// What it affects.
-	partitions map[model.TopicPartition]partitionTally
+	partitions map[model.TopicPartition]partitionTally // where the problem may still exist
 	resolved   map[model.TopicPartition]partitionTally // where it is over (see history.resolveIfEnded)
 	clients    []string
 
-	// What its lines say.
-	details map[string]string
+	lineContents
+}
+
+// lineContents holds what a tally keeps of the text of its lines.
+type lineContents struct {
+	details map[string]string // the named values in the first line
 	example quotation
 	fatal   bool  // the problem ended the run
 	maxLag  int64 // the largest follower lag, in offsets
 
 	connectionClues
 	lastWasUnanswered bool // the last line is about a request that got no response on an open connection
-}
-
-// A burst describes the most recent uninterrupted series of log lines about a problem.
-type burst struct {
-	number     int // how many bursts came before it
-	beganAt    int64
-	pause      time.Duration // the gap before this burst
-	longestGap time.Duration // the longest gap between its lines
-	relapses   int           // how often the problem continued after appearing resolved
 }
 
 // connectionClues holds clues to the cause of a connection failure, taken from its log lines.
@@ -152,57 +143,6 @@ func (h *history) newTally(key tallyKey, r *run) *tally {
 	return t
 }
 
-// advanceBurst extends t's burst to a further line, or begins a new burst if the problem had
-// paused. It returns the tally for that line. A new burst of a message that Kafka repeats usually
-// gets a new tally, because it may have a different cause.
-func (h *history) advanceBurst(t *tally, at int64, s subjects) *tally {
-	const shortestPause = time.Minute
-	gap := elapsed(t.lastAt, at)
-	interval := t.repeatInterval()
-
-	missedRepeat := interval > 0 && gap > interval
-	isUnrelated := missedRepeat && t.isUnrelatedChange(s)
-	hadRecovered := missedRepeat && h.showsRecovery(t)
-	isLongGap := gap > max(shortestPause, 2*interval)
-	if !isUnrelated && !hadRecovered && !isLongGap {
-		t.burst.longestGap = max(t.burst.longestGap, gap)
-		if t.sawEndLine() {
-			t.burst.relapses++
-		}
-		return t
-	}
-
-	next := burst{number: t.burst.number + 1, beganAt: at, pause: gap}
-	if isUnrelated {
-		next.number = 0
-	}
-	hasRoom := len(h.tallies) < maxTallies/2 // the other half is reserved for new problems
-	if t.kind.isRepeated() && next.number <= manyBursts && hasRoom {
-		t.nextBurst = h.newTally(t.tallyKey, t.run)
-		t = t.nextBurst
-	}
-	t.burst = next
-	return t
-}
-
-// isUnrelatedChange reports whether a line of a brief, transient problem is about another partition, or
-// about a new state of the same one. Healthy brokers log some problems for a moment at each such
-// change, so this doesn't count as a recurrence.
-func (t *tally) isUnrelatedChange(s subjects) bool {
-	if t.kind.course != transient || t.kind.repeatsWithin > retryInterval || len(s.partitions) == 0 {
-		return false
-	}
-	tp := s.partitions[0]
-	pt, seen := t.partitions[tp]
-	return !seen || t.wasResetSince(tp, pt)
-}
-
-// showsRecovery reports whether t's end line was logged, or its peer joined an ISR, after its last line.
-func (h *history) showsRecovery(t *tally) bool {
-	peer := h.memberships[t.peer]
-	return t.sawEndLine() || (peer != nil && peer.joinedISRAt > t.lastAt)
-}
-
 // sawEndLine reports whether the line given by t.kind.end.line has followed t's last line.
 func (t *tally) sawEndLine() bool { return t.endLineAt != never }
 
@@ -214,15 +154,6 @@ func (t *tally) wasResetSince(tp model.TopicPartition, pt partitionTally) bool {
 // isToOwnBroker reports whether a controller has failed to reach its own broker.
 func (t *tally) isToOwnBroker() bool {
 	return t.kind == unreachedBroker && t.peer != unknown && t.peer == t.broker.Broker
-}
-
-// repeatInterval returns the time within which Kafka would log the problem again while it lasts, or
-// 0 if Kafka logs it only once.
-func (t *tally) repeatInterval() time.Duration {
-	if t.lastWasUnanswered {
-		return max(t.kind.repeatsWithin, responseTimeout)
-	}
-	return t.kind.repeatsWithin
 }
 
 func (t *tally) addConnectionClues(c connectionClues) {
