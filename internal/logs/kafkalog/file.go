@@ -295,7 +295,7 @@ func (r *fileReader) addMessage(e *entry) error {
 	o.recordLastLine(brokerID, at)
 	o.earliest = min(cmp.Or(o.earliest, at), at)
 	o.latest = max(o.latest, at)
-	o.storesLogs = o.storesLogs || isAboutSegments(e.text)
+	o.logsSegments = o.logsSegments || isAboutSegments(e.text)
 
 	return r.keepIfRelevant(e, index, at, exceptionAbove)
 }

@@ -113,7 +113,7 @@ func Read(ctx context.Context, sources []userfile.Source, opt Options) (*Log, er
 	}
 
 	l.sorter.sort()
-	l.findOmittedRotations(sources)
+	l.NotGiven = l.findOmittedRotations(sources)
 	l.joinRotations()
 	l.skipOtherPrograms()
 

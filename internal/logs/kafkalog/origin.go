@@ -18,10 +18,10 @@ type origin struct {
 	brokerByHead map[string]string // the results of detectBroker, by the start of the message
 
 	// Evidence of which program wrote the lines.
-	storesLogs  bool // some line is about log segments (see isAboutSegments)
-	kafkaLogger bool // some line names a broker logger
-	otherLogger bool // some line names another program's logger
-	skipped     bool // ignored because it isn't a broker's log (see skipOtherPrograms)
+	logsSegments bool // some line is about log segments (see isAboutSegments)
+	kafkaLogger  bool // some line names a broker logger
+	otherLogger  bool // some line names another program's logger
+	skipped      bool // ignored because it isn't a broker's log (see skipOtherPrograms)
 
 	// The times of the lines, in Unix milliseconds.
 	earliest, latest int64

@@ -57,7 +57,7 @@ func (l *Log) skipOtherPrograms() {
 	}
 
 	for _, o := range l.origins {
-		mayBeBroker := o.kafkaLogger || o.broker != "" || o.storesLogs || brokerLogFile.MatchString(o.log)
+		mayBeBroker := o.kafkaLogger || o.isClearlyBroker() || brokerLogFile.MatchString(o.log)
 		o.skipped = o.otherLogger && !mayBeBroker
 		if o.skipped && o.latest != 0 {
 			l.skip(o.log, "not of a broker")

@@ -24,7 +24,7 @@ type brokerState struct {
 func (a *analysis) brokerStates(writers []*broker) []brokerState {
 	var brokers []*broker
 	for _, b := range writers {
-		isNamedBroker := b.Broker != unknown && a.logEnds[b.Writer].OfBroker
+		isNamedBroker := b.Broker != unknown && a.logEnds[b.Writer].IsBroker
 		if isNamedBroker || b.lastRun.phase != unknownPhase {
 			brokers = append(brokers, b)
 		}
