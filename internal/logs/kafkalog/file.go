@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math"
 	"path/filepath"
-	"regexp"
 	"strings"
 
 	"kstate/internal/util/userfile"
@@ -23,7 +22,6 @@ type file struct {
 const (
 	maxLineBytes = 8 << 20  // JSON must be complete to be parsed
 	maxTextBytes = 64 << 10 // some messages list all partitions of a cluster
-	headerRows   = 10       // an export may have a title before its CSV header
 
 	// maxLayoutBytes is the most that a layout puts between its time and its message.
 	maxLayoutBytes = 150
@@ -114,114 +112,6 @@ func (l *Log) readFile(ctx context.Context, f *userfile.File, named bool) error 
 	return err
 }
 
-// gcLogLine matches a line of the JVM's garbage collection log, before or since Java 9.
-var gcLogLine = regexp.MustCompile(`\[gc[], ]|\[(?:Full )?GC |^CommandLine flags: |^(?:OpenJDK|Java HotSpot).* VM \(`)
-
-// readLine detects the format of the next line and adds the entries that it contains.
-func (r *fileReader) readLine(next scanned) error {
-	r.line = next
-	if joined := r.joinCRI(next.raw); joined != next.raw {
-		r.line.parse(joined)
-	}
-	line := r.line.text
-	if line == "" {
-		return nil
-	}
-	r.skim = skimTemplate{}
-
-	if r.openJSON.depth > 0 {
-		if consumed, err := r.continueJSON(line); consumed || err != nil {
-			return err
-		}
-	}
-
-	// The first lines show whether the file is a garbage collection log or CSV.
-	r.nonEmptyLines++
-	if r.nonEmptyLines <= headerRows && r.timedMessages == 0 && r.table == nil {
-		r.isGCLog = r.isGCLog || gcLogLine.MatchString(truncate(line, maxHeadBytes))
-		r.table = parseCSVHeader(truncate(line, maxTextBytes))
-		if r.table != nil {
-			return nil
-		}
-	}
-	if r.table != nil {
-		return r.readCSVLine(line)
-	}
-
-	objects, isJSON := parseJSON(line)
-	switch {
-	case objects != nil:
-		return r.addObjects(line, objects)
-	case isJSON:
-		return r.beginJSON(line)
-	case opensObject(line):
-		return r.beginJSON("{")
-	}
-
-	if f := parseLogfmt(line); f != nil {
-		return r.addWholeLine(line, f.entry())
-	}
-	return r.addPatternLine(line, r.line.entry)
-}
-
-func (r *fileReader) readCSVLine(line string) error {
-	rowStart := r.table.pending // "" unless line continues a row
-	f, complete := r.table.addLine(line)
-
-	switch {
-	case f != nil:
-		return r.addWholeLine(cmp.Or(rowStart, line), f.entry())
-	case complete && rowStart != "":
-		return r.addEntry(entry{text: rowStart})
-	case complete:
-		// The row doesn't match the header, because some exports don't quote their fields.
-		return r.addEntry(parsePattern(line))
-	case rowStart != "" && indexControllerPrefix(line) >= 0 && isTimedLine(line):
-		// A stray quote has made a controller's line part of an earlier row.
-		r.unreadable.add(r.line.number)
-	}
-	return nil
-}
-
-// addObjects adds the JSON records that were found in line.
-func (r *fileReader) addObjects(line string, objects []fields) error {
-	if len(objects) == 1 {
-		return r.addObject(line, objects[0])
-	}
-	for _, f := range objects {
-		if err := r.addEntry(f.entry()); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// addPatternLine adds e, which is line parsed as the output of a PatternLayout.
-func (r *fileReader) addPatternLine(line string, e entry) error {
-	if e.time.isSet() {
-		isTorn := r.line.unended && r.truncation.loggerLast && !e.hasLogger
-		if isTorn {
-			text := r.name + ": the last line is cut off, so it is left out"
-			r.log.doubts = append(r.log.doubts, Doubt{At: r.order.at, Kind: Torn, Text: text})
-			return nil
-		}
-		r.truncation.recordWidth(line)
-	}
-
-	r.skim = r.newSkimTemplate(line, &e)
-	return r.addWholeLine(line, e)
-}
-
-// addWholeLine is like add, for an entry that was parsed from all of line. If the line contains a
-// controller's message but the entry doesn't, the layout was misread and the line is unreadable.
-func (r *fileReader) addWholeLine(line string, e entry) error {
-	if indexControllerPrefix(e.text) < 0 && e.level < model.Warn && indexControllerPrefix(line) >= 0 {
-		r.unreadable.add(r.line.number)
-		return nil
-	}
-	return r.addEntry(e)
-}
-
 // addEntry processes one entry, whatever format it came from.
 func (r *fileReader) addEntry(e entry) error {
 	if !e.hasLevel {
@@ -234,7 +124,7 @@ func (r *fileReader) addEntry(e entry) error {
 		return nil
 	}
 
-	startsMessage := e.time.isSet() && (e.hasLevel || hasControllerPrefix(e.text))
+	startsMessage := e.time.isSet() && (e.hasLevel || startsWithControllerPrefix(e.text))
 	if startsMessage {
 		return r.addMessage(&e)
 	}
@@ -309,7 +199,7 @@ func (r *fileReader) keepIfRelevant(e *entry, originIndex, at int64, exceptionAb
 	}
 
 	relevant := r.log.opt.Matters(e.level, e.text)
-	if relevant || hasControllerPrefix(e.text) {
+	if relevant || startsWithControllerPrefix(e.text) {
 		if isCut := r.truncation.checkMessage(e, r.line.number); isCut {
 			return nil
 		}
@@ -392,40 +282,6 @@ func (r *fileReader) storeRecord(x record) error {
 // awaitsException reports whether a stack trace may follow e. Kafka logs some failures at INFO.
 func awaitsException(e *entry) bool {
 	return e.level >= model.Warn || strings.Contains(truncate(e.text, maxLayoutBytes), "Error processing")
-}
-
-// looksLikeController reports whether a line that couldn't be parsed seems to be about the
-// controller, rather than part of a stack trace or another program's output.
-func looksLikeController(text string) bool {
-	return indexControllerPrefix(text) >= 0 ||
-		strings.Contains(text, "state.change.logger") ||
-		strings.Contains(text, "(kafka.controller.") ||
-		strings.Contains(text, "hanged partition ") || // "Changed" or "changed"
-		strings.Contains(text, "hanged state of replica ")
-}
-
-// isRestOfMessage reports whether e may be the last line of a multi-line message. Only the logger
-// name makes such a line look like the controller's.
-func isRestOfMessage(e entry) bool {
-	return !e.hasLevel &&
-		indexControllerPrefix(e.text) < 0 &&
-		!strings.Contains(e.text, "hanged ") &&
-		!strings.Contains(e.text, "Controller ")
-}
-
-// hasAnotherLine reports whether a message contains a second log line, as when a paste has lost its
-// line breaks.
-func hasAnotherLine(text string) bool {
-	if text == "" {
-		return false
-	}
-	// Skip the first byte, so as not to find the message's own prefix.
-	i := indexControllerPrefix(text[1:])
-	if i <= 0 {
-		return false
-	}
-	layoutStart := max(1, i-maxLayoutBytes)
-	return isTimedLine(text[layoutStart:])
 }
 
 // wholeWords drops the last word of a truncated text, because half a name would be another name.

@@ -70,7 +70,7 @@ func parsePattern(line string) entry {
 		}
 
 		level, n := levelAt(line[i:])
-		if n == 0 && !hasControllerPrefix(line[i:]) {
+		if n == 0 && !startsWithControllerPrefix(line[i:]) {
 			continue
 		}
 		e.level = level
@@ -181,7 +181,7 @@ func (e *entry) consumeHead(s string) string {
 	s = strings.TrimLeft(s, " ])")
 	for {
 		s = strings.TrimLeft(s, separators)
-		if hasControllerPrefix(s) {
+		if startsWithControllerPrefix(s) {
 			return s
 		}
 
@@ -301,32 +301,6 @@ func (e *entry) consumeTrailingTime(s string) string {
 		}
 	}
 	return s
-}
-
-// controllerPrefixes start the messages that describe a controller's work.
-var controllerPrefixes = []string{"[Controller id=", "[Broker id=", "[Topic Deletion Manager ", "[Partition ", "[Controller "}
-
-func hasControllerPrefix(s string) bool {
-	for _, prefix := range controllerPrefixes {
-		if strings.HasPrefix(s, prefix) {
-			return true
-		}
-	}
-	return false
-}
-
-// indexControllerPrefix returns the index of the first of the controllerPrefixes in s, or -1.
-func indexControllerPrefix(s string) int {
-	for i := 0; ; i++ {
-		n := strings.IndexByte(s[i:], '[')
-		if n < 0 {
-			return -1
-		}
-		i += n
-		if hasControllerPrefix(s[i:]) {
-			return i
-		}
-	}
 }
 
 var (

@@ -108,6 +108,11 @@ func (r *fileReader) reportDamage(err error) {
 	}
 }
 
+func (r *fileReader) reportTornLine() {
+	text := r.name + ": the last line is cut off, so it is left out"
+	r.log.doubts = append(r.log.doubts, Doubt{At: r.order.at, Kind: Torn, Text: text})
+}
+
 // doubtOnce adds a doubt, unless this file has already caused one with the same text.
 func (r *fileReader) doubtOnce(kind DoubtKind, text string) {
 	if !r.reportedDoubts[text] {
