@@ -171,6 +171,9 @@ func (z *zone) offsets(wall int64) []int64 {
 	return z.cachedOffsets
 }
 
+// skipsOrRepeats reports whether a wall-clock time is in an hour that DST skips or repeats.
+func (z *zone) skipsOrRepeats(wall int64) bool { return len(z.offsets(wall)) != 1 }
+
 func (z *zone) offsetAt(at int64) int64 {
 	_, seconds := time.UnixMilli(at).In(z.location).Zone()
 	return int64(seconds) * second

@@ -122,7 +122,7 @@ type pendingWarning struct {
 // of such a trace.
 func (r *fileReader) attachException(e *entry) bool {
 	// A level usually starts a new message, but a collector may give one to every line of a trace.
-	if len(r.warnings) == 0 || (e.hasLevel && !e.bare) {
+	if len(r.pending.warnings) == 0 || (e.hasLevel && !e.bare) {
 		return false
 	}
 	m := matchException(e.text)
@@ -132,9 +132,9 @@ func (r *fileReader) attachException(e *entry) bool {
 
 	index, known := r.originIndexes[originLabel(cmp.Or(e.origin, m.prefix))]
 	if !known {
-		index = r.lastOrigin
+		index = r.previous.originIndex
 	}
-	w := r.warnings[index]
+	w := r.pending.warnings[index]
 	if w == nil {
 		return false
 	}
@@ -148,13 +148,23 @@ func (r *fileReader) attachException(e *entry) bool {
 	return !e.bare || !w.trace.complete
 }
 
+// endStackTrace completes an origin's buffered warning, because its next message has begun. In a file
+// that is newest first, the lines in between could be that message's trace instead, but only if they
+// make sense upside down. In that case, exceptionAbove summarizes them.
+func (r *fileReader) endStackTrace(originIndex int64, exceptionAbove string) error {
+	if w := r.pending.warnings[originIndex]; w != nil && exceptionAbove == "" {
+		w.exceptionUnsure = false
+	}
+	return r.flushWarning(originIndex)
+}
+
 // flushWarning passes an origin's buffered warning to storeRecord, if there is one.
 func (r *fileReader) flushWarning(originIndex int64) error {
-	w := r.warnings[originIndex]
+	w := r.pending.warnings[originIndex]
 	if w == nil {
 		return nil
 	}
-	delete(r.warnings, originIndex)
+	delete(r.pending.warnings, originIndex)
 	w.exception = w.trace.String()
 	return r.storeRecord(w.record)
 }

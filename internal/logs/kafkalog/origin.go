@@ -1,6 +1,7 @@
 package kafkalog
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -26,7 +27,7 @@ type origin struct {
 	// The times of the lines, in Unix milliseconds.
 	earliest, latest int64
 	lastLineAt       map[string]int64 // by broker ID
-	lastSignOfLife   int64            // the last line kept by keepSignOfLife
+	lastSignOfLife   int64            // the last line kept by storeSignOfLife
 
 	clock clock
 	spans map[component]*span // see observeWallTime
@@ -137,7 +138,7 @@ func (r *fileReader) detectBrokerSetting(text string) {
 		return
 	}
 	if _, digits := leadingNumber(id); digits > 0 && digits == len(id) {
-		r.log.origins[r.lastOrigin].setBroker(id)
+		r.log.origins[r.previous.originIndex].setBroker(id)
 	}
 }
 
@@ -148,11 +149,15 @@ func (o *origin) setBroker(id string) {
 	o.broker = strings.Clone(id)
 }
 
-// recordLastLine records that a broker logged a line at the given time. It ignores an empty ID.
-func (o *origin) recordLastLine(id string, at int64) {
+// recordMessage records the time and subject of a message. The id is that of the broker that logged
+// it, or "" if the message doesn't show it.
+func (o *origin) recordMessage(id string, at int64, text string) {
 	if id != "" && (o.lastLineAt[id] != 0 || len(o.lastLineAt) < maxTracked) {
 		o.lastLineAt[id] = max(o.lastLineAt[id], at)
 	}
+	o.earliest = min(cmp.Or(o.earliest, at), at)
+	o.latest = max(o.latest, at)
+	o.logsSegments = o.logsSegments || isAboutSegments(text)
 }
 
 // observeWallTime records the wall-clock time of a component's message, and reports whether the clock

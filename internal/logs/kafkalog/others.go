@@ -109,16 +109,26 @@ func (r *fileReader) addIfFatal(e *entry) (consumed bool, err error) {
 	}
 	m := fatalMessage{prefix: e.origin + strings.TrimRight(e.text[:start], "# "), text: e.text[start:]}
 
-	mayBeReversed := !r.lastTimed.time.isSet() || r.order.descents > r.order.ascents
+	mayBeReversed := !r.previous.kafkaEntry.time.isSet() || r.order.descents > r.order.ascents
 	if !mayBeReversed {
-		return true, r.addFatal(m, &r.lastTimed, justAfter)
+		return true, r.addFatal(m, &r.previous.kafkaEntry, justAfter)
 	}
 
-	if len(r.pendingFatals) < maxTracked {
-		r.pendingFatals = append(r.pendingFatals, m)
+	if len(r.pending.fatals) < maxTracked {
+		r.pending.fatals = append(r.pending.fatals, m)
 	}
 	// If no line had a time so far, the message may be all that was pasted, so the caller needs it too.
 	return r.timedMessages > 0, nil
+}
+
+// offerTimeToFatals makes the message e the neighbor of the fatal messages above it that have none
+// yet, and of those that will follow it.
+func (r *fileReader) offerTimeToFatals(e *entry) {
+	r.previous.kafkaEntry = *e
+	fatals := r.pending.fatals
+	for i := len(fatals) - 1; i >= 0 && !fatals[i].below.time.isSet(); i-- {
+		fatals[i].below = *e
+	}
 }
 
 // addPendingFatals adds the fatal messages that had to wait until the file's order was known.
@@ -128,8 +138,8 @@ func (r *fileReader) addPendingFatals() (firstErr error) {
 		offset = justAfter
 	}
 
-	pending := r.pendingFatals
-	r.pendingFatals = nil
+	pending := r.pending.fatals
+	r.pending.fatals = nil
 	for _, m := range pending {
 		if m.below.time.isSet() {
 			err := r.addFatal(m, &m.below, offset)
@@ -186,7 +196,7 @@ func (r *fileReader) indexFatalPhrase(text string) int {
 	}
 
 	// An OutOfMemoryError counts only if it can't be part of a logged stack trace.
-	mayBeInTrace := r.afterZooKeeper || r.warnings[r.lastOrigin] != nil || r.order.descents >= r.order.ascents
+	mayBeInTrace := r.previous.fromZooKeeper || r.pending.warnings[r.previous.originIndex] != nil || r.order.descents >= r.order.ascents
 	if mayBeInTrace || matchException(text) == nil {
 		return -1
 	}
@@ -196,7 +206,7 @@ func (r *fileReader) indexFatalPhrase(text string) int {
 // attachCrashReport adds the path of the JVM's crash report to the buffered crash message, as its
 // exception, if text names that file.
 func (r *fileReader) attachCrashReport(text string) {
-	w := r.warnings[r.lastOrigin]
+	w := r.pending.warnings[r.previous.originIndex]
 	if w == nil || !strings.HasPrefix(w.text, jvmCrash) || !strings.Contains(text, "hs_err") {
 		return
 	}

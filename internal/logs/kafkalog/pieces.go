@@ -2,8 +2,6 @@ package kafkalog
 
 import (
 	"cmp"
-	"maps"
-	"slices"
 	"strings"
 )
 
@@ -120,22 +118,6 @@ func (r *fileReader) flushSplitLine(stream string) (firstErr error) {
 	for _, f := range p.records {
 		err := r.addWholeLine(f["log"], f.entry())
 		firstErr = cmp.Or(firstErr, err)
-	}
-	return firstErr
-}
-
-// finish flushes everything that is still buffered at the end of the file. It carries on after an
-// error, and returns the first one.
-func (r *fileReader) finish() (firstErr error) {
-	if r.openJSON.depth > 0 {
-		firstErr = r.endJSON()
-	}
-	for _, stream := range slices.Sorted(maps.Keys(r.splitLines)) {
-		firstErr = cmp.Or(firstErr, r.flushSplitLine(stream))
-	}
-	firstErr = cmp.Or(firstErr, r.addPendingFatals())
-	for originIndex := range r.warnings {
-		firstErr = cmp.Or(firstErr, r.flushWarning(originIndex))
 	}
 	return firstErr
 }
