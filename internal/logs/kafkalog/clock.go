@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"time"
-
-	"kstate/internal/query"
 )
 
 // Kafka's default layout prints wall-clock times without a zone. This file converts a line's time to
@@ -22,6 +20,17 @@ const (
 	maxCollectorDelay = 5 * second
 	// jitter is how far out of order a broker's threads may write their lines.
 	jitter = 5 * second
+)
+
+// What the user is told about time zones.
+const (
+	unclearZoneFormat      = "%s: it is not clear which zone %s is, so its times count as local: set TZ to the brokers' zone"
+	skippedHourFormat      = "%s has times in %s, which does not exist in this time zone: set TZ to the brokers' zone"
+	repeatedHourFormat     = "%s: %s comes twice, because daylight saving time ends. Lines are assigned to the first until the file's timestamps jump back, so they may be an hour off"
+	conflictingTimesSuffix = " has two times in each line, and they don't agree on the brokers' time zone, so lines may be out of order"
+	partlyInferredFormat   = "%s shows that the brokers' time zone is %s, but times in %s count as local: set TZ to the brokers' zone"
+	inferredZoneFormat     = "%s shows that the brokers' time zone is %s; times are printed in yours"
+	partlyStatedFormat     = "some times have a time zone that is not yours, and those in %s have none and count as local. If that is wrong, set TZ to the brokers' zone"
 )
 
 // A clock holds the time zone state needed to interpret the timestamps from one file, pod or host.
@@ -64,7 +73,7 @@ func (r *fileReader) timeOf(e *entry, c *clock) int64 {
 
 	evidence.assumedFor = r.name
 	if e.time.zoneName != "" {
-		r.doubtOnce(Ambiguous, fmt.Sprintf("%s: it is not clear which zone %s is, so its times count as local: set TZ to the brokers' zone", r.name, e.time.zoneName))
+		r.doubtOnce(Ambiguous, fmt.Sprintf(unclearZoneFormat, r.name, e.time.zoneName))
 	}
 	return wall - r.assumeOffset(wall, c)
 }
@@ -72,17 +81,17 @@ func (r *fileReader) timeOf(e *entry, c *clock) int64 {
 // assumeOffset returns the UTC offset of Options.Zone at a wall-clock time. It reports a doubt if
 // the zone skips or repeats that time.
 func (r *fileReader) assumeOffset(wall int64, c *clock) int64 {
-	offsets := r.zone.offsets(wall)
+	offsets := r.zone.possibleOffsets(wall)
 	switch len(offsets) {
-	case 0:
-		r.doubtOnce(Ambiguous, fmt.Sprintf("%s has times in %s, which does not exist in this time zone: set TZ to the brokers' zone", r.name, hourOf(wall)))
+	case 0: // DST skips this time, so use the offset from before the change
+		r.doubtOnce(Ambiguous, fmt.Sprintf(skippedHourFormat, r.name, hourOf(wall)))
 		return r.zone.offsetAt(wall - 24*hour)
 	case 1:
 		c.lastAmbiguous = 0
 		c.jumped = false
 		return offsets[0]
 	}
-	r.doubtOnce(Ambiguous, fmt.Sprintf("%s: %s comes twice, because daylight saving time ends. Lines are assigned to the first until the file's timestamps jump back, so they may be an hour off", r.name, hourOf(wall)))
+	r.doubtOnce(Ambiguous, fmt.Sprintf(repeatedHourFormat, r.name, hourOf(wall)))
 
 	// The file passes from one occurrence of the hour to the other where its times jump against
 	// their usual direction.
@@ -119,7 +128,7 @@ func (r *fileReader) inferZone(ahead int64, c *clock) {
 	// DST explains a change of exactly one hour.
 	changed := c.inferred.hasOffset && offset != c.inferred.offset
 	if changed && distance(offset, c.inferred.offset) != hour {
-		r.doubtOnce(Ambiguous, r.name+" has two times in each line, and they don't agree on the brokers' time zone, so lines may be out of order")
+		r.doubtOnce(Ambiguous, r.name+conflictingTimesSuffix)
 	}
 	c.inferred = stamp{hasOffset: true, offset: offset}
 }
@@ -142,85 +151,6 @@ func hourOf(wall int64) string {
 	return time.UnixMilli(wall).UTC().Format("the hour from 15:00 on 2006-01-02")
 }
 
-// A zone converts wall-clock times in one time zone to absolute times. It caches its last results.
-type zone struct {
-	location *time.Location
-
-	cachedStep    int64   // the wall-clock time, divided by zoneStep, to which cachedOffsets applies
-	cachedOffsets []int64 // the last result of offsets
-	lastNamed     stamp   // the most recently resolved zone name and its offset
-}
-
-// offsets returns the UTC offsets that the zone may have had at a wall-clock time, with the earlier
-// occurrence first. An hour that DST repeats has two offsets, and one that it skips has none.
-func (z *zone) offsets(wall int64) []int64 {
-	if wall/zoneStep == z.cachedStep {
-		return z.cachedOffsets
-	}
-	z.cachedStep = wall / zoneStep
-	z.cachedOffsets = nil
-
-	// The candidates are the offsets of the day before and the day after.
-	for _, nearby := range []int64{wall - 24*hour, wall + 24*hour} {
-		offset := z.offsetAt(nearby)
-		applies := z.offsetAt(wall-offset) == offset
-		if applies && !slices.Contains(z.cachedOffsets, offset) {
-			z.cachedOffsets = append(z.cachedOffsets, offset)
-		}
-	}
-	return z.cachedOffsets
-}
-
-// skipsOrRepeats reports whether a wall-clock time is in an hour that DST skips or repeats.
-func (z *zone) skipsOrRepeats(wall int64) bool { return len(z.offsets(wall)) != 1 }
-
-func (z *zone) offsetAt(at int64) int64 {
-	_, seconds := time.UnixMilli(at).In(z.location).Zone()
-	return int64(seconds) * second
-}
-
-// resolve sets t's offset from its zone name, if it has one and the name is unambiguous.
-func (z *zone) resolve(t *stamp) {
-	if t.zoneName == "" {
-		return
-	}
-	if t.zoneName != z.lastNamed.zoneName {
-		offset, ok := query.ZoneOffset(t.zoneName, time.UnixMilli(t.wall).Year(), z.location)
-		z.lastNamed = stamp{zoneName: t.zoneName, offset: offset.Milliseconds(), hasOffset: ok}
-	}
-	t.offset = z.lastNamed.offset
-	t.hasOffset = z.lastNamed.hasOffset
-}
-
-// A span holds the earliest and the most recently read timestamp from one source of log lines. It
-// is used to detect that DST ended in a zone other than Options.Zone.
-type span struct{ earliest, last int64 }
-
-// observe records the next wall-clock time and reports whether the clock seems to have been set back.
-func (s *span) observe(wall int64) (setBack bool) {
-	// On a night when DST may end, a small jump is enough. Otherwise the time must jump far, and into
-	// the period already covered. Rotated files that were joined newest first jump to before it.
-	smallJump := isDSTChangeNight(wall) && wall < s.last-jitter
-	largeJump := wall > s.earliest && wall < s.last-hour/2
-	sameHour := wall/hour == s.last/hour
-
-	s.last = wall
-	if s.earliest == 0 || wall < s.earliest {
-		s.earliest = wall
-	}
-	return sameHour && (smallJump || largeJump)
-}
-
-// isDSTChangeNight reports whether a wall-clock time is early on a Sunday in spring or autumn.
-func isDSTChangeNight(wall int64) bool {
-	t := time.UnixMilli(wall).UTC()
-	switch t.Month() {
-	case time.March, time.April, time.October, time.November:
-		return t.Weekday() == time.Sunday && t.Hour() <= 3
-	}
-	return false
-}
-
 // zoneEvidence collects evidence about time zones from all the files.
 type zoneEvidence struct {
 	assumedFor  string // a file whose timestamps have no time zone
@@ -238,10 +168,10 @@ func (l *Log) reportZones() {
 
 	switch {
 	case z.inferredFrom != "" && z.assumedFor != "":
-		l.addDoubt(Ambiguous, fmt.Sprintf("%s shows that the brokers' time zone is %s, but times in %s count as local: set TZ to the brokers' zone", z.inferredFrom, name, z.assumedFor))
+		l.addDoubt(Ambiguous, fmt.Sprintf(partlyInferredFormat, z.inferredFrom, name, z.assumedFor))
 	case z.inferredFrom != "":
-		l.Notes = append(l.Notes, fmt.Sprintf("%s shows that the brokers' time zone is %s; times are printed in yours", z.inferredFrom, name))
+		l.Notes = append(l.Notes, fmt.Sprintf(inferredZoneFormat, z.inferredFrom, name))
 	case z.statedOther && z.assumedFor != "":
-		l.addDoubt(Ambiguous, fmt.Sprintf("some times have a time zone that is not yours, and those in %s have none and count as local. If that is wrong, set TZ to the brokers' zone", z.assumedFor))
+		l.addDoubt(Ambiguous, fmt.Sprintf(partlyStatedFormat, z.assumedFor))
 	}
 }

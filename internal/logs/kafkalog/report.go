@@ -36,6 +36,15 @@ func (t lineCount) String() string {
 	return fmt.Sprintf("line %d and %d more", t.first, t.count-1)
 }
 
+// What the user is told about a file. Each message begins with the name of the file.
+const (
+	isZooKeeperLog        = " is the log of a ZooKeeper server; give a broker's server.log, controller.log or state-change.log"
+	hasZooKeeperLines     = " was read without the lines that a ZooKeeper server has written into it"
+	hasDroppedCauses      = ": Filebeat has kept only the first exception of each stack trace, so root causes may be missing"
+	unreadableLinesFormat = "%s: %s may be about the controller, but can't be read as one line with a time, as in %s"
+	missingLevelFormat    = "%s: there is no level in %s, so warnings and errors may be missing"
+)
+
 const lineExample = "[2026-12-17 03:12:00,123] INFO"
 
 // report tells the user what was skipped or is uncertain, and adds the file to the Log if it has
@@ -46,6 +55,23 @@ func (r *fileReader) report(named bool) {
 		r.unreadable.add(r.line.number)
 	}
 
+	r.reportUnusable(named)
+	r.reportOmissions()
+	if r.relevantMessages > 0 {
+		l.files = append(l.files, r.file)
+	}
+
+	// Free the maps that were needed only for reading.
+	r.order.transitions = nil
+	for _, i := range r.originIndexes {
+		l.origins[i].spans = nil
+		l.origins[i].brokerByHead = nil
+	}
+}
+
+// reportUnusable explains why the file, or some of its lines, yielded nothing.
+func (r *fileReader) reportUnusable(named bool) {
+	l := r.log
 	switch {
 	case r.nonEmptyLines == 0:
 		l.skip(r.name, "empty")
@@ -61,34 +87,27 @@ func (r *fileReader) report(named bool) {
 	case r.zooKeeperLines.count == r.timedMessages:
 		l.skip(r.name, "of a ZooKeeper server")
 		if named {
-			l.unreadReason = r.name + " is the log of a ZooKeeper server; give a broker's server.log, controller.log or state-change.log"
+			l.unreadReason = r.name + isZooKeeperLog
 		}
 	case r.unreadable.count > 0:
-		l.addDoubt(Unreadable, fmt.Sprintf("%s: %s may be about the controller, but can't be read as one line with a time, as in %s", r.name, r.unreadable, lineExample))
+		l.addDoubt(Unreadable, fmt.Sprintf(unreadableLinesFormat, r.name, r.unreadable, lineExample))
 	}
+}
 
+// reportOmissions says what may be missing from the lines that were read.
+func (r *fileReader) reportOmissions() {
+	l := r.log
 	if r.zooKeeperWarned && r.zooKeeperLines.count < r.timedMessages {
-		l.Notes = append(l.Notes, r.name+" was read without the lines that a ZooKeeper server has written into it")
+		l.Notes = append(l.Notes, r.name+hasZooKeeperLines)
 	}
 	if r.causesDropped {
-		l.Notes = append(l.Notes, r.name+": Filebeat has kept only the first exception of each stack trace, so root causes may be missing")
+		l.Notes = append(l.Notes, r.name+hasDroppedCauses)
 	}
 	if doubt := r.truncation.describe(); doubt != "" {
 		l.addDoubt(Unreadable, r.name+": "+doubt)
 	}
 	if r.withoutLevel.count > 0 {
-		l.addDoubt(Unreadable, fmt.Sprintf("%s: there is no level in %s, so warnings and errors may be missing", r.name, r.withoutLevel))
-	}
-
-	if r.relevantMessages > 0 {
-		l.files = append(l.files, r.file)
-	}
-
-	// Free the maps that were needed only for reading.
-	r.order.transitions = nil
-	for _, i := range r.originIndexes {
-		l.origins[i].spans = nil
-		l.origins[i].brokerByHead = nil
+		l.addDoubt(Unreadable, fmt.Sprintf(missingLevelFormat, r.name, r.withoutLevel))
 	}
 }
 
