@@ -139,7 +139,9 @@ func (r *fileReader) indexFatalPhrase(text string) int {
 	}
 
 	// An OutOfMemoryError counts only if it can't be part of a logged stack trace.
-	mayBeInTrace := r.previous.fromZooKeeper || r.pending.warnings[r.previous.originIndex] != nil || r.order.descents >= r.order.ascents
+	followsWarning := r.pending.warnings[r.previous.originIndex] != nil
+	mayBeNewestFirst := r.order.descents >= r.order.ascents
+	mayBeInTrace := followsWarning || r.previous.fromZooKeeper || mayBeNewestFirst
 	if mayBeInTrace || matchException(text) == nil {
 		return -1
 	}

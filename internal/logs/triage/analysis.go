@@ -93,8 +93,8 @@ func (a *analysis) statusOf(t *tally) (status, string) {
 	return needsAction, evidence
 }
 
-// recurrenceEvidence returns the evidence that a problem keeps coming back, or "" if there is none. Such a
-// problem needs action even if its latest occurrence has ended.
+// recurrenceEvidence returns the evidence that a problem keeps coming back, or "" if there is none.
+// Such a problem needs action even if its latest occurrence has ended.
 func (a *analysis) recurrenceEvidence(t *tally) string {
 	// The last burst of a series decides for all of them.
 	if t.nextBurst != nil && t.nextBurst.burst.number > 0 {
@@ -111,6 +111,7 @@ func (a *analysis) recurrenceEvidence(t *tally) string {
 		return fmt.Sprintf(evidenceManyBursts, roughly(t.burst.pause))
 	}
 
+	// A problem flaps if it has occurred several times for each partition, on average.
 	partitions := max(1, len(t.partitions), len(t.resolved))
 	isFlapping := t.kind.ifFlapping != "" && t.lines >= flappingCount*partitions
 	if isFlapping && t.run.isLatest() && silence < t.kind.longestPause() {

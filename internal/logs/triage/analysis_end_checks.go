@@ -15,7 +15,7 @@ import (
 // process. Its peer is the other broker that those lines name.
 //
 // An entry in the table of problems can choose one of the functions in this file as its
-// problemKind.endCheck. The default is endedByLine.
+// end.check. The default is endedByLine.
 type endCheck func(a *analysis, t *tally) (over bool, evidence string)
 
 // endedByLine checks for the line given by t.kind.end.line. It distrusts that line if the problem has

@@ -134,7 +134,7 @@ func (kind *problemKind) endsInControllerLog() bool {
 	return kind.end.perPartition == leaderElected || kind.end.line == controllerElected || kind.end.line == moveAccepted
 }
 
-// describeAs returns a problemKind.explain function that puts the partition into format.
+// describeAs returns a problemKind.describeLine function that puts the partition into format.
 func describeAs(format string) func(model.TopicPartition, string) string {
 	return func(tp model.TopicPartition, _ string) string { return fmt.Sprintf(format, tp) }
 }

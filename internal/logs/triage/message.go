@@ -24,7 +24,7 @@ type parsedMessage struct {
 
 	// These fields are set only if kind is.
 	subjects    subjects
-	explanation string // the result of problemKind.explain, if any
+	explanation string // the result of problemKind.describeLine, if any
 	example     quotation
 	connection  connectionClues
 }
