@@ -42,7 +42,7 @@ func (r *fileReader) addEntry(e entry) error {
 
 // A message is an entry that starts a log message, once its time and origin have been determined.
 type message struct {
-	*entry
+	entry
 	at          int64 // Unix milliseconds
 	originIndex int64 // index in Log.origins
 
@@ -85,12 +85,12 @@ func (r *fileReader) addMessage(e *entry) error {
 	r.truncation.loggerLast = r.truncation.loggerLast || e.loggerLast
 	r.causesDropped = r.causesDropped || e.exception.causesDropped
 	o.recordMessage(brokerID, at, e.text)
-	return r.storeIfRelevant(message{entry: e, at: at, originIndex: index, exceptionAbove: exceptionAbove})
+	return r.storeIfRelevant(&message{entry: *e, at: at, originIndex: index, exceptionAbove: exceptionAbove})
 }
 
 // storeIfRelevant makes a record of m if it is complete and Options.Matters selects it. If a stack
 // trace may follow, the record waits for the origin's next message.
-func (r *fileReader) storeIfRelevant(m message) error {
+func (r *fileReader) storeIfRelevant(m *message) error {
 	if len(m.text) > maxTextBytes {
 		m.text = wholeWords(m.text[:maxTextBytes])
 	}
@@ -98,7 +98,7 @@ func (r *fileReader) storeIfRelevant(m message) error {
 	// A controller's message may seem irrelevant only because its end is missing.
 	relevant := r.log.opt.Matters(m.level, m.text)
 	if relevant || startsWithControllerPrefix(m.text) {
-		if isCut := r.truncation.checkMessage(m.entry, r.line.number); isCut {
+		if isCut := r.truncation.checkMessage(&m.entry, r.line.number); isCut {
 			return nil
 		}
 	}
@@ -131,7 +131,7 @@ func (r *fileReader) storeIfRelevant(m message) error {
 		rec.setBackWall = m.time.wall
 	}
 
-	if awaitsException(m.entry) {
+	if awaitsException(&m.entry) {
 		rec.exceptionAbove = m.exceptionAbove
 		r.pending.warnings[m.originIndex] = &pendingWarning{record: rec, trace: m.exception}
 		return nil
@@ -141,7 +141,7 @@ func (r *fileReader) storeIfRelevant(m message) error {
 
 // observeClock records m's wall-clock time, and reports whether the clock was set back where daylight
 // saving time in Options.Zone doesn't explain it. The brokers may then be in another zone.
-func (r *fileReader) observeClock(m message) (setBack bool) {
+func (r *fileReader) observeClock(m *message) (setBack bool) {
 	o := r.log.origins[m.originIndex]
 	zoneIsKnown := m.time.hasOffset || o.clock.inferred.hasOffset
 	if zoneIsKnown || r.zone.skipsOrRepeats(m.time.wall) {
@@ -159,7 +159,7 @@ const (
 // storeSignOfLife occasionally stores the bracketed prefix of an irrelevant message. These "signs of
 // life" show how long a broker ran before it was killed. A message without a prefix isn't used,
 // because it may already come from the broker's next process.
-func (r *fileReader) storeSignOfLife(m message) error {
+func (r *fileReader) storeSignOfLife(m *message) error {
 	o := r.log.origins[m.originIndex]
 	isDue := distance(m.at, o.lastSignOfLife) >= signOfLifeInterval
 	if !isDue || r.log.opt.About != "" || !strings.HasPrefix(m.text, "[") {
