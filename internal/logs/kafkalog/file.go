@@ -135,7 +135,9 @@ func (r *fileReader) finish() (firstErr error) {
 		firstErr = cmp.Or(firstErr, r.flushSplitLine(stream))
 	}
 	firstErr = cmp.Or(firstErr, r.addPendingFatals())
-	for originIndex := range r.pending.warnings {
+
+	// The sorter isn't stable and signs of life can tie, so it must get the records in a fixed order.
+	for _, originIndex := range slices.Sorted(maps.Keys(r.pending.warnings)) {
 		firstErr = cmp.Or(firstErr, r.flushWarning(originIndex))
 	}
 	return firstErr

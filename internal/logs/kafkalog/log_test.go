@@ -178,3 +178,39 @@ func TestEachPodIsItsOwnAuthor(t *testing.T) {
 		t.Errorf("%+v", lines)
 	}
 }
+
+// Signs of life in one millisecond have equal sort keys. Their order therefore depends on the order
+// in which all records reach the sorter, including the warnings that are pending when a file ends.
+func TestSignsOfLifeHaveTheSameOrderEachTime(t *testing.T) {
+	const pods = 20
+	var text string
+	for id := range pods {
+		text += fmt.Sprintf("[pod/k%d] [2026-12-17 10:00:01,000] INFO [KafkaServer id=%[1]d] alive\n", id)
+	}
+	for id := range pods {
+		text += fmt.Sprintf("[pod/k%d] [2026-12-17 10:00:%02[1]d,500] WARN [KafkaServer id=%[1]d] slow\n", id)
+	}
+	opt := Options{Zone: time.UTC, Matters: func(level model.Level, _ string) bool { return level >= model.Warn }}
+
+	playTexts := func() (texts []string) {
+		log, err := Read(t.Context(), []userfile.Source{userfile.Stream("log", strings.NewReader(text))}, opt)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer log.Close()
+		if _, err := log.Play(t.Context(), func(l *Line) error { texts = append(texts, l.Text); return nil }, func(Doubt) {}); err != nil {
+			t.Fatal(err)
+		}
+		return texts
+	}
+
+	first := playTexts()
+	if len(first) != 2*pods {
+		t.Fatalf("want a sign of life and a warning from each pod, got %q", first)
+	}
+	for range 20 {
+		if again := playTexts(); !slices.Equal(again, first) {
+			t.Fatalf("the order changed from\n%q\nto\n%q", first, again)
+		}
+	}
+}
