@@ -8,8 +8,9 @@ import (
 )
 
 // This file turns the entries of a file, which are its parsed lines, into the records that are sorted
-// and played back. An entry with a time starts a message. Other entries continue one, as a stack trace
-// does. Each message belongs to an origin: the file itself, or one pod or host within it.
+// and played back. An entry starts a message if it has a time, and a level or a controller's prefix.
+// Other entries may continue one, as a stack trace does. Each message belongs to an origin: the file
+// itself, or one pod or host within it.
 
 // addEntry processes one entry, whatever format it came from.
 func (r *fileReader) addEntry(e entry) error {
@@ -139,8 +140,9 @@ func (r *fileReader) storeIfRelevant(m *message) error {
 	return r.storeRecord(rec)
 }
 
-// observeClock records m's wall-clock time, and reports whether the clock was set back where daylight
-// saving time in Options.Zone doesn't explain it. The brokers may then be in another zone.
+// observeClock records m's wall-clock time if that was assumed to be in Options.Zone. It reports
+// whether the clock was set back where daylight saving time in that zone doesn't explain it. The
+// brokers may then be in another zone.
 func (r *fileReader) observeClock(m *message) (setBack bool) {
 	o := r.log.origins[m.originIndex]
 	zoneIsKnown := m.time.hasOffset || o.clock.inferred.hasOffset

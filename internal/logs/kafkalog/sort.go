@@ -64,10 +64,10 @@ func (r *record) appendTo(out []byte) []byte {
 
 // readFrom decodes the next record into r. It returns io.EOF if there are no more.
 func (r *record) readFrom(in *bufio.Reader) (err error) {
-	var level, startsRun, exceptionUnsure, textLength, exceptionLength, aboveLength int64
+	var level, startsPart, exceptionUnsure, textLength, exceptionLength, aboveLength int64
 	header := [...]*int64{
 		&r.at, &r.seq, &r.burst, &r.originIndex, &level,
-		&startsRun, &exceptionUnsure, &r.setBackWall,
+		&startsPart, &exceptionUnsure, &r.setBackWall,
 		&textLength, &exceptionLength, &aboveLength,
 	}
 	for _, n := range header {
@@ -76,7 +76,7 @@ func (r *record) readFrom(in *bufio.Reader) (err error) {
 		}
 	}
 	r.level = model.Level(level)
-	r.startsPart = startsRun == 1
+	r.startsPart = startsPart == 1
 	r.exceptionUnsure = exceptionUnsure == 1
 
 	if r.text, err = readText(in, textLength); err != nil {

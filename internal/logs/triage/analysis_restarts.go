@@ -7,7 +7,7 @@ import "time"
 //
 //   - In a crash streak, the same problem has ended several runs in a row. That problem needs action
 //     even if the broker is up at the moment.
-//   - In a restart loop, the broker is started again and again without having logged an error.
+//   - In a restart loop, the broker is started again and again, though no logged error ended its runs.
 
 // unresolvedStreak returns the runs of b's latest crash streak, newest first. It returns nil if there
 // is no streak, or if the problem seems to be over.

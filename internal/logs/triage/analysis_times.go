@@ -7,10 +7,10 @@ import (
 
 // This file works out when each broker was running, from its own log and from the controller's. A run
 // is one lifetime of a broker's process, and it is ready once its startup has completed. Times are
-// Unix milliseconds, and never stands for an event that the logs don't show.
+// Unix milliseconds. An event that the logs don't show has the time `never`.
 
-// summarizeLaterRuns sets the field later in each of b's runs. A run whose start
-// is missing from the logs counts as having become ready if it lasted for long enough.
+// summarizeLaterRuns sets run.later in each of b's runs. A run whose start is missing from the logs
+// counts as having become ready if it lasted for long enough.
 func (a *analysis) summarizeLaterRuns(b *broker) {
 	const longestFailedStart = 5 * time.Minute
 	for r := b.lastRun; r != nil; r = r.previous {

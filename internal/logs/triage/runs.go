@@ -10,7 +10,7 @@ import (
 )
 
 // This file divides a broker's log into runs, one for each lifetime of its process. Times are Unix
-// milliseconds, and never stands for an event that the logs don't show.
+// milliseconds. An event that the logs don't show has the time `never`.
 
 // A broker holds the history of one broker, as recorded in its own log.
 type broker struct {
@@ -132,7 +132,7 @@ type run struct {
 
 // laterRuns summarizes all runs of a broker that follow a given run.
 type laterRuns struct {
-	firstReadyAt  int64 // when the first of them finished starting
+	firstReadyAt  int64 // the earliest time at which one of them finished starting, or never
 	longestUptime time.Duration
 }
 
