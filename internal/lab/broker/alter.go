@@ -29,7 +29,7 @@ var errNoAlterPartition = errors.New("the broker or the controller does not supp
 // Kafka: DefaultAlterPartitionManager.
 func (proc *process) sendProposals() {
 	for {
-		batch := proc.continueSending()
+		batch := proc.nextBatchOrFinish()
 		if len(batch) == 0 {
 			return
 		}
@@ -51,9 +51,9 @@ func (proc *process) sendProposals() {
 	}
 }
 
-// continueSending returns the queued ISR changes. If there are none, it records that the sending
+// nextBatchOrFinish returns the queued ISR changes. If there are none, it records that the sending
 // goroutine has finished, so the caller must return.
-func (proc *process) continueSending() (batch []*Proposal) {
+func (proc *process) nextBatchOrFinish() (batch []*Proposal) {
 	proc.cluster.update(func() {
 		if proc.alive() {
 			batch = proc.replicas.Proposals()
@@ -72,23 +72,23 @@ func (proc *process) callAlterPartition(batch []*Proposal) (*kmsg.AlterPartition
 	proc.cluster.withLock(func() { brokerEpoch = proc.replicas.brokerEpoch })
 
 	for proc.ctx.Err() == nil {
-		if proc.link == nil {
-			proc.link = proc.connectToController()
+		if proc.alterPartitionLink == nil {
+			proc.alterPartitionLink = proc.connectToController()
 		}
 
-		if proc.link != nil {
-			req := proc.broker.alterPartition(batch, brokerEpoch, proc.link.maxAlterPartition)
+		if proc.alterPartitionLink != nil {
+			req := proc.broker.buildAlterPartition(batch, brokerEpoch, proc.alterPartitionLink.maxAlterPartition)
 			if req == nil {
 				return nil, nil, errNoAlterPartition
 			}
-			response, err := proc.callController(proc.link, req, noTimeout)
+			response, err := proc.callController(proc.alterPartitionLink, req, noTimeout)
 			if err == nil {
 				if resp := response.(*kmsg.AlterPartitionResponse); !hasNotControllerError(resp) {
 					return req, resp, nil
 				}
 			}
-			proc.disconnect(proc.link)
-			proc.link = nil
+			proc.disconnect(proc.alterPartitionLink)
+			proc.alterPartitionLink = nil
 		}
 
 		if !proc.sleep(controllerPollInterval) {
@@ -102,7 +102,7 @@ func (proc *process) callAlterPartition(batch []*Proposal) (*kmsg.AlterPartition
 // controller that supports versions up to controllerMax. It returns false if there is none.
 func (b *Broker) alterPartitionVersion(batch []*Proposal, controllerMax int16) (int16, bool) {
 	brokerMax, ok := maxVersion(b.settings.Release, keyAlterPartition)
-	if !ok || controllerMax <= unsupported {
+	if !ok || controllerMax <= noSupportedVersion {
 		return 0, false
 	}
 	version := min(brokerMax, controllerMax)
@@ -119,11 +119,11 @@ func (b *Broker) alterPartitionVersion(batch []*Proposal, controllerMax int16) (
 	return version, true
 }
 
-// alterPartition builds the request for batch, which must be sorted by topic. It returns nil if
+// buildAlterPartition builds the request for batch, which must be sorted by topic. It returns nil if
 // alterPartitionVersion finds no version.
 //
 // Kafka: DefaultAlterPartitionManager.buildRequest.
-func (b *Broker) alterPartition(batch []*Proposal, brokerEpoch int64, controllerMax int16) *kmsg.AlterPartitionRequest {
+func (b *Broker) buildAlterPartition(batch []*Proposal, brokerEpoch int64, controllerMax int16) *kmsg.AlterPartitionRequest {
 	version, ok := b.alterPartitionVersion(batch, controllerMax)
 	if !ok {
 		return nil

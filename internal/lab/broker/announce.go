@@ -64,7 +64,7 @@ func (a *Announcements) Due(now time.Time, linger, maxDelay time.Duration) []mod
 // Kafka: ReplicationUtils.updateLeaderAndIsr.
 func (proc *process) writeProposals() {
 	for {
-		batch := proc.continueSending()
+		batch := proc.nextBatchOrFinish()
 		if len(batch) == 0 {
 			return
 		}
@@ -83,7 +83,7 @@ func (proc *process) writeProposals() {
 // the version that the leader knows. It returns the new version. If the connection is lost, the
 // outcome is unknown, so it repeats the write.
 func (proc *process) writeState(proposal *Proposal) (version int32, err error) {
-	path := proc.path(model.TopicPartitionStatePath(proposal.TopicPartition))
+	path := proc.withChroot(model.TopicPartitionStatePath(proposal.TopicPartition))
 	state := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: proposal.To, ControllerEpoch: proposal.ControllerEpoch}
 	for {
 		stat, err := proc.session.conn.Set(path, model.EncodePartitionState(state), state.PartitionEpoch)
@@ -160,7 +160,7 @@ func (proc *process) announceDirFailure() {
 // createNotification creates a sequential znode and emits an event of the given kind. It retries if
 // the connection is lost, since a duplicate notification does no harm.
 func (proc *process) createNotification(kind Kind, pathPrefix string, data []byte) {
-	path := proc.path(pathPrefix)
+	path := proc.withChroot(pathPrefix)
 	var err error
 	for {
 		_, err = proc.session.conn.Create(path, data, zk.FlagSequence, zk.WorldACL(zk.PermAll))
@@ -175,5 +175,5 @@ func (proc *process) createNotification(kind Kind, pathPrefix string, data []byt
 	if err != nil {
 		err = fmt.Errorf("create %s: %w", path, err)
 	}
-	proc.emit(Event{Kind: kind, Err: err})
+	proc.emitIfAlive(Event{Kind: kind, Err: err})
 }

@@ -10,12 +10,12 @@ import (
 )
 
 // handleRequest executes a request that has arrived on the given listener. It returns the response,
-// or nil if the broker has no handler for the request. For shared, see Replicas.handle. The caller
-// must hold the cluster's lock.
+// or nil if the broker has no handler for the request. For shared, see Replicas.handleShared. The
+// caller must hold the cluster's lock.
 func (b *Broker) handleRequest(req kmsg.Request, shared *metadataUpdate, listener string) kmsg.Response {
 	// The controller's requests come first, since a denying broker rejects only clients.
 	r := b.process.replicas
-	if resp := r.handle(b.cluster.clock.Now(), req, shared); resp != nil {
+	if resp := r.handleShared(b.cluster.clock.Now(), req, shared); resp != nil {
 		return resp
 	}
 	if b.behavior.Mode == model.Denying {

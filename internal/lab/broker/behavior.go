@@ -59,7 +59,7 @@ func (b *Broker) applyBehavior() {
 	if proc.session != nil {
 		proc.session.dialer.setCut(b.behavior.ZooKeeperCut)
 	}
-	for c := range proc.conns {
+	for c := range proc.accepted {
 		cut := b.behavior.ControllerCut && c.usedByController
 		if cut || b.behavior.Mode == model.Refusing {
 			c.conn.Close()
@@ -77,7 +77,7 @@ func (b *Broker) applyBehavior() {
 	}
 
 	if b.behavior.ControllerCut {
-		for c := range proc.outgoing {
+		for c := range proc.toController {
 			c.Close()
 		}
 	}

@@ -33,8 +33,8 @@ func (b *Broker) isUp() bool {
 	return b.process != nil && (b.process.phase == phaseServing || b.process.phase == phaseShuttingDown)
 }
 
-// isActive reports whether the broker is up and not frozen.
-func (b *Broker) isActive() bool {
+// isResponsive reports whether the broker is up and not frozen.
+func (b *Broker) isResponsive() bool {
 	return b.isUp() && b.behavior.Mode != model.Frozen
 }
 

@@ -112,7 +112,7 @@ func TestRestart(t *testing.T) {
 	before := l.broker(2).Snapshot()
 	session := l.broker(2).SessionID()
 	l.broker(2).Kill()
-	if err := l.broker(2).Start(l.ctx); !errors.Is(err, errRegistered) {
+	if err := l.broker(2).Start(l.ctx); !errors.Is(err, errOwnedByOtherSession) {
 		t.Fatalf("start beside the old session: %v", err)
 	}
 	if l.broker(2).Snapshot().Up {
@@ -186,7 +186,7 @@ func TestStrangerTakesTheRegistration(t *testing.T) {
 	}
 	b.SetBehavior(Behavior{})
 	l.await("the failure", func() bool { return len(l.saw(1, RegistrationFailed)) == 1 })
-	if err := l.saw(1, RegistrationFailed)[0].Err; !errors.Is(err, errRegistered) {
+	if err := l.saw(1, RegistrationFailed)[0].Err; !errors.Is(err, errOwnedByOtherSession) {
 		t.Errorf("it failed with %v", err)
 	}
 	if _, stat, _ := l.get("/brokers/ids/1"); stat.EphemeralOwner != stranger {

@@ -42,7 +42,7 @@ func (b *Broker) Write(tp model.TopicPartition, n, size int64) (written Range, e
 }
 
 func (b *Broker) write(tp model.TopicPartition, n, size int64) (Range, error) {
-	p, err := b.ledPartition(tp)
+	p, err := b.partitionForClient(tp)
 	if err != nil {
 		return Range{}, err
 	}
@@ -107,7 +107,7 @@ func (b *Broker) Preload(tp model.TopicPartition, n int64) {
 func (b *Broker) Read(tp model.TopicPartition) (read []Range, err error) {
 	b.cluster.withLock(func() {
 		var p *partition
-		if p, err = b.ledPartition(tp); err == nil {
+		if p, err = b.partitionForClient(tp); err == nil {
 			read = p.log.records.upTo(p.log.watermark).ranges()
 		}
 	})
@@ -144,7 +144,7 @@ func (b *Broker) LogEnd(tp model.TopicPartition) (end int64, found bool) {
 func (c *Cluster) leaderOf(tp model.TopicPartition) (*Broker, *partition, error) {
 	leaderID := model.NoLeader
 	epoch := initialLeaderEpoch
-	for b := range c.running() {
+	for b := range c.upBrokers() {
 		cached := b.process.replicas.cache.find(tp.Topic).partition(tp.Partition)
 		if cached != nil && cached.LeaderEpoch > epoch {
 			leaderID = cached.Leader
@@ -159,13 +159,13 @@ func (c *Cluster) leaderOf(tp model.TopicPartition) (*Broker, *partition, error)
 	if leader == nil {
 		return nil, nil, fmt.Errorf("%s has no leader", tp)
 	}
-	p, err := leader.ledPartition(tp)
+	p, err := leader.partitionForClient(tp)
 	return leader, p, err
 }
 
-// ledPartition returns the broker's replica of tp, for a client that believes b to be the leader.
-func (b *Broker) ledPartition(tp model.TopicPartition) (*partition, error) {
-	if !b.isActive() {
+// partitionForClient returns the broker's replica of tp, for a client that believes b to be the leader.
+func (b *Broker) partitionForClient(tp model.TopicPartition) (*partition, error) {
+	if !b.isResponsive() {
 		return nil, fmt.Errorf("broker %d, the leader of %s, does not answer", b.id, tp)
 	}
 	p := b.process.replicas.ledPartition(tp)

@@ -40,11 +40,11 @@ type Config struct {
 // A Cluster is a set of simulated brokers that replicate from each other. A single lock guards the state of
 // all the brokers, so each sees the others' changes immediately. The lock is never held during I/O.
 type Cluster struct {
-	cfg      Config
-	clock    Clock
-	wg       sync.WaitGroup           // counts the goroutines that spawn has started
-	statuses atomic.Pointer[[]Status] // see Statuses
-	updates  updateDeduplicator       // has a lock of its own
+	cfg          Config
+	clock        Clock
+	wg           sync.WaitGroup           // counts the goroutines that spawn has started
+	statuses     atomic.Pointer[[]Status] // see Statuses
+	deduplicator updateDeduplicator       // has a lock of its own
 
 	// decodeMu is held from decoding a controller's request until it has been executed. Otherwise
 	// each broker would wait for mu with a decoded request, which is several times as large.
@@ -95,14 +95,14 @@ func New(cfg Config) *Cluster {
 	c := &Cluster{
 		cfg:          cfg,
 		clock:        cfg.Clock,
-		updates:      updateDeduplicator{clock: cfg.Clock},
+		deduplicator: updateDeduplicator{clock: cfg.Clock},
 		brokers:      map[int32]*Broker{},
 		metadataPool: metadataPool{},
 		hasRecords:   map[model.TopicPartition]bool{},
 		leaders:      map[model.TopicPartition][]int32{},
 	}
 	c.statuses.Store(new([]Status))
-	c.replication = Replication{Now: c.clock.Now, CatchUp: c.drawCatchUpTime, Fetches: c.isFetching}
+	c.replication = Replication{Now: c.clock.Now, CatchUp: c.drawCatchUpTime, Fetches: c.fetchesFrom}
 	return c
 }
 
@@ -124,7 +124,7 @@ func (c *Cluster) Add(id int32, s Settings) (*Broker, error) {
 		port:     s.Port,
 		cutFrom:  map[int32]bool{},
 	}
-	b.disk.fill(s.Logs, s.LostLogs)
+	b.disk.addInitialLogs(s.Logs, s.LostLogs)
 
 	c.update(func() {
 		switch {
@@ -224,7 +224,7 @@ func (c *Cluster) update(f func()) {
 // another. It then starts or schedules the work that has resulted.
 func (c *Cluster) propagate() {
 	for {
-		for b := range c.running() {
+		for b := range c.upBrokers() {
 			c.recordLeaderships(b)
 		}
 		touched := c.takeTouched()
@@ -236,14 +236,14 @@ func (c *Cluster) propagate() {
 		}
 	}
 
-	for b := range c.running() {
+	for b := range c.upBrokers() {
 		b.process.startPendingWork()
 	}
 	c.resetTimer()
 }
 
-// running iterates over the brokers that are up, in order of ID.
-func (c *Cluster) running() iter.Seq[*Broker] {
+// upBrokers iterates over the brokers that are up, in order of ID.
+func (c *Cluster) upBrokers() iter.Seq[*Broker] {
 	return func(yield func(*Broker) bool) {
 		for _, id := range c.ids {
 			b := c.brokers[id]
@@ -273,7 +273,7 @@ func (c *Cluster) recordLeaderships(b *Broker) {
 func (c *Cluster) takeTouched() []model.TopicPartition {
 	touched := c.touched
 	c.touched = nil
-	for b := range c.running() {
+	for b := range c.upBrokers() {
 		replicas := b.process.replicas
 		if touched == nil {
 			touched = replicas.touched // saves copying a list that can be long
@@ -293,7 +293,7 @@ func (c *Cluster) review(tp model.TopicPartition) {
 	c.removeFormerLeaders(tp)
 	for _, id := range c.leaders[tp] {
 		leader := c.brokers[id]
-		if !leader.isActive() {
+		if !leader.isResponsive() {
 			continue
 		}
 
@@ -325,7 +325,7 @@ func (c *Cluster) removeFormerLeaders(tp model.TopicPartition) {
 // runReviewTask runs a task that a review of p has scheduled, or defers it if the leader isn't active.
 func (c *Cluster) runReviewTask(leader *Broker, p *partition, task func()) {
 	proc := leader.process
-	if !leader.isActive() {
+	if !leader.isResponsive() {
 		proc.deferredTasks = append(proc.deferredTasks, task)
 		return
 	}
@@ -337,10 +337,10 @@ func (c *Cluster) runReviewTask(leader *Broker, p *partition, task func()) {
 	}
 }
 
-// isFetching reports whether broker id is fetching tp from leader in the given leader epoch.
-func (c *Cluster) isFetching(id int32, tp model.TopicPartition, leader, epoch int32) bool {
+// fetchesFrom reports whether broker id is fetching tp from leader in the given leader epoch.
+func (c *Cluster) fetchesFrom(id int32, tp model.TopicPartition, leader, epoch int32) bool {
 	b := c.brokers[id]
-	if b == nil || !b.isActive() {
+	if b == nil || !b.isResponsive() {
 		return false
 	}
 	blocked := b.behavior.Mode == model.Lagging || b.cutFrom[leader]

@@ -80,7 +80,7 @@ func (c *Cluster) syncFollower(leader *Broker, p *partition, f *follower) (repli
 }
 
 // logOn returns tp's log on broker id, or nil if the broker has none in a working directory.
-func (c *Cluster) logOn(id int32, tp model.TopicPartition) *log {
+func (c *Cluster) logOn(id int32, tp model.TopicPartition) *partitionLog {
 	if b := c.brokers[id]; b != nil {
 		return b.disk.find(tp)
 	}
@@ -91,7 +91,7 @@ func (c *Cluster) logOn(id int32, tp model.TopicPartition) *log {
 func (c *Cluster) fetchOnce(leader *Broker, p *partition, f *follower) {
 	f.fetchScheduled = false
 	replicas := leader.process.replicas
-	stillLeads := leader.isActive() && replicas.ledPartition(p.tp) == p
+	stillLeads := leader.isResponsive() && replicas.ledPartition(p.tp) == p
 	stillFollows := p.followers.find(f.id) == f && f.isFetching()
 	followerLog := c.logOn(f.id, p.tp)
 	if !stillLeads || !stillFollows || followerLog == nil {
@@ -122,14 +122,14 @@ func (c *Cluster) fetchOnce(leader *Broker, p *partition, f *follower) {
 	// Otherwise replicate schedules its next fetch if it lacks records.
 	c.markThrottled(leader, p)
 	if timeLeft == 0 {
-		replicas.markCaughtUp(now, p.tp, f.id, f.session)
+		replicas.markCaughtUp(now, p.tp, f.id, f.fetchPeriod)
 	}
 	c.replicate(leader, p)
 }
 
 // copyThrottled is like copyFraction, but reduces the fraction to what the rate allows in one
 // interval. It returns how long the copied bytes take at that rate.
-func (l *log) copyThrottled(leaderLog *log, fraction, bytesPerSecond float64, interval time.Duration) (quotaUsed time.Duration) {
+func (l *partitionLog) copyThrottled(leaderLog *partitionLog, fraction, bytesPerSecond float64, interval time.Duration) (quotaUsed time.Duration) {
 	missingBytes := leaderLog.records.end().bytes - l.records.end().bytes
 	if missingBytes > 0 {
 		allowedBytes := bytesPerSecond * interval.Seconds()
@@ -143,7 +143,7 @@ func (l *log) copyThrottled(leaderLog *log, fraction, bytesPerSecond float64, in
 
 // copyFraction extends l by a fraction of the records that it lacks, but by at least one if it lacks
 // any. It returns the number of bytes by which l has grown.
-func (l *log) copyFraction(leaderLog *log, fraction float64) (copiedBytes int64) {
+func (l *partitionLog) copyFraction(leaderLog *partitionLog, fraction float64) (copiedBytes int64) {
 	before := l.records.end()
 	missing := leaderLog.records.end().offset - before.offset
 	count := max(1, int64(fraction*float64(missing)))

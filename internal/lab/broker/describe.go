@@ -69,7 +69,7 @@ func (r *Replicas) listOffset(
 			result.Offset = p.log.watermark
 		}
 	case query.Timestamp == maxTimestamp:
-		result.Offset, result.Timestamp, result.LeaderEpoch = records.findByTimestamp(records.end().newest)
+		result.Offset, result.Timestamp, result.LeaderEpoch = records.findByTimestamp(records.end().lastMillis)
 	case query.Timestamp >= 0:
 		result.Offset, result.Timestamp, result.LeaderEpoch = records.findByTimestamp(query.Timestamp)
 	}

@@ -246,6 +246,6 @@ func TestAWrongAddressIsOnlyForClients(t *testing.T) {
 
 // put changes nothing but one partition.
 func (m *metadataCache) put(topic string, p partitionMetadata) {
-	m.update(&metadataUpdate{request: &kmsg.UpdateMetadataRequest{ControllerID: m.controller}, brokers: m.brokers,
+	m.apply(&metadataUpdate{request: &kmsg.UpdateMetadataRequest{ControllerID: m.controller}, brokers: m.brokers,
 		topics: []topicUpdate{{name: topic, partitions: []partitionMetadata{p}}}})
 }

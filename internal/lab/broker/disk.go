@@ -13,9 +13,9 @@ import (
 // A Disk holds a broker's log directories and logs, which persist across restarts. A log stores
 // only record counts, not the records themselves.
 type Disk struct {
-	dirs    []*logDir
-	lost    []model.TopicPartition // the logs in failed directories; replaced rather than modified
-	renamed int                    // counts the logs renamed for deletion, to make their names unique
+	dirs      []*logDir
+	lost      []model.TopicPartition // the logs in failed directories; replaced rather than modified
+	deletions int                    // counts the logs renamed for deletion, to make their names unique
 }
 
 // A logDir is a log directory. Once it has failed, it stays so until it is repaired and mounted again.
@@ -23,11 +23,11 @@ type logDir struct {
 	path     string
 	failed   bool
 	repaired bool // it has failed, but will work again after the next Mount
-	logs     map[model.TopicPartition]*log
+	logs     map[model.TopicPartition]*partitionLog
 	deleting []deletedLog
 }
 
-type log struct {
+type partitionLog struct {
 	dir       *logDir
 	topicID   model.Uuid // zero if none was ever assigned
 	records   records
@@ -50,19 +50,19 @@ func NewDisk(dir string, n int) *Disk {
 }
 
 func (d *Disk) addDir(path string) {
-	d.dirs = append(d.dirs, &logDir{path: path, logs: map[model.TopicPartition]*log{}})
+	d.dirs = append(d.dirs, &logDir{path: path, logs: map[model.TopicPartition]*partitionLog{}})
 }
 
-// fill puts empty logs on a new disk. The lost ones go in the first directory, which is then marked
-// as failed. A log that is in both lists is lost.
-func (d *Disk) fill(logs, lost []model.TopicPartition) {
+// addInitialLogs puts empty logs on a new disk. The lost ones go in the first directory, which is
+// then marked as failed. A log that is in both lists is lost.
+func (d *Disk) addInitialLogs(logs, lost []model.TopicPartition) {
 	for _, dir := range d.dirs {
-		dir.logs = make(map[model.TopicPartition]*log, len(logs)/len(d.dirs))
+		dir.logs = make(map[model.TopicPartition]*partitionLog, len(logs)/len(d.dirs))
 	}
 
 	first := d.dirs[0]
 	for _, tp := range lost {
-		first.logs[tp] = &log{dir: first}
+		first.logs[tp] = &partitionLog{dir: first}
 		first.failed = true
 	}
 	if d.allFailed() {
@@ -126,7 +126,7 @@ func (d *Disk) paths() []string {
 }
 
 // find returns tp's log if it is in a working directory, or nil.
-func (d *Disk) find(tp model.TopicPartition) *log {
+func (d *Disk) find(tp model.TopicPartition) *partitionLog {
 	for _, dir := range d.dirs {
 		if l := dir.logs[tp]; l != nil && !dir.failed {
 			return l
@@ -147,7 +147,7 @@ func (d *Disk) allFailed() bool {
 // tie. It returns nil if all directories have failed.
 //
 // Kafka: LogManager.nextLogDirs.
-func (d *Disk) create(tp model.TopicPartition, id model.Uuid) *log {
+func (d *Disk) create(tp model.TopicPartition, id model.Uuid) *partitionLog {
 	var best *logDir
 	for _, dir := range d.dirs {
 		if !dir.failed && (best == nil || len(dir.logs) < len(best.logs)) {
@@ -158,7 +158,7 @@ func (d *Disk) create(tp model.TopicPartition, id model.Uuid) *log {
 		return nil
 	}
 
-	l := &log{dir: best, topicID: id}
+	l := &partitionLog{dir: best, topicID: id}
 	best.logs[tp] = l
 	return l
 }
@@ -174,8 +174,8 @@ func (d *Disk) remove(tp model.TopicPartition, purgeAt time.Time) bool {
 	}
 
 	delete(l.dir.logs, tp)
-	d.renamed++
-	name := fmt.Sprintf("%s.%032x-delete", tp, d.renamed)
+	d.deletions++
+	name := fmt.Sprintf("%s.%032x-delete", tp, d.deletions)
 	l.dir.deleting = append(l.dir.deleting, deletedLog{name: name, purgeAt: purgeAt})
 	return true
 }

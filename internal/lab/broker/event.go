@@ -78,8 +78,8 @@ func (b *Broker) emit(e Event) {
 	}
 }
 
-// emit takes the cluster's lock and emits an event, unless the process has ended.
-func (proc *process) emit(e Event) {
+// emitIfAlive takes the cluster's lock and emits an event, unless the process has ended.
+func (proc *process) emitIfAlive(e Event) {
 	proc.updateIfAlive(func() { proc.broker.emit(e) })
 }
 

@@ -32,8 +32,8 @@ type header struct {
 	clientID     string
 }
 
-// errVersion means that the broker doesn't support a request in the version in which it was sent.
-var errVersion = errors.New("request is not served in that version")
+// errUnsupportedVersion means that the broker doesn't support a request's version.
+var errUnsupportedVersion = errors.New("request is not served in that version")
 
 // readFrame reads one frame of at most limit bytes, and returns it without its length prefix.
 func readFrame(r io.Reader, limit int) ([]byte, error) {
@@ -157,7 +157,7 @@ func skipTags(b []byte) ([]byte, error) {
 func parseBody(h header, body []byte) (kmsg.Request, error) {
 	req := kmsg.RequestForKey(h.key)
 	if req == nil {
-		return nil, fmt.Errorf("request key %d: %w", h.key, errVersion)
+		return nil, fmt.Errorf("request key %d: %w", h.key, errUnsupportedVersion)
 	}
 	req.SetVersion(h.version)
 

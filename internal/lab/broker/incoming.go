@@ -45,7 +45,7 @@ type chunk struct {
 
 	// The result of decoding the request that ends with this chunk.
 	decodeOnce sync.Once
-	update     *metadataUpdate
+	decoded    *metadataUpdate
 	err        error
 }
 
@@ -181,17 +181,17 @@ func (e encodedRequest) decode(h header, body []byte) (req kmsg.Request, shared 
 		return req, nil, err
 	}
 
-	last.decodeOnce.Do(func() { last.update, last.err = last.decodeUpdate(h, body) })
+	last.decodeOnce.Do(func() { last.decoded, last.err = last.decodeUpdate(h, body) })
 	if last.err != nil {
 		return nil, nil, last.err
 	}
 
 	// The cached request may have another broker's epoch. This broker's is at the end of the prefix.
-	own := *last.update.request
+	own := *last.decoded.request
 	if hasBrokerEpoch(h.version) {
 		own.BrokerEpoch = int64(binary.BigEndian.Uint64(body[len(body)-brokerEpochBytes:]))
 	}
-	return &own, last.update, nil
+	return &own, last.decoded, nil
 }
 
 // decodeUpdate decodes the request whose body starts with bodyPrefix and ends with c.

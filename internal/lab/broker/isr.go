@@ -14,7 +14,7 @@ import (
 // stops fetching, and a follower has caught up once it has fetched for its catch-up time.
 //
 // When a follower catches up or lags for too long, the leader makes a Proposal. The proposal is
-// queued (Replicas.queued) until the controller or ZooKeeper has responded to it. It is also pending
+// queued (Replicas.sendQueue) until the controller or ZooKeeper has responded to it. It is also pending
 // (partition.pending), which blocks other changes to the partition, until it is confirmed, rolled
 // back or superseded by a LeaderAndIsr request.
 
@@ -24,8 +24,8 @@ type follower struct {
 	state        followerState
 	lastCaughtUp time.Time
 
-	// A session is one uninterrupted period of fetching.
-	session       int           // numbers the sessions, so that an earlier one's timer can be ignored
+	// A fetchPeriod is one uninterrupted period of fetching.
+	fetchPeriod   int           // numbers the sessions, so that an earlier one's timer can be ignored
 	fetchingSince time.Time     // the start of the session
 	catchUpLeft   time.Duration // the fetching needed from the start of the session, or unknownCatchUpTime
 
@@ -62,11 +62,11 @@ func (f *follower) stopFetching(now time.Time) {
 	f.state = notFetching
 }
 
-// followers lists a partition's followers in replica assignment order.
-type followers []*follower
+// followerList lists a partition's followers in replica assignment order.
+type followerList []*follower
 
 // find returns the follower on the given broker, or nil.
-func (all followers) find(id int32) *follower {
+func (all followerList) find(id int32) *follower {
 	for _, f := range all {
 		if f.id == id {
 			return f
@@ -81,7 +81,7 @@ func (all followers) find(id int32) *follower {
 // Kafka: Replica.resetReplicaState.
 func (p *partition) resetFollowers(leader int32, now time.Time, wasLeader bool) {
 	previous := p.followers
-	p.followers = make(followers, 0, len(p.replicas))
+	p.followers = make(followerList, 0, len(p.replicas))
 	for _, id := range p.replicas {
 		isDuplicate := p.followers.find(id) != nil
 		if id == leader || isDuplicate {
@@ -135,7 +135,7 @@ func (r *Replicas) setFetching(
 	}
 
 	f.state = catchingUp
-	f.session++
+	f.fetchPeriod++
 	f.fetchingSince = now
 	if slices.Contains(p.isr, id) {
 		f.catchUpLeft = 0
@@ -144,10 +144,10 @@ func (r *Replicas) setFetching(
 	}
 
 	if f.catchUpLeft <= 0 {
-		r.markCaughtUp(now, tp, id, f.session)
+		r.markCaughtUp(now, tp, id, f.fetchPeriod)
 		return 0, 0
 	}
-	return f.session, f.catchUpLeft
+	return f.fetchPeriod, f.catchUpLeft
 }
 
 // markCaughtUp records that follower id has caught up, unless the given session has ended or the
@@ -158,7 +158,7 @@ func (r *Replicas) markCaughtUp(now time.Time, tp model.TopicPartition, id int32
 		return
 	}
 	f := p.followers.find(id)
-	if f == nil || !f.isFetching() || f.session != session || f.throttled {
+	if f == nil || !f.isFetching() || f.fetchPeriod != session || f.throttled {
 		return
 	}
 
@@ -240,7 +240,7 @@ type Proposal struct {
 //
 // Kafka: AlterPartitionManager.submit.
 func (r *Replicas) propose(p *partition, isr []int32) {
-	if r.queued[p.tp] != nil {
+	if r.sendQueue[p.tp] != nil {
 		return
 	}
 
@@ -256,14 +256,14 @@ func (r *Replicas) propose(p *partition, isr []int32) {
 			PartitionEpoch: p.partitionEpoch,
 		},
 	}
-	r.queued[p.tp] = p.pending
+	r.sendQueue[p.tp] = p.pending
 }
 
 // Proposals returns the queued ISR changes that are awaiting confirmation, sorted by partition.
 func (r *Replicas) Proposals() []*Proposal {
 	var proposals []*Proposal
-	for _, tp := range slices.SortedFunc(maps.Keys(r.queued), model.TopicPartition.Compare) {
-		proposals = append(proposals, r.queued[tp])
+	for _, tp := range slices.SortedFunc(maps.Keys(r.sendQueue), model.TopicPartition.Compare) {
+		proposals = append(proposals, r.sendQueue[tp])
 	}
 	return proposals
 }
@@ -287,15 +287,15 @@ func (r *Replicas) ApplyDecisions(batch []*Proposal, decisions map[model.TopicPa
 			continue
 		}
 		if decision.Code == codeNone {
-			r.Settled(proposal, decision.State)
+			r.applyConfirmation(proposal, decision.State)
 			continue
 		}
 
-		verdict := r.Refused(proposal, decision.Code)
+		verdict := r.applyRejection(proposal, decision.Code)
 		switch verdict {
-		case Again:
+		case proposalRequeued:
 			pause = true
-		case RolledBack:
+		case proposalRolledBack:
 			rolledBack = append(rolledBack, proposal.TopicPartition)
 		}
 	}
@@ -306,20 +306,20 @@ func (r *Replicas) ApplyDecisions(batch []*Proposal, decisions map[model.TopicPa
 // says whether the write succeeded. If it did, version is the new version of the partition state znode.
 func (r *Replicas) ApplyWriteResult(proposal *Proposal, version int32, ok bool) {
 	if !ok {
-		r.Refused(proposal, codeInvalidUpdateVersion)
+		r.applyRejection(proposal, codeInvalidUpdateVersion)
 		return
 	}
 	state := proposal.To
 	state.PartitionEpoch = version
-	r.Settled(proposal, state)
+	r.applyConfirmation(proposal, state)
 }
 
-// Settled updates a partition with the confirmed state of its proposed ISR change. It ignores a
+// applyConfirmation updates a partition with the confirmed state of its proposed ISR change. It ignores a
 // state with a different leader epoch or an older partition epoch. It also ignores the state if the
 // partition is no longer waiting for the proposal.
 //
 // Kafka: Partition.handleAlterPartitionUpdate.
-func (r *Replicas) Settled(proposal *Proposal, state model.LeaderAndIsr) {
+func (r *Replicas) applyConfirmation(proposal *Proposal, state model.LeaderAndIsr) {
 	p := r.dequeue(proposal)
 	if p == nil || state.LeaderEpoch != p.leaderEpoch || state.PartitionEpoch < p.partitionEpoch {
 		return
@@ -332,36 +332,36 @@ func (r *Replicas) Settled(proposal *Proposal, state model.LeaderAndIsr) {
 	r.Touch(p.tp)
 }
 
-// A Verdict describes what happens to a proposed ISR change after it is rejected.
-type Verdict uint8
+// A rejectionOutcome describes what happens to a proposed ISR change after it is rejected.
+type rejectionOutcome uint8
 
 const (
-	Dropped    Verdict = iota // the partition was no longer waiting for it
-	RolledBack                // it is withdrawn, and may be proposed again at the next fetch
-	Stuck                     // it stays pending until the next LeaderAndIsr request
-	Again                     // it is queued to be sent again
+	proposalObsolete   rejectionOutcome = iota // the partition was no longer waiting for it
+	proposalRolledBack                         // it is withdrawn, and may be proposed again at the next fetch
+	proposalStuck                              // it stays pending until the next LeaderAndIsr request
+	proposalRequeued                           // it is queued to be sent again
 )
 
-// Refused handles the rejection of a proposal with the given error code and returns what becomes of
+// applyRejection handles the rejection of a proposal with the given error code and returns what becomes of
 // the proposal.
 //
 // Kafka: Partition.handleAlterPartitionError.
-func (r *Replicas) Refused(proposal *Proposal, code int16) Verdict {
+func (r *Replicas) applyRejection(proposal *Proposal, code int16) rejectionOutcome {
 	p := r.dequeue(proposal)
 	if p == nil {
-		return Dropped
+		return proposalObsolete
 	}
 
 	switch code {
 	case codeOperationNotAttempted, codeIneligibleReplica:
 		p.pending = nil
-		return RolledBack
+		return proposalRolledBack
 	case codeUnknownTopicOrPartition, codeUnknownTopicID, codeFencedLeaderEpoch,
 		codeInvalidUpdateVersion, codeInvalidRequest, codeNewLeaderElected:
-		return Stuck
+		return proposalStuck
 	default:
-		r.queued[proposal.TopicPartition] = proposal
-		return Again
+		r.sendQueue[proposal.TopicPartition] = proposal
+		return proposalRequeued
 	}
 }
 
@@ -370,8 +370,8 @@ func (r *Replicas) Refused(proposal *Proposal, code int16) Verdict {
 // queued proposal has blocked is proposed.
 func (r *Replicas) dequeue(proposal *Proposal) *partition {
 	tp := proposal.TopicPartition
-	if r.queued[tp] == proposal {
-		delete(r.queued, tp)
+	if r.sendQueue[tp] == proposal {
+		delete(r.sendQueue, tp)
 	}
 	if p := r.partitions[tp]; p != nil && p.pending == proposal {
 		return p

@@ -33,8 +33,8 @@ func TestFollowerCatchesUpAndIsProposed(t *testing.T) {
 		t.Fatalf("proposed %+v", p.pending)
 	}
 	want.PartitionEpoch = 8
-	r.Settled(r.Proposals()[0], want)
-	if !slices.Equal(p.isr, []int32{1, 2, 3}) || p.partitionEpoch != 8 || p.pending != nil || len(r.queued) != 0 {
+	r.applyConfirmation(r.Proposals()[0], want)
+	if !slices.Equal(p.isr, []int32{1, 2, 3}) || p.partitionEpoch != 8 || p.pending != nil || len(r.sendQueue) != 0 {
 		t.Errorf("after the answer %+v", p)
 	}
 }
@@ -102,7 +102,7 @@ func TestLaggardsAreTakenOut(t *testing.T) {
 	if p.pending == nil || !slices.Equal(p.pending.To.ISR, []int32{1, 3}) {
 		t.Fatalf("proposed %+v", p.pending)
 	}
-	r.Settled(p.pending, p.pending.To)
+	r.applyConfirmation(p.pending, p.pending.To)
 	r.maybeShrinkISR(after(80*time.Second), t0, lag)
 	if p.pending == nil || !slices.Equal(p.pending.To.ISR, []int32{1}) {
 		t.Errorf("proposed %+v", p.pending)
@@ -112,25 +112,25 @@ func TestLaggardsAreTakenOut(t *testing.T) {
 func TestRefusals(t *testing.T) {
 	for _, c := range []struct {
 		code    int16
-		want    Verdict
+		want    rejectionOutcome
 		pending bool
 		queued  bool
 	}{
-		{codeOperationNotAttempted, RolledBack, false, false},
-		{codeIneligibleReplica, RolledBack, false, false},
-		{codeUnknownTopicOrPartition, Stuck, true, false},
-		{codeUnknownTopicID, Stuck, true, false},
-		{codeFencedLeaderEpoch, Stuck, true, false},
-		{codeInvalidUpdateVersion, Stuck, true, false},
-		{codeInvalidRequest, Stuck, true, false},
-		{codeNewLeaderElected, Stuck, true, false},
-		{codeUnknownServerError, Again, true, true},
-		{codeKafkaStorageError, Again, true, true},
+		{codeOperationNotAttempted, proposalRolledBack, false, false},
+		{codeIneligibleReplica, proposalRolledBack, false, false},
+		{codeUnknownTopicOrPartition, proposalStuck, true, false},
+		{codeUnknownTopicID, proposalStuck, true, false},
+		{codeFencedLeaderEpoch, proposalStuck, true, false},
+		{codeInvalidUpdateVersion, proposalStuck, true, false},
+		{codeInvalidRequest, proposalStuck, true, false},
+		{codeNewLeaderElected, proposalStuck, true, false},
+		{codeUnknownServerError, proposalRequeued, true, true},
+		{codeKafkaStorageError, proposalRequeued, true, true},
 	} {
 		r, p := leading(t, 1, 2)
 		r.setFetching(epoch0, t0, 3, true, takes(0))
-		if got := r.Refused(p.pending, c.code); got != c.want || (p.pending != nil) != c.pending || (len(r.queued) > 0) != c.queued {
-			t.Errorf("code %d: verdict %d, pending %t, queued %t", c.code, got, p.pending != nil, len(r.queued) > 0)
+		if got := r.applyRejection(p.pending, c.code); got != c.want || (p.pending != nil) != c.pending || (len(r.sendQueue) > 0) != c.queued {
+			t.Errorf("code %d: verdict %d, pending %t, queued %t", c.code, got, p.pending != nil, len(r.sendQueue) > 0)
 		}
 		if !slices.Equal(p.isr, []int32{1, 2}) {
 			t.Errorf("code %d: ISR %v", c.code, p.isr)
@@ -155,7 +155,7 @@ func TestOvertakenProposal(t *testing.T) {
 	state := first.To
 	state.PartitionEpoch = 8
 	r.touched = nil
-	r.Settled(first, state)
+	r.applyConfirmation(first, state)
 	if !slices.Equal(r.touched, []model.TopicPartition{t0}) {
 		t.Errorf("to look at: %v", r.touched)
 	}
@@ -177,8 +177,8 @@ func TestAnswersOfAnotherTimeAreIgnored(t *testing.T) {
 		r.setFetching(epoch0, t0, 3, true, takes(0))
 		state := p.pending.To
 		change(&state)
-		r.Settled(p.pending, state)
-		if p.pending == nil || len(r.queued) != 0 || !slices.Equal(p.isr, []int32{1, 2}) {
+		r.applyConfirmation(p.pending, state)
+		if p.pending == nil || len(r.sendQueue) != 0 || !slices.Equal(p.isr, []int32{1, 2}) {
 			t.Errorf("%s: pending %+v, ISR %v", name, p.pending, p.isr)
 		}
 	}
@@ -214,7 +214,7 @@ func TestAlterPartitionVersions(t *testing.T) {
 		b := &Broker{id: 1, settings: Settings{InterBrokerProtocol: c.ibp, Release: c.release}}
 		x := *p.pending
 		x.TopicID = c.id
-		req := b.alterPartition([]*Proposal{&x}, 100, c.controllerMax)
+		req := b.buildAlterPartition([]*Proposal{&x}, 100, c.controllerMax)
 		if req == nil {
 			if c.want != -1 {
 				t.Errorf("%+v: no request", c)

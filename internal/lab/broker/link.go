@@ -26,7 +26,7 @@ const (
 	connectTimeout = 10 * time.Second // socket.connection.setup.timeout.ms
 	noTimeout      = 0
 
-	unsupported = -1 // stands for the highest version of a request that the controller doesn't support
+	noSupportedVersion = -1 // stands for the highest version of a request that the controller doesn't support
 )
 
 // connectToController connects to the controller named in the metadata cache and asks for its API
@@ -80,7 +80,7 @@ func (proc *process) connect(to model.Endpoint) (*link, error) {
 			err = proc.cutOffError()
 			return
 		}
-		proc.outgoing[conn] = struct{}{}
+		proc.toController[conn] = struct{}{}
 	})
 	if err != nil {
 		return nil, err
@@ -90,7 +90,7 @@ func (proc *process) connect(to model.Endpoint) (*link, error) {
 		conn:              conn,
 		in:                bufio.NewReader(conn),
 		clientID:          strconv.Itoa(int(b.id)),
-		maxAlterPartition: unsupported,
+		maxAlterPartition: noSupportedVersion,
 	}, nil
 }
 
@@ -100,14 +100,14 @@ func (proc *process) cutOffError() error {
 
 func (proc *process) disconnect(l *link) {
 	l.conn.Close()
-	proc.cluster.update(func() { delete(proc.outgoing, l.conn) })
+	proc.cluster.update(func() { delete(proc.toController, l.conn) })
 }
 
 // callController is like l.call, but also emits the events Sent and Returned.
 func (proc *process) callController(l *link, req kmsg.Request, timeout time.Duration) (kmsg.Response, error) {
-	proc.emit(Event{Kind: Sent, Request: req})
+	proc.emitIfAlive(Event{Kind: Sent, Request: req})
 	resp, err := l.call(req, timeout)
-	proc.emit(Event{Kind: Returned, Request: req, Response: resp, Err: err})
+	proc.emitIfAlive(Event{Kind: Returned, Request: req, Response: resp, Err: err})
 	return resp, err
 }
 

@@ -75,7 +75,7 @@ func (r *Replicas) updateMetadata(req *kmsg.UpdateMetadataRequest, u *metadataUp
 	}
 
 	previousBrokers := r.cache.brokers
-	r.cache.update(u)
+	r.cache.apply(u)
 
 	// A follower can join an ISR only while it is alive in the cache, so one may have been waiting.
 	for id := range r.cache.brokers {
@@ -102,8 +102,8 @@ func (r *Replicas) touchExpandable() {
 	}
 }
 
-// update replaces the controller and the live brokers, and merges in the partitions of u.
-func (m *metadataCache) update(u *metadataUpdate) {
+// apply replaces the controller and the live brokers, and merges in the partitions of u.
+func (m *metadataCache) apply(u *metadataUpdate) {
 	m.brokers = u.brokers
 	m.controller = u.request.ControllerID
 	if m.controller < 0 {
@@ -124,9 +124,9 @@ func (m *metadataCache) update(u *metadataUpdate) {
 // securityProtocols is indexed by a protocol's number on the wire.
 var securityProtocols = []string{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}
 
-// endpoints returns the endpoints of a broker in an UpdateMetadata request. Version 0 has a single
+// decodeEndpoints returns the endpoints of a broker in an UpdateMetadata request. Version 0 has a single
 // plaintext address. Below version 3, listeners are named after their security protocol.
-func endpoints(version int16, b *kmsg.UpdateMetadataRequestLiveBroker) []model.Endpoint {
+func decodeEndpoints(version int16, b *kmsg.UpdateMetadataRequestLiveBroker) []model.Endpoint {
 	if version == 0 {
 		return []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: b.Host, Port: b.Port}}
 	}

@@ -61,7 +61,7 @@ type metadataPool map[string]*pooledTopic
 
 type pooledTopic struct {
 	index  int            // the topic's position in each broker's metadataCache.topics
-	newest *topicMetadata // the entry that any broker computed last
+	latest *topicMetadata // the entry that any broker computed last
 }
 
 // add adds a topic to the pool if it is missing, and returns its entry.
@@ -75,7 +75,7 @@ func (pool metadataPool) add(name string) *pooledTopic {
 // intern returns the pooled partition that equals p, or else a copy of p. Keeping p itself would
 // keep its whole request in memory.
 func (pooled *pooledTopic) intern(p *partitionMetadata) *partitionMetadata {
-	if existing := pooled.newest.partition(p.Partition); existing != nil && samePartitionState(existing, p) {
+	if existing := pooled.latest.partition(p.Partition); existing != nil && samePartitionState(existing, p) {
 		return existing
 	}
 	return new(*p)
@@ -112,7 +112,7 @@ func newMetadataUpdate(req *kmsg.UpdateMetadataRequest) *metadataUpdate {
 	u := &metadataUpdate{request: req, brokers: map[int32]*liveBroker{}}
 	for i := range req.LiveBrokers {
 		b := &req.LiveBrokers[i]
-		u.brokers[b.ID] = &liveBroker{endpoints: endpoints(req.Version, b), rack: b.Rack}
+		u.brokers[b.ID] = &liveBroker{endpoints: decodeEndpoints(req.Version, b), rack: b.Rack}
 	}
 
 	// Older versions have a flat list of partitions. Split it into runs with the same topic.
@@ -144,12 +144,12 @@ func (u *topicUpdate) apply(from *topicMetadata, pooled *pooledTopic) *topicMeta
 	}
 
 	merged := u.merge(from, pooled)
-	alreadyPooled := merged.id == pooled.newest.topicID() && slices.Equal(merged.partitions, pooled.newest.allPartitions())
+	alreadyPooled := merged.id == pooled.latest.topicID() && slices.Equal(merged.partitions, pooled.latest.allPartitions())
 	if !alreadyPooled {
-		pooled.newest = merged
+		pooled.latest = merged
 	}
-	u.results = append(u.results, topicChange{from: from, to: pooled.newest})
-	return pooled.newest
+	u.results = append(u.results, topicChange{from: from, to: pooled.latest})
+	return pooled.latest
 }
 
 // merge returns a copy of from with u's partitions added or replaced. It removes the partitions that

@@ -51,7 +51,7 @@ func (r *Replicas) decodeAndHandle(
 		return nil, 0, err
 	}
 
-	resp = r.handle(now, req, shared)
+	resp = r.handleShared(now, req, shared)
 	if resp == nil {
 		return nil, 0, fmt.Errorf("request key %d is not a controller's", h.key)
 	}

@@ -34,10 +34,10 @@ type process struct {
 	advertiseMu sync.Mutex // serializes readvertise, so that the newest addresses are written last
 
 	// Sockets.
-	listeners map[string]net.Listener  // by listener name
-	conns     map[*serverConn]struct{} // accepted connections
-	outgoing  map[net.Conn]struct{}    // connections to the controller
-	link      *link                    // for AlterPartition; only sendProposals uses it, without the lock
+	listeners          map[string]net.Listener  // by listener name
+	accepted           map[*serverConn]struct{} // accepted connections
+	toController       map[net.Conn]struct{}    // connections to the controller
+	alterPartitionLink *link                    // for AlterPartition; only sendProposals uses it, without the lock
 
 	// Work that waits for a simulated fault to end. See applyBehavior.
 	heldResponses []chan struct{} // closing one releases a response of a silent broker
@@ -67,8 +67,8 @@ func newProcess(b *Broker) *process {
 		lagChecks:     LagChecks{},
 		announcements: NewAnnouncements(b.cluster.clock.Now()),
 		listeners:     map[string]net.Listener{},
-		conns:         map[*serverConn]struct{}{},
-		outgoing:      map[net.Conn]struct{}{},
+		accepted:      map[*serverConn]struct{}{},
+		toController:  map[net.Conn]struct{}{},
 	}
 }
 
@@ -134,14 +134,14 @@ func (proc *process) end() {
 	for _, l := range proc.listeners {
 		l.Close()
 	}
-	for c := range proc.conns {
+	for c := range proc.accepted {
 		c.conn.Close()
 	}
-	for c := range proc.outgoing {
+	for c := range proc.toController {
 		c.Close()
 	}
 	if proc.session != nil {
-		proc.cluster.spawn(proc.session.drop)
+		proc.cluster.spawn(proc.session.abandon)
 	}
 
 	if !proc.cluster.closed {
@@ -163,7 +163,7 @@ func (proc *process) startPendingWork() {
 	}
 	proc.replicas.purgeTimes = nil
 
-	if len(proc.replicas.queued) == 0 || proc.sendingProposals || !b.isActive() {
+	if len(proc.replicas.sendQueue) == 0 || proc.sendingProposals || !b.isResponsive() {
 		return
 	}
 	proc.sendingProposals = true

@@ -16,8 +16,8 @@ type epochEnd struct {
 	bytes  int64
 
 	// Only two timestamps are kept, in Unix milliseconds. The epoch's last record has the timestamp
-	// newest, and its other records count as having the timestamp oldest.
-	oldest, newest int64
+	// lastMillis, and its other records count as having the timestamp firstMillis.
+	firstMillis, lastMillis int64
 }
 
 // end returns the end of the whole log, which is zero if the log is empty.
@@ -32,16 +32,16 @@ func (rs records) end() epochEnd {
 func (rs records) appended(epoch int32, n, size, nowMillis int64) records {
 	last := rs.end()
 	next := epochEnd{
-		epoch:  epoch,
-		offset: last.offset + n,
-		bytes:  last.bytes + n*size,
-		oldest: nowMillis,
-		newest: nowMillis,
+		epoch:       epoch,
+		offset:      last.offset + n,
+		bytes:       last.bytes + n*size,
+		firstMillis: nowMillis,
+		lastMillis:  nowMillis,
 	}
 
 	// If the epoch already has an entry, the new one replaces it.
 	if len(rs) > 0 && last.epoch == epoch {
-		next.oldest = last.oldest
+		next.firstMillis = last.firstMillis
 		rs = rs[:len(rs)-1]
 	}
 	return append(slices.Clip(rs), next)
@@ -68,11 +68,11 @@ func truncateEpoch(start, end epochEnd, offset int64) epochEnd {
 	keptFraction := float64(offset-start.offset) / float64(end.offset-start.offset)
 	keptBytes := int64(keptFraction*float64(end.bytes-start.bytes) + 0.5) // rounded
 	return epochEnd{
-		epoch:  end.epoch,
-		offset: offset,
-		bytes:  start.bytes + keptBytes,
-		oldest: end.oldest,
-		newest: end.oldest,
+		epoch:       end.epoch,
+		offset:      offset,
+		bytes:       start.bytes + keptBytes,
+		firstMillis: end.firstMillis,
+		lastMillis:  end.firstMillis,
 	}
 }
 
@@ -84,10 +84,10 @@ func (rs records) findByTimestamp(from int64) (offset, timestamp int64, epoch in
 	var start int64
 	for _, e := range rs {
 		switch {
-		case e.oldest >= from:
-			return start, e.oldest, e.epoch
-		case e.newest >= from:
-			return e.offset - 1, e.newest, e.epoch
+		case e.firstMillis >= from:
+			return start, e.firstMillis, e.epoch
+		case e.lastMillis >= from:
+			return e.offset - 1, e.lastMillis, e.epoch
 		}
 		start = e.offset
 	}

@@ -17,8 +17,8 @@ const (
 	noJMXPort  = -1
 )
 
-// errRegistered means that another session owns the broker's znode.
-var errRegistered = errors.New("is registered by another session")
+// errOwnedByOtherSession means that another session owns the broker's znode.
+var errOwnedByOtherSession = errors.New("is registered by another session")
 
 // keepRegistered registers the broker once in each ZooKeeper session, until the process ends. It
 // sends the result of the first registration on firstResult, for Broker.Start.
@@ -41,7 +41,7 @@ func (proc *process) keepRegistered(firstResult chan<- error) {
 		}
 
 		if s.expired.Swap(false) {
-			proc.emit(Event{Kind: SessionExpired})
+			proc.emitIfAlive(Event{Kind: SessionExpired})
 		}
 		id := s.conn.SessionID()
 		if s.conn.State() != zk.StateHasSession || id == noSession || id == lastHandled {
@@ -49,7 +49,7 @@ func (proc *process) keepRegistered(firstResult chan<- error) {
 		}
 		if id != lastOpened {
 			lastOpened = id
-			proc.emit(Event{Kind: SessionOpened})
+			proc.emitIfAlive(Event{Kind: SessionOpened})
 		}
 
 		epoch, err := proc.register(id, lastRegistered)
@@ -69,7 +69,7 @@ func (proc *process) keepRegistered(firstResult chan<- error) {
 		if isFirst {
 			firstResult <- err
 		} else if err != nil {
-			proc.emit(Event{Kind: RegistrationFailed, Err: err})
+			proc.emitIfAlive(Event{Kind: RegistrationFailed, Err: err})
 		}
 	}
 }
@@ -91,7 +91,7 @@ func (proc *process) register(session, previousSession int64) (epoch int64, err 
 	}
 
 	conn := proc.session.conn
-	path := proc.path(model.BrokerIDPath(proc.broker.id))
+	path := proc.withChroot(model.BrokerIDPath(proc.broker.id))
 	data := proc.broker.registration()
 	isFirst := previousSession == noSession
 	for {
@@ -126,11 +126,11 @@ func (proc *process) register(session, previousSession int64) (epoch int64, err 
 			continue
 		}
 
-		err = fmt.Errorf("create %s: it %w, 0x%x", path, errRegistered, stat.EphemeralOwner)
+		err = fmt.Errorf("create %s: it %w, 0x%x", path, errOwnedByOtherSession, stat.EphemeralOwner)
 		if !isFirst || !proc.broker.settings.AwaitOldRegistration {
 			return 0, err
 		}
-		proc.emit(Event{Kind: RegistrationFailed, Err: err})
+		proc.emitIfAlive(Event{Kind: RegistrationFailed, Err: err})
 		select {
 		case <-changed:
 		case <-proc.ctx.Done():
@@ -146,7 +146,7 @@ func (proc *process) register(session, previousSession int64) (epoch int64, err 
 func (proc *process) readvertise() {
 	proc.advertiseMu.Lock()
 	defer proc.advertiseMu.Unlock()
-	path := proc.path(model.BrokerIDPath(proc.broker.id))
+	path := proc.withChroot(model.BrokerIDPath(proc.broker.id))
 	_, _ = proc.session.conn.Set(path, proc.broker.registration(), anyVersion)
 }
 
@@ -178,8 +178,8 @@ func (b *Broker) registration() []byte {
 	return model.EncodeBroker(&info, version, noJMXPort, time.Now().UnixMilli())
 }
 
-// path prefixes a znode's path with the cluster's chroot.
-func (proc *process) path(p string) string { return model.JoinChroot(proc.cluster.cfg.Chroot, p) }
+// withChroot prefixes a znode's path with the cluster's chroot.
+func (proc *process) withChroot(p string) string { return model.JoinChroot(proc.cluster.cfg.Chroot, p) }
 
 // ensureTopLevelPaths creates Kafka's persistent znodes and the cluster ID. If a broker has done so
 // before, it only checks that they still exist, because ZooKeeper may have restarted without its data.
@@ -190,7 +190,7 @@ func (proc *process) ensureTopLevelPaths() error {
 	var createdBefore bool
 	c.withLock(func() { createdBefore = c.id != "" })
 	if createdBefore {
-		path := proc.path(model.BrokerIDsPath)
+		path := proc.withChroot(model.BrokerIDsPath)
 		exists, _, err := proc.session.conn.Exists(path)
 		if err != nil {
 			return fmt.Errorf("look at %s: %w", path, err)
@@ -201,7 +201,7 @@ func (proc *process) ensureTopLevelPaths() error {
 	}
 
 	for _, p := range model.PersistentPaths() {
-		if err := proc.makePath(proc.path(p), nil); err != nil {
+		if err := proc.makePath(proc.withChroot(p), nil); err != nil {
 			return err
 		}
 	}
@@ -214,7 +214,7 @@ func (proc *process) ensureTopLevelPaths() error {
 }
 
 func (proc *process) createOrGetClusterID() (string, error) {
-	path := proc.path(model.ClusterIDPath)
+	path := proc.withChroot(model.ClusterIDPath)
 	if err := proc.makePath(path, model.EncodeClusterID(proc.cluster.cfg.ClusterID)); err != nil {
 		return "", err
 	}

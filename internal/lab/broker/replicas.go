@@ -28,7 +28,7 @@ type Replicas struct {
 
 	// Work for the code that owns this Replicas, and has a clock and a network.
 	touched    []model.TopicPartition             // see Touch
-	queued     map[model.TopicPartition]*Proposal // ISR changes to send
+	sendQueue  map[model.TopicPartition]*Proposal // ISR changes to send
 	purgeTimes []time.Time                        // when to purge deleted logs from the disk
 }
 
@@ -39,8 +39,8 @@ type Replicas struct {
 type partition struct {
 	tp      model.TopicPartition
 	topicID model.Uuid
-	log     *log // nil until a LeaderAndIsr request has been applied
-	offline bool // its log directory has failed, so the other fields don't apply
+	log     *partitionLog // nil until a LeaderAndIsr request has been applied
+	offline bool          // its log directory has failed, so the other fields don't apply
 
 	// The state from the controller.
 	leader          int32
@@ -58,7 +58,7 @@ type partition struct {
 	// The state of a leader.
 	isr       []int32   // the committed ISR
 	pending   *Proposal // an ISR change that is not confirmed yet, or nil
-	followers followers
+	followers followerList
 }
 
 // NewReplicas returns the in-memory state of a broker that has just started.
@@ -70,7 +70,7 @@ func NewReplicas(id int32, disk *Disk, fileDeleteDelay time.Duration) *Replicas 
 		cache:       newMetadataCache(),
 		partitions:  map[model.TopicPartition]*partition{},
 		brokerEpoch: unknownBrokerEpoch,
-		queued:      map[model.TopicPartition]*Proposal{},
+		sendQueue:   map[model.TopicPartition]*Proposal{},
 	}
 }
 
@@ -86,12 +86,12 @@ func (r *Replicas) Touch(tp model.TopicPartition) { r.touched = append(r.touched
 // Handle handles a LeaderAndIsr, StopReplica or UpdateMetadata request and returns the response. It
 // returns nil for any other type of request.
 func (r *Replicas) Handle(now time.Time, req kmsg.Request) kmsg.Response {
-	return r.handle(now, req, nil)
+	return r.handleShared(now, req, nil)
 }
 
-// handle is like Handle. If req is an UpdateMetadata request that other brokers receive too, shared
+// handleShared is like Handle. If req is an UpdateMetadata request that other brokers receive too, shared
 // may be the metadataUpdate that they have in common.
-func (r *Replicas) handle(now time.Time, req kmsg.Request, shared *metadataUpdate) kmsg.Response {
+func (r *Replicas) handleShared(now time.Time, req kmsg.Request, shared *metadataUpdate) kmsg.Response {
 	switch req := req.(type) {
 	case *kmsg.LeaderAndISRRequest:
 		return r.leaderAndISR(now, req)
@@ -152,7 +152,7 @@ func (r *Replicas) leaderAndISR(now time.Time, req *kmsg.LeaderAndISRRequest) km
 	for i := range entries {
 		e := &entries[i]
 		var apply bool
-		e.code, apply = r.admit(e, req.IsKRaftController)
+		e.code, apply = r.checkEntry(e, req.IsKRaftController)
 		if !apply {
 			continue
 		}
@@ -195,9 +195,9 @@ func leaderAndISREntries(req *kmsg.LeaderAndISRRequest) []leaderAndISREntry {
 	return entries
 }
 
-// admit decides whether to apply an entry, and returns its error code if not. Whatever the outcome,
+// checkEntry decides whether to apply an entry, and returns its error code if not. Whatever the outcome,
 // the broker hosts the partition from then on.
-func (r *Replicas) admit(e *leaderAndISREntry, fromKRaft bool) (code int16, apply bool) {
+func (r *Replicas) checkEntry(e *leaderAndISREntry, fromKRaft bool) (code int16, apply bool) {
 	p := r.partitions[e.tp]
 	if p == nil {
 		p = newPartition(e.tp)
@@ -257,7 +257,7 @@ func (r *Replicas) loadTopicID(p *partition) model.Uuid {
 }
 
 // findLog returns p's log, even if p hasn't opened it yet. It returns nil if there is none.
-func (r *Replicas) findLog(p *partition) *log {
+func (r *Replicas) findLog(p *partition) *partitionLog {
 	if p.log != nil {
 		return p.log
 	}

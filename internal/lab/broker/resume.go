@@ -30,7 +30,7 @@ type Memory struct {
 // to restore the ISR changes that leaders made themselves.
 func (c *Cluster) Resume(memories map[int32]*Memory, resumed func(), state func(model.TopicPartition) *model.LeaderAndIsr) (err error) {
 	c.update(func() {
-		for b := range c.running() {
+		for b := range c.upBrokers() {
 			if m := memories[b.id]; m != nil {
 				err = errors.Join(err, b.resume(m, state))
 				resumed()
@@ -72,7 +72,7 @@ func (b *Broker) resume(m *Memory, state func(model.TopicPartition) *model.Leade
 func (b *Broker) replay(frames *net.Buffers) error {
 	in := bufio.NewReaderSize(frames, chunkBytes)
 	for len(*frames) > 0 || in.Buffered() > 0 {
-		encoded, err := b.cluster.updates.read(in)
+		encoded, err := b.cluster.deduplicator.read(in)
 		if err != nil {
 			return err
 		}

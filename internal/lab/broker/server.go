@@ -54,7 +54,7 @@ func (proc *process) addConn(listener string, conn net.Conn) {
 
 	ctx, cancel := context.WithCancel(proc.ctx)
 	s := &serverConn{process: proc, conn: conn, listener: listener, ctx: ctx, cancel: cancel}
-	proc.conns[s] = struct{}{}
+	proc.accepted[s] = struct{}{}
 	proc.cluster.spawn(s.serve)
 }
 
@@ -67,7 +67,7 @@ func (s *serverConn) serve() {
 	s.handleLoop(requests)
 
 	s.conn.Close()
-	c.update(func() { delete(s.process.conns, s) })
+	c.update(func() { delete(s.process.accepted, s) })
 }
 
 func (s *serverConn) readLoop(requests chan<- encodedRequest) {
@@ -99,7 +99,7 @@ func (s *serverConn) read(in *bufio.Reader) (encodedRequest, error) {
 
 	workDone := s.process.cluster.clock.Work()
 	defer workDone()
-	return s.process.cluster.updates.read(in)
+	return s.process.cluster.deduplicator.read(in)
 }
 
 func (s *serverConn) handleLoop(requests <-chan encodedRequest) {
@@ -166,18 +166,18 @@ func (s *serverConn) handle(encoded encodedRequest) (keepOpen bool) {
 	}
 
 	connected := true
-	if call.held != nil {
+	if call.release != nil {
 		workDone() // the clock must run while the response is held back
-		connected = s.await(call.held)
+		connected = s.await(call.release)
 	}
 	if !connected || !s.write(call.response, h.correlation) {
-		s.process.emit(call.event(Unanswered))
+		s.process.emitIfAlive(call.event(Unanswered))
 		return false
 	}
 
 	answered := call.event(Answered)
 	answered.Response = call.response
-	s.process.emit(answered)
+	s.process.emitIfAlive(answered)
 	return true
 }
 
@@ -187,7 +187,7 @@ type serverCall struct {
 	request  kmsg.Request
 	shared   *metadataUpdate // see encodedRequest.decode
 	response kmsg.Response
-	held     chan struct{} // if not nil, the response must wait until this is closed
+	release  chan struct{} // if not nil, the response must wait until this is closed
 }
 
 func (call *serverCall) event(kind Kind) Event {
@@ -223,7 +223,7 @@ func (s *serverConn) execute(call *serverCall) (keepOpen bool) {
 	}
 	if proc.phase == phaseClosing {
 		// Nothing closes this channel, so the request waits until the connection ends.
-		call.held = make(chan struct{})
+		call.release = make(chan struct{})
 		return true
 	}
 
@@ -238,8 +238,8 @@ func (s *serverConn) execute(call *serverCall) (keepOpen bool) {
 	}
 
 	if fromController && b.behavior.Mode == model.Silent {
-		call.held = make(chan struct{})
-		proc.heldResponses = append(proc.heldResponses, call.held)
+		call.release = make(chan struct{})
+		proc.heldResponses = append(proc.heldResponses, call.release)
 	}
 	return true
 }
@@ -270,5 +270,5 @@ func (s *serverConn) write(resp kmsg.Response, correlation int32) bool {
 }
 
 func (s *serverConn) reportBadFrame(err error) {
-	s.process.emit(Event{Kind: BadFrame, Err: fmt.Errorf("connection from %s: %w", s.conn.RemoteAddr(), err)})
+	s.process.emitIfAlive(Event{Kind: BadFrame, Err: fmt.Errorf("connection from %s: %w", s.conn.RemoteAddr(), err)})
 }

@@ -97,20 +97,20 @@ func (s *session) onEvent(e zk.Event) {
 }
 
 // close closes the session on the server, which deletes its ephemeral znodes at once. If the client
-// is not connected, close is the same as drop.
+// is not connected, close is the same as abandon.
 func (s *session) close() {
 	if s.conn.State() == zk.StateHasSession {
 		s.conn.Close()
 	}
-	s.drop()
+	s.abandon()
 }
 
-// drop shuts the client down without telling the server, which keeps the session until it times out.
+// abandon shuts the client down without telling the server, which keeps the session until it times out.
 // It returns when the client's goroutines have exited.
 //
-// The client always closes its session when it shuts down. So drop first cuts the real connection
+// The client always closes its session when it shuts down. So abandon first cuts the real connection
 // and waits for the client to reconnect to a fakeZKConn.
-func (s *session) drop() {
+func (s *session) abandon() {
 	s.dialer.kill()
 	select {
 	case <-s.dialer.fakeConnected:

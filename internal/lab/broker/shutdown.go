@@ -175,7 +175,7 @@ func (proc *process) findController() (model.Endpoint, error) {
 // findControllerInZooKeeper reads the controller's ID and then its broker registration. It
 // therefore can't find a controller that is not a broker.
 func (proc *process) findControllerInZooKeeper() (model.Endpoint, error) {
-	path := proc.path(model.ControllerPath)
+	path := proc.withChroot(model.ControllerPath)
 	data, _, err := proc.session.conn.Get(path)
 	if err != nil {
 		return model.Endpoint{}, fmt.Errorf("read %s: %w", path, err)
@@ -185,7 +185,7 @@ func (proc *process) findControllerInZooKeeper() (model.Endpoint, error) {
 		return model.Endpoint{}, fmt.Errorf("%s names no controller: %q", path, data)
 	}
 
-	path = proc.path(model.BrokerIDPath(id))
+	path = proc.withChroot(model.BrokerIDPath(id))
 	data, _, err = proc.session.conn.Get(path)
 	if err != nil {
 		return model.Endpoint{}, fmt.Errorf("read the controller's registration %s: %w", path, err)

@@ -69,12 +69,12 @@ func (s Status) equal(o Status) bool {
 // ChangesISR reports whether an ISR change is expected for any partition that the broker leads,
 // assuming that nothing else happens. It ignores out-of-sync followers that are throttled.
 func (b *Broker) ChangesISR() (changes bool) {
-	b.cluster.withLock(func() { changes = b.isActive() && b.process.replicas.expectsISRChange() })
+	b.cluster.withLock(func() { changes = b.isResponsive() && b.process.replicas.expectsISRChange() })
 	return changes
 }
 
 func (r *Replicas) expectsISRChange() bool {
-	if len(r.queued) > 0 {
+	if len(r.sendQueue) > 0 {
 		return true
 	}
 

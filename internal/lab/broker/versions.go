@@ -92,11 +92,11 @@ func maxVersion(release model.InterBrokerProtocol, key int16) (version int16, ok
 	return version, ok
 }
 
-// checkVersion returns an error that wraps errVersion unless the release supports the request.
+// checkVersion returns an error that wraps errUnsupportedVersion unless the release supports the request.
 func checkVersion(release model.InterBrokerProtocol, h header) error {
 	highest, ok := maxVersion(release, h.key)
 	if !ok || h.version < 0 || h.version > highest {
-		return fmt.Errorf("request key %d version %d: %w", h.key, h.version, errVersion)
+		return fmt.Errorf("request key %d version %d: %w", h.key, h.version, errUnsupportedVersion)
 	}
 	return nil
 }
