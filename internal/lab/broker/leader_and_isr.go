@@ -43,9 +43,9 @@ func (r *Replicas) leaderAndISR(now time.Time, req *kmsg.LeaderAndISRRequest) km
 	var toLead, toFollow []*leaderAndISREntry
 	for i := range entries {
 		e := &entries[i]
-		var apply bool
-		e.code, apply = r.checkEntry(e, req.IsKRaftController)
+		code, apply := r.checkEntry(r.hostPartition(e.tp), e, req.IsKRaftController)
 		if !apply {
+			e.code = code
 			continue
 		}
 		if e.state.Leader == r.id {
@@ -87,14 +87,19 @@ func leaderAndISREntries(req *kmsg.LeaderAndISRRequest) []leaderAndISREntry {
 	return entries
 }
 
-// checkEntry decides whether to apply an entry, and returns its error code if not. Whatever the outcome,
-// the broker hosts the partition from then on.
-func (r *Replicas) checkEntry(e *leaderAndISREntry, fromKRaft bool) (code int16, apply bool) {
-	p := r.partitions[e.tp]
+// hostPartition returns the broker's replica of tp, adding it if necessary. The broker hosts a
+// partition from the first request that lists it, even if that entry is then rejected.
+func (r *Replicas) hostPartition(tp model.TopicPartition) *partition {
+	p := r.partitions[tp]
 	if p == nil {
-		p = newPartition(e.tp)
-		r.partitions[e.tp] = p
+		p = newPartition(tp)
+		r.partitions[tp] = p
 	}
+	return p
+}
+
+// checkEntry reports whether to apply an entry to p. If not, it returns the entry's error code.
+func (r *Replicas) checkEntry(p *partition, e *leaderAndISREntry, fromKRaft bool) (code int16, apply bool) {
 	if p.offline {
 		return codeKafkaStorageError, false
 	}
@@ -182,9 +187,7 @@ func (r *Replicas) makeFollower(e *leaderAndISREntry) int16 {
 	isNewEpoch := e.state.LeaderEpoch > p.leaderEpoch
 	p.setAssignment(e.state)
 	p.setLeader(e.state)
-	p.isr = nil
-	p.pending = nil
-	p.followers = nil
+	p.leaderState = leaderState{}
 	p.recovery = model.RecoveryState(e.state.LeaderRecoveryState)
 	if !r.openLog(p, e) {
 		return codeKafkaStorageError
@@ -229,4 +232,52 @@ func (r *Replicas) openLog(p *partition, e *leaderAndISREntry) bool {
 	p.log = l
 	p.topicID = l.topicID
 	return true
+}
+
+// leaderAndISRResponse builds the response with the given top-level error code.
+func leaderAndISRResponse(req *kmsg.LeaderAndISRRequest, code int16, entries []leaderAndISREntry) kmsg.Response {
+	const groupedByTopicVersion = 5
+
+	results := make([]kmsg.LeaderAndISRResponseTopicPartition, len(entries))
+	for i, e := range entries {
+		results[i] = kmsg.NewLeaderAndISRResponseTopicPartition()
+		results[i].Topic = e.tp.Topic
+		results[i].Partition = e.tp.Partition
+		results[i].ErrorCode = e.code
+	}
+
+	resp := req.ResponseKind().(*kmsg.LeaderAndISRResponse)
+	resp.ErrorCode = code
+	if req.Version < groupedByTopicVersion {
+		resp.Partitions = append(resp.Partitions, results...)
+	} else {
+		resp.Topics = groupByTopic(req, results)
+	}
+	return resp
+}
+
+// groupByTopic divides results among the topics of req. The results are in the order of the request,
+// so each of its topics takes the next few. A topic that is listed twice gets a single group.
+func groupByTopic(
+	req *kmsg.LeaderAndISRRequest, results []kmsg.LeaderAndISRResponseTopicPartition,
+) (groups []kmsg.LeaderAndISRResponseTopic) {
+	groupIndex := make(map[string]int, len(req.TopicStates))
+	groups = slices.Grow(groups, len(req.TopicStates))
+	for i := range req.TopicStates {
+		topic := &req.TopicStates[i]
+		count := len(topic.PartitionStates)
+		topicResults := slices.Clip(results[:count])
+		results = results[count:]
+
+		if j, seen := groupIndex[topic.Topic]; seen {
+			groups[j].Partitions = append(groups[j].Partitions, topicResults...)
+		} else if count > 0 {
+			group := kmsg.NewLeaderAndISRResponseTopic()
+			group.TopicID = topic.TopicID
+			group.Partitions = topicResults
+			groupIndex[topic.Topic] = len(groups)
+			groups = append(groups, group)
+		}
+	}
+	return groups
 }

@@ -26,8 +26,8 @@ type Replicas struct {
 	controllerEpoch int32 // the highest one seen since the broker started
 	shuttingDown    bool
 
-	// Work for the code that owns this Replicas, and has a clock and a network.
-	touched    []model.TopicPartition             // see Touch
+	// Work that needs a clock or a network is left here for the owner, which is usually a Broker.
+	touched    []model.TopicPartition             // the partitions whose replication needs a review
 	sendQueue  map[model.TopicPartition]*Proposal // ISR changes to send
 	purgeTimes []time.Time                        // when to purge deleted logs from the disk
 }
@@ -37,12 +37,18 @@ type Replicas struct {
 //
 // Kafka: HostedPartition, Partition.
 type partition struct {
-	tp      model.TopicPartition
-	topicID model.Uuid
-	log     *partitionLog // nil until a LeaderAndIsr request has been applied
-	offline bool          // its log directory has failed, so the other fields don't apply
+	tp       model.TopicPartition
+	topicID  model.Uuid
+	log      *partitionLog // nil until a LeaderAndIsr request has been applied
+	offline  bool          // its log directory has failed, so the other fields don't apply
+	fetching bool          // it is a follower, and fetches from the leader
 
-	// The state from the controller.
+	assignedState
+	leaderState
+}
+
+// assignedState is what the controller tells each replica of a partition.
+type assignedState struct {
 	leader          int32
 	leaderEpoch     int32
 	controllerEpoch int32 // of the controller that elected the leader
@@ -51,14 +57,22 @@ type partition struct {
 	replicas        []int32
 	adding          []int32
 	removing        []int32
+}
 
-	// The state of a follower.
-	fetching bool
-
-	// The state of a leader.
+// leaderState is what only the leader of a partition tracks. It is zero on a follower.
+type leaderState struct {
 	isr       []int32   // the committed ISR
 	pending   *Proposal // an ISR change that is not confirmed yet, or nil
 	followers followerList
+}
+
+func newPartition(tp model.TopicPartition) *partition {
+	initial := assignedState{
+		leader:         model.NoLeader,
+		leaderEpoch:    initialLeaderEpoch,
+		partitionEpoch: initialPartitionEpoch,
+	}
+	return &partition{tp: tp, assignedState: initial}
 }
 
 // NewReplicas returns the in-memory state of a broker that has just started.
@@ -121,46 +135,6 @@ func (r *Replicas) acceptEpochs(brokerEpoch int64, controllerEpoch int32) int16 
 	return codeNone
 }
 
-// leaderAndISRResponse builds the response with the given top-level error code.
-func leaderAndISRResponse(req *kmsg.LeaderAndISRRequest, code int16, entries []leaderAndISREntry) kmsg.Response {
-	results := make([]kmsg.LeaderAndISRResponseTopicPartition, len(entries))
-	for i, e := range entries {
-		results[i] = kmsg.NewLeaderAndISRResponseTopicPartition()
-		results[i].Topic = e.tp.Topic
-		results[i].Partition = e.tp.Partition
-		results[i].ErrorCode = e.code
-	}
-
-	resp := req.ResponseKind().(*kmsg.LeaderAndISRResponse)
-	resp.ErrorCode = code
-	if req.Version < 5 {
-		resp.Partitions = append(resp.Partitions, results...)
-		return resp
-	}
-
-	// From version 5 on, the results are grouped by topic ID. They are in the order of the request,
-	// so each of its topics takes the next few. A topic that it lists twice gets a single group.
-	groupIndex := make(map[string]int, len(req.TopicStates))
-	resp.Topics = slices.Grow(resp.Topics, len(req.TopicStates))
-	for i := range req.TopicStates {
-		topic := &req.TopicStates[i]
-		count := len(topic.PartitionStates)
-		topicResults := slices.Clip(results[:count])
-		results = results[count:]
-
-		if j, seen := groupIndex[topic.Topic]; seen {
-			resp.Topics[j].Partitions = append(resp.Topics[j].Partitions, topicResults...)
-		} else if count > 0 {
-			group := kmsg.NewLeaderAndISRResponseTopic()
-			group.TopicID = topic.TopicID
-			group.Partitions = topicResults
-			groupIndex[topic.Topic] = len(resp.Topics)
-			resp.Topics = append(resp.Topics, group)
-		}
-	}
-	return resp
-}
-
 // FailDir marks a log directory as failed and takes its replicas offline. failed is false if the
 // directory doesn't exist or had already failed. fatal is true if no working directory remains, in
 // which case the broker must exit.
@@ -187,22 +161,13 @@ func (r *Replicas) FailDir(path string) (failed, fatal bool) {
 //
 // Kafka: ReplicaManager.markPartitionOffline.
 func (r *Replicas) markOffline(p *partition) {
-	r.partitions[p.tp] = &partition{
-		tp:          p.tp,
-		offline:     true,
-		leader:      model.NoLeader,
-		leaderEpoch: initialLeaderEpoch,
-		replicas:    p.replicas,
-	}
+	kept := assignedState{leader: model.NoLeader, leaderEpoch: initialLeaderEpoch, replicas: p.replicas}
+	r.partitions[p.tp] = &partition{tp: p.tp, offline: true, assignedState: kept}
 	r.Touch(p.tp)
 }
 
 func (r *Replicas) sortedPartitions() []model.TopicPartition {
 	return slices.SortedFunc(maps.Keys(r.partitions), model.TopicPartition.Compare)
-}
-
-func newPartition(tp model.TopicPartition) *partition {
-	return &partition{tp: tp, leader: model.NoLeader, leaderEpoch: initialLeaderEpoch, partitionEpoch: initialPartitionEpoch}
 }
 
 // loadTopicID sets p's topic ID from its log on disk if p has none yet, and returns it.
