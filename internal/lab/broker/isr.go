@@ -1,7 +1,6 @@
 package broker
 
 import (
-	"maps"
 	"slices"
 	"time"
 
@@ -13,10 +12,7 @@ import (
 // No Fetch requests are sent. Instead, Replication.Review tells the leader when a follower starts or
 // stops fetching, and a follower has caught up once it has fetched for its catch-up time.
 //
-// When a follower catches up or lags for too long, the leader makes a Proposal. The proposal is
-// queued (Replicas.sendQueue) until the controller or ZooKeeper has responded to it. It is also pending
-// (partition.pending), which blocks other changes to the partition, until it is confirmed, rolled
-// back or superseded by a LeaderAndIsr request.
+// When a follower catches up or lags for too long, the leader proposes a new ISR. See proposal.go.
 
 // A follower holds a partition leader's replication state for one of its followers.
 type follower struct {
@@ -24,17 +20,21 @@ type follower struct {
 	state        followerState
 	lastCaughtUp time.Time
 
-	// A fetchPeriod is one uninterrupted period of fetching.
-	fetchPeriod   int           // numbers the sessions, so that an earlier one's timer can be ignored
-	fetchingSince time.Time     // the start of the session
-	catchUpLeft   time.Duration // the fetching needed from the start of the session, or unknownCatchUpTime
+	// A period is an uninterrupted stretch of fetching.
+	fetchPeriod   int           // numbers the periods, so that an earlier one's timer can be ignored
+	fetchingSince time.Time     // the start of the period
+	catchUpLeft   time.Duration // the fetching needed from the start of the period, or unknownCatchUpTime
 
 	throttled      bool // it lacks records, and can't catch up in time because of a throttle
 	fetchScheduled bool // a call to Cluster.fetchOnce is scheduled
 }
 
-// unknownCatchUpTime means that the catch-up time is determined when the follower next starts to fetch.
-const unknownCatchUpTime time.Duration = -1
+// Special values of follower.catchUpLeft.
+const (
+	unknownCatchUpTime time.Duration = -1 // to be determined when the follower next starts to fetch
+	noCatchUpTime      time.Duration = 0  // the follower is caught up as soon as it fetches
+	minCatchUpTime                   = time.Nanosecond
+)
 
 // A followerState says how far a follower has come. It is catchingUp when it starts to fetch, and
 // caughtUp once its catch-up time has passed. It returns to notFetching whenever it stops.
@@ -49,7 +49,14 @@ const (
 func (f *follower) isFetching() bool { return f.state != notFetching }
 func (f *follower) isCaughtUp() bool { return f.state == caughtUp }
 
-// stopFetching ends the follower's session. A follower that was catching up keeps its progress.
+// startFetching begins a new period.
+func (f *follower) startFetching(now time.Time) {
+	f.state = catchingUp
+	f.fetchPeriod++
+	f.fetchingSince = now
+}
+
+// stopFetching ends the follower's period. A follower that was catching up keeps its progress.
 func (f *follower) stopFetching(now time.Time) {
 	switch f.state {
 	case caughtUp:
@@ -57,7 +64,7 @@ func (f *follower) stopFetching(now time.Time) {
 		f.catchUpLeft = unknownCatchUpTime
 	case catchingUp:
 		fetchedFor := now.Sub(f.fetchingSince)
-		f.catchUpLeft = max(f.catchUpLeft-fetchedFor, time.Nanosecond) // 0 would mean caught up
+		f.catchUpLeft = max(f.catchUpLeft-fetchedFor, minCatchUpTime)
 	}
 	f.state = notFetching
 }
@@ -95,7 +102,7 @@ func (p *partition) resetFollowers(leader int32, now time.Time, wasLeader bool) 
 		f.stopFetching(now)
 		if slices.Contains(p.isr, id) {
 			f.lastCaughtUp = now
-			f.catchUpLeft = 0
+			f.catchUpLeft = noCatchUpTime
 		}
 		p.followers = append(p.followers, f)
 	}
@@ -117,48 +124,46 @@ func (r *Replicas) Follows(tp model.TopicPartition, leader, epoch int32) bool {
 
 // setFetching tells the leader of tp whether follower id is fetching from it. It calls catchUpTime
 // if the follower starts to catch up from scratch. If wait is positive, the caller must call
-// markCaughtUp with the returned session after that time.
+// markCaughtUp with the returned period after that time.
 func (r *Replicas) setFetching(
 	now time.Time, tp model.TopicPartition, id int32, fetching bool, catchUpTime func() time.Duration,
-) (session int, wait time.Duration) {
+) (period int, wait time.Duration) {
 	p := r.ledPartition(tp)
 	if p == nil {
-		return 0, 0
+		return 0, noCatchUpTime
 	}
 	f := p.followers.find(id)
 	if f == nil || f.isFetching() == fetching {
-		return 0, 0
+		return 0, noCatchUpTime
 	}
 	if !fetching {
 		f.stopFetching(now)
-		return 0, 0
+		return 0, noCatchUpTime
 	}
 
-	f.state = catchingUp
-	f.fetchPeriod++
-	f.fetchingSince = now
+	f.startFetching(now)
 	if slices.Contains(p.isr, id) {
-		f.catchUpLeft = 0
+		f.catchUpLeft = noCatchUpTime
 	} else if f.catchUpLeft == unknownCatchUpTime {
 		f.catchUpLeft = catchUpTime()
 	}
 
-	if f.catchUpLeft <= 0 {
-		r.markCaughtUp(now, tp, id, f.fetchPeriod)
-		return 0, 0
+	if f.catchUpLeft > 0 {
+		return f.fetchPeriod, f.catchUpLeft
 	}
-	return f.fetchPeriod, f.catchUpLeft
+	r.markCaughtUp(now, tp, id, f.fetchPeriod)
+	return 0, noCatchUpTime
 }
 
-// markCaughtUp records that follower id has caught up, unless the given session has ended or the
+// markCaughtUp records that follower id has caught up, unless the given period has ended or the
 // follower is throttled.
-func (r *Replicas) markCaughtUp(now time.Time, tp model.TopicPartition, id int32, session int) {
+func (r *Replicas) markCaughtUp(now time.Time, tp model.TopicPartition, id int32, period int) {
 	p := r.ledPartition(tp)
 	if p == nil {
 		return
 	}
 	f := p.followers.find(id)
-	if f == nil || !f.isFetching() || f.fetchPeriod != session || f.throttled {
+	if f == nil || !f.isFetching() || f.fetchPeriod != period || f.throttled {
 		return
 	}
 
@@ -221,161 +226,4 @@ func (r *Replicas) maybeShrinkISR(now time.Time, tp model.TopicPartition, maxLag
 		return time.Time{}
 	}
 	return nextCheck
-}
-
-// A Proposal is an ISR change requested by a partition's leader. It must be confirmed by the
-// controller through AlterPartition or, with older protocols, by a write to ZooKeeper. Proposals
-// are shared and must not be modified.
-//
-// Kafka: PendingPartitionChange, AlterPartitionItem.
-type Proposal struct {
-	model.TopicPartition
-	TopicID         model.Uuid
-	To              model.LeaderAndIsr
-	ControllerEpoch int32
-}
-
-// propose queues a change of p's ISR and makes it pending. It does nothing while an earlier change
-// is still queued, as happens when a LeaderAndIsr request overtakes the response to that change.
-//
-// Kafka: AlterPartitionManager.submit.
-func (r *Replicas) propose(p *partition, isr []int32) {
-	if r.sendQueue[p.tp] != nil {
-		return
-	}
-
-	p.pending = &Proposal{
-		TopicPartition:  p.tp,
-		TopicID:         r.loadTopicID(p),
-		ControllerEpoch: p.controllerEpoch,
-		To: model.LeaderAndIsr{
-			Leader:         r.id,
-			LeaderEpoch:    p.leaderEpoch,
-			ISR:            isr,
-			Recovery:       p.recovery,
-			PartitionEpoch: p.partitionEpoch,
-		},
-	}
-	r.sendQueue[p.tp] = p.pending
-}
-
-// Proposals returns the queued ISR changes that are awaiting confirmation, sorted by partition.
-func (r *Replicas) Proposals() []*Proposal {
-	var proposals []*Proposal
-	for _, tp := range slices.SortedFunc(maps.Keys(r.sendQueue), model.TopicPartition.Compare) {
-		proposals = append(proposals, r.sendQueue[tp])
-	}
-	return proposals
-}
-
-// A Decision is the controller's response to one Proposal.
-type Decision struct {
-	Code  int16              // a Kafka error code
-	State model.LeaderAndIsr // the confirmed state, if there is no error
-}
-
-// ApplyDecisions applies the controller's decisions to a batch of proposed ISR changes. Proposals with no
-// decision stay queued. If pause is true, the caller should wait before sending the next request.
-// The caller should also call Touch for each partition in rolledBack at the next fetch.
-//
-// Kafka: DefaultAlterPartitionManager.handleAlterPartitionResponse.
-func (r *Replicas) ApplyDecisions(batch []*Proposal, decisions map[model.TopicPartition]Decision) (pause bool, rolledBack []model.TopicPartition) {
-	for _, proposal := range batch {
-		decision, ok := decisions[proposal.TopicPartition]
-		if !ok {
-			pause = true
-			continue
-		}
-		if decision.Code == codeNone {
-			r.applyConfirmation(proposal, decision.State)
-			continue
-		}
-
-		verdict := r.applyRejection(proposal, decision.Code)
-		switch verdict {
-		case proposalRequeued:
-			pause = true
-		case proposalRolledBack:
-			rolledBack = append(rolledBack, proposal.TopicPartition)
-		}
-	}
-	return pause, rolledBack
-}
-
-// ApplyWriteResult handles the result of an ISR change that the leader wrote directly to ZooKeeper. The ok argument
-// says whether the write succeeded. If it did, version is the new version of the partition state znode.
-func (r *Replicas) ApplyWriteResult(proposal *Proposal, version int32, ok bool) {
-	if !ok {
-		r.applyRejection(proposal, codeInvalidUpdateVersion)
-		return
-	}
-	state := proposal.To
-	state.PartitionEpoch = version
-	r.applyConfirmation(proposal, state)
-}
-
-// applyConfirmation updates a partition with the confirmed state of its proposed ISR change. It ignores a
-// state with a different leader epoch or an older partition epoch. It also ignores the state if the
-// partition is no longer waiting for the proposal.
-//
-// Kafka: Partition.handleAlterPartitionUpdate.
-func (r *Replicas) applyConfirmation(proposal *Proposal, state model.LeaderAndIsr) {
-	p := r.dequeue(proposal)
-	if p == nil || state.LeaderEpoch != p.leaderEpoch || state.PartitionEpoch < p.partitionEpoch {
-		return
-	}
-
-	p.isr = slices.Clone(state.ISR)
-	p.partitionEpoch = state.PartitionEpoch
-	p.recovery = state.Recovery
-	p.pending = nil
-	r.Touch(p.tp)
-}
-
-// A rejectionOutcome describes what happens to a proposed ISR change after it is rejected.
-type rejectionOutcome uint8
-
-const (
-	proposalObsolete   rejectionOutcome = iota // the partition was no longer waiting for it
-	proposalRolledBack                         // it is withdrawn, and may be proposed again at the next fetch
-	proposalStuck                              // it stays pending until the next LeaderAndIsr request
-	proposalRequeued                           // it is queued to be sent again
-)
-
-// applyRejection handles the rejection of a proposal with the given error code and returns what becomes of
-// the proposal.
-//
-// Kafka: Partition.handleAlterPartitionError.
-func (r *Replicas) applyRejection(proposal *Proposal, code int16) rejectionOutcome {
-	p := r.dequeue(proposal)
-	if p == nil {
-		return proposalObsolete
-	}
-
-	switch code {
-	case codeOperationNotAttempted, codeIneligibleReplica:
-		p.pending = nil
-		return proposalRolledBack
-	case codeUnknownTopicOrPartition, codeUnknownTopicID, codeFencedLeaderEpoch,
-		codeInvalidUpdateVersion, codeInvalidRequest, codeNewLeaderElected:
-		return proposalStuck
-	default:
-		r.sendQueue[proposal.TopicPartition] = proposal
-		return proposalRequeued
-	}
-}
-
-// dequeue removes a proposal from the queue. It returns the partition if the proposal is still
-// pending there. Otherwise it returns nil and touches the partition, so that any change that the
-// queued proposal has blocked is proposed.
-func (r *Replicas) dequeue(proposal *Proposal) *partition {
-	tp := proposal.TopicPartition
-	if r.sendQueue[tp] == proposal {
-		delete(r.sendQueue, tp)
-	}
-	if p := r.partitions[tp]; p != nil && p.pending == proposal {
-		return p
-	}
-	r.Touch(tp)
-	return nil
 }

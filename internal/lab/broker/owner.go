@@ -131,9 +131,9 @@ func (x *Replication) Review(
 		id := f.id
 		fetching := x.Fetches(id, tp, leader.id, p.leaderEpoch)
 		catchUpTime := func() time.Duration { return x.CatchUp(id) }
-		session, wait := leader.setFetching(now, tp, id, fetching, catchUpTime)
+		period, wait := leader.setFetching(now, tp, id, fetching, catchUpTime)
 		if wait > 0 {
-			schedule(wait, func() { leader.markCaughtUp(x.Now(), tp, id, session) })
+			schedule(wait, func() { leader.markCaughtUp(x.Now(), tp, id, period) })
 		}
 	}
 
