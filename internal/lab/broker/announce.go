@@ -16,6 +16,9 @@ import (
 // znode itself. Some time later, it announces its changes to the controller by creating a
 // notification znode. A broker announces a failed log directory in the same way, with any protocol.
 
+// zkRetryBackoff is the pause before a write is repeated because the connection was lost.
+const zkRetryBackoff = 50 * time.Millisecond
+
 // Announcements batches the ISR changes that a broker has written to ZooKeeper until it is time to
 // notify the controller.
 //
@@ -96,7 +99,7 @@ func (proc *process) writeState(proposal *Proposal) (version int32, err error) {
 			return 0, fmt.Errorf("set %s at version %d: %w", path, state.PartitionEpoch, err)
 		}
 
-		if !proc.sleep(redialBackoff) {
+		if !proc.sleep(zkRetryBackoff) {
 			return 0, proc.ctx.Err()
 		}
 	}
@@ -167,7 +170,7 @@ func (proc *process) createNotification(kind Kind, pathPrefix string, data []byt
 		if !isConnectionError(err) {
 			break
 		}
-		if !proc.sleep(redialBackoff) {
+		if !proc.sleep(zkRetryBackoff) {
 			return
 		}
 	}

@@ -7,11 +7,18 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"time"
 
 	"kstate/model"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
+
+// This file is a broker's network server. Each connection has a goroutine that reads requests and
+// one that executes them and responds. Simulated faults take effect here: a frozen broker waits
+// before it executes a request, and a silent one before it responds to the controller.
+
+const acceptBackoff = 50 * time.Millisecond // after a failed Accept
 
 // A serverConn is a connection that a broker has accepted. Its requests are handled one at a time,
 // each after the previous response has been sent.
@@ -39,7 +46,7 @@ func (proc *process) accept(name string, l net.Listener) {
 		}
 
 		// The program has most likely run out of file descriptors, so try again later.
-		if !proc.sleep(redialBackoff) {
+		if !proc.sleep(acceptBackoff) {
 			return
 		}
 	}
@@ -151,9 +158,10 @@ func (s *serverConn) handle(encoded encodedRequest) (keepOpen bool) {
 		s.reportBadFrame(err)
 		return false
 	}
-	release := s.process.broker.settings.Release
-	if err := checkVersion(release, h); err != nil {
-		if highest, ok := maxVersion(release, h.key); ok && h.key == keyApiVersions {
+	kafkaRelease := s.process.broker.settings.Release
+	if err := checkVersion(kafkaRelease, h); err != nil {
+		// A client must be able to learn the versions, so only ApiVersions gets a response.
+		if highest, ok := maxVersion(kafkaRelease, h.key); ok && h.key == keyApiVersions {
 			return s.write(unsupportedApiVersions(highest), h.correlation)
 		}
 		s.reportBadFrame(err)
@@ -166,9 +174,9 @@ func (s *serverConn) handle(encoded encodedRequest) (keepOpen bool) {
 	}
 
 	connected := true
-	if call.release != nil {
+	if call.heldUntil != nil {
 		workDone() // the clock must run while the response is held back
-		connected = s.await(call.release)
+		connected = s.await(call.heldUntil)
 	}
 	if !connected || !s.write(call.response, h.correlation) {
 		s.process.emitIfAlive(call.event(Unanswered))
@@ -183,11 +191,11 @@ func (s *serverConn) handle(encoded encodedRequest) (keepOpen bool) {
 
 // A serverCall holds one request while a serverConn handles it.
 type serverCall struct {
-	header   header
-	request  kmsg.Request
-	shared   *metadataUpdate // see encodedRequest.decode
-	response kmsg.Response
-	release  chan struct{} // if not nil, the response must wait until this is closed
+	header    header
+	request   kmsg.Request
+	shared    *metadataUpdate // see encodedRequest.decode
+	response  kmsg.Response
+	heldUntil chan struct{} // if not nil, the response must wait until this is closed
 }
 
 func (call *serverCall) event(kind Kind) Event {
@@ -212,7 +220,7 @@ func (s *serverConn) decodeAndExecute(call *serverCall, encoded encodedRequest, 
 	return keepOpen
 }
 
-// execute passes a request to the broker, and stores the outcome in call.response and call.held.
+// execute passes a request to the broker, and stores the outcome in call.response and call.heldUntil.
 // The caller must hold the cluster's lock.
 func (s *serverConn) execute(call *serverCall) (keepOpen bool) {
 	proc := s.process
@@ -223,7 +231,7 @@ func (s *serverConn) execute(call *serverCall) (keepOpen bool) {
 	}
 	if proc.phase == phaseClosing {
 		// Nothing closes this channel, so the request waits until the connection ends.
-		call.release = make(chan struct{})
+		call.heldUntil = make(chan struct{})
 		return true
 	}
 
@@ -238,8 +246,8 @@ func (s *serverConn) execute(call *serverCall) (keepOpen bool) {
 	}
 
 	if fromController && b.behavior.Mode == model.Silent {
-		call.release = make(chan struct{})
-		proc.heldResponses = append(proc.heldResponses, call.release)
+		call.heldUntil = make(chan struct{})
+		proc.heldResponses = append(proc.heldResponses, call.heldUntil)
 	}
 	return true
 }
