@@ -23,29 +23,35 @@ type Clock interface {
 	Conn(net.Conn) net.Conn
 }
 
+// A taskTimer is a cluster's only timer, which is set for the earliest of its tasks.
+type taskTimer struct {
+	at   time.Time
+	stop func() bool // nil if the timer is not set
+}
+
 // resetTimer sets the cluster's timer for the earliest task, or stops it if there is none. The
 // caller must hold the lock.
 func (c *Cluster) resetTimer() {
 	at, hasTask := c.tasks.nextTime()
 	needed := hasTask && !c.closed
 
-	if c.stopTimer != nil {
-		if needed && at.Equal(c.timerAt) {
+	if c.timer.stop != nil {
+		if needed && at.Equal(c.timer.at) {
 			return
 		}
-		c.stopTimer()
-		c.stopTimer = nil
+		c.timer.stop()
+		c.timer.stop = nil
 	}
 	if needed {
-		c.timerAt = at
-		c.stopTimer = c.clock.AfterFunc(at.Sub(c.clock.Now()), c.runDueTasks)
+		c.timer.at = at
+		c.timer.stop = c.clock.AfterFunc(at.Sub(c.clock.Now()), c.runDueTasks)
 	}
 }
 
 // runDueTasks is called when the cluster's timer fires.
 func (c *Cluster) runDueTasks() {
 	c.update(func() {
-		c.stopTimer = nil
+		c.timer.stop = nil
 		if c.closed {
 			return
 		}

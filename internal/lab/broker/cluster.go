@@ -57,24 +57,11 @@ type Cluster struct {
 	id           string            // the cluster ID in ZooKeeper; "" until a broker has read it
 	properties   map[string]string // see SetProperties
 	metadataPool metadataPool
-
-	// Replication. A partition is touched when its replication may have started or stopped, and
-	// stays so until it has been reviewed.
-	replication Replication
-	touched     []model.TopicPartition
-	hasRecords  map[model.TopicPartition]bool // the logs of all other partitions are empty
-	// leaders lists, sorted, the brokers that led a partition at its last review or have started to
-	// lead it since. There can be several, because a former leader may not know of its successor.
-	leaders map[model.TopicPartition][]int32
-
-	// Scheduled tasks. One timer is set for the earliest task.
-	tasks     taskQueue
-	timerAt   time.Time
-	stopTimer func() bool // nil if the timer is not set
-
-	// Events that have yet to be passed to Config.Observe.
-	events     []Event
-	delivering bool // a goroutine is passing events to the observer
+	hasRecords   map[model.TopicPartition]bool // the logs of all other partitions are empty
+	reviews      reviewState
+	tasks        taskQueue
+	timer        taskTimer
+	events       eventQueue
 }
 
 // New returns a cluster with no brokers.
@@ -99,10 +86,12 @@ func New(cfg Config) *Cluster {
 		brokers:      map[int32]*Broker{},
 		metadataPool: metadataPool{},
 		hasRecords:   map[model.TopicPartition]bool{},
-		leaders:      map[model.TopicPartition][]int32{},
 	}
 	c.statuses.Store(new([]Status))
-	c.replication = Replication{Now: c.clock.Now, CatchUp: c.drawCatchUpTime, Fetches: c.fetchesFrom}
+	c.reviews = reviewState{
+		replication: Replication{Now: c.clock.Now, CatchUp: c.drawCatchUpTime, Fetches: c.fetchesFrom},
+		leaders:     map[model.TopicPartition][]int32{},
+	}
 	return c
 }
 
@@ -220,28 +209,6 @@ func (c *Cluster) update(f func()) {
 	c.deliverEvents()
 }
 
-// propagate reviews the touched partitions until none is left, since one review can call for
-// another. It then starts or schedules the work that has resulted.
-func (c *Cluster) propagate() {
-	for {
-		for b := range c.upBrokers() {
-			c.recordLeaderships(b)
-		}
-		touched := c.takeTouched()
-		if len(touched) == 0 {
-			break
-		}
-		for _, tp := range touched {
-			c.review(tp)
-		}
-	}
-
-	for b := range c.upBrokers() {
-		b.process.startPendingWork()
-	}
-	c.resetTimer()
-}
-
 // upBrokers iterates over the brokers that are up, in order of ID.
 func (c *Cluster) upBrokers() iter.Seq[*Broker] {
 	return func(yield func(*Broker) bool) {
@@ -252,107 +219,4 @@ func (c *Cluster) upBrokers() iter.Seq[*Broker] {
 			}
 		}
 	}
-}
-
-// recordLeaderships adds b to c.leaders for the partitions that it has started to lead. These are
-// among its touched partitions.
-func (c *Cluster) recordLeaderships(b *Broker) {
-	replicas := b.process.replicas
-	for _, tp := range replicas.touched {
-		if replicas.ledPartition(tp) == nil {
-			continue
-		}
-		if i, found := slices.BinarySearch(c.leaders[tp], b.id); !found {
-			c.leaders[tp] = slices.Insert(c.leaders[tp], i, b.id)
-		}
-	}
-}
-
-// takeTouched removes and returns the touched partitions of the cluster and of its running brokers,
-// sorted and without duplicates.
-func (c *Cluster) takeTouched() []model.TopicPartition {
-	touched := c.touched
-	c.touched = nil
-	for b := range c.upBrokers() {
-		replicas := b.process.replicas
-		if touched == nil {
-			touched = replicas.touched // saves copying a list that can be long
-		} else {
-			touched = append(touched, replicas.touched...)
-		}
-		replicas.touched = nil
-	}
-
-	slices.SortFunc(touched, model.TopicPartition.Compare)
-	return slices.Compact(touched)
-}
-
-// review tells each leader of a partition which of its followers are fetching, and lets those
-// followers replicate.
-func (c *Cluster) review(tp model.TopicPartition) {
-	c.removeFormerLeaders(tp)
-	for _, id := range c.leaders[tp] {
-		leader := c.brokers[id]
-		if !leader.isResponsive() {
-			continue
-		}
-
-		proc := leader.process
-		p := proc.replicas.ledPartition(tp)
-		schedule := func(delay time.Duration, task func()) {
-			proc.schedule(delay, func() { c.runReviewTask(leader, p, task) })
-		}
-		c.markThrottled(leader, p)
-		c.replication.Review(proc.replicas, proc.lagChecks, leader.settings.ReplicaLagTime, tp, schedule)
-		c.replicate(leader, p)
-	}
-}
-
-// removeFormerLeaders removes from c.leaders the brokers that are down or have stopped leading tp.
-func (c *Cluster) removeFormerLeaders(tp model.TopicPartition) {
-	before := c.leaders[tp]
-	leaders := slices.DeleteFunc(before, func(id int32) bool {
-		proc := c.brokers[id].process
-		return proc == nil || proc.replicas.ledPartition(tp) == nil
-	})
-	if len(leaders) == 0 {
-		delete(c.leaders, tp)
-	} else if len(leaders) < len(before) {
-		c.leaders[tp] = leaders
-	}
-}
-
-// runReviewTask runs a task that a review of p has scheduled, or defers it if the leader isn't active.
-func (c *Cluster) runReviewTask(leader *Broker, p *partition, task func()) {
-	proc := leader.process
-	if !leader.isResponsive() {
-		proc.deferredTasks = append(proc.deferredTasks, task)
-		return
-	}
-
-	task()
-	// The task may have marked a follower as caught up, which gives it the rest of the log.
-	if proc.replicas.ledPartition(p.tp) == p {
-		c.replicate(leader, p)
-	}
-}
-
-// fetchesFrom reports whether broker id is fetching tp from leader in the given leader epoch.
-func (c *Cluster) fetchesFrom(id int32, tp model.TopicPartition, leader, epoch int32) bool {
-	b := c.brokers[id]
-	if b == nil || !b.isResponsive() {
-		return false
-	}
-	blocked := b.behavior.Mode == model.Lagging || b.cutFrom[leader]
-	return !blocked && b.process.replicas.Follows(tp, leader, epoch)
-}
-
-// drawCatchUpTime returns how long broker id takes to catch up with a leader, with random jitter.
-func (c *Cluster) drawCatchUpTime(id int32) time.Duration {
-	s := &c.brokers[id].settings
-	if c.cfg.Rand == nil || s.CatchUpJitter <= 0 {
-		return s.CatchUp
-	}
-	jitter := time.Duration(c.cfg.Rand.Int64N(int64(s.CatchUpJitter) + 1))
-	return s.CatchUp + jitter
 }

@@ -69,12 +69,18 @@ type Event struct {
 	Err       error
 }
 
+// An eventQueue holds the events that have yet to be passed to Config.Observe.
+type eventQueue struct {
+	pending    []Event
+	delivering bool // a goroutine is passing events to the observer
+}
+
 // emit queues an event for the observer. The caller must hold the cluster's lock.
 func (b *Broker) emit(e Event) {
 	e.At = b.cluster.clock.Now()
 	e.Broker = b.id
 	if b.cluster.cfg.Observe != nil {
-		b.cluster.events = append(b.cluster.events, e)
+		b.cluster.events.pending = append(b.cluster.events.pending, e)
 	}
 }
 
@@ -89,18 +95,18 @@ func (proc *process) emitIfAlive(e Event) {
 func (c *Cluster) deliverEvents() {
 	for {
 		c.mu.Lock()
-		if c.delivering || len(c.events) == 0 {
+		if c.events.delivering || len(c.events.pending) == 0 {
 			c.mu.Unlock()
 			return
 		}
-		batch := c.events
-		c.events = nil
-		c.delivering = true
+		batch := c.events.pending
+		c.events.pending = nil
+		c.events.delivering = true
 		c.mu.Unlock()
 
 		for _, e := range batch {
 			c.cfg.Observe(e)
 		}
-		c.withLock(func() { c.delivering = false })
+		c.withLock(func() { c.events.delivering = false })
 	}
 }

@@ -151,7 +151,7 @@ func (proc *process) end() {
 
 // touchAll makes the cluster review the replication of each of the broker's partitions.
 func (proc *process) touchAll() {
-	proc.cluster.touched = slices.AppendSeq(proc.cluster.touched, maps.Keys(proc.replicas.partitions))
+	proc.cluster.reviews.touched = slices.AppendSeq(proc.cluster.reviews.touched, maps.Keys(proc.replicas.partitions))
 }
 
 // startPendingWork starts the work that Replicas leaves to its owner: purging deleted logs and

@@ -149,7 +149,7 @@ func (call *inheritedCall) complete(response model.Response) {
 	b.cluster.update(func() {
 		if b.process != nil {
 			_, rolledBack := b.process.replicas.ApplyDecisions(call.batch, call.decisions)
-			b.cluster.touched = append(b.cluster.touched, rolledBack...)
+			b.cluster.reviews.touched = append(b.cluster.reviews.touched, rolledBack...)
 		}
 	})
 }
