@@ -13,7 +13,7 @@ import (
 
 // Replicas has no network, clock or ZooKeeper client, and relies on its owner for these. The owner
 // is usually a Broker in a Cluster, but a simulation that runs on virtual time brings its own. This
-// file has what such an owner needs to pass requests to Replicas, inspect it and drive replication.
+// file has what such an owner needs to pass requests to Replicas and to inspect it.
 
 // HandleFrame handles an encoded controller request and returns the encoded response. Both include
 // the length prefix. The request must be LeaderAndIsr, StopReplica or UpdateMetadata, in a version
@@ -96,67 +96,4 @@ func (r *Replicas) Cached() []Cached {
 		}
 	}
 	return cached
-}
-
-// Replication simulates followers catching up and leaders adjusting their ISRs accordingly. Its
-// callbacks run on the caller's goroutine.
-type Replication struct {
-	Now func() time.Time
-
-	// Fetches reports whether broker id is fetching tp from leader in the given leader epoch.
-	Fetches func(id int32, tp model.TopicPartition, leader, epoch int32) bool
-
-	// CatchUp returns how long broker id takes to catch up if it starts with an empty log.
-	CatchUp func(id int32) time.Duration
-}
-
-// LagChecks records, for each partition, when its leader will next check for lagging followers. It must
-// be initialized before use.
-type LagChecks map[model.TopicPartition]time.Time
-
-// Review records which followers of tp have started or stopped fetching and proposes any resulting
-// ISR change. It does nothing unless leader leads tp. The maxLag argument is that broker's
-// replica.lag.time.max.ms. Review defers work by calling schedule, which must run the callback
-// after the given delay unless the broker has stopped.
-func (x *Replication) Review(
-	leader *Replicas, checks LagChecks, maxLag time.Duration, tp model.TopicPartition, schedule func(time.Duration, func()),
-) {
-	p := leader.ledPartition(tp)
-	if p == nil {
-		return
-	}
-
-	now := x.Now()
-	for _, f := range p.followers {
-		id := f.id
-		fetching := x.Fetches(id, tp, leader.id, p.leaderEpoch)
-		catchUpTime := func() time.Duration { return x.CatchUp(id) }
-		period, wait := leader.setFetching(now, tp, id, fetching, catchUpTime)
-		if wait > 0 {
-			schedule(wait, func() { leader.markCaughtUp(x.Now(), tp, id, period) })
-		}
-	}
-
-	leader.maybeExpandISR(p)
-	x.checkLag(leader, checks, maxLag, tp, schedule)
-}
-
-// checkLag proposes to remove the followers that have lagged for maxLag from tp's ISR. If a follower
-// hasn't lagged for that long yet, it schedules another check.
-func (x *Replication) checkLag(
-	leader *Replicas, checks LagChecks, maxLag time.Duration, tp model.TopicPartition, schedule func(time.Duration, func()),
-) {
-	nextCheck := leader.maybeShrinkISR(x.Now(), tp, maxLag)
-	if nextCheck.IsZero() {
-		return
-	}
-	if scheduledAt, ok := checks[tp]; ok && !scheduledAt.After(nextCheck) {
-		return
-	}
-
-	checks[tp] = nextCheck
-	schedule(nextCheck.Sub(x.Now()), func() {
-		delete(checks, tp)
-		x.checkLag(leader, checks, maxLag, tp, schedule)
-	})
 }
