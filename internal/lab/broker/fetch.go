@@ -1,11 +1,7 @@
 package broker
 
 import (
-	"fmt"
 	"slices"
-	"strconv"
-	"strings"
-	"time"
 
 	"kstate/model"
 )
@@ -108,12 +104,10 @@ func (c *Cluster) fetchOnce(leader *Broker, p *partition, f *follower) {
 
 	followerBroker := c.brokers[f.id]
 	rate, throttled := c.throttleRate(leader.id, f.id, p.tp)
-	switch {
-	case !throttled:
+	quotaExhausted := now.Before(followerBroker.throttledUntil) // a broker's partitions share its quota
+	if !throttled {
 		followerLog.copyFraction(p.log, fraction)
-	case now.Before(followerBroker.throttledUntil):
-		// Skip this fetch. The partitions of a broker share its quota, and have used it up.
-	default:
+	} else if !quotaExhausted {
 		quotaUsed := followerLog.copyThrottled(p.log, fraction, rate, interval)
 		followerBroker.throttledUntil = now.Add(quotaUsed)
 	}
@@ -127,20 +121,6 @@ func (c *Cluster) fetchOnce(leader *Broker, p *partition, f *follower) {
 	c.replicate(leader, p)
 }
 
-// copyThrottled is like copyFraction, but reduces the fraction to what the rate allows in one
-// interval. It returns how long the copied bytes take at that rate.
-func (l *partitionLog) copyThrottled(leaderLog *partitionLog, fraction, bytesPerSecond float64, interval time.Duration) (quotaUsed time.Duration) {
-	missingBytes := leaderLog.records.end().bytes - l.records.end().bytes
-	if missingBytes > 0 {
-		allowedBytes := bytesPerSecond * interval.Seconds()
-		fraction = min(fraction, allowedBytes/float64(missingBytes))
-	}
-
-	copiedBytes := l.copyFraction(leaderLog, fraction)
-	seconds := float64(copiedBytes) / bytesPerSecond
-	return time.Duration(seconds * float64(time.Second))
-}
-
 // copyFraction extends l by a fraction of the records that it lacks, but by at least one if it lacks
 // any. It returns the number of bytes by which l has grown.
 func (l *partitionLog) copyFraction(leaderLog *partitionLog, fraction float64) (copiedBytes int64) {
@@ -149,54 +129,4 @@ func (l *partitionLog) copyFraction(leaderLog *partitionLog, fraction float64) (
 	count := max(1, int64(fraction*float64(missing)))
 	l.records = leaderLog.records.upTo(before.offset + count)
 	return l.records.end().bytes - before.bytes
-}
-
-// markThrottled marks the followers that a throttle keeps from catching up in the usual time.
-func (c *Cluster) markThrottled(leader *Broker, p *partition) {
-	for _, f := range p.followers {
-		f.throttled = c.isThrottled(leader, p, f)
-	}
-}
-
-// isThrottled reports whether f is outside the ISR, lacks records and is subject to a throttle.
-func (c *Cluster) isThrottled(leader *Broker, p *partition, f *follower) bool {
-	leaderRecords := p.log.records
-	if len(leaderRecords) == 0 || f.isCaughtUp() || slices.Contains(p.isr, f.id) {
-		return false
-	}
-	l := c.logOn(f.id, p.tp)
-	if l == nil || l.records.commonOffset(leaderRecords) >= leaderRecords.end().offset {
-		return false
-	}
-	_, throttled := c.throttleRate(leader.id, f.id, p.tp)
-	return throttled
-}
-
-// throttleRate returns the lower of the leader's and the follower's throttles for tp, and reports
-// whether either has one.
-//
-// Kafka: ReplicationQuotaManager.
-func (c *Cluster) throttleRate(leader, follower int32, tp model.TopicPartition) (bytesPerSecond float64, throttled bool) {
-	leaderRate, leaderThrottled := c.brokers[leader].throttleAs("leader", tp)
-	followerRate, followerThrottled := c.brokers[follower].throttleAs("follower", tp)
-	switch {
-	case leaderThrottled && followerThrottled:
-		return min(leaderRate, followerRate), true
-	case leaderThrottled:
-		return leaderRate, true
-	default:
-		return followerRate, followerThrottled
-	}
-}
-
-// throttleAs returns the broker's throttle for tp in the given role, "leader" or "follower", and
-// reports whether it has one.
-func (b *Broker) throttleAs(role string, tp model.TopicPartition) (bytesPerSecond float64, throttled bool) {
-	// The topic's config is "*" or lists partition:broker pairs, such as "0:1,0:2".
-	replicas := strings.Split(b.effectiveConfig(role+".replication.throttled.replicas", tp.Topic).value, ",")
-	if !slices.Contains(replicas, "*") && !slices.Contains(replicas, fmt.Sprintf("%d:%d", tp.Partition, b.id)) {
-		return 0, false
-	}
-	rate, _ := strconv.ParseFloat(b.effectiveConfig(role+".replication.throttled.rate", noTopic).value, 64)
-	return rate, rate > 0
 }
