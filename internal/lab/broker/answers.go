@@ -59,34 +59,6 @@ func (b *Broker) apiVersions(req *kmsg.ApiVersionsRequest) kmsg.Response {
 	return resp
 }
 
-// describeCluster responds to DescribeCluster, which is like Metadata without the topics.
-//
-// Kafka: KafkaApis.handleDescribeCluster.
-func (m *metadataCache) describeCluster(req *kmsg.DescribeClusterRequest, clusterID, listener string) kmsg.Response {
-	const endpointTypeController = 2 // only a KRaft quorum has such endpoints
-
-	resp := req.ResponseKind().(*kmsg.DescribeClusterResponse)
-	if req.Version >= 1 && req.EndpointType == endpointTypeController {
-		resp.ErrorCode = codeUnsupportedEndpointType
-		return resp
-	}
-
-	resp.ClusterID = clusterID
-	resp.ControllerID = m.controller
-	resp.EndpointType = req.EndpointType
-	for _, id := range slices.Sorted(maps.Keys(m.brokers)) {
-		if e, ok := m.endpoint(id, listener); ok {
-			b := kmsg.NewDescribeClusterResponseBroker()
-			b.NodeID = id
-			b.Host = e.Host
-			b.Port = e.Port
-			b.Rack = m.brokers[id].rack
-			resp.Brokers = append(resp.Brokers, b)
-		}
-	}
-	return resp
-}
-
 // notControllerResponse rejects a request that only the controller can execute, or returns nil for
 // any other request. Depending on the API, the error goes at the top level or in each item.
 //

@@ -14,11 +14,13 @@ import (
 //
 // Kafka: ZkMetadataCache.
 type metadataCache struct {
-	controller int32                 // model.NoLeader if there is none
+	controller int32                 // noController if there is none
 	brokers    map[int32]*liveBroker // shared, so it must be replaced rather than modified
 	topics     []*topicMetadata      // indexed by pooledTopic.index
 	pool       metadataPool
 }
+
+const noController = model.NoLeader // both are -1 in the protocol
 
 // A liveBroker describes a broker listed in the latest UpdateMetadata request.
 type liveBroker struct {
@@ -27,7 +29,7 @@ type liveBroker struct {
 }
 
 func newMetadataCache() *metadataCache {
-	return &metadataCache{controller: model.NoLeader, pool: metadataPool{}}
+	return &metadataCache{controller: noController, pool: metadataPool{}}
 }
 
 // find returns a topic's entry. For an unknown topic, that is nil or an entry without partitions.
@@ -87,7 +89,8 @@ func (r *Replicas) updateMetadata(req *kmsg.UpdateMetadataRequest, u *metadataUp
 	return resp
 }
 
-// touchExpandable touches the led partitions in which a follower has caught up but is not in the ISR.
+// touchExpandable asks for a review of the partitions that this broker leads and in which a follower
+// has caught up but is not in the ISR.
 func (r *Replicas) touchExpandable() {
 	for tp, p := range r.partitions {
 		if p.leader != r.id {
@@ -107,13 +110,14 @@ func (m *metadataCache) apply(u *metadataUpdate) {
 	m.brokers = u.brokers
 	m.controller = u.request.ControllerID
 	if m.controller < 0 {
-		m.controller = model.NoLeader
+		m.controller = noController
 	}
 
 	for i := range u.topics {
 		topic := &u.topics[i]
 		pooled := m.pool.add(topic.name)
 		if pooled.index >= len(m.topics) {
+			// The topic is new to this broker. Make room for all the topics in the pool.
 			missing := len(m.pool) - len(m.topics)
 			m.topics = append(m.topics, make([]*topicMetadata, missing)...)
 		}
@@ -143,130 +147,4 @@ func decodeEndpoints(version int16, b *kmsg.UpdateMetadataRequestLiveBroker) []m
 		all = append(all, endpoint)
 	}
 	return all
-}
-
-// metadataResponse responds to a Metadata request from a client of the given listener. Like a broker
-// with auto.create.topics.enable=false, it creates no topics.
-//
-// Kafka: KafkaApis.handleTopicMetadataRequest, ZkMetadataCache.getTopicMetadata.
-func (m *metadataCache) metadataResponse(req *kmsg.MetadataRequest, clusterID, listener string) kmsg.Response {
-	resp := req.ResponseKind().(*kmsg.MetadataResponse)
-	resp.ClusterID = &clusterID
-	resp.ControllerID = m.controller
-
-	for _, id := range slices.Sorted(maps.Keys(m.brokers)) {
-		e, ok := m.endpoint(id, listener)
-		if !ok {
-			continue
-		}
-		b := kmsg.NewMetadataResponseBroker()
-		b.NodeID = id
-		b.Host = e.Host
-		b.Port = e.Port
-		b.Rack = m.brokers[id].rack
-		resp.Brokers = append(resp.Brokers, b)
-	}
-
-	for _, requested := range m.requestedTopics(req) {
-		resp.Topics = append(resp.Topics, m.describeTopic(req.Version, requested, listener))
-	}
-	return resp
-}
-
-// requestedTopics returns the topics that req asks for. A null list asks for all of them, and in
-// version 0 so does an empty list.
-func (m *metadataCache) requestedTopics(req *kmsg.MetadataRequest) []kmsg.MetadataRequestTopic {
-	wantsAll := req.Topics == nil || (req.Version == 0 && len(req.Topics) == 0)
-	if !wantsAll {
-		return req.Topics
-	}
-
-	var topics []kmsg.MetadataRequestTopic
-	for _, name := range m.topicNames() {
-		topics = append(topics, kmsg.MetadataRequestTopic{Topic: &name})
-	}
-	return topics
-}
-
-// describeTopic returns the response's entry for a topic that is requested by ID or by name.
-func (m *metadataCache) describeTopic(version int16, requested kmsg.MetadataRequestTopic, listener string) kmsg.MetadataResponseTopic {
-	t := kmsg.NewMetadataResponseTopic()
-	t.Topic = requested.Topic
-	t.TopicID = requested.TopicID
-	if id := model.Uuid(requested.TopicID); !id.IsZero() {
-		t.Topic = m.topicNameByID(id)
-		if t.Topic == nil {
-			t.ErrorCode = codeUnknownTopicID
-			return t
-		}
-	}
-	if t.Topic == nil {
-		t.ErrorCode = codeInvalidRequest
-		return t
-	}
-
-	name := *t.Topic
-	t.TopicID = m.find(name).topicID()
-	t.IsInternal = model.IsInternalTopic(name)
-	switch {
-	case m.hasTopic(name):
-		for _, p := range m.find(name).allPartitions() {
-			t.Partitions = append(t.Partitions, m.describePartition(version, p, listener))
-		}
-	case model.ValidateTopicName(name) != nil:
-		t.ErrorCode = codeInvalidTopic
-	default:
-		t.ErrorCode = codeUnknownTopicOrPartition
-	}
-	return t
-}
-
-// topicNameByID returns the name of the known topic with the given ID, or nil.
-func (m *metadataCache) topicNameByID(id model.Uuid) *string {
-	for name := range m.pool {
-		if m.find(name).topicID() == id && m.hasTopic(name) {
-			return new(name)
-		}
-	}
-	return nil
-}
-
-func (m *metadataCache) describePartition(version int16, cached *partitionMetadata, listener string) kmsg.MetadataResponseTopicPartition {
-	p := kmsg.NewMetadataResponseTopicPartition()
-	p.Partition = cached.Partition
-	p.Leader = cached.Leader
-	p.LeaderEpoch = cached.LeaderEpoch
-	p.Replicas = cached.Replicas
-	p.ISR = cached.ISR
-	p.OfflineReplicas = cached.OfflineReplicas
-
-	// Version 0 omits the replicas that the client can't reach, and reports that as an error.
-	if version == 0 {
-		p.Replicas = m.reachable(cached.Replicas, listener)
-		p.ISR = m.reachable(cached.ISR, listener)
-		if len(p.Replicas) < len(cached.Replicas) || len(p.ISR) < len(cached.ISR) {
-			p.ErrorCode = codeReplicaNotAvailable
-		}
-	}
-
-	// An unreachable leader takes precedence over that error.
-	if _, ok := m.endpoint(cached.Leader, listener); !ok {
-		p.Leader = model.NoLeader
-		p.ErrorCode = codeLeaderNotAvailable
-		if version >= 6 && m.isAlive(cached.Leader) {
-			p.ErrorCode = codeListenerNotFound
-		}
-	}
-	return p
-}
-
-// reachable returns the brokers among ids that are alive and have the given listener.
-func (m *metadataCache) reachable(ids []int32, listener string) []int32 {
-	var reachable []int32
-	for _, id := range ids {
-		if _, ok := m.endpoint(id, listener); ok {
-			reachable = append(reachable, id)
-		}
-	}
-	return reachable
 }
