@@ -76,22 +76,31 @@ func truncateEpoch(start, end epochEnd, offset int64) epochEnd {
 	}
 }
 
-// findByTimestamp returns the first record whose timestamp is at least from. If there is none, each
-// result is -1, as in a ListOffsets response.
+// A recordInfo describes one record, as a ListOffsets response does.
+type recordInfo struct {
+	offset    int64
+	timestamp int64 // in Unix milliseconds
+	epoch     int32
+}
+
+// noRecord has the values with which ListOffsets reports that it found nothing.
+var noRecord = recordInfo{offset: noOffset, timestamp: -1, epoch: -1}
+
+// findByTimestamp returns the first record whose timestamp is at least fromMillis, or noRecord.
 //
 // Kafka: UnifiedLog.fetchOffsetByTimestamp.
-func (rs records) findByTimestamp(from int64) (offset, timestamp int64, epoch int32) {
+func (rs records) findByTimestamp(fromMillis int64) recordInfo {
 	var start int64
 	for _, e := range rs {
 		switch {
-		case e.firstMillis >= from:
-			return start, e.firstMillis, e.epoch
-		case e.lastMillis >= from:
-			return e.offset - 1, e.lastMillis, e.epoch
+		case e.firstMillis >= fromMillis:
+			return recordInfo{offset: start, timestamp: e.firstMillis, epoch: e.epoch}
+		case e.lastMillis >= fromMillis:
+			return recordInfo{offset: e.offset - 1, timestamp: e.lastMillis, epoch: e.epoch}
 		}
 		start = e.offset
 	}
-	return noOffset, noOffset, noOffset
+	return noRecord
 }
 
 // commonOffset returns the offset up to which two logs have the same records.
