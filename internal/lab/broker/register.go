@@ -25,13 +25,7 @@ var errOwnedByOtherSession = errors.New("is registered by another session")
 //
 // Kafka: KafkaZkClient.registerBroker, KafkaController (RegisterBrokerAndReelect).
 func (proc *process) keepRegistered(firstResult chan<- error) {
-	// Each of these holds the ID of a session, or noSession.
-	var (
-		lastOpened     int64 // the last one reported in a SessionOpened event
-		lastHandled    int64 // the last one in which registration succeeded or failed for good
-		lastRegistered int64 // the last one in which it succeeded
-	)
-
+	r := registrar{proc: proc, firstResult: firstResult}
 	s := proc.session
 	for {
 		select {
@@ -44,33 +38,50 @@ func (proc *process) keepRegistered(firstResult chan<- error) {
 			proc.emitIfAlive(Event{Kind: SessionExpired})
 		}
 		id := s.conn.SessionID()
-		if s.conn.State() != zk.StateHasSession || id == noSession || id == lastHandled {
-			continue
+		hasSession := s.conn.State() == zk.StateHasSession && id != noSession
+		if hasSession && id != r.finishedSession {
+			r.registerIn(id)
 		}
-		if id != lastOpened {
-			lastOpened = id
-			proc.emitIfAlive(Event{Kind: SessionOpened})
-		}
+	}
+}
 
-		epoch, err := proc.register(id, lastRegistered)
-		if isConnectionError(err) {
-			continue // the client signals s.notify when it has reconnected
-		}
-		isFirst := lastHandled == noSession
-		lastHandled = id
+// A registrar remembers how far registration has come in a process's ZooKeeper sessions. Each
+// session field holds the ID of the latest session that got so far, or noSession.
+type registrar struct {
+	proc        *process
+	firstResult chan<- error
 
-		if err == nil {
-			lastRegistered = id
-			proc.updateIfAlive(func() {
-				proc.replicas.SetBrokerEpoch(epoch)
-				proc.broker.emit(Event{Kind: Registered, Epoch: epoch})
-			})
-		}
-		if isFirst {
-			firstResult <- err
-		} else if err != nil {
-			proc.emitIfAlive(Event{Kind: RegistrationFailed, Err: err})
-		}
+	openedSession     int64 // it was reported in a SessionOpened event
+	finishedSession   int64 // registration succeeded or failed for good
+	registeredSession int64 // registration succeeded
+}
+
+// registerIn makes one attempt to register in a session, and reports the outcome.
+func (r *registrar) registerIn(session int64) {
+	proc := r.proc
+	if session != r.openedSession {
+		r.openedSession = session
+		proc.emitIfAlive(Event{Kind: SessionOpened})
+	}
+
+	epoch, err := proc.register(session, r.registeredSession)
+	if isConnectionError(err) {
+		return // keepRegistered tries again when the client has reconnected
+	}
+	isFirst := r.finishedSession == noSession
+	r.finishedSession = session
+
+	if err == nil {
+		r.registeredSession = session
+		proc.updateIfAlive(func() {
+			proc.replicas.SetBrokerEpoch(epoch)
+			proc.broker.emit(Event{Kind: Registered, Epoch: epoch})
+		})
+	}
+	if isFirst {
+		r.firstResult <- err
+	} else if err != nil {
+		proc.emitIfAlive(Event{Kind: RegistrationFailed, Err: err})
 	}
 }
 
@@ -93,17 +104,11 @@ func (proc *process) register(session, previousSession int64) (epoch int64, err 
 	conn := proc.session.conn
 	path := proc.withChroot(model.BrokerIDPath(proc.broker.id))
 	data := proc.broker.registration()
-	isFirst := previousSession == noSession
+	isStartup := previousSession == noSession
 	for {
-		// A create doesn't return the znode's stat, so the data is set in a second operation.
-		results, err := conn.Multi(
-			&zk.CreateRequest{Path: path, Acl: zk.WorldACL(zk.PermAll), Flags: zk.FlagEphemeral},
-			&zk.SetDataRequest{Path: path, Data: data, Version: 0})
-		if err == nil {
-			return results[1].Stat.Czxid, nil
-		}
+		epoch, err := createRegistration(conn, path, data)
 		if !errors.Is(err, zk.ErrNodeExists) {
-			return 0, fmt.Errorf("create %s: %w", path, err)
+			return epoch, err
 		}
 
 		// What to do about an existing znode depends on which session owns it.
@@ -114,29 +119,44 @@ func (proc *process) register(session, previousSession int64) (epoch int64, err 
 		if !exists {
 			continue
 		}
-		if stat.EphemeralOwner == session {
-			// An earlier attempt succeeded, but its response was lost.
+
+		owner := stat.EphemeralOwner
+		conflict := fmt.Errorf("create %s: it %w, 0x%x", path, errOwnedByOtherSession, owner)
+		switch {
+		case owner == session: // an earlier attempt succeeded, but its response was lost
 			return stat.Czxid, nil
-		}
-		if !isFirst && stat.EphemeralOwner == previousSession {
+
+		case !isStartup && owner == previousSession:
 			err := conn.Delete(path, stat.Version)
 			if err != nil && !errors.Is(err, zk.ErrNoNode) {
 				return 0, fmt.Errorf("delete %s of the previous session: %w", path, err)
 			}
-			continue
-		}
 
-		err = fmt.Errorf("create %s: it %w, 0x%x", path, errOwnedByOtherSession, stat.EphemeralOwner)
-		if !isFirst || !proc.broker.settings.AwaitOldRegistration {
-			return 0, err
-		}
-		proc.emitIfAlive(Event{Kind: RegistrationFailed, Err: err})
-		select {
-		case <-changed:
-		case <-proc.ctx.Done():
-			return 0, proc.ctx.Err()
+		case isStartup && proc.broker.settings.AwaitOldRegistration:
+			proc.emitIfAlive(Event{Kind: RegistrationFailed, Err: conflict})
+			select {
+			case <-changed:
+			case <-proc.ctx.Done():
+				return 0, proc.ctx.Err()
+			}
+
+		default:
+			return 0, conflict
 		}
 	}
+}
+
+// createRegistration creates an ephemeral znode and returns its czxid. A create doesn't return the
+// znode's stat, so the data is set in a second operation, which does.
+func createRegistration(conn *zk.Conn, path string, data []byte) (czxid int64, err error) {
+	results, err := conn.Multi(
+		&zk.CreateRequest{Path: path, Acl: zk.WorldACL(zk.PermAll), Flags: zk.FlagEphemeral},
+		&zk.SetDataRequest{Path: path, Data: data, Version: 0})
+	if err != nil {
+		return 0, fmt.Errorf("create %s: %w", path, err)
+	}
+	setResult := results[1]
+	return setResult.Stat.Czxid, nil
 }
 
 // readvertise writes the broker's current addresses to its registration. It ignores errors: if the
@@ -161,6 +181,7 @@ func (b *Broker) registration() []byte {
 	}
 
 	// Clients use the client listener if there is one, and otherwise any of the endpoints.
+	// clientEndpoints shares its elements with endpoints, so a change to it affects both.
 	clientEndpoints := endpoints
 	if b.settings.ClientListener != "" {
 		clientAddress, _ := b.ClientAddress()
@@ -176,66 +197,4 @@ func (b *Broker) registration() []byte {
 	info := model.Broker{ID: b.id, Rack: b.settings.Rack, Endpoints: endpoints}
 	version := b.settings.InterBrokerProtocol.BrokerZnodeVersion()
 	return model.EncodeBroker(&info, version, noJMXPort, time.Now().UnixMilli())
-}
-
-// withChroot prefixes a znode's path with the cluster's chroot.
-func (proc *process) withChroot(p string) string { return model.JoinChroot(proc.cluster.cfg.Chroot, p) }
-
-// ensureTopLevelPaths creates Kafka's persistent znodes and the cluster ID. If a broker has done so
-// before, it only checks that they still exist, because ZooKeeper may have restarted without its data.
-//
-// Kafka: KafkaZkClient.createTopLevelPaths, createOrGetClusterId.
-func (proc *process) ensureTopLevelPaths() error {
-	c := proc.cluster
-	var createdBefore bool
-	c.withLock(func() { createdBefore = c.id != "" })
-	if createdBefore {
-		path := proc.withChroot(model.BrokerIDsPath)
-		exists, _, err := proc.session.conn.Exists(path)
-		if err != nil {
-			return fmt.Errorf("look at %s: %w", path, err)
-		}
-		if exists {
-			return nil
-		}
-	}
-
-	for _, p := range model.PersistentPaths() {
-		if err := proc.makePath(proc.withChroot(p), nil); err != nil {
-			return err
-		}
-	}
-	id, err := proc.createOrGetClusterID()
-	if err != nil {
-		return err
-	}
-	c.update(func() { c.id = id })
-	return nil
-}
-
-func (proc *process) createOrGetClusterID() (string, error) {
-	path := proc.withChroot(model.ClusterIDPath)
-	if err := proc.makePath(path, model.EncodeClusterID(proc.cluster.cfg.ClusterID)); err != nil {
-		return "", err
-	}
-	data, _, err := proc.session.conn.Get(path)
-	if err != nil {
-		return "", fmt.Errorf("read %s: %w", path, err)
-	}
-	return model.DecodeClusterID(path, data)
-}
-
-// makePath creates a persistent znode and any missing ancestors. It leaves an existing znode unchanged.
-func (proc *process) makePath(path string, data []byte) error {
-	_, err := proc.session.conn.Create(path, data, zk.FlagPersistent, zk.WorldACL(zk.PermAll))
-	if errors.Is(err, zk.ErrNoNode) {
-		if err := proc.makePath(model.ParentPath(path), nil); err != nil {
-			return err
-		}
-		_, err = proc.session.conn.Create(path, data, zk.FlagPersistent, zk.WorldACL(zk.PermAll))
-	}
-	if err != nil && !errors.Is(err, zk.ErrNodeExists) {
-		return fmt.Errorf("create %s: %w", path, err)
-	}
-	return nil
 }
