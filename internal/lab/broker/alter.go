@@ -35,14 +35,14 @@ func (proc *process) sendProposals() {
 		}
 
 		var backOff bool
-		req, resp, err := proc.callAlterPartition(batch)
+		resp, version, err := proc.callAlterPartition(batch)
 		switch {
 		case errors.Is(err, errNoAlterPartition):
 			backOff = true
-		case err != nil:
+		case err != nil: // the process has ended
 			return
 		default:
-			proc.updateIfAlive(func() { backOff = proc.handleAlterPartitionResponse(batch, req.Version, resp) })
+			proc.updateIfAlive(func() { backOff = proc.handleAlterPartitionResponse(batch, version, resp) })
 		}
 
 		if backOff && !proc.sleep(resendBackoff) {
@@ -67,7 +67,7 @@ func (proc *process) nextBatchOrFinish() (batch []*Proposal) {
 // NOT_CONTROLLER. The error is errNoAlterPartition, or context.Canceled if the process has ended.
 //
 // Kafka: NodeToControllerRequestThread.
-func (proc *process) callAlterPartition(batch []*Proposal) (*kmsg.AlterPartitionRequest, *kmsg.AlterPartitionResponse, error) {
+func (proc *process) callAlterPartition(batch []*Proposal) (resp *kmsg.AlterPartitionResponse, version int16, err error) {
 	var brokerEpoch int64
 	proc.cluster.withLock(func() { brokerEpoch = proc.replicas.brokerEpoch })
 
@@ -76,18 +76,15 @@ func (proc *process) callAlterPartition(batch []*Proposal) (*kmsg.AlterPartition
 			proc.alterPartitionLink = proc.connectToController()
 		}
 
-		if proc.alterPartitionLink != nil {
-			req := proc.broker.buildAlterPartition(batch, brokerEpoch, proc.alterPartitionLink.maxAlterPartition)
+		if l := proc.alterPartitionLink; l != nil {
+			req := proc.broker.buildAlterPartition(batch, brokerEpoch, l.maxAlterPartition)
 			if req == nil {
-				return nil, nil, errNoAlterPartition
+				return nil, 0, errNoAlterPartition
 			}
-			response, err := proc.callController(proc.alterPartitionLink, req, noTimeout)
-			if err == nil {
-				if resp := response.(*kmsg.AlterPartitionResponse); !hasNotControllerError(resp) {
-					return req, resp, nil
-				}
+			if resp, ok := proc.tryAlterPartition(l, req); ok {
+				return resp, req.Version, nil
 			}
-			proc.disconnect(proc.alterPartitionLink)
+			proc.disconnect(l)
 			proc.alterPartitionLink = nil
 		}
 
@@ -95,7 +92,17 @@ func (proc *process) callAlterPartition(batch []*Proposal) (*kmsg.AlterPartition
 			break
 		}
 	}
-	return nil, nil, context.Canceled
+	return nil, 0, context.Canceled
+}
+
+// tryAlterPartition sends req once. It returns false if the call fails or the peer is not the controller.
+func (proc *process) tryAlterPartition(l *link, req *kmsg.AlterPartitionRequest) (*kmsg.AlterPartitionResponse, bool) {
+	response, err := proc.callController(l, req, noTimeout)
+	if err != nil {
+		return nil, false
+	}
+	resp := response.(*kmsg.AlterPartitionResponse)
+	return resp, !hasNotControllerError(resp)
 }
 
 // alterPartitionVersion returns the highest version in which the broker can send batch to a
@@ -123,7 +130,9 @@ func (b *Broker) alterPartitionVersion(batch []*Proposal, controllerMax int16) (
 // alterPartitionVersion finds no version.
 //
 // Kafka: DefaultAlterPartitionManager.buildRequest.
-func (b *Broker) buildAlterPartition(batch []*Proposal, brokerEpoch int64, controllerMax int16) *kmsg.AlterPartitionRequest {
+func (b *Broker) buildAlterPartition(
+	batch []*Proposal, brokerEpoch int64, controllerMax int16,
+) *kmsg.AlterPartitionRequest {
 	version, ok := b.alterPartitionVersion(batch, controllerMax)
 	if !ok {
 		return nil
@@ -181,7 +190,9 @@ func hasNotControllerError(resp *kmsg.AlterPartitionResponse) bool {
 
 // handleAlterPartitionResponse applies the controller's response to batch, and reports whether to
 // wait before the next request. The caller must hold the cluster's lock.
-func (proc *process) handleAlterPartitionResponse(batch []*Proposal, version int16, resp *kmsg.AlterPartitionResponse) (backOff bool) {
+func (proc *process) handleAlterPartitionResponse(
+	batch []*Proposal, version int16, resp *kmsg.AlterPartitionResponse,
+) (backOff bool) {
 	if resp.ErrorCode != codeNone {
 		return true
 	}
@@ -194,7 +205,7 @@ func (proc *process) handleAlterPartitionResponse(batch []*Proposal, version int
 	for _, t := range resp.Topics {
 		topic := t.Topic
 		if version >= alterPartitionTopicIDVersion {
-			topic = topicNames[t.TopidID]
+			topic = topicNames[t.TopidID] // kmsg spells it so
 		}
 		for _, p := range t.Partitions {
 			decisions[model.TP(topic, p.Partition)] = decisionOf(p)

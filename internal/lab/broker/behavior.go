@@ -59,7 +59,7 @@ func (b *Broker) applyBehavior() {
 	if proc.session != nil {
 		proc.session.dialer.setCut(b.behavior.ZooKeeperCut)
 	}
-	for c := range proc.accepted {
+	for c := range proc.sockets.accepted {
 		cut := b.behavior.ControllerCut && c.usedByController
 		if cut || b.behavior.Mode == model.Refusing {
 			c.conn.Close()
@@ -67,17 +67,17 @@ func (b *Broker) applyBehavior() {
 	}
 
 	if b.behavior.Mode != model.Silent {
-		for _, release := range proc.heldResponses {
+		for _, release := range proc.blocked.heldResponses {
 			close(release)
 		}
-		proc.heldResponses = nil
+		proc.blocked.heldResponses = nil
 	}
 	if b.behavior.Mode != model.Frozen {
 		proc.thaw()
 	}
 
 	if b.behavior.ControllerCut {
-		for c := range proc.toController {
+		for c := range proc.sockets.toController {
 			c.Close()
 		}
 	}
@@ -86,13 +86,13 @@ func (b *Broker) applyBehavior() {
 
 // thaw resumes the requests and tasks that have been waiting while the broker was frozen, if any.
 func (proc *process) thaw() {
-	if proc.thawed != nil {
-		close(proc.thawed)
-		proc.thawed = nil
+	if proc.blocked.thawed != nil {
+		close(proc.blocked.thawed)
+		proc.blocked.thawed = nil
 	}
 
-	tasks := proc.deferredTasks
-	proc.deferredTasks = nil
+	tasks := proc.blocked.deferredTasks
+	proc.blocked.deferredTasks = nil
 	for _, f := range tasks {
 		f()
 	}

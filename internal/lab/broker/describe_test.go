@@ -215,7 +215,7 @@ func TestAFrozenBrokerAnswersWhenItGoesOn(t *testing.T) {
 		answered <- err
 	}()
 	l.await("the request", func() (waits bool) {
-		l.c.withLock(func() { waits = b.process.thawed != nil })
+		l.c.withLock(func() { waits = b.process.blocked.thawed != nil })
 		return waits
 	})
 	if n := l.count(1, Received, anyAPI); n != 0 {

@@ -29,6 +29,10 @@ const (
 	sharingPeriod = time.Second
 
 	brokerEpochBytes = 8
+
+	// The versions of UpdateMetadata that added a field to the prefix.
+	brokerEpochVersion = 5
+	kraftFlagVersion   = 8
 )
 
 // An encodedRequest is a request that has been read from a connection but not yet decoded.
@@ -112,12 +116,13 @@ func peekUpdatePrefix(in *bufio.Reader) (prefix []byte, key trieKey, ok bool) {
 		return nil, trieKey{}, false
 	}
 
+	// The body starts with the fields that describe the controller, followed by the broker epoch.
 	controllerBytes := 8 // its ID and its epoch
-	if h.version >= 8 {
+	if h.version >= kraftFlagVersion {
 		controllerBytes++ // whether it is a KRaft controller
 	}
 	fieldBytes := controllerBytes
-	if hasBrokerEpoch(h.version) {
+	if h.version >= brokerEpochVersion {
 		fieldBytes += brokerEpochBytes
 	}
 	if len(body) < fieldBytes {
@@ -133,8 +138,6 @@ func peekUpdatePrefix(in *bufio.Reader) (prefix []byte, key trieKey, ok bool) {
 	}
 	return prefix, key, true
 }
-
-func hasBrokerEpoch(updateMetadataVersion int16) bool { return updateMetadataVersion >= 5 }
 
 // root returns the root of the trie for key, creating it if necessary.
 func (d *updateDeduplicator) root(key trieKey) *chunk {
@@ -188,7 +191,7 @@ func (e encodedRequest) decode(h header, body []byte) (req kmsg.Request, shared 
 
 	// The cached request may have another broker's epoch. This broker's is at the end of the prefix.
 	own := *last.decoded.request
-	if hasBrokerEpoch(h.version) {
+	if h.version >= brokerEpochVersion {
 		own.BrokerEpoch = int64(binary.BigEndian.Uint64(body[len(body)-brokerEpochBytes:]))
 	}
 	return &own, last.decoded, nil

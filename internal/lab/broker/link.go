@@ -80,7 +80,7 @@ func (proc *process) connect(to model.Endpoint) (*link, error) {
 			err = proc.cutOffError()
 			return
 		}
-		proc.toController[conn] = struct{}{}
+		proc.sockets.toController[conn] = struct{}{}
 	})
 	if err != nil {
 		return nil, err
@@ -100,7 +100,7 @@ func (proc *process) cutOffError() error {
 
 func (proc *process) disconnect(l *link) {
 	l.conn.Close()
-	proc.cluster.update(func() { delete(proc.toController, l.conn) })
+	proc.cluster.update(func() { delete(proc.sockets.toController, l.conn) })
 }
 
 // callController is like l.call, but also emits the events Sent and Returned.

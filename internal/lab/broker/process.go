@@ -23,23 +23,28 @@ type process struct {
 	cancel  context.CancelFunc
 	phase   phase
 
-	// Replication and ISR changes.
-	replicas         *Replicas
-	lagChecks        LagChecks
-	sendingProposals bool // a goroutine is sending ISR changes to the controller or to ZooKeeper
-	announcements    *Announcements
+	replicas  *Replicas
+	lagChecks LagChecks
+	sockets   sockets
+	blocked   blockedWork
 
-	// ZooKeeper.
-	session     *session
+	session     *session   // the ZooKeeper client
 	advertiseMu sync.Mutex // serializes readvertise, so that the newest addresses are written last
 
-	// Sockets.
-	listeners          map[string]net.Listener  // by listener name
-	accepted           map[*serverConn]struct{} // accepted connections
-	toController       map[net.Conn]struct{}    // connections to the controller
-	alterPartitionLink *link                    // for AlterPartition; only sendProposals uses it, without the lock
+	sendingProposals   bool  // a goroutine is sending ISR changes to the controller or to ZooKeeper
+	alterPartitionLink *link // only that goroutine uses it, without the lock
+	announcements      *Announcements
+}
 
-	// Work that waits for a simulated fault to end. See applyBehavior.
+// sockets holds the Kafka sockets that must be closed when a process ends.
+type sockets struct {
+	listeners    map[string]net.Listener // by listener name
+	accepted     map[*serverConn]struct{}
+	toController map[net.Conn]struct{}
+}
+
+// blockedWork is the work that waits for a simulated fault to end. Broker.applyBehavior releases it.
+type blockedWork struct {
 	heldResponses []chan struct{} // closing one releases a response of a silent broker
 	thawed        chan struct{}   // is closed when the broker stops being frozen; nil if nobody waits
 	deferredTasks []func()        // tasks that became due while the broker was frozen
@@ -66,49 +71,58 @@ func newProcess(b *Broker) *process {
 		cancel:        cancel,
 		lagChecks:     LagChecks{},
 		announcements: NewAnnouncements(b.cluster.clock.Now()),
-		listeners:     map[string]net.Listener{},
-		accepted:      map[*serverConn]struct{}{},
-		toController:  map[net.Conn]struct{}{},
+		sockets: sockets{
+			listeners:    map[string]net.Listener{},
+			accepted:     map[*serverConn]struct{}{},
+			toController: map[net.Conn]struct{}{},
+		},
 	}
 }
 
 // alive reports whether proc is still its broker's current process.
 func (proc *process) alive() bool { return proc.broker.process == proc }
 
-// listen opens the broker's listeners.
-func (proc *process) listen() error {
-	b := proc.broker
-	portIsFixed := b.settings.Port != anyPort
-	if err := proc.bind(b.settings.Listener, &b.port, portIsFixed); err != nil {
-		return err
-	}
-	if b.settings.ClientListener == "" {
-		return nil
-	}
-
-	const clientPortIsFixed = false
-	return proc.bind(b.settings.ClientListener, &b.clientPort, clientPortIsFixed)
-}
-
 // anyPort lets the operating system choose a port.
 const anyPort = 0
 
-// bind opens a listener on *port, so that a restarted broker keeps its address. If that fails and
-// the port is not fixed, it takes any free port. It stores the port that it got in *port.
-func (proc *process) bind(name string, port *int32, fixed bool) error {
-	host := proc.broker.settings.Host
-	l, err := net.Listen("tcp", fmt.Sprintf("%s:%d", host, *port))
-	if err != nil && !fixed && *port != anyPort {
-		l, err = net.Listen("tcp", host+":0")
+// listen opens the broker's listeners. It tries the ports from the last start first, so that a
+// restarted broker keeps its addresses. Only a port from Settings has no fallback.
+func (proc *process) listen() error {
+	b := proc.broker
+	l, err := b.listenOn(b.port)
+	if err != nil && b.port != anyPort && b.settings.Port == anyPort {
+		l, err = b.listenOn(anyPort)
 	}
 	if err != nil {
-		return fmt.Errorf("listen: %w", err)
+		return err
 	}
+	proc.sockets.listeners[b.settings.Listener] = l
+	b.port = portOf(l)
 
-	proc.listeners[name] = l
-	*port = int32(l.Addr().(*net.TCPAddr).Port)
+	if b.settings.ClientListener == "" {
+		return nil
+	}
+	l, err = b.listenOn(b.clientPort)
+	if err != nil && b.clientPort != anyPort {
+		l, err = b.listenOn(anyPort)
+	}
+	if err != nil {
+		return err
+	}
+	proc.sockets.listeners[b.settings.ClientListener] = l
+	b.clientPort = portOf(l)
 	return nil
 }
+
+func (b *Broker) listenOn(port int32) (net.Listener, error) {
+	l, err := net.Listen("tcp", fmt.Sprintf("%s:%d", b.settings.Host, port))
+	if err != nil {
+		return nil, fmt.Errorf("listen: %w", err)
+	}
+	return l, nil
+}
+
+func portOf(l net.Listener) int32 { return int32(l.Addr().(*net.TCPAddr).Port) }
 
 // startServing starts to accept connections, once the broker has registered.
 func (proc *process) startServing() error {
@@ -118,7 +132,7 @@ func (proc *process) startServing() error {
 
 	proc.phase = phaseServing
 	proc.broker.emit(Event{Kind: Started})
-	for name, l := range proc.listeners {
+	for name, l := range proc.sockets.listeners {
 		proc.cluster.spawn(func() { proc.accept(name, l) })
 	}
 	return nil
@@ -131,13 +145,13 @@ func (proc *process) end() {
 	proc.phase = phaseEnded
 	proc.cancel()
 
-	for _, l := range proc.listeners {
+	for _, l := range proc.sockets.listeners {
 		l.Close()
 	}
-	for c := range proc.accepted {
+	for c := range proc.sockets.accepted {
 		c.conn.Close()
 	}
-	for c := range proc.toController {
+	for c := range proc.sockets.toController {
 		c.Close()
 	}
 	if proc.session != nil {

@@ -118,7 +118,7 @@ func (c *Cluster) removeFormerLeaders(tp model.TopicPartition) {
 func (c *Cluster) runReviewTask(leader *Broker, p *partition, task func()) {
 	proc := leader.process
 	if !leader.isResponsive() {
-		proc.deferredTasks = append(proc.deferredTasks, task)
+		proc.blocked.deferredTasks = append(proc.blocked.deferredTasks, task)
 		return
 	}
 

@@ -61,7 +61,7 @@ func (proc *process) addConn(listener string, conn net.Conn) {
 
 	ctx, cancel := context.WithCancel(proc.ctx)
 	s := &serverConn{process: proc, conn: conn, listener: listener, ctx: ctx, cancel: cancel}
-	proc.accepted[s] = struct{}{}
+	proc.sockets.accepted[s] = struct{}{}
 	proc.cluster.spawn(s.serve)
 }
 
@@ -74,7 +74,7 @@ func (s *serverConn) serve() {
 	s.handleLoop(requests)
 
 	s.conn.Close()
-	c.update(func() { delete(s.process.accepted, s) })
+	c.update(func() { delete(s.process.sockets.accepted, s) })
 }
 
 func (s *serverConn) readLoop(requests chan<- encodedRequest) {
@@ -130,10 +130,10 @@ func (s *serverConn) awaitThaw() bool {
 	proc := s.process
 	var thawed chan struct{}
 	proc.cluster.withLock(func() {
-		if proc.broker.behavior.Mode == model.Frozen && proc.thawed == nil {
-			proc.thawed = make(chan struct{})
+		if proc.broker.behavior.Mode == model.Frozen && proc.blocked.thawed == nil {
+			proc.blocked.thawed = make(chan struct{})
 		}
-		thawed = proc.thawed
+		thawed = proc.blocked.thawed
 	})
 	return thawed == nil || s.await(thawed)
 }
@@ -247,7 +247,7 @@ func (s *serverConn) execute(call *serverCall) (keepOpen bool) {
 
 	if fromController && b.behavior.Mode == model.Silent {
 		call.heldUntil = make(chan struct{})
-		proc.heldResponses = append(proc.heldResponses, call.heldUntil)
+		proc.blocked.heldResponses = append(proc.blocked.heldResponses, call.heldUntil)
 	}
 	return true
 }
