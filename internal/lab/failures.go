@@ -65,14 +65,6 @@ func (l *Lab) writeZnode(c model.WriteZnode) (string, error) {
 	return "", fmt.Errorf("set %s: %s", c.Path, code)
 }
 
-func (l *Lab) broker(id int32) (*broker.Broker, error) {
-	b := l.brokers.Broker(id)
-	if b == nil {
-		return nil, fmt.Errorf("there is no broker %d", id)
-	}
-	return b, nil
-}
-
 // failLogDir fails the given log directory or, by default, the broker's first working one.
 func (l *Lab) failLogDir(c model.FailLogDir) (string, error) {
 	b, err := l.broker(c.Broker)
@@ -333,18 +325,4 @@ func (l *Lab) readConfig(path string) (map[string]string, error) {
 		settings = map[string]string{}
 	}
 	return settings, nil
-}
-
-// Disk returns a broker's log directories and their contents, or nil if there is no such broker.
-func (l *Lab) Disk(id int32) []model.LogDir {
-	b := l.brokers.Broker(id)
-	if b == nil {
-		return nil
-	}
-
-	var out []model.LogDir
-	for _, d := range b.Dirs() {
-		out = append(out, model.LogDir{Path: d.Path, Failed: d.Failed, Logs: d.Logs, Deleting: d.Deleting})
-	}
-	return out
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"time"
 
@@ -16,10 +15,6 @@ import (
 // startTimeout limits how long a broker may take to start. A shutdown needs no limit
 // here: the broker gives up after some attempts.
 const startTimeout = 30 * time.Second
-
-// shutdownTimeout is how long a broker waits for the response to ControlledShutdown. With Kafka's 30
-// seconds, it would retry and then give up while the operator is still reading the controller's steps.
-const shutdownTimeout = 10 * time.Minute
 
 // Operate executes an operator command, such as killing a broker, and returns a description of what it did.
 func (l *Lab) Operate(ctx context.Context, c model.Command) (string, error) {
@@ -77,21 +72,6 @@ func (l *Lab) startBroker(ctx context.Context, id int32) (string, error) {
 		return "", err
 	}
 	return fmt.Sprintf("broker %d started", id), nil
-}
-
-// nextBrokerID returns the ID after the highest so far, skipping the controller's.
-func (l *Lab) nextBrokerID() (int32, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-
-	next := int64(l.highestID) + 1
-	if next == int64(l.reservedID) {
-		next++
-	}
-	if next > math.MaxInt32 {
-		return 0, fmt.Errorf("there is not a broker id beyond %d", math.MaxInt32)
-	}
-	return int32(next), nil
 }
 
 // shutDown stops a broker with a controlled shutdown. If the controller doesn't agree, the broker

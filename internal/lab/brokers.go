@@ -1,0 +1,176 @@
+package lab
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"kstate/internal/lab/broker"
+	"kstate/internal/lab/hosted"
+	"kstate/model"
+)
+
+// This file creates the lab's simulated brokers, assigns their IDs and reports their state.
+
+func (l *Lab) broker(id int32) (*broker.Broker, error) {
+	b := l.brokers.Broker(id)
+	if b == nil {
+		return nil, fmt.Errorf("there is no broker %d", id)
+	}
+	return b, nil
+}
+
+// addBroker creates a broker but does not start it. It does nothing if the broker exists.
+func (l *Lab) addBroker(id int32) error {
+	l.mu.Lock()
+	taken := id == l.reservedID
+	if !taken {
+		l.highestID = max(l.highestID, id)
+	}
+	l.mu.Unlock()
+	if taken {
+		return fmt.Errorf("id %d is the controller's", id)
+	}
+
+	if l.brokers.Broker(id) != nil {
+		return nil
+	}
+	if l.opt.Host != nil && len(l.brokers.IDs()) >= hosted.MaxBrokers {
+		return ErrTooManyBrokers
+	}
+
+	settings := l.settings(id)
+	if l.opt.Setup != nil {
+		l.opt.Setup(id, &settings)
+	}
+	_, err := l.brokers.Add(id, settings)
+	return err
+}
+
+// settings returns a broker's settings before Options.Setup is applied.
+func (l *Lab) settings(id int32) broker.Settings {
+	inherited := l.standIns[id]
+	return broker.Settings{
+		Listener:                  l.listener,
+		Aliases:                   inherited.aliases,
+		Rack:                      inherited.rack,
+		SessionTimeout:            l.SessionTimeout(),
+		AwaitOldRegistration:      true,
+		CatchUp:                   400 * time.Millisecond,
+		CatchUpJitter:             200 * time.Millisecond,
+		ReplicaLagTime:            2 * time.Second,
+		ControlledShutdownBackoff: time.Second,
+		ControllerSocketTimeout:   shutdownTimeout,
+	}
+}
+
+// shutdownTimeout is how long a broker waits for the response to ControlledShutdown. With Kafka's 30
+// seconds, it would retry and then give up while the operator is still reading the controller's steps.
+const shutdownTimeout = 10 * time.Minute
+
+// ReserveID reserves and returns an ID for a standalone controller, so that the lab won't assign
+// the same ID to a broker. It picks the first unused broker ID, starting at from.
+func (l *Lab) ReserveID(from int32) int32 {
+	ids := l.brokers.IDs()
+	for slices.Contains(ids, from) {
+		from++
+	}
+	l.mu.Lock()
+	l.reservedID = from
+	l.mu.Unlock()
+	return from
+}
+
+// nextBrokerID returns the ID after the highest so far, skipping the controller's.
+func (l *Lab) nextBrokerID() (int32, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	next := int64(l.highestID) + 1
+	if next == int64(l.reservedID) {
+		next++
+	}
+	if next > math.MaxInt32 {
+		return 0, fmt.Errorf("there is not a broker id beyond %d", math.MaxInt32)
+	}
+	return int32(next), nil
+}
+
+// onBrokerEvent forwards a broker's event to Options.OnBrokerEvent. If the broker was killed, it also
+// schedules the end of its session.
+func (l *Lab) onBrokerEvent(e broker.Event) {
+	if l.opt.OnBrokerEvent != nil {
+		l.opt.OnBrokerEvent(e)
+	}
+	if e.Kind == broker.Killed && l.opt.BuryAfter != 0 {
+		l.opt.Clock.AfterFunc(l.opt.BuryAfter, func() { l.expireKilledBroker(e.Broker) })
+	}
+}
+
+// expireKilledBroker ends a broker's session, unless the broker has been started again.
+func (l *Lab) expireKilledBroker(id int32) {
+	if b := l.brokers.Broker(id); b != nil && b.Status().Up {
+		return
+	}
+	// On a host, the znode may already belong to the next lab's broker.
+	if l.closed.Load() {
+		return
+	}
+	l.expireOwner(model.BrokerIDPath(id))
+}
+
+// Brokers returns the status of every broker, including stopped ones, sorted by ID. It combines the
+// controller's view v with the simulated brokers' actual state.
+func (l *Lab) Brokers(v *model.View) []model.BrokerStatus {
+	simulated := l.brokers.Statuses()
+	out := make([]model.BrokerStatus, 0, len(simulated)+1)
+	for _, b := range simulated {
+		out = append(out, l.statusOf(b, v.BrokerStatus(b.ID)))
+	}
+
+	// The controller may know brokers that the lab doesn't simulate.
+	for _, b := range v.Brokers() {
+		if !slices.ContainsFunc(simulated, func(s broker.Status) bool { return s.ID == b.ID }) {
+			out = append(out, v.BrokerStatus(b.ID))
+		}
+	}
+
+	slices.SortFunc(out, func(a, b model.BrokerStatus) int { return cmp.Compare(a.ID, b.ID) })
+	return out
+}
+
+// statusOf combines a simulated broker's actual state b with s, the controller's view of it.
+func (l *Lab) statusOf(b broker.Status, s model.BrokerStatus) model.BrokerStatus {
+	switch {
+	case b.Up && s.State == model.BrokerDead:
+		s.State = model.BrokerRunning // running, but the controller has not seen it register, or has lost its role
+	case !b.Up && s.State == model.BrokerLive:
+		s.State = model.BrokerKilled // still registered: its session has not ended yet
+	case !b.Up:
+		s.State = model.BrokerDown
+	}
+
+	s.Lost = b.Lost
+	s.Behavior, s.BrokenBy = behaviorOf(b.ID, b.Behavior)
+	s.BrokenBy = append(s.BrokenBy, l.lifecycleCommands(b)...)
+	if b.Repaired {
+		s.BrokenBy = append(s.BrokenBy, model.RepairLogDirs{Broker: b.ID})
+	}
+	return s
+}
+
+// Disk returns a broker's log directories and their contents, or nil if there is no such broker.
+func (l *Lab) Disk(id int32) []model.LogDir {
+	b := l.brokers.Broker(id)
+	if b == nil {
+		return nil
+	}
+
+	var out []model.LogDir
+	for _, d := range b.Dirs() {
+		out = append(out, model.LogDir{Path: d.Path, Failed: d.Failed, Logs: d.Logs, Deleting: d.Deleting})
+	}
+	return out
+}
