@@ -25,23 +25,23 @@ func (l *Lab) broker(id int32) (*broker.Broker, error) {
 // addBroker creates a broker but does not start it. It does nothing if the broker exists.
 func (l *Lab) addBroker(id int32) error {
 	l.mu.Lock()
-	taken := id == l.reservedID
-	if !taken {
+	isReserved := id == l.reservedID
+	if !isReserved {
 		l.highestID = max(l.highestID, id)
 	}
 	l.mu.Unlock()
-	if taken {
+	if isReserved {
 		return fmt.Errorf("id %d is the controller's", id)
 	}
 
 	if l.brokers.Broker(id) != nil {
 		return nil
 	}
-	if l.opt.Host != nil && len(l.brokers.IDs()) >= hosted.MaxBrokers {
+	if l.isHosted() && len(l.brokers.IDs()) >= hosted.MaxBrokers {
 		return ErrTooManyBrokers
 	}
 
-	settings := l.settings(id)
+	settings := l.defaultSettings(id)
 	if l.opt.Setup != nil {
 		l.opt.Setup(id, &settings)
 	}
@@ -49,8 +49,8 @@ func (l *Lab) addBroker(id int32) error {
 	return err
 }
 
-// settings returns a broker's settings before Options.Setup is applied.
-func (l *Lab) settings(id int32) broker.Settings {
+// defaultSettings returns a broker's settings before Options.Setup is applied.
+func (l *Lab) defaultSettings(id int32) broker.Settings {
 	inherited := l.standIns[id]
 	return broker.Settings{
 		Listener:                  l.listener,

@@ -17,7 +17,7 @@ func (o Options) CheckForCopy() error {
 	if err := l.openStore(); err != nil {
 		return err
 	}
-	defer l.store.Close()
+	defer l.embedded.store.Close()
 	if o.Brokers > 0 && !l.isFresh() {
 		return o.notEmpty()
 	}

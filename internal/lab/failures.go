@@ -176,11 +176,12 @@ func (l *Lab) expireSession(id int32) (string, error) {
 		who = fmt.Sprintf("broker %d", id)
 	}
 
-	session, code, ended := l.expireOwner(path)
-	if ended {
+	stat, code := l.zk.Exists(path)
+	session := stat.EphemeralOwner
+	if code == server.OK && session != noSession && l.zk.Expire(session) {
 		return who + "'s session expired", nil
 	}
-	if session != 0 && l.opt.Host != nil {
+	if session != noSession && l.isHosted() {
 		return "", fmt.Errorf("session 0x%x of %s was not ended: on your ZooKeeper, the lab closes only its own sessions", session, who)
 	}
 	return "", fmt.Errorf("%s has no session: exists %s: %s", who, path, code)
@@ -206,7 +207,7 @@ func (l *Lab) moveController() (string, error) {
 func (l *Lab) rivalTakesOver() (string, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.rivalSession != 0 {
+	if l.rivalSession != noSession {
 		return "", errors.New("a rival is already the controller")
 	}
 
@@ -261,12 +262,12 @@ func (l *Lab) claimController(session int64, id int32) (newEpoch int32, err erro
 func (l *Lab) rivalLeaves() (string, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.rivalSession == 0 {
+	if l.rivalSession == noSession {
 		return "", errors.New("there is no rival")
 	}
 
 	l.zk.Expire(l.rivalSession)
-	l.rivalSession = 0
+	l.rivalSession = noSession
 	return "the rival has left, and its " + model.ControllerPath + " is gone", nil
 }
 

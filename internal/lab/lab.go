@@ -23,23 +23,29 @@ type Lab struct {
 	random lockedReader
 	closed atomic.Bool
 
-	// ZooKeeper. A hosted lab has no store or server, and its zk is Options.Host.
-	zk     ZooKeeper
-	addr   string
-	store  *server.Store
-	server *server.Server
-	faults connectionFaults
+	zk       ZooKeeper // embedded.store or Options.Host
+	addr     string
+	embedded embeddedZooKeeper // unused in a hosted lab
 
-	// The brokers.
 	brokers  *broker.Cluster
-	standIns map[int32]standIn // what they inherit from a copied cluster, by broker ID
+	standIns map[int32]standIn // what the brokers inherit from a copied cluster, by broker ID
 	listener string            // name of the listener that the controller and the brokers share
 
 	mu           sync.Mutex // guards the fields below
-	rivalSession int64      // the rival controller's ZooKeeper session, or 0 if there is no rival
+	rivalSession int64      // the rival controller's ZooKeeper session, or noSession
 	highestID    int32      // the highest broker ID so far
 	reservedID   int32      // the ID of a controller that is not a broker, or model.NoBroker
 }
+
+// embeddedZooKeeper is the ZooKeeper server that runs inside the lab's process.
+type embeddedZooKeeper struct {
+	store  *server.Store
+	server *server.Server
+	faults connectionFaults
+}
+
+// isHosted reports whether the lab runs on an external ZooKeeper instead of the embedded one.
+func (l *Lab) isHosted() bool { return l.opt.Host != nil }
 
 // Start starts the ZooKeeper server unless opt.Host is set, writes the initial znodes and starts the brokers.
 func Start(ctx context.Context, opt Options) (*Lab, error) {
@@ -74,6 +80,46 @@ func Start(ctx context.Context, opt Options) (*Lab, error) {
 	return l, nil
 }
 
+// SessionTimeout returns the ZooKeeper session timeout for the brokers and the controller.
+func (l *Lab) SessionTimeout() time.Duration {
+	if l.opt.SessionTimeout > 0 {
+		return l.opt.SessionTimeout
+	}
+	return brokerSessionTicks * l.opt.TickTime
+}
+
+// Addr returns the embedded ZooKeeper's address as host:port. For a hosted lab, it returns the
+// external servers' address, including the lab's chroot.
+func (l *Lab) Addr() string { return l.addr }
+
+// Store returns the embedded ZooKeeper's data tree for use by tests and tools, or nil for a hosted lab.
+func (l *Lab) Store() *server.Store { return l.embedded.store }
+
+// Cluster returns the lab's simulated brokers.
+func (l *Lab) Cluster() *broker.Cluster { return l.brokers }
+
+// Close stops the brokers and the embedded ZooKeeper. It also expires the brokers' sessions, so
+// that their registrations don't remain in the data directory.
+func (l *Lab) Close() error {
+	l.closed.Store(true)
+
+	var sessions []int64
+	for _, id := range l.brokers.IDs() {
+		if s := l.brokers.Broker(id).SessionID(); s != noSession {
+			sessions = append(sessions, s)
+		}
+	}
+	l.brokers.Close()
+	for _, s := range sessions {
+		l.zk.Expire(s)
+	}
+
+	if l.isHosted() {
+		return nil
+	}
+	return errors.Join(l.embedded.server.Close(), l.embedded.store.Close())
+}
+
 // newRandomSource returns a generator whose output is determined by seed. If seed is 0, the output
 // differs each time.
 func newRandomSource(seed uint64) *rand.ChaCha8 {
@@ -98,55 +144,4 @@ func (r *lockedReader) Read(b []byte) (int, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.from.Read(b)
-}
-
-// expireOwner ends the session that owns an ephemeral znode, and reports whether it did. It also
-// returns that session, or 0 if there is none, and the result of looking up the znode.
-func (l *Lab) expireOwner(path string) (session int64, code server.Code, ended bool) {
-	stat, code := l.zk.Exists(path)
-	session = stat.EphemeralOwner
-	if code != server.OK || session == 0 {
-		return session, code, false
-	}
-	return session, code, l.zk.Expire(session)
-}
-
-// SessionTimeout returns the ZooKeeper session timeout for the brokers and the controller.
-func (l *Lab) SessionTimeout() time.Duration {
-	if l.opt.SessionTimeout > 0 {
-		return l.opt.SessionTimeout
-	}
-	return brokerSessionTicks * l.opt.TickTime
-}
-
-// Addr returns the embedded ZooKeeper's address as host:port. For a hosted lab, it returns the
-// external servers' address, including the lab's chroot.
-func (l *Lab) Addr() string { return l.addr }
-
-// Store returns the embedded ZooKeeper's data tree for use by tests and tools, or nil for a hosted lab.
-func (l *Lab) Store() *server.Store { return l.store }
-
-// Cluster returns the lab's simulated brokers.
-func (l *Lab) Cluster() *broker.Cluster { return l.brokers }
-
-// Close stops the brokers and the embedded ZooKeeper. It also expires the brokers' sessions, so
-// that their registrations don't remain in the data directory.
-func (l *Lab) Close() error {
-	l.closed.Store(true)
-
-	var sessions []int64
-	for _, id := range l.brokers.IDs() {
-		if s := l.brokers.Broker(id).SessionID(); s != 0 {
-			sessions = append(sessions, s)
-		}
-	}
-	l.brokers.Close()
-	for _, s := range sessions {
-		l.zk.Expire(s)
-	}
-
-	if l.opt.Host != nil {
-		return nil
-	}
-	return errors.Join(l.server.Close(), l.store.Close())
 }

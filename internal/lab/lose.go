@@ -54,31 +54,31 @@ func (f *connectionFault) matches(r *server.Request) bool {
 // that contains op. If after is true, the server executes the request first, but the client still
 // gets no response.
 func (l *Lab) Lose(session int64, op model.Op, after bool) {
-	l.faults.mu.Lock()
-	defer l.faults.mu.Unlock()
-	l.faults.list = append(l.faults.list, connectionFault{session: session, op: op, after: after})
-	l.faults.armed.Add(1)
+	l.embedded.faults.mu.Lock()
+	defer l.embedded.faults.mu.Unlock()
+	l.embedded.faults.list = append(l.embedded.faults.list, connectionFault{session: session, op: op, after: after})
+	l.embedded.faults.armed.Add(1)
 }
 
 // intercept decides, for each request to the ZooKeeper server, whether to break its
 // connection.
 func (l *Lab) intercept(r server.Request) server.Verdict {
-	if l.faults.armed.Load() == 0 {
+	if l.embedded.faults.armed.Load() == 0 {
 		return server.Verdict{}
 	}
 
-	l.faults.mu.Lock()
-	defer l.faults.mu.Unlock()
-	i := slices.IndexFunc(l.faults.list, func(x connectionFault) bool { return x.matches(&r) })
+	l.embedded.faults.mu.Lock()
+	defer l.embedded.faults.mu.Unlock()
+	i := slices.IndexFunc(l.embedded.faults.list, func(x connectionFault) bool { return x.matches(&r) })
 	if i < 0 {
 		return server.Verdict{}
 	}
 
 	cut := server.CutBefore
-	if l.faults.list[i].after {
+	if l.embedded.faults.list[i].after {
 		cut = server.CutAfter
 	}
-	l.faults.list = slices.Delete(l.faults.list, i, i+1)
-	l.faults.armed.Add(-1)
+	l.embedded.faults.list = slices.Delete(l.embedded.faults.list, i, i+1)
+	l.embedded.faults.armed.Add(-1)
 	return server.Verdict{Cut: cut}
 }

@@ -21,7 +21,7 @@ func (l *Lab) Operate(ctx context.Context, c model.Command) (string, error) {
 	text, err := l.operate(ctx, c)
 
 	// If the host is down, err may wrongly claim that something doesn't exist.
-	if err != nil && l.opt.Host != nil {
+	if err != nil && l.isHosted() {
 		err = cmp.Or(l.opt.Host.Unreachable(), err)
 	}
 	return text, err

@@ -60,7 +60,7 @@ func (l *Lab) populate(ctx context.Context) error {
 func (l *Lab) load(ctx context.Context, znodes []server.Znode) error {
 	task := progress.Begin(ctx, "filling the lab's ZooKeeper", progress.Znodes)
 	defer task.End()
-	return l.store.LoadCounting(znodes, func(done int) error {
+	return l.embedded.store.LoadCounting(znodes, func(done int) error {
 		task.Set(done, len(znodes))
 		return ctx.Err()
 	})

@@ -109,13 +109,13 @@ func (l *Lab) Resume(ctx context.Context, memories map[int32]*broker.Memory, new
 	znodes := []server.Znode{{Path: model.BrokerIDsPath, Czxid: newest}}
 	for _, z := range l.opt.Znodes {
 		if model.ParsePath(z.Path).Kind == model.BrokerZnode {
-			data, stat, _ := l.store.Get(z.Path)
+			data, stat, _ := l.embedded.store.Get(z.Path)
 			z.Data = data
 			z.Owner = stat.EphemeralOwner
 			znodes = append(znodes, z)
 		}
 	}
-	if err := l.store.Load(znodes); err != nil {
+	if err := l.embedded.store.Load(znodes); err != nil {
 		return err
 	}
 
@@ -128,7 +128,7 @@ func (l *Lab) Resume(ctx context.Context, memories map[int32]*broker.Memory, new
 // partitionState returns the contents of a partition's state znode, or nil if it can't be read.
 func (l *Lab) partitionState(tp model.TopicPartition) *model.LeaderAndIsr {
 	path := model.TopicPartitionStatePath(tp)
-	data, stat, _ := l.store.Get(path)
+	data, stat, _ := l.embedded.store.Get(path)
 	state, present, err := model.DecodePartitionState(path, data)
 	if err != nil || !present {
 		return nil
@@ -142,7 +142,7 @@ func (l *Lab) partitionState(tp model.TopicPartition) *model.LeaderAndIsr {
 func (l *Lab) RivalSession() int64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.rivalSession, _ = l.store.CreateSession(0)
+	l.rivalSession, _ = l.embedded.store.CreateSession(0)
 	return l.rivalSession
 }
 
@@ -162,7 +162,7 @@ func (l *Lab) lifecycleCommands(b broker.Status) []model.Command {
 	if b.Up {
 		return nil
 	}
-	if b.Session == 0 {
+	if b.Session == noSession {
 		return []model.Command{model.KillBroker{Broker: b.ID}}
 	}
 

@@ -28,8 +28,10 @@ type ZooKeeper interface {
 	Expire(session int64) bool
 }
 
-// ownSession is the session argument for the lab's own writes, none of which is ephemeral.
-const ownSession = 0
+const (
+	ownSession = 0 // the session argument for the lab's own writes, none of which is ephemeral
+	noSession  = 0 // stands for a session that doesn't exist, such as the owner of a persistent znode
+)
 
 // A Host is an external ZooKeeper that a lab uses instead of the embedded server.
 type Host struct {
@@ -62,11 +64,11 @@ func (l *Lab) connect() (broker.Config, error) {
 	if err := l.openStore(); err != nil {
 		return cfg, err
 	}
-	l.server = server.NewServer(l.store, server.ServerOptions{TickTime: l.opt.TickTime, Clock: l.opt.Clock})
-	addr, err := l.server.Listen(l.opt.address())
+	l.embedded.server = server.NewServer(l.embedded.store, server.ServerOptions{TickTime: l.opt.TickTime, Clock: l.opt.Clock})
+	addr, err := l.embedded.server.Listen(l.opt.address())
 	if err != nil {
-		l.server.Close()
-		l.store.Close()
+		l.embedded.server.Close()
+		l.embedded.store.Close()
 		return cfg, l.opt.cannotListen(err)
 	}
 	l.addr = addr.String()
@@ -77,16 +79,16 @@ func (l *Lab) connect() (broker.Config, error) {
 // openStore opens the embedded server's data tree, in memory or in Options.DataDir.
 func (l *Lab) openStore() (err error) {
 	if l.opt.DataDir == "" {
-		l.store = server.NewStore(server.Options{Intercept: l.intercept})
-		l.zk = l.store
+		l.embedded.store = server.NewStore(server.Options{Intercept: l.intercept})
+		l.zk = l.embedded.store
 		return nil
 	}
 
-	l.store, err = server.Open(l.opt.DataDir, server.Options{Intercept: l.intercept, Log: l.opt.Log})
+	l.embedded.store, err = server.Open(l.opt.DataDir, server.Options{Intercept: l.intercept, Log: l.opt.Log})
 	if err != nil {
 		return fmt.Errorf("the lab's ZooKeeper data in %s: %w", l.opt.DataDir, err)
 	}
-	l.zk = l.store
+	l.zk = l.embedded.store
 
 	l.expireStaleSessions()
 	if l.opt.Wipe {
@@ -110,7 +112,7 @@ func (l *Lab) expireStaleSessions() {
 // wipe deletes all znodes except ZooKeeper's own.
 func (l *Lab) wipe() error {
 	var paths []string
-	l.store.Walk("/", func(path string, _ []byte, _ server.Stat) bool {
+	l.embedded.store.Walk("/", func(path string, _ []byte, _ server.Stat) bool {
 		if path != "/" && path != "/zookeeper" && !strings.HasPrefix(path, "/zookeeper/") {
 			paths = append(paths, path)
 		}
@@ -150,7 +152,7 @@ func (l *Lab) Read(path string) model.Znode {
 
 // Peek is like Read but never waits for ZooKeeper. In a hosted lab, the result may be slightly out of date.
 func (l *Lab) Peek(path string) model.Znode {
-	if l.opt.Host == nil {
+	if !l.isHosted() {
 		return l.Read(path)
 	}
 
@@ -162,10 +164,10 @@ func (l *Lab) Peek(path string) model.Znode {
 // Znodes returns all the lab's znodes without waiting for ZooKeeper. An error means that they are
 // out of date.
 func (l *Lab) Znodes() (znodes.Tree, error) {
-	if l.opt.Host != nil {
+	if l.isHosted() {
 		return l.opt.Host.Mirror()
 	}
-	return l.store.Znodes(), nil
+	return l.embedded.store.Znodes(), nil
 }
 
 // ErrTooManyBrokers and ErrTooManyPartitions report that a hosted lab has reached a limit.
@@ -181,4 +183,11 @@ func writeError(verb, path string, code server.Code) error {
 		return ErrTooManyPartitions
 	}
 	return fmt.Errorf("%s %s: %s", verb, path, code)
+}
+
+// expireOwner ends the session that owns an ephemeral znode, if there is one.
+func (l *Lab) expireOwner(path string) {
+	if stat, code := l.zk.Exists(path); code == server.OK && stat.EphemeralOwner != noSession {
+		l.zk.Expire(stat.EphemeralOwner)
+	}
 }
