@@ -1,10 +1,8 @@
 package lab
 
 import (
-	"errors"
 	"fmt"
 	"strings"
-	"time"
 
 	"kstate/internal/lab/broker"
 	"kstate/internal/zk/server"
@@ -41,28 +39,6 @@ func (l *Lab) injectFailure(c model.Command) (string, error) {
 		return l.changeSetting(c)
 	}
 	return "", fmt.Errorf("the lab cannot do %T", c)
-}
-
-// writeZnode writes like any other ZooKeeper client, without checking whether the data makes sense.
-func (l *Lab) writeZnode(c model.WriteZnode) (string, error) {
-	if c.Delete {
-		if err := l.deleteZnode(c.Path); err != nil {
-			return "", err
-		}
-		return "deleted " + c.Path, nil
-	}
-
-	code := l.write(server.Set(c.Path, c.Data, server.AnyVersion))
-	switch code {
-	case server.OK:
-		return "set " + c.Path, nil
-	case server.NoNode:
-		if err := l.ensureZnode(c.Path, c.Data); err != nil {
-			return "", err
-		}
-		return "created " + c.Path, nil
-	}
-	return "", fmt.Errorf("set %s: %s", c.Path, code)
 }
 
 // failLogDir fails the given log directory or, by default, the broker's first working one.
@@ -200,130 +176,4 @@ func (l *Lab) moveController() (string, error) {
 		return "", err
 	}
 	return "deleted " + model.ControllerPath + " to trigger a controller election", nil
-}
-
-// rivalTakesOver makes a rival the controller. A rival is only a ZooKeeper session that holds
-// /controller. It uses the lowest registered broker ID, or 0 if there is none.
-func (l *Lab) rivalTakesOver() (string, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.rivalSession != noSession {
-		return "", errors.New("a rival is already the controller")
-	}
-
-	id := int32(0)
-	if live := l.liveBrokers(); len(live) > 0 {
-		id = live[0]
-	}
-	session, _ := l.zk.CreateSession(0)
-	epoch, err := l.claimController(session, id)
-	if err != nil {
-		l.zk.Expire(session)
-		return "", err
-	}
-
-	l.rivalSession = session
-	return fmt.Sprintf("a rival took over as controller %d with epoch %d; it does nothing", id, epoch), nil
-}
-
-// claimController replaces /controller with a znode that session owns. Like a broker that takes over,
-// it increments the controller epoch in the same transaction.
-func (l *Lab) claimController(session int64, id int32) (newEpoch int32, err error) {
-	data, epochStat, code := l.zk.Get(model.ControllerEpochPath)
-	if code != server.OK {
-		return 0, fmt.Errorf("get %s: %s: no controller was there yet to take over from", model.ControllerEpochPath, code)
-	}
-	epoch, err := model.DecodeControllerEpoch(model.ControllerEpochPath, data)
-	if err != nil {
-		return 0, err
-	}
-	newEpoch = epoch + 1
-
-	var ops []server.Op
-	if _, code := l.zk.Exists(model.ControllerPath); code == server.OK {
-		ops = append(ops, server.Delete(model.ControllerPath, server.AnyVersion))
-	}
-	const formatVersion = 1
-	controller := model.EncodeController(formatVersion, id, time.Now().UnixMilli(), model.NoEpoch)
-	ops = append(ops,
-		server.Create(model.ControllerPath, controller, server.Ephemeral),
-		server.Set(model.ControllerEpochPath, model.EncodeControllerEpoch(newEpoch), epochStat.Version),
-	)
-
-	results, _ := l.zk.Multi(session, ops)
-	for i, r := range results {
-		if r.Code != server.OK {
-			return 0, fmt.Errorf("rival: %s: %s", ops[i].Path, r.Code)
-		}
-	}
-	return newEpoch, nil
-}
-
-func (l *Lab) rivalLeaves() (string, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.rivalSession == noSession {
-		return "", errors.New("there is no rival")
-	}
-
-	l.zk.Expire(l.rivalSession)
-	l.rivalSession = noSession
-	return "the rival has left, and its " + model.ControllerPath + " is gone", nil
-}
-
-// changeSetting writes a setting and announces the change, as a broker does when a client
-// asks for it.
-// Kafka: ZkConfigRepository, AdminZkClient.changeEntityConfig.
-func (l *Lab) changeSetting(c model.ChangeSetting) (string, error) {
-	entityType := model.ConfigTypeBrokers
-	entityName := model.DefaultEntity
-	if c.Topic != "" {
-		if _, code := l.zk.Exists(model.TopicPath(c.Topic)); code != server.OK {
-			return "", fmt.Errorf("topic %s does not exist", c.Topic)
-		}
-		entityType = model.ConfigTypeTopics
-		entityName = c.Topic
-	}
-
-	path := model.ConfigEntityPath(entityType, entityName)
-	settings, err := l.readConfig(path)
-	if err != nil {
-		return "", err
-	}
-	if c.Unset {
-		if _, isSet := settings[c.Name]; !isSet {
-			return "", fmt.Errorf("%s does not set %s", path, c.Name)
-		}
-		delete(settings, c.Name)
-	} else {
-		settings[c.Name] = c.Value
-	}
-	if _, err := l.writeZnode(model.WriteZnode{Path: path, Data: model.EncodeConfig(settings)}); err != nil {
-		return "", err
-	}
-
-	notification := model.EncodeConfigChange(entityType + "/" + entityName)
-	code := l.write(server.Create(model.ConfigChangePath(""), notification, server.Sequential))
-	if code != server.OK {
-		return "", fmt.Errorf("announce the change of %s: %s", path, code)
-	}
-	return model.CommandText(c) + ": written to " + path + " and announced", nil
-}
-
-// readConfig returns the settings in a config znode, in a map that the caller may change. The map is
-// empty if the znode can't be fetched.
-func (l *Lab) readConfig(path string) (map[string]string, error) {
-	data, _, code := l.zk.Get(path)
-	if code != server.OK {
-		return map[string]string{}, nil
-	}
-
-	settings, err := model.DecodeConfig(path, data)
-	if err != nil {
-		return nil, err
-	}
-	if settings == nil {
-		settings = map[string]string{}
-	}
-	return settings, nil
 }

@@ -137,15 +137,6 @@ func (l *Lab) partitionState(tp model.TopicPartition) *model.LeaderAndIsr {
 	return &state.LeaderAndIsr
 }
 
-// RivalSession opens a ZooKeeper session for a competing controller and returns its ID. The
-// RivalLeaves command ends the session.
-func (l *Lab) RivalSession() int64 {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.rivalSession, _ = l.embedded.store.CreateSession(0)
-	return l.rivalSession
-}
-
 // Like returns the options that a copy of the lab inherits, which are its timing parameters and broker setup.
 func (l *Lab) Like() Options {
 	return Options{

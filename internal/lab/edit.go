@@ -1,0 +1,89 @@
+package lab
+
+import (
+	"fmt"
+
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// This file has the commands that edit znodes directly: any znode, or the config of a topic or broker.
+
+// writeZnode writes like any other ZooKeeper client, without checking whether the data makes sense.
+func (l *Lab) writeZnode(c model.WriteZnode) (string, error) {
+	if c.Delete {
+		if err := l.deleteZnode(c.Path); err != nil {
+			return "", err
+		}
+		return "deleted " + c.Path, nil
+	}
+
+	code := l.write(server.Set(c.Path, c.Data, server.AnyVersion))
+	switch code {
+	case server.OK:
+		return "set " + c.Path, nil
+	case server.NoNode:
+		if err := l.ensureZnode(c.Path, c.Data); err != nil {
+			return "", err
+		}
+		return "created " + c.Path, nil
+	}
+	return "", fmt.Errorf("set %s: %s", c.Path, code)
+}
+
+// changeSetting writes a setting and announces the change, as a broker does when a client
+// asks for it.
+// Kafka: ZkConfigRepository, AdminZkClient.changeEntityConfig.
+func (l *Lab) changeSetting(c model.ChangeSetting) (string, error) {
+	entityType := model.ConfigTypeBrokers
+	entityName := model.DefaultEntity
+	if c.Topic != "" {
+		if _, code := l.zk.Exists(model.TopicPath(c.Topic)); code != server.OK {
+			return "", fmt.Errorf("topic %s does not exist", c.Topic)
+		}
+		entityType = model.ConfigTypeTopics
+		entityName = c.Topic
+	}
+
+	path := model.ConfigEntityPath(entityType, entityName)
+	settings, err := l.readConfig(path)
+	if err != nil {
+		return "", err
+	}
+	if c.Unset {
+		if _, isSet := settings[c.Name]; !isSet {
+			return "", fmt.Errorf("%s does not set %s", path, c.Name)
+		}
+		delete(settings, c.Name)
+	} else {
+		settings[c.Name] = c.Value
+	}
+	if _, err := l.writeZnode(model.WriteZnode{Path: path, Data: model.EncodeConfig(settings)}); err != nil {
+		return "", err
+	}
+
+	notification := model.EncodeConfigChange(entityType + "/" + entityName)
+	code := l.write(server.Create(model.ConfigChangePath(""), notification, server.Sequential))
+	if code != server.OK {
+		return "", fmt.Errorf("announce the change of %s: %s", path, code)
+	}
+	return model.CommandText(c) + ": written to " + path + " and announced", nil
+}
+
+// readConfig returns the settings in a config znode, in a map that the caller may change. The map is
+// empty if the znode can't be fetched.
+func (l *Lab) readConfig(path string) (map[string]string, error) {
+	data, _, code := l.zk.Get(path)
+	if code != server.OK {
+		return map[string]string{}, nil
+	}
+
+	settings, err := model.DecodeConfig(path, data)
+	if err != nil {
+		return nil, err
+	}
+	if settings == nil {
+		settings = map[string]string{}
+	}
+	return settings, nil
+}

@@ -1,0 +1,91 @@
+package lab
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// A rival stands for another broker that has won the controller election. It is only a ZooKeeper
+// session that holds /controller, and does none of a controller's work.
+
+// rivalTakesOver makes a rival the controller. It uses the lowest registered broker ID, or 0 if
+// there is none.
+func (l *Lab) rivalTakesOver() (string, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.rivalSession != noSession {
+		return "", errors.New("a rival is already the controller")
+	}
+
+	id := int32(0)
+	if live := l.liveBrokers(); len(live) > 0 {
+		id = live[0]
+	}
+	session, _ := l.zk.CreateSession(0)
+	epoch, err := l.claimController(session, id)
+	if err != nil {
+		l.zk.Expire(session)
+		return "", err
+	}
+
+	l.rivalSession = session
+	return fmt.Sprintf("a rival took over as controller %d with epoch %d; it does nothing", id, epoch), nil
+}
+
+// claimController replaces /controller with a znode that session owns. Like a broker that takes over,
+// it increments the controller epoch in the same transaction.
+func (l *Lab) claimController(session int64, id int32) (newEpoch int32, err error) {
+	data, epochStat, code := l.zk.Get(model.ControllerEpochPath)
+	if code != server.OK {
+		return 0, fmt.Errorf("get %s: %s: no controller was there yet to take over from", model.ControllerEpochPath, code)
+	}
+	epoch, err := model.DecodeControllerEpoch(model.ControllerEpochPath, data)
+	if err != nil {
+		return 0, err
+	}
+	newEpoch = epoch + 1
+
+	var ops []server.Op
+	if _, code := l.zk.Exists(model.ControllerPath); code == server.OK {
+		ops = append(ops, server.Delete(model.ControllerPath, server.AnyVersion))
+	}
+	const formatVersion = 1
+	controller := model.EncodeController(formatVersion, id, time.Now().UnixMilli(), model.NoEpoch)
+	ops = append(ops,
+		server.Create(model.ControllerPath, controller, server.Ephemeral),
+		server.Set(model.ControllerEpochPath, model.EncodeControllerEpoch(newEpoch), epochStat.Version),
+	)
+
+	results, _ := l.zk.Multi(session, ops)
+	for i, r := range results {
+		if r.Code != server.OK {
+			return 0, fmt.Errorf("rival: %s: %s", ops[i].Path, r.Code)
+		}
+	}
+	return newEpoch, nil
+}
+
+func (l *Lab) rivalLeaves() (string, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.rivalSession == noSession {
+		return "", errors.New("there is no rival")
+	}
+
+	l.zk.Expire(l.rivalSession)
+	l.rivalSession = noSession
+	return "the rival has left, and its " + model.ControllerPath + " is gone", nil
+}
+
+// RivalSession opens a ZooKeeper session for a competing controller and returns its ID. The
+// RivalLeaves command ends the session.
+func (l *Lab) RivalSession() int64 {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.rivalSession, _ = l.embedded.store.CreateSession(0)
+	return l.rivalSession
+}
