@@ -191,3 +191,34 @@ func (l *Lab) expireOwner(path string) {
 		l.zk.Expire(stat.EphemeralOwner)
 	}
 }
+
+// ensureZnode creates a znode and its missing parents. It does not change znodes that exist.
+func (l *Lab) ensureZnode(path string, data []byte) error {
+	code := l.write(server.Create(path, data, server.Persistent))
+
+	parent := model.ParentPath(path)
+	if code == server.NoNode && len(parent) > len("/") {
+		if err := l.ensureZnode(parent, nil); err != nil {
+			return err
+		}
+		code = l.write(server.Create(path, data, server.Persistent))
+	}
+
+	if code != server.OK && code != server.NodeExists {
+		return writeError("create", path, code)
+	}
+	return nil
+}
+
+// liveBrokers returns the sorted IDs of the registered brokers.
+func (l *Lab) liveBrokers() []int32 {
+	names, _, _ := l.zk.Children(model.BrokerIDsPath)
+	var out []int32
+	for _, n := range names {
+		if id, ok := model.ParseID(n); ok {
+			out = append(out, id)
+		}
+	}
+	slices.Sort(out)
+	return out
+}
