@@ -174,3 +174,21 @@ func (l *Lab) Disk(id int32) []model.LogDir {
 	}
 	return out
 }
+
+// lifecycleCommands returns the commands that put b's counterpart in a copy of the lab into the same
+// state as b. They are needed because a broker that isn't up may still be registered.
+func (l *Lab) lifecycleCommands(b broker.Status) []model.Command {
+	if b.Up {
+		return nil
+	}
+	if b.Session == noSession {
+		return []model.Command{model.KillBroker{Broker: b.ID}}
+	}
+
+	// The broker may have restarted and be waiting for its old registration to expire.
+	registration := l.Peek(model.BrokerIDPath(b.ID))
+	if !registration.Missing && registration.Stat.EphemeralOwner != b.Session {
+		return []model.Command{model.KillBroker{Broker: b.ID}, model.StartBroker{Broker: b.ID}}
+	}
+	return nil
+}

@@ -22,7 +22,7 @@ func (l *Lab) injectFailure(c model.Command) (string, error) {
 	case model.CutBroker:
 		return l.cut(c)
 	case model.HealBroker:
-		return l.changeBehavior(c.Broker, "works normally again", func(x *broker.Behavior) { *x = broker.Behavior{} })
+		return l.heal(c.Broker)
 	case model.SetBehavior:
 		return l.setBehavior(c)
 	case model.FillDisk:
@@ -87,10 +87,18 @@ func (l *Lab) repairLogDirs(id int32) (string, error) {
 	return fmt.Sprintf("disks of broker %d repaired; restart it to use them", id), nil
 }
 
+func (l *Lab) heal(id int32) (string, error) {
+	return l.changeBehavior(id, "works normally again", func(x *broker.Behavior) { *x = broker.Behavior{} })
+}
+
 func (l *Lab) cut(c model.CutBroker) (string, error) {
 	return l.changeBehavior(c.Broker, model.Symptom(c), func(x *broker.Behavior) {
-		x.ZooKeeperCut = x.ZooKeeperCut || c.From == model.ZooKeeperSide
-		x.ControllerCut = x.ControllerCut || c.From == model.ControllerSide
+		switch c.From {
+		case model.ZooKeeperSide:
+			x.ZooKeeperCut = true
+		case model.ControllerSide:
+			x.ControllerCut = true
+		}
 	})
 }
 

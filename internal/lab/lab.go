@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	crand "crypto/rand"
 	"encoding/binary"
@@ -67,7 +68,7 @@ func Start(ctx context.Context, opt Options) (*Lab, error) {
 			return nil, err
 		}
 	}
-	cfg, err := l.connect()
+	cfg, err := l.setUpZooKeeper()
 	if err != nil {
 		return nil, err
 	}
@@ -144,4 +145,19 @@ func (r *lockedReader) Read(b []byte) (int, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.from.Read(b)
+}
+
+// Listener returns the name of the listener that the controller and the brokers use to communicate.
+// Every broker has a listener with this name.
+func (l *Lab) Listener() string { return l.listener }
+
+// ClusterID returns the ID stored in /cluster/id or, if there is none yet, the ID that the lab's
+// brokers will write there.
+func (l *Lab) ClusterID() string {
+	if data, _, code := l.zk.Get(model.ClusterIDPath); code == server.OK {
+		if id, err := model.DecodeClusterID(model.ClusterIDPath, data); err == nil {
+			return id
+		}
+	}
+	return cmp.Or(l.opt.ClusterID, ClusterID)
 }

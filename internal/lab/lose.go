@@ -11,16 +11,16 @@ import (
 
 // connectionFaults holds the pending faults added by Lab.Lose. Each one fires only once.
 type connectionFaults struct {
-	armed atomic.Int32 // length of list, so that most requests need no lock
+	count atomic.Int32 // length of list, so that most requests need no lock
 	mu    sync.Mutex
 	list  []connectionFault
 }
 
 // A connectionFault drops a session's connection when it sends a request that contains op.
 type connectionFault struct {
-	session int64
-	op      model.Op
-	after   bool // the server executes the request first
+	session      int64
+	op           model.Op
+	executeFirst bool // the server executes the request before it drops the connection
 }
 
 // opCodes lists the opcodes with which a client may send each kind of operation.
@@ -56,14 +56,14 @@ func (f *connectionFault) matches(r *server.Request) bool {
 func (l *Lab) Lose(session int64, op model.Op, after bool) {
 	l.embedded.faults.mu.Lock()
 	defer l.embedded.faults.mu.Unlock()
-	l.embedded.faults.list = append(l.embedded.faults.list, connectionFault{session: session, op: op, after: after})
-	l.embedded.faults.armed.Add(1)
+	l.embedded.faults.list = append(l.embedded.faults.list, connectionFault{session: session, op: op, executeFirst: after})
+	l.embedded.faults.count.Add(1)
 }
 
 // intercept decides, for each request to the ZooKeeper server, whether to break its
 // connection.
 func (l *Lab) intercept(r server.Request) server.Verdict {
-	if l.embedded.faults.armed.Load() == 0 {
+	if l.embedded.faults.count.Load() == 0 {
 		return server.Verdict{}
 	}
 
@@ -75,10 +75,10 @@ func (l *Lab) intercept(r server.Request) server.Verdict {
 	}
 
 	cut := server.CutBefore
-	if l.embedded.faults.list[i].after {
+	if l.embedded.faults.list[i].executeFirst {
 		cut = server.CutAfter
 	}
 	l.embedded.faults.list = slices.Delete(l.embedded.faults.list, i, i+1)
-	l.embedded.faults.armed.Add(-1)
+	l.embedded.faults.count.Add(-1)
 	return server.Verdict{Cut: cut}
 }

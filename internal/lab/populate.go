@@ -18,43 +18,58 @@ import (
 //   - If the data directory already holds a cluster, it continues that cluster.
 //   - Otherwise it is a new cluster, and creates the initial topics unless Options.NoTopics is set.
 func (l *Lab) populate(ctx context.Context) error {
-	fresh := l.isFresh()
-	if l.opt.Brokers == 0 {
-		if !fresh {
-			return nil
-		}
+	isEmpty := l.isFresh()
+	zooKeeperOnly := l.opt.Brokers == 0
+	isCopy := l.opt.Znodes != nil
+	switch {
+	case zooKeeperOnly && isEmpty:
 		return l.load(ctx, l.opt.Znodes)
+	case zooKeeperOnly:
+		return nil
+	case isCopy && isEmpty:
+		return l.populateCopy(ctx)
+	case isCopy:
+		return l.opt.notEmpty()
 	}
 
 	ids := make([]int32, 0, l.opt.Brokers)
 	for i := range l.opt.Brokers {
 		ids = append(ids, int32(i+1))
 	}
-
-	isCopy := l.opt.Znodes != nil
-	if isCopy {
-		if !fresh {
-			return l.opt.notEmpty()
-		}
-		var znodes []server.Znode
-		ids, znodes = l.adoptBrokers(l.opt.Znodes)
-		if err := l.load(ctx, znodes); err != nil {
-			return err
-		}
+	if err := l.ensureTopLevelPaths(); err != nil {
+		return err
 	}
-
-	for _, path := range model.PersistentPaths() {
-		if err := l.ensureZnode(path, nil); err != nil {
-			return err
-		}
-	}
-	if fresh && !isCopy && !l.opt.NoTopics {
+	if isEmpty && !l.opt.NoTopics {
 		if err := l.createInitialTopics(ids); err != nil {
 			return err
 		}
 		l.preloadRecords()
 	}
 	return l.startBrokers(ctx, ids)
+}
+
+// populateCopy loads Options.Znodes, and starts a simulated broker for each one registered there.
+func (l *Lab) populateCopy(ctx context.Context) error {
+	copied := prepareCopy(l.opt.Znodes, l.opt.Listener)
+	l.standIns = copied.standIns
+	l.listener = copied.listener
+
+	if err := l.load(ctx, copied.znodes); err != nil {
+		return err
+	}
+	if err := l.ensureTopLevelPaths(); err != nil {
+		return err
+	}
+	return l.startBrokers(ctx, copied.brokerIDs)
+}
+
+func (l *Lab) ensureTopLevelPaths() error {
+	for _, path := range model.PersistentPaths() {
+		if err := l.ensureZnode(path, nil); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (l *Lab) load(ctx context.Context, znodes []server.Znode) error {
@@ -74,7 +89,7 @@ func (l *Lab) createInitialTopics(ids []int32) error {
 
 	for _, t := range l.opt.Topics {
 		if t.Assignment == nil {
-			assignment, err := assignRoundRobin(ids, 0, t.Partitions, t.ReplicationFactor)
+			assignment, err := assignRoundRobin(ids, firstPartition, t.Partitions, t.ReplicationFactor)
 			if err != nil {
 				return fmt.Errorf("topic %s: %w", t.Topic, err)
 			}

@@ -12,6 +12,9 @@ import (
 // A rival stands for another broker that has won the controller election. It is only a ZooKeeper
 // session that holds /controller, and does none of a controller's work.
 
+// noTimeout makes the rival's session last until the lab ends it.
+const noTimeout = 0
+
 // rivalTakesOver makes a rival the controller. It uses the lowest registered broker ID, or 0 if
 // there is none.
 func (l *Lab) rivalTakesOver() (string, error) {
@@ -25,7 +28,7 @@ func (l *Lab) rivalTakesOver() (string, error) {
 	if live := l.liveBrokers(); len(live) > 0 {
 		id = live[0]
 	}
-	session, _ := l.zk.CreateSession(0)
+	session, _ := l.zk.CreateSession(noTimeout)
 	epoch, err := l.claimController(session, id)
 	if err != nil {
 		l.zk.Expire(session)
@@ -86,6 +89,6 @@ func (l *Lab) rivalLeaves() (string, error) {
 func (l *Lab) RivalSession() int64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.rivalSession, _ = l.embedded.store.CreateSession(0)
+	l.rivalSession, _ = l.embedded.store.CreateSession(noTimeout)
 	return l.rivalSession
 }

@@ -12,6 +12,9 @@ import (
 	"kstate/model"
 )
 
+// A lab can be a copy of another cluster, real or simulated. It then loads that cluster's znodes, and
+// replaces each registered broker with a simulated one, its stand-in.
+
 const defaultListener = "PLAINTEXT"
 
 // A standIn holds the details that a simulated broker inherits from the real broker it replaces. It
@@ -21,92 +24,82 @@ type standIn struct {
 	aliases []string // other names for its only listener
 }
 
-// adoptBrokers prepares a copied tree for the lab. It returns the IDs of the registered brokers, and
-// the znodes without the registrations and /controller, whose owners don't exist in the lab.
-//
-// It also sets l.standIns and l.listener, so that the simulated brokers keep the racks and listener
-// names. If a registration can't be decoded, only its ID is kept.
-func (l *Lab) adoptBrokers(znodes []server.Znode) (ids []int32, kept []server.Znode) {
-	kept = make([]server.Znode, 0, len(znodes))
+// A copiedCluster is what a lab needs to take the place of another cluster.
+type copiedCluster struct {
+	znodes    []server.Znode // without the registrations and /controller, whose owners don't exist here
+	brokerIDs []int32        // of the registered brokers, sorted
+	standIns  map[int32]standIn
+	listener  string // the name of each simulated broker's only listener
+}
+
+// prepareCopy analyzes the znodes of a cluster. If a registration can't be decoded, only its ID is
+// kept. If listener is empty, prepareCopy picks one that the brokers share.
+func prepareCopy(znodes []server.Znode, listener string) copiedCluster {
+	c := copiedCluster{znodes: make([]server.Znode, 0, len(znodes)), standIns: map[int32]standIn{}}
+	racks := map[int32]string{}
 	listeners := map[int32][]string{} // by broker ID
-	l.standIns = map[int32]standIn{}
 	for _, z := range znodes {
 		ref := model.ParsePath(z.Path)
 		if ref.Kind == model.ControllerZnode {
 			continue
 		}
 		if ref.Kind != model.BrokerZnode {
-			kept = append(kept, z)
+			c.znodes = append(c.znodes, z)
 			continue
 		}
 
-		ids = append(ids, ref.Broker)
+		c.brokerIDs = append(c.brokerIDs, ref.Broker)
 		registration, err := model.DecodeBroker(z.Path, z.Data)
 		if err != nil {
 			continue
 		}
-		l.standIns[ref.Broker] = standIn{rack: registration.Rack}
+		racks[ref.Broker] = registration.Rack
 		for _, e := range registration.Endpoints {
 			listeners[ref.Broker] = append(listeners[ref.Broker], e.Listener)
 		}
 	}
-	slices.Sort(ids)
+	slices.Sort(c.brokerIDs)
 
 	// A simulated broker has one listener. The original's other listener names become its aliases.
 	shared := sharedListener(listeners)
-	l.listener = cmp.Or(l.opt.Listener, shared)
-	for id, s := range l.standIns {
-		s.aliases = slices.DeleteFunc(listeners[id], func(name string) bool { return name == l.listener })
-		l.standIns[id] = s
+	c.listener = cmp.Or(listener, shared)
+	for id, rack := range racks {
+		aliases := slices.DeleteFunc(listeners[id], func(name string) bool { return name == c.listener })
+		c.standIns[id] = standIn{rack: rack, aliases: aliases}
 	}
-	return ids, kept
+	return c
 }
 
 // sharedListener picks a listener name that all brokers have: PLAINTEXT if possible,
 // otherwise the first in alphabetical order. If they have none in common, it returns
 // PLAINTEXT. It sorts each broker's names in place.
 func sharedListener(names map[int32][]string) string {
-	brokers := map[string]int{} // how many brokers have this listener, by name
+	counts := map[string]int{} // how many brokers have this listener, by name
 	for _, own := range names {
 		slices.Sort(own)
 		for _, name := range slices.Compact(own) {
-			brokers[name]++
+			counts[name]++
 		}
 	}
 
-	if brokers[defaultListener] == len(names) {
+	if counts[defaultListener] == len(names) {
 		return defaultListener
 	}
-	for _, name := range slices.Sorted(maps.Keys(brokers)) {
-		if brokers[name] == len(names) {
+	for _, name := range slices.Sorted(maps.Keys(counts)) {
+		if counts[name] == len(names) {
 			return name
 		}
 	}
 	return defaultListener
 }
 
-// Listener returns the name of the listener that the controller and the brokers use to communicate.
-// Every broker has a listener with this name.
-func (l *Lab) Listener() string { return l.listener }
-
-// ClusterID returns the ID stored in /cluster/id or, if there is none yet, the ID that the lab's
-// brokers will write there.
-func (l *Lab) ClusterID() string {
-	if data, _, code := l.zk.Get(model.ClusterIDPath); code == server.OK {
-		if id, err := model.DecodeClusterID(model.ClusterIDPath, data); err == nil {
-			return id
-		}
-	}
-	return cmp.Or(l.opt.ClusterID, ClusterID)
-}
-
 // Resume gives the simulated brokers in a copied cluster the epochs and in-memory state of the original
 // brokers. Otherwise the copied controller would conclude that they had restarted. Brokers that register
-// later get an epoch greater than newest. Resume must be called before any controller sets watches.
-func (l *Lab) Resume(ctx context.Context, memories map[int32]*broker.Memory, newest int64) error {
+// later get an epoch greater than newestZxid. Resume must be called before any controller sets watches.
+func (l *Lab) Resume(ctx context.Context, memories map[int32]*broker.Memory, newestZxid int64) error {
 	// A broker's epoch is the czxid of its registration. Reload each registration with the original's
 	// czxid, but with the simulated broker's data and session. The first znode advances the zxid.
-	znodes := []server.Znode{{Path: model.BrokerIDsPath, Czxid: newest}}
+	znodes := []server.Znode{{Path: model.BrokerIDsPath, Czxid: newestZxid}}
 	for _, z := range l.opt.Znodes {
 		if model.ParsePath(z.Path).Kind == model.BrokerZnode {
 			data, stat, _ := l.embedded.store.Get(z.Path)
@@ -145,22 +138,4 @@ func (l *Lab) Like() Options {
 		BuryAfter:      l.opt.BuryAfter,
 		Setup:          l.opt.Setup,
 	}
-}
-
-// lifecycleCommands returns the commands that put b's stand-in into the same state as b, in a copy of
-// the lab. They are needed because a broker that isn't up may still be registered.
-func (l *Lab) lifecycleCommands(b broker.Status) []model.Command {
-	if b.Up {
-		return nil
-	}
-	if b.Session == noSession {
-		return []model.Command{model.KillBroker{Broker: b.ID}}
-	}
-
-	// The broker may have restarted and be waiting for its old registration to expire.
-	registration := l.Peek(model.BrokerIDPath(b.ID))
-	if !registration.Missing && registration.Stat.EphemeralOwner != b.Session {
-		return []model.Command{model.KillBroker{Broker: b.ID}, model.StartBroker{Broker: b.ID}}
-	}
-	return nil
 }

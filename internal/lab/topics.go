@@ -11,6 +11,8 @@ import (
 // The simulated brokers don't execute admin requests, so the lab creates, grows and deletes topics
 // itself, with the writes to ZooKeeper that a real broker would make.
 
+const firstPartition = 0
+
 // createTopic writes the config znode and then the topic znode, as a broker does. It creates any
 // broker that the assignment names but the lab doesn't have.
 func (l *Lab) createTopic(c model.CreateTopic) (string, error) {
@@ -18,7 +20,7 @@ func (l *Lab) createTopic(c model.CreateTopic) (string, error) {
 		return "", err
 	}
 	if c.Assignment == nil {
-		assignment, err := assignRoundRobin(l.liveBrokers(), 0, c.Partitions, c.ReplicationFactor)
+		assignment, err := assignRoundRobin(l.liveBrokers(), firstPartition, c.Partitions, c.ReplicationFactor)
 		if err != nil {
 			return "", fmt.Errorf("topic %s: %w", c.Topic, err)
 		}
@@ -27,7 +29,7 @@ func (l *Lab) createTopic(c model.CreateTopic) (string, error) {
 
 	const versionWithTopicID = 3
 	a := model.TopicAssignment{Version: versionWithTopicID}
-	_, _ = l.random.Read(a.ID[:])
+	_, _ = l.random.Read(a.ID[:]) // never fails
 	for _, replicas := range c.Assignment {
 		for _, id := range replicas {
 			if err := l.addBroker(id); err != nil {

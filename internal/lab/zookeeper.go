@@ -41,9 +41,9 @@ type Host struct {
 	Mirror func() (znodes.Tree, error)
 }
 
-// connect starts the embedded server unless the lab is hosted. It returns the configuration that the
+// setUpZooKeeper starts the embedded server unless the lab is hosted. It returns the configuration that the
 // brokers need to reach ZooKeeper.
-func (l *Lab) connect() (broker.Config, error) {
+func (l *Lab) setUpZooKeeper() (broker.Config, error) {
 	cfg := broker.Config{
 		ClusterID: cmp.Or(l.opt.ClusterID, ClusterID),
 		Observe:   l.onBrokerEvent,
