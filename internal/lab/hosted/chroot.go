@@ -20,7 +20,7 @@ type Chroot struct {
 	address zkwatch.Address
 	timeout time.Duration
 	conn    *zkwatch.Conn // for the lab's own reads and writes
-	clients clients
+	clients connPool
 
 	mu         sync.Mutex              // guards the fields below
 	created    bool                    // the chroot znode may exist, so Close must delete it
