@@ -18,7 +18,7 @@ import (
 // This file defines, parses and prints the conditions. Their Holds methods are in holds.go.
 type Condition interface {
 	String() string
-	Holds(f *model.Frame, see Surroundings) (holds bool, found string)
+	Holds(f *model.Frame, lab Surroundings) (holds bool, found string)
 }
 
 // Surroundings gives conditions access to lab state that isn't included in a frame.
@@ -40,20 +40,20 @@ func parseExpect(t *tokens) Statement {
 	e := &Expect{}
 	e.Eventually = t.accept("eventually")
 	e.Not = t.accept("not")
-	keyword := t.oneOf(slices.Sorted(maps.Keys(conditions))...)
-	if parse, ok := conditions[keyword]; ok {
+	keyword := t.oneOf(slices.Sorted(maps.Keys(conditionParsers))...)
+	if parse, ok := conditionParsers[keyword]; ok {
 		e.Condition = parse(t)
 	}
 	return e
 }
 
-// conditions maps the first word of a condition to the function that parses the rest.
-var conditions = map[string]func(*tokens) Condition{
+// conditionParsers maps the first word of a condition to the function that parses the rest.
+var conditionParsers = map[string]func(*tokens) Condition{
 	"partition":   parsePartitionIs,
 	"replica":     parseReplicaIs,
 	"leader":      parseLeaderIs,
 	"isr":         parseISRIs,
-	"replicas":    func(t *tokens) Condition { return replicasAre{tp: t.partition(), replicas: t.ids()} },
+	"replicas":    func(t *tokens) Condition { return replicasAre{tp: t.partition(), replicas: t.brokerIDs()} },
 	"reassigning": func(t *tokens) Condition { return reassigning{tp: t.partition()} },
 	"topic":       parseTopicIs,
 	"deletion":    parseDeletionIs,
@@ -68,7 +68,7 @@ var conditions = map[string]func(*tokens) Condition{
 	"disk":        parseDiskIs,
 	"records":     parseRecordsAre,
 	"writable":    func(t *tokens) Condition { return writable{tp: t.partition()} },
-	"held":        func(t *tokens) Condition { return answersHeld{broker: t.broker()} },
+	"held":        func(t *tokens) Condition { return answersHeld{broker: t.brokerID()} },
 	"faults":      parseFaultsHit,
 }
 
@@ -80,15 +80,15 @@ type partitionIs struct {
 
 func parsePartitionIs(t *tokens) Condition {
 	tp := t.partition()
-	return partitionIs{tp: tp, state: parseChoice(t, model.PartitionStates, shortPartition)}
+	return partitionIs{tp: tp, state: parseChoice(t, model.PartitionStates, partitionStateName)}
 }
 
 func (c partitionIs) String() string {
-	return "partition " + model.QuoteWord(c.tp.String()) + " " + shortPartition(c.state)
+	return "partition " + model.QuoteWord(c.tp.String()) + " " + partitionStateName(c.state)
 }
 
-// shortPartition returns a state's name in scripts, such as Online for OnlinePartition.
-func shortPartition(s model.PartitionState) string {
+// partitionStateName returns a state's name in scripts, such as Online for OnlinePartition.
+func partitionStateName(s model.PartitionState) string {
 	return strings.TrimSuffix(s.String(), "Partition")
 }
 
@@ -99,16 +99,16 @@ type replicaIs struct {
 
 func parseReplicaIs(t *tokens) Condition {
 	replica := t.replica()
-	return replicaIs{replica: replica, state: parseChoice(t, model.ReplicaStates, shortReplica)}
+	return replicaIs{replica: replica, state: parseChoice(t, model.ReplicaStates, replicaStateName)}
 }
 
 func (c replicaIs) String() string {
-	return "replica " + model.QuoteWord(c.replica.String()) + " " + shortReplica(c.state)
+	return "replica " + model.QuoteWord(c.replica.String()) + " " + replicaStateName(c.state)
 }
 
-// shortReplica returns a state's name in scripts, such as Online for OnlineReplica. A name such as
+// replicaStateName returns a state's name in scripts, such as Online for OnlineReplica. A name such as
 // ReplicaDeletionStarted stays as it is.
-func shortReplica(s model.ReplicaState) string { return strings.TrimSuffix(s.String(), "Replica") }
+func replicaStateName(s model.ReplicaState) string { return strings.TrimSuffix(s.String(), "Replica") }
 
 // leaderIs is written like "leader orders-0 2" or "leader orders-0 none".
 type leaderIs struct {
@@ -119,7 +119,7 @@ type leaderIs struct {
 func parseLeaderIs(t *tokens) Condition {
 	c := leaderIs{tp: t.partition(), leader: model.NoLeader}
 	if !t.accept("none") {
-		c.leader = t.broker()
+		c.leader = t.brokerID()
 	}
 	return c
 }
@@ -137,7 +137,7 @@ type isrIs struct {
 func parseISRIs(t *tokens) Condition {
 	c := isrIs{tp: t.partition()}
 	if !t.accept("none") {
-		c.isr = t.ids()
+		c.isr = t.brokerIDs()
 	}
 	return c
 }
@@ -215,7 +215,7 @@ type brokerIs struct {
 }
 
 func parseBrokerIs(t *tokens) Condition {
-	id := t.broker()
+	id := t.brokerID()
 	return brokerIs{broker: id, state: t.oneOf("live", "shutting-down", "killed", "down")}
 }
 
@@ -256,15 +256,15 @@ func (q Question) String() string { return q.Kind + " " + model.QuoteWord(string
 // znodeIs is written like "znode /controller exists" or "znode /controller version 2".
 type znodeIs struct {
 	path    string
-	how     string // exists, absent, contains or version
+	test    string // exists, absent, contains or version
 	text    string // for contains
 	version int32  // for version
 }
 
 func parseZnodeIs(t *tokens) Condition {
 	c := znodeIs{path: t.path()}
-	c.how = t.oneOf("exists", "absent", "contains", "version")
-	switch c.how {
+	c.test = t.oneOf("exists", "absent", "contains", "version")
+	switch c.test {
 	case "contains":
 		c.text = t.text("a text")
 	case "version":
@@ -274,8 +274,8 @@ func parseZnodeIs(t *tokens) Condition {
 }
 
 func (c znodeIs) String() string {
-	s := "znode " + model.QuoteWord(c.path) + " " + c.how
-	switch c.how {
+	s := "znode " + model.QuoteWord(c.path) + " " + c.test
+	switch c.test {
 	case "contains":
 		s += " " + model.QuoteWord(c.text)
 	case "version":
@@ -288,22 +288,22 @@ func (c znodeIs) String() string {
 // "disk 1 holds orders-0", "disk 1 deleting orders-0" or "disk 1 failed".
 type diskIs struct {
 	broker int32
-	how    string               // holds, deleting or failed
+	test   string               // holds, deleting or failed
 	tp     model.TopicPartition // for holds and deleting
 }
 
 func parseDiskIs(t *tokens) Condition {
-	c := diskIs{broker: t.broker()}
-	c.how = t.oneOf("holds", "deleting", "failed")
-	if c.how != "failed" {
+	c := diskIs{broker: t.brokerID()}
+	c.test = t.oneOf("holds", "deleting", "failed")
+	if c.test != "failed" {
 		c.tp = t.partition()
 	}
 	return c
 }
 
 func (c diskIs) String() string {
-	s := fmt.Sprintf("disk %d %s", c.broker, c.how)
-	if c.how != "failed" {
+	s := fmt.Sprintf("disk %d %s", c.broker, c.test)
+	if c.test != "failed" {
 		s += " " + model.QuoteWord(c.tp.String())
 	}
 	return s

@@ -37,7 +37,7 @@ func documented(t testing.TB) (out []word) {
 // every example there.
 func TestDocument(t *testing.T) {
 	words := documented(t)
-	for _, list := range [][]string{headWords, slices.Sorted(maps.Keys(verbs)), slices.Sorted(maps.Keys(actions)), slices.Sorted(maps.Keys(conditions))} {
+	for _, list := range [][]string{headerKeywords, slices.Sorted(maps.Keys(controlParsers)), slices.Sorted(maps.Keys(actionParsers)), slices.Sorted(maps.Keys(conditionParsers))} {
 		for _, want := range list {
 			if !strings.HasSuffix(want, ":") && !slices.ContainsFunc(words, func(w word) bool { return strings.HasPrefix(w.example, want) || strings.HasPrefix(w.form, want) }) {
 				t.Errorf("docs/scenarios.md has no row for %s", want)

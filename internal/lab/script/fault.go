@@ -99,7 +99,7 @@ func parseBrokerOrAny(t *tokens) int32 {
 		t.expect("broker")
 		return model.AnyBroker
 	}
-	return parseBroker(t)
+	return parseBrokerPhrase(t)
 }
 
 // effectsAt has the first words of the effects that are possible at each point.
@@ -164,7 +164,7 @@ func parseFaultAction(t *tokens) model.Command {
 		return nil
 	}
 
-	command := actions[verb](t)
+	command := actionParsers[verb](t)
 	if t.err == nil && !model.CanBeFault(command) {
 		t.fail(verbIndex, "an action that is done at once")
 	}

@@ -8,7 +8,7 @@ import (
 
 // Goals evaluates the expectations in lines against frame f. allHold reports whether lines is
 // non-empty and every expectation holds.
-func Goals(lines []Line, f *model.Frame, see Surroundings) (checks []model.GoalCheck, allHold bool) {
+func Goals(lines []Line, f *model.Frame, lab Surroundings) (checks []model.GoalCheck, allHold bool) {
 	allHold = len(lines) > 0
 	for _, line := range lines {
 		e, ok := line.Do.(*Expect)
@@ -16,7 +16,7 @@ func Goals(lines []Line, f *model.Frame, see Surroundings) (checks []model.GoalC
 			continue
 		}
 
-		holds, found := e.Check(f, see)
+		holds, found := e.Check(f, lab)
 		text, yesOrNo := describeGoal(e)
 		if yesOrNo {
 			found = ""
@@ -49,7 +49,7 @@ func describeGoal(e *Expect) (text string, yesOrNo bool) {
 		}
 		return "topic " + c.topic + isGone, true
 	case znodeIs:
-		switch c.how {
+		switch c.test {
 		case "contains":
 			return c.path + wording(" contains ", " lacks ") + c.text, true
 		case "version":
@@ -74,9 +74,9 @@ func describeGoal(e *Expect) (text string, yesOrNo bool) {
 
 	// For these, the actual value is worth showing.
 	case partitionIs:
-		return fmt.Sprintf("%s %s %s", c.tp, is, shortPartition(c.state)), false
+		return fmt.Sprintf("%s %s %s", c.tp, is, partitionStateName(c.state)), false
 	case replicaIs:
-		return fmt.Sprintf("replica %s %s %s", c.replica, is, shortReplica(c.state)), false
+		return fmt.Sprintf("replica %s %s %s", c.replica, is, replicaStateName(c.state)), false
 	case leaderIs:
 		return fmt.Sprintf("the leader of %s %s %s", c.tp, is, model.LeaderName(c.leader)), false
 	case isrIs:

@@ -12,8 +12,8 @@ import (
 // its condition is true, and a short description of the actual state.
 
 // Check reports whether the expectation holds and describes what it actually found.
-func (e *Expect) Check(f *model.Frame, see Surroundings) (holds bool, found string) {
-	holds, found = e.Condition.Holds(f, see)
+func (e *Expect) Check(f *model.Frame, lab Surroundings) (holds bool, found string) {
+	holds, found = e.Condition.Holds(f, lab)
 	if e.Not {
 		holds = !holds
 	}
@@ -25,7 +25,7 @@ func (c partitionIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
 	if s == model.NoPartitionState { // the controller does not know this partition
 		return c.state == model.NonExistentPartition, "no such partition"
 	}
-	return s == c.state, shortPartition(s)
+	return s == c.state, partitionStateName(s)
 }
 
 func (c replicaIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
@@ -33,7 +33,7 @@ func (c replicaIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
 	if s == model.NoReplicaState {
 		return c.state == model.NonExistentReplica, "no such replica"
 	}
-	return s == c.state, shortReplica(s)
+	return s == c.state, replicaStateName(s)
 }
 
 func (c leaderIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
@@ -139,33 +139,33 @@ func (c atStep) Holds(f *model.Frame, _ Surroundings) (bool, string) {
 }
 
 // Holds reports whether a record matching q has been seen since the scenario started.
-func (q Question) Holds(_ *model.Frame, see Surroundings) (bool, string) {
-	if see.Seen(q) {
+func (q Question) Holds(_ *model.Frame, lab Surroundings) (bool, string) {
+	if lab.Seen(q) {
 		return true, "it did"
 	}
 	return false, "it did not"
 }
 
-func (c znodeIs) Holds(_ *model.Frame, see Surroundings) (bool, string) {
-	z := see.Znode(c.path)
+func (c znodeIs) Holds(_ *model.Frame, lab Surroundings) (bool, string) {
+	z := lab.Znode(c.path)
 	if z.Err != "" {
 		return false, z.Err
 	}
 	if z.Missing {
-		return c.how == "absent", "absent"
+		return c.test == "absent", "absent"
 	}
 
 	found := fmt.Sprintf("version %d", z.Stat.Version)
 	if len(z.Data) > 0 {
 		found += ": " + abbreviate(string(z.Data))
 	}
-	switch c.how {
+	switch c.test {
 	case "contains":
 		return strings.Contains(string(z.Data), c.text), found
 	case "version":
 		return z.Stat.Version == c.version, found
 	}
-	return c.how == "exists", found
+	return c.test == "exists", found
 }
 
 func abbreviate(s string) string {
@@ -176,8 +176,8 @@ func abbreviate(s string) string {
 	return s
 }
 
-func (c diskIs) Holds(_ *model.Frame, see Surroundings) (bool, string) {
-	dirs := see.Disk(c.broker)
+func (c diskIs) Holds(_ *model.Frame, lab Surroundings) (bool, string) {
+	dirs := lab.Disk(c.broker)
 	if len(dirs) == 0 {
 		return false, fmt.Sprintf("there is no broker %d", c.broker)
 	}
@@ -194,7 +194,7 @@ func (c diskIs) Holds(_ *model.Frame, see Surroundings) (bool, string) {
 }
 
 func (c diskIs) holdsFor(dir model.LogDir) bool {
-	switch c.how {
+	switch c.test {
 	case "holds":
 		return !dir.Failed && slices.Contains(dir.Logs, c.tp)
 	case "deleting": // a log that awaits deletion has a name like orders-0.ID-delete
@@ -206,16 +206,16 @@ func (c diskIs) holdsFor(dir model.LogDir) bool {
 	return false
 }
 
-func (c recordsAre) Holds(_ *model.Frame, see Surroundings) (bool, string) {
-	end, found := see.LogEnd(c.replica)
+func (c recordsAre) Holds(_ *model.Frame, lab Surroundings) (bool, string) {
+	end, found := lab.LogEnd(c.replica)
 	if !found {
 		return false, "no such log"
 	}
 	return end == int64(c.count), model.Plural(int(end), "record")
 }
 
-func (c writable) Holds(_ *model.Frame, see Surroundings) (bool, string) {
-	if err := see.Writable(c.tp); err != nil {
+func (c writable) Holds(_ *model.Frame, lab Surroundings) (bool, string) {
+	if err := lab.Writable(c.tp); err != nil {
 		return false, err.Error()
 	}
 	return true, "writes succeed"

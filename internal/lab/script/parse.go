@@ -38,29 +38,29 @@ const (
 	maxRecords    = 1_000_000_000
 )
 
-// proseWords begin the lines whose rest is free text, in which quotes and # have no special meaning.
-var proseWords = []string{"title", "goal", "teaches", "hint", "say"}
+// proseKeywords begin the lines whose rest is free text, in which quotes and # have no special meaning.
+var proseKeywords = []string{"title", "goal", "teaches", "hint", "say"}
 
-// headWords can begin a line in the header. Errors list them in this order.
-var headWords = slices.Concat(
+// headerKeywords can begin a line in the header. Errors list them in this order.
+var headerKeywords = slices.Concat(
 	[]string{"title", "goal", "teaches", "hint", "brokers", "broker", "topic", "records", "set", "protocol", "listener"},
-	timeOrder,
+	timeNames,
 	[]string{"start:", "reached:", "solution:"},
 )
 
 // Parse parses the text of a scenario. Any error is a *ParseError for the first invalid line.
 func Parse(name, text string) (*Scenario, error) {
-	p := &parser{s: &Scenario{Name: name, Brokers: defaultBrokers}}
+	p := &parser{scenario: &Scenario{Name: name, Brokers: defaultBrokers}}
 	if err := p.parse(text); err != nil {
 		err.Name = name
 		return nil, err
 	}
-	return p.s, nil
+	return p.scenario, nil
 }
 
 type parser struct {
-	s       *Scenario
-	section *[]Line // the section of s that gets the next statement; nil in the header
+	scenario *Scenario
+	section  *[]Line // the section of s that gets the next statement; nil in the header
 
 	hasContent   bool      // there was a line that is neither blank nor a comment
 	brokersGiven bool      // the header has set the number of brokers
@@ -87,8 +87,8 @@ func (p *parser) parse(text string) *ParseError {
 	}
 
 	// The topics are checked last, because the number of brokers may be given below them.
-	for i, topic := range p.s.Topics {
-		if err := checkTopicFits(p.topicLines[i], topic, p.s.Brokers); err != nil {
+	for i, topic := range p.scenario.Topics {
+		if err := checkTopicFits(p.topicLines[i], topic, p.scenario.Brokers); err != nil {
 			return err
 		}
 	}
@@ -97,7 +97,7 @@ func (p *parser) parse(text string) *ParseError {
 
 func (p *parser) parseLine(number int, line string) *ParseError {
 	t := tokenize(number, line)
-	isProse := len(t.words) > 0 && !t.words[0].quoted && slices.Contains(proseWords, t.words[0].text)
+	isProse := len(t.words) > 0 && !t.words[0].quoted && slices.Contains(proseKeywords, t.words[0].text)
 	if !isProse { // a comment is never shown, so it may be in any encoding
 		line = strings.TrimSuffix(line, t.comment)
 	}
@@ -120,11 +120,11 @@ func (p *parser) parseLine(number int, line string) *ParseError {
 
 	switch {
 	case t.accept("start:"):
-		p.section = &p.s.Start
+		p.section = &p.scenario.Start
 	case t.accept("reached:"):
-		p.section = &p.s.Reached
+		p.section = &p.scenario.Reached
 	case t.accept("solution:"):
-		p.section = &p.s.Solution
+		p.section = &p.scenario.Solution
 	case p.inHeader():
 		p.parseHeaderLine(t)
 	default:
@@ -153,7 +153,7 @@ func checkPrintable(number int, line string) *ParseError {
 
 // addStatement adds a statement to the current section.
 func (p *parser) addStatement(t *tokens, statement Statement) {
-	if _, isExpect := statement.(*Expect); p.section == &p.s.Reached && !isExpect {
+	if _, isExpect := statement.(*Expect); p.section == &p.scenario.Reached && !isExpect {
 		t.fail(keywordIndex, "expect: the goal is made of expectations")
 	}
 	*p.section = append(*p.section, Line{Number: t.line, Do: statement})
@@ -174,7 +174,7 @@ func failIfRepeated(t *tokens, repeated bool) {
 	}
 }
 
-// parseProse parses a line that begins with one of the proseWords.
+// parseProse parses a line that begins with one of the proseKeywords.
 func (p *parser) parseProse(t *tokens, line string) {
 	keyword := t.words[keywordIndex].text
 	text := strings.Join(strings.Fields(line)[argumentIndex:], " ")
@@ -198,22 +198,22 @@ func (p *parser) parseProse(t *tokens, line string) {
 	}
 	switch keyword {
 	case "title":
-		failIfRepeated(t, p.s.Title != "")
-		p.s.Title = text
+		failIfRepeated(t, p.scenario.Title != "")
+		p.scenario.Title = text
 	case "goal":
-		failIfRepeated(t, p.s.Goal != "")
-		p.s.Goal = text
+		failIfRepeated(t, p.scenario.Goal != "")
+		p.scenario.Goal = text
 	case "teaches":
-		p.s.Teaches = append(p.s.Teaches, text)
+		p.scenario.Teaches = append(p.scenario.Teaches, text)
 	case "hint":
-		p.s.Hints = append(p.s.Hints, text)
+		p.scenario.Hints = append(p.scenario.Hints, text)
 	}
 }
 
 // parseHeaderLine parses a line of the header that isn't prose.
 func (p *parser) parseHeaderLine(t *tokens) {
-	s := p.s
-	keyword := t.oneOf(headWords...)
+	s := p.scenario
+	keyword := t.oneOf(headerKeywords...)
 	if t.err != nil {
 		return
 	}
@@ -258,8 +258,8 @@ func (p *parser) parseHeaderLine(t *tokens) {
 
 // parseBrokerOverrides parses the rest of a line such as "broker 2 rack east dirs 3".
 func (p *parser) parseBrokerOverrides(t *tokens) {
-	overrides := Special{Broker: t.broker()}
-	if slices.ContainsFunc(p.s.Special, func(other Special) bool { return other.Broker == overrides.Broker }) {
+	overrides := Special{Broker: t.brokerID()}
+	if slices.ContainsFunc(p.scenario.Special, func(other Special) bool { return other.Broker == overrides.Broker }) {
 		t.fail(argumentIndex, "each broker once")
 	}
 
@@ -272,11 +272,11 @@ func (p *parser) parseBrokerOverrides(t *tokens) {
 		case "protocol":
 			overrides.Protocol = parseProtocol(t)
 		}
-		if !t.more() {
+		if !t.hasMore() {
 			break
 		}
 	}
-	p.s.Special = append(p.s.Special, overrides)
+	p.scenario.Special = append(p.scenario.Special, overrides)
 }
 
 func parseProtocol(t *tokens) string {

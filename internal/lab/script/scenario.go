@@ -71,8 +71,8 @@ var DefaultTimes = map[string]time.Duration{
 	PatienceTime:   30 * time.Second,
 }
 
-// timeOrder is the order in which the times are printed.
-var timeOrder = []string{SessionTime, BuryTime, LagTime, CatchUpTime, FileDeleteTime, PatienceTime}
+// timeNames lists the times in the order in which they are printed.
+var timeNames = []string{SessionTime, BuryTime, LagTime, CatchUpTime, FileDeleteTime, PatienceTime}
 
 // Time returns the named duration from s.Times, or its default if the scenario doesn't set it.
 func (s *Scenario) Time(name string) time.Duration {
@@ -181,7 +181,7 @@ func (s *Scenario) writeHeader(b *strings.Builder) {
 	for _, setting := range s.Settings {
 		fmt.Fprintln(b, model.CommandText(setting))
 	}
-	for _, name := range timeOrder {
+	for _, name := range timeNames {
 		if d, ok := s.Times[name]; ok {
 			fmt.Fprintf(b, "%s %s\n", name, d)
 		}

@@ -11,13 +11,13 @@ import (
 	"kstate/model"
 )
 
-// The first word of a statement selects a function from verbs or actions, which parses the rest of
-// the line. These functions report errors through their tokens, and their result means nothing if
-// there is one. Go evaluates the calls in a composite literal from left to right, so a literal
-// consumes words in the order in which it is written.
+// The first word of a statement selects a function from controlParsers or actionParsers, which
+// parses the rest of the line. These functions report errors through their tokens, and their result
+// means nothing if there is one. Go evaluates the calls in a composite literal from left to right,
+// so a literal consumes words in the order in which it is written.
 
-// verbs has the statements that check, wait for or steer the controller.
-var verbs = map[string]func(*tokens) Statement{
+// controlParsers has the statements that check, wait for or steer the controller.
+var controlParsers = map[string]func(*tokens) Statement{
 	"expect":   parseExpect,
 	"wait":     parseWait,
 	"pause":    func(*tokens) Statement { return &Act{model.Pause{}} },
@@ -29,11 +29,11 @@ var verbs = map[string]func(*tokens) Statement{
 	"release":  parseRelease,
 }
 
-// actions has the statements that change the cluster.
-var actions = map[string]func(*tokens) model.Command{
+// actionParsers has the statements that change the cluster.
+var actionParsers = map[string]func(*tokens) model.Command{
 	// Brokers and their disks.
-	"kill":   func(t *tokens) model.Command { return model.KillBroker{Broker: parseBroker(t)} },
-	"heal":   func(t *tokens) model.Command { return model.HealBroker{Broker: parseBroker(t)} },
+	"kill":   func(t *tokens) model.Command { return model.KillBroker{Broker: parseBrokerPhrase(t)} },
+	"heal":   func(t *tokens) model.Command { return model.HealBroker{Broker: parseBrokerPhrase(t)} },
 	"start":  parseStart,
 	"shut":   parseShutDown,
 	"cut":    parseCut,
@@ -62,19 +62,19 @@ var actions = map[string]func(*tokens) model.Command{
 }
 
 // Actions returns the verbs of the statements that change the cluster, in alphabetical order.
-func Actions() []string { return slices.Sorted(maps.Keys(actions)) }
+func Actions() []string { return slices.Sorted(maps.Keys(actionParsers)) }
 
 // parseStatement parses any statement but say, which is prose. It returns nil for an unknown verb.
 func parseStatement(t *tokens) Statement {
-	keywords := slices.AppendSeq(Actions(), maps.Keys(verbs))
+	keywords := slices.AppendSeq(Actions(), maps.Keys(controlParsers))
 	keywords = append(keywords, "say") // so that an error lists it
 	slices.Sort(keywords)
 
 	verb := t.oneOf(keywords...)
-	if parse, ok := verbs[verb]; ok {
+	if parse, ok := controlParsers[verb]; ok {
 		return parse(t)
 	}
-	if parse, ok := actions[verb]; ok {
+	if parse, ok := actionParsers[verb]; ok {
 		return &Act{parse(t)}
 	}
 	return nil
@@ -111,7 +111,7 @@ func parseRelease(t *tokens) Statement {
 	t.expect("answers")
 	release := model.ReleaseAnswers{Broker: model.AnyBroker}
 	if t.accept("of") {
-		release.Broker = parseBroker(t)
+		release.Broker = parseBrokerPhrase(t)
 	}
 	return &Act{release}
 }
@@ -122,17 +122,17 @@ func parseStart(t *tokens) model.Command {
 		t.expect("broker")
 		return model.StartBroker{Broker: newBroker}
 	}
-	return model.StartBroker{Broker: parseBroker(t)}
+	return model.StartBroker{Broker: parseBrokerPhrase(t)}
 }
 
 func parseShutDown(t *tokens) model.Command {
 	t.expect("down")
-	return model.ShutDownBroker{Broker: parseBroker(t)}
+	return model.ShutDownBroker{Broker: parseBrokerPhrase(t)}
 }
 
 // parseCut parses "broker ID from SIDE".
 func parseCut(t *tokens) model.Command {
-	id := parseBroker(t)
+	id := parseBrokerPhrase(t)
 	t.expect("from")
 	side := t.oneOf(string(model.ZooKeeperSide), string(model.ControllerSide))
 	return model.CutBroker{Broker: id, From: model.Side(side)}
@@ -140,15 +140,15 @@ func parseCut(t *tokens) model.Command {
 
 // parseMake parses "broker ID BEHAVIOR".
 func parseMake(t *tokens) model.Command {
-	id := parseBroker(t)
+	id := parseBrokerPhrase(t)
 	behavior := t.oneOf(toStrings(model.Behaviors)...)
 	return model.SetBehavior{Broker: id, Behavior: model.Behavior(behavior)}
 }
 
 func parseFailLogDir(t *tokens) model.Command {
 	t.expect("log", "dir", "of")
-	fail := model.FailLogDir{Broker: parseBroker(t)}
-	if t.more() {
+	fail := model.FailLogDir{Broker: parseBrokerPhrase(t)}
+	if t.hasMore() {
 		fail.Dir = t.text("the path of a log directory")
 	}
 	return fail
@@ -156,13 +156,13 @@ func parseFailLogDir(t *tokens) model.Command {
 
 func parseRepairLogDirs(t *tokens) model.Command {
 	t.expect("log", "dirs", "of")
-	return model.RepairLogDirs{Broker: parseBroker(t)}
+	return model.RepairLogDirs{Broker: parseBrokerPhrase(t)}
 }
 
 // parseFillDisk parses "disk of broker ID to 97%".
 func parseFillDisk(t *tokens) model.Command {
 	t.expect("disk", "of")
-	id := parseBroker(t)
+	id := parseBrokerPhrase(t)
 	t.expect("to")
 	percent := parseWord(t, "a share like 97%", func(s string) (int, error) {
 		digits, hasSign := strings.CutSuffix(s, "%")
@@ -191,7 +191,7 @@ func parseRival(t *tokens) model.Command {
 
 func parseRestart(t *tokens) model.Command {
 	if t.oneOf("controller", "broker") == "broker" {
-		return model.RestartBroker{Broker: t.broker()}
+		return model.RestartBroker{Broker: t.brokerID()}
 	}
 	return model.RestartController{}
 }
@@ -200,7 +200,7 @@ func parseExpire(t *tokens) model.Command {
 	const theController = -1 // see model.ExpireSession
 	t.expect("session", "of")
 	if t.oneOf("broker", "controller") == "broker" {
-		return model.ExpireSession{Broker: t.broker()}
+		return model.ExpireSession{Broker: t.brokerID()}
 	}
 	return model.ExpireSession{Broker: theController}
 }
@@ -242,7 +242,7 @@ func parseProduce(t *tokens) model.Command {
 func parseReassign(t *tokens) model.Command {
 	tp := t.partition()
 	t.expect("to")
-	return model.Reassign{TopicPartition: tp, Target: t.ids()}
+	return model.Reassign{TopicPartition: tp, Target: t.brokerIDs()}
 }
 
 func parseCancel(t *tokens) model.Command {
@@ -260,7 +260,7 @@ func parseElect(t *tokens) model.Command {
 		tp := t.partition()
 		election.Scope.Subject = model.Subject{Kind: model.PartitionSubject, Topic: tp.Topic, Partition: tp.Partition}
 	case "broker":
-		election.Scope.Subject = model.Subject{Kind: model.BrokerSubject, Broker: t.broker()}
+		election.Scope.Subject = model.Subject{Kind: model.BrokerSubject, Broker: t.brokerID()}
 	}
 	return election
 }
@@ -283,10 +283,10 @@ func parseWrite(t *tokens) model.Command {
 	return model.WriteZnode{Path: path, Data: []byte(data)}
 }
 
-// parseBroker parses "broker ID" and returns the id.
-func parseBroker(t *tokens) int32 {
+// parseBrokerPhrase parses "broker ID" and returns the id.
+func parseBrokerPhrase(t *tokens) int32 {
 	t.expect("broker")
-	return t.broker()
+	return t.brokerID()
 }
 
 // parseOptionalTopic parses "of topic NAME" and returns the name, or "" if the clause is absent.

@@ -109,13 +109,13 @@ func (t *tokens) fail(index int, want string) {
 	}
 }
 
-// more reports whether there is another word to read.
-func (t *tokens) more() bool { return t.err == nil && t.next < len(t.words) }
+// hasMore reports whether there is another word to read.
+func (t *tokens) hasMore() bool { return t.err == nil && t.next < len(t.words) }
 
 // peek returns the next word without taking it. It returns "" if the word is in quotes or
 // if there is none.
 func (t *tokens) peek() string {
-	if !t.more() || t.words[t.next].quoted {
+	if !t.hasMore() || t.words[t.next].quoted {
 		return ""
 	}
 	return t.words[t.next].text
@@ -123,7 +123,7 @@ func (t *tokens) peek() string {
 
 // atSetting reports whether the next word looks like key=value. The word may be in quotes.
 func (t *tokens) atSetting() bool {
-	return t.more() && strings.Contains(t.words[t.next].text, "=")
+	return t.hasMore() && strings.Contains(t.words[t.next].text, "=")
 }
 
 // accept takes the next word if it is the given keyword, and reports whether it did.
@@ -182,7 +182,7 @@ func parseChoice[T any](t *tokens, choices []T, nameOf func(T) string) T {
 
 // text takes the next word, which must not be empty. want describes the word for an error message.
 func (t *tokens) text(want string) string {
-	if t.more() && t.words[t.next].text == "" {
+	if t.hasMore() && t.words[t.next].text == "" {
 		t.fail(t.next, want)
 	}
 	return t.textOrEmpty(want)
@@ -190,7 +190,7 @@ func (t *tokens) text(want string) string {
 
 // textOrEmpty is like text, but also accepts the word "".
 func (t *tokens) textOrEmpty(want string) string {
-	if !t.more() {
+	if !t.hasMore() {
 		t.fail(t.next, want)
 		return ""
 	}
@@ -228,7 +228,7 @@ func (t *tokens) number(what string, low, high int) int {
 	})
 }
 
-func (t *tokens) broker() int32 { return int32(t.number("a broker id", 0, math.MaxInt32)) }
+func (t *tokens) brokerID() int32 { return int32(t.number("a broker id", 0, math.MaxInt32)) }
 
 // duration takes a time in Go's notation, in whole milliseconds.
 func (t *tokens) duration(longest time.Duration) time.Duration {
@@ -241,7 +241,7 @@ func (t *tokens) duration(longest time.Duration) time.Duration {
 	})
 }
 
-func (t *tokens) ids() []int32 {
+func (t *tokens) brokerIDs() []int32 {
 	return parseWord(t, "broker ids as 1,2,3", func(s string) ([]int32, error) { return model.ParseIDs(s, ",") })
 }
 
@@ -284,7 +284,7 @@ func (t *tokens) topic() string {
 
 // expectEnd fails if there are more words.
 func (t *tokens) expectEnd() {
-	if t.more() {
+	if t.hasMore() {
 		t.fail(t.next, "the end of the line")
 	}
 }
