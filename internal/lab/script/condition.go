@@ -71,50 +71,6 @@ var conditionParsers = map[string]func(*tokens) Condition{
 	"faults":      parseFaultsHit,
 }
 
-type brokerIs struct {
-	broker int32
-	state  string
-}
-
-func parseBrokerIs(t *tokens) Condition {
-	id := t.brokerID()
-	return brokerIs{broker: id, state: t.oneOf("live", "shutting-down", "killed", "down")}
-}
-
-func (c brokerIs) String() string { return fmt.Sprintf("broker %d %s", c.broker, c.state) }
-
-// controllerIs asserts who the controller is: kstate ("active"), another process ("other") or
-// nobody ("none").
-type controllerIs struct{ who string }
-
-func (c controllerIs) String() string { return "controller " + c.who }
-
-// epochIs asserts that kstate is the controller, with the given controller epoch.
-type epochIs struct{ epoch int32 }
-
-func (c epochIs) String() string { return fmt.Sprintf("epoch %d", c.epoch) }
-
-// atStep asserts that the controller's next step matches a pattern.
-type atStep struct{ step model.Pattern }
-
-func (c atStep) String() string { return "at " + model.QuoteWord(string(c.step)) }
-
-// A Question is a Condition that holds once the history contains a record matching Pattern. Kind is
-// "happened", "event" or "log", and selects which records are searched.
-type Question struct {
-	Kind    string
-	Pattern model.Pattern
-}
-
-func questionParser(kind string) func(*tokens) Condition {
-	return func(t *tokens) Condition {
-		return Question{Kind: kind, Pattern: model.Pattern(t.text("text, in which * is anything"))}
-	}
-}
-
-// String returns the condition in script syntax.
-func (q Question) String() string { return q.Kind + " " + model.QuoteWord(string(q.Pattern)) }
-
 // znodeIs is written like "znode /controller exists" or "znode /controller version 2".
 type znodeIs struct {
 	path    string
@@ -190,18 +146,3 @@ func (c recordsAre) String() string {
 type writable struct{ tp model.TopicPartition }
 
 func (c writable) String() string { return "writable " + model.QuoteWord(c.tp.String()) }
-
-// answersHeld asserts that a fault is holding back one of a broker's responses.
-type answersHeld struct{ broker int32 }
-
-func (c answersHeld) String() string { return fmt.Sprintf("held %d", c.broker) }
-
-// faultsHit asserts that each injected fault has occurred at least once.
-type faultsHit struct{}
-
-func parseFaultsHit(t *tokens) Condition {
-	t.expect("hit")
-	return faultsHit{}
-}
-
-func (faultsHit) String() string { return "faults hit" }

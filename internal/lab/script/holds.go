@@ -20,54 +20,6 @@ func (e *Expect) Check(f *model.Frame, lab Surroundings) (holds bool, found stri
 	return holds, found
 }
 
-func (c brokerIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
-	state := model.BrokerDown
-	for i := range f.Brokers {
-		if f.Brokers[i].ID == c.broker {
-			state = f.Brokers[i].State
-		}
-	}
-
-	// These two are states of the process. For the controller, the broker is down.
-	if state == model.BrokerDead || state == model.BrokerRunning {
-		state = model.BrokerDown
-	}
-	return string(state) == c.state, string(state)
-}
-
-func (c controllerIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
-	who := "other"
-	switch {
-	case f.Controller.Self:
-		who = "active"
-	case f.Controller.ID < 0:
-		who = "none"
-	}
-	return who == c.who, who
-}
-
-func (c epochIs) Holds(f *model.Frame, _ Surroundings) (bool, string) {
-	if !f.Controller.Self {
-		return false, "this is not the controller"
-	}
-	return f.Controller.Epoch == c.epoch, fmt.Sprint(f.Controller.Epoch)
-}
-
-func (c atStep) Holds(f *model.Frame, _ Surroundings) (bool, string) {
-	if f.At == nil {
-		return false, "there is no next step"
-	}
-	return c.step.InLine(f.At), f.At.String()
-}
-
-// Holds reports whether a record matching q has been seen since the scenario started.
-func (q Question) Holds(_ *model.Frame, lab Surroundings) (bool, string) {
-	if lab.Seen(q) {
-		return true, "it did"
-	}
-	return false, "it did not"
-}
-
 func (c znodeIs) Holds(_ *model.Frame, lab Surroundings) (bool, string) {
 	z := lab.Znode(c.path)
 	if z.Err != "" {
@@ -141,23 +93,4 @@ func (c writable) Holds(_ *model.Frame, lab Surroundings) (bool, string) {
 		return false, err.Error()
 	}
 	return true, "writes succeed"
-}
-
-func (c answersHeld) Holds(f *model.Frame, _ Surroundings) (bool, string) {
-	n := 0
-	for _, h := range f.Held {
-		if h.Broker == c.broker {
-			n++
-		}
-	}
-	return n > 0, fmt.Sprintf("%d answers held", n)
-}
-
-func (faultsHit) Holds(f *model.Frame, _ Surroundings) (bool, string) {
-	for i := range f.Faults {
-		if f.Faults[i].Hit == 0 {
-			return false, fmt.Sprintf("%s: seen %d, hit 0", &f.Faults[i].Fault, f.Faults[i].Seen)
-		}
-	}
-	return true, fmt.Sprintf("%d faults", len(f.Faults))
 }
