@@ -1,11 +1,9 @@
 package script
 
 import (
-	"fmt"
 	"maps"
 	"math"
 	"slices"
-	"strconv"
 
 	"kstate/model"
 )
@@ -14,7 +12,7 @@ import (
 // whether the assertion is true and always describes the actual state. Its String method returns it
 // in script syntax.
 //
-// This file defines, parses and prints the conditions. Their Holds methods are in holds.go.
+// The conditions are defined in the files named condition_*.go.
 type Condition interface {
 	String() string
 	Holds(f *model.Frame, lab Surroundings) (holds bool, found string)
@@ -71,78 +69,11 @@ var conditionParsers = map[string]func(*tokens) Condition{
 	"faults":      parseFaultsHit,
 }
 
-// znodeIs is written like "znode /controller exists" or "znode /controller version 2".
-type znodeIs struct {
-	path    string
-	test    string // exists, absent, contains or version
-	text    string // for contains
-	version int32  // for version
-}
-
-func parseZnodeIs(t *tokens) Condition {
-	c := znodeIs{path: t.path()}
-	c.test = t.oneOf("exists", "absent", "contains", "version")
-	switch c.test {
-	case "contains":
-		c.text = t.text("a text")
-	case "version":
-		c.version = int32(t.number("a version", 0, math.MaxInt32))
+// Check reports whether the expectation holds and describes what it actually found.
+func (e *Expect) Check(f *model.Frame, lab Surroundings) (holds bool, found string) {
+	holds, found = e.Condition.Holds(f, lab)
+	if e.Not {
+		holds = !holds
 	}
-	return c
+	return holds, found
 }
-
-func (c znodeIs) String() string {
-	s := "znode " + model.QuoteWord(c.path) + " " + c.test
-	switch c.test {
-	case "contains":
-		s += " " + model.QuoteWord(c.text)
-	case "version":
-		s += " " + strconv.Itoa(int(c.version))
-	}
-	return s
-}
-
-// diskIs asserts something about at least one of a broker's log directories. It is written like
-// "disk 1 holds orders-0", "disk 1 deleting orders-0" or "disk 1 failed".
-type diskIs struct {
-	broker int32
-	test   string               // holds, deleting or failed
-	tp     model.TopicPartition // for holds and deleting
-}
-
-func parseDiskIs(t *tokens) Condition {
-	c := diskIs{broker: t.brokerID()}
-	c.test = t.oneOf("holds", "deleting", "failed")
-	if c.test != "failed" {
-		c.tp = t.partition()
-	}
-	return c
-}
-
-func (c diskIs) String() string {
-	s := fmt.Sprintf("disk %d %s", c.broker, c.test)
-	if c.test != "failed" {
-		s += " " + model.QuoteWord(c.tp.String())
-	}
-	return s
-}
-
-// recordsAre asserts the end offset of a replica's log.
-type recordsAre struct {
-	replica model.Replica
-	count   int
-}
-
-func parseRecordsAre(t *tokens) Condition {
-	replica := t.replica()
-	return recordsAre{replica: replica, count: t.number("how many records", 0, math.MaxInt32)}
-}
-
-func (c recordsAre) String() string {
-	return fmt.Sprintf("records %s %d", model.QuoteWord(c.replica.String()), c.count)
-}
-
-// writable asserts that a write with acks=all would succeed.
-type writable struct{ tp model.TopicPartition }
-
-func (c writable) String() string { return "writable " + model.QuoteWord(c.tp.String()) }

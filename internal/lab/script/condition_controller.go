@@ -8,6 +8,7 @@ import (
 
 // This file has the conditions on the controller, the brokers, the injected faults and the history.
 
+// brokerIs is written like "broker 1 live".
 type brokerIs struct {
 	broker int32
 	state  string
