@@ -17,19 +17,27 @@ func Goals(lines []Line, f *model.Frame, lab Surroundings) (checks []model.GoalC
 		}
 
 		holds, found := e.Check(f, lab)
-		text, yesOrNo := describeGoal(e)
-		if yesOrNo {
+		if isYesOrNo(e.Condition) {
 			found = ""
 		}
-		checks = append(checks, model.GoalCheck{Text: text, Holds: holds, Found: found})
+		checks = append(checks, model.GoalCheck{Text: describeGoal(e), Holds: holds, Found: found})
 		allHold = allHold && holds
 	}
 	return checks, allHold
 }
 
-// describeGoal returns an expectation as a sentence. yesOrNo reports that the sentence is simply true
-// or false, so that showing the actual state would add nothing.
-func describeGoal(e *Expect) (text string, yesOrNo bool) {
+// isYesOrNo reports whether a condition is simply true or false, so that showing the actual state
+// would add nothing.
+func isYesOrNo(c Condition) bool {
+	switch c.(type) {
+	case topicIs, znodeIs, Question, writable, reassigning, brokerIs, controllerIs:
+		return true
+	}
+	return false
+}
+
+// describeGoal returns an expectation as a sentence.
+func describeGoal(e *Expect) string {
 	// wording chooses the negative form for "expect not".
 	wording := func(positive, negative string) string {
 		if e.Not {
@@ -42,53 +50,50 @@ func describeGoal(e *Expect) (text string, yesOrNo bool) {
 	isGone := wording(" is gone", " exists")
 
 	switch c := e.Condition.(type) {
-	// These are simply true or false.
 	case topicIs:
 		if c.exists {
-			return "topic " + c.topic + exists, true
+			return "topic " + c.topic + exists
 		}
-		return "topic " + c.topic + isGone, true
+		return "topic " + c.topic + isGone
 	case znodeIs:
 		switch c.test {
 		case "contains":
-			return c.path + wording(" contains ", " lacks ") + c.text, true
+			return c.path + wording(" contains ", " lacks ") + c.text
 		case "version":
-			return fmt.Sprintf("%s %s at version %d", c.path, is, c.version), true
+			return fmt.Sprintf("%s %s at version %d", c.path, is, c.version)
 		case "exists":
-			return c.path + exists, true
+			return c.path + exists
 		}
-		return c.path + isGone, true
+		return c.path + isGone
 	case Question:
-		return fmt.Sprintf("the log %s %q", wording("shows", "does not show"), c.Pattern), true
+		return fmt.Sprintf("the log %s %q", wording("shows", "does not show"), c.Pattern)
 	case writable:
-		return c.tp.String() + wording(" takes writes", " takes no writes"), true
+		return c.tp.String() + wording(" takes writes", " takes no writes")
 	case reassigning:
-		return fmt.Sprintf("%s %s being reassigned", c.tp, is), true
+		return fmt.Sprintf("%s %s being reassigned", c.tp, is)
 	case brokerIs:
 		if c.state == string(model.BrokerLive) {
-			return fmt.Sprintf("broker %d %s up", c.broker, is), true
+			return fmt.Sprintf("broker %d %s up", c.broker, is)
 		}
-		return fmt.Sprintf("broker %d %s %s", c.broker, is, c.state), true
+		return fmt.Sprintf("broker %d %s %s", c.broker, is, c.state)
 	case controllerIs:
-		return fmt.Sprintf("%s %s the controller", controllerNames[c.who], is), true
-
-	// For these, the actual value is worth showing.
+		return fmt.Sprintf("%s %s the controller", controllerNames[c.who], is)
 	case partitionIs:
-		return fmt.Sprintf("%s %s %s", c.tp, is, partitionStateName(c.state)), false
+		return fmt.Sprintf("%s %s %s", c.tp, is, partitionStateName(c.state))
 	case replicaIs:
-		return fmt.Sprintf("replica %s %s %s", c.replica, is, replicaStateName(c.state)), false
+		return fmt.Sprintf("replica %s %s %s", c.replica, is, replicaStateName(c.state))
 	case leaderIs:
-		return fmt.Sprintf("the leader of %s %s %s", c.tp, is, model.LeaderName(c.leader)), false
+		return fmt.Sprintf("the leader of %s %s %s", c.tp, is, model.LeaderName(c.leader))
 	case isrIs:
-		return fmt.Sprintf("the ISR of %s %s %s", c.tp, is, model.IDsOrNone(c.isr)), false
+		return fmt.Sprintf("the ISR of %s %s %s", c.tp, is, model.IDsOrNone(c.isr))
 	case replicasAre:
-		return fmt.Sprintf("the replicas of %s %s %s", c.tp, wording("are", "are not"), model.IDsOrNone(c.replicas)), false
+		return fmt.Sprintf("the replicas of %s %s %s", c.tp, wording("are", "are not"), model.IDsOrNone(c.replicas))
 	case epochIs:
-		return fmt.Sprintf("the controller epoch %s %d", is, c.epoch), false
+		return fmt.Sprintf("the controller epoch %s %d", is, c.epoch)
 	case recordsAre:
-		return fmt.Sprintf("replica %s %s %s", c.replica, wording("has", "does not have"), model.Plural(c.count, "record")), false
+		return fmt.Sprintf("replica %s %s %s", c.replica, wording("has", "does not have"), model.Plural(c.count, "record"))
 	}
-	return wording("", "not ") + e.Condition.String(), false
+	return wording("", "not ") + e.Condition.String()
 }
 
 var controllerNames = map[string]string{"active": "kstate", "other": "another process", "none": "nobody"}

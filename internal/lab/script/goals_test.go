@@ -14,7 +14,7 @@ func TestGoalsAreSentences(t *testing.T) {
 		"the controller epoch is not 1": {Not: true, Condition: epochIs{epoch: 1}},
 		"not faults hit":                {Not: true, Condition: faultsHit{}},
 	} {
-		if text, _ := describeGoal(&e); text != want {
+		if text := describeGoal(&e); text != want {
 			t.Errorf("%s: %q, want %q", &e, text, want)
 		}
 	}
