@@ -61,10 +61,9 @@ func prepareCopy(znodes []server.Znode, listener string) copiedCluster {
 	slices.Sort(c.brokerIDs)
 
 	// A simulated broker has one listener. The original's other listener names become its aliases.
-	shared := sharedListener(listeners)
-	c.listener = cmp.Or(listener, shared)
+	c.listener = cmp.Or(listener, sharedListener(listeners))
 	for id, rack := range racks {
-		aliases := slices.DeleteFunc(listeners[id], func(name string) bool { return name == c.listener })
+		aliases := slices.DeleteFunc(sortedSet(listeners[id]), func(name string) bool { return name == c.listener })
 		c.standIns[id] = standIn{rack: rack, aliases: aliases}
 	}
 	return c
@@ -72,12 +71,11 @@ func prepareCopy(znodes []server.Znode, listener string) copiedCluster {
 
 // sharedListener picks a listener name that all brokers have: PLAINTEXT if possible,
 // otherwise the first in alphabetical order. If they have none in common, it returns
-// PLAINTEXT. It sorts each broker's names in place.
+// PLAINTEXT.
 func sharedListener(names map[int32][]string) string {
 	counts := map[string]int{} // how many brokers have this listener, by name
 	for _, own := range names {
-		slices.Sort(own)
-		for _, name := range slices.Compact(own) {
+		for _, name := range sortedSet(own) {
 			counts[name]++
 		}
 	}
@@ -92,6 +90,9 @@ func sharedListener(names map[int32][]string) string {
 	}
 	return defaultListener
 }
+
+// sortedSet returns a sorted copy of names without duplicates.
+func sortedSet(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }
 
 // Resume gives the simulated brokers in a copied cluster the epochs and in-memory state of the original
 // brokers. Otherwise the copied controller would conclude that they had restarted. Brokers that register
