@@ -10,8 +10,8 @@ import (
 )
 
 // handleRequest executes a request that has arrived on the given listener. It returns the response,
-// or nil if the broker has no handler for the request. For shared, see Replicas.handleShared. The
-// caller must hold the cluster's lock.
+// or nil if the broker has no handler for the request. shared is as in Replicas.handleShared.
+// The caller must hold the cluster's lock.
 func (b *Broker) handleRequest(req kmsg.Request, shared *metadataUpdate, listener string) kmsg.Response {
 	// The controller's requests come first, since a denying broker rejects only clients.
 	r := b.process.replicas

@@ -108,8 +108,8 @@ func (r *Replicas) ApplyWriteResult(proposal *Proposal, version int32, succeeded
 	r.applyConfirmation(proposal, state)
 }
 
-// applyConfirmation updates a partition with the confirmed state of its proposed ISR change. It ignores a
-// state with a different leader epoch or an older partition epoch. It also ignores the state if the
+// applyConfirmation updates a partition with the confirmed state of its proposed ISR change. It
+// ignores a state with a different leader epoch or an older partition epoch, and any state if the
 // partition is no longer waiting for the proposal.
 //
 // Kafka: Partition.handleAlterPartitionUpdate.

@@ -103,8 +103,8 @@ func (r *Replicas) Handle(now time.Time, req kmsg.Request) kmsg.Response {
 	return r.handleShared(now, req, nil)
 }
 
-// handleShared is like Handle. If req is an UpdateMetadata request that other brokers receive too, shared
-// may be the metadataUpdate that they have in common.
+// handleShared is like Handle. If req is an UpdateMetadata request that other brokers receive too,
+// shared may be the metadataUpdate that they have in common.
 func (r *Replicas) handleShared(now time.Time, req kmsg.Request, shared *metadataUpdate) kmsg.Response {
 	switch req := req.(type) {
 	case *kmsg.LeaderAndISRRequest:

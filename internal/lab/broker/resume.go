@@ -20,27 +20,28 @@ type Memory struct {
 	// Resume consumes them.
 	Requests net.Buffers
 
-	inFlight []*Proposal // see Broker.Await
+	inFlight []*Proposal // the ISR changes that the original broker was waiting for; see Broker.Await
 }
 
+// A stateReader returns the contents of a partition's state znode, or nil.
+type stateReader = func(model.TopicPartition) *model.LeaderAndIsr
+
 // Resume loads the original brokers' in-memory state into simulated brokers that have just started. It
-// updates all the brokers atomically so that none appears to lag, and calls resumed once per broker.
-//
-// The state callback must return the contents of a partition's state znode, or nil. Resume uses it
-// to restore the ISR changes that leaders made themselves.
-func (c *Cluster) Resume(memories map[int32]*Memory, resumed func(), state func(model.TopicPartition) *model.LeaderAndIsr) (err error) {
+// updates all the brokers atomically so that none appears to lag, and calls onResumed once per broker.
+// It uses readState to restore the ISR changes that leaders made themselves.
+func (c *Cluster) Resume(memories map[int32]*Memory, onResumed func(), readState stateReader) (err error) {
 	c.update(func() {
 		for b := range c.upBrokers() {
 			if m := memories[b.id]; m != nil {
-				err = errors.Join(err, b.resume(m, state))
-				resumed()
+				err = errors.Join(err, b.resume(m, readState))
+				onResumed()
 			}
 		}
 	})
 	return err
 }
 
-func (b *Broker) resume(m *Memory, state func(model.TopicPartition) *model.LeaderAndIsr) error {
+func (b *Broker) resume(m *Memory, readState stateReader) error {
 	r := b.process.replicas
 	r.SetBrokerEpoch(m.Epoch)
 	if err := b.replay(&m.Requests); err != nil {
@@ -52,13 +53,14 @@ func (b *Broker) resume(m *Memory, state func(model.TopicPartition) *model.Leade
 		if p.leader != b.id {
 			continue
 		}
-		stored := state(tp)
+		stored := readState(tp)
 		if stored != nil && stored.LeaderEpoch == p.leaderEpoch && stored.PartitionEpoch > p.partitionEpoch {
 			p.isr = stored.ISR
 			p.partitionEpoch = stored.PartitionEpoch
 		}
 	}
 
+	// The changes in flight stay pending until inheritedCall.complete delivers the response.
 	for _, proposal := range m.inFlight {
 		p := r.ledPartition(proposal.TopicPartition)
 		if p != nil && p.leaderEpoch == proposal.To.LeaderEpoch {

@@ -158,14 +158,8 @@ func (s *serverConn) handle(encoded encodedRequest) (keepOpen bool) {
 		s.reportBadFrame(err)
 		return false
 	}
-	kafkaRelease := s.process.broker.settings.Release
-	if err := checkVersion(kafkaRelease, h); err != nil {
-		// A client must be able to learn the versions, so only ApiVersions gets a response.
-		if highest, ok := maxVersion(kafkaRelease, h.key); ok && h.key == keyApiVersions {
-			return s.write(unsupportedApiVersions(highest), h.correlation)
-		}
-		s.reportBadFrame(err)
-		return false
+	if err := checkVersion(s.process.broker.settings.Release, h); err != nil {
+		return s.rejectVersion(h, err)
 	}
 
 	call := &serverCall{header: h}
@@ -189,11 +183,22 @@ func (s *serverConn) handle(encoded encodedRequest) (keepOpen bool) {
 	return true
 }
 
+// rejectVersion handles a request in an unsupported version. Only ApiVersions gets a response,
+// because a client must be able to learn which versions it may use.
+func (s *serverConn) rejectVersion(h header, reason error) (keepOpen bool) {
+	highest, isKnown := maxVersion(s.process.broker.settings.Release, h.key)
+	if isKnown && h.key == keyApiVersions {
+		return s.write(unsupportedApiVersions(highest), h.correlation)
+	}
+	s.reportBadFrame(reason)
+	return false
+}
+
 // A serverCall holds one request while a serverConn handles it.
 type serverCall struct {
 	header    header
 	request   kmsg.Request
-	shared    *metadataUpdate // see encodedRequest.decode
+	shared    *metadataUpdate // for UpdateMetadata, the decoded form that the brokers share
 	response  kmsg.Response
 	heldUntil chan struct{} // if not nil, the response must wait until this is closed
 }
