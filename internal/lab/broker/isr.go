@@ -33,7 +33,9 @@ type follower struct {
 const (
 	unknownCatchUpTime time.Duration = -1 // to be determined when the follower next starts to fetch
 	noCatchUpTime      time.Duration = 0  // the follower is caught up as soon as it fetches
-	minCatchUpTime                   = time.Nanosecond
+
+	// minCatchUpTime is the least that an interrupted catch-up has left, since 0 would mean caught up.
+	minCatchUpTime = time.Nanosecond
 )
 
 // A followerState says how far a follower has come. It is catchingUp when it starts to fetch, and
@@ -130,15 +132,15 @@ func (r *Replicas) setFetching(
 ) (period int, wait time.Duration) {
 	p := r.ledPartition(tp)
 	if p == nil {
-		return 0, noCatchUpTime
+		return 0, 0
 	}
 	f := p.followers.find(id)
 	if f == nil || f.isFetching() == fetching {
-		return 0, noCatchUpTime
+		return 0, 0
 	}
 	if !fetching {
 		f.stopFetching(now)
-		return 0, noCatchUpTime
+		return 0, 0
 	}
 
 	f.startFetching(now)
@@ -152,7 +154,7 @@ func (r *Replicas) setFetching(
 		return f.fetchPeriod, f.catchUpLeft
 	}
 	r.markCaughtUp(now, tp, id, f.fetchPeriod)
-	return 0, noCatchUpTime
+	return 0, 0
 }
 
 // markCaughtUp records that follower id has caught up, unless the given period has ended or the

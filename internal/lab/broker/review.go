@@ -9,7 +9,7 @@ import (
 
 // The simulated followers send no Fetch requests. Instead, a partition is "touched" whenever its
 // replication may have started or stopped, as when a broker dies or a leader changes. Before it
-// releases the lock, the cluster "reviews" each touched partition: it tells the leader which
+// releases the lock, Cluster.update "reviews" each touched partition: it tells the leader which
 // followers are fetching, and copies records to them.
 
 // reviewState is what a cluster keeps between reviews.

@@ -9,7 +9,7 @@ import (
 )
 
 // go-zookeeper always closes its session when it shuts down, but the session of a killed broker must
-// stay open until it times out. So such a broker's client sends that request to a fake connection.
+// stay open until it times out. Its client therefore gets a fake connection on which to close it.
 
 // A fakeZKConn is a fake ZooKeeper connection that lets a killed broker's client shut down without
 // closing its real session. It accepts any handshake, acknowledges the request to close the session
