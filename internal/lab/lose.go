@@ -54,31 +54,33 @@ func (f *connectionFault) matches(r *server.Request) bool {
 // that contains op. If after is true, the server executes the request first, but the client still
 // gets no response.
 func (l *Lab) Lose(session int64, op model.Op, after bool) {
-	l.embedded.faults.mu.Lock()
-	defer l.embedded.faults.mu.Unlock()
-	l.embedded.faults.list = append(l.embedded.faults.list, connectionFault{session: session, op: op, executeFirst: after})
-	l.embedded.faults.count.Add(1)
+	faults := &l.embedded.faults
+	faults.mu.Lock()
+	defer faults.mu.Unlock()
+	faults.list = append(faults.list, connectionFault{session: session, op: op, executeFirst: after})
+	faults.count.Add(1)
 }
 
 // intercept decides, for each request to the ZooKeeper server, whether to break its
 // connection.
 func (l *Lab) intercept(r server.Request) server.Verdict {
-	if l.embedded.faults.count.Load() == 0 {
+	faults := &l.embedded.faults
+	if faults.count.Load() == 0 {
 		return server.Verdict{}
 	}
 
-	l.embedded.faults.mu.Lock()
-	defer l.embedded.faults.mu.Unlock()
-	i := slices.IndexFunc(l.embedded.faults.list, func(x connectionFault) bool { return x.matches(&r) })
+	faults.mu.Lock()
+	defer faults.mu.Unlock()
+	i := slices.IndexFunc(faults.list, func(x connectionFault) bool { return x.matches(&r) })
 	if i < 0 {
 		return server.Verdict{}
 	}
 
 	cut := server.CutBefore
-	if l.embedded.faults.list[i].executeFirst {
+	if faults.list[i].executeFirst {
 		cut = server.CutAfter
 	}
-	l.embedded.faults.list = slices.Delete(l.embedded.faults.list, i, i+1)
-	l.embedded.faults.count.Add(-1)
+	faults.list = slices.Delete(faults.list, i, i+1)
+	faults.count.Add(-1)
 	return server.Verdict{Cut: cut}
 }

@@ -8,8 +8,8 @@ import (
 	"kstate/model"
 )
 
-// The simulated brokers don't execute admin requests, so the lab creates, grows and deletes topics
-// itself, with the writes to ZooKeeper that a real broker would make.
+// The simulated brokers reject requests to create, grow or delete a topic, so the lab itself makes
+// the writes to ZooKeeper that a real broker would make.
 
 const firstPartition = 0
 
