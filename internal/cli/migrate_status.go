@@ -19,7 +19,7 @@ import (
 // all of them.
 var milestones = map[string]func(*migrate.Status) bool{
 	"dual-write": func(status *migrate.Status) bool {
-		noneWaiting := status.NotTold == nil // no broker is known to lack KRaft's metadata
+		noneWaiting := status.UnsyncedBrokers == nil // no broker is known to lack KRaft's metadata
 		return (status.Is(migrate.DualWrite) && noneWaiting) || status.Is(migrate.Finalized)
 	},
 	"kraft": func(status *migrate.Status) bool {

@@ -130,7 +130,7 @@ func TestPromisedFields(t *testing.T) {
 func fieldsOfAMigration(t *testing.T) []string {
 	var check, status strings.Builder
 	report := migrate.Report{Begun: true, DualWrite: true, Finalized: true, Findings: []migrate.Finding{{Setting: "a", Lines: []string{"a=b"}}}}
-	st := migrate.Status{NotTold: []string{"1"}, WaitsFor: []string{"1"}, Since: 1, Deletes: new(int64(1)),
+	st := migrate.Status{UnsyncedBrokers: []string{"1"}, WaitsFor: []string{"1"}, Since: 1, DeletesInSeconds: new(int64(1)),
 		Back: migrate.Verdict{Safe: new(false), Unknown: true, Note: "a"}, Controllers: migrate.Controllers{{Flag: new(true), Problem: "a"}}}
 	if err := errors.Join(report.WriteJSON(&check), st.WriteJSON(&status)); err != nil {
 		t.Fatal(err)

@@ -247,20 +247,20 @@ func (b *statusBuilder) checkMetadataSync() {
 		id, _ := model.ParseID(name)
 		switch b.Nodes[id].MetadataSync {
 		case SyncQueryFailed:
-			b.addNotKnown("whether broker %d hears from the KRaft controller: it does not answer a request for metadata", id)
+			b.addUnknown("whether broker %d hears from the KRaft controller: it does not answer a request for metadata", id)
 		case SyncUnproven:
-			b.status.Unproven = append(b.status.Unproven, name)
+			b.status.UnconfirmedBrokers = append(b.status.UnconfirmedBrokers, name)
 		case SyncLagging:
-			b.status.NotTold = append(b.status.NotTold, name)
+			b.status.UnsyncedBrokers = append(b.status.UnsyncedBrokers, name)
 		case SyncNeverStarted, SyncOutdated:
-			b.status.NotTold = append(b.status.NotTold, name)
+			b.status.UnsyncedBrokers = append(b.status.UnsyncedBrokers, name)
 			if b.hasLasted(metadataSyncTime, b.modifiedAt(model.ControllerPath), b.Cluster.RegisteredAt(id)) {
 				overdue = true
 			}
 		}
 	}
 	if overdue {
-		b.suspect(NotHeard)
+		b.suspect(MetadataUndelivered)
 	}
 }
 
@@ -272,11 +272,11 @@ func (st *Status) howToProve(brokers []string) string {
 		"kafka-topics.sh --bootstrap-server HOST:PORT --create --topic %s --partitions 1 --replication-factor %d", nameBrokers(brokers), st.proofTopic, replicas)
 }
 
-// notToldText returns a clause that names the brokers that get no metadata from the controller.
-func (st *Status) notToldText() string {
+// unsyncedBrokersText returns a clause that names the brokers that get no metadata from the controller.
+func (st *Status) unsyncedBrokersText() string {
 	verb := " do"
-	if len(st.NotTold) == 1 {
+	if len(st.UnsyncedBrokers) == 1 {
 		verb = " does"
 	}
-	return nameBrokers(st.NotTold) + verb + " not hear from the KRaft controller"
+	return nameBrokers(st.UnsyncedBrokers) + verb + " not hear from the KRaft controller"
 }

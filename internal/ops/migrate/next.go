@@ -8,7 +8,7 @@ import (
 func (d Danger) Urgent() bool { return d != LeftBehind && d != EpochAbove }
 
 // Lasts reports whether d is a danger that waiting won't resolve.
-func (d Danger) Lasts() bool { return d == CopySkipped || d == Stalled || d == NotHeard }
+func (d Danger) Lasts() bool { return d == CopySkipped || d == Stalled || d == MetadataUndelivered }
 
 // Problems returns the dangers that the operator must act on.
 func (st *Status) Problems() []Danger {
@@ -23,7 +23,7 @@ func (st *Status) isInformational(d Danger) bool {
 }
 
 // Known reports whether the migration's phase is unambiguous and no information is missing.
-func (st *Status) Known() bool { return len(st.phaseTexts()) == 1 && len(st.NotKnown) == 0 }
+func (st *Status) Known() bool { return len(st.phaseTexts()) == 1 && len(st.Unknowns) == 0 }
 
 // Next returns the operator's next step, or "" if it is unclear.
 func (st *Status) Next() string {
@@ -38,13 +38,13 @@ func (st *Status) Next() string {
 		return st.restoreFlagsStep()
 	case slices.Contains(problems, Stalled):
 		return st.stallStep()
-	case slices.Contains(problems, NotHeard):
+	case slices.Contains(problems, MetadataUndelivered):
 		return "stop no broker. The server.log and state-change.log of the active controller tell the causes apart. " +
 			"Correct the controllers' files, and restart them; if the brokers' files need the change, roll back first"
 	case st.noKRaftNodeResponds:
 		return "kstate migrate back, if you have stopped the controllers to roll back. Otherwise see that they run"
-	case len(st.NotTold) > 0:
-		return "wait, and stop no broker: the controller may need a minute to reach " + nameBrokers(st.NotTold)
+	case len(st.UnsyncedBrokers) > 0:
+		return "wait, and stop no broker: the controller may need a minute to reach " + nameBrokers(st.UnsyncedBrokers)
 	case len(problems) > 0: // the text of the danger says what to do
 		return ""
 	case len(st.Controllers.misconfigured()) > 0:
@@ -121,8 +121,8 @@ func (st *Status) nextInDualWrite() string {
 	// The brokers are restarted one by one. While one is down, the others must learn of the new leaders.
 	if remaining := st.zooKeeperBrokers(); len(remaining) > 0 {
 		next := remaining[:1]
-		if len(without(st.Unproven, next)) > 0 {
-			return "before you restart a broker, " + st.howToProve(st.Unproven)
+		if len(without(st.UnconfirmedBrokers, next)) > 0 {
+			return "before you restart a broker, " + st.howToProve(st.UnconfirmedBrokers)
 		}
 		return "restart " + nameBrokers(next) + " in KRaft mode, once kstate check --if-down " + next[0] + " allows it. Check its new file first, with kstate migrate check"
 	}

@@ -283,11 +283,11 @@ func AgainstAStop(ctx context.Context, s *state.Cluster, brokers *client.Client,
 	queryMetadataSync(ctx, brokers, nodes, recentChangesOf(s))
 
 	st := StatusOf(Observation{Cluster: s, Nodes: nodes})
-	if len(st.NotTold) > 0 {
-		return st.notToldText() + ", so no new leader would take over. See: kstate migrate status", nil
+	if len(st.UnsyncedBrokers) > 0 {
+		return st.unsyncedBrokersText() + ", so no new leader would take over. See: kstate migrate status", nil
 	}
-	if len(st.Unproven) > 0 {
-		return "", source.Unknown(errors.New("nothing shows yet that the other brokers would hear of new leaders. First " + st.howToProve(st.Unproven)))
+	if len(st.UnconfirmedBrokers) > 0 {
+		return "", source.Unknown(errors.New("nothing shows yet that the other brokers would hear of new leaders. First " + st.howToProve(st.UnconfirmedBrokers)))
 	}
 
 	// The status doesn't cover registered brokers that didn't respond.

@@ -99,8 +99,8 @@ func TestAPhaseIsHealthyOnlyOnEvidence(t *testing.T) {
 		"a change is late":     {moment{3001, copied, old, true, first, hybrids, SyncLagging, Answered}, "", "Next: wait, and stop no broker"},
 		"no proof":             {moment{3001, copied, old, true, first, hybrids, SyncUnproven, Answered}, "", "Next: before you restart a broker|--create --topic migration-check-4|--replication-factor 2"},
 		"no answer":            {moment{3001, copied, old, true, first, hybrids, SyncQueryFailed, Answered}, "", "Not known: whether broker 1 hears|not:|Next:"},
-		"never heard":          {moment{3001, copied, old, true, first, hybrids, SyncNeverStarted, Answered}, NotHeard, "super.users|Next: stop no broker"},
-		"no longer heard":      {moment{3001, copied, old, true, first, [2]Mode{HybridMode, KRaftMode}, SyncOutdated, Answered}, NotHeard, "broker 1 does not hear|Go back: no"},
+		"never heard":          {moment{3001, copied, old, true, first, hybrids, SyncNeverStarted, Answered}, MetadataUndelivered, "super.users|Next: stop no broker"},
+		"no longer heard":      {moment{3001, copied, old, true, first, [2]Mode{HybridMode, KRaftMode}, SyncOutdated, Answered}, MetadataUndelivered, "broker 1 does not hear|Go back: no"},
 		"a failover":           {moment{3001, copied, young, false, next, [2]Mode{HybridMode, KRaftMode}, 0, Answered}, "", "Go back: no|Next: wait"},
 		"to one without login": {moment{3001, copied, 30 * time.Second, false, next, hybrids, 0, Answered}, Stalled, "ZooKeeper login|Next: stop no broker"},
 		"and kstate's refused": {moment{3001, copied, old, false, nil, hybrids, 0, Refused}, Stalled, "ZooKeeper login|Or none is active"},
@@ -142,9 +142,9 @@ func TestTheWayBackNeedsTheZooKeeperLogin(t *testing.T) {
 
 func TestADangerMustLastOnTheDashboard(t *testing.T) {
 	s, at := suspicions{}, time.Unix(0, 0)
-	s.update([]Danger{Stalled, NotHeard}, at)
+	s.update([]Danger{Stalled, MetadataUndelivered}, at)
 	s.update([]Danger{Stalled}, at.Add(time.Second))
-	s.update([]Danger{Stalled, NotHeard}, at.Add(2*time.Second))
+	s.update([]Danger{Stalled, MetadataUndelivered}, at.Add(2*time.Second))
 	if got := s.detectedBy(at.Add(time.Second)); !slices.Equal(got, []Danger{Stalled}) {
 		t.Error(got)
 	}

@@ -39,14 +39,14 @@ var phaseTexts = map[Phase]string{
 type Danger string
 
 const (
-	LeftBehind  = Danger(rules.MigrationLeftBehind) // the next migration would copy nothing, and delete all topics
-	CopySkipped = Danger(rules.CopySkipped)         // this migration has copied nothing, and deletes all topics
-	EpochAbove  = Danger(rules.StateEpochAbove)     // KAFKA-20488: the next ZooKeeper controller may not change some partitions
-	CutOff      = Danger(rules.BrokerCutOff)        // KAFKA-20960: a ZooKeeper-mode broker gets no updates from the finalized cluster
-	QuorumLost  = Danger(rules.KRaftQuorumLost)     // no KRaft controller is active
-	FlagMissing = Danger(rules.KRaftFlagMissing)    // the next failover may finalize, while brokers run in ZooKeeper mode
-	NotHeard    = Danger(rules.KRaftNotHeard)       // brokers get no updates, so a stopped broker's partitions get no new leader
-	Stalled     = Danger(rules.MigrationStalled)    // the controllers aren't making progress
+	LeftBehind          = Danger(rules.MigrationLeftBehind) // the next migration would copy nothing, and delete all topics
+	CopySkipped         = Danger(rules.CopySkipped)         // this migration has copied nothing, and deletes all topics
+	EpochAbove          = Danger(rules.StateEpochAbove)     // KAFKA-20488: the next ZooKeeper controller may not change some partitions
+	CutOff              = Danger(rules.BrokerCutOff)        // KAFKA-20960: a ZooKeeper-mode broker gets no updates from the finalized cluster
+	QuorumLost          = Danger(rules.KRaftQuorumLost)     // no KRaft controller is active
+	FlagMissing         = Danger(rules.KRaftFlagMissing)    // the next failover may finalize, while brokers run in ZooKeeper mode
+	MetadataUndelivered = Danger(rules.KRaftNotHeard)       // brokers get no updates, so a stopped broker's partitions get no new leader
+	Stalled             = Danger(rules.MigrationStalled)    // the controllers aren't making progress
 )
 
 // An Observation holds everything that can be seen of a migration from outside the cluster.
@@ -62,18 +62,18 @@ type Observation struct {
 
 // A Status describes a migration's progress and the actions that are currently possible.
 type Status struct {
-	Phases      []Phase         `json:"phases"`      // every phase that is consistent with the observation
-	Modes       map[string]Mode `json:"modes"`       // by broker ID
-	Controllers Controllers     `json:"controllers"` // the known KRaft controllers
-	Finalize    Verdict         `json:"finalize"`
-	Back        Verdict         `json:"back"`
-	Dangers     []Danger        `json:"dangers"`
-	WaitsFor    []string        `json:"waits_for"`            // the nodes that the new controllers are waiting for, with the reasons
-	NotTold     []string        `json:"not_told,omitempty"`   // ZooKeeper-mode brokers that aren't (yet) getting KRaft's metadata
-	Unproven    []string        `json:"unproven,omitempty"`   // brokers with no evidence of updates from the active controller
-	Since       int64           `json:"since,omitempty"`      // when the phase began, in Unix milliseconds; 0 if unknown
-	Deletes     *int64          `json:"deletes_in,omitempty"` // minimum seconds until topics are deleted, if the copy was skipped
-	NotKnown    []string        `json:"not_known"`            // what couldn't be determined, and why
+	Phases             []Phase         `json:"phases"`      // every phase that is consistent with the observation
+	Modes              map[string]Mode `json:"modes"`       // by broker ID
+	Controllers        Controllers     `json:"controllers"` // the known KRaft controllers
+	Finalize           Verdict         `json:"finalize"`
+	Back               Verdict         `json:"back"`
+	Dangers            []Danger        `json:"dangers"`
+	WaitsFor           []string        `json:"waits_for"`            // the nodes that the new controllers are waiting for, with the reasons
+	UnsyncedBrokers    []string        `json:"not_told,omitempty"`   // ZooKeeper-mode brokers that aren't (yet) getting KRaft's metadata
+	UnconfirmedBrokers []string        `json:"unproven,omitempty"`   // brokers with no evidence of updates from the active controller
+	Since              int64           `json:"since,omitempty"`      // when the phase began, in Unix milliseconds; 0 if unknown
+	DeletesInSeconds   *int64          `json:"deletes_in,omitempty"` // minimum seconds until topics are deleted, if the copy was skipped
+	Unknowns           []string        `json:"not_known"`            // what couldn't be determined, and why
 
 	// What ZooKeeper shows.
 	clusterID         string // empty if unknown
@@ -141,8 +141,8 @@ func (st *Status) PhaseText() string {
 		return "the migration does not advance"
 	case st.noKRaftNodeResponds:
 		return "no KRaft controller answers, and ZooKeeper is no longer updated"
-	case len(st.NotTold) > 0:
-		return texts[0] + ", but " + st.notToldText()
+	case len(st.UnsyncedBrokers) > 0:
+		return texts[0] + ", but " + st.unsyncedBrokersText()
 	case len(texts) > 1:
 		return "either " + strings.Join(texts, "; or ")
 	case st.Is(Waiting) && !st.Controllers.has(Controller.runs):

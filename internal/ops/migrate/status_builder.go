@@ -46,7 +46,7 @@ func buildStatus(seen Observation) *statusBuilder {
 		Modes:    map[string]Mode{},
 		Dangers:  []Danger{},
 		WaitsFor: []string{},
-		NotKnown: []string{},
+		Unknowns: []string{},
 
 		clusterID:         clusterIDIn(seen.Cluster),
 		controllerEpoch:   max(0, seen.Cluster.Controller().Epoch),
@@ -124,7 +124,7 @@ func (b *statusBuilder) readMigrationZnode() {
 	if !exists {
 		if b.byKRaft() {
 			b.unclear = true
-			b.addNotKnown("whether there is a controller: /controller belongs to KRaft controller %d, but /migration is gone. If no KRaft controller is running, run kstate migrate back", b.kraftOwner.Broker)
+			b.addUnknown("whether there is a controller: /controller belongs to KRaft controller %d, but /migration is gone. If no KRaft controller is running, run kstate migrate back", b.kraftOwner.Broker)
 		}
 		return
 	}
@@ -142,9 +142,9 @@ func (b *statusBuilder) addUnreadableZnode(z *model.Znode, decodeErr error) {
 	b.unclear = true
 	if z.Err != "" {
 		b.deniedPath = z.Path
-		b.addNotKnown("what is in %s: permission denied", z.Path)
+		b.addUnknown("what is in %s: permission denied", z.Path)
 	} else {
-		b.addNotKnown("what %s means: %s", z.Path, decodeProblem(decodeErr))
+		b.addUnknown("what %s means: %s", z.Path, decodeProblem(decodeErr))
 	}
 }
 
@@ -154,7 +154,7 @@ func (b *statusBuilder) findDeniedTopicZnode() {
 	for _, e := range b.Cluster.ZnodeErrors() {
 		if e.Refused && strings.HasPrefix(e.Path, model.TopicsPath+"/") {
 			b.deniedPath = e.Path
-			b.addNotKnown("the controller epochs of all partitions: permission denied on %s", e.Path)
+			b.addUnknown("the controller epochs of all partitions: permission denied on %s", e.Path)
 			return
 		}
 	}
@@ -246,7 +246,7 @@ func (b *statusBuilder) checkSkippedCopy() {
 	}
 	b.addDanger(CopySkipped)
 	if b.is(WritingBack) && leader != nil {
-		b.status.Deletes = new(secondsUntilDeletion(leader, b.migration))
+		b.status.DeletesInSeconds = new(secondsUntilDeletion(leader, b.migration))
 	}
 }
 

@@ -159,8 +159,8 @@ func TestDangers(t *testing.T) {
 			if rules.First(Summary(seen, "").Dangers, rules.Kind(c.want)) == nil {
 				t.Errorf("the screen does not show %s", c.want)
 			}
-			if (st.Deletes == nil) != (c.left < 0) || st.Deletes != nil && *st.Deletes != c.left {
-				t.Errorf("topics are deleted in %v s, want %d", st.Deletes, c.left)
+			if (st.DeletesInSeconds == nil) != (c.left < 0) || st.DeletesInSeconds != nil && *st.DeletesInSeconds != c.left {
+				t.Errorf("topics are deleted in %v s, want %d", st.DeletesInSeconds, c.left)
 			}
 		})
 	}

@@ -37,11 +37,11 @@ func (st *Status) WriteText(w io.Writer, now time.Time) error {
 	for _, d := range st.Problems() {
 		p.Line()
 		p.Item(term.Bad.Of("Danger: "), term.Plain.Of(st.dangerText(d)))
-		if d == CopySkipped && st.Deletes != nil {
-			p.Line(term.Bad.Sprintf("        It begins in %v at the earliest.", time.Duration(*st.Deletes)*time.Second))
+		if d == CopySkipped && st.DeletesInSeconds != nil {
+			p.Line(term.Bad.Sprintf("        It begins in %v at the earliest.", time.Duration(*st.DeletesInSeconds)*time.Second))
 		}
 	}
-	for _, what := range st.NotKnown {
+	for _, what := range st.Unknowns {
 		p.Line()
 		p.Item(term.Warn.Of("Not known: "), term.Plain.Of(what))
 	}
@@ -168,8 +168,8 @@ func (st *Status) dangerText(d Danger) string {
 		return "The migration cannot begin without an active KRaft controller. The old controller is still in charge"
 	case d == Stalled:
 		return st.stallText()
-	case d == NotHeard:
-		return "No new leader or ISR reaches " + nameBrokers(st.NotTold) + ": if any broker stops now, its partitions refuse producers. " +
+	case d == MetadataUndelivered:
+		return "No new leader or ISR reaches " + nameBrokers(st.UnsyncedBrokers) + ": if any broker stops now, its partitions refuse producers. " +
 			"The controllers' user may lack super.users or ClusterAction on the brokers, or they may lack a key store, a login or a route for the inter-broker listener"
 	case d == FlagMissing:
 		flagless := st.Controllers.where(Controller.lacksFlag)

@@ -53,8 +53,8 @@ func (st *Status) summaryOfNextStep(unasked string) string {
 		return cmp.Or(st.Next(), "resolve the danger first")
 	case len(st.WaitsFor) > 0:
 		return model.FirstOf(st.WaitsFor, 1, "")
-	case len(st.NotKnown) > 0:
-		return "not known: " + st.NotKnown[0]
+	case len(st.Unknowns) > 0:
+		return "not known: " + st.Unknowns[0]
 	case !st.brokersQueried:
 		return "not known: " + unasked
 	}
@@ -74,15 +74,15 @@ func (st *Status) finding(d Danger) model.Finding {
 		}}
 	case CopySkipped:
 		f.Try = []model.Remedy{{Do: "stop the KRaft controllers, then go back", Command: "kstate migrate back"}}
-		if st.Deletes != nil {
-			f.Text = fmt.Sprintf("At least %v are left. %s", time.Duration(*st.Deletes)*time.Second, f.Text)
+		if st.DeletesInSeconds != nil {
+			f.Text = fmt.Sprintf("At least %v are left. %s", time.Duration(*st.DeletesInSeconds)*time.Second, f.Text)
 		}
 	case CutOff:
 		f.Try = []model.Remedy{{Do: "restart " + nameBrokers(st.zooKeeperBrokers()) + " in KRaft mode"}}
 	case QuorumLost:
 		f.Text = "The KRaft controllers have lost their quorum. " + f.Text
 		f.Try = []model.Remedy{{Do: st.restoreQuorumStep()}}
-	case Stalled, NotHeard:
+	case Stalled, MetadataUndelivered:
 		f.Try = []model.Remedy{{Do: st.Next()}}
 	case FlagMissing:
 		f.Try = []model.Remedy{{Do: st.restoreFlagsStep()}}

@@ -7,17 +7,17 @@ import (
 	"strings"
 )
 
-// Status.NotKnown says what kstate couldn't determine, and why. This file adds its entries about the
+// Status.Unknowns says what kstate couldn't determine, and why. This file adds its entries about the
 // KRaft controllers.
 
-func (b *statusBuilder) addNotKnown(format string, args ...any) {
-	b.status.NotKnown = append(b.status.NotKnown, fmt.Sprintf(format, args...))
+func (b *statusBuilder) addUnknown(format string, args ...any) {
+	b.status.Unknowns = append(b.status.Unknowns, fmt.Sprintf(format, args...))
 }
 
 // reportUnknownNewControllers qualifies the phase RolledBack if there were no controllers to query.
 func (b *statusBuilder) reportUnknownNewControllers() {
 	if b.is(RolledBack) && len(b.status.Controllers) == 0 {
-		b.addNotKnown("whether new KRaft controllers are waiting already: no broker has their address. If there are any, stop them")
+		b.addUnknown("whether new KRaft controllers are waiting already: no broker has their address. If there are any, stop them")
 	}
 }
 
@@ -50,13 +50,13 @@ func (b *statusBuilder) explainUnknownPhase() {
 	if len(why) == 0 {
 		why = append(why, "no active controller writes to ZooKeeper, and kstate could not find out why. Ask again in a moment")
 	}
-	b.addNotKnown("what the KRaft controllers are doing: %s", strings.Join(why, "; "))
+	b.addUnknown("what the KRaft controllers are doing: %s", strings.Join(why, "; "))
 }
 
 // reportMisconfiguredVoters reports controllers that run, but may be unable to take part in an election.
 func (b *statusBuilder) reportMisconfiguredVoters() {
 	if misconfigured := b.status.Controllers.misconfigured(); len(misconfigured) > 0 {
-		b.addNotKnown("whether the quorum would survive a failover: %s %s a login that another controller accepts", misconfigured, misconfigured.inflect("rejects", "reject"))
+		b.addUnknown("whether the quorum would survive a failover: %s %s a login that another controller accepts", misconfigured, misconfigured.inflect("rejects", "reject"))
 	}
 }
 
@@ -84,6 +84,6 @@ func (b *statusBuilder) whyNoControllers() string {
 func (b *statusBuilder) reportUnknownLeader() {
 	isKnown := b.Quorum.Leader != nil || b.status.leaderless || len(b.brokers(HybridMode)) > 0
 	if len(b.status.Controllers) > 0 && !isKnown {
-		b.addNotKnown("whether the KRaft controllers have a leader, without which a broker does not start with the migration flag: none has named one")
+		b.addUnknown("whether the KRaft controllers have a leader, without which a broker does not start with the migration flag: none has named one")
 	}
 }

@@ -112,7 +112,7 @@ func (b *statusBuilder) baseRollbackVerdict() Verdict {
 		if runsWithoutWriting && b.Quorum.Leader == nil {
 			return unsafeVerdict("not before a KRaft controller is seen to be active: a broker that is restarted waits for one")
 		}
-		if runsWithoutWriting || len(b.status.NotTold) > 0 {
+		if runsWithoutWriting || len(b.status.UnsyncedBrokers) > 0 {
 			return unsafeVerdict("not while brokers in ZooKeeper mode get nothing from the KRaft controller: a broker that you restart in that mode would know no partition")
 		}
 	}
