@@ -121,8 +121,8 @@ var carriedSettings = []carriedSetting{
 		effect: "how often expired delegation tokens are removed"},
 }
 
-// carriedNamed returns the entry of carriedSettings with the given name, which must exist.
-func carriedNamed(name string) *carriedSetting {
+// mustFindCarriedSetting returns the entry of carriedSettings with the given name, which must exist.
+func mustFindCarriedSetting(name string) *carriedSetting {
 	i := slices.IndexFunc(carriedSettings, func(s carriedSetting) bool { return s.name == name })
 	return &carriedSettings[i]
 }
@@ -146,15 +146,15 @@ func (s *carriedSetting) valueIn(p *Process) (value string, known bool) {
 
 // valueForListener is like valueIn, but prefers p's override for the given listener.
 func (s *carriedSetting) valueForListener(listener string, p *Process) (value string, known bool) {
-	override := s.forListener(listener)
+	override := s.listenerOverride(listener)
 	if _, set := p.Settings[override.name]; set {
 		return override.valueIn(p)
 	}
 	return s.valueIn(p)
 }
 
-// forListener returns a copy of s that has the name of its override for one listener.
-func (s *carriedSetting) forListener(listener string) *carriedSetting {
+// listenerOverride returns a copy of s that has the name of its override for one listener.
+func (s *carriedSetting) listenerOverride(listener string) *carriedSetting {
 	override := *s
 	override.name = listenerPrefix(listener) + s.name
 	return &override
@@ -183,9 +183,9 @@ func (t valueType) normalize(text string) string {
 // "RULE:^CN=(.*)$/$1/ , DEFAULT". Kafka: SslPrincipalMapper.splitRules.
 var betweenRules = regexp.MustCompile(`\s*,\s*(RULE:|DEFAULT)`)
 
-// expectedInstead describes what Kafka expects in place of an invalid value. It returns "" if the
+// expectationIfInvalid describes what Kafka expects in place of an invalid value. It returns "" if the
 // normalized value is valid. Kafka: ConfigDef.parseType.
-func (t valueType) expectedInstead(value string) string {
+func (t valueType) expectationIfInvalid(value string) string {
 	_, err := strconv.ParseInt(value, 10, 64)
 	switch {
 	case t == boolValue && value != "true" && value != "false":
@@ -220,12 +220,12 @@ func principals(text string) (out []string) {
 	return slices.Compact(out)
 }
 
-// appliesTo reports whether p has enabled the setting that s requires, if there is one.
-func (s *carriedSetting) appliesTo(p *Process) bool {
+// isEnabledIn reports whether p has enabled the setting that s requires, if there is one.
+func (s *carriedSetting) isEnabledIn(p *Process) bool {
 	if s.requires == "" {
 		return true
 	}
-	other, _ := carriedNamed(s.requires).valueIn(p)
+	other, _ := mustFindCarriedSetting(s.requires).valueIn(p)
 	return other != "" && other != "false"
 }
 
@@ -233,7 +233,7 @@ func (s *carriedSetting) appliesTo(p *Process) bool {
 func (s *carriedSetting) isReadBy(p *Process) bool {
 	if p.isController() && s.readers&byControllers != 0 {
 		// A controller connects to ZooKeeper only while it has the migration flag.
-		return p.hasFlag() || !strings.HasPrefix(s.name, "zookeeper.")
+		return p.hasMigrationFlag() || !strings.HasPrefix(s.name, "zookeeper.")
 	}
 	if !p.hasBrokerRole() || s.readers&byKRaftBrokers == 0 {
 		return false
@@ -241,7 +241,7 @@ func (s *carriedSetting) isReadBy(p *Process) bool {
 
 	// A broker uses these two only for the topics that it creates automatically.
 	if s.name == "default.replication.factor" || s.name == "num.partitions" {
-		autoCreate, _ := carriedNamed(autoCreateSetting).valueIn(p)
+		autoCreate, _ := mustFindCarriedSetting(autoCreateSetting).valueIn(p)
 		return autoCreate != "false"
 	}
 	return true
@@ -258,8 +258,8 @@ func (s *carriedSetting) displayValue(value string) string {
 	return value
 }
 
-// line returns the line of a config file that gives s a value. It masks secrets.
-func (s *carriedSetting) line(value string) string {
+// configLine returns the line of a config file that gives s a value. It masks secrets.
+func (s *carriedSetting) configLine(value string) string {
 	if s.typ == secretValue && value != "" {
 		return s.name + "=(that of the brokers)"
 	}

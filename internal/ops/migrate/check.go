@@ -19,8 +19,8 @@ type Finding struct {
 	Subject  string   `json:"subject"` // a topic, partition (orders-0), broker ID or path below the chroot
 	Severity Severity `json:"severity"`
 	Text     string   `json:"text"`              // what was found
-	Then     string   `json:"then"`              // the effect on the migration
-	First    string   `json:"first,omitempty"`   // what to do before migrating
+	Effect   string   `json:"then"`              // the effect on the migration
+	Fix      string   `json:"first,omitempty"`   // what to do before migrating
 	Setting  string   `json:"setting,omitempty"` // the affected setting
 	Lines    []string `json:"lines,omitempty"`   // name=value lines that a config file needs
 
@@ -65,9 +65,9 @@ type checker struct {
 	addedOnce map[string]bool // the kinds and subjects that addOnce has reported
 
 	// What kstate can't check.
-	unchecked           []string // settings that could not be compared, and why
-	needsZooKeeperLogin bool     // the controllers will need a ZooKeeper login
-	hasSecuredLink      bool     // the nodes need logins or certificates to connect to each other
+	notChecked           []string // settings that could not be compared, and why
+	needsZooKeeperLogin  bool     // the controllers will need a ZooKeeper login
+	needsNodeCredentials bool     // the nodes need logins or certificates to connect to each other
 }
 
 // Check predicts the outcome of a migration from a snapshot, which must include all znodes. The
@@ -75,7 +75,7 @@ type checker struct {
 func Check(snapshot *state.Snapshot, inputs Inputs) *Report {
 	snapshot = snapshot.With(inputs.brokerSettings())
 	if snapshot.Config.Settings.Listener() == "" {
-		snapshot = snapshot.With(inputs.controllersListener())
+		snapshot = snapshot.With(inputs.listenerFromControllerFiles())
 	}
 	c := newChecker(snapshot)
 
@@ -110,7 +110,7 @@ func Check(snapshot *state.Snapshot, inputs Inputs) *Report {
 		DualWrite:       dualWrite,
 		Findings:        c.findings,
 		Controllers:     c.freeIDs(),
-		NotChecked:      c.unchecked,
+		NotChecked:      c.notChecked,
 		uncheckedLogins: c.uncheckedLogins(),
 		hasFiles:        slices.ContainsFunc(inputs.Processes, func(p Process) bool { return p.FromFile }),
 	}
@@ -152,7 +152,7 @@ const kafkasOwnCheck = "whether Kafka accepts all other settings. To have Kafka 
 // nodes connect, or "" if they need none.
 func (c *checker) uncheckedLogins() string {
 	var what []string
-	if c.hasSecuredLink {
+	if c.needsNodeCredentials {
 		what = append(what, "the KRaft controllers and the brokers accept each other's logins and certificates")
 	}
 	if c.needsZooKeeperLogin {
@@ -189,8 +189,8 @@ func (c *checker) newFinding(kind, subject string) Finding {
 		Subject:  subject,
 		Severity: r.severity,
 		Text:     r.text(subject),
-		Then:     r.effect,
-		First:    r.fix,
+		Effect:   r.effect,
+		Fix:      r.fix,
 		stage:    r.stage,
 		rule:     r,
 	}
@@ -220,8 +220,8 @@ func (c *checker) dropFindingsOfKind(kind string) {
 
 // addNotChecked adds an entry to Report.NotChecked, unless it is there already.
 func (c *checker) addNotChecked(what string) {
-	if !slices.Contains(c.unchecked, what) {
-		c.unchecked = append(c.unchecked, what)
+	if !slices.Contains(c.notChecked, what) {
+		c.notChecked = append(c.notChecked, what)
 	}
 }
 
@@ -237,8 +237,8 @@ func (c *checker) warnBeforeElections() {
 	}
 
 	for i := range c.findings {
-		if f := &c.findings[i]; f.First != "" && slices.Contains(kindsFixedByElection, f.Kind) {
-			f.First = repairTopicsFirst + f.First
+		if f := &c.findings[i]; f.Fix != "" && slices.Contains(kindsFixedByElection, f.Kind) {
+			f.Fix = repairTopicsFirst + f.Fix
 		}
 	}
 }
@@ -264,7 +264,7 @@ func (f *Finding) about(setting string) *Finding {
 // fixBySetting replaces f's fix with the advice to give a setting a value, and returns f.
 func (f *Finding) fixBySetting(name, value string) *Finding {
 	f.Setting = name
-	f.First = "Set " + name + "=" + value
+	f.Fix = "Set " + name + "=" + value
 	return f
 }
 

@@ -47,9 +47,9 @@ func (c *checker) checkAuthorizer(p *Process, current []*Process, all []Process)
 	if class == "" {
 		if enforced {
 			f := c.add("authorizer-missing", p.Name).fixBySetting(authorizerSetting, suitable)
-			f.Then = "Every user may read and write every topic through it."
+			f.Effect = "Every user may read and write every topic through it."
 			if p.isController() {
-				f.Then = "Once it is active, every user may create, change and delete every topic and every setting."
+				f.Effect = "Once it is active, every user may create, change and delete every topic and every setting."
 			}
 		}
 		return
@@ -73,27 +73,27 @@ func (c *checker) checkAuthorizer(p *Process, current []*Process, all []Process)
 	case isZooKeeperAuthorizer(class):
 		c.add("authorizer-of-other-mode", p.Name).because(class).fixBySetting(authorizerSetting, suitable)
 	case !enforced && len(current) > 0:
-		c.addSettingDiffers(carriedNamed(authorizerSetting), p, class, "")
+		c.addSettingDiffers(mustFindCarriedSetting(authorizerSetting), p, class, "")
 	case class != standardAuthorizer && !isInUse:
 		c.add("custom-authorizer", p.Name).because(class)
 	}
 }
 
-// checkControllerHasSuperUsers reports a controller that would reject its own cluster for lack of
+// checkSuperUsersAreSet reports a controller that would reject its own cluster for lack of
 // super users. Until it has read the metadata log it admits only super users, so the voters can't
 // elect a leader. Also, the brokers' ACLs aren't copied until the brokers have registered.
 // Kafka: StandardAuthorizerData.authorize.
-func (c *checker) checkControllerHasSuperUsers(p *Process, current []*Process) {
+func (c *checker) checkSuperUsersAreSet(p *Process, current []*Process) {
 	if !p.isController() || p.authorizer() != standardAuthorizer {
 		return
 	}
-	superUsers := carriedNamed(superUsersSetting)
+	superUsers := mustFindCarriedSetting(superUsersSetting)
 	if users, known := superUsers.valueIn(p); !known || users != "" {
 		return
 	}
 
 	// A single voter needs no votes from others, and this setting admits the brokers.
-	allowEveryone, _ := carriedNamed(allowEveryoneSetting).valueIn(p)
+	allowEveryone, _ := mustFindCarriedSetting(allowEveryoneSetting).valueIn(p)
 	if allowEveryone == "true" && len(p.voters()) <= 1 {
 		return
 	}
@@ -120,7 +120,7 @@ func (c *checker) compareSuperUsers(p *Process, users, expected []string) {
 	case len(missing) > 0:
 		why := superUsersSetting + " lacks " + strings.Join(missing, ", ")
 		f := c.add("setting-differs", p.Name).because(why).fixBySetting(superUsersSetting, suggested)
-		f.Then = "It controls " + carriedNamed(superUsersSetting).effect + "."
+		f.Effect = "It controls " + mustFindCarriedSetting(superUsersSetting).effect + "."
 	}
 
 	if len(extra) > 0 {
@@ -139,12 +139,12 @@ func (c *checker) compareListenerPrincipals(p *Process, current []*Process) {
 	}
 
 	for _, name := range principalSettings {
-		s := carriedNamed(name)
-		if !s.appliesTo(p) {
+		s := mustFindCarriedSetting(name)
+		if !s.isEnabledIn(p) {
 			continue
 		}
 		for _, listener := range p.listenerNames(listenersSetting) {
-			override := s.forListener(listener)
+			override := s.listenerOverride(listener)
 			i := slices.IndexFunc(current, func(b *Process) bool { return b.Settings[override.name] != "" })
 			if i < 0 {
 				continue

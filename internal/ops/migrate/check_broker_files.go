@@ -63,8 +63,8 @@ func (c *checker) compareBrokerFiles(p *Process, all []Process) {
 	if id := p.id(); id >= 0 && !c.isBroker(id) && len(c.view.Assigned()) > 0 {
 		why := fmt.Sprintf("node.id is %d, and the cluster has no such broker", id)
 		f := c.add("broker-files-differ", p.Name).because(why).about("node.id")
-		f.Then = "A broker does not start on its logs with another id."
-		f.First = "Keep the broker's id, unless this is a new broker."
+		f.Effect = "A broker does not start on its logs with another id."
+		f.Fix = "Keep the broker's id, unless this is a new broker."
 	}
 
 	old, isSameBroker := zooKeeperFileFor(p.id(), all)
@@ -89,7 +89,7 @@ func (c *checker) compareBrokerFiles(p *Process, all []Process) {
 		}
 
 		s := carriedSetting{name: name}
-		if !isPlain(name) {
+		if !isNonSecret(name) {
 			s.typ = secretValue
 		}
 		why := fmt.Sprintf("%s is %s there, and %s in %s", name, s.displayValue(after[name]), s.displayValue(before[name]), old.Name)

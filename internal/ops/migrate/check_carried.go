@@ -24,9 +24,9 @@ func (c *checker) checkCarriedSettings(all []Process) {
 		c.checkValueTypes(p)
 		c.checkAuthorizer(p, current, all)
 		c.compareListenerPrincipals(p, current)
-		c.checkControllerHasSuperUsers(p, current)
+		c.checkSuperUsersAreSet(p, current)
 		for k := range carriedSettings {
-			if s := &carriedSettings[k]; s.name != authorizerSetting && s.isReadBy(p) && s.appliesTo(p) {
+			if s := &carriedSettings[k]; s.name != authorizerSetting && s.isReadBy(p) && s.isEnabledIn(p) {
 				c.compareSetting(s, p, current)
 			}
 		}
@@ -90,8 +90,8 @@ func (c *checker) checkBrokersAgree(current []*Process) {
 			if value != expected {
 				why := fmt.Sprintf("%s is %s there, and %s in %s", s.name, s.displayValue(value), s.displayValue(expected), first.Name)
 				f := c.add("setting-differs", broker.Name).because(why).about(s.name)
-				f.Then = "It controls " + s.effect + "."
-				f.First = "Give all brokers the intended value, and check the KRaft nodes against that."
+				f.Effect = "It controls " + s.effect + "."
+				f.Fix = "Give all brokers the intended value, and check the KRaft nodes against that."
 			}
 		}
 	}
@@ -109,11 +109,11 @@ func (c *checker) checkValueTypes(p *Process) {
 
 		// KafkaConfig doesn't validate these two, because only the authorizer parses them. The super
 		// users are still checked on a node that has an authorizer.
-		if s.name == allowEveryoneSetting || (s.name == superUsersSetting && !s.appliesTo(p)) {
+		if s.name == allowEveryoneSetting || (s.name == superUsersSetting && !s.isEnabledIn(p)) {
 			continue
 		}
 		value, known := s.valueIn(p)
-		if expected := s.typ.expectedInstead(value); known && expected != "" {
+		if expected := s.typ.expectationIfInvalid(value); known && expected != "" {
 			c.addInvalidSetting(p, s.name, "%s is %q, not %s", s.name, value, expected)
 		}
 	}
@@ -172,11 +172,11 @@ func (c *checker) suggestControllerSettings(current []*Process) {
 		}
 
 		// Kafka's default needs no line, except that a controller with an authorizer must have
-		// super users (see checkControllerHasSuperUsers).
+		// super users (see checkSuperUsersAreSet).
 		values = without(values, []string{s.kafkaDefault})
 		if len(values) == 0 {
 			if s.name == superUsersSetting && slices.Contains(lines, authorizerSetting+"="+standardAuthorizer) {
-				lines = append(lines, s.line("<USERS_OF_THE_CONTROLLERS_AND_BROKERS>"))
+				lines = append(lines, s.configLine("<USERS_OF_THE_CONTROLLERS_AND_BROKERS>"))
 			}
 			continue
 		}
@@ -185,15 +185,15 @@ func (c *checker) suggestControllerSettings(current []*Process) {
 		case s.name == zooKeeperTLSSetting:
 			lines = append(lines, zooKeeperTLSLines(brokerWithZooKeeperTLS(current))...)
 		case s.name == authorizerSetting && isZooKeeperAuthorizer(values[0]):
-			lines = append(lines, s.line(standardAuthorizer))
+			lines = append(lines, s.configLine(standardAuthorizer))
 		default:
-			lines = append(lines, s.line(values[0]))
+			lines = append(lines, s.configLine(values[0]))
 		}
 	}
 
 	if len(lines) > 0 {
 		f := c.add("controllers-need-settings", "controllers")
-		f.First = "Add these lines to their file and check it with --properties:"
+		f.Fix = "Add these lines to their file and check it with --properties:"
 		f.Lines = lines
 	}
 }
@@ -202,7 +202,7 @@ func (c *checker) suggestControllerSettings(current []*Process) {
 // unknown on any of them, unknownOn is the last such broker.
 func distinctValues(s *carriedSetting, brokers []*Process) (values []string, unknownOn *Process) {
 	for _, broker := range brokers {
-		if !s.appliesTo(broker) {
+		if !s.isEnabledIn(broker) {
 			continue
 		}
 		value, known := s.valueIn(broker)
@@ -210,7 +210,7 @@ func distinctValues(s *carriedSetting, brokers []*Process) (values []string, unk
 			unknownOn = broker
 			continue
 		}
-		isValid := s.typ.expectedInstead(value) == ""
+		isValid := s.typ.expectationIfInvalid(value) == ""
 		if isValid && !slices.Contains(values, value) {
 			values = append(values, value)
 		}
@@ -256,12 +256,12 @@ func (c *checker) addSettingDiffers(s *carriedSetting, p *Process, value, expect
 	}
 
 	f := c.add("setting-differs", p.Name).because(why).about(s.name)
-	f.Then = "It controls " + s.effect + "."
-	f.First = "Set " + s.line(expected)
+	f.Effect = "It controls " + s.effect + "."
+	f.Fix = "Set " + s.configLine(expected)
 	if expected == "" {
-		f.First = "Remove " + s.name + ", unless you want that change."
+		f.Fix = "Remove " + s.name + ", unless you want that change."
 	}
 	if s.name == authorizerSetting {
-		f.First = "If the brokers enforce ACLs today, it is their file that lacks it. " + f.First
+		f.Fix = "If the brokers enforce ACLs today, it is their file that lacks it. " + f.Fix
 	}
 }

@@ -136,7 +136,7 @@ func TestTheFixesMakeTheFilesAgree(t *testing.T) {
 		for range 2 { // one setting can make another matter
 			for _, f := range compared(t, false, list).Findings {
 				file := list[strings.Index("BCK", f.Subject)].Settings
-				if value, ok := strings.CutPrefix(f.First, "Set "+f.Setting+"="); ok {
+				if value, ok := strings.CutPrefix(f.Fix, "Set "+f.Setting+"="); ok {
 					file[f.Setting] = value
 				} else {
 					delete(file, f.Setting)
@@ -149,7 +149,7 @@ func TestTheFixesMakeTheFilesAgree(t *testing.T) {
 		}
 		for _, s := range carriedSettings[2:] {
 			today, _ := s.valueIn(&list[0])
-			if then, _ := s.valueIn(&list[1]); s.readers&byControllers != 0 && s.appliesTo(&list[0]) && then != today {
+			if then, _ := s.valueIn(&list[1]); s.readers&byControllers != 0 && s.isEnabledIn(&list[0]) && then != today {
 				t.Fatalf("%s is %q on the controller, and %q on the broker", s.name, then, today)
 			}
 		}

@@ -24,8 +24,8 @@ import (
 // A link is a new network connection that a migration requires. It leads either from any node to a
 // KRaft controller, or from a KRaft controller to a ZooKeeper-mode broker.
 type link struct {
-	from     *Process // the client
-	to       *Process // the server
+	client   *Process // the client
+	server   *Process // the server
 	listener string
 }
 
@@ -56,23 +56,23 @@ func linkBetween(from, to *Process) (link, bool) {
 	withinQuorumOfOne := from.isController() && len(to.voters()) == 1
 	switch {
 	case to.isController() && !withinQuorumOfOne:
-		return link{from: from, to: to, listener: controllerListeners[0]}, true
-	case to.isZooKeeperBroker() && from.isController() && from.hasFlag():
-		return link{from: from, to: to, listener: to.interBrokerListener()}, true
+		return link{client: from, server: to, listener: controllerListeners[0]}, true
+	case to.isZooKeeperBroker() && from.isController() && from.hasMigrationFlag():
+		return link{client: from, server: to, listener: to.interBrokerListener()}, true
 	}
 	return link{}, false
 }
 
 // checkLink reports the first step at which a link fails.
 func (c *checker) checkLink(l link) {
-	protocol := l.to.effectiveProtocol(l.listener)
-	if protocol == "" || protocol != l.from.effectiveProtocol(l.listener) {
-		return // see checkProtocolMap and checkSameProtocols
+	protocol := l.server.effectiveProtocol(l.listener)
+	if protocol == "" || protocol != l.client.effectiveProtocol(l.listener) {
+		return // see checkProtocolMap and checkSameSecurityProtocols
 	}
 	if protocol != "PLAINTEXT" {
-		c.hasSecuredLink = true
+		c.needsNodeCredentials = true
 	}
-	if l.from.partial || l.to.partial {
+	if l.client.mayBeIncomplete || l.server.mayBeIncomplete {
 		return
 	}
 
@@ -82,7 +82,7 @@ func (c *checker) checkLink(l link) {
 	if strings.HasPrefix(protocol, "SASL") && (!c.checkMechanism(l) || !c.checkLogin(l)) {
 		return
 	}
-	if isKafkaAuthorizer(l.to.authorizer()) {
+	if isKafkaAuthorizer(l.server.authorizer()) {
 		c.checkUser(l, protocol)
 	}
 }
@@ -92,33 +92,33 @@ func (c *checker) checkUser(l link, protocol string) {
 	user := l.user(protocol)
 	switch {
 	case user == unknownUser:
-		c.checkControllerSuperUsers(l)
+		c.checkBrokerAcceptsControllerUsers(l)
 
-	case c.accepts(l, user):
+	case c.serverAuthorizes(l, user):
 		// The user comes from a local key store, but the controller's host may have another one at
 		// that path.
 		if protocol == "SSL" && user != anonymous {
-			c.checkControllerSuperUsers(l)
+			c.checkBrokerAcceptsControllerUsers(l)
 		}
 
 	case user == anonymous && protocol == "SSL" && l.clientAuth(protocol) == "none":
 		setting := clientAuthSetting
-		if l.override(l.to, setting) != "" { // the listener's own setting takes precedence
+		if l.listenerOverride(l.server, setting) != "" { // the listener's own setting takes precedence
 			setting = listenerPrefix(l.listener) + setting
 		}
 		why := "it asks for no certificate on " + l.listener + ", so every node is " + anonymous + ", who is not a super user"
-		c.addBrokenLink(l, l.to, setting, why).fixBySetting(setting, "required")
+		c.addBrokenLink(l, l.server, setting, why).fixBySetting(setting, "required")
 
 	case user == anonymous && protocol == "SSL":
-		c.addMissingKeyStore(l, l.from)
+		c.addMissingKeyStore(l, l.client)
 
 	default:
-		why := "its super.users lack " + user + ", as whom " + l.from.Name + " connects to " + l.listener
+		why := "its super.users lack " + user + ", as whom " + l.client.Name + " connects to " + l.listener
 		if protocol == "SSL" {
 			why += " if its host has the same key store as this one"
 		}
-		f := c.addBrokenLink(l, l.to, superUsersSetting, why)
-		f.First = "Add " + user + " to super.users."
+		f := c.addBrokenLink(l, l.server, superUsersSetting, why)
+		f.Fix = "Add " + user + " to super.users."
 	}
 }
 
@@ -136,8 +136,8 @@ func (c *checker) addBrokenLink(l link, p *Process, setting, why string) *Findin
 	}
 
 	f := c.add("nodes-cannot-talk", p.Name).because(why).about(setting).atStage(l.stage())
-	if !l.to.isController() {
-		f.Then = "The new controller will take over, but the brokers will never hear from it. Once one of them stops, its partitions " +
+	if !l.server.isController() {
+		f.Effect = "The new controller will take over, but the brokers will never hear from it. Once one of them stops, its partitions " +
 			"will reject acks=all writes."
 	}
 	return f
@@ -145,49 +145,49 @@ func (c *checker) addBrokenLink(l link, p *Process, setting, why string) *Findin
 
 // stage returns the stage at which a failure of l takes effect.
 func (l link) stage() stage {
-	if !l.to.isController() || l.from.isKRaftBroker() {
+	if !l.server.isController() || l.client.isKRaftBroker() {
 		return brokerRestarts
 	}
 	return beforeTakeover
 }
 
-// override returns the value that p gives a setting for l's listener alone, or "".
-func (l link) override(p *Process, name string) string {
+// listenerOverride returns the value that p gives a setting for l's listener alone, or "".
+func (l link) listenerOverride(p *Process, name string) string {
 	value, _ := p.value(listenerPrefix(l.listener) + name)
 	return value
 }
 
-// setting returns the value that applies to l's listener in p.
+// effectiveSetting returns the value that applies to l's listener in p.
 // Kafka: AbstractConfig.valuesWithPrefixOverride.
-func (l link) setting(p *Process, name string) string {
+func (l link) effectiveSetting(p *Process, name string) string {
 	value, _ := p.value(name)
-	return cmp.Or(l.override(p, name), value)
+	return cmp.Or(l.listenerOverride(p, name), value)
 }
 
 // clientAuth returns the server's ssl.client.auth. With SASL, only the listener's override counts.
 // Kafka: ChannelBuilders.create.
 func (l link) clientAuth(protocol string) string {
 	if protocol == "SSL" {
-		return cmp.Or(l.setting(l.to, clientAuthSetting), "none")
+		return cmp.Or(l.effectiveSetting(l.server, clientAuthSetting), "none")
 	}
-	return cmp.Or(l.override(l.to, clientAuthSetting), "none")
+	return cmp.Or(l.listenerOverride(l.server, clientAuthSetting), "none")
 }
 
 func (l link) hasKeyStore(p *Process) bool {
 	return slices.ContainsFunc([]string{"ssl.keystore.location", "ssl.keystore.key", "ssl.engine.factory.class"},
-		func(name string) bool { return l.setting(p, name) != "" })
+		func(name string) bool { return l.effectiveSetting(p, name) != "" })
 }
 
 // checkHandshake checks that each end that must show a certificate has a key store. It returns false
 // if the handshake would fail.
 func (c *checker) checkHandshake(l link, protocol string) (ok bool) {
 	// A broker is already serving its listener, perhaps with a key store that is set in ZooKeeper.
-	if l.to.isController() && !l.hasKeyStore(l.to) {
-		c.addMissingKeyStore(l, l.to)
+	if l.server.isController() && !l.hasKeyStore(l.server) {
+		c.addMissingKeyStore(l, l.server)
 		return false
 	}
-	if l.clientAuth(protocol) == "required" && !l.hasKeyStore(l.from) {
-		c.addMissingKeyStore(l, l.from)
+	if l.clientAuth(protocol) == "required" && !l.hasKeyStore(l.client) {
+		c.addMissingKeyStore(l, l.client)
 		return false
 	}
 	return true
@@ -196,12 +196,12 @@ func (c *checker) checkHandshake(l link, protocol string) (ok bool) {
 func (c *checker) addMissingKeyStore(l link, p *Process) {
 	why := "it has no key store for " + l.listener + ", where it must show a certificate"
 	f := c.addBrokenLink(l, p, "ssl.keystore.location", why)
-	f.First = "Set ssl.keystore.location and its passwords, for all listeners or with the prefix " + listenerPrefix(l.listener)
+	f.Fix = "Set ssl.keystore.location and its passwords, for all listeners or with the prefix " + listenerPrefix(l.listener)
 }
 
 // mechanismSetting returns the name of the setting that chooses the client's SASL mechanism.
 func (l link) mechanismSetting() string {
-	if l.to.isController() {
+	if l.server.isController() {
 		return "sasl.mechanism.controller.protocol"
 	}
 	return "sasl.mechanism.inter.broker.protocol"
@@ -209,7 +209,7 @@ func (l link) mechanismSetting() string {
 
 // clientMechanism returns the SASL mechanism with which the client logs in.
 func (l link) clientMechanism() string {
-	mechanism, _ := l.from.value(l.mechanismSetting())
+	mechanism, _ := l.client.value(l.mechanismSetting())
 	return cmp.Or(mechanism, "GSSAPI")
 }
 
@@ -217,21 +217,21 @@ func (l link) clientMechanism() string {
 // if it hasn't.
 func (c *checker) checkMechanism(l link) (ok bool) {
 	mechanism := l.clientMechanism()
-	enabled := cmp.Or(l.setting(l.to, "sasl.enabled.mechanisms"), "GSSAPI")
+	enabled := cmp.Or(l.effectiveSetting(l.server, "sasl.enabled.mechanisms"), "GSSAPI")
 	if slices.Contains(splitList(enabled), mechanism) || placeholder.MatchString(mechanism+enabled) {
 		return true
 	}
 
 	setting := l.mechanismSetting()
-	why := setting + " is " + mechanism + ", and " + l.to.Name + " takes only " + enabled + " on " + l.listener
-	f := c.addBrokenLink(l, l.from, setting, why)
-	f.First = "Choose a mechanism that sasl.enabled.mechanisms has there."
+	why := setting + " is " + mechanism + ", and " + l.server.Name + " takes only " + enabled + " on " + l.listener
+	f := c.addBrokenLink(l, l.client, setting, why)
+	f.Fix = "Choose a mechanism that sasl.enabled.mechanisms has there."
 	return false
 }
 
 // jaasConfig returns the client's sasl.jaas.config for l, or "" if its login is in a JAAS file.
 func (l link) jaasConfig() string {
-	return l.override(l.from, strings.ToLower(l.clientMechanism())+".sasl.jaas.config")
+	return l.listenerOverride(l.client, strings.ToLower(l.clientMechanism())+".sasl.jaas.config")
 }
 
 // jaasOptions returns the options in jaasConfig, or nil if the login is in a JAAS file.
@@ -248,21 +248,21 @@ func (c *checker) checkLogin(l link) (ok bool) {
 	const serviceSetting = "sasl.kerberos.service.name"
 	options := l.jaasOptions()
 	hasService := options["serviceName"] != "" ||
-		l.setting(l.from, serviceSetting) != "" ||
-		l.override(l.from, "gssapi."+serviceSetting) != ""
+		l.effectiveSetting(l.client, serviceSetting) != "" ||
+		l.listenerOverride(l.client, "gssapi."+serviceSetting) != ""
 	if mechanism == "GSSAPI" && options != nil && !hasService {
-		f := c.addBrokenLink(l, l.from, serviceSetting, "it has no "+serviceSetting+" for "+l.listener)
-		f.fixBySetting(serviceSetting, cmp.Or(l.setting(l.to, serviceSetting), "kafka"))
+		f := c.addBrokenLink(l, l.client, serviceSetting, "it has no "+serviceSetting+" for "+l.listener)
+		f.fixBySetting(serviceSetting, cmp.Or(l.effectiveSetting(l.server, serviceSetting), "kafka"))
 		return false
 	}
 
 	// Controllers can't use SCRAM with each other, unless a custom handler supplies the credentials.
-	hasHandler := l.override(l.to, strings.ToLower(mechanism)+".sasl.server.callback.handler.class") != ""
-	if strings.HasPrefix(mechanism, "SCRAM") && l.from.isController() && l.to.isController() && !hasHandler {
+	hasHandler := l.listenerOverride(l.server, strings.ToLower(mechanism)+".sasl.server.callback.handler.class") != ""
+	if strings.HasPrefix(mechanism, "SCRAM") && l.client.isController() && l.server.isController() && !hasHandler {
 		setting := l.mechanismSetting()
 		why := setting + " is " + mechanism + ", and a controller gets those credentials from the metadata log, which needs a leader first (KAFKA-15513)"
-		f := c.addBrokenLink(l, l.from, setting, why)
-		f.First = "Use PLAIN, GSSAPI or certificates on " + l.listener + "."
+		f := c.addBrokenLink(l, l.client, setting, why)
+		f.Fix = "Use PLAIN, GSSAPI or certificates on " + l.listener + "."
 		return false
 	}
 	return true
@@ -272,7 +272,7 @@ func (c *checker) checkLogin(l link) (ok bool) {
 // assumes that the principal's realm is the default one.
 func (l link) kerberosUser() string {
 	principal := kerberos.ParsePrincipal(l.jaasOptions()["principal"])
-	rules, known := carriedNamed("sasl.kerberos.principal.to.local.rules").valueForListener(l.listener, l.to)
+	rules, known := mustFindCarriedSetting("sasl.kerberos.principal.to.local.rules").valueForListener(l.listener, l.server)
 	namer, err := kerberos.NewShortNamer(principal.Realm, splitList(rules))
 	if principal.Name == "" || placeholder.MatchString(principal.Name) || !known || err != nil {
 		return unknownUser
@@ -290,8 +290,8 @@ var jaasUser = regexp.MustCompile(`\busername\s*=\s*"([^"$]+)"`)
 
 // user returns the principal by which the server knows the client, or unknownUser.
 func (l link) user(protocol string) string {
-	builder := carriedNamed("principal.builder.class")
-	if class, _ := builder.valueForListener(l.listener, l.to); class != builder.kafkaDefault {
+	builder := mustFindCarriedSetting("principal.builder.class")
+	if class, _ := builder.valueForListener(l.listener, l.server); class != builder.kafkaDefault {
 		return unknownUser
 	}
 
@@ -299,11 +299,11 @@ func (l link) user(protocol string) string {
 	switch {
 	case protocol == "PLAINTEXT":
 		return anonymous
-	case protocol == "SSL" && (l.clientAuth(protocol) == "none" || !l.hasKeyStore(l.from)):
+	case protocol == "SSL" && (l.clientAuth(protocol) == "none" || !l.hasKeyStore(l.client)):
 		return anonymous
 	case protocol == "SSL":
-		from := security.Settings{Values: l.from.Settings}
-		to := security.Settings{Values: l.to.Settings}
+		from := security.Settings{Values: l.client.Settings}
+		to := security.Settings{Values: l.server.Settings}
 		if name, err := security.CertificateUser(from, to, l.listener); err == nil {
 			return security.Principal(name)
 		}
@@ -317,19 +317,19 @@ func (l link) user(protocol string) string {
 	return unknownUser
 }
 
-// accepts reports whether the server lets user send the cluster's internal requests. It gives the
+// serverAuthorizes reports whether the server lets user send the cluster's internal requests. It gives the
 // benefit of the doubt if the super users are unknown. Kafka: StandardAuthorizerData.authorize.
-func (c *checker) accepts(l link, user string) bool {
-	superUsers, known := carriedNamed(superUsersSetting).valueIn(l.to)
-	allowEveryone, _ := carriedNamed(allowEveryoneSetting).valueIn(l.to)
+func (c *checker) serverAuthorizes(l link, user string) bool {
+	superUsers, known := mustFindCarriedSetting(superUsersSetting).valueIn(l.server)
+	allowEveryone, _ := mustFindCarriedSetting(allowEveryoneSetting).valueIn(l.server)
 	openWithoutACL := allowEveryone == "true"
 
 	switch {
 	case !known || slices.Contains(principals(superUsers), user):
 		return true
-	case l.to.isController() && l.from.isController():
+	case l.server.isController() && l.client.isController():
 		return false // only super users may vote
-	case l.to.isController() && l.from.isZooKeeperBroker() && !c.begun:
+	case l.server.isController() && l.client.isZooKeeperBroker() && !c.begun:
 		return openWithoutACL // a controller has no ACLs until they are copied
 	}
 	return c.mayActOnCluster(user, openWithoutACL)
@@ -368,19 +368,19 @@ func (c *checker) mayActOnCluster(user string, openWithoutACL bool) bool {
 	return security.NewRules(rules, nil, openWithoutACL).Allows(request)
 }
 
-// checkControllerSuperUsers checks a link from a controller whose user isn't known for certain to a
+// checkBrokerAcceptsControllerUsers checks a link from a controller whose user isn't known for certain to a
 // broker. That user must be one of the controller's own super users, or the controllers would elect
 // no leader. So the broker should accept each of those.
-func (c *checker) checkControllerSuperUsers(l link) {
-	superUsers, known := carriedNamed(superUsersSetting).valueIn(l.from)
-	if !known || l.to.isController() || c.hasFindingFor(l.to, superUsersSetting) {
+func (c *checker) checkBrokerAcceptsControllerUsers(l link) {
+	superUsers, known := mustFindCarriedSetting(superUsersSetting).valueIn(l.client)
+	if !known || l.server.isController() || c.hasFindingFor(l.server, superUsersSetting) {
 		return
 	}
 
-	rejected := slices.DeleteFunc(principals(superUsers), func(user string) bool { return c.accepts(l, user) })
+	rejected := slices.DeleteFunc(principals(superUsers), func(user string) bool { return c.serverAuthorizes(l, user) })
 	if len(rejected) > 0 {
-		c.dropFinding("more-super-users", l.from.Name)
-		c.add("controller-user-refused", l.to.Name).because(strings.Join(rejected, ", ")).about(superUsersSetting)
+		c.dropFinding("more-super-users", l.client.Name)
+		c.add("controller-user-refused", l.server.Name).because(strings.Join(rejected, ", ")).about(superUsersSetting)
 	}
 }
 

@@ -131,7 +131,7 @@ func TestKRaftNeedsNoControlPlaneListener(t *testing.T) {
 func TestAnImageMayAddTheKeyStore(t *testing.T) {
 	const tls = protocolMapSetting + "=PLAINTEXT:SSL,CONTROLLER:SSL"
 	controller := fileOf("C", with(controllerFile, tls))
-	controller.partial = true
+	controller.mayBeIncomplete = true
 	if r := compared(t, false, []Process{fileOf("B", with(hybridFile, tls)), controller}); r.Outcome != GoesThrough || r.uncheckedLogins == "" {
 		t.Error(reportText(t, r))
 	}

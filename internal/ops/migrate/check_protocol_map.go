@@ -38,8 +38,8 @@ func (c *checker) checkProtocolMap(p *Process) {
 	}
 
 	f := c.addInvalidSetting(p, protocolMapSetting, "%s has no entry for %s", protocolMapSetting, strings.Join(missing, ", "))
-	f.Then = "It doesn't start."
-	f.First = "List every listener in " + protocolMapSetting + " as NAME:PROTOCOL, including those that this node only connects to."
+	f.Effect = "It doesn't start."
+	f.Fix = "List every listener in " + protocolMapSetting + " as NAME:PROTOCOL, including those that this node only connects to."
 }
 
 // mappedListeners returns the names of the listeners that have a security protocol.
@@ -70,9 +70,9 @@ func (p *Process) listenerNames(setting string) (names []string) {
 	return names
 }
 
-// protocolOf returns the security protocol that p's own map gives a listener, or "" if it has no
+// explicitProtocol returns the security protocol that p's own map gives a listener, or "" if it has no
 // valid entry for it.
-func (p *Process) protocolOf(listener string) string {
+func (p *Process) explicitProtocol(listener string) string {
 	for _, entry := range splitList(p.Settings[protocolMapSetting]) {
 		name, protocol, _ := strings.Cut(strings.ToUpper(entry), ":")
 		protocol = strings.TrimSpace(protocol)
@@ -83,11 +83,11 @@ func (p *Process) protocolOf(listener string) string {
 	return ""
 }
 
-// effectiveProtocol is like protocolOf, but applies Kafka's defaults if p has no map.
+// effectiveProtocol is like explicitProtocol, but applies Kafka's defaults if p has no map.
 func (p *Process) effectiveProtocol(listener string) string {
 	switch {
 	case p.has(protocolMapSetting):
-		return p.protocolOf(listener)
+		return p.explicitProtocol(listener)
 	case slices.Contains(securityProtocols, listener):
 		return listener
 	case slices.Contains(p.mappedListeners(), listener):
@@ -136,12 +136,12 @@ func (c *checker) protocolBefore(p *Process, listener string, current []*Process
 // precedes reports whether the settings of p, a current broker, belong to an earlier step of the
 // migration than the file other. Those of a running broker precede every file.
 func (p *Process) precedes(other *Process) bool {
-	return !p.FromFile || other.isKRaft() || (other.hasFlag() && !p.hasFlag())
+	return !p.FromFile || other.isKRaft() || (other.hasMigrationFlag() && !p.hasMigrationFlag())
 }
 
-// checkSameProtocols checks that each file agrees with the first controller's on the protocols of
+// checkSameSecurityProtocols checks that each file agrees with the first controller's on the protocols of
 // the listeners over which the two connect to each other.
-func (c *checker) checkSameProtocols(all []Process) {
+func (c *checker) checkSameSecurityProtocols(all []Process) {
 	controller := firstController(all)
 	if controller == nil {
 		return
@@ -160,13 +160,13 @@ func (c *checker) checkSameProtocols(all []Process) {
 		}
 
 		for _, listener := range used {
-			own := p.protocolOf(listener)
-			expected := controller.protocolOf(listener)
+			own := p.explicitProtocol(listener)
+			expected := controller.explicitProtocol(listener)
 			if own != "" && expected != "" && own != expected {
 				why := listener + " is " + own + " there, and " + expected + " in " + controller.Name
 				f := c.add("migration-settings-wrong", p.Name).because(why).about(protocolMapSetting)
-				f.Then = "The two cannot connect to each other."
-				f.First = "Give " + listener + " the same protocol in " + protocolMapSetting + " of both."
+				f.Effect = "The two cannot connect to each other."
+				f.Fix = "Give " + listener + " the same protocol in " + protocolMapSetting + " of both."
 			}
 		}
 	}

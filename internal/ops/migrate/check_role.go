@@ -37,7 +37,7 @@ func (c *checker) checkNodeID(p *Process) {
 	switch {
 	case id < 0 && p.usesQuorum():
 		f := c.addInvalidSetting(p, setting, "%s is %d, and a migration needs a fixed id", setting, id)
-		f.First = "Set " + setting + " to the id that the node has now, or is to have."
+		f.Fix = "Set " + setting + " to the id that the node has now, or is to have."
 	case generatesIDs && id > reservedMaxID(p):
 		f := c.addInvalidSetting(p, setting, "%s is above reserved.broker.max.id", setting)
 		f.fixBySetting("broker.id.generation.enable", "false")
@@ -62,7 +62,7 @@ func (c *checker) checkListeners(p *Process) {
 	}
 	if p.isKRaft() && p.has(controlPlaneSetting) {
 		f := c.addInvalidSetting(p, controlPlaneSetting, "KRaft has no %s", controlPlaneSetting)
-		f.First = "Remove that line."
+		f.Fix = "Remove that line."
 	}
 
 	// Kafka compares these names as they are written, while it converts the others to upper case.
@@ -95,7 +95,7 @@ func (c *checker) checkListenersOfController(p *Process, controllerListeners []s
 func (c *checker) checkListenersOfBroker(p *Process, controllerListeners []string) {
 	listeners := p.listenerNames(listenersSetting)
 	if len(listeners) == 0 {
-		if p.partial {
+		if p.mayBeIncomplete {
 			return // an image or a template may add them
 		}
 		listeners = []string{"PLAINTEXT"} // Kafka's default
@@ -108,7 +108,7 @@ func (c *checker) checkListenersOfBroker(p *Process, controllerListeners []strin
 	}
 	undefined := without(advertised, listeners)
 	interBroker := p.interBrokerListener()
-	interBrokerIsKnown := !p.partial || p.has(config.ListenerName)
+	interBrokerIsKnown := !p.mayBeIncomplete || p.has(config.ListenerName)
 
 	switch {
 	case p.isKRaftBroker() && len(brokerListeners) < len(listeners):

@@ -62,22 +62,22 @@ func (c *checker) checkSyntax(p *Process) {
 // but Kafka's doesn't.
 func (c *checker) checkEncoding(p *Process) {
 	const wholeFile = 0 // see config.Forgiven.Line
-	for _, flaw := range p.forgiven {
+	for _, flaw := range p.encodingFlaws {
 		var f *Finding
 		if flaw.Line == wholeFile {
 			f = c.addInvalidSetting(p, noSetting, "it is in %s, which Kafka cannot read", flaw.What)
 		} else {
 			f = c.addInvalidSetting(p, noSetting, "line %d has %s, which Kafka reads as part of the setting", flaw.Line, flaw.What)
 		}
-		f.Then = "Kafka misses the setting, or does not start."
-		f.First = "Save the file as plain ASCII or UTF-8, with ordinary spaces and without a byte order mark."
+		f.Effect = "Kafka misses the setting, or does not start."
+		f.Fix = "Save the file as plain ASCII or UTF-8, with ordinary spaces and without a byte order mark."
 	}
 }
 
 // missingRole returns the KRaft role for which a file without process.roles seems to be meant. It
 // returns "" if the file has a role, may still be given one, or seems to be for ZooKeeper mode.
 func (p *Process) missingRole() string {
-	if p.isKRaft() || p.partial {
+	if p.isKRaft() || p.mayBeIncomplete {
 		return ""
 	}
 
@@ -87,7 +87,7 @@ func (p *Process) missingRole() string {
 		return "controller"
 	}
 
-	mentionsZooKeeper := p.has(config.ZooKeeperConnect) || p.hasFlag()
+	mentionsZooKeeper := p.has(config.ZooKeeperConnect) || p.hasMigrationFlag()
 	if p.has("node.id") && p.has(votersSetting) && !mentionsZooKeeper {
 		return "broker"
 	}
@@ -104,7 +104,7 @@ func (c *checker) checkRequiredSettings(p *Process) {
 
 		// An image or a template may still add the setting, unless the file sets it to nothing.
 		_, setToEmpty := p.Settings[s.name]
-		if p.partial && !setToEmpty {
+		if p.mayBeIncomplete && !setToEmpty {
 			c.add("setting-not-known", p.Name).because(s.name).about(s.name)
 		} else {
 			c.addInvalidSetting(p, s.name, "missing: %s", s.name)

@@ -17,7 +17,7 @@ const (
 // TLS. Each of the settings for that may also be a system property. So a setting counts as missing
 // only if a current broker has it or, for the socket, if no broker uses TLS to compare with.
 func (c *checker) checkZooKeeperTLS(p *Process, current []*Process) {
-	if !p.isController() || !p.hasFlag() {
+	if !p.isController() || !p.hasMigrationFlag() {
 		return
 	}
 	broker := brokerWithZooKeeperTLS(current)
@@ -32,25 +32,25 @@ func (c *checker) checkZooKeeperTLS(p *Process, current []*Process) {
 
 	lacks := func(name string) bool { return !p.has(name) && broker != nil && broker.has(name) }
 	switch {
-	case p.partial: // its image may add the rest
+	case p.mayBeIncomplete: // its image may add the rest
 		if lacks(zooKeeperSocketSetting) {
 			c.add("setting-not-known", p.Name).because(zooKeeperSocketSetting).about(zooKeeperSocketSetting)
 		}
 	case lacks(zooKeeperSocketSetting), broker == nil && !p.has(zooKeeperSocketSetting):
 		f := c.addInvalidSetting(p, zooKeeperSocketSetting, "missing: %s", zooKeeperSocketSetting)
-		f.Then = "It connects to ZooKeeper without TLS, and exits."
+		f.Effect = "It connects to ZooKeeper without TLS, and exits."
 		f.fixBySetting(zooKeeperSocketSetting, nettySocket)
 	case lacks("zookeeper.ssl.truststore.location"), lacks("zookeeper.ssl.keystore.location"):
 		const why = "it lacks the brokers' trust store or key store for ZooKeeper"
 		f := c.add("setting-differs", p.Name).because(why).about(zooKeeperTLSSetting)
-		f.Then = "Unless its JVM has them, it cannot connect to ZooKeeper, and exits."
+		f.Effect = "Unless its JVM has them, it cannot connect to ZooKeeper, and exits."
 		f.fixByZooKeeperTLSOf(broker)
 	}
 }
 
 // fixByZooKeeperTLSOf replaces f's fix with the advice to copy a broker's TLS settings for ZooKeeper.
 func (f *Finding) fixByZooKeeperTLSOf(broker *Process) {
-	f.First = "Give it these lines:"
+	f.Fix = "Give it these lines:"
 	f.Lines = zooKeeperTLSLines(broker)
 }
 
@@ -85,10 +85,10 @@ func zooKeeperTLSLines(broker *Process) []string {
 			continue
 		}
 		s := carriedSetting{name: name}
-		if !isPlain(name) {
+		if !isNonSecret(name) {
 			s.typ = secretValue
 		}
-		lines = append(lines, s.line(value))
+		lines = append(lines, s.configLine(value))
 	}
 	return lines
 }

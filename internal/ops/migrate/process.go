@@ -23,9 +23,9 @@ type Process struct {
 	FromFile bool
 
 	// These are set only for a file.
-	lines    map[string]int    // each setting's line number; may be nil
-	forgiven []config.Forgiven // flaws in the encoding that kstate tolerates, but Kafka doesn't
-	partial  bool              // a container image or template may add more settings
+	lines           map[string]int    // each setting's line number; may be nil
+	encodingFlaws   []config.Forgiven // flaws in the encoding that kstate tolerates, but Kafka doesn't
+	mayBeIncomplete bool              // a container image or template may add more settings
 }
 
 // placeholder matches the start of a value that a template, a shell or a container fills in later:
@@ -54,12 +54,12 @@ func ProcessesOf(file string, found []config.Process) (list []Process, err error
 		}
 
 		list = append(list, Process{
-			Name:     name,
-			Settings: p.Values,
-			FromFile: true,
-			lines:    p.Lines,
-			forgiven: p.Forgiven,
-			partial:  p.Form != config.PropertiesFile || isTemplate(p.Values),
+			Name:            name,
+			Settings:        p.Values,
+			FromFile:        true,
+			lines:           p.Lines,
+			encodingFlaws:   p.Forgiven,
+			mayBeIncomplete: p.Form != config.PropertiesFile || isTemplate(p.Values),
 		})
 	}
 	return list, nil
@@ -73,7 +73,7 @@ func isTemplate(values map[string]string) bool {
 			return true
 		}
 		// A password or a rule may look like a placeholder without being one.
-		if !kafkaResolvesValues && isPlain(name) && !holdsRules(name) && placeholder.MatchString(value) {
+		if !kafkaResolvesValues && isNonSecret(name) && !holdsRules(name) && placeholder.MatchString(value) {
 			return true
 		}
 	}
@@ -93,10 +93,10 @@ func firstController(all []Process) *Process {
 	return nil
 }
 
-var plainSettings = model.PlainBrokerSettings()
+var nonSecretSettings = model.PlainBrokerSettings()
 
-// isPlain reports whether a setting is known not to be a secret.
-func isPlain(name string) bool { return slices.Contains(plainSettings, name) }
+// isNonSecret reports whether a setting is known not to be a secret.
+func isNonSecret(name string) bool { return slices.Contains(nonSecretSettings, name) }
 
 // value returns a setting's value without the spaces around it.
 func (p *Process) value(name string) (value string, set bool) {
@@ -128,14 +128,14 @@ func (p *Process) isKRaftBroker() bool { return p.isKRaft() && !p.isController()
 
 func (p *Process) isZooKeeperBroker() bool { return !p.isKRaft() }
 
-// hasFlag reports whether p has the migration flag.
-func (p *Process) hasFlag() bool { return isOn(p.Settings, flagSetting) }
+// hasMigrationFlag reports whether p has the migration flag.
+func (p *Process) hasMigrationFlag() bool { return isOn(p.Settings, flagSetting) }
 
-func (p *Process) isHybridBroker() bool { return p.isZooKeeperBroker() && p.hasFlag() }
+func (p *Process) isHybridBroker() bool { return p.isZooKeeperBroker() && p.hasMigrationFlag() }
 
-func (p *Process) usesZooKeeper() bool { return p.isZooKeeperBroker() || p.hasFlag() }
+func (p *Process) usesZooKeeper() bool { return p.isZooKeeperBroker() || p.hasMigrationFlag() }
 
-func (p *Process) usesQuorum() bool { return p.isKRaft() || p.hasFlag() }
+func (p *Process) usesQuorum() bool { return p.isKRaft() || p.hasMigrationFlag() }
 
 // interBrokerListener returns the name of the listener on which brokers connect to each other. A
 // KRaft controller uses it too, to connect to brokers in ZooKeeper mode.

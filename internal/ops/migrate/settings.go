@@ -56,10 +56,10 @@ func (k *Inputs) brokerSettings() (b *config.Broker) {
 	return k.Overrides.Over(b)
 }
 
-// controllersListener returns the inter-broker listener from the controllers' files. Without any
+// listenerFromControllerFiles returns the inter-broker listener from the controllers' files. Without any
 // broker's settings, that is a better guess than Kafka's default. The result is nil if a broker's
 // settings are given, or if no file names the listener.
-func (k *Inputs) controllersListener() (b *config.Broker) {
+func (k *Inputs) listenerFromControllerFiles() (b *config.Broker) {
 	for i := range k.Processes {
 		p := &k.Processes[i]
 		if !p.isController() {
@@ -101,7 +101,7 @@ func (c *checker) checkProcesses(all []Process) {
 
 	c.checkSameVoters(all)
 	c.checkVoterPorts(all)
-	c.checkSameProtocols(all)
+	c.checkSameSecurityProtocols(all)
 	c.checkCarriedSettings(all)
 	c.checkLinks(all)
 	c.checkSameProtocolVersion(all)
@@ -122,7 +122,7 @@ func (c *checker) checkProcess(p *Process, all []Process) {
 	c.checkEarlyBrokerRole(p, all)
 	if p.isController() {
 		c.checkKRaftController(p)
-		c.checkControllerListener(p)
+		c.checkInterBrokerListener(p)
 	} else if p.isZooKeeperBroker() {
 		c.checkZooKeeperBroker(p)
 	}
@@ -208,7 +208,7 @@ func (c *checker) checkZooKeeperBroker(p *Process) {
 		c.add("custom-authorizer", p.Name).because(class)
 	}
 
-	if !p.hasFlag() {
+	if !p.hasMigrationFlag() {
 		c.add("no-migration-flag", p.Name)
 		if p.has(controllerListenersSetting) {
 			c.addInvalidSetting(p, controllerListenersSetting, "%s is set, but %s is not true", controllerListenersSetting, flagSetting)
@@ -228,7 +228,7 @@ func (c *checker) checkEarlyBrokerRole(p *Process, all []Process) {
 		return other.FromFile && other.isHybridBroker()
 	})
 	switch {
-	case p.hasFlag():
+	case p.hasMigrationFlag():
 		c.add("kraft-broker-too-early", p.Name).because("with the migration flag, it seems to be for the first restart")
 	case p.has(config.ZooKeeperConnect) && (p.isController() || !hasFileForFirstRestart):
 		c.add("kraft-broker-too-early", p.Name).because("with zookeeper.connect, it seems to be for the first restart")
@@ -288,7 +288,7 @@ func reservedMaxID(p *Process) int {
 // checkKRaftController checks the migration flag and the ID of a controller of the new quorum.
 func (c *checker) checkKRaftController(p *Process) {
 	switch {
-	case p.hasFlag():
+	case p.hasMigrationFlag():
 		if isOn(p.Settings, config.SetACL) {
 			c.needsZooKeeperLogin = true
 		}
@@ -305,9 +305,9 @@ func (c *checker) checkKRaftController(p *Process) {
 	}
 }
 
-// checkControllerListener checks that each broker has the listener on which the KRaft controller p
+// checkInterBrokerListener checks that each broker has the listener on which the KRaft controller p
 // wants to reach it. Kafka: ClusterControlManager.registerBroker.
-func (c *checker) checkControllerListener(p *Process) {
+func (c *checker) checkInterBrokerListener(p *Process) {
 	expected := p.interBrokerListener()
 	used := strings.ToUpper(c.cluster.Config().Listener())
 	if expected == used {

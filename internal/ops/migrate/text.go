@@ -136,7 +136,7 @@ func groupFindings(findings []Finding) (groups [][]Finding) {
 }
 
 func (f *Finding) sharesBlock(other *Finding) bool {
-	return f.Kind == other.Kind && f.Then == other.Then && f.First == other.First
+	return f.Kind == other.Kind && f.Effect == other.Effect && f.Fix == other.Fix
 }
 
 // blockOf lays out a group of findings, followed by their common effect and fix. Each finding gets
@@ -157,9 +157,9 @@ func blockOf(group []Finding, maxNames int) *rules.Block {
 		b.Lines = append(b.Lines, rules.BlockLine{Severity: b.Severity, Text: term.Strong.Each(text)})
 	}
 
-	b.Notes = []rules.BlockNote{{Text: term.Plain.Each(first.Then)}}
-	if first.First != "" && first.First != askStatus { // printVerdict has shown that advice
-		b.Notes = append(b.Notes, rules.BlockNote{Label: "Fix: ", Text: term.Plain.Each(first.First)})
+	b.Notes = []rules.BlockNote{{Text: term.Plain.Each(first.Effect)}}
+	if first.Fix != "" && first.Fix != askStatus { // printVerdict has shown that advice
+		b.Notes = append(b.Notes, rules.BlockNote{Label: "Fix: ", Text: term.Plain.Each(first.Fix)})
 	}
 	for _, line := range first.Lines {
 		b.Notes = append(b.Notes, rules.BlockNote{Label: "     ", Text: term.Plain.Each(line)})
