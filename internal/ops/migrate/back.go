@@ -45,7 +45,7 @@ func (b *statusBuilder) whyNotRollBackNow() string {
 	switch {
 	case b.is(Finalized):
 		return "the migration is finalized: there is no way back"
-	case b.status.stall == otherCluster:
+	case b.status.stall == stallForeignCluster:
 		return b.status.Controllers.mismatch(b.status.clusterID) + ". kstate migrate status says what to check"
 	case controllerRuns && len(inKRaftMode) > 0:
 		return "a KRaft controller is running, and " + runsIn(inKRaftMode, "KRaft") + ". kstate migrate status says what to do first"

@@ -46,7 +46,7 @@ func (t *tracker) poll(s *state.Cluster) *model.Migration {
 	}
 
 	voters, _ := s.Config().Settings.Lookup(votersSetting)
-	if !Traces(s) && voters.Text == "" {
+	if !HasTraces(s) && voters.Text == "" {
 		t.reset()
 	} else if t.pending == nil && t.brokers != nil {
 		t.pending = make(chan queryResult, 1)
@@ -55,13 +55,13 @@ func (t *tracker) poll(s *state.Cluster) *model.Migration {
 
 	seen := t.last.seen
 	seen.Cluster = s
-	if !Traces(s) && !seen.Quorum.runs() {
+	if !HasTraces(s) && !seen.Quorum.runs() {
 		return nil
 	}
 
-	seen.Suspected = t.suspicions.detectedBy(time.Now().Add(-confirmTime))
+	seen.SuspectedEarlier = t.suspicions.suspectedSince(time.Now().Add(-confirmInterval))
 	st := StatusOf(seen)
-	t.suspicions.update(st.suspected, time.Now())
+	t.suspicions.update(st.suspectedNow, time.Now())
 	return st.summary(t.last.unasked)
 }
 
@@ -83,7 +83,7 @@ func queryNodes(ctx context.Context, brokers *client.Client, inputs queryInputs,
 	defer cancel()
 
 	var seen Observation
-	err := ask(ctx, brokers, &seen, inputs)
+	err := observeNodesWith(ctx, brokers, &seen, inputs)
 	if err == nil {
 		err = ctx.Err() // the responses may be incomplete
 	}

@@ -240,7 +240,7 @@ func (b *statusBuilder) checkMetadataSync() {
 	if !b.is(DualWrite) {
 		return
 	}
-	b.status.proofTopic = fmt.Sprintf("migration-check-%d", b.kraftOwner.KRaftEpoch)
+	b.status.probeTopic = fmt.Sprintf("migration-check-%d", b.kraftOwner.KRaftEpoch)
 
 	overdue := false
 	for _, name := range b.status.zooKeeperBrokers() {
@@ -254,7 +254,7 @@ func (b *statusBuilder) checkMetadataSync() {
 			b.status.UnsyncedBrokers = append(b.status.UnsyncedBrokers, name)
 		case SyncNeverStarted, SyncOutdated:
 			b.status.UnsyncedBrokers = append(b.status.UnsyncedBrokers, name)
-			if b.hasLasted(metadataSyncTime, b.modifiedAt(model.ControllerPath), b.Cluster.RegisteredAt(id)) {
+			if b.hasElapsedSince(metadataSyncTime, b.modifiedAt(model.ControllerPath), b.Cluster.RegisteredAt(id)) {
 				overdue = true
 			}
 		}
@@ -264,12 +264,12 @@ func (b *statusBuilder) checkMetadataSync() {
 	}
 }
 
-// howToProve returns the advice for finding out whether the controller reaches the given brokers.
-func (st *Status) howToProve(brokers []string) string {
+// confirmSyncAdvice returns the advice for finding out whether the controller reaches the given brokers.
+func (st *Status) confirmSyncAdvice(brokers []string) string {
 	// With Kafka's default of one replica, the topic itself would forbid stopping its broker.
 	replicas := min(len(st.Modes), 3)
 	return fmt.Sprintf("create a topic that kstate may describe, to see whether the active KRaft controller reaches %s: "+
-		"kafka-topics.sh --bootstrap-server HOST:PORT --create --topic %s --partitions 1 --replication-factor %d", nameBrokers(brokers), st.proofTopic, replicas)
+		"kafka-topics.sh --bootstrap-server HOST:PORT --create --topic %s --partitions 1 --replication-factor %d", nameBrokers(brokers), st.probeTopic, replicas)
 }
 
 // unsyncedBrokersText returns a clause that names the brokers that get no metadata from the controller.

@@ -23,7 +23,7 @@ func (st *Status) isInformational(d Danger) bool {
 }
 
 // Known reports whether the migration's phase is unambiguous and no information is missing.
-func (st *Status) Known() bool { return len(st.phaseTexts()) == 1 && len(st.Unknowns) == 0 }
+func (st *Status) Known() bool { return len(st.describePossiblePhases()) == 1 && len(st.Unknowns) == 0 }
 
 // Next returns the operator's next step, or "" if it is unclear.
 func (st *Status) Next() string {
@@ -32,7 +32,7 @@ func (st *Status) Next() string {
 	switch {
 	case slices.Contains(problems, CopySkipped), slices.Contains(problems, LeftBehind): // more controllers would do harm
 		return ""
-	case slices.Contains(problems, QuorumLost) && st.stall != otherCluster:
+	case slices.Contains(problems, QuorumLost) && st.stall != stallForeignCluster:
 		return st.restoreQuorumStep()
 	case slices.Contains(problems, FlagMissing):
 		return st.restoreFlagsStep()
@@ -80,7 +80,7 @@ func (st *Status) nextInPhase() string {
 func (st *Status) nextWithoutMigration() string {
 	const check = "see whether a migration would go through: kstate migrate check"
 	const oldFile = " without the migration flag, " + votersSetting + " and " + controllerListenersSetting
-	deleteLogs := "delete the log directories of " + st.ownControllers()
+	deleteLogs := "delete the log directories of " + st.controllersByClusterID()
 	flagged := st.Brokers(HybridMode)
 	down := st.Brokers(Down)
 
@@ -122,7 +122,7 @@ func (st *Status) nextInDualWrite() string {
 	if remaining := st.zooKeeperBrokers(); len(remaining) > 0 {
 		next := remaining[:1]
 		if len(without(st.UnconfirmedBrokers, next)) > 0 {
-			return "before you restart a broker, " + st.howToProve(st.UnconfirmedBrokers)
+			return "before you restart a broker, " + st.confirmSyncAdvice(st.UnconfirmedBrokers)
 		}
 		return "restart " + nameBrokers(next) + " in KRaft mode, once kstate check --if-down " + next[0] + " allows it. Check its new file first, with kstate migrate check"
 	}

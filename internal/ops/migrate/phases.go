@@ -23,7 +23,7 @@ import (
 // possiblePhases returns the phases that fit the znodes and the nodes' responses.
 func (b *statusBuilder) possiblePhases() []Phase {
 	switch {
-	case b.unclear:
+	case b.znodesUnclear:
 		return b.phasesWithUnclearZnodes()
 	case b.byKRaft():
 		return b.phasesAfterTakeover()

@@ -30,7 +30,7 @@ type Controller struct {
 	Problem string  `json:"problem,omitempty"` // why some information is missing
 
 	foreignClusterID string // its cluster ID, or hiddenID, if that differs from ZooKeeper's
-	seesNoLeader     bool   // it follows no leader, and isn't the leader itself
+	followsNoLeader  bool   // it follows no leader, and isn't the leader itself
 	unready          bool   // it has not read the metadata log since it started
 }
 

@@ -35,7 +35,7 @@ func AskQuorum(ctx context.Context, c *client.Client, nodes map[int32]*Node, giv
 	if q.Leader == nil {
 		q.askThroughBroker(ctx, c, nodes)
 	}
-	if !q.seesNoLeader() {
+	if !q.appearsLeaderless() {
 		return q
 	}
 
@@ -46,7 +46,7 @@ func AskQuorum(ctx context.Context, c *client.Client, nodes map[int32]*Node, giv
 	case <-time.After(electionTime):
 	}
 	q = queryControllers(ctx, c, known, written)
-	q.Leaderless = q.seesNoLeader()
+	q.Leaderless = q.appearsLeaderless()
 	return q
 }
 
@@ -106,11 +106,11 @@ func queryControllers(ctx context.Context, c *client.Client, known Controllers, 
 	return q
 }
 
-// seesNoLeader reports whether this check found that the quorum has no leader.
-func (q *Quorum) seesNoLeader() bool {
+// appearsLeaderless reports whether this check found that the quorum has no leader.
+func (q *Quorum) appearsLeaderless() bool {
 	isReady := func(c Controller) bool { return c.runs() && !c.unready }
 	noneIsReady := q.runs() && !q.Controllers.has(isReady)
-	return q.Leader == nil && (noneIsReady || q.Controllers.has(func(c Controller) bool { return c.seesNoLeader }))
+	return q.Leader == nil && (noneIsReady || q.Controllers.has(func(c Controller) bool { return c.followsNoLeader }))
 }
 
 // ask queries the controller and fills in k. It returns the quorum's state if k is the leader, and
@@ -143,7 +143,7 @@ func (k *Controller) ask(ctx context.Context, c *client.Client, written *model.M
 		return leader
 	}
 	if err == nil {
-		k.seesNoLeader, err = k.knowsNoLeader(ctx, c)
+		k.followsNoLeader, err = k.askWhetherLeaderless(ctx, c)
 	}
 	if err != nil {
 		k.Problem = err.Error()
@@ -210,9 +210,9 @@ func describeQuorumAt(ctx context.Context, c *client.Client, address string) (*L
 	return leader, nil
 }
 
-// knowsNoLeader reports whether k, which isn't the leader, follows no leader either. A controller
+// askWhetherLeaderless reports whether k, which isn't the leader, follows no leader either. A controller
 // that has resigned names itself as the leader.
-func (k *Controller) knowsNoLeader(ctx context.Context, c *client.Client) (bool, error) {
+func (k *Controller) askWhetherLeaderless(ctx context.Context, c *client.Client) (bool, error) {
 	leader, err := leaderKnownTo(ctx, c, k.Address)
 	return err == nil && (leader < 0 || leader == k.ID), err
 }

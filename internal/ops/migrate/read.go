@@ -111,7 +111,7 @@ func isFinalized(ctx context.Context, snapshot *state.Snapshot, brokers *client.
 	if !seen.Cluster.View().KRaft {
 		return false
 	}
-	if err := askAll(ctx, brokers, &seen); err != nil {
+	if err := observeNodes(ctx, brokers, &seen); err != nil {
 		return false
 	}
 	return StatusOf(seen).Is(Finalized)
@@ -135,7 +135,7 @@ func identities(ctx context.Context, live source.Live) ([]string, error) {
 // queries the brokers and uses them to find and query the KRaft controllers.
 func ReadStatus(ctx context.Context, from source.Source, brokers *client.Client) (*Status, error) {
 	st, err := readStatus(ctx, from, brokers, nil)
-	if err != nil || len(st.suspected) == 0 {
+	if err != nil || len(st.suspectedNow) == 0 {
 		return st, err
 	}
 
@@ -143,14 +143,14 @@ func ReadStatus(ctx context.Context, from source.Source, brokers *client.Client)
 	select {
 	case <-ctx.Done():
 		return nil, ctx.Err()
-	case <-time.After(confirmTime):
+	case <-time.After(confirmInterval):
 	}
-	return readStatus(ctx, from, brokers, st.suspected)
+	return readStatus(ctx, from, brokers, st.suspectedNow)
 }
 
 // readStatus makes one check. The suspected dangers are those that the previous check found.
 func readStatus(ctx context.Context, from source.Source, brokers *client.Client, suspected []Danger) (*Status, error) {
-	seen := Observation{Suspected: suspected}
+	seen := Observation{SuspectedEarlier: suspected}
 	if live, ok := from.(source.Live); ok {
 		conn, err := source.Connect(ctx, live.ZooKeeper)
 		if err != nil {
@@ -160,7 +160,7 @@ func readStatus(ctx context.Context, from source.Source, brokers *client.Client,
 		if seen.Cluster, err = source.ReadCluster(ctx, conn, live.Given); err != nil {
 			return nil, err
 		}
-		seen.LacksLogin = Traces(seen.Cluster) && admin.LacksLogin(ctx, conn, model.ControllerEpochPath)
+		seen.LacksLogin = HasTraces(seen.Cluster) && admin.LacksLogin(ctx, conn, model.ControllerEpochPath)
 	} else {
 		snap, err := from.Snapshot(ctx, source.ControllerZnodes)
 		if err != nil {
@@ -172,24 +172,24 @@ func readStatus(ctx context.Context, from source.Source, brokers *client.Client,
 	if err := source.Unreadable(from.String(), seen.Cluster); err != nil {
 		return nil, err
 	}
-	if err := askAll(ctx, brokers, &seen); err != nil {
+	if err := observeNodes(ctx, brokers, &seen); err != nil {
 		return nil, err
 	}
 	return StatusOf(seen), nil
 }
 
-// askAll queries the brokers and the KRaft controllers, and adds their responses to seen. It does
+// observeNodes queries the brokers and the KRaft controllers, and adds their responses to seen. It does
 // nothing if brokers is nil.
-func askAll(ctx context.Context, brokers *client.Client, seen *Observation) error {
-	return ask(ctx, brokers, seen, queryInputsOf(seen.Cluster))
+func observeNodes(ctx context.Context, brokers *client.Client, seen *Observation) error {
+	return observeNodesWith(ctx, brokers, seen, queryInputsOf(seen.Cluster))
 }
 
 // queryInputs holds the facts from ZooKeeper that are needed to query the brokers and controllers. Unlike
 // a state.Cluster, it is safe to pass to another goroutine.
 type queryInputs struct {
 	noTopics      bool
-	written       *model.MigrationState // nil if /migration is missing or unreadable
-	given         map[string]string     // the settings from the operator's config files
+	migration     *model.MigrationState // nil if /migration is missing or unreadable
+	fileSettings  map[string]string     // the settings from the operator's config files
 	clusterID     string                // the cluster ID in ZooKeeper; empty if unknown
 	byKRaft       bool                  // a KRaft controller has taken over
 	recentChanges *recentChanges        // nil unless a KRaft controller is keeping ZooKeeper up to date
@@ -197,17 +197,17 @@ type queryInputs struct {
 
 func queryInputsOf(s *state.Cluster) queryInputs {
 	inputs := queryInputs{
-		noTopics:  s.View().TopicCount == 0,
-		given:     s.Config().Settings.Texts(),
-		clusterID: clusterIDIn(s),
-		byKRaft:   s.View().KRaft,
+		noTopics:     s.View().TopicCount == 0,
+		fileSettings: s.Config().Settings.Texts(),
+		clusterID:    clusterIDIn(s),
+		byKRaft:      s.View().KRaft,
 	}
 	if inputs.byKRaft && s.Config().DualWrite {
 		inputs.recentChanges = recentChangesOf(s)
 	}
 	if z, ok := s.Znode(model.MigrationPath); ok {
 		if m, err := model.DecodeMigration(z.Path, z.Data); err == nil {
-			inputs.written = &m
+			inputs.migration = &m
 		}
 	}
 	return inputs
@@ -237,8 +237,8 @@ func askOwnBrokers(ctx context.Context, brokers *client.Client, clusterID string
 	return nodes, nil
 }
 
-// ask is like askAll, but uses inputs instead of seen.Cluster, so it may run in the background.
-func ask(ctx context.Context, brokers *client.Client, seen *Observation, inputs queryInputs) (err error) {
+// observeNodesWith is like observeNodes, but uses inputs instead of seen.Cluster, so it may run in the background.
+func observeNodesWith(ctx context.Context, brokers *client.Client, seen *Observation, inputs queryInputs) (err error) {
 	if brokers == nil {
 		return nil
 	}
@@ -247,7 +247,7 @@ func ask(ctx context.Context, brokers *client.Client, seen *Observation, inputs 
 		return err
 	}
 
-	seen.Quorum = AskQuorum(ctx, brokers, seen.Nodes, inputs.given, inputs.written)
+	seen.Quorum = AskQuorum(ctx, brokers, seen.Nodes, inputs.fileSettings, inputs.migration)
 	if inputs.clusterID != "" {
 		seen.Quorum.markForeignControllers(ctx, brokers, inputs.clusterID)
 	}
@@ -287,7 +287,7 @@ func AgainstAStop(ctx context.Context, s *state.Cluster, brokers *client.Client,
 		return st.unsyncedBrokersText() + ", so no new leader would take over. See: kstate migrate status", nil
 	}
 	if len(st.UnconfirmedBrokers) > 0 {
-		return "", source.Unknown(errors.New("nothing shows yet that the other brokers would hear of new leaders. First " + st.howToProve(st.UnconfirmedBrokers)))
+		return "", source.Unknown(errors.New("nothing shows yet that the other brokers would hear of new leaders. First " + st.confirmSyncAdvice(st.UnconfirmedBrokers)))
 	}
 
 	// The status doesn't cover registered brokers that didn't respond.
@@ -324,7 +324,7 @@ func planBack(a *admin.Administrator, clean bool) (*admin.Plan, error) {
 	if err := source.Unreadable(a.Planner.Name, seen.Cluster); err != nil {
 		return nil, err
 	}
-	if err := askAll(a.Ctx, a.Brokers, &seen); err != nil {
+	if err := observeNodes(a.Ctx, a.Brokers, &seen); err != nil {
 		return nil, err
 	}
 	return a.Planner.TakeBack(Back(seen), clean)

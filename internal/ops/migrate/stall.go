@@ -12,58 +12,58 @@ import (
 // These limits say how long the controllers may work without leaving a trace in ZooKeeper. Beyond
 // them, the migration counts as stalled.
 const (
-	// beginTime is the limit from the last broker's start to the beginning of the migration. The
+	// takeoverTimeout is the limit from the last broker's start to the beginning of the migration. The
 	// waiting controllers poll at least once a minute. Kafka: KRaftMigrationDriver.PollTimeSupplier.
-	beginTime = 80 * time.Second
-	// copyTime is added to beginTime for each partition while the metadata is copied.
-	copyTime = 3 * time.Millisecond
-	// claimTime is the limit for a newly elected controller to claim /controller.
-	claimTime = 20 * time.Second
+	takeoverTimeout = 80 * time.Second
+	// copyTimePerPartition is added to takeoverTimeout for each partition while the metadata is copied.
+	copyTimePerPartition = 3 * time.Millisecond
+	// claimTimeout is the limit for a newly elected controller to claim /controller.
+	claimTimeout = 20 * time.Second
 )
 
-// confirmTime is the minimum interval between two checks that confirm a danger. A single check
+// confirmInterval is the minimum interval between two checks that confirm a danger. A single check
 // can't distinguish a stall from a step that has just begun, because ZooKeeper is read before the
 // nodes are queried and doesn't show when a controller started or was elected.
-var confirmTime = 10 * time.Second
+var confirmInterval = 10 * time.Second
 
 // A stall classifies why a migration isn't making progress.
 type stall int
 
 const (
-	noStall      stall = iota
-	otherCluster       // the controllers have another cluster ID than ZooKeeper
-	oldLogs            // the controllers have the metadata log of an earlier migration
-	noZnode            // the controllers haven't created /migration
-	neverBegins        // all brokers are ready, but no controller takes over
-	notWriting         // no controller keeps ZooKeeper up to date
-	notCopying         // the copy doesn't advance
+	noStall               stall = iota
+	stallForeignCluster         // the controllers have another cluster ID than ZooKeeper
+	stallStaleLog               // the controllers have the metadata log of an earlier migration
+	stallNoMigrationZnode       // the controllers haven't created /migration
+	stallNoTakeover             // all brokers are ready, but no controller takes over
+	stallNoDualWrite            // no controller keeps ZooKeeper up to date
+	stallInCopy                 // the copy doesn't advance
 )
 
 // stallTexts lists the possible causes of each stall, and stallSteps says how to tell them apart.
 // The methods stallText and stallStep supply the texts that depend on the cluster.
 var (
 	stallTexts = map[stall]string{
-		oldLogs: "The KRaft controllers have the metadata log of an earlier migration, so they will never begin",
-		noZnode: "The KRaft controllers run, but have not created /migration. They may lack the brokers' ZooKeeper login (NoAuth), " +
+		stallStaleLog: "The KRaft controllers have the metadata log of an earlier migration, so they will never begin",
+		stallNoMigrationZnode: "The KRaft controllers run, but have not created /migration. They may lack the brokers' ZooKeeper login (NoAuth), " +
 			"a zookeeper.connect that works, or the migration flag",
-		neverBegins: "Every broker is ready, and the migration does not begin. The KRaft controllers may lack the brokers' ZooKeeper login (NoAuth), " +
+		stallNoTakeover: "Every broker is ready, and the migration does not begin. The KRaft controllers may lack the brokers' ZooKeeper login (NoAuth), " +
 			"have no leader, have the log of an earlier migration, or fail to read a znode",
-		notWriting: "No KRaft controller keeps ZooKeeper up to date, or informs the brokers in ZooKeeper mode. " +
+		stallNoDualWrite: "No KRaft controller keeps ZooKeeper up to date, or informs the brokers in ZooKeeper mode. " +
 			"The active one may lack the brokers' ZooKeeper login (NoAuth), or a route to ZooKeeper",
-		notCopying: "The copy has not advanced for longer than it takes, and the brokers have no controller meanwhile. " +
+		stallInCopy: "The copy has not advanced for longer than it takes, and the brokers have no controller meanwhile. " +
 			"The active KRaft controller may lack a permission in ZooKeeper (NoAuth), or fail at a znode",
 	}
 	stallSteps = map[stall]string{
-		neverBegins: "find the cause in the server.log of the active controller (KRaftMigrationDriver), and run kstate migrate check",
-		notWriting:  "stop no broker. Find the cause in the server.log of the active controller (KRaftMigrationDriver), and restart it once that is removed",
-		notCopying:  "stop no broker. Find the cause in the server.log of the active controller (KRaftMigrationDriver)",
+		stallNoTakeover:  "find the cause in the server.log of the active controller (KRaftMigrationDriver), and run kstate migrate check",
+		stallNoDualWrite: "stop no broker. Find the cause in the server.log of the active controller (KRaftMigrationDriver), and restart it once that is removed",
+		stallInCopy:      "stop no broker. Find the cause in the server.log of the active controller (KRaftMigrationDriver)",
 	}
 )
 
 // suspect records d as suspected, and reports it as a danger if an earlier check found it too.
 func (b *statusBuilder) suspect(d Danger) {
-	b.status.suspected = append(b.status.suspected, d)
-	if slices.Contains(b.Suspected, d) {
+	b.status.suspectedNow = append(b.status.suspectedNow, d)
+	if slices.Contains(b.SuspectedEarlier, d) {
 		b.addDanger(d)
 	}
 }
@@ -82,8 +82,8 @@ func (s suspicions) update(suspected []Danger, now time.Time) {
 	}
 }
 
-// detectedBy returns the dangers that have been suspected since at, or longer.
-func (s suspicions) detectedBy(at time.Time) (list []Danger) {
+// suspectedSince returns the dangers that have been suspected since at, or longer.
+func (s suspicions) suspectedSince(at time.Time) (list []Danger) {
 	for d, first := range s {
 		if !first.After(at) {
 			list = append(list, d)
@@ -98,8 +98,8 @@ func (b *statusBuilder) modifiedAt(path string) int64 {
 	return z.Stat.Mtime
 }
 
-// hasLasted reports whether the latest of the given znode timestamps is known to be at least d ago.
-func (b *statusBuilder) hasLasted(d time.Duration, times ...int64) bool {
+// hasElapsedSince reports whether the latest of the given znode timestamps is known to be at least d ago.
+func (b *statusBuilder) hasElapsedSince(d time.Duration, times ...int64) bool {
 	age, known := b.Cluster.Age(slices.Max(times))
 	return known && age >= d
 }
@@ -110,8 +110,8 @@ func (b *statusBuilder) findStall() stall {
 	hasOtherExplanation := b.status.leaderless || b.copySkipped() || slices.Contains(b.status.Dangers, LeftBehind)
 	switch {
 	case !b.byKRaft() && b.Quorum.Controllers.has(Controller.isForeign):
-		return otherCluster
-	case !b.status.brokersQueried || b.unclear || hasOtherExplanation:
+		return stallForeignCluster
+	case !b.status.brokersQueried || b.znodesUnclear || hasOtherExplanation:
 		return noStall
 	case b.is(Waiting):
 		return b.stallWhileWaiting()
@@ -132,26 +132,26 @@ func (b *statusBuilder) stallAfterTakeover() stall {
 	lastWrite := max(b.modifiedAt(model.ControllerPath), b.modifiedAt(model.MigrationPath))
 	leader := b.Quorum.Leader
 	hasNewLeader := leader != nil && leader.Epoch > b.kraftOwner.KRaftEpoch
-	if hasNewLeader && b.hasLasted(claimTime, lastWrite) {
-		return notWriting
+	if hasNewLeader && b.hasElapsedSince(claimTimeout, lastWrite) {
+		return stallNoDualWrite
 	}
 
-	copyLimit := beginTime + copyTime*time.Duration(b.Cluster.View().PartitionCount())
+	copyLimit := takeoverTimeout + copyTimePerPartition*time.Duration(b.Cluster.View().PartitionCount())
 	switch {
-	case !b.hasLasted(copyLimit, lastWrite):
+	case !b.hasElapsedSince(copyLimit, lastWrite):
 		return noStall
 	case b.mayBe(DualWrite):
-		return notWriting
+		return stallNoDualWrite
 	}
-	return notCopying
+	return stallInCopy
 }
 
 func (b *statusBuilder) stallWhileWaiting() stall {
 	if leader := b.Quorum.Leader; leader != nil && isTrue(leader.Copied) {
-		return oldLogs
+		return stallStaleLog
 	}
 	if b.migration == nil {
-		return noZnode
+		return stallNoMigrationZnode
 	}
 
 	// The controllers can't begin before they have written /migration and every broker has started.
@@ -159,8 +159,8 @@ func (b *statusBuilder) stallWhileWaiting() stall {
 	for _, id := range b.Cluster.View().Live() {
 		readyTimes = append(readyTimes, b.Cluster.RegisteredAt(id))
 	}
-	if len(b.status.WaitsFor) == 0 && b.hasLasted(beginTime, readyTimes...) {
-		return neverBegins
+	if len(b.status.WaitsFor) == 0 && b.hasElapsedSince(takeoverTimeout, readyTimes...) {
+		return stallNoTakeover
 	}
 	return noStall
 }
@@ -168,12 +168,12 @@ func (b *statusBuilder) stallWhileWaiting() stall {
 // stallText describes the stall and its possible causes. There are more of those as long as no
 // controller has said which one is active.
 func (st *Status) stallText() string {
-	if st.stall == otherCluster {
+	if st.stall == stallForeignCluster {
 		return st.Controllers.mismatch(st.clusterID) + ". Either a flag or a copied file points to another cluster, " +
 			"or the controllers were formatted with the wrong id, and will never begin"
 	}
-	if st.stall == notWriting && slices.Contains(st.Phases, Finalized) {
-		return stallTexts[notWriting] + ". Or none is active, or the migration was finalized"
+	if st.stall == stallNoDualWrite && slices.Contains(st.Phases, Finalized) {
+		return stallTexts[stallNoDualWrite] + ". Or none is active, or the migration was finalized"
 	}
 	return stallTexts[st.stall]
 }
@@ -182,23 +182,23 @@ func (st *Status) stallText() string {
 // destroys a metadata log, because the addresses may be those of a working cluster.
 func (st *Status) stallStep() string {
 	switch st.stall {
-	case otherCluster:
+	case stallForeignCluster:
 		return "check whether you meant " + st.Controllers.where(Controller.isForeign).withAddresses() + " for this cluster: see --zookeeper, and " +
 			votersSetting + " in --properties and on the brokers. Only if those controllers are new and serve no other cluster: " +
 			"stop them, delete their log directories, format them with cluster id " + st.clusterID + ", and start them"
-	case oldLogs:
+	case stallStaleLog:
 		return "check that kstate reads the live ZooKeeper in the zookeeper.connect of " + st.Controllers.withAddresses() + ", and that no broker runs in KRaft mode. " +
-			"Only then stop " + st.ownControllers() + ", delete their log directories, format them again, and start them"
-	case noZnode:
+			"Only then stop " + st.controllersByClusterID() + ", delete their log directories, format them again, and start them"
+	case stallNoMigrationZnode:
 		return "check that kstate reads the live ZooKeeper in the zookeeper.connect of " + st.Controllers.withAddresses() + ". " +
 			"Then find the cause in the server.log of a controller, and restart them once it is removed. " +
-			"If one has started without the flag, and no broker has ever run in KRaft mode, format " + st.ownControllers() + " again"
+			"If one has started without the flag, and no broker has ever run in KRaft mode, format " + st.controllersByClusterID() + " again"
 	}
 	return stallSteps[st.stall]
 }
 
-// ownControllers returns a phrase that identifies this cluster's controllers by what is on their
+// controllersByClusterID returns a phrase that identifies this cluster's controllers by what is on their
 // disks, which stays true even if kstate was given a wrong address.
-func (st *Status) ownControllers() string {
+func (st *Status) controllersByClusterID() string {
 	return "the KRaft controllers whose meta.properties has the cluster.id " + cmp.Or(st.clusterID, "of these brokers")
 }

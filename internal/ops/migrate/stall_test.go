@@ -119,7 +119,7 @@ func TestAPhaseIsHealthyOnlyOnEvidence(t *testing.T) {
 			if len(firstLook.Dangers) > 0 {
 				t.Errorf("one look shows %v", firstLook.Dangers)
 			}
-			seen.Suspected = firstLook.suspected
+			seen.SuspectedEarlier = firstLook.suspectedNow
 			st := StatusOf(seen)
 			if got := st.Problems(); c.danger == "" && len(got) > 0 || c.danger != "" && !slices.Equal(got, []Danger{c.danger}) {
 				t.Errorf("dangers %v, want %q", got, c.danger)
@@ -145,7 +145,7 @@ func TestADangerMustLastOnTheDashboard(t *testing.T) {
 	s.update([]Danger{Stalled, MetadataUndelivered}, at)
 	s.update([]Danger{Stalled}, at.Add(time.Second))
 	s.update([]Danger{Stalled, MetadataUndelivered}, at.Add(2*time.Second))
-	if got := s.detectedBy(at.Add(time.Second)); !slices.Equal(got, []Danger{Stalled}) {
+	if got := s.suspectedSince(at.Add(time.Second)); !slices.Equal(got, []Danger{Stalled}) {
 		t.Error(got)
 	}
 }
@@ -250,14 +250,14 @@ func TestControllersOfAnotherCluster(t *testing.T) {
 			seen.Quorum.Controllers = Controllers{{ID: 3001, Address: controller.address, Contact: Answered, Flag: new(false)}}
 			seen.Cluster.Apply(model.Znode{Path: model.ClusterIDPath, Data: model.EncodeClusterID(id)})
 			seen.Quorum.markForeignControllers(t.Context(), plainClient(t, controller.address), id)
-			seen.Suspected = []Danger{Stalled}
+			seen.SuspectedEarlier = []Danger{Stalled}
 			inOrder(t, textOf(t, StatusOf(seen)), want)
 			if against := Back(seen).Against; strings.Contains(against, "stop all") != (id == "theirs") {
 				t.Errorf("the way back in cluster %s: %s", id, against)
 			}
 		}
-		takenOver := queryInputs{clusterID: "ours", byKRaft: true, given: map[string]string{votersSetting: "3001@" + controller.address}}
-		err := ask(t.Context(), plainClient(t, listeningBroker(t, 0, 1).address), &Observation{}, takenOver)
+		takenOver := queryInputs{clusterID: "ours", byKRaft: true, fileSettings: map[string]string{votersSetting: "3001@" + controller.address}}
+		err := observeNodesWith(t.Context(), plainClient(t, listeningBroker(t, 0, 1).address), &Observation{}, takenOver)
 		inOrder(t, fmt.Sprint(err), controller.address+" has another cluster id")
 	}
 }
@@ -315,7 +315,7 @@ func TestNoBrokerMayStopWhileAnotherDoesNotAnswer(t *testing.T) {
 
 func TestBrokersOfAnotherClusterAreRefused(t *testing.T) {
 	address := listeningBroker(t, 0, 1).address
-	err := ask(t.Context(), plainClient(t, address), &Observation{}, queryInputs{clusterID: "staging"})
+	err := observeNodesWith(t.Context(), plainClient(t, address), &Observation{}, queryInputs{clusterID: "staging"})
 	inOrder(t, fmt.Sprint(err), address+"|another cluster id (ours) than ZooKeeper (staging)")
 }
 

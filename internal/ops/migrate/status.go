@@ -23,8 +23,8 @@ const (
 	RolledBack  Phase = "rolled-back"
 )
 
-// phaseTexts say what each phase means.
-var phaseTexts = map[Phase]string{
+// phaseDescriptions say what each phase means.
+var phaseDescriptions = map[Phase]string{
 	NotBegun:    "no migration is under way",
 	Waiting:     "the new controllers wait until all brokers are ready",
 	Claimed:     "a KRaft controller is taking over",
@@ -56,8 +56,8 @@ type Observation struct {
 	Quorum     Quorum          // the KRaft controllers' responses
 	LostTopics int             // number of topics that brokers know of while ZooKeeper has none
 
-	Suspected  []Danger // dangers already seen by a check at least confirmTime ago
-	LacksLogin bool     // kstate lacks permission to write the znodes for a rollback
+	SuspectedEarlier []Danger // dangers already seen by a check at least confirmInterval ago
+	LacksLogin       bool     // kstate lacks permission to write the znodes for a rollback
 }
 
 // A Status describes a migration's progress and the actions that are currently possible.
@@ -86,9 +86,9 @@ type Status struct {
 	leaderless          bool // the KRaft quorum has no leader; see Quorum.Leaderless
 	noKRaftNodeResponds bool // although a KRaft controller owns /controller
 
-	stall      stall
-	suspected  []Danger // dangers that count only once a later check finds them too; see confirmTime
-	proofTopic string   // the topic name that howToProve suggests
+	stall        stall
+	suspectedNow []Danger // dangers that count only once a later check finds them too; see confirmInterval
+	probeTopic   string   // the topic name that confirmSyncAdvice suggests
 }
 
 // Is reports whether the migration is known to be in phase p. It returns false if more than one
@@ -135,7 +135,7 @@ func (st *Status) PhaseText() string {
 		return "the KRaft controllers have lost their quorum: none is active"
 	}
 
-	texts := st.phaseTexts()
+	texts := st.describePossiblePhases()
 	switch {
 	case slices.Contains(st.Dangers, Stalled):
 		return "the migration does not advance"
@@ -151,11 +151,11 @@ func (st *Status) PhaseText() string {
 	return texts[0]
 }
 
-// phaseTexts returns the distinct descriptions of the possible phases. Two phases may share one.
-func (st *Status) phaseTexts() (texts []string) {
+// describePossiblePhases returns the distinct descriptions of the possible phases. Two phases may share one.
+func (st *Status) describePossiblePhases() (texts []string) {
 	for _, p := range st.Phases {
-		if !slices.Contains(texts, phaseTexts[p]) {
-			texts = append(texts, phaseTexts[p])
+		if !slices.Contains(texts, phaseDescriptions[p]) {
+			texts = append(texts, phaseDescriptions[p])
 		}
 	}
 	return texts

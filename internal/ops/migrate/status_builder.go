@@ -22,10 +22,10 @@ type statusBuilder struct {
 	status *Status
 
 	// The two znodes.
-	owner      controllerOwner
-	kraftOwner model.ControllerRegistration // the content of /controller if owner is ownedByKRaft; else zero
-	migration  *model.MigrationState        // the content of /migration; nil if missing or unreadable
-	unclear    bool                         // one of the two can't be read, or they contradict each other
+	owner         controllerOwner
+	kraftOwner    model.ControllerRegistration // the content of /controller if owner is ownedByKRaft; else zero
+	migration     *model.MigrationState        // the content of /migration; nil if missing or unreadable
+	znodesUnclear bool                         // one of the two can't be read, or they contradict each other
 
 	dualWriting bool   // the KRaft controller is keeping ZooKeeper up to date
 	deniedPath  string // a znode that a rollback needs but that denies read access, if any
@@ -123,7 +123,7 @@ func (b *statusBuilder) readMigrationZnode() {
 	z, exists := b.Cluster.Znode(model.MigrationPath)
 	if !exists {
 		if b.byKRaft() {
-			b.unclear = true
+			b.znodesUnclear = true
 			b.addUnknown("whether there is a controller: /controller belongs to KRaft controller %d, but /migration is gone. If no KRaft controller is running, run kstate migrate back", b.kraftOwner.Broker)
 		}
 		return
@@ -139,7 +139,7 @@ func (b *statusBuilder) readMigrationZnode() {
 
 // addUnreadableZnode records that /controller or /migration couldn't be read or decoded.
 func (b *statusBuilder) addUnreadableZnode(z *model.Znode, decodeErr error) {
-	b.unclear = true
+	b.znodesUnclear = true
 	if z.Err != "" {
 		b.deniedPath = z.Path
 		b.addUnknown("what is in %s: permission denied", z.Path)

@@ -10,9 +10,9 @@ import (
 	"kstate/internal/util/term"
 )
 
-// dangerTexts says what harm each danger does, and what to do about it. The method dangerText
+// fixedDangerTexts says what harm each danger does, and what to do about it. The method dangerText
 // supplies the texts that depend on the cluster.
-var dangerTexts = map[Danger]string{
+var fixedDangerTexts = map[Danger]string{
 	LeftBehind:  "/migration was left behind by an earlier migration. The next one would copy nothing, and delete all topics. Run kstate migrate back --clean before you start it",
 	CopySkipped: "Nothing was copied from ZooKeeper, and all topics are about to be deleted there. Stop the KRaft controllers now, then run kstate migrate back",
 	EpochAbove:  "If ZooKeeper mode comes back, its controller could not change some partitions: they would refuse producers with acks=all after the next failure (KAFKA-20488). kstate migrate back prevents that",
@@ -176,7 +176,7 @@ func (st *Status) dangerText(d Danger) string {
 		return "The next failover may finalize the migration, and cut off " + nameBrokers(st.zooKeeperBrokers()) + ": " +
 			flagless.String() + flagless.inflect(" has", " have") + " no migration flag"
 	}
-	return dangerTexts[d]
+	return fixedDangerTexts[d]
 }
 
 // spans formats the verdict as a short answer, followed by the reason.

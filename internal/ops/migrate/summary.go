@@ -10,13 +10,13 @@ import (
 	"kstate/model"
 )
 
-// Traces reports whether the znodes show signs of a current or past migration. It is cheap to call.
-func Traces(s *state.Cluster) bool { return s.View().KRaft || s.Lookup(model.MigrationPath).Exists }
+// HasTraces reports whether the znodes show signs of a current or past migration. It is cheap to call.
+func HasTraces(s *state.Cluster) bool { return s.View().KRaft || s.Lookup(model.MigrationPath).Exists }
 
 // Summary returns the migration status for the dashboard, or nil if the znodes show no sign of a
 // migration. If the brokers weren't queried (seen.Nodes is nil), unasked gives the reason.
 func Summary(seen Observation, unasked string) *model.Migration {
-	if !Traces(seen.Cluster) {
+	if !HasTraces(seen.Cluster) {
 		return nil
 	}
 	return StatusOf(seen).summary(unasked)

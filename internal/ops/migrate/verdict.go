@@ -37,7 +37,7 @@ func (b *statusBuilder) finalizeVerdict() Verdict {
 		return unsafeVerdict("no KRaft controller is active")
 	case !b.is(DualWrite) && b.mayBe(DualWrite):
 		return unsafeVerdict("it is not known whether the copy is complete: no KRaft controller was seen to write to ZooKeeper")
-	case len(b.status.phaseTexts()) > 1:
+	case len(b.status.describePossiblePhases()) > 1:
 		return unsafeVerdict("it is not known how far the migration is")
 	case !b.is(DualWrite):
 		return unsafeVerdict("%s", b.status.PhaseText())
@@ -85,7 +85,7 @@ func (b *statusBuilder) baseRollbackVerdict() Verdict {
 	}
 
 	// These obstacles remain even if the KRaft controllers are stopped.
-	if b.status.stall == otherCluster {
+	if b.status.stall == stallForeignCluster {
 		return unsafeVerdict("stop no controller before you know which cluster it serves: its cluster id is not that of ZooKeeper")
 	}
 	if b.deniedPath != "" {
@@ -140,7 +140,7 @@ func (b *statusBuilder) safeRollbackVerdict() Verdict {
 	case b.byKRaft() && b.status.Controllers.has(Controller.lacksFlag):
 		return safeVerdict("but first %s: the next failover may finalize the migration", b.status.restoreFlagsStep())
 	case len(inKRaftMode) > 0:
-		return safeVerdict("%s%s", b.hiddenFlags(), b.restartInZooKeeperMode(inKRaftMode))
+		return safeVerdict("%s%s", b.checkHiddenFlagsAdvice(), b.restartInZooKeeperMode(inKRaftMode))
 	case slices.Equal(b.status.Dangers, []Danger{LeftBehind}):
 		return safeVerdict("stop all KRaft controllers, then run kstate migrate back --clean")
 	case b.dualWriting && len(down) > 0:
@@ -151,9 +151,9 @@ func (b *statusBuilder) safeRollbackVerdict() Verdict {
 	return safeVerdict("stop the KRaft controllers, then run kstate migrate back")
 }
 
-// hiddenFlags returns the advice to check the migration flag of controllers that don't reveal it,
+// checkHiddenFlagsAdvice returns the advice to check the migration flag of controllers that don't reveal it,
 // as happens if they reject kstate's certificate. It returns "" if there are none.
-func (b *statusBuilder) hiddenFlags() string {
+func (b *statusBuilder) checkHiddenFlagsAdvice() string {
 	hiding := b.status.Controllers.where(func(c Controller) bool { return c.refuses() && c.Flag == nil && !c.Active })
 	if len(hiding) == 0 {
 		return ""
