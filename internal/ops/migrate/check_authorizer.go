@@ -104,6 +104,8 @@ func (c *checker) checkSuperUsersAreSet(p *Process, current []*Process) {
 	}
 }
 
+const kindMoreSuperUsers = "more-super-users"
+
 // compareSuperUsers compares p's super users with those of the current brokers.
 func (c *checker) compareSuperUsers(p *Process, users, expected []string) {
 	missing := without(expected, users)
@@ -124,7 +126,7 @@ func (c *checker) compareSuperUsers(p *Process, users, expected []string) {
 	}
 
 	if len(extra) > 0 {
-		c.add("more-super-users", p.Name).because(strings.Join(extra, ", ")).about(superUsersSetting)
+		c.add(kindMoreSuperUsers, p.Name).because(strings.Join(extra, ", ")).about(superUsersSetting)
 	}
 }
 

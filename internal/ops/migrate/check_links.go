@@ -24,9 +24,9 @@ import (
 // A link is a new network connection that a migration requires. It leads either from any node to a
 // KRaft controller, or from a KRaft controller to a ZooKeeper-mode broker.
 type link struct {
-	client   *Process // the client
-	server   *Process // the server
-	listener string
+	client   *Process
+	server   *Process
+	listener string // the name of the server's listener
 }
 
 const (
@@ -47,18 +47,18 @@ func (c *checker) checkLinks(all []Process) {
 }
 
 // linkBetween returns the link from one file's node to another's, if a migration requires one.
-func linkBetween(from, to *Process) (link, bool) {
-	controllerListeners := from.listenerNames(controllerListenersSetting)
-	if !from.FromFile || !to.FromFile || len(controllerListeners) == 0 {
+func linkBetween(client, server *Process) (link, bool) {
+	controllerListeners := client.listenerNames(controllerListenersSetting)
+	if !client.FromFile || !server.FromFile || len(controllerListeners) == 0 {
 		return link{}, false
 	}
 
-	withinQuorumOfOne := from.isController() && len(to.voters()) == 1
+	hasNoOtherVoter := client.isController() && len(server.voters()) == 1
 	switch {
-	case to.isController() && !withinQuorumOfOne:
-		return link{client: from, server: to, listener: controllerListeners[0]}, true
-	case to.isZooKeeperBroker() && from.isController() && from.hasMigrationFlag():
-		return link{client: from, server: to, listener: to.interBrokerListener()}, true
+	case server.isController() && !hasNoOtherVoter:
+		return link{client: client, server: server, listener: controllerListeners[0]}, true
+	case server.isZooKeeperBroker() && client.isController() && client.hasMigrationFlag():
+		return link{client: client, server: server, listener: server.interBrokerListener()}, true
 	}
 	return link{}, false
 }
@@ -67,13 +67,13 @@ func linkBetween(from, to *Process) (link, bool) {
 func (c *checker) checkLink(l link) {
 	protocol := l.server.effectiveProtocol(l.listener)
 	if protocol == "" || protocol != l.client.effectiveProtocol(l.listener) {
-		return // see checkProtocolMap and checkSameSecurityProtocols
+		return // checkProtocolMap and checkSameSecurityProtocols look for these mistakes
 	}
 	if protocol != "PLAINTEXT" {
 		c.needsNodeCredentials = true
 	}
 	if l.client.mayBeIncomplete || l.server.mayBeIncomplete {
-		return
+		return // a container image or a template may add whatever seems to be missing
 	}
 
 	if strings.HasSuffix(protocol, "SSL") && !c.checkHandshake(l, protocol) {
@@ -89,7 +89,7 @@ func (c *checker) checkLink(l link) {
 
 // checkUser checks that the server's authorizer admits the client.
 func (c *checker) checkUser(l link, protocol string) {
-	user := l.user(protocol)
+	user := l.clientUser(protocol)
 	switch {
 	case user == unknownUser:
 		c.checkBrokerAcceptsControllerUsers(l)
@@ -102,45 +102,76 @@ func (c *checker) checkUser(l link, protocol string) {
 		}
 
 	case user == anonymous && protocol == "SSL" && l.clientAuth(protocol) == "none":
-		setting := clientAuthSetting
-		if l.listenerOverride(l.server, setting) != "" { // the listener's own setting takes precedence
-			setting = listenerPrefix(l.listener) + setting
-		}
-		why := "it asks for no certificate on " + l.listener + ", so every node is " + anonymous + ", who is not a super user"
-		c.addBrokenLink(l, l.server, setting, why).fixBySetting(setting, "required")
+		c.addLinkFault(l, l.noClientAuthFault())
 
 	case user == anonymous && protocol == "SSL":
-		c.addMissingKeyStore(l, l.client)
+		c.addLinkFault(l, l.noKeyStoreFault(l.client))
 
 	default:
-		why := "its super.users lack " + user + ", as whom " + l.client.Name + " connects to " + l.listener
-		if protocol == "SSL" {
-			why += " if its host has the same key store as this one"
-		}
-		f := c.addBrokenLink(l, l.server, superUsersSetting, why)
-		f.Fix = "Add " + user + " to super.users."
+		c.addLinkFault(l, l.notSuperUserFault(user, protocol))
 	}
 }
 
-// addBrokenLink reports that l fails because of a setting of p, which is one of its ends.
-//
-// Several links may reveal the same mistake. If it has been reported already, addBrokenLink returns
-// a dummy finding, which the caller can fill in without effect.
-func (c *checker) addBrokenLink(l link, p *Process, setting, why string) *Finding {
-	for _, f := range c.findings {
-		sameSetting := f.Subject == p.Name && f.Setting == setting
-		linkAtOtherStage := f.Kind == "nodes-cannot-talk" && f.stage != l.stage()
-		if sameSetting && f.Severity == Error && !linkAtOtherStage {
-			return &Finding{}
-		}
+// noClientAuthFault describes a server that doesn't ask its clients for a certificate.
+func (l link) noClientAuthFault() linkFault {
+	setting := clientAuthSetting
+	if l.listenerOverride(l.server, setting) != "" { // the listener's own setting takes precedence
+		setting = listenerPrefix(l.listener) + setting
+	}
+	return linkFault{
+		file:    l.server,
+		setting: setting,
+		why: fmt.Sprintf("it asks for no certificate on %s, so every node is %s, who is not a super user",
+			l.listener, anonymous),
+		fix: "Set " + setting + "=required",
+	}
+}
+
+// notSuperUserFault describes a server that rejects the client's user.
+func (l link) notSuperUserFault(user, protocol string) linkFault {
+	why := fmt.Sprintf("its super.users lack %s, as whom %s connects to %s", user, l.client.Name, l.listener)
+	if protocol == "SSL" {
+		why += " if its host has the same key store as this one"
+	}
+	return linkFault{file: l.server, setting: superUsersSetting, why: why, fix: "Add " + user + " to super.users."}
+}
+
+// A linkFault is a mistake in the file of one of a link's ends, which makes the link fail.
+type linkFault struct {
+	file    *Process // the link's client or server
+	setting string   // the setting that is wrong or missing
+	why     string
+	fix     string
+}
+
+const kindBrokenLink = "nodes-cannot-talk"
+
+// brokerUnreachableEffect replaces the finding's usual effect if the link's server is a broker.
+const brokerUnreachableEffect = "The new controller will take over, but the brokers will never hear from it. " +
+	"Once one of them stops, its partitions will reject acks=all writes."
+
+// addLinkFault reports a fault of l, unless that has been done already. Several links may reveal
+// the same mistake.
+func (c *checker) addLinkFault(l link, fault linkFault) {
+	if c.isReported(fault, l.stage()) {
+		return
 	}
 
-	f := c.add("nodes-cannot-talk", p.Name).because(why).about(setting).atStage(l.stage())
+	f := c.add(kindBrokenLink, fault.file.Name).because(fault.why).about(fault.setting).atStage(l.stage())
+	f.Fix = fault.fix
 	if !l.server.isController() {
-		f.Effect = "The new controller will take over, but the brokers will never hear from it. Once one of them stops, its partitions " +
-			"will reject acks=all writes."
+		f.Effect = brokerUnreachableEffect
 	}
-	return f
+}
+
+// isReported reports whether there is an error about the fault's setting. An error about a link
+// that fails at another stage of the migration doesn't count.
+func (c *checker) isReported(fault linkFault, at stage) bool {
+	return slices.ContainsFunc(c.findings, func(f Finding) bool {
+		sameSetting := f.Subject == fault.file.Name && f.Setting == fault.setting
+		linkAtOtherStage := f.Kind == kindBrokenLink && f.stage != at
+		return sameSetting && f.Severity == Error && !linkAtOtherStage
+	})
 }
 
 // stage returns the stage at which a failure of l takes effect.
@@ -173,9 +204,12 @@ func (l link) clientAuth(protocol string) string {
 	return cmp.Or(l.listenerOverride(l.server, clientAuthSetting), "none")
 }
 
-func (l link) hasKeyStore(p *Process) bool {
-	return slices.ContainsFunc([]string{"ssl.keystore.location", "ssl.keystore.key", "ssl.engine.factory.class"},
-		func(name string) bool { return l.effectiveSetting(p, name) != "" })
+// keyStoreSettings are the alternative ways to give a node a certificate.
+var keyStoreSettings = []string{"ssl.keystore.location", "ssl.keystore.key", "ssl.engine.factory.class"}
+
+// hasKeyStore reports whether one of l's ends has a certificate for l's listener.
+func (l link) hasKeyStore(end *Process) bool {
+	return slices.ContainsFunc(keyStoreSettings, func(name string) bool { return l.effectiveSetting(end, name) != "" })
 }
 
 // checkHandshake checks that each end that must show a certificate has a key store. It returns false
@@ -183,20 +217,25 @@ func (l link) hasKeyStore(p *Process) bool {
 func (c *checker) checkHandshake(l link, protocol string) (ok bool) {
 	// A broker is already serving its listener, perhaps with a key store that is set in ZooKeeper.
 	if l.server.isController() && !l.hasKeyStore(l.server) {
-		c.addMissingKeyStore(l, l.server)
+		c.addLinkFault(l, l.noKeyStoreFault(l.server))
 		return false
 	}
 	if l.clientAuth(protocol) == "required" && !l.hasKeyStore(l.client) {
-		c.addMissingKeyStore(l, l.client)
+		c.addLinkFault(l, l.noKeyStoreFault(l.client))
 		return false
 	}
 	return true
 }
 
-func (c *checker) addMissingKeyStore(l link, p *Process) {
-	why := "it has no key store for " + l.listener + ", where it must show a certificate"
-	f := c.addBrokenLink(l, p, "ssl.keystore.location", why)
-	f.Fix = "Set ssl.keystore.location and its passwords, for all listeners or with the prefix " + listenerPrefix(l.listener)
+// noKeyStoreFault describes an end of l that has no certificate to show.
+func (l link) noKeyStoreFault(end *Process) linkFault {
+	return linkFault{
+		file:    end,
+		setting: "ssl.keystore.location",
+		why:     fmt.Sprintf("it has no key store for %s, where it must show a certificate", l.listener),
+		fix: "Set ssl.keystore.location and its passwords, for all listeners or with the prefix " +
+			listenerPrefix(l.listener),
+	}
 }
 
 // mechanismSetting returns the name of the setting that chooses the client's SASL mechanism.
@@ -210,22 +249,26 @@ func (l link) mechanismSetting() string {
 // clientMechanism returns the SASL mechanism with which the client logs in.
 func (l link) clientMechanism() string {
 	mechanism, _ := l.client.value(l.mechanismSetting())
-	return cmp.Or(mechanism, "GSSAPI")
+	return cmp.Or(mechanism, defaultMechanism)
 }
 
 // checkMechanism checks that the server has enabled the client's SASL mechanism. It returns false
 // if it hasn't.
 func (c *checker) checkMechanism(l link) (ok bool) {
 	mechanism := l.clientMechanism()
-	enabled := cmp.Or(l.effectiveSetting(l.server, "sasl.enabled.mechanisms"), "GSSAPI")
-	if slices.Contains(splitList(enabled), mechanism) || placeholder.MatchString(mechanism+enabled) {
+	enabled := cmp.Or(l.effectiveSetting(l.server, "sasl.enabled.mechanisms"), defaultMechanism)
+	mayBeFilledInLater := placeholder.MatchString(mechanism + enabled)
+	if slices.Contains(splitList(enabled), mechanism) || mayBeFilledInLater {
 		return true
 	}
 
 	setting := l.mechanismSetting()
-	why := setting + " is " + mechanism + ", and " + l.server.Name + " takes only " + enabled + " on " + l.listener
-	f := c.addBrokenLink(l, l.client, setting, why)
-	f.Fix = "Choose a mechanism that sasl.enabled.mechanisms has there."
+	c.addLinkFault(l, linkFault{
+		file:    l.client,
+		setting: setting,
+		why:     fmt.Sprintf("%s is %s, and %s takes only %s on %s", setting, mechanism, l.server.Name, enabled, l.listener),
+		fix:     "Choose a mechanism that sasl.enabled.mechanisms has there.",
+	})
 	return false
 }
 
@@ -245,34 +288,54 @@ func (c *checker) checkLogin(l link) (ok bool) {
 	mechanism := l.clientMechanism()
 
 	// Kerberos needs a service name, which may be in three places. Kafka: KerberosLogin.getServiceName
-	const serviceSetting = "sasl.kerberos.service.name"
 	options := l.jaasOptions()
+	usesJAASFile := options == nil // which may have the name
 	hasService := options["serviceName"] != "" ||
-		l.effectiveSetting(l.client, serviceSetting) != "" ||
-		l.listenerOverride(l.client, "gssapi."+serviceSetting) != ""
-	if mechanism == "GSSAPI" && options != nil && !hasService {
-		f := c.addBrokenLink(l, l.client, serviceSetting, "it has no "+serviceSetting+" for "+l.listener)
-		f.fixBySetting(serviceSetting, cmp.Or(l.effectiveSetting(l.server, serviceSetting), "kafka"))
+		l.effectiveSetting(l.client, kerberosServiceSetting) != "" ||
+		l.listenerOverride(l.client, "gssapi."+kerberosServiceSetting) != ""
+	if mechanism == "GSSAPI" && !usesJAASFile && !hasService {
+		c.addLinkFault(l, l.noKerberosServiceFault())
 		return false
 	}
 
 	// Controllers can't use SCRAM with each other, unless a custom handler supplies the credentials.
-	hasHandler := l.listenerOverride(l.server, strings.ToLower(mechanism)+".sasl.server.callback.handler.class") != ""
+	handlerSetting := strings.ToLower(mechanism) + ".sasl.server.callback.handler.class"
+	hasHandler := l.listenerOverride(l.server, handlerSetting) != ""
 	if strings.HasPrefix(mechanism, "SCRAM") && l.client.isController() && l.server.isController() && !hasHandler {
-		setting := l.mechanismSetting()
-		why := setting + " is " + mechanism + ", and a controller gets those credentials from the metadata log, which needs a leader first (KAFKA-15513)"
-		f := c.addBrokenLink(l, l.client, setting, why)
-		f.Fix = "Use PLAIN, GSSAPI or certificates on " + l.listener + "."
+		c.addLinkFault(l, l.scramInQuorumFault())
 		return false
 	}
 	return true
+}
+
+// noKerberosServiceFault describes a client that doesn't know the server's Kerberos service name.
+func (l link) noKerberosServiceFault() linkFault {
+	service := cmp.Or(l.effectiveSetting(l.server, kerberosServiceSetting), "kafka")
+	return linkFault{
+		file:    l.client,
+		setting: kerberosServiceSetting,
+		why:     fmt.Sprintf("it has no %s for %s", kerberosServiceSetting, l.listener),
+		fix:     fmt.Sprintf("Set %s=%s", kerberosServiceSetting, service),
+	}
+}
+
+// scramInQuorumFault describes a controller that logs in to the other controllers with SCRAM.
+func (l link) scramInQuorumFault() linkFault {
+	const reason = "a controller gets those credentials from the metadata log, which needs a leader first (KAFKA-15513)"
+	return linkFault{
+		file:    l.client,
+		setting: l.mechanismSetting(),
+		why:     fmt.Sprintf("%s is %s, and %s", l.mechanismSetting(), l.clientMechanism(), reason),
+		fix:     fmt.Sprintf("Use PLAIN, GSSAPI or certificates on %s.", l.listener),
+	}
 }
 
 // kerberosUser applies the server's rules to the Kerberos principal in the client's file. It
 // assumes that the principal's realm is the default one.
 func (l link) kerberosUser() string {
 	principal := kerberos.ParsePrincipal(l.jaasOptions()["principal"])
-	rules, known := mustFindCarriedSetting("sasl.kerberos.principal.to.local.rules").valueForListener(l.listener, l.server)
+	rulesSetting := mustFindCarriedSetting("sasl.kerberos.principal.to.local.rules")
+	rules, known := rulesSetting.valueForListener(l.listener, l.server)
 	namer, err := kerberos.NewShortNamer(principal.Realm, splitList(rules))
 	if principal.Name == "" || placeholder.MatchString(principal.Name) || !known || err != nil {
 		return unknownUser
@@ -288,11 +351,11 @@ func (l link) kerberosUser() string {
 // jaasUser matches an option such as username="admin", unless the name has a placeholder.
 var jaasUser = regexp.MustCompile(`\busername\s*=\s*"([^"$]+)"`)
 
-// user returns the principal by which the server knows the client, or unknownUser.
-func (l link) user(protocol string) string {
+// clientUser returns the principal by which the server knows the client, or unknownUser.
+func (l link) clientUser(protocol string) string {
 	builder := mustFindCarriedSetting("principal.builder.class")
 	if class, _ := builder.valueForListener(l.listener, l.server); class != builder.kafkaDefault {
-		return unknownUser
+		return unknownUser // a custom class may name the client in any way
 	}
 
 	mechanism := l.clientMechanism()
@@ -302,9 +365,9 @@ func (l link) user(protocol string) string {
 	case protocol == "SSL" && (l.clientAuth(protocol) == "none" || !l.hasKeyStore(l.client)):
 		return anonymous
 	case protocol == "SSL":
-		from := security.Settings{Values: l.client.Settings}
-		to := security.Settings{Values: l.server.Settings}
-		if name, err := security.CertificateUser(from, to, l.listener); err == nil {
+		client := security.Settings{Values: l.client.Settings}
+		server := security.Settings{Values: l.server.Settings}
+		if name, err := security.CertificateUser(client, server, l.listener); err == nil {
 			return security.Principal(name)
 		}
 	case mechanism == "GSSAPI":
@@ -317,8 +380,9 @@ func (l link) user(protocol string) string {
 	return unknownUser
 }
 
-// serverAuthorizes reports whether the server lets user send the cluster's internal requests. It gives the
-// benefit of the doubt if the super users are unknown. Kafka: StandardAuthorizerData.authorize.
+// serverAuthorizes reports whether the server lets user send the cluster's internal requests. It
+// gives the benefit of the doubt if the super users are unknown.
+// Kafka: StandardAuthorizerData.authorize.
 func (c *checker) serverAuthorizes(l link, user string) bool {
 	superUsers, known := mustFindCarriedSetting(superUsersSetting).valueIn(l.server)
 	allowEveryone, _ := mustFindCarriedSetting(allowEveryoneSetting).valueIn(l.server)
@@ -330,7 +394,7 @@ func (c *checker) serverAuthorizes(l link, user string) bool {
 	case l.server.isController() && l.client.isController():
 		return false // only super users may vote
 	case l.server.isController() && l.client.isZooKeeperBroker() && !c.begun:
-		return openWithoutACL // a controller has no ACLs until they are copied
+		return openWithoutACL // a controller has no ACLs until the migration has copied them
 	}
 	return c.mayActOnCluster(user, openWithoutACL)
 }
@@ -364,22 +428,29 @@ func (c *checker) mayActOnCluster(user string, openWithoutACL bool) bool {
 		}
 	}
 
-	request := security.Request{Principal: user, Operation: security.ClusterAction, Resource: security.Cluster, Name: security.ClusterName}
-	return security.NewRules(rules, nil, openWithoutACL).Allows(request)
+	var noSuperUsers []string // the caller has looked at those
+	return security.NewRules(rules, noSuperUsers, openWithoutACL).Allows(security.Request{
+		Principal: user,
+		Operation: security.ClusterAction,
+		Resource:  security.Cluster,
+		Name:      security.ClusterName,
+	})
 }
 
-// checkBrokerAcceptsControllerUsers checks a link from a controller whose user isn't known for certain to a
-// broker. That user must be one of the controller's own super users, or the controllers would elect
-// no leader. So the broker should accept each of those.
+// checkBrokerAcceptsControllerUsers checks a link from a controller to a broker, if the controller's
+// user isn't known for certain. That user must be one of the controller's own super users, or the
+// controllers would elect no leader. So the broker should accept each of those.
 func (c *checker) checkBrokerAcceptsControllerUsers(l link) {
 	superUsers, known := mustFindCarriedSetting(superUsersSetting).valueIn(l.client)
 	if !known || l.server.isController() || c.hasFindingFor(l.server, superUsersSetting) {
 		return
 	}
 
-	rejected := slices.DeleteFunc(principals(superUsers), func(user string) bool { return c.serverAuthorizes(l, user) })
+	isAuthorized := func(user string) bool { return c.serverAuthorizes(l, user) }
+	rejected := slices.DeleteFunc(principals(superUsers), isAuthorized)
 	if len(rejected) > 0 {
-		c.dropFinding("more-super-users", l.client.Name)
+		// This warning supersedes the mere note that the controller has more super users than the brokers.
+		c.dropFinding(kindMoreSuperUsers, l.client.Name)
 		c.add("controller-user-refused", l.server.Name).because(strings.Join(rejected, ", ")).about(superUsersSetting)
 	}
 }
@@ -411,3 +482,8 @@ func (c *checker) checkVoterPorts(all []Process) {
 }
 
 func portOf(address string) string { return address[strings.LastIndex(address, ":")+1:] }
+
+const (
+	defaultMechanism       = "GSSAPI" // Kerberos, which is Kafka's default for clients and servers
+	kerberosServiceSetting = "sasl.kerberos.service.name"
+)
