@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"kstate/internal/kafka/jaas"
 	"kstate/internal/kafka/kerberos"
 	"kstate/internal/kafka/security"
 	"kstate/model"
@@ -195,141 +194,6 @@ func (l link) effectiveSetting(p *Process, name string) string {
 	return cmp.Or(l.listenerOverride(p, name), value)
 }
 
-// clientAuth returns the server's ssl.client.auth. With SASL, only the listener's override counts.
-// Kafka: ChannelBuilders.create.
-func (l link) clientAuth(protocol string) string {
-	if protocol == "SSL" {
-		return cmp.Or(l.effectiveSetting(l.server, clientAuthSetting), "none")
-	}
-	return cmp.Or(l.listenerOverride(l.server, clientAuthSetting), "none")
-}
-
-// keyStoreSettings are the alternative ways to give a node a certificate.
-var keyStoreSettings = []string{"ssl.keystore.location", "ssl.keystore.key", "ssl.engine.factory.class"}
-
-// hasKeyStore reports whether one of l's ends has a certificate for l's listener.
-func (l link) hasKeyStore(end *Process) bool {
-	return slices.ContainsFunc(keyStoreSettings, func(name string) bool { return l.effectiveSetting(end, name) != "" })
-}
-
-// checkHandshake checks that each end that must show a certificate has a key store. It returns false
-// if the handshake would fail.
-func (c *checker) checkHandshake(l link, protocol string) (ok bool) {
-	// A broker is already serving its listener, perhaps with a key store that is set in ZooKeeper.
-	if l.server.isController() && !l.hasKeyStore(l.server) {
-		c.addLinkFault(l, l.noKeyStoreFault(l.server))
-		return false
-	}
-	if l.clientAuth(protocol) == "required" && !l.hasKeyStore(l.client) {
-		c.addLinkFault(l, l.noKeyStoreFault(l.client))
-		return false
-	}
-	return true
-}
-
-// noKeyStoreFault describes an end of l that has no certificate to show.
-func (l link) noKeyStoreFault(end *Process) linkFault {
-	return linkFault{
-		file:    end,
-		setting: "ssl.keystore.location",
-		why:     fmt.Sprintf("it has no key store for %s, where it must show a certificate", l.listener),
-		fix: "Set ssl.keystore.location and its passwords, for all listeners or with the prefix " +
-			listenerPrefix(l.listener),
-	}
-}
-
-// mechanismSetting returns the name of the setting that chooses the client's SASL mechanism.
-func (l link) mechanismSetting() string {
-	if l.server.isController() {
-		return "sasl.mechanism.controller.protocol"
-	}
-	return "sasl.mechanism.inter.broker.protocol"
-}
-
-// clientMechanism returns the SASL mechanism with which the client logs in.
-func (l link) clientMechanism() string {
-	mechanism, _ := l.client.value(l.mechanismSetting())
-	return cmp.Or(mechanism, defaultMechanism)
-}
-
-// checkMechanism checks that the server has enabled the client's SASL mechanism. It returns false
-// if it hasn't.
-func (c *checker) checkMechanism(l link) (ok bool) {
-	mechanism := l.clientMechanism()
-	enabled := cmp.Or(l.effectiveSetting(l.server, "sasl.enabled.mechanisms"), defaultMechanism)
-	mayBeFilledInLater := placeholder.MatchString(mechanism + enabled)
-	if slices.Contains(splitList(enabled), mechanism) || mayBeFilledInLater {
-		return true
-	}
-
-	setting := l.mechanismSetting()
-	c.addLinkFault(l, linkFault{
-		file:    l.client,
-		setting: setting,
-		why:     fmt.Sprintf("%s is %s, and %s takes only %s on %s", setting, mechanism, l.server.Name, enabled, l.listener),
-		fix:     "Choose a mechanism that sasl.enabled.mechanisms has there.",
-	})
-	return false
-}
-
-// jaasConfig returns the client's sasl.jaas.config for l, or "" if its login is in a JAAS file.
-func (l link) jaasConfig() string {
-	return l.listenerOverride(l.client, strings.ToLower(l.clientMechanism())+".sasl.jaas.config")
-}
-
-// jaasOptions returns the options in jaasConfig, or nil if the login is in a JAAS file.
-func (l link) jaasOptions() map[string]string {
-	entry, _ := jaas.ParseEntry(l.jaasConfig(), "") // checkSyntax reports the error
-	return entry.Options
-}
-
-// checkLogin checks what the client's SASL mechanism needs. It returns false if the login would fail.
-func (c *checker) checkLogin(l link) (ok bool) {
-	mechanism := l.clientMechanism()
-
-	// Kerberos needs a service name, which may be in three places. Kafka: KerberosLogin.getServiceName
-	options := l.jaasOptions()
-	usesJAASFile := options == nil // which may have the name
-	hasService := options["serviceName"] != "" ||
-		l.effectiveSetting(l.client, kerberosServiceSetting) != "" ||
-		l.listenerOverride(l.client, "gssapi."+kerberosServiceSetting) != ""
-	if mechanism == "GSSAPI" && !usesJAASFile && !hasService {
-		c.addLinkFault(l, l.noKerberosServiceFault())
-		return false
-	}
-
-	// Controllers can't use SCRAM with each other, unless a custom handler supplies the credentials.
-	handlerSetting := strings.ToLower(mechanism) + ".sasl.server.callback.handler.class"
-	hasHandler := l.listenerOverride(l.server, handlerSetting) != ""
-	if strings.HasPrefix(mechanism, "SCRAM") && l.client.isController() && l.server.isController() && !hasHandler {
-		c.addLinkFault(l, l.scramInQuorumFault())
-		return false
-	}
-	return true
-}
-
-// noKerberosServiceFault describes a client that doesn't know the server's Kerberos service name.
-func (l link) noKerberosServiceFault() linkFault {
-	service := cmp.Or(l.effectiveSetting(l.server, kerberosServiceSetting), "kafka")
-	return linkFault{
-		file:    l.client,
-		setting: kerberosServiceSetting,
-		why:     fmt.Sprintf("it has no %s for %s", kerberosServiceSetting, l.listener),
-		fix:     fmt.Sprintf("Set %s=%s", kerberosServiceSetting, service),
-	}
-}
-
-// scramInQuorumFault describes a controller that logs in to the other controllers with SCRAM.
-func (l link) scramInQuorumFault() linkFault {
-	const reason = "a controller gets those credentials from the metadata log, which needs a leader first (KAFKA-15513)"
-	return linkFault{
-		file:    l.client,
-		setting: l.mechanismSetting(),
-		why:     fmt.Sprintf("%s is %s, and %s", l.mechanismSetting(), l.clientMechanism(), reason),
-		fix:     fmt.Sprintf("Use PLAIN, GSSAPI or certificates on %s.", l.listener),
-	}
-}
-
 // kerberosUser applies the server's rules to the Kerberos principal in the client's file. It
 // assumes that the principal's realm is the default one.
 func (l link) kerberosUser() string {
@@ -482,8 +346,3 @@ func (c *checker) checkVoterPorts(all []Process) {
 }
 
 func portOf(address string) string { return address[strings.LastIndex(address, ":")+1:] }
-
-const (
-	defaultMechanism       = "GSSAPI" // Kerberos, which is Kafka's default for clients and servers
-	kerberosServiceSetting = "sasl.kerberos.service.name"
-)
