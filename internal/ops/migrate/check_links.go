@@ -2,23 +2,16 @@ package migrate
 
 import (
 	"cmp"
-	"encoding/json"
-	"fmt"
-	"regexp"
 	"slices"
 	"strings"
-
-	"kstate/internal/kafka/kerberos"
-	"kstate/internal/kafka/security"
-	"kstate/model"
 )
 
-// This file checks that the nodes can connect to each other, as far as their files show it. For each
-// link it follows the steps of a real connection: the TLS handshake, the SASL login, and the
-// authorization of the resulting user.
+// This file checks that the nodes can connect to each other, as far as their config files show it.
+// For each link it follows the steps of a real connection, and stops at the first that fails:
 //
-// JAAS files are on other hosts, so they aren't opened. A key store usually is too, and is read only
-// if this machine has it.
+//  1. the TLS handshake (check_link_tls.go);
+//  2. the SASL login (check_link_sasl.go);
+//  3. the authorization of the resulting user (check_link_user.go and check_link_acls.go).
 
 // A link is a new network connection that a migration requires. It leads either from any node to a
 // KRaft controller, or from a KRaft controller to a ZooKeeper-mode broker.
@@ -27,11 +20,6 @@ type link struct {
 	server   *Process
 	listener string // the name of the server's listener
 }
-
-const (
-	anonymous   = "User:ANONYMOUS"
-	unknownUser = "" // the files don't show who the client is
-)
 
 // checkLinks checks the links between all pairs of files. A controller's file is also paired with
 // itself, because it stands for the other controllers.
@@ -84,55 +72,6 @@ func (c *checker) checkLink(l link) {
 	if isKafkaAuthorizer(l.server.authorizer()) {
 		c.checkUser(l, protocol)
 	}
-}
-
-// checkUser checks that the server's authorizer admits the client.
-func (c *checker) checkUser(l link, protocol string) {
-	user := l.clientUser(protocol)
-	switch {
-	case user == unknownUser:
-		c.checkBrokerAcceptsControllerUsers(l)
-
-	case c.serverAuthorizes(l, user):
-		// The user comes from a local key store, but the controller's host may have another one at
-		// that path.
-		if protocol == "SSL" && user != anonymous {
-			c.checkBrokerAcceptsControllerUsers(l)
-		}
-
-	case user == anonymous && protocol == "SSL" && l.clientAuth(protocol) == "none":
-		c.addLinkFault(l, l.noClientAuthFault())
-
-	case user == anonymous && protocol == "SSL":
-		c.addLinkFault(l, l.noKeyStoreFault(l.client))
-
-	default:
-		c.addLinkFault(l, l.notSuperUserFault(user, protocol))
-	}
-}
-
-// noClientAuthFault describes a server that doesn't ask its clients for a certificate.
-func (l link) noClientAuthFault() linkFault {
-	setting := clientAuthSetting
-	if l.listenerOverride(l.server, setting) != "" { // the listener's own setting takes precedence
-		setting = listenerPrefix(l.listener) + setting
-	}
-	return linkFault{
-		file:    l.server,
-		setting: setting,
-		why: fmt.Sprintf("it asks for no certificate on %s, so every node is %s, who is not a super user",
-			l.listener, anonymous),
-		fix: "Set " + setting + "=required",
-	}
-}
-
-// notSuperUserFault describes a server that rejects the client's user.
-func (l link) notSuperUserFault(user, protocol string) linkFault {
-	why := fmt.Sprintf("its super.users lack %s, as whom %s connects to %s", user, l.client.Name, l.listener)
-	if protocol == "SSL" {
-		why += " if its host has the same key store as this one"
-	}
-	return linkFault{file: l.server, setting: superUsersSetting, why: why, fix: "Add " + user + " to super.users."}
 }
 
 // A linkFault is a mistake in the file of one of a link's ends, which makes the link fail.
@@ -193,156 +132,3 @@ func (l link) effectiveSetting(p *Process, name string) string {
 	value, _ := p.value(name)
 	return cmp.Or(l.listenerOverride(p, name), value)
 }
-
-// kerberosUser applies the server's rules to the Kerberos principal in the client's file. It
-// assumes that the principal's realm is the default one.
-func (l link) kerberosUser() string {
-	principal := kerberos.ParsePrincipal(l.jaasOptions()["principal"])
-	rulesSetting := mustFindCarriedSetting("sasl.kerberos.principal.to.local.rules")
-	rules, known := rulesSetting.valueForListener(l.listener, l.server)
-	namer, err := kerberos.NewShortNamer(principal.Realm, splitList(rules))
-	if principal.Name == "" || placeholder.MatchString(principal.Name) || !known || err != nil {
-		return unknownUser
-	}
-
-	name, err := namer.ShortName(principal)
-	if err != nil {
-		return unknownUser
-	}
-	return security.Principal(name)
-}
-
-// jaasUser matches an option such as username="admin", unless the name has a placeholder.
-var jaasUser = regexp.MustCompile(`\busername\s*=\s*"([^"$]+)"`)
-
-// clientUser returns the principal by which the server knows the client, or unknownUser.
-func (l link) clientUser(protocol string) string {
-	builder := mustFindCarriedSetting("principal.builder.class")
-	if class, _ := builder.valueForListener(l.listener, l.server); class != builder.kafkaDefault {
-		return unknownUser // a custom class may name the client in any way
-	}
-
-	mechanism := l.clientMechanism()
-	switch {
-	case protocol == "PLAINTEXT":
-		return anonymous
-	case protocol == "SSL" && (l.clientAuth(protocol) == "none" || !l.hasKeyStore(l.client)):
-		return anonymous
-	case protocol == "SSL":
-		client := security.Settings{Values: l.client.Settings}
-		server := security.Settings{Values: l.server.Settings}
-		if name, err := security.CertificateUser(client, server, l.listener); err == nil {
-			return security.Principal(name)
-		}
-	case mechanism == "GSSAPI":
-		return l.kerberosUser()
-	case mechanism == "PLAIN", strings.HasPrefix(mechanism, "SCRAM"):
-		if match := jaasUser.FindStringSubmatch(l.jaasConfig()); match != nil {
-			return "User:" + match[1]
-		}
-	}
-	return unknownUser
-}
-
-// serverAuthorizes reports whether the server lets user send the cluster's internal requests. It
-// gives the benefit of the doubt if the super users are unknown.
-// Kafka: StandardAuthorizerData.authorize.
-func (c *checker) serverAuthorizes(l link, user string) bool {
-	superUsers, known := mustFindCarriedSetting(superUsersSetting).valueIn(l.server)
-	allowEveryone, _ := mustFindCarriedSetting(allowEveryoneSetting).valueIn(l.server)
-	openWithoutACL := allowEveryone == "true"
-
-	switch {
-	case !known || slices.Contains(principals(superUsers), user):
-		return true
-	case l.server.isController() && l.client.isController():
-		return false // only super users may vote
-	case l.server.isController() && l.client.isZooKeeperBroker() && !c.begun:
-		return openWithoutACL // a controller has no ACLs until the migration has copied them
-	}
-	return c.mayActOnCluster(user, openWithoutACL)
-}
-
-// clusterOperations holds the operations that cover ClusterAction, by their lower-case names in ACLs.
-var clusterOperations = map[string]security.Operation{"clusteraction": security.ClusterAction, "all": security.All}
-
-// mayActOnCluster reports whether the ACLs in ZooKeeper grant ClusterAction to user. It assumes
-// that an entry for a single host is meant for the node's host.
-func (c *checker) mayActOnCluster(user string, openWithoutACL bool) bool {
-	var rules []security.Rule
-	for _, name := range []string{security.ClusterName, "*"} {
-		z := c.snapshot.Znodes.Znode(model.ACLTypePath(model.LiteralPattern, "CLUSTER") + "/" + name)
-		if z.Err != "" {
-			return true // the no-permission finding covers this
-		}
-
-		var list struct {
-			ACLs []struct{ Principal, PermissionType, Operation string }
-		}
-		_ = json.Unmarshal(z.Data, &list) // checkACL reports the error
-		for _, entry := range list.ACLs {
-			rules = append(rules, security.Rule{
-				Principal: entry.Principal,
-				Host:      "*",
-				Operation: clusterOperations[strings.ToLower(entry.Operation)],
-				Deny:      strings.EqualFold(entry.PermissionType, "deny"),
-				Resource:  security.Cluster,
-				Name:      name,
-			})
-		}
-	}
-
-	var noSuperUsers []string // the caller has looked at those
-	return security.NewRules(rules, noSuperUsers, openWithoutACL).Allows(security.Request{
-		Principal: user,
-		Operation: security.ClusterAction,
-		Resource:  security.Cluster,
-		Name:      security.ClusterName,
-	})
-}
-
-// checkBrokerAcceptsControllerUsers checks a link from a controller to a broker, if the controller's
-// user isn't known for certain. That user must be one of the controller's own super users, or the
-// controllers would elect no leader. So the broker should accept each of those.
-func (c *checker) checkBrokerAcceptsControllerUsers(l link) {
-	superUsers, known := mustFindCarriedSetting(superUsersSetting).valueIn(l.client)
-	if !known || l.server.isController() || c.hasFindingFor(l.server, superUsersSetting) {
-		return
-	}
-
-	isAuthorized := func(user string) bool { return c.serverAuthorizes(l, user) }
-	rejected := slices.DeleteFunc(principals(superUsers), isAuthorized)
-	if len(rejected) > 0 {
-		// This warning supersedes the mere note that the controller has more super users than the brokers.
-		c.dropFinding(kindMoreSuperUsers, l.client.Name)
-		c.add("controller-user-refused", l.server.Name).because(strings.Join(rejected, ", ")).about(superUsersSetting)
-	}
-}
-
-// checkVoterPorts reports nodes that look for a controller at a port on which it doesn't listen.
-// Hosts aren't compared, because they may have several names.
-func (c *checker) checkVoterPorts(all []Process) {
-	for _, controller := range all {
-		endpoints := splitList(controller.Settings[listenersSetting] + "," + controller.Settings[advertisedSetting])
-		if !controller.isController() || len(endpoints) == 0 || placeholder.MatchString(strings.Join(endpoints, ",")) {
-			continue
-		}
-		var ports []string
-		for _, endpoint := range endpoints {
-			ports = append(ports, portOf(endpoint))
-		}
-
-		for i := range all {
-			p := &all[i]
-			for _, voter := range splitList(p.Settings[votersSetting]) {
-				isThisController := strings.HasPrefix(voter, fmt.Sprintf("%d@", controller.id()))
-				if isThisController && !slices.Contains(ports, portOf(voter)) && !c.hasFindingFor(p, votersSetting) {
-					why := voter + ", and " + controller.Name + " has " + endpoints[0]
-					c.add("voter-port-differs", p.Name).because(why).about(votersSetting)
-				}
-			}
-		}
-	}
-}
-
-func portOf(address string) string { return address[strings.LastIndex(address, ":")+1:] }

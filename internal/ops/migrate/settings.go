@@ -237,32 +237,6 @@ func (c *checker) checkEarlyBrokerRole(p *Process, all []Process) {
 	}
 }
 
-// checkSameVoters checks that the nodes agree on the IDs of the voters. It compares them with the
-// first controller that lists any or, failing that, with the first broker.
-func (c *checker) checkSameVoters(all []Process) {
-	var controllers, brokers []*Process
-	for i := range all {
-		p := &all[i]
-		if len(p.voters()) == 0 {
-			continue
-		}
-		if p.isController() {
-			controllers = append(controllers, p)
-		} else {
-			brokers = append(brokers, p)
-		}
-	}
-
-	nodes := slices.Concat(controllers, brokers)
-	for _, p := range nodes {
-		if first := nodes[0]; !slices.Equal(p.voters(), first.voters()) {
-			why := fmt.Sprintf("the ids in controller.quorum.voters are %s, but %s in %s",
-				model.JoinIDs(p.voters()), model.JoinIDs(first.voters()), first.Name)
-			c.add("migration-settings-wrong", p.Name).because(why)
-		}
-	}
-}
-
 // checkChroot checks that p's zookeeper.connect has this cluster's chroot.
 func (c *checker) checkChroot(p *Process) {
 	connect, _ := p.value("zookeeper.connect")
