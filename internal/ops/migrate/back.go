@@ -13,7 +13,7 @@ import (
 func Back(seen Observation) admin.Migration {
 	b := buildStatus(seen)
 	facts := admin.Migration{
-		Highest: max(b.status.highestStateEpoch, b.kraftOwner.KRaftEpoch),
+		Highest: max(b.status.znodes.highestStateEpoch, b.kraftOwner.KRaftEpoch),
 		Hidden:  b.deniedPath,
 		Lost:    b.topicsWithLostID(),
 		Against: b.whyNotRollBackNow(),
@@ -46,7 +46,7 @@ func (b *statusBuilder) whyNotRollBackNow() string {
 	case b.is(Finalized):
 		return "the migration is finalized: there is no way back"
 	case b.status.stall == stallForeignCluster:
-		return b.status.Controllers.mismatch(b.status.clusterID) + ". kstate migrate status says what to check"
+		return b.status.Controllers.mismatch(b.status.znodes.clusterID) + ". kstate migrate status says what to check"
 	case controllerRuns && len(inKRaftMode) > 0:
 		return "a KRaft controller is running, and " + runsIn(inKRaftMode, "KRaft") + ". kstate migrate status says what to do first"
 	case controllerRuns:
@@ -72,7 +72,7 @@ func (b *statusBuilder) rollbackObstacle() string {
 	if b.copySkipped() && (b.is(DualWrite) || b.LostTopics > 0) {
 		return "the topics are gone from ZooKeeper: restore them first"
 	}
-	if unregistered := b.unregistered(); b.byKRaft() && !b.status.brokersQueried && len(unregistered) > 0 {
+	if unregistered := b.unregistered(); b.kraftOwnsController() && !b.status.nodes.brokersQueried && len(unregistered) > 0 {
 		return "not registered in ZooKeeper, and so either down or in KRaft mode: " + nameBrokers(unregistered) + ". Pass --bootstrap-server to find out"
 	}
 	return ""
@@ -82,7 +82,7 @@ func (b *statusBuilder) rollbackObstacle() string {
 func (b *statusBuilder) topicsWithLostID() []string {
 	// An old cluster may never have had topic IDs. It did if any topic has one, or if a KRaft
 	// controller is or was in charge, because that needs them.
-	clusterHadIDs := b.byKRaft() || b.status.highestStateEpoch > b.status.controllerEpoch
+	clusterHadIDs := b.kraftOwnsController() || b.status.znodes.highestStateEpoch > b.status.znodes.controllerEpoch
 
 	var withoutID []string
 	for t := range b.Cluster.View().Topics() {

@@ -345,9 +345,9 @@ func (c *checker) isHidden(path string) bool {
 // hasMigrationBegun reports whether a KRaft controller owns /controller, and /migration exists or
 // is unreadable. Then a migration is running or finished, or was abandoned without a cleanup.
 func (c *checker) hasMigrationBegun() bool {
-	_, byKRaft := c.cluster.KRaftController()
+	_, kraftOwnsController := c.cluster.KRaftController()
 	migration := c.cluster.Lookup(model.MigrationPath)
-	return byKRaft && (migration.Exists || migration.Err != "")
+	return kraftOwnsController && (migration.Exists || migration.Err != "")
 }
 
 // freeIDs suggests IDs for the KRaft controllers, which must not use those of brokers.

@@ -63,14 +63,14 @@ func (c *checker) hasTopicsToKeep() bool {
 // checkControllerZnodes checks /controller and /controller_epoch. It can't use audit's findings,
 // because audit reports only the worst fault in these two znodes and a migration needs all of them.
 func (c *checker) checkControllerZnodes() {
-	byKRaft := false
+	kraftOwnsController := false
 	if bad, ok := c.undecodable(model.ControllerPath); ok {
 		c.add("controller-znode-unreadable", bad.Path).because(bad.Short())
 	} else if owner, ok := c.cluster.KRaftController(); ok {
 		why := fmt.Sprintf("id %d, epoch %d", owner.Broker, owner.KRaftEpoch)
 		c.add("kraft-controller-epoch-too-high", model.ControllerPath).because(why)
 		c.takenIDs[owner.Broker] = true
-		byKRaft = true
+		kraftOwnsController = true
 	}
 
 	if c.isHidden(model.ControllerEpochPath) {
@@ -80,7 +80,7 @@ func (c *checker) checkControllerZnodes() {
 	switch {
 	case unparsable || c.audit.EpochMissing():
 		c.add("controller-epoch-missing", model.ControllerEpochPath)
-	case !byKRaft && rules.EpochAboveController(c.cluster):
+	case !kraftOwnsController && rules.EpochAboveController(c.cluster):
 		why := fmt.Sprintf("it is %d, and they have epoch %d", c.view.Epoch, rules.HighestEpoch(c.view))
 		c.add("state-epoch-above-controller-epoch", model.ControllerEpochPath).because(why)
 	}

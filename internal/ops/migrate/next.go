@@ -18,7 +18,7 @@ func (st *Status) Problems() []Danger {
 // isInformational reports whether d needs no action at present. That applies to EpochAbove while the
 // KRaft controllers run, because the epoch matters only after a rollback.
 func (st *Status) isInformational(d Danger) bool {
-	kraftIsInCharge := st.Is(DualWrite) || (st.byKRaft && st.Controllers.has(Controller.runs))
+	kraftIsInCharge := st.Is(DualWrite) || (st.znodes.kraftOwnsController && st.Controllers.has(Controller.runs))
 	return d == EpochAbove && kraftIsInCharge
 }
 
@@ -41,7 +41,7 @@ func (st *Status) Next() string {
 	case slices.Contains(problems, MetadataUndelivered):
 		return "stop no broker. The server.log and state-change.log of the active controller tell the causes apart. " +
 			"Correct the controllers' files, and restart them; if the brokers' files need the change, roll back first"
-	case st.noKRaftNodeResponds:
+	case st.nodes.noKRaftNodeResponds:
 		return "kstate migrate back, if you have stopped the controllers to roll back. Otherwise see that they run"
 	case len(st.UnsyncedBrokers) > 0:
 		return "wait, and stop no broker: the controller may need a minute to reach " + nameBrokers(st.UnsyncedBrokers)
@@ -92,7 +92,7 @@ func (st *Status) nextWithoutMigration() string {
 			" allows it, and no sooner than a minute after the rollback. After the last broker, " + deleteLogs
 	case len(st.Controllers) > 0:
 		return "if you have started the KRaft controllers, none answers: their server.log says why. If you have rolled back, " + deleteLogs
-	case st.brokersQueried:
+	case st.nodes.brokersQueried:
 		return check + ". After a rollback, first " + deleteLogs
 	}
 	return check
@@ -100,7 +100,7 @@ func (st *Status) nextWithoutMigration() string {
 
 func (st *Status) nextWhileWaiting() string {
 	switch {
-	case st.brokersQueried && len(st.Controllers) == 0:
+	case st.nodes.brokersQueried && len(st.Controllers) == 0:
 		return "before you restart a broker, see that the controllers have a leader: add --properties with a controller's file, so that kstate can ask them"
 	case len(st.Brokers(Down)) > 0:
 		return "start " + nameBrokers(st.Brokers(Down)) + ", and stop no other. If a broker does not start with the migration flag, its server.log says why"

@@ -25,7 +25,7 @@ func (b *statusBuilder) possiblePhases() []Phase {
 	switch {
 	case b.znodesUnclear:
 		return b.phasesWithUnclearZnodes()
-	case b.byKRaft():
+	case b.kraftOwnsController():
 		return b.phasesAfterTakeover()
 	}
 	return b.phasesWithoutTakeover()
@@ -45,7 +45,7 @@ func (b *statusBuilder) phasesWithoutTakeover() []Phase {
 	switch {
 	case b.Quorum.Controllers.has(Controller.hasFlag):
 		return []Phase{Waiting}
-	case b.status.brokersQueried && !b.Quorum.runs():
+	case b.status.nodes.brokersQueried && !b.Quorum.runs():
 		return []Phase{RolledBack}
 	}
 	return []Phase{RolledBack, Waiting}
@@ -77,7 +77,7 @@ func (b *statusBuilder) phasesWithUnclearZnodes() []Phase {
 	_, hasMigrationZnode := b.Cluster.Znode(model.MigrationPath)
 	var phases []Phase
 	switch {
-	case !hasMigrationZnode && !b.byKRaft():
+	case !hasMigrationZnode && !b.kraftOwnsController():
 		phases = []Phase{NotBegun, RolledBack}
 	case !hasMigrationZnode:
 		phases = []Phase{RolledBack, DualWrite, Finalized}
@@ -111,7 +111,7 @@ func (b *statusBuilder) leaderIsMigrating() bool {
 	if leader == nil {
 		return false
 	}
-	hasClaimedZnode := b.byKRaft() && leader.Epoch == b.kraftOwner.KRaftEpoch
+	hasClaimedZnode := b.kraftOwnsController() && leader.Epoch == b.kraftOwner.KRaftEpoch
 	return hasClaimedZnode || isFalse(leader.Finalized) || isFalse(leader.Copied)
 }
 

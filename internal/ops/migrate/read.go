@@ -187,22 +187,22 @@ func observeNodes(ctx context.Context, brokers *client.Client, seen *Observation
 // queryInputs holds the facts from ZooKeeper that are needed to query the brokers and controllers. Unlike
 // a state.Cluster, it is safe to pass to another goroutine.
 type queryInputs struct {
-	noTopics      bool
-	migration     *model.MigrationState // nil if /migration is missing or unreadable
-	fileSettings  map[string]string     // the settings from the operator's config files
-	clusterID     string                // the cluster ID in ZooKeeper; empty if unknown
-	byKRaft       bool                  // a KRaft controller has taken over
-	recentChanges *recentChanges        // nil unless a KRaft controller is keeping ZooKeeper up to date
+	noTopics            bool
+	migration           *model.MigrationState // nil if /migration is missing or unreadable
+	fileSettings        map[string]string     // the settings from the operator's config files
+	clusterID           string                // the cluster ID in ZooKeeper; empty if unknown
+	kraftOwnsController bool                  // a KRaft controller has taken over
+	recentChanges       *recentChanges        // nil unless a KRaft controller is keeping ZooKeeper up to date
 }
 
 func queryInputsOf(s *state.Cluster) queryInputs {
 	inputs := queryInputs{
-		noTopics:     s.View().TopicCount == 0,
-		fileSettings: s.Config().Settings.Texts(),
-		clusterID:    clusterIDIn(s),
-		byKRaft:      s.View().KRaft,
+		noTopics:            s.View().TopicCount == 0,
+		fileSettings:        s.Config().Settings.Texts(),
+		clusterID:           clusterIDIn(s),
+		kraftOwnsController: s.View().KRaft,
 	}
-	if inputs.byKRaft && s.Config().DualWrite {
+	if inputs.kraftOwnsController && s.Config().DualWrite {
 		inputs.recentChanges = recentChangesOf(s)
 	}
 	if z, ok := s.Znode(model.MigrationPath); ok {
@@ -255,7 +255,7 @@ func observeNodesWith(ctx context.Context, brokers *client.Client, seen *Observa
 	// Another cluster's controllers would make this migration look finalized.
 	controllers := seen.Quorum.Controllers
 	isOurs := func(c Controller) bool { return c.Contact == Answered && !c.isForeign() }
-	if inputs.byKRaft && controllers.has(Controller.isForeign) && !controllers.has(isOurs) {
+	if inputs.kraftOwnsController && controllers.has(Controller.isForeign) && !controllers.has(isOurs) {
 		return source.Unknown(fmt.Errorf("%s: check %s in --properties and on the brokers", controllers.mismatch(inputs.clusterID), votersSetting))
 	}
 

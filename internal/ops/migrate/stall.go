@@ -107,15 +107,15 @@ func (b *statusBuilder) hasElapsedSince(d time.Duration, times ...int64) bool {
 // findStall classifies why the migration isn't making progress. It returns noStall if the brokers
 // weren't queried, or if another danger explains it.
 func (b *statusBuilder) findStall() stall {
-	hasOtherExplanation := b.status.leaderless || b.copySkipped() || slices.Contains(b.status.Dangers, LeftBehind)
+	hasOtherExplanation := b.status.nodes.leaderless || b.copySkipped() || slices.Contains(b.status.Dangers, LeftBehind)
 	switch {
-	case !b.byKRaft() && b.Quorum.Controllers.has(Controller.isForeign):
+	case !b.kraftOwnsController() && b.Quorum.Controllers.has(Controller.isForeign):
 		return stallForeignCluster
-	case !b.status.brokersQueried || b.znodesUnclear || hasOtherExplanation:
+	case !b.status.nodes.brokersQueried || b.znodesUnclear || hasOtherExplanation:
 		return noStall
 	case b.is(Waiting):
 		return b.stallWhileWaiting()
-	case b.byKRaft():
+	case b.kraftOwnsController():
 		return b.stallAfterTakeover()
 	}
 	return noStall
@@ -169,7 +169,7 @@ func (b *statusBuilder) stallWhileWaiting() stall {
 // controller has said which one is active.
 func (st *Status) stallText() string {
 	if st.stall == stallForeignCluster {
-		return st.Controllers.mismatch(st.clusterID) + ". Either a flag or a copied file points to another cluster, " +
+		return st.Controllers.mismatch(st.znodes.clusterID) + ". Either a flag or a copied file points to another cluster, " +
 			"or the controllers were formatted with the wrong id, and will never begin"
 	}
 	if st.stall == stallNoDualWrite && slices.Contains(st.Phases, Finalized) {
@@ -185,7 +185,7 @@ func (st *Status) stallStep() string {
 	case stallForeignCluster:
 		return "check whether you meant " + st.Controllers.where(Controller.isForeign).withAddresses() + " for this cluster: see --zookeeper, and " +
 			votersSetting + " in --properties and on the brokers. Only if those controllers are new and serve no other cluster: " +
-			"stop them, delete their log directories, format them with cluster id " + st.clusterID + ", and start them"
+			"stop them, delete their log directories, format them with cluster id " + st.znodes.clusterID + ", and start them"
 	case stallStaleLog:
 		return "check that kstate reads the live ZooKeeper in the zookeeper.connect of " + st.Controllers.withAddresses() + ", and that no broker runs in KRaft mode. " +
 			"Only then stop " + st.controllersByClusterID() + ", delete their log directories, format them again, and start them"
@@ -200,5 +200,5 @@ func (st *Status) stallStep() string {
 // controllersByClusterID returns a phrase that identifies this cluster's controllers by what is on their
 // disks, which stays true even if kstate was given a wrong address.
 func (st *Status) controllersByClusterID() string {
-	return "the KRaft controllers whose meta.properties has the cluster.id " + cmp.Or(st.clusterID, "of these brokers")
+	return "the KRaft controllers whose meta.properties has the cluster.id " + cmp.Or(st.znodes.clusterID, "of these brokers")
 }

@@ -256,7 +256,7 @@ func TestControllersOfAnotherCluster(t *testing.T) {
 				t.Errorf("the way back in cluster %s: %s", id, against)
 			}
 		}
-		takenOver := queryInputs{clusterID: "ours", byKRaft: true, fileSettings: map[string]string{votersSetting: "3001@" + controller.address}}
+		takenOver := queryInputs{clusterID: "ours", kraftOwnsController: true, fileSettings: map[string]string{votersSetting: "3001@" + controller.address}}
 		err := observeNodesWith(t.Context(), plainClient(t, listeningBroker(t, 0, 1).address), &Observation{}, takenOver)
 		inOrder(t, fmt.Sprint(err), controller.address+" has another cluster id")
 	}

@@ -56,39 +56,55 @@ type Observation struct {
 	Quorum     Quorum          // the KRaft controllers' responses
 	LostTopics int             // number of topics that brokers know of while ZooKeeper has none
 
-	SuspectedEarlier []Danger // dangers already seen by a check at least confirmInterval ago
+	SuspectedEarlier []Danger // dangers that a check suspected at least confirmInterval ago
 	LacksLogin       bool     // kstate lacks permission to write the znodes for a rollback
 }
 
-// A Status describes a migration's progress and the actions that are currently possible.
+// A Status describes a migration's progress and the actions that are currently possible. Its exported
+// fields are the output of `kstate migrate status --json`. Broker IDs are decimal strings, as there.
 type Status struct {
-	Phases             []Phase         `json:"phases"`      // every phase that is consistent with the observation
-	Modes              map[string]Mode `json:"modes"`       // by broker ID
-	Controllers        Controllers     `json:"controllers"` // the known KRaft controllers
-	Finalize           Verdict         `json:"finalize"`
-	Back               Verdict         `json:"back"`
-	Dangers            []Danger        `json:"dangers"`
-	WaitsFor           []string        `json:"waits_for"`            // the nodes that the new controllers are waiting for, with the reasons
-	UnsyncedBrokers    []string        `json:"not_told,omitempty"`   // ZooKeeper-mode brokers that aren't (yet) getting KRaft's metadata
-	UnconfirmedBrokers []string        `json:"unproven,omitempty"`   // brokers with no evidence of updates from the active controller
-	Since              int64           `json:"since,omitempty"`      // when the phase began, in Unix milliseconds; 0 if unknown
-	DeletesInSeconds   *int64          `json:"deletes_in,omitempty"` // minimum seconds until topics are deleted, if the copy was skipped
-	Unknowns           []string        `json:"not_known"`            // what couldn't be determined, and why
+	Phases      []Phase         `json:"phases"`      // every phase that is consistent with the observation
+	Modes       map[string]Mode `json:"modes"`       // by broker ID
+	Controllers Controllers     `json:"controllers"` // the known KRaft controllers
 
-	// What ZooKeeper shows.
-	clusterID         string // empty if unknown
-	controllerEpoch   int32  // the value of /controller_epoch
-	highestStateEpoch int32  // the highest controller epoch in any partition state
-	byKRaft           bool   // a KRaft controller owns /controller
+	Finalize Verdict  `json:"finalize"` // whether it is safe to finalize the migration
+	Back     Verdict  `json:"back"`     // whether it is safe to roll it back
+	Dangers  []Danger `json:"dangers"`
 
-	// What the nodes' responses show.
+	// WaitsFor names the nodes that the new controllers are waiting for, with the reasons.
+	WaitsFor []string `json:"waits_for"`
+	// UnsyncedBrokers run in ZooKeeper mode, and lack metadata that the KRaft controller should have sent.
+	UnsyncedBrokers []string `json:"not_told,omitempty"`
+	// UnconfirmedBrokers lack no metadata, but nothing shows that the active controller reaches them.
+	UnconfirmedBrokers []string `json:"unproven,omitempty"`
+
+	// Since is when the phase began, in Unix milliseconds, or 0 if that is unknown.
+	Since int64 `json:"since,omitempty"`
+	// DeletesInSeconds is the least time until the danger CopySkipped deletes the topics, if known.
+	DeletesInSeconds *int64 `json:"deletes_in,omitempty"`
+	// Unknowns says what couldn't be determined, and why.
+	Unknowns []string `json:"not_known"`
+
+	znodes       znodeFacts
+	nodes        nodeFacts
+	stall        stall    // why the migration doesn't advance, or noStall
+	suspectedNow []Danger // dangers that count only once a later check finds them too
+	probeTopic   string   // a topic that the operator can create to test the UnconfirmedBrokers
+}
+
+// znodeFacts holds what ZooKeeper shows, as far as a Status needs it for its texts and verdicts.
+type znodeFacts struct {
+	clusterID           string // empty if unknown
+	controllerEpoch     int32  // the value of /controller_epoch
+	highestStateEpoch   int32  // the highest controller epoch in any partition state
+	kraftOwnsController bool   // a KRaft controller has taken over the znode /controller
+}
+
+// nodeFacts holds what the responses of the brokers and the KRaft controllers show.
+type nodeFacts struct {
 	brokersQueried      bool
-	leaderless          bool // the KRaft quorum has no leader; see Quorum.Leaderless
-	noKRaftNodeResponds bool // although a KRaft controller owns /controller
-
-	stall        stall
-	suspectedNow []Danger // dangers that count only once a later check finds them too; see confirmInterval
-	probeTopic   string   // the topic name that confirmSyncAdvice suggests
+	leaderless          bool // the KRaft quorum has no leader
+	noKRaftNodeResponds bool // no KRaft controller or broker responds, although one has taken over
 }
 
 // Is reports whether the migration is known to be in phase p. It returns false if more than one
@@ -131,7 +147,7 @@ func nameBrokers(ids []string) string {
 
 // PhaseText describes the migration's current phase, or its possible phases, for the user.
 func (st *Status) PhaseText() string {
-	if st.leaderless {
+	if st.nodes.leaderless {
 		return "the KRaft controllers have lost their quorum: none is active"
 	}
 
@@ -139,7 +155,7 @@ func (st *Status) PhaseText() string {
 	switch {
 	case slices.Contains(st.Dangers, Stalled):
 		return "the migration does not advance"
-	case st.noKRaftNodeResponds:
+	case st.nodes.noKRaftNodeResponds:
 		return "no KRaft controller answers, and ZooKeeper is no longer updated"
 	case len(st.UnsyncedBrokers) > 0:
 		return texts[0] + ", but " + st.unsyncedBrokersText()

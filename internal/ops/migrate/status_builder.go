@@ -47,24 +47,37 @@ func buildStatus(seen Observation) *statusBuilder {
 		Dangers:  []Danger{},
 		WaitsFor: []string{},
 		Unknowns: []string{},
-
-		clusterID:         clusterIDIn(seen.Cluster),
-		controllerEpoch:   max(0, seen.Cluster.Controller().Epoch),
-		highestStateEpoch: rules.HighestEpoch(seen.Cluster.View()),
-		brokersQueried:    seen.Nodes != nil,
+		znodes: znodeFacts{
+			clusterID:         clusterIDIn(seen.Cluster),
+			controllerEpoch:   max(0, seen.Cluster.Controller().Epoch),
+			highestStateEpoch: rules.HighestEpoch(seen.Cluster.View()),
+		},
+		nodes: nodeFacts{brokersQueried: seen.Nodes != nil},
 	}
 	b := &statusBuilder{Observation: seen, status: st}
 
-	// Establish the facts.
+	b.establishFacts()
+	b.findProblems()
+	st.Finalize = b.finalizeVerdict()
+	st.Back = b.rollbackVerdict()
+	st.Since = b.phaseStart()
+	return b
+}
+
+// establishFacts determines the possible phases and the state of each node.
+func (b *statusBuilder) establishFacts() {
 	b.readControllerZnode()
 	b.readMigrationZnode()
 	b.findDeniedTopicZnode()
 	b.inferActiveController()
-	st.byKRaft = b.byKRaft()
-	st.Phases = b.possiblePhases()
+	b.status.znodes.kraftOwnsController = b.kraftOwnsController()
+	b.status.Phases = b.possiblePhases()
 	b.setModes()
+}
 
-	// Say what is unknown, and what is wrong.
+// findProblems records what is unknown, and what is wrong.
+func (b *statusBuilder) findProblems() {
+	st := b.status
 	b.reportUnknownNewControllers()
 	b.explainUnknownPhase()
 	b.reportMisconfiguredVoters()
@@ -74,21 +87,19 @@ func buildStatus(seen Observation) *statusBuilder {
 		b.reportUnknownLeader()
 	}
 	b.checkMetadataSync()
+
 	st.stall = b.findStall()
 	if st.stall != noStall {
 		b.suspect(Stalled)
 	}
-	noControllerResponds := len(st.Controllers) > 0 && !b.Quorum.runs()
-	st.noKRaftNodeResponds = b.byKRaft() && !b.dualWriting && noControllerResponds && len(b.brokers(KRaftMode)) == 0
 
-	st.Finalize = b.finalizeVerdict()
-	st.Back = b.rollbackVerdict()
-	st.Since = b.phaseStart()
-	return b
+	isNotWriting := b.kraftOwnsController() && !b.dualWriting
+	noControllerResponds := len(st.Controllers) > 0 && !b.Quorum.runs()
+	st.nodes.noKRaftNodeResponds = isNotWriting && noControllerResponds && len(b.brokers(KRaftMode)) == 0
 }
 
-// byKRaft reports whether a KRaft controller owns /controller.
-func (b *statusBuilder) byKRaft() bool { return b.owner == ownedByKRaft }
+// kraftOwnsController reports whether a KRaft controller owns /controller.
+func (b *statusBuilder) kraftOwnsController() bool { return b.owner == ownedByKRaft }
 
 // is reports whether p is the only possible phase.
 func (b *statusBuilder) is(p Phase) bool { return b.status.Is(p) }
@@ -122,7 +133,7 @@ func (b *statusBuilder) readControllerZnode() {
 func (b *statusBuilder) readMigrationZnode() {
 	z, exists := b.Cluster.Znode(model.MigrationPath)
 	if !exists {
-		if b.byKRaft() {
+		if b.kraftOwnsController() {
 			b.znodesUnclear = true
 			b.addUnknown("whether there is a controller: /controller belongs to KRaft controller %d, but /migration is gone. If no KRaft controller is running, run kstate migrate back", b.kraftOwner.Broker)
 		}
@@ -167,14 +178,14 @@ func (b *statusBuilder) inferActiveController() {
 
 	// An owner without the migration flag has been restarted since it last wrote to ZooKeeper.
 	ownerLacksFlag := q.Controllers.has(func(c Controller) bool { return c.ID == b.kraftOwner.Broker && c.lacksFlag() })
-	b.dualWriting = b.byKRaft() && b.Cluster.Config().DualWrite && !ownerLacksFlag
+	b.dualWriting = b.kraftOwnsController() && b.Cluster.Config().DualWrite && !ownerLacksFlag
 	if b.dualWriting && q.Leader == nil && !q.Leaderless {
 		q.markActive(b.kraftOwner.Broker)
 	}
 	b.status.Controllers = append(Controllers{}, q.Controllers...)
 
 	// While one controller is writing, another that sees no leader is merely cut off from the rest.
-	b.status.leaderless = q.Leaderless && !b.dualWriting
+	b.status.nodes.leaderless = q.Leaderless && !b.dualWriting
 }
 
 // setModes gives a mode to every broker of the cluster. A broker that is only the target of a
@@ -194,7 +205,7 @@ func (b *statusBuilder) setModes() {
 	}
 
 	modeWithoutResponse := Down
-	if !b.status.brokersQueried {
+	if !b.status.nodes.brokersQueried {
 		modeWithoutResponse = unknownMode
 	}
 	for id := range inZooKeeper {
@@ -212,12 +223,12 @@ func (b *statusBuilder) findDangers() {
 	if b.migration != nil && rules.SkipsCopy(b.migration) {
 		b.checkSkippedCopy()
 	}
-	if b.status.leaderless {
+	if b.status.nodes.leaderless {
 		b.addDanger(QuorumLost)
 	}
 
 	hasZooKeeperBrokers := len(b.status.zooKeeperBrokers()) > 0
-	if b.byKRaft() && !b.mayBe(Finalized) && b.status.Controllers.has(Controller.lacksFlag) && hasZooKeeperBrokers {
+	if b.kraftOwnsController() && !b.mayBe(Finalized) && b.status.Controllers.has(Controller.lacksFlag) && hasZooKeeperBrokers {
 		b.addDanger(FlagMissing)
 	}
 	if !b.is(Finalized) && rules.EpochAboveController(b.Cluster) {
@@ -233,7 +244,7 @@ func (b *statusBuilder) addDanger(d Danger) { b.status.Dangers = append(b.status
 // checkSkippedCopy is called if /migration says that the metadata has been copied. That is a danger
 // unless the present quorum has made the copy itself.
 func (b *statusBuilder) checkSkippedCopy() {
-	if !b.byKRaft() {
+	if !b.kraftOwnsController() {
 		b.addDanger(LeftBehind)
 		return
 	}
@@ -296,9 +307,9 @@ func (b *statusBuilder) setWaitsFor() {
 // phaseStart returns the value for Status.Since.
 func (b *statusBuilder) phaseStart() int64 {
 	switch {
-	case b.status.leaderless, b.is(Finalized):
+	case b.status.nodes.leaderless, b.is(Finalized):
 		return 0 // nothing shows when the quorum was lost, or when the migration was finalized
-	case b.byKRaft():
+	case b.kraftOwnsController():
 		return b.modifiedAt(model.ControllerPath)
 	case b.is(Waiting):
 		return b.modifiedAt(model.MigrationPath)

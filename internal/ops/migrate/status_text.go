@@ -79,7 +79,7 @@ func (st *Status) printPhase(p *term.Printer, now time.Time) {
 	elapsed := now.Sub(time.UnixMilli(st.Since)).Round(time.Second)
 	if st.Since > 0 && elapsed > 0 && !slices.Contains(st.Phases, Finalized) {
 		atLeast := ""
-		if st.byKRaft { // ZooKeeper shows only the last failover
+		if st.znodes.kraftOwnsController { // ZooKeeper shows only the last failover
 			atLeast = "at least "
 		}
 		spans = append(spans, term.Faint.Sprintf(" (for %s%v)", atLeast, elapsed))
@@ -162,9 +162,9 @@ func (c Controller) describe() string {
 // dangerText says what harm d does to this cluster, and what to do about it.
 func (st *Status) dangerText(d Danger) string {
 	switch {
-	case d == EpochAbove && !st.byKRaft:
+	case d == EpochAbove && !st.znodes.kraftOwnsController:
 		return epochAboveNow
-	case d == QuorumLost && !st.byKRaft:
+	case d == QuorumLost && !st.znodes.kraftOwnsController:
 		return "The migration cannot begin without an active KRaft controller. The old controller is still in charge"
 	case d == Stalled:
 		return st.stallText()

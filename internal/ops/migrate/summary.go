@@ -55,7 +55,7 @@ func (st *Status) summaryOfNextStep(unasked string) string {
 		return model.FirstOf(st.WaitsFor, 1, "")
 	case len(st.Unknowns) > 0:
 		return "not known: " + st.Unknowns[0]
-	case !st.brokersQueried:
+	case !st.nodes.brokersQueried:
 		return "not known: " + unasked
 	}
 	return cmp.Or(st.Next(), "do not finalize: "+st.Finalize.Reason)
@@ -90,7 +90,7 @@ func (st *Status) finding(d Danger) model.Finding {
 		switch {
 		case st.isInformational(d):
 			f.Severity = model.SeverityInfo
-		case st.byKRaft: // it matters only after a rollback
+		case st.znodes.kraftOwnsController: // it matters only after a rollback
 			f.Severity = model.SeverityWarning
 		default:
 			f.Try = []model.Remedy{{Do: "raise the controller's epoch", Command: "kstate migrate back"}}

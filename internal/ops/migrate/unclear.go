@@ -28,7 +28,7 @@ const fixLoginAdvice = "Pass --command-config a login that the controllers' list
 // mode or in a phase that looks the same in ZooKeeper.
 func (b *statusBuilder) explainUnknownPhase() {
 	isAmbiguous := b.mayBe(DualWrite) && !b.is(DualWrite)
-	if !isAmbiguous || !b.status.brokersQueried || b.status.leaderless {
+	if !isAmbiguous || !b.status.nodes.brokersQueried || b.status.nodes.leaderless {
 		return
 	}
 
@@ -82,7 +82,7 @@ func (b *statusBuilder) whyNoControllers() string {
 // reportUnknownLeader reports waiting controllers for which nothing shows that they have a leader.
 // A broker starts with the migration flag only if they have one, so a hybrid broker is evidence too.
 func (b *statusBuilder) reportUnknownLeader() {
-	isKnown := b.Quorum.Leader != nil || b.status.leaderless || len(b.brokers(HybridMode)) > 0
+	isKnown := b.Quorum.Leader != nil || b.status.nodes.leaderless || len(b.brokers(HybridMode)) > 0
 	if len(b.status.Controllers) > 0 && !isKnown {
 		b.addUnknown("whether the KRaft controllers have a leader, without which a broker does not start with the migration flag: none has named one")
 	}

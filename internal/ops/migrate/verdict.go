@@ -33,7 +33,7 @@ func (b *statusBuilder) finalizeVerdict() Verdict {
 		return unsafeVerdict("it is finalized already")
 	case b.copySkipped():
 		return unsafeVerdict("nothing was copied from ZooKeeper: KRaft knows no topics")
-	case b.status.leaderless:
+	case b.status.nodes.leaderless:
 		return unsafeVerdict("no KRaft controller is active")
 	case !b.is(DualWrite) && b.mayBe(DualWrite):
 		return unsafeVerdict("it is not known whether the copy is complete: no KRaft controller was seen to write to ZooKeeper")
@@ -61,13 +61,13 @@ func runsIn(ids []string, mode string) string {
 // rollback by hand would leave the next controller with too low an epoch.
 func (b *statusBuilder) rollbackVerdict() Verdict {
 	v := b.baseRollbackVerdict()
-	epochSuffices := b.status.highestStateEpoch-1 <= b.status.controllerEpoch // the next controller adds 1
+	epochSuffices := b.status.znodes.highestStateEpoch-1 <= b.status.znodes.controllerEpoch // the next controller adds 1
 	if v.Safe == nil || b.is(Finalized) || epochSuffices {
 		return v
 	}
 
 	v.Note = fmt.Sprintf("do not delete the znodes by hand: the next controller would have epoch %d, and could not change partitions of epoch %d (KAFKA-20488). kstate migrate back raises the epoch first",
-		b.status.controllerEpoch+1, b.status.highestStateEpoch)
+		b.status.znodes.controllerEpoch+1, b.status.znodes.highestStateEpoch)
 	if *v.Safe && !b.copySkipped() {
 		v.Safe = new(false)
 		v.onlyWithKstate = true
@@ -80,7 +80,7 @@ func (b *statusBuilder) baseRollbackVerdict() Verdict {
 	if b.is(Finalized) {
 		return unsafeVerdict("it is finalized: there is no way back")
 	}
-	if !b.byKRaft() && !b.mayBe(Waiting) {
+	if !b.kraftOwnsController() && !b.mayBe(Waiting) {
 		return Verdict{Reason: b.whyNothingToRollBack()}
 	}
 
@@ -137,7 +137,7 @@ func (b *statusBuilder) safeRollbackVerdict() Verdict {
 	down := b.brokers(Down)
 
 	switch {
-	case b.byKRaft() && b.status.Controllers.has(Controller.lacksFlag):
+	case b.kraftOwnsController() && b.status.Controllers.has(Controller.lacksFlag):
 		return safeVerdict("but first %s: the next failover may finalize the migration", b.status.restoreFlagsStep())
 	case len(inKRaftMode) > 0:
 		return safeVerdict("%s%s", b.checkHiddenFlagsAdvice(), b.restartInZooKeeperMode(inKRaftMode))
@@ -178,9 +178,9 @@ func (b *statusBuilder) restartInZooKeeperMode(brokers []string) string {
 func (b *statusBuilder) unknownRollbackVerdict() Verdict {
 	var advice string
 	switch {
-	case !b.status.brokersQueried:
+	case !b.status.nodes.brokersQueried:
 		advice = "Pass --bootstrap-server to find out"
-	case b.status.leaderless:
+	case b.status.nodes.leaderless:
 		advice = "That shows once a controller is active again"
 	case b.status.Controllers.has(Controller.refuses):
 		advice = b.status.loginAdvice()
