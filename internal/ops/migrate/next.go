@@ -4,27 +4,6 @@ import (
 	"slices"
 )
 
-// Urgent reports whether d is causing harm now or could at any moment.
-func (d Danger) Urgent() bool { return d != LeftBehind && d != EpochAbove }
-
-// Lasts reports whether d is a danger that waiting won't resolve.
-func (d Danger) Lasts() bool { return d == CopySkipped || d == Stalled || d == MetadataUndelivered }
-
-// Problems returns the dangers that the operator must act on.
-func (st *Status) Problems() []Danger {
-	return slices.DeleteFunc(slices.Clone(st.Dangers), st.isInformational)
-}
-
-// isInformational reports whether d needs no action at present. That applies to EpochAbove while the
-// KRaft controllers run, because the epoch matters only after a rollback.
-func (st *Status) isInformational(d Danger) bool {
-	kraftIsInCharge := st.Is(DualWrite) || (st.znodes.kraftOwnsController && st.Controllers.has(Controller.runs))
-	return d == EpochAbove && kraftIsInCharge
-}
-
-// Known reports whether the migration's phase is unambiguous and no information is missing.
-func (st *Status) Known() bool { return len(st.describePossiblePhases()) == 1 && len(st.Unknowns) == 0 }
-
 // Next returns the operator's next step, or "" if it is unclear.
 func (st *Status) Next() string {
 	// Dangers come first, and then failures that aren't dangers yet.

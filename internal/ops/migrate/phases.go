@@ -6,7 +6,22 @@ import (
 	"kstate/model"
 )
 
-// This file works out which phases a migration may be in. The znodes pass through these states:
+// A Phase is a stage of a migration's progress.
+type Phase string
+
+const (
+	NotBegun    Phase = "not-begun"
+	Waiting     Phase = "waiting"      // the new controllers wait until all brokers are ready
+	Claimed     Phase = "claimed"      // a KRaft controller has just taken over /controller
+	Copying     Phase = "copying"      // from ZooKeeper to KRaft
+	WritingBack Phase = "writing-back" // from KRaft to ZooKeeper, before the brokers hear from the new controller
+	DualWrite   Phase = "dual-write"   // both are kept up to date
+	Finalized   Phase = "finalized"
+	RolledBack  Phase = "rolled-back"
+)
+
+// The rest of this file works out which phases a migration may be in. The znodes pass through
+// these states:
 //
 //	phase         /controller   /migration
 //	NotBegun      a broker      missing

@@ -2,7 +2,6 @@ package migrate
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"time"
 
@@ -20,11 +19,6 @@ const (
 	// claimTimeout is the limit for a newly elected controller to claim /controller.
 	claimTimeout = 20 * time.Second
 )
-
-// confirmInterval is the minimum interval between two checks that confirm a danger. A single check
-// can't distinguish a stall from a step that has just begun, because ZooKeeper is read before the
-// nodes are queried and doesn't show when a controller started or was elected.
-var confirmInterval = 10 * time.Second
 
 // A stall classifies why a migration isn't making progress.
 type stall int
@@ -59,38 +53,6 @@ var (
 		stallInCopy:      "stop no broker. Find the cause in the server.log of the active controller (KRaftMigrationDriver)",
 	}
 )
-
-// suspect records d as suspected, and reports it as a danger if an earlier check found it too.
-func (b *statusBuilder) suspect(d Danger) {
-	b.status.suspectedNow = append(b.status.suspectedNow, d)
-	if slices.Contains(b.SuspectedEarlier, d) {
-		b.addDanger(d)
-	}
-}
-
-// suspicions records when each suspected danger was first detected. An entry is removed as soon as
-// a check no longer detects the danger.
-type suspicions map[Danger]time.Time
-
-// update records the dangers that the latest check suspects, and forgets the others.
-func (s suspicions) update(suspected []Danger, now time.Time) {
-	maps.DeleteFunc(s, func(d Danger, _ time.Time) bool { return !slices.Contains(suspected, d) })
-	for _, d := range suspected {
-		if s[d].IsZero() {
-			s[d] = now
-		}
-	}
-}
-
-// suspectedSince returns the dangers that have been suspected since at, or longer.
-func (s suspicions) suspectedSince(at time.Time) (list []Danger) {
-	for d, first := range s {
-		if !first.After(at) {
-			list = append(list, d)
-		}
-	}
-	return list
-}
 
 // modifiedAt returns a znode's mtime, or 0 if it doesn't exist.
 func (b *statusBuilder) modifiedAt(path string) int64 {

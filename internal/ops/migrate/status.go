@@ -6,47 +6,6 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/diagnose/rules"
-)
-
-// A Phase is a stage of a migration's progress.
-type Phase string
-
-const (
-	NotBegun    Phase = "not-begun"
-	Waiting     Phase = "waiting"      // the new controllers wait until all brokers are ready
-	Claimed     Phase = "claimed"      // a KRaft controller has just taken over /controller
-	Copying     Phase = "copying"      // from ZooKeeper to KRaft
-	WritingBack Phase = "writing-back" // from KRaft to ZooKeeper, before the brokers hear from the new controller
-	DualWrite   Phase = "dual-write"   // both are kept up to date
-	Finalized   Phase = "finalized"
-	RolledBack  Phase = "rolled-back"
-)
-
-// phaseDescriptions say what each phase means.
-var phaseDescriptions = map[Phase]string{
-	NotBegun:    "no migration is under way",
-	Waiting:     "the new controllers wait until all brokers are ready",
-	Claimed:     "a KRaft controller is taking over",
-	Copying:     "the metadata is being copied to KRaft",
-	WritingBack: "the copy is being written back to ZooKeeper",
-	DualWrite:   "KRaft controllers are in charge, and keep ZooKeeper up to date",
-	Finalized:   "the migration is finalized",
-	RolledBack:  "no migration is under way",
-}
-
-// A Danger is a condition that will cause harm unless the operator acts.
-type Danger string
-
-const (
-	LeftBehind          = Danger(rules.MigrationLeftBehind) // the next migration would copy nothing, and delete all topics
-	CopySkipped         = Danger(rules.CopySkipped)         // this migration has copied nothing, and deletes all topics
-	EpochAbove          = Danger(rules.StateEpochAbove)     // KAFKA-20488: the next ZooKeeper controller may not change some partitions
-	CutOff              = Danger(rules.BrokerCutOff)        // KAFKA-20960: a ZooKeeper-mode broker gets no updates from the finalized cluster
-	QuorumLost          = Danger(rules.KRaftQuorumLost)     // no KRaft controller is active
-	FlagMissing         = Danger(rules.KRaftFlagMissing)    // the next failover may finalize, while brokers run in ZooKeeper mode
-	MetadataUndelivered = Danger(rules.KRaftNotHeard)       // brokers get no updates, so a stopped broker's partitions get no new leader
-	Stalled             = Danger(rules.MigrationStalled)    // the controllers aren't making progress
 )
 
 // An Observation holds everything that can be seen of a migration from outside the cluster.
@@ -111,6 +70,9 @@ type nodeFacts struct {
 // phase is possible.
 func (st *Status) Is(p Phase) bool { return len(st.Phases) == 1 && st.Phases[0] == p }
 
+// Known reports whether the migration's phase is unambiguous and no information is missing.
+func (st *Status) Known() bool { return len(st.describePossiblePhases()) == 1 && len(st.Unknowns) == 0 }
+
 // unknownMode is the mode of every broker if the brokers weren't queried.
 const unknownMode Mode = "unknown"
 
@@ -143,36 +105,4 @@ func nameBrokers(ids []string) string {
 		return "broker " + ids[0]
 	}
 	return "brokers " + strings.Join(ids, ", ")
-}
-
-// PhaseText describes the migration's current phase, or its possible phases, for the user.
-func (st *Status) PhaseText() string {
-	if st.nodes.leaderless {
-		return "the KRaft controllers have lost their quorum: none is active"
-	}
-
-	texts := st.describePossiblePhases()
-	switch {
-	case slices.Contains(st.Dangers, Stalled):
-		return "the migration does not advance"
-	case st.nodes.noKRaftNodeResponds:
-		return "no KRaft controller answers, and ZooKeeper is no longer updated"
-	case len(st.UnsyncedBrokers) > 0:
-		return texts[0] + ", but " + st.unsyncedBrokersText()
-	case len(texts) > 1:
-		return "either " + strings.Join(texts, "; or ")
-	case st.Is(Waiting) && !st.Controllers.has(Controller.runs):
-		return texts[0] + ", if they are still running"
-	}
-	return texts[0]
-}
-
-// describePossiblePhases returns the distinct descriptions of the possible phases. Two phases may share one.
-func (st *Status) describePossiblePhases() (texts []string) {
-	for _, p := range st.Phases {
-		if !slices.Contains(texts, phaseDescriptions[p]) {
-			texts = append(texts, phaseDescriptions[p])
-		}
-	}
-	return texts
 }

@@ -218,60 +218,6 @@ func (b *statusBuilder) setModes() {
 	}
 }
 
-// findDangers adds the dangers that a single observation proves. For the others, see suspect.
-func (b *statusBuilder) findDangers() {
-	if b.migration != nil && rules.SkipsCopy(b.migration) {
-		b.checkSkippedCopy()
-	}
-	if b.status.nodes.leaderless {
-		b.addDanger(QuorumLost)
-	}
-
-	hasZooKeeperBrokers := len(b.status.zooKeeperBrokers()) > 0
-	if b.kraftOwnsController() && !b.mayBe(Finalized) && b.status.Controllers.has(Controller.lacksFlag) && hasZooKeeperBrokers {
-		b.addDanger(FlagMissing)
-	}
-	if !b.is(Finalized) && rules.EpochAboveController(b.Cluster) {
-		b.addDanger(EpochAbove)
-	}
-	if b.is(Finalized) && hasZooKeeperBrokers {
-		b.addDanger(CutOff)
-	}
-}
-
-func (b *statusBuilder) addDanger(d Danger) { b.status.Dangers = append(b.status.Dangers, d) }
-
-// checkSkippedCopy is called if /migration says that the metadata has been copied. That is a danger
-// unless the present quorum has made the copy itself.
-func (b *statusBuilder) checkSkippedCopy() {
-	if !b.kraftOwnsController() {
-		b.addDanger(LeftBehind)
-		return
-	}
-
-	leader := b.Quorum.Leader
-	logLacksCopy := leader != nil && isFalse(leader.Copied)
-	wasSkipped := logLacksCopy || b.LostTopics > 0
-	if !wasSkipped || b.is(Finalized) {
-		return
-	}
-	b.addDanger(CopySkipped)
-	if b.is(WritingBack) && leader != nil {
-		b.status.DeletesInSeconds = new(secondsUntilDeletion(leader, b.migration))
-	}
-}
-
-// secondsUntilDeletion returns the least time until a quorum that has skipped the copy deletes the
-// topics. It does so once its log has passed the offset or the epoch that an earlier quorum left in
-// /migration.
-func secondsUntilDeletion(leader *Leader, stale *model.MigrationState) int64 {
-	if leader.Epoch > stale.KRaftMetadataEpoch {
-		return 0
-	}
-	const recordsPerSecond = 2 // the growth of an idle metadata log
-	return max(0, (stale.KRaftMetadataOffset-leader.Offset)/recordsPerSecond)
-}
-
 // setWaitsFor lists the nodes for which the new controllers are still waiting.
 func (b *statusBuilder) setWaitsFor() {
 	var waitsFor []string

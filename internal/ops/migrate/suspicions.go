@@ -1,0 +1,46 @@
+package migrate
+
+import (
+	"maps"
+	"slices"
+	"time"
+)
+
+// Some dangers can't be proved by a single check, which doesn't distinguish a stall from a step that
+// has just begun: ZooKeeper is read before the nodes are queried, and doesn't show when a controller
+// started or was elected. Such a danger is only suspected until a later check finds it too.
+
+// confirmInterval is the minimum interval between the two checks.
+var confirmInterval = 10 * time.Second
+
+// suspect records d as suspected, and reports it as a danger if an earlier check suspected it too.
+func (b *statusBuilder) suspect(d Danger) {
+	b.status.suspectedNow = append(b.status.suspectedNow, d)
+	if slices.Contains(b.SuspectedEarlier, d) {
+		b.addDanger(d)
+	}
+}
+
+// suspicions records when each suspected danger was first detected. An entry is removed as soon as
+// a check no longer detects the danger.
+type suspicions map[Danger]time.Time
+
+// update records the dangers that the latest check suspects, and forgets the others.
+func (s suspicions) update(suspected []Danger, now time.Time) {
+	maps.DeleteFunc(s, func(d Danger, _ time.Time) bool { return !slices.Contains(suspected, d) })
+	for _, d := range suspected {
+		if s[d].IsZero() {
+			s[d] = now
+		}
+	}
+}
+
+// suspectedSince returns the dangers that have been suspected since at, or longer.
+func (s suspicions) suspectedSince(at time.Time) (list []Danger) {
+	for d, first := range s {
+		if !first.After(at) {
+			list = append(list, d)
+		}
+	}
+	return list
+}
