@@ -1,24 +1,15 @@
 package migrate
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
 	"kstate/model"
 )
 
-// These limits say how long the controllers may work without leaving a trace in ZooKeeper. Beyond
-// them, the migration counts as stalled.
-const (
-	// takeoverTimeout is the limit from the last broker's start to the beginning of the migration. The
-	// waiting controllers poll at least once a minute. Kafka: KRaftMigrationDriver.PollTimeSupplier.
-	takeoverTimeout = 80 * time.Second
-	// copyTimePerPartition is added to takeoverTimeout for each partition while the metadata is copied.
-	copyTimePerPartition = 3 * time.Millisecond
-	// claimTimeout is the limit for a newly elected controller to claim /controller.
-	claimTimeout = 20 * time.Second
-)
+// A migration is stalled if the KRaft controllers run, but don't take their next step. This file
+// detects that, mostly from the age of /controller and /migration, which the controllers write as
+// they go. stall_text.go explains each kind of stall to the operator.
 
 // A stall classifies why a migration isn't making progress.
 type stall int
@@ -33,84 +24,44 @@ const (
 	stallInCopy                 // the copy doesn't advance
 )
 
-// stallTexts lists the possible causes of each stall, and stallSteps says how to tell them apart.
-// The methods stallText and stallStep supply the texts that depend on the cluster.
-var (
-	stallTexts = map[stall]string{
-		stallStaleLog: "The KRaft controllers have the metadata log of an earlier migration, so they will never begin",
-		stallNoMigrationZnode: "The KRaft controllers run, but have not created /migration. They may lack the brokers' ZooKeeper login (NoAuth), " +
-			"a zookeeper.connect that works, or the migration flag",
-		stallNoTakeover: "Every broker is ready, and the migration does not begin. The KRaft controllers may lack the brokers' ZooKeeper login (NoAuth), " +
-			"have no leader, have the log of an earlier migration, or fail to read a znode",
-		stallNoDualWrite: "No KRaft controller keeps ZooKeeper up to date, or informs the brokers in ZooKeeper mode. " +
-			"The active one may lack the brokers' ZooKeeper login (NoAuth), or a route to ZooKeeper",
-		stallInCopy: "The copy has not advanced for longer than it takes, and the brokers have no controller meanwhile. " +
-			"The active KRaft controller may lack a permission in ZooKeeper (NoAuth), or fail at a znode",
-	}
-	stallSteps = map[stall]string{
-		stallNoTakeover:  "find the cause in the server.log of the active controller (KRaftMigrationDriver), and run kstate migrate check",
-		stallNoDualWrite: "stop no broker. Find the cause in the server.log of the active controller (KRaftMigrationDriver), and restart it once that is removed",
-		stallInCopy:      "stop no broker. Find the cause in the server.log of the active controller (KRaftMigrationDriver)",
-	}
+// These limits say how long the controllers may work without writing to ZooKeeper.
+const (
+	// takeoverTimeout is the limit from the last broker's start to the beginning of the migration. The
+	// waiting controllers poll at least once a minute. Kafka: KRaftMigrationDriver.PollTimeSupplier.
+	takeoverTimeout = 80 * time.Second
+
+	// claimTimeout is the limit for a newly elected controller to claim /controller.
+	claimTimeout = 20 * time.Second
+
+	// The limit for copying the metadata grows with the size of the cluster.
+	copyBaseTimeout      = 80 * time.Second
+	copyTimePerPartition = 3 * time.Millisecond
 )
 
-// modifiedAt returns a znode's mtime, or 0 if it doesn't exist.
-func (b *statusBuilder) modifiedAt(path string) int64 {
-	z, _ := b.Cluster.Znode(path)
-	return z.Stat.Mtime
-}
-
-// hasElapsedSince reports whether the latest of the given znode timestamps is known to be at least d ago.
-func (b *statusBuilder) hasElapsedSince(d time.Duration, times ...int64) bool {
-	age, known := b.Cluster.Age(slices.Max(times))
-	return known && age >= d
-}
-
-// findStall classifies why the migration isn't making progress. It returns noStall if the brokers
-// weren't queried, or if another danger explains it.
+// findStall classifies why the migration isn't making progress, or returns noStall.
 func (b *statusBuilder) findStall() stall {
-	hasOtherExplanation := b.status.nodes.leaderless || b.copySkipped() || slices.Contains(b.status.Dangers, LeftBehind)
-	switch {
-	case !b.kraftOwnsController() && b.Quorum.Controllers.has(Controller.isForeign):
+	if !b.kraftOwnsController() && b.Quorum.Controllers.has(Controller.isForeign) {
 		return stallForeignCluster
-	case !b.status.nodes.brokersQueried || b.znodesUnclear || hasOtherExplanation:
+	}
+
+	st := b.status
+	tooLittleIsKnown := !st.nodes.brokersQueried || b.znodesUnclear
+	otherDangerExplainsIt := st.nodes.leaderless || b.copySkipped() || slices.Contains(st.Dangers, LeftBehind)
+	switch {
+	case tooLittleIsKnown || otherDangerExplainsIt:
 		return noStall
 	case b.is(Waiting):
-		return b.stallWhileWaiting()
+		return b.findStallWhileWaiting()
 	case b.kraftOwnsController():
-		return b.stallAfterTakeover()
+		return b.findStallAfterTakeover()
 	}
 	return noStall
 }
 
-func (b *statusBuilder) stallAfterTakeover() stall {
-	if b.dualWriting || b.is(Finalized) || !b.Quorum.runs() {
-		return noStall
-	}
-	if b.mayBe(Finalized) && len(b.status.zooKeeperBrokers()) == 0 {
-		return noStall // nobody needs ZooKeeper
-	}
-
-	lastWrite := max(b.modifiedAt(model.ControllerPath), b.modifiedAt(model.MigrationPath))
-	leader := b.Quorum.Leader
-	hasNewLeader := leader != nil && leader.Epoch > b.kraftOwner.KRaftEpoch
-	if hasNewLeader && b.hasElapsedSince(claimTimeout, lastWrite) {
-		return stallNoDualWrite
-	}
-
-	copyLimit := takeoverTimeout + copyTimePerPartition*time.Duration(b.Cluster.View().PartitionCount())
-	switch {
-	case !b.hasElapsedSince(copyLimit, lastWrite):
-		return noStall
-	case b.mayBe(DualWrite):
-		return stallNoDualWrite
-	}
-	return stallInCopy
-}
-
-func (b *statusBuilder) stallWhileWaiting() stall {
+// findStallWhileWaiting looks for a stall of controllers that have yet to take over /controller.
+func (b *statusBuilder) findStallWhileWaiting() stall {
 	if leader := b.Quorum.Leader; leader != nil && isTrue(leader.Copied) {
-		return stallStaleLog
+		return stallStaleLog // this migration can't have copied anything yet
 	}
 	if b.migration == nil {
 		return stallNoMigrationZnode
@@ -121,46 +72,38 @@ func (b *statusBuilder) stallWhileWaiting() stall {
 	for _, id := range b.Cluster.View().Live() {
 		readyTimes = append(readyTimes, b.Cluster.RegisteredAt(id))
 	}
-	if len(b.status.WaitsFor) == 0 && b.hasElapsedSince(takeoverTimeout, readyTimes...) {
+	allNodesAreReady := len(b.status.WaitsFor) == 0
+	if allNodesAreReady && b.hasElapsedSince(takeoverTimeout, readyTimes...) {
 		return stallNoTakeover
 	}
 	return noStall
 }
 
-// stallText describes the stall and its possible causes. There are more of those as long as no
-// controller has said which one is active.
-func (st *Status) stallText() string {
-	if st.stall == stallForeignCluster {
-		return st.Controllers.mismatch(st.znodes.clusterID) + ". Either a flag or a copied file points to another cluster, " +
-			"or the controllers were formatted with the wrong id, and will never begin"
+// findStallAfterTakeover looks for a stall of controllers that have taken over /controller.
+func (b *statusBuilder) findStallAfterTakeover() stall {
+	if b.dualWriting || b.is(Finalized) || !b.Quorum.runs() {
+		return noStall
 	}
-	if st.stall == stallNoDualWrite && slices.Contains(st.Phases, Finalized) {
-		return stallTexts[stallNoDualWrite] + ". Or none is active, or the migration was finalized"
+	if b.mayBe(Finalized) && len(b.status.zooKeeperBrokers()) == 0 {
+		return noStall // nobody needs ZooKeeper
 	}
-	return stallTexts[st.stall]
-}
+	lastWrite := max(b.modifiedAt(model.ControllerPath), b.modifiedAt(model.MigrationPath))
 
-// stallStep returns the operator's next step for the stall. It puts a check before each step that
-// destroys a metadata log, because the addresses may be those of a working cluster.
-func (st *Status) stallStep() string {
-	switch st.stall {
-	case stallForeignCluster:
-		return "check whether you meant " + st.Controllers.where(Controller.isForeign).withAddresses() + " for this cluster: see --zookeeper, and " +
-			votersSetting + " in --properties and on the brokers. Only if those controllers are new and serve no other cluster: " +
-			"stop them, delete their log directories, format them with cluster id " + st.znodes.clusterID + ", and start them"
-	case stallStaleLog:
-		return "check that kstate reads the live ZooKeeper in the zookeeper.connect of " + st.Controllers.withAddresses() + ", and that no broker runs in KRaft mode. " +
-			"Only then stop " + st.controllersByClusterID() + ", delete their log directories, format them again, and start them"
-	case stallNoMigrationZnode:
-		return "check that kstate reads the live ZooKeeper in the zookeeper.connect of " + st.Controllers.withAddresses() + ". " +
-			"Then find the cause in the server.log of a controller, and restart them once it is removed. " +
-			"If one has started without the flag, and no broker has ever run in KRaft mode, format " + st.controllersByClusterID() + " again"
+	// After a failover, the new leader must write its epoch to /controller.
+	leader := b.Quorum.Leader
+	leaderHasNotClaimed := leader != nil && leader.Epoch > b.kraftOwner.KRaftEpoch
+	if leaderHasNotClaimed && b.hasElapsedSince(claimTimeout, lastWrite) {
+		return stallNoDualWrite
 	}
-	return stallSteps[st.stall]
-}
 
-// controllersByClusterID returns a phrase that identifies this cluster's controllers by what is on their
-// disks, which stays true even if kstate was given a wrong address.
-func (st *Status) controllersByClusterID() string {
-	return "the KRaft controllers whose meta.properties has the cluster.id " + cmp.Or(st.znodes.clusterID, "of these brokers")
+	// Otherwise the controller may be busy copying, which leaves no trace in ZooKeeper.
+	partitions := b.Cluster.View().PartitionCount()
+	copyTimeout := copyBaseTimeout + copyTimePerPartition*time.Duration(partitions)
+	switch {
+	case !b.hasElapsedSince(copyTimeout, lastWrite):
+		return noStall
+	case b.mayBe(DualWrite):
+		return stallNoDualWrite
+	}
+	return stallInCopy
 }

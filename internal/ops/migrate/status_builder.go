@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
@@ -261,4 +262,17 @@ func (b *statusBuilder) phaseStart() int64 {
 		return b.modifiedAt(model.MigrationPath)
 	}
 	return 0
+}
+
+// modifiedAt returns a znode's mtime in Unix milliseconds, or 0 if it doesn't exist.
+func (b *statusBuilder) modifiedAt(path string) int64 {
+	z, _ := b.Cluster.Znode(path)
+	return z.Stat.Mtime
+}
+
+// hasElapsedSince reports whether the latest of some znode timestamps, in Unix milliseconds, is known
+// to be at least d ago.
+func (b *statusBuilder) hasElapsedSince(d time.Duration, unixMillis ...int64) bool {
+	age, known := b.Cluster.Age(slices.Max(unixMillis))
+	return known && age >= d
 }
