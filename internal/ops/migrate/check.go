@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
@@ -90,24 +89,23 @@ func Check(snapshot *state.Snapshot, inputs Inputs) *Report {
 
 	// In dual-write mode the znodes have been copied, so nothing in them is in the way. They had to
 	// be checked all the same, for the IDs that are in use.
-	dualWrite := c.begun && c.cluster.Config().DualWrite
-	if dualWrite {
+	if c.isInDualWrite() {
 		c.findings = nil
 	}
 
 	c.checkProcesses(inputs.processesWithOverrides())
-
-	// An overridden protocol version is checked even if there is no broker to apply it to.
-	_, overridesProtocol := inputs.Overrides.Lookup(config.Protocol)
-	hasBroker := slices.ContainsFunc(inputs.Processes, func(p Process) bool { return p.isZooKeeperBroker() })
-	if overridesProtocol && !hasBroker {
-		c.checkProtocolVersion(&Process{Name: "--override", Settings: inputs.Overrides.Texts()})
-	}
+	c.checkOverriddenVersion(inputs)
 	c.warnBeforeElections()
+	return c.report(inputs)
+}
 
+func (c *checker) isInDualWrite() bool { return c.begun && c.cluster.Config().DualWrite }
+
+// report returns the results of all checks.
+func (c *checker) report(inputs Inputs) *Report {
 	r := &Report{
 		Begun:           c.begun,
-		DualWrite:       dualWrite,
+		DualWrite:       c.isInDualWrite(),
 		Findings:        c.findings,
 		Controllers:     c.freeIDs(),
 		NotChecked:      c.notChecked,

@@ -1,9 +1,7 @@
 package migrate
 
 import (
-	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,68 +10,12 @@ import (
 	"kstate/model"
 )
 
-// This file holds Check's inputs besides the znodes, and checkProcesses, which runs all checks of the
-// nodes' settings. The larger of those checks have check_*.go files of their own.
-
-// Inputs holds the information for Check that isn't in the znodes.
-type Inputs struct {
-	Processes  []Process
-	Overrides  *config.Broker        // take precedence over each ZooKeeper-mode broker's settings; may be nil
-	TopicIDs   map[string]model.Uuid // the topic IDs that the brokers use; nil if they weren't queried
-	Identities []string              // who may change znodes, as scheme:id, if the snapshot doesn't say
-}
-
-// processesWithOverrides returns a copy of the processes, with the overrides applied to each broker
-// in ZooKeeper mode.
-func (k *Inputs) processesWithOverrides() []Process {
-	list := slices.Clone(k.Processes)
-	for i := range list {
-		if p := &list[i]; p.isZooKeeperBroker() {
-			settings := map[string]string{}
-			maps.Copy(settings, p.Settings)
-			maps.Copy(settings, k.Overrides.Texts())
-			p.Settings = settings
-		}
-	}
-	return list
-}
-
-// brokerSettings returns the broker settings on which the checks of znodes depend. If the brokers
-// differ, the last one wins.
-func (k *Inputs) brokerSettings() (b *config.Broker) {
-	for i := range k.Processes {
-		p := &k.Processes[i]
-		if p.isController() {
-			continue
-		}
-		if v := cmp.Or(p.Settings[config.ListenerName], p.Settings[config.ListenerProtocol]); v != "" {
-			b = b.With(p.Name, config.ListenerName, v)
-		}
-		if v := p.Settings[config.DeleteTopicEnable]; v != "" {
-			b = b.With(p.Name, config.DeleteTopicEnable, v)
-		}
-	}
-	return k.Overrides.Over(b)
-}
-
-// listenerFromControllerFiles returns the inter-broker listener from the controllers' files. Without any
-// broker's settings, that is a better guess than Kafka's default. The result is nil if a broker's
-// settings are given, or if no file names the listener.
-func (k *Inputs) listenerFromControllerFiles() (b *config.Broker) {
-	for i := range k.Processes {
-		p := &k.Processes[i]
-		if !p.isController() {
-			return nil
-		}
-		if name := p.Settings[config.ListenerName]; name != "" {
-			b = b.With(p.Name, config.ListenerName, name)
-		}
-	}
-	return b
-}
+// This file runs all checks of the nodes' settings. The larger checks have check_*.go files of their
+// own. A Process is a broker or a KRaft controller, as its config file or the running node describes it.
 
 // checkProcesses checks the settings of all nodes, first one by one and then against each other.
 func (c *checker) checkProcesses(all []Process) {
+	// The znodes may need secrets that the controllers could lack. The files can disprove that.
 	c.dropIfSecretIsShared(all, "password.encoder.secret", "encoded-secret")
 	c.dropIfSecretIsShared(all, "delegation.token.secret.key", "delegation-tokens")
 
@@ -137,61 +79,6 @@ func (c *checker) checkProcess(p *Process, all []Process) {
 
 // isBroker reports whether id belongs to a broker that is registered or has replicas.
 func (c *checker) isBroker(id int32) bool { return c.registered[id] || c.view.Hosts(id) > 0 }
-
-// protocolVersion returns p's inter.broker.protocol.version, if it has a valid one.
-func (p *Process) protocolVersion() (version model.InterBrokerProtocol, ok bool) {
-	text, _ := p.value("inter.broker.protocol.version")
-	version, err := model.ParseInterBrokerProtocol(text)
-	return version, err == nil
-}
-
-// checkProtocolVersion checks the inter-broker protocol version of a broker in ZooKeeper mode.
-func (c *checker) checkProtocolVersion(p *Process) {
-	version, ok := p.protocolVersion()
-	if !ok {
-		return // without the setting, the broker uses the newest version that it knows
-	}
-
-	directories := splitList(cmp.Or(p.Settings["log.dirs"], p.Settings["log.dir"]))
-	switch {
-	case version < model.IBP_3_4_IV0:
-		c.add("protocol-too-old", p.Name).because(version.String() + ", but 3.4 is needed")
-	case len(directories) > 1 && version < model.IBP_3_7_IV2:
-		c.add("protocol-too-old", p.Name).because(version.String() + ", but 3.7-IV2 is needed with several log directories")
-	case version < model.IBP_3_9_IV0 && !c.begun:
-		c.addOnce("protocol-below-release", releaseVersion(version))
-	}
-}
-
-// checkSameProtocolVersion checks that the brokers in ZooKeeper mode agree on the protocol version.
-// If they don't, it names one broker for each version.
-func (c *checker) checkSameProtocolVersion(all []Process) {
-	brokerByVersion := map[string]string{}
-	for i := range all {
-		p := &all[i]
-		if version, ok := p.protocolVersion(); ok && p.isZooKeeperBroker() {
-			brokerByVersion[version.String()] = p.Name
-		}
-	}
-	if len(brokerByVersion) <= 1 {
-		return
-	}
-
-	c.dropFindingsOfKind("protocol-below-release")
-	for _, version := range slices.Sorted(maps.Keys(brokerByVersion)) {
-		c.add("protocols-differ", brokerByVersion[version]).because(version)
-	}
-}
-
-// releaseVersion returns the short name of v if that means the same, such as 3.6 for 3.6-IV2, and
-// otherwise the full name.
-func releaseVersion(v model.InterBrokerProtocol) string {
-	short, _, _ := strings.Cut(v.String(), "-")
-	if meant, err := model.ParseInterBrokerProtocol(short); err == nil && meant == v {
-		return short
-	}
-	return v.String()
-}
 
 // checkZooKeeperBroker checks a broker that still runs in ZooKeeper mode.
 func (c *checker) checkZooKeeperBroker(p *Process) {
