@@ -11,22 +11,6 @@ import (
 	"kstate/model"
 )
 
-// A Finding is a problem or notable fact that affects a migration. The kinds are listed in
-// docs/migration-findings.md.
-type Finding struct {
-	Kind     string   `json:"kind"`
-	Subject  string   `json:"subject"` // a topic, partition (orders-0), broker ID or path below the chroot
-	Severity Severity `json:"severity"`
-	Text     string   `json:"text"`              // what was found
-	Effect   string   `json:"then"`              // the effect on the migration
-	Fix      string   `json:"first,omitempty"`   // what to do before migrating
-	Setting  string   `json:"setting,omitempty"` // the affected setting
-	Lines    []string `json:"lines,omitempty"`   // name=value lines that a config file needs
-
-	stage stage // when the fault takes effect
-	rule  *rule
-}
-
 // A Report predicts the result of starting a migration now with a new KRaft quorum.
 type Report struct {
 	Outcome     Outcome   `json:"outcome"`
@@ -162,60 +146,6 @@ func (c *checker) uncheckedLogins() string {
 	return "whether " + strings.Join(what, ", and ")
 }
 
-// add appends a finding with the default texts of its kind. The caller may adjust it through the
-// result, which is valid until c.findings changes again.
-func (c *checker) add(kind, subject string) *Finding {
-	c.findings = append(c.findings, c.newFinding(kind, subject))
-	return &c.findings[len(c.findings)-1]
-}
-
-// addOnce is like add, but ignores a repeated call. It is for facts that several znodes show.
-func (c *checker) addOnce(kind, subject string) {
-	if key := kind + " " + subject; !c.addedOnce[key] {
-		c.addedOnce[key] = true
-		c.add(kind, subject)
-	}
-}
-
-func (c *checker) newFinding(kind, subject string) Finding {
-	r := ruleOf(kind)
-	if c.begun {
-		r = rulesAfterTakeover[kind]
-	}
-	return Finding{
-		Kind:     kind,
-		Subject:  subject,
-		Severity: r.severity,
-		Text:     r.text(subject),
-		Effect:   r.effect,
-		Fix:      r.fix,
-		stage:    r.stage,
-		rule:     r,
-	}
-}
-
-// findingFor returns the first finding about one of p's settings, or nil.
-func (c *checker) findingFor(p *Process, setting string) *Finding {
-	for i := range c.findings {
-		if f := &c.findings[i]; f.Subject == p.Name && f.Setting == setting {
-			return f
-		}
-	}
-	return nil
-}
-
-func (c *checker) hasFindingFor(p *Process, setting string) bool {
-	return c.findingFor(p, setting) != nil
-}
-
-func (c *checker) dropFinding(kind, subject string) {
-	c.findings = slices.DeleteFunc(c.findings, func(f Finding) bool { return f.Kind == kind && f.Subject == subject })
-}
-
-func (c *checker) dropFindingsOfKind(kind string) {
-	c.findings = slices.DeleteFunc(c.findings, func(f Finding) bool { return f.Kind == kind })
-}
-
 // addNotChecked adds an entry to Report.NotChecked, unless it is there already.
 func (c *checker) addNotChecked(what string) {
 	if !slices.Contains(c.notChecked, what) {
@@ -241,31 +171,6 @@ func (c *checker) warnBeforeElections() {
 	}
 }
 
-// atStage overrides the stage at which the fault takes effect, and returns f.
-func (f *Finding) atStage(s stage) *Finding {
-	f.stage = s
-	return f
-}
-
-// because appends the details of what was found to f's text, and returns f.
-func (f *Finding) because(why string) *Finding {
-	f.Text += ": " + why
-	return f
-}
-
-// about records the setting that f is about, and returns f.
-func (f *Finding) about(setting string) *Finding {
-	f.Setting = setting
-	return f
-}
-
-// fixBySetting replaces f's fix with the advice to give a setting a value, and returns f.
-func (f *Finding) fixBySetting(name, value string) *Finding {
-	f.Setting = name
-	f.Fix = "Set " + name + "=" + value
-	return f
-}
-
 // sort puts the findings into the order of kinds, and those of one kind into the order of
 // carriedSettings.
 func (r *Report) sort() {
@@ -283,45 +188,6 @@ func (r *Report) sort() {
 			cmp.Compare(settingIndex(a.Setting), settingIndex(b.Setting)),
 		)
 	})
-}
-
-// predictOutcome returns the outcome of the fault that takes effect first.
-func predictOutcome(findings []Finding) Outcome {
-	copySkipped := hasKind(findings, "stale-migration-znode")
-	earliest := harmless
-	for i := range findings {
-		at := findings[i].stage
-		if at == harmless || at == whileEpochTooLow { // the latter only delays the other faults
-			continue
-		}
-
-		// Without a copy, topics are first read when they are written back, and faults in the rest
-		// of the copy have no effect.
-		if copySkipped && at == copyingRest {
-			continue
-		}
-		if copySkipped && at == copyingTopics {
-			at = writingBackTopics
-		}
-
-		if earliest == harmless || at < earliest {
-			earliest = at
-		}
-	}
-
-	switch {
-	case earliest != harmless:
-		return outcomeByStage[earliest]
-	case hasKind(findings, "kraft-controller-epoch-too-high"):
-		return outcomeByStage[whileEpochTooLow]
-	case hasKind(findings, "no-permission"), hasKind(findings, "setting-not-known"):
-		return Unknown
-	}
-	return GoesThrough
-}
-
-func hasKind(findings []Finding, kind string) bool {
-	return slices.ContainsFunc(findings, func(f Finding) bool { return f.Kind == kind })
 }
 
 // decodeProblem describes what is wrong with a znode's data, without the znode's path.

@@ -1,0 +1,106 @@
+package migrate
+
+import (
+	"slices"
+)
+
+// A Finding is a problem or notable fact that affects a migration. The kinds are listed in
+// docs/migration-findings.md.
+type Finding struct {
+	Kind     string   `json:"kind"`
+	Subject  string   `json:"subject"` // a topic, partition (orders-0), broker ID or path below the chroot
+	Severity Severity `json:"severity"`
+	Text     string   `json:"text"`              // what was found
+	Effect   string   `json:"then"`              // the effect on the migration
+	Fix      string   `json:"first,omitempty"`   // what to do before migrating
+	Setting  string   `json:"setting,omitempty"` // the affected setting
+	Lines    []string `json:"lines,omitempty"`   // name=value lines that a config file needs
+
+	stage stage // when the fault takes effect
+	rule  *rule
+}
+
+// atStage overrides the stage at which the fault takes effect, and returns f.
+func (f *Finding) atStage(s stage) *Finding {
+	f.stage = s
+	return f
+}
+
+// because appends the details of what was found to f's text, and returns f.
+func (f *Finding) because(why string) *Finding {
+	f.Text += ": " + why
+	return f
+}
+
+// about records the setting that f is about, and returns f.
+func (f *Finding) about(setting string) *Finding {
+	f.Setting = setting
+	return f
+}
+
+// fixBySetting replaces f's fix with the advice to give a setting a value, and returns f.
+func (f *Finding) fixBySetting(name, value string) *Finding {
+	f.Setting = name
+	f.Fix = "Set " + name + "=" + value
+	return f
+}
+
+// add appends a finding with the default texts of its kind. The caller may adjust it through the
+// result, which is valid until c.findings changes again.
+func (c *checker) add(kind, subject string) *Finding {
+	c.findings = append(c.findings, c.newFinding(kind, subject))
+	return &c.findings[len(c.findings)-1]
+}
+
+// addOnce is like add, but ignores a repeated call. It is for facts that several znodes show.
+func (c *checker) addOnce(kind, subject string) {
+	if key := kind + " " + subject; !c.addedOnce[key] {
+		c.addedOnce[key] = true
+		c.add(kind, subject)
+	}
+}
+
+// newFinding fills in a finding from the rule for its kind (see kinds.go).
+func (c *checker) newFinding(kind, subject string) Finding {
+	r := ruleOf(kind)
+	if c.begun {
+		r = rulesAfterTakeover[kind]
+	}
+	return Finding{
+		Kind:     kind,
+		Subject:  subject,
+		Severity: r.severity,
+		Text:     r.text(subject),
+		Effect:   r.effect,
+		Fix:      r.fix,
+		stage:    r.stage,
+		rule:     r,
+	}
+}
+
+// findingFor returns the first finding about one of p's settings, or nil.
+func (c *checker) findingFor(p *Process, setting string) *Finding {
+	for i := range c.findings {
+		if f := &c.findings[i]; f.Subject == p.Name && f.Setting == setting {
+			return f
+		}
+	}
+	return nil
+}
+
+func (c *checker) hasFindingFor(p *Process, setting string) bool {
+	return c.findingFor(p, setting) != nil
+}
+
+// dropFinding withdraws an earlier finding that a later check has disproved or superseded.
+func (c *checker) dropFinding(kind, subject string) {
+	c.findings = slices.DeleteFunc(c.findings, func(f Finding) bool { return f.Kind == kind && f.Subject == subject })
+}
+
+func (c *checker) dropFindingsOfKind(kind string) {
+	c.findings = slices.DeleteFunc(c.findings, func(f Finding) bool { return f.Kind == kind })
+}
+
+func hasKind(findings []Finding, kind string) bool {
+	return slices.ContainsFunc(findings, func(f Finding) bool { return f.Kind == kind })
+}
