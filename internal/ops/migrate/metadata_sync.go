@@ -3,7 +3,6 @@ package migrate
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -39,8 +38,10 @@ const (
 )
 
 const (
-	// metadataSyncTime is how long a change may take to reach a broker. A request to one that has just restarted first
-	// runs into controller.socket.timeout.ms, which is 30 s.
+	// syncQueryTimeout is how long the queries of one broker may take.
+	syncQueryTimeout = 15 * time.Second
+	// metadataSyncTime is how long a change may take to reach a broker. A request to one that has just
+	// restarted first runs into controller.socket.timeout.ms, which is 30 s.
 	metadataSyncTime = 45 * time.Second
 	// usualDelay is how long a change normally takes to reach a broker.
 	usualDelay = 2 * time.Second
@@ -150,7 +151,7 @@ func queryMetadataSync(ctx context.Context, c *client.Client, nodes map[int32]*N
 
 // queryMetadataSyncAt determines the MetadataSync of the broker at address.
 func queryMetadataSyncAt(ctx context.Context, c *client.Client, address string, changes *recentChanges) MetadataSync {
-	ctx, cancel := context.WithTimeout(ctx, logTimeout)
+	ctx, cancel := context.WithTimeout(ctx, syncQueryTimeout)
 	defer cancel()
 	node, err := c.At(address)
 	if err != nil {
@@ -232,51 +233,4 @@ func (e leaderEpochs) areAheadOf(response *kmsg.MetadataResponse) bool {
 		}
 	}
 	return false
-}
-
-// checkMetadataSync lists the brokers that don't get metadata from the KRaft controller. That is a
-// danger once the controller has had enough time to reach them.
-func (b *statusBuilder) checkMetadataSync() {
-	if !b.is(DualWrite) {
-		return
-	}
-	b.status.probeTopic = fmt.Sprintf("migration-check-%d", b.kraftOwner.KRaftEpoch)
-
-	overdue := false
-	for _, name := range b.status.zooKeeperBrokers() {
-		id, _ := model.ParseID(name)
-		switch b.Nodes[id].MetadataSync {
-		case SyncQueryFailed:
-			b.addUnknown("whether broker %d hears from the KRaft controller: it does not answer a request for metadata", id)
-		case SyncUnproven:
-			b.status.UnconfirmedBrokers = append(b.status.UnconfirmedBrokers, name)
-		case SyncLagging:
-			b.status.UnsyncedBrokers = append(b.status.UnsyncedBrokers, name)
-		case SyncNeverStarted, SyncOutdated:
-			b.status.UnsyncedBrokers = append(b.status.UnsyncedBrokers, name)
-			if b.hasElapsedSince(metadataSyncTime, b.modifiedAt(model.ControllerPath), b.Cluster.RegisteredAt(id)) {
-				overdue = true
-			}
-		}
-	}
-	if overdue {
-		b.suspect(MetadataUndelivered)
-	}
-}
-
-// confirmSyncAdvice returns the advice for finding out whether the controller reaches the given brokers.
-func (st *Status) confirmSyncAdvice(brokers []string) string {
-	// With Kafka's default of one replica, the topic itself would forbid stopping its broker.
-	replicas := min(len(st.Modes), 3)
-	return fmt.Sprintf("create a topic that kstate may describe, to see whether the active KRaft controller reaches %s: "+
-		"kafka-topics.sh --bootstrap-server HOST:PORT --create --topic %s --partitions 1 --replication-factor %d", nameBrokers(brokers), st.probeTopic, replicas)
-}
-
-// unsyncedBrokersText returns a clause that names the brokers that get no metadata from the controller.
-func (st *Status) unsyncedBrokersText() string {
-	verb := " do"
-	if len(st.UnsyncedBrokers) == 1 {
-		verb = " does"
-	}
-	return nameBrokers(st.UnsyncedBrokers) + verb + " not hear from the KRaft controller"
 }

@@ -2,7 +2,6 @@ package migrate
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -37,7 +36,7 @@ func CheckCluster(ctx context.Context, from source.Source, files []Process, over
 	inputs := Inputs{Processes: slices.Clone(files), Overrides: overrides}
 	var notChecked []string
 	if brokers == nil {
-		notChecked = append(notChecked, "the settings and topic ids that only the brokers know. Pass --bootstrap-server")
+		notChecked = append(notChecked, notCheckedWithoutBrokers)
 	} else {
 		z := snapshot.Znodes.Znode(model.ClusterIDPath)
 		clusterID, _ := model.DecodeClusterID(model.ClusterIDPath, z.Data) // Check reports the error
@@ -51,7 +50,7 @@ func CheckCluster(ctx context.Context, from source.Source, files []Process, over
 		notChecked = append(notChecked, missing...)
 	}
 	if len(files) == 0 {
-		notChecked = append(notChecked, "secrets, and the settings of the KRaft controllers. Pass --properties for each server.properties")
+		notChecked = append(notChecked, notCheckedWithoutFiles)
 	}
 	if live, ok := from.(source.Live); ok {
 		inputs.Identities, err = identities(ctx, live)
@@ -59,8 +58,7 @@ func CheckCluster(ctx context.Context, from source.Source, files []Process, over
 			return nil, err
 		}
 	} else {
-		notChecked = append(notChecked, "passwords, SCRAM credentials, delegation tokens and unrecognised user settings, if the file is from kstate "+
-			"export, which leaves them out")
+		notChecked = append(notChecked, notCheckedInExport)
 	}
 
 	r := Check(snapshot, inputs)
@@ -77,6 +75,15 @@ func CheckCluster(ctx context.Context, from source.Source, files []Process, over
 	}
 	return r, nil
 }
+
+// The entries of Report.NotChecked for missing sources of information.
+const (
+	notCheckedWithoutBrokers = "the settings and topic ids that only the brokers know. Pass --bootstrap-server"
+	notCheckedWithoutFiles   = "secrets, and the settings of the KRaft controllers. " +
+		"Pass --properties for each server.properties"
+	notCheckedInExport = "passwords, SCRAM credentials, delegation tokens and unrecognised user settings, " +
+		"if the file is from kstate export, which leaves them out"
+)
 
 // processesOfBrokers returns a Process for each broker that has returned its settings, and an entry
 // for Report.NotChecked for each that hasn't.
@@ -176,131 +183,6 @@ func readStatus(ctx context.Context, from source.Source, brokers *client.Client,
 		return nil, err
 	}
 	return StatusOf(seen), nil
-}
-
-// observeNodes queries the brokers and the KRaft controllers, and adds their responses to seen. It does
-// nothing if brokers is nil.
-func observeNodes(ctx context.Context, brokers *client.Client, seen *Observation) error {
-	return observeNodesWith(ctx, brokers, seen, queryInputsOf(seen.Cluster))
-}
-
-// queryInputs holds the facts from ZooKeeper that are needed to query the brokers and controllers. Unlike
-// a state.Cluster, it is safe to pass to another goroutine.
-type queryInputs struct {
-	noTopics            bool
-	migration           *model.MigrationState // nil if /migration is missing or unreadable
-	fileSettings        map[string]string     // the settings from the operator's config files
-	clusterID           string                // the cluster ID in ZooKeeper; empty if unknown
-	kraftOwnsController bool                  // a KRaft controller has taken over
-	recentChanges       *recentChanges        // nil unless a KRaft controller is keeping ZooKeeper up to date
-}
-
-func queryInputsOf(s *state.Cluster) queryInputs {
-	inputs := queryInputs{
-		noTopics:            s.View().TopicCount == 0,
-		fileSettings:        s.Config().Settings.Texts(),
-		clusterID:           clusterIDIn(s),
-		kraftOwnsController: s.View().KRaft,
-	}
-	if inputs.kraftOwnsController && s.Config().DualWrite {
-		inputs.recentChanges = recentChangesOf(s)
-	}
-	if z, ok := s.Znode(model.MigrationPath); ok {
-		if m, err := model.DecodeMigration(z.Path, z.Data); err == nil {
-			inputs.migration = &m
-		}
-	}
-	return inputs
-}
-
-// clusterIDIn returns the ID in /cluster/id, or "" if that is missing or malformed, which Check reports.
-func clusterIDIn(s *state.Cluster) string {
-	z, _ := s.Znode(model.ClusterIDPath)
-	id, _ := model.DecodeClusterID(z.Path, z.Data)
-	return id
-}
-
-// askOwnBrokers is like AskBrokers, but fails if the brokers belong to another cluster, because all
-// advice would then be about the wrong nodes.
-func askOwnBrokers(ctx context.Context, brokers *client.Client, clusterID string) (map[int32]*Node, error) {
-	nodes, err := AskBrokers(ctx, brokers)
-	if err != nil {
-		return nil, source.Unknown(fmt.Errorf("ask the brokers at %s: %w", brokers.Via, err))
-	}
-
-	ctx, cancel := context.WithTimeout(ctx, logTimeout)
-	defer cancel()
-	theirs, _ := brokers.ClusterID(ctx) // a broker that no controller has contacted may not respond
-	if theirs != "" && clusterID != "" && theirs != clusterID {
-		return nil, source.Unknown(fmt.Errorf("the brokers at %s have another cluster id (%s) than ZooKeeper (%s): check --bootstrap-server and --zookeeper", brokers.Via, theirs, clusterID))
-	}
-	return nodes, nil
-}
-
-// observeNodesWith is like observeNodes, but uses inputs instead of seen.Cluster, so it may run in the background.
-func observeNodesWith(ctx context.Context, brokers *client.Client, seen *Observation, inputs queryInputs) (err error) {
-	if brokers == nil {
-		return nil
-	}
-	seen.Nodes, err = askOwnBrokers(ctx, brokers, inputs.clusterID)
-	if err != nil {
-		return err
-	}
-
-	seen.Quorum = AskQuorum(ctx, brokers, seen.Nodes, inputs.fileSettings, inputs.migration)
-	if inputs.clusterID != "" {
-		seen.Quorum.markForeignControllers(ctx, brokers, inputs.clusterID)
-	}
-
-	// Another cluster's controllers would make this migration look finalized.
-	controllers := seen.Quorum.Controllers
-	isOurs := func(c Controller) bool { return c.Contact == Answered && !c.isForeign() }
-	if inputs.kraftOwnsController && controllers.has(Controller.isForeign) && !controllers.has(isOurs) {
-		return source.Unknown(fmt.Errorf("%s: check %s in --properties and on the brokers", controllers.mismatch(inputs.clusterID), votersSetting))
-	}
-
-	if inputs.recentChanges != nil {
-		queryMetadataSync(ctx, brokers, seen.Nodes, inputs.recentChanges)
-	}
-	if inputs.noTopics {
-		seen.LostTopics = len(AskTopicIDs(ctx, brokers, seen.Nodes))
-	}
-	return nil
-}
-
-// AgainstAStop checks whether the given brokers can safely be stopped during a migration's
-// dual-write phase. It returns "" if they can, the reason if they can't, or an error if it can't
-// tell. It queries the remaining brokers, because ZooKeeper doesn't show whether they would learn
-// of the new leaders.
-func AgainstAStop(ctx context.Context, s *state.Cluster, brokers *client.Client, stopping []int32) (string, error) {
-	nodes, err := askOwnBrokers(ctx, brokers, clusterIDIn(s))
-	if err != nil {
-		return "", err
-	}
-	for _, id := range stopping {
-		delete(nodes, id)
-	}
-	queryMetadataSync(ctx, brokers, nodes, recentChangesOf(s))
-
-	st := StatusOf(Observation{Cluster: s, Nodes: nodes})
-	if len(st.UnsyncedBrokers) > 0 {
-		return st.unsyncedBrokersText() + ", so no new leader would take over. See: kstate migrate status", nil
-	}
-	if len(st.UnconfirmedBrokers) > 0 {
-		return "", source.Unknown(errors.New("nothing shows yet that the other brokers would hear of new leaders. First " + st.confirmSyncAdvice(st.UnconfirmedBrokers)))
-	}
-
-	// The status doesn't cover registered brokers that didn't respond.
-	for _, b := range s.View().Brokers() {
-		inZooKeeperMode := len(b.Endpoints) > 0
-		if !inZooKeeperMode || slices.Contains(stopping, b.ID) {
-			continue
-		}
-		if n := nodes[b.ID]; n == nil || n.MetadataSync != SyncConfirmed {
-			return "", source.Unknown(fmt.Errorf("cannot tell whether broker %d hears from the KRaft controller: it is registered, and does not answer", b.ID))
-		}
-	}
-	return "", nil
 }
 
 // PlanBack prepares the rollback of a migration to KRaft. If clean is set, it only removes the
