@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kstate/internal/kafka/client"
+	"kstate/model"
 )
 
 // The KRaft controllers record each change of a migration's state in their metadata log. This file
@@ -157,4 +158,22 @@ func migrationState(b *kmsg.RecordBatch) int {
 		data = data[size:]
 	}
 	return state
+}
+
+// readLog sets l.Copied and l.Finalized from the metadata log. The migration argument is the content
+// of /migration, or nil.
+func (l *Leader) readLog(ctx context.Context, c *client.Client, address string, migration *model.MigrationState) {
+	node, err := c.At(address)
+	if err != nil {
+		return
+	}
+	defer node.Close()
+
+	l.Copied = l.logHas(ctx, node, logPosition{}, stateCopied, stateFinalized)
+
+	// If only an earlier leader has written to ZooKeeper, the migration may have been finalized since.
+	if migration != nil && migration.KRaftMetadataOffset > 0 && l.Epoch > migration.KRaftControllerEpoch {
+		lastWritten := logPosition{offset: migration.KRaftMetadataOffset, epoch: migration.KRaftMetadataEpoch}
+		l.Finalized = l.logHas(ctx, node, lastWritten, stateFinalized)
+	}
 }
