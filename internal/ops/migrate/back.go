@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"fmt"
 	"strconv"
 
 	"kstate/internal/diagnose/rules"
@@ -23,13 +24,13 @@ func Back(seen Observation) admin.Migration {
 	}
 
 	if b.mayBe(Finalized) {
-		facts.Warnings = append(facts.Warnings, "if you have finalized the migration, don't go back: what has changed since then is lost")
+		facts.Warnings = append(facts.Warnings, mayBeFinalizedWarning)
 	}
 	if controllers := b.status.Controllers; len(controllers) == 0 {
 		facts.Unasked = true
-		facts.Warnings = append(facts.Warnings, "kstate can't see whether a KRaft controller is running: make sure that all of them are stopped")
+		facts.Warnings = append(facts.Warnings, unknownControllersWarning)
 	} else {
-		facts.Warnings = append(facts.Warnings, "KRaft "+controllers.String()+" did not answer, but this host may have no route there: make sure that all of them are stopped")
+		facts.Warnings = append(facts.Warnings, fmt.Sprintf(silentControllersWarning, controllers))
 	}
 	if down := b.brokers(Down); len(down) > 0 {
 		facts.Warnings = append(facts.Warnings, nameBrokers(down)+" did not answer: start it in ZooKeeper mode only")
@@ -48,11 +49,11 @@ func (b *statusBuilder) whyNotRollBackNow() string {
 	case b.status.stall == stallForeignCluster:
 		return b.status.Controllers.mismatch(b.status.znodes.clusterID) + ". kstate migrate status says what to check"
 	case controllerRuns && len(inKRaftMode) > 0:
-		return "a KRaft controller is running, and " + runsIn(inKRaftMode, "KRaft") + ". kstate migrate status says what to do first"
+		return fmt.Sprintf(kraftNodesRunReason, runsIn(inKRaftMode, "KRaft"))
 	case controllerRuns:
-		return "a KRaft controller is running, and would begin again: stop all KRaft controllers first" + stillRunning(b.status.Controllers)
+		return controllerRunsReason + stillRunning(b.status.Controllers)
 	case len(inKRaftMode) > 0:
-		return "restart " + nameBrokers(inKRaftMode) + " in ZooKeeper mode first: in KRaft mode, brokers don't listen to a controller in ZooKeeper"
+		return fmt.Sprintf(kraftBrokersRunReason, nameBrokers(inKRaftMode))
 	}
 	return b.rollbackObstacle()
 }
@@ -72,8 +73,9 @@ func (b *statusBuilder) rollbackObstacle() string {
 	if b.copySkipped() && (b.is(DualWrite) || b.LostTopics > 0) {
 		return "the topics are gone from ZooKeeper: restore them first"
 	}
-	if unregistered := b.unregistered(); b.kraftOwnsController() && !b.status.nodes.brokersQueried && len(unregistered) > 0 {
-		return "not registered in ZooKeeper, and so either down or in KRaft mode: " + nameBrokers(unregistered) + ". Pass --bootstrap-server to find out"
+	unregistered := b.unregistered()
+	if b.kraftOwnsController() && !b.status.nodes.brokersQueried && len(unregistered) > 0 {
+		return fmt.Sprintf(unregisteredReason, nameBrokers(unregistered))
 	}
 	return ""
 }
@@ -113,3 +115,22 @@ func (b *statusBuilder) unregistered() []string {
 	}
 	return out
 }
+
+// The warnings that accompany a rollback.
+const (
+	mayBeFinalizedWarning     = "if you have finalized the migration, don't go back: what has changed since then is lost"
+	unknownControllersWarning = "kstate can't see whether a KRaft controller is running: " +
+		"make sure that all of them are stopped"
+	silentControllersWarning = "KRaft %s did not answer, but this host may have no route there: " +
+		"make sure that all of them are stopped"
+)
+
+// The reasons for refusing a rollback.
+const (
+	kraftNodesRunReason   = "a KRaft controller is running, and %s. kstate migrate status says what to do first"
+	controllerRunsReason  = "a KRaft controller is running, and would begin again: stop all KRaft controllers first"
+	kraftBrokersRunReason = "restart %s in ZooKeeper mode first: " +
+		"in KRaft mode, brokers don't listen to a controller in ZooKeeper"
+	unregisteredReason = "not registered in ZooKeeper, and so either down or in KRaft mode: %s. " +
+		"Pass --bootstrap-server to find out"
+)
