@@ -13,6 +13,14 @@ import (
 // with the current brokers, which are the brokers whose settings the cluster enforces at present.
 // The authorizer and the super users have rules of their own, in check_authorizer.go.
 
+// Entries of Report.NotChecked.
+const (
+	noCurrentBroker = "whether the KRaft nodes have the settings that the brokers enforce today. " +
+		"Pass a broker's current file with --properties, or --bootstrap-server"
+	withheldByRunningBrokers = "super.users and allow.everyone.if.no.acl.found, which brokers do not report. " +
+		"Pass a broker's current file with --properties"
+)
+
 // checkCarriedSettings checks that the KRaft nodes will enforce what the current brokers enforce.
 // The order of the checks matters, because some skip a setting that already has a finding.
 func (c *checker) checkCarriedSettings(all []Process) {
@@ -42,7 +50,7 @@ func (c *checker) checkCarriedSettings(all []Process) {
 
 	switch {
 	case len(current) == 0 && len(all) > 0:
-		c.addNotChecked("whether the KRaft nodes have the settings that the brokers enforce today. Pass a broker's current file with --properties, or --bootstrap-server")
+		c.addNotChecked(noCurrentBroker)
 	case firstController(all) == nil:
 		c.suggestControllerSettings(current)
 	}
@@ -244,7 +252,7 @@ func (c *checker) addUnknownBrokerValue(s *carriedSetting, broker *Process) {
 	if broker.FromFile {
 		c.addNotChecked(s.name + " in " + broker.Name + ": it has a placeholder")
 	} else if s.typ != secretValue {
-		c.addNotChecked(superUsersSetting + " and " + allowEveryoneSetting + ", which brokers do not report. Pass a broker's current file with --properties")
+		c.addNotChecked(withheldByRunningBrokers)
 	}
 }
 

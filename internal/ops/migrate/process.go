@@ -42,14 +42,14 @@ func ProcessesOf(file string, found []config.Process) (list []Process, err error
 		}
 
 		if p.Form == config.BrokersLog {
-			return nil, fmt.Errorf("%s is a broker's log with its KafkaConfig values, so there is no verdict. Give a server.properties, or --bootstrap-server", name)
+			return nil, fmt.Errorf(isLogError, name)
 		}
 		if !p.IsKafka() {
-			return nil, fmt.Errorf("%s is not understood, so there is no verdict: it has none of zookeeper.connect, broker.id, node.id and process.roles. %s", name, config.GiveSettings)
+			return nil, fmt.Errorf(notKafkaError, name, config.GiveSettings)
 		}
 		for _, setting := range []string{rolesSetting, "node.id", flagSetting, votersSetting, config.Protocol} {
 			if value := p.Values[setting]; placeholder.MatchString(value) || strings.ContainsAny(value, `"'`) {
-				return nil, fmt.Errorf("%s is not understood, so there is no verdict: %s=%.60s has a placeholder or quotes. %s", name, setting, model.Printable(value), config.GiveSettings)
+				return nil, fmt.Errorf(placeholderError, name, setting, model.Printable(value), config.GiveSettings)
 			}
 		}
 
@@ -64,6 +64,15 @@ func ProcessesOf(file string, found []config.Process) (list []Process, err error
 	}
 	return list, nil
 }
+
+// The reasons why a file can't be checked.
+const (
+	isLogError = "%s is a broker's log with its KafkaConfig values, so there is no verdict. " +
+		"Give a server.properties, or --bootstrap-server"
+	notKafkaError = "%s is not understood, so there is no verdict: " +
+		"it has none of zookeeper.connect, broker.id, node.id and process.roles. %s"
+	placeholderError = "%s is not understood, so there is no verdict: %s=%.60s has a placeholder or quotes. %s"
+)
 
 // isTemplate reports whether a file has placeholders that must be filled in before Kafka reads it.
 func isTemplate(values map[string]string) bool {

@@ -131,12 +131,16 @@ func (b *statusBuilder) readControllerZnode() {
 	}
 }
 
+const migrationZnodeGone = "whether there is a controller: " +
+	"/controller belongs to KRaft controller %d, but /migration is gone. " +
+	"If no KRaft controller is running, run kstate migrate back"
+
 func (b *statusBuilder) readMigrationZnode() {
 	z, exists := b.Cluster.Znode(model.MigrationPath)
 	if !exists {
 		if b.kraftOwnsController() {
 			b.znodesUnclear = true
-			b.addUnknown("whether there is a controller: /controller belongs to KRaft controller %d, but /migration is gone. If no KRaft controller is running, run kstate migrate back", b.kraftOwner.Broker)
+			b.addUnknown(migrationZnodeGone, b.kraftOwner.Broker)
 		}
 		return
 	}
@@ -217,38 +221,6 @@ func (b *statusBuilder) setModes() {
 	for id, n := range b.Nodes {
 		b.status.Modes[strconv.Itoa(int(id))] = n.Mode
 	}
-}
-
-// setWaitsFor lists the nodes for which the new controllers are still waiting.
-func (b *statusBuilder) setWaitsFor() {
-	var waitsFor []string
-
-	// Kafka: QuorumFeatures.reasonAllControllersZkMigrationNotReady
-	for _, c := range b.status.Controllers.where(Controller.lacksFlag) {
-		waitsFor = append(waitsFor, "controller "+c.name()+": restart it with the migration flag")
-	}
-
-	for _, id := range b.brokers(ZooKeeperMode) {
-		waitsFor = append(waitsFor, "broker "+id+": restart it with the migration flag")
-	}
-	if leader := b.Quorum.Leader; leader != nil {
-		for _, id := range b.brokers(HybridMode) {
-			if n, ok := model.ParseID(id); ok && !slices.Contains(leader.Brokers, n) {
-				waitsFor = append(waitsFor, "broker "+id+": it does not reach the KRaft controllers. Check controller.quorum.voters and the network")
-			}
-		}
-	}
-	for _, id := range b.brokers(Down) {
-		waitsFor = append(waitsFor, "broker "+id+": it is down")
-	}
-	for _, id := range b.Cluster.View().Assigned() {
-		name := strconv.Itoa(int(id))
-		if id >= 0 && b.status.Modes[name] == "" {
-			waitsFor = append(waitsFor, "broker "+name+": it never existed, but partitions are being reassigned to it. Cancel the reassignment")
-		}
-	}
-
-	b.status.WaitsFor = append(b.status.WaitsFor, waitsFor...)
 }
 
 // phaseStart returns the value for Status.Since.

@@ -10,19 +10,6 @@ import (
 	"kstate/internal/util/term"
 )
 
-// fixedDangerTexts says what harm each danger does, and what to do about it. The method dangerText
-// supplies the texts that depend on the cluster.
-var fixedDangerTexts = map[Danger]string{
-	LeftBehind:  "/migration was left behind by an earlier migration. The next one would copy nothing, and delete all topics. Run kstate migrate back --clean before you start it",
-	CopySkipped: "Nothing was copied from ZooKeeper, and all topics are about to be deleted there. Stop the KRaft controllers now, then run kstate migrate back",
-	EpochAbove:  "If ZooKeeper mode comes back, its controller could not change some partitions: they would refuse producers with acks=all after the next failure (KAFKA-20488). kstate migrate back prevents that",
-	QuorumLost:  "No leader can be elected for any partition, and no ISR can change: if a broker stops now, its partitions refuse producers",
-	CutOff:      "The migration is finalized, but some brokers still run in ZooKeeper mode. They will get leaderships that they never hear of, and those partitions can't be written. Restart these brokers in KRaft mode now",
-}
-
-// epochAboveNow replaces the text for EpochAbove once a broker is the controller again.
-const epochAboveNow = "The controller can't change some partitions now: they refuse producers with acks=all after the next failure (KAFKA-20488). Run kstate migrate back"
-
 // WriteJSON writes the status as JSON, for `kstate migrate status --json`.
 func (st *Status) WriteJSON(w io.Writer) error {
 	return jsonout.NewEncoder(w, jsonout.Indented).Encode(st)
@@ -157,26 +144,6 @@ func (c Controller) describe() string {
 		parts = append(parts, "does not name the leader ("+c.Problem+")")
 	}
 	return strings.Join(parts, ", ")
-}
-
-// dangerText says what harm d does to this cluster, and what to do about it.
-func (st *Status) dangerText(d Danger) string {
-	switch {
-	case d == EpochAbove && !st.znodes.kraftOwnsController:
-		return epochAboveNow
-	case d == QuorumLost && !st.znodes.kraftOwnsController:
-		return "The migration cannot begin without an active KRaft controller. The old controller is still in charge"
-	case d == Stalled:
-		return st.stallText()
-	case d == MetadataUndelivered:
-		return "No new leader or ISR reaches " + nameBrokers(st.UnsyncedBrokers) + ": if any broker stops now, its partitions refuse producers. " +
-			"The controllers' user may lack super.users or ClusterAction on the brokers, or they may lack a key store, a login or a route for the inter-broker listener"
-	case d == FlagMissing:
-		flagless := st.Controllers.where(Controller.lacksFlag)
-		return "The next failover may finalize the migration, and cut off " + nameBrokers(st.zooKeeperBrokers()) + ": " +
-			flagless.String() + flagless.inflect(" has", " have") + " no migration flag"
-	}
-	return fixedDangerTexts[d]
 }
 
 // spans formats the verdict as a short answer, followed by the reason.

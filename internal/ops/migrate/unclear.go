@@ -17,7 +17,8 @@ func (b *statusBuilder) addUnknown(format string, args ...any) {
 // reportUnknownNewControllers qualifies the phase RolledBack if there were no controllers to query.
 func (b *statusBuilder) reportUnknownNewControllers() {
 	if b.is(RolledBack) && len(b.status.Controllers) == 0 {
-		b.addUnknown("whether new KRaft controllers are waiting already: no broker has their address. If there are any, stop them")
+		b.addUnknown("whether new KRaft controllers are waiting already: no broker has their address. " +
+			"If there are any, stop them")
 	}
 }
 
@@ -56,7 +57,8 @@ func (b *statusBuilder) explainUnknownPhase() {
 // reportMisconfiguredVoters reports controllers that run, but may be unable to take part in an election.
 func (b *statusBuilder) reportMisconfiguredVoters() {
 	if misconfigured := b.status.Controllers.misconfigured(); len(misconfigured) > 0 {
-		b.addUnknown("whether the quorum would survive a failover: %s %s a login that another controller accepts", misconfigured, misconfigured.inflect("rejects", "reject"))
+		b.addUnknown("whether the quorum would survive a failover: %s %s a login that another controller accepts",
+			misconfigured, misconfigured.inflect("rejects", "reject"))
 	}
 }
 
@@ -84,6 +86,7 @@ func (b *statusBuilder) whyNoControllers() string {
 func (b *statusBuilder) reportUnknownLeader() {
 	isKnown := b.Quorum.Leader != nil || b.status.nodes.leaderless || len(b.brokers(HybridMode)) > 0
 	if len(b.status.Controllers) > 0 && !isKnown {
-		b.addUnknown("whether the KRaft controllers have a leader, without which a broker does not start with the migration flag: none has named one")
+		b.addUnknown("whether the KRaft controllers have a leader, " +
+			"without which a broker does not start with the migration flag: none has named one")
 	}
 }
