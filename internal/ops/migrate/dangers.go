@@ -11,7 +11,8 @@ import (
 type Danger string
 
 const (
-	// LeftBehind: /migration is from an earlier migration, so the next would copy nothing and delete all topics.
+	// LeftBehind: /migration remains from an earlier migration. The next one would copy nothing, and
+	// delete all topics.
 	LeftBehind = Danger(rules.MigrationLeftBehind)
 	// CopySkipped: this migration has copied nothing, and deletes all topics.
 	CopySkipped = Danger(rules.CopySkipped)

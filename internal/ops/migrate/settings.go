@@ -15,7 +15,8 @@ import (
 
 // checkProcesses checks the settings of all nodes, first one by one and then against each other.
 func (c *checker) checkProcesses(all []Process) {
-	// The znodes may need secrets that the controllers could lack. The files can disprove that.
+	// The checks of the znodes warn that the controllers need these secrets. The files may show that
+	// they have them.
 	c.dropIfSecretIsShared(all, "password.encoder.secret", "encoded-secret")
 	c.dropIfSecretIsShared(all, "delegation.token.secret.key", "delegation-tokens")
 
