@@ -33,6 +33,7 @@ type Status struct {
 	// WaitsFor names the nodes that the new controllers are waiting for, with the reasons.
 	WaitsFor []string `json:"waits_for"`
 	// UnsyncedBrokers run in ZooKeeper mode, and lack metadata that the KRaft controller should have sent.
+	// It may still be on its way.
 	UnsyncedBrokers []string `json:"not_told,omitempty"`
 	// UnconfirmedBrokers lack no metadata, but nothing shows that the active controller reaches them.
 	UnconfirmedBrokers []string `json:"unproven,omitempty"`
@@ -63,7 +64,7 @@ type znodeFacts struct {
 type nodeFacts struct {
 	brokersQueried      bool
 	leaderless          bool // the KRaft quorum has no leader
-	noKRaftNodeResponds bool // no KRaft controller or broker responds, although one has taken over
+	noKRaftNodeResponds bool // a KRaft controller has taken over, but no node in KRaft mode responds
 }
 
 // Is reports whether the migration is known to be in phase p. It returns false if more than one
