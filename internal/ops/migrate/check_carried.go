@@ -22,30 +22,11 @@ const (
 )
 
 // checkCarriedSettings checks that the KRaft nodes will enforce what the current brokers enforce.
-// The order of the checks matters, because some skip a setting that already has a finding.
 func (c *checker) checkCarriedSettings(all []Process) {
 	current := currentBrokers(all)
 	c.checkBrokersAgree(current)
-
 	for i := range all {
-		p := &all[i]
-		c.checkValueTypes(p)
-		c.checkAuthorizer(p, current, all)
-		c.compareListenerPrincipals(p, current)
-		c.checkSuperUsersAreSet(p, current)
-		for k := range carriedSettings {
-			if s := &carriedSettings[k]; s.name != authorizerSetting && s.isReadBy(p) && s.isEnabledIn(p) {
-				c.compareSetting(s, p, current)
-			}
-		}
-		c.checkZooKeeperTLS(p, current)
-		c.checkProtocolsKept(p, current)
-		if p.isKRaftBroker() && p.FromFile {
-			c.compareBrokerFiles(p, all)
-		}
-		if p.authorizer() != "" && commaBetweenUsers.MatchString(p.Settings[superUsersSetting]) {
-			c.add("super-users-commas", p.Name).about(superUsersSetting)
-		}
+		c.checkCarriedSettingsOf(&all[i], current, all)
 	}
 
 	switch {
@@ -53,6 +34,36 @@ func (c *checker) checkCarriedSettings(all []Process) {
 		c.addNotChecked(noCurrentBroker)
 	case firstController(all) == nil:
 		c.suggestControllerSettings(current)
+	}
+}
+
+// checkCarriedSettingsOf checks one node. The order of the checks matters, because some skip a
+// setting that already has a finding.
+func (c *checker) checkCarriedSettingsOf(p *Process, current []*Process, all []Process) {
+	c.checkValueTypes(p)
+	c.checkAuthorizer(p, current, all)
+	c.compareListenerPrincipals(p, current)
+	c.checkSuperUsersAreSet(p, current)
+
+	for i := range carriedSettings {
+		s := &carriedSettings[i]
+		if s.name == authorizerSetting {
+			continue // checkAuthorizer has compared it
+		}
+		if s.isReadBy(p) && s.isEnabledIn(p) {
+			c.compareSetting(s, p, current)
+		}
+	}
+
+	c.checkZooKeeperTLS(p, current)
+	c.checkProtocolsKept(p, current)
+	if p.isKRaftBroker() && p.FromFile {
+		c.compareBrokerFiles(p, all)
+	}
+
+	// Kafka separates super users by semicolons.
+	if p.authorizer() != "" && commaBetweenUsers.MatchString(p.Settings[superUsersSetting]) {
+		c.add("super-users-commas", p.Name).about(superUsersSetting)
 	}
 }
 
@@ -79,28 +90,31 @@ func currentBrokers(all []Process) []*Process {
 func (c *checker) checkBrokersAgree(current []*Process) {
 	for i := range carriedSettings {
 		s := &carriedSettings[i]
-		if s.name == authorizerSetting || c.hasClusterDefault(s.name) {
+		if s.name != authorizerSetting && !c.hasClusterDefault(s.name) {
+			c.checkBrokersAgreeOn(s, current)
+		}
+	}
+}
+
+func (c *checker) checkBrokersAgreeOn(s *carriedSetting, current []*Process) {
+	var first *Process
+	var expected string
+	for _, broker := range current {
+		value, known := s.valueIn(broker)
+		if !s.isEnabledIn(broker) || !known || !s.typ.isValid(value) {
 			continue
 		}
 
-		var first *Process
-		var expected string
-		for _, broker := range current {
-			values, _ := distinctValues(s, []*Process{broker})
-			if len(values) == 0 {
-				continue
-			}
-			value := values[0]
-			if first == nil {
-				first = broker
-				expected = value
-			}
-			if value != expected {
-				why := fmt.Sprintf("%s is %s there, and %s in %s", s.name, s.displayValue(value), s.displayValue(expected), first.Name)
-				f := c.add("setting-differs", broker.Name).because(why).about(s.name)
-				f.Effect = "It controls " + s.effect + "."
-				f.Fix = "Give all brokers the intended value, and check the KRaft nodes against that."
-			}
+		if first == nil {
+			first = broker
+			expected = value
+		}
+		if value != expected {
+			why := fmt.Sprintf("%s is %s there, and %s in %s",
+				s.name, s.displayValue(value), s.displayValue(expected), first.Name)
+			f := c.add("setting-differs", broker.Name).because(why).about(s.name)
+			f.Effect = "It controls " + s.effect + "."
+			f.Fix = "Give all brokers the intended value, and check the KRaft nodes against that."
 		}
 	}
 }
@@ -180,22 +194,14 @@ func (c *checker) suggestControllerSettings(current []*Process) {
 		}
 
 		// Kafka's default needs no line, except that a controller with an authorizer must have
-		// super users (see checkSuperUsersAreSet).
-		values = without(values, []string{s.kafkaDefault})
-		if len(values) == 0 {
-			if s.name == superUsersSetting && slices.Contains(lines, authorizerSetting+"="+standardAuthorizer) {
-				lines = append(lines, s.configLine("<USERS_OF_THE_CONTROLLERS_AND_BROKERS>"))
-			}
-			continue
-		}
-
+		// super users (see checkSuperUsersAreSet). The authorizer precedes them in carriedSettings.
+		nonDefault := without(values, []string{s.kafkaDefault})
+		hasAuthorizerLine := slices.Contains(lines, authorizerSetting+"="+standardAuthorizer)
 		switch {
-		case s.name == zooKeeperTLSSetting:
-			lines = append(lines, zooKeeperTLSLines(brokerWithZooKeeperTLS(current))...)
-		case s.name == authorizerSetting && isZooKeeperAuthorizer(values[0]):
-			lines = append(lines, s.configLine(standardAuthorizer))
-		default:
-			lines = append(lines, s.configLine(values[0]))
+		case len(nonDefault) > 0:
+			lines = append(lines, controllerLines(s, nonDefault[0], current)...)
+		case s.name == superUsersSetting && hasAuthorizerLine:
+			lines = append(lines, s.configLine("<USERS_OF_THE_CONTROLLERS_AND_BROKERS>"))
 		}
 	}
 
@@ -204,6 +210,17 @@ func (c *checker) suggestControllerSettings(current []*Process) {
 		f.Fix = "Add these lines to their file and check it with --properties:"
 		f.Lines = lines
 	}
+}
+
+// controllerLines returns the lines that a controller's file needs to match the brokers' value of s.
+func controllerLines(s *carriedSetting, value string, current []*Process) []string {
+	switch {
+	case s.name == zooKeeperTLSSetting:
+		return zooKeeperTLSLines(brokerWithZooKeeperTLS(current))
+	case s.name == authorizerSetting && isZooKeeperAuthorizer(value):
+		return []string{s.configLine(standardAuthorizer)}
+	}
+	return []string{s.configLine(value)}
 }
 
 // distinctValues returns the valid values of s on the brokers to which it applies. If the value is
@@ -218,8 +235,7 @@ func distinctValues(s *carriedSetting, brokers []*Process) (values []string, unk
 			unknownOn = broker
 			continue
 		}
-		isValid := s.typ.expectationIfInvalid(value) == ""
-		if isValid && !slices.Contains(values, value) {
+		if s.typ.isValid(value) && !slices.Contains(values, value) {
 			values = append(values, value)
 		}
 	}

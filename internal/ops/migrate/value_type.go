@@ -46,6 +46,9 @@ func (t valueType) normalize(text string) string {
 // "RULE:^CN=(.*)$/$1/ , DEFAULT". Kafka: SslPrincipalMapper.splitRules.
 var betweenRules = regexp.MustCompile(`\s*,\s*(RULE:|DEFAULT)`)
 
+// isValid reports whether Kafka accepts a normalized value.
+func (t valueType) isValid(value string) bool { return t.expectationIfInvalid(value) == "" }
+
 // expectationIfInvalid describes what Kafka expects in place of an invalid value. It returns ""
 // if the normalized value is valid. Kafka: ConfigDef.parseType.
 func (t valueType) expectationIfInvalid(value string) string {
