@@ -60,12 +60,7 @@ var spelledDefaults = map[string]string{
 
 // compareBrokerFiles compares p, a broker's file for KRaft mode, with its file for ZooKeeper mode.
 func (c *checker) compareBrokerFiles(p *Process, all []Process) {
-	if id := p.id(); id >= 0 && !c.isBroker(id) && len(c.view.Assigned()) > 0 {
-		why := fmt.Sprintf("node.id is %d, and the cluster has no such broker", id)
-		f := c.add("broker-files-differ", p.Name).because(why).about("node.id")
-		f.Effect = "A broker does not start on its logs with another id."
-		f.Fix = "Keep the broker's id, unless this is a new broker."
-	}
+	c.checkKeepsBrokerID(p)
 
 	old, isSameBroker := zooKeeperFileFor(p.id(), all)
 	if !isSameBroker {
@@ -78,31 +73,52 @@ func (c *checker) compareBrokerFiles(p *Process, all []Process) {
 	before := old.comparableSettings(old)
 	after := p.comparableSettings(old)
 	for _, name := range changedSettings(before, after) {
-		if c.hasFindingFor(p, name) || p.isForControllerListener(name) || old.isForControllerListener(name) {
+		mayDiffer := p.isForControllerListener(name) || old.isForControllerListener(name)
+		if mayDiffer || c.hasFindingFor(p, name) {
 			continue
 		}
 
-		// Another broker's file shows only how long records are kept.
+		// Another broker may have other directories and other tuning. Its file shows only how long
+		// records are kept.
 		loses := losesRecords(name, before, after)
-		if !isSameBroker && (name == "log.dirs" || !loses) {
+		shortensRetention := loses && name != "log.dirs"
+		if !isSameBroker && !shortensRetention {
 			continue
-		}
-
-		s := carriedSetting{name: name}
-		if !isNonSecret(name) {
-			s.typ = secretValue
-		}
-		why := fmt.Sprintf("%s is %s there, and %s in %s", name, s.displayValue(after[name]), s.displayValue(before[name]), old.Name)
-		if s.typ == secretValue { // it may be just a setting that Kafka doesn't know, so don't call it a secret
-			why = name + " is not as in " + old.Name
 		}
 
 		kind := "broker-files-differ"
 		if loses {
 			kind = "broker-file-loses-records"
 		}
-		c.add(kind, p.Name).because(why).about(name)
+		c.add(kind, p.Name).because(describeChange(name, before, after, old)).about(name)
 	}
+}
+
+// checkKeepsBrokerID reports a file whose ID belongs to no broker of a cluster that has partitions.
+func (c *checker) checkKeepsBrokerID(p *Process) {
+	id := p.id()
+	if id < 0 || c.isBroker(id) || len(c.view.Assigned()) == 0 {
+		return
+	}
+
+	why := fmt.Sprintf("node.id is %d, and the cluster has no such broker", id)
+	f := c.add("broker-files-differ", p.Name).because(why).about("node.id")
+	f.Effect = "A broker does not start on its logs with another id."
+	f.Fix = "Keep the broker's id, unless this is a new broker."
+}
+
+// describeChange says how a setting differs from the file old. It hides values that may be secret.
+func describeChange(name string, before, after map[string]string, old *Process) string {
+	s := carriedSetting{name: name}
+	if !isNonSecret(name) {
+		s.typ = secretValue
+	}
+	why := fmt.Sprintf("%s is %s there, and %s in %s",
+		name, s.displayValue(after[name]), s.displayValue(before[name]), old.Name)
+	if s.typ == secretValue { // it may be just a setting that Kafka doesn't know, so don't call it a secret
+		why = name + " is not as in " + old.Name
+	}
+	return why
 }
 
 // zooKeeperFileFor returns the given broker's file for ZooKeeper mode or, failing that, the first
@@ -145,7 +161,7 @@ func losesRecords(name string, before, after map[string]string) bool {
 	case "log.dirs":
 		removedDirs := without(splitList(before[name]), splitList(after[name]))
 		return len(removedDirs) > 0
-	case "log.cleanup.policy":
+	case "log.cleanup.policy": // both "delete" and "compact" remove records
 		addedPolicies := without(splitList(after[name]), splitList(before[name]))
 		return len(addedPolicies) > 0
 	case "log.retention.bytes":
@@ -183,14 +199,12 @@ func limitOf(value string) float64 {
 func (p *Process) comparableSettings(old *Process) map[string]string {
 	settings := maps.Clone(recordDefaults)
 	for name, value := range p.Settings {
-		looksLikeKafkaSetting := strings.Contains(name, ".") || name == listenersSetting
-		isCarried := slices.ContainsFunc(carriedSettings, func(s carriedSetting) bool {
-			return s.name == name || strings.HasSuffix(name, "."+s.name) // perhaps with a listener's prefix
-		})
-		if looksLikeKafkaSetting && !isCarried && !changedByMigration.MatchString(name) {
+		if isComparedBetweenFiles(name) {
 			settings[name] = strings.Join(splitList(value), ",")
 		}
 	}
+
+	// A default that is spelled out counts as not set.
 	maps.DeleteFunc(settings, func(name, value string) bool {
 		return value != "" && strings.EqualFold(value, spelledDefaults[name])
 	})
@@ -205,18 +219,34 @@ func (p *Process) comparableSettings(old *Process) map[string]string {
 		settings[name] = strings.Join(endpoints, ",")
 	}
 
-	// Kafka falls back on log.dir, and neither the spelling nor the order of the paths matters.
+	// Kafka falls back on log.dir.
 	if dir, set := settings["log.dir"]; set && !p.has("log.dirs") {
 		settings["log.dirs"] = dir
 	}
 	delete(settings, "log.dir")
-	dirs := splitList(settings["log.dirs"])
+	settings["log.dirs"] = canonicalDirs(settings["log.dirs"])
+	return settings
+}
+
+// isComparedBetweenFiles reports whether a setting should be the same in a broker's two files. It
+// leaves out the carried settings, which have checks of their own.
+func isComparedBetweenFiles(name string) bool {
+	looksLikeKafkaSetting := strings.Contains(name, ".") || name == listenersSetting
+	isCarried := slices.ContainsFunc(carriedSettings, func(s carriedSetting) bool {
+		return s.name == name || strings.HasSuffix(name, "."+s.name) // perhaps with a listener's prefix
+	})
+	return looksLikeKafkaSetting && !isCarried && !changedByMigration.MatchString(name)
+}
+
+// canonicalDirs cleans and sorts a list of directories, because neither the spelling nor the order
+// of the paths matters. For example, "/b/,/a" becomes "/a,/b".
+func canonicalDirs(list string) string {
+	dirs := splitList(list)
 	for i, dir := range dirs {
 		dirs[i] = path.Clean(strings.ReplaceAll(dir, `\`, "/"))
 	}
 	slices.Sort(dirs)
-	settings["log.dirs"] = strings.Join(dirs, ",")
-	return settings
+	return strings.Join(dirs, ",")
 }
 
 const controlPlaneSetting = "control.plane.listener.name"
