@@ -103,7 +103,7 @@ func TestAnIncidentShowsItsAssumptions(t *testing.T) {
 func TestAnInternalTopicWaitsForTheDeadBroker(t *testing.T) {
 	s := newStage()
 	defer s.engine.Close()
-	s.settings = config.OfShown([]model.SettingValue{{Name: config.OffsetsFactor, Value: "3"}})
+	s.settings = config.OfSettingValues([]model.SettingValue{{Name: config.OffsetsFactor, Value: "3"}})
 	causes := s.kill(3).run(nil).Attention.Concerns
 	at := slices.IndexFunc(causes[0].Effects, func(c model.Concern) bool { return c.Kind == "internal-topic-not-creatable" })
 	if at < 0 || len(causes[0].Effects[at].Fix) == 0 {

@@ -84,7 +84,7 @@ func newStage() *stage {
 }
 
 func withMinISR(n int) *config.Broker {
-	return config.OfShown([]model.SettingValue{{Name: config.MinISR, Value: itoa(n)}, {Name: model.UncleanSetting, Value: "false"}})
+	return config.OfSettingValues([]model.SettingValue{{Name: config.MinISR, Value: itoa(n)}, {Name: model.UncleanSetting, Value: "false"}})
 }
 
 // stageOf has the brokers and topics that fill gives it.

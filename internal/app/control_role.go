@@ -78,7 +78,7 @@ func (c *Control) takeOver() error {
 	if err != nil {
 		return fmt.Errorf("cannot tell what the takeover would do: %w", err)
 	}
-	_, err = op.Run(admin.RunOptions{Show: c.showTakeover, Wrote: func() {}, Tell: func(admin.Progress) {}})
+	_, err = op.Run(admin.RunOptions{Show: c.showTakeover, Wrote: func() {}, Report: func(admin.Progress) {}})
 	return err
 }
 

@@ -65,7 +65,7 @@ func (s *brokerSurvey) warnings(self model.Broker) (warnings []string) {
 	}
 
 	brokers := s.brokers()
-	if missing := wire.Missing(brokers, self); len(missing) > 0 {
+	if missing := wire.MissingListeners(brokers, self); len(missing) > 0 {
 		warnings = append(warnings, missingListeners(missing))
 	}
 

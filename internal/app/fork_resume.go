@@ -138,7 +138,7 @@ func (e *forkEnvironment) inheritRequests(
 			}
 		case *model.AlterPartition:
 			if hasSameEpoch(r.BrokerID) {
-				e.replyHandlers[requestID] = e.Cluster().Broker(r.BrokerID).Await(memories[r.BrokerID], r, view)
+				e.replyHandlers[requestID] = e.Cluster().Broker(r.BrokerID).InheritAlterPartition(memories[r.BrokerID], r, view)
 			}
 		}
 	}
@@ -200,7 +200,7 @@ func (e *forkEnvironment) resumeControllerZnode(o *forkPoint, session int64) (se
 	if controller, _ := model.DecodeControllerRegistration(z.Path, z.Data); controller.Broker == e.Self().ID {
 		return server.Znode{}, false // it is left from an earlier session of the forked controller
 	}
-	z.Owner = e.RivalSession()
+	z.Owner = e.OpenRivalSession()
 	return z, true
 }
 

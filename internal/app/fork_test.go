@@ -123,7 +123,7 @@ func TestACopyThatIsLeftAloneEndsAsItsOriginalDid(t *testing.T) {
 			t.Parallel()
 			file := filepath.Join(t.TempDir(), "journal")
 			l, end, from := s.play(t, file)
-			opt := TimeOptions{HistoryBytes: 1 << 20, labOptions: l.Cluster().Like}
+			opt := TimeOptions{HistoryBytes: 1 << 20, labOptions: l.Cluster().OptionsForCopy}
 			if err := l.Close(); err != nil {
 				t.Fatal(err)
 			}

@@ -46,7 +46,7 @@ func (e *labEnvironment) ExpireSession() error {
 
 // LoseConnection implements debugger.Lab.
 func (e *labEnvironment) LoseConnection(op model.Op, after bool) {
-	e.simulatedCluster.Lose(e.Connection().Session, op, after)
+	e.simulatedCluster.DropConnectionAt(e.Connection().Session, op, after)
 }
 
 // Scenario implements debugger.Lab.

@@ -86,7 +86,7 @@ func (l *Lab) disk(broker int32) []model.LogDir {
 // optionsForCopy returns the cluster options that a copy of the lab inherits.
 func (l *Lab) optionsForCopy() lab.Options {
 	if cluster := l.Cluster(); cluster != nil {
-		return cluster.Like()
+		return cluster.OptionsForCopy()
 	}
 	return lab.Options{}
 }

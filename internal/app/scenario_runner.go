@@ -179,7 +179,7 @@ func (r *scenarioRunner) hideSetupNotices(f *model.Frame) {
 // The remaining methods let a script's expectations inspect the lab.
 
 // Seen implements script.Surroundings.
-func (r *scenarioRunner) Seen(q script.Question) bool { return r.currentWitness().Seen(q) }
+func (r *scenarioRunner) Seen(q script.HistoryMatch) bool { return r.currentWitness().Seen(q) }
 
 // Znode implements script.Surroundings.
 func (r *scenarioRunner) Znode(path string) model.Znode {

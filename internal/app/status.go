@@ -45,7 +45,7 @@ func newStatusPrinter(say func(string), self model.Broker, announced []model.Bro
 		self:             self,
 		controller:       model.ControllerStatus{ID: engine.NoController},
 		connected:        true,
-		missingListeners: wire.Missing(announced, self),
+		missingListeners: wire.MissingListeners(announced, self),
 	}
 }
 
@@ -69,7 +69,7 @@ func (p *statusPrinter) printChanges(f *model.Frame) {
 	}
 	p.printNotices(f)
 
-	missing := wire.Missing(f.View.Brokers(), p.self)
+	missing := wire.MissingListeners(f.View.Brokers(), p.self)
 	if len(missing) > 0 && !slices.Equal(missing, p.missingListeners) {
 		p.say(missingListeners(missing))
 		p.missingListeners = missing

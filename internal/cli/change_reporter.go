@@ -32,7 +32,7 @@ func (c *changeReporter) run(op *admin.Operation) error {
 		AuditLog: c.inv.text("audit-log"),
 		Wrote:    func() { c.recordWrite(op.Plan()) },
 		Timeout:  c.inv.duration("timeout", defaultOutcomeTimeout),
-		Tell:     c.printProgress,
+		Report:   c.printProgress,
 	}
 	if !c.inv.has("yes") {
 		opt.Ask = func(string) (string, error) { return c.confirm(op.Plan()) }

@@ -226,7 +226,7 @@ func TestAReadOnlyContextClosesTheGates(t *testing.T) {
 	}
 	defer brokers.Close()
 	_, err = brokers.ElectLeaders(t.Context(), model.PreferredElection, []model.TopicPartition{model.TP("orders", 0)}, clitest.Timeout)
-	if _, stopped := errors.AsType[*client.NotReadingError](err); !stopped {
+	if _, stopped := errors.AsType[*client.ReadOnlyError](err); !stopped {
 		t.Errorf("the election was not stopped: %v", err)
 	}
 }

@@ -43,7 +43,7 @@ func runElection(inv *invocation) error {
 	}
 
 	// Some elections need a request to the controller, and others only the controller can start.
-	if why := admin.NoWayFromOutside(strategy, inv.has("bootstrap-server")); why != "" {
+	if why := admin.WhyElectionUnavailable(strategy, inv.has("bootstrap-server")); why != "" {
 		return errors.New(why)
 	}
 	if inv.has(electionFileFlagName) {

@@ -69,7 +69,7 @@ func (inv *invocation) readPropertiesFile(flag, name string) ([]config.Process, 
 // warnMisspelledSettings warns about each key that resembles a setting that the process lacks.
 func (inv *invocation) warnMisspelledSettings(flag, name string, process config.Process) {
 	for _, key := range slices.Sorted(maps.Keys(process.Values)) {
-		corrected := config.Meant(key)
+		corrected := config.SuggestName(key)
 		if _, alsoSet := process.Values[corrected]; corrected != "" && !alsoSet {
 			inv.notify(fmt.Sprintf(msgSettingMisspelled, flag, name, key, corrected))
 		}
@@ -115,7 +115,7 @@ func (inv *invocation) warnUnknownOverrides() {
 		}
 
 		text := "--override " + key + ": not a known broker setting, so it has no effect"
-		if corrected := config.Meant(key); corrected != "" {
+		if corrected := config.SuggestName(key); corrected != "" {
 			text += "; did you mean " + corrected + "?"
 		}
 		inv.notify(text)

@@ -102,7 +102,7 @@ func (a Adopted) InForce() *Broker {
 	b := OfEngine(a.Engine).Over(a.Broker)
 
 	// Give the settings that the dashboard can change a source that outranks the brokers' reports.
-	for _, s := range Shown(a.Engine) {
+	for _, s := range ChangeableSettings(a.Engine) {
 		b = b.WithRecorded(runningControllerSource, s.Name, s.Value)
 	}
 	return b

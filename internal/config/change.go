@@ -9,8 +9,8 @@ import (
 	"kstate/model"
 )
 
-// Shown returns the names and values of the controller settings that can be changed from the dashboard.
-func Shown(c engine.Config) []model.SettingValue {
+// ChangeableSettings returns the names and values of the controller settings that can be changed from the dashboard.
+func ChangeableSettings(c engine.Config) []model.SettingValue {
 	uncleanElection := model.IsOn(c.BrokerConfig[model.UncleanSetting])
 	return []model.SettingValue{
 		{Name: model.UncleanSetting, Value: strconv.FormatBool(uncleanElection)},
@@ -21,7 +21,7 @@ func Shown(c engine.Config) []model.SettingValue {
 	}
 }
 
-// Change applies the setting change c to cfg. The setting must be one of those returned by Shown.
+// Change applies the setting change c to cfg. The setting must be one of those returned by ChangeableSettings.
 // The atStart result reports whether Kafka reads the setting only at controller startup.
 //
 // If c names a topic, Change validates the topic config and leaves cfg unchanged.
@@ -51,10 +51,10 @@ func Change(cfg *engine.Config, c model.ChangeSetting) (atStart bool, err error)
 	return defaultSetting.AtStart, nil
 }
 
-// findShown returns the named setting of those that Shown lists, with its default value.
+// findShown returns the named setting of those that ChangeableSettings lists, with its default value.
 func findShown(name string) (model.SettingValue, error) {
 	var names []string
-	for _, setting := range Shown(engine.DefaultConfig(anyBrokerID)) {
+	for _, setting := range ChangeableSettings(engine.DefaultConfig(anyBrokerID)) {
 		if setting.Name == name {
 			return setting, nil
 		}
@@ -63,7 +63,7 @@ func findShown(name string) (model.SettingValue, error) {
 	return model.SettingValue{}, fmt.Errorf("%s is not a setting that can be changed here: choose from %s", name, strings.Join(names, ", "))
 }
 
-// Restore applies settings previously returned by Shown to cfg.
+// Restore applies settings previously returned by ChangeableSettings to cfg.
 func Restore(cfg *engine.Config, shown []model.SettingValue) {
 	for _, setting := range shown {
 		// A controller has run with these values, so they are valid.

@@ -30,7 +30,7 @@ type Process struct {
 	// These are copied from Properties. Lines is set for a PropertiesFile or a ConfigMap, and
 	// Forgiven only for a PropertiesFile.
 	Lines    map[string]int
-	Forgiven []Forgiven
+	Forgiven []EncodingProblem
 }
 
 // A Form identifies the kind of input that settings were read from, such as a properties file or a

@@ -6,10 +6,10 @@ import (
 	"unicode/utf8"
 )
 
-// A Forgiven describes an encoding problem in a properties file, such as a byte order mark or a
+// A EncodingProblem describes an encoding problem in a properties file, such as a byte order mark or a
 // no-break space. kstate tolerates these, but Kafka would misread the line. Java treats each byte
 // as a character and accepts only spaces, tabs and form feeds as white space.
-type Forgiven struct {
+type EncodingProblem struct {
 	Line int    // 0 for the whole file
 	What string // such as "a byte order mark"
 }
@@ -32,19 +32,19 @@ var invisibles = []struct{ bytes, name string }{
 var lineEnd = regexp.MustCompile(`\r\n?|\n`)
 
 // findEncodingProblems returns the problems in the undecoded bytes of a file, at most one per line.
-func findEncodingProblems(raw []byte) []Forgiven {
+func findEncodingProblems(raw []byte) []EncodingProblem {
 	// NUL bytes indicate UTF-16, unless they only pad the end of the file.
 	if strings.Contains(strings.TrimRight(string(raw), "\x00"), "\x00") {
-		return []Forgiven{{What: "UTF-16"}}
+		return []EncodingProblem{{What: "UTF-16"}}
 	}
 
-	var problems []Forgiven
+	var problems []EncodingProblem
 	for i, line := range lineEnd.Split(string(raw), -1) {
 		visible, problem := removeInvisibles(line)
 
 		// Java would take a damaged comment for a setting, but for one that nothing reads.
 		if problem != "" && !isBlankOrComment(strings.TrimSpace(visible)) {
-			problems = append(problems, Forgiven{Line: i + 1, What: problem})
+			problems = append(problems, EncodingProblem{Line: i + 1, What: problem})
 		}
 	}
 	return problems

@@ -29,7 +29,7 @@ type Properties struct {
 	Values    map[string]string
 	Lines     map[string]int // the line on which each setting begins, counted from 1
 	Swallowed []Swallowed
-	Forgiven  []Forgiven
+	Forgiven  []EncodingProblem
 
 	text string // the whole file, which Processes examines in case it has another format
 }

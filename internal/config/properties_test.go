@@ -35,7 +35,7 @@ func TestABackslashSwallowsASetting(t *testing.T) {
 }
 
 func TestWhatKafkaDoesNotForgive(t *testing.T) {
-	for saved, want := range map[string][]Forgiven{
+	for saved, want := range map[string][]EncodingProblem{
 		"a=1\r\nb=voilà\n":                 nil,
 		"\ufeff# a comment\na=1\n\u00a0\n": nil,
 		"\ufeffa=1\n":                      {{1, "a byte order mark"}},

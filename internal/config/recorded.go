@@ -28,16 +28,16 @@ func (b *Broker) Recorded() *Broker {
 
 // OfEngine returns a Broker with the settings of kstate's own controller, taken from c.
 func OfEngine(c engine.Config) *Broker {
-	b := OfShown(Shown(c)).WithRecorded(controllerSource, ListenerName, c.InterBrokerListener)
+	b := OfSettingValues(ChangeableSettings(c)).WithRecorded(controllerSource, ListenerName, c.InterBrokerListener)
 	if c.IBP != model.NoIBP {
 		b = b.WithRecorded(controllerSource, Protocol, c.IBP.String())
 	}
 	return b
 }
 
-// OfShown returns a Broker with the controller settings listed in a frame (see Shown), or nil if
+// OfSettingValues returns a Broker with the controller settings listed in a frame (see ChangeableSettings), or nil if
 // shown is empty.
-func OfShown(shown []model.SettingValue) (b *Broker) {
+func OfSettingValues(shown []model.SettingValue) (b *Broker) {
 	for _, s := range shown {
 		b = b.WithRecorded(controllerSource, s.Name, s.Value)
 	}

@@ -47,9 +47,9 @@ func Knows(name string) bool {
 	return listed || strings.HasPrefix(name, "listener.name.") || strings.HasPrefix(name, "config.providers.")
 }
 
-// Meant suggests a correction for a misspelled setting name, choosing among the settings that
+// SuggestName suggests a correction for a misspelled setting name, choosing among the settings that
 // kstate uses. It returns "" if name is valid or there is no close match.
-func Meant(name string) string {
+func SuggestName(name string) string {
 	if Knows(name) {
 		return ""
 	}

@@ -9,7 +9,7 @@ import (
 	"kstate/model"
 )
 
-// connectionFaults holds the pending faults added by Lab.Lose. Each one fires only once.
+// connectionFaults holds the pending faults added by Lab.DropConnectionAt. Each one fires only once.
 type connectionFaults struct {
 	count atomic.Int32 // length of list, so that most requests need no lock
 	mu    sync.Mutex
@@ -50,10 +50,10 @@ func (f *connectionFault) matches(r *server.Request) bool {
 	return slices.Contains(codes, r.Op) && slices.Contains(r.Paths, f.op.Path)
 }
 
-// Lose arranges for the session's ZooKeeper connection to drop the next time it sends a request
+// DropConnectionAt arranges for the session's ZooKeeper connection to drop the next time it sends a request
 // that contains op. If after is true, the server executes the request first, but the client still
 // gets no response.
-func (l *Lab) Lose(session int64, op model.Op, after bool) {
+func (l *Lab) DropConnectionAt(session int64, op model.Op, after bool) {
 	faults := &l.embedded.faults
 	faults.mu.Lock()
 	defer faults.mu.Unlock()

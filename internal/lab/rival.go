@@ -84,9 +84,9 @@ func (l *Lab) rivalLeaves() (string, error) {
 	return "the rival has left, and its " + model.ControllerPath + " is gone", nil
 }
 
-// RivalSession opens a ZooKeeper session for a competing controller and returns its ID. The
+// OpenRivalSession opens a ZooKeeper session for a competing controller and returns its ID. The
 // RivalLeaves command ends the session.
-func (l *Lab) RivalSession() int64 {
+func (l *Lab) OpenRivalSession() int64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.rivalSession, _ = l.embedded.store.CreateSession(noTimeout)

@@ -131,8 +131,8 @@ func (l *Lab) partitionState(tp model.TopicPartition) *model.LeaderAndIsr {
 	return &state.LeaderAndIsr
 }
 
-// Like returns the options that a copy of the lab inherits, which are its timing parameters and broker setup.
-func (l *Lab) Like() Options {
+// OptionsForCopy returns the options that a copy of the lab inherits, which are its timing parameters and broker setup.
+func (l *Lab) OptionsForCopy() Options {
 	return Options{
 		TickTime:       l.opt.TickTime,
 		SessionTimeout: l.opt.SessionTimeout,

@@ -63,7 +63,7 @@ func (n *node) reviewHostedPartitions() {
 // reviewTouchedPartitions has the leaders review the partitions that have changed on n. It reports
 // whether there were any.
 func (n *node) reviewTouchedPartitions() bool {
-	touched := n.replicas.Touched()
+	touched := n.replicas.TakeTouched()
 	for _, tp := range touched {
 		for _, leader := range n.s.nodes {
 			if !leader.serving() {

@@ -20,7 +20,7 @@ func TestAnOfflinePreviewKnowsOfUncleanElections(t *testing.T) {
 		tree.Apply(&model.Znode{Path: path, Data: []byte(data), Stat: model.Stat{Czxid: 1, Mzxid: 1}})
 	}
 	plain := state.SnapshotOf(tree, nil)
-	given := plain.With(config.OfShown([]model.SettingValue{{Name: model.UncleanSetting, Value: "true"}}))
+	given := plain.With(config.OfSettingValues([]model.SettingValue{{Name: model.UncleanSetting, Value: "true"}}))
 	told := plain.WithAnswers(state.BrokerAnswers{At: 1, Brokers: map[int32]*state.BrokerAnswer{2: {Settings: map[string]string{model.UncleanSetting: "true"}}}})
 	f := &model.Frame{Mode: model.ObserveMode, View: state.ClusterOf(plain).Freeze()}
 	for name, snap := range map[string]*state.Snapshot{"the default": plain, "a file": given, "the brokers": told} {

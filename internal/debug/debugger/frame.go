@@ -104,7 +104,7 @@ func (s *Session) frame() model.Frame {
 	f.Queue, f.QueueLen = e.Queue(maxFrameEvents)
 	f.Edges = s.highlightedEdges(f.At)
 	f.Controller = controllerStatus(e)
-	f.Settings = config.Shown(e.Config())
+	f.Settings = config.ChangeableSettings(e.Config())
 	f.Journal = s.checkJournal()
 
 	// The cluster.
@@ -196,7 +196,7 @@ func MomentOf(e *engine.Engine) *model.Moment {
 		Controller: controllerStatus(e),
 		Event:      e.Current(),
 		Open:       e.OpenRequests(maxMomentEntries),
-		Settings:   config.Shown(e.Config()),
+		Settings:   config.ChangeableSettings(e.Config()),
 	}
 	m.Queue, m.QueueLen = e.Queue(maxMomentEntries)
 	return m

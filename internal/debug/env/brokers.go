@@ -109,7 +109,7 @@ func (b *brokers) commonVersions() map[int16]model.VersionRange {
 			perBroker = append(perBroker, linked.versions)
 		}
 	}
-	return wire.AllTake(perBroker)
+	return wire.CommonVersions(perBroker)
 }
 
 // responsive returns the brokers that have reported their API versions, sorted by ID.

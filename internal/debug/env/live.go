@@ -97,7 +97,7 @@ func (o *Live) EventEnded(e model.Event, v *model.View, active bool) {
 		v = nil
 	}
 	o.view.Store(v)
-	o.Server.Viewed()
+	o.Server.ViewChanged()
 }
 
 // hideDeletedTopics removes topics from the metadata that kstate serves if the given request

@@ -129,7 +129,7 @@ func (c *journalController) startProcess() {
 
 	engine := c.rerun.replay.Engine
 	engine.TraceOrigins()
-	c.settings = config.Shown(engine.Config())
+	c.settings = config.ChangeableSettings(engine.Config())
 	c.player.settings = c.settings
 	c.memory.dropsGhosts = engine.Config().Fix.GhostStates
 }

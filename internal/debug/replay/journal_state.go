@@ -74,7 +74,7 @@ func settingsAfter(settings []model.SettingValue, in model.Input) []model.Settin
 	case *model.SettingsLearned:
 		var cfg engine.Config
 		config.Restore(&cfg, settings)
-		return config.Shown(cfg.WithSettings(in.Settings))
+		return config.ChangeableSettings(cfg.WithSettings(in.Settings))
 	case *model.UncleanEnabled:
 		if in.Topic == "" { // for the whole cluster
 			return withUncleanElection(settings, true)

@@ -28,9 +28,9 @@ type Loaded struct {
 // given settings, which may be nil, override those stored in a bundle. They don't override a
 // recorded controller's own settings.
 func (l *Loaded) Snapshot(f *model.Frame, t *znodes.Tree, given *config.Broker) *state.Snapshot {
-	snap := state.SnapshotOf(*t, config.OfShown(f.Settings)).With(l.bundleSettings).With(given)
+	snap := state.SnapshotOf(*t, config.OfSettingValues(f.Settings)).With(l.bundleSettings).With(given)
 	if !f.Mode.Beside() {
-		return snap.With(config.OfShown(f.Settings))
+		return snap.With(config.OfSettingValues(f.Settings))
 	}
 	return snap
 }

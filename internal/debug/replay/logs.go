@@ -85,7 +85,7 @@ func (logs *parsedLogs) playTo(ctx context.Context, p *Player, say func(string))
 	err := logs.playLines(ctx, cluster, say)
 	if err == nil && p.err == nil && p.position == 0 {
 		// The logs produced no entry at all. For a broker's log, that is good news.
-		if !logs.OfBroker() {
+		if !logs.HasBrokerLines() {
 			return fmt.Errorf("%s: no line says what a broker or a controller did; "+
 				"give a broker's server.log, controller.log or state-change.log", logs.name)
 		}
@@ -129,11 +129,11 @@ func (logs *parsedLogs) playLines(ctx context.Context, cluster *logCluster, say 
 
 func (logs *parsedLogs) summarize(cluster *logCluster) []model.SummaryEntry {
 	return cluster.triage.Summary(triage.Coverage{
-		Extent:       cluster.extent,
-		Ends:         logs.Ends(),
-		StateChanges: cluster.hasStateChangeLog,
-		Controller:   len(cluster.hasControllerLog) > 0,
-		Damaged:      cluster.player.doubtCount > 0,
-		NotGiven:     logs.NotGiven,
+		Extent:           cluster.extent,
+		Ends:             logs.Ends(),
+		StateChanges:     cluster.hasStateChangeLog,
+		Controller:       len(cluster.hasControllerLog) > 0,
+		Damaged:          cluster.player.doubtCount > 0,
+		OmittedRotations: logs.OmittedRotations,
 	})
 }

@@ -61,14 +61,14 @@ func (o *Options) snapshot(f *model.Frame) analysis.Snapshot {
 		controller = engine.DefaultConfig(f.Controller.ID)
 	}
 	past.Controller = controllerConfigAt(f, controller)
-	past.Config = past.Config.With(config.OfShown(f.Settings))
+	past.Config = past.Config.With(config.OfSettingValues(f.Settings))
 	return past
 }
 
 // controllerConfigAt returns the controller's config as it was at frame f. It starts from a copy of
 // the present config and reverts the settings that have changed since f.
 func controllerConfigAt(f *model.Frame, present engine.Config) engine.Config {
-	presentValues := config.Shown(present)
+	presentValues := config.ChangeableSettings(present)
 	isUnchanged := func(v model.SettingValue) bool { return slices.Contains(presentValues, v) }
 	oldValues := slices.DeleteFunc(slices.Clone(f.Settings), isUnchanged)
 

@@ -23,10 +23,10 @@ var readOnlyRequests = []kmsg.Key{
 // firstHarmlessMetadata is the first version of Metadata that can name a topic without creating it.
 const firstHarmlessMetadata = 4
 
-// A NotReadingError is returned when a read-only connection blocks a request that could change the cluster.
-type NotReadingError struct{ Request kmsg.Key }
+// A ReadOnlyError is returned when a read-only connection blocks a request that could change the cluster.
+type ReadOnlyError struct{ Request kmsg.Key }
 
-func (e *NotReadingError) Error() string {
+func (e *ReadOnlyError) Error() string {
 	return fmt.Sprintf("%s was not sent: it could change the cluster, and this connection only reads", e.Request.Name())
 }
 
@@ -61,7 +61,7 @@ func (c readOnlyConn) Write(frame []byte) (int, error) {
 	}
 	key := kmsg.Key(binary.BigEndian.Uint16(frame[lengthSize:]))
 	if !slices.Contains(readOnlyRequests, key) {
-		return 0, &NotReadingError{Request: key}
+		return 0, &ReadOnlyError{Request: key}
 	}
 
 	c.traffic.Add(int64(len(frame)))

@@ -25,7 +25,7 @@ func TestANodeOnlyReads(t *testing.T) {
 	creating.AllowAutoTopicCreation = true
 	for _, q := range []kmsg.Request{kmsg.NewPtrElectLeadersRequest(), kmsg.NewPtrAlterPartitionAssignmentsRequest(), creating} {
 		_, err := n.Request(t.Context(), q)
-		if _, stopped := errors.AsType[*NotReadingError](err); !stopped {
+		if _, stopped := errors.AsType[*ReadOnlyError](err); !stopped {
 			t.Errorf("%s: %v", kmsg.NameForKey(q.Key()), err)
 		}
 	}
@@ -49,7 +49,7 @@ func TestAReadOnlyClientSendsNoChange(t *testing.T) {
 		t.Errorf("a read: %v", err)
 	}
 	_, err = c.ElectLeaders(t.Context(), model.PreferredElection, []model.TopicPartition{model.TP("t", 0)}, time.Minute)
-	if _, stopped := errors.AsType[*NotReadingError](err); !stopped || b.changes.Load() != 0 {
+	if _, stopped := errors.AsType[*ReadOnlyError](err); !stopped || b.changes.Load() != 0 {
 		t.Errorf("%v; %d changes have reached the broker", err, b.changes.Load())
 	}
 }

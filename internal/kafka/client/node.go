@@ -69,7 +69,7 @@ func NewNodeOn(clk *clock.Clock, address string, channel security.Channel, conne
 // Request sends q to this node, never routing it to another broker. It implements kmsg.Requestor.
 func (n *Node) Request(ctx context.Context, q kmsg.Request) (kmsg.Response, error) {
 	if m, ok := q.(*kmsg.MetadataRequest); ok && m.AllowAutoTopicCreation {
-		return nil, &NotReadingError{kmsg.Metadata}
+		return nil, &ReadOnlyError{kmsg.Metadata}
 	}
 	return n.kafka.SeedBrokers()[0].Request(ctx, q)
 }

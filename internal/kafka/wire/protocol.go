@@ -99,9 +99,9 @@ func AskUntilAnswered(ctx context.Context, dial Dialer, e model.Endpoint) (map[i
 	}
 }
 
-// AllTake returns the API version ranges that all the given brokers support, omitting APIs for
+// CommonVersions returns the API version ranges that all the given brokers support, omitting APIs for
 // which they have no version in common.
-func AllTake(brokers []map[int16]model.VersionRange) map[int16]model.VersionRange {
+func CommonVersions(brokers []map[int16]model.VersionRange) map[int16]model.VersionRange {
 	common := map[int16]model.VersionRange{}
 	if len(brokers) == 0 {
 		return common
@@ -189,9 +189,9 @@ func AskProtocol(ctx context.Context, dial Dialer, endpoints []model.Endpoint) (
 	return lowest, nil
 }
 
-// Missing returns the sorted names of the listeners that exist on at least one of brokers but not
+// MissingListeners returns the sorted names of the listeners that exist on at least one of brokers but not
 // on self.
-func Missing(brokers []model.Broker, self model.Broker) []string {
+func MissingListeners(brokers []model.Broker, self model.Broker) []string {
 	var out []string
 	for _, b := range brokers {
 		for _, e := range b.Endpoints {

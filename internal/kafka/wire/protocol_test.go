@@ -50,14 +50,14 @@ func TestProtocolOfReleases(t *testing.T) {
 }
 
 func TestAllTake(t *testing.T) {
-	got := AllTake([]map[int16]model.VersionRange{
+	got := CommonVersions([]map[int16]model.VersionRange{
 		{1: {Min: 0, Max: 5}, 2: {Min: 0, Max: 1}, 3: {Max: 9}, 4: {Max: 1}},
 		{1: {Min: 2, Max: 7}, 2: {Min: 2, Max: 3}, 3: {Max: 9}},
 	})
 	if want := (map[int16]model.VersionRange{1: {Min: 2, Max: 5}, 3: {Max: 9}}); len(got) != len(want) || got[1] != want[1] || got[3] != want[3] {
 		t.Errorf("%v, want %v", got, want)
 	}
-	if got := AllTake(nil); len(got) != 0 {
+	if got := CommonVersions(nil); len(got) != 0 {
 		t.Errorf("without brokers %v", got)
 	}
 }
@@ -114,7 +114,7 @@ func TestMissing(t *testing.T) {
 		}
 		return b
 	}
-	if got := Missing([]model.Broker{with("B", "A"), with("A", "C")}, with("A")); !slices.Equal(got, []string{"B", "C"}) {
+	if got := MissingListeners([]model.Broker{with("B", "A"), with("A", "C")}, with("A")); !slices.Equal(got, []string{"B", "C"}) {
 		t.Errorf("%v", got)
 	}
 }

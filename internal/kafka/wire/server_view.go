@@ -39,12 +39,12 @@ func (s *Server) sendOrHold(id uint64, p *pendingRequest, response model.Respons
 	s.mu.Unlock()
 
 	// The view may have changed between the check above and the update of s.held.
-	s.Viewed()
+	s.ViewChanged()
 }
 
-// Viewed sends any delayed replies whose changes are visible in the current cluster view. It must
+// ViewChanged sends any delayed replies whose changes are visible in the current cluster view. It must
 // be called whenever ServerOptions.Cluster starts returning a new view.
-func (s *Server) Viewed() {
+func (s *Server) ViewChanged() {
 	s.mu.Lock()
 	if len(s.held) == 0 {
 		s.mu.Unlock()

@@ -44,7 +44,7 @@ func TestAnswersWaitForTheView(t *testing.T) {
 		c := ts.connect()
 		c.send(x.q, 3, 1)
 		ts.Reply(&model.Reply{RequestID: take(t, ts.asked, "question").ID, Response: x.answer})
-		ts.Viewed()
+		ts.ViewChanged()
 		ts.mu.Lock()
 		held := len(ts.held)
 		ts.mu.Unlock()
@@ -52,7 +52,7 @@ func TestAnswersWaitForTheView(t *testing.T) {
 			t.Errorf("%T is not held", x.answer)
 		}
 		x.show()
-		ts.Viewed()
+		ts.ViewChanged()
 		c.receive(x.q, 1)
 	}
 	// What was only validated, or refused, is not waited for.

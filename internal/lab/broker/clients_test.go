@@ -18,11 +18,11 @@ func TestAWriteNeedsTheWholeISR(t *testing.T) {
 	l.tell(state{leader: 1, epoch: 4, isr: []int32{1, 2, 3}}, 1, 2, 3)
 	leader := l.broker(1)
 	l.broker(2).CutFromLeader(3, true)
-	if got, err := leader.Write(t0, 10, 100); err != nil || got != (Range{4, 0, 10}) || leader.ChangesISR() {
+	if got, err := leader.Write(t0, 10, 100); err != nil || got != (Range{4, 0, 10}) || leader.ExpectsISRChange() {
 		t.Fatalf("with a cut to another broker: %v, %v", got, err)
 	}
 	l.broker(2).CutFromLeader(1, true)
-	if _, err := leader.Write(t0, 5, 100); err == nil || !leader.ChangesISR() {
+	if _, err := leader.Write(t0, 5, 100); err == nil || !leader.ExpectsISRChange() {
 		t.Errorf("the leader does not miss broker 2: %v", err)
 	}
 	if got, err := leader.Read(t0); !slices.Equal(got, []Range{{4, 0, 10}}) {

@@ -58,9 +58,9 @@ func (r *Replicas) decodeAndHandle(
 	return resp, h.correlation, nil
 }
 
-// Touched returns the sorted partitions whose replication may have started or stopped since the
+// TakeTouched returns the sorted partitions whose replication may have started or stopped since the
 // previous call. The caller should pass each one to Replication.Review.
-func (r *Replicas) Touched() []model.TopicPartition {
+func (r *Replicas) TakeTouched() []model.TopicPartition {
 	touched := r.touched
 	r.touched = nil
 	slices.SortFunc(touched, model.TopicPartition.Compare)

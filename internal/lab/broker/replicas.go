@@ -94,7 +94,7 @@ func (r *Replicas) SetBrokerEpoch(epoch int64) { r.brokerEpoch = epoch }
 // ShutDown marks the broker as shutting down. Replicas that become followers afterwards won't fetch.
 func (r *Replicas) ShutDown() { r.shuttingDown = true }
 
-// Touch records that the replication of tp may have started or stopped. See Touched.
+// Touch records that the replication of tp may have started or stopped. See TakeTouched.
 func (r *Replicas) Touch(tp model.TopicPartition) { r.touched = append(r.touched, tp) }
 
 // Handle handles a LeaderAndIsr, StopReplica or UpdateMetadata request and returns the response. It

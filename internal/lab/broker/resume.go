@@ -20,7 +20,7 @@ type Memory struct {
 	// Resume consumes them.
 	Requests net.Buffers
 
-	inFlight []*Proposal // the ISR changes that the original broker was waiting for; see Broker.Await
+	inFlight []*Proposal // the ISR changes that the original broker was waiting for; see Broker.InheritAlterPartition
 }
 
 // A stateReader returns the contents of a partition's state znode, or nil.
@@ -86,10 +86,10 @@ func (b *Broker) replay(frames *net.Buffers) error {
 	return nil
 }
 
-// Await records in m that the original broker had the AlterPartition request req in flight when the
+// InheritAlterPartition records in m that the original broker had the AlterPartition request req in flight when the
 // cluster was copied. It returns a callback that delivers the response to b. Passing nil to the
 // callback makes b retry the request. The view v is used to map topic IDs to names.
-func (b *Broker) Await(m *Memory, req *model.AlterPartition, v *model.View) func(model.Response) {
+func (b *Broker) InheritAlterPartition(m *Memory, req *model.AlterPartition, v *model.View) func(model.Response) {
 	call := &inheritedCall{
 		broker:     b,
 		topicNames: map[model.Uuid]string{},

@@ -66,9 +66,9 @@ func (s Status) equal(o Status) bool {
 		s.Repaired == o.Repaired
 }
 
-// ChangesISR reports whether an ISR change is expected for any partition that the broker leads,
+// ExpectsISRChange reports whether an ISR change is expected for any partition that the broker leads,
 // assuming that nothing else happens. It ignores out-of-sync followers that are throttled.
-func (b *Broker) ChangesISR() (changes bool) {
+func (b *Broker) ExpectsISRChange() (changes bool) {
 	b.cluster.withLock(func() { changes = b.isResponsive() && b.process.replicas.expectsISRChange() })
 	return changes
 }

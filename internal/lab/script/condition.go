@@ -29,7 +29,7 @@ type Surroundings interface {
 	// Writable returns nil if a write with acks=all would succeed, and otherwise why not.
 	Writable(tp model.TopicPartition) error
 	// Seen reports whether a record has matched since the start; see Witness.
-	Seen(q Question) bool
+	Seen(q HistoryMatch) bool
 }
 
 // parseExpect parses "[eventually] [not] CONDITION".

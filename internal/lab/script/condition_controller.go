@@ -111,24 +111,24 @@ func (faultsHit) Holds(f *model.Frame, _ Surroundings) (bool, string) {
 	return true, fmt.Sprintf("%d faults", len(f.Faults))
 }
 
-// A Question is a Condition that holds once the history contains a record matching Pattern. Kind is
+// A HistoryMatch is a Condition that holds once the history contains a record matching Pattern. Kind is
 // "happened", "event" or "log", and selects which records are searched.
-type Question struct {
+type HistoryMatch struct {
 	Kind    string
 	Pattern model.Pattern
 }
 
 func questionParser(kind string) func(*tokens) Condition {
 	return func(t *tokens) Condition {
-		return Question{Kind: kind, Pattern: model.Pattern(t.text("text, in which * is anything"))}
+		return HistoryMatch{Kind: kind, Pattern: model.Pattern(t.text("text, in which * is anything"))}
 	}
 }
 
 // String returns the condition in script syntax.
-func (q Question) String() string { return q.Kind + " " + model.QuoteWord(string(q.Pattern)) }
+func (q HistoryMatch) String() string { return q.Kind + " " + model.QuoteWord(string(q.Pattern)) }
 
 // Holds reports whether a record matching q has been seen since the scenario started.
-func (q Question) Holds(_ *model.Frame, lab Surroundings) (bool, string) {
+func (q HistoryMatch) Holds(_ *model.Frame, lab Surroundings) (bool, string) {
 	if lab.Seen(q) {
 		return true, "it did"
 	}

@@ -30,7 +30,7 @@ func Goals(lines []Line, f *model.Frame, lab Surroundings) (checks []model.GoalC
 // would add nothing.
 func isYesOrNo(c Condition) bool {
 	switch c.(type) {
-	case topicIs, znodeIs, Question, writable, reassigning, brokerIs, controllerIs:
+	case topicIs, znodeIs, HistoryMatch, writable, reassigning, brokerIs, controllerIs:
 		return true
 	}
 	return false
@@ -65,7 +65,7 @@ func describeGoal(e *Expect) string {
 			return c.path + exists
 		}
 		return c.path + isGone
-	case Question:
+	case HistoryMatch:
 		return fmt.Sprintf("the log %s %q", wording("shows", "does not show"), c.Pattern)
 	case writable:
 		return c.tp.String() + wording(" takes writes", " takes no writes")

@@ -82,8 +82,8 @@ func (p *parser) parseHeaderLine(t *tokens) {
 
 // parseBrokerOverrides parses the rest of a line such as "broker 2 rack east dirs 3".
 func (p *parser) parseBrokerOverrides(t *tokens) {
-	overrides := Special{Broker: t.brokerID()}
-	if slices.ContainsFunc(p.scenario.Special, func(other Special) bool { return other.Broker == overrides.Broker }) {
+	overrides := BrokerOverrides{Broker: t.brokerID()}
+	if slices.ContainsFunc(p.scenario.Special, func(other BrokerOverrides) bool { return other.Broker == overrides.Broker }) {
 		t.fail(argumentIndex, "each broker once")
 	}
 

@@ -18,7 +18,7 @@ type Scenario struct {
 
 	// The cluster.
 	Brokers        int // how many; their ids start at 1
-	Special        []Special
+	Special        []BrokerOverrides
 	Topics         []model.CreateTopic
 	Records        int                      // how many each partition of Topics starts with
 	Settings       []model.ChangeSetting    // for the controller and all brokers, from the start
@@ -43,8 +43,8 @@ func (s *Scenario) SettingLine(i int) int {
 	return 0
 }
 
-// Special holds a scenario's per-broker overrides, such as the rack or the number of log directories.
-type Special struct {
+// BrokerOverrides holds a scenario's per-broker overrides, such as the rack or the number of log directories.
+type BrokerOverrides struct {
 	Broker   int32
 	Rack     string // "" for no rack
 	LogDirs  int    // 0 for the default of one
@@ -205,7 +205,7 @@ func writeSection(b *strings.Builder, name string, lines []Line) {
 }
 
 // String returns the broker's settings as a line of script.
-func (x Special) String() string {
+func (x BrokerOverrides) String() string {
 	s := fmt.Sprintf("broker %d", x.Broker)
 	if x.Rack != "" {
 		s += " rack " + model.QuoteWord(x.Rack)

@@ -7,23 +7,23 @@ import (
 	"kstate/model"
 )
 
-// A Witness follows the history and remembers which of a scenario's Question conditions have been
+// A Witness follows the history and remembers which of a scenario's HistoryMatch conditions have been
 // satisfied. It is safe for concurrent use.
 type Witness struct {
 	mu     sync.Mutex
-	unseen map[Question]bool // the questions that no record has matched yet
-	seen   map[Question]bool
+	unseen map[HistoryMatch]bool // the questions that no record has matched yet
+	seen   map[HistoryMatch]bool
 }
 
-// NewWitness returns a Witness that tracks every Question in s.
+// NewWitness returns a Witness that tracks every HistoryMatch in s.
 func NewWitness(s *Scenario) *Witness {
-	w := &Witness{unseen: map[Question]bool{}, seen: map[Question]bool{}}
+	w := &Witness{unseen: map[HistoryMatch]bool{}, seen: map[HistoryMatch]bool{}}
 	for _, line := range slices.Concat(s.Start, s.Reached, s.Solution) {
 		e, ok := line.Do.(*Expect)
 		if !ok {
 			continue
 		}
-		if q, ok := e.Condition.(Question); ok {
+		if q, ok := e.Condition.(HistoryMatch); ok {
 			w.unseen[q] = true
 		}
 	}
@@ -42,7 +42,7 @@ func (w *Witness) Record(r model.Record) {
 	}
 }
 
-func (q Question) matches(r *model.Record) bool {
+func (q HistoryMatch) matches(r *model.Record) bool {
 	switch q.Kind {
 	case "event":
 		begin, ok := r.Step.(*model.Begin)
@@ -59,7 +59,7 @@ func (q Question) matches(r *model.Record) bool {
 }
 
 // Seen reports whether any record so far has matched q.
-func (w *Witness) Seen(q Question) bool {
+func (w *Witness) Seen(q HistoryMatch) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.seen[q]

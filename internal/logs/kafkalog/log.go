@@ -65,9 +65,9 @@ type Options struct {
 type Log struct {
 	// Notes lists anything that was skipped or guessed but isn't serious enough to be a Doubt.
 	Notes []string
-	// NotGiven lists rotated log files that were found next to an input file but weren't themselves
+	// OmittedRotations lists rotated log files that were found next to an input file but weren't themselves
 	// given as input.
-	NotGiven []string
+	OmittedRotations []string
 	// Untimed holds the first messages of logs that have no timestamps, each with its exceptions.
 	// Play doesn't deliver them.
 	Untimed []string
@@ -113,7 +113,7 @@ func Read(ctx context.Context, sources []userfile.Source, opt Options) (*Log, er
 	}
 
 	l.sorter.sort()
-	l.NotGiven = l.findOmittedRotations(sources)
+	l.OmittedRotations = l.findOmittedRotations(sources)
 	l.joinRotations()
 	l.skipOtherPrograms()
 

@@ -50,7 +50,7 @@ func (o *origin) recordLogger(e *entry) {
 // application, whose clients log the same messages as a broker. It does nothing unless some origin
 // is clearly a broker.
 func (l *Log) skipOtherPrograms() {
-	if !l.OfBroker() {
+	if !l.HasBrokerLines() {
 		return
 	}
 

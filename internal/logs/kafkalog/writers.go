@@ -90,9 +90,9 @@ func (l *Log) Extent() (from, to int64) {
 	return from, to
 }
 
-// OfBroker reports whether the logs contain any line that clearly came from a Kafka broker rather
+// HasBrokerLines reports whether the logs contain any line that clearly came from a Kafka broker rather
 // than from another program.
-func (l *Log) OfBroker() bool {
+func (l *Log) HasBrokerLines() bool {
 	return slices.ContainsFunc(l.origins, (*origin).isClearlyBroker)
 }
 

@@ -27,11 +27,11 @@ func (e Extent) Clock(at int64) string {
 // Coverage describes the time range, brokers and loggers that the logs cover, and any known gaps.
 type Coverage struct {
 	Extent
-	Ends         map[kafkalog.Writer]kafkalog.LogEnd
-	StateChanges bool     // the logs include lines from state.change.logger
-	Controller   bool     // the logs include lines from controller.log
-	Damaged      bool     // part of the logs couldn't be read
-	NotGiven     []string // rotated files that weren't read (see kafkalog.Log.NotGiven)
+	Ends             map[kafkalog.Writer]kafkalog.LogEnd
+	StateChanges     bool     // the logs include lines from state.change.logger
+	Controller       bool     // the logs include lines from controller.log
+	Damaged          bool     // part of the logs couldn't be read
+	OmittedRotations []string // rotated files that weren't read (see kafkalog.Log.OmittedRotations)
 }
 
 // The headings of a summary. They are entries without a severity.
@@ -184,8 +184,8 @@ func (s *summary) footnotes() (entries []model.SummaryEntry) {
 		text := fmt.Sprintf(harmlessFormat, model.Plural(s.harmlessLines, "line"))
 		entries = append(entries, model.SummaryEntry{Text: text})
 	}
-	if s.NotGiven != nil {
-		text := fmt.Sprintf(notReadFormat, model.FirstOf(s.NotGiven, namesShown, ", "))
+	if s.OmittedRotations != nil {
+		text := fmt.Sprintf(notReadFormat, model.FirstOf(s.OmittedRotations, namesShown, ", "))
 		entries = append(entries, model.SummaryEntry{Text: text})
 	}
 

@@ -32,7 +32,7 @@ func (c *Operation) startBatches() (string, error) {
 	run := c.newRun(ctx, RunOptions{
 		Timeout: a.dashboardStepTimeout(),
 		Wrote:   func() { close(firstWrite) },
-		Tell:    b.setProgress,
+		Report:  b.setProgress,
 	})
 	b.last = Progress{State: "running", Text: awaitingControllerText, Batches: run.rollout.Progress()}
 	c.background = b

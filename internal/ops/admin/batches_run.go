@@ -101,7 +101,7 @@ func (r *batchRun) run() (*Progress, error) {
 		return nil, runErr
 	}
 	err := r.conclude(runErr)
-	r.opt.Tell(r.final)
+	r.opt.Report(r.final)
 
 	if r.final.Result == Open && err == nil {
 		return nil, nil // the run wasn't followed, so there is no end to record
@@ -231,7 +231,7 @@ func (d *draft) failure() error {
 }
 
 func (r *batchRun) report(state, text string) {
-	r.opt.Tell(Progress{State: state, Text: text, Batches: r.rollout.Progress()})
+	r.opt.Report(Progress{State: state, Text: text, Batches: r.rollout.Progress()})
 }
 
 // stepTimeout returns how long to wait for one step.

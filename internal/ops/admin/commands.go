@@ -99,7 +99,7 @@ func (a *Administrator) prepareReassignCommand(c model.Reassign) (*Operation, er
 // prepareElectionCommand prepares the dashboard's election, choosing the route by its strategy.
 func (a *Administrator) prepareElectionCommand(c model.RunElection) (*Operation, error) {
 	const canSendRequests = true // through the fallback client, if need be
-	if why := NoWayFromOutside(c.Strategy, canSendRequests); why != "" && a.Engine == nil {
+	if why := WhyElectionUnavailable(c.Strategy, canSendRequests); why != "" && a.Engine == nil {
 		return nil, errors.New(why)
 	}
 

@@ -131,7 +131,7 @@ func TestWhenRunChecksAPlanAgain(t *testing.T) {
 			plannedAt: time.Now().Add(-row.age),
 			planFunc:  func(*Planner) (*Plan, error) { return nil, context.DeadlineExceeded },
 		}
-		_, err := change.Run(RunOptions{Show: func(*model.Plan) error { return nil }, Ask: row.ask, Wrote: func() {}, Tell: func(Progress) {}})
+		_, err := change.Run(RunOptions{Show: func(*model.Plan) error { return nil }, Ask: row.ask, Wrote: func() {}, Report: func(Progress) {}})
 		checked := err != nil && strings.Contains(err.Error(), "could not be checked again")
 		if written := s.there(model.TopicPath("new")); checked != row.again || written == row.again {
 			t.Errorf("at the age of %v, asked: %t, written: %t: %v", row.age, row.ask != nil, written, err)

@@ -53,7 +53,7 @@ func (p *Planner) MoveLeaders(command model.MoveLeaders, via, saveTo string) (*P
 	if leaderPlan.LosesRecords() {
 		d.plan.Risk = model.MayLoseData
 		d.plan.Instead = describeLosslessAlternative(cluster.View, leaderPlan)
-		if why := NoWayFromOutside(model.OfflineUncleanStrategy, via != viaZooKeeper); why != "" {
+		if why := WhyElectionUnavailable(model.OfflineUncleanStrategy, via != viaZooKeeper); why != "" {
 			d.refuse("the election can be requested", "broker %d is not in sync, and %s", command.Leader, why)
 		}
 	}

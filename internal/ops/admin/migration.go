@@ -16,12 +16,12 @@ import (
 
 // A Migration holds the facts needed to roll back a migration to KRaft.
 type Migration struct {
-	Highest  int32    // the highest controller epoch found anywhere
-	Hidden   string   // a znode that could hold a higher epoch but denies read access, if any
-	Lost     []string // topics that have lost their ID
-	Against  string   // why a rollback isn't possible now; empty if it is
-	Unasked  bool     // no KRaft controller address is known
-	Warnings []string // things the operator must verify
+	HighestEpoch        int32    // the highest controller epoch found anywhere
+	UnreadablePath      string   // a znode that could hold a higher epoch but denies read access, if any
+	TopicsWithoutID     []string // topics that have lost their ID
+	Obstacle            string   // why a rollback isn't possible now; empty if it is
+	NoControllerAddress bool     // no KRaft controller address is known
+	Warnings            []string // things the operator must verify
 }
 
 // TakeBack plans the rollback of a migration to KRaft. In one transaction, it raises the controller
@@ -43,8 +43,8 @@ func (p *Planner) TakeBack(m Migration, clean bool) (*Plan, error) {
 		d.planCleanup(m, znodes)
 		return d.finish()
 	}
-	if m.Hidden != "" {
-		return nil, &ReadError{Path: m.Hidden, Code: model.CodeNoAuth}
+	if m.UnreadablePath != "" {
+		return nil, &ReadError{Path: m.UnreadablePath, Code: model.CodeNoAuth}
 	}
 	d.planRollback(m, znodes)
 	return d.finish()
@@ -84,11 +84,11 @@ func (d *draft) planRollback(m Migration, znodes migrationZnodes) {
 	d.plan.Risk = model.MayLoseData // what was changed under KRaft may not be in ZooKeeper
 
 	storedEpoch, _ := model.DecodeControllerEpoch(znodes.epoch.Path, znodes.epoch.Data) // 0 if there is none
-	highestEpoch := max(storedEpoch, m.Highest)
+	highestEpoch := max(storedEpoch, m.HighestEpoch)
 	needsElection := blocksBrokers(znodes.controller) || highestEpoch > storedEpoch
 
 	d.checkNoKRaft(m)
-	d.check("no topic would be emptied", len(m.Lost) == 0, "%s", describeLostTopicIDs(m.Lost))
+	d.check("no topic would be emptied", len(m.TopicsWithoutID) == 0, "%s", describeLostTopicIDs(m.TopicsWithoutID))
 	if needsElection {
 		d.checkCanRaiseEpoch(highestEpoch)
 	}
@@ -122,9 +122,9 @@ func (d *draft) planRollback(m Migration, znodes migrationZnodes) {
 func (d *draft) checkNoKRaft(m Migration) {
 	const what = "no KRaft controller and no broker in KRaft mode is in the way"
 	switch {
-	case m.Against != "":
-		d.refuse(what, "%s", m.Against)
-	case m.Unasked:
+	case m.Obstacle != "":
+		d.refuse(what, "%s", m.Obstacle)
+	case m.NoControllerAddress:
 		d.pass(what, "none was found, but kstate has no controller address to query")
 	default:
 		d.pass(what, "none was found")

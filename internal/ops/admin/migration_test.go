@@ -25,22 +25,22 @@ func TestTakingAMigrationBack(t *testing.T) {
 		clean bool
 		want  string // what is written, or why not
 	}{
-		"KRaft has taken over":     {both, Migration{Highest: 41}, false, "set /controller_epoch v4 v4 42\ndelete /controller v4 v4 \ndelete /migration v4 v4 \n"},
-		"its epoch is lower":       {both, Migration{Highest: 3}, false, "set /controller_epoch v4 v4 8\ndelete /controller v4 v4 \ndelete /migration v4 v4 \n"},
-		"it waits for brokers":     {world("/migration", copied), Migration{Highest: 7}, false, "delete /migration v4 v4 \n"},
-		"somebody deleted znodes":  {world(), Migration{Highest: 41}, false, "set /controller_epoch v4 v4 42\ndelete /controller v4 v4 \n"},
-		"the epoch is gone":        {world("/controller", kraftOwner, "/controller_epoch", absent), Migration{Highest: 41}, false, "create /controller_epoch v0 42\ndelete /controller v4 v4 \n"},
-		"no controller at all":     {world("/controller", absent, "/migration", copied), Migration{Highest: 41}, false, "set /controller_epoch v4 v4 42\ndelete /migration v4 v4 \n"},
-		"nothing is left":          {world(), Migration{Highest: 7}, false, "there is nothing to roll back"},
-		"a quorum is alive":        {both, Migration{Against: "a KRaft controller is running"}, false, "a KRaft controller is running"},
-		"clean":                    {world("/migration", copied), Migration{Highest: 41}, true, "delete /migration v4 v4 \n"},
-		"clean, KRaft still there": {both, Migration{Highest: 41}, true, "/controller belongs to KRaft controller 3000; omit --clean"},
+		"KRaft has taken over":     {both, Migration{HighestEpoch: 41}, false, "set /controller_epoch v4 v4 42\ndelete /controller v4 v4 \ndelete /migration v4 v4 \n"},
+		"its epoch is lower":       {both, Migration{HighestEpoch: 3}, false, "set /controller_epoch v4 v4 8\ndelete /controller v4 v4 \ndelete /migration v4 v4 \n"},
+		"it waits for brokers":     {world("/migration", copied), Migration{HighestEpoch: 7}, false, "delete /migration v4 v4 \n"},
+		"somebody deleted znodes":  {world(), Migration{HighestEpoch: 41}, false, "set /controller_epoch v4 v4 42\ndelete /controller v4 v4 \n"},
+		"the epoch is gone":        {world("/controller", kraftOwner, "/controller_epoch", absent), Migration{HighestEpoch: 41}, false, "create /controller_epoch v0 42\ndelete /controller v4 v4 \n"},
+		"no controller at all":     {world("/controller", absent, "/migration", copied), Migration{HighestEpoch: 41}, false, "set /controller_epoch v4 v4 42\ndelete /migration v4 v4 \n"},
+		"nothing is left":          {world(), Migration{HighestEpoch: 7}, false, "there is nothing to roll back"},
+		"a quorum is alive":        {both, Migration{Obstacle: "a KRaft controller is running"}, false, "a KRaft controller is running"},
+		"clean":                    {world("/migration", copied), Migration{HighestEpoch: 41}, true, "delete /migration v4 v4 \n"},
+		"clean, KRaft still there": {both, Migration{HighestEpoch: 41}, true, "/controller belongs to KRaft controller 3000; omit --clean"},
 		"clean, broken":            {world("/controller", "x", "/migration", copied), Migration{}, true, "/controller names no broker; omit --clean"},
-		"a topic has lost its id":  {both, Migration{Lost: []string{"t"}}, false, describeLostTopicIDs([]string{"t"})},
-		"the same, clean":          {world("/migration", copied), Migration{Lost: []string{"t"}, Hidden: "/brokers/topics/t"}, true, "delete /migration v4 v4 \n"},
-		"the last epoch but one":   {both, Migration{Highest: 2147483645}, false, "set /controller_epoch v4 v4 2147483646\ndelete /controller v4 v4 \ndelete /migration v4 v4 \n"},
-		"the last epoch":           {both, Migration{Highest: 2147483646}, false, "the highest epoch is 2147483646, and Kafka can't count further. Correct it in /controller_epoch, /controller, /migration or the state of a partition"},
-		"clean, nothing is left":   {world(), Migration{Highest: 41}, true, "there is nothing to roll back"},
+		"a topic has lost its id":  {both, Migration{TopicsWithoutID: []string{"t"}}, false, describeLostTopicIDs([]string{"t"})},
+		"the same, clean":          {world("/migration", copied), Migration{TopicsWithoutID: []string{"t"}, UnreadablePath: "/brokers/topics/t"}, true, "delete /migration v4 v4 \n"},
+		"the last epoch but one":   {both, Migration{HighestEpoch: 2147483645}, false, "set /controller_epoch v4 v4 2147483646\ndelete /controller v4 v4 \ndelete /migration v4 v4 \n"},
+		"the last epoch":           {both, Migration{HighestEpoch: 2147483646}, false, "the highest epoch is 2147483646, and Kafka can't count further. Correct it in /controller_epoch, /controller, /migration or the state of a partition"},
+		"clean, nothing is left":   {world(), Migration{HighestEpoch: 41}, true, "there is nothing to roll back"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p, err := planner(c.tree, Settings{}).TakeBack(c.m, c.clean)
@@ -65,7 +65,7 @@ func TestTheWayBackWarnsOfDataLoss(t *testing.T) {
 // An epoch that kstate may not read could be the highest.
 func TestNoWayBackWithHiddenEpochs(t *testing.T) {
 	const path = "/brokers/topics/t/partitions/0/state"
-	_, err := planner(world("/controller", kraftOwner), Settings{}).TakeBack(Migration{Hidden: path}, false)
+	_, err := planner(world("/controller", kraftOwner), Settings{}).TakeBack(Migration{UnreadablePath: path}, false)
 	if e, ok := errors.AsType[*ReadError](err); !ok || e.Path != path {
 		t.Errorf("%v", err)
 	}

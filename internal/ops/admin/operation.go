@@ -50,7 +50,7 @@ type RunOptions struct {
 	Ask      func(word string) (typed string, err error) // prompts the operator to type Plan.Asks; nil skips confirmation
 	Wrote    func()                                      // called once the change has been written or accepted
 	Timeout  time.Duration                               // how long to follow the change, or each batch step; 0 means don't follow
-	Tell     func(Progress)                              // called with each progress update
+	Report   func(Progress)                              // called with each progress update
 }
 
 // waitsForOutcome reports whether to wait for the outcome of the change.
@@ -169,7 +169,7 @@ func (c *Operation) sendAndFollow(opt *RunOptions) (*Progress, error) {
 	}
 
 	if !opt.waitsForOutcome() {
-		opt.Tell(Progress{State: "requested", Text: notFollowedText})
+		opt.Report(Progress{State: "requested", Text: notFollowedText})
 		return nil, nil
 	}
 	if c.follower == nil {
@@ -196,7 +196,7 @@ func (c *Operation) follow(opt *RunOptions, howStarted string) (*Progress, error
 	ctx, cancel := context.WithTimeout(c.admin.Ctx, opt.Timeout)
 	defer cancel()
 	defer progress.Begin(ctx, "waiting for the outcome", progress.Nothing).End()
-	end, err := watcher.Follow(c.follower, ctx.Done(), opt.Tell)
+	end, err := watcher.Follow(c.follower, ctx.Done(), opt.Report)
 	switch {
 	case err != nil:
 		return nil, source.Unknown(err)

@@ -38,10 +38,10 @@ func newConfirmedRun(t *testing.T, tree *state.File, plan planning) *confirmedRu
 		t.Fatal(err)
 	}
 	return &confirmedRun{stage: s, operation: operation, interrupt: interrupt, options: RunOptions{
-		Show:  func(*model.Plan) error { return nil },
-		Ask:   func(word string) (string, error) { return word, nil },
-		Wrote: func() {},
-		Tell:  func(Progress) {},
+		Show:   func(*model.Plan) error { return nil },
+		Ask:    func(word string) (string, error) { return word, nil },
+		Wrote:  func() {},
+		Report: func(Progress) {},
 	}}
 }
 

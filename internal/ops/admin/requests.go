@@ -126,9 +126,9 @@ const (
 		"Stop the broker (SIGTERM, kafka-server-stop), and the controller will elect new leaders"
 )
 
-// NoWayFromOutside explains why an election with strategy s can't be requested on a live cluster
+// WhyElectionUnavailable explains why an election with strategy s can't be requested on a live cluster
 // and what to do instead. It returns "" if the election can be requested.
-func NoWayFromOutside(s model.Strategy, canSendRequests bool) string {
+func WhyElectionUnavailable(s model.Strategy, canSendRequests bool) string {
 	switch s {
 	case model.PreferredStrategy:
 		return ""

@@ -20,7 +20,7 @@ func UnderWay(p *model.Plan) bool { return p.Nothing != "" && p.Follow != "" }
 // awaitEarlier follows a plan that is UnderWay. It writes nothing, so the audit log gets no record.
 func (c *Operation) awaitEarlier(opt *RunOptions) (*Progress, error) {
 	if !opt.waitsForOutcome() {
-		opt.Tell(Progress{State: "running", Text: notFollowedText})
+		opt.Report(Progress{State: "running", Text: notFollowedText})
 		return nil, nil
 	}
 	if opt.DryRun {

@@ -34,7 +34,7 @@ func TestRequestedIsNotDone(t *testing.T) {
 	replaced := world("/brokers/topics/u", `{"partitions":{"0":[1,3]},"adding_replicas":{"0":[1]},"removing_replicas":{"0":[3]},"version":2}`)
 	grown := world("/brokers/topics/u", `{"partitions":{"0":[3,1]},"adding_replicas":{"0":[1]},"removing_replicas":{},"version":2}`)
 	replace, grow := repairs(placement.Goal{Topic: "u", Replace: []int32{3}}), repairs(placement.Goal{Topic: "u", Factor: 2})
-	back := func(p *Planner) (*Plan, error) { return p.TakeBack(Migration{Highest: 7}, false) }
+	back := func(p *Planner) (*Plan, error) { return p.TakeBack(Migration{HighestEpoch: 7}, false) }
 	for name, c := range map[string]struct {
 		tree     *state.File
 		plan     planning
@@ -56,7 +56,7 @@ func TestRequestedIsNotDone(t *testing.T) {
 		if err != nil {
 			t.Fatal(name, err)
 		}
-		opt := RunOptions{DryRun: true, Timeout: time.Minute, Show: func(*model.Plan) error { return nil }, Tell: func(Progress) {}}
+		opt := RunOptions{DryRun: true, Timeout: time.Minute, Show: func(*model.Plan) error { return nil }, Report: func(Progress) {}}
 		_, err = op.Run(opt)
 		_, unfinished := errors.AsType[*source.UnknownError](err)
 		if p := op.Plan(); p.Nothing == "" || UnderWay(p) != c.underWay || unfinished != c.underWay {

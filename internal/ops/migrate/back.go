@@ -14,20 +14,20 @@ import (
 func Back(seen Observation) admin.Migration {
 	b := buildStatus(seen)
 	facts := admin.Migration{
-		Highest: max(b.status.znodes.highestStateEpoch, b.kraftOwner.KRaftEpoch),
-		Hidden:  b.deniedPath,
-		Lost:    b.topicsWithLostID(),
-		Against: b.whyNotRollBackNow(),
+		HighestEpoch:    max(b.status.znodes.highestStateEpoch, b.kraftOwner.KRaftEpoch),
+		UnreadablePath:  b.deniedPath,
+		TopicsWithoutID: b.topicsWithLostID(),
+		Obstacle:        b.whyNotRollBackNow(),
 	}
 	if b.migration != nil {
-		facts.Highest = max(facts.Highest, b.migration.KRaftControllerEpoch)
+		facts.HighestEpoch = max(facts.HighestEpoch, b.migration.KRaftControllerEpoch)
 	}
 
 	if b.mayBe(Finalized) {
 		facts.Warnings = append(facts.Warnings, mayBeFinalizedWarning)
 	}
 	if controllers := b.status.Controllers; len(controllers) == 0 {
-		facts.Unasked = true
+		facts.NoControllerAddress = true
 		facts.Warnings = append(facts.Warnings, unknownControllersWarning)
 	} else {
 		facts.Warnings = append(facts.Warnings, fmt.Sprintf(silentControllersWarning, controllers))

@@ -11,8 +11,8 @@ func TestTheWayBackOutbidsEveryKRaftEpoch(t *testing.T) {
 		`/controller {"version":2,"brokerid":3000,"timestamp":"1","kraftControllerEpoch":99}`,
 		`/migration {"version":0,"kraft_controller_id":3000,"kraft_controller_epoch":99,"kraft_metadata_offset":178,"kraft_metadata_epoch":2}`,
 	} {
-		if m := Back(watched(t, znode)); m.Highest != 99 {
-			t.Errorf("%s: the highest epoch is %d", znode, m.Highest)
+		if m := Back(watched(t, znode)); m.HighestEpoch != 99 {
+			t.Errorf("%s: the highest epoch is %d", znode, m.HighestEpoch)
 		}
 	}
 }
@@ -30,7 +30,7 @@ func TestWhatSpeaksAgainstTheWayBack(t *testing.T) {
 		seen := watched(t, kraft, wrote)
 		seen.Cluster.SetDualWrite(c.dualWrite)
 		seen.Nodes = c.nodes
-		if m := Back(seen); !strings.Contains(m.Against, c.against) || !strings.Contains(fmt.Sprint(m.Warnings), c.warning) {
+		if m := Back(seen); !strings.Contains(m.Obstacle, c.against) || !strings.Contains(fmt.Sprint(m.Warnings), c.warning) {
 			t.Errorf("%s: %+v", name, m)
 		}
 	}

@@ -37,7 +37,7 @@ func TestTheWayBack(t *testing.T) {
 			if s := &steps[i]; s.Step == step {
 				found = true
 				m := Back(s.seen())
-				if (m.Against == "") != (want.against == "") || !strings.HasPrefix(m.Against, want.against) || m.Highest != want.highest {
+				if (m.Obstacle == "") != (want.against == "") || !strings.HasPrefix(m.Obstacle, want.against) || m.HighestEpoch != want.highest {
 					t.Errorf("%s: %+v, want %+v", step, m, want)
 				}
 			}
@@ -57,7 +57,7 @@ func TestTheWayBackWithoutAnswers(t *testing.T) {
 		"/brokers/ids/1":    {`{"version":5,"endpoints":["PLAINTEXT://a:1"],"jmx_port":-1,"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"}}`, true},
 		"/brokers/topics/t": {`{"version":3,"partitions":{"0":[1,2]},"topic_id":"fkLVZOomBwqA2buCC5ZTsA"}`, nil},
 	}}
-	if m := Back(s.seen()); !strings.Contains(m.Against, "broker 2. Pass --bootstrap-server") {
+	if m := Back(s.seen()); !strings.Contains(m.Obstacle, "broker 2. Pass --bootstrap-server") {
 		t.Errorf("%+v", m)
 	}
 }
@@ -77,7 +77,7 @@ func TestTheWayBackDoesNoHarm(t *testing.T) {
 		"a state is hidden":              {[]string{kraft, wrote, "?/brokers/topics/t/partitions/0/state"}, "", "/brokers/topics/t/partitions/0/state"},
 		"a topic is hidden":              {[]string{kraft, wrote, "?/brokers/topics/t"}, "", "/brokers/topics/t"},
 	} {
-		if m := Back(watched(t, c.changes...)); strings.Join(m.Lost, ",") != c.lost || m.Hidden != c.hidden {
+		if m := Back(watched(t, c.changes...)); strings.Join(m.TopicsWithoutID, ",") != c.lost || m.UnreadablePath != c.hidden {
 			t.Errorf("%s: %+v, want %+v", name, m, c)
 		}
 	}
@@ -104,8 +104,8 @@ func TestStatusAndPlanAgree(t *testing.T) {
 			}
 			st, m := StatusOf(seen), Back(seen)
 			firstStep, _, _ := strings.Cut(st.Back.Reason, ", with the migration flag")
-			if st.Back.Safe != nil && *st.Back.Safe && !strings.HasPrefix(m.Against, firstStep) && m.Against != "" {
-				t.Errorf("%s: %s\nbut %s", steps[i].Step, st.Back.Reason, m.Against)
+			if st.Back.Safe != nil && *st.Back.Safe && !strings.HasPrefix(m.Obstacle, firstStep) && m.Obstacle != "" {
+				t.Errorf("%s: %s\nbut %s", steps[i].Step, st.Back.Reason, m.Obstacle)
 			}
 		}
 	}

@@ -61,7 +61,7 @@ func (c *checker) checkSyntax(p *Process) {
 // checkEncoding reports the encodings and invisible characters that kstate's parser has tolerated,
 // but Kafka's doesn't.
 func (c *checker) checkEncoding(p *Process) {
-	const wholeFile = 0 // see config.Forgiven.Line
+	const wholeFile = 0 // see config.EncodingProblem.Line
 	for _, flaw := range p.encodingFlaws {
 		var f *Finding
 		if flaw.Line == wholeFile {

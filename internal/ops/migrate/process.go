@@ -23,9 +23,9 @@ type Process struct {
 	FromFile bool
 
 	// These are set only for a file.
-	lines           map[string]int    // each setting's line number; may be nil
-	encodingFlaws   []config.Forgiven // flaws in the encoding that kstate tolerates, but Kafka doesn't
-	mayBeIncomplete bool              // a container image or template may add more settings
+	lines           map[string]int           // each setting's line number; may be nil
+	encodingFlaws   []config.EncodingProblem // flaws in the encoding that kstate tolerates, but Kafka doesn't
+	mayBeIncomplete bool                     // a container image or template may add more settings
 }
 
 // placeholder matches the start of a value that a template, a shell or a container fills in later:

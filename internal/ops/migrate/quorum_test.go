@@ -168,7 +168,7 @@ func TestEveryQuorumOfThree(t *testing.T) {
 			must(st.Is(Finalized), "the active controller says that it is finalized")
 		}
 		if w.count(down) < 3 {
-			must(Back(seen).Against != "", "the rollback must not pass while a controller runs")
+			must(Back(seen).Obstacle != "", "the rollback must not pass while a controller runs")
 		} else {
 			must(strings.Contains(strings.Join(Back(seen).Warnings, " "), "make sure that all of them are stopped"), "silence proves nothing")
 		}

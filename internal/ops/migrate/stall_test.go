@@ -252,7 +252,7 @@ func TestControllersOfAnotherCluster(t *testing.T) {
 			seen.Quorum.markForeignControllers(t.Context(), plainClient(t, controller.address), id)
 			seen.SuspectedEarlier = []Danger{Stalled}
 			inOrder(t, textOf(t, StatusOf(seen)), want)
-			if against := Back(seen).Against; strings.Contains(against, "stop all") != (id == "theirs") {
+			if against := Back(seen).Obstacle; strings.Contains(against, "stop all") != (id == "theirs") {
 				t.Errorf("the way back in cluster %s: %s", id, against)
 			}
 		}

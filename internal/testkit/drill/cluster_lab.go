@@ -78,7 +78,7 @@ func (c *labCluster) busy(w *world, t tree) bool {
 		if !registered || !w.answers(id) || c.broker(id).Behavior().ControllerCut {
 			return false
 		}
-		return c.broker(id).ChangesISR() || slices.ContainsFunc(f.Channels, func(to model.Channel) bool { return to.Broker == id && to.Depth > 0 })
+		return c.broker(id).ExpectsISRChange() || slices.ContainsFunc(f.Channels, func(to model.Channel) bool { return to.Broker == id && to.Depth > 0 })
 	})
 }
 

@@ -52,7 +52,7 @@ func drainBroker1(t *testing.T, a *admin.Administrator, opt admin.RunOptions, me
 	opt.AuditLog = filepath.Join(dir, "audit.log")
 	opt.Show = func(*model.Plan) error { return nil }
 	opt.Wrote = func() {}
-	opt.Tell = func(p admin.Progress) {
+	opt.Report = func(p admin.Progress) {
 		if !p.Batches.Over {
 			meanwhile(p.Batches.Batch)
 		}

@@ -46,7 +46,7 @@ func TestDeletionSizeMayChangeBeforeTheConfirmation(t *testing.T) {
 		return "t", nil
 	}
 	_, err = change.Run(admin.RunOptions{AuditLog: filepath.Join(t.TempDir(), "audit.log"), Ask: produceAndConfirm,
-		Show: func(*model.Plan) error { return nil }, Wrote: func() {}, Tell: func(admin.Progress) {}})
+		Show: func(*model.Plan) error { return nil }, Wrote: func() {}, Report: func(admin.Progress) {}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -142,7 +142,7 @@ func planOperation(t *testing.T, a *admin.Administrator, change model.Command) *
 
 func runOptions(t *testing.T, timeout time.Duration, wrote func()) admin.RunOptions {
 	return admin.RunOptions{AuditLog: filepath.Join(t.TempDir(), "audit.log"), Timeout: timeout,
-		Show: func(*model.Plan) error { return nil }, Wrote: wrote, Tell: func(admin.Progress) {}}
+		Show: func(*model.Plan) error { return nil }, Wrote: wrote, Report: func(admin.Progress) {}}
 }
 
 func TestALinkThatDiesAfterTheWriteLeavesTheOutcomeUnknown(t *testing.T) {
@@ -186,7 +186,7 @@ func TestALostLaterStepDoesNotDenyTheEarlierOnes(t *testing.T) {
 	d := startUnbalancedLab(t)
 	a, _ := connectThroughLink(t, d, linkReturns)
 	election := model.Op{Kind: model.OpCreate, Path: model.PreferredReplicaElectionPath}
-	loseNext := func() { d.Cluster().Lose(a.Conn.State().SessionID, election, false) }
+	loseNext := func() { d.Cluster().DropConnectionAt(a.Conn.State().SessionID, election, false) }
 	_, err := planOperation(t, a, model.RunElection{Strategy: model.PreferredStrategy}).Run(runOptions(t, labtest.Timeout, loseNext))
 	if text := fmt.Sprint(err); strings.Contains(text, "nothing was written") || !strings.Contains(text, "this step was not written") {
 		t.Errorf("error: %v", err)
@@ -199,7 +199,7 @@ func loseResponse(t *testing.T, change model.Command, arrives bool, then outage)
 	op := planOperation(t, a, change)
 	writes := op.Plan().Writes
 	first := slices.IndexFunc(writes, func(w model.PlannedWrite) bool { return w.Op.Kind.Writes() })
-	d.Cluster().Lose(a.Conn.State().SessionID, writes[first].Op, arrives)
+	d.Cluster().DropConnectionAt(a.Conn.State().SessionID, writes[first].Op, arrives)
 
 	wrote := false
 	opt := runOptions(t, labtest.Timeout, func() { wrote = true })

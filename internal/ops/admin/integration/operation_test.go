@@ -47,7 +47,7 @@ func (d *deleting) run(topic, typed string, change func(*admin.RunOptions), want
 	}
 	d.did = nil
 	note := func(what string) { d.did = append(d.did, what) }
-	opt := admin.RunOptions{Tell: func(admin.Progress) {}, AuditLog: d.log, Show: func(*model.Plan) error { note("show"); return nil },
+	opt := admin.RunOptions{Report: func(admin.Progress) {}, AuditLog: d.log, Show: func(*model.Plan) error { note("show"); return nil },
 		Ask: func(string) (string, error) { note("ask"); return typed, nil }, Wrote: func() { note("wrote") }}
 	if change != nil {
 		change(&opt)
@@ -93,7 +93,7 @@ func TestAChangeIsFollowedToItsEnd(t *testing.T) {
 	d := newDeleting(t)
 	end := d.run("payments", "", func(o *admin.RunOptions) {
 		o.Ask, o.Timeout = nil, labtest.Timeout
-		o.Tell = func(admin.Progress) {
+		o.Report = func(admin.Progress) {
 			if d.marked() {
 				d.store.Apply(0, server.Delete(model.DeleteTopicPath("payments"), -1))
 			}
