@@ -7,12 +7,11 @@ import (
 	"kstate/model"
 )
 
-// The reason for a warning or an error is usually in its stack trace. This file finds that trace and
-// summarizes it. A trace can be in any of these places:
-//   - On the lines below the message (see pendingWarning).
+// The reason for a warning or an error is usually in its stack trace. This file summarizes a trace,
+// which can be in any of these places:
+//   - On the lines below or above the message (see trace_lines.go).
 //   - On the message's own line, with escaped line breaks (see parseWithTrace).
 //   - In other fields of a JSON or CSV record (see fields.exception).
-//   - On the lines above the message, in a file that is newest first (see traceAbove).
 
 // An exception summarizes a stack trace by its first exception and its root cause.
 type exception struct {
@@ -111,64 +110,6 @@ func exceptionIn(trace string) (x exception) {
 	return x
 }
 
-// A pendingWarning is a log record that may be followed by a stack trace. It is buffered until the next
-// message from the same file, pod or host.
-type pendingWarning struct {
-	record
-	trace exception
-}
-
-// attachException adds e to the stack trace of a buffered warning. It reports false if e isn't part
-// of such a trace.
-func (r *fileReader) attachException(e *entry) bool {
-	// A level usually starts a new message, but a collector may give one to every line of a trace.
-	if len(r.pending.warnings) == 0 || (e.hasLevel && !e.bare) {
-		return false
-	}
-	m := matchException(e.text)
-	if m == nil || (e.bare && m.prefix != "") {
-		return false
-	}
-
-	index, known := r.originIndexes[originLabel(cmp.Or(e.origin, m.prefix))]
-	if !known {
-		index = r.previous.originIndex
-	}
-	w := r.pending.warnings[index]
-	if w == nil {
-		return false
-	}
-
-	if w.trace.first == "" {
-		w.exceptionUnsure = true
-	}
-	w.trace.add(m)
-
-	// A collector's record that doesn't continue the first trace is a message of its own.
-	return !e.bare || !w.trace.complete
-}
-
-// endStackTrace completes an origin's buffered warning, because its next message has begun. In a file
-// that is newest first, the lines in between could be that message's trace instead, but only if they
-// make sense upside down. In that case, exceptionAbove summarizes them.
-func (r *fileReader) endStackTrace(originIndex int64, exceptionAbove string) error {
-	if w := r.pending.warnings[originIndex]; w != nil && exceptionAbove == "" {
-		w.exceptionUnsure = false
-	}
-	return r.flushWarning(originIndex)
-}
-
-// flushWarning passes an origin's buffered warning to storeRecord, if there is one.
-func (r *fileReader) flushWarning(originIndex int64) error {
-	w := r.pending.warnings[originIndex]
-	if w == nil {
-		return nil
-	}
-	delete(r.pending.warnings, originIndex)
-	w.exception = w.trace.String()
-	return r.storeRecord(w.record)
-}
-
 // escapedBreaks are what rsyslog and log4j's layouts write to keep a stack trace on the line of its
 // message.
 var escapedBreaks = []string{"#012", `\r\n`, `\n`, "\u2028"}
@@ -207,9 +148,16 @@ func cutTrace(line string) (message, trace string) {
 
 // The field names that log4j's layouts and the log collectors use for the parts of an exception.
 var (
-	traceNames  = []string{"stack_trace", "stacktrace", "exception.stacktrace", "error.stack_trace", "error.stack", "exception", "throwable", "full_message", "kafka.log.trace.full"}
-	classNames  = []string{"thrown.name", "exception.exception_class", "exception.type", "error.type", "kafka.log.trace.class"}
-	reasonNames = []string{"thrown.message", "exception.exception_message", "exception.message", "error.message", "kafka.log.trace.message"}
+	traceNames = []string{
+		"stack_trace", "stacktrace", "exception.stacktrace", "error.stack_trace", "error.stack",
+		"exception", "throwable", "full_message", "kafka.log.trace.full",
+	}
+	classNames = []string{
+		"thrown.name", "exception.exception_class", "exception.type", "error.type", "kafka.log.trace.class",
+	}
+	reasonNames = []string{
+		"thrown.message", "exception.exception_message", "exception.message", "error.message", "kafka.log.trace.message",
+	}
 )
 
 // rootCauseName is the field in which fields.add stores an exception's innermost cause. No layout
@@ -244,41 +192,4 @@ func rootCauseOf(cause map[string]any) string {
 	class := f.first([]string{"name", "classname", "class", "type", "exception_class"})
 	message := f.first([]string{"message", "exception_message"})
 	return class + ": " + message
-}
-
-// A traceAbove parses a stack trace that appears upside down, above its log message, as in the
-// output of journalctl -r.
-type traceAbove struct {
-	root  string // the first "Caused by" read, which is the root cause
-	first string // the exception on the previous line, if it could start a trace
-}
-
-// add examines a line that has no level.
-func (t *traceAbove) add(text string, o *order) {
-	t.first = ""
-	clearlyOldestFirst := o.ascents > o.descents+longStreak
-	if clearlyOldestFirst {
-		return
-	}
-
-	m := matchException(text)
-	if m == nil {
-		return
-	}
-	if !m.isCause {
-		t.first = m.text
-	} else if t.root == "" {
-		t.root = m.text
-	}
-}
-
-// take returns the summary of the trace and resets t. It returns "" if the lines weren't an
-// upside-down trace.
-func (t *traceAbove) take() string {
-	x := exception{first: t.first, root: t.root}
-	*t = traceAbove{}
-	if x.first == "" {
-		return ""
-	}
-	return x.String()
 }

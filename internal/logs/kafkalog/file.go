@@ -136,7 +136,8 @@ func (r *fileReader) finish() (firstErr error) {
 	}
 	firstErr = cmp.Or(firstErr, r.addPendingFatals())
 
-	// The sorter isn't stable and signs of life can tie, so it must get the records in a fixed order.
+	// Flush in a fixed order. The sorter isn't stable, so records that compare as equal could otherwise
+	// change places from one run to the next.
 	for _, originIndex := range slices.Sorted(maps.Keys(r.pending.warnings)) {
 		firstErr = cmp.Or(firstErr, r.flushWarning(originIndex))
 	}
