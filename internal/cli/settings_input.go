@@ -57,7 +57,7 @@ func (inv *invocation) readPropertiesFile(flag, name string) ([]config.Process, 
 	}
 	inv.fileCache.properties[name] = processes
 
-	for _, setting := range file.Swallowed {
+	for _, setting := range file.ContinuedLines {
 		inv.notify(fmt.Sprintf(msgSettingJoined, flag, name, setting.Name, setting.Line))
 	}
 	for _, process := range processes {

@@ -28,9 +28,9 @@ type Process struct {
 	Form   Form
 
 	// These are copied from Properties. Lines is set for a PropertiesFile or a ConfigMap, and
-	// Forgiven only for a PropertiesFile.
-	Lines    map[string]int
-	Forgiven []EncodingProblem
+	// EncodingProblems only for a PropertiesFile.
+	Lines            map[string]int
+	EncodingProblems []EncodingProblem
 }
 
 // A Form identifies the kind of input that settings were read from, such as a properties file or a
@@ -122,7 +122,7 @@ func (p Properties) asProcess() Process {
 	case p.Values["apiVersion"] != "":
 		return Process{Values: p.Values, Form: ConfigMap, Lines: p.Lines}
 	}
-	return Process{Values: p.Values, Form: PropertiesFile, Lines: p.Lines, Forgiven: p.Forgiven}
+	return Process{Values: p.Values, Form: PropertiesFile, Lines: p.Lines, EncodingProblems: p.EncodingProblems}
 }
 
 // OneBroker picks the process whose settings will represent the cluster. It returns the first one

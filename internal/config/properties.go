@@ -26,30 +26,30 @@ func ReadProperties(r io.Reader) (map[string]string, error) {
 
 // Properties holds the parsed contents of a properties file.
 type Properties struct {
-	Values    map[string]string
-	Lines     map[string]int // the line on which each setting begins, counted from 1
-	Swallowed []Swallowed
-	Forgiven  []EncodingProblem
+	Values           map[string]string
+	Lines            map[string]int // the line on which each setting begins, counted from 1
+	ContinuedLines   []ContinuedLine
+	EncodingProblems []EncodingProblem
 
 	text string // the whole file, which Processes examines in case it has another format
 }
 
-// A Swallowed is a line that looks like a setting but was parsed as a continuation of the previous
+// A ContinuedLine is a line that looks like a setting but was parsed as a continuation of the previous
 // line. This happens when the previous line ends with a backslash, as a Windows path might.
-type Swallowed struct {
+type ContinuedLine struct {
 	Line int
 	Name string
 }
 
 // ParseProperties is like ReadProperties but also records line numbers and any lines that are
-// probably mistakes (see Swallowed and Forgiven).
+// probably mistakes (see ContinuedLines and EncodingProblems).
 func ParseProperties(file userfile.Source) (Properties, error) {
 	text, raw, err := userfile.ReadAsSaved(file)
 	if err != nil {
 		return Properties{}, err
 	}
 
-	p := Properties{Values: map[string]string{}, Lines: map[string]int{}, Forgiven: findEncodingProblems(raw), text: text}
+	p := Properties{Values: map[string]string{}, Lines: map[string]int{}, EncodingProblems: findEncodingProblems(raw), text: text}
 	lines := strings.Split(text, "\n")
 	for i := 0; i < len(lines); i++ {
 		line := strings.TrimLeftFunc(lines[i], unicode.IsSpace)
@@ -67,7 +67,7 @@ func ParseProperties(file userfile.Source) (Properties, error) {
 			i++
 			next := strings.TrimLeftFunc(lines[i], unicode.IsSpace)
 			if name, _ := splitProperty(next); Knows(name) {
-				p.Swallowed = append(p.Swallowed, Swallowed{Line: i + 1, Name: name})
+				p.ContinuedLines = append(p.ContinuedLines, ContinuedLine{Line: i + 1, Name: name})
 			}
 			line += next
 		}

@@ -29,7 +29,7 @@ func TestLinesEndAsInJava(t *testing.T) {
 
 func TestABackslashSwallowsASetting(t *testing.T) {
 	p, err := ParseProperties(userfile.Stream("", strings.NewReader("sasl.jaas.config=Module required \\\n  username=\"a\";\nlog.dirs=C:\\logs\\\nmin.insync.replicas=2\n")))
-	if _, set := p.Values[MinISR]; err != nil || set || len(p.Swallowed) != 1 || p.Swallowed[0] != (Swallowed{4, MinISR}) {
+	if _, set := p.Values[MinISR]; err != nil || set || len(p.ContinuedLines) != 1 || p.ContinuedLines[0] != (ContinuedLine{4, MinISR}) {
 		t.Errorf("%+v, %v", p, err)
 	}
 }
@@ -43,7 +43,7 @@ func TestWhatKafkaDoesNotForgive(t *testing.T) {
 		"\xff\xfea\x00=\x001\x00":          {{0, "UTF-16"}},
 	} {
 		p, err := ParseProperties(userfile.Stream("", strings.NewReader(saved)))
-		if err != nil || p.Values["a"] != "1" || !slices.Equal(p.Forgiven, want) {
+		if err != nil || p.Values["a"] != "1" || !slices.Equal(p.EncodingProblems, want) {
 			t.Errorf("%q: %+v, %v", saved, p, err)
 		}
 	}

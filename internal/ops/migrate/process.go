@@ -58,7 +58,7 @@ func ProcessesOf(file string, found []config.Process) (list []Process, err error
 			Settings:        p.Values,
 			FromFile:        true,
 			lines:           p.Lines,
-			encodingFlaws:   p.Forgiven,
+			encodingFlaws:   p.EncodingProblems,
 			mayBeIncomplete: p.Form != config.PropertiesFile || isTemplate(p.Values),
 		})
 	}
