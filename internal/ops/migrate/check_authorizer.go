@@ -31,50 +31,72 @@ func isMisspelledAuthorizer(class string) bool {
 // authorizer returns the class of p's authorizer, or "" if it has none.
 func (p *Process) authorizer() string { return strings.TrimSpace(p.Settings[authorizerSetting]) }
 
+// suitableAuthorizer returns the authorizer to recommend for p's mode.
+func (p *Process) suitableAuthorizer() string {
+	if p.isZooKeeperBroker() {
+		return zooKeeperAuthorizers[0]
+	}
+	return standardAuthorizer
+}
+
+// enforcesACLs reports whether one of the current brokers has an authorizer. If none of their files
+// was given, it goes by all the other files.
+func enforcesACLs(current []*Process, all []Process) bool {
+	if len(current) == 0 {
+		return slices.ContainsFunc(all, func(p Process) bool { return p.authorizer() != "" })
+	}
+	return slices.ContainsFunc(current, func(b *Process) bool { return b.authorizer() != "" })
+}
+
 // checkAuthorizer checks that p has an authorizer if the cluster enforces ACLs, and that the
 // authorizer suits p's mode.
 func (c *checker) checkAuthorizer(p *Process, current []*Process, all []Process) {
-	enforced := slices.ContainsFunc(current, func(b *Process) bool { return b.authorizer() != "" })
-	if len(current) == 0 { // only the other files can show whether ACLs are enforced
-		enforced = slices.ContainsFunc(all, func(other Process) bool { return other.authorizer() != "" })
-	}
-	suitable := standardAuthorizer
-	if p.isZooKeeperBroker() {
-		suitable = zooKeeperAuthorizers[0]
-	}
-
 	class := p.authorizer()
-	if class == "" {
-		if enforced {
-			f := c.add("authorizer-missing", p.Name).fixBySetting(authorizerSetting, suitable)
-			f.Effect = "Every user may read and write every topic through it."
-			if p.isController() {
-				f.Effect = "Once it is active, every user may create, change and delete every topic and every setting."
-			}
-		}
-		return
-	}
-	if isMisspelledAuthorizer(class) {
-		c.addInvalidSetting(p, authorizerSetting, "Kafka has no class %s", class).fixBySetting(authorizerSetting, suitable)
-		return
-	}
 
-	// checkZooKeeperBroker reports the custom authorizers of brokers in ZooKeeper mode.
-	if p.isZooKeeperBroker() {
+	switch {
+	case class == "":
+		if enforcesACLs(current, all) {
+			c.addMissingAuthorizer(p)
+		}
+
+	case isMisspelledAuthorizer(class):
+		f := c.addInvalidSetting(p, authorizerSetting, "Kafka has no class %s", class)
+		f.fixBySetting(authorizerSetting, p.suitableAuthorizer())
+
+	case p.isZooKeeperBroker():
+		// A custom authorizer in this mode is reported by checkZooKeeperBroker.
 		if class == standardAuthorizer {
 			f := c.add("authorizer-of-other-mode", p.Name).because(class).atStage(beforeTakeover)
-			f.fixBySetting(authorizerSetting, suitable)
+			f.fixBySetting(authorizerSetting, p.suitableAuthorizer())
 		}
-		return
-	}
 
-	isInUse := slices.ContainsFunc(current, func(b *Process) bool { return b.authorizer() == class })
+	default:
+		c.checkKRaftAuthorizer(p, current)
+	}
+}
+
+func (c *checker) addMissingAuthorizer(p *Process) {
+	f := c.add("authorizer-missing", p.Name).fixBySetting(authorizerSetting, p.suitableAuthorizer())
+	if p.isController() {
+		f.Effect = "Once it is active, every user may create, change and delete every topic and every setting."
+	} else {
+		f.Effect = "Every user may read and write every topic through it."
+	}
+}
+
+// checkKRaftAuthorizer checks the authorizer of a node in KRaft mode that has one.
+func (c *checker) checkKRaftAuthorizer(p *Process, current []*Process) {
+	class := p.authorizer()
+	brokersHaveNone := len(current) > 0 && !enforcesACLs(current, nil)
+	brokersUseIt := slices.ContainsFunc(current, func(b *Process) bool { return b.authorizer() == class })
+
 	switch {
 	case isZooKeeperAuthorizer(class):
-		c.add("authorizer-of-other-mode", p.Name).because(class).fixBySetting(authorizerSetting, suitable)
-	case !enforced && len(current) > 0:
+		f := c.add("authorizer-of-other-mode", p.Name).because(class)
+		f.fixBySetting(authorizerSetting, standardAuthorizer)
+	case brokersHaveNone:
 		c.addSettingDiffers(mustFindCarriedSetting(authorizerSetting), p, class, "")
-	case class != standardAuthorizer && !isInUse:
+	case class != standardAuthorizer && !brokersUseIt:
 		c.add("custom-authorizer", p.Name).because(class)
 	}
 }
