@@ -24,7 +24,8 @@ type TakenError struct {
 func (e *TakenError) Error() string { return fmt.Sprintf("%d: %s", e.ID, e.Why) }
 
 // chooseID returns the wanted ID, or a TakenError if that isn't free. If wanted is negative, it
-// returns the first free ID from firstOwnID on.
+// returns the first free ID from firstOwnID on. It also fails if the znodes that it reads show a problem
+// for the controller: an invalid topic, or a broker without the inter-broker listener.
 func (zr *znodeReader) chooseID(wanted int32, interBrokerListener string) (int32, error) {
 	taken := takenIDs{}
 	if err := taken.addReplicaHosts(zr); err != nil {

@@ -35,8 +35,10 @@ func writeMonitorFailure(out io.Writer, args []string, err error) error {
 	return err
 }
 
-// failureMetrics returns the samples for a check that has no result. They answer its question with
-// "no", unless the brokers in question are unknown.
+// failureMetrics returns the samples for a check that has no result. Besides reporting that the
+// check is down, they say that the cluster is not healthy or, for --if-down, that the brokers may not
+// stop. That second sample is omitted if the brokers' IDs can't be taken from args, as with
+// --if-down-rack.
 func failureMetrics(args []string) *metrics {
 	m := &metrics{clusterLabel: rawFlag(args, "cluster-label")}
 	m.add(gaugeUp, 0)
@@ -126,8 +128,8 @@ func (c *checkResult) partitionCounts() []monitorCount {
 	}
 }
 
-// isReliable reports whether a count may be published. A 0 may not if an unreadable znode could be
-// the reason for it, because it would clear an alert.
+// isReliable reports whether a count may be published. A count of 0 is withheld if it depends on
+// znodes that couldn't be read, because a false 0 would clear an alert.
 func (c *checkResult) isReliable(count monitorCount) bool {
 	return count.n > 0 || c.unread.CheckFacts(count.needs) == nil
 }
