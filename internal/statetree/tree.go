@@ -29,7 +29,7 @@ type Tree struct {
 // changes. If it is not nil, its Now field must be set.
 func New(f *model.Frame, in *model.Inspection) *Tree {
 	if in == nil {
-		in = inspectionOf(f)
+		in = &model.Inspection{Now: momentWithZnodes(f)}
 	}
 
 	// A caller of ui.Run can't build the index, so build it here, in a copy of the inspection.
@@ -52,8 +52,8 @@ func New(f *model.Frame, in *model.Inspection) *Tree {
 	return t
 }
 
-// inspectionOf returns an inspection that holds f's own state and no changes.
-func inspectionOf(f *model.Frame) *model.Inspection {
+// momentWithZnodes is like MomentOf, but also finds the znodes for a frame of the past.
+func momentWithZnodes(f *model.Frame) *model.Moment {
 	now := MomentOf(f)
 
 	// A frame of the past has no znodes, but the history may have them.
@@ -63,7 +63,7 @@ func inspectionOf(f *model.Frame) *model.Inspection {
 			now.Znodes = recorded.Znodes
 		}
 	}
-	return &model.Inspection{Now: now}
+	return now
 }
 
 // FollowsZnodes reports whether f's view of the cluster was inferred from znodes rather than taken
