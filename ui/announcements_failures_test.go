@@ -84,8 +84,14 @@ func (s *randomStepper) checkElections(shown shownElections, tree *znodes.Tree) 
 		column := len([]rune(m[0])) - len([]rune(m[2]+" leader"))
 		broker := brokerColumn.FindStringSubmatch(string([]rune(header)[column:]))[1]
 		state, _ := stateIn(tree, tp)
+
+		// A reassignment elects a leader and then shrinks the ISR. If only that second write is rejected,
+		// the grid rightly shows both the new leader and a failed replica.
+		isElected := m[2] == "● new" && itoa(state.Leader) == broker
+		failedAfterElection := isElected && rowShowsFailure(shown.screen, tp)
+
 		switch {
-		case model.TopicPartitionStatePath(tp) == shown.rejected:
+		case model.TopicPartitionStatePath(tp) == shown.rejected && !failedAfterElection:
 			s.faultf("the grid hides the rejection of %s:\n%s", tp, shown.screen)
 		case m[2] == "● new" && itoa(state.Leader) != broker && state.Leader != model.NoLeader:
 			s.faultf("the grid has broker %s as the new leader of %s:\n%s", broker, tp, shown.screen)
@@ -97,6 +103,11 @@ func (s *randomStepper) checkElections(shown shownElections, tree *znodes.Tree) 
 			s.faultf("the status row hides the rejection of %s:\n%s", tp, shown.screen)
 		}
 	}
+}
+
+// rowShowsFailure reports whether the grid marks a replica of tp as failed.
+func rowShowsFailure(screen string, tp model.TopicPartition) bool {
+	return regexp.MustCompile(`(?m)^│ ` + regexp.QuoteMeta(tp.String()) + ` [^│]*! failed`).MatchString(screen)
 }
 
 // threeLeadersToRestore is a scenario in which a preferred election moves all leaders of orders back to broker 1.
