@@ -39,16 +39,16 @@ func (c *changeReporter) run(op *admin.Operation) error {
 	}
 	final, err := op.Run(opt)
 	c.progressTask.End()
-	err = c.finish(op, final, err)
 
 	// A reordering that is in effect, through this run or an earlier one, can be undone.
 	plan := op.Plan()
 	nothingToDo := plan.Nothing != ""
 	inEffect := c.report.Written || (nothingToDo && !opt.DryRun)
 	if plan.OrderFile != "" && inEffect {
-		c.printRestoreCommand(plan.OrderFile)
+		defer c.printRestoreCommand(plan.OrderFile) // it follows the outcome, even if printing that panics
 	}
-	return err
+
+	return c.finish(op, final, err)
 }
 
 // finish reports how a change has ended, and marks its error with the reason and the exit code.
