@@ -10,37 +10,72 @@ import (
 	"kstate/internal/testkit/realkafka"
 )
 
-const thisPackage = "-tags real ./internal/e2e/real/incidents"
+// These tests run the drill on real Kafka. A round of the drill breaks a cluster at random, follows
+// kstate's advice until the cluster is healthy, and checks that no records were lost unannounced.
+// docs/dev/drill.md describes it in full.
 
 func TestRealDrill(t *testing.T) {
-	drilltest.Driller{Kstate: drilltest.DrilledKstate, Site: drill.OnKafka(realkafka.Require(t, "3.9.2")), AtOnce: 1, Package: thisPackage}.Hold(t, 1, 3)
+	const firstSeed, lastSeed = 1, 3
+	newDriller(t, "3.9.2").Hold(t, firstSeed, lastSeed)
 }
 
 func TestRealDrillOnOlderReleases(t *testing.T) {
-	drilltest.Driller{Kstate: drilltest.DrilledKstate, Site: drill.OnKafka(realkafka.Require(t, "2.4.1")), AtOnce: 1, Package: thisPackage}.Hold(t, 4, 6)
+	const firstSeed, lastSeed = 4, 6
+	newDriller(t, "2.4.1").Hold(t, firstSeed, lastSeed)
 }
 
+func newDriller(t *testing.T, version string) drilltest.Driller {
+	return drilltest.Driller{
+		Kstate:  drilltest.DrilledKstate,
+		Site:    drill.OnKafka(realkafka.Require(t, version)),
+		AtOnce:  1,
+		Package: "-tags real ./internal/e2e/real/incidents",
+	}
+}
+
+// kstate must tell routine work that is in progress from work that is stuck behind a suspended controller.
 func TestRealDrillDuringWork(t *testing.T) {
-	drilltest.HoldWork(t, drill.OnKafka(realkafka.Require(t, "3.9.2")), 1, 2, func(int) drill.Work {
+	const roundsAtOnce, seeds = 1, 2
+	site := drill.OnKafka(realkafka.Require(t, "3.9.2"))
+	drilltest.HoldWork(t, site, roundsAtOnce, seeds, func(int) drill.Work {
 		return drill.Work{Jobs: drilltest.AllJobs, Held: drill.Requests, LeaderDies: true}
 	})
 }
 
-// Each round takes back a deletion that a dead broker has blocked, or recreates a topic by hand, and then does whatever
-// kstate calls safe.
-func TestRealDrillOfUnfinishedDeletions(t *testing.T) {
-	for _, release := range []string{"2.2.2", "3.9.2"} {
-		for _, line := range []string{
-			"m1=abc,cab m1=ab | kill:c delete:0 unmark:0 stopctl:a movectl elect fix",
-			"m1=abc m1=ab | kill:c delete:0 unmark:0 killctl start:a fix",
-			"m1=abc m1=ac | kill:c delete:0 kill:b cancel:0 fix",
-			"m1=ab m1=abc | recreate:0:cb stopctl:a movectl elect",
-		} {
-			t.Run(release, func(t *testing.T) {
-				r := drill.Play(t, drill.OnKafka(realkafka.Require(t, release)), drilltest.DrilledKstate, drilltest.DrillPlan(t, line))
-				t.Logf("%s\n%s", line, r.Diary)
-				if len(r.Wrong) > 0 {
-					t.Errorf("%s violates %v", line, r.Wrong)
+// Each round takes back a deletion that a dead broker has blocked, or recreates a topic by hand, and
+// then does whatever kstate calls safe.
+func TestRealDrillWithUnfinishedDeletions(t *testing.T) {
+	// A plan reads "TOPICS | ACTIONS". The letters a to c are brokers 1 to 3, and topics are numbered
+	// from 0. So "m1=abc,cab" is a topic with min.insync.replicas=1 and two partitions, and
+	// "kill:c delete:0" kills broker 3 and then deletes the first topic.
+	//
+	// A name must have no comma, because it becomes part of the paths in log.dirs.
+	tests := []struct{ name, plan string }{
+		{
+			name: "controller changes after marker removal",
+			plan: "m1=abc,cab m1=ab | kill:c delete:0 unmark:0 stopctl:a movectl elect fix",
+		},
+		{
+			name: "controller dies after marker removal",
+			plan: "m1=abc m1=ab | kill:c delete:0 unmark:0 killctl start:a fix",
+		},
+		{
+			name: "deletion cancelled with two brokers down",
+			plan: "m1=abc m1=ac | kill:c delete:0 kill:b cancel:0 fix",
+		},
+		{
+			name: "topic recreated by hand",
+			plan: "m1=ab m1=abc | recreate:0:cb stopctl:a movectl elect",
+		},
+	}
+	for _, version := range []string{"2.2.2", "3.9.2"} {
+		for _, tt := range tests {
+			t.Run(version+" "+tt.name, func(t *testing.T) {
+				site := drill.OnKafka(realkafka.Require(t, version))
+				result := drill.Play(t, site, drilltest.DrilledKstate, drilltest.DrillPlan(t, tt.plan))
+				t.Logf("%s\n%s", tt.plan, result.Diary)
+				if len(result.Wrong) > 0 {
+					t.Errorf("plan %q violates %v", tt.plan, result.Wrong)
 				}
 			})
 		}

@@ -23,162 +23,211 @@ import (
 	"kstate/model"
 )
 
-var logsSeed = flag.Uint64("logs-seed", 1, "the seed of TestRealIncidentsAreInTheLogs")
+// kstate replay must be able to tell from the brokers' logs alone which deletions and reassignments
+// are pending, and which partitions are offline. This test takes a real cluster through random outages
+// and admin requests. Whenever the cluster has settled, it compares the log summary with ZooKeeper.
 
-// The live cluster is the oracle for its logs.
-func TestRealIncidentsAreInTheLogs(t *testing.T) {
+var logsSeed = flag.Uint64("logs-seed", 1, "the seed of TestRealLogSummaryMatchesZooKeeper")
+
+func TestRealLogSummaryMatchesZooKeeper(t *testing.T) {
 	for i, version := range []string{"2.4.1", "3.9.2"} {
 		t.Run(version, func(t *testing.T) {
-			x := &randomHistory{loggedCluster: startLoggedCluster(t, version), random: rand.New(rand.NewPCG(*logsSeed, uint64(i)))}
-			// Each broker stops twice. A third time within minutes would rightly be reported as a loop.
-			for _, n := range slices.Concat(x.random.Perm(3), x.random.Perm(3)) {
-				x.outage(int32(n + 1))
+			h := &randomHistory{
+				productionCluster: startProductionCluster(t, version),
+				random:            rand.New(rand.NewPCG(*logsSeed, uint64(i))),
 			}
-			if x.deletions == 0 || x.moves == 0 || x.offline == 0 || x.clean == 0 {
-				t.Errorf("the seed leaves something untested: %+v", x.momentCounts)
+
+			// Each broker stops twice. A third time within minutes would rightly be reported as a loop.
+			for _, id := range slices.Concat(h.shuffledBrokers(), h.shuffledBrokers()) {
+				h.playOutage(id)
+			}
+
+			seen := h.seen
+			if min(seen.deletions, seen.reassignments, seen.offlinePartitions, seen.healthyClusters) == 0 {
+				t.Errorf("seed %d covered %+v, want at least one of each", *logsSeed, seen)
 			}
 		})
 	}
 }
 
+// A randomHistory applies random outages and admin requests to a cluster.
 type randomHistory struct {
-	*loggedCluster
-	momentCounts
-	random  *rand.Rand
-	topics  []string // that have not been deleted
-	created int
+	*productionCluster
+	random *rand.Rand
+
+	topics        []string // created, and not yet marked for deletion
+	topicsCreated int
+
+	// seen counts the situations that checkLogs has covered.
+	seen struct{ deletions, reassignments, offlinePartitions, healthyClusters int }
 }
 
-type momentCounts struct{ deletions, moves, offline, clean int }
-
-// outage makes requests while a broker goes, while it is down, and while it returns.
-func (x *randomHistory) outage(id int32) {
-	for len(x.topics) < 3 {
-		x.created++
-		topic := fmt.Sprint("t", x.created)
-		x.Cluster.CreateTopic(topic, x.assignment(), nil)
-		x.topics = append(x.topics, topic)
+// playOutage makes admin requests while a broker goes down, while it is down, and while it returns.
+func (h *randomHistory) playOutage(id int32) {
+	for len(h.topics) < 3 {
+		h.createTopic()
 	}
+
 	how := "stop"
-	if x.random.IntN(3) == 0 {
-		x.Cluster.TermBroker(id)
+	if h.random.IntN(3) == 0 {
+		h.TermBroker(id)
 	} else {
 		how = "kill"
-		x.Cluster.KillBroker(id)
+		h.KillBroker(id)
 	}
-	moved := x.move() // Kafka accepts a killed broker as a target until its session expires
-	x.awaitGone(id)
-	x.check(fmt.Sprintf("%s broker %d, %s", how, id, moved))
+	firstAction := h.reassignTopic() // Kafka accepts a killed broker as a target until its session expires
+	h.waitForDeregistration(id)
+	h.checkLogs(fmt.Sprintf("%s broker %d, %s", how, id, firstAction))
 
-	requests := []func() string{x.move, x.delete, x.elect, x.changeController}
-	order := x.random.Perm(len(requests))
+	// Make the requests in random order, but save one for the broker's return.
+	requests := []func() string{h.reassignTopic, h.deleteTopic, h.electLeaders, h.changeController}
+	order := h.random.Perm(len(requests))
+	savedRequest := requests[order[0]]
 	for _, i := range order[1:] {
-		x.check(requests[i]())
+		action := requests[i]()
+		h.checkLogs(action)
 	}
-	x.Cluster.StartBroker(id)
-	x.Cluster.WaitBrokers(1, 2, 3)
-	last := requests[order[0]]()
-	x.recovered()
-	x.check(fmt.Sprintf("start broker %d, %s", id, last))
+
+	h.StartBroker(id)
+	h.WaitBrokers(1, 2, 3)
+	lastAction := savedRequest()
+	h.waitForRecovery()
+	h.checkLogs(fmt.Sprintf("start broker %d, %s", id, lastAction))
 }
 
-// assignment has two partitions, with one or two replicas each.
-func (x *randomHistory) assignment() [][]int32 {
-	partitions := make([][]int32, 2)
-	replicas := 1 + x.random.IntN(2)
-	for i := range partitions {
-		for _, n := range x.random.Perm(3)[:replicas] {
-			partitions[i] = append(partitions[i], int32(n+1))
+// checkLogs waits until the cluster has settled after an action, and checks that the summary of the
+// brokers' logs agrees with ZooKeeper.
+func (h *randomHistory) checkLogs(action string) {
+	snap, at := h.waitUntilSettled()
+	want := logoracle.Moment{
+		After:     action,
+		Stamp:     at.Format(logoracle.StampLayout),
+		Deletions: snap.DeleteTopics,
+		Clean:     len(snap.Brokers) == 3 && h.auditPasses(),
+	}
+	want.Moves, want.Offline = reassigningAndOffline(&snap)
+
+	h.seen.deletions += len(want.Deletions)
+	h.seen.reassignments += len(want.Moves)
+	h.seen.offlinePartitions += len(want.Offline)
+	if want.Clean {
+		h.seen.healthyClusters++
+	}
+
+	// The recordings in internal/logs/triage/testdata/history-* are made from this line.
+	line, _ := json.Marshal(want)
+	h.t.Logf("moment %s", line)
+
+	logs := map[int32]string{}
+	for _, id := range h.IDs() {
+		data, err := os.ReadFile(h.LogPath(id))
+		if err != nil {
+			h.t.Fatal(err)
 		}
+		logs[id] = string(data)
 	}
-	return partitions
+	want.Check(h.t, rand.New(rand.NewPCG(h.random.Uint64(), 0)), logs)
 }
 
-// move may be refused, as may the other requests. ZooKeeper shows what has become of them.
-func (x *randomHistory) move() string {
-	topic := kmsg.AlterPartitionAssignmentsRequestTopic{Topic: x.topics[x.random.IntN(len(x.topics))]}
-	targets := x.assignment()
-	for n, target := range targets {
-		topic.Partitions = append(topic.Partitions, kmsg.AlterPartitionAssignmentsRequestTopicPartition{Partition: int32(n), Replicas: target})
-	}
-	request := kmsg.NewPtrAlterPartitionAssignmentsRequest()
-	request.Topics = append(request.Topics, topic)
-	_, _ = request.RequestWith(clitest.Soon(x.T), x.Cluster.Client())
-	return fmt.Sprint("move ", topic.Topic, " to ", targets)
+func (h *randomHistory) auditPasses() bool {
+	return clitest.Kstate(h.t, "audit", "--zookeeper", h.Connect()).Code == clitest.ExitOK
 }
 
-func (x *randomHistory) delete() string {
-	i := x.random.IntN(len(x.topics))
-	topic := x.topics[i]
-	x.topics = slices.Delete(x.topics, i, i+1)
-	x.Cluster.Put("/admin/delete_topics/"+topic, "")
-	return "delete " + topic
-}
-
-func (x *randomHistory) elect() string {
-	request := kmsg.NewPtrElectLeadersRequest()
-	request.ElectionType = int8(x.random.IntN(2))
-	request.TimeoutMillis = 2000
-	_, _ = request.RequestWith(clitest.Soon(x.T), x.Cluster.Client())
-	return []string{"preferred", "unclean"}[request.ElectionType] + " election"
-}
-
-func (x *randomHistory) changeController() string {
-	if err := x.Cluster.Conn.Delete(x.Cluster.Chroot+"/controller", -1); err != nil {
-		x.T.Fatal(err)
-	}
-	return "new controller"
-}
-
-// settled returns a state, and a time long before and shortly after which ZooKeeper had that state.
-func (x *randomHistory) settled() (s realkafka.Step, at time.Time) {
-	const quiet = 4 * time.Second
-	wait.For(x.T, "the cluster settles", func() bool {
+// waitUntilSettled waits until there is a controller and ZooKeeper has stopped changing. It returns
+// the settled state, and a time at which that state had held for several seconds.
+func (h *randomHistory) waitUntilSettled() (settled realkafka.Step, at time.Time) {
+	const quietPeriod = 4 * time.Second
+	wait.For(h.t, "the cluster to settle", func() bool {
 		time.Sleep(300 * time.Millisecond)
 		readAt := time.Now()
-		next, err := realkafka.Snapshot(x.Cluster.Conn, x.Cluster.Chroot)
-		next.Tree = nil
-		if err != nil || next.Controller == nil || !reflect.DeepEqual(s, next) {
-			s = next
-			at = time.Now().Add(quiet)
+		current, err := realkafka.Snapshot(h.Conn, h.Chroot)
+		current.Tree = nil // compare only the decoded state, not the raw znodes
+
+		if err != nil || current.Controller == nil || !reflect.DeepEqual(settled, current) {
+			settled = current
+			at = time.Now().Add(quietPeriod)
 		}
 		return readAt.After(at)
 	})
-	return s, at
+	return settled, at
 }
 
-func (x *randomHistory) check(action string) {
-	s, at := x.settled()
-	m := logoracle.Moment{After: action, Stamp: at.Format(logoracle.StampLayout), Deletions: s.DeleteTopics}
-	for _, name := range slices.Sorted(maps.Keys(s.Topics)) {
-		topic := s.Topics[name]
-		for _, n := range slices.Sorted(maps.Keys(topic.Partitions)) {
-			partition := name + "-" + n
-			if len(topic.Adding[n])+len(topic.Removing[n]) > 0 {
-				m.Moves = append(m.Moves, partition)
+// reassigningAndOffline returns the partitions that are being reassigned, and those that lack a leader
+// although their topic isn't being deleted.
+func reassigningAndOffline(snap *realkafka.Step) (reassigning, offline []string) {
+	for _, name := range slices.Sorted(maps.Keys(snap.Topics)) {
+		topic := snap.Topics[name]
+		for _, number := range slices.Sorted(maps.Keys(topic.Partitions)) {
+			partition := name + "-" + number
+			if len(topic.Adding[number]) > 0 || len(topic.Removing[number]) > 0 {
+				reassigning = append(reassigning, partition)
 			}
-			if s.Partitions[partition].Leader == model.NoLeader && !slices.Contains(m.Deletions, name) {
-				m.Offline = append(m.Offline, partition)
+			if snap.Partitions[partition].Leader == model.NoLeader && !slices.Contains(snap.DeleteTopics, name) {
+				offline = append(offline, partition)
 			}
 		}
 	}
-	m.Clean = len(s.Brokers) == 3 && clitest.Kstate(x.T, "audit", "--zookeeper", x.Cluster.Connect()).Code == clitest.ExitOK
-	x.deletions += len(m.Deletions)
-	x.moves += len(m.Moves)
-	x.offline += len(m.Offline)
-	if m.Clean {
-		x.clean++
-	}
-	line, _ := json.Marshal(m)
-	x.T.Logf("moment %s", line)
+	return reassigning, offline
+}
 
-	outputs := map[int32]string{}
-	for _, id := range x.Cluster.IDs() {
-		output, err := os.ReadFile(x.Cluster.LogPath(id))
-		if err != nil {
-			x.T.Fatal(err)
-		}
-		outputs[id] = string(output)
+func (h *randomHistory) shuffledBrokers() []int32 {
+	var ids []int32
+	for _, index := range h.random.Perm(3) {
+		ids = append(ids, int32(index+1))
 	}
-	m.Check(x.T, rand.New(rand.NewPCG(x.random.Uint64(), 0)), outputs)
+	return ids
+}
+
+// randomAssignment returns the replica lists of two partitions, with a replication factor of 1 or 2.
+func (h *randomHistory) randomAssignment() [][]int32 {
+	factor := 1 + h.random.IntN(2)
+	return [][]int32{h.shuffledBrokers()[:factor], h.shuffledBrokers()[:factor]}
+}
+
+func (h *randomHistory) createTopic() {
+	h.topicsCreated++
+	topic := fmt.Sprint("t", h.topicsCreated)
+	h.CreateTopic(topic, h.randomAssignment(), nil)
+	h.topics = append(h.topics, topic)
+}
+
+// The following methods each make one admin request, and return its description. It doesn't matter if
+// Kafka rejects the request, because checkLogs reads the outcome from ZooKeeper.
+
+func (h *randomHistory) reassignTopic() string {
+	topic := kmsg.AlterPartitionAssignmentsRequestTopic{Topic: h.topics[h.random.IntN(len(h.topics))]}
+	targets := h.randomAssignment()
+	for n, replicas := range targets {
+		partition := kmsg.AlterPartitionAssignmentsRequestTopicPartition{Partition: int32(n), Replicas: replicas}
+		topic.Partitions = append(topic.Partitions, partition)
+	}
+
+	request := kmsg.NewPtrAlterPartitionAssignmentsRequest()
+	request.Topics = append(request.Topics, topic)
+	_, _ = request.RequestWith(clitest.Soon(h.t), h.Client())
+	return fmt.Sprint("move ", topic.Topic, " to ", targets)
+}
+
+func (h *randomHistory) deleteTopic() string {
+	i := h.random.IntN(len(h.topics))
+	topic := h.topics[i]
+	h.topics = slices.Delete(h.topics, i, i+1)
+	h.Put("/admin/delete_topics/"+topic, "")
+	return "delete " + topic
+}
+
+func (h *randomHistory) electLeaders() string {
+	electionTypes := []string{0: "preferred", 1: "unclean"}
+	request := kmsg.NewPtrElectLeadersRequest()
+	request.ElectionType = int8(h.random.IntN(len(electionTypes)))
+	request.TimeoutMillis = 2000
+	_, _ = request.RequestWith(clitest.Soon(h.t), h.Client())
+	return electionTypes[request.ElectionType] + " election"
+}
+
+func (h *randomHistory) changeController() string {
+	if err := h.Conn.Delete(h.Chroot+"/controller", -1); err != nil {
+		h.t.Fatal(err)
+	}
+	return "new controller"
 }
