@@ -3,176 +3,129 @@
 package incidents_test
 
 import (
-	"context"
-	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
-	"sync/atomic"
 	"testing"
-	"time"
-
-	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/drill"
-	"kstate/internal/testkit/realkafka"
-	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
 )
 
-// One cluster in the shape of production goes through one thing after the other. Each time, its whole logs are read.
-func TestRealIncidentsLeaveThePastBehind(t *testing.T) {
+// One cluster goes through several incidents. After each, kstate replay reads the brokers' logs from
+// the very beginning. Its summary must lead with the current problem, not with one that is over.
+func TestRealLogSummaryLeadsWithCurrentProblem(t *testing.T) {
 	if _, err := os.Stat("/dev/full"); err != nil {
 		t.Skip("a full disk needs /dev/full")
 	}
 	for _, version := range []string{"2.4.1", "3.9.2"} {
 		t.Run(version, func(t *testing.T) {
-			x := startLoggedCluster(t, version)
-			x.rollingRestart()
-			x.fillDisk(2)
-			x.pause(3)
-			x.kill(1)
+			c := startProductionCluster(t, version)
+			restartEachBroker(c)
+			fillDiskOfBroker2(c)
+			expireSessionOfBroker3(c)
+			killBroker1(c)
 		})
 	}
 }
 
-// loggedCluster has a producer and a consumer group.
-type loggedCluster struct {
-	*realtest.Prover
-	orders   *realtest.Writer
-	consumed atomic.Int64
-}
-
-func startLoggedCluster(t *testing.T, version string) *loggedCluster {
-	ensemble := realkafka.StartSecured(t, realkafka.Require(t, "3.9.2"), realkafka.Security{Servers: 3})
-	c := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{Login: true, ZooKeeper: strings.TrimSuffix(ensemble.Connect, "/kafka"),
-		BrokerConf: map[string]string{"offsets.topic.replication.factor": "3", "offsets.topic.num.partitions": "3", "group.initial.rebalance.delay.ms": "0"}})
-	x := &loggedCluster{Prover: &realtest.Prover{T: t, Cluster: c}}
-	x.orders = x.Topic("orders", nil, 3, 2, 1)
-	ctx, cancel := context.WithCancel(context.Background())
-	done := make(chan struct{})
-	t.Cleanup(func() {
-		cancel()
-		<-done
-	})
-	go func() {
-		defer close(done)
-		for ctx.Err() == nil {
-			x.consumeOnce(ctx)
-			time.Sleep(100 * time.Millisecond)
-		}
-	}()
-	x.recovered()
-	return x
-}
-
-// consumeOnce joins the group, reads, and leaves again, so that its coordinator is always at work.
-func (x *loggedCluster) consumeOnce(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
-	defer cancel()
-	client, err := kgo.NewClient(append(x.Cluster.ClientOptions(), kgo.WithContext(ctx), kgo.ConsumerGroup("report"), kgo.ConsumeTopics("orders"),
-		kgo.SessionTimeout(6*time.Second), kgo.RebalanceTimeout(6*time.Second), kgo.MetadataMinAge(200*time.Millisecond))...)
-	if err != nil {
-		x.T.Error(err)
-		return
+// restartEachBroker does a rolling restart, after which kstate must be able to explain every log line.
+func restartEachBroker(c *productionCluster) {
+	for _, id := range c.IDs() {
+		c.TermBroker(id)
+		c.StartBroker(id)
+		c.waitForRecovery()
 	}
-	defer client.Close()
-	x.consumed.Add(int64(client.PollFetches(ctx).NumRecords()))
-	_ = client.CommitUncommittedOffsets(ctx) // the coordinator may be down
+
+	checkNothingToActOn(c, c.IDs()...)
+	summary := summarizeLogs(c, c.IDs()...)
+	if strings.Contains(strings.ToLower(summary), "not explained") {
+		c.t.Error("the summary after a rolling restart has unexplained lines, want none")
+	}
 }
 
-// recovered waits until all replicas are in sync, and both clients get on.
-func (x *loggedCluster) recovered() {
-	x.T.Helper()
-	x.Cluster.WaitBrokers(1, 2, 3)
-	x.AwaitISR("orders", 1, 2, 3)
-	x.orders.Succeeds()
-	before := x.consumed.Load()
-	wait.For(x.T, "the group reads", func() bool { return x.consumed.Load() > before })
+// fillDiskOfBroker2 makes the broker write its next checkpoint to /dev/full, which fails with ENOSPC.
+func fillDiskOfBroker2(c *productionCluster) {
+	checkpoint := filepath.Join(c.DataDir(2), "replication-offset-checkpoint.tmp")
+	wait.For(c.t, "a moment when no checkpoint is being written", func() bool {
+		return os.Symlink("/dev/full", checkpoint) == nil
+	})
+	c.WaitBrokerExit(2)
+	checkFirstProblem(c, 2, "broker 2 ran out of disk space")
+
+	// A successful start resolves the problem.
+	c.waitForDeregistration(2)
+	if err := os.Remove(checkpoint); err != nil {
+		c.t.Fatal(err)
+	}
+	c.StartBroker(2)
+	c.waitForRecovery()
+	checkNothingToActOn(c, 2)
 }
 
-func (x *loggedCluster) awaitGone(id int32) {
-	x.T.Helper()
-	wait.For(x.T, "the session ends", func() bool {
-		exists, _, err := x.Cluster.Conn.Exists(fmt.Sprint(x.Cluster.Chroot, "/brokers/ids/", id))
-		return err == nil && !exists
+// expireSessionOfBroker3 suspends the broker's process until ZooKeeper expires its session.
+func expireSessionOfBroker3(c *productionCluster) {
+	c.PauseBroker(3)
+	c.prover.AwaitISR("orders", 1, 2)
+	c.waitForDeregistration(3)
+	c.ResumeBroker(3)
+	c.waitForRecovery()
+
+	checkFirstProblem(c, 3, "the ZooKeeper session of broker 3 expired")
+}
+
+// killBroker1 sends SIGKILL, which leaves no error in the broker's log.
+func killBroker1(c *productionCluster) {
+	c.KillBroker(1)
+	c.waitForDeregistration(1)
+	c.prover.AwaitISR("orders", 2, 3)
+
+	checkNothingToActOn(c, 1)
+	wantAlone := regexp.MustCompile(`Now:\n  - broker 1 started .* without a shutdown\n.* it was killed`)
+	if !wantAlone.MatchString(summarizeLogs(c, 1)) {
+		c.t.Errorf("summary of broker 1 does not match %q", wantAlone)
+	}
+
+	// The other brokers' logs add what the controller saw.
+	wantTogether := regexp.MustCompile(
+		`Now:\n  - broker 1 started .* without a shutdown; the controller lost it .*\n.* it was killed`)
+	wait.For(c.t, "the summary of all logs to begin with the kill", func() bool {
+		return wantTogether.MatchString(summarizeLogs(c, c.IDs()...))
 	})
 }
 
-// summary is that of the whole logs of some brokers.
-func (x *loggedCluster) summary(ids ...int32) string {
+// summarizeLogs runs kstate replay on the whole logs of the given brokers, and returns the summary.
+func summarizeLogs(c *productionCluster, ids ...int32) string {
 	args := []string{"replay"}
 	for _, id := range ids {
-		args = append(args, x.Cluster.LogPath(id))
+		args = append(args, c.LogPath(id))
 	}
-	_, summary, _ := strings.Cut(clitest.Kstate(x.T, args...).Out, "\nSummary")
-	x.T.Logf("brokers %v:%s", ids, summary)
+	_, summary, _ := strings.Cut(clitest.Kstate(c.t, args...).Out, "\nSummary")
+	c.t.Logf("brokers %v:%s", ids, summary)
 	return summary
 }
 
-// firstProblemIs holds the summary of one broker, and that of all, against the headline of a problem.
-func (x *loggedCluster) firstProblemIs(id int32, want string) {
-	x.T.Helper()
-	for _, ids := range [][]int32{{id}, {1, 2, 3}} {
-		if claims := drill.Claims(x.summary(ids...)); len(claims) == 0 || !strings.HasPrefix(claims[0], want) {
-			x.T.Errorf("brokers %v: %q, want %q first", ids, claims, want)
+// checkFirstProblem checks how the first problem to act on begins, both in the summary of one broker's
+// log and in the summary of all logs.
+func checkFirstProblem(c *productionCluster, id int32, wantPrefix string) {
+	c.t.Helper()
+	for _, ids := range [][]int32{{id}, c.IDs()} {
+		problems := drill.Claims(summarizeLogs(c, ids...))
+		if len(problems) == 0 || !strings.HasPrefix(problems[0], wantPrefix) {
+			c.t.Errorf("brokers %v: got problems %q, want %q first", ids, problems, wantPrefix)
 		}
 	}
 }
 
-func (x *loggedCluster) hasNoProblem(ids ...int32) {
-	x.T.Helper()
-	if summary := x.summary(ids...); drill.Claims(summary) != nil || strings.Contains(summary, "cannot explain") {
-		x.T.Errorf("brokers %v have something to act on, or lines that are not explained", ids)
+func checkNothingToActOn(c *productionCluster, ids ...int32) {
+	c.t.Helper()
+	summary := summarizeLogs(c, ids...)
+	if problems := drill.Claims(summary); len(problems) > 0 {
+		c.t.Errorf("brokers %v: got problems %q, want none", ids, problems)
 	}
-}
-
-func (x *loggedCluster) rollingRestart() {
-	for _, id := range x.Cluster.IDs() {
-		x.Cluster.TermBroker(id)
-		x.Cluster.StartBroker(id)
-		x.recovered()
+	if strings.Contains(summary, "cannot explain") {
+		c.t.Errorf("brokers %v: the summary has unexplained lines, want none", ids)
 	}
-	x.hasNoProblem(1, 2, 3)
-	if strings.Contains(strings.ToLower(x.summary(1, 2, 3)), "not explained") {
-		x.T.Error("a rolling restart has left lines that are not explained")
-	}
-}
-
-// fillDisk sends the next checkpoint to a device that is always full.
-func (x *loggedCluster) fillDisk(id int32) {
-	checkpoint := filepath.Join(x.Cluster.DataDir(id), "replication-offset-checkpoint.tmp")
-	wait.For(x.T, "no checkpoint is being written", func() bool { return os.Symlink("/dev/full", checkpoint) == nil })
-	x.Cluster.WaitBrokerExit(id)
-	x.firstProblemIs(id, "broker 2 ran out of disk space")
-	x.awaitGone(id)
-	if err := os.Remove(checkpoint); err != nil {
-		x.T.Fatal(err)
-	}
-	x.Cluster.StartBroker(id)
-	x.recovered()
-	x.hasNoProblem(id)
-}
-
-func (x *loggedCluster) pause(id int32) {
-	x.Cluster.PauseBroker(id)
-	x.AwaitISR("orders", 1, 2)
-	x.awaitGone(id)
-	x.Cluster.ResumeBroker(id)
-	x.recovered()
-	x.firstProblemIs(id, "the ZooKeeper session of broker 3 expired")
-}
-
-func (x *loggedCluster) kill(id int32) {
-	x.Cluster.KillBroker(id)
-	x.awaitGone(id)
-	x.AwaitISR("orders", 2, 3)
-	x.hasNoProblem(id)
-	if !regexp.MustCompile(`Now:\n  - broker 1 started .* without a shutdown\n.* it was killed`).MatchString(x.summary(id)) {
-		x.T.Error("the broker's own summary does not begin with the kill")
-	}
-	lost := regexp.MustCompile(`Now:\n  - broker 1 started .* without a shutdown; the controller lost it .*\n.* it was killed`)
-	wait.For(x.T, "the summary of all begins with the kill", func() bool { return lost.MatchString(x.summary(1, 2, 3)) })
 }
