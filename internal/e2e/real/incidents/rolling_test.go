@@ -13,12 +13,10 @@ import (
 	"time"
 
 	"kstate/internal/app"
-	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/source"
 	"kstate/internal/debug/analysis"
 	"kstate/internal/diagnose/audit"
 	"kstate/internal/diagnose/rules"
-	"kstate/internal/kafka/security"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
@@ -27,130 +25,167 @@ import (
 	"kstate/zkwatch"
 )
 
-// A broker with hundreds of partitions is registered long before it serves them. The logs stay empty, because those
-// look like lost ones. The dashboard follows the znodes by watches, so it can be wrong where audit is right.
-func TestRealRoutineRollingRestart(t *testing.T) {
+// A restarted broker with hundreds of partitions registers long before it serves them. kstate must
+// not mistake that for a fault. The topics stay empty, because empty logs are the easiest to mistake
+// for lost ones.
+func TestRealRollingRestartRaisesNoFalseAlarm(t *testing.T) {
 	c := realkafka.StartCluster(t, realkafka.Require(t, realkafka.Versions[0]), realkafka.Options{})
-	spread := [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}
+	changer := clitest.NewChanger(t, c.Connect())
+
+	// Create 12 topics of 30 partitions. A single request for all would time out on a busy machine.
 	topics := []string{model.GroupMetadataTopic}
 	for i := range 11 {
 		topics = append(topics, fmt.Sprint("topic", i))
 	}
-	for _, topic := range topics { // one request for all partitions would time out on a busy machine
-		c.CreateTopic(topic, slices.Repeat(spread, 10), nil)
+	assignment := slices.Repeat([][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, 10)
+	for _, topic := range topics {
+		c.CreateTopic(topic, assignment, nil)
 	}
-	changer := clitest.NewChanger(t, c.Connect())
 
-	j := &restartJudge{t: t, zooKeeper: zkwatch.Options{Servers: c.Connect(), Gate: zkwatch.ReadOnly()}}
+	checker := &alarmChecker{t: t, zooKeeper: zkwatch.Options{Servers: c.Connect(), Gate: zkwatch.ReadOnly()}}
 	ctx, cancel := context.WithCancel(t.Context())
-	var wg sync.WaitGroup
-	defer wg.Wait()
+	var background sync.WaitGroup
+	defer background.Wait()
 	defer cancel()
-	wg.Go(func() { j.followDashboard(ctx) })
-	wg.Go(func() { j.repeatAudit(ctx) })
+	background.Go(func() { checker.runDashboard(ctx) })
+	background.Go(func() { checker.runAudits(ctx) })
+	checker.waitForFreshChecks()
 
-	j.awaitRounds()
 	for _, id := range c.IDs() {
 		t.Log("restarting broker", id)
 		c.TermBroker(id)
-		j.awaitRounds()
+		checker.waitForFreshChecks()
+
 		c.StartBroker(id)
 		c.WaitBrokers(c.IDs()...)
 		for _, topic := range topics {
-			realtest.WholeISRs(t, c, topic)
+			realtest.WholeISRs(t, c, topic) // waits until all replicas are in sync
 		}
-		j.awaitRounds()
+		checker.waitForFreshChecks()
 		changer.JSON(clitest.ExitOK, "elect run --strategy preferred --all")
 	}
-	j.awaitRounds()
+	checker.waitForFreshChecks()
 }
 
-// restartJudge fails a test at any false alarm of the dashboard or of audit.
-type restartJudge struct {
-	t             *testing.T
-	zooKeeper     zkwatch.Options
-	polls, audits atomic.Int64 // how many rounds of the brokers' answers each has judged
-	logged        sync.Map
+// An alarmChecker fails the test if the dashboard or audit raises a false alarm. It runs both, because
+// the dashboard follows ZooKeeper through watches, and so can be wrong where audit is right.
+type alarmChecker struct {
+	t         *testing.T
+	zooKeeper zkwatch.Options
+
+	dashboardPolls atomic.Int64 // polls of the brokers that have been checked
+	audits         atomic.Int64 // audits that have been checked
+	reported       sync.Map     // a set of reportKey, to log each kind of concern once
 }
 
-func plainProber() *probe.Prober {
-	return &probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}}
+type reportKey struct {
+	origin, kind string
+	isFailure    bool
 }
 
-// awaitRounds waits until both have judged answers that were asked for after the call.
-func (j *restartJudge) awaitRounds() {
-	polls := j.polls.Load() + 3 // a frame may have the findings of the round before
-	audits := j.audits.Load() + 2
-	wait.For(j.t, "new answers from the brokers", func() bool { return j.polls.Load() >= polls && j.audits.Load() >= audits })
+// waitForFreshChecks waits until both the dashboard and audit have been checked with broker responses
+// that were requested after this call.
+func (a *alarmChecker) waitForFreshChecks() {
+	wantPolls := a.dashboardPolls.Load() + 3 // a frame may still show the previous poll's findings
+	wantAudits := a.audits.Load() + 2
+	wait.For(a.t, "new responses from the brokers", func() bool {
+		return a.dashboardPolls.Load() >= wantPolls && a.audits.Load() >= wantAudits
+	})
 }
 
-func (j *restartJudge) followDashboard(ctx context.Context) {
-	conn, err := zkwatch.Dial(ctx, j.zooKeeper)
+// runDashboard observes the cluster as the dashboard does, until ctx ends.
+func (a *alarmChecker) runDashboard(ctx context.Context) {
+	conn, err := zkwatch.Dial(ctx, a.zooKeeper)
 	if err != nil {
-		j.t.Error(err)
+		a.t.Error(err)
 		return
 	}
 	defer conn.Close()
-	options := app.ObserveOptions{Conn: conn, Poller: analysis.NewPoller(plainProber(), time.Second, true), Say: func(text string) { j.t.Log(text) }}
-	err = app.Observe(ctx, options, func(s app.Screen) error {
-		var askedAt int64
-		for {
-			select {
-			case <-ctx.Done():
-				return nil
-			case f := <-s.Frames:
-				if f.Attention == nil {
-					continue
-				}
-				j.judge("dashboard", f.Attention)
-				if at := options.Poller.Status().At; at != askedAt {
-					askedAt = at
-					j.polls.Add(1)
-				}
-			}
-		}
+
+	const enabled = true
+	poller := analysis.NewPoller(newPlaintextProber(), time.Second, enabled)
+	options := app.ObserveOptions{Conn: conn, Poller: poller, Say: func(text string) { a.t.Log(text) }}
+	err = app.Observe(ctx, options, func(screen app.Screen) error {
+		a.checkFrames(ctx, screen, poller)
+		return nil
 	})
 	if err != nil {
-		j.t.Error(err)
+		a.t.Error(err)
 	}
 }
 
-func (j *restartJudge) repeatAudit(ctx context.Context) {
-	live := source.Live{ZooKeeper: j.zooKeeper, Brokers: plainProber(), OnUnasked: func(why string) { j.t.Log(why) }}
-	for ; ctx.Err() == nil; time.Sleep(500 * time.Millisecond) {
-		snap, err := live.Snapshot(ctx, source.ControllerZnodes)
-		if err != nil {
-			j.t.Log(err)
-			continue
+// checkFrames checks each frame that the dashboard would draw, until ctx ends.
+func (a *alarmChecker) checkFrames(ctx context.Context, screen app.Screen, poller *analysis.Poller) {
+	var lastPollAt int64
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case frame := <-screen.Frames:
+			if frame.Attention == nil {
+				continue
+			}
+			a.checkConcerns("dashboard", frame.Attention)
+			if pollAt := poller.Status().At; pollAt != lastPollAt {
+				lastPollAt = pollAt
+				a.dashboardPolls.Add(1)
+			}
 		}
-		a, err := audit.Prepare(ctx, snap)
-		if err != nil {
-			j.t.Log(err)
-			continue
-		}
-		list := a.Check()
-		a.AddRemedies(list)
-		j.judge("audit", &model.Attention{Concerns: rules.Concerns(list)})
-		j.audits.Add(1)
 	}
 }
 
-// judge allows what is true for a moment, such as a vacant /controller or a broker that is seconds behind.
-func (j *restartJudge) judge(who string, a *model.Attention) {
-	isHarmful := func(fix model.Fix) bool {
-		return strings.Contains(fix.Do, "out of its log director") || strings.Contains(fix.Do, "delete the topic")
+// runAudits audits the cluster repeatedly, until ctx ends.
+func (a *alarmChecker) runAudits(ctx context.Context) {
+	live := source.Live{
+		ZooKeeper: a.zooKeeper,
+		Brokers:   newPlaintextProber(),
+		OnUnasked: func(reason string) { a.t.Log(reason) },
 	}
-	for c := range a.All {
-		text := c.Text + c.First
-		isPassing := strings.Contains(text, "may just be busy") || strings.Contains(text, "may still be starting")
-		isFalse := slices.Contains(neverInRoutine, rules.Kind(c.Kind)) && !isPassing
-		fails := isFalse || slices.ContainsFunc(c.Fix, isHarmful)
-		if _, seen := j.logged.LoadOrStore([3]any{who, c.Kind, fails}, true); seen {
+	for ctx.Err() == nil {
+		if err := a.auditOnce(ctx, &live); err != nil {
+			a.t.Log(err)
+		}
+		time.Sleep(500 * time.Millisecond)
+	}
+}
+
+func (a *alarmChecker) auditOnce(ctx context.Context, live *source.Live) error {
+	snap, err := live.Snapshot(ctx, source.ControllerZnodes)
+	if err != nil {
+		return err
+	}
+	prepared, err := audit.Prepare(ctx, snap)
+	if err != nil {
+		return err
+	}
+	findings := prepared.Check()
+	prepared.AddRemedies(findings)
+
+	a.checkConcerns("audit", &model.Attention{Concerns: rules.Concerns(findings)})
+	a.audits.Add(1)
+	return nil
+}
+
+// checkConcerns rejects false alarms and destructive advice. It allows concerns that are briefly true
+// during a restart, such as a vacant /controller or a broker that is seconds behind.
+func (a *alarmChecker) checkConcerns(origin string, attention *model.Attention) {
+	for concern := range attention.All {
+		text := concern.Text + concern.First
+		isTentative := strings.Contains(text, "may just be busy") || strings.Contains(text, "may still be starting")
+		isFalseAlarm := slices.Contains(neverInRoutine, rules.Kind(concern.Kind)) && !isTentative
+		isFailure := isFalseAlarm || slices.ContainsFunc(concern.Fix, isDestructive)
+
+		key := reportKey{origin: origin, kind: concern.Kind, isFailure: isFailure}
+		if _, seen := a.reported.LoadOrStore(key, true); seen {
 			continue
 		}
-		j.t.Logf("%s: %s %s: %s", who, c.Severity, c.Kind, c.Text)
-		if fails {
-			j.t.Errorf("that is a false alarm, or has harmful advice: %+v", c.Fix)
+		a.t.Logf("%s: %s %s: %s", origin, concern.Severity, concern.Kind, concern.Text)
+		if isFailure {
+			a.t.Errorf("%s: %s is a false alarm, or has destructive advice: %+v", origin, concern.Kind, concern.Fix)
 		}
 	}
+}
+
+func isDestructive(fix model.Fix) bool {
+	return strings.Contains(fix.Do, "out of its log director") || strings.Contains(fix.Do, "delete the topic")
 }
