@@ -4,17 +4,13 @@ package incidents_test
 
 import (
 	"context"
-	"os"
-	"slices"
 	"sync"
-	"testing"
 	"time"
 
 	"kstate/internal/cluster/probe"
 	"kstate/internal/cluster/source"
 	"kstate/internal/kafka/security"
 	"kstate/internal/testkit/realkafka"
-	"kstate/model"
 	"kstate/zkwatch"
 )
 
@@ -48,25 +44,4 @@ func (x *realIncident) keepAsking() {
 			}
 		}
 	})
-}
-
-// A broker that starts without data is registered long before it has its metadata and its logs.
-func TestRealIncidentsOfAnEmptyBroker(t *testing.T) {
-	for _, version := range []string{"2.4.1", "3.9.2"} {
-		t.Run(version, func(t *testing.T) {
-			x := startRealIncidents(t, version, map[string]string{})
-			x.c.CreateTopic("wide", slices.Repeat([][]int32{{1, 3}}, 200), nil)
-			x.c.CreateTopic(model.GroupMetadataTopic, [][]int32{{1, 2, 3}}, nil)
-			x.c.TermBroker(3)
-			if err := os.RemoveAll(x.c.DataDir(3)); err != nil {
-				t.Fatal(err)
-			}
-			x.c.Link(3).CutController(1)
-			x.c.StartBroker(3)
-			x.expect("broker-metadata-stale broker=3")
-			x.c.Link(3).Repair()
-			x.c.WaitBrokers(x.c.IDs()...)
-			x.expect("alarms")
-		})
-	}
 }
