@@ -16,75 +16,138 @@ import (
 	"kstate/model"
 )
 
-// kstate audit must name what is wrong with a real cluster, and its first remedy must help when it
-// is carried out as it is printed.
+// kstate audit must name what is wrong with a real cluster, the dashboard must offer the same first
+// remedy, and carrying out that remedy must clear the finding.
 func TestRealRemediesHelp(t *testing.T) {
-	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{Brokers: 3})
-	ch := clitest.NewChanger(t, c.Connect())
+	cluster := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{Brokers: 3})
 	for _, topic := range []string{"orders", "clicks"} {
-		c.CreateTopic(topic, [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
+		cluster.CreateTopic(topic, [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
 	}
-	p := clitest.OpenPane(t, 160, 50, "observe", "--zookeeper", c.Connect())
-	p.Await(clitest.Timeout, "a healthy cluster", clitest.Holding("ZooKeeper shows no problems"))
-	follow := func(f model.Finding, want string, do func()) {
-		t.Helper()
-		if !strings.HasPrefix(f.Fix[0].Do, want) {
-			t.Fatalf("the first remedy for %s is %q, want %q", f.Kind, f.Fix[0].Do, want)
-		}
-		p.Keys("/", clitest.ClearLine, "kind="+f.Kind, "Enter")
-		title := fmt.Sprintf("filter kind=%.8s", f.Kind) // the pane is too narrow for the rest
-		p.Await(clitest.Timeout, "the same on the screen", clitest.Holding(title, "f "+want))
-		do()
-		realtest.Audits(t, c, f.Kind, false)
-		p.Await(clitest.Timeout, "that it is gone", func(text string) bool { return !strings.Contains(text, "f "+want) })
+	c := &auditedCluster{
+		Cluster:   cluster,
+		t:         t,
+		changer:   clitest.NewChanger(t, cluster.Connect()),
+		dashboard: clitest.OpenPane(t, 160, 50, "observe", "--zookeeper", cluster.Connect()),
 	}
+	c.dashboard.Await(clitest.Timeout, "a healthy cluster", clitest.Holding("ZooKeeper shows no problems"))
+	startBroker3 := func() { c.StartBroker(3) }
 
+	// A broker dies.
 	c.KillBroker(3)
-	follow(realtest.Audits(t, c, "broker-down", true), "start broker 3", func() { c.StartBroker(3) })
-	realtest.Audits(t, c, "under-replicated", false) // until then, it can't lead
-	moved := realtest.Audits(t, c, "leader-not-preferred", true)
-	follow(moved, "elect the preferred leaders", func() { ch.JSON(clitest.ExitOK, strings.TrimPrefix(moved.Fix[0].Command, "kstate ")) })
+	c.checkFirstRemedy(c.waitForFinding("broker-down"), "start broker 3", startBroker3)
 
+	// Once it is in sync again, it can take back its leaderships.
+	c.waitUntilCleared("under-replicated")
+	notPreferred := c.waitForFinding("leader-not-preferred")
+	c.checkFirstRemedy(notPreferred, "elect the preferred leaders", func() {
+		c.changer.JSON(clitest.ExitOK, strings.TrimPrefix(notPreferred.Fix[0].Command, "kstate "))
+	})
+
+	// A dead broker blocks a topic deletion.
 	c.KillBroker(3)
-	realtest.Audits(t, c, "broker-down", true)
-	ch.JSON(clitest.ExitFound, "topics delete --topic clicks --timeout 2000")
-	follow(realtest.Audits(t, c, "deletion-blocked", true), "start broker 3", func() { c.StartBroker(3) })
+	c.waitForFinding("broker-down")
+	c.changer.JSON(clitest.ExitFound, "topics delete --topic clicks --timeout 2000")
+	c.checkFirstRemedy(c.waitForFinding("deletion-blocked"), "start broker 3", startBroker3)
 	c.WaitBrokers(1, 2, 3)
 
-	const rate = "follower.replication.throttled.rate"
-	configure := func(kind kmsg.ConfigResourceType, name, key string, value *string) {
-		t.Helper()
-		entry := kmsg.NewIncrementalAlterConfigsRequestResourceConfig()
-		entry.Name, entry.Value = key, value
-		if value == nil {
-			entry.Op = kmsg.IncrementalAlterConfigOpDelete
-		}
-		r := kmsg.NewIncrementalAlterConfigsRequestResource()
-		r.ResourceType, r.ResourceName, r.Configs = kind, name, []kmsg.IncrementalAlterConfigsRequestResourceConfig{entry}
-		req := kmsg.NewPtrIncrementalAlterConfigsRequest()
-		req.Resources = append(req.Resources, r)
-		if _, err := req.RequestWith(clitest.Soon(t), c.Client()); err != nil {
-			t.Fatal(err)
-		}
-	}
+	checkThrottledReassignment(c)
+}
+
+// checkThrottledReassignment checks that kstate advises patience for a throttled reassignment that has
+// only just started, and removing the throttle as the second choice.
+func checkThrottledReassignment(c *auditedCluster) {
+	t := c.t
+	const throttledRate = "follower.replication.throttled.rate"
+
 	c.CreateTopic("metrics", [][]int32{{1, 2}}, nil)
-	producer, err := kgo.NewClient(kgo.SeedBrokers(strings.Split(c.Bootstrap(), ",")...), kgo.ProducerBatchCompression(kgo.NoCompression()))
-	if err != nil {
-		t.Fatal(err)
-	}
+	producer, err := kgo.NewClient(
+		kgo.SeedBrokers(strings.Split(c.Bootstrap(), ",")...),
+		kgo.ProducerBatchCompression(kgo.NoCompression()),
+	)
+	must(t, err)
 	defer producer.Close()
 	for range 8 {
-		if err := producer.ProduceSync(clitest.Soon(t), &kgo.Record{Topic: "metrics", Value: make([]byte, 900_000)}).FirstErr(); err != nil {
-			t.Fatal(err)
-		}
+		record := &kgo.Record{Topic: "metrics", Value: make([]byte, 900_000)}
+		must(t, producer.ProduceSync(clitest.Soon(t), record).FirstErr())
 	}
-	configure(kmsg.ConfigResourceTypeTopic, "metrics", "follower.replication.throttled.replicas", kmsg.StringPtr("*"))
-	configure(kmsg.ConfigResourceTypeBroker, "3", rate, kmsg.StringPtr("1000"))
-	ch.JSON(clitest.ExitUnknown, "reassign --topic metrics --partition 0 --replicas 3,1 --timeout 1000")
-	fixes := realtest.Audits(t, c, "reassignment-throttled", true).Fix
-	if len(fixes) < 2 || fixes[0].Do != "wait for broker 3 to catch up" || !strings.HasPrefix(fixes[1].Do, "remove the follower throttle from broker 3") {
-		t.Fatalf("the remedies for a young, throttled move: %+v", fixes)
+
+	c.alterConfig(kmsg.ConfigResourceTypeTopic, "metrics", "follower.replication.throttled.replicas", new("*"))
+	c.alterConfig(kmsg.ConfigResourceTypeBroker, "3", throttledRate, new("1000"))
+	c.changer.JSON(clitest.ExitUnknown, "reassign --topic metrics --partition 0 --replicas 3,1 --timeout 1000")
+
+	remedies := c.waitForFinding("reassignment-throttled").Fix
+	if len(remedies) < 2 {
+		t.Fatalf("got remedies %+v, want at least 2", remedies)
 	}
-	configure(kmsg.ConfigResourceTypeBroker, "3", rate, nil)
-	realtest.Audits(t, c, "reassignment-in-progress", false)
+	if want := "wait for broker 3 to catch up"; remedies[0].Do != want {
+		t.Fatalf("first remedy = %q, want %q", remedies[0].Do, want)
+	}
+	if want := "remove the follower throttle from broker 3"; !strings.HasPrefix(remedies[1].Do, want) {
+		t.Fatalf("second remedy = %q, want prefix %q", remedies[1].Do, want)
+	}
+
+	c.alterConfig(kmsg.ConfigResourceTypeBroker, "3", throttledRate, nil)
+	c.waitUntilCleared("reassignment-in-progress")
+}
+
+// An auditedCluster is a real cluster with kstate's dashboard open on it.
+type auditedCluster struct {
+	*realkafka.Cluster
+	t         *testing.T
+	changer   *clitest.Changer // runs the kstate commands that change the cluster
+	dashboard *clitest.Pane
+}
+
+// waitForFinding repeats kstate audit until it reports a finding of this kind, with at least one remedy.
+func (c *auditedCluster) waitForFinding(kind string) model.Finding {
+	c.t.Helper()
+	return realtest.Audits(c.t, c.Cluster, kind, true)
+}
+
+// waitUntilCleared repeats kstate audit until it reports no finding of this kind.
+func (c *auditedCluster) waitUntilCleared(kind string) {
+	c.t.Helper()
+	realtest.Audits(c.t, c.Cluster, kind, false)
+}
+
+// checkFirstRemedy checks that a finding's first remedy begins with want, in audit and on the dashboard.
+// It then calls carryOut, and waits until both have dropped the finding.
+func (c *auditedCluster) checkFirstRemedy(finding model.Finding, want string, carryOut func()) {
+	c.t.Helper()
+	if got := finding.Fix[0].Do; !strings.HasPrefix(got, want) {
+		c.t.Fatalf("first remedy for %s = %q, want prefix %q", finding.Kind, got, want)
+	}
+
+	// Filter the dashboard by the finding's kind. It offers the first remedy under the key f.
+	c.dashboard.Keys("/", clitest.ClearLine, "kind="+finding.Kind, "Enter")
+	filterTitle := fmt.Sprintf("filter kind=%.8s", finding.Kind) // the pane is too narrow for the rest
+	offer := "f " + want
+	c.dashboard.Await(clitest.Timeout, "the remedy on the dashboard", clitest.Holding(filterTitle, offer))
+
+	carryOut()
+	c.waitUntilCleared(finding.Kind)
+	c.dashboard.Await(clitest.Timeout, "the remedy to disappear", func(screen string) bool {
+		return !strings.Contains(screen, offer)
+	})
+}
+
+// alterConfig sets a dynamic config, or deletes it if value is nil.
+func (c *auditedCluster) alterConfig(resourceType kmsg.ConfigResourceType, resourceName, key string, value *string) {
+	c.t.Helper()
+	entry := kmsg.NewIncrementalAlterConfigsRequestResourceConfig()
+	entry.Name = key
+	entry.Value = value
+	if value == nil {
+		entry.Op = kmsg.IncrementalAlterConfigOpDelete
+	}
+
+	resource := kmsg.NewIncrementalAlterConfigsRequestResource()
+	resource.ResourceType = resourceType
+	resource.ResourceName = resourceName
+	resource.Configs = append(resource.Configs, entry)
+
+	request := kmsg.NewPtrIncrementalAlterConfigsRequest()
+	request.Resources = append(request.Resources, resource)
+	_, err := request.RequestWith(clitest.Soon(c.t), c.Client())
+	must(c.t, err)
 }

@@ -16,51 +16,103 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-// unstagedRepairs are the remedies without a row in repairs, each with its reason.
-var unstagedRepairs = map[string]string{
-	"abandonMoves":               "only for Kafka before 2.4, which the table's clusters are not",
-	"allowUncleanOnce":           "only for Kafka before 2.4; TestRealRemediesBefore24 follows it",
-	"putBestFirst":               "only for Kafka before 2.4; TestRealRemediesBefore24 follows it",
-	"raiseFlag":                  "only LinkedIn's Kafka reads that znode",
-	"disableUncleanWhereEnabled": "it only asks to check the brokers; its edit is that of disableUncleanOnAll",
+// Every remedy that edits a znode, a config or an ACL must be tried on real brokers, by a case in
+// repairs (see repairs_test.go). This test finds those remedies in the source of package rules, because
+// no set of test clusters is known to trigger them all.
+
+// editingActions are the functions in package rules with which a remedy makes an edit.
+var editingActions = []string{
+	"write", "writeWithGaps", "rewrite", "remove", "removeItsZnode",
+	"alterConfig", "configure", "configureAll", "unconfigure",
+	"setACL",
 }
 
-// editingActions are the names in package rules by which a remedy edits a znode, a setting or an ACL.
-var editingActions = []string{"write", "writeWithGaps", "rewrite", "remove", "removeItsZnode", "alterConfig", "configure", "configureAll", "unconfigure", "setACL"}
+// unstagedRepairs gives the reason for each remedy that has no case in repairs.
+var unstagedRepairs = map[string]string{
+	"abandonMoves":               "only for Kafka before 2.4, and the cases run on later releases",
+	"allowUncleanOnce":           "only for Kafka before 2.4; see TestRealLostDiskRemedyBeforeKafka24",
+	"putBestFirst":               "only for Kafka before 2.4; see TestRealLostDiskRemedyBeforeKafka24",
+	"raiseFlag":                  "only LinkedIn's Kafka reads that znode",
+	"disableUncleanWhereEnabled": "it only asks to check the brokers, and makes the same edit as disableUncleanOnAll",
+}
 
-// editFinder collects the functions, and the kinds of rules, that use one of the editingActions.
+func TestEveryRemedyThatEditsHasARow(t *testing.T) {
+	editing := findEditingRemedies(t)
+	listed := slices.Collect(maps.Keys(unstagedRepairs))
+	for _, repair := range repairs {
+		listed = append(listed, strings.Fields(repair.covers)...)
+	}
+
+	for name := range editing {
+		if !slices.Contains(listed, name) {
+			t.Errorf("%s edits the cluster: add a row to repairs, or a reason to unstagedRepairs", name)
+		}
+	}
+	for _, name := range listed {
+		if !editing[name] {
+			t.Errorf("%s is listed, but is not a remedy that edits the cluster", name)
+		}
+	}
+}
+
+// findEditingRemedies returns the names of the functions, variables and rule kinds in package rules
+// that use one of the editingActions.
+func findEditingRemedies(t *testing.T) map[string]bool {
+	found := map[string]bool{}
+	paths, _ := filepath.Glob(clitest.ProjectRoot + "internal/diagnose/rules/*.go")
+	for _, path := range paths {
+		if strings.HasSuffix(path, "_test.go") {
+			continue
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
+		if err != nil {
+			t.Fatal(err)
+		}
+		ast.Walk(editFinder{found: found}, file)
+	}
+	return found
+}
+
+// An editFinder is the ast.Visitor of findEditingRemedies. It is passed by value, so a change of
+// enclosing applies only to the children of the current node.
 type editFinder struct {
-	within string
-	found  map[string]bool
+	enclosing string // the function, top-level variable or rule kind that contains the node
+	found     map[string]bool
 }
 
 func (v editFinder) Visit(node ast.Node) ast.Visitor {
-	used := ""
 	switch n := node.(type) {
 	case *ast.FuncDecl:
-		v.within = n.Name.Name
+		v.enclosing = n.Name.Name
 	case *ast.ValueSpec:
-		if v.within == "" {
-			v.within = n.Names[0].Name
+		if v.enclosing == "" {
+			v.enclosing = n.Names[0].Name
 		}
 	case *ast.CompositeLit:
 		if kind := kindOfRule(n); kind != "" {
-			v.within = kind
-		}
-	case *ast.SelectorExpr:
-		used = n.Sel.Name
-	case *ast.Ident:
-		if n.Name == "removeItsZnode" { // the others are methods
-			used = n.Name
+			v.enclosing = kind
 		}
 	}
-	if slices.Contains(editingActions, used) && !slices.Contains(editingActions, v.within) {
-		v.found[v.within] = true
+
+	// An action that is built on another action isn't a remedy itself.
+	if isEditingAction(node) && !slices.Contains(editingActions, v.enclosing) {
+		v.found[v.enclosing] = true
 	}
 	return v
 }
 
-// kindOfRule is empty unless the literal is an element of a list, and begins with a kind.
+// isEditingAction reports whether node refers to one of the editingActions.
+func isEditingAction(node ast.Node) bool {
+	switch n := node.(type) {
+	case *ast.SelectorExpr:
+		return slices.Contains(editingActions, n.Sel.Name)
+	case *ast.Ident:
+		return n.Name == "removeItsZnode" // the others are methods
+	}
+	return false
+}
+
+// kindOfRule returns "X" for a list element of the form {Kind: X, ...}, and "" for any other literal.
 func kindOfRule(literal *ast.CompositeLit) string {
 	if literal.Type != nil || len(literal.Elts) == 0 {
 		return ""
@@ -69,31 +121,4 @@ func kindOfRule(literal *ast.CompositeLit) string {
 		return types.ExprString(field.Value)
 	}
 	return ""
-}
-
-// It reads the source, because no set of test clusters is known to raise every remedy.
-func TestEveryRemedyThatEditsHasARow(t *testing.T) {
-	edits := map[string]bool{}
-	files, _ := filepath.Glob(clitest.ProjectRoot + "internal/diagnose/rules/*.go")
-	for _, name := range slices.DeleteFunc(files, func(name string) bool { return strings.HasSuffix(name, "_test.go") }) {
-		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
-		if err != nil {
-			t.Fatal(err)
-		}
-		ast.Walk(editFinder{found: edits}, file)
-	}
-	covered := slices.Collect(maps.Keys(unstagedRepairs))
-	for _, row := range repairs {
-		covered = append(covered, strings.Fields(row.covers)...)
-	}
-	for name := range edits {
-		if !slices.Contains(covered, name) {
-			t.Errorf("%s edits the cluster: add a row to repairs, or a reason to unstagedRepairs", name)
-		}
-	}
-	for _, name := range covered {
-		if !edits[name] {
-			t.Errorf("%s is listed, but is no remedy that edits the cluster", name)
-		}
-	}
 }
