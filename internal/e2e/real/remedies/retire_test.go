@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kstate/internal/testkit/clitest"
@@ -19,172 +18,244 @@ import (
 	"kstate/model"
 )
 
-// Brokers go for good while producers run. The printed commands alone make the cluster healthy, and lose no record
-// that they have not named.
+// These tests retire dead brokers from a real cluster, using only the commands that kstate prints.
+// p.Topic(name, config, replicas...) creates a topic of one partition, and keeps producing to it.
+
+// Retiring a broker must make the cluster healthy, and lose no records from partitions that have
+// another replica.
 func TestRealBrokersAreRetired(t *testing.T) {
 	jars := realkafka.Require(t, "3.9.2")
 	c := realkafka.StartCluster(t, jars, realkafka.Options{Brokers: 4})
-	p := &realtest.Prover{T: t, Cluster: c, Jars: jars, Tools: jars.StartToolbox(t), Admin: kadm.NewClient(c.Client()), Down: map[int32]bool{}}
-	writers := []*realtest.Writer{p.Topic("led", nil, 4, 1, 2), p.Topic("throttled", nil, 1, 4)}
-	checkWide := wideTopic(p, 4, 100)
+	p := newProver(t, c, jars)
+	p.Tools = jars.StartToolbox(t)
+	producers := []*realtest.Writer{p.Topic("led", nil, 4, 1, 2), p.Topic("throttled", nil, 1, 4)}
+	wide := createWideTopic(p)
+	wide.writeAndReadBack()
 
+	// Broker 4 dies. Move one topic off it with Kafka's tool, and the others with kstate.
 	c.KillBroker(4)
-	awaitDown(p, 4)
-	verify := startWithKafkasTool(p, 4, "throttled")
-	verify()
-	retire(p, "if broker 4 is gone for good")
-	checkWide()
+	waitForRetirementAdvice(p, 4)
+	verifyCommand := startReplacingBroker4(p, "throttled")
+	waitUntilVerified(p, verifyCommand)
+	p.FollowAdvice("if broker 4 is gone for good")
+	waitUntilCheckPasses(p)
+	wide.writeAndReadBack()
 
-	// What brokers place on kstate's own controller, if that crashes before it can repair it.
+	// While kstate is the controller, brokers may assign replicas to its ID, 1000. Those remain if
+	// kstate crashes before it can repair them.
 	c.Put(model.TopicPath("auto"), `{"version":1,"partitions":{"0":[1000],"1":[1000,1],"2":[1,2,3,1000]}}`)
 	c.Put(model.TopicPath("doomed"), `{"version":1,"partitions":{"0":[1,1000],"1":[1000]}}`)
 	p.AwaitISR("doomed", 1)
 	c.Put(model.DeleteTopicPath("doomed"), "")
-	awaitDown(p, 1000)
-	retire(p, "if broker 1000 is gone for good, or was kstate")
+	waitForRetirementAdvice(p, 1000)
+	p.FollowAdvice("if broker 1000 is gone for good, or was kstate")
+	waitUntilCheckPasses(p)
 
-	// Too few brokers remain, and one partition has no other replica.
+	// Broker 3 dies. Too few brokers remain for three replicas, and one partition has no other replica.
 	lone := p.Topic("lone", nil, 3)
 	c.KillBroker(3)
-	awaitDown(p, 3)
-	retire(p, "if broker 3 is gone for good")
+	waitForRetirementAdvice(p, 3)
+	p.FollowAdvice("if broker 3 is gone for good")
+	waitUntilCheckPasses(p)
 	lone.Succeeds()
-	checkWide()
-	for _, w := range writers {
-		w.Succeeds()
-		w.CheckLosses(&model.Remedy{})
-	}
+
+	wide.writeAndReadBack()
+	checkNoRecordsLost(producers)
 }
 
-// wideTopic has a replica of each partition on one broker. check writes to each, and reads all that was ever written.
-func wideTopic(p *realtest.Prover, broker int32, partitions int32) (check func()) {
-	var assignment [][]int32
-	for n := range partitions {
-		assignment = append(assignment, slices.Insert([]int32{1 + n%3}, int(n%2), broker))
-	}
-	p.Cluster.CreateTopic("wide", assignment, nil)
-	written := 0
-	check = func() {
-		client, err := kgo.NewClient(kgo.SeedBrokers(strings.Split(p.Cluster.Bootstrap(), ",")[0]), kgo.ConsumeTopics("wide"),
-			kgo.RecordPartitioner(kgo.ManualPartitioner()))
-		if err != nil {
-			p.T.Fatal(err)
-		}
-		defer client.Close()
-		var records []*kgo.Record
-		for n := range partitions {
-			records = append(records, &kgo.Record{Topic: "wide", Partition: n, Value: fmt.Append(nil, written)})
-			written++
-		}
-		if err := client.ProduceSync(clitest.Soon(p.T), records...).FirstErr(); err != nil {
-			p.T.Fatal(err)
-		}
-		realtest.Consume(clitest.Soon(p.T), p.T, client, func(seen map[string]int) bool { return len(seen) == written })
-		awaitHealthy(p)
-	}
-	check()
-	return check
-}
-
-func awaitDown(p *realtest.Prover, id int32) {
-	wait.For(p.T, "that the broker is down", func() bool { return strings.Contains(p.Why(fmt.Sprint("broker ", id)).Out, "gone for good") })
-	p.AwaitController()
-}
-
-func retire(p *realtest.Prover, condition string) {
-	p.FollowAdvice(condition)
-	awaitHealthy(p)
-}
-
-func awaitHealthy(p *realtest.Prover) {
-	var o clitest.Output
-	defer func() { p.T.Log(o.Out, o.Err) }()
-	wait.For(p.T, "a healthy cluster", func() bool {
-		o = clitest.Kstate(p.T, "check", "--ask-brokers", "--zookeeper", p.Cluster.Connect())
-		return o.Code == clitest.ExitOK
-	})
-}
-
-// The printed commands never lower a replication factor, whatever keeps the moves from ending.
+// Replacing a broker with a throttled reassignment must keep the replication factor, even while a
+// lagging follower holds things up. Afterwards no throttle may remain.
 func TestRealBrokersAreRetiredWithAThrottle(t *testing.T) {
 	jars := realkafka.Require(t, "3.9.2")
-	c := realkafka.StartCluster(t, jars, realkafka.Options{Brokers: 4, Links: true, BrokerConf: map[string]string{"zookeeper.session.timeout.ms": "12000"}})
-	p := &realtest.Prover{T: t, Cluster: c, Jars: jars, Tools: jars.StartToolbox(t), Admin: kadm.NewClient(c.Client()), Down: map[int32]bool{}}
-	writers := []*realtest.Writer{p.Topic("lagging", nil, 2, 3, 4), p.Topic("moving", nil, 2, 4), p.Topic("plain", nil, 1, 4)}
-	c.KillBroker(4)
-	awaitDown(p, 4)
-	for _, x := range []struct {
-		topic, beside string
-		factor        int
-	}{{"lagging", "", 3}, {"plain", "reassign --topic moving --partition 0 --replicas 2,3 --timeout 0", 2}} {
-		c.Link(2).CutFollower(3)
-		p.AwaitISR("lagging", model.Without(liveReplicas(p, "lagging"), []int32{3})...)
-		if x.beside != "" {
-			clitest.NewChanger(t, c.Connect()).JSON(clitest.ExitOK, x.beside)
-			p.AwaitReplicas("moving", 2, 3, 4)
-		}
-		verify := startWithKafkasTool(p, 4, x.topic)
-		if throttles := throttles(p); len(throttles) < 3 || len(liveReplicas(p, x.topic)) != x.factor {
-			t.Fatalf("%s is on %v, with throttles in %v", x.topic, liveReplicas(p, x.topic), throttles)
-		}
-		c.Link(2).Repair()
-		verify()
-		if _, isr, replicas := p.Partition0(x.topic); len(isr) != x.factor || len(replicas) != x.factor || throttles(p) != nil {
-			t.Fatalf("%s is on %v, of which %v are in sync, with throttles in %v", x.topic, replicas, isr, throttles(p))
-		}
+	c := realkafka.StartCluster(t, jars, realkafka.Options{
+		Brokers:    4,
+		Links:      true,
+		BrokerConf: map[string]string{"zookeeper.session.timeout.ms": "12000"},
+	})
+	p := newProver(t, c, jars)
+	p.Tools = jars.StartToolbox(t)
+	producers := []*realtest.Writer{
+		p.Topic("lagging", nil, 2, 3, 4),
+		p.Topic("moving", nil, 2, 4),
+		p.Topic("plain", nil, 1, 4),
 	}
-	awaitHealthy(p)
-	for _, w := range writers {
-		w.Succeeds()
-		w.CheckLosses(&model.Remedy{})
+	c.KillBroker(4)
+	waitForRetirementAdvice(p, 4)
+
+	// The topic itself has a lagging replica.
+	stallBroker3(p)
+	checkThrottledReplacement(p, "lagging", 3)
+
+	// The topic is fine, but another topic's reassignment is waiting for broker 3.
+	stallBroker3(p)
+	changer := clitest.NewChanger(t, c.Connect())
+	changer.JSON(clitest.ExitOK, "reassign --topic moving --partition 0 --replicas 2,3 --timeout 0")
+	p.AwaitReplicas("moving", 2, 3, 4)
+	checkThrottledReplacement(p, "plain", 2)
+
+	waitUntilCheckPasses(p)
+	checkNoRecordsLost(producers)
+}
+
+// stallBroker3 stops broker 3 from fetching from broker 2, and waits until it has left the ISR of "lagging".
+func stallBroker3(p *realtest.Prover) {
+	p.Cluster.Link(2).CutFollower(3)
+	others := model.Without(liveReplicas(p, "lagging"), []int32{3})
+	p.AwaitISR("lagging", others...)
+}
+
+// checkThrottledReplacement starts to replace broker 4 in a topic while broker 3 is stalled. It then
+// lets broker 3 fetch again, and checks the result.
+func checkThrottledReplacement(p *realtest.Prover, topic string, wantFactor int) {
+	t := p.T
+	verifyCommand := startReplacingBroker4(p, topic)
+	if got := throttledZnodes(p); len(got) < 3 {
+		t.Fatalf("while replacing in %s: got throttles in %v, want them in at least 3 znodes", topic, got)
+	}
+	if got := liveReplicas(p, topic); len(got) != wantFactor {
+		t.Fatalf("while replacing in %s: got live replicas %v, want %d", topic, got, wantFactor)
+	}
+
+	p.Cluster.Link(2).Repair()
+	waitUntilVerified(p, verifyCommand)
+
+	if _, isr, replicas := p.Partition0(topic); len(replicas) != wantFactor || len(isr) != wantFactor {
+		t.Fatalf("after replacing in %s: got replicas %v and ISR %v, want %d in each", topic, replicas, isr, wantFactor)
+	}
+	if got := throttledZnodes(p); len(got) > 0 {
+		t.Fatalf("after replacing in %s: got throttles in %v, want none", topic, got)
 	}
 }
 
-// liveReplicas are those of a topic's first partition whose brokers run, by id.
+// liveReplicas returns the sorted replicas of a topic's partition 0 whose brokers are running.
 func liveReplicas(p *realtest.Prover, topic string) []int32 {
 	_, _, replicas := p.Partition0(topic)
-	return slices.DeleteFunc(slices.Sorted(slices.Values(replicas)), func(id int32) bool { return !p.Cluster.Runs(id) })
+	slices.Sort(replicas)
+	return slices.DeleteFunc(replicas, func(id int32) bool { return !p.Cluster.Runs(id) })
 }
 
-// throttles are the znodes of brokers and topics that have one.
-func throttles(p *realtest.Prover) (paths []string) {
+// throttledZnodes returns the paths of the broker and topic configs that have a throttle.
+func throttledZnodes(p *realtest.Prover) (paths []string) {
 	tree, err := realkafka.ReadTree(p.Cluster.Conn, p.Cluster.Chroot)
-	if err != nil {
-		p.T.Fatal(err)
-	}
-	for path, z := range tree {
-		if strings.Contains(z.Data, ".throttled.") {
+	must(p.T, err)
+	for path, znode := range tree {
+		if strings.Contains(znode.Data, ".throttled.") {
 			paths = append(paths, path)
 		}
 	}
 	return paths
 }
 
-// startWithKafkasTool runs the commands of a saved plan. verify repeats the last one until it removes the throttle.
-func startWithKafkasTool(p *realtest.Prover, id int32, topic string) (verify func()) {
-	o := clitest.Kstate(p.T, "reassign", "--replace-broker", fmt.Sprint(id), "--topic", topic,
-		"--out", filepath.Join(p.T.TempDir(), "plan.json"), "--zookeeper", p.Cluster.Connect())
-	p.T.Log(o.Out, o.Err)
-	classes := map[string]string{
-		"kafka-reassign-partitions.sh": "org.apache.kafka.tools.reassign.ReassignPartitionsCommand",
-		"kafka-configs.sh":             "kafka.admin.ConfigCommand",
+// waitForRetirementAdvice waits until kstate explains what to do if a broker is gone for good, and the
+// controller has caught up.
+func waitForRetirementAdvice(p *realtest.Prover, id int32) {
+	broker := fmt.Sprint("broker ", id)
+	wait.For(p.T, "the advice to retire "+broker, func() bool {
+		return strings.Contains(p.Why(broker).Out, "gone for good")
+	})
+	p.AwaitController()
+}
+
+func waitUntilCheckPasses(p *realtest.Prover) {
+	var last clitest.Output
+	defer func() { p.T.Log(last.Out, last.Err) }() // also after a timeout
+	wait.For(p.T, "a healthy cluster", func() bool {
+		last = clitest.Kstate(p.T, "check", "--ask-brokers", "--zookeeper", p.Cluster.Connect())
+		return last.Code == clitest.ExitOK
+	})
+}
+
+func checkNoRecordsLost(producers []*realtest.Writer) {
+	for _, producer := range producers {
+		producer.Succeeds()
+		producer.CheckLosses(&model.Remedy{}) // a remedy that announces no loss
 	}
-	call := func(argv []string) string {
-		code, out := p.Tools.Run(classes[argv[0]], argv[1:]...)
-		if code != 0 {
-			p.T.Fatalf("%s: exit code %d\n%s", argv, code, out)
+}
+
+// toolClasses has the main class of each Kafka script that a saved plan uses.
+var toolClasses = map[string]string{
+	"kafka-reassign-partitions.sh": "org.apache.kafka.tools.reassign.ReassignPartitionsCommand",
+	"kafka-configs.sh":             "kafka.admin.ConfigCommand",
+}
+
+// startReplacingBroker4 has kstate save a reassignment plan for Kafka's own tools. It runs the printed
+// commands up to the one with --verify, which it returns.
+func startReplacingBroker4(p *realtest.Prover, topic string) (verifyCommand []string) {
+	planFile := filepath.Join(p.T.TempDir(), "plan.json")
+	result := clitest.Kstate(p.T, "reassign", "--replace-broker", "4", "--topic", topic,
+		"--out", planFile, "--zookeeper", p.Cluster.Connect())
+	p.T.Log(result.Out, result.Err)
+
+	for line := range strings.Lines(result.Out) {
+		argv := strings.Fields(strings.ReplaceAll(line, "'", ""))
+		if len(argv) == 0 || toolClasses[argv[0]] == "" {
+			continue // not a command
 		}
-		return out
-	}
-	for line := range strings.Lines(strings.ReplaceAll(o.Out, "'", "")) {
-		switch argv := strings.Fields(line); {
-		case len(argv) == 0 || classes[argv[0]] == "":
-		case slices.Contains(argv, "--verify"):
-			return func() { wait.For(p.T, line, func() bool { return strings.Contains(call(argv), "Clearing") }) }
-		default:
-			call(argv)
+		if slices.Contains(argv, "--verify") {
+			return argv
 		}
+		runKafkaTool(p, argv)
 	}
-	p.T.Fatal("no command verifies the plan")
+	p.T.Fatal("kstate printed no command with --verify")
 	return nil
+}
+
+// waitUntilVerified repeats the --verify command until it removes the throttles.
+func waitUntilVerified(p *realtest.Prover, verifyCommand []string) {
+	wait.For(p.T, "--verify to clear the throttles", func() bool {
+		return strings.Contains(runKafkaTool(p, verifyCommand), "Clearing")
+	})
+}
+
+func runKafkaTool(p *realtest.Prover, argv []string) (output string) {
+	code, output := p.Tools.Run(toolClasses[argv[0]], argv[1:]...)
+	if code != 0 {
+		p.T.Fatalf("%s: exit code %d, want 0\n%s", argv, code, output)
+	}
+	return output
+}
+
+const widePartitions = 100
+
+// A wideTopic has many partitions, each with one replica on broker 4 and one on another broker.
+type wideTopic struct {
+	prover  *realtest.Prover
+	written int // records so far
+}
+
+func createWideTopic(p *realtest.Prover) *wideTopic {
+	var assignment [][]int32
+	for partition := range int32(widePartitions) {
+		replicas := []int32{4, 1 + partition%3}
+		if partition%2 == 1 {
+			slices.Reverse(replicas) // broker 4 leads only every other partition
+		}
+		assignment = append(assignment, replicas)
+	}
+	p.Cluster.CreateTopic("wide", assignment, nil)
+	return &wideTopic{prover: p}
+}
+
+// writeAndReadBack adds a record to each partition, reads all records ever written, and waits until the
+// cluster is healthy.
+func (w *wideTopic) writeAndReadBack() {
+	t := w.prover.T
+	broker1, _, _ := strings.Cut(w.prover.Cluster.Bootstrap(), ",")
+	client, err := kgo.NewClient(
+		kgo.SeedBrokers(broker1),
+		kgo.ConsumeTopics("wide"),
+		kgo.RecordPartitioner(kgo.ManualPartitioner()),
+	)
+	must(t, err)
+	defer client.Close()
+
+	var records []*kgo.Record
+	for partition := range int32(widePartitions) {
+		records = append(records, &kgo.Record{Topic: "wide", Partition: partition, Value: fmt.Append(nil, w.written)})
+		w.written++
+	}
+	must(t, client.ProduceSync(clitest.Soon(t), records...).FirstErr())
+
+	realtest.Consume(clitest.Soon(t), t, client, func(seen map[string]int) bool { return len(seen) == w.written })
+	waitUntilCheckPasses(w.prover)
 }
