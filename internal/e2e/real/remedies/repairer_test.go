@@ -26,10 +26,10 @@ import (
 // repairer stages the fault of one row of repairs, and follows the advice through a shell.
 type repairer struct {
 	*realtest.Prover
-	topic      string
-	partitions int32
-	acked      []string
-	login      string // with which it runs setAcl
+	topic       string
+	partitions  int32
+	acked       []string
+	digestLogin string // with which it runs setAcl
 }
 
 // adviceReport is what a repairer reads of kstate audit --json.
@@ -59,7 +59,7 @@ func (r *repairer) auditUntil(what string, wanted func(*adviceReport) bool) {
 	r.T.Fatalf("%s: not within %v\n%s", what, clitest.Timeout, audit())
 }
 
-func (r *repairer) awaitHealth() {
+func (r *repairer) waitUntilHealthy() {
 	r.T.Helper()
 	r.AwaitController()
 	r.auditUntil("a healthy cluster", func(report *adviceReport) bool {
@@ -71,7 +71,7 @@ func (r *repairer) awaitHealth() {
 var blank = regexp.MustCompile(`<[A-Z_]+>`)
 
 // repair follows the first remedy that has these words. values are for its blanks, in their order.
-func (r *repairer) repair(words string, values ...string) {
+func (r *repairer) applyRemedy(words string, values ...string) {
 	r.T.Helper()
 	var remedy *model.Remedy
 	r.auditUntil("the advice to "+words, func(report *adviceReport) bool {
@@ -130,7 +130,7 @@ func (r *repairer) runLine(line string) {
 	r.T.Helper()
 	const zookeeperShell = "org.apache.zookeeper.ZooKeeperMain"
 	argv, err := r.throughShell(line)
-	r.must(err)
+	must(r.T, err)
 	switch args := argv[1:]; {
 	case argv[0] == "kstate" && args[0] == "replay": // it only tells the cause, which the row has staged
 	case argv[0] == "kstate":
@@ -141,12 +141,12 @@ func (r *repairer) runLine(line string) {
 	case argv[0] == "kafka-configs.sh":
 		_, err = r.Jars.Tool(r.T, "", "kafka.admin.ConfigCommand", args...)
 	case args[1] == "setAcl":
-		typed := fmt.Sprintf("addauth digest %s\n%s\nquit\n", r.login, strings.Join(args[1:], " "))
+		typed := fmt.Sprintf("addauth digest %s\n%s\nquit\n", r.digestLogin, strings.Join(args[1:], " "))
 		_, err = r.Jars.Tool(r.T, typed, zookeeperShell, "-server", args[0])
 	default:
 		_, err = r.Jars.Tool(r.T, "", zookeeperShell, append([]string{"-server"}, args...)...)
 	}
-	r.must(err)
+	must(r.T, err)
 }
 
 func (r *repairer) must(err error) {
@@ -157,7 +157,7 @@ func (r *repairer) must(err error) {
 }
 
 // create makes the topic, with its first records.
-func (r *repairer) create(assignment [][]int32, settings map[string]string) {
+func (r *repairer) createTopic(assignment [][]int32, settings map[string]string) {
 	if assignment == nil {
 		assignment = [][]int32{{3, 2, 1}}
 	}
@@ -166,18 +166,18 @@ func (r *repairer) create(assignment [][]int32, settings map[string]string) {
 	}
 	r.Cluster.CreateTopic(r.topic, assignment, settings)
 	r.partitions = int32(len(assignment))
-	r.write()
+	r.writeRecords()
 }
 
 // newClient has no memory of topic ids and leader epochs.
 func (r *repairer) newClient(options ...kgo.Opt) *kgo.Client {
 	client, err := kgo.NewClient(append(options, kgo.SeedBrokers(strings.Split(r.Cluster.Bootstrap(), ",")...))...)
-	r.must(err)
+	must(r.T, err)
 	return client
 }
 
 // write adds records to each partition. All are older than the default retention: a newer one would keep their segment.
-func (r *repairer) write() {
+func (r *repairer) writeRecords() {
 	r.T.Helper()
 	const perPartition, age = 10, 30 * 24 * time.Hour
 	var values []string
@@ -200,7 +200,7 @@ func (r *repairer) write() {
 }
 
 // readBack fails unless each acknowledged record is there. No row stages a fault that must cost one.
-func (r *repairer) readBack() {
+func (r *repairer) checkRecordsKept() {
 	consumer := r.newClient(kgo.ConsumeTopics(r.topic), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
 	defer consumer.Close()
 	realtest.Consume(clitest.Soon(r.T), r.T, consumer, func(seen map[string]int) bool {
@@ -208,33 +208,33 @@ func (r *repairer) readBack() {
 	})
 }
 
-func (r *repairer) get(path string) string {
+func (r *repairer) readZnode(path string) string {
 	r.T.Helper()
 	data, _, err := r.Cluster.Conn.Get(r.Cluster.Chroot + path)
-	r.must(err)
+	must(r.T, err)
 	return string(data)
 }
 
 // overwrite tells no broker, and returns the old value.
-func (r *repairer) overwrite(path, data string) string {
+func (r *repairer) overwriteZnode(path, data string) string {
 	r.T.Helper()
-	old := r.get(path)
+	old := r.readZnode(path)
 	_, err := r.Cluster.Conn.Set(r.Cluster.Chroot+path, []byte(data), -1)
-	r.must(err)
+	must(r.T, err)
 	return old
 }
 
 func (r *repairer) overwriteConfig(pairs string) {
-	r.overwrite(model.TopicConfigPath(r.topic), `{"version":1,"config":{`+pairs+`}}`)
+	r.overwriteZnode(model.TopicConfigPath(r.topic), `{"version":1,"config":{`+pairs+`}}`)
 }
 
 // editTopic changes the topic's znode, and returns the old value.
 func (r *repairer) editTopic(change func(*model.TopicAssignment)) string {
 	path := model.TopicPath(r.topic)
-	topic, _, err := model.DecodeTopic(path, []byte(r.get(path)))
-	r.must(err)
+	topic, _, err := model.DecodeTopic(path, []byte(r.readZnode(path)))
+	must(r.T, err)
 	change(&topic)
-	return r.overwrite(path, string(model.EncodeTopic(topic)))
+	return r.overwriteZnode(path, string(model.EncodeTopic(topic)))
 }
 
 func (r *repairer) statePath(partition int32) string {
@@ -245,12 +245,12 @@ func (r *repairer) statePath(partition int32) string {
 func (r *repairer) state(leaderEpoch int32, isr ...int32) string {
 	leader := cmp.Or(append(isr, model.NoLeader)...)
 	return fmt.Sprintf(`{"version":1,"controller_epoch":%s,"leader":%d,"leader_epoch":%d,"isr":[%s]}`,
-		r.get(model.ControllerEpochPath), leader, leaderEpoch, model.JoinIDs(isr))
+		r.readZnode(model.ControllerEpochPath), leader, leaderEpoch, model.JoinIDs(isr))
 }
 
 func (r *repairer) moveController() {
-	before := r.get(model.ControllerEpochPath)
+	before := r.readZnode(model.ControllerEpochPath)
 	r.RemoveTree(model.ControllerPath)
-	wait.For(r.T, "another controller", func() bool { return r.get(model.ControllerEpochPath) != before })
+	wait.For(r.T, "another controller", func() bool { return r.readZnode(model.ControllerEpochPath) != before })
 	r.AwaitController()
 }

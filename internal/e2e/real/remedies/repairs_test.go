@@ -50,10 +50,10 @@ func runRepairs(t *testing.T, jars *realkafka.Jars) {
 		passed := t.Run(row.name, func(t *testing.T) {
 			p.T = t
 			r := &repairer{Prover: p, topic: row.name}
-			r.create(row.assignment, row.settings)
+			r.createTopic(row.assignment, row.settings)
 			row.run(r)
-			r.write()
-			r.awaitHealth()
+			r.writeRecords()
+			r.waitUntilHealthy()
 			repaired = append(repaired, r)
 		})
 		if !passed {
@@ -65,8 +65,8 @@ func runRepairs(t *testing.T, jars *realkafka.Jars) {
 	for _, r := range repaired {
 		t.Run(r.topic+"-after-restarts", func(t *testing.T) {
 			p.T = t
-			r.write()
-			r.readBack()
+			r.writeRecords()
+			r.checkRecordsKept()
 		})
 	}
 }
@@ -74,13 +74,13 @@ func runRepairs(t *testing.T, jars *realkafka.Jars) {
 // restartEverything returns when each broker has applied the retention. A topic that has lost its setting shows that.
 func restartEverything(p *realtest.Prover) {
 	r := &repairer{Prover: p, topic: "unprotected"}
-	r.create([][]int32{{1}, {2}, {3}}, nil)
+	r.createTopic([][]int32{{1}, {2}, {3}}, nil)
 	r.overwriteConfig("")
 	r.moveController()
 	for _, id := range p.Cluster.IDs() {
 		p.Stop(id)
 		p.Start(id)
-		r.awaitHealth()
+		r.waitUntilHealthy()
 	}
 	wait.For(p.T, "that the brokers delete old records", func() bool {
 		starts, err := p.Admin.ListStartOffsets(clitest.Soon(p.T), r.topic)
@@ -94,51 +94,51 @@ var throttled = map[string]string{"retention.ms": "-1", "follower.replication.th
 var settingRepairs = []repair{
 	{name: "invalid-retention", covers: "correctSettings", run: func(r *repairer) {
 		r.overwriteConfig(`"retention.ms":"365d"`)
-		r.repair("retention.ms", "-1")
+		r.applyRemedy("retention.ms", "-1")
 	}},
 	{name: "invalid-policy", covers: "correctSettings", settings: map[string]string{"cleanup.policy": "compact"}, run: func(r *repairer) {
 		r.overwriteConfig(`"cleanup.policy":"compacted"`)
-		r.repair("cleanup.policy", "compact")
+		r.applyRemedy("cleanup.policy", "compact")
 	}},
 	{name: "invalid-others", covers: "correctSettings", run: func(r *repairer) {
 		r.overwriteConfig(`"retention.ms":"-1","segment.ms":"1d","min.insync.replicas":"all","delete.retention.ms":"1y","min.compaction.lag.ms":"1y"`)
-		r.repair("segment.ms", "31536000000", "31536000000", "2", "86400000")
+		r.applyRemedy("segment.ms", "31536000000", "31536000000", "2", "86400000")
 	}},
 	{name: "broken-config", covers: "ConfigUnparsable correctInvalidSettings", run: func(r *repairer) {
-		r.repair("write the configuration", r.overwrite(model.TopicConfigPath(r.topic), `{"version":1,"config":{"retention.ms":-1}}`))
+		r.applyRemedy("write the configuration", r.overwriteZnode(model.TopicConfigPath(r.topic), `{"version":1,"config":{"retention.ms":-1}}`))
 	}},
 	{name: "orphan-config", covers: "OrphanTopicConfig", run: func(r *repairer) {
 		r.Cluster.Put(model.TopicConfigPath("gone"), string(model.EncodeConfig(nil)))
-		r.repair("delete /config/topics/gone")
+		r.applyRemedy("delete /config/topics/gone")
 	}},
 	{name: "fatal-orphan-config", covers: "removeFatalSettings", since: "3.6", run: func(r *repairer) {
 		r.Cluster.Put(model.TopicConfigPath("gone"), `{"version":1,"config":{"retention.ms":"soon"}}`)
-		r.repair("delete /config/topics/gone")
+		r.applyRemedy("delete /config/topics/gone")
 	}},
 	{name: "throttle", covers: "removeRateLimits LeftoverThrottle", assignment: [][]int32{{1, 2}}, settings: throttled, run: func(r *repairer) {
 		realtest.ProduceMegabytes(r.T, r.Cluster, r.topic, 0, 8)
 		_, err := r.Admin.AlterBrokerConfigs(clitest.Soon(r.T), []kadm.AlterConfig{{Name: "follower.replication.throttled.rate", Value: new("1000")}}, 3)
-		r.must(err)
-		r.write()
+		must(r.T, err)
+		r.writeRecords()
 		r.Reassign(r.topic, 3, 1)
-		r.repair("remove the follower throttle from")
-		r.repair("remove follower.replication.throttled.replicas")
+		r.applyRemedy("remove the follower throttle from")
+		r.applyRemedy("remove follower.replication.throttled.replicas")
 	}},
 	{name: "minimum-too-high", covers: "lowerMinISR", run: func(r *repairer) {
 		_, err := r.Admin.AlterTopicConfigs(clitest.Soon(r.T), []kadm.AlterConfig{{Name: "min.insync.replicas", Value: new("4")}}, r.topic)
-		r.must(err)
-		r.repair("set min.insync.replicas=3")
+		must(r.T, err)
+		r.applyRemedy("set min.insync.replicas=3")
 	}},
 	{name: "unclean-imminent", covers: "disableUncleanOnAll", assignment: [][]int32{{3, 2}}, run: func(r *repairer) {
 		r.Stop(2)
-		r.write()
+		r.writeRecords()
 		r.Stop(3)
 		r.Start(2)
 		r.AwaitController()
 		r.overwriteConfig(`"retention.ms":"-1","unclean.leader.election.enable":"true"`)
-		r.repair("set unclean.leader.election.enable=false")
+		r.applyRemedy("set unclean.leader.election.enable=false")
 		r.moveController()
-		r.repair("start broker 3")
+		r.applyRemedy("start broker 3")
 	}},
 }
 
@@ -148,32 +148,32 @@ func withoutSecondPartition(t *model.TopicAssignment) { t.Partitions = t.Partiti
 
 var topicRepairs = []repair{
 	{name: "broken-topic", covers: "repairTopic", run: func(r *repairer) {
-		r.repair("with each partition's replicas", r.overwrite(model.TopicPath(r.topic), "{"))
+		r.applyRemedy("with each partition's replicas", r.overwriteZnode(model.TopicPath(r.topic), "{"))
 	}},
 	{name: "lost-id", covers: "restoreTopicID", since: "2.8", run: func(r *repairer) {
 		r.Cluster.CreateTopic("with-id", [][]int32{{1, 2, 3}}, nil)
-		r.repair("topic_id", r.editTopic(func(t *model.TopicAssignment) { t.ID = model.Uuid{} }))
+		r.applyRemedy("topic_id", r.editTopic(func(t *model.TopicAssignment) { t.ID = model.Uuid{} }))
 	}},
 	{name: "no-replicas", covers: "assignReplicas", run: func(r *repairer) {
-		r.repair("write replicas", r.editTopic(func(t *model.TopicAssignment) { t.Partitions[0].Replicas = nil }))
+		r.applyRemedy("write replicas", r.editTopic(func(t *model.TopicAssignment) { t.Partitions[0].Replicas = nil }))
 	}},
 	{name: "move-to-nobody", covers: "eraseChosenMoves", run: func(r *repairer) {
 		r.editTopic(func(t *model.TopicAssignment) { t.Partitions[0].Removing = t.Partitions[0].Replicas })
-		r.repair("remove adding_replicas")
+		r.applyRemedy("remove adding_replicas")
 	}},
 	{name: "orphan-in-use", covers: "addOrphansBack", assignment: twoPartitions, run: func(r *repairer) {
 		r.editTopic(withoutSecondPartition)
-		r.repair(r.topic) // whatever comes first
+		r.applyRemedy(r.topic) // whatever comes first
 	}},
 	{name: "orphan-forgotten", covers: "addOrphansBack", assignment: twoPartitions, run: func(r *repairer) {
 		r.editTopic(withoutSecondPartition)
 		r.moveController()
-		r.repair(r.topic)
+		r.applyRemedy(r.topic)
 	}},
 	{name: "orphan-unused", covers: "settleOrphan", run: func(r *repairer) {
 		r.Cluster.Put(model.ParentPath(r.statePath(1)), "")
 		r.Cluster.Put(r.statePath(1), r.state(0, 1))
-		r.repair("delete " + model.ParentPath(r.statePath(1)))
+		r.applyRemedy("delete " + model.ParentPath(r.statePath(1)))
 	}},
 }
 
@@ -181,23 +181,23 @@ var topicRepairs = []repair{
 func stray(name, covers, path, data string) repair {
 	return repair{name: name, covers: covers, run: func(r *repairer) {
 		r.Cluster.Put(path, data)
-		r.repair("delete " + path)
+		r.applyRemedy("delete " + path)
 	}}
 }
 
 // creation is Put as a part of a transaction.
-func (r *repairer) creation(path, data string) *zk.CreateRequest {
+func (r *repairer) createRequest(path, data string) *zk.CreateRequest {
 	return &zk.CreateRequest{Path: r.Cluster.Chroot + path, Data: []byte(data), Acl: zk.WorldACL(zk.PermAll)}
 }
 
 // replace creates a znode anew, so that it has no owner and is at version 0.
-func (r *repairer) replace(path, data string) {
-	_, err := r.Cluster.Conn.Multi(&zk.DeleteRequest{Path: r.Cluster.Chroot + path, Version: -1}, r.creation(path, data))
-	r.must(err)
+func (r *repairer) recreateZnode(path, data string) {
+	_, err := r.Cluster.Conn.Multi(&zk.DeleteRequest{Path: r.Cluster.Chroot + path, Version: -1}, r.createRequest(path, data))
+	must(r.T, err)
 }
 
 // putTopic creates a second topic by its znode, which may name broker 9. That one never starts.
-func (r *repairer) putTopic(name, replicas string) {
+func (r *repairer) putTopicZnode(name, replicas string) {
 	r.Cluster.Put(model.TopicPath(name), `{"version":1,"partitions":{"0":[`+replicas+`]}}`)
 	r.AwaitController()
 }
@@ -206,36 +206,36 @@ var requestRepairs = []repair{
 	stray("broken-election", "withdrawRequest", model.PreferredReplicaElectionPath, `{"version":1}`),
 	{name: "broken-reassignment", covers: "withdrawRequest", run: func(r *repairer) {
 		r.Cluster.Put(model.ReassignPartitionsPath, "{")
-		r.repair("delete " + model.ReassignPartitionsPath)
+		r.applyRemedy("delete " + model.ReassignPartitionsPath)
 		r.Cluster.Put(model.ReassignPartitionsPath, `{"version":1,"partitions":[{"topic":"`+r.topic+`","partition":0,"replicas":[3,1,2]}]}`)
 		r.AwaitReplicas(r.topic, 3, 1, 2)
 	}},
 	stray("empty-migration", "continueMigration", model.MigrationPath, ""),
 	{name: "impossible-election", covers: "withdrawRequest", run: func(r *repairer) {
-		r.putTopic("nowhere", "9")
+		r.putTopicZnode("nowhere", "9")
 		r.Cluster.Put(model.PreferredReplicaElectionPath, `{"version":1,"partitions":[{"topic":"nowhere","partition":0}]}`)
-		r.repair("delete " + model.PreferredReplicaElectionPath)
+		r.applyRemedy("delete " + model.PreferredReplicaElectionPath)
 		r.RemoveTree(model.TopicPath("nowhere"))
 	}},
 	{name: "marker-with-child", covers: "DeleteMarkerNotRemovable", run: func(r *repairer) {
-		r.putTopic("marked", "1")
+		r.putTopicZnode("marked", "1")
 		marker := model.DeleteTopicPath("marked")
-		_, err := r.Cluster.Conn.Multi(r.creation(marker, ""), r.creation(marker+"/child", ""))
-		r.must(err)
-		r.repair("delete " + marker + "/child")
-		r.repair("move the controller")
+		_, err := r.Cluster.Conn.Multi(r.createRequest(marker, ""), r.createRequest(marker+"/child", ""))
+		must(r.T, err)
+		r.applyRemedy("delete " + marker + "/child")
+		r.applyRemedy("move the controller")
 	}},
 	{name: "retired-broker", covers: "removeFromAssignments", run: func(r *repairer) {
-		r.putTopic("blocked", "1,9")
+		r.putTopicZnode("blocked", "1,9")
 		r.Cluster.Put(model.DeleteTopicPath("blocked"), "")
-		r.repair("remove broker 9 from")
+		r.applyRemedy("remove broker 9 from")
 	}},
 	{name: "half-deleted", covers: "unblockTopic", run: func(r *repairer) {
-		r.putTopic("half", "9")
+		r.putTopicZnode("half", "9")
 		r.Cluster.Put(model.DeleteTopicPath("half"), "")
 		r.AwaitController()
-		r.overwrite(model.TopicPath("half"), `{"version":1,"partitions":{"0":"x"}}`)
-		r.repair("delete " + model.TopicPath("half"))
+		r.overwriteZnode(model.TopicPath("half"), `{"version":1,"partitions":{"0":"x"}}`)
+		r.applyRemedy("delete " + model.TopicPath("half"))
 	}},
 }
 
@@ -243,26 +243,26 @@ var controllerRepairs = []repair{
 	stray("no-broker-id", "BrokerIDNotInteger", model.BrokerIDsPath+"/one", ""),
 	{name: "broken-registration", covers: "BrokerZnodeUnparsable", run: func(r *repairer) {
 		_, err := r.Cluster.Conn.Create(r.Cluster.Chroot+model.BrokerIDPath(9), []byte("{"), zk.FlagEphemeral, zk.WorldACL(zk.PermAll))
-		r.must(err)
-		r.repair("delete " + model.BrokerIDPath(9))
+		must(r.T, err)
+		r.applyRemedy("delete " + model.BrokerIDPath(9))
 	}},
 	{name: "lasting-registration", covers: "BrokerZnodePersistent", run: func(r *repairer) {
-		r.replace(model.BrokerIDPath(3), r.get(model.BrokerIDPath(3)))
-		r.repair("delete " + model.BrokerIDPath(3))
+		r.recreateZnode(model.BrokerIDPath(3), r.readZnode(model.BrokerIDPath(3)))
+		r.applyRemedy("delete " + model.BrokerIDPath(3))
 	}},
 	{name: "lasting-controller", covers: "ControllerZnodePersistent", run: func(r *repairer) {
-		r.replace(model.ControllerPath, `{"version":1,"brokerid":9,"timestamp":"1"}`)
-		r.repair("delete /controller")
+		r.recreateZnode(model.ControllerPath, `{"version":1,"brokerid":9,"timestamp":"1"}`)
+		r.applyRemedy("delete /controller")
 	}},
 	{name: "broken-controller", covers: "ControllerZnodeUnparsable", run: func(r *repairer) {
-		r.overwrite(model.ControllerPath, "{}")
-		r.repair("delete /controller")
+		r.overwriteZnode(model.ControllerPath, "{}")
+		r.applyRemedy("delete /controller")
 	}},
 	{name: "lost-epoch", covers: "raiseEpoch", run: func(r *repairer) {
 		r.repairEpoch(func() { r.RemoveTree(model.ControllerEpochPath) })
 	}},
 	{name: "earlier-epoch", covers: "raiseEpoch", run: func(r *repairer) {
-		r.repairEpoch(func() { r.overwrite(model.ControllerEpochPath, "0") })
+		r.repairEpoch(func() { r.overwriteZnode(model.ControllerEpochPath, "0") })
 	}},
 }
 
@@ -272,33 +272,33 @@ func (r *repairer) repairEpoch(damage func()) {
 		r.moveController()
 	}
 	damage()
-	r.repair("to /controller_epoch")
+	r.applyRemedy("to /controller_epoch")
 	later := &repairer{Prover: r.Prover, topic: "after-" + r.topic}
-	later.create(nil, nil)
+	later.createTopic(nil, nil)
 }
 
 const openACL = "world:anyone:cdrwa"
 
 // lock lets only a tool change a znode.
 func (r *repairer) lock(path string) {
-	r.login = "tool:secret"
-	user, password, _ := strings.Cut(r.login, ":")
+	r.digestLogin = "tool:secret"
+	user, password, _ := strings.Cut(r.digestLogin, ":")
 	_, err := r.Cluster.Conn.SetACL(r.Cluster.Chroot+path, append(zk.DigestACL(zk.PermAll, user, password), zk.WorldACL(zk.PermRead)...), -1)
-	r.must(err)
+	must(r.T, err)
 }
 
 var aclRepairs = []repair{
 	{name: "locked-markers", covers: "openMarkers", run: func(r *repairer) {
-		r.putTopic("doomed", "1")
+		r.putTopicZnode("doomed", "1")
 		r.lock(model.DeleteTopicsPath)
-		r.repair("the same ACL as", openACL)
+		r.applyRemedy("the same ACL as", openACL)
 		r.Cluster.Put(model.DeleteTopicPath("doomed"), "")
 	}},
 	{name: "locked-state", covers: "openToBrokers", run: func(r *repairer) {
 		r.lock(r.statePath(0))
 		r.Stop(3)
-		r.repair("give all brokers write", openACL)
-		r.write()
+		r.applyRemedy("give all brokers write", openACL)
+		r.writeRecords()
 		r.Start(3)
 	}},
 }
@@ -307,48 +307,48 @@ const brokenState = `{"version":1}`
 
 var stateRepairs = []repair{
 	{name: "edited-state", covers: "writeReported", run: func(r *repairer) {
-		r.overwrite(r.statePath(0), r.state(0, 1))
-		r.repair("write the brokers' view of the leader and ISR")
+		r.overwriteZnode(r.statePath(0), r.state(0, 1))
+		r.applyRemedy("write the brokers' view of the leader and ISR")
 	}},
 	{name: "empty-isr", covers: "forceElection", run: func(r *repairer) {
-		r.overwrite(r.statePath(0), r.state(1))
+		r.overwriteZnode(r.statePath(0), r.state(1))
 		r.moveController()
-		r.repair("make the replica with the most records the only ISR member", r.state(2, 3))
+		r.applyRemedy("make the replica with the most records the only ISR member", r.state(2, 3))
 	}},
 	{name: "broken-states", covers: "correctBlockers writeLastState", assignment: twoPartitions, run: func(r *repairer) {
-		r.overwrite(r.statePath(0), brokenState)
-		r.overwrite(r.statePath(1), brokenState)
-		r.repair("correct "+r.statePath(0), r.state(1, 3, 2, 1))
-		r.repair("write its last leader and ISR", r.state(1, 3, 2, 1))
+		r.overwriteZnode(r.statePath(0), brokenState)
+		r.overwriteZnode(r.statePath(1), brokenState)
+		r.applyRemedy("correct "+r.statePath(0), r.state(1, 3, 2, 1))
+		r.applyRemedy("write its last leader and ISR", r.state(1, 3, 2, 1))
 	}},
 	{name: "given-up-state", covers: "removeState", assignment: [][]int32{{3, 2}}, run: func(r *repairer) {
-		r.overwrite(r.statePath(0), brokenState)
-		r.repair("delete " + r.statePath(0))
+		r.overwriteZnode(r.statePath(0), brokenState)
+		r.applyRemedy("delete " + r.statePath(0))
 	}},
 	{name: "low-leader-epoch", covers: "raiseLeaderEpochs", since: "2.8", assignment: [][]int32{{3, 2}}, run: func(r *repairer) {
 		for range 4 { // raises the leader epoch above what the restarts reach
 			r.ChangeLeader(r.topic)
 		}
-		r.write()
+		r.writeRecords()
 		time.Sleep(11 * time.Second) // a state that is created sooner looks like the first
 		r.RemoveTree(model.ParentPath(r.statePath(0)))
-		r.repair("to clear the old leader epoch")
+		r.applyRemedy("to clear the old leader epoch")
 		// The state of an earlier row was created again, too. Until that partition is in sync, the advice includes it.
 		wait.For(r.T, "that the other topics are in sync", func() bool {
 			return r.InSyncEverywhere(2, r.topic) && r.InSyncEverywhere(3, r.topic)
 		})
-		r.repair("raise the leader epoch")
+		r.applyRemedy("raise the leader epoch")
 	}},
 	{name: "missing-topic", covers: "createZnodesOf", run: func(r *repairer) {
-		config, topic := r.get(model.TopicConfigPath(r.topic)), r.get(model.TopicPath(r.topic))
+		config, topic := r.readZnode(model.TopicConfigPath(r.topic)), r.readZnode(model.TopicPath(r.topic))
 		r.RemoveTree(model.TopicPath(r.topic))
 		r.RemoveTree(model.TopicConfigPath(r.topic))
-		r.repair("create "+model.TopicPath(r.topic), config, topic, r.state(1_000_000, 3, 2, 1))
+		r.applyRemedy("create "+model.TopicPath(r.topic), config, topic, r.state(1_000_000, 3, 2, 1))
 	}},
 	{name: "restored", covers: "fenceController writeMovedReplicas", assignment: [][]int32{{1, 2}}, run: func(r *repairer) {
 		r.restoreAfterMove()
-		r.repair("write the brokers' replica lists to")
-		r.repair("so that they accept the restored znodes")
+		r.applyRemedy("write the brokers' replica lists to")
+		r.applyRemedy("so that they accept the restored znodes")
 	}},
 	{name: "restored-and-changed", covers: "writeLargestLog", assignment: [][]int32{{1, 2}}, run: func(r *repairer) {
 		for r.Cluster.ControllerID() == 3 {
@@ -356,23 +356,23 @@ var stateRepairs = []repair{
 		}
 		r.restoreAfterMove()
 		r.Stop(3)
-		r.repair("which has the largest log")
-		r.repair("so that they accept the restored znodes")
-		r.repair("start broker 3")
+		r.applyRemedy("which has the largest log")
+		r.applyRemedy("so that they accept the restored znodes")
+		r.applyRemedy("start broker 3")
 	}},
 }
 
 // restoreAfterMove takes the znodes of the topic back to before its move to brokers 3 and 2.
 func (r *repairer) restoreAfterMove() {
-	topic, state := r.get(model.TopicPath(r.topic)), r.get(r.statePath(0))
+	topic, state := r.readZnode(model.TopicPath(r.topic)), r.readZnode(r.statePath(0))
 	r.Reassign(r.topic, 3, 2)
 	r.AwaitReplicas(r.topic, 3, 2)
-	r.write()
+	r.writeRecords()
 	if r.Jars.Version < "2.7" {
 		// The leader announces the ISR of the move up to 7.5 s later. The controller would then read the state in the
 		// middle of the repair, and tell it to the brokers. Kafka: ReplicaManager.maybePropagateIsrChanges.
 		time.Sleep(10 * time.Second)
 	}
-	r.overwrite(model.TopicPath(r.topic), topic)
-	r.replace(r.statePath(0), state)
+	r.overwriteZnode(model.TopicPath(r.topic), topic)
+	r.recreateZnode(r.statePath(0), state)
 }
