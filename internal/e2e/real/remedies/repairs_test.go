@@ -3,6 +3,7 @@
 package remedies_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -185,23 +186,6 @@ func stray(name, covers, path, data string) repair {
 	}}
 }
 
-// creation is Put as a part of a transaction.
-func (r *repairer) createRequest(path, data string) *zk.CreateRequest {
-	return &zk.CreateRequest{Path: r.Cluster.Chroot + path, Data: []byte(data), Acl: zk.WorldACL(zk.PermAll)}
-}
-
-// replace creates a znode anew, so that it has no owner and is at version 0.
-func (r *repairer) recreateZnode(path, data string) {
-	_, err := r.Cluster.Conn.Multi(&zk.DeleteRequest{Path: r.Cluster.Chroot + path, Version: -1}, r.createRequest(path, data))
-	must(r.T, err)
-}
-
-// putTopic creates a second topic by its znode, which may name broker 9. That one never starts.
-func (r *repairer) putTopicZnode(name, replicas string) {
-	r.Cluster.Put(model.TopicPath(name), `{"version":1,"partitions":{"0":[`+replicas+`]}}`)
-	r.AwaitController()
-}
-
 var requestRepairs = []repair{
 	stray("broken-election", "withdrawRequest", model.PreferredReplicaElectionPath, `{"version":1}`),
 	{name: "broken-reassignment", covers: "withdrawRequest", run: func(r *repairer) {
@@ -375,4 +359,11 @@ func (r *repairer) restoreAfterMove() {
 	}
 	r.overwriteZnode(model.TopicPath(r.topic), topic)
 	r.recreateZnode(r.statePath(0), state)
+}
+
+// state is the value of a state znode. The first of the ISR leads.
+func (r *repairer) state(leaderEpoch int32, isr ...int32) string {
+	leader := append(isr, model.NoLeader)[0]
+	return fmt.Sprintf(`{"version":1,"controller_epoch":%s,"leader":%d,"leader_epoch":%d,"isr":[%s]}`,
+		r.readZnode(model.ControllerEpochPath), leader, leaderEpoch, model.JoinIDs(isr))
 }
