@@ -1,0 +1,129 @@
+//go:build real
+
+package remedies_test
+
+import (
+	"github.com/go-zookeeper/zk"
+
+	"kstate/model"
+)
+
+// This file has the cases of TestRealRemediesSurviveRestarts for faults that disable the controller.
+// r.applyRemedy(phrase, values...) waits until kstate audit offers a remedy that contains the phrase,
+// fills its placeholders with the values, and carries it out. repairs_test.go explains the fields.
+
+var controllerRepairs = []repairCase{
+	{
+		name:   "no-broker-id",
+		covers: "BrokerIDNotInteger",
+		run:    createAndRemove(model.BrokerIDsPath+"/one", ""),
+	},
+	{
+		name:   "broken-registration",
+		covers: "BrokerZnodeUnparsable",
+		run: func(r *repairer) {
+			path := model.BrokerIDPath(9)
+			acl := zk.WorldACL(zk.PermAll)
+			_, err := r.Cluster.Conn.Create(r.Cluster.Chroot+path, []byte("{"), zk.FlagEphemeral, acl)
+			must(r.T, err)
+			r.applyRemedy("delete " + path)
+		},
+	},
+	{
+		name:   "lasting-registration",
+		covers: "BrokerZnodePersistent",
+		run: func(r *repairer) {
+			path := model.BrokerIDPath(3)
+			r.recreateZnode(path, r.readZnode(path))
+			r.applyRemedy("delete " + path)
+		},
+	},
+	{
+		name:   "lasting-controller",
+		covers: "ControllerZnodePersistent",
+		run: func(r *repairer) {
+			r.recreateZnode(model.ControllerPath, `{"version":1,"brokerid":9,"timestamp":"1"}`)
+			r.applyRemedy("delete /controller")
+		},
+	},
+	{
+		name:   "broken-controller",
+		covers: "ControllerZnodeUnparsable",
+		run: func(r *repairer) {
+			r.overwriteZnode(model.ControllerPath, "{}")
+			r.applyRemedy("delete /controller")
+		},
+	},
+	{
+		name:   "lost-epoch",
+		covers: "raiseEpoch",
+		run: func(r *repairer) {
+			advanceControllerEpoch(r)
+			r.RemoveTree(model.ControllerEpochPath)
+			r.applyRemedy("to /controller_epoch")
+			checkBrokersObeyController(r)
+		},
+	},
+	{
+		name:   "earlier-epoch",
+		covers: "raiseEpoch",
+		run: func(r *repairer) {
+			advanceControllerEpoch(r)
+			r.overwriteZnode(model.ControllerEpochPath, "0")
+			r.applyRemedy("to /controller_epoch")
+			checkBrokersObeyController(r)
+		},
+	},
+}
+
+// advanceControllerEpoch lets the brokers see controller epochs that no state znode records. A remedy
+// that went only by ZooKeeper would then choose too low an epoch.
+func advanceControllerEpoch(r *repairer) {
+	for range 3 {
+		r.moveController()
+	}
+}
+
+// checkBrokersObeyController creates another topic and writes to it. That works only if the brokers
+// accept the controller's epoch.
+func checkBrokersObeyController(r *repairer) {
+	other := &repairer{Prover: r.Prover, topic: "after-" + r.topic}
+	other.createTopic(nil, nil)
+}
+
+const openACL = "world:anyone:cdrwa"
+
+var aclRepairs = []repairCase{
+	{
+		// The controller may not remove deletion markers.
+		name:   "locked-markers",
+		covers: "openMarkers",
+		run: func(r *repairer) {
+			r.putTopicZnode("doomed", "1")
+			makeReadOnlyForBrokers(r, model.DeleteTopicsPath)
+			r.applyRemedy("the same ACL as", openACL)
+			r.Cluster.Put(model.DeleteTopicPath("doomed"), "")
+		},
+	},
+	{
+		// The controller may not write a new leader when broker 3 stops.
+		name:   "locked-state",
+		covers: "openToBrokers",
+		run: func(r *repairer) {
+			makeReadOnlyForBrokers(r, r.statePath(0))
+			r.Stop(3)
+			r.applyRemedy("give all brokers write", openACL)
+			r.writeRecords()
+			r.Start(3)
+		},
+	},
+}
+
+// makeReadOnlyForBrokers sets an ACL that lets only the repairer's login change a znode.
+func makeReadOnlyForBrokers(r *repairer, path string) {
+	const user, password = "tool", "secret"
+	r.digestLogin = user + ":" + password
+	acl := append(zk.DigestACL(zk.PermAll, user, password), zk.WorldACL(zk.PermRead)...)
+	_, err := r.Cluster.Conn.SetACL(r.Cluster.Chroot+path, acl, -1)
+	must(r.T, err)
+}

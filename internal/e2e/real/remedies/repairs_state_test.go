@@ -1,0 +1,149 @@
+//go:build real
+
+package remedies_test
+
+import (
+	"time"
+
+	"kstate/internal/testkit/wait"
+	"kstate/model"
+)
+
+// This file has the cases of TestRealRemediesSurviveRestarts for damaged or outdated state znodes.
+// r.applyRemedy(phrase, values...) waits until kstate audit offers a remedy that contains the phrase,
+// fills its placeholders with the values, and carries it out. repairs_test.go explains the fields.
+
+const malformedState = `{"version":1}`
+
+var stateRepairs = []repairCase{
+	{
+		// ZooKeeper says that broker 1 leads, but the brokers know that broker 3 does.
+		name:   "edited-state",
+		covers: "writeReported",
+		run: func(r *repairer) {
+			r.overwriteZnode(r.statePath(0), r.encodeState(model.LeaderAndIsr{Leader: 1, ISR: []int32{1}}))
+			r.applyRemedy("write the brokers' view of the leader and ISR")
+		},
+	},
+	{
+		name:   "empty-isr",
+		covers: "forceElection",
+		run: func(r *repairer) {
+			emptyISR := model.LeaderAndIsr{Leader: model.NoLeader, LeaderEpoch: 1}
+			r.overwriteZnode(r.statePath(0), r.encodeState(emptyISR))
+			r.moveController()
+
+			onlyBroker3 := model.LeaderAndIsr{Leader: 3, LeaderEpoch: 2, ISR: []int32{3}}
+			r.applyRemedy("make the replica with the most records the only ISR member", r.encodeState(onlyBroker3))
+		},
+	},
+	{
+		name:       "broken-states",
+		covers:     "correctBlockers writeLastState",
+		assignment: [][]int32{{3, 2, 1}, {3, 2, 1}},
+		run: func(r *repairer) {
+			r.overwriteZnode(r.statePath(0), malformedState)
+			r.overwriteZnode(r.statePath(1), malformedState)
+
+			// Repair each partition with a different remedy.
+			lastState := model.LeaderAndIsr{Leader: 3, LeaderEpoch: 1, ISR: []int32{3, 2, 1}}
+			r.applyRemedy("correct "+r.statePath(0), r.encodeState(lastState))
+			r.applyRemedy("write its last leader and ISR", r.encodeState(lastState))
+		},
+	},
+	{
+		// The operator doesn't know the last state, and deletes the znode instead.
+		name:       "given-up-state",
+		covers:     "removeState",
+		assignment: [][]int32{{3, 2}},
+		run: func(r *repairer) {
+			r.overwriteZnode(r.statePath(0), malformedState)
+			r.applyRemedy("delete " + r.statePath(0))
+		},
+	},
+	{
+		// A recreated state znode has a lower leader epoch than the brokers' logs.
+		name:       "low-leader-epoch",
+		covers:     "raiseLeaderEpochs",
+		minVersion: "2.8",
+		assignment: [][]int32{{3, 2}},
+		run: func(r *repairer) {
+			for range 4 { // raises the leader epoch above what the remedy's restarts will reach
+				r.ChangeLeader(r.topic)
+			}
+			r.writeRecords()
+			time.Sleep(11 * time.Second) // a state znode that is recreated sooner looks like the original
+			r.RemoveTree(model.ParentPath(r.statePath(0)))
+			r.applyRemedy("to clear the old leader epoch")
+
+			// The previous case recreated a state znode too. Until that partition is in sync, the next
+			// remedy would include it.
+			wait.For(r.T, "the other topics to be in sync", func() bool {
+				except := r.topic
+				return r.InSyncEverywhere(2, except) && r.InSyncEverywhere(3, except)
+			})
+			r.applyRemedy("raise the leader epoch")
+		},
+	},
+	{
+		// The brokers still serve a topic whose znodes are gone.
+		name:   "missing-topic",
+		covers: "createZnodesOf",
+		run: func(r *repairer) {
+			configData := r.readZnode(model.TopicConfigPath(r.topic))
+			topicData := r.readZnode(model.TopicPath(r.topic))
+			r.RemoveTree(model.TopicPath(r.topic))
+			r.RemoveTree(model.TopicConfigPath(r.topic))
+
+			stateData := r.encodeState(model.LeaderAndIsr{Leader: 3, LeaderEpoch: 1_000_000, ISR: []int32{3, 2, 1}})
+			r.applyRemedy("create "+model.TopicPath(r.topic), configData, topicData, stateData)
+		},
+	},
+	{
+		name:       "restored",
+		covers:     "fenceController writeMovedReplicas",
+		assignment: [][]int32{{1, 2}},
+		run: func(r *repairer) {
+			reassignAndRestoreZnodes(r)
+			r.applyRemedy("write the brokers' replica lists to")
+			r.applyRemedy("so that they accept the restored znodes")
+		},
+	},
+	{
+		// A broker stops after the restore, so the controller acts on the outdated znodes.
+		name:       "restored-and-changed",
+		covers:     "writeLargestLog",
+		assignment: [][]int32{{1, 2}},
+		run: func(r *repairer) {
+			for r.Cluster.ControllerID() == 3 {
+				r.moveController()
+			}
+			reassignAndRestoreZnodes(r)
+			r.Stop(3)
+
+			r.applyRemedy("which has the largest log")
+			r.applyRemedy("so that they accept the restored znodes")
+			r.applyRemedy("start broker 3")
+		},
+	},
+}
+
+// reassignAndRestoreZnodes moves the topic to brokers 3 and 2, and then rolls its znodes back, as
+// restoring a backup of ZooKeeper would.
+func reassignAndRestoreZnodes(r *repairer) {
+	oldTopic := r.readZnode(model.TopicPath(r.topic))
+	oldState := r.readZnode(r.statePath(0))
+
+	r.Reassign(r.topic, 3, 2)
+	r.AwaitReplicas(r.topic, 3, 2)
+	r.writeRecords()
+	if r.Jars.Version < "2.7" {
+		// The leader announces the ISR change up to 7.5 s later. The controller would then read the
+		// state in the middle of the repair, and send it to the brokers.
+		// Kafka: ReplicaManager.maybePropagateIsrChanges.
+		time.Sleep(10 * time.Second)
+	}
+
+	r.overwriteZnode(model.TopicPath(r.topic), oldTopic)
+	r.recreateZnode(r.statePath(0), oldState)
+}
