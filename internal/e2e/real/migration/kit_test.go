@@ -25,11 +25,8 @@ import (
 	"kstate/model"
 )
 
-// migrationTimeout guards each wait of a real migration against hanging.
-const migrationTimeout = 5 * time.Minute
-
-// migration runs kstate on three real brokers and three KRaft controllers, with a login and a steady producer.
-type migration struct {
+// baseMigration runs kstate on three real brokers and three KRaft controllers, with a login and a steady producer.
+type baseMigration struct {
 	t *testing.T
 	c *realkafka.Cluster
 	q *realkafka.Quorum
@@ -41,23 +38,12 @@ type migration struct {
 	stopProducer   func() (acknowledged []string)
 }
 
-func startMigration(t *testing.T) *migration {
-	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{Login: true, BrokerConf: map[string]string{
-		"min.insync.replicas": "2", "replica.lag.time.max.ms": "15000", "zookeeper.session.timeout.ms": "18000"}})
-	m := &migration{t: t, c: c, logins: map[realkafka.User]string{
-		realkafka.Operator: c.CommandConfig(realkafka.Operator), realkafka.BrokerUser: c.CommandConfig(realkafka.BrokerUser)}}
-	m.p = clitest.OpenPane(t, 80, 24, append([]string{"observe"}, m.flags(realkafka.BrokerUser)...)...)
-	c.CreateTopic("orders", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
-	m.produce()
-	return m
-}
-
-func (m *migration) flags(as realkafka.User) []string {
+func (m *baseMigration) flags(as realkafka.User) []string {
 	return []string{"--zookeeper", m.c.Connect(), "--bootstrap-server", m.c.Bootstrap(), "--command-config", m.logins[as]}
 }
 
 // run runs a command line of kstate on the cluster.
-func (m *migration) run(as realkafka.User, line string) clitest.Output {
+func (m *baseMigration) run(as realkafka.User, line string) clitest.Output {
 	m.t.Helper()
 	ctx, cancel := context.WithTimeout(m.t.Context(), migrationTimeout)
 	defer cancel()
@@ -72,7 +58,7 @@ func (m *migration) run(as realkafka.User, line string) clitest.Output {
 }
 
 // await repeats a command until it has this exit code, and its output matches. It returns the submatches.
-func (m *migration) await(as realkafka.User, line string, code int, pattern string) []string {
+func (m *baseMigration) await(as realkafka.User, line string, code int, pattern string) []string {
 	m.t.Helper()
 	for end := time.Now().Add(migrationTimeout); time.Now().Before(end); time.Sleep(2 * time.Second) {
 		o := m.run(as, line)
@@ -87,7 +73,7 @@ func (m *migration) await(as realkafka.User, line string, code int, pattern stri
 	return nil
 }
 
-func (m *migration) status(as realkafka.User) (st migrate.Status) {
+func (m *baseMigration) status(as realkafka.User) (st migrate.Status) {
 	m.t.Helper()
 	if err := json.Unmarshal([]byte(m.run(as, "migrate status --json").Out), &st); err != nil {
 		m.t.Fatal(err)
@@ -96,14 +82,14 @@ func (m *migration) status(as realkafka.User) (st migrate.Status) {
 }
 
 // shows waits until Home has this phase, and all brokers in this mode.
-func (m *migration) shows(phase migrate.Phase, mode migrate.Mode) {
+func (m *baseMigration) shows(phase migrate.Phase, mode migrate.Mode) {
 	m.t.Helper()
 	boxes := map[migrate.Mode]string{migrate.ZooKeeperMode: `3  brokers.* 0 .* 0 `, migrate.HybridMode: ` 0 .*3  brokers.* 0 `, migrate.KRaftMode: ` 0 .* 0 .*3  brokers`}
 	m.p.Await(migrationTimeout, "phase "+string(phase), regexp.MustCompile(`Migration to KRaft ─ `+string(phase)+` (for|─)(?s:.*)`+boxes[mode]).MatchString)
 }
 
 // active waits for dual-write, and returns the active controller and the others.
-func (m *migration) active() (id int32, followers []int32) {
+func (m *baseMigration) active() (id int32, followers []int32) {
 	m.t.Helper()
 	name := m.await(realkafka.BrokerUser, "migrate status", clitest.ExitOK, `(?s)keep ZooKeeper up to date.*Controller (\d+): active`)[1]
 	return idsIn(name)[0], model.Without(m.q.IDs(), idsIn(name))
@@ -121,7 +107,7 @@ func idsIn(text string) (ids []int32) {
 var proofCommand = regexp.MustCompile(`--create --topic (\S+) --partitions 1 --replication-factor (\d)`)
 
 // prove creates the topic that an output asks for, unless that exists. It reports whether there was such a request.
-func (m *migration) prove(o clitest.Output) bool {
+func (m *baseMigration) prove(o clitest.Output) bool {
 	match := proofCommand.FindStringSubmatch(o.Out + o.Err)
 	if match != nil {
 		_, err := kadm.NewClient(m.c.Client()).CreateTopic(clitest.Soon(m.t), 1, int16(idsIn(match[2])[0]), nil, match[1])
@@ -131,7 +117,7 @@ func (m *migration) prove(o clitest.Output) bool {
 }
 
 // awaitWithProof is await for exit code 0, by an operator who does what kstate asks for meanwhile.
-func (m *migration) awaitWithProof(line, text string) {
+func (m *baseMigration) awaitWithProof(line, text string) {
 	m.t.Helper()
 	for end := time.Now().Add(migrationTimeout); time.Now().Before(end); time.Sleep(2 * time.Second) {
 		o := m.run(realkafka.Operator, line)
@@ -143,7 +129,7 @@ func (m *migration) awaitWithProof(line, text string) {
 }
 
 // roll restarts brokers one after the other, each when kstate allows it, and waits until it is in sync again.
-func (m *migration) roll(mode realkafka.Mode, ids ...int32) {
+func (m *baseMigration) roll(mode realkafka.Mode, ids ...int32) {
 	m.t.Helper()
 	for _, id := range ids {
 		m.awaitWithProof("check --override min.insync.replicas=2 --if-down "+strconv.Itoa(int(id)), "")
@@ -154,7 +140,7 @@ func (m *migration) roll(mode realkafka.Mode, ids ...int32) {
 }
 
 // toDualWrite starts the quorum, and gives each broker the migration flag.
-func (m *migration) toDualWrite() {
+func (m *baseMigration) toDualWrite() {
 	m.t.Helper()
 	m.q = m.c.NewQuorum()
 	m.shows(migrate.Waiting, migrate.ZooKeeperMode)
@@ -164,7 +150,7 @@ func (m *migration) toDualWrite() {
 }
 
 // produce writes numbered records with acks=all until stopProducer is called.
-func (m *migration) produce() {
+func (m *baseMigration) produce() {
 	cl, err := kgo.NewClient(append(m.c.ClientOptions(), kgo.RecordPartitioner(kgo.ManualPartitioner()))...)
 	if err != nil {
 		m.t.Fatal(err)
@@ -204,7 +190,7 @@ func (m *migration) produce() {
 }
 
 // readBack checks that every partition takes writes, and that every acknowledged record is there.
-func (m *migration) readBack() {
+func (m *baseMigration) readBack() {
 	m.t.Helper()
 	acknowledged := m.stopProducer()
 	m.checkLogs()
@@ -229,7 +215,7 @@ func (m *migration) readBack() {
 }
 
 // checkLogs holds that the brokers' logs blame nothing but the test's stops, its quick restarts and its mistakes.
-func (m *migration) checkLogs() {
+func (m *baseMigration) checkLogs() {
 	m.t.Helper()
 	for _, id := range m.c.IDs() {
 		for _, claim := range drill.Claims(clitest.Kstate(m.t, "replay", m.c.LogPath(id)).Out) {

@@ -14,102 +14,141 @@ import (
 	"kstate/internal/testkit/realkafka"
 )
 
-// A cluster goes all the way to KRaft. It loses its quorum once, and the first controller that is restarted without
-// the flag finalizes the migration.
+// These tests take a real cluster to KRaft, and back, and check kstate's advice at each step.
+// cluster_test.go explains the cluster and its helpers.
+
+// A cluster goes all the way to KRaft, and loses its quorum once on the way.
 func TestRealMigration(t *testing.T) {
 	m := startMigration(t)
-	const operator, broker = realkafka.Operator, realkafka.BrokerUser
-	m.run(operator, "migrate check").Check(t, clitest.ExitOK, "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\n", "")
-	m.toDualWrite()
-	m.run(operator, "migrate check --properties "+m.q.File(3001)).Check(t, clitest.ExitOK, "0 errors, 0 warnings", "")
-	m.run(operator, "migrate back --yes").Check(t, clitest.ExitError, "", "a KRaft controller is running")
+	m.checkKstate(asOperator, "migrate check", clitest.ExitOK,
+		"authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\n")
 
-	active, followers := m.active()
-	m.q.Kill(active, followers[0])
-	start := m.await(broker, "migrate status", clitest.ExitFound, `(?s)^The KRaft controllers have lost their quorum.*Next: start controllers ([\d, ]+), which`)[1]
-	m.p.Await(migrationTimeout, "the lost quorum", func(text string) bool { return strings.Contains(text, "Next: start controllers") })
-	m.run(operator, "migrate back --yes").Check(t, clitest.ExitError, "", "a KRaft controller is running")
-	m.run(operator, "check --if-down 1").Check(t, clitest.ExitUnknown, "", "")
-	m.q.Start(true, idsIn(start)...)
-	m.awaitWithProof("migrate status", "Next: restart broker 1 in KRaft mode")
-	m.await(operator, "check", clitest.ExitOK, "")
+	m.enterDualWrite()
+	m.checkKstate(asOperator, "migrate check --properties "+m.quorum.File(3001), clitest.ExitOK, "0 errors, 0 warnings")
+	m.checkRefused(asOperator, "migrate back --yes", "a KRaft controller is running")
 
-	m.roll(realkafka.KRaftMode, m.c.IDs()...)
-	m.run(operator, "migrate status --until finalizable").Check(t, clitest.ExitOK, "Finalize: yes", "")
-	m.shows(migrate.DualWrite, migrate.KRaftMode)
+	loseAndRestoreQuorum(m)
 
-	_, followers = m.active()
-	first := followers[0]
-	m.q.Kill(first)
-	m.q.Start(false, first)
-	m.await(operator, "migrate status", clitest.ExitOK, fmt.Sprintf("Go back: .*but first restart controller %d with the migration flag", first))
-	m.failOverUntilFinalized()
-	for _, as := range []realkafka.User{operator, broker} {
-		m.await(as, "migrate status", clitest.ExitOK, `(?s)^The migration is finalized.*Go back:  no`)
-		m.run(as, "migrate back --yes").Check(t, clitest.ExitError, "", "there is no way back")
-	}
-	m.shows(migrate.Finalized, migrate.KRaftMode)
-	m.run(broker, "migrate check").Check(t, clitest.ExitOK, "is finalized, so there is nothing to check", "")
+	m.rollBrokers(realkafka.KRaftMode, m.cluster.IDs()...)
+	m.checkKstate(asOperator, "migrate status --until finalizable", clitest.ExitOK, "Finalize: yes")
+	m.waitForDashboard(migrate.DualWrite, migrate.KRaftMode)
 
-	m.q.Kill(first) // now one with the flag takes over, which does not undo it
-	m.await(broker, "migrate status", clitest.ExitOK, `(?s)^The migration is finalized.*active, with the migration flag`)
-	if st := m.status(operator); *st.Back.Safe {
-		t.Errorf("there is a way back: %s", st.Back.Reason)
-	}
-	m.readBack()
+	finalizeByFailover(m)
+	m.checkRecordsAndLogs()
 }
 
-// failOverUntilFinalized kills the active controller and starts it again, until one without the flag has won.
-func (m *migration) failOverUntilFinalized() {
+// loseAndRestoreQuorum kills two of the three controllers, and starts those that kstate names.
+func loseAndRestoreQuorum(m *migration) {
+	active, followers := m.waitForActiveController()
+	m.quorum.Kill(active, followers[0])
+
+	toStart := m.waitForKstate(asBroker, "migrate status", clitest.ExitFound,
+		`(?s)^The KRaft controllers have lost their quorum.*Next: start controllers ([\d, ]+), which`)
+	m.dashboard.Await(migrationTimeout, "the lost quorum", clitest.Holding("Next: start controllers"))
+	m.checkRefused(asOperator, "migrate back --yes", "a KRaft controller is running")
+	m.checkKstate(asOperator, "check --if-down 1", clitest.ExitUnknown, "")
+
+	m.quorum.Start(withMigrationFlag, parseIDs(toStart)...)
+	m.waitForApproval("migrate status", "Next: restart broker 1 in KRaft mode")
+	m.waitForKstate(asOperator, "check", clitest.ExitOK, "")
+}
+
+// finalizeByFailover restarts a single controller without the migration flag. The migration is final
+// as soon as that controller becomes active, and kstate must then refuse to go back.
+func finalizeByFailover(m *migration) {
+	_, followers := m.waitForActiveController()
+	unflagged := followers[0]
+	m.quorum.Kill(unflagged)
+	m.quorum.Start(withoutMigrationFlag, unflagged)
+	m.waitForKstate(asOperator, "migrate status", clitest.ExitOK,
+		fmt.Sprintf("Go back: .*but first restart controller %d with the migration flag", unflagged))
+
+	failOverUntilFinalized(m)
+	for _, user := range []realkafka.User{asOperator, asBroker} {
+		m.waitForKstate(user, "migrate status", clitest.ExitOK, `(?s)^The migration is finalized.*Go back:  no`)
+		m.checkRefused(user, "migrate back --yes", "there is no way back")
+	}
+	m.waitForDashboard(migrate.Finalized, migrate.KRaftMode)
+	m.checkKstate(asBroker, "migrate check", clitest.ExitOK, "is finalized, so there is nothing to check")
+
+	// The migration stays final when a controller with the flag takes over again.
+	m.quorum.Kill(unflagged)
+	m.waitForKstate(asBroker, "migrate status", clitest.ExitOK,
+		`(?s)^The migration is finalized.*active, with the migration flag`)
+	if back := m.status(asOperator).Back; *back.Safe {
+		m.t.Errorf("status calls going back safe (%s), want it unsafe", back.Reason)
+	}
+}
+
+// failOverUntilFinalized restarts the active controller until the one without the flag wins an election.
+func failOverUntilFinalized(m *migration) {
 	m.t.Helper()
-	for range 6 {
-		active, _ := m.active()
-		m.q.Kill(active)
-		for end := time.Now().Add(migrationTimeout); !m.q.Finalized() && time.Now().Before(end); time.Sleep(time.Second) {
-			if st := m.status(realkafka.BrokerUser); st.Is(migrate.DualWrite) {
+	const attempts = 6
+	for range attempts {
+		active, _ := m.waitForActiveController()
+		m.quorum.Kill(active)
+
+		// Wait for the election. Its winner either finalizes the migration or resumes dual-write.
+		deadline := time.Now().Add(migrationTimeout)
+		for !m.quorum.Finalized() && time.Now().Before(deadline) {
+			if status := m.status(asBroker); status.Is(migrate.DualWrite) {
 				break
 			}
+			time.Sleep(time.Second)
 		}
-		finalized := m.q.Finalized()
-		m.q.Start(true, active)
+
+		finalized := m.quorum.Finalized()
+		m.quorum.Start(withMigrationFlag, active)
 		if finalized {
 			return
 		}
 	}
-	m.t.Fatal("the controller without the flag never won an election")
+	m.t.Fatalf("the controller without the flag won none of %d elections", attempts)
 }
 
-// An operator goes back from brokers in KRaft mode, and does only what kstate prints. The cluster then survives
-// the death of a broker.
+// An operator goes back from brokers in KRaft mode, doing only what kstate prints. The cluster must
+// then survive the death of its controller.
 func TestRealMigrationRolledBack(t *testing.T) {
-	m := startMigration(t)
-	const operator = realkafka.Operator
-	m.toDualWrite()
-	m.roll(realkafka.KRaftMode, m.c.IDs()...)
-
 	const goBack = `Go back:  (?:yes,|only with kstate:) `
-	brokers := m.await(operator, "migrate status", clitest.ExitOK, goBack+`restart brokers ([\d, ]+) in ZooKeeper mode first, with the migration flag, one at a time`)[1]
-	m.roll(realkafka.HybridMode, idsIn(brokers)...)
-	command := m.await(operator, "migrate status", clitest.ExitOK, goBack+`stop the KRaft controllers, then run kstate (.*)`)[1]
-	m.q.Kill(m.q.IDs()...)
-	m.await(operator, "migrate status", clitest.ExitUnknown, `(?s)^No KRaft controller answers.*Next: kstate migrate back, `)
-	back := m.run(operator, command+" --yes")
+	m := startMigration(t)
+	m.enterDualWrite()
+	m.rollBrokers(realkafka.KRaftMode, m.cluster.IDs()...)
+
+	// Return the brokers to ZooKeeper mode.
+	brokers := m.waitForKstate(asOperator, "migrate status", clitest.ExitOK,
+		goBack+`restart brokers ([\d, ]+) in ZooKeeper mode first, with the migration flag, one at a time`)
+	m.rollBrokers(realkafka.HybridMode, parseIDs(brokers)...)
+
+	// Stop the KRaft controllers, and let a broker become the controller.
+	backCommand := m.waitForKstate(asOperator, "migrate status", clitest.ExitOK,
+		goBack+`stop the KRaft controllers, then run kstate (.*)`)
+	m.quorum.Kill(m.quorum.IDs()...)
+	m.waitForKstate(asOperator, "migrate status", clitest.ExitUnknown,
+		`(?s)^No KRaft controller answers.*Next: kstate migrate back, `)
+	back := m.kstate(asOperator, backCommand+" --yes")
 	back.Check(t, clitest.ExitOK, "every partition has a leader", "")
 	back.Check(t, clitest.ExitOK, "restart each broker without zookeeper.metadata.migration.enable", "")
 	back.Check(t, clitest.ExitOK, "wait a minute before the first restart", "")
-	elected := regexp.MustCompile(`broker (\d+) is the controller, epoch (\d+)`).FindStringSubmatch(back.Out)
-	if elected == nil {
-		t.Fatal("no controller is named")
-	}
-	for _, id := range m.c.IDs() { // that is what the minute is for
-		m.c.AwaitLog(id, fmt.Sprintf("UpdateMetadata request sent by controller %s epoch %s ", elected[1], elected[2]))
-	}
-	m.await(operator, "migrate status", clitest.ExitOK, `Next: restart broker 1 without the migration flag`)
-	m.roll(realkafka.ZooKeeperMode, m.c.IDs()...)
-	m.await(operator, "migrate status", clitest.ExitOK, `delete the log directories of the KRaft controllers`)
-	m.p.Await(migrationTimeout, "no migration", func(text string) bool { return !strings.Contains(text, "Migration") })
-	m.await(operator, "migrate check", clitest.ExitOK, "The migration goes through")
 
-	m.c.KillBroker(m.c.ControllerID())
-	m.readBack()
+	// That minute lets the new controller reach every broker. The brokers' logs show when it has.
+	match := regexp.MustCompile(`broker (\d+) is the controller, epoch (\d+)`).FindStringSubmatch(back.Out)
+	if match == nil {
+		t.Fatal("migrate back does not name the new controller")
+	}
+	controller, epoch := match[1], match[2]
+	for _, id := range m.cluster.IDs() {
+		m.cluster.AwaitLog(id, fmt.Sprintf("UpdateMetadata request sent by controller %s epoch %s ", controller, epoch))
+	}
+
+	// Remove the migration flag. The cluster must then be ready for another attempt.
+	m.waitForKstate(asOperator, "migrate status", clitest.ExitOK, `Next: restart broker 1 without the migration flag`)
+	m.rollBrokers(realkafka.ZooKeeperMode, m.cluster.IDs()...)
+	m.waitForKstate(asOperator, "migrate status", clitest.ExitOK, `delete the log directories of the KRaft controllers`)
+	m.dashboard.Await(migrationTimeout, "no migration", func(screen string) bool {
+		return !strings.Contains(screen, "Migration")
+	})
+	m.waitForKstate(asOperator, "migrate check", clitest.ExitOK, "The migration goes through")
+
+	m.cluster.KillBroker(m.cluster.ControllerID())
+	m.checkRecordsAndLogs()
 }

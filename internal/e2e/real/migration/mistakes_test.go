@@ -113,7 +113,7 @@ const superUsers = "User:CN=broker;User:CN=controller;User:CN=ops"
 
 // securedMigration has a certificate for each kind of node.
 type securedMigration struct {
-	*migration
+	*baseMigration
 	jars, withLogin *realkafka.Jars // of the JVMs, without and with the ZooKeeper login
 	authority       *testcert.Authority
 	dir             string
@@ -122,7 +122,7 @@ type securedMigration struct {
 
 func startSecuredMigration(t *testing.T) *securedMigration {
 	s := realtest.NewSecuredSetup(t, "3.9.2")
-	m := &securedMigration{migration: &migration{t: t}, jars: s.Jars, authority: testcert.NewAuthority(t), dir: s.Dir}
+	m := &securedMigration{baseMigration: &baseMigration{t: t}, jars: s.Jars, authority: testcert.NewAuthority(t), dir: s.Dir}
 	serverJAAS := s.JAAS("zookeeper.jaas", "Server", clitest.DigestModule+` user_kafka="`+realtest.LoginSecret+`"`)
 	clientJAAS := s.JAAS("kafka.jaas", "Client", clitest.ByPassword(clitest.DigestModule, "kafka", realtest.LoginSecret))
 	m.withLogin, m.zooKeeperLogin = s.Jars.With(clitest.JaasOption+clientJAAS), []string{"--jaas", clientJAAS}
