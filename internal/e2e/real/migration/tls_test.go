@@ -50,7 +50,7 @@ func TestRealMigrationWithTLSToZooKeeper(t *testing.T) {
 
 	// That tool does find an invalid value.
 	const invalidKey = "zookeeper.session.timeout.ms"
-	invalidConf := merged(conf, map[string]string{invalidKey: "18s"})
+	invalidConf := withOverrides(conf, map[string]string{invalidKey: "18s"})
 	invalidFile := realkafka.WriteProperties(t, setup.Dir, "refused.properties", invalidConf)
 	stdout, stderr, _ := setup.Jars.Run(t, "", "kafka.tools.StorageTool", "info", "--config", invalidFile)
 	if !strings.Contains(stdout+stderr, invalidKey) {
