@@ -11,33 +11,62 @@ import (
 	"kstate/internal/testkit/realkafka"
 )
 
-func TestRealHostedLab(t *testing.T) {
-	for name, start := range map[string]func(*testing.T) string{
-		"ZooKeeper 3.4": func(t *testing.T) string { return realkafka.StartZooKeeper(t, realkafka.Require(t, "2.2.2")).Addr },
-		"ZooKeeper 3.8": func(t *testing.T) string { return realkafka.StartZooKeeper(t, realkafka.Require(t, "3.9.2")).Addr },
-		"an ensemble": func(t *testing.T) string {
-			return strings.TrimSuffix(realkafka.StartSecured(t, realkafka.Require(t, "3.9.2"), realkafka.Security{Servers: 3}).Connect, "/kafka")
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			servers := start(t)
+// The lab is kstate's simulated Kafka cluster. A hosted lab keeps its znodes in a real ZooKeeper, under
+// a chroot of its own.
+
+func TestRealHostedLabPlaysDemosAndScenarios(t *testing.T) {
+	tests := []struct {
+		name         string
+		kafkaVersion string // the release whose ZooKeeper runs
+		ensemble     bool
+	}{
+		{name: "ZooKeeper 3.4", kafkaVersion: "2.2.2"},
+		{name: "ZooKeeper 3.8", kafkaVersion: "3.9.2"},
+		{name: "an ensemble", kafkaVersion: "3.9.2", ensemble: true},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			jars := realkafka.Require(t, tt.kafkaVersion)
+			var servers string
+			if tt.ensemble {
+				ensemble := realkafka.StartSecured(t, jars, realkafka.Security{Servers: 3})
+				servers = strings.TrimSuffix(ensemble.Connect, "/kafka")
+			} else {
+				servers = realkafka.StartZooKeeper(t, jars).Addr
+			}
+
 			t.Run("demos", func(t *testing.T) { clitest.PlayDemosAt(t, servers) })
 			clitest.PlayScenariosAt(t, servers, script.Names())
 		})
 	}
 }
 
-func TestRealHostedLabOutlastsItsServer(t *testing.T) {
+func TestRealHostedLabSurvivesZooKeeperOutage(t *testing.T) {
 	server := realkafka.StartZooKeeper(t, realkafka.Require(t, "3.9.2"))
-	p, chroot := clitest.OpenHostedLab(t, server.Addr)
+	lab, chroot := clitest.OpenHostedLab(t, server.Addr)
+
+	// Without its server, the lab reports the outage and can't be reset. Each step of Follow is a key,
+	// and then the texts to wait for.
 	server.Stop()
-	p.Await(clitest.Timeout, "the loss", clitest.Holding("no connection", "health unknown"))
-	p.Follow([][]string{{"X", "y reset"}, {"y", "does not answer"}})
+	lab.Await(clitest.Timeout, "the outage", clitest.Holding("no connection", "health unknown"))
+	lab.Follow([][]string{
+		{"X", "y reset"},
+		{"y", "does not answer"},
+	})
+
+	// When the server returns, the lab recovers and can delete a topic. Leaders may have moved, because a
+	// broker that connects while the server starts may get no response and lose its session.
 	server.Start()
-	// A broker that connects while the server starts may get no answer and lose its session, so leaders may have moved.
-	p.Await(clitest.Timeout, "the return", clitest.Holding("0 offline  0 under-replicated", "controller kstate"))
-	p.Follow([][]string{{"D", "Type to filter"}, {"orders"}, {"Enter", "y delete"}, {"y", "2 topics"}})
+	lab.Await(clitest.Timeout, "the recovery", clitest.Holding("0 offline  0 under-replicated", "controller kstate"))
+	lab.Follow([][]string{
+		{"D", "Type to filter"},
+		{"orders"},
+		{"Enter", "y delete"},
+		{"y", "2 topics"},
+	})
+
+	// If the lab can't remove its chroot on exit, it prints the command that does.
 	server.Stop()
-	p.Keys("q")
-	p.Await(clitest.Timeout, "the command", clitest.Holding("deleteall", chroot))
+	lab.Keys("q")
+	lab.Await(clitest.Timeout, "the cleanup command", clitest.Holding("deleteall", chroot))
 }

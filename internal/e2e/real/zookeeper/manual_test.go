@@ -11,26 +11,33 @@ import (
 	"kstate/internal/testkit/realtest"
 )
 
-// The README's one command must open the screen, logged in, for an operator who has no KAFKA_OPTS.
+// The README's command for a Kerberos cluster must open the dashboard, logged in to both ZooKeeper and
+// the broker, for an operator who has no KAFKA_OPTS.
 func TestRealReadmeOnKerberos(t *testing.T) {
-	s := realtest.NewSecuredSetup(t, realkafka.Versions[0])
-	s.Kerberos()
-	c := s.Start()
+	setup := realtest.NewSecuredSetup(t, realkafka.Versions[0])
+	setup.Kerberos()
+	c := setup.Start()
 	t.Setenv("KAFKA_OPTS", "")
-	t.Setenv("KRB5_CONFIG", s.KDC.Config) // stands in for /etc/krb5.conf
-	examples := strings.NewReplacer("/etc/kafka/server.properties", c.Properties, "/etc/kafka/kafka_server_jaas.conf", s.BrokerJAAS)
-	ran := false
+	t.Setenv("KRB5_CONFIG", setup.KDC.Config) // stands in for /etc/krb5.conf
+	examplePaths := strings.NewReplacer(
+		"/etc/kafka/server.properties", c.Properties,
+		"/etc/kafka/kafka_server_jaas.conf", setup.BrokerJAAS,
+	)
+
+	// An HTML comment in the README names this test as the runner of a code block.
+	found := false
 	for _, command := range clitest.CommandsOf(t, "README.md") {
 		if command.Runner != t.Name() {
 			continue
 		}
-		ran = true
-		p := clitest.OpenPane(t, 120, 30, command.Arguments(t, examples)...)
-		p.Await(clitest.Timeout, "a healthy cluster", clitest.Holding("OBSERVE", "1 broker", "no problems"))
-		p.Keys("a")
-		p.Await(clitest.Timeout, "the broker's answer", clitest.Holding("No problems found"))
+		found = true
+
+		dashboard := clitest.OpenPane(t, 120, 30, command.Arguments(t, examplePaths)...)
+		dashboard.Await(clitest.Timeout, "a healthy cluster", clitest.Holding("OBSERVE", "1 broker", "no problems"))
+		dashboard.Keys("a") // queries the brokers
+		dashboard.Await(clitest.Timeout, "the broker's response", clitest.Holding("No problems found"))
 	}
-	if !ran {
+	if !found {
 		t.Error("README.md has no block for this test")
 	}
 }

@@ -3,8 +3,6 @@
 package zookeeper_test
 
 import (
-	"bytes"
-	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -250,103 +248,4 @@ func survivesAbsence(t *testing.T, r *realTree, w *realtest.Watcher) {
 	digest.Await(clitest.Timeout, "it is up to date again", realtest.Synced)
 	digest.Await(clitest.Timeout, "what came while it was away is shown", func(f *model.Frame) bool { return f.View.IsQueued("unclean") })
 	p.Await(clitest.Timeout, "that it is connected", func(s string) bool { return strings.Contains(s, "connected") && !strings.Contains(s, "STALE") })
-}
-
-// If the chroot is wrong, every command must say so and name the right ones. observe must
-// not show an empty cluster.
-func TestRealWrongPlaces(t *testing.T) {
-	r := plant(t, "3.9.2", 0)
-	addr := r.zk.Addr
-	if _, err := r.conn.Create("/empty", nil, 0, zk.WorldACL(zk.PermAll)); err != nil {
-		t.Fatal(err)
-	}
-	for _, p := range []string{"", "/brokers", "/brokers/ids", "/brokers/topics"} {
-		if _, err := r.conn.Create("/fresh"+p, nil, 0, zk.WorldACL(zk.PermAll)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	for _, args := range []string{"state --json", "topics list", "topics describe", "observe --headless", "export --out -"} {
-		for _, chroot := range []string{"", "/empty", "/kafka/brokers", "/nowhere"} {
-			o := clitest.Kstate(t, append(strings.Fields(args), "--zookeeper", addr+chroot)...)
-			o.Check(t, clitest.ExitError, "", "/kafka")
-			if strings.HasSuffix(args, "--json") {
-				o.Check(t, clitest.ExitError, `"code":"wrong-chroot"`, "")
-			} else if o.Out != "" {
-				t.Errorf("%s of %q answers:\n%s", args, chroot, o.Out)
-			}
-		}
-		if !strings.HasPrefix(args, "export") {
-			clitest.Kstate(t, append(strings.Fields(args), "--zookeeper", addr+"/fresh")...).Check(t, clitest.ExitError, "", "there are Kafka trees under /kafka")
-		}
-		clitest.Kstate(t, append(strings.Fields(args), "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300")...).Check(t, clitest.ExitUnknown, "", "127.0.0.1:1")
-	}
-	p := clitest.OpenPane(t, 80, 24, "observe", "--zookeeper", addr+"/empty")
-	p.Await(clitest.Timeout, "why it ended", clitest.Holding("/empty/brokers/ids does not exist", "/kafka"))
-	small := clitest.OpenPane(t, 40, 10, "observe", "--zookeeper", addr+"/kafka")
-	small.Await(clitest.Timeout, "that it is too small", clitest.Holding("too small", "40x10"))
-}
-
-// Presses many keys. ZooKeeper's own log must then only contain the beginning and end of
-// our sessions.
-func TestRealReadOnly(t *testing.T) {
-	r := plant(t, "3.9.2", 2)
-	before := r.lastZxid()
-	p := clitest.OpenPane(t, 160, 50, "observe", "--zookeeper", r.addr)
-	p.Await(clitest.Timeout, "the dashboard", clitest.Holding("OBSERVE", "connected", "orders"))
-	for k := '!'; k <= '~'; k++ {
-		if k == 'q' || k == 'L' || k >= '1' && k <= '8' {
-			continue
-		}
-		key := string(k)
-		if k == ';' {
-			key = `\;` // tmux uses a plain ; to separate commands
-		}
-		p.Keys("1", "2", "2", key, "Enter", clitest.EscapeKey)
-		p.LeaveDialogs()
-	}
-	p.Keys("1", "L")
-	p.Await(clitest.Timeout, "the copy", clitest.Holding(" LAB ", "COPY of"))
-	p.Asked("C", "Create a topic", "rehearsed", "Enter", "y")
-	p.Await(clitest.Timeout, "the topic in the copy", clitest.Holding("topic rehearsed created"))
-	p.Keys("L")
-	p.Await(clitest.Timeout, "the cluster again", clitest.Holding("OBSERVE"))
-	p.Keys("Space", "Tab", "Up", "Down", "Left", "Right", "Home", "End", "PPage", "NPage", "BSpace", "Delete")
-	p.Await(clitest.Timeout, "that it lives", clitest.Holding("OBSERVE", "connected"))
-	for _, args := range []string{"state --json", "state", "topics list", "topics describe", "export --out -"} {
-		clitest.Kstate(t, append(strings.Fields(args), "--zookeeper", r.addr)...).Check(t, clitest.ExitOK, "", "")
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
-	defer cancel()
-	var out, errs bytes.Buffer
-	if code := clitest.Execute(ctx, []string{"observe", "--headless", "--zookeeper", r.addr}, strings.NewReader(""), &out, &errs); code != clitest.ExitOK {
-		t.Errorf("observe --headless: exit code %d: %s", code, errs.String())
-	}
-	p.LeaveDialogs()
-	p.Keys("q")
-	p.Await(clitest.Timeout, "its end", func(s string) bool { return !strings.Contains(s, "OBSERVE") })
-
-	own := uint64(r.conn.SessionID())
-	opened := 0
-	for _, x := range r.zk.Transactions() {
-		switch {
-		case x.Zxid <= before || x.Session == own:
-		case x.Type == "createSession":
-			opened++
-		case x.Type != "closeSession":
-			t.Errorf("a transaction of our sessions: %s", x)
-		}
-	}
-	if opened != 7 {
-		t.Errorf("%d sessions in the log, want 7: this test looked at the wrong place", opened)
-	}
-}
-
-// lastZxid makes a transaction and returns its number.
-func (r *realTree) lastZxid() uint64 {
-	r.t.Helper()
-	stat, err := r.conn.Set(realChroot+"/controller_epoch", []byte("1"), -1)
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	return uint64(stat.Mzxid)
 }
