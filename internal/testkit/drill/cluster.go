@@ -27,7 +27,7 @@ type cluster interface {
 	// tool runs one of Kafka's scripts.
 	tool(argv []string) error
 	// busy tells whether the cluster may yet change by itself.
-	busy(w *world, t tree) bool
+	busy(w *harness, t tree) bool
 
 	runs(id int32) bool
 	// serverLog is the name of a file, or empty.

@@ -84,7 +84,7 @@ func (c *kafkaCluster) tool(argv []string) error {
 
 // busy can't look into the brokers. So it is true unless each is either well or gone, and ZooKeeper and all
 // brokers show that.
-func (c *kafkaCluster) busy(w *world, t tree) bool {
+func (c *kafkaCluster) busy(w *harness, t tree) bool {
 	if len(t.live) == 0 {
 		return false
 	}

@@ -64,18 +64,18 @@ func (c *labCluster) createTopic(name string, replicas [][]int32, settings map[s
 	c.operate(model.CreateTopic{Topic: name, Assignment: replicas, Config: settings})
 }
 
-func (c *labCluster) busy(w *world, t tree) bool {
+func (c *labCluster) busy(w *harness, t tree) bool {
 	f, err := c.lab.Session().Frame(c.t.Context())
 	must(c.t, err)
 	if !labtest.Idle(&f) || !f.Controller.Self {
 		return true
 	}
-	return slices.ContainsFunc(w.ids, func(id int32) bool {
+	return slices.ContainsFunc(w.brokers, func(id int32) bool {
 		registered := slices.Contains(t.live, id)
 		if registered != (f.View.Broker(id) != nil) {
 			return true
 		}
-		if !registered || !w.answers(id) || c.broker(id).Behavior().ControllerCut {
+		if !registered || !w.isResponsive(id) || c.broker(id).Behavior().ControllerCut {
 			return false
 		}
 		return c.broker(id).ExpectsISRChange() || slices.ContainsFunc(f.Channels, func(to model.Channel) bool { return to.Broker == id && to.Depth > 0 })

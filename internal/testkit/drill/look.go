@@ -43,27 +43,27 @@ func (r *round) look(more ...question) (l *look) {
 		l.said = r.askAll(append(more, audit))
 		err := json.Unmarshal([]byte(l.said[audit].out), &l.audit)
 		r.expect(WellFormed, err == nil && (l.audit.Code == "" || l.audit.Problems != nil), "audit --json: %v: %v", err, l.said[audit])
-		return maps.Equal(l.writes, r.writeAll(l.tree)) && l.tree.equal(r.tree()) && !slices.ContainsFunc(l.audit.Problems, r.wasOnlySlow)
+		return maps.Equal(l.writes, r.writeAll(l.tree)) && l.tree.equal(r.readState()) && !slices.ContainsFunc(l.audit.Problems, r.wasOnlySlow)
 	})
 	for _, f := range l.audit.Problems {
 		switch about := f.partitions(); {
 		case f.Severity == "info":
-		case f.Past && len(about) > 0 && every(about, r.harmed.has):
+		case f.Past && len(about) > 0 && every(about, r.mayHaveLostData.has):
 			l.past = append(l.past, f)
 		default:
 			l.alarms = append(l.alarms, f)
 		}
 	}
-	r.note("controller %d, registered %v, deleting %v", l.tree.controller, l.tree.live, l.tree.deleting)
+	r.logf("controller %d, registered %v, deleting %v", l.tree.controller, l.tree.live, l.tree.deleting)
 	for _, tp := range inOrder(l.writes) {
-		r.note("  %v %+v: writes are %v", tp, l.tree.partitions[tp], l.writes[tp])
+		r.logf("  %v %+v: writes are %v", tp, l.tree.partitions[tp], l.writes[tp])
 	}
 	return l
 }
 
 // wasOnlySlow tells whether a busy machine has made a broker miss kstate's timeout.
 func (r *round) wasOnlySlow(f finding) bool {
-	return f.Kind == "broker-not-answering" && f.Broker != nil && r.answers(*f.Broker)
+	return f.Kind == "broker-not-answering" && f.Broker != nil && r.isResponsive(*f.Broker)
 }
 
 func (r *round) askAll(questions []question) map[question]answer {
@@ -72,7 +72,7 @@ func (r *round) askAll(questions []question) map[question]answer {
 	var asking sync.WaitGroup
 	for _, q := range questions {
 		asking.Go(func() {
-			a := r.ask(append(strings.Fields(string(q)), "--zookeeper", r.zooKeeper, "--ask-brokers"))
+			a := r.ask(append(strings.Fields(string(q)), "--zookeeper", r.zkConnect, "--ask-brokers"))
 			mu.Lock()
 			defer mu.Unlock()
 			said[q] = a

@@ -11,15 +11,17 @@ type fact string
 
 const otherFact fact = "other"
 
-var facts = map[fact]func(*world, int32) bool{
-	"disk-lost": (*world).lostDisk,
-	"disk-kept": func(w *world, id int32) bool { return !w.lostDisk(id) },
-	"dir-lost":  func(w *world, id int32) bool { return w.lostDir[id] },
-	"dir-kept":  func(w *world, id int32) bool { return !w.lostDir[id] },
-	otherFact:   func(*world, int32) bool { return false },
+var facts = map[fact]func(*harness, int32) bool{
+	"disk-lost": (*harness).hasLostDisk,
+	"disk-kept": func(w *harness, id int32) bool { return !w.hasLostDisk(id) },
+	"dir-lost":  func(w *harness, id int32) bool { return w.lostDir[id] },
+	"dir-kept":  func(w *harness, id int32) bool { return !w.lostDir[id] },
+	otherFact:   func(*harness, int32) bool { return false },
 }
 
-func (w *world) lostDisk(id int32) bool { return w.diskless[id] || w.emptied[id] && w.registered(id) }
+func (w *harness) hasLostDisk(id int32) bool {
+	return w.diskless[id] || w.everWiped[id] && w.isRegistered(id)
+}
 
 // deed is the action of a step.
 type deed string
@@ -51,8 +53,8 @@ var onEachBroker = map[deed]func(*round, int32){
 		r.repairDir(id)
 	},
 	"save-logs": func(r *round, id int32) {
-		for tp := range r.tree().partitions {
-			maps.Copy(r.saved, r.onDisks(tp, id))
+		for tp := range r.readState().partitions {
+			maps.Copy(r.saved, r.ackedOnDisks(tp, id))
 		}
 	},
 }
@@ -78,7 +80,7 @@ func (r *round) applicable(l *look) (all []remedy) {
 }
 
 func (r *round) conditionsHold(x *remedy) bool {
-	return every(x.When, func(c condition) bool { return facts[c.Fact](r.world, c.Broker) })
+	return every(x.When, func(c condition) bool { return facts[c.Fact](r.harness, c.Broker) })
 }
 
 func (r *round) wellFormed(x *remedy, t tree) bool {
@@ -119,7 +121,7 @@ func (r remedy) onlyWaits() bool {
 
 // follow does all steps of a remedy, up to a command that fails.
 func (r *round) follow(x remedy) {
-	r.note("FOLLOW %v, which loses %v", x, x.Loses)
+	r.logf("FOLLOW %v, which loses %v", x, x.Loses)
 	r.announced.add(x.Loses...)
 	for _, s := range x.Order {
 		switch s.Action {
@@ -127,9 +129,9 @@ func (r *round) follow(x remedy) {
 		case start:
 			r.start(s.Brokers...)
 		case repairNetwork:
-			r.mend(s.Brokers...)
+			r.repairLinks(s.Brokers...)
 		case wait:
-			r.liftRates()
+			r.removeThrottleRates()
 			time.Sleep(3 * r.site.quiet)
 			r.settle()
 		case run:
@@ -148,7 +150,7 @@ func (r *round) runCommand(s step) (ran bool) {
 	t := r.settle()
 	for tp, p := range t.partitions {
 		if !slices.Contains(t.live, p.leader) {
-			r.harmed.add(tp)
+			r.mayHaveLostData.add(tp)
 		}
 	}
 	return r.runAtOnce(s)
@@ -160,6 +162,6 @@ func (r *round) runAtOnce(s step) (ran bool) {
 		return r.expect(CommandsRun, err == nil, "%v: %v", s, err)
 	}
 	a := r.ask(slices.Concat(s.Argv[1:], []string{"--yes", "--timeout", "20000"}))
-	r.note("%v: %v", s, a)
+	r.logf("%v: %v", s, a)
 	return r.expect(CommandsRun, a.code != exitError && a.code != exitUsage, "%v: %v", s, a)
 }

@@ -62,14 +62,14 @@ func newLedger() ledger {
 func (r *round) openLedger(l *look) (atRisk bool) {
 	r.gone = maps.Clone(r.acked)
 	for tp, p := range l.tree.partitions {
-		existing := r.onDisks(tp, r.ids...)
+		existing := r.ackedOnDisks(tp, r.brokers...)
 		maps.DeleteFunc(r.gone, func(x record, _ bool) bool { return existing[x] })
 		for _, id := range p.replicas {
-			own := r.onDisks(tp, id)
+			own := r.ackedOnDisks(tp, id)
 			if len(own) < len(existing) && (id == p.leader || !slices.Contains(l.tree.live, p.leader)) {
 				atRisk = true
 			}
-			cameBackEmpty := r.emptied[id] && !r.diskless[id]
+			cameBackEmpty := r.everWiped[id] && !r.diskless[id]
 			hasHiddenDeletion := r.hasForgottenDeletion(tp.Topic) && !r.wasForgottenOnAdvice[tp.Topic]
 			isHidden := hasHiddenDeletion || (cameBackEmpty && !slices.Contains(l.tree.live, id))
 			for x := range existing {
@@ -92,7 +92,7 @@ func (r *round) rescued(l *look) set[record] {
 	safe := maps.Clone(r.saved)
 	for _, f := range l.past {
 		for _, tp := range f.partitions() {
-			maps.Copy(safe, r.onDisks(tp, r.ids...))
+			maps.Copy(safe, r.ackedOnDisks(tp, r.brokers...))
 		}
 	}
 	maps.DeleteFunc(safe, func(x record, _ bool) bool { return !r.stranded[x] })
@@ -101,7 +101,7 @@ func (r *round) rescued(l *look) set[record] {
 
 // checkRecords reads the partitions that take writes: their high watermark is past all that was acknowledged.
 func (r *round) checkRecords(l *look, excused set[record]) {
-	views := r.views(l.tree)
+	views := r.queryBrokers(l.tree)
 	for _, tp := range l.writes.that(taken) {
 		read, err := r.cluster.read(views[0].partitions[tp].leader, tp)
 		must(r.t, err)

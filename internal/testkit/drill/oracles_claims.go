@@ -30,13 +30,13 @@ type stock struct {
 func (r *round) takeStock(partitions []model.TopicPartition, t tree) stock {
 	s := stock{set[record]{}, set[record]{}}
 	for _, tp := range partitions {
-		existing := r.onDisks(tp, r.ids...)
+		existing := r.ackedOnDisks(tp, r.brokers...)
 		maps.Copy(s.onDisks, existing)
 		p, found := t.partitions[tp]
 		if !found || !slices.Contains(t.live, p.leader) {
 			continue
 		}
-		led := r.onDisks(tp, p.leader)
+		led := r.ackedOnDisks(tp, p.leader)
 		for x := range existing {
 			s.leaderLacks[x] = !led[x]
 		}
@@ -46,7 +46,7 @@ func (r *round) takeStock(partitions []model.TopicPartition, t tree) stock {
 
 // relyOn does something that was called safe, and checks that no record has left its leader or its last disk.
 func (r *round) relyOn(by claimant, claim string, do func()) {
-	r.note("RELY ON %s", claim)
+	r.logf("RELY ON %s", claim)
 	r.claims++
 	t := r.settle()
 	partitions := inOrder(t.partitions)
@@ -61,7 +61,7 @@ func (r *round) relyOn(by claimant, claim string, do func()) {
 	lost := map[model.TopicPartition]int{}
 	for x := range before.onDisks {
 		isErased := !after.onDisks[x]
-		sawTheCause := by == watchingDashboard && r.wasInterrupted(x.tp.Topic)
+		sawTheCause := by == watchingDashboard && r.deletionWasWithdrawn(x.tp.Topic)
 		switch {
 		case r.saved[x]:
 		case before.leaderLacks[x] && !sawTheCause: // "no data loss" assumes that the leaders still have their records
@@ -77,11 +77,11 @@ func (r *round) deletionsShownTo(by claimant) (topics []string) {
 	if by != queryingCommand {
 		return nil
 	}
-	for _, topic := range slices.Sorted(maps.Keys(r.interrupted)) {
+	for _, topic := range slices.Sorted(maps.Keys(r.withdrawnDeletions)) {
 		if r.hasForgottenDeletion(topic) {
 			continue
 		}
-		why := r.ask([]string{"why", "topic", topic, "--ask-brokers", "--zookeeper", r.zooKeeper})
+		why := r.ask([]string{"why", "topic", topic, "--ask-brokers", "--zookeeper", r.zkConnect})
 		if strings.Contains(why.out, "the request was removed by hand") {
 			topics = append(topics, topic)
 		}
@@ -97,13 +97,13 @@ type claim struct {
 
 // askBothWays returns the answers to a command line with and without --ask-brokers. The first has fewer excuses.
 func (r *round) askBothWays(args ...string) []claim {
-	args = append(args, "--zookeeper", r.zooKeeper)
+	args = append(args, "--zookeeper", r.zkConnect)
 	return []claim{{r.ask(append(slices.Clip(args), "--ask-brokers")), queryingCommand}, {r.ask(args), oneOffCommand}}
 }
 
 // stopIfAllowed stops the first of these brokers that check --if-down lets go, with or without querying the brokers.
 func (r *round) stopIfAllowed(ids []int32) {
-	ids = slices.DeleteFunc(ids, func(id int32) bool { return !r.registered(id) })
+	ids = slices.DeleteFunc(ids, func(id int32) bool { return !r.isRegistered(id) })
 	var questions []question
 	for _, id := range ids {
 		questions = append(questions, question(fmt.Sprint("check --if-down ", id)))
@@ -117,7 +117,7 @@ func (r *round) stopIfAllowed(ids []int32) {
 			r.checkWritesGoOn(before, unknowable, a)
 			return
 		}
-		if a := r.ask([]string{"check", "--if-down", fmt.Sprint(id), "--zookeeper", r.zooKeeper}); a.code == exitOK {
+		if a := r.ask([]string{"check", "--if-down", fmt.Sprint(id), "--zookeeper", r.zkConnect}); a.code == exitOK {
 			r.relyOn(oneOffCommand, a.String(), stop)
 			return
 		}
@@ -126,7 +126,7 @@ func (r *round) stopIfAllowed(ids []int32) {
 
 // checkWritesGoOn is for a stop that was allowed after querying the brokers. The znodes alone hide many faults.
 func (r *round) checkWritesGoOn(before *look, unknowable set[int32], allowed answer) {
-	r.writeAll(r.tree())
+	r.writeAll(r.readState())
 	for _, tp := range r.look().writes.that(refused) {
 		excused := slices.ContainsFunc(before.tree.partitions[tp].replicas, unknowable.has)
 		r.expect(SafeToStop, before.writes[tp] != taken || excused, "%v takes no write, but check gave %v", tp, allowed)
@@ -136,7 +136,7 @@ func (r *round) checkWritesGoOn(before *look, unknowable set[int32], allowed ans
 // stopControllerIfAllowed stops the controller if check --if-down lets it go. The lab's controller is no broker, so
 // there it asks about exports in which one of these brokers has the role.
 func (r *round) stopControllerIfAllowed(standIns []int32) {
-	t := r.tree()
+	t := r.readState()
 	if t.controller == nobody {
 		return
 	}
@@ -150,7 +150,7 @@ func (r *round) stopControllerIfAllowed(standIns []int32) {
 			if export.code != exitOK || !slices.Contains(t.live, id) {
 				continue
 			}
-			file := r.withController(export.out, id)
+			file := r.saveExportWithController(export.out, id)
 			if a := r.ask([]string{"check", "--if-down", fmt.Sprint(id), "--tree", file}); a.code == exitOK {
 				r.relyOn(export.by, "stopping the controller: "+a.String(), func() {
 					r.stop(id)

@@ -12,11 +12,11 @@ var outageKinds = []string{"offline-partition", "partition-not-initialized", "un
 
 // diagnose takes a look, and holds what kstate has found against the truth.
 func (r *round) diagnose(more ...question) *look {
-	for _, topic := range r.tree().topics {
+	for _, topic := range r.readState().topics {
 		more = append(more, whyTopic(topic))
 	}
 	l := r.look(append(more, check, auditText)...)
-	r.note("audit: %v", l.said[auditText])
+	r.logf("audit: %v", l.said[auditText])
 	for _, tp := range l.writes.that(refused) {
 		r.checkOutageIsSeen(l, tp)
 	}
@@ -41,16 +41,16 @@ func (r *round) checkOutageIsSeen(l *look, tp model.TopicPartition) {
 
 func (r *round) checkNoOutageIsClaimed(l *look, tp model.TopicPartition) {
 	for _, f := range l.alarms {
-		unregistered := f.Broker != nil && r.answers(*f.Broker) && !slices.Contains(l.tree.live, *f.Broker) // our producers don't ask it
+		unregistered := f.Broker != nil && r.isResponsive(*f.Broker) && !slices.Contains(l.tree.live, *f.Broker) // our producers don't ask it
 		claimed := slices.Contains(outageKinds, f.Kind) && f.names(tp) && !unregistered
 		r.expect(NoFalseOutage, !claimed, "%v takes writes, but audit has %v", tp, f)
 	}
 }
 
 func (r *round) checkCauses(l *look) {
-	involved := maps.Clone(r.hit)
+	involved := maps.Clone(r.disturbed)
 	for _, f := range l.alarms {
-		if len(f.Brokers) == 2 && slices.ContainsFunc(f.Brokers, r.hit.has) { // either end of a link may be at fault
+		if len(f.Brokers) == 2 && slices.ContainsFunc(f.Brokers, r.disturbed.has) { // either end of a link may be at fault
 			involved.add(f.Brokers...)
 		}
 	}
@@ -84,9 +84,9 @@ func (r *round) endsOfHiddenCuts(t tree) set[int32] {
 
 // checkHealed asks nothing of kstate if Kafka itself does not recover.
 func (r *round) checkHealed() {
-	r.note("HEAL")
+	r.logf("HEAL")
 	r.heal()
-	if l := r.look(); r.whole(l.tree) && l.writes.allTaken() {
+	if l := r.look(); r.isFullyInSync(l.tree) && l.writes.allTaken() {
 		r.expect(HealedIsWell, l.healthy(), "all is healed, but audit exits with %d and has %q", l.said[audit].code, l.alarms)
 	}
 }

@@ -61,7 +61,7 @@ func (r *round) checkLogs(p Plan) {
 		a := r.ask([]string{"replay", file})
 		r.expect(LogsFit, strings.Contains(a.out, "\nSummary"), "the log of broker %d has no summary: %s", id, a.err)
 		for _, headline := range Claims(a.out) {
-			r.note("the log of broker %d: %s", id, headline)
+			r.logf("the log of broker %d: %s", id, headline)
 			r.expect(LogsFit, isFounded(headline, p.actions), "nothing was done that leads to: %s", headline)
 		}
 	}

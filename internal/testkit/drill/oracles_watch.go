@@ -63,7 +63,7 @@ func (r *round) startWatcher(args ...string) *watcher {
 	ctx, cancel := context.WithCancel(context.Background())
 	go func() {
 		defer close(w.ended)
-		r.kstate(ctx, append(args, "--zookeeper", r.zooKeeper), &w.out, &w.err)
+		r.kstate(ctx, append(args, "--zookeeper", r.zkConnect), &w.out, &w.err)
 	}()
 	r.t.Cleanup(func() {
 		cancel()
@@ -76,7 +76,7 @@ func (r *round) checkWatchers(all []*watcher) {
 	for _, w := range all {
 		r.expect(KeepsRunning, w.runs(), "%s has ended: %s", w.name, &w.err)
 		if diverged := w.firstEvent("diverged"); !r.expect(NoDivergence, diverged == "", "%s", diverged) {
-			r.note("%s has printed:\n%s", w.name, &w.out)
+			r.logf("%s has printed:\n%s", w.name, &w.out)
 		}
 	}
 }

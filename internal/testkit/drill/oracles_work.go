@@ -22,12 +22,12 @@ var trueOfRestart = []string{"broker-down", "broker-shutting-down", "replica-on-
 
 // askAsIs does not ask the brokers unless the question says so.
 func (r *workRound) askAsIs(q question) answer {
-	return r.ask(append(strings.Fields(string(q)), "--zookeeper", r.zooKeeper))
+	return r.ask(append(strings.Fields(string(q)), "--zookeeper", r.zkConnect))
 }
 
 // askDuring runs audits at random moments, from just before a job until its end.
 func (r *workRound) askDuring(job Job) {
-	r.note("DO %s", job)
+	r.logf("DO %s", job)
 	someTime := func(d *rand.Rand) time.Duration { return time.Duration(d.Int64N(int64(6 * poll))) }
 	said := make([][]answer, len(audits))
 	var ended atomic.Bool
@@ -48,7 +48,7 @@ func (r *workRound) askDuring(job Job) {
 	ended.Store(true)
 	asking.Wait()
 	for i, q := range audits {
-		r.note("%s: %d answers", q, len(said[i]))
+		r.logf("%s: %d answers", q, len(said[i]))
 		for _, a := range said[i] {
 			r.checkNoFault(job, q, a)
 		}
@@ -82,13 +82,13 @@ func (r *workRound) checkNoFault(job Job, q question, a answer) {
 func (r *workRound) holdDuring(job Job) {
 	before := r.settle()
 	steps := r.dice.IntN(12)
-	r.note("HOLD the controller after %d steps of a %s", steps, job)
+	r.logf("HOLD the controller after %d steps of a %s", steps, job)
 	release := sync.OnceFunc(r.cluster.holdController(steps, func() { r.begin(job) }))
 	defer r.awaitEnd()
 	defer release()
 	r.checkNoFault(job, audit, r.askAsIs(audit))
 	if !r.waitsForController(before) {
-		r.note("the next step may not be the controller's, so an election is requested too")
+		r.logf("the next step may not be the controller's, so an election is requested too")
 		r.electPreferred()
 	}
 	time.Sleep(r.StuckAfter)
@@ -101,15 +101,15 @@ func (r *workRound) holdDuring(job Job) {
 
 // waitsForController is true only if that is plain.
 func (r *workRound) waitsForController(before tree) bool {
-	now := r.tree()
+	now := r.readState()
 	for tp, p := range now.partitions {
 		deleting := slices.Contains(now.deleting, tp.Topic)
 		if deleting && p.isr != nil && p.leader != nobody || !deleting && p.isr == nil {
 			return true // a deletion that has taken all leaders away may wait for the brokers
 		}
 	}
-	untouched := r.exists(model.ReassignPartitionsPath) && now.equal(before)
-	return untouched || r.exists(model.PreferredReplicaElectionPath)
+	untouched := r.znodeExists(model.ReassignPartitionsPath) && now.equal(before)
+	return untouched || r.znodeExists(model.PreferredReplicaElectionPath)
 }
 
 // killLeaderWhileHeld leaves no time in ZooKeeper by which the controller could be blamed. Still no other broker may
@@ -119,16 +119,16 @@ func (r *workRound) killLeaderWhileHeld() {
 	all := inOrder(before.partitions)
 	i := slices.IndexFunc(all, func(tp model.TopicPartition) bool { return before.partitions[tp].leader != before.controller })
 	if i < 0 {
-		r.note("the controller's broker leads everything, so no leader dies")
+		r.logf("the controller's broker leads everything, so no leader dies")
 		return
 	}
 	dead := before.partitions[all[i]].leader
-	r.note("HOLD the controller, and kill broker %d", dead)
+	r.logf("HOLD the controller, and kill broker %d", dead)
 	release := r.cluster.holdController(0, nil)
 	r.kill(dead)
 	usual := r.kstate
 	r.kstate = r.Impatient
-	for _, id := range model.Without(r.ids, []int32{dead}) {
+	for _, id := range model.Without(r.brokers, []int32{dead}) {
 		q := question(fmt.Sprint("check --if-down ", id, pick(r.dice.Rand, "", " --ask-brokers")))
 		a := r.askAsIs(q)
 		r.expect(StallIsFound, a.code != exitOK, "the dead broker %d still leads, but %s gives %v", dead, q, a)
@@ -148,7 +148,7 @@ func (r *workRound) checkBlame(job Job) (first remedy, blamed bool) {
 		a := r.askAsIs(other)
 		r.expect(StallIsFound, a.code == exitFound, "a %s is stuck, but %s gives %v", job, other, a)
 	}
-	remedies := r.applicable(&look{tree: r.tree(), audit: got})
+	remedies := r.applicable(&look{tree: r.readState(), audit: got})
 	blamed = len(remedies) > 0 && slices.ContainsFunc(got.Problems, func(f finding) bool { return f.Kind == "controller-not-draining" })
 	if !r.expect(StallIsFound, blamed, "a %s is stuck, but %s has %v and advises %v", job, q, got.Problems, got.Advice) {
 		return first, false
@@ -158,7 +158,7 @@ func (r *workRound) checkBlame(job Job) (first remedy, blamed bool) {
 
 // followWhileHeld lets go of the controller only once it has lost its role. On the lab, it is its own successor.
 func (r *workRound) followWhileHeld(x remedy, release func()) {
-	_, _, deposed, err := r.znodes.conn.ExistsW(r.znodes.chroot + model.ControllerPath)
+	_, _, deposed, err := r.zk.conn.ExistsW(r.zk.chroot + model.ControllerPath)
 	must(r.t, err)
 	followed := make(chan struct{})
 	go func() {
@@ -168,7 +168,7 @@ func (r *workRound) followWhileHeld(x remedy, release func()) {
 				r.runAtOnce(s)
 			}
 		}
-		r.exists(model.ControllerPath) // the event comes before this answer
+		r.znodeExists(model.ControllerPath) // the event comes before this answer
 	}()
 	moved := true
 	select {

@@ -48,7 +48,7 @@ type Result struct {
 }
 
 type round struct {
-	*world
+	*harness
 	ledger
 	kstate    Kstate
 	wrong     map[Oracle]string
@@ -59,7 +59,7 @@ type round struct {
 
 // Play plays a round on a new cluster.
 func Play(t testing.TB, site Site, kstate Kstate, p Plan) Result {
-	r := &round{world: newWorld(t, site, p.brokers()), kstate: kstate, wrong: map[Oracle]string{}}
+	r := &round{harness: newHarness(t, site, p.brokers()), kstate: kstate, wrong: map[Oracle]string{}}
 	r.ledger = newLedger()
 	defer func() {
 		if t.Failed() {
@@ -68,19 +68,19 @@ func Play(t testing.TB, site Site, kstate Kstate, p Plan) Result {
 	}()
 	watchers := r.startWatchers()
 	if slices.ContainsFunc(p.actions, func(a action) bool { return a.verb == firstFix }) {
-		r.dashboard = &dashboard{t, labtest.Observe(t, r.zooKeeper)}
+		r.dashboard = &dashboard{t, labtest.Observe(t, r.zkConnect)}
 	}
 	r.createTopics(p.topics)
 	for _, a := range p.actions {
 		settled := r.settle()
 		r.dashboard.catchUp(settled)
 		r.writeAll(settled)
-		r.note("DO %v", a)
+		r.logf("DO %v", a)
 		a.verb.do(r, a)
-		r.writeAll(r.tree()) // a real leader only misses a follower if there is something to fetch
+		r.writeAll(r.readState()) // a real leader only misses a follower if there is something to fetch
 	}
 	atRisk := false
-	if !r.removedByHand { // only a person can follow the advice for that
+	if !r.topicRemovedByHand { // only a person can follow the advice for that
 		first := r.diagnose()
 		atRisk = r.openLedger(first)
 		r.followAdvice(first)
@@ -95,7 +95,7 @@ func Play(t testing.TB, site Site, kstate Kstate, p Plan) Result {
 func (r *round) expect(o Oracle, holds bool, format string, args ...any) bool {
 	if !holds && r.wrong[o] == "" {
 		r.wrong[o] = fmt.Sprintf(format, args...)
-		r.note("WRONG %s: %s", o, r.wrong[o])
+		r.logf("WRONG %s: %s", o, r.wrong[o])
 	}
 	return holds
 }

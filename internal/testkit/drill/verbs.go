@@ -26,7 +26,7 @@ var faults = []*verb{
 		r.endSession(a.broker())
 	}},
 	{"nozk", oneBroker, 2, func(r *round, a action) { r.endSession(a.broker()) }},
-	{"deaf", oneBroker, 2, func(r *round, a action) { r.deafen(a.broker()) }},
+	{"deaf", oneBroker, 2, func(r *round, a action) { r.cutFromController(a.broker()) }},
 	{"nofetch", twoBrokers, 2, func(r *round, a action) { r.cutBetween(a.brokers.ids(), fetching) }},
 	{"cut", twoBrokers, 2, func(r *round, a action) { r.cutBetween(a.brokers.ids(), fetching, control) }},
 	{"lose", oneBroker, 4, func(r *round, a action) { r.loseDisk(a.broker()) }},
@@ -43,15 +43,15 @@ var faults = []*verb{
 
 var routine = []*verb{
 	{"start", oneBroker, 2, func(r *round, a action) { r.start(a.broker()) }},
-	{"delete", oneTopic, 4, onTopic(func(w *world, topic string, _ []int32) { w.put(model.DeleteTopicPath(topic), nil) })},
-	{"unmark", oneTopic, 1, func(r *round, a action) { r.unmark(topicName(a.topic)) }},
-	{"cancel", oneTopic, 1, func(r *round, a action) { r.cancel(topicName(a.topic)) }},
+	{"delete", oneTopic, 4, onTopic(func(w *harness, topic string, _ []int32) { w.setZnode(model.DeleteTopicPath(topic), nil) })},
+	{"unmark", oneTopic, 1, func(r *round, a action) { r.removeDeletionRequest(topicName(a.topic)) }},
+	{"cancel", oneTopic, 1, func(r *round, a action) { r.cancelDeletion(topicName(a.topic)) }},
 	{"recreate", topicAndBrokers, 3, func(r *round, a action) { r.recreate(topicName(a.topic), a.brokers.ids()) }},
-	{"move", topicAndBrokers, 4, onTopic((*world).move)},
-	{"slowmove", topicAndBrokers, 4, onTopic((*world).moveSlowly)},
-	{"grow", topicAndBrokers, 4, onTopic((*world).grow)},
+	{"move", topicAndBrokers, 4, onTopic((*harness).move)},
+	{"slowmove", topicAndBrokers, 4, onTopic((*harness).moveSlowly)},
+	{"grow", topicAndBrokers, 4, onTopic((*harness).addPartition)},
 	{"prefer", nothing, 2, func(r *round, _ action) { r.electPreferred() }},
-	{"roll", nothing, 1, func(r *round, _ action) { r.roll() }},
+	{"roll", nothing, 1, func(r *round, _ action) { r.rollingRestart() }},
 }
 
 // claims do something only if kstate calls it safe.
@@ -66,10 +66,10 @@ var claims = []*verb{
 var firstFix = &verb{"fix", nothing, 1, func(r *round, _ action) { r.followFirstFix() }}
 
 // onTopic is for what Kafka's tools do. They need the topic, and a controller that answers.
-func onTopic(do func(w *world, topic string, brokers []int32)) func(*round, action) {
+func onTopic(do func(w *harness, topic string, brokers []int32)) func(*round, action) {
 	return func(r *round, a action) {
-		if t := r.tree(); r.answers(t.controller) && slices.Contains(t.topics, topicName(a.topic)) {
-			do(r.world, topicName(a.topic), a.brokers.ids())
+		if t := r.readState(); r.isResponsive(t.controller) && slices.Contains(t.topics, topicName(a.topic)) {
+			do(r.harness, topicName(a.topic), a.brokers.ids())
 		}
 	}
 }

@@ -51,7 +51,7 @@ type workRound struct {
 func PlayWork(t testing.TB, site Site, kstate Kstate, work Work) Result {
 	const brokers, topics = 3, 4
 	r := &workRound{Work: work, dice: dice{Rand: rand.New(rand.NewPCG(work.Seed, 1)), brokers: brokers}, created: topics}
-	r.round = &round{world: newWorld(t, site, allLetters[:brokers].ids()), kstate: kstate, wrong: map[Oracle]string{}}
+	r.round = &round{harness: newHarness(t, site, allLetters[:brokers].ids()), kstate: kstate, wrong: map[Oracle]string{}}
 	r.ledger = newLedger()
 	defer func() {
 		if t.Failed() {
@@ -80,28 +80,28 @@ func PlayWork(t testing.TB, site Site, kstate Kstate, work Work) Result {
 
 // begin does a job, or makes its request.
 func (r *workRound) begin(job Job) {
-	t := r.tree()
+	t := r.readState()
 	switch job {
 	case Creation:
 		r.requestTopic()
 	case Deletion:
-		r.put(model.DeleteTopicPath(pick(r.dice.Rand, t.topics...)), nil)
+		r.setZnode(model.DeleteTopicPath(pick(r.dice.Rand, t.topics...)), nil)
 	case Reassignment:
 		var moves []model.PartitionReassignment
 		for _, tp := range inOrder(t.partitions) {
 			moves = append(moves, model.PartitionReassignment{TopicPartition: tp, Replicas: r.dice.some(pick(r.dice.Rand, 2, 2, 3)).ids()})
 		}
-		r.put(model.ReassignPartitionsPath, model.EncodeReassignPartitions(moves))
+		r.setZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions(moves))
 	case Election:
 		r.electPreferred()
 	case Drain:
 		saved := filepath.Join(r.t.TempDir(), "order.json")
 		broker := fmt.Sprint(t.partitions[inOrder(t.partitions)[0]].replicas[0])
 		for _, words := range [][]string{{"drain", "--broker", broker, "--save", saved}, {"restore", saved}} {
-			r.runCommand(step{Action: run, Argv: slices.Concat([]string{"kstate", "elect"}, words, []string{"--zookeeper", r.zooKeeper})})
+			r.runCommand(step{Action: run, Argv: slices.Concat([]string{"kstate", "elect"}, words, []string{"--zookeeper", r.zkConnect})})
 		}
 	case RollingRestart:
-		for _, id := range slices.Backward(r.ids) {
+		for _, id := range slices.Backward(r.brokers) {
 			r.stop(id)
 			r.writeAll(r.settle())
 			r.start(id)
@@ -120,12 +120,12 @@ func (r *workRound) requestTopic() {
 		p.Replicas = r.dice.some(2).ids()
 		a.Partitions = append(a.Partitions, p)
 	}
-	r.put(model.TopicConfigPath(name), model.EncodeConfig(map[string]string{"min.insync.replicas": "1"}))
-	r.put(model.TopicPath(name), model.EncodeTopic(a))
+	r.setZnode(model.TopicConfigPath(name), model.EncodeConfig(map[string]string{"min.insync.replicas": "1"}))
+	r.setZnode(model.TopicPath(name), model.EncodeTopic(a))
 }
 
 func (r *workRound) awaitEnd() {
 	await(r.t, "the work has ended", func() bool {
-		return !r.exists(model.ReassignPartitionsPath) && !r.exists(model.PreferredReplicaElectionPath) && r.whole(r.tree())
+		return !r.znodeExists(model.ReassignPartitionsPath) && !r.znodeExists(model.PreferredReplicaElectionPath) && r.isFullyInSync(r.readState())
 	})
 }

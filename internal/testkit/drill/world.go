@@ -10,75 +10,75 @@ import (
 	"kstate/model"
 )
 
-// world is a cluster, and what has been done to it.
-type world struct {
+// harness is a cluster, and what has been done to it.
+type harness struct {
 	t         testing.TB
 	site      Site
 	cluster   cluster
-	znodes    znodes
-	zooKeeper string // the connection string
-	ids       []int32
+	zk        znodes
+	zkConnect string // the connection string
+	brokers   []int32
 	diary     strings.Builder
 
-	hit       set[int32] // by a fault, a restart or a throttle
+	disturbed set[int32] // by a fault, a restart or a throttle
 	paused    set[int32]
 	diskless  set[int32] // down, and its data is gone
-	emptied   set[int32] // has lost its data at some time
+	everWiped set[int32] // has lost its data at some time
 	failedDir map[int32]string
 	lostDir   set[int32] // the data of its failed directory is gone
 	cuts      set[link]
 
-	acked  set[record]
-	harmed set[model.TopicPartition] // has lost a log, or may have had an unclean election
+	acked           set[record]
+	mayHaveLostData set[model.TopicPartition] // has lost a log, or may have had an unclean election
 
-	interrupted   map[string]int32 // the controller epoch in which a topic's deletion request was removed or cancelled
-	removedByHand bool             // the znodes of a topic were
+	withdrawnDeletions map[string]int32 // the controller epoch in which a topic's deletion request was removed or cancelled
+	topicRemovedByHand bool             // the znodes of a topic were
 }
 
-func newWorld(t testing.TB, site Site, ids []int32) *world {
+func newHarness(t testing.TB, site Site, ids []int32) *harness {
 	c := site.start(t, ids)
 	conn, address, chroot := c.zooKeeper()
-	return &world{t: t, site: site, cluster: c, znodes: znodes{conn, chroot}, zooKeeper: address + chroot, ids: ids,
-		hit: set[int32]{}, paused: set[int32]{}, diskless: set[int32]{}, emptied: set[int32]{}, failedDir: map[int32]string{},
-		lostDir: set[int32]{}, cuts: set[link]{}, acked: set[record]{}, harmed: set[model.TopicPartition]{},
-		interrupted: map[string]int32{}}
+	return &harness{t: t, site: site, cluster: c, zk: znodes{conn, chroot}, zkConnect: address + chroot, brokers: ids,
+		disturbed: set[int32]{}, paused: set[int32]{}, diskless: set[int32]{}, everWiped: set[int32]{}, failedDir: map[int32]string{},
+		lostDir: set[int32]{}, cuts: set[link]{}, acked: set[record]{}, mayHaveLostData: set[model.TopicPartition]{},
+		withdrawnDeletions: map[string]int32{}}
 }
 
-func (w *world) note(format string, args ...any) {
+func (w *harness) logf(format string, args ...any) {
 	fmt.Fprintln(&w.diary, time.Now().Format(time.TimeOnly), fmt.Sprintf(format, args...))
 }
 
-func (w *world) tree() tree {
-	t, err := w.znodes.read()
+func (w *harness) readState() tree {
+	t, err := w.zk.read()
 	must(w.t, err)
 	return t
 }
 
-func (w *world) put(path string, data []byte) { must(w.t, w.znodes.write(path, data)) }
+func (w *harness) setZnode(path string, data []byte) { must(w.t, w.zk.write(path, data)) }
 
-func (w *world) isBroker(id int32) bool { return slices.Contains(w.ids, id) }
+func (w *harness) isBroker(id int32) bool { return slices.Contains(w.brokers, id) }
 
-// answers tells whether a broker's process works. That of the lab's controller always does.
-func (w *world) answers(id int32) bool {
+// isResponsive tells whether a broker's process works. That of the lab's controller always does.
+func (w *harness) isResponsive(id int32) bool {
 	if !w.isBroker(id) {
 		return id != nobody
 	}
 	return w.cluster.runs(id) && !w.paused[id]
 }
 
-func (w *world) registered(id int32) bool { return w.exists(model.BrokerIDPath(id)) }
+func (w *harness) isRegistered(id int32) bool { return w.znodeExists(model.BrokerIDPath(id)) }
 
-func (w *world) exists(path string) bool {
-	found, _, err := w.znodes.conn.Exists(w.znodes.chroot + path)
+func (w *harness) znodeExists(path string) bool {
+	found, _, err := w.zk.conn.Exists(w.zk.chroot + path)
 	must(w.t, err)
 	return found
 }
 
 // settle waits until the cluster has stopped changing. It counts polls, which a busy machine stretches.
-func (w *world) settle() (last tree) {
+func (w *harness) settle() (last tree) {
 	var unchanged, idle time.Duration
 	await(w.t, "the cluster has settled", func() bool {
-		now := w.tree()
+		now := w.readState()
 		unchanged += poll
 		idle += poll
 		if !now.equal(last) {
@@ -92,40 +92,40 @@ func (w *world) settle() (last tree) {
 	return last
 }
 
-// views are those of the registered brokers that answer.
-func (w *world) views(t tree) (views []view) {
+// queryBrokers are those of the registered brokers that answer.
+func (w *harness) queryBrokers(t tree) (queryBrokers []view) {
 	for _, id := range t.live {
-		if w.answers(id) {
+		if w.isResponsive(id) {
 			v, err := metadata(w.cluster.address(id))
 			must(w.t, err)
-			views = append(views, v)
+			queryBrokers = append(queryBrokers, v)
 		}
 	}
-	return views
+	return queryBrokers
 }
 
 // brokersAgree tells whether all registered brokers answer, and say what ZooKeeper does.
-func (w *world) brokersAgree(t tree) bool {
-	views := w.views(t)
+func (w *harness) brokersAgree(t tree) bool {
+	views := w.queryBrokers(t)
 	for _, v := range views {
 		for tp, p := range t.partitions {
 			if told := v.partitions[tp]; slices.Contains(t.live, p.leader) && (told.leader != p.leader || !slices.Equal(told.isr, p.isr)) {
 				return false
 			}
 		}
-		if v.controller != t.controller || slices.ContainsFunc(w.ids, func(id int32) bool { return slices.Contains(t.live, id) != (v.addresses[id] != "") }) {
+		if v.controller != t.controller || slices.ContainsFunc(w.brokers, func(id int32) bool { return slices.Contains(t.live, id) != (v.addresses[id] != "") }) {
 			return false
 		}
 	}
 	return len(views) == len(t.live) && t.controller != nobody
 }
 
-// whole tells whether all brokers are there, all replicas are in sync, and nothing is under way.
-func (w *world) whole(t tree) bool {
+// isFullyInSync tells whether all brokers are there, all replicas are in sync, and nothing is under way.
+func (w *harness) isFullyInSync(t tree) bool {
 	for _, p := range t.partitions {
 		if p.leader == nobody || !slices.Equal(sorted(p.replicas), p.isr) {
 			return false
 		}
 	}
-	return slices.Equal(t.live, w.ids) && len(t.deleting) == 0 && w.brokersAgree(t)
+	return slices.Equal(t.live, w.brokers) && len(t.deleting) == 0 && w.brokersAgree(t)
 }

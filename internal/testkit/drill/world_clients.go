@@ -29,8 +29,8 @@ func (w writes) that(are outcome) []model.TopicPartition {
 
 func (w writes) allTaken() bool { return len(w.that(taken)) == len(w) }
 
-func (w *world) write(leader int32, tp model.TopicPartition, bytes int) (written record, acked bool) {
-	if !w.answers(leader) {
+func (w *harness) write(leader int32, tp model.TopicPartition, bytes int) (written record, acked bool) {
+	if !w.isResponsive(leader) {
 		return record{}, false
 	}
 	written, err := w.cluster.write(leader, tp, bytes)
@@ -38,9 +38,9 @@ func (w *world) write(leader int32, tp model.TopicPartition, bytes int) (written
 }
 
 // writeAll writes to each partition, at every leader that some broker names.
-func (w *world) writeAll(t tree) writes {
+func (w *harness) writeAll(t tree) writes {
 	const bytes = 100
-	result, views := writes{}, w.views(t)
+	result, views := writes{}, w.queryBrokers(t)
 	var mu sync.Mutex
 	var producers sync.WaitGroup
 	for tp := range t.partitions {
@@ -77,8 +77,8 @@ func leadersOf(tp model.TopicPartition, views []view) set[int32] {
 	return leaders
 }
 
-// onDisks are the acknowledged records of a partition that any of these brokers has.
-func (w *world) onDisks(tp model.TopicPartition, ids ...int32) set[record] {
+// ackedOnDisks are the acknowledged records of a partition that any of these brokers has.
+func (w *harness) ackedOnDisks(tp model.TopicPartition, ids ...int32) set[record] {
 	records := set[record]{}
 	for _, id := range ids {
 		maps.Copy(records, w.cluster.stored(id, tp))

@@ -9,7 +9,7 @@ import (
 )
 
 // start undoes whatever keeps these brokers from being registered.
-func (w *world) start(ids ...int32) {
+func (w *harness) start(ids ...int32) {
 	for _, id := range ids {
 		w.cluster.allowSession(id)
 		if w.paused[id] {
@@ -24,13 +24,13 @@ func (w *world) start(ids ...int32) {
 	for _, id := range ids {
 		await(w.t, fmt.Sprintf("broker %d is registered and answers", id), func() bool {
 			_, err := metadata(w.cluster.address(id))
-			return err == nil && w.registered(id)
+			return err == nil && w.isRegistered(id)
 		})
 	}
 }
 
 // kill ends all processes before any session, so that none of them sees another go.
-func (w *world) kill(ids ...int32) {
+func (w *harness) kill(ids ...int32) {
 	for _, id := range ids {
 		if w.cluster.runs(id) {
 			w.cluster.kill(id)
@@ -43,15 +43,15 @@ func (w *world) kill(ids ...int32) {
 }
 
 // stop uses force on a broker that hangs or has no registration.
-func (w *world) stop(id int32) {
-	if w.answers(id) && w.registered(id) {
+func (w *harness) stop(id int32) {
+	if w.isResponsive(id) && w.isRegistered(id) {
 		w.cluster.stop(id)
 	}
 	w.kill(id)
 }
 
-func (w *world) killController() {
-	id := w.tree().controller
+func (w *harness) killController() {
+	id := w.readState().controller
 	w.cluster.withoutController(func() {
 		if w.isBroker(id) {
 			w.kill(id)
@@ -59,48 +59,48 @@ func (w *world) killController() {
 	})
 }
 
-func (w *world) blackout(back []int32) {
+func (w *harness) blackout(back []int32) {
 	w.cluster.withoutController(func() {
-		w.kill(w.ids...)
+		w.kill(w.brokers...)
 		w.start(back...)
 	})
 }
 
-func (w *world) hang(id int32) {
-	if w.answers(id) {
-		w.hit.add(id)
+func (w *harness) hang(id int32) {
+	if w.isResponsive(id) {
+		w.disturbed.add(id)
 		w.paused.add(id)
 		w.cluster.pause(id, true)
 	}
 }
 
-func (w *world) endSession(id int32) {
-	w.hit.add(id)
+func (w *harness) endSession(id int32) {
+	w.disturbed.add(id)
 	w.cluster.endSession(id)
 }
 
-func (w *world) cut(l link) {
+func (w *harness) cutLink(l link) {
 	w.cuts.add(l)
 	w.cluster.cut(l, true)
 }
 
 // cutBetween cuts the way from the first of two brokers to the second.
-func (w *world) cutBetween(ends []int32, kinds ...traffic) {
-	w.hit.add(ends...)
+func (w *harness) cutBetween(ends []int32, kinds ...traffic) {
+	w.disturbed.add(ends...)
 	for _, kind := range kinds {
-		w.cut(link{ends[0], ends[1], kind})
+		w.cutLink(link{ends[0], ends[1], kind})
 	}
 }
 
-func (w *world) deafen(id int32) {
-	w.hit.add(id)
-	for _, from := range model.Without(append([]int32{w.tree().controller}, w.ids...), []int32{id, nobody}) {
-		w.cut(link{from, id, control})
+func (w *harness) cutFromController(id int32) {
+	w.disturbed.add(id)
+	for _, from := range model.Without(append([]int32{w.readState().controller}, w.brokers...), []int32{id, nobody}) {
+		w.cutLink(link{from, id, control})
 	}
 }
 
-// mend repairs the links between these brokers. Of a single one, it repairs all, and its way to ZooKeeper.
-func (w *world) mend(ids ...int32) {
+// repairLinks repairs the links between these brokers. Of a single one, it repairs all, and its way to ZooKeeper.
+func (w *harness) repairLinks(ids ...int32) {
 	single := len(ids) == 1
 	for l := range w.cuts {
 		from, to := slices.Contains(ids, l.from), slices.Contains(ids, l.to)
@@ -109,47 +109,47 @@ func (w *world) mend(ids ...int32) {
 			delete(w.cuts, l)
 		}
 	}
-	if single && w.isBroker(ids[0]) && w.answers(ids[0]) {
+	if single && w.isBroker(ids[0]) && w.isResponsive(ids[0]) {
 		w.start(ids[0])
 	}
 }
 
-func (w *world) loseDisk(id int32) {
+func (w *harness) loseDisk(id int32) {
 	w.kill(id)
 	w.repairDir(id)
 	for dir := range w.cluster.logs(id) {
-		w.erase(id, dir)
+		w.eraseDir(id, dir)
 	}
 	w.diskless.add(id)
-	w.emptied.add(id)
+	w.everWiped.add(id)
 }
 
-func (w *world) erase(id int32, dir string) {
-	w.harmed.add(w.cluster.logs(id)[dir]...)
+func (w *harness) eraseDir(id int32, dir string) {
+	w.mayHaveLostData.add(w.cluster.logs(id)[dir]...)
 	w.cluster.eraseDir(id, dir)
 }
 
 // failDir takes the first directory that has a log. A broker would not survive the loss of the other, too.
-func (w *world) failDir(id int32) {
+func (w *harness) failDir(id int32) {
 	logs := w.cluster.logs(id)
 	for _, dir := range slices.Sorted(maps.Keys(logs)) {
-		if w.answers(id) && w.failedDir[id] == "" && len(logs[dir]) > 0 {
-			w.hit.add(id)
+		if w.isResponsive(id) && w.failedDir[id] == "" && len(logs[dir]) > 0 {
+			w.disturbed.add(id)
 			w.failedDir[id] = dir
 			w.cluster.failDir(id, dir)
 		}
 	}
 }
 
-func (w *world) loseDir(id int32) {
+func (w *harness) loseDir(id int32) {
 	if dir := w.failedDir[id]; dir != "" {
-		w.erase(id, dir)
+		w.eraseDir(id, dir)
 		w.lostDir.add(id)
 	}
 }
 
 // repairDir stops the broker, and puts its failed directory back with what is left of it.
-func (w *world) repairDir(id int32) {
+func (w *harness) repairDir(id int32) {
 	w.stop(id)
 	if dir := w.failedDir[id]; dir != "" {
 		w.cluster.repairDir(id, dir)
@@ -159,16 +159,16 @@ func (w *world) repairDir(id int32) {
 }
 
 // heal undoes every fault that is left, without regard for records.
-func (w *world) heal() {
-	for _, id := range w.ids {
-		w.mend(id)
+func (w *harness) heal() {
+	for _, id := range w.brokers {
+		w.repairLinks(id)
 		if w.failedDir[id] != "" {
 			w.repairDir(id)
 		}
 	}
-	w.start(w.ids...)
-	w.liftRates()
-	for _, topic := range w.tree().topics {
-		w.unthrottle(model.ConfigTypeTopics, topic)
+	w.start(w.brokers...)
+	w.removeThrottleRates()
+	for _, topic := range w.readState().topics {
+		w.removeThrottles(model.ConfigTypeTopics, topic)
 	}
 }
