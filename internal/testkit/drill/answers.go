@@ -63,7 +63,7 @@ func (f finding) blamed() int32 {
 	if f.Because == "" && f.Broker != nil {
 		return *f.Broker
 	}
-	return nobody
+	return noBroker
 }
 
 type remedy struct {

@@ -13,9 +13,9 @@ import (
 type Site struct {
 	start func(t testing.TB, brokers []int32) cluster
 	// A cluster has settled if ZooKeeper shows no change for so long.
-	quiet, quietIfBusy time.Duration
+	settleTime, busySettleTime time.Duration
 	// waits is how often the operator waits in vain before giving up.
-	waits int
+	maxWaits int
 }
 
 // cluster is all that differs between the lab and Kafka. Each broker has two log directories, and its session
@@ -25,17 +25,17 @@ type cluster interface {
 	address(id int32) string
 	createTopic(name string, replicas [][]int32, settings map[string]string)
 	// tool runs one of Kafka's scripts.
-	tool(argv []string) error
+	runTool(argv []string) error
 	// busy tells whether the cluster may yet change by itself.
-	busy(w *harness, t tree) bool
+	isBusy(w *harness, t zkState) bool
 
-	runs(id int32) bool
+	isRunning(id int32) bool
 	// serverLog is the name of a file, or empty.
-	serverLog(id int32) string
+	serverLogPath(id int32) string
 	start(id int32)
 	stop(id int32)
 	kill(id int32)
-	pause(id int32, paused bool)
+	setPaused(id int32, paused bool)
 	// withoutController keeps a controller that is no broker dead while do runs.
 	withoutController(do func())
 	// holdController lets it take about so many steps of a request, and no more until release. It keeps its session.
@@ -45,18 +45,18 @@ type cluster interface {
 	// endSession also keeps the broker from getting a new one, until allowSession.
 	endSession(id int32)
 	allowSession(id int32)
-	cut(l link, cut bool)
+	setCut(l link, setCut bool)
 
 	failDir(id int32, dir string)
 	repairDir(id int32, dir string)
 	eraseDir(id int32, dir string)
 	// logs lists the partitions in each directory, also in a failed one.
-	logs(id int32) map[string][]model.TopicPartition
+	logsByDir(id int32) map[string][]model.TopicPartition
 
 	// write sends one record with acks=all. Any goroutine may call it.
 	write(leader int32, tp model.TopicPartition, bytes int) (record, error)
 	read(leader int32, tp model.TopicPartition) (set[record], error)
-	stored(id int32, tp model.TopicPartition) set[record]
+	storedRecords(id int32, tp model.TopicPartition) set[record]
 }
 
 // link is the connections of one kind that a broker, or the controller, opens to another.
@@ -68,8 +68,8 @@ type link struct {
 type traffic uint8
 
 const (
-	fetching traffic = iota
-	control          // requests of the controller, and to it
+	fetchTraffic      traffic = iota
+	controllerTraffic         // requests of the controller, and to it
 )
 
 // record differs from all others of a round.
@@ -96,16 +96,16 @@ func must(t testing.TB, err error) {
 }
 
 const (
-	poll = 100 * time.Millisecond
-	// hangsAfter only guards against waiting for ever.
-	hangsAfter = 2 * time.Minute
+	pollInterval = 100 * time.Millisecond
+	// hangTimeout only guards against waiting for ever.
+	hangTimeout = 2 * time.Minute
 )
 
-func await(t testing.TB, what string, holds func() bool) {
+func waitUntil(t testing.TB, what string, holds func() bool) {
 	t.Helper()
-	for limit := time.Now().Add(hangsAfter); !holds(); time.Sleep(poll) {
+	for limit := time.Now().Add(hangTimeout); !holds(); time.Sleep(pollInterval) {
 		if time.Now().After(limit) {
-			t.Fatalf("the round can't be played: waited %v until %s", hangsAfter, what)
+			t.Fatalf("the round can't be played: waited %v until %s", hangTimeout, what)
 		}
 	}
 }

@@ -24,12 +24,12 @@ func OnKafka(jars *realkafka.Jars) Site {
 	return Site{
 		start: func(t testing.TB, brokers []int32) cluster { return startKafka(t, jars, brokers) },
 		// A leader drops a follower after 4 to 6 seconds. Before Kafka 2.7, it tells the controller 5 to 8 later.
-		quiet: 1500 * time.Millisecond, quietIfBusy: 10 * time.Second, waits: 5,
+		settleTime: 1500 * time.Millisecond, busySettleTime: 10 * time.Second, maxWaits: 5,
 	}
 }
 
-// tools are the scripts that a remedy may run, with the main class and first arguments of each.
-var tools = map[string][]string{
+// toolCommands are the scripts that a remedy may run, with the main class and first arguments of each.
+var toolCommands = map[string][]string{
 	"kafka-configs.sh":   {"kafka.admin.ConfigCommand"},
 	"zookeeper-shell.sh": {"org.apache.zookeeper.ZooKeeperMain", "-server"},
 }
@@ -76,15 +76,15 @@ func (c *kafkaCluster) createTopic(name string, replicas [][]int32, settings map
 	c.kafka.CreateTopic(name, replicas, settings)
 }
 
-func (c *kafkaCluster) tool(argv []string) error {
-	words := slices.Concat(tools[argv[0]], argv[1:])
+func (c *kafkaCluster) runTool(argv []string) error {
+	words := slices.Concat(toolCommands[argv[0]], argv[1:])
 	_, err := c.jars.Tool(c.t, "", words[0], words[1:]...)
 	return err
 }
 
-// busy can't look into the brokers. So it is true unless each is either well or gone, and ZooKeeper and all
+// isBusy can't look into the brokers. So it is true unless each is either well or gone, and ZooKeeper and all
 // brokers show that.
-func (c *kafkaCluster) busy(w *harness, t tree) bool {
+func (c *kafkaCluster) isBusy(w *harness, t zkState) bool {
 	if len(t.live) == 0 {
 		return false
 	}
@@ -100,14 +100,14 @@ func (c *kafkaCluster) busy(w *harness, t tree) bool {
 	return len(w.cuts) > 0 || len(t.deleting) > 0 || !w.brokersAgree(t)
 }
 
-func (c *kafkaCluster) serverLog(id int32) string { return c.kafka.LogPath(id) }
+func (c *kafkaCluster) serverLogPath(id int32) string { return c.kafka.LogPath(id) }
 
-func (c *kafkaCluster) runs(id int32) bool { return c.kafka.Runs(id) }
-func (c *kafkaCluster) start(id int32)     { c.kafka.StartBroker(id) }
-func (c *kafkaCluster) stop(id int32)      { c.kafka.StopBroker(id, 20*time.Second) }
-func (c *kafkaCluster) kill(id int32)      { c.kafka.KillBroker(id) }
+func (c *kafkaCluster) isRunning(id int32) bool { return c.kafka.Runs(id) }
+func (c *kafkaCluster) start(id int32)          { c.kafka.StartBroker(id) }
+func (c *kafkaCluster) stop(id int32)           { c.kafka.StopBroker(id, 20*time.Second) }
+func (c *kafkaCluster) kill(id int32)           { c.kafka.KillBroker(id) }
 
-func (c *kafkaCluster) pause(id int32, paused bool) {
+func (c *kafkaCluster) setPaused(id int32, paused bool) {
 	if paused {
 		c.kafka.PauseBroker(id)
 	} else {
@@ -128,11 +128,11 @@ func (c *kafkaCluster) holdController(steps int, request func()) (release func()
 	})
 }
 
-func (c *kafkaCluster) cut(l link, cut bool) {
+func (c *kafkaCluster) setCut(l link, setCut bool) {
 	switch to := c.kafka.Link(l.to); {
-	case !cut:
+	case !setCut:
 		to.Admit(l.from)
-	case l.traffic == fetching:
+	case l.traffic == fetchTraffic:
 		to.CutFollower(l.from)
 	default:
 		to.CutController(l.from)
@@ -145,7 +145,7 @@ const aside = ".failed"
 func (c *kafkaCluster) failDir(id int32, dir string) {
 	must(c.t, os.Rename(dir, dir+aside))
 	must(c.t, os.WriteFile(dir, nil, 0o600))
-	await(c.t, dir+" has failed", func() bool { return hasFailedDir(c.address(id)) })
+	waitUntil(c.t, dir+" has failed", func() bool { return hasFailedDir(c.address(id)) })
 }
 
 func (c *kafkaCluster) repairDir(_ int32, dir string) {
@@ -167,7 +167,7 @@ func (c *kafkaCluster) eraseDir(_ int32, dir string) {
 	must(c.t, os.Mkdir(dir, 0o700))
 }
 
-func (c *kafkaCluster) logs(id int32) map[string][]model.TopicPartition {
+func (c *kafkaCluster) logsByDir(id int32) map[string][]model.TopicPartition {
 	logs := map[string][]model.TopicPartition{}
 	for _, dir := range c.dirs[id] {
 		entries, err := os.ReadDir(dataOf(dir))
@@ -192,8 +192,8 @@ func (c *kafkaCluster) read(leader int32, tp model.TopicPartition) (set[record],
 	return recordsIn(tp, batches), err
 }
 
-// stored reads the first segment: no log of a round grows beyond it.
-func (c *kafkaCluster) stored(id int32, tp model.TopicPartition) set[record] {
+// storedRecords reads the first segment: no log of a round grows beyond it.
+func (c *kafkaCluster) storedRecords(id int32, tp model.TopicPartition) set[record] {
 	var batches []byte
 	for _, dir := range c.dirs[id] {
 		segment, err := os.ReadFile(filepath.Join(dataOf(dir), tp.String(), "00000000000000000000.log"))

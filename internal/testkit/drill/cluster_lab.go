@@ -16,7 +16,7 @@ import (
 
 // OnLab plays on simulated brokers. Their controller is kstate's engine, which is none of them.
 func OnLab() Site {
-	return Site{start: startLab, quiet: 2 * poll, quietIfBusy: 10 * time.Second, waits: 2}
+	return Site{start: startLab, settleTime: 2 * pollInterval, busySettleTime: 10 * time.Second, maxWaits: 2}
 }
 
 type labCluster struct {
@@ -31,9 +31,9 @@ func startLab(t testing.TB, brokers []int32) cluster {
 	l := labtest.Start(t, lab.Options{Brokers: len(brokers), NoTopics: true, TickTime: tick, Seed: 1,
 		Setup: func(_ int32, s *broker.Settings) {
 			s.LogDirs = 2
-			s.CatchUp, s.CatchUpJitter = poll, 0
+			s.CatchUp, s.CatchUpJitter = pollInterval, 0
 			s.ReplicaLagTime = time.Second
-			s.ControlledShutdownBackoff = poll
+			s.ControlledShutdownBackoff = pollInterval
 		}})
 	return &labCluster{t, l, labtest.Client(t, l.Cluster().Addr()), l.Settled().Controller.ID}
 }
@@ -64,7 +64,7 @@ func (c *labCluster) createTopic(name string, replicas [][]int32, settings map[s
 	c.operate(model.CreateTopic{Topic: name, Assignment: replicas, Config: settings})
 }
 
-func (c *labCluster) busy(w *harness, t tree) bool {
+func (c *labCluster) isBusy(w *harness, t zkState) bool {
 	f, err := c.lab.Session().Frame(c.t.Context())
 	must(c.t, err)
 	if !labtest.Idle(&f) || !f.Controller.Self {
@@ -82,10 +82,10 @@ func (c *labCluster) busy(w *harness, t tree) bool {
 	})
 }
 
-func (c *labCluster) serverLog(int32) string { return "" }
+func (c *labCluster) serverLogPath(int32) string { return "" }
 
-func (c *labCluster) runs(id int32) bool { return c.broker(id).Status().Up }
-func (c *labCluster) start(id int32)     { c.operate(model.StartBroker{Broker: id}) }
+func (c *labCluster) isRunning(id int32) bool { return c.broker(id).Status().Up }
+func (c *labCluster) start(id int32)          { c.operate(model.StartBroker{Broker: id}) }
 
 func (c *labCluster) stop(id int32) {
 	_, err := c.broker(id).Stop(c.t.Context())
@@ -94,10 +94,10 @@ func (c *labCluster) stop(id int32) {
 
 func (c *labCluster) kill(id int32) {
 	c.broker(id).Kill()
-	c.pause(id, false)
+	c.setPaused(id, false)
 }
 
-func (c *labCluster) pause(id int32, paused bool) {
+func (c *labCluster) setPaused(id int32, paused bool) {
 	mode := model.Well
 	if paused {
 		mode = model.Frozen
@@ -136,12 +136,12 @@ func (c *labCluster) allowSession(id int32) {
 	c.behave(id, func(b *broker.Behavior) { b.ZooKeeperCut = false })
 }
 
-func (c *labCluster) cut(l link, cut bool) {
+func (c *labCluster) setCut(l link, setCut bool) {
 	switch {
-	case l.traffic == fetching:
-		c.broker(l.from).CutFromLeader(l.to, cut)
+	case l.traffic == fetchTraffic:
+		c.broker(l.from).CutFromLeader(l.to, setCut)
 	case l.from == c.controller:
-		c.behave(l.to, func(b *broker.Behavior) { b.ControllerCut = cut })
+		c.behave(l.to, func(b *broker.Behavior) { b.ControllerCut = setCut })
 	}
 }
 
@@ -149,7 +149,7 @@ func (c *labCluster) failDir(id int32, dir string)   { must(c.t, c.broker(id).Fa
 func (c *labCluster) repairDir(id int32, dir string) { must(c.t, c.broker(id).RepairLogDir(dir)) }
 func (c *labCluster) eraseDir(id int32, dir string)  { must(c.t, c.broker(id).EraseLogDir(dir)) }
 
-func (c *labCluster) logs(id int32) map[string][]model.TopicPartition {
+func (c *labCluster) logsByDir(id int32) map[string][]model.TopicPartition {
 	logs := map[string][]model.TopicPartition{}
 	for _, dir := range c.broker(id).Dirs() {
 		logs[dir.Path] = dir.Logs
@@ -167,7 +167,7 @@ func (c *labCluster) read(leader int32, tp model.TopicPartition) (set[record], e
 	return recordsOf(tp, ranges), err
 }
 
-func (c *labCluster) stored(id int32, tp model.TopicPartition) set[record] {
+func (c *labCluster) storedRecords(id int32, tp model.TopicPartition) set[record] {
 	return recordsOf(tp, c.broker(id).Stored(tp))
 }
 

@@ -12,8 +12,8 @@ import (
 	"kstate/model"
 )
 
-// tool does in ZooKeeper what the script would bring about. Only real brokers show that it takes the arguments.
-func (c *labCluster) tool(argv []string) error {
+// runTool does in ZooKeeper what the script would bring about. Only real brokers show that it takes the arguments.
+func (c *labCluster) runTool(argv []string) error {
 	flags := flag.NewFlagSet(argv[0], flag.ContinueOnError)
 	flags.SetOutput(io.Discard)
 	switch {
@@ -36,10 +36,10 @@ func (c *labCluster) alterConfig(flags *flag.FlagSet, args []string) error {
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
-	if _, err := metadata(*bootstrap); err != nil {
+	if _, err := fetchMetadata(*bootstrap); err != nil {
 		return err
 	}
-	return znodes{conn: c.conn}.changeSettings(*kind, cmp.Or(*name, model.DefaultEntity), func(settings map[string]string) {
+	return zkClient{conn: c.conn}.changeConfig(*kind, cmp.Or(*name, model.DefaultEntity), func(settings map[string]string) {
 		for key := range strings.SplitSeq(*deleted, ",") {
 			delete(settings, key)
 		}

@@ -15,11 +15,11 @@ type dashboard struct {
 }
 
 // catchUp waits until the findings and their remedies are those of a tree. It does nothing on a nil dashboard.
-func (d *dashboard) catchUp(t tree) (a *model.Attention) {
+func (d *dashboard) catchUp(t zkState) (a *model.Attention) {
 	if d == nil {
 		return nil
 	}
-	await(d.t, "the dashboard has caught up", func() bool {
+	waitUntil(d.t, "the dashboard has caught up", func() bool {
 		a = d.Attention()
 		return a != nil && a.View != nil && !a.Trying && t.isShownBy(a.View)
 	})
@@ -27,7 +27,7 @@ func (d *dashboard) catchUp(t tree) (a *model.Attention) {
 }
 
 // firstFix returns the first remedy on Home, or nil.
-func (d *dashboard) firstFix(t tree) *model.Remedy {
+func (d *dashboard) firstFix(t zkState) *model.Remedy {
 	for c := range d.catchUp(t).All {
 		if len(c.Fix) > 0 {
 			return &c.Fix[0].Remedy
@@ -36,7 +36,7 @@ func (d *dashboard) firstFix(t tree) *model.Remedy {
 	return nil
 }
 
-func (t tree) isShownBy(v *model.View) bool {
+func (t zkState) isShownBy(v *model.View) bool {
 	for tp, p := range t.partitions {
 		shown := v.Partition(tp)
 		if shown == nil || shown.Leader() != p.leader || !slices.Equal(sorted(shown.ISR()), p.isr) {

@@ -22,8 +22,8 @@ func whyTopic(name string) question { return question("why topic " + name) }
 
 // look is the truth at one time, and what kstate said then.
 type look struct {
-	tree   tree
-	writes writes
+	tree   zkState
+	writes writeOutcomes
 	said   map[question]answer
 	audit  report
 	// alarms are errors and warnings. past are those about harm that is done, and that may really have happened.
@@ -37,7 +37,7 @@ func (l *look) healthy() bool {
 
 // look asks audit and more. The answers count once the cluster is the same before and after them.
 func (r *round) look(more ...question) (l *look) {
-	await(r.t, "the cluster holds still while kstate is asked", func() bool {
+	waitUntil(r.t, "the cluster holds still while kstate is asked", func() bool {
 		l = &look{tree: r.settle()}
 		l.writes = r.writeAll(l.tree)
 		l.said = r.askAll(append(more, audit))
@@ -55,7 +55,7 @@ func (r *round) look(more ...question) (l *look) {
 		}
 	}
 	r.logf("controller %d, registered %v, deleting %v", l.tree.controller, l.tree.live, l.tree.deleting)
-	for _, tp := range inOrder(l.writes) {
+	for _, tp := range sortedPartitions(l.writes) {
 		r.logf("  %v %+v: writes are %v", tp, l.tree.partitions[tp], l.writes[tp])
 	}
 	return l
@@ -83,7 +83,7 @@ func (r *round) askAll(questions []question) map[question]answer {
 }
 
 func (r *round) ask(args []string) answer {
-	ctx, cancel := context.WithTimeout(r.t.Context(), hangsAfter)
+	ctx, cancel := context.WithTimeout(r.t.Context(), hangTimeout)
 	defer cancel()
 	var out, err strings.Builder
 	code := r.kstate(ctx, args, &out, &err)

@@ -83,7 +83,7 @@ func (r *round) conditionsHold(x *remedy) bool {
 	return every(x.When, func(c condition) bool { return facts[c.Fact](r.harness, c.Broker) })
 }
 
-func (r *round) wellFormed(x *remedy, t tree) bool {
+func (r *round) wellFormed(x *remedy, t zkState) bool {
 	for _, c := range x.When {
 		if facts[c.Fact] == nil || c.Fact != otherFact && !r.isBroker(c.Broker) {
 			return false
@@ -107,7 +107,7 @@ func every[T any](list []T, holds func(T) bool) bool {
 }
 
 func (s step) needsPerson() bool {
-	return s.Action == otherDeed || s.Action == run && s.Argv[0] != "kstate" && tools[s.Argv[0]] == nil
+	return s.Action == otherDeed || s.Action == run && s.Argv[0] != "kstate" && toolCommands[s.Argv[0]] == nil
 }
 
 // acts reports whether a remedy does more than wait and look.
@@ -132,7 +132,7 @@ func (r *round) follow(x remedy) {
 			r.repairLinks(s.Brokers...)
 		case wait:
 			r.removeThrottleRates()
-			time.Sleep(3 * r.site.quiet)
+			time.Sleep(3 * r.site.settleTime)
 			r.settle()
 		case run:
 			if !r.runCommand(s) {
@@ -158,7 +158,7 @@ func (r *round) runCommand(s step) (ran bool) {
 
 func (r *round) runAtOnce(s step) (ran bool) {
 	if s.Argv[0] != "kstate" {
-		err := r.cluster.tool(s.Argv)
+		err := r.cluster.runTool(s.Argv)
 		return r.expect(CommandsRun, err == nil, "%v: %v", s, err)
 	}
 	a := r.ask(slices.Concat(s.Argv[1:], []string{"--yes", "--timeout", "20000"}))

@@ -13,7 +13,7 @@ const maxRemedies = 15
 func (r *round) followAdvice(l *look) {
 	tried := set[string]{}
 	for waited := 0; !l.healthy() && len(r.followed) < maxRemedies; {
-		before, patient := l.tree, waited < r.site.waits
+		before, patient := l.tree, waited < r.site.maxWaits
 		attempt := func(x remedy) string { return fmt.Sprint(x, before.live, before.deleting, before.partitions) }
 		remedies := slices.DeleteFunc(r.applicable(l), func(x remedy) bool { return tried[attempt(x)] && !(patient && x.onlyWaits()) })
 		if len(remedies) == 0 && !patient {
@@ -36,7 +36,7 @@ func (r *round) followAdvice(l *look) {
 		r.checkRecords(l, r.stranded)
 	}
 	if r.expect(AdviceEnds, l.healthy(), "after %v, audit exits with %d and has %q", r.followed, l.said[audit].code, l.alarms) {
-		r.expect(EndsWritable, l.writes.allTaken(), "after %v, audit finds nothing, but writes are %v", r.followed, l.writes)
+		r.expect(EndsWritable, l.writes.allAccepted(), "after %v, audit finds nothing, but writes are %v", r.followed, l.writes)
 	}
 	r.checkRecords(l, r.rescued(l))
 }
@@ -102,7 +102,7 @@ func (r *round) rescued(l *look) set[record] {
 // checkRecords reads the partitions that take writes: their high watermark is past all that was acknowledged.
 func (r *round) checkRecords(l *look, excused set[record]) {
 	views := r.queryBrokers(l.tree)
-	for _, tp := range l.writes.that(taken) {
+	for _, tp := range l.writes.partitionsWith(accepted) {
 		read, err := r.cluster.read(views[0].partitions[tp].leader, tp)
 		must(r.t, err)
 		lost := 0

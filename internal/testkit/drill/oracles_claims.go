@@ -27,7 +27,7 @@ type stock struct {
 	leaderLacks set[record] // those of them that a live leader does not have
 }
 
-func (r *round) takeStock(partitions []model.TopicPartition, t tree) stock {
+func (r *round) takeStock(partitions []model.TopicPartition, t zkState) stock {
 	s := stock{set[record]{}, set[record]{}}
 	for _, tp := range partitions {
 		existing := r.ackedOnDisks(tp, r.brokers...)
@@ -49,7 +49,7 @@ func (r *round) relyOn(by claimant, claim string, do func()) {
 	r.logf("RELY ON %s", claim)
 	r.claims++
 	t := r.settle()
-	partitions := inOrder(t.partitions)
+	partitions := sortedPartitions(t.partitions)
 	before := r.takeStock(partitions, t)
 	shown := r.deletionsShownTo(by)
 	do()
@@ -127,9 +127,9 @@ func (r *round) stopIfAllowed(ids []int32) {
 // checkWritesGoOn is for a stop that was allowed after querying the brokers. The znodes alone hide many faults.
 func (r *round) checkWritesGoOn(before *look, unknowable set[int32], allowed answer) {
 	r.writeAll(r.readState())
-	for _, tp := range r.look().writes.that(refused) {
+	for _, tp := range r.look().writes.partitionsWith(rejected) {
 		excused := slices.ContainsFunc(before.tree.partitions[tp].replicas, unknowable.has)
-		r.expect(SafeToStop, before.writes[tp] != taken || excused, "%v takes no write, but check gave %v", tp, allowed)
+		r.expect(SafeToStop, before.writes[tp] != accepted || excused, "%v takes no write, but check gave %v", tp, allowed)
 	}
 }
 
@@ -137,7 +137,7 @@ func (r *round) checkWritesGoOn(before *look, unknowable set[int32], allowed ans
 // there it asks about exports in which one of these brokers has the role.
 func (r *round) stopControllerIfAllowed(standIns []int32) {
 	t := r.readState()
-	if t.controller == nobody {
+	if t.controller == noBroker {
 		return
 	}
 	if r.isBroker(t.controller) {

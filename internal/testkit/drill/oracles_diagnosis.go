@@ -17,10 +17,10 @@ func (r *round) diagnose(more ...question) *look {
 	}
 	l := r.look(append(more, check, auditText)...)
 	r.logf("audit: %v", l.said[auditText])
-	for _, tp := range l.writes.that(refused) {
+	for _, tp := range l.writes.partitionsWith(rejected) {
 		r.checkOutageIsSeen(l, tp)
 	}
-	for _, tp := range l.writes.that(taken) {
+	for _, tp := range l.writes.partitionsWith(accepted) {
 		r.checkNoOutageIsClaimed(l, tp)
 	}
 	r.checkCauses(l)
@@ -61,7 +61,7 @@ func (r *round) checkCauses(l *look) {
 }
 
 // endsOfHiddenCuts are the brokers of cut links that have had no effect so far, so that no request could show them.
-func (r *round) endsOfHiddenCuts(t tree) set[int32] {
+func (r *round) endsOfHiddenCuts(t zkState) set[int32] {
 	if !r.brokersAgree(t) {
 		return nil
 	}
@@ -69,9 +69,9 @@ func (r *round) endsOfHiddenCuts(t tree) set[int32] {
 	for _, p := range t.partitions {
 		for _, behind := range model.Without(p.replicas, p.isr) {
 			if slices.Contains(t.live, behind) {
-				delete(hidden, link{behind, p.leader, fetching})
-				delete(hidden, link{behind, p.leader, control})
-				delete(hidden, link{p.leader, t.controller, control})
+				delete(hidden, link{behind, p.leader, fetchTraffic})
+				delete(hidden, link{behind, p.leader, controllerTraffic})
+				delete(hidden, link{p.leader, t.controller, controllerTraffic})
 			}
 		}
 	}
@@ -86,7 +86,7 @@ func (r *round) endsOfHiddenCuts(t tree) set[int32] {
 func (r *round) checkHealed() {
 	r.logf("HEAL")
 	r.heal()
-	if l := r.look(); r.isFullyInSync(l.tree) && l.writes.allTaken() {
+	if l := r.look(); r.isFullyInSync(l.tree) && l.writes.allAccepted() {
 		r.expect(HealedIsWell, l.healthy(), "all is healed, but audit exits with %d and has %q", l.said[audit].code, l.alarms)
 	}
 }

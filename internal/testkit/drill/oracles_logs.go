@@ -54,7 +54,7 @@ func isFounded(headline string, actions []action) bool {
 // checkLogs holds the summary of each broker's log against what was done. The lab's brokers have no log.
 func (r *round) checkLogs(p Plan) {
 	for _, id := range p.brokers() {
-		file := r.cluster.serverLog(id)
+		file := r.cluster.serverLogPath(id)
 		if file == "" {
 			continue
 		}

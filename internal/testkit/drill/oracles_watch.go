@@ -54,7 +54,7 @@ func (w *watcher) firstEvent(kind string) string {
 func (r *round) startWatchers() []*watcher {
 	watch := r.startWatcher("watch")
 	observe := r.startWatcher("observe", "--headless", "--state-change-log", "-")
-	await(r.t, "watch follows the controller", func() bool { return watch.firstEvent("following") != "" || !watch.runs() })
+	waitUntil(r.t, "watch follows the controller", func() bool { return watch.firstEvent("following") != "" || !watch.runs() })
 	return []*watcher{watch, observe}
 }
 

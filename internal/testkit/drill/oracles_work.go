@@ -28,7 +28,7 @@ func (r *workRound) askAsIs(q question) answer {
 // askDuring runs audits at random moments, from just before a job until its end.
 func (r *workRound) askDuring(job Job) {
 	r.logf("DO %s", job)
-	someTime := func(d *rand.Rand) time.Duration { return time.Duration(d.Int64N(int64(6 * poll))) }
+	someTime := func(d *rand.Rand) time.Duration { return time.Duration(d.Int64N(int64(6 * pollInterval))) }
 	said := make([][]answer, len(audits))
 	var ended atomic.Bool
 	var asking sync.WaitGroup
@@ -42,7 +42,7 @@ func (r *workRound) askDuring(job Job) {
 			}
 		})
 	}
-	time.Sleep(2*poll + someTime(r.dice.Rand))
+	time.Sleep(2*pollInterval + someTime(r.dice.Rand))
 	r.begin(job)
 	r.awaitEnd()
 	ended.Store(true)
@@ -100,11 +100,11 @@ func (r *workRound) holdDuring(job Job) {
 }
 
 // waitsForController is true only if that is plain.
-func (r *workRound) waitsForController(before tree) bool {
+func (r *workRound) waitsForController(before zkState) bool {
 	now := r.readState()
 	for tp, p := range now.partitions {
 		deleting := slices.Contains(now.deleting, tp.Topic)
-		if deleting && p.isr != nil && p.leader != nobody || !deleting && p.isr == nil {
+		if deleting && p.isr != nil && p.leader != noBroker || !deleting && p.isr == nil {
 			return true // a deletion that has taken all leaders away may wait for the brokers
 		}
 	}
@@ -116,7 +116,7 @@ func (r *workRound) waitsForController(before tree) bool {
 // be stopped, because nobody would elect new leaders.
 func (r *workRound) killLeaderWhileHeld() {
 	before := r.settle()
-	all := inOrder(before.partitions)
+	all := sortedPartitions(before.partitions)
 	i := slices.IndexFunc(all, func(tp model.TopicPartition) bool { return before.partitions[tp].leader != before.controller })
 	if i < 0 {
 		r.logf("the controller's broker leads everything, so no leader dies")

@@ -51,22 +51,22 @@ func send[R kmsg.Response](address string, req kmsg.Request) (R, error) {
 	return resp, resp.ReadFrom(body)
 }
 
-// view is what one broker tells its clients.
-type view struct {
+// brokerMetadata is what one broker tells its clients.
+type brokerMetadata struct {
 	controller int32
 	addresses  map[int32]string
-	partitions map[model.TopicPartition]partition
+	partitions map[model.TopicPartition]partitionState
 }
 
-func metadata(address string) (view, error) {
+func fetchMetadata(address string) (brokerMetadata, error) {
 	resp, err := send[*kmsg.MetadataResponse](address, &kmsg.MetadataRequest{Version: 5})
-	v := view{resp.ControllerID, map[int32]string{}, map[model.TopicPartition]partition{}}
+	v := brokerMetadata{resp.ControllerID, map[int32]string{}, map[model.TopicPartition]partitionState{}}
 	for _, b := range resp.Brokers {
 		v.addresses[b.NodeID] = hostPort(b.Host, b.Port)
 	}
 	for _, t := range resp.Topics {
 		for _, p := range t.Partitions {
-			v.partitions[model.TP(*t.Topic, p.Partition)] = partition{p.Replicas, p.Leader, sorted(p.ISR)}
+			v.partitions[model.TP(*t.Topic, p.Partition)] = partitionState{p.Replicas, p.Leader, sorted(p.ISR)}
 		}
 	}
 	return v, err

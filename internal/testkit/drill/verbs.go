@@ -27,8 +27,8 @@ var faults = []*verb{
 	}},
 	{"nozk", oneBroker, 2, func(r *round, a action) { r.endSession(a.broker()) }},
 	{"deaf", oneBroker, 2, func(r *round, a action) { r.cutFromController(a.broker()) }},
-	{"nofetch", twoBrokers, 2, func(r *round, a action) { r.cutBetween(a.brokers.ids(), fetching) }},
-	{"cut", twoBrokers, 2, func(r *round, a action) { r.cutBetween(a.brokers.ids(), fetching, control) }},
+	{"nofetch", twoBrokers, 2, func(r *round, a action) { r.cutBetween(a.brokers.ids(), fetchTraffic) }},
+	{"cut", twoBrokers, 2, func(r *round, a action) { r.cutBetween(a.brokers.ids(), fetchTraffic, controllerTraffic) }},
 	{"lose", oneBroker, 4, func(r *round, a action) { r.loseDisk(a.broker()) }},
 	{"wipe", oneBroker, 3, func(r *round, a action) {
 		r.loseDisk(a.broker())

@@ -88,7 +88,7 @@ func (r *workRound) begin(job Job) {
 		r.setZnode(model.DeleteTopicPath(pick(r.dice.Rand, t.topics...)), nil)
 	case Reassignment:
 		var moves []model.PartitionReassignment
-		for _, tp := range inOrder(t.partitions) {
+		for _, tp := range sortedPartitions(t.partitions) {
 			moves = append(moves, model.PartitionReassignment{TopicPartition: tp, Replicas: r.dice.some(pick(r.dice.Rand, 2, 2, 3)).ids()})
 		}
 		r.setZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions(moves))
@@ -96,7 +96,7 @@ func (r *workRound) begin(job Job) {
 		r.electPreferred()
 	case Drain:
 		saved := filepath.Join(r.t.TempDir(), "order.json")
-		broker := fmt.Sprint(t.partitions[inOrder(t.partitions)[0]].replicas[0])
+		broker := fmt.Sprint(t.partitions[sortedPartitions(t.partitions)[0]].replicas[0])
 		for _, words := range [][]string{{"drain", "--broker", broker, "--save", saved}, {"restore", saved}} {
 			r.runCommand(step{Action: run, Argv: slices.Concat([]string{"kstate", "elect"}, words, []string{"--zookeeper", r.zkConnect})})
 		}
@@ -125,7 +125,7 @@ func (r *workRound) requestTopic() {
 }
 
 func (r *workRound) awaitEnd() {
-	await(r.t, "the work has ended", func() bool {
+	waitUntil(r.t, "the work has ended", func() bool {
 		return !r.znodeExists(model.ReassignPartitionsPath) && !r.znodeExists(model.PreferredReplicaElectionPath) && r.isFullyInSync(r.readState())
 	})
 }

@@ -15,7 +15,7 @@ type harness struct {
 	t         testing.TB
 	site      Site
 	cluster   cluster
-	zk        znodes
+	zk        zkClient
 	zkConnect string // the connection string
 	brokers   []int32
 	diary     strings.Builder
@@ -38,7 +38,7 @@ type harness struct {
 func newHarness(t testing.TB, site Site, ids []int32) *harness {
 	c := site.start(t, ids)
 	conn, address, chroot := c.zooKeeper()
-	return &harness{t: t, site: site, cluster: c, zk: znodes{conn, chroot}, zkConnect: address + chroot, brokers: ids,
+	return &harness{t: t, site: site, cluster: c, zk: zkClient{conn, chroot}, zkConnect: address + chroot, brokers: ids,
 		disturbed: set[int32]{}, paused: set[int32]{}, diskless: set[int32]{}, everWiped: set[int32]{}, failedDir: map[int32]string{},
 		lostDir: set[int32]{}, cuts: set[link]{}, acked: set[record]{}, mayHaveLostData: set[model.TopicPartition]{},
 		withdrawnDeletions: map[string]int32{}}
@@ -48,7 +48,7 @@ func (w *harness) logf(format string, args ...any) {
 	fmt.Fprintln(&w.diary, time.Now().Format(time.TimeOnly), fmt.Sprintf(format, args...))
 }
 
-func (w *harness) readState() tree {
+func (w *harness) readState() zkState {
 	t, err := w.zk.read()
 	must(w.t, err)
 	return t
@@ -61,9 +61,9 @@ func (w *harness) isBroker(id int32) bool { return slices.Contains(w.brokers, id
 // isResponsive tells whether a broker's process works. That of the lab's controller always does.
 func (w *harness) isResponsive(id int32) bool {
 	if !w.isBroker(id) {
-		return id != nobody
+		return id != noBroker
 	}
-	return w.cluster.runs(id) && !w.paused[id]
+	return w.cluster.isRunning(id) && !w.paused[id]
 }
 
 func (w *harness) isRegistered(id int32) bool { return w.znodeExists(model.BrokerIDPath(id)) }
@@ -75,28 +75,28 @@ func (w *harness) znodeExists(path string) bool {
 }
 
 // settle waits until the cluster has stopped changing. It counts polls, which a busy machine stretches.
-func (w *harness) settle() (last tree) {
+func (w *harness) settle() (last zkState) {
 	var unchanged, idle time.Duration
-	await(w.t, "the cluster has settled", func() bool {
+	waitUntil(w.t, "the cluster has settled", func() bool {
 		now := w.readState()
-		unchanged += poll
-		idle += poll
+		unchanged += pollInterval
+		idle += pollInterval
 		if !now.equal(last) {
 			last, unchanged, idle = now, 0, 0
 		}
-		if w.cluster.busy(w, now) {
+		if w.cluster.isBusy(w, now) {
 			idle = 0
 		}
-		return idle >= w.site.quiet || unchanged >= w.site.quietIfBusy
+		return idle >= w.site.settleTime || unchanged >= w.site.busySettleTime
 	})
 	return last
 }
 
 // queryBrokers are those of the registered brokers that answer.
-func (w *harness) queryBrokers(t tree) (queryBrokers []view) {
+func (w *harness) queryBrokers(t zkState) (queryBrokers []brokerMetadata) {
 	for _, id := range t.live {
 		if w.isResponsive(id) {
-			v, err := metadata(w.cluster.address(id))
+			v, err := fetchMetadata(w.cluster.address(id))
 			must(w.t, err)
 			queryBrokers = append(queryBrokers, v)
 		}
@@ -105,7 +105,7 @@ func (w *harness) queryBrokers(t tree) (queryBrokers []view) {
 }
 
 // brokersAgree tells whether all registered brokers answer, and say what ZooKeeper does.
-func (w *harness) brokersAgree(t tree) bool {
+func (w *harness) brokersAgree(t zkState) bool {
 	views := w.queryBrokers(t)
 	for _, v := range views {
 		for tp, p := range t.partitions {
@@ -117,13 +117,13 @@ func (w *harness) brokersAgree(t tree) bool {
 			return false
 		}
 	}
-	return len(views) == len(t.live) && t.controller != nobody
+	return len(views) == len(t.live) && t.controller != noBroker
 }
 
 // isFullyInSync tells whether all brokers are there, all replicas are in sync, and nothing is under way.
-func (w *harness) isFullyInSync(t tree) bool {
+func (w *harness) isFullyInSync(t zkState) bool {
 	for _, p := range t.partitions {
-		if p.leader == nobody || !slices.Equal(sorted(p.replicas), p.isr) {
+		if p.leader == noBroker || !slices.Equal(sorted(p.replicas), p.isr) {
 			return false
 		}
 	}

@@ -8,26 +8,26 @@ import (
 	"kstate/model"
 )
 
-// outcome is how producers fare that have each asked another broker for the leader.
-type outcome uint8
+// writeOutcome is how producers fare that have each asked another broker for the leader.
+type writeOutcome uint8
 
 const (
-	taken outcome = 1 << iota
-	refused
-	mixed = taken | refused
+	accepted writeOutcome = 1 << iota
+	rejected
+	mixed = accepted | rejected
 )
 
-func (o outcome) String() string {
-	return map[outcome]string{taken: "taken", refused: "refused", mixed: "taken from some"}[o]
+func (o writeOutcome) String() string {
+	return map[writeOutcome]string{accepted: "taken", rejected: "refused", mixed: "taken from some"}[o]
 }
 
-type writes map[model.TopicPartition]outcome
+type writeOutcomes map[model.TopicPartition]writeOutcome
 
-func (w writes) that(are outcome) []model.TopicPartition {
-	return slices.DeleteFunc(inOrder(w), func(tp model.TopicPartition) bool { return w[tp] != are })
+func (w writeOutcomes) partitionsWith(are writeOutcome) []model.TopicPartition {
+	return slices.DeleteFunc(sortedPartitions(w), func(tp model.TopicPartition) bool { return w[tp] != are })
 }
 
-func (w writes) allTaken() bool { return len(w.that(taken)) == len(w) }
+func (w writeOutcomes) allAccepted() bool { return len(w.partitionsWith(accepted)) == len(w) }
 
 func (w *harness) write(leader int32, tp model.TopicPartition, bytes int) (written record, acked bool) {
 	if !w.isResponsive(leader) {
@@ -38,9 +38,9 @@ func (w *harness) write(leader int32, tp model.TopicPartition, bytes int) (writt
 }
 
 // writeAll writes to each partition, at every leader that some broker names.
-func (w *harness) writeAll(t tree) writes {
+func (w *harness) writeAll(t zkState) writeOutcomes {
 	const bytes = 100
-	result, views := writes{}, w.queryBrokers(t)
+	result, views := writeOutcomes{}, w.queryBrokers(t)
 	var mu sync.Mutex
 	var producers sync.WaitGroup
 	for tp := range t.partitions {
@@ -51,9 +51,9 @@ func (w *harness) writeAll(t tree) writes {
 				defer mu.Unlock()
 				if acked {
 					w.acked.add(written)
-					result[tp] |= taken
+					result[tp] |= accepted
 				} else {
-					result[tp] |= refused
+					result[tp] |= rejected
 				}
 			})
 		}
@@ -62,17 +62,17 @@ func (w *harness) writeAll(t tree) writes {
 	return result
 }
 
-func leadersOf(tp model.TopicPartition, views []view) set[int32] {
+func leadersOf(tp model.TopicPartition, views []brokerMetadata) set[int32] {
 	leaders := set[int32]{}
 	for _, v := range views {
 		if p, known := v.partitions[tp]; known {
 			leaders.add(p.leader)
 		} else {
-			leaders.add(nobody)
+			leaders.add(noBroker)
 		}
 	}
 	if len(views) == 0 {
-		leaders.add(nobody)
+		leaders.add(noBroker)
 	}
 	return leaders
 }
@@ -81,7 +81,7 @@ func leadersOf(tp model.TopicPartition, views []view) set[int32] {
 func (w *harness) ackedOnDisks(tp model.TopicPartition, ids ...int32) set[record] {
 	records := set[record]{}
 	for _, id := range ids {
-		maps.Copy(records, w.cluster.stored(id, tp))
+		maps.Copy(records, w.cluster.storedRecords(id, tp))
 	}
 	maps.DeleteFunc(records, func(r record, _ bool) bool { return !w.acked[r] })
 	return records

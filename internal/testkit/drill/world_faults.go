@@ -13,17 +13,17 @@ func (w *harness) start(ids ...int32) {
 	for _, id := range ids {
 		w.cluster.allowSession(id)
 		if w.paused[id] {
-			w.cluster.pause(id, false)
+			w.cluster.setPaused(id, false)
 		}
-		if !w.cluster.runs(id) {
+		if !w.cluster.isRunning(id) {
 			w.cluster.start(id)
 		}
 		delete(w.paused, id)
 		delete(w.diskless, id)
 	}
 	for _, id := range ids {
-		await(w.t, fmt.Sprintf("broker %d is registered and answers", id), func() bool {
-			_, err := metadata(w.cluster.address(id))
+		waitUntil(w.t, fmt.Sprintf("broker %d is registered and answers", id), func() bool {
+			_, err := fetchMetadata(w.cluster.address(id))
 			return err == nil && w.isRegistered(id)
 		})
 	}
@@ -32,7 +32,7 @@ func (w *harness) start(ids ...int32) {
 // kill ends all processes before any session, so that none of them sees another go.
 func (w *harness) kill(ids ...int32) {
 	for _, id := range ids {
-		if w.cluster.runs(id) {
+		if w.cluster.isRunning(id) {
 			w.cluster.kill(id)
 		}
 		delete(w.paused, id)
@@ -70,7 +70,7 @@ func (w *harness) hang(id int32) {
 	if w.isResponsive(id) {
 		w.disturbed.add(id)
 		w.paused.add(id)
-		w.cluster.pause(id, true)
+		w.cluster.setPaused(id, true)
 	}
 }
 
@@ -81,7 +81,7 @@ func (w *harness) endSession(id int32) {
 
 func (w *harness) cutLink(l link) {
 	w.cuts.add(l)
-	w.cluster.cut(l, true)
+	w.cluster.setCut(l, true)
 }
 
 // cutBetween cuts the way from the first of two brokers to the second.
@@ -94,8 +94,8 @@ func (w *harness) cutBetween(ends []int32, kinds ...traffic) {
 
 func (w *harness) cutFromController(id int32) {
 	w.disturbed.add(id)
-	for _, from := range model.Without(append([]int32{w.readState().controller}, w.brokers...), []int32{id, nobody}) {
-		w.cutLink(link{from, id, control})
+	for _, from := range model.Without(append([]int32{w.readState().controller}, w.brokers...), []int32{id, noBroker}) {
+		w.cutLink(link{from, id, controllerTraffic})
 	}
 }
 
@@ -105,7 +105,7 @@ func (w *harness) repairLinks(ids ...int32) {
 	for l := range w.cuts {
 		from, to := slices.Contains(ids, l.from), slices.Contains(ids, l.to)
 		if from && to || single && (from || to) {
-			w.cluster.cut(l, false)
+			w.cluster.setCut(l, false)
 			delete(w.cuts, l)
 		}
 	}
@@ -117,7 +117,7 @@ func (w *harness) repairLinks(ids ...int32) {
 func (w *harness) loseDisk(id int32) {
 	w.kill(id)
 	w.repairDir(id)
-	for dir := range w.cluster.logs(id) {
+	for dir := range w.cluster.logsByDir(id) {
 		w.eraseDir(id, dir)
 	}
 	w.diskless.add(id)
@@ -125,13 +125,13 @@ func (w *harness) loseDisk(id int32) {
 }
 
 func (w *harness) eraseDir(id int32, dir string) {
-	w.mayHaveLostData.add(w.cluster.logs(id)[dir]...)
+	w.mayHaveLostData.add(w.cluster.logsByDir(id)[dir]...)
 	w.cluster.eraseDir(id, dir)
 }
 
 // failDir takes the first directory that has a log. A broker would not survive the loss of the other, too.
 func (w *harness) failDir(id int32) {
-	logs := w.cluster.logs(id)
+	logs := w.cluster.logsByDir(id)
 	for _, dir := range slices.Sorted(maps.Keys(logs)) {
 		if w.isResponsive(id) && w.failedDir[id] == "" && len(logs[dir]) > 0 {
 			w.disturbed.add(id)

@@ -17,9 +17,9 @@ func (w *harness) createTopics(topics []topicPlan) {
 		}
 		w.cluster.createTopic(topicName(number), replicas, map[string]string{"min.insync.replicas": fmt.Sprint(t.minISR)})
 	}
-	await(w.t, "the new topics take writes", func() bool {
+	waitUntil(w.t, "the new topics take writes", func() bool {
 		t := w.readState()
-		return w.isFullyInSync(t) && w.writeAll(t).allTaken()
+		return w.isFullyInSync(t) && w.writeAll(t).allAccepted()
 	})
 }
 
@@ -67,11 +67,11 @@ func (w *harness) moveSlowly(topic string, to []int32) {
 }
 
 func (w *harness) setConfig(kind, name, key, value string) {
-	must(w.t, w.zk.changeSettings(kind, name, func(settings map[string]string) { settings[key] = value }))
+	must(w.t, w.zk.changeConfig(kind, name, func(settings map[string]string) { settings[key] = value }))
 }
 
 func (w *harness) removeThrottles(kind, name string) {
-	must(w.t, w.zk.changeSettings(kind, name, func(settings map[string]string) {
+	must(w.t, w.zk.changeConfig(kind, name, func(settings map[string]string) {
 		maps.DeleteFunc(settings, func(key, _ string) bool { return strings.Contains(key, ".throttled.") })
 	}))
 }
@@ -108,7 +108,7 @@ func (w *harness) addPartition(topic string, on []int32) {
 
 func (w *harness) electPreferred() {
 	if t := w.readState(); w.isResponsive(t.controller) && len(t.partitions) > 0 {
-		w.setZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(inOrder(t.partitions)))
+		w.setZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(sortedPartitions(t.partitions)))
 	}
 }
 

@@ -12,40 +12,40 @@ import (
 	"kstate/model"
 )
 
-// znodes reads and writes ZooKeeper with a client that is not kstate's.
-type znodes struct {
+// zkClient reads and writes ZooKeeper with a client that is not kstate's.
+type zkClient struct {
 	conn   *zk.Conn
 	chroot string
 }
 
-// tree is what ZooKeeper shows. Its topics and partitions leave out what is being deleted.
-type tree struct {
+// zkState is what ZooKeeper shows. Its topics and partitions leave out what is being deleted.
+type zkState struct {
 	controller       int32
 	live             []int32
 	topics, deleting []string
-	partitions       map[model.TopicPartition]partition
-	settings         map[string]map[string]string // by topic
+	partitions       map[model.TopicPartition]partitionState
+	configs          map[string]map[string]string // by topic
 }
 
-type partition struct {
+type partitionState struct {
 	replicas []int32
 	leader   int32
 	isr      []int32 // sorted
 }
 
-const nobody int32 = -1
+const noBroker int32 = -1
 
-func (t tree) equal(other tree) bool { return reflect.DeepEqual(t, other) }
+func (t zkState) equal(other zkState) bool { return reflect.DeepEqual(t, other) }
 
 func sorted(ids []int32) []int32 { return slices.Sorted(slices.Values(ids)) }
 
-func inOrder[V any](m map[model.TopicPartition]V) []model.TopicPartition {
+func sortedPartitions[V any](m map[model.TopicPartition]V) []model.TopicPartition {
 	return slices.SortedFunc(maps.Keys(m), model.TopicPartition.Compare)
 }
 
-func (z znodes) read() (tree, error) {
+func (z zkClient) read() (zkState, error) {
 	s, err := realkafka.Snapshot(z.conn, z.chroot)
-	t := tree{controller: nobody, deleting: s.DeleteTopics, partitions: map[model.TopicPartition]partition{}, settings: s.ConfigTopics}
+	t := zkState{controller: noBroker, deleting: s.DeleteTopics, partitions: map[model.TopicPartition]partitionState{}, configs: s.ConfigTopics}
 	if s.Controller != nil {
 		t.controller = *s.Controller
 	}
@@ -59,7 +59,7 @@ func (z znodes) read() (tree, error) {
 		}
 		t.topics = append(t.topics, topic)
 		for name, replicas := range s.Topics[topic].Partitions {
-			p := partition{replicas: replicas, leader: nobody}
+			p := partitionState{replicas: replicas, leader: noBroker}
 			if state, found := s.Partitions[topic+"-"+name]; found && state.Error == "" {
 				p.leader, p.isr = state.Leader, sorted(state.ISR)
 			}
@@ -71,7 +71,7 @@ func (z znodes) read() (tree, error) {
 }
 
 // write sets a znode, or creates it.
-func (z znodes) write(path string, data []byte) error {
+func (z zkClient) write(path string, data []byte) error {
 	_, err := z.conn.Set(z.chroot+path, data, -1)
 	if errors.Is(err, zk.ErrNoNode) {
 		_, err = z.conn.Create(z.chroot+path, data, 0, zk.WorldACL(zk.PermAll))
@@ -79,8 +79,8 @@ func (z znodes) write(path string, data []byte) error {
 	return err
 }
 
-// changeSettings also announces the change. Kafka: AdminZkClient.changeEntityConfig.
-func (z znodes) changeSettings(kind, name string, change func(map[string]string)) error {
+// changeConfig also announces the change. Kafka: AdminZkClient.changeEntityConfig.
+func (z zkClient) changeConfig(kind, name string, change func(map[string]string)) error {
 	path := model.ConfigEntityPath(kind, name)
 	var before map[string]string
 	data, _, err := z.conn.Get(z.chroot + path)
@@ -103,7 +103,7 @@ func (z znodes) changeSettings(kind, name string, change func(map[string]string)
 }
 
 // remove deletes a znode and all below it, as zookeeper-shell's deleteall does.
-func (z znodes) remove(path string) error {
+func (z zkClient) remove(path string) error {
 	children, _, err := z.conn.Children(z.chroot + path)
 	if err != nil {
 		return err
