@@ -16,18 +16,18 @@ const (
 	exitUsage = 64
 )
 
-// answer is the outcome of a command line.
-type answer struct {
-	code     int
-	out, err string
+// commandResult is the outcome of a command line.
+type commandResult struct {
+	code           int
+	stdout, stderr string
 }
 
-func (a answer) String() string {
-	return fmt.Sprintf("exit %d: %s", a.code, strings.TrimSpace(a.out+a.err))
+func (a commandResult) String() string {
+	return fmt.Sprintf("exit %d: %s", a.code, strings.TrimSpace(a.stdout+a.stderr))
 }
 
-// report is the JSON of kstate audit.
-type report struct {
+// auditReport is the JSON of kstate audit.
+type auditReport struct {
 	Code     string // of a failure
 	Problems []finding
 	Advice   []remedy
@@ -52,10 +52,10 @@ func (f finding) partitions() (all []model.TopicPartition) {
 	return all
 }
 
-func (f finding) names(tp model.TopicPartition) bool { return slices.Contains(f.partitions(), tp) }
+func (f finding) affects(tp model.TopicPartition) bool { return slices.Contains(f.partitions(), tp) }
 
-// blamed is the broker that the finding gives as its cause, or nobody.
-func (f finding) blamed() int32 {
+// blamedBroker is the broker that the finding gives as its cause, or nobody.
+func (f finding) blamedBroker() int32 {
 	subject := f.Because[strings.LastIndex(f.Because, ":")+1:]
 	if id, ok := model.ParseID(subject); ok {
 		return id
@@ -79,14 +79,14 @@ type condition struct {
 }
 
 type step struct {
-	Action  deed
+	Action  stepAction
 	Brokers []int32
 	Argv    []string
 }
 
 func (s step) String() string {
 	switch {
-	case s.Action == run:
+	case s.Action == stepRun:
 		return strings.Join(s.Argv, " ")
 	case len(s.Brokers) > 0:
 		return fmt.Sprintf("%s %v", s.Action, s.Brokers)

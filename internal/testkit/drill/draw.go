@@ -7,7 +7,7 @@ import (
 
 // Draw makes the plan of a seed.
 func Draw(seed uint64) Plan {
-	d := dice{Rand: rand.New(rand.NewPCG(seed, 0))}
+	d := generator{Rand: rand.New(rand.NewPCG(seed, 0))}
 	d.brokers = 3 + d.IntN(2)
 	for range 2 + d.IntN(2) {
 		replicas := pick(d.Rand, 1, 2, 2, 2, 3, 3, 3)
@@ -17,22 +17,22 @@ func Draw(seed uint64) Plan {
 	switch {
 	case seed%5 == 1:
 		d.blockDeletion()
-		tested = len(claims) // most are refused
+		tested = len(claimVerbs) // most are refused
 	case seed%3 == 0:
 		d.endangerRecords()
 	default:
-		d.plan.actions = append(d.plan.actions, d.action(faults))
+		d.plan.actions = append(d.plan.actions, d.randomAction(faultVerbs))
 	}
 	for more := pick(d.Rand, 0, 1, 1, 2, 2, 2); more > 0 && len(d.plan.actions) < 4; more-- {
-		d.plan.actions = slices.Insert(d.plan.actions, d.IntN(len(d.plan.actions)+1), d.action(slices.Concat(faults, routine)))
+		d.plan.actions = slices.Insert(d.plan.actions, d.IntN(len(d.plan.actions)+1), d.randomAction(slices.Concat(faultVerbs, routineVerbs)))
 	}
-	for _, i := range d.Perm(len(claims))[:tested] {
-		d.plan.actions = append(d.plan.actions, d.action(claims[i:i+1]))
+	for _, i := range d.Perm(len(claimVerbs))[:tested] {
+		d.plan.actions = append(d.plan.actions, d.randomAction(claimVerbs[i:i+1]))
 	}
 	return d.plan
 }
 
-type dice struct {
+type generator struct {
 	*rand.Rand
 	brokers int
 	plan    Plan
@@ -40,18 +40,18 @@ type dice struct {
 
 func pick[T any](r *rand.Rand, from ...T) T { return from[r.IntN(len(from))] }
 
-// some are n different brokers.
-func (d *dice) some(n int) (some letters) {
+// someBrokers are n different brokers.
+func (d *generator) someBrokers(n int) (someBrokers brokerLetters) {
 	for _, i := range d.Perm(d.brokers)[:n] {
-		some += allLetters[i : i+1]
+		someBrokers += allLetters[i : i+1]
 	}
-	return some
+	return someBrokers
 }
 
-func (d *dice) addTopic(replicas, minISR int) topicPlan {
+func (d *generator) addTopic(replicas, minISR int) topicPlan {
 	t := topicPlan{minISR: minISR}
 	for range 1 + d.IntN(3) {
-		t.partitions = append(t.partitions, d.some(replicas))
+		t.partitions = append(t.partitions, d.someBrokers(replicas))
 	}
 	d.plan.topics = append(d.plan.topics, t)
 	return t
@@ -59,7 +59,7 @@ func (d *dice) addTopic(replicas, minISR int) topicPlan {
 
 // endangerRecords lets a follower fall behind, and then hits its leader. Faults that are drawn one by one
 // seldom do that.
-func (d *dice) endangerRecords() {
+func (d *generator) endangerRecords() {
 	d.plan.topics = d.plan.topics[1:]
 	replicas := d.addTopic(2, 1).partitions[0]
 	leader, follower := replicas[:1], replicas[1:]
@@ -73,11 +73,11 @@ func (d *dice) endangerRecords() {
 }
 
 // blockDeletion deletes a topic while one of its brokers is away, and then takes the request back.
-func (d *dice) blockDeletion() {
+func (d *generator) blockDeletion() {
 	d.plan.topics = d.plan.topics[1:]
 	topic := len(d.plan.topics)
 	replicas := d.addTopic(pick(d.Rand, 2, 3, 3), 1).partitions[0]
-	anyReplica := func() letters { return letters(pick(d.Rand, []byte(replicas)...)) }
+	anyReplica := func() brokerLetters { return brokerLetters(pick(d.Rand, []byte(replicas)...)) }
 	add := func(a action) { d.plan.actions = append(d.plan.actions, a) }
 
 	add(action{verb: verbNamed(pick(d.Rand, "kill", "kill", "stop", "hang")), brokers: anyReplica()})
@@ -94,27 +94,27 @@ func (d *dice) blockDeletion() {
 	}
 }
 
-func (d *dice) action(from []*verb) action {
+func (d *generator) randomAction(from []*verb) action {
 	var weighted []*verb
 	for _, v := range from {
 		weighted = append(weighted, slices.Repeat([]*verb{v}, v.weight)...)
 	}
 	a := action{verb: pick(d.Rand, weighted...)}
-	if a.verb.takes.haveTopic() {
+	if a.verb.operands.hasTopic() {
 		a.topic = d.IntN(len(d.plan.topics))
 	}
-	switch a.verb.takes {
+	switch a.verb.operands {
 	case oneBroker:
-		a.brokers = d.some(1)
+		a.brokers = d.someBrokers(1)
 	case twoBrokers:
-		a.brokers = d.some(2)
+		a.brokers = d.someBrokers(2)
 	case someBrokers:
-		a.brokers = d.some(1 + d.IntN(d.brokers-1))
-		if slices.Contains(claims, a.verb) { // the first that may be stopped is taken
-			a.brokers = d.some(d.brokers)
+		a.brokers = d.someBrokers(1 + d.IntN(d.brokers-1))
+		if slices.Contains(claimVerbs, a.verb) { // the first that may be stopped is taken
+			a.brokers = d.someBrokers(d.brokers)
 		}
 	case topicAndBrokers:
-		a.brokers = d.some(min(3, len(d.plan.topics[a.topic].partitions[0])+pick(d.Rand, 0, 0, 1)))
+		a.brokers = d.someBrokers(min(3, len(d.plan.topics[a.topic].partitions[0])+pick(d.Rand, 0, 0, 1)))
 	}
 	return a
 }

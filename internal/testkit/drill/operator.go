@@ -23,20 +23,20 @@ func (w *harness) hasLostDisk(id int32) bool {
 	return w.diskless[id] || w.everWiped[id] && w.isRegistered(id)
 }
 
-// deed is the action of a step.
-type deed string
+// stepAction is the action of a step.
+type stepAction string
 
 const (
-	start         deed = "start"
-	repairNetwork deed = "repair-network"
-	run           deed = "run"
-	wait          deed = "wait"
-	lookUp        deed = "look"
-	otherDeed     deed = "other"
+	stepStart         stepAction = "start"
+	stepRepairNetwork stepAction = "repair-network"
+	stepRun           stepAction = "run"
+	stepWait          stepAction = "wait"
+	stepLook          stepAction = "look"
+	stepOther         stepAction = "other"
 )
 
 // onEachBroker are the deeds that are done to one broker after the other.
-var onEachBroker = map[deed]func(*round, int32){
+var onEachBroker = map[stepAction]func(*round, int32){
 	"stop":       (*round).stop,
 	"repair-dir": (*round).repairDir,
 	"restart": func(r *round, id int32) {
@@ -59,12 +59,12 @@ var onEachBroker = map[deed]func(*round, int32){
 	},
 }
 
-// applicable lists the remedies whose conditions hold, and that need no person.
-func (r *round) applicable(l *look) (all []remedy) {
-	r.expect(WellFormed, l.audit.Advice != nil, "audit --json has no advice: %v", l.said[audit])
+// applicableRemedies lists the remedies whose conditions hold, and that need no person.
+func (r *round) applicableRemedies(l *inspection) (all []remedy) {
+	r.expect(WellFormed, l.audit.Advice != nil, "audit --json has no advice: %v", l.results[cmdAuditJSON])
 	for _, first := range l.audit.Advice {
 		for x := &first; x != nil; x = x.Else {
-			if !r.expect(WellFormed, r.wellFormed(x, l.tree), "%v if %v", x, x.When) {
+			if !r.expect(WellFormed, r.wellFormed(x, l.state), "%v if %v", x, x.When) {
 				break
 			}
 			if !r.conditionsHold(x) {
@@ -91,14 +91,14 @@ func (r *round) wellFormed(x *remedy, t zkState) bool {
 	}
 	return len(x.Order) > 0 && every(x.Order, func(s step) bool {
 		switch s.Action {
-		case wait, lookUp, otherDeed:
+		case stepWait, stepLook, stepOther:
 			return true
-		case run:
+		case stepRun:
 			return len(s.Argv) > 0
-		case repairNetwork:
+		case stepRepairNetwork:
 			return len(s.Brokers) > 0 && every(s.Brokers, func(id int32) bool { return r.isBroker(id) || id == t.controller })
 		}
-		return (s.Action == start || onEachBroker[s.Action] != nil) && len(s.Brokers) > 0 && every(s.Brokers, r.isBroker)
+		return (s.Action == stepStart || onEachBroker[s.Action] != nil) && len(s.Brokers) > 0 && every(s.Brokers, r.isBroker)
 	})
 }
 
@@ -107,34 +107,34 @@ func every[T any](list []T, holds func(T) bool) bool {
 }
 
 func (s step) needsPerson() bool {
-	return s.Action == otherDeed || s.Action == run && s.Argv[0] != "kstate" && toolCommands[s.Argv[0]] == nil
+	return s.Action == stepOther || s.Action == stepRun && s.Argv[0] != "kstate" && toolCommands[s.Argv[0]] == nil
 }
 
-// acts reports whether a remedy does more than wait and look.
-func (r remedy) acts() bool {
-	return slices.ContainsFunc(r.Order, func(s step) bool { return s.Action != wait && s.Action != lookUp })
+// changesSomething reports whether a remedy does more than wait and look.
+func (r remedy) changesSomething() bool {
+	return slices.ContainsFunc(r.Order, func(s step) bool { return s.Action != stepWait && s.Action != stepLook })
 }
 
 func (r remedy) onlyWaits() bool {
-	return slices.ContainsFunc(r.Order, func(s step) bool { return s.Action == wait }) && !r.acts()
+	return slices.ContainsFunc(r.Order, func(s step) bool { return s.Action == stepWait }) && !r.changesSomething()
 }
 
 // follow does all steps of a remedy, up to a command that fails.
 func (r *round) follow(x remedy) {
 	r.logf("FOLLOW %v, which loses %v", x, x.Loses)
-	r.announced.add(x.Loses...)
+	r.announcedLosses.add(x.Loses...)
 	for _, s := range x.Order {
 		switch s.Action {
-		case lookUp:
-		case start:
+		case stepLook:
+		case stepStart:
 			r.start(s.Brokers...)
-		case repairNetwork:
+		case stepRepairNetwork:
 			r.repairLinks(s.Brokers...)
-		case wait:
+		case stepWait:
 			r.removeThrottleRates()
 			time.Sleep(3 * r.site.settleTime)
 			r.settle()
-		case run:
+		case stepRun:
 			if !r.runCommand(s) {
 				return
 			}
@@ -153,15 +153,15 @@ func (r *round) runCommand(s step) (ran bool) {
 			r.mayHaveLostData.add(tp)
 		}
 	}
-	return r.runAtOnce(s)
+	return r.runCommandNow(s)
 }
 
-func (r *round) runAtOnce(s step) (ran bool) {
+func (r *round) runCommandNow(s step) (ran bool) {
 	if s.Argv[0] != "kstate" {
 		err := r.cluster.runTool(s.Argv)
 		return r.expect(CommandsRun, err == nil, "%v: %v", s, err)
 	}
-	a := r.ask(slices.Concat(s.Argv[1:], []string{"--yes", "--timeout", "20000"}))
+	a := r.runKstate(slices.Concat(s.Argv[1:], []string{"--yes", "--timeout", "20000"}))
 	r.logf("%v: %v", s, a)
 	return r.expect(CommandsRun, a.code != exitError && a.code != exitUsage, "%v: %v", s, a)
 }

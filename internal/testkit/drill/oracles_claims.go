@@ -47,7 +47,7 @@ func (r *round) takeStock(partitions []model.TopicPartition, t zkState) stock {
 // relyOn does something that was called safe, and checks that no record has left its leader or its last disk.
 func (r *round) relyOn(by claimant, claim string, do func()) {
 	r.logf("RELY ON %s", claim)
-	r.claims++
+	r.claimsTested++
 	t := r.settle()
 	partitions := sortedPartitions(t.partitions)
 	before := r.takeStock(partitions, t)
@@ -55,7 +55,7 @@ func (r *round) relyOn(by claimant, claim string, do func()) {
 	do()
 	after := r.takeStock(partitions, r.settle())
 	for _, topic := range shown {
-		r.wasForgottenOnAdvice[topic] = r.hasForgottenDeletion(topic)
+		r.hiddenOnAdvice[topic] = r.hasForgottenDeletion(topic)
 	}
 
 	lost := map[model.TopicPartition]int{}
@@ -81,8 +81,8 @@ func (r *round) deletionsShownTo(by claimant) (topics []string) {
 		if r.hasForgottenDeletion(topic) {
 			continue
 		}
-		why := r.ask([]string{"why", "topic", topic, "--ask-brokers", "--zookeeper", r.zkConnect})
-		if strings.Contains(why.out, "the request was removed by hand") {
+		why := r.runKstate([]string{"why", "topic", topic, "--ask-brokers", "--zookeeper", r.zkConnect})
+		if strings.Contains(why.stdout, "the request was removed by hand") {
 			topics = append(topics, topic)
 		}
 	}
@@ -91,33 +91,33 @@ func (r *round) deletionsShownTo(by claimant) (topics []string) {
 
 // A claim is an answer, and who gave it.
 type claim struct {
-	answer
+	commandResult
 	by claimant
 }
 
 // askBothWays returns the answers to a command line with and without --ask-brokers. The first has fewer excuses.
 func (r *round) askBothWays(args ...string) []claim {
 	args = append(args, "--zookeeper", r.zkConnect)
-	return []claim{{r.ask(append(slices.Clip(args), "--ask-brokers")), queryingCommand}, {r.ask(args), oneOffCommand}}
+	return []claim{{r.runKstate(append(slices.Clip(args), "--ask-brokers")), queryingCommand}, {r.runKstate(args), oneOffCommand}}
 }
 
 // stopIfAllowed stops the first of these brokers that check --if-down lets go, with or without querying the brokers.
 func (r *round) stopIfAllowed(ids []int32) {
 	ids = slices.DeleteFunc(ids, func(id int32) bool { return !r.isRegistered(id) })
-	var questions []question
+	var questions []commandLine
 	for _, id := range ids {
-		questions = append(questions, question(fmt.Sprint("check --if-down ", id)))
+		questions = append(questions, commandLine(fmt.Sprint("check --if-down ", id)))
 	}
-	before := r.look(questions...)
+	before := r.inspect(questions...)
 	for i, id := range ids {
 		stop := func() { r.stop(id) }
-		if a := before.said[questions[i]]; a.code == exitOK {
-			unknowable := r.endsOfHiddenCuts(before.tree)
+		if a := before.results[questions[i]]; a.code == exitOK {
+			unknowable := r.endsOfHiddenCuts(before.state)
 			r.relyOn(queryingCommand, a.String(), stop)
 			r.checkWritesGoOn(before, unknowable, a)
 			return
 		}
-		if a := r.ask([]string{"check", "--if-down", fmt.Sprint(id), "--zookeeper", r.zkConnect}); a.code == exitOK {
+		if a := r.runKstate([]string{"check", "--if-down", fmt.Sprint(id), "--zookeeper", r.zkConnect}); a.code == exitOK {
 			r.relyOn(oneOffCommand, a.String(), stop)
 			return
 		}
@@ -125,10 +125,10 @@ func (r *round) stopIfAllowed(ids []int32) {
 }
 
 // checkWritesGoOn is for a stop that was allowed after querying the brokers. The znodes alone hide many faults.
-func (r *round) checkWritesGoOn(before *look, unknowable set[int32], allowed answer) {
+func (r *round) checkWritesGoOn(before *inspection, unknowable set[int32], allowed commandResult) {
 	r.writeAll(r.readState())
-	for _, tp := range r.look().writes.partitionsWith(rejected) {
-		excused := slices.ContainsFunc(before.tree.partitions[tp].replicas, unknowable.has)
+	for _, tp := range r.inspect().writes.partitionsWith(rejected) {
+		excused := slices.ContainsFunc(before.state.partitions[tp].replicas, unknowable.has)
 		r.expect(SafeToStop, before.writes[tp] != accepted || excused, "%v takes no write, but check gave %v", tp, allowed)
 	}
 }
@@ -150,8 +150,8 @@ func (r *round) stopControllerIfAllowed(standIns []int32) {
 			if export.code != exitOK || !slices.Contains(t.live, id) {
 				continue
 			}
-			file := r.saveExportWithController(export.out, id)
-			if a := r.ask([]string{"check", "--if-down", fmt.Sprint(id), "--tree", file}); a.code == exitOK {
+			file := r.saveExportWithController(export.stdout, id)
+			if a := r.runKstate([]string{"check", "--if-down", fmt.Sprint(id), "--tree", file}); a.code == exitOK {
 				r.relyOn(export.by, "stopping the controller: "+a.String(), func() {
 					r.stop(id)
 					r.killController()
@@ -165,7 +165,7 @@ func (r *round) stopControllerIfAllowed(standIns []int32) {
 func (r *round) moveControllerIfLossless() {
 	for _, a := range r.askBothWays("controller", "move", "--dry-run", "--json") {
 		var said struct{ Plan struct{ Verdict string } }
-		if json.Unmarshal([]byte(a.out), &said) == nil && a.code == exitOK && said.Plan.Verdict == "no-data-loss" {
+		if json.Unmarshal([]byte(a.stdout), &said) == nil && a.code == exitOK && said.Plan.Verdict == "no-data-loss" {
 			r.relyOn(a.by, "a lossless controller move", r.moveController)
 			return
 		}
@@ -176,7 +176,7 @@ func (r *round) moveControllerIfLossless() {
 func (r *round) electIfLossless() {
 	for _, a := range r.askBothWays("elect", "preview", "--json") {
 		var said preview
-		if json.Unmarshal([]byte(a.out), &said) == nil && said.isLossless() {
+		if json.Unmarshal([]byte(a.stdout), &said) == nil && said.isLossless() {
 			r.relyOn(a.by, "a lossless preview: "+a.String(), func() {
 				r.moveController()
 				r.settle()
@@ -191,18 +191,18 @@ func (r *round) electIfLossless() {
 func (r *round) followFirstFix() {
 	first := r.dashboard.firstFix(r.settle())
 	for ; first != nil; first = first.Else {
-		x := r.asRemedy(first)
+		x := r.toRemedy(first)
 		if !r.conditionsHold(&x) {
 			continue
 		}
-		if first.Worst() < model.LosesRecords && x.acts() && !slices.ContainsFunc(x.Order, step.needsPerson) {
+		if first.Worst() < model.LosesRecords && x.changesSomething() && !slices.ContainsFunc(x.Order, step.needsPerson) {
 			r.relyOn(watchingDashboard, "the dashboard's first fix: "+first.Text(""), func() { r.follow(x) })
 		}
 		return
 	}
 }
 
-func (r *round) asRemedy(fix *model.Remedy) (x remedy) {
+func (r *round) toRemedy(fix *model.Remedy) (x remedy) {
 	data, err := json.Marshal(fix)
 	must(r.t, err)
 	must(r.t, json.Unmarshal(data, &x))

@@ -11,12 +11,12 @@ import (
 var outageKinds = []string{"offline-partition", "partition-not-initialized", "under-min-isr", "leader-not-serving", "high-watermark-stuck"}
 
 // diagnose takes a look, and holds what kstate has found against the truth.
-func (r *round) diagnose(more ...question) *look {
+func (r *round) diagnose(more ...commandLine) *inspection {
 	for _, topic := range r.readState().topics {
-		more = append(more, whyTopic(topic))
+		more = append(more, cmdWhyTopic(topic))
 	}
-	l := r.look(append(more, check, auditText)...)
-	r.logf("audit: %v", l.said[auditText])
+	l := r.inspect(append(more, cmdCheck, cmdAuditText)...)
+	r.logf("audit: %v", l.results[cmdAuditText])
 	for _, tp := range l.writes.partitionsWith(rejected) {
 		r.checkOutageIsSeen(l, tp)
 	}
@@ -27,27 +27,27 @@ func (r *round) diagnose(more ...question) *look {
 	return l
 }
 
-func (r *round) checkOutageIsSeen(l *look, tp model.TopicPartition) {
+func (r *round) checkOutageIsSeen(l *inspection, tp model.TopicPartition) {
 	seen := slices.ContainsFunc(l.alarms, func(f finding) bool {
 		general := f.Partition == "" && f.Kind != "offline-log-dir" // that lists what it affects
-		concerned := f.Broker == nil || *f.Broker == l.tree.controller || slices.Contains(l.tree.partitions[tp].replicas, *f.Broker)
-		return f.Severity == "error" && (f.names(tp) || general && concerned)
+		concerned := f.Broker == nil || *f.Broker == l.state.controller || slices.Contains(l.state.partitions[tp].replicas, *f.Broker)
+		return f.Severity == "error" && (f.affects(tp) || general && concerned)
 	})
-	why := l.said[whyTopic(tp.Topic)]
+	why := l.results[cmdWhyTopic(tp.Topic)]
 	r.expect(AuditSees, seen, "%v takes no write, but audit has only %q", tp, l.alarms)
-	r.expect(CheckSees, l.said[check].code == exitFound, "%v takes no write, but check gives %v", tp, l.said[check])
+	r.expect(CheckSees, l.results[cmdCheck].code == exitFound, "%v takes no write, but check gives %v", tp, l.results[cmdCheck])
 	r.expect(WhySees, why.code == exitFound, "%v takes no write, but why gives %v", tp, why)
 }
 
-func (r *round) checkNoOutageIsClaimed(l *look, tp model.TopicPartition) {
+func (r *round) checkNoOutageIsClaimed(l *inspection, tp model.TopicPartition) {
 	for _, f := range l.alarms {
-		unregistered := f.Broker != nil && r.isResponsive(*f.Broker) && !slices.Contains(l.tree.live, *f.Broker) // our producers don't ask it
-		claimed := slices.Contains(outageKinds, f.Kind) && f.names(tp) && !unregistered
+		unregistered := f.Broker != nil && r.isResponsive(*f.Broker) && !slices.Contains(l.state.live, *f.Broker) // our producers don't ask it
+		claimed := slices.Contains(outageKinds, f.Kind) && f.affects(tp) && !unregistered
 		r.expect(NoFalseOutage, !claimed, "%v takes writes, but audit has %v", tp, f)
 	}
 }
 
-func (r *round) checkCauses(l *look) {
+func (r *round) checkCauses(l *inspection) {
 	involved := maps.Clone(r.disturbed)
 	for _, f := range l.alarms {
 		if len(f.Brokers) == 2 && slices.ContainsFunc(f.Brokers, r.disturbed.has) { // either end of a link may be at fault
@@ -55,7 +55,7 @@ func (r *round) checkCauses(l *look) {
 		}
 	}
 	for _, f := range l.alarms {
-		id := f.blamed()
+		id := f.blamedBroker()
 		r.expect(RightCause, !r.isBroker(id) || involved[id], "nothing has happened to broker %d, but audit has %v", id, f)
 	}
 }
@@ -86,7 +86,7 @@ func (r *round) endsOfHiddenCuts(t zkState) set[int32] {
 func (r *round) checkHealed() {
 	r.logf("HEAL")
 	r.heal()
-	if l := r.look(); r.isFullyInSync(l.tree) && l.writes.allAccepted() {
-		r.expect(HealedIsWell, l.healthy(), "all is healed, but audit exits with %d and has %q", l.said[audit].code, l.alarms)
+	if l := r.inspect(); r.isFullyInSync(l.state) && l.writes.allAccepted() {
+		r.expect(HealedIsWell, l.isHealthy(), "all is healed, but audit exits with %d and has %q", l.results[cmdAuditJSON].code, l.alarms)
 	}
 }

@@ -40,8 +40,8 @@ var causes = []struct {
 	{regexp.MustCompile(`could not (?:reach|fetch from|connect to)|went offline|dropped out of the ISR|without handing over|no other replica could take over|refused writes|started again and again`), silenced},
 }
 
-// isFounded tells whether one of some actions can have caused a problem.
-func isFounded(headline string, actions []action) bool {
+// hasCause tells whether one of some actions can have caused a problem.
+func hasCause(headline string, actions []action) bool {
 	for _, c := range causes {
 		done := func(a action) bool { return slices.Contains(strings.Fields(c.verbs), a.verb.name) }
 		if c.headline.MatchString(headline) && slices.ContainsFunc(actions, done) {
@@ -58,11 +58,11 @@ func (r *round) checkLogs(p Plan) {
 		if file == "" {
 			continue
 		}
-		a := r.ask([]string{"replay", file})
-		r.expect(LogsFit, strings.Contains(a.out, "\nSummary"), "the log of broker %d has no summary: %s", id, a.err)
-		for _, headline := range Claims(a.out) {
+		a := r.runKstate([]string{"replay", file})
+		r.expect(LogsFit, strings.Contains(a.stdout, "\nSummary"), "the log of broker %d has no summary: %s", id, a.stderr)
+		for _, headline := range Claims(a.stdout) {
 			r.logf("the log of broker %d: %s", id, headline)
-			r.expect(LogsFit, isFounded(headline, p.actions), "nothing was done that leads to: %s", headline)
+			r.expect(LogsFit, hasCause(headline, p.actions), "nothing was done that leads to: %s", headline)
 		}
 	}
 }

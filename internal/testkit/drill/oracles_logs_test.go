@@ -15,7 +15,7 @@ func TestAClaimNeedsAnActionThatCausesIt(t *testing.T) {
 		t.Fatalf("%q", claims)
 	}
 	done := []action{{verb: &verb{name: "nozk"}}}
-	if !isFounded(expired, done) || isFounded(dropped, done) {
+	if !hasCause(expired, done) || hasCause(dropped, done) {
 		t.Error("a lost session explains the first, and only that")
 	}
 }

@@ -14,37 +14,37 @@ import (
 )
 
 // audits are the ways to ask during a job. At the slow rate, a walk takes about a second.
-var audits = []question{audit, audit + " --read-rate 60", audit + " --ask-brokers"}
+var audits = []commandLine{cmdAuditJSON, cmdAuditJSON + " --read-rate 60", cmdAuditJSON + " --ask-brokers"}
 
 // trueOfRestart are the alarms that a restart earns. A broker registers a moment before it answers.
 var trueOfRestart = []string{"broker-down", "broker-shutting-down", "replica-on-missing-broker", "under-replicated",
 	"broker-in-no-isr", "isr-member-down", "listener-unreachable"}
 
-// askAsIs does not ask the brokers unless the question says so.
-func (r *workRound) askAsIs(q question) answer {
-	return r.ask(append(strings.Fields(string(q)), "--zookeeper", r.zkConnect))
+// runAsGiven does not ask the brokers unless the question says so.
+func (r *workRound) runAsGiven(q commandLine) commandResult {
+	return r.runKstate(append(strings.Fields(string(q)), "--zookeeper", r.zkConnect))
 }
 
-// askDuring runs audits at random moments, from just before a job until its end.
-func (r *workRound) askDuring(job Job) {
+// auditDuring runs audits at random moments, from just before a job until its end.
+func (r *workRound) auditDuring(job Job) {
 	r.logf("DO %s", job)
 	someTime := func(d *rand.Rand) time.Duration { return time.Duration(d.Int64N(int64(6 * pollInterval))) }
-	said := make([][]answer, len(audits))
+	said := make([][]commandResult, len(audits))
 	var ended atomic.Bool
 	var asking sync.WaitGroup
 	defer ended.Store(true)
 	for i, q := range audits {
-		own := rand.New(rand.NewPCG(r.dice.Uint64(), 0))
+		own := rand.New(rand.NewPCG(r.gen.Uint64(), 0))
 		asking.Go(func() {
 			for said[i] == nil || !ended.Load() {
 				time.Sleep(someTime(own))
-				said[i] = append(said[i], r.askAsIs(q))
+				said[i] = append(said[i], r.runAsGiven(q))
 			}
 		})
 	}
-	time.Sleep(2*pollInterval + someTime(r.dice.Rand))
+	time.Sleep(2*pollInterval + someTime(r.gen.Rand))
 	r.begin(job)
-	r.awaitEnd()
+	r.waitForWork()
 	ended.Store(true)
 	asking.Wait()
 	for i, q := range audits {
@@ -55,15 +55,15 @@ func (r *workRound) askDuring(job Job) {
 	}
 }
 
-func (r *workRound) reportOf(a answer) (got report) {
-	err := json.Unmarshal([]byte(a.out), &got)
+func (r *workRound) reportOf(a commandResult) (got auditReport) {
+	err := json.Unmarshal([]byte(a.stdout), &got)
 	r.expect(WellFormed, err == nil && got.Problems != nil, "audit --json: %v: %v", err, a)
 	return got
 }
 
-func (r *workRound) checkNoFault(job Job, q question, a answer) {
+func (r *workRound) checkNoFault(job Job, q commandLine, a commandResult) {
 	got := r.reportOf(a)
-	if slices.ContainsFunc(got.Problems, r.wasOnlySlow) {
+	if slices.ContainsFunc(got.Problems, r.isSpuriousTimeout) {
 		return
 	}
 	for _, f := range got.Problems {
@@ -72,7 +72,7 @@ func (r *workRound) checkNoFault(job Job, q question, a answer) {
 	}
 	if len(got.Advice) > 0 {
 		patient := every(got.Advice[0].Order, func(s step) bool {
-			return s.Action == wait || s.Action == lookUp || s.Action == start || slices.Contains(s.Argv, "preferred")
+			return s.Action == stepWait || s.Action == stepLook || s.Action == stepStart || slices.Contains(s.Argv, "preferred")
 		})
 		r.expect(WorkIsNoFault, patient, "during a %s, %s first advises %v for %v", job, q, got.Advice[0], got.Problems)
 	}
@@ -81,12 +81,12 @@ func (r *workRound) checkNoFault(job Job, q question, a answer) {
 // holdDuring holds the controller at a random step of a job. That is no fault at first, and the controller's later.
 func (r *workRound) holdDuring(job Job) {
 	before := r.settle()
-	steps := r.dice.IntN(12)
+	steps := r.gen.IntN(12)
 	r.logf("HOLD the controller after %d steps of a %s", steps, job)
 	release := sync.OnceFunc(r.cluster.holdController(steps, func() { r.begin(job) }))
-	defer r.awaitEnd()
+	defer r.waitForWork()
 	defer release()
-	r.checkNoFault(job, audit, r.askAsIs(audit))
+	r.checkNoFault(job, cmdAuditJSON, r.runAsGiven(cmdAuditJSON))
 	if !r.waitsForController(before) {
 		r.logf("the next step may not be the controller's, so an election is requested too")
 		r.electPreferred()
@@ -129,26 +129,26 @@ func (r *workRound) killLeaderWhileHeld() {
 	usual := r.kstate
 	r.kstate = r.Impatient
 	for _, id := range model.Without(r.brokers, []int32{dead}) {
-		q := question(fmt.Sprint("check --if-down ", id, pick(r.dice.Rand, "", " --ask-brokers")))
-		a := r.askAsIs(q)
+		q := commandLine(fmt.Sprint("check --if-down ", id, pick(r.gen.Rand, "", " --ask-brokers")))
+		a := r.runAsGiven(q)
 		r.expect(StallIsFound, a.code != exitOK, "the dead broker %d still leads, but %s gives %v", dead, q, a)
 	}
 	r.kstate = usual
 	release()
 	r.settle()
 	r.start(dead)
-	r.awaitEnd()
+	r.waitForWork()
 }
 
 // checkBlame returns the first remedy.
 func (r *workRound) checkBlame(job Job) (first remedy, blamed bool) {
-	q := pick(r.dice.Rand, audit, audit+" --ask-brokers")
-	got := r.reportOf(r.askAsIs(q))
-	for _, other := range []question{"why controller", "check --if-down 3"} {
-		a := r.askAsIs(other)
+	q := pick(r.gen.Rand, cmdAuditJSON, cmdAuditJSON+" --ask-brokers")
+	got := r.reportOf(r.runAsGiven(q))
+	for _, other := range []commandLine{"why controller", "check --if-down 3"} {
+		a := r.runAsGiven(other)
 		r.expect(StallIsFound, a.code == exitFound, "a %s is stuck, but %s gives %v", job, other, a)
 	}
-	remedies := r.applicable(&look{tree: r.readState(), audit: got})
+	remedies := r.applicableRemedies(&inspection{state: r.readState(), audit: got})
 	blamed = len(remedies) > 0 && slices.ContainsFunc(got.Problems, func(f finding) bool { return f.Kind == "controller-not-draining" })
 	if !r.expect(StallIsFound, blamed, "a %s is stuck, but %s has %v and advises %v", job, q, got.Problems, got.Advice) {
 		return first, false
@@ -164,8 +164,8 @@ func (r *workRound) followWhileHeld(x remedy, release func()) {
 	go func() {
 		defer close(followed)
 		for _, s := range x.Order {
-			if s.Action == run {
-				r.runAtOnce(s)
+			if s.Action == stepRun {
+				r.runCommandNow(s)
 			}
 		}
 		r.znodeExists(model.ControllerPath) // the event comes before this answer

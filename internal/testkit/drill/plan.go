@@ -14,12 +14,12 @@ type Plan struct {
 	actions []action
 }
 
-// letters name brokers: a is broker 1.
-type letters string
+// brokerLetters name brokers: a is broker 1.
+type brokerLetters string
 
-const allLetters letters = "abcd"
+const allLetters brokerLetters = "abcd"
 
-func (l letters) ids() (ids []int32) {
+func (l brokerLetters) ids() (ids []int32) {
 	for _, letter := range l {
 		ids = append(ids, letter-'a'+1)
 	}
@@ -28,28 +28,28 @@ func (l letters) ids() (ids []int32) {
 
 type topicPlan struct {
 	minISR     int
-	partitions []letters
+	partitions []brokerLetters
 }
 
 type action struct {
 	verb    *verb
 	topic   int // if the verb takes one
-	brokers letters
+	brokers brokerLetters
 }
 
-// operands is what follows a verb, as a regular expression.
-type operands string
+// operandPattern is what follows a verb, as a regular expression.
+type operandPattern string
 
 const (
-	nothing         operands = ``
-	oneBroker       operands = `:[a-d]`
-	twoBrokers      operands = `:[a-d]:[a-d]`
-	someBrokers     operands = `:[a-d]+`
-	oneTopic        operands = `:\d`
-	topicAndBrokers operands = `:\d:[a-d]+`
+	noOperands      operandPattern = ``
+	oneBroker       operandPattern = `:[a-d]`
+	twoBrokers      operandPattern = `:[a-d]:[a-d]`
+	someBrokers     operandPattern = `:[a-d]+`
+	oneTopic        operandPattern = `:\d`
+	topicAndBrokers operandPattern = `:\d:[a-d]+`
 )
 
-func (o operands) haveTopic() bool { return o == oneTopic || o == topicAndBrokers }
+func (o operandPattern) hasTopic() bool { return o == oneTopic || o == topicAndBrokers }
 
 func topicName(number int) string { return fmt.Sprint("t", number) }
 
@@ -57,10 +57,10 @@ func (a action) broker() int32 { return a.brokers.ids()[0] }
 
 func (a action) String() string {
 	words := []string{a.verb.name}
-	if a.verb.takes.haveTopic() {
+	if a.verb.operands.hasTopic() {
 		words = append(words, strconv.Itoa(a.topic))
 	}
-	if a.verb.takes == twoBrokers {
+	if a.verb.operands == twoBrokers {
 		words = append(words, strings.Split(string(a.brokers), "")...)
 	} else if a.brokers != "" {
 		words = append(words, string(a.brokers))
@@ -110,22 +110,22 @@ func Parse(line string) (p Plan, err error) {
 		}
 		t := topicPlan{minISR: int(word[1] - '0')}
 		for list := range strings.SplitSeq(word[3:], ",") {
-			t.partitions = append(t.partitions, letters(list))
+			t.partitions = append(t.partitions, brokerLetters(list))
 		}
 		p.topics = append(p.topics, t)
 	}
 	for word := range strings.FieldsSeq(actions) {
 		name, rest, _ := strings.Cut(word, ":")
 		a := action{verb: verbNamed(name)}
-		if a.verb == nil || !matches(name+string(a.verb.takes), word) {
+		if a.verb == nil || !matches(name+string(a.verb.operands), word) {
 			return p, fmt.Errorf("%q is not an action of docs/dev/drill.md", word)
 		}
-		if a.verb.takes.haveTopic() {
+		if a.verb.operands.hasTopic() {
 			if a.topic, rest = int(rest[0]-'0'), rest[1:]; a.topic >= len(p.topics) {
 				return p, fmt.Errorf("%s: there is no topic %d", word, a.topic)
 			}
 		}
-		a.brokers = letters(strings.ReplaceAll(rest, ":", ""))
+		a.brokers = brokerLetters(strings.ReplaceAll(rest, ":", ""))
 		p.actions = append(p.actions, a)
 	}
 	return p, nil

@@ -11,7 +11,7 @@ func TestALineIsTheWholePlan(t *testing.T) {
 	drawn := set[*verb]{}
 	for seed := range uint64(200) {
 		plan := Draw(seed)
-		for _, p := range append(plan.smaller(), plan) {
+		for _, p := range append(plan.smallerPlans(), plan) {
 			if read, err := Parse(p.String()); err != nil || !reflect.DeepEqual(read.topics, p.topics) || !slices.Equal(read.actions, p.actions) {
 				t.Fatalf("%v is read as %v: %v", p, read, err)
 			}
@@ -20,7 +20,7 @@ func TestALineIsTheWholePlan(t *testing.T) {
 			drawn.add(a.verb)
 		}
 	}
-	for _, v := range slices.Concat(faults, routine, claims) {
+	for _, v := range slices.Concat(faultVerbs, routineVerbs, claimVerbs) {
 		if !drawn[v] {
 			t.Errorf("no seed has %s", v.name)
 		}

@@ -50,16 +50,16 @@ type Result struct {
 type round struct {
 	*harness
 	ledger
-	kstate    Kstate
-	wrong     map[Oracle]string
-	followed  []remedy
-	claims    int
-	dashboard *dashboard // nil unless the plan needs it
+	kstate       Kstate
+	violations   map[Oracle]string
+	followed     []remedy
+	claimsTested int
+	dashboard    *dashboard // nil unless the plan needs it
 }
 
 // Play plays a round on a new cluster.
 func Play(t testing.TB, site Site, kstate Kstate, p Plan) Result {
-	r := &round{harness: newHarness(t, site, p.brokers()), kstate: kstate, wrong: map[Oracle]string{}}
+	r := &round{harness: newHarness(t, site, p.brokers()), kstate: kstate, violations: map[Oracle]string{}}
 	r.ledger = newLedger()
 	defer func() {
 		if t.Failed() {
@@ -67,7 +67,7 @@ func Play(t testing.TB, site Site, kstate Kstate, p Plan) Result {
 		}
 	}()
 	watchers := r.startWatchers()
-	if slices.ContainsFunc(p.actions, func(a action) bool { return a.verb == firstFix }) {
+	if slices.ContainsFunc(p.actions, func(a action) bool { return a.verb == fixVerb }) {
 		r.dashboard = &dashboard{t, labtest.Observe(t, r.zkConnect)}
 	}
 	r.createTopics(p.topics)
@@ -88,14 +88,14 @@ func Play(t testing.TB, site Site, kstate Kstate, p Plan) Result {
 	}
 	r.checkWatchers(watchers)
 	r.checkLogs(p)
-	return Result{r.wrong, atRisk, r.claims, r.diary.String()}
+	return Result{r.violations, atRisk, r.claimsTested, r.diary.String()}
 }
 
 // expect notes a violation unless holds, which it returns.
 func (r *round) expect(o Oracle, holds bool, format string, args ...any) bool {
-	if !holds && r.wrong[o] == "" {
-		r.wrong[o] = fmt.Sprintf(format, args...)
-		r.logf("WRONG %s: %s", o, r.wrong[o])
+	if !holds && r.violations[o] == "" {
+		r.violations[o] = fmt.Sprintf(format, args...)
+		r.logf("WRONG %s: %s", o, r.violations[o])
 	}
 	return holds
 }

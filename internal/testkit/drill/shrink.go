@@ -6,7 +6,7 @@ import "slices"
 // plans, and returns the index of one that fails, or -1.
 func Shrink(p Plan, firstFailing func([]Plan) int) Plan {
 	for {
-		candidates := p.smaller()
+		candidates := p.smallerPlans()
 		i := firstFailing(candidates)
 		if i < 0 {
 			return p
@@ -15,8 +15,8 @@ func Shrink(p Plan, firstFailing func([]Plan) int) Plan {
 	}
 }
 
-// smaller lists the plans that lack one thing.
-func (p Plan) smaller() (all []Plan) {
+// smallerPlans lists the plans that lack one thing.
+func (p Plan) smallerPlans() (all []Plan) {
 	for i := range p.topics {
 		if len(p.topics) > 1 {
 			all = append(all, p.withoutTopic(i))
@@ -40,7 +40,7 @@ func (p Plan) smaller() (all []Plan) {
 func (p Plan) withoutTopic(number int) Plan {
 	rest := Plan{topics: without(p.topics, number)}
 	for _, a := range p.actions {
-		if a.verb.takes.haveTopic() && a.topic == number {
+		if a.verb.operands.hasTopic() && a.topic == number {
 			continue
 		}
 		if a.topic > number {

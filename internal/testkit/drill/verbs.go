@@ -8,17 +8,17 @@ import (
 
 // verb is a kind of action. One that is not possible in the cluster's state does nothing.
 type verb struct {
-	name   string
-	takes  operands
-	weight int // how often it is drawn; with 0, only as part of a longer story
-	do     func(*round, action)
+	name     string
+	operands operandPattern
+	weight   int // how often it is drawn; with 0, only as part of a longer story
+	do       func(*round, action)
 }
 
-var faults = []*verb{
+var faultVerbs = []*verb{
 	{"kill", oneBroker, 4, func(r *round, a action) { r.kill(a.broker()) }},
 	{"stop", oneBroker, 3, func(r *round, a action) { r.stop(a.broker()) }},
 	{"stopisr", oneTopic, 0, func(r *round, a action) { r.stopLastInSync(topicName(a.topic)) }},
-	{"killctl", nothing, 2, func(r *round, _ action) { r.killController() }},
+	{"killctl", noOperands, 2, func(r *round, _ action) { r.killController() }},
 	{"blackout", someBrokers, 3, func(r *round, a action) { r.blackout(a.brokers.ids()) }},
 	{"hang", oneBroker, 2, func(r *round, a action) { r.hang(a.broker()) }},
 	{"freeze", oneBroker, 2, func(r *round, a action) {
@@ -41,7 +41,7 @@ var faults = []*verb{
 	}},
 }
 
-var routine = []*verb{
+var routineVerbs = []*verb{
 	{"start", oneBroker, 2, func(r *round, a action) { r.start(a.broker()) }},
 	{"delete", oneTopic, 4, onTopic(func(w *harness, topic string, _ []int32) { w.setZnode(model.DeleteTopicPath(topic), nil) })},
 	{"unmark", oneTopic, 1, func(r *round, a action) { r.removeDeletionRequest(topicName(a.topic)) }},
@@ -50,20 +50,20 @@ var routine = []*verb{
 	{"move", topicAndBrokers, 4, onTopic((*harness).move)},
 	{"slowmove", topicAndBrokers, 4, onTopic((*harness).moveSlowly)},
 	{"grow", topicAndBrokers, 4, onTopic((*harness).addPartition)},
-	{"prefer", nothing, 2, func(r *round, _ action) { r.electPreferred() }},
-	{"roll", nothing, 1, func(r *round, _ action) { r.rollingRestart() }},
+	{"prefer", noOperands, 2, func(r *round, _ action) { r.electPreferred() }},
+	{"roll", noOperands, 1, func(r *round, _ action) { r.rollingRestart() }},
 }
 
-// claims do something only if kstate calls it safe.
-var claims = []*verb{
+// claimVerbs do something only if kstate calls it safe.
+var claimVerbs = []*verb{
 	{"ifdown", someBrokers, 1, func(r *round, a action) { r.stopIfAllowed(a.brokers.ids()) }},
 	{"stopctl", someBrokers, 1, func(r *round, a action) { r.stopControllerIfAllowed(a.brokers.ids()) }},
-	{"movectl", nothing, 1, func(r *round, _ action) { r.moveControllerIfLossless() }},
-	{"elect", nothing, 1, func(r *round, _ action) { r.electIfLossless() }},
-	firstFix,
+	{"movectl", noOperands, 1, func(r *round, _ action) { r.moveControllerIfLossless() }},
+	{"elect", noOperands, 1, func(r *round, _ action) { r.electIfLossless() }},
+	fixVerb,
 }
 
-var firstFix = &verb{"fix", nothing, 1, func(r *round, _ action) { r.followFirstFix() }}
+var fixVerb = &verb{"fix", noOperands, 1, func(r *round, _ action) { r.followFirstFix() }}
 
 // onTopic is for what Kafka's tools do. They need the topic, and a controller that answers.
 func onTopic(do func(w *harness, topic string, brokers []int32)) func(*round, action) {
@@ -76,7 +76,7 @@ func onTopic(do func(w *harness, topic string, brokers []int32)) func(*round, ac
 
 // verbNamed is nil if there is none.
 func verbNamed(name string) *verb {
-	for _, v := range slices.Concat(faults, routine, claims) {
+	for _, v := range slices.Concat(faultVerbs, routineVerbs, claimVerbs) {
 		if v.name == name {
 			return v
 		}

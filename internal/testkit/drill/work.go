@@ -43,15 +43,15 @@ type Work struct {
 type workRound struct {
 	*round
 	Work
-	dice    dice
+	gen     generator
 	created int // topics so far
 }
 
 // PlayWork plays a round of work on a new cluster.
 func PlayWork(t testing.TB, site Site, kstate Kstate, work Work) Result {
 	const brokers, topics = 3, 4
-	r := &workRound{Work: work, dice: dice{Rand: rand.New(rand.NewPCG(work.Seed, 1)), brokers: brokers}, created: topics}
-	r.round = &round{harness: newHarness(t, site, allLetters[:brokers].ids()), kstate: kstate, wrong: map[Oracle]string{}}
+	r := &workRound{Work: work, gen: generator{Rand: rand.New(rand.NewPCG(work.Seed, 1)), brokers: brokers}, created: topics}
+	r.round = &round{harness: newHarness(t, site, allLetters[:brokers].ids()), kstate: kstate, violations: map[Oracle]string{}}
 	r.ledger = newLedger()
 	defer func() {
 		if t.Failed() {
@@ -59,23 +59,23 @@ func PlayWork(t testing.TB, site Site, kstate Kstate, work Work) Result {
 		}
 	}()
 	for range topics {
-		replicas := pick(r.dice.Rand, 2, 3)
+		replicas := pick(r.gen.Rand, 2, 3)
 		if work.LeaderDies { // so that only the controller speaks against stopping a second broker
 			replicas = brokers
 		}
-		r.dice.addTopic(replicas, 1)
+		r.gen.addTopic(replicas, 1)
 	}
-	r.createTopics(r.dice.plan.topics)
+	r.createTopics(r.gen.plan.topics)
 	if work.LeaderDies {
 		r.killLeaderWhileHeld()
 	}
-	for _, i := range r.dice.Perm(len(work.Jobs)) {
-		r.askDuring(work.Jobs[i])
+	for _, i := range r.gen.Perm(len(work.Jobs)) {
+		r.auditDuring(work.Jobs[i])
 	}
 	for _, job := range work.Held {
 		r.holdDuring(job)
 	}
-	return Result{Wrong: r.wrong, Diary: r.diary.String()}
+	return Result{Wrong: r.violations, Diary: r.diary.String()}
 }
 
 // begin does a job, or makes its request.
@@ -85,11 +85,11 @@ func (r *workRound) begin(job Job) {
 	case Creation:
 		r.requestTopic()
 	case Deletion:
-		r.setZnode(model.DeleteTopicPath(pick(r.dice.Rand, t.topics...)), nil)
+		r.setZnode(model.DeleteTopicPath(pick(r.gen.Rand, t.topics...)), nil)
 	case Reassignment:
 		var moves []model.PartitionReassignment
 		for _, tp := range sortedPartitions(t.partitions) {
-			moves = append(moves, model.PartitionReassignment{TopicPartition: tp, Replicas: r.dice.some(pick(r.dice.Rand, 2, 2, 3)).ids()})
+			moves = append(moves, model.PartitionReassignment{TopicPartition: tp, Replicas: r.gen.someBrokers(pick(r.gen.Rand, 2, 2, 3)).ids()})
 		}
 		r.setZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions(moves))
 	case Election:
@@ -98,14 +98,14 @@ func (r *workRound) begin(job Job) {
 		saved := filepath.Join(r.t.TempDir(), "order.json")
 		broker := fmt.Sprint(t.partitions[sortedPartitions(t.partitions)[0]].replicas[0])
 		for _, words := range [][]string{{"drain", "--broker", broker, "--save", saved}, {"restore", saved}} {
-			r.runCommand(step{Action: run, Argv: slices.Concat([]string{"kstate", "elect"}, words, []string{"--zookeeper", r.zkConnect})})
+			r.runCommand(step{Action: stepRun, Argv: slices.Concat([]string{"kstate", "elect"}, words, []string{"--zookeeper", r.zkConnect})})
 		}
 	case RollingRestart:
 		for _, id := range slices.Backward(r.brokers) {
 			r.stop(id)
 			r.writeAll(r.settle())
 			r.start(id)
-			r.awaitEnd()
+			r.waitForWork()
 		}
 	}
 }
@@ -115,16 +115,16 @@ func (r *workRound) requestTopic() {
 	name := topicName(r.created)
 	r.created++
 	a := model.TopicAssignment{ID: model.Uuid{1, byte(r.created)}}
-	for n := range int32(1 + r.dice.IntN(4)) {
+	for n := range int32(1 + r.gen.IntN(4)) {
 		p := model.PartitionAssignment{Partition: n}
-		p.Replicas = r.dice.some(2).ids()
+		p.Replicas = r.gen.someBrokers(2).ids()
 		a.Partitions = append(a.Partitions, p)
 	}
 	r.setZnode(model.TopicConfigPath(name), model.EncodeConfig(map[string]string{"min.insync.replicas": "1"}))
 	r.setZnode(model.TopicPath(name), model.EncodeTopic(a))
 }
 
-func (r *workRound) awaitEnd() {
+func (r *workRound) waitForWork() {
 	waitUntil(r.t, "the work has ended", func() bool {
 		return !r.znodeExists(model.ReassignPartitionsPath) && !r.znodeExists(model.PreferredReplicaElectionPath) && r.isFullyInSync(r.readState())
 	})

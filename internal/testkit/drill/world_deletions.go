@@ -33,7 +33,7 @@ func (r *round) cancelDeletion(topic string) {
 		return
 	}
 	epoch := r.controllerEpoch()
-	a := r.ask([]string{"topics", "delete", "--cancel", "--topic", topic, "--yes", "--zookeeper", r.zkConnect})
+	a := r.runKstate([]string{"topics", "delete", "--cancel", "--topic", topic, "--yes", "--zookeeper", r.zkConnect})
 	r.logf("cancel: %v", a)
 	if a.code == exitOK {
 		r.withdrawnDeletions[topic] = epoch
