@@ -9,57 +9,72 @@ import (
 	"kstate/model"
 )
 
-// Site is where rounds are played: OnLab or OnKafka.
+// A Site supplies the clusters on which rounds are played. See OnLab and OnKafka.
 type Site struct {
 	start func(t testing.TB, brokers []int32) cluster
-	// A cluster has settled if ZooKeeper shows no change for so long.
-	settleTime, busySettleTime time.Duration
-	// waits is how often the operator waits in vain before giving up.
+
+	// A cluster has settled once ZooKeeper has shown no change for settleTime. While the cluster
+	// seems busy, the longer busySettleTime applies.
+	settleTime     time.Duration
+	busySettleTime time.Duration
+
+	// maxWaits is how many times in a row the drill waits in vain for a cluster to recover by itself.
 	maxWaits int
 }
 
-// cluster is all that differs between the lab and Kafka. Each broker has two log directories, and its session
-// with ZooKeeper ends only by endSession or stop. What can't be done fails the test.
+// A cluster hides the differences between the lab's simulated brokers and real Kafka.
+//
+// Each broker has two log directories. Its ZooKeeper session doesn't time out, and ends only through
+// endSession or stop. Methods without an error result fail the test if they can't do their job.
 type cluster interface {
 	zooKeeper() (conn *zk.Conn, address, chroot string)
+	// address returns a broker's host and port.
 	address(id int32) string
-	createTopic(name string, replicas [][]int32, settings map[string]string)
-	// tool runs one of Kafka's scripts.
-	runTool(argv []string) error
-	// busy tells whether the cluster may yet change by itself.
-	isBusy(w *harness, t zkState) bool
-
-	isRunning(id int32) bool
-	// serverLog is the name of a file, or empty.
+	// serverLogPath returns the path of a broker's server log, or "" if it doesn't write one.
 	serverLogPath(id int32) string
+	// isBusy reports whether the cluster may still change by itself.
+	isBusy(h *harness, state zkState) bool
+
+	createTopic(name string, assignment [][]int32, config map[string]string)
+	// runTool runs one of Kafka's scripts, such as kafka-configs.sh.
+	runTool(argv []string) error
+
+	// Broker processes.
+	isRunning(id int32) bool
 	start(id int32)
 	stop(id int32)
 	kill(id int32)
 	setPaused(id int32, paused bool)
-	// withoutController keeps a controller that is no broker dead while do runs.
+
+	// withoutController calls do. The lab's controller, which isn't a broker, is dead meanwhile.
 	withoutController(do func())
-	// holdController lets it take about so many steps of a request, and no more until release. It keeps its session.
-	// Without a request, it is held while it is idle.
+	// holdController calls request, lets the controller take roughly the given number of steps, and
+	// then suspends it until release is called. The controller keeps its ZooKeeper session. If
+	// request is nil, the controller is suspended while it is idle.
 	holdController(steps int, request func()) (release func())
 
-	// endSession also keeps the broker from getting a new one, until allowSession.
+	// endSession expires a broker's ZooKeeper session and blocks new ones until allowSession.
 	endSession(id int32)
 	allowSession(id int32)
-	setCut(l link, setCut bool)
+	// setCut blocks or unblocks a link.
+	setCut(l link, cut bool)
 
+	// Log directories.
 	failDir(id int32, dir string)
 	repairDir(id int32, dir string)
 	eraseDir(id int32, dir string)
-	// logs lists the partitions in each directory, also in a failed one.
+	// logsByDir returns the partitions in each of a broker's log directories, including a failed one.
 	logsByDir(id int32) map[string][]model.TopicPartition
 
-	// write sends one record with acks=all. Any goroutine may call it.
+	// write produces one record with acks=all. It is safe for concurrent use.
 	write(leader int32, tp model.TopicPartition, bytes int) (record, error)
+	// read returns the records that a consumer can fetch from the leader.
 	read(leader int32, tp model.TopicPartition) (set[record], error)
+	// storedRecords returns the records on a broker's disk, even if the broker is down.
 	storedRecords(id int32, tp model.TopicPartition) set[record]
 }
 
-// link is the connections of one kind that a broker, or the controller, opens to another.
+// A link stands for the connections of one kind that a broker or the controller opens to another.
 type link struct {
 	from, to int32
 	traffic  traffic
@@ -68,44 +83,12 @@ type link struct {
 type traffic uint8
 
 const (
-	fetchTraffic      traffic = iota
-	controllerTraffic         // requests of the controller, and to it
+	fetchTraffic      traffic = iota // a follower's fetches from its leader
+	controllerTraffic                // requests from or to the controller
 )
 
-// record differs from all others of a round.
+// A record identifies one produced record within a round.
 type record struct {
 	tp model.TopicPartition
 	id string
-}
-
-type set[T comparable] map[T]bool
-
-func (s set[T]) add(members ...T) {
-	for _, m := range members {
-		s[m] = true
-	}
-}
-
-func (s set[T]) has(member T) bool { return s[member] }
-
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatalf("the round can't be played: %v", err)
-	}
-}
-
-const (
-	pollInterval = 100 * time.Millisecond
-	// hangTimeout only guards against waiting for ever.
-	hangTimeout = 2 * time.Minute
-)
-
-func waitUntil(t testing.TB, what string, holds func() bool) {
-	t.Helper()
-	for limit := time.Now().Add(hangTimeout); !holds(); time.Sleep(pollInterval) {
-		if time.Now().After(limit) {
-			t.Fatalf("the round can't be played: waited %v until %s", hangTimeout, what)
-		}
-	}
 }

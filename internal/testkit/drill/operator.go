@@ -6,24 +6,36 @@ import (
 	"time"
 )
 
-// fact is what a remedy may depend on. The operator knows which disks are lost, and nothing else.
+// This file plays an operator who follows kstate's advice literally. Each remedy in the advice has
+// conditions, steps, and possibly an alternative for when a condition doesn't hold. For example:
+//
+//	{"when":  [{"fact": "disk-kept", "broker": 2}],
+//	 "order": [{"action": "start", "brokers": [2]}],
+//	 "else":  {"order": [{"action": "start-empty", "brokers": [2]}]}}
+//
+// The facts and actions are listed in docs/json.md.
+
+// A fact is something about a broker that a remedy's condition can require.
 type fact string
 
+// otherFact is a fact that only a person can determine.
 const otherFact fact = "other"
 
-var facts = map[fact]func(*harness, int32) bool{
-	"disk-lost": (*harness).hasLostDisk,
-	"disk-kept": func(w *harness, id int32) bool { return !w.hasLostDisk(id) },
-	"dir-lost":  func(w *harness, id int32) bool { return w.lostDir[id] },
-	"dir-kept":  func(w *harness, id int32) bool { return !w.lostDir[id] },
+// facts evaluates each fact for a broker. The operator knows which data was lost, and nothing else.
+var facts = map[fact]func(h *harness, id int32) bool{
+	"disk-lost": func(h *harness, id int32) bool { return h.hasLostDisk(id) },
+	"disk-kept": func(h *harness, id int32) bool { return !h.hasLostDisk(id) },
+	"dir-lost":  func(h *harness, id int32) bool { return h.lostDir[id] },
+	"dir-kept":  func(h *harness, id int32) bool { return !h.lostDir[id] },
 	otherFact:   func(*harness, int32) bool { return false },
 }
 
-func (w *harness) hasLostDisk(id int32) bool {
-	return w.diskless[id] || w.everWiped[id] && w.isRegistered(id)
+// hasLostDisk reports whether a broker is down without its data, or is back after losing its data.
+func (h *harness) hasLostDisk(id int32) bool {
+	return h.diskless[id] || (h.everWiped[id] && h.isRegistered(id))
 }
 
-// stepAction is the action of a step.
+// A stepAction says what a step of a remedy does. The remaining actions are the keys of brokerActions.
 type stepAction string
 
 const (
@@ -32,11 +44,11 @@ const (
 	stepRun           stepAction = "run"
 	stepWait          stepAction = "wait"
 	stepLook          stepAction = "look"
-	stepOther         stepAction = "other"
+	stepOther         stepAction = "other" // needs a person
 )
 
-// onEachBroker are the deeds that are done to one broker after the other.
-var onEachBroker = map[stepAction]func(*round, int32){
+// brokerActions are the actions that are applied to a step's brokers one at a time.
+var brokerActions = map[stepAction]func(r *round, id int32){
 	"stop":       (*round).stop,
 	"repair-dir": (*round).repairDir,
 	"restart": func(r *round, id int32) {
@@ -59,55 +71,73 @@ var onEachBroker = map[stepAction]func(*round, int32){
 	},
 }
 
-// applicableRemedies lists the remedies whose conditions hold, and that need no person.
-func (r *round) applicableRemedies(l *inspection) (all []remedy) {
-	r.expect(WellFormed, l.audit.Advice != nil, "audit --json has no advice: %v", l.results[cmdAuditJSON])
-	for _, first := range l.audit.Advice {
-		for x := &first; x != nil; x = x.Else {
-			if !r.expect(WellFormed, r.wellFormed(x, l.state), "%v if %v", x, x.When) {
-				break
-			}
-			if !r.conditionsHold(x) {
-				continue
-			}
-			if !slices.ContainsFunc(x.Order, step.needsPerson) {
-				all = append(all, *x)
-			}
-			break
+// applicableRemedies returns the advised remedies whose conditions hold and that need no person.
+func (r *round) applicableRemedies(seen *inspection) []remedy {
+	r.expect(WellFormed, seen.audit.Advice != nil, "audit --json has no advice: %v", seen.results[cmdAuditJSON])
+
+	var remedies []remedy
+	for _, advised := range seen.audit.Advice {
+		fix := r.chooseAlternative(&advised, seen.state)
+		if fix != nil && !slices.ContainsFunc(fix.Order, step.needsPerson) {
+			remedies = append(remedies, *fix)
 		}
 	}
-	return all
+	return remedies
 }
 
-func (r *round) conditionsHold(x *remedy) bool {
-	return every(x.When, func(c condition) bool { return facts[c.Fact](r.harness, c.Broker) })
+// chooseAlternative follows a remedy's Else chain and returns the first remedy whose conditions hold.
+// It returns nil if there is none, or if it meets a malformed remedy.
+func (r *round) chooseAlternative(first *remedy, state zkState) *remedy {
+	for fix := first; fix != nil; fix = fix.Else {
+		if !r.expect(WellFormed, r.isValidRemedy(fix, state), "malformed remedy: %v if %v", fix, fix.When) {
+			return nil
+		}
+		if r.conditionsHold(fix) {
+			return fix
+		}
+	}
+	return nil
 }
 
-func (r *round) wellFormed(x *remedy, t zkState) bool {
-	for _, c := range x.When {
-		if facts[c.Fact] == nil || c.Fact != otherFact && !r.isBroker(c.Broker) {
+func (r *round) conditionsHold(fix *remedy) bool {
+	return every(fix.When, func(c condition) bool { return facts[c.Fact](r.harness, c.Broker) })
+}
+
+// isValidRemedy reports whether a remedy has steps, and uses only known facts, actions and brokers.
+func (r *round) isValidRemedy(fix *remedy, state zkState) bool {
+	for _, c := range fix.When {
+		if facts[c.Fact] == nil {
+			return false
+		}
+		if c.Fact != otherFact && !r.isBroker(c.Broker) {
 			return false
 		}
 	}
-	return len(x.Order) > 0 && every(x.Order, func(s step) bool {
-		switch s.Action {
-		case stepWait, stepLook, stepOther:
-			return true
-		case stepRun:
-			return len(s.Argv) > 0
-		case stepRepairNetwork:
-			return len(s.Brokers) > 0 && every(s.Brokers, func(id int32) bool { return r.isBroker(id) || id == t.controller })
-		}
-		return (s.Action == stepStart || onEachBroker[s.Action] != nil) && len(s.Brokers) > 0 && every(s.Brokers, r.isBroker)
-	})
+	return len(fix.Order) > 0 && every(fix.Order, func(s step) bool { return r.isValidStep(s, state) })
 }
 
-func every[T any](list []T, holds func(T) bool) bool {
-	return !slices.ContainsFunc(list, func(x T) bool { return !holds(x) })
+func (r *round) isValidStep(s step, state zkState) bool {
+	switch s.Action {
+	case stepWait, stepLook, stepOther:
+		return true
+	case stepRun:
+		return len(s.Argv) > 0
+	case stepRepairNetwork:
+		isBrokerOrController := func(id int32) bool { return r.isBroker(id) || id == state.controller }
+		return len(s.Brokers) > 0 && every(s.Brokers, isBrokerOrController)
+	default:
+		isKnown := s.Action == stepStart || brokerActions[s.Action] != nil
+		return isKnown && len(s.Brokers) > 0 && every(s.Brokers, r.isBroker)
+	}
 }
 
+// needsPerson reports whether the drill is unable to perform the step.
 func (s step) needsPerson() bool {
-	return s.Action == stepOther || s.Action == stepRun && s.Argv[0] != "kstate" && toolCommands[s.Argv[0]] == nil
+	if s.Action == stepRun {
+		program := s.Argv[0]
+		return program != "kstate" && toolCommands[program] == nil
+	}
+	return s.Action == stepOther
 }
 
 // changesSomething reports whether a remedy does more than wait and look.
@@ -116,16 +146,19 @@ func (r remedy) changesSomething() bool {
 }
 
 func (r remedy) onlyWaits() bool {
-	return slices.ContainsFunc(r.Order, func(s step) bool { return s.Action == stepWait }) && !r.changesSomething()
+	waits := slices.ContainsFunc(r.Order, func(s step) bool { return s.Action == stepWait })
+	return waits && !r.changesSomething()
 }
 
-// follow does all steps of a remedy, up to a command that fails.
-func (r *round) follow(x remedy) {
-	r.logf("FOLLOW %v, which loses %v", x, x.Loses)
-	r.announcedLosses.add(x.Loses...)
-	for _, s := range x.Order {
+// follow performs the steps of a remedy. It stops early if a command fails.
+func (r *round) follow(fix remedy) {
+	r.logf("FOLLOW %v, which loses %v", fix, fix.Loses)
+	r.announcedLosses.add(fix.Loses...)
+
+	for _, s := range fix.Order {
 		switch s.Action {
 		case stepLook:
+			// Looking has no effect on the cluster.
 		case stepStart:
 			r.start(s.Brokers...)
 		case stepRepairNetwork:
@@ -140,28 +173,33 @@ func (r *round) follow(x remedy) {
 			}
 		default:
 			for _, id := range s.Brokers {
-				onEachBroker[s.Action](r, id)
+				brokerActions[s.Action](r, id)
 			}
 		}
 	}
 }
 
-func (r *round) runCommand(s step) (ran bool) {
-	t := r.settle()
-	for tp, p := range t.partitions {
-		if !slices.Contains(t.live, p.leader) {
+// runCommand waits for the cluster to settle, runs a step's command, and reports whether it ran.
+func (r *round) runCommand(s step) bool {
+	// The command may hold an unclean election for any partition that has no live leader.
+	state := r.settle()
+	for tp, p := range state.partitions {
+		if !state.isLive(p.leader) {
 			r.mayHaveLostData.add(tp)
 		}
 	}
 	return r.runCommandNow(s)
 }
 
-func (r *round) runCommandNow(s step) (ran bool) {
+// runCommandNow runs a step's command without waiting for the cluster, and reports whether it ran.
+func (r *round) runCommandNow(s step) bool {
 	if s.Argv[0] != "kstate" {
 		err := r.cluster.runTool(s.Argv)
 		return r.expect(CommandsRun, err == nil, "%v: %v", s, err)
 	}
-	a := r.runKstate(slices.Concat(s.Argv[1:], []string{"--yes", "--timeout", "20000"}))
-	r.logf("%v: %v", s, a)
-	return r.expect(CommandsRun, a.code != exitError && a.code != exitUsage, "%v: %v", s, a)
+
+	result := r.runKstate(slices.Concat(s.Argv[1:], []string{"--yes", "--timeout", "20000"}))
+	r.logf("%v: %v", s, result)
+	ran := result.code != exitError && result.code != exitUsage
+	return r.expect(CommandsRun, ran, "%v: %v", s, result)
 }

@@ -8,69 +8,92 @@ import (
 	"kstate/model"
 )
 
-// The exit codes of kstate that the oracles tell apart.
+// This file declares the parts of kstate's output that the drill reads. The JSON fields are described
+// in docs/json.md. The drill doesn't reuse kstate's own types, so that it notices a renamed field.
+
+// The exit codes of kstate that the oracles distinguish.
 const (
 	exitOK    = 0
 	exitError = 1
-	exitFound = 2
+	exitFound = 2 // the command worked and found a problem
 	exitUsage = 64
 )
 
-// commandResult is the outcome of a command line.
+// A commandResult is the outcome of running kstate once.
 type commandResult struct {
 	code           int
 	stdout, stderr string
 }
 
-func (a commandResult) String() string {
-	return fmt.Sprintf("exit %d: %s", a.code, strings.TrimSpace(a.stdout+a.stderr))
+func (r commandResult) String() string {
+	return fmt.Sprintf("exit %d: %s", r.code, strings.TrimSpace(r.stdout+r.stderr))
 }
 
-// auditReport is the JSON of kstate audit.
+// An auditReport is the output of kstate audit --json.
 type auditReport struct {
-	Code     string // of a failure
+	Code     string // an error code, if the command failed
 	Problems []finding
 	Advice   []remedy
 }
 
+// A finding is one problem in an audit.
 type finding struct {
-	Kind, Severity, Text, Because, Partition string
-	Partitions                               []string
-	Broker                                   *int32
-	Brokers                                  []int32
-	Past                                     bool
+	Kind     string
+	Severity string
+	Text     string
+	Because  string // the root cause, such as "broker:3"; empty if the finding is a root cause itself
+	Past     bool   // whether the damage is done and can't be undone
+
+	// What the finding is about.
+	Partition  string
+	Partitions []string
+	Broker     *int32
+	Brokers    []int32
 }
 
 func (f finding) String() string { return f.Kind + ": " + f.Text }
 
-func (f finding) partitions() (all []model.TopicPartition) {
+// partitions returns all partitions that the finding names.
+func (f finding) partitions() []model.TopicPartition {
+	var partitions []model.TopicPartition
 	for _, name := range append([]string{f.Partition}, f.Partitions...) {
 		if tp, err := model.ParseTopicPartition(name); err == nil {
-			all = append(all, tp)
+			partitions = append(partitions, tp)
 		}
 	}
-	return all
+	return partitions
 }
 
 func (f finding) affects(tp model.TopicPartition) bool { return slices.Contains(f.partitions(), tp) }
 
-// blamedBroker is the broker that the finding gives as its cause, or nobody.
+// blamedBroker returns the broker that the finding gives as its root cause, or noBroker.
 func (f finding) blamedBroker() int32 {
-	subject := f.Because[strings.LastIndex(f.Because, ":")+1:]
-	if id, ok := model.ParseID(subject); ok {
-		return id
-	}
 	if f.Because == "" && f.Broker != nil {
 		return *f.Broker
+	}
+
+	afterLastColon := f.Because[strings.LastIndex(f.Because, ":")+1:]
+	if id, ok := model.ParseID(afterLastColon); ok {
+		return id
 	}
 	return noBroker
 }
 
+// A remedy is one piece of kstate's advice.
 type remedy struct {
-	When  []condition
-	Order []step
-	Loses []string
-	Else  *remedy
+	When  []condition // it applies if all of these hold
+	Order []step      // the steps to take
+	Loses []string    // the partitions that will lose records
+	Else  *remedy     // the remedy to consider if a condition doesn't hold
+}
+
+// String lists the remedy's steps, so remedies with the same steps have the same string.
+func (r remedy) String() string {
+	var steps []string
+	for _, s := range r.Order {
+		steps = append(steps, s.String())
+	}
+	return "(" + strings.Join(steps, ", ") + ")"
 }
 
 type condition struct {
@@ -81,7 +104,7 @@ type condition struct {
 type step struct {
 	Action  stepAction
 	Brokers []int32
-	Argv    []string
+	Argv    []string // the command, for stepRun
 }
 
 func (s step) String() string {
@@ -94,39 +117,32 @@ func (s step) String() string {
 	return string(s.Action)
 }
 
-// String is the same for remedies that do the same.
-func (r remedy) String() string {
-	var steps []string
-	for _, s := range r.Order {
-		steps = append(steps, s.String())
-	}
-	return "(" + strings.Join(steps, ", ") + ")"
-}
-
-// preview is the JSON of kstate elect preview.
+// A preview is the output of kstate elect preview --json.
 type preview struct {
-	Assumed   []string
-	Elections map[string]election
+	Assumed   []string            // what kstate had to assume
+	Elections map[string]election // by partition
 }
 
 type election struct {
-	Leader       *int32
+	Leader       *int32 // the new leader, if one is elected
 	Unclean      bool
-	LosesRecords bool   `json:"loses_records"`
-	NotAdvised   string `json:"not_advised"`
-	Pending      *election
+	LosesRecords bool      `json:"loses_records"`
+	NotAdvised   string    `json:"not_advised"`
+	Pending      *election // the controller's next automatic election
 }
 
-// isLossless reports whether the preview changes a leader, and warns of nothing.
+// isLossless reports whether the preview elects at least one leader, with no warning or assumption.
 func (p preview) isLossless() bool {
-	changes := false
-	for _, e := range p.Elections {
-		for x := &e; x != nil; x = x.Pending {
-			if x.Unclean || x.LosesRecords || x.NotAdvised != "" {
+	electsLeader := false
+	for _, first := range p.Elections {
+		for e := &first; e != nil; e = e.Pending {
+			if e.Unclean || e.LosesRecords || e.NotAdvised != "" {
 				return false
 			}
-			changes = changes || x.Leader != nil
+			if e.Leader != nil {
+				electsLeader = true
+			}
 		}
 	}
-	return changes && p.Assumed == nil
+	return electsLeader && p.Assumed == nil
 }

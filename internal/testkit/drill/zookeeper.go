@@ -12,106 +12,149 @@ import (
 	"kstate/model"
 )
 
-// zkClient reads and writes ZooKeeper with a client that is not kstate's.
-type zkClient struct {
-	conn   *zk.Conn
-	chroot string
-}
+// noBroker is the ID of a missing leader or controller.
+const noBroker int32 = -1
 
-// zkState is what ZooKeeper shows. Its topics and partitions leave out what is being deleted.
+// A zkState is the state of a cluster according to ZooKeeper.
 type zkState struct {
-	controller       int32
-	live             []int32
-	topics, deleting []string
-	partitions       map[model.TopicPartition]partitionState
-	configs          map[string]map[string]string // by topic
+	controller int32
+	live       []int32                      // the registered brokers
+	deleting   []string                     // the topics with a pending deletion request
+	configs    map[string]map[string]string // by topic
+
+	// These omit the topics in deleting.
+	topics     []string
+	partitions map[model.TopicPartition]partitionState
 }
 
 type partitionState struct {
 	replicas []int32
 	leader   int32
-	isr      []int32 // sorted
+	isr      []int32 // sorted; nil if the partition has no state znode yet
 }
 
-const noBroker int32 = -1
+func (p partitionState) isInSync(id int32) bool { return slices.Contains(p.isr, id) }
 
-func (t zkState) equal(other zkState) bool { return reflect.DeepEqual(t, other) }
+func (s zkState) equal(other zkState) bool { return reflect.DeepEqual(s, other) }
+
+func (s zkState) isLive(id int32) bool { return slices.Contains(s.live, id) }
+
+// onlyLive returns the registered brokers among ids, in the same order.
+func (s zkState) onlyLive(ids []int32) []int32 {
+	return slices.DeleteFunc(slices.Clone(ids), func(id int32) bool { return !s.isLive(id) })
+}
 
 func sorted(ids []int32) []int32 { return slices.Sorted(slices.Values(ids)) }
 
+// sortedPartitions returns the keys of m in sorted order.
 func sortedPartitions[V any](m map[model.TopicPartition]V) []model.TopicPartition {
 	return slices.SortedFunc(maps.Keys(m), model.TopicPartition.Compare)
 }
 
-func (z zkClient) read() (zkState, error) {
-	s, err := realkafka.Snapshot(z.conn, z.chroot)
-	t := zkState{controller: noBroker, deleting: s.DeleteTopics, partitions: map[model.TopicPartition]partitionState{}, configs: s.ConfigTopics}
-	if s.Controller != nil {
-		t.controller = *s.Controller
+// anyVersion makes a ZooKeeper write unconditional.
+const anyVersion = -1
+
+// A zkClient reads and writes a cluster's znodes over a connection of its own, independently of
+// kstate. The paths that its methods take are relative to the chroot.
+type zkClient struct {
+	conn   *zk.Conn
+	chroot string
+}
+
+// read returns the cluster's current state.
+func (c zkClient) read() (zkState, error) {
+	snapshot, err := realkafka.Snapshot(c.conn, c.chroot)
+	if err != nil {
+		return zkState{}, err
 	}
-	for _, name := range s.Brokers {
+
+	state := zkState{
+		controller: noBroker,
+		deleting:   snapshot.DeleteTopics,
+		configs:    snapshot.ConfigTopics,
+		partitions: map[model.TopicPartition]partitionState{},
+	}
+	if snapshot.Controller != nil {
+		state.controller = *snapshot.Controller
+	}
+	for _, name := range snapshot.Brokers {
 		id, _ := model.ParseID(name)
-		t.live = append(t.live, id)
+		state.live = append(state.live, id)
 	}
-	for _, topic := range slices.Sorted(maps.Keys(s.Topics)) {
-		if slices.Contains(t.deleting, topic) {
+
+	for _, topic := range slices.Sorted(maps.Keys(snapshot.Topics)) {
+		if slices.Contains(state.deleting, topic) {
 			continue
 		}
-		t.topics = append(t.topics, topic)
-		for name, replicas := range s.Topics[topic].Partitions {
+		state.topics = append(state.topics, topic)
+		for partition, replicas := range snapshot.Topics[topic].Partitions {
 			p := partitionState{replicas: replicas, leader: noBroker}
-			if state, found := s.Partitions[topic+"-"+name]; found && state.Error == "" {
-				p.leader, p.isr = state.Leader, sorted(state.ISR)
+			if znode, found := snapshot.Partitions[topic+"-"+partition]; found && znode.Error == "" {
+				p.leader = znode.Leader
+				p.isr = sorted(znode.ISR)
 			}
-			number, _ := model.ParseID(name)
-			t.partitions[model.TP(topic, number)] = p
+			number, _ := model.ParseID(partition)
+			state.partitions[model.TP(topic, number)] = p
 		}
 	}
-	return t, err
+	return state, nil
 }
 
-// write sets a znode, or creates it.
-func (z zkClient) write(path string, data []byte) error {
-	_, err := z.conn.Set(z.chroot+path, data, -1)
+// write sets a znode's data, and creates the znode if necessary.
+func (c zkClient) write(path string, data []byte) error {
+	_, err := c.conn.Set(c.chroot+path, data, anyVersion)
 	if errors.Is(err, zk.ErrNoNode) {
-		_, err = z.conn.Create(z.chroot+path, data, 0, zk.WorldACL(zk.PermAll))
+		_, err = c.conn.Create(c.chroot+path, data, 0, zk.WorldACL(zk.PermAll))
 	}
 	return err
 }
 
-// changeConfig also announces the change. Kafka: AdminZkClient.changeEntityConfig.
-func (z zkClient) changeConfig(kind, name string, change func(map[string]string)) error {
-	path := model.ConfigEntityPath(kind, name)
-	var before map[string]string
-	data, _, err := z.conn.Get(z.chroot + path)
-	if err == nil {
-		before, err = model.DecodeConfig(path, data)
-	}
-	if err != nil && !errors.Is(err, zk.ErrNoNode) {
+// changeConfig lets change edit the dynamic config of a topic or broker. If the result differs, it
+// stores it and notifies the brokers. Kafka: AdminZkClient.changeEntityConfig.
+func (c zkClient) changeConfig(entityType, name string, change func(config map[string]string)) error {
+	path := model.ConfigEntityPath(entityType, name)
+	before, err := c.readConfig(path)
+	if err != nil {
 		return err
 	}
-	settings := map[string]string{}
-	maps.Copy(settings, before)
-	if change(settings); maps.Equal(settings, before) {
+
+	after := map[string]string{}
+	maps.Copy(after, before)
+	change(after)
+	if maps.Equal(after, before) {
 		return nil
 	}
-	if err := z.write(path, model.EncodeConfig(settings)); err != nil {
+
+	if err := c.write(path, model.EncodeConfig(after)); err != nil {
 		return err
 	}
-	_, err = z.conn.Create(z.chroot+model.ConfigChangePath(""), model.EncodeConfigChange(kind+"/"+name), zk.FlagSequence, zk.WorldACL(zk.PermAll))
+	notification := model.EncodeConfigChange(entityType + "/" + name)
+	_, err = c.conn.Create(c.chroot+model.ConfigChangePath(""), notification, zk.FlagSequence, zk.WorldACL(zk.PermAll))
 	return err
 }
 
-// remove deletes a znode and all below it, as zookeeper-shell's deleteall does.
-func (z zkClient) remove(path string) error {
-	children, _, err := z.conn.Children(z.chroot + path)
+// readConfig returns the contents of a config znode, or nil if the znode doesn't exist.
+func (c zkClient) readConfig(path string) (map[string]string, error) {
+	data, _, err := c.conn.Get(c.chroot + path)
+	if errors.Is(err, zk.ErrNoNode) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return model.DecodeConfig(path, data)
+}
+
+// remove deletes a znode and its descendants, like deleteall in zookeeper-shell.sh.
+func (c zkClient) remove(path string) error {
+	children, _, err := c.conn.Children(c.chroot + path)
 	if err != nil {
 		return err
 	}
 	for _, name := range children {
-		if err := z.remove(path + "/" + name); err != nil {
+		if err := c.remove(path + "/" + name); err != nil {
 			return err
 		}
 	}
-	return z.conn.Delete(z.chroot+path, -1)
+	return c.conn.Delete(c.chroot+path, anyVersion)
 }
