@@ -10,122 +10,170 @@ import (
 	"kstate/model"
 )
 
-// harness is a cluster, and what has been done to it.
+// A harness operates one cluster and remembers what it has done to it. The oracles compare kstate's
+// output with this record. The operations are in the harness_*.go files.
 type harness struct {
 	t         testing.TB
 	site      Site
 	cluster   cluster
 	zk        zkClient
-	zkConnect string // the connection string
-	brokers   []int32
-	diary     strings.Builder
+	zkConnect string          // the ZooKeeper connection string, including any chroot
+	brokers   []int32         // all brokers, whether running or not
+	diary     strings.Builder // the round's log
 
-	disturbed set[int32] // by a fault, a restart or a throttle
-	paused    set[int32]
-	diskless  set[int32] // down, and its data is gone
-	everWiped set[int32] // has lost its data at some time
-	failedDir map[int32]string
-	lostDir   set[int32] // the data of its failed directory is gone
+	// Faults that are currently in effect.
+	paused    set[int32]       // brokers whose process is suspended
+	diskless  set[int32]       // brokers that lost their data and haven't been started since
+	failedDir map[int32]string // the failed log directory of each broker that has one
+	lostDir   set[int32]       // brokers whose failed directory has also lost its data
 	cuts      set[link]
 
-	acked           set[record]
-	mayHaveLostData set[model.TopicPartition] // has lost a log, or may have had an unclean election
-
-	withdrawnDeletions map[string]int32 // the controller epoch in which a topic's deletion request was removed or cancelled
-	topicRemovedByHand bool             // the znodes of a topic were
+	// The history of the round.
+	acked              set[record]               // records that a leader has acknowledged
+	disturbed          set[int32]                // brokers that had a fault, a restart or a throttle
+	everWiped          set[int32]                // brokers that lost their data at some time
+	mayHaveLostData    set[model.TopicPartition] // partitions that lost a log, or may have had an unclean election
+	withdrawnDeletions map[string]int32          // by topic, the controller epoch in which its deletion was withdrawn
+	topicRemovedByHand bool                      // whether a topic's znodes were deleted directly in ZooKeeper
 }
 
-func newHarness(t testing.TB, site Site, ids []int32) *harness {
-	c := site.start(t, ids)
+// newHarness starts a cluster with the given brokers.
+func newHarness(t testing.TB, site Site, brokers []int32) *harness {
+	c := site.start(t, brokers)
 	conn, address, chroot := c.zooKeeper()
-	return &harness{t: t, site: site, cluster: c, zk: zkClient{conn, chroot}, zkConnect: address + chroot, brokers: ids,
-		disturbed: set[int32]{}, paused: set[int32]{}, diskless: set[int32]{}, everWiped: set[int32]{}, failedDir: map[int32]string{},
-		lostDir: set[int32]{}, cuts: set[link]{}, acked: set[record]{}, mayHaveLostData: set[model.TopicPartition]{},
-		withdrawnDeletions: map[string]int32{}}
-}
+	return &harness{
+		t:         t,
+		site:      site,
+		cluster:   c,
+		zk:        zkClient{conn: conn, chroot: chroot},
+		zkConnect: address + chroot,
+		brokers:   brokers,
 
-func (w *harness) logf(format string, args ...any) {
-	fmt.Fprintln(&w.diary, time.Now().Format(time.TimeOnly), fmt.Sprintf(format, args...))
-}
+		paused:    set[int32]{},
+		diskless:  set[int32]{},
+		failedDir: map[int32]string{},
+		lostDir:   set[int32]{},
+		cuts:      set[link]{},
 
-func (w *harness) readState() zkState {
-	t, err := w.zk.read()
-	must(w.t, err)
-	return t
-}
-
-func (w *harness) setZnode(path string, data []byte) { must(w.t, w.zk.write(path, data)) }
-
-func (w *harness) isBroker(id int32) bool { return slices.Contains(w.brokers, id) }
-
-// isResponsive tells whether a broker's process works. That of the lab's controller always does.
-func (w *harness) isResponsive(id int32) bool {
-	if !w.isBroker(id) {
-		return id != noBroker
+		acked:              set[record]{},
+		disturbed:          set[int32]{},
+		everWiped:          set[int32]{},
+		mayHaveLostData:    set[model.TopicPartition]{},
+		withdrawnDeletions: map[string]int32{},
 	}
-	return w.cluster.isRunning(id) && !w.paused[id]
 }
 
-func (w *harness) isRegistered(id int32) bool { return w.znodeExists(model.BrokerIDPath(id)) }
+// logf adds a line to the diary.
+func (h *harness) logf(format string, args ...any) {
+	fmt.Fprintln(&h.diary, time.Now().Format(time.TimeOnly), fmt.Sprintf(format, args...))
+}
 
-func (w *harness) znodeExists(path string) bool {
-	found, _, err := w.zk.conn.Exists(w.zk.chroot + path)
-	must(w.t, err)
+// readState reads the cluster's current state from ZooKeeper.
+func (h *harness) readState() zkState {
+	state, err := h.zk.read()
+	must(h.t, err)
+	return state
+}
+
+func (h *harness) setZnode(path string, data []byte) { must(h.t, h.zk.write(path, data)) }
+
+func (h *harness) znodeExists(path string) bool {
+	found, _, err := h.zk.conn.Exists(h.zk.chroot + path)
+	must(h.t, err)
 	return found
 }
 
-// settle waits until the cluster has stopped changing. It counts polls, which a busy machine stretches.
-func (w *harness) settle() (last zkState) {
-	var unchanged, idle time.Duration
-	waitUntil(w.t, "the cluster has settled", func() bool {
-		now := w.readState()
-		unchanged += pollInterval
-		idle += pollInterval
-		if !now.equal(last) {
-			last, unchanged, idle = now, 0, 0
+// isBroker reports whether id belongs to a broker. The lab's controller has an ID but isn't a broker.
+func (h *harness) isBroker(id int32) bool { return slices.Contains(h.brokers, id) }
+
+func (h *harness) isRegistered(id int32) bool { return h.znodeExists(model.BrokerIDPath(id)) }
+
+// isResponsive reports whether a broker is running and not suspended. The lab's controller always
+// counts as responsive.
+func (h *harness) isResponsive(id int32) bool {
+	if !h.isBroker(id) {
+		return id != noBroker
+	}
+	return h.cluster.isRunning(id) && !h.paused[id]
+}
+
+// settle waits until the state in ZooKeeper stops changing, and returns it. It measures time by
+// counting polls, so that it waits longer on a slow machine.
+func (h *harness) settle() zkState {
+	var last zkState
+	var unchangedFor, idleFor time.Duration // idle means unchanged and not busy
+	waitUntil(h.t, "the cluster has settled", func() bool {
+		state := h.readState()
+		if state.equal(last) {
+			unchangedFor += pollInterval
+			idleFor += pollInterval
+		} else {
+			last = state
+			unchangedFor = 0
+			idleFor = 0
 		}
-		if w.cluster.isBusy(w, now) {
-			idle = 0
+		if h.cluster.isBusy(h, state) {
+			idleFor = 0
 		}
-		return idle >= w.site.settleTime || unchanged >= w.site.busySettleTime
+		return idleFor >= h.site.settleTime || unchangedFor >= h.site.busySettleTime
 	})
 	return last
 }
 
-// queryBrokers are those of the registered brokers that answer.
-func (w *harness) queryBrokers(t zkState) (queryBrokers []brokerMetadata) {
-	for _, id := range t.live {
-		if w.isResponsive(id) {
-			v, err := fetchMetadata(w.cluster.address(id))
-			must(w.t, err)
-			queryBrokers = append(queryBrokers, v)
+// queryBrokers returns the metadata of each registered broker that is responsive.
+func (h *harness) queryBrokers(state zkState) []brokerMetadata {
+	var responses []brokerMetadata
+	for _, id := range state.live {
+		if h.isResponsive(id) {
+			metadata, err := fetchMetadata(h.cluster.address(id))
+			must(h.t, err)
+			responses = append(responses, metadata)
 		}
 	}
-	return queryBrokers
+	return responses
 }
 
-// brokersAgree tells whether all registered brokers answer, and say what ZooKeeper does.
-func (w *harness) brokersAgree(t zkState) bool {
-	views := w.queryBrokers(t)
-	for _, v := range views {
-		for tp, p := range t.partitions {
-			if told := v.partitions[tp]; slices.Contains(t.live, p.leader) && (told.leader != p.leader || !slices.Equal(told.isr, p.isr)) {
-				return false
-			}
-		}
-		if v.controller != t.controller || slices.ContainsFunc(w.brokers, func(id int32) bool { return slices.Contains(t.live, id) != (v.addresses[id] != "") }) {
+// brokersAgree reports whether there is a controller, and every registered broker responds with
+// metadata that matches ZooKeeper.
+func (h *harness) brokersAgree(state zkState) bool {
+	responses := h.queryBrokers(state)
+	for _, metadata := range responses {
+		if !h.metadataMatches(metadata, state) {
 			return false
 		}
 	}
-	return len(views) == len(t.live) && t.controller != noBroker
+	return len(responses) == len(state.live) && state.controller != noBroker
 }
 
-// isFullyInSync tells whether all brokers are there, all replicas are in sync, and nothing is under way.
-func (w *harness) isFullyInSync(t zkState) bool {
-	for _, p := range t.partitions {
+// metadataMatches reports whether a broker and ZooKeeper agree on the controller, the live brokers,
+// and the leader and ISR of each partition that has a live leader.
+func (h *harness) metadataMatches(metadata brokerMetadata, state zkState) bool {
+	if metadata.controller != state.controller {
+		return false
+	}
+	for _, id := range h.brokers {
+		listed := metadata.addresses[id] != ""
+		if listed != state.isLive(id) {
+			return false
+		}
+	}
+	for tp, want := range state.partitions {
+		got := metadata.partitions[tp]
+		same := got.leader == want.leader && slices.Equal(got.isr, want.isr)
+		if state.isLive(want.leader) && !same {
+			return false
+		}
+	}
+	return true
+}
+
+// isFullyInSync reports whether all brokers are registered and have current metadata, every
+// partition has a leader and a full ISR, and no deletion is pending.
+func (h *harness) isFullyInSync(state zkState) bool {
+	for _, p := range state.partitions {
 		if p.leader == noBroker || !slices.Equal(sorted(p.replicas), p.isr) {
 			return false
 		}
 	}
-	return slices.Equal(t.live, w.brokers) && len(t.deleting) == 0 && w.brokersAgree(t)
+	return slices.Equal(state.live, h.brokers) && len(state.deleting) == 0 && h.brokersAgree(state)
 }

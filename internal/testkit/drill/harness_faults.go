@@ -8,167 +8,207 @@ import (
 	"kstate/model"
 )
 
-// start undoes whatever keeps these brokers from being registered.
-func (w *harness) start(ids ...int32) {
+// This file injects and undoes faults in processes, the network and disks. It records each fault in
+// the harness, so that the oracles know what really happened.
+
+// start brings brokers back, whether they are down, suspended or cut off from ZooKeeper, and waits
+// until they are registered.
+func (h *harness) start(ids ...int32) {
 	for _, id := range ids {
-		w.cluster.allowSession(id)
-		if w.paused[id] {
-			w.cluster.setPaused(id, false)
+		h.cluster.allowSession(id)
+		if h.paused[id] {
+			h.cluster.setPaused(id, false)
 		}
-		if !w.cluster.isRunning(id) {
-			w.cluster.start(id)
+		if !h.cluster.isRunning(id) {
+			h.cluster.start(id)
 		}
-		delete(w.paused, id)
-		delete(w.diskless, id)
+		delete(h.paused, id)
+		delete(h.diskless, id)
 	}
+
 	for _, id := range ids {
-		waitUntil(w.t, fmt.Sprintf("broker %d is registered and answers", id), func() bool {
-			_, err := fetchMetadata(w.cluster.address(id))
-			return err == nil && w.isRegistered(id)
+		waitUntil(h.t, fmt.Sprintf("broker %d is registered and responds", id), func() bool {
+			_, err := fetchMetadata(h.cluster.address(id))
+			return err == nil && h.isRegistered(id)
 		})
 	}
 }
 
-// kill ends all processes before any session, so that none of them sees another go.
-func (w *harness) kill(ids ...int32) {
+// kill kills brokers. It ends all their processes before any of their ZooKeeper sessions, so that
+// none of them can react to the death of another.
+func (h *harness) kill(ids ...int32) {
 	for _, id := range ids {
-		if w.cluster.isRunning(id) {
-			w.cluster.kill(id)
+		if h.cluster.isRunning(id) {
+			h.cluster.kill(id)
 		}
-		delete(w.paused, id)
+		delete(h.paused, id)
 	}
 	for _, id := range ids {
-		w.endSession(id)
+		h.endSession(id)
 	}
 }
 
-// stop uses force on a broker that hangs or has no registration.
-func (w *harness) stop(id int32) {
-	if w.isResponsive(id) && w.isRegistered(id) {
-		w.cluster.stop(id)
+// stop shuts a broker down cleanly if it is responsive and registered, and kills it otherwise.
+func (h *harness) stop(id int32) {
+	if h.isResponsive(id) && h.isRegistered(id) {
+		h.cluster.stop(id)
 	}
-	w.kill(id)
+	h.kill(id) // after a clean shutdown, this only ends the session
 }
 
-func (w *harness) killController() {
-	id := w.readState().controller
-	w.cluster.withoutController(func() {
-		if w.isBroker(id) {
-			w.kill(id)
+// killController kills the controller, whether it is a broker or the lab's separate controller.
+func (h *harness) killController() {
+	id := h.readState().controller
+	h.cluster.withoutController(func() {
+		if h.isBroker(id) {
+			h.kill(id)
 		}
 	})
 }
 
-func (w *harness) blackout(back []int32) {
-	w.cluster.withoutController(func() {
-		w.kill(w.brokers...)
-		w.start(back...)
+// blackout kills the whole cluster and then restarts the given brokers.
+func (h *harness) blackout(restarted []int32) {
+	h.cluster.withoutController(func() {
+		h.kill(h.brokers...)
+		h.start(restarted...)
 	})
 }
 
-func (w *harness) hang(id int32) {
-	if w.isResponsive(id) {
-		w.disturbed.add(id)
-		w.paused.add(id)
-		w.cluster.setPaused(id, true)
+// hang suspends a broker's process. The broker keeps its ZooKeeper session.
+func (h *harness) hang(id int32) {
+	if h.isResponsive(id) {
+		h.disturbed.add(id)
+		h.paused.add(id)
+		h.cluster.setPaused(id, true)
 	}
 }
 
-func (w *harness) endSession(id int32) {
-	w.disturbed.add(id)
-	w.cluster.endSession(id)
+// endSession expires a broker's ZooKeeper session and keeps it from opening another.
+func (h *harness) endSession(id int32) {
+	h.disturbed.add(id)
+	h.cluster.endSession(id)
 }
 
-func (w *harness) cutLink(l link) {
-	w.cuts.add(l)
-	w.cluster.setCut(l, true)
+func (h *harness) cutLink(l link) {
+	h.cuts.add(l)
+	h.cluster.setCut(l, true)
 }
 
-// cutBetween cuts the way from the first of two brokers to the second.
-func (w *harness) cutBetween(ends []int32, kinds ...traffic) {
-	w.disturbed.add(ends...)
+// cutBetween blocks the given kinds of traffic from the first broker of a pair to the second.
+func (h *harness) cutBetween(pair []int32, kinds ...traffic) {
+	h.disturbed.add(pair...)
 	for _, kind := range kinds {
-		w.cutLink(link{ends[0], ends[1], kind})
+		h.cutLink(link{from: pair[0], to: pair[1], traffic: kind})
 	}
 }
 
-func (w *harness) cutFromController(id int32) {
-	w.disturbed.add(id)
-	for _, from := range model.Without(append([]int32{w.readState().controller}, w.brokers...), []int32{id, noBroker}) {
-		w.cutLink(link{from, id, controllerTraffic})
-	}
-}
-
-// repairLinks repairs the links between these brokers. Of a single one, it repairs all, and its way to ZooKeeper.
-func (w *harness) repairLinks(ids ...int32) {
-	single := len(ids) == 1
-	for l := range w.cuts {
-		from, to := slices.Contains(ids, l.from), slices.Contains(ids, l.to)
-		if from && to || single && (from || to) {
-			w.cluster.setCut(l, false)
-			delete(w.cuts, l)
+// cutFromController makes a broker unreachable for the controller, and for any other broker that may
+// become the controller later.
+func (h *harness) cutFromController(id int32) {
+	h.disturbed.add(id)
+	possibleControllers := append([]int32{h.readState().controller}, h.brokers...)
+	for _, from := range possibleControllers {
+		if from != id && from != noBroker {
+			h.cutLink(link{from: from, to: id, traffic: controllerTraffic})
 		}
 	}
-	if single && w.isBroker(ids[0]) && w.isResponsive(ids[0]) {
-		w.start(ids[0])
+}
+
+// repairLinks repairs the links among the given brokers. Given a single broker, it reconnects that
+// broker to everything.
+func (h *harness) repairLinks(ids ...int32) {
+	if len(ids) == 1 {
+		h.reconnect(ids[0])
+		return
+	}
+	for l := range h.cuts {
+		if slices.Contains(ids, l.from) && slices.Contains(ids, l.to) {
+			h.repairLink(l)
+		}
 	}
 }
 
-func (w *harness) loseDisk(id int32) {
-	w.kill(id)
-	w.repairDir(id)
-	for dir := range w.cluster.logsByDir(id) {
-		w.eraseDir(id, dir)
+// reconnect repairs all links of a broker. If the broker is responsive, it also lets it register again.
+func (h *harness) reconnect(id int32) {
+	for l := range h.cuts {
+		if l.from == id || l.to == id {
+			h.repairLink(l)
+		}
 	}
-	w.diskless.add(id)
-	w.everWiped.add(id)
+	if h.isBroker(id) && h.isResponsive(id) {
+		h.start(id)
+	}
 }
 
-func (w *harness) eraseDir(id int32, dir string) {
-	w.mayHaveLostData.add(w.cluster.logsByDir(id)[dir]...)
-	w.cluster.eraseDir(id, dir)
+func (h *harness) repairLink(l link) {
+	h.cluster.setCut(l, false)
+	delete(h.cuts, l)
 }
 
-// failDir takes the first directory that has a log. A broker would not survive the loss of the other, too.
-func (w *harness) failDir(id int32) {
-	logs := w.cluster.logsByDir(id)
+// loseDisk kills a broker and erases all of its log directories.
+func (h *harness) loseDisk(id int32) {
+	h.kill(id)
+	h.repairDir(id) // the replacement disk has no failed directory
+	for dir := range h.cluster.logsByDir(id) {
+		h.eraseDir(id, dir)
+	}
+	h.diskless.add(id)
+	h.everWiped.add(id)
+}
+
+func (h *harness) eraseDir(id int32, dir string) {
+	h.mayHaveLostData.add(h.cluster.logsByDir(id)[dir]...)
+	h.cluster.eraseDir(id, dir)
+}
+
+// failDir fails the broker's first log directory that contains a log. A broker has two directories
+// and wouldn't survive losing both, so failDir does nothing if one has already failed.
+func (h *harness) failDir(id int32) {
+	if !h.isResponsive(id) || h.failedDir[id] != "" {
+		return
+	}
+
+	logs := h.cluster.logsByDir(id)
 	for _, dir := range slices.Sorted(maps.Keys(logs)) {
-		if w.isResponsive(id) && w.failedDir[id] == "" && len(logs[dir]) > 0 {
-			w.disturbed.add(id)
-			w.failedDir[id] = dir
-			w.cluster.failDir(id, dir)
+		if len(logs[dir]) > 0 {
+			h.disturbed.add(id)
+			h.failedDir[id] = dir
+			h.cluster.failDir(id, dir)
+			return
 		}
 	}
 }
 
-func (w *harness) loseDir(id int32) {
-	if dir := w.failedDir[id]; dir != "" {
-		w.eraseDir(id, dir)
-		w.lostDir.add(id)
+// loseDir erases the broker's failed log directory, if it has one.
+func (h *harness) loseDir(id int32) {
+	if dir := h.failedDir[id]; dir != "" {
+		h.eraseDir(id, dir)
+		h.lostDir.add(id)
 	}
 }
 
-// repairDir stops the broker, and puts its failed directory back with what is left of it.
-func (w *harness) repairDir(id int32) {
-	w.stop(id)
-	if dir := w.failedDir[id]; dir != "" {
-		w.cluster.repairDir(id, dir)
+// repairDir stops the broker and restores its failed log directory with whatever data is left in it.
+func (h *harness) repairDir(id int32) {
+	h.stop(id)
+	if dir := h.failedDir[id]; dir != "" {
+		h.cluster.repairDir(id, dir)
 	}
-	delete(w.failedDir, id)
-	delete(w.lostDir, id)
+	delete(h.failedDir, id)
+	delete(h.lostDir, id)
 }
 
-// heal undoes every fault that is left, without regard for records.
-func (w *harness) heal() {
-	for _, id := range w.brokers {
-		w.repairLinks(id)
-		if w.failedDir[id] != "" {
-			w.repairDir(id)
+// heal undoes all remaining faults and throttles, even if that loses records.
+func (h *harness) heal() {
+	for _, id := range h.brokers {
+		h.reconnect(id)
+		if h.failedDir[id] != "" {
+			h.repairDir(id)
 		}
 	}
-	w.start(w.brokers...)
-	w.removeThrottleRates()
-	for _, topic := range w.readState().topics {
-		w.removeThrottles(model.ConfigTypeTopics, topic)
+	h.start(h.brokers...)
+
+	h.removeThrottleRates()
+	for _, topic := range h.readState().topics {
+		h.removeThrottles(model.ConfigTypeTopics, topic)
 	}
 }

@@ -15,15 +15,15 @@ import (
 	"kstate/model"
 )
 
-const (
-	requestTimeout = 30 * time.Second
-	// ackMillis is how long a leader may wait for its followers.
-	ackMillis = 3000
-)
+// This file is a minimal Kafka client that sends each request once, to one broker. A client library
+// would retry or try another broker, and so hide the failures that the drill wants to see.
+
+const requestTimeout = 30 * time.Second
 
 func hostPort(host string, port int32) string { return net.JoinHostPort(host, fmt.Sprint(port)) }
 
-// send makes one request to one address. A client library would try again, or elsewhere, and so hide a refusal.
+// send sends a request over a new connection and returns the response, which is non-nil even if
+// there is an error.
 func send[R kmsg.Response](address string, req kmsg.Request) (R, error) {
 	resp := req.ResponseKind().(R)
 	conn, err := net.DialTimeout("tcp", address, requestTimeout)
@@ -34,82 +34,131 @@ func send[R kmsg.Response](address string, req kmsg.Request) (R, error) {
 	if err := conn.SetDeadline(time.Now().Add(requestTimeout)); err != nil {
 		return resp, err
 	}
-	if _, err := conn.Write(kmsg.NewRequestFormatter(kmsg.FormatterClientID("drill")).AppendRequest(nil, req, 1)); err != nil {
+
+	const correlationID = 1
+	formatter := kmsg.NewRequestFormatter(kmsg.FormatterClientID("drill"))
+	if _, err := conn.Write(formatter.AppendRequest(nil, req, correlationID)); err != nil {
 		return resp, err
 	}
-	var header struct{ Size, Correlation int32 }
+
+	var header struct{ Size, CorrelationID int32 }
 	if err := binary.Read(conn, binary.BigEndian, &header); err != nil {
 		return resp, err
 	}
-	body := make([]byte, header.Size-4)
+	body := make([]byte, header.Size-4) // Size includes the correlation ID
 	if _, err := io.ReadFull(conn, body); err != nil {
 		return resp, err
 	}
 	if req.IsFlexible() {
-		body = body[1:] // the header has no tags
+		body = body[1:] // skip the header's empty list of tagged fields
 	}
 	return resp, resp.ReadFrom(body)
 }
 
-// brokerMetadata is what one broker tells its clients.
+// brokerMetadata is the cluster as one broker describes it to clients.
 type brokerMetadata struct {
 	controller int32
-	addresses  map[int32]string
+	addresses  map[int32]string // of the live brokers
 	partitions map[model.TopicPartition]partitionState
 }
 
 func fetchMetadata(address string) (brokerMetadata, error) {
 	resp, err := send[*kmsg.MetadataResponse](address, &kmsg.MetadataRequest{Version: 5})
-	v := brokerMetadata{resp.ControllerID, map[int32]string{}, map[model.TopicPartition]partitionState{}}
-	for _, b := range resp.Brokers {
-		v.addresses[b.NodeID] = hostPort(b.Host, b.Port)
+	if err != nil {
+		return brokerMetadata{}, err
 	}
-	for _, t := range resp.Topics {
-		for _, p := range t.Partitions {
-			v.partitions[model.TP(*t.Topic, p.Partition)] = partitionState{p.Replicas, p.Leader, sorted(p.ISR)}
+
+	metadata := brokerMetadata{
+		controller: resp.ControllerID,
+		addresses:  map[int32]string{},
+		partitions: map[model.TopicPartition]partitionState{},
+	}
+	for _, b := range resp.Brokers {
+		metadata.addresses[b.NodeID] = hostPort(b.Host, b.Port)
+	}
+	for _, topic := range resp.Topics {
+		for _, p := range topic.Partitions {
+			tp := model.TP(*topic.Topic, p.Partition)
+			metadata.partitions[tp] = partitionState{replicas: p.Replicas, leader: p.Leader, isr: sorted(p.ISR)}
 		}
 	}
-	return v, err
+	return metadata, nil
 }
 
+// produce writes one record with acks=all.
 func produce(address string, tp model.TopicPartition, value []byte) error {
-	resp, err := send[*kmsg.ProduceResponse](address, &kmsg.ProduceRequest{Version: 5, Acks: -1, TimeoutMillis: ackMillis,
-		Topics: []kmsg.ProduceRequestTopic{{Topic: tp.Topic, Partitions: []kmsg.ProduceRequestTopicPartition{{Partition: tp.Partition, Records: batchOf(value)}}}}})
+	resp, err := send[*kmsg.ProduceResponse](address, &kmsg.ProduceRequest{
+		Version:       5,
+		Acks:          -1,   // all
+		TimeoutMillis: 3000, // how long the leader may wait for its followers
+		Topics: []kmsg.ProduceRequestTopic{{
+			Topic:      tp.Topic,
+			Partitions: []kmsg.ProduceRequestTopicPartition{{Partition: tp.Partition, Records: encodeBatch(value)}},
+		}},
+	})
 	if err != nil {
 		return err
 	}
 	return kerr.ErrorForCode(resp.Topics[0].Partitions[0].ErrorCode)
 }
 
-func batchOf(value []byte) []byte {
-	const afterLength, afterCRC = 12, 21 // each field covers what follows it
-	r := kmsg.Record{Value: value}
-	r.Length = int32(len(r.AppendTo(nil)) - 1)
+// encodeBatch returns an uncompressed record batch that contains one record.
+func encodeBatch(value []byte) []byte {
+	// A record's length excludes the length field, which takes one byte while it is still zero.
+	rec := kmsg.Record{Value: value}
+	rec.Length = int32(len(rec.AppendTo(nil)) - 1)
+
 	now := time.Now().UnixMilli()
-	batch := kmsg.RecordBatch{Magic: 2, FirstTimestamp: now, MaxTimestamp: now, ProducerID: -1, ProducerEpoch: -1, FirstSequence: -1,
-		NumRecords: 1, Records: r.AppendTo(nil)}
+	batch := kmsg.RecordBatch{
+		Magic:          2,
+		FirstTimestamp: now,
+		MaxTimestamp:   now,
+		ProducerID:     -1, // not an idempotent producer
+		ProducerEpoch:  -1,
+		FirstSequence:  -1,
+		NumRecords:     1,
+		Records:        rec.AppendTo(nil),
+	}
+
+	// The batch's length and CRC each cover the bytes that follow their own field.
+	const endOfLengthField, endOfCRCField = 12, 21
 	draft := batch.AppendTo(nil)
-	batch.Length = int32(len(draft) - afterLength)
-	batch.CRC = int32(crc32.Checksum(draft[afterCRC:], crc32.MakeTable(crc32.Castagnoli)))
+	batch.Length = int32(len(draft) - endOfLengthField)
+	batch.CRC = int32(crc32.Checksum(draft[endOfCRCField:], crc32.MakeTable(crc32.Castagnoli)))
 	return batch.AppendTo(nil)
 }
 
-// fetch returns all batches of a partition.
+// fetch returns the record batches of a partition, starting at offset 0.
 func fetch(address string, tp model.TopicPartition) ([]byte, error) {
-	const all = 16 << 20
-	resp, err := send[*kmsg.FetchResponse](address, &kmsg.FetchRequest{Version: 4, ReplicaID: -1, MaxBytes: all,
-		Topics: []kmsg.FetchRequestTopic{{Topic: tp.Topic, Partitions: []kmsg.FetchRequestTopicPartition{{Partition: tp.Partition, PartitionMaxBytes: all}}}}})
+	const maxBytes = 16 << 20 // more than a round writes
+	resp, err := send[*kmsg.FetchResponse](address, &kmsg.FetchRequest{
+		Version:   4,
+		ReplicaID: -1, // a consumer
+		MaxBytes:  maxBytes,
+		Topics: []kmsg.FetchRequestTopic{{
+			Topic:      tp.Topic,
+			Partitions: []kmsg.FetchRequestTopicPartition{{Partition: tp.Partition, PartitionMaxBytes: maxBytes}},
+		}},
+	})
 	if err != nil {
 		return nil, err
 	}
-	p := resp.Topics[0].Partitions[0]
-	return p.RecordBatches, kerr.ErrorForCode(p.ErrorCode)
+
+	partition := resp.Topics[0].Partitions[0]
+	return partition.RecordBatches, kerr.ErrorForCode(partition.ErrorCode)
 }
 
-func reassign(controller string, tp model.TopicPartition, replicas []int32) error {
-	resp, err := send[*kmsg.AlterPartitionAssignmentsResponse](controller, &kmsg.AlterPartitionAssignmentsRequest{TimeoutMillis: int32(requestTimeout.Milliseconds()),
-		Topics: []kmsg.AlterPartitionAssignmentsRequestTopic{{Topic: tp.Topic,
-			Partitions: []kmsg.AlterPartitionAssignmentsRequestTopicPartition{{Partition: tp.Partition, Replicas: replicas}}}}})
+// reassign asks the controller to move a partition to the given replicas.
+func reassign(controllerAddress string, tp model.TopicPartition, replicas []int32) error {
+	resp, err := send[*kmsg.AlterPartitionAssignmentsResponse](controllerAddress, &kmsg.AlterPartitionAssignmentsRequest{
+		TimeoutMillis: int32(requestTimeout.Milliseconds()),
+		Topics: []kmsg.AlterPartitionAssignmentsRequestTopic{{
+			Topic: tp.Topic,
+			Partitions: []kmsg.AlterPartitionAssignmentsRequestTopicPartition{
+				{Partition: tp.Partition, Replicas: replicas},
+			},
+		}},
+	})
 	if err != nil {
 		return err
 	}
@@ -119,7 +168,11 @@ func reassign(controller string, tp model.TopicPartition, replicas []int32) erro
 	return kerr.ErrorForCode(resp.Topics[0].Partitions[0].ErrorCode)
 }
 
+// hasFailedDir reports whether a broker responds and says that one of its log directories has failed.
 func hasFailedDir(address string) bool {
 	resp, err := send[*kmsg.DescribeLogDirsResponse](address, &kmsg.DescribeLogDirsRequest{Version: 1})
-	return err == nil && slices.ContainsFunc(resp.Dirs, func(d kmsg.DescribeLogDirsResponseDir) bool { return d.ErrorCode != 0 })
+	if err != nil {
+		return false
+	}
+	return slices.ContainsFunc(resp.Dirs, func(dir kmsg.DescribeLogDirsResponseDir) bool { return dir.ErrorCode != 0 })
 }
