@@ -19,88 +19,110 @@ import (
 	"kstate/model"
 )
 
-// OnKafka plays on real brokers. Broker 1 is the controller at first.
+// OnKafka returns a Site with real brokers. Broker 1 is the first controller.
 func OnKafka(jars *realkafka.Jars) Site {
 	return Site{
-		start: func(t testing.TB, brokers []int32) cluster { return startKafka(t, jars, brokers) },
-		// A leader drops a follower after 4 to 6 seconds. Before Kafka 2.7, it tells the controller 5 to 8 later.
-		settleTime: 1500 * time.Millisecond, busySettleTime: 10 * time.Second, maxWaits: 5,
+		start:      func(t testing.TB, brokers []int32) cluster { return startKafka(t, jars, brokers) },
+		settleTime: 1500 * time.Millisecond,
+		// A leader drops a follower from the ISR after 4 to 6 seconds. Before Kafka 2.7, it notifies
+		// the controller another 5 to 8 seconds later.
+		busySettleTime: 10 * time.Second,
+		maxWaits:       5,
 	}
 }
 
-// toolCommands are the scripts that a remedy may run, with the main class and first arguments of each.
+// toolCommands maps each script that a remedy may run to its Java main class and initial arguments.
 var toolCommands = map[string][]string{
 	"kafka-configs.sh":   {"kafka.admin.ConfigCommand"},
 	"zookeeper-shell.sh": {"org.apache.zookeeper.ZooKeeperMain", "-server"},
 }
 
+// kafkaCluster implements cluster with real Kafka and ZooKeeper processes. The methods are
+// documented on that interface.
 type kafkaCluster struct {
-	t        testing.TB
-	jars     *realkafka.Jars
-	kafka    *realkafka.Cluster
-	sessions map[int32]*realkafka.SessionLink
-	dirs     map[int32][]string
-	written  atomic.Int64
+	t            testing.TB
+	jars         *realkafka.Jars
+	kafka        *realkafka.Cluster
+	sessions     map[int32]*realkafka.SessionLink // a proxy between each broker and ZooKeeper
+	logDirs      map[int32][]string
+	lastRecordID atomic.Int64
 }
 
 func startKafka(t testing.TB, jars *realkafka.Jars, brokers []int32) cluster {
-	const sessionMillis, chroot = "3600000", "/kafka"
-	c := &kafkaCluster{t: t, jars: jars, sessions: map[int32]*realkafka.SessionLink{}, dirs: map[int32][]string{}}
-	server := realkafka.StartZooKeeper(t, jars, map[string]string{"maxSessionTimeout": sessionMillis})
-	settings := map[int32]map[string]string{}
+	const (
+		sessionMillis = "3600000" // long enough that no session times out during a round
+		chroot        = "/kafka"
+	)
+	c := &kafkaCluster{t: t, jars: jars, sessions: map[int32]*realkafka.SessionLink{}, logDirs: map[int32][]string{}}
+	zkServer := realkafka.StartZooKeeper(t, jars, map[string]string{"maxSessionTimeout": sessionMillis})
+
+	brokerConfigs := map[int32]map[string]string{}
 	for _, id := range brokers {
 		disk := t.TempDir()
-		c.dirs[id] = []string{filepath.Join(disk, "0"), filepath.Join(disk, "1")}
-		c.sessions[id] = realkafka.StartSessionLink(t, server.Addr)
-		settings[id] = map[string]string{
+		c.logDirs[id] = []string{filepath.Join(disk, "0"), filepath.Join(disk, "1")}
+		c.sessions[id] = realkafka.StartSessionLink(t, zkServer.Addr)
+		brokerConfigs[id] = map[string]string{
 			"zookeeper.connect":            c.sessions[id].Addr + chroot,
 			"zookeeper.session.timeout.ms": sessionMillis,
-			"log.dirs":                     strings.Join(c.dirs[id], ","),
-			"replica.fetch.max.bytes":      "8192", // or the first fetch would get all that a throttle is to hold back
-
-			"replica.high.watermark.checkpoint.interval.ms": "1000", // that is when a failed directory is noticed
+			"log.dirs":                     strings.Join(c.logDirs[id], ","),
+			// With larger fetches, the first one would copy everything before a throttle took effect.
+			"replica.fetch.max.bytes": "8192",
+			// A broker notices a failed log directory when it writes this checkpoint.
+			"replica.high.watermark.checkpoint.interval.ms": "1000",
 		}
 	}
-	c.kafka = realkafka.StartCluster(t, jars, realkafka.Options{Brokers: len(brokers), ZooKeeper: server.Addr, Chroot: chroot, Links: true,
-		Debuggable: true, OfBroker: settings})
+
+	c.kafka = realkafka.StartCluster(t, jars, realkafka.Options{
+		Brokers:    len(brokers),
+		ZooKeeper:  zkServer.Addr,
+		Chroot:     chroot,
+		Links:      true, // for setCut
+		Debuggable: true, // for holdController
+		OfBroker:   brokerConfigs,
+	})
 	return c
 }
 
-func (c *kafkaCluster) zooKeeper() (*zk.Conn, string, string) {
+func (c *kafkaCluster) zooKeeper() (conn *zk.Conn, address, chroot string) {
 	return c.kafka.Conn, c.kafka.ZKAddr, c.kafka.Chroot
 }
 
-func (c *kafkaCluster) address(id int32) string { return strings.Split(c.kafka.Bootstrap(), ",")[id-1] }
-
-func (c *kafkaCluster) createTopic(name string, replicas [][]int32, settings map[string]string) {
-	c.kafka.CreateTopic(name, replicas, settings)
-}
-
-func (c *kafkaCluster) runTool(argv []string) error {
-	words := slices.Concat(toolCommands[argv[0]], argv[1:])
-	_, err := c.jars.Tool(c.t, "", words[0], words[1:]...)
-	return err
-}
-
-// isBusy can't look into the brokers. So it is true unless each is either well or gone, and ZooKeeper and all
-// brokers show that.
-func (c *kafkaCluster) isBusy(w *harness, t zkState) bool {
-	if len(t.live) == 0 {
-		return false
-	}
-	for _, p := range t.partitions {
-		up := model.Without(p.replicas, model.Without(p.replicas, t.live))
-		if slices.Contains(up, p.leader) && !slices.Equal(sorted(up), p.isr) {
-			return true
-		}
-		if !slices.Contains(up, p.leader) && len(model.Without(p.isr, up)) < len(p.isr) {
-			return true
-		}
-	}
-	return len(w.cuts) > 0 || len(t.deleting) > 0 || !w.brokersAgree(t)
+func (c *kafkaCluster) address(id int32) string {
+	addresses := strings.Split(c.kafka.Bootstrap(), ",") // ordered by broker ID
+	return addresses[id-1]
 }
 
 func (c *kafkaCluster) serverLogPath(id int32) string { return c.kafka.LogPath(id) }
+
+// isBusy can't look inside real brokers, so it assumes that they are busy unless ZooKeeper and their
+// metadata show that nothing is left to do.
+func (c *kafkaCluster) isBusy(h *harness, state zkState) bool {
+	if len(state.live) == 0 {
+		return false
+	}
+
+	for _, p := range state.partitions {
+		liveReplicas := state.onlyLive(p.replicas)
+		if slices.Contains(liveReplicas, p.leader) {
+			if !slices.Equal(sorted(liveReplicas), p.isr) {
+				return true // the ISR has yet to shrink or expand
+			}
+		} else if slices.ContainsFunc(liveReplicas, p.isInSync) {
+			return true // a new leader has yet to be elected
+		}
+	}
+	return len(h.cuts) > 0 || len(state.deleting) > 0 || !h.brokersAgree(state)
+}
+
+func (c *kafkaCluster) createTopic(name string, assignment [][]int32, config map[string]string) {
+	c.kafka.CreateTopic(name, assignment, config)
+}
+
+func (c *kafkaCluster) runTool(argv []string) error {
+	command := slices.Concat(toolCommands[argv[0]], argv[1:])
+	_, err := c.jars.Tool(c.t, "", command[0], command[1:]...)
+	return err
+}
 
 func (c *kafkaCluster) isRunning(id int32) bool { return c.kafka.Runs(id) }
 func (c *kafkaCluster) start(id int32)          { c.kafka.StartBroker(id) }
@@ -115,101 +137,114 @@ func (c *kafkaCluster) setPaused(id int32, paused bool) {
 	}
 }
 
+// withoutController has nothing extra to do, because Kafka's controller is one of the brokers.
 func (c *kafkaCluster) withoutController(do func()) { do() }
-func (c *kafkaCluster) endSession(id int32)         { must(c.t, c.sessions[id].Cut()) }
-func (c *kafkaCluster) allowSession(id int32)       { c.sessions[id].Repair() }
 
+// holdController can't count a real controller's steps, so it allows a fixed time for each.
 func (c *kafkaCluster) holdController(steps int, request func()) (release func()) {
+	const timePerStep = 2 * time.Millisecond
 	return c.kafka.HoldController(func() {
 		if request != nil {
 			request()
 		}
-		time.Sleep(time.Duration(steps) * 2 * time.Millisecond)
+		time.Sleep(time.Duration(steps) * timePerStep)
 	})
 }
 
-func (c *kafkaCluster) setCut(l link, setCut bool) {
-	switch to := c.kafka.Link(l.to); {
-	case !setCut:
-		to.Admit(l.from)
+func (c *kafkaCluster) endSession(id int32)   { must(c.t, c.sessions[id].Cut()) }
+func (c *kafkaCluster) allowSession(id int32) { c.sessions[id].Repair() }
+
+func (c *kafkaCluster) setCut(l link, cut bool) {
+	proxy := c.kafka.Link(l.to)
+	switch {
+	case !cut:
+		proxy.Admit(l.from)
 	case l.traffic == fetchTraffic:
-		to.CutFollower(l.from)
+		proxy.CutFollower(l.from)
 	default:
-		to.CutController(l.from)
+		proxy.CutController(l.from)
 	}
 }
 
-// aside is added to the name of a failed directory. A file takes its place.
-const aside = ".failed"
+// failedSuffix is appended to the name of a log directory while it is failed.
+const failedSuffix = ".failed"
 
+// failDir moves the directory away and puts a plain file in its place, so that the broker's I/O fails.
 func (c *kafkaCluster) failDir(id int32, dir string) {
-	must(c.t, os.Rename(dir, dir+aside))
+	must(c.t, os.Rename(dir, dir+failedSuffix))
 	must(c.t, os.WriteFile(dir, nil, 0o600))
 	waitUntil(c.t, dir+" has failed", func() bool { return hasFailedDir(c.address(id)) })
 }
 
 func (c *kafkaCluster) repairDir(_ int32, dir string) {
 	must(c.t, os.Remove(dir))
-	must(c.t, os.Rename(dir+aside, dir))
+	must(c.t, os.Rename(dir+failedSuffix, dir))
 }
 
-// dataOf is where the logs of a directory are now.
-func dataOf(dir string) string {
-	if _, err := os.Stat(dir + aside); err == nil {
-		return dir + aside
+func (c *kafkaCluster) eraseDir(_ int32, dir string) {
+	path := currentPath(dir)
+	must(c.t, os.RemoveAll(path))
+	must(c.t, os.Mkdir(path, 0o700))
+}
+
+// currentPath returns the location of a log directory's data, which failDir may have moved.
+func currentPath(dir string) string {
+	if _, err := os.Stat(dir + failedSuffix); err == nil {
+		return dir + failedSuffix
 	}
 	return dir
 }
 
-func (c *kafkaCluster) eraseDir(_ int32, dir string) {
-	dir = dataOf(dir)
-	must(c.t, os.RemoveAll(dir))
-	must(c.t, os.Mkdir(dir, 0o700))
-}
-
 func (c *kafkaCluster) logsByDir(id int32) map[string][]model.TopicPartition {
 	logs := map[string][]model.TopicPartition{}
-	for _, dir := range c.dirs[id] {
-		entries, err := os.ReadDir(dataOf(dir))
+	for _, dir := range c.logDirs[id] {
+		entries, err := os.ReadDir(currentPath(dir))
 		must(c.t, err)
-		logs[dir] = nil
+
+		var partitions []model.TopicPartition
 		for _, entry := range entries {
 			if tp, err := model.ParseTopicPartition(entry.Name()); err == nil {
-				logs[dir] = append(logs[dir], tp)
+				partitions = append(partitions, tp)
 			}
 		}
+		logs[dir] = partitions
 	}
 	return logs
 }
 
+// write uses the record's ID as its value, padded with spaces, so that findRecords can recognize it.
 func (c *kafkaCluster) write(leader int32, tp model.TopicPartition, bytes int) (record, error) {
-	id := fmt.Sprintf("(drill %d)", c.written.Add(1))
-	return record{tp, id}, produce(c.address(leader), tp, fmt.Appendf(nil, "%-*s", bytes, id))
+	id := fmt.Sprintf("(drill %d)", c.lastRecordID.Add(1))
+	value := fmt.Appendf(nil, "%-*s", bytes, id)
+	return record{tp: tp, id: id}, produce(c.address(leader), tp, value)
 }
 
 func (c *kafkaCluster) read(leader int32, tp model.TopicPartition) (set[record], error) {
 	batches, err := fetch(c.address(leader), tp)
-	return recordsIn(tp, batches), err
+	return findRecords(tp, batches), err
 }
 
-// storedRecords reads the first segment: no log of a round grows beyond it.
+// storedRecords reads only the first segment, because no log grows beyond it during a round.
 func (c *kafkaCluster) storedRecords(id int32, tp model.TopicPartition) set[record] {
 	var batches []byte
-	for _, dir := range c.dirs[id] {
-		segment, err := os.ReadFile(filepath.Join(dataOf(dir), tp.String(), "00000000000000000000.log"))
-		if !errors.Is(err, fs.ErrNotExist) {
-			must(c.t, err)
+	for _, dir := range c.logDirs[id] {
+		segment, err := os.ReadFile(filepath.Join(currentPath(dir), tp.String(), "00000000000000000000.log"))
+		if errors.Is(err, fs.ErrNotExist) {
+			continue
 		}
+		must(c.t, err)
 		batches = append(batches, segment...)
 	}
-	return recordsIn(tp, batches)
+	return findRecords(tp, batches)
 }
 
-// recordsIn finds the values in batches that are not compressed.
-func recordsIn(tp model.TopicPartition, batches []byte) set[record] {
+var recordIDPattern = regexp.MustCompile(`\(drill \d+\)`)
+
+// findRecords searches uncompressed record batches for the IDs that write put in the values.
+func findRecords(tp model.TopicPartition, batches []byte) set[record] {
 	records := set[record]{}
-	for _, id := range regexp.MustCompile(`\(drill \d+\)`).FindAll(batches, -1) {
-		records.add(record{tp, string(id)})
+	for _, id := range recordIDPattern.FindAll(batches, -1) {
+		records.add(record{tp: tp, id: string(id)})
 	}
 	return records
 }

@@ -1,106 +1,85 @@
 package drill
 
 import (
-	"encoding/json"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
 
 	"kstate/model"
 )
 
-// This file has what operators do to a deletion that does not finish.
+// This file does what operators do about a topic deletion that doesn't finish. Withdrawing such a
+// deletion is dangerous, because some replicas may already have deleted their logs.
 
-// removeDeletionRequest removes the request for a deletion by hand.
-func (w *harness) removeDeletionRequest(topic string) {
-	if slices.Contains(w.readState().deleting, topic) {
-		w.withdrawnDeletions[topic] = w.controllerEpoch()
-		must(w.t, w.zk.remove(model.DeleteTopicPath(topic)))
+// removeDeletionRequest withdraws a pending deletion by deleting its znode.
+func (h *harness) removeDeletionRequest(topic string) {
+	if !slices.Contains(h.readState().deleting, topic) {
+		return
 	}
+	h.withdrawnDeletions[topic] = h.controllerEpoch()
+	must(h.t, h.zk.remove(model.DeleteTopicPath(topic)))
 }
 
-// stopLastInSync stops the only member of the ISR of a topic's first partition, if there is only one.
-func (w *harness) stopLastInSync(topic string) {
-	if isr := w.readState().partitions[model.TP(topic, 0)].isr; len(isr) == 1 {
-		w.stop(isr[0])
-	}
-}
-
-// cancelDeletion runs kstate's own command. Its plan always warns of data loss.
+// cancelDeletion withdraws a pending deletion with kstate's own command. That command warns of data
+// loss, so it makes no claim of safety that could be tested.
 func (r *round) cancelDeletion(topic string) {
 	if !slices.Contains(r.readState().deleting, topic) {
 		return
 	}
+
 	epoch := r.controllerEpoch()
-	a := r.runKstate([]string{"topics", "delete", "--cancel", "--topic", topic, "--yes", "--zookeeper", r.zkConnect})
-	r.logf("cancel: %v", a)
-	if a.code == exitOK {
+	result := r.runKstate([]string{"topics", "delete", "--cancel", "--topic", topic, "--yes", "--zookeeper", r.zkConnect})
+	r.logf("cancel: %v", result)
+	if result.code == exitOK {
 		r.withdrawnDeletions[topic] = epoch
 	}
 }
 
-func (w *harness) deletionWasWithdrawn(topic string) bool { return w.withdrawnDeletions[topic] != 0 }
+func (h *harness) deletionWasWithdrawn(topic string) bool { return h.withdrawnDeletions[topic] != 0 }
 
-// hasForgottenDeletion reports whether a new controller has taken over since the request for a deletion went.
-func (w *harness) hasForgottenDeletion(topic string) bool {
-	return w.deletionWasWithdrawn(topic) && w.controllerEpoch() > w.withdrawnDeletions[topic]
+// hasForgottenDeletion reports whether a topic's deletion was withdrawn and the controller has changed
+// since. The new controller knows nothing about the deletion.
+func (h *harness) hasForgottenDeletion(topic string) bool {
+	return h.deletionWasWithdrawn(topic) && h.controllerEpoch() > h.withdrawnDeletions[topic]
 }
 
-func (w *harness) controllerEpoch() int32 {
-	data, _, err := w.zk.conn.Get(w.zk.chroot + model.ControllerEpochPath)
-	must(w.t, err)
+func (h *harness) controllerEpoch() int32 {
+	data, _, err := h.zk.conn.Get(h.zk.chroot + model.ControllerEpochPath)
+	must(h.t, err)
 	epoch, err := model.DecodeControllerEpoch(model.ControllerEpochPath, data)
-	must(w.t, err)
+	must(h.t, err)
 	return epoch
 }
 
-// recreate gives a name to a new topic with one partition. If the old topic is still there, it removes its znodes by
-// hand first. Its brokers don't notice that, and keep serving it.
-func (w *harness) recreate(topic string, replicas []int32) {
-	t := w.readState()
-	isDeleting := slices.Contains(t.deleting, topic) || w.deletionWasWithdrawn(topic)
-	if isDeleting || !w.isResponsive(t.controller) || len(model.Without(replicas, t.live)) > 0 {
+// stopLastInSync stops the last in-sync replica of a topic's first partition. It does nothing unless
+// the ISR has exactly one member.
+func (h *harness) stopLastInSync(topic string) {
+	isr := h.readState().partitions[model.TP(topic, 0)].isr
+	if len(isr) == 1 {
+		h.stop(isr[0])
+	}
+}
+
+// recreate creates a topic again under the same name, with one partition. If the old topic still
+// exists, recreate first deletes its znodes. The brokers don't notice that, and keep serving it.
+func (h *harness) recreate(topic string, replicas []int32) {
+	state := h.readState()
+	deletionUnfinished := slices.Contains(state.deleting, topic) || h.deletionWasWithdrawn(topic)
+	if deletionUnfinished || !h.isResponsive(state.controller) || !every(replicas, state.isLive) {
 		return
 	}
-	if slices.Contains(t.topics, topic) {
-		w.topicRemovedByHand = true
-		must(w.t, w.zk.remove(model.TopicPath(topic)))
-		w.settle()
+
+	if slices.Contains(state.topics, topic) {
+		h.topicRemovedByHand = true
+		must(h.t, h.zk.remove(model.TopicPath(topic)))
+		h.settle()
 	} else {
-		maps.DeleteFunc(w.acked, func(x record, _ bool) bool { return x.tp.Topic == topic })
+		// The old topic was deleted properly, so its records are meant to be gone.
+		maps.DeleteFunc(h.acked, func(rec record, _ bool) bool { return rec.tp.Topic == topic })
 	}
-	first := model.PartitionAssignment{}
-	first.Replicas = replicas
-	w.setZnode(model.TopicConfigPath(topic), model.EncodeConfig(map[string]string{"min.insync.replicas": "1"}))
-	w.setZnode(model.TopicPath(topic), model.EncodeTopicV2(model.TopicAssignment{Partitions: []model.PartitionAssignment{first}}))
-}
 
-// moveController does what kstate controller move does.
-func (w *harness) moveController() {
-	if w.znodeExists(model.ControllerPath) {
-		must(w.t, w.zk.remove(model.ControllerPath))
-	}
-}
-
-// saveExportWithController saves an export in which a broker is the controller, and returns the name of the file.
-func (w *harness) saveExportWithController(export string, id int32) string {
-	var file map[string]json.RawMessage
-	var list []map[string]json.RawMessage // a zxid does not fit into a float
-	must(w.t, json.Unmarshal([]byte(export), &file))
-	must(w.t, json.Unmarshal(file["znodes"], &list))
-	encode := func(value any) []byte {
-		data, err := json.Marshal(value)
-		must(w.t, err)
-		return data
-	}
-	for _, z := range list {
-		if slices.Equal(z["path"], encode(model.ControllerPath)) {
-			z["data"] = encode(string(encode(map[string]any{"version": 1, "brokerid": id, "timestamp": "1"})))
-		}
-	}
-	file["znodes"] = encode(list)
-	name := filepath.Join(w.t.TempDir(), "tree.json")
-	must(w.t, os.WriteFile(name, encode(file), 0o600))
-	return name
+	assignment := model.TopicAssignment{Partitions: []model.PartitionAssignment{
+		{Partition: 0, ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas}},
+	}}
+	h.setZnode(model.TopicConfigPath(topic), model.EncodeConfig(map[string]string{"min.insync.replicas": "1"}))
+	h.setZnode(model.TopicPath(topic), model.EncodeTopicV2(assignment))
 }

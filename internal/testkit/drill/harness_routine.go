@@ -9,117 +9,152 @@ import (
 	"kstate/model"
 )
 
-func (w *harness) createTopics(topics []topicPlan) {
-	for number, t := range topics {
-		var replicas [][]int32
-		for _, list := range t.partitions {
-			replicas = append(replicas, list.ids())
+// This file does an operator's routine work, in the same way as Kafka's own tools.
+
+// createTopics creates a plan's topics and waits until they accept writes.
+func (h *harness) createTopics(topics []topicPlan) {
+	for number, topic := range topics {
+		var assignment [][]int32
+		for _, replicas := range topic.partitions {
+			assignment = append(assignment, replicas.ids())
 		}
-		w.cluster.createTopic(topicName(number), replicas, map[string]string{"min.insync.replicas": fmt.Sprint(t.minISR)})
+		config := map[string]string{"min.insync.replicas": fmt.Sprint(topic.minISR)}
+		h.cluster.createTopic(topicName(number), assignment, config)
 	}
-	waitUntil(w.t, "the new topics take writes", func() bool {
-		t := w.readState()
-		return w.isFullyInSync(t) && w.writeAll(t).allAccepted()
+
+	waitUntil(h.t, "the new topics accept writes", func() bool {
+		state := h.readState()
+		return h.isFullyInSync(state) && h.writeAll(state).allAccepted()
 	})
 }
 
-// move reassigns the first partition. The controller may refuse.
-func (w *harness) move(topic string, to []int32) {
-	t := w.readState()
-	for _, v := range w.queryBrokers(t) {
-		if address := v.addresses[t.controller]; address != "" {
-			if err := reassign(address, model.TP(topic, 0), to); err != nil {
-				w.logf("the move is refused: %v", err)
-			}
-			return
+// move asks the controller to reassign a topic's first partition. The controller may reject that.
+func (h *harness) move(topic string, target []int32) {
+	state := h.readState()
+	for _, metadata := range h.queryBrokers(state) {
+		controllerAddress := metadata.addresses[state.controller]
+		if controllerAddress == "" {
+			continue
 		}
+		if err := reassign(controllerAddress, model.TP(topic, 0), target); err != nil {
+			h.logf("the reassignment was rejected: %v", err)
+		}
+		return
 	}
 }
 
-// moveSlowly sets throttles as kafka-reassign-partitions does. With them, the move takes five minutes.
-func (w *harness) moveSlowly(topic string, to []int32) {
-	const records, bytes, rate = 40, 8000, "1024"
-	t, tp := w.readState(), model.TP(topic, 0)
-	if len(model.Without(to, t.live)) > 0 {
+// moveSlowly is like move, but first fills the partition and throttles replication, so that the
+// reassignment would take about five minutes.
+func (h *harness) moveSlowly(topic string, target []int32) {
+	const (
+		records        = 40
+		recordBytes    = 8000
+		bytesPerSecond = "1024"
+	)
+	state := h.readState()
+	if !every(target, state.isLive) {
 		return
 	}
-	p := t.partitions[tp]
+
+	tp := model.TP(topic, 0)
+	current := state.partitions[tp]
 	for range records {
-		written, taken := w.write(p.leader, tp, bytes)
-		if !taken {
+		written, acked := h.write(current.leader, tp, recordBytes)
+		if !acked {
 			break
 		}
-		w.acked.add(written)
+		h.acked.add(written)
 	}
-	for side, ids := range map[string][]int32{"leader": p.replicas, "follower": model.Without(to, p.replicas)} {
-		var replicas []string
-		for _, id := range ids {
-			replicas = append(replicas, fmt.Sprint("0:", id))
-		}
-		w.setConfig(model.ConfigTypeTopics, topic, side+".replication.throttled.replicas", strings.Join(replicas, ","))
-		for _, id := range slices.Concat(p.replicas, to) {
-			w.disturbed.add(id)
-			w.setConfig(model.ConfigTypeBrokers, fmt.Sprint(id), side+".replication.throttled.rate", rate)
-		}
+
+	// Set the same throttles as kafka-reassign-partitions.sh.
+	h.throttleReplicas(topic, "leader.replication.throttled.replicas", current.replicas)
+	h.throttleReplicas(topic, "follower.replication.throttled.replicas", model.Without(target, current.replicas))
+	for _, id := range slices.Concat(current.replicas, target) {
+		h.disturbed.add(id)
+		h.setConfig(model.ConfigTypeBrokers, fmt.Sprint(id), "leader.replication.throttled.rate", bytesPerSecond)
+		h.setConfig(model.ConfigTypeBrokers, fmt.Sprint(id), "follower.replication.throttled.rate", bytesPerSecond)
 	}
-	w.settle()
-	w.move(topic, to)
+	h.settle()
+
+	h.move(topic, target)
 }
 
-func (w *harness) setConfig(kind, name, key, value string) {
-	must(w.t, w.zk.changeConfig(kind, name, func(settings map[string]string) { settings[key] = value }))
+// throttleReplicas sets a topic config to the given replicas of partition 0, such as "0:1,0:2".
+func (h *harness) throttleReplicas(topic, key string, brokers []int32) {
+	var replicas []string
+	for _, id := range brokers {
+		replicas = append(replicas, fmt.Sprint("0:", id))
+	}
+	h.setConfig(model.ConfigTypeTopics, topic, key, strings.Join(replicas, ","))
 }
 
-func (w *harness) removeThrottles(kind, name string) {
-	must(w.t, w.zk.changeConfig(kind, name, func(settings map[string]string) {
-		maps.DeleteFunc(settings, func(key, _ string) bool { return strings.Contains(key, ".throttled.") })
-	}))
+// setConfig sets one dynamic config of a topic or broker.
+func (h *harness) setConfig(entityType, name, key, value string) {
+	err := h.zk.changeConfig(entityType, name, func(config map[string]string) { config[key] = value })
+	must(h.t, err)
 }
 
-// removeThrottleRates stands for the minutes that a throttled move takes.
-func (w *harness) removeThrottleRates() {
-	for _, id := range w.brokers {
-		w.removeThrottles(model.ConfigTypeBrokers, fmt.Sprint(id))
+// removeThrottles removes all throttle configs from a topic or broker.
+func (h *harness) removeThrottles(entityType, name string) {
+	err := h.zk.changeConfig(entityType, name, func(config map[string]string) {
+		maps.DeleteFunc(config, func(key, _ string) bool { return strings.Contains(key, ".throttled.") })
+	})
+	must(h.t, err)
+}
+
+// removeThrottleRates lets throttled reassignments finish at once, instead of waiting minutes for them.
+func (h *harness) removeThrottleRates() {
+	for _, id := range h.brokers {
+		h.removeThrottles(model.ConfigTypeBrokers, fmt.Sprint(id))
 	}
 }
 
-// addPartition adds a partition with as many replicas as the first has. Kafka takes only registered brokers, so others
-// stand in for those that are not, and it refuses during a move.
-func (w *harness) addPartition(topic string, on []int32) {
+// addPartition adds a partition with as many replicas as the topic's first partition. It uses the
+// preferred brokers if they are registered, and others if not. Like Kafka, it does nothing if there
+// are too few registered brokers or the first partition is being reassigned.
+func (h *harness) addPartition(topic string, preferred []int32) {
 	path := model.TopicPath(topic)
-	data, _, err := w.zk.conn.Get(w.zk.chroot + path)
-	must(w.t, err)
-	a, _, err := model.DecodeTopic(path, data)
-	must(w.t, err)
-	first := a.Partitions[0]
-	candidates := model.Without(slices.Concat(on, model.Without(w.brokers, on)), model.Without(w.brokers, w.readState().live))
-	if len(candidates) < len(first.Replicas) || len(first.Adding)+len(first.Removing) > 0 {
+	data, _, err := h.zk.conn.Get(h.zk.chroot + path)
+	must(h.t, err)
+	assignment, _, err := model.DecodeTopic(path, data)
+	must(h.t, err)
+
+	first := assignment.Partitions[0]
+	isReassigning := len(first.Adding) > 0 || len(first.Removing) > 0
+	others := model.Without(h.brokers, preferred)
+	candidates := h.readState().onlyLive(slices.Concat(preferred, others))
+	if isReassigning || len(candidates) < len(first.Replicas) {
 		return
 	}
-	added := model.PartitionAssignment{Partition: int32(len(a.Partitions))}
-	added.Replicas = candidates[:len(first.Replicas)]
-	a.Partitions = append(a.Partitions, added)
-	if a.ID.IsZero() {
-		w.setZnode(path, model.EncodeTopicV2(a))
+
+	assignment.Partitions = append(assignment.Partitions, model.PartitionAssignment{
+		Partition:         int32(len(assignment.Partitions)),
+		ReplicaAssignment: model.ReplicaAssignment{Replicas: candidates[:len(first.Replicas)]},
+	})
+	if assignment.ID.IsZero() { // the znode has the format from before topic IDs
+		h.setZnode(path, model.EncodeTopicV2(assignment))
 	} else {
-		w.setZnode(path, model.EncodeTopic(a))
+		h.setZnode(path, model.EncodeTopic(assignment))
 	}
 }
 
-func (w *harness) electPreferred() {
-	if t := w.readState(); w.isResponsive(t.controller) && len(t.partitions) > 0 {
-		w.setZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(sortedPartitions(t.partitions)))
+// electPreferred requests a preferred leader election for all partitions.
+func (h *harness) electPreferred() {
+	state := h.readState()
+	if h.isResponsive(state.controller) && len(state.partitions) > 0 {
+		request := model.EncodePreferredReplicaElection(sortedPartitions(state.partitions))
+		h.setZnode(model.PreferredReplicaElectionPath, request)
 	}
 }
 
-// rollingRestart restarts the brokers that work, one after the other.
-func (w *harness) rollingRestart() {
-	for _, id := range slices.Backward(w.brokers) {
-		if w.isResponsive(id) {
-			w.stop(id)
-			w.writeAll(w.settle())
-			w.start(id)
-			w.settle()
+// rollingRestart restarts the responsive brokers one at a time, and writes while each is down.
+func (h *harness) rollingRestart() {
+	for _, id := range slices.Backward(h.brokers) {
+		if h.isResponsive(id) {
+			h.stop(id)
+			h.writeAll(h.settle())
+			h.start(id)
+			h.settle()
 		}
 	}
 }

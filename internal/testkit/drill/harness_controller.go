@@ -1,0 +1,46 @@
+package drill
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"kstate/model"
+)
+
+// moveController forces a controller election by deleting /controller, as kstate controller move does.
+func (h *harness) moveController() {
+	if h.znodeExists(model.ControllerPath) {
+		must(h.t, h.zk.remove(model.ControllerPath))
+	}
+}
+
+// saveExportWithController takes the output of kstate export, makes the given broker the controller
+// in it, and saves it. It returns the file's path.
+func (h *harness) saveExportWithController(export string, controller int32) string {
+	// Leave all values undecoded, because a zxid doesn't fit into a float64.
+	var document map[string]json.RawMessage
+	must(h.t, json.Unmarshal([]byte(export), &document))
+	var znodes []map[string]json.RawMessage
+	must(h.t, json.Unmarshal(document["znodes"], &znodes))
+
+	// A znode's data is exported as a string, so this JSON gets encoded twice.
+	controllerData := h.toJSON(map[string]any{"version": 1, "brokerid": controller, "timestamp": "1"})
+	for _, znode := range znodes {
+		if slices.Equal(znode["path"], h.toJSON(model.ControllerPath)) {
+			znode["data"] = h.toJSON(string(controllerData))
+		}
+	}
+	document["znodes"] = h.toJSON(znodes)
+
+	path := filepath.Join(h.t.TempDir(), "tree.json")
+	must(h.t, os.WriteFile(path, h.toJSON(document), 0o600))
+	return path
+}
+
+func (h *harness) toJSON(value any) []byte {
+	data, err := json.Marshal(value)
+	must(h.t, err)
+	return data
+}
