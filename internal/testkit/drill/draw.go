@@ -5,116 +5,156 @@ import (
 	"slices"
 )
 
-// Draw makes the plan of a seed.
+// This file generates random plans. A seed's plan depends on the order of the random draws, so
+// adding, removing or reordering a draw changes the plans of existing seeds.
+
+// Draw returns the plan for a seed. The plan has two or three topics and begins with an incident,
+// mixed with further faults and routine work. It ends with actions that test kstate's claims that
+// something is safe.
 func Draw(seed uint64) Plan {
-	d := generator{Rand: rand.New(rand.NewPCG(seed, 0))}
-	d.brokers = 3 + d.IntN(2)
-	for range 2 + d.IntN(2) {
-		replicas := pick(d.Rand, 1, 2, 2, 2, 3, 3, 3)
-		d.addTopic(replicas, min(replicas, pick(d.Rand, 1, 2)))
+	g := generator{Rand: rand.New(rand.NewPCG(seed, 0))}
+	g.brokers = 3 + g.IntN(2)
+	for range 2 + g.IntN(2) {
+		replicationFactor := pick(g.Rand, 1, 2, 2, 2, 3, 3, 3)
+		minISR := min(replicationFactor, pick(g.Rand, 1, 2))
+		g.addTopic(replicationFactor, minISR)
 	}
-	tested := 2 // kinds of claims
+
+	// Add the incident.
+	claimsToTest := 2
 	switch {
 	case seed%5 == 1:
-		d.blockDeletion()
-		tested = len(claimVerbs) // most are refused
+		g.addBlockedDeletion()
+		claimsToTest = len(claimVerbs) // try them all, because kstate will call few of them safe
 	case seed%3 == 0:
-		d.endangerRecords()
+		g.addLeaderFailureWithLaggingFollower()
 	default:
-		d.plan.actions = append(d.plan.actions, d.randomAction(faultVerbs))
+		g.addAction(g.randomAction(faultVerbs...))
 	}
-	for more := pick(d.Rand, 0, 1, 1, 2, 2, 2); more > 0 && len(d.plan.actions) < 4; more-- {
-		d.plan.actions = slices.Insert(d.plan.actions, d.IntN(len(d.plan.actions)+1), d.randomAction(slices.Concat(faultVerbs, routineVerbs)))
+
+	// Insert up to two more actions at random positions, unless the plan is long enough.
+	const enoughActions = 4
+	extraActions := min(pick(g.Rand, 0, 1, 1, 2, 2, 2), enoughActions-len(g.plan.actions))
+	for range extraActions {
+		position := g.IntN(len(g.plan.actions) + 1)
+		extra := g.randomAction(slices.Concat(faultVerbs, routineVerbs)...)
+		g.plan.actions = slices.Insert(g.plan.actions, position, extra)
 	}
-	for _, i := range d.Perm(len(claimVerbs))[:tested] {
-		d.plan.actions = append(d.plan.actions, d.randomAction(claimVerbs[i:i+1]))
+
+	for _, i := range g.Perm(len(claimVerbs))[:claimsToTest] {
+		g.addAction(g.randomAction(claimVerbs[i]))
 	}
-	return d.plan
+	return g.plan
 }
 
+// A generator builds a random plan.
 type generator struct {
 	*rand.Rand
-	brokers int
+	brokers int // how many brokers there are to choose from
 	plan    Plan
 }
 
-func pick[T any](r *rand.Rand, from ...T) T { return from[r.IntN(len(from))] }
+// pick returns one of the choices. Repeating a choice makes it more likely.
+func pick[T any](r *rand.Rand, choices ...T) T { return choices[r.IntN(len(choices))] }
 
-// someBrokers are n different brokers.
-func (d *generator) someBrokers(n int) (someBrokers brokerLetters) {
-	for _, i := range d.Perm(d.brokers)[:n] {
-		someBrokers += allLetters[i : i+1]
+// pickVerb returns one of the named verbs.
+func (g *generator) pickVerb(names ...string) *verb { return verbNamed(pick(g.Rand, names...)) }
+
+func (g *generator) oneIn(n int) bool { return g.IntN(n) == 0 }
+
+// someBrokers returns n distinct brokers in random order.
+func (g *generator) someBrokers(n int) brokerLetters {
+	var chosen brokerLetters
+	for _, i := range g.Perm(g.brokers)[:n] {
+		chosen += allLetters[i : i+1]
 	}
-	return someBrokers
+	return chosen
 }
 
-func (d *generator) addTopic(replicas, minISR int) topicPlan {
-	t := topicPlan{minISR: minISR}
-	for range 1 + d.IntN(3) {
-		t.partitions = append(t.partitions, d.someBrokers(replicas))
+// addTopic adds a topic with one to three partitions, and returns it.
+func (g *generator) addTopic(replicationFactor, minISR int) topicPlan {
+	topic := topicPlan{minISR: minISR}
+	for range 1 + g.IntN(3) {
+		topic.partitions = append(topic.partitions, g.someBrokers(replicationFactor))
 	}
-	d.plan.topics = append(d.plan.topics, t)
-	return t
+	g.plan.topics = append(g.plan.topics, topic)
+	return topic
 }
 
-// endangerRecords lets a follower fall behind, and then hits its leader. Faults that are drawn one by one
-// seldom do that.
-func (d *generator) endangerRecords() {
-	d.plan.topics = d.plan.topics[1:]
-	replicas := d.addTopic(2, 1).partitions[0]
-	leader, follower := replicas[:1], replicas[1:]
-	d.plan.actions = []action{
-		{verb: verbNamed(pick(d.Rand, "stop", "kill", "freeze")), brokers: follower},
-		{verb: verbNamed(pick(d.Rand, "kill", "stop", "lose", "lose", "wipe", "faildir", "losedir")), brokers: leader},
-	}
-	if d.IntN(2) == 0 {
-		d.plan.actions = append(d.plan.actions, action{verb: verbNamed("start"), brokers: follower})
-	}
+// addIncidentTopic drops the plan's first topic and appends one with min.insync.replicas=1. It
+// returns the new topic's number and the replicas of its first partition.
+func (g *generator) addIncidentTopic(replicationFactor int) (number int, replicas brokerLetters) {
+	g.plan.topics = g.plan.topics[1:]
+	topic := g.addTopic(replicationFactor, 1)
+	return len(g.plan.topics) - 1, topic.partitions[0]
 }
 
-// blockDeletion deletes a topic while one of its brokers is away, and then takes the request back.
-func (d *generator) blockDeletion() {
-	d.plan.topics = d.plan.topics[1:]
-	topic := len(d.plan.topics)
-	replicas := d.addTopic(pick(d.Rand, 2, 3, 3), 1).partitions[0]
-	anyReplica := func() brokerLetters { return brokerLetters(pick(d.Rand, []byte(replicas)...)) }
-	add := func(a action) { d.plan.actions = append(d.plan.actions, a) }
+func (g *generator) addAction(a action) { g.plan.actions = append(g.plan.actions, a) }
 
-	add(action{verb: verbNamed(pick(d.Rand, "kill", "kill", "stop", "hang")), brokers: anyReplica()})
-	add(action{verb: verbNamed("delete"), topic: topic})
-	if d.IntN(3) == 0 {
-		add(action{verb: verbNamed("kill"), brokers: anyReplica()})
-	}
-	add(action{verb: verbNamed(pick(d.Rand, "unmark", "unmark", "cancel")), topic: topic})
-	if d.IntN(3) == 0 { // it has probably deleted its log
-		add(action{verb: verbNamed("stopisr"), topic: topic})
-	}
-	if d.IntN(3) == 0 {
-		add(action{verb: verbNamed("killctl")})
+// addLeaderFailureWithLaggingFollower puts records at risk: a follower falls behind, and then its
+// leader fails. Faults that are drawn independently seldom have that effect.
+func (g *generator) addLeaderFailureWithLaggingFollower() {
+	_, replicas := g.addIncidentTopic(2)
+	leader := replicas[:1]
+	follower := replicas[1:]
+
+	g.addAction(action{verb: g.pickVerb("stop", "kill", "freeze"), brokers: follower})
+	g.addAction(action{verb: g.pickVerb("kill", "stop", "lose", "lose", "wipe", "faildir", "losedir"), brokers: leader})
+	if g.oneIn(2) {
+		g.addAction(action{verb: verbNamed("start"), brokers: follower})
 	}
 }
 
-func (d *generator) randomAction(from []*verb) action {
+// addBlockedDeletion deletes a topic while one of its brokers is unavailable, so that the deletion
+// can't finish, and then withdraws the request.
+func (g *generator) addBlockedDeletion() {
+	topic, replicas := g.addIncidentTopic(pick(g.Rand, 2, 3, 3))
+	anyReplica := func() brokerLetters { return brokerLetters(pick(g.Rand, []byte(replicas)...)) }
+
+	g.addAction(action{verb: g.pickVerb("kill", "kill", "stop", "hang"), brokers: anyReplica()})
+	g.addAction(action{verb: verbNamed("delete"), topic: topic})
+	if g.oneIn(3) {
+		g.addAction(action{verb: verbNamed("kill"), brokers: anyReplica()})
+	}
+
+	g.addAction(action{verb: g.pickVerb("unmark", "unmark", "cancel"), topic: topic})
+	if g.oneIn(3) {
+		// Stop the last in-sync replica, which has probably deleted its log by now.
+		g.addAction(action{verb: verbNamed("stopisr"), topic: topic})
+	}
+	if g.oneIn(3) {
+		g.addAction(action{verb: verbNamed("killctl")})
+	}
+}
+
+// randomAction chooses one of the verbs according to their weights, and gives it random operands.
+func (g *generator) randomAction(verbs ...*verb) action {
 	var weighted []*verb
-	for _, v := range from {
-		weighted = append(weighted, slices.Repeat([]*verb{v}, v.weight)...)
+	for _, v := range verbs {
+		for range v.weight {
+			weighted = append(weighted, v)
+		}
 	}
-	a := action{verb: pick(d.Rand, weighted...)}
+	a := action{verb: pick(g.Rand, weighted...)}
+
 	if a.verb.operands.hasTopic() {
-		a.topic = d.IntN(len(d.plan.topics))
+		a.topic = g.IntN(len(g.plan.topics))
 	}
 	switch a.verb.operands {
 	case oneBroker:
-		a.brokers = d.someBrokers(1)
+		a.brokers = g.someBrokers(1)
 	case twoBrokers:
-		a.brokers = d.someBrokers(2)
+		a.brokers = g.someBrokers(2)
 	case someBrokers:
-		a.brokers = d.someBrokers(1 + d.IntN(d.brokers-1))
-		if slices.Contains(claimVerbs, a.verb) { // the first that may be stopped is taken
-			a.brokers = d.someBrokers(d.brokers)
+		a.brokers = g.someBrokers(1 + g.IntN(g.brokers-1))
+		if slices.Contains(claimVerbs, a.verb) {
+			// These verbs stop the first broker that kstate approves, so offer them all brokers.
+			a.brokers = g.someBrokers(g.brokers)
 		}
 	case topicAndBrokers:
-		a.brokers = d.someBrokers(min(3, len(d.plan.topics[a.topic].partitions[0])+pick(d.Rand, 0, 0, 1)))
+		// Usually keep the topic's replication factor, and sometimes raise it.
+		replicationFactor := len(g.plan.topics[a.topic].partitions[0]) + pick(g.Rand, 0, 0, 1)
+		a.brokers = g.someBrokers(min(3, replicationFactor))
 	}
 	return a
 }

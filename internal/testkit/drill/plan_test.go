@@ -7,31 +7,56 @@ import (
 	"testing"
 )
 
-func TestALineIsTheWholePlan(t *testing.T) {
-	drawn := set[*verb]{}
+// These tests cover the one-line notation for plans, which is described at Plan. For example,
+// "m1=ab | kill:b" creates a topic on brokers 1 and 2, and then kills broker 2.
+
+// A failed round is reported as a line, so the line must preserve the whole plan, shrunk or not.
+func TestPlanSurvivesFormattingAndParsing(t *testing.T) {
 	for seed := range uint64(200) {
-		plan := Draw(seed)
-		for _, p := range append(plan.smallerPlans(), plan) {
-			if read, err := Parse(p.String()); err != nil || !reflect.DeepEqual(read.topics, p.topics) || !slices.Equal(read.actions, p.actions) {
-				t.Fatalf("%v is read as %v: %v", p, read, err)
+		drawn := Draw(seed)
+		for _, want := range append(drawn.smallerPlans(), drawn) {
+			got, err := Parse(want.String())
+			if err != nil {
+				t.Fatalf("seed %d: Parse(%q): %v", seed, want, err)
 			}
-		}
-		for _, a := range plan.actions {
-			drawn.add(a.verb)
-		}
-	}
-	for _, v := range slices.Concat(faultVerbs, routineVerbs, claimVerbs) {
-		if !drawn[v] {
-			t.Errorf("no seed has %s", v.name)
+			if !reflect.DeepEqual(got.topics, want.topics) || !slices.Equal(got.actions, want.actions) {
+				t.Fatalf("seed %d: Parse(%q) = %q, want the same plan", seed, want, got)
+			}
 		}
 	}
 }
 
-func TestLinesThatAreNoPlan(t *testing.T) {
-	for _, line := range []string{"m1=ab", "m=ab |", "m1=ax |", "m1=ab | dance", "m1=ab | kill", "m1=ab | cut:ab", "m1=ab | delete:1"} {
-		if p, err := Parse(line); err == nil {
-			t.Errorf("%q is read as %v", line, p)
+func TestRandomPlansUseEveryVerb(t *testing.T) {
+	used := set[*verb]{}
+	for seed := range uint64(200) {
+		for _, a := range Draw(seed).actions {
+			used.add(a.verb)
 		}
+	}
+
+	for _, v := range slices.Concat(faultVerbs, routineVerbs, claimVerbs) {
+		if !used[v] {
+			t.Errorf("no plan uses the verb %s", v.name)
+		}
+	}
+}
+
+func TestParseRejectsInvalidLines(t *testing.T) {
+	tests := []struct{ name, line string }{
+		{"no bar", "m1=ab"},
+		{"no min ISR", "m=ab |"},
+		{"unknown broker", "m1=ax |"},
+		{"unknown verb", "m1=ab | dance"},
+		{"missing operand", "m1=ab | kill"},
+		{"no colon between two brokers", "m1=ab | cut:ab"},
+		{"unknown topic", "m1=ab | delete:1"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if plan, err := Parse(tt.line); err == nil {
+				t.Errorf("Parse(%q) = %q, want an error", tt.line, plan)
+			}
+		})
 	}
 }
 
@@ -40,12 +65,15 @@ func TestShrinkKeepsOnlyWhatTheFailureNeeds(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	small := Shrink(plan, func(plans []Plan) int {
-		return slices.IndexFunc(plans, func(p Plan) bool {
-			return every([]string{"dc", "move", "kill"}, func(word string) bool { return strings.Contains(p.String(), word) })
-		})
-	})
-	if want := "m1=dc | move:0:ab kill:d"; small.String() != want {
-		t.Errorf("got %v, want %s", small, want)
+	// Pretend that a round fails if it has the partition dc, a move and a kill.
+	fails := func(p Plan) bool {
+		line := p.String()
+		return strings.Contains(line, "dc") && strings.Contains(line, "move") && strings.Contains(line, "kill")
+	}
+
+	got := Shrink(plan, func(candidates []Plan) int { return slices.IndexFunc(candidates, fails) })
+
+	if want := "m1=dc | move:0:ab kill:d"; got.String() != want {
+		t.Errorf("Shrink(%q) = %q, want %q", plan, got, want)
 	}
 }

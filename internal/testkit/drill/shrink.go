@@ -2,43 +2,46 @@ package drill
 
 import "slices"
 
-// Shrink leaves out actions, topics and partitions for as long as the round still fails. firstFailing plays some
-// plans, and returns the index of one that fails, or -1.
-func Shrink(p Plan, firstFailing func([]Plan) int) Plan {
+// Shrink reduces a failing plan by removing topics, actions and partitions for as long as the plan
+// still fails. firstFailing must play the candidates and return the index of one that fails, or -1.
+func Shrink(plan Plan, firstFailing func(candidates []Plan) int) Plan {
 	for {
-		candidates := p.smallerPlans()
+		candidates := plan.smallerPlans()
 		i := firstFailing(candidates)
 		if i < 0 {
-			return p
+			return plan
 		}
-		p = candidates[i]
+		plan = candidates[i]
 	}
 }
 
-// smallerPlans lists the plans that lack one thing.
-func (p Plan) smallerPlans() (all []Plan) {
-	for i := range p.topics {
-		if len(p.topics) > 1 {
-			all = append(all, p.withoutTopic(i))
+// smallerPlans returns the plans that result from removing one topic, action or partition from p.
+// It doesn't remove the only topic, or a topic's only partition.
+func (p Plan) smallerPlans() []Plan {
+	var plans []Plan
+	if len(p.topics) > 1 {
+		for number := range p.topics {
+			plans = append(plans, p.withoutTopic(number))
 		}
 	}
+
 	for i := range p.actions {
-		all = append(all, Plan{p.topics, without(p.actions, i)})
+		plans = append(plans, Plan{topics: p.topics, actions: withoutIndex(p.actions, i)})
 	}
-	for i, t := range p.topics {
-		for n := range t.partitions {
-			if len(t.partitions) > 1 {
-				topics := slices.Clone(p.topics)
-				topics[i].partitions = without(t.partitions, n)
-				all = append(all, Plan{topics, p.actions})
+
+	for number, topic := range p.topics {
+		if len(topic.partitions) > 1 {
+			for partition := range topic.partitions {
+				plans = append(plans, p.withoutPartition(number, partition))
 			}
 		}
 	}
-	return all
+	return plans
 }
 
+// withoutTopic returns a copy of p without a topic and the actions on it. Later topics are renumbered.
 func (p Plan) withoutTopic(number int) Plan {
-	rest := Plan{topics: without(p.topics, number)}
+	smaller := Plan{topics: withoutIndex(p.topics, number)}
 	for _, a := range p.actions {
 		if a.verb.operands.hasTopic() && a.topic == number {
 			continue
@@ -46,9 +49,16 @@ func (p Plan) withoutTopic(number int) Plan {
 		if a.topic > number {
 			a.topic--
 		}
-		rest.actions = append(rest.actions, a)
+		smaller.actions = append(smaller.actions, a)
 	}
-	return rest
+	return smaller
 }
 
-func without[T any](list []T, i int) []T { return slices.Concat(list[:i], list[i+1:]) }
+func (p Plan) withoutPartition(topic, partition int) Plan {
+	topics := slices.Clone(p.topics)
+	topics[topic].partitions = withoutIndex(topics[topic].partitions, partition)
+	return Plan{topics: topics, actions: p.actions}
+}
+
+// withoutIndex returns a copy of list that omits element i.
+func withoutIndex[T any](list []T, i int) []T { return slices.Concat(list[:i], list[i+1:]) }

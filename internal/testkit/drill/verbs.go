@@ -6,75 +6,146 @@ import (
 	"kstate/model"
 )
 
-// verb is a kind of action. One that is not possible in the cluster's state does nothing.
+// A verb is a kind of action in a Plan, such as the "kill" in "kill:b". The verbs are described in
+// docs/dev/drill.md. An action that is impossible in the cluster's current state does nothing.
+//
+// Adding or reordering verbs, or changing a weight, changes the plans of existing seeds.
 type verb struct {
 	name     string
 	operands operandPattern
-	weight   int // how often it is drawn; with 0, only as part of a longer story
+	weight   int // its relative frequency in random plans; with 0, only scripted incidents use it
 	do       func(*round, action)
 }
 
+// faultVerbs break something.
 var faultVerbs = []*verb{
-	{"kill", oneBroker, 4, func(r *round, a action) { r.kill(a.broker()) }},
-	{"stop", oneBroker, 3, func(r *round, a action) { r.stop(a.broker()) }},
-	{"stopisr", oneTopic, 0, func(r *round, a action) { r.stopLastInSync(topicName(a.topic)) }},
-	{"killctl", noOperands, 2, func(r *round, _ action) { r.killController() }},
-	{"blackout", someBrokers, 3, func(r *round, a action) { r.blackout(a.brokers.ids()) }},
-	{"hang", oneBroker, 2, func(r *round, a action) { r.hang(a.broker()) }},
-	{"freeze", oneBroker, 2, func(r *round, a action) {
+	{name: "kill", operands: oneBroker, weight: 4, do: func(r *round, a action) {
+		r.kill(a.broker())
+	}},
+	{name: "stop", operands: oneBroker, weight: 3, do: func(r *round, a action) {
+		r.stop(a.broker())
+	}},
+	{name: "stopisr", operands: oneTopic, weight: 0, do: func(r *round, a action) {
+		r.stopLastInSync(topicName(a.topic))
+	}},
+	{name: "killctl", operands: noOperands, weight: 2, do: func(r *round, _ action) {
+		r.killController()
+	}},
+	{name: "blackout", operands: someBrokers, weight: 3, do: func(r *round, a action) {
+		r.blackout(a.brokers.ids())
+	}},
+	{name: "hang", operands: oneBroker, weight: 2, do: func(r *round, a action) {
+		r.hang(a.broker())
+	}},
+	{name: "freeze", operands: oneBroker, weight: 2, do: func(r *round, a action) {
 		r.hang(a.broker())
 		r.endSession(a.broker())
 	}},
-	{"nozk", oneBroker, 2, func(r *round, a action) { r.endSession(a.broker()) }},
-	{"deaf", oneBroker, 2, func(r *round, a action) { r.cutFromController(a.broker()) }},
-	{"nofetch", twoBrokers, 2, func(r *round, a action) { r.cutBetween(a.brokers.ids(), fetchTraffic) }},
-	{"cut", twoBrokers, 2, func(r *round, a action) { r.cutBetween(a.brokers.ids(), fetchTraffic, controllerTraffic) }},
-	{"lose", oneBroker, 4, func(r *round, a action) { r.loseDisk(a.broker()) }},
-	{"wipe", oneBroker, 3, func(r *round, a action) {
+
+	// Network faults.
+	{name: "nozk", operands: oneBroker, weight: 2, do: func(r *round, a action) {
+		r.endSession(a.broker())
+	}},
+	{name: "deaf", operands: oneBroker, weight: 2, do: func(r *round, a action) {
+		r.cutFromController(a.broker())
+	}},
+	{name: "nofetch", operands: twoBrokers, weight: 2, do: func(r *round, a action) {
+		r.cutBetween(a.brokers.ids(), fetchTraffic)
+	}},
+	{name: "cut", operands: twoBrokers, weight: 2, do: func(r *round, a action) {
+		r.cutBetween(a.brokers.ids(), fetchTraffic, controllerTraffic)
+	}},
+
+	// Disk faults.
+	{name: "lose", operands: oneBroker, weight: 4, do: func(r *round, a action) {
+		r.loseDisk(a.broker())
+	}},
+	{name: "wipe", operands: oneBroker, weight: 3, do: func(r *round, a action) {
 		r.loseDisk(a.broker())
 		r.start(a.broker())
 	}},
-	{"faildir", oneBroker, 3, func(r *round, a action) { r.failDir(a.broker()) }},
-	{"losedir", oneBroker, 3, func(r *round, a action) {
+	{name: "faildir", operands: oneBroker, weight: 3, do: func(r *round, a action) {
+		r.failDir(a.broker())
+	}},
+	{name: "losedir", operands: oneBroker, weight: 3, do: func(r *round, a action) {
 		r.failDir(a.broker())
 		r.loseDir(a.broker())
 	}},
 }
 
+// routineVerbs do an operator's everyday work.
 var routineVerbs = []*verb{
-	{"start", oneBroker, 2, func(r *round, a action) { r.start(a.broker()) }},
-	{"delete", oneTopic, 4, onTopic(func(w *harness, topic string, _ []int32) { w.setZnode(model.DeleteTopicPath(topic), nil) })},
-	{"unmark", oneTopic, 1, func(r *round, a action) { r.removeDeletionRequest(topicName(a.topic)) }},
-	{"cancel", oneTopic, 1, func(r *round, a action) { r.cancelDeletion(topicName(a.topic)) }},
-	{"recreate", topicAndBrokers, 3, func(r *round, a action) { r.recreate(topicName(a.topic), a.brokers.ids()) }},
-	{"move", topicAndBrokers, 4, onTopic((*harness).move)},
-	{"slowmove", topicAndBrokers, 4, onTopic((*harness).moveSlowly)},
-	{"grow", topicAndBrokers, 4, onTopic((*harness).addPartition)},
-	{"prefer", noOperands, 2, func(r *round, _ action) { r.electPreferred() }},
-	{"roll", noOperands, 1, func(r *round, _ action) { r.rollingRestart() }},
+	{name: "start", operands: oneBroker, weight: 2, do: func(r *round, a action) {
+		r.start(a.broker())
+	}},
+	{name: "delete", operands: oneTopic, weight: 4, do: func(r *round, a action) {
+		if topic := topicName(a.topic); r.canAlter(topic) {
+			r.setZnode(model.DeleteTopicPath(topic), nil)
+		}
+	}},
+	{name: "unmark", operands: oneTopic, weight: 1, do: func(r *round, a action) {
+		r.removeDeletionRequest(topicName(a.topic))
+	}},
+	{name: "cancel", operands: oneTopic, weight: 1, do: func(r *round, a action) {
+		r.cancelDeletion(topicName(a.topic))
+	}},
+	{name: "recreate", operands: topicAndBrokers, weight: 3, do: func(r *round, a action) {
+		r.recreate(topicName(a.topic), a.brokers.ids())
+	}},
+	{name: "move", operands: topicAndBrokers, weight: 4, do: func(r *round, a action) {
+		if topic := topicName(a.topic); r.canAlter(topic) {
+			r.move(topic, a.brokers.ids())
+		}
+	}},
+	{name: "slowmove", operands: topicAndBrokers, weight: 4, do: func(r *round, a action) {
+		if topic := topicName(a.topic); r.canAlter(topic) {
+			r.moveSlowly(topic, a.brokers.ids())
+		}
+	}},
+	{name: "grow", operands: topicAndBrokers, weight: 4, do: func(r *round, a action) {
+		if topic := topicName(a.topic); r.canAlter(topic) {
+			r.addPartition(topic, a.brokers.ids())
+		}
+	}},
+	{name: "prefer", operands: noOperands, weight: 2, do: func(r *round, _ action) {
+		r.electPreferred()
+	}},
+	{name: "roll", operands: noOperands, weight: 1, do: func(r *round, _ action) {
+		r.rollingRestart()
+	}},
 }
 
-// claimVerbs do something only if kstate calls it safe.
+// claimVerbs ask kstate whether something is safe. If kstate claims that it is, they do it and check
+// the claim.
 var claimVerbs = []*verb{
-	{"ifdown", someBrokers, 1, func(r *round, a action) { r.stopIfAllowed(a.brokers.ids()) }},
-	{"stopctl", someBrokers, 1, func(r *round, a action) { r.stopControllerIfAllowed(a.brokers.ids()) }},
-	{"movectl", noOperands, 1, func(r *round, _ action) { r.moveControllerIfLossless() }},
-	{"elect", noOperands, 1, func(r *round, _ action) { r.electIfLossless() }},
+	{name: "ifdown", operands: someBrokers, weight: 1, do: func(r *round, a action) {
+		r.stopIfAllowed(a.brokers.ids())
+	}},
+	{name: "stopctl", operands: someBrokers, weight: 1, do: func(r *round, a action) {
+		r.stopControllerIfAllowed(a.brokers.ids())
+	}},
+	{name: "movectl", operands: noOperands, weight: 1, do: func(r *round, _ action) {
+		r.moveControllerIfLossless()
+	}},
+	{name: "elect", operands: noOperands, weight: 1, do: func(r *round, _ action) {
+		r.electIfLossless()
+	}},
 	fixVerb,
 }
 
-var fixVerb = &verb{"fix", noOperands, 1, func(r *round, _ action) { r.followFirstFix() }}
+// fixVerb is the only verb that needs a running dashboard.
+var fixVerb = &verb{name: "fix", operands: noOperands, weight: 1, do: func(r *round, _ action) {
+	r.followFirstFix()
+}}
 
-// onTopic is for what Kafka's tools do. They need the topic, and a controller that answers.
-func onTopic(do func(w *harness, topic string, brokers []int32)) func(*round, action) {
-	return func(r *round, a action) {
-		if t := r.readState(); r.isResponsive(t.controller) && slices.Contains(t.topics, topicName(a.topic)) {
-			do(r.harness, topicName(a.topic), a.brokers.ids())
-		}
-	}
+// canAlter reports whether Kafka's tools could alter or delete a topic now. They need the topic to
+// exist and the controller to respond.
+func (h *harness) canAlter(topic string) bool {
+	state := h.readState()
+	return h.isResponsive(state.controller) && slices.Contains(state.topics, topic)
 }
 
-// verbNamed is nil if there is none.
+// verbNamed returns the verb with the given name, or nil.
 func verbNamed(name string) *verb {
 	for _, v := range slices.Concat(faultVerbs, routineVerbs, claimVerbs) {
 		if v.name == name {
