@@ -8,40 +8,45 @@ import (
 	"kstate/model"
 )
 
-// dashboard watches a whole round.
+// A dashboard is kstate's interactive dashboard, running without a terminal. Unlike a one-off
+// command, it watches the whole round, so it can know things that ZooKeeper no longer shows.
 type dashboard struct {
 	t testing.TB
 	*labtest.Observer
 }
 
-// catchUp waits until the findings and their remedies are those of a tree. It does nothing on a nil dashboard.
-func (d *dashboard) catchUp(t zkState) (a *model.Attention) {
-	if d == nil {
-		return nil
-	}
+// catchUp waits until the dashboard has finished analyzing the given state, and returns the contents
+// of its "Needs attention" list.
+func (d *dashboard) catchUp(state zkState) *model.Attention {
+	var attention *model.Attention
 	waitUntil(d.t, "the dashboard has caught up", func() bool {
-		a = d.Attention()
-		return a != nil && a.View != nil && !a.Trying && t.isShownBy(a.View)
+		attention = d.Attention()
+		if attention == nil || attention.View == nil {
+			return false
+		}
+		remediesReady := !attention.Trying
+		return remediesReady && viewMatches(attention.View, state)
 	})
-	return a
+	return attention
 }
 
-// firstFix returns the first remedy on Home, or nil.
-func (d *dashboard) firstFix(t zkState) *model.Remedy {
-	for c := range d.catchUp(t).All {
-		if len(c.Fix) > 0 {
-			return &c.Fix[0].Remedy
+// firstFix returns the first remedy that the dashboard offers for the given state, or nil.
+func (d *dashboard) firstFix(state zkState) *model.Remedy {
+	for concern := range d.catchUp(state).All {
+		if len(concern.Fix) > 0 {
+			return &concern.Fix[0].Remedy
 		}
 	}
 	return nil
 }
 
-func (t zkState) isShownBy(v *model.View) bool {
-	for tp, p := range t.partitions {
-		shown := v.Partition(tp)
-		if shown == nil || shown.Leader() != p.leader || !slices.Equal(sorted(shown.ISR()), p.isr) {
+// viewMatches reports whether view has the same leaders, ISRs, brokers and pending deletions as state.
+func viewMatches(view *model.View, state zkState) bool {
+	for tp, want := range state.partitions {
+		got := view.Partition(tp)
+		if got == nil || got.Leader() != want.leader || !slices.Equal(sorted(got.ISR()), want.isr) {
 			return false
 		}
 	}
-	return slices.Equal(v.Live(), t.live) && slices.Equal(v.TopicsToBeDeleted.Slice(), t.deleting)
+	return slices.Equal(view.Live(), state.live) && slices.Equal(view.TopicsToBeDeleted.Slice(), state.deleting)
 }

@@ -9,83 +9,120 @@ import (
 	"sync"
 )
 
-// commandLine is a command line without the cluster's address.
+// A commandLine holds the arguments for kstate, without the cluster's address.
 type commandLine string
 
 const (
 	cmdAuditJSON commandLine = "audit --json"
-	cmdAuditText commandLine = "audit" // only for the diary
+	cmdAuditText commandLine = "audit" // its output only goes into the diary
 	cmdCheck     commandLine = "check"
 )
 
 func cmdWhyTopic(name string) commandLine { return commandLine("why topic " + name) }
 
-// inspection is the truth at one time, and what kstate said then.
+// An inspection pairs the cluster's true condition with what kstate reported at the same time.
 type inspection struct {
-	state   zkState
-	writes  writeOutcomes
-	results map[commandLine]commandResult
-	audit   auditReport
-	// alarms are errors and warnings. past are those about harm that is done, and that may really have happened.
-	alarms, pastHarm []finding
+	// The true condition.
+	state  zkState
+	writes writeOutcomes
+
+	// kstate's view.
+	results  map[commandLine]commandResult
+	audit    auditReport // decoded from results[cmdAuditJSON]
+	alarms   []finding   // the audit's errors and warnings, except for pastHarm
+	pastHarm []finding   // reports of earlier damage to partitions that really may have lost data
 }
 
-func (l *inspection) isHealthy() bool {
-	code := l.results[cmdAuditJSON].code
-	return code == exitOK || code == exitFound && len(l.alarms) == 0 && len(l.pastHarm) > 0
+// isHealthy reports whether the audit found nothing, or nothing but past harm.
+func (in *inspection) isHealthy() bool {
+	code := in.results[cmdAuditJSON].code
+	onlyPastHarm := len(in.alarms) == 0 && len(in.pastHarm) > 0
+	return code == exitOK || (code == exitFound && onlyPastHarm)
 }
 
-// inspect asks audit and more. The answers count once the cluster is the same before and after them.
-func (r *round) inspect(more ...commandLine) (l *inspection) {
-	waitUntil(r.t, "the cluster holds still while kstate is asked", func() bool {
-		l = &inspection{state: r.settle()}
-		l.writes = r.writeAll(l.state)
-		l.results = r.runAll(append(more, cmdAuditJSON))
-		err := json.Unmarshal([]byte(l.results[cmdAuditJSON].stdout), &l.audit)
-		r.expect(WellFormed, err == nil && (l.audit.Code == "" || l.audit.Problems != nil), "audit --json: %v: %v", err, l.results[cmdAuditJSON])
-		return maps.Equal(l.writes, r.writeAll(l.state)) && l.state.equal(r.readState()) && !slices.ContainsFunc(l.audit.Problems, r.isSpuriousTimeout)
+// inspect runs kstate audit and any extra commands. It retries until the cluster stays unchanged
+// while they run, so that their output can be compared with the cluster's true condition.
+func (r *round) inspect(extra ...commandLine) *inspection {
+	var seen *inspection
+	waitUntil(r.t, "the cluster stays unchanged while kstate runs", func() bool {
+		seen = r.inspectOnce(extra)
+		return r.isUnchangedSince(seen) && !slices.ContainsFunc(seen.audit.Problems, r.isSpuriousTimeout)
 	})
-	for _, f := range l.audit.Problems {
-		switch about := f.partitions(); {
-		case f.Severity == "info":
-		case f.Past && len(about) > 0 && every(about, r.mayHaveLostData.has):
-			l.pastHarm = append(l.pastHarm, f)
-		default:
-			l.alarms = append(l.alarms, f)
+
+	for _, f := range seen.audit.Problems {
+		if f.Severity == "info" {
+			continue
+		}
+		if r.isPastHarm(f) {
+			seen.pastHarm = append(seen.pastHarm, f)
+		} else {
+			seen.alarms = append(seen.alarms, f)
 		}
 	}
-	r.logf("controller %d, registered %v, deleting %v", l.state.controller, l.state.live, l.state.deleting)
-	for _, tp := range sortedPartitions(l.writes) {
-		r.logf("  %v %+v: writes are %v", tp, l.state.partitions[tp], l.writes[tp])
+
+	r.logf("controller %d, registered %v, deleting %v", seen.state.controller, seen.state.live, seen.state.deleting)
+	for _, tp := range sortedPartitions(seen.writes) {
+		r.logf("  %v %+v: writes are %v", tp, seen.state.partitions[tp], seen.writes[tp])
 	}
-	return l
+	return seen
 }
 
-// isSpuriousTimeout tells whether a busy machine has made a broker miss kstate's timeout.
+func (r *round) inspectOnce(extra []commandLine) *inspection {
+	seen := &inspection{state: r.settle()}
+	seen.writes = r.writeAll(seen.state)
+	seen.results = r.runAll(append(extra, cmdAuditJSON))
+
+	result := seen.results[cmdAuditJSON]
+	err := json.Unmarshal([]byte(result.stdout), &seen.audit)
+	failedWithoutReport := seen.audit.Code != "" && seen.audit.Problems == nil
+	r.expect(WellFormed, err == nil && !failedWithoutReport, "audit --json: %v: %v", err, result)
+	return seen
+}
+
+// isUnchangedSince writes to each partition again, and reports whether the outcomes and the state in
+// ZooKeeper still match an inspection.
+func (r *round) isUnchangedSince(seen *inspection) bool {
+	writes := r.writeAll(seen.state)
+	return maps.Equal(writes, seen.writes) && seen.state.equal(r.readState())
+}
+
+// isSpuriousTimeout reports whether f says that a working broker doesn't respond. On a busy machine,
+// a broker can miss kstate's timeout.
 func (r *round) isSpuriousTimeout(f finding) bool {
 	return f.Kind == "broker-not-answering" && f.Broker != nil && r.isResponsive(*f.Broker)
 }
 
-func (r *round) runAll(questions []commandLine) map[commandLine]commandResult {
-	said := map[commandLine]commandResult{}
-	var mu sync.Mutex
-	var asking sync.WaitGroup
-	for _, q := range questions {
-		asking.Go(func() {
-			a := r.runKstate(append(strings.Fields(string(q)), "--zookeeper", r.zkConnect, "--ask-brokers"))
-			mu.Lock()
-			defer mu.Unlock()
-			said[q] = a
-		})
-	}
-	asking.Wait()
-	return said
+// isPastHarm reports whether f describes earlier damage that the round can really have caused.
+func (r *round) isPastHarm(f finding) bool {
+	partitions := f.partitions()
+	return f.Past && len(partitions) > 0 && every(partitions, r.mayHaveLostData.has)
 }
 
+// runAll runs the commands concurrently against the round's cluster, each with --ask-brokers.
+func (r *round) runAll(commands []commandLine) map[commandLine]commandResult {
+	results := map[commandLine]commandResult{}
+	var mu sync.Mutex
+	var wg sync.WaitGroup
+	for _, command := range commands {
+		wg.Go(func() {
+			args := append(strings.Fields(string(command)), "--zookeeper", r.zkConnect, "--ask-brokers")
+			result := r.runKstate(args)
+
+			mu.Lock()
+			defer mu.Unlock()
+			results[command] = result
+		})
+	}
+	wg.Wait()
+	return results
+}
+
+// runKstate runs kstate with exactly the given arguments.
 func (r *round) runKstate(args []string) commandResult {
 	ctx, cancel := context.WithTimeout(r.t.Context(), hangTimeout)
 	defer cancel()
-	var out, err strings.Builder
-	code := r.kstate(ctx, args, &out, &err)
-	return commandResult{code, out.String(), err.String()}
+
+	var stdout, stderr strings.Builder
+	code := r.kstate(ctx, args, &stdout, &stderr)
+	return commandResult{code: code, stdout: stdout.String(), stderr: stderr.String()}
 }

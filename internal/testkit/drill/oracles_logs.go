@@ -6,12 +6,22 @@ import (
 	"strings"
 )
 
-// Claims are the headlines of the problems that the summary of kstate replay says to act on, in its order.
-func Claims(output string) (headlines []string) {
-	_, rest, _ := strings.Cut(output, "\nTo act on:\n")
-	for line := range strings.Lines(rest) {
+// This file checks that kstate replay, given a broker's log, reports only problems that the round's
+// actions can have caused (LogsFit).
+
+// Claims returns the headlines under "To act on" in the output of kstate replay, in order. That
+// section looks like this:
+//
+//	To act on:
+//	  - the ZooKeeper session of broker 2 expired
+//	      Cause: ...
+func Claims(output string) []string {
+	_, section, _ := strings.Cut(output, "\nTo act on:\n")
+
+	var headlines []string
+	for line := range strings.Lines(section) {
 		if !strings.HasPrefix(line, " ") {
-			break
+			break // the next section begins
 		}
 		if headline, found := strings.CutPrefix(line, "  - "); found {
 			headlines = append(headlines, strings.TrimSpace(headline))
@@ -20,49 +30,87 @@ func Claims(output string) (headlines []string) {
 	return headlines
 }
 
-// The actions after which a broker may be killed, may be away, or may lack records.
-const (
-	killing  = "kill killctl blackout lose wipe hang freeze nozk faildir losedir "
-	silenced = killing + "stop roll ifdown stopctl deaf nofetch cut "
-	losing   = "lose wipe losedir unmark cancel "
+// These lists group the verbs of a Plan by the effects that they, or the remedies for them, can have.
+var (
+	// mayKillBroker can end a broker's process or ZooKeeper session abruptly.
+	mayKillBroker = []string{
+		"kill", "killctl", "blackout", "lose", "wipe", "hang", "freeze", "nozk", "faildir", "losedir",
+	}
+	// mayStopBroker shut a broker down, and kill it if that takes too long.
+	mayStopBroker = []string{"stop", "roll", "ifdown", "stopctl"}
+	// mayCutLink leave a broker running but unreachable.
+	mayCutLink = []string{"deaf", "nofetch", "cut"}
 )
 
-// causes are the actions that can lead to a problem in a log, by themselves or through their remedies.
+// causes lists the problems that a round can produce, each with the verbs that can lead to it.
 var causes = []struct {
 	headline *regexp.Regexp
-	verbs    string
+	verbs    []string
 }{
-	{regexp.MustCompile(`ZooKeeper`), killing},
-	{regexp.MustCompile(`after an unclean shutdown`), killing + "stop roll ifdown stopctl"}, // one that does not stop in time is killed
-	{regexp.MustCompile(`could not read or write in|took .* offline|a log directory of`), "faildir losedir"},
-	{regexp.MustCompile(`DATA LOSS`), losing},
-	{regexp.MustCompile(`could not set up`), "recreate"},
-	{regexp.MustCompile(`could not (?:reach|fetch from|connect to)|went offline|dropped out of the ISR|without handing over|no other replica could take over|refused writes|started again and again`), silenced},
+	{
+		headline: regexp.MustCompile(`ZooKeeper`),
+		verbs:    mayKillBroker,
+	},
+	{
+		headline: regexp.MustCompile(`after an unclean shutdown`),
+		verbs:    slices.Concat(mayKillBroker, mayStopBroker),
+	},
+	{
+		headline: regexp.MustCompile(`could not read or write in|took .* offline|a log directory of`),
+		verbs:    []string{"faildir", "losedir"},
+	},
+	{
+		headline: regexp.MustCompile(`DATA LOSS`),
+		verbs:    []string{"lose", "wipe", "losedir", "unmark", "cancel"},
+	},
+	{
+		headline: regexp.MustCompile(`could not set up`),
+		verbs:    []string{"recreate"},
+	},
+	{
+		headline: regexp.MustCompile(strings.Join([]string{
+			`could not (?:reach|fetch from|connect to)`,
+			`went offline`,
+			`dropped out of the ISR`,
+			`without handing over`,
+			`no other replica could take over`,
+			`refused writes`,
+			`started again and again`,
+		}, "|")),
+		verbs: slices.Concat(mayKillBroker, mayStopBroker, mayCutLink),
+	},
 }
 
-// hasCause tells whether one of some actions can have caused a problem.
+// hasCause reports whether any of the actions can have caused the problem with the given headline.
 func hasCause(headline string, actions []action) bool {
-	for _, c := range causes {
-		done := func(a action) bool { return slices.Contains(strings.Fields(c.verbs), a.verb.name) }
-		if c.headline.MatchString(headline) && slices.ContainsFunc(actions, done) {
-			return true
+	for _, cause := range causes {
+		if !cause.headline.MatchString(headline) {
+			continue
+		}
+		for _, a := range actions {
+			if slices.Contains(cause.verbs, a.verb.name) {
+				return true
+			}
 		}
 	}
 	return false
 }
 
-// checkLogs holds the summary of each broker's log against what was done. The lab's brokers have no log.
-func (r *round) checkLogs(p Plan) {
-	for _, id := range p.brokers() {
-		file := r.cluster.serverLogPath(id)
-		if file == "" {
-			continue
+// checkLogs runs kstate replay on each broker's log and checks the summary against the plan.
+func (r *round) checkLogs(plan Plan) {
+	for _, id := range plan.brokers() {
+		path := r.cluster.serverLogPath(id)
+		if path == "" {
+			continue // simulated brokers write no log
 		}
-		a := r.runKstate([]string{"replay", file})
-		r.expect(LogsFit, strings.Contains(a.stdout, "\nSummary"), "the log of broker %d has no summary: %s", id, a.stderr)
-		for _, headline := range Claims(a.stdout) {
+
+		result := r.runKstate([]string{"replay", path})
+		hasSummary := strings.Contains(result.stdout, "\nSummary")
+		r.expect(LogsFit, hasSummary, "the log of broker %d has no summary: %s", id, result.stderr)
+
+		for _, headline := range Claims(result.stdout) {
 			r.logf("the log of broker %d: %s", id, headline)
-			r.expect(LogsFit, hasCause(headline, p.actions), "nothing was done that leads to: %s", headline)
+			r.expect(LogsFit, hasCause(headline, plan.actions), "no action of the plan explains: %s", headline)
 		}
 	}
 }

@@ -7,76 +7,87 @@ import (
 	"sync"
 )
 
-// watcher is a command that runs for as long as the round.
+// This file checks that kstate watch and kstate observe keep running through a whole round
+// (KeepsRunning), and that their model of the controller matches the real one (NoDivergence).
+
+// A watcher is a kstate command that runs in the background until the test ends.
 type watcher struct {
-	name     string
-	out, err sharedText
-	ended    chan struct{}
+	name           string
+	stdout, stderr lockedBuffer
+	exited         chan struct{} // closed when the command returns
 }
 
-type sharedText struct {
-	mu   sync.Mutex
-	text strings.Builder
+func (r *round) startWatchers() []*watcher {
+	watch := r.startWatcher("watch")
+	observe := r.startWatcher("observe", "--headless", "--state-change-log", "-")
+	waitUntil(r.t, "watch follows the controller", func() bool {
+		return watch.firstEvent("following") != "" || !watch.isRunning()
+	})
+	return []*watcher{watch, observe}
 }
 
-func (s *sharedText) Write(p []byte) (int, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.text.Write(p)
+func (r *round) startWatcher(args ...string) *watcher {
+	w := &watcher{name: args[0], exited: make(chan struct{})}
+	ctx, cancel := context.WithCancel(context.Background())
+	go func() {
+		defer close(w.exited)
+		r.kstate(ctx, append(args, "--zookeeper", r.zkConnect), &w.stdout, &w.stderr)
+	}()
+
+	r.t.Cleanup(func() {
+		cancel()
+		<-w.exited
+	})
+	return w
 }
 
-func (s *sharedText) String() string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.text.String()
+func (r *round) checkWatchers(watchers []*watcher) {
+	for _, w := range watchers {
+		r.expect(KeepsRunning, w.isRunning(), "%s exited early: %s", w.name, &w.stderr)
+
+		divergence := w.firstEvent("diverged")
+		r.expect(NoDivergence, divergence == "", "%s", divergence)
+		if divergence != "" {
+			r.logf("output of %s:\n%s", w.name, &w.stdout)
+		}
+	}
 }
 
-func (w *watcher) runs() bool {
+func (w *watcher) isRunning() bool {
 	select {
-	case <-w.ended:
+	case <-w.exited:
 		return false
 	default:
 		return true
 	}
 }
 
-// firstEvent is the first line that it has printed with this type of event, or "".
-func (w *watcher) firstEvent(kind string) string {
-	for line := range strings.Lines(w.out.String()) {
+// firstEvent returns the first line of output that is a JSON event of the given type, or "".
+func (w *watcher) firstEvent(eventType string) string {
+	for line := range strings.Lines(w.stdout.String()) {
 		var event struct{ Type string }
-		if json.Unmarshal([]byte(line), &event) == nil && event.Type == kind {
+		err := json.Unmarshal([]byte(line), &event)
+		if err == nil && event.Type == eventType {
 			return strings.TrimSpace(line)
 		}
 	}
 	return ""
 }
 
-func (r *round) startWatchers() []*watcher {
-	watch := r.startWatcher("watch")
-	observe := r.startWatcher("observe", "--headless", "--state-change-log", "-")
-	waitUntil(r.t, "watch follows the controller", func() bool { return watch.firstEvent("following") != "" || !watch.runs() })
-	return []*watcher{watch, observe}
+// A lockedBuffer collects output that can be read while it is being written.
+type lockedBuffer struct {
+	mu   sync.Mutex
+	text strings.Builder
 }
 
-func (r *round) startWatcher(args ...string) *watcher {
-	w := &watcher{name: args[0], ended: make(chan struct{})}
-	ctx, cancel := context.WithCancel(context.Background())
-	go func() {
-		defer close(w.ended)
-		r.kstate(ctx, append(args, "--zookeeper", r.zkConnect), &w.out, &w.err)
-	}()
-	r.t.Cleanup(func() {
-		cancel()
-		<-w.ended
-	})
-	return w
+func (b *lockedBuffer) Write(p []byte) (int, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.text.Write(p)
 }
 
-func (r *round) checkWatchers(all []*watcher) {
-	for _, w := range all {
-		r.expect(KeepsRunning, w.runs(), "%s has ended: %s", w.name, &w.err)
-		if diverged := w.firstEvent("diverged"); !r.expect(NoDivergence, diverged == "", "%s", diverged) {
-			r.logf("%s has printed:\n%s", w.name, &w.out)
-		}
-	}
+func (b *lockedBuffer) String() string {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.text.String()
 }

@@ -10,92 +10,130 @@ import (
 	"kstate/internal/testkit/labtest"
 )
 
-// Kstate runs a command line until it or ctx ends, and returns the exit code. Several run at a time.
+// Kstate is the program under test. It runs a command line until the command or ctx ends, and
+// returns the exit code. It must be safe for concurrent use.
 type Kstate func(ctx context.Context, args []string, stdout, stderr io.Writer) int
 
-// Oracle is something that must hold in every round.
+// An Oracle is a property that must hold in every round. The exact definitions are in
+// docs/dev/drill.md.
 type Oracle string
 
-// docs/dev/drill.md says what each means.
 const (
-	AuditSees     Oracle = "audit-sees"
-	CheckSees     Oracle = "check-sees"
-	WhySees       Oracle = "why-sees"
-	NoFalseOutage Oracle = "no-false-outage"
-	HealedIsWell  Oracle = "healed-is-well"
-	RightCause    Oracle = "right-cause"
-	WellFormed    Oracle = "well-formed"
-	CommandsRun   Oracle = "commands-run"
-	AdviceEnds    Oracle = "advice-ends"
-	EndsWritable  Oracle = "ends-writable"
-	RecordsKept   Oracle = "records-kept"
-	SafeToStop    Oracle = "safe-to-stop"
-	ClaimHolds    Oracle = "claim-holds"
-	KeepsRunning  Oracle = "keeps-running"
-	NoDivergence  Oracle = "no-divergence"
-	LogsFit       Oracle = "logs-fit"
-	WorkIsNoFault Oracle = "work-is-no-fault"
-	StallIsFound  Oracle = "stall-is-found"
-	StallIsEnded  Oracle = "stall-is-ended"
+	// kstate's diagnosis matches what producers experience.
+	AuditSees     Oracle = "audit-sees"      // audit reports an error if a partition rejects writes
+	CheckSees     Oracle = "check-sees"      // so does check
+	WhySees       Oracle = "why-sees"        // so does why topic
+	NoFalseOutage Oracle = "no-false-outage" // no outage is reported for a partition that accepts writes
+	HealedIsWell  Oracle = "healed-is-well"  // the cluster is called healthy once all faults are undone
+	RightCause    Oracle = "right-cause"     // only brokers involved in a fault are blamed
+	LogsFit       Oracle = "logs-fit"        // replay reports only problems that the plan can cause
+
+	// Its advice works.
+	WellFormed   Oracle = "well-formed"   // a program can follow the advice
+	CommandsRun  Oracle = "commands-run"  // the advised commands aren't rejected
+	AdviceEnds   Oracle = "advice-ends"   // following the advice leads to a healthy verdict
+	EndsWritable Oracle = "ends-writable" // every partition then accepts writes
+	RecordsKept  Oracle = "records-kept"  // no remedy loses acknowledged records without saying so
+
+	// What it calls safe is safe.
+	SafeToStop Oracle = "safe-to-stop" // writes continue after an approved broker stop
+	ClaimHolds Oracle = "claim-holds"  // an approved action loses no acknowledged records
+
+	// Its long-running commands keep up.
+	KeepsRunning Oracle = "keeps-running" // watch and observe last the whole round
+	NoDivergence Oracle = "no-divergence" // watch reports no divergence from the real controller
+
+	// It can tell routine work from a stuck controller. See Work.
+	WorkIsNoFault Oracle = "work-is-no-fault" // routine work raises no false alarm
+	StallIsFound  Oracle = "stall-is-found"   // a stuck controller is reported
+	StallIsEnded  Oracle = "stall-is-ended"   // the first remedy replaces that controller
 )
 
-// Result is how a round went.
+// A Result is the outcome of a round.
 type Result struct {
-	Wrong  map[Oracle]string // the first violation of each
-	AtRisk bool              // wrong advice could have lost acknowledged records
-	Claims int               // how often something was done because kstate had called it safe
-	Diary  string            // what was done, and what kstate said
+	Wrong  map[Oracle]string // the first violation of each violated oracle
+	AtRisk bool              // whether bad advice could have lost acknowledged records
+	Claims int               // how many actions were performed because kstate called them safe
+	Diary  string            // a log of what was done and what kstate reported
 }
 
+// A round runs kstate against the cluster of a harness and collects the violations of oracles.
 type round struct {
 	*harness
 	ledger
-	kstate       Kstate
+
+	kstate    Kstate
+	dashboard *dashboard // nil unless the plan uses fixVerb
+
 	violations   map[Oracle]string
-	followed     []remedy
+	followed     []remedy // the remedies from kstate audit that were followed so far
 	claimsTested int
-	dashboard    *dashboard // nil unless the plan needs it
 }
 
-// Play plays a round on a new cluster.
-func Play(t testing.TB, site Site, kstate Kstate, p Plan) Result {
-	r := &round{harness: newHarness(t, site, p.brokers()), kstate: kstate, violations: map[Oracle]string{}}
-	r.ledger = newLedger()
+func newRound(t testing.TB, site Site, kstate Kstate, brokers []int32) *round {
+	return &round{
+		harness:    newHarness(t, site, brokers),
+		ledger:     newLedger(),
+		kstate:     kstate,
+		violations: map[Oracle]string{},
+	}
+}
+
+// Play starts a new cluster, performs the plan's actions, and then repairs the cluster by following
+// kstate's advice.
+func Play(t testing.TB, site Site, kstate Kstate, plan Plan) Result {
+	r := newRound(t, site, kstate, plan.brokers())
 	defer func() {
 		if t.Failed() {
-			t.Logf("%v\n%s", p, &r.diary)
+			t.Logf("%v\n%s", plan, &r.diary)
 		}
 	}()
+
 	watchers := r.startWatchers()
-	if slices.ContainsFunc(p.actions, func(a action) bool { return a.verb == fixVerb }) {
-		r.dashboard = &dashboard{t, labtest.Observe(t, r.zkConnect)}
+	if slices.ContainsFunc(plan.actions, func(a action) bool { return a.verb == fixVerb }) {
+		r.dashboard = &dashboard{t: t, Observer: labtest.Observe(t, r.zkConnect)}
 	}
-	r.createTopics(p.topics)
-	for _, a := range p.actions {
-		settled := r.settle()
-		r.dashboard.catchUp(settled)
-		r.writeAll(settled)
-		r.logf("DO %v", a)
-		a.verb.do(r, a)
-		r.writeAll(r.readState()) // a real leader only misses a follower if there is something to fetch
+
+	r.createTopics(plan.topics)
+	for _, a := range plan.actions {
+		r.perform(a)
 	}
+
+	// After a topic's znodes were removed by hand, only a person can follow the advice.
 	atRisk := false
-	if !r.topicRemovedByHand { // only a person can follow the advice for that
-		first := r.diagnose()
-		atRisk = r.openLedger(first)
-		r.followAdvice(first)
+	if !r.topicRemovedByHand {
+		diagnosis := r.diagnose()
+		atRisk = r.openLedger(diagnosis)
+		r.followAdvice(diagnosis)
 		r.checkHealed()
 	}
+
 	r.checkWatchers(watchers)
-	r.checkLogs(p)
-	return Result{r.violations, atRisk, r.claimsTested, r.diary.String()}
+	r.checkLogs(plan)
+	return Result{Wrong: r.violations, AtRisk: atRisk, Claims: r.claimsTested, Diary: r.diary.String()}
 }
 
-// expect notes a violation unless holds, which it returns.
-func (r *round) expect(o Oracle, holds bool, format string, args ...any) bool {
-	if !holds && r.violations[o] == "" {
-		r.violations[o] = fmt.Sprintf(format, args...)
-		r.logf("WRONG %s: %s", o, r.violations[o])
+// perform waits for the cluster to settle and performs an action, with writes before and after it.
+func (r *round) perform(a action) {
+	settled := r.settle()
+	if r.dashboard != nil {
+		r.dashboard.catchUp(settled)
 	}
-	return holds
+	r.writeAll(settled)
+
+	r.logf("DO %v", a)
+	a.verb.do(r, a)
+
+	// A real leader notices a missing follower only if there are new records to fetch.
+	r.writeAll(r.readState())
+}
+
+// expect records a violation of the oracle if ok is false, and returns ok. Only the first violation
+// of each oracle is kept.
+func (r *round) expect(oracle Oracle, ok bool, format string, args ...any) bool {
+	if !ok && r.violations[oracle] == "" {
+		r.violations[oracle] = fmt.Sprintf(format, args...)
+		r.logf("WRONG %s: %s", oracle, r.violations[oracle])
+	}
+	return ok
 }
