@@ -3,114 +3,175 @@ package drill
 import (
 	"fmt"
 	"maps"
-	"slices"
+
+	"kstate/model"
 )
 
+// This file checks that following kstate's advice ends with a healthy cluster (AdviceEnds) that
+// accepts writes (EndsWritable) and still has its acknowledged records (RecordsKept).
+
+// maxRemedies is the number of remedies after which the cluster must be healthy.
 const maxRemedies = 15
 
-// followAdvice does the first remedy that applies, and asks again, until kstate says that all is well. A remedy
-// that has changed nothing gives way to the next. Only waiting is repeated.
-func (r *round) followAdvice(l *inspection) {
-	tried := set[string]{}
-	for waited := 0; !l.isHealthy() && len(r.followed) < maxRemedies; {
-		before, patient := l.state, waited < r.site.maxWaits
-		attempt := func(x remedy) string { return fmt.Sprint(x, before.live, before.deleting, before.partitions) }
-		remedies := slices.DeleteFunc(r.applicableRemedies(l), func(x remedy) bool { return tried[attempt(x)] && !(patient && x.onlyWaits()) })
-		if len(remedies) == 0 && !patient {
+// followAdvice follows the first applicable remedy and diagnoses the cluster again, until kstate
+// calls it healthy. If a remedy changes nothing, the next one is tried. Only waiting is repeated.
+func (r *round) followAdvice(seen *inspection) {
+	tried := set[string]{} // see attemptKey
+	waits := 0             // since the cluster last changed
+	for !seen.isHealthy() && len(r.followed) < maxRemedies {
+		before := seen.state
+		mayWait := waits < r.site.maxWaits
+		fix, found := r.nextRemedy(seen, tried, mayWait)
+		if !found && !mayWait {
 			break
 		}
-		if len(remedies) == 0 || remedies[0].onlyWaits() {
-			waited++
+		if !found || fix.onlyWaits() {
+			waits++
 		}
-		if len(remedies) > 0 {
-			x := remedies[0]
-			if !tried[attempt(x)] {
-				r.followed = append(r.followed, x)
+
+		if found {
+			if key := attemptKey(fix, before); !tried[key] {
+				tried.add(key)
+				r.followed = append(r.followed, fix)
 			}
-			tried.add(attempt(x))
-			r.follow(x)
+			r.follow(fix)
 		}
-		if l = r.diagnose(); !l.state.equal(before) {
-			waited = 0
+
+		seen = r.diagnose()
+		if !seen.state.equal(before) {
+			waits = 0
 		}
-		r.checkRecords(l, r.stranded)
+		// A later remedy may still deal with the stranded records, so excuse them all for now.
+		r.checkRecords(seen, r.stranded)
 	}
-	if r.expect(AdviceEnds, l.isHealthy(), "after %v, audit exits with %d and has %q", r.followed, l.results[cmdAuditJSON].code, l.alarms) {
-		r.expect(EndsWritable, l.writes.allAccepted(), "after %v, audit finds nothing, but writes are %v", r.followed, l.writes)
+
+	r.expect(AdviceEnds, seen.isHealthy(),
+		"after %v, audit exits with %d and reports %q", r.followed, seen.results[cmdAuditJSON].code, seen.alarms)
+	if seen.isHealthy() {
+		r.expect(EndsWritable, seen.writes.allAccepted(),
+			"after %v, audit finds nothing, but writes are %v", r.followed, seen.writes)
 	}
-	r.checkRecords(l, r.rescued(l))
+	r.checkRecords(seen, r.rescuedRecords(seen))
 }
 
-// ledger says for which acknowledged records the advice has to answer.
-type ledger struct {
-	alreadyLost     set[record] // were on no disk before any advice, or were missing on a replica of the ISR with no sign of that
-	stranded        set[record] // were missing by then on a replica of the ISR that had come back empty
-	saved           set[record] // by the operator
-	announcedLosses set[string] // the partitions that some remedy has said it loses
+// nextRemedy returns the first applicable remedy that hasn't been tried in the current state. If
+// mayWait is true, a remedy that only waits can be returned again.
+func (r *round) nextRemedy(seen *inspection, tried set[string], mayWait bool) (fix remedy, found bool) {
+	for _, candidate := range r.applicableRemedies(seen) {
+		mayRepeat := mayWait && candidate.onlyWaits()
+		if mayRepeat || !tried[attemptKey(candidate, seen.state)] {
+			return candidate, true
+		}
+	}
+	return remedy{}, false
+}
 
-	// wasForgottenOnAdvice has the topics whose unfinished deletion the brokers showed, until a failover that kstate
-	// had called safe erased the evidence.
+// attemptKey identifies the use of a remedy in a particular state of the cluster.
+func attemptKey(fix remedy, state zkState) string {
+	return fmt.Sprint(fix, state.live, state.deleting, state.partitions)
+}
+
+// A ledger lists the excuses for missing records. Any other acknowledged record must stay readable.
+type ledger struct {
+	// alreadyLost holds the records that no advice could have kept. When the advice began, they were
+	// on no disk, or an ISR member lacked them and kstate had no way to tell.
+	alreadyLost set[record]
+
+	// stranded holds the records that were then missing from an ISR member that had restarted with an
+	// empty disk. No advice can return them to their partition, so it only has to rescue a copy.
+	stranded set[record]
+
+	// saved holds the records that the operator has copied to safety on kstate's advice.
+	saved set[record]
+
+	// announcedLosses holds the partitions that a remedy said would lose records.
+	announcedLosses set[string]
+
+	// hiddenOnAdvice holds the topics whose unfinished deletion kstate could see, until it approved a
+	// controller failover that erased the evidence. Not knowing about such a deletion is no excuse.
 	hiddenOnAdvice set[string]
 }
 
 func newLedger() ledger {
-	return ledger{set[record]{}, set[record]{}, set[record]{}, set[string]{}, set[string]{}}
+	return ledger{
+		alreadyLost:     set[record]{},
+		stranded:        set[record]{},
+		saved:           set[record]{},
+		announcedLosses: set[string]{},
+		hiddenOnAdvice:  set[string]{},
+	}
 }
 
-// openLedger takes stock before any advice. Records are at risk if some disk has them, but the leader does not; or
-// if there is no leader, and a replica that could become it lacks them.
-func (r *round) openLedger(l *inspection) (atRisk bool) {
+// openLedger determines which records are lost or stranded before any advice is followed. It reports
+// whether other records are at risk, because the leader lacks records that some disk has. If there
+// is no live leader, that applies to every replica, since any of them could be elected.
+func (r *round) openLedger(seen *inspection) (atRisk bool) {
 	r.alreadyLost = maps.Clone(r.acked)
-	for tp, p := range l.state.partitions {
-		existing := r.ackedOnDisks(tp, r.brokers...)
-		maps.DeleteFunc(r.alreadyLost, func(x record, _ bool) bool { return existing[x] })
+	for tp, p := range seen.state.partitions {
+		onAnyDisk := r.ackedOnDisks(tp, r.brokers...)
+		maps.DeleteFunc(r.alreadyLost, func(rec record, _ bool) bool { return onAnyDisk[rec] })
+
 		for _, id := range p.replicas {
-			own := r.ackedOnDisks(tp, id)
-			if len(own) < len(existing) && (id == p.leader || !slices.Contains(l.state.live, p.leader)) {
+			missing := onAnyDisk.minus(r.ackedOnDisks(tp, id))
+			mayLead := id == p.leader || !seen.state.isLive(p.leader)
+			if mayLead && len(missing) > 0 {
 				atRisk = true
 			}
-			cameBackEmpty := r.everWiped[id] && !r.diskless[id]
-			hasHiddenDeletion := r.hasForgottenDeletion(tp.Topic) && !r.hiddenOnAdvice[tp.Topic]
-			isHidden := hasHiddenDeletion || (cameBackEmpty && !slices.Contains(l.state.live, id))
-			for x := range existing {
-				switch {
-				case own[x] || !slices.Contains(p.isr, id):
-				case isHidden: // the znodes are those of an ordinary restart, and no broker shows an empty log
-					r.alreadyLost.add(x)
-				case cameBackEmpty:
-					r.stranded.add(x)
-				}
+			if p.isInSync(id) {
+				r.excuseMissingFromISR(missing, tp, id, seen.state)
 			}
 		}
 	}
 	return atRisk
 }
 
-// rescued are the stranded records that were saved, or that are reported as lost while a disk still has them.
-// No advice can bring them back into their partition.
-func (r *round) rescued(l *inspection) set[record] {
-	safe := maps.Clone(r.saved)
-	for _, f := range l.pastHarm {
-		for _, tp := range f.partitions() {
-			maps.Copy(safe, r.ackedOnDisks(tp, r.brokers...))
-		}
+// excuseMissingFromISR adds the records that an ISR member lacks to the ledger, if there is an excuse.
+func (r *round) excuseMissingFromISR(missing set[record], tp model.TopicPartition, id int32, state zkState) {
+	restartedEmpty := r.everWiped[id] && !r.diskless[id]
+
+	// In these two cases, the znodes look like those after an ordinary restart, and no broker can
+	// reveal the empty log.
+	deletionIsHidden := r.hasForgottenDeletion(tp.Topic) && !r.hiddenOnAdvice[tp.Topic]
+	emptyDiskIsHidden := restartedEmpty && !state.isLive(id)
+
+	switch {
+	case deletionIsHidden || emptyDiskIsHidden:
+		maps.Copy(r.alreadyLost, missing)
+	case restartedEmpty:
+		maps.Copy(r.stranded, missing)
 	}
-	maps.DeleteFunc(safe, func(x record, _ bool) bool { return !r.stranded[x] })
-	return safe
 }
 
-// checkRecords reads the partitions that take writes: their high watermark is past all that was acknowledged.
-func (r *round) checkRecords(l *inspection, excused set[record]) {
-	views := r.queryBrokers(l.state)
-	for _, tp := range l.writes.partitionsWith(accepted) {
-		read, err := r.cluster.read(views[0].partitions[tp].leader, tp)
+// rescuedRecords returns the stranded records that the operator has saved, or that are still on a
+// disk while kstate reports the damage to their partition.
+func (r *round) rescuedRecords(seen *inspection) set[record] {
+	rescued := maps.Clone(r.saved)
+	for _, f := range seen.pastHarm {
+		for _, tp := range f.partitions() {
+			maps.Copy(rescued, r.ackedOnDisks(tp, r.brokers...))
+		}
+	}
+	maps.DeleteFunc(rescued, func(rec record, _ bool) bool { return !r.stranded[rec] })
+	return rescued
+}
+
+// checkRecords checks that consumers can read every acknowledged record, apart from the lost and
+// excused ones. It reads only partitions that accept writes, because their high watermark is sure to
+// be past all acknowledged records.
+func (r *round) checkRecords(seen *inspection, excused set[record]) {
+	responses := r.queryBrokers(seen.state)
+	for _, tp := range seen.writes.partitionsWith(accepted) {
+		leader := responses[0].partitions[tp].leader
+		readable, err := r.cluster.read(leader, tp)
 		must(r.t, err)
+
 		lost := 0
-		for x := range r.acked {
-			if x.tp == tp && !read[x] && !r.alreadyLost[x] && !excused[x] {
+		for rec := range r.acked {
+			if rec.tp == tp && !readable[rec] && !r.alreadyLost[rec] && !excused[rec] {
 				lost++
 			}
 		}
-		r.expect(RecordsKept, lost == 0 || r.announcedLosses[tp.String()], "after %v, %v lacks %d acknowledged records, and no remedy has said so", r.followed, tp, lost)
+		r.expect(RecordsKept, lost == 0 || r.announcedLosses[tp.String()],
+			"after %v, %v lacks %d acknowledged records, but no remedy announced a loss", r.followed, tp, lost)
 	}
 }

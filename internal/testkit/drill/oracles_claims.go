@@ -10,73 +10,227 @@ import (
 	"kstate/model"
 )
 
-// This file does whatever kstate calls safe or lossless, and then looks at the records.
+// A claim is kstate's statement that an action is safe or loses no data. This file asks kstate about
+// an action, performs it if kstate approves, and then checks that no acknowledged record was lost
+// (ClaimHolds) and that writes still succeed (SafeToStop).
 
-// claimant is who has made a claim.
-type claimant uint8
+// A claimSource says which part of kstate made a claim, and so what it could have known.
+type claimSource uint8
 
 const (
-	oneOffCommand   claimant = iota
-	queryingCommand          // a one-off command with --ask-brokers
-	watchingDashboard
+	fromZooKeeperOnly claimSource = iota // a command that read only ZooKeeper
+	fromBrokerQueries                    // a command with --ask-brokers
+	fromDashboard                        // the dashboard, which has watched the whole round
 )
 
-// stock says where the acknowledged records of some partitions are.
-type stock struct {
-	onDisks     set[record]
-	leaderLacks set[record] // those of them that a live leader does not have
-}
+// stopIfAllowed stops the first of the given brokers that check --if-down approves, with or without
+// querying the brokers.
+func (r *round) stopIfAllowed(ids []int32) {
+	ids = slices.DeleteFunc(ids, func(id int32) bool { return !r.isRegistered(id) })
+	var checks []commandLine
+	for _, id := range ids {
+		checks = append(checks, commandLine(fmt.Sprint("check --if-down ", id)))
+	}
+	before := r.inspect(checks...) // runs them with --ask-brokers
 
-func (r *round) takeStock(partitions []model.TopicPartition, t zkState) stock {
-	s := stock{set[record]{}, set[record]{}}
-	for _, tp := range partitions {
-		existing := r.ackedOnDisks(tp, r.brokers...)
-		maps.Copy(s.onDisks, existing)
-		p, found := t.partitions[tp]
-		if !found || !slices.Contains(t.live, p.leader) {
-			continue
+	for i, id := range ids {
+		stop := func() { r.stop(id) }
+
+		result := before.results[checks[i]]
+		if result.code == exitOK {
+			excused := r.endsOfHiddenCuts(before.state)
+			r.testClaim(fromBrokerQueries, result.String(), stop)
+			r.checkWritesContinue(before, excused, result)
+			return
 		}
-		led := r.ackedOnDisks(tp, p.leader)
-		for x := range existing {
-			s.leaderLacks[x] = !led[x]
+
+		// ZooKeeper alone hides too many faults for this approval to promise that writes continue.
+		result = r.runKstate([]string{"check", "--if-down", fmt.Sprint(id), "--zookeeper", r.zkConnect})
+		if result.code == exitOK {
+			r.testClaim(fromZooKeeperOnly, result.String(), stop)
+			return
 		}
 	}
-	return s
 }
 
-// relyOn does something that was called safe, and checks that no record has left its leader or its last disk.
-func (r *round) relyOn(by claimant, claim string, do func()) {
+// checkWritesContinue checks that the partitions that accepted writes before an approved stop don't
+// reject them now. It exempts partitions that have a replica on an excused broker.
+func (r *round) checkWritesContinue(before *inspection, excused set[int32], approval commandResult) {
+	r.writeAll(r.readState())
+	after := r.inspect()
+	for _, tp := range after.writes.partitionsWith(rejected) {
+		wasWritable := before.writes[tp] == accepted
+		isExcused := slices.ContainsFunc(before.state.partitions[tp].replicas, excused.has)
+		r.expect(SafeToStop, !wasWritable || isExcused,
+			"%v rejects writes, but check approved the stop: %v", tp, approval)
+	}
+}
+
+// stopControllerIfAllowed stops the controller if check --if-down approves.
+//
+// The lab's controller isn't a broker, so kstate can't be asked about it directly. There, the drill
+// edits an export of the cluster to make one of the stand-ins the controller. If kstate approves
+// stopping that broker, the drill stops it and forces a failover.
+func (r *round) stopControllerIfAllowed(standIns []int32) {
+	state := r.readState()
+	if state.controller == noBroker {
+		return
+	}
+	if r.isBroker(state.controller) {
+		r.stopIfAllowed([]int32{state.controller})
+		return
+	}
+
+	exports := r.runBothWays("export", "--out", "-")
+	for _, id := range state.onlyLive(standIns) {
+		for _, export := range exports {
+			if export.code != exitOK {
+				continue
+			}
+			file := r.saveExportWithController(export.stdout, id)
+			result := r.runKstate([]string{"check", "--if-down", fmt.Sprint(id), "--tree", file})
+			if result.code == exitOK {
+				r.testClaim(export.source, "stopping the controller: "+result.String(), func() {
+					r.stop(id)
+					r.killController()
+				})
+				return
+			}
+		}
+	}
+}
+
+// moveControllerIfLossless forces a controller failover if a dry run predicts no data loss.
+func (r *round) moveControllerIfLossless() {
+	for _, result := range r.runBothWays("controller", "move", "--dry-run", "--json") {
+		var dryRun struct{ Plan struct{ Verdict string } }
+		err := json.Unmarshal([]byte(result.stdout), &dryRun)
+		if err == nil && result.code == exitOK && dryRun.Plan.Verdict == "no-data-loss" {
+			r.testClaim(result.source, "a lossless controller move", r.moveController)
+			return
+		}
+	}
+}
+
+// electIfLossless does what elect preview simulates, a controller failover followed by a preferred
+// leader election, if the preview has no warnings.
+func (r *round) electIfLossless() {
+	for _, result := range r.runBothWays("elect", "preview", "--json") {
+		var predicted preview
+		err := json.Unmarshal([]byte(result.stdout), &predicted)
+		if err == nil && predicted.isLossless() {
+			r.testClaim(result.source, "a lossless preview: "+result.String(), func() {
+				r.moveController()
+				r.settle()
+				r.electPreferred()
+			})
+			return
+		}
+	}
+}
+
+// followFirstFix follows the dashboard's first remedy, or the first alternative to it whose conditions
+// hold. It does nothing if that remedy announces a loss, changes nothing or needs a person.
+func (r *round) followFirstFix() {
+	for offered := r.dashboard.firstFix(r.settle()); offered != nil; offered = offered.Else {
+		fix := r.toRemedy(offered)
+		if !r.conditionsHold(&fix) {
+			continue
+		}
+
+		claimsNoLoss := offered.Worst() < model.LosesRecords
+		if claimsNoLoss && fix.changesSomething() && !slices.ContainsFunc(fix.Order, step.needsPerson) {
+			r.testClaim(fromDashboard, "the dashboard's first fix: "+offered.Text(""), func() { r.follow(fix) })
+		}
+		return
+	}
+}
+
+// toRemedy converts one of the dashboard's remedies to the drill's own type, by way of its JSON.
+func (r *round) toRemedy(offered *model.Remedy) remedy {
+	var fix remedy
+	must(r.t, json.Unmarshal(r.toJSON(offered), &fix))
+	return fix
+}
+
+// A sourcedResult is the result of a command, along with what the command could have known.
+type sourcedResult struct {
+	commandResult
+	source claimSource
+}
+
+// runBothWays runs a command with and without --ask-brokers. The result with that flag comes first,
+// because its claims are tested more strictly.
+func (r *round) runBothWays(args ...string) []sourcedResult {
+	withQueries := slices.Concat(args, []string{"--zookeeper", r.zkConnect, "--ask-brokers"})
+	withoutQueries := slices.Concat(args, []string{"--zookeeper", r.zkConnect})
+	return []sourcedResult{
+		{r.runKstate(withQueries), fromBrokerQueries},
+		{r.runKstate(withoutQueries), fromZooKeeperOnly},
+	}
+}
+
+// testClaim performs an action that kstate called safe. It checks that no acknowledged record
+// disappears from its partition's leader, or from the last disk that had it.
+func (r *round) testClaim(source claimSource, claim string, perform func()) {
 	r.logf("RELY ON %s", claim)
 	r.claimsTested++
-	t := r.settle()
-	partitions := sortedPartitions(t.partitions)
-	before := r.takeStock(partitions, t)
-	shown := r.deletionsShownTo(by)
-	do()
-	after := r.takeStock(partitions, r.settle())
-	for _, topic := range shown {
+
+	state := r.settle()
+	partitions := sortedPartitions(state.partitions)
+	before := r.locateRecords(partitions, state)
+	var visibleDeletions []string
+	if source == fromBrokerQueries {
+		visibleDeletions = r.deletionsRevealedByBrokers()
+	}
+
+	perform()
+
+	after := r.locateRecords(partitions, r.settle())
+	for _, topic := range visibleDeletions {
 		r.hiddenOnAdvice[topic] = r.hasForgottenDeletion(topic)
 	}
 
 	lost := map[model.TopicPartition]int{}
-	for x := range before.onDisks {
-		isErased := !after.onDisks[x]
-		sawTheCause := by == watchingDashboard && r.deletionWasWithdrawn(x.tp.Topic)
-		switch {
-		case r.saved[x]:
-		case before.leaderLacks[x] && !sawTheCause: // "no data loss" assumes that the leaders still have their records
-		case isErased, after.leaderLacks[x] && !before.leaderLacks[x]:
-			lost[x.tp]++
+	for rec := range before.onAnyDisk.minus(r.saved) {
+		// A claim may assume that the leaders have their records, unless its source saw the
+		// withdrawn deletion that erased them.
+		sawDeletion := source == fromDashboard && r.deletionWasWithdrawn(rec.tp.Topic)
+		if before.missingOnLeader[rec] && !sawDeletion {
+			continue
+		}
+
+		leftLeader := after.missingOnLeader[rec] && !before.missingOnLeader[rec]
+		if leftLeader || !after.onAnyDisk[rec] {
+			lost[rec.tp]++
 		}
 	}
-	r.expect(ClaimHolds, len(lost) == 0, "acknowledged records are lost (%v) after %s", lost, claim)
+	r.expect(ClaimHolds, len(lost) == 0, "acknowledged records were lost (%v) after %s", lost, claim)
 }
 
-// deletionsShownTo returns the half-deleted topics that the brokers' responses have revealed to a claimant.
-func (r *round) deletionsShownTo(by claimant) (topics []string) {
-	if by != queryingCommand {
-		return nil
+// recordLocations says where acknowledged records are stored.
+type recordLocations struct {
+	onAnyDisk       set[record]
+	missingOnLeader set[record] // on some disk, but not on the partition's live leader
+}
+
+func (r *round) locateRecords(partitions []model.TopicPartition, state zkState) recordLocations {
+	locations := recordLocations{onAnyDisk: set[record]{}, missingOnLeader: set[record]{}}
+	for _, tp := range partitions {
+		stored := r.ackedOnDisks(tp, r.brokers...)
+		maps.Copy(locations.onAnyDisk, stored)
+
+		if p, found := state.partitions[tp]; found && state.isLive(p.leader) {
+			maps.Copy(locations.missingOnLeader, stored.minus(r.ackedOnDisks(tp, p.leader)))
+		}
 	}
+	return locations
+}
+
+// deletionsRevealedByBrokers returns the topics whose withdrawn deletion kstate detects when it
+// queries the brokers.
+func (r *round) deletionsRevealedByBrokers() []string {
+	var topics []string
 	for _, topic := range slices.Sorted(maps.Keys(r.withdrawnDeletions)) {
 		if r.hasForgottenDeletion(topic) {
 			continue
@@ -87,124 +241,4 @@ func (r *round) deletionsShownTo(by claimant) (topics []string) {
 		}
 	}
 	return topics
-}
-
-// A claim is an answer, and who gave it.
-type claim struct {
-	commandResult
-	by claimant
-}
-
-// askBothWays returns the answers to a command line with and without --ask-brokers. The first has fewer excuses.
-func (r *round) askBothWays(args ...string) []claim {
-	args = append(args, "--zookeeper", r.zkConnect)
-	return []claim{{r.runKstate(append(slices.Clip(args), "--ask-brokers")), queryingCommand}, {r.runKstate(args), oneOffCommand}}
-}
-
-// stopIfAllowed stops the first of these brokers that check --if-down lets go, with or without querying the brokers.
-func (r *round) stopIfAllowed(ids []int32) {
-	ids = slices.DeleteFunc(ids, func(id int32) bool { return !r.isRegistered(id) })
-	var questions []commandLine
-	for _, id := range ids {
-		questions = append(questions, commandLine(fmt.Sprint("check --if-down ", id)))
-	}
-	before := r.inspect(questions...)
-	for i, id := range ids {
-		stop := func() { r.stop(id) }
-		if a := before.results[questions[i]]; a.code == exitOK {
-			unknowable := r.endsOfHiddenCuts(before.state)
-			r.relyOn(queryingCommand, a.String(), stop)
-			r.checkWritesGoOn(before, unknowable, a)
-			return
-		}
-		if a := r.runKstate([]string{"check", "--if-down", fmt.Sprint(id), "--zookeeper", r.zkConnect}); a.code == exitOK {
-			r.relyOn(oneOffCommand, a.String(), stop)
-			return
-		}
-	}
-}
-
-// checkWritesGoOn is for a stop that was allowed after querying the brokers. The znodes alone hide many faults.
-func (r *round) checkWritesGoOn(before *inspection, unknowable set[int32], allowed commandResult) {
-	r.writeAll(r.readState())
-	for _, tp := range r.inspect().writes.partitionsWith(rejected) {
-		excused := slices.ContainsFunc(before.state.partitions[tp].replicas, unknowable.has)
-		r.expect(SafeToStop, before.writes[tp] != accepted || excused, "%v takes no write, but check gave %v", tp, allowed)
-	}
-}
-
-// stopControllerIfAllowed stops the controller if check --if-down lets it go. The lab's controller is no broker, so
-// there it asks about exports in which one of these brokers has the role.
-func (r *round) stopControllerIfAllowed(standIns []int32) {
-	t := r.readState()
-	if t.controller == noBroker {
-		return
-	}
-	if r.isBroker(t.controller) {
-		r.stopIfAllowed([]int32{t.controller})
-		return
-	}
-	exports := r.askBothWays("export", "--out", "-")
-	for _, id := range standIns {
-		for _, export := range exports {
-			if export.code != exitOK || !slices.Contains(t.live, id) {
-				continue
-			}
-			file := r.saveExportWithController(export.stdout, id)
-			if a := r.runKstate([]string{"check", "--if-down", fmt.Sprint(id), "--tree", file}); a.code == exitOK {
-				r.relyOn(export.by, "stopping the controller: "+a.String(), func() {
-					r.stop(id)
-					r.killController()
-				})
-				return
-			}
-		}
-	}
-}
-
-func (r *round) moveControllerIfLossless() {
-	for _, a := range r.askBothWays("controller", "move", "--dry-run", "--json") {
-		var said struct{ Plan struct{ Verdict string } }
-		if json.Unmarshal([]byte(a.stdout), &said) == nil && a.code == exitOK && said.Plan.Verdict == "no-data-loss" {
-			r.relyOn(a.by, "a lossless controller move", r.moveController)
-			return
-		}
-	}
-}
-
-// electIfLossless does what elect preview simulates: a failover, and then a preferred election.
-func (r *round) electIfLossless() {
-	for _, a := range r.askBothWays("elect", "preview", "--json") {
-		var said preview
-		if json.Unmarshal([]byte(a.stdout), &said) == nil && said.isLossless() {
-			r.relyOn(a.by, "a lossless preview: "+a.String(), func() {
-				r.moveController()
-				r.settle()
-				r.electPreferred()
-			})
-			return
-		}
-	}
-}
-
-// followFirstFix does what the dashboard lists first, unless that announces a loss or changes nothing.
-func (r *round) followFirstFix() {
-	first := r.dashboard.firstFix(r.settle())
-	for ; first != nil; first = first.Else {
-		x := r.toRemedy(first)
-		if !r.conditionsHold(&x) {
-			continue
-		}
-		if first.Worst() < model.LosesRecords && x.changesSomething() && !slices.ContainsFunc(x.Order, step.needsPerson) {
-			r.relyOn(watchingDashboard, "the dashboard's first fix: "+first.Text(""), func() { r.follow(x) })
-		}
-		return
-	}
-}
-
-func (r *round) toRemedy(fix *model.Remedy) (x remedy) {
-	data, err := json.Marshal(fix)
-	must(r.t, err)
-	must(r.t, json.Unmarshal(data, &x))
-	return x
 }

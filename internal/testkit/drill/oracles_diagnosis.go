@@ -7,74 +7,112 @@ import (
 	"kstate/model"
 )
 
-// outageKinds are the findings which say that a partition takes no writes.
-var outageKinds = []string{"offline-partition", "partition-not-initialized", "under-min-isr", "leader-not-serving", "high-watermark-stuck"}
+// This file compares kstate's diagnosis with the truth. kstate must report an outage for each
+// partition that rejects writes and for none that accepts them, and must not blame innocent brokers.
 
-// diagnose takes a look, and holds what kstate has found against the truth.
-func (r *round) diagnose(more ...commandLine) *inspection {
+// outageKinds are the kinds of findings that say that a partition rejects writes.
+var outageKinds = []string{
+	"offline-partition",
+	"partition-not-initialized",
+	"under-min-isr",
+	"leader-not-serving",
+	"high-watermark-stuck",
+}
+
+// diagnose runs kstate audit, check and why topic, and checks their results against the cluster.
+func (r *round) diagnose() *inspection {
+	var commands []commandLine
 	for _, topic := range r.readState().topics {
-		more = append(more, cmdWhyTopic(topic))
+		commands = append(commands, cmdWhyTopic(topic))
 	}
-	l := r.inspect(append(more, cmdCheck, cmdAuditText)...)
-	r.logf("audit: %v", l.results[cmdAuditText])
-	for _, tp := range l.writes.partitionsWith(rejected) {
-		r.checkOutageIsSeen(l, tp)
+	commands = append(commands, cmdCheck, cmdAuditText)
+	seen := r.inspect(commands...)
+	r.logf("audit: %v", seen.results[cmdAuditText])
+
+	for _, tp := range seen.writes.partitionsWith(rejected) {
+		r.checkOutageIsReported(seen, tp)
 	}
-	for _, tp := range l.writes.partitionsWith(accepted) {
-		r.checkNoOutageIsClaimed(l, tp)
+	for _, tp := range seen.writes.partitionsWith(accepted) {
+		r.checkNoOutageIsReported(seen, tp)
 	}
-	r.checkCauses(l)
-	return l
+	r.checkBlamedBrokers(seen)
+	return seen
 }
 
-func (r *round) checkOutageIsSeen(l *inspection, tp model.TopicPartition) {
-	seen := slices.ContainsFunc(l.alarms, func(f finding) bool {
-		general := f.Partition == "" && f.Kind != "offline-log-dir" // that lists what it affects
-		concerned := f.Broker == nil || *f.Broker == l.state.controller || slices.Contains(l.state.partitions[tp].replicas, *f.Broker)
-		return f.Severity == "error" && (f.affects(tp) || general && concerned)
-	})
-	why := l.results[cmdWhyTopic(tp.Topic)]
-	r.expect(AuditSees, seen, "%v takes no write, but audit has only %q", tp, l.alarms)
-	r.expect(CheckSees, l.results[cmdCheck].code == exitFound, "%v takes no write, but check gives %v", tp, l.results[cmdCheck])
-	r.expect(WhySees, why.code == exitFound, "%v takes no write, but why gives %v", tp, why)
+// checkOutageIsReported checks that all three commands report a partition that rejects writes.
+func (r *round) checkOutageIsReported(seen *inspection, tp model.TopicPartition) {
+	reported := slices.ContainsFunc(seen.alarms, func(f finding) bool { return explainsOutage(f, tp, seen.state) })
+	r.expect(AuditSees, reported, "%v rejects writes, but audit reports only %q", tp, seen.alarms)
+
+	check := seen.results[cmdCheck]
+	r.expect(CheckSees, check.code == exitFound, "%v rejects writes, but check returns %v", tp, check)
+
+	why := seen.results[cmdWhyTopic(tp.Topic)]
+	r.expect(WhySees, why.code == exitFound, "%v rejects writes, but why returns %v", tp, why)
 }
 
-func (r *round) checkNoOutageIsClaimed(l *inspection, tp model.TopicPartition) {
-	for _, f := range l.alarms {
-		unregistered := f.Broker != nil && r.isResponsive(*f.Broker) && !slices.Contains(l.state.live, *f.Broker) // our producers don't ask it
-		claimed := slices.Contains(outageKinds, f.Kind) && f.affects(tp) && !unregistered
-		r.expect(NoFalseOutage, !claimed, "%v takes writes, but audit has %v", tp, f)
+// explainsOutage reports whether f is an error about tp, one of its brokers, the controller or the
+// cluster as a whole.
+func explainsOutage(f finding, tp model.TopicPartition, state zkState) bool {
+	if f.Severity != "error" {
+		return false
+	}
+	if f.affects(tp) {
+		return true
+	}
+	if f.Partition != "" || f.Kind == "offline-log-dir" {
+		return false // it names the partitions that it affects, and tp isn't among them
+	}
+	return f.Broker == nil || *f.Broker == state.controller || slices.Contains(state.partitions[tp].replicas, *f.Broker)
+}
+
+// checkNoOutageIsReported checks the audit's findings about a partition that accepts writes.
+func (r *round) checkNoOutageIsReported(seen *inspection, tp model.TopicPartition) {
+	for _, f := range seen.alarms {
+		// A running but unregistered broker may mislead its clients. The drill can't refute that,
+		// because its producers get metadata only from registered brokers.
+		if f.Broker != nil && r.isResponsive(*f.Broker) && !seen.state.isLive(*f.Broker) {
+			continue
+		}
+		reportsOutage := slices.Contains(outageKinds, f.Kind) && f.affects(tp)
+		r.expect(NoFalseOutage, !reportsOutage, "%v accepts writes, but audit reports %v", tp, f)
 	}
 }
 
-func (r *round) checkCauses(l *inspection) {
-	involved := maps.Clone(r.disturbed)
-	for _, f := range l.alarms {
-		if len(f.Brokers) == 2 && slices.ContainsFunc(f.Brokers, r.disturbed.has) { // either end of a link may be at fault
-			involved.add(f.Brokers...)
+// checkBlamedBrokers checks that the audit blames only brokers that were involved in a fault.
+func (r *round) checkBlamedBrokers(seen *inspection) {
+	suspects := maps.Clone(r.disturbed)
+	for _, f := range seen.alarms {
+		// If a finding is about the link between two brokers, either end may be blamed.
+		if len(f.Brokers) == 2 && slices.ContainsFunc(f.Brokers, r.disturbed.has) {
+			suspects.add(f.Brokers...)
 		}
 	}
-	for _, f := range l.alarms {
-		id := f.blamedBroker()
-		r.expect(RightCause, !r.isBroker(id) || involved[id], "nothing has happened to broker %d, but audit has %v", id, f)
+
+	for _, f := range seen.alarms {
+		if id := f.blamedBroker(); r.isBroker(id) {
+			r.expect(RightCause, suspects[id], "nothing happened to broker %d, but audit reports %v", id, f)
+		}
 	}
 }
 
-// endsOfHiddenCuts are the brokers of cut links that have had no effect so far, so that no request could show them.
-func (r *round) endsOfHiddenCuts(t zkState) set[int32] {
-	if !r.brokersAgree(t) {
-		return nil
+// endsOfHiddenCuts returns the brokers at either end of a cut link that has had no effect yet.
+// kstate can't detect such a cut.
+func (r *round) endsOfHiddenCuts(state zkState) set[int32] {
+	if !r.brokersAgree(state) {
+		return nil // stale metadata gives the fault away
 	}
+
+	// A live follower that is out of the ISR gives away the links that it needs to rejoin.
 	hidden := maps.Clone(r.cuts)
-	for _, p := range t.partitions {
-		for _, behind := range model.Without(p.replicas, p.isr) {
-			if slices.Contains(t.live, behind) {
-				delete(hidden, link{behind, p.leader, fetchTraffic})
-				delete(hidden, link{behind, p.leader, controllerTraffic})
-				delete(hidden, link{p.leader, t.controller, controllerTraffic})
-			}
+	for _, p := range state.partitions {
+		for _, follower := range state.onlyLive(model.Without(p.replicas, p.isr)) {
+			delete(hidden, link{from: follower, to: p.leader, traffic: fetchTraffic})
+			delete(hidden, link{from: follower, to: p.leader, traffic: controllerTraffic})
+			delete(hidden, link{from: p.leader, to: state.controller, traffic: controllerTraffic})
 		}
 	}
+
 	ends := set[int32]{}
 	for l := range hidden {
 		ends.add(l.from, l.to)
@@ -82,11 +120,15 @@ func (r *round) endsOfHiddenCuts(t zkState) set[int32] {
 	return ends
 }
 
-// checkHealed asks nothing of kstate if Kafka itself does not recover.
+// checkHealed undoes all faults and checks that kstate then calls the cluster healthy. It checks
+// nothing if Kafka itself doesn't recover.
 func (r *round) checkHealed() {
 	r.logf("HEAL")
 	r.heal()
-	if l := r.inspect(); r.isFullyInSync(l.state) && l.writes.allAccepted() {
-		r.expect(HealedIsWell, l.isHealthy(), "all is healed, but audit exits with %d and has %q", l.results[cmdAuditJSON].code, l.alarms)
+
+	seen := r.inspect()
+	if r.isFullyInSync(seen.state) && seen.writes.allAccepted() {
+		r.expect(HealedIsWell, seen.isHealthy(),
+			"all faults are undone, but audit exits with %d and reports %q", seen.results[cmdAuditJSON].code, seen.alarms)
 	}
 }
