@@ -14,75 +14,101 @@ import (
 	"kstate/model"
 )
 
-// OnLab plays on simulated brokers. Their controller is kstate's engine, which is none of them.
+// OnLab returns a Site with simulated brokers. Their controller is kstate's engine, which runs
+// separately and isn't one of the brokers.
 func OnLab() Site {
 	return Site{start: startLab, settleTime: 2 * pollInterval, busySettleTime: 10 * time.Second, maxWaits: 2}
 }
 
+// labCluster implements cluster with kstate's lab. The methods are documented on that interface.
 type labCluster struct {
-	t          testing.TB
-	lab        *labtest.Lab
-	conn       *zk.Conn
-	controller int32
+	t            testing.TB
+	lab          *labtest.Lab
+	conn         *zk.Conn
+	controllerID int32
 }
 
 func startLab(t testing.TB, brokers []int32) cluster {
-	const tick = time.Minute // no session is shorter than two, so none ends because the machine is busy
-	l := labtest.Start(t, lab.Options{Brokers: len(brokers), NoTopics: true, TickTime: tick, Seed: 1,
+	started := labtest.Start(t, lab.Options{
+		Brokers:  len(brokers),
+		NoTopics: true,
+		Seed:     1,
+		// A session lasts at least two ticks, so none expires just because the machine is busy.
+		TickTime: time.Minute,
 		Setup: func(_ int32, s *broker.Settings) {
 			s.LogDirs = 2
-			s.CatchUp, s.CatchUpJitter = pollInterval, 0
+			s.CatchUp = pollInterval
+			s.CatchUpJitter = 0
 			s.ReplicaLagTime = time.Second
 			s.ControlledShutdownBackoff = pollInterval
-		}})
-	return &labCluster{t, l, labtest.Client(t, l.Cluster().Addr()), l.Settled().Controller.ID}
+		},
+	})
+	return &labCluster{
+		t:            t,
+		lab:          started,
+		conn:         labtest.Client(t, started.Cluster().Addr()),
+		controllerID: started.Settled().Controller.ID,
+	}
 }
 
 func (c *labCluster) broker(id int32) *broker.Broker { return c.lab.Cluster().Cluster().Broker(id) }
 
+// operate executes one of the lab's commands.
 func (c *labCluster) operate(command model.Command) {
 	_, err := c.lab.Cluster().Operate(c.t.Context(), command)
 	must(c.t, err)
 }
 
-func (c *labCluster) behave(id int32, change func(*broker.Behavior)) {
+func (c *labCluster) changeBehavior(id int32, change func(*broker.Behavior)) {
 	behavior := c.broker(id).Behavior()
 	change(&behavior)
 	c.broker(id).SetBehavior(behavior)
 }
 
-func (c *labCluster) zooKeeper() (*zk.Conn, string, string) {
+func (c *labCluster) zooKeeper() (conn *zk.Conn, address, chroot string) {
 	return c.conn, c.lab.Cluster().Addr(), ""
 }
 
 func (c *labCluster) address(id int32) string {
-	e, _ := c.broker(id).Address()
-	return hostPort(e.Host, e.Port)
-}
-
-func (c *labCluster) createTopic(name string, replicas [][]int32, settings map[string]string) {
-	c.operate(model.CreateTopic{Topic: name, Assignment: replicas, Config: settings})
-}
-
-func (c *labCluster) isBusy(w *harness, t zkState) bool {
-	f, err := c.lab.Session().Frame(c.t.Context())
-	must(c.t, err)
-	if !labtest.Idle(&f) || !f.Controller.Self {
-		return true
-	}
-	return slices.ContainsFunc(w.brokers, func(id int32) bool {
-		registered := slices.Contains(t.live, id)
-		if registered != (f.View.Broker(id) != nil) {
-			return true
-		}
-		if !registered || !w.isResponsive(id) || c.broker(id).Behavior().ControllerCut {
-			return false
-		}
-		return c.broker(id).ExpectsISRChange() || slices.ContainsFunc(f.Channels, func(to model.Channel) bool { return to.Broker == id && to.Depth > 0 })
-	})
+	endpoint, _ := c.broker(id).Address()
+	return hostPort(endpoint.Host, endpoint.Port)
 }
 
 func (c *labCluster) serverLogPath(int32) string { return "" }
+
+// isBusy looks inside the controller and the brokers for unfinished work.
+func (c *labCluster) isBusy(h *harness, state zkState) bool {
+	frame, err := c.lab.Session().Frame(c.t.Context()) // the controller's in-memory state
+	must(c.t, err)
+	if !labtest.Idle(&frame) || !frame.Controller.Self {
+		return true
+	}
+
+	for _, id := range h.brokers {
+		knownToController := frame.View.Broker(id) != nil
+		if knownToController != state.isLive(id) {
+			return true
+		}
+
+		isReachable := state.isLive(id) && h.isResponsive(id) && !c.broker(id).Behavior().ControllerCut
+		if !isReachable {
+			continue
+		}
+		if c.broker(id).ExpectsISRChange() || hasQueuedRequests(frame.Channels, id) {
+			return true
+		}
+	}
+	return false
+}
+
+// hasQueuedRequests reports whether the controller still has requests to send to a broker.
+func hasQueuedRequests(channels []model.Channel, id int32) bool {
+	return slices.ContainsFunc(channels, func(ch model.Channel) bool { return ch.Broker == id && ch.Depth > 0 })
+}
+
+func (c *labCluster) createTopic(name string, assignment [][]int32, config map[string]string) {
+	c.operate(model.CreateTopic{Topic: name, Assignment: assignment, Config: config})
+}
 
 func (c *labCluster) isRunning(id int32) bool { return c.broker(id).Status().Up }
 func (c *labCluster) start(id int32)          { c.operate(model.StartBroker{Broker: id}) }
@@ -94,7 +120,7 @@ func (c *labCluster) stop(id int32) {
 
 func (c *labCluster) kill(id int32) {
 	c.broker(id).Kill()
-	c.setPaused(id, false)
+	c.setPaused(id, false) // otherwise the broker would still be frozen after a restart
 }
 
 func (c *labCluster) setPaused(id int32, paused bool) {
@@ -102,12 +128,12 @@ func (c *labCluster) setPaused(id int32, paused bool) {
 	if paused {
 		mode = model.Frozen
 	}
-	c.behave(id, func(b *broker.Behavior) { b.Mode = mode })
+	c.changeBehavior(id, func(b *broker.Behavior) { b.Mode = mode })
 }
 
 func (c *labCluster) withoutController(do func()) {
 	c.lab.Pause()
-	c.operate(model.ExpireSession{Broker: -1})
+	c.operate(model.ExpireSession{Broker: -1}) // -1 selects the controller's session
 	do()
 	c.lab.Continue()
 }
@@ -117,31 +143,39 @@ func (c *labCluster) holdController(steps int, request func()) (release func()) 
 	if request == nil {
 		return c.lab.Continue
 	}
+
 	request()
-	for f := c.lab.Held(); steps > 0 && f.At != nil; steps-- {
-		f = c.lab.Step(model.IOGrain)
+	frame := c.lab.Held()
+	for range steps {
+		if frame.At == nil { // the controller has no next step
+			break
+		}
+		frame = c.lab.Step(model.IOGrain)
 	}
 	return c.lab.Continue
 }
 
 func (c *labCluster) endSession(id int32) {
-	c.behave(id, func(b *broker.Behavior) { b.ZooKeeperCut = true })
+	c.changeBehavior(id, func(b *broker.Behavior) { b.ZooKeeperCut = true })
+
 	store := c.lab.Cluster().Store()
-	if stat, _ := store.Exists(model.BrokerIDPath(id)); stat.EphemeralOwner != 0 {
-		store.Expire(stat.EphemeralOwner)
+	registration, _ := store.Exists(model.BrokerIDPath(id))
+	if registration.EphemeralOwner != 0 {
+		store.Expire(registration.EphemeralOwner)
 	}
 }
 
 func (c *labCluster) allowSession(id int32) {
-	c.behave(id, func(b *broker.Behavior) { b.ZooKeeperCut = false })
+	c.changeBehavior(id, func(b *broker.Behavior) { b.ZooKeeperCut = false })
 }
 
-func (c *labCluster) setCut(l link, setCut bool) {
+// setCut ignores controller traffic that starts at a broker, because no lab broker is the controller.
+func (c *labCluster) setCut(l link, cut bool) {
 	switch {
 	case l.traffic == fetchTraffic:
-		c.broker(l.from).CutFromLeader(l.to, setCut)
-	case l.from == c.controller:
-		c.behave(l.to, func(b *broker.Behavior) { b.ControllerCut = setCut })
+		c.broker(l.from).CutFromLeader(l.to, cut)
+	case l.from == c.controllerID:
+		c.changeBehavior(l.to, func(b *broker.Behavior) { b.ControllerCut = cut })
 	}
 }
 
@@ -164,18 +198,19 @@ func (c *labCluster) write(leader int32, tp model.TopicPartition, bytes int) (re
 
 func (c *labCluster) read(leader int32, tp model.TopicPartition) (set[record], error) {
 	ranges, err := c.broker(leader).Read(tp)
-	return recordsOf(tp, ranges), err
+	return recordsInRanges(tp, ranges), err
 }
 
 func (c *labCluster) storedRecords(id int32, tp model.TopicPartition) set[record] {
-	return recordsOf(tp, c.broker(id).Stored(tp))
+	return recordsInRanges(tp, c.broker(id).Stored(tp))
 }
 
+// recordAt identifies a record by its leader epoch and offset, because simulated records have no value.
 func recordAt(tp model.TopicPartition, epoch int32, offset int64) record {
-	return record{tp, fmt.Sprintf("offset %d of epoch %d", offset, epoch)}
+	return record{tp: tp, id: fmt.Sprintf("offset %d of epoch %d", offset, epoch)}
 }
 
-func recordsOf(tp model.TopicPartition, ranges []broker.Range) set[record] {
+func recordsInRanges(tp model.TopicPartition, ranges []broker.Range) set[record] {
 	records := set[record]{}
 	for _, r := range ranges {
 		for offset := r.Start; offset < r.End; offset++ {

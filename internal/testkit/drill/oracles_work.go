@@ -13,170 +13,248 @@ import (
 	"kstate/model"
 )
 
-// audits are the ways to ask during a job. At the slow rate, a walk takes about a second.
-var audits = []commandLine{cmdAuditJSON, cmdAuditJSON + " --read-rate 60", cmdAuditJSON + " --ask-brokers"}
+// This file checks a round of routine work. kstate must raise no false alarm while a job is running
+// (WorkIsNoFault). If the controller is held, that is, suspended with its ZooKeeper session intact,
+// kstate must eventually blame it (StallIsFound) and advise a way to replace it (StallIsEnded).
 
-// trueOfRestart are the alarms that a restart earns. A broker registers a moment before it answers.
-var trueOfRestart = []string{"broker-down", "broker-shutting-down", "replica-on-missing-broker", "under-replicated",
-	"broker-in-no-isr", "isr-member-down", "listener-unreachable"}
-
-// runAsGiven does not ask the brokers unless the question says so.
-func (r *workRound) runAsGiven(q commandLine) commandResult {
-	return r.runKstate(append(strings.Fields(string(q)), "--zookeeper", r.zkConnect))
+// concurrentAudits are the commands that run repeatedly during a job. The low read rate stretches the
+// reading of ZooKeeper to about a second, so that the cluster changes in the middle of it.
+var concurrentAudits = []commandLine{
+	cmdAuditJSON,
+	cmdAuditJSON + " --read-rate 60",
+	cmdAuditJSON + " --ask-brokers",
 }
 
-// auditDuring runs audits at random moments, from just before a job until its end.
+// restartFindings are the kinds of findings that are justified during a rolling restart.
+var restartFindings = []string{
+	"broker-down",
+	"broker-shutting-down",
+	"replica-on-missing-broker",
+	"under-replicated",
+	"broker-in-no-isr",
+	"isr-member-down",
+	"listener-unreachable", // a broker registers a moment before it responds
+}
+
+// runAsGiven runs a command against the round's cluster. Unlike runAll, it doesn't add --ask-brokers.
+func (r *workRound) runAsGiven(command commandLine) commandResult {
+	return r.runKstate(append(strings.Fields(string(command)), "--zookeeper", r.zkConnect))
+}
+
+// auditDuring runs a job, and audits the cluster at random moments from just before it until it ends.
 func (r *workRound) auditDuring(job Job) {
 	r.logf("DO %s", job)
-	someTime := func(d *rand.Rand) time.Duration { return time.Duration(d.Int64N(int64(6 * pollInterval))) }
-	said := make([][]commandResult, len(audits))
-	var ended atomic.Bool
-	var asking sync.WaitGroup
-	defer ended.Store(true)
-	for i, q := range audits {
-		own := rand.New(rand.NewPCG(r.gen.Uint64(), 0))
-		asking.Go(func() {
-			for said[i] == nil || !ended.Load() {
-				time.Sleep(someTime(own))
-				said[i] = append(said[i], r.runAsGiven(q))
-			}
-		})
+
+	results := make([][]commandResult, len(concurrentAudits))
+	var auditors sync.WaitGroup
+	var jobEnded atomic.Bool
+	defer jobEnded.Store(true) // stop the auditors even if the test fails
+	for i, command := range concurrentAudits {
+		random := rand.New(rand.NewPCG(r.gen.Uint64(), 0))
+		auditors.Go(func() { results[i] = r.repeatUntil(&jobEnded, command, random) })
 	}
-	time.Sleep(2*pollInterval + someTime(r.gen.Rand))
+
+	time.Sleep(2*pollInterval + randomDelay(r.gen.Rand))
 	r.begin(job)
 	r.waitForWork()
-	ended.Store(true)
-	asking.Wait()
-	for i, q := range audits {
-		r.logf("%s: %d answers", q, len(said[i]))
-		for _, a := range said[i] {
-			r.checkNoFault(job, q, a)
+	jobEnded.Store(true)
+	auditors.Wait()
+
+	for i, command := range concurrentAudits {
+		r.logf("%s: %d results", command, len(results[i]))
+		for _, result := range results[i] {
+			r.checkNoFalseAlarm(job, command, result)
 		}
 	}
 }
 
-func (r *workRound) reportOf(a commandResult) (got auditReport) {
-	err := json.Unmarshal([]byte(a.stdout), &got)
-	r.expect(WellFormed, err == nil && got.Problems != nil, "audit --json: %v: %v", err, a)
-	return got
+// repeatUntil runs a command at random intervals until done is set, and at least once.
+func (r *workRound) repeatUntil(done *atomic.Bool, command commandLine, random *rand.Rand) []commandResult {
+	var results []commandResult
+	for {
+		time.Sleep(randomDelay(random))
+		results = append(results, r.runAsGiven(command))
+		if done.Load() {
+			return results
+		}
+	}
 }
 
-func (r *workRound) checkNoFault(job Job, q commandLine, a commandResult) {
-	got := r.reportOf(a)
-	if slices.ContainsFunc(got.Problems, r.isSpuriousTimeout) {
+func randomDelay(random *rand.Rand) time.Duration {
+	return time.Duration(random.Int64N(int64(6 * pollInterval)))
+}
+
+func (r *workRound) decodeAudit(result commandResult) auditReport {
+	var report auditReport
+	err := json.Unmarshal([]byte(result.stdout), &report)
+	r.expect(WellFormed, err == nil && report.Problems != nil, "audit --json: %v: %v", err, result)
+	return report
+}
+
+// checkNoFalseAlarm checks that an audit during a job reports no fault and advises nothing drastic.
+func (r *workRound) checkNoFalseAlarm(job Job, command commandLine, result commandResult) {
+	report := r.decodeAudit(result)
+	if slices.ContainsFunc(report.Problems, r.isSpuriousTimeout) {
 		return
 	}
-	for _, f := range got.Problems {
-		earned := f.Severity == "info" || job == RollingRestart && slices.Contains(trueOfRestart, f.Kind)
-		r.expect(WorkIsNoFault, earned, "during a %s, %s has %v", job, q, f)
+
+	for _, f := range report.Problems {
+		dueToRestart := job == RollingRestart && slices.Contains(restartFindings, f.Kind)
+		r.expect(WorkIsNoFault, f.Severity == "info" || dueToRestart, "during the %s, %s reports %v", job, command, f)
 	}
-	if len(got.Advice) > 0 {
-		patient := every(got.Advice[0].Order, func(s step) bool {
-			return s.Action == stepWait || s.Action == stepLook || s.Action == stepStart || slices.Contains(s.Argv, "preferred")
-		})
-		r.expect(WorkIsNoFault, patient, "during a %s, %s first advises %v for %v", job, q, got.Advice[0], got.Problems)
+	if len(report.Advice) > 0 {
+		first := report.Advice[0]
+		r.expect(WorkIsNoFault, every(first.Order, step.isHarmless),
+			"during the %s, %s first advises %v for %v", job, command, first, report.Problems)
 	}
 }
 
-// holdDuring holds the controller at a random step of a job. That is no fault at first, and the controller's later.
+// isHarmless reports whether a step only waits, looks, starts a broker or restores preferred leaders.
+func (s step) isHarmless() bool {
+	return s.Action == stepWait || s.Action == stepLook || s.Action == stepStart || slices.Contains(s.Argv, "preferred")
+}
+
+// holdDuring starts a job and holds the controller after a random number of steps.
 func (r *workRound) holdDuring(job Job) {
 	before := r.settle()
 	steps := r.gen.IntN(12)
-	r.logf("HOLD the controller after %d steps of a %s", steps, job)
+	r.logf("HOLD the controller after %d steps of the %s", steps, job)
 	release := sync.OnceFunc(r.cluster.holdController(steps, func() { r.begin(job) }))
 	defer r.waitForWork()
 	defer release()
-	r.checkNoFault(job, cmdAuditJSON, r.runAsGiven(cmdAuditJSON))
-	if !r.waitsForController(before) {
-		r.logf("the next step may not be the controller's, so an election is requested too")
+
+	// At first, the job merely looks unfinished.
+	r.checkNoFalseAlarm(job, cmdAuditJSON, r.runAsGiven(cmdAuditJSON))
+
+	if !r.isWaitingForController(before) {
+		r.logf("the job may not be waiting for the controller, so an election is requested too")
 		r.electPreferred()
 	}
+
+	// Once the job has been stuck for long enough, kstate must blame the controller.
 	time.Sleep(r.StuckAfter)
-	defer func(usual Kstate) { r.kstate = usual }(r.kstate)
-	r.kstate = r.Impatient
-	if x, blamed := r.checkBlame(job); blamed {
-		r.followWhileHeld(x, release)
-	}
-}
-
-// waitsForController is true only if that is plain.
-func (r *workRound) waitsForController(before zkState) bool {
-	now := r.readState()
-	for tp, p := range now.partitions {
-		deleting := slices.Contains(now.deleting, tp.Topic)
-		if deleting && p.isr != nil && p.leader != noBroker || !deleting && p.isr == nil {
-			return true // a deletion that has taken all leaders away may wait for the brokers
+	r.withImpatientKstate(func() {
+		if fix, blamed := r.checkControllerIsBlamed(job); blamed {
+			r.followWhileHeld(fix, release)
 		}
-	}
-	untouched := r.znodeExists(model.ReassignPartitionsPath) && now.equal(before)
-	return untouched || r.znodeExists(model.PreferredReplicaElectionPath)
+	})
 }
 
-// killLeaderWhileHeld leaves no time in ZooKeeper by which the controller could be blamed. Still no other broker may
-// be stopped, because nobody would elect new leaders.
-func (r *workRound) killLeaderWhileHeld() {
-	before := r.settle()
-	all := sortedPartitions(before.partitions)
-	i := slices.IndexFunc(all, func(tp model.TopicPartition) bool { return before.partitions[tp].leader != before.controller })
-	if i < 0 {
-		r.logf("the controller's broker leads everything, so no leader dies")
-		return
-	}
-	dead := before.partitions[all[i]].leader
-	r.logf("HOLD the controller, and kill broker %d", dead)
-	release := r.cluster.holdController(0, nil)
-	r.kill(dead)
+// withImpatientKstate calls do while the round uses the kstate with shortened timeouts.
+func (r *workRound) withImpatientKstate(do func()) {
 	usual := r.kstate
 	r.kstate = r.Impatient
-	for _, id := range model.Without(r.brokers, []int32{dead}) {
-		q := commandLine(fmt.Sprint("check --if-down ", id, pick(r.gen.Rand, "", " --ask-brokers")))
-		a := r.runAsGiven(q)
-		r.expect(StallIsFound, a.code != exitOK, "the dead broker %d still leads, but %s gives %v", dead, q, a)
-	}
-	r.kstate = usual
-	release()
-	r.settle()
-	r.start(dead)
-	r.waitForWork()
+	defer func() { r.kstate = usual }()
+	do()
 }
 
-// checkBlame returns the first remedy.
-func (r *workRound) checkBlame(job Job) (first remedy, blamed bool) {
-	q := pick(r.gen.Rand, cmdAuditJSON, cmdAuditJSON+" --ask-brokers")
-	got := r.reportOf(r.runAsGiven(q))
-	for _, other := range []commandLine{"why controller", "check --if-down 3"} {
-		a := r.runAsGiven(other)
-		r.expect(StallIsFound, a.code == exitFound, "a %s is stuck, but %s gives %v", job, other, a)
+// isWaitingForController reports whether ZooKeeper clearly shows a creation, reassignment or election
+// that only the controller can advance. The argument is the state before the job began.
+func (r *workRound) isWaitingForController(before zkState) bool {
+	now := r.readState()
+	for _, p := range now.partitions {
+		if p.isr == nil {
+			return true // the partition hasn't been initialized
+		}
 	}
-	remedies := r.applicableRemedies(&inspection{state: r.readState(), audit: got})
-	blamed = len(remedies) > 0 && slices.ContainsFunc(got.Problems, func(f finding) bool { return f.Kind == "controller-not-draining" })
-	if !r.expect(StallIsFound, blamed, "a %s is stuck, but %s has %v and advises %v", job, q, got.Problems, got.Advice) {
-		return first, false
+
+	reassignmentNotBegun := r.znodeExists(model.ReassignPartitionsPath) && now.equal(before)
+	return reassignmentNotBegun || r.znodeExists(model.PreferredReplicaElectionPath)
+}
+
+// checkControllerIsBlamed checks that kstate attributes a stuck job to the controller. If so, it
+// returns the first remedy.
+func (r *workRound) checkControllerIsBlamed(job Job) (first remedy, blamed bool) {
+	audit := pick(r.gen.Rand, cmdAuditJSON, cmdAuditJSON+" --ask-brokers")
+	report := r.decodeAudit(r.runAsGiven(audit))
+
+	for _, command := range []commandLine{"why controller", "check --if-down 3"} {
+		result := r.runAsGiven(command)
+		r.expect(StallIsFound, result.code == exitFound, "the %s is stuck, but %s returns %v", job, command, result)
+	}
+
+	remedies := r.applicableRemedies(&inspection{state: r.readState(), audit: report})
+	reportsStall := slices.ContainsFunc(report.Problems, func(f finding) bool {
+		return f.Kind == "controller-not-draining"
+	})
+	blamed = reportsStall && len(remedies) > 0
+	r.expect(StallIsFound, blamed,
+		"the %s is stuck, but %s reports %v and advises %v", job, audit, report.Problems, report.Advice)
+	if !blamed {
+		return remedy{}, false
 	}
 	return remedies[0], true
 }
 
-// followWhileHeld lets go of the controller only once it has lost its role. On the lab, it is its own successor.
-func (r *workRound) followWhileHeld(x remedy, release func()) {
-	_, _, deposed, err := r.zk.conn.ExistsW(r.zk.chroot + model.ControllerPath)
+// followWhileHeld runs a remedy's commands and checks that they depose the held controller.
+//
+// The commands may wait for a new controller, and the lab's controller is its own successor. So they
+// run in the background, and the controller is released as soon as it has lost its role.
+func (r *workRound) followWhileHeld(fix remedy, release func()) {
+	_, _, controllerChanged, err := r.zk.conn.ExistsW(r.zk.chroot + model.ControllerPath)
 	must(r.t, err)
-	followed := make(chan struct{})
+
+	commandsDone := make(chan struct{})
 	go func() {
-		defer close(followed)
-		for _, s := range x.Order {
+		defer close(commandsDone)
+		for _, s := range fix.Order {
 			if s.Action == stepRun {
 				r.runCommandNow(s)
 			}
 		}
-		r.znodeExists(model.ControllerPath) // the event comes before this answer
+		// Flush the watch: ZooKeeper delivers a pending event before it responds to this read.
+		r.znodeExists(model.ControllerPath)
 	}()
-	moved := true
+
+	var deposed bool
 	select {
-	case <-deposed:
-	case <-followed:
-		moved = len(deposed) > 0
+	case <-controllerChanged:
+		deposed = true
+	case <-commandsDone:
+		deposed = len(controllerChanged) > 0
 	}
 	release()
-	<-followed
-	r.expect(StallIsEnded, moved, "after %v, the controller that hangs still has its role", x)
+	<-commandsDone
+
+	r.expect(StallIsEnded, deposed, "after %v, the hung controller still has its role", fix)
+}
+
+// killLeaderWhileHeld kills a leader while the controller is held. That leaves no timestamp in
+// ZooKeeper to show how long the controller has been stuck. Even so, kstate must not approve stopping
+// another broker, because nobody would elect new leaders.
+func (r *workRound) killLeaderWhileHeld() {
+	victim := leaderOtherThanController(r.settle())
+	if victim == noBroker {
+		r.logf("the controller's broker leads all partitions, so no leader is killed")
+		return
+	}
+
+	r.logf("HOLD the controller, and kill broker %d", victim)
+	release := r.cluster.holdController(0, nil)
+	r.kill(victim)
+
+	r.withImpatientKstate(func() {
+		for _, id := range model.Without(r.brokers, []int32{victim}) {
+			flag := pick(r.gen.Rand, "", " --ask-brokers")
+			command := commandLine(fmt.Sprint("check --if-down ", id, flag))
+			result := r.runAsGiven(command)
+			r.expect(StallIsFound, result.code != exitOK,
+				"the dead broker %d is still a leader, but %s returns %v", victim, command, result)
+		}
+	})
+
+	release()
+	r.settle()
+	r.start(victim)
+	r.waitForWork()
+}
+
+// leaderOtherThanController returns the first partition leader that isn't the controller, or noBroker.
+func leaderOtherThanController(state zkState) int32 {
+	for _, tp := range sortedPartitions(state.partitions) {
+		if leader := state.partitions[tp].leader; leader != state.controller {
+			return leader
+		}
+	}
+	return noBroker
 }

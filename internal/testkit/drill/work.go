@@ -11,61 +11,68 @@ import (
 	"kstate/model"
 )
 
-// Job is a kind of routine work.
+// A Job is a kind of routine work on a cluster.
 type Job string
 
-// The jobs.
 const (
-	Creation       Job = "creation"
-	Deletion       Job = "deletion"
-	Reassignment   Job = "reassignment"
-	Election       Job = "election"
-	Drain          Job = "drain"
+	Creation       Job = "creation"     // create a topic
+	Deletion       Job = "deletion"     // delete a topic
+	Reassignment   Job = "reassignment" // reassign all partitions
+	Election       Job = "election"     // hold a preferred leader election
+	Drain          Job = "drain"        // move leadership off a broker and back, with kstate elect
 	RollingRestart Job = "rolling restart"
 )
 
-// Requests are the jobs that are one write to ZooKeeper. A drain consists of the last two.
+// Requests are the jobs that consist of writing a request to ZooKeeper for the controller.
 var Requests = []Job{Creation, Deletion, Reassignment, Election}
 
-// Work is a round in which nothing is broken, and kstate is asked in the middle of routine work.
+// Work describes a round that runs kstate in the middle of routine work. kstate must not mistake
+// the work for a fault, but it must notice if the work is stuck because the controller is held, that
+// is, suspended with its ZooKeeper session intact.
 type Work struct {
-	Seed uint64
-	Jobs []Job
-	Held []Job // of the Requests; the controller is held still during each
-	// LeaderDies begins the round with the death of a leader while the controller is held still.
-	LeaderDies bool
+	Seed       uint64
+	Jobs       []Job // jobs that run normally, in random order
+	Held       []Job // jobs during which the controller is held; each must be a request to the controller
+	LeaderDies bool  // whether the round begins by killing a leader while the controller is held
 
-	// Impatient is a kstate for which work is stuck after StuckAfter.
+	// Impatient is a kstate with shortened timeouts, which considers work stuck after StuckAfter.
 	Impatient  Kstate
 	StuckAfter time.Duration
 }
 
+// A workRound is a round that plays a Work instead of a Plan. Its checks are in oracles_work.go.
 type workRound struct {
 	*round
 	Work
-	gen     generator
-	created int // topics so far
+	gen           generator
+	topicsCreated int
 }
 
-// PlayWork plays a round of work on a new cluster.
+// PlayWork plays a round of routine work on a new cluster.
 func PlayWork(t testing.TB, site Site, kstate Kstate, work Work) Result {
 	const brokers, topics = 3, 4
-	r := &workRound{Work: work, gen: generator{Rand: rand.New(rand.NewPCG(work.Seed, 1)), brokers: brokers}, created: topics}
-	r.round = &round{harness: newHarness(t, site, allLetters[:brokers].ids()), kstate: kstate, violations: map[Oracle]string{}}
-	r.ledger = newLedger()
+	r := &workRound{
+		round:         newRound(t, site, kstate, allLetters[:brokers].ids()),
+		Work:          work,
+		gen:           generator{Rand: rand.New(rand.NewPCG(work.Seed, 1)), brokers: brokers},
+		topicsCreated: topics,
+	}
 	defer func() {
 		if t.Failed() {
 			t.Logf("seed %d\n%s", work.Seed, &r.diary)
 		}
 	}()
+
 	for range topics {
-		replicas := pick(r.gen.Rand, 2, 3)
-		if work.LeaderDies { // so that only the controller speaks against stopping a second broker
-			replicas = brokers
+		replicationFactor := pick(r.gen.Rand, 2, 3)
+		if work.LeaderDies {
+			// Make the held controller the only reason why a second broker can't be stopped.
+			replicationFactor = brokers
 		}
-		r.gen.addTopic(replicas, 1)
+		r.gen.addTopic(replicationFactor, 1)
 	}
 	r.createTopics(r.gen.plan.topics)
+
 	if work.LeaderDies {
 		r.killLeaderWhileHeld()
 	}
@@ -78,28 +85,21 @@ func PlayWork(t testing.TB, site Site, kstate Kstate, work Work) Result {
 	return Result{Wrong: r.violations, Diary: r.diary.String()}
 }
 
-// begin does a job, or makes its request.
+// begin starts a job. For a request to the controller, it returns as soon as the request is written.
 func (r *workRound) begin(job Job) {
-	t := r.readState()
+	state := r.readState()
 	switch job {
 	case Creation:
 		r.requestTopic()
 	case Deletion:
-		r.setZnode(model.DeleteTopicPath(pick(r.gen.Rand, t.topics...)), nil)
+		r.setZnode(model.DeleteTopicPath(pick(r.gen.Rand, state.topics...)), nil)
 	case Reassignment:
-		var moves []model.PartitionReassignment
-		for _, tp := range sortedPartitions(t.partitions) {
-			moves = append(moves, model.PartitionReassignment{TopicPartition: tp, Replicas: r.gen.someBrokers(pick(r.gen.Rand, 2, 2, 3)).ids()})
-		}
-		r.setZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions(moves))
+		r.requestReassignment(state)
 	case Election:
 		r.electPreferred()
 	case Drain:
-		saved := filepath.Join(r.t.TempDir(), "order.json")
-		broker := fmt.Sprint(t.partitions[sortedPartitions(t.partitions)[0]].replicas[0])
-		for _, words := range [][]string{{"drain", "--broker", broker, "--save", saved}, {"restore", saved}} {
-			r.runCommand(step{Action: stepRun, Argv: slices.Concat([]string{"kstate", "elect"}, words, []string{"--zookeeper", r.zkConnect})})
-		}
+		first := sortedPartitions(state.partitions)[0]
+		r.drainAndRestore(state.partitions[first].replicas[0])
 	case RollingRestart:
 		for _, id := range slices.Backward(r.brokers) {
 			r.stop(id)
@@ -110,22 +110,50 @@ func (r *workRound) begin(job Job) {
 	}
 }
 
-// requestTopic does not wait for the controller. Kafka: AdminZkClient.createTopicWithAssignment.
+// requestTopic writes the znodes of a new topic with one to four partitions.
+// Kafka: AdminZkClient.createTopicWithAssignment.
 func (r *workRound) requestTopic() {
-	name := topicName(r.created)
-	r.created++
-	a := model.TopicAssignment{ID: model.Uuid{1, byte(r.created)}}
-	for n := range int32(1 + r.gen.IntN(4)) {
-		p := model.PartitionAssignment{Partition: n}
-		p.Replicas = r.gen.someBrokers(2).ids()
-		a.Partitions = append(a.Partitions, p)
+	name := topicName(r.topicsCreated)
+	r.topicsCreated++
+
+	assignment := model.TopicAssignment{ID: model.Uuid{1, byte(r.topicsCreated)}}
+	for partition := range int32(1 + r.gen.IntN(4)) {
+		assignment.Partitions = append(assignment.Partitions, model.PartitionAssignment{
+			Partition:         partition,
+			ReplicaAssignment: model.ReplicaAssignment{Replicas: r.gen.someBrokers(2).ids()},
+		})
 	}
+
 	r.setZnode(model.TopicConfigPath(name), model.EncodeConfig(map[string]string{"min.insync.replicas": "1"}))
-	r.setZnode(model.TopicPath(name), model.EncodeTopic(a))
+	r.setZnode(model.TopicPath(name), model.EncodeTopic(assignment))
 }
 
+// requestReassignment asks the controller to move every partition to random brokers.
+func (r *workRound) requestReassignment(state zkState) {
+	var moves []model.PartitionReassignment
+	for _, tp := range sortedPartitions(state.partitions) {
+		target := r.gen.someBrokers(pick(r.gen.Rand, 2, 2, 3))
+		moves = append(moves, model.PartitionReassignment{TopicPartition: tp, Replicas: target.ids()})
+	}
+	r.setZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions(moves))
+}
+
+// drainAndRestore moves leadership off a broker, and then restores the original replica order.
+func (r *workRound) drainAndRestore(id int32) {
+	savedOrder := filepath.Join(r.t.TempDir(), "order.json")
+	commands := [][]string{
+		{"kstate", "elect", "drain", "--broker", fmt.Sprint(id), "--save", savedOrder, "--zookeeper", r.zkConnect},
+		{"kstate", "elect", "restore", savedOrder, "--zookeeper", r.zkConnect},
+	}
+	for _, argv := range commands {
+		r.runCommand(step{Action: stepRun, Argv: argv})
+	}
+}
+
+// waitForWork waits until no request is pending and the cluster is fully in sync.
 func (r *workRound) waitForWork() {
 	waitUntil(r.t, "the work has ended", func() bool {
-		return !r.znodeExists(model.ReassignPartitionsPath) && !r.znodeExists(model.PreferredReplicaElectionPath) && r.isFullyInSync(r.readState())
+		isPending := r.znodeExists(model.ReassignPartitionsPath) || r.znodeExists(model.PreferredReplicaElectionPath)
+		return !isPending && r.isFullyInSync(r.readState())
 	})
 }
