@@ -16,86 +16,112 @@ import (
 )
 
 var (
-	drillLines  = flag.String("drill", "", "play these rounds of the drill, separated by semicolons, and show their diaries")
-	drillSeeds  = flag.String("drill.seeds", "", "play the rounds of the seeds FIRST-LAST")
-	drillShrink = flag.Bool("drill.shrink", true, "shrink the first round that is wrong")
+	linesFlag  = flag.String("drill", "", "play these rounds of the drill, separated by semicolons, and show their diaries")
+	seedsFlag  = flag.String("drill.seeds", "", "play the rounds of the seeds FIRST-LAST")
+	shrinkFlag = flag.Bool("drill.shrink", true, "shrink the first round that fails")
 )
 
+// DrilledKstate runs the real kstate in this process, with empty standard input. It is a drill.Kstate.
 func DrilledKstate(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	return clitest.Execute(ctx, args, strings.NewReader(""), stdout, stderr)
 }
 
+// A Driller plays rounds of the drill as subtests.
 type Driller struct {
-	Kstate  drill.Kstate
-	Site    drill.Site
-	AtOnce  int
-	Package string // with its build tags, for the command that plays a round again
+	Kstate drill.Kstate
+	Site   drill.Site
+	AtOnce int // how many rounds may run at the same time
+
+	// Package is the test's package and build tags, for printing a command that replays a round.
+	Package string
 }
 
-// Hold fails unless the rounds of these seeds, or those that the flags name, are all right.
+// Hold plays the rounds of the seeds first to last, unless the flags select others, and fails the test
+// for each violated oracle. It shrinks the first failed round and logs a command that replays it.
 func (d Driller) Hold(t *testing.T, first, last int) {
-	plans := chosenPlans(t, first, last)
+	plans := selectPlans(t, first, last)
 	results := d.play(t, plans)
-	var wrong []int
-	atRisk := 0
-	withClaims := 0
-	for i, r := range results {
-		if r.AtRisk {
+
+	firstFailure := slices.IndexFunc(results, hasViolations)
+	for i, result := range results {
+		showDiary := *linesFlag != "" || i == firstFailure || (hasViolations(result) && testing.Verbose())
+		if showDiary {
+			t.Logf("the diary of %v\n%s", plans[i], result.Diary)
+		}
+		for _, oracle := range slices.Sorted(maps.Keys(result.Wrong)) {
+			t.Errorf("'%v' violates %s: %s", plans[i], oracle, result.Wrong[oracle])
+		}
+	}
+	checkStatistics(t, results)
+
+	if firstFailure >= 0 {
+		plan := plans[firstFailure]
+		if *shrinkFlag {
+			plan = d.Shrink(t, plan, results[firstFailure])
+		}
+		t.Logf("to play it again:\ngo test %s -v -run '^%s$' -drill '%v'", d.Package, t.Name(), plan)
+	}
+}
+
+func hasViolations(result drill.Result) bool { return len(result.Wrong) > 0 }
+
+// checkStatistics logs the totals, and checks that the rounds were hard enough to prove something.
+func checkStatistics(t *testing.T, results []drill.Result) {
+	var failed, atRisk, withClaims int
+	for _, result := range results {
+		if hasViolations(result) {
+			failed++
+		}
+		if result.AtRisk {
 			atRisk++
 		}
-		if r.Claims > 0 {
+		if result.Claims > 0 {
 			withClaims++
 		}
-		if *drillLines != "" || len(r.Wrong) > 0 && (wrong == nil || testing.Verbose()) {
-			t.Logf("the diary of %v\n%s", plans[i], r.Diary)
-		}
-		for _, oracle := range slices.Sorted(maps.Keys(r.Wrong)) {
-			t.Errorf("'%v' violates %s: %s", plans[i], oracle, r.Wrong[oracle])
-		}
-		if len(r.Wrong) > 0 {
-			wrong = append(wrong, i)
-		}
 	}
-	t.Logf("%d rounds, %d wrong, %d with records at risk, %d with a claim of safety", len(plans), len(wrong), atRisk, withClaims)
-	if *drillLines+*drillSeeds == "" && atRisk < len(plans)/5 {
-		t.Error("less than a fifth of the rounds have put records at risk")
+	rounds := len(results)
+	t.Logf("%d rounds, %d wrong, %d with records at risk, %d with a claim of safety", rounds, failed, atRisk, withClaims)
+
+	if *linesFlag != "" || *seedsFlag != "" {
+		return // the user chose the rounds
 	}
-	if *drillLines+*drillSeeds == "" && withClaims*2 < len(plans) {
-		t.Error("fewer than half of the rounds have tested a claim of safety")
+	if atRisk < rounds/5 {
+		t.Errorf("%d of %d rounds put records at risk, want at least a fifth", atRisk, rounds)
 	}
-	if wrong != nil {
-		small := plans[wrong[0]]
-		if *drillShrink {
-			small = d.Shrink(t, small, results[wrong[0]])
-		}
-		t.Logf("to play it again:\ngo test %s -v -run '^%s$' -drill '%v'", d.Package, t.Name(), small)
+	if withClaims*2 < rounds {
+		t.Errorf("%d of %d rounds tested a claim of safety, want at least half", withClaims, rounds)
 	}
 }
 
-func chosenPlans(t *testing.T, first, last int) (plans []drill.Plan) {
-	if *drillLines != "" {
-		for line := range strings.SplitSeq(*drillLines, ";") {
+// selectPlans returns the plans given with -drill, or else those of the selected seeds.
+func selectPlans(t *testing.T, firstSeed, lastSeed int) []drill.Plan {
+	var plans []drill.Plan
+	if *linesFlag != "" {
+		for line := range strings.SplitSeq(*linesFlag, ";") {
 			plans = append(plans, DrillPlan(t, line))
 		}
 		return plans
 	}
-	first, last = chosenSeeds(t, first, last)
-	for seed := first; seed <= last; seed++ {
+
+	firstSeed, lastSeed = selectSeeds(t, firstSeed, lastSeed)
+	for seed := firstSeed; seed <= lastSeed; seed++ {
 		plans = append(plans, drill.Draw(uint64(seed)))
 	}
 	return plans
 }
 
-// chosenSeeds are those of the flag, if it is given.
-func chosenSeeds(t *testing.T, first, last int) (int, int) {
-	if *drillSeeds != "" {
-		if _, err := fmt.Sscanf(*drillSeeds, "%d-%d", &first, &last); err != nil || last < first {
-			t.Fatalf("-drill.seeds %s is not FIRST-LAST", *drillSeeds)
-		}
+// selectSeeds returns the range given with -drill.seeds, or else the default range.
+func selectSeeds(t *testing.T, defaultFirst, defaultLast int) (first, last int) {
+	if *seedsFlag == "" {
+		return defaultFirst, defaultLast
+	}
+	if _, err := fmt.Sscanf(*seedsFlag, "%d-%d", &first, &last); err != nil || last < first {
+		t.Fatalf("-drill.seeds %s is not FIRST-LAST", *seedsFlag)
 	}
 	return first, last
 }
 
+// DrillPlan parses a plan such as "m1=ab | kill:b", and fails the test if it is invalid.
 func DrillPlan(t *testing.T, line string) drill.Plan {
 	t.Helper()
 	plan, err := drill.Parse(line)
@@ -105,30 +131,36 @@ func DrillPlan(t *testing.T, line string) drill.Plan {
 	return plan
 }
 
-// play does not use t.Parallel, which has the limit of the other tests.
+// play plays each plan in a subtest and returns the results in the same order. It doesn't use
+// t.Parallel, whose limit would be too low and is shared with other tests.
 func (d Driller) play(t *testing.T, plans []drill.Plan) []drill.Result {
 	results := make([]drill.Result, len(plans))
-	places := make(chan struct{}, d.AtOnce)
-	var playing sync.WaitGroup
+	slots := make(chan struct{}, d.AtOnce)
+	var wg sync.WaitGroup
 	for i, plan := range plans {
-		places <- struct{}{}
-		playing.Go(func() {
+		slots <- struct{}{}
+		wg.Go(func() {
 			t.Run("round", func(t *testing.T) { results[i] = drill.Play(t, d.Site, d.Kstate, plan) })
-			<-places
+			<-slots
 		})
 	}
-	playing.Wait()
+	wg.Wait()
 	return results
 }
 
-// Shrink keeps to one oracle, so that it does not end at another fault.
+// Shrink reduces a plan that has failed with the given result. The smaller plan must violate the same
+// oracle, so that shrinking doesn't end at an unrelated bug.
 func (d Driller) Shrink(t *testing.T, plan drill.Plan, failed drill.Result) drill.Plan {
 	oracle := slices.Min(slices.Collect(maps.Keys(failed.Wrong)))
-	return drill.Shrink(plan, func(plans []drill.Plan) int {
-		for from := 0; from < len(plans); from += d.AtOnce {
-			results := d.play(t, plans[from:min(from+d.AtOnce, len(plans))])
-			if i := slices.IndexFunc(results, func(r drill.Result) bool { return r.Wrong[oracle] != "" }); i >= 0 {
-				return from + i
+
+	// Play the candidates in batches, and stop at the first batch with a failure.
+	return drill.Shrink(plan, func(candidates []drill.Plan) int {
+		for start := 0; start < len(candidates); start += d.AtOnce {
+			batch := candidates[start:min(start+d.AtOnce, len(candidates))]
+			for i, result := range d.play(t, batch) {
+				if result.Wrong[oracle] != "" {
+					return start + i
+				}
 			}
 		}
 		return -1
