@@ -49,7 +49,7 @@ func TestSkipKeepsItsReason(t *testing.T) {
 		if len(s.results) != 1 || s.results[0].Result != "skip" || s.results[0].Reason != c.want {
 			t.Errorf("%q: %+v, want a skip with reason %q", c.output, s.results, c.want)
 		}
-		if err := verdict(s.results, nil); err != nil {
+		if err := checkResults(s.results, nil); err != nil {
 			t.Errorf("a skip is a failure: %v", err)
 		}
 	}
@@ -61,13 +61,13 @@ func TestTheSlowestTestsAreListed(t *testing.T) {
 		return event{Action: "pass", Package: "p", Test: test, Elapsed: seconds}
 	}
 	feed(t, s, took("TestQuick", 0.9), took("TestSlow", 2), took("TestParallel/a", 7.5), took("TestParallel", 0))
-	if got, want := slowest(s.results), "     7.5 s  p TestParallel, in stage\n     2.0 s  p TestSlow, in stage\n"; got != want {
+	if got, want := listSlowest(s.results), "     7.5 s  p TestParallel, in stage\n     2.0 s  p TestSlow, in stage\n"; got != want {
 		t.Errorf("listed\n%s\nwant\n%s", got, want)
 	}
 	for i := range 30 {
 		feed(t, s, took(fmt.Sprint("Test", i), float64(10+i)))
 	}
-	if got := slowest(s.results); strings.Count(got, "\n") != 20 || !strings.HasPrefix(got, "    39.0 s  p Test29,") {
+	if got := listSlowest(s.results); strings.Count(got, "\n") != 20 || !strings.HasPrefix(got, "    39.0 s  p Test29,") {
 		t.Errorf("listed\n%s", got)
 	}
 }
@@ -89,7 +89,7 @@ func TestMustRun(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := &stream{}
 			feed(t, s, c.events...)
-			err := verdict(s.results, real)
+			err := checkResults(s.results, real)
 			if c.want == "" && err != nil || c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)) {
 				t.Errorf("verdict %v, want %q", err, c.want)
 			}
@@ -116,7 +116,7 @@ func TestWhatNeverEndsHasFailed(t *testing.T) {
 	s := &stream{}
 	out := feed(t, s, event{Action: "run", Package: "p", Test: "TestHangs"},
 		event{Action: "output", Package: "p", Test: "TestHangs", Output: "panic: test timed out\n"})
-	if err := verdict(s.results, nil); err == nil {
+	if err := checkResults(s.results, nil); err == nil {
 		t.Error("no failure")
 	}
 	if !strings.Contains(out, "FAIL p TestHangs\n    panic: test timed out\n    it did not end\n") {

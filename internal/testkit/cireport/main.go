@@ -22,33 +22,37 @@ func run(args []string, out io.Writer) error {
 	if len(args) == 0 {
 		return errors.New(usage)
 	}
-	fs := flag.NewFlagSet("cireport "+args[0], flag.ContinueOnError)
-	results := fs.String("results", "", "`file` that the results are appended to and read from")
-	stage := fs.String("stage", "", "`name` of this run in the summary")
-	show := fs.String("show", "", "print the log of passing tests whose name this matches")
-	mustRun := fs.String("must-run", "", "fail if a test whose name this matches is skipped, or if there is none")
-	if err := fs.Parse(args[1:]); err != nil {
+	subcommand := args[0]
+
+	flags := flag.NewFlagSet("cireport "+subcommand, flag.ContinueOnError)
+	resultsFile := flags.String("results", "", "`file` that the results are appended to and read from")
+	stage := flags.String("stage", "", "`name` of this run in the summary")
+	show := flags.String("show", "", "print the log of passing tests whose name this matches")
+	mustRun := flags.String("must-run", "", "fail if a test whose name this matches is skipped, or if there is none")
+	if err := flags.Parse(args[1:]); err != nil {
 		return err
 	}
+
 	switch {
-	case args[0] == "summary" && *results != "":
-		return summarize(*results, out)
-	case args[0] == "test" && *results != "" && *stage != "":
-		r := &runner{out: out, stage: *stage, results: *results, command: fs.Args()}
+	case subcommand == "summary" && *resultsFile != "":
+		return summarize(*resultsFile, out)
+
+	case subcommand == "test" && *resultsFile != "" && *stage != "":
+		r := &runner{out: out, stage: *stage, resultsFile: *resultsFile, command: flags.Args()}
 		var err error
-		if r.show, err = pattern(*show); err != nil {
+		if r.show, err = compileOptional(*show); err != nil {
 			return err
 		}
-		if r.mustRun, err = pattern(*mustRun); err != nil {
+		if r.mustRun, err = compileOptional(*mustRun); err != nil {
 			return err
 		}
-		return r.test()
+		return r.runStage()
 	}
 	return errors.New(usage)
 }
 
-// pattern compiles a regular expression. It returns nil if the expression is empty.
-func pattern(expr string) (*regexp.Regexp, error) {
+// compileOptional compiles a regular expression. It returns nil if the expression is empty.
+func compileOptional(expr string) (*regexp.Regexp, error) {
 	if expr == "" {
 		return nil, nil
 	}

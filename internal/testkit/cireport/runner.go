@@ -13,52 +13,55 @@ import (
 )
 
 const (
-	maxRepeated = 3 // how many tests, in all stages together, may fail at first and pass when repeated
-	maxCrashes  = 3 // of one package, before its remaining tests are given up
+	maxRetriedTests = 3 // how many tests, across all stages, may pass only on retry
+	maxResumptions  = 3 // how often an aborted package is resumed before its remaining tests are given up
 )
 
-// mayRepeat is true for the tests with real servers, whose timeouts can expire on a busy machine.
-// No other test depends on a clock, so one that fails only sometimes has found a race.
-func mayRepeat(test string) bool { return strings.HasPrefix(test, "TestReal") }
-
-// runner runs one stage.
+// A runner runs one stage of CI, which is one go test command.
 type runner struct {
-	out     io.Writer
-	stage   string
-	results string // the name of the results file
+	out         io.Writer
+	stage       string
+	resultsFile string
+	command     []string
+
+	// These are nil unless their flags are given.
 	show    *regexp.Regexp
 	mustRun *regexp.Regexp
-	command []string
 }
 
-// test runs the command. Then it runs the tests that a crashed package did not get to,
-// and repeats the failed ones that use real servers.
-func (r *runner) test() error {
+// runStage runs the command, resumes any aborted packages and retries eligible failures. It appends
+// the results to the results file, and returns an error if the stage has failed.
+func (r *runner) runStage() error {
 	if len(r.command) < 2 || r.command[0] != "go" || r.command[1] != "test" {
 		return fmt.Errorf("run %q: only a `go test` command can be reported on", r.command)
 	}
-	s, err := r.goTest(r.command)
-	results := s.results
-	for _, pkg := range s.died {
-		more, restErr := r.rest(pkg, results)
-		results, err = append(results, more...), errors.Join(err, restErr)
+
+	firstRun, runErr := r.goTest(r.command)
+	results := firstRun.results
+	for _, pkg := range firstRun.died {
+		remaining, err := r.resumePackage(pkg, results)
+		results = append(results, remaining...)
+		runErr = errors.Join(runErr, err)
 	}
-	before, readErr := readResults(r.results)
-	if readErr != nil {
-		return readErr
+
+	earlierStages, err := readResults(r.resultsFile)
+	if err != nil {
+		return err
 	}
-	results = r.repeat(results, before)
-	if appendErr := appendResults(r.results, results); appendErr != nil {
-		return appendErr
+	results = r.retryFailures(results, earlierStages)
+
+	if err := appendResults(r.resultsFile, results); err != nil {
+		return err
 	}
-	return errors.Join(err, verdict(results, r.mustRun))
+	return errors.Join(runErr, checkResults(results, r.mustRun))
 }
 
-// goTest runs one command. It returns an error if the command fails although none of its
-// tests has failed.
+// goTest runs a go test command with -json. Failed tests are reported in the stream's results, so it
+// returns an error only if the command fails for some other reason. The stream is never nil.
 func (r *runner) goTest(command []string) (*stream, error) {
 	s := &stream{out: r.out, stage: r.stage, show: r.show}
-	command = slices.Insert(slices.Clone(command), 2, "-json")
+
+	command = slices.Concat(command[:2], []string{"-json"}, command[2:])
 	cmd := exec.Command(command[0], command[1:]...)
 	cmd.Stderr = os.Stderr
 	events, err := cmd.StdoutPipe()
@@ -68,9 +71,11 @@ func (r *runner) goTest(command []string) (*stream, error) {
 	if err != nil {
 		return s, fmt.Errorf("run %q: %w", command, err)
 	}
+
 	readErr := s.read(events)
 	waitErr := cmd.Wait()
 	s.close()
+
 	if readErr != nil {
 		return s, fmt.Errorf("read the output of %q: %w", command, readErr)
 	}
@@ -80,79 +85,108 @@ func (r *runner) goTest(command []string) (*stream, error) {
 	return s, nil
 }
 
-// only returns the command for some tests of one package. It appends its flags, because
-// go test uses the last one if a flag is repeated.
-func (r *runner) only(pkg, flag string, tests ...string) []string {
-	command := slices.DeleteFunc(slices.Clone(r.command), func(arg string) bool { return strings.HasPrefix(arg, ".") })
+// commandFor returns the stage's command for one package, with -run or -skip set to the given tests.
+// It appends the flag, because go test uses the last value if a flag is repeated.
+func (r *runner) commandFor(pkg, flag string, tests ...string) []string {
+	isPackagePath := func(arg string) bool { return strings.HasPrefix(arg, ".") }
+	command := slices.DeleteFunc(slices.Clone(r.command), isPackagePath)
 	return append(command, "-count=1", flag, "^("+strings.Join(tests, "|")+")$", pkg)
 }
 
-// rest runs the tests that a package had not run yet when it crashed.
-func (r *runner) rest(pkg string, done []result) (more []result, err error) {
-	for deaths := 1; ; deaths++ {
-		var tests []string
-		for _, d := range slices.Concat(done, more) {
-			if d.Package == pkg && d.Test != "" && !slices.Contains(tests, top(d.Test)) {
-				tests = append(tests, top(d.Test))
-			}
-		}
+// resumePackage runs the tests of an aborted package that have no result yet, and returns their results.
+func (r *runner) resumePackage(pkg string, finished []result) ([]result, error) {
+	var results []result
+	for range maxResumptions {
 		fmt.Fprintf(r.out, "%s ended before its time: now the tests that were still to come\n", pkg)
-		s, err := r.goTest(r.only(pkg, "-skip", tests...))
-		more = append(more, s.results...)
-		switch {
-		case err != nil || len(s.died) == 0:
-			return more, err
-		case deaths == maxCrashes:
-			return more, fmt.Errorf("%s ended before its time again and again: not all of its tests have run", pkg)
+		skip := topLevelTests(pkg, slices.Concat(finished, results))
+		s, err := r.goTest(r.commandFor(pkg, "-skip", skip...))
+		results = append(results, s.results...)
+		if err != nil || len(s.died) == 0 {
+			return results, err
 		}
 	}
+	return results, fmt.Errorf("%s ended before its time again and again: not all of its tests have run", pkg)
 }
 
-// repeat runs each failed test with real servers again on its own. before is the results of earlier stages.
-func (r *runner) repeat(results, before []result) []result {
-	excused := map[string]bool{}
-	for _, b := range before {
-		if b.First != "" {
-			excused[b.key()] = true
+// topLevelTests returns the names of a package's top-level tests that appear in the results.
+func topLevelTests(pkg string, results []result) []string {
+	var names []string
+	for _, res := range results {
+		name := topLevel(res.Test)
+		if res.Package == pkg && name != "" && !slices.Contains(names, name) {
+			names = append(names, name)
 		}
 	}
-	var failed []result // one entry per test, including its subtests
-	for _, f := range results {
-		if f.failed() && mayRepeat(f.Test) && f.Test == top(f.Test) && !race.MatchString(said(results, f)) {
-			failed, excused[f.key()] = append(failed, f), true
+	return names
+}
+
+// retryFailures runs each eligible failed test again on its own, and replaces its results if it then
+// passes. It retries nothing if that could bring the total of retried tests above maxRetriedTests.
+func (r *runner) retryFailures(results, earlierStages []result) []result {
+	retried := map[string]bool{} // the tests that count toward the limit
+	for _, res := range earlierStages {
+		if res.FirstAttempt != "" {
+			retried[res.fullName()] = true
 		}
 	}
-	if len(excused) > maxRepeated && len(failed) > 0 {
-		fmt.Fprintf(r.out, "%d tests have failed at first; with more than %d, none is run again\n", len(excused), maxRepeated)
+	var toRetry []result
+	for _, res := range results {
+		if shouldRetry(res, results) {
+			toRetry = append(toRetry, res)
+			retried[res.fullName()] = true
+		}
+	}
+	if len(toRetry) > 0 && len(retried) > maxRetriedTests {
+		fmt.Fprintf(r.out, "%d tests have failed at first; with more than %d, none is run again\n", len(retried), maxRetriedTests)
 		return results
 	}
-	for _, f := range failed {
-		if again := r.alone(f); again != nil {
-			again[slices.IndexFunc(again, func(a result) bool { return a.Test == f.Test })].First = said(results, f)
-			results = append(slices.DeleteFunc(results, func(o result) bool { return o.of(f) }), again...)
+
+	for _, failure := range toRetry {
+		secondAttempt, passed := r.retry(failure, combinedOutput(failure, results))
+		if passed {
+			results = slices.DeleteFunc(results, func(res result) bool { return res.belongsTo(failure) })
+			results = append(results, secondAttempt...)
 		}
 	}
 	return results
 }
 
-// said returns the output of a failed test and its subtests.
-func said(results []result, test result) string {
-	text := ""
-	for _, r := range results {
-		if r.of(test) {
-			text += r.Output
-		}
-	}
-	return cmp.Or(text, noOutput)
+var dataRace = regexp.MustCompile(`WARNING: DATA RACE|race detected|fatal error: concurrent map`)
+
+// shouldRetry reports whether res is a failed top-level test that uses real servers, and has found no
+// data race. Real servers can time out on a busy machine. No other test depends on a clock, so one
+// that fails only sometimes has found a race.
+func shouldRetry(res result, all []result) bool {
+	usesRealServers := strings.HasPrefix(res.Test, "TestReal")
+	isTopLevel := res.Test == topLevel(res.Test)
+	return res.failed() && usesRealServers && isTopLevel && !dataRace.MatchString(combinedOutput(res, all))
 }
 
-// alone runs a test on its own. It returns nil if the test still fails.
-func (r *runner) alone(f result) []result {
-	fmt.Fprintf(r.out, "again, by itself: %s\n", f.key())
-	s, err := r.goTest(r.only(f.Package, "-run", f.Test))
-	passed := slices.ContainsFunc(s.results, func(a result) bool { return a.Test == f.Test && a.Result == "pass" })
-	if err != nil || !passed || slices.ContainsFunc(s.results, result.failed) {
-		return nil
+// combinedOutput returns the output of a failed top-level test and its subtests.
+func combinedOutput(test result, all []result) string {
+	output := ""
+	for _, res := range all {
+		if res.belongsTo(test) {
+			output += res.Output
+		}
 	}
-	return s.results
+	return cmp.Or(output, noOutput)
+}
+
+// retry runs a failed test on its own. If it passes, retry returns the new results of the test and
+// its subtests, with the output of the first attempt attached.
+func (r *runner) retry(failure result, firstAttempt string) (results []result, passed bool) {
+	fmt.Fprintf(r.out, "again, by itself: %s\n", failure.fullName())
+	s, err := r.goTest(r.commandFor(failure.Package, "-run", failure.Test))
+	if err != nil || slices.ContainsFunc(s.results, result.failed) {
+		return nil, false
+	}
+
+	for i, res := range s.results {
+		if res.Test == failure.Test && res.Result == "pass" {
+			s.results[i].FirstAttempt = firstAttempt
+			return s.results, true
+		}
+	}
+	return nil, false // the test was skipped or didn't run
 }

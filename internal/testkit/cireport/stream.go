@@ -145,13 +145,13 @@ func (s *stream) unfinished(pkg string) {
 		if n.pkg == pkg && n.test != "" {
 			left = append(left, n)
 			if panicked(b.String()) {
-				guilty[top(n.test)], s.broke[pkg] = true, true
+				guilty[topLevel(n.test)], s.broke[pkg] = true, true
 			}
 		}
 	}
 	slices.SortFunc(left, func(a, b name) int { return strings.Compare(a.test, b.test) })
 	for _, n := range left {
-		if guilty[top(n.test)] || !s.broke[pkg] && !s.paused[n] {
+		if guilty[topLevel(n.test)] || !s.broke[pkg] && !s.paused[n] {
 			s.output[n].WriteString("it did not end\n")
 			s.testDone(n, "fail", 0)
 		}
@@ -173,7 +173,6 @@ func panicked(text string) bool { return panics.MatchString(text) && !hung.Match
 var (
 	panics = regexp.MustCompile(`(?m)^(panic|fatal error): `)
 	hung   = regexp.MustCompile(`panic: test timed out`)
-	race   = regexp.MustCompile(`WARNING: DATA RACE|race detected|fatal error: concurrent map`)
 	ended  = regexp.MustCompile(`(?m)^(PASS|FAIL)$`) // the last thing that a test binary prints
 
 	// frame matches the lines that go test prints around a test's own output.
