@@ -44,7 +44,7 @@ func TestSkipKeepsItsReason(t *testing.T) {
 		{[]string{"=== RUN   TestA", "    a_test.go:3: no Kafka: fetch failed:", "        mvn: no route", "--- SKIP: TestA (0.00s)"}, "no Kafka: fetch failed: mvn: no route"},
 		{[]string{"=== RUN   TestA", "--- SKIP: TestA (0.00s)"}, "no reason given"},
 	} {
-		s := &stream{}
+		s := newStream(nil, "", nil)
 		feed(t, s, ran("TestA", "skip", c.output...)...)
 		if len(s.results) != 1 || s.results[0].Result != "skip" || s.results[0].Reason != c.want {
 			t.Errorf("%q: %+v, want a skip with reason %q", c.output, s.results, c.want)
@@ -56,7 +56,7 @@ func TestSkipKeepsItsReason(t *testing.T) {
 }
 
 func TestTheSlowestTestsAreListed(t *testing.T) {
-	s := &stream{}
+	s := newStream(nil, "", nil)
 	took := func(test string, seconds float64) event {
 		return event{Action: "pass", Package: "p", Test: test, Elapsed: seconds}
 	}
@@ -87,7 +87,7 @@ func TestMustRun(t *testing.T) {
 		"failed":         {ran("TestRealA", "fail"), "1 failed"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := &stream{}
+			s := newStream(nil, "", nil)
 			feed(t, s, c.events...)
 			err := checkResults(s.results, real)
 			if c.want == "" && err != nil || c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)) {
@@ -98,7 +98,7 @@ func TestMustRun(t *testing.T) {
 }
 
 func TestOutputOfAFailureIsPrinted(t *testing.T) {
-	s := &stream{show: regexp.MustCompile("^TestReal")}
+	s := newStream(nil, "", regexp.MustCompile("^TestReal"))
 	out := feed(t, s, slices.Concat(
 		ran("TestGood", "pass", "    a_test.go:1: quiet"),
 		ran("TestRealGood", "pass", "    a_test.go:2: 11 of 11 steps equal"),
@@ -113,7 +113,7 @@ func TestOutputOfAFailureIsPrinted(t *testing.T) {
 }
 
 func TestWhatNeverEndsHasFailed(t *testing.T) {
-	s := &stream{}
+	s := newStream(nil, "", nil)
 	out := feed(t, s, event{Action: "run", Package: "p", Test: "TestHangs"},
 		event{Action: "output", Package: "p", Test: "TestHangs", Output: "panic: test timed out\n"})
 	if err := checkResults(s.results, nil); err == nil {
@@ -127,7 +127,7 @@ func TestWhatNeverEndsHasFailed(t *testing.T) {
 // A goroutine that a test has left running can crash the process after the test has
 // passed. go test reports the output under that test's name.
 func TestWhatEndsAPackageBetweenTestsIsPrinted(t *testing.T) {
-	out := feed(t, &stream{}, slices.Concat(
+	out := feed(t, newStream(nil, "", nil), slices.Concat(
 		[]event{{Action: "start", Package: "p"}},
 		ran("TestLeaves", "pass"),
 		[]event{{Action: "output", Package: "p", Test: "TestLeaves", Output: "panic: late\n"}, {Action: "fail", Package: "p", Elapsed: 1}})...)
@@ -158,14 +158,14 @@ func TestWhoBroughtAPackageDown(t *testing.T) {
 		"exit":              {nil, "TestA TestB TestB/x", true},
 		"an ordinary end":   {append(ran("TestD", "fail"), output("", "FAIL\n")), "TestD TestA TestB TestB/x", false},
 	} {
-		s := &stream{}
+		s := newStream(nil, "", nil)
 		feed(t, s, slices.Concat(begin, c.events, end)...)
 		var failed []string
 		for _, r := range s.results {
 			failed = append(failed, r.Test)
 		}
-		if strings.Join(failed, " ") != c.failed || (len(s.died) == 1) != c.died {
-			t.Errorf("%s: failed %q, died %q; want %q, %v", name, failed, s.died, c.failed, c.died)
+		if strings.Join(failed, " ") != c.failed || (len(s.aborted) == 1) != c.died {
+			t.Errorf("%s: failed %q, died %q; want %q, %v", name, failed, s.aborted, c.failed, c.died)
 		}
 	}
 }

@@ -38,7 +38,7 @@ func (r *runner) runStage() error {
 
 	firstRun, runErr := r.goTest(r.command)
 	results := firstRun.results
-	for _, pkg := range firstRun.died {
+	for _, pkg := range firstRun.aborted {
 		remaining, err := r.resumePackage(pkg, results)
 		results = append(results, remaining...)
 		runErr = errors.Join(runErr, err)
@@ -59,7 +59,7 @@ func (r *runner) runStage() error {
 // goTest runs a go test command with -json. Failed tests are reported in the stream's results, so it
 // returns an error only if the command fails for some other reason. The stream is never nil.
 func (r *runner) goTest(command []string) (*stream, error) {
-	s := &stream{out: r.out, stage: r.stage, show: r.show}
+	s := newStream(r.out, r.stage, r.show)
 
 	command = slices.Concat(command[:2], []string{"-json"}, command[2:])
 	cmd := exec.Command(command[0], command[1:]...)
@@ -101,7 +101,7 @@ func (r *runner) resumePackage(pkg string, finished []result) ([]result, error) 
 		skip := topLevelTests(pkg, slices.Concat(finished, results))
 		s, err := r.goTest(r.commandFor(pkg, "-skip", skip...))
 		results = append(results, s.results...)
-		if err != nil || len(s.died) == 0 {
+		if err != nil || len(s.aborted) == 0 {
 			return results, err
 		}
 	}

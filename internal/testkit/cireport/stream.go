@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// event is one line of `go test -json`; see `go doc test2json`.
+// An event is one line of `go test -json`. See `go doc test2json`.
 type event struct {
 	Action     string
 	Package    string
@@ -21,38 +21,53 @@ type event struct {
 	Output     string
 }
 
-type name struct{ pkg, test string }
+// A testID identifies a test. If test is empty, it identifies the package itself.
+type testID struct{ pkg, test string }
 
-// stream prints the events of one command and collects the results.
+// A stream consumes the events of one go test command. It prints progress and failures, and collects
+// the results.
 type stream struct {
 	out   io.Writer
 	stage string
-	show  *regexp.Regexp
+	show  *regexp.Regexp // selects the passing tests whose logs are printed; may be nil
 
 	results []result
-	died    []string // packages that ended before all their tests had run
+	aborted []string // packages that exited before all their tests had run
 
-	output map[name]*strings.Builder // of running tests, and of packages (test "")
-	paused map[name]bool             // parallel tests that wait until the others have finished
-	ran    map[string]int            // number of results by package
-	failed map[string]bool           // packages with a failed test
-	broke  map[string]bool           // packages in which a test has panicked
+	running map[testID]*strings.Builder // the output so far of each running test and package
+	paused  map[testID]bool             // parallel tests that are waiting for their turn
+
+	// These are indexed by package.
+	finishedTests map[string]int
+	hasFailure    map[string]bool
+	hasPanic      map[string]bool
 }
 
-// read handles all events. It prints other lines unchanged, such as messages of the go
+func newStream(out io.Writer, stage string, show *regexp.Regexp) *stream {
+	return &stream{
+		out:           out,
+		stage:         stage,
+		show:          show,
+		running:       map[testID]*strings.Builder{},
+		paused:        map[testID]bool{},
+		finishedTests: map[string]int{},
+		hasFailure:    map[string]bool{},
+		hasPanic:      map[string]bool{},
+	}
+}
+
+// read handles all events from r. It prints any other lines unchanged, such as messages from the go
 // command.
 func (s *stream) read(r io.Reader) error {
-	s.output, s.paused = map[name]*strings.Builder{}, map[name]bool{}
-	s.ran, s.failed, s.broke = map[string]int{}, map[string]bool{}, map[string]bool{}
 	lines := bufio.NewReader(r)
 	for {
 		line, err := lines.ReadBytes('\n')
 		if len(line) > 0 {
 			var e event
 			if json.Unmarshal(line, &e) == nil && e.Action != "" {
-				s.event(e)
+				s.handle(e)
 			} else {
-				fmt.Fprintf(s.out, "%s\n", strings.TrimRight(string(line), "\n"))
+				fmt.Fprintln(s.out, strings.TrimRight(string(line), "\n"))
 			}
 		}
 		if errors.Is(err, io.EOF) {
@@ -64,139 +79,163 @@ func (s *stream) read(r io.Reader) error {
 	}
 }
 
-func (s *stream) event(e event) {
-	n := name{e.Package, e.Test}
+// close must be called after the last event. It deals with the tests that are still running.
+func (s *stream) close() {
+	for id := range s.running {
+		s.failUnfinished(id.pkg)
+	}
+}
+
+func (s *stream) handle(e event) {
+	id := testID{pkg: e.Package, test: e.Test}
 	switch e.Action {
 	case "build-output":
 		fmt.Fprint(s.out, e.Output)
 	case "run", "start":
-		s.output[n] = &strings.Builder{}
-	case "pause", "cont":
-		s.paused[n] = e.Action == "pause"
+		s.running[id] = &strings.Builder{}
+	case "pause":
+		s.paused[id] = true
+	case "cont":
+		s.paused[id] = false
 	case "output":
-		b := s.output[n]
-		if b == nil { // the test has ended, but go test assigns it the output of a package that crashes between two tests
-			b = s.output[name{e.Package, ""}]
-		}
-		if b != nil {
-			b.WriteString(e.Output)
-		}
+		s.addOutput(id, e.Output)
 	case "pass", "fail", "skip":
 		if e.Test == "" {
 			s.packageDone(e)
 		} else {
-			s.testDone(n, e.Action, e.Elapsed)
+			s.testDone(id, e.Action, e.Elapsed)
 		}
-		delete(s.output, n)
+		delete(s.running, id)
 	}
 }
 
-func (s *stream) testDone(n name, action string, seconds float64) {
-	r := result{Stage: s.stage, Package: n.pkg, Test: n.test, Result: action, Seconds: seconds}
-	text := ""
-	if b := s.output[n]; b != nil {
-		text = b.String()
+func (s *stream) addOutput(id testID, text string) {
+	// If a package crashes between two tests, go test attributes the output to the one that has ended.
+	if s.running[id] == nil {
+		id = testID{pkg: id.pkg}
 	}
+	if output := s.running[id]; output != nil {
+		output.WriteString(text)
+	}
+}
+
+func (s *stream) outputOf(id testID) string {
+	if output := s.running[id]; output != nil {
+		return output.String()
+	}
+	return ""
+}
+
+// testDone records a test's result. The action is pass, fail or skip.
+func (s *stream) testDone(id testID, action string, seconds float64) {
+	r := result{Stage: s.stage, Package: id.pkg, Test: id.test, Result: action, Seconds: seconds}
+	output := s.outputOf(id)
 	switch {
 	case action == "fail":
-		r.Output = indent(text)
-		s.failed[n.pkg] = true
-		s.broke[n.pkg] = s.broke[n.pkg] || panicked(text)
-		fmt.Fprintf(s.out, "FAIL %s %s\n%s", n.pkg, n.test, r.Output)
+		r.Output = indent(output)
+		s.hasFailure[id.pkg] = true
+		if showsPanic(output) {
+			s.hasPanic[id.pkg] = true
+		}
+		fmt.Fprintf(s.out, "FAIL %s %s\n%s", id.pkg, id.test, r.Output)
 	case action == "skip":
-		r.Reason = reason(text)
-	case s.show != nil && s.show.MatchString(n.test):
-		fmt.Fprintf(s.out, "pass %s %s\n%s", n.pkg, n.test, indent(text))
+		r.Reason = skipReason(output)
+	case s.show != nil && s.show.MatchString(id.test):
+		fmt.Fprintf(s.out, "pass %s %s\n%s", id.pkg, id.test, indent(output))
 	}
+
 	s.results = append(s.results, r)
-	s.ran[n.pkg]++
+	s.finishedTests[id.pkg]++
 }
 
 func (s *stream) packageDone(e event) {
-	if e.Action == "fail" {
-		text := ""
-		if b := s.output[name{e.Package, ""}]; b != nil {
-			text = b.String()
+	pkg := e.Package
+	if e.Action != "fail" {
+		if count := s.finishedTests[pkg]; count > 0 {
+			fmt.Fprintf(s.out, "ok   %s %.1f s, %d tests\n", pkg, e.Elapsed, count)
 		}
-		text, whole := closing.ReplaceAllString(text, ""), text
-		fmt.Fprint(s.out, text)
-		s.unfinished(e.Package)
-		if s.ran[e.Package] > 0 && !ended.MatchString(whole) {
-			s.died = append(s.died, e.Package)
-		}
-		if !s.failed[e.Package] { // it did not build, or crashed outside its tests
-			s.results = append(s.results, result{Stage: s.stage, Package: e.Package, Result: "fail", Output: indent(text)})
-		}
-		fmt.Fprintf(s.out, "FAIL %s %.1f s\n", e.Package, e.Elapsed)
 		return
 	}
-	if n := s.ran[e.Package]; n > 0 {
-		fmt.Fprintf(s.out, "ok   %s %.1f s, %d tests\n", e.Package, e.Elapsed, n)
+
+	rawOutput := s.outputOf(testID{pkg: pkg})
+	output := packageTrailer.ReplaceAllString(rawOutput, "")
+	fmt.Fprint(s.out, output)
+
+	s.failUnfinished(pkg)
+	if s.finishedTests[pkg] > 0 && !normalExit.MatchString(rawOutput) {
+		s.aborted = append(s.aborted, pkg)
 	}
+	if !s.hasFailure[pkg] {
+		// No test is to blame, so the package didn't build or crashed outside its tests.
+		s.results = append(s.results, result{Stage: s.stage, Package: pkg, Result: "fail", Output: indent(output)})
+	}
+	fmt.Fprintf(s.out, "FAIL %s %.1f s\n", pkg, e.Elapsed)
 }
 
-// unfinished is called when a package has ended early. The test that panicked counts as
-// failed. If none did, all tests that were running count as failed. The others get no
-// result.
-func (s *stream) unfinished(pkg string) {
-	var left []name
-	guilty := map[string]bool{} // top-level tests
-	for n, b := range s.output {
-		if n.pkg == pkg && n.test != "" {
-			left = append(left, n)
-			if panicked(b.String()) {
-				guilty[topLevel(n.test)], s.broke[pkg] = true, true
-			}
+// failUnfinished deals with the tests that were still running when their package exited. If a test
+// panicked, only its top-level test and that test's subtests fail. Otherwise, all tests fail that
+// weren't paused. The rest get no result, so that they are run later.
+func (s *stream) failUnfinished(pkg string) {
+	var unfinished []testID
+	panicked := map[string]bool{} // by top-level test
+	for id, output := range s.running {
+		if id.pkg != pkg || id.test == "" {
+			continue
+		}
+		unfinished = append(unfinished, id)
+		if showsPanic(output.String()) {
+			panicked[topLevel(id.test)] = true
+			s.hasPanic[pkg] = true
 		}
 	}
-	slices.SortFunc(left, func(a, b name) int { return strings.Compare(a.test, b.test) })
-	for _, n := range left {
-		if guilty[topLevel(n.test)] || !s.broke[pkg] && !s.paused[n] {
-			s.output[n].WriteString("it did not end\n")
-			s.testDone(n, "fail", 0)
+	slices.SortFunc(unfinished, func(a, b testID) int { return strings.Compare(a.test, b.test) })
+
+	for _, id := range unfinished {
+		isSuspect := !s.hasPanic[pkg] && !s.paused[id]
+		if panicked[topLevel(id.test)] || isSuspect {
+			s.running[id].WriteString("it did not end\n")
+			s.testDone(id, "fail", 0)
 		}
-		delete(s.output, n)
+		delete(s.running, id)
 	}
 }
-
-// close is called after the last event.
-func (s *stream) close() {
-	for n := range s.output {
-		s.unfinished(n.pkg)
-	}
-}
-
-// panicked reports whether a test has crashed its package. A timeout is a panic, too, but
-// it is not the fault of one test.
-func panicked(text string) bool { return panics.MatchString(text) && !hung.MatchString(text) }
 
 var (
-	panics = regexp.MustCompile(`(?m)^(panic|fatal error): `)
-	hung   = regexp.MustCompile(`panic: test timed out`)
-	ended  = regexp.MustCompile(`(?m)^(PASS|FAIL)$`) // the last thing that a test binary prints
+	panicMessage   = regexp.MustCompile(`(?m)^(panic|fatal error): `)
+	timeoutMessage = regexp.MustCompile(`panic: test timed out`)
 
-	// frame matches the lines that go test prints around a test's own output.
-	frame    = regexp.MustCompile(`^\s*(=== |--- )`)
-	closing  = regexp.MustCompile(`(?m)^(PASS|FAIL|ok|exit status \d+)\b.*\n`) // what go test itself prints at the end of a package
-	location = regexp.MustCompile(`^\s*[^\s:]+\.go:\d+: `)
+	// normalExit matches the last line that a test binary prints if it has run all its tests.
+	normalExit = regexp.MustCompile(`(?m)^(PASS|FAIL)$`)
+	// packageTrailer matches the status lines at the end of a package's output.
+	packageTrailer = regexp.MustCompile(`(?m)^(PASS|FAIL|ok|exit status \d+)\b.*\n`)
+	// testStatusLine matches the lines around a test's own output, such as "=== RUN" and "--- FAIL".
+	testStatusLine = regexp.MustCompile(`^\s*(=== |--- )`)
+	// filePosition matches the "a_test.go:17: " at the start of a logged message.
+	filePosition = regexp.MustCompile(`^\s*[^\s:]+\.go:\d+: `)
 )
 
-// body returns what a test has printed, without the lines of go test.
-func body(text string) []string {
+// showsPanic reports whether a test's output shows that it crashed its package. A timeout is also a
+// panic, but doesn't count, because no single test is to blame for it.
+func showsPanic(output string) bool {
+	return panicMessage.MatchString(output) && !timeoutMessage.MatchString(output)
+}
+
+// ownLines returns the lines that a test printed itself, without go test's status lines.
+func ownLines(output string) []string {
 	var lines []string
-	for line := range strings.Lines(text) {
-		if line = strings.TrimRight(line, "\n"); !frame.MatchString(line) {
-			lines = append(lines, line)
+	for line := range strings.Lines(output) {
+		if !testStatusLine.MatchString(line) {
+			lines = append(lines, strings.TrimRight(line, "\n"))
 		}
 	}
 	return lines
 }
 
-// reason returns why a test was skipped.
-func reason(text string) string {
+// skipReason returns the output of a skipped test as one line, without file positions.
+func skipReason(output string) string {
 	var parts []string
-	for _, line := range body(text) {
-		parts = append(parts, strings.TrimSpace(location.ReplaceAllString(line, "")))
+	for _, line := range ownLines(output) {
+		parts = append(parts, strings.TrimSpace(filePosition.ReplaceAllString(line, "")))
 	}
 	if len(parts) == 0 {
 		return "no reason given"
@@ -204,9 +243,10 @@ func reason(text string) string {
 	return strings.Join(parts, " ")
 }
 
-func indent(text string) string {
+// indent returns the lines that a test printed itself, each indented by at least four spaces.
+func indent(output string) string {
 	var b strings.Builder
-	for _, line := range body(text) {
+	for _, line := range ownLines(output) {
 		b.WriteString("    " + strings.TrimPrefix(line, "    ") + "\n")
 	}
 	return b.String()
