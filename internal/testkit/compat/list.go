@@ -9,51 +9,87 @@ import (
 	"strings"
 )
 
-// updateCommand adds to all lists what is new.
+// updateCommand adds the new items to all lists.
 const updateCommand = "go test ./internal/testkit/compat ./internal/cli -run TestPromised -update"
 
-// List is a file of promises.
+// A List is a file of compatibility promises, such as exported names or flags, with one per line.
 type List struct {
 	Path string
-	// Update adds new lines to the file. It never removes one.
+
+	// Update makes Check add new items to the file, and create it if necessary. Nothing is removed.
 	Update bool
-	// Today returns the lines that would keep a promise today, besides itself. It may be nil.
+
+	// Today returns other items that would also keep a promise, such as the same declaration after
+	// its type was renamed behind an alias. It may be nil.
 	Today func(promise string) []string
 }
 
-// Check compares the list with what holds today. The error names the promises that are broken, and the
-// facts that the list lacks.
-func (l List) Check(facts []string) error {
-	text, err := os.ReadFile(l.Path)
-	if err != nil && !(l.Update && errors.Is(err, fs.ErrNotExist)) {
+// Check compares the list with the items that currently exist. It returns an error that names the
+// broken promises and, unless l.Update is set, the items that aren't listed yet.
+func (l List) Check(current []string) error {
+	promised, err := l.read()
+	if err != nil {
 		return err
 	}
-	promised := strings.FieldsFunc(string(text), func(r rune) bool { return r == '\n' || r == '\r' })
-	holds, listed := set(facts), set(promised)
-	broken := slices.DeleteFunc(slices.Clone(promised), func(line string) bool {
-		return holds[line] || l.Today != nil && slices.ContainsFunc(l.Today(line), func(other string) bool { return holds[other] })
-	})
-	added := sorted(slices.DeleteFunc(slices.Clone(facts), func(line string) bool { return listed[line] }))
-	var errs []error
-	if len(broken) > 0 {
-		errs = append(errs, fmt.Errorf("%s promises what is gone or has changed; keep it working (docs/compatibility.md):\n%s", l.Path, strings.Join(broken, "\n")))
-	}
-	switch {
-	case len(added) == 0:
-	case l.Update:
-		errs = append(errs, os.WriteFile(l.Path, []byte(strings.Join(sorted(append(promised, added...)), "\n")+"\n"), 0o644))
-	default:
-		errs = append(errs, fmt.Errorf("%s lacks what is new. If it is to be kept for ever, run %s\n%s", l.Path, updateCommand, strings.Join(added, "\n")))
-	}
-	return errors.Join(errs...)
+	return errors.Join(l.checkPromisesAreKept(promised, current), l.checkItemsAreListed(promised, current))
 }
 
-func set(lines []string) map[string]bool {
-	out := map[string]bool{}
-	for _, line := range lines {
-		out[line] = true
+func (l List) read() ([]string, error) {
+	text, err := os.ReadFile(l.Path)
+	if l.Update && errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
 	}
-	return out
+	if err != nil {
+		return nil, err
+	}
+	return strings.FieldsFunc(string(text), func(r rune) bool { return r == '\n' || r == '\r' }), nil
 }
 
-func sorted(lines []string) []string { return slices.Compact(slices.Sorted(slices.Values(lines))) }
+func (l List) checkPromisesAreKept(promised, current []string) error {
+	exists := toSet(current)
+	var broken []string
+	for _, promise := range promised {
+		kept := exists[promise]
+		if !kept && l.Today != nil {
+			kept = slices.ContainsFunc(l.Today(promise), func(item string) bool { return exists[item] })
+		}
+		if !kept {
+			broken = append(broken, promise)
+		}
+	}
+
+	if len(broken) == 0 {
+		return nil
+	}
+	return fmt.Errorf("%s promises what is gone or has changed; keep it working (docs/compatibility.md):\n%s",
+		l.Path, strings.Join(broken, "\n"))
+}
+
+// checkItemsAreListed reports the items that the list lacks, or adds them to it if l.Update is set.
+func (l List) checkItemsAreListed(promised, current []string) error {
+	listed := toSet(promised)
+	unlisted := slices.DeleteFunc(slices.Clone(current), func(item string) bool { return listed[item] })
+	if len(unlisted) == 0 {
+		return nil
+	}
+
+	if l.Update {
+		text := joinSorted(slices.Concat(promised, unlisted)) + "\n"
+		return os.WriteFile(l.Path, []byte(text), 0o644)
+	}
+	return fmt.Errorf("%s lacks what is new. If it is to be kept for ever, run %s\n%s",
+		l.Path, updateCommand, joinSorted(unlisted))
+}
+
+func toSet(items []string) map[string]bool {
+	set := map[string]bool{}
+	for _, item := range items {
+		set[item] = true
+	}
+	return set
+}
+
+// joinSorted returns the distinct items in sorted order, one per line.
+func joinSorted(items []string) string {
+	return strings.Join(slices.Compact(slices.Sorted(slices.Values(items))), "\n")
+}

@@ -6,18 +6,25 @@ import (
 	"testing"
 )
 
-func TestWhatIsNewHasToBeListed(t *testing.T) {
+func TestNewItemFailsUntilListIsUpdated(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "list")
-	if err := (List{Path: path, Update: true}).Check([]string{"old"}); err != nil {
+	readOnly := List{Path: path}
+	updating := List{Path: path, Update: true}
+	if err := updating.Check([]string{"old"}); err != nil {
 		t.Fatal(err)
 	}
-	facts := []string{"old", "added"}
-	if err := (List{Path: path}).Check(facts); err == nil || !strings.HasSuffix(err.Error(), "-update\nadded") {
-		t.Errorf("before the update: %v", err)
+	items := []string{"old", "added"}
+
+	// The error ends with the command that updates the list, followed by the new item.
+	const wantSuffix = "-update\nadded"
+	if err := readOnly.Check(items); err == nil || !strings.HasSuffix(err.Error(), wantSuffix) {
+		t.Errorf("before the update: got error %v, want one ending in %q", err, wantSuffix)
 	}
-	for _, update := range []bool{true, false} {
-		if err := (List{Path: path, Update: update}).Check(facts); err != nil {
-			t.Errorf("with update %v: %v", update, err)
-		}
+
+	if err := updating.Check(items); err != nil {
+		t.Errorf("updating the list: %v", err)
+	}
+	if err := readOnly.Check(items); err != nil {
+		t.Errorf("after the update: %v", err)
 	}
 }
