@@ -10,40 +10,56 @@ import (
 	"testing"
 )
 
-// The manual's program prints what its comment says, in a module of its own, which can't import internal packages.
-func TestTheExampleRunsOutsideTheModule(t *testing.T) {
-	clone, err := filepath.Abs("../../..")
+// The example program in docs/compatibility.md must print what its comment says. It runs in a module
+// of its own, which proves that it needs no internal package.
+func TestDocumentedExampleRunsOutsideModule(t *testing.T) {
+	root, err := filepath.Abs(moduleRoot)
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile(filepath.Join(clone, "docs", "compatibility.md"))
-	if err != nil {
-		t.Fatal(err)
+
+	// The page has a block of lines for go.mod, and then the program, whose comment gives its output.
+	page := mustReadFile(t, filepath.Join(root, "docs", "compatibility.md"))
+	match := regexp.MustCompile("(?s)```text\n(require .*?)```.*?```go\n(.*?// (.*?\n).*?)```").FindStringSubmatch(page)
+	if match == nil {
+		t.Fatal("docs/compatibility.md has no example")
 	}
-	blocks := regexp.MustCompile("(?s)```text\n(require .*?)```.*?```go\n(.*?// (.*?\n).*?)```").FindStringSubmatch(string(page))
-	if blocks == nil {
-		t.Fatal("the page has no example")
+	goModLines, program, wantOutput := match[1], match[2], match[3]
+
+	// Start from kstate's own go.mod and go.sum, so that the go command needs no network.
+	goMod := mustReadFile(t, filepath.Join(root, "go.mod"))
+	goMod = strings.Replace(goMod, "module kstate", "module example", 1)
+	goMod += strings.Replace(goModLines, "../kstate", strconv.Quote(root), 1)
+	files := map[string]string{
+		"go.mod":  goMod,
+		"go.sum":  mustReadFile(t, filepath.Join(root, "go.sum")),
+		"main.go": program,
 	}
-	sums, err := os.ReadFile(filepath.Join(clone, "go.sum"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	// With kstate's own list of modules, the go command needs nothing that go.sum lacks, and so no network.
-	own, err := os.ReadFile(filepath.Join(clone, "go.mod"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	module := strings.Replace(string(own), "module kstate", "module example", 1)
-	module += strings.Replace(blocks[1], "../kstate", strconv.Quote(clone), 1)
-	run := exec.CommandContext(t.Context(), "go", "run", "-mod=readonly", ".")
-	run.Dir = t.TempDir()
-	run.Env = append(os.Environ(), "GOWORK=off")
-	for name, text := range map[string]string{"go.mod": module, "go.sum": string(sums), "main.go": blocks[2]} {
-		if err := os.WriteFile(filepath.Join(run.Dir, name), []byte(text), 0o600); err != nil {
+	dir := t.TempDir()
+	for name, text := range files {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if out, err := run.CombinedOutput(); err != nil || !strings.HasSuffix(string(out), blocks[3]) {
-		t.Errorf("%v: it prints %s, want %s", err, out, blocks[3])
+
+	cmd := exec.CommandContext(t.Context(), "go", "run", "-mod=readonly", ".")
+	cmd.Dir = dir
+	cmd.Env = append(os.Environ(), "GOWORK=off")
+	output, err := cmd.CombinedOutput()
+
+	if err != nil {
+		t.Fatalf("go run: %v\n%s", err, output)
 	}
+	if !strings.HasSuffix(string(output), wantOutput) {
+		t.Errorf("the example printed %q, want %q", output, wantOutput)
+	}
+}
+
+func mustReadFile(t *testing.T, path string) string {
+	t.Helper()
+	data, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(data)
 }
