@@ -46,15 +46,15 @@ func TestTheMapOfKafka(t *testing.T) {
 // declared returns the names of all tests, and all functions by file and name.
 func declared(t *testing.T) (tests, functions map[string]bool) {
 	tests, functions = map[string]bool{}, map[string]bool{}
-	for _, s := range files(t) {
+	for _, s := range goFiles(t) {
 		for _, d := range s.ast.Decls {
 			f, ok := d.(*ast.FuncDecl)
 			if !ok {
 				continue
 			}
-			if s.test() && f.Recv == nil {
+			if s.isTest() && f.Recv == nil {
 				tests[f.Name.Name] = true
-			} else if !s.test() {
+			} else if !s.isTest() {
 				functions[s.path+" "+f.Name.Name] = true
 			}
 		}

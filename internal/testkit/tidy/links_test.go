@@ -9,59 +9,51 @@ import (
 	"testing"
 )
 
-// Links from a document to files and headings of the project must work.
+var (
+	// localLink matches the end of a Markdown link that isn't a URL, such as "](json.md#audit)". Its
+	// groups are the file and the anchor, and either may be empty.
+	localLink = regexp.MustCompile(`\]\(([^):#]*)(?:#([^)]*))?\)`)
+
+	heading     = regexp.MustCompile(`(?m)^#+ (.+)$`)
+	punctuation = regexp.MustCompile(`[^\pL\pN _-]`)
+)
+
+// Links from a document to the project's files and headings must work.
 func TestLinksInDocuments(t *testing.T) {
-	documents, err := filepath.Glob(filepath.Join(root, "*.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	pages, err := filepath.Glob(filepath.Join(root, "docs", "*.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	devPages, err := filepath.Glob(filepath.Join(root, "docs", "dev", "*.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	documents = slices.Concat(documents, pages, devPages)
-	link := regexp.MustCompile(`\]\(([^):#]*)(?:#([^)]*))?\)`)
-	seen := 0
+	documents := slices.Concat(mustGlob(t, "*.md"), mustGlob(t, "docs/*.md"), mustGlob(t, "docs/dev/*.md"))
+
+	links := 0
 	for _, document := range documents {
-		text, err := os.ReadFile(document)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, m := range link.FindAllStringSubmatch(string(text), -1) {
-			seen++
-			target := document
-			if m[1] != "" {
-				target = filepath.Join(filepath.Dir(document), m[1])
-			}
-			if _, err := os.Stat(target); err != nil {
-				t.Errorf("%s links to %s: %v", document, m[1], err)
-			} else if m[2] != "" && !slices.Contains(anchors(t, target), m[2]) {
-				t.Errorf("%s links to %s#%s, but there is no such heading", document, m[1], m[2])
-			}
+		for _, match := range localLink.FindAllStringSubmatch(mustReadFile(t, document), -1) {
+			checkLink(t, document, match[1], match[2])
+			links++
 		}
 	}
-	if seen == 0 {
-		t.Error("no link was found in any document")
+	if links == 0 {
+		t.Error("found no links in any document")
 	}
 }
 
-var (
-	heading     = regexp.MustCompile(`(?m)^#+ (.+)$`)
-	notInAnchor = regexp.MustCompile(`[^\pL\pN _-]`)
-)
+func checkLink(t *testing.T, document, file, anchor string) {
+	t.Helper()
+	target := document
+	if file != "" {
+		target = filepath.Join(filepath.Dir(document), file)
+	}
 
-// anchors are those that Markdown viewers make of a document's headings.
-func anchors(t *testing.T, document string) (list []string) {
-	text, err := os.ReadFile(document)
-	if err != nil {
-		t.Fatal(err)
+	if _, err := os.Stat(target); err != nil {
+		t.Errorf("%s links to %s: %v", document, file, err)
+	} else if anchor != "" && !slices.Contains(anchorsIn(mustReadFile(t, target)), anchor) {
+		t.Errorf("%s links to %s#%s, but there is no such heading", document, file, anchor)
 	}
-	for _, m := range heading.FindAllStringSubmatch(string(text), -1) {
-		list = append(list, strings.ReplaceAll(notInAnchor.ReplaceAllString(strings.ToLower(m[1]), ""), " ", "-"))
+}
+
+// anchorsIn returns the anchors that Markdown viewers generate for a document's headings.
+func anchorsIn(markdown string) []string {
+	var anchors []string
+	for _, match := range heading.FindAllStringSubmatch(markdown, -1) {
+		title := punctuation.ReplaceAllString(strings.ToLower(match[1]), "")
+		anchors = append(anchors, strings.ReplaceAll(title, " ", "-"))
 	}
-	return list
+	return anchors
 }

@@ -7,9 +7,10 @@ import (
 	"testing"
 )
 
-// recompiled lists the exceptions to TestTestsDoNotImportUpwards: for the tests of each package, those that Go may
-// compile again. These tests need both private names and a package above. Do not add to it.
-var recompiled = map[string][]string{
+// allowedRecompilations lists the exceptions to TestTestsDoNotImportUpwards. For each package, it has
+// the packages that Go may recompile for its tests. These tests need both unexported names and a
+// higher-level package. Do not add to this list.
+var allowedRecompilations = map[string][]string{
 	"engine": {
 		"internal/config", "internal/cluster/state", "internal/cluster/shadow",
 		"internal/debug/invariants", "internal/diagnose/leaders", "internal/diagnose/whatif",
@@ -20,34 +21,47 @@ var recompiled = map[string][]string{
 	"internal/logs/triage":     {"internal/debug/replay"},
 }
 
-// If a package has internal tests, and an external one imports a package above it, Go compiles everything between
-// the two a second time.
+// Suppose that package p has internal tests, and that an external test of p imports a package that
+// depends on p. Go must then compile everything between the two again, which slows down go test.
 func TestTestsDoNotImportUpwards(t *testing.T) {
-	list := exec.Command("go", "list", "-buildvcs=false", "-test", "-deps", "-f", "{{if .ForTest}}{{.ForTest}} {{.ImportPath}}{{end}}", "./...")
-	list.Dir = root
-	list.Stderr = t.Output()
-	out, err := list.Output()
-	if err != nil || len(out) == 0 {
-		t.Fatalf("go list names no tests: %v", err)
+	recompiled := findRecompiledPackages(t)
+	for tested, packages := range recompiled {
+		t.Errorf("Go recompiles %d packages for the tests of %s, such as %s",
+			len(packages), tested, packages[len(packages)-1])
 	}
-	again := map[string][]string{}
-	for line := range strings.Lines(string(out)) {
-		words := strings.Fields(line)
-		tested := strings.TrimPrefix(words[0], module+"/")
-		compiled := strings.TrimPrefix(words[1], module+"/")
-		if compiled == tested || compiled == tested+"_test" || slices.Contains(recompiled[tested], compiled) {
-			continue
-		}
-		again[tested] = append(again[tested], module+"/"+compiled)
-	}
-	for tested, list := range again {
-		t.Errorf("Go compiles %d packages again for the tests of %s, such as %s", len(list), tested, list[len(list)-1])
-	}
-	for _, s := range files(t) {
-		for _, path := range imports(s) {
-			if slices.Contains(again[s.pkg()], path) {
-				t.Errorf("%s imports %s: move that test to %s/integration", s.path, path, s.pkg())
+
+	// Point out the imports that are responsible.
+	for _, file := range goFiles(t) {
+		for _, imported := range file.imports() {
+			if slices.Contains(recompiled[file.pkg()], imported) {
+				t.Errorf("%s imports %s: move that test to %s/integration", file.path, imported, file.pkg())
 			}
 		}
 	}
+}
+
+// findRecompiledPackages returns the import paths that Go recompiles for the tests in each directory,
+// apart from the allowed ones.
+func findRecompiledPackages(t *testing.T) map[string][]string {
+	const format = "{{if .ForTest}}{{.ForTest}} {{.ImportPath}}{{end}}"
+	cmd := exec.Command("go", "list", "-buildvcs=false", "-test", "-deps", "-f", format, "./...")
+	cmd.Dir = root
+	cmd.Stderr = t.Output()
+	out, err := cmd.Output()
+	if err != nil || len(out) == 0 {
+		t.Fatalf("go list found no tests: %v", err)
+	}
+
+	recompiled := map[string][]string{}
+	for line := range strings.Lines(string(out)) {
+		fields := strings.Fields(line)
+		tested := strings.TrimPrefix(fields[0], module+"/")
+		compiled := strings.TrimPrefix(fields[1], module+"/")
+
+		isTestItself := compiled == tested || compiled == tested+"_test"
+		if !isTestItself && !slices.Contains(allowedRecompilations[tested], compiled) {
+			recompiled[tested] = append(recompiled[tested], module+"/"+compiled)
+		}
+	}
+	return recompiled
 }
