@@ -15,7 +15,7 @@ import (
 	"kstate/internal/util/userfile"
 )
 
-// The recordings are of TestRealIncidentsAreInTheLogs.
+// The recordings are of TestRealLogSummaryMatchesZooKeeper.
 func TestTheSummaryAgreesWithZooKeeper(t *testing.T) {
 	recordings := must(filepath.Glob("../../../logs/triage/testdata/history-*"))
 	if len(recordings) == 0 {
