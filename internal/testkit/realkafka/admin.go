@@ -2,7 +2,6 @@ package realkafka
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -16,10 +15,10 @@ import (
 
 const (
 	adminTimeout = 60 * time.Second
-	// createMillis is how long the controller may wait until a new topic has leaders.
-	createMillis = 20000
-	// deleteMillis is short, because a topic with a dead replica is not deleted anyway.
-	deleteMillis = 2000
+	// createTimeoutMillis is how long the controller may wait for new partitions to get leaders.
+	createTimeoutMillis = 20000
+	// deleteTimeoutMillis is short, because a topic with a dead replica is not deleted anyway.
+	deleteTimeoutMillis = 2000
 )
 
 // Client returns a Kafka client for the cluster, for any kind of request. It finds the
@@ -27,43 +26,46 @@ const (
 // the test.
 func (c *Cluster) Client() *kgo.Client {
 	c.t.Helper()
-	if len(c.clients) == 0 {
-		cl, err := kgo.NewClient(c.ClientOptions()...)
+	if c.client == nil {
+		client, err := kgo.NewClient(c.ClientOptions()...)
 		if err != nil {
 			c.t.Fatalf("make a Kafka client for %s: %v", c.Bootstrap(), err)
 		}
-		c.t.Cleanup(cl.Close)
-		c.clients = append(c.clients, cl)
+		c.t.Cleanup(client.Close)
+		c.client = client
 	}
-	return c.clients[0]
+	return c.client
 }
 
-// CreateTopic creates a topic with the given settings. The first entry of assignment
-// lists the brokers of partition 0, and so on.
+// CreateTopic creates a topic with the given configs. assignment[p] lists the replicas of partition p.
 func (c *Cluster) CreateTopic(topic string, assignment [][]int32, config map[string]string) {
 	c.t.Helper()
+	reqTopic := kmsg.NewCreateTopicsRequestTopic()
+	reqTopic.Topic = topic
+	reqTopic.NumPartitions = -1 // both must be -1 if there is an assignment
+	reqTopic.ReplicationFactor = -1
+	for p, replicas := range assignment {
+		partition := kmsg.CreateTopicsRequestTopicReplicaAssignment{Partition: int32(p), Replicas: replicas}
+		reqTopic.ReplicaAssignment = append(reqTopic.ReplicaAssignment, partition)
+	}
+	for _, name := range slices.Sorted(maps.Keys(config)) {
+		entry := kmsg.CreateTopicsRequestTopicConfig{Name: name, Value: kmsg.StringPtr(config[name])}
+		reqTopic.Configs = append(reqTopic.Configs, entry)
+	}
+	req := kmsg.NewPtrCreateTopicsRequest()
+	req.TimeoutMillis = createTimeoutMillis
+	req.Topics = append(req.Topics, reqTopic)
+
 	ctx, cancel := context.WithTimeout(context.Background(), adminTimeout)
 	defer cancel()
-	req := kmsg.NewPtrCreateTopicsRequest()
-	req.TimeoutMillis = createMillis
-	rt := kmsg.NewCreateTopicsRequestTopic()
-	rt.Topic, rt.NumPartitions, rt.ReplicationFactor = topic, -1, -1
-	for p, replicas := range assignment {
-		a := kmsg.NewCreateTopicsRequestTopicReplicaAssignment()
-		a.Partition, a.Replicas = int32(p), replicas
-		rt.ReplicaAssignment = append(rt.ReplicaAssignment, a)
-	}
-	for _, k := range slices.Sorted(maps.Keys(config)) {
-		kv := kmsg.NewCreateTopicsRequestTopicConfig()
-		kv.Name, kv.Value = k, kmsg.StringPtr(config[k])
-		rt.Configs = append(rt.Configs, kv)
-	}
-	req.Topics = append(req.Topics, rt)
 	resp, err := req.RequestWith(ctx, c.Client())
-	if err == nil {
-		err = oneTopic(len(resp.Topics), func() error { return answered(resp.Topics[0].ErrorCode, resp.Topics[0].ErrorMessage) })
-	}
 	if err != nil {
+		c.t.Fatalf("create topic %s: %v", topic, err)
+	}
+	if len(resp.Topics) != 1 {
+		c.t.Fatalf("create topic %s: the response has %d topics, want 1", topic, len(resp.Topics))
+	}
+	if err := responseError(resp.Topics[0].ErrorCode, resp.Topics[0].ErrorMessage); err != nil {
 		c.t.Fatalf("create topic %s: %v", topic, err)
 	}
 }
@@ -73,60 +75,58 @@ func (c *Cluster) CreateTopic(topic string, assignment [][]int32, config map[str
 // kerr.RequestTimedOut. It also returns any other error from the controller.
 func (c *Cluster) DeleteTopic(topic string) error {
 	c.t.Helper()
+	req := kmsg.NewPtrDeleteTopicsRequest()
+	req.TimeoutMillis = deleteTimeoutMillis
+	req.TopicNames = []string{topic}                              // up to version 5
+	req.Topics = []kmsg.DeleteTopicsRequestTopic{{Topic: &topic}} // from version 6 on
+
 	ctx, cancel := context.WithTimeout(context.Background(), adminTimeout)
 	defer cancel()
-	req := kmsg.NewPtrDeleteTopicsRequest()
-	req.TimeoutMillis = deleteMillis
-	req.TopicNames = []string{topic} // up to version 5
-	rt := kmsg.NewDeleteTopicsRequestTopic()
-	rt.Topic = kmsg.StringPtr(topic)
-	req.Topics = append(req.Topics, rt) // from version 6 on
 	resp, err := req.RequestWith(ctx, c.Client())
-	if err == nil {
-		err = oneTopic(len(resp.Topics), func() error { return answered(resp.Topics[0].ErrorCode, resp.Topics[0].ErrorMessage) })
-	}
 	if err != nil {
+		return fmt.Errorf("delete topic %s: %w", topic, err)
+	}
+	if len(resp.Topics) != 1 {
+		return fmt.Errorf("delete topic %s: the response has %d topics, want 1", topic, len(resp.Topics))
+	}
+	if err := responseError(resp.Topics[0].ErrorCode, resp.Topics[0].ErrorMessage); err != nil {
 		return fmt.Errorf("delete topic %s: %w", topic, err)
 	}
 	return nil
 }
 
-// AddPartitions adds one partition for each entry of assignment. before is the current
-// number of partitions. It returns the controller's error, if any.
-func (c *Cluster) AddPartitions(topic string, before int, assignment [][]int32) error {
+// AddPartitions adds one partition for each entry of assignment to a topic that has currentCount
+// partitions. It returns the controller's error, if any.
+func (c *Cluster) AddPartitions(topic string, currentCount int, assignment [][]int32) error {
 	c.t.Helper()
+	reqTopic := kmsg.NewCreatePartitionsRequestTopic()
+	reqTopic.Topic = topic
+	reqTopic.Count = int32(currentCount + len(assignment))
+	for _, replicas := range assignment {
+		partition := kmsg.CreatePartitionsRequestTopicAssignment{Replicas: replicas}
+		reqTopic.Assignment = append(reqTopic.Assignment, partition)
+	}
+	req := kmsg.NewPtrCreatePartitionsRequest()
+	req.TimeoutMillis = createTimeoutMillis
+	req.Topics = append(req.Topics, reqTopic)
+
 	ctx, cancel := context.WithTimeout(context.Background(), adminTimeout)
 	defer cancel()
-	req := kmsg.NewPtrCreatePartitionsRequest()
-	req.TimeoutMillis = createMillis
-	rt := kmsg.NewCreatePartitionsRequestTopic()
-	rt.Topic, rt.Count = topic, int32(before+len(assignment))
-	for _, replicas := range assignment {
-		a := kmsg.NewCreatePartitionsRequestTopicAssignment()
-		a.Replicas = replicas
-		rt.Assignment = append(rt.Assignment, a)
-	}
-	req.Topics = append(req.Topics, rt)
 	resp, err := req.RequestWith(ctx, c.Client())
-	if err == nil {
-		err = oneTopic(len(resp.Topics), func() error { return answered(resp.Topics[0].ErrorCode, resp.Topics[0].ErrorMessage) })
-	}
 	if err != nil {
+		return fmt.Errorf("add partitions to topic %s: %w", topic, err)
+	}
+	if len(resp.Topics) != 1 {
+		return fmt.Errorf("add partitions to topic %s: the response has %d topics, want 1", topic, len(resp.Topics))
+	}
+	if err := responseError(resp.Topics[0].ErrorCode, resp.Topics[0].ErrorMessage); err != nil {
 		return fmt.Errorf("add partitions to topic %s: %w", topic, err)
 	}
 	return nil
 }
 
-// oneTopic calls read if the answer is about exactly one topic, and returns an error
-// otherwise.
-func oneTopic(n int, read func() error) error {
-	if n != 1 {
-		return fmt.Errorf("the answer is about %d topics", n)
-	}
-	return read()
-}
-
-func answered(code int16, message *string) error {
+// responseError returns the error for a response's error code and optional message, or nil.
+func responseError(code int16, message *string) error {
 	err := kerr.ErrorForCode(code)
 	if err != nil && message != nil {
 		return fmt.Errorf("%w: %s", err, *message)
@@ -141,13 +141,4 @@ func (c *Cluster) Put(path, data string) {
 	if _, err := c.Conn.Create(c.Chroot+path, []byte(data), 0, zk.WorldACL(zk.PermAll)); err != nil {
 		c.t.Fatalf("create %s%s: %v", c.Chroot, path, err)
 	}
-}
-
-// queued returns nil if err only says that the topic is not deleted yet, and err
-// otherwise.
-func queued(err error) error {
-	if errors.Is(err, kerr.RequestTimedOut) {
-		return nil
-	}
-	return err
 }

@@ -47,24 +47,24 @@ type Options struct {
 
 // Cluster is a ZooKeeper and some real brokers, all on loopback.
 type Cluster struct {
-	ZooKeeper *ZooKeeper // nil if Options gave a running one
+	ZooKeeper *ZooKeeper // nil if Options named a running one
 	ZKAddr    string     // host:port of ZooKeeper
-	Chroot    string     // /kafka
-	Conn      *zk.Conn   // the test's own session with ZooKeeper
+	Chroot    string     // such as /kafka
+	Conn      *zk.Conn   // the test's own ZooKeeper session
 
 	t       testing.TB
 	jars    *Jars
 	opts    Options
-	work    string
-	ports   map[int32]int
-	procs   map[int32]*process // the latest process of each broker
-	clients []*kgo.Client      // see Client; at most one
+	workDir string
+	client  *kgo.Client // created by the first call of Client
+	quorum  *Quorum     // nil until a migration is planned
 
-	links        map[int32]*Link
-	wrongAddress map[int32]string // see AdvertiseUnusedPort
-
-	modes  map[int32]Mode // of brokers that are not in ZooKeeper mode
-	quorum *Quorum        // nil if there is none
+	// By broker ID:
+	ports           map[int32]int
+	procs           map[int32]*process // the most recently started process
+	links           map[int32]*Link
+	modes           map[int32]Mode   // absent means ZooKeeperMode
+	unusedAddresses map[int32]string // see AdvertiseUnusedPort
 }
 
 // StartCluster starts ZooKeeper and the brokers, and waits until each broker knows all
@@ -72,28 +72,35 @@ type Cluster struct {
 // /controller already.
 func StartCluster(t testing.TB, jars *Jars, opts Options) *Cluster {
 	t.Helper()
-	if opts.Brokers == 0 {
-		opts.Brokers = 3
+	opts.Brokers = cmp.Or(opts.Brokers, 3)
+	opts.Chroot = cmp.Or(opts.Chroot, "/kafka")
+	opts.Heap = cmp.Or(opts.Heap, "400m")
+
+	c := &Cluster{
+		ZKAddr:  opts.ZooKeeper,
+		Chroot:  strings.TrimSuffix(opts.Chroot, "/"),
+		t:       t,
+		jars:    jars,
+		opts:    opts,
+		workDir: t.TempDir(),
+		ports:   map[int32]int{},
+		procs:   map[int32]*process{},
+		links:   map[int32]*Link{},
+		modes:   map[int32]Mode{},
 	}
-	if opts.Chroot == "" {
-		opts.Chroot = "/kafka"
-	}
-	if opts.Heap == "" {
-		opts.Heap = "400m"
-	}
-	c := &Cluster{ZKAddr: opts.ZooKeeper, Chroot: strings.TrimSuffix(opts.Chroot, "/"), t: t, jars: jars, opts: opts,
-		work: t.TempDir(), ports: map[int32]int{}, procs: map[int32]*process{}, modes: map[int32]Mode{}, links: map[int32]*Link{}}
-	for i := range opts.Brokers {
-		c.ports[int32(i+1)] = freePort(t)
+	for id := int32(1); id <= int32(opts.Brokers); id++ {
+		c.ports[id] = freePort(t)
 		if opts.Links {
-			c.links[int32(i+1)] = startLink(t)
+			c.links[id] = startLink(t)
 		}
 	}
+
 	if c.ZKAddr == "" {
 		c.ZooKeeper = StartZooKeeper(t, jars)
 		c.ZKAddr = c.ZooKeeper.Addr
 	}
 	c.Conn = Dial(t, c.ZKAddr)
+
 	if !opts.Hold {
 		c.StartAll()
 	}
@@ -139,26 +146,26 @@ func (c *Cluster) addrs() []string {
 // LogPath returns the file with a broker's output. It contains everything that the broker
 // logs, including the controller's log and all state changes.
 func (c *Cluster) LogPath(id int32) string {
-	return fmt.Sprintf("%s/%s.log", c.work, brokerName(id))
+	return fmt.Sprintf("%s/%s.log", c.workDir, brokerName(id))
 }
 
 // PropertiesPath returns the server.properties of a broker that has been started.
 func (c *Cluster) PropertiesPath(id int32) string {
-	return fmt.Sprintf("%s/%s.properties", c.work, brokerName(id))
+	return fmt.Sprintf("%s/%s.properties", c.workDir, brokerName(id))
 }
 
 // DataDir returns a broker's log.dirs.
-func (c *Cluster) DataDir(id int32) string { return fmt.Sprintf("%s/data-%d", c.work, id) }
+func (c *Cluster) DataDir(id int32) string { return fmt.Sprintf("%s/data-%d", c.workDir, id) }
 
 func brokerName(id int32) string { return fmt.Sprintf("broker-%d", id) }
 
-// settings returns the settings with which the recordings were made, overridden by those
-// of the caller.
+// settings returns a broker's configs: those with which the recordings were made, adjusted for the
+// cluster's Options and the broker's Mode.
 func (c *Cluster) settings(id int32) map[string]string {
 	conf := map[string]string{
 		"broker.id":         strconv.Itoa(int(id)),
 		"zookeeper.connect": c.Connect(),
-		"listeners":         c.protocol() + "://" + loopback(c.ports[id]),
+		"listeners":         c.protocol() + "://" + c.addr(id),
 		"log.dirs":          c.DataDir(id),
 
 		"auto.create.topics.enable":      "false",
@@ -171,34 +178,20 @@ func (c *Cluster) settings(id int32) map[string]string {
 
 		"offsets.topic.replication.factor": "1",
 	}
+
 	if c.opts.Listener != "" {
 		conf["listeners"] += "," + c.opts.Listener
 	}
-	if l := c.links[id]; l != nil {
-		l.addTo(conf, loopback(c.ports[id]), cmp.Or(c.wrongAddress[id], loopback(c.ports[id])))
+	if link := c.links[id]; link != nil {
+		advertised := cmp.Or(c.unusedAddresses[id], c.addr(id))
+		link.addListeners(conf, c.addr(id), advertised)
 	}
+
 	maps.Copy(conf, c.opts.BrokerConf)
 	maps.Copy(conf, c.opts.OfBroker[id])
-	c.migrating(id, conf)
+	c.addModeSettings(id, conf)
 	c.addLogin(conf)
 	return conf
-}
-
-// StartBroker starts a broker that is not running. It returns before the broker is ready,
-// see WaitBrokers.
-func (c *Cluster) StartBroker(id int32) {
-	c.t.Helper()
-	if _, known := c.ports[id]; !known {
-		c.t.Fatalf("start broker %d: the cluster has brokers %v", id, c.IDs())
-	}
-	if c.procs[id].running() {
-		c.t.Fatalf("start broker %d: it runs", id)
-	}
-	jars := *c.jars
-	if c.opts.Debuggable {
-		jars.options = append(slices.Clip(jars.options), debuggerOption)
-	}
-	c.procs[id] = launchJava(c.t, &jars, brokerName(id), c.work, c.opts.Heap, "kafka.Kafka", c.settings(id), c.opts.AsInProduction)
 }
 
 // PID returns the process id of a running broker.
@@ -326,3 +319,6 @@ func (c *Cluster) controller() (int32, error) {
 	}
 	return *who.ID, nil
 }
+
+// addr returns the address at which a broker listens for clients.
+func (c *Cluster) addr(id int32) string { return loopback(c.ports[id]) }

@@ -210,3 +210,5 @@ func fetchJars(version, into string) error {
 	}
 	return nil
 }
+
+func (j *Jars) classPath() string { return filepath.Join(j.Dir, "*") }

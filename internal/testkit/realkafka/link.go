@@ -158,10 +158,18 @@ func (l *Link) forget(peer net.Conn) {
 	delete(l.peers, peer)
 }
 
-// AdvertiseUnusedPort makes a broker advertise, from its next start on, a port for clients at which nobody
-// listens. It returns that address, and a function that undoes it. It needs Options.Links.
+// AdvertiseUnusedPort makes a broker advertise a client port on which nobody listens, from its next
+// start on. It returns that address, and a function that undoes the change. It needs Options.Links.
 func (c *Cluster) AdvertiseUnusedPort(id int32) (address string, undo func()) {
 	address = loopback(freePort(c.t))
-	c.wrongAddress = map[int32]string{id: address}
-	return address, func() { c.wrongAddress = nil }
+	c.unusedAddresses = map[int32]string{id: address}
+	return address, func() { c.unusedAddresses = nil }
+}
+
+// addListeners adds two listeners to a broker's configs: CLIENT, and INTERNAL behind the link.
+func (l *Link) addListeners(conf map[string]string, clientAddr, advertisedClientAddr string) {
+	conf["listeners"] = "CLIENT://" + clientAddr + ",INTERNAL://" + l.target
+	conf["advertised.listeners"] = "CLIENT://" + advertisedClientAddr + ",INTERNAL://" + l.address
+	conf["listener.security.protocol.map"] = "CLIENT:PLAINTEXT,INTERNAL:PLAINTEXT"
+	conf["inter.broker.listener.name"] = "INTERNAL"
 }

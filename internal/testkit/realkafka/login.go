@@ -73,9 +73,12 @@ func (c *Cluster) ClientOptions() []kgo.Opt {
 	return options
 }
 
-// CommandConfig writes a client's settings for a user, and returns the name of the file.
+// CommandConfig writes a file for --command-config that logs in as u, and returns its path.
 func (c *Cluster) CommandConfig(u User) string {
 	c.t.Helper()
-	return WriteProperties(c.t, c.work, string(u)+"-client.properties",
-		map[string]string{"security.protocol": c.protocol(), "sasl.mechanism": "PLAIN", "sasl.jaas.config": u.jaas()})
+	return WriteProperties(c.t, c.workDir, string(u)+"-client.properties", map[string]string{
+		"security.protocol": c.protocol(),
+		"sasl.mechanism":    "PLAIN",
+		"sasl.jaas.config":  u.jaas(),
+	})
 }

@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"testing"
 	"time"
 )
 
@@ -25,17 +26,20 @@ const (
 	KRaftMode     Mode = "kraft"
 )
 
-const controllerStartTimeout = 3 * time.Minute
+const (
+	controllerStartTimeout = 3 * time.Minute
+	controllerHeap         = "250m"
+)
 
-// Quorum is three KRaft controllers beside a cluster that still has a ZooKeeper.
+// A Quorum is the three KRaft controllers, 3001 to 3003, to which a Cluster is migrated.
 type Quorum struct {
-	// These apply from the next start on.
-	Conf map[string]string // settings in addition to the usual ones; they win
+	// Changes to these fields take effect when a controller is next started.
+	Conf map[string]string // overrides the default controller configs
 	Jars *Jars
 
-	c     *Cluster
-	ports map[int32]int
-	procs map[int32]*process // the latest process of each
+	cluster *Cluster
+	ports   map[int32]int
+	procs   map[int32]*process // each controller's most recently started process
 }
 
 // NewQuorum formats the controllers 3001 to 3003 for this cluster, starts them with the migration flag, and
@@ -55,9 +59,9 @@ func (c *Cluster) NewQuorum() *Quorum {
 	return q
 }
 
-// PlanQuorum only chooses the addresses of the controllers.
+// PlanQuorum chooses the controllers' addresses, but neither formats nor starts them.
 func (c *Cluster) PlanQuorum() *Quorum {
-	q := &Quorum{Jars: c.jars, c: c, ports: map[int32]int{}, procs: map[int32]*process{}}
+	q := &Quorum{Jars: c.jars, cluster: c, ports: map[int32]int{}, procs: map[int32]*process{}}
 	for id := int32(3001); id <= 3003; id++ {
 		q.ports[id] = freePort(c.t)
 	}
@@ -67,34 +71,35 @@ func (c *Cluster) PlanQuorum() *Quorum {
 
 // Format prepares the log directories of all controllers.
 func (q *Quorum) Format() {
-	c := q.c
+	c := q.cluster
 	c.t.Helper()
 	data, _, err := c.Conn.Get(c.Chroot + "/cluster/id")
-	var cluster struct{ ID string }
-	if err == nil {
-		err = json.Unmarshal(data, &cluster)
-	}
 	if err != nil {
-		c.t.Fatalf("read the cluster's id: %v", err)
+		c.t.Fatalf("read the cluster ID: %v", err)
 	}
-	q.FormatAs(cluster.ID)
+	var znode struct{ ID string }
+	if err := json.Unmarshal(data, &znode); err != nil {
+		c.t.Fatalf("decode the cluster ID: %v", err)
+	}
+	q.FormatAs(znode.ID)
 }
 
-// FormatAs is Format with any cluster id. It deletes what the directories had.
+// FormatAs is like Format, but with the given cluster ID. It deletes the directories' contents first.
 func (q *Quorum) FormatAs(clusterID string) {
-	c := q.c
+	c := q.cluster
 	c.t.Helper()
-	var formatting sync.WaitGroup
-	failures := make([]error, len(q.ports))
+	var wg sync.WaitGroup
+	errs := make([]error, len(q.ports))
 	for i, id := range q.IDs() {
-		if err := os.RemoveAll(filepath.Join(c.work, controllerName(id))); err != nil {
+		if err := os.RemoveAll(q.logDir(id)); err != nil {
 			c.t.Fatal(err)
 		}
-		args := []string{"format", "--cluster-id=" + clusterID, "--config", q.File(id)} // the id may begin with a minus
-		formatting.Go(func() { _, failures[i] = c.jars.Tool(c.t, "", "kafka.tools.StorageTool", args...) })
+		configFile := q.File(id)
+		wg.Go(func() { errs[i] = c.jars.formatStorage(c.t, clusterID, configFile) })
 	}
-	formatting.Wait()
-	if err := errors.Join(failures...); err != nil {
+	wg.Wait()
+
+	if err := errors.Join(errs...); err != nil {
 		c.t.Fatalf("format the controllers: %v", err)
 	}
 }
@@ -104,55 +109,69 @@ func controllerName(id int32) string { return fmt.Sprintf("controller-%d", id) }
 // IDs returns the ids of all controllers in ascending order.
 func (q *Quorum) IDs() []int32 { return slices.Sorted(maps.Keys(q.ports)) }
 
-// File writes the settings of a controller with the migration flag, and returns the name of the file.
+// File writes a controller's properties file, with migration enabled, and returns its path.
 func (q *Quorum) File(id int32) string {
-	return WriteProperties(q.c.t, q.c.work, controllerName(id)+"-migrating.properties", q.settings(id, true))
+	name := controllerName(id) + "-migrating.properties"
+	return WriteProperties(q.cluster.t, q.cluster.workDir, name, q.settings(id, true))
 }
 
-// listenerSettings are those that the controllers and the brokers share.
+// listenerSettings returns the configs that both controllers and brokers need to reach the quorum.
 func (q *Quorum) listenerSettings() map[string]string {
 	var voters []string
 	for _, id := range q.IDs() {
 		voters = append(voters, fmt.Sprintf("%d@%s", id, loopback(q.ports[id])))
 	}
-	return map[string]string{"controller.quorum.voters": strings.Join(voters, ","), "controller.listener.names": "CONTROLLER",
-		"listener.security.protocol.map": fmt.Sprintf("%s:%[1]s,CONTROLLER:%[1]s", q.c.protocol())}
+	return map[string]string{
+		"controller.quorum.voters":       strings.Join(voters, ","),
+		"controller.listener.names":      "CONTROLLER",
+		"listener.security.protocol.map": fmt.Sprintf("%[1]s:%[1]s,CONTROLLER:%[1]s", q.cluster.protocol()),
+	}
 }
 
-func (q *Quorum) settings(id int32, flag bool) map[string]string {
+// settings returns a controller's configs.
+func (q *Quorum) settings(id int32, migrationEnabled bool) map[string]string {
 	conf := q.listenerSettings()
 	maps.Copy(conf, map[string]string{
 		"process.roles": "controller",
 		"node.id":       strconv.Itoa(int(id)),
 		"listeners":     "CONTROLLER://" + loopback(q.ports[id]),
-		"log.dirs":      filepath.Join(q.c.work, controllerName(id)),
+		"log.dirs":      q.logDir(id),
 
 		"auto.leader.rebalance.enable":          "false",
 		"controller.quorum.election.timeout.ms": "3000",
 		"controller.quorum.fetch.timeout.ms":    "5000",
 	})
-	if flag {
+	if migrationEnabled {
 		maps.Copy(conf, map[string]string{
 			"zookeeper.metadata.migration.enable": "true",
-			"zookeeper.connect":                   q.c.Connect(),
-			"inter.broker.listener.name":          q.c.protocol(),
-			"controller.quorum.fetch.timeout.ms":  "10000", // so that one without the flag misses a leader first, and wins
+			"zookeeper.connect":                   q.cluster.Connect(),
+			"inter.broker.listener.name":          q.cluster.protocol(),
+
+			// A controller that has migration disabled then times out first, and wins the election.
+			"controller.quorum.fetch.timeout.ms": "10000",
 		})
 	}
-	q.c.addLogin(conf)
+	q.cluster.addLogin(conf)
 	maps.Copy(conf, q.Conf)
 	return conf
 }
 
-// Start starts controllers with or without the migration flag, and waits until they listen. The first that
-// becomes active without it finalizes the migration.
-func (q *Quorum) Start(flag bool, ids ...int32) {
-	q.c.t.Helper()
+// Start starts controllers and waits until they listen. The first controller that becomes active
+// with migration disabled finalizes the migration.
+func (q *Quorum) Start(migrationEnabled bool, ids ...int32) {
+	c := q.cluster
+	c.t.Helper()
 	for _, id := range ids {
-		q.procs[id] = launchJava(q.c.t, q.Jars, controllerName(id), q.c.work, "250m", "kafka.Kafka", q.settings(id, flag), false)
+		q.procs[id] = launchJava(c.t, q.Jars, javaServer{
+			name:      controllerName(id),
+			mainClass: kafkaMainClass,
+			conf:      q.settings(id, migrationEnabled),
+			workDir:   c.workDir,
+			heap:      controllerHeap,
+		})
 	}
 	for _, id := range ids {
-		await(q.c.t, controllerStartTimeout, controllerName(id), []*process{q.procs[id]}, func() error { return listens(loopback(q.ports[id])) })
+		q.procs[id].awaitListening(c.t, controllerStartTimeout, loopback(q.ports[id]))
 	}
 }
 
@@ -161,9 +180,9 @@ func (q *Quorum) Runs(id int32) bool { return q.procs[id].running() }
 
 // Kill kills controllers (SIGKILL).
 func (q *Quorum) Kill(ids ...int32) {
-	q.c.t.Helper()
+	q.cluster.t.Helper()
 	for _, id := range ids {
-		q.procs[id].stop(q.c.t, sigKill)
+		q.procs[id].stop(q.cluster.t, sigKill)
 	}
 }
 
@@ -186,11 +205,14 @@ func (c *Cluster) Restart(id int32, mode Mode) {
 	c.StartBroker(id)
 }
 
-// FileFor writes the settings that a broker would have in a mode, and returns the name of the file.
+// FileFor writes the properties file that a broker would have in the given mode, and returns its path.
 func (c *Cluster) FileFor(id int32, mode Mode) string {
-	defer func(now Mode) { c.modes[id] = now }(c.modes[id])
+	current := c.modes[id]
 	c.modes[id] = mode
-	return WriteProperties(c.t, c.work, fmt.Sprintf("%s-%s.properties", brokerName(id), mode), c.settings(id))
+	conf := c.settings(id)
+	c.modes[id] = current
+
+	return WriteProperties(c.t, c.workDir, fmt.Sprintf("%s-%s.properties", brokerName(id), mode), conf)
 }
 
 // migrating adds the settings for the broker's mode.
@@ -234,4 +256,29 @@ func (c *Cluster) AwaitLog(id int32, text string) {
 		}
 		return err
 	})
+}
+
+// formatStorage runs kafka-storage.sh format.
+func (j *Jars) formatStorage(t testing.TB, clusterID, configFile string) error {
+	t.Helper()
+	// The ID is attached with "=", because it may begin with a minus sign.
+	_, err := j.Tool(t, "", "kafka.tools.StorageTool", "format", "--cluster-id="+clusterID, "--config", configFile)
+	return err
+}
+
+func (q *Quorum) logDir(id int32) string { return filepath.Join(q.cluster.workDir, controllerName(id)) }
+
+// addModeSettings adjusts a broker's configs to its Mode.
+func (c *Cluster) addModeSettings(id int32, conf map[string]string) {
+	switch c.modes[id] {
+	case HybridMode:
+		maps.Copy(conf, c.quorum.listenerSettings())
+		conf["zookeeper.metadata.migration.enable"] = "true"
+	case KRaftMode:
+		maps.Copy(conf, c.quorum.listenerSettings())
+		delete(conf, "zookeeper.connect")
+		delete(conf, "broker.id")
+		conf["process.roles"] = "broker"
+		conf["node.id"] = strconv.Itoa(int(id))
+	}
 }

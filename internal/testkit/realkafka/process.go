@@ -4,13 +4,11 @@ import (
 	"bytes"
 	"fmt"
 	"io"
-	"net/url"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
-	"slices"
-	"strings"
 	"sync"
 	"syscall"
 	"testing"
@@ -90,28 +88,6 @@ func launch(t testing.TB, name, log string, cmd *exec.Cmd) *process {
 	}()
 	t.Cleanup(func() { p.end(t) })
 	return p
-}
-
-// launchJava runs a main class from the jars, with a properties file.
-func launchJava(t testing.TB, jars *Jars, name, work, heap, main string, conf map[string]string, production bool) *process {
-	t.Helper()
-	logging := filepath.Join(work, "log4j.properties")
-	levels, options := log4j, []string{"-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"}
-	if production { // Kafka: kafka-run-class.sh, log4j.properties
-		levels = strings.ReplaceAll(log4j, "TRACE", "INFO")
-		options = []string{"-server", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-XX:InitiatingHeapOccupancyPercent=35", "-XX:+ExplicitGCInvokesConcurrent"}
-	}
-	if err := os.WriteFile(logging, []byte(levels), 0o644); err != nil {
-		t.Fatalf("start %s: write its log4j settings: %v", name, err)
-	}
-	file := filepath.Join(work, name+".properties")
-	if err := os.WriteFile(file, []byte(properties(conf)), 0o644); err != nil {
-		t.Fatalf("start %s: write its settings: %v", name, err)
-	}
-	options = append(options, "-Xmx"+heap, "-Dlog4j.configuration="+(&url.URL{Scheme: "file", Path: logging}).String(), "-cp", filepath.Join(jars.Dir, "*"), main, file)
-	cmd := exec.Command(jars.java, slices.Concat(jars.options, options)...)
-	cmd.Dir = work
-	return launch(t, name, filepath.Join(work, name+".log"), cmd)
 }
 
 // end kills the process at the end of the test. If the test has failed, it also prints
@@ -257,4 +233,22 @@ func await(t testing.TB, limit time.Duration, what string, ps []*process, met fu
 		}
 		time.Sleep(poll)
 	}
+}
+
+// await is like the function await, for a condition that depends on this process alone.
+func (p *process) await(t testing.TB, limit time.Duration, what string, check func() error) {
+	t.Helper()
+	await(t, limit, p.name+" "+what, []*process{p}, check)
+}
+
+// awaitListening waits until the process accepts connections at address.
+func (p *process) awaitListening(t testing.TB, limit time.Duration, address string) {
+	t.Helper()
+	p.await(t, limit, "to listen", func() error {
+		conn, err := net.DialTimeout("tcp", address, time.Second)
+		if err != nil {
+			return err
+		}
+		return conn.Close()
+	})
 }

@@ -23,54 +23,47 @@ type Security struct {
 	BrokerOptions    []string
 }
 
-// SecuredCluster is ZooKeeper and one broker, which go by the name localhost. Unlike a Cluster it has no
-// clients, because those could not log in.
+// SecuredCluster is ZooKeeper and one broker, which are addressed as localhost. Unlike a Cluster, it
+// has no clients of its own, because those could not log in.
 type SecuredCluster struct {
 	ZooKeepers []*ZooKeeper
-	Connect    string // as in zookeeper.connect
-	Bootstrap  string
-	Properties string // the broker's file, once it has started
-	DataDir    string
+	Connect    string // the value of zookeeper.connect
+	Bootstrap  string // the broker's address
+	Properties string // path of the broker's properties file, once it has started
+	DataDir    string // the broker's log.dirs
 
-	t      testing.TB
-	jars   *Jars
-	how    Security
-	work   string
-	broker *process
+	t        testing.TB
+	jars     *Jars
+	security Security
+	workDir  string
+	broker   *process
 }
 
-// StartSecured starts ZooKeeper. The test calls StartBroker.
-func StartSecured(t testing.TB, jars *Jars, how Security) *SecuredCluster {
+// StartSecured starts ZooKeeper, but not the broker. Call StartBroker for that.
+func StartSecured(t testing.TB, jars *Jars, security Security) *SecuredCluster {
 	t.Helper()
-	c := &SecuredCluster{t: t, jars: jars, how: how, work: t.TempDir(), Bootstrap: localhost(freePort(t))}
-	c.DataDir = filepath.Join(c.work, "data")
+	c := &SecuredCluster{t: t, jars: jars, security: security, workDir: t.TempDir(), Bootstrap: localhost(freePort(t))}
+	c.DataDir = filepath.Join(c.workDir, "data")
+
 	var addresses []string
-	members := map[string]string{"initLimit": "60", "syncLimit": "30"}
-	for id := 1; id <= max(how.Servers, 1); id++ {
-		z := newZooKeeper(t, jars.With(how.ZooKeeperOptions...), how.ZooKeeper)
-		port := z.port
-		if how.ZooKeeperTLS {
-			port = freePort(t)
-			maps.Copy(z.extra, map[string]string{"secureClientPort": strconv.Itoa(port), "secureClientPortAddress": "127.0.0.1",
-				"serverCnxnFactory": "org.apache.zookeeper.server.NettyServerCnxnFactory"})
-		}
-		if err := os.Mkdir(z.DataDir, 0o700); err != nil {
-			t.Fatal(err)
-		}
-		WriteFile(t, z.DataDir, "myid", strconv.Itoa(id))
-		members[fmt.Sprintf("server.%d", id)] = fmt.Sprintf("%s:%d", loopback(freePort(t)), freePort(t))
-		c.ZooKeepers, addresses = append(c.ZooKeepers, z), append(addresses, localhost(port))
+	ensembleConf := map[string]string{"initLimit": "60", "syncLimit": "30"}
+	for id := 1; id <= max(security.Servers, 1); id++ {
+		addresses = append(addresses, c.addZooKeeper(id))
+		// Each member has one port for the quorum and one for leader elections.
+		ensembleConf[fmt.Sprintf("server.%d", id)] = fmt.Sprintf("%s:%d", loopback(freePort(t)), freePort(t))
 	}
+	c.Connect = strings.Join(addresses, ",") + "/kafka"
+
+	// Launch all members before waiting for any, because a member serves only once there is a quorum.
 	for _, z := range c.ZooKeepers {
-		if how.Servers > 1 {
-			maps.Copy(z.extra, members)
+		if security.Servers > 1 {
+			maps.Copy(z.overrides, ensembleConf)
 		}
 		z.launch()
 	}
-	for _, z := range c.ZooKeepers { // a member serves only once there is a quorum
+	for _, z := range c.ZooKeepers {
 		z.awaitServing()
 	}
-	c.Connect = strings.Join(addresses, ",") + "/kafka"
 	return c
 }
 
@@ -79,18 +72,38 @@ func localhost(port int) string { return fmt.Sprintf("localhost:%d", port) }
 // StartBroker starts broker 1, and waits until it is ready.
 func (c *SecuredCluster) StartBroker() {
 	c.t.Helper()
-	p := c.how.Protocol
-	conf := map[string]string{"broker.id": "1", "zookeeper.connect": c.Connect, "log.dirs": c.DataDir, "zookeeper.session.timeout.ms": "60000",
-		"listeners": p + "://" + strings.Replace(c.Bootstrap, "localhost", "127.0.0.1", 1), "advertised.listeners": p + "://" + c.Bootstrap,
-		"security.inter.broker.protocol": p, "auto.leader.rebalance.enable": "false", "log.cleaner.enable": "false",
-		"offsets.topic.replication.factor": "1", "transaction.state.log.replication.factor": "1", "transaction.state.log.min.isr": "1"}
-	maps.Copy(conf, c.how.Broker)
-	c.broker = launchJava(c.t, c.jars.With(c.how.BrokerOptions...), "broker", c.work, "300m", "kafka.Kafka", conf, false)
-	c.Properties = filepath.Join(c.work, "broker.properties")
+	protocol := c.security.Protocol
+	conf := map[string]string{
+		"broker.id":         "1",
+		"zookeeper.connect": c.Connect,
+		"log.dirs":          c.DataDir,
+
+		"listeners":                      protocol + "://" + strings.Replace(c.Bootstrap, "localhost", "127.0.0.1", 1),
+		"advertised.listeners":           protocol + "://" + c.Bootstrap,
+		"security.inter.broker.protocol": protocol,
+
+		"zookeeper.session.timeout.ms":             "60000",
+		"auto.leader.rebalance.enable":             "false",
+		"log.cleaner.enable":                       "false",
+		"offsets.topic.replication.factor":         "1",
+		"transaction.state.log.replication.factor": "1",
+		"transaction.state.log.min.isr":            "1",
+	}
+	maps.Copy(conf, c.security.Broker)
+
+	c.broker = launchJava(c.t, c.jars.With(c.security.BrokerOptions...), javaServer{
+		name:      "broker",
+		mainClass: kafkaMainClass,
+		conf:      conf,
+		workDir:   c.workDir,
+		heap:      "300m",
+	})
+	c.Properties = filepath.Join(c.workDir, "broker.properties")
 	c.AwaitBrokerLog("[KafkaServer id=1] started")
 }
 
-// StartController formats and starts a KRaft controller for the cluster of the broker, which must have started.
+// StartController formats and starts a KRaft controller with the broker's cluster ID. The broker must
+// have been started before.
 func (c *SecuredCluster) StartController(conf map[string]string) {
 	c.t.Helper()
 	meta, err := os.ReadFile(filepath.Join(c.DataDir, "meta.properties"))
@@ -98,12 +111,19 @@ func (c *SecuredCluster) StartController(conf map[string]string) {
 		c.t.Fatal(err)
 	}
 	_, rest, _ := strings.Cut(string(meta), "cluster.id=")
-	id, _, _ := strings.Cut(rest, "\n")
-	file := WriteProperties(c.t, c.work, "format.properties", conf)
-	if _, err := c.jars.Tool(c.t, "", "kafka.tools.StorageTool", "format", "--cluster-id="+id, "--config", file); err != nil {
+	clusterID, _, _ := strings.Cut(rest, "\n")
+
+	configFile := WriteProperties(c.t, c.workDir, "format.properties", conf)
+	if err := c.jars.formatStorage(c.t, clusterID, configFile); err != nil {
 		c.t.Fatal(err)
 	}
-	launchJava(c.t, c.jars, "controller", c.work, "250m", "kafka.Kafka", conf, false)
+	launchJava(c.t, c.jars, javaServer{
+		name:      "controller",
+		mainClass: kafkaMainClass,
+		conf:      conf,
+		workDir:   c.workDir,
+		heap:      controllerHeap,
+	})
 }
 
 // AwaitBrokerLog waits until the broker has logged a text.
@@ -156,4 +176,26 @@ func MakeStores(t testing.TB, jars *Jars, storeType, password string, asInOldDay
 func WriteProperties(t testing.TB, dir, name string, settings map[string]string) string {
 	t.Helper()
 	return WriteFile(t, dir, name, properties(settings))
+}
+
+// addZooKeeper prepares a ZooKeeper server, and returns the address at which the broker will reach it.
+func (c *SecuredCluster) addZooKeeper(id int) (address string) {
+	c.t.Helper()
+	z := newZooKeeper(c.t, c.jars.With(c.security.ZooKeeperOptions...), c.security.ZooKeeper)
+	c.ZooKeepers = append(c.ZooKeepers, z)
+	if err := os.Mkdir(z.DataDir, 0o700); err != nil {
+		c.t.Fatal(err)
+	}
+	WriteFile(c.t, z.DataDir, "myid", strconv.Itoa(id))
+	if !c.security.ZooKeeperTLS {
+		return localhost(z.port)
+	}
+
+	tlsPort := freePort(c.t)
+	maps.Copy(z.overrides, map[string]string{
+		"secureClientPort":        strconv.Itoa(tlsPort),
+		"secureClientPortAddress": "127.0.0.1",
+		"serverCnxnFactory":       "org.apache.zookeeper.server.NettyServerCnxnFactory",
+	})
+	return localhost(tlsPort)
 }

@@ -28,12 +28,12 @@ type ZooKeeper struct {
 	Addr    string // host:port
 	DataDir string // holds its snapshots and transaction logs
 
-	t     testing.TB
-	jars  *Jars
-	work  string
-	port  int
-	extra map[string]string // settings in addition to the usual ones; they win
-	proc  *process
+	t         testing.TB
+	jars      *Jars
+	workDir   string
+	port      int
+	overrides map[string]string // replace or add to the default configs
+	proc      *process
 }
 
 // StartZooKeeper starts a server and waits until it answers. extra are settings in
@@ -45,13 +45,21 @@ func StartZooKeeper(t testing.TB, jars *Jars, extra ...map[string]string) *ZooKe
 	return z
 }
 
-func newZooKeeper(t testing.TB, jars *Jars, extra ...map[string]string) *ZooKeeper {
+func newZooKeeper(t testing.TB, jars *Jars, overrides ...map[string]string) *ZooKeeper {
 	t.Helper()
-	work := t.TempDir()
+	workDir := t.TempDir()
 	port := freePort(t)
-	z := &ZooKeeper{Addr: loopback(port), DataDir: filepath.Join(work, "data"), t: t, jars: jars, work: work, port: port, extra: map[string]string{}}
-	for _, settings := range extra {
-		maps.Copy(z.extra, settings)
+	z := &ZooKeeper{
+		Addr:      loopback(port),
+		DataDir:   filepath.Join(workDir, "data"),
+		t:         t,
+		jars:      jars,
+		workDir:   workDir,
+		port:      port,
+		overrides: map[string]string{},
+	}
+	for _, settings := range overrides {
+		maps.Copy(z.overrides, settings)
 	}
 	return z
 }
@@ -64,19 +72,35 @@ func (z *ZooKeeper) Start() {
 	z.awaitServing()
 }
 
+// launch starts the server's process without waiting for it.
 func (z *ZooKeeper) launch() {
 	z.t.Helper()
 	if z.proc.running() {
-		z.t.Fatalf("start ZooKeeper on %s: it runs", z.Addr)
+		z.t.Fatalf("start ZooKeeper on %s: it is already running", z.Addr)
 	}
+
 	conf := map[string]string{
-		"dataDir": z.DataDir, "clientPort": strconv.Itoa(z.port), "clientPortAddress": "127.0.0.1",
-		"tickTime": strconv.Itoa(zkTickMillis), "minSessionTimeout": "1000", "maxSessionTimeout": "60000",
-		"admin.enableServer": "false", "4lw.commands.whitelist": "*", "maxClientCnxns": "0", "syncEnabled": "false",
-		"forceSync": "no", // what is written outlives a killed process, if not a machine
+		"dataDir":                z.DataDir,
+		"clientPort":             strconv.Itoa(z.port),
+		"clientPortAddress":      "127.0.0.1",
+		"tickTime":               strconv.Itoa(zkTickMillis),
+		"minSessionTimeout":      "1000",
+		"maxSessionTimeout":      "60000",
+		"admin.enableServer":     "false",
+		"4lw.commands.whitelist": "*",
+		"maxClientCnxns":         "0",
+		"syncEnabled":            "false",
+		"forceSync":              "no", // writes survive a killed process even without fsync
 	}
-	maps.Copy(conf, z.extra)
-	z.proc = launchJava(z.t, z.jars, "zookeeper", z.work, zkHeap, "org.apache.zookeeper.server.quorum.QuorumPeerMain", conf, false)
+	maps.Copy(conf, z.overrides)
+
+	z.proc = launchJava(z.t, z.jars, javaServer{
+		name:      "zookeeper",
+		mainClass: "org.apache.zookeeper.server.quorum.QuorumPeerMain",
+		conf:      conf,
+		workDir:   z.workDir,
+		heap:      zkHeap,
+	})
 }
 
 func (z *ZooKeeper) awaitServing() {
