@@ -2,7 +2,6 @@ package realkafka
 
 import (
 	"cmp"
-	"context"
 	"crypto/tls"
 	"encoding/json"
 	"fmt"
@@ -11,37 +10,35 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/go-zookeeper/zk"
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-const (
-	brokerStartTimeout = 120 * time.Second
-	// askTimeout is how long one request to one broker may take while we wait for the
-	// broker.
-	askTimeout = 5 * time.Second
-)
-
-// Options say which cluster to start. The zero value is three brokers under /kafka, with
-// their own ZooKeeper.
+// Options describe the cluster to start. The zero value is three brokers under /kafka, with their
+// own ZooKeeper.
 type Options struct {
-	Brokers    int                         // ids 1 to Brokers; 0 means 3
-	Chroot     string                      // "" means /kafka, and "/" none
-	BrokerConf map[string]string           // broker settings in addition to the usual ones; they win
-	OfBroker   map[int32]map[string]string // settings of single brokers; they win over BrokerConf
-	Heap       string                      // of each broker, as Java's -Xmx; "" means 400m
-	ZooKeeper  string                      // host:port of a running ZooKeeper, or several with commas; "" starts one
+	Brokers    int                         // number of brokers, with IDs from 1; 0 means 3
+	Chroot     string                      // "" means /kafka, and "/" means no chroot
+	BrokerConf map[string]string           // overrides the default broker configs
+	OfBroker   map[int32]map[string]string // overrides BrokerConf for single brokers
+	Heap       string                      // each broker's heap, as for Java's -Xmx; "" means 400m
+	ZooKeeper  string                      // comma-separated addresses of a running ZooKeeper; "" starts one
 	Hold       bool                        // don't start the brokers; the test calls StartBroker
-	Listener   string                      // a second listener as NAME://HOST:PORT, only for a single broker
-	Links      bool                        // clients use the listener CLIENT, and brokers INTERNAL, behind a Link
-	Login      bool                        // every listener asks for a User, and ACLs are enforced; not with Listener or Links
-	ClientTLS  *tls.Config                 // if set, every listener has TLS, by the settings in BrokerConf; not with Login
-	Debuggable bool                        // for HoldController
-	// AsInProduction starts the brokers with the options and log levels of Kafka's own
-	// start script, for measurements. Otherwise they start fast and log everything.
+
+	// Listener adds a second listener, as NAME://HOST:PORT. It works only with a single broker.
+	Listener string
+	// Links gives each broker two listeners: CLIENT for clients, and INTERNAL, behind a Link, for brokers.
+	Links bool
+	// Login requires a SASL login on every listener, and enforces ACLs. It excludes Listener and Links.
+	Login bool
+	// ClientTLS, if set, enables TLS on every listener. BrokerConf must provide the stores. It excludes Login.
+	ClientTLS *tls.Config
+
+	// Debuggable lets a Java debugger attach to the brokers, which HoldController needs.
+	Debuggable bool
+	// AsInProduction starts the brokers with the JVM options and log levels of Kafka's own start
+	// script, for measurements. Otherwise they start fast and log everything.
 	AsInProduction bool
 }
 
@@ -107,23 +104,6 @@ func StartCluster(t testing.TB, jars *Jars, opts Options) *Cluster {
 	return c
 }
 
-// StartAll starts all brokers and waits until each knows all others. If there is no
-// controller yet, the first broker starts alone and becomes the controller.
-func (c *Cluster) StartAll() {
-	c.t.Helper()
-	ids := c.IDs()
-	rest := ids
-	if _, err := c.controller(); err != nil {
-		c.StartBroker(ids[0])
-		c.WaitBrokers(ids[0])
-		rest = ids[1:]
-	}
-	for _, id := range rest {
-		c.StartBroker(id)
-	}
-	c.WaitBrokers(ids...)
-}
-
 // IDs returns all broker ids in ascending order, including those of dead brokers.
 func (c *Cluster) IDs() []int32 { return slices.Sorted(maps.Keys(c.ports)) }
 
@@ -136,12 +116,15 @@ func (c *Cluster) Connect() string { return c.ZKAddr + c.Chroot }
 func (c *Cluster) Bootstrap() string { return strings.Join(c.addrs(), ",") }
 
 func (c *Cluster) addrs() []string {
-	var out []string
+	var addrs []string
 	for _, id := range c.IDs() {
-		out = append(out, loopback(c.ports[id]))
+		addrs = append(addrs, c.addr(id))
 	}
-	return out
+	return addrs
 }
+
+// addr returns the address at which a broker listens for clients.
+func (c *Cluster) addr(id int32) string { return loopback(c.ports[id]) }
 
 // LogPath returns the file with a broker's output. It contains everything that the broker
 // logs, including the controller's log and all state changes.
@@ -194,104 +177,6 @@ func (c *Cluster) settings(id int32) map[string]string {
 	return conf
 }
 
-// PID returns the process id of a running broker.
-func (c *Cluster) PID(id int32) int {
-	c.t.Helper()
-	if !c.procs[id].running() {
-		c.t.Fatalf("the process id of broker %d: it does not run", id)
-	}
-	return c.procs[id].cmd.Process.Pid
-}
-
-// KillBroker kills a broker (SIGKILL). The broker stays registered until its ZooKeeper
-// session expires.
-func (c *Cluster) KillBroker(id int32) { c.t.Helper(); c.procs[id].stop(c.t, sigKill) }
-
-// TermBroker ends a broker with SIGTERM, which starts a controlled shutdown, and waits
-// until the process has ended.
-func (c *Cluster) TermBroker(id int32) { c.t.Helper(); c.procs[id].stop(c.t, sigTerm) }
-
-// StopBroker is what a service manager does: SIGTERM, and SIGKILL if the broker still runs after some time.
-func (c *Cluster) StopBroker(id int32, grace time.Duration) {
-	c.t.Helper()
-	p := c.procs[id]
-	kill := time.AfterFunc(grace, func() { _ = signalGroup(p.cmd.Process.Pid, sigKill) }) // it may have just ended
-	defer kill.Stop()
-	p.stop(c.t, sigTerm)
-}
-
-// Runs tells whether a broker's process is there, even if it is paused.
-func (c *Cluster) Runs(id int32) bool { return c.procs[id].running() }
-
-// WaitBrokerExit waits until a broker ends by itself, as one does that fails to start.
-func (c *Cluster) WaitBrokerExit(id int32) {
-	c.t.Helper()
-	select {
-	case <-c.procs[id].exited:
-	case <-time.After(brokerStartTimeout):
-		c.t.Fatalf("broker %d still runs after %v", id, brokerStartTimeout)
-	}
-}
-
-// PauseBroker stops a broker's process (SIGSTOP). Its connections stay open, but it
-// answers nothing, and its session expires.
-func (c *Cluster) PauseBroker(id int32) { c.t.Helper(); c.procs[id].pause(c.t) }
-
-// ResumeBroker lets a paused broker continue.
-func (c *Cluster) ResumeBroker(id int32) { c.t.Helper(); c.procs[id].signal(c.t, sigCont) }
-
-// WaitBrokers waits until these brokers are registered, there is a controller, and it has
-// told each broker about all of them.
-func (c *Cluster) WaitBrokers(ids ...int32) {
-	c.t.Helper()
-	var ps []*process
-	for _, id := range ids {
-		if c.procs[id].running() {
-			ps = append(ps, c.procs[id])
-		}
-	}
-	await(c.t, brokerStartTimeout, fmt.Sprintf("brokers %v", ids), ps, func() error {
-		registered, _, err := c.Conn.Children(c.Chroot + "/brokers/ids")
-		if err != nil {
-			return fmt.Errorf("list %s/brokers/ids: %w", c.Chroot, err)
-		}
-		for _, id := range ids {
-			if !slices.Contains(registered, strconv.Itoa(int(id))) {
-				return fmt.Errorf("registered are %v", registered)
-			}
-		}
-		if _, err := c.controller(); err != nil {
-			return err
-		}
-		for _, id := range ids {
-			if err := c.knows(id, ids); err != nil {
-				return fmt.Errorf("metadata of broker %d: %w", id, err)
-			}
-		}
-		return nil
-	})
-}
-
-// knows returns an error unless the broker's metadata, which comes from the controller,
-// contains all ids.
-func (c *Cluster) knows(id int32, ids []int32) error {
-	ctx, cancel := context.WithTimeout(context.Background(), askTimeout)
-	defer cancel()
-	seeds := c.Client().SeedBrokers()
-	req := kmsg.NewPtrMetadataRequest()
-	req.Topics = []kmsg.MetadataRequestTopic{} // brokers only
-	resp, err := req.RequestWith(ctx, seeds[slices.Index(c.IDs(), id)])
-	if err != nil {
-		return err
-	}
-	for _, want := range ids {
-		if !slices.ContainsFunc(resp.Brokers, func(b kmsg.MetadataResponseBroker) bool { return b.NodeID == want }) {
-			return fmt.Errorf("no broker %d yet", want)
-		}
-	}
-	return nil
-}
-
 // ControllerID returns the id in /controller. If there is no controller, the test fails.
 func (c *Cluster) ControllerID() int32 {
 	c.t.Helper()
@@ -308,17 +193,15 @@ func (c *Cluster) controller() (int32, error) {
 	if err != nil {
 		return 0, fmt.Errorf("read %s: %w", path, err)
 	}
-	var who struct {
+
+	var znode struct {
 		ID *int32 `json:"brokerid"`
 	}
-	if err := json.Unmarshal(data, &who); err != nil {
+	if err := json.Unmarshal(data, &znode); err != nil {
 		return 0, fmt.Errorf("read %s: %q: %w", path, data, err)
 	}
-	if who.ID == nil {
+	if znode.ID == nil {
 		return 0, fmt.Errorf("read %s: %q has no brokerid", path, data)
 	}
-	return *who.ID, nil
+	return *znode.ID, nil
 }
-
-// addr returns the address at which a broker listens for clients.
-func (c *Cluster) addr(id int32) string { return loopback(c.ports[id]) }

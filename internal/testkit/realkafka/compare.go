@@ -1,6 +1,7 @@
 package realkafka
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"reflect"
@@ -20,176 +21,183 @@ func (d Difference) String() string {
 	return fmt.Sprintf("step %d (%s):\n\t%s", d.Step, d.Name, strings.Join(d.Lines, "\n\t"))
 }
 
-// Compare returns the steps that differ. It returns nothing if the recordings are equal.
+// Compare returns the steps in which two recordings differ, or nil.
 //
-// Steps are equal if they have the same transitions (in any order and number, because
-// retries depend on timing), leaders, ISRs (in any order), brokers, admin znodes and
-// assignments, and if the leader epochs have risen equally since the previous step.
-// Times, czxids, data versions and internal topics are not compared. A leader epoch may
-// rise more often if the leader has changed the ISR equally more often: see tookBack.
+// Two steps are equal if they have the same
+//   - transitions, in any order and number, because retries depend on timing;
+//   - leaders, and ISRs in any order;
+//   - increase of each leader epoch since the previous step (but see differByISRRace);
+//   - brokers, admin znodes and assignments.
+//
+// Times, czxids, data versions and internal topics are not compared.
 func Compare(ref, other Recording) []Difference {
-	var out []Difference
-	var prevRef, prevOther map[string]Partition
-	for i, a := range ref {
+	var diffs []Difference
+	var previousRef, previousOther Step
+	for i, refStep := range ref {
 		if i >= len(other) {
-			out = append(out, Difference{i, a.Name, []string{"missing"}})
+			diffs = append(diffs, Difference{Step: i, Name: refStep.Name, Lines: []string{"missing"}})
 			continue
 		}
-		b := other[i]
+
+		otherStep := other[i]
 		lines := slices.Concat(
-			diffTransitions(a, b),
-			diffLeadership(a, b, prevRef, prevOther),
-			diffZnodes(a, b),
-			diffMaps("assignment", assignments(a), assignments(b)))
+			diffTransitions(refStep, otherStep),
+			diffLeaderships(leaderships(refStep, previousRef), leaderships(otherStep, previousOther)),
+			diffBrokersAndAdmin(refStep, otherStep),
+			diffMaps("assignment", assignments(refStep), assignments(otherStep)),
+		)
 		if len(lines) > 0 {
-			out = append(out, Difference{i, a.Name, lines})
+			diffs = append(diffs, Difference{Step: i, Name: refStep.Name, Lines: lines})
 		}
-		prevRef, prevOther = a.Partitions, b.Partitions
+		previousRef = refStep
+		previousOther = otherStep
 	}
+
 	for i := len(ref); i < len(other); i++ {
-		out = append(out, Difference{i, other[i].Name, []string{"not in the reference"}})
+		diffs = append(diffs, Difference{Step: i, Name: other[i].Name, Lines: []string{"not in the reference"}})
 	}
-	return out
+	return diffs
 }
 
-// internal reports whether a topic is one of Kafka's own.
-func internal(topic string) bool { return strings.HasPrefix(topic, "__") }
+// isInternal reports whether name is one of Kafka's internal topics, or a partition or replica of one.
+func isInternal(name string) bool { return strings.HasPrefix(name, "__") }
 
-func diffTransitions(a, b Step) []string {
-	set := func(s Step) map[Transition]bool {
-		m := map[Transition]bool{}
-		for _, t := range s.Transitions {
-			if !internal(t.Subject) {
-				m[t] = true
-			}
+func diffTransitions(ref, other Step) []string {
+	return slices.Concat(
+		extraTransitions("the reference", ref.Transitions, other.Transitions),
+		extraTransitions("the other", other.Transitions, ref.Transitions),
+	)
+}
+
+// extraTransitions returns a line for each distinct transition that is in have but not in base.
+func extraTransitions(side string, have, base []Transition) []string {
+	var lines []string
+	for _, transition := range have {
+		if !isInternal(transition.Subject) && !slices.Contains(base, transition) {
+			lines = append(lines, fmt.Sprintf("only in %s: %v", side, transition))
 		}
-		return m
 	}
-	ta, tb := set(a), set(b)
-	only := func(who string, in, out map[Transition]bool) []string {
-		var lines []string
-		for t := range in {
-			if !out[t] {
-				lines = append(lines, fmt.Sprintf("only in %s: %v", who, t))
-			}
-		}
-		slices.Sort(lines)
-		return lines
-	}
-	return append(only("the reference", ta, tb), only("the other", tb, ta)...)
+	slices.Sort(lines)
+	return slices.Compact(lines)
 }
 
 // leadership is the part of a state znode that is compared.
 type leadership struct {
-	leader           int32
-	isr              string // sorted, because the order does not matter
-	epochs, versions int32  // changes since the step before
+	unreadable bool
+	leader     int32
+	isr        string // sorted, because the order does not matter
+
+	// Since the previous step:
+	epochBumps int32 // increase of the leader epoch, which only the controller raises
+	writes     int32 // increase of the znode's version, caused by the controller or the leader
 }
 
-const unreadable = "unreadable" // in the place of the ISR
-
-// String shows what is compared.
 func (l leadership) String() string {
-	if l.isr == unreadable {
-		return unreadable
+	if l.unreadable {
+		return "unreadable"
 	}
-	return fmt.Sprintf("%d %s %d", l.leader, l.isr, l.epochs)
+	return fmt.Sprintf("%d %s %d", l.leader, l.isr, l.epochBumps)
 }
 
-// tookBack reports whether two partitions differ only because of a race. The controller
-// has removed a follower from the ISR, but one of its fetches was still under way. So the
-// leader has taken it back, and the controller has removed it again. With releases before
-// AlterPartition, this can happen with any controller when a broker shuts down. Only the
-// controller raises the leader epoch, so epochs and versions show who has made how many
-// changes.
-func tookBack(a, b leadership) bool {
-	more := b.epochs - a.epochs
-	if more < 0 {
-		return tookBack(b, a)
-	}
-	byLeader := func(l leadership) int32 { return l.versions - l.epochs }
-	return a.leader == b.leader && a.isr == b.isr && byLeader(b)-byLeader(a) >= more
-}
+func (l leadership) writesByLeader() int32 { return l.writes - l.epochBumps }
 
-func diffLeadership(a, b Step, prevA, prevB map[string]Partition) []string {
-	la, lb := leaderships(a, prevA), leaderships(b, prevB)
-	ta, tb := map[string]string{}, map[string]string{}
-	for tp, l := range la {
-		ta[tp] = l.String()
-	}
-	for tp, l := range lb {
-		tb[tp] = l.String()
-		if ref, ok := la[tp]; ok && tookBack(ref, l) {
-			tb[tp] = ta[tp]
-		}
-	}
-	return diffMaps("(leader, isr, change of leader epoch)", ta, tb)
-}
-
-func leaderships(s Step, prev map[string]Partition) map[string]leadership {
-	out := map[string]leadership{}
-	for tp, p := range s.Partitions {
-		if internal(tp) {
+// leaderships returns the leadership of each partition in step.
+func leaderships(step, previous Step) map[string]leadership {
+	byPartition := map[string]leadership{}
+	for tp, now := range step.Partitions {
+		if isInternal(tp) {
 			continue
 		}
-		if p.Error != "" {
-			out[tp] = leadership{isr: unreadable}
+		if now.Error != "" {
+			byPartition[tp] = leadership{unreadable: true}
 			continue
 		}
-		before := Partition{LeaderEpoch: -1, ZKVersion: -1}
-		if old, ok := prev[tp]; ok {
-			before = old
-		}
-		out[tp] = leadership{p.Leader, fmt.Sprint(slices.Sorted(slices.Values(p.ISR))), p.LeaderEpoch - before.LeaderEpoch, p.ZKVersion - before.ZKVersion}
-	}
-	return out
-}
 
-func assignments(s Step) map[string]string {
-	out := map[string]string{}
-	for topic, t := range s.Topics {
-		if !internal(topic) {
-			out[topic] = fmt.Sprint(t.Partitions)
+		before, existed := previous.Partitions[tp]
+		if !existed {
+			before = Partition{LeaderEpoch: -1, ZKVersion: -1}
+		}
+		byPartition[tp] = leadership{
+			leader:     now.Leader,
+			isr:        fmt.Sprint(slices.Sorted(slices.Values(now.ISR))),
+			epochBumps: now.LeaderEpoch - before.LeaderEpoch,
+			writes:     now.ZKVersion - before.ZKVersion,
 		}
 	}
-	return out
+	return byPartition
 }
 
-func diffZnodes(a, b Step) []string {
-	var lines []string
-	for _, f := range []struct {
-		name string
-		a, b any
+// differByISRRace reports whether a race explains any difference between a and b. Before
+// AlterPartition, it can happen under any controller when a broker shuts down: the controller removes
+// a follower from the ISR while one of its fetches is in flight, the leader adds the follower back,
+// and the controller removes it again. Each extra epoch bump then comes with an extra write by the leader.
+func differByISRRace(a, b leadership) bool {
+	if a.leader != b.leader || a.isr != b.isr {
+		return false
+	}
+	if a.epochBumps > b.epochBumps {
+		a, b = b, a
+	}
+	return b.writesByLeader()-a.writesByLeader() >= b.epochBumps-a.epochBumps
+}
+
+func diffLeaderships(ref, other map[string]leadership) []string {
+	refText := map[string]string{}
+	for tp, want := range ref {
+		refText[tp] = want.String()
+	}
+
+	otherText := map[string]string{}
+	for tp, got := range other {
+		if want, ok := ref[tp]; ok && differByISRRace(want, got) {
+			got = want // treat them as equal
+		}
+		otherText[tp] = got.String()
+	}
+	return diffMaps("(leader, isr, change of leader epoch)", refText, otherText)
+}
+
+// assignments returns each topic's replica assignment as text.
+func assignments(step Step) map[string]string {
+	byTopic := map[string]string{}
+	for name, topic := range step.Topics {
+		if !isInternal(name) {
+			byTopic[name] = fmt.Sprint(topic.Partitions)
+		}
+	}
+	return byTopic
+}
+
+func diffBrokersAndAdmin(ref, other Step) []string {
+	fields := []struct {
+		name       string
+		ref, other any
 	}{
-		{"brokers", a.Brokers, b.Brokers},
-		{"/admin/delete_topics", a.DeleteTopics, b.DeleteTopics},
-		{"/admin/reassign_partitions", a.Reassign, b.Reassign},
-		{"/admin/preferred_replica_election", a.Preferred, b.Preferred},
-	} {
-		if !reflect.DeepEqual(f.a, f.b) {
-			lines = append(lines, fmt.Sprintf("%s: %v / %v", f.name, f.a, f.b))
-		}
+		{"brokers", ref.Brokers, other.Brokers},
+		{"/admin/delete_topics", ref.DeleteTopics, other.DeleteTopics},
+		{"/admin/reassign_partitions", ref.Reassign, other.Reassign},
+		{"/admin/preferred_replica_election", ref.Preferred, other.Preferred},
 	}
-	return lines
-}
-
-func diffMaps(what string, a, b map[string]string) []string {
-	all := maps.Clone(a)
-	maps.Copy(all, b)
 	var lines []string
-	for _, k := range slices.Sorted(maps.Keys(all)) {
-		va, inA := a[k]
-		vb, inB := b[k]
-		if inA != inB || va != vb {
-			lines = append(lines, fmt.Sprintf("%s of %s: %s / %s", what, k, orNone(va), orNone(vb)))
+	for _, field := range fields {
+		if !reflect.DeepEqual(field.ref, field.other) {
+			lines = append(lines, fmt.Sprintf("%s: %v / %v", field.name, field.ref, field.other))
 		}
 	}
 	return lines
 }
 
-func orNone(s string) string {
-	if s == "" {
-		return "none"
+// diffMaps returns a line for each key whose value differs, sorted by key. No value may be empty.
+func diffMaps(what string, ref, other map[string]string) []string {
+	union := maps.Clone(ref)
+	maps.Copy(union, other)
+
+	var lines []string
+	for _, key := range slices.Sorted(maps.Keys(union)) {
+		if ref[key] != other[key] {
+			line := fmt.Sprintf("%s of %s: %s / %s", what, key, cmp.Or(ref[key], "none"), cmp.Or(other[key], "none"))
+			lines = append(lines, line)
+		}
 	}
-	return s
+	return lines
 }

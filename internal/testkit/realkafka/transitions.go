@@ -18,11 +18,11 @@ var (
 // something else, or if it is about an internal topic.
 func ParseTransition(line string) (t Transition, ok bool) {
 	if m := partitionLine.FindStringSubmatch(line); m != nil {
-		t = Transition{"partition", m[1] + "-" + m[2], m[3], m[4]}
+		t = Transition{Kind: "partition", Subject: m[1], From: m[2], To: m[3]}
 	} else if m := replicaLine.FindStringSubmatch(line); m != nil {
-		t = Transition{"replica", m[2] + "-" + m[3] + "@" + m[1], m[4], m[5]}
+		t = Transition{Kind: "replica", Subject: m[2] + "@" + m[1], From: m[3], To: m[4]}
 	}
-	return t, t.Kind != "" && !internal(t.Subject)
+	return t, t.Kind != "" && !isInternal(t.Subject)
 }
 
 // TransitionLog follows state-change logs while other processes write them: the logs of
