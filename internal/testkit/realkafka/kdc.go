@@ -43,20 +43,24 @@ func StartKDC(t testing.TB) *KDC {
 	return k
 }
 
+// command returns a command that runs one of MIT's programs in this realm. If the program is not
+// installed, it skips or fails the test, as Require does.
 func (k *KDC) command(program string, args ...string) *exec.Cmd {
 	k.t.Helper()
 	path, err := exec.LookPath(program)
 	if err != nil {
 		path, err = exec.LookPath(filepath.Join("/usr/sbin", program))
 	}
-	if err != nil && os.Getenv(requireEnv) != "1" {
+	if err != nil {
+		if os.Getenv(requireKafkaEnv) == "1" {
+			k.t.Fatalf("%s=1, but there is no %s", requireKafkaEnv, program)
+		}
 		k.t.Skipf("no %s: install krb5-kdc, krb5-admin-server and krb5-user", program)
 	}
-	if err != nil {
-		k.t.Fatalf("%s=1, but there is no %s", requireEnv, program)
-	}
+
 	cmd := exec.Command(path, args...)
-	cmd.Dir, cmd.Env = k.dir, append(os.Environ(), "KRB5_CONFIG="+k.Config, "KRB5_KDC_PROFILE="+filepath.Join(k.dir, "kdc.conf"))
+	cmd.Dir = k.dir
+	cmd.Env = append(os.Environ(), "KRB5_CONFIG="+k.Config, "KRB5_KDC_PROFILE="+filepath.Join(k.dir, "kdc.conf"))
 	return cmd
 }
 

@@ -23,3 +23,9 @@ func ownGroup() *syscall.SysProcAttr { return nil }
 func signalGroup(int, syscall.Signal) error { return errors.ErrUnsupported }
 
 func lockFile(string) (func(), error) { return nil, errors.ErrUnsupported }
+
+// Without Unix process groups, Require skips the test, so the functions below are never
+// called.
+const hasProcessGroups = false
+
+func newProcessGroup() *syscall.SysProcAttr { return nil }

@@ -38,3 +38,5 @@ func lockFile(name string) (unlock func(), err error) {
 	}
 	return func() { f.Close() }, nil
 }
+
+const hasProcessGroups = true

@@ -235,6 +235,17 @@ func await(t testing.TB, limit time.Duration, what string, ps []*process, met fu
 	}
 }
 
+// runInGroup is like cmd.Run, but kills the command's children too if its context ends.
+func runInGroup(cmd *exec.Cmd) error {
+	cmd.SysProcAttr = newProcessGroup()
+	cmd.Cancel = func() error { return signalGroup(cmd.Process.Pid, sigKill) }
+	cmd.WaitDelay = 5 * time.Second
+	if err := spawn(cmd); err != nil {
+		return err
+	}
+	return cmd.Wait()
+}
+
 // await is like the function await, for a condition that depends on this process alone.
 func (p *process) await(t testing.TB, limit time.Duration, what string, check func() error) {
 	t.Helper()

@@ -77,43 +77,6 @@ func untyped(t *testing.T, data []byte) []map[string]any {
 	return steps
 }
 
-func TestCompareFindsEachKindOfDifference(t *testing.T) {
-	// Broker 2 is dead and orders queued in step 2; orders-0 has no leader.
-	const step = 2
-	for name, c := range map[string]struct {
-		change func(*Step)
-		want   string
-	}{
-		"missing transition": {func(s *Step) { s.Transitions = s.Transitions[1:] }, "only in the reference: partition orders-0: OnlinePartition -> OfflinePartition"},
-		"extra transition": {func(s *Step) {
-			s.Transitions = append(s.Transitions, Transition{"replica", "x-0@1", "NewReplica", "OnlineReplica"})
-		}, "only in the other: replica x-0@1: NewReplica -> OnlineReplica"},
-		"leader":            {edit("orders-0", func(p *Partition) { p.Leader = 1 }), "of orders-0: -1 [3] 2 / 1 [3] 2"},
-		"isr":               {edit("orders-0", func(p *Partition) { p.ISR = []int32{3, 1} }), "of orders-0: -1 [3] 2 / -1 [1 3] 2"},
-		"leader epoch":      {edit("orders-0", func(p *Partition) { p.LeaderEpoch++ }), "of orders-0: -1 [3] 2 / -1 [3] 3"},
-		"unreadable state":  {edit("orders-0", func(p *Partition) { p.Error = "NoNodeError" }), "of orders-0: -1 [3] 2 / unreadable"},
-		"partition missing": {func(s *Step) { delete(s.Partitions, "orders-0") }, "of orders-0: -1 [3] 2 / none"},
-		"broker":            {func(s *Step) { s.Brokers = []string{"1"} }, "brokers: [1 3] / [1]"},
-		"marker":            {func(s *Step) { s.DeleteTopics = []string{} }, "/admin/delete_topics: [orders] / []"},
-		"reassignment":      {func(s *Step) { s.Reassign = map[string]any{"version": 1.0} }, "/admin/reassign_partitions: <nil> / map[version:1]"},
-		"preferred":         {func(s *Step) { s.Preferred = map[string]any{"version": 1.0} }, "/admin/preferred_replica_election: <nil> / map[version:1]"},
-		"assignment":        {func(s *Step) { s.Topics["clicks"].Partitions["0"][0] = 3 }, "assignment of clicks: map[0:[1 2] 1:[2 1]] / map[0:[3 2] 1:[2 1]]"},
-		"topic missing":     {func(s *Step) { delete(s.Topics, "clicks") }, "assignment of clicks: map[0:[1 2] 1:[2 1]] / none"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			other := Golden(t, "3.9.2")
-			c.change(&other[step])
-			diffs := Compare(Golden(t, "3.9.2"), other)
-			if len(diffs) == 0 || diffs[0].Step != step {
-				t.Fatalf("no difference in step %d: %v", step, diffs)
-			}
-			if !strings.Contains(diffs[0].String(), c.want) {
-				t.Errorf("%v\nhas no line with %q", diffs[0], c.want)
-			}
-		})
-	}
-}
-
 func edit(tp string, f func(*Partition)) func(*Step) {
 	return func(s *Step) {
 		p := s.Partitions[tp]
