@@ -15,27 +15,31 @@ import (
 // first. All run in ZooKeeper mode on Java 17.
 var Versions = []string{"3.9.2", "3.4.1", "2.8.2", "2.4.1"}
 
-// Oldest is the oldest release that the README names.
+// Oldest is the oldest release that the README lists as supported.
 const Oldest = "0.11.0.3"
 
-// Unrecorded are further releases, without a recording. Those before 2.4 need the ZooKeeper
-// of a newer release (Options.ZooKeeper).
+// Unrecorded lists further releases, which have no recording. Those before 2.4 need the ZooKeeper of
+// a newer release (see Options.ZooKeeper).
 var Unrecorded = []string{"2.7.2", "2.2.2", "1.1.1", Oldest}
 
-// Routine are the releases on which routine work is watched. 2.1 and 2.3 are the first and the last whose metadata
-// can have an outdated leader epoch.
+// Routine lists the releases on which tests watch routine operations. 2.1 is the first and 2.3 the
+// last release whose metadata can have an outdated leader epoch.
 var Routine = []string{"3.9.2", "2.7.2", "2.3.1", "2.1.1", "1.1.1", Oldest}
 
-// Failovers are the releases whose controllers are observed through failovers. 2.2 is the last whose new controller
-// only elects, 2.6 the last without /feature, and 2.7 the last without topic ids.
+// Failovers lists the releases on which tests observe controller failovers. 2.2 is the last whose new
+// controller only elects, 2.6 the last without /feature, and 2.7 the last without topic IDs.
 var Failovers = []string{"3.9.2", "2.7.2", "2.6.3", "2.2.2", "1.1.1"}
+
+// requireKafkaEnv names an environment variable. If it is 1, a test that lacks a program such as
+// Java or Maven fails instead of being skipped.
+const requireKafkaEnv = "KSTATE_REQUIRE_KAFKA"
 
 // Jars are the jars of one Kafka release, including ZooKeeper's.
 type Jars struct {
-	Version string   // 3.9.2
-	Dir     string   // the folder that holds the jars
+	Version string   // such as 3.9.2
+	Dir     string   // the directory that holds the jars
 	java    string   // path of the java command
-	options []string // see With
+	options []string // extra JVM options; see With
 }
 
 // Require returns the jars of a Kafka release (see Versions), and downloads them if necessary. It
@@ -56,32 +60,6 @@ func Require(t testing.TB, version string) *Jars {
 	}
 	return jars
 }
-
-func open(version string) (*Jars, error) {
-	if known := slices.Concat(Versions, Unrecorded, Routine, Failovers); !slices.Contains(known, version) {
-		return nil, fmt.Errorf("version %s is not one of %s", version, strings.Join(known, ", "))
-	}
-	if !processGroups {
-		return nil, errors.New("this operating system has no Unix process groups")
-	}
-	java, err := exec.LookPath("java")
-	if err != nil {
-		return nil, fmt.Errorf("no java command (Debian: openjdk-17-jdk-headless): %w", err)
-	}
-	cache, err := os.UserCacheDir()
-	if err != nil {
-		return nil, fmt.Errorf("find a cache directory for the jars: %w", err)
-	}
-	dir := filepath.Join(cache, "kstate-test", "kafka-"+version)
-	if err := fetchOnce(dir, func(into string) error { return fetchJars(version, into) }); err != nil {
-		return nil, err
-	}
-	return &Jars{Version: version, Dir: dir, java: java}, nil
-}
-
-// requireKafkaEnv names an environment variable. If it is 1, a test that lacks a program such as
-// Java or Maven fails instead of being skipped.
-const requireKafkaEnv = "KSTATE_REQUIRE_KAFKA"
 
 // loadJars returns a release's jars from the user's cache directory, which it fills if necessary.
 func loadJars(version string) (*Jars, error) {
@@ -105,6 +83,13 @@ func loadJars(version string) (*Jars, error) {
 		return nil, err
 	}
 	return &Jars{Version: version, Dir: dir, java: java}, nil
+}
+
+// With returns a copy of j whose JVMs also get the given options, as if by KAFKA_OPTS.
+func (j *Jars) With(options ...string) *Jars {
+	clone := *j
+	clone.options = slices.Concat(j.options, options)
+	return &clone
 }
 
 func (j *Jars) classPath() string { return filepath.Join(j.Dir, "*") }

@@ -2,16 +2,43 @@ package realkafka
 
 import (
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 )
 
-// Realm is the realm of a KDC.
+// Realm is the Kerberos realm that a KDC serves.
 const Realm = "KSTATE.TEST"
+
+// krb5ConfFormat is the clients' configuration. Its arguments are the realm and the KDC's address.
+const krb5ConfFormat = `[libdefaults]
+ default_realm = %[1]s
+ dns_lookup_kdc = false
+ dns_lookup_realm = false
+ rdns = false
+ dns_canonicalize_hostname = false
+[realms]
+ %[1]s = {
+  kdc = %[2]s
+ }
+`
+
+// kdcConfFormat is the server's configuration. Its arguments are the realm, the address and a directory.
+const kdcConfFormat = `[kdcdefaults]
+ kdc_listen = %[2]s
+ kdc_tcp_listen = %[2]s
+[logging]
+ default = STDERR
+[realms]
+ %[1]s = {
+  database_name = %[3]s/principals
+  key_stash_file = %[3]s/stash
+  max_renewable_life = 1d
+ }
+`
 
 // KDC is MIT's Kerberos server on loopback, with all its files in a temporary folder.
 type KDC struct {
@@ -21,25 +48,17 @@ type KDC struct {
 	dir string
 }
 
-// StartKDC makes a realm, and waits until its server listens. Call Require first.
+// StartKDC creates a realm, starts its server and waits until that listens. Call Require first.
 func StartKDC(t testing.TB) *KDC {
 	t.Helper()
-	k, address := &KDC{t: t, dir: t.TempDir()}, loopback(freePort(t))
-	k.Config = WriteFile(t, k.dir, "krb5.conf", fmt.Sprintf(
-		"[libdefaults]\n default_realm = %s\n dns_lookup_kdc = false\n dns_lookup_realm = false\n rdns = false\n dns_canonicalize_hostname = false\n"+
-			"[realms]\n %[1]s = {\n  kdc = %s\n }\n", Realm, address))
-	WriteFile(t, k.dir, "kdc.conf", fmt.Sprintf(
-		"[kdcdefaults]\n kdc_listen = %s\n kdc_tcp_listen = %[1]s\n[logging]\n default = STDERR\n"+
-			"[realms]\n %s = {\n  database_name = %s/principals\n  key_stash_file = %[3]s/stash\n  max_renewable_life = 1d\n }\n", address, Realm, k.dir))
+	k := &KDC{t: t, dir: t.TempDir()}
+	address := loopback(freePort(t))
+	k.Config = WriteFile(t, k.dir, "krb5.conf", fmt.Sprintf(krb5ConfFormat, Realm, address))
+	WriteFile(t, k.dir, "kdc.conf", fmt.Sprintf(kdcConfFormat, Realm, address, k.dir))
 	k.Run("kdb5_util", "create", "-s", "-P", "master")
+
 	server := launch(t, "the KDC", filepath.Join(k.dir, "kdc.log"), k.command("krb5kdc", "-n"))
-	await(t, time.Minute, "the KDC", []*process{server}, func() error {
-		conn, err := net.Dial("tcp", address)
-		if err == nil {
-			conn.Close()
-		}
-		return err
-	})
+	server.awaitListening(t, time.Minute, address)
 	return k
 }
 
@@ -72,21 +91,13 @@ func (k *KDC) Run(program string, args ...string) {
 	}
 }
 
-// AddPrincipal makes a principal, with options of kadmin's addprinc, and returns its keytab.
+// AddPrincipal creates a principal and returns the path of its keytab. options go to kadmin's addprinc.
 func (k *KDC) AddPrincipal(name string, options ...string) string {
 	k.t.Helper()
-	k.Run("kadmin.local", append(append([]string{"addprinc", "-randkey", "+requires_preauth"}, options...), name)...)
+	addprinc := slices.Concat([]string{"addprinc", "-randkey", "+requires_preauth"}, options, []string{name})
+	k.Run("kadmin.local", addprinc...)
+
 	keytab := filepath.Join(k.t.TempDir(), "keytab")
 	k.Run("kadmin.local", "ktadd", "-k", keytab, name)
 	return keytab
-}
-
-// WriteFile makes a file that only its owner may read, and returns its path.
-func WriteFile(t testing.TB, dir, name, content string) string {
-	t.Helper()
-	path := filepath.Join(dir, name)
-	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return path
 }

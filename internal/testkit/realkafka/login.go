@@ -9,26 +9,28 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 )
 
-// User logs in to a cluster with Options.Login. Both are super users, unless Options.BrokerConf has super.users.
+// A User is a SASL/PLAIN account in a cluster with Options.Login. Both users are super users, unless
+// Options.BrokerConf sets super.users.
 type User string
 
 const (
-	BrokerUser User = "kafka" // the brokers and the controllers accept it
-	Operator   User = "ops"   // only the brokers accept it
+	BrokerUser User = "kafka" // accepted by brokers and KRaft controllers
+	Operator   User = "ops"   // accepted only by brokers
 )
 
 func (u User) password() string { return string(u) + "-secret" }
 
-// jaas logs in as this user, and accepts the others.
+// jaas returns a JAAS config that logs in as u. On a server, it also lets the accepted users log in.
 func (u User) jaas(accepted ...User) string {
-	text := fmt.Sprintf(`org.apache.kafka.common.security.plain.PlainLoginModule required username="%s" password="%s"`, u, u.password())
+	const module = "org.apache.kafka.common.security.plain.PlainLoginModule"
+	text := fmt.Sprintf(`%s required username="%s" password="%s"`, module, u, u.password())
 	for _, other := range accepted {
 		text += fmt.Sprintf(` user_%s="%s"`, other, other.password())
 	}
 	return text + ";"
 }
 
-// protocol is the security protocol of every listener, and the name of the brokers'.
+// protocol returns the security protocol of every listener. It is also the name of the brokers' listener.
 func (c *Cluster) protocol() string {
 	switch {
 	case c.opts.Login:
@@ -39,33 +41,38 @@ func (c *Cluster) protocol() string {
 	return "PLAINTEXT"
 }
 
-// addLogin adds what a broker or a controller needs for Options.Login.
+// addLogin adds the configs that a broker or KRaft controller needs for Options.Login.
 func (c *Cluster) addLogin(conf map[string]string) {
 	if !c.opts.Login {
 		return
 	}
+
 	authorizer := "kafka.security.authorizer.AclAuthorizer"
-	if conf["process.roles"] != "" {
+	if isKRaft := conf["process.roles"] != ""; isKRaft {
 		authorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
 	}
+	defaultSuperUsers := fmt.Sprintf("User:%s;User:%s", BrokerUser, Operator)
+
 	maps.Copy(conf, map[string]string{
 		"inter.broker.listener.name":           c.protocol(),
 		"sasl.enabled.mechanisms":              "PLAIN",
 		"sasl.mechanism.inter.broker.protocol": "PLAIN",
 		"sasl.mechanism.controller.protocol":   "PLAIN",
 		"authorizer.class.name":                authorizer,
-		"super.users":                          cmp.Or(conf["super.users"], fmt.Sprintf("User:%s;User:%s", BrokerUser, Operator)),
+		"super.users":                          cmp.Or(conf["super.users"], defaultSuperUsers),
 
 		"listener.name.sasl_plaintext.plain.sasl.jaas.config": BrokerUser.jaas(BrokerUser, Operator),
 		"listener.name.controller.plain.sasl.jaas.config":     BrokerUser.jaas(BrokerUser),
 	})
 }
 
-// ClientOptions let a Kafka client reach the brokers, and log in if they ask for that.
+// ClientOptions returns the options with which a Kafka client reaches the brokers. With Options.Login,
+// the client logs in as Operator.
 func (c *Cluster) ClientOptions() []kgo.Opt {
 	options := []kgo.Opt{kgo.SeedBrokers(c.addrs()...), kgo.ClientID("kstate-test")}
 	if c.opts.Login {
-		options = append(options, kgo.SASL(plain.Auth{User: string(Operator), Pass: Operator.password()}.AsMechanism()))
+		auth := plain.Auth{User: string(Operator), Pass: Operator.password()}
+		options = append(options, kgo.SASL(auth.AsMechanism()))
 	}
 	if c.opts.ClientTLS != nil {
 		options = append(options, kgo.DialTLSConfig(c.opts.ClientTLS))

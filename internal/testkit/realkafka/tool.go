@@ -23,13 +23,6 @@ log4j.appender.err.layout=org.apache.log4j.PatternLayout
 log4j.appender.err.layout.ConversionPattern=[%d] %p %m (%c)%n
 `
 
-// With returns the same jars for JVMs that get these options too, as by KAFKA_OPTS.
-func (j *Jars) With(options ...string) *Jars {
-	with := *j
-	with.options = slices.Concat(j.options, options)
-	return &with
-}
-
 // Tool runs a main class from the jars, such as org.apache.kafka.tools.TopicCommand, and
 // returns its standard output. If the tool fails, the error contains the end of what it
 // has printed.
