@@ -1,12 +1,10 @@
 package realkafka
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,12 +15,12 @@ import (
 	"time"
 )
 
-// Mode is how far a broker is on its way to KRaft.
+// Mode is a broker's stage in the migration to KRaft.
 type Mode string
 
 const (
 	ZooKeeperMode Mode = ""
-	HybridMode    Mode = "hybrid" // ZooKeeper mode with the migration flag
+	HybridMode    Mode = "hybrid" // ZooKeeper mode with zookeeper.metadata.migration.enable
 	KRaftMode     Mode = "kraft"
 )
 
@@ -42,16 +40,18 @@ type Quorum struct {
 	procs   map[int32]*process // each controller's most recently started process
 }
 
-// NewQuorum formats the controllers 3001 to 3003 for this cluster, starts them with the migration flag, and
-// waits until they have created /migration.
+// NewQuorum formats the controllers, starts them with migration enabled, and waits until they have
+// created /migration.
 func (c *Cluster) NewQuorum() *Quorum {
 	c.t.Helper()
 	q := c.PlanQuorum()
 	q.Format()
 	q.Start(true, q.IDs()...)
-	await(c.t, controllerStartTimeout, "the controllers to begin", slices.Collect(maps.Values(q.procs)), func() error {
-		there, _, err := c.Conn.Exists(c.Chroot + "/migration")
-		if err == nil && !there {
+
+	controllers := slices.Collect(maps.Values(q.procs))
+	await(c.t, controllerStartTimeout, "the migration to begin", controllers, func() error {
+		exists, _, err := c.Conn.Exists(c.Chroot + "/migration")
+		if err == nil && !exists {
 			err = errors.New("there is no /migration yet")
 		}
 		return err
@@ -103,6 +103,16 @@ func (q *Quorum) FormatAs(clusterID string) {
 		c.t.Fatalf("format the controllers: %v", err)
 	}
 }
+
+// formatStorage runs kafka-storage.sh format.
+func (j *Jars) formatStorage(t testing.TB, clusterID, configFile string) error {
+	t.Helper()
+	// The ID is attached with "=", because it may begin with a minus sign.
+	_, err := j.Tool(t, "", "kafka.tools.StorageTool", "format", "--cluster-id="+clusterID, "--config", configFile)
+	return err
+}
+
+func (q *Quorum) logDir(id int32) string { return filepath.Join(q.cluster.workDir, controllerName(id)) }
 
 func controllerName(id int32) string { return fmt.Sprintf("controller-%d", id) }
 
@@ -175,7 +185,7 @@ func (q *Quorum) Start(migrationEnabled bool, ids ...int32) {
 	}
 }
 
-// Runs tells whether a controller's process is there.
+// Runs reports whether a controller's process exists.
 func (q *Quorum) Runs(id int32) bool { return q.procs[id].running() }
 
 // Kill kills controllers (SIGKILL).
@@ -186,18 +196,17 @@ func (q *Quorum) Kill(ids ...int32) {
 	}
 }
 
-// Finalized tells whether a controller has logged that it has finalized the migration.
+// Finalized reports whether a controller has logged that it finalized the migration.
 func (q *Quorum) Finalized() bool {
-	for _, p := range q.procs {
-		if log, _ := os.ReadFile(p.log); bytes.Contains(log, []byte("Completing the ZK migration")) { // it may not have logged yet
+	for _, proc := range q.procs {
+		if proc.hasLogged("Completing the ZK migration") {
 			return true
 		}
 	}
 	return false
 }
 
-// Restart ends a broker, and starts it in this mode. It returns before the
-// broker is ready.
+// Restart shuts a broker down and starts it in the given mode. It returns before the broker is ready.
 func (c *Cluster) Restart(id int32, mode Mode) {
 	c.t.Helper()
 	c.TermBroker(id)
@@ -215,59 +224,6 @@ func (c *Cluster) FileFor(id int32, mode Mode) string {
 	return WriteProperties(c.t, c.workDir, fmt.Sprintf("%s-%s.properties", brokerName(id), mode), conf)
 }
 
-// migrating adds the settings for the broker's mode.
-func (c *Cluster) migrating(id int32, conf map[string]string) {
-	mode := c.modes[id]
-	if mode == ZooKeeperMode {
-		return
-	}
-	maps.Copy(conf, c.quorum.listenerSettings())
-	if mode == HybridMode {
-		conf["zookeeper.metadata.migration.enable"] = "true"
-		return
-	}
-	delete(conf, "zookeeper.connect")
-	delete(conf, "broker.id")
-	conf["process.roles"], conf["node.id"] = "broker", strconv.Itoa(int(id))
-}
-
-// listens returns an error unless something accepts connections there.
-func listens(address string) error {
-	conn, err := net.DialTimeout("tcp", address, time.Second)
-	if err != nil {
-		return err
-	}
-	return conn.Close()
-}
-
-// AwaitListening waits until a broker in any mode accepts connections.
-func (c *Cluster) AwaitListening(id int32) {
-	c.t.Helper()
-	await(c.t, controllerStartTimeout, brokerName(id), []*process{c.procs[id]}, func() error { return listens(loopback(c.ports[id])) })
-}
-
-// AwaitLog waits until a running broker has logged a text.
-func (c *Cluster) AwaitLog(id int32, text string) {
-	c.t.Helper()
-	await(c.t, controllerStartTimeout, brokerName(id)+" to log "+text, []*process{c.procs[id]}, func() error {
-		log, err := os.ReadFile(c.procs[id].log)
-		if err == nil && !bytes.Contains(log, []byte(text)) {
-			err = errors.New("it has not")
-		}
-		return err
-	})
-}
-
-// formatStorage runs kafka-storage.sh format.
-func (j *Jars) formatStorage(t testing.TB, clusterID, configFile string) error {
-	t.Helper()
-	// The ID is attached with "=", because it may begin with a minus sign.
-	_, err := j.Tool(t, "", "kafka.tools.StorageTool", "format", "--cluster-id="+clusterID, "--config", configFile)
-	return err
-}
-
-func (q *Quorum) logDir(id int32) string { return filepath.Join(q.cluster.workDir, controllerName(id)) }
-
 // addModeSettings adjusts a broker's configs to its Mode.
 func (c *Cluster) addModeSettings(id int32, conf map[string]string) {
 	switch c.modes[id] {
@@ -281,4 +237,16 @@ func (c *Cluster) addModeSettings(id int32, conf map[string]string) {
 		conf["process.roles"] = "broker"
 		conf["node.id"] = strconv.Itoa(int(id))
 	}
+}
+
+// AwaitListening waits until a broker in any mode accepts connections.
+func (c *Cluster) AwaitListening(id int32) {
+	c.t.Helper()
+	c.procs[id].awaitListening(c.t, controllerStartTimeout, c.addr(id))
+}
+
+// AwaitLog waits until a running broker has logged a text.
+func (c *Cluster) AwaitLog(id int32, text string) {
+	c.t.Helper()
+	c.procs[id].awaitLog(c.t, controllerStartTimeout, text)
 }

@@ -9,7 +9,7 @@ import (
 
 // Without Unix process groups, Require skips the test, so the functions below are never
 // called.
-const processGroups = false
+const hasProcessGroups = false
 
 const (
 	sigKill = syscall.Signal(9)
@@ -18,14 +18,8 @@ const (
 	sigCont = syscall.Signal(18)
 )
 
-func ownGroup() *syscall.SysProcAttr { return nil }
+func newProcessGroup() *syscall.SysProcAttr { return nil }
 
 func signalGroup(int, syscall.Signal) error { return errors.ErrUnsupported }
 
 func lockFile(string) (func(), error) { return nil, errors.ErrUnsupported }
-
-// Without Unix process groups, Require skips the test, so the functions below are never
-// called.
-const hasProcessGroups = false
-
-func newProcessGroup() *syscall.SysProcAttr { return nil }

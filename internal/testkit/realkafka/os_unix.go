@@ -7,7 +7,7 @@ import (
 	"syscall"
 )
 
-const processGroups = true
+const hasProcessGroups = true
 
 const (
 	sigKill = syscall.SIGKILL
@@ -26,6 +26,7 @@ func lockFile(name string) (unlock func(), err error) {
 	if err != nil {
 		return nil, err
 	}
+
 	for {
 		err = syscall.Flock(int(f.Fd()), syscall.LOCK_EX)
 		if err != syscall.EINTR {
@@ -38,5 +39,3 @@ func lockFile(name string) (unlock func(), err error) {
 	}
 	return func() { f.Close() }, nil
 }
-
-const hasProcessGroups = true

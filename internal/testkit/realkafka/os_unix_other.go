@@ -2,13 +2,7 @@
 
 package realkafka
 
-import (
-	"syscall"
-)
-
-// ownGroup puts a process into its own process group, so that it can be signalled
-// together with its children. If the test binary is killed, the process continues to run.
-func ownGroup() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }
+import "syscall"
 
 // newProcessGroup puts a process into its own process group, so that it can be signalled
 // together with its children. If the test binary is killed, the process continues to run.

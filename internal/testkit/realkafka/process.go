@@ -3,7 +3,6 @@ package realkafka
 import (
 	"bytes"
 	"fmt"
-	"io"
 	"net"
 	"os"
 	"os/exec"
@@ -16,26 +15,10 @@ import (
 )
 
 const (
-	// tailLines is how many lines of each log a failed test prints.
-	tailLines = 40
-	// tailBytes is how much of a log's end is read for that.
-	tailBytes = 64 << 10
-	// poll is how often we check whether a condition has come true.
-	poll = 50 * time.Millisecond
-	// exitTimeout is how long a process may take to end.
+	pollInterval = 50 * time.Millisecond
+	// exitTimeout is how long a process may take to exit or to be suspended.
 	exitTimeout = 60 * time.Second
 )
-
-// log4j writes everything to stdout. The loggers of the controller and of the state
-// changes log at TRACE, because the transitions of the tour are read from there.
-const log4j = `log4j.rootLogger=INFO, out
-log4j.appender.out=org.apache.log4j.ConsoleAppender
-log4j.appender.out.layout=org.apache.log4j.PatternLayout
-log4j.appender.out.layout.ConversionPattern=[%d] %p %m (%c)%n
-log4j.logger.kafka.controller=TRACE
-log4j.logger.state.change.logger=TRACE
-log4j.logger.org.apache.zookeeper=WARN
-`
 
 // spawn starts a command from a thread that lives as long as the test binary. Pdeathsig
 // kills the command when the thread that has started it ends, and other threads may end
@@ -46,6 +29,7 @@ func spawn(cmd *exec.Cmd) error {
 	return <-done
 }
 
+// spawner returns a channel to a goroutine that is locked to its thread, and runs the functions it receives.
 var spawner = sync.OnceValue(func() chan<- func() {
 	starts := make(chan func())
 	go func() {
@@ -57,46 +41,61 @@ var spawner = sync.OnceValue(func() chan<- func() {
 	return starts
 })
 
-// process is a running program and its log.
-type process struct {
-	name   string
-	cmd    *exec.Cmd
-	log    string
-	exited chan struct{} // closed when the process has ended and cmd.ProcessState is set
+// runInGroup is like cmd.Run, but kills the command's children too if its context ends.
+func runInGroup(cmd *exec.Cmd) error {
+	cmd.SysProcAttr = newProcessGroup()
+	cmd.Cancel = func() error { return signalGroup(cmd.Process.Pid, sigKill) }
+	cmd.WaitDelay = 5 * time.Second
+	if err := spawn(cmd); err != nil {
+		return err
+	}
+	return cmd.Wait()
 }
 
-// launch starts a program in its own process group and appends its output to log, unless
-// cmd sends it elsewhere. The program is killed at the end of the test.
-func launch(t testing.TB, name, log string, cmd *exec.Cmd) *process {
+// process is a running program and its log.
+type process struct {
+	name    string
+	cmd     *exec.Cmd
+	logPath string
+	exited  chan struct{} // closed when the process has ended and cmd.ProcessState is set
+}
+
+// launch starts a program in its own process group. It appends the program's stderr to logPath, and
+// its stdout too unless cmd.Stdout is set. The program is killed at the end of the test.
+func launch(t testing.TB, name, logPath string, cmd *exec.Cmd) *process {
 	t.Helper()
-	out, err := os.OpenFile(log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	log, err := os.OpenFile(logPath, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
 		t.Fatalf("start %s: open its log: %v", name, err)
 	}
-	defer out.Close()
-	if cmd.Stderr = out; cmd.Stdout == nil {
-		cmd.Stdout = out
+	defer log.Close()
+
+	cmd.Stderr = log
+	if cmd.Stdout == nil {
+		cmd.Stdout = log
 	}
-	cmd.SysProcAttr = ownGroup()
+	cmd.SysProcAttr = newProcessGroup()
 	if err := spawn(cmd); err != nil {
 		t.Fatalf("start %s: %v", name, err)
 	}
-	p := &process{name: name, cmd: cmd, log: log, exited: make(chan struct{})}
+
+	p := &process{name: name, cmd: cmd, logPath: logPath, exited: make(chan struct{})}
 	go func() {
 		_ = cmd.Wait() // how it ended is in cmd.ProcessState
 		close(p.exited)
 	}()
-	t.Cleanup(func() { p.end(t) })
+	t.Cleanup(func() { p.cleanUp(t) })
 	return p
 }
 
-// end kills the process at the end of the test. If the test has failed, it also prints
+// cleanUp kills the process at the end of the test. If the test has failed, it also prints
 // the end of the log.
-func (p *process) end(t testing.TB) {
+func (p *process) cleanUp(t testing.TB) {
 	if p.running() {
 		_ = signalGroup(p.cmd.Process.Pid, sigKill) // an error only means that it has just ended
 		<-p.exited
 	}
+
 	if t.Failed() {
 		t.Log(p.tail())
 	}
@@ -107,17 +106,7 @@ func (p *process) end(t testing.TB) {
 	}
 }
 
-func (p *process) keepLog(dir string) error {
-	data, err := os.ReadFile(p.log)
-	if err != nil {
-		return err
-	}
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return err
-	}
-	return os.WriteFile(filepath.Join(dir, filepath.Base(p.log)), data, 0o644)
-}
-
+// running reports whether the process has started and not yet exited. p is nil if it never started.
 func (p *process) running() bool {
 	if p == nil {
 		return false
@@ -134,33 +123,36 @@ func (p *process) running() bool {
 func (p *process) signal(t testing.TB, sig syscall.Signal) {
 	t.Helper()
 	if !p.running() {
-		t.Fatalf("send %v to a process that does not run", sig)
+		t.Fatalf("send %v to a process that is not running", sig)
 	}
 	if err := signalGroup(p.cmd.Process.Pid, sig); err != nil {
 		t.Fatalf("send %v to %s: %v", sig, p.name, err)
 	}
 }
 
-// pause stops the process (SIGSTOP). It waits until all threads have stopped, because
-// that takes some time after the signal.
+// pause suspends the process (SIGSTOP). It waits until all threads are suspended, which takes some
+// time after the signal.
 func (p *process) pause(t testing.TB) {
 	t.Helper()
 	p.signal(t, sigStop)
-	await(t, exitTimeout, p.name+" to stop", []*process{p}, func() error { return stopped(p.cmd.Process.Pid) })
+	p.await(t, exitTimeout, "to be suspended", func() error { return checkSuspended(p.cmd.Process.Pid) })
 }
 
-// stopped returns an error if a thread of the process is still running. On systems
+// checkSuspended returns an error if a thread of the process is still running. On systems
 // without /proc it always returns nil.
-func stopped(pid int) error {
+func checkSuspended(pid int) error {
 	stats, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", pid))
 	for _, name := range stats {
 		stat, err := os.ReadFile(name)
 		if err != nil {
 			continue // the thread has ended
 		}
-		// The state comes after the name of the command, which is in parentheses.
-		if i := bytes.LastIndexByte(stat, ')'); i >= 0 && !bytes.HasPrefix(stat[i:], []byte(") T")) {
-			return fmt.Errorf("thread %s", stat[:min(len(stat), i+3)])
+
+		// The file starts with "PID (COMMAND) STATE". The state of a suspended thread is T.
+		const suspended = ") T"
+		commandEnd := bytes.LastIndexByte(stat, ')')
+		if commandEnd >= 0 && !bytes.HasPrefix(stat[commandEnd:], []byte(suspended)) {
+			return fmt.Errorf("thread %s", stat[:min(len(stat), commandEnd+len(suspended))])
 		}
 	}
 	return nil
@@ -177,73 +169,27 @@ func (p *process) stop(t testing.TB, sig syscall.Signal) {
 	}
 }
 
-// tail returns the end of the log, with a title.
-func (p *process) tail() string {
-	title := fmt.Sprintf("--- last %d lines of %s", tailLines, filepath.Base(p.log))
-	if !p.running() {
-		title += " (" + p.cmd.ProcessState.String() + ")"
-	}
-	return title + "\n" + fileTail(p.log)
-}
-
-func fileTail(name string) string {
-	f, err := os.Open(name)
-	if err != nil {
-		return err.Error()
-	}
-	defer f.Close()
-	if st, err := f.Stat(); err == nil && st.Size() > tailBytes {
-		if _, err := f.Seek(-tailBytes, io.SeekEnd); err != nil {
-			return err.Error()
-		}
-	}
-	data, err := io.ReadAll(f)
-	if err != nil {
-		return err.Error()
-	}
-	return lastLines(data, tailLines)
-}
-
-// lastLines returns the last n lines of data, without the final newline.
-func lastLines(data []byte, n int) string {
-	data = bytes.TrimRight(data, "\n")
-	from := len(data)
-	for ; n > 0 && from >= 0; n-- {
-		from = bytes.LastIndexByte(data[:from], '\n')
-	}
-	return string(data[from+1:])
-}
-
-// await waits until met returns nil. The test fails at the limit, with the last error
-// from met, or at once if one of the processes has ended.
-func await(t testing.TB, limit time.Duration, what string, ps []*process, met func() error) {
+// await polls check until it returns nil. The test fails with check's last error after limit, or as
+// soon as one of the processes in mustRun exits.
+func await(t testing.TB, limit time.Duration, what string, mustRun []*process, check func() error) {
 	t.Helper()
-	for end := time.Now().Add(limit); ; {
-		err := met()
+	deadline := time.Now().Add(limit)
+	for {
+		err := check()
 		if err == nil {
 			return
 		}
-		for _, p := range ps {
+
+		for _, p := range mustRun {
 			if !p.running() {
-				t.Fatalf("wait for %s: %s has ended (%v): %v", what, p.name, p.cmd.ProcessState, err)
+				t.Fatalf("wait for %s: %s has exited (%v): %v", what, p.name, p.cmd.ProcessState, err)
 			}
 		}
-		if time.Now().After(end) {
-			t.Fatalf("wait for %s: not after %v: %v", what, limit, err)
+		if time.Now().After(deadline) {
+			t.Fatalf("wait for %s: timed out after %v: %v", what, limit, err)
 		}
-		time.Sleep(poll)
+		time.Sleep(pollInterval)
 	}
-}
-
-// runInGroup is like cmd.Run, but kills the command's children too if its context ends.
-func runInGroup(cmd *exec.Cmd) error {
-	cmd.SysProcAttr = newProcessGroup()
-	cmd.Cancel = func() error { return signalGroup(cmd.Process.Pid, sigKill) }
-	cmd.WaitDelay = 5 * time.Second
-	if err := spawn(cmd); err != nil {
-		return err
-	}
-	return cmd.Wait()
 }
 
 // await is like the function await, for a condition that depends on this process alone.

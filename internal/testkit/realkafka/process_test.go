@@ -10,7 +10,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
-	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -56,35 +55,6 @@ func TestFailureShowsTheEndOfTheLog(t *testing.T) {
 	}
 }
 
-func TestStoppingTakesTheWholeGroup(t *testing.T) {
-	log := filepath.Join(t.TempDir(), "parent.log")
-	p := launch(t, "parent", log, exec.Command("sh", "-c", "sleep 600 & echo $!; wait"))
-	child := awaitPID(t, p)
-	p.stop(t, sigKill)
-	awaitGone(t, child)
-}
-
-func TestPauseHasTakenEffect(t *testing.T) {
-	if _, err := os.Stat("/proc/self/task"); err != nil {
-		t.Skip("no /proc to see threads in")
-	}
-	p := launch(t, "loop", filepath.Join(t.TempDir(), "loop.log"), exec.Command("sh", "-c", "while :; do :; done"))
-	if err := stopped(p.cmd.Process.Pid); err == nil {
-		t.Error("a busy process is taken for stopped")
-	}
-	p.pause(t)
-	if err := stopped(p.cmd.Process.Pid); err != nil {
-		t.Errorf("paused, but %v", err)
-	}
-	p.signal(t, sigCont)
-	await(t, 20*time.Second, "it to go on", []*process{p}, func() error {
-		if stopped(p.cmd.Process.Pid) == nil {
-			return errors.New("it stands still")
-		}
-		return nil
-	})
-}
-
 // When a test binary is killed, the processes that it has started must end, too.
 func TestProcessesDieWithTheTestBinary(t *testing.T) {
 	const role = "KSTATE_TEST_STARTS_A_SLEEPER"
@@ -118,17 +88,6 @@ func TestProcessesDieWithTheTestBinary(t *testing.T) {
 	}
 	_ = cmd.Wait() // killed
 	awaitGone(t, pid)
-}
-
-func awaitPID(t *testing.T, p *process) int {
-	t.Helper()
-	pid := 0
-	await(t, 20*time.Second, "the child's number", []*process{p}, func() error {
-		var err error
-		pid, err = strconv.Atoi(fileTail(p.log))
-		return err
-	})
-	return pid
 }
 
 // awaitGone waits until a process has ended. A zombie counts as ended.

@@ -1,8 +1,6 @@
 package realkafka
 
 import (
-	"bytes"
-	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -67,8 +65,6 @@ func StartSecured(t testing.TB, jars *Jars, security Security) *SecuredCluster {
 	return c
 }
 
-func localhost(port int) string { return fmt.Sprintf("localhost:%d", port) }
-
 // StartBroker starts broker 1, and waits until it is ready.
 func (c *SecuredCluster) StartBroker() {
 	c.t.Helper()
@@ -129,12 +125,7 @@ func (c *SecuredCluster) StartController(conf map[string]string) {
 // AwaitBrokerLog waits until the broker has logged a text.
 func (c *SecuredCluster) AwaitBrokerLog(text string) {
 	c.t.Helper()
-	await(c.t, brokerStartTimeout, "the broker to log "+text, []*process{c.broker}, func() error {
-		if log, _ := os.ReadFile(c.broker.log); !bytes.Contains(log, []byte(text)) {
-			return errors.New("it has not")
-		}
-		return nil
-	})
+	c.broker.awaitLog(c.t, brokerStartTimeout, text)
 }
 
 // TermBroker ends the broker with a controlled shutdown.

@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 )
@@ -33,27 +34,31 @@ func (j *Jars) Tool(t testing.TB, in, main string, args ...string) (string, erro
 }
 
 // Run is like Tool, but also returns the standard error output.
-func (j *Jars) Run(t testing.TB, in, main string, args ...string) (stdout, stderr string, err error) {
+func (j *Jars) Run(t testing.TB, stdin, mainClass string, args ...string) (stdout, stderr string, err error) {
 	t.Helper()
-	logging := filepath.Join(t.TempDir(), "log4j.properties")
-	if err := os.WriteFile(logging, []byte(quietLog4j), 0o644); err != nil {
-		t.Fatalf("run %s: write its log4j settings: %v", main, err)
+	log4jFile := filepath.Join(t.TempDir(), "log4j.properties")
+	if err := os.WriteFile(log4jFile, []byte(quietLog4j), 0o644); err != nil {
+		t.Fatalf("run %s: write its log4j settings: %v", mainClass, err)
 	}
+	javaArgs := slices.Concat(j.options, toolOptions(log4jFile), []string{"-cp", j.classPath(), mainClass}, args)
+
 	ctx, cancel := context.WithTimeout(context.Background(), toolTimeout)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, j.java, slices.Concat(j.options, []string{"-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
-		"-Dlog4j.configuration=file:" + logging, "-cp", filepath.Join(j.Dir, "*"), main}, args)...)
-	cmd.SysProcAttr = ownGroup()
-	cmd.Cancel = func() error { return signalGroup(cmd.Process.Pid, sigKill) }
-	cmd.WaitDelay = 5 * time.Second
-	var out, errs bytes.Buffer
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = bytes.NewBufferString(in), &out, &errs
-	err = spawn(cmd)
-	if err == nil {
-		err = cmd.Wait()
-	}
+	cmd := exec.CommandContext(ctx, j.java, javaArgs...)
+	var outBuf, errBuf bytes.Buffer
+	cmd.Stdin = strings.NewReader(stdin)
+	cmd.Stdout = &outBuf
+	cmd.Stderr = &errBuf
+
+	err = runInGroup(cmd)
 	if err != nil {
-		err = fmt.Errorf("%s %q: %w: %s", main, args, err, lastLines(append(out.Bytes(), errs.Bytes()...), tailLines))
+		output := slices.Concat(outBuf.Bytes(), errBuf.Bytes())
+		err = fmt.Errorf("%s %q: %w: %s", mainClass, args, err, lastLines(output, tailLines))
 	}
-	return out.String(), errs.String(), err
+	return outBuf.String(), errBuf.String(), err
+}
+
+// toolOptions returns the JVM options for Kafka's tools.
+func toolOptions(log4jFile string) []string {
+	return append([]string{"-Xmx256m", "-Dlog4j.configuration=file:" + log4jFile}, fastStartOptions...)
 }
