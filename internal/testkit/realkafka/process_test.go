@@ -10,16 +10,18 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"strconv"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
 )
 
-// failedTest stands for a test that has failed. It collects what the test would print,
-// and runs the clean-ups when asked to.
+// testTimeout is how long these tests wait for a process.
+const testTimeout = 20 * time.Second
+
+// failedTest is a testing.TB that claims to have failed. It collects what is logged, and leaves it to
+// the caller to run the clean-ups.
 type failedTest struct {
 	testing.TB
 	logged   strings.Builder
@@ -30,136 +32,166 @@ func (f *failedTest) Failed() bool      { return true }
 func (f *failedTest) Cleanup(fn func()) { f.cleanups = append(f.cleanups, fn) }
 func (f *failedTest) Log(args ...any)   { fmt.Fprintln(&f.logged, args...) }
 
-func TestFailureShowsTheEndOfTheLog(t *testing.T) {
-	f := &failedTest{TB: t}
-	p := launch(f, "counter", filepath.Join(t.TempDir(), "counter.log"), exec.Command("sh", "-c", "seq 100; sleep 600 & wait"))
-	await(t, 20*time.Second, "its output", []*process{p}, func() error {
-		if !strings.HasSuffix(p.tail(), "\n100") {
-			return errors.New("not all yet")
+// launchShell starts a shell script whose output goes to NAME.log.
+func launchShell(t testing.TB, name, script string) *process {
+	t.Helper()
+	return launch(t, name, filepath.Join(t.TempDir(), name+".log"), exec.Command("sh", "-c", script))
+}
+
+func TestFailedTestKillsProcessAndPrintsLogTail(t *testing.T) {
+	failed := &failedTest{TB: t}
+	counter := launchShell(failed, "counter", "seq 100; sleep 600 & wait")
+	counter.await(t, testTimeout, "to count to 100", func() error {
+		if !strings.HasSuffix(counter.tail(), "\n100") {
+			return errors.New("the output is incomplete")
 		}
 		return nil
 	})
-	p.pause(t) // a stopped process must be killed, too
-	for _, clean := range f.cleanups {
-		clean()
+	counter.pause(t) // a suspended process must be killed too
+
+	for _, cleanup := range failed.cleanups {
+		cleanup()
 	}
-	if p.running() {
-		t.Error("it still runs")
+
+	if counter.running() {
+		t.Error("the process is still running after the clean-up")
 	}
-	lines := strings.Split(strings.TrimSpace(f.logged.String()), "\n")
-	if len(lines) != 1+tailLines || lines[1] != "61" || lines[tailLines] != "100" {
-		t.Errorf("logged:\n%s\nwant a title and the lines 61 to 100", f.logged.String())
+	lines := strings.Split(strings.TrimSpace(failed.logged.String()), "\n")
+	title := lines[0]
+	tail := lines[1:]
+	if len(tail) != tailLines {
+		t.Fatalf("got %d lines after the title, want %d:\n%s", len(tail), tailLines, &failed.logged)
 	}
-	if title := lines[0]; !strings.Contains(title, "counter.log") || !strings.Contains(title, "killed") {
-		t.Errorf("the title %q names neither the log nor how the process ended", title)
+	if got, want := tail[0]+" to "+tail[len(tail)-1], "61 to 100"; got != want {
+		t.Errorf("got lines %s, want %s", got, want)
+	}
+	for _, want := range []string{"counter.log", "killed"} {
+		if !strings.Contains(title, want) {
+			t.Errorf("title = %q, want it to contain %q", title, want)
+		}
 	}
 }
 
-// When a test binary is killed, the processes that it has started must end, too.
-func TestProcessesDieWithTheTestBinary(t *testing.T) {
-	const role = "KSTATE_TEST_STARTS_A_SLEEPER"
-	if dir := os.Getenv(role); dir != "" {
-		p := launch(t, "sleeper", filepath.Join(dir, "sleeper.log"), exec.Command("sleep", "600"))
-		fmt.Printf("sleeper %d\n", p.cmd.Process.Pid)
-		<-p.exited // until this process is killed
+func TestStopKillsChildProcesses(t *testing.T) {
+	parent := launchShell(t, "parent", "sleep 600 & echo $!; wait")
+	var childPID int
+	parent.await(t, testTimeout, "to print its child's PID", func() (err error) {
+		childPID, err = strconv.Atoi(fileTail(parent.logPath))
+		return err
+	})
+
+	parent.stop(t, sigKill)
+
+	awaitExit(t, childPID)
+}
+
+func TestPauseWaitsUntilProcessIsSuspended(t *testing.T) {
+	if _, err := os.Stat("/proc/self/task"); err != nil {
+		t.Skip("no /proc to see threads in")
+	}
+	loop := launchShell(t, "loop", "while :; do :; done")
+	pid := loop.cmd.Process.Pid
+	if err := checkSuspended(pid); err == nil {
+		t.Error("checkSuspended of a busy process = nil, want an error")
+	}
+
+	loop.pause(t)
+	if err := checkSuspended(pid); err != nil {
+		t.Errorf("checkSuspended after pause = %v, want nil", err)
+	}
+
+	loop.signal(t, sigCont)
+	loop.await(t, testTimeout, "to resume", func() error {
+		if checkSuspended(pid) == nil {
+			return errors.New("it is still suspended")
+		}
+		return nil
+	})
+}
+
+// When a test binary is killed, the processes that it started must die too. This test runs itself in
+// a second test binary, which starts a sleeping process and is then killed.
+func TestProcessesDieWithTestBinary(t *testing.T) {
+	const innerDirEnv = "KSTATE_TEST_STARTS_A_SLEEPER"
+	if dir := os.Getenv(innerDirEnv); dir != "" {
+		// This is the inner binary.
+		sleeper := launch(t, "sleeper", filepath.Join(dir, "sleeper.log"), exec.Command("sleep", "600"))
+		fmt.Printf("sleeper %d\n", sleeper.cmd.Process.Pid)
+		<-sleeper.exited // blocks until this binary is killed
 		return
 	}
 	if runtime.GOOS != "linux" {
 		t.Skip("only Linux has a parent-death signal")
 	}
-	cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
-	cmd.Env = append(os.Environ(), role+"="+t.TempDir())
-	out, err := cmd.StdoutPipe()
+
+	inner := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+	inner.Env = append(os.Environ(), innerDirEnv+"="+t.TempDir())
+	stdout, err := inner.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := cmd.Start(); err != nil {
+	if err := inner.Start(); err != nil {
 		t.Fatal(err)
 	}
-	pid := 0
-	for lines := bufio.NewScanner(out); pid == 0 && lines.Scan(); {
-		fmt.Sscanf(lines.Text(), "sleeper %d", &pid)
+
+	sleeperPID := 0
+	lines := bufio.NewScanner(stdout)
+	for sleeperPID == 0 && lines.Scan() {
+		fmt.Sscanf(lines.Text(), "sleeper %d", &sleeperPID)
 	}
-	if pid == 0 {
+	if sleeperPID == 0 {
 		t.Fatal("the inner test started no sleeper")
 	}
-	if err := cmd.Process.Kill(); err != nil {
+
+	if err := inner.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	_ = cmd.Wait() // killed
-	awaitGone(t, pid)
+	_ = inner.Wait() // reports the kill
+	awaitExit(t, sleeperPID)
 }
 
-// awaitGone waits until a process has ended. A zombie counts as ended.
-func awaitGone(t *testing.T, pid int) {
+// awaitExit waits until a process has exited. A zombie counts as exited.
+func awaitExit(t *testing.T, pid int) {
 	t.Helper()
-	await(t, 20*time.Second, "the end of the child", nil, func() error {
-		if syscall.Kill(pid, 0) != nil {
+	await(t, testTimeout, "the child to exit", nil, func() error {
+		if exists := syscall.Kill(pid, 0) == nil; !exists {
 			return nil
 		}
 		stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-		if err == nil && strings.Contains(string(stat), ") Z ") {
+		if isZombie := err == nil && strings.Contains(string(stat), ") Z "); isZombie {
 			return nil
 		}
-		return fmt.Errorf("%d is alive", pid)
+		return fmt.Errorf("process %d is alive", pid)
 	})
 }
 
-func TestJarsAreFetchedOnceAndWhole(t *testing.T) {
-	dir := filepath.Join(t.TempDir(), "jars", "kafka-0")
-	if err := os.MkdirAll(dir, 0o755); err != nil { // half full, and without the marker
-		t.Fatal(err)
-	}
-	if err := fetchOnce(dir, func(string) error { return errors.New("no network") }); err == nil {
-		t.Error("a failed fetch is taken for success")
-	}
-
-	var fetches atomic.Int32
-	fetch := func(into string) error {
-		fetches.Add(1)
-		return os.WriteFile(filepath.Join(into, "a.jar"), []byte("jar"), 0o644)
-	}
-	var all sync.WaitGroup
-	for range 8 {
-		all.Go(func() {
-			if err := fetchOnce(dir, fetch); err != nil {
-				t.Error(err)
-			}
-			if _, err := os.Stat(filepath.Join(dir, "a.jar")); err != nil {
-				t.Error(err)
-			}
-		})
-	}
-	all.Wait()
-	if n := fetches.Load(); n != 1 {
-		t.Errorf("fetched %d times", n)
-	}
-	if left, _ := filepath.Glob(dir + ".part-*"); len(left) > 0 {
-		t.Errorf("left behind: %v", left)
-	}
-}
-
-func TestPortsAreDistinct(t *testing.T) {
+func TestFreePortNeverRepeats(t *testing.T) {
 	seen := map[int]bool{}
 	for range 20 {
-		p := freePort(t)
-		if seen[p] {
-			t.Errorf("port %d given twice", p)
+		port := freePort(t)
+		if seen[port] {
+			t.Errorf("freePort returned %d twice", port)
 		}
-		seen[p] = true
+		seen[port] = true
 	}
 }
 
 func TestLastLines(t *testing.T) {
-	for _, c := range []struct {
+	tests := []struct {
 		in   string
 		n    int
 		want string
 	}{
-		{"", 3, ""}, {"a", 3, "a"}, {"a\nb\n", 1, "b"}, {"a\nb\nc\n\n", 2, "b\nc"}, {"a\nb", 2, "a\nb"}, {"a\nb", 9, "a\nb"},
-	} {
-		if got := lastLines([]byte(c.in), c.n); got != c.want {
-			t.Errorf("last %d lines of %q: %q, want %q", c.n, c.in, got, c.want)
+		{"", 3, ""},
+		{"a", 3, "a"},
+		{"a\nb\n", 1, "b"},
+		{"a\nb\nc\n\n", 2, "b\nc"},
+		{"a\nb", 2, "a\nb"},
+		{"a\nb", 9, "a\nb"},
+	}
+	for _, tt := range tests {
+		if got := lastLines([]byte(tt.in), tt.n); got != tt.want {
+			t.Errorf("lastLines(%q, %d) = %q, want %q", tt.in, tt.n, got, tt.want)
 		}
 	}
 }

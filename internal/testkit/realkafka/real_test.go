@@ -4,6 +4,7 @@ package realkafka
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -13,75 +14,92 @@ import (
 	"kstate/internal/zk/server"
 )
 
-// The tour with Kafka's own controller and brokers must have the same result on the
-// embedded ZooKeeper as on a real one. If this fails, the cause is the embedded server,
-// this package or the machine.
-func TestRealKafkasOwnControllerOnTheEmbeddedZooKeeper(t *testing.T) {
+// Kafka's own controller and brokers must give the same results on kstate's embedded ZooKeeper as in
+// the recording, which was made on a real one. The test runs the script in tour.go. If it fails, the
+// cause is the embedded server, this package or the machine.
+func TestRealKafkaRunsOnEmbeddedZooKeeper(t *testing.T) {
 	jars := Require(t, Versions[0])
-	c := StartCluster(t, jars, Options{ZooKeeper: embeddedZooKeeper(t)})
-	if id := c.ControllerID(); id != 1 {
-		t.Fatalf("broker %d is the controller; the tour needs broker 1 to be, which stays alive", id)
+	cluster := StartCluster(t, jars, Options{ZooKeeper: startEmbeddedZooKeeper(t)})
+	if id := cluster.ControllerID(); id != 1 {
+		t.Fatalf("the controller is broker %d, want 1, which the tour never stops", id)
 	}
-	golden := Golden(t, jars.Version)
-	diffs := Compare(golden, Run(t, c, Tour(), RunOptions{}))
-	for _, d := range diffs {
-		t.Error(d)
+
+	want := Golden(t, jars.Version)
+	got := Run(t, cluster, Tour(), RunOptions{})
+
+	diffs := Compare(want, got)
+	for _, diff := range diffs {
+		t.Error(diff)
 	}
-	t.Logf("%d of %d steps equal", len(golden)-len(diffs), len(golden))
+	t.Logf("%d of %d steps equal", len(want)-len(diffs), len(want))
 }
 
-// embeddedZooKeeper starts an embedded ZooKeeper with an empty tree and the same tick as
-// StartZooKeeper. It returns its address. The server ends with the test.
-func embeddedZooKeeper(t *testing.T) string {
+// startEmbeddedZooKeeper starts an empty embedded ZooKeeper with the same tick time as StartZooKeeper,
+// and returns its address.
+func startEmbeddedZooKeeper(t *testing.T) string {
 	t.Helper()
-	server := server.NewServer(server.NewStore(server.Options{}), server.ServerOptions{TickTime: zkTickMillis * time.Millisecond})
-	t.Cleanup(func() { server.Close() })
-	addr, err := server.Listen("127.0.0.1:0")
+	store := server.NewStore(server.Options{})
+	zooKeeper := server.NewServer(store, server.ServerOptions{TickTime: zkTickMillis * time.Millisecond})
+	t.Cleanup(func() { zooKeeper.Close() })
+
+	addr, err := zooKeeper.Listen("127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	return addr.String()
 }
 
+// This test covers the methods of Cluster and ZooKeeper that send admin requests and pause processes.
 func TestRealPauseAndAdmin(t *testing.T) {
-	c := StartCluster(t, Require(t, Versions[0]), Options{Brokers: 2, BrokerConf: map[string]string{"delete.topic.enable": "false"}})
-	registered := func(want ...string) {
-		t.Helper()
-		await(t, 60*time.Second, "the brokers to be as they should", nil, func() error {
-			s, err := Snapshot(c.Conn, c.Chroot)
-			if err == nil && !slices.Equal(s.Brokers, want) {
-				err = errors.New("they are not")
-			}
-			return err
-		})
-	}
+	cluster := StartCluster(t, Require(t, Versions[0]), Options{
+		Brokers:    2,
+		BrokerConf: map[string]string{"delete.topic.enable": "false"},
+	})
 
-	c.CreateTopic("t", [][]int32{{1, 2}}, nil)
-	if err := c.AddPartitions("t", 1, [][]int32{{2, 1}}); err != nil {
+	// Admin requests return the controller's errors.
+	cluster.CreateTopic("t", [][]int32{{1, 2}}, nil)
+	if err := cluster.AddPartitions("t", 1, [][]int32{{2, 1}}); err != nil {
 		t.Error(err)
 	}
-	if err := c.AddPartitions("t", 2, [][]int32{{9}}); !errors.Is(err, kerr.InvalidReplicaAssignment) {
-		t.Errorf("adding a partition on a broker that is not there: %v, want %v", err, kerr.InvalidReplicaAssignment)
+	if err := cluster.AddPartitions("t", 2, [][]int32{{9}}); !errors.Is(err, kerr.InvalidReplicaAssignment) {
+		t.Errorf("AddPartitions on an unknown broker = %v, want %v", err, kerr.InvalidReplicaAssignment)
 	}
-	if err := c.DeleteTopic("t"); !errors.Is(err, kerr.TopicDeletionDisabled) {
-		t.Errorf("deleting where delete.topic.enable is false: %v, want %v", err, kerr.TopicDeletionDisabled)
+	if err := cluster.DeleteTopic("t"); !errors.Is(err, kerr.TopicDeletionDisabled) {
+		t.Errorf("DeleteTopic with delete.topic.enable=false = %v, want %v", err, kerr.TopicDeletionDisabled)
 	}
 
-	c.PauseBroker(2)
-	registered("1")
-	c.ResumeBroker(2)
-	registered("1", "2")
+	// A paused broker loses its session, and registers again when it resumes.
+	cluster.PauseBroker(2)
+	awaitRegistered(t, cluster, "1")
+	cluster.ResumeBroker(2)
+	awaitRegistered(t, cluster, "1", "2")
 
-	c.ZooKeeper.Pause()
-	if err := serves(c.ZKAddr); err == nil {
-		t.Error("a paused ZooKeeper answers")
+	// ZooKeeper serves only while it is neither paused nor stopped.
+	cluster.ZooKeeper.Pause()
+	if err := checkServing(cluster.ZKAddr); err == nil {
+		t.Error("ZooKeeper still serves after Pause")
 	}
-	c.ZooKeeper.Resume()
-	if err := serves(c.ZKAddr); err != nil {
-		t.Errorf("a resumed ZooKeeper: %v", err)
+	cluster.ZooKeeper.Resume()
+	if err := checkServing(cluster.ZKAddr); err != nil {
+		t.Errorf("ZooKeeper doesn't serve after Resume: %v", err)
 	}
-	c.ZooKeeper.Stop()
-	if err := serves(c.ZKAddr); err == nil {
-		t.Error("a stopped ZooKeeper answers")
+	cluster.ZooKeeper.Stop()
+	if err := checkServing(cluster.ZKAddr); err == nil {
+		t.Error("ZooKeeper still serves after Stop")
 	}
+}
+
+// awaitRegistered waits until exactly the wanted brokers are registered.
+func awaitRegistered(t *testing.T, cluster *Cluster, want ...string) {
+	t.Helper()
+	await(t, 60*time.Second, "the registered brokers", nil, func() error {
+		snapshot, err := Snapshot(cluster.Conn, cluster.Chroot)
+		if err != nil {
+			return err
+		}
+		if !slices.Equal(snapshot.Brokers, want) {
+			return fmt.Errorf("got %v, want %v", snapshot.Brokers, want)
+		}
+		return nil
+	})
 }

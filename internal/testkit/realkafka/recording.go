@@ -15,25 +15,27 @@ var recordings embed.FS
 // Recording contains one step for each action of a script, in order.
 type Recording []Step
 
-// Step is the content of ZooKeeper after an action, once nothing changed any more, and
-// the transitions that the controller has logged since the previous action. The JSON
-// format is that of the files in testdata.
+// A Step holds ZooKeeper's contents once they have settled after an action, and the transitions that
+// the controller logged since the previous action. Its JSON format is used by the files in testdata.
 type Step struct {
 	Name    string  `json:"step"`
 	Seconds float64 `json:"t"`       // since the start
 	Reached bool    `json:"reached"` // the action's condition (Until) has come true
 
-	Brokers         []string                     `json:"brokers"` // children of /brokers/ids, sorted
-	Controller      *int32                       `json:"controller"`
-	ControllerEpoch int32                        `json:"controller_epoch"`
-	Topics          map[string]Topic             `json:"topics"`        // by name
-	Partitions      map[string]Partition         `json:"partitions"`    // by topic-partition
-	DeleteTopics    []string                     `json:"delete_topics"` // children of /admin/delete_topics, sorted; nil without that znode
-	Reassign        any                          `json:"reassign"`      // /admin/reassign_partitions decoded, nil when absent
-	Preferred       any                          `json:"preferred"`     // /admin/preferred_replica_election decoded, nil when absent
-	ConfigTopics    map[string]map[string]string `json:"config_topics"` // settings by topic
-	Transitions     []Transition                 `json:"transitions"`
-	Tree            map[string]Znode             `json:"tree"` // by path without the chroot; the chroot itself is /
+	Brokers         []string             `json:"brokers"` // children of /brokers/ids, sorted
+	Controller      *int32               `json:"controller"`
+	ControllerEpoch int32                `json:"controller_epoch"`
+	Topics          map[string]Topic     `json:"topics"`     // by name
+	Partitions      map[string]Partition `json:"partitions"` // by topic-partition
+
+	// Each of these is nil if its znode is absent.
+	DeleteTopics []string `json:"delete_topics"` // children of /admin/delete_topics, sorted
+	Reassign     any      `json:"reassign"`      // /admin/reassign_partitions, decoded
+	Preferred    any      `json:"preferred"`     // /admin/preferred_replica_election, decoded
+
+	ConfigTopics map[string]map[string]string `json:"config_topics"` // settings by topic
+	Transitions  []Transition                 `json:"transitions"`
+	Tree         map[string]Znode             `json:"tree"` // by path without the chroot; the chroot itself is /
 }
 
 // Topic is the znode /brokers/topics/T, without the topic id.
@@ -56,7 +58,7 @@ type Partition struct {
 	Error           string  `json:"error,omitempty"`
 }
 
-// Znode is one znode.
+// Znode is a znode's data, and the parts of its stat that a recording keeps.
 type Znode struct {
 	Data      string `json:"data"`
 	Ephemeral bool   `json:"ephemeral"`
@@ -83,14 +85,14 @@ func (t Transition) MarshalJSON() ([]byte, error) {
 
 // UnmarshalJSON reads [kind, subject, from, to].
 func (t *Transition) UnmarshalJSON(data []byte) error {
-	var f []string
-	if err := json.Unmarshal(data, &f); err != nil {
+	var fields []string
+	if err := json.Unmarshal(data, &fields); err != nil {
 		return err
 	}
-	if len(f) != 4 {
-		return fmt.Errorf("transition %s has %d fields, not kind, subject, from, to", data, len(f))
+	if len(fields) != 4 {
+		return fmt.Errorf("transition %s has %d fields, want kind, subject, from and to", data, len(fields))
 	}
-	*t = Transition{f[0], f[1], f[2], f[3]}
+	*t = Transition{Kind: fields[0], Subject: fields[1], From: fields[2], To: fields[3]}
 	return nil
 }
 
@@ -102,6 +104,7 @@ func Golden(t testing.TB, version string) Recording {
 	if err != nil {
 		t.Fatalf("read the recording of Kafka %s: %v", version, err)
 	}
+
 	var r Recording
 	if err := json.Unmarshal(data, &r); err != nil {
 		t.Fatalf("read the recording %s: %v", name, err)
@@ -121,12 +124,13 @@ func (s Step) TreeFile(chroot string) ([]byte, error) {
 		Chroot string  `json:"chroot"`
 		Znodes []znode `json:"znodes"`
 	}{Format: 1, Chroot: chroot}
+
 	for _, p := range slices.Sorted(maps.Keys(s.Tree)) {
 		path := chroot + p
 		if p == "/" {
 			path = chroot
 		}
-		file.Znodes = append(file.Znodes, znode{path, s.Tree[p]})
+		file.Znodes = append(file.Znodes, znode{Path: path, Znode: s.Tree[p]})
 	}
 	return json.MarshalIndent(file, "", " ")
 }

@@ -181,3 +181,25 @@ func noNode(err error) error {
 	}
 	return err
 }
+
+// checkServing returns an error unless the server accepts sessions. It sends "srvr", because a server
+// responds to "ruok" even before it is ready.
+func checkServing(addr string) error {
+	c, err := net.DialTimeout("tcp", addr, time.Second)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	if err := c.SetDeadline(time.Now().Add(5 * time.Second)); err != nil {
+		return err
+	}
+
+	if _, err := c.Write([]byte("srvr")); err != nil {
+		return err
+	}
+	response, err := io.ReadAll(c)
+	if err == nil && !bytes.HasPrefix(response, []byte("Zookeeper version")) {
+		err = fmt.Errorf("unexpected response to srvr: %q", response)
+	}
+	return err
+}
