@@ -10,15 +10,16 @@ import (
 	"testing"
 )
 
-// Security says how to secure a cluster. The settings are in addition to the usual ones.
+// Security describes how to secure a cluster. Its configs override the default ones.
 type Security struct {
-	Servers          int // of ZooKeeper; 0 means 1
-	ZooKeeper        map[string]string
-	ZooKeeperOptions []string // of its JVM
-	ZooKeeperTLS     bool     // the broker connects to a second port, with TLS
-	Protocol         string   // of the broker's only listener
-	Broker           map[string]string
-	BrokerOptions    []string
+	Servers          int               // number of ZooKeeper servers; 0 means 1
+	ZooKeeper        map[string]string // ZooKeeper's configs
+	ZooKeeperOptions []string          // ZooKeeper's JVM options
+	ZooKeeperTLS     bool              // the broker connects to a second ZooKeeper port, which uses TLS
+
+	Protocol      string            // the security protocol of the broker's only listener
+	Broker        map[string]string // the broker's configs
+	BrokerOptions []string          // the broker's JVM options
 }
 
 // SecuredCluster is ZooKeeper and one broker, which are addressed as localhost. Unlike a Cluster, it
@@ -63,6 +64,28 @@ func StartSecured(t testing.TB, jars *Jars, security Security) *SecuredCluster {
 		z.awaitServing()
 	}
 	return c
+}
+
+// addZooKeeper prepares a ZooKeeper server, and returns the address at which the broker will reach it.
+func (c *SecuredCluster) addZooKeeper(id int) (address string) {
+	c.t.Helper()
+	z := newZooKeeper(c.t, c.jars.With(c.security.ZooKeeperOptions...), c.security.ZooKeeper)
+	c.ZooKeepers = append(c.ZooKeepers, z)
+	if err := os.Mkdir(z.DataDir, 0o700); err != nil {
+		c.t.Fatal(err)
+	}
+	WriteFile(c.t, z.DataDir, "myid", strconv.Itoa(id))
+	if !c.security.ZooKeeperTLS {
+		return localhost(z.port)
+	}
+
+	tlsPort := freePort(c.t)
+	maps.Copy(z.overrides, map[string]string{
+		"secureClientPort":        strconv.Itoa(tlsPort),
+		"secureClientPortAddress": "127.0.0.1",
+		"serverCnxnFactory":       "org.apache.zookeeper.server.NettyServerCnxnFactory",
+	})
+	return localhost(tlsPort)
 }
 
 // StartBroker starts broker 1, and waits until it is ready.
@@ -129,64 +152,7 @@ func (c *SecuredCluster) AwaitBrokerLog(text string) {
 }
 
 // TermBroker ends the broker with a controlled shutdown.
-func (c *SecuredCluster) TermBroker() { c.t.Helper(); c.broker.stop(c.t, sigTerm) }
-
-// Stores are a key store and a trust store that keytool has made. Everybody has the same certificate.
-type Stores struct{ Keys, Trust string }
-
-// MakeStores makes stores of a type, JKS or PKCS12, for localhost. As in old days, they have Java 8's
-// algorithms, and the host is only in the common name.
-func MakeStores(t testing.TB, jars *Jars, storeType, password string, asInOldDays bool) Stores {
-	t.Helper()
-	dir := t.TempDir()
-	s, ca := Stores{filepath.Join(dir, "keys"), filepath.Join(dir, "trust")}, filepath.Join(dir, "ca")
-	subject, extensions := "CN=kafka,O=test", []string{"-ext", "san=dns:localhost,ip:127.0.0.1"}
-	if asInOldDays {
-		jars, subject, extensions = jars.With("-Dkeystore.pkcs12.legacy"), "CN=localhost,O=test", nil
-	}
-	keytool := func(store, in string, args ...string) string {
-		t.Helper()
-		out, err := jars.Tool(t, in, "sun.security.tools.keytool.Main", append(args, "-noprompt", "-keystore", store, "-storetype", storeType, "-storepass", password)...)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return out
-	}
-	keytool(ca, "", "-genkeypair", "-keypass", password, "-keyalg", "RSA", "-dname", "CN=ca", "-ext", "bc:c")
-	keytool(s.Keys, "", "-genkeypair", "-keypass", password, "-keyalg", "RSA", "-dname", subject)
-	issuer := keytool(ca, "", "-exportcert", "-rfc")
-	signed := keytool(ca, keytool(s.Keys, "", "-certreq"), append([]string{"-gencert", "-rfc"}, extensions...)...)
-	for _, store := range []string{s.Keys, s.Trust} {
-		keytool(store, issuer, "-importcert", "-alias", "ca")
-	}
-	keytool(s.Keys, signed, "-importcert")
-	return s
-}
-
-// WriteProperties is WriteFile for settings.
-func WriteProperties(t testing.TB, dir, name string, settings map[string]string) string {
-	t.Helper()
-	return WriteFile(t, dir, name, properties(settings))
-}
-
-// addZooKeeper prepares a ZooKeeper server, and returns the address at which the broker will reach it.
-func (c *SecuredCluster) addZooKeeper(id int) (address string) {
+func (c *SecuredCluster) TermBroker() {
 	c.t.Helper()
-	z := newZooKeeper(c.t, c.jars.With(c.security.ZooKeeperOptions...), c.security.ZooKeeper)
-	c.ZooKeepers = append(c.ZooKeepers, z)
-	if err := os.Mkdir(z.DataDir, 0o700); err != nil {
-		c.t.Fatal(err)
-	}
-	WriteFile(c.t, z.DataDir, "myid", strconv.Itoa(id))
-	if !c.security.ZooKeeperTLS {
-		return localhost(z.port)
-	}
-
-	tlsPort := freePort(c.t)
-	maps.Copy(z.overrides, map[string]string{
-		"secureClientPort":        strconv.Itoa(tlsPort),
-		"secureClientPortAddress": "127.0.0.1",
-		"serverCnxnFactory":       "org.apache.zookeeper.server.NettyServerCnxnFactory",
-	})
-	return localhost(tlsPort)
+	c.broker.stop(c.t, sigTerm)
 }

@@ -10,18 +10,28 @@ import (
 	"time"
 )
 
-// SessionLink is a proxy between one broker and ZooKeeper. With it and a long timeout, a session ends when the
-// test says so, and never because the machine is busy.
+// SessionLink is a proxy between one broker and ZooKeeper. Combined with a long session timeout, it
+// makes the broker's session end when the test calls Cut, and not because the machine is busy.
 type SessionLink struct {
-	Addr   string
-	target string
+	Addr   string // where the proxy listens
+	target string // where ZooKeeper listens
 
-	mu    sync.Mutex
-	cut   bool
-	peers []net.Conn
-	// granted is ZooKeeper's last answer to a new connection: protocol, timeout, session id and password.
-	granted []byte
+	mu              sync.Mutex
+	cut             bool
+	peers           []net.Conn
+	connectResponse []byte // the most recent one that ZooKeeper sent to the broker
 }
+
+// A ConnectResponse holds a protocol version, a session timeout, a session ID and a password. A
+// ConnectRequest is the same, but has the last seen zxid after the protocol version.
+const (
+	protocolVersionSize = 4
+	sessionTimeoutSize  = 4
+	zxidSize            = 8
+)
+
+// closeSessionRequest has xid 1 and opcode -11.
+var closeSessionRequest = []byte{0, 0, 0, 1, 0xff, 0xff, 0xff, 0xf5}
 
 // StartSessionLink starts a proxy to the ZooKeeper server at target.
 func StartSessionLink(t testing.TB, target string) *SessionLink {
@@ -38,64 +48,94 @@ func (l *SessionLink) serve(peer net.Conn) {
 		return
 	}
 	defer server.Close()
-	if hello, err := readPacket(peer); err == nil && l.admit(peer, server, hello) {
+
+	connectRequest, err := readPacket(peer)
+	if err != nil {
+		return
+	}
+	if connected := l.forwardHandshake(peer, server, connectRequest); connected {
 		relay(peer, server)
 	}
 }
 
-func (l *SessionLink) admit(peer, server net.Conn, hello []byte) bool {
+// forwardHandshake passes a ConnectRequest to the server and the response to the peer, unless the
+// link is cut. It reports whether it succeeded.
+func (l *SessionLink) forwardHandshake(peer, server net.Conn, connectRequest []byte) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.cut {
 		return false
 	}
-	granted, err := exchange(server, hello)
+
+	response, err := roundTrip(server, connectRequest)
 	if err != nil {
 		return false
 	}
-	l.granted, l.peers = granted, append(l.peers, peer)
-	return writePacket(peer, granted) == nil
+	l.connectResponse = response
+	l.peers = append(l.peers, peer)
+	return writePacket(peer, response) == nil
 }
 
-// Cut shuts the broker out, and ends its session by taking it over and closing it.
+// Cut disconnects the broker, refuses its new connections, and ends its session.
 func (l *SessionLink) Cut() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.cut = true
 	for _, peer := range l.peers {
 		peer.Close()
 	}
-	granted := l.granted
-	l.cut, l.peers, l.granted = true, nil, nil
-	if !isSession(granted) {
+	l.peers = nil
+
+	response := l.connectResponse
+	l.connectResponse = nil
+	if !grantsSession(response) {
 		return nil
 	}
-	server, err := net.Dial("tcp", l.target)
+	return closeSession(l.target, response)
+}
+
+// closeSession takes over the session that connectResponse granted, and closes it.
+func closeSession(address string, connectResponse []byte) error {
+	server, err := net.Dial("tcp", address)
 	if err != nil {
 		return err
 	}
 	defer server.Close()
-	lastZxid := make([]byte, 8) // all that the request has more than the answer
-	if granted, err = exchange(server, slices.Concat(granted[:4], lastZxid, granted[4:])); err != nil || !isSession(granted) {
+
+	lastZxid := make([]byte, zxidSize)
+	request := slices.Concat(connectResponse[:protocolVersionSize], lastZxid, connectResponse[protocolVersionSize:])
+	response, err := roundTrip(server, request)
+	if err != nil {
 		return err
 	}
-	_, err = exchange(server, []byte{0, 0, 0, 1, 0xff, 0xff, 0xff, 0xf5}) // xid 1, closeSession
+	if !grantsSession(response) {
+		return nil // it has already expired
+	}
+
+	_, err = roundTrip(server, closeSessionRequest)
 	return err
 }
 
-// Repair lets the broker in again.
+// Repair lets the broker connect again.
 func (l *SessionLink) Repair() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.cut = false
 }
 
-// isSession is false for the answer that a session has ended, which has no timeout.
-func isSession(granted []byte) bool {
-	return len(granted) > 8 && binary.BigEndian.Uint32(granted[4:]) != 0
+// grantsSession reports whether a ConnectResponse grants a session. If the session has expired, the
+// response has a timeout of 0.
+func grantsSession(connectResponse []byte) bool {
+	if len(connectResponse) <= protocolVersionSize+sessionTimeoutSize {
+		return false
+	}
+	return binary.BigEndian.Uint32(connectResponse[protocolVersionSize:]) != 0
 }
 
-func exchange(server net.Conn, packet []byte) ([]byte, error) {
-	defer time.AfterFunc(dialTimeout, func() { server.Close() }).Stop()
+// roundTrip sends a packet and returns the response. If that takes too long, it closes the connection.
+func roundTrip(server net.Conn, packet []byte) ([]byte, error) {
+	timeout := time.AfterFunc(dialTimeout, func() { server.Close() })
+	defer timeout.Stop()
 	if err := writePacket(server, packet); err != nil {
 		return nil, err
 	}
@@ -103,7 +143,8 @@ func exchange(server net.Conn, packet []byte) ([]byte, error) {
 }
 
 func writePacket(to io.Writer, packet []byte) error {
-	_, err := to.Write(append(binary.BigEndian.AppendUint32(nil, uint32(len(packet))), packet...))
+	size := binary.BigEndian.AppendUint32(nil, uint32(len(packet)))
+	_, err := to.Write(append(size, packet...))
 	return err
 }
 

@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 )
 
@@ -20,10 +19,11 @@ func properties(conf map[string]string) string {
 	return b.String()
 }
 
-var ports = struct {
-	sync.Mutex
-	given map[int]bool
-}{given: map[int]bool{}}
+// WriteProperties writes settings to a Java properties file, and returns its path.
+func WriteProperties(t testing.TB, dir, name string, settings map[string]string) string {
+	t.Helper()
+	return WriteFile(t, dir, name, properties(settings))
+}
 
 // WriteFile creates a file that only its owner may read, and returns its path.
 func WriteFile(t testing.TB, dir, name, content string) string {

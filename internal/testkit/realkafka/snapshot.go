@@ -1,6 +1,7 @@
 package realkafka
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -14,23 +15,31 @@ import (
 // absent, as in the recordings. Other errors are returned.
 func Snapshot(conn *zk.Conn, chroot string) (Step, error) {
 	r := reader{conn: conn, chroot: chroot}
-	s := Step{Topics: map[string]Topic{}, Partitions: map[string]Partition{}, ConfigTopics: map[string]map[string]string{}}
+	s := Step{
+		Topics:       map[string]Topic{},
+		Partitions:   map[string]Partition{},
+		ConfigTopics: map[string]map[string]string{},
+	}
+
 	s.Brokers = r.list("/brokers/ids")
 	s.DeleteTopics = r.list("/admin/delete_topics")
 	r.decode("/admin/reassign_partitions", &s.Reassign)
 	r.decode("/admin/preferred_replica_election", &s.Preferred)
+
 	r.decode("/controller_epoch", &s.ControllerEpoch)
-	var who struct {
+	var controller struct {
 		ID *int32 `json:"brokerid"`
 	}
-	r.decode("/controller", &who)
-	s.Controller = who.ID
-	for _, topic := range r.list("/brokers/topics") {
-		var t Topic
-		r.decode("/brokers/topics/"+topic, &t)
-		s.Topics[topic] = t
-		r.partitions(topic, s.Partitions)
+	r.decode("/controller", &controller)
+	s.Controller = controller.ID
+
+	for _, name := range r.list("/brokers/topics") {
+		var topic Topic
+		r.decode("/brokers/topics/"+name, &topic)
+		s.Topics[name] = topic
+		r.readPartitions(name, s.Partitions)
 	}
+
 	for _, topic := range r.list("/config/topics") {
 		var c struct {
 			Config map[string]string `json:"config"`
@@ -46,24 +55,24 @@ func Snapshot(conn *zk.Conn, chroot string) (Step, error) {
 func ReadTree(conn *zk.Conn, chroot string) (map[string]Znode, error) {
 	r := reader{conn: conn, chroot: chroot}
 	tree := map[string]Znode{}
-	r.tree("", tree)
+	r.readTree("", tree)
 	return tree, r.err
 }
 
-// reader remembers the first error, except for missing znodes. After an error, all reads
-// find nothing.
+// A reader reads znodes below a chroot. It keeps the first error other than a missing znode, and
+// finds nothing from then on.
 type reader struct {
 	conn   *zk.Conn
 	chroot string
 	err    error
 }
 
-func (r *reader) get(path string) ([]byte, *zk.Stat, bool) {
+func (r *reader) get(path string) (data []byte, stat *zk.Stat, found bool) {
 	if r.err != nil {
 		return nil, nil, false
 	}
 	data, stat, err := r.conn.Get(r.chroot + path)
-	if noNode(err) != nil {
+	if ignoreNoNode(err) != nil {
 		r.err = fmt.Errorf("read %s%s: %w", r.chroot, path, err)
 	}
 	return data, stat, err == nil
@@ -75,14 +84,14 @@ func (r *reader) list(path string) []string {
 		return nil
 	}
 	names, _, err := r.conn.Children(r.chroot + path)
-	if noNode(err) != nil {
+	if ignoreNoNode(err) != nil {
 		r.err = fmt.Errorf("list %s%s: %w", r.chroot, path, err)
 	}
 	if err != nil {
 		return nil
 	}
 	slices.Sort(names)
-	return append([]string{}, names...)
+	return append([]string{}, names...) // not nil, even without children
 }
 
 // decode reads a znode's JSON into v. If the znode is missing or its JSON does not fit, v
@@ -93,36 +102,42 @@ func (r *reader) decode(path string, v any) {
 	}
 }
 
-func (r *reader) partitions(topic string, into map[string]Partition) {
-	base := "/brokers/topics/" + topic + "/partitions"
-	for _, p := range r.list(base) {
-		if _, err := strconv.Atoi(p); err != nil {
-			continue
+// readPartitions adds the state of each of a topic's partitions to into.
+func (r *reader) readPartitions(topic string, into map[string]Partition) {
+	parent := "/brokers/topics/" + topic + "/partitions"
+	for _, number := range r.list(parent) {
+		if _, err := strconv.Atoi(number); err == nil {
+			into[topic+"-"+number] = r.readState(parent + "/" + number + "/state")
 		}
-		var part Partition
-		data, stat, ok := r.get(base + "/" + p + "/state")
-		if !ok {
-			part.Error = "NoNodeError"
-		} else if err := json.Unmarshal(data, &part); err != nil {
-			part = Partition{Error: err.Error()}
-		} else {
-			part.ZKVersion = stat.Version
-		}
-		into[topic+"-"+p] = part
 	}
 }
 
-func (r *reader) tree(path string, into map[string]Znode) {
-	data, stat, ok := r.get(path)
-	if !ok {
+func (r *reader) readState(path string) Partition {
+	data, stat, found := r.get(path)
+	if !found {
+		return Partition{Error: "NoNodeError"}
+	}
+	var partition Partition
+	if err := json.Unmarshal(data, &partition); err != nil {
+		return Partition{Error: err.Error()}
+	}
+	partition.ZKVersion = stat.Version
+	return partition
+}
+
+// readTree adds the znode at path and its descendants to into. The chroot's own path is "".
+func (r *reader) readTree(path string, into map[string]Znode) {
+	data, stat, found := r.get(path)
+	if !found {
 		return
 	}
-	name := path
-	if name == "" {
-		name = "/"
+	into[cmp.Or(path, "/")] = Znode{
+		Data:      string(data),
+		Ephemeral: stat.EphemeralOwner != 0,
+		Version:   stat.Version,
+		CZxid:     stat.Czxid,
 	}
-	into[name] = Znode{Data: string(data), Ephemeral: stat.EphemeralOwner != 0, Version: stat.Version, CZxid: stat.Czxid}
 	for _, child := range r.list(path) {
-		r.tree(path+"/"+child, into)
+		r.readTree(path+"/"+child, into)
 	}
 }

@@ -27,10 +27,10 @@ log4j.appender.err.layout.ConversionPattern=[%d] %p %m (%c)%n
 // Tool runs a main class from the jars, such as org.apache.kafka.tools.TopicCommand, and
 // returns its standard output. If the tool fails, the error contains the end of what it
 // has printed.
-func (j *Jars) Tool(t testing.TB, in, main string, args ...string) (string, error) {
+func (j *Jars) Tool(t testing.TB, stdin, mainClass string, args ...string) (string, error) {
 	t.Helper()
-	out, _, err := j.Run(t, in, main, args...)
-	return out, err
+	stdout, _, err := j.Run(t, stdin, mainClass, args...)
+	return stdout, err
 }
 
 // Run is like Tool, but also returns the standard error output.

@@ -18,14 +18,17 @@ import (
 //go:embed java/Tools.java
 var toolsSource []byte
 
-// Toolbox runs Kafka's own tools in one JVM. Starting one for each call, as Jars.Tool does, takes
-// seconds.
+// A Toolbox runs Kafka's command-line tools in one long-lived JVM. Starting a JVM for each call, as
+// Jars.Tool does, takes seconds.
+//
+// The JVM runs java/Tools.java, which reads one line for each call: the main class and its arguments,
+// separated by tabs. It replies with one line: the exit code, a space, and the output in Base64.
 type Toolbox struct {
 	t       testing.TB
 	proc    *process
-	calls   io.Writer
-	pipe    *os.File // of answers, for its deadline
-	answers *bufio.Reader
+	stdin   io.Writer
+	stdout  *os.File
+	replies *bufio.Reader // reads stdout
 }
 
 // StartToolbox starts the JVM. It ends with the test.
@@ -37,22 +40,27 @@ func (j *Jars) StartToolbox(t testing.TB) *Toolbox {
 			t.Fatalf("start the JVM for Kafka's tools: %v", err)
 		}
 	}
-	work := t.TempDir()
-	source, logging := filepath.Join(work, "Tools.java"), filepath.Join(work, "log4j.properties")
-	must(os.WriteFile(source, toolsSource, 0o644))
-	must(os.WriteFile(logging, []byte(strings.Replace(quietLog4j, "WARN", "OFF", 1)), 0o644))
-	jars, err := filepath.Glob(filepath.Join(j.Dir, "*.jar")) // the compiler of a source file does not expand *
+
+	dir := t.TempDir()
+	sourceFile := WriteFile(t, dir, "Tools.java", string(toolsSource))
+	log4jFile := WriteFile(t, dir, "log4j.properties", strings.Replace(quietLog4j, "WARN", "OFF", 1))
+
+	// List the jars one by one, because Java doesn't expand * when it compiles a source file.
+	jarFiles, err := filepath.Glob(filepath.Join(j.Dir, "*.jar"))
 	must(err)
-	cmd := exec.Command(j.java, "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dlog4j.configuration=file:"+logging,
-		"-cp", strings.Join(jars, string(os.PathListSeparator)), source)
-	calls, err := cmd.StdinPipe()
+	classPath := strings.Join(jarFiles, string(os.PathListSeparator))
+	cmd := exec.Command(j.java, append(toolOptions(log4jFile), "-cp", classPath, sourceFile)...)
+
+	stdin, err := cmd.StdinPipe()
 	must(err)
-	answers, out, err := os.Pipe()
+	stdout, childEnd, err := os.Pipe() // unlike cmd.StdoutPipe, it offers read deadlines
 	must(err)
-	defer out.Close()
-	t.Cleanup(func() { answers.Close() })
-	cmd.Stdout = out
-	return &Toolbox{t: t, proc: launch(t, "tools", filepath.Join(work, "tools.log"), cmd), calls: calls, pipe: answers, answers: bufio.NewReader(answers)}
+	defer childEnd.Close()
+	t.Cleanup(func() { stdout.Close() })
+	cmd.Stdout = childEnd
+
+	proc := launch(t, "tools", filepath.Join(dir, "tools.log"), cmd)
+	return &Toolbox{t: t, proc: proc, stdin: stdin, stdout: stdout, replies: bufio.NewReader(stdout)}
 }
 
 // Run calls a main class, and returns its exit code and all that it has printed.
@@ -65,19 +73,21 @@ func (b *Toolbox) Run(main string, args ...string) (code int, printed string) {
 	return code, printed
 }
 
-func (b *Toolbox) call(words []string) (int, string, error) {
-	if _, err := fmt.Fprintln(b.calls, strings.Join(words, "\t")); err != nil {
+func (b *Toolbox) call(words []string) (code int, output string, err error) {
+	if _, err := fmt.Fprintln(b.stdin, strings.Join(words, "\t")); err != nil {
 		return 0, "", err
 	}
-	if err := b.pipe.SetReadDeadline(time.Now().Add(toolTimeout)); err != nil {
+
+	if err := b.stdout.SetReadDeadline(time.Now().Add(toolTimeout)); err != nil {
 		return 0, "", err
 	}
-	line, err := b.answers.ReadString('\n')
+	line, err := b.replies.ReadString('\n')
 	if err != nil {
 		return 0, "", err
 	}
+
 	number, encoded, _ := strings.Cut(line, " ")
-	code, err := strconv.Atoi(number)
+	code, err = strconv.Atoi(number)
 	if err != nil {
 		return 0, "", err
 	}

@@ -24,15 +24,6 @@ const (
 	stepTimeout = 30 * time.Second
 )
 
-// Action is one entry of a script: something that an operator does or that happens to a
-// broker, and the state of ZooKeeper that must follow.
-type Action struct {
-	Name  string
-	Do    func(*Cluster)
-	Until func(Step) bool // nil: the step ends when ZooKeeper is quiet
-	Limit time.Duration   // for quiet and Until; 0 means 30 s
-}
-
 // Tour returns the script with which the recordings in testdata were made. It deletes a topic while
 // a replica is dead, and brings that broker back. It runs a preferred election and a reassignment
 // through their znodes, an unclean election and a controlled shutdown. It needs freshly started
@@ -125,58 +116,6 @@ func wholeISR(s Step) bool {
 		}
 	}
 	return true
-}
-
-// RunOptions say who the controller is, and where to read its transitions. The zero value
-// is Kafka's own controller on one of the brokers.
-type RunOptions struct {
-	// OutsideController is the id of a controller that is not one of the brokers. It must
-	// stay the controller. The recording does not list it as a broker. 0 means that one
-	// of the brokers is the controller.
-	OutsideController int32
-	// Transitions is where the transitions are read; nil means the logs of the brokers.
-	Transitions *TransitionLog
-	// After is called after each action, when ZooKeeper is quiet and before the next
-	// action begins. It may be nil.
-	After func(i int, s Step)
-}
-
-// Run carries out the actions of a script. After each one, it waits until ZooKeeper is
-// quiet and the action's condition is true, and records the result. If that takes too
-// long, the test fails, but the rest of the script still runs.
-func Run(t testing.TB, c *Cluster, script []Action, opts RunOptions) Recording {
-	t.Helper()
-	log := opts.Transitions
-	if log == nil {
-		var files []string
-		for _, id := range c.IDs() {
-			files = append(files, c.LogPath(id))
-		}
-		log = FollowLogs(files...)
-	}
-	begin := time.Now()
-	var out Recording
-	for i, a := range script {
-		a.Do(c)
-		s := settle(t, c, a, opts)
-		s.Name, s.Seconds = a.Name, time.Since(begin).Round(100*time.Millisecond).Seconds()
-		var err error
-		if s.Transitions, err = log.Next(); err != nil {
-			t.Fatalf("step %d (%s): %v", i, a.Name, err)
-		}
-		if s.Tree, err = ReadTree(c.Conn, c.Chroot); err != nil {
-			t.Fatalf("step %d (%s): %v", i, a.Name, err)
-		}
-		out = append(out, s)
-		t.Logf("%6.1f s: %s: %d transitions", s.Seconds, a.Name, len(s.Transitions))
-		if !s.Reached {
-			t.Errorf("step %d (%s): not reached after %v", i, a.Name, a.limit())
-		}
-		if opts.After != nil {
-			opts.After(i, s)
-		}
-	}
-	return out
 }
 
 func (a Action) limit() time.Duration {

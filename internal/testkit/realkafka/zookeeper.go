@@ -203,3 +203,11 @@ func checkServing(addr string) error {
 	}
 	return err
 }
+
+// ignoreNoNode returns nil if err only says that a znode is missing, and err otherwise.
+func ignoreNoNode(err error) error {
+	if errors.Is(err, zk.ErrNoNode) {
+		return nil
+	}
+	return err
+}
