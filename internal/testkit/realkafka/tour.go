@@ -1,27 +1,12 @@
 package realkafka
 
 import (
-	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
-	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
-)
-
-const (
-	// quiet is how long ZooKeeper must not change before a step is over. It is the value
-	// with which the recordings were made. It defines where one step ends and the next
-	// begins, so it must not be shortened to save time.
-	quiet = 1500 * time.Millisecond
-	// look is how often ZooKeeper is read during that time.
-	look = 100 * time.Millisecond
-	// stepTimeout is how long a step may take, unless its action says otherwise.
-	stepTimeout = 30 * time.Second
 )
 
 // Tour returns the script with which the recordings in testdata were made. It deletes a topic while
@@ -91,84 +76,6 @@ func Tour() []Action {
 			Until: func(s Step) bool { return !s.isRegistered(3) },
 		},
 	}
-}
-
-func kill(id int32) func(*Cluster)  { return func(c *Cluster) { c.KillBroker(id) } }
-func start(id int32) func(*Cluster) { return func(c *Cluster) { c.StartBroker(id) } }
-
-func here(broker string) func(Step) bool {
-	return func(s Step) bool { return slices.Contains(s.Brokers, broker) }
-}
-
-func gone(broker string) func(Step) bool { return func(s Step) bool { return !here(broker)(s) } }
-
-func led(s Step, tp string, by int32) bool {
-	p, ok := s.Partitions[tp]
-	return ok && p.Error == "" && p.Leader == by
-}
-
-// wholeISR reports whether every partition has two replicas in its ISR. That is all of
-// them once orders is deleted.
-func wholeISR(s Step) bool {
-	for _, p := range s.Partitions {
-		if len(p.ISR) != 2 {
-			return false
-		}
-	}
-	return true
-}
-
-func (a Action) limit() time.Duration {
-	if a.Limit == 0 {
-		return stepTimeout
-	}
-	return a.Limit
-}
-
-// settle reads ZooKeeper until it is quiet and the action's condition is true, or until
-// the time is up.
-func settle(t testing.TB, c *Cluster, a Action, opts RunOptions) Step {
-	t.Helper()
-	reached := func(s Step) bool { return a.Until == nil || a.Until(s) }
-	var last []byte
-	since, end := time.Now(), time.Now().Add(a.limit())
-	for {
-		s, err := Snapshot(c.Conn, c.Chroot)
-		if err != nil {
-			t.Fatalf("%s: %v", a.Name, err)
-		}
-		opts.holdsController(t, a, &s)
-		key, err := json.Marshal(s)
-		if err != nil {
-			t.Fatalf("%s: render what ZooKeeper holds: %v", a.Name, err)
-		}
-		now := time.Now()
-		if !bytes.Equal(key, last) {
-			last, since = key, now
-		}
-		if (now.Sub(since) > quiet && reached(s)) || now.After(end) {
-			s.Reached = reached(s)
-			return s
-		}
-		time.Sleep(look)
-	}
-}
-
-// holdsController removes the outside controller from the list of brokers. It fails the
-// test if this controller has lost its role, because everything after that would be
-// meaningless.
-func (o RunOptions) holdsController(t testing.TB, a Action, s *Step) {
-	t.Helper()
-	if o.OutsideController == 0 {
-		return
-	}
-	if s.Controller == nil {
-		t.Fatalf("%s: %d is no longer the controller, nobody is", a.Name, o.OutsideController)
-	}
-	if *s.Controller != o.OutsideController {
-		t.Fatalf("%s: %d is no longer the controller, %d is", a.Name, o.OutsideController, *s.Controller)
-	}
-	s.Brokers = slices.DeleteFunc(s.Brokers, func(b string) bool { return b == strconv.Itoa(int(o.OutsideController)) })
 }
 
 func createTourTopics(c *Cluster) {

@@ -10,8 +10,8 @@ import (
 
 // Some releases write the word "state" after the partition, others don't.
 var (
-	partitionLine = regexp.MustCompile(`Changed partition (\S+)-(\d+)(?: state)? from (\w+) to (\w+)`)
-	replicaLine   = regexp.MustCompile(`Changed state of replica (\d+) for partition (\S+)-(\d+) from (\w+) to (\w+)`)
+	partitionLine = regexp.MustCompile(`Changed partition (\S+-\d+)(?: state)? from (\w+) to (\w+)`)
+	replicaLine   = regexp.MustCompile(`Changed state of replica (\d+) for partition (\S+-\d+) from (\w+) to (\w+)`)
 )
 
 // ParseTransition reads one line of a state-change log. ok is false if the line is
@@ -28,19 +28,19 @@ func ParseTransition(line string) (t Transition, ok bool) {
 // TransitionLog follows state-change logs while other processes write them: the logs of
 // brokers, or the output of a controller or an observer.
 type TransitionLog struct {
-	files []*followed
+	files []*followedFile
 }
 
-type followed struct {
+type followedFile struct {
 	name   string
-	offset int64
+	offset int64 // where the first unread line starts
 }
 
 // FollowLogs follows these files from the beginning. They need not exist yet.
 func FollowLogs(files ...string) *TransitionLog {
 	l := &TransitionLog{}
 	for _, name := range files {
-		l.files = append(l.files, &followed{name: name})
+		l.files = append(l.files, &followedFile{name: name})
 	}
 	return l
 }
@@ -48,23 +48,23 @@ func FollowLogs(files ...string) *TransitionLog {
 // Next returns the transitions written since the last call, file by file and in order. An
 // incomplete line is left for the next call.
 func (l *TransitionLog) Next() ([]Transition, error) {
-	var out []Transition
+	var transitions []Transition
 	for _, f := range l.files {
-		data, err := f.read()
+		data, err := f.readNewLines()
 		if err != nil {
-			return out, fmt.Errorf("follow the state changes in %s: %w", f.name, err)
+			return transitions, fmt.Errorf("follow the state changes in %s: %w", f.name, err)
 		}
 		for line := range bytes.Lines(data) {
 			if t, ok := ParseTransition(string(line)); ok {
-				out = append(out, t)
+				transitions = append(transitions, t)
 			}
 		}
 	}
-	return out, nil
+	return transitions, nil
 }
 
-// read returns the complete lines after the offset, and moves the offset behind them.
-func (f *followed) read() ([]byte, error) {
+// readNewLines returns the complete lines after the offset, and advances the offset past them.
+func (f *followedFile) readNewLines() ([]byte, error) {
 	file, err := os.Open(f.name)
 	if os.IsNotExist(err) {
 		return nil, nil
@@ -73,6 +73,7 @@ func (f *followed) read() ([]byte, error) {
 		return nil, err
 	}
 	defer file.Close()
+
 	if _, err := file.Seek(f.offset, io.SeekStart); err != nil {
 		return nil, err
 	}
@@ -80,6 +81,7 @@ func (f *followed) read() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	data = data[:bytes.LastIndexByte(data, '\n')+1]
 	f.offset += int64(len(data))
 	return data, nil

@@ -1,6 +1,7 @@
 package realkafka
 
 import (
+	"cmp"
 	"fmt"
 	"os/exec"
 	"path/filepath"
@@ -28,37 +29,36 @@ func (z *ZooKeeper) Transactions() []Txn {
 	if err != nil || len(logs) == 0 {
 		z.t.Fatalf("read the transaction log of ZooKeeper: no log.* in %s/version-2 (%v)", z.DataDir, err)
 	}
-	var out []Txn
+
+	var txns []Txn
 	for _, log := range logs {
-		cmd := exec.Command(z.jars.java, "-cp", filepath.Join(z.jars.Dir, "*"), "org.apache.zookeeper.server.persistence.TxnLogToolkit", "--dump", log)
-		text, err := cmd.Output()
+		const toolkit = "org.apache.zookeeper.server.persistence.TxnLogToolkit"
+		text, err := exec.Command(z.jars.java, "-cp", z.jars.classPath(), toolkit, "--dump", log).Output()
 		if err != nil {
 			z.t.Fatalf("read the transaction log %s: %v\n%s", log, err, text)
 		}
 		for line := range strings.Lines(string(text)) {
 			if t, ok := parseTxn(line); ok {
-				out = append(out, t)
+				txns = append(txns, t)
 			}
 		}
 	}
-	slices.SortFunc(out, func(a, b Txn) int { return int(int64(a.Zxid - b.Zxid)) })
-	return out
+	slices.SortFunc(txns, func(a, b Txn) int { return cmp.Compare(a.Zxid, b.Zxid) })
+	return txns
 }
 
-func parseTxn(line string) (t Txn, ok bool) {
+// parseTxn parses a line of TxnLogToolkit's output. ok is false if the line is not a transaction.
+func parseTxn(line string) (txn Txn, ok bool) {
 	m := txnLine.FindStringSubmatch(line)
 	if m == nil {
-		return t, false
+		return Txn{}, false
 	}
-	t = Txn{Type: m[3], Line: strings.TrimSpace(line)}
-	for i, field := range []*uint64{&t.Session, &t.Zxid} {
-		n, err := strconv.ParseUint(m[i+1], 16, 64)
-		if err != nil {
-			return t, false
-		}
-		*field = n
+	session, sessionErr := strconv.ParseUint(m[1], 16, 64)
+	zxid, zxidErr := strconv.ParseUint(m[2], 16, 64)
+	if sessionErr != nil || zxidErr != nil {
+		return Txn{}, false
 	}
-	return t, true
+	return Txn{Session: session, Zxid: zxid, Type: m[3], Line: strings.TrimSpace(line)}, true
 }
 
 // String returns the line from ZooKeeper's tool.

@@ -36,11 +36,10 @@ type ZooKeeper struct {
 	proc      *process
 }
 
-// StartZooKeeper starts a server and waits until it answers. extra are settings in
-// addition to the usual ones; they win.
-func StartZooKeeper(t testing.TB, jars *Jars, extra ...map[string]string) *ZooKeeper {
+// StartZooKeeper starts a server and waits until it serves. overrides replace or add to the default configs.
+func StartZooKeeper(t testing.TB, jars *Jars, overrides ...map[string]string) *ZooKeeper {
 	t.Helper()
-	z := newZooKeeper(t, jars, extra...)
+	z := newZooKeeper(t, jars, overrides...)
 	z.Start()
 	return z
 }
@@ -64,8 +63,7 @@ func newZooKeeper(t testing.TB, jars *Jars, overrides ...map[string]string) *Zoo
 	return z
 }
 
-// Start starts the server again after Stop, with the same port and data, and waits until
-// it answers.
+// Start restarts the server after Stop, with the same port and data, and waits until it serves.
 func (z *ZooKeeper) Start() {
 	z.t.Helper()
 	z.launch()
@@ -105,81 +103,7 @@ func (z *ZooKeeper) launch() {
 
 func (z *ZooKeeper) awaitServing() {
 	z.t.Helper()
-	await(z.t, zkStartTimeout, "ZooKeeper on "+z.Addr, []*process{z.proc}, func() error { return serves(z.Addr) })
-}
-
-// serves returns an error unless the server accepts sessions. "ruok" would not tell: the
-// server answers it even before that.
-func serves(addr string) error {
-	c, err := net.DialTimeout("tcp", addr, time.Second)
-	if err != nil {
-		return err
-	}
-	defer c.Close()
-	if err := c.SetDeadline(time.Now().Add(5 * time.Second)); err != nil {
-		return err
-	}
-	if _, err := c.Write([]byte("srvr")); err != nil {
-		return err
-	}
-	answer, err := io.ReadAll(c)
-	if err == nil && !bytes.HasPrefix(answer, []byte("Zookeeper version")) {
-		err = fmt.Errorf("it answers %q to srvr", answer)
-	}
-	return err
-}
-
-// Stop kills the server. Its data directory remains until the end of the test.
-func (z *ZooKeeper) Stop() { z.t.Helper(); z.proc.stop(z.t, sigKill) }
-
-// Pause stops the server's process (SIGSTOP). Connections stay open, but it answers
-// nothing.
-func (z *ZooKeeper) Pause() { z.t.Helper(); z.proc.pause(z.t) }
-
-// Resume lets a paused server continue.
-func (z *ZooKeeper) Resume() { z.t.Helper(); z.proc.signal(z.t, sigCont) }
-
-type silent struct{}
-
-func (silent) Printf(string, ...any) {}
-
-const (
-	dialTimeout = 30 * time.Second
-	dialSession = 30 * time.Second
-)
-
-// Dial opens a ZooKeeper session with which the test can read and write. It is closed at
-// the end of the test. While the server is down, calls wait without a limit, so give the
-// test one.
-func Dial(t testing.TB, addr string) *zk.Conn {
-	t.Helper()
-	conn, events, err := zk.Connect(strings.Split(addr, ","), dialSession, zk.WithLogger(silent{}), zk.WithLogInfo(false))
-	if err != nil {
-		t.Fatalf("connect to ZooKeeper %s: %v", addr, err)
-	}
-	t.Cleanup(conn.Close)
-	limit := time.After(dialTimeout)
-	for {
-		select {
-		case e, ok := <-events:
-			if !ok {
-				t.Fatalf("connect to ZooKeeper %s: the client closed", addr)
-			}
-			if e.State == zk.StateHasSession {
-				return conn
-			}
-		case <-limit:
-			t.Fatalf("connect to ZooKeeper %s: no session after %v", addr, dialTimeout)
-		}
-	}
-}
-
-// noNode returns nil if err only says that a znode is missing, and err otherwise.
-func noNode(err error) error {
-	if errors.Is(err, zk.ErrNoNode) {
-		return nil
-	}
-	return err
+	z.proc.await(z.t, zkStartTimeout, "to serve on "+z.Addr, func() error { return checkServing(z.Addr) })
 }
 
 // checkServing returns an error unless the server accepts sessions. It sends "srvr", because a server
@@ -202,6 +126,61 @@ func checkServing(addr string) error {
 		err = fmt.Errorf("unexpected response to srvr: %q", response)
 	}
 	return err
+}
+
+// Stop kills the server. Its data directory remains until the end of the test.
+func (z *ZooKeeper) Stop() {
+	z.t.Helper()
+	z.proc.stop(z.t, sigKill)
+}
+
+// Pause suspends the server's process (SIGSTOP). Connections stay open, but it doesn't respond.
+func (z *ZooKeeper) Pause() {
+	z.t.Helper()
+	z.proc.pause(z.t)
+}
+
+// Resume lets a paused server continue.
+func (z *ZooKeeper) Resume() {
+	z.t.Helper()
+	z.proc.signal(z.t, sigCont)
+}
+
+// silentLogger discards the ZooKeeper client's log messages.
+type silentLogger struct{}
+
+func (silentLogger) Printf(string, ...any) {}
+
+const (
+	dialTimeout        = 30 * time.Second
+	dialSessionTimeout = 30 * time.Second
+)
+
+// Dial opens a ZooKeeper session with which the test can read and write. It is closed at the end of
+// the test. While the server is down, calls on it block indefinitely.
+func Dial(t testing.TB, addr string) *zk.Conn {
+	t.Helper()
+	servers := strings.Split(addr, ",")
+	conn, events, err := zk.Connect(servers, dialSessionTimeout, zk.WithLogger(silentLogger{}), zk.WithLogInfo(false))
+	if err != nil {
+		t.Fatalf("connect to ZooKeeper %s: %v", addr, err)
+	}
+	t.Cleanup(conn.Close)
+
+	limit := time.After(dialTimeout)
+	for {
+		select {
+		case e, ok := <-events:
+			if !ok {
+				t.Fatalf("connect to ZooKeeper %s: the client closed", addr)
+			}
+			if e.State == zk.StateHasSession {
+				return conn
+			}
+		case <-limit:
+			t.Fatalf("connect to ZooKeeper %s: no session after %v", addr, dialTimeout)
+		}
+	}
 }
 
 // ignoreNoNode returns nil if err only says that a znode is missing, and err otherwise.
