@@ -19,6 +19,7 @@ import (
 	"kstate/internal/testkit/wait"
 )
 
+// DialKafka returns a Kafka client that is closed at the end of the test.
 func DialKafka(t *testing.T, address string, opts ...kgo.Opt) *kgo.Client {
 	t.Helper()
 	cl, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(address)}, opts...)...)
@@ -29,13 +30,14 @@ func DialKafka(t *testing.T, address string, opts ...kgo.Opt) *kgo.Client {
 	return cl
 }
 
+// Minutes returns a context that expires after n minutes, or at the end of the test.
 func Minutes(t *testing.T, n time.Duration) context.Context {
 	ctx, cancel := context.WithTimeout(context.Background(), n*time.Minute)
 	t.Cleanup(cancel)
 	return ctx
 }
 
-// Consume counts the records that it reads by their value, until enough returns true.
+// Consume reads records until enough returns true, and returns how often it saw each value.
 func Consume(ctx context.Context, t *testing.T, consumer *kgo.Client, enough func(map[string]int) bool) map[string]int {
 	t.Helper()
 	seen := map[string]int{}
@@ -51,16 +53,17 @@ func Consume(ctx context.Context, t *testing.T, consumer *kgo.Client, enough fun
 	return seen
 }
 
-// WholeISRs waits until all replicas of a topic are in sync.
+// WholeISRs waits until a topic exists and all its replicas are in sync.
 func WholeISRs(t *testing.T, c *realkafka.Cluster, topic string) {
 	t.Helper()
-	wait.For(t, "whole ISRs", func() bool {
-		s, err := realkafka.Snapshot(c.Conn, c.Chroot)
-		if err != nil || len(s.Topics[topic].Partitions) == 0 {
+	wait.For(t, "all replicas of "+topic+" are in sync", func() bool {
+		snapshot, err := realkafka.Snapshot(c.Conn, c.Chroot)
+		assignment := snapshot.Topics[topic].Partitions
+		if err != nil || len(assignment) == 0 {
 			return false
 		}
-		for p, replicas := range s.Topics[topic].Partitions {
-			if len(s.Partitions[topic+"-"+p].ISR) != len(replicas) {
+		for partition, replicas := range assignment {
+			if len(snapshot.Partitions[topic+"-"+partition].ISR) != len(replicas) {
 				return false
 			}
 		}
@@ -68,50 +71,64 @@ func WholeISRs(t *testing.T, c *realkafka.Cluster, topic string) {
 	})
 }
 
-// KeepProducing writes to the topic kept. stop ends that and waits for the last records.
-func KeepProducing(ctx context.Context, t *testing.T, producer *kgo.Client) (stop func(), acknowledged *map[string]bool) {
+// KeepProducing writes a record to the topic "kept" every 5 ms. stop ends that and waits for the last
+// records. acknowledged is the set of acknowledged values; read it only after stop.
+func KeepProducing(
+	ctx context.Context, t *testing.T, producer *kgo.Client,
+) (stop func(), acknowledged *map[string]bool) {
 	var mu sync.Mutex
-	done := map[string]bool{}
-	running, cancel := context.WithCancel(ctx)
+	acked := map[string]bool{}
+	onResult := func(record *kgo.Record, err error) {
+		if err != nil {
+			return // the client may give up if a broker closes a new connection while it shuts down
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		acked[string(record.Value)] = true
+	}
+
+	loopCtx, cancel := context.WithCancel(ctx)
 	var loop sync.WaitGroup
 	loop.Go(func() {
-		tick := time.NewTicker(5 * time.Millisecond)
-		defer tick.Stop()
+		ticker := time.NewTicker(5 * time.Millisecond)
+		defer ticker.Stop()
 		for i := 0; ; i++ {
 			select {
-			case <-running.Done():
+			case <-loopCtx.Done():
 				return
-			case <-tick.C:
+			case <-ticker.C:
+				producer.Produce(ctx, &kgo.Record{Topic: "kept", Value: fmt.Appendf(nil, "record-%d", i)}, onResult)
 			}
-			producer.Produce(ctx, &kgo.Record{Topic: "kept", Value: fmt.Appendf(nil, "record-%d", i)}, func(r *kgo.Record, err error) {
-				mu.Lock()
-				defer mu.Unlock()
-				if err == nil { // the client may give up if a broker closes a new connection while it shuts down
-					done[string(r.Value)] = true
-				}
-			})
 		}
 	})
-	return func() {
+
+	stop = func() {
 		cancel()
 		loop.Wait()
 		if err := producer.Flush(ctx); err != nil {
 			t.Errorf("flush: %v", err)
 		}
-	}, &done
+	}
+	return stop, &acked
 }
 
-// ProduceMegabytes fills a partition with records of about 1 MB.
+// ProduceMegabytes writes n uncompressed records of about 1 MB each to a partition.
 func ProduceMegabytes(t *testing.T, c *realkafka.Cluster, topic string, partition int32, n int) {
 	t.Helper()
-	client, err := kgo.NewClient(kgo.SeedBrokers(strings.Split(c.Bootstrap(), ",")...), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchCompression(kgo.NoCompression()))
+	client, err := kgo.NewClient(
+		kgo.SeedBrokers(strings.Split(c.Bootstrap(), ",")...),
+		kgo.RecordPartitioner(kgo.ManualPartitioner()),
+		kgo.ProducerBatchCompression(kgo.NoCompression()),
+	)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer client.Close()
+
 	var records []*kgo.Record
 	for i := range n {
-		records = append(records, &kgo.Record{Topic: topic, Partition: partition, Key: fmt.Append(nil, i), Value: make([]byte, 900_000)})
+		record := &kgo.Record{Topic: topic, Partition: partition, Key: fmt.Append(nil, i), Value: make([]byte, 900_000)}
+		records = append(records, record)
 	}
 	if err := client.ProduceSync(clitest.Soon(t), records...).FirstErr(); err != nil {
 		t.Fatalf("produce to %s-%d: %v", topic, partition, err)

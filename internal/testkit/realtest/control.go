@@ -18,84 +18,106 @@ import (
 	"kstate/internal/testkit/realkafka"
 )
 
-// Control is kstate control in its own process, on a real cluster.
+// Control is a kstate control command that runs in its own process, on a real cluster.
 type Control struct {
 	T    testing.TB
+	Log  string             // path of its state-change log
+	Errs clitest.SharedText // its standard error
+
 	cmd  *exec.Cmd
-	Log  string // file with its transitions
-	Errs clitest.SharedText
-	done chan error
+	done chan error // holds the result of cmd.Wait once the process has exited
 }
 
-// TakeControl starts kstate control on a cluster.
-func TakeControl(t testing.TB, c *realkafka.Cluster, args ...string) *Control {
+// TakeControl starts kstate control on a cluster, with args as further flags. The process is killed at
+// the end of the test.
+func TakeControl(t testing.TB, cluster *realkafka.Cluster, args ...string) *Control {
 	t.Helper()
-	self, err := os.Executable()
+	testBinary, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &Control{T: t, Log: filepath.Join(t.TempDir(), "state-change.log"), done: make(chan error, 1)}
-	r.cmd = exec.Command(self, append([]string{"control", "--headless", "--zookeeper", c.Connect(), "--listener", "127.0.0.1:0",
-		"--override", "auto.leader.rebalance.enable=false", "--override", "zookeeper.session.timeout.ms=6000", "--state-change-log", r.Log}, args...)...)
-	r.cmd.Env = append(os.Environ(), clitest.AsCommand+"=1")
-	r.cmd.Stderr = &r.Errs
-	r.cmd.Stdout = &bytes.Buffer{}
-	if err := r.cmd.Start(); err != nil {
+
+	c := &Control{T: t, Log: filepath.Join(t.TempDir(), "state-change.log"), done: make(chan error, 1)}
+	baseArgs := []string{
+		"control", "--headless",
+		"--zookeeper", cluster.Connect(),
+		"--listener", "127.0.0.1:0",
+		"--override", "auto.leader.rebalance.enable=false",
+		"--override", "zookeeper.session.timeout.ms=6000",
+		"--state-change-log", c.Log,
+	}
+	c.cmd = exec.Command(testBinary, append(baseArgs, args...)...)
+	c.cmd.Env = append(os.Environ(), clitest.AsCommand+"=1")
+	c.cmd.Stderr = &c.Errs
+	c.cmd.Stdout = &bytes.Buffer{}
+	if err := c.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	go func() { r.done <- r.cmd.Wait() }()
+
+	go func() { c.done <- c.cmd.Wait() }()
 	t.Cleanup(func() {
-		r.cmd.Process.Kill()
+		c.cmd.Process.Kill()
 		if t.Failed() {
-			t.Logf("kstate control said:\n%s", r.Errs.String())
+			t.Logf("stderr of kstate control:\n%s", c.Errs.String())
 		}
 	})
-	return r
+	return c
 }
 
-// Says waits for a text on standard error.
-func (r *Control) Says(limit time.Duration, what string) {
-	r.T.Helper()
-	for end := time.Now().Add(limit); !strings.Contains(r.Errs.String(), what); time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(end) {
-			r.T.Fatalf("kstate control did not say %q within %v:\n%s", what, limit, r.Errs.String())
+// Says waits until text appears on standard error.
+func (c *Control) Says(limit time.Duration, text string) {
+	c.T.Helper()
+	deadline := time.Now().Add(limit)
+	for !strings.Contains(c.Errs.String(), text) {
+		if time.Now().After(deadline) {
+			c.T.Fatalf("kstate control did not print %q within %v:\n%s", text, limit, c.Errs.String())
 		}
+		time.Sleep(20 * time.Millisecond)
 	}
 }
 
-func (r *Control) Signal(s syscall.Signal) {
-	r.T.Helper()
-	if err := r.cmd.Process.Signal(s); err != nil {
-		r.T.Fatal(err)
+// Signal sends a signal to the process.
+func (c *Control) Signal(s syscall.Signal) {
+	c.T.Helper()
+	if err := c.cmd.Process.Signal(s); err != nil {
+		c.T.Fatal(err)
 	}
 }
 
-// Ends waits until the process has ended.
-func (r *Control) Ends() error {
-	r.T.Helper()
+// Ends waits until the process has exited, and returns the result of exec.Cmd.Wait.
+func (c *Control) Ends() error {
+	c.T.Helper()
 	select {
-	case err := <-r.done:
-		r.done <- err
+	case err := <-c.done:
+		c.done <- err // keep it for later calls
 		return err
 	case <-time.After(time.Minute):
-		r.T.Fatal("kstate control does not end")
+		c.T.Fatal("kstate control did not exit within a minute")
 		return nil
 	}
 }
 
-// AwaitController waits for a controller that meets a condition.
-func AwaitController(t testing.TB, c *realkafka.Cluster, want func(int32) bool) {
+// AwaitController waits until the cluster has a controller whose ID satisfies accept.
+func AwaitController(t testing.TB, cluster *realkafka.Cluster, accept func(id int32) bool) {
 	t.Helper()
-	last := ""
-	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
-		s, err := realkafka.Snapshot(c.Conn, c.Chroot)
-		if err == nil && s.Controller != nil && want(*s.Controller) {
+	var lastSeen string
+	deadline := time.Now().Add(time.Minute)
+	for time.Now().Before(deadline) {
+		snapshot, err := realkafka.Snapshot(cluster.Conn, cluster.Chroot)
+		switch {
+		case err != nil:
+			lastSeen = err.Error()
+		case snapshot.Controller == nil:
+			lastSeen = "no controller"
+		case accept(*snapshot.Controller):
 			return
+		default:
+			lastSeen = fmt.Sprint("controller ", *snapshot.Controller)
 		}
-		last = fmt.Sprint(s.Controller, err)
+		time.Sleep(50 * time.Millisecond)
 	}
-	t.Fatalf("nobody wanted has the role: %s", last)
+	t.Fatalf("the wanted controller did not appear within a minute; last seen: %s", lastSeen)
 }
 
-// Lasting matches the problems that end by themselves, and that a slow machine can make last too long.
+// Lasting matches problems that end by themselves, but may last long enough on a slow machine to be reported.
 var Lasting = regexp.MustCompile(`could not (?:reach|fetch from|connect to) |after an unclean shutdown`)

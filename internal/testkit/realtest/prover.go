@@ -309,30 +309,3 @@ func (p *Prover) AwaitController() {
 		return err == nil && !there
 	})
 }
-
-// Audits runs kstate audit until a finding of this kind is there, or is gone, and returns it.
-func Audits(t *testing.T, c *realkafka.Cluster, kind string, there bool) (f model.Finding) {
-	t.Helper()
-	took := time.Duration(0)
-	wait.For(t, kind, func() bool {
-		began := time.Now()
-		o := clitest.Kstate(t, "audit", "--json", "--zookeeper", c.Connect())
-		took = time.Since(began)
-		var report struct{ Problems []model.Finding }
-		if err := json.Unmarshal([]byte(o.Out), &report); err != nil {
-			t.Fatalf("%v in %s%s", err, o.Out, o.Err)
-		}
-		i := slices.IndexFunc(report.Problems, func(f model.Finding) bool { return f.Kind == kind })
-		if i >= 0 {
-			f = report.Problems[i]
-		}
-		return (i >= 0) == there
-	})
-	if there {
-		t.Logf("%s, in %v: %s; %+v", kind, took.Round(time.Millisecond), f.Text, f.Fix)
-		if len(f.Fix) == 0 {
-			t.Fatalf("no remedy for %+v", f)
-		}
-	}
-	return f
-}
