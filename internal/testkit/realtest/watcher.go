@@ -4,9 +4,6 @@ package realtest
 
 import (
 	"context"
-	"fmt"
-	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -14,8 +11,6 @@ import (
 
 	"kstate/internal/cluster/observe"
 	"kstate/internal/cluster/state"
-	"kstate/internal/testkit/realkafka"
-	"kstate/internal/zk/znodes"
 	"kstate/model"
 	"kstate/zkwatch"
 )
@@ -116,65 +111,3 @@ func (w *Watcher) Await(limit time.Duration, what string, holds func(f *model.Fr
 
 // Synced reports that everything has been read and the connection works.
 func Synced(f *model.Frame) bool { return f.Connection.Connected && f.Progress == nil }
-
-// Picture is what a dashboard shows of a cluster, in a form that can be compared.
-type Picture struct {
-	Partitions struct{ Online, Offline, New int }
-	Replicas   struct{ Online, Offline int }
-	Brokers    string // ids of the live brokers
-	Queued     string // topics
-}
-
-func (p *Picture) String() string { return fmt.Sprintf("%+v", *p) }
-
-// PictureOf returns what a frame shows.
-func PictureOf(f *model.Frame) *Picture {
-	p := &Picture{}
-	v := f.View
-	if v == nil {
-		return p
-	}
-	if tree, ok := f.Znodes.(*znodes.Tree); ok && v.InferredDeletions.Len() > 0 { // a tree does not show their states
-		v = state.ClusterOf(state.SnapshotOf(*tree, nil)).View()
-	}
-	p.Partitions.Online, p.Partitions.Offline, p.Partitions.New = v.PartitionCounts[model.OnlinePartition], v.PartitionCounts[model.OfflinePartition], v.PartitionCounts[model.NewPartition]
-	p.Replicas.Online, p.Replicas.Offline = v.ReplicaCounts[model.OnlineReplica], v.ReplicaCounts[model.OfflineReplica]
-	var ids []string
-	for i := range f.Brokers {
-		if b := &f.Brokers[i]; b.State == model.BrokerLive {
-			ids = append(ids, fmt.Sprint(b.ID))
-		}
-	}
-	p.Brokers, p.Queued = strings.Join(ids, " "), strings.Join(v.TopicsToBeDeleted.Slice(), " ")
-	return p
-}
-
-// PictureOfTree is what must be shown for a tree.
-func PictureOfTree(s *realkafka.Step) Picture {
-	var p Picture
-	live := func(id int32) bool { return slices.Contains(s.Brokers, strconv.Itoa(int(id))) }
-	for name, topic := range s.Topics {
-		for n, replicas := range topic.Partitions {
-			state, there := s.Partitions[name+"-"+n]
-			switch {
-			case !there || state.Error != "":
-				p.Partitions.New++
-			case live(state.Leader):
-				p.Partitions.Online++
-			default:
-				p.Partitions.Offline++
-			}
-			for _, id := range replicas {
-				if live(id) {
-					p.Replicas.Online++
-				} else {
-					p.Replicas.Offline++
-				}
-			}
-		}
-	}
-	brokers := slices.Clone(s.Brokers)
-	slices.Sort(brokers)
-	p.Brokers, p.Queued = strings.Join(brokers, " "), strings.Join(s.DeleteTopics, " ")
-	return p
-}

@@ -1,0 +1,87 @@
+//go:build real
+
+package realtest
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/testkit/realkafka"
+	"kstate/internal/zk/znodes"
+	"kstate/model"
+)
+
+// A Picture summarizes a cluster, so that what the dashboard shows can be compared with what
+// ZooKeeper holds.
+type Picture struct {
+	Partitions struct{ Online, Offline, New int }
+	Replicas   struct{ Online, Offline int }
+	Brokers    string // IDs of the live brokers, separated by spaces
+	Queued     string // topics marked for deletion, separated by spaces
+}
+
+func (p *Picture) String() string { return fmt.Sprintf("%+v", *p) }
+
+// PictureOf summarizes what a frame shows.
+func PictureOf(frame *model.Frame) *Picture {
+	p := &Picture{}
+	view := frame.View
+	if view == nil {
+		return p
+	}
+	// The states that kstate infers during a deletion are not in ZooKeeper, so count without them.
+	if tree, ok := frame.Znodes.(*znodes.Tree); ok && view.InferredDeletions.Len() > 0 {
+		view = state.ClusterOf(state.SnapshotOf(*tree, nil)).View()
+	}
+
+	p.Partitions.Online = view.PartitionCounts[model.OnlinePartition]
+	p.Partitions.Offline = view.PartitionCounts[model.OfflinePartition]
+	p.Partitions.New = view.PartitionCounts[model.NewPartition]
+	p.Replicas.Online = view.ReplicaCounts[model.OnlineReplica]
+	p.Replicas.Offline = view.ReplicaCounts[model.OfflineReplica]
+
+	var live []string
+	for _, broker := range frame.Brokers {
+		if broker.State == model.BrokerLive {
+			live = append(live, fmt.Sprint(broker.ID))
+		}
+	}
+	p.Brokers = strings.Join(live, " ")
+	p.Queued = strings.Join(view.TopicsToBeDeleted.Slice(), " ")
+	return p
+}
+
+// PictureOfTree returns the picture that the dashboard must show for a snapshot of ZooKeeper.
+func PictureOfTree(snapshot *realkafka.Step) Picture {
+	p := Picture{
+		Brokers: strings.Join(slices.Sorted(slices.Values(snapshot.Brokers)), " "),
+		Queued:  strings.Join(snapshot.DeleteTopics, " "),
+	}
+	isLive := func(id int32) bool { return slices.Contains(snapshot.Brokers, strconv.Itoa(int(id))) }
+
+	for name, topic := range snapshot.Topics {
+		for number, replicas := range topic.Partitions {
+			partition, hasState := snapshot.Partitions[name+"-"+number]
+			switch {
+			case !hasState || partition.Error != "":
+				p.Partitions.New++
+			case isLive(partition.Leader):
+				p.Partitions.Online++
+			default:
+				p.Partitions.Offline++
+			}
+
+			for _, id := range replicas {
+				if isLive(id) {
+					p.Replicas.Online++
+				} else {
+					p.Replicas.Offline++
+				}
+			}
+		}
+	}
+	return p
+}
