@@ -4,8 +4,6 @@ package realtest
 
 import (
 	"encoding/json"
-	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -22,290 +20,219 @@ import (
 	"kstate/model"
 )
 
-// Prover is an operator who does to a real cluster what kstate prints, and nothing else.
+// A Prover proves that kstate's remedies work. It acts as an operator who does exactly what kstate
+// prints to a real cluster. A typical test:
+//
+//	writer := p.Topic("orders", nil, 1, 2) // starts writing records
+//	...                                    // break something
+//	remedy := p.Follow(remedyKind, findingKind, "topic orders")
+//	p.Holds(writer, remedy) // the topic works, and lost no more than the remedy warned of
 type Prover struct {
-	T        *testing.T
-	Cluster  *realkafka.Cluster
-	Jars     *realkafka.Jars
-	Tools    *realkafka.Toolbox
-	Admin    *kadm.Client
-	Down     map[int32]bool
+	T       *testing.T
+	Cluster *realkafka.Cluster
+	Jars    *realkafka.Jars
+	Tools   *realkafka.Toolbox
+	Admin   *kadm.Client
+
+	Flags   []string // extra flags for kstate why
+	Waiting func()   // called when a remedy says to wait; must bring about what it waits for
+
+	Down     map[int32]bool     // brokers that are stopped
+	Followed []model.RemedyKind // the remedies carried out so far, in order
 	writers  []*Writer
-	Followed []model.RemedyKind
-	Flags    []string // for kstate why
-	Waiting  func()   // lets happen what a remedy waits for
 }
 
-// explained is what the prover reads of kstate why --json.
-type explained struct {
+// whyReport is the part of the output of kstate why --json that a Prover reads.
+type whyReport struct {
 	Problems []model.Finding
 	Causes   []struct{ Fix []model.Remedy }
 }
 
-func (p *Prover) Why(subject string, more ...string) clitest.Output {
-	return clitest.Kstate(p.T, slices.Concat([]string{"why"}, strings.Fields(subject), more, p.Flags, []string{"--zookeeper", p.Cluster.Connect()})...)
-}
+func (r *whyReport) hasFinding(kind rules.Kind) bool { return rules.First(r.Problems, kind) != nil }
 
-// until asks kstate why again and again, until the answer is the one that is wanted.
-func (p *Prover) until(what, subject string, wanted func(*explained) bool) {
-	p.T.Helper()
-	for end := time.Now().Add(clitest.Timeout); ; time.Sleep(200 * time.Millisecond) {
-		var e explained
-		o := p.Why(subject, "--json")
-		gone := strings.Contains(o.Err, "there is no ")
-		if (gone || json.Unmarshal([]byte(o.Out), &e) == nil) && wanted(&e) {
-			return
-		}
-		if time.Now().After(end) {
-			o = p.Why(subject)
-			p.T.Fatalf("%s: not within %v\n%s%s", what, clitest.Timeout, o.Out, o.Err)
-		}
-	}
-}
-
-// Follow waits until kstate why has a finding and a remedy of these kinds, carries that out, and waits until
-// the finding is gone.
-func (p *Prover) Follow(kind model.RemedyKind, finding rules.Kind, subject string) (r model.Remedy) {
-	p.T.Helper()
-	p.until("a remedy "+string(kind), subject, func(e *explained) bool {
-		for _, cause := range e.Causes {
-			for _, fix := range cause.Fix {
-				for x := &fix; x != nil; x = x.Else {
-					if x.Kind == kind {
-						r = *x
-						return rules.First(e.Problems, finding) != nil
-					}
+// findRemedy returns the first remedy of the given kind, or nil. It also searches the alternatives.
+func (r *whyReport) findRemedy(kind model.RemedyKind) *model.Remedy {
+	for _, cause := range r.Causes {
+		for _, fix := range cause.Fix {
+			for remedy := &fix; remedy != nil; remedy = remedy.Else {
+				if remedy.Kind == kind {
+					return remedy
 				}
 			}
 		}
-		return false
-	})
-	printed := p.Why(subject).Out
-	p.T.Log(r.Text(""))
-	for _, a := range r.Actions() {
-		p.carryOut(a, printed)
 	}
-	for _, w := range p.writers {
-		if slices.Contains(r.Loses, w.Topic+"-0") {
-			w.healed = w.Count()
-		}
-	}
-	p.until("the end of "+string(finding), subject, func(e *explained) bool { return rules.First(e.Problems, finding) == nil })
-	p.Followed = append(p.Followed, kind)
-	return r
+	return nil
 }
 
-// FollowAdvice carries out the remedy of kstate audit that begins with these words, after its condition if it has one.
-func (p *Prover) FollowAdvice(words string, flags ...string) {
+// Why runs kstate why on a subject such as "topic orders".
+func (p *Prover) Why(subject string, flags ...string) clitest.Output {
+	args := slices.Concat([]string{"why"}, strings.Fields(subject), flags, p.Flags)
+	return clitest.Kstate(p.T, append(args, "--zookeeper", p.Cluster.Connect())...)
+}
+
+// awaitWhy runs kstate why until accept returns true for its report, and returns that report. A subject
+// that doesn't exist has an empty report.
+func (p *Prover) awaitWhy(what, subject string, accept func(*whyReport) bool) *whyReport {
 	p.T.Helper()
-	audit := slices.Concat([]string{"audit", "--limit", "0", "--zookeeper", p.Cluster.Connect()}, flags)
+	deadline := time.Now().Add(clitest.Timeout)
+	for {
+		output := p.Why(subject, "--json")
+		var report whyReport
+		var err error
+		if subjectExists := !strings.Contains(output.Err, "there is no "); subjectExists {
+			err = json.Unmarshal([]byte(output.Out), &report)
+		}
+		if err == nil && accept(&report) {
+			return &report
+		}
+
+		if time.Now().After(deadline) {
+			text := p.Why(subject)
+			p.T.Fatalf("%s: not within %v\n%s%s", what, clitest.Timeout, text.Out, text.Err)
+		}
+		time.Sleep(200 * time.Millisecond)
+	}
+}
+
+// Follow waits until kstate why reports a finding and a remedy of the given kinds for subject. It
+// carries out the remedy, waits until the finding is gone, and returns the remedy.
+func (p *Prover) Follow(kind model.RemedyKind, finding rules.Kind, subject string) model.Remedy {
+	p.T.Helper()
+	report := p.awaitWhy("the remedy "+string(kind)+" is offered", subject, func(r *whyReport) bool {
+		return r.findRemedy(kind) != nil && r.hasFinding(finding)
+	})
+	remedy := *report.findRemedy(kind)
+
+	printed := p.Why(subject).Out
+	p.T.Log(remedy.Text(""))
+	for _, action := range remedy.Actions() {
+		p.carryOut(action, printed)
+	}
+
+	// Records that are acknowledged from now on must not be lost.
+	for _, writer := range p.writers {
+		if writer.mayLoseRecords(&remedy) {
+			writer.riskEnd = writer.Count()
+		}
+	}
+
+	p.awaitWhy("the finding "+string(finding)+" is gone", subject, func(r *whyReport) bool {
+		return !r.hasFinding(finding)
+	})
+	p.Followed = append(p.Followed, kind)
+	return remedy
+}
+
+// FollowAdvice carries out the advice of kstate audit that starts with prefix, ignoring a leading
+// condition ("if ..., ").
+func (p *Prover) FollowAdvice(prefix string, flags ...string) {
+	p.T.Helper()
+	args := slices.Concat([]string{"audit", "--limit", "0", "--zookeeper", p.Cluster.Connect()}, flags)
+	asJSON := clitest.Kstate(p.T, append(args, "--json")...).Out
 	var report struct{ Advice []model.Remedy }
-	if err := json.Unmarshal([]byte(clitest.Kstate(p.T, append(audit, "--json")...).Out), &report); err != nil {
+	if err := json.Unmarshal([]byte(asJSON), &report); err != nil {
 		p.T.Fatal(err)
 	}
-	printed := clitest.Kstate(p.T, audit...).Out
+	printed := clitest.Kstate(p.T, args...).Out
 	p.T.Log(printed)
+
 	i := slices.IndexFunc(report.Advice, func(r model.Remedy) bool {
 		withoutCondition := strings.TrimPrefix(r.Do, r.If+", ")
-		return strings.HasPrefix(r.Do, words) || strings.HasPrefix(withoutCondition, words)
+		return strings.HasPrefix(r.Do, prefix) || strings.HasPrefix(withoutCondition, prefix)
 	})
 	if i < 0 {
-		p.T.Fatalf("no advice to %s", words)
+		p.T.Fatalf("the audit has no advice to %s", prefix)
 	}
-	for _, a := range report.Advice[i].Order {
-		p.carryOut(a, printed)
+	for _, action := range report.Advice[i].Order {
+		p.carryOut(action, printed)
 	}
 }
 
-// carryOut runs a command as the JSON has it, if that is the one in the text. It only adds the consent.
-func (p *Prover) carryOut(a model.Action, printed string) {
+// carryOut performs an action from kstate's JSON output, after checking that the text output, printed,
+// has the same action. To a kstate command it adds only --yes and an audit log.
+func (p *Prover) carryOut(action model.Action, printed string) {
 	p.T.Helper()
-	if a.Kind != model.ActionRun {
-		p.ByHand(a, printed)
+	if action.Kind != model.ActionRun {
+		p.ByHand(action, printed)
 		return
 	}
-	line := strings.Join(a.Argv, " ")
-	if !strings.Contains(strings.ReplaceAll(printed, "'", ""), " "+line+"\n") {
-		p.T.Fatalf("%q is not printed:\n%s", line, printed)
+
+	line := strings.Join(action.Argv, " ")
+	unquoted := strings.ReplaceAll(printed, "'", "")
+	if !strings.Contains(unquoted, " "+line+"\n") {
+		p.T.Fatalf("the text output lacks the command %q:\n%s", line, printed)
 	}
-	switch a.Argv[0] {
+
+	program, args := action.Argv[0], action.Argv[1:]
+	switch program {
 	case "kstate":
-		o := clitest.Kstate(p.T, append(a.Argv[1:], "--yes", "--audit-log", filepath.Join(p.T.TempDir(), "audit.log"))...)
-		if o.Code != clitest.ExitOK && o.Code != clitest.ExitFound { // some wait for a broker that is down
-			p.T.Fatalf("%s: exit code %d\n%s%s", line, o.Code, o.Out, o.Err)
+		auditLog := filepath.Join(p.T.TempDir(), "audit.log")
+		output := clitest.Kstate(p.T, append(args, "--yes", "--audit-log", auditLog)...)
+		// ExitFound is fine, because some changes wait for a broker that is down.
+		if output.Code != clitest.ExitOK && output.Code != clitest.ExitFound {
+			p.T.Fatalf("%s: exit code %d\n%s%s", line, output.Code, output.Out, output.Err)
 		}
 	case "kafka-configs.sh":
-		p.Configs(strings.Join(a.Argv[1:], " "))
+		p.Configs(strings.Join(args, " "))
 	case "zookeeper-shell.sh":
-		args := append([]string{"-server"}, a.Argv[1:]...)
-		if out, err := p.Jars.Tool(p.T, "", "org.apache.zookeeper.ZooKeeperMain", args...); err != nil { // it would end the toolbox
+		// This tool needs a JVM of its own, because it would make the toolbox exit.
+		args = append([]string{"-server"}, args...)
+		if out, err := p.Jars.Tool(p.T, "", "org.apache.zookeeper.ZooKeeperMain", args...); err != nil {
 			p.T.Fatalf("%s: %v\n%s", line, err, out)
 		}
 	default:
-		p.T.Fatalf("nobody knows how to run %s", line)
+		p.T.Fatalf("unsupported command: %s", line)
 	}
 }
 
-func (p *Prover) Configs(args string) {
-	p.T.Helper()
-	if code, out := p.Tools.Run("kafka.admin.ConfigCommand", strings.Fields(args)...); code != 0 {
-		p.T.Fatalf("kafka-configs.sh %s: exit code %d\n%s", args, code, out)
-	}
-}
+var removeLogInstruction = regexp.MustCompile(`stop the broker, remove (\S+) from its log.dirs and start it again`)
 
-var namedLogs = regexp.MustCompile(`stop the broker, remove (\S+) from its log.dirs and start it again`)
-
-// ByHand does what has no command.
-func (p *Prover) ByHand(a model.Action, printed string) {
+// ByHand performs an action that has no command, such as restarting a broker. The action must appear
+// in kstate's text output, printed.
+func (p *Prover) ByHand(action model.Action, printed string) {
 	p.T.Helper()
-	if !strings.Contains(printed, a.Do) {
-		p.T.Fatalf("%q is not printed:\n%s", a.Do, printed)
+	if !strings.Contains(printed, action.Do) {
+		p.T.Fatalf("the text output lacks the action %q:\n%s", action.Do, printed)
 	}
-	switch a.Kind {
+
+	switch action.Kind {
 	case model.ActionWait:
 		p.Waiting()
 		return
 	case model.ActionLook, model.ActionSaveLogs:
-		return
+		return // these don't change the cluster
 	}
-	for _, id := range a.Brokers {
-		switch logs := namedLogs.FindStringSubmatch(a.Do); {
-		case logs != nil:
+
+	// All other actions end with starting some brokers.
+	removeLog := removeLogInstruction.FindStringSubmatch(action.Do)
+	for _, id := range action.Brokers {
+		switch {
+		case removeLog != nil:
 			p.Stop(id)
-			p.RemoveData(id, logs[1])
-		case a.Kind == model.ActionRestart:
+			p.RemoveData(id, removeLog[1])
+		case action.Kind == model.ActionRestart:
 			p.Stop(id)
-		case a.Kind != model.ActionStart && a.Kind != model.ActionStartEmpty:
-			p.T.Fatalf("nobody knows how to %s", a.Do)
+		case action.Kind != model.ActionStart && action.Kind != model.ActionStartEmpty:
+			p.T.Fatalf("unsupported action: %s", action.Do)
 		}
 		p.Start(id)
 	}
-	if strings.Contains(a.Do, "wait until it is in sync") {
-		wait.For(p.T, "that it is in sync", func() bool { return p.InSyncEverywhere(a.Brokers[0]) })
+
+	if strings.Contains(action.Do, "wait until it is in sync") {
+		wait.For(p.T, "the broker is in sync", func() bool { return p.InSyncEverywhere(action.Brokers[0]) })
 	}
 }
 
-func (p *Prover) InSyncEverywhere(id int32, except ...string) bool {
-	s, err := realkafka.Snapshot(p.Cluster.Conn, p.Cluster.Chroot)
-	for topic, a := range s.Topics {
-		if slices.Contains(except, topic) {
-			continue
-		}
-		if slices.Contains(a.Partitions["0"], id) && !slices.Contains(s.Partitions[topic+"-0"].ISR, id) {
-			return false
-		}
-	}
-	return err == nil
-}
-
-func (p *Prover) Stop(id int32) {
-	p.Cluster.TermBroker(id)
-	p.Down[id] = true
-}
-
-func (p *Prover) Start(ids ...int32) {
-	for _, id := range ids {
-		p.Cluster.StartBroker(id)
-		delete(p.Down, id)
-	}
-	p.Cluster.WaitBrokers(slices.DeleteFunc(p.Cluster.IDs(), func(id int32) bool { return p.Down[id] })...)
-}
-
-// RemoveData removes a directory of a broker that is down, or all its data.
-func (p *Prover) RemoveData(id int32, dir string) {
-	if err := os.RemoveAll(filepath.Join(p.Cluster.DataDir(id), dir)); err != nil {
-		p.T.Fatal(err)
-	}
-}
-
-func (p *Prover) RemoveTree(path string) {
-	children, _, err := p.Cluster.Conn.Children(p.Cluster.Chroot + path)
-	for _, name := range children {
-		p.RemoveTree(path + "/" + name)
-	}
-	if err == nil {
-		err = p.Cluster.Conn.Delete(p.Cluster.Chroot+path, -1)
-	}
-	if err != nil {
-		p.T.Fatalf("remove %s: %v", path, err)
-	}
-}
-
-// AwaitForgotten waits until the controller has seen that a topic's znode is gone.
-func (p *Prover) AwaitForgotten(topic string) {
-	wait.For(p.T, "that the controller misses "+topic, func() bool {
-		log, _ := os.ReadFile(p.Cluster.LogPath(p.Cluster.ControllerID()))
-		return regexp.MustCompile(`deleted topics: \[\w*Set\(` + topic + `\)`).Match(log)
-	})
-}
-
-// Partition0 is the first partition of a topic, as ZooKeeper has it.
-func (p *Prover) Partition0(topic string) (leader int32, isr, replicas []int32) {
-	s, _ := realkafka.Snapshot(p.Cluster.Conn, p.Cluster.Chroot)
-	st := s.Partitions[topic+"-0"]
-	return st.Leader, slices.Sorted(slices.Values(st.ISR)), s.Topics[topic].Partitions["0"]
-}
-
-func (p *Prover) AwaitISR(topic string, want ...int32) {
+// Holds checks that the writer's topic works after a remedy: it accepts writes before and after a
+// leader change, has lost no more than the remedy allows, and can be deleted.
+func (p *Prover) Holds(writer *Writer, remedy model.Remedy) {
 	p.T.Helper()
-	wait.For(p.T, fmt.Sprint("the ISR ", want, " of ", topic), func() bool { _, isr, _ := p.Partition0(topic); return slices.Equal(isr, want) })
-}
+	writer.Succeeds()
+	p.ChangeLeader(writer.Topic)
+	writer.Succeeds()
+	writer.CheckLosses(&remedy)
 
-func (p *Prover) AwaitReplicas(topic string, want ...int32) {
-	p.T.Helper()
-	wait.For(p.T, fmt.Sprint("the replicas ", want, " of ", topic), func() bool { _, _, have := p.Partition0(topic); return slices.Equal(have, want) })
-}
-
-func (p *Prover) Reassign(topic string, target ...int32) {
-	p.T.Helper()
-	var move kadm.AlterPartitionAssignmentsReq
-	move.Assign(topic, 0, target)
-	wait.For(p.T, "a move of "+topic, func() bool {
-		a, err := p.Admin.AlterPartitionAssignments(clitest.Soon(p.T), move)
-		return err == nil && a.Error() == nil
-	})
-}
-
-// ChangeLeader waits until all replicas are in sync, and lets another one lead. If there is none, it adds one.
-func (p *Prover) ChangeLeader(topic string) {
-	p.T.Helper()
-	_, _, replicas := p.Partition0(topic)
-	p.AwaitISR(topic, slices.Sorted(slices.Values(replicas))...)
-	leader, _, _ := p.Partition0(topic)
-	target := model.Without(replicas, []int32{leader})
-	if len(target) == 0 {
-		target = model.Without(p.Cluster.IDs(), replicas)[:1]
-	}
-	target = append(target, leader)
-	p.Reassign(topic, target...)
-	p.AwaitReplicas(topic, target...)
-	wait.For(p.T, "another leader of "+topic, func() bool {
-		_, _ = p.Admin.ElectLeaders(clitest.Soon(p.T), kadm.ElectPreferredReplica, kadm.TopicsSet{topic: {0: {}}}) // the leader shows whether it worked
-		now, _, _ := p.Partition0(topic)
-		return now == target[0]
-	})
-}
-
-// Holds checks a topic after a remedy, and then deletes it.
-func (p *Prover) Holds(w *Writer, r model.Remedy) {
-	p.T.Helper()
-	w.Succeeds()
-	p.ChangeLeader(w.Topic)
-	w.Succeeds()
-	w.CheckLosses(&r)
-	p.Cluster.Put(model.DeleteTopicPath(w.Topic), "")
-	wait.For(p.T, "the deletion of "+w.Topic, func() bool {
-		there, _, err := p.Cluster.Conn.Exists(p.Cluster.Chroot + model.DeleteTopicPath(w.Topic))
-		return err == nil && !there
-	})
-}
-
-// AwaitController returns when the controller has started and handled all earlier events: only then does it
-// remove a request for no elections.
-func (p *Prover) AwaitController() {
-	p.Cluster.Put(model.PreferredReplicaElectionPath, string(model.EncodePreferredReplicaElection(nil)))
-	wait.For(p.T, "that the controller has caught up", func() bool {
-		there, _, err := p.Cluster.Conn.Exists(p.Cluster.Chroot + model.PreferredReplicaElectionPath)
-		return err == nil && !there
-	})
+	marker := model.DeleteTopicPath(writer.Topic)
+	p.Cluster.Put(marker, "")
+	p.awaitZnodeGone(writer.Topic+" is deleted", marker)
 }

@@ -17,57 +17,69 @@ import (
 	"kstate/model"
 )
 
-// Writer keeps writing to a topic of one partition with acks=all, and remembers what was acknowledged.
+// A Writer keeps writing to a single-partition topic with acks=all, and remembers which records were
+// acknowledged, so that CheckLosses can tell which of them were lost.
 type Writer struct {
-	t     *testing.T
-	Topic string
-	reach []kgo.Opt // the brokers
-	stop  func()
+	t             *testing.T
+	Topic         string
+	clientOptions []kgo.Opt
+	stop          func()
 
 	mu    sync.Mutex
-	acked []string
-	// A remedy that names a loss may lose acked[safe:healed], and no others.
-	safe, healed int
+	acked []string // the acknowledged values, in order
+
+	// A remedy that warns of data loss may lose acked[riskStart:riskEnd], and no other records.
+	riskStart, riskEnd int
 }
 
-// Topic creates a topic, and returns when its first records are written.
+// Topic creates a single-partition topic and starts a Writer on it. It returns once the first records
+// are acknowledged.
 func (p *Prover) Topic(name string, settings map[string]string, replicas ...int32) *Writer {
 	p.T.Helper()
 	p.Cluster.CreateTopic(name, [][]int32{replicas}, settings)
-	w := &Writer{t: p.T, Topic: name, reach: slices.Clip(p.Cluster.ClientOptions())}
+	w := &Writer{t: p.T, Topic: name, clientOptions: p.Cluster.ClientOptions()}
+
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	running.Go(func() {
-		for n := 0; ctx.Err() == nil; n++ {
-			w.writeUntilError(ctx, strconv.Itoa(n)+"-")
+		for generation := 0; ctx.Err() == nil; generation++ {
+			w.writeUntilError(ctx, strconv.Itoa(generation)+"-")
 		}
 	})
-	w.stop = func() { cancel(); running.Wait() }
+	w.stop = func() {
+		cancel()
+		running.Wait()
+	}
 	p.T.Cleanup(w.stop)
+
 	w.Succeeds()
 	p.writers = append(p.writers, w)
 	return w
 }
 
-// writeUntilError uses a new client, which has no memory of topic ids and leader epochs.
+// writeUntilError writes numbered records until a write fails. Each call uses a new client, which has
+// no cached topic IDs or leader epochs.
 func (w *Writer) writeUntilError(ctx context.Context, prefix string) {
-	client, err := kgo.NewClient(append(w.reach, kgo.DisableIdempotentWrite(), kgo.ProducerLinger(0), kgo.ProduceRequestTimeout(time.Second))...)
+	client, err := w.newClient(kgo.DisableIdempotentWrite(), kgo.ProducerLinger(0), kgo.ProduceRequestTimeout(time.Second))
 	if err != nil {
 		w.t.Error(err)
 		return
 	}
 	defer client.Close()
-	for n := 0; err == nil; n++ {
+
+	for n := 0; ; n++ {
 		time.Sleep(50 * time.Millisecond)
 		value := prefix + strconv.Itoa(n)
 		attempt, cancel := context.WithTimeout(ctx, 2*time.Second)
-		err = client.ProduceSync(attempt, &kgo.Record{Topic: w.Topic, Value: []byte(value)}).FirstErr()
+		err := client.ProduceSync(attempt, &kgo.Record{Topic: w.Topic, Value: []byte(value)}).FirstErr()
 		cancel()
-		if err == nil {
-			w.mu.Lock()
-			w.acked = append(w.acked, value)
-			w.mu.Unlock()
+		if err != nil {
+			return
 		}
+
+		w.mu.Lock()
+		w.acked = append(w.acked, value)
+		w.mu.Unlock()
 	}
 }
 
@@ -84,27 +96,43 @@ func (w *Writer) Succeeds() {
 	wait.For(w.t, "writes to "+w.Topic, func() bool { return w.Count() >= want })
 }
 
-// AtRisk says that a replica is about to fall behind. It has all records so far.
-func (w *Writer) AtRisk() { w.safe = w.Count() }
+// AtRisk marks the point from which records may be lost. Call it just before a replica that has all
+// records so far falls behind.
+func (w *Writer) AtRisk() { w.riskStart = w.Count() }
 
-// CheckLosses stops the writer, and reads the topic up to its last record.
-func (w *Writer) CheckLosses(r *model.Remedy) {
+// CheckLosses stops the writer and reads the topic back. An acknowledged record may be missing only
+// if it was at risk and the remedy warned of the loss.
+func (w *Writer) CheckLosses(remedy *model.Remedy) {
 	w.t.Helper()
 	w.stop()
-	consumer, err := kgo.NewClient(append(w.reach, kgo.ConsumeTopics(w.Topic), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))...)
+	consumer, err := w.newClient(kgo.ConsumeTopics(w.Topic), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
 	if err != nil {
 		w.t.Fatal(err)
 	}
 	defer consumer.Close()
-	seen := Consume(clitest.Soon(w.t), w.t, consumer, func(seen map[string]int) bool { return seen[w.acked[len(w.acked)-1]] > 0 })
-	named, lost := slices.Contains(r.Loses, w.Topic+"-0"), 0
+	lastValue := w.acked[len(w.acked)-1]
+	seen := Consume(clitest.Soon(w.t), w.t, consumer, func(seen map[string]int) bool { return seen[lastValue] > 0 })
+
+	lost := 0
 	for i, value := range w.acked {
 		if seen[value] > 0 {
 			continue
 		}
-		if lost++; !named || i < w.safe || i >= w.healed {
-			w.t.Fatalf("%s: record %d of %d is lost (at risk: %d to %d), and kstate said: %s", w.Topic, i, len(w.acked), w.safe, w.healed, r.Text(""))
+		lost++
+		atRisk := w.riskStart <= i && i < w.riskEnd
+		if !atRisk || !w.mayLoseRecords(remedy) {
+			w.t.Fatalf("%s: record %d of %d is lost (at risk: %d to %d), and the remedy was: %s",
+				w.Topic, i, len(w.acked), w.riskStart, w.riskEnd, remedy.Text(""))
 		}
 	}
 	w.t.Logf("%s: %d records acknowledged, %d lost", w.Topic, len(w.acked), lost)
+}
+
+func (w *Writer) newClient(options ...kgo.Opt) (*kgo.Client, error) {
+	return kgo.NewClient(slices.Concat(w.clientOptions, options)...)
+}
+
+// mayLoseRecords reports whether a remedy warns of data loss in the writer's topic.
+func (w *Writer) mayLoseRecords(remedy *model.Remedy) bool {
+	return slices.Contains(remedy.Loses, w.Topic+"-0")
 }
