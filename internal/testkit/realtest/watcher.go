@@ -15,17 +15,17 @@ import (
 	"kstate/zkwatch"
 )
 
-// Watcher is an observer whose frames a test can check.
+// A Watcher runs kstate's observer on a cluster, and collects the frames that it would show on the
+// dashboard.
 type Watcher struct {
 	t    testing.TB
 	Conn *zkwatch.Conn
-	o    *observe.Observer
 
-	mu      sync.Mutex
-	latest  model.Frame
-	notices []string // from all frames so far
-	seen    uint64
-	next    chan struct{} // closed when the next frame comes
+	mu            sync.Mutex
+	latest        model.Frame
+	notices       []string // from all frames so far
+	lastNoticeSeq uint64
+	updated       chan struct{} // closed and replaced when a frame arrives
 }
 
 // Watch observes a cluster until the test ends.
@@ -34,56 +34,66 @@ func Watch(t testing.TB, servers string, sessionTimeout time.Duration) *Watcher 
 	return WatchAs(t, servers, sessionTimeout, "")
 }
 
-// WatchAs does the same with a digest user and password.
+// WatchAs is like Watch, but logs in to ZooKeeper with digest, which is "user:password".
 func WatchAs(t testing.TB, servers string, sessionTimeout time.Duration, digest string) *Watcher {
 	t.Helper()
-	conn, err := zkwatch.Dial(context.Background(), zkwatch.Options{Servers: servers, SessionTimeout: sessionTimeout, Digest: digest, Gate: zkwatch.ReadOnly()})
+	conn, err := zkwatch.Dial(context.Background(), zkwatch.Options{
+		Servers:        servers,
+		SessionTimeout: sessionTimeout,
+		Digest:         digest,
+		Gate:           zkwatch.ReadOnly(),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &Watcher{t: t, Conn: conn, next: make(chan struct{}),
-		o: observe.New(observe.Options{Conn: conn, Source: servers, Config: state.DefaultConfig()})}
+
+	observer := observe.New(observe.Options{Conn: conn, Source: servers, Config: state.DefaultConfig()})
 	ctx, cancel := context.WithCancel(context.Background())
-	failed := make(chan error, 1)
-	go func() { failed <- w.o.Run(ctx) }()
-	taken := make(chan struct{})
-	go func() {
-		defer close(taken)
-		for f := range w.o.Frames() {
-			w.take(f)
+	runErr := make(chan error, 1)
+	go func() { runErr <- observer.Run(ctx) }()
+
+	w := &Watcher{t: t, Conn: conn, updated: make(chan struct{})}
+	var collector sync.WaitGroup
+	collector.Go(func() {
+		for frame := range observer.Frames() {
+			w.record(frame)
 		}
-	}()
+	})
+
 	t.Cleanup(func() {
 		cancel()
-		if err := <-failed; err != nil {
-			t.Errorf("the observer ended: %v", err)
+		if err := <-runErr; err != nil {
+			t.Errorf("the observer failed: %v", err)
 		}
-		<-taken
+		collector.Wait()
 		conn.Close()
 	})
 	return w
 }
 
-func (w *Watcher) take(f model.Frame) {
+func (w *Watcher) record(frame model.Frame) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.latest = f
-	for _, n := range f.Notices {
-		if n.Seq > w.seen {
-			w.seen = n.Seq
-			w.notices = append(w.notices, n.Text)
+	w.latest = frame
+	for _, notice := range frame.Notices {
+		if notice.Seq > w.lastNoticeSeq {
+			w.lastNoticeSeq = notice.Seq
+			w.notices = append(w.notices, notice.Text)
 		}
 	}
-	close(w.next)
-	w.next = make(chan struct{})
+
+	close(w.updated)
+	w.updated = make(chan struct{})
 }
 
+// Frame returns the latest frame.
 func (w *Watcher) Frame() model.Frame {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.latest
 }
 
+// Said returns all notices so far, one per line.
 func (w *Watcher) Said() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -96,18 +106,21 @@ func (w *Watcher) Await(limit time.Duration, what string, holds func(f *model.Fr
 	deadline := time.After(limit)
 	for {
 		w.mu.Lock()
-		f, next := w.latest, w.next
+		frame := w.latest
+		updated := w.updated
 		w.mu.Unlock()
-		if holds(&f) {
+		if holds(&frame) {
 			return
 		}
+
 		select {
-		case <-next:
+		case <-updated:
 		case <-deadline:
-			w.t.Fatalf("no frame within %v in which %s; the last: %s, %+v, notices:\n%s", limit, what, PictureOf(&f), f.Connection, w.Said())
+			w.t.Fatalf("no frame within %v in which %s; the last: %s, %+v, notices:\n%s",
+				limit, what, PictureOf(&frame), frame.Connection, w.Said())
 		}
 	}
 }
 
-// Synced reports that everything has been read and the connection works.
+// Synced reports whether the observer is connected and has read everything.
 func Synced(f *model.Frame) bool { return f.Connection.Connected && f.Progress == nil }

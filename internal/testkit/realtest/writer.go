@@ -57,6 +57,10 @@ func (p *Prover) Topic(name string, settings map[string]string, replicas ...int3
 	return w
 }
 
+func (w *Writer) newClient(options ...kgo.Opt) (*kgo.Client, error) {
+	return kgo.NewClient(slices.Concat(w.clientOptions, options)...)
+}
+
 // writeUntilError writes numbered records until a write fails. Each call uses a new client, which has
 // no cached topic IDs or leader epochs.
 func (w *Writer) writeUntilError(ctx context.Context, prefix string) {
@@ -83,13 +87,14 @@ func (w *Writer) writeUntilError(ctx context.Context, prefix string) {
 	}
 }
 
+// Count returns the number of records acknowledged so far.
 func (w *Writer) Count() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return len(w.acked)
 }
 
-// Succeeds waits for some more records to be acknowledged.
+// Succeeds waits until five more records are acknowledged.
 func (w *Writer) Succeeds() {
 	w.t.Helper()
 	want := w.Count() + 5
@@ -99,6 +104,11 @@ func (w *Writer) Succeeds() {
 // AtRisk marks the point from which records may be lost. Call it just before a replica that has all
 // records so far falls behind.
 func (w *Writer) AtRisk() { w.riskStart = w.Count() }
+
+// mayLoseRecords reports whether a remedy warns of data loss in the writer's topic.
+func (w *Writer) mayLoseRecords(remedy *model.Remedy) bool {
+	return slices.Contains(remedy.Loses, w.Topic+"-0")
+}
 
 // CheckLosses stops the writer and reads the topic back. An acknowledged record may be missing only
 // if it was at risk and the remedy warned of the loss.
@@ -126,13 +136,4 @@ func (w *Writer) CheckLosses(remedy *model.Remedy) {
 		}
 	}
 	w.t.Logf("%s: %d records acknowledged, %d lost", w.Topic, len(w.acked), lost)
-}
-
-func (w *Writer) newClient(options ...kgo.Opt) (*kgo.Client, error) {
-	return kgo.NewClient(slices.Concat(w.clientOptions, options)...)
-}
-
-// mayLoseRecords reports whether a remedy warns of data loss in the writer's topic.
-func (w *Writer) mayLoseRecords(remedy *model.Remedy) bool {
-	return slices.Contains(remedy.Loses, w.Topic+"-0")
 }
