@@ -12,80 +12,89 @@ import (
 	"kstate/internal/testkit/wait"
 )
 
-// SharedText is a writer that can be read at the same time.
+// SharedText is a buffer that one goroutine can read while another writes to it.
 type SharedText struct {
-	mu sync.Mutex
-	b  bytes.Buffer
+	mu  sync.Mutex
+	buf bytes.Buffer
 }
 
 func (t *SharedText) Write(p []byte) (int, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.b.Write(p)
+	return t.buf.Write(p)
 }
 
 func (t *SharedText) String() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.b.String()
+	return t.buf.String()
 }
 
-// Controlled is kstate control in this process, without a terminal.
+// Controlled is a kstate command, usually kstate control, that runs in the background of this process.
 type Controlled struct {
-	t         testing.TB
-	Cancel    context.CancelFunc
-	done      chan int
-	Out, Errs SharedText
+	Cancel    context.CancelFunc // interrupts the command, like Ctrl-C
+	Out, Errs SharedText         // its standard output and standard error
+
+	t        testing.TB
+	exitCode chan int // holds the exit code once the command has ended
 }
 
+// StartControl runs kstate control in the background, without a terminal and without automatic leader
+// rebalancing.
 func StartControl(t testing.TB, args ...string) *Controlled {
 	t.Helper()
-	return StartCommand(t, append([]string{"control", "--headless", "--override", "auto.leader.rebalance.enable=false"}, args...)...)
+	control := []string{"control", "--headless", "--override", "auto.leader.rebalance.enable=false"}
+	return StartCommand(t, append(control, args...)...)
 }
 
 // StartCommand runs a command line in the background, until the test ends.
 func StartCommand(t testing.TB, args ...string) *Controlled {
 	ctx, cancel := context.WithCancel(context.Background())
-	c := &Controlled{t: t, Cancel: cancel, done: make(chan int, 1)}
+	c := &Controlled{t: t, Cancel: cancel, exitCode: make(chan int, 1)}
 	go func() {
-		c.done <- Execute(ctx, args, strings.NewReader(""), &c.Out, &c.Errs)
+		c.exitCode <- Execute(ctx, args, strings.NewReader(""), &c.Out, &c.Errs)
 	}()
+
 	t.Cleanup(func() {
 		cancel()
-		<-c.done
+		<-c.exitCode
 		if t.Failed() {
-			t.Logf("control said:\n%s", c.Errs.String())
+			t.Logf("stderr of kstate:\n%s", c.Errs.String())
 		}
 	})
 	return c
 }
 
-// Says waits for a line that matches, and returns the groups of the pattern.
+// Says waits until standard error matches a regular expression, and returns the match and its groups.
 func (c *Controlled) Says(pattern string) []string {
 	c.t.Helper()
 	re := regexp.MustCompile(pattern)
-	wait.Within(Timeout, func() bool { return len(c.done) > 0 || re.MatchString(c.Errs.String()) })
+	wait.Within(Timeout, func() bool {
+		ended := len(c.exitCode) > 0
+		return ended || re.MatchString(c.Errs.String())
+	})
+
 	groups := re.FindStringSubmatch(c.Errs.String())
 	if groups == nil {
-		c.t.Fatalf("within %v it did not say %q:\n%s", Timeout, pattern, c.Errs.String())
+		c.t.Fatalf("kstate did not print %q within %v:\n%s", pattern, Timeout, c.Errs.String())
 	}
 	return groups
 }
 
-// End waits for the exit code.
+// End waits until the command has ended, and returns its exit code.
 func (c *Controlled) End() int {
 	c.t.Helper()
 	select {
-	case code := <-c.done:
-		c.done <- code
+	case code := <-c.exitCode:
+		c.exitCode <- code // keep it for later calls and the clean-up
 		return code
 	case <-time.After(Timeout):
-		c.t.Fatalf("it does not end:\n%s", c.Errs.String())
+		c.t.Fatalf("kstate did not end within %v:\n%s", Timeout, c.Errs.String())
 		return -1
 	}
 }
 
-// Trigger is an output that calls a function when a text is printed, once.
+// A Trigger is an output buffer that calls Do at the first write that contains Text.
 type Trigger struct {
 	strings.Builder
 	Text string

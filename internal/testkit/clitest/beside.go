@@ -16,56 +16,68 @@ import (
 	"kstate/internal/testkit/wait"
 )
 
-// Beside is a kstate command that runs beside a cluster until the test ends. Its output
-// goes to files.
+// Beside is a long-running kstate command, such as watch, that runs in the background of this process
+// with its output redirected to files.
 type Beside struct {
+	Out, Err string                   // paths of its standard output and standard error
+	Log      *realkafka.TransitionLog // follows the state changes in Out
+
 	t        *testing.T
-	Out, Err string // file names
-	Log      *realkafka.TransitionLog
 	cancel   context.CancelFunc
-	code     chan int
+	exitCode chan int
 }
 
+// RunBeside starts a command, which runs until End is called or the test ends.
 func RunBeside(t *testing.T, args ...string) *Beside {
 	t.Helper()
 	dir := t.TempDir()
-	b := &Beside{t: t, Out: filepath.Join(dir, "out"), Err: filepath.Join(dir, "err"), code: make(chan int, 1)}
-	out, err := os.Create(b.Out)
+	stdout, err := os.Create(filepath.Join(dir, "out"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	errs, err := os.Create(b.Err)
+	stderr, err := os.Create(filepath.Join(dir, "err"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	b.Log = realkafka.FollowLogs(b.Out)
+
 	ctx, cancel := context.WithCancel(context.Background())
-	b.cancel = cancel
-	go func() {
-		defer out.Close()
-		defer errs.Close()
-		b.code <- Execute(ctx, args, strings.NewReader(""), out, errs)
-	}()
 	t.Cleanup(cancel)
+	b := &Beside{
+		Out:      stdout.Name(),
+		Err:      stderr.Name(),
+		Log:      realkafka.FollowLogs(stdout.Name()),
+		t:        t,
+		cancel:   cancel,
+		exitCode: make(chan int, 1),
+	}
+	go func() {
+		defer stdout.Close()
+		defer stderr.Close()
+		b.exitCode <- Execute(ctx, args, strings.NewReader(""), stdout, stderr)
+	}()
 	return b
 }
 
-// End ends the command like Ctrl-C.
+// End interrupts the command, like Ctrl-C, and checks that it exits successfully.
 func (b *Beside) End() {
 	b.t.Helper()
 	b.cancel()
-	if code := <-b.code; code != ExitOK {
-		said, _ := os.ReadFile(b.Err)
-		b.t.Errorf("kstate ended with %d: %s", code, said)
+	if code := <-b.exitCode; code != ExitOK {
+		stderr, _ := os.ReadFile(b.Err)
+		b.t.Errorf("exit code = %d, want %d; stderr: %s", code, ExitOK, stderr)
 	}
 }
 
-// AwaitSaid waits for some words on standard error.
-func (b *Beside) AwaitSaid(limit time.Duration, words string) {
+// AwaitSaid waits until text appears on standard error.
+func (b *Beside) AwaitSaid(limit time.Duration, text string) {
 	b.t.Helper()
-	said := func() string { return string(Contents(b.t, b.Err)) }
-	if !wait.Within(limit, func() bool { return strings.Contains(said(), words) }) {
-		b.t.Fatalf("kstate did not say %q within %v, but: %s", words, limit, said())
+	var stderr string
+	found := wait.Within(limit, func() bool {
+		stderr = string(Contents(b.t, b.Err))
+		return strings.Contains(stderr, text)
+	})
+	if !found {
+		b.t.Fatalf("kstate did not print %q within %v; stderr: %s", text, limit, stderr)
 	}
 }
 
@@ -85,28 +97,29 @@ func (b *Beside) Transitions(want []realkafka.Transition) []realkafka.Transition
 	return got
 }
 
-func SameSet(a, b []realkafka.Transition) bool {
-	in := func(list []realkafka.Transition) func(realkafka.Transition) bool {
-		return func(t realkafka.Transition) bool { return !slices.Contains(list, t) }
-	}
-	return !slices.ContainsFunc(a, in(b)) && !slices.ContainsFunc(b, in(a))
-}
+// SameSet reports whether a and b have the same transitions, ignoring order and repetition.
+func SameSet(a, b []realkafka.Transition) bool { return containsAll(a, b) && containsAll(b, a) }
 
-// Unmarked returns the transitions after a broker's answer that are not marked as inferred,
-// although they must be.
-func (b *Beside) Unmarked() []string {
-	b.t.Helper()
-	text, err := os.ReadFile(b.Out)
-	if err != nil {
-		b.t.Fatal(err)
-	}
-	var out []string
-	for line := range strings.Lines(string(text)) {
-		if strings.Contains(line, "to ReplicaDeletionSuccessful") && !strings.Contains(line, " (inferred)") {
-			out = append(out, line)
+func containsAll(list, wanted []realkafka.Transition) bool {
+	for _, transition := range wanted {
+		if !slices.Contains(list, transition) {
+			return false
 		}
 	}
-	return out
+	return true
+}
+
+// Unmarked returns the printed transitions to ReplicaDeletionSuccessful that lack the mark "(inferred)".
+// There should be none, because an observer can't see the broker's response that causes them.
+func (b *Beside) Unmarked() []string {
+	b.t.Helper()
+	var unmarked []string
+	for line := range strings.Lines(string(Contents(b.t, b.Out))) {
+		if strings.Contains(line, "to ReplicaDeletionSuccessful") && !strings.Contains(line, " (inferred)") {
+			unmarked = append(unmarked, line)
+		}
+	}
+	return unmarked
 }
 
 // events returns the events that kstate watch has printed so far.
@@ -117,14 +130,16 @@ func (b *Beside) events() []observe.Event {
 		b.t.Fatal(err)
 	}
 	defer file.Close()
-	var out []observe.Event
-	for lines := bufio.NewScanner(file); lines.Scan(); {
-		var e observe.Event
-		if json.Unmarshal(lines.Bytes(), &e) == nil { // the last line may be incomplete
-			out = append(out, e)
+
+	var events []observe.Event
+	lines := bufio.NewScanner(file)
+	for lines.Scan() {
+		var event observe.Event
+		if err := json.Unmarshal(lines.Bytes(), &event); err == nil { // the last line may be incomplete
+			events = append(events, event)
 		}
 	}
-	return out
+	return events
 }
 
 // Await waits for an event that meets a condition.
@@ -132,6 +147,7 @@ func (b *Beside) Await(limit time.Duration, what string, holds func(observe.Even
 	b.t.Helper()
 	if !wait.Within(limit, func() bool { return slices.ContainsFunc(b.events(), holds) }) {
 		events := b.events()
-		b.t.Fatalf("kstate watch printed no %s within %v; the last events: %+v", what, limit, events[max(0, len(events)-5):])
+		lastFive := events[max(0, len(events)-5):]
+		b.t.Fatalf("kstate watch printed no %s within %v; the last events: %+v", what, limit, lastFive)
 	}
 }

@@ -8,36 +8,44 @@ import (
 	"testing"
 )
 
-// Changer runs commands that write, with an audit log for this test.
+// A Changer runs commands that change a cluster. It adds --zookeeper and --audit-log to each.
 type Changer struct {
 	T    *testing.T
-	Addr string
-	Log  string
+	Addr string // ZooKeeper's address
+	Log  string // path of the audit log
 }
 
+// NewChanger returns a Changer with an audit log in a temporary directory.
 func NewChanger(t *testing.T, addr string) *Changer {
-	return &Changer{t, addr, filepath.Join(t.TempDir(), "audit.log")}
+	return &Changer{T: t, Addr: addr, Log: filepath.Join(t.TempDir(), "audit.log")}
 }
 
-// With runs a command line on the cluster. typed is the operator's input.
-func (c *Changer) With(typed, line string) Output {
+func (c *Changer) args(line string) []string {
+	return append(strings.Fields(line), "--zookeeper", c.Addr, "--audit-log", c.Log)
+}
+
+// With runs a command line with the given standard input.
+func (c *Changer) With(stdin, line string) Output {
 	c.T.Helper()
-	return KstateWith(c.T, typed, append(strings.Fields(line), "--zookeeper", c.Addr, "--audit-log", c.Log)...)
+	return KstateWith(c.T, stdin, c.args(line)...)
 }
 
-// JSON runs a command with --json --yes and decodes the output.
-func (c *Changer) JSON(code int, line string) (r ChangeOutput) {
+// JSON runs a command line with --json --yes, checks its exit code, and decodes its output.
+func (c *Changer) JSON(wantCode int, line string) ChangeOutput {
 	c.T.Helper()
-	o := c.With("", line+" --json --yes")
-	if o.Code != code {
-		c.T.Fatalf("%s: exit code %d, want %d\n%s%s", line, o.Code, code, o.Out, o.Err)
+	output := c.With("", line+" --json --yes")
+	if output.Code != wantCode {
+		c.T.Fatalf("%s: exit code %d, want %d\n%s%s", line, output.Code, wantCode, output.Out, output.Err)
 	}
-	if err := json.Unmarshal([]byte(o.Out), &r); err != nil {
-		c.T.Fatalf("%s: %v in\n%s", line, err, o.Out)
+
+	var result ChangeOutput
+	if err := json.Unmarshal([]byte(output.Out), &result); err != nil {
+		c.T.Fatalf("%s: %v in\n%s", line, err, output.Out)
 	}
-	return r
+	return result
 }
 
+// Records returns the number of records in the audit log, which need not exist.
 func (c *Changer) Records() int {
 	data, err := os.ReadFile(c.Log)
 	if err != nil {
@@ -46,45 +54,49 @@ func (c *Changer) Records() int {
 	return strings.Count(string(data), "\n")
 }
 
-// slowOperator is an input that lets something happen before it types what the question asks for.
-type slowOperator struct {
-	shown     *strings.Builder
-	meanwhile func()
-}
-
-func (o slowOperator) Read(p []byte) (int, error) {
-	o.meanwhile()
-	_, question, _ := strings.Cut(o.shown.String(), " Type ")
-	return copy(p, strings.Fields(question)[0]+"\n"), nil
-}
-
-// ConfirmAfter runs a command, and confirms its plan after meanwhile, which runs on the test's goroutine.
-func (c *Changer) ConfirmAfter(line string, meanwhile func()) (code int, said string) {
+// ConfirmAfter runs a command line until it asks for confirmation, calls meanwhile on the test's
+// goroutine, and then confirms. It returns the exit code and the combined output.
+func (c *Changer) ConfirmAfter(line string, meanwhile func()) (code int, output string) {
 	c.T.Helper()
 	var out strings.Builder
-	asked, answer, done := make(chan struct{}), make(chan struct{}), make(chan int, 1)
-	in := slowOperator{&out, func() {
-		close(asked)
-		<-answer
-	}}
-	go func() {
-		done <- Execute(c.T.Context(), append(strings.Fields(line), "--zookeeper", c.Addr, "--audit-log", c.Log), in, &out, &out)
-	}()
+	stdin := delayedConfirmation{output: &out, prompted: make(chan struct{}), proceed: make(chan struct{})}
+	exitCode := make(chan int, 1)
+	go func() { exitCode <- Execute(c.T.Context(), c.args(line), stdin, &out, &out) }()
+
 	select {
-	case <-done:
-		c.T.Fatalf("%s has not asked:\n%s", line, &out)
-	case <-asked:
+	case <-exitCode:
+		c.T.Fatalf("%s ended without asking for confirmation:\n%s", line, &out)
+	case <-stdin.prompted:
 	}
 	meanwhile()
-	close(answer)
-	code = <-done
+	close(stdin.proceed)
+
+	code = <-exitCode
 	return code, out.String()
 }
 
-// AuditedStages has the stage and the subject of each record.
-func AuditedStages(t *testing.T, path string) (all []string) {
-	for _, r := range JSONValues[struct{ Stage, What string }](t, string(Contents(t, path))) {
-		all = append(all, r.Stage+" "+r.What)
+// A delayedConfirmation is a standard input that answers one prompt of the form "Type WORD ...".
+type delayedConfirmation struct {
+	output   *strings.Builder // contains the prompt
+	prompted chan struct{}    // Read closes it
+	proceed  chan struct{}    // Read then waits until it is closed
+}
+
+func (d delayedConfirmation) Read(p []byte) (int, error) {
+	close(d.prompted)
+	<-d.proceed
+
+	_, prompt, _ := strings.Cut(d.output.String(), " Type ")
+	word := strings.Fields(prompt)[0]
+	return copy(p, word+"\n"), nil
+}
+
+// AuditedStages returns "STAGE WHAT" for each record in an audit log.
+func AuditedStages(t *testing.T, path string) []string {
+	type record struct{ Stage, What string }
+	var stages []string
+	for _, r := range JSONValues[record](t, string(Contents(t, path))) {
+		stages = append(stages, r.Stage+" "+r.What)
 	}
-	return all
+	return stages
 }

@@ -4,13 +4,15 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"fmt"
 	"io"
 	"strings"
 	"testing"
 	"time"
 )
 
-// commandTimeout interrupts a command that hangs. On a busy machine, one for 30,000 partitions takes over a minute.
+// commandTimeout interrupts a command that hangs. On a busy machine, a command on 30,000 partitions
+// takes over a minute.
 const commandTimeout = 5 * time.Minute
 
 // Output is the result of a command line.
@@ -25,39 +27,55 @@ func Kstate(t testing.TB, args ...string) Output {
 	return KstateWith(t, "", args...)
 }
 
-// KstateWith is Kstate with a text as standard input.
-func KstateWith(t testing.TB, in string, args ...string) Output {
+// KstateWith is like Kstate, but with the given standard input.
+func KstateWith(t testing.TB, stdin string, args ...string) Output {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), commandTimeout)
 	defer cancel()
-	var out, errs bytes.Buffer
-	code := Execute(ctx, args, strings.NewReader(in), &out, &errs)
-	return Output{code, out.String(), errs.String()}
+
+	var stdout, stderr bytes.Buffer
+	code := Execute(ctx, args, strings.NewReader(stdin), &stdout, &stderr)
+	return Output{Code: code, Out: stdout.String(), Err: stderr.String()}
 }
 
-// Check compares the exit code, and checks that standard output and standard error contain
-// the given texts.
-func (o Output) Check(t *testing.T, code int, inOut, inErr string) {
+// Check checks the exit code, and that standard output and standard error contain the given texts. An
+// empty text matches anything.
+func (o Output) Check(t *testing.T, wantCode int, wantInOut, wantInErr string) {
 	t.Helper()
-	if o.Code != code || !strings.Contains(o.Out, inOut) || !strings.Contains(o.Err, inErr) {
-		t.Errorf("exit code %d, want %d; want %q in\n%s\nand %q in\n%s", o.Code, code, inOut, o.Out, inErr, o.Err)
+	var problems []string
+	if o.Code != wantCode {
+		problems = append(problems, fmt.Sprintf("exit code %d, want %d", o.Code, wantCode))
+	}
+	if !strings.Contains(o.Out, wantInOut) {
+		problems = append(problems, fmt.Sprintf("stdout lacks %q", wantInOut))
+	}
+	if !strings.Contains(o.Err, wantInErr) {
+		problems = append(problems, fmt.Sprintf("stderr lacks %q", wantInErr))
+	}
+	if len(problems) > 0 {
+		t.Errorf("%s\nstdout:\n%s\nstderr:\n%s", strings.Join(problems, "; "), o.Out, o.Err)
 	}
 }
 
-func JSONValues[T any](t *testing.T, text string) (all []T) {
+// JSONValues decodes a sequence of JSON values, such as one per line.
+func JSONValues[T any](t *testing.T, text string) []T {
 	t.Helper()
-	for in := json.NewDecoder(strings.NewReader(text)); ; {
-		var v T
-		if err := in.Decode(&v); err == io.EOF {
-			return all
-		} else if err != nil {
+	var values []T
+	decoder := json.NewDecoder(strings.NewReader(text))
+	for {
+		var value T
+		err := decoder.Decode(&value)
+		if err == io.EOF {
+			return values
+		}
+		if err != nil {
 			t.Fatalf("%v in %.300s", err, text)
 		}
-		all = append(all, v)
+		values = append(values, value)
 	}
 }
 
-// RunIn runs a command line in this process.
+// RunIn is like Kstate, but takes the arguments as one space-separated line.
 func RunIn(t *testing.T, line string) (stdout, stderr string, code int) {
 	t.Helper()
 	o := Kstate(t, strings.Fields(line)...)

@@ -9,7 +9,7 @@ import (
 	"syscall"
 )
 
-// crashOnDemand lets a test crash this process in ways that no signal can.
+// crashOnDemand lets a test crash this process: SIGUSR1 causes a panic, and SIGUSR2 a fatal runtime error.
 func crashOnDemand() {
 	demand := make(chan os.Signal, 1)
 	signal.Notify(demand, syscall.SIGUSR1, syscall.SIGUSR2)

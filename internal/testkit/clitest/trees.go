@@ -37,29 +37,6 @@ func ClusterWith(brokers int32, topics, partitions int, place func(topic, partit
 // RoleHolder is the data of /controller.
 func RoleHolder() []byte { return model.EncodeController(2, 1, 1, -1) }
 
-var DualWrite = Testdata + "trees/dual-write.json"
-
-// DuringMigration lists commands on DualWrite, with their results.
-// Two of three brokers have died, all in KRaft mode. While the KRaft controller writes to
-// ZooKeeper, kstate knows what that means, and otherwise it knows nothing.
-var DuringMigration = []struct {
-	Args         []string
-	Code         int
-	Out, Unknown string
-}{
-	{[]string{"state"}, ExitOK, "OfflinePartition                  1\n", "  unknown  5\n"},
-	{[]string{"topics", "describe", "--unavailable-partitions"}, ExitOK, "\tTopic: audit\tPartition: 0\tLeader: none\tReplicas: 1,2\tIsr: 1\tState: OfflinePartition (it has no leader)\n", ""},
-	{[]string{"check"}, ExitFound, "audit-0 is offline: it has no leader, and only broker 1 could lead it without losing records; 4 partitions are under-replicated\n", ""},
-	{[]string{"audit"}, ExitFound, "info     a migration to KRaft is under way", "error    KRaft controller 3000 owns the cluster"},
-	{[]string{"why", "partition", "audit-0"}, ExitFound, "audit-0 is offline: it has no leader", "Cannot tell whether audit-0 is online"},
-	{[]string{"why", "partition", "orders-0"}, ExitOK, "orders-0 is online, led by broker 3, but it has only 1 of 3 replicas in sync", "Cannot tell whether orders-0 is online"},
-	{[]string{"why", "replica", "orders-0@1"}, ExitFound, "The orders-0 replica on broker 1 is not in sync", "Cannot tell what state the orders-0 replica on broker 1 is in"},
-	{[]string{"why", "topic", "audit"}, ExitFound, "audit-0 is offline", "Cannot tell what state audit is in"},
-	{[]string{"why", "broker", "3"}, ExitOK, "Broker 3 is up, in KRaft mode.", "Cannot tell whether broker 3 is up"},
-	{[]string{"why", "broker", "1"}, ExitUnknown, "Cannot tell whether broker 1 is up", "Cannot tell whether broker 1 is up"},
-	{[]string{"why", "leadership"}, ExitFound, "  1       unknown  0 ", "Cannot tell who the leaders are"},
-}
-
 // TreeFile finds a report's tree by its number, or one of testdata/trees by its name.
 func TreeFile(t *testing.T, name string) string {
 	t.Helper()

@@ -1,0 +1,81 @@
+package clitest
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"kstate/internal/lab"
+	"kstate/internal/lab/broker"
+	"kstate/internal/testkit/labtest"
+	"kstate/model"
+)
+
+// BusyLab is a simulated cluster on which every kind of change has something to do. Of its five
+// brokers, 5 is down, and 4 is up but doesn't replicate. Its topics are:
+//
+//	t       three to five healthy partitions, all led by broker 1
+//	dark    offline, because its last in-sync replica is on broker 5
+//	doomed  marked for deletion, which waits for broker 5
+//	moving  being reassigned to brokers 2 and 4, which waits for broker 4
+//	skewed  not led by its preferred replica
+type BusyLab struct {
+	*labtest.Lab
+	Changer *Changer
+	Rand    *rand.Rand
+	Topic   model.CreateTopic // topic t
+}
+
+// StartBusyLab starts a BusyLab. The seed determines the assignment of topic t, and initializes Rand.
+func StartBusyLab(t *testing.T, seed uint64) *BusyLab {
+	b := &BusyLab{Rand: rand.New(rand.NewPCG(seed, 0))}
+	b.Topic = model.CreateTopic{Topic: "t", Assignment: [][]int32{{1, 2}}}
+	for range 2 + b.Rand.IntN(3) {
+		choices := [][]int32{{1, 2, 3}, {1, 3, 2}, {1, 3}}
+		b.Topic.Assignment = append(b.Topic.Assignment, choices[b.Rand.IntN(len(choices))])
+	}
+
+	topics := []model.CreateTopic{
+		b.Topic,
+		{Topic: "dark", Assignment: [][]int32{{5, 4}}},
+		{Topic: "doomed", Assignment: [][]int32{{5, 3}}},
+		{Topic: "moving", Assignment: [][]int32{{1}}},
+		{Topic: "skewed", Assignment: [][]int32{{2, 3}}},
+	}
+	partitions := 0
+	for _, topic := range topics {
+		partitions += len(topic.Assignment)
+	}
+	b.Lab = labtest.Start(t, lab.Options{Brokers: 5, Topics: topics})
+	b.Changer = NewChanger(t, b.Cluster().Addr())
+	b.Await("all partitions are online", func(f *model.Frame) bool {
+		return f.View.PartitionCounts[model.OnlinePartition] == partitions
+	})
+
+	// Broker 4 leaves the ISR of dark before broker 5 dies.
+	b.Cut(4)
+	b.Cut(5)
+	b.Back(4)
+	b.Do(model.SetBehavior{Broker: 4, Behavior: model.Lagging})
+
+	b.Do(model.DeleteTopic{Topic: "doomed"})
+	b.Changer.JSON(ExitOK, "reassign --topic skewed --partition 0 --replicas 3,2")
+	moving := model.TP("moving", 0)
+	b.Do(model.Reassign{TopicPartition: moving, Target: []int32{2, 4}})
+	b.Await("broker 2 has caught up", func(f *model.Frame) bool { return len(f.View.Partition(moving).ISR()) == 2 })
+	return b
+}
+
+// Expand replaces two placeholders in a command line: VIA with a --bootstrap-server flag for broker 4,
+// and FILE with the path of a temporary file.
+func (b *BusyLab) Expand(line string) string {
+	endpoint := b.Frame().View.Broker(4).Endpoints[0]
+	via := fmt.Sprintf("--bootstrap-server %s:%d", endpoint.Host, endpoint.Port)
+	file := filepath.Join(filepath.Dir(b.Changer.Log), "order.json")
+	return strings.NewReplacer("VIA", via, "FILE", file).Replace(line)
+}
+
+// Lagging is the behavior of a simulated broker that doesn't catch up with its leaders.
+var Lagging = broker.Behavior{Mode: model.Lagging}
