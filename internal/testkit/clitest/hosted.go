@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/go-zookeeper/zk"
+
 	"kstate/internal/app"
 	"kstate/internal/lab"
 	"kstate/internal/lab/hosted"
@@ -14,16 +16,31 @@ import (
 	"kstate/model"
 )
 
-// LabsAt lists the znodes of labs on a server.
+// A hosted lab is a simulated cluster that keeps its znodes on an external ZooKeeper, in a chroot of its
+// own, instead of on the embedded one. These helpers run hosted labs on the given servers.
+
+// LabsAt returns the names of the chroots that labs have created on a ZooKeeper.
 func LabsAt(t *testing.T, servers string) []string {
-	first, _, _ := strings.Cut(servers, ",")
-	client := labtest.Client(t, first)
+	client := dialFirst(t, servers)
 	client.Sync("/")
 	names, _, err := client.Children("/")
 	if err != nil {
 		t.Fatal(err)
 	}
 	return slices.DeleteFunc(names, func(name string) bool { return !strings.HasPrefix("/"+name, model.LabChrootPrefix) })
+}
+
+// dialFirst connects to the first of the comma-separated servers.
+func dialFirst(t *testing.T, servers string) *zk.Conn {
+	first, _, _ := strings.Cut(servers, ",")
+	return labtest.Client(t, first)
+}
+
+func checkNoLabsLeft(t *testing.T, servers string) {
+	t.Helper()
+	if left := LabsAt(t, servers); len(left) > 0 {
+		t.Errorf("labs left their chroots behind: %v", left)
+	}
 }
 
 // scenarioLog is an app.ScenarioReport that logs the outcome of each line.
@@ -33,43 +50,52 @@ func (scenarioLog) Record(model.Record)    {}
 func (scenarioLog) Begin(script.Line)      {}
 func (l scenarioLog) End(o script.Outcome) { l.t.Logf("%+v", o) }
 
-// PlayScenariosAt plays the solutions of scenarios on a server.
+// PlayScenariosAt plays each named scenario with its solution in a hosted lab, as a subtest.
 func PlayScenariosAt(t *testing.T, servers string, names []string) {
 	for _, name := range names {
-		t.Run(name, func(t *testing.T) {
-			s, _ := script.Shipped(name)
-			if why := app.CheckHosted(s); why != nil {
-				if name != "lost-reply" {
-					t.Error(why)
-				}
-				return
-			}
-			chroot, err := hosted.Connect(t.Context(), strings.Split(servers, ","), Timeout, nil)
-			if err == nil {
-				defer chroot.Close()
-				err = chroot.Create()
-			}
-			if err != nil {
-				t.Fatal(err)
-			}
-			opt := app.LabOptions{Scenario: s, Cluster: lab.Options{Seed: 1, Host: app.HostIn(t.Context(), chroot)}}
-			if failed, err := app.PlayScenario(t.Context(), opt, true, scenarioLog{t}); failed > 0 || err != nil {
-				t.Errorf("%d checks failed; error: %v", failed, err)
-			}
-		})
+		t.Run(name, func(t *testing.T) { playScenario(t, servers, name) })
 	}
-	if left := LabsAt(t, servers); len(left) > 0 {
-		t.Errorf("%v are left", left)
+	checkNoLabsLeft(t, servers)
+}
+
+func playScenario(t *testing.T, servers, name string) {
+	scenario, _ := script.Shipped(name)
+	if err := app.CheckHosted(scenario); err != nil {
+		if name != "lost-reply" { // the only scenario that may need the embedded ZooKeeper
+			t.Errorf("the scenario can't be hosted: %v", err)
+		}
+		return
+	}
+
+	chroot, err := hosted.Connect(t.Context(), strings.Split(servers, ","), Timeout, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer chroot.Close()
+	if err := chroot.Create(); err != nil {
+		t.Fatal(err)
+	}
+
+	const withSolution = true
+	options := app.LabOptions{Scenario: scenario, Cluster: lab.Options{Seed: 1, Host: app.HostIn(t.Context(), chroot)}}
+	failed, err := app.PlayScenario(t.Context(), options, withSolution, scenarioLog{t})
+	if err != nil {
+		t.Errorf("PlayScenario: %v", err)
+	}
+	if failed > 0 {
+		t.Errorf("%d of the scenario's checks failed", failed)
 	}
 }
 
 var labChroot = regexp.MustCompile(`/kstate-lab-\w+`)
 
-// OpenHostedLab answers the question, and returns the chroot in the header.
+// OpenHostedLab starts a hosted lab in a terminal, and confirms that it may write to ZooKeeper. It
+// returns the lab's chroot, as shown in the header.
 func OpenHostedLab(t *testing.T, servers string) (p *Pane, chroot string) {
 	p = OpenPane(t, 200, 50, "lab", "--zookeeper", servers)
 	p.Await(Timeout, "the prompt", Holding("Type yes to write"))
 	p.Keys("yes", "Enter")
+
 	p.Await(Timeout, "the first screen", func(text string) bool {
 		chroot = labChroot.FindString(text)
 		return Holding("enter start", "No problems found", "LAB  "+servers+chroot)(text)
@@ -77,30 +103,44 @@ func OpenHostedLab(t *testing.T, servers string) (p *Pane, chroot string) {
 	return p, chroot
 }
 
-// PlayDemosAt holds each step of the first two demos against the server.
+// PlayDemosAt plays the demos of a hosted lab in a terminal. In the first two, it checks that each step
+// makes the writes to ZooKeeper that the screen announced.
 func PlayDemosAt(t *testing.T, servers string) {
 	p, chroot := OpenHostedLab(t, servers)
-	first, _, _ := strings.Cut(servers, ",")
-	client := labtest.Client(t, first)
-	read := func(path string) string {
+	client := dialFirst(t, servers)
+	readZnode := func(path string) string {
 		client.Sync("/")
 		data, _, err := client.Get(chroot + path)
 		if err == nil && len(data) == 0 {
-			return "empty"
+			return "empty" // "" would mean that it doesn't exist
 		}
 		return string(data)
 	}
-	p.Follow([][]string{{"Enter", "press s"}, {"s"}})
-	for _, next := range []string{"Take 3 partitions", "Remove 3 partitions", "Take 9 replicas", "Ask", "Record", "Record", "Record", "Remove 9 replicas", "Remove znodes"} {
-		p.StepAsAnnounced(next, read)
+
+	// The first demo deletes a topic.
+	p.press("Enter", "press s")
+	p.press("s")
+	deletionSteps := []string{
+		"Take 3 partitions", "Remove 3 partitions", "Take 9 replicas", "Ask",
+		"Record", "Record", "Record", "Remove 9 replicas", "Remove znodes",
 	}
-	p.Await(Timeout, "the end", Holding("orders was deleted", "enter next demo"))
-	p.Follow([][]string{{"Enter", "3 leaders will change", "s step"}, {"s"}})
-	p.StepAsAnnounced("Elect leaders for 3", read)
-	p.Await(Timeout, "the end", Holding("enter next demo"))
-	p.Follow([][]string{{"Enter", "press w", "f start broker 5  tested"}, {"f", "y apply"}, {"y", "That was the last demo"}, {"q"}})
+	for _, step := range deletionSteps {
+		p.StepAsAnnounced(step, readZnode)
+	}
+	p.Await(Timeout, "the end of the first demo", Holding("orders was deleted", "enter next demo"))
+
+	// The second demo elects leaders.
+	p.press("Enter", "3 leaders will change", "s step")
+	p.press("s")
+	p.StepAsAnnounced("Elect leaders for 3", readZnode)
+	p.Await(Timeout, "the end of the second demo", Holding("enter next demo"))
+
+	// The last demo applies a remedy.
+	p.press("Enter", "press w", "f start broker 5  tested")
+	p.press("f", "y apply")
+	p.press("y", "That was the last demo")
+
+	p.press("q")
 	p.Ended()
-	if left := LabsAt(t, servers); len(left) > 0 {
-		t.Errorf("%v is left", left)
-	}
+	checkNoLabsLeft(t, servers)
 }

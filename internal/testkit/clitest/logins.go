@@ -8,6 +8,7 @@ import (
 	"testing"
 )
 
+// Building blocks for JAAS files and for the configuration of ZooKeeper.
 const (
 	DigestModule   = "org.apache.zookeeper.server.auth.DigestLoginModule required"
 	KerberosModule = "com.sun.security.auth.module.Krb5LoginModule required"
@@ -15,11 +16,12 @@ const (
 	JaasOption     = "-Djava.security.auth.login.config="
 )
 
+// ByPassword returns a JAAS login module that logs in with a user name and password.
 func ByPassword(module, user, password string) string {
 	return fmt.Sprintf(`%s username="%s" password="%s"`, module, user, password)
 }
 
-// PEMFile writes a PEM block into a new file.
+// PEMFile writes content to a new temporary file, and returns its path with forward slashes.
 func PEMFile(t testing.TB, content string) string {
 	t.Helper()
 	name := filepath.Join(t.TempDir(), "store.pem")
@@ -29,8 +31,10 @@ func PEMFile(t testing.TB, content string) string {
 	return filepath.ToSlash(name) // in a properties file, a backslash begins an escape
 }
 
+// Password is a secret that tests give to kstate, which must never print it.
 const Password = "hunter2"
 
+// KeepsTheSecret checks that text doesn't contain Password, in any case. what describes the text.
 func KeepsTheSecret(t *testing.T, what, text string) {
 	t.Helper()
 	if strings.Contains(strings.ToLower(text), Password) {

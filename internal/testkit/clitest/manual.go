@@ -7,58 +7,84 @@ import (
 	"testing"
 )
 
+// These helpers extract the example commands from the Markdown manual, so that tests can run them.
+
 var (
-	// runner is the line above a block that needs more than a lab. It names the script or the test that runs it.
-	runner     = regexp.MustCompile(`^<!-- (\S+) runs the next block`)
-	codeSpan   = regexp.MustCompile("`((?:kstate|go|make|bash|sudo)(?: [^`]*)?)`")
-	shellBlock = regexp.MustCompile("^```(bash|sh|console)?$")
+	// runnerComment matches the comment above a code block that needs more than a lab. It names the
+	// script or test that runs the block.
+	runnerComment = regexp.MustCompile(`^<!-- (\S+) runs the next block`)
+	inlineCommand = regexp.MustCompile("`((?:kstate|go|make|bash|sudo)(?: [^`]*)?)`")
 )
 
-// ManualCommand is a command line of a page.
+// ManualCommand is a command line in the manual.
 type ManualCommand struct {
 	Line   string
-	Runner string // empty for TestTheCommandsOfTheManual
+	Runner string // the script or test that runs it; empty for the manual's general test
 }
 
-// CommandsOf finds the commands in the blocks and in the sentences of a page.
-func CommandsOf(t *testing.T, page string) (found []ManualCommand) {
+// CommandsOf returns the commands in a page's code blocks and inline code. page is relative to ProjectRoot.
+func CommandsOf(t *testing.T, page string) []ManualCommand {
 	t.Helper()
-	var fence, by string
+	var commands []ManualCommand
+	var fence string // the line that opened the current code block; empty outside of one
+	var runner string
 	for line := range strings.Lines(string(Contents(t, ProjectRoot+page))) {
-		switch line = strings.TrimSpace(line); {
-		case fence != "" && line == "```":
-			fence, by = "", ""
-		case fence != "":
-			command, prompted := strings.CutPrefix(line, "$ ")
-			if command, _, _ = strings.Cut(command, " # "); command != "" && shellBlock.MatchString(fence) && (prompted || fence != "```console") {
-				found = append(found, ManualCommand{strings.TrimSpace(command), by})
+		line = strings.TrimSpace(line)
+		inBlock := fence != ""
+		switch {
+		case inBlock && line == "```":
+			fence = ""
+			runner = ""
+		case inBlock:
+			if command := commandInBlock(fence, line); command != "" {
+				commands = append(commands, ManualCommand{Line: command, Runner: runner})
 			}
 		case strings.HasPrefix(line, "```"):
 			fence = line
-		case runner.MatchString(line):
-			by = runner.FindStringSubmatch(line)[1]
+		case runnerComment.MatchString(line):
+			runner = runnerComment.FindStringSubmatch(line)[1]
 		default:
-			for _, m := range codeSpan.FindAllStringSubmatch(line, -1) {
-				found = append(found, ManualCommand{Line: m[1]})
+			for _, match := range inlineCommand.FindAllStringSubmatch(line, -1) {
+				commands = append(commands, ManualCommand{Line: match[1]})
 			}
 		}
 	}
-	return found
+	return commands
 }
 
-// Arguments are those of a command line of the manual, with what stands for the reader's cluster and files replaced.
+// commandInBlock returns the command on a line of a code block, without prompt and comment, or "".
+func commandInBlock(fence, line string) string {
+	command, hasPrompt := strings.CutPrefix(line, "$ ")
+	command, _, _ = strings.Cut(command, " # ")
+	switch fence {
+	case "```", "```bash", "```sh":
+		return strings.TrimSpace(command)
+	case "```console":
+		if hasPrompt { // the other lines are output
+			return strings.TrimSpace(command)
+		}
+	}
+	return ""
+}
+
+// Arguments returns the arguments of a kstate command. It makes paths in the repository absolute, and
+// uses examples to replace the placeholders for the reader's cluster and files. It fails the test if a
+// word that may be an address is not replaced, so that no test contacts a host from the manual.
 func (c ManualCommand) Arguments(t *testing.T, examples *strings.Replacer) []string {
 	t.Helper()
 	words := strings.Fields(strings.Replace(c.Line, "go run ./cmd/kstate", "kstate", 1))
 	if words[0] != "kstate" {
 		t.Fatalf("nothing runs %q: put it into a block below a line that names its runner", c.Line)
 	}
+
 	for i, word := range words {
 		if _, err := os.Stat(ProjectRoot + word); err == nil && strings.Contains(word, "/") {
-			words[i] = AbsolutePath(t, ProjectRoot+word) // on Windows it has a colon, and is no address
-			continue
+			words[i] = AbsolutePath(t, ProjectRoot+word)
+			continue // on Windows the path has a colon, but it is not an address
 		}
-		if words[i] = examples.Replace(word); strings.Contains(word, ":") && words[i] == word {
+
+		words[i] = examples.Replace(word)
+		if words[i] == word && strings.Contains(word, ":") {
 			t.Fatalf("%q: %s may be an address, and only those of the test's own cluster are used", c.Line, word)
 		}
 	}

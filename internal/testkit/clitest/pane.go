@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -14,29 +15,32 @@ import (
 	"kstate/internal/testkit/wait"
 )
 
-// Pane is kstate in a tmux terminal.
+// A Pane is kstate running in a tmux terminal. A test presses keys and waits for text on the screen:
+//
+//	p := clitest.OpenPane(t, 120, 40, "lab")
+//	p.Keys("Enter")
+//	p.Await(clitest.Timeout, "the first demo", clitest.Holding("press s"))
 type Pane struct {
-	T      testing.TB
-	Socket string
-	syncs  int // how often sync has asked
+	T              testing.TB
+	Socket         string // the name of its own tmux server's socket
+	statusRequests int    // how often awaitStatus has pressed F12
 }
 
-// NeedTmux skips a test if there is no tmux, but fails it if CI=true or
-// KSTATE_REQUIRE_KAFKA=1, as in the real stages. It also skips with -short, which is used with the
-// race detector. That makes kstate slow, and reports a race in Bubble Tea, whose key reader
-// may run a moment longer than the program.
+// NeedTmux skips the test if tmux is missing, or fails it if CI=true or KSTATE_REQUIRE_KAFKA=1.
+//
+// It also skips with -short, which is used with the race detector. The detector makes kstate slow, and
+// reports a race in Bubble Tea, whose key reader may outlive the program by a moment.
 func NeedTmux(t testing.TB) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("-short: no terminals")
 	}
 	system.NeedUnix(t, "tmux")
-	_, err := exec.LookPath("tmux")
-	switch {
-	case err == nil:
-	case os.Getenv("CI") == "true" || os.Getenv("KSTATE_REQUIRE_KAFKA") == "1":
-		t.Fatal("tmux is not there: ", err)
-	default:
+
+	if _, err := exec.LookPath("tmux"); err != nil {
+		if os.Getenv("CI") == "true" || os.Getenv("KSTATE_REQUIRE_KAFKA") == "1" {
+			t.Fatal("tmux is not there: ", err)
+		}
 		t.Skip("tmux is not there: ", err)
 	}
 }
@@ -46,18 +50,19 @@ func OpenPane(t testing.TB, width, height int, args ...string) *Pane {
 	t.Helper()
 	NeedTmux(t)
 	p := &Pane{T: t, Socket: fmt.Sprintf("kstate-test-%d-%d", os.Getpid(), time.Now().UnixNano())}
-	self, err := os.Executable()
+	testBinary, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The setting must be there before kstate starts, which may end at once.
+
+	// Keep the screen after kstate exits. This must be set beforehand, because it may exit at once.
 	config := filepath.Join(t.TempDir(), "tmux.conf")
 	if err := os.WriteFile(config, []byte("set-option -g remain-on-exit on\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	command := []string{"-f", config, "new-session", "-d", "-x", strconv.Itoa(width), "-y", strconv.Itoa(height),
-		"env", AsCommand + "=1", "TERM=xterm-256color", self}
-	p.Tmux(append(command, args...)...)
+	newSession := []string{"-f", config, "new-session", "-d", "-x", strconv.Itoa(width), "-y", strconv.Itoa(height)}
+	kstate := []string{"env", AsCommand + "=1", "TERM=xterm-256color", testBinary}
+	p.Tmux(slices.Concat(newSession, kstate, args)...)
 	t.Cleanup(func() {
 		if t.Failed() {
 			text, _ := p.Capture()
@@ -68,6 +73,7 @@ func OpenPane(t testing.TB, width, height int, args ...string) *Pane {
 	return p
 }
 
+// Tmux runs a tmux command on the pane's server, and returns its output.
 func (p *Pane) Tmux(args ...string) string {
 	p.T.Helper()
 	out, err := exec.Command("tmux", append([]string{"-L", p.Socket}, args...)...).CombinedOutput()
@@ -83,7 +89,7 @@ func (p *Pane) Capture() (string, error) {
 	return string(out), err
 }
 
-// Keys presses keys. The names are those of tmux.
+// Keys presses keys, which have tmux's names, such as "Enter" or "C-u".
 func (p *Pane) Keys(keys ...string) {
 	p.T.Helper()
 	p.Tmux(append([]string{"send-keys", "--"}, keys...)...)
@@ -109,13 +115,16 @@ func (p *Pane) Home() {
 	p.Await(Timeout, "the first screen", Holding("[1 Home]"))
 }
 
-// Ended waits until kstate has exited. It leaves the screen earlier, before it closes its files.
+// Ended waits until kstate has exited. The screen can't show that, because kstate leaves it before it
+// closes its files.
 func (p *Pane) Ended() {
 	p.T.Helper()
-	p.Await(Timeout, "its end", func(string) bool { return p.Tmux("display-message", "-p", "#{pane_dead}") == "1\n" })
+	p.Await(Timeout, "that kstate has exited", func(string) bool {
+		return p.Tmux("display-message", "-p", "#{pane_dead}") == "1\n"
+	})
 }
 
-// Holding is a condition for Await: the text contains all words.
+// Holding returns a condition for Await: that the screen contains all the given texts.
 func Holding(words ...string) func(string) bool {
 	return func(text string) bool {
 		for _, w := range words {
@@ -130,7 +139,7 @@ func Holding(words ...string) func(string) bool {
 // ClearLine is the key that empties a field.
 const ClearLine = "C-u"
 
-// Asked opens a dialog with key, waits for it, and presses the other keys.
+// Asked opens a dialog with key, waits for its title, and then presses keys.
 func (p *Pane) Asked(key, title string, keys ...string) {
 	p.T.Helper()
 	p.Keys(key)
@@ -138,10 +147,19 @@ func (p *Pane) Asked(key, title string, keys ...string) {
 	p.Keys(keys...)
 }
 
-// Follow presses the key that each step begins with, and waits for its texts.
+// Follow goes through steps, each of which is a key to press, followed by texts that must then appear:
+//
+//	p.Follow([][]string{{"f", "y apply"}, {"y", "That was the last demo"}})
 func (p *Pane) Follow(steps [][]string) {
+	p.T.Helper()
 	for _, step := range steps {
-		p.Keys(step[0])
-		p.Await(Timeout, "after "+step[0], Holding(step[1:]...))
+		p.press(step[0], step[1:]...)
 	}
+}
+
+// press presses a key, and waits until the screen contains the wanted texts.
+func (p *Pane) press(key string, want ...string) {
+	p.T.Helper()
+	p.Keys(key)
+	p.Await(Timeout, fmt.Sprintf("%q after the key %s", want, key), Holding(want...))
 }

@@ -11,63 +11,100 @@ import (
 	"kstate/model"
 )
 
+// While the controller is paused, the dashboard describes the next step on a line "Next ═ ...". Its
+// Writes panel announces what the step will do to ZooKeeper:
+//
+//	│ set /brokers/topics/orders/partitions/0/state
+//	│   leader 1 → 2  leader_epoch 0 → 1
+//	│ delete /admin/delete_topics/orders
 var (
-	// A znode that is set has its changed fields in the next row.
+	nextStepLine    = regexp.MustCompile(`Next ═.*`)
 	announcedSet    = regexp.MustCompile(`│ set (/\S+).*\n.*││   ((?:\w+ \S+ → \S+ +)+)`)
 	announcedField  = regexp.MustCompile(`(\w+) (\S+) → (\S+)`)
 	announcedDelete = regexp.MustCompile(`│ delete (/\S+)`)
-	AnnouncedSend   = regexp.MustCompile(`│ (LeaderAndIsr|UpdateMetadata|StopReplica delete=\w+) to ([\d,]+)`)
 )
 
-// StepAsAnnounced takes a step on a screen of 200x50, and holds the znodes against the pane Writes. It returns the screen
-// as it was before. read returns "" for a znode that does not exist.
-func (p *Pane) StepAsAnnounced(next string, read func(path string) string) (screen string) {
+// AnnouncedSend matches a request that the next step will send. It captures the request and its brokers.
+var AnnouncedSend = regexp.MustCompile(`│ (LeaderAndIsr|UpdateMetadata|StopReplica delete=\w+) to ([\d,]+)`)
+
+// StepAsAnnounced waits for a step whose description starts with next, takes it, and checks that the
+// znodes change as announced. It returns the screen from before the step. The terminal must be 200x50.
+// readZnode must return "" for a znode that does not exist.
+func (p *Pane) StepAsAnnounced(next string, readZnode func(path string) string) (screen string) {
 	p.T.Helper()
+	isAnnounced := Holding("Next ═  "+next, "PAUSED", "─ Writes")
 	p.Await(Timeout, next, func(text string) bool {
 		screen = text
-		return Holding("Next ═  "+next, "PAUSED", "─ Writes")(text) && !strings.Contains(text, "still calculating")
+		return isAnnounced(text) && !strings.Contains(text, "still calculating")
 	})
-	after := map[string]string{}
-	for _, m := range announcedSet.FindAllStringSubmatch(screen, -1) {
-		data := read(m[1])
-		for _, field := range announcedField.FindAllStringSubmatch(m[2], -1) {
-			key := `"` + field[1] + `":`
-			if !strings.Contains(data, key+field[2]) {
-				p.T.Fatalf("%s has %s:\n%s", m[1], read(m[1]), screen)
-			}
-			data = strings.Replace(data, key+field[2], key+field[3], 1)
-		}
-		after[m[1]] = data
-	}
-	for _, m := range announcedDelete.FindAllStringSubmatch(screen, -1) {
-		after[m[1]] = ""
-		if read(m[1]) == "" {
-			p.T.Fatalf("%s does not exist:\n%s", m[1], screen)
-		}
-	}
-	if strings.Contains(screen, "─ Writes ─ ") && !strings.Contains(screen, "─ Writes ─ "+model.Plural(len(after), "znode")) {
-		p.T.Fatalf("%d znodes were read from the pane:\n%s", len(after), screen)
-	}
-	sentence := regexp.MustCompile(`Next ═.*`).FindString(screen)
-	if strings.Contains(screen, " LAB ") {
+	wantZnodes := p.predictZnodes(screen, readZnode)
+
+	if isLab := strings.Contains(screen, " LAB "); isLab {
 		p.Keys("Right")
 	} else {
 		p.StepDeliberately()
 	}
-	p.Await(Timeout, "the next stop", func(text string) bool { return !strings.Contains(text, "WAITING") && !strings.Contains(text, sentence) })
-	for path, want := range after {
-		wait.For(p.T, path+" as announced", func() bool { return sameJSON(read(path), want) })
+	oldStep := nextStepLine.FindString(screen)
+	p.Await(Timeout, "the next stop", func(text string) bool {
+		return !strings.Contains(text, "WAITING") && !strings.Contains(text, oldStep)
+	})
+
+	for path, want := range wantZnodes {
+		wait.For(p.T, path+" is as announced", func() bool { return sameJSON(readZnode(path), want) })
 	}
 	return screen
 }
 
-// sameJSON ignores the order of fields. Two missing znodes are the same.
-func sameJSON(a, b string) bool {
-	var x, y any
-	return a == b || (json.Unmarshal([]byte(a), &x) == nil && json.Unmarshal([]byte(b), &y) == nil && reflect.DeepEqual(x, y))
+// predictZnodes returns the data that each znode in the Writes panel must have after the step, or "" if
+// it will be deleted. It checks that the znodes' current data matches the panel.
+func (p *Pane) predictZnodes(screen string, readZnode func(path string) string) map[string]string {
+	p.T.Helper()
+	predicted := map[string]string{}
+	for _, set := range announcedSet.FindAllStringSubmatch(screen, -1) {
+		path, changes := set[1], set[2]
+		data := readZnode(path)
+		for _, change := range announcedField.FindAllStringSubmatch(changes, -1) {
+			key := `"` + change[1] + `":`
+			before := key + change[2]
+			after := key + change[3]
+			if !strings.Contains(data, before) {
+				p.T.Fatalf("%s = %s, want it to contain %s as on the screen:\n%s", path, readZnode(path), before, screen)
+			}
+			data = strings.Replace(data, before, after, 1)
+		}
+		predicted[path] = data
+	}
+
+	for _, deletion := range announcedDelete.FindAllStringSubmatch(screen, -1) {
+		path := deletion[1]
+		if readZnode(path) == "" {
+			p.T.Fatalf("the screen announces the deletion of %s, which does not exist:\n%s", path, screen)
+		}
+		predicted[path] = ""
+	}
+
+	// If the panel's title has a count, it shows whether the patterns have missed a write.
+	const titleWithCount = "─ Writes ─ "
+	wantTitle := titleWithCount + model.Plural(len(predicted), "znode")
+	if strings.Contains(screen, titleWithCount) && !strings.Contains(screen, wantTitle) {
+		p.T.Fatalf("found %d znodes in the Writes panel, but its title has another count:\n%s", len(predicted), screen)
+	}
+	return predicted
 }
 
-// StepDeliberately leaves the time to read a warning that control mode requires before it erases something.
+// sameJSON reports whether a and b are equal, or are JSON values that differ only in form.
+func sameJSON(a, b string) bool {
+	if a == b {
+		return true
+	}
+	var valueA, valueB any
+	errA := json.Unmarshal([]byte(a), &valueA)
+	errB := json.Unmarshal([]byte(b), &valueB)
+	return errA == nil && errB == nil && reflect.DeepEqual(valueA, valueB)
+}
+
+// StepDeliberately waits a second and then takes a step. Before a step that erases something, control
+// mode requires a pause in which to read its warning.
 func (p *Pane) StepDeliberately() {
 	time.Sleep(time.Second)
 	p.Keys("Right")
@@ -75,11 +112,14 @@ func (p *Pane) StepDeliberately() {
 
 var withoutForecast = regexp.MustCompile(`still calculating|requests unknown|; (the )?rest `)
 
-// AwaitsForecast reports whether a screen describes the held step alone. Its sentences will then change without a key.
+// AwaitsForecast reports whether the screen still lacks the forecast of what follows the next step. Such
+// a screen will change without a key being pressed.
 func AwaitsForecast(text string) bool { return withoutForecast.MatchString(text) }
 
-// ConfirmPlan answers a plan that the same key has opened. It first waits until the key can't be taken for a held one.
-func (p *Pane) ConfirmPlan(key string, result ...string) {
+// ConfirmPlan confirms a plan with the same key that opened it, and waits for the wanted texts. It
+// pauses first, so that the dashboard doesn't take the key for one that is being held down.
+func (p *Pane) ConfirmPlan(key string, want ...string) {
+	p.T.Helper()
 	time.Sleep(time.Second)
-	p.Follow([][]string{append([]string{key}, result...)})
+	p.press(key, want...)
 }

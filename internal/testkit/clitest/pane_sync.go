@@ -6,54 +6,63 @@ import (
 	"kstate/internal/testkit/wait"
 )
 
-// EscapeKey is Escape as a complete sequence. A bare Escape that is read together with the next key means Alt.
+// When a test runs the dashboard, F12 makes it write its status to the window title, such as
+// "sync=3 dialogs=1 idle=true". sync counts the presses of F12. Keys are handled in order, so once the
+// count is right, all earlier keys have been handled too.
+
+// EscapeKey is Escape as a complete sequence. A bare Escape would mean Alt if the next key is read with it.
 const EscapeKey = "\x1b[27u"
 
-// syncAnswer is what the dashboard says of itself in the window title, after F12.
-type syncAnswer struct {
-	dialogs int
-	idle    bool
+type dashboardStatus struct {
+	openDialogs int
+	idle        bool // the controller is paused or has no work
 }
 
-// sync waits until the dashboard has handled all keys so far, and gives an answer that meets a condition.
-func (p *Pane) sync(what string, holds func(syncAnswer) bool) (a syncAnswer) {
+// awaitStatus presses F12, and waits until the dashboard replies with a status that meets a condition.
+func (p *Pane) awaitStatus(what string, holds func(dashboardStatus) bool) dashboardStatus {
 	p.T.Helper()
-	p.syncs++
+	p.statusRequests++
 	p.Keys("F12")
+
+	var status dashboardStatus
 	wait.For(p.T, what, func() bool {
 		var handled int
 		title := p.Tmux("display-message", "-p", "#{pane_title}")
-		_, err := fmt.Sscanf(title, "sync=%d dialogs=%d idle=%t", &handled, &a.dialogs, &a.idle)
-		return err == nil && handled == p.syncs && holds(a)
+		_, err := fmt.Sscanf(title, "sync=%d dialogs=%d idle=%t", &handled, &status.openDialogs, &status.idle)
+		return err == nil && handled == p.statusRequests && holds(status)
 	})
-	return a
+	return status
 }
 
-func (p *Pane) keysHandled() syncAnswer {
+func (p *Pane) awaitKeysHandled() dashboardStatus {
 	p.T.Helper()
-	return p.sync("the keys are handled", func(syncAnswer) bool { return true })
+	return p.awaitStatus("the keys are handled", func(dashboardStatus) bool { return true })
 }
 
-// Idle waits until the terminal shows these words, all keys are handled, and the controller is paused or has
-// no work. It returns the screen. It needs a mode in which kstate is the controller.
-func (p *Pane) Idle(words ...string) (screen string) {
+// Idle waits until the screen contains the wanted texts, all keys are handled, and the controller is
+// paused or has no work. It returns the screen. It needs a mode in which kstate is the controller.
+func (p *Pane) Idle(want ...string) (screen string) {
 	p.T.Helper()
-	shows := func(text string) bool {
+	p.Await(Timeout, fmt.Sprintf("%q", want), Holding(want...))
+	p.awaitStatus("kstate is idle", func(status dashboardStatus) bool { return status.idle })
+
+	// A title may be written before its own screen, but not before the previous title's screen. So after
+	// one more title, the idle screen has been drawn.
+	p.awaitKeysHandled()
+
+	p.Await(Timeout, fmt.Sprintf("%q when idle", want), func(text string) bool {
 		screen = text
-		return Holding(words...)(text)
-	}
-	p.Await(Timeout, fmt.Sprintf("%q", words), shows)
-	p.sync("kstate is idle", func(a syncAnswer) bool { return a.idle })
-	p.keysHandled() // a title may be written before its screen, but not before the previous one
-	p.Await(Timeout, fmt.Sprintf("%q when idle", words), shows)
+		return Holding(want...)(text)
+	})
 	return screen
 }
 
-// LeaveDialogs presses Escape until no dialog is open. One more would also leave the view below them.
+// LeaveDialogs presses Escape until no dialog is open. It checks before each press, because an extra one
+// would also leave the view behind the dialogs.
 func (p *Pane) LeaveDialogs() {
 	p.T.Helper()
 	wait.For(p.T, "no dialog is open", func() bool {
-		if p.keysHandled().dialogs == 0 {
+		if p.awaitKeysHandled().openDialogs == 0 {
 			return true
 		}
 		p.Keys(EscapeKey)

@@ -11,10 +11,11 @@ import (
 // ProjectRoot is the relative path of the folder with go.mod, with a slash at its end.
 var ProjectRoot = findProjectRoot()
 
-// Testdata is the folder of the files that several packages give to commands.
+// Testdata is the directory of input files that the tests of several packages share.
 var Testdata = ProjectRoot + "internal/cli/testdata/"
 
-// CommandList has a line for each flag of each command. TestPromisedCommands keeps it complete.
+// CommandList is the path of a file with a line for each flag of each command. TestPromisedCommands
+// keeps it complete.
 var CommandList = Testdata + "promised/commands.txt"
 
 func findProjectRoot() string {
@@ -28,6 +29,7 @@ func findProjectRoot() string {
 	return "" // a test binary that runs as kstate may be started anywhere, and needs none of these files
 }
 
+// AbsolutePath is like filepath.Abs, but fails the test on an error.
 func AbsolutePath(t testing.TB, path string) string {
 	t.Helper()
 	path, err := filepath.Abs(path)
@@ -37,6 +39,7 @@ func AbsolutePath(t testing.TB, path string) string {
 	return path
 }
 
+// Contents is like os.ReadFile, but fails the test on an error.
 func Contents(t *testing.T, path string) []byte {
 	t.Helper()
 	data, err := os.ReadFile(path)
@@ -46,11 +49,13 @@ func Contents(t *testing.T, path string) []byte {
 	return data
 }
 
-// OwnContexts gives a test a file of contexts of its own. Such a test can't be parallel.
+// OwnContexts gives the test its own file of kstate contexts, and returns its path. It sets an
+// environment variable, so the test can't be parallel.
 func OwnContexts(t *testing.T) (path string) {
 	dir := t.TempDir()
 	t.Setenv("XDG_CONFIG_HOME", dir)
 	return filepath.Join(dir, "kstate", "contexts.json")
 }
 
+// Update is the -update flag of the tests that compare with generated files.
 var Update = flag.Bool("update", false, "rewrite the generated pages, and add to the promised lists")
