@@ -16,37 +16,27 @@ import (
 	"kstate/internal/testkit/system"
 )
 
-// Process is kstate in its own process, without a terminal.
+// Process is kstate running in its own process, without a terminal.
 type Process struct {
-	t    testing.TB
 	Cmd  *exec.Cmd
-	Addr string // of its ZooKeeper
-	Out  bytes.Buffer
-	mu   sync.Mutex // protects errs
-	errs strings.Builder
-	done chan error
+	Addr string // the ZooKeeper address that it printed, if any
 
-	stdin io.Closer // only on Windows; see untilEndOfInput
+	t     testing.TB
+	done  chan error // receives the result of Cmd.Wait, and is then closed
+	stdin io.Closer  // only on Windows; see untilEndOfInput
+
+	mu     sync.Mutex // guards Out and stderr while the process runs
+	Out    bytes.Buffer
+	stderr strings.Builder
 }
 
 var addressLine = regexp.MustCompile(`ZooKeeper (?:is )?at (\S+)`)
 
-// Launch starts kstate and waits until it prints the address of its ZooKeeper, or ends.
+// Launch starts kstate, and waits until it prints the address of its ZooKeeper or exits. The process is
+// killed at the end of the test.
 func Launch(t testing.TB, args ...string) *Process {
 	t.Helper()
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
-	p := &Process{t: t, Cmd: exec.Command(self, args...), done: make(chan error, 1)}
-	p.Cmd.Env = append(os.Environ(), AsCommand+"=1")
-	if system.IsWindows {
-		p.Cmd.Env = append(p.Cmd.Env, AsCommand+"="+untilEndOfInput)
-		p.stdin, err = p.Cmd.StdinPipe()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
+	p := newProcess(t, args)
 	stdout, err := p.Cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -58,32 +48,14 @@ func Launch(t testing.TB, args ...string) *Process {
 	if err := p.Cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	address := make(chan string, 2)
+
+	addresses := make(chan string, 2) // closed when the output ends
 	var readers sync.WaitGroup
-	read := func(r *bufio.Scanner, to func(string)) {
-		readers.Go(func() {
-			for r.Scan() {
-				to(r.Text())
-				if m := addressLine.FindStringSubmatch(r.Text()); m != nil {
-					address <- m[1]
-				}
-			}
-		})
-	}
-	read(bufio.NewScanner(stdout), func(line string) {
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		p.Out.WriteString(line + "\n")
-	})
-	read(bufio.NewScanner(stderr), func(line string) {
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		p.errs.WriteString(line + "\n")
-	})
-	ended := make(chan struct{})
+	readers.Go(func() { p.copyLines(&p.Out, stdout, addresses) })
+	readers.Go(func() { p.copyLines(&p.stderr, stderr, addresses) })
 	go func() {
 		readers.Wait()
-		close(ended)
+		close(addresses)
 		p.done <- p.Cmd.Wait()
 		close(p.done)
 	}()
@@ -91,27 +63,58 @@ func Launch(t testing.TB, args ...string) *Process {
 		p.Cmd.Process.Kill()
 		<-p.done // Windows does not remove the files of a running process
 	})
+
 	select {
-	case p.Addr = <-address:
-	case <-ended:
-		select {
-		case p.Addr = <-address:
-		default:
-		}
+	case p.Addr = <-addresses:
 	case <-time.After(Timeout):
-		t.Fatalf("kstate %q prints no address: %s", args, p.Said())
+		t.Fatalf("kstate %q printed no address within %v: %s", args, Timeout, p.Said())
 	}
 	return p
 }
 
-// Said returns its output so far.
+// newProcess prepares a process in which the test binary runs as kstate.
+func newProcess(t testing.TB, args []string) *Process {
+	t.Helper()
+	testBinary, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	p := &Process{t: t, Cmd: exec.Command(testBinary, args...), done: make(chan error, 1)}
+	p.Cmd.Env = append(os.Environ(), AsCommand+"=1")
+	if system.IsWindows {
+		p.Cmd.Env = append(p.Cmd.Env, AsCommand+"="+untilEndOfInput)
+		p.stdin, err = p.Cmd.StdinPipe()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	return p
+}
+
+// copyLines copies src to dst, and sends each ZooKeeper address that it sees to addresses.
+func (p *Process) copyLines(dst io.StringWriter, src io.Reader, addresses chan<- string) {
+	lines := bufio.NewScanner(src)
+	for lines.Scan() {
+		p.mu.Lock()
+		dst.WriteString(lines.Text() + "\n")
+		p.mu.Unlock()
+
+		if match := addressLine.FindStringSubmatch(lines.Text()); match != nil {
+			addresses <- match[1]
+		}
+	}
+}
+
+// Said returns the standard output so far, followed by the standard error.
 func (p *Process) Said() string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.Out.String() + p.errs.String()
+	return p.Out.String() + p.stderr.String()
 }
 
-// End sends a signal and waits until the process has ended.
+// End sends a signal and waits until the process has exited. On Windows, it closes standard input in
+// place of any signal but SIGKILL.
 func (p *Process) End(s syscall.Signal) error {
 	p.t.Helper()
 	if p.stdin != nil && s != syscall.SIGKILL {
@@ -122,13 +125,14 @@ func (p *Process) End(s syscall.Signal) error {
 	return p.Wait()
 }
 
+// Wait waits until the process has exited, and returns the result of exec.Cmd.Wait.
 func (p *Process) Wait() error {
 	p.t.Helper()
 	select {
 	case err := <-p.done:
 		return err
 	case <-time.After(Timeout):
-		p.t.Fatalf("it does not end: %s", p.Said())
+		p.t.Fatalf("kstate did not exit within %v: %s", Timeout, p.Said())
 		return nil
 	}
 }

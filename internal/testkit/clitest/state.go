@@ -44,11 +44,14 @@ func LiveState(t testing.TB, addr string) (st ClusterState, err error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), Timeout)
 	defer cancel()
-	var out, errs bytes.Buffer
-	if code := Execute(ctx, []string{"state", "--json", "--zookeeper", addr}, strings.NewReader(""), &out, &errs); code != ExitOK {
-		return st, fmt.Errorf("exit code %d: %s", code, errs.String())
+
+	var stdout, stderr bytes.Buffer
+	args := []string{"state", "--json", "--zookeeper", addr}
+	if code := Execute(ctx, args, strings.NewReader(""), &stdout, &stderr); code != ExitOK {
+		return st, fmt.Errorf("exit code %d: %s", code, stderr.String())
 	}
-	return st, json.Unmarshal(out.Bytes(), &st)
+	err = json.Unmarshal(stdout.Bytes(), &st)
+	return st, err
 }
 
 // AwaitState waits until the state of a cluster meets a condition.
@@ -61,35 +64,42 @@ func AwaitState(t testing.TB, addr, what string, holds func(*ClusterState) bool)
 		return err == nil && holds(&st)
 	})
 	if !reached {
-		t.Fatalf("within %v the state did not say %s: %s", Timeout, what, last)
+		t.Fatalf("%s: not within %v; the last counts and error: %s", what, Timeout, last)
 	}
 }
 
+// OnlineIn reports whether exactly this many partitions and replicas are online.
 func OnlineIn(st *ClusterState, partitions, replicas int) bool {
 	return st.Counts.Partitions["OnlinePartition"] == partitions && st.Counts.Replicas["OnlineReplica"] == replicas
 }
 
-// SameState compares the state of a live cluster with that of its tree file. It ignores the
-// mode, the source, and what the file doesn't contain.
+// SameState checks that two outputs of kstate state --json describe the same cluster, such as a live
+// cluster and its tree file.
 func SameState(t *testing.T, a, b Output) {
 	t.Helper()
-	var states [2]map[string]any
-	for i, o := range []Output{a, b} {
-		if o.Code != ExitOK {
-			t.Fatalf("exit code %d: %s", o.Code, o.Err)
-		}
-		if err := json.Unmarshal([]byte(o.Out), &states[i]); err != nil {
-			t.Fatal(err)
-		}
-		delete(states[i], "mode")
-		delete(states[i], "source")
-		for _, broker := range states[i]["brokers"].([]any) {
-			delete(broker.(map[string]any), "epoch")
-		}
+	first := normalizeState(t, a)
+	second := normalizeState(t, b)
+	if first != second {
+		t.Errorf("the states differ:\n%s\n%s", first, second)
 	}
-	first, _ := json.Marshal(states[0])
-	second, _ := json.Marshal(states[1])
-	if string(first) != string(second) {
-		t.Errorf("one says\n%s\nthe other\n%s", first, second)
+}
+
+// normalizeState returns the output of kstate state --json without the fields that depend on the source.
+func normalizeState(t *testing.T, output Output) string {
+	t.Helper()
+	if output.Code != ExitOK {
+		t.Fatalf("exit code %d, want %d: %s", output.Code, ExitOK, output.Err)
 	}
+	var fields map[string]any
+	if err := json.Unmarshal([]byte(output.Out), &fields); err != nil {
+		t.Fatal(err)
+	}
+
+	delete(fields, "mode")
+	delete(fields, "source")
+	for _, broker := range fields["brokers"].([]any) {
+		delete(broker.(map[string]any), "epoch")
+	}
+	normalized, _ := json.Marshal(fields)
+	return string(normalized)
 }

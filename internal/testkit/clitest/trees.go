@@ -1,43 +1,24 @@
 package clitest
 
 import (
-	"fmt"
 	"path/filepath"
 	"testing"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/replay"
 	"kstate/internal/testkit/labtest"
-	"kstate/internal/zk/server"
-	"kstate/model"
 )
 
-// ClusterWith returns the znodes of a cluster without /controller, parents first. All replicas are in sync.
-func ClusterWith(brokers int32, topics, partitions int, place func(topic, partition int) (replicas []int32, leader int32)) []server.Znode {
-	out := []server.Znode{{Path: "/brokers"}, {Path: model.BrokerIDsPath}, {Path: model.TopicsPath}, {Path: "/admin"}, {Path: model.DeleteTopicsPath}, {Path: model.ControllerEpochPath, Data: []byte("1")}}
-	for id := int32(1); id <= brokers; id++ {
-		out = append(out, server.Znode{Path: model.BrokerIDPath(id), Data: Registration(id)})
-	}
-	for i := range topics {
-		topic := fmt.Sprintf("orders-of-the-day-%04d", i)
-		a := model.TopicAssignment{Version: 2}
-		states := []server.Znode{{Path: model.TopicPath(topic) + "/partitions"}}
-		for n := range int32(partitions) {
-			replicas, leader := place(i, int(n))
-			a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas}})
-			tp := model.TP(topic, n)
-			states = append(states, server.Znode{Path: model.TopicPartitionPath(tp)}, server.Znode{Path: model.TopicPartitionStatePath(tp),
-				Data: model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: leader, ISR: replicas}, ControllerEpoch: 1})})
-		}
-		out = append(append(out, server.Znode{Path: model.TopicPath(topic), Data: model.EncodeTopic(a)}), states...)
-	}
-	return out
-}
+// Directories of tree files, which are saved copies of a cluster's znodes.
+var (
+	// Reports holds numbered trees, such as 35-auto-rebalance-imbalance.json.
+	Reports = ProjectRoot + "internal/cluster/state/testdata/reports/"
+	// MigrationTrees holds trees from a migration to KRaft.
+	MigrationTrees = ProjectRoot + "internal/ops/migrate/testdata/trees/"
+)
 
-// RoleHolder is the data of /controller.
-func RoleHolder() []byte { return model.EncodeController(2, 1, 1, -1) }
-
-// TreeFile finds a report's tree by its number, or one of testdata/trees by its name.
+// TreeFile returns the path of a tree file. name is the number of one in Reports, such as "35", or the
+// name of one in testdata/trees, without ".json".
 func TreeFile(t *testing.T, name string) string {
 	t.Helper()
 	files, err := filepath.Glob(Reports + name + "-*.json")
@@ -45,39 +26,38 @@ func TreeFile(t *testing.T, name string) string {
 		files, err = filepath.Glob(Testdata + "trees/" + name + ".json")
 	}
 	if err != nil || len(files) != 1 {
-		t.Fatalf("tree %s: %v %v", name, files, err)
+		t.Fatalf("tree %s: found %v (error: %v), want one file", name, files, err)
 	}
 	return files[0]
 }
 
+// LoadPast loads the entire recorded history at path.
 func LoadPast(t *testing.T, path string) *replay.Loaded {
-	s, err := replay.Open(path)
+	source, err := replay.Open(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	l, err := s.Load(replay.Span{}, 1<<30, func(*replay.Entry) bool { return false })
+
+	const maxBytes = 1 << 30
+	noStartEntry := func(*replay.Entry) bool { return false }
+	loaded, err := source.Load(replay.Span{}, maxBytes, noStartEntry)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return l
+	return loaded
 }
 
-var Reports = ProjectRoot + "internal/cluster/state/testdata/reports/"
-
+// LoadReport reads the tree file in Reports that has the given file name.
 func LoadReport(t *testing.T, name string) *state.File {
 	t.Helper()
 	return labtest.LoadTree(t, Reports+name)
 }
 
+// Output of kafka-topics.sh --describe, as an operator would paste it. The topic jobs has one healthy
+// partition and one offline partition.
 const (
 	PastedHead    = "Topic: jobs\tPartitionCount: 2\tReplicationFactor: 2\tConfigs: min.insync.replicas=2\n"
 	PastedWell    = "\tTopic: jobs\tPartition: 0\tLeader: 1\tReplicas: 2,1\tIsr: 1,2\n"
 	pastedOffline = "\tTopic: jobs\tPartition: 1\tLeader: none\tReplicas: 3,1\tIsr: 3\n"
 	Pasted        = PastedHead + PastedWell + pastedOffline
 )
-
-func Registration(id int32) []byte {
-	return model.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9090 + id}}}, 5, -1, 0)
-}
-
-var MigrationTrees = ProjectRoot + "internal/ops/migrate/testdata/trees/"

@@ -7,6 +7,7 @@ import (
 	"kstate/internal/testkit/wait"
 )
 
+// Soon returns a context that expires after Timeout, or at the end of the test.
 func Soon(t testing.TB) context.Context {
 	ctx, cancel := context.WithTimeout(context.Background(), Timeout)
 	t.Cleanup(cancel)
