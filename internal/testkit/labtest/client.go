@@ -9,36 +9,37 @@ import (
 	"kstate/model"
 )
 
-// quiet drops the log lines of the ZooKeeper client.
-type quiet struct{}
+// silentLogger drops the log lines of the ZooKeeper client.
+type silentLogger struct{}
 
-func (quiet) Printf(string, ...any) {}
+func (silentLogger) Printf(string, ...any) {}
 
-// Client returns a ZooKeeper client that is connected to the lab.
+// Client returns a plain ZooKeeper client with a session on addr. It is closed at the end of the test.
 func Client(t testing.TB, addr string) *zk.Conn {
 	t.Helper()
-	c, events, err := zk.Connect([]string{addr}, 10*time.Second, zk.WithLogger(quiet{}))
+	conn, events, err := zk.Connect([]string{addr}, 10*time.Second, zk.WithLogger(silentLogger{}))
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(c.Close)
+	t.Cleanup(conn.Close)
+
 	deadline := time.After(Timeout)
 	for {
 		select {
 		case e := <-events:
 			if e.State == zk.StateHasSession {
-				return c
+				return conn
 			}
 		case <-deadline:
-			t.Fatal("the foreign client gets no session")
+			t.Fatalf("no ZooKeeper session on %s within %v", addr, Timeout)
 		}
 	}
 }
 
 // CreateMarker marks a topic for deletion in ZooKeeper, as old admin clients do.
-func CreateMarker(t testing.TB, c *zk.Conn, topic string) {
+func CreateMarker(t testing.TB, conn *zk.Conn, topic string) {
 	t.Helper()
-	if _, err := c.Create(model.DeleteTopicPath(topic), nil, 0, zk.WorldACL(zk.PermAll)); err != nil {
+	if _, err := conn.Create(model.DeleteTopicPath(topic), nil, 0, zk.WorldACL(zk.PermAll)); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -1,0 +1,106 @@
+package labtest
+
+import (
+	"fmt"
+	"slices"
+
+	"kstate/internal/testkit/wait"
+	"kstate/model"
+)
+
+// These methods of Lab (see labtest.go) wait for common states of the controller, or cause them. Those
+// that return a frame return one that shows the state.
+
+// Idle reports whether the controller has nothing to do.
+func Idle(f *model.Frame) bool { return f.At == nil && f.QueueLen == 0 && f.Run != model.Waiting }
+
+// Settled waits until the controller has handled everything that happened before the call, is active
+// and idle, and has a response to each of its requests.
+func (l *Lab) Settled() model.Frame {
+	l.T.Helper()
+	var position uint64
+	wait.For(l.T, "the controller has settled", func() bool {
+		frame, err := l.Flush(l.T.Context())
+		// The controller's own writes cause notifications. They have all arrived if it has taken no
+		// step since the previous flush.
+		unchanged := frame.Position == position
+		position = frame.Position
+		return err == nil && unchanged && isSettled(&frame)
+	})
+	return l.Await("the controller has settled", func(f *model.Frame) bool {
+		return f.Position >= position && isSettled(f)
+	})
+}
+
+func isSettled(f *model.Frame) bool {
+	unanswered := slices.ContainsFunc(f.Channels, func(c model.Channel) bool { return c.Depth > 0 })
+	return Idle(f) && f.Controller.Self && !unanswered
+}
+
+// Online waits until this many partitions and replicas are online.
+func (l *Lab) Online(partitions, replicas int) model.Frame {
+	l.T.Helper()
+	what := fmt.Sprintf("%d partitions and %d replicas are online", partitions, replicas)
+	return l.Await(what, func(f *model.Frame) bool {
+		return Idle(f) &&
+			f.View.PartitionCounts[model.OnlinePartition] == partitions &&
+			f.View.ReplicaCounts[model.OnlineReplica] == replicas
+	})
+}
+
+// Up waits until the default topics, with 6 partitions and 15 replicas, are online and the controller
+// has settled.
+func (l *Lab) Up() model.Frame {
+	l.T.Helper()
+	l.Online(6, 15)
+	return l.Settled()
+}
+
+// Cut kills a broker, expires its session at once, and waits until the controller has handled that.
+func (l *Lab) Cut(id int32) model.Frame {
+	l.T.Helper()
+	session := l.Cluster().Cluster().Broker(id).SessionID()
+	l.Do(model.KillBroker{Broker: id})
+	l.Cluster().Store().Expire(session)
+	return l.Await(fmt.Sprintf("broker %d is gone", id), func(f *model.Frame) bool {
+		return f.View.Broker(id) == nil && Idle(f)
+	})
+}
+
+// Back starts a broker, and waits until the controller has noticed it and settled.
+func (l *Lab) Back(id int32) model.Frame {
+	l.T.Helper()
+	l.Do(model.StartBroker{Broker: id})
+	l.Await(fmt.Sprintf("broker %d is back", id), func(f *model.Frame) bool {
+		return f.View.Broker(id) != nil && Idle(f)
+	})
+	return l.Settled()
+}
+
+// Step lets the controller take a step of the given size, and waits until it is paused again.
+func (l *Lab) Step(grain model.Grain) model.Frame {
+	l.T.Helper()
+	from := l.Frame().Position
+	l.Session().Do(model.StepBy{Grain: grain, Position: from})
+	return l.Await("the step is taken", func(f *model.Frame) bool { return f.Run == model.Paused && f.Position > from })
+}
+
+// Held waits until the controller is paused before a step.
+func (l *Lab) Held() model.Frame {
+	l.T.Helper()
+	return l.Await("a step is pending", func(f *model.Frame) bool { return f.Run == model.Paused && f.At != nil })
+}
+
+// Pause pauses the controller.
+func (l *Lab) Pause() {
+	l.T.Helper()
+	l.Session().Do(model.Pause{})
+	l.Await("it is paused", func(f *model.Frame) bool { return f.Run == model.Paused })
+}
+
+// Continue lets the controller run again.
+func (l *Lab) Continue() {
+	l.T.Helper()
+	l.Session().Do(model.Continue{})
+	l.Await("it runs", func(f *model.Frame) bool { return f.Run != model.Paused })
+}
