@@ -25,55 +25,64 @@ func LoadTree(t testing.TB, path string) *state.File {
 	return f
 }
 
-// ServeTree starts a ZooKeeper with a tree, but without a controller or brokers. The user
-// kafka:secret may do everything. Others get the permissions in open; by default that is
-// everything, except for znodes whose Error is NoAuth.
-func ServeTree(t testing.TB, f *state.File, open ...server.ACL) (store *server.Store, addr string) {
+// ServeTree starts a ZooKeeper that holds a tree file's znodes, without a controller or brokers.
+//
+// By default, znodes keep the ACLs in the file, and those with the error NoAuth are accessible only to
+// the digest user kafka:secret. If publicACL is given, every znode also grants it, and full access to
+// that user.
+func ServeTree(t testing.TB, f *state.File, publicACL ...server.ACL) (store *server.Store, addr string) {
 	t.Helper()
-	return serveTree(t, f, server.Options{}, open)
+	return serveTree(t, f, server.Options{}, publicACL)
 }
 
-// ServeTreeOfUnknownAge is ServeTree with znodes that have no times, like those of a file.
+// ServeTreeOfUnknownAge is like ServeTree, but the znodes have no timestamps, as in a tree file.
 func ServeTreeOfUnknownAge(t testing.TB, f *state.File) (addr string) {
 	t.Helper()
 	_, addr = serveTree(t, f, server.Options{Now: func() time.Time { return time.UnixMilli(0) }}, nil)
 	return addr
 }
 
-func serveTree(t testing.TB, f *state.File, opt server.Options, open []server.ACL) (store *server.Store, addr string) {
+func serveTree(t testing.TB, file *state.File, options server.Options, publicACL []server.ACL) (*server.Store, string) {
 	t.Helper()
-	store = server.NewStore(opt)
-	owner, _ := store.CreateSession(time.Hour)
+	store := server.NewStore(options)
+	session, _ := store.CreateSession(time.Hour)
+
 	var znodes []server.Znode
-	for _, z := range f.Znodes {
-		n := server.Znode{Path: z.Path, Data: z.Data, Version: z.Version}
-		if z.Ephemeral {
-			n.Owner = owner
+	for _, saved := range file.Znodes {
+		znode := server.Znode{Path: saved.Path, Data: saved.Data, Version: saved.Version}
+		if saved.Ephemeral {
+			znode.Owner = session
 		}
-		if z.Error == "NoAuth" || open != nil {
-			n.ACL = append([]server.ACL{{Perms: server.PermAll, Scheme: "digest", ID: server.Digest("kafka:secret")}}, open...)
+		if saved.Error == "NoAuth" || publicACL != nil {
+			kafkaUser := server.ACL{Perms: server.PermAll, Scheme: "digest", ID: server.Digest("kafka:secret")}
+			znode.ACL = append([]server.ACL{kafkaUser}, publicACL...)
 		}
-		for _, a := range z.ACL {
-			if a.Scheme == "sasl" || z.Error != "" { // this server does not have that scheme
-				break
+		if saved.Error == "" {
+			for _, entry := range saved.ACL {
+				if entry.Scheme == "sasl" {
+					break // the embedded server doesn't support this scheme
+				}
+				acl := server.ACL{Perms: permissionBits(entry.Perms), Scheme: entry.Scheme, ID: entry.ID}
+				znode.ACL = append(znode.ACL, acl)
 			}
-			n.ACL = append(n.ACL, server.ACL{Perms: perms(a.Perms), Scheme: a.Scheme, ID: a.ID})
 		}
-		znodes = append(znodes, n)
+		znodes = append(znodes, znode)
 	}
 	if err := store.Load(znodes); err != nil {
 		t.Fatal(err)
 	}
-	server := server.NewServer(store, server.ServerOptions{})
-	address, err := server.Listen("127.0.0.1:0")
+
+	zooKeeper := server.NewServer(store, server.ServerOptions{})
+	address, err := zooKeeper.Listen("127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { server.Close() })
+	t.Cleanup(func() { zooKeeper.Close() })
 	return store, address.String()
 }
 
-func perms(letters string) (bits int32) {
+// permissionBits converts permissions such as "cdrwa" to ZooKeeper's bit mask.
+func permissionBits(letters string) (bits int32) {
 	for i, letter := range "rwcda" {
 		if strings.ContainsRune(letters, letter) {
 			bits |= 1 << i
