@@ -5,7 +5,9 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io"
+	"maps"
 	"net"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -14,194 +16,156 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// Answerers are brokers that answer every request of a controller with success, and do
-// nothing else. So measurements beside them show only the controller.
+// Answerers are stub brokers that respond to every request from a controller with success, and do
+// nothing else. They either pass each request to a callback, or measure when LeaderAndIsr requests
+// arrive (see Last).
 type Answerers struct {
-	t     testing.TB
-	Ids   []int32
-	Ports map[int32]int32
-	heard func(id int32, r kmsg.Request) // gets each request before the answer; if nil, see received
+	t         testing.TB
+	Ids       []int32
+	Ports     map[int32]int32                          // by broker ID
+	onRequest func(broker int32, request kmsg.Request) // nil when measuring
 
-	mu    sync.Mutex
-	terms map[int32]*roleTerm // by controller epoch
+	mu              sync.Mutex
+	arrivalsByEpoch map[int32]*arrivals
 }
 
-// roleTerm has what the brokers got from the controller of one epoch.
-type roleTerm struct {
-	from int32               // the controller's id
-	got  map[int32]time.Time // by broker: when its last LeaderAndIsr had arrived completely
-	all  chan struct{}       // closed when every broker has one
+// arrivals records when the brokers received a LeaderAndIsr request of one controller epoch.
+type arrivals struct {
+	latest   map[int32]time.Time // by broker ID
+	complete chan struct{}       // closed once every broker has received one
 }
 
-func StartAnswerers(t testing.TB, heard func(int32, kmsg.Request), ids ...int32) *Answerers {
+// StartAnswerers starts a stub broker on loopback for each ID. onRequest is called before each
+// response. If it is nil, the brokers measure arrival times instead.
+func StartAnswerers(t testing.TB, onRequest func(broker int32, request kmsg.Request), ids ...int32) *Answerers {
 	t.Helper()
-	a := &Answerers{t: t, Ids: ids, heard: heard, Ports: map[int32]int32{}, terms: map[int32]*roleTerm{}}
+	a := &Answerers{t: t, Ids: ids, Ports: map[int32]int32{}, onRequest: onRequest, arrivalsByEpoch: map[int32]*arrivals{}}
 	for _, id := range ids {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
+		listener, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
 			t.Fatal(err)
 		}
-		t.Cleanup(func() { l.Close() })
-		a.Ports[id] = int32(l.Addr().(*net.TCPAddr).Port)
-		go func() {
-			for {
-				c, err := l.Accept()
-				if err != nil {
-					return
-				}
-				go func() {
-					defer c.Close()
-					if err := a.serve(id, c); err != nil && err != io.EOF {
-						a.t.Logf("broker %d: %v", id, err)
-					}
-				}()
-			}
-		}()
+		t.Cleanup(func() { listener.Close() })
+		a.Ports[id] = int32(listener.Addr().(*net.TCPAddr).Port)
+		go a.accept(id, listener)
 	}
 	return a
 }
 
-func (a *Answerers) serve(id int32, c net.Conn) error {
-	in := bufio.NewReaderSize(c, 64<<10)
+func (a *Answerers) accept(broker int32, listener net.Listener) {
+	for {
+		conn, err := listener.Accept()
+		if err != nil {
+			return
+		}
+		go a.serve(broker, conn)
+	}
+}
+
+// serve responds to requests until the controller closes the connection or sends an invalid request.
+func (a *Answerers) serve(broker int32, conn net.Conn) {
+	defer conn.Close()
+	in := bufio.NewReaderSize(conn, 64<<10)
 	var size [4]byte
 	for {
 		if _, err := io.ReadFull(in, size[:]); err != nil {
-			return nil // the controller has closed the connection
+			return
 		}
 		frame := make([]byte, binary.BigEndian.Uint32(size[:]))
 		if _, err := io.ReadFull(in, frame); err != nil {
-			return nil
+			return
 		}
-		answer, err := a.answer(id, frame, time.Now())
+
+		response, err := a.handle(broker, frame, time.Now())
 		if err != nil {
-			return err
+			a.t.Logf("broker %d: %v", broker, err)
+			return
 		}
-		if _, err := c.Write(answer); err != nil {
-			return nil
+		if _, err := conn.Write(response); err != nil {
+			return
 		}
 	}
 }
 
-// answer answers one request. If heard is nil, it answers a LeaderAndIsr only when every
-// broker has got one. Real brokers also take their time over 100,000 partitions, and our
-// decoding must not take CPU time from the controller before that.
-func (a *Answerers) answer(id int32, frame []byte, at time.Time) ([]byte, error) {
-	b := kbin.Reader{Src: frame}
-	key, version, correlation := b.Int16(), b.Int16(), b.Int32()
-	b.NullableString()
-	r := kmsg.RequestForKey(key)
-	if r == nil || b.Complete() != nil {
-		return nil, fmt.Errorf("a request of key %d", key)
+// handle decodes one request and returns the encoded response.
+func (a *Answerers) handle(broker int32, frame []byte, arrivedAt time.Time) ([]byte, error) {
+	reader := kbin.Reader{Src: frame}
+	key := reader.Int16()
+	version := reader.Int16()
+	correlationID := reader.Int32()
+	reader.NullableString() // the client ID
+	request := kmsg.RequestForKey(key)
+	if request == nil || reader.Complete() != nil {
+		return nil, fmt.Errorf("invalid request header with API key %d", key)
 	}
-	r.SetVersion(version)
-	if r.IsFlexible() {
-		kmsg.SkipTags(&b)
+	request.SetVersion(version)
+	if request.IsFlexible() {
+		kmsg.SkipTags(&reader)
 	}
-	if key == 4 && a.heard == nil {
-		epoch, from := leadersHead(b.Src, version)
-		a.received(id, epoch, from, at)
+	body := reader.Src
+
+	// When measuring, don't decode a LeaderAndIsr until every broker has one. Decoding 100,000
+	// partitions would take CPU time from the controller, and real brokers don't respond at once either.
+	if a.onRequest == nil && key == kmsg.LeaderAndISR.Int16() {
+		allArrived := a.recordArrival(broker, controllerEpochOf(body, version), arrivedAt)
+		<-allArrived
 	}
-	if err := r.ReadFrom(b.Src); err != nil {
+
+	if err := request.ReadFrom(body); err != nil {
 		return nil, fmt.Errorf("%s version %d: %w", kmsg.NameForKey(key), version, err)
 	}
-	if a.heard != nil {
-		a.heard(id, r)
+	if a.onRequest != nil {
+		a.onRequest(broker, request)
 	}
-	response := r.ResponseKind()
-	fill(r, response)
-	out := binary.BigEndian.AppendUint32(make([]byte, 4), uint32(correlation))
-	if r.IsFlexible() && key != 18 {
-		out = append(out, 0)
-	}
-	out = response.AppendTo(out)
-	binary.BigEndian.PutUint32(out, uint32(len(out)-4))
-	return out, nil
+	return encodeResponse(correlationID, successResponse(request)), nil
 }
 
-// leadersHead reads the controller's epoch and id from a LeaderAndIsr request.
-func leadersHead(body []byte, version int16) (epoch, id int32) {
-	b := kbin.Reader{Src: body}
-	id = b.Int32()
+// controllerEpochOf reads the controller epoch from the body of a LeaderAndIsr request.
+func controllerEpochOf(body []byte, version int16) int32 {
+	reader := kbin.Reader{Src: body}
+	reader.Int32() // the controller's ID
 	if version >= 7 {
-		b.Bool() // whether it is a KRaft controller
+		reader.Bool() // whether it is a KRaft controller
 	}
-	return b.Int32(), id
+	return reader.Int32()
 }
 
-// received notes a LeaderAndIsr, and waits until every broker has got one.
-func (a *Answerers) received(id, epoch, from int32, at time.Time) {
-	a.mu.Lock()
-	t := a.term(epoch)
-	t.from = from
-	t.got[id] = at
-	if len(t.got) == len(a.Ids) {
-		select {
-		case <-t.all:
-		default:
-			close(t.all)
-		}
-	}
-	a.mu.Unlock()
-	<-t.all
-}
-
-func (a *Answerers) term(epoch int32) *roleTerm {
-	t := a.terms[epoch]
-	if t == nil {
-		t = &roleTerm{got: map[int32]time.Time{}, all: make(chan struct{})}
-		a.terms[epoch] = t
-	}
-	return t
-}
-
-// Last waits until every broker has got its LeaderAndIsr of an epoch, and returns when the
-// last one arrived.
-func (a *Answerers) Last(epoch int32, limit time.Duration) time.Time {
-	a.t.Helper()
-	a.mu.Lock()
-	t := a.term(epoch)
-	a.mu.Unlock()
-	select {
-	case <-t.all:
-	case <-time.After(limit):
-		a.t.Fatalf("within %v not every broker got a LeaderAndIsr of epoch %d", limit, epoch)
-	}
+// recordArrival records a LeaderAndIsr request. It returns a channel that is closed once every broker
+// has received one of this epoch.
+func (a *Answerers) recordArrival(broker, epoch int32, at time.Time) <-chan struct{} {
+	arrived := a.arrivalsOf(epoch)
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	var last time.Time
-	for _, at := range t.got {
-		if at.After(last) {
-			last = at
-		}
+
+	_, repeated := arrived.latest[broker]
+	arrived.latest[broker] = at
+	if !repeated && len(arrived.latest) == len(a.Ids) {
+		close(arrived.complete)
 	}
-	return last
+	return arrived.complete
 }
 
-// fill turns the answer into one that reports success for every partition.
-func fill(r kmsg.Request, response kmsg.Response) {
-	switch r := r.(type) {
-	case *kmsg.LeaderAndISRRequest:
-		out := response.(*kmsg.LeaderAndISRResponse)
-		for _, t := range r.TopicStates {
-			x := kmsg.NewLeaderAndISRResponseTopic()
-			x.TopicID = t.TopicID
-			for _, p := range t.PartitionStates {
-				x.Partitions = append(x.Partitions, kmsg.LeaderAndISRResponseTopicPartition{Topic: t.Topic, Partition: p.Partition})
-			}
-			out.Topics = append(out.Topics, x)
-			out.Partitions = append(out.Partitions, x.Partitions...)
-		}
-	case *kmsg.StopReplicaRequest:
-		out := response.(*kmsg.StopReplicaResponse)
-		for _, t := range r.Topics {
-			for _, p := range t.PartitionStates {
-				out.Partitions = append(out.Partitions, kmsg.StopReplicaResponsePartition{Topic: t.Topic, Partition: p.Partition})
-			}
-		}
-	case *kmsg.ApiVersionsRequest:
-		out := response.(*kmsg.ApiVersionsResponse)
-		for key, newest := range map[int16]int16{4: 7, 5: 4, 6: 8, 18: 3, 56: 3} {
-			out.ApiKeys = append(out.ApiKeys, kmsg.ApiVersionsResponseApiKey{ApiKey: key, MaxVersion: newest})
-		}
+func (a *Answerers) arrivalsOf(epoch int32) *arrivals {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.arrivalsByEpoch[epoch] == nil {
+		a.arrivalsByEpoch[epoch] = &arrivals{latest: map[int32]time.Time{}, complete: make(chan struct{})}
 	}
+	return a.arrivalsByEpoch[epoch]
+}
+
+// Last waits until every broker has received a LeaderAndIsr request of the given controller epoch, and
+// returns the time at which the last one arrived.
+func (a *Answerers) Last(epoch int32, limit time.Duration) time.Time {
+	a.t.Helper()
+	arrived := a.arrivalsOf(epoch)
+	select {
+	case <-arrived.complete:
+	case <-time.After(limit):
+		a.t.Fatalf("not every broker received a LeaderAndIsr of epoch %d within %v", epoch, limit)
+	}
+
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return slices.MaxFunc(slices.Collect(maps.Values(arrived.latest)), time.Time.Compare)
 }

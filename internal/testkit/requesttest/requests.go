@@ -240,24 +240,6 @@ func (s *Stagehand) barrier() {
 	})
 }
 
-// Only returns what is in the first list but not in the second. Both are sorted.
-func Only(a, b []string) []string {
-	return slices.DeleteFunc(slices.Clone(a), func(l string) bool {
-		_, there := slices.BinarySearch(b, l)
-		return there
-	})
-}
-
-// Standing returns the important fields of the state znodes, sorted.
-func Standing(partitions map[string]realkafka.Partition) []string {
-	var out []string
-	for tp, p := range partitions {
-		out = append(out, fmt.Sprintf("%s leader %d epoch %d isr %v recovery %d version %d", tp, p.Leader, p.LeaderEpoch, slices.Sorted(slices.Values(p.ISR)), p.Recovery, p.ZKVersion))
-	}
-	slices.Sort(out)
-	return out
-}
-
 // states reads the state znodes, except those of barriers.
 func (s *Stagehand) states() map[string]realkafka.Partition {
 	s.T.Helper()
@@ -349,3 +331,6 @@ var RecordedRequests = []struct {
 	Release  string
 	Protocol model.InterBrokerProtocol
 }{{"3.9.2", model.IBP_3_9_IV0}, {"2.8.2", model.IBP_2_8_IV1}}
+
+// barrierPrefix starts the names of the topics that awaitBarrier creates. Comparisons ignore them.
+const barrierPrefix = "barrier-"
