@@ -2,15 +2,27 @@ package cost
 
 import "testing"
 
-var kept [100][]byte
+// sink keeps the test's allocations from being optimized away.
+var sink [100][]byte
 
 func TestAllocationsAreCounted(t *testing.T) {
+	const (
+		objectSize  = 64 << 10
+		wantObjects = len(sink)
+		wantBytes   = wantObjects * objectSize
+	)
+
 	objects, bytes := Allocations(func() {
-		for i := range kept {
-			kept[i] = make([]byte, 1<<16)
+		for i := range sink {
+			sink[i] = make([]byte, objectSize)
 		}
 	})
-	if objects < 100 || objects > 200 || bytes < 100<<16 || bytes > 200<<16 {
-		t.Errorf("%d objects and %d bytes, want 100 of 64 kB", objects, bytes)
+
+	// The runtime may allocate too, so allow up to twice as much.
+	if objects < wantObjects || objects > 2*wantObjects {
+		t.Errorf("got %d objects, want %d to %d", objects, wantObjects, 2*wantObjects)
+	}
+	if bytes < wantBytes || bytes > 2*wantBytes {
+		t.Errorf("got %d bytes, want %d to %d", bytes, wantBytes, 2*wantBytes)
 	}
 }

@@ -2,10 +2,10 @@ package rounds
 
 import "os"
 
-// All reports whether the tests must run all their rounds.
+// All reports whether this run is a sweep, in which randomized tests run all their rounds.
 func All() bool { return os.Getenv("KSTATE_SWEEP") == "1" }
 
-// Of returns how many rounds to run: few, or all.
+// Of returns how many rounds to run: all in a sweep, and few otherwise.
 func Of(few, all int) int {
 	if All() {
 		return all
@@ -13,7 +13,7 @@ func Of(few, all int) int {
 	return few
 }
 
-// Thorough reports whether the tests must take all their fixed cases.
+// Thorough reports whether tests must run all their fixed cases. A sweep is thorough too.
 func Thorough() bool { return All() || os.Getenv("KSTATE_THOROUGH") == "1" }
 
 // Sample returns every nth case, or all of them in a thorough run.
@@ -27,7 +27,7 @@ func Sample[T any](cases []T, nth int) (few []T) {
 	return few
 }
 
-// Tiered is Of for slow rounds, of which a thorough run takes more than a plain one.
+// Tiered is like Of, but has a separate number for thorough runs. It is meant for slow rounds.
 func Tiered(few, thorough, all int) int {
 	if Thorough() {
 		return Of(thorough, all)

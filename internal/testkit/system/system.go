@@ -15,10 +15,11 @@ const IsWindows = runtime.GOOS == "windows"
 // NoSuchFile is the system's message for a missing file, in the user's language.
 var NoSuchFile = syscall.ENOENT.Error()
 
-// IsPrivate reports whether a mode keeps other users out. Windows has no such modes, so there it always holds.
+// IsPrivate reports whether a file mode denies access to other users. On Windows, which has no such
+// modes, it returns true.
 func IsPrivate(mode fs.FileMode) bool { return IsWindows || mode.Perm()&0o077 == 0 }
 
-// NeedUnix skips the test on Windows, which lacks what is named.
+// NeedUnix skips the test on Windows. what names the feature that Windows lacks.
 func NeedUnix(t testing.TB, what string) {
 	t.Helper()
 	if IsWindows {
@@ -26,7 +27,8 @@ func NeedUnix(t testing.TB, what string) {
 	}
 }
 
-// NeedBash skips the test if there is no bash. The bash.exe of Windows starts another system, with other paths.
+// NeedBash skips the test if there is no bash. It always skips on Windows, whose bash.exe starts a Linux
+// subsystem with different paths.
 func NeedBash(t testing.TB) {
 	t.Helper()
 	NeedUnix(t, "POSIX shell")

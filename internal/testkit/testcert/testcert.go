@@ -25,16 +25,19 @@ type Authority struct {
 func NewAuthority(t testing.TB) *Authority {
 	t.Helper()
 	a := &Authority{key: newKey(t)}
-	template := template(t, pkix.Name{CommonName: "test authority"})
-	template.IsCA, template.BasicConstraintsValid, template.KeyUsage = true, true, x509.KeyUsageCertSign
+	template := newTemplate(t, pkix.Name{CommonName: "test authority"})
+	template.IsCA = true
+	template.BasicConstraintsValid = true
+	template.KeyUsage = x509.KeyUsageCertSign
 	der, err := x509.CreateCertificate(rand.Reader, template, template, &a.key.PublicKey, a.key)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if a.cert, err = x509.ParseCertificate(der); err != nil {
+	a.cert, err = x509.ParseCertificate(der)
+	if err != nil {
 		t.Fatal(err)
 	}
-	a.PEM = encode("CERTIFICATE", der)
+	a.PEM = encodePEM("CERTIFICATE", der)
 	return a
 }
 
@@ -42,25 +45,26 @@ func NewAuthority(t testing.TB) *Authority {
 // the certificate is valid for it and for 127.0.0.1.
 func (a *Authority) Issue(t testing.TB, subject pkix.Name, host string) (cert, key string) {
 	t.Helper()
-	own := newKey(t)
-	template := template(t, subject)
+	privateKey := newKey(t)
+	template := newTemplate(t, subject)
 	template.KeyUsage = x509.KeyUsageDigitalSignature
 	template.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}
 	if host != "" {
-		template.DNSNames, template.IPAddresses = []string{host}, []net.IP{net.IPv4(127, 0, 0, 1)}
+		template.DNSNames = []string{host}
+		template.IPAddresses = []net.IP{net.IPv4(127, 0, 0, 1)}
 	}
-	der, err := x509.CreateCertificate(rand.Reader, template, a.cert, &own.PublicKey, a.key)
+	der, err := x509.CreateCertificate(rand.Reader, template, a.cert, &privateKey.PublicKey, a.key)
 	if err != nil {
 		t.Fatal(err)
 	}
-	pkcs8, err := x509.MarshalPKCS8PrivateKey(own)
+	pkcs8, err := x509.MarshalPKCS8PrivateKey(privateKey)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return encode("CERTIFICATE", der), encode("PRIVATE KEY", pkcs8)
+	return encodePEM("CERTIFICATE", der), encodePEM("PRIVATE KEY", pkcs8)
 }
 
-// Trust is the configuration of a client that trusts only this authority.
+// Trust returns the TLS configuration of a client that trusts only this authority.
 func (a *Authority) Trust() *tls.Config {
 	pool := x509.NewCertPool()
 	pool.AddCert(a.cert)
@@ -76,15 +80,21 @@ func newKey(t testing.TB) *ecdsa.PrivateKey {
 	return k
 }
 
-func template(t testing.TB, subject pkix.Name) *x509.Certificate {
+// newTemplate returns a certificate template that is valid from an hour ago until tomorrow.
+func newTemplate(t testing.TB, subject pkix.Name) *x509.Certificate {
 	t.Helper()
 	serial, err := rand.Int(rand.Reader, big.NewInt(1<<62))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &x509.Certificate{SerialNumber: serial, Subject: subject, NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(24 * time.Hour)}
+	return &x509.Certificate{
+		SerialNumber: serial,
+		Subject:      subject,
+		NotBefore:    time.Now().Add(-time.Hour),
+		NotAfter:     time.Now().Add(24 * time.Hour),
+	}
 }
 
-func encode(kind string, der []byte) string {
+func encodePEM(kind string, der []byte) string {
 	return string(pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}))
 }

@@ -15,19 +15,20 @@ func main() {
 	if len(os.Args) < 2 {
 		log.Fatal("usage: typecheck GOOS...")
 	}
-	for _, system := range os.Args[1:] {
-		if err := check(system); err != nil {
-			log.Fatalf("%s: %v", system, err)
+	for _, goos := range os.Args[1:] {
+		if err := check(goos); err != nil {
+			log.Fatalf("%s: %v", goos, err)
 		}
-		fmt.Println(system + ": ok")
+		fmt.Println(goos + ": ok")
 	}
 }
 
-func check(system string) error {
+// check type-checks all packages and their tests for one operating system, and prints any errors.
+func check(goos string) error {
 	loaded, err := packages.Load(&packages.Config{
 		Mode:       packages.LoadAllSyntax, // with less, the go command would compile the dependencies
 		Tests:      true,
-		Env:        append(os.Environ(), "GOOS="+system, "CGO_ENABLED=0"),
+		Env:        append(os.Environ(), "GOOS="+goos, "CGO_ENABLED=0"),
 		BuildFlags: []string{"-tags=real"},
 	}, "./...")
 	if err != nil {
