@@ -16,30 +16,26 @@ import (
 const kafkaMap = "docs/dev/kafka-map.md"
 
 var (
-	// testReference matches `TestName` or `TestName/case`. Its groups are the test and the case.
-	testReference = regexp.MustCompile("`(Test[A-Za-z0-9_]+)(?:/([^`]*))?`")
+	// caseReference matches `TestCases/case`. Its group is the case.
+	caseReference = regexp.MustCompile("`TestCases/([^`]+)`")
 
 	// fileReference matches `dir/file.go`, optionally followed by functions such as "(first, second)".
 	// Its groups are the file and the list of functions.
 	fileReference = regexp.MustCompile("`([A-Za-z0-9_/.-]+\\.(?:go|md))`(?: \\(([A-Za-z0-9_, ]+)\\))?")
 )
 
-// Every file, function, test and case that the document mentions must exist.
+// Every file, function and case that the document mentions must exist.
 func TestKafkaMapReferencesExist(t *testing.T) {
-	testNames, funcsByFile := declaredFuncs(t)
+	funcsByFile := declaredFuncs(t)
 	cases := caseNames(t)
 
 	document := mustReadFile(t, filepath.Join(root, kafkaMap))
 	for i, line := range strings.Split(document, "\n") {
 		location := fmt.Sprintf("%s:%d", kafkaMap, i+1)
 
-		for _, match := range testReference.FindAllStringSubmatch(line, -1) {
-			test, casePattern := match[1], match[2]
-			if !testNames[test] {
-				t.Errorf("%s: there is no test %s", location, test)
-			}
-			if casePattern != "" && !hasCase(cases, casePattern) {
-				t.Errorf("%s: there is no case %s", location, casePattern)
+		for _, match := range caseReference.FindAllStringSubmatch(line, -1) {
+			if pattern := match[1]; !hasCase(cases, pattern) {
+				t.Errorf("%s: there is no case %s", location, pattern)
 			}
 		}
 
@@ -60,21 +56,15 @@ func TestKafkaMapReferencesExist(t *testing.T) {
 	}
 }
 
-// declaredFuncs returns the names of the functions in test files, and the names of the functions and
-// methods in each other file.
-func declaredFuncs(t *testing.T) (testNames map[string]bool, funcsByFile map[string][]string) {
-	testNames = map[string]bool{}
-	funcsByFile = map[string][]string{}
+// declaredFuncs returns the names of the functions and methods in each file.
+func declaredFuncs(t *testing.T) map[string][]string {
+	funcsByFile := map[string][]string{}
 	for _, file := range goFiles(t) {
 		for _, fn := range file.funcs() {
-			if !file.isTest() {
-				funcsByFile[file.path] = append(funcsByFile[file.path], fn.Name.Name)
-			} else if fn.Recv == nil {
-				testNames[fn.Name.Name] = true
-			}
+			funcsByFile[file.path] = append(funcsByFile[file.path], fn.Name.Name)
 		}
 	}
-	return testNames, funcsByFile
+	return funcsByFile
 }
 
 // caseNames returns the names of the subtests of the engine's TestCases, which come from testdata.
