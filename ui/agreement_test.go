@@ -126,7 +126,7 @@ func checkPanels(t *testing.T, s *screen, audited *audit.Audit) {
 		same("Home's graphs less Step's, in "+item.From.String(), left, 0)
 	}
 
-	text, worst := s.typed("2").text(), 0
+	text, worst := s.pressKeys("2").text(), 0
 	same("topics", len(s.topics.visible), s.frame.View.TopicCount)
 	for _, name := range s.topics.visible {
 		h := harmsIn(regexp.MustCompile(`(?m)^│ ` + name + ` .*`).FindString(text))
@@ -136,7 +136,7 @@ func checkPanels(t *testing.T, s *screen, audited *audit.Audit) {
 		same(name+" is red", panes.TopicStyle(topicRows.row(s.frame, name)) == bad, level < 2)
 		worst = level
 	}
-	same("Partitions", strings.Count(s.typed("2").text(), " no acks=all "), total[1])
+	same("Partitions", strings.Count(s.pressKeys("2").text(), " no acks=all "), total[1])
 
 	source, _ := s.partitions.refreshedRows(s.frame)
 	var searched, backwards []model.TopicPartition

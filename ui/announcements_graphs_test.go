@@ -125,11 +125,11 @@ func (s *randomStepper) checkPlaces(pictures []picture) {
 func (s *randomStepper) goBack() {
 	for n := s.frame.History.End() - 1; n >= s.first && len(s.places) == 1 && !s.showsDeletionQueue(); n-- {
 		if r := s.frame.History.Record(n); r.BeginsPhase && !r.Passed {
-			s.typed("left")
+			s.pressKeys("left")
 			s.until("an earlier phase", func() bool { return s.frame.Moment() <= n })
 			s.checkPlaces(s.pictures())
 		}
 	}
-	s.typed(".")
+	s.pressKeys(".")
 	s.until("the present", func() bool { return s.frame.Past == nil })
 }

@@ -123,7 +123,7 @@ func (s *randomStepper) stepBy(sizes ...model.Grain) {
 		topic := s.following.Topic()
 		held := s.frame
 		before := s.lab.Cluster().Store().Znodes()
-		s.typed("right")
+		s.pressKeys("right")
 		s.until("the next pause", func() bool { return s.frame.Run == model.Paused && s.frame.Position > held.Position })
 
 		did := stepEffects{before: &before, after: new(s.lab.Cluster().Store().Znodes())}

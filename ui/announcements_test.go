@@ -176,7 +176,7 @@ func (s *randomStepper) step() {
 		rejected = s.reject()
 	}
 	before, from, position := store.Znodes(), s.frame.History.End(), s.frame.Position
-	s.typed("right")
+	s.pressKeys("right")
 	s.until("the next pause", func() bool { return s.frame.Run == model.Paused && s.frame.Position > position })
 	after := s.znodesBeforeReports(from)
 	x := stepEffects{said: said, raced: raced || rejected != "", before: &before, after: &after}

@@ -175,7 +175,7 @@ func slowestKeyAndFrame() (slowestKey, slowestFrame time.Duration) {
 			var key time.Duration
 			for k := range strings.SplitSeq(keys, "|") {
 				began := time.Now()
-				s.typed(k).draw()
+				s.pressKeys(k).draw()
 				key = max(key, time.Since(began))
 			}
 			began := time.Now()

@@ -19,7 +19,7 @@ func TestCommandsHaveTheFlagsOfTheCommandLine(t *testing.T) {
 		f.Attention.Concerns[0].Fix[0].Remedy = remedy
 		s := newScreen(f, 80, 24)
 		s.flags = live
-		if got := fmt.Sprint(s.typed("y", "j", "j").press(keyPress("enter"))()); got != remedy.Command+want {
+		if got := fmt.Sprint(s.pressKeys("y", "j", "j").press(keyPress("enter"))()); got != remedy.Command+want {
 			t.Errorf("%s copies %q", mode, got)
 		}
 		if got := s.why.withFlags(&model.Explanation{}, f).Flags; got != want {

@@ -12,7 +12,7 @@ import (
 func TestQuitIsCancelledByAnyOtherKey(t *testing.T) {
 	f := noWayBackFrame()
 	for _, key := range everyKey() {
-		s := newScreen(f, 80, 24).typed("q")
+		s := newScreen(f, 80, 24).pressKeys("q")
 		s.draw()
 		quits := s.press(keyPress(key)) != nil
 		if quits != (key == "y") || s.isAskingToQuit() != (key == "ctrl+c") {
@@ -31,7 +31,7 @@ func TestQuitFollowsTheCluster(t *testing.T) {
 	erased.Request = nil
 	for _, later := range []*model.Frame{&disconnected, &erased} {
 		synctest.Test(t, func(t *testing.T) {
-			s := newScreen(f, 200, 50).typed("q")
+			s := newScreen(f, 200, 50).pressKeys("q")
 			holds(t, "at first", s.text(), promise)
 			s.setFrame(later)
 			if s.press(keyPress("y")) != nil {

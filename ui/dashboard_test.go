@@ -30,10 +30,10 @@ func TestAQuestionIsNotAnsweredForAnotherScreen(t *testing.T) {
 		"a reset":            func(s *screen) { s.setFrame(frameIn(model.LabMode, func(f *model.Frame) { f.Resets++ })) },
 		"a tiny terminal":    func(s *screen) { s.resize(minWidth-1, 24) },
 	} {
-		s := newScreen(labFrame(), 80, 24).typed("2", "D")
+		s := newScreen(labFrame(), 80, 24).pressKeys("2", "D")
 		holds(t, name, s.text(), "y delete")
 		change(s)
-		if _, deletes := s.typed("y").given().(model.DeleteTopic); deletes {
+		if _, deletes := s.pressKeys("y").given().(model.DeleteTopic); deletes {
 			t.Errorf("y deletes the topic after %s", name)
 		}
 	}
@@ -41,9 +41,9 @@ func TestAQuestionIsNotAnsweredForAnotherScreen(t *testing.T) {
 
 func TestClicksDoNotPassWhatHasTheKeyboard(t *testing.T) {
 	for _, key := range []string{"/", "D"} {
-		s := newScreen(labFrame(), 80, 24).typed("2")
+		s := newScreen(labFrame(), 80, 24).pressKeys("2")
 		homeTab := strings.Index(s.text(), "1 Home")
-		s.typed(key).click(homeTab, 0)
+		s.pressKeys(key).click(homeTab, 0)
 		if s.view != &s.topics {
 			t.Errorf("after %s, a click opens %s", key, s.viewName(s.view))
 		}

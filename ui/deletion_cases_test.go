@@ -56,7 +56,7 @@ func TestBlockersOfStagedDeletions(t *testing.T) {
 				x, _ := p.lab.following.Deletion(p.lab.frame, "orders")
 				fix := facts.BestFix(p.lab.frame, "orders")
 				if p.faults != nil || words.BlockersText(x.BlockedBy) != c.waits || fix == nil || !strings.HasPrefix(words.FixTitle(&fix.Remedy), c.fix) {
-					t.Errorf("%v\n%s", p.faults, p.lab.typed("4").text())
+					t.Errorf("%v\n%s", p.faults, p.lab.pressKeys("4").text())
 				}
 			})
 		})
@@ -94,7 +94,7 @@ func TestPastAndJournalShowWhatTheObserverShowed(t *testing.T) {
 				}
 			}
 		}
-		holds(t, "after the failover", newScreen(shown[1], 120, 36).typed("4").text(), "? of 6", "Logs may already be gone")
+		holds(t, "after the failover", newScreen(shown[1], 120, 36).pressKeys("4").text(), "? of 6", "Logs may already be gone")
 	})
 }
 
@@ -175,6 +175,6 @@ func TestACutQueueNamesItsKey(t *testing.T) {
 	}
 	s := newScreen(frameWith(c), 120, 36)
 	holds(t, "Home", s.text(), "1 more; press 4")
-	holds(t, "Step", s.typed("4").text(), "2 of 3 topics; press 4 for all")
-	holds(t, "the queue", s.typed("4").text(), "─ 3 topics")
+	holds(t, "Step", s.pressKeys("4").text(), "2 of 3 topics; press 4 for all")
+	holds(t, "the queue", s.pressKeys("4").text(), "─ 3 topics")
 }

@@ -23,15 +23,15 @@ func TestBreakpointFormTakesABareMethod(t *testing.T) {
 		"StopReplica":           "StopReplica",
 		`"userEvents"`:          `"userEvents"`,
 	} {
-		if got, _ := newScreen(f, 80, 24).typed("U", "'"+typed, "enter").given().(model.SetBreakpoint); got.When != want {
+		if got, _ := newScreen(f, 80, 24).pressKeys("U", "'"+typed, "enter").given().(model.SetBreakpoint); got.When != want {
 			t.Errorf("%s sets %q, want %s", typed, got.When, want)
 		}
 	}
-	holds(t, "a typo", newScreen(f, 80, 24).typed("U", "'leaderForOfline", "enter").text(), "try leaderForOffline")
-	holds(t, "no stacks", newScreen(labFrame(), 80, 24).typed("U", "'leaderForOffline", "enter").text(), "no call stacks")
+	holds(t, "a typo", newScreen(f, 80, 24).pressKeys("U", "'leaderForOfline", "enter").text(), "try leaderForOffline")
+	holds(t, "no stacks", newScreen(labFrame(), 80, 24).pressKeys("U", "'leaderForOffline", "enter").text(), "no call stacks")
 
 	f.Breakpoints = []model.Breakpoint{{ID: 1, When: "onPartitionDeletion"}}
-	if got, _ := newScreen(f, 80, 24).typed("*", "G", "e", "enter").given().(model.SetBreakpoint); got.When != "onPartitionDeletion" {
+	if got, _ := newScreen(f, 80, 24).pressKeys("*", "G", "e", "enter").given().(model.SetBreakpoint); got.When != "onPartitionDeletion" {
 		t.Errorf("a saved text becomes %q", got.When)
 	}
 }
@@ -70,9 +70,9 @@ func TestBreakpointFormListsMethods(t *testing.T) {
 		"topic=orders method=leaderForOf": "topic=orders method=leaderForOffline",
 		"Election.leaderForRe":            "method=leaderForReassign",
 	} {
-		s := newScreen(f, 80, 24).typed("U", "'"+typed)
+		s := newScreen(f, 80, 24).pressKeys("U", "'"+typed)
 		holds(t, typed, s.text(), "Kafka's methods", strings.TrimPrefix(want, "topic=orders "))
-		if got, _ := s.typed("down", "enter").given().(model.SetBreakpoint); got.When != want {
+		if got, _ := s.pressKeys("down", "enter").given().(model.SetBreakpoint); got.When != want {
 			t.Errorf("%s sets %q, want %s", typed, got.When, want)
 		}
 	}
@@ -82,8 +82,8 @@ func TestBreakpointFormShowsAWholeRefusal(t *testing.T) {
 	f := labFrame()
 	f.Methods = engine.Methods()
 	for _, name := range []string{"KafkaController.unregisterPartitionReassignmentIsrChangeHandlers", "KafkaController.processTopicDeletionStopReplicaResponseRecieved"} {
-		holds(t, name, newScreen(f, 80, 24).typed("U", "'"+name, "enter").text(), " quotes ")
-		holds(t, name, newScreen(f, minWidth, minHeight).typed("U", "'"+name, "enter").text(), " quotes ")
+		holds(t, name, newScreen(f, 80, 24).pressKeys("U", "'"+name, "enter").text(), " quotes ")
+		holds(t, name, newScreen(f, minWidth, minHeight).pressKeys("U", "'"+name, "enter").text(), " quotes ")
 	}
 }
 
@@ -94,12 +94,12 @@ func TestBreakpointHitIsSaidOnceAndLeadsToTheStack(t *testing.T) {
 	f.Run = model.Paused
 	f.StopReason = f.Breakpoints[0].String()
 	for _, w := range []int{80, 200} {
-		s := newScreen(f, w, 24).typed("1")
+		s := newScreen(f, w, 24).pressKeys("1")
 		s.notify(model.Info, "stopped at "+f.StopReason)
 		if text := s.text(); strings.Count(text, f.StopReason) != 1 || !strings.Contains(text, "4 call stack") {
 			t.Errorf("on Home:\n%s", text)
 		}
-		if text := s.typed("4").text(); strings.Contains(text, "4 call stack") {
+		if text := s.pressKeys("4").text(); strings.Contains(text, "4 call stack") {
 			t.Errorf("in Step:\n%s", text)
 		}
 	}
@@ -110,7 +110,7 @@ func TestBreakpointDialogKeepsWhatIsTyped(t *testing.T) {
 		f := labFrame()
 		f.Methods = engine.Methods()
 		f.Breakpoints = existing
-		got, _ := newScreen(f, 80, 24).typed("*", "'onPartitionDel", "enter").given().(model.SetBreakpoint)
+		got, _ := newScreen(f, 80, 24).pressKeys("*", "'onPartitionDel", "enter").given().(model.SetBreakpoint)
 		if got.When != "method=onPartitionDeletion" {
 			t.Errorf("with %d breakpoints, it sets %q", len(existing), got.When)
 		}

@@ -24,33 +24,33 @@ func TestOnlyYMeansYes(t *testing.T) {
 		":|'restart c":         model.RestartController{},
 		"3|:|'restart":         model.RestartBroker{},
 	} {
-		s := newScreen(labFrame(), 80, 24).typed(strings.Split(keys, "|")...).typed("enter", "enter", "enter")
+		s := newScreen(labFrame(), 80, 24).pressKeys(strings.Split(keys, "|")...).pressKeys("enter", "enter", "enter")
 		if len(s.changes()) > 0 {
 			t.Errorf("%s: enter gives %#v", keys, s.commands)
 			continue
 		}
 		holds(t, keys, s.text(), "─ y ")
-		if got := s.typed("y").given(); reflect.TypeOf(got) != reflect.TypeOf(want) || s.dialogs.len() > 0 {
+		if got := s.pressKeys("y").given(); reflect.TypeOf(got) != reflect.TypeOf(want) || s.dialogs.len() > 0 {
 			t.Errorf("%s: y gives %#v, want a %T and no dialog:\n%s", keys, got, want, s.text())
 		}
 	}
 }
 
 func TestEnterNeitherFixesNorQuits(t *testing.T) {
-	s := newScreen(troubleFrame(), 80, 24).typed("f", "enter", "enter")
-	if len(s.commands) > 0 || s.typed("y").given() == nil {
+	s := newScreen(troubleFrame(), 80, 24).pressKeys("f", "enter", "enter")
+	if len(s.commands) > 0 || s.pressKeys("y").given() == nil {
 		t.Errorf("the fix does not wait for y: %#v", s.commands)
 	}
 	s.frame.ForkOf = &model.ForkOrigin{}
-	if s.typed("q").press(keyPress("enter")) != nil {
+	if s.pressKeys("q").press(keyPress("enter")) != nil {
 		t.Error("enter quits")
 	}
 }
 
 func TestDecliningKeepsWhatWasTyped(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).typed("C", "'yearly", "enter")
+	s := newScreen(labFrame(), 80, 24).pressKeys("C", "'yearly", "enter")
 	holds(t, "the prompt", s.text(), "create topic yearly: 1 partition, replication factor 1")
-	holds(t, "after esc", s.typed("esc").text(), "Create a topic", "yearly")
+	holds(t, "after esc", s.pressKeys("esc").text(), "Create a topic", "yearly")
 	if len(s.commands) > 0 {
 		t.Errorf("commands %v", s.commands)
 	}

@@ -17,7 +17,7 @@ func (r *controlRig) unhurried(keys ...string) string {
 		r.catchUp()
 		r.draw()
 		r.pass(time.Second)
-		r.typed(key)
+		r.pressKeys(key)
 		r.pass(time.Second)
 	}
 	r.catchUp()
@@ -70,15 +70,15 @@ func TestContinueAsksForEachPhaseOfAWatchedRun(t *testing.T) {
 func TestContinueIgnoresAnEarlyYes(t *testing.T) {
 	withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
 		r.catchUp()
-		r.typed("space").draw()
+		r.pressKeys("space").draw()
 		r.pass(minReadingTime - time.Millisecond)
 		for range 30 { // held down
-			r.typed("ctrl+y")
+			r.pressKeys("ctrl+y")
 			r.pass(keyRepeatGap / 2)
 		}
 		holds(t, "too soon", r.text(), "key ignored: too soon")
 
-		r.typed("esc", "space")
+		r.pressKeys("esc", "space")
 		r.pass(time.Second)
 		r.press(keyPress("ctrl+y")) // the question has not been drawn
 		r.wantLost(losses{})
@@ -125,12 +125,12 @@ func TestErasingStepIgnoresAKeyForTheViewBefore(t *testing.T) {
 		r.unhurried("4", "right", "right")
 		for _, way := range [][2]string{{"6", "esc"}, {"2", "4"}, {"left", "."}, {"?", "esc"}} {
 			r.unhurried(way[0])
-			r.typed(way[1])
+			r.pressKeys(way[1])
 			r.pass(keyRepeatGap)
 			r.catchUp()
 			r.draw()
 			r.pass(minReadingTime / 2)
-			holds(t, way[0], r.typed("right").text(), "key ignored")
+			holds(t, way[0], r.pressKeys("right").text(), "key ignored")
 			r.wantLost(losses{})
 		}
 	})
@@ -140,12 +140,12 @@ func TestSpaceInThePastNeverReachesTheController(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newControlRig(t, 80, 24)
 		holds(t, "paused", r.unhurried("left"), "PAST")
-		r.typed(".", "space")
+		r.pressKeys(".", "space")
 		holds(t, "paused", r.unhurried("."), "PAUSED")
 
 		holds(t, "running", r.unhurried("space", "left"), "PAST")
 		r.frame.Run = model.Running // a playback that has ended meanwhile
-		r.typed(".", "space")
+		r.pressKeys(".", "space")
 		holds(t, "running", r.unhurried("."), "RUNNING")
 	})
 }
@@ -153,7 +153,7 @@ func TestSpaceInThePastNeverReachesTheController(t *testing.T) {
 func TestKeysForACopyDoNotReachItsOriginal(t *testing.T) {
 	f := paused()
 	f.Original = noWayBackFrame()
-	if s := newScreen(f, 80, 24).typed("4", "L", "right", "space"); slices.ContainsFunc(s.commands, story.LetsRun) {
+	if s := newScreen(f, 80, 24).pressKeys("4", "L", "right", "space"); slices.ContainsFunc(s.commands, story.LetsRun) {
 		t.Errorf("it sends %#v", s.commands)
 	}
 }

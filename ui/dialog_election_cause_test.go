@@ -24,7 +24,7 @@ func TestStrategyLeadsToItsElection(t *testing.T) {
 			}
 			o.play("V|" + keys)
 			for o.awaitStop(); !strings.Contains(o.text(), class+panes.StrategyClassSuffix); o.awaitStop() {
-				o.typed("right")
+				o.pressKeys("right")
 			}
 			before := leader()
 			o.play("right|~Last ━  Elected broker 2")
@@ -47,18 +47,18 @@ func TestStrategyThatAModeCannotCause(t *testing.T) {
 	f := frameWith(labCluster())
 	f.Mode = model.ObserveMode
 	f.ReadOnly = true
-	s := newScreen(f, 80, 24).typed("V").previewed().typed("4")
+	s := newScreen(f, 80, 24).pressKeys("V").previewed().pressKeys("4")
 	sent := len(s.commands)
-	holds(t, "the tab", s.typed("enter", "y").text(), "To try it on a copy, press L, then R.", "7 drain   8 restore   9 named leader")
+	holds(t, "the tab", s.pressKeys("enter", "y").text(), "To try it on a copy, press L, then R.", "7 drain   8 restore   9 named leader")
 	if len(s.commands) > sent {
 		t.Errorf("it has sent %v", s.commands[sent:])
 	}
 }
 
 func TestStrategyDialogClosesWithItsCommand(t *testing.T) {
-	s := newScreen(frameWith(labCluster()), 80, 24).typed("V").previewed()
-	holds(t, "after esc", s.typed("5", "enter", "esc").text(), "[5 controlled shutdown]")
-	s.typed("enter", "y")
+	s := newScreen(frameWith(labCluster()), 80, 24).pressKeys("V").previewed()
+	holds(t, "after esc", s.pressKeys("5", "enter", "esc").text(), "[5 controlled shutdown]")
+	s.pressKeys("enter", "y")
 	if s.dialogs.len() > 0 || s.given() != model.Command(model.ShutDownBroker{Broker: 1}) {
 		t.Errorf("it has sent %v:\n%s", s.given(), s.text())
 	}
@@ -71,14 +71,14 @@ func TestOfflineStrategyLeavesOnlinePartitionsAlone(t *testing.T) {
 	s.kill(2).rest()
 	s.start(2).rest()
 	s.catchUp().rest()
-	screen := newScreen(s.kill(3).run(nil), 80, 24).typed("V").previewed().typed("2").previewed()
+	screen := newScreen(s.kill(3).run(nil), 80, 24).pressKeys("V").previewed().pressKeys("2").previewed()
 	holds(t, "the tab", screen.text(), "for 1 offline partition", "No leaders would change.", "audit-0")
 }
 
 func TestElectionDigitsBrowseKafkasStrategies(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).typed("V")
+	s := newScreen(labFrame(), 80, 24).pressKeys("V")
 	for i := range methodForGoal(model.DrainLeaders) {
-		s.typed(itoa(i + 1))
+		s.pressKeys(itoa(i + 1))
 		if e, ok := s.dialogs.top().(*leaderElectionDialog); !ok || e.method != i {
 			t.Fatalf("after %d:\n%s", i+1, s.text())
 		}

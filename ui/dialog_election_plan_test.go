@@ -14,7 +14,7 @@ var electPreferred = model.RunElection{Strategy: model.PreferredStrategy}
 func plannedElection(change func(*model.Frame)) *screen {
 	f := electionFrame()
 	f.Mode = model.AdminMode
-	s := newScreen(f, 80, 24).typed("V").previewed()
+	s := newScreen(f, 80, 24).pressKeys("V").previewed()
 	f = with(s.frame, &model.Plan{Number: 1, Confirm: "all", Risk: model.NoDataLoss, Warnings: []string{"broker 11 is slow"},
 		Leaders: &model.LeaderPlan{Changes: []model.LeaderChange{{TopicPartition: model.TP("events", 10), OldLeader: 13, Leader: 11}}}}, nil)
 	f.Planned = electPreferred
@@ -27,7 +27,7 @@ func TestYConfirmsThePlanOnThePreview(t *testing.T) {
 	s := plannedElection(func(*model.Frame) {})
 	holds(t, "the preview", s.text(), "1 leader will change", "Tested on a copy: no data loss.", "broker 11 is slow")
 	want := []model.Command{model.PreviewElection{}, electPreferred, model.Consent{Number: 1, Typed: "y"}}
-	if s.typed("y"); !slices.Equal(s.commands, want) {
+	if s.pressKeys("y"); !slices.Equal(s.commands, want) {
 		t.Errorf("commands %#v", s.commands)
 	}
 	f := with(s.frame, s.frame.Plan, &model.PlanProgress{Number: 1, State: model.PlanFailed, Lines: []model.PlanLine{{Text: "nothing was written"}}})
@@ -44,7 +44,7 @@ func TestYConfirmsNothingThatWasNotOnTheScreen(t *testing.T) {
 		"an assumption":    func(f *model.Frame) { f.Plan.Risk = model.NoDataLossAssumed },
 		"a hidden warning": func(f *model.Frame) { f.Plan.Warnings = []string{strings.Repeat("long ", 400)} },
 	} {
-		if s := plannedElection(change).typed("y"); s.given() != model.Command(electPreferred) {
+		if s := plannedElection(change).pressKeys("y"); s.given() != model.Command(electPreferred) {
 			t.Errorf("%s: y gives %#v", name, s.given())
 		}
 	}
@@ -83,14 +83,14 @@ func TestAPlanOfManyLeadersGoesByTopic(t *testing.T) {
 			p.Expect = append(p.Expect, c.String())
 		}
 	}
-	s := newScreen(adminFrame(), 120, 40).typed("M")
+	s := newScreen(adminFrame(), 120, 40).pressKeys("M")
 	s.setFrame(with(s.frame, p, nil))
 	own, internal, _ := strings.Cut(s.text(), "__consumer_offsets")
 	holds(t, "first", own, "broker 1: 20 → 0", "orders: 10 new leaders")
 	if strings.Contains(internal, "orders-0") {
 		t.Errorf("it lists partitions:\n%s", s.text())
 	}
-	holds(t, "the details", s.typed("tab").text(), "orders-9: leader 1 -> 2")
+	holds(t, "the details", s.pressKeys("tab").text(), "orders-9: leader 1 -> 2")
 }
 
 // On a real cluster, s takes the same confirmation as y, and pauses the controller only once that is given.
@@ -98,17 +98,17 @@ func TestSConfirmsAndPauses(t *testing.T) {
 	control := func(risk model.Risk) *screen {
 		return plannedElection(func(f *model.Frame) { f.Mode, f.Plan.Risk = model.ControlMode, risk })
 	}
-	if s := control(model.NoDataLoss).typed("s"); !slices.Equal(s.commands[2:], []model.Command{model.Pause{ForPlan: true}, model.Consent{Number: 1, Typed: "y"}}) || !s.showsSteps() || s.dialogs.top() != nil {
+	if s := control(model.NoDataLoss).pressKeys("s"); !slices.Equal(s.commands[2:], []model.Command{model.Pause{ForPlan: true}, model.Consent{Number: 1, Typed: "y"}}) || !s.showsSteps() || s.dialogs.top() != nil {
 		t.Errorf("without a loss: %#v\n%s", s.commands, s.text())
 	}
-	s := control(model.MayLoseData).typed("s")
+	s := control(model.MayLoseData).pressKeys("s")
 	if holds(t, "with a loss", s.text(), "To confirm, type all"); len(s.commands) != 2 {
 		t.Errorf("before the name: %#v", s.commands)
 	}
-	if s.typed("'all", "enter"); !slices.Equal(s.commands[2:], []model.Command{model.Pause{ForPlan: true}, model.Consent{Number: 1, Typed: "all"}}) || !s.showsSteps() {
+	if s.pressKeys("'all", "enter"); !slices.Equal(s.commands[2:], []model.Command{model.Pause{ForPlan: true}, model.Consent{Number: 1, Typed: "all"}}) || !s.showsSteps() {
 		t.Errorf("after the name: %#v", s.commands)
 	}
-	if s := plannedElection(func(*model.Frame) {}).typed("s"); len(s.commands) != 2 {
+	if s := plannedElection(func(*model.Frame) {}).pressKeys("s"); len(s.commands) != 2 {
 		t.Errorf("Kafka's own controller cannot be stepped: %#v", s.commands)
 	}
 }
@@ -118,15 +118,15 @@ func TestYRepeatsWhyThereIsNoPlan(t *testing.T) {
 		f.Plan = nil
 		f.Notices.Add(testNow, model.Error, "the brokers do not answer")
 	})
-	holds(t, "y", s.typed("y").text(), "Nothing was done: the brokers do not answer.")
+	holds(t, "y", s.pressKeys("y").text(), "Nothing was done: the brokers do not answer.")
 }
 
 func TestElectionWarnsOnceOfLessEvenLeaders(t *testing.T) {
 	f := electionFrame()
 	f.Mode = model.AdminMode
-	preview := *newScreen(f, 80, 24).typed("V").previewed().frame.Preview
+	preview := *newScreen(f, 80, 24).pressKeys("V").previewed().frame.Preview
 	preview.Uneven = true
-	s := newScreen(f, 80, 24).typed("V")
+	s := newScreen(f, 80, 24).pressKeys("V")
 	previewed := *s.frame
 	previewed.Preview = &preview
 	s.setFrame(&previewed)

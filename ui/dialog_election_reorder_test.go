@@ -22,11 +22,11 @@ func TestTheReorderDialogs(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		var b strings.Builder
 		shoot := func(what string, s *screen) { fmt.Fprintf(&b, "%s\n%s\n", what, s.text()) }
-		s := newScreen(big, size[0], size[1]).typed("V", "6").planned()
+		s := newScreen(big, size[0], size[1]).pressKeys("V", "6").planned()
 		shoot("balance", s)
-		shoot("drain, from the list", s.typed("right").planned())
-		shoot("drain", s.typed("b", "'1,2", "enter").planned())
-		f := *s.typed("y").frame
+		shoot("drain, from the list", s.pressKeys("right").planned())
+		shoot("drain", s.pressKeys("b", "'1,2", "enter").planned())
+		f := *s.pressKeys("y").frame
 		f.Batches = &model.BatchProgress{What: "drain brokers 1,2", Done: 200, Total: 450, Batch: 1, Of: 3}
 		s.setFrame(&f)
 		shoot("its progress", s)
@@ -44,7 +44,7 @@ func TestBalanceDrainAndRestoreByKeys(t *testing.T) {
 			v := o.frame.View
 			return o.frame.Batches != nil && o.frame.Batches.Over && v.Leads(1) == want[0] && v.Leads(2) == want[1] && v.Leads(3) == want[2]
 		})
-		o.typed("esc")
+		o.pressKeys("esc")
 	}
 	o.play(`V|~\[6 balance\].*8 leaders will change.*No data loss.*broker 1 +12 → +4|y`)
 	leads(4, 4, 4)
@@ -58,13 +58,13 @@ func TestBalanceDrainAndRestoreByKeys(t *testing.T) {
 
 // A named leader may lose records only after the preview has shown that.
 func TestANamedLeaderIsUncleanOnlyIfShown(t *testing.T) {
-	s := newScreen(frameWith(labCluster()), 80, 24).typed("V", "9", "down").planned().typed("y")
+	s := newScreen(frameWith(labCluster()), 80, 24).pressKeys("V", "9", "down").planned().pressKeys("y")
 	if c := s.given().(model.MoveLeaders); c.Unclean || c.Leader != 2 {
 		t.Errorf("in sync: %+v", c)
 	}
-	s = newScreen(onlyUncleanHelps(), 80, 24).typed("V", "9").planned()
+	s = newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V", "9").planned()
 	holds(t, "not in sync", s.text(), "orders-0 will lose records.")
-	if c := s.typed("y").given().(model.MoveLeaders); !c.Unclean {
+	if c := s.pressKeys("y").given().(model.MoveLeaders); !c.Unclean {
 		t.Errorf("after y: %+v", c)
 	}
 }
@@ -74,15 +74,15 @@ func TestBatchesCanBeStopped(t *testing.T) {
 		f.Batches = &model.BatchProgress{What: "drain broker 1", Done: 200, Total: 450, Batch: 1, Of: 3}
 		s := newScreen(f, 80, 24)
 		holds(t, "the status row", s.text(), "moving leaders: 200 of 450 partitions; V stops")
-		holds(t, "V", s.typed("V").text(), "y stop after this batch")
-		if got := s.typed("y").given(); got != model.Command(model.StopBatches{}) {
+		holds(t, "V", s.pressKeys("V").text(), "y stop after this batch")
+		if got := s.pressKeys("y").given(); got != model.Command(model.StopBatches{}) {
 			t.Errorf("%s mode: y gives %#v", f.Mode, got)
 		}
 	}
 }
 
 func TestAnOrderOfAnotherChangeIsNotProposedAfterADrain(t *testing.T) {
-	s := newScreen(frameWith(labCluster()), 80, 24).typed("V")
+	s := newScreen(frameWith(labCluster()), 80, 24).pressKeys("V")
 	f := *s.frame
 	f.Preview = &model.ElectionPreview{Uneven: true, Drained: []int32{2}}
 	f.SavedOrder = &model.SavedOrder{Partitions: []model.SavedPartition{{Replicas: []int32{1, 2}}}}

@@ -15,7 +15,7 @@ func TestOnlyTheRequestedElectionIsShown(t *testing.T) {
 		"the strategy": func(c *model.PreviewElection) { c.Strategy = model.OfflineUncleanStrategy },
 		"the scope":    func(c *model.PreviewElection) { c.Scope.Subject = words.TopicSubject("orders") },
 	} {
-		s := newScreen(onlyUncleanHelps(), 80, 24).typed("V", "2")
+		s := newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V", "2")
 		answered := s.given().(model.PreviewElection)
 		change(&answered)
 		s.commands = append(s.commands, answered)
@@ -34,7 +34,7 @@ func TestOnlyTheRequestedLeaderMoveIsShown(t *testing.T) {
 		"the rack":   func(c *model.MoveLeaders) { c.Rack = "b" },
 		"the broker": func(c *model.MoveLeaders) { c.Brokers = []int32{2} },
 	} {
-		s := newScreen(labFrame(), 80, 24).typed("3", "V", "7")
+		s := newScreen(labFrame(), 80, 24).pressKeys("3", "V", "7")
 		isShown := func() bool { return s.dialogs.top().(*leaderElectionDialog).forecast != nil }
 		f := *s.frame
 		f.LeaderPreview = &model.LeaderPlan{Command: model.MoveLeaders(s.given().(model.PreviewLeaders))}
@@ -43,7 +43,7 @@ func TestOnlyTheRequestedLeaderMoveIsShown(t *testing.T) {
 		if isShown() != (name == "nothing") {
 			t.Errorf("%s differs: shown is %t", name, isShown())
 		}
-		s.typed("esc", "V", "7").setFrame(&f)
+		s.pressKeys("esc", "V", "7").setFrame(&f)
 		if isShown() {
 			t.Errorf("%s differs: the preview of a closed dialog is shown", name)
 		}
@@ -56,7 +56,7 @@ func TestAReadOnlyElectionOnlyPreviews(t *testing.T) {
 		f.Mode = mode
 		f.ReadOnly = true
 		f.Brokers = append(labBrokers(), model.BrokerStatus{ID: 9, State: model.BrokerDown})
-		s := newScreen(f, 80, 24).typed("V").previewed().typed("y", "1").previewed().typed("f")
+		s := newScreen(f, 80, 24).pressKeys("V").previewed().pressKeys("y", "1").previewed().pressKeys("f")
 		for _, c := range s.commands {
 			if _, previews := c.(model.PreviewElection); !previews {
 				t.Errorf("%s mode sends %#v", mode, c)
@@ -67,7 +67,7 @@ func TestAReadOnlyElectionOnlyPreviews(t *testing.T) {
 
 func TestYDoesNotConfirmAReplacedElectionPlan(t *testing.T) {
 	for name, replace := range map[string]func(*screen){
-		"another strategy": func(s *screen) { s.typed("3").previewed().draw() },
+		"another strategy": func(s *screen) { s.pressKeys("3").previewed().draw() },
 		"a newer plan": func(s *screen) {
 			plan := *s.frame.Plan
 			plan.Number++
@@ -87,12 +87,12 @@ func TestYDoesNotConfirmAReplacedElectionPlan(t *testing.T) {
 // The y that opens a plan with hidden warnings may be held down, and must not confirm that plan as well.
 func TestTheYThatOpensAPlanCountsAsEarly(t *testing.T) {
 	s := plannedElection(func(f *model.Frame) { f.Plan.Warnings = []string{strings.Repeat("long ", 400)} })
-	if s.typed("y").dialogs.top().(*planDialog).guard.lastIgnoredAt.IsZero() {
+	if s.pressKeys("y").dialogs.top().(*planDialog).guard.lastIgnoredAt.IsZero() {
 		t.Error("a repeat of the key would confirm the plan")
 	}
 }
 
 func TestAPreviewIsIncompleteWithoutItsPlan(t *testing.T) {
 	s := plannedElection(func(f *model.Frame) { f.Plan = nil })
-	holds(t, "y", s.typed("y").text(), "the preview wasn't ready. Press the key")
+	holds(t, "y", s.pressKeys("y").text(), "the preview wasn't ready. Press the key")
 }

@@ -33,10 +33,10 @@ func (o *operator) previewAndStop(tab string, broker int32) {
 	o.until("all leaders", func() bool { return o.frame.Attention != nil && o.frame.View.PartitionCount() > 0 })
 	o.play("1|V|" + tab)
 	e := o.dialogs.top().(*leaderElectionDialog)
-	o.typed("up", "up", "up")
+	o.pressKeys("up", "up", "up")
 	for range 3 {
 		if e.broker != broker {
-			o.typed("down")
+			o.pressKeys("down")
 		}
 	}
 	o.play(fmt.Sprintf("~what if broker %d .*would\\s.*move", broker))
@@ -81,10 +81,10 @@ func (s *screen) judged(c model.Command, verdict model.StopVerdict) *screen {
 }
 
 func TestWhatIfNeverShowsAnotherBrokersResult(t *testing.T) {
-	s := newScreen(frameWith(labCluster()), 80, 24).typed("V", "5")
+	s := newScreen(frameWith(labCluster()), 80, 24).pressKeys("V", "5")
 	first := s.given()
 	holds(t, "broker 1", s.judged(first, model.StopVerdict{Safe: "all is well"}).text(), "what if broker 1 shuts down", "All is well")
-	moved := s.typed("down").text()
+	moved := s.pressKeys("down").text()
 	late := s.judged(first, model.StopVerdict{Safe: "all is well"}).text()
 	for _, text := range []string{moved, late} {
 		if holds(t, "broker 2", text, "what if broker 2", "computing"); strings.Contains(text, "All is well") {
@@ -94,7 +94,7 @@ func TestWhatIfNeverShowsAnotherBrokersResult(t *testing.T) {
 	holds(t, "an objection", s.judged(s.given(), model.StopVerdict{Objection: "the controller wouldn't notice"}).text(), "Not safe: the controller wouldn't notice")
 	holds(t, "a doubt", s.judged(s.given(), model.StopVerdict{Unknown: []string{"cannot tell"}}).text(), "Cannot tell.")
 	asked := s.given()
-	s.typed("enter").judged(asked, model.StopVerdict{Objection: "a new topic"})
+	s.pressKeys("enter").judged(asked, model.StopVerdict{Objection: "a new topic"})
 	if text := s.text(); strings.Contains(text, "Cannot tell") || strings.Count(text, "a new topic") != 2 {
 		t.Errorf("the confirmation has an old verdict:\n%s", text)
 	}
@@ -105,14 +105,14 @@ func TestNoKeyOfAWhatIfChangesARealCluster(t *testing.T) {
 		for _, tab := range []string{"2", "5"} {
 			f := frameWith(labCluster())
 			f.Mode = mode
-			s := newScreen(f, 80, 24).typed("V", tab)
+			s := newScreen(f, 80, 24).pressKeys("V", tab)
 			s.judged(s.given(), model.StopVerdict{Safe: "all is well"})
 			outage := *s.frame
 			outage.View = new(*f.View)
 			outage.View.OfflinePartitionCount = 1
 			s.setFrame(&outage)
 			sent := len(s.commands)
-			s.typed(tab, "f", "b", "p", "/", "tab", "space", "K", "d", "ctrl+y", "enter", "s", "y", "y")
+			s.pressKeys(tab, "f", "b", "p", "/", "tab", "space", "K", "d", "ctrl+y", "enter", "s", "y", "y")
 			holds(t, "tab "+tab, s.text(), "Simulation: what if broker 1", "Nothing was done")
 			if len(s.commands) > sent {
 				t.Errorf("%s, tab %s: it has sent %v", mode, tab, s.commands[sent:])

@@ -71,9 +71,9 @@ func onlyUncleanHelps() *model.Frame {
 }
 
 func TestChoosingTheShownStrategyKeepsItsPreview(t *testing.T) {
-	s := newScreen(onlyUncleanHelps(), 80, 24).typed("V").previewed()
+	s := newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V").previewed()
 	holds(t, "the strategy that helps", s.text(), "[3 unclean]")
-	if run, ok := s.typed("3", "y").given().(model.RunElection); !ok || run.Strategy != model.OfflineUncleanStrategy || s.dialogs.len() > 0 {
+	if run, ok := s.pressKeys("3", "y").given().(model.RunElection); !ok || run.Strategy != model.OfflineUncleanStrategy || s.dialogs.len() > 0 {
 		t.Errorf("3 and y give %#v:\n%s", s.given(), s.text())
 	}
 }
@@ -83,25 +83,25 @@ func TestTheElectionDialog(t *testing.T) {
 	for _, size := range [][2]int{{60, 16}, {80, 24}, {120, 36}, {160, 50}} {
 		var b strings.Builder
 		shoot := func(what string, s *screen) { fmt.Fprintf(&b, "%s\n%s\n", what, s.text()) }
-		s := newScreen(big, size[0], size[1]).typed("V").previewed()
+		s := newScreen(big, size[0], size[1]).pressKeys("V").previewed()
 		shoot("three brokers are down", s)
-		shoot("those that cannot change, and why", s.typed("enter", "w"))
-		shoot("healthy", newScreen(frameWith(labCluster()), size[0], size[1]).typed("V").previewed())
-		shoot("unclean", newScreen(onlyUncleanHelps(), size[0], size[1]).typed("V").previewed())
+		shoot("those that cannot change, and why", s.pressKeys("enter", "w"))
+		shoot("healthy", newScreen(frameWith(labCluster()), size[0], size[1]).pressKeys("V").previewed())
+		shoot("unclean", newScreen(onlyUncleanHelps(), size[0], size[1]).pressKeys("V").previewed())
 		golden(t, fmt.Sprintf("election_%dx%d", size[0], size[1]), b.String())
 	}
 }
 
 func TestTheElectionBeginsOnWhatHelps(t *testing.T) {
-	s := newScreen(electionFrame(), 80, 24).typed("V").previewed()
+	s := newScreen(electionFrame(), 80, 24).pressKeys("V").previewed()
 	holds(t, "preferred", s.text(), "[1 preferred]", "leaders will change.", "No data loss.", "prefer broker 5, which is down")
-	if s.typed("y"); s.given() != model.Command(model.RunElection{Strategy: model.PreferredStrategy}) {
+	if s.pressKeys("y"); s.given() != model.Command(model.RunElection{Strategy: model.PreferredStrategy}) {
 		t.Errorf("V y gives %#v", s.given())
 	}
-	holds(t, "unclean", newScreen(onlyUncleanHelps(), 80, 24).typed("V").previewed().text(), "[3 unclean]", "orders-0 will lose records.")
-	healthy := newScreen(frameWith(labCluster()), 80, 24).typed("V").previewed()
-	holds(t, "healthy", healthy.typed("y").text(), "No leaders would change. 6 unchanged.", "There is nothing to do.")
-	holds(t, "offline, when healthy", healthy.typed("2").text(), "what if broker 1 fails?")
+	holds(t, "unclean", newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V").previewed().text(), "[3 unclean]", "orders-0 will lose records.")
+	healthy := newScreen(frameWith(labCluster()), 80, 24).pressKeys("V").previewed()
+	holds(t, "healthy", healthy.pressKeys("y").text(), "No leaders would change. 6 unchanged.", "There is nothing to do.")
+	holds(t, "offline, when healthy", healthy.pressKeys("2").text(), "what if broker 1 fails?")
 }
 
 // The selected row is the scope, unless only other partitions need an election.
@@ -109,22 +109,22 @@ func TestTheScopeOfAnElection(t *testing.T) {
 	c := labCluster()
 	c.PutLeadership(model.TP("orders", 2), leadership(1, 1, 1, 2, 3))
 	f, orders := frameWith(c), model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}}
-	s := newScreen(f, 80, 24).typed("2", "V").previewed()
+	s := newScreen(f, 80, 24).pressKeys("2", "V").previewed()
 	holds(t, "on clicks", s.text(), "for all 6 partitions", "No election is needed for topic clicks")
-	if s = newScreen(f, 80, 24).typed("2", "down", "V").previewed().typed("y"); s.given() != model.Command(model.RunElection{Strategy: model.PreferredStrategy, Scope: orders}) {
+	if s = newScreen(f, 80, 24).pressKeys("2", "down", "V").previewed().pressKeys("y"); s.given() != model.Command(model.RunElection{Strategy: model.PreferredStrategy, Scope: orders}) {
 		t.Errorf("on orders: %#v", s.given())
 	}
-	s = newScreen(f, 80, 24).typed("V").previewed().typed("/", "'nope", "enter")
+	s = newScreen(f, 80, 24).pressKeys("V").previewed().pressKeys("/", "'nope", "enter")
 	holds(t, "a wrong name", s.text(), "there is no topic, partition or broker nope")
-	holds(t, "a broker", s.typed("ctrl+u", "'broker 3", "enter").previewed().text(), "for the partitions on broker 3", "1 leader will change. 3 unchanged.")
-	holds(t, "tab", s.typed("tab").previewed().text(), "for all 6 partitions")
+	holds(t, "a broker", s.pressKeys("ctrl+u", "'broker 3", "enter").previewed().text(), "for the partitions on broker 3", "1 leader will change. 3 unchanged.")
+	holds(t, "tab", s.pressKeys("tab").previewed().text(), "for all 6 partitions")
 }
 
 // y runs only the preview that is on the screen.
 func TestAnElectionIsPreviewedFirst(t *testing.T) {
-	s := newScreen(electionFrame(), 80, 24).typed("V").previewed().typed("3").previewed().typed("1")
+	s := newScreen(electionFrame(), 80, 24).pressKeys("V").previewed().pressKeys("3").previewed().pressKeys("1")
 	ran := func() bool { _, is := s.given().(model.RunElection); return is }
-	if s.setFrame(s.frame); s.typed("y").given() != model.Command(model.PreviewElection{Strategy: model.PreferredStrategy}) {
+	if s.setFrame(s.frame); s.pressKeys("y").given() != model.Command(model.PreviewElection{Strategy: model.PreferredStrategy}) {
 		t.Fatalf("an election ran on the preview of another strategy: %#v", s.commands)
 	}
 	e := s.dialogs.top().(*leaderElectionDialog)
@@ -133,20 +133,20 @@ func TestAnElectionIsPreviewedFirst(t *testing.T) {
 		t.Fatal("an election ran before its preview was drawn")
 	}
 	e.guard.lastIgnoredAt = time.Now().Add(time.Minute)
-	if s.typed("y"); ran() {
+	if s.pressKeys("y"); ran() {
 		t.Fatal("a key that is held down ran an election")
 	}
 	e.guard.lastIgnoredAt = time.Time{}
-	if s.typed("y"); !ran() {
+	if s.pressKeys("y"); !ran() {
 		t.Errorf("y gives %#v", s.given())
 	}
-	if s.typed("V", "y"); ran() {
+	if s.pressKeys("V", "y"); ran() {
 		t.Error("an election ran on the preview of the last one")
 	}
 }
 
 func TestThePreviewFollowsTheCluster(t *testing.T) {
-	s := newScreen(frameWith(labCluster()), 80, 24).typed("V").previewed()
+	s := newScreen(frameWith(labCluster()), 80, 24).pressKeys("V").previewed()
 	if s.setFrame(s.frame); len(s.commands) != 1 {
 		t.Errorf("a cluster at rest is previewed again: %#v", s.commands)
 	}
@@ -162,11 +162,11 @@ func TestALossIsOnlyThatWhichWasShown(t *testing.T) {
 	addTopic(c, "wide", slices.Repeat([][]int32{{1, 9}}, 3000)...)
 	c.PutLeadership(model.TP("wide", 2999), leadership(model.NoLeader, 1, 9))
 	c.PutPartitionState(model.TP("wide", 2999), model.OfflinePartition)
-	s := newScreen(frameWith(c), 80, 24).typed("V", "3").previewed()
-	holds(t, "the rest", s.typed("enter", "end").text(), "2999 more not shown")
+	s := newScreen(frameWith(c), 80, 24).pressKeys("V", "3").previewed()
+	holds(t, "the rest", s.pressKeys("enter", "end").text(), "2999 more not shown")
 	holds(t, "the loss", s.text(), "wide-2999 will lose records.")
 	only := model.Scope{Subject: model.PartitionAsSubject(model.TP("wide", 2999))}
-	if s.typed("y").given() != model.Command(model.RunElection{Strategy: model.OfflineUncleanStrategy, Scope: only}) {
+	if s.pressKeys("y").given() != model.Command(model.RunElection{Strategy: model.OfflineUncleanStrategy, Scope: only}) {
 		t.Errorf("y gives %#v", s.given())
 	}
 }
@@ -175,24 +175,24 @@ func TestALossIsOnlyThatWhichWasShown(t *testing.T) {
 func TestRefusedPreview(t *testing.T) {
 	f := offlineFrame()
 	f.Notices = []model.Notice{{Seq: 3, At: testNow, Level: model.Warn, Text: "an older notice"}}
-	s := newScreen(f, 80, 24).typed("V")
+	s := newScreen(f, 80, 24).pressKeys("V")
 	if strings.Contains(s.text(), "an older notice") {
 		t.Errorf("an older notice is taken for the refusal:\n%s", s.text())
 	}
 	g := offlineFrame()
 	g.Notices = append(f.Notices, model.Notice{Seq: 4, At: testNow, Level: model.Warn, Text: "refused: there is no controller to ask"})
 	s.setFrame(g)
-	holds(t, "the refusal", s.typed("down").text(), "refused: there is no controller to ask")
+	holds(t, "the refusal", s.pressKeys("down").text(), "refused: there is no controller to ask")
 }
 
 func TestPreviewInReadOnlyMode(t *testing.T) {
 	f := electionFrame()
 	f.Mode, f.ReadOnly = model.ObserveMode, true
-	s := newScreen(f, 80, 24).typed("V").previewed()
+	s := newScreen(f, 80, 24).pressKeys("V").previewed()
 	if text := s.text(); !strings.Contains(text, "Preview only: observe mode is read-only.") || strings.Contains(text, " y elect") {
 		t.Errorf("the election is offered:\n%s", text)
 	}
-	if s.typed("y"); len(s.commands) != 1 {
+	if s.pressKeys("y"); len(s.commands) != 1 {
 		t.Errorf("commands %#v", s.commands)
 	}
 }
@@ -203,7 +203,7 @@ func TestTheUncleanSettingIsGuarded(t *testing.T) {
 	s := newScreen(onlyUncleanHelps(), 80, 24)
 	s.applyOutcome(outcome{command: on})
 	holds(t, "the prompt", s.text(), "They are already down", "orders-0.", "y change the config")
-	if s.typed("enter"); len(s.commands) > 0 || s.typed("y").given() != model.Command(on) {
+	if s.pressKeys("enter"); len(s.commands) > 0 || s.pressKeys("y").given() != model.Command(on) {
 		t.Errorf("commands %#v", s.commands)
 	}
 	f := labFrame()
@@ -217,7 +217,7 @@ func TestTheUncleanSettingIsGuarded(t *testing.T) {
 }
 
 func BenchmarkElectionDialog(b *testing.B) {
-	s := newScreen(many(), 160, 50).typed("V")
+	s := newScreen(many(), 160, 50).pressKeys("V")
 	b.Run("preview", func(b *testing.B) {
 		for b.Loop() {
 			s.previewed()
@@ -232,8 +232,8 @@ func BenchmarkElectionDialog(b *testing.B) {
 }
 
 func TestTheElectionSaysWhatNoElectionHelps(t *testing.T) {
-	holds(t, "all replicas down", newScreen(electionFrame(), 160, 50).typed("V").previewed().text(), "partitions will stay offline", "no live replica to elect. Start brokers 4, 5 and 12.")
-	if text := newScreen(onlyUncleanHelps(), 160, 50).typed("V").previewed().text(); strings.Contains(text, "no live replica to elect") {
+	holds(t, "all replicas down", newScreen(electionFrame(), 160, 50).pressKeys("V").previewed().text(), "partitions will stay offline", "no live replica to elect. Start brokers 4, 5 and 12.")
+	if text := newScreen(onlyUncleanHelps(), 160, 50).pressKeys("V").previewed().text(); strings.Contains(text, "no live replica to elect") {
 		t.Errorf("an unclean one does:\n%s", text)
 	}
 }

@@ -9,7 +9,7 @@ import (
 )
 
 func TestTheHelpIsShortAndFits(t *testing.T) {
-	s, n := newScreen(labFrame(), 80, 24).typed("4"), 0
+	s, n := newScreen(labFrame(), 80, 24).pressKeys("4"), 0
 	for _, g := range []helpGroup{lookHelp, anywhereHelp, stepHelp, changeHelp} {
 		for _, entry := range g.keys {
 			n++
@@ -20,44 +20,44 @@ func TestTheHelpIsShortAndFits(t *testing.T) {
 			}
 		}
 	}
-	text := s.typed("?").text()
+	text := s.pressKeys("?").text()
 	if holds(t, "the help", text, "The command palette (:) lists all other commands"); n != 22 || strings.Contains(text, "more lines") {
 		t.Errorf("%d keys:\n%s", n, text)
 	}
-	holds(t, "the filters", s.typed("esc", "2", "?", "right").text(), "[Filters]", "field:value")
+	holds(t, "the filters", s.pressKeys("esc", "2", "?", "right").text(), "[Filters]", "field:value")
 }
 
 func TestThePaletteFindsCommands(t *testing.T) {
 	for text, want := range map[string]string{"": "elect", "preferred": "preferred leader election", "leader election": "preferred leader election",
 		"unclean le": "unclean leader election", "strateg": "preferred leader election", "kill -9": "kill", "automatic balancer": "leadership", "balance": "balance leaders", "orders": "topic orders"} {
-		p := newScreen(troubleFrame(), 80, 24).typed(":", "'"+text).dialogs.top().(*palette)
+		p := newScreen(troubleFrame(), 80, 24).pressKeys(":", "'"+text).dialogs.top().(*palette)
 		if len(p.items) == 0 || p.items[0].text != want {
 			t.Errorf("%q finds %+v first, want %q", text, p.items[:min(1, len(p.items))], want)
 		}
 	}
-	if got := newScreen(labFrame(), 80, 24).typed(":", "'unclean le", "enter").given(); got != model.Command(model.PreviewElection{Strategy: model.OfflineUncleanStrategy}) {
+	if got := newScreen(labFrame(), 80, 24).pressKeys(":", "'unclean le", "enter").given(); got != model.Command(model.PreviewElection{Strategy: model.OfflineUncleanStrategy}) {
 		t.Errorf("a strategy gives %#v", got)
 	}
-	s := newScreen(besideFrame(), 80, 24).typed(":", "'delete")
-	if holds(t, "a command of another mode", s.text(), "unavailable: observe"); s.typed("enter").given() != nil || s.dialogs.len() > 0 {
+	s := newScreen(besideFrame(), 80, 24).pressKeys(":", "'delete")
+	if holds(t, "a command of another mode", s.text(), "unavailable: observe"); s.pressKeys("enter").given() != nil || s.dialogs.len() > 0 {
 		t.Errorf("it runs:\n%s", s.text())
 	}
 }
 
 func TestAMenuSaysWhatItHides(t *testing.T) {
-	s := newScreen(labFrame(), 80, 16).typed("Z")
+	s := newScreen(labFrame(), 80, 16).pressKeys("Z")
 	if text := s.text(); !strings.Contains(text, "↓ 7 more") || strings.Contains(text, "↑ 0") {
 		t.Errorf("at its beginning:\n%s", text)
 	}
-	holds(t, "at its end", s.typed("end").text(), "repair a broker's log dirs", "↑ 7 more")
+	holds(t, "at its end", s.pressKeys("end").text(), "repair a broker's log dirs", "↑ 7 more")
 }
 
 func TestBreakMenuListsEachActionOnce(t *testing.T) {
-	s := newScreen(labFrame(), 120, 60).typed("Z")
+	s := newScreen(labFrame(), 120, 60).pressKeys("Z")
 	if text := s.text(); strings.Count(text, "like kill -9") != 1 {
 		t.Errorf("%s", text)
 	}
-	if got := s.typed("end", "enter", "'3", "y").given(); got != model.Command(model.RepairLogDirs{Broker: 3}) {
+	if got := s.pressKeys("end", "enter", "'3", "y").given(); got != model.Command(model.RepairLogDirs{Broker: 3}) {
 		t.Errorf("it sends %#v", got)
 	}
 }
@@ -66,7 +66,7 @@ func TestAFixIsShownOnceAndWhole(t *testing.T) {
 	f := troubleFrame()
 	const do = "remove adding_replicas and removing_replicas from the topic's znode, then move the controller to another broker"
 	f.Attention.Concerns[0].Fix[0].Remedy = model.Remedy{Do: do, Act: []model.Command{model.MoveController{}}}
-	text := strings.Join(strings.Fields(strings.ReplaceAll(dialogText(newScreen(f, 80, 24).typed("f")), "│", "")), " ")
+	text := strings.Join(strings.Fields(strings.ReplaceAll(dialogText(newScreen(f, 80, 24).pressKeys("f")), "│", "")), " ")
 	if strings.Count(text, do) != 1 || strings.Count(text, "remove adding") != 1 {
 		t.Error(text)
 	}
@@ -74,9 +74,9 @@ func TestAFixIsShownOnceAndWhole(t *testing.T) {
 
 func TestNothingToFix(t *testing.T) {
 	f := labFrame()
-	holds(t, "before the findings", newScreen(f, 80, 24).typed("f").text(), "health is unknown")
+	holds(t, "before the findings", newScreen(f, 80, 24).pressKeys("f").text(), "health is unknown")
 	f.Attention = &model.Attention{View: f.View}
-	holds(t, "healthy", newScreen(f, 80, 24).typed("f").text(), "nothing to fix")
+	holds(t, "healthy", newScreen(f, 80, 24).pressKeys("f").text(), "nothing to fix")
 }
 
 func TestWritingAZnodeBeginsWithTheSelectedOne(t *testing.T) {
@@ -96,9 +96,9 @@ func TestUntilIsABreakpoint(t *testing.T) {
 
 func TestTheLessonComesAfterTheGoal(t *testing.T) {
 	f := scenarioFrame()
-	if text := newScreen(f, 80, 24).typed("H").text(); strings.Contains(text, "Learn:") {
+	if text := newScreen(f, 80, 24).pressKeys("H").text(); strings.Contains(text, "Learn:") {
 		t.Errorf("before the goal:\n%s", text)
 	}
 	f.Scenario.Reached = true
-	holds(t, "after the goal", newScreen(f, 80, 24).typed("H").text(), "Learn:")
+	holds(t, "after the goal", newScreen(f, 80, 24).pressKeys("H").text(), "Learn:")
 }

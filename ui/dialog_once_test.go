@@ -25,38 +25,38 @@ func TestAVerdictIsGreenOnlyWithoutAWarning(t *testing.T) {
 	defer s.engine.Close()
 	s.kill(3).rest()
 	s.start(3).rest()
-	if screen := newScreen(s.catchUp().run(nil), 80, 24).typed("V", "1").previewed(); screen.styleOf(t, "No data loss") != good {
+	if screen := newScreen(s.catchUp().run(nil), 80, 24).pressKeys("V", "1").previewed(); screen.styleOf(t, "No data loss") != good {
 		t.Errorf("without a warning:\n%s", screen.text())
 	}
-	screen := newScreen(s.kill(4).run(nil), 80, 24).typed("V", "1").previewed()
+	screen := newScreen(s.kill(4).run(nil), 80, 24).pressKeys("V", "1").previewed()
 	if holds(t, "the warning", screen.text(), "1 partition will stay offline"); screen.styleOf(t, "No data loss") == good {
 		t.Errorf("above a warning:\n%s", screen.text())
 	}
 }
 
 func TestALossIsAnnouncedOnce(t *testing.T) {
-	text := newScreen(onlyUncleanHelps(), 80, 24).typed("V", "3").previewed().text()
+	text := newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V", "3").previewed().text()
 	if strings.Count(text, "lose records")+strings.Count(text, "loses records") != 1 {
 		t.Errorf("%s", text)
 	}
 }
 
 func TestRemediesThatAreAlikeShowTheirDetailsOnce(t *testing.T) {
-	s := newScreen(productionFrame(t), 120, 36).typed("f")
+	s := newScreen(productionFrame(t), 120, 36).pressKeys("f")
 	if text := s.text(); strings.Count(text, "set min.insync.replicas=1") != 4 || strings.Count(text, "Side effect") != 1 {
 		t.Errorf("%s", text)
 	}
-	if text := s.typed("end").text(); strings.Count(text, "Side effect") != 2 {
+	if text := s.pressKeys("end").text(); strings.Count(text, "Side effect") != 2 {
 		t.Errorf("the selected one lacks its own:\n%s", text)
 	}
 }
 
 func TestEnterGoesToTheFieldThatIsMissing(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).typed("R", "'orders-0", "enter", "'2,3", "enter")
+	s := newScreen(labFrame(), 80, 24).pressKeys("R", "'orders-0", "enter", "'2,3", "enter")
 	if text := s.text(); strings.Count(text, "esc cancel") != 1 || !strings.Contains(text, "Confirm") {
 		t.Errorf("the question does not stand alone:\n%s", text)
 	}
-	if s.typed("y"); len(s.changes()) != 1 || model.JoinIDs(s.given().(model.Reassign).Target) != "2,3" {
+	if s.pressKeys("y"); len(s.changes()) != 1 || model.JoinIDs(s.given().(model.Reassign).Target) != "2,3" {
 		t.Errorf("commands: %v", s.commands)
 	}
 }

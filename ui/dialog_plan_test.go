@@ -35,23 +35,23 @@ func with(f *model.Frame, p *model.Plan, out *model.PlanProgress) *model.Frame {
 func TestConsentIsTyped(t *testing.T) {
 	f := adminFrame()
 	f.Plan = samplePlan(1) // of an earlier change: not the answer
-	s := newScreen(f, 80, 24).typed("2", "down", "D", "enter")
+	s := newScreen(f, 80, 24).pressKeys("2", "down", "D", "enter")
 	if want := (model.DeleteTopic{Topic: "orders"}); len(s.commands) != 1 || s.commands[0] != want {
 		t.Fatalf("commands %#v, want %#v", s.commands, want)
 	}
 	if text := s.text(); !strings.Contains(text, "planning …") || strings.Contains(text, "To confirm") {
 		t.Fatalf("an old plan is taken for the answer:\n%s", text)
 	}
-	s.typed("'orders", "enter")
+	s.pressKeys("'orders", "enter")
 	plan := samplePlan(2)
 	s.setFrame(with(f, plan, nil))
-	golden(t, "consent80x24", dialogText(s)+dialogText(s.typed("tab")))
-	s.typed("y", "enter", "backspace")
-	s.typed("'order", "enter")
+	golden(t, "consent80x24", dialogText(s)+dialogText(s.pressKeys("tab")))
+	s.pressKeys("y", "enter", "backspace")
+	s.pressKeys("'order", "enter")
 	if text := s.text(); len(s.commands) != 1 || !strings.Contains(text, "Type orders to confirm.") {
 		t.Fatalf("commands %#v after a wrong name:\n%s", s.commands, text)
 	}
-	s.typed("'s", "enter", "enter")
+	s.pressKeys("'s", "enter", "enter")
 	if want := (model.Consent{Number: 2, Typed: "orders"}); len(s.commands) != 2 || s.commands[1] != want {
 		t.Fatalf("commands %#v, want the second to be %#v", s.commands, want)
 	}
@@ -59,9 +59,9 @@ func TestConsentIsTyped(t *testing.T) {
 
 func TestTheOutcomeIsShown(t *testing.T) {
 	f := adminFrame()
-	s := newScreen(f, 160, 50).typed("2", "down", "A", "enter")
+	s := newScreen(f, 160, 50).pressKeys("2", "down", "A", "enter")
 	s.setFrame(with(f, samplePlan(2), nil))
-	s.typed("'orders", "enter")
+	s.pressKeys("'orders", "enter")
 	if !strings.Contains(s.text(), "writing …") {
 		t.Errorf("nothing is said after consent:\n%s", s.text())
 	}
@@ -79,7 +79,7 @@ func TestTheOutcomeIsShown(t *testing.T) {
 		t.Errorf("the end is not shown:\n%s", text)
 	}
 	n := len(s.commands)
-	s.typed("esc")
+	s.pressKeys("esc")
 	if s.dialogs.len() != 0 || len(s.commands) != n {
 		t.Errorf("esc at the end gives %#v, %d dialogs", s.commands[n:], s.dialogs.len())
 	}
@@ -91,13 +91,13 @@ func TestWhatCannotBeConsentedTo(t *testing.T) {
 	nothing.Nothing = "it is so already"
 	for _, p := range []*model.Plan{refused, nothing} {
 		f := adminFrame()
-		s := newScreen(f, 80, 24).typed("2", "down", "D", "enter")
+		s := newScreen(f, 80, 24).pressKeys("2", "down", "D", "enter")
 		s.setFrame(with(f, p, nil))
 		text := s.text()
 		if !strings.Contains(text, "Not possible: topic orders is being deleted") && !strings.Contains(text, "nothing to do: it is so already") {
 			t.Errorf("it is not said why:\n%s", text)
 		}
-		if s.typed("'orders", "enter"); len(s.commands) != 1 || s.dialogs.len() != 0 {
+		if s.pressKeys("'orders", "enter"); len(s.commands) != 1 || s.dialogs.len() != 0 {
 			t.Errorf("commands %#v, %d dialogs", s.commands, s.dialogs.len())
 		}
 	}
@@ -107,18 +107,18 @@ func TestWhatCannotBeConsentedTo(t *testing.T) {
 func TestYIsNotTypedAhead(t *testing.T) {
 	f, plan := adminFrame(), samplePlan(2)
 	plan.Risk = model.NoDataLoss
-	s := newScreen(f, 80, 24).typed("M", "y")
+	s := newScreen(f, 80, 24).pressKeys("M", "y")
 	c := s.dialogs.top().(*planDialog)
 	c.guard.lastIgnoredAt = time.Time{}
 	s.setFrame(with(f, plan, nil))
 	s.press(keyPress("y"))
 	holds(t, "too early", s.text(), "y was pressed before the plan", "y apply")
 	s.paste("y")
-	if s.typed("enter"); len(s.commands) != 1 {
+	if s.pressKeys("enter"); len(s.commands) != 1 {
 		t.Fatalf("commands %#v", s.commands)
 	}
 	c.guard.lastIgnoredAt = time.Time{}
-	if s.typed("y"); s.given() != model.Command(model.Consent{Number: 2, Typed: "y"}) {
+	if s.pressKeys("y"); s.given() != model.Command(model.Consent{Number: 2, Typed: "y"}) {
 		t.Errorf("y gives %#v", s.given())
 	}
 }
@@ -126,15 +126,15 @@ func TestYIsNotTypedAhead(t *testing.T) {
 // q closes the outcome, as it closes other dialogs. In the name it is a letter.
 func TestQClosesTheOutcome(t *testing.T) {
 	f := adminFrame()
-	s := newScreen(f, 80, 24).typed("2", "down", "D", "enter", "q")
+	s := newScreen(f, 80, 24).pressKeys("2", "down", "D", "enter", "q")
 	plan := samplePlan(2)
 	plan.Confirm = "q"
 	s.setFrame(with(f, plan, nil))
-	s.typed("q", "enter")
+	s.pressKeys("q", "enter")
 	if s.dialogs.len() != 1 || s.commands[len(s.commands)-1] != (model.Consent{Number: 2, Typed: "q"}) {
 		t.Fatalf("%d dialogs, commands %#v", s.dialogs.len(), s.commands)
 	}
-	if s.typed("q"); s.dialogs.len() != 0 {
+	if s.pressKeys("q"); s.dialogs.len() != 0 {
 		t.Errorf("q does nothing:\n%s", s.text())
 	}
 }
@@ -151,23 +151,23 @@ func TestAdminKeys(t *testing.T) {
 		{[]string{"M"}, model.MoveController{}},
 	} {
 		f := adminFrame()
-		s := newScreen(f, 80, 24).typed(c.keys...)
+		s := newScreen(f, 80, 24).pressKeys(c.keys...)
 		if len(s.commands) != 1 || !reflect.DeepEqual(s.commands[0], c.want) || s.dialogs.len() != 1 {
 			t.Errorf("%v gives %#v, want %#v and a dialog:\n%s", c.keys, s.commands, c.want, s.text())
 			continue
 		}
 		s.setFrame(with(f, samplePlan(5), nil))
-		s.typed("esc")
+		s.pressKeys("esc")
 		if len(s.commands) != 2 || s.commands[1] != (model.Withdraw{Number: 5}) || s.dialogs.len() != 0 {
 			t.Errorf("%v and esc gives %#v", c.keys, s.commands)
 		}
 	}
 	for _, f := range []*model.Frame{labFrame(), disconnectedFrame()} {
-		if s := newScreen(f, 80, 24).typed("M"); len(s.commands) != 0 {
+		if s := newScreen(f, 80, 24).pressKeys("M"); len(s.commands) != 0 {
 			t.Errorf("%s mode: M gives %#v", f.Mode, s.commands)
 		}
 	}
-	s := newScreen(adminFrame(), 80, 24).typed("space", "right", "K", "X")
+	s := newScreen(adminFrame(), 80, 24).pressKeys("space", "right", "K", "X")
 	if len(s.commands) != 0 || s.dialogs.len() != 0 || !strings.Contains(s.text(), "works only in the lab") {
 		t.Errorf("admin mode takes keys of the lab: %#v\n%s", s.commands, s.text())
 	}
@@ -176,14 +176,14 @@ func TestAdminKeys(t *testing.T) {
 // If a plan cannot be made, the dialog says why.
 func TestNoPlanComes(t *testing.T) {
 	f := adminFrame()
-	s := newScreen(f, 80, 24).typed("M")
+	s := newScreen(f, 80, 24).pressKeys("M")
 	g := *f
 	g.Notices = []model.Notice{{Seq: 1, At: testNow, Level: model.Error, Text: "no plan: the connection is lost"}}
 	s.setFrame(&g)
 	if text := dialogText(s); !strings.Contains(text, "the connection is lost") {
 		t.Errorf("the pane does not say why:\n%s", s.text())
 	}
-	if s.typed("esc"); s.dialogs.len() != 0 || len(s.commands) != 1 {
+	if s.pressKeys("esc"); s.dialogs.len() != 0 || len(s.commands) != 1 {
 		t.Errorf("commands %#v", s.commands)
 	}
 }
@@ -222,20 +222,20 @@ func TestWhatDoesNotConfirmAPlan(t *testing.T) {
 		input    func(*screen)
 		consents int
 	}{
-		{"a second y", model.NoDataLoss, func(s *screen) { s.typed("y", "y") }, 1},
+		{"a second y", model.NoDataLoss, func(s *screen) { s.pressKeys("y", "y") }, 1},
 		{"y before a newer plan is drawn", model.NoDataLoss, func(s *screen) { replan(s).press(keyPress("y")) }, 0},
-		{"a name in place of y", model.NoDataLoss, func(s *screen) { s.typed("'orders", "enter") }, 0},
-		{"a name typed for an older plan", model.MayLoseData, func(s *screen) { replan(s.typed("'orders")).typed("enter") }, 0},
+		{"a name in place of y", model.NoDataLoss, func(s *screen) { s.pressKeys("'orders", "enter") }, 0},
+		{"a name typed for an older plan", model.MayLoseData, func(s *screen) { replan(s.pressKeys("'orders")).pressKeys("enter") }, 0},
 		{"a name pasted into a tiny terminal", model.MayLoseData, func(s *screen) {
 			s.resize(minWidth-1, 24)
 			s.paste("orders")
 			s.resize(80, 24)
-			s.typed("enter")
+			s.pressKeys("enter")
 		}, 0},
 	} {
 		plan := samplePlan(2)
 		plan.Risk = c.risk
-		s := newScreen(adminFrame(), 80, 24).typed("M")
+		s := newScreen(adminFrame(), 80, 24).pressKeys("M")
 		s.setFrame(with(s.frame, plan, nil))
 		s.draw()
 		c.input(s)
@@ -246,10 +246,10 @@ func TestWhatDoesNotConfirmAPlan(t *testing.T) {
 }
 
 func TestALaterPlanIsNotShownAsConfirmed(t *testing.T) {
-	s := newScreen(adminFrame(), 80, 24).typed("M")
+	s := newScreen(adminFrame(), 80, 24).pressKeys("M")
 	s.setFrame(with(s.frame, samplePlan(2), nil))
 	later := samplePlan(3)
 	later.What = "delete topic clicks"
-	s.typed("'orders", "enter").setFrame(with(s.frame, later, nil))
+	s.pressKeys("'orders", "enter").setFrame(with(s.frame, later, nil))
 	holds(t, "the confirmed plan", s.text(), "Confirmed", "delete topic orders")
 }

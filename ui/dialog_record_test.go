@@ -53,11 +53,11 @@ func TestRecordDetail(t *testing.T) {
 	f := recordsFrame()
 	var b strings.Builder
 	for i := range f.History.N {
-		s := newScreen(f, 100, 40).typed("v", "home")
+		s := newScreen(f, 100, 40).pressKeys("v", "home")
 		for range i {
-			s.typed("down")
+			s.pressKeys("down")
 		}
-		s.typed("enter")
+		s.pressKeys("enter")
 		if s.dialogs.len() != 1 || s.dialogs.top().title() != "Entry "+strconv.Itoa(i+1) {
 			t.Fatalf("enter on record %d does not show it:\n%s", i+1, s.text())
 		}
@@ -68,18 +68,18 @@ func TestRecordDetail(t *testing.T) {
 
 // Enter in the graphs shows the next step in full, and why the controller is paused.
 func TestStepDetail(t *testing.T) {
-	s := newScreen(paused(), 80, 24).typed("4", "enter")
+	s := newScreen(paused(), 80, 24).pressKeys("4", "enter")
 	if text := s.text(); !strings.Contains(text, "Not taken yet.") || !strings.Contains(text, "broker 2 has deleted it") || !strings.Contains(text, "Not taken yet") {
 		t.Errorf("the step at hand is not shown whole:\n%s", text)
 	}
 	// Of a call that writes, the znodes before and after.
 	s.setFrame(inspectedFrame())
-	if text := newScreen(inspectedFrame(), 120, 60).typed("4", "enter").text(); !strings.Contains(text, `-  "leader": 2,`) || !strings.Contains(text, `+  "leader": 3,`) || !strings.Contains(text, "delete /") {
+	if text := newScreen(inspectedFrame(), 120, 60).pressKeys("4", "enter").text(); !strings.Contains(text, `-  "leader": 2,`) || !strings.Contains(text, `+  "leader": 3,`) || !strings.Contains(text, "delete /") {
 		t.Errorf("the znodes are not shown:\n%s", text)
 	}
 	s.setFrame(paused())
 	// It is stepped from there, and shows the next one.
-	if s.typed("right"); len(s.commands) != 1 || s.commands[0] != (model.StepBy{Grain: model.EffectGrain, Position: 4711}) {
+	if s.pressKeys("right"); len(s.commands) != 1 || s.commands[0] != (model.StepBy{Grain: model.EffectGrain, Position: 4711}) {
 		t.Errorf("commands %#v", s.commands)
 	}
 	next := paused()
@@ -89,13 +89,13 @@ func TestStepDetail(t *testing.T) {
 		t.Errorf("the next step is not shown:\n%s", text)
 	}
 	s.setFrame(labFrame())
-	if s.typed("right"); len(s.commands) != 1 || !strings.Contains(s.text(), "None: the controller") || !strings.Contains(s.text(), "the controller is running") {
+	if s.pressKeys("right"); len(s.commands) != 1 || !strings.Contains(s.text(), "None: the controller") || !strings.Contains(s.text(), "the controller is running") {
 		t.Errorf("without a step, commands %v:\n%s", s.commands, s.text())
 	}
-	if s.typed("esc"); s.dialogs.len() != 0 {
+	if s.pressKeys("esc"); s.dialogs.len() != 0 {
 		t.Error("esc does not close it")
 	}
-	s = newScreen(labFrame(), 80, 24).typed("4", "enter")
+	s = newScreen(labFrame(), 80, 24).pressKeys("4", "enter")
 	if s.dialogs.len() != 0 || !strings.Contains(s.text(), "there is no next step") {
 		t.Errorf("without a step:\n%s", s.text())
 	}
@@ -105,7 +105,7 @@ func TestCandidatesOfTheElectionAtHand(t *testing.T) {
 	f := paused()
 	f.At = &model.Elect{TopicPartition: model.TP("orders", 1), Verdict: model.Verdict{Strategy: model.OfflineStrategy, Leader: 3,
 		Candidates: []model.Candidate{{Broker: 2, InISR: true}, {Broker: 3, Registered: true, Online: true, InISR: true}, {Broker: 1, Registered: true, ShuttingDown: true}}}}
-	text := newScreen(f, 100, 50).typed("4", "enter").text()
+	text := newScreen(f, 100, 50).pressKeys("4", "enter").text()
 	for _, want := range []string{"broker 3 is elected", "  broker 2 is down", "► broker 3 is up and in sync", "  broker 1 is shutting down"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is not shown:\n%s", want, text)

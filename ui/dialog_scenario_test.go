@@ -61,78 +61,78 @@ func TestTheScreenOfAScenario(t *testing.T) {
 	var a album
 	a.add("the banner above Home", newScreen(scenarioFrame(), 80, 24).text())
 	for _, keys := range [][]string{{"H"}, {"H", "h", "s"}, {"F"}, {"3", "down", "Z"}, {"2", "O"}, {"U"}} {
-		a.add(strings.Join(keys, " "), dialogText(newScreen(scenarioFrame(), 80, 24).typed(keys...)))
+		a.add(strings.Join(keys, " "), dialogText(newScreen(scenarioFrame(), 80, 24).pressKeys(keys...)))
 	}
-	a.add("H h s at 60x16", dialogText(newScreen(scenarioFrame(), 60, 16).typed("H", "h", "s")))
-	a.add("F at 60x16", dialogText(newScreen(scenarioFrame(), 60, 16).typed("F")))
+	a.add("H h s at 60x16", dialogText(newScreen(scenarioFrame(), 60, 16).pressKeys("H", "h", "s")))
+	a.add("F at 60x16", dialogText(newScreen(scenarioFrame(), 60, 16).pressKeys("F")))
 	send := scenarioFrame()
 	send.At = &model.Send{Broker: 2, Request: &model.StopReplicaRequest{Entries: []model.StopReplicaEntry{{TopicPartition: model.TP("orders", 0), Delete: true}}}}
 	send.Forecast = nil
-	a.add("F at a request", dialogText(newScreen(send, 80, 24).typed("F")))
+	a.add("F at a request", dialogText(newScreen(send, 80, 24).pressKeys("F")))
 	golden(t, "scenario", a.String())
 }
 
 // The list of faults arms one for the step that the operator saw.
 func TestAFaultByKey(t *testing.T) {
-	s := newScreen(scenarioFrame(), 80, 24).typed("F", "y")
+	s := newScreen(scenarioFrame(), 80, 24).pressKeys("F", "y")
 	want := model.InjectFault{Position: s.frame.Position, Fault: model.Fault{
 		Match:  model.FaultMatch{At: model.AtOp, Op: model.SetOp, Path: "/brokers/topics/orders/partitions/1/state", Nth: 1},
 		Effect: model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeBadVersion}}}
 	if got := s.given(); got != model.Command(want) {
 		t.Errorf("%#v", got)
 	}
-	s = newScreen(scenarioFrame(), 80, 24).typed("F", "end", "y")
+	s = newScreen(scenarioFrame(), 80, 24).pressKeys("F", "end", "y")
 	if got := s.given(); got != model.Command(model.ClearFault{ID: 4}) {
 		t.Errorf("the last choice: %#v", got)
 	}
-	s = newScreen(scenarioFrame(), 80, 24).typed("F", "end", "up", "y")
+	s = newScreen(scenarioFrame(), 80, 24).pressKeys("F", "end", "up", "y")
 	if got := s.given(); got != model.Command(model.ReleaseAnswers{Broker: 2}) {
 		t.Errorf("the last but one: %#v", got)
 	}
 	f := scenarioFrame()
 	f.Run = model.Running
-	if got := newScreen(f, 80, 24).typed("F", "y").given(); got != model.Command(model.InjectFault{Fault: model.Fault{
+	if got := newScreen(f, 80, 24).pressKeys("F", "y").given(); got != model.Command(model.InjectFault{Fault: model.Fault{
 		Match: model.FaultMatch{At: model.AtOp, Op: model.AnyWrite, Path: "*", Nth: 1}, Effect: model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeBadVersion}}}) {
 		t.Errorf("of a controller that runs: %#v", got)
 	}
 	f.Mode, f.NoFaults = model.ControlMode, "not without --allow-faults"
-	if s := newScreen(f, 80, 24).typed("F"); !strings.Contains(s.text(), "not without --allow-faults") || s.dialogs.len() != 0 {
+	if s := newScreen(f, 80, 24).pressKeys("F"); !strings.Contains(s.text(), "not without --allow-faults") || s.dialogs.len() != 0 {
 		t.Errorf("faults where none may be:\n%s", s.text())
 	}
 	f.NoFaults, f.Run = "", model.Paused
-	s = newScreen(f, 160, 50).typed("F")
+	s = newScreen(f, 160, 50).pressKeys("F")
 	if text := s.text(); strings.Contains(text, "lost in transit") || !strings.Contains(text, "session expired") || !strings.Contains(text, "fails the epoch check") {
 		t.Errorf("the lab's faults in control mode:\n%s", text)
 	}
 }
 
 func TestFailuresAndSettingsByKey(t *testing.T) {
-	if got := newScreen(scenarioFrame(), 80, 24).typed("3", "down", "Z", "enter", "y").given(); got != model.Command(model.HealBroker{Broker: 2}) {
+	if got := newScreen(scenarioFrame(), 80, 24).pressKeys("3", "down", "Z", "enter", "y").given(); got != model.Command(model.HealBroker{Broker: 2}) {
 		t.Errorf("%#v", got)
 	}
-	if got := newScreen(scenarioFrame(), 80, 24).typed("1", "Z", "right", "y").given(); got != model.Command(model.ExpireSession{Broker: -1}) {
+	if got := newScreen(scenarioFrame(), 80, 24).pressKeys("1", "Z", "right", "y").given(); got != model.Command(model.ExpireSession{Broker: -1}) {
 		t.Errorf("%#v", got)
 	}
-	s := newScreen(scenarioFrame(), 80, 24).typed("Z", "left", "enter", "ctrl+u", "'/a/", "tab", "'{}", "enter")
+	s := newScreen(scenarioFrame(), 80, 24).pressKeys("Z", "left", "enter", "ctrl+u", "'/a/", "tab", "'{}", "enter")
 	if s.dialogs.len() != 1 || s.given() != nil || !strings.Contains(s.text(), "it ends in a slash") {
 		t.Fatalf("a path that ends in /:\n%s", s.text())
 	}
-	s.typed("shift+tab", "backspace", "enter", "y")
+	s.pressKeys("shift+tab", "backspace", "enter", "y")
 	if got, ok := s.given().(model.WriteZnode); !ok || got.Path != "/a" || string(got.Data) != "{}" || got.Delete {
 		t.Errorf("%#v", s.given())
 	}
-	s = newScreen(scenarioFrame(), 80, 24).typed("Z", "left", "end", "enter", "ctrl+u", "'/a", "enter", "y")
+	s = newScreen(scenarioFrame(), 80, 24).pressKeys("Z", "left", "end", "enter", "ctrl+u", "'/a", "enter", "y")
 	if got, ok := s.given().(model.WriteZnode); !ok || got.Path != "/a" || !got.Delete {
 		t.Errorf("%#v", s.given())
 	}
-	if got := newScreen(scenarioFrame(), 80, 24).typed("O", "enter", "y").given(); got != model.Command(model.ChangeSetting{Name: "unclean.leader.election.enable", Value: "true"}) {
+	if got := newScreen(scenarioFrame(), 80, 24).pressKeys("O", "enter", "y").given(); got != model.Command(model.ChangeSetting{Name: "unclean.leader.election.enable", Value: "true"}) {
 		t.Errorf("%#v", got)
 	}
-	s = newScreen(scenarioFrame(), 80, 24).typed("2", "down", "O", "down", "down", "down", "enter")
+	s = newScreen(scenarioFrame(), 80, 24).pressKeys("2", "down", "O", "down", "down", "down", "enter")
 	if s.dialogs.len() != 1 || !strings.Contains(s.text(), "orders") {
 		t.Fatalf("no form for another setting:\n%s", s.text())
 	}
-	s.typed("'ret", "tab", "'5", "enter", "y")
+	s.pressKeys("'ret", "tab", "'5", "enter", "y")
 	if got := s.given(); got != model.Command(model.ChangeSetting{Topic: "orders", Name: "ret", Value: "5"}) {
 		t.Errorf("%#v", got)
 	}
@@ -141,13 +141,13 @@ func TestFailuresAndSettingsByKey(t *testing.T) {
 // The menu offers only illegal transitions of the selected partition or replica.
 func TestForcedTransitionsByKey(t *testing.T) {
 	for _, keys := range [][]string{{">Partitions", "Z"}, {">Partitions", "right", "Z"}} {
-		s := newScreen(scenarioFrame(), 160, 50).typed(keys...)
+		s := newScreen(scenarioFrame(), 160, 50).pressKeys(keys...)
 		text := s.text()
 		if !strings.Contains(text, "to NonExistentPartition") || strings.Contains(text, "to OfflinePartition") || strings.Contains(text, "to NonExistentReplica") != (len(keys) == 3) {
 			t.Errorf("%v:\n%s", keys, text)
 		}
 	}
-	s := newScreen(scenarioFrame(), 160, 50).typed(">Partitions", "Z", "y")
+	s := newScreen(scenarioFrame(), 160, 50).pressKeys(">Partitions", "Z", "y")
 	if c, ok := s.given().(model.ForceMove); !ok || !c.Illegal(s.frame.View) {
 		t.Errorf("%#v", s.given())
 	}

@@ -50,7 +50,7 @@ type questionCrawler struct {
 func (c *questionCrawler) play(keys []string) *screen {
 	s := newScreen(c.frame, 100, 30)
 	for _, k := range keys {
-		s.typed(k)
+		s.pressKeys(k)
 		if preview, ok := s.given().(model.PreviewElection); ok {
 			f := *s.frame
 			f.Preview = engine.PreviewScope(f.View, model.NoIBP, preview, nil, nil)
@@ -77,7 +77,7 @@ func (c *questionCrawler) visit(keys []string) {
 				c.visitMenu(keys, m)
 			}
 			keys = then(keys, "right")
-			s.typed("right")
+			s.pressKeys("right")
 		}
 	case *menu:
 		c.visitMenu(keys, g)
@@ -219,15 +219,15 @@ func TestTheChoiceFollowsTheName(t *testing.T) {
 	f := labFrame()
 	f.Mode = model.ControlMode
 	f.PauseLimit = 20_000
-	s := newScreen(f, 120, 24).typed("D", "'orders", "enter")
+	s := newScreen(f, 120, 24).pressKeys("D", "'orders", "enter")
 	s.setFrame(with(f, samplePlan(1), nil))
-	s.typed("'orderss", "backspace", "y", "backspace", "enter", "enter")
+	s.pressKeys("'orderss", "backspace", "y", "backspace", "enter", "enter")
 	holds(t, "after the name", s.text(), "s step  y delete", "(20 s at most without a keypress) or you", "quit, the deletion will be abandoned", "only if you keep stepping, or press space and", "ctrl+y")
 	if len(s.commands) != 1 {
 		t.Fatalf("before the choice: %#v", s.commands)
 	}
 	want := []model.Command{model.Pause{ForPlan: true}, model.Consent{Number: 1, Typed: "orders"}}
-	if got := s.typed("s").commands[1:]; !slices.Equal(got, want) {
+	if got := s.pressKeys("s").commands[1:]; !slices.Equal(got, want) {
 		t.Errorf("s gives %#v", got)
 	}
 }
@@ -236,7 +236,7 @@ func TestSIsNotTypedAhead(t *testing.T) {
 	f, plan := labFrame(), samplePlan(1)
 	f.Mode = model.ControlMode
 	plan.Risk = model.NoDataLoss
-	s := newScreen(f, 80, 24).typed("C", "'fresh", "enter", "s")
+	s := newScreen(f, 80, 24).pressKeys("C", "'fresh", "enter", "s")
 	s.setFrame(with(f, plan, nil))
 	s.press(keyPress("s"))
 	if len(s.commands) != 1 {
@@ -320,13 +320,13 @@ func TestYResumesOnlyAnIdleLabAfterStepping(t *testing.T) {
 			"a held step":  {model.LabMode, &model.MovePartition{}, false},
 			"control mode": {model.ControlMode, nil, false},
 		} {
-			s := newScreen(labFrame(), 80, 24).typed("2", "D", "s")
+			s := newScreen(labFrame(), 80, 24).pressKeys("2", "D", "s")
 			f := *s.frame
 			f.Mode, f.Run, f.At = pause.mode, model.Paused, pause.held
 			s.setFrame(&f)
 			s.dialogs.push(&question{onYes: outcome{close: 1, command: c, confirmed: true}})
 			before := len(s.commands)
-			sent := s.typed("y").commands[before:]
+			sent := s.pressKeys("y").commands[before:]
 			resumes := slices.ContainsFunc(sent, func(c model.Command) bool {
 				_, continues := c.(model.Continue)
 				return continues

@@ -12,10 +12,10 @@ func TestDialogs(t *testing.T) {
 	trouble := troubleFrame()
 	var a album
 	add := func(key string, s *screen) {
-		a.add(fmt.Sprintf("%s at %dx%d", key, s.w, s.h), dialogText(s.typed(key)))
+		a.add(fmt.Sprintf("%s at %dx%d", key, s.w, s.h), dialogText(s.pressKeys(key)))
 	}
 	onReplica := func(w, h int) *screen {
-		return newScreen(offlineFrame(), w, h).typed(">Partitions", "down", "down", "right")
+		return newScreen(offlineFrame(), w, h).pressKeys(">Partitions", "down", "down", "right")
 	}
 	for _, key := range []string{"C", "A", "D", "R", "K", "S", "d", "X", "?"} {
 		add(key, onReplica(80, 24))
@@ -25,10 +25,10 @@ func TestDialogs(t *testing.T) {
 	}
 	add("?", onReplica(160, 50))
 	for _, key := range []string{"f", ":", "y", "o", "s"} {
-		add(key, newScreen(trouble, 80, 24).typed(">Partitions"))
+		add(key, newScreen(trouble, 80, 24).pressKeys(">Partitions"))
 	}
 	for _, key := range []string{"f", ":"} {
-		add(key, newScreen(trouble, 60, 16).typed(">Partitions"))
+		add(key, newScreen(trouble, 60, 16).pressKeys(">Partitions"))
 	}
 	control := labFrame()
 	control.Mode = model.ControlMode

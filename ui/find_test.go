@@ -47,7 +47,7 @@ func TestFindingAndGoingBack(t *testing.T) {
 		{"r", "Restart a broker"},
 		{"m", "mouse clicks"},
 	} {
-		text := newScreen(f, 80, 24).typed(strings.Split(c[0], "|")...).text()
+		text := newScreen(f, 80, 24).pressKeys(strings.Split(c[0], "|")...).text()
 		for _, want := range c[1:] {
 			if part, absent := strings.CutPrefix(want, "!"); strings.Contains(text, part) == absent {
 				t.Errorf("%s: want %q in\n%s", c[0], want, text)
@@ -65,7 +65,7 @@ func TestWhereTheCursorGoes(t *testing.T) {
 		":|'topic ordrs|enter": "orders", ":|'broker 2|enter": "2", ":|'orders-1@3|enter": "orders-1@3",
 		"o|enter": "3", "j|o|enter": "audit-0",
 	} {
-		if s := newScreen(f, 80, 24).typed(strings.Split(keys, "|")...); s.chosen().Name() != want {
+		if s := newScreen(f, 80, 24).pressKeys(strings.Split(keys, "|")...); s.chosen().Name() != want {
 			t.Errorf("%s selects %q, want %q:\n%s", keys, s.chosen().Name(), want, s.text())
 		}
 	}
@@ -75,11 +75,11 @@ func TestWhereTheCursorGoes(t *testing.T) {
 func TestAKeyWaitsForTheSearch(t *testing.T) {
 	s := newScreen(many(), 80, 24)
 	s.partitions.requestRedraw = func() {}
-	s.typed(">Partitions", "/", "'epoch>1500", "' partition:7", "enter", "down", "enter")
+	s.pressKeys(">Partitions", "/", "'epoch>1500", "' partition:7", "enter", "down", "enter")
 	if want := (model.Subject{Kind: model.PartitionSubject, Topic: "topic-01502", Partition: 7}); !s.showsInspect() || s.chosen() != want {
 		t.Errorf("enter gives %v", s.given())
 	}
-	holds(t, "the list", s.typed("esc").text(), "499 of 200000")
+	holds(t, "the list", s.pressKeys("esc").text(), "499 of 200000")
 }
 
 // clickOn clicks the first place with that text.
@@ -105,12 +105,12 @@ func TestTheMouse(t *testing.T) {
 	} {
 		holds(t, clicks, newScreen(f, 80, 26).clickOn(t, strings.Split(clicks, "|")...).text(), want)
 	}
-	s := newScreen(f, 80, 24).typed(">Partitions")
+	s := newScreen(f, 80, 24).pressKeys(">Partitions")
 	s.draw()
 	if s.wheel(10, 10, false); s.chosen().Name() != "orders-0" {
 		t.Errorf("the wheel goes to %s", s.chosen().Name())
 	}
-	if s.typed("K").clickOn(t, "3 Brokers"); s.view != &s.partitions {
+	if s.pressKeys("K").clickOn(t, "3 Brokers"); s.view != &s.partitions {
 		t.Error("a click reaches what is behind a dialog")
 	}
 }
@@ -121,7 +121,7 @@ func TestCopy(t *testing.T) {
 	f.Explanation = &model.Explanation{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 3}, Answer: "It is \x1bdown"}
 	for keys, want := range map[string]string{">Partitions|y": "audit-0", ">Partitions|y|j": "audit-0  Offline  no  -1  1  3  3", ">Partitions|y|j|j": "Offline",
 		"y|j|j": "kstate controller move --zookeeper 127.0.0.1:42811", "w|y": "It is ␛down"} {
-		if got := fmt.Sprint(newScreen(f, 80, 24).typed(strings.Split(keys, "|")...).press(keyPress("enter"))()); got != want {
+		if got := fmt.Sprint(newScreen(f, 80, 24).pressKeys(strings.Split(keys, "|")...).press(keyPress("enter"))()); got != want {
 			t.Errorf("%s copies %q, want %q", keys, got, want)
 		}
 	}
@@ -150,7 +150,7 @@ func TestFiltersDocument(t *testing.T) {
 func TestQueuesAreSortedAboveTheBatch(t *testing.T) {
 	f := labFrame()
 	f.Open, f.Channels = nil, []model.Channel{{Broker: 1, Depth: 7, Head: "longer"}, {Broker: 2, Depth: 3, Head: "shorter"}}
-	text := newScreen(f, 80, 24).typed(">Requests", "s", "down", "enter", "g").text()
+	text := newScreen(f, 80, 24).pressKeys(">Requests", "s", "down", "enter", "g").text()
 	if !regexp.MustCompile(`(?s)shorter.*longer.*no open request batch`).MatchString(text) {
 		t.Error(text)
 	}

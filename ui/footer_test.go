@@ -30,7 +30,7 @@ func TestFooterByView(t *testing.T) {
 	} {
 		s := newScreen(paused(), 80, 24)
 		s.at(c.view)
-		holds(t, c.view, strings.Split(s.typed(c.keys...).text(), "\n")[23], append(c.has, ": commands  ? help  q quit")...)
+		holds(t, c.view, strings.Split(s.pressKeys(c.keys...).text(), "\n")[23], append(c.has, ": commands  ? help  q quit")...)
 	}
 }
 
@@ -38,7 +38,7 @@ func TestFooterByView(t *testing.T) {
 func TestAMessageLeavesTheKeys(t *testing.T) {
 	s := newScreen(labFrame(), 80, 24)
 	keys := strings.Split(s.text(), "\n")[23]
-	if rows := strings.Split(s.typed("Y").text(), "\n"); rows[23] != keys || !strings.HasPrefix(rows[22], " RUNNING  Y does nothing here") {
+	if rows := strings.Split(s.pressKeys("Y").text(), "\n"); rows[23] != keys || !strings.HasPrefix(rows[22], " RUNNING  Y does nothing here") {
 		t.Error(s.text())
 	}
 }
@@ -49,9 +49,9 @@ func TestTabs(t *testing.T) {
 	holds(t, "the least width", s.text(), " [1 Home] 2 Topics 3 Brokers 4 Step 5 Log 6 Inspect\n")
 	s.resize(80, 24)
 	for _, c := range [][2]string{{"─ Topics ─", "2 for Partitions"}, {"─ Partitions ─", "2 for Map"}, {"─ Replica map ─", "[2 Topics]"}, {"─ Topics ─", "[2 Topics]"}} {
-		holds(t, "2", s.typed("2").text(), c[0], c[1])
+		holds(t, "2", s.pressKeys("2").text(), c[0], c[1])
 	}
-	holds(t, "an explanation", s.typed("w").text(), "─ Why ─", "[2 Topics]")
+	holds(t, "an explanation", s.pressKeys("w").text(), "─ Why ─", "[2 Topics]")
 }
 
 // Every key in the footer works.
@@ -97,7 +97,7 @@ func TestWaiting(t *testing.T) {
 	says("PAUSED")
 	s.setFrame(waits(4712, testNow))
 	says("WAITING")
-	if s.typed("8"); strings.Contains(s.text(), "idle") {
+	if s.pressKeys("8"); strings.Contains(s.text(), "idle") {
 		t.Errorf("the step that was asked for is gone:\n%s", s.text())
 	}
 }
@@ -110,7 +110,7 @@ func TestObserveCannotHold(t *testing.T) {
 	if text := s.text(); strings.Contains(text, "space pause") || strings.Contains(text, "RUNNING") || !strings.Contains(text, "\n STALE ") {
 		t.Errorf("observe mode looks like a controller of one's own:\n%s", text)
 	}
-	s.typed("space", "c", "right")
+	s.pressKeys("space", "c", "right")
 	if len(s.commands) != 0 {
 		t.Errorf("commands %v", s.commands)
 	}
@@ -118,7 +118,7 @@ func TestObserveCannotHold(t *testing.T) {
 	f.Run = model.Paused
 	s = newScreen(f, 80, 24)
 	holds(t, "a paused controller without events", s.text(), "PAUSED  idle; will pause when there is work")
-	if text := s.typed("F").text(); strings.Contains(text, "running") {
+	if text := s.pressKeys("F").text(); strings.Contains(text, "running") {
 		t.Errorf("the faults of a paused controller:\n%s", text)
 	}
 }

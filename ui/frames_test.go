@@ -159,9 +159,9 @@ func (s *screen) turnTo(name string) {
 	panic("no page is called " + name)
 }
 
-// typed presses keys, types a text that begins with a single quote, and turns to a page whose name
+// pressKeys presses keys, types a text that begins with a single quote, and turns to a page whose name
 // follows ">". A text after a colon is a command of the palette. It draws the screen after each key, as the program does.
-func (s *screen) typed(keys ...string) *screen {
+func (s *screen) pressKeys(keys ...string) *screen {
 	for _, k := range keys {
 		s.draw()
 		if name, ok := strings.CutPrefix(k, ">"); ok && name != "" {
@@ -169,7 +169,7 @@ func (s *screen) typed(keys ...string) *screen {
 			continue
 		}
 		if command, ok := strings.CutPrefix(k, ":"); ok && command != "" {
-			s.typed(":", "'"+command, "enter")
+			s.pressKeys(":", "'"+command, "enter")
 			continue
 		}
 		if text, ok := strings.CutPrefix(k, "'"); ok {
@@ -235,3 +235,6 @@ func cellsOf(c *canvas.Canvas) (cells []canvas.Cell) {
 	}
 	return cells
 }
+
+// typed is pressKeys.
+func (s *screen) typed(keys ...string) *screen { return s.pressKeys(keys...) }

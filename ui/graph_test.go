@@ -196,9 +196,9 @@ var graphSizes = []struct{ w, h int }{{80, 24}, {120, 36}, {160, 50}}
 
 // graphsAt shows the graphs. At the least size they need the whole screen for every edge.
 func graphsAt(f *model.Frame, w, h int) (partitions, replicas grid) {
-	s := newScreen(f, w, h).typed("4")
+	s := newScreen(f, w, h).pressKeys("4")
 	if s.following.Follow(f, "", true); h == 24 {
-		s.typed("z")
+		s.pressKeys("z")
 	}
 	s.dirty = true
 	return graphsOf(s.text())
@@ -292,7 +292,7 @@ func TestHomeKeepsTheCountsOfTheLastEvent(t *testing.T) {
 		f.Run, f.Now = model.Running, testNow+ago
 		_, replicas, _ := strings.Cut(newScreen(f, 120, 36).text(), "│Replicas")
 		holds(t, fmt.Sprint(ago, " ms later"), replicas, want)
-		holds(t, "the Step view", newScreen(f, 120, 36).typed("4").text(), "┝━ 2 ━►", "Last ━  Took 2 replicas")
+		holds(t, "the Step view", newScreen(f, 120, 36).pressKeys("4").text(), "┝━ 2 ━►", "Last ━  Took 2 replicas")
 	}
 }
 
@@ -332,14 +332,14 @@ func checkMembers(t *testing.T, g grid, state string, want int) {
 // An illegal transition has no edge, so a sentence tells of it.
 func TestRefusedEdgeThatIsNotLegal(t *testing.T) {
 	f := after(&model.RefusePartition{TopicPartition: model.TP("orders", 0), From: model.OnlinePartition, To: model.NewPartition, Invalid: true, Reason: "it is online"})
-	holds(t, "refused", newScreen(f, 80, 24).typed("4").text(), "Could not move orders-0 to New: it is online.")
+	holds(t, "refused", newScreen(f, 80, 24).pressKeys("4").text(), "Could not move orders-0 to New: it is online.")
 }
 
 // Each state and edge can be selected, and says in one row of 80 columns what it means.
 func TestEveryItemSaysWhatItMeans(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).typed("4", "z")
+	s := newScreen(labFrame(), 80, 24).pressKeys("4", "z")
 	for _, item := range panes.GraphItems[1:] {
-		if s.typed("down"); s.graphs.selected != item || graph.StateMeanings[item.From] == "" || !item.IsState() && graph.EdgeMeanings[graph.Edge(item)] == "" {
+		if s.pressKeys("down"); s.graphs.selected != item || graph.StateMeanings[item.From] == "" || !item.IsState() && graph.EdgeMeanings[graph.Edge(item)] == "" {
 			t.Fatalf("%v is selected, want %v with a meaning", s.graphs.selected, item)
 		}
 		holds(t, "its meaning", s.text(), item.Meaning().Text())
@@ -353,7 +353,7 @@ func TestGraphCursorVisitsOnlyWhatIsInUse(t *testing.T) {
 
 	var got []string
 	for range 5 {
-		o.typed("down")
+		o.pressKeys("down")
 		got = append(got, o.graphs.selected.Condition())
 	}
 
