@@ -235,6 +235,3 @@ func cellsOf(c *canvas.Canvas) (cells []canvas.Cell) {
 	}
 	return cells
 }
-
-// typed is pressKeys.
-func (s *screen) typed(keys ...string) *screen { return s.pressKeys(keys...) }

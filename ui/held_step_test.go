@@ -88,17 +88,17 @@ func TestOnARealClusterAKeyDropsAnOutdatedStep(t *testing.T) {
 	for _, key := range []string{"right", "space", "c", "s", ":next event"} {
 		f := outdatedFrame(model.NoDataLoss)
 		want := []model.Command{model.DropStep{Position: f.Position}}
-		s := newScreen(f, 80, 24).typed("4")
+		s := newScreen(f, 80, 24).pressKeys("4")
 		holds(t, key, s.text(), "OUTDATED  broker 1 is down", "Then orders-0: leader 3 → 2", "broker 1  went down after the leader", "Next ═  Drop the outdated step", "dropping the step in 20 s")
-		if got := changes(s.readWarning().typed(key)); !reflect.DeepEqual(got, want) {
+		if got := changes(s.readWarning().pressKeys(key)); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s sends %v", key, got)
 		}
 
-		s = newScreen(outdatedFrame(model.MayLoseData), 80, 24).typed("4").readWarning().typed(key, "y", "backspace")
+		s = newScreen(outdatedFrame(model.MayLoseData), 80, 24).pressKeys("4").readWarning().pressKeys(key, "y", "backspace")
 		if got := changes(s); got != nil {
 			t.Errorf("%s sends %v, although the new term can lose data", key, got)
 		}
-		if got := changes(s.typed("'drop", "enter")); !reflect.DeepEqual(got, want) {
+		if got := changes(s.pressKeys("'drop", "enter")); !reflect.DeepEqual(got, want) {
 			t.Errorf("the confirmation sends %v", got)
 		}
 	}
@@ -107,7 +107,7 @@ func TestOnARealClusterAKeyDropsAnOutdatedStep(t *testing.T) {
 // The question is about one step. If the timer has ended the pause, it must not abandon another.
 func TestTheQuestionClosesWhenTheStepIsGone(t *testing.T) {
 	f := outdatedFrame(model.MayLoseData)
-	s := newScreen(f, 80, 24).typed("space")
+	s := newScreen(f, 80, 24).pressKeys("space")
 	later := *f
 	later.Position++
 	if s.setFrame(&later); s.dialogs.len() != 0 {
@@ -132,7 +132,7 @@ func TestARepeatedShutdownAnnouncesNoWrite(t *testing.T) {
 	s.rest()
 	s.shutDown(3)
 	s.takeUntil(func(at model.Step) bool { _, moves := at.(*model.MoveReplica); return moves })
-	if text := newScreen(s.frame(), 80, 24).typed("4").text(); !strings.Contains(text, "Next ═  Take") || strings.Contains(text, "in ZooKeeper;") {
+	if text := newScreen(s.frame(), 80, 24).pressKeys("4").text(); !strings.Contains(text, "Next ═  Take") || strings.Contains(text, "in ZooKeeper;") {
 		t.Errorf("got:\n%s", text)
 	}
 }

@@ -61,10 +61,10 @@ func TestProposedText(t *testing.T) {
 		{nil, "12"}, {[]string{"'3"}, "3"}, {[]string{"'34"}, "34"}, {[]string{"backspace"}, ""}, {[]string{"delete", "'5"}, "5"},
 		{[]string{"left", "'3"}, "132"}, {[]string{"end", "'3"}, "123"}, {[]string{"end", "backspace"}, "1"},
 	} {
-		s := newScreen(labFrame(), 80, 24).typed("C", "tab")
+		s := newScreen(labFrame(), 80, 24).pressKeys("C", "tab")
 		in := &s.dialogs.top().(*form).fields[1].input
 		*in = newProposal("12")
-		if s.typed(c.keys...); in.value() != c.want {
+		if s.pressKeys(c.keys...); in.value() != c.want {
 			t.Errorf("after %v the field holds %q, want %q", c.keys, in.value(), c.want)
 		}
 	}
@@ -142,17 +142,17 @@ func TestALongTextCostsNoMore(t *testing.T) {
 }
 
 func TestTheLimitOfATextIsShown(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).typed("C")
+	s := newScreen(labFrame(), 80, 24).pressKeys("C")
 	in := &s.dialogs.top().(*form).fields[0].input
 	said := func() bool { return strings.Contains(s.text(), "at most 1000 characters") }
 	s.paste(strings.Repeat("x", maxInputLength))
 	if said() {
 		t.Error("a text that fits is too long")
 	}
-	if s.typed("y"); !said() || len(in.value()) != maxInputLength {
+	if s.pressKeys("y"); !said() || len(in.value()) != maxInputLength {
 		t.Errorf("one more is typed, and the field has %d:\n%s", len(in.value()), s.text())
 	}
-	if s.typed("backspace"); said() {
+	if s.pressKeys("backspace"); said() {
 		t.Error("the limit is shown when there is room again")
 	}
 	if s.paste("yz"); !said() || len(in.value()) != maxInputLength {

@@ -76,7 +76,7 @@ func TestRemediesThatAModeCannotApply(t *testing.T) {
 }
 
 func TestControlModeOffersOnlyFaults(t *testing.T) {
-	menu := newScreen(frameIn(model.ControlMode), 80, 24).typed("F").dialogs.top().(*tabbed)
+	menu := newScreen(frameIn(model.ControlMode), 80, 24).pressKeys("F").dialogs.top().(*tabbed)
 	if !slices.Equal(menu.pageNames, []string{"Faults"}) {
 		t.Errorf("pages %v", menu.pageNames)
 	}

@@ -68,7 +68,7 @@ func TestKeysGiveCommands(t *testing.T) {
 		{"reset", running, []string{"X", "y"}, model.ResetLab{}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s := newScreen(c.frame, 80, 24).typed(c.keys...)
+			s := newScreen(c.frame, 80, 24).pressKeys(c.keys...)
 			if len(s.changes()) != 1 || !reflect.DeepEqual(s.given(), c.want) {
 				t.Errorf("%v gives %#v, want %#v\n%s", c.keys, s.commands, c.want, s.text())
 			}
@@ -100,7 +100,7 @@ func TestDisabledKeysSayWhy(t *testing.T) {
 					continue
 				}
 				tested[key] = true
-				s.typed(key)
+				s.pressKeys(key)
 				row := strings.Split(s.text(), "\n")[22]
 				if !strings.Contains(row, firstWords(why)) || len(s.commands) != 0 || s.dialogs.len() != 0 {
 					t.Errorf("%s in view %s: commands %v, last row %q, want %q", key, c.view, s.commands, row, why)
@@ -120,11 +120,11 @@ func TestDisabledKeysSayWhy(t *testing.T) {
 // Without rows there is nothing to the right, and the footer does not offer it.
 func TestNothingToTheSideOfNothing(t *testing.T) {
 	for _, view := range []string{"2", ">Partitions"} {
-		s := newScreen(emptyFrame(), 160, 50).typed(view)
+		s := newScreen(emptyFrame(), 160, 50).pressKeys(view)
 		if text := s.text(); strings.Contains(text, "→ ") {
 			t.Errorf("view %s offers it:\n%s", view, text)
 		}
-		if s.typed("right"); !strings.Contains(s.text(), "no row is selected") {
+		if s.pressKeys("right"); !strings.Contains(s.text(), "no row is selected") {
 			t.Errorf("view %s does not say why:\n%s", view, s.text())
 		}
 	}
@@ -167,8 +167,8 @@ func TestKeysChangeTheScreen(t *testing.T) {
 		{"create asks for a name", []string{"C"}, "enter", "topic name is empty"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s := newScreen(deletionFrame(), 80, 24).typed(c.before...)
-			s.typed(c.key)
+			s := newScreen(deletionFrame(), 80, 24).pressKeys(c.before...)
+			s.pressKeys(c.key)
 			if !strings.Contains(s.text(), c.has) {
 				t.Errorf("after %v %s the screen does not show %q:\n%s", c.before, c.key, c.has, s.text())
 			}
@@ -185,9 +185,9 @@ func TestListMovement(t *testing.T) {
 		{[]string{"down"}, "orders"}, {[]string{"j", "j"}, "unclean"}, {[]string{"end"}, "unclean"}, {[]string{"G"}, "unclean"}, {[]string{"end", "up"}, "orders"},
 		{[]string{"end", "k", "k", "k"}, "clicks"}, {[]string{"end", "home"}, "clicks"}, {[]string{"pgdown"}, "unclean"}, {[]string{"ctrl+f", "pgup"}, "clicks"}, {[]string{"end", "g"}, "clicks"}, {[]string{"end", "ctrl+b"}, "clicks"},
 	} {
-		s := newScreen(labFrame(), 80, 24).typed("2")
+		s := newScreen(labFrame(), 80, 24).pressKeys("2")
 		s.text()
-		if s.typed(c.keys...); s.topics.cursor != c.want {
+		if s.pressKeys(c.keys...); s.topics.cursor != c.want {
 			t.Errorf("%v: the cursor is on %q, want %q", c.keys, s.topics.cursor, c.want)
 		}
 	}
@@ -207,7 +207,7 @@ func TestQuitKeys(t *testing.T) {
 		if s.press(keyPress("esc")) != nil || s.dialogs.len() != 0 {
 			t.Errorf("esc does not stay")
 		}
-		s.typed(key).draw()
+		s.pressKeys(key).draw()
 		if s.press(keyPress("y")) == nil {
 			t.Errorf("%s and y do not quit control mode", key)
 		}
@@ -216,7 +216,7 @@ func TestQuitKeys(t *testing.T) {
 		t.Error("q does not end the lab at once")
 	}
 	// From within a dialog, too.
-	if s := newScreen(labFrame(), 80, 24).typed("C"); s.press(keyPress("ctrl+c")) == nil {
+	if s := newScreen(labFrame(), 80, 24).pressKeys("C"); s.press(keyPress("ctrl+c")) == nil {
 		t.Error("ctrl+c in a dialog does not quit")
 	}
 }
@@ -233,11 +233,11 @@ func TestSuspendAndRedraw(t *testing.T) {
 
 // A step names the position that the operator saw, even if frames come fast.
 func TestStepCarriesThePositionSeen(t *testing.T) {
-	s := newScreen(paused(), 80, 24).typed(":next transition")
+	s := newScreen(paused(), 80, 24).pressKeys(":next transition")
 	next := paused()
 	next.Position = 4712
 	s.setFrame(next)
-	s.typed(":next transition")
+	s.pressKeys(":next transition")
 	if s.commands[0].(model.StepBy).Position != 4711 || s.commands[1].(model.StepBy).Position != 4712 {
 		t.Errorf("commands %#v", s.commands)
 	}
@@ -266,24 +266,24 @@ func TestFormsRefuse(t *testing.T) {
 		{[]string{"K", "'x", "enter"}, "is not a broker id"},
 		{[]string{"S", "ctrl+u", "'1", "enter"}, "broker 1 is up"},
 	} {
-		s := newScreen(labFrame(), 80, 24).typed(c.keys...)
+		s := newScreen(labFrame(), 80, 24).pressKeys(c.keys...)
 		if len(s.commands) != 0 || !strings.Contains(s.text(), c.says) {
 			t.Errorf("%v: commands %#v, want the form to say %q:\n%s", c.keys, s.commands, c.says, s.text())
 		}
-		if s.typed("esc"); s.dialogs.len() != 0 {
+		if s.pressKeys("esc"); s.dialogs.len() != 0 {
 			t.Errorf("%v: esc does not close the form", c.keys)
 		}
 	}
 }
 
 func TestPasteIntoAForm(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).typed("D")
+	s := newScreen(labFrame(), 80, 24).pressKeys("D")
 	s.paste("clicks\n")
-	s.typed("enter", "y")
+	s.pressKeys("enter", "y")
 	if len(s.commands) != 1 || s.commands[0] != (model.DeleteTopic{Topic: "clicks"}) {
 		t.Errorf("commands %#v", s.commands)
 	}
-	s = newScreen(labFrame(), 80, 24).typed("2", "/")
+	s = newScreen(labFrame(), 80, 24).pressKeys("2", "/")
 	s.paste("ord")
 	if s.text(); s.topics.query != "ord" {
 		t.Errorf("the filter is %q", s.topics.query)
@@ -294,7 +294,7 @@ func TestPasteIntoAForm(t *testing.T) {
 func TestKeysWithoutAFrame(t *testing.T) {
 	for _, b := range newDashboard(nil, nil, nil).commonKeys {
 		for _, k := range b.Keys() {
-			s := newScreen(nil, 80, 24).typed(">Queue", k, "esc")
+			s := newScreen(nil, 80, 24).pressKeys(">Queue", k, "esc")
 			if len(s.commands) != 0 {
 				t.Errorf("%s gives %v", k, s.commands)
 			}
@@ -306,8 +306,8 @@ func TestKeysWithoutAFrame(t *testing.T) {
 // A form comes back with what was typed if its command is refused, but not over something else.
 func TestARefusedFormComesBack(t *testing.T) {
 	answered := func(l model.Level, at int64, keys ...string) *screen {
-		s := newScreen(labFrame(), 80, 24).typed("C", "'new", "enter", "y")
-		s.typed(keys...)
+		s := newScreen(labFrame(), 80, 24).pressKeys("C", "'new", "enter", "y")
+		s.pressKeys(keys...)
 		f := labFrame()
 		f.Notices = []model.Notice{{Seq: 1, At: at, Level: l, Text: "topic new collides with topic n.w"}}
 		s.setFrame(f)
@@ -315,7 +315,7 @@ func TestARefusedFormComesBack(t *testing.T) {
 	}
 	s := answered(model.Error, testNow+3)
 	holds(t, "refused", dialogText(s), "new", "topic new collides with topic n.w")
-	if s.typed("'er", "enter", "y"); len(s.commands) != 2 || s.commands[1].(model.CreateTopic).Topic != "newer" {
+	if s.pressKeys("'er", "enter", "y"); len(s.commands) != 2 || s.commands[1].(model.CreateTopic).Topic != "newer" {
 		t.Errorf("commands %#v", s.commands)
 	}
 	for name, s := range map[string]*screen{"it worked": answered(model.Info, testNow+3), "another key came": answered(model.Error, testNow+3, "2"),
@@ -327,9 +327,9 @@ func TestARefusedFormComesBack(t *testing.T) {
 }
 
 func TestNoBrokerIsMadeUp(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).typed("C", "'new", "tab", "tab", "tab", "'1,88", "enter")
+	s := newScreen(labFrame(), 80, 24).pressKeys("C", "'new", "tab", "tab", "tab", "'1,88", "enter")
 	holds(t, "create", dialogText(s), "there is no broker 88 (brokers: 1,2,3")
-	s.typed("esc", ">Partitions", "R", "ctrl+u", "'2,88", "enter")
+	s.pressKeys("esc", ">Partitions", "R", "ctrl+u", "'2,88", "enter")
 	holds(t, "reassign", dialogText(s), "there is no broker 88 (brokers: 1,2,3")
 	if len(s.commands) != 0 {
 		t.Errorf("commands %#v", s.commands)
@@ -337,17 +337,17 @@ func TestNoBrokerIsMadeUp(t *testing.T) {
 }
 
 func TestYConfirmsAChosenBroker(t *testing.T) {
-	if c := newScreen(labFrame(), 80, 24).typed("K", "2", "y").given(); c != (model.KillBroker{Broker: 2}) {
+	if c := newScreen(labFrame(), 80, 24).pressKeys("K", "2", "y").given(); c != (model.KillBroker{Broker: 2}) {
 		t.Errorf("y after an id gives %#v", c)
 	}
-	holds(t, "y in a filter", newScreen(labFrame(), 80, 24).typed("K", "'sydney").text(), "sydney", "enter continue")
+	holds(t, "y in a filter", newScreen(labFrame(), 80, 24).pressKeys("K", "'sydney").text(), "sydney", "enter continue")
 }
 
 func TestATimeoutIsShownUntilTheOperatorIsBack(t *testing.T) {
 	f := labFrame()
 	f.ContinuedAt = f.Now - 10*errorNoticeMillis
 	s := newScreen(f, 120, 24)
-	holds(t, "after a key", s.typed("2").text(), "the pause timed out")
+	holds(t, "after a key", s.pressKeys("2").text(), "the pause timed out")
 	later := *f
 	later.Now += errorNoticeMillis
 	s.setFrame(&later)
@@ -358,7 +358,7 @@ func TestATimeoutIsShownUntilTheOperatorIsBack(t *testing.T) {
 
 func TestEnterOnAnEmptyFormKeepsItsList(t *testing.T) {
 	for keys, first := range map[string]string{"R|enter": "clicks-0", "R|tab|enter": "clicks-0", "D|enter": "clicks", "A|enter": "clicks"} {
-		s := newScreen(labFrame(), 80, 24).typed(strings.Split(keys, "|")...)
+		s := newScreen(labFrame(), 80, 24).pressKeys(strings.Split(keys, "|")...)
 		f := s.dialogs.top().(*form)
 		if f.err != "" || len(s.commands) > 0 || f.focus != 0 || f.fields[0].picker.cursor != 0 {
 			t.Errorf("%s: %v\n%s", keys, s.commands, s.text())

@@ -107,7 +107,7 @@ func (o *operator) play(steps string) (keys int) {
 		if step == "space" { // during a step it pauses, and after one it continues
 			o.until("the end of the step", func() bool { return !o.steps.hasInFlight() })
 		}
-		o.typed(step)
+		o.pressKeys(step)
 		keys++
 	}
 	return keys

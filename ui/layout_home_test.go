@@ -259,7 +259,7 @@ func cutFault(text string, f *model.Frame) string {
 func TestTheCursorReturnsToTheWorstFinding(t *testing.T) {
 	stage := newStage()
 	defer stage.engine.Close()
-	s := newScreen(stage.kill(2).run(nil), 80, 24).typed("down")
+	s := newScreen(stage.kill(2).run(nil), 80, 24).pressKeys("down")
 	moved := s.home.cursor
 	s.setFrame(stage.frame())
 	if s.text(); s.home.cursor != moved {
@@ -269,7 +269,7 @@ func TestTheCursorReturnsToTheWorstFinding(t *testing.T) {
 		"another lab":     func() *model.Frame { f := stage.frame(); f.Resets++; return f },
 		"a worse finding": func() *model.Frame { return stage.start(2).kill(3).run(nil) },
 	} {
-		s := newScreen(stage.frame(), 80, 24).typed("down")
+		s := newScreen(stage.frame(), 80, 24).pressKeys("down")
 		f := next()
 		s.setFrame(f)
 		if got := s.home.selectedConcern(f); got != &f.Attention.Concerns[0] {

@@ -119,19 +119,19 @@ func TestCursorStaysWhereItIs(t *testing.T) {
 }
 
 func TestFilterOnTheScreen(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).typed(">Partitions", "/", "'ord", "enter")
+	s := newScreen(labFrame(), 80, 24).pressKeys(">Partitions", "/", "'ord", "enter")
 	if text := s.text(); strings.Contains(text, "clicks-0") || !strings.Contains(text, "orders-2") || !strings.Contains(text, "filter ord") {
 		t.Errorf("the filter does not hold:\n%s", text)
 	}
-	s.typed("/", "'x")
+	s.pressKeys("/", "'x")
 	if !strings.Contains(s.text(), "nothing matches ordx") {
 		t.Errorf("nothing is said of an empty list:\n%s", s.text())
 	}
-	s.typed("esc")
+	s.pressKeys("esc")
 	if !strings.Contains(s.text(), "clicks-0") {
 		t.Errorf("esc does not clear the filter:\n%s", s.text())
 	}
-	s.typed("3", "/", "'9092", "enter")
+	s.pressKeys("3", "/", "'9092", "enter")
 	if text := s.text(); strings.Contains(text, ":9091") || !strings.Contains(text, ":9092") {
 		t.Errorf("brokers are not filtered:\n%s", text)
 	}
@@ -139,7 +139,7 @@ func TestFilterOnTheScreen(t *testing.T) {
 
 // The first row of a list follows the frame, as all others do.
 func TestFirstRowIsFresh(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).typed("3")
+	s := newScreen(labFrame(), 80, 24).pressKeys("3")
 	s.draw()
 	f := labFrame()
 	f.Brokers[0].State = model.BrokerDown
@@ -157,8 +157,8 @@ func TestUnknownIsNotDown(t *testing.T) {
 	f.View, f.Brokers = c.Freeze(), []model.BrokerStatus{c.BrokerStatus(1)}
 	holds(t, "the graph", newScreen(f, 160, 50).text(), "Partitions 1 unknown")
 	s := newScreen(f, 80, 24)
-	holds(t, "partitions", s.typed(">Partitions").text(), "orders-0", "unknown")
-	holds(t, "brokers", s.typed("3").text(), "     1   unknown")
+	holds(t, "partitions", s.pressKeys(">Partitions").text(), "orders-0", "unknown")
+	holds(t, "brokers", s.pressKeys("3").text(), "     1   unknown")
 }
 
 // The log follows new records, except while it is scrolled back.
@@ -166,7 +166,7 @@ func TestLogStaysWhenScrolledBack(t *testing.T) {
 	h := sampleHistory(100)
 	f := labFrame()
 	f.History = h.Snapshot()
-	s := newScreen(f, 80, 24).typed("v")
+	s := newScreen(f, 80, 24).pressKeys("v")
 	lastRow := func() string { return strings.Split(s.text(), "\n")[21] }
 	more := func(n int) {
 		for range n {
@@ -179,19 +179,19 @@ func TestLogStaysWhenScrolledBack(t *testing.T) {
 	if !strings.Contains(lastRow(), " 100 ") {
 		t.Fatalf("the last row is %q", lastRow())
 	}
-	s.typed("pgup")
+	s.pressKeys("pgup")
 	back := lastRow()
 	more(50)
 	if lastRow() != back {
 		t.Errorf("scrolled back, the last row became %q from %q", lastRow(), back)
 	}
-	s.typed("end")
+	s.pressKeys("end")
 	more(1)
 	if !strings.Contains(lastRow(), "started") || s.records.pinned {
 		t.Errorf("after end the last row is %q", lastRow())
 	}
 	// Records that are dropped move a view that was on them.
-	s.typed("home")
+	s.pressKeys("home")
 	more(6000)
 	if row := lastRow(); row == back || !strings.Contains(s.text(), "dropped") {
 		t.Errorf("the log shows records that are gone: %q", row)
@@ -202,19 +202,19 @@ func TestLogStaysWhenScrolledBack(t *testing.T) {
 func TestLogCursor(t *testing.T) {
 	f := labFrame()
 	f.History = sampleHistory(100).Snapshot()
-	s := newScreen(f, 80, 24).typed("v")
+	s := newScreen(f, 80, 24).pressKeys("v")
 	s.draw()
 	for _, c := range []struct {
 		key  string
 		at   uint64
 		back bool
 	}{{"up", 99, true}, {"up", 98, true}, {"down", 99, true}, {"down", 100, false}, {"down", 100, false}, {"home", 1, true}, {"up", 1, true}, {"pgdown", 16, true}, {"end", 100, false}, {"pgup", 85, true}} {
-		s.typed(c.key)
+		s.pressKeys(c.key)
 		if r, _ := s.records.current(f); r.Position != c.at || s.records.pinned != c.back {
 			t.Errorf("after %s the cursor is on %d, scrolled back %v, want %d, %v", c.key, r.Position, s.records.pinned, c.at, c.back)
 		}
 	}
-	empty := newScreen(labFrame(), 80, 24).typed("v", "up", "enter")
+	empty := newScreen(labFrame(), 80, 24).pressKeys("v", "up", "enter")
 	if empty.dialogs.len() != 0 || !strings.Contains(empty.text(), "nothing has happened yet") {
 		t.Errorf("an empty log:\n%s", empty.text())
 	}
@@ -233,7 +233,7 @@ func TestListsHaveTheFramesOfHome(t *testing.T) {
 			"Brokers": "BROKER", "Requests": "BROKER", "Events": "18:", "Entries": "18:"} {
 			s := newScreen(f, w, 30).at(page)
 			holds(t, page, s.text(), "\n"+edge+first)
-			holds(t, page+", zoomed", s.typed("z").text(), "\n"+edge+first)
+			holds(t, page+", zoomed", s.pressKeys("z").text(), "\n"+edge+first)
 		}
 	}
 }
@@ -241,5 +241,5 @@ func TestListsHaveTheFramesOfHome(t *testing.T) {
 func TestShortLogShowsTheSelectedEvent(t *testing.T) {
 	s := newScreen(productionFrame(t), 120, 30).at("Events")
 	holds(t, "the last event", s.text(), "begin BrokerChange", "enter expands")
-	holds(t, "the first event", s.typed("home").text(), "begin Startup")
+	holds(t, "the first event", s.pressKeys("home").text(), "begin Startup")
 }

@@ -14,7 +14,7 @@ func movingScreen(f *model.Frame, w, h int, keys ...string) *screen {
 	s := newScreen(nil, w, h)
 	s.motion = motion{enabled: true, now: time.UnixMilli(testNow)}
 	s.setFrame(f)
-	return s.typed(keys...)
+	return s.pressKeys(keys...)
 }
 
 // film calls shoot for each picture until nothing moves, and returns how long that has taken.
@@ -66,7 +66,7 @@ func TestABurstIsShownInItsOrder(t *testing.T) {
 		if len(got) != 3 || got[0] != "98►" || !strings.Contains(got[1], "96") || got[2] != "288►" || len(columns) < 4 || took > maxAnimationDelay+2*animationTime {
 			t.Errorf("%v: the marks %q at %d places, in %s", c, got, len(columns), took)
 		}
-		if still := newScreen(after, c.w, c.h).typed(c.key); s.text() != still.text() {
+		if still := newScreen(after, c.w, c.h).pressKeys(c.key); s.text() != still.text() {
 			t.Errorf("%v: at rest, it differs from a screen without motion:\n%s\n%s", c, s.text(), still.text())
 		}
 	}

@@ -46,7 +46,7 @@ func TestEachStepChangesTheNarration(t *testing.T) {
 func (s *randomStepper) stepVisibly() {
 	screen, position := s.text(), s.frame.Position
 	lastBefore, nextBefore := s.narrated()
-	s.typed("right")
+	s.pressKeys("right")
 	s.until("the next pause", func() bool { return s.frame.Run == model.Paused && s.frame.Position > position })
 	last, next := s.narrated()
 	switch {

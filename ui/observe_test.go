@@ -35,18 +35,18 @@ func TestAFollowedController(t *testing.T) {
 		f := besideFrame()
 		topic, _ := f.View.TopicsToBeDeleted.Last()
 		f.Attention = &model.Attention{Deletions: map[string]model.Deletion{topic: {Waits: &model.Blockers{Brokers: []int32{2}}}}}
-		holds(t, "a deletion from before", newScreen(f, size.w, size.h).typed("4", "4").text(), "? of 2", "waiting for broker 2", "missed some steps", "~ = inferred")
+		holds(t, "a deletion from before", newScreen(f, size.w, size.h).pressKeys("4", "4").text(), "? of 2", "waiting for broker 2", "missed some steps", "~ = inferred")
 		seen := *f
 		first := model.Replica{TopicPartition: model.TP(topic, 0), Broker: f.View.Assignment(model.TP(topic, 0)).Replicas[0]}
 		seen.History = after(&model.Mark{Topic: topic, Set: model.ToBeDeleted, On: true},
 			&model.MoveReplica{Replica: first, From: model.ReplicaDeletionStarted, To: model.ReplicaDeletionSuccessful}).History
 		seen.View = inferredFrom(seen.History, f.View)
-		holds(t, "one that was seen to begin", newScreen(&seen, size.w, size.h).typed("4").text(), "~ 1 of 2")
+		holds(t, "one that was seen to begin", newScreen(&seen, size.w, size.h).pressKeys("4").text(), "~ 1 of 2")
 		f.Following.Diverged = 2
 		holds(t, "two diverged", newScreen(f, size.w, size.h).text(), "2 unexpected changes; N for details")
 		f.Following = &model.Following{Why: "nobody holds the role"}
 		holds(t, "not followed", newScreen(f, size.w, size.h).text(), "not following the controller: nobody")
-		holds(t, "not followed", newScreen(f, size.w, size.h).typed(">Queue").text(), "? of 2")
+		holds(t, "not followed", newScreen(f, size.w, size.h).pressKeys(">Queue").text(), "? of 2")
 		f.Alert = "NOT ANSWERING for 12 s: controller 1 has not begun to delete orders"
 		text := newScreen(f, size.w, size.h).text()
 		holds(t, "an alert", text, "NOT ANSWERING for 12 s: controller 1")
@@ -61,7 +61,7 @@ func TestEscCancelsACopyThatIsBeingMade(t *testing.T) {
 	f.Copying = "starting: 3 of 30 brokers"
 	s := newScreen(f, 160, 50)
 	holds(t, "the screen", s.text(), "copying into the lab, starting: 3 of 30 brokers", "esc cancels")
-	if c := s.typed("esc").given(); c != (model.Rehearse{}) {
+	if c := s.pressKeys("esc").given(); c != (model.Rehearse{}) {
 		t.Errorf("esc gives %#v", c)
 	}
 }
@@ -112,7 +112,7 @@ func TestADeletionEndsWithoutItsSteps(t *testing.T) {
 	znodesOnly := func(f *model.Frame) *model.Frame {
 		return &model.Frame{Mode: model.AdminMode, View: f.View, Connection: f.Connection}
 	}
-	s := newScreen(znodesOnly(stage.frame()), 80, 24).typed("4")
+	s := newScreen(znodesOnly(stage.frame()), 80, 24).pressKeys("4")
 	s.following.AwaitDeletion(s.frame, "clicks")
 	s.setFrame(znodesOnly(stage.deleteTopic("clicks").run(nil)))
 	holds(t, "its end", s.text(), "clicks was deleted")

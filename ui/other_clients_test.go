@@ -14,9 +14,9 @@ func TestPauseNamesTheWaitingRequest(t *testing.T) {
 	f := noWayBackFrame()
 	f.ClientWaits = true
 	f.ClientRequest = "to delete clicks"
-	holds(t, "beside the operator's", newScreen(f, 80, 24).typed("4").text(), "client waiting to delete clicks")
+	holds(t, "beside the operator's", newScreen(f, 80, 24).pressKeys("4").text(), "client waiting to delete clicks")
 	f.Stepped = nil
-	holds(t, "held", newScreen(f, 80, 24).typed("4").text(), "resuming in 120 s; will delete orders")
+	holds(t, "held", newScreen(f, 80, 24).pressKeys("4").text(), "resuming in 120 s; will delete orders")
 }
 
 func TestPauseSaysWhenTheRequestIsDone(t *testing.T) {
@@ -24,9 +24,9 @@ func TestPauseSaysWhenTheRequestIsDone(t *testing.T) {
 	for _, answer := range []string{"s", "y"} {
 		f := paused()
 		f.Mode = model.ControlMode
-		s := newScreen(f, 80, 24).typed("D", "'orders", "enter")
+		s := newScreen(f, 80, 24).pressKeys("D", "'orders", "enter")
 		s.setFrame(with(f, samplePlan(1), nil))
-		s.typed("'orders", "enter", answer)
+		s.pressKeys("'orders", "enter", answer)
 		shown := func(at model.Step, state string, done bool) string {
 			next := with(f, samplePlan(1), &model.PlanProgress{Number: 1, State: state, Done: done})
 			next.At = at
@@ -38,16 +38,16 @@ func TestPauseSaysWhenTheRequestIsDone(t *testing.T) {
 		}
 		holds(t, answer, shown(nil, "abandoned", true), "Your request has ended. "+advice)
 		holds(t, answer, shown(nil, "done", true), "Your request is complete. "+advice)
-		holds(t, "Home", s.typed("1").text(), advice)
+		holds(t, "Home", s.pressKeys("1").text(), advice)
 	}
 }
 
 func TestDropAsksForYIfContinuingDeletesTheSame(t *testing.T) {
 	f := outdatedFrame(model.MayLoseData)
 	f.Drop.Plan.DeletedAnyway = []string{"clicks"}
-	s := newScreen(f, 80, 24).typed("4", "space")
+	s := newScreen(f, 80, 24).pressKeys("4", "space")
 	holds(t, "the prompt", s.text(), "A pending request will delete clicks", "y drop")
-	if !slices.Contains(s.typed("y").commands, model.Command(model.DropStep{Position: f.Position})) {
+	if !slices.Contains(s.pressKeys("y").commands, model.Command(model.DropStep{Position: f.Position})) {
 		t.Errorf("y sends %#v", s.commands)
 	}
 }
@@ -55,23 +55,23 @@ func TestDropAsksForYIfContinuingDeletesTheSame(t *testing.T) {
 func TestLateKeysForAClosedQuestionAreIgnored(t *testing.T) {
 	f := outdatedFrame(model.MayLoseData)
 	for name, end := range map[string]func(*screen){
-		"enter":   func(s *screen) { s.typed("enter") },
-		"esc":     func(s *screen) { s.typed("esc") },
+		"enter":   func(s *screen) { s.pressKeys("enter") },
+		"esc":     func(s *screen) { s.pressKeys("esc") },
 		"silence": func(*screen) { time.Sleep(lateKeyWindow) },
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			s := newScreen(f, 80, 24).typed("4", "space")
+			s := newScreen(f, 80, 24).pressKeys("4", "space")
 			s.setFrame(labFrame())
 			s.commands = nil
 			for _, letter := range "abandon" {
 				time.Sleep(lateKeyWindow - time.Millisecond)
-				holds(t, string(letter), s.typed(string(letter)).text(), "key ignored")
+				holds(t, string(letter), s.pressKeys(string(letter)).text(), "key ignored")
 			}
 			if s.commands != nil || s.dialogs.len() != 0 {
 				t.Errorf("the letters send %#v:\n%s", s.commands, s.text())
 			}
 			end(s)
-			if s.typed("?").dialogs.len() != 1 {
+			if s.pressKeys("?").dialogs.len() != 1 {
 				t.Errorf("keys do not count after %s", name)
 			}
 		})

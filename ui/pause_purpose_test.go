@@ -12,7 +12,7 @@ import (
 func resumedAfterRequest() (*screen, *[]model.Command) {
 	before := paused()
 	before.Mode = model.ControlMode
-	s := newScreen(before, 80, 24).typed("4")
+	s := newScreen(before, 80, 24).pressKeys("4")
 
 	after := *before
 	after.Run = model.Running
@@ -40,7 +40,7 @@ func TestKeysMeantForAnEndedPauseStartNoNewOne(t *testing.T) {
 		s, sent := resumedAfterRequest()
 		holds(t, name, s.text(), "RUNNING", "The controller is running again, because your request has ended")
 
-		s.typed(test.keys...)
+		s.pressKeys(test.keys...)
 		if pauses := slices.Contains(*sent, model.Command(model.Pause{})); pauses != test.pauses {
 			t.Errorf("%s: the commands are %#v", name, *sent)
 		}
@@ -55,12 +55,12 @@ func TestOnlyAPlanGivesAPauseItsPurpose(t *testing.T) {
 	f.Mode = model.ControlMode
 	f.Run = model.Running
 	f.At = nil
-	s := newScreen(f, 80, 24).typed("D", "'orders", "enter")
+	s := newScreen(f, 80, 24).pressKeys("D", "'orders", "enter")
 	s.setFrame(with(f, samplePlan(1), nil))
 
 	var sent []model.Command
 	s.onCommand = func(c model.Command) { sent = append(sent, c) }
-	s.typed("'orders", "enter", "s")
+	s.pressKeys("'orders", "enter", "s")
 
 	if !slices.Contains(sent, model.Command(model.Pause{ForPlan: true})) {
 		t.Errorf("the commands are %#v", sent)

@@ -23,9 +23,9 @@ func TestPictures(t *testing.T) {
 	down.Now += 12_000
 	outage.setFrame(down)
 	picture("outage", outage)
-	picture("production", outage.typed("2"))
+	picture("production", outage.pressKeys("2"))
 	production.start(5).rest()
-	picture("election", newScreen(production.catchUp().run(nil), 120, 24).typed("V").previewed())
+	picture("election", newScreen(production.catchUp().run(nil), 120, 24).pressKeys("V").previewed())
 
 	s := newStage()
 	defer s.engine.Close()

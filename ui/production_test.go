@@ -39,7 +39,7 @@ const cartTopic = "prod.eu-west-1.checkout.cart-abandoned.v1"
 
 func TestRowsDoNotJumpUnderTheCursor(t *testing.T) {
 	stage := productionStage(t)
-	idle, busy := newScreen(stage.frame(), 80, 24).typed("2"), newScreen(stage.frame(), 80, 24).typed("2", "down", "down")
+	idle, busy := newScreen(stage.frame(), 80, 24).pressKeys("2"), newScreen(stage.frame(), 80, 24).pressKeys("2", "down", "down")
 	busy.draw()
 	rows, cursor := slices.Clone(busy.topics.visible), busy.chosen()
 	f := stage.kill(5).run(nil)
@@ -50,7 +50,7 @@ func TestRowsDoNotJumpUnderTheCursor(t *testing.T) {
 	if !slices.Equal(busy.topics.visible, rows) || busy.chosen() != cursor {
 		t.Errorf("the rows have moved:\n%s", busy.text())
 	}
-	if busy.typed("g").chosen() != idle.chosen() {
+	if busy.pressKeys("g").chosen() != idle.chosen() {
 		t.Errorf("g does not sort again:\n%s", busy.text())
 	}
 }
@@ -74,11 +74,11 @@ func TestCutNamesStayDistinct(t *testing.T) {
 }
 
 func TestAPickedTopicNeedsOnlyY(t *testing.T) {
-	s := newScreen(productionFrame(t), 80, 24).typed("D", "'prod eu-west abandoned", "enter", "enter")
+	s := newScreen(productionFrame(t), 80, 24).pressKeys("D", "'prod eu-west abandoned", "enter", "enter")
 	if len(s.commands) > 0 {
 		t.Fatalf("without y: %#v", s.commands)
 	}
-	if s.typed("y"); s.given() != model.Command(model.DeleteTopic{Topic: cartTopic}) || s.view != &s.home {
+	if s.pressKeys("y"); s.given() != model.Command(model.DeleteTopic{Topic: cartTopic}) || s.view != &s.home {
 		t.Errorf("y gives %#v:\n%s", s.commands, s.text())
 	}
 }
@@ -93,11 +93,11 @@ func TestAnIncidentShowsItsAssumptions(t *testing.T) {
 	s.setFrame(f)
 	holds(t, "Home", s.text(), "Assuming min.insync.replicas is 1", "press a to query")
 	holds(t, "a larger Home", newScreen(f, 120, 36).text(), "Assuming min.insync.replicas is 1", "last seen at 18:36:04 on PLAINTEXT://127.0.0.1:9093")
-	holds(t, "Topics", s.typed("2").text(), "may reject acks=all", "press a to query")
-	if text := newScreen(f, 120, 36).typed("4").text(); strings.Contains(text, "not queried") {
+	holds(t, "Topics", s.pressKeys("2").text(), "may reject acks=all", "press a to query")
+	if text := newScreen(f, 120, 36).pressKeys("4").text(); strings.Contains(text, "not queried") {
 		t.Errorf("Step needs its rows for the step:\n%s", text)
 	}
-	holds(t, "Brokers", s.typed("3").text(), "down since 18:36:04", "127.0.0.1:9093")
+	holds(t, "Brokers", s.pressKeys("3").text(), "down since 18:36:04", "127.0.0.1:9093")
 }
 
 func TestAnInternalTopicWaitsForTheDeadBroker(t *testing.T) {
@@ -113,7 +113,7 @@ func TestAnInternalTopicWaitsForTheDeadBroker(t *testing.T) {
 }
 
 func TestALongNameLeavesRoomForTheOutcome(t *testing.T) {
-	s := newScreen(productionStage(t).kill(5).deleteTopic(cartTopic).run(nil), 80, 24).typed("4")
+	s := newScreen(productionStage(t).kill(5).deleteTopic(cartTopic).run(nil), 80, 24).pressKeys("4")
 	s.notify(model.Info, "delete topic "+cartTopic+": done: the topic is gone")
 	holds(t, "the notice", s.text(), "delete the topic: done: the topic is gone", cartTopic)
 }

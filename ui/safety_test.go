@@ -18,13 +18,13 @@ import (
 func TestNoKeyActsUnseen(t *testing.T) {
 	f := labFrame()
 	f.ForkOf = &model.ForkOrigin{}
-	s := newScreen(f, 80, 24).typed("3", "K")
+	s := newScreen(f, 80, 24).pressKeys("3", "K")
 	s.resize(59, 24)
-	s.typed("enter", "esc", "r", "space").paste("2")
+	s.pressKeys("enter", "esc", "r", "space").paste("2")
 	if len(s.commands) > 0 {
 		t.Errorf("commands %v", s.commands)
 	}
-	holds(t, "q", s.typed("q").text(), "Quit? y or n")
+	holds(t, "q", s.pressKeys("q").text(), "Quit? y or n")
 	if s.press(keyPress("y")) == nil {
 		t.Error("y does not quit")
 	}
@@ -32,7 +32,7 @@ func TestNoKeyActsUnseen(t *testing.T) {
 
 func TestAPasteRunsNothing(t *testing.T) {
 	for _, key := range []string{"3", ":", "/", "K", "X", "f", "Z", "q"} {
-		s := newScreen(troubleFrame(), 80, 24).typed(key)
+		s := newScreen(troubleFrame(), 80, 24).pressKeys(key)
 		if s.paste("1\ny\rK1\rrestart controller\n"); len(s.commands) > 0 {
 			t.Errorf("after %s: %v", key, s.commands)
 		}
@@ -45,19 +45,19 @@ func TestRemediesAreGuarded(t *testing.T) {
 		f := troubleFrame()
 		f.Mode, f.ReadOnly = mode, mode == model.ObserveMode
 		f.Attention.Concerns[0].Fix[0].Remedy = model.Remedy{Do: "move it", Command: "kstate controller move", Loses: loses, Act: []model.Command{model.MoveController{}}}
-		return newScreen(f, 80, 24).typed("f")
+		return newScreen(f, 80, 24).pressKeys("f")
 	}
-	lossy, late := fix(model.LabMode, "audit-0").typed("enter", "enter"), fix(model.LabMode)
+	lossy, late := fix(model.LabMode, "audit-0").pressKeys("enter", "enter"), fix(model.LabMode)
 	late.setFrame(lossy.frame)
-	for want, s := range map[string]*screen{"y apply": lossy, "the cluster has changed": late.typed("enter"), "clipboard": fix(model.ObserveMode).typed("enter")} {
+	for want, s := range map[string]*screen{"y apply": lossy, "the cluster has changed": late.pressKeys("enter"), "clipboard": fix(model.ObserveMode).pressKeys("enter")} {
 		if holds(t, "a remedy", s.text(), want); len(s.commands) > 0 {
 			t.Errorf("%s: %v", want, s.commands)
 		}
 	}
-	if lossy.typed("y"); len(lossy.commands) != 1 {
+	if lossy.pressKeys("y"); len(lossy.commands) != 1 {
 		t.Errorf("after y: %v", lossy.commands)
 	}
-	holds(t, "admin mode", fix(model.AdminMode).typed("enter").text(), "planning …")
+	holds(t, "admin mode", fix(model.AdminMode).pressKeys("enter").text(), "planning …")
 }
 
 // No order of keys, clicks, sizes and frames causes a panic, draws outside of the terminal, or asks an
@@ -96,7 +96,7 @@ func TestAnyInputInAnyOrder(t *testing.T) {
 				case 6:
 					s.wheel(r.IntN(s.w), r.IntN(s.h), r.IntN(2) == 0)
 				default:
-					s.typed(keys[r.IntN(len(keys))])
+					s.pressKeys(keys[r.IntN(len(keys))])
 				}
 				if s.draw(); r.IntN(20) == 0 {
 					checkOutside(t, string(mode)+", "+s.viewName(s.view), s.draw(), s.w, s.h)
@@ -122,7 +122,7 @@ func TestASCII(t *testing.T) {
 		for _, key := range strings.Split("1234567890v?", "") {
 			s := newScreen(f, 160, 70)
 			s.canvas.ASCII = true
-			out := s.typed(key).draw()
+			out := s.pressKeys(key).draw()
 			if strings.ContainsFunc(out, func(r rune) bool { return r > '~' }) || strings.Count(out, "?") != strings.Count(s.text(), "?") {
 				t.Errorf("after %s:\n%s", key, out)
 			}
@@ -133,8 +133,8 @@ func TestASCII(t *testing.T) {
 func TestASCIINamesTheArrowKeys(t *testing.T) {
 	s := newScreen(paused(), 160, 50)
 	s.canvas.ASCII = true
-	holds(t, "Step", ansi.Strip(s.typed("4").draw()), "<- -> step", "up/down states")
-	holds(t, "the help", ansi.Strip(s.typed("?").draw()), "-> l   step forward", "<- -> page", "up/down scroll")
+	holds(t, "Step", ansi.Strip(s.pressKeys("4").draw()), "<- -> step", "up/down states")
+	holds(t, "the help", ansi.Strip(s.pressKeys("?").draw()), "-> l   step forward", "<- -> page", "up/down scroll")
 }
 
 // Colours on white have the contrast that WCAG asks of text.
@@ -158,7 +158,7 @@ func TestARowGetsItsOwnRemedy(t *testing.T) {
 	for id := range int32(3) {
 		s.kill(id + 1).run(nil)
 	}
-	screen := newScreen(s.start(1).run(nil), 80, 24).typed("!", "G", "f", "down", "enter")
+	screen := newScreen(s.start(1).run(nil), 80, 24).pressKeys("!", "G", "f", "down", "enter")
 	if got := screen.given().(model.PreviewElection); got.Scope.Subject.Name() != "orders-2" {
 		t.Errorf("f previews %+v", got)
 	}
@@ -167,7 +167,7 @@ func TestARowGetsItsOwnRemedy(t *testing.T) {
 func TestOldFindingsAreNotShownAsFacts(t *testing.T) {
 	f := disconnectedFrame()
 	f.Attention = troubleFrame().Attention
-	s := newScreen(f, 80, 24).typed("L")
+	s := newScreen(f, 80, 24).pressKeys("L")
 	if holds(t, "without a connection", s.text(), "health unknown", " 34s", "a copy would be out of date"); len(s.commands) > 0 {
 		t.Errorf("commands %v", s.commands)
 	}
@@ -177,14 +177,14 @@ func TestOldFindingsAreNotShownAsFacts(t *testing.T) {
 func TestAStaleScreenTakesNoChange(t *testing.T) {
 	plan := samplePlan(1)
 	plan.Risk = model.NoDataLoss
-	s := newScreen(adminFrame(), 80, 24).typed("M")
+	s := newScreen(adminFrame(), 80, 24).pressKeys("M")
 	stale := with(s.frame, plan, nil)
 	stale.Connection.Connected = false
 	s.setFrame(stale)
 	holds(t, "the open plan", s.text(), "Nothing can be written: ZooKeeper is unreachable")
-	holds(t, "y", s.typed("y").text(), "Nothing can be written: ZooKeeper is unreachable")
+	holds(t, "y", s.pressKeys("y").text(), "Nothing can be written: ZooKeeper is unreachable")
 	for _, key := range []string{"D", "V", "f"} {
-		holds(t, key, s.typed("esc", key).text(), "\n STALE  "+key+": ZooKeeper is unreachable")
+		holds(t, key, s.pressKeys("esc", key).text(), "\n STALE  "+key+": ZooKeeper is unreachable")
 	}
 	if want := []model.Command{model.MoveController{}, model.Withdraw{Number: 1}}; !slices.Equal(s.commands, want) {
 		t.Errorf("commands %#v", s.commands)

@@ -96,7 +96,7 @@ func TestNothingOutsideTheTerminal(t *testing.T) {
 		for range r.IntN(3) {
 			if k := keys[r.IntN(len(keys))]; k != "" {
 				pressed = append(pressed, k)
-				s.typed(k)
+				s.pressKeys(k)
 			}
 		}
 		checkOutside(t, fmt.Sprintf("%s %dx%d view %s keys %v", name, w, h, s.viewName(s.view), pressed), s.draw(), w, h)
@@ -154,7 +154,7 @@ func TestLongNotice(t *testing.T) {
 	if row := strings.Split(s.text(), "\n")[22]; !strings.HasSuffix(row, "… N full message") {
 		t.Errorf("the last row is %q", row)
 	}
-	if s.typed("N"); !strings.Contains(s.text(), "so on to the end") {
+	if s.pressKeys("N"); !strings.Contains(s.text(), "so on to the end") {
 		t.Errorf("the notice is not shown whole:\n%s", s.text())
 	}
 }
@@ -177,7 +177,7 @@ func TestNotices(t *testing.T) {
 	if strings.Contains(s.text(), "lost the connection") {
 		t.Error("the notice stays, and was shown twice")
 	}
-	s = newScreen(disconnectedFrame(), 80, 24).typed("2")
+	s = newScreen(disconnectedFrame(), 80, 24).pressKeys("2")
 	if strings.Contains(s.text(), "lost the connection") {
 		t.Error("a key does not take the notice away")
 	}

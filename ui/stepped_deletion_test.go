@@ -52,10 +52,10 @@ func (s *screen) readWarning() *screen {
 
 func TestNoWayBackIsPassedOnlyByTheArrowInStep(t *testing.T) {
 	f := noWayBackFrame()
-	holds(t, "Step", newScreen(f, 80, 24).typed("4").text(), "NO WAY BACK")
+	holds(t, "Step", newScreen(f, 80, 24).pressKeys("4").text(), "NO WAY BACK")
 	for _, place := range [][]string{{"4"}, {"4", "enter"}, {">Queue"}, {"1"}, {"2"}, {"3"}, {"5"}, {"6"}} {
 		for _, key := range everyKey() {
-			s := newScreen(f, 80, 24).typed(place...)
+			s := newScreen(f, 80, 24).pressKeys(place...)
 			inStep := s.showsSteps()
 			s.draw()
 			s.readWarning()
@@ -73,27 +73,27 @@ func TestNoWayBackIsPassedOnlyByTheArrowInStep(t *testing.T) {
 
 func TestTheFooterSaysThatSpaceFinishesASteppedDeletion(t *testing.T) {
 	f := noWayBackFrame()
-	holds(t, "current", newScreen(f, 80, 24).typed("4").text(), "space delete topic", "Q abandon")
+	holds(t, "current", newScreen(f, 80, 24).pressKeys("4").text(), "space delete topic", "Q abandon")
 	outdated := outdatedFrame(model.NoDataLoss)
 	outdated.Stepped = f.Stepped
-	holds(t, "outdated", newScreen(outdated, 80, 24).typed("4").text(), "space drop")
+	holds(t, "outdated", newScreen(outdated, 80, 24).pressKeys("4").text(), "space drop")
 }
 
 func TestNoWayBackIgnoresAKeyThatIsHeldDown(t *testing.T) {
 	f := noWayBackFrame()
 	synctest.Test(t, func(t *testing.T) {
-		s := newScreen(f, 80, 24).typed("4")
+		s := newScreen(f, 80, 24).pressKeys("4")
 		s.draw()
 		for range 5 {
 			time.Sleep(minReadingTime - time.Millisecond)
-			s.typed("right")
+			s.pressKeys("right")
 		}
 		holds(t, "held down", s.text(), "key ignored")
 		if slices.ContainsFunc(s.commands, story.LetsRun) {
 			t.Errorf("it sends %#v", s.commands)
 		}
 		time.Sleep(minReadingTime)
-		if !slices.ContainsFunc(s.typed("right").commands, story.LetsRun) {
+		if !slices.ContainsFunc(s.pressKeys("right").commands, story.LetsRun) {
 			t.Error("a deliberate key does not count")
 		}
 	})
@@ -104,18 +104,18 @@ func TestQLeavesAClientsRequestUnlessTabIncludesIt(t *testing.T) {
 	f.ContinuesAt = 0
 	f.Request = &model.HeldRequest{What: "the reassignment of clicks-0"}
 	want := []model.Command{model.PreviewDrop{Position: f.Position}, model.PreviewDrop{Position: f.Position, Abandon: true, Prevent: true}}
-	if got := newScreen(f, 80, 24).typed("Q", "tab").commands; !reflect.DeepEqual(got, want) {
+	if got := newScreen(f, 80, 24).pressKeys("Q", "tab").commands; !reflect.DeepEqual(got, want) {
 		t.Errorf("got %#v", got)
 	}
 }
 
 func TestEachDropSaysFirstThatItAbandonsADeletion(t *testing.T) {
-	holds(t, "q", newScreen(noWayBackFrame(), 80, 24).typed("q").text(), "First it will abandon the deletion of orders")
+	holds(t, "q", newScreen(noWayBackFrame(), 80, 24).pressKeys("q").text(), "First it will abandon the deletion of orders")
 	f := outdatedFrame(model.NoDataLoss)
 	f.Stepped = noWayBackFrame().Stepped
-	s := newScreen(f, 120, 36).typed("4")
+	s := newScreen(f, 120, 36).pressKeys("4")
 	holds(t, "outdated", s.text(), "This will abandon the deletion of orders")
-	if s.typed("space").dialogs.len() != 1 {
+	if s.pressKeys("space").dialogs.len() != 1 {
 		t.Errorf("space does not ask, and sends %#v", s.commands)
 	}
 }
@@ -125,12 +125,12 @@ func TestTheOutcomeOfARescueStaysUntilItIsSeen(t *testing.T) {
 	f := labFrame()
 	f.ContinuedAt = f.Now
 	f.Dropped = &model.Notice{At: f.Now, Level: model.Warn, Text: outcome}
-	s := newScreen(f, 80, 24).typed("4", "?")
+	s := newScreen(f, 80, 24).pressKeys("4", "?")
 	later := *f
 	later.Now += dropReadingMillis
 	s.setFrame(&later)
-	holds(t, "after a dialog", s.typed("esc").text(), outcome)
-	if text := s.typed("down").text(); strings.Contains(text, outcome) {
+	holds(t, "after a dialog", s.pressKeys("esc").text(), outcome)
+	if text := s.pressKeys("down").text(); strings.Contains(text, outcome) {
 		t.Errorf("a key does not remove it:\n%s", text)
 	}
 }
@@ -138,11 +138,11 @@ func TestTheOutcomeOfARescueStaysUntilItIsSeen(t *testing.T) {
 func TestTheChoiceFollowsTheNameDuringAPause(t *testing.T) {
 	f := paused()
 	f.Mode = model.ControlMode
-	s := newScreen(f, 80, 24).typed("D", "'orders", "enter")
+	s := newScreen(f, 80, 24).pressKeys("D", "'orders", "enter")
 	s.setFrame(with(f, samplePlan(1), nil))
-	holds(t, "the plan", s.typed("'orders", "enter").text(), "s step  y delete", "the controller stays paused")
+	holds(t, "the plan", s.pressKeys("'orders", "enter").text(), "s step  y delete", "the controller stays paused")
 	want := []model.Command{model.Pause{ForPlan: true}, model.Consent{Number: 1, Typed: "orders"}}
-	if got := s.typed("s").commands[1:]; !slices.Equal(got, want) {
+	if got := s.pressKeys("s").commands[1:]; !slices.Equal(got, want) {
 		t.Errorf("s gives %#v", got)
 	}
 }
@@ -150,9 +150,9 @@ func TestTheChoiceFollowsTheNameDuringAPause(t *testing.T) {
 func TestNoRescueIsPromisedWithoutZooKeeper(t *testing.T) {
 	f := noWayBackFrame()
 	f.Connection.Connected = false
-	s := newScreen(f, 200, 50).typed("4")
+	s := newScreen(f, 200, 50).pressKeys("4")
 	holds(t, "Step", s.text(), "cannot abandon the deletion of orders", "/admin/delete_topics/orders", "will try to abandon")
-	if text := s.typed("q").text(); strings.Contains(text, "it will abandon") {
+	if text := s.pressKeys("q").text(); strings.Contains(text, "it will abandon") {
 		t.Errorf("q promises too much:\n%s", text)
 	}
 }
@@ -163,11 +163,11 @@ func TestSpaceThatComesTooLateForAPlaybackDeletesNothing(t *testing.T) {
 	playing.Run = model.Running
 	playing.Past = &model.Past{Record: present.History.End() - 1, Present: present}
 	synctest.Test(t, func(t *testing.T) {
-		s := newScreen(&playing, 80, 24).typed("6")
+		s := newScreen(&playing, 80, 24).pressKeys("6")
 		s.setFrame(present)
 		for _, asks := range []bool{false, true} {
 			time.Sleep(10 * time.Second)
-			s.typed("space")
+			s.pressKeys("space")
 			if slices.ContainsFunc(s.commands, story.LetsRun) || (s.dialogs.len() > 0) != asks {
 				t.Fatalf("it sends %#v:\n%s", s.commands, s.text())
 			}
@@ -181,7 +181,7 @@ func TestNoWayBackInALateFrameIgnoresTheArrow(t *testing.T) {
 	earlier.Position--
 	for _, isDrawn := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
-			s := newScreen(&earlier, 80, 24).typed("4").readWarning()
+			s := newScreen(&earlier, 80, 24).pressKeys("4").readWarning()
 			s.setFrame(f)
 			if isDrawn {
 				s.draw()
@@ -200,16 +200,16 @@ func TestOutdatedStepIsNotDroppedByAHeldKey(t *testing.T) {
 	f := outdatedFrame(model.NoDataLoss)
 	drop := model.Command(model.DropStep{Position: f.Position})
 	synctest.Test(t, func(t *testing.T) {
-		s := newScreen(f, 80, 24).typed("4")
+		s := newScreen(f, 80, 24).pressKeys("4")
 		for range 50 {
 			time.Sleep(keyRepeatGap / 2)
-			s.typed("right")
+			s.pressKeys("right")
 		}
 		if slices.Contains(s.commands, drop) {
 			t.Error("a held key drops the step")
 		}
 		time.Sleep(minReadingTime)
-		if !slices.Contains(s.typed("right").commands, drop) {
+		if !slices.Contains(s.pressKeys("right").commands, drop) {
 			t.Error("a deliberate key does not count")
 		}
 	})

@@ -44,7 +44,7 @@ func TestStopsDoNotDependOnThePace(t *testing.T) {
 				for result := regexp.MustCompile(c.result); o.frame.At != nil; {
 					list = append(list, answeringBroker.ReplaceAllString(announcedRows.FindStringSubmatch(o.text())[1], ""))
 					time.Sleep(reading)
-					o.typed("right")
+					o.pressKeys("right")
 					o.until("a stop or the result", func() bool {
 						return o.frame.Run == model.Paused && !o.steps.hasInFlight() && (o.frame.At != nil || result.MatchString(o.text()))
 					})

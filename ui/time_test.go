@@ -125,7 +125,7 @@ func TestACopySaysThatTheRealControllerIsHeld(t *testing.T) {
 	f := labFrame()
 	f.Original = labFrame()
 	f.Original.Mode, f.Original.Run = model.ControlMode, model.Paused
-	holds(t, "a copy", newScreen(f, 80, 24).typed("ctrl+c").text(), "the real controller is paused", "it will resign")
+	holds(t, "a copy", newScreen(f, 80, 24).pressKeys("ctrl+c").text(), "the real controller is paused", "it will resign")
 }
 
 func TestACopyPausesBeforeTheSameStep(t *testing.T) {
@@ -181,7 +181,7 @@ func TestAReplaySaysWhatItLacks(t *testing.T) {
 	o := replayed(t, "")
 	o.play("~REPLAY")
 	o.frame.Doubts, o.frame.Past.NoZnodes = 1, true
-	holds(t, "damaged logs", o.typed("L").text(), "INCOMPLETE", "no znodes to copy")
+	holds(t, "damaged logs", o.pressKeys("L").text(), "INCOMPLETE", "no znodes to copy")
 }
 
 func TestACopyIsStuckAsItsOriginalIs(t *testing.T) {
@@ -304,7 +304,7 @@ func TestACopyOfASlowedLabBeginsPaused(t *testing.T) {
 }
 
 func TestADialogThatACopyClosesSaysSo(t *testing.T) {
-	s, f := newScreen(labFrame(), 80, 24).typed("C"), labFrame()
+	s, f := newScreen(labFrame(), 80, 24).pressKeys("C"), labFrame()
 	f.Original = labFrame()
 	s.setFrame(f)
 	holds(t, "the copy", s.text(), "was closed because")

@@ -43,11 +43,11 @@ func (o *operator) followTour(press, see string) {
 	for _, key := range tourKey.FindAllStringSubmatch(press, -1) {
 		switch {
 		case key[1] != "":
-			o.typed("'" + key[2])
+			o.pressKeys("'" + key[2])
 		case key[2] == "space" && !o.pace.Held: // a reader is slower than the brokers
 			o.play("idle|space")
 		default:
-			o.typed(arrows.Replace(key[2]))
+			o.pressKeys(arrows.Replace(key[2]))
 		}
 	}
 	quotes := tourQuote.FindAllStringSubmatch(see, -1)

@@ -48,7 +48,7 @@ func TestElectionPreviewDoubtsAHalfDeletedTopic(t *testing.T) {
 		p := newHalfDeletedPlay(t)
 		p.startObserver(p.cluster.Store) // this one has not seen the request
 		p.pass(restTime)
-		p.observer.typed("V", "3")
+		p.observer.pressKeys("V", "3")
 		p.pass(time.Second)
 		text := strings.Join(strings.Fields(p.observer.text()), " ")
 		if strings.Contains(text, "No data loss") || !strings.Contains(text, "Not advised for 2 partitions") {

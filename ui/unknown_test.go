@@ -16,7 +16,7 @@ func TestOnStandbyNothingLooksEmpty(t *testing.T) {
 		f.Term = &model.Term{}
 		s := newScreen(f, size.w, size.h)
 		for _, key := range []string{"1", "2", ">Partitions", "3", ">Queue", ">Requests", "8"} {
-			text := s.typed(key).text()
+			text := s.pressKeys(key).text()
 			holds(t, "view "+key, text, "STANDBY", "Broker 3 is the controller; press M to take over")
 			for _, claim := range []string{"idle", "no topics", "no partitions", "0 topics", "0 brokers", "nothing to delete", "│ 0 ", "│0 ", "no epoch", "0 up"} {
 				if strings.Contains(text, claim) {

@@ -18,7 +18,7 @@ func TestLiveDeletionLightsItsWholePath(t *testing.T) {
 		s.Now += answersAfter
 		screen.setFrame(s.run(nil))
 		for _, tab := range []string{"1", "4"} {
-			text := screen.typed(tab).text()
+			text := screen.pressKeys(tab).text()
 			sum := 0
 			for _, x := range screen.graphs.scene.Traffic {
 				sum += x.N
@@ -35,7 +35,7 @@ func TestLiveDeletionIsOneRowOfTheLog(t *testing.T) {
 	defer s.engine.Close()
 	s.deleteTopic("orders").run(nil)
 	s.kill(3).run(nil)
-	text := newScreen(s.deleteTopic("clicks").run(nil), 160, 50).typed("5").text()
+	text := newScreen(s.deleteTopic("clicks").run(nil), 160, 50).pressKeys("5").text()
 	holds(t, "the log", text,
 		"deletion of orders requested: topic gone, 9 replicas deleted",
 		"deletion of clicks requested: blocked, 2 replicas deleted")
@@ -51,7 +51,7 @@ func TestBlockedDeletionNamesItsSetOnlyInStep(t *testing.T) {
 		if home := screen.text(); strings.Contains(home, "topicsIneligibleForDeletion") {
 			t.Errorf("Home names one of Kafka's sets:\n%s", home)
 		}
-		holds(t, "Step", screen.typed("4").text(), "topicsIneligibleForDeletion")
+		holds(t, "Step", screen.pressKeys("4").text(), "topicsIneligibleForDeletion")
 	}
 }
 
@@ -60,7 +60,7 @@ func TestDemosAreNotOfferedWhileAStepIsHeld(t *testing.T) {
 	f.Run = model.Paused
 	holds(t, "an idle controller", newScreen(f, 120, 36).text(), "Step through a deletion")
 	f.At = &model.Begin{Event: model.QueuedEvent{Event: &model.TopicDeletion{}}}
-	if s := newScreen(f, 120, 36).typed("enter"); len(s.commands) > 0 || strings.Contains(s.text(), "Step through a deletion") {
+	if s := newScreen(f, 120, 36).pressKeys("enter"); len(s.commands) > 0 || strings.Contains(s.text(), "Step through a deletion") {
 		t.Errorf("enter sends %v:\n%s", s.commands, s.text())
 	}
 }

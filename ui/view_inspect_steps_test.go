@@ -171,7 +171,7 @@ func (s *randomStepper) inspectSteps() {
 		s.inspector.Reveal(cursor)
 		taken := s.frame.History.End()
 		step := s.frame.At
-		s.typed("s")
+		s.pressKeys("s")
 		s.until("the step", func() bool {
 			for taken < s.frame.History.End() && s.frame.History.Record(taken).Step != step { // inputs may come first
 				taken++
@@ -184,7 +184,7 @@ func (s *randomStepper) inspectSteps() {
 	}
 	for range min(steps, 4) {
 		from := s.frame.Moment()
-		s.typed("b")
+		s.pressKeys("b")
 		s.until("the step before", func() bool { return s.frame.Past != nil && s.frame.Moment() < from && s.isInspected() })
 		start := s.frame.Moment() - 1
 		for r := s.frame.History.Record(start); !r.Stop && (r.Passed || !size.StopsAt(r, model.Phase{})); r = s.frame.History.Record(start) {
@@ -192,7 +192,7 @@ func (s *randomStepper) inspectSteps() {
 		}
 		s.checkMarks(s.valuesBefore(start), s.valuesBefore(s.frame.Moment()))
 	}
-	s.typed(".")
+	s.pressKeys(".")
 	s.until("the present", func() bool { return s.frame.Past == nil })
 }
 

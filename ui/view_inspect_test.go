@@ -44,7 +44,7 @@ func inspectedDeletion(w, h int) *screen {
 	f.Queue, f.QueueLen = st.engine.Queue(h)
 	f.Open = st.engine.OpenRequests(h)
 	s.inspected(f, st.Store.Znodes()).draw()
-	return s.typed("right", "home", "n")
+	return s.pressKeys("right", "home", "n")
 }
 
 func TestInspectAtEachSize(t *testing.T) {
@@ -69,13 +69,13 @@ func TestInspectOpensAtTheRowOfAList(t *testing.T) {
 		{[]string{">Partitions", "end", "right", "right"}, "Controller/allTopics/unclean/0/2"},
 		{[]string{"3", "end"}, "Controller/liveBrokers/3"},
 	} {
-		s := newScreen(labFrame(), 80, 24).typed(c.keys...)
+		s := newScreen(labFrame(), 80, 24).pressKeys(c.keys...)
 		list := s.text()
-		s.typed("enter")
+		s.pressKeys("enter")
 		if !s.showsInspect() || s.inspector.Cursor() != c.want {
 			t.Errorf("%v leads to %s, want %s", c.keys, s.inspector.Cursor(), c.want)
 		}
-		if got := s.typed("esc").text(); got != list {
+		if got := s.pressKeys("esc").text(); got != list {
 			t.Errorf("%v: esc leads to\n%s", c.keys, got)
 		}
 		if s.given() != model.Command(model.Inspect{}) {
@@ -87,12 +87,12 @@ func TestInspectOpensAtTheRowOfAList(t *testing.T) {
 func TestInspectNeverStepsByArrows(t *testing.T) {
 	s := inspectedDeletion(80, 24)
 	s.commands = nil
-	s.typed("right", "l", "left", "h", "up", "down", "n", "enter")
+	s.pressKeys("right", "l", "left", "h", "up", "down", "n", "enter")
 	if len(s.commands) > 0 {
 		t.Errorf("it sends %#v", s.commands)
 	}
 	holds(t, "the keys", s.text(), "s step", "b step back", "/ find", "n next change")
-	holds(t, "the help", s.typed("?").text(), "→ l    expand the row")
+	holds(t, "the help", s.pressKeys("?").text(), "→ l    expand the row")
 }
 
 func TestInspectChangesNothingForAZnodeOrAVanishedRow(t *testing.T) {
@@ -151,24 +151,24 @@ func TestInspectErasesNothingInControlMode(t *testing.T) {
 		}
 		synctest.Test(t, func(t *testing.T) {
 			for _, keys := range tries {
-				s := newScreen(f, 80, 24).typed("6")
+				s := newScreen(f, 80, 24).pressKeys("6")
 				if len(keys[1]) == 1 {
 					for _, key := range keys {
 						s.press(keyPress(key))
 					}
 				} else {
-					s.typed(keys...)
+					s.pressKeys(keys...)
 				}
 				continues := f.Stepped == nil && (keys[0] == "space" || keys[0] == "c")
 				if slices.ContainsFunc(s.commands, story.LetsRun) != continues {
 					t.Errorf("%s: %v sends %#v", name, keys, s.commands)
 				}
 			}
-			s := newScreen(f, 80, 24).typed("6", "s")
+			s := newScreen(f, 80, 24).pressKeys("6", "s")
 			holds(t, name, s.text(), "[6 Inspect]", "go to Step")
-			s.typed("4").draw()
+			s.pressKeys("4").draw()
 			time.Sleep(minReadingTime)
-			if s.typed("right").given() != model.Command(model.StepBy{Grain: model.EffectGrain, Position: f.Position}) {
+			if s.pressKeys("right").given() != model.Command(model.StepBy{Grain: model.EffectGrain, Position: f.Position}) {
 				t.Errorf("%s: in Step, → sends %#v", name, s.given())
 			}
 		})
@@ -181,10 +181,10 @@ func TestInspectTakesAHarmlessStepInControlMode(t *testing.T) {
 	st.kill(1).takeUntil(isWrite)
 	f := st.frame()
 	f.Mode = model.ControlMode
-	if s := newScreen(f, 80, 24).typed("6", "s"); !s.showsInspect() || !story.LetsRun(s.given()) {
+	if s := newScreen(f, 80, 24).pressKeys("6", "s"); !s.showsInspect() || !story.LetsRun(s.given()) {
 		t.Errorf("s sends %#v:\n%s", s.given(), s.text())
 	}
-	if s := newScreen(f, 80, 24).typed("6", "u", "s"); !s.showsInspect() || story.LetsRun(s.given()) {
+	if s := newScreen(f, 80, 24).pressKeys("6", "u", "s"); !s.showsInspect() || story.LetsRun(s.given()) {
 		t.Errorf("a step by transitions without its forecast sends %#v:\n%s", s.given(), s.text())
 	}
 }
@@ -204,7 +204,7 @@ func TestInspectOfABlockedDeletion(t *testing.T) {
 }
 
 func TestStepShowsTheChangesWhereItHasRoom(t *testing.T) {
-	s := inspectedDeletion(200, 50).typed("4")
+	s := inspectedDeletion(200, 50).pressKeys("4")
 	holds(t, "a large Step", s.text(), "Changed since the last stop", "9 replicas  ", "OnlineReplica → OfflineReplica")
 	s.resize(120, 30)
 	if s.given() != model.Command(model.Inspect{}) || strings.Contains(s.text(), "Changed since") {

@@ -84,14 +84,14 @@ func TestEachElectionHasItsStory(t *testing.T) {
 		c.begin(s)
 		f := s.atElection().frame()
 		for _, size := range [][2]int{{80, 24}, {120, 36}, {200, 50}} {
-			text := newScreen(f, size[0], size[1]).typed("4").text()
+			text := newScreen(f, size[0], size[1]).pressKeys("4").text()
 			holds(t, c.name, text, c.shown...)
 			if strings.Contains(text, "Deletion queue") || strings.Contains(text, "NO WAY BACK") != (c.name == "unclean") {
 				t.Errorf("%s:\n%s", c.name, text)
 			}
 			fmt.Fprintln(&all, text)
 		}
-		holds(t, c.name+", in the smallest terminal", newScreen(f, minWidth, minHeight).typed("4").text(), "Election for orders-0", "broker 1 ", "Next ═  ", " orders-0 (strategy: ")
+		holds(t, c.name+", in the smallest terminal", newScreen(f, minWidth, minHeight).pressKeys("4").text(), "Election for orders-0", "broker 1 ", "Next ═  ", " orders-0 (strategy: ")
 		s.engine.Close()
 	}
 	golden(t, "election_steps", all.String())
@@ -103,7 +103,7 @@ func TestAfterTheWriteTheScreenSaysSo(t *testing.T) {
 	defer s.engine.Close()
 	at := func(want func(model.Step) bool, keys ...string) string {
 		s.takeUntil(want)
-		return newScreen(s.frame(), 80, 24).typed(keys...).text()
+		return newScreen(s.frame(), 80, 24).pressKeys(keys...).text()
 	}
 	online := func(at model.Step) bool {
 		m, ok := at.(*model.MovePartition)
@@ -128,29 +128,29 @@ func TestAfterTheWriteTheScreenSaysSo(t *testing.T) {
 
 func TestALargeElectionIsCountedByOutcome(t *testing.T) {
 	f := productionStage(t).kill(5).atElection().frame()
-	screen := newScreen(f, 80, 24).typed("4")
+	screen := newScreen(f, 80, 24).pressKeys("4")
 	holds(t, "the counts", screen.text(), "Election for 98 partitions",
 		"Elect leaders for 96 partitions; no eligible leader for 2 more.", "broker 5  down")
-	golden(t, "election_production", screen.text()+"\n"+newScreen(f, 120, 36).typed("4").text())
-	holds(t, "the bars", newScreen(f, 200, 58).typed("4").text(), "broker 5   98 →   0   -98", "and 93 more: 93 get a new leader", "► next leader")
-	holds(t, "the list", screen.typed("enter", "enter").text(), "2 have no live in-sync replica", "96 get a new leader", "leader 5 → 6")
-	holds(t, "another partition", screen.typed("enter").text(), "no eligible leader, so nothing is written", "broker 5  down (still in the ISR)")
-	holds(t, "one that was only counted", screen.typed("enter", "enter", "end", "enter").text(), "__transaction_state-44: leader", "first live, in-sync replica")
+	golden(t, "election_production", screen.text()+"\n"+newScreen(f, 120, 36).pressKeys("4").text())
+	holds(t, "the bars", newScreen(f, 200, 58).pressKeys("4").text(), "broker 5   98 →   0   -98", "and 93 more: 93 get a new leader", "► next leader")
+	holds(t, "the list", screen.pressKeys("enter", "enter").text(), "2 have no live in-sync replica", "96 get a new leader", "leader 5 → 6")
+	holds(t, "another partition", screen.pressKeys("enter").text(), "no eligible leader, so nothing is written", "broker 5  down (still in the ISR)")
+	holds(t, "one that was only counted", screen.pressKeys("enter", "enter", "end", "enter").text(), "__transaction_state-44: leader", "first live, in-sync replica")
 }
 
 // The winner of the last election may be the broker that has just died.
 func TestAnElectionGivesWayToTheNextFailure(t *testing.T) {
 	s := ordersStage([]int32{3, 1, 2})
 	defer s.engine.Close()
-	holds(t, "at rest", newScreen(s.kill(3).run(nil), 80, 24).typed("4").text(), "Broker 3 went down ─ 18:36:04", "Election for orders-0 ─ OfflinePartition")
+	holds(t, "at rest", newScreen(s.kill(3).run(nil), 80, 24).pressKeys("4").text(), "Broker 3 went down ─ 18:36:04", "Election for orders-0 ─ OfflinePartition")
 	s.kill(1).takeUntil(func(at model.Step) bool { _, ok := at.(*model.Link); return ok })
-	if text := newScreen(s.frame(), 80, 24).typed("4").text(); strings.Contains(text, "Election for") || strings.Contains(text, "Deletion queue") {
+	if text := newScreen(s.frame(), 80, 24).pressKeys("4").text(); strings.Contains(text, "Election for") || strings.Contains(text, "Deletion queue") {
 		t.Errorf("in the next event:\n%s", text)
 	}
 }
 
 func TestACleanElectionNamesWhatStaysOffline(t *testing.T) {
-	holds(t, "preferred", newScreen(onlyUncleanHelps(), 80, 24).typed("V", "1").previewed().text(), "orders-0 will stay offline", "(press 3)")
+	holds(t, "preferred", newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V", "1").previewed().text(), "orders-0 will stay offline", "(press 3)")
 }
 
 // A deletion that waits heads the view only until there is something else to step through, or if the operator asks.
@@ -158,13 +158,13 @@ func TestABlockedDeletionGivesWayToTheNextRequest(t *testing.T) {
 	s := newStage()
 	defer s.engine.Close()
 	s.kill(3).rest()
-	screen := newScreen(s.deleteTopic("clicks").run(nil), 80, 24).typed("4")
+	screen := newScreen(s.deleteTopic("clicks").run(nil), 80, 24).pressKeys("4")
 	holds(t, "at rest", screen.text(), "Deletion queue", "► clicks")
 	screen.setFrame(s.kill(1).atElection().frame())
 	holds(t, "after a death", screen.text(), "Broker 1 went down", "Election for 3 partitions")
 	screen.setFrame(s.run(nil))
 	holds(t, "at its end", screen.text(), "Broker 1 went down")
-	screen.typed("J").setFrame(s.kill(2).atElection().frame())
+	screen.pressKeys("J").setFrame(s.kill(2).atElection().frame())
 	holds(t, "if it was chosen", screen.text(), "Deletion queue", "► clicks")
 }
 
@@ -173,7 +173,7 @@ func TestABrokerThatIsCutOffIsNotCalledTold(t *testing.T) {
 	defer s.engine.Close()
 	f := s.kill(3).run(nil)
 	f.Channels = []model.Channel{{Broker: 1, Depth: 1}, {Broker: 2, Connected: true, Depth: 1}}
-	holds(t, "the stages", newScreen(f, 80, 24).typed("4").text(), "● no response from broker 1")
+	holds(t, "the stages", newScreen(f, 80, 24).pressKeys("4").text(), "● no response from broker 1")
 }
 
 func TestAPaneWithoutRoomForAPartitionIsLeftOut(t *testing.T) {
@@ -181,7 +181,7 @@ func TestAPaneWithoutRoomForAPartitionIsLeftOut(t *testing.T) {
 	defer s.engine.Close()
 	f := s.kill(1).atElection().frame()
 	for h := minHeight; h < 45; h++ {
-		text := newScreen(f, 120, h).typed("4").text()
+		text := newScreen(f, 120, h).pressKeys("4").text()
 		if _, list, shown := strings.Cut(text, "Partitions in this election"); shown && strings.Contains(strings.Split(list, "\n")[1], " more ") {
 			t.Errorf("%d rows:\n%s", h, text)
 		}

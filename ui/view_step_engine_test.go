@@ -40,13 +40,13 @@ func TestEnginePanesNameTheLastZnodesOfALargeTopic(t *testing.T) {
 	s := ordersStage(slices.Repeat([][]int32{{1, 2}}, 100)...)
 	defer s.engine.Close()
 	s.deleteTopic("orders").takeUntil(func(at model.Step) bool { return isWrite(at) && at.(*model.Call).DeletedTopic() != "" })
-	holds(t, "Writes", newScreen(s.frame(), 120, 36).typed("4").text(), "delete /brokers/topics/orders ", "delete /admin/delete_topics/orders")
+	holds(t, "Writes", newScreen(s.frame(), 120, 36).pressKeys("4").text(), "delete /brokers/topics/orders ", "delete /admin/delete_topics/orders")
 }
 
 func TestEnginePanesHideSecrets(t *testing.T) {
 	f := paused()
 	f.At = &model.Call{Ops: []model.Op{{Kind: model.OpCreate, Path: "/config/brokers/1", Data: []byte(`{"version":1,"config":{"ssl.key.password":"hunter2"}}`)}}}
-	if text := newScreen(f, 200, 50).typed("4").text(); strings.Contains(text, "hunter2") || !strings.Contains(text, "ssl.key.password") {
+	if text := newScreen(f, 200, 50).pressKeys("4").text(); strings.Contains(text, "hunter2") || !strings.Contains(text, "ssl.key.password") {
 		t.Error(text)
 	}
 }
@@ -91,7 +91,7 @@ func TestBlockedDeletionIsSteppedFromItsFinding(t *testing.T) {
 		}
 		o.play("f|s")
 		for o.awaitStop(); !strings.Contains(o.text(), "Remove znodes"); o.awaitStop() {
-			o.typed("right")
+			o.pressKeys("right")
 		}
 		o.play("right|idle|~orders was deleted")
 	})
@@ -108,7 +108,7 @@ func TestStandbyHomeShowsWhatTheFindingsKnow(t *testing.T) {
 }
 
 func TestStepDetailsHaveBlankMargins(t *testing.T) {
-	s := newScreen(deletionFrame(), 120, 30).typed("4", "enter")
+	s := newScreen(deletionFrame(), 120, 30).pressKeys("4", "enter")
 	text := s.text()
 	holds(t, "the dialog", text, "Next step")
 	for _, row := range strings.Split(text, "\n")[s.focusedArea.Y:][:s.focusedArea.H] {

@@ -72,7 +72,7 @@ func TestEachRequestHasItsStory(t *testing.T) {
 				}
 				stages = append(stages, head[2])
 				position := o.frame.Position
-				o.typed("right")
+				o.pressKeys("right")
 				o.until("the next pause", func() bool { return o.frame.Position > position })
 			}
 			if !slices.Equal(slices.Compact(stages), c.stages) {
@@ -196,7 +196,7 @@ func TestRemarkDuringAnEventLeavesItsEdgesLit(t *testing.T) {
 	s.kill(3).rest()
 	s.start(3).takeUntil(func(at model.Step) bool { return at != nil && at.Grain() == model.TransitionGrain })
 	s.history.Append(model.Record{At: testNow, Input: &model.Remarked{Text: "broker 3 started"}})
-	if screen := newScreen(s.run(nil), 120, 36).typed("4"); litEdges(screen) == nil {
+	if screen := newScreen(s.run(nil), 120, 36).pressKeys("4"); litEdges(screen) == nil {
 		t.Error(screen.text())
 	}
 }
@@ -207,7 +207,7 @@ func TestFailoverDarkensTheOldControllersEdges(t *testing.T) {
 		p.do(killing(3), deleteOrders)
 		deletesLogs := func(e graph.Edge) bool { return e.To.Replica == model.ReplicaDeletionSuccessful }
 		p.observer.resize(120, 36)
-		if !slices.ContainsFunc(litEdges(p.observer.typed("4")), deletesLogs) {
+		if !slices.ContainsFunc(litEdges(p.observer.pressKeys("4")), deletesLogs) {
 			t.Fatalf("before the failover:\n%s", p.observer.text())
 		}
 		p.do(removing(model.ControllerPath))

@@ -84,7 +84,7 @@ func TestFindingsComeBeforeTheDemos(t *testing.T) {
 	screen := newScreen(f, 80, 24)
 
 	holds(t, "Home", screen.text(), "Needs attention", "broker 4 has no replicas")
-	holds(t, "its explanation", screen.typed("enter").text(), "Why ─ broker 4")
+	holds(t, "its explanation", screen.pressKeys("enter").text(), "Why ─ broker 4")
 }
 
 // Each step says what it has done and what comes next, with the numbers on the edges, and back again.
@@ -135,7 +135,7 @@ func TestADeletionIsSteppedThroughOnTheHistory(t *testing.T) {
 		o.play("left|~Next ═  .*Remove znodes for orders|left|~9 ✓✓✓✓✓✓✓✓✓.*✓ deleted.*Remove 9 replicas from memory")
 		for range 4 {
 			at := o.frame.Moment()
-			o.typed("left").draw()
+			o.pressKeys("left").draw()
 			o.until("an earlier moment", func() bool { return o.frame.Moment() < at })
 		}
 		o.play("~0 of 9.*Offline 9 ▇.*▾ stopped.*Ask brokers 1, 2 and 3 to delete 9 replicas")
@@ -162,7 +162,7 @@ func TestTheQueueAndWhatIsFollowed(t *testing.T) {
 		{"4|esc", "Replicas   "},
 		{"2|J", "[4 Step]", "Replicas in audit", "audit-0       ✗ down"},
 	} {
-		text := newScreen(f, 80, 24).typed(strings.Split(c[0], "|")...).text()
+		text := newScreen(f, 80, 24).pressKeys(strings.Split(c[0], "|")...).text()
 		if holds(t, c[0], text, c[1:]...); strings.Count(text, " of 9") > 1 {
 			t.Errorf("%s: orders has several rows:\n%s", c[0], text)
 		}
@@ -184,7 +184,7 @@ func TestTheNextStepOfALargeBatch(t *testing.T) {
 		if move, ok := s.engine.At().(*model.MoveReplica); ok && move.To == model.OfflineReplica && move.Partition == 0 {
 			brokers := words.BrokersText([]int32{1, 2, 3}[seen:])
 			next := fmt.Sprintf("Next ═  Take %d replicas on %s offline (already written to ZooKeeper", 1800-600*seen, brokers)
-			holds(t, "the next step", newScreen(s.frame(), 120, 36).typed("4").text(), next)
+			holds(t, "the next step", newScreen(s.frame(), 120, 36).pressKeys("4").text(), next)
 			seen++
 		}
 	})
@@ -215,7 +215,7 @@ func TestOnlyInTheLabKeysWaitTheirTurn(t *testing.T) {
 	for mode, want := range map[model.Mode][]uint64{model.LabMode: {4711, 4720}, model.ControlMode: {4711, 4711}} {
 		f, later := paused(), paused()
 		f.Mode, later.Mode, later.Position = mode, mode, 4720
-		s := newScreen(f, 80, 24).typed("4", "right", "right")
+		s := newScreen(f, 80, 24).pressKeys("4", "right", "right")
 		s.setFrame(later)
 		if len(s.commands) != 2 || s.commands[0].(model.StepBy).Position != want[0] || s.commands[1].(model.StepBy).Position != want[1] {
 			t.Errorf("%s mode: %v", mode, s.commands)
@@ -226,7 +226,7 @@ func TestOnlyInTheLabKeysWaitTheirTurn(t *testing.T) {
 func TestKeysOutlastSlowStepsAndSlowBrokers(t *testing.T) {
 	f := labFrame()
 	f.Run, f.Position, f.At = model.Paused, 1, &model.Log{}
-	s := newScreen(f, 80, 24).typed("4", "right", "right", "right")
+	s := newScreen(f, 80, 24).pressKeys("4", "right", "right", "right")
 	later := func(position uint64, at model.Step, channels ...model.Channel) {
 		next := *s.frame
 		next.Now += 2 * keyWaitMillis
@@ -258,7 +258,7 @@ func TestTheEdgesCountWhatTheSentenceCounts(t *testing.T) {
 	s.deleteTopic("orders").run(func() {
 		screen := newScreen(s.frame(), 120, 36)
 		for _, key := range []string{"4", "u"} {
-			if m := onEdge.FindStringSubmatch(screen.typed(key).text()); m != nil {
+			if m := onEdge.FindStringSubmatch(screen.pressKeys(key).text()); m != nil {
 				compared++
 				if m[1] != itoa(screen.narrator().NextPhase().Count) {
 					t.Fatalf("the edge has %s:\n%s", m[1], screen.text())

@@ -55,7 +55,7 @@ func TestWhyExplainsASingleRequest(t *testing.T) {
 	o.play("right|~Next ═  Remove orders-0|u|u")
 	for !strings.Contains(o.text(), "Next ═  Send UpdateMetadata") {
 		position := o.frame.Position
-		o.typed("right")
+		o.pressKeys("right")
 		o.until("the next call", func() bool { return o.frame.Position > position && o.frame.Run == model.Paused })
 	}
 	o.play("w|~Next: Send UpdateMetadata.*with -2 as the leader")

@@ -83,7 +83,7 @@ func TestWhyKeys(t *testing.T) {
 		{[]string{"3", "W"}, []model.Command{model.Explain{Subject: model.Subject{Kind: model.LeadershipSubject}}}, "─ Why ─ leadership"},
 		{[]string{"3", "w", "esc"}, []model.Command{model.Explain{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}}, model.Explain{}}, "─ Brokers ─"},
 	} {
-		s := newScreen(deletionFrame(), 100, 30).typed(c.keys...)
+		s := newScreen(deletionFrame(), 100, 30).pressKeys(c.keys...)
 		if !reflect.DeepEqual(s.commands, c.want) || !strings.Contains(s.text(), c.has) {
 			t.Errorf("%v: commands %#v, want %#v, and %q in\n%s", c.keys, s.commands, c.want, c.has, s.text())
 		}
@@ -97,14 +97,14 @@ func TestFromTheExplanationOfTheController(t *testing.T) {
 		rows := strings.Split(strings.TrimRight(s.text(), "\n"), "\n")
 		return rows[len(rows)-1]
 	}
-	s := newScreen(deletionFrame(), 160, 50).typed("w")
+	s := newScreen(deletionFrame(), 160, 50).pressKeys("w")
 	if got := footer(s); !strings.Contains(got, "w back") || strings.Contains(got, "w inspect") {
 		t.Errorf("of the controller: %q", got)
 	}
-	if got := footer(newScreen(deletionFrame(), 160, 50).typed("2", "w")); !strings.Contains(got, "w inspect") {
+	if got := footer(newScreen(deletionFrame(), 160, 50).pressKeys("2", "w")); !strings.Contains(got, "w inspect") {
 		t.Errorf("of a topic: %q", got)
 	}
-	if text := s.typed("8").text(); strings.Contains(text, "─ Why ─") || s.why.subject.Kind != model.NoSubject {
+	if text := s.pressKeys("8").text(); strings.Contains(text, "─ Why ─") || s.why.subject.Kind != model.NoSubject {
 		t.Errorf("8 in the inspector leaves %v:\n%s", s.why.subject, text)
 	}
 }
@@ -113,15 +113,15 @@ func TestFromTheExplanationOfTheController(t *testing.T) {
 func TestLeavingAnExplanation(t *testing.T) {
 	for _, size := range sizes {
 		for _, keys := range [][]string{{"w"}, {"2", "w"}, {">Queue", "w"}, {"3", "W"}, {"2", "enter", "w"}} {
-			s := newScreen(deletionFrame(), size.w, size.h).typed(keys...).typed("esc")
+			s := newScreen(deletionFrame(), size.w, size.h).pressKeys(keys...).pressKeys("esc")
 			if text := s.text(); strings.Contains(text, "─ Why ─") || s.view == &s.why {
 				t.Errorf("%v esc at %dx%d leaves the explanation there:\n%s", keys, size.w, size.h, text)
 			}
-			if text := s.typed("8").text(); !strings.Contains(text, "─ Controller ─") || s.why.subject.Kind != model.NoSubject {
+			if text := s.pressKeys("8").text(); !strings.Contains(text, "─ Controller ─") || s.why.subject.Kind != model.NoSubject {
 				t.Errorf("%v esc 8 at %dx%d shows %v:\n%s", keys, size.w, size.h, s.why.subject, text)
 			}
 		}
-		s := newScreen(deletionFrame(), size.w, size.h).typed("2", "enter", "esc")
+		s := newScreen(deletionFrame(), size.w, size.h).pressKeys("2", "enter", "esc")
 		if s.view != &s.topics {
 			t.Errorf("%dx%d shows %s after the inspector was left", size.w, size.h, s.viewName(s.view))
 		}
@@ -132,7 +132,7 @@ func TestLeavingAnExplanation(t *testing.T) {
 func TestExplanationOfAnotherSubject(t *testing.T) {
 	f := deletionFrame()
 	f.Explanation = blocked()
-	s := newScreen(f, 80, 24).typed("2", "w")
+	s := newScreen(f, 80, 24).pressKeys("2", "w")
 	if text := s.text(); !strings.Contains(text, "looking for the cause") || strings.Contains(text, "Deletion of orders is stuck") {
 		t.Errorf("another subject's explanation is shown:\n%s", text)
 	}
@@ -147,7 +147,7 @@ func TestWhyScrolls(t *testing.T) {
 	if !strings.Contains(s.text(), "more lines") {
 		t.Fatalf("nothing says that there is more:\n%s", s.text())
 	}
-	s.typed("end")
+	s.pressKeys("end")
 	if text := s.text(); !strings.Contains(text, "server.properties") || strings.Contains(text, "more lines") {
 		t.Errorf("the end is not shown:\n%s", text)
 	}
@@ -172,7 +172,7 @@ func TestWhyStaysInside(t *testing.T) {
 			s := newScreen(f, w, h)
 			s.explainSubject(e.Subject)
 			for range r.IntN(4) {
-				s.typed([]string{"down", "pgdown", "end", "right", "up"}[r.IntN(5)])
+				s.pressKeys([]string{"down", "pgdown", "end", "right", "up"}[r.IntN(5)])
 			}
 			checkOutside(t, fmt.Sprintf("%s at %dx%d", e.Kind, w, h), s.draw(), w, h)
 		}
@@ -187,8 +187,8 @@ func TestWhyOpensARemedyAndCopiesItsCommand(t *testing.T) {
 	s := newScreen(f, 80, 24)
 	s.explainSubject(f.Explanation.Subject)
 	holds(t, "closed", s.text(), "▸ Try: if broker 3 is gone", "enter open")
-	holds(t, "open", s.typed("enter").text(), "y copies the whole command", "enter close")
-	s.typed("y", "down")
+	holds(t, "open", s.pressKeys("enter").text(), "y copies the whole command", "enter close")
+	s.pressKeys("y", "down")
 	if got := s.press(keyPress("enter"))(); got != tea.SetClipboard(command)() {
 		t.Errorf("it copies %v", got)
 	}

@@ -91,8 +91,8 @@ func TestViews(t *testing.T) {
 	whole.add("the largest numbers", g.screen("Home", sceneAt{"many", 80, 24}).text())
 	whole.add("a very large terminal", g.screen("Step", sceneAt{"trouble", 240, 70}).text())
 	down := sceneAt{"production down", 80, 24}
-	whole.add("a dialog over a view", g.screen("Home", down).typed("D", "'west cart").text())
-	whole.add("a dialog that takes the screen", g.screen("Home", down).typed("V").previewed().text())
+	whole.add("a dialog over a view", g.screen("Home", down).pressKeys("D", "'west cart").text())
+	whole.add("a dialog that takes the screen", g.screen("Home", down).pressKeys("V").previewed().text())
 	golden(t, "layout", whole.String())
 }
 
