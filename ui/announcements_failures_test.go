@@ -135,7 +135,7 @@ func TestRejectedElectionIsReportedEverywhere(t *testing.T) {
 	s.onStep = func(x takenStep) { taken = x }
 	s.step()
 	screen := taken.elections.screen
-	holds(t, "after the write", screen, "! not elected", "● new leader", "returned NOAUTH", "; 2 leaders changed")
+	checkContains(t, "after the write", screen, "! not elected", "● new leader", "returned NOAUTH", "; 2 leaders changed")
 
 	for fault, falsified := range map[string]string{
 		"the grid hides":       strings.Replace(screen, "! not elected", "► next leader", 1),

@@ -192,7 +192,7 @@ func (s *randomStepper) step() {
 		s.onStep(taken)
 	}
 	if raced && electedBroker.MatchString(said) {
-		holds(s.t, "after a conflict", s.text(), "Could not write", "on retry")
+		checkContains(s.t, "after a conflict", s.text(), "Could not write", "on retry")
 	}
 }
 

@@ -32,7 +32,7 @@ func TestQuitFollowsTheCluster(t *testing.T) {
 	for _, later := range []*model.Frame{&disconnected, &erased} {
 		synctest.Test(t, func(t *testing.T) {
 			s := newScreen(f, 200, 50).pressKeys("q")
-			holds(t, "at first", s.text(), promise)
+			checkContains(t, "at first", s.text(), promise)
 			s.setFrame(later)
 			if s.press(keyPress("y")) != nil {
 				t.Error("y counts for a text that has not been drawn")

@@ -20,7 +20,7 @@ func TestQuittingACopyAsksFirst(t *testing.T) {
 		if s.press(keyPress(c.key)) != nil {
 			t.Errorf("%s quits a copy of %s mode at once", c.key, c.original)
 		}
-		holds(t, c.key, s.text(), c.question)
+		checkContains(t, c.key, s.text(), c.question)
 	}
 }
 
@@ -31,7 +31,7 @@ func TestAQuestionIsNotAnsweredForAnotherScreen(t *testing.T) {
 		"a tiny terminal":    func(s *screen) { s.resize(minWidth-1, 24) },
 	} {
 		s := newScreen(labFrame(), 80, 24).pressKeys("2", "D")
-		holds(t, name, s.text(), "y delete")
+		checkContains(t, name, s.text(), "y delete")
 		change(s)
 		if _, deletes := s.pressKeys("y").given().(model.DeleteTopic); deletes {
 			t.Errorf("y deletes the topic after %s", name)

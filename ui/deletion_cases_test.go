@@ -94,7 +94,7 @@ func TestPastAndJournalShowWhatTheObserverShowed(t *testing.T) {
 				}
 			}
 		}
-		holds(t, "after the failover", newScreen(shown[1], 120, 36).pressKeys("4").text(), "? of 6", "Logs may already be gone")
+		checkContains(t, "after the failover", newScreen(shown[1], 120, 36).pressKeys("4").text(), "? of 6", "Logs may already be gone")
 	})
 }
 
@@ -174,7 +174,7 @@ func TestACutQueueNamesItsKey(t *testing.T) {
 		c.QueueTopicDeletion(topic)
 	}
 	s := newScreen(frameWith(c), 120, 36)
-	holds(t, "Home", s.text(), "1 more; press 4")
-	holds(t, "Step", s.pressKeys("4").text(), "2 of 3 topics; press 4 for all")
-	holds(t, "the queue", s.pressKeys("4").text(), "─ 3 topics")
+	checkContains(t, "Home", s.text(), "1 more; press 4")
+	checkContains(t, "Step", s.pressKeys("4").text(), "2 of 3 topics; press 4 for all")
+	checkContains(t, "the queue", s.pressKeys("4").text(), "─ 3 topics")
 }

@@ -27,8 +27,8 @@ func TestBreakpointFormTakesABareMethod(t *testing.T) {
 			t.Errorf("%s sets %q, want %s", typed, got.When, want)
 		}
 	}
-	holds(t, "a typo", newScreen(f, 80, 24).pressKeys("U", "'leaderForOfline", "enter").text(), "try leaderForOffline")
-	holds(t, "no stacks", newScreen(labFrame(), 80, 24).pressKeys("U", "'leaderForOffline", "enter").text(), "no call stacks")
+	checkContains(t, "a typo", newScreen(f, 80, 24).pressKeys("U", "'leaderForOfline", "enter").text(), "try leaderForOffline")
+	checkContains(t, "no stacks", newScreen(labFrame(), 80, 24).pressKeys("U", "'leaderForOffline", "enter").text(), "no call stacks")
 
 	f.Breakpoints = []model.Breakpoint{{ID: 1, When: "onPartitionDeletion"}}
 	if got, _ := newScreen(f, 80, 24).pressKeys("*", "G", "e", "enter").given().(model.SetBreakpoint); got.When != "onPartitionDeletion" {
@@ -71,7 +71,7 @@ func TestBreakpointFormListsMethods(t *testing.T) {
 		"Election.leaderForRe":            "method=leaderForReassign",
 	} {
 		s := newScreen(f, 80, 24).pressKeys("U", "'"+typed)
-		holds(t, typed, s.text(), "Kafka's methods", strings.TrimPrefix(want, "topic=orders "))
+		checkContains(t, typed, s.text(), "Kafka's methods", strings.TrimPrefix(want, "topic=orders "))
 		if got, _ := s.pressKeys("down", "enter").given().(model.SetBreakpoint); got.When != want {
 			t.Errorf("%s sets %q, want %s", typed, got.When, want)
 		}
@@ -82,8 +82,8 @@ func TestBreakpointFormShowsAWholeRefusal(t *testing.T) {
 	f := labFrame()
 	f.Methods = engine.Methods()
 	for _, name := range []string{"KafkaController.unregisterPartitionReassignmentIsrChangeHandlers", "KafkaController.processTopicDeletionStopReplicaResponseRecieved"} {
-		holds(t, name, newScreen(f, 80, 24).pressKeys("U", "'"+name, "enter").text(), " quotes ")
-		holds(t, name, newScreen(f, minWidth, minHeight).pressKeys("U", "'"+name, "enter").text(), " quotes ")
+		checkContains(t, name, newScreen(f, 80, 24).pressKeys("U", "'"+name, "enter").text(), " quotes ")
+		checkContains(t, name, newScreen(f, minWidth, minHeight).pressKeys("U", "'"+name, "enter").text(), " quotes ")
 	}
 }
 

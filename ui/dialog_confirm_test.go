@@ -29,7 +29,7 @@ func TestOnlyYMeansYes(t *testing.T) {
 			t.Errorf("%s: enter gives %#v", keys, s.commands)
 			continue
 		}
-		holds(t, keys, s.text(), "─ y ")
+		checkContains(t, keys, s.text(), "─ y ")
 		if got := s.pressKeys("y").given(); reflect.TypeOf(got) != reflect.TypeOf(want) || s.dialogs.len() > 0 {
 			t.Errorf("%s: y gives %#v, want a %T and no dialog:\n%s", keys, got, want, s.text())
 		}
@@ -49,8 +49,8 @@ func TestEnterNeitherFixesNorQuits(t *testing.T) {
 
 func TestDecliningKeepsWhatWasTyped(t *testing.T) {
 	s := newScreen(labFrame(), 80, 24).pressKeys("C", "'yearly", "enter")
-	holds(t, "the prompt", s.text(), "create topic yearly: 1 partition, replication factor 1")
-	holds(t, "after esc", s.pressKeys("esc").text(), "Create a topic", "yearly")
+	checkContains(t, "the prompt", s.text(), "create topic yearly: 1 partition, replication factor 1")
+	checkContains(t, "after esc", s.pressKeys("esc").text(), "Create a topic", "yearly")
 	if len(s.commands) > 0 {
 		t.Errorf("commands %v", s.commands)
 	}

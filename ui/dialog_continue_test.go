@@ -43,9 +43,9 @@ func withSteppedDeletion(t *testing.T, test func(*testing.T, *controlRig)) {
 func TestContinueAsksInEveryView(t *testing.T) {
 	for _, keys := range []string{"1 space", "2 c", "4 space", "4 enter space", "5 :continue", "6 space", "1 f down y"} {
 		withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
-			holds(t, keys, r.unhurried(strings.Fields(keys)...),
+			checkContains(t, keys, r.unhurried(strings.Fields(keys)...),
 				"─ Confirm ─", "ctrl+y will delete orders", "won't pause again", "Q abandons", "abandoning your deletion in")
-			holds(t, keys, r.unhurried("y"), "press ctrl+y")
+			checkContains(t, keys, r.unhurried("y"), "press ctrl+y")
 			r.wantLost(losses{})
 			r.unhurried("ctrl+y")
 			r.wantLost(losses{offsets: true, logs: true})
@@ -56,10 +56,10 @@ func TestContinueAsksInEveryView(t *testing.T) {
 func TestContinueAsksForEachPhaseOfAWatchedRun(t *testing.T) {
 	for _, keys := range []string{"6 - space", "6 U 'nowhere enter"} {
 		withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
-			holds(t, keys, r.unhurried(strings.Fields(keys)...), "but won't erase anything yet")
-			holds(t, keys, r.unhurried("ctrl+y", "space"), "ctrl+y will erase the consumers' committed offsets", "wrongly commit or abort", "[6 Inspect]")
+			checkContains(t, keys, r.unhurried(strings.Fields(keys)...), "but won't erase anything yet")
+			checkContains(t, keys, r.unhurried("ctrl+y", "space"), "ctrl+y will erase the consumers' committed offsets", "wrongly commit or abort", "[6 Inspect]")
 			r.wantLost(losses{})
-			holds(t, keys, r.unhurried("ctrl+y", "space"), "ctrl+y will delete the logs for orders")
+			checkContains(t, keys, r.unhurried("ctrl+y", "space"), "ctrl+y will delete the logs for orders")
 			r.wantLost(losses{offsets: true})
 			r.unhurried("ctrl+y")
 			r.wantLost(losses{offsets: true, logs: true})
@@ -76,7 +76,7 @@ func TestContinueIgnoresAnEarlyYes(t *testing.T) {
 			r.pressKeys("ctrl+y")
 			r.pass(keyRepeatGap / 2)
 		}
-		holds(t, "too soon", r.text(), "key ignored: too soon")
+		checkContains(t, "too soon", r.text(), "key ignored: too soon")
 
 		r.pressKeys("esc", "space")
 		r.pass(time.Second)
@@ -91,29 +91,29 @@ func TestContinueIgnoresAYesAfterTheTimer(t *testing.T) {
 		r.pass(2 * time.Minute)
 		r.catchUp()
 		r.pass(10 * time.Second)
-		holds(t, "late", r.unhurried("ctrl+y"), "is abandoned", "the prompt has closed")
+		checkContains(t, "late", r.unhurried("ctrl+y"), "is abandoned", "the prompt has closed")
 		r.wantLost(losses{})
 	})
 }
 
 func TestContinueLeadsToAbandoning(t *testing.T) {
 	withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
-		holds(t, "Q", r.unhurried("space", "Q", "y"), "is abandoned")
-		holds(t, "space is one key again", r.unhurried("space"), "RUNNING")
+		checkContains(t, "Q", r.unhurried("space", "Q", "y"), "is abandoned")
+		checkContains(t, "space is one key again", r.unhurried("space"), "RUNNING")
 		r.wantLost(losses{})
 	})
 }
 
 func TestErasingStepIsTakenOnlyInStep(t *testing.T) {
 	withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
-		holds(t, "Inspect", r.unhurried("6", "s", "s", "s"), "[6 Inspect]", "go to Step (4)", "transactions may wrongly commit or abort")
-		holds(t, "Home", r.unhurried("1", "right"), "[1 Home]", "go to Step (4)")
+		checkContains(t, "Inspect", r.unhurried("6", "s", "s", "s"), "[6 Inspect]", "go to Step (4)", "transactions may wrongly commit or abort")
+		checkContains(t, "Home", r.unhurried("1", "right"), "[1 Home]", "go to Step (4)")
 		r.stepThrough(nil)
-		holds(t, "another stepped request", r.unhurried(), "[1 Home]")
-		holds(t, "zoomed", r.unhurried("4", "z", "right"), "zoom out (z) first")
-		holds(t, "the palette", r.unhurried("z", "n", ":next phase"), "erases data: press →")
-		holds(t, "s", r.unhurried("s"), "erases data: press →")
-		holds(t, "l", r.unhurried("l"), "erases data: press →")
+		checkContains(t, "another stepped request", r.unhurried(), "[1 Home]")
+		checkContains(t, "zoomed", r.unhurried("4", "z", "right"), "zoom out (z) first")
+		checkContains(t, "the palette", r.unhurried("z", "n", ":next phase"), "erases data: press →")
+		checkContains(t, "s", r.unhurried("s"), "erases data: press →")
+		checkContains(t, "l", r.unhurried("l"), "erases data: press →")
 		r.wantLost(losses{})
 		r.unhurried("right")
 		r.wantLost(losses{offsets: true})
@@ -130,7 +130,7 @@ func TestErasingStepIgnoresAKeyForTheViewBefore(t *testing.T) {
 			r.catchUp()
 			r.draw()
 			r.pass(minReadingTime / 2)
-			holds(t, way[0], r.pressKeys("right").text(), "key ignored")
+			checkContains(t, way[0], r.pressKeys("right").text(), "key ignored")
 			r.wantLost(losses{})
 		}
 	})
@@ -139,14 +139,14 @@ func TestErasingStepIgnoresAKeyForTheViewBefore(t *testing.T) {
 func TestSpaceInThePastNeverReachesTheController(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newControlRig(t, 80, 24)
-		holds(t, "paused", r.unhurried("left"), "PAST")
+		checkContains(t, "paused", r.unhurried("left"), "PAST")
 		r.pressKeys(".", "space")
-		holds(t, "paused", r.unhurried("."), "PAUSED")
+		checkContains(t, "paused", r.unhurried("."), "PAUSED")
 
-		holds(t, "running", r.unhurried("space", "left"), "PAST")
+		checkContains(t, "running", r.unhurried("space", "left"), "PAST")
 		r.frame.Run = model.Running // a playback that has ended meanwhile
 		r.pressKeys(".", "space")
-		holds(t, "running", r.unhurried("."), "RUNNING")
+		checkContains(t, "running", r.unhurried("."), "RUNNING")
 	})
 }
 

@@ -66,7 +66,7 @@ func TestBrokerListNeedsThePlansOwnConfirmation(t *testing.T) {
 		f := with(s.frame, &model.Plan{Number: 1, What: "change broker 1", Risk: model.NoDataLoss}, nil)
 		f.Planned = move
 		s.setFrame(f)
-		holds(t, "the plan", s.text(), "Confirm", "change broker 1")
+		checkContains(t, "the plan", s.text(), "Confirm", "change broker 1")
 		plan := s.dialogs.top().(*planDialog)
 		if plan.stage == planConfirmed || !plan.guard.hasIgnoredKey() {
 			t.Errorf("%v: a held key could confirm the plan", c)
@@ -83,7 +83,7 @@ func TestBrokerListNeedsThePlansOwnConfirmation(t *testing.T) {
 
 func TestDrainFormOverridesTheListUntilTheCursorMoves(t *testing.T) {
 	s := listScreen(model.LabMode, "7").pressKeys("b", "'2,3", "enter").planned()
-	holds(t, "the form's brokers", s.text(), "► broker 2", "► broker 3")
+	checkContains(t, "the form's brokers", s.text(), "► broker 2", "► broker 3")
 	if c := s.pressKeys("up").given().(model.PreviewLeaders); !slices.Equal(c.Brokers, []int32{1}) {
 		t.Errorf("after ↑ it previews %v", c.Brokers)
 	}

@@ -49,7 +49,7 @@ func TestStrategyThatAModeCannotCause(t *testing.T) {
 	f.ReadOnly = true
 	s := newScreen(f, 80, 24).pressKeys("V").previewed().pressKeys("4")
 	sent := len(s.commands)
-	holds(t, "the tab", s.pressKeys("enter", "y").text(), "To try it on a copy, press L, then R.", "7 drain   8 restore   9 named leader")
+	checkContains(t, "the tab", s.pressKeys("enter", "y").text(), "To try it on a copy, press L, then R.", "7 drain   8 restore   9 named leader")
 	if len(s.commands) > sent {
 		t.Errorf("it has sent %v", s.commands[sent:])
 	}
@@ -57,7 +57,7 @@ func TestStrategyThatAModeCannotCause(t *testing.T) {
 
 func TestStrategyDialogClosesWithItsCommand(t *testing.T) {
 	s := newScreen(frameWith(labCluster()), 80, 24).pressKeys("V").previewed()
-	holds(t, "after esc", s.pressKeys("5", "enter", "esc").text(), "[5 controlled shutdown]")
+	checkContains(t, "after esc", s.pressKeys("5", "enter", "esc").text(), "[5 controlled shutdown]")
 	s.pressKeys("enter", "y")
 	if s.dialogs.len() > 0 || s.given() != model.Command(model.ShutDownBroker{Broker: 1}) {
 		t.Errorf("it has sent %v:\n%s", s.given(), s.text())
@@ -72,7 +72,7 @@ func TestOfflineStrategyLeavesOnlinePartitionsAlone(t *testing.T) {
 	s.start(2).rest()
 	s.catchUp().rest()
 	screen := newScreen(s.kill(3).run(nil), 80, 24).pressKeys("V").previewed().pressKeys("2").previewed()
-	holds(t, "the tab", screen.text(), "for 1 offline partition", "No leaders would change.", "audit-0")
+	checkContains(t, "the tab", screen.text(), "for 1 offline partition", "No leaders would change.", "audit-0")
 }
 
 func TestElectionDigitsBrowseKafkasStrategies(t *testing.T) {

@@ -26,7 +26,7 @@ func TestTheElectionSaysThatLogsAreUnknown(t *testing.T) {
 	c := onlyUncleanHelps().View.Thaw()
 	c.UpdateAssignment(model.TP("orders", 0), model.ReplicaAssignment{Replicas: []int32{9, 1, 2}})
 	text := newScreen(frameWith(c), 80, 24).pressKeys("V").previewed().text()
-	holds(t, "two replicas that were not asked", text, "kstate can't tell which replica has the most records for orders-0")
+	checkContains(t, "two replicas that were not asked", text, "kstate can't tell which replica has the most records for orders-0")
 }
 
 func TestALossOfOnePartitionIsConfirmedByItsName(t *testing.T) {
@@ -36,7 +36,7 @@ func TestALossOfOnePartitionIsConfirmedByItsName(t *testing.T) {
 	withPlan := *s.frame
 	withPlan.Plan = &model.Plan{Number: 1, Confirm: "orders", Risk: model.MayLoseData}
 	s.setFrame(&withPlan)
-	holds(t, "y", s.pressKeys("y").text(), "To confirm, type orders-0", "enter elect")
+	checkContains(t, "y", s.pressKeys("y").text(), "To confirm, type orders-0", "enter elect")
 	if _, agreed := s.pressKeys("'all", "enter").given().(model.Consent); agreed {
 		t.Fatal("another name confirms it")
 	}

@@ -25,7 +25,7 @@ func plannedElection(change func(*model.Frame)) *screen {
 
 func TestYConfirmsThePlanOnThePreview(t *testing.T) {
 	s := plannedElection(func(*model.Frame) {})
-	holds(t, "the preview", s.text(), "1 leader will change", "Tested on a copy: no data loss.", "broker 11 is slow")
+	checkContains(t, "the preview", s.text(), "1 leader will change", "Tested on a copy: no data loss.", "broker 11 is slow")
 	want := []model.Command{model.PreviewElection{}, electPreferred, model.Consent{Number: 1, Typed: "y"}}
 	if s.pressKeys("y"); !slices.Equal(s.commands, want) {
 		t.Errorf("commands %#v", s.commands)
@@ -33,7 +33,7 @@ func TestYConfirmsThePlanOnThePreview(t *testing.T) {
 	f := with(s.frame, s.frame.Plan, &model.PlanProgress{Number: 1, State: model.PlanFailed, Lines: []model.PlanLine{{Text: "nothing was written"}}})
 	f.Notices = model.Notices{{Seq: 1, Level: model.Error, Text: "elect leaders: nothing was written"}}
 	s.setFrame(f)
-	holds(t, "a failed check", s.text(), "nothing was written", "Partitions", "Replicas")
+	checkContains(t, "a failed check", s.text(), "nothing was written", "Partitions", "Replicas")
 }
 
 func TestYConfirmsNothingThatWasNotOnTheScreen(t *testing.T) {
@@ -86,11 +86,11 @@ func TestAPlanOfManyLeadersGoesByTopic(t *testing.T) {
 	s := newScreen(adminFrame(), 120, 40).pressKeys("M")
 	s.setFrame(with(s.frame, p, nil))
 	own, internal, _ := strings.Cut(s.text(), "__consumer_offsets")
-	holds(t, "first", own, "broker 1: 20 → 0", "orders: 10 new leaders")
+	checkContains(t, "first", own, "broker 1: 20 → 0", "orders: 10 new leaders")
 	if strings.Contains(internal, "orders-0") {
 		t.Errorf("it lists partitions:\n%s", s.text())
 	}
-	holds(t, "the details", s.pressKeys("tab").text(), "orders-9: leader 1 -> 2")
+	checkContains(t, "the details", s.pressKeys("tab").text(), "orders-9: leader 1 -> 2")
 }
 
 // On a real cluster, s takes the same confirmation as y, and pauses the controller only once that is given.
@@ -102,7 +102,7 @@ func TestSConfirmsAndPauses(t *testing.T) {
 		t.Errorf("without a loss: %#v\n%s", s.commands, s.text())
 	}
 	s := control(model.MayLoseData).pressKeys("s")
-	if holds(t, "with a loss", s.text(), "To confirm, type all"); len(s.commands) != 2 {
+	if checkContains(t, "with a loss", s.text(), "To confirm, type all"); len(s.commands) != 2 {
 		t.Errorf("before the name: %#v", s.commands)
 	}
 	if s.pressKeys("'all", "enter"); !slices.Equal(s.commands[2:], []model.Command{model.Pause{ForPlan: true}, model.Consent{Number: 1, Typed: "all"}}) || !s.showsSteps() {
@@ -118,7 +118,7 @@ func TestYRepeatsWhyThereIsNoPlan(t *testing.T) {
 		f.Plan = nil
 		f.Notices.Add(testNow, model.Error, "the brokers do not answer")
 	})
-	holds(t, "y", s.pressKeys("y").text(), "Nothing was done: the brokers do not answer.")
+	checkContains(t, "y", s.pressKeys("y").text(), "Nothing was done: the brokers do not answer.")
 }
 
 func TestElectionWarnsOnceOfLessEvenLeaders(t *testing.T) {
@@ -134,7 +134,7 @@ func TestElectionWarnsOnceOfLessEvenLeaders(t *testing.T) {
 	f.Planned = electPreferred
 	s.setFrame(f)
 	text := s.text()
-	holds(t, "the dialog", text, "[1 preferred]", "Tested on a copy", "choose balance")
+	checkContains(t, "the dialog", text, "[1 preferred]", "Tested on a copy", "choose balance")
 	if strings.Count(text, "less balanced") != 1 {
 		t.Errorf("the warning is repeated:\n%s", text)
 	}

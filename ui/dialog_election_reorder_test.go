@@ -30,7 +30,7 @@ func TestTheReorderDialogs(t *testing.T) {
 		f.Batches = &model.BatchProgress{What: "drain brokers 1,2", Done: 200, Total: 450, Batch: 1, Of: 3}
 		s.setFrame(&f)
 		shoot("its progress", s)
-		golden(t, fmt.Sprintf("reorder_%dx%d", size[0], size[1]), b.String())
+		checkGolden(t, fmt.Sprintf("reorder_%dx%d", size[0], size[1]), b.String())
 	}
 }
 
@@ -63,7 +63,7 @@ func TestANamedLeaderIsUncleanOnlyIfShown(t *testing.T) {
 		t.Errorf("in sync: %+v", c)
 	}
 	s = newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V", "9").planned()
-	holds(t, "not in sync", s.text(), "orders-0 will lose records.")
+	checkContains(t, "not in sync", s.text(), "orders-0 will lose records.")
 	if c := s.pressKeys("y").given().(model.MoveLeaders); !c.Unclean {
 		t.Errorf("after y: %+v", c)
 	}
@@ -73,8 +73,8 @@ func TestBatchesCanBeStopped(t *testing.T) {
 	for _, f := range []*model.Frame{labFrame(), adminFrame()} {
 		f.Batches = &model.BatchProgress{What: "drain broker 1", Done: 200, Total: 450, Batch: 1, Of: 3}
 		s := newScreen(f, 80, 24)
-		holds(t, "the status row", s.text(), "moving leaders: 200 of 450 partitions; V stops")
-		holds(t, "V", s.pressKeys("V").text(), "y stop after this batch")
+		checkContains(t, "the status row", s.text(), "moving leaders: 200 of 450 partitions; V stops")
+		checkContains(t, "V", s.pressKeys("V").text(), "y stop after this batch")
 		if got := s.pressKeys("y").given(); got != model.Command(model.StopBatches{}) {
 			t.Errorf("%s mode: y gives %#v", f.Mode, got)
 		}
@@ -87,5 +87,5 @@ func TestAnOrderOfAnotherChangeIsNotProposedAfterADrain(t *testing.T) {
 	f.Preview = &model.ElectionPreview{Uneven: true, Drained: []int32{2}}
 	f.SavedOrder = &model.SavedOrder{Partitions: []model.SavedPartition{{Replicas: []int32{1, 2}}}}
 	s.setFrame(&f)
-	holds(t, "drained", s.previewed().text(), "[1 preferred]", "If you drained broker 2, run kstate elect restore.")
+	checkContains(t, "drained", s.previewed().text(), "[1 preferred]", "If you drained broker 2, run kstate elect restore.")
 }

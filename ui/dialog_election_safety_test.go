@@ -94,5 +94,5 @@ func TestTheYThatOpensAPlanCountsAsEarly(t *testing.T) {
 
 func TestAPreviewIsIncompleteWithoutItsPlan(t *testing.T) {
 	s := plannedElection(func(f *model.Frame) { f.Plan = nil })
-	holds(t, "y", s.pressKeys("y").text(), "the preview wasn't ready. Press the key")
+	checkContains(t, "y", s.pressKeys("y").text(), "the preview wasn't ready. Press the key")
 }

@@ -83,16 +83,16 @@ func (s *screen) judged(c model.Command, verdict model.StopVerdict) *screen {
 func TestWhatIfNeverShowsAnotherBrokersResult(t *testing.T) {
 	s := newScreen(frameWith(labCluster()), 80, 24).pressKeys("V", "5")
 	first := s.given()
-	holds(t, "broker 1", s.judged(first, model.StopVerdict{Safe: "all is well"}).text(), "what if broker 1 shuts down", "All is well")
+	checkContains(t, "broker 1", s.judged(first, model.StopVerdict{Safe: "all is well"}).text(), "what if broker 1 shuts down", "All is well")
 	moved := s.pressKeys("down").text()
 	late := s.judged(first, model.StopVerdict{Safe: "all is well"}).text()
 	for _, text := range []string{moved, late} {
-		if holds(t, "broker 2", text, "what if broker 2", "computing"); strings.Contains(text, "All is well") {
+		if checkContains(t, "broker 2", text, "what if broker 2", "computing"); strings.Contains(text, "All is well") {
 			t.Errorf("it shows broker 1's result:\n%s", text)
 		}
 	}
-	holds(t, "an objection", s.judged(s.given(), model.StopVerdict{Objection: "the controller wouldn't notice"}).text(), "Not safe: the controller wouldn't notice")
-	holds(t, "a doubt", s.judged(s.given(), model.StopVerdict{Unknown: []string{"cannot tell"}}).text(), "Cannot tell.")
+	checkContains(t, "an objection", s.judged(s.given(), model.StopVerdict{Objection: "the controller wouldn't notice"}).text(), "Not safe: the controller wouldn't notice")
+	checkContains(t, "a doubt", s.judged(s.given(), model.StopVerdict{Unknown: []string{"cannot tell"}}).text(), "Cannot tell.")
 	asked := s.given()
 	s.pressKeys("enter").judged(asked, model.StopVerdict{Objection: "a new topic"})
 	if text := s.text(); strings.Contains(text, "Cannot tell") || strings.Count(text, "a new topic") != 2 {
@@ -113,7 +113,7 @@ func TestNoKeyOfAWhatIfChangesARealCluster(t *testing.T) {
 			s.setFrame(&outage)
 			sent := len(s.commands)
 			s.pressKeys(tab, "f", "b", "p", "/", "tab", "space", "K", "d", "ctrl+y", "enter", "s", "y", "y")
-			holds(t, "tab "+tab, s.text(), "Simulation: what if broker 1", "Nothing was done")
+			checkContains(t, "tab "+tab, s.text(), "Simulation: what if broker 1", "Nothing was done")
 			if len(s.commands) > sent {
 				t.Errorf("%s, tab %s: it has sent %v", mode, tab, s.commands[sent:])
 			}

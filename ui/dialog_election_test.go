@@ -72,7 +72,7 @@ func onlyUncleanHelps() *model.Frame {
 
 func TestChoosingTheShownStrategyKeepsItsPreview(t *testing.T) {
 	s := newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V").previewed()
-	holds(t, "the strategy that helps", s.text(), "[3 unclean]")
+	checkContains(t, "the strategy that helps", s.text(), "[3 unclean]")
 	if run, ok := s.pressKeys("3", "y").given().(model.RunElection); !ok || run.Strategy != model.OfflineUncleanStrategy || s.dialogs.len() > 0 {
 		t.Errorf("3 and y give %#v:\n%s", s.given(), s.text())
 	}
@@ -88,20 +88,20 @@ func TestTheElectionDialog(t *testing.T) {
 		shoot("those that cannot change, and why", s.pressKeys("enter", "w"))
 		shoot("healthy", newScreen(frameWith(labCluster()), size[0], size[1]).pressKeys("V").previewed())
 		shoot("unclean", newScreen(onlyUncleanHelps(), size[0], size[1]).pressKeys("V").previewed())
-		golden(t, fmt.Sprintf("election_%dx%d", size[0], size[1]), b.String())
+		checkGolden(t, fmt.Sprintf("election_%dx%d", size[0], size[1]), b.String())
 	}
 }
 
 func TestTheElectionBeginsOnWhatHelps(t *testing.T) {
 	s := newScreen(electionFrame(), 80, 24).pressKeys("V").previewed()
-	holds(t, "preferred", s.text(), "[1 preferred]", "leaders will change.", "No data loss.", "prefer broker 5, which is down")
+	checkContains(t, "preferred", s.text(), "[1 preferred]", "leaders will change.", "No data loss.", "prefer broker 5, which is down")
 	if s.pressKeys("y"); s.given() != model.Command(model.RunElection{Strategy: model.PreferredStrategy}) {
 		t.Errorf("V y gives %#v", s.given())
 	}
-	holds(t, "unclean", newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V").previewed().text(), "[3 unclean]", "orders-0 will lose records.")
+	checkContains(t, "unclean", newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V").previewed().text(), "[3 unclean]", "orders-0 will lose records.")
 	healthy := newScreen(frameWith(labCluster()), 80, 24).pressKeys("V").previewed()
-	holds(t, "healthy", healthy.pressKeys("y").text(), "No leaders would change. 6 unchanged.", "There is nothing to do.")
-	holds(t, "offline, when healthy", healthy.pressKeys("2").text(), "what if broker 1 fails?")
+	checkContains(t, "healthy", healthy.pressKeys("y").text(), "No leaders would change. 6 unchanged.", "There is nothing to do.")
+	checkContains(t, "offline, when healthy", healthy.pressKeys("2").text(), "what if broker 1 fails?")
 }
 
 // The selected row is the scope, unless only other partitions need an election.
@@ -110,14 +110,14 @@ func TestTheScopeOfAnElection(t *testing.T) {
 	c.PutLeadership(model.TP("orders", 2), leadership(1, 1, 1, 2, 3))
 	f, orders := frameWith(c), model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}}
 	s := newScreen(f, 80, 24).pressKeys("2", "V").previewed()
-	holds(t, "on clicks", s.text(), "for all 6 partitions", "No election is needed for topic clicks")
+	checkContains(t, "on clicks", s.text(), "for all 6 partitions", "No election is needed for topic clicks")
 	if s = newScreen(f, 80, 24).pressKeys("2", "down", "V").previewed().pressKeys("y"); s.given() != model.Command(model.RunElection{Strategy: model.PreferredStrategy, Scope: orders}) {
 		t.Errorf("on orders: %#v", s.given())
 	}
 	s = newScreen(f, 80, 24).pressKeys("V").previewed().pressKeys("/", "'nope", "enter")
-	holds(t, "a wrong name", s.text(), "there is no topic, partition or broker nope")
-	holds(t, "a broker", s.pressKeys("ctrl+u", "'broker 3", "enter").previewed().text(), "for the partitions on broker 3", "1 leader will change. 3 unchanged.")
-	holds(t, "tab", s.pressKeys("tab").previewed().text(), "for all 6 partitions")
+	checkContains(t, "a wrong name", s.text(), "there is no topic, partition or broker nope")
+	checkContains(t, "a broker", s.pressKeys("ctrl+u", "'broker 3", "enter").previewed().text(), "for the partitions on broker 3", "1 leader will change. 3 unchanged.")
+	checkContains(t, "tab", s.pressKeys("tab").previewed().text(), "for all 6 partitions")
 }
 
 // y runs only the preview that is on the screen.
@@ -153,7 +153,7 @@ func TestThePreviewFollowsTheCluster(t *testing.T) {
 	f := onlyUncleanHelps()
 	f.History = deletionFrame().History
 	s.setFrame(f)
-	holds(t, "after a change", s.previewed().text(), "1 prefers broker 9, which is down")
+	checkContains(t, "after a change", s.previewed().text(), "1 prefers broker 9, which is down")
 }
 
 // A preview of very many partitions does not hide the last one, which loses records.
@@ -163,8 +163,8 @@ func TestALossIsOnlyThatWhichWasShown(t *testing.T) {
 	c.PutLeadership(model.TP("wide", 2999), leadership(model.NoLeader, 1, 9))
 	c.PutPartitionState(model.TP("wide", 2999), model.OfflinePartition)
 	s := newScreen(frameWith(c), 80, 24).pressKeys("V", "3").previewed()
-	holds(t, "the rest", s.pressKeys("enter", "end").text(), "2999 more not shown")
-	holds(t, "the loss", s.text(), "wide-2999 will lose records.")
+	checkContains(t, "the rest", s.pressKeys("enter", "end").text(), "2999 more not shown")
+	checkContains(t, "the loss", s.text(), "wide-2999 will lose records.")
 	only := model.Scope{Subject: model.PartitionAsSubject(model.TP("wide", 2999))}
 	if s.pressKeys("y").given() != model.Command(model.RunElection{Strategy: model.OfflineUncleanStrategy, Scope: only}) {
 		t.Errorf("y gives %#v", s.given())
@@ -182,7 +182,7 @@ func TestRefusedPreview(t *testing.T) {
 	g := offlineFrame()
 	g.Notices = append(f.Notices, model.Notice{Seq: 4, At: testNow, Level: model.Warn, Text: "refused: there is no controller to ask"})
 	s.setFrame(g)
-	holds(t, "the refusal", s.pressKeys("down").text(), "refused: there is no controller to ask")
+	checkContains(t, "the refusal", s.pressKeys("down").text(), "refused: there is no controller to ask")
 }
 
 func TestPreviewInReadOnlyMode(t *testing.T) {
@@ -202,7 +202,7 @@ func TestTheUncleanSettingIsGuarded(t *testing.T) {
 	on := model.ChangeSetting{Topic: "orders", Name: model.UncleanSetting, Value: "TRUE"}
 	s := newScreen(onlyUncleanHelps(), 80, 24)
 	s.applyOutcome(outcome{command: on})
-	holds(t, "the prompt", s.text(), "They are already down", "orders-0.", "y change the config")
+	checkContains(t, "the prompt", s.text(), "They are already down", "orders-0.", "y change the config")
 	if s.pressKeys("enter"); len(s.commands) > 0 || s.pressKeys("y").given() != model.Command(on) {
 		t.Errorf("commands %#v", s.commands)
 	}
@@ -232,7 +232,7 @@ func BenchmarkElectionDialog(b *testing.B) {
 }
 
 func TestTheElectionSaysWhatNoElectionHelps(t *testing.T) {
-	holds(t, "all replicas down", newScreen(electionFrame(), 160, 50).pressKeys("V").previewed().text(), "partitions will stay offline", "no live replica to elect. Start brokers 4, 5 and 12.")
+	checkContains(t, "all replicas down", newScreen(electionFrame(), 160, 50).pressKeys("V").previewed().text(), "partitions will stay offline", "no live replica to elect. Start brokers 4, 5 and 12.")
 	if text := newScreen(onlyUncleanHelps(), 160, 50).pressKeys("V").previewed().text(); strings.Contains(text, "no live replica to elect") {
 		t.Errorf("an unclean one does:\n%s", text)
 	}

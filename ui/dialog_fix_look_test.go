@@ -21,5 +21,5 @@ func TestALookAtALogIsNotChainedWithAChange(t *testing.T) {
 
 func TestFixInTheLabDoesNotOfferToCancelADeletion(t *testing.T) {
 	act := []model.Command{model.CancelDeletion{Topic: "orders"}, model.StartBroker{Broker: 3}}
-	holds(t, "the lab", cannotAct(&dashboard{frame: labFrame()}, act), "another terminal")
+	checkContains(t, "the lab", cannotAct(&dashboard{frame: labFrame()}, act), "another terminal")
 }

@@ -21,10 +21,10 @@ func TestTheHelpIsShortAndFits(t *testing.T) {
 		}
 	}
 	text := s.pressKeys("?").text()
-	if holds(t, "the help", text, "The command palette (:) lists all other commands"); n != 22 || strings.Contains(text, "more lines") {
+	if checkContains(t, "the help", text, "The command palette (:) lists all other commands"); n != 22 || strings.Contains(text, "more lines") {
 		t.Errorf("%d keys:\n%s", n, text)
 	}
-	holds(t, "the filters", s.pressKeys("esc", "2", "?", "right").text(), "[Filters]", "field:value")
+	checkContains(t, "the filters", s.pressKeys("esc", "2", "?", "right").text(), "[Filters]", "field:value")
 }
 
 func TestThePaletteFindsCommands(t *testing.T) {
@@ -39,7 +39,7 @@ func TestThePaletteFindsCommands(t *testing.T) {
 		t.Errorf("a strategy gives %#v", got)
 	}
 	s := newScreen(besideFrame(), 80, 24).pressKeys(":", "'delete")
-	if holds(t, "a command of another mode", s.text(), "unavailable: observe"); s.pressKeys("enter").given() != nil || s.dialogs.len() > 0 {
+	if checkContains(t, "a command of another mode", s.text(), "unavailable: observe"); s.pressKeys("enter").given() != nil || s.dialogs.len() > 0 {
 		t.Errorf("it runs:\n%s", s.text())
 	}
 }
@@ -49,7 +49,7 @@ func TestAMenuSaysWhatItHides(t *testing.T) {
 	if text := s.text(); !strings.Contains(text, "↓ 7 more") || strings.Contains(text, "↑ 0") {
 		t.Errorf("at its beginning:\n%s", text)
 	}
-	holds(t, "at its end", s.pressKeys("end").text(), "repair a broker's log dirs", "↑ 7 more")
+	checkContains(t, "at its end", s.pressKeys("end").text(), "repair a broker's log dirs", "↑ 7 more")
 }
 
 func TestBreakMenuListsEachActionOnce(t *testing.T) {
@@ -74,9 +74,9 @@ func TestAFixIsShownOnceAndWhole(t *testing.T) {
 
 func TestNothingToFix(t *testing.T) {
 	f := labFrame()
-	holds(t, "before the findings", newScreen(f, 80, 24).pressKeys("f").text(), "health is unknown")
+	checkContains(t, "before the findings", newScreen(f, 80, 24).pressKeys("f").text(), "health is unknown")
 	f.Attention = &model.Attention{View: f.View}
-	holds(t, "healthy", newScreen(f, 80, 24).pressKeys("f").text(), "nothing to fix")
+	checkContains(t, "healthy", newScreen(f, 80, 24).pressKeys("f").text(), "nothing to fix")
 }
 
 func TestWritingAZnodeBeginsWithTheSelectedOne(t *testing.T) {
@@ -100,5 +100,5 @@ func TestTheLessonComesAfterTheGoal(t *testing.T) {
 		t.Errorf("before the goal:\n%s", text)
 	}
 	f.Scenario.Reached = true
-	holds(t, "after the goal", newScreen(f, 80, 24).pressKeys("H").text(), "Learn:")
+	checkContains(t, "after the goal", newScreen(f, 80, 24).pressKeys("H").text(), "Learn:")
 }

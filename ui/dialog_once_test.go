@@ -29,7 +29,7 @@ func TestAVerdictIsGreenOnlyWithoutAWarning(t *testing.T) {
 		t.Errorf("without a warning:\n%s", screen.text())
 	}
 	screen := newScreen(s.kill(4).run(nil), 80, 24).pressKeys("V", "1").previewed()
-	if holds(t, "the warning", screen.text(), "1 partition will stay offline"); screen.styleOf(t, "No data loss") == good {
+	if checkContains(t, "the warning", screen.text(), "1 partition will stay offline"); screen.styleOf(t, "No data loss") == good {
 		t.Errorf("above a warning:\n%s", screen.text())
 	}
 }
@@ -66,7 +66,7 @@ func TestHomeListsAsManyDeletionsAsItHasRows(t *testing.T) {
 	defer s.engine.Close()
 	s.kill(3).rest()
 	f := s.deleteTopic("audit").deleteTopic("clicks").deleteTopic("orders").run(nil)
-	holds(t, "one row", newScreen(f, 80, 24).text(), "Deletion queue ─ 1 of 3 topics")
+	checkContains(t, "one row", newScreen(f, 80, 24).text(), "Deletion queue ─ 1 of 3 topics")
 	if text := newScreen(f, 120, 44).text(); strings.Count(text, "▱ waiting for broker 3") != 3 {
 		t.Errorf("%s", text)
 	}

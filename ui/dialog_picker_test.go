@@ -20,7 +20,7 @@ func TestPickerOpenedDuringAFailoverFillsOnce(t *testing.T) {
 				failover.View = model.NewCluster().Freeze()
 				s := newScreen(failover, 80, 24)
 				openForm(s.dashboard)
-				holds(t, "before the topics are read", s.pressKeys("'"+typed).text(), "no matches")
+				checkContains(t, "before the topics are read", s.pressKeys("'"+typed).text(), "no matches")
 
 				s.setFrame(sample.LabFrame())
 				if text := s.text(); strings.Contains(text, "no matches") || !strings.Contains(text, "orders") {

@@ -45,7 +45,7 @@ func TestConsentIsTyped(t *testing.T) {
 	s.pressKeys("'orders", "enter")
 	plan := samplePlan(2)
 	s.setFrame(with(f, plan, nil))
-	golden(t, "consent80x24", dialogText(s)+dialogText(s.pressKeys("tab")))
+	checkGolden(t, "consent80x24", dialogText(s)+dialogText(s.pressKeys("tab")))
 	s.pressKeys("y", "enter", "backspace")
 	s.pressKeys("'order", "enter")
 	if text := s.text(); len(s.commands) != 1 || !strings.Contains(text, "Type orders to confirm.") {
@@ -112,7 +112,7 @@ func TestYIsNotTypedAhead(t *testing.T) {
 	c.guard.lastIgnoredAt = time.Time{}
 	s.setFrame(with(f, plan, nil))
 	s.press(keyPress("y"))
-	holds(t, "too early", s.text(), "y was pressed before the plan", "y apply")
+	checkContains(t, "too early", s.text(), "y was pressed before the plan", "y apply")
 	s.paste("y")
 	if s.pressKeys("enter"); len(s.commands) != 1 {
 		t.Fatalf("commands %#v", s.commands)
@@ -201,7 +201,7 @@ func TestALongNameIsShownWhole(t *testing.T) {
 		if inTitle {
 			title, letters = plan.What, 2*length
 		}
-		holds(t, "the plan", s.text(), title, "enter delete")
+		checkContains(t, "the plan", s.text(), title, "enter delete")
 		if n := strings.Count(s.text(), "Q"); n != letters {
 			t.Errorf("%d letters of %d:\n%s", n, letters, s.text())
 		}
@@ -251,5 +251,5 @@ func TestALaterPlanIsNotShownAsConfirmed(t *testing.T) {
 	later := samplePlan(3)
 	later.What = "delete topic clicks"
 	s.pressKeys("'orders", "enter").setFrame(with(s.frame, later, nil))
-	holds(t, "the confirmed plan", s.text(), "Confirmed", "delete topic orders")
+	checkContains(t, "the confirmed plan", s.text(), "Confirmed", "delete topic orders")
 }

@@ -63,7 +63,7 @@ func TestRecordDetail(t *testing.T) {
 		}
 		b.WriteString(dialogText(s))
 	}
-	golden(t, "records_100x40", b.String())
+	checkGolden(t, "records_100x40", b.String())
 }
 
 // Enter in the graphs shows the next step in full, and why the controller is paused.

@@ -50,7 +50,7 @@ func TestTheGoalTakesNothingsPlace(t *testing.T) {
 					t.Errorf("%dx%d, view %s: the views, or %q, are not there:\n%s", size.w, size.h, v, said, text)
 				}
 				if v == "Step" && size.w >= 80 {
-					holds(t, "the graphs", text, "DeletionSuccessful", "Offline")
+					checkContains(t, "the graphs", text, "DeletionSuccessful", "Offline")
 				}
 			}
 		}
@@ -69,7 +69,7 @@ func TestTheScreenOfAScenario(t *testing.T) {
 	send.At = &model.Send{Broker: 2, Request: &model.StopReplicaRequest{Entries: []model.StopReplicaEntry{{TopicPartition: model.TP("orders", 0), Delete: true}}}}
 	send.Forecast = nil
 	a.add("F at a request", dialogText(newScreen(send, 80, 24).pressKeys("F")))
-	golden(t, "scenario", a.String())
+	checkGolden(t, "scenario", a.String())
 }
 
 // The list of faults arms one for the step that the operator saw.

@@ -100,7 +100,7 @@ func (c *questionCrawler) visit(keys []string) {
 		}
 		named := then(keys, "'name", "enter")
 		if after := c.play(named); after.dialogs.top() != nil && after.dialogs.top().(*planDialog).stage != planConfirmed {
-			holds(c.t, "before the name", s.text(), "s step")
+			checkContains(c.t, "before the name", s.text(), "s step")
 			c.check(named)
 		} else {
 			c.checkReason(keys, g.command, s)
@@ -161,7 +161,7 @@ func (c *questionCrawler) check(keys []string) {
 	}
 	if c.frame.Mode == model.ControlMode {
 		text := strings.Join(strings.Fields(strings.ReplaceAll(s.text(), "│", "")), " ")
-		holds(c.t, fmt.Sprint(keys), text, "(20 s at most without a keypress)")
+		checkContains(c.t, fmt.Sprint(keys), text, "(20 s at most without a keypress)")
 	}
 }
 
@@ -222,7 +222,7 @@ func TestTheChoiceFollowsTheName(t *testing.T) {
 	s := newScreen(f, 120, 24).pressKeys("D", "'orders", "enter")
 	s.setFrame(with(f, samplePlan(1), nil))
 	s.pressKeys("'orderss", "backspace", "y", "backspace", "enter", "enter")
-	holds(t, "after the name", s.text(), "s step  y delete", "(20 s at most without a keypress) or you", "quit, the deletion will be abandoned", "only if you keep stepping, or press space and", "ctrl+y")
+	checkContains(t, "after the name", s.text(), "s step  y delete", "(20 s at most without a keypress) or you", "quit, the deletion will be abandoned", "only if you keep stepping, or press space and", "ctrl+y")
 	if len(s.commands) != 1 {
 		t.Fatalf("before the choice: %#v", s.commands)
 	}
@@ -242,7 +242,7 @@ func TestSIsNotTypedAhead(t *testing.T) {
 	if len(s.commands) != 1 {
 		t.Errorf("commands %#v", s.commands)
 	}
-	holds(t, "too early", s.text(), "s was pressed before the plan")
+	checkContains(t, "too early", s.text(), "s was pressed before the plan")
 }
 
 // Each kind of work stops before its first effect, without the operator having paused.

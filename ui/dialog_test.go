@@ -34,5 +34,5 @@ func TestDialogs(t *testing.T) {
 	control.Mode = model.ControlMode
 	add("q", newScreen(control, 80, 24))
 	add("q", newScreen(control, 60, 16))
-	golden(t, "dialogs", a.String())
+	checkGolden(t, "dialogs", a.String())
 }

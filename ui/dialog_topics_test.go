@@ -33,7 +33,7 @@ func TestCreateTopicSaysWhyANameIsTaken(t *testing.T) {
 			f := deletionFrame()
 			f.Mode = mode
 			s := newScreen(f, 80, 24).pressKeys("C", "'"+topic, "enter")
-			holds(t, string(mode), s.text(), "Create a topic", reason)
+			checkContains(t, string(mode), s.text(), "Create a topic", reason)
 			if len(s.commands) > 0 {
 				t.Errorf("%s mode, topic %s: commands %#v", mode, topic, s.commands)
 			}
@@ -47,5 +47,5 @@ func TestDeletionQuestionNamesTheBrokersThatAreDown(t *testing.T) {
 	if got := deletionWarnings(s.kill(4).run(nil), "orders"); len(got) != 1 {
 		t.Errorf("broker 4 has no replica: %q", got)
 	}
-	holds(t, "the prompt", newScreen(s.kill(3).run(nil), 80, 24).pressKeys("2", "D").text(), "can't finish without broker 3", "immediately")
+	checkContains(t, "the prompt", newScreen(s.kill(3).run(nil), 80, 24).pressKeys("2", "D").text(), "can't finish without broker 3", "immediately")
 }

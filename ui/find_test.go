@@ -79,7 +79,7 @@ func TestAKeyWaitsForTheSearch(t *testing.T) {
 	if want := (model.Subject{Kind: model.PartitionSubject, Topic: "topic-01502", Partition: 7}); !s.showsInspect() || s.chosen() != want {
 		t.Errorf("enter gives %v", s.given())
 	}
-	holds(t, "the list", s.pressKeys("esc").text(), "499 of 200000")
+	checkContains(t, "the list", s.pressKeys("esc").text(), "499 of 200000")
 }
 
 // clickOn clicks the first place with that text.
@@ -103,7 +103,7 @@ func TestTheMouse(t *testing.T) {
 		"Online": "OnlinePartition: it has a leader", "Online|Online": "partitions: OnlinePartition", "───►[Online": "New → Online: the partition gets its first leader",
 		"4 Step|DeletionSuccessful|DeletionSuccessful": "with ReplicaDeletionSuccessful",
 	} {
-		holds(t, clicks, newScreen(f, 80, 26).clickOn(t, strings.Split(clicks, "|")...).text(), want)
+		checkContains(t, clicks, newScreen(f, 80, 26).clickOn(t, strings.Split(clicks, "|")...).text(), want)
 	}
 	s := newScreen(f, 80, 24).pressKeys(">Partitions")
 	s.draw()
@@ -144,7 +144,7 @@ func TestFiltersDocument(t *testing.T) {
 			}
 		}
 	}
-	goldenFile(t, path, text)
+	checkGoldenFile(t, path, text)
 }
 
 func TestQueuesAreSortedAboveTheBatch(t *testing.T) {

@@ -30,7 +30,7 @@ func TestFooterByView(t *testing.T) {
 	} {
 		s := newScreen(paused(), 80, 24)
 		s.at(c.view)
-		holds(t, c.view, strings.Split(s.pressKeys(c.keys...).text(), "\n")[23], append(c.has, ": commands  ? help  q quit")...)
+		checkContains(t, c.view, strings.Split(s.pressKeys(c.keys...).text(), "\n")[23], append(c.has, ": commands  ? help  q quit")...)
 	}
 }
 
@@ -46,12 +46,12 @@ func TestAMessageLeavesTheKeys(t *testing.T) {
 // A digit opens its view, and pressed again goes from page to page.
 func TestTabs(t *testing.T) {
 	s := newScreen(labFrame(), 60, 16)
-	holds(t, "the least width", s.text(), " [1 Home] 2 Topics 3 Brokers 4 Step 5 Log 6 Inspect\n")
+	checkContains(t, "the least width", s.text(), " [1 Home] 2 Topics 3 Brokers 4 Step 5 Log 6 Inspect\n")
 	s.resize(80, 24)
 	for _, c := range [][2]string{{"─ Topics ─", "2 for Partitions"}, {"─ Partitions ─", "2 for Map"}, {"─ Replica map ─", "[2 Topics]"}, {"─ Topics ─", "[2 Topics]"}} {
-		holds(t, "2", s.pressKeys("2").text(), c[0], c[1])
+		checkContains(t, "2", s.pressKeys("2").text(), c[0], c[1])
 	}
-	holds(t, "an explanation", s.pressKeys("w").text(), "─ Why ─", "[2 Topics]")
+	checkContains(t, "an explanation", s.pressKeys("w").text(), "─ Why ─", "[2 Topics]")
 }
 
 // Every key in the footer works.
@@ -117,7 +117,7 @@ func TestObserveCannotHold(t *testing.T) {
 	f = labFrame()
 	f.Run = model.Paused
 	s = newScreen(f, 80, 24)
-	holds(t, "a paused controller without events", s.text(), "PAUSED  idle; will pause when there is work")
+	checkContains(t, "a paused controller without events", s.text(), "PAUSED  idle; will pause when there is work")
 	if text := s.pressKeys("F").text(); strings.Contains(text, "running") {
 		t.Errorf("the faults of a paused controller:\n%s", text)
 	}
@@ -128,5 +128,5 @@ func TestTheNextStepIsWhole(t *testing.T) {
 	f := paused()
 	f.At.(*model.MoveReplica).Topic = oddNames[0]
 	f.Forecast = &model.Forecast{Step: model.StepBy{Grain: model.EffectGrain}, Records: []model.Record{{Step: f.At}}}
-	holds(t, "80 columns", newScreen(f, 80, 24).text(), "next: Record that broker 2 deleted replica an.ext", "xx-0\n")
+	checkContains(t, "80 columns", newScreen(f, 80, 24).text(), "next: Record that broker 2 deleted replica an.ext", "xx-0\n")
 }

@@ -44,13 +44,13 @@ func limitUpdate() {
 	}
 }
 
-// golden compares a text with a file in testdata.
-func golden(t *testing.T, name, got string) {
+// checkGolden compares a text with a file in testdata.
+func checkGolden(t *testing.T, name, got string) {
 	t.Helper()
-	goldenFile(t, filepath.Join("testdata", name+".txt"), got)
+	checkGoldenFile(t, filepath.Join("testdata", name+".txt"), got)
 }
 
-func goldenFile(t *testing.T, path, got string) {
+func checkGoldenFile(t *testing.T, path, got string) {
 	t.Helper()
 	test, _, _ := strings.Cut(t.Name(), "/")
 	if !slices.Contains(goldenTests, test) {

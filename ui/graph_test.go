@@ -291,8 +291,8 @@ func TestHomeKeepsTheCountsOfTheLastEvent(t *testing.T) {
 		f := after(step, step)
 		f.Run, f.Now = model.Running, testNow+ago
 		_, replicas, _ := strings.Cut(newScreen(f, 120, 36).text(), "│Replicas")
-		holds(t, fmt.Sprint(ago, " ms later"), replicas, want)
-		holds(t, "the Step view", newScreen(f, 120, 36).pressKeys("4").text(), "┝━ 2 ━►", "Last ━  Took 2 replicas")
+		checkContains(t, fmt.Sprint(ago, " ms later"), replicas, want)
+		checkContains(t, "the Step view", newScreen(f, 120, 36).pressKeys("4").text(), "┝━ 2 ━►", "Last ━  Took 2 replicas")
 	}
 }
 
@@ -332,7 +332,7 @@ func checkMembers(t *testing.T, g grid, state string, want int) {
 // An illegal transition has no edge, so a sentence tells of it.
 func TestRefusedEdgeThatIsNotLegal(t *testing.T) {
 	f := after(&model.RefusePartition{TopicPartition: model.TP("orders", 0), From: model.OnlinePartition, To: model.NewPartition, Invalid: true, Reason: "it is online"})
-	holds(t, "refused", newScreen(f, 80, 24).pressKeys("4").text(), "Could not move orders-0 to New: it is online.")
+	checkContains(t, "refused", newScreen(f, 80, 24).pressKeys("4").text(), "Could not move orders-0 to New: it is online.")
 }
 
 // Each state and edge can be selected, and says in one row of 80 columns what it means.
@@ -342,7 +342,7 @@ func TestEveryItemSaysWhatItMeans(t *testing.T) {
 		if s.pressKeys("down"); s.graphs.selected != item || graph.StateMeanings[item.From] == "" || !item.IsState() && graph.EdgeMeanings[graph.Edge(item)] == "" {
 			t.Fatalf("%v is selected, want %v with a meaning", s.graphs.selected, item)
 		}
-		holds(t, "its meaning", s.text(), item.Meaning().Text())
+		checkContains(t, "its meaning", s.text(), item.Meaning().Text())
 	}
 }
 

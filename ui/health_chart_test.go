@@ -24,10 +24,10 @@ func TestHealthChart(t *testing.T) {
 	pass(2, 0, true)
 	pass(2, 100, true)
 	pass(3, 100, false)
-	holds(t, "without a connection", s.text(), "? offline")
+	checkContains(t, "without a connection", s.text(), "? offline")
 	pass(1, 25, true)
 	pass(1, 0, true)
-	holds(t, "afterwards", s.text(), "··▁▁██   ▄▁ ", "max 100")
+	checkContains(t, "afterwards", s.text(), "··▁▁██   ▄▁ ", "max 100")
 	pass(panes.ChartIntervals, 7, true)
-	holds(t, "much later", s.text(), "max 7 ")
+	checkContains(t, "much later", s.text(), "max 7 ")
 }

@@ -89,7 +89,7 @@ func TestOnARealClusterAKeyDropsAnOutdatedStep(t *testing.T) {
 		f := outdatedFrame(model.NoDataLoss)
 		want := []model.Command{model.DropStep{Position: f.Position}}
 		s := newScreen(f, 80, 24).pressKeys("4")
-		holds(t, key, s.text(), "OUTDATED  broker 1 is down", "Then orders-0: leader 3 → 2", "broker 1  went down after the leader", "Next ═  Drop the outdated step", "dropping the step in 20 s")
+		checkContains(t, key, s.text(), "OUTDATED  broker 1 is down", "Then orders-0: leader 3 → 2", "broker 1  went down after the leader", "Next ═  Drop the outdated step", "dropping the step in 20 s")
 		if got := changes(s.readWarning().pressKeys(key)); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s sends %v", key, got)
 		}

@@ -53,7 +53,7 @@ func TestKeysThatChangeAClusterAreRefused(t *testing.T) {
 			if s.press(keyPress(key)) != nil || len(s.commands) > 0 || s.dialogs.len() > 0 {
 				t.Errorf("%s works, want %q", key, c.reason)
 			}
-			holds(t, key, s.notices.current().text, c.reason)
+			checkContains(t, key, s.notices.current().text, c.reason)
 		}
 	}
 }

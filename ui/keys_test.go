@@ -9,7 +9,7 @@ import (
 )
 
 // docs/keys.md is up to date.
-func TestKeysDocument(t *testing.T) { goldenFile(t, "../docs/keys.md", KeysMarkdown()) }
+func TestKeysDocument(t *testing.T) { checkGoldenFile(t, "../docs/keys.md", KeysMarkdown()) }
 
 func TestNoKeyTwice(t *testing.T) {
 	for _, view := range viewNames() {
@@ -314,7 +314,7 @@ func TestARefusedFormComesBack(t *testing.T) {
 		return s
 	}
 	s := answered(model.Error, testNow+3)
-	holds(t, "refused", dialogText(s), "new", "topic new collides with topic n.w")
+	checkContains(t, "refused", dialogText(s), "new", "topic new collides with topic n.w")
 	if s.pressKeys("'er", "enter", "y"); len(s.commands) != 2 || s.commands[1].(model.CreateTopic).Topic != "newer" {
 		t.Errorf("commands %#v", s.commands)
 	}
@@ -328,9 +328,9 @@ func TestARefusedFormComesBack(t *testing.T) {
 
 func TestNoBrokerIsMadeUp(t *testing.T) {
 	s := newScreen(labFrame(), 80, 24).pressKeys("C", "'new", "tab", "tab", "tab", "'1,88", "enter")
-	holds(t, "create", dialogText(s), "there is no broker 88 (brokers: 1,2,3")
+	checkContains(t, "create", dialogText(s), "there is no broker 88 (brokers: 1,2,3")
 	s.pressKeys("esc", ">Partitions", "R", "ctrl+u", "'2,88", "enter")
-	holds(t, "reassign", dialogText(s), "there is no broker 88 (brokers: 1,2,3")
+	checkContains(t, "reassign", dialogText(s), "there is no broker 88 (brokers: 1,2,3")
 	if len(s.commands) != 0 {
 		t.Errorf("commands %#v", s.commands)
 	}
@@ -340,14 +340,14 @@ func TestYConfirmsAChosenBroker(t *testing.T) {
 	if c := newScreen(labFrame(), 80, 24).pressKeys("K", "2", "y").given(); c != (model.KillBroker{Broker: 2}) {
 		t.Errorf("y after an id gives %#v", c)
 	}
-	holds(t, "y in a filter", newScreen(labFrame(), 80, 24).pressKeys("K", "'sydney").text(), "sydney", "enter continue")
+	checkContains(t, "y in a filter", newScreen(labFrame(), 80, 24).pressKeys("K", "'sydney").text(), "sydney", "enter continue")
 }
 
 func TestATimeoutIsShownUntilTheOperatorIsBack(t *testing.T) {
 	f := labFrame()
 	f.ContinuedAt = f.Now - 10*errorNoticeMillis
 	s := newScreen(f, 120, 24)
-	holds(t, "after a key", s.pressKeys("2").text(), "the pause timed out")
+	checkContains(t, "after a key", s.pressKeys("2").text(), "the pause timed out")
 	later := *f
 	later.Now += errorNoticeMillis
 	s.setFrame(&later)
@@ -363,6 +363,6 @@ func TestEnterOnAnEmptyFormKeepsItsList(t *testing.T) {
 		if f.err != "" || len(s.commands) > 0 || f.focus != 0 || f.fields[0].picker.cursor != 0 {
 			t.Errorf("%s: %v\n%s", keys, s.commands, s.text())
 		}
-		holds(t, keys, s.text(), "Type to filter", first)
+		checkContains(t, keys, s.text(), "Type to filter", first)
 	}
 }

@@ -144,7 +144,7 @@ func TestFirstRowIsFresh(t *testing.T) {
 	f := labFrame()
 	f.Brokers[0].State = model.BrokerDown
 	s.setFrame(f)
-	holds(t, "broker 1 went down", s.text(), "     1   down")
+	checkContains(t, "broker 1 went down", s.text(), "     1   down")
 }
 
 // After a migration to KRaft, ZooKeeper does not show how brokers and partitions are.
@@ -155,10 +155,10 @@ func TestUnknownIsNotDown(t *testing.T) {
 	c.PutPartitionState(model.TP("orders", 0), model.NoPartitionState)
 	f := disconnectedFrame()
 	f.View, f.Brokers = c.Freeze(), []model.BrokerStatus{c.BrokerStatus(1)}
-	holds(t, "the graph", newScreen(f, 160, 50).text(), "Partitions 1 unknown")
+	checkContains(t, "the graph", newScreen(f, 160, 50).text(), "Partitions 1 unknown")
 	s := newScreen(f, 80, 24)
-	holds(t, "partitions", s.pressKeys(">Partitions").text(), "orders-0", "unknown")
-	holds(t, "brokers", s.pressKeys("3").text(), "     1   unknown")
+	checkContains(t, "partitions", s.pressKeys(">Partitions").text(), "orders-0", "unknown")
+	checkContains(t, "brokers", s.pressKeys("3").text(), "     1   unknown")
 }
 
 // The log follows new records, except while it is scrolled back.
@@ -232,14 +232,14 @@ func TestListsHaveTheFramesOfHome(t *testing.T) {
 		for page, first := range map[string]string{"Home": "✗", "Topics": "TOPIC", "Partitions": "PARTITION", "Map": "PARTITION",
 			"Brokers": "BROKER", "Requests": "BROKER", "Events": "18:", "Entries": "18:"} {
 			s := newScreen(f, w, 30).at(page)
-			holds(t, page, s.text(), "\n"+edge+first)
-			holds(t, page+", zoomed", s.pressKeys("z").text(), "\n"+edge+first)
+			checkContains(t, page, s.text(), "\n"+edge+first)
+			checkContains(t, page+", zoomed", s.pressKeys("z").text(), "\n"+edge+first)
 		}
 	}
 }
 
 func TestShortLogShowsTheSelectedEvent(t *testing.T) {
 	s := newScreen(productionFrame(t), 120, 30).at("Events")
-	holds(t, "the last event", s.text(), "begin BrokerChange", "enter expands")
-	holds(t, "the first event", s.pressKeys("home").text(), "begin Startup")
+	checkContains(t, "the last event", s.text(), "begin BrokerChange", "enter expands")
+	checkContains(t, "the first event", s.pressKeys("home").text(), "begin Startup")
 }

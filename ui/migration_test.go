@@ -16,7 +16,7 @@ func TestTheGraphOfAMigration(t *testing.T) {
 	for _, size := range [][2]int{{60, 16}, {80, 24}, {160, 50}} {
 		text += newScreen(f, size[0], size[1]).text() + "\n"
 	}
-	golden(t, "migration", text)
+	checkGolden(t, "migration", text)
 	if f.Attention.Migration.Exists = false; strings.Contains(newScreen(f, 80, 24).text(), "KRaft") {
 		t.Error("the remains of a migration have a graph")
 	}

@@ -60,7 +60,7 @@ func TestABurstIsShownInItsOrder(t *testing.T) {
 				marks = append(marks, mark)
 				columns[x] = true
 			}
-			holds(t, "the counts", s.text(), " 590 ▇", " 2 ▇", " 288 ▇")
+			checkContains(t, "the counts", s.text(), " 590 ▇", " 2 ▇", " 288 ▇")
 		})
 		got := slices.CompactFunc(marks, func(a, b string) bool { return strings.Trim(a, "►◄▲▼") == strings.Trim(b, "►◄▲▼") })
 		if len(got) != 3 || got[0] != "98►" || !strings.Contains(got[1], "96") || got[2] != "288►" || len(columns) < 4 || took > maxAnimationDelay+2*animationTime {
@@ -109,7 +109,7 @@ func TestGoingBackTheMarkTravelsBackwards(t *testing.T) {
 	if len(columns) < 4 || columns[0] <= columns[len(columns)-1] {
 		t.Errorf("its columns are %v", columns)
 	}
-	holds(t, "at its end", o.text(), "│ 3 ●●● ")
+	checkContains(t, "at its end", o.text(), "│ 3 ●●● ")
 }
 
 // An observer sees the result in the znodes first, and shows it at once. The marks follow only if they are in time.
@@ -127,13 +127,13 @@ func TestAnObserversLateMarksAreSkipped(t *testing.T) {
 	for delay, travels := range map[time.Duration]bool{maxAnimationDelay / 4: true, 2 * maxAnimationDelay: false} {
 		s := movingScreen(before, 120, 36)
 		s.setFrame(&seen)
-		holds(t, "before the steps", s.text(), " 2 ●● ")
+		checkContains(t, "before the steps", s.text(), " 2 ●● ")
 		s.motion.advance(s.motion.now.Add(delay))
 		s.setFrame(inferred)
 		if s.motion.isActive() != travels {
 			t.Errorf("%s later, marks travel: %t", delay, !travels)
 		}
-		s.film(func() { holds(t, "with the marks", s.text(), " 2 ●● ", " 1 ● ") })
+		s.film(func() { checkContains(t, "with the marks", s.text(), " 2 ●● ", " 1 ● ") })
 	}
 }
 

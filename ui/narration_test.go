@@ -83,7 +83,7 @@ func TestNoWayBackNamesTheLossFirst(t *testing.T) {
 	text, _ := script.Text("offline-unclean-election")
 	o, _ := openScenario(t, "offline-unclean-election", text)
 	o.play("~1 offline|V|~any records.*s step|s|~NO WAY BACK")
-	holds(t, "at 80 columns", o.text(), "NO WAY BACK  Any records that broker 2 is missing will be lost.")
+	checkContains(t, "at 80 columns", o.text(), "NO WAY BACK  Any records that broker 2 is missing will be lost.")
 	o.resize(120, 36)
-	holds(t, "at 120 columns", o.text(), "is missing will be lost: no live broker has a longer log.")
+	checkContains(t, "at 120 columns", o.text(), "is missing will be lost: no live broker has a longer log.")
 }

@@ -19,7 +19,7 @@ func besideFrame() *model.Frame {
 	return f
 }
 
-func holds(t *testing.T, what, text string, words ...string) {
+func checkContains(t *testing.T, what, text string, words ...string) {
 	t.Helper()
 	for _, w := range words {
 		if !strings.Contains(text, w) {
@@ -35,21 +35,21 @@ func TestAFollowedController(t *testing.T) {
 		f := besideFrame()
 		topic, _ := f.View.TopicsToBeDeleted.Last()
 		f.Attention = &model.Attention{Deletions: map[string]model.Deletion{topic: {Waits: &model.Blockers{Brokers: []int32{2}}}}}
-		holds(t, "a deletion from before", newScreen(f, size.w, size.h).pressKeys("4", "4").text(), "? of 2", "waiting for broker 2", "missed some steps", "~ = inferred")
+		checkContains(t, "a deletion from before", newScreen(f, size.w, size.h).pressKeys("4", "4").text(), "? of 2", "waiting for broker 2", "missed some steps", "~ = inferred")
 		seen := *f
 		first := model.Replica{TopicPartition: model.TP(topic, 0), Broker: f.View.Assignment(model.TP(topic, 0)).Replicas[0]}
 		seen.History = after(&model.Mark{Topic: topic, Set: model.ToBeDeleted, On: true},
 			&model.MoveReplica{Replica: first, From: model.ReplicaDeletionStarted, To: model.ReplicaDeletionSuccessful}).History
 		seen.View = inferredFrom(seen.History, f.View)
-		holds(t, "one that was seen to begin", newScreen(&seen, size.w, size.h).pressKeys("4").text(), "~ 1 of 2")
+		checkContains(t, "one that was seen to begin", newScreen(&seen, size.w, size.h).pressKeys("4").text(), "~ 1 of 2")
 		f.Following.Diverged = 2
-		holds(t, "two diverged", newScreen(f, size.w, size.h).text(), "2 unexpected changes; N for details")
+		checkContains(t, "two diverged", newScreen(f, size.w, size.h).text(), "2 unexpected changes; N for details")
 		f.Following = &model.Following{Why: "nobody holds the role"}
-		holds(t, "not followed", newScreen(f, size.w, size.h).text(), "not following the controller: nobody")
-		holds(t, "not followed", newScreen(f, size.w, size.h).pressKeys(">Queue").text(), "? of 2")
+		checkContains(t, "not followed", newScreen(f, size.w, size.h).text(), "not following the controller: nobody")
+		checkContains(t, "not followed", newScreen(f, size.w, size.h).pressKeys(">Queue").text(), "? of 2")
 		f.Alert = "NOT ANSWERING for 12 s: controller 1 has not begun to delete orders"
 		text := newScreen(f, size.w, size.h).text()
-		holds(t, "an alert", text, "NOT ANSWERING for 12 s: controller 1")
+		checkContains(t, "an alert", text, "NOT ANSWERING for 12 s: controller 1")
 		if strings.Contains(text, "not following") {
 			t.Errorf("the alert does not stand alone:\n%s", text)
 		}
@@ -60,7 +60,7 @@ func TestEscCancelsACopyThatIsBeingMade(t *testing.T) {
 	f := troubleFrame()
 	f.Copying = "starting: 3 of 30 brokers"
 	s := newScreen(f, 160, 50)
-	holds(t, "the screen", s.text(), "copying into the lab, starting: 3 of 30 brokers", "esc cancels")
+	checkContains(t, "the screen", s.text(), "copying into the lab, starting: 3 of 30 brokers", "esc cancels")
 	if c := s.pressKeys("esc").given(); c != (model.Rehearse{}) {
 		t.Errorf("esc gives %#v", c)
 	}
@@ -70,7 +70,7 @@ func TestHalfAClusterIsNotShown(t *testing.T) {
 	f := labFrame()
 	f.Mode, f.Progress = model.ObserveMode, &model.Progress{Done: 10, Total: 20, What: "znodes"}
 	text := newScreen(f, 160, 50).text()
-	holds(t, "while it is read", text, "10 of 20 found so far")
+	checkContains(t, "while it is read", text, "10 of 20 found so far")
 	for _, counted := range []string{"OnlinePartition", " topics, "} {
 		if strings.Contains(text, counted) {
 			t.Errorf("%q is shown:\n%s", counted, text)
@@ -115,7 +115,7 @@ func TestADeletionEndsWithoutItsSteps(t *testing.T) {
 	s := newScreen(znodesOnly(stage.frame()), 80, 24).pressKeys("4")
 	s.following.AwaitDeletion(s.frame, "clicks")
 	s.setFrame(znodesOnly(stage.deleteTopic("clicks").run(nil)))
-	holds(t, "its end", s.text(), "clicks was deleted")
+	checkContains(t, "its end", s.text(), "clicks was deleted")
 }
 
 // inferredFrom is the view of an observer that has these znodes, and has inferred these steps.

@@ -14,9 +14,9 @@ func TestPauseNamesTheWaitingRequest(t *testing.T) {
 	f := noWayBackFrame()
 	f.ClientWaits = true
 	f.ClientRequest = "to delete clicks"
-	holds(t, "beside the operator's", newScreen(f, 80, 24).pressKeys("4").text(), "client waiting to delete clicks")
+	checkContains(t, "beside the operator's", newScreen(f, 80, 24).pressKeys("4").text(), "client waiting to delete clicks")
 	f.Stepped = nil
-	holds(t, "held", newScreen(f, 80, 24).pressKeys("4").text(), "resuming in 120 s; will delete orders")
+	checkContains(t, "held", newScreen(f, 80, 24).pressKeys("4").text(), "resuming in 120 s; will delete orders")
 }
 
 func TestPauseSaysWhenTheRequestIsDone(t *testing.T) {
@@ -36,9 +36,9 @@ func TestPauseSaysWhenTheRequestIsDone(t *testing.T) {
 		if text := shown(nil, "running", false) + shown(f.At, "done", true); strings.Contains(text, advice) {
 			t.Errorf("the request has steps left:\n%s", text)
 		}
-		holds(t, answer, shown(nil, "abandoned", true), "Your request has ended. "+advice)
-		holds(t, answer, shown(nil, "done", true), "Your request is complete. "+advice)
-		holds(t, "Home", s.pressKeys("1").text(), advice)
+		checkContains(t, answer, shown(nil, "abandoned", true), "Your request has ended. "+advice)
+		checkContains(t, answer, shown(nil, "done", true), "Your request is complete. "+advice)
+		checkContains(t, "Home", s.pressKeys("1").text(), advice)
 	}
 }
 
@@ -46,7 +46,7 @@ func TestDropAsksForYIfContinuingDeletesTheSame(t *testing.T) {
 	f := outdatedFrame(model.MayLoseData)
 	f.Drop.Plan.DeletedAnyway = []string{"clicks"}
 	s := newScreen(f, 80, 24).pressKeys("4", "space")
-	holds(t, "the prompt", s.text(), "A pending request will delete clicks", "y drop")
+	checkContains(t, "the prompt", s.text(), "A pending request will delete clicks", "y drop")
 	if !slices.Contains(s.pressKeys("y").commands, model.Command(model.DropStep{Position: f.Position})) {
 		t.Errorf("y sends %#v", s.commands)
 	}
@@ -65,7 +65,7 @@ func TestLateKeysForAClosedQuestionAreIgnored(t *testing.T) {
 			s.commands = nil
 			for _, letter := range "abandon" {
 				time.Sleep(lateKeyWindow - time.Millisecond)
-				holds(t, string(letter), s.pressKeys(string(letter)).text(), "key ignored")
+				checkContains(t, string(letter), s.pressKeys(string(letter)).text(), "key ignored")
 			}
 			if s.commands != nil || s.dialogs.len() != 0 {
 				t.Errorf("the letters send %#v:\n%s", s.commands, s.text())

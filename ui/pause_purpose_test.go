@@ -38,14 +38,14 @@ func TestKeysMeantForAnEndedPauseStartNoNewOne(t *testing.T) {
 		"space after another key": {[]string{"1", "space"}, true},
 	} {
 		s, sent := resumedAfterRequest()
-		holds(t, name, s.text(), "RUNNING", "The controller is running again, because your request has ended")
+		checkContains(t, name, s.text(), "RUNNING", "The controller is running again, because your request has ended")
 
 		s.pressKeys(test.keys...)
 		if pauses := slices.Contains(*sent, model.Command(model.Pause{})); pauses != test.pauses {
 			t.Errorf("%s: the commands are %#v", name, *sent)
 		}
 		if !test.pauses {
-			holds(t, name, s.text(), "key ignored: your request has ended")
+			checkContains(t, name, s.text(), "key ignored: your request has ended")
 		}
 	}
 }

@@ -15,7 +15,7 @@ import (
 
 // The pictures of README.md and docs/tour.md are what the screen draws.
 func TestPictures(t *testing.T) {
-	save := func(name string, shots ...shot) { goldenFile(t, "../docs/pictures/"+name+".svg", svg(shots)) }
+	save := func(name string, shots ...shot) { checkGoldenFile(t, "../docs/pictures/"+name+".svg", svg(shots)) }
 	picture := func(name string, s *screen) { save(name, shotOf(s, 0)) }
 	production := productionStage(t)
 	outage := newScreen(production.frame(), 120, 34)
@@ -88,8 +88,8 @@ func deletionFilm() []shot {
 // The first picture is what every visitor sees, and some viewers show only its first frame.
 func TestTheFirstPictureTellsItsStory(t *testing.T) {
 	film := deletionFilm()
-	holds(t, "the first frame", film[0].text, "0 of 9", "● queued", "9 ●●●●●●●●●", "Next ═  Take 3 partitions offline")
-	holds(t, "the last frame", film[len(film)-1].text, "orders was deleted")
+	checkContains(t, "the first frame", film[0].text, "0 of 9", "● queued", "9 ●●●●●●●●●", "Next ═  Take 3 partitions offline")
+	checkContains(t, "the last frame", film[len(film)-1].text, "orders was deleted")
 	var length time.Duration
 	withMarks := 0
 	for _, x := range film {

@@ -45,8 +45,8 @@ func TestRowsDoNotJumpUnderTheCursor(t *testing.T) {
 	f := stage.kill(5).run(nil)
 	idle.setFrame(f)
 	busy.setFrame(f)
-	holds(t, "an untouched list", idle.text(), "trace-span.v1", "reject acks=all, 2")
-	holds(t, "a list in use", busy.text(), "g sorts worst first")
+	checkContains(t, "an untouched list", idle.text(), "trace-span.v1", "reject acks=all, 2")
+	checkContains(t, "a list in use", busy.text(), "g sorts worst first")
 	if !slices.Equal(busy.topics.visible, rows) || busy.chosen() != cursor {
 		t.Errorf("the rows have moved:\n%s", busy.text())
 	}
@@ -91,13 +91,13 @@ func TestAnIncidentShowsItsAssumptions(t *testing.T) {
 	f := stage.kill(3).run(nil)
 	f.Mode, f.Asking = model.ObserveMode, &model.Asking{}
 	s.setFrame(f)
-	holds(t, "Home", s.text(), "Assuming min.insync.replicas is 1", "press a to query")
-	holds(t, "a larger Home", newScreen(f, 120, 36).text(), "Assuming min.insync.replicas is 1", "last seen at 18:36:04 on PLAINTEXT://127.0.0.1:9093")
-	holds(t, "Topics", s.pressKeys("2").text(), "may reject acks=all", "press a to query")
+	checkContains(t, "Home", s.text(), "Assuming min.insync.replicas is 1", "press a to query")
+	checkContains(t, "a larger Home", newScreen(f, 120, 36).text(), "Assuming min.insync.replicas is 1", "last seen at 18:36:04 on PLAINTEXT://127.0.0.1:9093")
+	checkContains(t, "Topics", s.pressKeys("2").text(), "may reject acks=all", "press a to query")
 	if text := newScreen(f, 120, 36).pressKeys("4").text(); strings.Contains(text, "not queried") {
 		t.Errorf("Step needs its rows for the step:\n%s", text)
 	}
-	holds(t, "Brokers", s.pressKeys("3").text(), "down since 18:36:04", "127.0.0.1:9093")
+	checkContains(t, "Brokers", s.pressKeys("3").text(), "down since 18:36:04", "127.0.0.1:9093")
 }
 
 func TestAnInternalTopicWaitsForTheDeadBroker(t *testing.T) {
@@ -109,11 +109,11 @@ func TestAnInternalTopicWaitsForTheDeadBroker(t *testing.T) {
 	if at < 0 || len(causes[0].Effects[at].Fix) == 0 {
 		t.Fatalf("it is no effect with a fix: %+v", causes)
 	}
-	holds(t, "its fix", causes[0].Effects[at].Fix[0].Do, "start broker 3")
+	checkContains(t, "its fix", causes[0].Effects[at].Fix[0].Do, "start broker 3")
 }
 
 func TestALongNameLeavesRoomForTheOutcome(t *testing.T) {
 	s := newScreen(productionStage(t).kill(5).deleteTopic(cartTopic).run(nil), 80, 24).pressKeys("4")
 	s.notify(model.Info, "delete topic "+cartTopic+": done: the topic is gone")
-	holds(t, "the notice", s.text(), "delete the topic: done: the topic is gone", cartTopic)
+	checkContains(t, "the notice", s.text(), "delete the topic: done: the topic is gone", cartTopic)
 }

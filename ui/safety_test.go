@@ -24,7 +24,7 @@ func TestNoKeyActsUnseen(t *testing.T) {
 	if len(s.commands) > 0 {
 		t.Errorf("commands %v", s.commands)
 	}
-	holds(t, "q", s.pressKeys("q").text(), "Quit? y or n")
+	checkContains(t, "q", s.pressKeys("q").text(), "Quit? y or n")
 	if s.press(keyPress("y")) == nil {
 		t.Error("y does not quit")
 	}
@@ -50,14 +50,14 @@ func TestRemediesAreGuarded(t *testing.T) {
 	lossy, late := fix(model.LabMode, "audit-0").pressKeys("enter", "enter"), fix(model.LabMode)
 	late.setFrame(lossy.frame)
 	for want, s := range map[string]*screen{"y apply": lossy, "the cluster has changed": late.pressKeys("enter"), "clipboard": fix(model.ObserveMode).pressKeys("enter")} {
-		if holds(t, "a remedy", s.text(), want); len(s.commands) > 0 {
+		if checkContains(t, "a remedy", s.text(), want); len(s.commands) > 0 {
 			t.Errorf("%s: %v", want, s.commands)
 		}
 	}
 	if lossy.pressKeys("y"); len(lossy.commands) != 1 {
 		t.Errorf("after y: %v", lossy.commands)
 	}
-	holds(t, "admin mode", fix(model.AdminMode).pressKeys("enter").text(), "planning …")
+	checkContains(t, "admin mode", fix(model.AdminMode).pressKeys("enter").text(), "planning …")
 }
 
 // No order of keys, clicks, sizes and frames causes a panic, draws outside of the terminal, or asks an
@@ -99,7 +99,7 @@ func TestAnyInputInAnyOrder(t *testing.T) {
 					s.pressKeys(keys[r.IntN(len(keys))])
 				}
 				if s.draw(); r.IntN(20) == 0 {
-					checkOutside(t, string(mode)+", "+s.viewName(s.view), s.draw(), s.w, s.h)
+					checkFitsTerminal(t, string(mode)+", "+s.viewName(s.view), s.draw(), s.w, s.h)
 				}
 			}
 			for _, c := range s.commands {
@@ -133,8 +133,8 @@ func TestASCII(t *testing.T) {
 func TestASCIINamesTheArrowKeys(t *testing.T) {
 	s := newScreen(paused(), 160, 50)
 	s.canvas.ASCII = true
-	holds(t, "Step", ansi.Strip(s.pressKeys("4").draw()), "<- -> step", "up/down states")
-	holds(t, "the help", ansi.Strip(s.pressKeys("?").draw()), "-> l   step forward", "<- -> page", "up/down scroll")
+	checkContains(t, "Step", ansi.Strip(s.pressKeys("4").draw()), "<- -> step", "up/down states")
+	checkContains(t, "the help", ansi.Strip(s.pressKeys("?").draw()), "-> l   step forward", "<- -> page", "up/down scroll")
 }
 
 // Colours on white have the contrast that WCAG asks of text.
@@ -168,7 +168,7 @@ func TestOldFindingsAreNotShownAsFacts(t *testing.T) {
 	f := disconnectedFrame()
 	f.Attention = troubleFrame().Attention
 	s := newScreen(f, 80, 24).pressKeys("L")
-	if holds(t, "without a connection", s.text(), "health unknown", " 34s", "a copy would be out of date"); len(s.commands) > 0 {
+	if checkContains(t, "without a connection", s.text(), "health unknown", " 34s", "a copy would be out of date"); len(s.commands) > 0 {
 		t.Errorf("commands %v", s.commands)
 	}
 }
@@ -181,10 +181,10 @@ func TestAStaleScreenTakesNoChange(t *testing.T) {
 	stale := with(s.frame, plan, nil)
 	stale.Connection.Connected = false
 	s.setFrame(stale)
-	holds(t, "the open plan", s.text(), "Nothing can be written: ZooKeeper is unreachable")
-	holds(t, "y", s.pressKeys("y").text(), "Nothing can be written: ZooKeeper is unreachable")
+	checkContains(t, "the open plan", s.text(), "Nothing can be written: ZooKeeper is unreachable")
+	checkContains(t, "y", s.pressKeys("y").text(), "Nothing can be written: ZooKeeper is unreachable")
 	for _, key := range []string{"D", "V", "f"} {
-		holds(t, key, s.pressKeys("esc", key).text(), "\n STALE  "+key+": ZooKeeper is unreachable")
+		checkContains(t, key, s.pressKeys("esc", key).text(), "\n STALE  "+key+": ZooKeeper is unreachable")
 	}
 	if want := []model.Command{model.MoveController{}, model.Withdraw{Number: 1}}; !slices.Equal(s.commands, want) {
 		t.Errorf("commands %#v", s.commands)

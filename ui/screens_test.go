@@ -74,7 +74,7 @@ func TestTooSmall(t *testing.T) {
 	for _, size := range []struct{ w, h int }{{59, 24}, {80, 15}, {20, 3}, {5, 2}, {1, 1}, {0, 0}} {
 		fmt.Fprintf(&b, "%dx%d\n%s\n", size.w, size.h, newScreen(labFrame(), size.w, size.h).text())
 	}
-	golden(t, "too_small", b.String())
+	checkGolden(t, "too_small", b.String())
 }
 
 // Nothing is drawn outside of the terminal, with any size, view, dialog and names.
@@ -99,11 +99,11 @@ func TestNothingOutsideTheTerminal(t *testing.T) {
 				s.pressKeys(k)
 			}
 		}
-		checkOutside(t, fmt.Sprintf("%s %dx%d view %s keys %v", name, w, h, s.viewName(s.view), pressed), s.draw(), w, h)
+		checkFitsTerminal(t, fmt.Sprintf("%s %dx%d view %s keys %v", name, w, h, s.viewName(s.view), pressed), s.draw(), w, h)
 	}
 }
 
-func checkOutside(t *testing.T, what, content string, w, h int) {
+func checkFitsTerminal(t *testing.T, what, content string, w, h int) {
 	t.Helper()
 	rows := strings.Split(content, "\n")
 	if len(rows) > h {
@@ -242,7 +242,7 @@ func TestALongSourceIsShortenedInTheMiddle(t *testing.T) {
 		c.source(f)
 		c.change(f)
 		row := statusRow(f, c.width)
-		holds(t, fmt.Sprintf("%d columns, %s", c.width, f.Source), row, append(c.want, "kstate epoch 1 ")...)
+		checkContains(t, fmt.Sprintf("%d columns, %s", c.width, f.Source), row, append(c.want, "kstate epoch 1 ")...)
 	}
 }
 

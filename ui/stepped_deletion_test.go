@@ -52,7 +52,7 @@ func (s *screen) readWarning() *screen {
 
 func TestNoWayBackIsPassedOnlyByTheArrowInStep(t *testing.T) {
 	f := noWayBackFrame()
-	holds(t, "Step", newScreen(f, 80, 24).pressKeys("4").text(), "NO WAY BACK")
+	checkContains(t, "Step", newScreen(f, 80, 24).pressKeys("4").text(), "NO WAY BACK")
 	for _, place := range [][]string{{"4"}, {"4", "enter"}, {">Queue"}, {"1"}, {"2"}, {"3"}, {"5"}, {"6"}} {
 		for _, key := range everyKey() {
 			s := newScreen(f, 80, 24).pressKeys(place...)
@@ -73,10 +73,10 @@ func TestNoWayBackIsPassedOnlyByTheArrowInStep(t *testing.T) {
 
 func TestTheFooterSaysThatSpaceFinishesASteppedDeletion(t *testing.T) {
 	f := noWayBackFrame()
-	holds(t, "current", newScreen(f, 80, 24).pressKeys("4").text(), "space delete topic", "Q abandon")
+	checkContains(t, "current", newScreen(f, 80, 24).pressKeys("4").text(), "space delete topic", "Q abandon")
 	outdated := outdatedFrame(model.NoDataLoss)
 	outdated.Stepped = f.Stepped
-	holds(t, "outdated", newScreen(outdated, 80, 24).pressKeys("4").text(), "space drop")
+	checkContains(t, "outdated", newScreen(outdated, 80, 24).pressKeys("4").text(), "space drop")
 }
 
 func TestNoWayBackIgnoresAKeyThatIsHeldDown(t *testing.T) {
@@ -88,7 +88,7 @@ func TestNoWayBackIgnoresAKeyThatIsHeldDown(t *testing.T) {
 			time.Sleep(minReadingTime - time.Millisecond)
 			s.pressKeys("right")
 		}
-		holds(t, "held down", s.text(), "key ignored")
+		checkContains(t, "held down", s.text(), "key ignored")
 		if slices.ContainsFunc(s.commands, story.LetsRun) {
 			t.Errorf("it sends %#v", s.commands)
 		}
@@ -110,11 +110,11 @@ func TestQLeavesAClientsRequestUnlessTabIncludesIt(t *testing.T) {
 }
 
 func TestEachDropSaysFirstThatItAbandonsADeletion(t *testing.T) {
-	holds(t, "q", newScreen(noWayBackFrame(), 80, 24).pressKeys("q").text(), "First it will abandon the deletion of orders")
+	checkContains(t, "q", newScreen(noWayBackFrame(), 80, 24).pressKeys("q").text(), "First it will abandon the deletion of orders")
 	f := outdatedFrame(model.NoDataLoss)
 	f.Stepped = noWayBackFrame().Stepped
 	s := newScreen(f, 120, 36).pressKeys("4")
-	holds(t, "outdated", s.text(), "This will abandon the deletion of orders")
+	checkContains(t, "outdated", s.text(), "This will abandon the deletion of orders")
 	if s.pressKeys("space").dialogs.len() != 1 {
 		t.Errorf("space does not ask, and sends %#v", s.commands)
 	}
@@ -129,7 +129,7 @@ func TestTheOutcomeOfARescueStaysUntilItIsSeen(t *testing.T) {
 	later := *f
 	later.Now += dropReadingMillis
 	s.setFrame(&later)
-	holds(t, "after a dialog", s.pressKeys("esc").text(), outcome)
+	checkContains(t, "after a dialog", s.pressKeys("esc").text(), outcome)
 	if text := s.pressKeys("down").text(); strings.Contains(text, outcome) {
 		t.Errorf("a key does not remove it:\n%s", text)
 	}
@@ -140,7 +140,7 @@ func TestTheChoiceFollowsTheNameDuringAPause(t *testing.T) {
 	f.Mode = model.ControlMode
 	s := newScreen(f, 80, 24).pressKeys("D", "'orders", "enter")
 	s.setFrame(with(f, samplePlan(1), nil))
-	holds(t, "the plan", s.pressKeys("'orders", "enter").text(), "s step  y delete", "the controller stays paused")
+	checkContains(t, "the plan", s.pressKeys("'orders", "enter").text(), "s step  y delete", "the controller stays paused")
 	want := []model.Command{model.Pause{ForPlan: true}, model.Consent{Number: 1, Typed: "orders"}}
 	if got := s.pressKeys("s").commands[1:]; !slices.Equal(got, want) {
 		t.Errorf("s gives %#v", got)
@@ -151,7 +151,7 @@ func TestNoRescueIsPromisedWithoutZooKeeper(t *testing.T) {
 	f := noWayBackFrame()
 	f.Connection.Connected = false
 	s := newScreen(f, 200, 50).pressKeys("4")
-	holds(t, "Step", s.text(), "cannot abandon the deletion of orders", "/admin/delete_topics/orders", "will try to abandon")
+	checkContains(t, "Step", s.text(), "cannot abandon the deletion of orders", "/admin/delete_topics/orders", "will try to abandon")
 	if text := s.pressKeys("q").text(); strings.Contains(text, "it will abandon") {
 		t.Errorf("q promises too much:\n%s", text)
 	}
@@ -188,7 +188,7 @@ func TestNoWayBackInALateFrameIgnoresTheArrow(t *testing.T) {
 			}
 			time.Sleep(200 * time.Millisecond)
 			s.press(keyPress("right"))
-			holds(t, "late", s.text(), "key ignored")
+			checkContains(t, "late", s.text(), "key ignored")
 			if slices.ContainsFunc(s.commands, story.LetsRun) {
 				t.Errorf("it sends %#v", s.commands)
 			}

@@ -114,7 +114,7 @@ func TestAReplayOfZooKeepersData(t *testing.T) {
 	o.play("~14:25:25.000.*2 offline.*tested on a copy")
 	text := o.text()
 	o.resize(160, 50)
-	golden(t, "replay", text+"\n"+o.text())
+	checkGolden(t, "replay", text+"\n"+o.text())
 	o.play("v|/|'partition=unclean-0 none write|enter|g|" + nextIs("PAST", "broker 1: unclean-0: leader 2 -> none") + "|@|'-1s|enter|~14:25:19.133.*1 broker down")
 	o.play(`1|*|'finding=deletion-blocked|enter|~\*1|[|~1 deletion blocked.*stopped at breakpoint 1`)
 	o.click(9, 47)
@@ -125,7 +125,7 @@ func TestACopySaysThatTheRealControllerIsHeld(t *testing.T) {
 	f := labFrame()
 	f.Original = labFrame()
 	f.Original.Mode, f.Original.Run = model.ControlMode, model.Paused
-	holds(t, "a copy", newScreen(f, 80, 24).pressKeys("ctrl+c").text(), "the real controller is paused", "it will resign")
+	checkContains(t, "a copy", newScreen(f, 80, 24).pressKeys("ctrl+c").text(), "the real controller is paused", "it will resign")
 }
 
 func TestACopyPausesBeforeTheSameStep(t *testing.T) {
@@ -181,7 +181,7 @@ func TestAReplaySaysWhatItLacks(t *testing.T) {
 	o := replayed(t, "")
 	o.play("~REPLAY")
 	o.frame.Doubts, o.frame.Past.NoZnodes = 1, true
-	holds(t, "damaged logs", o.pressKeys("L").text(), "INCOMPLETE", "no znodes to copy")
+	checkContains(t, "damaged logs", o.pressKeys("L").text(), "INCOMPLETE", "no znodes to copy")
 }
 
 func TestACopyIsStuckAsItsOriginalIs(t *testing.T) {
@@ -307,7 +307,7 @@ func TestADialogThatACopyClosesSaysSo(t *testing.T) {
 	s, f := newScreen(labFrame(), 80, 24).pressKeys("C"), labFrame()
 	f.Original = labFrame()
 	s.setFrame(f)
-	holds(t, "the copy", s.text(), "was closed because")
+	checkContains(t, "the copy", s.text(), "was closed because")
 }
 
 func TestAShutdownWithoutConsentIsNoRefusal(t *testing.T) {

@@ -17,7 +17,7 @@ func TestOnStandbyNothingLooksEmpty(t *testing.T) {
 		s := newScreen(f, size.w, size.h)
 		for _, key := range []string{"1", "2", ">Partitions", "3", ">Queue", ">Requests", "8"} {
 			text := s.pressKeys(key).text()
-			holds(t, "view "+key, text, "STANDBY", "Broker 3 is the controller; press M to take over")
+			checkContains(t, "view "+key, text, "STANDBY", "Broker 3 is the controller; press M to take over")
 			for _, claim := range []string{"idle", "no topics", "no partitions", "0 topics", "0 brokers", "nothing to delete", "│ 0 ", "│0 ", "no epoch", "0 up"} {
 				if strings.Contains(text, claim) {
 					t.Errorf("view %s says %q:\n%s", key, claim, text)
@@ -25,11 +25,11 @@ func TestOnStandbyNothingLooksEmpty(t *testing.T) {
 			}
 		}
 		s.press(keyPress("D"))
-		holds(t, "a change", s.text(), "D: Broker 3 is the controller")
+		checkContains(t, "a change", s.text(), "D: Broker 3 is the controller")
 		f.Controller = model.ControllerStatus{Status: model.ControllerAbsent, ID: -1, Epoch: -1}
 		s.setFrame(f)
 		s.press(keyPress("1"))
-		holds(t, "without a controller", s.text(), "There is no controller; kstate has no data")
+		checkContains(t, "without a controller", s.text(), "There is no controller; kstate has no data")
 	}
 }
 
@@ -38,8 +38,8 @@ func TestOnStandbyTheGraphsAgreeWithTheHeader(t *testing.T) {
 	f, found := emptyFrame(), *troubleFrame().Attention
 	f.Mode, f.Controller = model.ControlMode, model.ControllerStatus{Status: model.ControllerActive, ID: 3, Epoch: -1}
 	f.Term, f.Attention = &model.Term{}, &found
-	holds(t, "read", newScreen(f, 60, 18).text(), "1 offline + 2 deleting", "Partitions 3 Online  3 Offline")
+	checkContains(t, "read", newScreen(f, 60, 18).text(), "1 offline + 2 deleting", "Partitions 3 Online  3 Offline")
 
 	found.Unknown = "a znode is unreadable"
-	holds(t, "not read", newScreen(f, 60, 18).text(), "health unknown", "Partitions unknown")
+	checkContains(t, "not read", newScreen(f, 60, 18).text(), "health unknown", "Partitions unknown")
 }

@@ -36,7 +36,7 @@ func TestLiveDeletionIsOneRowOfTheLog(t *testing.T) {
 	s.deleteTopic("orders").run(nil)
 	s.kill(3).run(nil)
 	text := newScreen(s.deleteTopic("clicks").run(nil), 160, 50).pressKeys("5").text()
-	holds(t, "the log", text,
+	checkContains(t, "the log", text,
 		"deletion of orders requested: topic gone, 9 replicas deleted",
 		"deletion of clicks requested: blocked, 2 replicas deleted")
 	if strings.Contains(text, "broker 1 deleted") {
@@ -51,14 +51,14 @@ func TestBlockedDeletionNamesItsSetOnlyInStep(t *testing.T) {
 		if home := screen.text(); strings.Contains(home, "topicsIneligibleForDeletion") {
 			t.Errorf("Home names one of Kafka's sets:\n%s", home)
 		}
-		holds(t, "Step", screen.pressKeys("4").text(), "topicsIneligibleForDeletion")
+		checkContains(t, "Step", screen.pressKeys("4").text(), "topicsIneligibleForDeletion")
 	}
 }
 
 func TestDemosAreNotOfferedWhileAStepIsHeld(t *testing.T) {
 	f := healthyFrame()
 	f.Run = model.Paused
-	holds(t, "an idle controller", newScreen(f, 120, 36).text(), "Step through a deletion")
+	checkContains(t, "an idle controller", newScreen(f, 120, 36).text(), "Step through a deletion")
 	f.At = &model.Begin{Event: model.QueuedEvent{Event: &model.TopicDeletion{}}}
 	if s := newScreen(f, 120, 36).pressKeys("enter"); len(s.commands) > 0 || strings.Contains(s.text(), "Step through a deletion") {
 		t.Errorf("enter sends %v:\n%s", s.commands, s.text())

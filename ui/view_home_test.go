@@ -20,7 +20,7 @@ func manyOffline() *screen {
 // Only the first topics are tried on a copy, and only three partitions are named.
 func TestHomeOfManyTopics(t *testing.T) {
 	s := manyOffline()
-	holds(t, "the fix", s.pressKeys("down").text(), "31 partitions are offline", "tested on a copy for 21 of them")
-	holds(t, "a topic that is not named", s.pressKeys("/", "'t29", "enter").text(), "1 of ", "31 partitions are offline")
-	holds(t, "no topic", s.pressKeys("esc", "/", "'t30", "enter").text(), "nothing matches t30")
+	checkContains(t, "the fix", s.pressKeys("down").text(), "31 partitions are offline", "tested on a copy for 21 of them")
+	checkContains(t, "a topic that is not named", s.pressKeys("/", "'t29", "enter").text(), "1 of ", "31 partitions are offline")
+	checkContains(t, "no topic", s.pressKeys("esc", "/", "'t30", "enter").text(), "nothing matches t30")
 }

@@ -294,7 +294,7 @@ func (s *randomStepper) checkTallies(tree *statetree.Tree, changes map[statetree
 			got[x.Label] += x.Count
 		}
 		if i < 3 {
-			holds(s.t, "the changes", s.text(), "│ "+x.Rows()+"  ", x.Text)
+			checkContains(s.t, "the changes", s.text(), "│ "+x.Rows()+"  ", x.Text)
 		}
 	}
 	if !maps.Equal(got, want) {

@@ -56,7 +56,7 @@ func TestInspectAtEachSize(t *testing.T) {
 		s.dirty = true
 		b.WriteString(s.text() + "\n")
 	}
-	golden(t, "inspect", b.String())
+	checkGolden(t, "inspect", b.String())
 }
 
 func TestInspectOpensAtTheRowOfAList(t *testing.T) {
@@ -91,8 +91,8 @@ func TestInspectNeverStepsByArrows(t *testing.T) {
 	if len(s.commands) > 0 {
 		t.Errorf("it sends %#v", s.commands)
 	}
-	holds(t, "the keys", s.text(), "s step", "b step back", "/ find", "n next change")
-	holds(t, "the help", s.pressKeys("?").text(), "→ l    expand the row")
+	checkContains(t, "the keys", s.text(), "s step", "b step back", "/ find", "n next change")
+	checkContains(t, "the help", s.pressKeys("?").text(), "→ l    expand the row")
 }
 
 func TestInspectChangesNothingForAZnodeOrAVanishedRow(t *testing.T) {
@@ -165,7 +165,7 @@ func TestInspectErasesNothingInControlMode(t *testing.T) {
 				}
 			}
 			s := newScreen(f, 80, 24).pressKeys("6", "s")
-			holds(t, name, s.text(), "[6 Inspect]", "go to Step")
+			checkContains(t, name, s.text(), "[6 Inspect]", "go to Step")
 			s.pressKeys("4").draw()
 			time.Sleep(minReadingTime)
 			if s.pressKeys("right").given() != model.Command(model.StepBy{Grain: model.EffectGrain, Position: f.Position}) {
@@ -205,7 +205,7 @@ func TestInspectOfABlockedDeletion(t *testing.T) {
 
 func TestStepShowsTheChangesWhereItHasRoom(t *testing.T) {
 	s := inspectedDeletion(200, 50).pressKeys("4")
-	holds(t, "a large Step", s.text(), "Changed since the last stop", "9 replicas  ", "OnlineReplica → OfflineReplica")
+	checkContains(t, "a large Step", s.text(), "Changed since the last stop", "9 replicas  ", "OnlineReplica → OfflineReplica")
 	s.resize(120, 30)
 	if s.given() != model.Command(model.Inspect{}) || strings.Contains(s.text(), "Changed since") {
 		t.Errorf("a small Step asks for %#v, and shows\n%s", s.given(), s.text())
@@ -214,7 +214,7 @@ func TestStepShowsTheChangesWhereItHasRoom(t *testing.T) {
 
 func TestInspectKeepsNextChangeInTheFooter(t *testing.T) {
 	for w := 80; w <= 200; w += 20 {
-		holds(t, "the footer", inspectedDeletion(w, 30).text(), "n next change")
+		checkContains(t, "the footer", inspectedDeletion(w, 30).text(), "n next change")
 	}
 }
 

@@ -85,16 +85,16 @@ func TestEachElectionHasItsStory(t *testing.T) {
 		f := s.atElection().frame()
 		for _, size := range [][2]int{{80, 24}, {120, 36}, {200, 50}} {
 			text := newScreen(f, size[0], size[1]).pressKeys("4").text()
-			holds(t, c.name, text, c.shown...)
+			checkContains(t, c.name, text, c.shown...)
 			if strings.Contains(text, "Deletion queue") || strings.Contains(text, "NO WAY BACK") != (c.name == "unclean") {
 				t.Errorf("%s:\n%s", c.name, text)
 			}
 			fmt.Fprintln(&all, text)
 		}
-		holds(t, c.name+", in the smallest terminal", newScreen(f, minWidth, minHeight).pressKeys("4").text(), "Election for orders-0", "broker 1 ", "Next ═  ", " orders-0 (strategy: ")
+		checkContains(t, c.name+", in the smallest terminal", newScreen(f, minWidth, minHeight).pressKeys("4").text(), "Election for orders-0", "broker 1 ", "Next ═  ", " orders-0 (strategy: ")
 		s.engine.Close()
 	}
-	golden(t, "election_steps", all.String())
+	checkGolden(t, "election_steps", all.String())
 }
 
 // A finer step or a breakpoint can stop behind the write.
@@ -112,37 +112,37 @@ func TestAfterTheWriteTheScreenSaysSo(t *testing.T) {
 	sends := func(at model.Step) bool { _, ok := at.(*model.Send); return ok }
 	offline := func(at model.Step) bool { _, ok := at.(*model.MoveReplica); return ok }
 	s.kill(3)
-	holds(t, "the transition", at(online, "4"), "Finish the election for orders-0 (already written to ZooKeeper).", "Notifies brokers 1, 2 and 4.")
-	holds(t, "by transitions", at(online, "4", "u"), "Bring orders-0 online (already written to ZooKeeper)")
-	holds(t, "in another view", at(online, "2"), "(already written")
-	holds(t, "its details", at(online, "4", "enter"), "already written to ZooKeeper")
-	holds(t, "the requests", at(sends, "4"), "Tell 3 brokers who leads orders-0", "written")
+	checkContains(t, "the transition", at(online, "4"), "Finish the election for orders-0 (already written to ZooKeeper).", "Notifies brokers 1, 2 and 4.")
+	checkContains(t, "by transitions", at(online, "4", "u"), "Bring orders-0 online (already written to ZooKeeper)")
+	checkContains(t, "in another view", at(online, "2"), "(already written")
+	checkContains(t, "its details", at(online, "4", "enter"), "already written to ZooKeeper")
+	checkContains(t, "the requests", at(sends, "4"), "Tell 3 brokers who leads orders-0", "written")
 	if text := at(offline, "4"); strings.Contains(text, "already written") || !strings.Contains(text, "✓ leaders elected") {
 		t.Errorf("the election has left nothing to write for the replica:\n%s", text)
 	}
 	s.rest()
 	s.kill(2)
-	holds(t, "before the write of an ISR", at(isWrite, "4"), "Next ═  Take replica orders-0 on broker 2 offline: the broker is down.", "Drops broker 2 from 1 ISR in ZooKeeper")
-	holds(t, "after it", at(offline, "4"), "on broker 2 offline (already written")
+	checkContains(t, "before the write of an ISR", at(isWrite, "4"), "Next ═  Take replica orders-0 on broker 2 offline: the broker is down.", "Drops broker 2 from 1 ISR in ZooKeeper")
+	checkContains(t, "after it", at(offline, "4"), "on broker 2 offline (already written")
 }
 
 func TestALargeElectionIsCountedByOutcome(t *testing.T) {
 	f := productionStage(t).kill(5).atElection().frame()
 	screen := newScreen(f, 80, 24).pressKeys("4")
-	holds(t, "the counts", screen.text(), "Election for 98 partitions",
+	checkContains(t, "the counts", screen.text(), "Election for 98 partitions",
 		"Elect leaders for 96 partitions; no eligible leader for 2 more.", "broker 5  down")
-	golden(t, "election_production", screen.text()+"\n"+newScreen(f, 120, 36).pressKeys("4").text())
-	holds(t, "the bars", newScreen(f, 200, 58).pressKeys("4").text(), "broker 5   98 →   0   -98", "and 93 more: 93 get a new leader", "► next leader")
-	holds(t, "the list", screen.pressKeys("enter", "enter").text(), "2 have no live in-sync replica", "96 get a new leader", "leader 5 → 6")
-	holds(t, "another partition", screen.pressKeys("enter").text(), "no eligible leader, so nothing is written", "broker 5  down (still in the ISR)")
-	holds(t, "one that was only counted", screen.pressKeys("enter", "enter", "end", "enter").text(), "__transaction_state-44: leader", "first live, in-sync replica")
+	checkGolden(t, "election_production", screen.text()+"\n"+newScreen(f, 120, 36).pressKeys("4").text())
+	checkContains(t, "the bars", newScreen(f, 200, 58).pressKeys("4").text(), "broker 5   98 →   0   -98", "and 93 more: 93 get a new leader", "► next leader")
+	checkContains(t, "the list", screen.pressKeys("enter", "enter").text(), "2 have no live in-sync replica", "96 get a new leader", "leader 5 → 6")
+	checkContains(t, "another partition", screen.pressKeys("enter").text(), "no eligible leader, so nothing is written", "broker 5  down (still in the ISR)")
+	checkContains(t, "one that was only counted", screen.pressKeys("enter", "enter", "end", "enter").text(), "__transaction_state-44: leader", "first live, in-sync replica")
 }
 
 // The winner of the last election may be the broker that has just died.
 func TestAnElectionGivesWayToTheNextFailure(t *testing.T) {
 	s := ordersStage([]int32{3, 1, 2})
 	defer s.engine.Close()
-	holds(t, "at rest", newScreen(s.kill(3).run(nil), 80, 24).pressKeys("4").text(), "Broker 3 went down ─ 18:36:04", "Election for orders-0 ─ OfflinePartition")
+	checkContains(t, "at rest", newScreen(s.kill(3).run(nil), 80, 24).pressKeys("4").text(), "Broker 3 went down ─ 18:36:04", "Election for orders-0 ─ OfflinePartition")
 	s.kill(1).takeUntil(func(at model.Step) bool { _, ok := at.(*model.Link); return ok })
 	if text := newScreen(s.frame(), 80, 24).pressKeys("4").text(); strings.Contains(text, "Election for") || strings.Contains(text, "Deletion queue") {
 		t.Errorf("in the next event:\n%s", text)
@@ -150,7 +150,7 @@ func TestAnElectionGivesWayToTheNextFailure(t *testing.T) {
 }
 
 func TestACleanElectionNamesWhatStaysOffline(t *testing.T) {
-	holds(t, "preferred", newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V", "1").previewed().text(), "orders-0 will stay offline", "(press 3)")
+	checkContains(t, "preferred", newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V", "1").previewed().text(), "orders-0 will stay offline", "(press 3)")
 }
 
 // A deletion that waits heads the view only until there is something else to step through, or if the operator asks.
@@ -159,13 +159,13 @@ func TestABlockedDeletionGivesWayToTheNextRequest(t *testing.T) {
 	defer s.engine.Close()
 	s.kill(3).rest()
 	screen := newScreen(s.deleteTopic("clicks").run(nil), 80, 24).pressKeys("4")
-	holds(t, "at rest", screen.text(), "Deletion queue", "► clicks")
+	checkContains(t, "at rest", screen.text(), "Deletion queue", "► clicks")
 	screen.setFrame(s.kill(1).atElection().frame())
-	holds(t, "after a death", screen.text(), "Broker 1 went down", "Election for 3 partitions")
+	checkContains(t, "after a death", screen.text(), "Broker 1 went down", "Election for 3 partitions")
 	screen.setFrame(s.run(nil))
-	holds(t, "at its end", screen.text(), "Broker 1 went down")
+	checkContains(t, "at its end", screen.text(), "Broker 1 went down")
 	screen.pressKeys("J").setFrame(s.kill(2).atElection().frame())
-	holds(t, "if it was chosen", screen.text(), "Deletion queue", "► clicks")
+	checkContains(t, "if it was chosen", screen.text(), "Deletion queue", "► clicks")
 }
 
 func TestABrokerThatIsCutOffIsNotCalledTold(t *testing.T) {
@@ -173,7 +173,7 @@ func TestABrokerThatIsCutOffIsNotCalledTold(t *testing.T) {
 	defer s.engine.Close()
 	f := s.kill(3).run(nil)
 	f.Channels = []model.Channel{{Broker: 1, Depth: 1}, {Broker: 2, Connected: true, Depth: 1}}
-	holds(t, "the stages", newScreen(f, 80, 24).pressKeys("4").text(), "● no response from broker 1")
+	checkContains(t, "the stages", newScreen(f, 80, 24).pressKeys("4").text(), "● no response from broker 1")
 }
 
 func TestAPaneWithoutRoomForAPartitionIsLeftOut(t *testing.T) {

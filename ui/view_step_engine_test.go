@@ -40,7 +40,7 @@ func TestEnginePanesNameTheLastZnodesOfALargeTopic(t *testing.T) {
 	s := ordersStage(slices.Repeat([][]int32{{1, 2}}, 100)...)
 	defer s.engine.Close()
 	s.deleteTopic("orders").takeUntil(func(at model.Step) bool { return isWrite(at) && at.(*model.Call).DeletedTopic() != "" })
-	holds(t, "Writes", newScreen(s.frame(), 120, 36).pressKeys("4").text(), "delete /brokers/topics/orders ", "delete /admin/delete_topics/orders")
+	checkContains(t, "Writes", newScreen(s.frame(), 120, 36).pressKeys("4").text(), "delete /brokers/topics/orders ", "delete /admin/delete_topics/orders")
 }
 
 func TestEnginePanesHideSecrets(t *testing.T) {
@@ -104,13 +104,13 @@ func TestStandbyHomeShowsWhatTheFindingsKnow(t *testing.T) {
 	f.View = model.NewCluster().Freeze()
 	f.Brokers = nil
 	f.History = model.HistoryView{}
-	holds(t, "Home", newScreen(f, 120, 36).text(), "STANDBY", "Deletion queue ─ 1 topic", "? of 4", "broker 2  1 ▇")
+	checkContains(t, "Home", newScreen(f, 120, 36).text(), "STANDBY", "Deletion queue ─ 1 topic", "? of 4", "broker 2  1 ▇")
 }
 
 func TestStepDetailsHaveBlankMargins(t *testing.T) {
 	s := newScreen(deletionFrame(), 120, 30).pressKeys("4", "enter")
 	text := s.text()
-	holds(t, "the dialog", text, "Next step")
+	checkContains(t, "the dialog", text, "Next step")
 	for _, row := range strings.Split(text, "\n")[s.focusedArea.Y:][:s.focusedArea.H] {
 		if !strings.HasPrefix(row, "   │") || canvas.Width(row) != 117 {
 			t.Errorf("a margin has text: %q", row)

@@ -78,7 +78,7 @@ func TestEachRequestHasItsStory(t *testing.T) {
 			if !slices.Equal(slices.Compact(stages), c.stages) {
 				t.Errorf("the stages were %q:\n%s", stages, all.String())
 			}
-			holds(t, c.title, all.String(), c.says...)
+			checkContains(t, c.title, all.String(), c.says...)
 		})
 	}
 }
@@ -183,7 +183,7 @@ func TestRunningStepViewDescribesOneEvent(t *testing.T) {
 	o, _ := openScenario(t, "return", "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n kill broker 2\n expect eventually isr orders-0 1,3\n")
 	o.resize(120, 36)
 	o.play("~1 broker down|S|y|in sync|idle|4")
-	holds(t, "after the ISR reports", o.text(), "Broker 2 came up", "onBrokerStartup", "Last ━  Brought 3 replicas on broker 2 online")
+	checkContains(t, "after the ISR reports", o.text(), "Broker 2 came up", "onBrokerStartup", "Last ━  Brought 3 replicas on broker 2 online")
 	want := graph.Edge{From: graph.OfReplicas(model.OfflineReplica), To: graph.OfReplicas(model.OnlineReplica)}
 	if lit := litEdges(o.screen); !slices.Equal(lit, []graph.Edge{want}) {
 		t.Errorf("it lights %v:\n%s", lit, o.text())

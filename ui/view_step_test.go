@@ -25,7 +25,7 @@ func plainLab(t *testing.T) *operator {
 	l.AwaitController(t.Context())
 	o := newOperator(t, l.Screen(t.Context()))
 	o.until("the first findings", func() bool { return o.frame.Attention != nil })
-	holds(t, "the first screen", o.text(), "► Step through a deletion")
+	checkContains(t, "the first screen", o.text(), "► Step through a deletion")
 	o.play("~kstate.*No problems found.*Step through a deletion.*kstate observe --zookeeper.*6 ●●●●●●.*15 ▇")
 	return o
 }
@@ -83,8 +83,8 @@ func TestFindingsComeBeforeTheDemos(t *testing.T) {
 
 	screen := newScreen(f, 80, 24)
 
-	holds(t, "Home", screen.text(), "Needs attention", "broker 4 has no replicas")
-	holds(t, "its explanation", screen.pressKeys("enter").text(), "Why ─ broker 4")
+	checkContains(t, "Home", screen.text(), "Needs attention", "broker 4 has no replicas")
+	checkContains(t, "its explanation", screen.pressKeys("enter").text(), "Why ─ broker 4")
 }
 
 // Each step says what it has done and what comes next, with the numbers on the edges, and back again.
@@ -163,7 +163,7 @@ func TestTheQueueAndWhatIsFollowed(t *testing.T) {
 		{"2|J", "[4 Step]", "Replicas in audit", "audit-0       ✗ down"},
 	} {
 		text := newScreen(f, 80, 24).pressKeys(strings.Split(c[0], "|")...).text()
-		if holds(t, c[0], text, c[1:]...); strings.Count(text, " of 9") > 1 {
+		if checkContains(t, c[0], text, c[1:]...); strings.Count(text, " of 9") > 1 {
 			t.Errorf("%s: orders has several rows:\n%s", c[0], text)
 		}
 	}
@@ -184,7 +184,7 @@ func TestTheNextStepOfALargeBatch(t *testing.T) {
 		if move, ok := s.engine.At().(*model.MoveReplica); ok && move.To == model.OfflineReplica && move.Partition == 0 {
 			brokers := words.BrokersText([]int32{1, 2, 3}[seen:])
 			next := fmt.Sprintf("Next ═  Take %d replicas on %s offline (already written to ZooKeeper", 1800-600*seen, brokers)
-			holds(t, "the next step", newScreen(s.frame(), 120, 36).pressKeys("4").text(), next)
+			checkContains(t, "the next step", newScreen(s.frame(), 120, 36).pressKeys("4").text(), next)
 			seen++
 		}
 	})
@@ -242,7 +242,7 @@ func TestKeysOutlastSlowStepsAndSlowBrokers(t *testing.T) {
 	}
 	later(4, nil)
 	later(4, nil)
-	holds(t, "a key too many", s.text(), "nothing to step")
+	checkContains(t, "a key too many", s.text(), "nothing to step")
 	later(4, f.At)
 	if len(s.commands) != 2 {
 		t.Errorf("an old key steps a new event: %v", s.commands)

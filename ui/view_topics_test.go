@@ -14,14 +14,14 @@ func TestATopicWithAnUnreadStateHasANote(t *testing.T) {
 	c.SetUnseen(model.TP("orders", 0), "NOAUTH")
 	f := labFrame()
 	f.View = c.Freeze()
-	holds(t, "the topics", newScreen(f, 120, 36).pressKeys("2").text(), "1 partition unreadable")
+	checkContains(t, "the topics", newScreen(f, 120, 36).pressKeys("2").text(), "1 partition unreadable")
 }
 
 func TestBrokersBesideKafkasController(t *testing.T) {
 	f := besideFrame()
 	f.Controller.ID = 2
 	f.Controller.Self = false
-	holds(t, "3 twice", newScreen(f, 80, 24).pressKeys("3", "3").text(), "─ Brokers ─", "2   up, controller")
+	checkContains(t, "3 twice", newScreen(f, 80, 24).pressKeys("3", "3").text(), "─ Brokers ─", "2   up, controller")
 }
 
 func TestATopicIsHealthyOnlyIfNothingIsWrong(t *testing.T) {
@@ -54,7 +54,7 @@ func sortBySize(s *screen) { s.pressKeys("s", "j", "j", "j", "j", "j", "enter") 
 
 func TestSizeColumnAppearsOnlyWithSizes(t *testing.T) {
 	s := newScreen(sizedFrame(sampleSizes), 80, 24).at("Topics")
-	holds(t, "the topics", s.text(), "SIZE", " 12.0 GB", " 0 B", ">=900.0 MB")
+	checkContains(t, "the topics", s.text(), "SIZE", " 12.0 GB", " 0 B", ">=900.0 MB")
 	s.setFrame(sizedFrame(nil))
 	if strings.Contains(s.text(), "SIZE") {
 		t.Errorf("the column has stayed:\n%s", s.text())
@@ -102,9 +102,9 @@ func TestSizeOrderIsReusedUntilTheTopicsChange(t *testing.T) {
 
 func TestSizeFilterCountsUnknownTopics(t *testing.T) {
 	s := newScreen(sizedFrame(sampleSizes), 80, 24).at("Topics").pressKeys("/", "'size>1GB", "enter")
-	holds(t, "the topics", s.text(), "1 of 4 topics", "unknown for 2", "12.0 GB")
+	checkContains(t, "the topics", s.text(), "1 of 4 topics", "unknown for 2", "12.0 GB")
 	s.setFrame(sizedFrame(nil))
-	holds(t, "the topics without sizes", s.text(), "Unknown for 4 topics: no broker has reported a size")
+	checkContains(t, "the topics without sizes", s.text(), "Unknown for 4 topics: no broker has reported a size")
 }
 
 func TestSizeFollowsTheLab(t *testing.T) {

@@ -63,7 +63,7 @@ func TestWhyPane(t *testing.T) {
 			rows := strings.Split(s.text(), "\n")
 			fmt.Fprintf(&b, "%s\n%s\n", words.SubjectName(subject), strings.Join(rows[:size.h-1], "\n")) // but for the footer
 		}
-		golden(t, fmt.Sprintf("why_%dx%d", size.w, size.h), b.String())
+		checkGolden(t, fmt.Sprintf("why_%dx%d", size.w, size.h), b.String())
 	}
 }
 
@@ -151,7 +151,7 @@ func TestWhyScrolls(t *testing.T) {
 	if text := s.text(); !strings.Contains(text, "server.properties") || strings.Contains(text, "more lines") {
 		t.Errorf("the end is not shown:\n%s", text)
 	}
-	checkOutside(t, "why", s.draw(), 60, 16)
+	checkFitsTerminal(t, "why", s.draw(), 60, 16)
 }
 
 // No row is wider than the terminal, with any size and any names.
@@ -174,7 +174,7 @@ func TestWhyStaysInside(t *testing.T) {
 			for range r.IntN(4) {
 				s.pressKeys([]string{"down", "pgdown", "end", "right", "up"}[r.IntN(5)])
 			}
-			checkOutside(t, fmt.Sprintf("%s at %dx%d", e.Kind, w, h), s.draw(), w, h)
+			checkFitsTerminal(t, fmt.Sprintf("%s at %dx%d", e.Kind, w, h), s.draw(), w, h)
 		}
 	}
 }
@@ -186,8 +186,8 @@ func TestWhyOpensARemedyAndCopiesItsCommand(t *testing.T) {
 	f.Explanation.Causes[0].Resumes[1].Command = command
 	s := newScreen(f, 80, 24)
 	s.explainSubject(f.Explanation.Subject)
-	holds(t, "closed", s.text(), "▸ Try: if broker 3 is gone", "enter open")
-	holds(t, "open", s.pressKeys("enter").text(), "y copies the whole command", "enter close")
+	checkContains(t, "closed", s.text(), "▸ Try: if broker 3 is gone", "enter open")
+	checkContains(t, "open", s.pressKeys("enter").text(), "y copies the whole command", "enter close")
 	s.pressKeys("y", "down")
 	if got := s.press(keyPress("enter"))(); got != tea.SetClipboard(command)() {
 		t.Errorf("it copies %v", got)

@@ -82,9 +82,9 @@ func TestViews(t *testing.T) {
 				allEdges.add(view+", "+x.String(), edges)
 			}
 		}
-		golden(t, "views/"+strings.ToLower(view), bodies.String())
+		checkGolden(t, "views/"+strings.ToLower(view), bodies.String())
 	}
-	golden(t, "edges", allEdges.String())
+	checkGolden(t, "edges", allEdges.String())
 
 	var whole album
 	whole.add("the least size", g.screen("Home", sceneAt{"trouble", 60, 16}).text())
@@ -93,7 +93,7 @@ func TestViews(t *testing.T) {
 	down := sceneAt{"production down", 80, 24}
 	whole.add("a dialog over a view", g.screen("Home", down).pressKeys("D", "'west cart").text())
 	whole.add("a dialog that takes the screen", g.screen("Home", down).pressKeys("V").previewed().text())
-	golden(t, "layout", whole.String())
+	checkGolden(t, "layout", whole.String())
 }
 
 func TestViewsFitTheTerminal(t *testing.T) {
@@ -102,7 +102,7 @@ func TestViewsFitTheTerminal(t *testing.T) {
 		for _, view := range viewNames() {
 			for _, size := range sizes {
 				x := sceneAt{name, size.w, size.h}
-				checkOutside(t, view+", "+x.String(), g.screen(view, x).draw(), x.w, x.h)
+				checkFitsTerminal(t, view+", "+x.String(), g.screen(view, x).draw(), x.w, x.h)
 			}
 		}
 	}
