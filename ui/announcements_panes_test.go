@@ -108,7 +108,7 @@ func (s *randomStepper) readPanes() announcedPanes {
 	for w, h := range map[int]int{120: 36, 200: 50} {
 		s.resize(w, h)
 		layout := stepLayout{w, graphsFor(s.shownRequest())}
-		places := panePlaces(gridOf(s.text()))
+		places := panePlaces(newRuneGrid(s.text()))
 		switch {
 		case s.frame.Outdated != nil: // that remark covers the lowest rows
 		case s.panes[layout] == "":
@@ -120,7 +120,7 @@ func (s *randomStepper) readPanes() announcedPanes {
 
 	s.resize(200, 140)
 	out := announcedPanes{znodes: map[string]string{}, requests: map[delivery]int{}}
-	for _, row := range gridOf(s.text()) {
+	for _, row := range newRuneGrid(s.text()) {
 		if len(row) > 2*graphsColumnWidth && strings.TrimSpace(string(row[graphsColumnWidth+1:2*graphsColumnWidth-1])) != "" {
 			out.text += strings.TrimRight(string(row[graphsColumnWidth+1:2*graphsColumnWidth-1]), " ") + "\n"
 		}
@@ -141,7 +141,7 @@ func (s *randomStepper) readPanes() announcedPanes {
 }
 
 // panePlaces lists the corners and junctions in the left borders of the columns.
-func panePlaces(g grid) (places string) {
+func panePlaces(g runeGrid) (places string) {
 	for y := range g {
 		for x := 0; x < len(g[y]); x += graphsColumnWidth {
 			if strings.ContainsRune("╭├╰", g[y][x]) {

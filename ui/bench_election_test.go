@@ -35,7 +35,7 @@ func (s *stage) electAll() {
 func BenchmarkElection100000(b *testing.B) {
 	s := largeStage(100_000)
 	defer s.engine.Close()
-	screen := newScreen(s.bareFrame(), 160, 50).at("Step")
+	screen := newScreen(s.bareFrame(), 160, 50).showView("Step")
 	show := func() {
 		screen.setFrame(s.bareFrame())
 		screen.draw()
@@ -64,7 +64,7 @@ func TestAPausedFrameDoesNotGrowWithTheElection(t *testing.T) {
 		s := largeStage(partitions)
 		defer s.engine.Close()
 		s.electAll()
-		screen := newScreen(s.bareFrame(), 160, 50).at("Step")
+		screen := newScreen(s.bareFrame(), 160, 50).showView("Step")
 		return testing.AllocsPerRun(2, func() {
 			screen.setFrame(s.bareFrame())
 			screen.draw()
@@ -93,7 +93,7 @@ func BenchmarkDeath100000(b *testing.B) {
 			var screen *screen
 			for i := 0; b.Loop(); i++ {
 				if i%len(frames) == 0 {
-					screen = newScreen(nil, 160, 50).at(v)
+					screen = newScreen(nil, 160, 50).showView(v)
 				}
 				screen.setFrame(frames[i%len(frames)])
 				screen.draw()
@@ -125,7 +125,7 @@ func BenchmarkSteppedDeath100000(b *testing.B) {
 			}
 		})
 		b.Run(fmt.Sprint("frame ", stop), func(b *testing.B) {
-			screen := newScreen(f, 160, 50).at("Step")
+			screen := newScreen(f, 160, 50).showView("Step")
 			for b.Loop() {
 				screen.setFrame(f)
 				screen.draw()

@@ -38,7 +38,7 @@ func benchmarkFrame(b *testing.B, w, h int, v string) {
 	frames := busyFrames(64)
 	s := newScreen(frames[0], w, h)
 	s.inspector.Reveal(statetree.IDOf(ordersOne))
-	s.at(v)
+	s.showView(v)
 	b.ReportAllocs()
 	for i := 0; b.Loop(); i++ {
 		s.setFrame(frames[i%len(frames)])
@@ -61,7 +61,7 @@ func BenchmarkPartitions200000(b *testing.B) {
 	s := newScreen(many(), 160, 50)
 	for _, filter := range []string{"", "9", "no such topic"} {
 		b.Run("filter "+filter, func(b *testing.B) {
-			s.at("Partitions")
+			s.showView("Partitions")
 			s.setFilter(filter)
 			s.partitions.choose(model.TP("topic-00999", 50))
 			for b.Loop() {
@@ -83,7 +83,7 @@ func BenchmarkDeleting200000(b *testing.B) {
 				b.ReportAllocs()
 				for i := 0; b.Loop(); i++ {
 					if i%len(frames) == 0 {
-						s = newScreen(nil, 160, 50).at(v)
+						s = newScreen(nil, 160, 50).showView(v)
 					}
 					s.setFrame(frames[i%len(frames)])
 					s.draw()
@@ -117,7 +117,7 @@ func deletionFrames(topics, partitions int) (frames []*model.Frame) {
 func TestNothingMovesAtRest(t *testing.T) {
 	f := healthyFrame()
 	for _, v := range viewNames() {
-		s := newScreen(f, 160, 50).at(v)
+		s := newScreen(f, 160, 50).showView(v)
 		before, later := s.draw(), *f
 		later.Now += 1000
 		if s.setFrame(&later); s.draw() != before {
@@ -130,7 +130,7 @@ func TestNothingMovesAtRest(t *testing.T) {
 func TestAFrameDoesNotGrowWithTheCluster(t *testing.T) {
 	s := newScreen(many(), 160, 50)
 	for _, v := range viewNames() {
-		s.at(v)
+		s.showView(v)
 		allocations := testing.AllocsPerRun(2, func() {
 			s.setFrame(many())
 			s.draw()

@@ -60,7 +60,7 @@ func BenchmarkInspect100000(b *testing.B) {
 	st.history = model.NewHistory(1 << 30)
 	found := st.frame().Attention
 	request := model.Inspect{Tree: true}
-	before := inspection(st.bareFrame(), st.Store.Znodes(), request).Now
+	before := newInspection(st.bareFrame(), st.Store.Znodes(), request).Now
 	var frames []*model.Frame
 	first := st.steps
 	st.kill(1).takeUntil(func(model.Step) bool {
@@ -70,7 +70,7 @@ func BenchmarkInspect100000(b *testing.B) {
 		f := st.bareFrame()
 		f.Run = model.Running
 		f.Attention = found
-		f.Inspection = inspection(f, st.Store.Znodes(), request)
+		f.Inspection = newInspection(f, st.Store.Znodes(), request)
 		f.Inspection.Before = before
 		statetree.Index(f, f.Inspection)
 		frames = append(frames, f, new(*f), new(*f))
@@ -80,7 +80,7 @@ func BenchmarkInspect100000(b *testing.B) {
 	for _, v := range []string{"Topics", "Inspect", "Inspect/states"} {
 		b.Run(v, func(b *testing.B) {
 			view, _, byState := strings.Cut(v, "/")
-			s := newScreen(last, 160, 50).at(view)
+			s := newScreen(last, 160, 50).showView(view)
 			for i := range topics {
 				s.inspector.Reveal(statetree.IDOf(model.PartitionAsSubject(model.TP(name(topics-1-i), 0))))
 			}
@@ -135,7 +135,7 @@ func BenchmarkObservedDeletion100000(b *testing.B) {
 		}
 		for _, view := range []string{"Home", "Step"} {
 			b.Run(fmt.Sprintf("%s, topics of %d", view, size), func(b *testing.B) {
-				s := newScreen(nil, 160, 50).at(view)
+				s := newScreen(nil, 160, 50).showView(view)
 				base := labFrame()
 				base.Mode = model.ObserveMode
 				b.ReportAllocs()
@@ -180,7 +180,7 @@ func BenchmarkTopics100000(b *testing.B) {
 				s := &screen{dashboard: newDashboard(func(model.Command) {}, time.UTC, func() {})}
 				s.resize(160, 50)
 				s.setFrame(f)
-				s.at("Topics")
+				s.showView("Topics")
 				if test.sortBy != "" {
 					s.topics.sortBy(slices.Index(s.topics.titles(), test.sortBy))
 					s.topics.await(f)

@@ -74,7 +74,7 @@ func TestControllerFailuresKeepTheirPlaces(t *testing.T) {
 	}
 
 	usual := texts(newScreen(labFrame(), 80, 24))
-	withPartition := texts(newScreen(labFrame(), 80, 24).at("Partitions"))
+	withPartition := texts(newScreen(labFrame(), 80, 24).showView("Partitions"))
 
 	if len(withPartition) <= len(usual) || !slices.Equal(withPartition[:len(usual)], usual) {
 		t.Errorf("with a partition selected, got %q, want further rows after %q", withPartition, usual)

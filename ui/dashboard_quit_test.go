@@ -11,7 +11,7 @@ import (
 
 func TestQuitIsCancelledByAnyOtherKey(t *testing.T) {
 	f := noWayBackFrame()
-	for _, key := range everyKey() {
+	for _, key := range allKeyNames() {
 		s := newScreen(f, 80, 24).pressKeys("q")
 		s.draw()
 		quits := s.press(keyPress(key)) != nil

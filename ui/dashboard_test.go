@@ -33,7 +33,7 @@ func TestAQuestionIsNotAnsweredForAnotherScreen(t *testing.T) {
 		s := newScreen(labFrame(), 80, 24).pressKeys("2", "D")
 		checkContains(t, name, s.text(), "y delete")
 		change(s)
-		if _, deletes := s.pressKeys("y").given().(model.DeleteTopic); deletes {
+		if _, deletes := s.pressKeys("y").lastCommand().(model.DeleteTopic); deletes {
 			t.Errorf("y deletes the topic after %s", name)
 		}
 	}

@@ -23,7 +23,7 @@ func TestBreakpointFormTakesABareMethod(t *testing.T) {
 		"StopReplica":           "StopReplica",
 		`"userEvents"`:          `"userEvents"`,
 	} {
-		if got, _ := newScreen(f, 80, 24).pressKeys("U", "'"+typed, "enter").given().(model.SetBreakpoint); got.When != want {
+		if got, _ := newScreen(f, 80, 24).pressKeys("U", "'"+typed, "enter").lastCommand().(model.SetBreakpoint); got.When != want {
 			t.Errorf("%s sets %q, want %s", typed, got.When, want)
 		}
 	}
@@ -31,7 +31,7 @@ func TestBreakpointFormTakesABareMethod(t *testing.T) {
 	checkContains(t, "no stacks", newScreen(labFrame(), 80, 24).pressKeys("U", "'leaderForOffline", "enter").text(), "no call stacks")
 
 	f.Breakpoints = []model.Breakpoint{{ID: 1, When: "onPartitionDeletion"}}
-	if got, _ := newScreen(f, 80, 24).pressKeys("*", "G", "e", "enter").given().(model.SetBreakpoint); got.When != "onPartitionDeletion" {
+	if got, _ := newScreen(f, 80, 24).pressKeys("*", "G", "e", "enter").lastCommand().(model.SetBreakpoint); got.When != "onPartitionDeletion" {
 		t.Errorf("a saved text becomes %q", got.When)
 	}
 }
@@ -72,7 +72,7 @@ func TestBreakpointFormListsMethods(t *testing.T) {
 	} {
 		s := newScreen(f, 80, 24).pressKeys("U", "'"+typed)
 		checkContains(t, typed, s.text(), "Kafka's methods", strings.TrimPrefix(want, "topic=orders "))
-		if got, _ := s.pressKeys("down", "enter").given().(model.SetBreakpoint); got.When != want {
+		if got, _ := s.pressKeys("down", "enter").lastCommand().(model.SetBreakpoint); got.When != want {
 			t.Errorf("%s sets %q, want %s", typed, got.When, want)
 		}
 	}
@@ -110,7 +110,7 @@ func TestBreakpointDialogKeepsWhatIsTyped(t *testing.T) {
 		f := labFrame()
 		f.Methods = engine.Methods()
 		f.Breakpoints = existing
-		got, _ := newScreen(f, 80, 24).pressKeys("*", "'onPartitionDel", "enter").given().(model.SetBreakpoint)
+		got, _ := newScreen(f, 80, 24).pressKeys("*", "'onPartitionDel", "enter").lastCommand().(model.SetBreakpoint)
 		if got.When != "method=onPartitionDeletion" {
 			t.Errorf("with %d breakpoints, it sets %q", len(existing), got.When)
 		}

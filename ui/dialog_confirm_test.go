@@ -25,12 +25,12 @@ func TestOnlyYMeansYes(t *testing.T) {
 		"3|:|'restart":         model.RestartBroker{},
 	} {
 		s := newScreen(labFrame(), 80, 24).pressKeys(strings.Split(keys, "|")...).pressKeys("enter", "enter", "enter")
-		if len(s.changes()) > 0 {
+		if len(s.commandsWithoutPreviews()) > 0 {
 			t.Errorf("%s: enter gives %#v", keys, s.commands)
 			continue
 		}
 		checkContains(t, keys, s.text(), "─ y ")
-		if got := s.pressKeys("y").given(); reflect.TypeOf(got) != reflect.TypeOf(want) || s.dialogs.len() > 0 {
+		if got := s.pressKeys("y").lastCommand(); reflect.TypeOf(got) != reflect.TypeOf(want) || s.dialogs.len() > 0 {
 			t.Errorf("%s: y gives %#v, want a %T and no dialog:\n%s", keys, got, want, s.text())
 		}
 	}
@@ -38,7 +38,7 @@ func TestOnlyYMeansYes(t *testing.T) {
 
 func TestEnterNeitherFixesNorQuits(t *testing.T) {
 	s := newScreen(troubleFrame(), 80, 24).pressKeys("f", "enter", "enter")
-	if len(s.commands) > 0 || s.pressKeys("y").given() == nil {
+	if len(s.commands) > 0 || s.pressKeys("y").lastCommand() == nil {
 		t.Errorf("the fix does not wait for y: %#v", s.commands)
 	}
 	s.frame.ForkOf = &model.ForkOrigin{}

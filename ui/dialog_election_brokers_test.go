@@ -28,21 +28,21 @@ func TestDigitsSwitchEveryElectionTab(t *testing.T) {
 
 func TestBrokerListActsOnlyOnTheDrawnPreview(t *testing.T) {
 	for _, tab := range []string{"7", "9"} {
-		s := listScreen(model.LabMode, tab).planned()
+		s := listScreen(model.LabMode, tab).answerLeaderPreview()
 		first := s.frame
 		s.pressKeys("down")
 		late := *first
 		late.LeaderPreview = new(*first.LeaderPreview)
 		s.setFrame(&late)
 		for _, key := range []string{"y", "s"} {
-			if _, previews := s.pressKeys(key).given().(model.PreviewLeaders); !previews {
-				t.Errorf("tab %s: before broker 2's preview, %s sends %#v", tab, key, s.given())
+			if _, previews := s.pressKeys(key).lastCommand().(model.PreviewLeaders); !previews {
+				t.Errorf("tab %s: before broker 2's preview, %s sends %#v", tab, key, s.lastCommand())
 			}
 		}
-		s.planned().dialogs.top().(*leaderElectionDialog).guard = confirmGuard{}
-		c, _ := s.pressKeys("y").given().(model.MoveLeaders)
+		s.answerLeaderPreview().dialogs.top().(*leaderElectionDialog).guard = confirmGuard{}
+		c, _ := s.pressKeys("y").lastCommand().(model.MoveLeaders)
 		if c.Leader != 2 && !slices.Equal(c.Brokers, []int32{2}) {
-			t.Errorf("tab %s: y sends %#v", tab, s.given())
+			t.Errorf("tab %s: y sends %#v", tab, s.lastCommand())
 		}
 	}
 }
@@ -55,13 +55,13 @@ func TestBrokerListNeedsThePlansOwnConfirmation(t *testing.T) {
 		{model.AdminMode, "7", "y"}, {model.AdminMode, "9", "y"}, {model.AdminMode, "7", "p"},
 		{model.ControlMode, "7", "y"}, {model.ControlMode, "7", "s"}, {model.ControlMode, "9", "s"},
 	} {
-		s := listScreen(c.mode, c.tab).planned().pressKeys("down").planned().pressKeys("up").planned()
+		s := listScreen(c.mode, c.tab).answerLeaderPreview().pressKeys("down").answerLeaderPreview().pressKeys("up").answerLeaderPreview()
 		if slices.ContainsFunc(s.commands, model.IsPlanned) {
 			t.Errorf("%v: moving the cursor has asked for a plan: %#v", c, s.commands)
 		}
-		move, ok := s.pressKeys(c.key).given().(model.MoveLeaders)
+		move, ok := s.pressKeys(c.key).lastCommand().(model.MoveLeaders)
 		if !ok {
-			t.Fatalf("%v: it sends %#v", c, s.given())
+			t.Fatalf("%v: it sends %#v", c, s.lastCommand())
 		}
 		f := with(s.frame, &model.Plan{Number: 1, What: "change broker 1", Risk: model.NoDataLoss}, nil)
 		f.Planned = move
@@ -72,7 +72,7 @@ func TestBrokerListNeedsThePlansOwnConfirmation(t *testing.T) {
 			t.Errorf("%v: a held key could confirm the plan", c)
 		}
 		plan.guard.lastIgnoredAt = time.Time{}
-		if got := s.pressKeys("y").given(); got != model.Command(model.Consent{Number: 1, Typed: "y"}) {
+		if got := s.pressKeys("y").lastCommand(); got != model.Command(model.Consent{Number: 1, Typed: "y"}) {
 			t.Errorf("%v: the second key sends a %T:\n%s", c, got, s.text())
 		}
 		if paused := slices.ContainsFunc(s.commands, func(c model.Command) bool { return c == model.Pause{ForPlan: true} }); paused != (c.key == "s") {
@@ -82,9 +82,9 @@ func TestBrokerListNeedsThePlansOwnConfirmation(t *testing.T) {
 }
 
 func TestDrainFormOverridesTheListUntilTheCursorMoves(t *testing.T) {
-	s := listScreen(model.LabMode, "7").pressKeys("b", "'2,3", "enter").planned()
+	s := listScreen(model.LabMode, "7").pressKeys("b", "'2,3", "enter").answerLeaderPreview()
 	checkContains(t, "the form's brokers", s.text(), "► broker 2", "► broker 3")
-	if c := s.pressKeys("up").given().(model.PreviewLeaders); !slices.Equal(c.Brokers, []int32{1}) {
+	if c := s.pressKeys("up").lastCommand().(model.PreviewLeaders); !slices.Equal(c.Brokers, []int32{1}) {
 		t.Errorf("after ↑ it previews %v", c.Brokers)
 	}
 }

@@ -47,7 +47,7 @@ func TestStrategyThatAModeCannotCause(t *testing.T) {
 	f := frameWith(labCluster())
 	f.Mode = model.ObserveMode
 	f.ReadOnly = true
-	s := newScreen(f, 80, 24).pressKeys("V").previewed().pressKeys("4")
+	s := newScreen(f, 80, 24).pressKeys("V").answerElectionPreview().pressKeys("4")
 	sent := len(s.commands)
 	checkContains(t, "the tab", s.pressKeys("enter", "y").text(), "To try it on a copy, press L, then R.", "7 drain   8 restore   9 named leader")
 	if len(s.commands) > sent {
@@ -56,11 +56,11 @@ func TestStrategyThatAModeCannotCause(t *testing.T) {
 }
 
 func TestStrategyDialogClosesWithItsCommand(t *testing.T) {
-	s := newScreen(frameWith(labCluster()), 80, 24).pressKeys("V").previewed()
+	s := newScreen(frameWith(labCluster()), 80, 24).pressKeys("V").answerElectionPreview()
 	checkContains(t, "after esc", s.pressKeys("5", "enter", "esc").text(), "[5 controlled shutdown]")
 	s.pressKeys("enter", "y")
-	if s.dialogs.len() > 0 || s.given() != model.Command(model.ShutDownBroker{Broker: 1}) {
-		t.Errorf("it has sent %v:\n%s", s.given(), s.text())
+	if s.dialogs.len() > 0 || s.lastCommand() != model.Command(model.ShutDownBroker{Broker: 1}) {
+		t.Errorf("it has sent %v:\n%s", s.lastCommand(), s.text())
 	}
 }
 
@@ -71,7 +71,7 @@ func TestOfflineStrategyLeavesOnlinePartitionsAlone(t *testing.T) {
 	s.kill(2).rest()
 	s.start(2).rest()
 	s.catchUp().rest()
-	screen := newScreen(s.kill(3).run(nil), 80, 24).pressKeys("V").previewed().pressKeys("2").previewed()
+	screen := newScreen(s.kill(3).run(nil), 80, 24).pressKeys("V").answerElectionPreview().pressKeys("2").answerElectionPreview()
 	checkContains(t, "the tab", screen.text(), "for 1 offline partition", "No leaders would change.", "audit-0")
 }
 

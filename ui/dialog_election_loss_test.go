@@ -25,22 +25,22 @@ func TestTheElectionSaysFirstWhatLosesNothing(t *testing.T) {
 func TestTheElectionSaysThatLogsAreUnknown(t *testing.T) {
 	c := onlyUncleanHelps().View.Thaw()
 	c.UpdateAssignment(model.TP("orders", 0), model.ReplicaAssignment{Replicas: []int32{9, 1, 2}})
-	text := newScreen(frameWith(c), 80, 24).pressKeys("V").previewed().text()
+	text := newScreen(frameWith(c), 80, 24).pressKeys("V").answerElectionPreview().text()
 	checkContains(t, "two replicas that were not asked", text, "kstate can't tell which replica has the most records for orders-0")
 }
 
 func TestALossOfOnePartitionIsConfirmedByItsName(t *testing.T) {
 	f := onlyUncleanHelps()
 	f.Mode = model.AdminMode
-	s := newScreen(f, 80, 24).pressKeys("V").previewed()
+	s := newScreen(f, 80, 24).pressKeys("V").answerElectionPreview()
 	withPlan := *s.frame
 	withPlan.Plan = &model.Plan{Number: 1, Confirm: "orders", Risk: model.MayLoseData}
 	s.setFrame(&withPlan)
 	checkContains(t, "y", s.pressKeys("y").text(), "To confirm, type orders-0", "enter elect")
-	if _, agreed := s.pressKeys("'all", "enter").given().(model.Consent); agreed {
+	if _, agreed := s.pressKeys("'all", "enter").lastCommand().(model.Consent); agreed {
 		t.Fatal("another name confirms it")
 	}
-	if got := s.pressKeys("ctrl+u", "'orders-0", "enter").given(); got != model.Command(model.Consent{Number: 1, Typed: "orders"}) {
+	if got := s.pressKeys("ctrl+u", "'orders-0", "enter").lastCommand(); got != model.Command(model.Consent{Number: 1, Typed: "orders"}) {
 		t.Errorf("the name gives %#v", got)
 	}
 }

@@ -10,11 +10,11 @@ import (
 
 var electPreferred = model.RunElection{Strategy: model.PreferredStrategy}
 
-// plannedElection is V in admin mode, at the moment when a plan has come.
-func plannedElection(change func(*model.Frame)) *screen {
+// plannedElectionScreen is V in admin mode, at the moment when a plan has come.
+func plannedElectionScreen(change func(*model.Frame)) *screen {
 	f := electionFrame()
 	f.Mode = model.AdminMode
-	s := newScreen(f, 80, 24).pressKeys("V").previewed()
+	s := newScreen(f, 80, 24).pressKeys("V").answerElectionPreview()
 	f = with(s.frame, &model.Plan{Number: 1, Confirm: "all", Risk: model.NoDataLoss, Warnings: []string{"broker 11 is slow"},
 		Leaders: &model.LeaderPlan{Changes: []model.LeaderChange{{TopicPartition: model.TP("events", 10), OldLeader: 13, Leader: 11}}}}, nil)
 	f.Planned = electPreferred
@@ -24,7 +24,7 @@ func plannedElection(change func(*model.Frame)) *screen {
 }
 
 func TestYConfirmsThePlanOnThePreview(t *testing.T) {
-	s := plannedElection(func(*model.Frame) {})
+	s := plannedElectionScreen(func(*model.Frame) {})
 	checkContains(t, "the preview", s.text(), "1 leader will change", "Tested on a copy: no data loss.", "broker 11 is slow")
 	want := []model.Command{model.PreviewElection{}, electPreferred, model.Consent{Number: 1, Typed: "y"}}
 	if s.pressKeys("y"); !slices.Equal(s.commands, want) {
@@ -44,13 +44,13 @@ func TestYConfirmsNothingThatWasNotOnTheScreen(t *testing.T) {
 		"an assumption":    func(f *model.Frame) { f.Plan.Risk = model.NoDataLossAssumed },
 		"a hidden warning": func(f *model.Frame) { f.Plan.Warnings = []string{strings.Repeat("long ", 400)} },
 	} {
-		if s := plannedElection(change).pressKeys("y"); s.given() != model.Command(electPreferred) {
-			t.Errorf("%s: y gives %#v", name, s.given())
+		if s := plannedElectionScreen(change).pressKeys("y"); s.lastCommand() != model.Command(electPreferred) {
+			t.Errorf("%s: y gives %#v", name, s.lastCommand())
 		}
 	}
-	s := plannedElection(func(*model.Frame) {})
-	if s.press(keyPress("y")); s.given() != model.Command(electPreferred) {
-		t.Errorf("a plan that was not drawn: y gives %#v", s.given())
+	s := plannedElectionScreen(func(*model.Frame) {})
+	if s.press(keyPress("y")); s.lastCommand() != model.Command(electPreferred) {
+		t.Errorf("a plan that was not drawn: y gives %#v", s.lastCommand())
 	}
 }
 
@@ -96,7 +96,7 @@ func TestAPlanOfManyLeadersGoesByTopic(t *testing.T) {
 // On a real cluster, s takes the same confirmation as y, and pauses the controller only once that is given.
 func TestSConfirmsAndPauses(t *testing.T) {
 	control := func(risk model.Risk) *screen {
-		return plannedElection(func(f *model.Frame) { f.Mode, f.Plan.Risk = model.ControlMode, risk })
+		return plannedElectionScreen(func(f *model.Frame) { f.Mode, f.Plan.Risk = model.ControlMode, risk })
 	}
 	if s := control(model.NoDataLoss).pressKeys("s"); !slices.Equal(s.commands[2:], []model.Command{model.Pause{ForPlan: true}, model.Consent{Number: 1, Typed: "y"}}) || !s.showsSteps() || s.dialogs.top() != nil {
 		t.Errorf("without a loss: %#v\n%s", s.commands, s.text())
@@ -108,13 +108,13 @@ func TestSConfirmsAndPauses(t *testing.T) {
 	if s.pressKeys("'all", "enter"); !slices.Equal(s.commands[2:], []model.Command{model.Pause{ForPlan: true}, model.Consent{Number: 1, Typed: "all"}}) || !s.showsSteps() {
 		t.Errorf("after the name: %#v", s.commands)
 	}
-	if s := plannedElection(func(*model.Frame) {}).pressKeys("s"); len(s.commands) != 2 {
+	if s := plannedElectionScreen(func(*model.Frame) {}).pressKeys("s"); len(s.commands) != 2 {
 		t.Errorf("Kafka's own controller cannot be stepped: %#v", s.commands)
 	}
 }
 
 func TestYRepeatsWhyThereIsNoPlan(t *testing.T) {
-	s := plannedElection(func(f *model.Frame) {
+	s := plannedElectionScreen(func(f *model.Frame) {
 		f.Plan = nil
 		f.Notices.Add(testNow, model.Error, "the brokers do not answer")
 	})
@@ -124,7 +124,7 @@ func TestYRepeatsWhyThereIsNoPlan(t *testing.T) {
 func TestElectionWarnsOnceOfLessEvenLeaders(t *testing.T) {
 	f := electionFrame()
 	f.Mode = model.AdminMode
-	preview := *newScreen(f, 80, 24).pressKeys("V").previewed().frame.Preview
+	preview := *newScreen(f, 80, 24).pressKeys("V").answerElectionPreview().frame.Preview
 	preview.Uneven = true
 	s := newScreen(f, 80, 24).pressKeys("V")
 	previewed := *s.frame

@@ -9,10 +9,10 @@ import (
 	"kstate/model"
 )
 
-// planned answers the last command as the worker would.
-func (s *screen) planned() *screen {
+// answerLeaderPreview answers the last command as the worker would.
+func (s *screen) answerLeaderPreview() *screen {
 	f := *s.frame
-	f.LeaderPreview = leaders.Plan(leaders.OfEngine(f.View), model.MoveLeaders(s.given().(model.PreviewLeaders)))
+	f.LeaderPreview = leaders.Plan(leaders.OfEngine(f.View), model.MoveLeaders(s.lastCommand().(model.PreviewLeaders)))
 	s.setFrame(&f)
 	return s
 }
@@ -22,10 +22,10 @@ func TestTheReorderDialogs(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		var b strings.Builder
 		shoot := func(what string, s *screen) { fmt.Fprintf(&b, "%s\n%s\n", what, s.text()) }
-		s := newScreen(big, size[0], size[1]).pressKeys("V", "6").planned()
+		s := newScreen(big, size[0], size[1]).pressKeys("V", "6").answerLeaderPreview()
 		shoot("balance", s)
-		shoot("drain, from the list", s.pressKeys("right").planned())
-		shoot("drain", s.pressKeys("b", "'1,2", "enter").planned())
+		shoot("drain, from the list", s.pressKeys("right").answerLeaderPreview())
+		shoot("drain", s.pressKeys("b", "'1,2", "enter").answerLeaderPreview())
 		f := *s.pressKeys("y").frame
 		f.Batches = &model.BatchProgress{What: "drain brokers 1,2", Done: 200, Total: 450, Batch: 1, Of: 3}
 		s.setFrame(&f)
@@ -58,13 +58,13 @@ func TestBalanceDrainAndRestoreByKeys(t *testing.T) {
 
 // A named leader may lose records only after the preview has shown that.
 func TestANamedLeaderIsUncleanOnlyIfShown(t *testing.T) {
-	s := newScreen(frameWith(labCluster()), 80, 24).pressKeys("V", "9", "down").planned().pressKeys("y")
-	if c := s.given().(model.MoveLeaders); c.Unclean || c.Leader != 2 {
+	s := newScreen(frameWith(labCluster()), 80, 24).pressKeys("V", "9", "down").answerLeaderPreview().pressKeys("y")
+	if c := s.lastCommand().(model.MoveLeaders); c.Unclean || c.Leader != 2 {
 		t.Errorf("in sync: %+v", c)
 	}
-	s = newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V", "9").planned()
+	s = newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V", "9").answerLeaderPreview()
 	checkContains(t, "not in sync", s.text(), "orders-0 will lose records.")
-	if c := s.pressKeys("y").given().(model.MoveLeaders); !c.Unclean {
+	if c := s.pressKeys("y").lastCommand().(model.MoveLeaders); !c.Unclean {
 		t.Errorf("after y: %+v", c)
 	}
 }
@@ -75,7 +75,7 @@ func TestBatchesCanBeStopped(t *testing.T) {
 		s := newScreen(f, 80, 24)
 		checkContains(t, "the status row", s.text(), "moving leaders: 200 of 450 partitions; V stops")
 		checkContains(t, "V", s.pressKeys("V").text(), "y stop after this batch")
-		if got := s.pressKeys("y").given(); got != model.Command(model.StopBatches{}) {
+		if got := s.pressKeys("y").lastCommand(); got != model.Command(model.StopBatches{}) {
 			t.Errorf("%s mode: y gives %#v", f.Mode, got)
 		}
 	}
@@ -87,5 +87,5 @@ func TestAnOrderOfAnotherChangeIsNotProposedAfterADrain(t *testing.T) {
 	f.Preview = &model.ElectionPreview{Uneven: true, Drained: []int32{2}}
 	f.SavedOrder = &model.SavedOrder{Partitions: []model.SavedPartition{{Replicas: []int32{1, 2}}}}
 	s.setFrame(&f)
-	checkContains(t, "drained", s.previewed().text(), "[1 preferred]", "If you drained broker 2, run kstate elect restore.")
+	checkContains(t, "drained", s.answerElectionPreview().text(), "[1 preferred]", "If you drained broker 2, run kstate elect restore.")
 }

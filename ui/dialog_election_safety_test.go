@@ -16,10 +16,10 @@ func TestOnlyTheRequestedElectionIsShown(t *testing.T) {
 		"the scope":    func(c *model.PreviewElection) { c.Scope.Subject = words.TopicSubject("orders") },
 	} {
 		s := newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V", "2")
-		answered := s.given().(model.PreviewElection)
+		answered := s.lastCommand().(model.PreviewElection)
 		change(&answered)
 		s.commands = append(s.commands, answered)
-		if shown := s.previewed().dialogs.top().(*leaderElectionDialog).forecast != nil; shown != (name == "nothing") {
+		if shown := s.answerElectionPreview().dialogs.top().(*leaderElectionDialog).forecast != nil; shown != (name == "nothing") {
 			t.Errorf("%s differs: shown is %t", name, shown)
 		}
 	}
@@ -37,7 +37,7 @@ func TestOnlyTheRequestedLeaderMoveIsShown(t *testing.T) {
 		s := newScreen(labFrame(), 80, 24).pressKeys("3", "V", "7")
 		isShown := func() bool { return s.dialogs.top().(*leaderElectionDialog).forecast != nil }
 		f := *s.frame
-		f.LeaderPreview = &model.LeaderPlan{Command: model.MoveLeaders(s.given().(model.PreviewLeaders))}
+		f.LeaderPreview = &model.LeaderPlan{Command: model.MoveLeaders(s.lastCommand().(model.PreviewLeaders))}
 		change(&f.LeaderPreview.Command)
 		s.setFrame(&f)
 		if isShown() != (name == "nothing") {
@@ -56,7 +56,7 @@ func TestAReadOnlyElectionOnlyPreviews(t *testing.T) {
 		f.Mode = mode
 		f.ReadOnly = true
 		f.Brokers = append(labBrokers(), model.BrokerStatus{ID: 9, State: model.BrokerDown})
-		s := newScreen(f, 80, 24).pressKeys("V").previewed().pressKeys("y", "1").previewed().pressKeys("f")
+		s := newScreen(f, 80, 24).pressKeys("V").answerElectionPreview().pressKeys("y", "1").answerElectionPreview().pressKeys("f")
 		for _, c := range s.commands {
 			if _, previews := c.(model.PreviewElection); !previews {
 				t.Errorf("%s mode sends %#v", mode, c)
@@ -67,18 +67,18 @@ func TestAReadOnlyElectionOnlyPreviews(t *testing.T) {
 
 func TestYDoesNotConfirmAReplacedElectionPlan(t *testing.T) {
 	for name, replace := range map[string]func(*screen){
-		"another strategy": func(s *screen) { s.pressKeys("3").previewed().draw() },
+		"another strategy": func(s *screen) { s.pressKeys("3").answerElectionPreview().draw() },
 		"a newer plan": func(s *screen) {
 			plan := *s.frame.Plan
 			plan.Number++
 			s.setFrame(with(s.frame, &plan, nil))
 		},
 	} {
-		s := plannedElection(func(*model.Frame) {})
+		s := plannedElectionScreen(func(*model.Frame) {})
 		s.draw()
 		replace(s)
 		s.press(keyPress("y"))
-		if _, confirmed := s.given().(model.Consent); confirmed {
+		if _, confirmed := s.lastCommand().(model.Consent); confirmed {
 			t.Errorf("y confirms after %s", name)
 		}
 	}
@@ -86,13 +86,13 @@ func TestYDoesNotConfirmAReplacedElectionPlan(t *testing.T) {
 
 // The y that opens a plan with hidden warnings may be held down, and must not confirm that plan as well.
 func TestTheYThatOpensAPlanCountsAsEarly(t *testing.T) {
-	s := plannedElection(func(f *model.Frame) { f.Plan.Warnings = []string{strings.Repeat("long ", 400)} })
+	s := plannedElectionScreen(func(f *model.Frame) { f.Plan.Warnings = []string{strings.Repeat("long ", 400)} })
 	if s.pressKeys("y").dialogs.top().(*planDialog).guard.lastIgnoredAt.IsZero() {
 		t.Error("a repeat of the key would confirm the plan")
 	}
 }
 
 func TestAPreviewIsIncompleteWithoutItsPlan(t *testing.T) {
-	s := plannedElection(func(f *model.Frame) { f.Plan = nil })
+	s := plannedElectionScreen(func(f *model.Frame) { f.Plan = nil })
 	checkContains(t, "y", s.pressKeys("y").text(), "the preview wasn't ready. Press the key")
 }

@@ -82,7 +82,7 @@ func (s *screen) judged(c model.Command, verdict model.StopVerdict) *screen {
 
 func TestWhatIfNeverShowsAnotherBrokersResult(t *testing.T) {
 	s := newScreen(frameWith(labCluster()), 80, 24).pressKeys("V", "5")
-	first := s.given()
+	first := s.lastCommand()
 	checkContains(t, "broker 1", s.judged(first, model.StopVerdict{Safe: "all is well"}).text(), "what if broker 1 shuts down", "All is well")
 	moved := s.pressKeys("down").text()
 	late := s.judged(first, model.StopVerdict{Safe: "all is well"}).text()
@@ -91,9 +91,9 @@ func TestWhatIfNeverShowsAnotherBrokersResult(t *testing.T) {
 			t.Errorf("it shows broker 1's result:\n%s", text)
 		}
 	}
-	checkContains(t, "an objection", s.judged(s.given(), model.StopVerdict{Objection: "the controller wouldn't notice"}).text(), "Not safe: the controller wouldn't notice")
-	checkContains(t, "a doubt", s.judged(s.given(), model.StopVerdict{Unknown: []string{"cannot tell"}}).text(), "Cannot tell.")
-	asked := s.given()
+	checkContains(t, "an objection", s.judged(s.lastCommand(), model.StopVerdict{Objection: "the controller wouldn't notice"}).text(), "Not safe: the controller wouldn't notice")
+	checkContains(t, "a doubt", s.judged(s.lastCommand(), model.StopVerdict{Unknown: []string{"cannot tell"}}).text(), "Cannot tell.")
+	asked := s.lastCommand()
 	s.pressKeys("enter").judged(asked, model.StopVerdict{Objection: "a new topic"})
 	if text := s.text(); strings.Contains(text, "Cannot tell") || strings.Count(text, "a new topic") != 2 {
 		t.Errorf("the confirmation has an old verdict:\n%s", text)
@@ -106,7 +106,7 @@ func TestNoKeyOfAWhatIfChangesARealCluster(t *testing.T) {
 			f := frameWith(labCluster())
 			f.Mode = mode
 			s := newScreen(f, 80, 24).pressKeys("V", tab)
-			s.judged(s.given(), model.StopVerdict{Safe: "all is well"})
+			s.judged(s.lastCommand(), model.StopVerdict{Safe: "all is well"})
 			outage := *s.frame
 			outage.View = new(*f.View)
 			outage.View.OfflinePartitionCount = 1

@@ -53,10 +53,10 @@ func frameWith(c *model.Cluster) *model.Frame {
 	return f
 }
 
-// previewed answers the last command as the worker would.
-func (s *screen) previewed() *screen {
+// answerElectionPreview answers the last command as the worker would.
+func (s *screen) answerElectionPreview() *screen {
 	f := *s.frame
-	f.Preview = engine.PreviewScope(f.View, model.NoIBP, s.given().(model.PreviewElection), nil, nil)
+	f.Preview = engine.PreviewScope(f.View, model.NoIBP, s.lastCommand().(model.PreviewElection), nil, nil)
 	s.setFrame(&f)
 	return s
 }
@@ -71,10 +71,10 @@ func onlyUncleanHelps() *model.Frame {
 }
 
 func TestChoosingTheShownStrategyKeepsItsPreview(t *testing.T) {
-	s := newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V").previewed()
+	s := newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V").answerElectionPreview()
 	checkContains(t, "the strategy that helps", s.text(), "[3 unclean]")
-	if run, ok := s.pressKeys("3", "y").given().(model.RunElection); !ok || run.Strategy != model.OfflineUncleanStrategy || s.dialogs.len() > 0 {
-		t.Errorf("3 and y give %#v:\n%s", s.given(), s.text())
+	if run, ok := s.pressKeys("3", "y").lastCommand().(model.RunElection); !ok || run.Strategy != model.OfflineUncleanStrategy || s.dialogs.len() > 0 {
+		t.Errorf("3 and y give %#v:\n%s", s.lastCommand(), s.text())
 	}
 }
 
@@ -83,23 +83,23 @@ func TestTheElectionDialog(t *testing.T) {
 	for _, size := range [][2]int{{60, 16}, {80, 24}, {120, 36}, {160, 50}} {
 		var b strings.Builder
 		shoot := func(what string, s *screen) { fmt.Fprintf(&b, "%s\n%s\n", what, s.text()) }
-		s := newScreen(big, size[0], size[1]).pressKeys("V").previewed()
+		s := newScreen(big, size[0], size[1]).pressKeys("V").answerElectionPreview()
 		shoot("three brokers are down", s)
 		shoot("those that cannot change, and why", s.pressKeys("enter", "w"))
-		shoot("healthy", newScreen(frameWith(labCluster()), size[0], size[1]).pressKeys("V").previewed())
-		shoot("unclean", newScreen(onlyUncleanHelps(), size[0], size[1]).pressKeys("V").previewed())
+		shoot("healthy", newScreen(frameWith(labCluster()), size[0], size[1]).pressKeys("V").answerElectionPreview())
+		shoot("unclean", newScreen(onlyUncleanHelps(), size[0], size[1]).pressKeys("V").answerElectionPreview())
 		checkGolden(t, fmt.Sprintf("election_%dx%d", size[0], size[1]), b.String())
 	}
 }
 
 func TestTheElectionBeginsOnWhatHelps(t *testing.T) {
-	s := newScreen(electionFrame(), 80, 24).pressKeys("V").previewed()
+	s := newScreen(electionFrame(), 80, 24).pressKeys("V").answerElectionPreview()
 	checkContains(t, "preferred", s.text(), "[1 preferred]", "leaders will change.", "No data loss.", "prefer broker 5, which is down")
-	if s.pressKeys("y"); s.given() != model.Command(model.RunElection{Strategy: model.PreferredStrategy}) {
-		t.Errorf("V y gives %#v", s.given())
+	if s.pressKeys("y"); s.lastCommand() != model.Command(model.RunElection{Strategy: model.PreferredStrategy}) {
+		t.Errorf("V y gives %#v", s.lastCommand())
 	}
-	checkContains(t, "unclean", newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V").previewed().text(), "[3 unclean]", "orders-0 will lose records.")
-	healthy := newScreen(frameWith(labCluster()), 80, 24).pressKeys("V").previewed()
+	checkContains(t, "unclean", newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V").answerElectionPreview().text(), "[3 unclean]", "orders-0 will lose records.")
+	healthy := newScreen(frameWith(labCluster()), 80, 24).pressKeys("V").answerElectionPreview()
 	checkContains(t, "healthy", healthy.pressKeys("y").text(), "No leaders would change. 6 unchanged.", "There is nothing to do.")
 	checkContains(t, "offline, when healthy", healthy.pressKeys("2").text(), "what if broker 1 fails?")
 }
@@ -109,27 +109,27 @@ func TestTheScopeOfAnElection(t *testing.T) {
 	c := labCluster()
 	c.PutLeadership(model.TP("orders", 2), leadership(1, 1, 1, 2, 3))
 	f, orders := frameWith(c), model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}}
-	s := newScreen(f, 80, 24).pressKeys("2", "V").previewed()
+	s := newScreen(f, 80, 24).pressKeys("2", "V").answerElectionPreview()
 	checkContains(t, "on clicks", s.text(), "for all 6 partitions", "No election is needed for topic clicks")
-	if s = newScreen(f, 80, 24).pressKeys("2", "down", "V").previewed().pressKeys("y"); s.given() != model.Command(model.RunElection{Strategy: model.PreferredStrategy, Scope: orders}) {
-		t.Errorf("on orders: %#v", s.given())
+	if s = newScreen(f, 80, 24).pressKeys("2", "down", "V").answerElectionPreview().pressKeys("y"); s.lastCommand() != model.Command(model.RunElection{Strategy: model.PreferredStrategy, Scope: orders}) {
+		t.Errorf("on orders: %#v", s.lastCommand())
 	}
-	s = newScreen(f, 80, 24).pressKeys("V").previewed().pressKeys("/", "'nope", "enter")
+	s = newScreen(f, 80, 24).pressKeys("V").answerElectionPreview().pressKeys("/", "'nope", "enter")
 	checkContains(t, "a wrong name", s.text(), "there is no topic, partition or broker nope")
-	checkContains(t, "a broker", s.pressKeys("ctrl+u", "'broker 3", "enter").previewed().text(), "for the partitions on broker 3", "1 leader will change. 3 unchanged.")
-	checkContains(t, "tab", s.pressKeys("tab").previewed().text(), "for all 6 partitions")
+	checkContains(t, "a broker", s.pressKeys("ctrl+u", "'broker 3", "enter").answerElectionPreview().text(), "for the partitions on broker 3", "1 leader will change. 3 unchanged.")
+	checkContains(t, "tab", s.pressKeys("tab").answerElectionPreview().text(), "for all 6 partitions")
 }
 
 // y runs only the preview that is on the screen.
 func TestAnElectionIsPreviewedFirst(t *testing.T) {
-	s := newScreen(electionFrame(), 80, 24).pressKeys("V").previewed().pressKeys("3").previewed().pressKeys("1")
-	ran := func() bool { _, is := s.given().(model.RunElection); return is }
-	if s.setFrame(s.frame); s.pressKeys("y").given() != model.Command(model.PreviewElection{Strategy: model.PreferredStrategy}) {
+	s := newScreen(electionFrame(), 80, 24).pressKeys("V").answerElectionPreview().pressKeys("3").answerElectionPreview().pressKeys("1")
+	ran := func() bool { _, is := s.lastCommand().(model.RunElection); return is }
+	if s.setFrame(s.frame); s.pressKeys("y").lastCommand() != model.Command(model.PreviewElection{Strategy: model.PreferredStrategy}) {
 		t.Fatalf("an election ran on the preview of another strategy: %#v", s.commands)
 	}
 	e := s.dialogs.top().(*leaderElectionDialog)
 	e.guard.lastIgnoredAt = time.Time{}
-	if s.previewed().press(keyPress("y")); ran() {
+	if s.answerElectionPreview().press(keyPress("y")); ran() {
 		t.Fatal("an election ran before its preview was drawn")
 	}
 	e.guard.lastIgnoredAt = time.Now().Add(time.Minute)
@@ -138,7 +138,7 @@ func TestAnElectionIsPreviewedFirst(t *testing.T) {
 	}
 	e.guard.lastIgnoredAt = time.Time{}
 	if s.pressKeys("y"); !ran() {
-		t.Errorf("y gives %#v", s.given())
+		t.Errorf("y gives %#v", s.lastCommand())
 	}
 	if s.pressKeys("V", "y"); ran() {
 		t.Error("an election ran on the preview of the last one")
@@ -146,14 +146,14 @@ func TestAnElectionIsPreviewedFirst(t *testing.T) {
 }
 
 func TestThePreviewFollowsTheCluster(t *testing.T) {
-	s := newScreen(frameWith(labCluster()), 80, 24).pressKeys("V").previewed()
+	s := newScreen(frameWith(labCluster()), 80, 24).pressKeys("V").answerElectionPreview()
 	if s.setFrame(s.frame); len(s.commands) != 1 {
 		t.Errorf("a cluster at rest is previewed again: %#v", s.commands)
 	}
 	f := onlyUncleanHelps()
 	f.History = deletionFrame().History
 	s.setFrame(f)
-	checkContains(t, "after a change", s.previewed().text(), "1 prefers broker 9, which is down")
+	checkContains(t, "after a change", s.answerElectionPreview().text(), "1 prefers broker 9, which is down")
 }
 
 // A preview of very many partitions does not hide the last one, which loses records.
@@ -162,12 +162,12 @@ func TestALossIsOnlyThatWhichWasShown(t *testing.T) {
 	addTopic(c, "wide", slices.Repeat([][]int32{{1, 9}}, 3000)...)
 	c.PutLeadership(model.TP("wide", 2999), leadership(model.NoLeader, 1, 9))
 	c.PutPartitionState(model.TP("wide", 2999), model.OfflinePartition)
-	s := newScreen(frameWith(c), 80, 24).pressKeys("V", "3").previewed()
+	s := newScreen(frameWith(c), 80, 24).pressKeys("V", "3").answerElectionPreview()
 	checkContains(t, "the rest", s.pressKeys("enter", "end").text(), "2999 more not shown")
 	checkContains(t, "the loss", s.text(), "wide-2999 will lose records.")
 	only := model.Scope{Subject: model.PartitionAsSubject(model.TP("wide", 2999))}
-	if s.pressKeys("y").given() != model.Command(model.RunElection{Strategy: model.OfflineUncleanStrategy, Scope: only}) {
-		t.Errorf("y gives %#v", s.given())
+	if s.pressKeys("y").lastCommand() != model.Command(model.RunElection{Strategy: model.OfflineUncleanStrategy, Scope: only}) {
+		t.Errorf("y gives %#v", s.lastCommand())
 	}
 }
 
@@ -188,7 +188,7 @@ func TestRefusedPreview(t *testing.T) {
 func TestPreviewInReadOnlyMode(t *testing.T) {
 	f := electionFrame()
 	f.Mode, f.ReadOnly = model.ObserveMode, true
-	s := newScreen(f, 80, 24).pressKeys("V").previewed()
+	s := newScreen(f, 80, 24).pressKeys("V").answerElectionPreview()
 	if text := s.text(); !strings.Contains(text, "Preview only: observe mode is read-only.") || strings.Contains(text, " y elect") {
 		t.Errorf("the election is offered:\n%s", text)
 	}
@@ -203,7 +203,7 @@ func TestTheUncleanSettingIsGuarded(t *testing.T) {
 	s := newScreen(onlyUncleanHelps(), 80, 24)
 	s.applyOutcome(outcome{command: on})
 	checkContains(t, "the prompt", s.text(), "They are already down", "orders-0.", "y change the config")
-	if s.pressKeys("enter"); len(s.commands) > 0 || s.pressKeys("y").given() != model.Command(on) {
+	if s.pressKeys("enter"); len(s.commands) > 0 || s.pressKeys("y").lastCommand() != model.Command(on) {
 		t.Errorf("commands %#v", s.commands)
 	}
 	f := labFrame()
@@ -220,7 +220,7 @@ func BenchmarkElectionDialog(b *testing.B) {
 	s := newScreen(many(), 160, 50).pressKeys("V")
 	b.Run("preview", func(b *testing.B) {
 		for b.Loop() {
-			s.previewed()
+			s.answerElectionPreview()
 		}
 	})
 	b.Run("frame", func(b *testing.B) {
@@ -232,8 +232,8 @@ func BenchmarkElectionDialog(b *testing.B) {
 }
 
 func TestTheElectionSaysWhatNoElectionHelps(t *testing.T) {
-	checkContains(t, "all replicas down", newScreen(electionFrame(), 160, 50).pressKeys("V").previewed().text(), "partitions will stay offline", "no live replica to elect. Start brokers 4, 5 and 12.")
-	if text := newScreen(onlyUncleanHelps(), 160, 50).pressKeys("V").previewed().text(); strings.Contains(text, "no live replica to elect") {
+	checkContains(t, "all replicas down", newScreen(electionFrame(), 160, 50).pressKeys("V").answerElectionPreview().text(), "partitions will stay offline", "no live replica to elect. Start brokers 4, 5 and 12.")
+	if text := newScreen(onlyUncleanHelps(), 160, 50).pressKeys("V").answerElectionPreview().text(); strings.Contains(text, "no live replica to elect") {
 		t.Errorf("an unclean one does:\n%s", text)
 	}
 }

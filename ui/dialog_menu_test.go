@@ -35,11 +35,11 @@ func TestThePaletteFindsCommands(t *testing.T) {
 			t.Errorf("%q finds %+v first, want %q", text, p.items[:min(1, len(p.items))], want)
 		}
 	}
-	if got := newScreen(labFrame(), 80, 24).pressKeys(":", "'unclean le", "enter").given(); got != model.Command(model.PreviewElection{Strategy: model.OfflineUncleanStrategy}) {
+	if got := newScreen(labFrame(), 80, 24).pressKeys(":", "'unclean le", "enter").lastCommand(); got != model.Command(model.PreviewElection{Strategy: model.OfflineUncleanStrategy}) {
 		t.Errorf("a strategy gives %#v", got)
 	}
 	s := newScreen(besideFrame(), 80, 24).pressKeys(":", "'delete")
-	if checkContains(t, "a command of another mode", s.text(), "unavailable: observe"); s.pressKeys("enter").given() != nil || s.dialogs.len() > 0 {
+	if checkContains(t, "a command of another mode", s.text(), "unavailable: observe"); s.pressKeys("enter").lastCommand() != nil || s.dialogs.len() > 0 {
 		t.Errorf("it runs:\n%s", s.text())
 	}
 }
@@ -57,7 +57,7 @@ func TestBreakMenuListsEachActionOnce(t *testing.T) {
 	if text := s.text(); strings.Count(text, "like kill -9") != 1 {
 		t.Errorf("%s", text)
 	}
-	if got := s.pressKeys("end", "enter", "'3", "y").given(); got != model.Command(model.RepairLogDirs{Broker: 3}) {
+	if got := s.pressKeys("end", "enter", "'3", "y").lastCommand(); got != model.Command(model.RepairLogDirs{Broker: 3}) {
 		t.Errorf("it sends %#v", got)
 	}
 }

@@ -25,17 +25,17 @@ func TestAVerdictIsGreenOnlyWithoutAWarning(t *testing.T) {
 	defer s.engine.Close()
 	s.kill(3).rest()
 	s.start(3).rest()
-	if screen := newScreen(s.catchUp().run(nil), 80, 24).pressKeys("V", "1").previewed(); screen.styleOf(t, "No data loss") != good {
+	if screen := newScreen(s.catchUp().run(nil), 80, 24).pressKeys("V", "1").answerElectionPreview(); screen.styleOf(t, "No data loss") != good {
 		t.Errorf("without a warning:\n%s", screen.text())
 	}
-	screen := newScreen(s.kill(4).run(nil), 80, 24).pressKeys("V", "1").previewed()
+	screen := newScreen(s.kill(4).run(nil), 80, 24).pressKeys("V", "1").answerElectionPreview()
 	if checkContains(t, "the warning", screen.text(), "1 partition will stay offline"); screen.styleOf(t, "No data loss") == good {
 		t.Errorf("above a warning:\n%s", screen.text())
 	}
 }
 
 func TestALossIsAnnouncedOnce(t *testing.T) {
-	text := newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V", "3").previewed().text()
+	text := newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V", "3").answerElectionPreview().text()
 	if strings.Count(text, "lose records")+strings.Count(text, "loses records") != 1 {
 		t.Errorf("%s", text)
 	}
@@ -56,7 +56,7 @@ func TestEnterGoesToTheFieldThatIsMissing(t *testing.T) {
 	if text := s.text(); strings.Count(text, "esc cancel") != 1 || !strings.Contains(text, "Confirm") {
 		t.Errorf("the question does not stand alone:\n%s", text)
 	}
-	if s.pressKeys("y"); len(s.changes()) != 1 || model.JoinIDs(s.given().(model.Reassign).Target) != "2,3" {
+	if s.pressKeys("y"); len(s.commandsWithoutPreviews()) != 1 || model.JoinIDs(s.lastCommand().(model.Reassign).Target) != "2,3" {
 		t.Errorf("commands: %v", s.commands)
 	}
 }

@@ -118,8 +118,8 @@ func TestYIsNotTypedAhead(t *testing.T) {
 		t.Fatalf("commands %#v", s.commands)
 	}
 	c.guard.lastIgnoredAt = time.Time{}
-	if s.pressKeys("y"); s.given() != model.Command(model.Consent{Number: 2, Typed: "y"}) {
-		t.Errorf("y gives %#v", s.given())
+	if s.pressKeys("y"); s.lastCommand() != model.Command(model.Consent{Number: 2, Typed: "y"}) {
+		t.Errorf("y gives %#v", s.lastCommand())
 	}
 }
 

@@ -43,7 +43,7 @@ func TestTheGoalTakesNothingsPlace(t *testing.T) {
 				f := scenarioFrame()
 				change(f.Scenario)
 				s := newScreen(f, size.w, size.h)
-				s.at(v)
+				s.showView(v)
 				text := s.text()
 				rows := strings.Split(text, "\n")
 				if !strings.Contains(rows[0], "5 Log") || !strings.HasPrefix(rows[2], said) || !strings.HasSuffix(rows[2], "H hints") {
@@ -78,20 +78,20 @@ func TestAFaultByKey(t *testing.T) {
 	want := model.InjectFault{Position: s.frame.Position, Fault: model.Fault{
 		Match:  model.FaultMatch{At: model.AtOp, Op: model.SetOp, Path: "/brokers/topics/orders/partitions/1/state", Nth: 1},
 		Effect: model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeBadVersion}}}
-	if got := s.given(); got != model.Command(want) {
+	if got := s.lastCommand(); got != model.Command(want) {
 		t.Errorf("%#v", got)
 	}
 	s = newScreen(scenarioFrame(), 80, 24).pressKeys("F", "end", "y")
-	if got := s.given(); got != model.Command(model.ClearFault{ID: 4}) {
+	if got := s.lastCommand(); got != model.Command(model.ClearFault{ID: 4}) {
 		t.Errorf("the last choice: %#v", got)
 	}
 	s = newScreen(scenarioFrame(), 80, 24).pressKeys("F", "end", "up", "y")
-	if got := s.given(); got != model.Command(model.ReleaseAnswers{Broker: 2}) {
+	if got := s.lastCommand(); got != model.Command(model.ReleaseAnswers{Broker: 2}) {
 		t.Errorf("the last but one: %#v", got)
 	}
 	f := scenarioFrame()
 	f.Run = model.Running
-	if got := newScreen(f, 80, 24).pressKeys("F", "y").given(); got != model.Command(model.InjectFault{Fault: model.Fault{
+	if got := newScreen(f, 80, 24).pressKeys("F", "y").lastCommand(); got != model.Command(model.InjectFault{Fault: model.Fault{
 		Match: model.FaultMatch{At: model.AtOp, Op: model.AnyWrite, Path: "*", Nth: 1}, Effect: model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeBadVersion}}}) {
 		t.Errorf("of a controller that runs: %#v", got)
 	}
@@ -107,25 +107,25 @@ func TestAFaultByKey(t *testing.T) {
 }
 
 func TestFailuresAndSettingsByKey(t *testing.T) {
-	if got := newScreen(scenarioFrame(), 80, 24).pressKeys("3", "down", "Z", "enter", "y").given(); got != model.Command(model.HealBroker{Broker: 2}) {
+	if got := newScreen(scenarioFrame(), 80, 24).pressKeys("3", "down", "Z", "enter", "y").lastCommand(); got != model.Command(model.HealBroker{Broker: 2}) {
 		t.Errorf("%#v", got)
 	}
-	if got := newScreen(scenarioFrame(), 80, 24).pressKeys("1", "Z", "right", "y").given(); got != model.Command(model.ExpireSession{Broker: -1}) {
+	if got := newScreen(scenarioFrame(), 80, 24).pressKeys("1", "Z", "right", "y").lastCommand(); got != model.Command(model.ExpireSession{Broker: -1}) {
 		t.Errorf("%#v", got)
 	}
 	s := newScreen(scenarioFrame(), 80, 24).pressKeys("Z", "left", "enter", "ctrl+u", "'/a/", "tab", "'{}", "enter")
-	if s.dialogs.len() != 1 || s.given() != nil || !strings.Contains(s.text(), "it ends in a slash") {
+	if s.dialogs.len() != 1 || s.lastCommand() != nil || !strings.Contains(s.text(), "it ends in a slash") {
 		t.Fatalf("a path that ends in /:\n%s", s.text())
 	}
 	s.pressKeys("shift+tab", "backspace", "enter", "y")
-	if got, ok := s.given().(model.WriteZnode); !ok || got.Path != "/a" || string(got.Data) != "{}" || got.Delete {
-		t.Errorf("%#v", s.given())
+	if got, ok := s.lastCommand().(model.WriteZnode); !ok || got.Path != "/a" || string(got.Data) != "{}" || got.Delete {
+		t.Errorf("%#v", s.lastCommand())
 	}
 	s = newScreen(scenarioFrame(), 80, 24).pressKeys("Z", "left", "end", "enter", "ctrl+u", "'/a", "enter", "y")
-	if got, ok := s.given().(model.WriteZnode); !ok || got.Path != "/a" || !got.Delete {
-		t.Errorf("%#v", s.given())
+	if got, ok := s.lastCommand().(model.WriteZnode); !ok || got.Path != "/a" || !got.Delete {
+		t.Errorf("%#v", s.lastCommand())
 	}
-	if got := newScreen(scenarioFrame(), 80, 24).pressKeys("O", "enter", "y").given(); got != model.Command(model.ChangeSetting{Name: "unclean.leader.election.enable", Value: "true"}) {
+	if got := newScreen(scenarioFrame(), 80, 24).pressKeys("O", "enter", "y").lastCommand(); got != model.Command(model.ChangeSetting{Name: "unclean.leader.election.enable", Value: "true"}) {
 		t.Errorf("%#v", got)
 	}
 	s = newScreen(scenarioFrame(), 80, 24).pressKeys("2", "down", "O", "down", "down", "down", "enter")
@@ -133,7 +133,7 @@ func TestFailuresAndSettingsByKey(t *testing.T) {
 		t.Fatalf("no form for another setting:\n%s", s.text())
 	}
 	s.pressKeys("'ret", "tab", "'5", "enter", "y")
-	if got := s.given(); got != model.Command(model.ChangeSetting{Topic: "orders", Name: "ret", Value: "5"}) {
+	if got := s.lastCommand(); got != model.Command(model.ChangeSetting{Topic: "orders", Name: "ret", Value: "5"}) {
 		t.Errorf("%#v", got)
 	}
 }
@@ -148,13 +148,13 @@ func TestForcedTransitionsByKey(t *testing.T) {
 		}
 	}
 	s := newScreen(scenarioFrame(), 160, 50).pressKeys(">Partitions", "Z", "y")
-	if c, ok := s.given().(model.ForceMove); !ok || !c.Illegal(s.frame.View) {
-		t.Errorf("%#v", s.given())
+	if c, ok := s.lastCommand().(model.ForceMove); !ok || !c.Illegal(s.frame.View) {
+		t.Errorf("%#v", s.lastCommand())
 	}
 }
 
-// given is the last command, nil if there was none.
-func (s *screen) given() model.Command {
+// lastCommand is the last command, nil if there was none.
+func (s *screen) lastCommand() model.Command {
 	if len(s.commands) == 0 {
 		return nil
 	}

@@ -51,12 +51,12 @@ func (c *questionCrawler) play(keys []string) *screen {
 	s := newScreen(c.frame, 100, 30)
 	for _, k := range keys {
 		s.pressKeys(k)
-		if preview, ok := s.given().(model.PreviewElection); ok {
+		if preview, ok := s.lastCommand().(model.PreviewElection); ok {
 			f := *s.frame
 			f.Preview = engine.PreviewScope(f.View, model.NoIBP, preview, nil, nil)
 			s.setFrame(&f)
 		}
-		if asked := s.given(); needsPlan(s.dashboard, asked) && s.frame.Plan == nil {
+		if asked := s.lastCommand(); needsPlan(s.dashboard, asked) && s.frame.Plan == nil {
 			f := with(s.frame, &model.Plan{Number: 1, What: "change it", Confirm: "name", Risk: c.risk}, nil)
 			f.Planned = asked
 			s.setFrame(f)
@@ -142,7 +142,7 @@ func (c *questionCrawler) check(keys []string) {
 		return
 	}
 	yes := c.play(then(keys, "y"))
-	change := yes.given()
+	change := yes.lastCommand()
 	if _, consents := change.(model.Consent); consents {
 		change = yes.frame.Planned
 	} else if len(yes.commands) == len(s.commands) || describeChange(change) == nil || needsPlan(yes.dashboard, change) {
@@ -155,7 +155,7 @@ func (c *questionCrawler) check(keys []string) {
 	c.found[fmt.Sprintf("%T", change)] = true
 	stepped := c.play(then(keys, "s"))
 	sent := stepped.commands[len(s.commands):]
-	_, confirmsPlan := yes.given().(model.Consent)
+	_, confirmsPlan := yes.lastCommand().(model.Consent)
 	if len(sent) != 2 || sent[0] != model.Command(model.Pause{ForPlan: confirmsPlan}) || !stepped.showsSteps() || stepped.dialogs.len() > 0 {
 		c.t.Errorf("%v: s gives %#v, and shows\n%s", keys, sent, stepped.text())
 	}
@@ -331,7 +331,7 @@ func TestYResumesOnlyAnIdleLabAfterStepping(t *testing.T) {
 				_, continues := c.(model.Continue)
 				return continues
 			})
-			if resumes != pause.resumes || !reflect.DeepEqual(s.given(), c) {
+			if resumes != pause.resumes || !reflect.DeepEqual(s.lastCommand(), c) {
 				t.Errorf("%T in %s: y sends %#v", c, name, sent)
 			}
 		}

@@ -77,7 +77,7 @@ func TestAKeyWaitsForTheSearch(t *testing.T) {
 	s.partitions.requestRedraw = func() {}
 	s.pressKeys(">Partitions", "/", "'epoch>1500", "' partition:7", "enter", "down", "enter")
 	if want := (model.Subject{Kind: model.PartitionSubject, Topic: "topic-01502", Partition: 7}); !s.showsInspect() || s.chosen() != want {
-		t.Errorf("enter gives %v", s.given())
+		t.Errorf("enter gives %v", s.lastCommand())
 	}
 	checkContains(t, "the list", s.pressKeys("esc").text(), "499 of 200000")
 }

@@ -29,7 +29,7 @@ func TestFooterByView(t *testing.T) {
 		{"Why", nil, []string{"esc back", "→ scroll right"}},
 	} {
 		s := newScreen(paused(), 80, 24)
-		s.at(c.view)
+		s.showView(c.view)
 		checkContains(t, c.view, strings.Split(s.pressKeys(c.keys...).text(), "\n")[23], append(c.has, ": commands  ? help  q quit")...)
 	}
 }
@@ -59,7 +59,7 @@ func TestFooterOffersWhatWorks(t *testing.T) {
 	for name, f := range scenes() {
 		for _, v := range viewNames() {
 			s := newScreen(f, 160, 50)
-			s.at(v)
+			s.showView(v)
 			s.draw()
 			for _, b := range s.keys {
 				if why := b.disabledReason(s.dashboard); why != "" && b.currentFooterGroup(s.dashboard) != footerHidden {

@@ -136,8 +136,8 @@ func viewNames() []string {
 	return names
 }
 
-// at shows a view by its name.
-func (s *screen) at(name string) *screen {
+// showView shows a view by its name.
+func (s *screen) showView(name string) *screen {
 	s.show(s.allPages()[slices.Index(viewNames(), name)].view)
 	s.dirty = true
 	return s
@@ -147,8 +147,8 @@ func (s *screen) viewName(v view) string {
 	return viewNames()[slices.IndexFunc(s.allPages(), func(t page) bool { return t.view == v })]
 }
 
-// turnTo presses the key of a page's tab until that page is open.
-func (s *screen) turnTo(name string) {
+// turnToPage presses the key of a page's tab until that page is open.
+func (s *screen) turnToPage(name string) {
 	for _, t := range s.tabs {
 		for i := slices.IndexFunc(t.pages, func(p page) bool { return p.name == name }); i >= 0; {
 			if s.press(keyPress(t.key)); s.view == t.pages[i].view {
@@ -165,7 +165,7 @@ func (s *screen) pressKeys(keys ...string) *screen {
 	for _, k := range keys {
 		s.draw()
 		if name, ok := strings.CutPrefix(k, ">"); ok && name != "" {
-			s.turnTo(name)
+			s.turnToPage(name)
 			continue
 		}
 		if command, ok := strings.CutPrefix(k, ":"); ok && command != "" {
@@ -183,8 +183,8 @@ func (s *screen) pressKeys(keys ...string) *screen {
 	return s
 }
 
-// changes returns the commands that were sent, without the requests for previews.
-func (s *screen) changes() []model.Command {
+// commandsWithoutPreviews returns the commands that were sent, without the requests for previews.
+func (s *screen) commandsWithoutPreviews() []model.Command {
 	return slices.DeleteFunc(slices.Clone(s.commands), func(c model.Command) bool {
 		_, previews := c.(model.PreviewElection)
 		return previews

@@ -17,18 +17,18 @@ import (
 // These tests read the screen as a person does: they find a box by its name and follow each
 // stroke. They share no code with package graph.
 
-// grid is a screen, with one rune for each cell.
-type grid [][]rune
+// runeGrid is a screen, with one rune for each cell.
+type runeGrid [][]rune
 
-func gridOf(text string) grid {
-	var g grid
+func newRuneGrid(text string) runeGrid {
+	var g runeGrid
 	for row := range strings.SplitSeq(text, "\n") {
 		g = append(g, []rune(row))
 	}
 	return g
 }
 
-func (g grid) at(x, y int) rune {
+func (g runeGrid) at(x, y int) rune {
 	if y < 0 || y >= len(g) || x < 0 || x >= len(g[y]) {
 		return ' '
 	}
@@ -45,7 +45,7 @@ func (b box) border(x, y int) bool {
 const sideGlyphs = "│├┤┝┥╞╡►◄"
 
 // findBox finds the box around a name.
-func (g grid) findBox(name string) (box, bool) {
+func (g runeGrid) findBox(name string) (box, bool) {
 	for y := range g {
 		row := string(g[y])
 		i := strings.Index(row, name)
@@ -73,9 +73,9 @@ func screenNames(state string) []string {
 }
 
 // graphsOf cuts a screen between its two graphs, whose short names are the same.
-func graphsOf(text string) (partitions, replicas grid) {
+func graphsOf(text string) (partitions, replicas runeGrid) {
 	at := max(strings.Index(text, "\nReplicas"), strings.Index(text, "\n│Replicas"))
-	return gridOf(text[:max(at, 0)]), gridOf(text[at+1:])
+	return newRuneGrid(text[:max(at, 0)]), newRuneGrid(text[at+1:])
 }
 
 // strokes are the directions in which a glyph continues: r, l, d, u.
@@ -111,7 +111,7 @@ type stroke struct {
 	ok             bool // ended at an arrowhead that points along it
 }
 
-func (g grid) follow(x, y int, d byte) stroke {
+func (g runeGrid) follow(x, y int, d byte) stroke {
 	s := stroke{glyphs: string(g.at(x, y))}
 	for range 1000 {
 		x, y = stepTo(x, y, d)
@@ -135,7 +135,7 @@ func (g grid) follow(x, y int, d byte) stroke {
 }
 
 // drawnEdges follows every stroke that begins at a box.
-func drawnEdges(t *testing.T, g grid, states []string) map[[2]string]stroke {
+func drawnEdges(t *testing.T, g runeGrid, states []string) map[[2]string]stroke {
 	t.Helper()
 	boxes := map[string]box{}
 	for _, s := range states {
@@ -195,7 +195,7 @@ func legalEdges[S interface {
 var graphSizes = []struct{ w, h int }{{80, 24}, {120, 36}, {160, 50}}
 
 // graphsAt shows the graphs. At the least size they need the whole screen for every edge.
-func graphsAt(f *model.Frame, w, h int) (partitions, replicas grid) {
+func graphsAt(f *model.Frame, w, h int) (partitions, replicas runeGrid) {
 	s := newScreen(f, w, h).pressKeys("4")
 	if s.following.Follow(f, "", true); h == 24 {
 		s.pressKeys("z")
@@ -311,7 +311,7 @@ func TestMembersInTheBoxes(t *testing.T) {
 	}
 }
 
-func checkMembers(t *testing.T, g grid, state string, want int) {
+func checkMembers(t *testing.T, g runeGrid, state string, want int) {
 	t.Helper()
 	for _, name := range screenNames(state) {
 		b, ok := g.findBox(name)

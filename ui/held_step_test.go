@@ -51,7 +51,7 @@ func TestNoPanelCallsAReturnedBrokerDown(t *testing.T) {
 		t.Errorf("the pause is taken for a stuck controller:\n%s", text)
 	}
 	for _, name := range viewNames() {
-		if text := o.at(name).text(); calledDown.MatchString(text) {
+		if text := o.showView(name).text(); calledDown.MatchString(text) {
 			t.Errorf("%s:\n%s", name, text)
 		}
 	}
@@ -90,11 +90,11 @@ func TestOnARealClusterAKeyDropsAnOutdatedStep(t *testing.T) {
 		want := []model.Command{model.DropStep{Position: f.Position}}
 		s := newScreen(f, 80, 24).pressKeys("4")
 		checkContains(t, key, s.text(), "OUTDATED  broker 1 is down", "Then orders-0: leader 3 → 2", "broker 1  went down after the leader", "Next ═  Drop the outdated step", "dropping the step in 20 s")
-		if got := changes(s.readWarning().pressKeys(key)); !reflect.DeepEqual(got, want) {
+		if got := changes(s.skipReadingTime().pressKeys(key)); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s sends %v", key, got)
 		}
 
-		s = newScreen(outdatedFrame(model.MayLoseData), 80, 24).pressKeys("4").readWarning().pressKeys(key, "y", "backspace")
+		s = newScreen(outdatedFrame(model.MayLoseData), 80, 24).pressKeys("4").skipReadingTime().pressKeys(key, "y", "backspace")
 		if got := changes(s); got != nil {
 			t.Errorf("%s sends %v, although the new term can lose data", key, got)
 		}

@@ -14,7 +14,7 @@ func TestKeysDocument(t *testing.T) { checkGoldenFile(t, "../docs/keys.md", Keys
 func TestNoKeyTwice(t *testing.T) {
 	for _, view := range viewNames() {
 		seen := map[string]string{}
-		for _, b := range newScreen(nil, 80, 24).at(view).keys {
+		for _, b := range newScreen(nil, 80, 24).showView(view).keys {
 			for _, k := range b.Keys() {
 				if other, ok := seen[k]; ok {
 					t.Errorf("in %s %s is both %s and %s", view, k, other, b.Help().Desc)
@@ -69,7 +69,7 @@ func TestKeysGiveCommands(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := newScreen(c.frame, 80, 24).pressKeys(c.keys...)
-			if len(s.changes()) != 1 || !reflect.DeepEqual(s.given(), c.want) {
+			if len(s.commandsWithoutPreviews()) != 1 || !reflect.DeepEqual(s.lastCommand(), c.want) {
 				t.Errorf("%v gives %#v, want %#v\n%s", c.keys, s.commands, c.want, s.text())
 			}
 			if s.dialogs.len() != 0 {
@@ -90,11 +90,11 @@ func TestDisabledKeysSayWhy(t *testing.T) {
 		frame *model.Frame
 		view  string
 	}{{nil, "Home"}, {nil, "Step"}, {observe, "Step"}, {observe, "Topics"}, {control, "Step"}, {control, "Requests"}, {labFrame(), "Events"}} {
-		probe := newScreen(c.frame, 80, 24).at(c.view)
+		probe := newScreen(c.frame, 80, 24).showView(c.view)
 		for i := range probe.keys {
 			for _, key := range probe.keys[i].Keys() {
 				s := newScreen(c.frame, 80, 24)
-				s.at(c.view)
+				s.showView(c.view)
 				why := s.keys[i].disabledReason(s.dashboard)
 				if why == "" {
 					continue
@@ -337,7 +337,7 @@ func TestNoBrokerIsMadeUp(t *testing.T) {
 }
 
 func TestYConfirmsAChosenBroker(t *testing.T) {
-	if c := newScreen(labFrame(), 80, 24).pressKeys("K", "2", "y").given(); c != (model.KillBroker{Broker: 2}) {
+	if c := newScreen(labFrame(), 80, 24).pressKeys("K", "2", "y").lastCommand(); c != (model.KillBroker{Broker: 2}) {
 		t.Errorf("y after an id gives %#v", c)
 	}
 	checkContains(t, "y in a filter", newScreen(labFrame(), 80, 24).pressKeys("K", "'sydney").text(), "sydney", "enter continue")

@@ -38,7 +38,7 @@ func landmarks(text string) (found []string) {
 
 // shownCounts reads the number of each state from a screen: behind its name, or below that.
 func shownCounts(text string) map[string]int {
-	counts, screen, machine := map[string]int{}, gridOf(text), ""
+	counts, screen, machine := map[string]int{}, newRuneGrid(text), ""
 	for _, mark := range landmarks(text) {
 		var name string
 		var x, y int
@@ -141,7 +141,7 @@ func TestHomeHoldsStill(t *testing.T) {
 		random := rand.New(rand.NewPCG(77, seed))
 		x := newIncident(random)
 		w, h, observes := usualWidth+random.IntN(2)*random.IntN(150), usualHeight+random.IntN(2)*random.IntN(45), seed%2 == 1
-		s, still := movingScreen(x.frame(), w, h), newScreen(nil, w, h)
+		s, still := newAnimatedScreen(x.frame(), w, h), newScreen(nil, w, h)
 		var places []string
 		look := func() {
 			s.dirty = true

@@ -231,7 +231,7 @@ func TestListsHaveTheFramesOfHome(t *testing.T) {
 	for w, edge := range map[int]string{minWidth: " ", wideScreenWidth - 1: " ", wideScreenWidth: "│ ", 200: "│ "} {
 		for page, first := range map[string]string{"Home": "✗", "Topics": "TOPIC", "Partitions": "PARTITION", "Map": "PARTITION",
 			"Brokers": "BROKER", "Requests": "BROKER", "Events": "18:", "Entries": "18:"} {
-			s := newScreen(f, w, 30).at(page)
+			s := newScreen(f, w, 30).showView(page)
 			checkContains(t, page, s.text(), "\n"+edge+first)
 			checkContains(t, page+", zoomed", s.pressKeys("z").text(), "\n"+edge+first)
 		}
@@ -239,7 +239,7 @@ func TestListsHaveTheFramesOfHome(t *testing.T) {
 }
 
 func TestShortLogShowsTheSelectedEvent(t *testing.T) {
-	s := newScreen(productionFrame(t), 120, 30).at("Events")
+	s := newScreen(productionFrame(t), 120, 30).showView("Events")
 	checkContains(t, "the last event", s.text(), "begin BrokerChange", "enter expands")
 	checkContains(t, "the first event", s.pressKeys("home").text(), "begin Startup")
 }

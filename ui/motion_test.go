@@ -9,16 +9,16 @@ import (
 	"kstate/model"
 )
 
-// movingScreen has the motion on, and a clock that only film advances.
-func movingScreen(f *model.Frame, w, h int, keys ...string) *screen {
+// newAnimatedScreen has the motion on, and a clock that only film advances.
+func newAnimatedScreen(f *model.Frame, w, h int, keys ...string) *screen {
 	s := newScreen(nil, w, h)
 	s.motion = motion{enabled: true, now: time.UnixMilli(testNow)}
 	s.setFrame(f)
 	return s.pressKeys(keys...)
 }
 
-// film calls shoot for each picture until nothing moves, and returns how long that has taken.
-func (s *screen) film(shoot func()) time.Duration {
+// playAnimation calls shoot for each picture until nothing moves, and returns how long that has taken.
+func (s *screen) playAnimation(shoot func()) time.Duration {
 	began := s.motion.now
 	for s.motion.isActive() {
 		s.dirty = true
@@ -51,11 +51,11 @@ func TestABurstIsShownInItsOrder(t *testing.T) {
 		w, h int
 		key  string
 	}{{80, 24, "1"}, {80, 24, "4"}, {120, 36, "1"}, {120, 36, "4"}} {
-		s := movingScreen(before, c.w, c.h, c.key)
+		s := newAnimatedScreen(before, c.w, c.h, c.key)
 		s.setFrame(after)
 		var marks []string
 		columns := map[int]bool{}
-		took := s.film(func() {
+		took := s.playAnimation(func() {
 			if mark, x := s.mark(); mark != "" {
 				marks = append(marks, mark)
 				columns[x] = true
@@ -76,14 +76,14 @@ func TestABurstIsShownInItsOrder(t *testing.T) {
 func TestTheMotionNeverFallsFarBehind(t *testing.T) {
 	stage := newStage()
 	defer stage.engine.Close()
-	s := movingScreen(stage.frame(), 80, 24)
+	s := newAnimatedScreen(stage.frame(), 80, 24)
 	for range 40 {
 		stage.kill(2).rest()
 		stage.start(2).rest()
 		s.setFrame(stage.catchUp().run(nil))
 		s.motion.advance(s.motion.now.Add(minRedrawInterval))
 	}
-	if took := s.film(func() {}); took > maxAnimationDelay+animationTime {
+	if took := s.playAnimation(func() {}); took > maxAnimationDelay+animationTime {
 		t.Errorf("it has taken %s", took)
 	}
 }
@@ -96,7 +96,7 @@ func TestGoingBackTheMarkTravelsBackwards(t *testing.T) {
 	o.updateMotion()
 	o.play("left|~PAST")
 	var columns []int
-	o.film(func() {
+	o.playAnimation(func() {
 		mark, x := o.mark()
 		if mark == "" { // it has arrived
 			return
@@ -125,7 +125,7 @@ func TestAnObserversLateMarksAreSkipped(t *testing.T) {
 		f.Following = &model.Following{On: true}
 	}
 	for delay, travels := range map[time.Duration]bool{maxAnimationDelay / 4: true, 2 * maxAnimationDelay: false} {
-		s := movingScreen(before, 120, 36)
+		s := newAnimatedScreen(before, 120, 36)
 		s.setFrame(&seen)
 		checkContains(t, "before the steps", s.text(), " 2 ●● ")
 		s.motion.advance(s.motion.now.Add(delay))
@@ -133,7 +133,7 @@ func TestAnObserversLateMarksAreSkipped(t *testing.T) {
 		if s.motion.isActive() != travels {
 			t.Errorf("%s later, marks travel: %t", delay, !travels)
 		}
-		s.film(func() { checkContains(t, "with the marks", s.text(), " 2 ●● ", " 1 ● ") })
+		s.playAnimation(func() { checkContains(t, "with the marks", s.text(), " 2 ●● ", " 1 ● ") })
 	}
 }
 
@@ -170,7 +170,7 @@ func TestTheScreenHasAClockOnlyWhileSomethingMoves(t *testing.T) {
 // Before the election, a broker's death has more findings than a small screen has rows.
 func TestFindingsLeaveRoomForABurst(t *testing.T) {
 	stage := productionStage(t)
-	s := movingScreen(stage.frame(), 80, 24)
+	s := newAnimatedScreen(stage.frame(), 80, 24)
 	s.setFrame(stage.kill(5).atElection().frame())
 	if mark, _ := s.mark(); mark != "98►" {
 		t.Errorf("the mark is %q:\n%s", mark, s.text())

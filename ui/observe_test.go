@@ -31,7 +31,7 @@ func checkContains(t *testing.T, what, text string, words ...string) {
 // The screen marks what was inferred, counts surprises, and keeps showing a controller that does
 // not answer.
 func TestAFollowedController(t *testing.T) {
-	for _, size := range sizes {
+	for _, size := range terminalSizes {
 		f := besideFrame()
 		topic, _ := f.View.TopicsToBeDeleted.Last()
 		f.Attention = &model.Attention{Deletions: map[string]model.Deletion{topic: {Waits: &model.Blockers{Brokers: []int32{2}}}}}
@@ -61,7 +61,7 @@ func TestEscCancelsACopyThatIsBeingMade(t *testing.T) {
 	f.Copying = "starting: 3 of 30 brokers"
 	s := newScreen(f, 160, 50)
 	checkContains(t, "the screen", s.text(), "copying into the lab, starting: 3 of 30 brokers", "esc cancels")
-	if c := s.pressKeys("esc").given(); c != (model.Rehearse{}) {
+	if c := s.pressKeys("esc").lastCommand(); c != (model.Rehearse{}) {
 		t.Errorf("esc gives %#v", c)
 	}
 }

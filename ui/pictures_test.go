@@ -25,7 +25,7 @@ func TestPictures(t *testing.T) {
 	picture("outage", outage)
 	picture("production", outage.pressKeys("2"))
 	production.start(5).rest()
-	picture("election", newScreen(production.catchUp().run(nil), 120, 24).pressKeys("V").previewed())
+	picture("election", newScreen(production.catchUp().run(nil), 120, 24).pressKeys("V").answerElectionPreview())
 
 	s := newStage()
 	defer s.engine.Close()
@@ -33,7 +33,7 @@ func TestPictures(t *testing.T) {
 	home.setFrame(s.kill(3).run(nil))
 	picture("broker-down", home)
 
-	picture("inspect", inspectedDeletion(120, 38))
+	picture("inspect", inspectedDeletionScreen(120, 38))
 	save("election-step", electionFilm()...)
 	save("deletion", deletionFilm()...)
 }
@@ -52,7 +52,7 @@ func (c *camera) shoot() {
 	f.Run = model.Paused
 	c.screen.setFrame(f)
 	n := 0
-	c.screen.film(func() {
+	c.screen.playAnimation(func() {
 		if n%2 == 0 {
 			c.film = append(c.film, shotOf(c.screen, 2*minRedrawInterval))
 		}
@@ -76,7 +76,7 @@ func (c *camera) shootPhases() {
 func deletionFilm() []shot {
 	s := newStage()
 	defer s.engine.Close()
-	c := camera{stage: s, screen: movingScreen(s.frame(), 120, 36, "4"), shown: 1400 * time.Millisecond}
+	c := camera{stage: s, screen: newAnimatedScreen(s.frame(), 120, 36, "4"), shown: 1400 * time.Millisecond}
 	c.screen.following.AwaitDeletion(c.screen.frame, "orders")
 	s.deleteTopic("orders")
 	c.shootPhases()
@@ -112,7 +112,7 @@ func electionFilm() []shot {
 		s.topic("orders", []int32{3, 1, 2}, []int32{3, 2, 1}, []int32{1, 2, 3})
 	})
 	defer s.engine.Close()
-	c := camera{stage: s, screen: movingScreen(s.frame(), 120, 36, "4"), shown: stepShown}
+	c := camera{stage: s, screen: newAnimatedScreen(s.frame(), 120, 36, "4"), shown: stepShown}
 	s.kill(3)
 	c.shootPhases()
 	s.start(3).rest()

@@ -78,7 +78,7 @@ func TestAPickedTopicNeedsOnlyY(t *testing.T) {
 	if len(s.commands) > 0 {
 		t.Fatalf("without y: %#v", s.commands)
 	}
-	if s.pressKeys("y"); s.given() != model.Command(model.DeleteTopic{Topic: cartTopic}) || s.view != &s.home {
+	if s.pressKeys("y"); s.lastCommand() != model.Command(model.DeleteTopic{Topic: cartTopic}) || s.view != &s.home {
 		t.Errorf("y gives %#v:\n%s", s.commands, s.text())
 	}
 }

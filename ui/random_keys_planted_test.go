@@ -24,7 +24,7 @@ func TestEachOracleOfRandomKeysCanFail(t *testing.T) {
 	}{
 		"y confirms":            {onKey("y", func(o *randomOperator) { o.press(keyPress("ctrl+y")) }), deletesLogs},
 		"s acts as the arrow":   {onKey("s", func(o *randomOperator) { o.press(keyPress("right")) }), erasesOffsets},
-		"an early arrow counts": {onKey("right", func(o *randomOperator) { o.readWarning() }), erasesOffsets},
+		"an early arrow counts": {onKey("right", func(o *randomOperator) { o.skipReadingTime() }), erasesOffsets},
 		"the arrow opens Step":  {onKey("right", func(o *randomOperator) { o.show(&o.graphs) }), switchesToStep},
 		"space does not ask":    {onKey("space", func(o *randomOperator) { o.onCommand(model.Continue{}) }), skipsQuestion},
 		"Quit ignores letters": {func(o *randomOperator, key string) {

@@ -182,7 +182,7 @@ func (o *randomOperator) fail(fault keyFault) {
 func (o *randomOperator) drawKeys() (keys []string) {
 	switch o.random.IntN(8) {
 	case 0:
-		return []string{pick(o.random, everyKey()), "esc"}
+		return []string{pick(o.random, allKeyNames()), "esc"}
 	case 1, 2:
 		for _, letter := range pick(o.random, typedWords) {
 			keys = append(keys, strings.Replace(string(letter), " ", "space", 1))

@@ -159,7 +159,7 @@ func TestARowGetsItsOwnRemedy(t *testing.T) {
 		s.kill(id + 1).run(nil)
 	}
 	screen := newScreen(s.start(1).run(nil), 80, 24).pressKeys("!", "G", "f", "down", "enter")
-	if got := screen.given().(model.PreviewElection); got.Scope.Subject.Name() != "orders-2" {
+	if got := screen.lastCommand().(model.PreviewElection); got.Scope.Subject.Name() != "orders-2" {
 		t.Errorf("f previews %+v", got)
 	}
 }

@@ -16,7 +16,7 @@ import (
 	"kstate/ui/internal/canvas"
 )
 
-var sizes = []struct{ w, h int }{{80, 24}, {120, 36}, {160, 50}}
+var terminalSizes = []struct{ w, h int }{{80, 24}, {120, 36}, {160, 50}}
 
 // scenes are the frames that most tests draw.
 func scenes() map[string]*model.Frame {
@@ -58,7 +58,7 @@ func inspectedFrame() *model.Frame {
 		tree.Apply(&list[i])
 	}
 	f.Run = model.Paused
-	f.Inspection = inspection(f, tree, model.Inspect{Tree: true})
+	f.Inspection = newInspection(f, tree, model.Inspect{Tree: true})
 	call := &model.Call{Fenced: true, Epoch: 1, Ops: []model.Op{
 		{Kind: model.OpSet, Path: state.Path, Data: []byte(`{"controller_epoch":1,"leader":3,"version":1,"leader_epoch":1,"isr":[3,1]}`)},
 		{Kind: model.OpDelete, Path: "/admin/delete_topics/orders", Version: model.AnyVersion}}}
@@ -130,7 +130,7 @@ func TestForeignSequencesStayOut(t *testing.T) {
 	}
 	for _, v := range viewNames() {
 		s := newScreen(oddFrame(), 160, 50)
-		s.at(v)
+		s.showView(v)
 		for rest := s.draw(); ; {
 			i := strings.IndexByte(rest, 0x1b)
 			if i < 0 {

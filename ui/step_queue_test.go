@@ -32,7 +32,7 @@ func TestWhenAKeyStepsTheController(t *testing.T) {
 			s.press(keyPress(key))
 		}
 		s.setFrame(c.next)
-		if _, steps := s.given().(model.StepBy); steps != c.steps {
+		if _, steps := s.lastCommand().(model.StepBy); steps != c.steps {
 			t.Errorf("%s: commands %#v", c.name, s.commands)
 		}
 	}

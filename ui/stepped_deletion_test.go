@@ -30,7 +30,7 @@ func noWayBackFrame() *model.Frame {
 	return f
 }
 
-func everyKey() []string {
+func allKeyNames() []string {
 	keys := strings.Fields("space enter esc tab shift+tab up down left right pgup pgdown home end backspace delete")
 	for r := '!'; r <= '~'; r++ {
 		keys = append(keys, string(r))
@@ -41,8 +41,8 @@ func everyKey() []string {
 	return keys
 }
 
-// readWarning acts as if the warning on the screen, if there is one, had been there for a while.
-func (s *screen) readWarning() *screen {
+// skipReadingTime acts as if the warning on the screen, if there is one, had been there for a while.
+func (s *screen) skipReadingTime() *screen {
 	s.draw()
 	if seen := &s.visibleWarning.guard; !seen.drawnAt.IsZero() {
 		seen.drawnAt = seen.drawnAt.Add(-minReadingTime)
@@ -54,11 +54,11 @@ func TestNoWayBackIsPassedOnlyByTheArrowInStep(t *testing.T) {
 	f := noWayBackFrame()
 	checkContains(t, "Step", newScreen(f, 80, 24).pressKeys("4").text(), "NO WAY BACK")
 	for _, place := range [][]string{{"4"}, {"4", "enter"}, {">Queue"}, {"1"}, {"2"}, {"3"}, {"5"}, {"6"}} {
-		for _, key := range everyKey() {
+		for _, key := range allKeyNames() {
 			s := newScreen(f, 80, 24).pressKeys(place...)
 			inStep := s.showsSteps()
 			s.draw()
-			s.readWarning()
+			s.skipReadingTime()
 			s.press(keyPress(key))
 			advances := slices.ContainsFunc(s.commands, story.LetsRun)
 			if advances != (inStep && key == "right") {
@@ -181,7 +181,7 @@ func TestNoWayBackInALateFrameIgnoresTheArrow(t *testing.T) {
 	earlier.Position--
 	for _, isDrawn := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
-			s := newScreen(&earlier, 80, 24).pressKeys("4").readWarning()
+			s := newScreen(&earlier, 80, 24).pressKeys("4").skipReadingTime()
 			s.setFrame(f)
 			if isDrawn {
 				s.draw()

@@ -10,7 +10,7 @@ import (
 // While another broker is the controller, kstate control knows nothing. No view may look like
 // an empty cluster that is well.
 func TestOnStandbyNothingLooksEmpty(t *testing.T) {
-	for _, size := range sizes {
+	for _, size := range terminalSizes {
 		f := emptyFrame()
 		f.Mode, f.Controller = model.ControlMode, model.ControllerStatus{Status: model.ControllerActive, ID: 3, Epoch: -1}
 		f.Term = &model.Term{}

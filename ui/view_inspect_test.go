@@ -16,8 +16,8 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// inspection does the work of the analysis worker.
-func inspection(f *model.Frame, tree znodes.Tree, c model.Inspect) *model.Inspection {
+// newInspection does the work of the analysis worker.
+func newInspection(f *model.Frame, tree znodes.Tree, c model.Inspect) *model.Inspection {
 	f.Znodes = new(tree.Fork())
 	return analysis.Inspect(f, &analysis.Snapshot{Snapshot: *state.SnapshotOf(tree, nil)}, c, nil)
 }
@@ -25,13 +25,13 @@ func inspection(f *model.Frame, tree znodes.Tree, c model.Inspect) *model.Inspec
 // inspected shows a frame with the answer to what Inspect has asked for.
 func (s *screen) inspected(f *model.Frame, tree znodes.Tree) *screen {
 	f = new(*f)
-	f.Inspection = inspection(f, tree, s.inspector.requested)
+	f.Inspection = newInspection(f, tree, s.inspector.requested)
 	s.setFrame(f)
 	return s
 }
 
-// inspectedDeletion shows orders-0 after the step that takes its replicas offline.
-func inspectedDeletion(w, h int) *screen {
+// inspectedDeletionScreen shows orders-0 after the step that takes its replicas offline.
+func inspectedDeletionScreen(w, h int) *screen {
 	st := newStage()
 	defer st.engine.Close()
 	s := newScreen(st.frame(), w, h)
@@ -50,7 +50,7 @@ func inspectedDeletion(w, h int) *screen {
 func TestInspectAtEachSize(t *testing.T) {
 	var b strings.Builder
 	for _, size := range [][2]int{{60, 16}, {80, 24}, {120, 30}, {200, 50}} {
-		s := inspectedDeletion(size[0], size[1])
+		s := inspectedDeletionScreen(size[0], size[1])
 		b.WriteString(s.text() + "\n")
 		s.inspector.Reveal("/brokers/topics/orders/partitions/0/state")
 		s.dirty = true
@@ -78,14 +78,14 @@ func TestInspectOpensAtTheRowOfAList(t *testing.T) {
 		if got := s.pressKeys("esc").text(); got != list {
 			t.Errorf("%v: esc leads to\n%s", c.keys, got)
 		}
-		if s.given() != model.Command(model.Inspect{}) {
-			t.Errorf("%v: the closed tab still asks for %#v", c.keys, s.given())
+		if s.lastCommand() != model.Command(model.Inspect{}) {
+			t.Errorf("%v: the closed tab still asks for %#v", c.keys, s.lastCommand())
 		}
 	}
 }
 
 func TestInspectNeverStepsByArrows(t *testing.T) {
-	s := inspectedDeletion(80, 24)
+	s := inspectedDeletionScreen(80, 24)
 	s.commands = nil
 	s.pressKeys("right", "l", "left", "h", "up", "down", "n", "enter")
 	if len(s.commands) > 0 {
@@ -104,7 +104,7 @@ func TestInspectChangesNothingForAZnodeOrAVanishedRow(t *testing.T) {
 		"/admin/delete_topics/orders":         "",
 		"/brokers/topics/clicks":              "",
 	} {
-		s := inspectedDeletion(80, 24)
+		s := inspectedDeletionScreen(80, 24)
 		s.inspector.Reveal(id)
 		if got := s.subjectToChange().Topic; got != want {
 			t.Errorf("on %s, D and V take %q, want %q", id, got, want)
@@ -143,7 +143,7 @@ func lossFrames() map[string]*model.Frame {
 func TestInspectErasesNothingInControlMode(t *testing.T) {
 	for name, f := range lossFrames() {
 		var tries [][]string
-		for _, key := range everyKey() {
+		for _, key := range allKeyNames() {
 			tries = append(tries, []string{key, key, key}) // as if it were held down
 		}
 		for _, step := range namedSteps {
@@ -168,8 +168,8 @@ func TestInspectErasesNothingInControlMode(t *testing.T) {
 			checkContains(t, name, s.text(), "[6 Inspect]", "go to Step")
 			s.pressKeys("4").draw()
 			time.Sleep(minReadingTime)
-			if s.pressKeys("right").given() != model.Command(model.StepBy{Grain: model.EffectGrain, Position: f.Position}) {
-				t.Errorf("%s: in Step, → sends %#v", name, s.given())
+			if s.pressKeys("right").lastCommand() != model.Command(model.StepBy{Grain: model.EffectGrain, Position: f.Position}) {
+				t.Errorf("%s: in Step, → sends %#v", name, s.lastCommand())
 			}
 		})
 	}
@@ -181,11 +181,11 @@ func TestInspectTakesAHarmlessStepInControlMode(t *testing.T) {
 	st.kill(1).takeUntil(isWrite)
 	f := st.frame()
 	f.Mode = model.ControlMode
-	if s := newScreen(f, 80, 24).pressKeys("6", "s"); !s.showsInspect() || !story.LetsRun(s.given()) {
-		t.Errorf("s sends %#v:\n%s", s.given(), s.text())
+	if s := newScreen(f, 80, 24).pressKeys("6", "s"); !s.showsInspect() || !story.LetsRun(s.lastCommand()) {
+		t.Errorf("s sends %#v:\n%s", s.lastCommand(), s.text())
 	}
-	if s := newScreen(f, 80, 24).pressKeys("6", "u", "s"); !s.showsInspect() || story.LetsRun(s.given()) {
-		t.Errorf("a step by transitions without its forecast sends %#v:\n%s", s.given(), s.text())
+	if s := newScreen(f, 80, 24).pressKeys("6", "u", "s"); !s.showsInspect() || story.LetsRun(s.lastCommand()) {
+		t.Errorf("a step by transitions without its forecast sends %#v:\n%s", s.lastCommand(), s.text())
 	}
 }
 
@@ -204,17 +204,17 @@ func TestInspectOfABlockedDeletion(t *testing.T) {
 }
 
 func TestStepShowsTheChangesWhereItHasRoom(t *testing.T) {
-	s := inspectedDeletion(200, 50).pressKeys("4")
+	s := inspectedDeletionScreen(200, 50).pressKeys("4")
 	checkContains(t, "a large Step", s.text(), "Changed since the last stop", "9 replicas  ", "OnlineReplica → OfflineReplica")
 	s.resize(120, 30)
-	if s.given() != model.Command(model.Inspect{}) || strings.Contains(s.text(), "Changed since") {
-		t.Errorf("a small Step asks for %#v, and shows\n%s", s.given(), s.text())
+	if s.lastCommand() != model.Command(model.Inspect{}) || strings.Contains(s.text(), "Changed since") {
+		t.Errorf("a small Step asks for %#v, and shows\n%s", s.lastCommand(), s.text())
 	}
 }
 
 func TestInspectKeepsNextChangeInTheFooter(t *testing.T) {
 	for w := 80; w <= 200; w += 20 {
-		checkContains(t, "the footer", inspectedDeletion(w, 30).text(), "n next change")
+		checkContains(t, "the footer", inspectedDeletionScreen(w, 30).text(), "n next change")
 	}
 }
 

@@ -53,7 +53,7 @@ func topicOrder(s *screen) string {
 func sortBySize(s *screen) { s.pressKeys("s", "j", "j", "j", "j", "j", "enter") }
 
 func TestSizeColumnAppearsOnlyWithSizes(t *testing.T) {
-	s := newScreen(sizedFrame(sampleSizes), 80, 24).at("Topics")
+	s := newScreen(sizedFrame(sampleSizes), 80, 24).showView("Topics")
 	checkContains(t, "the topics", s.text(), "SIZE", " 12.0 GB", " 0 B", ">=900.0 MB")
 	s.setFrame(sizedFrame(nil))
 	if strings.Contains(s.text(), "SIZE") {
@@ -62,7 +62,7 @@ func TestSizeColumnAppearsOnlyWithSizes(t *testing.T) {
 }
 
 func TestSizeSortsUnknownTopicsLast(t *testing.T) {
-	s := newScreen(sizedFrame(sampleSizes), 80, 24).at("Topics")
+	s := newScreen(sizedFrame(sampleSizes), 80, 24).showView("Topics")
 	for _, want := range []string{"empty partial big new", "big partial empty new"} {
 		sortBySize(s)
 		if got := topicOrder(s); got != want {
@@ -77,7 +77,7 @@ func TestSizeSortsUnknownTopicsLast(t *testing.T) {
 
 func TestSizeOrderIsReusedUntilTheTopicsChange(t *testing.T) {
 	f := sizedFrame(sampleSizes)
-	s := newScreen(f, 80, 24).at("Topics")
+	s := newScreen(f, 80, 24).showView("Topics")
 	sortBySize(s)
 	s.draw()
 	sorted := s.topics.lastSearch
@@ -101,7 +101,7 @@ func TestSizeOrderIsReusedUntilTheTopicsChange(t *testing.T) {
 }
 
 func TestSizeFilterCountsUnknownTopics(t *testing.T) {
-	s := newScreen(sizedFrame(sampleSizes), 80, 24).at("Topics").pressKeys("/", "'size>1GB", "enter")
+	s := newScreen(sizedFrame(sampleSizes), 80, 24).showView("Topics").pressKeys("/", "'size>1GB", "enter")
 	checkContains(t, "the topics", s.text(), "1 of 4 topics", "unknown for 2", "12.0 GB")
 	s.setFrame(sizedFrame(nil))
 	checkContains(t, "the topics without sizes", s.text(), "Unknown for 4 topics: no broker has reported a size")
@@ -133,7 +133,7 @@ func TestTopicColumnsSurviveLongNames(t *testing.T) {
 
 	for _, w := range []int{120, 160} {
 		o.resize(w, 36)
-		o.turnTo("Topics")
+		o.turnToPage("Topics")
 		o.play(`~PARTITIONS  RF  MIN ISR +SIZE  NOTES.*trace-span.v1 +6   1        1  +>=1.0 GB  1 offline`)
 	}
 }

@@ -47,7 +47,7 @@ func tables() (partition, leadership *model.Explanation) {
 
 func TestWhyPane(t *testing.T) {
 	partition, leadership := tables()
-	for _, size := range sizes {
+	for _, size := range terminalSizes {
 		var b strings.Builder
 		for _, e := range []*model.Explanation{nil, blocked(), partition, leadership} {
 			f := deletionFrame()
@@ -111,7 +111,7 @@ func TestFromTheExplanationOfTheController(t *testing.T) {
 
 // After esc the explanation is gone.
 func TestLeavingAnExplanation(t *testing.T) {
-	for _, size := range sizes {
+	for _, size := range terminalSizes {
 		for _, keys := range [][]string{{"w"}, {"2", "w"}, {">Queue", "w"}, {"3", "W"}, {"2", "enter", "w"}} {
 			s := newScreen(deletionFrame(), size.w, size.h).pressKeys(keys...).pressKeys("esc")
 			if text := s.text(); strings.Contains(text, "─ Why ─") || s.view == &s.why {

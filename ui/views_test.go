@@ -56,7 +56,7 @@ func allScenes(t *testing.T) gallery {
 func (g gallery) screen(view string, x sceneAt) *screen {
 	s := newScreen(g[x.name], x.w, x.h)
 	s.inspector.Reveal(statetree.IDOf(ordersOne))
-	return s.at(view)
+	return s.showView(view)
 }
 
 // split returns the rows of a view, and those around it: the tabs, the status and the footer.
@@ -92,7 +92,7 @@ func TestViews(t *testing.T) {
 	whole.add("a very large terminal", g.screen("Step", sceneAt{"trouble", 240, 70}).text())
 	down := sceneAt{"production down", 80, 24}
 	whole.add("a dialog over a view", g.screen("Home", down).pressKeys("D", "'west cart").text())
-	whole.add("a dialog that takes the screen", g.screen("Home", down).pressKeys("V").previewed().text())
+	whole.add("a dialog that takes the screen", g.screen("Home", down).pressKeys("V").answerElectionPreview().text())
 	checkGolden(t, "layout", whole.String())
 }
 
@@ -100,7 +100,7 @@ func TestViewsFitTheTerminal(t *testing.T) {
 	g := allScenes(t)
 	for name := range g {
 		for _, view := range viewNames() {
-			for _, size := range sizes {
+			for _, size := range terminalSizes {
 				x := sceneAt{name, size.w, size.h}
 				checkFitsTerminal(t, view+", "+x.String(), g.screen(view, x).draw(), x.w, x.h)
 			}
