@@ -126,7 +126,7 @@ start:
 func TestRejectedElectionIsReportedEverywhere(t *testing.T) {
 	t.Parallel()
 	wire := &receivedRequests{}
-	o, l := openScenarioIn(t, lab.Options{OnBrokerEvent: wire.note}, "rejected", threeLeadersToRestore)
+	o, l := startScenarioWith(t, lab.Options{OnBrokerEvent: wire.note}, "rejected", threeLeadersToRestore)
 	o.resize(200, 40)
 	o.play("idle|V|1|~3 leaders will change|s|~Next ═  Elect leaders")
 	s := &randomStepper{operator: o, lab: l, random: rand.New(rand.NewPCG(1, 57)), wire: wire, rejectsAll: true}
@@ -154,7 +154,7 @@ func TestRejectedElectionIsReportedEverywhere(t *testing.T) {
 
 func TestRejectedWriteOfADeletionShowsItsCause(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "rejected", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "rejected", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n")
 	o.play("idle|2|D|s|~Next ═  Take orders-0 offline|right|right|~Next ═  Take 2 replicas")
 	o.play("F|~fails with NOAUTH|down|down|y|~faults: 1|right|~Next ═  Fail to move .*: ZooKeeper answered NOAUTH\\.")
 	o.play("right|~Last ━  Could not move .*: ZooKeeper answered NOAUTH\\.")
@@ -162,7 +162,7 @@ func TestRejectedWriteOfADeletionShowsItsCause(t *testing.T) {
 
 func TestFailedTransitionsAreMarkedOnTheGraphAndInTheGrid(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "rejected", "brokers 3\ntopic orders assignment 1,2,3;2,3,1\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "rejected", "brokers 3\ntopic orders assignment 1,2,3;2,3,1\nstart:\n wait idle\n")
 	o.resize(120, 36)
 	o.play("idle|2|D|s|~Next ═  Take 2 partitions offline|right|right|~Next ═  Take 6 replicas")
 
@@ -189,7 +189,7 @@ func TestFailedTransitionsAreMarkedOnTheGraphAndInTheGrid(t *testing.T) {
 
 func TestRejectedReorderIsNotCalledDone(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "rejected", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "rejected", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n")
 	o.resize(120, 36)
 	o.play("idle|V|7|~1 leader will change|s|~Next ═  Put broker 2 first")
 	o.play("F|~fails with NOAUTH|down|down|y|~faults: 1|right|~✗ 1 not reordered.*orders-0 +● leader +! not elected")
@@ -197,7 +197,7 @@ func TestRejectedReorderIsNotCalledDone(t *testing.T) {
 
 func TestRetriedWriteOfADeletionIsMarked(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "conflict", "brokers 2\ntopic orders assignment 1,2;2,1\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "conflict", "brokers 2\ntopic orders assignment 1,2;2,1\nstart:\n wait idle\n")
 	o.resize(120, 36)
 	o.play("idle|2|D|s|~Next ═  Take 2 partitions offline|right|right|~Next ═  Take 4 replicas")
 
@@ -212,7 +212,7 @@ func TestRetriedWriteOfADeletionIsMarked(t *testing.T) {
 
 func TestRetriedWriteOfAnElectionIsMarked(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "conflict", threeLeadersToRestore)
+	o, _ := startScenario(t, "conflict", threeLeadersToRestore)
 	o.resize(120, 36)
 	o.play("idle|V|1|~3 leaders will change|s|~Next ═  Elect leaders")
 
@@ -224,7 +224,7 @@ func TestRetriedWriteOfAnElectionIsMarked(t *testing.T) {
 
 func TestFailedElectionIsMarkedAtFullSpeed(t *testing.T) {
 	t.Parallel()
-	o, l := openScenario(t, "rejected", threeLeadersToRestore)
+	o, l := startScenario(t, "rejected", threeLeadersToRestore)
 	o.resize(160, 48)
 	o.play("idle")
 	s := &randomStepper{operator: o, lab: l}

@@ -126,10 +126,10 @@ func (s *randomStepper) goBack() {
 	for n := s.frame.History.End() - 1; n >= s.first && len(s.places) == 1 && !s.showsDeletionQueue(); n-- {
 		if r := s.frame.History.Record(n); r.BeginsPhase && !r.Passed {
 			s.pressKeys("left")
-			s.until("an earlier phase", func() bool { return s.frame.Moment() <= n })
+			s.waitFor("an earlier phase", func() bool { return s.frame.Moment() <= n })
 			s.checkPlaces(s.pictures())
 		}
 	}
 	s.pressKeys(".")
-	s.until("the present", func() bool { return s.frame.Past == nil })
+	s.waitFor("the present", func() bool { return s.frame.Past == nil })
 }

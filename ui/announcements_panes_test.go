@@ -21,8 +21,8 @@ import (
 
 // This file is the part of TestAStepDoesOnlyWhatWasAnnounced that looks at the engine's panes.
 
-// randomLab has four brokers, and topics of any shape.
-func randomLab(r *rand.Rand) string {
+// randomScenario has four brokers, and topics of any shape.
+func randomScenario(r *rand.Rand) string {
 	text := "brokers 4\n"
 	for topic := range 2 + r.IntN(2) {
 		var partitions []string
@@ -219,7 +219,7 @@ func (s *randomStepper) checkPanes(said announcedPanes, did *stepEffects) {
 			continue
 		}
 		delete(unsent, d)
-		s.until(fmt.Sprint("the arrival of ", d), func() bool {
+		s.waitFor(fmt.Sprint("the arrival of ", d), func() bool {
 			process, known := s.lab.Cluster().Cluster().Broker(d.broker).Status(), s.frame.View.Broker(d.broker)
 			registration, _ := s.lab.Cluster().Store().Exists(model.BrokerIDPath(d.broker))
 			return s.wire.count(d) > before || !process.Up || known == nil || known.Epoch != registration.Czxid

@@ -51,7 +51,7 @@ start:
 func TestEachOracleOfAnnouncementsCanFail(t *testing.T) {
 	t.Parallel()
 	wire := &receivedRequests{}
-	o, l := openScenarioIn(t, lab.Options{OnBrokerEvent: wire.note}, "planted", plantedLab)
+	o, l := startScenarioWith(t, lab.Options{OnBrokerEvent: wire.note}, "planted", plantedLab)
 	o.resize(200, 40)
 	o.play("4|space|~PAUSED")
 	s := &randomStepper{operator: o, lab: l, random: rand.New(rand.NewPCG(1, 57)), wire: wire}

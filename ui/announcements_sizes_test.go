@@ -24,7 +24,7 @@ import (
 func TestAReassignmentThatEndsInOneStepIsNoLoss(t *testing.T) {
 	t.Parallel()
 	wire := &receivedRequests{}
-	o, l := openScenarioIn(t, lab.Options{OnBrokerEvent: wire.note}, "moved", "brokers 3\ntopic orders assignment 1,2\nstart:\n wait idle\n")
+	o, l := startScenarioWith(t, lab.Options{OnBrokerEvent: wire.note}, "moved", "brokers 3\ntopic orders assignment 1,2\nstart:\n wait idle\n")
 	o.resize(200, 40)
 	o.play("4|space|~PAUSED")
 	s := &randomStepper{operator: o, lab: l, random: rand.New(rand.NewPCG(1, 57)), wire: wire}
@@ -33,7 +33,7 @@ func TestAReassignmentThatEndsInOneStepIsNoLoss(t *testing.T) {
 
 	s.cause(model.Reassign{TopicPartition: tp, Target: target})
 	for !slices.Equal(s.frame.Cluster().Assignment(tp).Replicas, target) {
-		s.until("the next event", func() bool { return s.frame.At != nil })
+		s.waitFor("the next event", func() bool { return s.frame.At != nil })
 		s.stepBy(model.EventGrain)
 	}
 	if got, _ := stateIn(new(l.Cluster().Store().Znodes()), tp); got.Leader != 3 {
@@ -77,7 +77,7 @@ func (s *randomStepper) cause(c model.Command) {
 		s.onCommand(c)
 	}
 	_, mayBeRefused := c.(model.RunElection)
-	s.until(fmt.Sprintf("an effect of %#v", c), func() bool {
+	s.waitFor(fmt.Sprintf("an effect of %#v", c), func() bool {
 		return s.frame.At != nil || (mayBeRefused && s.frame.Notices.Seq() > told)
 	})
 }
@@ -85,7 +85,7 @@ func (s *randomStepper) cause(c model.Command) {
 // chooseSize also waits for a forecast that knows the brokers which are registered now.
 func (s *randomStepper) chooseSize(size model.Grain) {
 	s.adoptStepSize(size)
-	s.until("the forecast", func() bool {
+	s.waitFor("the forecast", func() bool {
 		f := s.frame.Forecast
 		return f != nil && f.Step.Grain == size && !s.brokersChangedSince(f)
 	})
@@ -124,7 +124,7 @@ func (s *randomStepper) stepBy(sizes ...model.Grain) {
 		held := s.frame
 		before := s.lab.Cluster().Store().Znodes()
 		s.pressKeys("right")
-		s.until("the next pause", func() bool { return s.frame.Run == model.Paused && s.frame.Position > held.Position })
+		s.waitFor("the next pause", func() bool { return s.frame.Run == model.Paused && s.frame.Position > held.Position })
 
 		did := stepEffects{before: &before, after: new(s.lab.Cluster().Store().Znodes())}
 		did.records = s.foreseeableRecords(held)

@@ -18,7 +18,7 @@ import (
 	"kstate/ui/internal/words"
 )
 
-const announcedLab = `brokers 4
+const threeTopicsScenario = `brokers 4
 topic orders assignment 1,2,3;2,3,4;3,4,1
 topic clicks assignment 1,2;2,3;4,1
 topic visits assignment 1,2;3,4 config unclean.leader.election.enable=true
@@ -38,7 +38,7 @@ func TestAStepDoesOnlyWhatWasAnnounced(t *testing.T) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			random, wire := rand.New(rand.NewPCG(seed, 57)), &receivedRequests{}
-			o, l := openScenarioIn(t, lab.Options{OnBrokerEvent: wire.note}, "announced", randomLab(random))
+			o, l := startScenarioWith(t, lab.Options{OnBrokerEvent: wire.note}, "announced", randomScenario(random))
 			o.resize(200, 40)
 			o.play("4|space|~PAUSED")
 			s := &randomStepper{operator: o, lab: l, random: random, wire: wire}
@@ -122,7 +122,7 @@ func (s *randomStepper) operate(round int) {
 	if c != nil {
 		s.execute(c)
 	}
-	s.until("an effect of the operation", func() bool { return s.frame.At != nil || s.frame.Notices.Seq() > told })
+	s.waitFor("an effect of the operation", func() bool { return s.frame.At != nil || s.frame.Notices.Seq() > told })
 }
 
 func (s *randomStepper) kill(broker int32) {
@@ -140,7 +140,7 @@ func (s *randomStepper) hasNextStep() bool {
 		b := facts.BrokerOf(s.frame, c.Broker)
 		return c.Depth > 0 && c.Connected && b != nil && b.State == model.BrokerLive
 	}
-	s.until("a pause", func() bool {
+	s.waitFor("a pause", func() bool {
 		return s.frame.Run == model.Paused && (s.frame.At != nil || !slices.ContainsFunc(s.frame.Channels, awaited))
 	})
 	return s.frame.At != nil
@@ -177,7 +177,7 @@ func (s *randomStepper) step() {
 	}
 	before, from, position := store.Znodes(), s.frame.History.End(), s.frame.Position
 	s.pressKeys("right")
-	s.until("the next pause", func() bool { return s.frame.Run == model.Paused && s.frame.Position > position })
+	s.waitFor("the next pause", func() bool { return s.frame.Run == model.Paused && s.frame.Position > position })
 	after := s.znodesBeforeReports(from)
 	x := stepEffects{said: said, raced: raced || rejected != "", before: &before, after: &after}
 	for n := from; n < s.frame.History.End(); n++ {

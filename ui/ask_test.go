@@ -29,7 +29,7 @@ start:
 
 func TestAnObserverAsksTheBrokersByKey(t *testing.T) {
 	t.Parallel()
-	_, live := openScenario(t, "live", "session 40s\nbury 10m\nlag 10m\ntopic orders 1x3\nstart:\n expect eventually writable orders-0\n wait idle\n")
+	_, live := startScenario(t, "live", "session 40s\nbury 10m\nlag 10m\ntopic orders 1x3\nstart:\n expect eventually writable orders-0\n wait idle\n")
 	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		t.Fatal(err)
@@ -59,26 +59,26 @@ func TestAnObserverAsksTheBrokersByKey(t *testing.T) {
 
 func TestAnElectionOfAStaleBrokerIsNotAdvised(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "stale", preferredIsBack+"cut broker 3 from controller\ncreate topic news assignment 1\n")
+	o, _ := startScenario(t, "stale", preferredIsBack+"cut broker 3 from controller\ncreate topic news assignment 1\n")
 	o.play("~broker 3 is not hearing|2|/|'orders|enter|V|~Not advised.*in sync, but broker 3 is not hearing from the controller")
 	o.play(strings.ReplaceAll("~writes to 1 partition would fail", " ", `\s+`))
 }
 
 func TestNoStrategyAdvisesAFlappingBroker(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "flapping", "brokers 2\ntopic orders assignment 1,2;1,2\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "flapping", "brokers 2\ntopic orders assignment 1,2;1,2\nstart:\n wait idle\n")
 	o.play("~No problems found")
 	for range 3 {
 		o.play("K|ctrl+u|'1|y|~1 broker down")
-		o.until("that the lab has killed it", func() bool { return !facts.IsUp(facts.BrokerOf(o.frame, 1)) })
+		o.waitFor("that the lab has killed it", func() bool { return !facts.IsUp(facts.BrokerOf(o.frame, 1)) })
 		o.play("S|ctrl+u|'1|y|~0 under-replicated")
-		o.until("that the lab runs it", func() bool { return facts.IsUp(facts.BrokerOf(o.frame, 1)) })
+		o.waitFor("that the lab runs it", func() bool { return facts.IsUp(facts.BrokerOf(o.frame, 1)) })
 	}
 	const objection = `.*Not advised for 2 partitions,\s+such\s+as\s+orders-0:\s+broker\s+1\s+is\s+flapping`
 	o.play("~broker 1 is flapping|V|~Elect leaders" + objection)
 	o.play("9|~Make broker 1 the leader.*Not advised for 2 partitions.*broker 1 is flapping")
 	o.play("esc|W|~should lead 2 more")
-	o.until("that Kafka's balancer has no objection to a flapping broker", func() bool {
+	o.waitFor("that Kafka's balancer has no objection to a flapping broker", func() bool {
 		return len(o.frame.Explanation.Balance[0].Elects) == 2
 	})
 }

@@ -18,7 +18,7 @@ func saysOnce(t *testing.T, screen, text string) {
 
 func TestDemoMenuLeavesOnceSomethingHasHappened(t *testing.T) {
 	t.Parallel()
-	o := plainLab(t)
+	o := startDefaultLab(t)
 	o.resize(120, 36)
 
 	o.sendCommand(model.DeleteTopic{Topic: "clicks"})
@@ -29,7 +29,7 @@ func TestDemoMenuLeavesOnceSomethingHasHappened(t *testing.T) {
 
 func TestLabActionIsOneRecentEvent(t *testing.T) {
 	t.Parallel()
-	o := plainLab(t)
+	o := startDefaultLab(t)
 
 	o.play("D|'clicks|enter|y|~4 of 4 +deleted|5")
 	o.sendCommand(model.ExpireSession{Broker: -1})
@@ -49,7 +49,7 @@ func TestLabActionIsOneRecentEvent(t *testing.T) {
 
 func TestOutcomeOfDropIsNotRepeatedInStatusRow(t *testing.T) {
 	t.Parallel()
-	o := plainLab(t)
+	o := startDefaultLab(t)
 
 	o.play("D|'orders|enter|s|~Next ═ +Take 3|right|~Last ━ +Took 3|Q|~y abandon|y|~is abandoned.*PAUSED")
 
@@ -58,7 +58,7 @@ func TestOutcomeOfDropIsNotRepeatedInStatusRow(t *testing.T) {
 
 func TestElectionDemoGivesItsInstructionOnce(t *testing.T) {
 	t.Parallel()
-	o := plainLab(t)
+	o := startDefaultLab(t)
 
 	o.play("down|enter|~Press s to step through the election")
 

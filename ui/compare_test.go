@@ -8,8 +8,8 @@ import (
 	"kstate/model"
 )
 
-// twoOffline has two partitions whose only live replica is not in sync.
-const twoOffline = `brokers 2
+// twoOfflineScenario has two partitions whose only live replica is not in sync.
+const twoOfflineScenario = `brokers 2
 topic u assignment 1,2;1,2
 start:
  wait idle
@@ -24,7 +24,7 @@ start:
 
 // electUncleanly pauses the original before a step of the election, and copies it.
 func electUncleanly(t *testing.T, step model.Pattern) (copied *operator, original func(model.Command)) {
-	o, l := openScenario(t, "unclean", twoOffline)
+	o, l := startScenario(t, "unclean", twoOfflineScenario)
 	o.onCommand(model.RunUntil{Step: step})
 	o.onCommand(model.RunElection{Strategy: model.OfflineUncleanStrategy})
 	o.play("~PAUSED|L|~COPY.*paused before the same step")
@@ -42,7 +42,7 @@ func TestTheSameLossesAreNoDifference(t *testing.T) {
 		original(model.Continue{})
 		o.play("~" + meanwhile)
 		o.onCommand(model.Continue{})
-		o.until("both at rest", func() bool { return o.frame.At == nil && o.frame.Original.At == nil })
+		o.waitFor("both at rest", func() bool { return o.frame.At == nil && o.frame.Original.At == nil })
 		o.play("~are the same")
 	}
 }
@@ -58,7 +58,7 @@ func TestAnElectionThatIsNotWrittenLosesNothing(t *testing.T) {
 
 func TestAComparisonSaysWhoIsTheController(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "rival", deadBroker)
+	o, _ := startScenario(t, "rival", deadBrokerScenario)
 	o.play("L|~COPY|=")
 	o.onCommand(model.MoveController{})
 	o.play("~controller +active, epoch 1 +active, epoch 2")
@@ -68,7 +68,7 @@ func TestAComparisonSaysWhoIsTheController(t *testing.T) {
 
 func TestTroubleComesFirstInALongComparison(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "many", "brokers 3\ntopic orders 1200x3\ntopic single assignment 3\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "many", "brokers 3\ntopic orders 1200x3\ntopic single assignment 3\nstart:\n wait idle\n")
 	o.play("L|~COPY|K|'3|y|=")
 	o.play(`~offline +0 partitions +1 partition.*under-replicated +0 partitions +1200 partitions.*single-0 +leader 3, ISR 3 +offline.*orders-0 |G|~and 200 more like these`)
 }
@@ -76,21 +76,21 @@ func TestTroubleComesFirstInALongComparison(t *testing.T) {
 // A paused controller does not know yet what has happened to its cluster.
 func TestAComparisonShowsTheClusterNotTheMemory(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "paused", "brokers 2\ntopic orders assignment 1\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "paused", "brokers 2\ntopic orders assignment 1\nstart:\n wait idle\n")
 	o.play("L|~COPY|space|~PAUSED|K|'1|y|=|~offline +0 partitions +1 partition.*broker 1 +up +down.*orders-0 +leader 1, ISR 1 +offline.*This copy is ")
 }
 
 func TestAComparisonKeepsItsColumns(t *testing.T) {
 	t.Parallel()
 	const topic = "payments.eu.orders.settled.and.reconciled.v1"
-	o, _ := openScenario(t, "long", "brokers 12\ntopic "+topic+" assignment 1,2,3,4,5,6,7,8,9,10,11,12\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "long", "brokers 12\ntopic "+topic+" assignment 1,2,3,4,5,6,7,8,9,10,11,12\nstart:\n wait idle\n")
 	o.play(`L|~COPY|K|'2|y|=|~│ payments.eu.orders.set\S* +leader 1, ISR +leader 1, ISR +│\s+│ \S*v1-0 +1,2,3,4,\S+ +1,3,4,5,\S+ +│`)
 	o.resize(160, 50)
 	o.play("~" + topic + "-0 +leader 1, ISR 1,2,3,4,5,6,7,8,9,10,11,12 +leader 1, ISR 1,3,4,5,6,7,8,9,10,11,12")
 }
 
 func TestACopyIsComparedWithTheEndOfAReplay(t *testing.T) {
-	replayed(t, "2026-12-17T14:25:25Z").play("~2 offline|L|~COPY|=|~offline +0 partitions +2 partitions")
+	startReplay(t, "2026-12-17T14:25:25Z").play("~2 offline|L|~COPY|=|~offline +0 partitions +2 partitions")
 }
 
 // The controller elects once more then, and cleanly, since it finds its own write.
@@ -104,7 +104,7 @@ func TestAnElectionWhoseReplyIsLostLosesRecords(t *testing.T) {
 
 // The steps of another controller are derived from its writes, so they come after them.
 func TestALossThatACopyInheritsIsNoDifference(t *testing.T) {
-	o := replayed(t, "")
+	o := startReplay(t, "")
 	o.play("~REPLAY")
 	h := o.frame.History
 	n := h.End() - 1

@@ -38,7 +38,7 @@ func TestBreakpointFormTakesABareMethod(t *testing.T) {
 
 func TestBreakpointAtAMethodOfAnElection(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "methods", threeByThree)
+	o, _ := startScenario(t, "methods", threeByThreeScenario)
 	o.resize(120, 36)
 	o.play(`4|U|'leaderForOffline|enter|~\*1`)
 	o.onCommand(model.Sequence{Commands: []model.Command{model.KillBroker{Broker: 3}, model.ExpireSession{Broker: 3}}})
@@ -119,7 +119,7 @@ func TestBreakpointDialogKeepsWhatIsTyped(t *testing.T) {
 
 func TestCallStackMarksTheMethodOfTheBreakpoint(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "stops", "brokers 3\ntopic orders assignment 3,1,2\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "stops", "brokers 3\ntopic orders assignment 3,1,2\nstart:\n wait idle\n")
 	o.resize(120, 36)
 	o.play(`4|*|'electLeaderForPartitions|enter|~\*1`)
 	o.onCommand(model.Sequence{Commands: []model.Command{model.KillBroker{Broker: 3}, model.ExpireSession{Broker: 3}}})

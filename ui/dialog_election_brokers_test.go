@@ -91,16 +91,16 @@ func TestDrainFormOverridesTheListUntilTheCursorMoves(t *testing.T) {
 
 func TestReassignmentConfirmationNamesTheLeader(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "move", "brokers 4\ntopic orders assignment 1,2\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "move", "brokers 4\ntopic orders assignment 1,2\nstart:\n wait idle\n")
 	o.play("idle|V|4|enter|enter|~orders-0 +on 1,2|enter|'2,1|enter|~Broker 1 will remain the leader")
 	o.play("esc|ctrl+u|'3,2|enter|~The leader will change from broker 1 to broker 3|y")
-	o.until("the announced leader", func() bool { return o.frame.View.Partition(model.TP("orders", 0)).Leader() == 3 })
+	o.waitFor("the announced leader", func() bool { return o.frame.View.Partition(model.TP("orders", 0)).Leader() == 3 })
 }
 
 func TestCancelledReassignmentIsNotCalledAccepted(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "cancel", "brokers 2\ntopic orders assignment 1\nstart:\n wait idle\n make broker 2 lagging\n reassign orders-0 to 2\n")
-	o.until("the reassignment", func() bool { return o.frame.View.ReassigningCount() == 1 })
+	o, _ := startScenario(t, "cancel", "brokers 2\ntopic orders assignment 1\nstart:\n wait idle\n make broker 2 lagging\n reassign orders-0 to 2\n")
+	o.waitFor("the reassignment", func() bool { return o.frame.View.ReassigningCount() == 1 })
 	o.play("R|'orders-0|enter|enter|~Broker 1 will remain the leader|y|~request to cancel the reassignment of orders-0 was accepted")
 }
 
@@ -117,7 +117,7 @@ func TestDrainOfADownBrokerSaysThatItLeadsNothing(t *testing.T) {
 
 func TestCrashPreviewWarnsOfTheStall(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "crash", "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "crash", "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n")
 	o.play("idle|V|2|~would move.*A crash stalls acks=all writes|5|~shuts down.*would move")
 	if strings.Contains(o.text(), "stalls") {
 		t.Errorf("a shutdown:\n%s", o.text())

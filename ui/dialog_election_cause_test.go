@@ -17,13 +17,13 @@ func TestStrategyLeadsToItsElection(t *testing.T) {
 	} {
 		t.Run(class, func(t *testing.T) {
 			t.Parallel()
-			o, l := openScenario(t, "stepped", "brokers 3\ntopic orders assignment 1,2,3\nstart:\n wait idle\n")
+			o, l := startScenario(t, "stepped", "brokers 3\ntopic orders assignment 1,2,3\nstart:\n wait idle\n")
 			leader := func() int32 {
 				state, _ := stateIn(new(l.Cluster().Store().Znodes()), model.TP("orders", 0))
 				return state.Leader
 			}
 			o.play("V|" + keys)
-			for o.awaitStop(); !strings.Contains(o.text(), class+panes.StrategyClassSuffix); o.awaitStop() {
+			for o.waitForStop(); !strings.Contains(o.text(), class+panes.StrategyClassSuffix); o.waitForStop() {
 				o.pressKeys("right")
 			}
 			before := leader()
@@ -35,10 +35,10 @@ func TestStrategyLeadsToItsElection(t *testing.T) {
 	}
 }
 
-// awaitStop waits until the controller is paused before an effect, and all that it will do is known.
-func (o *operator) awaitStop() {
+// waitForStop waits until the controller is paused before an effect, and all that it will do is known.
+func (o *operator) waitForStop() {
 	o.t.Helper()
-	o.until("a stop", func() bool {
+	o.waitFor("a stop", func() bool {
 		return o.frame.Forecast != nil && !o.steps.hasInFlight() && !o.steps.isFastForwarding()
 	})
 }

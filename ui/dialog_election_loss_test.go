@@ -10,7 +10,7 @@ import (
 func TestTheElectionOpensOnTheReplicaThatLosesLeast(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("unclean-choice")
-	o, _ := openScenario(t, "unclean-choice", text)
+	o, _ := startScenario(t, "unclean-choice", text)
 	o.play(`V|~Make broker 2 the leader.*To avoid data loss, start broker 3.*will change.*\(press 3\) would pick broker 1`)
 	o.play(`3|~Another replica would lose less.*goes to broker 1.*b best replica|b|~goes to broker 2`)
 }
@@ -18,7 +18,7 @@ func TestTheElectionOpensOnTheReplicaThatLosesLeast(t *testing.T) {
 func TestTheElectionSaysFirstWhatLosesNothing(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("offline-restart")
-	o, _ := openScenario(t, "offline-restart", text)
+	o, _ := startScenario(t, "offline-restart", text)
 	o.play("V|~To avoid data loss, start broker 1 if it still has its data.*will lose records.*f fix without data loss|f|y|~Goal reached")
 }
 

@@ -56,7 +56,7 @@ func TestYConfirmsNothingThatWasNotOnTheScreen(t *testing.T) {
 
 func TestADrainIsRememberedAndIsOneEvent(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "drain", "brokers 3\ntopic orders 6x3\ntopic audit assignment 3\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "drain", "brokers 3\ntopic orders 6x3\ntopic audit assignment 3\nstart:\n wait idle\n")
 	o.play("3|G|V|7|~2 leaders will change|y|~up, drained.*changed as planned")
 	o.play("1|~broker 3 has been drained since .*stopping it will take 1.*partition.*f restore|f|~2 leaders will change|y|~changed as planned")
 	o.play("5|~broker 3 drained: 2 leaders moved.*broker 3 restored: 2 leaders moved")
@@ -67,7 +67,7 @@ func TestADrainIsRememberedAndIsOneEvent(t *testing.T) {
 
 func TestEachDrainIsRememberedAndRestored(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "drains", "brokers 4\ntopic a assignment 1,3;3,1\ntopic b assignment 2,4;4,2\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "drains", "brokers 4\ntopic a assignment 1,3;3,1\ntopic b assignment 2,4;4,2\nstart:\n wait idle\n")
 	o.resize(160, 50)
 	const run = "|~1 leader will change|y|~changed as planned|"
 	o.play("3|V|7" + run + "1|~broker 1 has been drained|3|down|V|7" + run + "1|~broker 2 has been drained|~broker 1 has been drained|~undo the later change first")

@@ -37,10 +37,10 @@ func TestTheReorderDialogs(t *testing.T) {
 // Broker 1 is the first replica everywhere, so no election helps.
 func TestBalanceDrainAndRestoreByKeys(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "skew", "brokers 3\ntopic orders assignment "+strings.Repeat("1,2,3;", 11)+"1,2,3\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "skew", "brokers 3\ntopic orders assignment "+strings.Repeat("1,2,3;", 11)+"1,2,3\nstart:\n wait idle\n")
 	leads := func(want ...int) {
 		t.Helper()
-		o.until(fmt.Sprint("the leaders ", want), func() bool {
+		o.waitFor(fmt.Sprint("the leaders ", want), func() bool {
 			v := o.frame.View
 			return o.frame.Batches != nil && o.frame.Batches.Over && v.Leads(1) == want[0] && v.Leads(2) == want[1] && v.Leads(3) == want[2]
 		})

@@ -17,7 +17,7 @@ func TestStoppingABrokerGivesThePreviewedLeaders(t *testing.T) {
 		t.Run(itoa(seed), func(t *testing.T) {
 			t.Parallel()
 			r := rand.New(rand.NewPCG(uint64(seed), 115))
-			o, _ := openScenario(t, "what-if", randomLab(r))
+			o, _ := startScenario(t, "what-if", randomScenario(r))
 			for _, i := range r.Perm(4)[:2] {
 				tab := "5"
 				if r.IntN(2) == 0 && o.frame.View.OfflinePartitionCount == 0 {
@@ -30,7 +30,7 @@ func TestStoppingABrokerGivesThePreviewedLeaders(t *testing.T) {
 }
 
 func (o *operator) previewAndStop(tab string, broker int32) {
-	o.until("all leaders", func() bool { return o.frame.Attention != nil && o.frame.View.PartitionCount() > 0 })
+	o.waitFor("all leaders", func() bool { return o.frame.Attention != nil && o.frame.View.PartitionCount() > 0 })
 	o.play("1|V|" + tab)
 	e := o.dialogs.top().(*leaderElectionDialog)
 	o.pressKeys("up", "up", "up")
@@ -47,7 +47,7 @@ func (o *operator) previewAndStop(tab string, broker int32) {
 	}
 
 	o.play("enter|~s step|y")
-	o.until("the end of the stop", func() bool {
+	o.waitFor("the end of the stop", func() bool {
 		return o.frame.View.Broker(broker) == nil && o.frame.Event == nil && o.frame.QueueLen == 0
 	})
 	if got := leadersIn(o.frame.View); !maps.Equal(got, want) {

@@ -240,7 +240,7 @@ func TestTheElectionSaysWhatNoElectionHelps(t *testing.T) {
 
 func TestElectionForgetsThatThereWasNothingToDo(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "return", "brokers 2\ntopic orders 2x2\nstart:\n wait idle\n kill broker 1\n expect eventually broker 1 down\n wait idle\n")
+	o, _ := startScenario(t, "return", "brokers 2\ntopic orders 2x2\nstart:\n wait idle\n kill broker 1\n expect eventually broker 1 down\n wait idle\n")
 	o.play("V|1|~prefers broker 1")
 	o.dialogs.top().(*leaderElectionDialog).message = span{plain, "There is nothing to do."}
 

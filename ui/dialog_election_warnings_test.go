@@ -38,7 +38,7 @@ func TestMergeWarningsRecognizesLessEvenLeaders(t *testing.T) {
 func TestMergeWarningsRecognizesBetterReplica(t *testing.T) {
 	t.Parallel()
 	scenario, _ := script.Text("unclean-choice")
-	o, lab := openScenario(t, "unclean-choice", scenario)
+	o, lab := startScenario(t, "unclean-choice", scenario)
 	o.play("V|~Make broker 2 the leader|3|~Another replica would lose less")
 	fc := o.dialogs.top().(*leaderElectionDialog).forecast
 

@@ -81,13 +81,13 @@ func TestNothingToFix(t *testing.T) {
 
 func TestWritingAZnodeBeginsWithTheSelectedOne(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "write", "brokers 1\ntopic orders 1x1\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "write", "brokers 1\ntopic orders 1x1\nstart:\n wait idle\n")
 	o.play(`2|~orders|:|'write|enter|~path +/brokers/topics/orders .*data +\{.*"partitions"`)
 }
 
 func TestUntilIsABreakpoint(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "until", "brokers 1\ntopic orders 1x1\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "until", "brokers 1\ntopic orders 1x1\nstart:\n wait idle\n")
 	o.play(`U|'ReplicaDeletionStarted|enter|~\*1|space|~PAUSED|space|~RUNNING.*\*1|D|'orders|enter|y|~PAUSED.*ReplicaDeletionStarted`)
 	if m, ok := o.frame.At.(*model.MoveReplica); o.frame.StopReason != "breakpoint 1: ReplicaDeletionStarted" || ok && m.To != model.ReplicaDeletionStarted {
 		t.Errorf("paused at %v: %s", o.frame.At, o.frame.StopReason)

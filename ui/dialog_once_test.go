@@ -74,7 +74,7 @@ func TestHomeListsAsManyDeletionsAsItHasRows(t *testing.T) {
 
 func TestAControllerOnStandbyDoesNotCallBrokersUnregistered(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "standby", "brokers 2\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "standby", "brokers 2\nstart:\n wait idle\n")
 	o.onCommand(model.RivalTakesOver{})
 	o.play("~on standby|K|~1  running.*2  running")
 }

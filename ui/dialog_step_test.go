@@ -257,7 +257,7 @@ func TestSStopsBeforeTheFirstEffect(t *testing.T) {
 	} {
 		t.Run(keys, func(t *testing.T) {
 			t.Parallel()
-			o, _ := openScenario(t, "step", "brokers 4\ntopic orders assignment 1,2,3;2,3,1;3,1,2\nstart:\n wait idle\n")
+			o, _ := startScenario(t, "step", "brokers 4\ntopic orders assignment 1,2,3;2,3,1;3,1,2\nstart:\n wait idle\n")
 			o.play("idle|" + keys + "|~Next ═  " + next + ".*\n PAUSED")
 			if v := o.frame.View; v.TopicCount < 1 || v.PartitionCounts[model.OnlinePartition] != 3 || v.ReplicaCounts[model.OnlineReplica] != 9 {
 				t.Errorf("something has changed already:\n%s", o.text())
@@ -269,9 +269,9 @@ func TestSStopsBeforeTheFirstEffect(t *testing.T) {
 // After one change was stepped to its end, y in the next question must not seem to do nothing.
 func TestYRunsAfterASteppedChange(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "two", "brokers 3\ntopic orders 1x1\ntopic other 1x1\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "two", "brokers 3\ntopic orders 1x1\ntopic other 1x1\nstart:\n wait idle\n")
 	o.play("idle|D|'orders|enter|s|" + strings.Repeat("right|", 12) + "~orders was deleted.*PAUSED")
-	o.until("that no step is left", func() bool { return o.frame.At == nil && len(o.steps.queued) == 0 })
+	o.waitFor("that no step is left", func() bool { return o.frame.At == nil && len(o.steps.queued) == 0 })
 	o.play("D|'other|enter|y|~other was deleted.*RUNNING")
 }
 
@@ -343,8 +343,8 @@ func TestYResumesOnlyAnIdleLabAfterStepping(t *testing.T) {
 
 func TestYMovesLeadersAfterASteppedChange(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "skew", "brokers 2\ntopic orders assignment 1,2;1,2\ntopic other 1x1\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "skew", "brokers 2\ntopic orders assignment 1,2;1,2\ntopic other 1x1\nstart:\n wait idle\n")
 	o.play("idle|D|'other|enter|s|" + strings.Repeat("right|", 12) + "~other was deleted.*PAUSED")
-	o.until("that no step is left", func() bool { return o.frame.At == nil && len(o.steps.queued) == 0 })
+	o.waitFor("that no step is left", func() bool { return o.frame.At == nil && len(o.steps.queued) == 0 })
 	o.play("V|6|~1 leader will change|y|~RUNNING.*changed as planned")
 }

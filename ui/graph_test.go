@@ -348,7 +348,7 @@ func TestEveryItemSaysWhatItMeans(t *testing.T) {
 
 func TestGraphCursorVisitsOnlyWhatIsInUse(t *testing.T) {
 	t.Parallel()
-	o := plainLab(t)
+	o := startDefaultLab(t)
 	o.play("D|'orders|enter|s|~Next ═ +Take 3|right|~Last ━ +Took 3|right|~Next ═ +Take 9|right|~Last ━ +Took 9")
 
 	var got []string

@@ -7,7 +7,7 @@ import (
 
 // pausedFailover returns a lab whose controller has resigned, and is paused before it takes over again.
 func pausedFailover(t *testing.T) *operator {
-	o, _ := openScenario(t, "failover", "brokers 3\ntopic orders assignment 1,2,3\n")
+	o, _ := startScenario(t, "failover", "brokers 3\ntopic orders assignment 1,2,3\n")
 	o.play("in sync|idle|space|~PAUSED|:move controller|y|~there is no controller")
 	o.play("w|~kstate has lost the controller role|esc|right|~Become the controller|1")
 	return o

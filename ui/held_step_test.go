@@ -15,7 +15,7 @@ import (
 // uncleanChoice pauses the lab before the unclean election of broker 1, while broker 3 has the most records.
 func uncleanChoice(t *testing.T) *operator {
 	text, _ := script.Text("unclean-choice")
-	o, _ := openScenario(t, "unclean-choice", text)
+	o, _ := startScenario(t, "unclean-choice", text)
 	o.play("~broker 3 is down|V|3|~at least 300 offsets lost.*s step|s|~Next ═  Elect broker 1.*NO WAY BACK  At least 300 offsets lost.*Q abandon")
 	return o
 }
@@ -33,7 +33,7 @@ func TestARemedyBeginsByAbandoningTheHeldElection(t *testing.T) {
 	t.Parallel()
 	o := uncleanChoice(t)
 	o.play("1|~abandon the unclean election of orders-0,\\s+then start broker 3  tested on a copy: no data loss|f|y|~is abandoned")
-	o.until("broker 3", func() bool { return o.frame.IsRegistered(3) && o.frame.Run == model.Paused })
+	o.waitFor("broker 3", func() bool { return o.frame.IsRegistered(3) && o.frame.Run == model.Paused })
 	o.play("space|in sync")
 	if leader := o.frame.View.Partition(model.TP("orders", 0)).Leader(); leader != 3 {
 		t.Errorf("broker %d leads", leader)
@@ -118,9 +118,9 @@ func TestTheQuestionClosesWhenTheStepIsGone(t *testing.T) {
 // The partitions get leaders that had left their ISRs, as in an unclean election.
 func TestAnAbandonedDeletionLeavesNoFinding(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "kept", "topic orders 3x3\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "kept", "topic orders 3x3\nstart:\n wait idle\n")
 	o.play("4|space|~PAUSED|D|'orders|enter|y|~Next ═  Handle|right|~Next ═  Take 3 partitions|right|~erases the consumers' committed offsets|right|~Next ═  Take 9|right|~NO WAY BACK")
-	o.until("the findings", func() bool { return o.frame.Attention.View.Partition(model.TP("orders", 0)).Leader() == model.NoLeader })
+	o.waitFor("the findings", func() bool { return o.frame.Attention.View.Partition(model.TP("orders", 0)).Leader() == model.NoLeader })
 	o.play("Q|~WARNING: The consumers' committed offsets.*y abandon|y|~is abandoned.*PAUSED|space|1|~No problems found")
 }
 
@@ -142,12 +142,12 @@ func TestQAbandonsAnElectionOfEachStrategy(t *testing.T) {
 	for strategy, trigger := range map[string]string{"offline": "K|'1|enter|y", "controlled-shutdown": "d|'1|enter|y", "reassignment": ">Partitions|R|'2,3|enter|y|4"} {
 		t.Run(strategy, func(t *testing.T) {
 			t.Parallel()
-			o, _ := openScenario(t, "abandoned", "topic orders assignment 1,2,3\nstart:\n wait idle\n")
+			o, _ := startScenario(t, "abandoned", "topic orders assignment 1,2,3\nstart:\n wait idle\n")
 			o.play("4|space|~PAUSED|" + trigger + "|~Next ═  Handle")
 			for !strings.Contains(o.text(), "Next ═  Elect broker 2") {
 				seen := o.frame.Position
 				o.play("right")
-				o.until("the next step", func() bool { return o.frame.Position > seen && o.frame.Run == model.Paused && o.frame.At != nil })
+				o.waitFor("the next step", func() bool { return o.frame.Position > seen && o.frame.Run == model.Paused && o.frame.At != nil })
 			}
 			o.play("Q|~abandon the " + strategy + ".*y abandon|y|~is abandoned.*PAUSED")
 			want := int32(1)

@@ -32,12 +32,12 @@ func newOperator(t *testing.T, of app.Screen) *operator {
 	return o
 }
 
-func openScenario(t *testing.T, name, text string) (*operator, *app.Lab) {
+func startScenario(t *testing.T, name, text string) (*operator, *app.Lab) {
 	t.Helper()
-	return openScenarioIn(t, lab.Options{}, name, text)
+	return startScenarioWith(t, lab.Options{}, name, text)
 }
 
-func openScenarioIn(t *testing.T, cluster lab.Options, name, text string) (*operator, *app.Lab) {
+func startScenarioWith(t *testing.T, cluster lab.Options, name, text string) (*operator, *app.Lab) {
 	t.Helper()
 	s, err := script.Parse(name, text)
 	if err != nil {
@@ -49,14 +49,14 @@ func openScenarioIn(t *testing.T, cluster lab.Options, name, text string) (*oper
 	}
 	t.Cleanup(func() { l.Close() })
 	o := newOperator(t, l.Screen(t.Context()))
-	o.until("the situation", func() bool { return o.hasFrame() && o.frame.Scenario.Ready })
+	o.waitFor("the situation", func() bool { return o.hasFrame() && o.frame.Scenario.Ready })
 	return o, l
 }
 
-// until also waits for the forecast of a held step, without which the screen describes only a part of it.
-func (o *operator) until(what string, holds func() bool) {
+// waitFor also waits for the forecast of a held step, without which the screen describes only a part of it.
+func (o *operator) waitFor(what string, holds func() bool) {
 	o.t.Helper()
-	for late := time.After(2 * deadline); awaitsForecast(o.frame) || !holds(); {
+	for late := time.After(2 * waitTimeout); awaitsForecast(o.frame) || !holds(); {
 		select {
 		case f := <-o.of.Frames:
 			o.setFrame(&f)
@@ -78,23 +78,23 @@ func (o *operator) play(steps string) (keys int) {
 	for step := range strings.SplitSeq(steps, "|") {
 		if text, ok := strings.CutPrefix(step, "~"); ok {
 			wanted := regexp.MustCompile("(?s)" + text)
-			o.until(text, func() bool { return wanted.MatchString(o.text()) })
+			o.waitFor(text, func() bool { return wanted.MatchString(o.text()) })
 			continue
 		}
 		if text, ok := strings.CutPrefix(step, "before "); ok {
 			badge, pattern, _ := strings.Cut(text, " ")
 			wanted := regexp.MustCompile(pattern)
-			o.until(step, func() bool {
+			o.waitFor(step, func() bool {
 				return strings.Contains(o.text(), "\n "+badge) && wanted.MatchString(dump.RecordLine(narration.NextRecord(o.frame)).Text)
 			})
 			continue
 		}
 		if step == "idle" {
-			o.until(step, func() bool { return labtest.Idle(o.frame) && !awaitsBrokerResponse(o.frame) })
+			o.waitFor(step, func() bool { return labtest.Idle(o.frame) && !awaitsBrokerResponse(o.frame) })
 			continue
 		}
 		if step == "in sync" {
-			o.until(step, func() bool {
+			o.waitFor(step, func() bool {
 				for _, p := range o.frame.View.Topic("orders").Partitions() {
 					if p.IsUnderReplicated() {
 						return false
@@ -105,7 +105,7 @@ func (o *operator) play(steps string) (keys int) {
 			continue
 		}
 		if step == "space" { // during a step it pauses, and after one it continues
-			o.until("the end of the step", func() bool { return !o.steps.hasInFlight() })
+			o.waitFor("the end of the step", func() bool { return !o.steps.hasInFlight() })
 		}
 		o.pressKeys(step)
 		keys++
@@ -150,7 +150,7 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			text, _ := script.Text(name)
-			o, _ := openScenario(t, name, text)
+			o, _ := startScenario(t, name, text)
 			if keys := o.play(ways[name] + "|~Goal reached"); keys > 10 {
 				t.Errorf("%d keys", keys)
 			}
@@ -160,7 +160,7 @@ func TestScenariosTakeTenKeysAtMost(t *testing.T) {
 
 func TestOfflinePartitionsAmongMany(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "many", "brokers 20\ntopic orders 600x3\ntopic audit 100x1\nstart:\n wait idle\n kill broker 3\n kill broker 7\n kill broker 11\n")
+	o, _ := startScenario(t, "many", "brokers 20\ntopic orders 600x3\ntopic audit 100x1\nstart:\n wait idle\n kill broker 3\n kill broker 7\n kill broker 11\n")
 	o.play("~15 offline.* 270 under-repl.* 3 (brokers )?down|~broker 3 is down.*broker 7 is down.*broker 11 is down")
 	o.play("down|~audit-2 is offline: its only in-sync replica is on broker 3|~f start broker 3")
 	o.play("!|~15 of 700 partitions: offline|~audit-2 .*audit-90")
@@ -170,9 +170,9 @@ func TestOfflinePartitionsAmongMany(t *testing.T) {
 func TestTheNextScenario(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("delete-topic")
-	o, _ := openScenario(t, "delete-topic", text)
+	o, _ := startScenario(t, "delete-topic", text)
 	o.play("D|'orders|enter|y|~Goal reached.*x next|5|enter|x|y|~Goal: Unblock the deletion|esc")
-	o.until("the situation", func() bool { return o.frame.Scenario.Ready })
+	o.waitFor("the situation", func() bool { return o.frame.Scenario.Ready })
 	o.play("~1 deletion blocked|~f start broker 3|f|y|~Goal reached")
 }
 
@@ -180,7 +180,7 @@ func TestTheNextScenario(t *testing.T) {
 func TestAFork(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("deletion-dead-broker")
-	_, live := openScenario(t, "live", text)
+	_, live := startScenario(t, "live", text)
 	conn, err := source.Connect(context.Background(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		t.Fatal(err)
@@ -204,7 +204,7 @@ func TestAFork(t *testing.T) {
 func TestNoMessageIsLeftFromTheSetup(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("deletion-dead-broker")
-	if o, _ := openScenario(t, "deletion-dead-broker", text); len(o.notices.recent()) > 0 {
+	if o, _ := startScenario(t, "deletion-dead-broker", text); len(o.notices.recent()) > 0 {
 		t.Errorf("messages: %+v", o.notices.recent())
 	}
 }
@@ -212,13 +212,13 @@ func TestNoMessageIsLeftFromTheSetup(t *testing.T) {
 func TestAReplacedControllerKnowsNothing(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("zombie-controller")
-	o, _ := openScenario(t, "zombie-controller", text)
+	o, _ := startScenario(t, "zombie-controller", text)
 	o.play("~broker 2 has taken over|space|5|~broker 1 went down, then the controller resigned|2|~Broker 2 is the controller; kstate has no data")
 }
 
 func TestNobodyWaitsForAKilledBroker(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "killed", "topic orders 3x3\nlag 200ms\nbury 1m\nsession 1m\nstart:\n wait idle\n kill broker 2\n expect eventually isr orders-0 1,3\n")
+	o, _ := startScenario(t, "killed", "topic orders 3x3\nlag 200ms\nbury 1m\nsession 1m\nstart:\n wait idle\n kill broker 2\n expect eventually isr orders-0 1,3\n")
 	o.resize(160, 50)
 	if o.play("~2 under-replicated|3|w|~was killed.*start broker 2"); strings.Contains(o.text(), "catch up") {
 		t.Errorf("it can't catch up:\n%s", o.text())

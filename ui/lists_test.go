@@ -222,7 +222,7 @@ func TestLogCursor(t *testing.T) {
 
 func TestATopicWithoutPartitionsOpensItsZnodes(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "broken", "brokers 1\nstart:\n wait idle\n write znode /brokers/topics/broken nonsense\n wait idle\n")
+	o, _ := startScenario(t, "broken", "brokers 1\nstart:\n wait idle\n write znode /brokers/topics/broken nonsense\n wait idle\n")
 	o.play("2|~TOPIC.*broken|enter|~Topic broken|enter|~/brokers/topics/broken.*topic_id")
 }
 

@@ -90,7 +90,7 @@ func TestTheMotionNeverFallsFarBehind(t *testing.T) {
 
 func TestGoingBackTheMarkTravelsBackwards(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "back", "brokers 3\ntopic orders assignment 3,1,2\nstart:\n wait idle\n kill broker 3\n expect eventually isr orders-0 1,2\n wait idle\n")
+	o, _ := startScenario(t, "back", "brokers 3\ntopic orders assignment 3,1,2\nstart:\n wait idle\n kill broker 3\n expect eventually isr orders-0 1,2\n wait idle\n")
 	o.play("4|space|~Last ━  Took replica.*PAUSED")
 	o.motion = motion{enabled: true, now: time.UnixMilli(testNow)}
 	o.updateMotion()

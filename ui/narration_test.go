@@ -29,7 +29,7 @@ func TestEachStepChangesTheNarration(t *testing.T) {
 	for seed := range uint64(rounds.Tiered(3, 12, 100)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
-			o, l := openScenario(t, "narrated", announcedLab)
+			o, l := startScenario(t, "narrated", threeTopicsScenario)
 			o.resize(200, 40)
 			o.play("4|space|~PAUSED")
 			s := &randomStepper{operator: o, lab: l, random: rand.New(rand.NewPCG(seed, 77))}
@@ -47,7 +47,7 @@ func (s *randomStepper) stepVisibly() {
 	screen, position := s.text(), s.frame.Position
 	lastBefore, nextBefore := s.narrated()
 	s.pressKeys("right")
-	s.until("the next pause", func() bool { return s.frame.Run == model.Paused && s.frame.Position > position })
+	s.waitFor("the next pause", func() bool { return s.frame.Run == model.Paused && s.frame.Position > position })
 	last, next := s.narrated()
 	switch {
 	case last == lastBefore && next == nextBefore:
@@ -63,13 +63,13 @@ func (s *randomStepper) stepVisibly() {
 func TestAReassignmentRepeatsNoSentence(t *testing.T) {
 	t.Parallel()
 	for _, target := range [][]int32{{4, 2, 3}, {1, 2, 4}} {
-		o, l := openScenario(t, "requests", requestsLab)
+		o, l := startScenario(t, "requests", requestsScenario)
 		o.resize(200, 40)
 		o.play("4|idle|space|~PAUSED")
 		o.onCommand(model.Reassign{TopicPartition: model.TP("orders", 0), Target: target})
 		s := &randomStepper{operator: o, lab: l}
 		for !strings.Contains(o.text(), "✓ old replicas removed") {
-			o.until("a step", func() bool { return o.frame.Run == model.Paused && o.frame.At != nil })
+			o.waitFor("a step", func() bool { return o.frame.Run == model.Paused && o.frame.At != nil })
 			s.stepVisibly()
 		}
 		for s.hasNextStep() {
@@ -81,7 +81,7 @@ func TestAReassignmentRepeatsNoSentence(t *testing.T) {
 func TestNoWayBackNamesTheLossFirst(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("offline-unclean-election")
-	o, _ := openScenario(t, "offline-unclean-election", text)
+	o, _ := startScenario(t, "offline-unclean-election", text)
 	o.play("~1 offline|V|~any records.*s step|s|~NO WAY BACK")
 	checkContains(t, "at 80 columns", o.text(), "NO WAY BACK  Any records that broker 2 is missing will be lost.")
 	o.resize(120, 36)

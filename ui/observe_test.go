@@ -81,7 +81,7 @@ func TestHalfAClusterIsNotShown(t *testing.T) {
 // The znodes show none of the states of a deletion, but they do show its end.
 func TestAnObservedDeletion(t *testing.T) {
 	t.Parallel()
-	lab, live := openScenario(t, "live", deadBroker)
+	lab, live := startScenario(t, "live", deadBrokerScenario)
 	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		t.Fatal(err)
@@ -90,7 +90,7 @@ func TestAnObservedDeletion(t *testing.T) {
 	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Source: "zk1:2181"}, func(s app.Screen) error {
 		o := newOperator(t, s)
 		o.resize(160, 50)
-		o.until("the shadow", func() bool { return o.frame.Following != nil && o.frame.Following.On })
+		o.waitFor("the shadow", func() bool { return o.frame.Following != nil && o.frame.Following.On })
 		lab.onCommand(model.DeleteTopic{Topic: "orders"})
 		o.play("4|~6 of 9|~~ 6 replicas → DeletionStarted")
 		home, step := o.following.Census(o.frame, ""), o.following.Census(o.frame, "orders")

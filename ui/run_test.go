@@ -19,74 +19,74 @@ import (
 // These tests run the whole program over pipes. They wait for what it does, never for time to
 // pass.
 
-const deadline = time.Minute
+const waitTimeout = time.Minute
 
-// output remembers what the program writes. After each write, wrote holds a value.
-type output struct {
+// programOutput remembers what the program writes. After each write, wrote holds a value.
+type programOutput struct {
 	mu    sync.Mutex
-	b     bytes.Buffer
+	buf   bytes.Buffer
 	wrote chan struct{}
 }
 
-func (o *output) Write(p []byte) (int, error) {
+func (o *programOutput) Write(p []byte) (int, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	select {
 	case o.wrote <- struct{}{}:
 	default:
 	}
-	return o.b.Write(p)
+	return o.buf.Write(p)
 }
 
-func (o *output) text() string {
+func (o *programOutput) text() string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return ansi.Strip(o.b.String())
+	return ansi.Strip(o.buf.String())
 }
 
-// running is a program that is being tested.
-type running struct {
+// runningProgram is a program that is being tested.
+type runningProgram struct {
 	t        *testing.T
 	keys     *io.PipeWriter
-	out      *output
+	out      *programOutput
 	frames   chan model.Frame
 	commands chan model.Command
 	ended    chan error
 }
 
-func start(t *testing.T, ctx context.Context) *running {
+func startProgram(t *testing.T, ctx context.Context) *runningProgram {
 	t.Helper()
-	return startWith(t, func(o Options) error { return Run(ctx, o) })
+	return startProgramWith(t, func(o Options) error { return Run(ctx, o) })
 }
 
-func startWith(t *testing.T, run func(Options) error) *running {
+func startProgramWith(t *testing.T, run func(Options) error) *runningProgram {
 	t.Helper()
 	// No file: the end of Bubble Tea closes one while its reader may be at it.
 	in, keys := io.Pipe()
 	t.Cleanup(func() { keys.Close() })
-	r := &running{t: t, keys: keys, out: &output{wrote: make(chan struct{}, 1)}, frames: make(chan model.Frame), commands: make(chan model.Command, 10), ended: make(chan error, 1)}
+	r := &runningProgram{t: t, keys: keys, out: &programOutput{wrote: make(chan struct{}, 1)}, frames: make(chan model.Frame), commands: make(chan model.Command, 10), ended: make(chan error, 1)}
 	o := Options{Frames: r.frames, Do: func(c model.Command) { r.commands <- c }, Zone: time.UTC, In: in, Out: r.out, Width: 80, Height: 24, NoColor: true}
 	go func() { r.ended <- run(o) }()
 	return r
 }
 
-// send sends a frame. When it returns, the program has taken the previous one.
-func (r *running) send(f *model.Frame) {
+// sendFrame sends a frame. When it returns, the program has taken the previous one.
+func (r *runningProgram) sendFrame(f *model.Frame) {
 	r.t.Helper()
 	select {
 	case r.frames <- *f:
 	case err := <-r.ended:
 		r.t.Fatalf("the program ended: %v", err)
-	case <-time.After(deadline):
+	case <-time.After(waitTimeout):
 		r.t.Fatal("the program takes no frame")
 	}
 }
 
-// drawn returns when the program has drawn all of texts. It draws some time after it takes a
+// waitForText returns when the program has drawn all of texts. It draws some time after it takes a
 // frame, and what a key covers or ends before then is never drawn.
-func (r *running) drawn(texts ...string) {
+func (r *runningProgram) waitForText(texts ...string) {
 	r.t.Helper()
-	late := time.After(deadline)
+	late := time.After(waitTimeout)
 	for _, text := range texts {
 		for !strings.Contains(r.out.text(), text) {
 			select {
@@ -100,84 +100,84 @@ func (r *running) drawn(texts ...string) {
 	}
 }
 
-func (r *running) press(keys string) {
+func (r *runningProgram) press(keys string) {
 	r.t.Helper()
 	if _, err := io.WriteString(r.keys, keys); err != nil {
 		r.t.Fatal(err)
 	}
 }
 
-func (r *running) command() model.Command {
+func (r *runningProgram) waitForCommand() model.Command {
 	r.t.Helper()
 	select {
 	case c := <-r.commands:
 		return c
 	case err := <-r.ended:
 		r.t.Fatalf("the program ended: %v", err)
-	case <-time.After(deadline):
+	case <-time.After(waitTimeout):
 		r.t.Fatal("no command came")
 	}
 	return nil
 }
 
-func (r *running) end() error {
+func (r *runningProgram) waitForExit() error {
 	r.t.Helper()
 	select {
 	case err := <-r.ended:
 		return err
-	case <-time.After(deadline):
+	case <-time.After(waitTimeout):
 		r.t.Fatal("the program does not end")
 	}
 	return nil
 }
 
 func TestRunDrawsAndGivesCommands(t *testing.T) {
-	r := start(t, context.Background())
-	r.send(paused())
-	r.drawn("Needs attention", "NonExistent")
+	r := startProgram(t, context.Background())
+	r.sendFrame(paused())
+	r.waitForText("Needs attention", "NonExistent")
 	r.press("l")
-	if c := r.command(); c != (model.StepBy{Grain: model.EffectGrain, Position: 4711}) {
+	if c := r.waitForCommand(); c != (model.StepBy{Grain: model.EffectGrain, Position: 4711}) {
 		t.Errorf("l gives %#v", c)
 	}
 	r.press("\x1b[200~K1\r\x1b[201~") // a paste
 	r.press("\x1b[<0;20;1M")          // a click on the second tab
-	r.drawn("MIN ISR")
+	r.waitForText("MIN ISR")
 	r.press("Dy")
-	if c := r.command(); c != (model.DeleteTopic{Topic: "clicks"}) {
+	if c := r.waitForCommand(); c != (model.DeleteTopic{Topic: "clicks"}) {
 		t.Errorf("D gives %#v", c)
 	}
 	r.press("q")
-	if err := r.end(); err != nil {
+	if err := r.waitForExit(); err != nil {
 		t.Errorf("q ends with %v", err)
 	}
 }
 
 func TestLineFeedIsEnter(t *testing.T) {
-	r := start(t, t.Context())
-	r.send(paused())
-	r.drawn("Needs attention")
+	r := startProgram(t, t.Context())
+	r.sendFrame(paused())
+	r.waitForText("Needs attention")
 	r.press("2/orders\nDy")
-	if c := r.command(); c != (model.DeleteTopic{Topic: "orders"}) {
+	if c := r.waitForCommand(); c != (model.DeleteTopic{Topic: "orders"}) {
 		t.Errorf("the keys give %#v", c)
 	}
 }
 
 func TestRunEndsWithTheFrames(t *testing.T) {
-	r := start(t, context.Background())
-	r.send(labFrame())
+	r := startProgram(t, context.Background())
+	r.sendFrame(labFrame())
 	close(r.frames)
-	if err := r.end(); err != nil {
+	if err := r.waitForExit(); err != nil {
 		t.Errorf("ended with %v", err)
 	}
 }
 
 func TestRunEndsWithItsContext(t *testing.T) {
 	ctx, cancel := context.WithCancelCause(context.Background())
-	r := start(t, ctx)
-	r.send(labFrame())
+	r := startProgram(t, ctx)
+	r.sendFrame(labFrame())
 	because := errors.New("the lab is gone")
 	cancel(because)
-	if err := r.end(); !errors.Is(err, because) {
+	if err := r.waitForExit(); !errors.Is(err, because) {
 		t.Errorf("ended with %v, want %v", err, because)
 	}
 }

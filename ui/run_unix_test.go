@@ -11,12 +11,12 @@ import (
 )
 
 func TestRunEndsWithTheTerminal(t *testing.T) {
-	r := start(t, context.Background())
-	r.send(labFrame())
+	r := startProgram(t, context.Background())
+	r.sendFrame(labFrame())
 	if err := syscall.Kill(os.Getpid(), syscall.SIGHUP); err != nil {
 		t.Fatal(err)
 	}
-	if err := r.end(); !errors.Is(err, ErrHangup) {
+	if err := r.waitForExit(); !errors.Is(err, ErrHangup) {
 		t.Errorf("ended with %v", err)
 	}
 }

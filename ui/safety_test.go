@@ -64,7 +64,7 @@ func TestRemediesAreGuarded(t *testing.T) {
 // observer to write.
 func TestAnyInputInAnyOrder(t *testing.T) {
 	frames := []*model.Frame{labFrame(), emptyFrame(), deletionFrame(), offlineFrame(), oddFrame(), loadingFrame(), disconnectedFrame(), inspectedFrame(), recordsFrame(), scenarioFrame(), troubleFrame(), troubleFrame()}
-	past := replayed(t, "0xa1")
+	past := startReplay(t, "0xa1")
 	past.play("~tested on a copy")
 	frames[1].Original = troubleFrame()
 	keys := []string{"left", "right", "b", "6", "backspace", "'orders", "'offline", "'isr<3", "'(", "'字\u202e"}

@@ -37,15 +37,15 @@ func TestStopsDoNotDependOnThePace(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			stops := func(reading time.Duration) (list []string) {
-				o, _ := openScenario(t, "pace", cluster+c.setup)
+				o, _ := startScenario(t, "pace", cluster+c.setup)
 				o.play("idle|4")
 				o.stepThrough(c.command)
-				o.awaitStop()
+				o.waitForStop()
 				for result := regexp.MustCompile(c.result); o.frame.At != nil; {
 					list = append(list, answeringBroker.ReplaceAllString(announcedRows.FindStringSubmatch(o.text())[1], ""))
 					time.Sleep(reading)
 					o.pressKeys("right")
-					o.until("a stop or the result", func() bool {
+					o.waitFor("a stop or the result", func() bool {
 						return o.frame.Run == model.Paused && !o.steps.hasInFlight() && (o.frame.At != nil || result.MatchString(o.text()))
 					})
 				}

@@ -13,10 +13,10 @@ import (
 )
 
 // startOnTerminal treats the pipes as a terminal. The test may look at the program once it has ended.
-func startOnTerminal(t *testing.T, ascii bool) (*running, *program) {
+func startOnTerminal(t *testing.T, ascii bool) (*runningProgram, *program) {
 	t.Setenv("TERM", "xterm")
 	made := make(chan *program)
-	r := startWith(t, func(o Options) error {
+	r := startProgramWith(t, func(o Options) error {
 		o.ASCII = ascii
 		o.NoColor = false
 		p := newProgram(t.Context(), o, nil)
@@ -44,16 +44,16 @@ func TestSymbolQuery(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			r, p := startOnTerminal(t, false)
-			r.drawn(sampleSymbols)
+			r.waitForText(sampleSymbols)
 			r.press(c.early + "1")
-			r.send(paused())
-			r.drawn("Needs attention")
+			r.sendFrame(paused())
+			r.waitForText("Needs attention")
 			r.press("2/ord" + c.late + "ers\rDy")
-			if got := r.command(); got != (model.DeleteTopic{Topic: "orders"}) {
+			if got := r.waitForCommand(); got != (model.DeleteTopic{Topic: "orders"}) {
 				t.Errorf("the keys around the reply give %#v", got)
 			}
 			r.press("q")
-			if err := r.end(); err != nil {
+			if err := r.waitForExit(); err != nil {
 				t.Fatal(err)
 			}
 			isASCII := !strings.ContainsFunc(p.draw(), func(r rune) bool { return r > '~' })
@@ -70,7 +70,7 @@ func TestASCIIAsksOnlyForTheBackground(t *testing.T) {
 	wait.For(t, "the query for the background", func() bool {
 		r.out.mu.Lock()
 		defer r.out.mu.Unlock()
-		return strings.Contains(r.out.b.String(), ansi.RequestBackgroundColor)
+		return strings.Contains(r.out.buf.String(), ansi.RequestBackgroundColor)
 	})
 	if strings.Contains(r.out.text(), sampleSymbols) {
 		t.Error("the symbols were printed")

@@ -15,14 +15,14 @@ import (
 	"kstate/zkwatch"
 )
 
-const deadBroker = "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n kill broker 3\n expect eventually broker 3 down\n wait idle\n"
+const deadBrokerScenario = "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n kill broker 3\n expect eventually broker 3 down\n wait idle\n"
 
 // nextIs waits until the screen has a badge, and is before a record with some text.
 func nextIs(badge, text string) string { return "before " + badge + " " + text }
 
 func TestADeletionByPhasesAndBack(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "phases", deadBroker)
+	o, _ := startScenario(t, "phases", deadBrokerScenario)
 	o.play("idle|space|~PAUSED|D|'orders|enter|y|before PAUSED begin")
 	phases := []string{"-> OfflinePartition", "-> NonExistentPartition", "DeletionIneligible", "call set /brokers/topics/orders/partitions/0/state", "-> ReplicaDeletionStarted", "-> ReplicaDeletionSuccessful"}
 	for _, phase := range phases {
@@ -47,12 +47,12 @@ func TestADeletionByPhasesAndBack(t *testing.T) {
 
 func TestTheLogMovesTheWholeScreen(t *testing.T) {
 	t.Parallel()
-	o, l := openScenario(t, "log", deadBroker)
+	o, l := startScenario(t, "log", deadBrokerScenario)
 	o.play("~1 broker down|v|/|'killed|enter|g|~ago.*0 offline.* PAST |>Partitions|G|enter|~│ leader +3 +=")
 	o.onCommand(model.DeleteTopic{Topic: "orders"}) // as from a dialog that was open already
 	o.play("~nothing was done because you are viewing the history")
 	l.Session().Do(model.StartBroker{Broker: 3})
-	o.until("that the controller goes on", func() bool { return o.frame.Past.Present.View.IsLive(3) })
+	o.waitFor("that the controller goes on", func() bool { return o.frame.Past.Present.View.IsLive(3) })
 	o.play(".|~RUNNING.*|~│ leader +.1 [^≠\n]* =\n")
 	if o.frame.View.IsQueued("orders") {
 		t.Error("a command from the past has reached the cluster")
@@ -61,16 +61,16 @@ func TestTheLogMovesTheWholeScreen(t *testing.T) {
 
 func TestBreakpointsFromWhereOneLooks(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "stops", deadBroker)
+	o, _ := startScenario(t, "stops", deadBrokerScenario)
 	o.play(`4|z|down|down|z|*|~from=NonExistentPartition state=NewPartition|down|enter|~\*1|C|'late|tab|'4|~leaders per broker: 2; replicas: 2.*layout: 0→|enter|y|` + nextIs("PAUSED", "late-0") + "|N|~stopped at breakpoint 1|esc")
 	o.play(`esc|*|G|~1 on .*1 hit|enter|~1 off|g|e|'finding:deletion-blocked topic=orders|enter|~\*1|space|~RUNNING|D|'orders|enter|y|~PAUSED|N|~stopped at breakpoint 2|esc|*|G|d`)
-	o.until("one breakpoint", func() bool { return len(o.frame.Breakpoints) == 1 })
+	o.waitFor("one breakpoint", func() bool { return len(o.frame.Breakpoints) == 1 })
 }
 
 // What the user's documents want to see of a batch and of an election.
 func TestBatchesAndElectionsSayWhy(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "why", "brokers 2\ntopic a assignment 1,2\ntopic b assignment 1 config unclean.leader.election.enable=true\nstart:\n wait idle\n pause\n kill broker 1\n until \"open batch PartitionStateMachine -> Online\"\n")
+	o, _ := startScenario(t, "why", "brokers 2\ntopic a assignment 1,2\ntopic b assignment 1 config unclean.leader.election.enable=true\nstart:\n wait idle\n pause\n kill broker 1\n until \"open batch PartitionStateMachine -> Online\"\n")
 	o.resize(100, 40)
 	o.play(`4|before PAUSED open batch|enter|~initialize \(0\).*online replica in the ISR \(1\).*a-0.*only uncleanly \(1\).*b-0.*PartitionStateMachine.*triggerOnline`)
 	o.play("esc|:next note|before PAUSED elect b-0")
@@ -82,7 +82,7 @@ func TestBatchesAndElectionsSayWhy(t *testing.T) {
 
 func TestAnObserversScreenStopsAtABreakpoint(t *testing.T) {
 	t.Parallel()
-	_, live := openScenario(t, "live", deadBroker)
+	_, live := startScenario(t, "live", deadBrokerScenario)
 	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		t.Fatal(err)
@@ -100,7 +100,7 @@ func TestAnObserversScreenStopsAtABreakpoint(t *testing.T) {
 	}
 }
 
-func replayed(t *testing.T, at string) *operator {
+func startReplay(t *testing.T, at string) *operator {
 	s, err := app.ReplayScreen(t.Context(), replay.PastOptions{Data: []userfile.Source{userfile.Path("../internal/debug/replay/testdata/kafka-3.9.2/zookeeper")}, At: at}, app.TimeOptions{HistoryBytes: 64 << 20})
 	if err != nil {
 		t.Fatal(err)
@@ -110,7 +110,7 @@ func replayed(t *testing.T, at string) *operator {
 
 // When did a partition lose its leader, who wrote it, and how was the cluster a second before?
 func TestAReplayOfZooKeepersData(t *testing.T) {
-	o := replayed(t, "2026-12-17T14:25:25Z")
+	o := startReplay(t, "2026-12-17T14:25:25Z")
 	o.play("~14:25:25.000.*2 offline.*tested on a copy")
 	text := o.text()
 	o.resize(160, 50)
@@ -144,7 +144,7 @@ func TestACopyPausesBeforeTheSameStep(t *testing.T) {
 		"an election by znode":  {unbalanced, model.WriteZnode{Path: model.PreferredReplicaElectionPath, Data: model.EncodeIsrChange(orders)}, "elect orders-0"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			o, _ := openScenario(t, "copy", "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n"+c.before+"wait idle\n")
+			o, _ := startScenario(t, "copy", "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n"+c.before+"wait idle\n")
 			o.onCommand(model.RunUntil{Step: c.step})
 			o.onCommand(c.cause)
 			o.play("~PAUSED|L|~COPY.*paused before the same step|=|~are the same")
@@ -162,15 +162,15 @@ func TestACopyHasTheFailuresOfTheBrokers(t *testing.T) {
 		model.SetBehavior{Broker: 3, Behavior: model.Silent}: "broker 3 is not responding to the controller",
 		model.FailLogDir{Broker: 3}:                          "log directory on broker 3 has failed",
 	} {
-		o, _ := openScenario(t, "failed", "brokers 3\nbroker 3 dirs 2\ntopic orders 3x3\nstart:\n wait idle\n")
+		o, _ := startScenario(t, "failed", "brokers 3\nbroker 3 dirs 2\ntopic orders 3x3\nstart:\n wait idle\n")
 		o.onCommand(failure)
 		hangs := func() bool {
 			return o.frame.At == nil && o.frame.View.ReplicaCounts[model.ReplicaDeletionSuccessful] >= 6
 		}
 		o.play("~" + shown + "|D|'orders|enter|y|1")
-		o.until("the deletion", hangs)
+		o.waitFor("the deletion", hangs)
 		o.play("L|~COPY.*" + shown)
-		o.until("the deletion in the copy", hangs)
+		o.waitFor("the deletion in the copy", hangs)
 		o.onCommand(model.HealBroker{Broker: 3})
 		o.onCommand(model.Sequence{Commands: []model.Command{model.RepairLogDirs{Broker: 3}, model.RestartBroker{Broker: 3}}})
 		o.play("~0 topics|=|~is being deleted +does not exist")
@@ -178,7 +178,7 @@ func TestACopyHasTheFailuresOfTheBrokers(t *testing.T) {
 }
 
 func TestAReplaySaysWhatItLacks(t *testing.T) {
-	o := replayed(t, "")
+	o := startReplay(t, "")
 	o.play("~REPLAY")
 	o.frame.Doubts, o.frame.Past.NoZnodes = 1, true
 	checkContains(t, "damaged logs", o.pressKeys("L").text(), "INCOMPLETE", "no znodes to copy")
@@ -196,15 +196,15 @@ func TestACopyIsStuckAsItsOriginalIs(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			o, _ := openScenario(t, "stuck", "brokers 4\nbury 3s\ntopic orders assignment 1,2,3\nstart:\n wait idle\n"+c[0]+"\n")
+			o, _ := startScenario(t, "stuck", "brokers 4\nbury 3s\ntopic orders assignment 1,2,3\nstart:\n wait idle\n"+c[0]+"\n")
 			o.play("L|~COPY.*" + c[1])
-			o.until("the same states", func() bool { return o.frame.View.ReplicaCounts == o.frame.Original.View.ReplicaCounts })
+			o.waitFor("the same states", func() bool { return o.frame.View.ReplicaCounts == o.frame.Original.View.ReplicaCounts })
 		})
 	}
 }
 
 func TestACopyThatNoControllerCanTakeOver(t *testing.T) {
-	o, live := openScenario(t, "bad", "brokers 2\ntopic orders 1x2\nstart:\n wait idle\n write znode /brokers/topics/orders/partitions/0/state {}\n")
+	o, live := startScenario(t, "bad", "brokers 2\ntopic orders 1x2\nstart:\n wait idle\n write znode /brokers/topics/orders/partitions/0/state {}\n")
 	o.play("L|~COPY|N|~with simulated brokers; press =") // its own controller needs no takeover
 	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
 	if err != nil {
@@ -221,19 +221,19 @@ func TestACopyThatNoControllerCanTakeOver(t *testing.T) {
 }
 
 func TestACopyHasTheFaultsOnTheScreen(t *testing.T) {
-	o, _ := openScenario(t, "held", "brokers 2\ntopic orders 1x2\nstart:\n wait idle\n fault StopReplica answered by broker 2 held\n fault delete /admin/delete_topics/orders fence fails\n delete topic orders\n")
-	o.until("the held answer", func() bool { return len(o.frame.Held) == 1 })
+	o, _ := startScenario(t, "held", "brokers 2\ntopic orders 1x2\nstart:\n wait idle\n fault StopReplica answered by broker 2 held\n fault delete /admin/delete_topics/orders fence fails\n delete topic orders\n")
+	o.waitFor("the held answer", func() bool { return len(o.frame.Held) == 1 })
 	o.play("L|~COPY")
 	if len(o.frame.Held) != 1 || !o.frame.View.IsQueued("orders") {
 		t.Errorf("held: %v", o.frame.Held)
 	}
 	o.onCommand(model.ClearFault{ID: 1})
-	o.until("the second fault", func() bool { return o.frame.View.Epoch == 2 || o.frame.Faults[len(o.frame.Faults)-1].Hit == 1 })
+	o.waitFor("the second fault", func() bool { return o.frame.View.Epoch == 2 || o.frame.Faults[len(o.frame.Faults)-1].Hit == 1 })
 }
 
 func TestAChangeOfAnISRIsAnsweredDifferently(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "isr", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n kill broker 2\n expect eventually broker 2 down\n start broker 2\n expect eventually isr orders-0 1,2\n wait idle\n")
+	o, _ := startScenario(t, "isr", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n kill broker 2\n expect eventually broker 2 down\n start broker 2\n expect eventually isr orders-0 1,2\n wait idle\n")
 	n := o.frame.History.End() - 1
 	for !(query.Record{Record: o.frame.History.Record(n)}).Writes() {
 		n--
@@ -241,7 +241,7 @@ func TestAChangeOfAnISRIsAnsweredDifferently(t *testing.T) {
 	o.onCommand(model.LookAt{Record: n})
 	o.play("~ PAST |L|~COPY.*paused before the same step|F|~BADVERSION")
 	o.play("y|space|~RUNNING|=|~orders-0")
-	o.until("the refusal", func() bool { return o.frame.At == nil && len(o.frame.Faults) == 1 && o.frame.Faults[0].Hit == 1 })
+	o.waitFor("the refusal", func() bool { return o.frame.At == nil && len(o.frame.Faults) == 1 && o.frame.Faults[0].Hit == 1 })
 	if isr := o.frame.View.Leadership(model.TP("orders", 0)).ISR; len(isr) != 1 {
 		t.Errorf("the ISR is %v", isr)
 	}
@@ -249,7 +249,7 @@ func TestAChangeOfAnISRIsAnsweredDifferently(t *testing.T) {
 
 func TestLongNamesLeaveRoomForWhatHappened(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "long", strings.Replace(deadBroker, "orders", "payments-very-long-topic-name-for-eu-central-production-v2", 1))
+	o, _ := startScenario(t, "long", strings.Replace(deadBrokerScenario, "orders", "payments-very-long-topic-name-for-eu-central-production-v2", 1))
 	o.play(`5|~now leads\s+\S+production-v2-2,\s+3\s+replicas\s+went\s+offline|4|space|~PAUSED|u|~Took replica \S*…\S*v2-2 on broker 3 offline|2|o|~Go to a name.*payments|enter|>Partitions`)
 	// The order of the rows depends on whether the findings have arrived, so the filter chooses one.
 	o.play(`/|'v2-0|enter|w|~Why[^\n]*v2-0`)
@@ -257,14 +257,14 @@ func TestLongNamesLeaveRoomForWhatHappened(t *testing.T) {
 
 func TestKeysThatChangeNothingSayWhy(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "keys", deadBroker)
+	o, _ := startScenario(t, "keys", deadBrokerScenario)
 	o.play(">Map|right|~can't scroll any further|>Partitions|/|'state=OfflinePartition|~try Offline")
 }
 
 // A copy with the setting of the present would lose records that its original had kept.
 func TestThePastHasItsOwnSettings(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "settings", twoOffline)
+	o, _ := startScenario(t, "settings", twoOfflineScenario)
 	before := o.frame.History.End() - 1
 	o.onCommand(model.ChangeSetting{Name: model.UncleanSetting, Value: "true"})
 	o.play("~have lost records")
@@ -278,7 +278,7 @@ func TestThePastHasItsOwnSettings(t *testing.T) {
 	o.play("L|~COPY")
 	o.onCommand(model.Continue{})
 	o.onCommand(model.RestartController{})
-	o.until("the next term", func() bool { return o.frame.View.Epoch == 2 && o.frame.At == nil })
+	o.waitFor("the next term", func() bool { return o.frame.View.Epoch == 2 && o.frame.At == nil })
 	if n := o.frame.View.PartitionCounts[model.OfflinePartition]; n != 2 {
 		t.Errorf("%d partitions are still offline", n)
 	}
@@ -288,18 +288,18 @@ func TestThePastHasItsOwnSettings(t *testing.T) {
 func TestAResetMakesTheSameCopyAgain(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("deletion-silent-broker")
-	o, _ := openScenario(t, "silent", text)
+	o, _ := startScenario(t, "silent", text)
 	o.play("L|~COPY.*f get broker 2|f|y|~0 topics")
 	o.onCommand(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "event=Reelect"}})
 	o.play(`~\*1|X|~the moment it was taken|y|~COPY.*epoch 1.*f get broker 2.*\*1|f|y|~0 topics|L`)
-	o.until("the original", func() bool { return o.frame.Original == nil })
+	o.waitFor("the original", func() bool { return o.frame.Original == nil })
 	if !o.frame.View.IsQueued("orders") {
 		t.Error("the original has changed")
 	}
 }
 
 func TestACopyOfASlowedLabBeginsPaused(t *testing.T) {
-	o, _ := openScenario(t, "slow", "brokers 3\ntopic orders 60x3\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "slow", "brokers 3\ntopic orders 60x3\nstart:\n wait idle\n")
 	o.play("-|-|-|-|~RUNNING 1/s|D|'orders|enter|y|before RUNNING move partition|L|~COPY.*PAUSED")
 }
 
@@ -312,7 +312,7 @@ func TestADialogThatACopyClosesSaysSo(t *testing.T) {
 
 func TestAShutdownWithoutConsentIsNoRefusal(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "last", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n kill broker 2\n expect eventually isr orders-0 1\n")
+	o, _ := startScenario(t, "last", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n kill broker 2\n expect eventually isr orders-0 1\n")
 	o.play("d|'1|y|~broker 1 shut down, but")
 	if g := o.dialogs.top(); g != nil {
 		t.Errorf("%s is open again", g.title())

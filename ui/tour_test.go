@@ -24,7 +24,7 @@ func TestTheTour(t *testing.T) {
 		}
 		return string(text)
 	}
-	o, _ := openScenario(t, "tour", read("tour.kstate"))
+	o, _ := startScenario(t, "tour", read("tour.kstate"))
 	tables := tourTable.FindAllStringSubmatch(read("tour.md"), -1)
 	if len(tables) != 4 {
 		t.Fatalf("%d tables of keys, want one for each use, and one for Inspect", len(tables))
@@ -55,7 +55,7 @@ func (o *operator) followTour(press, see string) {
 		o.t.Fatalf("the tour quotes nothing after%s", press)
 	}
 	// They need not be there at once: on a slow machine, a message expires before the brokers have been asked again.
-	o.until(see, func() bool {
+	o.waitFor(see, func() bool {
 		text := o.text()
 		quotes = slices.DeleteFunc(quotes, func(quote []string) bool { return strings.Contains(text, quote[1]) })
 		return len(quotes) == 0

@@ -67,10 +67,10 @@ func TestDemosAreNotOfferedWhileAStepIsHeld(t *testing.T) {
 
 func TestObserverInfersTheSetsOfABlockedDeletion(t *testing.T) {
 	t.Parallel()
-	_, live := openScenario(t, "live", deadBroker)
+	_, live := startScenario(t, "live", deadBrokerScenario)
 	observeLab(t, live, func(o *operator) {
 		o.resize(120, 36)
-		o.until("that the controller is followed", func() bool { return o.frame.Following != nil && o.frame.Following.On })
+		o.waitFor("that the controller is followed", func() bool { return o.frame.Following != nil && o.frame.Following.On })
 		live.Session().Do(model.DeleteTopic{Topic: "orders"})
 		o.play("4|~~ .*topicsWithDeletionStarted, topicsIneligibleForDeletion")
 	})

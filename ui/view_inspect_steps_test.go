@@ -24,7 +24,7 @@ func TestInspectMarksWhatAStepHasChanged(t *testing.T) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			random := rand.New(rand.NewPCG(seed, 98))
-			o, l := openScenario(t, "inspected", randomLab(random))
+			o, l := startScenario(t, "inspected", randomScenario(random))
 			o.resize(200, 40)
 			o.play("6|space|~PAUSED")
 			s := &randomStepper{operator: o, lab: l, random: random}
@@ -145,7 +145,7 @@ func (s *randomStepper) isInspected() bool {
 // awaitServersZnodes waits until each znode of the tree equals the server's. The brokers may write at any time.
 func (s *randomStepper) awaitServersZnodes() rowValues {
 	var tree znodes.Tree
-	s.until("the server's znodes", func() bool {
+	s.waitFor("the server's znodes", func() bool {
 		tree = s.lab.Cluster().Store().Znodes()
 		equal := s.isInspected() && s.frame.Inspection.Now.QueueLen == s.frame.QueueLen
 		tree.Walk("/", func(path string, n *znodes.Node) bool {
@@ -172,7 +172,7 @@ func (s *randomStepper) inspectSteps() {
 		taken := s.frame.History.End()
 		step := s.frame.At
 		s.pressKeys("s")
-		s.until("the step", func() bool {
+		s.waitFor("the step", func() bool {
 			for taken < s.frame.History.End() && s.frame.History.Record(taken).Step != step { // inputs may come first
 				taken++
 			}
@@ -185,7 +185,7 @@ func (s *randomStepper) inspectSteps() {
 	for range min(steps, 4) {
 		from := s.frame.Moment()
 		s.pressKeys("b")
-		s.until("the step before", func() bool { return s.frame.Past != nil && s.frame.Moment() < from && s.isInspected() })
+		s.waitFor("the step before", func() bool { return s.frame.Past != nil && s.frame.Moment() < from && s.isInspected() })
 		start := s.frame.Moment() - 1
 		for r := s.frame.History.Record(start); !r.Stop && (r.Passed || !size.StopsAt(r, model.Phase{})); r = s.frame.History.Record(start) {
 			start--
@@ -193,7 +193,7 @@ func (s *randomStepper) inspectSteps() {
 		s.checkMarks(s.valuesBefore(start), s.valuesBefore(s.frame.Moment()))
 	}
 	s.pressKeys(".")
-	s.until("the present", func() bool { return s.frame.Past == nil })
+	s.waitFor("the present", func() bool { return s.frame.Past == nil })
 }
 
 func (s *randomStepper) checkMarks(before, now rowValues) {

@@ -192,7 +192,7 @@ func TestInspectTakesAHarmlessStepInControlMode(t *testing.T) {
 func TestInspectOfABlockedDeletion(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("deletion-dead-broker")
-	o, _ := openScenario(t, "blocked", text)
+	o, _ := startScenario(t, "blocked", text)
 	o.resize(120, 50)
 	o.play("6|~topicsIneligibleForDeletion +orders|~f to start it|f|~[Ss]tart broker 3|esc")
 	o.play("down|down|down|down|~orders-0 on broker 3 +[^│]*Offline|w|~Fix: start broker 3|esc")
@@ -220,7 +220,7 @@ func TestInspectKeepsNextChangeInTheFooter(t *testing.T) {
 
 func TestFirstDemoLeadsThroughInspect(t *testing.T) {
 	t.Parallel()
-	o := plainLab(t)
+	o := startDefaultLab(t)
 	o.play("~enter start|enter|~Demo 1 of 3: press s|s|~until the topic is deleted.*Next ═  Take 3 partitions offline")
 	o.play("right|~Last ━  Took 3 partitions|right|~until the topic is deleted.*Next ═  Take 9 replicas")
 	o.play("right|~or 6 to inspect|6|~press s for the next step.*9 replicas +OnlineReplica → OfflineReplica")

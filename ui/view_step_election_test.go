@@ -191,7 +191,7 @@ func TestAPaneWithoutRoomForAPartitionIsLeftOut(t *testing.T) {
 // Of Kafka's own controller, going back tells the same story.
 func TestAnObserverGoesBackToAnElection(t *testing.T) {
 	t.Parallel()
-	_, live := openScenario(t, "live", "brokers 3\ntopic orders assignment 3,1,2\nstart:\n wait idle\n")
+	_, live := startScenario(t, "live", "brokers 3\ntopic orders assignment 3,1,2\nstart:\n wait idle\n")
 	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		t.Fatal(err)
@@ -200,7 +200,7 @@ func TestAnObserverGoesBackToAnElection(t *testing.T) {
 	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Time: app.TimeOptions{HistoryBytes: 8 << 20}}, func(s app.Screen) error {
 		o := newOperator(t, s)
 		o.play("~1 topic|4")
-		o.until("that the controller is followed", func() bool { return o.frame.Following.On })
+		o.waitFor("that the controller is followed", func() bool { return o.frame.Following.On })
 		live.Session().Do(model.KillBroker{Broker: 3})
 		o.play(`~Election for orders-0 ─ OfflinePartition.*► broker 1  first live`)
 		o.play(`left|~Next ═  Take replica|left|~● electing leaders.*broker 3  down.*Next ═  Elect broker 1 for orders-0 \(strategy: offline\)`)

@@ -13,13 +13,13 @@ import (
 	"kstate/zkwatch"
 )
 
-const threeByThree = "brokers 3\ntopic orders assignment 1,2,3;2,3,1;3,1,2\nstart:\n wait idle\n"
+const threeByThreeScenario = "brokers 3\ntopic orders assignment 1,2,3;2,3,1;3,1,2\nstart:\n wait idle\n"
 
 func TestEnginePanesOfADeletion(t *testing.T) {
 	t.Parallel()
 	const stops = `~onPartitionDeletion.*Writes ─ 3 znodes%.*isr \[1,2,3\] → \[3\].*StopReplica delete=false to 1,2,3`
 	expected, recorded := strings.Replace(stops, "%", ", expected", 1), strings.Replace(stops, "%", " ─", 1)
-	o, _ := openScenario(t, "engine", threeByThree)
+	o, _ := startScenario(t, "engine", threeByThreeScenario)
 	o.stepThrough(model.DeleteTopic{Topic: "orders"})
 	o.play("right|right|~onPartitionDeletion: writes 3 znodes; StopReplica delete=false to 1,2,3")
 	o.resize(120, 36)
@@ -61,7 +61,7 @@ func observeLab(t *testing.T, l *app.Lab, play func(*operator)) {
 	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Source: "zk1:2181", Time: app.TimeOptions{HistoryBytes: 64 << 20}}, func(s app.Screen) error {
 		o := newOperator(t, s)
 		o.resize(120, 36)
-		o.until("the controller", func() bool { return o.frame.Following != nil && o.frame.Following.On })
+		o.waitFor("the controller", func() bool { return o.frame.Following != nil && o.frame.Following.On })
 		play(o)
 		return nil
 	})
@@ -72,7 +72,7 @@ func observeLab(t *testing.T, l *app.Lab, play func(*operator)) {
 
 func TestEnginePanesOfAnObserver(t *testing.T) {
 	t.Parallel()
-	inside, l := openScenario(t, "engine", "lag 1m\n"+threeByThree)
+	inside, l := startScenario(t, "engine", "lag 1m\n"+threeByThreeScenario)
 	observeLab(t, l, func(o *operator) {
 		inside.onCommand(model.Sequence{Commands: []model.Command{model.KillBroker{Broker: 3}, model.ExpireSession{Broker: 3}}})
 		o.play(`4|~last step.*onReplicasBecomeOffline.*Wrote ─ 2 znodes.*isr \[1,2,3\] → \[1,2\].*Only StopReplica is inferred`)
@@ -82,7 +82,7 @@ func TestEnginePanesOfAnObserver(t *testing.T) {
 func TestBlockedDeletionIsSteppedFromItsFinding(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("deletion-dead-broker")
-	_, l := openScenario(t, "live", text)
+	_, l := startScenario(t, "live", text)
 	observeLab(t, l, func(o *operator) {
 		o.play(`~deletion of orders is waiting|end|~enter step through|enter|~4 Step\].*To keep stepping on a copy, press L, then f and s`)
 		o.play(`L|~COPY.*\? of \d.*Logs may already be gone.*To keep stepping, press f, then s`)
@@ -90,7 +90,7 @@ func TestBlockedDeletionIsSteppedFromItsFinding(t *testing.T) {
 			t.Errorf("the logs are gone:\n%s", o.text())
 		}
 		o.play("f|s")
-		for o.awaitStop(); !strings.Contains(o.text(), "Remove znodes"); o.awaitStop() {
+		for o.waitForStop(); !strings.Contains(o.text(), "Remove znodes"); o.waitForStop() {
 			o.pressKeys("right")
 		}
 		o.play("right|idle|~orders was deleted")

@@ -17,7 +17,7 @@ import (
 	"kstate/zkwatch"
 )
 
-const requestsLab = "brokers 4\ntopic orders assignment 1,2,3;1,3,4\nlag 1m\nstart:\n wait idle\n"
+const requestsScenario = "brokers 4\ntopic orders assignment 1,2,3;1,3,4\nlag 1m\nstart:\n wait idle\n"
 
 var stageUnderWay = regexp.MustCompile(`(?m)^─ ([^─]+) ─.*\n   (?:.*● ([a-z ]+[a-z]))?`)
 
@@ -50,7 +50,7 @@ func TestEachRequestHasItsStory(t *testing.T) {
 	} {
 		t.Run(c.title, func(t *testing.T) {
 			t.Parallel()
-			o, l := openScenario(t, "requests", requestsLab)
+			o, l := startScenario(t, "requests", requestsScenario)
 			o.play("4|idle|space|~PAUSED")
 			o.onCommand(c.command)
 			s := &randomStepper{operator: o, lab: l, places: map[string][]picture{}}
@@ -58,7 +58,7 @@ func TestEachRequestHasItsStory(t *testing.T) {
 			var stages []string
 			o.play("~─ " + c.title + " ─")
 			for {
-				o.until("a step or the end", func() bool {
+				o.waitFor("a step or the end", func() bool {
 					return o.frame.Run == model.Paused && (o.frame.At != nil || stageUnderWay.FindStringSubmatch(o.text())[2] == "")
 				})
 				s.checkPlaces(s.pictures())
@@ -73,7 +73,7 @@ func TestEachRequestHasItsStory(t *testing.T) {
 				stages = append(stages, head[2])
 				position := o.frame.Position
 				o.pressKeys("right")
-				o.until("the next pause", func() bool { return o.frame.Position > position })
+				o.waitFor("the next pause", func() bool { return o.frame.Position > position })
 			}
 			if !slices.Equal(slices.Compact(stages), c.stages) {
 				t.Errorf("the stages were %q:\n%s", stages, all.String())
@@ -90,7 +90,7 @@ func TestADrainIsSteppedByItsStages(t *testing.T) {
 		beforeReorders = `~Next ═  Reorder replicas for 10 partitions\.`
 		beforeElection = `~Last ━  Reordered replicas for 10 partitions\..*Next ═  Elect leaders for 10 partitions`
 	)
-	o, _ := openScenario(t, "drain", "brokers 3\ntopic orders 30x3\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "drain", "brokers 3\ntopic orders 30x3\nstart:\n wait idle\n")
 	o.play("4|idle|space|~PAUSED")
 	o.onCommand(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
 	o.play("~Next ═  Handle|right|" + beforeReorders + "|right|" + beforeElection)
@@ -101,7 +101,7 @@ func TestADrainIsSteppedByItsStages(t *testing.T) {
 // A step that has begun in the middle of the reorders says how many are left, and takes no work that came meanwhile.
 func TestReordersEndBeforeOtherWork(t *testing.T) {
 	t.Parallel()
-	o, l := openScenario(t, "drain", "brokers 3\ntopic orders 30x3\ntopic clicks assignment 2,3\nstart:\n wait idle\n")
+	o, l := startScenario(t, "drain", "brokers 3\ntopic orders 30x3\ntopic clicks assignment 2,3\nstart:\n wait idle\n")
 	o.play("4|idle|space|~PAUSED")
 	o.onCommand(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
 	o.play("~Next ═  Handle|right|~Next ═  Reorder|u|u|right|~Last ━  Wrote the assignment|u|u|right")
@@ -113,7 +113,7 @@ func TestReordersEndBeforeOtherWork(t *testing.T) {
 // The reorder of an offline partition makes Kafka look for a leader. That it finds none is no failure of the request.
 func TestAReorderThatElectsNobodyIsNoFailure(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "unclean", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n kill broker 2\n"+
+	o, _ := startScenario(t, "unclean", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n kill broker 2\n"+
 		" expect eventually isr orders-0 1\n kill broker 1\n wait idle\n expect eventually leader orders-0 none\n start broker 2\n wait idle\n")
 	o.play("4|idle|space|~PAUSED")
 	o.onCommand(model.MoveLeaders{Goal: model.NamedLeader, Leader: 2, Unclean: true, Scope: model.Scope{Subject: words.TopicSubject("orders")}})
@@ -125,7 +125,7 @@ func TestAReorderThatElectsNobodyIsNoFailure(t *testing.T) {
 
 func TestAKilledBrokerHeadsTheViewBeforeItsSessionExpires(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "killed", "brokers 3\ntopic orders assignment 1,2,3;1,3,2\nlag 200ms\nbury 1m\nsession 1m\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "killed", "brokers 3\ntopic orders assignment 1,2,3;1,3,2\nlag 200ms\nbury 1m\nsession 1m\nstart:\n wait idle\n")
 	o.play("4|idle|space|~PAUSED|K|'2|y|~Broker 2 was killed.*Next ═  Handle|right")
 	o.play("~Broker 2 was killed.*Next ═  Shrink [^:]*: broker 2 has fallen behind")
 }
@@ -133,7 +133,7 @@ func TestAKilledBrokerHeadsTheViewBeforeItsSessionExpires(t *testing.T) {
 // The znodes have the result of an election before its steps are inferred.
 func TestGoingBackAnObserverShowsTheStatesOfThatStep(t *testing.T) {
 	t.Parallel()
-	_, live := openScenario(t, "live", "brokers 3\ntopic orders assignment 3,1,2\nstart:\n wait idle\n")
+	_, live := startScenario(t, "live", "brokers 3\ntopic orders assignment 3,1,2\nstart:\n wait idle\n")
 	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		t.Fatal(err)
@@ -142,7 +142,7 @@ func TestGoingBackAnObserverShowsTheStatesOfThatStep(t *testing.T) {
 	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Time: app.TimeOptions{HistoryBytes: 8 << 20}}, func(s app.Screen) error {
 		o := newOperator(t, s)
 		o.play(`~1 topic|4|~Not known yet\. Press 5 for past events`)
-		o.until("that the controller is followed", func() bool { return o.frame.Following.On })
+		o.waitFor("that the controller is followed", func() bool { return o.frame.Following.On })
 		live.Session().Do(model.KillBroker{Broker: 3})
 		o.play(`~Broker 3 went down.*✓ replicas offline.*│ 1 ● +┝[━ 1]+► +│ +│ 2 ●● .*← to step back`)
 		o.play(`left|~● taking replicas offline.*│ 1 ● +├─+► +│ +│ 3 ●●● `)
@@ -157,12 +157,12 @@ func TestGoingBackAnObserverShowsTheStatesOfThatStep(t *testing.T) {
 
 func TestADrainGoesOnAfterADeath(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "disturbed", "brokers 4\ntopic orders assignment 1,2;4,1\nlag 1m\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "disturbed", "brokers 4\ntopic orders assignment 1,2;4,1\nlag 1m\nstart:\n wait idle\n")
 	o.play("4|idle|space|~PAUSED")
 	o.onCommand(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
 	o.play("~Drain broker 1.*Next ═  Handle|right|~Next ═  Put broker 2 first")
 	o.onCommand(model.Sequence{Commands: []model.Command{model.KillBroker{Broker: 4}, model.ExpireSession{Broker: 4}}})
-	o.until("the death in the queue", func() bool { return o.frame.Registered != nil && o.frame.QueueLen > 0 })
+	o.waitFor("the death in the queue", func() bool { return o.frame.Registered != nil && o.frame.QueueLen > 0 })
 	o.play("right|~Broker 4 went down.*Last ━  Put broker 2 first.*Next ═  Take orders-1 offline|right|right|right")
 	o.play("~Drain broker 1.*✓ replicas reordered ─ ● electing leaders.*► next leader|space")
 	o.play("~✗ not all as planned|N|~broker 1 has.*gained 1 other")
@@ -180,7 +180,7 @@ func litEdges(s *screen) (lit []graph.Edge) {
 
 func TestRunningStepViewDescribesOneEvent(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "return", "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n kill broker 2\n expect eventually isr orders-0 1,3\n")
+	o, _ := startScenario(t, "return", "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n kill broker 2\n expect eventually isr orders-0 1,3\n")
 	o.resize(120, 36)
 	o.play("~1 broker down|S|y|in sync|idle|4")
 	checkContains(t, "after the ISR reports", o.text(), "Broker 2 came up", "onBrokerStartup", "Last ━  Brought 3 replicas on broker 2 online")

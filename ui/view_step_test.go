@@ -14,8 +14,8 @@ import (
 	"kstate/zkwatch"
 )
 
-// plainLab is what plain kstate opens.
-func plainLab(t *testing.T) *operator {
+// startDefaultLab is what plain kstate opens.
+func startDefaultLab(t *testing.T) *operator {
 	t.Helper()
 	l, err := app.StartLab(t.Context(), app.LabOptions{Cluster: lab.Options{Brokers: 3}, KeepLeaders: true, Time: app.TimeOptions{HistoryBytes: 64 << 20}})
 	if err != nil {
@@ -24,7 +24,7 @@ func plainLab(t *testing.T) *operator {
 	t.Cleanup(func() { l.Close() })
 	l.AwaitController(t.Context())
 	o := newOperator(t, l.Screen(t.Context()))
-	o.until("the first findings", func() bool { return o.frame.Attention != nil })
+	o.waitFor("the first findings", func() bool { return o.frame.Attention != nil })
 	checkContains(t, "the first screen", o.text(), "► Step through a deletion")
 	o.play("~kstate.*No problems found.*Step through a deletion.*kstate observe --zookeeper.*6 ●●●●●●.*15 ▇")
 	return o
@@ -33,7 +33,7 @@ func plainLab(t *testing.T) *operator {
 // enter and s start a deletion that waits, and → alone takes it to its end, however quickly it is pressed.
 func TestTheFirstScreenShowsADeletion(t *testing.T) {
 	t.Parallel()
-	o := plainLab(t)
+	o := startDefaultLab(t)
 	o.play("enter|~delete topic orders.*s step  y delete|s|" + strings.Repeat("right|", 9) + `~9 of 9 +deleted.*orders was deleted|~\n RUNNING`)
 	o.play("right|~→: orders was deleted|left|~ PAST |~Next ═  Remove znodes for orders|.|~RUNNING|1|~No problems found.*x demos")
 }
@@ -43,16 +43,16 @@ const electionDialog = `~3 leaders will change.*Demo 2 of 3: broker 2 has restar
 
 func TestTheFirstScreenShowsAnElection(t *testing.T) {
 	t.Parallel()
-	o := plainLab(t)
+	o := startDefaultLab(t)
 	o.play("~Trigger a preferred election|down|enter|" + electionDialog)
 	o.play("2|~press 1 for the preferred election|left|~leaders will change.*No data loss|y")
-	o.until("the preferred leaders", func() bool { return o.frame.View.PreferredReplicaImbalanceCount == 0 })
+	o.waitFor("the preferred leaders", func() bool { return o.frame.View.PreferredReplicaImbalanceCount == 0 })
 }
 
 // Each key is on the screen before it is pressed.
 func TestTheDemosLeadFromOneToTheNext(t *testing.T) {
 	t.Parallel()
-	o := plainLab(t)
+	o := startDefaultLab(t)
 	o.play("~enter start|enter|~Demo 1 of 3: press s|s|~Demo 1 of 3: press →.*Next ═  Take 3 partitions offline.*PAUSED")
 	o.play(strings.Repeat("right|", 9) + "~orders was deleted")
 	o.play("~press enter for the next demo|enter|" + electionDialog)
@@ -90,7 +90,7 @@ func TestFindingsComeBeforeTheDemos(t *testing.T) {
 // Each step says what it has done and what comes next, with the numbers on the edges, and back again.
 func TestADeletionThatWaitsIsToldStepByStep(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "told", deadBroker)
+	o, _ := startScenario(t, "told", deadBrokerScenario)
 	o.play("4|space|~PAUSED|D|'orders|enter|y|~Next ═  Handle event")
 	steps := []string{
 		`Last ━  Queued orders for deletion.\n Next ═  Take 3 partitions offline.\n Effect +In-memory change only`,
@@ -118,7 +118,7 @@ func TestADeletionThatWaitsIsToldStepByStep(t *testing.T) {
 // On a live cluster the same view goes through what the controller did, although the znodes show none of it.
 func TestADeletionIsSteppedThroughOnTheHistory(t *testing.T) {
 	t.Parallel()
-	_, live := openScenario(t, "live", "brokers 3\ntopic orders 3x3\ntopic other 2x2\nstart:\n wait idle\n")
+	_, live := startScenario(t, "live", "brokers 3\ntopic orders 3x3\ntopic other 2x2\nstart:\n wait idle\n")
 	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		t.Fatal(err)
@@ -127,16 +127,16 @@ func TestADeletionIsSteppedThroughOnTheHistory(t *testing.T) {
 	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Time: app.TimeOptions{HistoryBytes: 8 << 20}}, func(s app.Screen) error {
 		o := newOperator(t, s)
 		o.play("~2 topics|4")
-		o.until("that the controller is followed", func() bool { return o.frame.Following.On })
+		o.waitFor("that the controller is followed", func() bool { return o.frame.Following.On })
 		live.Session().Do(model.DeleteTopic{Topic: "orders"})
 		o.play("~9 of 9 +deleted.*orders was deleted")
 		live.Session().Do(model.CreateTopic{Topic: "later", Partitions: 1, ReplicationFactor: 1})
-		o.until("the other topic", func() bool { return o.frame.View.KnowsTopic("later") })
+		o.waitFor("the other topic", func() bool { return o.frame.View.KnowsTopic("later") })
 		o.play("left|~Next ═  .*Remove znodes for orders|left|~9 ✓✓✓✓✓✓✓✓✓.*✓ deleted.*Remove 9 replicas from memory")
 		for range 4 {
 			at := o.frame.Moment()
 			o.pressKeys("left").draw()
-			o.until("an earlier moment", func() bool { return o.frame.Moment() < at })
+			o.waitFor("an earlier moment", func() bool { return o.frame.Moment() < at })
 		}
 		o.play("~0 of 9.*Offline 9 ▇.*▾ stopped.*Ask brokers 1, 2 and 3 to delete 9 replicas")
 		o.play(`esc|~Deletion queue[^\n]*\n +orders [^\n]*~ 0 of 9`)
@@ -196,7 +196,7 @@ func TestTheNextStepOfALargeBatch(t *testing.T) {
 // Keys that come before the frame has caught up take the same steps as slow ones.
 func TestABurstOfArrows(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "burst", deadBroker)
+	o, _ := startScenario(t, "burst", deadBrokerScenario)
 	o.play("4|space|~PAUSED|D|'orders|enter|y|~► orders.*○ queued.*Next ═  Handle|right|right|right|~Next ═  Mark")
 	o.play("left|left|right|right|right|~Last ━  Marked.*PAUSED")
 }
@@ -204,7 +204,7 @@ func TestABurstOfArrows(t *testing.T) {
 // If the controller deletes two topics at once, the sentences count the one that is followed, and name the other.
 func TestTwoDeletionsAtOnce(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "two", "brokers 1\ntopic clicks 2x1\ntopic orders 3x1\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "two", "brokers 1\ntopic clicks 2x1\ntopic orders 3x1\nstart:\n wait idle\n")
 	o.play("4|space|~PAUSED|D|'clicks|enter|y|~clicks marked|D|'orders|enter|y|~orders marked|~Next ═  Handle")
 	o.play("right|~Next ═  Take 3 partitions offline|right|~Last ━  Took 3 partitions offline")
 	o.play("right|right|right|right|~Next ═  Remove 2 replicas in clicks from memory")
@@ -273,7 +273,7 @@ func TestTheEdgesCountWhatTheSentenceCounts(t *testing.T) {
 
 func TestAnObserverCountsISRChanges(t *testing.T) {
 	t.Parallel()
-	_, live := openScenario(t, "live", "brokers 3\ntopic orders 6x3\nstart:\n wait idle\n")
+	_, live := startScenario(t, "live", "brokers 3\ntopic orders 6x3\nstart:\n wait idle\n")
 	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		t.Fatal(err)
@@ -283,11 +283,11 @@ func TestAnObserverCountsISRChanges(t *testing.T) {
 		o := newOperator(t, s)
 		o.resize(160, 50)
 		o.play("~1 topic|3|3|~ENDPOINTS|5")
-		o.until("that the controller is followed", func() bool { return o.frame.Following.On })
+		o.waitFor("that the controller is followed", func() bool { return o.frame.Following.On })
 		live.Session().Do(model.KillBroker{Broker: 2})
 		o.play("~broker 2 went down.*2 leaders moved")
 		live.Session().Do(model.StartBroker{Broker: 2})
-		o.until("six ISRs, in one event or several", func() bool {
+		o.waitFor("six ISRs, in one event or several", func() bool {
 			sum := 0
 			for _, m := range regexp.MustCompile(`broker 2 rejoined (\d) ISR`).FindAllStringSubmatch(o.text(), -1) {
 				sum += int(m[1][0] - '0')
@@ -303,7 +303,7 @@ func TestAnObserverCountsISRChanges(t *testing.T) {
 
 func TestDeletionDemoStaysPausedWhenTheSessionExpires(t *testing.T) {
 	t.Parallel()
-	o := plainLab(t)
+	o := startDefaultLab(t)
 	o.play("~enter start|enter|~press s|right|~Next ═  Take 3 partitions")
 	forgetful := *o.frame
 	forgetful.View = model.NewCluster().Freeze()

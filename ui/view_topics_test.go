@@ -26,7 +26,7 @@ func TestBrokersBesideKafkasController(t *testing.T) {
 
 func TestATopicIsHealthyOnlyIfNothingIsWrong(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "why", "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "why", "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n")
 	o.play("2|w|~orders is healthy|K|'3|y|~because broker 3 is down")
 	o.play(`2|enter|w|~Evidence|end|~log dir.*\n│ +3 +no +no +unknown `)
 }
@@ -109,13 +109,13 @@ func TestSizeFilterCountsUnknownTopics(t *testing.T) {
 
 func TestSizeFollowsTheLab(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "sizes", "brokers 3\ntopic orders 1x3\nstart:\n expect eventually writable orders-0\n produce 400 to orders-0\n wait idle\n")
+	o, _ := startScenario(t, "sizes", "brokers 3\ntopic orders 1x3\nstart:\n expect eventually writable orders-0\n produce 400 to orders-0\n wait idle\n")
 	o.play(`2|~orders .* 120.0 kB|D|~It will erase 120.0 kB|esc|K|ctrl+u|'3|y|~>=80.0 kB`)
 }
 
 func TestScenarioRecordsAreReplicated(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "records", "brokers 3\ntopic orders assignment 1,2\nrecords 400\nstart:\n wait idle\n")
+	o, _ := startScenario(t, "records", "brokers 3\ntopic orders assignment 1,2\nrecords 400\nstart:\n wait idle\n")
 
 	o.play(`2|~orders .* 80.0 kB`)
 	if got := o.frame.History.Episodes.Len(); got != 1 {
@@ -129,7 +129,7 @@ func TestScenarioRecordsAreReplicated(t *testing.T) {
 func TestTopicColumnsSurviveLongNames(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("production")
-	o, _ := openScenario(t, "production", text)
+	o, _ := startScenario(t, "production", text)
 
 	for _, w := range []int{120, 160} {
 		o.resize(w, 36)

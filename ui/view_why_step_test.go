@@ -16,7 +16,7 @@ start:
 
 // stepIntoDeletion returns a dashboard that is paused before the first phase of the deletion of orders.
 func stepIntoDeletion(t *testing.T) *operator {
-	o, _ := openScenario(t, "why", whyStepLab)
+	o, _ := startScenario(t, "why", whyStepLab)
 	o.resize(160, 48)
 	o.play("idle|2|down|D|~delete topic orders|s|~Next ═  Take orders-0 offline")
 	return o
@@ -56,7 +56,7 @@ func TestWhyExplainsASingleRequest(t *testing.T) {
 	for !strings.Contains(o.text(), "Next ═  Send UpdateMetadata") {
 		position := o.frame.Position
 		o.pressKeys("right")
-		o.until("the next call", func() bool { return o.frame.Position > position && o.frame.Run == model.Paused })
+		o.waitFor("the next call", func() bool { return o.frame.Position > position && o.frame.Run == model.Paused })
 	}
 	o.play("w|~Next: Send UpdateMetadata.*with -2 as the leader")
 }
@@ -73,7 +73,7 @@ func TestWhyBeginsWithTheFailureOfTheLastStep(t *testing.T) {
 
 func TestWhyGivesTheDecisionOfAnElection(t *testing.T) {
 	t.Parallel()
-	o, _ := openScenario(t, "why", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n pause\n kill broker 1\n")
+	o, _ := startScenario(t, "why", "brokers 2\ntopic orders assignment 1,2\nstart:\n wait idle\n pause\n kill broker 1\n")
 	o.resize(160, 48)
 
 	o.play("4|~PAUSED|~Next ═  Handle event|w|~Next: Handle event.*as long as its ephemeral znode exists|esc")
