@@ -41,12 +41,12 @@ func harmsIn(row string) (h harms) {
 	return h
 }
 
-func brokenStage(r *rand.Rand) *stage {
+func newBrokenCluster(r *rand.Rand) *simCluster {
 	brokers := 3 + r.IntN(4)
 	topics := []string{model.GroupMetadataTopic, "t.a", "t.b", "t.c", "t.d", "t.e"}
-	s := stageOf(func(s *stage) {
+	s := newSimClusterWith(func(s *simCluster) {
 		for id := range brokers {
-			s.start(int32(id + 1))
+			s.startBroker(int32(id + 1))
 		}
 		for _, name := range topics {
 			lists, factor := make([][]int32, 1+r.IntN(4)), 1+r.IntN(3)
@@ -55,18 +55,18 @@ func brokenStage(r *rand.Rand) *stage {
 					lists[n] = append(lists[n], int32(id+1))
 				}
 			}
-			s.topic(name, lists...)
+			s.createTopic(name, lists...)
 		}
 	})
-	s.settings = []*config.Broker{nil, withMinISR(1), withMinISR(2), withMinISR(3)}[r.IntN(4)]
+	s.settings = []*config.Broker{nil, configWithMinISR(1), configWithMinISR(2), configWithMinISR(3)}[r.IntN(4)]
 	for _, id := range r.Perm(brokers)[:1+r.IntN(brokers-1)] {
-		s.kill(int32(id + 1)).rest()
+		s.killBroker(int32(id + 1)).runUntilIdle()
 		if r.IntN(3) == 0 { // it comes back, and stays out of sync
-			s.start(int32(id + 1)).rest()
+			s.startBroker(int32(id + 1)).runUntilIdle()
 		}
 	}
 	if r.IntN(3) == 0 {
-		s.deleteTopic("t.c").rest()
+		s.deleteTopic("t.c").runUntilIdle()
 	}
 	return s
 }
@@ -75,7 +75,7 @@ func brokenStage(r *rand.Rand) *stage {
 func TestAllPanelsAgree(t *testing.T) {
 	for seed := range rounds.Of(30, 1000) {
 		t.Run(itoa(seed), func(t *testing.T) {
-			s := brokenStage(rand.New(rand.NewPCG(uint64(seed), 0)))
+			s := newBrokenCluster(rand.New(rand.NewPCG(uint64(seed), 0)))
 			defer s.engine.Close()
 			audited, err := audit.New(state.SnapshotOf(s.Store.Znodes(), s.settings))
 			if err != nil {

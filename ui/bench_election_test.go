@@ -9,15 +9,15 @@ import (
 	"kstate/model"
 )
 
-// largeStage has that many partitions, in topics of a hundred.
-func largeStage(partitions int) *stage {
-	s := stageOf(func(s *stage) {
-		s.tape.off = true
+// newLargeCluster has that many partitions, in topics of a hundred.
+func newLargeCluster(partitions int) *simCluster {
+	s := newSimClusterWith(func(s *simCluster) {
+		s.recorder.disabled = true
 		for id := range int32(3) {
-			s.start(id + 1)
+			s.startBroker(id + 1)
 		}
 		for i := range partitions / 100 {
-			s.topic(fmt.Sprintf("topic-%05d", i), slices.Repeat([][]int32{{1, 2, 3}}, 100)...)
+			s.createTopic(fmt.Sprintf("topic-%05d", i), slices.Repeat([][]int32{{1, 2, 3}}, 100)...)
 		}
 	})
 	s.history = model.NewHistory(1 << 30)
@@ -25,19 +25,19 @@ func largeStage(partitions int) *stage {
 }
 
 // electAll runs an election of all partitions up to its write.
-func (s *stage) electAll() {
+func (s *simCluster) electAll() {
 	s.Push(&model.OperatorElects{Strategy: model.OfflineStrategy, Partitions: engine.PartitionsOf(s.engine.View(), model.Subject{})})
-	s.takeUntil(isWrite)
+	s.runUntil(isWrite)
 }
 
 // BenchmarkElection100000 steps through an election of 100,000 partitions: the controller's work, the history, and
 // the Step view before and after the write. "paused" is each further frame before the write.
 func BenchmarkElection100000(b *testing.B) {
-	s := largeStage(100_000)
+	s := newLargeCluster(100_000)
 	defer s.engine.Close()
-	screen := newScreen(s.bareFrame(), 160, 50).showView("Step")
+	screen := newScreen(s.frameWithoutFindings(), 160, 50).showView("Step")
 	show := func() {
-		screen.setFrame(s.bareFrame())
+		screen.setFrame(s.frameWithoutFindings())
 		screen.draw()
 	}
 	b.Run("step", func(b *testing.B) {
@@ -45,7 +45,7 @@ func BenchmarkElection100000(b *testing.B) {
 		for b.Loop() {
 			s.electAll()
 			show()
-			s.rest()
+			s.runUntilIdle()
 			show()
 		}
 	})
@@ -61,12 +61,12 @@ func BenchmarkElection100000(b *testing.B) {
 
 func TestAPausedFrameDoesNotGrowWithTheElection(t *testing.T) {
 	allocations := func(partitions int) float64 {
-		s := largeStage(partitions)
+		s := newLargeCluster(partitions)
 		defer s.engine.Close()
 		s.electAll()
-		screen := newScreen(s.bareFrame(), 160, 50).showView("Step")
+		screen := newScreen(s.frameWithoutFindings(), 160, 50).showView("Step")
 		return testing.AllocsPerRun(2, func() {
-			screen.setFrame(s.bareFrame())
+			screen.setFrame(s.frameWithoutFindings())
 			screen.draw()
 		})
 	}
@@ -77,12 +77,12 @@ func TestAPausedFrameDoesNotGrowWithTheElection(t *testing.T) {
 
 // BenchmarkDeath100000 draws the frames of a broker's death among 100,000 partitions. Each has 3,000 new records.
 func BenchmarkDeath100000(b *testing.B) {
-	s := largeStage(100_000)
+	s := newLargeCluster(100_000)
 	defer s.engine.Close()
 	var frames []*model.Frame
-	s.kill(1).takeUntil(func(model.Step) bool {
-		if s.steps%3000 == 0 {
-			f := s.bareFrame()
+	s.killBroker(1).runUntil(func(model.Step) bool {
+		if s.stepCount%3000 == 0 {
+			f := s.frameWithoutFindings()
 			f.Run = model.Running
 			frames = append(frames, f)
 		}
@@ -105,17 +105,17 @@ func BenchmarkDeath100000(b *testing.B) {
 // BenchmarkSteppedDeath100000 draws the frames at each stop of a broker's death among 100,000 partitions. "forecast" is the
 // work for one stop, which runs beside the screen.
 func BenchmarkSteppedDeath100000(b *testing.B) {
-	s := largeStage(100_000)
+	s := newLargeCluster(100_000)
 	defer s.engine.Close()
-	s.tape.off = false
+	s.recorder.disabled = false
 	s.engine.TraceOrigins()
 	stop := 0
-	s.kill(1).takeUntil(func(at model.Step) bool {
+	s.killBroker(1).runUntil(func(at model.Step) bool {
 		if !s.history.BeginsPhase(at) {
 			return false
 		}
 		stop++
-		f := s.bareFrame()
+		f := s.frameWithoutFindings()
 		b.Run(fmt.Sprint("forecast ", stop), func(b *testing.B) {
 			for b.Loop() {
 				f.Forecast = s.forecast(*f)

@@ -14,21 +14,21 @@ import (
 // BenchmarkHome100000 draws Home for 100,000 partitions on 30 brokers, of which three are down. A deletion waits for them.
 func BenchmarkHome100000(b *testing.B) {
 	const brokers = 30
-	s := stageOf(func(s *stage) {
+	s := newSimClusterWith(func(s *simCluster) {
 		for id := range int32(brokers) {
-			s.start(id + 1)
+			s.startBroker(id + 1)
 		}
 		for t := range int32(1000) {
 			lists := make([][]int32, 100)
 			for n := range int32(len(lists)) {
 				lists[n] = []int32{(t+n)%brokers + 1, (t+n+1)%brokers + 1, (t+n+2)%brokers + 1}
 			}
-			s.topic(fmt.Sprintf("topic-%04d", t), lists...)
+			s.createTopic(fmt.Sprintf("topic-%04d", t), lists...)
 		}
 	})
 	defer s.engine.Close()
-	s.kill(1).kill(2).kill(3).rest()
-	f := s.deleteTopic("topic-0000").run(nil)
+	s.killBroker(1).killBroker(2).killBroker(3).runUntilIdle()
+	f := s.deleteTopic("topic-0000").frameWhenIdle()
 	for _, size := range [][2]int{{80, 24}, {120, 36}, {200, 50}} {
 		b.Run(fmt.Sprintf("%dx%d", size[0], size[1]), func(b *testing.B) {
 			screen := newScreen(f, size[0], size[1])
@@ -47,27 +47,27 @@ func BenchmarkHome100000(b *testing.B) {
 func BenchmarkInspect100000(b *testing.B) {
 	const topics = 10_000
 	name := func(i int) string { return fmt.Sprintf("topic-%05d", i) }
-	st := stageOf(func(s *stage) {
-		s.tape.off = true
+	st := newSimClusterWith(func(s *simCluster) {
+		s.recorder.disabled = true
 		for id := range int32(3) {
-			s.start(id + 1)
+			s.startBroker(id + 1)
 		}
 		for i := range topics {
-			s.topic(name(i), slices.Repeat([][]int32{{1, 2, 3}, {2, 3, 1}}, 5)...)
+			s.createTopic(name(i), slices.Repeat([][]int32{{1, 2, 3}, {2, 3, 1}}, 5)...)
 		}
 	})
 	defer st.engine.Close()
 	st.history = model.NewHistory(1 << 30)
 	found := st.frame().Attention
 	request := model.Inspect{Tree: true}
-	before := newInspection(st.bareFrame(), st.Store.Znodes(), request).Now
+	before := newInspection(st.frameWithoutFindings(), st.Store.Znodes(), request).Now
 	var frames []*model.Frame
-	first := st.steps
-	st.kill(1).takeUntil(func(model.Step) bool {
-		if (st.steps-first)%25_000 != 24_999 {
+	first := st.stepCount
+	st.killBroker(1).runUntil(func(model.Step) bool {
+		if (st.stepCount-first)%25_000 != 24_999 {
 			return false
 		}
-		f := st.bareFrame()
+		f := st.frameWithoutFindings()
 		f.Run = model.Running
 		f.Attention = found
 		f.Inspection = newInspection(f, st.Store.Znodes(), request)

@@ -29,18 +29,18 @@ type controlRig struct {
 	session *debugger.Session
 
 	mu      sync.Mutex
-	cluster *stage
+	cluster *simCluster
 	newest  model.Frame
 	erased  losses
 }
 
 // newControlRig returns a paused controller, whose cluster has the topic orders.
 func newControlRig(t *testing.T, w, h int) *controlRig {
-	r := &controlRig{screen: newScreen(nil, w, h), t: t, cluster: ordersStage([]int32{1, 2, 3})}
+	r := &controlRig{screen: newScreen(nil, w, h), t: t, cluster: newOrdersCluster([]int32{1, 2, 3})}
 	r.cluster.engine.Close()
 	r.cluster.write(server.Delete(model.ControllerPath, server.AnyVersion))
 	settings := engine.DefaultConfig(1)
-	brokerSettings := state.DefaultConfig().With(withMinISR(1))
+	brokerSettings := state.DefaultConfig().With(configWithMinISR(1))
 	breakpoints := &debugger.Breakpoints{}
 	r.session = debugger.NewSession(debugger.Options{
 		Engine: engine.New(settings), Env: r, Mode: model.ControlMode, Paused: true, Breakpoints: breakpoints,

@@ -110,7 +110,7 @@ func (p *deletionPlay) changeTopic(topic string) (what string) {
 		return "remove the request for " + topic
 	case p.exists(marker):
 	case !p.exists(model.TopicPath(topic)):
-		p.cluster.topic(topic, rigTopics[topic]...)
+		p.cluster.createTopic(topic, rigTopics[topic]...)
 		return "create " + topic
 	case n < 2 && !p.exists(model.ReassignPartitionsPath):
 		p.reassign(topic)
@@ -146,10 +146,10 @@ func (p *deletionPlay) changeBroker(id int32) (what string) {
 	delete(p.silent, id)
 	switch {
 	case !p.exists(model.BrokerIDPath(id)):
-		p.cluster.start(id)
+		p.cluster.startBroker(id)
 		return "start " + itoa(id)
 	case p.random.IntN(4) > 0:
-		p.cluster.kill(id)
+		p.cluster.killBroker(id)
 		return "kill " + itoa(id)
 	case waiting == nil:
 		p.silent[id] = &backlog{}
@@ -174,7 +174,7 @@ func (p *deletionPlay) failOver(ops ...server.Op) {
 		clear(p.unanswered)
 		p.missedResponse = false
 		p.missedWrite = false
-		p.cluster.Store.Multi(p.cluster.brokers, append(ops, server.Delete(model.ControllerPath, server.AnyVersion)))
+		p.cluster.Store.Multi(p.cluster.brokerSession, append(ops, server.Delete(model.ControllerPath, server.AnyVersion)))
 	})
 	// The steps follow each other quickly, because an observer gives up on a controller that stands still.
 	for p.pass(40 * time.Millisecond); isStepped && p.lab.frame.At != nil; p.pass(40 * time.Millisecond) {

@@ -24,7 +24,7 @@ func (p *deletionPlay) do(changes ...func(*deletionPlay)) {
 
 func deleteOrders(p *deletionPlay) { p.cluster.deleteTopic("orders") }
 
-func killing(id int32) func(*deletionPlay) { return func(p *deletionPlay) { p.cluster.kill(id) } }
+func killing(id int32) func(*deletionPlay) { return func(p *deletionPlay) { p.cluster.killBroker(id) } }
 
 func removing(path string) func(*deletionPlay) {
 	return func(p *deletionPlay) { p.cluster.write(server.Delete(path, server.AnyVersion)) }
@@ -128,7 +128,7 @@ func TestObserverNeverBlamesAMoveThatTheControllerIgnored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newDeletionPlay(t, 0)
 		silence := func(p *deletionPlay) { p.silent[2] = &backlog{} }
-		p.do(func(p *deletionPlay) { p.reassign("orders") }, silence, deleteOrders, killing(2), func(p *deletionPlay) { p.cluster.start(2) })
+		p.do(func(p *deletionPlay) { p.reassign("orders") }, silence, deleteOrders, killing(2), func(p *deletionPlay) { p.cluster.startBroker(2) })
 		p.check()
 		if x, _ := p.observer.following.Deletion(p.observer.frame, "orders"); p.faults != nil || !strings.Contains(words.BlockersText(x.BlockedBy), "a broker's response") {
 			t.Errorf("%v\n%s", p.faults, p.observer.text())

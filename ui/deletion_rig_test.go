@@ -33,7 +33,7 @@ type deletionRig struct {
 	journal       string // the observer's
 
 	mu       sync.Mutex
-	cluster  *stage
+	cluster  *simCluster
 	silent   map[int32]*backlog
 	rejected func(*model.Op) bool // the next such write fails; may be nil
 }
@@ -72,16 +72,16 @@ var rigTopics = map[string][][]int32{"orders": {{1, 2, 3}, {2, 3, 1}}, "clicks":
 func newDeletionRig(t *testing.T) *deletionRig {
 	r := &deletionRig{t: t, silent: map[int32]*backlog{}, lab: &feed{screen: newScreen(nil, 140, 40)}, observer: &feed{screen: newScreen(nil, 140, 40)}}
 	store := server.NewStore(server.Options{FirstZxid: 1})
-	r.cluster = &stage{World: world.New(world.Options{Store: store, Respond: r.respond, May: r.may})}
-	r.cluster.brokers = r.cluster.Session // a controller shares its broker's session
+	r.cluster = &simCluster{World: world.New(world.Options{Store: store, Respond: r.respond, May: r.may})}
+	r.cluster.brokerSession = r.cluster.Session // a controller shares its broker's session
 	for _, path := range []string{"/brokers", model.BrokerIDsPath, model.TopicsPath, "/admin", model.DeleteTopicsPath} {
 		r.cluster.write(server.Create(path, nil, 0))
 	}
 	for id := range int32(rigController) {
-		r.cluster.start(id + 1)
+		r.cluster.startBroker(id + 1)
 	}
 	for _, name := range slices.Sorted(maps.Keys(rigTopics)) {
-		r.cluster.topic(name, rigTopics[name]...)
+		r.cluster.createTopic(name, rigTopics[name]...)
 	}
 	r.startLab()
 	time.Sleep(time.Second)
@@ -98,7 +98,7 @@ func (r *deletionRig) startLab() {
 		HistoryBytes: 1 << 24, Znodes: func() model.Znodes { return new(r.znodes()) }})
 	commands := make(chan model.Command, 1024)
 	r.lab.onCommand = func(c model.Command) { commands <- c }
-	given := state.DefaultConfig().With(withMinISR(1))
+	given := state.DefaultConfig().With(configWithMinISR(1))
 	go r.session.Run(r.t.Context())
 	go timeline.Run(r.t.Context(), timeline.Options{
 		Frames: r.session.Frames(), Do: r.session.Do, Commands: commands, Breakpoints: breakpoints, Show: r.lab.show,
@@ -121,7 +121,7 @@ func (r *deletionRig) startObserver(store *server.Store) {
 		zk.Close()
 		time.Sleep(time.Minute) // the client's goroutines end on timers
 	})
-	options := app.ObserveOptions{Conn: conn, Source: "lab", Given: withMinISR(1), Time: app.TimeOptions{HistoryBytes: 1 << 24}}
+	options := app.ObserveOptions{Conn: conn, Source: "lab", Given: configWithMinISR(1), Time: app.TimeOptions{HistoryBytes: 1 << 24}}
 	options.Journal.Path = r.journal
 	opened := make(chan app.Screen)
 	go app.Observe(r.t.Context(), options, func(s app.Screen) error {

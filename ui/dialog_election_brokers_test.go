@@ -105,9 +105,9 @@ func TestCancelledReassignmentIsNotCalledAccepted(t *testing.T) {
 }
 
 func TestDrainOfADownBrokerSaysThatItLeadsNothing(t *testing.T) {
-	stage := newStage()
+	stage := newSimCluster()
 	defer stage.engine.Close()
-	stage.kill(1).rest()
+	stage.killBroker(1).runUntilIdle()
 	old := leaders.Cluster{View: stage.frame().View, Release: model.Release{}.Until(model.IBP_2_2_IV0)} // it can't reorder them
 	p := leaders.Plan(old, model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
 	if p.Outcome != "no partition is led by broker 1 now" {

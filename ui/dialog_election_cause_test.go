@@ -66,12 +66,12 @@ func TestStrategyDialogClosesWithItsCommand(t *testing.T) {
 
 // Broker 2 is back in sync, so an election of all partitions would give it its leaders.
 func TestOfflineStrategyLeavesOnlinePartitionsAlone(t *testing.T) {
-	s := newStage()
+	s := newSimCluster()
 	defer s.engine.Close()
-	s.kill(2).rest()
-	s.start(2).rest()
-	s.catchUp().rest()
-	screen := newScreen(s.kill(3).run(nil), 80, 24).pressKeys("V").answerElectionPreview().pressKeys("2").answerElectionPreview()
+	s.killBroker(2).runUntilIdle()
+	s.startBroker(2).runUntilIdle()
+	s.expandISRs().runUntilIdle()
+	screen := newScreen(s.killBroker(3).frameWhenIdle(), 80, 24).pressKeys("V").answerElectionPreview().pressKeys("2").answerElectionPreview()
 	checkContains(t, "the tab", screen.text(), "for 1 offline partition", "No leaders would change.", "audit-0")
 }
 

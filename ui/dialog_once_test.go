@@ -21,14 +21,14 @@ func (s *screen) styleOf(t *testing.T, text string) style {
 }
 
 func TestAVerdictIsGreenOnlyWithoutAWarning(t *testing.T) {
-	s := ordersStage([]int32{3, 1, 2}, []int32{4})
+	s := newOrdersCluster([]int32{3, 1, 2}, []int32{4})
 	defer s.engine.Close()
-	s.kill(3).rest()
-	s.start(3).rest()
-	if screen := newScreen(s.catchUp().run(nil), 80, 24).pressKeys("V", "1").answerElectionPreview(); screen.styleOf(t, "No data loss") != good {
+	s.killBroker(3).runUntilIdle()
+	s.startBroker(3).runUntilIdle()
+	if screen := newScreen(s.expandISRs().frameWhenIdle(), 80, 24).pressKeys("V", "1").answerElectionPreview(); screen.styleOf(t, "No data loss") != good {
 		t.Errorf("without a warning:\n%s", screen.text())
 	}
-	screen := newScreen(s.kill(4).run(nil), 80, 24).pressKeys("V", "1").answerElectionPreview()
+	screen := newScreen(s.killBroker(4).frameWhenIdle(), 80, 24).pressKeys("V", "1").answerElectionPreview()
 	if checkContains(t, "the warning", screen.text(), "1 partition will stay offline"); screen.styleOf(t, "No data loss") == good {
 		t.Errorf("above a warning:\n%s", screen.text())
 	}
@@ -62,10 +62,10 @@ func TestEnterGoesToTheFieldThatIsMissing(t *testing.T) {
 }
 
 func TestHomeListsAsManyDeletionsAsItHasRows(t *testing.T) {
-	s := newStage()
+	s := newSimCluster()
 	defer s.engine.Close()
-	s.kill(3).rest()
-	f := s.deleteTopic("audit").deleteTopic("clicks").deleteTopic("orders").run(nil)
+	s.killBroker(3).runUntilIdle()
+	f := s.deleteTopic("audit").deleteTopic("clicks").deleteTopic("orders").frameWhenIdle()
 	checkContains(t, "one row", newScreen(f, 80, 24).text(), "Deletion queue ─ 1 of 3 topics")
 	if text := newScreen(f, 120, 44).text(); strings.Count(text, "▱ waiting for broker 3") != 3 {
 		t.Errorf("%s", text)

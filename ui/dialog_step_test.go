@@ -180,12 +180,12 @@ func (c *questionCrawler) checkReason(keys []string, change model.Command, s *sc
 // to step.
 func TestEveryQuestionOffersAStep(t *testing.T) {
 	t.Parallel()
-	stage := newStage()
+	stage := newSimCluster()
 	defer stage.engine.Close()
-	stage.kill(1).rest()
-	stage.start(1).rest()
-	stage.catchUp().rest()
-	trouble := stage.kill(3).run(nil)
+	stage.killBroker(1).runUntilIdle()
+	stage.startBroker(1).runUntilIdle()
+	stage.expandISRs().runUntilIdle()
+	trouble := stage.killBroker(3).frameWhenIdle()
 	planned := []string{"model.DeleteTopic", "model.CreateTopic", "model.AddPartitions", "model.Reassign", "model.RunElection"}
 	for mode, wanted := range map[model.Mode][]string{
 		model.LabMode:     then(planned, "model.KillBroker", "model.ShutDownBroker", "model.StartBroker", "model.CutBroker", "model.ChangeSetting"),

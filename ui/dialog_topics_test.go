@@ -42,10 +42,10 @@ func TestCreateTopicSaysWhyANameIsTaken(t *testing.T) {
 }
 
 func TestDeletionQuestionNamesTheBrokersThatAreDown(t *testing.T) {
-	s := ordersStage([]int32{3, 1, 2}, []int32{1, 2, 3})
+	s := newOrdersCluster([]int32{3, 1, 2}, []int32{1, 2, 3})
 	defer s.engine.Close()
-	if got := deletionWarnings(s.kill(4).run(nil), "orders"); len(got) != 1 {
+	if got := deletionWarnings(s.killBroker(4).frameWhenIdle(), "orders"); len(got) != 1 {
 		t.Errorf("broker 4 has no replica: %q", got)
 	}
-	checkContains(t, "the prompt", newScreen(s.kill(3).run(nil), 80, 24).pressKeys("2", "D").text(), "can't finish without broker 3", "immediately")
+	checkContains(t, "the prompt", newScreen(s.killBroker(3).frameWhenIdle(), 80, 24).pressKeys("2", "D").text(), "can't finish without broker 3", "immediately")
 }

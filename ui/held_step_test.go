@@ -65,9 +65,9 @@ func TestQSaysWhyItCannotAbandon(t *testing.T) {
 }
 
 func outdatedFrame(risk model.Risk) *model.Frame {
-	s := ordersStage([]int32{3, 1, 2})
+	s := newOrdersCluster([]int32{3, 1, 2})
 	defer s.engine.Close()
-	f := s.kill(3).atElection().frame()
+	f := s.killBroker(3).runUntilLeaderChosen().frame()
 	f.Mode, f.ContinuesAt, f.DropsStep = model.ControlMode, f.Now+20_000, true
 	f.Outdated = &model.Outdated{Change: "broker 1 is down", Cost: "leave orders-0 without a working leader"}
 	f.Registered = map[int32]int64{2: 1, 4: 1}
@@ -126,12 +126,12 @@ func TestAnAbandonedDeletionLeavesNoFinding(t *testing.T) {
 
 // A broker repeats its request to shut down while the controller is held. By then its replicas have left their ISRs.
 func TestARepeatedShutdownAnnouncesNoWrite(t *testing.T) {
-	s := ordersStage(slices.Repeat([][]int32{{1, 2, 3}}, model.MembersKept+1)...)
+	s := newOrdersCluster(slices.Repeat([][]int32{{1, 2, 3}}, model.MembersKept+1)...)
 	defer s.engine.Close()
-	s.shutDown(3)
-	s.rest()
-	s.shutDown(3)
-	s.takeUntil(func(at model.Step) bool { _, moves := at.(*model.MoveReplica); return moves })
+	s.requestShutdown(3)
+	s.runUntilIdle()
+	s.requestShutdown(3)
+	s.runUntil(func(at model.Step) bool { _, moves := at.(*model.MoveReplica); return moves })
 	if text := newScreen(s.frame(), 80, 24).pressKeys("4").text(); !strings.Contains(text, "Next ═  Take") || strings.Contains(text, "in ZooKeeper;") {
 		t.Errorf("got:\n%s", text)
 	}

@@ -61,7 +61,7 @@ func shownCounts(text string) map[string]int {
 
 // incident breaks and repairs a random cluster.
 type incident struct {
-	*stage
+	*simCluster
 	random *rand.Rand
 	up     []bool // by the broker's id, less one
 	topics int
@@ -69,8 +69,8 @@ type incident struct {
 
 func newIncident(random *rand.Rand) *incident {
 	x := &incident{random: random, up: make([]bool, 3+random.IntN(1+random.IntN(20)))}
-	x.stage = stageOf(func(s *stage) {
-		x.stage = s
+	x.simCluster = newSimClusterWith(func(s *simCluster) {
+		x.simCluster = s
 		for i := range x.up {
 			x.toggleBroker(i)
 		}
@@ -86,9 +86,9 @@ func newIncident(random *rand.Rand) *incident {
 
 func (x *incident) toggleBroker(i int) {
 	if x.up[i] {
-		x.kill(int32(i + 1))
+		x.killBroker(int32(i + 1))
 	} else {
-		x.start(int32(i + 1))
+		x.startBroker(int32(i + 1))
 	}
 	x.up[i] = !x.up[i]
 }
@@ -101,7 +101,7 @@ func (x *incident) addTopic() {
 		}
 	}
 	x.topics++
-	x.topic(strings.Repeat("a.long.name.", x.random.IntN(6))+"topic"+itoa(x.topics), lists...)
+	x.createTopic(strings.Repeat("a.long.name.", x.random.IntN(6))+"topic"+itoa(x.topics), lists...)
 }
 
 // next makes one change, and returns the frames that show it: some of them in the middle of an event.
@@ -117,12 +117,12 @@ func (x *incident) next() (frames []*model.Frame) {
 			}
 		}
 	case 2:
-		x.catchUp()
+		x.expandISRs()
 	default:
 		x.toggleBroker(x.random.IntN(min(len(x.up), 4)))
 	}
 	x.Now += 2000
-	x.takeUntil(func(at model.Step) bool {
+	x.runUntil(func(at model.Step) bool {
 		if x.history.BeginsPhase(at) && x.random.IntN(8) == 0 {
 			f := x.frame()
 			f.Run = model.Running
@@ -188,10 +188,10 @@ func TestHomeHoldsStill(t *testing.T) {
 
 // An observer sees the znodes go before it has inferred the last steps of their deletion.
 func TestATopicWithoutZnodesIsDeleted(t *testing.T) {
-	stage := newStage()
+	stage := newSimCluster()
 	defer stage.engine.Close()
-	blocked := stage.kill(3).deleteTopic("clicks").run(nil)
-	gone := stage.start(3).run(nil)
+	blocked := stage.killBroker(3).deleteTopic("clicks").frameWhenIdle()
+	gone := stage.startBroker(3).frameWhenIdle()
 	gone.History = blocked.History
 	s := newScreen(nil, 200, 50)
 	for _, f := range []*model.Frame{blocked, gone} {
@@ -257,9 +257,9 @@ func cutFault(text string, f *model.Frame) string {
 
 // f must not offer the fix of a lesser finding because the cursor was moved before the worst one came.
 func TestTheCursorReturnsToTheWorstFinding(t *testing.T) {
-	stage := newStage()
+	stage := newSimCluster()
 	defer stage.engine.Close()
-	s := newScreen(stage.kill(2).run(nil), 80, 24).pressKeys("down")
+	s := newScreen(stage.killBroker(2).frameWhenIdle(), 80, 24).pressKeys("down")
 	moved := s.home.cursor
 	s.setFrame(stage.frame())
 	if s.text(); s.home.cursor != moved {
@@ -267,7 +267,7 @@ func TestTheCursorReturnsToTheWorstFinding(t *testing.T) {
 	}
 	for name, next := range map[string]func() *model.Frame{
 		"another lab":     func() *model.Frame { f := stage.frame(); f.Resets++; return f },
-		"a worse finding": func() *model.Frame { return stage.start(2).kill(3).run(nil) },
+		"a worse finding": func() *model.Frame { return stage.startBroker(2).killBroker(3).frameWhenIdle() },
 	} {
 		s := newScreen(stage.frame(), 80, 24).pressKeys("down")
 		f := next()

@@ -45,8 +45,8 @@ func walkPartitions(t *testing.T, f *model.Frame, by *facts.PartitionRanking) []
 }
 
 func TestPartitionsAreWorstFirst(t *testing.T) {
-	stage := productionStage(t)
-	f := stage.kill(5).run(nil)
+	stage := newProductionCluster(t)
+	f := stage.killBroker(5).frameWhenIdle()
 	by := facts.RankPartitions(f)
 	rows := walkPartitions(t, f, by)
 	var kinds []string
@@ -61,10 +61,10 @@ func TestPartitionsAreWorstFirst(t *testing.T) {
 	if got := slices.Compact(kinds); !slices.Equal(got, []string{"no", "no acks=all", "under-replicated", "yes"}) {
 		t.Errorf("the order is %q", got)
 	}
-	if !slices.Equal(walkPartitions(t, stage.kill(1).run(nil), by), rows) {
+	if !slices.Equal(walkPartitions(t, stage.killBroker(1).frameWhenIdle(), by), rows) {
 		t.Error("a second failure has moved the rows of an earlier ranking")
 	}
-	deleting := stage.deleteTopic(cartTopic).run(nil)
+	deleting := stage.deleteTopic(cartTopic).frameWhenIdle()
 	walkPartitions(t, deleting, facts.RankPartitions(deleting))
 	walkPartitions(t, many(), by) // every ranked topic is gone, and all others are new
 }

@@ -44,9 +44,9 @@ func (s *screen) mark() (text string, x int) {
 
 // The marks of a broker's death travel in their order. The counts are those of the cluster from the first picture on.
 func TestABurstIsShownInItsOrder(t *testing.T) {
-	stage := productionStage(t)
+	stage := newProductionCluster(t)
 	before := stage.frame()
-	after := stage.kill(5).run(nil)
+	after := stage.killBroker(5).frameWhenIdle()
 	for _, c := range []struct {
 		w, h int
 		key  string
@@ -74,13 +74,13 @@ func TestABurstIsShownInItsOrder(t *testing.T) {
 
 // However many phases come at once, and while more keep coming, the graphs catch up.
 func TestTheMotionNeverFallsFarBehind(t *testing.T) {
-	stage := newStage()
+	stage := newSimCluster()
 	defer stage.engine.Close()
 	s := newAnimatedScreen(stage.frame(), 80, 24)
 	for range 40 {
-		stage.kill(2).rest()
-		stage.start(2).rest()
-		s.setFrame(stage.catchUp().run(nil))
+		stage.killBroker(2).runUntilIdle()
+		stage.startBroker(2).runUntilIdle()
+		s.setFrame(stage.expandISRs().frameWhenIdle())
 		s.motion.advance(s.motion.now.Add(minRedrawInterval))
 	}
 	if took := s.playAnimation(func() {}); took > maxAnimationDelay+animationTime {
@@ -114,10 +114,10 @@ func TestGoingBackTheMarkTravelsBackwards(t *testing.T) {
 
 // An observer sees the result in the znodes first, and shows it at once. The marks follow only if they are in time.
 func TestAnObserversLateMarksAreSkipped(t *testing.T) {
-	stage := ordersStage([]int32{3, 1, 2})
+	stage := newOrdersCluster([]int32{3, 1, 2})
 	defer stage.engine.Close()
 	before := stage.frame()
-	inferred := stage.kill(3).run(nil)
+	inferred := stage.killBroker(3).frameWhenIdle()
 	seen := *inferred
 	seen.History = before.History
 	for _, f := range []*model.Frame{before, &seen, inferred} {
@@ -138,10 +138,10 @@ func TestAnObserversLateMarksAreSkipped(t *testing.T) {
 }
 
 func TestTheScreenHasAClockOnlyWhileSomethingMoves(t *testing.T) {
-	stage := ordersStage([]int32{3, 1, 2})
+	stage := newOrdersCluster([]int32{3, 1, 2})
 	defer stage.engine.Close()
 	before := stage.frame()
-	after := stage.kill(3).run(nil)
+	after := stage.killBroker(3).frameWhenIdle()
 	for _, c := range []struct {
 		options Options
 		key     string
@@ -169,9 +169,9 @@ func TestTheScreenHasAClockOnlyWhileSomethingMoves(t *testing.T) {
 
 // Before the election, a broker's death has more findings than a small screen has rows.
 func TestFindingsLeaveRoomForABurst(t *testing.T) {
-	stage := productionStage(t)
+	stage := newProductionCluster(t)
 	s := newAnimatedScreen(stage.frame(), 80, 24)
-	s.setFrame(stage.kill(5).atElection().frame())
+	s.setFrame(stage.killBroker(5).runUntilLeaderChosen().frame())
 	if mark, _ := s.mark(); mark != "98►" {
 		t.Errorf("the mark is %q:\n%s", mark, s.text())
 	}

@@ -107,14 +107,14 @@ func TestAnObservedDeletion(t *testing.T) {
 }
 
 func TestADeletionEndsWithoutItsSteps(t *testing.T) {
-	stage := newStage()
+	stage := newSimCluster()
 	defer stage.engine.Close()
 	znodesOnly := func(f *model.Frame) *model.Frame {
 		return &model.Frame{Mode: model.AdminMode, View: f.View, Connection: f.Connection}
 	}
 	s := newScreen(znodesOnly(stage.frame()), 80, 24).pressKeys("4")
 	s.following.AwaitDeletion(s.frame, "clicks")
-	s.setFrame(znodesOnly(stage.deleteTopic("clicks").run(nil)))
+	s.setFrame(znodesOnly(stage.deleteTopic("clicks").frameWhenIdle()))
 	checkContains(t, "its end", s.text(), "clicks was deleted")
 }
 

@@ -17,20 +17,20 @@ import (
 func TestPictures(t *testing.T) {
 	save := func(name string, shots ...shot) { checkGoldenFile(t, "../docs/pictures/"+name+".svg", svg(shots)) }
 	picture := func(name string, s *screen) { save(name, shotOf(s, 0)) }
-	production := productionStage(t)
+	production := newProductionCluster(t)
 	outage := newScreen(production.frame(), 120, 34)
-	down := production.kill(5).run(nil)
+	down := production.killBroker(5).frameWhenIdle()
 	down.Now += 12_000
 	outage.setFrame(down)
 	picture("outage", outage)
 	picture("production", outage.pressKeys("2"))
-	production.start(5).rest()
-	picture("election", newScreen(production.catchUp().run(nil), 120, 24).pressKeys("V").answerElectionPreview())
+	production.startBroker(5).runUntilIdle()
+	picture("election", newScreen(production.expandISRs().frameWhenIdle(), 120, 24).pressKeys("V").answerElectionPreview())
 
-	s := newStage()
+	s := newSimCluster()
 	defer s.engine.Close()
 	home := newScreen(s.frame(), 80, 24)
-	home.setFrame(s.kill(3).run(nil))
+	home.setFrame(s.killBroker(3).frameWhenIdle())
 	picture("broker-down", home)
 
 	picture("inspect", inspectedDeletionScreen(120, 38))
@@ -40,7 +40,7 @@ func TestPictures(t *testing.T) {
 
 // camera films a screen while a stage is stepped.
 type camera struct {
-	stage  *stage
+	stage  *simCluster
 	screen *screen
 	shown  time.Duration // how long each step stands still
 	film   []shot
@@ -63,7 +63,7 @@ func (c *camera) shoot() {
 
 // shootPhases films each step until the controller is at rest.
 func (c *camera) shootPhases() {
-	c.stage.takeUntil(func(at model.Step) bool {
+	c.stage.runUntil(func(at model.Step) bool {
 		if c.stage.history.BeginsPhase(at) {
 			c.shoot()
 		}
@@ -74,7 +74,7 @@ func (c *camera) shootPhases() {
 
 // deletionFilm is the story of the first demo, from where s stops to the topic's end.
 func deletionFilm() []shot {
-	s := newStage()
+	s := newSimCluster()
 	defer s.engine.Close()
 	c := camera{stage: s, screen: newAnimatedScreen(s.frame(), 120, 36, "4"), shown: 1400 * time.Millisecond}
 	c.screen.following.AwaitDeletion(c.screen.frame, "orders")
@@ -105,27 +105,27 @@ func TestTheFirstPictureTellsItsStory(t *testing.T) {
 
 // electionFilm is the story of the second demo: a broker dies and returns, and a preferred election follows.
 func electionFilm() []shot {
-	s := stageOf(func(s *stage) {
+	s := newSimClusterWith(func(s *simCluster) {
 		for id := range int32(3) {
-			s.start(id + 1)
+			s.startBroker(id + 1)
 		}
-		s.topic("orders", []int32{3, 1, 2}, []int32{3, 2, 1}, []int32{1, 2, 3})
+		s.createTopic("orders", []int32{3, 1, 2}, []int32{3, 2, 1}, []int32{1, 2, 3})
 	})
 	defer s.engine.Close()
 	c := camera{stage: s, screen: newAnimatedScreen(s.frame(), 120, 36, "4"), shown: stepShown}
-	s.kill(3)
+	s.killBroker(3)
 	c.shootPhases()
-	s.start(3).rest()
-	s.catchUp().rest()
+	s.startBroker(3).runUntilIdle()
+	s.expandISRs().runUntilIdle()
 	c.shoot()
-	s.elect(model.PreferredStrategy, model.TP("orders", 0), model.TP("orders", 1))
+	s.requestElection(model.PreferredStrategy, model.TP("orders", 0), model.TP("orders", 1))
 	c.shootPhases()
 	poster := slices.IndexFunc(c.film, func(x shot) bool { return x.lasts == stepShown && strings.Contains(x.text, "○ written") })
 	return slices.Concat(c.film[poster:], c.film[:poster])
 }
 
-// catchUp lets the leaders take all replicas into their ISRs.
-func (s *stage) catchUp() *stage {
+// expandISRs lets the leaders take all replicas into their ISRs.
+func (s *simCluster) expandISRs() *simCluster {
 	v := s.engine.View()
 	for _, b := range v.Brokers() {
 		request := &model.AlterPartition{Version: 1, BrokerID: b.ID, BrokerEpoch: b.Epoch}

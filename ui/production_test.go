@@ -13,36 +13,38 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// productionStage is the cluster of the shipped scenario, before its broker dies.
-func productionStage(t *testing.T) *stage {
+// newProductionCluster is the cluster of the shipped scenario, before its broker dies.
+func newProductionCluster(t *testing.T) *simCluster {
 	scenario, err := script.Shipped("production")
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := stageOf(func(s *stage) {
+	s := newSimClusterWith(func(s *simCluster) {
 		for _, b := range scenario.Special {
-			s.startIn(b.Broker, b.Rack)
+			s.startBrokerInRack(b.Broker, b.Rack)
 		}
 		s.write(server.Create(model.ConfigPath, nil, 0)).write(server.Create(model.ConfigTopicsPath, nil, 0))
 		for _, topic := range scenario.Topics {
 			s.write(server.Create(model.TopicConfigPath(topic.Topic), model.EncodeConfig(topic.Config), 0))
-			s.topic(topic.Topic, topic.Assignment...)
+			s.createTopic(topic.Topic, topic.Assignment...)
 		}
 	})
 	t.Cleanup(s.engine.Close)
 	return s
 }
 
-func productionFrame(t *testing.T) *model.Frame { return productionStage(t).kill(5).run(nil) }
+func productionFrame(t *testing.T) *model.Frame {
+	return newProductionCluster(t).killBroker(5).frameWhenIdle()
+}
 
 const cartTopic = "prod.eu-west-1.checkout.cart-abandoned.v1"
 
 func TestRowsDoNotJumpUnderTheCursor(t *testing.T) {
-	stage := productionStage(t)
+	stage := newProductionCluster(t)
 	idle, busy := newScreen(stage.frame(), 80, 24).pressKeys("2"), newScreen(stage.frame(), 80, 24).pressKeys("2", "down", "down")
 	busy.draw()
 	rows, cursor := slices.Clone(busy.topics.visible), busy.chosen()
-	f := stage.kill(5).run(nil)
+	f := stage.killBroker(5).frameWhenIdle()
 	idle.setFrame(f)
 	busy.setFrame(f)
 	checkContains(t, "an untouched list", idle.text(), "trace-span.v1", "reject acks=all, 2")
@@ -56,7 +58,7 @@ func TestRowsDoNotJumpUnderTheCursor(t *testing.T) {
 }
 
 func TestCutNamesStayDistinct(t *testing.T) {
-	v := productionStage(t).frame().View
+	v := newProductionCluster(t).frame().View
 	for w := 24; w < 60; w++ {
 		seen := map[string]string{}
 		for topic := range v.Topics() {
@@ -84,11 +86,11 @@ func TestAPickedTopicNeedsOnlyY(t *testing.T) {
 }
 
 func TestAnIncidentShowsItsAssumptions(t *testing.T) {
-	stage := newStage()
+	stage := newSimCluster()
 	defer stage.engine.Close()
 	stage.settings = nil
 	s := newScreen(stage.frame(), 80, 24)
-	f := stage.kill(3).run(nil)
+	f := stage.killBroker(3).frameWhenIdle()
 	f.Mode, f.Asking = model.ObserveMode, &model.Asking{}
 	s.setFrame(f)
 	checkContains(t, "Home", s.text(), "Assuming min.insync.replicas is 1", "press a to query")
@@ -101,10 +103,10 @@ func TestAnIncidentShowsItsAssumptions(t *testing.T) {
 }
 
 func TestAnInternalTopicWaitsForTheDeadBroker(t *testing.T) {
-	s := newStage()
+	s := newSimCluster()
 	defer s.engine.Close()
 	s.settings = config.OfSettingValues([]model.SettingValue{{Name: config.OffsetsFactor, Value: "3"}})
-	causes := s.kill(3).run(nil).Attention.Concerns
+	causes := s.killBroker(3).frameWhenIdle().Attention.Concerns
 	at := slices.IndexFunc(causes[0].Effects, func(c model.Concern) bool { return c.Kind == "internal-topic-not-creatable" })
 	if at < 0 || len(causes[0].Effects[at].Fix) == 0 {
 		t.Fatalf("it is no effect with a fix: %+v", causes)
@@ -113,7 +115,7 @@ func TestAnInternalTopicWaitsForTheDeadBroker(t *testing.T) {
 }
 
 func TestALongNameLeavesRoomForTheOutcome(t *testing.T) {
-	s := newScreen(productionStage(t).kill(5).deleteTopic(cartTopic).run(nil), 80, 24).pressKeys("4")
+	s := newScreen(newProductionCluster(t).killBroker(5).deleteTopic(cartTopic).frameWhenIdle(), 80, 24).pressKeys("4")
 	s.notify(model.Info, "delete topic "+cartTopic+": done: the topic is gone")
 	checkContains(t, "the notice", s.text(), "delete the topic: done: the topic is gone", cartTopic)
 }

@@ -153,12 +153,12 @@ func TestColoursAreReadableOnWhite(t *testing.T) {
 
 // On a row, f offers nothing that is for another partition of the same finding.
 func TestARowGetsItsOwnRemedy(t *testing.T) {
-	s := newStage()
+	s := newSimCluster()
 	defer s.engine.Close()
 	for id := range int32(3) {
-		s.kill(id + 1).run(nil)
+		s.killBroker(id + 1).frameWhenIdle()
 	}
-	screen := newScreen(s.start(1).run(nil), 80, 24).pressKeys("!", "G", "f", "down", "enter")
+	screen := newScreen(s.startBroker(1).frameWhenIdle(), 80, 24).pressKeys("!", "G", "f", "down", "enter")
 	if got := screen.lastCommand().(model.PreviewElection); got.Scope.Subject.Name() != "orders-2" {
 		t.Errorf("f previews %+v", got)
 	}

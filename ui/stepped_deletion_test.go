@@ -14,9 +14,9 @@ import (
 
 // noWayBackFrame is control mode before it deletes the logs of a stepped deletion.
 func noWayBackFrame() *model.Frame {
-	s := ordersStage([]int32{1, 2, 3})
+	s := newOrdersCluster([]int32{1, 2, 3})
 	defer s.engine.Close()
-	s.deleteTopic("orders").takeUntil(func(at model.Step) bool {
+	s.deleteTopic("orders").runUntil(func(at model.Step) bool {
 		move, moves := at.(*model.MoveReplica)
 		return moves && move.To == model.ReplicaDeletionStarted
 	})

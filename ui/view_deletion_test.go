@@ -11,12 +11,12 @@ import (
 // A deletion takes two edges of the partitions' graph, and four of the replicas'.
 func TestLiveDeletionLightsItsWholePath(t *testing.T) {
 	for name, answersAfter := range map[string]int64{"at once": 0, "after five minutes": 300_000} {
-		s := newStage()
+		s := newSimCluster()
 		defer s.engine.Close()
 		screen := newScreen(s.frame(), 120, 36)
-		s.deleteTopic("orders").takeUntil(narration.EndsEvent)
+		s.deleteTopic("orders").runUntil(narration.EndsEvent)
 		s.Now += answersAfter
-		screen.setFrame(s.run(nil))
+		screen.setFrame(s.frameWhenIdle())
 		for _, tab := range []string{"1", "4"} {
 			text := screen.pressKeys(tab).text()
 			sum := 0
@@ -31,11 +31,11 @@ func TestLiveDeletionLightsItsWholePath(t *testing.T) {
 }
 
 func TestLiveDeletionIsOneRowOfTheLog(t *testing.T) {
-	s := newStage()
+	s := newSimCluster()
 	defer s.engine.Close()
-	s.deleteTopic("orders").run(nil)
-	s.kill(3).run(nil)
-	text := newScreen(s.deleteTopic("clicks").run(nil), 160, 50).pressKeys("5").text()
+	s.deleteTopic("orders").frameWhenIdle()
+	s.killBroker(3).frameWhenIdle()
+	text := newScreen(s.deleteTopic("clicks").frameWhenIdle(), 160, 50).pressKeys("5").text()
 	checkContains(t, "the log", text,
 		"deletion of orders requested: topic gone, 9 replicas deleted",
 		"deletion of clicks requested: blocked, 2 replicas deleted")

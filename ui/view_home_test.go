@@ -8,13 +8,13 @@ import (
 
 // manyOffline has 30 topics of 100 partitions, of which the first is only on broker 3, which is down.
 func manyOffline() *screen {
-	s := newStage()
+	s := newSimCluster()
 	defer s.engine.Close()
 	for i := range 30 {
-		s.topic(fmt.Sprintf("t%02d", i), append([][]int32{{3}}, slices.Repeat([][]int32{{1}}, 99)...)...)
+		s.createTopic(fmt.Sprintf("t%02d", i), append([][]int32{{3}}, slices.Repeat([][]int32{{1}}, 99)...)...)
 	}
-	s.rest()
-	return newScreen(s.kill(3).run(nil), 120, 36)
+	s.runUntilIdle()
+	return newScreen(s.killBroker(3).frameWhenIdle(), 120, 36)
 }
 
 // Only the first topics are tried on a copy, and only three partitions are named.

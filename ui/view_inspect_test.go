@@ -32,11 +32,11 @@ func (s *screen) inspected(f *model.Frame, tree znodes.Tree) *screen {
 
 // inspectedDeletionScreen shows orders-0 after the step that takes its replicas offline.
 func inspectedDeletionScreen(w, h int) *screen {
-	st := newStage()
+	st := newSimCluster()
 	defer st.engine.Close()
 	s := newScreen(st.frame(), w, h)
 	s.inspectSubject(model.PartitionAsSubject(model.TP("orders", 0)))
-	st.deleteTopic("orders").takeUntil(func(at model.Step) bool {
+	st.deleteTopic("orders").runUntil(func(at model.Step) bool {
 		move, moves := at.(*model.MoveReplica)
 		return moves && move.To == model.ReplicaDeletionStarted
 	})
@@ -114,19 +114,19 @@ func TestInspectChangesNothingForAZnodeOrAVanishedRow(t *testing.T) {
 
 // lossFrames are control mode before each kind of loss, with and without a forecast.
 func lossFrames() map[string]*model.Frame {
-	offsets := ordersStage([]int32{1, 2, 3})
+	offsets := newOrdersCluster([]int32{1, 2, 3})
 	defer offsets.engine.Close()
-	offsets.deleteTopic("orders").takeUntil(func(at model.Step) bool {
+	offsets.deleteTopic("orders").runUntil(func(at model.Step) bool {
 		move, moves := at.(*model.MovePartition)
 		return moves && move.To == model.NonExistentPartition
 	})
-	unclean := ordersStage([]int32{1, 2})
+	unclean := newOrdersCluster([]int32{1, 2})
 	defer unclean.engine.Close()
-	unclean.kill(2).rest()
-	unclean.kill(1).rest()
-	unclean.start(2).rest()
-	unclean.elect(model.OfflineUncleanStrategy, model.TP("orders", 0))
-	unclean.takeUntil(isWrite)
+	unclean.killBroker(2).runUntilIdle()
+	unclean.killBroker(1).runUntilIdle()
+	unclean.startBroker(2).runUntilIdle()
+	unclean.requestElection(model.OfflineUncleanStrategy, model.TP("orders", 0))
+	unclean.runUntil(isWrite)
 
 	all := map[string]*model.Frame{}
 	for name, f := range map[string]*model.Frame{"logs": noWayBackFrame(), "offsets": offsets.frame(), "records": unclean.frame()} {
@@ -176,9 +176,9 @@ func TestInspectErasesNothingInControlMode(t *testing.T) {
 }
 
 func TestInspectTakesAHarmlessStepInControlMode(t *testing.T) {
-	st := ordersStage([]int32{1, 2, 3})
+	st := newOrdersCluster([]int32{1, 2, 3})
 	defer st.engine.Close()
-	st.kill(1).takeUntil(isWrite)
+	st.killBroker(1).runUntil(isWrite)
 	f := st.frame()
 	f.Mode = model.ControlMode
 	if s := newScreen(f, 80, 24).pressKeys("6", "s"); !s.showsInspect() || !story.LetsRun(s.lastCommand()) {

@@ -11,7 +11,7 @@ import (
 	"kstate/zkwatch"
 )
 
-func (s *stage) elect(strategy model.Strategy, tps ...model.TopicPartition) {
+func (s *simCluster) requestElection(strategy model.Strategy, tps ...model.TopicPartition) {
 	if strategy == model.PreferredStrategy { // as the lab does
 		s.Push(&model.Asked{ID: 1, From: "operator", Request: &model.ElectLeaders{Type: model.PreferredElection, Partitions: tps}})
 		return
@@ -19,58 +19,58 @@ func (s *stage) elect(strategy model.Strategy, tps ...model.TopicPartition) {
 	s.Push(&model.OperatorElects{Strategy: strategy, Partitions: tps})
 }
 
-// atElection takes steps until an election has been decided, and nothing of it is done.
-func (s *stage) atElection() *stage {
-	s.takeUntil(func(at model.Step) bool { _, decides := at.(*model.Elect); return decides })
-	s.takeUntil(func(at model.Step) bool { return (&model.Record{Step: at}).IsEffect() })
+// runUntilLeaderChosen takes steps until an election has been decided, and nothing of it is done.
+func (s *simCluster) runUntilLeaderChosen() *simCluster {
+	s.runUntil(func(at model.Step) bool { _, decides := at.(*model.Elect); return decides })
+	s.runUntil(func(at model.Step) bool { return (&model.Record{Step: at}).IsEffect() })
 	return s
 }
 
-func (s *stage) shutDown(id int32) {
+func (s *simCluster) requestShutdown(id int32) {
 	s.Push(&model.Asked{ID: 100, Request: &model.ControlledShutdown{BrokerID: id, BrokerEpoch: s.engine.View().Broker(id).Epoch}})
 }
 
-func ordersStage(replicas ...[]int32) *stage {
-	return stageOf(func(s *stage) {
+func newOrdersCluster(replicas ...[]int32) *simCluster {
+	return newSimClusterWith(func(s *simCluster) {
 		for id := range int32(4) {
-			s.start(id + 1)
+			s.startBroker(id + 1)
 		}
-		s.topic("orders", replicas...)
+		s.createTopic("orders", replicas...)
 	})
 }
 
 // electionCases begin an election in a cluster with orders-0 on brokers 3, 1 and 2.
 var electionCases = []struct {
 	name  string
-	begin func(*stage)
+	begin func(*simCluster)
 	shown []string
 }{
-	{"offline", func(s *stage) { s.kill(3) }, []string{"Broker 3 went down", "Election for orders-0 ─ OfflinePartitionLeaderElectionStrategy",
+	{"offline", func(s *simCluster) { s.killBroker(3) }, []string{"Broker 3 went down", "Election for orders-0 ─ OfflinePartitionLeaderElectionStrategy",
 		"broker 3  down", "► broker 1  first live, in-sync replica", "broker 2  in sync, but listed later",
 		"Next ═  Elect broker 1 for orders-0 (strategy: offline)", "notifies brokers 1, 2 and 4."}},
-	{"preferred", func(s *stage) {
-		s.kill(3).rest()
-		s.start(3).rest()
-		s.catchUp().rest()
-		s.elect(model.PreferredStrategy, model.TP("orders", 0))
+	{"preferred", func(s *simCluster) {
+		s.killBroker(3).runUntilIdle()
+		s.startBroker(3).runUntilIdle()
+		s.expandISRs().runUntilIdle()
+		s.requestElection(model.PreferredStrategy, model.TP("orders", 0))
 	}, []string{"► broker 3  preferred (first) replica", "broker 1  incumbent leader, but not the preferred replica",
 		"PreferredReplicaPartitionLeaderElectionStrategy", "broker 2  not the preferred replica", "Elect broker 3 for orders-0 (strategy: preferred)"}},
-	{"unclean", func(s *stage) {
-		s.kill(1).kill(2).rest()
-		s.kill(3).rest()
-		s.start(1).start(2).rest()
-		s.elect(model.OfflineUncleanStrategy, model.TP("orders", 0))
+	{"unclean", func(s *simCluster) {
+		s.killBroker(1).killBroker(2).runUntilIdle()
+		s.killBroker(3).runUntilIdle()
+		s.startBroker(1).startBroker(2).runUntilIdle()
+		s.requestElection(model.OfflineUncleanStrategy, model.TP("orders", 0))
 	}, []string{"broker 3  down (still in the ISR)", "► broker 1  first live replica, NOT in sync", "broker 2  also not in sync",
 		"Elect broker 1 for orders-0 (strategy: unclean)", "NO WAY BACK  Records can be lost; notifies brokers 1, 2 and 4."}},
-	{"no candidate", func(s *stage) {
-		s.kill(1).kill(2).rest()
-		s.start(1).rest()
-		s.kill(3)
+	{"no candidate", func(s *simCluster) {
+		s.killBroker(1).killBroker(2).runUntilIdle()
+		s.startBroker(1).runUntilIdle()
+		s.killBroker(3)
 	}, []string{"no eligible leader, so nothing is written", "broker 1  up but not in sync; unclean election is not allowed", "broker 2  down",
 		"No eligible leader for orders-0 (strategy: offline)", "Nothing is written"}},
-	{"controlled shutdown", func(s *stage) { s.shutDown(3) }, []string{"broker 3  shutting down", "ControlledShutdownPartitionLeaderElectionStrategy",
+	{"controlled shutdown", func(s *simCluster) { s.requestShutdown(3) }, []string{"broker 3  shutting down", "ControlledShutdownPartitionLeaderElectionStrategy",
 		"Broker 3 shutdown", "► broker 1  first in-sync replica that isn't shutting down", "Elect broker 1 for orders-0 (strategy: controlled shutdown)"}},
-	{"reassignment", func(s *stage) {
+	{"reassignment", func(s *simCluster) {
 		move := model.ReassignmentTarget{TopicPartition: model.TP("orders", 0), Target: []int32{2, 1}}
 		s.Push(&model.Asked{ID: 100, Request: &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{move}}})
 	}, []string{"► broker 2  first live, in-sync target replica", "ReassignPartitionLeaderElectionStrategy", "Elect broker 2 for orders-0 (strategy: reassignment)"}},
@@ -80,9 +80,9 @@ var electionCases = []struct {
 func TestEachElectionHasItsStory(t *testing.T) {
 	var all strings.Builder
 	for _, c := range electionCases {
-		s := ordersStage([]int32{3, 1, 2})
+		s := newOrdersCluster([]int32{3, 1, 2})
 		c.begin(s)
-		f := s.atElection().frame()
+		f := s.runUntilLeaderChosen().frame()
 		for _, size := range [][2]int{{80, 24}, {120, 36}, {200, 50}} {
 			text := newScreen(f, size[0], size[1]).pressKeys("4").text()
 			checkContains(t, c.name, text, c.shown...)
@@ -99,10 +99,10 @@ func TestEachElectionHasItsStory(t *testing.T) {
 
 // A finer step or a breakpoint can stop behind the write.
 func TestAfterTheWriteTheScreenSaysSo(t *testing.T) {
-	s := ordersStage([]int32{3, 1, 2})
+	s := newOrdersCluster([]int32{3, 1, 2})
 	defer s.engine.Close()
 	at := func(want func(model.Step) bool, keys ...string) string {
-		s.takeUntil(want)
+		s.runUntil(want)
 		return newScreen(s.frame(), 80, 24).pressKeys(keys...).text()
 	}
 	online := func(at model.Step) bool {
@@ -111,7 +111,7 @@ func TestAfterTheWriteTheScreenSaysSo(t *testing.T) {
 	}
 	sends := func(at model.Step) bool { _, ok := at.(*model.Send); return ok }
 	offline := func(at model.Step) bool { _, ok := at.(*model.MoveReplica); return ok }
-	s.kill(3)
+	s.killBroker(3)
 	checkContains(t, "the transition", at(online, "4"), "Finish the election for orders-0 (already written to ZooKeeper).", "Notifies brokers 1, 2 and 4.")
 	checkContains(t, "by transitions", at(online, "4", "u"), "Bring orders-0 online (already written to ZooKeeper)")
 	checkContains(t, "in another view", at(online, "2"), "(already written")
@@ -120,14 +120,14 @@ func TestAfterTheWriteTheScreenSaysSo(t *testing.T) {
 	if text := at(offline, "4"); strings.Contains(text, "already written") || !strings.Contains(text, "✓ leaders elected") {
 		t.Errorf("the election has left nothing to write for the replica:\n%s", text)
 	}
-	s.rest()
-	s.kill(2)
+	s.runUntilIdle()
+	s.killBroker(2)
 	checkContains(t, "before the write of an ISR", at(isWrite, "4"), "Next ═  Take replica orders-0 on broker 2 offline: the broker is down.", "Drops broker 2 from 1 ISR in ZooKeeper")
 	checkContains(t, "after it", at(offline, "4"), "on broker 2 offline (already written")
 }
 
 func TestALargeElectionIsCountedByOutcome(t *testing.T) {
-	f := productionStage(t).kill(5).atElection().frame()
+	f := newProductionCluster(t).killBroker(5).runUntilLeaderChosen().frame()
 	screen := newScreen(f, 80, 24).pressKeys("4")
 	checkContains(t, "the counts", screen.text(), "Election for 98 partitions",
 		"Elect leaders for 96 partitions; no eligible leader for 2 more.", "broker 5  down")
@@ -140,10 +140,10 @@ func TestALargeElectionIsCountedByOutcome(t *testing.T) {
 
 // The winner of the last election may be the broker that has just died.
 func TestAnElectionGivesWayToTheNextFailure(t *testing.T) {
-	s := ordersStage([]int32{3, 1, 2})
+	s := newOrdersCluster([]int32{3, 1, 2})
 	defer s.engine.Close()
-	checkContains(t, "at rest", newScreen(s.kill(3).run(nil), 80, 24).pressKeys("4").text(), "Broker 3 went down ─ 18:36:04", "Election for orders-0 ─ OfflinePartition")
-	s.kill(1).takeUntil(func(at model.Step) bool { _, ok := at.(*model.Link); return ok })
+	checkContains(t, "at rest", newScreen(s.killBroker(3).frameWhenIdle(), 80, 24).pressKeys("4").text(), "Broker 3 went down ─ 18:36:04", "Election for orders-0 ─ OfflinePartition")
+	s.killBroker(1).runUntil(func(at model.Step) bool { _, ok := at.(*model.Link); return ok })
 	if text := newScreen(s.frame(), 80, 24).pressKeys("4").text(); strings.Contains(text, "Election for") || strings.Contains(text, "Deletion queue") {
 		t.Errorf("in the next event:\n%s", text)
 	}
@@ -155,31 +155,31 @@ func TestACleanElectionNamesWhatStaysOffline(t *testing.T) {
 
 // A deletion that waits heads the view only until there is something else to step through, or if the operator asks.
 func TestABlockedDeletionGivesWayToTheNextRequest(t *testing.T) {
-	s := newStage()
+	s := newSimCluster()
 	defer s.engine.Close()
-	s.kill(3).rest()
-	screen := newScreen(s.deleteTopic("clicks").run(nil), 80, 24).pressKeys("4")
+	s.killBroker(3).runUntilIdle()
+	screen := newScreen(s.deleteTopic("clicks").frameWhenIdle(), 80, 24).pressKeys("4")
 	checkContains(t, "at rest", screen.text(), "Deletion queue", "► clicks")
-	screen.setFrame(s.kill(1).atElection().frame())
+	screen.setFrame(s.killBroker(1).runUntilLeaderChosen().frame())
 	checkContains(t, "after a death", screen.text(), "Broker 1 went down", "Election for 3 partitions")
-	screen.setFrame(s.run(nil))
+	screen.setFrame(s.frameWhenIdle())
 	checkContains(t, "at its end", screen.text(), "Broker 1 went down")
-	screen.pressKeys("J").setFrame(s.kill(2).atElection().frame())
+	screen.pressKeys("J").setFrame(s.killBroker(2).runUntilLeaderChosen().frame())
 	checkContains(t, "if it was chosen", screen.text(), "Deletion queue", "► clicks")
 }
 
 func TestABrokerThatIsCutOffIsNotCalledTold(t *testing.T) {
-	s := ordersStage([]int32{3, 1, 2})
+	s := newOrdersCluster([]int32{3, 1, 2})
 	defer s.engine.Close()
-	f := s.kill(3).run(nil)
+	f := s.killBroker(3).frameWhenIdle()
 	f.Channels = []model.Channel{{Broker: 1, Depth: 1}, {Broker: 2, Connected: true, Depth: 1}}
 	checkContains(t, "the stages", newScreen(f, 80, 24).pressKeys("4").text(), "● no response from broker 1")
 }
 
 func TestAPaneWithoutRoomForAPartitionIsLeftOut(t *testing.T) {
-	s := newStage()
+	s := newSimCluster()
 	defer s.engine.Close()
-	f := s.kill(1).atElection().frame()
+	f := s.killBroker(1).runUntilLeaderChosen().frame()
 	for h := minHeight; h < 45; h++ {
 		text := newScreen(f, 120, h).pressKeys("4").text()
 		if _, list, shown := strings.Cut(text, "Partitions in this election"); shown && strings.Contains(strings.Split(list, "\n")[1], " more ") {

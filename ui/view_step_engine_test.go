@@ -37,9 +37,9 @@ func TestEnginePanesOfADeletion(t *testing.T) {
 }
 
 func TestEnginePanesNameTheLastZnodesOfALargeTopic(t *testing.T) {
-	s := ordersStage(slices.Repeat([][]int32{{1, 2}}, 100)...)
+	s := newOrdersCluster(slices.Repeat([][]int32{{1, 2}}, 100)...)
 	defer s.engine.Close()
-	s.deleteTopic("orders").takeUntil(func(at model.Step) bool { return isWrite(at) && at.(*model.Call).DeletedTopic() != "" })
+	s.deleteTopic("orders").runUntil(func(at model.Step) bool { return isWrite(at) && at.(*model.Call).DeletedTopic() != "" })
 	checkContains(t, "Writes", newScreen(s.frame(), 120, 36).pressKeys("4").text(), "delete /brokers/topics/orders ", "delete /admin/delete_topics/orders")
 }
 

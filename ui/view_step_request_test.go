@@ -191,12 +191,12 @@ func TestRunningStepViewDescribesOneEvent(t *testing.T) {
 }
 
 func TestRemarkDuringAnEventLeavesItsEdgesLit(t *testing.T) {
-	s := newStage()
+	s := newSimCluster()
 	defer s.engine.Close()
-	s.kill(3).rest()
-	s.start(3).takeUntil(func(at model.Step) bool { return at != nil && at.Grain() == model.TransitionGrain })
+	s.killBroker(3).runUntilIdle()
+	s.startBroker(3).runUntil(func(at model.Step) bool { return at != nil && at.Grain() == model.TransitionGrain })
 	s.history.Append(model.Record{At: testNow, Input: &model.Remarked{Text: "broker 3 started"}})
-	if screen := newScreen(s.run(nil), 120, 36).pressKeys("4"); litEdges(screen) == nil {
+	if screen := newScreen(s.frameWhenIdle(), 120, 36).pressKeys("4"); litEdges(screen) == nil {
 		t.Error(screen.text())
 	}
 }

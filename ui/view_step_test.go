@@ -75,9 +75,9 @@ func TestTheDemosLeadFromOneToTheNext(t *testing.T) {
 }
 
 func TestFindingsComeBeforeTheDemos(t *testing.T) {
-	s := newStage()
+	s := newSimCluster()
 	defer s.engine.Close()
-	f := s.start(4).run(nil)
+	f := s.startBroker(4).frameWhenIdle()
 	f.Scenarios = make([]model.Scenario, 2)
 	f.History = model.HistoryView{} // the lab is otherwise untouched
 
@@ -149,11 +149,11 @@ func TestADeletionIsSteppedThroughOnTheHistory(t *testing.T) {
 
 // The queue has one row for a topic. Choosing a row, or J, follows that topic; esc the whole cluster.
 func TestTheQueueAndWhatIsFollowed(t *testing.T) {
-	s := newStage()
+	s := newSimCluster()
 	defer s.engine.Close()
-	s.kill(3).run(nil)
-	s.deleteTopic("clicks").run(nil)
-	f := s.deleteTopic("orders").run(nil)
+	s.killBroker(3).frameWhenIdle()
+	s.deleteTopic("clicks").frameWhenIdle()
+	f := s.deleteTopic("orders").frameWhenIdle()
 	for _, c := range [][]string{
 		{"4", "► orders", "Replicas in orders", "orders is waiting for broker 3 (f to start it)"},
 		{"4|4|up", "► clicks  2 of 4  waiting for broker 3", "in topicsToBeDeleted, topicsWithDeletionStarted, topicsIneligibleForDeletion", "fix: start broker 3"},
@@ -171,16 +171,16 @@ func TestTheQueueAndWhatIsFollowed(t *testing.T) {
 
 // A forecast keeps only its first transitions. The next step still says how many will move.
 func TestTheNextStepOfALargeBatch(t *testing.T) {
-	s := newStage()
+	s := newSimCluster()
 	defer s.engine.Close()
 	replicas := make([][]int32, 600)
 	for i := range replicas {
 		replicas[i] = []int32{1, 2, 3}
 	}
-	s.topic("logs", replicas...)
-	s.run(nil)
+	s.createTopic("logs", replicas...)
+	s.frameWhenIdle()
 	seen := 0
-	s.deleteTopic("logs").run(func() {
+	s.deleteTopic("logs").forEachTransition(func() {
 		if move, ok := s.engine.At().(*model.MoveReplica); ok && move.To == model.OfflineReplica && move.Partition == 0 {
 			brokers := words.BrokersText([]int32{1, 2, 3}[seen:])
 			next := fmt.Sprintf("Next ═  Take %d replicas on %s offline (already written to ZooKeeper", 1800-600*seen, brokers)
@@ -251,11 +251,11 @@ func TestKeysOutlastSlowStepsAndSlowBrokers(t *testing.T) {
 
 // At each transition of a deletion and at either size, the edges of the next step add up to its sentence.
 func TestTheEdgesCountWhatTheSentenceCounts(t *testing.T) {
-	s := newStage()
+	s := newSimCluster()
 	defer s.engine.Close()
 	onEdge := regexp.MustCompile(`[═╞] ?(\d+) ?[═►]`)
 	compared := 0
-	s.deleteTopic("orders").run(func() {
+	s.deleteTopic("orders").forEachTransition(func() {
 		screen := newScreen(s.frame(), 120, 36)
 		for _, key := range []string{"4", "u"} {
 			if m := onEdge.FindStringSubmatch(screen.pressKeys(key).text()); m != nil {

@@ -46,10 +46,10 @@ func allScenes(t *testing.T) gallery {
 	g["healthy"] = healthyFrame()
 	g["trouble"] = troubleFrame()
 	g["big"] = bigFrame()
-	production := productionStage(t)
+	production := newProductionCluster(t)
 	g["production"] = production.frame()
-	g["production down"] = production.kill(5).run(nil)
-	g["production deleting"] = production.kill(1).deleteTopic(cartTopic).run(nil)
+	g["production down"] = production.killBroker(5).frameWhenIdle()
+	g["production deleting"] = production.killBroker(1).deleteTopic(cartTopic).frameWhenIdle()
 	return g
 }
 
