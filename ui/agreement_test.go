@@ -84,7 +84,7 @@ func TestAllPanelsAgree(t *testing.T) {
 			own := s.frame()
 			observed := *own
 			observed.Mode = model.ObserveMode
-			observed.View = inferredFrom(own.History, own.Attention.View)
+			observed.View = inferredView(own.History, own.Attention.View)
 			checkPanels(t, newScreen(own, 140, 60), audited)
 			checkPanels(t, newScreen(&observed, 140, 60), audited)
 		})

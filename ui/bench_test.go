@@ -14,7 +14,7 @@ import (
 // busyFrames are frames like those of a busy controller: each has other counts, another
 // step, another edge and new records.
 func busyFrames(n int) []*model.Frame {
-	c := labCluster()
+	c := sampleCluster()
 	for i := range 200 {
 		addTopic(c, fmt.Sprintf("topic-%03d", i), []int32{1, 2, 3}, []int32{2, 3, 1})
 	}
@@ -37,7 +37,7 @@ func busyFrames(n int) []*model.Frame {
 func benchmarkFrame(b *testing.B, w, h int, v string) {
 	frames := busyFrames(64)
 	s := newScreen(frames[0], w, h)
-	s.inspector.Reveal(statetree.IDOf(ordersOne))
+	s.inspector.Reveal(statetree.IDOf(ordersPartition1))
 	s.showView(v)
 	b.ReportAllocs()
 	for i := 0; b.Loop(); i++ {
@@ -58,14 +58,14 @@ func BenchmarkView80x24(b *testing.B) {
 // BenchmarkPartitions200000 draws a page in the middle of 200,000 partitions,
 // plain and filtered.
 func BenchmarkPartitions200000(b *testing.B) {
-	s := newScreen(many(), 160, 50)
+	s := newScreen(hugeFrame(), 160, 50)
 	for _, filter := range []string{"", "9", "no such topic"} {
 		b.Run("filter "+filter, func(b *testing.B) {
 			s.showView("Partitions")
 			s.setFilter(filter)
 			s.partitions.choose(model.TP("topic-00999", 50))
 			for b.Loop() {
-				s.setFrame(many())
+				s.setFrame(hugeFrame())
 				s.draw()
 			}
 		})
@@ -94,7 +94,7 @@ func BenchmarkDeleting200000(b *testing.B) {
 }
 
 func deletionFrames(topics, partitions int) (frames []*model.Frame) {
-	c, h := labCluster(), model.NewHistory(1<<30)
+	c, h := sampleCluster(), model.NewHistory(1<<30)
 	for i := range topics {
 		addTopic(c, fmt.Sprintf("topic-%05d", i), slices.Repeat([][]int32{{1, 2, 3}}, partitions)...)
 	}
@@ -128,11 +128,11 @@ func TestNothingMovesAtRest(t *testing.T) {
 
 // A frame must not do anything for each of 200,000 partitions, in any view.
 func TestAFrameDoesNotGrowWithTheCluster(t *testing.T) {
-	s := newScreen(many(), 160, 50)
+	s := newScreen(hugeFrame(), 160, 50)
 	for _, v := range viewNames() {
 		s.showView(v)
 		allocations := testing.AllocsPerRun(2, func() {
-			s.setFrame(many())
+			s.setFrame(hugeFrame())
 			s.draw()
 		})
 		if t.Logf("%s: %.0f allocations", v, allocations); allocations > 4000 {
@@ -152,9 +152,9 @@ func BenchmarkFramesAndKeys(b *testing.B) {
 }
 
 func slowestKeyAndFrame() (slowestKey, slowestFrame time.Duration) {
-	trouble := troubleFrame()
+	trouble := brokerDownFrame()
 	found := *trouble.Attention
-	found.View, found.Services = many().View, &model.Services{Topics: map[string]model.TopicService{}}
+	found.View, found.Services = hugeFrame().View, &model.Services{Topics: map[string]model.TopicService{}}
 	for t := range found.View.Topics() { // an outage that reaches every topic
 		all := found.Services
 		all.Troubled = append(all.Troubled, t.Name)
@@ -162,7 +162,7 @@ func slowestKeyAndFrame() (slowestKey, slowestFrame time.Duration) {
 			Partitions: []model.PartitionService{{Partition: 50, Service: model.ServiceOffline}}}
 	}
 	frame := func() *model.Frame {
-		f := many()
+		f := hugeFrame()
 		f.Attention, f.History = &found, trouble.History
 		return f
 	}

@@ -118,7 +118,7 @@ func BenchmarkInspect100000(b *testing.B) {
 // deleted. In each frame, a znode has changed, and a replica has taken a step.
 func BenchmarkObservedDeletion100000(b *testing.B) {
 	for _, size := range []int{10, 1000, 10_000} {
-		znodes, h := labCluster(), model.NewHistory(1<<30)
+		znodes, h := sampleCluster(), model.NewHistory(1<<30)
 		infer := func(s model.Step) { h.Append(model.Record{Step: s, Inferred: true}) }
 		for i := range 100_000 / size {
 			name := fmt.Sprintf("topic-%05d", i)
@@ -157,7 +157,7 @@ func BenchmarkObservedDeletion100000(b *testing.B) {
 // BenchmarkTopics100000 draws Topics for 100,000 partitions while the controller is busy, so each frame is new.
 func BenchmarkTopics100000(b *testing.B) {
 	for _, topics := range []int{1000, 100_000} {
-		c := labCluster()
+		c := sampleCluster()
 		sizes := map[string]model.TopicSize{}
 		for i := range topics {
 			name := fmt.Sprintf("topic-%06d", i)

@@ -13,7 +13,7 @@ func TestCommandsHaveTheFlagsOfTheCommandLine(t *testing.T) {
 		model.ObserveMode: live, model.AdminMode: live, model.ControlMode: live,
 		model.LabMode: " --zookeeper 127.0.0.1:42811", // as for a copy of the live cluster
 	} {
-		f := troubleFrame()
+		f := brokerDownFrame()
 		f.Mode = mode
 		remedy := model.Remedy{Do: "move it", Command: "kstate controller move"}
 		f.Attention.Concerns[0].Fix[0].Remedy = remedy

@@ -16,7 +16,7 @@ func TestQuittingACopyAsksFirst(t *testing.T) {
 		{model.ControlMode, "q", "it will resign"},
 		{model.ControlMode, "ctrl+c", "it will resign"},
 	} {
-		s := newScreen(frameIn(c.original, asCopy), 80, 24)
+		s := newScreen(frameInMode(c.original, asCopy), 80, 24)
 		if s.press(keyPress(c.key)) != nil {
 			t.Errorf("%s quits a copy of %s mode at once", c.key, c.original)
 		}
@@ -26,8 +26,8 @@ func TestQuittingACopyAsksFirst(t *testing.T) {
 
 func TestAQuestionIsNotAnsweredForAnotherScreen(t *testing.T) {
 	for name, change := range map[string]func(*screen){
-		"a switch to a copy": func(s *screen) { s.setFrame(frameIn(model.LabMode, asCopy)) },
-		"a reset":            func(s *screen) { s.setFrame(frameIn(model.LabMode, func(f *model.Frame) { f.Resets++ })) },
+		"a switch to a copy": func(s *screen) { s.setFrame(frameInMode(model.LabMode, asCopy)) },
+		"a reset":            func(s *screen) { s.setFrame(frameInMode(model.LabMode, func(f *model.Frame) { f.Resets++ })) },
 		"a tiny terminal":    func(s *screen) { s.resize(minWidth-1, 24) },
 	} {
 		s := newScreen(labFrame(), 80, 24).pressKeys("2", "D")

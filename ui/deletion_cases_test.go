@@ -168,12 +168,12 @@ func TestObserverCountsTheReplicasThatANewControllerDeletesAgain(t *testing.T) {
 }
 
 func TestACutQueueNamesItsKey(t *testing.T) {
-	c := labCluster()
+	c := sampleCluster()
 	for _, topic := range []string{"a", "b", "c"} {
 		addTopic(c, topic, []int32{1})
 		c.QueueTopicDeletion(topic)
 	}
-	s := newScreen(frameWith(c), 120, 36)
+	s := newScreen(frameWithCluster(c), 120, 36)
 	checkContains(t, "Home", s.text(), "1 more; press 4")
 	checkContains(t, "Step", s.pressKeys("4").text(), "2 of 3 topics; press 4 for all")
 	checkContains(t, "the queue", s.pressKeys("4").text(), "─ 3 topics")

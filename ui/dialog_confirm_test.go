@@ -37,7 +37,7 @@ func TestOnlyYMeansYes(t *testing.T) {
 }
 
 func TestEnterNeitherFixesNorQuits(t *testing.T) {
-	s := newScreen(troubleFrame(), 80, 24).pressKeys("f", "enter", "enter")
+	s := newScreen(brokerDownFrame(), 80, 24).pressKeys("f", "enter", "enter")
 	if len(s.commands) > 0 || s.pressKeys("y").lastCommand() == nil {
 		t.Errorf("the fix does not wait for y: %#v", s.commands)
 	}

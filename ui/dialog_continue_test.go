@@ -151,7 +151,7 @@ func TestSpaceInThePastNeverReachesTheController(t *testing.T) {
 }
 
 func TestKeysForACopyDoNotReachItsOriginal(t *testing.T) {
-	f := paused()
+	f := pausedFrame()
 	f.Original = noWayBackFrame()
 	if s := newScreen(f, 80, 24).pressKeys("4", "L", "right", "space"); slices.ContainsFunc(s.commands, story.LetsRun) {
 		t.Errorf("it sends %#v", s.commands)

@@ -11,7 +11,7 @@ import (
 )
 
 func listScreen(mode model.Mode, tab string) *screen {
-	f := frameWith(labCluster())
+	f := frameWithCluster(sampleCluster())
 	f.Mode = mode
 	f.Connection.Connected = true
 	return newScreen(f, 80, 24).pressKeys("V", tab)
@@ -63,7 +63,7 @@ func TestBrokerListNeedsThePlansOwnConfirmation(t *testing.T) {
 		if !ok {
 			t.Fatalf("%v: it sends %#v", c, s.lastCommand())
 		}
-		f := with(s.frame, &model.Plan{Number: 1, What: "change broker 1", Risk: model.NoDataLoss}, nil)
+		f := withPlan(s.frame, &model.Plan{Number: 1, What: "change broker 1", Risk: model.NoDataLoss}, nil)
 		f.Planned = move
 		s.setFrame(f)
 		checkContains(t, "the plan", s.text(), "Confirm", "change broker 1")

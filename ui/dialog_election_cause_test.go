@@ -44,7 +44,7 @@ func (o *operator) waitForStop() {
 }
 
 func TestStrategyThatAModeCannotCause(t *testing.T) {
-	f := frameWith(labCluster())
+	f := frameWithCluster(sampleCluster())
 	f.Mode = model.ObserveMode
 	f.ReadOnly = true
 	s := newScreen(f, 80, 24).pressKeys("V").answerElectionPreview().pressKeys("4")
@@ -56,7 +56,7 @@ func TestStrategyThatAModeCannotCause(t *testing.T) {
 }
 
 func TestStrategyDialogClosesWithItsCommand(t *testing.T) {
-	s := newScreen(frameWith(labCluster()), 80, 24).pressKeys("V").answerElectionPreview()
+	s := newScreen(frameWithCluster(sampleCluster()), 80, 24).pressKeys("V").answerElectionPreview()
 	checkContains(t, "after esc", s.pressKeys("5", "enter", "esc").text(), "[5 controlled shutdown]")
 	s.pressKeys("enter", "y")
 	if s.dialogs.len() > 0 || s.lastCommand() != model.Command(model.ShutDownBroker{Broker: 1}) {

@@ -23,14 +23,14 @@ func TestTheElectionSaysFirstWhatLosesNothing(t *testing.T) {
 }
 
 func TestTheElectionSaysThatLogsAreUnknown(t *testing.T) {
-	c := onlyUncleanHelps().View.Thaw()
+	c := needsUncleanElectionFrame().View.Thaw()
 	c.UpdateAssignment(model.TP("orders", 0), model.ReplicaAssignment{Replicas: []int32{9, 1, 2}})
-	text := newScreen(frameWith(c), 80, 24).pressKeys("V").answerElectionPreview().text()
+	text := newScreen(frameWithCluster(c), 80, 24).pressKeys("V").answerElectionPreview().text()
 	checkContains(t, "two replicas that were not asked", text, "kstate can't tell which replica has the most records for orders-0")
 }
 
 func TestALossOfOnePartitionIsConfirmedByItsName(t *testing.T) {
-	f := onlyUncleanHelps()
+	f := needsUncleanElectionFrame()
 	f.Mode = model.AdminMode
 	s := newScreen(f, 80, 24).pressKeys("V").answerElectionPreview()
 	withPlan := *s.frame

@@ -15,7 +15,7 @@ func plannedElectionScreen(change func(*model.Frame)) *screen {
 	f := electionFrame()
 	f.Mode = model.AdminMode
 	s := newScreen(f, 80, 24).pressKeys("V").answerElectionPreview()
-	f = with(s.frame, &model.Plan{Number: 1, Confirm: "all", Risk: model.NoDataLoss, Warnings: []string{"broker 11 is slow"},
+	f = withPlan(s.frame, &model.Plan{Number: 1, Confirm: "all", Risk: model.NoDataLoss, Warnings: []string{"broker 11 is slow"},
 		Leaders: &model.LeaderPlan{Changes: []model.LeaderChange{{TopicPartition: model.TP("events", 10), OldLeader: 13, Leader: 11}}}}, nil)
 	f.Planned = electPreferred
 	change(f)
@@ -30,7 +30,7 @@ func TestYConfirmsThePlanOnThePreview(t *testing.T) {
 	if s.pressKeys("y"); !slices.Equal(s.commands, want) {
 		t.Errorf("commands %#v", s.commands)
 	}
-	f := with(s.frame, s.frame.Plan, &model.PlanProgress{Number: 1, State: model.PlanFailed, Lines: []model.PlanLine{{Text: "nothing was written"}}})
+	f := withPlan(s.frame, s.frame.Plan, &model.PlanProgress{Number: 1, State: model.PlanFailed, Lines: []model.PlanLine{{Text: "nothing was written"}}})
 	f.Notices = model.Notices{{Seq: 1, Level: model.Error, Text: "elect leaders: nothing was written"}}
 	s.setFrame(f)
 	checkContains(t, "a failed check", s.text(), "nothing was written", "Partitions", "Replicas")
@@ -84,7 +84,7 @@ func TestAPlanOfManyLeadersGoesByTopic(t *testing.T) {
 		}
 	}
 	s := newScreen(adminFrame(), 120, 40).pressKeys("M")
-	s.setFrame(with(s.frame, p, nil))
+	s.setFrame(withPlan(s.frame, p, nil))
 	own, internal, _ := strings.Cut(s.text(), "__consumer_offsets")
 	checkContains(t, "first", own, "broker 1: 20 → 0", "orders: 10 new leaders")
 	if strings.Contains(internal, "orders-0") {
@@ -130,7 +130,7 @@ func TestElectionWarnsOnceOfLessEvenLeaders(t *testing.T) {
 	previewed := *s.frame
 	previewed.Preview = &preview
 	s.setFrame(&previewed)
-	f = with(s.frame, &model.Plan{Number: 1, Confirm: "all", Risk: model.NoDataLoss, Warnings: []string{lessEvenPrefix + ": 0 to 12 leaders per broker"}}, nil)
+	f = withPlan(s.frame, &model.Plan{Number: 1, Confirm: "all", Risk: model.NoDataLoss, Warnings: []string{lessEvenPrefix + ": 0 to 12 leaders per broker"}}, nil)
 	f.Planned = electPreferred
 	s.setFrame(f)
 	text := s.text()

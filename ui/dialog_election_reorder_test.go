@@ -58,11 +58,11 @@ func TestBalanceDrainAndRestoreByKeys(t *testing.T) {
 
 // A named leader may lose records only after the preview has shown that.
 func TestANamedLeaderIsUncleanOnlyIfShown(t *testing.T) {
-	s := newScreen(frameWith(labCluster()), 80, 24).pressKeys("V", "9", "down").answerLeaderPreview().pressKeys("y")
+	s := newScreen(frameWithCluster(sampleCluster()), 80, 24).pressKeys("V", "9", "down").answerLeaderPreview().pressKeys("y")
 	if c := s.lastCommand().(model.MoveLeaders); c.Unclean || c.Leader != 2 {
 		t.Errorf("in sync: %+v", c)
 	}
-	s = newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V", "9").answerLeaderPreview()
+	s = newScreen(needsUncleanElectionFrame(), 80, 24).pressKeys("V", "9").answerLeaderPreview()
 	checkContains(t, "not in sync", s.text(), "orders-0 will lose records.")
 	if c := s.pressKeys("y").lastCommand().(model.MoveLeaders); !c.Unclean {
 		t.Errorf("after y: %+v", c)
@@ -82,7 +82,7 @@ func TestBatchesCanBeStopped(t *testing.T) {
 }
 
 func TestAnOrderOfAnotherChangeIsNotProposedAfterADrain(t *testing.T) {
-	s := newScreen(frameWith(labCluster()), 80, 24).pressKeys("V")
+	s := newScreen(frameWithCluster(sampleCluster()), 80, 24).pressKeys("V")
 	f := *s.frame
 	f.Preview = &model.ElectionPreview{Uneven: true, Drained: []int32{2}}
 	f.SavedOrder = &model.SavedOrder{Partitions: []model.SavedPartition{{Replicas: []int32{1, 2}}}}

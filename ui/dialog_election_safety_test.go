@@ -15,7 +15,7 @@ func TestOnlyTheRequestedElectionIsShown(t *testing.T) {
 		"the strategy": func(c *model.PreviewElection) { c.Strategy = model.OfflineUncleanStrategy },
 		"the scope":    func(c *model.PreviewElection) { c.Scope.Subject = words.TopicSubject("orders") },
 	} {
-		s := newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V", "2")
+		s := newScreen(needsUncleanElectionFrame(), 80, 24).pressKeys("V", "2")
 		answered := s.lastCommand().(model.PreviewElection)
 		change(&answered)
 		s.commands = append(s.commands, answered)
@@ -52,10 +52,10 @@ func TestOnlyTheRequestedLeaderMoveIsShown(t *testing.T) {
 
 func TestAReadOnlyElectionOnlyPreviews(t *testing.T) {
 	for _, mode := range []model.Mode{model.ObserveMode, model.AdminMode} {
-		f := onlyUncleanHelps()
+		f := needsUncleanElectionFrame()
 		f.Mode = mode
 		f.ReadOnly = true
-		f.Brokers = append(labBrokers(), model.BrokerStatus{ID: 9, State: model.BrokerDown})
+		f.Brokers = append(sampleBrokers(), model.BrokerStatus{ID: 9, State: model.BrokerDown})
 		s := newScreen(f, 80, 24).pressKeys("V").answerElectionPreview().pressKeys("y", "1").answerElectionPreview().pressKeys("f")
 		for _, c := range s.commands {
 			if _, previews := c.(model.PreviewElection); !previews {
@@ -71,7 +71,7 @@ func TestYDoesNotConfirmAReplacedElectionPlan(t *testing.T) {
 		"a newer plan": func(s *screen) {
 			plan := *s.frame.Plan
 			plan.Number++
-			s.setFrame(with(s.frame, &plan, nil))
+			s.setFrame(withPlan(s.frame, &plan, nil))
 		},
 	} {
 		s := plannedElectionScreen(func(*model.Frame) {})

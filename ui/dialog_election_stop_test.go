@@ -81,7 +81,7 @@ func (s *screen) judged(c model.Command, verdict model.StopVerdict) *screen {
 }
 
 func TestWhatIfNeverShowsAnotherBrokersResult(t *testing.T) {
-	s := newScreen(frameWith(labCluster()), 80, 24).pressKeys("V", "5")
+	s := newScreen(frameWithCluster(sampleCluster()), 80, 24).pressKeys("V", "5")
 	first := s.lastCommand()
 	checkContains(t, "broker 1", s.judged(first, model.StopVerdict{Safe: "all is well"}).text(), "what if broker 1 shuts down", "All is well")
 	moved := s.pressKeys("down").text()
@@ -103,7 +103,7 @@ func TestWhatIfNeverShowsAnotherBrokersResult(t *testing.T) {
 func TestNoKeyOfAWhatIfChangesARealCluster(t *testing.T) {
 	for _, mode := range []model.Mode{model.ControlMode, model.AdminMode, model.ObserveMode} {
 		for _, tab := range []string{"2", "5"} {
-			f := frameWith(labCluster())
+			f := frameWithCluster(sampleCluster())
 			f.Mode = mode
 			s := newScreen(f, 80, 24).pressKeys("V", tab)
 			s.judged(s.lastCommand(), model.StopVerdict{Safe: "all is well"})

@@ -42,10 +42,10 @@ func electionFrame() *model.Frame {
 			}
 		}
 	}
-	return frameWith(c)
+	return frameWithCluster(c)
 }
 
-func frameWith(c *model.Cluster) *model.Frame {
+func frameWithCluster(c *model.Cluster) *model.Frame {
 	f := labFrame()
 	c.Epoch = 1
 	f.View = c.Freeze()
@@ -61,17 +61,17 @@ func (s *screen) answerElectionPreview() *screen {
 	return s
 }
 
-// onlyUncleanHelps has orders-0 offline, with broker 1 up but not in sync.
-func onlyUncleanHelps() *model.Frame {
-	c := labCluster()
+// needsUncleanElectionFrame has orders-0 offline, with broker 1 up but not in sync.
+func needsUncleanElectionFrame() *model.Frame {
+	c := sampleCluster()
 	c.UpdateAssignment(model.TP("orders", 0), model.ReplicaAssignment{Replicas: []int32{9, 1}})
 	c.PutLeadership(model.TP("orders", 0), leadership(model.NoLeader, 1, 9))
 	c.PutPartitionState(model.TP("orders", 0), model.OfflinePartition)
-	return frameWith(c)
+	return frameWithCluster(c)
 }
 
 func TestChoosingTheShownStrategyKeepsItsPreview(t *testing.T) {
-	s := newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V").answerElectionPreview()
+	s := newScreen(needsUncleanElectionFrame(), 80, 24).pressKeys("V").answerElectionPreview()
 	checkContains(t, "the strategy that helps", s.text(), "[3 unclean]")
 	if run, ok := s.pressKeys("3", "y").lastCommand().(model.RunElection); !ok || run.Strategy != model.OfflineUncleanStrategy || s.dialogs.len() > 0 {
 		t.Errorf("3 and y give %#v:\n%s", s.lastCommand(), s.text())
@@ -86,8 +86,8 @@ func TestTheElectionDialog(t *testing.T) {
 		s := newScreen(big, size[0], size[1]).pressKeys("V").answerElectionPreview()
 		shoot("three brokers are down", s)
 		shoot("those that cannot change, and why", s.pressKeys("enter", "w"))
-		shoot("healthy", newScreen(frameWith(labCluster()), size[0], size[1]).pressKeys("V").answerElectionPreview())
-		shoot("unclean", newScreen(onlyUncleanHelps(), size[0], size[1]).pressKeys("V").answerElectionPreview())
+		shoot("healthy", newScreen(frameWithCluster(sampleCluster()), size[0], size[1]).pressKeys("V").answerElectionPreview())
+		shoot("unclean", newScreen(needsUncleanElectionFrame(), size[0], size[1]).pressKeys("V").answerElectionPreview())
 		checkGolden(t, fmt.Sprintf("election_%dx%d", size[0], size[1]), b.String())
 	}
 }
@@ -98,17 +98,17 @@ func TestTheElectionBeginsOnWhatHelps(t *testing.T) {
 	if s.pressKeys("y"); s.lastCommand() != model.Command(model.RunElection{Strategy: model.PreferredStrategy}) {
 		t.Errorf("V y gives %#v", s.lastCommand())
 	}
-	checkContains(t, "unclean", newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V").answerElectionPreview().text(), "[3 unclean]", "orders-0 will lose records.")
-	healthy := newScreen(frameWith(labCluster()), 80, 24).pressKeys("V").answerElectionPreview()
+	checkContains(t, "unclean", newScreen(needsUncleanElectionFrame(), 80, 24).pressKeys("V").answerElectionPreview().text(), "[3 unclean]", "orders-0 will lose records.")
+	healthy := newScreen(frameWithCluster(sampleCluster()), 80, 24).pressKeys("V").answerElectionPreview()
 	checkContains(t, "healthy", healthy.pressKeys("y").text(), "No leaders would change. 6 unchanged.", "There is nothing to do.")
 	checkContains(t, "offline, when healthy", healthy.pressKeys("2").text(), "what if broker 1 fails?")
 }
 
 // The selected row is the scope, unless only other partitions need an election.
 func TestTheScopeOfAnElection(t *testing.T) {
-	c := labCluster()
+	c := sampleCluster()
 	c.PutLeadership(model.TP("orders", 2), leadership(1, 1, 1, 2, 3))
-	f, orders := frameWith(c), model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}}
+	f, orders := frameWithCluster(c), model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}}
 	s := newScreen(f, 80, 24).pressKeys("2", "V").answerElectionPreview()
 	checkContains(t, "on clicks", s.text(), "for all 6 partitions", "No election is needed for topic clicks")
 	if s = newScreen(f, 80, 24).pressKeys("2", "down", "V").answerElectionPreview().pressKeys("y"); s.lastCommand() != model.Command(model.RunElection{Strategy: model.PreferredStrategy, Scope: orders}) {
@@ -146,11 +146,11 @@ func TestAnElectionIsPreviewedFirst(t *testing.T) {
 }
 
 func TestThePreviewFollowsTheCluster(t *testing.T) {
-	s := newScreen(frameWith(labCluster()), 80, 24).pressKeys("V").answerElectionPreview()
+	s := newScreen(frameWithCluster(sampleCluster()), 80, 24).pressKeys("V").answerElectionPreview()
 	if s.setFrame(s.frame); len(s.commands) != 1 {
 		t.Errorf("a cluster at rest is previewed again: %#v", s.commands)
 	}
-	f := onlyUncleanHelps()
+	f := needsUncleanElectionFrame()
 	f.History = deletionFrame().History
 	s.setFrame(f)
 	checkContains(t, "after a change", s.answerElectionPreview().text(), "1 prefers broker 9, which is down")
@@ -158,11 +158,11 @@ func TestThePreviewFollowsTheCluster(t *testing.T) {
 
 // A preview of very many partitions does not hide the last one, which loses records.
 func TestALossIsOnlyThatWhichWasShown(t *testing.T) {
-	c := labCluster()
+	c := sampleCluster()
 	addTopic(c, "wide", slices.Repeat([][]int32{{1, 9}}, 3000)...)
 	c.PutLeadership(model.TP("wide", 2999), leadership(model.NoLeader, 1, 9))
 	c.PutPartitionState(model.TP("wide", 2999), model.OfflinePartition)
-	s := newScreen(frameWith(c), 80, 24).pressKeys("V", "3").answerElectionPreview()
+	s := newScreen(frameWithCluster(c), 80, 24).pressKeys("V", "3").answerElectionPreview()
 	checkContains(t, "the rest", s.pressKeys("enter", "end").text(), "2999 more not shown")
 	checkContains(t, "the loss", s.text(), "wide-2999 will lose records.")
 	only := model.Scope{Subject: model.PartitionAsSubject(model.TP("wide", 2999))}
@@ -200,7 +200,7 @@ func TestPreviewInReadOnlyMode(t *testing.T) {
 // However it is reached, a setting that allows unclean elections has to be confirmed.
 func TestTheUncleanSettingIsGuarded(t *testing.T) {
 	on := model.ChangeSetting{Topic: "orders", Name: model.UncleanSetting, Value: "TRUE"}
-	s := newScreen(onlyUncleanHelps(), 80, 24)
+	s := newScreen(needsUncleanElectionFrame(), 80, 24)
 	s.applyOutcome(outcome{command: on})
 	checkContains(t, "the prompt", s.text(), "They are already down", "orders-0.", "y change the config")
 	if s.pressKeys("enter"); len(s.commands) > 0 || s.pressKeys("y").lastCommand() != model.Command(on) {
@@ -217,7 +217,7 @@ func TestTheUncleanSettingIsGuarded(t *testing.T) {
 }
 
 func BenchmarkElectionDialog(b *testing.B) {
-	s := newScreen(many(), 160, 50).pressKeys("V")
+	s := newScreen(hugeFrame(), 160, 50).pressKeys("V")
 	b.Run("preview", func(b *testing.B) {
 		for b.Loop() {
 			s.answerElectionPreview()
@@ -233,7 +233,7 @@ func BenchmarkElectionDialog(b *testing.B) {
 
 func TestTheElectionSaysWhatNoElectionHelps(t *testing.T) {
 	checkContains(t, "all replicas down", newScreen(electionFrame(), 160, 50).pressKeys("V").answerElectionPreview().text(), "partitions will stay offline", "no live replica to elect. Start brokers 4, 5 and 12.")
-	if text := newScreen(onlyUncleanHelps(), 160, 50).pressKeys("V").answerElectionPreview().text(); strings.Contains(text, "no live replica to elect") {
+	if text := newScreen(needsUncleanElectionFrame(), 160, 50).pressKeys("V").answerElectionPreview().text(); strings.Contains(text, "no live replica to elect") {
 		t.Errorf("an unclean one does:\n%s", text)
 	}
 }

@@ -76,9 +76,9 @@ func TestMergeWarningsRecognizesBetterReplica(t *testing.T) {
 
 func TestMergeWarningsRecognizesUnknownLogs(t *testing.T) {
 	tp := model.TP("orders", 0)
-	cluster := onlyUncleanHelps().View.Thaw()
+	cluster := needsUncleanElectionFrame().View.Thaw()
 	cluster.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: []int32{9, 1, 2}})
-	s := newScreen(frameWith(cluster), 80, 24).pressKeys("V").answerElectionPreview()
+	s := newScreen(frameWithCluster(cluster), 80, 24).pressKeys("V").answerElectionPreview()
 	fc := s.dialogs.top().(*leaderElectionDialog).forecast
 
 	for _, test := range []struct {

@@ -30,7 +30,7 @@ func TestTheHelpIsShortAndFits(t *testing.T) {
 func TestThePaletteFindsCommands(t *testing.T) {
 	for text, want := range map[string]string{"": "elect", "preferred": "preferred leader election", "leader election": "preferred leader election",
 		"unclean le": "unclean leader election", "strateg": "preferred leader election", "kill -9": "kill", "automatic balancer": "leadership", "balance": "balance leaders", "orders": "topic orders"} {
-		p := newScreen(troubleFrame(), 80, 24).pressKeys(":", "'"+text).dialogs.top().(*palette)
+		p := newScreen(brokerDownFrame(), 80, 24).pressKeys(":", "'"+text).dialogs.top().(*palette)
 		if len(p.items) == 0 || p.items[0].text != want {
 			t.Errorf("%q finds %+v first, want %q", text, p.items[:min(1, len(p.items))], want)
 		}
@@ -38,7 +38,7 @@ func TestThePaletteFindsCommands(t *testing.T) {
 	if got := newScreen(labFrame(), 80, 24).pressKeys(":", "'unclean le", "enter").lastCommand(); got != model.Command(model.PreviewElection{Strategy: model.OfflineUncleanStrategy}) {
 		t.Errorf("a strategy gives %#v", got)
 	}
-	s := newScreen(besideFrame(), 80, 24).pressKeys(":", "'delete")
+	s := newScreen(observedDeletionFrame(), 80, 24).pressKeys(":", "'delete")
 	if checkContains(t, "a command of another mode", s.text(), "unavailable: observe"); s.pressKeys("enter").lastCommand() != nil || s.dialogs.len() > 0 {
 		t.Errorf("it runs:\n%s", s.text())
 	}
@@ -63,7 +63,7 @@ func TestBreakMenuListsEachActionOnce(t *testing.T) {
 }
 
 func TestAFixIsShownOnceAndWhole(t *testing.T) {
-	f := troubleFrame()
+	f := brokerDownFrame()
 	const do = "remove adding_replicas and removing_replicas from the topic's znode, then move the controller to another broker"
 	f.Attention.Concerns[0].Fix[0].Remedy = model.Remedy{Do: do, Act: []model.Command{model.MoveController{}}}
 	text := strings.Join(strings.Fields(strings.ReplaceAll(dialogText(newScreen(f, 80, 24).pressKeys("f")), "│", "")), " ")

@@ -35,7 +35,7 @@ func TestAVerdictIsGreenOnlyWithoutAWarning(t *testing.T) {
 }
 
 func TestALossIsAnnouncedOnce(t *testing.T) {
-	text := newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V", "3").answerElectionPreview().text()
+	text := newScreen(needsUncleanElectionFrame(), 80, 24).pressKeys("V", "3").answerElectionPreview().text()
 	if strings.Count(text, "lose records")+strings.Count(text, "loses records") != 1 {
 		t.Errorf("%s", text)
 	}

@@ -25,8 +25,8 @@ func samplePlan(number uint64) *model.Plan {
 		Warnings: []string{"the topic's records are lost, on all brokers"}, Follow: "the marker"}
 }
 
-// with adds a plan and its outcome to a frame.
-func with(f *model.Frame, p *model.Plan, out *model.PlanProgress) *model.Frame {
+// withPlan adds a plan and its outcome to a frame.
+func withPlan(f *model.Frame, p *model.Plan, out *model.PlanProgress) *model.Frame {
 	g := *f
 	g.Plan, g.Outcome = p, out
 	return &g
@@ -44,7 +44,7 @@ func TestConsentIsTyped(t *testing.T) {
 	}
 	s.pressKeys("'orders", "enter")
 	plan := samplePlan(2)
-	s.setFrame(with(f, plan, nil))
+	s.setFrame(withPlan(f, plan, nil))
 	checkGolden(t, "consent80x24", dialogText(s)+dialogText(s.pressKeys("tab")))
 	s.pressKeys("y", "enter", "backspace")
 	s.pressKeys("'order", "enter")
@@ -60,21 +60,21 @@ func TestConsentIsTyped(t *testing.T) {
 func TestTheOutcomeIsShown(t *testing.T) {
 	f := adminFrame()
 	s := newScreen(f, 160, 50).pressKeys("2", "down", "A", "enter")
-	s.setFrame(with(f, samplePlan(2), nil))
+	s.setFrame(withPlan(f, samplePlan(2), nil))
 	s.pressKeys("'orders", "enter")
 	if !strings.Contains(s.text(), "writing …") {
 		t.Errorf("nothing is said after consent:\n%s", s.text())
 	}
 	other := &model.PlanProgress{Number: 1, Lines: []model.PlanLine{{At: testNow, Text: "of another"}}}
-	s.setFrame(with(f, s.frame.Plan, other))
+	s.setFrame(withPlan(f, s.frame.Plan, other))
 	if strings.Contains(s.text(), "of another") {
 		t.Error("the progress of another plan is shown")
 	}
-	s.setFrame(with(f, s.frame.Plan, &model.PlanProgress{Number: 2, State: "waiting", Lines: []model.PlanLine{{At: testNow, Text: "written"}, {At: testNow, Text: "waiting: broker 2 is down"}}}))
+	s.setFrame(withPlan(f, s.frame.Plan, &model.PlanProgress{Number: 2, State: "waiting", Lines: []model.PlanLine{{At: testNow, Text: "written"}, {At: testNow, Text: "waiting: broker 2 is down"}}}))
 	if text := s.text(); !strings.Contains(text, "waiting: broker 2 is down") || !strings.Contains(text, "keeps watching") {
 		t.Errorf("the progress is not shown:\n%s", text)
 	}
-	s.setFrame(with(f, s.frame.Plan, &model.PlanProgress{Number: 2, State: "done", Done: true, Lines: []model.PlanLine{{At: testNow, Text: "done: gone"}}}))
+	s.setFrame(withPlan(f, s.frame.Plan, &model.PlanProgress{Number: 2, State: "done", Done: true, Lines: []model.PlanLine{{At: testNow, Text: "done: gone"}}}))
 	if text := s.text(); !strings.Contains(text, "done: gone") || strings.Contains(text, "keeps watching") {
 		t.Errorf("the end is not shown:\n%s", text)
 	}
@@ -92,7 +92,7 @@ func TestWhatCannotBeConsentedTo(t *testing.T) {
 	for _, p := range []*model.Plan{refused, nothing} {
 		f := adminFrame()
 		s := newScreen(f, 80, 24).pressKeys("2", "down", "D", "enter")
-		s.setFrame(with(f, p, nil))
+		s.setFrame(withPlan(f, p, nil))
 		text := s.text()
 		if !strings.Contains(text, "Not possible: topic orders is being deleted") && !strings.Contains(text, "nothing to do: it is so already") {
 			t.Errorf("it is not said why:\n%s", text)
@@ -110,7 +110,7 @@ func TestYIsNotTypedAhead(t *testing.T) {
 	s := newScreen(f, 80, 24).pressKeys("M", "y")
 	c := s.dialogs.top().(*planDialog)
 	c.guard.lastIgnoredAt = time.Time{}
-	s.setFrame(with(f, plan, nil))
+	s.setFrame(withPlan(f, plan, nil))
 	s.press(keyPress("y"))
 	checkContains(t, "too early", s.text(), "y was pressed before the plan", "y apply")
 	s.paste("y")
@@ -129,7 +129,7 @@ func TestQClosesTheOutcome(t *testing.T) {
 	s := newScreen(f, 80, 24).pressKeys("2", "down", "D", "enter", "q")
 	plan := samplePlan(2)
 	plan.Confirm = "q"
-	s.setFrame(with(f, plan, nil))
+	s.setFrame(withPlan(f, plan, nil))
 	s.pressKeys("q", "enter")
 	if s.dialogs.len() != 1 || s.commands[len(s.commands)-1] != (model.Consent{Number: 2, Typed: "q"}) {
 		t.Fatalf("%d dialogs, commands %#v", s.dialogs.len(), s.commands)
@@ -156,7 +156,7 @@ func TestAdminKeys(t *testing.T) {
 			t.Errorf("%v gives %#v, want %#v and a dialog:\n%s", c.keys, s.commands, c.want, s.text())
 			continue
 		}
-		s.setFrame(with(f, samplePlan(5), nil))
+		s.setFrame(withPlan(f, samplePlan(5), nil))
 		s.pressKeys("esc")
 		if len(s.commands) != 2 || s.commands[1] != (model.Withdraw{Number: 5}) || s.dialogs.len() != 0 {
 			t.Errorf("%v and esc gives %#v", c.keys, s.commands)
@@ -196,7 +196,7 @@ func TestALongNameIsShownWhole(t *testing.T) {
 		plan.Confirm = name
 		s := newScreen(f, 80, 24)
 		s.applyOutcome(outcome{command: model.DeleteTopic{Topic: name}})
-		s.setFrame(with(f, plan, nil))
+		s.setFrame(withPlan(f, plan, nil))
 		title, letters := "delete the topic", length
 		if inTitle {
 			title, letters = plan.What, 2*length
@@ -213,7 +213,7 @@ func TestWhatDoesNotConfirmAPlan(t *testing.T) {
 	replan := func(s *screen) *screen {
 		plan := *s.frame.Plan
 		plan.Number++
-		s.setFrame(with(s.frame, &plan, nil))
+		s.setFrame(withPlan(s.frame, &plan, nil))
 		return s
 	}
 	for _, c := range []struct {
@@ -236,7 +236,7 @@ func TestWhatDoesNotConfirmAPlan(t *testing.T) {
 		plan := samplePlan(2)
 		plan.Risk = c.risk
 		s := newScreen(adminFrame(), 80, 24).pressKeys("M")
-		s.setFrame(with(s.frame, plan, nil))
+		s.setFrame(withPlan(s.frame, plan, nil))
 		s.draw()
 		c.input(s)
 		if got := s.commands[1:]; len(got) != c.consents {
@@ -247,9 +247,9 @@ func TestWhatDoesNotConfirmAPlan(t *testing.T) {
 
 func TestALaterPlanIsNotShownAsConfirmed(t *testing.T) {
 	s := newScreen(adminFrame(), 80, 24).pressKeys("M")
-	s.setFrame(with(s.frame, samplePlan(2), nil))
+	s.setFrame(withPlan(s.frame, samplePlan(2), nil))
 	later := samplePlan(3)
 	later.What = "delete topic clicks"
-	s.pressKeys("'orders", "enter").setFrame(with(s.frame, later, nil))
+	s.pressKeys("'orders", "enter").setFrame(withPlan(s.frame, later, nil))
 	checkContains(t, "the confirmed plan", s.text(), "Confirmed", "delete topic orders")
 }

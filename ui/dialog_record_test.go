@@ -68,7 +68,7 @@ func TestRecordDetail(t *testing.T) {
 
 // Enter in the graphs shows the next step in full, and why the controller is paused.
 func TestStepDetail(t *testing.T) {
-	s := newScreen(paused(), 80, 24).pressKeys("4", "enter")
+	s := newScreen(pausedFrame(), 80, 24).pressKeys("4", "enter")
 	if text := s.text(); !strings.Contains(text, "Not taken yet.") || !strings.Contains(text, "broker 2 has deleted it") || !strings.Contains(text, "Not taken yet") {
 		t.Errorf("the step at hand is not shown whole:\n%s", text)
 	}
@@ -77,12 +77,12 @@ func TestStepDetail(t *testing.T) {
 	if text := newScreen(inspectedFrame(), 120, 60).pressKeys("4", "enter").text(); !strings.Contains(text, `-  "leader": 2,`) || !strings.Contains(text, `+  "leader": 3,`) || !strings.Contains(text, "delete /") {
 		t.Errorf("the znodes are not shown:\n%s", text)
 	}
-	s.setFrame(paused())
+	s.setFrame(pausedFrame())
 	// It is stepped from there, and shows the next one.
 	if s.pressKeys("right"); len(s.commands) != 1 || s.commands[0] != (model.StepBy{Grain: model.EffectGrain, Position: 4711}) {
 		t.Errorf("commands %#v", s.commands)
 	}
-	next := paused()
+	next := pausedFrame()
 	next.Position, next.At = 4712, &model.Mark{Topic: "clicks", Set: model.ToBeDeleted, Reason: "it is gone"}
 	s.setFrame(next)
 	if text := s.text(); !strings.Contains(text, "mark clicks -topicsToBeDeleted") || strings.Contains(text, "broker 2 has deleted it") {
@@ -102,7 +102,7 @@ func TestStepDetail(t *testing.T) {
 }
 
 func TestCandidatesOfTheElectionAtHand(t *testing.T) {
-	f := paused()
+	f := pausedFrame()
 	f.At = &model.Elect{TopicPartition: model.TP("orders", 1), Verdict: model.Verdict{Strategy: model.OfflineStrategy, Leader: 3,
 		Candidates: []model.Candidate{{Broker: 2, InISR: true}, {Broker: 3, Registered: true, Online: true, InISR: true}, {Broker: 1, Registered: true, ShuttingDown: true}}}}
 	text := newScreen(f, 100, 50).pressKeys("4", "enter").text()

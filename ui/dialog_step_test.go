@@ -57,7 +57,7 @@ func (c *questionCrawler) play(keys []string) *screen {
 			s.setFrame(&f)
 		}
 		if asked := s.lastCommand(); needsPlan(s.dashboard, asked) && s.frame.Plan == nil {
-			f := with(s.frame, &model.Plan{Number: 1, What: "change it", Confirm: "name", Risk: c.risk}, nil)
+			f := withPlan(s.frame, &model.Plan{Number: 1, What: "change it", Confirm: "name", Risk: c.risk}, nil)
 			f.Planned = asked
 			s.setFrame(f)
 		}
@@ -220,7 +220,7 @@ func TestTheChoiceFollowsTheName(t *testing.T) {
 	f.Mode = model.ControlMode
 	f.PauseLimit = 20_000
 	s := newScreen(f, 120, 24).pressKeys("D", "'orders", "enter")
-	s.setFrame(with(f, samplePlan(1), nil))
+	s.setFrame(withPlan(f, samplePlan(1), nil))
 	s.pressKeys("'orderss", "backspace", "y", "backspace", "enter", "enter")
 	checkContains(t, "after the name", s.text(), "s step  y delete", "(20 s at most without a keypress) or you", "quit, the deletion will be abandoned", "only if you keep stepping, or press space and", "ctrl+y")
 	if len(s.commands) != 1 {
@@ -237,7 +237,7 @@ func TestSIsNotTypedAhead(t *testing.T) {
 	f.Mode = model.ControlMode
 	plan.Risk = model.NoDataLoss
 	s := newScreen(f, 80, 24).pressKeys("C", "'fresh", "enter", "s")
-	s.setFrame(with(f, plan, nil))
+	s.setFrame(withPlan(f, plan, nil))
 	s.press(keyPress("s"))
 	if len(s.commands) != 1 {
 		t.Errorf("commands %#v", s.commands)

@@ -9,7 +9,7 @@ import (
 
 // The dialogs of the lists at the usual size, and the large ones at other sizes.
 func TestDialogs(t *testing.T) {
-	trouble := troubleFrame()
+	trouble := brokerDownFrame()
 	var a album
 	add := func(key string, s *screen) {
 		a.add(fmt.Sprintf("%s at %dx%d", key, s.w, s.h), dialogText(s.pressKeys(key)))

@@ -13,7 +13,7 @@ import (
 
 // Each row: keys, then what the screen must show, and after ! what it must not.
 func TestFindingAndGoingBack(t *testing.T) {
-	f := troubleFrame()
+	f := brokerDownFrame()
 	for _, c := range [][]string{
 		{">Partitions|/|'offline|enter", "1 of 6 partitions", "audit-0", "!orders", "!clicks"},
 		{">Partitions|/|'isr<3 topic~^or leader:2|enter", "orders-1", "!orders-0"},
@@ -57,7 +57,7 @@ func TestFindingAndGoingBack(t *testing.T) {
 }
 
 func TestWhereTheCursorGoes(t *testing.T) {
-	f := troubleFrame()
+	f := brokerDownFrame()
 	for keys, want := range map[string]string{
 		">Partitions|n": "orders-0", ">Partitions|G|n": "audit-0", "3|n": "3", "2|n": "clicks",
 		">Partitions|s|enter": "audit-0", ">Partitions|s|enter|s|enter": "orders-2", ">Partitions|s|j|j|j|enter|s|j|j|j|enter": "orders-1", "2|s|j|enter|G": "orders",
@@ -73,7 +73,7 @@ func TestWhereTheCursorGoes(t *testing.T) {
 
 // A search of a large cluster runs beside the screen, but the next key acts on its result.
 func TestAKeyWaitsForTheSearch(t *testing.T) {
-	s := newScreen(many(), 80, 24)
+	s := newScreen(hugeFrame(), 80, 24)
 	s.partitions.requestRedraw = func() {}
 	s.pressKeys(">Partitions", "/", "'epoch>1500", "' partition:7", "enter", "down", "enter")
 	if want := (model.Subject{Kind: model.PartitionSubject, Topic: "topic-01502", Partition: 7}); !s.showsInspect() || s.chosen() != want {
@@ -96,7 +96,7 @@ func (s *screen) clickOn(t *testing.T, texts ...string) *screen {
 }
 
 func TestTheMouse(t *testing.T) {
-	f := troubleFrame()
+	f := brokerDownFrame()
 	for clicks, want := range map[string]string{
 		"3 Brokers": "ENDPOINTS", "f start": "─ Fix ─", "3 under-": "partitions: under-replicated", "2 Topics|Partitions|orders-1|orders-1": "[6 Inspect]",
 		"2 Topics|Partitions|ISR|ISR": "ISR↓", "audit-0": "─ Partitions ─", "is offline|is offline": "Why ─ partition audit-0",
@@ -116,7 +116,7 @@ func TestTheMouse(t *testing.T) {
 }
 
 func TestCopy(t *testing.T) {
-	f := troubleFrame()
+	f := brokerDownFrame()
 	f.Attention.Concerns[0].Fix[0].Remedy = model.Remedy{Do: "move it", Command: "kstate controller move"}
 	f.Explanation = &model.Explanation{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 3}, Answer: "It is \x1bdown"}
 	for keys, want := range map[string]string{">Partitions|y": "audit-0", ">Partitions|y|j": "audit-0  Offline  no  -1  1  3  3", ">Partitions|y|j|j": "Offline",

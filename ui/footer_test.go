@@ -28,7 +28,7 @@ func TestFooterByView(t *testing.T) {
 		{"Inspect", nil, []string{"enter details", "s step"}},
 		{"Why", nil, []string{"esc back", "→ scroll right"}},
 	} {
-		s := newScreen(paused(), 80, 24)
+		s := newScreen(pausedFrame(), 80, 24)
 		s.showView(c.view)
 		checkContains(t, c.view, strings.Split(s.pressKeys(c.keys...).text(), "\n")[23], append(c.has, ": commands  ? help  q quit")...)
 	}
@@ -56,7 +56,7 @@ func TestTabs(t *testing.T) {
 
 // Every key in the footer works.
 func TestFooterOffersWhatWorks(t *testing.T) {
-	for name, f := range scenes() {
+	for name, f := range sampleFrames() {
 		for _, v := range viewNames() {
 			s := newScreen(f, 160, 50)
 			s.showView(v)
@@ -93,7 +93,7 @@ func TestWaiting(t *testing.T) {
 	says("WAITING")
 	s.setFrame(labFrame())
 	says("RUNNING")
-	s.setFrame(paused())
+	s.setFrame(pausedFrame())
 	says("PAUSED")
 	s.setFrame(waits(4712, testNow))
 	says("WAITING")
@@ -125,8 +125,8 @@ func TestObserveCannotHold(t *testing.T) {
 
 // The next step keeps what happens and the number of its partition, however long its name is.
 func TestTheNextStepIsWhole(t *testing.T) {
-	f := paused()
-	f.At.(*model.MoveReplica).Topic = oddNames[0]
+	f := pausedFrame()
+	f.At.(*model.MoveReplica).Topic = hostileNames[0]
 	f.Forecast = &model.Forecast{Step: model.StepBy{Grain: model.EffectGrain}, Records: []model.Record{{Step: f.At}}}
 	checkContains(t, "80 columns", newScreen(f, 80, 24).text(), "next: Record that broker 2 deleted replica an.ext", "xx-0\n")
 }

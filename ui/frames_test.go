@@ -21,18 +21,18 @@ import (
 const testNow = sample.Now
 
 var (
-	labCluster    = sample.Cluster
+	sampleCluster = sample.Cluster
 	addTopic      = sample.AddTopic
 	leadership    = sample.Leadership
 	labFrame      = sample.LabFrame
-	labBrokers    = sample.Brokers
+	sampleBrokers = sample.Brokers
 	deletionFrame = sample.DeletionFrame
 	sampleHistory = sample.History
 	offlineFrame  = sample.OfflineFrame
 )
 
-// manyFrame has 2,000 topics of 100 partitions with one replica each.
-func manyFrame() *model.Frame {
+// buildHugeFrame has 2,000 topics of 100 partitions with one replica each.
+func buildHugeFrame() *model.Frame {
 	c := model.NewCluster()
 	c.PutBroker(model.Broker{ID: 1, Epoch: 21})
 	for i := range 2000 {
@@ -54,30 +54,30 @@ func manyFrame() *model.Frame {
 	return f
 }
 
-// oddNames are what anybody could have written into ZooKeeper.
-var oddNames = []string{
+// hostileNames are what anybody could have written into ZooKeeper.
+var hostileNames = []string{
 	"an.extremely.long.topic.name." + strings.Repeat("x", 200),
 	"esc\x1b[31mred\x1b]0;title\x07bell", "line\nfeed\tand\rreturn", "wide字字字字字字字字字字字字字字字字字字字字字字字字字",
 	"emoji👩‍👩‍👧‍👦family🇩🇪", "bidi\u202eevil\u2066", "comb\u0301ining", "broken\xff\xfe", "c1\u009b31m", "zero\u200bwidth",
 }
 
-func oddFrame() *model.Frame {
-	c := labCluster()
-	for _, name := range oddNames {
+func hostileNamesFrame() *model.Frame {
+	c := sampleCluster()
+	for _, name := range hostileNames {
 		addTopic(c, name, []int32{1, 2, 3})
 		c.QueueTopicDeletion(name)
 	}
 	f := labFrame()
 	f.View = c.Freeze()
-	f.Source = "host\x1b[2Jname:2181/" + oddNames[3]
+	f.Source = "host\x1b[2Jname:2181/" + hostileNames[3]
 	f.Run, f.StopReason = model.Paused, "break\x1b[7mpoint"
-	f.At = &model.MovePartition{TopicPartition: model.TP(oddNames[1], 0), From: model.OnlinePartition, To: model.OfflinePartition, Reason: oddNames[2]}
+	f.At = &model.MovePartition{TopicPartition: model.TP(hostileNames[1], 0), From: model.OnlinePartition, To: model.OfflinePartition, Reason: hostileNames[2]}
 	h := model.NewHistory(0)
-	for i, name := range oddNames {
+	for i, name := range hostileNames {
 		h.Append(model.Record{Position: uint64(i + 1), At: testNow, Step: &model.Mark{Topic: name, Set: model.ToBeDeleted, On: true, Reason: name}})
 	}
 	f.History = h.Snapshot()
-	f.Notices = []model.Notice{{Seq: 1, At: testNow, Level: model.Error, Text: "topic " + oddNames[1] + " cannot be read"}}
+	f.Notices = []model.Notice{{Seq: 1, At: testNow, Level: model.Error, Text: "topic " + hostileNames[1] + " cannot be read"}}
 	return f
 }
 

@@ -246,8 +246,8 @@ func transitions() (steps []model.Step) {
 	return steps
 }
 
-// after is a paused lab that has just taken some steps.
-func after(steps ...model.Step) *model.Frame {
+// frameAfterSteps is a paused lab that has just taken some steps.
+func frameAfterSteps(steps ...model.Step) *model.Frame {
 	f, h := labFrame(), model.NewHistory(0)
 	for _, s := range steps {
 		h.Append(model.Record{At: testNow, Step: s})
@@ -261,8 +261,8 @@ func TestLitEdges(t *testing.T) {
 	for _, size := range graphSizes {
 		for _, step := range transitions() {
 			x, _ := graph.TransitionOf(step)
-			checkLit(t, after(step), size.w, size.h, x.From.String(), x.To.String(), "━┃┏┓┗┛┝┥┰┸")
-			f := after()
+			checkLit(t, frameAfterSteps(step), size.w, size.h, x.From.String(), x.To.String(), "━┃┏┓┗┛┝┥┰┸")
+			f := frameAfterSteps()
 			f.At = step
 			checkLit(t, f, size.w, size.h, x.From.String(), x.To.String(), "═║╔╗╚╝╞╡╥╨")
 		}
@@ -288,7 +288,7 @@ func TestHomeKeepsTheCountsOfTheLastEvent(t *testing.T) {
 	const want = "┝━ 2 ━►"
 	step := &model.MoveReplica{From: model.OnlineReplica, To: model.OfflineReplica}
 	for _, ago := range []int64{0, 600_000} {
-		f := after(step, step)
+		f := frameAfterSteps(step, step)
 		f.Run, f.Now = model.Running, testNow+ago
 		_, replicas, _ := strings.Cut(newScreen(f, 120, 36).text(), "│Replicas")
 		checkContains(t, fmt.Sprint(ago, " ms later"), replicas, want)
@@ -298,7 +298,7 @@ func TestHomeKeepsTheCountsOfTheLastEvent(t *testing.T) {
 
 // The boxes show the counts of the cluster: with dots for few, and a bar for many.
 func TestMembersInTheBoxes(t *testing.T) {
-	for _, f := range []*model.Frame{labFrame(), deletionFrame(), offlineFrame(), many()} {
+	for _, f := range []*model.Frame{labFrame(), deletionFrame(), offlineFrame(), hugeFrame()} {
 		for _, size := range graphSizes {
 			partitions, replicas := graphsAt(f, size.w, size.h)
 			for _, s := range model.PartitionStates {
@@ -331,7 +331,7 @@ func checkMembers(t *testing.T, g runeGrid, state string, want int) {
 
 // An illegal transition has no edge, so a sentence tells of it.
 func TestRefusedEdgeThatIsNotLegal(t *testing.T) {
-	f := after(&model.RefusePartition{TopicPartition: model.TP("orders", 0), From: model.OnlinePartition, To: model.NewPartition, Invalid: true, Reason: "it is online"})
+	f := frameAfterSteps(&model.RefusePartition{TopicPartition: model.TP("orders", 0), From: model.OnlinePartition, To: model.NewPartition, Invalid: true, Reason: "it is online"})
 	checkContains(t, "refused", newScreen(f, 80, 24).pressKeys("4").text(), "Could not move orders-0 to New: it is online.")
 }
 

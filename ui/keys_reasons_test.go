@@ -8,8 +8,8 @@ import (
 	"kstate/model"
 )
 
-// frameIn returns the sample cluster in a mode, after some changes.
-func frameIn(mode model.Mode, changes ...func(*model.Frame)) *model.Frame {
+// frameInMode returns the sample cluster in a mode, after some changes.
+func frameInMode(mode model.Mode, changes ...func(*model.Frame)) *model.Frame {
 	f := labFrame()
 	f.Mode = mode
 	f.ReadOnly = mode == model.ObserveMode
@@ -38,15 +38,15 @@ func TestKeysThatChangeAClusterAreRefused(t *testing.T) {
 		frame        *model.Frame
 		keys, reason string
 	}{
-		{frameIn(model.ObserveMode), "C A D R", "read-only"},
-		{frameIn(model.ObserveMode), "M", "only in admin and control mode"},
-		{frameIn(model.AdminMode), "F", "only in lab and control mode"},
-		{frameIn(model.AdminMode), "space", "only lab and control mode"},
-		{frameIn(model.AdminMode, inHistory), "C A D R V M", "viewing the history"},
-		{frameIn(model.LabMode, inHistory), "K S r X F", "viewing the history"},
-		{frameIn(model.ControlMode), "M", "kstate is the controller"},
-		{frameIn(model.ControlMode, onStandby), "C A D R V space", standbyText(frameIn(model.ControlMode, onStandby))},
-		{frameIn(model.ControlMode, asCopy), "ctrl+z", "without a working controller"},
+		{frameInMode(model.ObserveMode), "C A D R", "read-only"},
+		{frameInMode(model.ObserveMode), "M", "only in admin and control mode"},
+		{frameInMode(model.AdminMode), "F", "only in lab and control mode"},
+		{frameInMode(model.AdminMode), "space", "only lab and control mode"},
+		{frameInMode(model.AdminMode, inHistory), "C A D R V M", "viewing the history"},
+		{frameInMode(model.LabMode, inHistory), "K S r X F", "viewing the history"},
+		{frameInMode(model.ControlMode), "M", "kstate is the controller"},
+		{frameInMode(model.ControlMode, onStandby), "C A D R V space", standbyText(frameInMode(model.ControlMode, onStandby))},
+		{frameInMode(model.ControlMode, asCopy), "ctrl+z", "without a working controller"},
 	} {
 		for key := range strings.FieldsSeq(c.keys) {
 			s := newScreen(c.frame, 80, 24)
@@ -64,10 +64,10 @@ func TestRemediesThatAModeCannotApply(t *testing.T) {
 		frame    *model.Frame
 		commands []model.Command
 	}{
-		"in the past":         {frameIn(model.LabMode, inHistory), []model.Command{start}},
-		"without a plan":      {frameIn(model.AdminMode), []model.Command{start}},
-		"with several plans":  {frameIn(model.AdminMode), []model.Command{electPreferred, move}},
-		"that deposes kstate": {frameIn(model.ControlMode), []model.Command{move}},
+		"in the past":         {frameInMode(model.LabMode, inHistory), []model.Command{start}},
+		"without a plan":      {frameInMode(model.AdminMode), []model.Command{start}},
+		"with several plans":  {frameInMode(model.AdminMode), []model.Command{electPreferred, move}},
+		"that deposes kstate": {frameInMode(model.ControlMode), []model.Command{move}},
 	} {
 		if cannotAct(newScreen(c.frame, 80, 24).dashboard, c.commands) == "" {
 			t.Errorf("a remedy %s can be applied", name)
@@ -76,7 +76,7 @@ func TestRemediesThatAModeCannotApply(t *testing.T) {
 }
 
 func TestControlModeOffersOnlyFaults(t *testing.T) {
-	menu := newScreen(frameIn(model.ControlMode), 80, 24).pressKeys("F").dialogs.top().(*tabbed)
+	menu := newScreen(frameInMode(model.ControlMode), 80, 24).pressKeys("F").dialogs.top().(*tabbed)
 	if !slices.Equal(menu.pageNames, []string{"Faults"}) {
 		t.Errorf("pages %v", menu.pageNames)
 	}

@@ -28,8 +28,8 @@ func TestNoKeyTwice(t *testing.T) {
 	}
 }
 
-// paused is a lab that is paused before a step.
-func paused() *model.Frame {
+// pausedFrame is a lab that is paused before a step.
+func pausedFrame() *model.Frame {
 	f := deletionFrame()
 	f.Position = 4711
 	return f
@@ -45,12 +45,12 @@ func TestKeysGiveCommands(t *testing.T) {
 		want  model.Command
 	}{
 		{"space pauses", running, []string{"space"}, model.Pause{}},
-		{"space continues", paused(), []string{"space"}, model.Continue{}},
-		{"c", paused(), []string{"c"}, model.Continue{}},
-		{":next event", paused(), []string{":next event"}, model.StepBy{Grain: model.EventGrain, Position: 4711}},
-		{":next batch", paused(), []string{":next batch"}, model.StepBy{Grain: model.BatchGrain, Position: 4711}},
-		{":next transition", paused(), []string{":next transition"}, model.StepBy{Grain: model.TransitionGrain, Position: 4711}},
-		{":next call", paused(), []string{":next call"}, model.StepBy{Grain: model.IOGrain, Position: 4711}},
+		{"space continues", pausedFrame(), []string{"space"}, model.Continue{}},
+		{"c", pausedFrame(), []string{"c"}, model.Continue{}},
+		{":next event", pausedFrame(), []string{":next event"}, model.StepBy{Grain: model.EventGrain, Position: 4711}},
+		{":next batch", pausedFrame(), []string{":next batch"}, model.StepBy{Grain: model.BatchGrain, Position: 4711}},
+		{":next transition", pausedFrame(), []string{":next transition"}, model.StepBy{Grain: model.TransitionGrain, Position: 4711}},
+		{":next call", pausedFrame(), []string{":next call"}, model.StepBy{Grain: model.IOGrain, Position: 4711}},
 		{"kill the chosen broker", running, []string{"3", "down", "K", "y"}, model.KillBroker{Broker: 2}},
 		{"kill a typed broker", running, []string{"K", "'3", "enter", "y"}, model.KillBroker{Broker: 3}},
 		{"start the broker that is down", offlineFrame(), []string{"S", "y"}, model.StartBroker{Broker: 2}},
@@ -195,7 +195,7 @@ func TestListMovement(t *testing.T) {
 
 func TestQuitKeys(t *testing.T) {
 	for _, key := range []string{"q", "ctrl+c"} {
-		if s := newScreen(besideFrame(), 80, 24); s.press(keyPress(key)) == nil {
+		if s := newScreen(observedDeletionFrame(), 80, 24); s.press(keyPress(key)) == nil {
 			t.Errorf("%s does not quit", key)
 		}
 		f := labFrame()
@@ -233,8 +233,8 @@ func TestSuspendAndRedraw(t *testing.T) {
 
 // A step names the position that the operator saw, even if frames come fast.
 func TestStepCarriesThePositionSeen(t *testing.T) {
-	s := newScreen(paused(), 80, 24).pressKeys(":next transition")
-	next := paused()
+	s := newScreen(pausedFrame(), 80, 24).pressKeys(":next transition")
+	next := pausedFrame()
 	next.Position = 4712
 	s.setFrame(next)
 	s.pressKeys(":next transition")

@@ -66,11 +66,11 @@ func TestPartitionsAreWorstFirst(t *testing.T) {
 	}
 	deleting := stage.deleteTopic(cartTopic).frameWhenIdle()
 	walkPartitions(t, deleting, facts.RankPartitions(deleting))
-	walkPartitions(t, many(), by) // every ranked topic is gone, and all others are new
+	walkPartitions(t, hugeFrame(), by) // every ranked topic is gone, and all others are new
 }
 
 func TestPartitionWindow(t *testing.T) {
-	v := many().View
+	v := hugeFrame().View
 	l := &partitionList{}
 	if got := shown(l, v, 3); !slices.Equal(got, []string{"topic-00000-0", "topic-00000-1", "topic-00000-2"}) {
 		t.Errorf("the first rows are %v", got)
@@ -93,7 +93,7 @@ func TestPartitionWindow(t *testing.T) {
 // If the selected row disappears, its neighbour is selected. New rows above the window do not
 // move it.
 func TestCursorStaysWhereItIs(t *testing.T) {
-	c := labCluster()
+	c := sampleCluster()
 	l := &topicList{}
 	v := c.Freeze()
 	l.list.move(facts.TopicSource{View: v}, canvas.MoveDown)
@@ -227,7 +227,7 @@ func TestATopicWithoutPartitionsOpensItsZnodes(t *testing.T) {
 }
 
 func TestListsHaveTheFramesOfHome(t *testing.T) {
-	f := troubleFrame()
+	f := brokerDownFrame()
 	for w, edge := range map[int]string{minWidth: " ", wideScreenWidth - 1: " ", wideScreenWidth: "│ ", 200: "│ "} {
 		for page, first := range map[string]string{"Home": "✗", "Topics": "TOPIC", "Partitions": "PARTITION", "Map": "PARTITION",
 			"Brokers": "BROKER", "Requests": "BROKER", "Events": "18:", "Entries": "18:"} {

@@ -8,9 +8,9 @@ import (
 )
 
 func TestTheGraphOfAMigration(t *testing.T) {
-	f, text := troubleFrame(), ""
+	f, text := brokerDownFrame(), ""
 	f.Mode = model.ObserveMode
-	f.View = inferredFrom(f.History, f.Attention.View)
+	f.View = inferredView(f.History, f.Attention.View)
 	f.Attention.Migration = &model.Migration{Exists: true, Phases: []string{"dual-write"}, Text: "KRaft controllers are in charge, and keep ZooKeeper up to date",
 		Brokers: map[string][]int32{"kraft": {1}, "hybrid": {2}, "down": {3}}, Next: "restart broker 2 in KRaft mode"}
 	for _, size := range [][2]int{{60, 16}, {80, 24}, {160, 50}} {

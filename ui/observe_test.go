@@ -10,8 +10,8 @@ import (
 	"kstate/zkwatch"
 )
 
-// besideFrame is a deletion by a controller that kstate follows.
-func besideFrame() *model.Frame {
+// observedDeletionFrame is a deletion by a controller that kstate follows.
+func observedDeletionFrame() *model.Frame {
 	f := deletionFrame()
 	f.Mode, f.ReadOnly, f.Run, f.At, f.Event, f.Queue, f.QueueLen = model.ObserveMode, true, model.Running, nil, nil, nil, 0
 	f.Connection.Connected = true
@@ -32,15 +32,15 @@ func checkContains(t *testing.T, what, text string, words ...string) {
 // not answer.
 func TestAFollowedController(t *testing.T) {
 	for _, size := range terminalSizes {
-		f := besideFrame()
+		f := observedDeletionFrame()
 		topic, _ := f.View.TopicsToBeDeleted.Last()
 		f.Attention = &model.Attention{Deletions: map[string]model.Deletion{topic: {Waits: &model.Blockers{Brokers: []int32{2}}}}}
 		checkContains(t, "a deletion from before", newScreen(f, size.w, size.h).pressKeys("4", "4").text(), "? of 2", "waiting for broker 2", "missed some steps", "~ = inferred")
 		seen := *f
 		first := model.Replica{TopicPartition: model.TP(topic, 0), Broker: f.View.Assignment(model.TP(topic, 0)).Replicas[0]}
-		seen.History = after(&model.Mark{Topic: topic, Set: model.ToBeDeleted, On: true},
+		seen.History = frameAfterSteps(&model.Mark{Topic: topic, Set: model.ToBeDeleted, On: true},
 			&model.MoveReplica{Replica: first, From: model.ReplicaDeletionStarted, To: model.ReplicaDeletionSuccessful}).History
-		seen.View = inferredFrom(seen.History, f.View)
+		seen.View = inferredView(seen.History, f.View)
 		checkContains(t, "one that was seen to begin", newScreen(&seen, size.w, size.h).pressKeys("4").text(), "~ 1 of 2")
 		f.Following.Diverged = 2
 		checkContains(t, "two diverged", newScreen(f, size.w, size.h).text(), "2 unexpected changes; N for details")
@@ -57,7 +57,7 @@ func TestAFollowedController(t *testing.T) {
 }
 
 func TestEscCancelsACopyThatIsBeingMade(t *testing.T) {
-	f := troubleFrame()
+	f := brokerDownFrame()
 	f.Copying = "starting: 3 of 30 brokers"
 	s := newScreen(f, 160, 50)
 	checkContains(t, "the screen", s.text(), "copying into the lab, starting: 3 of 30 brokers", "esc cancels")
@@ -118,8 +118,8 @@ func TestADeletionEndsWithoutItsSteps(t *testing.T) {
 	checkContains(t, "its end", s.text(), "clicks was deleted")
 }
 
-// inferredFrom is the view of an observer that has these znodes, and has inferred these steps.
-func inferredFrom(steps model.HistoryView, znodes *model.View) *model.View {
+// inferredView is the view of an observer that has these znodes, and has inferred these steps.
+func inferredView(steps model.HistoryView, znodes *model.View) *model.View {
 	h := model.NewHistory(0)
 	for i := range steps.N {
 		h.Append(model.Record{Step: steps.At(i).Step, Inferred: true, Before: &model.Moment{View: znodes}})

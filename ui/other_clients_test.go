@@ -22,13 +22,13 @@ func TestPauseNamesTheWaitingRequest(t *testing.T) {
 func TestPauseSaysWhenTheRequestIsDone(t *testing.T) {
 	const advice = "Press space to resume the controller"
 	for _, answer := range []string{"s", "y"} {
-		f := paused()
+		f := pausedFrame()
 		f.Mode = model.ControlMode
 		s := newScreen(f, 80, 24).pressKeys("D", "'orders", "enter")
-		s.setFrame(with(f, samplePlan(1), nil))
+		s.setFrame(withPlan(f, samplePlan(1), nil))
 		s.pressKeys("'orders", "enter", answer)
 		shown := func(at model.Step, state string, done bool) string {
-			next := with(f, samplePlan(1), &model.PlanProgress{Number: 1, State: state, Done: done})
+			next := withPlan(f, samplePlan(1), &model.PlanProgress{Number: 1, State: state, Done: done})
 			next.At = at
 			s.setFrame(next)
 			return s.text()

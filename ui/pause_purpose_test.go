@@ -10,7 +10,7 @@ import (
 // resumedAfterRequest returns the Step view of a real cluster whose pause has just ended with the operator's request,
 // and the commands that it sends from now on.
 func resumedAfterRequest() (*screen, *[]model.Command) {
-	before := paused()
+	before := pausedFrame()
 	before.Mode = model.ControlMode
 	s := newScreen(before, 80, 24).pressKeys("4")
 
@@ -51,12 +51,12 @@ func TestKeysMeantForAnEndedPauseStartNoNewOne(t *testing.T) {
 }
 
 func TestOnlyAPlanGivesAPauseItsPurpose(t *testing.T) {
-	f := paused()
+	f := pausedFrame()
 	f.Mode = model.ControlMode
 	f.Run = model.Running
 	f.At = nil
 	s := newScreen(f, 80, 24).pressKeys("D", "'orders", "enter")
-	s.setFrame(with(f, samplePlan(1), nil))
+	s.setFrame(withPlan(f, samplePlan(1), nil))
 
 	var sent []model.Command
 	s.onCommand = func(c model.Command) { sent = append(sent, c) }

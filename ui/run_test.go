@@ -133,7 +133,7 @@ func (r *runningProgram) waitForExit() error {
 
 func TestRunDrawsAndGivesCommands(t *testing.T) {
 	r := startProgram(t, context.Background())
-	r.sendFrame(paused())
+	r.sendFrame(pausedFrame())
 	r.waitForText("Needs attention", "NonExistent")
 	r.press("l")
 	if c := r.waitForCommand(); c != (model.StepBy{Grain: model.EffectGrain, Position: 4711}) {
@@ -154,7 +154,7 @@ func TestRunDrawsAndGivesCommands(t *testing.T) {
 
 func TestLineFeedIsEnter(t *testing.T) {
 	r := startProgram(t, t.Context())
-	r.sendFrame(paused())
+	r.sendFrame(pausedFrame())
 	r.waitForText("Needs attention")
 	r.press("2/orders\nDy")
 	if c := r.waitForCommand(); c != (model.DeleteTopic{Topic: "orders"}) {

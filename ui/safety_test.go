@@ -32,7 +32,7 @@ func TestNoKeyActsUnseen(t *testing.T) {
 
 func TestAPasteRunsNothing(t *testing.T) {
 	for _, key := range []string{"3", ":", "/", "K", "X", "f", "Z", "q"} {
-		s := newScreen(troubleFrame(), 80, 24).pressKeys(key)
+		s := newScreen(brokerDownFrame(), 80, 24).pressKeys(key)
 		if s.paste("1\ny\rK1\rrestart controller\n"); len(s.commands) > 0 {
 			t.Errorf("after %s: %v", key, s.commands)
 		}
@@ -42,7 +42,7 @@ func TestAPasteRunsNothing(t *testing.T) {
 // A remedy takes no short cut past what guards its command.
 func TestRemediesAreGuarded(t *testing.T) {
 	fix := func(mode model.Mode, loses ...string) *screen {
-		f := troubleFrame()
+		f := brokerDownFrame()
 		f.Mode, f.ReadOnly = mode, mode == model.ObserveMode
 		f.Attention.Concerns[0].Fix[0].Remedy = model.Remedy{Do: "move it", Command: "kstate controller move", Loses: loses, Act: []model.Command{model.MoveController{}}}
 		return newScreen(f, 80, 24).pressKeys("f")
@@ -63,10 +63,10 @@ func TestRemediesAreGuarded(t *testing.T) {
 // No order of keys, clicks, sizes and frames causes a panic, draws outside of the terminal, or asks an
 // observer to write.
 func TestAnyInputInAnyOrder(t *testing.T) {
-	frames := []*model.Frame{labFrame(), emptyFrame(), deletionFrame(), offlineFrame(), oddFrame(), loadingFrame(), disconnectedFrame(), inspectedFrame(), recordsFrame(), scenarioFrame(), troubleFrame(), troubleFrame()}
+	frames := []*model.Frame{labFrame(), emptyFrame(), deletionFrame(), offlineFrame(), hostileNamesFrame(), loadingFrame(), disconnectedFrame(), inspectedFrame(), recordsFrame(), scenarioFrame(), brokerDownFrame(), brokerDownFrame()}
 	past := startReplay(t, "0xa1")
 	past.play("~tested on a copy")
-	frames[1].Original = troubleFrame()
+	frames[1].Original = brokerDownFrame()
 	keys := []string{"left", "right", "b", "6", "backspace", "'orders", "'offline", "'isr<3", "'(", "'字\u202e"}
 	for i, b := range newDashboard(nil, nil, nil).commonKeys {
 		keys = append(keys, b.Keys()...)
@@ -90,7 +90,7 @@ func TestAnyInputInAnyOrder(t *testing.T) {
 					f.Mode, f.ReadOnly = mode, mode == model.ObserveMode
 					s.setFrame(&f)
 				case 3:
-					s.paste(oddNames[r.IntN(len(oddNames))])
+					s.paste(hostileNames[r.IntN(len(hostileNames))])
 				case 4, 5:
 					s.click(r.IntN(s.w+1), r.IntN(s.h+1))
 				case 6:
@@ -118,7 +118,7 @@ func TestAnyInputInAnyOrder(t *testing.T) {
 
 // Each of kstate's own symbols has one in ASCII.
 func TestASCII(t *testing.T) {
-	for _, f := range []*model.Frame{troubleFrame(), deletionFrame(), scenarioFrame()} {
+	for _, f := range []*model.Frame{brokerDownFrame(), deletionFrame(), scenarioFrame()} {
 		for _, key := range strings.Split("1234567890v?", "") {
 			s := newScreen(f, 160, 70)
 			s.canvas.ASCII = true
@@ -131,7 +131,7 @@ func TestASCII(t *testing.T) {
 }
 
 func TestASCIINamesTheArrowKeys(t *testing.T) {
-	s := newScreen(paused(), 160, 50)
+	s := newScreen(pausedFrame(), 160, 50)
 	s.canvas.ASCII = true
 	checkContains(t, "Step", ansi.Strip(s.pressKeys("4").draw()), "<- -> step", "up/down states")
 	checkContains(t, "the help", ansi.Strip(s.pressKeys("?").draw()), "-> l   step forward", "<- -> page", "up/down scroll")
@@ -166,7 +166,7 @@ func TestARowGetsItsOwnRemedy(t *testing.T) {
 
 func TestOldFindingsAreNotShownAsFacts(t *testing.T) {
 	f := disconnectedFrame()
-	f.Attention = troubleFrame().Attention
+	f.Attention = brokerDownFrame().Attention
 	s := newScreen(f, 80, 24).pressKeys("L")
 	if checkContains(t, "without a connection", s.text(), "health unknown", " 34s", "a copy would be out of date"); len(s.commands) > 0 {
 		t.Errorf("commands %v", s.commands)
@@ -178,7 +178,7 @@ func TestAStaleScreenTakesNoChange(t *testing.T) {
 	plan := samplePlan(1)
 	plan.Risk = model.NoDataLoss
 	s := newScreen(adminFrame(), 80, 24).pressKeys("M")
-	stale := with(s.frame, plan, nil)
+	stale := withPlan(s.frame, plan, nil)
 	stale.Connection.Connected = false
 	s.setFrame(stale)
 	checkContains(t, "the open plan", s.text(), "Nothing can be written: ZooKeeper is unreachable")

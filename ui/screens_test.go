@@ -18,27 +18,27 @@ import (
 
 var terminalSizes = []struct{ w, h int }{{80, 24}, {120, 36}, {160, 50}}
 
-// scenes are the frames that most tests draw.
-func scenes() map[string]*model.Frame {
+// sampleFrames are the frames that most tests draw.
+func sampleFrames() map[string]*model.Frame {
 	return map[string]*model.Frame{
-		"empty": emptyFrame(), "lab": labFrame(), "deletion": deletionFrame(), "offline": offlineFrame(), "many": many(),
-		"odd": oddFrame(), "loading": loadingFrame(), "disconnected": disconnectedFrame(), "inspected": inspectedFrame(),
+		"empty": emptyFrame(), "lab": labFrame(), "deletion": deletionFrame(), "offline": offlineFrame(), "many": hugeFrame(),
+		"odd": hostileNamesFrame(), "loading": loadingFrame(), "disconnected": disconnectedFrame(), "inspected": inspectedFrame(),
 	}
 }
 
 var manyOnce *model.Frame
 
-// many is manyFrame, made only once because it is large.
-func many() *model.Frame {
+// hugeFrame is manyFrame, made only once because it is large.
+func hugeFrame() *model.Frame {
 	if manyOnce == nil {
-		manyOnce = manyFrame()
+		manyOnce = buildHugeFrame()
 	}
 	f := *manyOnce
 	return &f
 }
 
-// ordersOne is the subject of inspectedFrame.
-var ordersOne = model.Subject{Kind: model.PartitionSubject, Topic: "orders", Partition: 1}
+// ordersPartition1 is the subject of inspectedFrame.
+var ordersPartition1 = model.Subject{Kind: model.PartitionSubject, Topic: "orders", Partition: 1}
 
 // inspectedFrame has the znodes of orders-1, which differ from memory, and is paused before a
 // call that writes two znodes.
@@ -80,7 +80,7 @@ func TestTooSmall(t *testing.T) {
 // Nothing is drawn outside of the terminal, with any size, view, dialog and names.
 func TestNothingOutsideTheTerminal(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
-	all := scenes()
+	all := sampleFrames()
 	names := []string{"empty", "lab", "deletion", "offline", "many", "odd", "loading", "disconnected", "inspected"}
 	keys := []string{"", "V", "C", "A", "D", "R", "K", "S", "d", "X", "?", "/", "enter", "end", "right", "left", "pgdown"}
 	for range rounds.Of(150, 1500) {
@@ -90,7 +90,7 @@ func TestNothingOutsideTheTerminal(t *testing.T) {
 		}
 		name := names[r.IntN(len(names))]
 		s := newScreen(all[name], w, h)
-		s.inspector.Reveal(statetree.IDOf(ordersOne))
+		s.inspector.Reveal(statetree.IDOf(ordersPartition1))
 		s.show(s.allPages()[r.IntN(len(s.allPages()))].view)
 		var pressed []string
 		for range r.IntN(3) {
@@ -129,7 +129,7 @@ func TestForeignSequencesStayOut(t *testing.T) {
 		known[s] = true
 	}
 	for _, v := range viewNames() {
-		s := newScreen(oddFrame(), 160, 50)
+		s := newScreen(hostileNamesFrame(), 160, 50)
 		s.showView(v)
 		for rest := s.draw(); ; {
 			i := strings.IndexByte(rest, 0x1b)

@@ -195,7 +195,7 @@ func (s *simCluster) frameWithoutFindings() *model.Frame {
 func (s *simCluster) frame() *model.Frame {
 	f := s.frameWithoutFindings()
 	for _, id := range f.Cluster().LiveOrShuttingDown() { // those of labFrame are for three brokers
-		if int(id) > len(labBrokers()) {
+		if int(id) > len(sampleBrokers()) {
 			f.Channels = append(f.Channels, model.Channel{Broker: id, Connected: true})
 		}
 	}
@@ -209,8 +209,8 @@ func (s *simCluster) frame() *model.Frame {
 	return f
 }
 
-// troubleFrame has lost broker 3: audit-0 is offline, and the deletion of clicks waits.
-func troubleFrame() *model.Frame {
+// brokerDownFrame has lost broker 3: audit-0 is offline, and the deletion of clicks waits.
+func brokerDownFrame() *model.Frame {
 	s := newSimCluster()
 	defer s.engine.Close()
 	s.killBroker(3).frameWhenIdle()
@@ -229,8 +229,8 @@ func healthyFrame() *model.Frame {
 	return f
 }
 
-// bigFrame has 706 partitions on 20 brokers, of which three are down. The deletion of logs waits for them.
-func bigFrame() *model.Frame {
+// largeOutageFrame has 706 partitions on 20 brokers, of which three are down. The deletion of logs waits for them.
+func largeOutageFrame() *model.Frame {
 	const brokers = 20
 	s := newSimCluster()
 	defer s.engine.Close()

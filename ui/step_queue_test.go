@@ -13,7 +13,7 @@ func TestWhenAKeyStepsTheController(t *testing.T) {
 		f.Run = model.Paused
 		f.At = deletionFrame().At
 	}
-	lab := func(changes ...func(*model.Frame)) *model.Frame { return frameIn(model.LabMode, changes...) }
+	lab := func(changes ...func(*model.Frame)) *model.Frame { return frameInMode(model.LabMode, changes...) }
 	for _, c := range []struct {
 		name  string
 		first *model.Frame
@@ -22,7 +22,7 @@ func TestWhenAKeyStepsTheController(t *testing.T) {
 		steps bool
 	}{
 		{"a key waits in the lab", lab(idle), "right", lab(beforeEffect), true},
-		{"not on a real cluster", frameIn(model.ControlMode, idle), "right", frameIn(model.ControlMode, beforeEffect), false},
+		{"not on a real cluster", frameInMode(model.ControlMode, idle), "right", frameInMode(model.ControlMode, beforeEffect), false},
 		{"another key cancels it", lab(idle), "right z", lab(beforeEffect), false},
 		{"in the past", lab(beforeEffect, inHistory), "right", lab(beforeEffect, inHistory), false},
 		{"on the way to the past", lab(beforeEffect), "left right", lab(beforeEffect), false},
@@ -47,8 +47,8 @@ func TestOnlyReadsInThePresentAreSkipped(t *testing.T) {
 		frame *model.Frame
 		want  stepDecision
 	}{
-		"a read":             {frameIn(model.ControlMode, beforeRead), fastForward},
-		"a read in the past": {frameIn(model.ControlMode, beforeRead, inHistory, func(f *model.Frame) { f.History = after(f.At, f.At).History }), keepWaiting},
+		"a read":             {frameInMode(model.ControlMode, beforeRead), fastForward},
+		"a read in the past": {frameInMode(model.ControlMode, beforeRead, inHistory, func(f *model.Frame) { f.History = frameAfterSteps(f.At, f.At).History }), keepWaiting},
 		"a write":            {inspectedFrame(), keepWaiting},
 	} {
 		q := newFastForwardQueue()

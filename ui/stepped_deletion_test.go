@@ -136,10 +136,10 @@ func TestTheOutcomeOfARescueStaysUntilItIsSeen(t *testing.T) {
 }
 
 func TestTheChoiceFollowsTheNameDuringAPause(t *testing.T) {
-	f := paused()
+	f := pausedFrame()
 	f.Mode = model.ControlMode
 	s := newScreen(f, 80, 24).pressKeys("D", "'orders", "enter")
-	s.setFrame(with(f, samplePlan(1), nil))
+	s.setFrame(withPlan(f, samplePlan(1), nil))
 	checkContains(t, "the plan", s.pressKeys("'orders", "enter").text(), "s step  y delete", "the controller stays paused")
 	want := []model.Command{model.Pause{ForPlan: true}, model.Consent{Number: 1, Typed: "orders"}}
 	if got := s.pressKeys("s").commands[1:]; !slices.Equal(got, want) {

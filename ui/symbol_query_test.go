@@ -46,7 +46,7 @@ func TestSymbolQuery(t *testing.T) {
 			r, p := startOnTerminal(t, false)
 			r.waitForText(sampleSymbols)
 			r.press(c.early + "1")
-			r.sendFrame(paused())
+			r.sendFrame(pausedFrame())
 			r.waitForText("Needs attention")
 			r.press("2/ord" + c.late + "ers\rDy")
 			if got := r.waitForCommand(); got != (model.DeleteTopic{Topic: "orders"}) {

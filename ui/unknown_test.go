@@ -35,7 +35,7 @@ func TestOnStandbyNothingLooksEmpty(t *testing.T) {
 
 // On standby the findings come from the znodes. The header and the graphs show the same numbers, or none.
 func TestOnStandbyTheGraphsAgreeWithTheHeader(t *testing.T) {
-	f, found := emptyFrame(), *troubleFrame().Attention
+	f, found := emptyFrame(), *brokerDownFrame().Attention
 	f.Mode, f.Controller = model.ControlMode, model.ControllerStatus{Status: model.ControllerActive, ID: 3, Epoch: -1}
 	f.Term, f.Attention = &model.Term{}, &found
 	checkContains(t, "read", newScreen(f, 60, 18).text(), "1 offline + 2 deleting", "Partitions 3 Online  3 Offline")

@@ -45,7 +45,7 @@ func TestLiveDeletionIsOneRowOfTheLog(t *testing.T) {
 }
 
 func TestBlockedDeletionNamesItsSetOnlyInStep(t *testing.T) {
-	f := troubleFrame()
+	f := brokerDownFrame()
 	for _, size := range [][2]int{{80, 24}, {120, 36}, {200, 50}} {
 		screen := newScreen(f, size[0], size[1])
 		if home := screen.text(); strings.Contains(home, "topicsIneligibleForDeletion") {

@@ -150,7 +150,7 @@ func TestAnElectionGivesWayToTheNextFailure(t *testing.T) {
 }
 
 func TestACleanElectionNamesWhatStaysOffline(t *testing.T) {
-	checkContains(t, "preferred", newScreen(onlyUncleanHelps(), 80, 24).pressKeys("V", "1").answerElectionPreview().text(), "orders-0 will stay offline", "(press 3)")
+	checkContains(t, "preferred", newScreen(needsUncleanElectionFrame(), 80, 24).pressKeys("V", "1").answerElectionPreview().text(), "orders-0 will stay offline", "(press 3)")
 }
 
 // A deletion that waits heads the view only until there is something else to step through, or if the operator asks.

@@ -44,7 +44,7 @@ func TestEnginePanesNameTheLastZnodesOfALargeTopic(t *testing.T) {
 }
 
 func TestEnginePanesHideSecrets(t *testing.T) {
-	f := paused()
+	f := pausedFrame()
 	f.At = &model.Call{Ops: []model.Op{{Kind: model.OpCreate, Path: "/config/brokers/1", Data: []byte(`{"version":1,"config":{"ssl.key.password":"hunter2"}}`)}}}
 	if text := newScreen(f, 200, 50).pressKeys("4").text(); strings.Contains(text, "hunter2") || !strings.Contains(text, "ssl.key.password") {
 		t.Error(text)
@@ -98,7 +98,7 @@ func TestBlockedDeletionIsSteppedFromItsFinding(t *testing.T) {
 }
 
 func TestStandbyHomeShowsWhatTheFindingsKnow(t *testing.T) {
-	f := troubleFrame()
+	f := brokerDownFrame()
 	f.Mode = model.ControlMode
 	f.Controller = model.ControllerStatus{Status: model.ControllerActive, ID: 1}
 	f.View = model.NewCluster().Freeze()

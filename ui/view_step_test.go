@@ -213,7 +213,7 @@ func TestTwoDeletionsAtOnce(t *testing.T) {
 // In control mode a key never takes a step that the operator has not seen.
 func TestOnlyInTheLabKeysWaitTheirTurn(t *testing.T) {
 	for mode, want := range map[model.Mode][]uint64{model.LabMode: {4711, 4720}, model.ControlMode: {4711, 4711}} {
-		f, later := paused(), paused()
+		f, later := pausedFrame(), pausedFrame()
 		f.Mode, later.Mode, later.Position = mode, mode, 4720
 		s := newScreen(f, 80, 24).pressKeys("4", "right", "right")
 		s.setFrame(later)

@@ -10,7 +10,7 @@ import (
 
 // The column LEADERLESS does not count such a partition, so its topic would look well.
 func TestATopicWithAnUnreadStateHasANote(t *testing.T) {
-	c := labCluster()
+	c := sampleCluster()
 	c.SetUnseen(model.TP("orders", 0), "NOAUTH")
 	f := labFrame()
 	f.View = c.Freeze()
@@ -18,7 +18,7 @@ func TestATopicWithAnUnreadStateHasANote(t *testing.T) {
 }
 
 func TestBrokersBesideKafkasController(t *testing.T) {
-	f := besideFrame()
+	f := observedDeletionFrame()
 	f.Controller.ID = 2
 	f.Controller.Self = false
 	checkContains(t, "3 twice", newScreen(f, 80, 24).pressKeys("3", "3").text(), "─ Brokers ─", "2   up, controller")

@@ -36,7 +36,7 @@ func blocked() *model.Explanation {
 // tables explain a partition and the leadership.
 func tables() (partition, leadership *model.Explanation) {
 	no := false
-	partition = &model.Explanation{Subject: ordersOne, Kind: "partition", Name: "orders-1", State: "OnlinePartition", Answer: "orders-1 is online, led by broker 1",
+	partition = &model.Explanation{Subject: ordersPartition1, Kind: "partition", Name: "orders-1", State: "OnlinePartition", Answer: "orders-1 is online, led by broker 1",
 		Replicas: []model.ReplicaVerdict{{Broker: 1, Live: true, ShuttingDown: &no, OfflineDir: &no, InISR: true, Clean: true, Leader: true, State: "OnlineReplica"},
 			{Broker: 2, State: "OfflineReplica", ShuttingDown: &no}}}
 	leadership = &model.Explanation{Subject: model.Subject{Kind: model.LeadershipSubject}, Kind: "leadership", State: "imbalanced", Found: true,

@@ -42,10 +42,10 @@ type gallery map[string]*model.Frame
 
 // allScenes adds the frames of a real controller to scenes.
 func allScenes(t *testing.T) gallery {
-	g := scenes()
+	g := sampleFrames()
 	g["healthy"] = healthyFrame()
-	g["trouble"] = troubleFrame()
-	g["big"] = bigFrame()
+	g["trouble"] = brokerDownFrame()
+	g["big"] = largeOutageFrame()
 	production := newProductionCluster(t)
 	g["production"] = production.frame()
 	g["production down"] = production.killBroker(5).frameWhenIdle()
@@ -55,7 +55,7 @@ func allScenes(t *testing.T) gallery {
 
 func (g gallery) screen(view string, x sceneAt) *screen {
 	s := newScreen(g[x.name], x.w, x.h)
-	s.inspector.Reveal(statetree.IDOf(ordersOne))
+	s.inspector.Reveal(statetree.IDOf(ordersPartition1))
 	return s.showView(view)
 }
 
