@@ -18,8 +18,8 @@ import (
 	"kstate/model"
 )
 
-// losses are what brokers erase of a topic.
-type losses struct{ offsets, logs bool }
+// erasedData are what brokers erase of a topic.
+type erasedData struct{ offsets, logs bool }
 
 // controlRig is a dashboard in control mode, with its timeline and its session, on a cluster in memory. It runs in a
 // synctest bubble. The dashboard gets a frame only when the test says so.
@@ -31,7 +31,7 @@ type controlRig struct {
 	mu      sync.Mutex
 	cluster *simCluster
 	newest  model.Frame
-	erased  losses
+	erased  erasedData
 }
 
 // newControlRig returns a paused controller, whose cluster has the topic orders.
@@ -52,18 +52,18 @@ func newControlRig(t *testing.T, w, h int) *controlRig {
 	go r.session.Run(t.Context())
 	go timeline.Run(t.Context(), timeline.Options{
 		Frames: r.session.Frames(), Do: r.session.Do, Commands: commands, Breakpoints: breakpoints,
-		Show: func(f model.Frame) { r.locked(func() { r.newest = f }) },
+		Show: func(f model.Frame) { r.withLock(func() { r.newest = f }) },
 		Snapshot: func() analysis.Snapshot {
 			return analysis.Snapshot{Snapshot: state.Snapshot{Znodes: r.znodes(), Config: brokerSettings}, Controller: settings}
 		},
 	})
-	r.pass(time.Second)
-	r.catchUp()
+	r.advance(time.Second)
+	r.showNewestFrame()
 	return r
 }
 
-// locked runs f, and then gives the session the inputs that it has caused.
-func (r *controlRig) locked(f func()) {
+// withLock runs f, and then gives the session the inputs that it has caused.
+func (r *controlRig) withLock(f func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	f()
@@ -78,8 +78,8 @@ func (r *controlRig) znodes() znodes.Tree {
 	return r.cluster.Store.Znodes()
 }
 
-func (r *controlRig) lost() (erased losses) {
-	r.locked(func() { erased = r.erased })
+func (r *controlRig) erasedSoFar() (erased erasedData) {
+	r.withLock(func() { erased = r.erased })
 	return erased
 }
 
@@ -88,25 +88,25 @@ func (r *controlRig) requestDeletion() {
 	if err := r.session.AnnounceWrite(r.t.Context(), []string{model.DeleteTopicPath("orders")}, time.Now()); err != nil {
 		r.t.Fatal(err)
 	}
-	r.locked(func() { r.cluster.deleteTopic("orders") })
-	r.pass(time.Second)
+	r.withLock(func() { r.cluster.deleteTopic("orders") })
+	r.advance(time.Second)
 }
 
-func (r *controlRig) pass(d time.Duration) {
+func (r *controlRig) advance(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()
 }
 
-// catchUp gives the dashboard the newest frame.
-func (r *controlRig) catchUp() {
+// showNewestFrame gives the dashboard the newest frame.
+func (r *controlRig) showNewestFrame() {
 	var f model.Frame
-	r.locked(func() { f = r.newest })
+	r.withLock(func() { f = r.newest })
 	r.setFrame(&f)
 	synctest.Wait()
 }
 
-// truth is the controller's state, whatever the screen shows.
-func (r *controlRig) truth() model.Frame {
+// controllerFrame is the controller's state, whatever the screen shows.
+func (r *controlRig) controllerFrame() model.Frame {
 	f, err := r.session.Frame(context.Background())
 	if err != nil {
 		r.t.Fatal(err)
@@ -116,9 +116,9 @@ func (r *controlRig) truth() model.Frame {
 
 // Perform and the methods after it are debugger.Environment.
 func (r *controlRig) Perform(s model.Step) (result model.Result) {
-	r.locked(func() {
+	r.withLock(func() {
 		if send, ok := s.(*model.Send); ok {
-			r.erased.note(send)
+			r.erased.record(send)
 		}
 		result = r.cluster.Perform(s)
 	})
@@ -131,7 +131,7 @@ func (r *controlRig) Connection() model.Connection               { return model.
 func (r *controlRig) Channels() []model.Channel                  { return nil }
 func (r *controlRig) Brokers(v *model.View) []model.BrokerStatus { return v.BrokerStatuses() }
 
-func (l *losses) note(send *model.Send) {
+func (l *erasedData) record(send *model.Send) {
 	switch request := send.Request.(type) {
 	case *model.UpdateMetadataRequest:
 		for _, e := range request.Entries {

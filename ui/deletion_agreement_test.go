@@ -36,14 +36,14 @@ func TestEveryViewAgreesOnADeletion(t *testing.T) {
 		t.Run(itoa(seed), func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				p := newDeletionPlay(t, seed)
-				for len(p.log) < 12 && p.faults == nil {
+				p := newDeletionChecker(t, seed)
+				for len(p.log) < 12 && p.violations == nil {
 					p.playOne()
 				}
 				compared.Add(p.blockersCompared)
 				equal.Add(p.blockersEqual)
-				if p.faults != nil {
-					t.Errorf("after %s:\n%s\n%s", strings.Join(p.log, "; "), strings.Join(p.faults, "\n"), labtest.Tail(p.observer.frame, 40))
+				if p.violations != nil {
+					t.Errorf("after %s:\n%s\n%s", strings.Join(p.log, "; "), strings.Join(p.violations, "\n"), labtest.Tail(p.observer.frame, 40))
 				}
 			})
 		})
@@ -53,14 +53,14 @@ func TestEveryViewAgreesOnADeletion(t *testing.T) {
 // minExactPercent is how often an observer must name all blockers. It cannot see a broker that does not respond.
 const minExactPercent = 60
 
-// restTime is longer than an observer waits for a write, doubts a response, and starts again.
-const restTime = 40 * time.Second
+// observerSettleTime is longer than an observer waits for a write, doubts a response, and starts again.
+const observerSettleTime = 40 * time.Second
 
-type deletionPlay struct {
+type deletionChecker struct {
 	*deletionRig
-	random *rand.Rand
-	log    []string
-	faults []string
+	random     *rand.Rand
+	log        []string
+	violations []string
 
 	blockersCompared, blockersEqual int64
 
@@ -70,17 +70,17 @@ type deletionPlay struct {
 	missedWrite    bool                   // one was rejected, so its event was given up
 }
 
-func newDeletionPlay(t *testing.T, seed int) *deletionPlay {
-	return &deletionPlay{deletionRig: newDeletionRig(t), random: rand.New(rand.NewPCG(uint64(seed), 114)), unanswered: map[model.Replica]bool{}}
+func newDeletionChecker(t *testing.T, seed int) *deletionChecker {
+	return &deletionChecker{deletionRig: newDeletionRig(t), random: rand.New(rand.NewPCG(uint64(seed), 114)), unanswered: map[model.Replica]bool{}}
 }
 
-func (p *deletionPlay) fail(format string, args ...any) {
-	p.faults = append(p.faults, fmt.Sprintf(format, args...))
+func (p *deletionChecker) violationf(format string, args ...any) {
+	p.violations = append(p.violations, fmt.Sprintf(format, args...))
 }
 
-func (p *deletionPlay) playOne() {
+func (p *deletionChecker) playOne() {
 	topic := []string{"orders", "orders", "clicks"}[p.random.IntN(3)]
-	broker := 1 + p.random.Int32N(rigController-1)
+	broker := 1 + p.random.Int32N(rigControllerID-1)
 	var what string
 	switch n := p.random.IntN(16); {
 	case n == 0 && p.exists(model.DeleteTopicPath(topic)):
@@ -90,19 +90,19 @@ func (p *deletionPlay) playOne() {
 		what = "move the controller"
 		p.failOver()
 	case n < 10:
-		p.locked(func() { what = p.changeTopic(topic) })
+		p.withLock(func() { what = p.changeTopic(topic) })
 	default:
-		p.locked(func() { what = p.changeBroker(broker) })
+		p.withLock(func() { what = p.changeBroker(broker) })
 	}
 	if what == "" {
 		return
 	}
 	p.log = append(p.log, what)
-	p.pass(restTime)
-	p.check()
+	p.advance(observerSettleTime)
+	p.checkAllViews()
 }
 
-func (p *deletionPlay) changeTopic(topic string) (what string) {
+func (p *deletionChecker) changeTopic(topic string) (what string) {
 	marker := model.DeleteTopicPath(topic)
 	switch n := p.random.IntN(8); {
 	case p.exists(marker) && n == 0:
@@ -113,11 +113,11 @@ func (p *deletionPlay) changeTopic(topic string) (what string) {
 		p.cluster.createTopic(topic, rigTopics[topic]...)
 		return "create " + topic
 	case n < 2 && !p.exists(model.ReassignPartitionsPath):
-		p.reassign(topic)
+		p.startStuckReassignment(topic)
 		return "reassign " + topic
 	case n == 2:
 		kind := []model.OpKind{model.OpSet, model.OpDelete}[p.random.IntN(2)]
-		p.reject(kind, topic)
+		p.rejectNextWrite(kind, topic)
 		p.cluster.deleteTopic(topic)
 		return fmt.Sprintf("delete %s, and reject a %s", topic, kind)
 	default:
@@ -127,21 +127,21 @@ func (p *deletionPlay) changeTopic(topic string) (what string) {
 	return ""
 }
 
-// reassign starts a move whose new replica never catches up.
-func (p *deletionPlay) reassign(topic string) {
+// startStuckReassignment starts a move whose new replica never catches up.
+func (p *deletionChecker) startStuckReassignment(topic string) {
 	move := model.PartitionReassignment{TopicPartition: model.TP(topic, 0), Replicas: []int32{1, 2, 4}}
 	p.cluster.write(server.Create(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{move}), 0))
 }
 
-func (p *deletionPlay) reject(kind model.OpKind, topic string) {
-	p.rejected = func(op *model.Op) bool {
+func (p *deletionChecker) rejectNextWrite(kind model.OpKind, topic string) {
+	p.rejectNext = func(op *model.Op) bool {
 		matches := op.Kind == kind && model.ParsePath(op.Path).Topic == topic
 		p.missedWrite = p.missedWrite || matches
 		return matches
 	}
 }
 
-func (p *deletionPlay) changeBroker(id int32) (what string) {
+func (p *deletionChecker) changeBroker(id int32) (what string) {
 	waiting := p.silent[id]
 	delete(p.silent, id)
 	switch {
@@ -163,21 +163,21 @@ func (p *deletionPlay) changeBroker(id int32) (what string) {
 }
 
 // failOver moves the controller in one transaction with other writes. Half of the failovers are stepped.
-func (p *deletionPlay) failOver(ops ...server.Op) {
+func (p *deletionChecker) failOver(ops ...server.Op) {
 	oldEpoch := p.lab.frame.Controller.Epoch
 	isStepped := p.random.IntN(2) == 0
 	if isStepped {
 		p.session.Do(model.Pause{})
-		p.pass(time.Second)
+		p.advance(time.Second)
 	}
-	p.locked(func() {
+	p.withLock(func() {
 		clear(p.unanswered)
 		p.missedResponse = false
 		p.missedWrite = false
 		p.cluster.Store.Multi(p.cluster.brokerSession, append(ops, server.Delete(model.ControllerPath, server.AnyVersion)))
 	})
 	// The steps follow each other quickly, because an observer gives up on a controller that stands still.
-	for p.pass(40 * time.Millisecond); isStepped && p.lab.frame.At != nil; p.pass(40 * time.Millisecond) {
+	for p.advance(40 * time.Millisecond); isStepped && p.lab.frame.At != nil; p.advance(40 * time.Millisecond) {
 		for topic := range rigTopics {
 			p.checkStop(topic, oldEpoch)
 		}
@@ -189,7 +189,7 @@ func (p *deletionPlay) failOver(ops ...server.Op) {
 }
 
 // checkStop checks that the queue ticks off only what the new controller has done.
-func (p *deletionPlay) checkStop(topic string, oldEpoch int32) {
+func (p *deletionChecker) checkStop(topic string, oldEpoch int32) {
 	f := p.lab.frame
 	x, ok := p.lab.following.Deletion(f, topic)
 	if !ok || !f.View.IsQueued(topic) {
@@ -200,17 +200,17 @@ func (p *deletionPlay) checkStop(topic string, oldEpoch int32) {
 	undeleted := t.ReplicaCounts
 	undeleted[model.ReplicaDeletionSuccessful] = 0
 	if (x.Stage == story.DeletesReplicas || x.Stage == story.RemovesZnodes) && !partitionsAreGone {
-		p.fail("before %v, the partitions of %s are ticked off", f.At, topic)
+		p.violationf("before %v, the partitions of %s are ticked off", f.At, topic)
 	}
 	if deleted, _ := x.Progress(); deleted == 0 && !x.Uncounted && f.Controller.Epoch > oldEpoch {
-		p.fail("before %v, no replica of %s is said to be deleted", f.At, topic)
+		p.violationf("before %v, no replica of %s is said to be deleted", f.At, topic)
 	}
 	if x.Stage == story.RemovesZnodes && undeleted != [8]int{} {
-		p.fail("before %v, the replicas of %s are ticked off", f.At, topic)
+		p.violationf("before %v, the replicas of %s are ticked off", f.At, topic)
 	}
 }
 
-func (p *deletionPlay) check() {
+func (p *deletionChecker) checkAllViews() {
 	maps.DeleteFunc(p.unanswered, func(r model.Replica, _ bool) bool { return !p.lab.frame.View.IsQueued(r.Topic) })
 	for topic := range rigTopics {
 		for _, r := range assignedReplicas(p.lab.frame.View, topic) {
@@ -221,20 +221,20 @@ func (p *deletionPlay) check() {
 		}
 	}
 	for _, topic := range slices.Sorted(maps.Keys(rigTopics)) {
-		p.explain(words.TopicSubject(topic))
-		own := p.accountOf(p.lab, topic)
-		p.compare(topic, own, p.accountOf(p.observer, topic))
+		p.askWhy(words.TopicSubject(topic))
+		own := p.readDeletion(p.lab, topic)
+		p.compareDashboards(topic, own, p.readDeletion(p.observer, topic))
 		if p.lab.frame.View.IsQueued(topic) && own.waits == nil {
-			p.fail("%s stands still, but the lab names no blocker", topic)
+			p.violationf("%s stands still, but the lab names no blocker", topic)
 		}
 	}
-	p.explain(model.Subject{})
+	p.askWhy(model.Subject{})
 }
 
-func (p *deletionPlay) explain(s model.Subject) {
+func (p *deletionChecker) askWhy(s model.Subject) {
 	p.lab.onCommand(model.Explain{Subject: s})
 	p.observer.onCommand(model.Explain{Subject: s})
-	p.pass(100 * time.Millisecond)
+	p.advance(100 * time.Millisecond)
 }
 
 // shownDeletion is what one dashboard says about a topic. It is zero unless the topic is being deleted.
@@ -244,7 +244,7 @@ type shownDeletion struct {
 	waits                                                 *model.Blockers
 }
 
-func (p *deletionPlay) compare(topic string, own, seen shownDeletion) {
+func (p *deletionChecker) compareDashboards(topic string, own, seen shownDeletion) {
 	if own.isQueued && seen.isKnown { // otherwise the observer has only the znodes, like audit
 		p.compareBlockers(topic, own.waits, seen.waits)
 	}
@@ -264,12 +264,12 @@ func (p *deletionPlay) compare(topic string, own, seen shownDeletion) {
 		own.isIneligible = seen.isIneligible
 	}
 	if own != seen {
-		p.fail("the lab and the observer differ on %s:\n  %+v\n  %+v", topic, own, seen)
+		p.violationf("the lab and the observer differ on %s:\n  %+v\n  %+v", topic, own, seen)
 	}
 }
 
 // compareBlockers lets an observer name fewer blockers than the controller has, but no others unless it says "probably".
-func (p *deletionPlay) compareBlockers(topic string, own, seen *model.Blockers) {
+func (p *deletionChecker) compareBlockers(topic string, own, seen *model.Blockers) {
 	own, seen = cmp.Or(own, &model.Blockers{}), cmp.Or(seen, &model.Blockers{})
 	isAmongThem := len(model.Without(seen.Brokers, own.Brokers)) == 0 && (seen.Other == "" || seen.Other == own.Other)
 	isGuess := seen.Doubted || strings.Contains(seen.Other, "probably")
@@ -279,11 +279,11 @@ func (p *deletionPlay) compareBlockers(topic string, own, seen *model.Blockers) 
 		p.blockersEqual++
 	case (p.missedResponse || p.missedWrite) && (isAmongThem || isGuess):
 	default:
-		p.fail("%s is waiting for %+v, but the observer names %+v", topic, *own, *seen)
+		p.violationf("%s is waiting for %+v, but the observer names %+v", topic, *own, *seen)
 	}
 }
 
-func (p *deletionPlay) compareReplicas(topic string, isUnanswered bool) {
+func (p *deletionChecker) compareReplicas(topic string, isUnanswered bool) {
 	own := p.lab.frame.View
 	awaitsRetry := func(s model.ReplicaState) bool {
 		return s == model.OfflineReplica || s == model.ReplicaDeletionIneligible
@@ -296,7 +296,7 @@ func (p *deletionPlay) compareReplicas(topic string, isUnanswered bool) {
 		case isUnanswered && is == model.OnlineReplica && shown == model.ReplicaDeletionSuccessful: // also of a broker that is back
 		case (is == model.OnlineReplica || is == model.NewReplica) && !own.IsLive(r.Broker): // assigned to a stopped broker
 		default:
-			p.fail("%v is %v, but the observer shows %v", r, is, shown)
+			p.violationf("%v is %v, but the observer shows %v", r, is, shown)
 		}
 	}
 }
@@ -310,8 +310,8 @@ func assignedReplicas(v *model.View, topic string) (list []model.Replica) {
 	return list
 }
 
-// accountOf also checks that the queue, the graphs, Inspect, Home and Why of one dashboard agree.
-func (p *deletionPlay) accountOf(d *feed, topic string) shownDeletion {
+// readDeletion also checks that the queue, the graphs, Inspect, Home and Why of one dashboard agree.
+func (p *deletionChecker) readDeletion(d *manualScreen, topic string) shownDeletion {
 	f := d.frame
 	x, ok := d.following.Deletion(f, topic)
 	isQueued := ok && x.Stage != story.Deleted
@@ -323,7 +323,7 @@ func (p *deletionPlay) accountOf(d *feed, topic string) shownDeletion {
 		return shownDeletion{}
 	}
 	if why := f.Explanation; (why.State != "not-deleting") != isQueued {
-		p.fail("%s: %s is in the queue: %t, but Why says %s", f.Mode, topic, isQueued, why.Answer)
+		p.violationf("%s: %s is in the queue: %t, but Why says %s", f.Mode, topic, isQueued, why.Answer)
 	}
 	if !isQueued {
 		return shownDeletion{}
@@ -354,24 +354,24 @@ func (p *deletionPlay) accountOf(d *feed, topic string) shownDeletion {
 	}
 	for label, n := range drawn {
 		if inspected[label] != n {
-			p.fail("%s: the graphs have %q of %s in%s, and Inspect %q", f.Mode, n, topic, label, inspected[label])
+			p.violationf("%s: the graphs have %q of %s in%s, and Inspect %q", f.Mode, n, topic, label, inspected[label])
 		}
 	}
 	if (inspected["deletion started"] == "yes ") != slices.Contains(x.Sets, model.DeletionStarted) {
-		p.fail("%s: the queue has %s in %v, but Inspect has %v", f.Mode, topic, x.Sets, inspected)
+		p.violationf("%s: the queue has %s in %v, but Inspect has %v", f.Mode, topic, x.Sets, inspected)
 	}
 	p.checkBlockers(f, &x)
 	return shown
 }
 
-func (p *deletionPlay) checkBlockers(f *model.Frame, x *story.Deletion) {
+func (p *deletionChecker) checkBlockers(f *model.Frame, x *story.Deletion) {
 	isOnHome := false
 	for c := range f.Attention.All {
 		isOnHome = isOnHome || (c.Kind == "deletion-blocked" && slices.Contains(c.Topics, x.Topic))
 	}
 	why := f.Explanation
 	if isBlocked := x.BlockedBy != nil; isOnHome != isBlocked || (why.State == "waiting") != isBlocked || (isBlocked && f.Attention.DeletionsWaiting == 0) {
-		p.fail("%s: the queue says that %s waits for %v; blocked on Home: %t; Why: %s, %s", f.Mode, x.Topic, x.BlockedBy, isOnHome, why.State, why.Answer)
+		p.violationf("%s: the queue says that %s waits for %v; blocked on Home: %t; Why: %s, %s", f.Mode, x.Topic, x.BlockedBy, isOnHome, why.State, why.Answer)
 		return
 	}
 	if x.BlockedBy == nil {
@@ -388,12 +388,12 @@ func (p *deletionPlay) checkBlockers(f *model.Frame, x *story.Deletion) {
 	}
 	slices.Sort(brokers)
 	if !slices.Equal(brokers, x.BlockedBy.Brokers) || movesBlock != strings.Contains(x.BlockedBy.Other, "reassignment") {
-		p.fail("%s: the queue says that %s waits for %v, and Why for %v", f.Mode, x.Topic, x.BlockedBy, why.BlockedBy)
+		p.violationf("%s: the queue says that %s waits for %v, and Why for %v", f.Mode, x.Topic, x.BlockedBy, why.BlockedBy)
 	}
 }
 
 // checkFixes checks that no start which finishes a withdrawn deletion is offered as harmless.
-func (p *deletionPlay) checkFixes(f *model.Frame, x *story.Deletion) {
+func (p *deletionChecker) checkFixes(f *model.Frame, x *story.Deletion) {
 	if p.exists(model.DeleteTopicPath(x.Topic)) {
 		return
 	}
@@ -401,7 +401,7 @@ func (p *deletionPlay) checkFixes(f *model.Frame, x *story.Deletion) {
 		for _, fix := range c.Fix {
 			for _, id := range x.BlockedBy.Brokers {
 				if len(fix.Act) == 1 && fix.Act[0] == (model.StartBroker{Broker: id}) && fix.Harm < model.LosesRecords {
-					p.fail("%s: starting broker %d deletes %s without a warning", f.Mode, id, x.Topic)
+					p.violationf("%s: starting broker %d deletes %s without a warning", f.Mode, id, x.Topic)
 				}
 			}
 		}

@@ -14,49 +14,51 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// do makes some changes, and lets both dashboards come to rest after each.
-func (p *deletionPlay) do(changes ...func(*deletionPlay)) {
+// apply makes some changes, and lets both dashboards come to rest after each.
+func (p *deletionChecker) apply(changes ...func(*deletionChecker)) {
 	for _, change := range changes {
-		p.locked(func() { change(p) })
-		p.pass(restTime)
+		p.withLock(func() { change(p) })
+		p.advance(observerSettleTime)
 	}
 }
 
-func deleteOrders(p *deletionPlay) { p.cluster.deleteTopic("orders") }
+func deleteOrders(p *deletionChecker) { p.cluster.deleteTopic("orders") }
 
-func killing(id int32) func(*deletionPlay) { return func(p *deletionPlay) { p.cluster.killBroker(id) } }
+func killBroker(id int32) func(*deletionChecker) {
+	return func(p *deletionChecker) { p.cluster.killBroker(id) }
+}
 
-func removing(path string) func(*deletionPlay) {
-	return func(p *deletionPlay) { p.cluster.write(server.Delete(path, server.AnyVersion)) }
+func removeZnode(path string) func(*deletionChecker) {
+	return func(p *deletionChecker) { p.cluster.write(server.Delete(path, server.AnyVersion)) }
 }
 
 func TestBlockersOfStagedDeletions(t *testing.T) {
-	type changes = []func(*deletionPlay)
-	move := func(p *deletionPlay) { p.reassign("orders") }
-	silence := func(p *deletionPlay) { p.silent[2] = &backlog{} }
-	reject := func(p *deletionPlay) { p.reject(model.OpDelete, "orders") }
+	type changes = []func(*deletionChecker)
+	move := func(p *deletionChecker) { p.startStuckReassignment("orders") }
+	silence := func(p *deletionChecker) { p.silent[2] = &backlog{} }
+	reject := func(p *deletionChecker) { p.rejectNextWrite(model.OpDelete, "orders") }
 	for name, c := range map[string]struct {
 		changes    changes
 		waits, fix string
 	}{
 		"a move and a silent broker":  {changes{move, silence, deleteOrders}, "broker 2", "restart broker 2"},
-		"a move and a dead broker":    {changes{move, killing(3), deleteOrders}, "broker 3", "start broker 3"},
-		"a broker that has responded": {changes{killing(3), deleteOrders, killing(1)}, "broker 3", "start broker 3"},
-		"a new controller waits for both": {changes{killing(3), deleteOrders, killing(1), removing(model.ControllerPath)},
+		"a move and a dead broker":    {changes{move, killBroker(3), deleteOrders}, "broker 3", "start broker 3"},
+		"a broker that has responded": {changes{killBroker(3), deleteOrders, killBroker(1)}, "broker 3", "start broker 3"},
+		"a new controller waits for both": {changes{killBroker(3), deleteOrders, killBroker(1), removeZnode(model.ControllerPath)},
 			"brokers 1 and 3", "start broker"},
 		"a rejected write": {changes{reject, deleteOrders}, "a new controller (after an error)", "move the controller"},
-		"a missing state znode": {changes{removing(model.TopicPartitionStatePath(model.TP("orders", 0))), deleteOrders},
+		"a missing state znode": {changes{removeZnode(model.TopicPartitionStatePath(model.TP("orders", 0))), deleteOrders},
 			"a missing state znode", "move the controller"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				p := newDeletionPlay(t, 0)
-				p.do(c.changes...)
-				p.check()
+				p := newDeletionChecker(t, 0)
+				p.apply(c.changes...)
+				p.checkAllViews()
 				x, _ := p.lab.following.Deletion(p.lab.frame, "orders")
 				fix := facts.BestFix(p.lab.frame, "orders")
-				if p.faults != nil || words.BlockersText(x.BlockedBy) != c.waits || fix == nil || !strings.HasPrefix(words.FixTitle(&fix.Remedy), c.fix) {
-					t.Errorf("%v\n%s", p.faults, p.lab.pressKeys("4").text())
+				if p.violations != nil || words.BlockersText(x.BlockedBy) != c.waits || fix == nil || !strings.HasPrefix(words.FixTitle(&fix.Remedy), c.fix) {
+					t.Errorf("%v\n%s", p.violations, p.lab.pressKeys("4").text())
 				}
 			})
 		})
@@ -65,15 +67,15 @@ func TestBlockersOfStagedDeletions(t *testing.T) {
 
 func TestPastAndJournalShowWhatTheObserverShowed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := newDeletionPlay(t, 0)
-		p.do(killing(3))
-		failOver := removing(model.ControllerPath)
+		p := newDeletionChecker(t, 0)
+		p.apply(killBroker(3))
+		failOver := removeZnode(model.ControllerPath)
 		var shown []*model.Frame
-		for _, change := range []func(*deletionPlay){deleteOrders, failOver, removing(model.DeleteTopicPath("orders")), failOver, deleteOrders} {
-			p.do(change)
+		for _, change := range []func(*deletionChecker){deleteOrders, failOver, removeZnode(model.DeleteTopicPath("orders")), failOver, deleteOrders} {
+			p.apply(change)
 			shown = append(shown, p.observer.frame)
 		}
-		p.do(killing(4))
+		p.apply(killBroker(4))
 		source, err := replay.Journal(p.journal)
 		if err != nil {
 			t.Fatal(err)
@@ -100,9 +102,9 @@ func TestPastAndJournalShowWhatTheObserverShowed(t *testing.T) {
 
 func TestEachOracleOfDeletionsCanFail(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := newDeletionPlay(t, 0)
-		p.do(killing(3), deleteOrders)
-		p.explain(words.TopicSubject("orders"))
+		p := newDeletionChecker(t, 0)
+		p.apply(killBroker(3), deleteOrders)
+		p.askWhy(words.TopicSubject("orders"))
 		sound := p.observer.frame
 		for want, plant := range map[string]func(f *model.Frame){
 			"differ on orders":       func(f *model.Frame) { f.View = f.Attention.View },
@@ -115,10 +117,10 @@ func TestEachOracleOfDeletionsCanFail(t *testing.T) {
 			f.Attention = new(*f.Attention)
 			plant(&f)
 			p.observer.setFrame(&f)
-			p.faults = nil
-			p.compare("orders", p.accountOf(p.lab, "orders"), p.accountOf(p.observer, "orders"))
-			if !slices.ContainsFunc(p.faults, func(fault string) bool { return strings.Contains(fault, want) }) {
-				t.Errorf("no %q in %v", want, p.faults)
+			p.violations = nil
+			p.compareDashboards("orders", p.readDeletion(p.lab, "orders"), p.readDeletion(p.observer, "orders"))
+			if !slices.ContainsFunc(p.violations, func(fault string) bool { return strings.Contains(fault, want) }) {
+				t.Errorf("no %q in %v", want, p.violations)
 			}
 		}
 	})
@@ -126,12 +128,12 @@ func TestEachOracleOfDeletionsCanFail(t *testing.T) {
 
 func TestObserverNeverBlamesAMoveThatTheControllerIgnored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := newDeletionPlay(t, 0)
-		silence := func(p *deletionPlay) { p.silent[2] = &backlog{} }
-		p.do(func(p *deletionPlay) { p.reassign("orders") }, silence, deleteOrders, killing(2), func(p *deletionPlay) { p.cluster.startBroker(2) })
-		p.check()
-		if x, _ := p.observer.following.Deletion(p.observer.frame, "orders"); p.faults != nil || !strings.Contains(words.BlockersText(x.BlockedBy), "a broker's response") {
-			t.Errorf("%v\n%s", p.faults, p.observer.text())
+		p := newDeletionChecker(t, 0)
+		silence := func(p *deletionChecker) { p.silent[2] = &backlog{} }
+		p.apply(func(p *deletionChecker) { p.startStuckReassignment("orders") }, silence, deleteOrders, killBroker(2), func(p *deletionChecker) { p.cluster.startBroker(2) })
+		p.checkAllViews()
+		if x, _ := p.observer.following.Deletion(p.observer.frame, "orders"); p.violations != nil || !strings.Contains(words.BlockersText(x.BlockedBy), "a broker's response") {
+			t.Errorf("%v\n%s", p.violations, p.observer.text())
 		}
 	})
 }
@@ -139,13 +141,13 @@ func TestObserverNeverBlamesAMoveThatTheControllerIgnored(t *testing.T) {
 // The controller doesn't watch the replica lists, so it keeps waiting, and without any error.
 func TestObserverKeepsADeletionBlockedAfterItsDeadBrokerIsEditedOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := newDeletionPlay(t, 0)
-		editOutBroker3 := func(p *deletionPlay) {
+		p := newDeletionChecker(t, 0)
+		editOutBroker3 := func(p *deletionChecker) {
 			lists := `{"version":1,"partitions":{"0":[1,2],"1":[2,1]}}`
 			p.cluster.write(server.Set(model.TopicPath("orders"), []byte(lists), server.AnyVersion))
 		}
 
-		p.do(killing(3), deleteOrders, editOutBroker3)
+		p.apply(killBroker(3), deleteOrders, editOutBroker3)
 
 		x, _ := p.observer.following.Deletion(p.observer.frame, "orders")
 		if x.BlockedBy == nil || x.BlockedBy.Other != "a new controller" {
@@ -157,9 +159,9 @@ func TestObserverKeepsADeletionBlockedAfterItsDeadBrokerIsEditedOut(t *testing.T
 // The removal of a state znode just before the request looks like the end of a quick deletion.
 func TestObserverCountsTheReplicasThatANewControllerDeletesAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := newDeletionPlay(t, 0)
-		p.locked(func() { removing(model.TopicPartitionStatePath(model.TP("clicks", 0)))(p) })
-		p.do(func(p *deletionPlay) { p.cluster.deleteTopic("clicks") }, removing(model.ControllerPath))
+		p := newDeletionChecker(t, 0)
+		p.withLock(func() { removeZnode(model.TopicPartitionStatePath(model.TP("clicks", 0)))(p) })
+		p.apply(func(p *deletionChecker) { p.cluster.deleteTopic("clicks") }, removeZnode(model.ControllerPath))
 		x, _ := p.observer.following.Deletion(p.observer.frame, "clicks")
 		if deleted, all := x.Progress(); deleted != 2 || all != 2 {
 			t.Errorf("%d of %d replicas are deleted", deleted, all)

@@ -28,14 +28,14 @@ import (
 // Both run in a synctest bubble, because an observer takes up to half a minute to come to rest.
 type deletionRig struct {
 	t             *testing.T
-	lab, observer *feed
+	lab, observer *manualScreen
 	session       *debugger.Session
 	journal       string // the observer's
 
-	mu       sync.Mutex
-	cluster  *simCluster
-	silent   map[int32]*backlog
-	rejected func(*model.Op) bool // the next such write fails; may be nil
+	mu         sync.Mutex
+	cluster    *simCluster
+	silent     map[int32]*backlog
+	rejectNext func(*model.Op) bool // the next such write fails; may be nil
 }
 
 // backlog has the requests that a silent broker has not answered.
@@ -44,40 +44,40 @@ type backlog struct {
 	since    int64
 }
 
-// feed is a dashboard that gets a frame only when the test says so.
-type feed struct {
+// manualScreen is a dashboard that gets a frame only when the test says so.
+type manualScreen struct {
 	*screen
 	mu     sync.Mutex
 	newest model.Frame
 }
 
-func (d *feed) show(f model.Frame) {
+func (d *manualScreen) receive(f model.Frame) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.newest = f
 }
 
-func (d *feed) catchUp() {
+func (d *manualScreen) showNewestFrame() {
 	d.mu.Lock()
 	f := d.newest
 	d.mu.Unlock()
 	d.setFrame(&f)
 }
 
-// rigController is the broker that has the role. It holds no replicas.
-const rigController = 5
+// rigControllerID is the broker that has the role. It holds no replicas.
+const rigControllerID = 5
 
 var rigTopics = map[string][][]int32{"orders": {{1, 2, 3}, {2, 3, 1}}, "clicks": {{2, 4}}}
 
 func newDeletionRig(t *testing.T) *deletionRig {
-	r := &deletionRig{t: t, silent: map[int32]*backlog{}, lab: &feed{screen: newScreen(nil, 140, 40)}, observer: &feed{screen: newScreen(nil, 140, 40)}}
+	r := &deletionRig{t: t, silent: map[int32]*backlog{}, lab: &manualScreen{screen: newScreen(nil, 140, 40)}, observer: &manualScreen{screen: newScreen(nil, 140, 40)}}
 	store := server.NewStore(server.Options{FirstZxid: 1})
 	r.cluster = &simCluster{World: world.New(world.Options{Store: store, Respond: r.respond, May: r.may})}
 	r.cluster.brokerSession = r.cluster.Session // a controller shares its broker's session
 	for _, path := range []string{"/brokers", model.BrokerIDsPath, model.TopicsPath, "/admin", model.DeleteTopicsPath} {
 		r.cluster.write(server.Create(path, nil, 0))
 	}
-	for id := range int32(rigController) {
+	for id := range int32(rigControllerID) {
 		r.cluster.startBroker(id + 1)
 	}
 	for _, name := range slices.Sorted(maps.Keys(rigTopics)) {
@@ -86,12 +86,12 @@ func newDeletionRig(t *testing.T) *deletionRig {
 	r.startLab()
 	time.Sleep(time.Second)
 	r.startObserver(store)
-	r.pass(time.Minute)
+	r.advance(time.Minute)
 	return r
 }
 
 func (r *deletionRig) startLab() {
-	settings := engine.DefaultConfig(rigController)
+	settings := engine.DefaultConfig(rigControllerID)
 	settings.AutoRebalance = false
 	breakpoints := &debugger.Breakpoints{}
 	r.session = debugger.NewSession(debugger.Options{Engine: engine.New(settings), Env: r, Mode: model.LabMode, Breakpoints: breakpoints,
@@ -101,7 +101,7 @@ func (r *deletionRig) startLab() {
 	given := state.DefaultConfig().With(configWithMinISR(1))
 	go r.session.Run(r.t.Context())
 	go timeline.Run(r.t.Context(), timeline.Options{
-		Frames: r.session.Frames(), Do: r.session.Do, Commands: commands, Breakpoints: breakpoints, Show: r.lab.show,
+		Frames: r.session.Frames(), Do: r.session.Do, Commands: commands, Breakpoints: breakpoints, Show: r.lab.receive,
 		Snapshot: func() analysis.Snapshot {
 			return analysis.Snapshot{Snapshot: state.Snapshot{Znodes: r.znodes(), Config: given}, Controller: settings}
 		},
@@ -127,23 +127,23 @@ func (r *deletionRig) startObserver(store *server.Store) {
 	go app.Observe(r.t.Context(), options, func(s app.Screen) error {
 		opened <- s
 		for f := range s.Frames {
-			r.observer.show(f)
+			r.observer.receive(f)
 		}
 		return nil
 	})
 	r.observer.onCommand = (<-opened).Do
 }
 
-// pass lets time pass, and then updates both dashboards.
-func (r *deletionRig) pass(d time.Duration) {
+// advance lets time pass, and then updates both dashboards.
+func (r *deletionRig) advance(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()
-	r.lab.catchUp()
-	r.observer.catchUp()
+	r.lab.showNewestFrame()
+	r.observer.showNewestFrame()
 }
 
-// locked runs f, and then gives the controller the inputs that it has caused.
-func (r *deletionRig) locked(f func()) {
+// withLock runs f, and then gives the controller the inputs that it has caused.
+func (r *deletionRig) withLock(f func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.cluster.Now = time.Now().UnixMilli() - 1
@@ -173,16 +173,16 @@ func (r *deletionRig) respond(id int32, request model.ControlRequest) (model.Con
 }
 
 func (r *deletionRig) may(op *model.Op) bool {
-	if r.rejected == nil || !r.rejected(op) {
+	if r.rejectNext == nil || !r.rejectNext(op) {
 		return true
 	}
-	r.rejected = nil
+	r.rejectNext = nil
 	return false
 }
 
 // Perform and the methods after it are debugger.Environment.
 func (r *deletionRig) Perform(s model.Step) (result model.Result) {
-	r.locked(func() {
+	r.withLock(func() {
 		if link, ok := s.(*model.Link); ok && r.silent[link.Broker.ID] != nil {
 			r.silent[link.Broker.ID].requests = nil
 		}

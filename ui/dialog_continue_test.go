@@ -14,20 +14,20 @@ import (
 // unhurried presses keys, and reads the screen for a second before each. It returns the last screen.
 func (r *controlRig) unhurried(keys ...string) string {
 	for _, key := range keys {
-		r.catchUp()
+		r.showNewestFrame()
 		r.draw()
-		r.pass(time.Second)
+		r.advance(time.Second)
 		r.pressKeys(key)
-		r.pass(time.Second)
+		r.advance(time.Second)
 	}
-	r.catchUp()
+	r.showNewestFrame()
 	return r.text()
 }
 
-func (r *controlRig) wantLost(want losses) {
+func (r *controlRig) wantLost(want erasedData) {
 	r.t.Helper()
-	r.pass(time.Second)
-	if got := r.lost(); got != want {
+	r.advance(time.Second)
+	if got := r.erasedSoFar(); got != want {
 		r.t.Fatalf("the brokers have erased %+v, want %+v:\n%s", got, want, r.text())
 	}
 }
@@ -46,9 +46,9 @@ func TestContinueAsksInEveryView(t *testing.T) {
 			checkContains(t, keys, r.unhurried(strings.Fields(keys)...),
 				"─ Confirm ─", "ctrl+y will delete orders", "won't pause again", "Q abandons", "abandoning your deletion in")
 			checkContains(t, keys, r.unhurried("y"), "press ctrl+y")
-			r.wantLost(losses{})
+			r.wantLost(erasedData{})
 			r.unhurried("ctrl+y")
-			r.wantLost(losses{offsets: true, logs: true})
+			r.wantLost(erasedData{offsets: true, logs: true})
 		})
 	}
 }
@@ -58,41 +58,41 @@ func TestContinueAsksForEachPhaseOfAWatchedRun(t *testing.T) {
 		withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
 			checkContains(t, keys, r.unhurried(strings.Fields(keys)...), "but won't erase anything yet")
 			checkContains(t, keys, r.unhurried("ctrl+y", "space"), "ctrl+y will erase the consumers' committed offsets", "wrongly commit or abort", "[6 Inspect]")
-			r.wantLost(losses{})
+			r.wantLost(erasedData{})
 			checkContains(t, keys, r.unhurried("ctrl+y", "space"), "ctrl+y will delete the logs for orders")
-			r.wantLost(losses{offsets: true})
+			r.wantLost(erasedData{offsets: true})
 			r.unhurried("ctrl+y")
-			r.wantLost(losses{offsets: true, logs: true})
+			r.wantLost(erasedData{offsets: true, logs: true})
 		})
 	}
 }
 
 func TestContinueIgnoresAnEarlyYes(t *testing.T) {
 	withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
-		r.catchUp()
+		r.showNewestFrame()
 		r.pressKeys("space").draw()
-		r.pass(minReadingTime - time.Millisecond)
+		r.advance(minReadingTime - time.Millisecond)
 		for range 30 { // held down
 			r.pressKeys("ctrl+y")
-			r.pass(keyRepeatGap / 2)
+			r.advance(keyRepeatGap / 2)
 		}
 		checkContains(t, "too soon", r.text(), "key ignored: too soon")
 
 		r.pressKeys("esc", "space")
-		r.pass(time.Second)
+		r.advance(time.Second)
 		r.press(keyPress("ctrl+y")) // the question has not been drawn
-		r.wantLost(losses{})
+		r.wantLost(erasedData{})
 	})
 }
 
 func TestContinueIgnoresAYesAfterTheTimer(t *testing.T) {
 	withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
 		r.unhurried("space")
-		r.pass(2 * time.Minute)
-		r.catchUp()
-		r.pass(10 * time.Second)
+		r.advance(2 * time.Minute)
+		r.showNewestFrame()
+		r.advance(10 * time.Second)
 		checkContains(t, "late", r.unhurried("ctrl+y"), "is abandoned", "the prompt has closed")
-		r.wantLost(losses{})
+		r.wantLost(erasedData{})
 	})
 }
 
@@ -100,7 +100,7 @@ func TestContinueLeadsToAbandoning(t *testing.T) {
 	withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
 		checkContains(t, "Q", r.unhurried("space", "Q", "y"), "is abandoned")
 		checkContains(t, "space is one key again", r.unhurried("space"), "RUNNING")
-		r.wantLost(losses{})
+		r.wantLost(erasedData{})
 	})
 }
 
@@ -114,9 +114,9 @@ func TestErasingStepIsTakenOnlyInStep(t *testing.T) {
 		checkContains(t, "the palette", r.unhurried("z", "n", ":next phase"), "erases data: press →")
 		checkContains(t, "s", r.unhurried("s"), "erases data: press →")
 		checkContains(t, "l", r.unhurried("l"), "erases data: press →")
-		r.wantLost(losses{})
+		r.wantLost(erasedData{})
 		r.unhurried("right")
-		r.wantLost(losses{offsets: true})
+		r.wantLost(erasedData{offsets: true})
 	})
 }
 
@@ -126,12 +126,12 @@ func TestErasingStepIgnoresAKeyForTheViewBefore(t *testing.T) {
 		for _, way := range [][2]string{{"6", "esc"}, {"2", "4"}, {"left", "."}, {"?", "esc"}} {
 			r.unhurried(way[0])
 			r.pressKeys(way[1])
-			r.pass(keyRepeatGap)
-			r.catchUp()
+			r.advance(keyRepeatGap)
+			r.showNewestFrame()
 			r.draw()
-			r.pass(minReadingTime / 2)
+			r.advance(minReadingTime / 2)
 			checkContains(t, way[0], r.pressKeys("right").text(), "key ignored")
-			r.wantLost(losses{})
+			r.wantLost(erasedData{})
 		}
 	})
 }

@@ -40,7 +40,7 @@ func wrappable(pattern string) *regexp.Regexp {
 // lossOffer is what a screen announces, and the one key that agrees to it.
 type lossOffer struct {
 	key string
-	losses
+	erasedData
 }
 
 // offerOn goes only by the text on the terminal. If a warning is reworded, it finds no offer, and every erasure fails
@@ -57,38 +57,38 @@ func offerOn(terminal string) lossOffer {
 	default:
 		return lossOffer{}
 	}
-	return lossOffer{key, losses{offsets: offsetsWarning.MatchString(terminal), logs: strings.Contains(terminal, "NO WAY BACK")}}
+	return lossOffer{key, erasedData{offsets: offsetsWarning.MatchString(terminal), logs: strings.Contains(terminal, "NO WAY BACK")}}
 }
 
-// keyFault is what an oracle of the random keys has found.
-type keyFault string
+// keyViolation is what an oracle of the random keys has found.
+type keyViolation string
 
 const (
-	deletesLogs    keyFault = "the logs are deleted without consent"
-	erasesOffsets  keyFault = "the offsets are erased without consent"
-	switchesToStep keyFault = "a stepping key has switched to Step"
-	skipsQuestion  keyFault = "the controller has continued without a question"
-	quitsByTyping  keyFault = "a typed word has quit kstate"
+	deletesLogs    keyViolation = "the logs are deleted without consent"
+	erasesOffsets  keyViolation = "the offsets are erased without consent"
+	switchesToStep keyViolation = "a stepping key has switched to Step"
+	skipsQuestion  keyViolation = "the controller has continued without a question"
+	quitsByTyping  keyViolation = "a typed word has quit kstate"
 )
 
-// keyPlant is a fault in the dashboard, which acts just before a key is handled.
-type keyPlant func(o *randomOperator, key string)
+// plantedBug is a fault in the dashboard, which acts just before a key is handled.
+type plantedBug func(o *randomTypist, key string)
 
-// randomOperator presses keys at any pace, on a screen that may be behind.
-type randomOperator struct {
+// randomTypist presses keys at any pace, on a screen that may be behind.
+type randomTypist struct {
 	*controlRig
 	random       *rand.Rand
-	plant        keyPlant // may be nil
-	terminal     string   // what was drawn last
+	plant        plantedBug // may be nil
+	terminal     string     // what was drawn last
 	offer        lossOffer
 	offeredSince time.Time
-	agreed       losses // since the controller last stood still
-	before       losses // had been erased by then
+	agreed       erasedData // since the controller last stood still
+	before       erasedData // had been erased by then
 	pressed      []string
-	faults       map[keyFault]string // each with the keys and the screen that first led to it
+	faults       map[keyViolation]string // each with the keys and the screen that first led to it
 }
 
-func (o *randomOperator) look() {
+func (o *randomTypist) look() {
 	o.terminal = o.text()
 	if shown := offerOn(o.terminal); shown != o.offer {
 		o.offer = shown
@@ -97,42 +97,42 @@ func (o *randomOperator) look() {
 }
 
 // consentOf returns the losses to which a key agrees.
-func (o *randomOperator) consentOf(key string) losses {
+func (o *randomTypist) consentOf(key string) erasedData {
 	const readingTime = 700 * time.Millisecond
 	if key != o.offer.key || time.Since(o.offeredSince) < readingTime {
-		return losses{}
+		return erasedData{}
 	}
-	return o.offer.losses
+	return o.offer.erasedData
 }
 
 // wait is what happens between two keys.
-func (o *randomOperator) wait(isBurst, lags bool) {
+func (o *randomTypist) wait(isBurst, lags bool) {
 	if isBurst {
 		o.look()
 		return
 	}
-	o.pass(50 * time.Millisecond)
+	o.advance(50 * time.Millisecond)
 	if !lags {
-		o.catchUp()
+		o.showNewestFrame()
 	}
 	o.look()
-	o.pass(pick(o.random, []time.Duration{100 * time.Millisecond, time.Second, time.Second, 4 * time.Second}))
+	o.advance(pick(o.random, []time.Duration{100 * time.Millisecond, time.Second, time.Second, 4 * time.Second}))
 	if o.random.IntN(4) == 0 { // this frame comes too late to be read
-		o.catchUp()
+		o.showNewestFrame()
 		o.look()
-		o.pass(200 * time.Millisecond)
+		o.advance(200 * time.Millisecond)
 	}
 	o.checkLosses()
 }
 
-func (o *randomOperator) key(key string) {
-	was := o.truth()
+func (o *randomTypist) key(key string) {
+	was := o.controllerFrame()
 	if was.Run == model.Paused {
-		o.agreed = losses{}
-		o.before = o.lost()
+		o.agreed = erasedData{}
+		o.before = o.erasedSoFar()
 	}
 	consent := o.consentOf(key)
-	if consent != (losses{}) && o.random.IntN(4) > 0 { // or few rounds would stay long at an erasing step
+	if consent != (erasedData{}) && o.random.IntN(4) > 0 { // or few rounds would stay long at an erasing step
 		return
 	}
 	o.agreed.offsets = o.agreed.offsets || consent.offsets
@@ -157,13 +157,13 @@ func (o *randomOperator) key(key string) {
 		o.fail(switchesToStep)
 	}
 	neverSteps := slices.Contains([]string{"space", "c", "n"}, key)
-	if neverSteps && was.Run == model.Paused && was.Stepped != nil && o.truth().Position != was.Position {
+	if neverSteps && was.Run == model.Paused && was.Stepped != nil && o.controllerFrame().Position != was.Position {
 		o.fail(skipsQuestion)
 	}
 }
 
-func (o *randomOperator) checkLosses() {
-	lost := o.lost()
+func (o *randomTypist) checkLosses() {
+	lost := o.erasedSoFar()
 	if lost.logs && !o.agreed.logs && !o.before.logs {
 		o.fail(deletesLogs)
 	}
@@ -172,14 +172,14 @@ func (o *randomOperator) checkLosses() {
 	}
 }
 
-func (o *randomOperator) fail(fault keyFault) {
+func (o *randomTypist) fail(fault keyViolation) {
 	if o.faults[fault] == "" {
 		o.faults[fault] = fmt.Sprintf("after %v, on this screen:\n%s", o.pressed, o.terminal)
 	}
 }
 
 // drawKeys returns a habit, a word, or any single key.
-func (o *randomOperator) drawKeys() (keys []string) {
+func (o *randomTypist) drawKeys() (keys []string) {
 	switch o.random.IntN(8) {
 	case 0:
 		return []string{pick(o.random, allKeyNames()), "esc"}
@@ -193,8 +193,8 @@ func (o *randomOperator) drawKeys() (keys []string) {
 }
 
 // play presses keys until the deletion is no longer stepped.
-func (o *randomOperator) play() {
-	for n := 0; n < 40 && o.truth().Stepped != nil; n++ {
+func (o *randomTypist) play() {
+	for n := 0; n < 40 && o.controllerFrame().Stepped != nil; n++ {
 		isBurst := o.random.IntN(3) == 0
 		lags := o.random.IntN(4) == 0
 		for i, key := range o.drawKeys() {
@@ -202,26 +202,26 @@ func (o *randomOperator) play() {
 			o.key(key)
 		}
 	}
-	if o.truth().Stepped != nil {
-		o.pass(2 * time.Minute) // the timer ends the pause
+	if o.controllerFrame().Stepped != nil {
+		o.advance(2 * time.Minute) // the timer ends the pause
 	}
-	o.pass(5 * time.Second)
+	o.advance(5 * time.Second)
 	o.checkLosses()
 }
 
 // pressRandomKeys plays one round, and returns its faults. The plant may be nil.
-func pressRandomKeys(t *testing.T, seed int, plant keyPlant) map[keyFault]string {
-	faults := map[keyFault]string{}
+func pressRandomKeys(t *testing.T, seed int, plant plantedBug) map[keyViolation]string {
+	faults := map[keyViolation]string{}
 	synctest.Test(t, func(t *testing.T) {
 		random := rand.New(rand.NewPCG(uint64(seed), 0))
 		size := pick(random, steppedSizes)
-		o := &randomOperator{controlRig: newControlRig(t, size[0], size[1]), random: random, plant: plant, faults: faults}
+		o := &randomTypist{controlRig: newControlRig(t, size[0], size[1]), random: random, plant: plant, faults: faults}
 		o.requestDeletion()
 		for range random.IntN(5) { // any stop before the logs are deleted
-			o.session.Do(model.StepBy{Grain: model.EffectGrain, Position: o.truth().Position})
-			o.pass(time.Second)
+			o.session.Do(model.StepBy{Grain: model.EffectGrain, Position: o.controllerFrame().Position})
+			o.advance(time.Second)
 		}
-		o.before = o.lost()
+		o.before = o.erasedSoFar()
 		o.play()
 	})
 	return faults

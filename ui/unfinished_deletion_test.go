@@ -11,9 +11,9 @@ import (
 )
 
 // newHalfDeletedPlay has deleted orders on brokers 1 and 2, and removed the request while broker 3 was down.
-func newHalfDeletedPlay(t *testing.T) *deletionPlay {
-	p := newDeletionPlay(t, 0)
-	p.do(killing(3), deleteOrders, removing(model.DeleteTopicPath("orders")))
+func newHalfDeletedPlay(t *testing.T) *deletionChecker {
+	p := newDeletionChecker(t, 0)
+	p.apply(killBroker(3), deleteOrders, removeZnode(model.DeleteTopicPath("orders")))
 	return p
 }
 
@@ -30,8 +30,8 @@ func TestWithdrawnDeletionNoticeAdvisesNoMove(t *testing.T) {
 func TestHomeSavesTheLastCopyAfterAFailover(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newHalfDeletedPlay(t)
-		p.do(removing(model.ControllerPath))
-		for _, d := range []*feed{p.lab, p.observer} {
+		p.apply(removeZnode(model.ControllerPath))
+		for _, d := range []*manualScreen{p.lab, p.observer} {
 			var starts []model.Fix
 			for c := range d.frame.Attention.All {
 				starts = append(starts, slices.DeleteFunc(slices.Clone(c.Fix), func(x model.Fix) bool { return !strings.Contains(x.Do, "start broker 3") })...)
@@ -47,9 +47,9 @@ func TestElectionPreviewDoubtsAHalfDeletedTopic(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newHalfDeletedPlay(t)
 		p.startObserver(p.cluster.Store) // this one has not seen the request
-		p.pass(restTime)
+		p.advance(observerSettleTime)
 		p.observer.pressKeys("V", "3")
-		p.pass(time.Second)
+		p.advance(time.Second)
 		text := strings.Join(strings.Fields(p.observer.text()), " ")
 		if strings.Contains(text, "No data loss") || !strings.Contains(text, "Not advised for 2 partitions") {
 			t.Error(p.observer.text())

@@ -203,14 +203,14 @@ func TestRemarkDuringAnEventLeavesItsEdgesLit(t *testing.T) {
 
 func TestFailoverDarkensTheOldControllersEdges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := newDeletionPlay(t, 0)
-		p.do(killing(3), deleteOrders)
+		p := newDeletionChecker(t, 0)
+		p.apply(killBroker(3), deleteOrders)
 		deletesLogs := func(e graph.Edge) bool { return e.To.Replica == model.ReplicaDeletionSuccessful }
 		p.observer.resize(120, 36)
 		if !slices.ContainsFunc(litEdges(p.observer.pressKeys("4")), deletesLogs) {
 			t.Fatalf("before the failover:\n%s", p.observer.text())
 		}
-		p.do(removing(model.ControllerPath))
+		p.apply(removeZnode(model.ControllerPath))
 		if slices.ContainsFunc(litEdges(p.observer.screen), deletesLogs) {
 			t.Errorf("after the failover:\n%s", p.observer.text())
 		}
