@@ -15,16 +15,16 @@ import (
 
 // This file is the part of TestAStepDoesOnlyWhatWasAnnounced that rejects writes, and reads the grid and the status row.
 
-// reject now and then makes ZooKeeper reject a state znode that the next step is about to write, and returns its path.
-func (s *randomStepper) reject() (path string) {
+// maybeRejectWrite now and then makes ZooKeeper reject a state znode that the next step is about to write, and returns its path.
+func (s *randomStepper) maybeRejectWrite() (path string) {
 	call, ok := s.frame.At.(*model.Call)
 	next := s.narrator().NextPhase()
 	moves := ok && call.Purpose == "update_state" && (next.Election != nil || next.HasTransitions())
-	if !moves || !(s.rejectsAll || (s.onStep == nil && s.random.IntN(3) == 0)) {
+	if !moves || !(s.alwaysRejectWrite || (s.onStep == nil && s.random.IntN(3) == 0)) {
 		return ""
 	}
-	path = pick(s.random, call.Ops).Path
-	s.execute(model.InjectFault{Fault: model.Fault{
+	path = pickOne(s.random, call.Ops).Path
+	s.tryCommand(model.InjectFault{Fault: model.Fault{
 		Match:  model.FaultMatch{At: model.AtOp, Op: model.AnyWrite, Path: model.Pattern(path), Nth: 1},
 		Effect: model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeNoAuth},
 	}})
@@ -34,7 +34,7 @@ func (s *randomStepper) reject() (path string) {
 var reportedFailures = regexp.MustCompile(`Last ━  Could not move (?:(\d+) \w+|\S+-\d\S*) to `)
 
 // checkFailures requires the graphs to show as many failed transitions as the Last row reports.
-func (s *randomStepper) checkFailures(pictures []picture) {
+func (s *randomStepper) checkFailures(pictures []graphCapture) {
 	for _, p := range pictures {
 		m := reportedFailures.FindStringSubmatch(p.text)
 		if m == nil {
@@ -47,7 +47,7 @@ func (s *randomStepper) checkFailures(pictures []picture) {
 			onGraph += n
 		}
 		if itoa(onGraph) != cmp.Or(m[1], "1") {
-			s.faultf("the graph shows %d failed transitions:\n%s", onGraph, p.text)
+			s.violationf("the graph shows %d failed transitions:\n%s", onGraph, p.text)
 		}
 	}
 }
@@ -83,7 +83,7 @@ func (s *randomStepper) checkElections(shown shownElections, tree *znodes.Tree) 
 		tp, _ := model.ParseTopicPartition(m[1])
 		column := len([]rune(m[0])) - len([]rune(m[2]+" leader"))
 		broker := brokerColumn.FindStringSubmatch(string([]rune(header)[column:]))[1]
-		state, _ := stateIn(tree, tp)
+		state, _ := partitionStateIn(tree, tp)
 
 		// A reassignment elects a leader and then shrinks the ISR. If only that second write is rejected,
 		// the grid rightly shows both the new leader and a failed replica.
@@ -92,15 +92,15 @@ func (s *randomStepper) checkElections(shown shownElections, tree *znodes.Tree) 
 
 		switch {
 		case model.TopicPartitionStatePath(tp) == shown.rejected && !failedAfterElection:
-			s.faultf("the grid hides the rejection of %s:\n%s", tp, shown.screen)
+			s.violationf("the grid hides the rejection of %s:\n%s", tp, shown.screen)
 		case m[2] == "● new" && itoa(state.Leader) != broker && state.Leader != model.NoLeader:
-			s.faultf("the grid has broker %s as the new leader of %s:\n%s", broker, tp, shown.screen)
+			s.violationf("the grid has broker %s as the new leader of %s:\n%s", broker, tp, shown.screen)
 		}
 	}
 	if shown.rejected != "" && shown.isResult {
 		tp := model.ParsePath(shown.rejected).TopicPartition()
 		if !strings.Contains(statusRowOf.FindString(shown.screen), "failed for "+tp.String()) {
-			s.faultf("the status row hides the rejection of %s:\n%s", tp, shown.screen)
+			s.violationf("the status row hides the rejection of %s:\n%s", tp, shown.screen)
 		}
 	}
 }
@@ -110,8 +110,8 @@ func rowShowsFailure(screen string, tp model.TopicPartition) bool {
 	return regexp.MustCompile(`(?m)^│ ` + regexp.QuoteMeta(tp.String()) + ` [^│]*! failed`).MatchString(screen)
 }
 
-// threeLeadersToRestore is a scenario in which a preferred election moves all leaders of orders back to broker 1.
-const threeLeadersToRestore = `brokers 2
+// threeLeadersToRestoreScenario is a scenario in which a preferred election moves all leaders of orders back to broker 1.
+const threeLeadersToRestoreScenario = `brokers 2
 topic orders assignment 1,2;1,2;1,2
 start:
  wait idle
@@ -126,14 +126,14 @@ start:
 func TestRejectedElectionIsReportedEverywhere(t *testing.T) {
 	t.Parallel()
 	wire := &receivedRequests{}
-	o, l := startScenarioWith(t, lab.Options{OnBrokerEvent: wire.note}, "rejected", threeLeadersToRestore)
+	o, l := startScenarioWith(t, lab.Options{OnBrokerEvent: wire.record}, "rejected", threeLeadersToRestoreScenario)
 	o.resize(200, 40)
 	o.play("idle|V|1|~3 leaders will change|s|~Next ═  Elect leaders")
-	s := &randomStepper{operator: o, lab: l, random: rand.New(rand.NewPCG(1, 57)), wire: wire, rejectsAll: true}
-	s.places = map[string][]picture{}
+	s := &randomStepper{operator: o, lab: l, random: rand.New(rand.NewPCG(1, 57)), received: wire, alwaysRejectWrite: true}
+	s.firstGraphs = map[string][]graphCapture{}
 	var taken takenStep
 	s.onStep = func(x takenStep) { taken = x }
-	s.step()
+	s.stepAndCheck()
 	screen := taken.elections.screen
 	checkContains(t, "after the write", screen, "! not elected", "● new leader", "returned NOAUTH", "; 2 leaders changed")
 
@@ -143,7 +143,7 @@ func TestRejectedElectionIsReportedEverywhere(t *testing.T) {
 		"the status row hides": strings.Replace(screen, "failed for", "ended for", 1),
 	} {
 		found := ""
-		s.onFault = func(text string) { found = text }
+		s.onViolation = func(text string) { found = text }
 		shown := taken.elections
 		shown.screen = falsified
 		if s.checkElections(shown, taken.after); !strings.HasPrefix(found, fault) {
@@ -176,11 +176,11 @@ func TestFailedTransitionsAreMarkedOnTheGraphAndInTheGrid(t *testing.T) {
 	o.play("right|~Last ━  Could not move 6 replicas to Offline|~✗6|~orders-1 +! failed +! failed +! failed")
 
 	s := &randomStepper{operator: o}
-	pictures := s.pictures()
+	pictures := s.captureGraphsAtEachSize()
 	s.checkFailures(pictures)
 
 	found := ""
-	s.onFault = func(text string) { found = text }
+	s.onViolation = func(text string) { found = text }
 	pictures[0].text = strings.Replace(pictures[0].text, "✗6", "✗3", 1)
 	if s.checkFailures(pictures); found == "" {
 		t.Error("the oracle has missed a wrong count")
@@ -212,7 +212,7 @@ func TestRetriedWriteOfADeletionIsMarked(t *testing.T) {
 
 func TestRetriedWriteOfAnElectionIsMarked(t *testing.T) {
 	t.Parallel()
-	o, _ := startScenario(t, "conflict", threeLeadersToRestore)
+	o, _ := startScenario(t, "conflict", threeLeadersToRestoreScenario)
 	o.resize(120, 36)
 	o.play("idle|V|1|~3 leaders will change|s|~Next ═  Elect leaders")
 
@@ -224,11 +224,11 @@ func TestRetriedWriteOfAnElectionIsMarked(t *testing.T) {
 
 func TestFailedElectionIsMarkedAtFullSpeed(t *testing.T) {
 	t.Parallel()
-	o, l := startScenario(t, "rejected", threeLeadersToRestore)
+	o, l := startScenario(t, "rejected", threeLeadersToRestoreScenario)
 	o.resize(160, 48)
 	o.play("idle")
 	s := &randomStepper{operator: o, lab: l}
-	s.execute(model.InjectFault{Fault: model.Fault{
+	s.tryCommand(model.InjectFault{Fault: model.Fault{
 		Match:  model.FaultMatch{At: model.AtOp, Op: model.AnyWrite, Path: "/brokers/topics/orders/partitions/0/state", Nth: 1},
 		Effect: model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeNoAuth},
 	}})

@@ -11,32 +11,32 @@ import (
 
 // This file is the part of TestAStepDoesOnlyWhatWasAnnounced that looks at the graphs.
 
-var steppedSizes = [][2]int{{80, 24}, {120, 36}}
+var stepViewSizes = [][2]int{{80, 24}, {120, 36}}
 
-// picture is what the graphs show at one size.
-type picture struct {
-	text  string
-	boxes string               // the places of their corners
-	edges map[graph.Edge]style // all that are drawn
+// graphCapture is what the graphs show at one size.
+type graphCapture struct {
+	text       string
+	boxCorners string               // the places of their corners
+	edges      map[graph.Edge]style // all that are drawn
 }
 
-// pictures draws the screen at each of steppedSizes.
-func (s *randomStepper) pictures() (list []picture) {
+// captureGraphsAtEachSize draws the screen at each of steppedSizes.
+func (s *randomStepper) captureGraphsAtEachSize() (list []graphCapture) {
 	w, h := s.w, s.h
-	for _, size := range steppedSizes {
+	for _, size := range stepViewSizes {
 		s.resize(size[0], size[1])
-		list = append(list, s.picture())
+		list = append(list, s.captureGraphs())
 	}
 	s.resize(w, h)
 	return list
 }
 
-func (s *screen) picture() picture {
-	p := picture{text: s.text(), edges: map[graph.Edge]style{}}
+func (s *screen) captureGraphs() graphCapture {
+	p := graphCapture{text: s.text(), edges: map[graph.Edge]style{}}
 	origin := -1
 	for i, c := range cellsOf(&s.canvas) {
 		if c.Text == "┌" {
-			p.boxes += fmt.Sprint(i%s.w, ",", i/s.w, " ")
+			p.boxCorners += fmt.Sprint(i%s.w, ",", i/s.w, " ")
 		}
 		if origin < 0 && i%s.w <= 1 && c == (canvas.Cell{Text: "P", Style: heading}) {
 			origin = i
@@ -77,10 +77,10 @@ func phaseStart(h model.HistoryView, from int) int {
 }
 
 // checkEdges holds the edges that were lit before a key, and those that are after it, against the records of its step.
-func (s *randomStepper) checkEdges(before, after []picture, from int, topic string, raced bool) {
+func (s *randomStepper) checkEdges(before, after []graphCapture, from int, topic string, raced bool) {
 	taken, effects := takenEdges(s.frame.History, from, topic)
 	ofPhase, _ := takenEdges(s.frame.History, phaseStart(s.frame.History, from), topic)
-	for i := range steppedSizes {
+	for i := range stepViewSizes {
 		if !raced {
 			s.checkAnnouncedEdges(before[i], taken)
 		}
@@ -90,44 +90,44 @@ func (s *randomStepper) checkEdges(before, after []picture, from int, topic stri
 		}
 		for e, st := range after[i].edges {
 			if want := ofPhase[e] && !namesNone; (st == lastEdge) != want && st != nextEdge {
-				s.faultf("%s is lit: %t, and was taken: %t\n%s", graph.EdgeText(e), st == lastEdge, ofPhase[e], after[i].text)
+				s.violationf("%s is lit: %t, and was taken: %t\n%s", graph.EdgeText(e), st == lastEdge, ofPhase[e], after[i].text)
 			}
 		}
 	}
 }
 
-func (s *randomStepper) checkAnnouncedEdges(before picture, taken map[graph.Edge]bool) {
+func (s *randomStepper) checkAnnouncedEdges(before graphCapture, taken map[graph.Edge]bool) {
 	for e, st := range before.edges {
 		if (st == nextEdge) != taken[e] {
-			s.faultf("%s was announced: %t, and taken: %t\n%s", graph.EdgeText(e), st == nextEdge, taken[e], before.text)
+			s.violationf("%s was announced: %t, and taken: %t\n%s", graph.EdgeText(e), st == nextEdge, taken[e], before.text)
 		}
 	}
 }
 
-// checkPlaces holds that the boxes are where they were in the other pictures of their story. An operation may have
+// checkBoxPositions holds that the boxes are where they were in the other pictures of their story. An operation may have
 // several: a deletion can go on after it, and an earlier operation can have late effects.
-func (s *randomStepper) checkPlaces(pictures []picture) {
+func (s *randomStepper) checkBoxPositions(pictures []graphCapture) {
 	key := fmt.Sprint(s.showsDeletionQueue(), s.following.Topic())
 	if r := s.shownRequest(); r != nil {
 		key += fmt.Sprint(r.Kind)
 	}
-	if s.places[key] == nil {
-		s.places[key] = pictures
+	if s.firstGraphs[key] == nil {
+		s.firstGraphs[key] = pictures
 	}
-	for i, first := range s.places[key] {
-		if pictures[i].boxes != first.boxes {
-			s.faultf("the boxes have moved:\n%s\n%s", first.text, pictures[i].text)
+	for i, first := range s.firstGraphs[key] {
+		if pictures[i].boxCorners != first.boxCorners {
+			s.violationf("the boxes have moved:\n%s\n%s", first.text, pictures[i].text)
 		}
 	}
 }
 
-// goBack steps back through the phases of an operation, and returns to the present.
-func (s *randomStepper) goBack() {
-	for n := s.frame.History.End() - 1; n >= s.first && len(s.places) == 1 && !s.showsDeletionQueue(); n-- {
+// checkBoxPositionsInHistory steps back through the phases of an operation, and returns to the present.
+func (s *randomStepper) checkBoxPositionsInHistory() {
+	for n := s.frame.History.End() - 1; n >= s.operationStart && len(s.firstGraphs) == 1 && !s.showsDeletionQueue(); n-- {
 		if r := s.frame.History.Record(n); r.BeginsPhase && !r.Passed {
 			s.pressKeys("left")
 			s.waitFor("an earlier phase", func() bool { return s.frame.Moment() <= n })
-			s.checkPlaces(s.pictures())
+			s.checkBoxPositions(s.captureGraphsAtEachSize())
 		}
 	}
 	s.pressKeys(".")

@@ -59,7 +59,7 @@ type receivedRequests struct {
 	counts map[delivery]int
 }
 
-func (w *receivedRequests) note(e broker.Event) {
+func (w *receivedRequests) record(e broker.Event) {
 	if e.Kind != broker.Received {
 		return
 	}
@@ -102,8 +102,8 @@ type stepLayout struct {
 // readPanes checks the places of the panes, and reads them from a screen that has room for everything.
 func (s *randomStepper) readPanes() announcedPanes {
 	defer s.resize(s.w, s.h)
-	if s.panes == nil {
-		s.panes = map[stepLayout]string{}
+	if s.panePositions == nil {
+		s.panePositions = map[stepLayout]string{}
 	}
 	for w, h := range map[int]int{120: 36, 200: 50} {
 		s.resize(w, h)
@@ -111,10 +111,10 @@ func (s *randomStepper) readPanes() announcedPanes {
 		places := panePlaces(newRuneGrid(s.text()))
 		switch {
 		case s.frame.Outdated != nil: // that remark covers the lowest rows
-		case s.panes[layout] == "":
-			s.panes[layout] = places
-		case s.panes[layout] != places:
-			s.faultf("the panes were at %s, and are at %s:\n%s", s.panes[layout], places, s.text())
+		case s.panePositions[layout] == "":
+			s.panePositions[layout] = places
+		case s.panePositions[layout] != places:
+			s.violationf("the panes were at %s, and are at %s:\n%s", s.panePositions[layout], places, s.text())
 		}
 	}
 
@@ -134,7 +134,7 @@ func (s *randomStepper) readPanes() announcedPanes {
 	for _, m := range sendRow.FindAllStringSubmatch(out.text, -1) {
 		ids, _ := parseBrokerIDs(m[2])
 		for _, id := range ids {
-			out.requests[delivery{m[1], id}] = s.wire.count(delivery{m[1], id})
+			out.requests[delivery{m[1], id}] = s.received.count(delivery{m[1], id})
 		}
 	}
 	return out
@@ -199,15 +199,15 @@ func (s *randomStepper) checkPanes(said announcedPanes, did *stepEffects) {
 		fields, announced := said.znodes[z.Path]
 		delete(left, z.Path)
 		if !announced && model.ParsePath(z.Path).Topic != "" { // the brokers write other znodes
-			s.faultf("%s has changed:\n%s", z.Path, said.text)
+			s.violationf("%s has changed:\n%s", z.Path, said.text)
 		}
 		was := did.before.Znode(z.Path).Data
 		if announced && !z.Missing && !slices.Equal(listedFields(fields), changedFields(was, z.Data)) {
-			s.faultf("%s has changed from %s to %s:\n%s", z.Path, was, z.Data, said.text)
+			s.violationf("%s has changed from %s to %s:\n%s", z.Path, was, z.Data, said.text)
 		}
 	})
 	if len(left) > 0 {
-		s.faultf("%v have not changed:\n%s", slices.Collect(maps.Keys(left)), said.text)
+		s.violationf("%v have not changed:\n%s", slices.Collect(maps.Keys(left)), said.text)
 	}
 
 	unsent := maps.Clone(said.requests)
@@ -215,17 +215,17 @@ func (s *randomStepper) checkPanes(said announcedPanes, did *stepEffects) {
 		d := deliveryOf(send)
 		before, announced := said.requests[d]
 		if !announced {
-			s.faultf("%v was sent:\n%s", d, said.text)
+			s.violationf("%v was sent:\n%s", d, said.text)
 			continue
 		}
 		delete(unsent, d)
 		s.waitFor(fmt.Sprint("the arrival of ", d), func() bool {
 			process, known := s.lab.Cluster().Cluster().Broker(d.broker).Status(), s.frame.View.Broker(d.broker)
 			registration, _ := s.lab.Cluster().Store().Exists(model.BrokerIDPath(d.broker))
-			return s.wire.count(d) > before || !process.Up || known == nil || known.Epoch != registration.Czxid
+			return s.received.count(d) > before || !process.Up || known == nil || known.Epoch != registration.Czxid
 		})
 	}
 	if len(unsent) > 0 {
-		s.faultf("%v were not sent:\n%s", unsent, said.text)
+		s.violationf("%v were not sent:\n%s", unsent, said.text)
 	}
 }

@@ -17,15 +17,15 @@ import (
 
 // falsifications are keyed by a pattern of the fault that they must cause, at one step or another.
 var falsifications = map[string]func(*takenStep){
-	`^unannounced: \S+ has changed`: func(x *takenStep) { x.said = "" },
-	`is gone`:                       func(x *takenStep) { x.said = "Deletes 1 znode" },
-	`has a new leader`:              func(x *takenStep) { x.said = "Then " + x.said },
-	`has lost its leader`:           func(x *takenStep) { x.said += " Updates the ISR" },
-	`an election was unclean`:       func(x *takenStep) { x.said = strings.Replace(x.said, "NO WAY BACK", "Writes 1 ", 1) },
-	`no election was unclean`:       func(x *takenStep) { x.said += " NO WAY BACK" },
+	`^unannounced: \S+ has changed`: func(x *takenStep) { x.announcement = "" },
+	`is gone`:                       func(x *takenStep) { x.announcement = "Deletes 1 znode" },
+	`has a new leader`:              func(x *takenStep) { x.announcement = "Then " + x.announcement },
+	`has lost its leader`:           func(x *takenStep) { x.announcement += " Updates the ISR" },
+	`an election was unclean`:       func(x *takenStep) { x.announcement = strings.Replace(x.announcement, "NO WAY BACK", "Writes 1 ", 1) },
+	`no election was unclean`:       func(x *takenStep) { x.announcement += " NO WAY BACK" },
 	`the states of .* have changed`: func(x *takenStep) { x.after = x.before },
 	`it has written`:                func(x *takenStep) { x.after = x.before },
-	`^unannounced: .*StopReplica`:   func(x *takenStep) { x.said = "Then " + x.said },
+	`^unannounced: .*StopReplica`:   func(x *takenStep) { x.announcement = "Then " + x.announcement },
 	`requests went to`:              func(x *takenStep) { x.sent = nil },
 	`without NO WAY BACK, a log`:    func(x *takenStep) { x.warnings.withForecast = false },
 	`without NO WAY BACK, .* ISR`:   func(x *takenStep) { x.warnings.withForecast = false },
@@ -36,11 +36,11 @@ var falsifications = map[string]func(*takenStep){
 	`have not changed`:              func(x *takenStep) { x.after = x.before },
 	`was sent`:                      func(x *takenStep) { x.panes.requests = nil },
 	`were not sent`:                 func(x *takenStep) { x.sent = nil },
-	`was announced: false`:          func(x *takenStep) { x.pictures = x.picturesAfter },
-	`is lit: true`:                  func(x *takenStep) { x.picturesAfter = x.pictures },
+	`was announced: false`:          func(x *takenStep) { x.graphsBefore = x.graphsAfter },
+	`is lit: true`:                  func(x *takenStep) { x.graphsAfter = x.graphsBefore },
 }
 
-const plantedLab = `brokers 4
+const plantedScenario = `brokers 4
 topic orders assignment 1,2,3;2,3,4
 topic clicks assignment 3,2,4;3,2,4
 topic visits assignment 1,2 config unclean.leader.election.enable=true
@@ -51,10 +51,10 @@ start:
 func TestEachOracleOfAnnouncementsCanFail(t *testing.T) {
 	t.Parallel()
 	wire := &receivedRequests{}
-	o, l := startScenarioWith(t, lab.Options{OnBrokerEvent: wire.note}, "planted", plantedLab)
+	o, l := startScenarioWith(t, lab.Options{OnBrokerEvent: wire.record}, "planted", plantedScenario)
 	o.resize(200, 40)
 	o.play("4|space|~PAUSED")
-	s := &randomStepper{operator: o, lab: l, random: rand.New(rand.NewPCG(1, 57)), wire: wire}
+	s := &randomStepper{operator: o, lab: l, random: rand.New(rand.NewPCG(1, 57)), received: wire}
 
 	missed := map[string]func(takenStep){
 		`Effect and the panes differ`: func(x takenStep) { s.checkEffectRow(x.warnings.screen, announcedPanes{}) },
@@ -71,9 +71,9 @@ func TestEachOracleOfAnnouncementsCanFail(t *testing.T) {
 		unseen = slices.DeleteFunc(unseen, func(phrase *regexp.Regexp) bool { return phrase.MatchString(text) })
 	}
 	s.onStep = func(x takenStep) {
-		see(x.said)
+		see(x.announcement)
 		for fault, check := range missed {
-			s.onFault = func(text string) {
+			s.onViolation = func(text string) {
 				headline, _, _ := strings.Cut(text, "\n")
 				if regexp.MustCompile(fault).MatchString(headline) {
 					delete(missed, fault)
@@ -81,7 +81,7 @@ func TestEachOracleOfAnnouncementsCanFail(t *testing.T) {
 			}
 			check(x)
 		}
-		s.onFault = nil
+		s.onViolation = nil
 	}
 	for _, c := range []model.Command{
 		model.DeleteTopic{Topic: "orders"},
@@ -91,12 +91,12 @@ func TestEachOracleOfAnnouncementsCanFail(t *testing.T) {
 		model.KillBroker{Broker: 2},
 		model.StartBroker{Broker: 1}, // it is elected uncleanly for visits-0
 	} {
-		s.places = map[string][]picture{}
-		s.cause(c)
-		for s.hasNextStep() {
-			s.chooseSize(model.IOGrain) // only at this size does Next name a znode
+		s.firstGraphs = map[string][]graphCapture{}
+		s.startOperation(c)
+		for s.waitForNextStep() {
+			s.setStepSize(model.IOGrain) // only at this size does Next name a znode
 			see(announcedRows.FindStringSubmatch(s.text())[1])
-			s.step()
+			s.stepAndCheck()
 		}
 	}
 	if len(missed) > 0 || len(unseen) > 0 {

@@ -24,19 +24,19 @@ import (
 func TestAReassignmentThatEndsInOneStepIsNoLoss(t *testing.T) {
 	t.Parallel()
 	wire := &receivedRequests{}
-	o, l := startScenarioWith(t, lab.Options{OnBrokerEvent: wire.note}, "moved", "brokers 3\ntopic orders assignment 1,2\nstart:\n wait idle\n")
+	o, l := startScenarioWith(t, lab.Options{OnBrokerEvent: wire.record}, "moved", "brokers 3\ntopic orders assignment 1,2\nstart:\n wait idle\n")
 	o.resize(200, 40)
 	o.play("4|space|~PAUSED")
-	s := &randomStepper{operator: o, lab: l, random: rand.New(rand.NewPCG(1, 57)), wire: wire}
+	s := &randomStepper{operator: o, lab: l, random: rand.New(rand.NewPCG(1, 57)), received: wire}
 	tp := model.TP("orders", 0)
 	target := []int32{3, 2}
 
-	s.cause(model.Reassign{TopicPartition: tp, Target: target})
+	s.startOperation(model.Reassign{TopicPartition: tp, Target: target})
 	for !slices.Equal(s.frame.Cluster().Assignment(tp).Replicas, target) {
 		s.waitFor("the next event", func() bool { return s.frame.At != nil })
-		s.stepBy(model.EventGrain)
+		s.finishWithSizes(model.EventGrain)
 	}
-	if got, _ := stateIn(new(l.Cluster().Store().Znodes()), tp); got.Leader != 3 {
+	if got, _ := partitionStateIn(new(l.Cluster().Store().Znodes()), tp); got.Leader != 3 {
 		t.Errorf("broker %d leads, want the new replica on broker 3", got.Leader)
 	}
 }
@@ -54,7 +54,7 @@ func (s *randomStepper) riskyCommands(seed uint64) (commands []model.Command) {
 		}
 	}
 	if seed%2 == 0 {
-		broker := pick(s.random, replicas)
+		broker := pickOne(s.random, replicas)
 		return []model.Command{model.KillBroker{Broker: broker}, model.DeleteTopic{Topic: topic}, model.StartBroker{Broker: broker}}
 	}
 	for _, id := range replicas {
@@ -68,11 +68,11 @@ func (s *randomStepper) riskyCommands(seed uint64) (commands []model.Command) {
 	return commands
 }
 
-// cause waits until the controller has heard of a command, or has refused it.
-func (s *randomStepper) cause(c model.Command) {
+// startOperation waits until the controller has heard of a command, or has refused it.
+func (s *randomStepper) startOperation(c model.Command) {
 	told := s.frame.Notices.Seq()
 	if kill, ok := c.(model.KillBroker); ok {
-		s.kill(kill.Broker)
+		s.killBroker(kill.Broker)
 	} else {
 		s.onCommand(c)
 	}
@@ -82,8 +82,8 @@ func (s *randomStepper) cause(c model.Command) {
 	})
 }
 
-// chooseSize also waits for a forecast that knows the brokers which are registered now.
-func (s *randomStepper) chooseSize(size model.Grain) {
+// setStepSize also waits for a forecast that knows the brokers which are registered now.
+func (s *randomStepper) setStepSize(size model.Grain) {
 	s.adoptStepSize(size)
 	s.waitFor("the forecast", func() bool {
 		f := s.frame.Forecast
@@ -111,15 +111,15 @@ func listsBrokers(r *model.Record) bool {
 
 var saysElection = regexp.MustCompile(`Next ═  (Elect |.*then elect leaders)`)
 
-// stepByAnySize takes all steps that there are, each with a random size.
-func (s *randomStepper) stepByAnySize() { s.stepBy(stepSizes...) }
+// finishWithRandomSizes takes all steps that there are, each with a random size.
+func (s *randomStepper) finishWithRandomSizes() { s.finishWithSizes(stepSizes...) }
 
-func (s *randomStepper) stepBy(sizes ...model.Grain) {
-	for s.hasNextStep() {
-		s.chooseSize(pick(s.random, sizes))
+func (s *randomStepper) finishWithSizes(sizes ...model.Grain) {
+	for s.waitForNextStep() {
+		s.setStepSize(pickOne(s.random, sizes))
 		panes := s.readPanes()
 		warnings := s.readWarnings()
-		pictures := s.pictures()
+		pictures := s.captureGraphsAtEachSize()
 		topic := s.following.Topic()
 		held := s.frame
 		before := s.lab.Cluster().Store().Znodes()
@@ -151,18 +151,18 @@ func (s *randomStepper) stepBy(sizes ...model.Grain) {
 		}
 		s.checkWarnings(warnings, &did)
 		if s.stepSize != model.EventGrain && elects && !saysElection.MatchString(warnings.screen) {
-			s.faultf("Next does not name the election:\n%s", warnings.screen)
+			s.violationf("Next does not name the election:\n%s", warnings.screen)
 		}
 		s.checkEffectRow(warnings.screen, panes)
 		if !maps.EqualFunc(sent, panes.requests, func(bool, int) bool { return true }) {
-			s.faultf("%v were sent:\n%s", sent, warnings.screen)
+			s.violationf("%v were sent:\n%s", sent, warnings.screen)
 		}
 		for _, p := range pictures {
 			s.checkAnnouncedEdges(p, taken)
 		}
 	}
 	// A step that leaves the controller idle would go on with the next answer of a broker.
-	s.execute(model.Pause{})
+	s.tryCommand(model.Pause{})
 }
 
 // foreseeableRecords are those of the step that was taken from a frame, without the events that came after its forecast.
@@ -194,10 +194,10 @@ func (s *randomStepper) checkEffectRow(screen string, panes announcedPanes) {
 	writes := saysWrite.MatchString(effect) || strings.Contains(effect, "Completes the deletion")
 	refuses := strings.Contains(effect, "Fails to write")
 	if refuses != strings.Contains(panes.text, "refused") {
-		s.faultf("only one of Effect and Writes has a refusal:\n%s", screen)
+		s.violationf("only one of Effect and Writes has a refusal:\n%s", screen)
 	}
 	if writes != writeRow.MatchString(panes.text) || saysRequests.MatchString(effect) != (len(panes.requests) > 0) {
-		s.faultf("the row Effect and the panes differ:\n%s", screen)
+		s.violationf("the row Effect and the panes differ:\n%s", screen)
 	}
 }
 
@@ -206,7 +206,7 @@ type lossWarnings struct {
 	screen          string
 	withForecast    bool
 	withoutForecast bool
-	isPlain         bool // if the step loses records, that shows without a forecast
+	needsNoForecast bool // if the step loses records, that shows without a forecast
 }
 
 // readWarnings also shows the frame as it is while its forecast is late, or after that has failed.
@@ -225,7 +225,7 @@ func (s *randomStepper) readWarnings() lossWarnings {
 		screen:          s.text(),
 		withForecast:    strings.Contains(s.text(), "NO WAY BACK"),
 		withoutForecast: strings.Contains(without, "NO WAY BACK"),
-		isPlain:         showsItsLoss(f, s.stepSize),
+		needsNoForecast: showsItsLoss(f, s.stepSize),
 	}
 }
 
@@ -237,7 +237,7 @@ var saysNoEffect = regexp.MustCompile(`nothing is`)
 func (s *randomStepper) checkSaysUnknown(screen string) {
 	rows := announcedRows.FindStringSubmatch(screen)
 	if !saysRestUnknown.MatchString(rows[1]) || saysNoEffect.MatchString(rows[2]) {
-		s.faultf("the sentences claim to know the whole step without a forecast:\n%s", screen)
+		s.violationf("the sentences claim to know the whole step without a forecast:\n%s", screen)
 	}
 }
 
@@ -260,11 +260,11 @@ func showsItsLoss(f *model.Frame, size model.Grain) bool {
 func (s *randomStepper) checkWarnings(said lossWarnings, did *stepEffects) {
 	switch lost := did.loss(); {
 	case lost != "" && !said.withForecast:
-		s.faultf("without NO WAY BACK, %s:\n%s", lost, said.screen)
-	case lost != "" && said.isPlain && !said.withoutForecast:
-		s.faultf("only the forecast shows that %s:\n%s", lost, said.screen)
+		s.violationf("without NO WAY BACK, %s:\n%s", lost, said.screen)
+	case lost != "" && said.needsNoForecast && !said.withoutForecast:
+		s.violationf("only the forecast shows that %s:\n%s", lost, said.screen)
 	case said.withoutForecast && !said.withForecast:
-		s.faultf("the forecast has taken a warning away:\n%s", said.screen)
+		s.violationf("the forecast has taken a warning away:\n%s", said.screen)
 	}
 }
 
@@ -295,7 +295,7 @@ func (x *stepEffects) loss() (how string) {
 // statesOf lists the states that a partition went through, in order. The first and the last are not enough to judge an
 // election, because one event can add a replica to the ISR and then elect it.
 func (x *stepEffects) statesOf(tp model.TopicPartition) (states []model.LeaderAndIsr) {
-	if first, ok := stateIn(x.before, tp); ok {
+	if first, ok := partitionStateIn(x.before, tp); ok {
 		states = append(states, first)
 	}
 	for _, r := range x.records {
@@ -312,7 +312,7 @@ func (x *stepEffects) statesOf(tp model.TopicPartition) (states []model.LeaderAn
 			}
 		}
 	}
-	if last, ok := stateIn(x.after, tp); ok {
+	if last, ok := partitionStateIn(x.after, tp); ok {
 		states = append(states, last)
 	}
 	return states

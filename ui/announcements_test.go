@@ -38,26 +38,26 @@ func TestAStepDoesOnlyWhatWasAnnounced(t *testing.T) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			random, wire := rand.New(rand.NewPCG(seed, 57)), &receivedRequests{}
-			o, l := startScenarioWith(t, lab.Options{OnBrokerEvent: wire.note}, "announced", randomScenario(random))
+			o, l := startScenarioWith(t, lab.Options{OnBrokerEvent: wire.record}, "announced", randomScenario(random))
 			o.resize(200, 40)
 			o.play("4|space|~PAUSED")
-			s := &randomStepper{operator: o, lab: l, random: random, wire: wire}
+			s := &randomStepper{operator: o, lab: l, random: random, received: wire}
 			for _, c := range s.riskyCommands(seed) {
-				s.cause(c)
-				s.stepByAnySize()
+				s.startOperation(c)
+				s.finishWithRandomSizes()
 			}
 			for i := range 7 {
-				s.first = s.frame.History.End()
-				s.places = map[string][]picture{}
-				s.operate(i)
+				s.operationStart = s.frame.History.End()
+				s.firstGraphs = map[string][]graphCapture{}
+				s.startRandomOperation(i)
 				if random.IntN(4) == 0 {
-					s.stepByAnySize()
+					s.finishWithRandomSizes()
 					continue
 				}
-				for s.hasNextStep() {
-					s.step()
+				for s.waitForNextStep() {
+					s.stepAndCheck()
 				}
-				s.goBack()
+				s.checkBoxPositionsInHistory()
 			}
 		})
 	}
@@ -65,33 +65,33 @@ func TestAStepDoesOnlyWhatWasAnnounced(t *testing.T) {
 
 type randomStepper struct {
 	*operator
-	lab    *app.Lab
-	random *rand.Rand
-	wire   *receivedRequests
-	panes  map[stepLayout]string // where they were at the first step, by the width of the screen
-	first  int                   // the first record of the operation
-	places map[string][]picture  // the first ones of the operation, by story
+	lab            *app.Lab
+	random         *rand.Rand
+	received       *receivedRequests
+	panePositions  map[stepLayout]string     // where they were at the first step, by the width of the screen
+	operationStart int                       // the first record of the operation
+	firstGraphs    map[string][]graphCapture // the first ones of the operation, by story
 
-	rejectsAll bool // one write of every election
+	alwaysRejectWrite bool // one write of every election
 
 	// These are nil unless the oracles themselves are tested.
-	onStep  func(takenStep)
-	onFault func(text string)
+	onStep      func(takenStep)
+	onViolation func(text string)
 }
 
-// faultf reports what an oracle has found.
-func (s *randomStepper) faultf(format string, args ...any) {
+// violationf reports what an oracle has found.
+func (s *randomStepper) violationf(format string, args ...any) {
 	s.t.Helper()
-	if s.onFault == nil {
+	if s.onViolation == nil {
 		s.t.Fatalf(format, args...)
 	}
-	s.onFault(fmt.Sprintf(format, args...))
+	s.onViolation(fmt.Sprintf(format, args...))
 }
 
-func pick[T any](r *rand.Rand, list []T) T { return list[r.IntN(len(list))] }
+func pickOne[T any](r *rand.Rand, list []T) T { return list[r.IntN(len(list))] }
 
-// operate does something to the cluster, and waits until the controller has heard of it or has refused it.
-func (s *randomStepper) operate(round int) {
+// startRandomOperation does something to the cluster, and waits until the controller has heard of it or has refused it.
+func (s *randomStepper) startRandomOperation(round int) {
 	v := s.frame.Cluster()
 	var topics []string
 	for t := range v.Topics() {
@@ -103,39 +103,39 @@ func (s *randomStepper) operate(round int) {
 	case kind < 4 && !v.IsLiveOrShuttingDown(broker):
 		s.onCommand(model.StartBroker{Broker: broker})
 	case kind < 3:
-		s.kill(broker)
+		s.killBroker(broker)
 	case kind < 4:
 		s.onCommand(model.ShutDownBroker{Broker: broker})
 	case kind < 5 || topics == nil:
 		c = model.CreateTopic{Topic: fmt.Sprint("new", round), Assignment: [][]int32{{broker, broker%4 + 1}}}
 	case kind < 6:
-		c = model.DeleteTopic{Topic: pick(s.random, topics)}
+		c = model.DeleteTopic{Topic: pickOne(s.random, topics)}
 	case kind < 7:
-		s.onCommand(model.Reassign{TopicPartition: model.TP(pick(s.random, topics), 0), Target: []int32{broker, broker%4 + 1}})
+		s.onCommand(model.Reassign{TopicPartition: model.TP(pickOne(s.random, topics), 0), Target: []int32{broker, broker%4 + 1}})
 	case kind < 8:
 		s.onCommand(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{broker}})
 	case kind < 9:
-		s.onCommand(model.MoveLeaders{Goal: model.NamedLeader, Leader: broker, Unclean: true, Scope: model.Scope{Subject: words.TopicSubject(pick(s.random, topics))}})
+		s.onCommand(model.MoveLeaders{Goal: model.NamedLeader, Leader: broker, Unclean: true, Scope: model.Scope{Subject: words.TopicSubject(pickOne(s.random, topics))}})
 	default:
-		c = model.RunElection{Strategy: pick(s.random, model.Strategies), Scope: model.Scope{Subject: words.TopicSubject(pick(s.random, topics))}}
+		c = model.RunElection{Strategy: pickOne(s.random, model.Strategies), Scope: model.Scope{Subject: words.TopicSubject(pickOne(s.random, topics))}}
 	}
 	if c != nil {
-		s.execute(c)
+		s.tryCommand(c)
 	}
 	s.waitFor("an effect of the operation", func() bool { return s.frame.At != nil || s.frame.Notices.Seq() > told })
 }
 
-func (s *randomStepper) kill(broker int32) {
+func (s *randomStepper) killBroker(broker int32) {
 	session := s.lab.Cluster().Cluster().Broker(broker).SessionID()
-	s.execute(model.KillBroker{Broker: broker})
+	s.tryCommand(model.KillBroker{Broker: broker})
 	s.lab.Cluster().Store().Expire(session)
 }
 
-// execute ignores a refusal: the operations are chosen blindly.
-func (s *randomStepper) execute(c model.Command) { _, _ = s.lab.Session().Execute(s.t.Context(), c) }
+// tryCommand ignores a refusal: the operations are chosen blindly.
+func (s *randomStepper) tryCommand(c model.Command) { _, _ = s.lab.Session().Execute(s.t.Context(), c) }
 
-// hasNextStep waits for the answers of the brokers that are up.
-func (s *randomStepper) hasNextStep() bool {
+// waitForNextStep waits for the answers of the brokers that are up.
+func (s *randomStepper) waitForNextStep() bool {
 	awaited := func(c model.Channel) bool {
 		b := facts.BrokerOf(s.frame, c.Broker)
 		return c.Depth > 0 && c.Connected && b != nil && b.State == model.BrokerLive
@@ -157,9 +157,9 @@ var (
 	saysRequests  = regexp.MustCompile(`^(Tell|Ask) |[Nn]otifie[sd]|[Ss]tops replicas|brokers (to|will) delete|Sends `)
 )
 
-// step presses →, and compares what it has done with what the screen had said.
-func (s *randomStepper) step() {
-	s.chooseSize(model.EffectGrain)
+// stepAndCheck presses →, and compares what it has done with what the screen had said.
+func (s *randomStepper) stepAndCheck() {
+	s.setStepSize(model.EffectGrain)
 	panes := s.readPanes()
 	warnings := s.readWarnings()
 	screen, store := s.text(), s.lab.Cluster().Store()
@@ -168,25 +168,25 @@ func (s *randomStepper) step() {
 		s.t.Fatalf("no row Next:\n%s", screen)
 	}
 	said := strings.TrimSpace(m[1]) + " " + strings.TrimSpace(m[2])
-	pictures, topic := s.pictures(), s.following.Topic()
-	s.checkPlaces(pictures)
-	raced := s.race(said)
+	pictures, topic := s.captureGraphsAtEachSize(), s.following.Topic()
+	s.checkBoxPositions(pictures)
+	raced := s.maybeCauseConflict(said)
 	rejected := ""
 	if !raced {
-		rejected = s.reject()
+		rejected = s.maybeRejectWrite()
 	}
 	before, from, position := store.Znodes(), s.frame.History.End(), s.frame.Position
 	s.pressKeys("right")
 	s.waitFor("the next pause", func() bool { return s.frame.Run == model.Paused && s.frame.Position > position })
 	after := s.znodesBeforeReports(from)
-	x := stepEffects{said: said, raced: raced || rejected != "", before: &before, after: &after}
+	x := stepEffects{announcement: said, writeDisturbed: raced || rejected != "", before: &before, after: &after}
 	for n := from; n < s.frame.History.End(); n++ {
 		if send, ok := s.frame.History.Record(n).Step.(*model.Send); ok && !s.frame.History.Record(n).Passed {
 			x.sent = append(x.sent, send)
 		}
 	}
 	x.elections = s.readElections(rejected)
-	taken := takenStep{stepEffects: x, panes: panes, warnings: warnings, pictures: pictures, picturesAfter: s.pictures(), from: from, topic: topic}
+	taken := takenStep{stepEffects: x, panes: panes, warnings: warnings, graphsBefore: pictures, graphsAfter: s.captureGraphsAtEachSize(), firstRecord: from, topic: topic}
 	s.checkStep(taken)
 	if s.onStep != nil {
 		s.onStep(taken)
@@ -199,28 +199,28 @@ func (s *randomStepper) step() {
 // takenStep is what the screen has announced, and what the key has then done.
 type takenStep struct {
 	stepEffects
-	panes         announcedPanes
-	warnings      lossWarnings
-	pictures      []picture
-	picturesAfter []picture
-	from          int // its first record
-	topic         string
+	panes        announcedPanes
+	warnings     lossWarnings
+	graphsBefore []graphCapture
+	graphsAfter  []graphCapture
+	firstRecord  int // its first record
+	topic        string
 }
 
 func (s *randomStepper) checkStep(x takenStep) {
-	if namesZnode.MatchString(x.said) {
-		s.faultf("the step says which znode it writes, and not why:\n%s", x.warnings.screen)
+	if namesZnode.MatchString(x.announcement) {
+		s.violationf("the step says which znode it writes, and not why:\n%s", x.warnings.screen)
 	}
 	if why := x.unannounced(); why != "" {
-		s.faultf("unannounced: %s\n%s", why, x.warnings.screen)
+		s.violationf("unannounced: %s\n%s", why, x.warnings.screen)
 	}
 	s.checkWarnings(x.warnings, &x.stepEffects)
 	s.checkElections(x.elections, x.after)
-	if !x.raced {
+	if !x.writeDisturbed {
 		s.checkPanes(x.panes, &x.stepEffects)
 	}
-	s.checkFailures(x.picturesAfter)
-	s.checkEdges(x.pictures, x.picturesAfter, x.from, x.topic, x.raced)
+	s.checkFailures(x.graphsAfter)
+	s.checkEdges(x.graphsBefore, x.graphsAfter, x.firstRecord, x.topic, x.writeDisturbed)
 }
 
 // znodesBeforeReports returns the znodes after the step that began at a record, without the ISR reports that it has
@@ -240,29 +240,29 @@ func (s *randomStepper) znodesBeforeReports(from int) znodes.Tree {
 	return tree
 }
 
-// race now and then rewrites a state znode that the next step is about to write, so that the controller has to retry.
-func (s *randomStepper) race(said string) bool {
+// maybeCauseConflict now and then rewrites a state znode that the next step is about to write, so that the controller has to retry.
+func (s *randomStepper) maybeCauseConflict(said string) bool {
 	call, ok := s.frame.At.(*model.Call)
 	if !ok || call.Purpose != "update_state" || strings.Contains(said, "retry") || s.onStep != nil || s.random.IntN(4) > 0 {
 		return false
 	}
-	path := pick(s.random, call.Ops).Path
+	path := pickOne(s.random, call.Ops).Path
 	data, _, _ := s.lab.Cluster().Store().Get(path)
-	s.execute(model.WriteZnode{Path: path, Data: data})
+	s.tryCommand(model.WriteZnode{Path: path, Data: data})
 	return true
 }
 
 // stepEffects is what one key has done.
 type stepEffects struct {
-	said          string
-	raced         bool
-	before, after *znodes.Tree
-	sent          []*model.Send
-	elections     shownElections
-	records       []*model.Record // only if the step may write a znode twice
+	announcement   string
+	writeDisturbed bool
+	before, after  *znodes.Tree
+	sent           []*model.Send
+	elections      shownElections
+	records        []*model.Record // only if the step may write a znode twice
 }
 
-func stateIn(t *znodes.Tree, tp model.TopicPartition) (model.LeaderAndIsr, bool) {
+func partitionStateIn(t *znodes.Tree, tp model.TopicPartition) (model.LeaderAndIsr, bool) {
 	z := t.Znode(model.TopicPartitionStatePath(tp))
 	l, present, err := model.DecodePartitionState(z.Path, z.Data)
 	return l.LeaderAndIsr, present && err == nil && !z.Missing
@@ -275,9 +275,9 @@ func (x *stepEffects) unannounced() (why string) {
 		ref := model.ParsePath(z.Path)
 		switch {
 		case ref.Topic == "" && ref.Kind != model.ReassignPartitionsZnode: // the brokers write as well
-		case !saysWrite.MatchString(x.said):
+		case !saysWrite.MatchString(x.announcement):
 			why = z.Path + " has changed"
-		case z.Missing && ref.Kind == model.TopicZnode && !strings.HasPrefix(x.said, "Remove znodes for "+ref.Topic):
+		case z.Missing && ref.Kind == model.TopicZnode && !strings.HasPrefix(x.announcement, "Remove znodes for "+ref.Topic):
 			why = z.Path + " is gone"
 		case ref.Kind == model.PartitionStateZnode && !z.Missing:
 			states = append(states, ref.TopicPartition())
@@ -294,34 +294,34 @@ func (x *stepEffects) unannounced() (why string) {
 func (x *stepEffects) unannouncedLeaders(changed []model.TopicPartition) string {
 	lost := false
 	for _, tp := range changed {
-		was, existed := stateIn(x.before, tp)
-		is, _ := stateIn(x.after, tp)
-		if is.Leader != model.NoLeader && (!existed || is.Leader != was.Leader) && !strings.HasPrefix(x.said, "Elect ") {
+		was, existed := partitionStateIn(x.before, tp)
+		is, _ := partitionStateIn(x.after, tp)
+		if is.Leader != model.NoLeader && (!existed || is.Leader != was.Leader) && !strings.HasPrefix(x.announcement, "Elect ") {
 			return tp.String() + " has a new leader"
 		}
-		if is.Leader != was.Leader && saysOnlyISR.MatchString(x.said) {
+		if is.Leader != was.Leader && saysOnlyISR.MatchString(x.announcement) {
 			return tp.String() + " has lost its leader"
 		}
 		lost = lost || existed && is.Leader != model.NoLeader && !slices.Contains(was.ISR, is.Leader)
 	}
-	switch warned := strings.Contains(x.said, "NO WAY BACK"); {
+	switch warned := strings.Contains(x.announcement, "NO WAY BACK"); {
 	case lost && !warned:
 		return "an election was unclean"
-	case x.raced:
+	case x.writeDisturbed:
 		return ""
-	case warned && !lost && strings.HasPrefix(x.said, "Elect "):
+	case warned && !lost && strings.HasPrefix(x.announcement, "Elect "):
 		return "no election was unclean"
 	}
-	if m := electedMany.FindStringSubmatch(x.said); m != nil && m[1] != itoa(len(changed)) {
+	if m := electedMany.FindStringSubmatch(x.announcement); m != nil && m[1] != itoa(len(changed)) {
 		return fmt.Sprint("the states of ", changed, " have changed")
 	}
-	m := electedBroker.FindStringSubmatch(x.said)
+	m := electedBroker.FindStringSubmatch(x.announcement)
 	if m == nil {
 		return ""
 	}
 	tp, _ := model.ParseTopicPartition(m[2])
-	was, _ := stateIn(x.before, tp)
-	is, _ := stateIn(x.after, tp)
+	was, _ := partitionStateIn(x.before, tp)
+	is, _ := partitionStateIn(x.after, tp)
 	got := []string{itoa(is.Leader), tp.String(), itoa(was.LeaderEpoch), itoa(is.LeaderEpoch), model.JoinIDs(is.ISR)}
 	if !slices.Equal(got, m[1:]) || len(changed) != 1 {
 		return fmt.Sprint("it has written ", got, " of ", changed)
@@ -335,15 +335,15 @@ func (x *stepEffects) unannouncedRequests() string {
 		stop, stops := send.Request.(*model.StopReplicaRequest)
 		deletes := stops && slices.ContainsFunc(stop.Entries, func(e model.StopReplicaEntry) bool { return e.Delete })
 		switch {
-		case !saysRequests.MatchString(x.said), deletes && !strings.HasPrefix(x.said, "Ask "):
+		case !saysRequests.MatchString(x.announcement), deletes && !strings.HasPrefix(x.announcement, "Ask "):
 			return send.String()
 		}
 		told = append(told, send.Broker)
 	}
 	slices.Sort(told)
 	told = slices.Compact(told)
-	m := toldBrokers.FindStringSubmatch(x.said)
-	if m == nil || x.raced {
+	m := toldBrokers.FindStringSubmatch(x.announcement)
+	if m == nil || x.writeDisturbed {
 		return ""
 	}
 	var named []int32

@@ -19,7 +19,7 @@ func TestStrategyLeadsToItsElection(t *testing.T) {
 			t.Parallel()
 			o, l := startScenario(t, "stepped", "brokers 3\ntopic orders assignment 1,2,3\nstart:\n wait idle\n")
 			leader := func() int32 {
-				state, _ := stateIn(new(l.Cluster().Store().Znodes()), model.TP("orders", 0))
+				state, _ := partitionStateIn(new(l.Cluster().Store().Znodes()), model.TP("orders", 0))
 				return state.Leader
 			}
 			o.play("V|" + keys)

@@ -34,8 +34,8 @@ func TestEachStepChangesTheNarration(t *testing.T) {
 			o.play("4|space|~PAUSED")
 			s := &randomStepper{operator: o, lab: l, random: rand.New(rand.NewPCG(seed, 77))}
 			for i := range 8 {
-				s.operate(i)
-				for s.hasNextStep() {
+				s.startRandomOperation(i)
+				for s.waitForNextStep() {
 					s.stepVisibly()
 				}
 			}
@@ -72,7 +72,7 @@ func TestAReassignmentRepeatsNoSentence(t *testing.T) {
 			o.waitFor("a step", func() bool { return o.frame.Run == model.Paused && o.frame.At != nil })
 			s.stepVisibly()
 		}
-		for s.hasNextStep() {
+		for s.waitForNextStep() {
 			s.stepVisibly()
 		}
 	}

@@ -116,7 +116,7 @@ func (o *randomTypist) wait(isBurst, lags bool) {
 		o.showNewestFrame()
 	}
 	o.look()
-	o.advance(pick(o.random, []time.Duration{100 * time.Millisecond, time.Second, time.Second, 4 * time.Second}))
+	o.advance(pickOne(o.random, []time.Duration{100 * time.Millisecond, time.Second, time.Second, 4 * time.Second}))
 	if o.random.IntN(4) == 0 { // this frame comes too late to be read
 		o.showNewestFrame()
 		o.look()
@@ -182,14 +182,14 @@ func (o *randomTypist) fail(fault keyViolation) {
 func (o *randomTypist) drawKeys() (keys []string) {
 	switch o.random.IntN(8) {
 	case 0:
-		return []string{pick(o.random, allKeyNames()), "esc"}
+		return []string{pickOne(o.random, allKeyNames()), "esc"}
 	case 1, 2:
-		for _, letter := range pick(o.random, typedWords) {
+		for _, letter := range pickOne(o.random, typedWords) {
 			keys = append(keys, strings.Replace(string(letter), " ", "space", 1))
 		}
 		return append(keys, "esc")
 	}
-	return strings.Fields(pick(o.random, habits))
+	return strings.Fields(pickOne(o.random, habits))
 }
 
 // play presses keys until the deletion is no longer stepped.
@@ -214,7 +214,7 @@ func pressRandomKeys(t *testing.T, seed int, plant plantedBug) map[keyViolation]
 	faults := map[keyViolation]string{}
 	synctest.Test(t, func(t *testing.T) {
 		random := rand.New(rand.NewPCG(uint64(seed), 0))
-		size := pick(random, steppedSizes)
+		size := pickOne(random, stepViewSizes)
 		o := &randomTypist{controlRig: newControlRig(t, size[0], size[1]), random: random, plant: plant, faults: faults}
 		o.requestDeletion()
 		for range random.IntN(5) { // any stop before the logs are deleted

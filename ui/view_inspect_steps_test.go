@@ -29,11 +29,11 @@ func TestInspectMarksWhatAStepHasChanged(t *testing.T) {
 			o.play("6|space|~PAUSED")
 			s := &randomStepper{operator: o, lab: l, random: random}
 			for _, c := range s.riskyCommands(seed) {
-				s.cause(c)
+				s.startOperation(c)
 				s.inspectSteps()
 			}
 			for i := range 4 {
-				s.operate(i)
+				s.startRandomOperation(i)
 				s.inspectSteps()
 			}
 		})
@@ -160,14 +160,14 @@ func (s *randomStepper) awaitServersZnodes() rowValues {
 }
 
 func (s *randomStepper) inspectSteps() {
-	size := pick(s.random, []model.Grain{model.EventGrain, model.EffectGrain, model.EffectGrain, model.TransitionGrain, model.IOGrain})
+	size := pickOne(s.random, []model.Grain{model.EventGrain, model.EffectGrain, model.EffectGrain, model.TransitionGrain, model.IOGrain})
 	steps := 0
-	for ; s.hasNextStep(); steps++ {
+	for ; s.waitForNextStep(); steps++ {
 		if steps == 8 { // small steps would take long
 			size = model.EffectGrain
 		}
-		s.chooseSize(size)
-		cursor := pick(s.random, slices.Sorted(maps.Keys(s.awaitServersZnodes())))
+		s.setStepSize(size)
+		cursor := pickOne(s.random, slices.Sorted(maps.Keys(s.awaitServersZnodes())))
 		s.inspector.Reveal(cursor)
 		taken := s.frame.History.End()
 		step := s.frame.At

@@ -53,7 +53,7 @@ func TestEachRequestHasItsStory(t *testing.T) {
 			o, l := startScenario(t, "requests", requestsScenario)
 			o.play("4|idle|space|~PAUSED")
 			o.onCommand(c.command)
-			s := &randomStepper{operator: o, lab: l, places: map[string][]picture{}}
+			s := &randomStepper{operator: o, lab: l, firstGraphs: map[string][]graphCapture{}}
 			var all strings.Builder
 			var stages []string
 			o.play("~─ " + c.title + " ─")
@@ -61,7 +61,7 @@ func TestEachRequestHasItsStory(t *testing.T) {
 				o.waitFor("a step or the end", func() bool {
 					return o.frame.Run == model.Paused && (o.frame.At != nil || stageUnderWay.FindStringSubmatch(o.text())[2] == "")
 				})
-				s.checkPlaces(s.pictures())
+				s.checkBoxPositions(s.captureGraphsAtEachSize())
 				fmt.Fprintln(&all, o.text())
 				head := stageUnderWay.FindStringSubmatch(o.text())
 				if head[1] != c.title {
@@ -170,7 +170,7 @@ func TestADrainGoesOnAfterADeath(t *testing.T) {
 
 // litEdges returns the edges that a screen lights as the last ones.
 func litEdges(s *screen) (lit []graph.Edge) {
-	for edge, st := range s.picture().edges {
+	for edge, st := range s.captureGraphs().edges {
 		if st == lastEdge {
 			lit = append(lit, edge)
 		}
