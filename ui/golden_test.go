@@ -33,6 +33,28 @@ var goldenTests = []string{
 	"TestWhyPane",
 }
 
+// A stale name in goldenTests would go unnoticed, because a -run pattern that matches nothing passes.
+func TestGoldenTestsExist(t *testing.T) {
+	files, err := filepath.Glob("*_test.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var sources strings.Builder
+	for _, file := range files {
+		data, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		sources.Write(data)
+	}
+
+	for _, name := range goldenTests {
+		if !strings.Contains(sources.String(), "\nfunc "+name+"(") {
+			t.Errorf("goldenTests lists %s, but there is no such test", name)
+		}
+	}
+}
+
 // limitUpdate makes -update run only goldenTests, unless -run chooses others.
 func limitUpdate() {
 	flag.Parse()
