@@ -10,9 +10,15 @@ import (
 	"testing"
 )
 
+// A golden test compares its output with a file in the repository. After an intended change, run
+//
+//	go test ./ui -update
+//
+// to rewrite the files, and review the diff.
+
 var update = flag.Bool("update", false, "rewrite the golden files and docs/keys.md")
 
-// goldenTests are the tests that have golden files.
+// goldenTests lists the tests that compare their output with golden files.
 var goldenTests = []string{
 	"TestALargeElectionIsCountedByOutcome",
 	"TestAReplayOfZooKeepersData",
@@ -55,8 +61,8 @@ func TestGoldenTestsExist(t *testing.T) {
 	}
 }
 
-// limitUpdate makes -update run only goldenTests, unless -run chooses others.
-func limitUpdate() {
+// limitUpdateToGoldenTests makes -update run only goldenTests, unless -run chooses others.
+func limitUpdateToGoldenTests() {
 	flag.Parse()
 	if !*update || flag.Lookup("test.run").Value.String() != "" {
 		return
@@ -66,18 +72,20 @@ func limitUpdate() {
 	}
 }
 
-// checkGolden compares a text with a file in testdata.
+// checkGolden compares got with the file testdata/NAME.txt.
 func checkGolden(t *testing.T, name, got string) {
 	t.Helper()
 	checkGoldenFile(t, filepath.Join("testdata", name+".txt"), got)
 }
 
+// checkGoldenFile compares got with the file at path. With -update, it writes the file instead.
 func checkGoldenFile(t *testing.T, path, got string) {
 	t.Helper()
 	test, _, _ := strings.Cut(t.Name(), "/")
 	if !slices.Contains(goldenTests, test) {
 		t.Errorf("add %s to goldenTests, or -update will skip it", test)
 	}
+
 	if *update {
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 			t.Fatal(err)
@@ -87,36 +95,43 @@ func checkGoldenFile(t *testing.T, path, got string) {
 		}
 		return
 	}
+
 	want, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatalf("%v (run with -update to write it)", err)
 	}
 	if got != string(want) {
-		t.Errorf("%s differs. If the change is right, run go test ./ui -update and read the diff.\n%s", path, differingLines(got, string(want)))
+		t.Errorf("%s differs. If the change is right, run go test ./ui -update and read the diff.\n%s",
+			path, describeDifference(got, string(want)))
 	}
 }
 
-// differingLines shows the first lines that are not the same in both texts.
-func differingLines(got, want string) string {
-	const shown = 5
-	gots := strings.Split(got, "\n")
-	wants := strings.Split(want, "\n")
+// describeDifference shows the first few lines in which two texts differ, and counts all such lines.
+func describeDifference(got, want string) string {
+	const maxShown = 5
+	gotLines := strings.Split(got, "\n")
+	wantLines := strings.Split(want, "\n")
+
 	var b strings.Builder
-	differ := 0
-	for i := range max(len(gots), len(wants)) {
-		line := func(lines []string) string {
-			if i < len(lines) {
-				return lines[i]
-			}
-			return "(no such line)"
-		}
-		if line(gots) == line(wants) {
+	differing := 0
+	for i := range max(len(gotLines), len(wantLines)) {
+		gotLine := lineAt(gotLines, i)
+		wantLine := lineAt(wantLines, i)
+		if gotLine == wantLine {
 			continue
 		}
-		differ++
-		if differ <= shown {
-			fmt.Fprintf(&b, "line %d\n  got  %s\n  want %s\n", i+1, line(gots), line(wants))
+		differing++
+		if differing <= maxShown {
+			fmt.Fprintf(&b, "line %d\n  got  %s\n  want %s\n", i+1, gotLine, wantLine)
 		}
 	}
-	return fmt.Sprintf("%s%d lines differ", b.String(), differ)
+	fmt.Fprintf(&b, "%d lines differ", differing)
+	return b.String()
+}
+
+func lineAt(lines []string, i int) string {
+	if i < len(lines) {
+		return lines[i]
+	}
+	return "(no such line)"
 }

@@ -8,28 +8,43 @@ import (
 	"kstate/model"
 )
 
-// transcriptOf plays the demos on one frame, and returns their commands.
-func transcriptOf(t *testing.T, f *model.Frame) (commands []model.Command, err error) {
+// With Options.Transcript set, Run plays the guided demos by itself and prints their steps as text.
+
+// runTranscript runs the transcript on a stream that ends after one frame. It returns the commands
+// that were sent, and Run's error.
+func runTranscript(t *testing.T, f *model.Frame) ([]model.Command, error) {
 	frames := make(chan model.Frame, 1)
 	frames <- *f
 	close(frames)
-	note := func(c model.Command) { commands = append(commands, c) }
-	err = Run(t.Context(), Options{Frames: frames, Do: note, Transcript: io.Discard})
+
+	var commands []model.Command
+	record := func(c model.Command) { commands = append(commands, c) }
+	err := Run(t.Context(), Options{Frames: frames, Do: record, Transcript: io.Discard})
 	return commands, err
 }
 
-func TestTranscriptRefusesARealCluster(t *testing.T) {
+// The demos delete a topic and kill a broker, so they must not start on a real cluster.
+func TestTranscriptRefusesRealCluster(t *testing.T) {
 	for _, mode := range []model.Mode{model.ControlMode, model.AdminMode} {
 		f := labFrame()
 		f.Mode = mode
-		if commands, err := transcriptOf(t, f); err == nil || commands != nil {
-			t.Errorf("%s: error %v, commands %#v", mode, err, commands)
+
+		commands, err := runTranscript(t, f)
+
+		if err == nil {
+			t.Errorf("mode %s: Run succeeded, want an error", mode)
+		}
+		if commands != nil {
+			t.Errorf("mode %s: got commands %#v, want none", mode, commands)
 		}
 	}
 }
 
-func TestTranscriptReportsALabThatEnds(t *testing.T) {
-	if _, err := transcriptOf(t, labFrame()); err == nil || !strings.Contains(err.Error(), "the lab ended") {
-		t.Errorf("got %v", err)
+func TestTranscriptFailsIfLabEndsEarly(t *testing.T) {
+	_, err := runTranscript(t, labFrame())
+
+	const want = "the lab ended"
+	if err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got error %v, want one that contains %q", err, want)
 	}
 }
