@@ -5,17 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/diagnose/leaders"
 	"kstate/model"
 )
-
-// answerLeaderPreview answers the last command as the worker would.
-func (s *screen) answerLeaderPreview() *screen {
-	f := *s.frame
-	f.LeaderPreview = leaders.Plan(leaders.OfEngine(f.View), model.MoveLeaders(s.lastCommand().(model.PreviewLeaders)))
-	s.setFrame(&f)
-	return s
-}
 
 func TestTheReorderDialogs(t *testing.T) {
 	big := electionFrame()

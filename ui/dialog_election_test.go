@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"kstate/engine"
 	"kstate/model"
 )
 
@@ -51,14 +50,6 @@ func frameWithCluster(c *model.Cluster) *model.Frame {
 	f.View = c.Freeze()
 	f.Brokers = f.View.BrokerStatuses()
 	return f
-}
-
-// answerElectionPreview answers the last command as the worker would.
-func (s *screen) answerElectionPreview() *screen {
-	f := *s.frame
-	f.Preview = engine.PreviewScope(f.View, model.NoIBP, s.lastCommand().(model.PreviewElection), nil, nil)
-	s.setFrame(&f)
-	return s
 }
 
 // needsUncleanElectionFrame has orders-0 offline, with broker 1 up but not in sync.

@@ -152,11 +152,3 @@ func TestForcedTransitionsByKey(t *testing.T) {
 		t.Errorf("%#v", s.lastCommand())
 	}
 }
-
-// lastCommand is the last command, nil if there was none.
-func (s *screen) lastCommand() model.Command {
-	if len(s.commands) == 0 {
-		return nil
-	}
-	return s.commands[len(s.commands)-1]
-}

@@ -17,24 +17,6 @@ import (
 // These tests read the screen as a person does: they find a box by its name and follow each
 // stroke. They share no code with package graph.
 
-// runeGrid is a screen, with one rune for each cell.
-type runeGrid [][]rune
-
-func newRuneGrid(text string) runeGrid {
-	var g runeGrid
-	for row := range strings.SplitSeq(text, "\n") {
-		g = append(g, []rune(row))
-	}
-	return g
-}
-
-func (g runeGrid) at(x, y int) rune {
-	if y < 0 || y >= len(g) || x < 0 || x >= len(g[y]) {
-		return ' '
-	}
-	return g[y][x]
-}
-
 // box is a node on the screen, borders included.
 type box struct{ x0, y0, x1, y1 int }
 

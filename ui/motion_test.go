@@ -9,26 +9,6 @@ import (
 	"kstate/model"
 )
 
-// newAnimatedScreen has the motion on, and a clock that only film advances.
-func newAnimatedScreen(f *model.Frame, w, h int, keys ...string) *screen {
-	s := newScreen(nil, w, h)
-	s.motion = motion{enabled: true, now: time.UnixMilli(testNow)}
-	s.setFrame(f)
-	return s.pressKeys(keys...)
-}
-
-// playAnimation calls shoot for each picture until nothing moves, and returns how long that has taken.
-func (s *screen) playAnimation(shoot func()) time.Duration {
-	began := s.motion.now
-	for s.motion.isActive() {
-		s.dirty = true
-		shoot()
-		s.motion.advance(s.motion.now.Add(minRedrawInterval))
-	}
-	s.dirty = true
-	return s.motion.now.Sub(began)
-}
-
 // mark is the text of the first mark on the screen, with its column; empty if there is none.
 func (s *screen) mark() (text string, x int) {
 	s.draw()

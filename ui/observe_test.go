@@ -19,15 +19,6 @@ func observedDeletionFrame() *model.Frame {
 	return f
 }
 
-func checkContains(t *testing.T, what, text string, words ...string) {
-	t.Helper()
-	for _, w := range words {
-		if !strings.Contains(text, w) {
-			t.Errorf("%s: no %q in\n%s", what, w, text)
-		}
-	}
-}
-
 // The screen marks what was inferred, counts surprises, and keeps showing a controller that does
 // not answer.
 func TestAFollowedController(t *testing.T) {

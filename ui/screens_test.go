@@ -7,16 +7,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/charmbracelet/x/ansi"
-
 	"kstate/internal/statetree"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 )
-
-var terminalSizes = []struct{ w, h int }{{80, 24}, {120, 36}, {160, 50}}
 
 // sampleFrames are the frames that most tests draw.
 func sampleFrames() map[string]*model.Frame {
@@ -100,25 +96,6 @@ func TestNothingOutsideTheTerminal(t *testing.T) {
 			}
 		}
 		checkFitsTerminal(t, fmt.Sprintf("%s %dx%d view %s keys %v", name, w, h, s.viewName(s.view), pressed), s.draw(), w, h)
-	}
-}
-
-func checkFitsTerminal(t *testing.T, what, content string, w, h int) {
-	t.Helper()
-	rows := strings.Split(content, "\n")
-	if len(rows) > h {
-		t.Errorf("%s: %d rows", what, len(rows))
-	}
-	for y, row := range rows {
-		if n := ansi.StringWidth(row); n > w {
-			t.Errorf("%s: row %d is %d wide: %q", what, y, n, row)
-		}
-		if n := ansi.StringWidthWc(row); n > w {
-			t.Errorf("%s: row %d is %d wide for a terminal without graphemes: %q", what, y, n, row)
-		}
-		if i := strings.IndexFunc(ansi.Strip(row), func(r rune) bool { return r < ' ' || r >= 0x7f && r < 0xa0 }); i >= 0 {
-			t.Errorf("%s: row %d has a control character: %q", what, y, row)
-		}
 	}
 }
 

@@ -30,26 +30,6 @@ func noWayBackFrame() *model.Frame {
 	return f
 }
 
-func allKeyNames() []string {
-	keys := strings.Fields("space enter esc tab shift+tab up down left right pgup pgdown home end backspace delete")
-	for r := '!'; r <= '~'; r++ {
-		keys = append(keys, string(r))
-	}
-	for r := 'a'; r <= 'z'; r++ {
-		keys = append(keys, "ctrl+"+string(r), "alt+"+string(r))
-	}
-	return keys
-}
-
-// skipReadingTime acts as if the warning on the screen, if there is one, had been there for a while.
-func (s *screen) skipReadingTime() *screen {
-	s.draw()
-	if seen := &s.visibleWarning.guard; !seen.drawnAt.IsZero() {
-		seen.drawnAt = seen.drawnAt.Add(-minReadingTime)
-	}
-	return s
-}
-
 func TestNoWayBackIsPassedOnlyByTheArrowInStep(t *testing.T) {
 	f := noWayBackFrame()
 	checkContains(t, "Step", newScreen(f, 80, 24).pressKeys("4").text(), "NO WAY BACK")

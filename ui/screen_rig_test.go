@@ -1,0 +1,234 @@
+package ui
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	tea "charm.land/bubbletea/v2"
+
+	"kstate/engine"
+	"kstate/internal/diagnose/leaders"
+	"kstate/model"
+)
+
+// A screen is a dashboard with no terminal and no cluster behind it. A test gives it a frame, presses
+// keys, and then looks at the text that it draws or the commands that it has sent:
+//
+//	s := newScreen(labFrame(), 80, 24)
+//	s.pressKeys("D", "'orders", "enter") // press D, type "orders", press Enter
+//	checkContains(t, "the confirmation", s.text(), "orders")
+//	got := s.pressKeys("y").lastCommand()
+//
+// Nothing executes the commands. To show their result, the test calls setFrame with another frame.
+type screen struct {
+	*dashboard
+	commands []model.Command // oldest first
+}
+
+// newScreen returns a screen of w columns and h rows that shows the Home view. The frame may be nil.
+func newScreen(f *model.Frame, w, h int) *screen {
+	s := &screen{}
+	record := func(c model.Command) { s.commands = append(s.commands, c) }
+	s.dashboard = newDashboard(record, time.UTC, nil)
+	s.resize(w, h)
+	if f != nil {
+		s.setFrame(f)
+	}
+	return s
+}
+
+// pressKeys performs each of its arguments in turn, and returns s. An argument is one of:
+//
+//	"D", "enter", "ctrl+y"   press this key (see keyPress)
+//	"'orders"                type the text after the quote
+//	":next event"            run this command from the palette
+//	">Partitions"            go to the page with this name, by pressing its tab's key
+//
+// The keys 1 to 6 open the tabs Home, Topics, Brokers, Step, Log and Inspect. Like the real
+// program, pressKeys draws the screen before each key.
+func (s *screen) pressKeys(keys ...string) *screen {
+	for _, key := range keys {
+		s.draw()
+		switch {
+		case strings.HasPrefix(key, "'"):
+			for _, r := range key[1:] {
+				s.press(tea.KeyPressMsg{Code: r, Text: string(r)})
+			}
+		case strings.HasPrefix(key, ":") && key != ":":
+			s.pressKeys(":", "'"+key[1:], "enter")
+		case strings.HasPrefix(key, ">") && key != ">":
+			s.turnToPage(key[1:])
+		default:
+			s.press(keyPress(key))
+		}
+	}
+	return s
+}
+
+// press handles one key without drawing, and returns the resulting request to Bubble Tea, if any.
+func (s *screen) press(k tea.KeyPressMsg) tea.Cmd {
+	s.dashboard.press(k)
+	return s.terminal.takeRequests()
+}
+
+// turnToPage presses the key of a page's tab until that page is open.
+func (s *screen) turnToPage(name string) {
+	for _, tab := range s.tabs {
+		i := slices.IndexFunc(tab.pages, func(p page) bool { return p.name == name })
+		if i < 0 {
+			continue
+		}
+		s.press(keyPress(tab.key))
+		for s.view != tab.pages[i].view {
+			s.press(keyPress(tab.key))
+		}
+		return
+	}
+	panic("no page is called " + name)
+}
+
+// showView opens the view with the given name directly, without a key, and returns s.
+func (s *screen) showView(name string) *screen {
+	i := slices.Index(viewNames(), name)
+	s.show(s.allPages()[i].view)
+	s.dirty = true
+	return s
+}
+
+func (s *screen) viewName(v view) string {
+	i := slices.IndexFunc(s.allPages(), func(p page) bool { return p.view == v })
+	return viewNames()[i]
+}
+
+// viewNames returns the names of all views, in the order of their tabs.
+func viewNames() []string {
+	var names []string
+	for _, p := range newDashboard(nil, nil, nil).allPages() {
+		names = append(names, p.name)
+	}
+	return names
+}
+
+// text draws the screen and returns it without styles.
+func (s *screen) text() string {
+	s.draw()
+	return s.canvas.Text()
+}
+
+// lastCommand returns the newest command, or nil if none was sent.
+func (s *screen) lastCommand() model.Command {
+	if len(s.commands) == 0 {
+		return nil
+	}
+	return s.commands[len(s.commands)-1]
+}
+
+// commandsWithoutPreviews returns the commands that were sent, except for PreviewElection.
+func (s *screen) commandsWithoutPreviews() []model.Command {
+	return slices.DeleteFunc(slices.Clone(s.commands), func(c model.Command) bool {
+		_, isPreview := c.(model.PreviewElection)
+		return isPreview
+	})
+}
+
+// answerElectionPreview shows the result of the last command, which must be a PreviewElection. In the
+// real program, a background worker computes it.
+func (s *screen) answerElectionPreview() *screen {
+	request := s.lastCommand().(model.PreviewElection)
+	f := *s.frame
+	f.Preview = engine.PreviewScope(f.View, model.NoIBP, request, nil, nil)
+	s.setFrame(&f)
+	return s
+}
+
+// answerLeaderPreview is like answerElectionPreview, for a PreviewLeaders command.
+func (s *screen) answerLeaderPreview() *screen {
+	request := s.lastCommand().(model.PreviewLeaders)
+	f := *s.frame
+	f.LeaderPreview = leaders.Plan(leaders.OfEngine(f.View), model.MoveLeaders(request))
+	s.setFrame(&f)
+	return s
+}
+
+// skipReadingTime backdates the warning on the screen, if there is one. The dashboard ignores a key
+// that confirms a warning before the operator has had time to read it.
+func (s *screen) skipReadingTime() *screen {
+	s.draw()
+	guard := &s.visibleWarning.guard
+	if !guard.drawnAt.IsZero() {
+		guard.drawnAt = guard.drawnAt.Add(-minReadingTime)
+	}
+	return s
+}
+
+// newAnimatedScreen returns a screen with animations on, after pressing keys. Only playAnimation
+// advances its clock.
+func newAnimatedScreen(f *model.Frame, w, h int, keys ...string) *screen {
+	s := newScreen(nil, w, h)
+	s.motion = motion{enabled: true, now: time.UnixMilli(testNow)}
+	s.setFrame(f)
+	return s.pressKeys(keys...)
+}
+
+// playAnimation calls onRedraw for each picture of the current animation, and returns its duration.
+func (s *screen) playAnimation(onRedraw func()) time.Duration {
+	began := s.motion.now
+	for s.motion.isActive() {
+		s.dirty = true
+		onRedraw()
+		s.motion.advance(s.motion.now.Add(minRedrawInterval))
+	}
+	s.dirty = true
+	return s.motion.now.Sub(began)
+}
+
+// namedKeyCodes has the keys whose name is not the character that they type.
+var namedKeyCodes = map[string]rune{
+	"space": ' ', "enter": tea.KeyEnter, "esc": tea.KeyEsc, "tab": tea.KeyTab,
+	"up": tea.KeyUp, "down": tea.KeyDown, "left": tea.KeyLeft, "right": tea.KeyRight,
+	"pgup": tea.KeyPgUp, "pgdown": tea.KeyPgDown, "home": tea.KeyHome, "end": tea.KeyEnd,
+	"backspace": tea.KeyBackspace, "delete": tea.KeyDelete,
+}
+
+// keyPress returns the message for a key that is named as in the key table: "x", "enter" or "ctrl+y".
+func keyPress(name string) tea.KeyPressMsg {
+	var k tea.KeyPressMsg
+	if rest, ok := strings.CutPrefix(name, "ctrl+"); ok {
+		k.Mod = tea.ModCtrl
+		name = rest
+	}
+	if rest, ok := strings.CutPrefix(name, "alt+"); ok {
+		k.Mod = tea.ModAlt
+		name = rest
+	}
+	if rest, ok := strings.CutPrefix(name, "shift+"); ok {
+		k.Mod = tea.ModShift
+		name = rest
+	}
+
+	if code, ok := namedKeyCodes[name]; ok {
+		k.Code = code
+		if code == ' ' {
+			k.Text = " "
+		}
+		return k
+	}
+	k.Code = []rune(name)[0]
+	if k.Mod == 0 {
+		k.Text = name
+	}
+	return k
+}
+
+// allKeyNames returns the named keys, the printable ASCII characters, and each letter with ctrl and with alt.
+func allKeyNames() []string {
+	keys := strings.Fields("space enter esc tab shift+tab up down left right pgup pgdown home end backspace delete")
+	for r := '!'; r <= '~'; r++ {
+		keys = append(keys, string(r))
+	}
+	for r := 'a'; r <= 'z'; r++ {
+		keys = append(keys, "ctrl+"+string(r), "alt+"+string(r))
+	}
+	return keys
+}
