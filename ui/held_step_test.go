@@ -64,18 +64,6 @@ func TestQSaysWhyItCannotAbandon(t *testing.T) {
 	o.play("right|~✓ written|Q|~too late to abandon the election|space|~RUNNING|Q|~the controller is not paused")
 }
 
-func outdatedFrame(risk model.Risk) *model.Frame {
-	s := newOrdersCluster([]int32{3, 1, 2})
-	defer s.engine.Close()
-	f := s.killBroker(3).runUntilLeaderChosen().frame()
-	f.Mode, f.ContinuesAt, f.DropsStep = model.ControlMode, f.Now+20_000, true
-	f.Outdated = &model.Outdated{Change: "broker 1 is down", Cost: "leave orders-0 without a working leader"}
-	f.Registered = map[int32]int64{2: 1, 4: 1}
-	f.Drop = &model.DropPlan{Command: model.DropStep{Position: f.Position}, Plan: &model.Plan{What: "drop the outdated step", Confirm: "drop", Risk: risk,
-		Expect: []string{"orders-0: leader 3 -> 2"}}}
-	return f
-}
-
 func TestOnARealClusterAKeyDropsAnOutdatedStep(t *testing.T) {
 	changes := func(s *screen) (list []model.Command) {
 		for _, c := range s.commands {

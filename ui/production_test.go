@@ -33,10 +33,6 @@ func newProductionCluster(t *testing.T) *simCluster {
 	return s
 }
 
-func productionFrame(t *testing.T) *model.Frame {
-	return newProductionCluster(t).killBroker(5).frameWhenIdle()
-}
-
 const cartTopic = "prod.eu-west-1.checkout.cart-abandoned.v1"
 
 func TestRowsDoNotJumpUnderTheCursor(t *testing.T) {

@@ -11,7 +11,6 @@ import (
 	"kstate/internal/debug/debugger"
 	"kstate/internal/diagnose/audit"
 	"kstate/internal/diagnose/whatif/world"
-	"kstate/internal/lab/script"
 	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/ui/internal/graph"
@@ -209,53 +208,10 @@ func (s *simCluster) frame() *model.Frame {
 	return f
 }
 
-// brokerDownFrame has lost broker 3: audit-0 is offline, and the deletion of clicks waits.
-func brokerDownFrame() *model.Frame {
-	s := newSimCluster()
-	defer s.engine.Close()
-	s.killBroker(3).frameWhenIdle()
-	s.Now += 8000
-	f := s.deleteTopic("clicks").frameWhenIdle()
-	f.Now = testNow
-	return f
-}
-
-// healthyFrame is a lab as plain kstate opens it, a while after its start.
-func healthyFrame() *model.Frame {
-	s := newSimCluster()
-	defer s.engine.Close()
-	f := s.frame()
-	f.Scenarios = make([]model.Scenario, len(script.Names()))
-	return f
-}
-
-// largeOutageFrame has 706 partitions on 20 brokers, of which three are down. The deletion of logs waits for them.
-func largeOutageFrame() *model.Frame {
-	const brokers = 20
-	s := newSimCluster()
-	defer s.engine.Close()
-	for id := int32(4); id <= brokers; id++ {
-		s.startBroker(id)
-	}
-	for _, t := range []struct {
-		name                 string
-		partitions, replicas int32
-	}{{"events", 300, 3}, {"logs", 200, 3}, {"payments", 150, 2}, {"traces", 50, 1}} {
-		lists := make([][]int32, t.partitions)
-		for n := range t.partitions {
-			for r := range t.replicas {
-				lists[n] = append(lists[n], (n+r)%brokers+1)
-			}
-		}
-		s.createTopic(t.name, lists...)
-	}
-	s.runUntilIdle()
-	s.killBroker(4).killBroker(5).killBroker(11).runUntilIdle()
-	s.Now += 8000
-	f := s.deleteTopic("logs").frameWhenIdle()
-	f.Now = testNow
-	return f
-}
-
 // frameWhenIdle runs the controller until it is idle, and returns a frame.
 func (s *simCluster) frameWhenIdle() *model.Frame { return s.forEachTransition(nil) }
+
+func startsReplicaDeletion(step model.Step) bool {
+	move, ok := step.(*model.MoveReplica)
+	return ok && move.To == model.ReplicaDeletionStarted
+}

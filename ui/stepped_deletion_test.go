@@ -12,24 +12,6 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// noWayBackFrame is control mode before it deletes the logs of a stepped deletion.
-func noWayBackFrame() *model.Frame {
-	s := newOrdersCluster([]int32{1, 2, 3})
-	defer s.engine.Close()
-	s.deleteTopic("orders").runUntil(func(at model.Step) bool {
-		move, moves := at.(*model.MoveReplica)
-		return moves && move.To == model.ReplicaDeletionStarted
-	})
-	f := s.frame()
-	f.Mode = model.ControlMode
-	f.ContinuesAt = f.Now + 120_000
-	f.Erases = true
-	f.ErasesLogs = true
-	f.Stepped = &model.HeldRequest{What: "the deletion of orders", Own: true, Withdrawal: model.Withdrawal{Deletions: []string{"orders"}}}
-	f.Request = f.Stepped
-	return f
-}
-
 func TestNoWayBackIsPassedOnlyByTheArrowInStep(t *testing.T) {
 	f := noWayBackFrame()
 	checkContains(t, "Step", newScreen(f, 80, 24).pressKeys("4").text(), "NO WAY BACK")
