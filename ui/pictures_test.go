@@ -124,24 +124,6 @@ func electionFilm() []shot {
 	return slices.Concat(c.film[poster:], c.film[:poster])
 }
 
-// expandISRs lets the leaders take all replicas into their ISRs.
-func (s *simCluster) expandISRs() *simCluster {
-	v := s.engine.View()
-	for _, b := range v.Brokers() {
-		request := &model.AlterPartition{Version: 1, BrokerID: b.ID, BrokerEpoch: b.Epoch}
-		for t := range v.Topics() {
-			for n, p := range t.Partitions() {
-				if l := p.Leadership; l != nil && l.Leader == b.ID && p.IsUnderReplicated() {
-					request.Partitions = append(request.Partitions, model.AlterPartitionEntry{TopicPartition: model.TP(t.Name, n),
-						ISR: p.Assignment.Replicas, LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch})
-				}
-			}
-		}
-		s.Push(&model.Asked{ID: uint64(b.ID), Request: request})
-	}
-	return s
-}
-
 const (
 	cellWidth, cellHeight = 9, 18
 	stepShown             = 2500 * time.Millisecond

@@ -6,34 +6,10 @@ import (
 	"testing"
 
 	"kstate/internal/config"
-	"kstate/internal/lab/script"
-	"kstate/internal/zk/server"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 	"kstate/ui/internal/words"
 )
-
-// newProductionCluster is the cluster of the shipped scenario, before its broker dies.
-func newProductionCluster(t *testing.T) *simCluster {
-	scenario, err := script.Shipped("production")
-	if err != nil {
-		t.Fatal(err)
-	}
-	s := newSimClusterWith(func(s *simCluster) {
-		for _, b := range scenario.Special {
-			s.startBrokerInRack(b.Broker, b.Rack)
-		}
-		s.write(server.Create(model.ConfigPath, nil, 0)).write(server.Create(model.ConfigTopicsPath, nil, 0))
-		for _, topic := range scenario.Topics {
-			s.write(server.Create(model.TopicConfigPath(topic.Topic), model.EncodeConfig(topic.Config), 0))
-			s.createTopic(topic.Topic, topic.Assignment...)
-		}
-	})
-	t.Cleanup(s.engine.Close)
-	return s
-}
-
-const cartTopic = "prod.eu-west-1.checkout.cart-abandoned.v1"
 
 func TestRowsDoNotJumpUnderTheCursor(t *testing.T) {
 	stage := newProductionCluster(t)

@@ -11,34 +11,6 @@ import (
 	"kstate/zkwatch"
 )
 
-func (s *simCluster) requestElection(strategy model.Strategy, tps ...model.TopicPartition) {
-	if strategy == model.PreferredStrategy { // as the lab does
-		s.Push(&model.Asked{ID: 1, From: "operator", Request: &model.ElectLeaders{Type: model.PreferredElection, Partitions: tps}})
-		return
-	}
-	s.Push(&model.OperatorElects{Strategy: strategy, Partitions: tps})
-}
-
-// runUntilLeaderChosen takes steps until an election has been decided, and nothing of it is done.
-func (s *simCluster) runUntilLeaderChosen() *simCluster {
-	s.runUntil(func(at model.Step) bool { _, decides := at.(*model.Elect); return decides })
-	s.runUntil(func(at model.Step) bool { return (&model.Record{Step: at}).IsEffect() })
-	return s
-}
-
-func (s *simCluster) requestShutdown(id int32) {
-	s.Push(&model.Asked{ID: 100, Request: &model.ControlledShutdown{BrokerID: id, BrokerEpoch: s.engine.View().Broker(id).Epoch}})
-}
-
-func newOrdersCluster(replicas ...[]int32) *simCluster {
-	return newSimClusterWith(func(s *simCluster) {
-		for id := range int32(4) {
-			s.startBroker(id + 1)
-		}
-		s.createTopic("orders", replicas...)
-	})
-}
-
 // electionCases begin an election in a cluster with orders-0 on brokers 3, 1 and 2.
 var electionCases = []struct {
 	name  string
