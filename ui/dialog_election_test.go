@@ -44,23 +44,6 @@ func electionFrame() *model.Frame {
 	return frameWithCluster(c)
 }
 
-func frameWithCluster(c *model.Cluster) *model.Frame {
-	f := labFrame()
-	c.Epoch = 1
-	f.View = c.Freeze()
-	f.Brokers = f.View.BrokerStatuses()
-	return f
-}
-
-// needsUncleanElectionFrame has orders-0 offline, with broker 1 up but not in sync.
-func needsUncleanElectionFrame() *model.Frame {
-	c := sampleCluster()
-	c.UpdateAssignment(model.TP("orders", 0), model.ReplicaAssignment{Replicas: []int32{9, 1}})
-	c.PutLeadership(model.TP("orders", 0), leadership(model.NoLeader, 1, 9))
-	c.PutPartitionState(model.TP("orders", 0), model.OfflinePartition)
-	return frameWithCluster(c)
-}
-
 func TestChoosingTheShownStrategyKeepsItsPreview(t *testing.T) {
 	s := newScreen(needsUncleanElectionFrame(), 80, 24).pressKeys("V").answerElectionPreview()
 	checkContains(t, "the strategy that helps", s.text(), "[3 unclean]")

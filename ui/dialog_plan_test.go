@@ -9,29 +9,6 @@ import (
 	"kstate/model"
 )
 
-// adminFrame is the sample cluster in admin mode.
-func adminFrame() *model.Frame {
-	f := labFrame()
-	f.Mode, f.ReadOnly = model.AdminMode, false
-	return f
-}
-
-// samplePlan deletes orders.
-func samplePlan(number uint64) *model.Plan {
-	return &model.Plan{Number: number, What: "delete topic orders", Source: "zk:2181/kafka", ClusterID: "abcdefghijklmnopqrstuv", Confirm: "orders", Risk: model.MayLoseData,
-		Writes: []model.PlannedWrite{{Op: model.Op{Kind: model.OpCheck, Path: "/brokers/topics/orders", Version: 7}},
-			{Op: model.Op{Kind: model.OpCreate, Path: "/admin/delete_topics/orders"}, Before: model.Znode{Missing: true}, ACL: "world:anyone:cdrwa"}},
-		Checks:   []model.PlanCheck{{What: "topic orders exists", OK: true, Saw: "3 partitions"}},
-		Warnings: []string{"the topic's records are lost, on all brokers"}, Follow: "the marker"}
-}
-
-// withPlan adds a plan and its outcome to a frame.
-func withPlan(f *model.Frame, p *model.Plan, out *model.PlanProgress) *model.Frame {
-	g := *f
-	g.Plan, g.Outcome = p, out
-	return &g
-}
-
 func TestConsentIsTyped(t *testing.T) {
 	f := adminFrame()
 	f.Plan = samplePlan(1) // of an earlier change: not the answer

@@ -2,100 +2,231 @@ package ui
 
 import (
 	"fmt"
+	"math"
 	"strings"
+	"sync"
 
+	"kstate/internal/cluster/state"
+	"kstate/internal/debug/analysis"
+	"kstate/internal/zk/znodes"
 	"kstate/model"
 	"kstate/ui/internal/sample"
 )
 
-// Most tests of this package make a frame, draw it and compare the text with a file (golden),
-// or press keys and look at the commands. Only run_test.go runs the whole program.
+// This file has hand-built frames for tests to draw. Each call returns a new frame, whose fields the
+// test may set. For frames from the real controller, see frames_simulated_test.go.
 
-// Nearly every test names one of the samples, so they have short names here.
-
+// testNow is the time that the sample frames show, in Unix milliseconds.
 const testNow = sample.Now
 
+// Short names for the fixtures in package sample, which documents them.
 var (
-	sampleCluster = sample.Cluster
-	addTopic      = sample.AddTopic
-	leadership    = sample.Leadership
-	labFrame      = sample.LabFrame
+	labFrame      = sample.LabFrame      // an idle, healthy lab with sampleCluster
+	deletionFrame = sample.DeletionFrame // paused partway through the deletion of orders
+	offlineFrame  = sample.OfflineFrame  // broker 2 is down, and two partitions have no leader
+
+	sampleCluster = sample.Cluster // brokers 1 to 3, and the topics orders, clicks and unclean
 	sampleBrokers = sample.Brokers
-	deletionFrame = sample.DeletionFrame
 	sampleHistory = sample.History
-	offlineFrame  = sample.OfflineFrame
+
+	addTopic   = sample.AddTopic
+	leadership = sample.Leadership // takes the leader, the leader epoch and the ISR
 )
 
-// buildHugeFrame has 2,000 topics of 100 partitions with one replica each.
-func buildHugeFrame() *model.Frame {
+// sampleFrames returns a wide range of frames, by name.
+func sampleFrames() map[string]*model.Frame {
+	return map[string]*model.Frame{
+		"empty":        emptyFrame(),
+		"lab":          labFrame(),
+		"deletion":     deletionFrame(),
+		"offline":      offlineFrame(),
+		"many":         hugeFrame(),
+		"odd":          hostileNamesFrame(),
+		"loading":      loadingFrame(),
+		"disconnected": disconnectedFrame(),
+		"inspected":    inspectedFrame(),
+	}
+}
+
+// emptyFrame shows a lab without brokers or topics.
+func emptyFrame() *model.Frame {
+	f := labFrame()
+	f.View = model.NewCluster().Freeze()
+	f.Brokers = nil
+	f.Channels = nil
+	f.Position = 0
+	return f
+}
+
+// frameWithCluster returns a lab frame that shows c. It sets c's controller epoch to 1.
+func frameWithCluster(c *model.Cluster) *model.Frame {
+	c.Epoch = 1
+	f := labFrame()
+	f.View = c.Freeze()
+	f.Brokers = f.View.BrokerStatuses()
+	return f
+}
+
+// needsUncleanElectionFrame shows orders-0 offline. Its replica on broker 1 is up, but not in the ISR.
+func needsUncleanElectionFrame() *model.Frame {
+	const deadBroker = 9
+	tp := model.TP("orders", 0)
+	c := sampleCluster()
+	c.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: []int32{deadBroker, 1}})
+	c.PutLeadership(tp, leadership(model.NoLeader, 1, deadBroker))
+	c.PutPartitionState(tp, model.OfflinePartition)
+	return frameWithCluster(c)
+}
+
+// pausedFrame shows a lab that is paused before step 4711, during a deletion.
+func pausedFrame() *model.Frame {
+	f := deletionFrame()
+	f.Position = 4711
+	return f
+}
+
+// frameAfterSteps shows a paused lab whose history consists of steps.
+func frameAfterSteps(steps ...model.Step) *model.Frame {
+	history := model.NewHistory(0)
+	for _, step := range steps {
+		history.Append(model.Record{At: testNow, Step: step})
+	}
+	f := labFrame()
+	f.History = history.Snapshot()
+	f.Run = model.Paused
+	return f
+}
+
+// hugeFrame shows an observer of 2,000 topics, each with 100 partitions of one replica. All such frames
+// share one cluster, which is slow to build.
+func hugeFrame() *model.Frame { return new(*sharedHugeFrame()) }
+
+var sharedHugeFrame = sync.OnceValue(func() *model.Frame {
+	const broker = 1
 	c := model.NewCluster()
-	c.PutBroker(model.Broker{ID: 1, Epoch: 21})
+	c.PutBroker(model.Broker{ID: broker, Epoch: 21})
 	for i := range 2000 {
 		name := fmt.Sprintf("topic-%05d", i)
 		c.AddTopic(name)
-		l := leadership(1, int32(i), 1)
+		leaderAndISR := leadership(broker, int32(i), broker)
 		for n := range int32(100) {
 			tp := model.TP(name, n)
-			c.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: []int32{1}})
-			c.PutLeadership(tp, l)
+			c.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: []int32{broker}})
+			c.PutLeadership(tp, leaderAndISR)
 			c.PutPartitionState(tp, model.OnlinePartition)
-			c.PutReplicaState(model.Replica{TopicPartition: tp, Broker: 1}, model.OnlineReplica)
+			c.PutReplicaState(model.Replica{TopicPartition: tp, Broker: broker}, model.OnlineReplica)
 		}
 	}
-	f := labFrame()
-	f.View = c.Freeze()
-	f.Mode, f.ReadOnly, f.Source = model.ObserveMode, true, "zk1:2181,zk2:2181,zk3:2181/kafka/production"
-	f.Controller = model.ControllerStatus{Status: "active", ID: 1, Epoch: 2147483647}
-	return f
-}
 
-// hostileNames are what anybody could have written into ZooKeeper.
+	f := frameInMode(model.ObserveMode)
+	f.View = c.Freeze()
+	f.Source = "zk1:2181,zk2:2181,zk3:2181/kafka/production"
+	f.Controller = model.ControllerStatus{Status: "active", ID: broker, Epoch: math.MaxInt32}
+	return f
+})
+
+// Anybody with access to ZooKeeper can create a topic with a name that is hard to draw safely.
+const (
+	nameWithEscapes    = "esc\x1b[31mred\x1b]0;title\x07bell"
+	nameWithLineBreaks = "line\nfeed\tand\rreturn"
+	nameWithWideRunes  = "wide字字字字字字字字字字字字字字字字字字字字字字字字字"
+)
+
 var hostileNames = []string{
 	"an.extremely.long.topic.name." + strings.Repeat("x", 200),
-	"esc\x1b[31mred\x1b]0;title\x07bell", "line\nfeed\tand\rreturn", "wide字字字字字字字字字字字字字字字字字字字字字字字字字",
-	"emoji👩‍👩‍👧‍👦family🇩🇪", "bidi\u202eevil\u2066", "comb\u0301ining", "broken\xff\xfe", "c1\u009b31m", "zero\u200bwidth",
+	nameWithEscapes,
+	nameWithLineBreaks,
+	nameWithWideRunes,
+	"emoji👩‍👩‍👧‍👦family🇩🇪",
+	"bidi\u202eevil\u2066",
+	"comb\u0301ining",
+	"broken\xff\xfe",
+	"c1\u009b31m",
+	"zero\u200bwidth",
 }
 
+// hostileNamesFrame has hostileNames in its topics, history, next step, source and notice.
 func hostileNamesFrame() *model.Frame {
 	c := sampleCluster()
-	for _, name := range hostileNames {
+	history := model.NewHistory(0)
+	for i, name := range hostileNames {
 		addTopic(c, name, []int32{1, 2, 3})
 		c.QueueTopicDeletion(name)
+		mark := &model.Mark{Topic: name, Set: model.ToBeDeleted, On: true, Reason: name}
+		history.Append(model.Record{Position: uint64(i + 1), At: testNow, Step: mark})
 	}
+
 	f := labFrame()
 	f.View = c.Freeze()
-	f.Source = "host\x1b[2Jname:2181/" + hostileNames[3]
-	f.Run, f.StopReason = model.Paused, "break\x1b[7mpoint"
-	f.At = &model.MovePartition{TopicPartition: model.TP(hostileNames[1], 0), From: model.OnlinePartition, To: model.OfflinePartition, Reason: hostileNames[2]}
-	h := model.NewHistory(0)
-	for i, name := range hostileNames {
-		h.Append(model.Record{Position: uint64(i + 1), At: testNow, Step: &model.Mark{Topic: name, Set: model.ToBeDeleted, On: true, Reason: name}})
+	f.History = history.Snapshot()
+	f.Source = "host\x1b[2Jname:2181/" + nameWithWideRunes
+	f.Run = model.Paused
+	f.StopReason = "break\x1b[7mpoint"
+	f.At = &model.MovePartition{
+		TopicPartition: model.TP(nameWithEscapes, 0),
+		From:           model.OnlinePartition,
+		To:             model.OfflinePartition,
+		Reason:         nameWithLineBreaks,
 	}
-	f.History = h.Snapshot()
-	f.Notices = []model.Notice{{Seq: 1, At: testNow, Level: model.Error, Text: "topic " + hostileNames[1] + " cannot be read"}}
+	f.Notices = []model.Notice{{Seq: 1, At: testNow, Level: model.Error, Text: "topic " + nameWithEscapes + " cannot be read"}}
 	return f
 }
 
-func loadingFrame() *model.Frame {
-	f := labFrame()
-	f.Mode, f.ReadOnly, f.Source = model.ObserveMode, true, "zk1.example.org:2181/kafka"
-	f.View, f.Brokers, f.Channels = nil, nil, nil
-	f.Controller = model.ControllerStatus{Status: "absent", ID: -1, Epoch: -1}
-	f.Progress = &model.Progress{Done: 12_000, Total: 200_000, What: "partition states"}
+// ordersPartition1 is the subject of inspectedFrame.
+var ordersPartition1 = model.Subject{Kind: model.PartitionSubject, Topic: "orders", Partition: 1}
+
+// inspectedFrame has znodes for the Inspect view. Those of orders-1 differ from the controller's
+// in-memory state, and others are binary, missing or unreadable. The controller is paused before a
+// call that sets one znode and deletes another.
+func inspectedFrame() *model.Frame {
+	partitionState := model.Znode{
+		Path: "/brokers/topics/orders/partitions/1/state",
+		Data: []byte(`{"controller_epoch":1,"leader":2,"version":1,"leader_epoch":0,"isr":[2,3,1]}`),
+		Stat: model.Stat{Czxid: 88, Mzxid: 90},
+	}
+	assignment := model.Znode{
+		Path: "/brokers/topics/orders",
+		Data: []byte(`{"removing_replicas":{},"partitions":{"2":[3,1,2],"1":[2,3],"0":[1,2,3]},"adding_replicas":{},"version":2}`),
+		Stat: model.Stat{Version: 4, Czxid: 80},
+	}
+	deleteRequest := model.Znode{Path: "/admin/delete_topics/orders", Data: []byte{}, Stat: model.Stat{Czxid: 93}}
+	all := []model.Znode{
+		partitionState,
+		assignment,
+		deleteRequest,
+		{Path: "/config/topics/orders", Data: []byte("\x00\x01binary\xff")},
+		{Path: "/brokers/ids/2", Missing: true},
+		{Path: "/controller", Err: "NOAUTH"},
+	}
+	tree := znodes.New()
+	for i := range all {
+		tree.Apply(&all[i])
+	}
+
+	f := offlineFrame()
+	f.Run = model.Paused
+	f.Inspection = newInspection(f, tree, model.Inspect{Tree: true})
+
+	setState := model.Op{
+		Kind: model.OpSet,
+		Path: partitionState.Path,
+		Data: []byte(`{"controller_epoch":1,"leader":3,"version":1,"leader_epoch":1,"isr":[3,1]}`),
+	}
+	removeRequest := model.Op{Kind: model.OpDelete, Path: deleteRequest.Path, Version: model.AnyVersion}
+	f.At = &model.Call{Fenced: true, Epoch: 1, Ops: []model.Op{setState, removeRequest}}
+	changed := &model.StepZnodes{
+		Position: f.Position,
+		Changes:  []model.ZnodeChange{{Op: setState, Before: partitionState}, {Op: removeRequest, Before: deleteRequest}},
+	}
+	f.Forecast = &model.Forecast{
+		Step:    model.StepBy{Grain: model.EffectGrain, Position: f.Position},
+		Records: []model.Record{{Step: f.At, Changed: changed}},
+	}
 	return f
 }
 
-func disconnectedFrame() *model.Frame {
-	f := labFrame()
-	f.Mode, f.ReadOnly, f.Source = model.ObserveMode, true, "zk1.example.org:2181/kafka"
-	f.Controller = model.ControllerStatus{Status: "active", ID: 2, Epoch: 14}
-	f.Connection = model.Connection{Since: testNow - 95_000, Text: "dial tcp 10.0.0.1:2181: connection refused"}
-	f.Notices = []model.Notice{{Seq: 1, At: testNow, Level: model.Error, Text: "lost the connection to ZooKeeper; what is shown is old"}}
-	return f
-}
-
-func emptyFrame() *model.Frame {
-	f := labFrame()
-	f.View, f.Brokers, f.Channels, f.Position = model.NewCluster().Freeze(), nil, nil, 0
-	return f
+// newInspection answers an Inspect command, as the background worker does. It also sets f.Znodes to tree.
+func newInspection(f *model.Frame, tree znodes.Tree, request model.Inspect) *model.Inspection {
+	f.Znodes = new(tree.Fork())
+	return analysis.Inspect(f, &analysis.Snapshot{Snapshot: *state.SnapshotOf(tree, nil)}, request, nil)
 }

@@ -228,16 +228,6 @@ func transitions() (steps []model.Step) {
 	return steps
 }
 
-// frameAfterSteps is a paused lab that has just taken some steps.
-func frameAfterSteps(steps ...model.Step) *model.Frame {
-	f, h := labFrame(), model.NewHistory(0)
-	for _, s := range steps {
-		h.Append(model.Record{At: testNow, Step: s})
-	}
-	f.History, f.Run = h.Snapshot(), model.Paused
-	return f
-}
-
 // Each edge is lit alone, and its shape is different.
 func TestLitEdges(t *testing.T) {
 	for _, size := range graphSizes {

@@ -8,31 +8,6 @@ import (
 	"kstate/model"
 )
 
-// frameInMode returns the sample cluster in a mode, after some changes.
-func frameInMode(mode model.Mode, changes ...func(*model.Frame)) *model.Frame {
-	f := labFrame()
-	f.Mode = mode
-	f.ReadOnly = mode == model.ObserveMode
-	for _, change := range changes {
-		change(f)
-	}
-	return f
-}
-
-func onStandby(f *model.Frame) { f.Controller.Self = false }
-
-func inHistory(f *model.Frame) {
-	f.History = deletionFrame().History
-	f.Past = &model.Past{Record: 1, Present: new(*f)}
-	f.Run = model.Paused
-}
-
-func asCopy(f *model.Frame) {
-	f.Original = new(*f)
-	f.Mode = model.LabMode
-	f.ReadOnly = false
-}
-
 func TestKeysThatChangeAClusterAreRefused(t *testing.T) {
 	for _, c := range []struct {
 		frame        *model.Frame

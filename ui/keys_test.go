@@ -28,13 +28,6 @@ func TestNoKeyTwice(t *testing.T) {
 	}
 }
 
-// pausedFrame is a lab that is paused before a step.
-func pausedFrame() *model.Frame {
-	f := deletionFrame()
-	f.Position = 4711
-	return f
-}
-
 // Each key gives its command.
 func TestKeysGiveCommands(t *testing.T) {
 	running := labFrame()

@@ -10,15 +10,6 @@ import (
 	"kstate/zkwatch"
 )
 
-// observedDeletionFrame is a deletion by a controller that kstate follows.
-func observedDeletionFrame() *model.Frame {
-	f := deletionFrame()
-	f.Mode, f.ReadOnly, f.Run, f.At, f.Event, f.Queue, f.QueueLen = model.ObserveMode, true, model.Running, nil, nil, nil, 0
-	f.Connection.Connected = true
-	f.Following = &model.Following{On: true}
-	return f
-}
-
 // The screen marks what was inferred, counts surprises, and keeps showing a controller that does
 // not answer.
 func TestAFollowedController(t *testing.T) {
@@ -107,13 +98,4 @@ func TestADeletionEndsWithoutItsSteps(t *testing.T) {
 	s.following.AwaitDeletion(s.frame, "clicks")
 	s.setFrame(znodesOnly(stage.deleteTopic("clicks").frameWhenIdle()))
 	checkContains(t, "its end", s.text(), "clicks was deleted")
-}
-
-// inferredView is the view of an observer that has these znodes, and has inferred these steps.
-func inferredView(steps model.HistoryView, znodes *model.View) *model.View {
-	h := model.NewHistory(0)
-	for i := range steps.N {
-		h.Append(model.Record{Step: steps.At(i).Step, Inferred: true, Before: &model.Moment{View: znodes}})
-	}
-	return h.WithDeletions(znodes)
 }

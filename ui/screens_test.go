@@ -9,60 +9,9 @@ import (
 
 	"kstate/internal/statetree"
 	"kstate/internal/testkit/rounds"
-	"kstate/internal/zk/znodes"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
 )
-
-// sampleFrames are the frames that most tests draw.
-func sampleFrames() map[string]*model.Frame {
-	return map[string]*model.Frame{
-		"empty": emptyFrame(), "lab": labFrame(), "deletion": deletionFrame(), "offline": offlineFrame(), "many": hugeFrame(),
-		"odd": hostileNamesFrame(), "loading": loadingFrame(), "disconnected": disconnectedFrame(), "inspected": inspectedFrame(),
-	}
-}
-
-var manyOnce *model.Frame
-
-// hugeFrame is manyFrame, made only once because it is large.
-func hugeFrame() *model.Frame {
-	if manyOnce == nil {
-		manyOnce = buildHugeFrame()
-	}
-	f := *manyOnce
-	return &f
-}
-
-// ordersPartition1 is the subject of inspectedFrame.
-var ordersPartition1 = model.Subject{Kind: model.PartitionSubject, Topic: "orders", Partition: 1}
-
-// inspectedFrame has the znodes of orders-1, which differ from memory, and is paused before a
-// call that writes two znodes.
-func inspectedFrame() *model.Frame {
-	f := offlineFrame()
-	state := model.Znode{Path: "/brokers/topics/orders/partitions/1/state", Data: []byte(`{"controller_epoch":1,"leader":2,"version":1,"leader_epoch":0,"isr":[2,3,1]}`), Stat: model.Stat{Czxid: 88, Mzxid: 90}}
-	list := []model.Znode{
-		state,
-		{Path: "/brokers/topics/orders", Data: []byte(`{"removing_replicas":{},"partitions":{"2":[3,1,2],"1":[2,3],"0":[1,2,3]},"adding_replicas":{},"version":2}`), Stat: model.Stat{Version: 4, Czxid: 80}},
-		{Path: "/admin/delete_topics/orders", Data: []byte{}, Stat: model.Stat{Czxid: 93}},
-		{Path: "/config/topics/orders", Data: []byte("\x00\x01binary\xff")},
-		{Path: "/brokers/ids/2", Missing: true},
-		{Path: "/controller", Err: "NOAUTH"},
-	}
-	tree := znodes.New()
-	for i := range list {
-		tree.Apply(&list[i])
-	}
-	f.Run = model.Paused
-	f.Inspection = newInspection(f, tree, model.Inspect{Tree: true})
-	call := &model.Call{Fenced: true, Epoch: 1, Ops: []model.Op{
-		{Kind: model.OpSet, Path: state.Path, Data: []byte(`{"controller_epoch":1,"leader":3,"version":1,"leader_epoch":1,"isr":[3,1]}`)},
-		{Kind: model.OpDelete, Path: "/admin/delete_topics/orders", Version: model.AnyVersion}}}
-	f.At = call
-	changed := &model.StepZnodes{Position: f.Position, Changes: []model.ZnodeChange{{Op: call.Ops[0], Before: state}, {Op: call.Ops[1], Before: list[2]}}}
-	f.Forecast = &model.Forecast{Step: model.StepBy{Grain: model.EffectGrain, Position: f.Position}, Records: []model.Record{{Step: call, Changed: changed}}}
-	return f
-}
 
 // A terminal that is too small says so.
 func TestTooSmall(t *testing.T) {

@@ -7,20 +7,12 @@ import (
 	"testing/synctest"
 	"time"
 
-	"kstate/internal/cluster/state"
-	"kstate/internal/debug/analysis"
 	"kstate/internal/lab/script"
 	"kstate/internal/statetree"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 	"kstate/ui/internal/story"
 )
-
-// newInspection does the work of the analysis worker.
-func newInspection(f *model.Frame, tree znodes.Tree, c model.Inspect) *model.Inspection {
-	f.Znodes = new(tree.Fork())
-	return analysis.Inspect(f, &analysis.Snapshot{Snapshot: *state.SnapshotOf(tree, nil)}, c, nil)
-}
 
 // inspected shows a frame with the answer to what Inspect has asked for.
 func (s *screen) inspected(f *model.Frame, tree znodes.Tree) *screen {
