@@ -110,18 +110,6 @@ func rowShowsFailure(screen string, tp model.TopicPartition) bool {
 	return regexp.MustCompile(`(?m)^│ ` + regexp.QuoteMeta(tp.String()) + ` [^│]*! failed`).MatchString(screen)
 }
 
-// threeLeadersToRestoreScenario is a scenario in which a preferred election moves all leaders of orders back to broker 1.
-const threeLeadersToRestoreScenario = `brokers 2
-topic orders assignment 1,2;1,2;1,2
-start:
- wait idle
- restart broker 1
- expect eventually isr orders-0 2,1
- expect eventually isr orders-1 2,1
- expect eventually isr orders-2 2,1
- wait idle
-`
-
 // The random operations seldom reject a part of an election that the operator has asked for.
 func TestRejectedElectionIsReportedEverywhere(t *testing.T) {
 	t.Parallel()

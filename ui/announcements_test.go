@@ -18,14 +18,6 @@ import (
 	"kstate/ui/internal/words"
 )
 
-const threeTopicsScenario = `brokers 4
-topic orders assignment 1,2,3;2,3,4;3,4,1
-topic clicks assignment 1,2;2,3;4,1
-topic visits assignment 1,2;3,4 config unclean.leader.election.enable=true
-start:
- wait idle
-`
-
 // Random operations are stepped at the default size. Each → may change in ZooKeeper, and send to the brokers, only
 // what the rows Next and Effect have said, and exactly what the panes Writes and Sends have listed. It takes the edges that
 // were lit as the next, which are then lit as the last, and panes and boxes keep their places. Other operations are

@@ -8,20 +8,6 @@ import (
 	"kstate/model"
 )
 
-// twoOfflineScenario has two partitions whose only live replica is not in sync.
-const twoOfflineScenario = `brokers 2
-topic u assignment 1,2;1,2
-start:
- wait idle
- kill broker 2
- expect eventually isr u-1 1
- kill broker 1
- expect eventually broker 1 down
- start broker 2
- expect eventually replica u-1@2 Online
- wait idle
-`
-
 // electUncleanly pauses the original before a step of the election, and copies it.
 func electUncleanly(t *testing.T, step model.Pattern) (copied *operator, original func(model.Command)) {
 	o, l := startScenario(t, "unclean", twoOfflineScenario)

@@ -35,14 +35,6 @@ func TestStrategyLeadsToItsElection(t *testing.T) {
 	}
 }
 
-// waitForStop waits until the controller is paused before an effect, and all that it will do is known.
-func (o *operator) waitForStop() {
-	o.t.Helper()
-	o.waitFor("a stop", func() bool {
-		return o.frame.Forecast != nil && !o.steps.hasInFlight() && !o.steps.isFastForwarding()
-	})
-}
-
 func TestStrategyThatAModeCannotCause(t *testing.T) {
 	f := frameWithCluster(sampleCluster())
 	f.Mode = model.ObserveMode

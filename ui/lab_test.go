@@ -2,116 +2,15 @@ package ui
 
 import (
 	"context"
-	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"kstate/internal/app"
 	"kstate/internal/cluster/source"
-	"kstate/internal/lab"
 	"kstate/internal/lab/script"
-	"kstate/internal/testkit/labtest"
 	"kstate/model"
-	"kstate/ui/internal/dump"
-	"kstate/ui/internal/narration"
 	"kstate/zkwatch"
 )
-
-// operator sits before the screen of a running cluster.
-type operator struct {
-	*screen
-	t  *testing.T
-	of app.Screen
-}
-
-func newOperator(t *testing.T, of app.Screen) *operator {
-	o := &operator{newScreen(nil, 80, 24), t, of}
-	o.onCommand = of.Do
-	o.notices.neverExpire = true
-	return o
-}
-
-func startScenario(t *testing.T, name, text string) (*operator, *app.Lab) {
-	t.Helper()
-	return startScenarioWith(t, lab.Options{}, name, text)
-}
-
-func startScenarioWith(t *testing.T, cluster lab.Options, name, text string) (*operator, *app.Lab) {
-	t.Helper()
-	s, err := script.Parse(name, text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	l, err := app.StartLab(t.Context(), app.LabOptions{Cluster: cluster, Scenario: s, Time: app.TimeOptions{HistoryBytes: 64 << 20}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { l.Close() })
-	o := newOperator(t, l.Screen(t.Context()))
-	o.waitFor("the situation", func() bool { return o.hasFrame() && o.frame.Scenario.Ready })
-	return o, l
-}
-
-// waitFor also waits for the forecast of a held step, without which the screen describes only a part of it.
-func (o *operator) waitFor(what string, holds func() bool) {
-	o.t.Helper()
-	for late := time.After(2 * waitTimeout); awaitsForecast(o.frame) || !holds(); {
-		select {
-		case f := <-o.of.Frames:
-			o.setFrame(&f)
-		case <-late:
-			o.t.Fatalf("the screen does not show %s:\n%s\nits messages: %v", what, o.text(), o.notices.recent())
-		}
-	}
-}
-
-func awaitsForecast(f *model.Frame) bool {
-	return f.Run == model.Paused && f.At != nil && f.Past == nil && !f.Mode.Beside() && f.Forecast == nil
-}
-
-// play presses keys, which are separated by |, and counts them. A text counts as one. After ~ comes a
-// regular expression that the operator waits to see; "in sync" waits for the replicas of orders,
-// and "idle" for the controller and the answers of its brokers.
-func (o *operator) play(steps string) (keys int) {
-	o.t.Helper()
-	for step := range strings.SplitSeq(steps, "|") {
-		if text, ok := strings.CutPrefix(step, "~"); ok {
-			wanted := regexp.MustCompile("(?s)" + text)
-			o.waitFor(text, func() bool { return wanted.MatchString(o.text()) })
-			continue
-		}
-		if text, ok := strings.CutPrefix(step, "before "); ok {
-			badge, pattern, _ := strings.Cut(text, " ")
-			wanted := regexp.MustCompile(pattern)
-			o.waitFor(step, func() bool {
-				return strings.Contains(o.text(), "\n "+badge) && wanted.MatchString(dump.RecordLine(narration.NextRecord(o.frame)).Text)
-			})
-			continue
-		}
-		if step == "idle" {
-			o.waitFor(step, func() bool { return labtest.Idle(o.frame) && !awaitsBrokerResponse(o.frame) })
-			continue
-		}
-		if step == "in sync" {
-			o.waitFor(step, func() bool {
-				for _, p := range o.frame.View.Topic("orders").Partitions() {
-					if p.IsUnderReplicated() {
-						return false
-					}
-				}
-				return true
-			})
-			continue
-		}
-		if step == "space" { // during a step it pauses, and after one it continues
-			o.waitFor("the end of the step", func() bool { return !o.steps.hasInFlight() })
-		}
-		o.pressKeys(step)
-		keys++
-	}
-	return keys
-}
 
 // Each scenario is solved with what the screen offers.
 func TestScenariosTakeTenKeysAtMost(t *testing.T) {

@@ -7,15 +7,11 @@ import (
 
 	"kstate/internal/app"
 	"kstate/internal/cluster/source"
-	"kstate/internal/debug/replay"
 	"kstate/internal/lab/script"
 	"kstate/internal/query"
-	"kstate/internal/util/userfile"
 	"kstate/model"
 	"kstate/zkwatch"
 )
-
-const deadBrokerScenario = "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n kill broker 3\n expect eventually broker 3 down\n wait idle\n"
 
 // nextIs waits until the screen has a badge, and is before a record with some text.
 func nextIs(badge, text string) string { return "before " + badge + " " + text }
@@ -98,14 +94,6 @@ func TestAnObserversScreenStopsAtABreakpoint(t *testing.T) {
 	if err != nil {
 		t.Error(err)
 	}
-}
-
-func startReplay(t *testing.T, at string) *operator {
-	s, err := app.ReplayScreen(t.Context(), replay.PastOptions{Data: []userfile.Source{userfile.Path("../internal/debug/replay/testdata/kafka-3.9.2/zookeeper")}, At: at}, app.TimeOptions{HistoryBytes: 64 << 20})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return newOperator(t, s)
 }
 
 // When did a partition lose its leader, who wrote it, and how was the cluster a second before?

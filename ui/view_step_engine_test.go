@@ -5,15 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/app"
-	"kstate/internal/cluster/source"
 	"kstate/internal/lab/script"
 	"kstate/model"
 	"kstate/ui/internal/canvas"
-	"kstate/zkwatch"
 )
-
-const threeByThreeScenario = "brokers 3\ntopic orders assignment 1,2,3;2,3,1;3,1,2\nstart:\n wait idle\n"
 
 func TestEnginePanesOfADeletion(t *testing.T) {
 	t.Parallel()
@@ -48,25 +43,6 @@ func TestEnginePanesHideSecrets(t *testing.T) {
 	f.At = &model.Call{Ops: []model.Op{{Kind: model.OpCreate, Path: "/config/brokers/1", Data: []byte(`{"version":1,"config":{"ssl.key.password":"hunter2"}}`)}}}
 	if text := newScreen(f, 200, 50).pressKeys("4").text(); strings.Contains(text, "hunter2") || !strings.Contains(text, "ssl.key.password") {
 		t.Error(text)
-	}
-}
-
-// observeLab runs play on the dashboard of an observer.
-func observeLab(t *testing.T, l *app.Lab, play func(*operator)) {
-	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: l.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer conn.Close()
-	err = app.Observe(t.Context(), app.ObserveOptions{Conn: conn, Source: "zk1:2181", Time: app.TimeOptions{HistoryBytes: 64 << 20}}, func(s app.Screen) error {
-		o := newOperator(t, s)
-		o.resize(120, 36)
-		o.waitFor("the controller", func() bool { return o.frame.Following != nil && o.frame.Following.On })
-		play(o)
-		return nil
-	})
-	if err != nil {
-		t.Fatal(err)
 	}
 }
 

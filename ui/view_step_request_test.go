@@ -17,8 +17,6 @@ import (
 	"kstate/zkwatch"
 )
 
-const requestsScenario = "brokers 4\ntopic orders assignment 1,2,3;1,3,4\nlag 1m\nstart:\n wait idle\n"
-
 var stageUnderWay = regexp.MustCompile(`(?m)^─ ([^─]+) ─.*\n   (?:.*● ([a-z ]+[a-z]))?`)
 
 // Each request heads the view from its first step to its last, goes through its stages in their order, and says what

@@ -8,27 +8,10 @@ import (
 
 	"kstate/internal/app"
 	"kstate/internal/cluster/source"
-	"kstate/internal/lab"
 	"kstate/model"
 	"kstate/ui/internal/words"
 	"kstate/zkwatch"
 )
-
-// startDefaultLab is what plain kstate opens.
-func startDefaultLab(t *testing.T) *operator {
-	t.Helper()
-	l, err := app.StartLab(t.Context(), app.LabOptions{Cluster: lab.Options{Brokers: 3}, KeepLeaders: true, Time: app.TimeOptions{HistoryBytes: 64 << 20}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { l.Close() })
-	l.AwaitController(t.Context())
-	o := newOperator(t, l.Screen(t.Context()))
-	o.waitFor("the first findings", func() bool { return o.frame.Attention != nil })
-	checkContains(t, "the first screen", o.text(), "► Step through a deletion")
-	o.play("~kstate.*No problems found.*Step through a deletion.*kstate observe --zookeeper.*6 ●●●●●●.*15 ▇")
-	return o
-}
 
 // enter and s start a deletion that waits, and → alone takes it to its end, however quickly it is pressed.
 func TestTheFirstScreenShowsADeletion(t *testing.T) {
