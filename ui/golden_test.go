@@ -34,7 +34,7 @@ var goldenTests = []string{
 	"TestTheGraphOfAMigration",
 	"TestTheReorderDialogs",
 	"TestTheScreenOfAScenario",
-	"TestTooSmall",
+	"TestTooSmallTerminalShowsMessage",
 	"TestViews",
 	"TestWhyPane",
 }
