@@ -18,51 +18,129 @@ import (
 	"kstate/model"
 )
 
-// erasedData are what brokers erase of a topic.
-type erasedData struct{ offsets, logs bool }
-
-// controlRig is a dashboard in control mode, with its timeline and its session, on a cluster in memory. It runs in a
-// synctest bubble. The dashboard gets a frame only when the test says so.
+// A controlRig is a dashboard in control mode, where kstate is the controller of a real cluster. It has
+// a real debugger session and timeline, but the cluster is a simCluster. The rig records which data
+// the controller's requests would have erased on the brokers.
+//
+// It must run in a synctest bubble. Time passes only in advance, and the screen gets a frame only in
+// showNewestFrame, so a test can press keys on a screen that is out of date:
+//
+//	r := newControlRig(t, 80, 24)
+//	r.requestDeletion()
+//	r.showNewestFrame()
+//	r.pressKeys("space")
+//	r.advance(time.Second)
+//	got := r.erasedSoFar()
 type controlRig struct {
 	*screen
 	t       *testing.T
 	session *debugger.Session
 
-	mu      sync.Mutex
+	mu      sync.Mutex // guards the fields below
 	cluster *simCluster
 	newest  model.Frame
 	erased  erasedData
 }
 
-// newControlRig returns a paused controller, whose cluster has the topic orders.
+// newControlRig returns a rig with a paused controller and the topic orders, on a screen of w by h cells.
 func newControlRig(t *testing.T, w, h int) *controlRig {
-	r := &controlRig{screen: newScreen(nil, w, h), t: t, cluster: newOrdersCluster([]int32{1, 2, 3})}
-	r.cluster.engine.Close()
-	r.cluster.write(server.Delete(model.ControllerPath, server.AnyVersion))
-	settings := engine.DefaultConfig(1)
-	brokerSettings := state.DefaultConfig().With(configWithMinISR(1))
+	// The cluster's own controller sets up the topic, and then makes way for the session's.
+	cluster := newOrdersCluster([]int32{1, 2, 3})
+	cluster.engine.Close()
+	cluster.write(server.Delete(model.ControllerPath, server.AnyVersion))
+	r := &controlRig{screen: newScreen(nil, w, h), t: t, cluster: cluster}
+
+	controllerConfig := engine.DefaultConfig(1)
+	brokerConfig := state.DefaultConfig().With(configWithMinISR(1))
 	breakpoints := &debugger.Breakpoints{}
 	r.session = debugger.NewSession(debugger.Options{
-		Engine: engine.New(settings), Env: r, Mode: model.ControlMode, Paused: true, Breakpoints: breakpoints,
-		DeadMan: 20 * time.Second, ReadingTime: 2 * time.Minute,
-		HistoryBytes: 1 << 24, Znodes: func() model.Znodes { return new(r.znodes()) },
+		Engine:       engine.New(controllerConfig),
+		Env:          r,
+		Mode:         model.ControlMode,
+		Paused:       true,
+		Breakpoints:  breakpoints,
+		DeadMan:      20 * time.Second,
+		ReadingTime:  longestPause,
+		HistoryBytes: rigHistoryBytes,
+		Znodes:       func() model.Znodes { return new(r.znodes()) },
 	})
+
 	commands := make(chan model.Command, 1024)
 	r.onCommand = func(c model.Command) { commands <- c }
 	go r.session.Run(t.Context())
 	go timeline.Run(t.Context(), timeline.Options{
-		Frames: r.session.Frames(), Do: r.session.Do, Commands: commands, Breakpoints: breakpoints,
-		Show: func(f model.Frame) { r.withLock(func() { r.newest = f }) },
+		Frames:      r.session.Frames(),
+		Do:          r.session.Do,
+		Commands:    commands,
+		Breakpoints: breakpoints,
+		Show:        r.receive,
 		Snapshot: func() analysis.Snapshot {
-			return analysis.Snapshot{Snapshot: state.Snapshot{Znodes: r.znodes(), Config: brokerSettings}, Controller: settings}
+			snapshot := state.Snapshot{Znodes: r.znodes(), Config: brokerConfig}
+			return analysis.Snapshot{Snapshot: snapshot, Controller: controllerConfig}
 		},
 	})
+
 	r.advance(time.Second)
 	r.showNewestFrame()
 	return r
 }
 
-// withLock runs f, and then gives the session the inputs that it has caused.
+const (
+	longestPause    = 2 * time.Minute // how long a controlRig's controller waits for an inactive operator
+	rigHistoryBytes = 16 << 20
+)
+
+// requestDeletion requests the deletion of orders, as kstate does after the operator has confirmed it.
+func (r *controlRig) requestDeletion() {
+	created := []string{model.DeleteTopicPath("orders")}
+	if err := r.session.AnnounceWrite(r.t.Context(), created, time.Now()); err != nil {
+		r.t.Fatal(err)
+	}
+	r.withLock(func() { r.cluster.deleteTopic("orders") })
+	r.advance(time.Second)
+}
+
+// advance moves the clock, and waits until all goroutines are blocked.
+func (r *controlRig) advance(d time.Duration) {
+	time.Sleep(d)
+	synctest.Wait()
+}
+
+// receive keeps a frame for showNewestFrame.
+func (r *controlRig) receive(f model.Frame) {
+	r.withLock(func() { r.newest = f })
+}
+
+func (r *controlRig) showNewestFrame() {
+	var f model.Frame
+	r.withLock(func() { f = r.newest })
+	r.setFrame(&f)
+	synctest.Wait()
+}
+
+// controllerFrame returns the controller's current state, which the screen may not show yet.
+func (r *controlRig) controllerFrame() model.Frame {
+	f, err := r.session.Frame(context.Background())
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	return f
+}
+
+func (r *controlRig) erasedSoFar() erasedData {
+	var erased erasedData
+	r.withLock(func() { erased = r.erased })
+	return erased
+}
+
+func (r *controlRig) znodes() znodes.Tree {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.cluster.Store.Znodes()
+}
+
+// withLock runs f under r.mu, and then passes the cluster's pending inputs, such as fired watches, to
+// the controller.
 func (r *controlRig) withLock(f func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -72,55 +150,13 @@ func (r *controlRig) withLock(f func()) {
 	}
 }
 
-func (r *controlRig) znodes() znodes.Tree {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.cluster.Store.Znodes()
-}
-
-func (r *controlRig) erasedSoFar() (erased erasedData) {
-	r.withLock(func() { erased = r.erased })
-	return erased
-}
-
-// requestDeletion does what follows the operator's consent to a plan.
-func (r *controlRig) requestDeletion() {
-	if err := r.session.AnnounceWrite(r.t.Context(), []string{model.DeleteTopicPath("orders")}, time.Now()); err != nil {
-		r.t.Fatal(err)
-	}
-	r.withLock(func() { r.cluster.deleteTopic("orders") })
-	r.advance(time.Second)
-}
-
-func (r *controlRig) advance(d time.Duration) {
-	time.Sleep(d)
-	synctest.Wait()
-}
-
-// showNewestFrame gives the dashboard the newest frame.
-func (r *controlRig) showNewestFrame() {
-	var f model.Frame
-	r.withLock(func() { f = r.newest })
-	r.setFrame(&f)
-	synctest.Wait()
-}
-
-// controllerFrame is the controller's state, whatever the screen shows.
-func (r *controlRig) controllerFrame() model.Frame {
-	f, err := r.session.Frame(context.Background())
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	return f
-}
-
-// Perform and the methods after it are debugger.Environment.
-func (r *controlRig) Perform(s model.Step) (result model.Result) {
+// Perform executes a step of the controller. With the methods after it, it implements debugger.Environment.
+func (r *controlRig) Perform(step model.Step) (result model.Result) {
 	r.withLock(func() {
-		if send, ok := s.(*model.Send); ok {
+		if send, ok := step.(*model.Send); ok {
 			r.erased.record(send)
 		}
-		result = r.cluster.Perform(s)
+		result = r.cluster.Perform(step)
 	})
 	return result
 }
@@ -131,13 +167,30 @@ func (r *controlRig) Connection() model.Connection               { return model.
 func (r *controlRig) Channels() []model.Channel                  { return nil }
 func (r *controlRig) Brokers(v *model.View) []model.BrokerStatus { return v.BrokerStatuses() }
 
-func (l *erasedData) record(send *model.Send) {
+// erasedData lists the two things that brokers erase when a topic is deleted.
+type erasedData struct {
+	offsets bool // the consumers' committed offsets
+	logs    bool
+}
+
+// record adds what a broker erases when it gets a request.
+func (e *erasedData) record(send *model.Send) {
 	switch request := send.Request.(type) {
 	case *model.UpdateMetadataRequest:
-		for _, e := range request.Entries {
-			l.offsets = l.offsets || e.Leadership.Leader == model.LeaderDuringDelete
+		for _, entry := range request.Entries {
+			if entry.Leadership.Leader == model.LeaderDuringDelete {
+				e.offsets = true
+			}
 		}
 	case *model.StopReplicaRequest:
-		l.logs = l.logs || slices.ContainsFunc(request.Entries, func(e model.StopReplicaEntry) bool { return e.Delete })
+		if deletesReplicas(request) {
+			e.logs = true
+		}
 	}
+}
+
+// deletesReplicas reports whether request is a StopReplica request with delete=true for any partition.
+func deletesReplicas(request model.ControlRequest) bool {
+	stop, ok := request.(*model.StopReplicaRequest)
+	return ok && slices.ContainsFunc(stop.Entries, func(e model.StopReplicaEntry) bool { return e.Delete })
 }

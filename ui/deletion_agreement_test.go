@@ -53,9 +53,6 @@ func TestEveryViewAgreesOnADeletion(t *testing.T) {
 // minExactPercent is how often an observer must name all blockers. It cannot see a broker that does not respond.
 const minExactPercent = 60
 
-// observerSettleTime is longer than an observer waits for a write, doubts a response, and starts again.
-const observerSettleTime = 40 * time.Second
-
 type deletionChecker struct {
 	*deletionRig
 	random     *rand.Rand

@@ -76,7 +76,7 @@ func TestPastAndJournalShowWhatTheObserverShowed(t *testing.T) {
 			shown = append(shown, p.observer.frame)
 		}
 		p.apply(killBroker(4))
-		source, err := replay.Journal(p.journal)
+		source, err := replay.Journal(p.journalPath)
 		if err != nil {
 			t.Fatal(err)
 		}

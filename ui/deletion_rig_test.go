@@ -19,70 +19,68 @@ import (
 	"kstate/internal/debug/timeline"
 	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/zk/server"
-	"kstate/internal/zk/znodes"
 	"kstate/model"
 	"kstate/zkwatch"
 )
 
-// deletionRig is a lab's dashboard, with an observer's beside it. The observer is connected to the lab's ZooKeeper.
-// Both run in a synctest bubble, because an observer takes up to half a minute to come to rest.
+// A deletionRig shows one cluster on two dashboards. The lab's dashboard belongs to the controller, so
+// it knows the truth. The observer's is only connected to ZooKeeper, and has to infer what the
+// controller does. Tests change the cluster, let time pass, and compare the two:
+//
+//	r := newDeletionRig(t)
+//	r.withLock(func() { r.cluster.killBroker(3).deleteTopic("orders") })
+//	r.advance(observerSettleTime)
+//	checkContains(t, "the observer", r.observer.text(), "broker 3")
+//
+// It must run in a synctest bubble, because an observer takes up to half a minute to settle.
 type deletionRig struct {
-	t             *testing.T
-	lab, observer *manualScreen
-	session       *debugger.Session
-	journal       string // the observer's
+	t           *testing.T
+	lab         *manualScreen
+	observer    *manualScreen
+	session     *debugger.Session // the lab's
+	journalPath string            // the observer's
 
-	mu         sync.Mutex
+	mu         sync.Mutex // guards the fields below
 	cluster    *simCluster
-	silent     map[int32]*backlog
-	rejectNext func(*model.Op) bool // the next such write fails; may be nil
+	silent     map[int32]*backlog   // brokers that are registered, but don't respond
+	rejectNext func(*model.Op) bool // if not nil, ZooKeeper rejects the next write that matches
 }
 
-// backlog has the requests that a silent broker has not answered.
+// A backlog has the requests to which a silent broker has not responded.
 type backlog struct {
 	requests []model.ControlRequest
-	since    int64
+	since    int64 // when the first one arrived, in Unix milliseconds
 }
 
-// manualScreen is a dashboard that gets a frame only when the test says so.
-type manualScreen struct {
-	*screen
-	mu     sync.Mutex
-	newest model.Frame
-}
+// observerSettleTime is long enough for an observer to wait for an expected write, give up on it, and start over.
+const observerSettleTime = 40 * time.Second
 
-func (d *manualScreen) receive(f model.Frame) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.newest = f
-}
-
-func (d *manualScreen) showNewestFrame() {
-	d.mu.Lock()
-	f := d.newest
-	d.mu.Unlock()
-	d.setFrame(&f)
-}
-
-// rigControllerID is the broker that has the role. It holds no replicas.
+// The rig has brokers 1 to 5. The last one is the controller, and holds no replicas.
 const rigControllerID = 5
 
-var rigTopics = map[string][][]int32{"orders": {{1, 2, 3}, {2, 3, 1}}, "clicks": {{2, 4}}}
+// rigTopics has the replicas of each partition, by topic.
+var rigTopics = map[string][][]int32{
+	"orders": {{1, 2, 3}, {2, 3, 1}},
+	"clicks": {{2, 4}},
+}
 
 func newDeletionRig(t *testing.T) *deletionRig {
-	r := &deletionRig{t: t, silent: map[int32]*backlog{}, lab: &manualScreen{screen: newScreen(nil, 140, 40)}, observer: &manualScreen{screen: newScreen(nil, 140, 40)}}
+	r := &deletionRig{
+		t:        t,
+		lab:      &manualScreen{screen: newScreen(nil, 140, 40)},
+		observer: &manualScreen{screen: newScreen(nil, 140, 40)},
+		silent:   map[int32]*backlog{},
+	}
+
+	// This simCluster has no controller of its own, because the lab's session runs one.
 	store := server.NewStore(server.Options{FirstZxid: 1})
-	r.cluster = &simCluster{World: world.New(world.Options{Store: store, Respond: r.respond, May: r.may})}
-	r.cluster.brokerSession = r.cluster.Session // a controller shares its broker's session
-	for _, path := range []string{"/brokers", model.BrokerIDsPath, model.TopicsPath, "/admin", model.DeleteTopicsPath} {
-		r.cluster.write(server.Create(path, nil, 0))
-	}
-	for id := range int32(rigControllerID) {
-		r.cluster.startBroker(id + 1)
-	}
+	r.cluster = &simCluster{World: world.New(world.Options{Store: store, Respond: r.respond, May: r.allowWrite})}
+	r.cluster.initZooKeeper()
+	r.cluster.startBrokers(rigControllerID)
 	for _, name := range slices.Sorted(maps.Keys(rigTopics)) {
 		r.cluster.createTopic(name, rigTopics[name]...)
 	}
+
 	r.startLab()
 	time.Sleep(time.Second)
 	r.startObserver(store)
@@ -90,26 +88,40 @@ func newDeletionRig(t *testing.T) *deletionRig {
 	return r
 }
 
+// startLab starts the controller, and connects r.lab to it.
 func (r *deletionRig) startLab() {
-	settings := engine.DefaultConfig(rigControllerID)
-	settings.AutoRebalance = false
+	controllerConfig := engine.DefaultConfig(rigControllerID)
+	controllerConfig.AutoRebalance = false
+	brokerConfig := state.DefaultConfig().With(configWithMinISR(1))
 	breakpoints := &debugger.Breakpoints{}
-	r.session = debugger.NewSession(debugger.Options{Engine: engine.New(settings), Env: r, Mode: model.LabMode, Breakpoints: breakpoints,
-		HistoryBytes: 1 << 24, Znodes: func() model.Znodes { return new(r.znodes()) }})
+	r.session = debugger.NewSession(debugger.Options{
+		Engine:       engine.New(controllerConfig),
+		Env:          r,
+		Mode:         model.LabMode,
+		Breakpoints:  breakpoints,
+		HistoryBytes: rigHistoryBytes,
+		Znodes:       func() model.Znodes { return new(r.cluster.Store.Znodes()) },
+	})
+
 	commands := make(chan model.Command, 1024)
 	r.lab.onCommand = func(c model.Command) { commands <- c }
-	given := state.DefaultConfig().With(configWithMinISR(1))
 	go r.session.Run(r.t.Context())
 	go timeline.Run(r.t.Context(), timeline.Options{
-		Frames: r.session.Frames(), Do: r.session.Do, Commands: commands, Breakpoints: breakpoints, Show: r.lab.receive,
+		Frames:      r.session.Frames(),
+		Do:          r.session.Do,
+		Commands:    commands,
+		Breakpoints: breakpoints,
+		Show:        r.lab.receive,
 		Snapshot: func() analysis.Snapshot {
-			return analysis.Snapshot{Snapshot: state.Snapshot{Znodes: r.znodes(), Config: given}, Controller: settings}
+			snapshot := state.Snapshot{Znodes: r.cluster.Store.Znodes(), Config: brokerConfig}
+			return analysis.Snapshot{Snapshot: snapshot, Controller: controllerConfig}
 		},
 	})
 }
 
+// startObserver starts an observer of store over an in-memory connection, and connects r.observer to it.
 func (r *deletionRig) startObserver(store *server.Store) {
-	r.journal = filepath.Join(r.t.TempDir(), "journal")
+	r.journalPath = filepath.Join(r.t.TempDir(), "journal")
 	zk := server.NewServer(store, server.ServerOptions{})
 	dial := func(context.Context, string, string) (net.Conn, error) { return zk.Dial("observer") }
 	conn, err := zkwatch.Dial(r.t.Context(), zkwatch.Options{Servers: "127.0.0.1:2181", Dialer: dial})
@@ -121,20 +133,27 @@ func (r *deletionRig) startObserver(store *server.Store) {
 		zk.Close()
 		time.Sleep(time.Minute) // the client's goroutines end on timers
 	})
-	options := app.ObserveOptions{Conn: conn, Source: "lab", Given: configWithMinISR(1), Time: app.TimeOptions{HistoryBytes: 1 << 24}}
-	options.Journal.Path = r.journal
-	opened := make(chan app.Screen)
-	go app.Observe(r.t.Context(), options, func(s app.Screen) error {
-		opened <- s
-		for f := range s.Frames {
+
+	options := app.ObserveOptions{
+		Conn:   conn,
+		Source: "lab",
+		Given:  configWithMinISR(1),
+		Time:   app.TimeOptions{HistoryBytes: rigHistoryBytes},
+	}
+	options.Journal.Path = r.journalPath
+	started := make(chan app.Screen)
+	go app.Observe(r.t.Context(), options, func(backend app.Screen) error {
+		started <- backend
+		for f := range backend.Frames {
 			r.observer.receive(f)
 		}
 		return nil
 	})
-	r.observer.onCommand = (<-opened).Do
+	backend := <-started
+	r.observer.onCommand = backend.Do
 }
 
-// advance lets time pass, and then updates both dashboards.
+// advance moves the clock, and then updates both dashboards.
 func (r *deletionRig) advance(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()
@@ -142,37 +161,39 @@ func (r *deletionRig) advance(d time.Duration) {
 	r.observer.showNewestFrame()
 }
 
-// withLock runs f, and then gives the controller the inputs that it has caused.
+// withLock runs f under r.mu, and then passes the cluster's pending inputs, such as fired watches, to
+// the controller.
 func (r *deletionRig) withLock(f func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.cluster.Now = time.Now().UnixMilli() - 1
+	r.cluster.Now = time.Now().UnixMilli() - 1 // a step adds one millisecond
 	f()
 	for in, ok := r.cluster.Next(); ok; in, ok = r.cluster.Next() {
 		r.session.Input(in.Of)
 	}
 }
 
-func (r *deletionRig) znodes() znodes.Tree { return r.cluster.Store.Znodes() }
-
+// exists reports whether ZooKeeper has a znode at path.
 func (r *deletionRig) exists(path string) bool {
 	_, code := r.cluster.Store.Exists(path)
 	return code == server.OK
 }
 
-func (r *deletionRig) respond(id int32, request model.ControlRequest) (model.ControlResponse, bool) {
-	b := r.silent[id]
-	if b == nil {
-		return world.Obey(id, request)
+// respond returns a broker's response to a request. A silent broker adds the request to its backlog instead.
+func (r *deletionRig) respond(broker int32, request model.ControlRequest) (model.ControlResponse, bool) {
+	pending := r.silent[broker]
+	if pending == nil {
+		return world.Obey(broker, request)
 	}
-	if b.requests == nil {
-		b.since = time.Now().UnixMilli()
+	if pending.requests == nil {
+		pending.since = time.Now().UnixMilli()
 	}
-	b.requests = append(b.requests, request)
+	pending.requests = append(pending.requests, request)
 	return model.ControlResponse{}, false
 }
 
-func (r *deletionRig) may(op *model.Op) bool {
+// allowWrite applies r.rejectNext to a write by the controller.
+func (r *deletionRig) allowWrite(op *model.Op) bool {
 	if r.rejectNext == nil || !r.rejectNext(op) {
 		return true
 	}
@@ -180,36 +201,62 @@ func (r *deletionRig) may(op *model.Op) bool {
 	return false
 }
 
-// Perform and the methods after it are debugger.Environment.
-func (r *deletionRig) Perform(s model.Step) (result model.Result) {
+// Perform executes a step of the controller. With the methods after it, it implements debugger.Environment.
+func (r *deletionRig) Perform(step model.Step) (result model.Result) {
 	r.withLock(func() {
-		if link, ok := s.(*model.Link); ok && r.silent[link.Broker.ID] != nil {
+		// Opening or closing a channel to a broker discards the requests that were pending on it.
+		if link, ok := step.(*model.Link); ok && r.silent[link.Broker.ID] != nil {
 			r.silent[link.Broker.ID].requests = nil
 		}
-		result = r.cluster.Perform(s)
+		result = r.cluster.Perform(step)
 	})
-	if isWrite(s) {
-		time.Sleep(time.Millisecond) // the observer reads each write, so that a seed always plays the same
+	if isWrite(step) {
+		time.Sleep(time.Millisecond) // let the observer read each write, so that runs are repeatable
 	}
 	return result
 }
 
-func (r *deletionRig) Channels() (list []model.Channel) {
+func (r *deletionRig) Channels() []model.Channel {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, id := range slices.Sorted(maps.Keys(r.cluster.Links)) {
-		ch := model.Channel{Broker: id, Connected: true}
-		if b := r.silent[id]; b != nil && b.requests != nil {
-			ch = model.Channel{Broker: id, Connected: true, Depth: len(b.requests), Head: "a request", HeadSince: b.since}
+
+	var channels []model.Channel
+	for _, broker := range slices.Sorted(maps.Keys(r.cluster.Links)) {
+		if !r.cluster.Links[broker] {
+			continue
 		}
-		if r.cluster.Links[id] {
-			list = append(list, ch)
+		channel := model.Channel{Broker: broker, Connected: true}
+		if pending := r.silent[broker]; pending != nil && pending.requests != nil {
+			channel.Depth = len(pending.requests)
+			channel.Head = "a request"
+			channel.HeadSince = pending.since
 		}
+		channels = append(channels, channel)
 	}
-	return list
+	return channels
 }
 
 func (r *deletionRig) EventEnded(model.Event, *model.View, bool)  {}
 func (r *deletionRig) ExpireSession() error                       { return nil }
 func (r *deletionRig) Connection() model.Connection               { return model.Connection{Connected: true} }
 func (r *deletionRig) Brokers(v *model.View) []model.BrokerStatus { return v.BrokerStatuses() }
+
+// A manualScreen receives frames from another goroutine, but shows one only in showNewestFrame.
+type manualScreen struct {
+	*screen
+	mu     sync.Mutex
+	newest model.Frame
+}
+
+func (s *manualScreen) receive(f model.Frame) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.newest = f
+}
+
+func (s *manualScreen) showNewestFrame() {
+	s.mu.Lock()
+	f := s.newest
+	s.mu.Unlock()
+	s.setFrame(&f)
+}
