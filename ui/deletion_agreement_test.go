@@ -1,11 +1,8 @@
 package ui
 
 import (
-	"cmp"
 	"fmt"
-	"maps"
 	"math/rand/v2"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -13,14 +10,10 @@ import (
 	"time"
 
 	"kstate/internal/diagnose/whatif/world"
-	"kstate/internal/statetree"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/server"
 	"kstate/model"
-	"kstate/ui/internal/graph"
-	"kstate/ui/internal/story"
-	"kstate/ui/internal/words"
 )
 
 // Whatever interrupts a deletion, all views of a lab and of its observer tell the same story about it.
@@ -176,231 +169,11 @@ func (p *deletionChecker) failOver(ops ...server.Op) {
 	// The steps follow each other quickly, because an observer gives up on a controller that stands still.
 	for p.advance(40 * time.Millisecond); isStepped && p.lab.frame.At != nil; p.advance(40 * time.Millisecond) {
 		for topic := range rigTopics {
-			p.checkStop(topic, oldEpoch)
+			p.checkQueueDuringFailover(topic, oldEpoch)
 		}
 		p.session.Do(model.StepBy{Grain: model.EffectGrain, Position: p.lab.frame.Position})
 	}
 	if isStepped {
 		p.session.Do(model.Continue{})
-	}
-}
-
-// checkStop checks that the queue ticks off only what the new controller has done.
-func (p *deletionChecker) checkStop(topic string, oldEpoch int32) {
-	f := p.lab.frame
-	x, ok := p.lab.following.Deletion(f, topic)
-	if !ok || !f.View.IsQueued(topic) {
-		return
-	}
-	t := f.View.Topic(topic)
-	partitionsAreGone := t.PartitionCounts[model.NonExistentPartition] == t.PartitionCount()
-	undeleted := t.ReplicaCounts
-	undeleted[model.ReplicaDeletionSuccessful] = 0
-	if (x.Stage == story.DeletesReplicas || x.Stage == story.RemovesZnodes) && !partitionsAreGone {
-		p.violationf("before %v, the partitions of %s are ticked off", f.At, topic)
-	}
-	if deleted, _ := x.Progress(); deleted == 0 && !x.Uncounted && f.Controller.Epoch > oldEpoch {
-		p.violationf("before %v, no replica of %s is said to be deleted", f.At, topic)
-	}
-	if x.Stage == story.RemovesZnodes && undeleted != [8]int{} {
-		p.violationf("before %v, the replicas of %s are ticked off", f.At, topic)
-	}
-}
-
-func (p *deletionChecker) checkAllViews() {
-	maps.DeleteFunc(p.unanswered, func(r model.Replica, _ bool) bool { return !p.lab.frame.View.IsQueued(r.Topic) })
-	for topic := range rigTopics {
-		for _, r := range assignedReplicas(p.lab.frame.View, topic) {
-			if p.lab.frame.View.ReplicaState(r) == model.ReplicaDeletionStarted {
-				p.unanswered[r] = true
-				p.missedResponse = true
-			}
-		}
-	}
-	for _, topic := range slices.Sorted(maps.Keys(rigTopics)) {
-		p.askWhy(words.TopicSubject(topic))
-		own := p.readDeletion(p.lab, topic)
-		p.compareDashboards(topic, own, p.readDeletion(p.observer, topic))
-		if p.lab.frame.View.IsQueued(topic) && own.waits == nil {
-			p.violationf("%s stands still, but the lab names no blocker", topic)
-		}
-	}
-	p.askWhy(model.Subject{})
-}
-
-func (p *deletionChecker) askWhy(s model.Subject) {
-	p.lab.onCommand(model.Explain{Subject: s})
-	p.observer.onCommand(model.Explain{Subject: s})
-	p.advance(100 * time.Millisecond)
-}
-
-// shownDeletion is what one dashboard says about a topic. It is zero unless the topic is being deleted.
-type shownDeletion struct {
-	isQueued, isKnown, isDoubted, isStarted, isIneligible bool
-	partitions                                            string
-	waits                                                 *model.Blockers
-}
-
-func (p *deletionChecker) compareDashboards(topic string, own, seen shownDeletion) {
-	if own.isQueued && seen.isKnown { // otherwise the observer has only the znodes, like audit
-		p.compareBlockers(topic, own.waits, seen.waits)
-	}
-	own.waits, seen.waits = nil, nil
-	mayBeUnknown := p.missedWrite || p.missedResponse
-	isUnanswered := slices.ContainsFunc(assignedReplicas(p.lab.frame.View, topic), func(r model.Replica) bool { return p.unanswered[r] })
-	switch {
-	case mayBeUnknown && !seen.isKnown && (seen.isQueued == own.isQueued || !p.exists(model.DeleteTopicPath(topic))):
-		return
-	case mayBeUnknown && seen.isDoubted: // a last write that fails looks like a missing response
-		own.isDoubted = true
-		own.isIneligible = false
-	case own.isQueued && seen.isKnown:
-		p.compareReplicas(topic, isUnanswered)
-	}
-	if isUnanswered { // an observer cannot name the silent broker, and assumes a retry that waits for its response
-		own.isIneligible = seen.isIneligible
-	}
-	if own != seen {
-		p.violationf("the lab and the observer differ on %s:\n  %+v\n  %+v", topic, own, seen)
-	}
-}
-
-// compareBlockers lets an observer name fewer blockers than the controller has, but no others unless it says "probably".
-func (p *deletionChecker) compareBlockers(topic string, own, seen *model.Blockers) {
-	own, seen = cmp.Or(own, &model.Blockers{}), cmp.Or(seen, &model.Blockers{})
-	isAmongThem := len(model.Without(seen.Brokers, own.Brokers)) == 0 && (seen.Other == "" || seen.Other == own.Other)
-	isGuess := seen.Doubted || strings.Contains(seen.Other, "probably")
-	p.blockersCompared++
-	switch {
-	case slices.Equal(seen.Brokers, own.Brokers) && seen.Other == own.Other:
-		p.blockersEqual++
-	case (p.missedResponse || p.missedWrite) && (isAmongThem || isGuess):
-	default:
-		p.violationf("%s is waiting for %+v, but the observer names %+v", topic, *own, *seen)
-	}
-}
-
-func (p *deletionChecker) compareReplicas(topic string, isUnanswered bool) {
-	own := p.lab.frame.View
-	awaitsRetry := func(s model.ReplicaState) bool {
-		return s == model.OfflineReplica || s == model.ReplicaDeletionIneligible
-	}
-	for _, r := range assignedReplicas(own, topic) {
-		switch is, shown := own.ReplicaState(r), p.observer.frame.View.ReplicaState(r); {
-		case is == shown:
-		case p.unanswered[r] && shown == model.ReplicaDeletionSuccessful: // the response is assumed
-		case p.missedResponse && awaitsRetry(is) && awaitsRetry(shown): // and so is the retry that it causes
-		case isUnanswered && is == model.OnlineReplica && shown == model.ReplicaDeletionSuccessful: // also of a broker that is back
-		case (is == model.OnlineReplica || is == model.NewReplica) && !own.IsLive(r.Broker): // assigned to a stopped broker
-		default:
-			p.violationf("%v is %v, but the observer shows %v", r, is, shown)
-		}
-	}
-}
-
-func assignedReplicas(v *model.View, topic string) (list []model.Replica) {
-	for n, p := range v.Topic(topic).Partitions() {
-		for _, id := range p.Assignment.Replicas {
-			list = append(list, model.Replica{TopicPartition: model.TP(topic, n), Broker: id})
-		}
-	}
-	return list
-}
-
-// readDeletion also checks that the queue, the graphs, Inspect, Home and Why of one dashboard agree.
-func (p *deletionChecker) readDeletion(d *manualScreen, topic string) shownDeletion {
-	f := d.frame
-	x, ok := d.following.Deletion(f, topic)
-	isQueued := ok && x.Stage != story.Deleted
-	inspected := map[string]string{}
-	for _, v := range statetree.New(f, nil).Details(statetree.IDOf(words.TopicSubject(topic))).Values {
-		inspected[v.Label()] += v.Now.String() + " "
-	}
-	if !f.View.KnowsTopic(topic) {
-		return shownDeletion{}
-	}
-	if why := f.Explanation; (why.State != "not-deleting") != isQueued {
-		p.violationf("%s: %s is in the queue: %t, but Why says %s", f.Mode, topic, isQueued, why.Answer)
-	}
-	if !isQueued {
-		return shownDeletion{}
-	}
-
-	shown := shownDeletion{isQueued: true, isKnown: x.Census.Known, waits: x.BlockedBy,
-		isStarted: slices.Contains(x.Sets, model.DeletionStarted), isIneligible: slices.Contains(x.Sets, model.IneligibleForDeletion)}
-	graphs := d.following.Census(f, topic)
-	shown.isDoubted = graphs.Known && !graphs.Knows(graph.OfReplicas(model.ReplicaDeletionSuccessful))
-	drawn := map[string]string{}
-	count := func(state graph.State, name fmt.Stringer) string {
-		n, _ := graphs.Count(state)
-		label := "  " + statetree.ShortState(name.String())
-		drawn[label] += ""
-		if n == 0 || !graphs.Knows(state) {
-			return ""
-		}
-		drawn[label] += itoa(n) + " "
-		return fmt.Sprintf("%d %s,", n, name)
-	}
-	for _, state := range model.PartitionStates {
-		shown.partitions += count(graph.OfPartitions(state), state)
-	}
-	for _, state := range model.ReplicaStates {
-		if state != model.NonExistentReplica { // the graph counts those that the controller has forgotten
-			count(graph.OfReplicas(state), state)
-		}
-	}
-	for label, n := range drawn {
-		if inspected[label] != n {
-			p.violationf("%s: the graphs have %q of %s in%s, and Inspect %q", f.Mode, n, topic, label, inspected[label])
-		}
-	}
-	if (inspected["deletion started"] == "yes ") != slices.Contains(x.Sets, model.DeletionStarted) {
-		p.violationf("%s: the queue has %s in %v, but Inspect has %v", f.Mode, topic, x.Sets, inspected)
-	}
-	p.checkBlockers(f, &x)
-	return shown
-}
-
-func (p *deletionChecker) checkBlockers(f *model.Frame, x *story.Deletion) {
-	isOnHome := false
-	for c := range f.Attention.All {
-		isOnHome = isOnHome || (c.Kind == "deletion-blocked" && slices.Contains(c.Topics, x.Topic))
-	}
-	why := f.Explanation
-	if isBlocked := x.BlockedBy != nil; isOnHome != isBlocked || (why.State == "waiting") != isBlocked || (isBlocked && f.Attention.DeletionsWaiting == 0) {
-		p.violationf("%s: the queue says that %s waits for %v; blocked on Home: %t; Why: %s, %s", f.Mode, x.Topic, x.BlockedBy, isOnHome, why.State, why.Answer)
-		return
-	}
-	if x.BlockedBy == nil {
-		return
-	}
-	p.checkFixes(f, x)
-	var brokers []int32
-	movesBlock := false
-	for _, code := range why.BlockedBy {
-		movesBlock = movesBlock || strings.HasPrefix(code, "reassignment:")
-		if id, ok := model.ParseID(strings.TrimPrefix(code, "broker:")); ok {
-			brokers = append(brokers, id)
-		}
-	}
-	slices.Sort(brokers)
-	if !slices.Equal(brokers, x.BlockedBy.Brokers) || movesBlock != strings.Contains(x.BlockedBy.Other, "reassignment") {
-		p.violationf("%s: the queue says that %s waits for %v, and Why for %v", f.Mode, x.Topic, x.BlockedBy, why.BlockedBy)
-	}
-}
-
-// checkFixes checks that no start which finishes a withdrawn deletion is offered as harmless.
-func (p *deletionChecker) checkFixes(f *model.Frame, x *story.Deletion) {
-	if p.exists(model.DeleteTopicPath(x.Topic)) {
-		return
-	}
-	for c := range f.Attention.All {
-		for _, fix := range c.Fix {
-			for _, id := range x.BlockedBy.Brokers {
-				if len(fix.Act) == 1 && fix.Act[0] == (model.StartBroker{Broker: id}) && fix.Harm < model.LosesRecords {
-					p.violationf("%s: starting broker %d deletes %s without a warning", f.Mode, id, x.Topic)
-				}
-			}
-		}
 	}
 }
