@@ -16,164 +16,199 @@ import (
 	"kstate/model"
 )
 
-// Whatever interrupts a deletion, all views of a lab and of its observer tell the same story about it.
-func TestEveryViewAgreesOnADeletion(t *testing.T) {
-	var compared, equal atomic.Int64 // lists of blockers
+// Whatever interrupts a topic's deletion, all views of the controller's dashboard and of an observer's
+// must agree on its progress and on what blocks it. This test makes random changes to a deletionRig
+// (deletion_rig_test.go), and runs the oracles in deletion_oracles_test.go after each.
+func TestAllViewsAgreeOnDeletion(t *testing.T) {
+	const changesPerSeed = 12
+
+	// An observer can't see that a broker doesn't respond, so it may miss blockers, but not too often.
+	const minComparisons, minEqualPercent = 20, 60
+	var compared, equal atomic.Int64
 	t.Cleanup(func() {
-		t.Logf("the observer has named the controller's blockers in %d of %d comparisons", equal.Load(), compared.Load())
-		if compared.Load() >= 20 && equal.Load()*100 < compared.Load()*minExactPercent {
-			t.Errorf("that is less than %d%%", minExactPercent)
+		t.Logf("the observer named the controller's blockers in %d of %d comparisons", equal.Load(), compared.Load())
+		if compared.Load() >= minComparisons && equal.Load()*100 < compared.Load()*minEqualPercent {
+			t.Errorf("the observer named the blockers too seldom, want at least %d%%", minEqualPercent)
 		}
 	})
+
 	for seed := range rounds.Tiered(20, 30, 200) {
 		t.Run(itoa(seed), func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				p := newDeletionChecker(t, seed)
-				for len(p.log) < 12 && p.violations == nil {
-					p.playOne()
+				c := newDeletionChecker(t, seed)
+				var changes []string
+				for len(changes) < changesPerSeed && c.violations == nil {
+					change := c.makeRandomChange()
+					if change == "" {
+						continue
+					}
+					changes = append(changes, change)
+					c.advance(observerSettleTime)
+					c.checkAllViews()
 				}
-				compared.Add(p.blockersCompared)
-				equal.Add(p.blockersEqual)
-				if p.violations != nil {
-					t.Errorf("after %s:\n%s\n%s", strings.Join(p.log, "; "), strings.Join(p.violations, "\n"), labtest.Tail(p.observer.frame, 40))
+
+				compared.Add(c.blockersCompared)
+				equal.Add(c.blockersEqual)
+				if c.violations != nil {
+					t.Errorf("after %s:\n%s\n%s",
+						strings.Join(changes, "; "), strings.Join(c.violations, "\n"), labtest.Tail(c.observer.frame, 40))
 				}
 			})
 		})
 	}
 }
 
-// minExactPercent is how often an observer must name all blockers. It cannot see a broker that does not respond.
-const minExactPercent = 60
-
+// A deletionChecker is a deletionRig with oracles, which collect violations instead of failing the test.
 type deletionChecker struct {
 	*deletionRig
 	random     *rand.Rand
-	log        []string
 	violations []string
 
-	blockersCompared, blockersEqual int64
+	// How often the blockers on the two dashboards were compared, and found equal.
+	blockersCompared int64
+	blockersEqual    int64
 
-	// What an observer cannot have seen in this controller's term; see docs/fidelity.md.
-	unanswered     map[model.Replica]bool // their brokers did not respond to StopReplica
+	// What an observer can't have seen since the last failover; see docs/fidelity.md.
+	unanswered     map[model.Replica]bool // replicas whose brokers did not respond to StopReplica
 	missedResponse bool                   // there has been such a replica
-	missedWrite    bool                   // one was rejected, so its event was given up
+	missedWrite    bool                   // a write was rejected, so the controller gave up its event
 }
 
+// newDeletionChecker starts a rig. The seed matters only for random changes.
 func newDeletionChecker(t *testing.T, seed int) *deletionChecker {
-	return &deletionChecker{deletionRig: newDeletionRig(t), random: rand.New(rand.NewPCG(uint64(seed), 114)), unanswered: map[model.Replica]bool{}}
+	return &deletionChecker{
+		deletionRig: newDeletionRig(t),
+		random:      rand.New(rand.NewPCG(uint64(seed), 114)),
+		unanswered:  map[model.Replica]bool{},
+	}
 }
 
-func (p *deletionChecker) violationf(format string, args ...any) {
-	p.violations = append(p.violations, fmt.Sprintf(format, args...))
+func (c *deletionChecker) violationf(format string, args ...any) {
+	c.violations = append(c.violations, fmt.Sprintf(format, args...))
 }
 
-func (p *deletionChecker) playOne() {
-	topic := []string{"orders", "orders", "clicks"}[p.random.IntN(3)]
-	broker := 1 + p.random.Int32N(rigControllerID-1)
-	var what string
-	switch n := p.random.IntN(16); {
-	case n == 0 && p.exists(model.DeleteTopicPath(topic)):
-		what = "cancel " + topic
-		p.failOver(server.Delete(model.DeleteTopicPath(topic), server.AnyVersion))
-	case n == 1:
-		what = "move the controller"
-		p.failOver()
-	case n < 10:
-		p.withLock(func() { what = p.changeTopic(topic) })
+// makeRandomChange changes the controller, a topic or a broker. It returns a description of the
+// change, or "" if it has made none.
+func (c *deletionChecker) makeRandomChange() (description string) {
+	topic := pickOne(c.random, []string{"orders", "orders", "clicks"})
+	broker := 1 + c.random.Int32N(rigControllerID-1) // not the controller
+	request := model.DeleteTopicPath(topic)
+
+	switch roll := c.random.IntN(16); {
+	case roll == 0 && c.exists(request):
+		c.failOver(server.Delete(request, server.AnyVersion))
+		return "cancel " + topic
+	case roll == 1:
+		c.failOver()
+		return "move the controller"
+	case roll < 10:
+		c.withLock(func() { description = c.changeTopic(topic) })
 	default:
-		p.withLock(func() { what = p.changeBroker(broker) })
+		c.withLock(func() { description = c.changeBroker(broker) })
 	}
-	if what == "" {
-		return
-	}
-	p.log = append(p.log, what)
-	p.advance(observerSettleTime)
-	p.checkAllViews()
+	return description
 }
 
-func (p *deletionChecker) changeTopic(topic string) (what string) {
-	marker := model.DeleteTopicPath(topic)
-	switch n := p.random.IntN(8); {
-	case p.exists(marker) && n == 0:
-		p.cluster.write(server.Delete(marker, server.AnyVersion))
+// changeTopic usually deletes a topic, or creates it again. Its result is that of makeRandomChange.
+func (c *deletionChecker) changeTopic(topic string) string {
+	request := model.DeleteTopicPath(topic)
+	switch roll := c.random.IntN(8); {
+	case c.exists(request) && roll == 0:
+		c.cluster.write(server.Delete(request, server.AnyVersion))
 		return "remove the request for " + topic
-	case p.exists(marker):
-	case !p.exists(model.TopicPath(topic)):
-		p.cluster.createTopic(topic, rigTopics[topic]...)
+	case c.exists(request):
+		return ""
+	case !c.exists(model.TopicPath(topic)):
+		c.cluster.createTopic(topic, rigTopics[topic]...)
 		return "create " + topic
-	case n < 2 && !p.exists(model.ReassignPartitionsPath):
-		p.startStuckReassignment(topic)
+	case roll < 2 && !c.exists(model.ReassignPartitionsPath):
+		c.startStuckReassignment(topic)
 		return "reassign " + topic
-	case n == 2:
-		kind := []model.OpKind{model.OpSet, model.OpDelete}[p.random.IntN(2)]
-		p.rejectNextWrite(kind, topic)
-		p.cluster.deleteTopic(topic)
+	case roll == 2:
+		kind := pickOne(c.random, []model.OpKind{model.OpSet, model.OpDelete})
+		c.rejectNextWrite(kind, topic)
+		c.cluster.deleteTopic(topic)
 		return fmt.Sprintf("delete %s, and reject a %s", topic, kind)
 	default:
-		p.cluster.deleteTopic(topic)
+		c.cluster.deleteTopic(topic)
 		return "delete " + topic
 	}
-	return ""
 }
 
-// startStuckReassignment starts a move whose new replica never catches up.
-func (p *deletionChecker) startStuckReassignment(topic string) {
-	move := model.PartitionReassignment{TopicPartition: model.TP(topic, 0), Replicas: []int32{1, 2, 4}}
-	p.cluster.write(server.Create(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{move}), 0))
+// startStuckReassignment starts to reassign partition 0 of topic. Its new replica never catches up.
+func (c *deletionChecker) startStuckReassignment(topic string) {
+	reassignments := []model.PartitionReassignment{{TopicPartition: model.TP(topic, 0), Replicas: []int32{1, 2, 4}}}
+	c.cluster.write(server.Create(model.ReassignPartitionsPath, model.EncodeReassignPartitions(reassignments), 0))
 }
 
-func (p *deletionChecker) rejectNextWrite(kind model.OpKind, topic string) {
-	p.rejectNext = func(op *model.Op) bool {
+// rejectNextWrite makes ZooKeeper reject the controller's next write of the given kind to a znode of topic.
+func (c *deletionChecker) rejectNextWrite(kind model.OpKind, topic string) {
+	c.rejectNext = func(op *model.Op) bool {
 		matches := op.Kind == kind && model.ParsePath(op.Path).Topic == topic
-		p.missedWrite = p.missedWrite || matches
+		if matches {
+			c.missedWrite = true
+		}
 		return matches
 	}
 }
 
-func (p *deletionChecker) changeBroker(id int32) (what string) {
-	waiting := p.silent[id]
-	delete(p.silent, id)
+// changeBroker starts a broker that is down, and usually kills one that is up. Otherwise it makes the
+// broker silent, or lets a silent one respond. It returns a description of the change.
+func (c *deletionChecker) changeBroker(id int32) string {
+	pending, wasSilent := c.silent[id]
+	delete(c.silent, id)
+
 	switch {
-	case !p.exists(model.BrokerIDPath(id)):
-		p.cluster.startBroker(id)
+	case !c.exists(model.BrokerIDPath(id)):
+		c.cluster.startBroker(id)
 		return "start " + itoa(id)
-	case p.random.IntN(4) > 0:
-		p.cluster.killBroker(id)
+	case c.random.IntN(4) > 0:
+		c.cluster.killBroker(id)
 		return "kill " + itoa(id)
-	case waiting == nil:
-		p.silent[id] = &backlog{}
+	case !wasSilent:
+		c.silent[id] = &backlog{}
 		return "silence " + itoa(id)
+	default:
+		for _, request := range pending.requests {
+			response, _ := world.Obey(id, request)
+			c.cluster.Push(&model.Responded{Broker: id, Request: request, Response: response})
+		}
+		return "wake " + itoa(id)
 	}
-	for _, request := range waiting.requests {
-		response, _ := world.Obey(id, request)
-		p.cluster.Push(&model.Responded{Broker: id, Request: request, Response: response})
-	}
-	return "wake " + itoa(id)
 }
 
-// failOver moves the controller in one transaction with other writes. Half of the failovers are stepped.
-func (p *deletionChecker) failOver(ops ...server.Op) {
-	oldEpoch := p.lab.frame.Controller.Epoch
-	isStepped := p.random.IntN(2) == 0
+// failOver deletes /controller, in one transaction with ops. Half of the time it then steps through
+// the failover, and checks the deletion queue at each stop.
+func (c *deletionChecker) failOver(ops ...server.Op) {
+	// An observer gives up on a controller that stands still, so the steps must follow each other quickly.
+	const stepInterval = 40 * time.Millisecond
+
+	oldEpoch := c.lab.frame.Controller.Epoch
+	isStepped := c.random.IntN(2) == 0
 	if isStepped {
-		p.session.Do(model.Pause{})
-		p.advance(time.Second)
+		c.session.Do(model.Pause{})
+		c.advance(time.Second)
 	}
-	p.withLock(func() {
-		clear(p.unanswered)
-		p.missedResponse = false
-		p.missedWrite = false
-		p.cluster.Store.Multi(p.cluster.brokerSession, append(ops, server.Delete(model.ControllerPath, server.AnyVersion)))
+
+	c.withLock(func() {
+		clear(c.unanswered)
+		c.missedResponse = false
+		c.missedWrite = false
+		ops = append(ops, server.Delete(model.ControllerPath, server.AnyVersion))
+		c.cluster.Store.Multi(c.cluster.brokerSession, ops)
 	})
-	// The steps follow each other quickly, because an observer gives up on a controller that stands still.
-	for p.advance(40 * time.Millisecond); isStepped && p.lab.frame.At != nil; p.advance(40 * time.Millisecond) {
+	c.advance(stepInterval)
+	if !isStepped {
+		return
+	}
+
+	for c.lab.frame.At != nil {
 		for topic := range rigTopics {
-			p.checkQueueDuringFailover(topic, oldEpoch)
+			c.checkQueueDuringFailover(topic, oldEpoch)
 		}
-		p.session.Do(model.StepBy{Grain: model.EffectGrain, Position: p.lab.frame.Position})
+		c.session.Do(model.StepBy{Grain: model.EffectGrain, Position: c.lab.frame.Position})
+		c.advance(stepInterval)
 	}
-	if isStepped {
-		p.session.Do(model.Continue{})
-	}
+	c.session.Do(model.Continue{})
 }
