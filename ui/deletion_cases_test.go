@@ -1,7 +1,7 @@
 package ui
 
 import (
-	"slices"
+	"fmt"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -14,169 +14,262 @@ import (
 	"kstate/ui/internal/words"
 )
 
-// apply makes some changes, and lets both dashboards come to rest after each.
-func (p *deletionChecker) apply(changes ...func(*deletionChecker)) {
+// These tests interrupt a topic's deletion in specific ways. They use a deletionChecker, which shows
+// one cluster on the controller's dashboard (lab) and on an observer's; see deletion_rig_test.go.
+// The topic orders has two partitions, each with replicas on brokers 1 to 3.
+
+// A clusterChange is an argument for deletionChecker.apply.
+type clusterChange func(*deletionChecker)
+
+// apply makes the changes in order, and lets both dashboards settle after each.
+func (c *deletionChecker) apply(changes ...clusterChange) {
 	for _, change := range changes {
-		p.withLock(func() { change(p) })
-		p.advance(observerSettleTime)
+		c.withLock(func() { change(c) })
+		c.advance(observerSettleTime)
 	}
 }
 
-func deleteOrders(p *deletionChecker) { p.cluster.deleteTopic("orders") }
+func deleteOrders(c *deletionChecker)          { c.cluster.deleteTopic("orders") }
+func deleteClicks(c *deletionChecker)          { c.cluster.deleteTopic("clicks") }
+func reassignOrders(c *deletionChecker)        { c.startStuckReassignment("orders") }
+func rejectNextZnodeDelete(c *deletionChecker) { c.rejectNextWrite(model.OpDelete, "orders") }
 
-func killBroker(id int32) func(*deletionChecker) {
-	return func(p *deletionChecker) { p.cluster.killBroker(id) }
+func killBroker(id int32) clusterChange {
+	return func(c *deletionChecker) { c.cluster.killBroker(id) }
 }
 
-func removeZnode(path string) func(*deletionChecker) {
-	return func(p *deletionChecker) { p.cluster.write(server.Delete(path, server.AnyVersion)) }
+func startBroker(id int32) clusterChange {
+	return func(c *deletionChecker) { c.cluster.startBroker(id) }
 }
 
-func TestBlockersOfStagedDeletions(t *testing.T) {
-	type changes = []func(*deletionChecker)
-	move := func(p *deletionChecker) { p.startStuckReassignment("orders") }
-	silence := func(p *deletionChecker) { p.silent[2] = &backlog{} }
-	reject := func(p *deletionChecker) { p.rejectNextWrite(model.OpDelete, "orders") }
-	for name, c := range map[string]struct {
-		changes    changes
-		waits, fix string
+func silenceBroker(id int32) clusterChange {
+	return func(c *deletionChecker) { c.silent[id] = &backlog{} }
+}
+
+func removeZnode(path string) clusterChange {
+	return func(c *deletionChecker) { c.cluster.write(server.Delete(path, server.AnyVersion)) }
+}
+
+var moveController = removeZnode(model.ControllerPath)
+
+func TestBlockedDeletionNamesBlockerAndFix(t *testing.T) {
+	removeStateZnode := removeZnode(model.TopicPartitionStatePath(model.TP("orders", 0)))
+	tests := []struct {
+		name          string
+		changes       []clusterChange
+		wantBlocker   string
+		wantFixPrefix string
 	}{
-		"a move and a silent broker":  {changes{move, silence, deleteOrders}, "broker 2", "restart broker 2"},
-		"a move and a dead broker":    {changes{move, killBroker(3), deleteOrders}, "broker 3", "start broker 3"},
-		"a broker that has responded": {changes{killBroker(3), deleteOrders, killBroker(1)}, "broker 3", "start broker 3"},
-		"a new controller waits for both": {changes{killBroker(3), deleteOrders, killBroker(1), removeZnode(model.ControllerPath)},
-			"brokers 1 and 3", "start broker"},
-		"a rejected write": {changes{reject, deleteOrders}, "a new controller (after an error)", "move the controller"},
-		"a missing state znode": {changes{removeZnode(model.TopicPartitionStatePath(model.TP("orders", 0))), deleteOrders},
-			"a missing state znode", "move the controller"},
-	} {
-		t.Run(name, func(t *testing.T) {
+		{
+			name:          "reassignment and silent broker",
+			changes:       []clusterChange{reassignOrders, silenceBroker(2), deleteOrders},
+			wantBlocker:   "broker 2",
+			wantFixPrefix: "restart broker 2",
+		},
+		{
+			name:          "reassignment and dead broker",
+			changes:       []clusterChange{reassignOrders, killBroker(3), deleteOrders},
+			wantBlocker:   "broker 3",
+			wantFixPrefix: "start broker 3",
+		},
+		{
+			name:          "second broker dies after it has responded",
+			changes:       []clusterChange{killBroker(3), deleteOrders, killBroker(1)},
+			wantBlocker:   "broker 3",
+			wantFixPrefix: "start broker 3",
+		},
+		{
+			name:          "new controller waits for both dead brokers",
+			changes:       []clusterChange{killBroker(3), deleteOrders, killBroker(1), moveController},
+			wantBlocker:   "brokers 1 and 3",
+			wantFixPrefix: "start broker",
+		},
+		{
+			name:          "rejected write",
+			changes:       []clusterChange{rejectNextZnodeDelete, deleteOrders},
+			wantBlocker:   "a new controller (after an error)",
+			wantFixPrefix: "move the controller",
+		},
+		{
+			name:          "missing state znode",
+			changes:       []clusterChange{removeStateZnode, deleteOrders},
+			wantBlocker:   "a missing state znode",
+			wantFixPrefix: "move the controller",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				p := newDeletionChecker(t, 0)
-				p.apply(c.changes...)
-				p.checkAllViews()
-				x, _ := p.lab.following.Deletion(p.lab.frame, "orders")
-				fix := facts.BestFix(p.lab.frame, "orders")
-				if p.violations != nil || words.BlockersText(x.BlockedBy) != c.waits || fix == nil || !strings.HasPrefix(words.FixTitle(&fix.Remedy), c.fix) {
-					t.Errorf("%v\n%s", p.violations, p.lab.pressKeys("4").text())
+				c := newDeletionChecker(t, 0)
+
+				c.apply(tt.changes...)
+
+				c.checkAllViews()
+				if c.violations != nil {
+					t.Errorf("the views disagree: %q\n%s", c.violations, c.lab.pressKeys("4").text())
+				}
+				deletion, _ := c.lab.following.Deletion(c.lab.frame, "orders")
+				if got := words.BlockersText(deletion.BlockedBy); got != tt.wantBlocker {
+					t.Errorf("got blocker %q, want %q", got, tt.wantBlocker)
+				}
+				fix := facts.BestFix(c.lab.frame, "orders")
+				if fix == nil {
+					t.Fatalf("got no fix, want %q", tt.wantFixPrefix)
+				}
+				if got := words.FixTitle(&fix.Remedy); !strings.HasPrefix(got, tt.wantFixPrefix) {
+					t.Errorf("got fix %q, want it to start with %q", got, tt.wantFixPrefix)
 				}
 			})
 		})
 	}
 }
 
-func TestPastAndJournalShowWhatTheObserverShowed(t *testing.T) {
+// Looking back, whether in the observer's history or in a replay of its journal, must give the states
+// that the observer showed at the time.
+func TestPastAndJournalShowWhatObserverShowed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := newDeletionChecker(t, 0)
-		p.apply(killBroker(3))
-		failOver := removeZnode(model.ControllerPath)
-		var shown []*model.Frame
-		for _, change := range []func(*deletionChecker){deleteOrders, failOver, removeZnode(model.DeleteTopicPath("orders")), failOver, deleteOrders} {
-			p.apply(change)
-			shown = append(shown, p.observer.frame)
+		c := newDeletionChecker(t, 0)
+		c.apply(killBroker(3))
+		withdrawRequest := removeZnode(model.DeleteTopicPath("orders"))
+		var shown []*model.Frame // after each change
+		for _, change := range []clusterChange{deleteOrders, moveController, withdrawRequest, moveController, deleteOrders} {
+			c.apply(change)
+			shown = append(shown, c.observer.frame)
 		}
-		p.apply(killBroker(4))
-		source, err := replay.Journal(p.journalPath)
+		c.apply(killBroker(4)) // now all of those frames are in the past
+
+		journal, err := replay.Journal(c.journalPath)
 		if err != nil {
 			t.Fatal(err)
 		}
-		loaded, err := source.Load(replay.Span{}, 1<<24, func(*replay.Entry) bool { return false })
+		replayed, err := journal.Load(replay.Span{}, rigHistoryBytes, func(*replay.Entry) bool { return false })
 		if err != nil {
 			t.Fatal(err)
 		}
-		states := func(v *model.View) [4]any {
-			orders := v.Topic("orders")
-			return [4]any{orders.PartitionCounts, orders.ReplicaCounts, v.IsQueued("orders"), v.TopicsWithDeletionStarted.Has("orders")}
-		}
+
 		for i, f := range shown {
-			for _, end := range []*model.Frame{p.observer.frame, &loaded.Frame} {
-				past := timeline.FrameAt(end, end.History, end.History.After(f.Now-1000))
-				if states(past.View) != states(f.View) {
-					t.Errorf("%s, after change %d: %v, want %v", end.Mode, i, states(past.View), states(f.View))
+			want := deletionStateOfOrders(f.View)
+			for _, latest := range []*model.Frame{c.observer.frame, &replayed.Frame} {
+				past := timeline.FrameAt(latest, latest.History, latest.History.After(f.Now-1000))
+				if got := deletionStateOfOrders(past.View); got != want {
+					t.Errorf("%s, after change %d: got %s, want %s", latest.Mode, i, got, want)
 				}
 			}
 		}
-		checkContains(t, "after the failover", newScreen(shown[1], 120, 36).pressKeys("4").text(), "? of 6", "Logs may already be gone")
+
+		afterFailover := newScreen(shown[1], 120, 36).pressKeys("4") // the Step view
+		checkContains(t, "after the first failover", afterFailover.text(), "? of 6", "Logs may already be gone")
 	})
 }
 
+func deletionStateOfOrders(view *model.View) string {
+	orders := view.Topic("orders")
+	return fmt.Sprintf("partitions by state %v, replicas by state %v, queued %t, started %t",
+		orders.PartitionCounts, orders.ReplicaCounts, view.IsQueued("orders"), view.TopicsWithDeletionStarted.Has("orders"))
+}
+
+// Each case falsifies a part of the observer's frame, which an oracle must notice.
 func TestEachOracleOfDeletionsCanFail(t *testing.T) {
+	tests := []struct {
+		falsify       func(f *model.Frame)
+		wantViolation string
+	}{
+		{
+			falsify:       func(f *model.Frame) { f.View = f.Attention.View }, // without the inferred states
+			wantViolation: "differ on orders",
+		},
+		{
+			falsify:       func(f *model.Frame) { f.Explanation.State = "not-deleting" },
+			wantViolation: "but Why says",
+		},
+		{
+			falsify:       func(f *model.Frame) { f.Attention.Concerns = nil },
+			wantViolation: "blocked on Home: false",
+		},
+		{
+			falsify:       func(f *model.Frame) { f.Explanation.BlockedBy = []string{"broker:3", "reassignment:orders-0"} },
+			wantViolation: "and Why for",
+		},
+	}
 	synctest.Test(t, func(t *testing.T) {
-		p := newDeletionChecker(t, 0)
-		p.apply(killBroker(3), deleteOrders)
-		p.askWhy(words.TopicSubject("orders"))
-		sound := p.observer.frame
-		for want, plant := range map[string]func(f *model.Frame){
-			"differ on orders":       func(f *model.Frame) { f.View = f.Attention.View },
-			"but Why says":           func(f *model.Frame) { f.Explanation.State = "not-deleting" },
-			"blocked on Home: false": func(f *model.Frame) { f.Attention.Concerns = nil },
-			"and Why for":            func(f *model.Frame) { f.Explanation.BlockedBy = []string{"broker:3", "reassignment:orders-0"} },
-		} {
-			f := *sound
+		c := newDeletionChecker(t, 0)
+		c.apply(killBroker(3), deleteOrders)
+		c.askWhy(words.TopicSubject("orders"))
+		correct := c.observer.frame
+
+		for _, tt := range tests {
+			f := *correct
 			f.Explanation = new(*f.Explanation)
 			f.Attention = new(*f.Attention)
-			plant(&f)
-			p.observer.setFrame(&f)
-			p.violations = nil
-			p.compareDashboards("orders", p.readDeletion(p.lab, "orders"), p.readDeletion(p.observer, "orders"))
-			if !slices.ContainsFunc(p.violations, func(fault string) bool { return strings.Contains(fault, want) }) {
-				t.Errorf("no %q in %v", want, p.violations)
-			}
+			tt.falsify(&f)
+			c.observer.setFrame(&f)
+
+			c.violations = nil
+			c.compareDashboards("orders", c.readDeletion(c.lab, "orders"), c.readDeletion(c.observer, "orders"))
+
+			checkContains(t, "the violations", strings.Join(c.violations, "\n"), tt.wantViolation)
 		}
 	})
 }
 
-func TestObserverNeverBlamesAMoveThatTheControllerIgnored(t *testing.T) {
+func TestObserverDoesNotBlameIgnoredReassignment(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := newDeletionChecker(t, 0)
-		silence := func(p *deletionChecker) { p.silent[2] = &backlog{} }
-		p.apply(func(p *deletionChecker) { p.startStuckReassignment("orders") }, silence, deleteOrders, killBroker(2), func(p *deletionChecker) { p.cluster.startBroker(2) })
-		p.checkAllViews()
-		if x, _ := p.observer.following.Deletion(p.observer.frame, "orders"); p.violations != nil || !strings.Contains(words.BlockersText(x.BlockedBy), "a broker's response") {
-			t.Errorf("%v\n%s", p.violations, p.observer.text())
+		c := newDeletionChecker(t, 0)
+
+		c.apply(reassignOrders, silenceBroker(2), deleteOrders, killBroker(2), startBroker(2))
+
+		c.checkAllViews()
+		if c.violations != nil {
+			t.Errorf("the views disagree: %q\n%s", c.violations, c.observer.text())
 		}
+		deletion, _ := c.observer.following.Deletion(c.observer.frame, "orders")
+		checkContains(t, "the observer's blockers", words.BlockersText(deletion.BlockedBy), "a broker's response")
 	})
 }
 
-// The controller doesn't watch the replica lists, so it keeps waiting, and without any error.
-func TestObserverKeepsADeletionBlockedAfterItsDeadBrokerIsEditedOut(t *testing.T) {
+// The controller ignores an edit of the replica lists, so it keeps waiting, and logs no error.
+func TestObserverKeepsDeletionBlockedAfterDeadBrokerIsEditedOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := newDeletionChecker(t, 0)
-		editOutBroker3 := func(p *deletionChecker) {
-			lists := `{"version":1,"partitions":{"0":[1,2],"1":[2,1]}}`
-			p.cluster.write(server.Set(model.TopicPath("orders"), []byte(lists), server.AnyVersion))
+		c := newDeletionChecker(t, 0)
+		editOutBroker3 := func(c *deletionChecker) {
+			assignment := `{"version":1,"partitions":{"0":[1,2],"1":[2,1]}}`
+			c.cluster.write(server.Set(model.TopicPath("orders"), []byte(assignment), server.AnyVersion))
 		}
 
-		p.apply(killBroker(3), deleteOrders, editOutBroker3)
+		c.apply(killBroker(3), deleteOrders, editOutBroker3)
 
-		x, _ := p.observer.following.Deletion(p.observer.frame, "orders")
-		if x.BlockedBy == nil || x.BlockedBy.Other != "a new controller" {
-			t.Errorf("the deletion waits for %+v, want a new controller:\n%s", x.BlockedBy, p.observer.text())
+		deletion, _ := c.observer.following.Deletion(c.observer.frame, "orders")
+		if deletion.BlockedBy == nil || deletion.BlockedBy.Other != "a new controller" {
+			t.Errorf("the deletion waits for %+v, want a new controller:\n%s", deletion.BlockedBy, c.observer.text())
 		}
 	})
 }
 
-// The removal of a state znode just before the request looks like the end of a quick deletion.
-func TestObserverCountsTheReplicasThatANewControllerDeletesAgain(t *testing.T) {
+// To an observer, the removal of a state znode just before the request looks like the end of a quick deletion.
+func TestObserverCountsReplicasThatNewControllerDeletesAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := newDeletionChecker(t, 0)
-		p.withLock(func() { removeZnode(model.TopicPartitionStatePath(model.TP("clicks", 0)))(p) })
-		p.apply(func(p *deletionChecker) { p.cluster.deleteTopic("clicks") }, removeZnode(model.ControllerPath))
-		x, _ := p.observer.following.Deletion(p.observer.frame, "clicks")
-		if deleted, all := x.Progress(); deleted != 2 || all != 2 {
-			t.Errorf("%d of %d replicas are deleted", deleted, all)
+		c := newDeletionChecker(t, 0)
+		removeStateZnode := removeZnode(model.TopicPartitionStatePath(model.TP("clicks", 0)))
+
+		c.withLock(func() { removeStateZnode(c) }) // unlike apply, this lets no time pass
+		c.apply(deleteClicks, moveController)
+
+		deletion, _ := c.observer.following.Deletion(c.observer.frame, "clicks")
+		if deleted, total := deletion.Progress(); deleted != 2 || total != 2 {
+			t.Errorf("got %d of %d replicas deleted, want 2 of 2", deleted, total)
 		}
 	})
 }
 
-func TestACutQueueNamesItsKey(t *testing.T) {
-	c := sampleCluster()
+func TestTruncatedDeletionQueueNamesKeyForFullList(t *testing.T) {
+	cluster := sampleCluster()
 	for _, topic := range []string{"a", "b", "c"} {
-		addTopic(c, topic, []int32{1})
-		c.QueueTopicDeletion(topic)
+		addTopic(cluster, topic, []int32{1})
+		cluster.QueueTopicDeletion(topic)
 	}
-	s := newScreen(frameWithCluster(c), 120, 36)
+	s := newScreen(frameWithCluster(cluster), 120, 36)
+
 	checkContains(t, "Home", s.text(), "1 more; press 4")
 	checkContains(t, "Step", s.pressKeys("4").text(), "2 of 3 topics; press 4 for all")
-	checkContains(t, "the queue", s.pressKeys("4").text(), "─ 3 topics")
+	checkContains(t, "the full queue", s.pressKeys("4").text(), "─ 3 topics")
 }
