@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"math"
 	"math/rand/v2"
 	"regexp"
 	"slices"
@@ -17,134 +18,217 @@ import (
 	"kstate/ui/internal/panes"
 )
 
-// harms counts the partitions that are offline, refuse acks=all, and are under-replicated.
-type harms [3]int
-
-var (
-	harmKinds = []model.FindingKind{model.FindingOfflinePartition, model.FindingUnderMinISR, model.FindingUnderReplicated}
-	harmWords = []*regexp.Regexp{regexp.MustCompile(`(\d+) offline`), regexp.MustCompile(`(\d+) rejects? acks=all`), regexp.MustCompile(`(\d+) under-replicated`)}
-)
-
-func (h *harms) add(kind string, n int) {
-	if i := slices.Index(harmKinds, model.FindingKind(kind)); i >= 0 {
-		h[i] += n
-	}
-}
-
-// harmsIn reads a row of the screen.
-func harmsIn(row string) (h harms) {
-	for i, words := range harmWords {
-		if m := words.FindStringSubmatch(row); m != nil {
-			h[i], _ = strconv.Atoi(m[1])
-		}
-	}
-	return h
-}
-
-func newBrokenCluster(r *rand.Rand) *simCluster {
-	brokers := 3 + r.IntN(4)
-	topics := []string{model.GroupMetadataTopic, "t.a", "t.b", "t.c", "t.d", "t.e"}
-	s := newSimClusterWith(func(s *simCluster) {
-		for id := range brokers {
-			s.startBroker(int32(id + 1))
-		}
-		for _, name := range topics {
-			lists, factor := make([][]int32, 1+r.IntN(4)), 1+r.IntN(3)
-			for n := range lists {
-				for _, id := range r.Perm(brokers)[:factor] {
-					lists[n] = append(lists[n], int32(id+1))
-				}
-			}
-			s.createTopic(name, lists...)
-		}
-	})
-	s.settings = []*config.Broker{nil, configWithMinISR(1), configWithMinISR(2), configWithMinISR(3)}[r.IntN(4)]
-	for _, id := range r.Perm(brokers)[:1+r.IntN(brokers-1)] {
-		s.killBroker(int32(id + 1)).runUntilIdle()
-		if r.IntN(3) == 0 { // it comes back, and stays out of sync
-			s.startBroker(int32(id + 1)).runUntilIdle()
-		}
-	}
-	if r.IntN(3) == 0 {
-		s.deleteTopic("t.c").runUntilIdle()
-	}
-	return s
-}
-
-// The health strip, Home, Topics, Partitions, the graphs and audit say the same about any broken cluster.
+// The health strip, Home, the state graphs, Topics and Partitions each count unhealthy partitions. On a
+// random broken cluster, they must all agree with an audit of its znodes, both on the controller's
+// dashboard and on an observer's.
 func TestAllPanelsAgree(t *testing.T) {
 	for seed := range rounds.Of(30, 1000) {
 		t.Run(itoa(seed), func(t *testing.T) {
-			s := newBrokenCluster(rand.New(rand.NewPCG(uint64(seed), 0)))
-			defer s.engine.Close()
-			audited, err := audit.New(state.SnapshotOf(s.Store.Znodes(), s.settings))
+			cluster := newBrokenCluster(rand.New(rand.NewPCG(uint64(seed), 0)))
+			defer cluster.engine.Close()
+			audited, err := audit.New(state.SnapshotOf(cluster.Store.Znodes(), cluster.settings))
 			if err != nil {
 				t.Fatal(err)
 			}
-			own := s.frame()
-			observed := *own
-			observed.Mode = model.ObserveMode
-			observed.View = inferredView(own.History, own.Attention.View)
-			checkPanels(t, newScreen(own, 140, 60), audited)
-			checkPanels(t, newScreen(&observed, 140, 60), audited)
+
+			controllerFrame := cluster.frame()
+			observerFrame := *controllerFrame
+			observerFrame.Mode = model.ObserveMode
+			observerFrame.View = inferredView(controllerFrame.History, controllerFrame.Attention.View)
+
+			for _, f := range []*model.Frame{controllerFrame, &observerFrame} {
+				total, byTopic := countFindings(audited)
+				s := newScreen(f, 140, 60)
+				checkHomeCounts(t, s, total, audited.Cluster.Assumed() != "")
+				checkGraphCounts(t, s, total)
+				checkTopicRows(t, s.pressKeys("2"), byTopic)
+				checkPartitionRows(t, s.pressKeys("2"), total)
+			}
 		})
 	}
 }
 
-func checkPanels(t *testing.T, s *screen, audited *audit.Audit) {
-	same := func(what string, got, want any) {
-		t.Helper()
-		if got != want {
-			t.Fatalf("%s: %v, want %v\n%s", what, got, want, s.text())
-		}
-	}
-	var total, home harms
-	byTopic := map[string]harms{}
-	for _, f := range audited.Check() {
-		topic := byTopic[f.About().Topic]
-		topic.add(f.Kind, 1)
-		total.add(f.Kind, 1)
-		byTopic[f.About().Topic] = topic
-	}
-	for c := range s.frame.Attention.All {
-		home.add(c.Kind, c.Count)
-	}
-	same("Home", home, total)
-	same("the strip", harmsIn(strings.Split(s.text(), "\n")[2]), total)
-	same("an assumption", strings.Contains(s.text(), "Assuming "), audited.Cluster.Assumed() != "")
+// unhealthyCounts has the number of partitions with each kind of finding.
+type unhealthyCounts struct {
+	offline         int
+	underMinISR     int
+	underReplicated int
+}
 
-	cluster := s.following.Census(s.frame, "")
-	offline, _ := cluster.Count(graph.OfPartitions(model.OfflinePartition))
-	same("the graph", offline, total[0])
-	for _, item := range panes.GraphItems[1:] {
-		left, _ := cluster.Count(item.From)
+func (c *unhealthyCounts) add(kind string, n int) {
+	switch model.FindingKind(kind) {
+	case model.FindingOfflinePartition:
+		c.offline += n
+	case model.FindingUnderMinISR:
+		c.underMinISR += n
+	case model.FindingUnderReplicated:
+		c.underReplicated += n
+	}
+}
+
+// severity is 2 if a partition is offline, 1 if one rejects writes with acks=all, and otherwise 0.
+func (c unhealthyCounts) severity() int {
+	switch {
+	case c.offline > 0:
+		return 2
+	case c.underMinISR > 0:
+		return 1
+	default:
+		return 0
+	}
+}
+
+func countFindings(audited *audit.Audit) (total unhealthyCounts, byTopic map[string]unhealthyCounts) {
+	byTopic = map[string]unhealthyCounts{}
+	for _, finding := range audited.Check() {
+		total.add(finding.Kind, 1)
+
+		topic := finding.About().Topic
+		counts := byTopic[topic]
+		counts.add(finding.Kind, 1)
+		byTopic[topic] = counts
+	}
+	return total, byTopic
+}
+
+var (
+	offlineLabel         = regexp.MustCompile(`(\d+) offline`)
+	underMinISRLabel     = regexp.MustCompile(`(\d+) rejects? acks=all`)
+	underReplicatedLabel = regexp.MustCompile(`(\d+) under-replicated`)
+)
+
+// parseUnhealthyCounts reads the counts from a row of the screen.
+func parseUnhealthyCounts(row string) unhealthyCounts {
+	count := func(label *regexp.Regexp) int {
+		match := label.FindStringSubmatch(row)
+		if match == nil {
+			return 0
+		}
+		n, _ := strconv.Atoi(match[1])
+		return n
+	}
+	return unhealthyCounts{
+		offline:         count(offlineLabel),
+		underMinISR:     count(underMinISRLabel),
+		underReplicated: count(underReplicatedLabel),
+	}
+}
+
+// mustAgree ends the test and prints the screen if got differs from want.
+func mustAgree[T comparable](t *testing.T, s *screen, what string, got, want T) {
+	t.Helper()
+	if got != want {
+		t.Fatalf("%s: got %+v, want %+v\n%s", what, got, want, s.text())
+	}
+}
+
+// checkHomeCounts checks the findings on Home and the health strip above it. Home must also say so if
+// the audit had to assume a setting.
+func checkHomeCounts(t *testing.T, s *screen, want unhealthyCounts, wantAssumption bool) {
+	var onHome unhealthyCounts
+	for concern := range s.frame.Attention.All {
+		onHome.add(concern.Kind, concern.Count)
+	}
+	mustAgree(t, s, "the findings on Home", onHome, want)
+
+	healthStrip := strings.Split(s.text(), "\n")[2]
+	mustAgree(t, s, "the health strip", parseUnhealthyCounts(healthStrip), want)
+	mustAgree(t, s, "Home mentions an assumption", strings.Contains(s.text(), "Assuming "), wantAssumption)
+}
+
+// checkGraphCounts checks the graphs on Home, which count the whole cluster. In each state, their count
+// must be the sum of the counts that Step shows for single topics.
+func checkGraphCounts(t *testing.T, s *screen, want unhealthyCounts) {
+	wholeCluster := s.following.Census(s.frame, "")
+	offline, _ := wholeCluster.Count(graph.OfPartitions(model.OfflinePartition))
+	mustAgree(t, s, "offline partitions on the graph", offline, want.offline)
+
+	for _, item := range panes.GraphItems[1:] { // the first item is empty
+		sum := 0
 		for topic := range s.frame.View.Topics() {
-			step := s.following.Census(s.frame, topic.Name)
-			n, _ := step.Count(item.From)
-			left -= n
+			oneTopic := s.following.Census(s.frame, topic.Name)
+			n, _ := oneTopic.Count(item.From)
+			sum += n
 		}
-		same("Home's graphs less Step's, in "+item.From.String(), left, 0)
+		onHome, _ := wholeCluster.Count(item.From)
+		mustAgree(t, s, "Home's count in "+item.From.String(), onHome, sum)
 	}
+}
 
-	text, worst := s.pressKeys("2").text(), 0
-	same("topics", len(s.topics.visible), s.frame.View.TopicCount)
+// checkTopicRows checks each topic's counts and color in the Topics view, and that the worst come first.
+func checkTopicRows(t *testing.T, s *screen, want map[string]unhealthyCounts) {
+	text := s.text()
+	mustAgree(t, s, "the number of topics", len(s.topics.visible), s.frame.View.TopicCount)
+
+	previousSeverity := math.MaxInt
 	for _, name := range s.topics.visible {
-		h := harmsIn(regexp.MustCompile(`(?m)^│ ` + name + ` .*`).FindString(text))
-		same(name, h, byTopic[name])
-		level := slices.Index([]bool{h[0] > 0, h[1] > 0, true}, true)
-		same(name+" comes after a better topic", level < worst, false)
-		same(name+" is red", panes.TopicStyle(topicRows.row(s.frame, name)) == bad, level < 2)
-		worst = level
-	}
-	same("Partitions", strings.Count(s.pressKeys("2").text(), " no acks=all "), total[1])
+		row := regexp.MustCompile(`(?m)^│ ` + name + ` .*`).FindString(text)
+		mustAgree(t, s, "the row of "+name, parseUnhealthyCounts(row), want[name])
 
-	source, _ := s.partitions.refreshedRows(s.frame)
-	var searched, backwards []model.TopicPartition
+		severity := want[name].severity()
+		isRed := panes.TopicStyle(topicRows.row(s.frame, name)) == bad
+		mustAgree(t, s, name+" is red", isRed, severity > 0)
+		if severity > previousSeverity {
+			t.Fatalf("%s comes after a healthier topic:\n%s", name, text)
+		}
+		previousSeverity = severity
+	}
+}
+
+// checkPartitionRows checks the Partitions view. Drawing, searching and scrolling back must all use one order.
+func checkPartitionRows(t *testing.T, s *screen, want unhealthyCounts) {
+	mustAgree(t, s, "partitions under min ISR", strings.Count(s.text(), " no acks=all "), want.underMinISR)
+
+	rows, _ := s.partitions.refreshedRows(s.frame)
+	var searched, scrolledBack []model.TopicPartition
 	for tp := range s.partitions.kind.each(s.frame) {
 		searched = append(searched, tp)
 	}
-	for tp, ok := source.Last(); ok; tp, ok = source.Before(tp) {
-		backwards = slices.Insert(backwards, 0, tp)
+	for tp, ok := rows.Last(); ok; tp, ok = rows.Before(tp) {
+		scrolledBack = slices.Insert(scrolledBack, 0, tp)
 	}
-	same("one order of partitions", slices.Equal(searched, s.partitions.visible) && slices.Equal(searched, backwards) && slices.IsSortedFunc(searched, source.Compare), true)
+
+	drawn := s.partitions.visible
+	if !slices.Equal(searched, drawn) {
+		t.Fatalf("a search visits %v, want the drawn order %v", searched, drawn)
+	}
+	if !slices.Equal(scrolledBack, drawn) {
+		t.Fatalf("scrolling back gives %v, want the drawn order %v", scrolledBack, drawn)
+	}
+	if !slices.IsSortedFunc(drawn, rows.Compare) {
+		t.Fatalf("the drawn order %v is not that of Compare", drawn)
+	}
+}
+
+// newBrokenCluster returns a random cluster in which some brokers are down or out of sync, and a topic
+// may be marked for deletion.
+func newBrokenCluster(r *rand.Rand) *simCluster {
+	brokers := 3 + r.IntN(4)
+	cluster := newSimClusterWith(func(s *simCluster) {
+		s.startBrokers(int32(brokers))
+		for _, name := range []string{model.GroupMetadataTopic, "t.a", "t.b", "t.c", "t.d", "t.e"} {
+			assignment := make([][]int32, 1+r.IntN(4))
+			replicationFactor := 1 + r.IntN(3)
+			for n := range assignment {
+				assignment[n] = randomReplicas(r, brokers, replicationFactor)
+			}
+			s.createTopic(name, assignment...)
+		}
+	})
+	cluster.settings = pickOne(r, []*config.Broker{nil, configWithMinISR(1), configWithMinISR(2), configWithMinISR(3)})
+
+	// Kill at least one broker, but not all of them.
+	shuffled := r.Perm(brokers)
+	for _, i := range shuffled[:1+r.IntN(brokers-1)] {
+		id := int32(i + 1)
+		cluster.killBroker(id).runUntilIdle()
+		if r.IntN(3) == 0 { // it comes back, but stays out of sync
+			cluster.startBroker(id).runUntilIdle()
+		}
+	}
+
+	if r.IntN(3) == 0 {
+		cluster.deleteTopic("t.c").runUntilIdle()
+	}
+	return cluster
 }

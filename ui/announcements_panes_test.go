@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"math/rand/v2"
 	"regexp"
 	"slices"
 	"strings"
@@ -20,24 +19,6 @@ import (
 )
 
 // This file is the part of TestAStepDoesOnlyWhatWasAnnounced that looks at the engine's panes.
-
-// randomScenario has four brokers, and topics of any shape.
-func randomScenario(r *rand.Rand) string {
-	text := "brokers 4\n"
-	for topic := range 2 + r.IntN(2) {
-		var partitions []string
-		factor := 1 + r.IntN(3)
-		for range 1 + r.IntN(3) {
-			var ids []int32
-			for _, i := range r.Perm(4)[:factor] {
-				ids = append(ids, int32(i+1))
-			}
-			partitions = append(partitions, model.JoinIDs(ids))
-		}
-		text += fmt.Sprintf("topic t%d assignment %s config %s=%t\n", topic, strings.Join(partitions, ";"), model.UncleanSetting, r.IntN(3) == 0)
-	}
-	return text + "start:\n wait idle\n"
-}
 
 // delivery is a kind of request, as the pane Sends names it, and its receiver.
 type delivery struct {

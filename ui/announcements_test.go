@@ -80,8 +80,6 @@ func (s *randomStepper) violationf(format string, args ...any) {
 	s.onViolation(fmt.Sprintf(format, args...))
 }
 
-func pickOne[T any](r *rand.Rand, list []T) T { return list[r.IntN(len(list))] }
-
 // startRandomOperation does something to the cluster, and waits until the controller has heard of it or has refused it.
 func (s *randomStepper) startRandomOperation(round int) {
 	v := s.frame.Cluster()
