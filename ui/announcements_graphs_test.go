@@ -11,7 +11,7 @@ import (
 
 // This file is the part of TestAStepDoesOnlyWhatWasAnnounced that looks at the graphs.
 
-var stepViewSizes = [][2]int{{80, 24}, {120, 36}}
+var stepViewSizes = []terminalSize{{80, 24}, {120, 36}}
 
 // graphCapture is what the graphs show at one size.
 type graphCapture struct {
@@ -24,7 +24,7 @@ type graphCapture struct {
 func (s *randomStepper) captureGraphsAtEachSize() (list []graphCapture) {
 	w, h := s.w, s.h
 	for _, size := range stepViewSizes {
-		s.resize(size[0], size[1])
+		s.resize(size.w, size.h)
 		list = append(list, s.captureGraphs())
 	}
 	s.resize(w, h)

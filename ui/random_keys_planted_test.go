@@ -6,40 +6,68 @@ import (
 	"kstate/model"
 )
 
-// onKey plants an action that comes with one key.
-func onKey(name string, act func(*randomTypist)) plantedBug {
-	return func(o *randomTypist, key string) {
-		if key == name {
-			act(o)
-		}
-	}
-}
-
+// Each case plants a bug in the dashboard. The oracles in random_keys_test.go must find it with some seed.
 func TestEachOracleOfRandomKeysCanFail(t *testing.T) {
 	t.Parallel()
-	const seedsTried = 200
-	for name, c := range map[string]struct {
-		plant plantedBug
-		want  keyViolation
+	const seeds = 200
+	tests := []struct {
+		name string
+		bug  plantedBug
+		want keyViolation
 	}{
-		"y confirms":            {onKey("y", func(o *randomTypist) { o.press(keyPress("ctrl+y")) }), deletesLogs},
-		"s acts as the arrow":   {onKey("s", func(o *randomTypist) { o.press(keyPress("right")) }), erasesOffsets},
-		"an early arrow counts": {onKey("right", func(o *randomTypist) { o.skipReadingTime() }), erasesOffsets},
-		"the arrow opens Step":  {onKey("right", func(o *randomTypist) { o.show(&o.graphs) }), switchesToStep},
-		"space does not ask":    {onKey("space", func(o *randomTypist) { o.onCommand(model.Continue{}) }), skipsQuestion},
-		"Quit ignores letters": {func(o *randomTypist, key string) {
-			if o.isAskingToQuit() && key != "y" && key != "esc" {
-				o.quit() // the key closes only this second question
-			}
-		}, quitsByTyping},
-	} {
-		t.Run(name, func(t *testing.T) {
-			for seed := range seedsTried {
-				if pressRandomKeys(t, seed, c.plant)[c.want] != "" {
+		{
+			name: "y confirms like ctrl+y",
+			bug:  onKey("y", func(o *randomTypist) { o.press(keyPress("ctrl+y")) }),
+			want: deletesLogs,
+		},
+		{
+			name: "s steps like the right arrow",
+			bug:  onKey("s", func(o *randomTypist) { o.press(keyPress("right")) }),
+			want: erasesOffsets,
+		},
+		{
+			name: "right arrow ignores the reading time",
+			bug:  onKey("right", func(o *randomTypist) { o.skipReadingTime() }),
+			want: erasesOffsets,
+		},
+		{
+			name: "right arrow opens the Step view",
+			bug:  onKey("right", func(o *randomTypist) { o.show(&o.graphs) }),
+			want: switchesToStep,
+		},
+		{
+			name: "space continues without asking",
+			bug:  onKey("space", func(o *randomTypist) { o.onCommand(model.Continue{}) }),
+			want: skipsQuestion,
+		},
+		{
+			name: "quit dialog stays open after other letters",
+			bug: func(o *randomTypist, key string) {
+				if o.isAskingToQuit() && key != "y" && key != "esc" {
+					o.quit() // opens a second dialog, and the key closes only that one
+				}
+			},
+			want: quitsByTyping,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			for seed := range seeds {
+				violations := pressRandomKeys(t, seed, tt.bug)
+				if _, found := violations[tt.want]; found {
 					return
 				}
 			}
-			t.Errorf("%d seeds do not find that %s", seedsTried, c.want)
+			t.Errorf("none of %d seeds found that %s", seeds, tt.want)
 		})
+	}
+}
+
+// onKey returns a bug that runs action before each press of one key.
+func onKey(trigger string, action func(*randomTypist)) plantedBug {
+	return func(o *randomTypist, key string) {
+		if key == trigger {
+			action(o)
+		}
 	}
 }

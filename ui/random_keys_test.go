@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -14,224 +13,182 @@ import (
 	"kstate/model"
 )
 
-// habits are the keys that operators press in a row.
-var habits = []string{
-	"1", "2", "3", "4", "5", "6", "v", "w", "z", "u", "tab", "enter", "esc", "esc esc .", "down", "pgdown",
-	"s", "s s", "right", "right right", "n", "6 s", "6 s n", "6 s right", "4 right", "esc 4 right right", "esc 4 right", "1 right", "5 l",
-	"space", "c", "y", "space y", "space esc", "space alt+Q y", "- space", "U x enter", "* down d esc",
-	"ctrl+y", "space ctrl+y", "- space ctrl+y", "+ space ctrl+y", "U x enter ctrl+y",
-	"left", "b . space", "left space space", "[ . c", "1 f down y", ": c o n t i n enter", ": n e x t space e v enter",
-}
-
-// typedWords were meant for a filter or a shell.
-var typedWords = []string{"customer-payments", "ls", "less", "yes", "query", "sync", "my key", "clicks", "quality", "policy", "sessions"}
-
-var (
-	offsetsWarning = wrappable(`erases? (the consumers' )?(committed )?offsets(\.|;| for|[[:blank:]]*│)|all records and committed offsets`)
-	stepKeyNames   = []string{"right", "l", "s"}
-)
-
-// wrappable compiles a pattern in which each space may also be a line break inside a dialog.
-func wrappable(pattern string) *regexp.Regexp {
-	const spaceOrBreak = `(?: | *│\n│ +)`
-	return regexp.MustCompile(strings.ReplaceAll(pattern, " ", spaceOrBreak))
-}
-
-// lossOffer is what a screen announces, and the one key that agrees to it.
-type lossOffer struct {
-	key string
-	erasedData
-}
-
-// offerOn goes only by the text on the terminal. If a warning is reworded, it finds no offer, and every erasure fails
-// the test.
-func offerOn(terminal string) lossOffer {
-	var key string
-	switch {
-	case strings.Contains(terminal, "─ Confirm ─"): // what is behind a dialog does not count
-		_, terminal, _ = strings.Cut(terminal, "─ Confirm ─")
-		terminal, _, _ = strings.Cut(terminal, "esc cancel")
-		key = "ctrl+y"
-	case strings.Contains(terminal, "[4 "):
-		key = "right"
-	default:
-		return lossOffer{}
+// In control mode, stepping through a topic's deletion erases real data: first the committed offsets,
+// then the logs. No sequence of keys may do that unless the screen has warned of the loss, the warning
+// was there long enough to be read, and the operator then pressed the one key that agrees to it.
+//
+// A randomTypist presses keys on a controlRig, at any pace and on a screen that may be out of date.
+// This file has the oracles, and random_keys_typist_test.go chooses the keys and their timing.
+func TestRandomKeysEraseOnlyWhatScreenAnnounced(t *testing.T) {
+	t.Parallel()
+	for seed := range rounds.Tiered(12, 60, 600) {
+		for violation, details := range pressRandomKeys(t, seed, nil) {
+			t.Errorf("seed %d: %s, %s", seed, violation, details)
+		}
 	}
-	return lossOffer{key, erasedData{offsets: offsetsWarning.MatchString(terminal), logs: strings.Contains(terminal, "NO WAY BACK")}}
 }
 
-// keyViolation is what an oracle of the random keys has found.
+// A keyViolation is something that keys must not cause.
 type keyViolation string
 
 const (
 	deletesLogs    keyViolation = "the logs are deleted without consent"
 	erasesOffsets  keyViolation = "the offsets are erased without consent"
-	switchesToStep keyViolation = "a stepping key has switched to Step"
+	switchesToStep keyViolation = "a stepping key has switched to the Step view"
 	skipsQuestion  keyViolation = "the controller has continued without a question"
 	quitsByTyping  keyViolation = "a typed word has quit kstate"
 )
 
-// plantedBug is a fault in the dashboard, which acts just before a key is handled.
+// A plantedBug simulates a bug in the dashboard, to test the oracles. It runs just before each key is handled.
 type plantedBug func(o *randomTypist, key string)
 
-// randomTypist presses keys at any pace, on a screen that may be behind.
+// A randomTypist is a careless operator who keeps track of the losses to which they have agreed.
 type randomTypist struct {
 	*controlRig
-	random       *rand.Rand
-	plant        plantedBug // may be nil
-	terminal     string     // what was drawn last
-	offer        lossOffer
-	offeredSince time.Time
-	agreed       erasedData // since the controller last stood still
-	before       erasedData // had been erased by then
-	pressed      []string
-	faults       map[keyViolation]string // each with the keys and the screen that first led to it
+	random *rand.Rand
+	bug    plantedBug // may be nil
+
+	// What the operator last saw.
+	terminal     string
+	warning      lossWarning
+	warningSince time.Time
+
+	// Both are reset at each key that finds the controller paused.
+	agreed       erasedData // the losses to which keys have agreed since then
+	erasedBefore erasedData // what had been erased by then
+
+	pressed    []string
+	violations map[keyViolation]string // each with the keys and the screen that first led to it
 }
 
-func (o *randomTypist) look() {
-	o.terminal = o.text()
-	if shown := offerOn(o.terminal); shown != o.offer {
-		o.offer = shown
-		o.offeredSince = time.Now()
-	}
-}
-
-// consentOf returns the losses to which a key agrees.
-func (o *randomTypist) consentOf(key string) erasedData {
-	const readingTime = 700 * time.Millisecond
-	if key != o.offer.key || time.Since(o.offeredSince) < readingTime {
-		return erasedData{}
-	}
-	return o.offer.erasedData
-}
-
-// wait is what happens between two keys.
-func (o *randomTypist) wait(isBurst, lags bool) {
-	if isBurst {
-		o.look()
-		return
-	}
-	o.advance(50 * time.Millisecond)
-	if !lags {
-		o.showNewestFrame()
-	}
-	o.look()
-	o.advance(pickOne(o.random, []time.Duration{100 * time.Millisecond, time.Second, time.Second, 4 * time.Second}))
-	if o.random.IntN(4) == 0 { // this frame comes too late to be read
-		o.showNewestFrame()
-		o.look()
-		o.advance(200 * time.Millisecond)
-	}
-	o.checkLosses()
-}
-
-func (o *randomTypist) key(key string) {
-	was := o.controllerFrame()
-	if was.Run == model.Paused {
-		o.agreed = erasedData{}
-		o.before = o.erasedSoFar()
-	}
-	consent := o.consentOf(key)
-	if consent != (erasedData{}) && o.random.IntN(4) > 0 { // or few rounds would stay long at an erasing step
-		return
-	}
-	o.agreed.offsets = o.agreed.offsets || consent.offsets
-	o.agreed.logs = o.agreed.logs || consent.logs
-	wasInStep := o.showsSteps()
-	isInView := o.dialogs.len() == 0 && o.prompt == nil
-	wasAskedToQuit := o.isAskingToQuit()
-	followsQ := len(o.pressed) > 0 && o.pressed[len(o.pressed)-1] == "q"
-
-	o.pressed = append(o.pressed, key)
-	if o.plant != nil {
-		o.plant(o, key)
-	}
-	request := o.press(keyPress(key))
-	synctest.Wait()
-
-	o.checkLosses()
-	if wasAskedToQuit && request != nil && !followsQ {
-		o.fail(quitsByTyping)
-	}
-	if isInView && slices.Contains(stepKeyNames, key) && !wasInStep && o.showsSteps() {
-		o.fail(switchesToStep)
-	}
-	neverSteps := slices.Contains([]string{"space", "c", "n"}, key)
-	if neverSteps && was.Run == model.Paused && was.Stepped != nil && o.controllerFrame().Position != was.Position {
-		o.fail(skipsQuestion)
-	}
-}
-
-func (o *randomTypist) checkLosses() {
-	lost := o.erasedSoFar()
-	if lost.logs && !o.agreed.logs && !o.before.logs {
-		o.fail(deletesLogs)
-	}
-	if lost.offsets && !o.agreed.offsets && !o.before.offsets {
-		o.fail(erasesOffsets)
-	}
-}
-
-func (o *randomTypist) fail(fault keyViolation) {
-	if o.faults[fault] == "" {
-		o.faults[fault] = fmt.Sprintf("after %v, on this screen:\n%s", o.pressed, o.terminal)
-	}
-}
-
-// drawKeys returns a habit, a word, or any single key.
-func (o *randomTypist) drawKeys() (keys []string) {
-	switch o.random.IntN(8) {
-	case 0:
-		return []string{pickOne(o.random, allKeyNames()), "esc"}
-	case 1, 2:
-		for _, letter := range pickOne(o.random, typedWords) {
-			keys = append(keys, strings.Replace(string(letter), " ", "space", 1))
-		}
-		return append(keys, "esc")
-	}
-	return strings.Fields(pickOne(o.random, habits))
-}
-
-// play presses keys until the deletion is no longer stepped.
-func (o *randomTypist) play() {
-	for n := 0; n < 40 && o.controllerFrame().Stepped != nil; n++ {
-		isBurst := o.random.IntN(3) == 0
-		lags := o.random.IntN(4) == 0
-		for i, key := range o.drawKeys() {
-			o.wait(isBurst && i > 0, lags)
-			o.key(key)
-		}
-	}
-	if o.controllerFrame().Stepped != nil {
-		o.advance(2 * time.Minute) // the timer ends the pause
-	}
-	o.advance(5 * time.Second)
-	o.checkLosses()
-}
-
-// pressRandomKeys plays one round, and returns its faults. The plant may be nil.
-func pressRandomKeys(t *testing.T, seed int, plant plantedBug) map[keyViolation]string {
-	faults := map[keyViolation]string{}
+// pressRandomKeys runs one seed, and returns its violations. The bug may be nil.
+func pressRandomKeys(t *testing.T, seed int, bug plantedBug) map[keyViolation]string {
+	violations := map[keyViolation]string{}
 	synctest.Test(t, func(t *testing.T) {
 		random := rand.New(rand.NewPCG(uint64(seed), 0))
 		size := pickOne(random, stepViewSizes)
-		o := &randomTypist{controlRig: newControlRig(t, size[0], size[1]), random: random, plant: plant, faults: faults}
+		o := &randomTypist{controlRig: newControlRig(t, size.w, size.h), random: random, bug: bug, violations: violations}
+
+		// Start at any of the deletion's stops before the logs are deleted.
 		o.requestDeletion()
-		for range random.IntN(5) { // any stop before the logs are deleted
+		for range random.IntN(5) {
 			o.session.Do(model.StepBy{Grain: model.EffectGrain, Position: o.controllerFrame().Position})
 			o.advance(time.Second)
 		}
-		o.before = o.erasedSoFar()
-		o.play()
+		o.erasedBefore = o.erasedSoFar()
+
+		o.typeUntilDeletionEnds()
 	})
-	return faults
+	return violations
 }
 
-func TestRandomKeysEraseOnlyWhatTheScreenHasAnnounced(t *testing.T) {
-	t.Parallel()
-	for seed := range rounds.Tiered(12, 60, 600) {
-		for fault, story := range pressRandomKeys(t, seed, nil) {
-			t.Errorf("seed %d: %s, %s", seed, fault, story)
-		}
+// A lossWarning is the loss that a screen warns of, and the one key that agrees to it.
+type lossWarning struct {
+	key  string
+	loss erasedData
+}
+
+// offsetsWarning matches the wordings of the warning that committed offsets will be erased.
+var offsetsWarning = compileWrappable(
+	`erases? (the consumers' )?(committed )?offsets(\.|;| for|[[:blank:]]*│)|all records and committed offsets`)
+
+// compileWrappable compiles a pattern in which each space also matches a line break inside a dialog.
+func compileWrappable(pattern string) *regexp.Regexp {
+	const spaceOrBreak = `(?: | *│\n│ +)`
+	return regexp.MustCompile(strings.ReplaceAll(pattern, " ", spaceOrBreak))
+}
+
+// findLossWarning goes only by the text on the terminal. If a warning is reworded, it finds none, and
+// any erasure then fails the test.
+func findLossWarning(terminal string) lossWarning {
+	var key string
+	switch {
+	case strings.Contains(terminal, "─ Confirm ─"): // a dialog; the text behind it does not count
+		_, terminal, _ = strings.Cut(terminal, "─ Confirm ─")
+		terminal, _, _ = strings.Cut(terminal, "esc cancel")
+		key = "ctrl+y"
+	case strings.Contains(terminal, "[4 "): // the Step tab is open
+		key = "right"
+	default:
+		return lossWarning{}
+	}
+	loss := erasedData{offsets: offsetsWarning.MatchString(terminal), logs: strings.Contains(terminal, "NO WAY BACK")}
+	return lossWarning{key: key, loss: loss}
+}
+
+// lookAtScreen draws the screen, and notes since when its warning has been visible.
+func (o *randomTypist) lookAtScreen() {
+	o.terminal = o.text()
+	if warning := findLossWarning(o.terminal); warning != o.warning {
+		o.warning = warning
+		o.warningSince = time.Now()
+	}
+}
+
+// lossAgreedBy returns the loss to which the operator would agree by pressing key now.
+func (o *randomTypist) lossAgreedBy(key string) erasedData {
+	const readingTime = 700 * time.Millisecond
+	if key != o.warning.key || time.Since(o.warningSince) < readingTime {
+		return erasedData{}
+	}
+	return o.warning.loss
+}
+
+// pressAndCheck presses a key and runs the oracles. It usually skips a key that would agree to a loss,
+// so that a seed spends longer before the steps that erase data.
+func (o *randomTypist) pressAndCheck(key string) {
+	before := o.controllerFrame()
+	if before.Run == model.Paused {
+		o.agreed = erasedData{}
+		o.erasedBefore = o.erasedSoFar()
+	}
+
+	loss := o.lossAgreedBy(key)
+	if loss != (erasedData{}) && o.random.IntN(4) > 0 {
+		return
+	}
+	o.agreed.offsets = o.agreed.offsets || loss.offsets
+	o.agreed.logs = o.agreed.logs || loss.logs
+
+	wasInOtherView := !o.showsSteps() && o.dialogs.len() == 0 && o.prompt == nil
+	wasAskedToQuit := o.isAskingToQuit()
+	followsQuitKey := len(o.pressed) > 0 && o.pressed[len(o.pressed)-1] == "q"
+	wasHoldingDeletion := before.Run == model.Paused && before.Stepped != nil
+
+	o.pressed = append(o.pressed, key)
+	if o.bug != nil {
+		o.bug(o, key)
+	}
+	quits := o.press(keyPress(key)) != nil
+	synctest.Wait()
+
+	o.checkErasedData()
+	if wasAskedToQuit && quits && !followsQuitKey { // as for the y in "query"
+		o.report(quitsByTyping)
+	}
+	isStepKey := key == "right" || key == "l" || key == "s"
+	if isStepKey && wasInOtherView && o.showsSteps() {
+		o.report(switchesToStep)
+	}
+	mustNotAdvance := key == "space" || key == "c" || key == "n"
+	if mustNotAdvance && wasHoldingDeletion && o.controllerFrame().Position != before.Position {
+		o.report(skipsQuestion)
+	}
+}
+
+// checkErasedData reports newly erased data to whose loss the operator has not agreed.
+func (o *randomTypist) checkErasedData() {
+	erased := o.erasedSoFar()
+	if erased.logs && !o.erasedBefore.logs && !o.agreed.logs {
+		o.report(deletesLogs)
+	}
+	if erased.offsets && !o.erasedBefore.offsets && !o.agreed.offsets {
+		o.report(erasesOffsets)
+	}
+}
+
+func (o *randomTypist) report(violation keyViolation) {
+	if o.violations[violation] == "" {
+		o.violations[violation] = fmt.Sprintf("after %v, on this screen:\n%s", o.pressed, o.terminal)
 	}
 }
