@@ -1,10 +1,8 @@
 package ui
 
 import (
-	"fmt"
 	"maps"
 	"math/rand/v2"
-	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,7 +13,6 @@ import (
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 	"kstate/ui/internal/graph"
-	"kstate/ui/internal/words"
 )
 
 // This file is the part of TestAStepDoesOnlyWhatWasAnnounced that tries all step sizes, and the warnings of a loss.
@@ -39,69 +36,6 @@ func TestAReassignmentThatEndsInOneStepIsNoLoss(t *testing.T) {
 	if got, _ := partitionStateIn(new(l.Cluster().Store().Znodes()), tp); got.Leader != 3 {
 		t.Errorf("broker %d leads, want the new replica on broker 3", got.Leader)
 	}
-}
-
-// riskyCommands lead to a loss of records that blind operations seldom reach: by turns a deletion that a broker's
-// return resumes, and an unclean election.
-func (s *randomStepper) riskyCommands(seed uint64) (commands []model.Command) {
-	v := s.frame.Cluster()
-	var topic string
-	var replicas []int32
-	for t := range v.Topics() {
-		if ids := v.Assignment(model.TP(t.Name, 0)).Replicas; len(ids) > len(replicas) {
-			topic = t.Name
-			replicas = ids
-		}
-	}
-	if seed%2 == 0 {
-		broker := pickOne(s.random, replicas)
-		return []model.Command{model.KillBroker{Broker: broker}, model.DeleteTopic{Topic: topic}, model.StartBroker{Broker: broker}}
-	}
-	for _, id := range replicas {
-		commands = append(commands, model.KillBroker{Broker: id})
-	}
-	election := model.RunElection{Strategy: model.OfflineUncleanStrategy, Scope: model.Scope{Subject: words.TopicSubject(topic)}}
-	commands = append(commands, model.StartBroker{Broker: replicas[0]}, election)
-	for _, id := range replicas[1:] {
-		commands = append(commands, model.StartBroker{Broker: id})
-	}
-	return commands
-}
-
-// startOperation waits until the controller has heard of a command, or has refused it.
-func (s *randomStepper) startOperation(c model.Command) {
-	told := s.frame.Notices.Seq()
-	if kill, ok := c.(model.KillBroker); ok {
-		s.killBroker(kill.Broker)
-	} else {
-		s.onCommand(c)
-	}
-	_, mayBeRefused := c.(model.RunElection)
-	s.waitFor(fmt.Sprintf("an effect of %#v", c), func() bool {
-		return s.frame.At != nil || (mayBeRefused && s.frame.Notices.Seq() > told)
-	})
-}
-
-// setStepSize also waits for a forecast that knows the brokers which are registered now.
-func (s *randomStepper) setStepSize(size model.Grain) {
-	s.adoptStepSize(size)
-	s.waitFor("the forecast", func() bool {
-		f := s.frame.Forecast
-		return f != nil && f.Step.Grain == size && !s.brokersChangedSince(f)
-	})
-	s.dirty = true
-}
-
-// brokersChangedSince reports whether a broker has registered or left since a forecast was made.
-func (s *randomStepper) brokersChangedSince(f *model.Forecast) (changed bool) {
-	if f.Records[0].Before == nil { // it was made without znodes
-		return true
-	}
-	then, _ := znodes.Of(f.Records[0].Before)
-	znodes.Diff(&then, new(s.lab.Cluster().Store().Znodes()), func(z model.Znode) {
-		changed = changed || path.Dir(z.Path) == model.BrokerIDsPath
-	})
-	return changed
 }
 
 func listsBrokers(r *model.Record) bool {

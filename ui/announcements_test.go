@@ -9,13 +9,10 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/app"
 	"kstate/internal/lab"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/znodes"
 	"kstate/model"
-	"kstate/ui/internal/facts"
-	"kstate/ui/internal/words"
 )
 
 // Random operations are stepped at the default size. Each → may change in ZooKeeper, and send to the brokers, only
@@ -53,87 +50,6 @@ func TestAStepDoesOnlyWhatWasAnnounced(t *testing.T) {
 			}
 		})
 	}
-}
-
-type randomStepper struct {
-	*operator
-	lab            *app.Lab
-	random         *rand.Rand
-	received       *receivedRequests
-	panePositions  map[stepLayout]string     // where they were at the first step, by the width of the screen
-	operationStart int                       // the first record of the operation
-	firstGraphs    map[string][]graphCapture // the first ones of the operation, by story
-
-	alwaysRejectWrite bool // one write of every election
-
-	// These are nil unless the oracles themselves are tested.
-	onStep      func(takenStep)
-	onViolation func(text string)
-}
-
-// violationf reports what an oracle has found.
-func (s *randomStepper) violationf(format string, args ...any) {
-	s.t.Helper()
-	if s.onViolation == nil {
-		s.t.Fatalf(format, args...)
-	}
-	s.onViolation(fmt.Sprintf(format, args...))
-}
-
-// startRandomOperation does something to the cluster, and waits until the controller has heard of it or has refused it.
-func (s *randomStepper) startRandomOperation(round int) {
-	v := s.frame.Cluster()
-	var topics []string
-	for t := range v.Topics() {
-		topics = append(topics, t.Name)
-	}
-	broker, told := s.random.Int32N(4)+1, s.frame.Notices.Seq()
-	var c model.Command
-	switch kind := s.random.IntN(11); {
-	case kind < 4 && !v.IsLiveOrShuttingDown(broker):
-		s.onCommand(model.StartBroker{Broker: broker})
-	case kind < 3:
-		s.killBroker(broker)
-	case kind < 4:
-		s.onCommand(model.ShutDownBroker{Broker: broker})
-	case kind < 5 || topics == nil:
-		c = model.CreateTopic{Topic: fmt.Sprint("new", round), Assignment: [][]int32{{broker, broker%4 + 1}}}
-	case kind < 6:
-		c = model.DeleteTopic{Topic: pickOne(s.random, topics)}
-	case kind < 7:
-		s.onCommand(model.Reassign{TopicPartition: model.TP(pickOne(s.random, topics), 0), Target: []int32{broker, broker%4 + 1}})
-	case kind < 8:
-		s.onCommand(model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{broker}})
-	case kind < 9:
-		s.onCommand(model.MoveLeaders{Goal: model.NamedLeader, Leader: broker, Unclean: true, Scope: model.Scope{Subject: words.TopicSubject(pickOne(s.random, topics))}})
-	default:
-		c = model.RunElection{Strategy: pickOne(s.random, model.Strategies), Scope: model.Scope{Subject: words.TopicSubject(pickOne(s.random, topics))}}
-	}
-	if c != nil {
-		s.tryCommand(c)
-	}
-	s.waitFor("an effect of the operation", func() bool { return s.frame.At != nil || s.frame.Notices.Seq() > told })
-}
-
-func (s *randomStepper) killBroker(broker int32) {
-	session := s.lab.Cluster().Cluster().Broker(broker).SessionID()
-	s.tryCommand(model.KillBroker{Broker: broker})
-	s.lab.Cluster().Store().Expire(session)
-}
-
-// tryCommand ignores a refusal: the operations are chosen blindly.
-func (s *randomStepper) tryCommand(c model.Command) { _, _ = s.lab.Session().Execute(s.t.Context(), c) }
-
-// waitForNextStep waits for the answers of the brokers that are up.
-func (s *randomStepper) waitForNextStep() bool {
-	awaited := func(c model.Channel) bool {
-		b := facts.BrokerOf(s.frame, c.Broker)
-		return c.Depth > 0 && c.Connected && b != nil && b.State == model.BrokerLive
-	}
-	s.waitFor("a pause", func() bool {
-		return s.frame.Run == model.Paused && (s.frame.At != nil || !slices.ContainsFunc(s.frame.Channels, awaited))
-	})
-	return s.frame.At != nil
 }
 
 var (
