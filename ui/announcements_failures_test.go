@@ -13,7 +13,7 @@ import (
 	"kstate/model"
 )
 
-// This file is the part of TestAStepDoesOnlyWhatWasAnnounced that rejects writes, and reads the grid and the status row.
+// This file is the part of TestStepDoesOnlyWhatWasAnnounced that rejects writes, and reads the grid and the status row.
 
 // maybeRejectWrite now and then makes ZooKeeper reject a state znode that the next step is about to write, and returns its path.
 func (s *randomStepper) maybeRejectWrite() (path string) {

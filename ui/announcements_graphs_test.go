@@ -2,6 +2,7 @@ package ui
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"kstate/model"
@@ -9,127 +10,178 @@ import (
 	"kstate/ui/internal/graph"
 )
 
-// This file is the part of TestAStepDoesOnlyWhatWasAnnounced that looks at the graphs.
+// These oracles of TestStepDoesOnlyWhatWasAnnounced read the state graphs of the Step view, which have a
+// box for each state and an edge for each transition. Before a step, exactly the edges that it will take
+// must be lit as "next". Afterwards they must be lit as "last". The boxes must not move.
 
+// stepViewSizes has one terminal for the small layout of the Step view, and one for the large layout.
 var stepViewSizes = []terminalSize{{80, 24}, {120, 36}}
 
-// graphCapture is what the graphs show at one size.
+// A graphCapture is what the graphs show at one terminal size.
 type graphCapture struct {
-	text       string
-	boxCorners string               // the places of their corners
-	edges      map[graph.Edge]style // all that are drawn
+	text       string               // the whole screen
+	boxCorners string               // the coordinates of each box's upper left corner
+	edges      map[graph.Edge]style // the style of each edge that is drawn
 }
 
-// captureGraphsAtEachSize draws the screen at each of steppedSizes.
-func (s *randomStepper) captureGraphsAtEachSize() (list []graphCapture) {
-	w, h := s.w, s.h
+// captureGraphsAtEachSize returns a capture for each of stepViewSizes.
+func (s *randomStepper) captureGraphsAtEachSize() []graphCapture {
+	defer s.resize(s.w, s.h)
+	var captures []graphCapture
 	for _, size := range stepViewSizes {
 		s.resize(size.w, size.h)
-		list = append(list, s.captureGraphs())
+		captures = append(captures, s.captureGraphs())
 	}
-	s.resize(w, h)
-	return list
+	return captures
 }
 
+// captureGraphs draws the screen, which must show the Step view, and reads its graphs.
 func (s *screen) captureGraphs() graphCapture {
-	p := graphCapture{text: s.text(), edges: map[graph.Edge]style{}}
+	capture := graphCapture{text: s.text(), edges: map[graph.Edge]style{}}
+	cells := cellsOf(&s.canvas)
+
+	// The graphs' coordinates start at the heading of the partition graph, near the left edge.
 	origin := -1
-	for i, c := range cellsOf(&s.canvas) {
-		if c.Text == "┌" {
-			p.boxCorners += fmt.Sprint(i%s.w, ",", i/s.w, " ")
+	for i, cell := range cells {
+		x, y := i%s.w, i/s.w
+		if cell.Text == "┌" {
+			capture.boxCorners += fmt.Sprintf("%d,%d ", x, y)
 		}
-		if origin < 0 && i%s.w <= 1 && c == (canvas.Cell{Text: "P", Style: heading}) {
+		if origin < 0 && x <= 1 && cell == (canvas.Cell{Text: "P", Style: heading}) {
 			origin = i
 		}
 	}
-	pair := s.graphs.pair
-	for drawing, at := range map[*graph.Picture]graph.Point{pair.Partitions: {}, pair.Replicas: pair.ReplicasAt} {
-		for e, path := range drawing.Edges {
+
+	// Take each edge's style from its arrowhead.
+	readEdges := func(picture *graph.Picture, offset graph.Point) {
+		for edge, path := range picture.Edges {
 			head := path[len(path)-1]
-			p.edges[e] = cellsOf(&s.canvas)[origin+(at.Y+head.Y)*s.w+at.X+head.X].Style
+			capture.edges[edge] = cells[origin+(offset.Y+head.Y)*s.w+offset.X+head.X].Style
 		}
 	}
-	return p
+	readEdges(s.graphs.pair.Partitions, graph.Point{})
+	readEdges(s.graphs.pair.Replicas, s.graphs.pair.ReplicasAt)
+	return capture
 }
 
-// takenEdges are those of some records, as far as they are about a topic, or with "" about any.
-func takenEdges(h model.HistoryView, from int, topic string) (taken map[graph.Edge]bool, effects bool) {
-	taken = map[graph.Edge]bool{}
-	for n := from; n < h.End(); n++ {
-		effects = effects || (h.Record(n).IsEffect() && !h.Record(n).Passed)
-		if t, ok := graph.TransitionOf(h.Record(n).Step); ok && !t.Refused && (topic == "" || t.Subject.Topic == topic) {
-			taken[t.Edge] = true
+// checkLitEdges compares the edges that were lit before and after a step with the step's records.
+func (s *randomStepper) checkLitEdges(step takenStep) {
+	history := s.frame.History
+	if !step.writeDisturbed {
+		taken := edgesTaken(recordsFrom(history, step.firstRecord), step.topic)
+		for _, capture := range step.graphsBefore {
+			s.checkNextEdges(capture, taken)
 		}
 	}
-	return taken, effects
+
+	if step.topic != s.following.Topic() {
+		return // the graphs have switched to another topic
+	}
+	hadEffect := slices.ContainsFunc(recordsFrom(history, step.firstRecord), func(r *model.Record) bool {
+		return r.IsEffect() && !r.Passed
+	})
+	takenInPhase := edgesTaken(recordsFrom(history, phaseStart(history, step.firstRecord)), step.topic)
+	for _, capture := range step.graphsAfter {
+		describesNoStep := strings.Contains(capture.text, "Last ━  No step yet") ||
+			strings.Contains(capture.text, "Last ━  Read the state")
+		if describesNoStep {
+			s.checkLastEdges(capture, nil)
+		} else if hadEffect { // otherwise the screen still describes an earlier step
+			s.checkLastEdges(capture, takenInPhase)
+		}
+	}
 }
 
-// phaseStart returns from, or the first record of its phase if a pause has interrupted that phase.
-func phaseStart(h model.HistoryView, from int) int {
-	n := from
-	for n < h.End() && !h.Record(n).IsEffect() {
+func (s *randomStepper) checkNextEdges(before graphCapture, want map[graph.Edge]bool) {
+	for edge, style := range before.edges {
+		if isLit := style == nextEdge; isLit != want[edge] {
+			s.violationf("%s: lit as next: %t, want %t\n%s", graph.EdgeText(edge), isLit, want[edge], before.text)
+		}
+	}
+}
+
+func (s *randomStepper) checkLastEdges(after graphCapture, want map[graph.Edge]bool) {
+	for edge, style := range after.edges {
+		if style == nextEdge {
+			continue // this style hides the other
+		}
+		if isLit := style == lastEdge; isLit != want[edge] {
+			s.violationf("%s: lit as last: %t, want %t\n%s", graph.EdgeText(edge), isLit, want[edge], after.text)
+		}
+	}
+}
+
+// recordsFrom returns the history's records from the given index on.
+func recordsFrom(history model.HistoryView, first int) []*model.Record {
+	var records []*model.Record
+	for n := first; n < history.End(); n++ {
+		records = append(records, history.Record(n))
+	}
+	return records
+}
+
+// edgesTaken returns the edges of the valid transitions in records for one topic, or for all if topic is "".
+func edgesTaken(records []*model.Record, topic string) map[graph.Edge]bool {
+	taken := map[graph.Edge]bool{}
+	for _, r := range records {
+		transition, ok := graph.TransitionOf(r.Step)
+		if ok && !transition.Refused && (topic == "" || transition.Subject.Topic == topic) {
+			taken[transition.Edge] = true
+		}
+	}
+	return taken
+}
+
+// phaseStart returns firstRecord, or an earlier index if a pause has interrupted that record's phase.
+func phaseStart(history model.HistoryView, firstRecord int) int {
+	n := firstRecord
+	for n < history.End() && !history.Record(n).IsEffect() {
 		n++
 	}
-	for n > h.First && n < h.End() && !h.Record(n).BeginsPhase {
+	for n > history.First && n < history.End() && !history.Record(n).BeginsPhase {
 		n--
 	}
-	return min(n, from)
+	return min(n, firstRecord)
 }
 
-// checkEdges holds the edges that were lit before a key, and those that are after it, against the records of its step.
-func (s *randomStepper) checkEdges(before, after []graphCapture, from int, topic string, raced bool) {
-	taken, effects := takenEdges(s.frame.History, from, topic)
-	ofPhase, _ := takenEdges(s.frame.History, phaseStart(s.frame.History, from), topic)
-	for i := range stepViewSizes {
-		if !raced {
-			s.checkAnnouncedEdges(before[i], taken)
-		}
-		namesNone := strings.Contains(after[i].text, "Last ━  No step yet") || strings.Contains(after[i].text, "Last ━  Read the state")
-		if !effects && !namesNone || topic != s.following.Topic() { // Last is as it was, or is of another story
-			continue
-		}
-		for e, st := range after[i].edges {
-			if want := ofPhase[e] && !namesNone; (st == lastEdge) != want && st != nextEdge {
-				s.violationf("%s is lit: %t, and was taken: %t\n%s", graph.EdgeText(e), st == lastEdge, ofPhase[e], after[i].text)
-			}
-		}
+// resetBoxPositions marks the start of an operation, whose boxes may be in new positions.
+func (s *randomStepper) resetBoxPositions() {
+	s.operationStart = s.frame.History.End()
+	s.firstGraphs = map[string][]graphCapture{}
+}
+
+// checkBoxPositions checks that the boxes are where they were when the operation first showed the same
+// subject. It can show several, because a deletion may resume, and an earlier operation may have late effects.
+func (s *randomStepper) checkBoxPositions(captures []graphCapture) {
+	subject := fmt.Sprint(s.showsDeletionQueue(), s.following.Topic())
+	if request := s.shownRequest(); request != nil {
+		subject += fmt.Sprint(request.Kind)
 	}
-}
+	if s.firstGraphs[subject] == nil {
+		s.firstGraphs[subject] = captures
+	}
 
-func (s *randomStepper) checkAnnouncedEdges(before graphCapture, taken map[graph.Edge]bool) {
-	for e, st := range before.edges {
-		if (st == nextEdge) != taken[e] {
-			s.violationf("%s was announced: %t, and taken: %t\n%s", graph.EdgeText(e), st == nextEdge, taken[e], before.text)
+	for i, first := range s.firstGraphs[subject] {
+		if captures[i].boxCorners != first.boxCorners {
+			s.violationf("the boxes have moved from:\n%s\nto:\n%s", first.text, captures[i].text)
 		}
 	}
 }
 
-// checkBoxPositions holds that the boxes are where they were in the other pictures of their story. An operation may have
-// several: a deletion can go on after it, and an earlier operation can have late effects.
-func (s *randomStepper) checkBoxPositions(pictures []graphCapture) {
-	key := fmt.Sprint(s.showsDeletionQueue(), s.following.Topic())
-	if r := s.shownRequest(); r != nil {
-		key += fmt.Sprint(r.Kind)
-	}
-	if s.firstGraphs[key] == nil {
-		s.firstGraphs[key] = pictures
-	}
-	for i, first := range s.firstGraphs[key] {
-		if pictures[i].boxCorners != first.boxCorners {
-			s.violationf("the boxes have moved:\n%s\n%s", first.text, pictures[i].text)
-		}
-	}
-}
-
-// checkBoxPositionsInHistory steps back through the phases of an operation, and returns to the present.
+// checkBoxPositionsInHistory steps back through the phases of an operation, as long as it shows a single
+// subject other than a deletion. It then returns to the present.
 func (s *randomStepper) checkBoxPositionsInHistory() {
-	for n := s.frame.History.End() - 1; n >= s.operationStart && len(s.firstGraphs) == 1 && !s.showsDeletionQueue(); n-- {
+	for n := s.frame.History.End() - 1; n >= s.operationStart; n-- {
+		if len(s.firstGraphs) != 1 || s.showsDeletionQueue() {
+			break
+		}
 		if r := s.frame.History.Record(n); r.BeginsPhase && !r.Passed {
 			s.pressKeys("left")
 			s.waitFor("an earlier phase", func() bool { return s.frame.Moment() <= n })
 			s.checkBoxPositions(s.captureGraphsAtEachSize())
 		}
 	}
+
 	s.pressKeys(".")
 	s.waitFor("the present", func() bool { return s.frame.Past == nil })
 }

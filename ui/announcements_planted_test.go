@@ -12,7 +12,7 @@ import (
 	"kstate/model"
 )
 
-// The oracles of TestAStepDoesOnlyWhatWasAnnounced read sentences, because those are what it tests. Here they get real
+// The oracles of TestStepDoesOnlyWhatWasAnnounced read sentences, because those are what it tests. Here they get real
 // steps with one thing falsified. So rewording a sentence cannot switch off an oracle unnoticed.
 
 // falsifications are keyed by a pattern of the fault that they must cause, at one step or another.
@@ -31,13 +31,13 @@ var falsifications = map[string]func(*takenStep){
 	`without NO WAY BACK, .* ISR`:   func(x *takenStep) { x.warnings.withForecast = false },
 	`has taken a warning away`:      func(x *takenStep) { x.warnings.withoutForecast = true },
 	`only the forecast shows`:       func(x *takenStep) { x.warnings.withoutForecast = false },
-	`^\S+ has changed:`:             func(x *takenStep) { x.panes.znodes = nil },
+	`Writes does not list it`:       func(x *takenStep) { x.panes.znodes = nil },
 	`has changed from`:              func(x *takenStep) { x.before, x.after = x.after, x.before },
-	`have not changed`:              func(x *takenStep) { x.after = x.before },
+	`which did not change`:          func(x *takenStep) { x.after = x.before },
 	`was sent`:                      func(x *takenStep) { x.panes.requests = nil },
 	`were not sent`:                 func(x *takenStep) { x.sent = nil },
-	`was announced: false`:          func(x *takenStep) { x.graphsBefore = x.graphsAfter },
-	`is lit: true`:                  func(x *takenStep) { x.graphsAfter = x.graphsBefore },
+	`lit as next: false`:            func(x *takenStep) { x.graphsBefore = x.graphsAfter },
+	`lit as last: true`:             func(x *takenStep) { x.graphsAfter = x.graphsBefore },
 }
 
 const plantedScenario = `brokers 4

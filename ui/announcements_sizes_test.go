@@ -15,7 +15,7 @@ import (
 	"kstate/ui/internal/graph"
 )
 
-// This file is the part of TestAStepDoesOnlyWhatWasAnnounced that tries all step sizes, and the warnings of a loss.
+// This file is the part of TestStepDoesOnlyWhatWasAnnounced that tries all step sizes, and the warnings of a loss.
 
 // The random operations reach this case only with some timings. The new replica joins the ISR and is elected in one event.
 func TestAReassignmentThatEndsInOneStepIsNoLoss(t *testing.T) {
@@ -92,7 +92,7 @@ func (s *randomStepper) finishWithSizes(sizes ...model.Grain) {
 			s.violationf("%v were sent:\n%s", sent, warnings.screen)
 		}
 		for _, p := range pictures {
-			s.checkAnnouncedEdges(p, taken)
+			s.checkNextEdges(p, taken)
 		}
 	}
 	// A step that leaves the controller idle would go on with the next answer of a broker.

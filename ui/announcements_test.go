@@ -21,7 +21,7 @@ import (
 // stepped with a random size for each key. Each step is also shown without its forecast. Some writes conflict or are
 // rejected, and the grid and the status row must then claim no leader that ZooKeeper lacks. Transitions that
 // fail must appear on the graphs.
-func TestAStepDoesOnlyWhatWasAnnounced(t *testing.T) {
+func TestStepDoesOnlyWhatWasAnnounced(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(rounds.Tiered(2, 8, 100)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
@@ -123,10 +123,11 @@ func (s *randomStepper) checkStep(x takenStep) {
 	s.checkWarnings(x.warnings, &x.stepEffects)
 	s.checkElections(x.elections, x.after)
 	if !x.writeDisturbed {
-		s.checkPanes(x.panes, &x.stepEffects)
+		s.checkWritesPane(x.panes, &x.stepEffects)
+		s.checkSendsPane(x.panes, &x.stepEffects)
 	}
 	s.checkFailures(x.graphsAfter)
-	s.checkEdges(x.graphsBefore, x.graphsAfter, x.firstRecord, x.topic, x.writeDisturbed)
+	s.checkLitEdges(x)
 }
 
 // znodesBeforeReports returns the znodes after the step that began at a record, without the ISR reports that it has
