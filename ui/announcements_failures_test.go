@@ -223,3 +223,30 @@ func TestFailedElectionIsMarkedAtFullSpeed(t *testing.T) {
 
 	o.play("V|1|~3 leaders will change|y|~2 leaders changed|idle|4|~✗1|1|~✗1")
 }
+
+// maybeCauseConflict sometimes rewrites a state znode that the next step is about to write, so that the
+// controller gets BADVERSION and has to retry. It reports whether it did.
+func (s *randomStepper) maybeCauseConflict(announcement string) bool {
+	call := s.nextStateWrite()
+	isRetry := strings.Contains(announcement, "retry")
+	if call == nil || isRetry || !s.disturbsWrites() || s.random.IntN(4) > 0 {
+		return false
+	}
+
+	path := pickOne(s.random, call.Ops).Path
+	data, _, _ := s.store().Get(path)
+	s.tryCommand(model.WriteZnode{Path: path, Data: data})
+	return true
+}
+
+// nextStateWrite returns the next step if it writes the states of partitions, or else nil.
+func (s *randomStepper) nextStateWrite() *model.Call {
+	call, ok := s.frame.At.(*model.Call)
+	if !ok || call.Purpose != "update_state" {
+		return nil
+	}
+	return call
+}
+
+// disturbsWrites reports whether writes fail at random. They don't while the oracles are being tested.
+func (s *randomStepper) disturbsWrites() bool { return s.onStep == nil }

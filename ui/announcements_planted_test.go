@@ -17,27 +17,27 @@ import (
 
 // falsifications are keyed by a pattern of the fault that they must cause, at one step or another.
 var falsifications = map[string]func(*takenStep){
-	`^unannounced: \S+ has changed`: func(x *takenStep) { x.announcement = "" },
-	`is gone`:                       func(x *takenStep) { x.announcement = "Deletes 1 znode" },
-	`has a new leader`:              func(x *takenStep) { x.announcement = "Then " + x.announcement },
-	`has lost its leader`:           func(x *takenStep) { x.announcement += " Updates the ISR" },
-	`an election was unclean`:       func(x *takenStep) { x.announcement = strings.Replace(x.announcement, "NO WAY BACK", "Writes 1 ", 1) },
-	`no election was unclean`:       func(x *takenStep) { x.announcement += " NO WAY BACK" },
-	`the states of .* have changed`: func(x *takenStep) { x.after = x.before },
-	`it has written`:                func(x *takenStep) { x.after = x.before },
-	`^unannounced: .*StopReplica`:   func(x *takenStep) { x.announcement = "Then " + x.announcement },
-	`requests went to`:              func(x *takenStep) { x.sent = nil },
-	`without NO WAY BACK, a log`:    func(x *takenStep) { x.warnings.withForecast = false },
-	`without NO WAY BACK, .* ISR`:   func(x *takenStep) { x.warnings.withForecast = false },
-	`has taken a warning away`:      func(x *takenStep) { x.warnings.withoutForecast = true },
-	`only the forecast shows`:       func(x *takenStep) { x.warnings.withoutForecast = false },
-	`Writes does not list it`:       func(x *takenStep) { x.panes.znodes = nil },
-	`has changed from`:              func(x *takenStep) { x.before, x.after = x.after, x.before },
-	`which did not change`:          func(x *takenStep) { x.after = x.before },
-	`was sent`:                      func(x *takenStep) { x.panes.requests = nil },
-	`were not sent`:                 func(x *takenStep) { x.sent = nil },
-	`lit as next: false`:            func(x *takenStep) { x.graphsBefore = x.graphsAfter },
-	`lit as last: true`:             func(x *takenStep) { x.graphsAfter = x.graphsBefore },
+	`no write was announced`:          func(x *takenStep) { x.announcement = "" },
+	`is gone`:                         func(x *takenStep) { x.announcement = "Deletes 1 znode" },
+	`has a new leader`:                func(x *takenStep) { x.announcement = "Then " + x.announcement },
+	`has lost its leader`:             func(x *takenStep) { x.announcement += " Updates the ISR" },
+	`an election was unclean`:         func(x *takenStep) { x.announcement = strings.Replace(x.announcement, "NO WAY BACK", "Writes 1 ", 1) },
+	`no election was unclean`:         func(x *takenStep) { x.announcement += " NO WAY BACK" },
+	`the election changed the states`: func(x *takenStep) { x.after = x.before },
+	`the election wrote`:              func(x *takenStep) { x.after = x.before },
+	`not announced: .*StopReplica`:    func(x *takenStep) { x.announcement = "Then " + x.announcement },
+	`requests went to`:                func(x *takenStep) { x.sent = nil },
+	`without NO WAY BACK, a log`:      func(x *takenStep) { x.warnings.withForecast = false },
+	`without NO WAY BACK, .* ISR`:     func(x *takenStep) { x.warnings.withForecast = false },
+	`has taken a warning away`:        func(x *takenStep) { x.warnings.withoutForecast = true },
+	`only the forecast shows`:         func(x *takenStep) { x.warnings.withoutForecast = false },
+	`Writes does not list it`:         func(x *takenStep) { x.panes.znodes = nil },
+	`has changed from`:                func(x *takenStep) { x.before, x.after = x.after, x.before },
+	`which did not change`:            func(x *takenStep) { x.after = x.before },
+	`was sent`:                        func(x *takenStep) { x.panes.requests = nil },
+	`were not sent`:                   func(x *takenStep) { x.sent = nil },
+	`lit as next: false`:              func(x *takenStep) { x.graphsBefore = x.graphsAfter },
+	`lit as last: true`:               func(x *takenStep) { x.graphsAfter = x.graphsBefore },
 }
 
 const plantedScenario = `brokers 4
@@ -66,7 +66,7 @@ func TestEachOracleOfAnnouncementsCanFail(t *testing.T) {
 			s.checkStep(x)
 		}
 	}
-	unseen := []*regexp.Regexp{saysOnlyISR, saysNoEffect, namesZnode} // phrases that an oracle forbids at some steps
+	unseen := []*regexp.Regexp{announcesISRChange, saysNoEffect, announcesBareZnode} // phrases that an oracle forbids at some steps
 	see := func(text string) {
 		unseen = slices.DeleteFunc(unseen, func(phrase *regexp.Regexp) bool { return phrase.MatchString(text) })
 	}
@@ -95,7 +95,7 @@ func TestEachOracleOfAnnouncementsCanFail(t *testing.T) {
 		s.startOperation(c)
 		for s.waitForNextStep() {
 			s.setStepSize(model.IOGrain) // only at this size does Next name a znode
-			see(announcedRows.FindStringSubmatch(s.text())[1])
+			see(nextAndEffect.FindStringSubmatch(s.text())[1])
 			s.stepAndCheck()
 		}
 	}

@@ -121,16 +121,16 @@ func (s *randomStepper) foreseeableRecords(held *model.Frame) (records []*model.
 
 // checkEffectRow holds the sentences against the panes.
 func (s *randomStepper) checkEffectRow(screen string, panes announcedPanes) {
-	effect := announcedRows.FindStringSubmatch(screen)[2]
+	effect := nextAndEffect.FindStringSubmatch(screen)[2]
 	if strings.Contains(effect, "NO WAY BACK") {
 		return
 	}
-	writes := saysWrite.MatchString(effect) || strings.Contains(effect, "Completes the deletion")
+	writes := announcesWrite.MatchString(effect) || strings.Contains(effect, "Completes the deletion")
 	refuses := strings.Contains(effect, "Fails to write")
 	if refuses != strings.Contains(panes.text, "refused") {
 		s.violationf("only one of Effect and Writes has a refusal:\n%s", screen)
 	}
-	if writes != writeRow.MatchString(panes.text) || saysRequests.MatchString(effect) != (len(panes.requests) > 0) {
+	if writes != writeRow.MatchString(panes.text) || announcesRequests.MatchString(effect) != (len(panes.requests) > 0) {
 		s.violationf("the row Effect and the panes differ:\n%s", screen)
 	}
 }
@@ -169,7 +169,7 @@ var saysRestUnknown = regexp.MustCompile(`step is unknown|; rest unknown`)
 var saysNoEffect = regexp.MustCompile(`nothing is`)
 
 func (s *randomStepper) checkSaysUnknown(screen string) {
-	rows := announcedRows.FindStringSubmatch(screen)
+	rows := nextAndEffect.FindStringSubmatch(screen)
 	if !saysRestUnknown.MatchString(rows[1]) || saysNoEffect.MatchString(rows[2]) {
 		s.violationf("the sentences claim to know the whole step without a forecast:\n%s", screen)
 	}
