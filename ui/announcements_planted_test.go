@@ -58,7 +58,7 @@ func TestEachOracleOfAnnouncementsCanFail(t *testing.T) {
 
 	missed := map[string]func(takenStep){
 		`Effect and the panes differ`: func(x takenStep) { s.checkEffectRow(x.warnings.screen, announcedPanes{}) },
-		`claim to know the whole`:     func(x takenStep) { s.checkSaysUnknown(x.warnings.screen) },
+		`claim to know the whole`:     func(x takenStep) { s.checkAdmitsMissingForecast(x.warnings.screen) },
 	}
 	for fault, falsify := range falsifications {
 		missed[fault] = func(x takenStep) {
@@ -66,7 +66,7 @@ func TestEachOracleOfAnnouncementsCanFail(t *testing.T) {
 			s.checkStep(x)
 		}
 	}
-	unseen := []*regexp.Regexp{announcesISRChange, saysNoEffect, announcesBareZnode} // phrases that an oracle forbids at some steps
+	unseen := []*regexp.Regexp{announcesISRChange, claimsNoEffect, announcesBareZnode} // phrases that an oracle forbids at some steps
 	see := func(text string) {
 		unseen = slices.DeleteFunc(unseen, func(phrase *regexp.Regexp) bool { return phrase.MatchString(text) })
 	}
