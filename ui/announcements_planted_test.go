@@ -2,42 +2,62 @@ package ui
 
 import (
 	"maps"
-	"math/rand/v2"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
-	"kstate/internal/lab"
 	"kstate/model"
 )
 
-// The oracles of TestStepDoesOnlyWhatWasAnnounced read sentences, because those are what it tests. Here they get real
-// steps with one thing falsified. So rewording a sentence cannot switch off an oracle unnoticed.
+// The oracles of TestStepDoesOnlyWhatWasAnnounced match the screen's wording, so a reworded sentence could
+// switch one off unnoticed. This test gives them real steps with one detail falsified. Each falsification
+// must cause its violation at some step.
+func TestEachOracleOfAnnouncementsCanFail(t *testing.T) {
+	t.Parallel()
+	s := startStepper(t, "planted", plantedScenario, stepperRandom(1))
+	s.play(pauseInStepView)
 
-// falsifications are keyed by a pattern of the fault that they must cause, at one step or another.
-var falsifications = map[string]func(*takenStep){
-	`no write was announced`:          func(x *takenStep) { x.announcement = "" },
-	`is gone`:                         func(x *takenStep) { x.announcement = "Deletes 1 znode" },
-	`has a new leader`:                func(x *takenStep) { x.announcement = "Then " + x.announcement },
-	`has lost its leader`:             func(x *takenStep) { x.announcement += " Updates the ISR" },
-	`an election was unclean`:         func(x *takenStep) { x.announcement = strings.Replace(x.announcement, "NO WAY BACK", "Writes 1 ", 1) },
-	`no election was unclean`:         func(x *takenStep) { x.announcement += " NO WAY BACK" },
-	`the election changed the states`: func(x *takenStep) { x.after = x.before },
-	`the election wrote`:              func(x *takenStep) { x.after = x.before },
-	`not announced: .*StopReplica`:    func(x *takenStep) { x.announcement = "Then " + x.announcement },
-	`requests went to`:                func(x *takenStep) { x.sent = nil },
-	`without NO WAY BACK, a log`:      func(x *takenStep) { x.warnings.withForecast = false },
-	`without NO WAY BACK, .* ISR`:     func(x *takenStep) { x.warnings.withForecast = false },
-	`has taken a warning away`:        func(x *takenStep) { x.warnings.withoutForecast = true },
-	`only the forecast shows`:         func(x *takenStep) { x.warnings.withoutForecast = false },
-	`Writes does not list it`:         func(x *takenStep) { x.panes.znodes = nil },
-	`has changed from`:                func(x *takenStep) { x.before, x.after = x.after, x.before },
-	`which did not change`:            func(x *takenStep) { x.after = x.before },
-	`was sent`:                        func(x *takenStep) { x.panes.requests = nil },
-	`were not sent`:                   func(x *takenStep) { x.sent = nil },
-	`lit as next: false`:              func(x *takenStep) { x.graphsBefore = x.graphsAfter },
-	`lit as last: true`:               func(x *takenStep) { x.graphsAfter = x.graphsBefore },
+	// The oracles forbid these phrases at some steps, so they must appear at others.
+	unseenPhrases := []*regexp.Regexp{announcesISRChange, claimsNoEffect, announcesBareZnode}
+	markSeen := func(text string) {
+		unseenPhrases = slices.DeleteFunc(unseenPhrases, func(phrase *regexp.Regexp) bool { return phrase.MatchString(text) })
+	}
+	undetected := s.falsifiedChecks()
+	s.onStep = func(step takenStep) {
+		markSeen(step.announcement)
+		for wantViolation, check := range undetected {
+			if s.reportsViolation(wantViolation, check, step) {
+				delete(undetected, wantViolation)
+			}
+		}
+	}
+
+	operations := []model.Command{
+		model.DeleteTopic{Topic: "orders"},
+		model.KillBroker{Broker: 4}, // a follower
+		model.KillBroker{Broker: 3}, // the leader of two partitions
+		model.KillBroker{Broker: 1}, // the leader of one partition
+		model.KillBroker{Broker: 2},
+		model.StartBroker{Broker: 1}, // it is elected uncleanly for visits-0
+	}
+	for _, command := range operations {
+		s.resetBoxPositions()
+		s.startOperation(command)
+		for s.waitForNextStep() {
+			s.setStepSize(model.IOGrain) // only at this size does Next name a znode
+			next, _ := s.nextAndEffectRows(s.text())
+			markSeen(next)
+			s.stepAndCheck()
+		}
+	}
+
+	if len(undetected) > 0 {
+		t.Errorf("no oracle reported these violations: %q", slices.Sorted(maps.Keys(undetected)))
+	}
+	if len(unseenPhrases) > 0 {
+		t.Errorf("these phrases never appeared: %q", unseenPhrases)
+	}
 }
 
 const plantedScenario = `brokers 4
@@ -48,58 +68,67 @@ start:
  wait idle
 `
 
-func TestEachOracleOfAnnouncementsCanFail(t *testing.T) {
-	t.Parallel()
-	wire := &receivedRequests{}
-	o, l := startScenarioWith(t, lab.Options{OnBrokerEvent: wire.record}, "planted", plantedScenario)
-	o.resize(200, 40)
-	o.play("4|space|~PAUSED")
-	s := &randomStepper{operator: o, lab: l, random: rand.New(rand.NewPCG(1, 57)), received: wire}
+// stepFalsifications maps a pattern for a violation's message to a change that must cause it.
+var stepFalsifications = map[string]func(step *takenStep){
+	// The sentences. A new first word hides the verb with which an announcement starts.
+	`no write was announced`:           func(step *takenStep) { step.announcement = "" },
+	`its removal was not announced`:    func(step *takenStep) { step.announcement = "Deletes 1 znode" },
+	`no election was announced`:        func(step *takenStep) { step.announcement = "Then " + step.announcement },
+	`not announced: .*StopReplica`:     func(step *takenStep) { step.announcement = "Then " + step.announcement },
+	`only an ISR change was announced`: func(step *takenStep) { step.announcement += " Updates the ISR" },
+	`but no election was unclean`:      func(step *takenStep) { step.announcement += " NO WAY BACK" },
+	`the election changed the states`:  func(step *takenStep) { step.after = step.before },
+	`the election wrote`:               func(step *takenStep) { step.after = step.before },
+	`requests went to`:                 func(step *takenStep) { step.sent = nil },
+	`but there was no warning`: func(step *takenStep) {
+		step.announcement = strings.Replace(step.announcement, "NO WAY BACK", "Writes 1 ", 1)
+	},
 
-	missed := map[string]func(takenStep){
-		`Effect and the panes differ`: func(x takenStep) { s.checkEffectRow(x.warnings.screen, announcedPanes{}) },
-		`claim to know the whole`:     func(x takenStep) { s.checkAdmitsMissingForecast(x.warnings.screen) },
+	// The warnings.
+	`without NO WAY BACK, a log`:  func(step *takenStep) { step.warnings.withForecast = false },
+	`without NO WAY BACK, .* ISR`: func(step *takenStep) { step.warnings.withForecast = false },
+	`has taken a warning away`:    func(step *takenStep) { step.warnings.withoutForecast = true },
+	`only the forecast shows`:     func(step *takenStep) { step.warnings.withoutForecast = false },
+
+	// The panes.
+	`Writes does not list it`:   func(step *takenStep) { step.panes.znodes = nil },
+	`Writes lists other fields`: func(step *takenStep) { step.before, step.after = step.after, step.before },
+	`which did not change`:      func(step *takenStep) { step.after = step.before },
+	`Sends does not list it`:    func(step *takenStep) { step.panes.requests = nil },
+	`which were not sent`:       func(step *takenStep) { step.sent = nil },
+
+	// The graphs.
+	`lit as next: false`: func(step *takenStep) { step.graphsBefore = step.graphsAfter },
+	`lit as last: true`:  func(step *takenStep) { step.graphsAfter = step.graphsBefore },
+}
+
+// falsifiedChecks returns functions that run oracles on a falsified copy of a step, keyed like stepFalsifications.
+func (s *randomStepper) falsifiedChecks() map[string]func(takenStep) {
+	// checkStep does not run these two oracles. The first gets empty panes, and the second a screen that
+	// does have a forecast.
+	checks := map[string]func(takenStep){
+		`Effect and the panes differ`: func(step takenStep) { s.checkEffectRow(step.warnings.screen, announcedPanes{}) },
+		`claim to know the whole`:     func(step takenStep) { s.checkAdmitsMissingForecast(step.warnings.screen) },
 	}
-	for fault, falsify := range falsifications {
-		missed[fault] = func(x takenStep) {
-			falsify(&x)
-			s.checkStep(x)
+	for wantViolation, falsify := range stepFalsifications {
+		checks[wantViolation] = func(step takenStep) {
+			falsify(&step)
+			s.checkStep(step)
 		}
 	}
-	unseen := []*regexp.Regexp{announcesISRChange, claimsNoEffect, announcesBareZnode} // phrases that an oracle forbids at some steps
-	see := func(text string) {
-		unseen = slices.DeleteFunc(unseen, func(phrase *regexp.Regexp) bool { return phrase.MatchString(text) })
-	}
-	s.onStep = func(x takenStep) {
-		see(x.announcement)
-		for fault, check := range missed {
-			s.onViolation = func(text string) {
-				headline, _, _ := strings.Cut(text, "\n")
-				if regexp.MustCompile(fault).MatchString(headline) {
-					delete(missed, fault)
-				}
-			}
-			check(x)
-		}
-		s.onViolation = nil
-	}
-	for _, c := range []model.Command{
-		model.DeleteTopic{Topic: "orders"},
-		model.KillBroker{Broker: 4}, // a follower
-		model.KillBroker{Broker: 3}, // the leader of two partitions
-		model.KillBroker{Broker: 1}, // of one
-		model.KillBroker{Broker: 2},
-		model.StartBroker{Broker: 1}, // it is elected uncleanly for visits-0
-	} {
-		s.firstGraphs = map[string][]graphCapture{}
-		s.startOperation(c)
-		for s.waitForNextStep() {
-			s.setStepSize(model.IOGrain) // only at this size does Next name a znode
-			see(nextAndEffect.FindStringSubmatch(s.text())[1])
-			s.stepAndCheck()
+	return checks
+}
+
+// reportsViolation runs check on step, and reports whether the first line of any violation matches pattern.
+func (s *randomStepper) reportsViolation(pattern string, check func(takenStep), step takenStep) bool {
+	found := false
+	s.onViolation = func(message string) {
+		firstLine, _, _ := strings.Cut(message, "\n")
+		if regexp.MustCompile(pattern).MatchString(firstLine) {
+			found = true
 		}
 	}
-	if len(missed) > 0 || len(unseen) > 0 {
-		t.Errorf("faults that no oracle has found: %q\nphrases that never appear: %q", slices.Sorted(maps.Keys(missed)), unseen)
-	}
+	check(step)
+	s.onViolation = nil
+	return found
 }
