@@ -2,135 +2,134 @@ package ui
 
 import (
 	"fmt"
-	"slices"
 	"testing"
 
 	"kstate/engine"
 	"kstate/model"
 )
 
-// newLargeCluster has that many partitions, in topics of a hundred.
+// These benchmarks draw the work of a real controller (see simCluster) on 100,000 partitions.
+
+// newLargeCluster returns three brokers and that many partitions, in topics of 100. Broker 1 leads all of them.
 func newLargeCluster(partitions int) *simCluster {
-	s := newSimClusterWith(func(s *simCluster) {
+	cluster := newSimClusterWith(func(s *simCluster) {
 		s.recorder.disabled = true
-		for id := range int32(3) {
-			s.startBroker(id + 1)
-		}
+		s.startBrokers(3)
 		for i := range partitions / 100 {
-			s.createTopic(fmt.Sprintf("topic-%05d", i), slices.Repeat([][]int32{{1, 2, 3}}, 100)...)
+			s.createTopic(numberedTopic(i), onThreeBrokers(100)...)
 		}
 	})
-	s.history = model.NewHistory(1 << 30)
-	return s
+	cluster.history = model.NewHistory(ampleHistoryBytes)
+	return cluster
 }
 
-// electAll runs an election of all partitions up to its write.
-func (s *simCluster) electAll() {
-	s.Push(&model.OperatorElects{Strategy: model.OfflineStrategy, Partitions: engine.PartitionsOf(s.engine.View(), model.Subject{})})
+// startElectionOfAll runs an election of all partitions, and stops before its write.
+func (s *simCluster) startElectionOfAll() {
+	all := engine.PartitionsOf(s.engine.View(), model.Subject{})
+	s.Push(&model.OperatorElects{Strategy: model.OfflineStrategy, Partitions: all})
 	s.runUntil(isWrite)
 }
 
-// BenchmarkElection100000 steps through an election of 100,000 partitions: the controller's work, the history, and
-// the Step view before and after the write. "paused" is each further frame before the write.
+// BenchmarkElection100000 steps through an election of 100,000 partitions.
+//
+//	step     the controller's work, its history, and the Step view before and after the write
+//	paused   each further frame while the controller is paused before the write
 func BenchmarkElection100000(b *testing.B) {
-	s := newLargeCluster(100_000)
-	defer s.engine.Close()
-	screen := newScreen(s.frameWithoutFindings(), 160, 50).showView("Step")
-	show := func() {
-		screen.setFrame(s.frameWithoutFindings())
-		screen.draw()
-	}
+	cluster := newLargeCluster(100_000)
+	defer cluster.engine.Close()
+	s := newScreen(cluster.frameWithoutFindings(), 160, 50).showView("Step")
+
 	b.Run("step", func(b *testing.B) {
 		b.ReportAllocs()
 		for b.Loop() {
-			s.electAll()
-			show()
-			s.runUntilIdle()
-			show()
+			cluster.startElectionOfAll()
+			s.drawFrame(cluster.frameWithoutFindings())
+			cluster.runUntilIdle()
+			s.drawFrame(cluster.frameWithoutFindings())
 		}
 	})
-	s.electAll()
-	show()
+
+	cluster.startElectionOfAll()
+	s.drawFrame(cluster.frameWithoutFindings())
 	b.Run("paused", func(b *testing.B) {
 		b.ReportAllocs()
 		for b.Loop() {
-			show()
+			s.drawFrame(cluster.frameWithoutFindings())
 		}
 	})
 }
 
-func TestAPausedFrameDoesNotGrowWithTheElection(t *testing.T) {
-	allocations := func(partitions int) float64 {
-		s := newLargeCluster(partitions)
-		defer s.engine.Close()
-		s.electAll()
-		screen := newScreen(s.frameWithoutFindings(), 160, 50).showView("Step")
-		return testing.AllocsPerRun(2, func() {
-			screen.setFrame(s.frameWithoutFindings())
-			screen.draw()
-		})
+func TestPausedFrameAllocationsDoNotGrowWithElection(t *testing.T) {
+	allocationsPerFrame := func(partitions int) float64 {
+		cluster := newLargeCluster(partitions)
+		defer cluster.engine.Close()
+		cluster.startElectionOfAll()
+		s := newScreen(cluster.frameWithoutFindings(), 160, 50).showView("Step")
+		return testing.AllocsPerRun(2, func() { s.drawFrame(cluster.frameWithoutFindings()) })
 	}
-	if few, many := allocations(300), allocations(3000); many > few*1.2 {
-		t.Errorf("%.0f allocations for 300 partitions, and %.0f for 3,000", few, many)
+
+	small := allocationsPerFrame(300)
+	large := allocationsPerFrame(3000)
+
+	if large > small*1.2 {
+		t.Errorf("got %.0f allocations for 3,000 partitions, want at most 20%% more than the %.0f for 300", large, small)
 	}
 }
 
-// BenchmarkDeath100000 draws the frames of a broker's death among 100,000 partitions. Each has 3,000 new records.
+// BenchmarkDeath100000 draws frames while the controller handles the death of a broker that leads
+// 100,000 partitions. Each frame has 3,000 new records.
 func BenchmarkDeath100000(b *testing.B) {
-	s := newLargeCluster(100_000)
-	defer s.engine.Close()
+	cluster := newLargeCluster(100_000)
+	defer cluster.engine.Close()
 	var frames []*model.Frame
-	s.killBroker(1).runUntil(func(model.Step) bool {
-		if s.stepCount%3000 == 0 {
-			f := s.frameWithoutFindings()
+	cluster.killBroker(1).runUntil(func(model.Step) bool {
+		if cluster.stepCount%3000 == 0 {
+			f := cluster.frameWithoutFindings()
 			f.Run = model.Running
 			frames = append(frames, f)
 		}
 		return false
 	})
-	for _, v := range []string{"Home", "Step"} {
-		b.Run(v, func(b *testing.B) {
-			var screen *screen
-			for i := 0; b.Loop(); i++ {
-				if i%len(frames) == 0 {
-					screen = newScreen(nil, 160, 50).showView(v)
-				}
-				screen.setFrame(frames[i%len(frames)])
-				screen.draw()
-			}
-		})
+
+	for _, view := range []string{"Home", "Step"} {
+		b.Run(view, func(b *testing.B) { benchmarkFrameSequence(b, view, frames) })
 	}
 }
 
-// BenchmarkSteppedDeath100000 draws the frames at each stop of a broker's death among 100,000 partitions. "forecast" is the
-// work for one stop, which runs beside the screen.
+// BenchmarkSteppedDeath100000 steps through the same broker death, and measures each stop.
+//
+//	forecast N   the forecast for stop N, which the real program computes in the background
+//	frame N      a frame of the Step view at that stop
 func BenchmarkSteppedDeath100000(b *testing.B) {
-	s := newLargeCluster(100_000)
-	defer s.engine.Close()
-	s.recorder.disabled = false
-	s.engine.TraceOrigins()
+	cluster := newLargeCluster(100_000)
+	defer cluster.engine.Close()
+	cluster.recorder.disabled = false // a forecast needs the recording
+	cluster.engine.TraceOrigins()
+
 	stop := 0
-	s.killBroker(1).runUntil(func(at model.Step) bool {
-		if !s.history.BeginsPhase(at) {
-			return false
+	cluster.killBroker(1).runUntil(func(next model.Step) bool {
+		if cluster.history.BeginsPhase(next) {
+			stop++
+			benchmarkStop(b, cluster, stop)
 		}
-		stop++
-		f := s.frameWithoutFindings()
-		b.Run(fmt.Sprint("forecast ", stop), func(b *testing.B) {
-			for b.Loop() {
-				f.Forecast = s.forecast(*f)
-			}
-			if f.Forecast.Unknown != "" {
-				b.Fatal(f.Forecast.Unknown)
-			}
-		})
-		b.Run(fmt.Sprint("frame ", stop), func(b *testing.B) {
-			screen := newScreen(f, 160, 50).showView("Step")
-			for b.Loop() {
-				screen.setFrame(f)
-				screen.draw()
-			}
-		})
 		return false
+	})
+}
+
+func benchmarkStop(b *testing.B, cluster *simCluster, stop int) {
+	f := cluster.frameWithoutFindings()
+	b.Run(fmt.Sprint("forecast ", stop), func(b *testing.B) {
+		for b.Loop() {
+			f.Forecast = cluster.forecast(*f)
+		}
+		if f.Forecast.Unknown != "" {
+			b.Fatalf("the forecast failed: %s", f.Forecast.Unknown)
+		}
+	})
+	b.Run(fmt.Sprint("frame ", stop), func(b *testing.B) {
+		s := newScreen(f, 160, 50).showView("Step")
+		for b.Loop() {
+			s.drawFrame(f)
+		}
 	})
 }
