@@ -126,7 +126,8 @@ func (s *randomStepper) checkElections(shown shownElections, tree *znodes.Tree) 
 		case wasRejected && !failedAfterElection:
 			s.violationf("the grid hides the rejection of %s:\n%s", tp, shown.screen)
 		case claim.isElected && !isLeader && state.Leader != model.NoLeader:
-			s.violationf("the grid has broker %s as the new leader of %s, want %d:\n%s", claim.broker, tp, state.Leader, shown.screen)
+			s.violationf("the grid has broker %s as the new leader of %s, want %d:\n%s",
+				claim.broker, tp, state.Leader, shown.screen)
 		}
 	}
 

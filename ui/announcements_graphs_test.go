@@ -93,19 +93,19 @@ func (s *randomStepper) checkLitEdges(step takenStep) {
 }
 
 func (s *randomStepper) checkNextEdges(before graphCapture, want map[graph.Edge]bool) {
-	for edge, style := range before.edges {
-		if isLit := style == nextEdge; isLit != want[edge] {
+	for edge, edgeStyle := range before.edges {
+		if isLit := edgeStyle == nextEdge; isLit != want[edge] {
 			s.violationf("%s: lit as next: %t, want %t\n%s", graph.EdgeText(edge), isLit, want[edge], before.text)
 		}
 	}
 }
 
 func (s *randomStepper) checkLastEdges(after graphCapture, want map[graph.Edge]bool) {
-	for edge, style := range after.edges {
-		if style == nextEdge {
+	for edge, edgeStyle := range after.edges {
+		if edgeStyle == nextEdge {
 			continue // this style hides the other
 		}
-		if isLit := style == lastEdge; isLit != want[edge] {
+		if isLit := edgeStyle == lastEdge; isLit != want[edge] {
 			s.violationf("%s: lit as last: %t, want %t\n%s", graph.EdgeText(edge), isLit, want[edge], after.text)
 		}
 	}

@@ -147,7 +147,8 @@ func (s *randomStepper) checkWritesPane(panes announcedPanes, effects *stepEffec
 
 		oldData := effects.before.Znode(z.Path).Data
 		if !z.Missing && !slices.Equal(listedFields(fields), changedFields(oldData, z.Data)) {
-			s.violationf("%s has changed from %s to %s, but Writes lists other fields:\n%s", z.Path, oldData, z.Data, panes.text)
+			s.violationf("%s has changed from %s to %s, but Writes lists other fields:\n%s",
+				z.Path, oldData, z.Data, panes.text)
 		}
 	})
 	if len(unchanged) > 0 {

@@ -21,7 +21,9 @@ func TestEachOracleOfAnnouncementsCanFail(t *testing.T) {
 	// The oracles forbid these phrases at some steps, so they must appear at others.
 	unseenPhrases := []*regexp.Regexp{announcesISRChange, claimsNoEffect, announcesBareZnode}
 	markSeen := func(text string) {
-		unseenPhrases = slices.DeleteFunc(unseenPhrases, func(phrase *regexp.Regexp) bool { return phrase.MatchString(text) })
+		unseenPhrases = slices.DeleteFunc(unseenPhrases, func(phrase *regexp.Regexp) bool {
+			return phrase.MatchString(text)
+		})
 	}
 	undetected := s.falsifiedChecks()
 	s.onStep = func(step takenStep) {

@@ -16,11 +16,11 @@ import (
 // the next step in words. Next says what the controller will do, such as "Elect broker 1 for orders-0",
 // and Effect says what follows, such as "Writes to ZooKeeper". A step must do nothing that they omit.
 
-// nextAndEffect matches the two rows. Effect may be missing.
-var nextAndEffect = regexp.MustCompile(`(?m)^ Next ═  ([^│\n]*)[^\n]*\n(?: Effect +([^│\n]*))?`)
+// nextRowsPattern matches the two rows. Effect may be missing.
+var nextRowsPattern = regexp.MustCompile(`(?m)^ Next ═  ([^│\n]*)[^\n]*\n(?: Effect +([^│\n]*))?`)
 
-// The wordings by which the rows announce something. TestEachOracleOfAnnouncementsCanFail checks that
-// they are still in use.
+// The wordings by which the rows announce something. announcements_planted_test.go guards against
+// rewording that would switch off an oracle.
 var (
 	announcesWrite = regexp.MustCompile(`^Remove znodes|Writes to ZooKeeper|Fails to write to ZooKeeper|` +
 		`(Writes|Deletes) \d+ |(leader|leader epoch|ISRs?) in ZooKeeper|NO WAY BACK +Records`)
@@ -40,7 +40,7 @@ var (
 
 // nextAndEffectRows returns the text of the two rows on a screen.
 func (s *randomStepper) nextAndEffectRows(screen string) (next, effect string) {
-	match := nextAndEffect.FindStringSubmatch(screen)
+	match := nextRowsPattern.FindStringSubmatch(screen)
 	if match == nil {
 		s.t.Fatalf("the screen has no row Next:\n%s", screen)
 	}
@@ -139,7 +139,11 @@ func (e *stepEffects) electionMismatch(changed []model.TopicPartition) string {
 	tp, _ := model.ParseTopicPartition(match[2])
 	before, _ := partitionStateIn(e.before, tp)
 	after, _ := partitionStateIn(e.after, tp)
-	got := []string{itoa(after.Leader), tp.String(), itoa(before.LeaderEpoch), itoa(after.LeaderEpoch), model.JoinIDs(after.ISR)}
+	got := []string{
+		itoa(after.Leader), tp.String(),
+		itoa(before.LeaderEpoch), itoa(after.LeaderEpoch),
+		model.JoinIDs(after.ISR),
+	}
 	want := match[1:]
 	if !slices.Equal(got, want) || len(changed) != 1 {
 		return fmt.Sprintf("the election wrote %v and changed %v, want %v and only that partition", got, changed, want)

@@ -133,7 +133,9 @@ func (e *stepEffects) isReassignedAway(tp model.TopicPartition, broker int32) bo
 	}
 	before := assignmentIn(e.before)
 	after := assignmentIn(e.after)
-	wasRemoved := len(after.Replicas) > 0 && !slices.Contains(after.Replicas, broker) // one event can be a whole reassignment
+
+	// One event can be a whole reassignment.
+	wasRemoved := len(after.Replicas) > 0 && !slices.Contains(after.Replicas, broker)
 	return slices.Contains(before.Removing, broker) || wasRemoved
 }
 

@@ -150,7 +150,8 @@ func BenchmarkObservedDeletion100000(b *testing.B) {
 					tp := model.TP(numberedTopic(deletedTopics-1), int32(i%topicSize))
 					cluster.PutLeadership(tp, new(*cluster.Leadership(tp)))
 					replica := model.Replica{TopicPartition: tp, Broker: 1}
-					appendInferred(history, &model.MoveReplica{Replica: replica, From: model.OnlineReplica, To: model.OfflineReplica})
+					step := &model.MoveReplica{Replica: replica, From: model.OnlineReplica, To: model.OfflineReplica}
+					appendInferred(history, step)
 
 					f := *base
 					f.View = history.WithDeletions(cluster.Freeze())
@@ -182,7 +183,8 @@ func observedDeletions(topics, deletedTopics, topicSize int) (*model.Cluster, *m
 		})
 		for n := range int32(topicSize) {
 			tp := model.TP(name, n)
-			appendInferred(history, &model.MovePartition{TopicPartition: tp, From: model.OfflinePartition, To: model.NonExistentPartition})
+			step := &model.MovePartition{TopicPartition: tp, From: model.OfflinePartition, To: model.NonExistentPartition}
+			appendInferred(history, step)
 		}
 		appendInferred(history, &model.Mark{Topic: name, Set: model.DeletionStarted, On: true})
 	}

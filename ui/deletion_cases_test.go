@@ -131,8 +131,9 @@ func TestPastAndJournalShowWhatObserverShowed(t *testing.T) {
 		c := newDeletionChecker(t, 0)
 		c.apply(killBroker(3))
 		withdrawRequest := removeZnode(model.DeleteTopicPath("orders"))
+		changes := []clusterChange{deleteOrders, moveController, withdrawRequest, moveController, deleteOrders}
 		var shown []*model.Frame // after each change
-		for _, change := range []clusterChange{deleteOrders, moveController, withdrawRequest, moveController, deleteOrders} {
+		for _, change := range changes {
 			c.apply(change)
 			shown = append(shown, c.observer.frame)
 		}
@@ -165,7 +166,8 @@ func TestPastAndJournalShowWhatObserverShowed(t *testing.T) {
 func deletionStateOfOrders(view *model.View) string {
 	orders := view.Topic("orders")
 	return fmt.Sprintf("partitions by state %v, replicas by state %v, queued %t, started %t",
-		orders.PartitionCounts, orders.ReplicaCounts, view.IsQueued("orders"), view.TopicsWithDeletionStarted.Has("orders"))
+		orders.PartitionCounts, orders.ReplicaCounts,
+		view.IsQueued("orders"), view.TopicsWithDeletionStarted.Has("orders"))
 }
 
 // Each case falsifies a part of the observer's frame, which an oracle must notice.

@@ -114,7 +114,8 @@ func (c *deletionChecker) readDeletion(s *manualScreen, topic string) shownDelet
 
 	for label, counts := range graphCountsByLabel(census) {
 		if inspected[label] != counts {
-			c.violationf("%s: for %s in %q, the graphs show %q, but Inspect %q", f.Mode, topic, label, counts, inspected[label])
+			c.violationf("%s: for %s in %q, the graphs show %q, but Inspect %q",
+				f.Mode, topic, label, counts, inspected[label])
 		}
 	}
 	isStartedInInspect := inspected["deletion started"] == "yes "

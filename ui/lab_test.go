@@ -117,7 +117,8 @@ func TestFixOnCopyLeavesObservedClusterAlone(t *testing.T) {
 	t.Parallel()
 	text, _ := script.Text("deletion-dead-broker")
 	_, live := startScenario(t, "live", text)
-	conn, err := source.Connect(context.Background(), zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
+	readOnly := zkwatch.Options{Servers: live.Cluster().Addr(), Gate: zkwatch.ReadOnly()}
+	conn, err := source.Connect(context.Background(), readOnly)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -98,7 +98,8 @@ func startDefaultLab(t *testing.T) *operator {
 // startReplay opens the recorded ZooKeeper data of a real Kafka cluster at the given time.
 func startReplay(t *testing.T, at string) *operator {
 	data := userfile.Path("../internal/debug/replay/testdata/kafka-3.9.2/zookeeper")
-	backend, err := app.ReplayScreen(t.Context(), replay.PastOptions{Data: []userfile.Source{data}, At: at}, labTimeOptions)
+	options := replay.PastOptions{Data: []userfile.Source{data}, At: at}
+	backend, err := app.ReplayScreen(t.Context(), options, labTimeOptions)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -103,7 +103,9 @@ func (s *randomStepper) startRandomOperation(round int) {
 		s.tryCommand(model.RunElection{Strategy: pickOne(s.random, model.Strategies), Scope: anyTopicScope()})
 	}
 
-	s.waitFor("an effect of the operation", func() bool { return s.frame.At != nil || s.frame.Notices.Seq() > lastNotice })
+	s.waitFor("an effect of the operation", func() bool {
+		return s.frame.At != nil || s.frame.Notices.Seq() > lastNotice
+	})
 }
 
 // riskyCommands returns commands that lose records, which random operations seldom do. They affect a

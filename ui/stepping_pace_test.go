@@ -42,7 +42,7 @@ func TestStopsDoNotDependOnThePace(t *testing.T) {
 				o.stepThrough(c.command)
 				o.waitForStop()
 				for result := regexp.MustCompile(c.result); o.frame.At != nil; {
-					list = append(list, answeringBroker.ReplaceAllString(nextAndEffect.FindStringSubmatch(o.text())[1], ""))
+					list = append(list, answeringBroker.ReplaceAllString(nextRowsPattern.FindStringSubmatch(o.text())[1], ""))
 					time.Sleep(reading)
 					o.pressKeys("right")
 					o.waitFor("a stop or the result", func() bool {
