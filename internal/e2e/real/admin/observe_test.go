@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -264,9 +263,6 @@ func pictureOfPane(text string) string {
 	p.Queued = queuedInPane(text)
 	return p.String()
 }
-
-// queueRow matches a row of the deletion queue. A narrow pane has no progress bar.
-var queueRow = regexp.MustCompile(`[► ] (\S+)  [▰▱~ ]*[\d?]+ of \d+  +(\w+)`)
 
 // queuedInPane reads the topics in the deletion queue.
 func queuedInPane(text string) string {
