@@ -17,138 +17,192 @@ import (
 	"kstate/model"
 )
 
-// day is an operator who changes a real cluster while producers write to it. ZooKeeper and the producers judge.
-type day struct {
-	*realtest.Prover
-	*clitest.Changer
-	t          *testing.T
-	hasRequest bool // the release has the requests of Kafka 2.4
-}
-
+// On new and old releases, an operator does a day's routine work with kstate while a producer
+// writes to the topic "orders". ZooKeeper must show each change, and no record may be lost.
 func TestRealOperatorsDayOnReleases(t *testing.T) {
 	newest := realkafka.Require(t, realkafka.Versions[0])
 	for _, version := range append([]string{newest.Version}, realkafka.Unrecorded...) {
 		t.Run(version, func(t *testing.T) {
-			c := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{ZooKeeper: realkafka.StartZooKeeper(t, newest).Addr,
-				BrokerConf: map[string]string{"delete.topic.enable": "true", "zookeeper.session.timeout.ms": "12000", "replica.lag.time.max.ms": "10000"}})
-			d := &day{Prover: &realtest.Prover{T: t, Cluster: c, Down: map[int32]bool{}}, Changer: clitest.NewChanger(t, c.Connect()), t: t, hasRequest: version >= "2.4"}
-			orders := d.Topic("orders", nil, 1, 2)
-			d.drainsAndRestores()
-			d.deletesWhileABrokerIsDown()
-			d.electsPreferred()
-			d.controls(orders)
-			d.recoversAndRetires()
-			orders.Succeeds()
-			orders.CheckLosses(&model.Remedy{})
+			cluster := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{
+				ZooKeeper: realkafka.StartZooKeeper(t, newest).Addr,
+				BrokerConf: map[string]string{
+					"delete.topic.enable":          "true",
+					"zookeeper.session.timeout.ms": "12000",
+					"replica.lag.time.max.ms":      "10000",
+				},
+			})
+			day := &operatorsDay{
+				t:                t,
+				brokers:          &realtest.Prover{T: t, Cluster: cluster, Down: map[int32]bool{}},
+				kstate:           clitest.NewChanger(t, cluster.Connect()),
+				hasAdminRequests: version >= "2.4",
+			}
+			producer := day.brokers.Topic("orders", nil, 1, 2) // replicas on brokers 1 and 2
+
+			// Each task starts from the state that the previous one left.
+			day.drainAndRestoreBroker()
+			day.deleteTopicWhileBrokerIsDown()
+			day.electAndReassign()
+			day.runKstateAsController(producer)
+			day.recoverFromLostBroker()
+
+			producer.Succeeds()
+			producer.CheckLosses(&model.Remedy{}) // an empty remedy permits no loss
 		})
 	}
 }
 
-// eventually repeats a command until it exits with 0: the leaders of old releases report changes of an ISR late.
-func (d *day) eventually(line string) {
+type operatorsDay struct {
+	t       *testing.T
+	brokers *realtest.Prover // starts and stops brokers, and reads partition 0 of a topic from ZooKeeper
+	kstate  *clitest.Changer
+
+	// hasAdminRequests is whether the release has the election and reassignment requests of Kafka 2.4.
+	hasAdminRequests bool
+}
+
+func (d *operatorsDay) drainAndRestoreBroker() {
+	d.mustRun("topics create clicks --partitions 3 --replication-factor 3")
+	d.retryUntilOK("audit --ask-brokers")
+	d.retryUntilOK("check --if-down 1 --ask-brokers")
+
+	orderFile := filepath.Join(d.t.TempDir(), "order.json")
+	d.mustRun("elect drain --broker 1 --save " + orderFile)
+	d.mustHaveLeader("orders", 2)
+
+	d.mustRun("elect restore " + orderFile)
+	d.mustHaveLeader("orders", 1)
+}
+
+func (d *operatorsDay) deleteTopicWhileBrokerIsDown() {
+	d.mustRun("topics create spare --replica-assignment 3:2")
+	d.brokers.Stop(3)
+	d.brokers.AwaitISR("spare", 2)
+
+	// The deletion has to wait, and "kstate why" names the remedy.
+	d.kstate.JSON(clitest.ExitFound, "topics delete clicks --timeout 10s")
+	why := d.brokers.Why("topic clicks", "--ask-brokers")
+	if want := "start broker 3"; !strings.Contains(why.Out, want) {
+		d.t.Fatalf("why topic clicks: got %+v, want %q in the output", why, want)
+	}
+
+	d.brokers.Start(3)
+	wait.For(d.t, "the deletion", func() bool {
+		_, _, replicas := d.brokers.Partition0("clicks")
+		return replicas == nil
+	})
+	d.brokers.AwaitISR("spare", 2, 3)
+	d.retryUntilOK("audit --ask-brokers")
+}
+
+func (d *operatorsDay) electAndReassign() {
+	const useZnodes = "--ask-brokers instead of --bootstrap-server"
+
+	d.mustHaveLeader("spare", 2)
+	d.runViaBroker("elect run --all", useZnodes)
+	d.retryUntilOK("elect run --all --ask-brokers --yes --audit-log " + d.kstate.Log)
+	d.mustHaveLeader("spare", 3)
+
+	d.runViaBroker("reassign --topic spare --partition 0 --replicas 3,2,1", useZnodes)
+	d.mustRun("reassign --topic spare --replication-factor 3 --ask-brokers")
+	d.brokers.AwaitISR("spare", 1, 2, 3)
+	d.mustRun("topics delete spare")
+}
+
+func (d *operatorsDay) runKstateAsController(producer *realtest.Writer) {
+	cluster := d.brokers.Cluster
+	controller := realtest.TakeControl(d.t, cluster, "--take-over", "--override", "zookeeper.session.timeout.ms=12000")
+	controller.Says(time.Minute, "is the controller, epoch")
+
+	d.mustRun("topics create visits --replica-assignment 1:2:3,2:3:1")
+	d.mustRun("topics delete visits")
+
+	// Restart the leader of "orders", and elect it again.
+	d.brokers.Stop(1)
+	d.brokers.AwaitISR("orders", 2)
+	producer.Succeeds()
+	d.brokers.Start(1)
+	d.brokers.AwaitISR("orders", 1, 2)
+	d.retryUntilOK("elect run --all --yes --audit-log " + d.kstate.Log)
+	d.mustHaveLeader("orders", 1)
+
+	// Hand the role back to a broker.
+	controller.Signal(syscall.SIGTERM)
+	if err := controller.Ends(); err != nil {
+		d.t.Fatal(err)
+	}
+	realtest.AwaitController(d.t, cluster, func(id int32) bool { return slices.Contains(cluster.IDs(), id) })
+	d.retryUntilOK("audit --ask-brokers")
+}
+
+func (d *operatorsDay) recoverFromLostBroker() {
+	// Lose broker 3 while it has the only in-sync replica of "ledger".
+	d.mustRun("topics create ledger --replica-assignment 3:2")
+	d.brokers.Stop(2)
+	d.brokers.AwaitISR("ledger", 3)
+	d.brokers.Stop(3)
+	d.brokers.Start(2)
+	d.brokers.AwaitISR("orders", 1, 2)
+
+	d.runViaBroker("elect run --strategy unclean --all", model.UncleanSetting)
+	if !d.hasAdminRequests {
+		// The unclean election was rejected, so let broker 2 catch up and lead the normal way.
+		d.brokers.Start(3)
+		d.brokers.AwaitISR("ledger", 2, 3)
+		d.brokers.Stop(3)
+		d.brokers.AwaitISR("ledger", 2)
+	}
+	d.mustHaveLeader("ledger", 2)
+
+	d.mustRun("reassign --replace-broker 3")
+	d.brokers.AwaitReplicas("ledger", 1, 2)
+	d.retryUntilOK("audit --ask-brokers")
+}
+
+func (d *operatorsDay) mustRun(command string) {
 	d.t.Helper()
-	var o clitest.Output
-	defer func() { d.t.Logf("%s\n%s%s", line, o.Out, o.Err) }()
-	wait.For(d.t, line, func() bool {
-		if o = clitest.Kstate(d.t, append(strings.Fields(line), "--zookeeper", d.Addr)...); o.Code != clitest.ExitOK {
+	d.kstate.JSON(clitest.ExitOK, command)
+}
+
+// retryUntilOK repeats a command until it succeeds, because the leaders of old releases report ISR
+// changes late.
+func (d *operatorsDay) retryUntilOK(command string) {
+	d.t.Helper()
+	var last clitest.Output
+	defer func() { d.t.Logf("%s\n%s%s", command, last.Out, last.Err) }()
+
+	wait.For(d.t, command, func() bool {
+		last = clitest.Kstate(d.t, append(strings.Fields(command), "--zookeeper", d.kstate.Addr)...)
+		if last.Code != clitest.ExitOK {
 			time.Sleep(time.Second)
+			return false
 		}
-		return o.Code == clitest.ExitOK
+		return true
 	})
 }
 
-func (d *day) isLedBy(topic string, want int32) {
+// runViaBroker runs a command with --bootstrap-server. If the release lacks the request for that,
+// kstate must reject the plan and suggest wantAlternative.
+func (d *operatorsDay) runViaBroker(command, wantAlternative string) {
 	d.t.Helper()
-	if leader, _, _ := d.Partition0(topic); leader != want {
-		d.t.Fatalf("%s-0 is led by %d, want %d", topic, leader, want)
+	command += " --bootstrap-server " + d.brokers.Cluster.Bootstrap()
+	if d.hasAdminRequests {
+		d.mustRun(command)
+		return
+	}
+
+	report := d.kstate.JSON(clitest.ExitError, command+" --dry-run")
+	if got := report.Plan.Verdict; got != "refused" {
+		d.t.Fatalf("%s: got verdict %q, want refused", command, got)
+	}
+	if !strings.Contains(report.Error, wantAlternative) {
+		d.t.Fatalf("%s: got error %q, want it to suggest %q", command, report.Error, wantAlternative)
 	}
 }
 
-// byRequest makes a change through a broker. A release without that request must refuse the plan, and name the other way.
-func (d *day) byRequest(line, otherWay string) {
+func (d *operatorsDay) mustHaveLeader(topic string, want int32) {
 	d.t.Helper()
-	line += " --bootstrap-server " + d.Cluster.Bootstrap()
-	if d.hasRequest {
-		d.JSON(clitest.ExitOK, line)
-	} else if r := d.JSON(clitest.ExitError, line+" --dry-run"); r.Plan.Verdict != "refused" || !strings.Contains(r.Error, otherWay) {
-		d.t.Fatalf("%s: %s", line, r.Error)
+	if got, _, _ := d.brokers.Partition0(topic); got != want {
+		d.t.Fatalf("%s-0 is led by %d, want %d", topic, got, want)
 	}
-}
-
-func (d *day) drainsAndRestores() {
-	d.JSON(clitest.ExitOK, "topics create clicks --partitions 3 --replication-factor 3")
-	d.eventually("audit --ask-brokers")
-	d.eventually("check --if-down 1 --ask-brokers")
-	order := filepath.Join(d.t.TempDir(), "order.json")
-	d.JSON(clitest.ExitOK, "elect drain --broker 1 --save "+order)
-	d.isLedBy("orders", 2)
-	d.JSON(clitest.ExitOK, "elect restore "+order)
-	d.isLedBy("orders", 1)
-}
-
-func (d *day) deletesWhileABrokerIsDown() {
-	d.JSON(clitest.ExitOK, "topics create spare --replica-assignment 3:2")
-	d.Stop(3)
-	d.AwaitISR("spare", 2)
-	d.JSON(clitest.ExitFound, "topics delete clicks --timeout 10s")
-	if o := d.Why("topic clicks", "--ask-brokers"); !strings.Contains(o.Out, "start broker 3") {
-		d.t.Fatalf("%+v", o)
-	}
-	d.Start(3)
-	wait.For(d.t, "the deletion", func() bool { _, _, replicas := d.Partition0("clicks"); return replicas == nil })
-	d.AwaitISR("spare", 2, 3)
-	d.eventually("audit --ask-brokers")
-}
-
-func (d *day) electsPreferred() {
-	const byZnode = "--ask-brokers instead of --bootstrap-server"
-	d.isLedBy("spare", 2)
-	d.byRequest("elect run --all", byZnode)
-	d.eventually("elect run --all --ask-brokers --yes --audit-log " + d.Log)
-	d.isLedBy("spare", 3)
-	d.byRequest("reassign --topic spare --partition 0 --replicas 3,2,1", byZnode)
-	d.JSON(clitest.ExitOK, "reassign --topic spare --replication-factor 3 --ask-brokers")
-	d.AwaitISR("spare", 1, 2, 3)
-	d.JSON(clitest.ExitOK, "topics delete spare")
-}
-
-func (d *day) controls(orders *realtest.Writer) {
-	control := realtest.TakeControl(d.t, d.Cluster, "--take-over", "--override", "zookeeper.session.timeout.ms=12000")
-	control.Says(time.Minute, "is the controller, epoch")
-	d.JSON(clitest.ExitOK, "topics create visits --replica-assignment 1:2:3,2:3:1")
-	d.JSON(clitest.ExitOK, "topics delete visits")
-	d.Stop(1)
-	d.AwaitISR("orders", 2)
-	orders.Succeeds()
-	d.Start(1)
-	d.AwaitISR("orders", 1, 2)
-	d.eventually("elect run --all --yes --audit-log " + d.Log)
-	d.isLedBy("orders", 1)
-	control.Signal(syscall.SIGTERM)
-	if err := control.Ends(); err != nil {
-		d.t.Fatal(err)
-	}
-	realtest.AwaitController(d.t, d.Cluster, func(id int32) bool { return slices.Contains(d.Cluster.IDs(), id) })
-	d.eventually("audit --ask-brokers")
-}
-
-// recoversAndRetires loses broker 3 while it has the only replica of ledger that is in sync.
-func (d *day) recoversAndRetires() {
-	d.JSON(clitest.ExitOK, "topics create ledger --replica-assignment 3:2")
-	d.Stop(2)
-	d.AwaitISR("ledger", 3)
-	d.Stop(3)
-	d.Start(2)
-	d.AwaitISR("orders", 1, 2)
-	d.byRequest("elect run --strategy unclean --all", model.UncleanSetting)
-	if !d.hasRequest {
-		d.Start(3)
-		d.AwaitISR("ledger", 2, 3)
-		d.Stop(3)
-		d.AwaitISR("ledger", 2)
-	}
-	d.isLedBy("ledger", 2)
-	d.JSON(clitest.ExitOK, "reassign --replace-broker 3")
-	d.AwaitReplicas("ledger", 1, 2)
-	d.eventually("audit --ask-brokers")
 }

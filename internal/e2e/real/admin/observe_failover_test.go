@@ -15,101 +15,121 @@ import (
 	"kstate/internal/testkit/wait"
 )
 
-// The transitions that observe infers must be those in the controllers' own logs, and as many.
+// "kstate observe" infers state transitions from ZooKeeper alone. Across controller failovers, it
+// must report the same transitions as Kafka's controllers log, and each one equally often.
 func TestRealObserveThroughFailovers(t *testing.T) {
 	for _, version := range realkafka.Failovers {
-		t.Run(version, func(t *testing.T) { observeFailovers(t, version) })
+		t.Run(version, func(t *testing.T) { testObserveThroughFailovers(t, version) })
 	}
 }
 
-func observeFailovers(t *testing.T, version string) {
-	onlyOnline := version < "2.4" // these take other steps than kstate shows: see docs/fidelity.md
+func testObserveThroughFailovers(t *testing.T, version string) {
 	zooKeeper := realkafka.StartZooKeeper(t, realkafka.Require(t, realkafka.Versions[0]))
-	c := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{ZooKeeper: zooKeeper.Addr})
-	observer := clitest.RunBeside(t, "observe", "--headless", "--zookeeper", c.Connect(), "--state-change-log", "-")
+	cluster := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{ZooKeeper: zooKeeper.Addr})
+	observer := clitest.RunBeside(t, "observe", "--headless", "--zookeeper", cluster.Connect(), "--state-change-log", "-")
 	observer.AwaitSaid(clitest.Timeout, "kstate is following the controller")
-	controllers := realkafka.FollowLogs(c.LogPath(1), c.LogPath(2), c.LogPath(3))
+	kafkaLog := realkafka.FollowLogs(cluster.LogPath(1), cluster.LogPath(2), cluster.LogPath(3))
 
-	// The counts run through all steps, so a transition that is repeated late fails the next step.
-	logged := map[realkafka.Transition]int{}
-	inferred := map[realkafka.Transition]int{}
-	count := func(counts map[realkafka.Transition]int, log *realkafka.TransitionLog) {
-		transitions, err := log.Next()
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, x := range transitions {
-			if x.From != x.To && (!onlyOnline || x.To == "OnlinePartition") {
-				counts[x]++
-			}
-		}
-	}
-	agree := func() bool {
-		count(logged, controllers)
-		count(inferred, observer.Log)
+	// Controllers before 2.4 take other steps than kstate shows (see docs/fidelity.md).
+	onlyOnline := version < "2.4"
+
+	// The counts accumulate over all steps, so a transition that is repeated late fails the next step.
+	logged := transitionCounts{}
+	inferred := transitionCounts{}
+	countsAgree := func() bool {
+		logged.add(mustReadTransitions(t, kafkaLog), onlyOnline)
+		inferred.add(mustReadTransitions(t, observer.Log), onlyOnline)
 		return len(logged) > 0 && maps.Equal(logged, inferred)
 	}
-	realkafka.Run(t, c, failovers(t), realkafka.RunOptions{After: func(_ int, s realkafka.Step) {
-		if !wait.Within(clitest.Timeout, agree) {
-			t.Fatalf("%s: observe misses %v, and invents %v", s.Name, surplus(logged, inferred), surplus(inferred, logged))
+	afterStep := func(_ int, step realkafka.Step) {
+		if !wait.Within(clitest.Timeout, countsAgree) {
+			t.Fatalf("%s: observe misses %v, and invents %v",
+				step.Name, logged.moreFrequentThan(inferred), inferred.moreFrequentThan(logged))
 		}
-	}})
+	}
+	realkafka.Run(t, cluster, failoverScript(t), realkafka.RunOptions{After: afterStep})
 	observer.End()
-	said := string(clitest.Contents(t, observer.Err)) + string(clitest.Contents(t, observer.Out))
-	for line := range strings.Lines(said) {
+
+	output := string(clitest.Contents(t, observer.Err)) + string(clitest.Contents(t, observer.Out))
+	for line := range strings.Lines(output) {
 		if strings.Contains(line, "cannot follow") || strings.Contains(line, "NOAUTH") {
-			t.Errorf("observe says: %s", line)
+			t.Errorf("observe printed an unexpected warning: %s", line)
 		}
 	}
 }
 
-// surplus returns the transitions that a has more often than b.
-func surplus(a, b map[realkafka.Transition]int) (more []realkafka.Transition) {
-	for x, n := range a {
-		if n > b[x] {
-			more = append(more, x)
+type transitionCounts map[realkafka.Transition]int
+
+// add counts the transitions that change a state. With onlyOnline, it counts only those that bring
+// a partition online.
+func (c transitionCounts) add(transitions []realkafka.Transition, onlyOnline bool) {
+	for _, transition := range transitions {
+		if onlyOnline && transition.To != "OnlinePartition" {
+			continue
+		}
+		if transition.From != transition.To {
+			c[transition]++
 		}
 	}
-	return more
 }
 
-// failovers is a script in which the controller changes in three ways. Each broker has a partition to itself, so
-// whichever is the controller, its loss leaves one without a leader.
-func failovers(t *testing.T) []realkafka.Action {
-	var lost int32
-	isReplaced := func(s realkafka.Step) bool {
-		return s.Controller != nil && !slices.Contains(s.Brokers, strconv.Itoa(int(lost)))
-	}
-	isHealthy := func(s realkafka.Step) bool {
-		inSync := 0
-		for _, p := range s.Partitions {
-			if p.Leader > 0 {
-				inSync += len(p.ISR)
-			}
+// moreFrequentThan returns the transitions that have a higher count in c than in other.
+func (c transitionCounts) moreFrequentThan(other transitionCounts) []realkafka.Transition {
+	var transitions []realkafka.Transition
+	for transition, count := range c {
+		if count > other[transition] {
+			transitions = append(transitions, transition)
 		}
-		return s.Controller != nil && len(s.Brokers) == 3 && inSync == 9
 	}
+	return transitions
+}
+
+// failoverScript changes the controller in three ways. Each broker has a partition to itself, so
+// the loss of any controller leaves a partition without a leader.
+func failoverScript(t *testing.T) []realkafka.Action {
+	var stopped int32 // the controller that was stopped last
+
+	createTopics := func(cluster *realkafka.Cluster) {
+		cluster.CreateTopic("orders", [][]int32{{1, 2}, {2, 3}, {3, 1}}, nil)
+		cluster.CreateTopic("single", [][]int32{{1}, {2}, {3}}, nil)
+	}
+	moveController := func(cluster *realkafka.Cluster) {
+		if err := cluster.Conn.Delete(cluster.Chroot+"/controller", -1); err != nil {
+			t.Fatal(err)
+		}
+	}
+	killController := func(cluster *realkafka.Cluster) {
+		stopped = cluster.ControllerID()
+		cluster.KillBroker(stopped)
+	}
+	shutDownController := func(cluster *realkafka.Cluster) {
+		stopped = cluster.ControllerID()
+		cluster.TermBroker(stopped)
+	}
+	restartBroker := func(cluster *realkafka.Cluster) { cluster.StartBroker(stopped) }
+	isReplaced := func(step realkafka.Step) bool {
+		return step.Controller != nil && !slices.Contains(step.Brokers, strconv.Itoa(int(stopped)))
+	}
+
 	const limit = 3 * time.Minute
-	returns := realkafka.Action{Name: "it returns", Until: isHealthy, Limit: limit, Do: func(c *realkafka.Cluster) { c.StartBroker(lost) }}
 	return []realkafka.Action{
-		{Name: "topics are created", Until: isHealthy, Limit: limit, Do: func(c *realkafka.Cluster) {
-			c.CreateTopic("orders", [][]int32{{1, 2}, {2, 3}, {3, 1}}, nil)
-			c.CreateTopic("single", [][]int32{{1}, {2}, {3}}, nil)
-		}},
-		{Name: "the controller moves", Until: isHealthy, Limit: limit, Do: func(c *realkafka.Cluster) {
-			if err := c.Conn.Delete(c.Chroot+"/controller", -1); err != nil {
-				t.Fatal(err)
-			}
-		}},
-		{Name: "the controller dies", Until: isReplaced, Limit: limit, Do: func(c *realkafka.Cluster) {
-			lost = c.ControllerID()
-			c.KillBroker(lost)
-		}},
-		returns,
-		{Name: "the controller shuts down", Until: isReplaced, Limit: limit, Do: func(c *realkafka.Cluster) {
-			lost = c.ControllerID()
-			c.TermBroker(lost)
-		}},
-		returns,
+		{Name: "topics are created", Do: createTopics, Until: isHealthy, Limit: limit},
+		{Name: "the controller moves", Do: moveController, Until: isHealthy, Limit: limit},
+		{Name: "the controller dies", Do: killController, Until: isReplaced, Limit: limit},
+		{Name: "it returns", Do: restartBroker, Until: isHealthy, Limit: limit},
+		{Name: "the controller shuts down", Do: shutDownController, Until: isReplaced, Limit: limit},
+		{Name: "it returns", Do: restartBroker, Until: isHealthy, Limit: limit},
 	}
+}
+
+// isHealthy reports whether there is a controller, all three brokers are up, and all nine replicas
+// of failoverScript are in sync with a leader.
+func isHealthy(step realkafka.Step) bool {
+	inSync := 0
+	for _, partition := range step.Partitions {
+		if partition.Leader > 0 {
+			inSync += len(partition.ISR)
+		}
+	}
+	return step.Controller != nil && len(step.Brokers) == 3 && inSync == 9
 }
