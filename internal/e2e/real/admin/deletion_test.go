@@ -7,9 +7,6 @@ import (
 	"maps"
 	"strings"
 	"testing"
-	"time"
-
-	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
@@ -17,77 +14,125 @@ import (
 	"kstate/model"
 )
 
-// A deletion is blocked, inherited, cancelled and requested again. Each time, admin shows what the controller has logged.
-// There are three ZooKeeper servers and three brokers, which ask for a login.
+// A deletion is blocked by a dead broker, inherited by a new controller, cancelled and requested
+// again. At each stage, the dashboard must show the states that Kafka's controller has logged.
 func TestRealAdminFollowsAnInterruptedDeletion(t *testing.T) {
 	for _, version := range []string{"3.9.2", "2.6.3"} {
-		t.Run(version, func(t *testing.T) { followInterruptedDeletion(t, version) })
+		t.Run(version, func(t *testing.T) { testInterruptedDeletion(t, version) })
 	}
 }
 
-func followInterruptedDeletion(t *testing.T, version string) {
-	ensemble := realkafka.StartSecured(t, realkafka.Require(t, realkafka.Versions[0]), realkafka.Security{Servers: 3})
-	c := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{Login: true, ZooKeeper: strings.TrimSuffix(ensemble.Connect, "/kafka")})
-	c.CreateTopic("orders", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
-	realtest.WholeISRs(t, c, "orders")
-	producer := c.Client()
-	go func() {
-		for t.Context().Err() == nil {
-			producer.ProduceSync(t.Context(), &kgo.Record{Topic: "orders"}) // it fails once the deletion has begun
-			time.Sleep(50 * time.Millisecond)
-		}
-	}()
-	c.TermBroker(3)
-	c.WaitBrokers(1, 2)
-	logs := realkafka.FollowLogs(c.LogPath(1), c.LogPath(2))
-	pane := clitest.OpenPane(t, 120, 36, "admin", "--zookeeper", c.Connect())
-	pane.Await(clitest.Timeout, "the controller", clitest.Holding("is following the controller"))
-	pane.Keys("4")
+func testInterruptedDeletion(t *testing.T, version string) {
+	cluster := startProductionCluster(t, version)
+	cluster.CreateTopic("orders", [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, nil)
+	realtest.WholeISRs(t, cluster, "orders")
+	produceUntilTestEnds(t, cluster, "orders")
+	cluster.TermBroker(3)
+	cluster.WaitBrokers(1, 2)
 
-	logged := map[string]string{} // the last state of each partition and replica
-	t.Cleanup(func() { t.Log("the controller has logged", logged) })
-	read := func() {
-		transitions, err := logs.Next()
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, x := range transitions {
-			logged[x.Subject] = x.To
-		}
+	logged := &loggedStates{
+		t:      t,
+		log:    realkafka.FollowLogs(cluster.LogPath(1), cluster.LogPath(2)),
+		states: map[string]string{},
 	}
-	newTerm := func() { // a new controller finds the partitions offline, and logs no transition for that
-		clear(logged)
-		for n := range 3 {
-			logged[fmt.Sprint("orders-", n)] = model.OfflinePartition.String()
-		}
-	}
-	shows := func(what, absent string, words ...string) {
+	t.Cleanup(func() { t.Log("the controller has logged", logged.states) })
+
+	dashboard := clitest.OpenPane(t, 120, 36, "admin", "--zookeeper", cluster.Connect())
+	dashboard.Await(clitest.Timeout, "the controller", clitest.Holding("is following the controller"))
+	dashboard.Keys("4") // the Step view, which has the state graphs
+
+	waitForStage := func(stage deletionStage) {
 		t.Helper()
-		pane.Await(clitest.Timeout, what, func(text string) bool {
-			read()
-			want := map[string]int{}
-			for _, state := range logged {
-				want[state]++
-			}
-			got := clitest.GraphCounts(text)
-			maps.DeleteFunc(got, func(_ string, n int) bool { return n == 0 })
-			return len(logged) == 12 && maps.Equal(got, want) && clitest.Holding(words...)(text) && !strings.Contains(text, absent)
+		dashboard.Await(clitest.Timeout, stage.name, func(screen string) bool {
+			logged.update()
+			return logged.matchesGraphs(screen) && stage.matches(screen)
 		})
 	}
-	run := func(args ...string) {
+	kstate := func(args ...string) {
 		t.Helper()
-		clitest.Kstate(t, append(args, "--zookeeper", c.Connect(), "--yes")...).Check(t, clitest.ExitOK, "", "")
+		clitest.Kstate(t, append(args, "--zookeeper", cluster.Connect(), "--yes")...).Check(t, clitest.ExitOK, "", "")
 	}
 
-	read() // an earlier controller may have written the other log
-	c.Put(model.DeleteTopicPath("orders"), "")
-	shows("the blocked deletion", "? of 9", "~ 6 of 9", "broker 3", "topicsWithDeletionStarted")
-	newTerm()
-	run("controller", "move")
-	shows("the inherited deletion", "topicsWithDeletionStarted", "? of 9", "broker 3", "topicsIneligibleForDeletion")
-	newTerm()
-	run("topics", "delete", "orders", "--cancel")
-	shows("the cancellation", "topicsToBeDeleted")
-	c.Put(model.DeleteTopicPath("orders"), "")
-	shows("the second deletion", "? of 9", "~ 6 of 9", "broker 3", "topicsWithDeletionStarted")
+	// Read the logs so far now, so that an earlier controller's lines can't overwrite later states.
+	logged.update()
+
+	// The dashboard infers ("~") that six of the nine replicas are deleted.
+	cluster.Put(model.DeleteTopicPath("orders"), "")
+	waitForStage(deletionStage{
+		name:       "the blocked deletion",
+		want:       []string{"~ 6 of 9", "broker 3", "topicsWithDeletionStarted"},
+		wantAbsent: "? of 9",
+	})
+
+	// Under a new controller, the progress is unknown ("?").
+	logged.resetForNewController()
+	kstate("controller", "move")
+	waitForStage(deletionStage{
+		name:       "the inherited deletion",
+		want:       []string{"? of 9", "broker 3", "topicsIneligibleForDeletion"},
+		wantAbsent: "topicsWithDeletionStarted",
+	})
+
+	// Cancelling a deletion also moves the controller.
+	logged.resetForNewController()
+	kstate("topics", "delete", "orders", "--cancel")
+	waitForStage(deletionStage{name: "the cancellation", wantAbsent: "topicsToBeDeleted"})
+
+	cluster.Put(model.DeleteTopicPath("orders"), "")
+	waitForStage(deletionStage{
+		name:       "the second deletion",
+		want:       []string{"~ 6 of 9", "broker 3", "topicsWithDeletionStarted"},
+		wantAbsent: "? of 9",
+	})
+}
+
+// A deletionStage lists the texts that the dashboard must and must not show.
+type deletionStage struct {
+	name       string
+	want       []string
+	wantAbsent string
+}
+
+func (s deletionStage) matches(screen string) bool {
+	return clitest.Holding(s.want...)(screen) && !strings.Contains(screen, s.wantAbsent)
+}
+
+// The size of the topic "orders".
+const (
+	ordersPartitions = 3
+	ordersReplicas   = 9
+)
+
+// loggedStates tracks the states of "orders" according to the controllers' logs.
+type loggedStates struct {
+	t      *testing.T
+	log    *realkafka.TransitionLog
+	states map[string]string // the latest state of each partition and replica
+}
+
+func (l *loggedStates) update() {
+	for _, transition := range mustReadTransitions(l.t, l.log) {
+		l.states[transition.Subject] = transition.To
+	}
+}
+
+// resetForNewController forgets the old controller's states. A new controller finds the partitions
+// offline, and logs no transition for that.
+func (l *loggedStates) resetForNewController() {
+	clear(l.states)
+	for n := range ordersPartitions {
+		l.states[fmt.Sprint("orders-", n)] = model.OfflinePartition.String()
+	}
+}
+
+// matchesGraphs reports whether all states have been logged, and the graphs on the screen show the
+// same count for each.
+func (l *loggedStates) matchesGraphs(screen string) bool {
+	want := map[string]int{}
+	for _, state := range l.states {
+		want[state]++
+	}
+	got := clitest.GraphCounts(screen)
+	maps.DeleteFunc(got, func(_ string, count int) bool { return count == 0 })
+	return len(l.states) == ordersPartitions+ordersReplicas && maps.Equal(got, want)
 }

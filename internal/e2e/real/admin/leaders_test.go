@@ -5,7 +5,6 @@ package admin_test
 import (
 	"bytes"
 	"encoding/json"
-	"fmt"
 	"io/fs"
 	"maps"
 	"os"
@@ -24,143 +23,192 @@ import (
 	"kstate/model"
 )
 
-// TestRealLeadersOfAMaintenance drains a broker, restarts it, restores and balances, while a producer writes to
-// 1,000 partitions with acks=all.
-func TestRealLeadersOfAMaintenance(t *testing.T) {
-	for _, x := range []struct {
-		version  string
-		requests bool // drain and balance use them; restore always writes znodes
-	}{{"3.9.2", true}, {"2.4.1", false}} {
-		t.Run(x.version, func(t *testing.T) {
-			c := realkafka.StartCluster(t, realkafka.Require(t, x.version), realkafka.Options{Heap: "600m", BrokerConf: map[string]string{
-				"zookeeper.session.timeout.ms": "40000", "replica.lag.time.max.ms": "120000", // no broker drops out on a busy machine
-				"auto.leader.rebalance.enable": "false", "log.index.size.max.bytes": "4096"}})
-			m := &maintenance{t: t, c: c, changer: clitest.NewChanger(t, c.Connect())}
-			way := " --ask-brokers"
-			if x.requests {
-				way = " --bootstrap-server " + c.Bootstrap()
-			}
-			m.run(way)
-		})
+// maintenancePartitions is the size of the topic "kept", which has three replicas per partition.
+const maintenancePartitions = 1000
+
+// An operator drains a broker's leaders, restarts it, restores the leaders and balances them, while
+// a producer writes with acks=all. No record may be lost, and no replica may be copied.
+func TestRealLeadersMoveDuringMaintenance(t *testing.T) {
+	tests := []struct {
+		version   string
+		viaBroker bool // whether drain and balance send requests; restore writes znodes in both cases
+	}{
+		{version: "3.9.2", viaBroker: true},
+		{version: "2.4.1", viaBroker: false},
+	}
+	for _, tt := range tests {
+		t.Run(tt.version, func(t *testing.T) { testMaintenance(t, tt.version, tt.viaBroker) })
 	}
 }
 
-type maintenance struct {
-	t       *testing.T
-	c       *realkafka.Cluster
-	changer *clitest.Changer
-}
-
-const maintained = 1000 // partitions
-
-func (m *maintenance) run(way string) {
-	t, c := m.t, m.c
-	assignment := slices.Repeat([][]int32{{1, 2, 3}, {1, 3, 2}, {2, 3, 1}, {3, 1, 2}}, maintained/4)
-	c.Put(model.TopicConfigPath("kept"), string(model.EncodeConfig(map[string]string{"min.insync.replicas": "2"})))
-	topic := model.TopicAssignment{Version: 2} // a request to create so many would time out on a busy machine
-	for n, replicas := range assignment {
-		topic.Partitions = append(topic.Partitions, model.PartitionAssignment{Partition: int32(n), ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas}})
+func testMaintenance(t *testing.T, version string, viaBroker bool) {
+	cluster := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{
+		Heap: "600m",
+		BrokerConf: map[string]string{
+			"auto.leader.rebalance.enable": "false",
+			"log.index.size.max.bytes":     "4096",
+			// With these, no broker drops out on a busy machine.
+			"zookeeper.session.timeout.ms": "40000",
+			"replica.lag.time.max.ms":      "120000",
+		},
+	})
+	m := &maintenance{t: t, cluster: cluster, kstate: clitest.NewChanger(t, cluster.Connect())}
+	route := " --ask-brokers"
+	if viaBroker {
+		route = " --bootstrap-server " + cluster.Bootstrap()
 	}
-	c.Put(model.TopicPath("kept"), string(model.EncodeTopic(topic)))
-	m.awaitWhole()
-	original, logs := m.snapshot().Topics["kept"].Partitions, m.logs()
-	nothingLost := m.produce()
 
-	file := filepath.Join(t.TempDir(), "order.json")
-	m.change("elect drain --broker 1 --save "+file+way, "[0 500 500]")
-	c.TermBroker(1)
-	c.StartBroker(1)
-	c.WaitBrokers(1, 2, 3)
-	m.awaitWhole()
-	m.change("elect restore "+file+" --ask-brokers", "[500 250 250]")
-	if !maps.EqualFunc(m.snapshot().Topics["kept"].Partitions, original, slices.Equal) {
-		t.Error("the order is not the original one")
+	m.createTopic()
+	m.waitForAllReplicas()
+	originalAssignment := mustSnapshot(t, cluster).Topics["kept"].Partitions
+	originalLogDirs := m.logDirs()
+	stopProducing, acknowledged := realtest.KeepProducing(realtest.Minutes(t, 20), t, m.newProducer())
+
+	orderFile := filepath.Join(t.TempDir(), "order.json")
+	m.moveLeaders("elect drain --broker 1 --save "+orderFile+route, leaderCounts{0, 500, 500})
+
+	cluster.TermBroker(1)
+	cluster.StartBroker(1)
+	cluster.WaitBrokers(1, 2, 3)
+	m.waitForAllReplicas()
+
+	m.moveLeaders("elect restore "+orderFile+" --ask-brokers", leaderCounts{500, 250, 250})
+	restoredAssignment := mustSnapshot(t, cluster).Topics["kept"].Partitions
+	if !maps.EqualFunc(restoredAssignment, originalAssignment, slices.Equal) {
+		t.Error("elect restore did not restore the original order of the replicas")
 	}
-	m.change("elect balance --save "+file+"2"+way, "[334 333 333]")
 
-	nothingLost()
-	if !maps.EqualFunc(logs, m.logs(), os.SameFile) {
+	m.moveLeaders("elect balance --save "+orderFile+"2"+route, leaderCounts{334, 333, 333})
+
+	stopProducing()
+	checkNoRecordLost(t, cluster, *acknowledged)
+	if !maps.EqualFunc(originalLogDirs, m.logDirs(), os.SameFile) {
 		t.Error("a replica was copied or removed")
 	}
 }
 
-func (m *maintenance) snapshot() realkafka.Step {
-	s, err := realkafka.Snapshot(m.c.Conn, m.c.Chroot)
-	if err != nil {
-		m.t.Fatal(err)
-	}
-	return s
+// leaderCounts is how many partitions brokers 1, 2 and 3 lead.
+type leaderCounts [3]int
+
+type maintenance struct {
+	t       *testing.T
+	cluster *realkafka.Cluster
+	kstate  *clitest.Changer
 }
 
-// change runs a command, and checks that each partition is as planned and that its leader has said that it leads.
-func (m *maintenance) change(line, leaders string) {
+// createTopic creates "kept", with half of its leaders on broker 1. It writes znodes, because a
+// request to create so many partitions would time out on a busy machine.
+func (m *maintenance) createTopic() {
+	config := model.EncodeConfig(map[string]string{"min.insync.replicas": "2"})
+	m.cluster.Put(model.TopicConfigPath("kept"), string(config))
+
+	topic := model.TopicAssignment{Version: 2}
+	assignment := slices.Repeat([][]int32{{1, 2, 3}, {1, 3, 2}, {2, 3, 1}, {3, 1, 2}}, maintenancePartitions/4)
+	for n, replicas := range assignment {
+		topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+			Partition:         int32(n),
+			ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
+		})
+	}
+	m.cluster.Put(model.TopicPath("kept"), string(model.EncodeTopic(topic)))
+}
+
+// newProducer returns a client that writes to all partitions in turn.
+func (m *maintenance) newProducer() *kgo.Client {
+	servers := strings.Split(m.cluster.Bootstrap(), ",")
+	return realtest.DialKafka(m.t, servers[0],
+		kgo.SeedBrokers(servers...),
+		kgo.RequiredAcks(kgo.AllISRAcks()),
+		kgo.RecordPartitioner(kgo.RoundRobinPartitioner()),
+		kgo.ProducerLinger(time.Second))
+}
+
+// moveLeaders runs a command. It checks that each partition is then as planned, or unchanged if the
+// plan omits it, and that each elected broker has confirmed its leadership.
+func (m *maintenance) moveLeaders(command string, wantCounts leaderCounts) {
 	m.t.Helper()
-	before, began := m.snapshot(), time.Now()
-	var out, errs bytes.Buffer
-	var r clitest.ChangeOutput
-	args := append(strings.Fields(line), "--timeout", "180000", "--json", "--yes", "--zookeeper", m.changer.Addr, "--audit-log", m.changer.Log)
-	code := clitest.Execute(realtest.Minutes(m.t, 10), args, strings.NewReader(""), &out, &errs) // on a busy machine, this outlasts testTimeout
-	if err := json.Unmarshal(out.Bytes(), &r); err != nil || code != clitest.ExitOK {
-		m.t.Fatalf("%s: exit code %d, %v\n%s", line, code, err, &errs)
+	before := mustSnapshot(m.t, m.cluster)
+	report := m.mustRun(command)
+	after := mustSnapshot(m.t, m.cluster)
+
+	var counts leaderCounts
+	for n := range maintenancePartitions {
+		number := strconv.Itoa(n)
+		name := "kept-" + number
+		wantReplicas := before.Topics["kept"].Partitions[number]
+		wantLeader := before.Partitions[name].Leader
+		if planned, ok := report.Partitions[name]; ok {
+			wantReplicas = planned.Replicas
+			wantLeader = *planned.Leader
+		}
+
+		if got := after.Topics["kept"].Partitions[number]; !slices.Equal(got, wantReplicas) {
+			m.t.Fatalf("%s: %s has replicas %v, want %v", command, name, got, wantReplicas)
+		}
+		if got := after.Partitions[name].Leader; got != wantLeader {
+			m.t.Fatalf("%s: %s has leader %d, want %d", command, name, got, wantLeader)
+		}
+		if election := report.Elections[name]; election != nil && !election.Verified {
+			m.t.Fatalf("%s: got election %+v of %s, want it verified by the new leader", command, election, name)
+		}
+		counts[wantLeader-1]++
 	}
-	m.t.Logf("%s: %s in %v", r.Plan.What, r.Outcome.Text, time.Since(began).Round(100*time.Millisecond))
-	now, leads := m.snapshot(), make([]int, 3)
-	for n := range maintained {
-		number, name := strconv.Itoa(n), fmt.Sprint("kept-", n)
-		replicas, leader := before.Topics["kept"].Partitions[number], before.Partitions[name].Leader
-		if planned, changes := r.Partitions[name]; changes {
-			replicas, leader = planned.Replicas, *planned.Leader
-		}
-		if have := now.Topics["kept"].Partitions[number]; !slices.Equal(have, replicas) || now.Partitions[name].Leader != leader {
-			m.t.Fatalf("%s: %s is on %v and led by %d, want %v and %d", line, name, have, now.Partitions[name].Leader, replicas, leader)
-		}
-		if e := r.Elections[name]; e != nil && !e.Verified {
-			m.t.Fatalf("%s: the leader of %s has not answered as one: %+v", line, name, e)
-		}
-		leads[leader-1]++
-	}
-	if fmt.Sprint(leads) != leaders {
-		m.t.Errorf("%s: the brokers lead %v, want %s", line, leads, leaders)
+
+	if counts != wantCounts {
+		m.t.Errorf("%s: the brokers lead %v partitions, want %v", command, counts, wantCounts)
 	}
 }
 
-// logs are the directories of all replicas. One that is copied gets a new directory.
-func (m *maintenance) logs() map[string]fs.FileInfo {
-	all := map[string]fs.FileInfo{}
-	for _, id := range m.c.IDs() {
-		paths, _ := filepath.Glob(filepath.Join(m.c.DataDir(id), "kept-*"))
+// mustRun runs a command with more time than clitest.Kstate allows, which a busy machine may need.
+func (m *maintenance) mustRun(command string) clitest.ChangeOutput {
+	m.t.Helper()
+	args := append(strings.Fields(command), "--timeout", "180000", "--json", "--yes",
+		"--zookeeper", m.kstate.Addr, "--audit-log", m.kstate.Log)
+
+	start := time.Now()
+	var stdout, stderr bytes.Buffer
+	code := clitest.Execute(realtest.Minutes(m.t, 10), args, strings.NewReader(""), &stdout, &stderr)
+	if code != clitest.ExitOK {
+		m.t.Fatalf("%s: got exit code %d, want 0\n%s", command, code, &stderr)
+	}
+
+	var report clitest.ChangeOutput
+	if err := json.Unmarshal(stdout.Bytes(), &report); err != nil {
+		m.t.Fatalf("%s: %v\n%s", command, err, &stderr)
+	}
+	m.t.Logf("%s: %s in %v", report.Plan.What, report.Outcome.Text, elapsed(start))
+	return report
+}
+
+// logDirs returns the directories of all replicas, by path. A copied replica gets a new directory.
+func (m *maintenance) logDirs() map[string]fs.FileInfo {
+	dirs := map[string]fs.FileInfo{}
+	for _, id := range m.cluster.IDs() {
+		paths, _ := filepath.Glob(filepath.Join(m.cluster.DataDir(id), "kept-*"))
 		for _, path := range paths {
 			if info, err := os.Stat(path); err == nil {
-				all[path] = info
+				dirs[path] = info
 			}
 		}
 	}
-	return all
+	return dirs
 }
 
-// awaitWhole waits until each replica has its log, and is in sync.
-func (m *maintenance) awaitWhole() {
-	for deadline := time.Now().Add(5 * clitest.Timeout); ; time.Sleep(time.Second) {
+// waitForAllReplicas waits until each replica is in sync and has its directory.
+func (m *maintenance) waitForAllReplicas() {
+	const want = 3 * maintenancePartitions
+	deadline := time.Now().Add(5 * clitest.Timeout)
+	for {
 		inSync := 0
-		for _, p := range m.snapshot().Partitions {
-			inSync += len(p.ISR)
+		for _, partition := range mustSnapshot(m.t, m.cluster).Partitions {
+			inSync += len(partition.ISR)
 		}
-		if inSync == 3*maintained && len(m.logs()) == inSync {
+		if inSync == want && len(m.logDirs()) == want {
 			return
 		}
 		if time.Now().After(deadline) {
-			m.t.Fatalf("%d replicas are in sync, and %d have a log", inSync, len(m.logs()))
+			m.t.Fatalf("got %d in-sync replicas and %d log directories, want %d of each", inSync, len(m.logDirs()), want)
 		}
-	}
-}
-
-// produce writes to all partitions in turn until the result is called, which then reads all that was acknowledged.
-func (m *maintenance) produce() (nothingLost func()) {
-	t, servers := m.t, strings.Split(m.c.Bootstrap(), ",")
-	stop, acknowledged := realtest.KeepProducing(realtest.Minutes(t, 20), t, realtest.DialKafka(t, servers[0], kgo.SeedBrokers(servers...),
-		kgo.RequiredAcks(kgo.AllISRAcks()), kgo.RecordPartitioner(kgo.RoundRobinPartitioner()), kgo.ProducerLinger(time.Second)))
-	return func() {
-		stop()
-		readsAll(t, m.c, *acknowledged)
+		time.Sleep(time.Second)
 	}
 }
