@@ -13,46 +13,57 @@ import (
 	"kstate/model"
 )
 
-// The README names a range of releases. This runs the main uses on its lower end.
-func TestRealOldestOfTheReleases(t *testing.T) {
+// Observing, auditing, deleting a topic and electing leaders must work on the oldest Kafka release
+// that the README names.
+func TestRealOldestSupportedRelease(t *testing.T) {
+	const sessionTimeout = 30 * time.Second
 	zooKeeper := realkafka.StartZooKeeper(t, realkafka.Require(t, realkafka.Versions[0]))
-	c := realkafka.StartCluster(t, realkafka.Require(t, realkafka.Oldest), realkafka.Options{
-		Brokers: 2, ZooKeeper: zooKeeper.Addr, BrokerConf: map[string]string{"delete.topic.enable": "true"}})
+	cluster := realkafka.StartCluster(t, realkafka.Require(t, realkafka.Oldest), realkafka.Options{
+		Brokers:    2,
+		ZooKeeper:  zooKeeper.Addr,
+		BrokerConf: map[string]string{"delete.topic.enable": "true"},
+	})
+	watcher := realtest.Watch(t, cluster.Connect(), sessionTimeout)
 	auditLog := filepath.Join(t.TempDir(), "audit.log")
-	ask := func(args ...string) clitest.Output {
-		return clitest.Kstate(t, append(args, "--zookeeper", c.Connect())...)
-	}
-	change := func(args ...string) clitest.Output { return ask(append(args, "--yes", "--audit-log", auditLog)...) }
-	observer := realtest.Watch(t, c.Connect(), 30*time.Second)
-	awaitOrders := func(what string, leader int32, underReplicated bool) {
-		t.Helper()
-		observer.Await(clitest.Timeout, what, func(f *model.Frame) bool {
-			if !realtest.Synced(f) {
-				return false
-			}
-			p := f.Cluster().Partition(model.TP("orders", 0))
-			return p != nil && p.Leader() == leader && p.IsUnderReplicated() == underReplicated
-		})
+	kstate := func(args ...string) clitest.Output {
+		return clitest.Kstate(t, append(args, "--zookeeper", cluster.Connect())...)
 	}
 
-	c.CreateTopic("clicks", [][]int32{{1, 2}}, nil)
-	c.CreateTopic("orders", [][]int32{{2, 1}}, nil)
-	awaitOrders("the new topic", 2, false)
-	clitest.OpenPane(t, 120, 40, "observe", "--zookeeper", c.Connect()).Await(clitest.Timeout, "the dashboard", clitest.Holding("OBSERVE", "epoch"))
-	ask("audit").Check(t, clitest.ExitOK, "", "")
+	// Observe and audit a healthy cluster.
+	cluster.CreateTopic("clicks", [][]int32{{1, 2}}, nil)
+	cluster.CreateTopic("orders", [][]int32{{2, 1}}, nil)
+	watcher.Await(clitest.Timeout, "the new topic", ordersState{leader: 2}.matches)
+	dashboard := clitest.OpenPane(t, 120, 40, "observe", "--zookeeper", cluster.Connect())
+	dashboard.Await(clitest.Timeout, "the dashboard", clitest.Holding("OBSERVE", "epoch"))
+	kstate("audit").Check(t, clitest.ExitOK, "", "")
 
-	change("topics", "delete", "clicks").Check(t, clitest.ExitOK, "", "")
-	if exists, _, err := c.Conn.Exists(c.Chroot + "/brokers/topics/clicks"); exists || err != nil {
-		t.Errorf("clicks is not deleted: %v", err)
+	// Delete a topic.
+	kstate("topics", "delete", "clicks", "--yes", "--audit-log", auditLog).Check(t, clitest.ExitOK, "", "")
+	checkZnodeAbsent(t, cluster, "/brokers/topics/clicks")
+
+	// Observe and audit a broker failure.
+	cluster.KillBroker(2)
+	watcher.Await(clitest.Timeout, "the failover", ordersState{leader: 1, underReplicated: true}.matches)
+	kstate("audit").Check(t, clitest.ExitFound, "broker 2 is down", "")
+
+	// Bring the broker back, and elect it again.
+	cluster.StartBroker(2)
+	cluster.WaitBrokers(1, 2)
+	watcher.Await(clitest.Timeout, "broker 2 is in sync", ordersState{leader: 1}.matches)
+	kstate("elect", "run", "--all", "--yes", "--audit-log", auditLog).Check(t, clitest.ExitOK, "", "")
+	watcher.Await(clitest.Timeout, "the preferred leader", ordersState{leader: 2}.matches)
+}
+
+// ordersState is an expected state of the partition orders-0.
+type ordersState struct {
+	leader          int32
+	underReplicated bool
+}
+
+func (want ordersState) matches(frame *model.Frame) bool {
+	if !realtest.Synced(frame) {
+		return false
 	}
-
-	c.KillBroker(2)
-	awaitOrders("the failover", 1, true)
-	ask("audit").Check(t, clitest.ExitFound, "broker 2 is down", "")
-
-	c.StartBroker(2)
-	c.WaitBrokers(1, 2)
-	awaitOrders("broker 2 is in sync", 1, false)
-	change("elect", "run", "--all").Check(t, clitest.ExitOK, "", "")
-	awaitOrders("the preferred leader", 2, false)
+	got := frame.Cluster().Partition(model.TP("orders", 0))
+	return got != nil && got.Leader() == want.leader && got.IsUnderReplicated() == want.underReplicated
 }

@@ -10,71 +10,81 @@ import (
 	"testing"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kgo"
-
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/model"
 )
 
-var previewedLeader = regexp.MustCompile(`(orders-\d) +\d → (\d|none)`)
+// The dashboard can preview which leaders would be elected if a broker stopped. Kafka's own
+// controller must then elect those leaders: first when its own broker is killed, and then when
+// another broker shuts down.
+func TestRealBrokerStopsElectPreviewedLeaders(t *testing.T) {
+	const sessionTimeout = 18 * time.Second
+	cluster := startProductionCluster(t, realkafka.Versions[0])
+	cluster.CreateTopic("orders", [][]int32{{1, 2, 3}, {1, 3, 2}, {2, 3, 1}, {2, 1, 3}, {3, 1, 2}, {3, 2, 1}}, nil)
+	realtest.WholeISRs(t, cluster, "orders")
+	produceUntilTestEnds(t, cluster, "orders")
 
-// Kafka's own controller elects the leaders that observe has previewed: when its own broker is killed, and when another
-// then shuts down. There are three ZooKeeper servers and three brokers, which ask for a login.
-func TestRealStopsGiveThePreviewedLeaders(t *testing.T) {
-	release := realkafka.Require(t, realkafka.Versions[0])
-	ensemble := realkafka.StartSecured(t, release, realkafka.Security{Servers: 3})
-	c := realkafka.StartCluster(t, release, realkafka.Options{Login: true, ZooKeeper: strings.TrimSuffix(ensemble.Connect, "/kafka")})
-	c.CreateTopic("orders", [][]int32{{1, 2, 3}, {1, 3, 2}, {2, 3, 1}, {2, 1, 3}, {3, 1, 2}, {3, 2, 1}}, nil)
-	realtest.WholeISRs(t, c, "orders")
-	producer := c.Client()
-	go func() {
-		for t.Context().Err() == nil {
-			producer.ProduceSync(t.Context(), &kgo.Record{Topic: "orders"})
-			time.Sleep(50 * time.Millisecond)
-		}
-	}()
-	witness := realtest.Watch(t, c.Connect(), 18*time.Second)
-	witness.Await(clitest.Timeout, "the cluster", realtest.Synced)
-	pane := clitest.OpenPane(t, 120, 36, "observe", "--zookeeper", c.Connect())
-	pane.Await(clitest.Timeout, "the controller", clitest.Holding("is following the controller"))
-	pane.Keys("V")
+	watcher := realtest.Watch(t, cluster.Connect(), sessionTimeout)
+	watcher.Await(clitest.Timeout, "the cluster", realtest.Synced)
+	dashboard := clitest.OpenPane(t, 120, 36, "observe", "--zookeeper", cluster.Connect())
+	dashboard.Await(clitest.Timeout, "the controller", clitest.Holding("is following the controller"))
+	dashboard.Keys("V") // the election dialog
 
-	previewAndStop := func(broker int32, happens string, stop func(int32)) {
-		before := witness.Frame().View
-		want := leadersOfOrders(before)
-		pane.Await(clitest.Timeout, "the preview", func(text string) bool {
-			rows := previewedLeader.FindAllStringSubmatch(text, -1)
-			if !strings.Contains(text, fmt.Sprint("what if broker ", broker, " ", happens)) || len(rows) != before.Leads(broker) {
-				return false
-			}
-			for _, row := range rows {
-				want[row[1]] = row[2]
-			}
-			t.Log(text)
-			return true
-		})
-		stop(broker)
-		witness.Await(clitest.Timeout, fmt.Sprint("the leaders ", want), func(f *model.Frame) bool {
-			return f.View.Broker(broker) == nil && maps.Equal(leadersOfOrders(f.View), want)
-		})
+	// Preview the failure of the controller's broker, and then kill it.
+	controller := cluster.ControllerID()
+	dashboard.Keys("2")
+	for range controller - 1 {
+		dashboard.Keys("Down")
 	}
-	first := c.ControllerID()
-	pane.Keys("2")
-	for range first - 1 {
-		pane.Keys("Down")
-	}
-	previewAndStop(first, "fails", c.KillBroker)
-	pane.Await(clitest.Timeout, "the failure", clitest.Holding(fmt.Sprint("broker ", first, "  down")))
-	pane.Keys("5", "Up")
-	previewAndStop(model.Without(c.IDs(), []int32{first})[0], "shuts down", c.TermBroker)
+	want := readPreview(t, dashboard, watcher.Frame().View, controller, "fails")
+	cluster.KillBroker(controller)
+	waitForLeadersAfterStop(watcher, controller, want)
+	dashboard.Await(clitest.Timeout, "the failure", clitest.Holding(fmt.Sprint("broker ", controller, "  down")))
+
+	// Preview the controlled shutdown of the first live broker, and then shut it down.
+	survivor := model.Without(cluster.IDs(), []int32{controller})[0]
+	dashboard.Keys("5", "Up")
+	want = readPreview(t, dashboard, watcher.Frame().View, survivor, "shuts down")
+	cluster.TermBroker(survivor)
+	waitForLeadersAfterStop(watcher, survivor, want)
 }
 
-func leadersOfOrders(v *model.View) map[string]string {
+// previewRow matches a row such as "orders-0  1 → 2", and captures the partition and its new leader.
+var previewRow = regexp.MustCompile(`(orders-\d) +\d → (\d|none)`)
+
+// readPreview waits until the dashboard previews an event of a broker, with a row for each partition
+// that the broker leads. It returns the predicted leaders of all partitions of "orders".
+func readPreview(t *testing.T, dashboard *clitest.Pane, current *model.View, broker int32, event string) map[string]string {
+	t.Helper()
+	title := fmt.Sprint("what if broker ", broker, " ", event)
+	var preview string
+	dashboard.Await(clitest.Timeout, "the preview", func(screen string) bool {
+		preview = screen
+		return strings.Contains(screen, title) && len(previewRow.FindAllString(screen, -1)) == current.Leads(broker)
+	})
+	t.Log(preview)
+
+	leaders := leadersOfOrders(current)
+	for _, row := range previewRow.FindAllStringSubmatch(preview, -1) {
+		partition, newLeader := row[1], row[2]
+		leaders[partition] = newLeader
+	}
+	return leaders
+}
+
+func waitForLeadersAfterStop(watcher *realtest.Watcher, stopped int32, want map[string]string) {
+	watcher.Await(clitest.Timeout, fmt.Sprint("the leaders ", want), func(frame *model.Frame) bool {
+		return frame.View.Broker(stopped) == nil && maps.Equal(leadersOfOrders(frame.View), want)
+	})
+}
+
+// leadersOfOrders returns the leader of each partition, both named as on the screen.
+func leadersOfOrders(view *model.View) map[string]string {
 	leaders := map[string]string{}
-	for n, p := range v.Topic("orders").Partitions() {
-		leaders[model.TP("orders", n).String()] = model.LeaderName(p.Leader())
+	for n, partition := range view.Topic("orders").Partitions() {
+		leaders[model.TP("orders", n).String()] = model.LeaderName(partition.Leader())
 	}
 	return leaders
 }
