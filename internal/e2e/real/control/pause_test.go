@@ -31,14 +31,6 @@ type pausing struct {
 	auditLog string // of the last takeover
 }
 
-// startProductionCluster starts three ZooKeeper servers, and brokers that ask for a login.
-func startProductionCluster(t *testing.T, brokers int) *realkafka.Cluster {
-	jars := realkafka.Require(t, "3.9.2")
-	ensemble := realkafka.StartSecured(t, jars, realkafka.Security{Servers: 3})
-	servers := strings.TrimSuffix(ensemble.Connect, "/kafka")
-	return realkafka.StartCluster(t, jars, realkafka.Options{Brokers: brokers, Login: true, ZooKeeper: servers})
-}
-
 func (x *pausing) writeTo(topic string, replicas ...int32) *realtest.Writer {
 	return (&realtest.Prover{T: x.t, Cluster: x.c}).Topic(topic, nil, replicas...)
 }
