@@ -3,7 +3,6 @@
 package control_test
 
 import (
-	"errors"
 	"regexp"
 	"strconv"
 	"strings"
@@ -13,97 +12,124 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
 
-var secondsLeft = regexp.MustCompile(`(?:deletion|resuming) in (\d+) s`)
+// op is the operator rig of rig_test.go. op.press(key).waitFor(texts...) presses a key in
+// kstate's dashboard, and waits until the screen shows the texts.
 
-// Kafka's own tool describes a topic that is being reassigned, at each stop of another topic's deletion.
+// kafka-topics.sh --describe asks the controller which partitions are being reassigned. kstate must
+// answer that at each stop of a stepped deletion, enforce ACLs, and not shorten the pause for it.
 func TestRealControlAnswersDescribeDuringAPause(t *testing.T) {
+	const maxStops = 12
 	jars := realkafka.Require(t, "3.9.2")
-	onlyBrokers := map[string]string{"super.users": "User:" + string(realkafka.BrokerUser), "allow.everyone.if.no.acl.found": "true"}
-	c := realkafka.StartCluster(t, jars, realkafka.Options{Login: true, BrokerConf: onlyBrokers})
-	x := &pausing{t: t, c: c}
+	cluster := realkafka.StartCluster(t, jars, realkafka.Options{
+		Login: true,
+		BrokerConf: map[string]string{
+			"super.users":                    "User:" + string(realkafka.BrokerUser),
+			"allow.everyone.if.no.acl.found": "true",
+		},
+	})
 	for _, topic := range []string{"doomed", "kept", "other"} {
-		c.CreateTopic(topic, [][]int32{{1, 2, 3}}, nil)
+		cluster.CreateTopic(topic, [][]int32{{1, 2, 3}}, nil)
 	}
-	c.CreateTopic("moving", [][]int32{{1}}, nil)
-	x.beginEndlessMove("moving")
-	x.denyDescribe(realkafka.Operator)
+	cluster.CreateTopic("moving", [][]int32{{1}}, nil)
+	startEndlessReassignment(t, cluster, "moving")
+
+	// The test's own client may not describe the cluster. Kafka's tool logs in as a superuser.
+	denyDescribe := kadm.NewACLs().Clusters().Deny("User:" + string(realkafka.Operator)).
+		Operations(kadm.OpDescribe).ResourcePatternType(kadm.ACLPatternLiteral)
+	mustCreateACLs(t, cluster, denyDescribe)
+	wait.For(t, "the ACL", func() bool { return isListingDenied(t, cluster) })
+
 	tools := jars.StartToolbox(t)
-	describe := func() {
-		code, out := tools.Run("org.apache.kafka.tools.TopicCommand", "--bootstrap-server", c.Bootstrap(),
-			"--command-config", c.CommandConfig(realkafka.BrokerUser), "--describe")
-		if code != 0 || !strings.Contains(out, "Adding Replicas: 9") {
-			t.Fatalf("kafka-topics exits with %d:\n%s", code, out)
+	mustDescribeTopics := func() {
+		t.Helper()
+		code, output := tools.Run(topicsTool, "--bootstrap-server", cluster.Bootstrap(),
+			"--command-config", cluster.CommandConfig(realkafka.BrokerUser), "--describe")
+		if want := "Adding Replicas: 9"; code != 0 || !strings.Contains(output, want) {
+			t.Fatalf("kafka-topics: got exit code %d, want 0 and %q in:\n%s", code, want, output)
 		}
 	}
 
-	x.beginSteppedDeletion("doomed")
-	for stop := 1; x.isMarked("doomed"); stop++ {
-		describe()
-		if !x.isListingDenied() {
-			t.Errorf("at stop %d, a client without the right to describe is answered", stop)
+	op := newOperator(t, cluster)
+	op.takeOverAndStepDeletion("doomed")
+	for stop := 1; op.isMarkedForDeletion("doomed"); stop++ {
+		if stop > maxStops {
+			t.Fatalf("the deletion has more than %d stops:\n%s", maxStops, op.screen())
 		}
-		text, _ := x.Capture()
-		if !strings.Contains(text, "PAUSED") || strings.Contains(text, "client waiting") || stop > 12 {
-			t.Fatalf("at stop %d:\n%s", stop, text)
+		mustDescribeTopics()
+		if !isListingDenied(t, cluster) {
+			t.Errorf("stop %d: a client without the Describe permission got an answer, want a denial", stop)
 		}
-		if m := secondsLeft.FindStringSubmatch(text); m != nil {
-			t.Logf("stop %d: %s", stop, m[0])
-			if seconds, _ := strconv.Atoi(m[1]); seconds <= 20 {
-				t.Fatalf("at stop %d, the pause is cut short:\n%s", stop, text)
-			}
-		}
-		x.StepDeliberately()
-		x.Idle()
-	}
-	x.Await(clitest.Timeout, "the end", clitest.Holding(requestEnded, "RUNNING"))
-	describe()
+		mustBeUndisturbedPause(t, stop, op.screen())
 
-	nameForDeletion(x.Pane, "kept")
-	x.Follow([][]string{{"Enter", "s step"}, {"s", "no client impact yet", "abandoning your deletion in"}})
-	c.Put(model.DeleteTopicPath("other"), "")
-	x.Await(clitest.Timeout, "the other request", clitest.Holding("client waiting to delete other"))
-	x.Follow([][]string{{"Q", "A pending request will delete other", "y abandon"}, {"y", "kept is abandoned"}})
+		op.StepDeliberately()
+		op.waitUntilIdle()
+	}
+	op.waitFor("your request has ended", "RUNNING")
+	mustDescribeTopics()
+
+	// In contrast, someone else's deletion does have to wait, and kstate shows that.
+	op.openDeletionPlan("kept")
+	op.press("Enter").waitFor("s step")
+	op.press("s").waitFor("no client impact yet", "abandoning your deletion in")
+	op.markForDeletion("other")
+	op.waitFor("client waiting to delete other")
+	op.press("Q").waitFor("A pending request will delete other", "y abandon")
+	op.press("y").waitFor("kept is abandoned")
 }
 
-// beginEndlessMove adds a replica on a broker that does not exist. The next controller finds that in the topic's znode.
-func (x *pausing) beginEndlessMove(topic string) {
+// pauseCountdown captures the seconds until a pause times out.
+var pauseCountdown = regexp.MustCompile(`(?:deletion|resuming) in (\d+) s`)
+
+// mustBeUndisturbedPause requires a pause with no waiting client, and with more time left than the
+// 20 s that other people's requests allow.
+func mustBeUndisturbedPause(t *testing.T, stop int, screen string) {
+	t.Helper()
+	if !strings.Contains(screen, "PAUSED") || strings.Contains(screen, "client waiting") {
+		t.Fatalf("stop %d: want a pause with no client waiting, got:\n%s", stop, screen)
+	}
+
+	match := pauseCountdown.FindStringSubmatch(screen)
+	if match == nil {
+		return
+	}
+	t.Logf("stop %d: %s", stop, match[0])
+	if seconds, _ := strconv.Atoi(match[1]); seconds <= 20 {
+		t.Fatalf("stop %d: the pause has %d s left, want more than 20:\n%s", stop, seconds, screen)
+	}
+}
+
+// startEndlessReassignment adds a replica on broker 9, which does not exist. The next controller
+// finds that reassignment in the topic's znode.
+func startEndlessReassignment(t *testing.T, cluster *realkafka.Cluster, topic string) {
 	path := model.TopicPath(topic)
-	data, _, err := x.c.Conn.Get(x.c.Chroot + path)
+	data, _, err := cluster.Conn.Get(cluster.Chroot + path)
 	if err != nil {
-		x.t.Fatal(err)
+		t.Fatal(err)
 	}
-	a, _, err := model.DecodeTopic(path, data)
+	assignment, _, err := model.DecodeTopic(path, data)
 	if err != nil {
-		x.t.Fatal(err)
+		t.Fatal(err)
 	}
-	a.Partitions[0].ReplicaAssignment = model.ReplicaAssignment{Replicas: []int32{1, 9}, Adding: []int32{9}}
-	if _, err := x.c.Conn.Set(x.c.Chroot+path, model.EncodeTopic(a), -1); err != nil {
-		x.t.Fatal(err)
+
+	assignment.Partitions[0].ReplicaAssignment = model.ReplicaAssignment{Replicas: []int32{1, 9}, Adding: []int32{9}}
+	if _, err := cluster.Conn.Set(cluster.Chroot+path, model.EncodeTopic(assignment), -1); err != nil {
+		t.Fatal(err)
 	}
 }
 
-func (x *pausing) denyDescribe(u realkafka.User) {
-	acl := kadm.NewACLs().Clusters().Deny("User:" + string(u)).Operations(kadm.OpDescribe).ResourcePatternType(kadm.ACLPatternLiteral)
-	created, err := kadm.NewClient(x.c.Client()).CreateACLs(clitest.Soon(x.t), acl)
-	if err != nil || created[0].Err != nil {
-		x.t.Fatalf("%+v, %v", created, err)
-	}
-	wait.For(x.t, "the ACL", x.isListingDenied)
-}
-
-// isListingDenied asks the present controller, as realkafka.Operator.
-func (x *pausing) isListingDenied() bool {
-	controller := x.c.Client().Broker(int(x.c.ControllerID()))
-	answer, err := kmsg.NewPtrListPartitionReassignmentsRequest().RequestWith(realtest.Minutes(x.t, 1), controller)
+// isListingDenied reports whether the current controller refuses to list the reassignments for the
+// test's own client.
+func isListingDenied(t *testing.T, cluster *realkafka.Cluster) bool {
+	controller := cluster.Client().Broker(int(cluster.ControllerID()))
+	response, err := kmsg.NewPtrListPartitionReassignmentsRequest().RequestWith(realtest.Minutes(t, 1), controller)
 	if err != nil {
-		x.t.Fatal(err)
+		t.Fatal(err)
 	}
-	return errors.Is(kerr.ErrorForCode(answer.ErrorCode), kerr.ClusterAuthorizationFailed)
+	return response.ErrorCode == kerr.ClusterAuthorizationFailed.Code
 }

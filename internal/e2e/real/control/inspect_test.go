@@ -3,6 +3,7 @@
 package control_test
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -12,88 +13,128 @@ import (
 	"kstate/internal/testkit/realkafka"
 )
 
-// The times are left out: Java and Go name some zones differently.
-var heldStat = regexp.MustCompile(`(?m)^(cZxid|mZxid|dataVersion|ephemeralOwner|dataLength|numChildren) = \S+$`)
+// op is the operator rig of rig_test.go. op.press(key).waitFor(texts...) presses a key in
+// kstate's dashboard, and waits until the screen shows the texts.
 
-// foundRows is the title of a finished search. Before it, the details can be those of the same znode in the tree.
-var foundRows = regexp.MustCompile(`[1-9]\d* rows? matching /`)
-
-// agreesWithZkCli holds the data and the stat of some znodes in Inspect against those that zkCli prints.
-func (x *pausing) agreesWithZkCli(panes []*clitest.Pane, paths ...string) {
-	x.t.Helper()
-	compact := strings.NewReplacer(" ", "", "\n", "").Replace
-	for _, path := range paths {
-		out, err := realkafka.Require(x.t, "3.9.2").Tool(x.t, "", "org.apache.zookeeper.ZooKeeperMain", "-server", x.c.Connect(), "get", "-s", path)
-		stat := heldStat.FindAllString(out, -1)
-		if err != nil || len(stat) != 6 {
-			x.t.Fatalf("zkCli: %v\n%s", err, out)
-		}
-		above, _, _ := strings.Cut(out, "\ncZxid")
-		data := above[strings.LastIndex(above, "\n")+1:]
-		for _, p := range panes {
-			p.Keys("6", "/", path, "Enter")
-			p.Await(clitest.Timeout, out, func(screen string) bool {
-				details := presentDetails(screen)
-				for _, field := range stat {
-					if !strings.Contains(details, field+" ") {
-						return false
-					}
-				}
-				return foundRows.MatchString(screen) && strings.Contains(compact(details), compact(data)+"cZxid")
-			})
-			p.Follow([][]string{{"Enter", "▾"}})
-		}
-	}
-}
-
-// presentDetails returns the right pane of a framed Inspect, without what a step has replaced.
-func presentDetails(screen string) (details string) {
-	for row := range strings.Lines(screen) {
-		if _, right, found := strings.Cut(row, "││ "); found && !strings.HasPrefix(right, "-") {
-			details += strings.Trim(right, "+│\n") + "\n"
-		}
-	}
-	return formerValue.ReplaceAllString(details, "= ")
-}
-
-var formerValue = regexp.MustCompile(`= .* → `)
-
-// There are three ZooKeeper servers and three brokers, which ask for a login, and a producer writes throughout.
+// The Inspect view must show the same data and stat of a znode as ZooKeeper's own client, zkCli.
+// That holds in observe and in control mode, and before, during and after a stepped deletion.
 func TestRealInspectAgreesWithZkCli(t *testing.T) {
-	c := startProductionCluster(t, 3)
-	x := &pausing{t: t, c: c}
-	x.writeTo("orders", 3, 1, 2)
-	observer := clitest.OpenPane(t, 150, 50, "observe", "--zookeeper", c.Connect())
-	observer.Await(clitest.Timeout, "the cluster", clitest.Holding("3 brokers"))
-	x.takeOver()
-	x.Tmux("resize-window", "-x", "150", "-y", "50")
-	c.CreateTopic("doomed", [][]int32{{1, 2}}, nil)
-	c.KillBroker(3)
-	x.awaitISR("orders", 1, 2)
-	x.Idle("RUNNING", "1 broker down")
-	both := []*clitest.Pane{observer, x.Pane}
-	const doomed = "/brokers/topics/doomed/partitions/0/state"
-	x.agreesWithZkCli(both, "/controller", "/controller_epoch", "/brokers/ids", "/brokers/ids/1", "/brokers/topics/orders",
-		"/config/topics/orders", "/brokers/topics/orders/partitions/0/state", doomed)
+	const doomedState = "/brokers/topics/doomed/partitions/0/state"
+	cluster := startProductionCluster(t, 3)
+	op := newOperator(t, cluster)
+	op.createTopicWithProducer("orders", []int32{3, 1, 2})
+	observer := openDashboard(t, 150, 50, "observe", "--zookeeper", cluster.Connect())
+	observer.waitFor("3 brokers")
+	op.takeOver()
+	op.Tmux("resize-window", "-x", "150", "-y", "50")
 
-	nameForDeletion(x.Pane, "doomed")
-	x.Follow([][]string{{"Enter", "s step"}, {"s", "[6 Inspect]", "no client impact yet"}})
-	for _, step := range [][]string{
-		{"s", "[6 Inspect]", "* changed", "committed offsets"},
-		{"s", "[6 Inspect]", "go to Step (4)"},
-		{"4", "[4 Step]", "committed offsets"},
-		{"s", "erases data: press"},
-		{"Right", "Take 2 replicas"},
-		{"6", "[6 Inspect]"},
-		{"s", "[6 Inspect]", `+  "leader": -1`, "NO WAY BACK"},
-		{"s", "[6 Inspect]", "go to Step (4)", "NO WAY BACK"},
-	} {
-		time.Sleep(time.Second) // a hurried key would be ignored
-		x.Follow([][]string{step})
+	checkZnodes := func(paths ...string) {
+		t.Helper()
+		for _, path := range paths {
+			want := readWithZkCli(t, cluster, path)
+			inspectZnode(observer, want)
+			inspectZnode(op.dashboard, want)
+		}
 	}
-	x.agreesWithZkCli(both, doomed, "/admin/delete_topics")
-	x.Follow([][]string{{"Space", "y will delete doomed"}})
-	time.Sleep(time.Second) // a hurried key would be ignored
-	x.Follow([][]string{{"C-y", "doomed was deleted", "RUNNING"}})
-	x.agreesWithZkCli(both, "/brokers/topics", "/admin/delete_topics")
+
+	// Let kstate write some znodes as the controller.
+	cluster.CreateTopic("doomed", [][]int32{{1, 2}}, nil)
+	cluster.KillBroker(3)
+	op.waitForISR("orders", 1, 2)
+	op.waitUntilIdle("RUNNING", "1 broker down")
+	checkZnodes("/controller", "/controller_epoch", "/brokers/ids", "/brokers/ids/1", "/brokers/topics/orders",
+		"/config/topics/orders", "/brokers/topics/orders/partitions/0/state", doomedState)
+
+	// Step a deletion with s from within Inspect, which refers to the Step view for steps that erase data.
+	pressSlowly := func(key string) dashboard {
+		time.Sleep(time.Second) // a hurried key would be ignored
+		return op.press(key)
+	}
+	op.openDeletionPlan("doomed")
+	op.press("Enter").waitFor("s step")
+	op.press("s").waitFor("[6 Inspect]", "no client impact yet")
+	pressSlowly("s").waitFor("[6 Inspect]", "* changed", "committed offsets")
+	pressSlowly("s").waitFor("[6 Inspect]", "go to Step (4)")
+	pressSlowly("4").waitFor("[4 Step]", "committed offsets")
+	pressSlowly("s").waitFor("erases data: press")
+	pressSlowly("Right").waitFor("Take 2 replicas")
+	pressSlowly("6").waitFor("[6 Inspect]")
+	pressSlowly("s").waitFor("[6 Inspect]", `+  "leader": -1`, "NO WAY BACK")
+	pressSlowly("s").waitFor("[6 Inspect]", "go to Step (4)", "NO WAY BACK")
+	checkZnodes(doomedState, "/admin/delete_topics")
+
+	// Finish the deletion.
+	op.press("Space").waitFor("y will delete doomed")
+	pressSlowly("C-y").waitFor("doomed was deleted", "RUNNING")
+	checkZnodes("/brokers/topics", "/admin/delete_topics")
+}
+
+// A zkCliZnode is a znode as zkCli prints it.
+type zkCliZnode struct {
+	path string
+	data string
+	stat []string // lines such as "dataVersion = 3"
+}
+
+// statLine matches six fields of a stat. It omits the times, because Java and Go name some time
+// zones differently.
+var statLine = regexp.MustCompile(`(?m)^(cZxid|mZxid|dataVersion|ephemeralOwner|dataLength|numChildren) = \S+$`)
+
+func readWithZkCli(t *testing.T, cluster *realkafka.Cluster, path string) zkCliZnode {
+	t.Helper()
+	jars := realkafka.Require(t, "3.9.2")
+	output, err := jars.Tool(t, "", "org.apache.zookeeper.ZooKeeperMain", "-server", cluster.Connect(), "get", "-s", path)
+	if err != nil {
+		t.Fatalf("zkCli get %s: %v\n%s", path, err, output)
+	}
+
+	stat := statLine.FindAllString(output, -1)
+	if len(stat) != 6 {
+		t.Fatalf("zkCli get %s: got %d stat fields, want 6:\n%s", path, len(stat), output)
+	}
+
+	// The data is the last line before the stat.
+	beforeStat, _, _ := strings.Cut(output, "\ncZxid")
+	data := beforeStat[strings.LastIndex(beforeStat, "\n")+1:]
+	return zkCliZnode{path: path, data: data, stat: stat}
+}
+
+// searchTitle matches the title of a finished search. Until then, the details may still be those of
+// the same znode in the tree.
+var searchTitle = regexp.MustCompile(`[1-9]\d* rows? matching /`)
+
+// inspectZnode searches for a znode in the Inspect view, and waits until its details match want.
+func inspectZnode(d dashboard, want zkCliZnode) {
+	d.T.Helper()
+	withoutSpace := strings.NewReplacer(" ", "", "\n", "").Replace
+
+	d.Keys("6", "/", want.path, "Enter")
+	d.Await(clitest.Timeout, fmt.Sprintf("%+v", want), func(screen string) bool {
+		details := currentDetails(screen)
+		for _, line := range want.stat {
+			if !strings.Contains(details, line+" ") {
+				return false
+			}
+		}
+		// Inspect indents the data, and shows the stat right after it.
+		hasData := strings.Contains(withoutSpace(details), withoutSpace(want.data)+"cZxid")
+		return hasData && searchTitle.MatchString(screen)
+	})
+	d.press("Enter").waitFor("▾") // back in the tree
+}
+
+// oldStatValue matches the "= 3 → " of a changed field such as "dataVersion = 3 → 4".
+var oldStatValue = regexp.MustCompile(`= .* → `)
+
+// currentDetails returns the right pane of the Inspect view. That shows the last step's changes as
+// a diff, of which only the new side is returned.
+func currentDetails(screen string) string {
+	var details strings.Builder
+	for row := range strings.Lines(screen) {
+		_, rightPane, found := strings.Cut(row, "││ ")
+		if found && !strings.HasPrefix(rightPane, "-") {
+			details.WriteString(strings.Trim(rightPane, "+│\n") + "\n")
+		}
+	}
+	return oldStatValue.ReplaceAllString(details.String(), "= ")
 }

@@ -9,12 +9,14 @@ import (
 	"kstate/internal/testkit/requesttest"
 )
 
-// The comparison of e2e/lab/requests_test.go, with a real ZooKeeper.
-func TestRealControlAsksWhatKafkaAsks(t *testing.T) {
+// kstate must send brokers the same requests as were recorded from Kafka's own controller. This is
+// the comparison of e2e/lab/requests_test.go, but with a real ZooKeeper.
+func TestRealControlSendsSameRequestsAsKafka(t *testing.T) {
 	jars := realkafka.Require(t, realkafka.Versions[0])
-	for _, r := range requesttest.RecordedRequests {
-		t.Run(r.Release, func(t *testing.T) {
-			requesttest.AsksAsKafka(t, realkafka.StartZooKeeper(t, jars).Addr, r.Release, r.Protocol)
+	for _, recording := range requesttest.RecordedRequests {
+		t.Run(recording.Release, func(t *testing.T) {
+			zooKeeper := realkafka.StartZooKeeper(t, jars)
+			requesttest.AsksAsKafka(t, zooKeeper.Addr, recording.Release, recording.Protocol)
 		})
 	}
 }
