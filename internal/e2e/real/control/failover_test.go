@@ -3,7 +3,6 @@
 package control_test
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -11,77 +10,99 @@ import (
 
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/realkafka"
-	"kstate/internal/testkit/wait"
-	"kstate/model"
 )
 
-// kstate inherits a blocked deletion, and keeps the role when that is cancelled. It never promises logs that are gone.
-// There are three ZooKeeper servers and three brokers, which ask for a login.
-func TestRealControlPromisesNoErasedLogs(t *testing.T) {
-	c := startProductionCluster(t, 3)
-	x := &pausing{t: t, c: c}
-	w := x.writeTo("doomed", 1, 2, 3)
-	c.CreateTopic("second", [][]int32{{1, 2}}, nil)
-	c.TermBroker(3)
-	c.WaitBrokers(1, 2)
-	c.Put(model.DeleteTopicPath("doomed"), "")
-	wait.For(t, "the deletion of two logs", func() bool { return logsOnDisk(c, "doomed-0") == 1 })
+// These tests cover deletions that span more than one controller.
+//
+// op is the operator rig of rig_test.go. op.press(key).waitFor(texts...) presses a key in
+// kstate's dashboard, and waits until the screen shows the texts.
 
-	x.startControl("--break", "method=TopicDeletionManager.init", "--dead-man", "2m")
-	x.Await(time.Minute, "the breakpoint", clitest.Holding("PAUSED"))
-	c.Put(model.DeleteTopicPath("second"), "")
-	x.hold("second is being deleted")
-	x.Follow([][]string{{"Q"}, {"N", "no election, deletion or reassignment"}, {clitest.EscapeKey}, {"Space", "RUNNING"}})
-	wait.For(t, "the second deletion", func() bool { return !x.isMarked("second") })
-	x.quit()
+// kstate must not offer to abandon a deletion once logs have been erased, whether by an earlier
+// controller or by itself.
+func TestRealControlOffersNoRescueOfErasedLogs(t *testing.T) {
+	cluster := startProductionCluster(t, 3)
+	op := newOperator(t, cluster)
+	doomed := op.createTopicWithProducer("doomed", []int32{1, 2, 3})
+	cluster.CreateTopic("second", [][]int32{{1, 2}}, nil)
 
-	x.takeOver()
-	c.PauseBroker(1) // so that kstate wins the election
-	c.PauseBroker(2)
-	clitest.Kstate(t, "topics", "delete", "doomed", "--cancel", "--zookeeper", c.Connect(), "--yes").Check(t, clitest.ExitOK, "broker 1000 is the controller", "")
-	c.ResumeBroker(1)
-	c.ResumeBroker(2)
-	c.StartBroker(3)
-	x.awaitISR("doomed", 1, 2, 3)
-	w.Succeeds()
+	// Kafka's controller erases two logs, and then waits for broker 3.
+	cluster.TermBroker(3)
+	cluster.WaitBrokers(1, 2)
+	op.markForDeletion("doomed")
+	op.waitForLogsOnDisk("doomed", 1)
 
-	x.Idle("RUNNING")
-	nameForDeletion(x.Pane, "doomed")
-	x.Follow([][]string{{"Enter", "s step  y delete"}, {"s", "no client impact yet"}})
-	stepUntilTheDataGoes(x.Pane)
-	x.StepDeliberately()
-	wait.For(t, "the deletion of all logs", func() bool { return logsOnDisk(c, "doomed-0") == 0 })
-	x.Idle("PAUSED")
-	x.Follow([][]string{{"Q"}, {"N", "too late to abandon"}, {clitest.EscapeKey}, {"q", "y quit"}})
-	if screen, _ := x.Capture(); strings.Contains(screen, "abandon") {
-		t.Errorf("quitting promises a rescue:\n%s", screen)
-	}
+	// kstate inherits that deletion. While it is paused in its takeover, Q has nothing to abandon.
+	op.startTakeover("--break", "method=TopicDeletionManager.init", "--dead-man", "2m")
+	op.waitFor("PAUSED")
+	op.markForDeletion("second")
+	op.stayActiveUntil(2*time.Minute, "second is being deleted")
+	op.press("Q")
+	op.press("N").waitFor("no election, deletion or reassignment") // N lists the messages
+	op.press(clitest.EscapeKey)
+	op.press("Space").waitFor("RUNNING")
+	op.waitUntilUnmarked("second")
+	op.quit()
+
+	// Cancelling the blocked deletion elects a new controller. Suspend the brokers, so that kstate wins.
+	op.takeOver()
+	cluster.PauseBroker(1)
+	cluster.PauseBroker(2)
+	cancellation := op.runCommand("topics", "delete", "doomed", "--cancel")
+	checkContains(t, "topics delete --cancel", cancellation.Out, "broker 1000 is the controller")
+	cluster.ResumeBroker(1)
+	cluster.ResumeBroker(2)
+	cluster.StartBroker(3)
+	op.waitForISR("doomed", 1, 2, 3)
+	doomed.waitForNewAcks()
+
+	// Delete the topic again, and step past the erasure of its logs.
+	op.waitUntilIdle("RUNNING")
+	op.openDeletionPlan("doomed")
+	op.press("Enter").waitFor("s step  y delete")
+	op.press("s").waitFor("no client impact yet")
+	op.stepToNoWayBack()
+	op.StepDeliberately()
+	op.waitForLogsOnDisk("doomed", 0)
+	op.waitUntilIdle("PAUSED")
+
+	// Neither Q nor quitting offers a rescue now.
+	op.press("Q")
+	op.press("N").waitFor("too late to abandon")
+	op.press(clitest.EscapeKey)
+	op.press("q").waitFor("y quit")
+	checkLacks(t, "the prompt to quit", op.screen(), "abandon")
 }
 
+// When kstate regains the role, it must not remember topics as they were in its previous term.
 func TestRealControlCreatesATopicThatAnotherControllerDeleted(t *testing.T) {
-	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{})
-	x := &pausing{t: t, c: c}
-	c.CreateTopic("gone", [][]int32{{1, 2}}, nil)
-	c.CreateTopic("smaller", [][]int32{{1, 2}, {2, 3}}, nil)
-	link := realkafka.StartSessionLink(t, c.ZKAddr)
-	x.takeOver("--zookeeper", link.Addr+c.Chroot)
-	x.Idle("RUNNING")
+	cluster := startThreeBrokers(t)
+	cluster.CreateTopic("gone", [][]int32{{1, 2}}, nil)
+	cluster.CreateTopic("smaller", [][]int32{{1, 2}, {2, 3}}, nil)
+	zooKeeperProxy := realkafka.StartSessionLink(t, cluster.ZKAddr)
+	op := newOperator(t, cluster)
+	op.takeOver("--zookeeper", zooKeeperProxy.Addr+cluster.Chroot)
+	op.waitUntilIdle("RUNNING")
 
-	if err := link.Cut(); err != nil {
+	// While kstate is cut off, a broker deletes both topics, and recreates one with fewer partitions.
+	if err := zooKeeperProxy.Cut(); err != nil {
 		t.Fatal(err)
 	}
 	for _, topic := range []string{"gone", "smaller"} {
-		c.Put(model.DeleteTopicPath(topic), "")
-		wait.For(t, "the deletion by the next controller", func() bool { return !x.isMarked(topic) })
+		op.markForDeletion(topic)
+		op.waitUntilUnmarked(topic)
 	}
-	c.CreateTopic("smaller", [][]int32{{1, 2}}, nil)
-	link.Repair()
-	x.Await(clitest.Timeout, "the standby", clitest.Holding("STANDBY", "M take over"))
-	x.Follow([][]string{{"M", "y apply"}, {"y", "kstate epoch"}})
-	x.Idle("RUNNING")
+	cluster.CreateTopic("smaller", [][]int32{{1, 2}}, nil)
 
-	admin := kadm.NewClient(c.Client())
-	if _, err := admin.CreateTopic(clitest.Soon(t), 1, 2, nil, "gone"); err != nil {
+	// kstate reconnects, and takes over again.
+	zooKeeperProxy.Repair()
+	op.waitFor("STANDBY", "M take over")
+	op.press("M").waitFor("y apply")
+	op.press("y").waitFor("kstate epoch")
+	op.waitUntilIdle("RUNNING")
+
+	const partitions, replicationFactor = 1, 2
+	admin := kadm.NewClient(cluster.Client())
+	if _, err := admin.CreateTopic(clitest.Soon(t), partitions, replicationFactor, nil, "gone"); err != nil {
 		t.Errorf("create the deleted topic: %v", err)
 	}
 	if _, err := admin.DeleteTopic(clitest.Soon(t), "smaller"); err != nil {
