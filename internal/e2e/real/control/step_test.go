@@ -6,65 +6,76 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/realtest"
 	"kstate/internal/testkit/wait"
-	"kstate/model"
 )
 
-// A running controller is stepped from the questions alone, without space. There are three ZooKeeper servers and three
-// brokers, which ask for a login, and producers write throughout.
-func TestRealControlStepsFromItsQuestions(t *testing.T) {
-	c := startProductionCluster(t, 3)
-	x := &pausing{t: t, c: c}
-	orders, payments := x.writeTo("orders", 1, 2, 3), x.writeTo("payments", 1, 3, 2)
-	c.CreateTopic("doomed", [][]int32{{2, 1, 3}}, nil)
-	wait.For(t, "the logs", func() bool { return logsOnDisk(c, "doomed-0") == 3 })
-	x.takeOver()
+// op is the operator rig of rig_test.go. op.press(key).waitFor(texts...) presses a key in
+// kstate's dashboard, and waits until the screen shows the texts.
 
-	x.stepDrain()
-	x.stepDeletion()
+// The operator can start stepping from a plan's prompt, with s, without pausing the controller
+// first. Producers write throughout, and must lose nothing.
+func TestRealControlStepsFromPlanPrompts(t *testing.T) {
+	cluster := startProductionCluster(t, 3)
+	op := newOperator(t, cluster)
+	orders := op.createTopicWithProducer("orders", []int32{1, 2, 3})
+	payments := op.createTopicWithProducer("payments", []int32{1, 3, 2})
+	cluster.CreateTopic("doomed", [][]int32{{2, 1, 3}}, nil)
+	op.waitForLogsOnDisk("doomed", 3)
+	op.takeOver()
 
-	for _, w := range []*realtest.Writer{orders, payments} {
-		w.Succeeds()
-		w.CheckLosses(&model.Remedy{})
+	stepDrainOfBroker1(op)
+	stepDeletionWithBrokerFailure(op)
+
+	for _, writes := range []*producer{orders, payments} {
+		writes.waitForNewAcks()
+		writes.checkNothingLost()
 	}
-	x.quit()
+	op.quit()
 }
 
-// stepDrain takes broker 1's two leaders away in two steps.
-func (x *pausing) stepDrain() {
-	x.Idle("RUNNING")
-	x.Follow([][]string{{"V", "7 drain"}, {"7", "Drain broker 1", "s step"}, {"s", "Confirm", "drain broker 1"}})
-	x.ConfirmPlan("s", "Next ═  Reorder replicas for 2 partitions", "PAUSED")
-	x.Follow([][]string{{"Right", "Next ═  Elect leaders for 2 partitions", "PAUSED"}})
-	if leader := x.state("orders").Leader; leader != 1 {
-		x.t.Errorf("broker %d leads before the election was stepped", leader)
-	}
-	x.Keys("Right")
-	wait.For(x.t, "the new leaders", func() bool { return x.state("orders").Leader != 1 && x.state("payments").Leader != 1 })
-	x.holdRightUntil(requestEnded)
+// stepDrainOfBroker1 moves the leaders of "orders" and "payments" away from broker 1.
+func stepDrainOfBroker1(op *operator) {
+	op.waitUntilIdle("RUNNING")
+	op.press("V").waitFor("7 drain")
+	op.press("7").waitFor("Drain broker 1", "s step")
+	op.press("s").waitFor("Confirm", "drain broker 1")
+	op.ConfirmPlan("s", "Next ═  Reorder replicas for 2 partitions", "PAUSED")
+
+	// The first step only reorders the replicas.
+	op.press("Right").waitFor("Next ═  Elect leaders for 2 partitions", "PAUSED")
+	op.checkLeader("orders", 1)
+
+	// The second one elects.
+	op.press("Right")
+	wait.For(op.t, "the new leaders", func() bool {
+		return op.stateOf("orders").Leader != 1 && op.stateOf("payments").Leader != 1
+	})
+	op.holdRightUntilRequestEnds()
 }
 
-// stepDeletion mistypes the name, and loses a broker right before the logs are deleted.
-func (x *pausing) stepDeletion() {
-	x.Idle("RUNNING")
-	nameForDeletion(x.Pane, "doomed")
-	x.Follow([][]string{{"s"}, {"Enter", "Type doomed to confirm"}, {"BSpace"}, {"Enter", "s step  y delete", "times out (120 s at most"},
-		{"s", "[4 Step]", "no client impact yet", "PAUSED"}})
-	if state := x.state("doomed"); state.Leader != 2 || len(state.ISR) != 3 {
-		x.t.Errorf("before the first step, doomed-0 is %+v", state)
-	}
-	stepUntilTheDataGoes(x.Pane)
-	if n := logsOnDisk(x.c, "doomed-0"); n != 3 {
-		x.t.Errorf("%d logs are left before the marked step", n)
-	}
+func stepDeletionWithBrokerFailure(op *operator) {
+	// An s that is pressed too early only mistypes the topic's name.
+	op.waitUntilIdle("RUNNING")
+	op.openDeletionPlan("doomed")
+	op.press("s")
+	op.press("Enter").waitFor("Type doomed to confirm")
+	op.press("BSpace")
+	op.press("Enter").waitFor("s step  y delete", "times out (120 s at most")
 
-	time.Sleep(time.Second)
-	x.c.KillBroker(3)
-	x.Keys("Right") // before its session has ended
-	x.Await(2*time.Minute, "the failover", clitest.Holding("RUNNING", "waiting for broker 3", "deleted automatically"))
-	x.c.StartBroker(3)
-	x.Await(2*time.Minute, "the end of the deletion", clitest.Holding("doomed was deleted"))
-	x.awaitISR("orders", 1, 2, 3)
+	// At the first stop, the partition is untouched. At the last safe one, its logs still exist.
+	op.press("s").waitFor("[4 Step]", "no client impact yet", "PAUSED")
+	op.checkLeader("doomed", 2)
+	if isr := op.stateOf("doomed").ISR; len(isr) != 3 {
+		op.t.Errorf("doomed-0 has ISR %v before the first step, want all 3 replicas", isr)
+	}
+	op.stepToNoWayBack()
+	op.checkLogsOnDisk("doomed", 3)
+
+	// Kill a broker, and take the step before its session expires. The deletion must wait for it.
+	time.Sleep(time.Second) // a hurried key would be ignored
+	op.cluster.KillBroker(3)
+	op.press("Right").waitUpTo(2*time.Minute, "RUNNING", "waiting for broker 3", "deleted automatically")
+	op.cluster.StartBroker(3)
+	op.waitUpTo(2*time.Minute, "doomed was deleted")
+	op.waitForISR("orders", 1, 2, 3)
 }
