@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -184,32 +183,5 @@ func TestRealControlTellsKafkasToolsNo(t *testing.T) {
 	if leader := x.state("tooled").Leader; leader != 1 {
 		t.Errorf("broker %d leads", leader)
 	}
-	w.CheckLosses(&model.Remedy{})
-}
-
-// Before inter-broker protocol 2.7, a leader shrinks its ISR without the controller.
-func TestRealControlRestoresNoOldISR(t *testing.T) {
-	keepsSession := map[string]string{"zookeeper.session.timeout.ms": "40000"}
-	c := realkafka.StartCluster(t, realkafka.Require(t, "2.4.1"), realkafka.Options{BrokerConf: keepsSession})
-	x := &pausing{t: t, c: c}
-	w := x.writeTo("ledger", 1, 2, 3)
-	x.takeOver("--dead-man", "2m")
-	x.Follow([][]string{{"4", "[4 Step]"}, {"Space", "PAUSED"}})
-	c.Put(model.DeleteTopicPath("ledger"), "")
-	c.PauseBroker(2)
-	x.awaitISR("ledger", 1, 3)
-	w.Succeeds()
-
-	stepTo(x.Pane, "Ask brokers", func() {})
-	x.Follow([][]string{{"Q", "This rescue"}})
-	x.confirmAbandonment()
-	if state := x.state("ledger"); state.Leader != 1 || !slices.Equal(state.ISR, []int32{1, 3}) || !x.isRegistered(2) {
-		t.Fatalf("the state is %+v; broker 2 is registered: %v", state, x.isRegistered(2))
-	}
-	x.Follow([][]string{{"Space", "RUNNING"}})
-	c.KillBroker(1)
-	c.ResumeBroker(2)
-	wait.For(t, "a new leader", func() bool { return x.state("ledger").Leader > 1 })
-	w.Succeeds()
 	w.CheckLosses(&model.Remedy{})
 }

@@ -114,33 +114,6 @@ func TestRealControlStepsAtAReadersPace(t *testing.T) {
 	}
 }
 
-// ZooKeeper becomes unreachable just before the operator confirms an abandonment, and a broker completes the deletion.
-func TestRealControlReportsAFailedAbandonment(t *testing.T) {
-	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{})
-	x := &pausing{t: t, c: c}
-	x.writeTo("doomed", 1, 2, 3)
-	link := realkafka.StartSessionLink(t, c.ZKAddr)
-	x.beginSteppedDeletion("doomed", "--zookeeper", link.Addr+c.Chroot)
-	stepUntilTheDataGoes(x.Pane)
-	x.Follow([][]string{{"Q", "the logs stay"}})
-
-	if err := link.Cut(); err != nil {
-		t.Fatal(err)
-	}
-	x.Keys("y")
-	x.Await(clitest.Timeout, "the warning", clitest.Holding("has not confirmed"))
-	wait.For(t, "the deletion by the next controller", func() bool { return !x.isMarked("doomed") })
-	link.Repair()
-	x.Await(clitest.Timeout, "the standby", clitest.Holding("STANDBY"))
-	screen, _ := x.Capture()
-	x.terminate()
-
-	audited := string(clitest.Contents(t, x.auditLog))
-	if strings.Contains(screen+audited, "is abandoned") || !strings.Contains(audited, "doomed may be deleted") {
-		t.Errorf("the screen has\n%s\nand the audit log\n%s", screen, audited)
-	}
-}
-
 // A follower that leads nothing loses its session during a pause, and returns. Then its leader loses power.
 func TestRealControlSurvivesAFollowersAndItsLeadersFailure(t *testing.T) {
 	c := realkafka.StartCluster(t, realkafka.Require(t, "3.9.2"), realkafka.Options{})

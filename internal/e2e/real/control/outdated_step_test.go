@@ -1,0 +1,118 @@
+//go:build real
+
+package control_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/wait"
+	"kstate/model"
+)
+
+// op is the operator rig of rig_test.go. op.press(key).waitFor(texts...) presses a key in
+// kstate's dashboard, and waits until the screen shows the texts.
+
+// If the cluster changes while kstate is paused before an election, that step is outdated. However
+// the pause then ends, kstate must drop the step instead of electing the wrong broker.
+func TestRealControlDropsOutdatedElections(t *testing.T) {
+	tests := []struct {
+		name     string
+		endPause func(*operator) // also ends kstate
+	}{
+		{"key", endPauseByStepping},
+		{"timer", endPauseByTimeout},
+		{"quit", (*operator).quit},
+		{"signal", (*operator).terminate},
+		{"move", endPauseByMovingController},
+	}
+
+	// The cases share a cluster, which is bound to t, so they are not subtests.
+	cluster := startProductionCluster(t, 3)
+	for _, tt := range tests {
+		t.Log("ending the pause by ", tt.name)
+		op := newOperator(t, cluster)
+		checkInSyncBrokerReturns(op, "ledger-"+tt.name, tt.endPause)
+		checkChosenBrokerDies(op, "orders-"+tt.name, tt.endPause)
+	}
+}
+
+func endPauseByStepping(op *operator) {
+	op.Await(clitest.Timeout, "the forecast for the new epoch", func(screen string) bool {
+		stillTesting := strings.Contains(screen, "Testing that on a copy")
+		return strings.Contains(screen, "starts a new controller epoch.") && !stillTesting
+	})
+	op.StepDeliberately()
+	op.waitFor("The step was dropped", "PAUSED")
+	op.quit()
+}
+
+func endPauseByTimeout(op *operator) {
+	op.waitFor("The step was dropped", "RUNNING")
+	op.quit()
+}
+
+func endPauseByMovingController(op *operator) {
+	op.runCommand("controller", "move")
+	op.waitFor("The step was dropped: kstate has lost the controller role") // it may win the role again
+	op.quit()
+}
+
+// checkInSyncBrokerReturns pauses before an unclean election, and then starts the in-sync replica.
+// Going ahead with the election would lose records.
+func checkInSyncBrokerReturns(op *operator, topic string, endPause func(*operator)) {
+	writes := op.pauseBeforeUncleanElection(topic)
+
+	op.cluster.StartBroker(2)
+	op.stayActiveUntil(2*time.Minute, "OUTDATED", "broker 2 is back")
+	endPause(op)
+
+	wait.For(op.t, "a leader", func() bool { return op.stateOf(topic).Leader != model.NoLeader })
+	writes.waitForNewAcks()
+	writes.checkNothingLost()
+	op.waitForISR(topic, 1, 2)
+
+	mustDeleteTopic(op, topic)
+}
+
+// checkChosenBrokerDies pauses before the preferred election of broker 3, and then kills that broker.
+// Going ahead with the election would make a dead broker the leader.
+func checkChosenBrokerDies(op *operator, topic string, endPause func(*operator)) {
+	writes := op.createTopicWithProducer(topic, []int32{1, 2, 3})
+	op.reorderReplicas(topic, "3,1,2")
+	before := op.stateOf(topic)
+	op.takeOver("--dead-man", "8s")
+	op.press("V").waitFor("Elect leaders")
+	op.press("1").waitFor("1 leader will change", "p plan")
+	op.press("s").waitFor("Elect broker 3 for " + topic)
+
+	op.cluster.KillBroker(3)
+	op.stayActiveUntil(2*time.Minute, "OUTDATED", "broker 3 is down")
+	endPause(op)
+
+	// The only change is that the ISR has shrunk, which takes one leader epoch.
+	op.waitForISR(topic, 1, 2)
+	op.checkLeader(topic, 1)
+	if got, want := op.stateOf(topic).LeaderEpoch, before.LeaderEpoch+1; got != want {
+		op.t.Errorf("%s-0 has leader epoch %d, want %d", topic, got, want)
+	}
+	writes.waitForNewAcks()
+	writes.checkNothingLost()
+
+	op.cluster.StartBroker(3)
+	op.cluster.WaitBrokers(1, 2, 3)
+	mustDeleteTopic(op, topic)
+}
+
+func mustDeleteTopic(op *operator, topic string) {
+	op.t.Helper()
+	if err := op.cluster.DeleteTopic(topic); err != nil {
+		op.t.Fatal(err)
+	}
+	wait.For(op.t, "the deletion of "+topic, func() bool {
+		exists, _, err := op.cluster.Conn.Exists(op.cluster.Chroot + model.TopicPath(topic))
+		return err == nil && !exists
+	})
+}
