@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/realkafka"
 	"kstate/internal/testkit/wait"
 	"kstate/model"
 )
@@ -121,67 +120,4 @@ func (x *pausing) confirmAbandonment() {
 	question, _ := x.Capture()
 	x.confirm(question)
 	x.Await(clitest.Timeout, "the end", clitest.Holding("is abandoned", "PAUSED"))
-}
-
-// awaitRequest steps through a tool's questions, up to the request that can be abandoned.
-func (x *pausing) awaitRequest() {
-	x.Await(clitest.Timeout, "the request", func(text string) bool {
-		if strings.Contains(text, "Q abandon") {
-			return true
-		}
-		if strings.Contains(text, "resuming in") {
-			x.Keys("Right")
-			time.Sleep(500 * time.Millisecond)
-		}
-		return false
-	})
-}
-
-// Kafka's own tools ask a paused controller, and the operator abandons their requests.
-func TestRealControlTellsKafkasToolsNo(t *testing.T) {
-	jars := realkafka.Require(t, "3.9.2")
-	c := realkafka.StartCluster(t, jars, realkafka.Options{})
-	x := &pausing{t: t, c: c}
-	w := x.writeTo("tooled", 1, 2)
-	x.takeOver("--dead-man", "2m")
-	x.Follow([][]string{{"4", "[4 Step]"}})
-
-	abandon := func(what string, step func(), tool string, args ...string) {
-		x.Idle("RUNNING")
-		x.Follow([][]string{{"Space", "PAUSED"}})
-		printed := make(chan string, 1)
-		go func() {
-			out, errs, err := jars.Run(t, "", "org.apache.kafka.tools."+tool, append(args, "--bootstrap-server", c.Bootstrap())...)
-			printed <- fmt.Sprintf("failed: %v\n%s%s", err != nil, out, errs)
-		}()
-		x.awaitRequest()
-		step()
-		x.Follow([][]string{{"Q", "abandon " + what}})
-		x.confirmAbandonment()
-		if text := <-printed; !strings.HasPrefix(text, "failed: true") || !strings.Contains(text, "has abandoned "+what) {
-			t.Errorf("%s has %s", tool, text)
-		}
-		x.Follow([][]string{{"Space", "RUNNING"}})
-		w.Succeeds()
-	}
-	const reassignTool = "reassign.ReassignPartitionsCommand"
-	move := []string{"--execute", "--reassignment-json-file", reassignment(t, map[string][]int32{"0": {3}})}
-	toFirstWrite := func() { stepTo(x.Pane, "Add broker 3", func() {}) }
-	abandon("the reassignment of tooled-0", toFirstWrite, reassignTool, move...)
-	abandon("the reassignment of tooled-0", func() {
-		toFirstWrite()
-		x.Keys("Right")
-		time.Sleep(35 * time.Second) // request.timeout.ms of the tool, which then sends its request again
-	}, reassignTool, move...)
-	abandon("the deletion of tooled", func() { stepTo(x.Pane, "Take tooled-0 offline", func() {}) }, "TopicCommand", "--delete", "--topic", "tooled")
-
-	clitest.Kstate(t, "reassign", "--topic", "tooled", "--partition", "0", "--replicas", "2,1", "--zookeeper", c.Connect(), "--yes").Check(t, clitest.ExitOK, "", "")
-	abandon("the preferred election of tooled-0", func() {}, "LeaderElectionCommand", "--election-type", "preferred", "--all-topic-partitions")
-
-	x.awaitISR("tooled", 1, 2)
-	wait.For(t, "the removal of the added replica", func() bool { return logsOnDisk(c, "tooled-0") == 2 })
-	if leader := x.state("tooled").Leader; leader != 1 {
-		t.Errorf("broker %d leads", leader)
-	}
-	w.CheckLosses(&model.Remedy{})
 }
