@@ -14,39 +14,46 @@ import (
 	"kstate/model"
 )
 
-// tryOnAFork copies a real cluster after the tour, with broker 3 down, into a lab, and
-// deletes a topic there. Nothing may be written to the real cluster.
-func tryOnAFork(t *testing.T, c *realkafka.Cluster) {
+// checkForkLeavesClusterUntouched is a part of TestRealControlTour. It copies the real cluster into
+// a lab, which is kstate's simulated cluster, and deletes a topic there. Nothing may be written to
+// the real cluster. It expects that broker 3 is down and has a replica of "clicks".
+func checkForkLeavesClusterUntouched(t *testing.T, cluster *realkafka.Cluster) {
 	t.Helper()
-	txns := c.ZooKeeper.Transactions()
-	last := txns[len(txns)-1].Zxid
-	fork := clitest.Launch(t, "lab", "--headless", "--fork", c.Connect())
-	// A headless lab cannot start a broker, so the test continues in a lab of its own with the same znodes.
-	tree := filepath.Join(t.TempDir(), "fork.json")
-	clitest.Kstate(t, "export", "--zookeeper", fork.Addr, "--out", tree).Check(t, clitest.ExitOK, "", "znodes written")
-	d := labtest.Start(t, lab.Options{Brokers: 3, Znodes: app.LabZnodes(labtest.LoadSnapshot(t, tree))})
-	d.Await("every partition is online, broker 3 is down", func(f *model.Frame) bool {
-		return labtest.Idle(f) && f.Controller.Self && f.View.PartitionCounts[model.OnlinePartition] == 3 && !f.View.IsLive(3)
+	earlier := cluster.ZooKeeper.Transactions()
+	lastZxidBeforeFork := earlier[len(earlier)-1].Zxid
+
+	// A headless lab can't start a broker, so export its znodes and load them into an in-process lab.
+	headless := clitest.Launch(t, "lab", "--headless", "--fork", cluster.Connect())
+	exportFile := filepath.Join(t.TempDir(), "fork.json")
+	export := clitest.Kstate(t, "export", "--zookeeper", headless.Addr, "--out", exportFile)
+	export.Check(t, clitest.ExitOK, "", "znodes written")
+	fork := labtest.Start(t, lab.Options{Brokers: 3, Znodes: app.LabZnodes(labtest.LoadSnapshot(t, exportFile))})
+	fork.Await("all three partitions are online, and broker 3 is down", func(f *model.Frame) bool {
+		ready := labtest.Idle(f) && f.Controller.Self
+		return ready && f.View.PartitionCounts[model.OnlinePartition] == 3 && !f.View.IsLive(3)
 	})
-	d.Do(model.DeleteTopic{Topic: "clicks"})
-	d.Await("broker 3 holds the deletion", func(f *model.Frame) bool {
+
+	// In the fork, the deletion waits for broker 3, and completes once that is started.
+	fork.Do(model.DeleteTopic{Topic: "clicks"})
+	fork.Await("the deletion waits for broker 3", func(f *model.Frame) bool {
 		return labtest.Idle(f) && f.View.IneligibleReason("clicks") == model.OfflineReplicas
 	})
-	d.Do(model.StartBroker{Broker: 3})
-	d.Await("the topic is gone from the copy", func(f *model.Frame) bool {
+	fork.Do(model.StartBroker{Broker: 3})
+	fork.Await("the topic is gone from the copy", func(f *model.Frame) bool {
 		return labtest.Idle(f) && f.View.TopicsToBeDeleted.Len() == 0 && !f.View.KnowsTopic("clicks")
 	})
-	if there, _, err := c.Conn.Exists(c.Chroot + model.TopicPath("clicks")); err != nil || !there {
-		t.Errorf("the real topic: %v, %v", there, err)
-	}
+
+	// The real ZooKeeper has seen only the session that read the znodes.
+	checkTopicExists(t, cluster, "clicks")
 	sessions := 0
-	for _, x := range c.ZooKeeper.Transactions() {
-		switch {
-		case x.Zxid <= last:
-		case x.Type == "createSession":
+	for _, txn := range cluster.ZooKeeper.Transactions() {
+		if txn.Zxid <= lastZxidBeforeFork || txn.Type == "closeSession" {
+			continue
+		}
+		if txn.Type == "createSession" {
 			sessions++
-		case x.Type != "closeSession":
-			t.Errorf("written to the real cluster meanwhile: %v", x)
+		} else {
+			t.Errorf("unexpected write to the real cluster: %v", txn)
 		}
 	}
 	if sessions != 1 {

@@ -4,6 +4,7 @@ package control_test
 
 import (
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -16,117 +17,91 @@ import (
 	"kstate/model"
 )
 
-// logged waits until a text is in a log after an offset, and returns the size of the log.
-func logged(t testing.TB, name string, from int64, what string) int64 {
-	t.Helper()
-	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(time.Millisecond) {
-		data, err := os.ReadFile(name)
-		if err == nil && int64(len(data)) > from && strings.Contains(string(data[from:]), what) {
-			return int64(len(data))
-		}
-	}
-	t.Fatalf("%s does not hold %q", name, what)
-	return 0
-}
-
-// size is the current size of a file.
-func size(name string) int64 {
-	st, err := os.Stat(name)
-	if err != nil {
-		return 0
-	}
-	return st.Size()
-}
-
-// wide creates a topic that takes a while to delete.
-func wide(c *realkafka.Cluster, topic string) {
-	var assignment [][]int32
-	for i := range int32(30) {
-		assignment = append(assignment, []int32{1 + i%3, 1 + (i+1)%3, 1 + (i+2)%3})
-	}
-	c.CreateTopic(topic, assignment, nil)
-}
-
-// goneFrom waits until ZooKeeper has nothing left of a topic.
-func goneFrom(t testing.TB, c *realkafka.Cluster, topic string) {
-	t.Helper()
-	paths := []string{model.TopicPath(topic), model.TopicConfigPath(topic), model.DeleteTopicPath(topic)}
-	for end := time.Now().Add(2 * time.Minute); ; time.Sleep(50 * time.Millisecond) {
-		left := []string{}
-		for _, p := range paths {
-			if there, _, err := c.Conn.Exists(c.Chroot + p); there || err != nil {
-				left = append(left, p)
-			}
-		}
-		if len(left) == 0 {
-			return
-		}
-		if time.Now().After(end) {
-			t.Fatalf("left of topic %s: %v", topic, left)
-		}
-	}
-}
-
-// The controller changes in the middle of deletions: from kstate to a broker and back, each
-// time with kill -9. Then kstate is stopped for longer than its session timeout, and loses
-// the role.
-func TestRealControlRoleMoves(t *testing.T) {
+// The controller fails three times in the middle of a deletion, and each time its successor must
+// finish that. This relies on real brokers trying to become the controller as soon as /controller is
+// gone, and not before.
+func TestRealControlRoleMovesDuringDeletions(t *testing.T) {
 	system.NeedUnix(t, "SIGSTOP")
-	c := realkafka.StartCluster(t, realkafka.Require(t, realkafka.Versions[0]), realkafka.Options{Hold: true})
-	first := realtest.TakeControl(t, c)
+	cluster := realkafka.StartCluster(t, realkafka.Require(t, realkafka.Versions[0]), realkafka.Options{
+		Hold: true, // the brokers start after kstate
+	})
+	first := realtest.TakeControl(t, cluster)
 	first.Says(time.Minute, "is the controller, epoch 1")
-	c.StartAll()
-	wide(c, "one")
-	wide(c, "two")
-	wide(c, "three")
-	wide(c, "kept")
+	cluster.StartAll()
+	for _, topic := range []string{"one", "two", "three", "kept"} {
+		createSlowToDeleteTopic(cluster, topic)
+	}
+	isBroker := func(id int32) bool { return id >= 1 && id <= 3 }
 
-	// Kill kstate in the middle of a deletion. A broker must finish it.
-	from := size(first.Log)
-	c.Put(model.DeleteTopicPath("one"), "")
-	logged(t, first.Log, from, "to ReplicaDeletionStarted")
+	// kstate is killed. A broker must finish the deletion.
+	startDeletion(t, cluster, "one", first.Log)
 	first.Signal(syscall.SIGKILL)
 	first.Ends()
-	isBroker := func(id int32) bool { return id >= 1 && id <= 3 }
-	realtest.AwaitController(t, c, isBroker)
-	goneFrom(t, c, "one")
+	realtest.AwaitController(t, cluster, isBroker)
+	waitForTopicRemoval(t, cluster, "one")
 
-	// Now kill a broker. The deletion has to wait for its replicas until it is back.
-	second := realtest.TakeControl(t, c)
+	// That broker is killed, while a second kstate stands by. The deletion waits until the broker is back.
+	second := realtest.TakeControl(t, cluster)
 	second.Says(time.Minute, "waiting: ")
-	holder := c.ControllerID()
-	from = size(c.LogPath(holder))
-	c.Put(model.DeleteTopicPath("two"), "")
-	logged(t, c.LogPath(holder), from, "to ReplicaDeletionStarted")
-	c.KillBroker(holder)
-	realtest.AwaitController(t, c, func(id int32) bool { return id == controllerID || isBroker(id) && id != holder })
-	c.StartBroker(holder)
-	c.WaitBrokers(c.IDs()...)
-	goneFrom(t, c, "two")
-	if c.ControllerID() != controllerID { // a broker was faster, so take the role from it
+	killed := cluster.ControllerID()
+	startDeletion(t, cluster, "two", cluster.LogPath(killed))
+	cluster.KillBroker(killed)
+	realtest.AwaitController(t, cluster, func(id int32) bool {
+		return id == kstateBrokerID || (isBroker(id) && id != killed)
+	})
+	cluster.StartBroker(killed)
+	cluster.WaitBrokers(cluster.IDs()...)
+	waitForTopicRemoval(t, cluster, "two")
+
+	// If a broker has won that election, take the role from it.
+	if cluster.ControllerID() != kstateBrokerID {
 		second.Signal(syscall.SIGTERM)
 		second.Ends()
-		second = realtest.TakeControl(t, c, "--take-over")
+		second = realtest.TakeControl(t, cluster, "--take-over")
 	}
 	second.Says(time.Minute, "is the controller")
 
-	// Stop kstate in the middle of a deletion for longer than its session timeout.
-	from = size(second.Log)
-	c.Put(model.DeleteTopicPath("three"), "")
-	logged(t, second.Log, from, "to ReplicaDeletionStarted")
+	// kstate is suspended until its session has expired. When it wakes up, it must write nothing more.
+	startDeletion(t, cluster, "three", second.Log)
 	second.Signal(system.Suspend)
-	realtest.AwaitController(t, c, isBroker)
-	goneFrom(t, c, "three")
+	realtest.AwaitController(t, cluster, isBroker)
+	waitForTopicRemoval(t, cluster, "three")
 	second.Signal(system.Resume)
 	second.Says(time.Minute, "no longer the controller")
-	noWriteOfAnOldEpoch(t, c)
+	checkNoWritesFromOldEpochs(t, cluster)
 }
 
-// noWriteOfAnOldEpoch checks that no controller of an earlier epoch has written a state
-// znode after the last election.
-func noWriteOfAnOldEpoch(t *testing.T, c *realkafka.Cluster) {
+// createSlowToDeleteTopic creates a topic with 30 partitions, each on all three brokers.
+func createSlowToDeleteTopic(cluster *realkafka.Cluster, topic string) {
+	cluster.CreateTopic(topic, slices.Repeat([][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}, 10), nil)
+}
+
+// startDeletion requests a deletion, and returns as soon as the controller logs that it has begun.
+func startDeletion(t *testing.T, cluster *realkafka.Cluster, topic, controllerLog string) {
 	t.Helper()
-	data, epochStat, err := c.Conn.Get(c.Chroot + model.ControllerEpochPath)
+	const want = "to ReplicaDeletionStarted"
+	var oldSize int64
+	if info, err := os.Stat(controllerLog); err == nil {
+		oldSize = info.Size()
+	}
+
+	cluster.Put(model.DeleteTopicPath(topic), "")
+
+	// Poll more often than wait.For does, so that the deletion is still under way on return.
+	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(time.Millisecond) {
+		log, err := os.ReadFile(controllerLog)
+		if err == nil && int64(len(log)) > oldSize && strings.Contains(string(log[oldSize:]), want) {
+			return
+		}
+	}
+	t.Fatalf("deleting %s: want a new line with %q in %s, got none", topic, want, controllerLog)
+}
+
+// checkNoWritesFromOldEpochs checks that no state znode was written with an earlier controller epoch
+// after the latest controller was elected.
+func checkNoWritesFromOldEpochs(t *testing.T, cluster *realkafka.Cluster) {
+	t.Helper()
+	data, epochStat, err := cluster.Conn.Get(cluster.Chroot + model.ControllerEpochPath)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -134,19 +109,25 @@ func noWriteOfAnOldEpoch(t *testing.T, c *realkafka.Cluster) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := realkafka.Snapshot(c.Conn, c.Chroot)
+
+	for name, partition := range mustSnapshot(t, cluster).Partitions {
+		path := model.TopicPartitionStatePath(mustParsePartition(t, name))
+		_, stat, err := cluster.Conn.Get(cluster.Chroot + path)
+		writtenAfterElection := err == nil && stat.Mzxid > epochStat.Mzxid
+		if writtenAfterElection && int(partition.ControllerEpoch) < epoch {
+			t.Errorf("%s was written after the election with controller epoch %d, want %d",
+				name, partition.ControllerEpoch, epoch)
+		}
+	}
+}
+
+// mustParsePartition parses a name such as "kept-7".
+func mustParsePartition(t *testing.T, name string) model.TopicPartition {
+	t.Helper()
+	dash := strings.LastIndexByte(name, '-')
+	number, err := strconv.ParseInt(name[dash+1:], 10, 32)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for tp, p := range s.Partitions {
-		i := strings.LastIndexByte(tp, '-')
-		n, err := strconv.ParseInt(tp[i+1:], 10, 32)
-		if err != nil {
-			t.Fatal(err)
-		}
-		_, st, err := c.Conn.Get(c.Chroot + model.TopicPartitionStatePath(model.TP(tp[:i], int32(n))))
-		if err == nil && st.Mzxid > epochStat.Mzxid && int(p.ControllerEpoch) < epoch {
-			t.Errorf("%s was written by a controller of epoch %d after that of epoch %d was elected", tp, p.ControllerEpoch, epoch)
-		}
-	}
+	return model.TP(name[:dash], int32(number))
 }

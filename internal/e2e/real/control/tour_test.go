@@ -11,41 +11,47 @@ import (
 	"kstate/internal/testkit/realtest"
 )
 
-// controllerID is the id of kstate control if no broker has it.
-const controllerID = 1000
+// The "tour" (realkafka.Tour) is a script of broker failures, deletions, elections and a
+// reassignment. With kstate as the controller, each step must leave the same znodes and state
+// transitions as were recorded with Kafka's own controller.
 
-// kstate is the controller before the brokers start. The tour must have the same results as
-// with Kafka's own controller. At the end, the test copies the cluster of the newest
-// release into a lab, and a broker must take over the role at once.
-func TestRealControlTour(t *testing.T) { controlTour(t, realkafka.Versions[0]) }
+func TestRealControlTour(t *testing.T) { testTour(t, realkafka.Versions[0]) }
 
 func TestRealControlTourOnOlderReleases(t *testing.T) {
-	realkafka.Require(t, realkafka.Versions[1])
+	realkafka.Require(t, realkafka.Versions[1]) // skips the whole test if Kafka is unavailable
 	for _, version := range realkafka.Versions[1:] {
-		t.Run(version, func(t *testing.T) { controlTour(t, version) })
+		t.Run(version, func(t *testing.T) { testTour(t, version) })
 	}
 }
 
-func controlTour(t *testing.T, version string) {
-	c := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{Hold: true})
-	r := realtest.TakeControl(t, c)
-	r.Says(time.Minute, "is the controller, epoch 1")
-	c.StartAll()
-	golden := realkafka.Golden(t, version)
-	diffs := realkafka.Compare(golden, realkafka.Run(t, c, realkafka.Tour(),
-		realkafka.RunOptions{OutsideController: controllerID, Transitions: realkafka.FollowLogs(r.Log)}))
-	for _, d := range diffs {
-		t.Error(d)
+func testTour(t *testing.T, version string) {
+	// kstate becomes the controller before the brokers start.
+	cluster := realkafka.StartCluster(t, realkafka.Require(t, version), realkafka.Options{Hold: true})
+	kstate := realtest.TakeControl(t, cluster)
+	kstate.Says(time.Minute, "is the controller, epoch 1")
+	cluster.StartAll()
+
+	want := realkafka.Golden(t, version)
+	got := realkafka.Run(t, cluster, realkafka.Tour(), realkafka.RunOptions{
+		OutsideController: kstateBrokerID,
+		Transitions:       realkafka.FollowLogs(kstate.Log),
+	})
+	diffs := realkafka.Compare(want, got)
+	for _, diff := range diffs {
+		t.Error(diff)
 	}
-	t.Logf("%d of %d steps as recorded", len(golden)-len(diffs), len(golden))
+	t.Logf("%d of %d steps as recorded", len(want)-len(diffs), len(want))
+
 	if version == realkafka.Versions[0] {
-		tryOnAFork(t, c)
+		checkForkLeavesClusterUntouched(t, cluster)
 	}
-	began := time.Now()
-	r.Signal(syscall.SIGTERM)
-	if err := r.Ends(); err != nil {
-		t.Errorf("kstate control ended with %v", err)
+
+	// When kstate exits, one of the live brokers must take over. The tour has left broker 3 down.
+	start := time.Now()
+	kstate.Signal(syscall.SIGTERM)
+	if err := kstate.Ends(); err != nil {
+		t.Errorf("kstate control ended with %v, want success", err)
 	}
-	realtest.AwaitController(t, c, func(id int32) bool { return id == 1 || id == 2 })
-	t.Logf("a broker had the role %v after SIGTERM", time.Since(began).Round(10*time.Millisecond))
+	realtest.AwaitController(t, cluster, func(id int32) bool { return id == 1 || id == 2 })
+	t.Logf("a broker had the role %v after SIGTERM", time.Since(start).Round(10*time.Millisecond))
 }
