@@ -29,7 +29,7 @@ func (c *cluster) ask(id int32) *state.BrokerAnswer {
 var observedT0 = state.Observed{Topic: "t"}
 
 func init() {
-	maps.Copy(damage, map[rules.Kind]func(c *cluster){
+	maps.Copy(oldDamage, map[rules.Kind]func(c *cluster){
 		rules.BrokerSilent:        func(c *cluster) { c.ask(2).Contact = state.Silent },
 		rules.ListenerUnreachable: func(c *cluster) { c.ask(2).Contact = state.Unreachable },
 		rules.BrokerMetadataStale: func(c *cluster) { c.ask(2).Stale = []state.ReportedPartition{{Observed: observedT0, Leader: 3}} },
@@ -75,7 +75,7 @@ func TestAnswersThatTheZnodesHaveOvertakenRaiseNothing(t *testing.T) {
 }
 
 func TestATreeFileKeepsWhatTheBrokersSay(t *testing.T) {
-	for kind := range damage {
+	for kind := range oldDamage {
 		snap := damaged(kind)
 		if !snap.Brokers.Asked() {
 			continue
@@ -121,7 +121,7 @@ func TestConnectTimeoutOfOneBrokerIsAWarning(t *testing.T) {
 	if err != nil || e.Availability != "unknown" {
 		t.Errorf("a partition that it leads: %+v, %v", e, err)
 	}
-	damage[rules.HighWatermarkStuck](c)
+	oldDamage[rules.HighWatermarkStuck](c)
 	a := auditOf(t, c.Snapshot)
 	list := a.Check()
 	a.AddRemedies(list)
@@ -153,7 +153,7 @@ func TestAPartitionIsUnavailableIfItsLeaderDoesNotServe(t *testing.T) {
 }
 
 func TestATopicIsNotWellIfALeaderIsSilent(t *testing.T) {
-	silent := damage[rules.BrokerSilent]
+	silent := oldDamage[rules.BrokerSilent]
 	checkSpoken(t, []spokenCase{
 		{name: "its leader", change: silent, why: "topic u", says: []string{"has a leader for every partition, but broker 2 accepts connections but is not responding"}},
 		{name: "a follower", change: silent, why: "topic t", never: []string{"is not responding"}},

@@ -19,7 +19,7 @@ func firstAdvice(t *testing.T, c *cluster) *model.Remedy {
 }
 
 func withUnservedLog(c *cluster) {
-	damage[rules.LeaderNotServing](c)
+	oldDamage[rules.LeaderNotServing](c)
 	c.ask(1).Logs["t"] = []state.Log{{Bytes: 1000, End: state.Unknown, Unserved: true}}
 }
 
@@ -43,19 +43,19 @@ func TestTheFirstStepForASymptomNamesItsCausesAndTheirLog(t *testing.T) {
 		change        func(*cluster)
 		causes, where string
 	}{
-		"a follower fetches nothing":        {damage[rules.FollowerNotFetching], connection, "broker 3's server.log"},
-		"one of its logs stands still":      {damage[rules.LogNotReplicating], "or a changed topic id", "broker 3's server.log"},
-		"it stays out of the ISR":           {damage[rules.ISRNotExpanding], connection, "broker 2's server.log"},
-		"it is in the ISR, and stands":      {damage[rules.HighWatermarkStuck], connection, "broker 2's server.log"},
-		"a broker has old metadata":         {damage[rules.BrokerMetadataStale], connection, "broker 1's controller.log and state-change.log"},
+		"a follower fetches nothing":        {oldDamage[rules.FollowerNotFetching], connection, "broker 3's server.log"},
+		"one of its logs stands still":      {oldDamage[rules.LogNotReplicating], "or a changed topic id", "broker 3's server.log"},
+		"it stays out of the ISR":           {oldDamage[rules.ISRNotExpanding], connection, "broker 2's server.log"},
+		"it is in the ISR, and stands":      {oldDamage[rules.HighWatermarkStuck], connection, "broker 2's server.log"},
+		"a broker has old metadata":         {oldDamage[rules.BrokerMetadataStale], connection, "broker 1's controller.log and state-change.log"},
 		"it names another controller":       {namingController(2), connection, "broker 1's controller.log and state-change.log"},
 		"all name another controller":       {namingController(1, 2, 3), "a higher controller epoch", "broker 1's controller.log and state-change.log"},
 		"all lack a partition":              {lackingPartition, "a higher controller epoch", "broker 1's controller.log and state-change.log"},
-		"a broker is silent":                {damage[rules.BrokerSilent], "a stalled disk", "broker 2's server.log"},
-		"it takes no connection":            {damage[rules.ListenerUnreachable], "check broker 2's process", "server.log"},
+		"a broker is silent":                {oldDamage[rules.BrokerSilent], "a stalled disk", "broker 2's server.log"},
+		"it takes no connection":            {oldDamage[rules.ListenerUnreachable], "check broker 2's process", "server.log"},
 		"it rejects kstate":                 {func(c *cluster) { c.ask(2).Contact = state.Rejected }, "the certificate", "broker 2's server.log"},
-		"a log directory has failed":        {damage[rules.LogDirOffline], "full disk, its permissions, or too many open files", "broker 3's server.log"},
-		"a leader refuses":                  {damage[rules.LeaderNotServing], "a changed topic id", "broker 1's state-change.log"},
+		"a log directory has failed":        {oldDamage[rules.LogDirOffline], "full disk, its permissions, or too many open files", "broker 3's server.log"},
+		"a leader refuses":                  {oldDamage[rules.LeaderNotServing], "a changed topic id", "broker 1's state-change.log"},
 		"it has a log that it cannot serve": {withUnservedLog, "a changed topic id", "broker 1's state-change.log"},
 	} {
 		c := healthy()
@@ -99,7 +99,7 @@ func TestBrokersThatIgnoreTheController(t *testing.T) {
 		{name: "why broker", change: all, why: "broker 2", says: []string{"it thinks broker 3 is the controller"}},
 		{name: "one of them", change: namingController(2), says: []string{"can reach broker 2"}, never: []string{raise}},
 		{name: "a new controller since", change: func(c *cluster) { all(c); c.put(model.ControllerEpochPath, "2") }, never: []string{"is not hearing"}},
-		{name: "a controller that is known to fail", change: func(c *cluster) { all(c); damage[rules.ControllerWatchLost](c) }, never: []string{"is not hearing"}},
+		{name: "a controller that is known to fail", change: func(c *cluster) { all(c); oldDamage[rules.ControllerWatchLost](c) }, never: []string{"is not hearing"}},
 		{name: "a partition that none knows", change: lackingPartition, says: []string{"connects to them and a move didn't help", raise}, never: []string{"Fix:"}},
 	})
 	laterState := func(c *cluster) { c.lead("u", 2, 2, "2,3,1") }
@@ -109,7 +109,7 @@ func TestBrokersThatIgnoreTheController(t *testing.T) {
 	}
 	for name, change := range map[string]func(*cluster){
 		"a later state, and a partition that none knows": inOrder(laterState, lackingPartition),
-		"a later state, and other znodes":                inOrder(laterState, damage[rules.StateDiffers]),
+		"a later state, and other znodes":                inOrder(laterState, oldDamage[rules.StateDiffers]),
 		"a new epoch znode, and another controller":      inOrder(recreated, all),
 	} {
 		c := healthy()
@@ -134,7 +134,7 @@ func TestATreeFileKeepsTheControllerThatABrokerNames(t *testing.T) {
 }
 
 func losingGround(c *cluster) {
-	damage[rules.FollowerNotFetching](c)
+	oldDamage[rules.FollowerNotFetching](c)
 	c.ask(3).Logs["u"][0].Growth = 200
 }
 
@@ -177,7 +177,7 @@ func TestSlowFollowerOfTwoLeadersGetsOneFinding(t *testing.T) {
 func TestStalledFollowerOfTwoLeadersGetsOneFinding(t *testing.T) {
 	c := healthy()
 	c.needing("1")
-	damage[rules.FollowerNotFetching](c)
+	oldDamage[rules.FollowerNotFetching](c)
 	c.lead("t", 1, 1, "1,2")
 	c.symptoms().StalledFollowers = append(c.symptoms().StalledFollowers, state.StalledFollower{Observed: observedT0, Follower: 3, Kind: state.FetchesNothing})
 	says(t, spoken(t, auditOf(t, c.Snapshot), ""), "broker 3 is fetching from brokers 1 and 2 too slowly or not at all", "the leaders, brokers 1 and 2", "move only the damaged logs")
@@ -200,10 +200,10 @@ func TestEveryLookAtASlowFollowerNamesSlownessFirst(t *testing.T) {
 	for name, change := range map[string]func(*cluster){
 		"it seems to gain":    behind(300),
 		"it does not":         behind(0),
-		"all its logs stand":  damage[rules.FollowerNotFetching],
+		"all its logs stand":  oldDamage[rules.FollowerNotFetching],
 		"it loses ground":     losingGround,
-		"one of them stands":  damage[rules.LogNotReplicating],
-		"it is still in sync": damage[rules.HighWatermarkStuck],
+		"one of them stands":  oldDamage[rules.LogNotReplicating],
+		"it is still in sync": oldDamage[rules.HighWatermarkStuck],
 	} {
 		c := healthy()
 		c.needing("1")
@@ -225,7 +225,7 @@ func TestEveryLookAtASlowFollowerNamesSlownessFirst(t *testing.T) {
 
 func TestAFollowerThatIsOutOfActionGetsNoRemedyForItsConnection(t *testing.T) {
 	c := healthy()
-	damage[rules.HighWatermarkStuck](c)
+	oldDamage[rules.HighWatermarkStuck](c)
 	c.ask(2).Contact = state.Silent
 	a := auditOf(t, c.Snapshot)
 	list := a.Check()
@@ -249,7 +249,7 @@ func TestAControllerThatRefusesConnectionsIsCalledTheController(t *testing.T) {
 
 func TestWhyAPartitionListsItsFollowersStandstill(t *testing.T) {
 	c := healthy()
-	damage[rules.FollowerNotFetching](c)
+	oldDamage[rules.FollowerNotFetching](c)
 	about := rules.About(auditOf(t, c.Snapshot).Check(), model.PartitionAsSubject(model.TP("u", 0)))
 	if rules.First(about, rules.FollowerNotFetching) == nil {
 		t.Errorf("%+v", about)

@@ -15,7 +15,7 @@ func init() {
 		missingAReturn(c)
 		c.Snapshot = c.aged(10 * time.Second)
 	}
-	maps.Copy(damage, map[rules.Kind]func(c *cluster){
+	maps.Copy(oldDamage, map[rules.Kind]func(c *cluster){
 		rules.ControllerNotReacting: missed,
 		rules.BrokerReturnMissed:    missed,
 		rules.ControllerZnodeEdited: writingController(8, 1),
@@ -155,7 +155,7 @@ func TestWhatTheLabHasBrokenIsOneCause(t *testing.T) {
 
 func TestStaleMetadataBecomesAnErrorAlthoughTheZnodesKeepChanging(t *testing.T) {
 	c := healthy()
-	damage[rules.BrokerMetadataStale](c)
+	oldDamage[rules.BrokerMetadataStale](c)
 	var m Monitor
 	for _, at := range []time.Duration{0, 20 * time.Second, 31 * time.Second} {
 		snap := c.aged(0)

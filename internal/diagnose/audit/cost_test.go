@@ -11,7 +11,7 @@ import (
 )
 
 // disasters are done to each topic of a grid.
-var disasters = map[string]func(t *znodes.Tree, topic string){
+var oldDisasters = map[string]func(t *znodes.Tree, topic string){
 	"a broker is down": func(t *znodes.Tree, _ string) { t.Remove(model.BrokerIDPath(7)) },
 	"only the controller is up": func(t *znodes.Tree, _ string) {
 		for id := int32(2); id < 12; id++ {
@@ -34,14 +34,14 @@ var disasters = map[string]func(t *znodes.Tree, topic string){
 func gridAfter(disaster string, topics int) *state.Snapshot {
 	tree, _ := grid(topics)
 	for i := range topics {
-		disasters[disaster](tree, fmt.Sprint("t", i))
+		oldDisasters[disaster](tree, fmt.Sprint("t", i))
 	}
 	return &state.Snapshot{Znodes: tree.Fork(), Config: state.DefaultConfig()}
 }
 
 func TestFindingsGrowLikeTheClusterInEveryDisaster(t *testing.T) {
 	measuresGrowth(t)
-	for disaster := range disasters {
+	for disaster := range oldDisasters {
 		allocated := func(topics int) (objects, bytes int) {
 			a := auditOf(t, gridAfter(disaster, topics))
 			return cost.Allocations(func() { a.Check() })

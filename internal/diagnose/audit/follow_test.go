@@ -19,20 +19,20 @@ import (
 )
 
 // accident is a cluster with brokers down, and what kstate can't see of it.
-type accident struct {
+type oldAccident struct {
 	truth *state.Snapshot // with the brokers' settings
 	told  bool            // kstate is given those
 	lost  []int32         // these brokers' disks
 }
 
 // randomAccident names its topics as it is told, and is otherwise the same for a seed.
-func randomAccident(seed uint64, name func(i int) string) *accident {
+func randomAccident(seed uint64, name func(i int) string) *oldAccident {
 	const brokers = 5
 	r, c := rand.New(rand.NewPCG(seed, 7)), healthy()
 	c.running(model.LatestIBP, model.LatestIBP)
 	c.Znodes.Remove(model.TopicPath("t"))
 	c.Znodes.Remove(model.TopicPath("u"))
-	x, up := &accident{told: r.IntN(2) == 0}, r.Int32N(brokers)
+	x, up := &oldAccident{told: r.IntN(2) == 0}, r.Int32N(brokers)
 	var down []int32
 	for id := int32(1); id <= brokers; id++ {
 		c.putEphemeral(model.BrokerIDPath(id), registration(id))
@@ -70,7 +70,7 @@ func randomAccident(seed uint64, name func(i int) string) *accident {
 func ascending(i int) string { return fmt.Sprint("t", i) }
 
 // audit looks at the cluster as kstate does, with room for few partitions on a copy.
-func (x *accident) audit(t *testing.T) (*Audit, []model.Finding) {
+func (x *oldAccident) audit(t *testing.T) (*Audit, []model.Finding) {
 	seen := x.truth.Fork()
 	if !x.told {
 		seen.Config.Settings = nil
@@ -83,7 +83,7 @@ func (x *accident) audit(t *testing.T) (*Audit, []model.Finding) {
 }
 
 // applicable is the case of a remedy whose conditions hold; nil if there is none.
-func (x *accident) applicable(r *model.Remedy) *model.Remedy {
+func (x *oldAccident) applicable(r *model.Remedy) *model.Remedy {
 	wrong := func(c model.Condition) bool {
 		return c.Fact == model.FactOther || slices.Contains(x.lost, *c.Broker) != (c.Fact == model.FactDiskLost)
 	}
@@ -94,7 +94,7 @@ func (x *accident) applicable(r *model.Remedy) *model.Remedy {
 }
 
 // changes are what an operator makes of the printed steps. They owe nothing to the plan that kstate has tried.
-func (x *accident) changes(t *testing.T, r *model.Remedy, reversed bool) (list []model.Change) {
+func (x *oldAccident) changes(t *testing.T, r *model.Remedy, reversed bool) (list []model.Change) {
 	for _, a := range r.Order {
 		switch a.Kind {
 		case model.ActionStart, model.ActionStartEmpty:
@@ -122,7 +122,7 @@ func (x *accident) changes(t *testing.T, r *model.Remedy, reversed bool) (list [
 	return list
 }
 
-func (x *accident) changeOf(t *testing.T, argv []string) model.Change {
+func (x *oldAccident) changeOf(t *testing.T, argv []string) model.Change {
 	after := func(flag string) string { return argv[slices.Index(argv, flag)+1] }
 	switch line := strings.Join(argv, " "); {
 	case strings.HasPrefix(line, "kstate controller move "):
@@ -146,7 +146,7 @@ func (x *accident) changeOf(t *testing.T, argv []string) model.Change {
 
 // follow carries out a remedy on the whole cluster. It may lose only what it has announced, and records that were on no
 // disk any more. Even then no empty replica may lead while another has records.
-func (x accident) follow(t *testing.T, r *model.Remedy, reversed bool) *accident {
+func (x oldAccident) follow(t *testing.T, r *model.Remedy, reversed bool) *oldAccident {
 	var steps []model.Change
 	for _, id := range x.lost {
 		steps = append(steps, model.Change{Do: "lose_disk", Broker: id})
@@ -181,7 +181,7 @@ func (x accident) follow(t *testing.T, r *model.Remedy, reversed bool) *accident
 }
 
 // withZnodesSet is all that can happen while no broker is up.
-func (x accident) withZnodesSet(steps []model.Change) *accident {
+func (x oldAccident) withZnodesSet(steps []model.Change) *oldAccident {
 	x.truth = x.truth.Fork()
 	for _, s := range steps {
 		if s.Do == "set" {

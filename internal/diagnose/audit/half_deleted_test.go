@@ -107,7 +107,7 @@ func TestIfDownDoubtsTheFailoverBesideAHalfDeletedTopic(t *testing.T) {
 
 func TestMovingAStuckControllerBesideANewTopicQueriesTheBrokersFirst(t *testing.T) {
 	c := healthy()
-	pendingWork["new topic"](c)
+	oldPendingWork["new topic"](c)
 	says(t, auditText(t, c.aged(2*time.Minute)), "DATA LOSS: records from v-0 will be lost if v was removed by hand and recreated",
 		"1. query the brokers", "2. move the controller")
 	c.ask(1)

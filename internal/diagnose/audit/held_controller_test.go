@@ -18,7 +18,7 @@ func TestAWorkingControllerIsNeverBlamed(t *testing.T) {
 	for seed := range rounds.Tiered(4, 20, 300) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
-			w := newWatchedCluster(t, seed)
+			w := newOldWatchedCluster(t, seed)
 			commands := &oneOffCommands{w: w}
 			w.onLook = func() {
 				w.expectSoundAdvice("Home", w.home.Concerns)
@@ -35,7 +35,7 @@ func TestAHeldControllerIsFoundAndItsMoveEndsThat(t *testing.T) {
 	seeds := rounds.Tiered(10, 40, 300)
 	found := 0
 	for seed := range seeds {
-		w := newWatchedCluster(t, seed)
+		w := newOldWatchedCluster(t, seed)
 		w.actSeveralTimes(w.random.IntN(5))
 		w.wait(2 * time.Minute)
 		id, ok := w.anyBrokerButTheController()
@@ -76,7 +76,7 @@ func TestANewControllerThatDoesNothingIsFound(t *testing.T) {
 	seeds := rounds.Tiered(10, 40, 300)
 	found := 0
 	for seed := range seeds {
-		w := newWatchedCluster(t, seed)
+		w := newOldWatchedCluster(t, seed)
 		w.actSeveralTimes(w.random.IntN(3))
 		if w.controller == nil {
 			continue
@@ -101,7 +101,7 @@ func TestANewControllerThatDoesNothingIsFound(t *testing.T) {
 	}
 }
 
-func (w *watchedCluster) anyBrokerButTheController() (id int32, found bool) {
+func (w *oldWatchedCluster) anyBrokerButTheController() (id int32, found bool) {
 	if w.controller == nil {
 		return 0, false
 	}
@@ -112,7 +112,7 @@ func (w *watchedCluster) anyBrokerButTheController() (id int32, found bool) {
 	return others[w.random.IntN(len(others))], true
 }
 
-func (w *watchedCluster) expectBlameAfter(d time.Duration, want bool) {
+func (w *oldWatchedCluster) expectBlameAfter(d time.Duration, want bool) {
 	w.t.Helper()
 	w.wait(d)
 	if got := blamesController(w.home.Concerns); got != want {
@@ -156,7 +156,7 @@ func falseLoss(concerns []model.Concern) string {
 	return ""
 }
 
-func (w *watchedCluster) expectSoundAdvice(who string, concerns []model.Concern) {
+func (w *oldWatchedCluster) expectSoundAdvice(who string, concerns []model.Concern) {
 	if blamesController(concerns) && len(w.view().Live()) > 0 {
 		w.t.Fatalf("%v: %s blames the controller:\n%s", w.diary, who, concernsText(concerns))
 	}
@@ -168,7 +168,7 @@ func (w *watchedCluster) expectSoundAdvice(who string, concerns []model.Concern)
 // oneOffCommands runs audit and check --if-down again and again. Like source.Decode, each run may read the cluster up
 // to three times, but it waits on the simulated clock.
 type oneOffCommands struct {
-	w       *watchedCluster
+	w       *oldWatchedCluster
 	waiting []waitingCommand
 }
 

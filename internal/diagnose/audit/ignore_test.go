@@ -64,7 +64,7 @@ func TestCountedDropsAFindingOnlyIfAllItsTopicsAreIgnored(t *testing.T) {
 
 func TestCountedChecksThePartitionsThatABrokerReports(t *testing.T) {
 	c := healthy()
-	damage[rules.FollowerNotFetching](c) // on u-0
+	oldDamage[rules.FollowerNotFetching](c) // on u-0
 	a := auditOf(t, c.Snapshot)
 	r := Result{Audit: a, Findings: a.Check()}
 

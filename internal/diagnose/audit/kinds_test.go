@@ -16,7 +16,7 @@ import (
 
 // damage is what raises a kind of finding in the cluster that healthy returns. The broken clusters in
 // the reports raise the kinds that are not here.
-var damage = map[rules.Kind]func(c *cluster){
+var oldDamage = map[rules.Kind]func(c *cluster){
 	rules.AddressNotRoutable:    advertising("localhost"),
 	rules.StillChanging:         keptChanging,
 	rules.BrokerStopping:        shuttingDown(state.Unreachable),
@@ -160,7 +160,7 @@ func (c *cluster) set(entity, key, value string) {
 
 func damaged(kind rules.Kind) *state.Snapshot {
 	c := healthy()
-	damage[kind](c)
+	oldDamage[kind](c)
 	return c.Snapshot
 }
 
@@ -172,7 +172,7 @@ func brokenClusters(t *testing.T) map[string]*state.Snapshot {
 	for _, file := range append(files, others...) {
 		all[filepath.Base(file)] = loadFile(t, file)
 	}
-	for kind := range damage {
+	for kind := range oldDamage {
 		all[string(kind)] = damaged(kind)
 	}
 	return all
@@ -182,7 +182,7 @@ func TestEveryKindIsRaised(t *testing.T) {
 	if list := auditOf(t, healthy().Snapshot).Check(); len(list) > 0 {
 		t.Fatalf("the healthy cluster has findings: %+v", list)
 	}
-	for kind := range damage {
+	for kind := range oldDamage {
 		if list := auditOf(t, damaged(kind)).Check(); rules.First(list, kind) == nil {
 			t.Errorf("%s is not found, only %+v", kind, list)
 		}
@@ -257,7 +257,7 @@ func TestRemediesOfDamagedClusters(t *testing.T) {
 	if have := fixes(c.Fork(), rules.BrokerDown); !slices.Equal(have, []string{"start broker 3"}) {
 		t.Errorf("a broker that is down: %q", have)
 	}
-	damage[rules.SettingStopsBrokers](c)
+	oldDamage[rules.SettingStopsBrokers](c)
 	if have := fixes(c.Snapshot, rules.BrokerDown); !slices.Equal(have, []string{"correct retention.ms in /config/topics/t, then start broker 3"}) {
 		t.Errorf("a broker that would not start: %q", have)
 	}

@@ -14,8 +14,8 @@ const examinesLeader = "examine the leader, broker 1"
 func TestALeaderThatHasLostAllFollowersIsExaminedFirst(t *testing.T) {
 	pairs := func(c *cluster) {
 		c.spread([]int32{1, 2}, []int32{1, 3})
-		c.setState(0, 1, 1)
-		c.setState(1, 1, 1)
+		c.setStateOfT(0, 1, 1)
+		c.setStateOfT(1, 1, 1)
 	}
 	onlyLeader := func(c *cluster) {
 		placedOn("1,2,3", 1, "1")(c)
@@ -41,8 +41,8 @@ func TestALeaderThatHasLostAllFollowersIsExaminedFirst(t *testing.T) {
 func TestALeaderIsNotBlamedForOneFollower(t *testing.T) {
 	behindBoth := func(c *cluster) {
 		c.spread([]int32{1, 2}, []int32{1, 3})
-		c.setState(0, 1, 1)
-		c.setState(1, 1, 1)
+		c.setStateOfT(0, 1, 1)
+		c.setStateOfT(1, 1, 1)
 		c.lead("u", 2, 1, "2,1")
 	}
 	checkSpoken(t, []spokenCase{

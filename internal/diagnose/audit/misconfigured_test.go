@@ -22,8 +22,8 @@ func halfUpgraded(protocol string) func(*cluster) {
 }
 
 func init() {
-	damage[rules.ProtocolUnsupported] = halfUpgraded("3.9")
-	damage[rules.TopicWithoutISRs] = func(c *cluster) {
+	oldDamage[rules.ProtocolUnsupported] = halfUpgraded("3.9")
+	oldDamage[rules.TopicWithoutISRs] = func(c *cluster) {
 		c.Config.Paste = state.Paste{Tool: "kafka-topics --describe"}
 		c.lead("t", -1, 1, "")
 	}

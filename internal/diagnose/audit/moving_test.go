@@ -37,7 +37,7 @@ func (c *cluster) addThirdReplica() {
 const listOfU = `{"version":1,"partitions":[{"topic":"u","partition":0,"replicas":[3,2,1]}]}`
 
 // pendingWork is what waits for the controller alone.
-var pendingWork = map[string]func(*cluster){
+var oldPendingWork = map[string]func(*cluster){
 	"deletion":       func(c *cluster) { c.put(model.DeleteTopicPath("t"), "") },
 	"new topic":      func(c *cluster) { c.assign("v", 3, `"0":[1,2]`) },
 	"election":       func(c *cluster) { c.put(model.PreferredReplicaElectionPath, listOfU) },
@@ -59,7 +59,7 @@ func judged(t *testing.T, snap *state.Snapshot) *Result {
 }
 
 func TestPendingWorkIsJudgedByItsAge(t *testing.T) {
-	for name, request := range pendingWork {
+	for name, request := range oldPendingWork {
 		t.Run(name, func(t *testing.T) {
 			c := healthy()
 			request(c)
@@ -98,7 +98,7 @@ func TestPendingWorkIsJudgedByItsAge(t *testing.T) {
 func TestLeadersThatAreBeingElectedNeedNoRemedy(t *testing.T) {
 	c := healthy()
 	c.lead("u", 3, 1, "2,3,1")
-	pendingWork["election"](c)
+	oldPendingWork["election"](c)
 	notes := rules.Concerns(judged(t, c.aged(time.Second)).Findings)
 	if len(notes) != 1 || notes[0].Count != 2 || notes[0].Fix != nil {
 		t.Errorf("%+v", notes)
@@ -115,7 +115,7 @@ func TestWorkIsNoOlderThanItsRequest(t *testing.T) {
 	c := healthy()
 	c.lead("u", 3, 1, "2,3,1")
 	c.set("topics/gone", "retention.ms", "1000")
-	pendingWork["election"](c)
+	oldPendingWork["election"](c)
 	c.put(model.DeleteTopicPath("gone"), "")
 	snap := c.aged(time.Hour)
 	requested := snap.Timing.Now - 1000
@@ -132,7 +132,7 @@ func TestWorkIsNoOlderThanItsRequest(t *testing.T) {
 func TestAllWorkInProgressIsOneNote(t *testing.T) {
 	c := healthy()
 	c.put(model.DeleteTopicPath("gone"), "")
-	for name, request := range pendingWork {
+	for name, request := range oldPendingWork {
 		if name != "deletion" && name != "end of move" { // the other move has that topic
 			request(c)
 		}
@@ -150,7 +150,7 @@ func (c *cluster) throttleAll() {
 }
 
 func TestAThrottledPlanIsOneNote(t *testing.T) {
-	for _, stage := range []func(*cluster){(*cluster).addThirdReplica, pendingWork["end of move"]} {
+	for _, stage := range []func(*cluster){(*cluster).addThirdReplica, oldPendingWork["end of move"]} {
 		c := healthy()
 		stage(c)
 		c.lead("t", 1, 1, "1,2")
@@ -207,7 +207,7 @@ func TestAStuckKstateControllerMayOnlyBePaused(t *testing.T) {
 		if hinted {
 			c.putEphemeral("/controller", string(model.EncodeOutsider(controller, 1)))
 		}
-		pendingWork["deletion"](c)
+		oldPendingWork["deletion"](c)
 		advice := fmt.Sprintf("%+v", rules.Advice(judged(t, c.aged(2*time.Minute)).Findings))
 		if strings.Contains(advice, "only paused") != hinted {
 			t.Errorf("controller %d: %s", controller, advice)
@@ -217,7 +217,7 @@ func TestAStuckKstateControllerMayOnlyBePaused(t *testing.T) {
 
 func TestAnElectionBehindAPauseIsNoAlarm(t *testing.T) {
 	c := healthy()
-	pendingWork["election"](c)
+	oldPendingWork["election"](c)
 	f := ownFrame(1, 1)
 	f.Run = model.Paused
 	f.QueueLen = 1
@@ -235,15 +235,15 @@ func TestWhatIsNeverTheControllersFault(t *testing.T) {
 		},
 		"a deletion waits for a broker": func(c *cluster) {
 			c.assign("t", 1, `"0":[1,2,3,4]`)
-			pendingWork["deletion"](c)
+			oldPendingWork["deletion"](c)
 		},
 		"a deletion waits for a shutdown": func(c *cluster) {
 			shuttingDown(state.Unreachable)(c)
-			pendingWork["deletion"](c)
+			oldPendingWork["deletion"](c)
 		},
 		"a new topic has no broker": func(c *cluster) { c.assign("v", 3, `"0":[4]`) },
 		"a state was removed":       func(c *cluster) { c.Znodes.Remove(model.TopicPartitionStatePath(model.TP("t", 0))) },
-		"a request has children":    damage[rules.DeleteMarkerNotRemovable],
+		"a request has children":    oldDamage[rules.DeleteMarkerNotRemovable],
 	} {
 		c := healthy()
 		stage(c)
@@ -259,7 +259,7 @@ func observedAt(now time.Duration) *model.Frame {
 
 func TestTheDashboardBlamesTheControllerAsTimePasses(t *testing.T) {
 	c := healthy()
-	pendingWork["deletion"](c)
+	oldPendingWork["deletion"](c)
 	snap := c.aged(0)
 	var m Monitor
 	m.Check(snap, observedAt(0))

@@ -60,7 +60,7 @@ func TestAReportedDirectoryFailureLastsUntilTheBrokerRestarts(t *testing.T) {
 
 func TestWorkInProgressIsAboutWhatItsFixHelps(t *testing.T) {
 	c := healthy()
-	damage[rules.ReassignmentThrottled](c)
+	oldDamage[rules.ReassignmentThrottled](c)
 	c.put(model.ReassignPartitionsPath, `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1,2,3]}]}`)
 	var m Monitor
 	homeAt(&m, c.aged(0), time.Minute)

@@ -53,10 +53,10 @@ func TestWhatKeepsABrokerFromBeingStopped(t *testing.T) {
 		"a topic keeps changing":   {topicChanges, []int32{3}, unknown, "try again"},
 		"it is the only candidate": {placedOn("3,4", model.NoLeader, "3"), []int32{3}, no, "only broker 3 can lead"},
 
-		"its registration is persistent": {damage[rules.BrokerZnodePersistent], []int32{3}, no, "the controller wouldn't notice"},
-		"another one is persistent":      {damage[rules.BrokerZnodePersistent], []int32{2}, unknown, "is not tied to a session"},
+		"its registration is persistent": {oldDamage[rules.BrokerZnodePersistent], []int32{3}, no, "the controller wouldn't notice"},
+		"another one is persistent":      {oldDamage[rules.BrokerZnodePersistent], []int32{2}, unknown, "is not tied to a session"},
 		"another broker times out":       {timingOut, []int32{3}, unknown, "whether broker 2 can take over"},
-		"a follower does not fetch":      {damage[rules.FollowerNotFetching], []int32{1}, no, "are not replicating properly"},
+		"a follower does not fetch":      {oldDamage[rules.FollowerNotFetching], []int32{1}, no, "are not replicating properly"},
 		"the next controller does harm":  {lostID, []int32{1}, no, "failover would do harm"},
 
 		"the next controller guesses a leader": {lostState, []int32{1}, no, "is missing records"},

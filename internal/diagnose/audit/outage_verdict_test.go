@@ -64,11 +64,11 @@ func TestIfDownWeighsOnlyWhatTheStopChanges(t *testing.T) {
 			brokers: []int32{3, 4}, want: "safe: they are already down",
 		},
 
-		"it is the silent broker":      {change: damage[rules.BrokerSilent], brokers: []int32{2}, want: safe},
-		"it is the stalled follower":   {change: damage[rules.FollowerNotFetching], brokers: []int32{3}, want: safe},
-		"it is the leader that fails":  {change: damage[rules.LeaderNotServing], brokers: []int32{1}, want: safe},
-		"another broker is silent":     {change: damage[rules.BrokerSilent], brokers: []int32{3}, want: "unsafe: another broker is already in trouble"},
-		"another leader doesn't serve": {change: damage[rules.LeaderNotServing], brokers: []int32{3}, want: "unsafe: ZooKeeper does not show"},
+		"it is the silent broker":      {change: oldDamage[rules.BrokerSilent], brokers: []int32{2}, want: safe},
+		"it is the stalled follower":   {change: oldDamage[rules.FollowerNotFetching], brokers: []int32{3}, want: safe},
+		"it is the leader that fails":  {change: oldDamage[rules.LeaderNotServing], brokers: []int32{1}, want: safe},
+		"another broker is silent":     {change: oldDamage[rules.BrokerSilent], brokers: []int32{3}, want: "unsafe: another broker is already in trouble"},
+		"another leader doesn't serve": {change: oldDamage[rules.LeaderNotServing], brokers: []int32{3}, want: "unsafe: ZooKeeper does not show"},
 
 		"a state elsewhere keeps changing": {change: inOrder(notOnBroker3, withUnstable(stateOfT)), brokers: []int32{3}, want: safe},
 		"an assignment elsewhere keeps changing": {
@@ -165,7 +165,7 @@ func TestStopPreviewAddsOnlyWhatItsElectionsDontShow(t *testing.T) {
 		"the stop is safe":            {change: inOrder()},
 		"the elections show the harm": {change: onlyReplica},
 		"there is an obstacle too": {
-			change: inOrder(onlyReplica, damage[rules.BrokerSilent]), objection: "another broker is already in trouble",
+			change: inOrder(onlyReplica, oldDamage[rules.BrokerSilent]), objection: "another broker is already in trouble",
 		},
 		"a topic is unreadable": {
 			change:  inOrder(onlyReplica, refuse(model.TopicPartitionStatePath(model.TP("u", 0)))),

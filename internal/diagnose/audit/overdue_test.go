@@ -40,7 +40,7 @@ func mayStop(t *testing.T, r *Result, id int32) bool {
 }
 
 func TestWorkThatTheControllerPassesOverIsAWarning(t *testing.T) {
-	for name, request := range pendingWork {
+	for name, request := range oldPendingWork {
 		if name == "new topic" { // that is an error, whose remedies are those for a topic that was removed by hand
 			continue
 		}
@@ -127,7 +127,7 @@ func TestNoBrokerMayStopWhileADeadOneStillCounts(t *testing.T) {
 
 func TestAnOldRequestForWhatIsGoneIsLeftOver(t *testing.T) {
 	for kind, request := range map[rules.Kind]func(*cluster){
-		rules.ReassignmentEntryStale: damage[rules.ReassignmentEntryStale],
+		rules.ReassignmentEntryStale: oldDamage[rules.ReassignmentEntryStale],
 		rules.StaleDeleteMarker:      func(c *cluster) { c.put(model.DeleteTopicPath("gone"), "") },
 	} {
 		c := healthy()
@@ -149,7 +149,7 @@ func TestAnOldRequestForWhatIsGoneIsLeftOver(t *testing.T) {
 
 func TestARequestForAnEarlierTopicIsWithdrawnBeforeTheControllerMoves(t *testing.T) {
 	c := healthy()
-	pendingWork["requested move"](c)
+	oldPendingWork["requested move"](c)
 	c.Znodes.Edit(model.TopicPath("u")).Czxid = 2
 	r := judged(t, c.aged(time.Hour))
 	advice := rules.Advice(r.Findings)
@@ -166,7 +166,7 @@ func TestAdviceAboutAStuckControllerIsGuarded(t *testing.T) {
 			c.put(model.DeleteTopicPath(model.GroupMetadataTopic), "")
 		},
 		"unclean": func(c *cluster) {
-			pendingWork["election"](c)
+			oldPendingWork["election"](c)
 			c.assign("v", 3, `"0":[4,1]`)
 			c.lead("v", model.NoLeader, 1, "4")
 			c.set("topics/v", model.UncleanSetting, "true")
@@ -220,7 +220,7 @@ func TestAMoveThatCannotEndUnderItsThrottleIsAWarning(t *testing.T) {
 		"it has copied it all": {2 * time.Minute, 100, 1000, false},
 	} {
 		c := healthy()
-		damage[rules.ReassignmentThrottled](c)
+		oldDamage[rules.ReassignmentThrottled](c)
 		c.ask(1).Logs["t"][0].Growth = x.growth
 		c.ask(3).Logs["t"][0].Bytes = x.copied
 		r := judged(t, c.aged(x.age))
@@ -259,7 +259,7 @@ func TestAnAddedPartitionIsNewAndNotDamaged(t *testing.T) {
 
 func TestPartitionsThatAreBeingCreatedDoNotCountAsOffline(t *testing.T) {
 	c := healthy()
-	pendingWork["new topic"](c)
+	oldPendingWork["new topic"](c)
 	snap := c.aged(0)
 	var m Monitor
 	if a := m.Check(snap, observedAt(0)); a.Offline != 0 {

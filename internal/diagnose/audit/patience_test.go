@@ -91,7 +91,7 @@ func TestBrokersGetTimeToApplyANewState(t *testing.T) {
 				c.ask(id).OtherController = new(int32(2))
 			}
 		}},
-		"the new leader is not serving yet": {later: "restart broker 1", change: damage[rules.LeaderNotServing]},
+		"the new leader is not serving yet": {later: "restart broker 1", change: oldDamage[rules.LeaderNotServing]},
 	} {
 		t.Run(name, func(t *testing.T) {
 			cluster := healthy()
@@ -116,7 +116,7 @@ func TestLongerLogOfAFormerLeaderIsNoLastCopy(t *testing.T) {
 		"it is empty":                 {leaderEnd: 0, age: time.Second, saves: true},
 	} {
 		cluster := healthy()
-		damage[rules.LeaderNotServing](cluster)
+		oldDamage[rules.LeaderNotServing](cluster)
 		cluster.ask(1).Logs["t"][0].End = c.leaderEnd
 		cluster.withoutBroker3()
 

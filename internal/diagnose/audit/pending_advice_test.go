@@ -10,7 +10,7 @@ import (
 )
 
 func TestEveryAnswerAboutAStuckControllerSaysToMoveIt(t *testing.T) {
-	for name, request := range pendingWork {
+	for name, request := range oldPendingWork {
 		c := healthy()
 		request(c)
 		stuck := judged(t, c.aged(2*time.Minute))
@@ -31,7 +31,7 @@ func TestEveryAnswerAboutAStuckControllerSaysToMoveIt(t *testing.T) {
 
 func TestAThrottledMoveIsAwaitedFirst(t *testing.T) {
 	c := healthy()
-	damage[rules.ReassignmentThrottled](c)
+	oldDamage[rules.ReassignmentThrottled](c)
 	for _, age := range []time.Duration{time.Second, time.Hour} {
 		advice := rules.First(judged(t, c.aged(age)).Findings, rules.ReassignmentThrottled).Advice
 		if len(advice) == 0 || advice[0].Kind != rules.AwaitMove {

@@ -48,7 +48,7 @@ func inOrder(changes ...func(*cluster)) func(*cluster) {
 func TestWithPrecautions(t *testing.T) {
 	var (
 		down3       = (*cluster).withoutBroker3
-		doomed      = damage[rules.InternalTopicDeleting]
+		doomed      = oldDamage[rules.InternalTopicDeleting]
 		noSuccessor = func(c *cluster) { c.put("/brokers/ids/one", "") }
 		lostID      = func(c *cluster) { c.put(model.TopicPath("u"), `{"version":1,"partitions":{"0":[2,3,1]}}`) }
 		needing     = func(n string) func(*cluster) { return func(c *cluster) { c.needing(n) } }
@@ -69,7 +69,7 @@ func TestWithPrecautions(t *testing.T) {
 		stop2    = firstPlan(t, rules.BrokerZnodePersistent, func(c *cluster) { c.put(model.BrokerIDPath(2), registration(2)) })
 		start3   = firstPlan(t, rules.BrokerDown, down3)
 		start34  = firstPlan(t, rules.BrokerDown, inOrder(down3, lastInSyncOn("v", "3,4", "3")))
-		repair   = firstPlan(t, rules.FollowerNotFetching, damage[rules.FollowerNotFetching])
+		repair   = firstPlan(t, rules.FollowerNotFetching, oldDamage[rules.FollowerNotFetching])
 	)
 	const refused = " will be rejected while broker 2 is stopped"
 	for name, test := range map[string]struct {
@@ -90,7 +90,7 @@ func TestWithPrecautions(t *testing.T) {
 		"no other controller can start":         {restart1, noSuccessor, []string{"no other broker can become the controller now", "stop broker 1"}, ""},
 		"the next controller damages a topic":   {restart1, lostID, []string{"repair the znode for u first", "stop broker 1"}, ""},
 		"the controller stays":                  {restart2, lostID, nil, ""},
-		"ZooKeeper's data has been rolled back": {restart1, damage[rules.ZooKeeperRolledBack], []string{"bring ZooKeeper up to date first", "stop broker 1"}, ""},
+		"ZooKeeper's data has been rolled back": {restart1, oldDamage[rules.ZooKeeperRolledBack], []string{"bring ZooKeeper up to date first", "stop broker 1"}, ""},
 
 		"a stop causes an unclean election":  {restart2, inOrder(inSync("2"), unclean("u")), []string{model.UncleanSetting, "stop broker 2"}, ""},
 		"a start causes an unclean election": {start3, inOrder(down3, lastInSyncOn("v", "4,3", "4"), unclean("v")), []string{model.UncleanSetting, "start broker 3"}, ""},
@@ -118,7 +118,7 @@ func TestWithPrecautions(t *testing.T) {
 		"the same under KRaft":      {start3, inOrder(lastCopy, inDualWrite), []string{"do not start it yet", "kafka-leader-election.sh"}, ""},
 		"the plan has that case":    {start34, inOrder(down3, lastInSyncOn("v", "3,4", "3")), nil, ""},
 
-		"a setting keeps brokers from starting": {restart2, damage[rules.SettingStopsBrokers], []string{"/config/topics/t", "stop broker 2"}, ""},
+		"a setting keeps brokers from starting": {restart2, oldDamage[rules.SettingStopsBrokers], []string{"/config/topics/t", "stop broker 2"}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := healthy()

@@ -11,7 +11,7 @@ import (
 func TestOfferAddsOnlyAdviceThatIsNeededAndWorks(t *testing.T) {
 	start := startOfBroker3(t, rules.StartBroker)
 	startEmpty := startOfBroker3(t, rules.StartEmptyBroker)
-	move := firstPlan(t, rules.ControllerWatchLost, damage[rules.ControllerWatchLost])
+	move := firstPlan(t, rules.ControllerWatchLost, oldDamage[rules.ControllerWatchLost])
 	manual := rules.Postponed(start) // can't be simulated
 	down := (*cluster).withoutBroker3
 	brokerDown := *rules.First(resultAfter(t, down).Findings, rules.BrokerDown)

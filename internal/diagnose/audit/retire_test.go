@@ -71,7 +71,7 @@ func TestWhatLimitsARetirement(t *testing.T) {
 		{"a paste", inOrder(gone, asPaste), "", nil, retirement},
 		{"KRaft", inOrder(gone, inDualWrite), "", nil, retirement},
 		{"no broker is left", noneIsUp, "", nil, retirement},
-		{"it would finish the deletion of the offsets", damage[rules.InternalTopicDeleting], "broker 4", nil, []string{"remove broker 4 from"}},
+		{"it would finish the deletion of the offsets", oldDamage[rules.InternalTopicDeleting], "broker 4", nil, []string{"remove broker 4 from"}},
 		{"two kinds of loss", twoLosses, "broker 9", []string{"all records in t-0 will be lost\n", "the newest records in u-0 will be lost\n"}, nil},
 		{"too few for acks=all", needsFour, "broker 9", []string{"below min.insync.replicas for t"}, nil},
 	})

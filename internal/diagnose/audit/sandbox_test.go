@@ -35,7 +35,7 @@ func tryPlan(t *testing.T, p rules.Plan, change func(*cluster)) (*outcome, error
 }
 
 func TestSandboxRejectsAPlanThatLeavesNoController(t *testing.T) {
-	move := firstPlan(t, rules.ControllerWatchLost, damage[rules.ControllerWatchLost])
+	move := firstPlan(t, rules.ControllerWatchLost, oldDamage[rules.ControllerWatchLost])
 	// This plan rewrites u's znode with the topic ID that t has in the healthy cluster.
 	duplicateID := firstPlan(t, rules.ControllerCannotStart, func(c *cluster) {
 		c.assign("t", 9, `"0":[1,2,3]`)
@@ -66,7 +66,7 @@ func TestSandboxRejectsAPlanThatLeavesNoController(t *testing.T) {
 // Rejected requests count as a plan's harm only if a new controller would send them right away.
 // Otherwise they just keep the partition from counting as fixed.
 func TestSandboxCountsRejectedRequestsOfANewController(t *testing.T) {
-	move := firstPlan(t, rules.ControllerWatchLost, damage[rules.ControllerWatchLost])
+	move := firstPlan(t, rules.ControllerWatchLost, oldDamage[rules.ControllerWatchLost])
 	start := startOfBroker3(t, rules.StartBroker)
 	removeStateOfT := firstPlan(t, rules.ControllerCannotStart, inOrder(withEmptyState("t"), withEmptyState("u")))
 	brokerDownAndStateLost := inOrder((*cluster).withoutBroker3, withoutStateOfT)

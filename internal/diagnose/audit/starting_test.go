@@ -57,7 +57,7 @@ func TestAnUnservedLogNeverCostsAnInternalTopic(t *testing.T) {
 }
 
 func TestAStaleBrokerMayBeBusyAtFirst(t *testing.T) {
-	for _, change := range []func(*cluster){damage[rules.BrokerMetadataStale], namingController(2)} {
+	for _, change := range []func(*cluster){oldDamage[rules.BrokerMetadataStale], namingController(2)} {
 		c := healthy()
 		change(c)
 		snap := c.aged(0)

@@ -34,7 +34,7 @@ func standingStill(kind state.StallKind) func(*cluster) {
 }
 
 func init() {
-	maps.Copy(damage, map[rules.Kind]func(c *cluster){
+	maps.Copy(oldDamage, map[rules.Kind]func(c *cluster){
 		rules.FollowerNotFetching: standingStill(state.FetchesNothing),
 		rules.LogNotReplicating:   standingStill(state.FetchesOthers),
 		rules.ISRNotExpanding:     standingStill(state.CaughtUp),

@@ -33,7 +33,7 @@ const (
 var watchedBrokers = []int32{1, 2, 3, 4}
 
 // A watchedCluster has a real engine as its controller, a clock, and a dashboard that sees every write.
-type watchedCluster struct {
+type oldWatchedCluster struct {
 	t      *testing.T
 	random *rand.Rand
 	diary  []string
@@ -53,8 +53,8 @@ type watchedCluster struct {
 	onLook  func()
 }
 
-func newWatchedCluster(t *testing.T, seed int) *watchedCluster {
-	w := &watchedCluster{t: t, random: rand.New(rand.NewPCG(uint64(seed), 126)), now: written, onLook: func() {}}
+func newOldWatchedCluster(t *testing.T, seed int) *oldWatchedCluster {
+	w := &oldWatchedCluster{t: t, random: rand.New(rand.NewPCG(uint64(seed), 126)), now: written, onLook: func() {}}
 	w.note("seed %d", seed)
 
 	c := healthy()
@@ -80,11 +80,11 @@ func newWatchedCluster(t *testing.T, seed int) *watchedCluster {
 	return w
 }
 
-func (w *watchedCluster) note(format string, args ...any) {
+func (w *oldWatchedCluster) note(format string, args ...any) {
 	w.diary = append(w.diary, fmt.Sprintf(format, args...))
 }
 
-func (w *watchedCluster) someReplicas() (ids []int32) {
+func (w *oldWatchedCluster) someReplicas() (ids []int32) {
 	for _, i := range w.random.Perm(len(watchedBrokers))[:1+w.random.IntN(3)] {
 		ids = append(ids, watchedBrokers[i])
 	}
@@ -92,7 +92,7 @@ func (w *watchedCluster) someReplicas() (ids []int32) {
 }
 
 // upTo returns a random duration. Half of its results are one of the two extremes.
-func (w *watchedCluster) upTo(longest time.Duration) time.Duration {
+func (w *oldWatchedCluster) upTo(longest time.Duration) time.Duration {
 	switch w.random.IntN(4) {
 	case 0:
 		return 0
@@ -103,7 +103,7 @@ func (w *watchedCluster) upTo(longest time.Duration) time.Duration {
 }
 
 // snapshot returns the znodes as a command would read them now.
-func (w *watchedCluster) snapshot() *state.Snapshot {
+func (w *oldWatchedCluster) snapshot() *state.Snapshot {
 	snap := w.origin.Fork()
 	snap.Znodes = w.store.Znodes()
 	snap.Timing = state.Timing{Timeouts: state.DefaultTimeouts, Now: w.now}
@@ -115,12 +115,12 @@ func (w *watchedCluster) snapshot() *state.Snapshot {
 	return snap
 }
 
-func (w *watchedCluster) view() *model.View { return state.ClusterOf(w.snapshot()).View() }
+func (w *oldWatchedCluster) view() *model.View { return state.ClusterOf(w.snapshot()).View() }
 
-func (w *watchedCluster) controllerID() int32 { return w.controller.Config().ID }
+func (w *oldWatchedCluster) controllerID() int32 { return w.controller.Config().ID }
 
 // wait lets time pass without a step of the controller. It looks at the start, at the end and in between.
-func (w *watchedCluster) wait(d time.Duration) {
+func (w *oldWatchedCluster) wait(d time.Duration) {
 	const interval = 3 * time.Second
 
 	start := w.now
@@ -132,7 +132,7 @@ func (w *watchedCluster) wait(d time.Duration) {
 	}
 }
 
-func (w *watchedCluster) look() {
+func (w *oldWatchedCluster) look() {
 	frame := &model.Frame{Now: w.now, Mode: model.ObserveMode, Connection: model.Connection{Connected: true}}
 	if w.monitor.Check(w.snapshot(), frame) != nil {
 		w.home = w.monitor.Try()
@@ -141,23 +141,23 @@ func (w *watchedCluster) look() {
 }
 
 // write changes a znode, without giving the controller a chance to react.
-func (w *watchedCluster) write(op server.Op) {
+func (w *oldWatchedCluster) write(op server.Op) {
 	w.t.Helper()
 	if result, _ := w.store.Apply(w.session, op); result.Code != server.OK {
 		w.t.Fatalf("%v: writing %s gave %v", w.diary, op.Path, result.Code)
 	}
 }
 
-func (w *watchedCluster) unregister(id int32) {
+func (w *oldWatchedCluster) unregister(id int32) {
 	w.write(server.Delete(model.BrokerIDPath(id), server.AnyVersion))
 }
 
-func (w *watchedCluster) register(id int32) {
+func (w *oldWatchedCluster) register(id int32) {
 	w.write(server.Create(model.BrokerIDPath(id), []byte(registration(id)), server.Ephemeral))
 }
 
 // work runs the controller until it is idle, which takes at most the given time. The live replicas then catch up.
-func (w *watchedCluster) work(longest time.Duration) {
+func (w *oldWatchedCluster) work(longest time.Duration) {
 	w.deadline = w.now + longest.Milliseconds()
 	w.runController()
 	w.look()
@@ -169,7 +169,7 @@ func (w *watchedCluster) work(longest time.Duration) {
 	w.look()
 }
 
-func (w *watchedCluster) runController() {
+func (w *oldWatchedCluster) runController() {
 	for {
 		if step, _ := w.world.TakeStep(w.controller); step == nil {
 			return
@@ -178,7 +178,7 @@ func (w *watchedCluster) runController() {
 }
 
 // delayWrite uses up some of the controller's time before each write. It never makes a call fail.
-func (w *watchedCluster) delayWrite(call *model.Call) *model.Result {
+func (w *oldWatchedCluster) delayWrite(call *model.Call) *model.Result {
 	writes := slices.ContainsFunc(call.Ops, func(op model.Op) bool { return op.Kind.Writes() })
 	if !writes || w.now >= w.deadline {
 		return nil
@@ -197,7 +197,7 @@ func (w *watchedCluster) delayWrite(call *model.Call) *model.Result {
 }
 
 // timeToHandleReturn returns the usual time, unless the broker is still listed as a leader.
-func (w *watchedCluster) timeToHandleReturn(id int32, usual time.Duration) time.Duration {
+func (w *oldWatchedCluster) timeToHandleReturn(id int32, usual time.Duration) time.Duration {
 	if leads, _ := w.leadership(id); leads {
 		return longestReaction
 	}
@@ -205,7 +205,7 @@ func (w *watchedCluster) timeToHandleReturn(id int32, usual time.Duration) time.
 }
 
 // leadership reports whether a broker leads a partition that is not being deleted, and whether a replica could take over.
-func (w *watchedCluster) leadership(id int32) (leads, replaceable bool) {
+func (w *oldWatchedCluster) leadership(id int32) (leads, replaceable bool) {
 	v := w.view()
 	for topic := range v.Topics() {
 		for _, p := range topic.Partitions() {
@@ -218,12 +218,12 @@ func (w *watchedCluster) leadership(id int32) (leads, replaceable bool) {
 	return leads, replaceable
 }
 
-func (w *watchedCluster) ask(request model.Request) {
+func (w *oldWatchedCluster) ask(request model.Request) {
 	w.world.Push(&model.Asked{From: "test", Request: request})
 }
 
 // expandAnISR asks for the live replicas of one partition to join its ISR. It returns false if all of them are in sync.
-func (w *watchedCluster) expandAnISR() bool {
+func (w *oldWatchedCluster) expandAnISR() bool {
 	v := w.controller.View()
 	for topic := range v.Topics() {
 		for n, p := range topic.Partitions() {
@@ -238,7 +238,7 @@ func (w *watchedCluster) expandAnISR() bool {
 	return false
 }
 
-func (w *watchedCluster) askToJoin(tp model.TopicPartition, ids ...int32) {
+func (w *oldWatchedCluster) askToJoin(tp model.TopicPartition, ids ...int32) {
 	v := w.controller.View()
 	l := v.Leadership(tp)
 	entry := model.AlterPartitionEntry{TopicPartition: tp, ISR: slices.Concat(l.ISR, ids), LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch}
@@ -246,7 +246,7 @@ func (w *watchedCluster) askToJoin(tp model.TopicPartition, ids ...int32) {
 }
 
 // endTerm stops the controller and removes /controller.
-func (w *watchedCluster) endTerm() {
+func (w *oldWatchedCluster) endTerm() {
 	if w.controller != nil {
 		w.world.Expire()
 		w.controller.Close()
@@ -255,7 +255,7 @@ func (w *watchedCluster) endTerm() {
 }
 
 // electIdleController makes one of the live brokers the controller, and stops it before its takeover.
-func (w *watchedCluster) electIdleController() {
+func (w *oldWatchedCluster) electIdleController() {
 	live := w.view().Live()
 	config := engine.DefaultConfig(live[w.random.IntN(len(live))])
 	config.AutoRebalance = false
@@ -271,7 +271,7 @@ func (w *watchedCluster) electIdleController() {
 }
 
 // electController lets one of the live brokers take over, if there is any.
-func (w *watchedCluster) electController() {
+func (w *oldWatchedCluster) electController() {
 	if len(w.view().Live()) > 0 {
 		w.wait(w.upTo(longestVacancy))
 		w.electIdleController()
@@ -279,12 +279,12 @@ func (w *watchedCluster) electController() {
 	}
 }
 
-func (w *watchedCluster) moveController() {
+func (w *oldWatchedCluster) moveController() {
 	w.endTerm()
 	w.electController()
 }
 
-func (w *watchedCluster) kill(id int32) {
+func (w *oldWatchedCluster) kill(id int32) {
 	w.unregister(id)
 	if id == w.controllerID() {
 		w.moveController()
@@ -294,13 +294,13 @@ func (w *watchedCluster) kill(id int32) {
 }
 
 // stop shuts a broker down cleanly.
-func (w *watchedCluster) stop(id int32) {
+func (w *oldWatchedCluster) stop(id int32) {
 	w.ask(&model.ControlledShutdown{BrokerID: id, BrokerEpoch: w.view().Broker(id).Epoch})
 	w.work(longestReaction)
 	w.kill(id)
 }
 
-func (w *watchedCluster) start(id int32) {
+func (w *oldWatchedCluster) start(id int32) {
 	longest := w.timeToHandleReturn(id, longestElection)
 	w.register(id)
 	if w.controller == nil {
@@ -311,7 +311,7 @@ func (w *watchedCluster) start(id int32) {
 }
 
 // startCold stops or kills all brokers, and starts them again in a random order.
-func (w *watchedCluster) startCold(isClean bool) {
+func (w *oldWatchedCluster) startCold(isClean bool) {
 	if !isClean {
 		w.endTerm()
 	}
@@ -337,7 +337,7 @@ func (w *watchedCluster) startCold(isClean bool) {
 }
 
 // pause lets a broker's session expire. When it resumes, it rejoins an ISR before it has registered again.
-func (w *watchedCluster) pause(id int32) {
+func (w *oldWatchedCluster) pause(id int32) {
 	w.kill(id)
 
 	tp := model.TP("t", 0)
@@ -350,7 +350,7 @@ func (w *watchedCluster) pause(id int32) {
 }
 
 // act does one random thing to the cluster, and lets the controller handle it.
-func (w *watchedCluster) act() {
+func (w *oldWatchedCluster) act() {
 	id := watchedBrokers[w.random.IntN(len(watchedBrokers))]
 	topic := fmt.Sprint("topic", w.random.IntN(4))
 	actions := []string{"kill", "stop", "expire", "pause", "delete", "reassign", "move the controller", "kill the controller", "start cold"}
@@ -390,7 +390,7 @@ func (w *watchedCluster) act() {
 	}
 }
 
-func (w *watchedCluster) actSeveralTimes(n int) {
+func (w *oldWatchedCluster) actSeveralTimes(n int) {
 	for range n {
 		w.act()
 		w.wait([]time.Duration{time.Second, 15 * time.Second, 2 * time.Minute}[w.random.IntN(3)])

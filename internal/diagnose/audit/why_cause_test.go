@@ -21,15 +21,15 @@ func (c *cluster) spread(assignment ...[]int32) {
 		partitions = append(partitions, fmt.Sprintf(`"%d":[%s]`, n, model.JoinIDs(replicas)))
 		isr := slices.DeleteFunc(slices.Clone(replicas), func(id int32) bool { return id > 3 })
 		if len(isr) == 0 {
-			c.setState(int32(n), model.NoLeader, replicas[0])
+			c.setStateOfT(int32(n), model.NoLeader, replicas[0])
 		} else {
-			c.setState(int32(n), isr[0], isr...)
+			c.setStateOfT(int32(n), isr[0], isr...)
 		}
 	}
 	c.assign("t", 1, strings.Join(partitions, ","))
 }
 
-func (c *cluster) setState(partition, leader int32, isr ...int32) {
+func (c *cluster) setStateOfT(partition, leader int32, isr ...int32) {
 	c.put(model.TopicPartitionStatePath(model.TP("t", partition)),
 		fmt.Sprintf(`{"controller_epoch":1,"leader":%d,"version":1,"leader_epoch":0,"isr":[%s]}`, leader, model.JoinIDs(isr)))
 }
