@@ -113,9 +113,6 @@ var beyondTheZnodes = map[rules.Kind]string{
 	rules.KRaftFlagMissing:   "migrate.TestEveryQuorumOfThree",
 }
 
-// cluster builds a snapshot.
-type cluster struct{ *state.Snapshot }
-
 // healthy has the brokers 1 to 3, and the topics t and u with one partition each.
 func healthy() *cluster {
 	c := &cluster{state.NewSnapshot("")}
@@ -132,18 +129,6 @@ func healthy() *cluster {
 	c.assign("u", 2, `"0":[2,3,1]`)
 	c.lead("u", 2, 1, "2,3,1")
 	return c
-}
-
-func registration(id int32) string {
-	return string(model.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "a", Port: id}}}, 5, -1, 0))
-}
-
-func (c *cluster) put(path, data string) {
-	c.Apply(model.Znode{Path: path, Data: []byte(data), Stat: model.Stat{Czxid: 1, Mtime: 5}})
-}
-
-func (c *cluster) putEphemeral(path, data string) {
-	c.Apply(model.Znode{Path: path, Data: []byte(data), Stat: model.Stat{Czxid: 1, Mtime: 5, EphemeralOwner: 1}})
 }
 
 func (c *cluster) assign(topic string, id byte, partitions string) {
