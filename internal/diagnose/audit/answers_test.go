@@ -26,8 +26,6 @@ func (c *cluster) ask(id int32) *state.BrokerAnswer {
 	return c.Brokers.Brokers[id]
 }
 
-var observedT0 = state.Observed{Topic: "t"}
-
 func init() {
 	maps.Copy(oldDamage, map[rules.Kind]func(c *cluster){
 		rules.BrokerSilent:        func(c *cluster) { c.ask(2).Contact = state.Silent },

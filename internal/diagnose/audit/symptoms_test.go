@@ -14,11 +14,6 @@ import (
 	"kstate/model"
 )
 
-func (c *cluster) symptoms() *state.Symptoms {
-	c.ask(1)
-	return &c.Brokers.Symptoms
-}
-
 func (c *cluster) withoutBroker3() {
 	c.Znodes.Remove(model.BrokerIDPath(3))
 	c.lead("t", 1, 1, "1,2")
