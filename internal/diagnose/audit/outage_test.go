@@ -18,13 +18,6 @@ func ifDown(t *testing.T, c *cluster, id int32) (*Outage, error) {
 	return (&Result{a, a.Check()}).IfDown(t.Context(), id)
 }
 
-func asPaste(c *cluster) { c.Config.Paste = state.Paste{Tool: "kafka-topics --describe"} }
-
-func inDualWrite(c *cluster) {
-	c.put(model.ControllerPath, string(model.EncodeController(2, 3000, 1, 5)))
-	c.Config.DualWrite = true
-}
-
 func TestWhatKeepsABrokerFromBeingStopped(t *testing.T) {
 	const yes, no, unknown = "yes", "no", "unknown"
 	var (

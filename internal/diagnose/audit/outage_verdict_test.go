@@ -6,8 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/cluster/state"
-	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
@@ -35,18 +33,6 @@ func answerOf(o *Outage, err error) string {
 }
 
 func withoutSettings(c *cluster) { c.Config.Settings = nil }
-
-func withMinISR(topic, value string) func(*cluster) {
-	return func(c *cluster) { c.set("topics/"+topic, config.MinISR, value) }
-}
-
-func withUncleanElection(topic string) func(*cluster) {
-	return func(c *cluster) { c.set("topics/"+topic, model.UncleanSetting, "true") }
-}
-
-func withUnstable(path string) func(*cluster) {
-	return func(c *cluster) { c.UnstablePaths = state.UnstablePaths{path} }
-}
 
 func TestIfDownWeighsOnlyWhatTheStopChanges(t *testing.T) {
 	const safe = "safe: every online partition will keep a leader and enough in-sync replicas"

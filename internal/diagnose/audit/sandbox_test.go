@@ -9,11 +9,6 @@ import (
 	"kstate/model"
 )
 
-// The rules rarely propose a plan that fails, so these tests take each plan from one cluster and try
-// it on another.
-
-func withoutController(c *cluster) { c.Znodes.Remove(model.ControllerPath) }
-
 // withEmptyState gives the topic a state znode that keeps any new controller from starting.
 func withEmptyState(topic string) func(*cluster) {
 	return func(c *cluster) { c.put(model.TopicPartitionStatePath(model.TP(topic, 0)), "") }
