@@ -18,8 +18,6 @@ func guarded(known bool, owner state.ACL) func(*cluster) {
 	}
 }
 
-var alice = state.ACL{Scheme: "digest", ID: "alice:HASH", Perms: "rwcda"}
-
 func TestRequestsToDeleteThatTheBrokersMayNotWrite(t *testing.T) {
 	const found = "the brokers have no permission to write to /admin/delete_topics"
 	deleting := func(c *cluster) { guarded(true, alice)(c); c.put("/admin/delete_topics/t", "") }
