@@ -149,20 +149,6 @@ func damaged(kind rules.Kind) *state.Snapshot {
 	return c.Snapshot
 }
 
-// brokenClusters are the reports and the damaged clusters, by name.
-func brokenClusters(t *testing.T) map[string]*state.Snapshot {
-	all := map[string]*state.Snapshot{}
-	files, _ := filepath.Glob(reports + "*.json")
-	others, _ := filepath.Glob("testdata/harm/*.json")
-	for _, file := range append(files, others...) {
-		all[filepath.Base(file)] = loadFile(t, file)
-	}
-	for kind := range oldDamage {
-		all[string(kind)] = damaged(kind)
-	}
-	return all
-}
-
 func TestEveryKindIsRaised(t *testing.T) {
 	if list := auditOf(t, healthy().Snapshot).Check(); len(list) > 0 {
 		t.Fatalf("the healthy cluster has findings: %+v", list)
