@@ -16,18 +16,6 @@ func incident(t *testing.T, name string) *state.Snapshot {
 	return loadFile(t, "testdata/advice/"+name+".json")
 }
 
-func auditText(t *testing.T, snap *state.Snapshot) string {
-	t.Helper()
-	a := auditOf(t, snap)
-	list := a.Check()
-	a.AddRemedies(list)
-	var b strings.Builder
-	if err := rules.WriteFindings(&b, a.Cluster, list, 0, rules.Target{Flags: " --zookeeper zk"}); err != nil {
-		t.Fatal(err)
-	}
-	return b.String()
-}
-
 func why(t *testing.T, snap *state.Snapshot, kind model.SubjectKind, name string) (e *model.Explanation, text string) {
 	t.Helper()
 	subject, _ := model.ParseSubject(kind, name)

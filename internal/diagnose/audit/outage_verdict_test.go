@@ -10,17 +10,6 @@ import (
 	"kstate/model"
 )
 
-// resultAfter audits the healthy cluster after a change. Unless that changes the settings too, one
-// in-sync replica is enough for writes, and unclean elections are disabled.
-func resultAfter(t *testing.T, change func(*cluster)) *Result {
-	t.Helper()
-	c := healthy()
-	c.needing("1")
-	change(c)
-	a := auditOf(t, c.Snapshot)
-	return &Result{Audit: a, Findings: a.Check()}
-}
-
 // answerOf puts the results of IfDown into one line, such as "unsafe: no other broker is up".
 func answerOf(o *Outage, err error) string {
 	switch {

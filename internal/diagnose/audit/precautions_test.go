@@ -23,15 +23,6 @@ func (c *cluster) withStray(id int32) {
 	c.ask(id).Strays = map[string][]int32{"old": {0}}
 }
 
-// firstPlan is the first that is proposed for a kind of finding, after a change of the healthy cluster.
-func firstPlan(t *testing.T, kind rules.Kind, change func(*cluster)) rules.Plan {
-	t.Helper()
-	c := healthy()
-	change(c)
-	a := auditOf(t, c.Snapshot)
-	return a.checker.Proposals([]*model.Finding{rules.First(a.Check(), kind)})[0].Plan
-}
-
 func restartOf(t *testing.T, id int32) rules.Plan {
 	return firstPlan(t, rules.StrayReplica, func(c *cluster) { c.withStray(id) })
 }

@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -56,21 +55,6 @@ func init() {
 			c.symptoms().Hanging = []state.Transaction{{Observed: observedT0, Producer: 42, Start: 4}}
 		},
 	})
-}
-
-// actionsOf is a remedy as a program reads it.
-func actionsOf(r *model.Remedy) string {
-	var steps []string
-	for _, a := range r.Order {
-		switch {
-		case a.Kind == model.ActionLook:
-		case a.Command != "":
-			steps = append(steps, a.Command)
-		case a.Operands != nil:
-			steps = append(steps, fmt.Sprintf("%s %v", a.Kind, a.Brokers))
-		}
-	}
-	return strings.Join(steps, "; ")
 }
 
 func TestTheAdviceForSymptoms(t *testing.T) {
