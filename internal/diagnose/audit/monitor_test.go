@@ -1,12 +1,10 @@
 package audit
 
 import (
-	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -17,15 +15,6 @@ import (
 	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
-
-func concernsText(list []model.Concern) string {
-	var b strings.Builder
-	for c := range (&model.Attention{Concerns: list}).All {
-		fix, _ := json.Marshal(c.Fix)
-		fmt.Fprintln(&b, c.Key, c.Severity, c.Text, c.Partitions, string(fix))
-	}
-	return b.String()
-}
 
 // While znodes of broken clusters come and go, a monitor says what an audit of the whole tree says.
 func TestAMonitorAgreesWithAnAudit(t *testing.T) {

@@ -1,0 +1,101 @@
+package audit
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
+	"kstate/model"
+)
+
+// This file has the helpers for tests of Monitor. A Monitor takes a snapshot and a model.Frame, which
+// holds the time and the state of kstate's own controller. It returns the dashboard's "Needs
+// attention" list, in which each line is a model.Concern.
+
+// The values of the last argument of Monitor.Explain.
+const (
+	includeRemedies = true
+	omitRemedies    = false
+)
+
+// observerFrame returns a frame in which kstate only observes the cluster. Its clock matches that of
+// cluster.snapshotAfter.
+func observerFrame(elapsed time.Duration) *model.Frame {
+	return &model.Frame{
+		Mode:       model.ObserveMode,
+		Now:        writtenAt + elapsed.Milliseconds(),
+		Connection: model.Connection{Connected: true},
+	}
+}
+
+// labFrame returns a frame in which kstate runs the controller itself, as broker 1 in epoch 1.
+func labFrame() *model.Frame {
+	return &model.Frame{
+		Mode:       model.LabMode,
+		Now:        100,
+		Run:        model.Running,
+		View:       model.NewCluster().Freeze(),
+		Controller: model.ControllerStatus{Status: model.ControllerActive, ID: 1, Epoch: 1, Self: true},
+	}
+}
+
+// pausedLabFrame is like labFrame, but the controller is paused with one event in its queue.
+func pausedLabFrame() *model.Frame {
+	frame := labFrame()
+	frame.Run = model.Paused
+	frame.QueueLen = 1
+	return frame
+}
+
+// monitorOnce returns the result of a new Monitor, with remedies.
+func monitorOnce(snap *state.Snapshot, frame *model.Frame) *model.Attention {
+	var m Monitor
+	m.Check(snap, frame)
+	return m.Try()
+}
+
+// dashboardText passes snap to m in an observerFrame, and returns the concerns with their remedies.
+func dashboardText(m *Monitor, snap *state.Snapshot, elapsed time.Duration) string {
+	if m.Check(snap.Fork(), observerFrame(elapsed)) != nil {
+		m.Try()
+	}
+	return concernsText(m.last.Concerns)
+}
+
+// updateMonitor passes the cluster to m at the given time, without simulating remedies.
+func updateMonitor(m *Monitor, c *cluster, now time.Duration) {
+	m.Check(c.freeze(), &model.Frame{Now: now.Milliseconds(), View: state.ClusterOf(c.Snapshot).View()})
+}
+
+// concernOfKind returns m's first concern of the given kind, or the zero Concern.
+func concernOfKind(m *Monitor, kind rules.Kind) model.Concern {
+	for concern := range m.last.All {
+		if rules.Kind(concern.Kind) == kind {
+			return *concern
+		}
+	}
+	return model.Concern{}
+}
+
+// concernsText returns a line for each concern and each of its effects, with the remedies as JSON.
+func concernsText(concerns []model.Concern) string {
+	var text strings.Builder
+	for concern := range (&model.Attention{Concerns: concerns}).All {
+		fix, _ := json.Marshal(concern.Fix)
+		fmt.Fprintln(&text, concern.Key, concern.Severity, concern.Text, concern.Partitions, string(fix))
+	}
+	return text.String()
+}
+
+// mustBeOneConcern checks that there is exactly one concern, and returns it.
+func mustBeOneConcern(t *testing.T, concerns []model.Concern) model.Concern {
+	t.Helper()
+	if len(concerns) != 1 {
+		t.Fatalf("got %d concerns, want 1:\n%s", len(concerns), concernsText(concerns))
+	}
+	return concerns[0]
+}
