@@ -159,8 +159,3 @@ func withMorePartitions(snap *state.Snapshot, times int) *state.Snapshot {
 	}
 	return out
 }
-
-func assignmentIn(z model.Znode) (topic model.TopicAssignment, ok bool) {
-	topic, ok, err := model.DecodeTopic(z.Path, z.Data)
-	return topic, ok && err == nil && model.ParsePath(z.Path).Kind == model.TopicZnode
-}
