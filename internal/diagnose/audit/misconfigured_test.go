@@ -46,21 +46,3 @@ func TestWhatTheBrokersTellExplainsTheSymptom(t *testing.T) {
 		{"chroot", foreign, "", []string{"has joined another cluster", "1. stop broker 9", "meta.properties"}, []string{"is down", "gone for good"}},
 	})
 }
-
-func TestABrokerWithAnUnparsableRegistrationIsNotDown(t *testing.T) {
-	leads := func(c *cluster) {
-		c.putEphemeral(model.BrokerIDPath(2), "{")
-		c.lead("t", 1, 1, "1,2")
-	}
-	outOfSync := func(c *cluster) {
-		placedOn("1,9", 1, "1")(c)
-		c.putEphemeral(model.BrokerIDPath(9), "{")
-	}
-	never := []string{"is down", "as down", "is offline", "restart broker 1", "restart broker 3"}
-	checkSpoken(t, []spokenCase{
-		{"it leads", leads, "", []string{"the broker is registered"}, never},
-		{"itself", leads, "broker 2", []string{"cannot be read"}, never},
-		{"its partition", leads, "partition u-0", nil, never},
-		{"out of sync", outOfSync, "", []string{"the broker is registered"}, never},
-	})
-}

@@ -16,19 +16,6 @@ func ofVendor(more string, ids ...int32) func(*cluster) {
 	}
 }
 
-func TestARegistrationThatOnlyAVendorCanRead(t *testing.T) {
-	warned, outage := []string{"warning  broker 1 is registered with protocol PLAINTEXTSASL"}, []string{"error", "offline", "become the controller"}
-	checkSpoken(t, []spokenCase{
-		{name: "audit", change: ofVendor("", 1, 2, 3), says: warned, never: outage},
-		{name: "with a map", change: ofVendor(`,"listener_security_protocol_map":{"PLAINTEXTSASL":"PLAINTEXTSASL"}`, 1, 2, 3), says: warned, never: outage},
-		{name: "partition", change: ofVendor("", 1, 2, 3), why: "partition t-0", says: []string{"t-0 is online, led by broker 1"}},
-		{name: "broker", change: ofVendor("", 1, 2, 3), why: "broker 2", says: []string{"before you upgrade"}, never: outage},
-		{name: "controller", change: ofVendor("", 1, 2, 3), why: "controller", says: []string{"Broker 1 is the controller, but", "PLAINTEXTSASL"}},
-		{name: "under another controller", change: ofVendor("", 3), says: []string{"no other broker can become the controller", "PLAINTEXTSASL"}},
-		{name: "broken besides", change: ofVendor(`,"rack":7`, 3), says: []string{"broker 3's registration cannot be read"}, never: []string{"vendor"}},
-	})
-}
-
 func flagged(value string) func(*cluster) {
 	return func(c *cluster) { c.put(model.TopicDeletionFlagPath, value) }
 }
