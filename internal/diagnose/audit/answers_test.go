@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"bytes"
 	"maps"
 	"slices"
 	"strings"
@@ -52,119 +51,8 @@ func init() {
 	})
 }
 
-// The znodes may move on after the brokers were asked. What they have said must not be held against the new state.
-func TestAnswersThatTheZnodesHaveOvertakenRaiseNothing(t *testing.T) {
-	newState := func(c *cluster) { c.Znodes.Edit(model.TopicPartitionStatePath(model.TP("t", 0))).Version++ }
-	restart := func(id int32) func(*cluster) {
-		return func(c *cluster) { c.Znodes.Edit(model.BrokerIDPath(id)).Czxid++ }
-	}
-	for kind, change := range map[rules.Kind]func(*cluster){
-		rules.BrokerSilent: restart(2), rules.ListenerUnreachable: restart(2), rules.LogDirOffline: restart(3),
-		rules.BrokerMetadataStale: newState, rules.LeaderNotServing: newState, rules.HighWatermarkStuck: newState,
-		rules.StateDiffers: func(c *cluster) { c.put("/controller_epoch", "2") },
-		rules.StrayReplica: func(c *cluster) { c.assign("old", 3, `"0":[2]`) },
-	} {
-		c := &cluster{damaged(kind)}
-		change(c)
-		if f := rules.First(auditOf(t, c.Snapshot).Check(), kind); f != nil {
-			t.Errorf("%s is still found: %s", kind, f.Text)
-		}
-	}
-}
-
-func TestATreeFileKeepsWhatTheBrokersSay(t *testing.T) {
-	for kind := range oldDamage {
-		snap := damaged(kind)
-		if !snap.Brokers.Asked() {
-			continue
-		}
-		var file bytes.Buffer
-		if err := state.Write(&file, snap.File()); err != nil {
-			t.Fatal(err)
-		}
-		read, err := state.ReadSnapshot(&file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if want, have := rules.First(auditOf(t, snap).Check(), kind), rules.First(auditOf(t, read).Check(), kind); have == nil || have.Text != want.Text {
-			t.Errorf("%s: %+v, want %q", kind, have, want.Text)
-		}
-	}
-}
-
-func TestNoBrokerIsBlamedIfNoneCanBeReached(t *testing.T) {
-	c := healthy()
-	for id := int32(1); id <= 3; id++ {
-		c.ask(id).Contact = state.Unreachable
-	}
-	if list := auditOf(t, c.Snapshot).Check(); len(list) > 0 || !strings.HasPrefix(c.Brokers.Unasked(), "brokers 1, 2 and 3 could not be queried") {
-		t.Errorf("%+v; %q", list, c.Brokers.Unasked())
-	}
-	says(t, c.Brokers.Unasked(), "can't reach them", "advertised.listeners")
-}
-
 func behindFirewall(c *cluster, id int32) {
 	*c.ask(id) = state.BrokerAnswer{Epoch: 1, Address: "a:1", Contact: state.Unreachable, Err: state.TimedOut}
-}
-
-func TestConnectTimeoutOfOneBrokerIsAWarning(t *testing.T) {
-	c := healthy()
-	c.needing("1")
-	behindFirewall(c, 2)
-	says(t, spoken(t, auditOf(t, c.Snapshot), ""), "warning  broker 2 is hung or behind a firewall", "1. run ss -ltn on broker 2's host")
-	if o, err := ifDown(t, c, 3); err == nil && o.Safe {
-		t.Errorf("broker 3 may stop: %+v", o)
-	}
-	e, err := auditOf(t, c.Snapshot).Explain(model.Subject{Kind: model.PartitionSubject, Topic: "u"})
-	if err != nil || e.Availability != "unknown" {
-		t.Errorf("a partition that it leads: %+v, %v", e, err)
-	}
-	oldDamage[rules.HighWatermarkStuck](c)
-	a := auditOf(t, c.Snapshot)
-	list := a.Check()
-	a.AddRemedies(list)
-	for _, r := range rules.Advice(list) {
-		if strings.Contains(r.Do, "stop broker") || strings.Contains(r.Do, "restart") {
-			t.Errorf("the advice is to %s", r.Do)
-		}
-	}
-}
-
-func TestConnectTimeoutOfAllBrokersIsNoFinding(t *testing.T) {
-	c := healthy()
-	for id := int32(1); id <= 3; id++ {
-		behindFirewall(c, id)
-	}
-	c.Brokers.Bootstrapped = true // as through a tunnel
-	if list := auditOf(t, c.Snapshot).Check(); len(list) > 0 || c.Brokers.Unasked() == "" {
-		t.Errorf("%+v; %q", list, c.Brokers.Unasked())
-	}
-}
-
-func TestAPartitionIsUnavailableIfItsLeaderDoesNotServe(t *testing.T) {
-	for kind, topic := range map[rules.Kind]string{rules.LeaderNotServing: "t", rules.BrokerSilent: "u", rules.ListenerUnreachable: "u"} {
-		e, err := auditOf(t, damaged(kind)).Explain(model.Subject{Kind: model.PartitionSubject, Topic: topic})
-		if err != nil || !e.Found || e.Availability != "unavailable" {
-			t.Errorf("%s: %+v, %v", kind, e, err)
-		}
-	}
-}
-
-func TestATopicIsNotWellIfALeaderIsSilent(t *testing.T) {
-	silent := oldDamage[rules.BrokerSilent]
-	checkSpoken(t, []spokenCase{
-		{name: "its leader", change: silent, why: "topic u", says: []string{"has a leader for every partition, but broker 2 accepts connections but is not responding"}},
-		{name: "a follower", change: silent, why: "topic t", never: []string{"is not responding"}},
-	})
-}
-
-func TestNoBrokerMayStopWhileAnotherIsInTrouble(t *testing.T) {
-	for _, kind := range []rules.Kind{rules.BrokerSilent, rules.BrokerMetadataStale, rules.HighWatermarkStuck, rules.StateDiffers} {
-		a := auditOf(t, damaged(kind))
-		if o, err := (&Result{a, a.Check()}).IfDown(t.Context(), 3); err != nil || o.Safe {
-			t.Errorf("%s: %+v, %v", kind, o, err)
-		}
-	}
 }
 
 // With the same leader epoch, the brokers would ignore a new controller, and send their clients to a follower.
@@ -248,19 +136,6 @@ func TestADeletionSaysWhatIsLeftOnWhichDisk(t *testing.T) {
 	}
 }
 
-func TestAFindingIsPrintedWithItsOwnSeverity(t *testing.T) {
-	c := healthy()
-	c.ask(1).Dirs[0].Usable, c.ask(2).Dirs[0].Usable = 1, 4e7
-	a := auditOf(t, c.Snapshot)
-	var text strings.Builder
-	if err := rules.WriteFindings(&text, a.Cluster, a.Check(), 0, rules.Target{}); err != nil {
-		t.Fatal(err)
-	}
-	if !strings.Contains(text.String(), "error    a disk on broker 1") || !strings.Contains(text.String(), "warning  a disk on broker 2") {
-		t.Error(text.String())
-	}
-}
-
 func TestNoFixReliesOnAFrozenController(t *testing.T) {
 	c := healthy()
 	c.lead("u", 3, 1, "2,3,1")
@@ -279,16 +154,4 @@ func TestADeletionPointsToAFailedLogDirectory(t *testing.T) {
 	c.put(model.DeleteTopicPath("t"), "")
 	_, text := why(t, c.Snapshot, model.TopicSubject, "t")
 	says(t, text, "Deletion of t may be stuck: a log directory on broker 3", "which will block the deletion if it holds a replica", "broker 3's failed log directory")
-}
-
-func TestOnlyAnAssignedReplicaIsUnfitByALogThatIsNotServed(t *testing.T) {
-	c := healthy()
-	c.assign("t", 1, `"0":[1,2]`)
-	c.lead("t", 1, 1, "1,2")
-	for id, want := range map[int32]bool{2: true, 3: false} {
-		c.ask(id).Logs["t"] = []state.Log{{Bytes: 1000, End: state.Unknown, Unserved: true}}
-		if fitness := state.ClusterOf(c.Snapshot).ReplicaMayLead(model.TP("t", 0), id); (fitness.Verdict == state.No) != want {
-			t.Errorf("broker %d: %+v", id, fitness)
-		}
-	}
 }

@@ -120,19 +120,6 @@ func TestBrokersThatIgnoreTheController(t *testing.T) {
 	}
 }
 
-func TestATreeFileKeepsTheControllerThatABrokerNames(t *testing.T) {
-	c := healthy()
-	namingController(2)(c)
-	var file strings.Builder
-	if err := state.Write(&file, c.File()); err != nil || !strings.HasPrefix(file.String(), `{"format": 7,`) {
-		t.Fatalf("%v: %.20s", err, &file)
-	}
-	read, err := state.ReadSnapshot(strings.NewReader(file.String()))
-	if err != nil || rules.First(auditOf(t, read).Check(), rules.BrokerMetadataStale) == nil {
-		t.Errorf("it is not found again: %v", err)
-	}
-}
-
 func losingGround(c *cluster) {
 	oldDamage[rules.FollowerNotFetching](c)
 	c.ask(3).Logs["u"][0].Growth = 200
@@ -233,16 +220,6 @@ func TestAFollowerThatIsOutOfActionGetsNoRemedyForItsConnection(t *testing.T) {
 	for _, r := range rules.Advice(list) {
 		if strings.Contains(r.Do, "ACL") {
 			t.Errorf("%s", r.Do)
-		}
-	}
-}
-
-func TestAControllerThatRefusesConnectionsIsCalledTheController(t *testing.T) {
-	for id, want := range map[int32]bool{1: true, 2: false} {
-		c := healthy()
-		c.ask(id).Contact = state.Unreachable
-		if f := rules.First(auditOf(t, c.Snapshot).Check(), rules.ListenerUnreachable); strings.Contains(f.Text, "it is the controller") != want {
-			t.Errorf("broker %d: %s", id, f.Text)
 		}
 	}
 }

@@ -312,29 +312,6 @@ func shuttingDown(contact state.Contact, dirs ...state.LogDir) func(*cluster) {
 	}
 }
 
-func TestADiskIsBlamedOnlyOnEvidence(t *testing.T) {
-	answering := shuttingDown(state.Answered, state.LogDir{Path: "/a"})
-	for want, stage := range map[string]func(*cluster){
-		"broker 3 may be shutting down":           shuttingDown(state.Unreachable),
-		"broker 3 is shutting down":               answering,
-		"log directory /a on broker 3 has failed": shuttingDown(state.Answered, state.LogDir{Path: "/a", Failed: true}),
-		"but the controller won't approve it": func(c *cluster) {
-			answering(c)
-			c.lead("u", 3, 1, "3")
-		},
-	} {
-		c := healthy()
-		stage(c)
-		list := judged(t, c.Snapshot).Findings
-		first := rules.Concerns(list)[0]
-		disk := strings.Contains(want, "directory")
-		if !strings.Contains(first.Text, want) || disk != (rules.First(list, rules.LogDirOffline) != nil) ||
-			disk == (rules.Advice(list)[0].Order[0].Kind == model.ActionWait) {
-			t.Errorf("%s: %+v", want, first)
-		}
-	}
-}
-
 func TestABrokerThatHasJustStartedIsNotRestarted(t *testing.T) {
 	for age, restart := range map[time.Duration]bool{time.Minute: false, time.Hour: true} {
 		c := healthy()

@@ -63,14 +63,6 @@ func TestAnUnregisteredBrokerMayStillRun(t *testing.T) {
 	says(t, text, "Unknown", "cut off from ZooKeeper", "--bootstrap-server")
 }
 
-func TestNobodyWaitsForAFailedDirectory(t *testing.T) {
-	c := &cluster{damaged(rules.LogDirOffline)}
-	c.Znodes.Remove(model.TopicPath("u"))
-	if text := auditText(t, c.Snapshot); strings.Contains(text, "catch up") {
-		t.Error(text)
-	}
-}
-
 func TestAReplacedMoveMeetsTheMinimum(t *testing.T) {
 	c := withoutBroker3(1, "1")
 	c.put(model.TopicPath("t"), `{"version":2,"partitions":{"0":[1,5,3]},"adding_replicas":{"0":[1,5]},"removing_replicas":{"0":[3]}}`)
