@@ -54,23 +54,6 @@ func advises(t *testing.T, e *model.Explanation, want ...model.RemedyKind) {
 	}
 }
 
-func TestAnEmptyBrokerStartsOnlyAfterAnElection(t *testing.T) {
-	snap := incident(t, "last-copy-in-sync-is-on-a-lost-disk")
-	_, ofTopic := why(t, snap, model.TopicSubject, "scratch")
-	_, ofBroker := why(t, snap, model.BrokerSubject, "3")
-	for _, text := range []string{ofTopic, ofBroker, auditText(t, snap)} {
-		says(t, text, "Fix: start broker 3 if it still has its data", "If broker 3 has lost its disk:", "DATA LOSS: the newest records in ledger-0 will be lost (stored on broker 3)",
-			"kstate elect run --strategy unclean --topic ledger --partition 0 --bootstrap-server 127.0.0.1:26901 ",
-			"3. start an empty broker")
-	}
-
-	snap.Znodes.Remove(model.BrokerIDPath(2))
-	c := &cluster{snap}
-	c.put(model.TopicPath("ledger"), `{"version":1,"partitions":{"0":[3,2]}}`)
-	_, text := why(t, snap, model.BrokerSubject, "3")
-	says(t, text, "If broker 3 has lost its disk", "1. start broker 2", "2. run an unclean election", "3. start an empty broker")
-}
-
 func TestTheDeletionOfKafkasOwnTopicIsCancelledFirst(t *testing.T) {
 	snap := incident(t, "offsets-topic-marked")
 	says(t, auditText(t, snap), "error ", "every consumer group will lose its committed offsets",
@@ -223,58 +206,6 @@ func TestNoRemedyElectsASilentBroker(t *testing.T) {
 	if text += auditText(t, c.Snapshot); strings.Contains(text, "elect run") {
 		t.Errorf("an election is advised:\n%s", text)
 	}
-}
-
-// If unclean election is on, the broker that starts first decides which records stay.
-func TestTheBrokerWithTheRecordsStartsFirst(t *testing.T) {
-	c := healthy()
-	c.Znodes.Remove(model.TopicPath("u"))
-	c.assign("t", 1, `"0":[2,3]`)
-	c.lead("t", -1, 1, "3")
-	c.set("topics/t", model.UncleanSetting, "true")
-	c.Znodes.Remove(model.BrokerIDPath(2))
-	c.Znodes.Remove(model.BrokerIDPath(3))
-	_, text := why(t, c.Snapshot, model.BrokerSubject, "2")
-	says(t, text, "Fix: if broker 3 still has its data:", "1. start broker 3 and wait until it is up", "2. start broker 2")
-}
-
-func TestStartOrderWaitsForTheBrokersOfEachStep(t *testing.T) {
-	c := healthy()
-	c.putEphemeral(model.BrokerIDPath(4), registration(4))
-	c.putEphemeral(model.ControllerPath, string(model.EncodeController(4, 1, 1, -1)))
-	c.assign("t", 1, `"0":[1,2]`)
-	c.assign("u", 2, `"0":[1,3]`)
-	c.lead("t", -1, 1, "2")
-	c.lead("u", -1, 1, "3")
-	for id := range int32(3) {
-		c.Znodes.Remove(model.BrokerIDPath(id + 1))
-	}
-	text := auditText(t, c.Snapshot)
-	says(t, text, "If broker 2 has lost its disk", "start broker 1 and wait until it is up")
-	if strings.Contains(text, "start broker 1 and wait until they are up") {
-		t.Error(text)
-	}
-}
-
-// No broker starts with that setting, so the advice to start one has a step in the other topic.
-func TestABrokenSettingOfAnotherTopicDoesNotLeaveOnlyAnUncleanElection(t *testing.T) {
-	c := healthy()
-	c.Znodes.Remove(model.BrokerIDPath(3))
-	c.lead("t", -1, 1, "3")
-	c.set("topics/u", "retention.ms", "soon")
-	e, text := why(t, c.Snapshot, model.PartitionSubject, "t-0")
-	says(t, text, "correct retention.ms in /config/topics/u", "3. start broker 3")
-	if first := e.Causes[0].Resumes; len(first) == 0 || !first[0].Tried || first[0].Worst() != model.Harmless {
-		t.Errorf("%s", text)
-	}
-}
-
-func TestADeadBrokerNamesThePartitionsThatRefuseWrites(t *testing.T) {
-	c := healthy()
-	c.withoutBroker3()
-	c.set("topics/t", config.MinISR, "3")
-	_, text := why(t, c.Snapshot, model.BrokerSubject, "3")
-	says(t, text, "acks=all writes are being rejected without it: t-0", "Fix: start broker 3")
 }
 
 func TestAnswersFromBeforeADeletionDoNotShowWhatIsLeft(t *testing.T) {

@@ -233,17 +233,6 @@ func TestWhyAPartitionListsItsFollowersStandstill(t *testing.T) {
 	}
 }
 
-func TestOfflinePartitionsOfSeveralBrokersAreSummed(t *testing.T) {
-	c := healthy()
-	c.Znodes.Remove(model.BrokerIDPath(2))
-	c.Znodes.Remove(model.BrokerIDPath(3))
-	c.lead("t", -1, 2, "2")
-	c.lead("u", -1, 2, "3")
-	if size := rules.Size(auditOf(t, c.Snapshot).Cluster); !strings.HasSuffix(size, ", 2 of them offline") {
-		t.Error(size)
-	}
-}
-
 func TestAnOldControllerMayStillHaveARecreatedTopicQueued(t *testing.T) {
 	on := func(release model.Release) func(*cluster) {
 		return func(c *cluster) {

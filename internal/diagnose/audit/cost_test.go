@@ -4,71 +4,96 @@ import (
 	"fmt"
 	"testing"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/cost"
-	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
 
-// disasters are done to each topic of a grid.
-var oldDisasters = map[string]func(t *znodes.Tree, topic string){
-	"a broker is down": func(t *znodes.Tree, _ string) { t.Remove(model.BrokerIDPath(7)) },
-	"only the controller is up": func(t *znodes.Tree, _ string) {
-		for id := int32(2); id < 12; id++ {
-			t.Remove(model.BrokerIDPath(id))
+// These tests check that running the rules allocates in proportion to the cluster, and not much for
+// each partition. They use gridCluster (large_clusters_test.go): 12 brokers, 100 partitions per topic.
+
+// disasters are ways to break a gridCluster. Each is applied once for every topic.
+var disasters = map[string]func(c *cluster, topic string){
+	"a broker is down": func(c *cluster, _ string) { c.removeBrokers(7) },
+	"most brokers are down": func(c *cluster, _ string) {
+		for id := int32(2); id < gridBrokers; id++ {
+			c.removeBrokers(id)
 		}
 	},
-	"the states are gone": func(t *znodes.Tree, topic string) {
-		for n := range int32(100) {
-			t.Remove(model.TopicPartitionStatePath(model.TP(topic, n)))
+	"the state znodes are gone": func(c *cluster, topic string) {
+		for n := range partitionsPerTopic {
+			c.Znodes.Remove(statePath(fmt.Sprint(topic, "-", n)))
 		}
 	},
-	"the partitions are gone": func(t *znodes.Tree, topic string) { t.Remove(model.TopicPartitionsPath(topic)) },
-	"the epoch was reset":     func(t *znodes.Tree, _ string) { t.Make(model.ControllerEpochPath).Data = []byte("0") },
-	"deletions wait": func(t *znodes.Tree, topic string) {
-		t.Remove(model.BrokerIDPath(7))
-		t.Make(model.DeleteTopicPath(topic))
+	"the partition znodes are gone": func(c *cluster, topic string) {
+		c.Znodes.Remove(model.TopicPartitionsPath(topic))
+	},
+	"the controller epoch was reset": func(c *cluster, _ string) {
+		c.Znodes.Make(model.ControllerEpochPath).Data = []byte("0")
+	},
+	"deletions wait for a broker": func(c *cluster, topic string) {
+		c.removeBrokers(7)
+		c.Znodes.Make(model.DeleteTopicPath(topic))
 	},
 }
 
-func gridAfter(disaster string, topics int) *state.Snapshot {
-	tree, _ := grid(topics)
+// allocationsAfter measures Audit.Check on a gridCluster after a disaster.
+func allocationsAfter(t *testing.T, disaster func(*cluster, string), topics int) (objects, bytes int) {
+	c := gridCluster(topics)
 	for i := range topics {
-		oldDisasters[disaster](tree, fmt.Sprint("t", i))
+		disaster(c, numberedTopic(i))
 	}
-	return &state.Snapshot{Znodes: tree.Fork(), Config: state.DefaultConfig()}
+	a := mustAudit(t, c.Snapshot)
+	return cost.Allocations(func() { a.Check() })
 }
 
-func TestFindingsGrowLikeTheClusterInEveryDisaster(t *testing.T) {
-	measuresGrowth(t)
-	for disaster := range oldDisasters {
-		allocated := func(topics int) (objects, bytes int) {
-			a := auditOf(t, gridAfter(disaster, topics))
-			return cost.Allocations(func() { a.Check() })
-		}
-		const topics = 12
-		few, _ := allocated(topics / 4)
-		objects, bytes := allocated(topics)
-		t.Logf("%s: %d objects and %d bytes for each partition", disaster, objects/topics/100, bytes/topics/100)
-		if objects > 5*few || objects > 100*100*topics || bytes > 8000*100*topics {
-			t.Errorf("%s: %d objects and %d bytes; in a quarter of the cluster %d objects", disaster, objects, bytes, few)
-		}
+func TestCheckAllocatesLinearlyInEveryDisaster(t *testing.T) {
+	skipUnlessMeasuringGrowth(t)
+	const (
+		topics                 = 12
+		partitions             = topics * partitionsPerTopic
+		maxObjectsPerPartition = 100
+		maxBytesPerPartition   = 8000
+	)
+
+	for name, disaster := range disasters {
+		t.Run(name, func(t *testing.T) {
+			objectsInQuarter, _ := allocationsAfter(t, disaster, topics/4)
+			objects, bytes := allocationsAfter(t, disaster, topics)
+			t.Logf("%d objects and %d bytes per partition", objects/partitions, bytes/partitions)
+
+			if objects > 5*objectsInQuarter {
+				t.Errorf("got %d objects, want at most 5 times the %d for a quarter of the cluster", objects, objectsInQuarter)
+			}
+			if limit := maxObjectsPerPartition * partitions; objects > limit {
+				t.Errorf("got %d objects, want at most %d", objects, limit)
+			}
+			if limit := maxBytesPerPartition * partitions; bytes > limit {
+				t.Errorf("got %d bytes, want at most %d", bytes, limit)
+			}
+		})
 	}
 }
 
-// The list of findings is made once. Each of them has 300 bytes.
+// A Finding takes about 300 bytes, so the list must be allocated once instead of growing by copying.
 func TestFindingsAreNotCopied(t *testing.T) {
-	measuresGrowth(t)
+	skipUnlessMeasuringGrowth(t)
 	const topics = 20
-	tree, setISR := grid(topics)
+	const maxBytesPerFinding = 800
+
+	// Leave each partition with only its second replica in sync.
+	c := gridCluster(topics)
 	for i := range topics {
-		for n := range int32(100) {
-			setISR(model.TP(fmt.Sprint("t", i), n), (n+1)%12)
+		for n := range int32(partitionsPerTopic) {
+			second := (n + 1) % gridBrokers
+			c.setState(fmt.Sprintf("t%d-%d", i, n), leader(second), isr(second))
 		}
 	}
-	a := auditOf(t, &state.Snapshot{Znodes: tree.Fork(), Config: state.DefaultConfig()})
-	var list []model.Finding
-	if _, bytes := cost.Allocations(func() { list = a.Check() }); bytes > 800*len(list) {
-		t.Errorf("%d bytes for each of %d findings", bytes/len(list), len(list))
+	a := mustAudit(t, c.Snapshot)
+
+	var findings []model.Finding
+	_, bytes := cost.Allocations(func() { findings = a.Check() })
+
+	if bytes > maxBytesPerFinding*len(findings) {
+		t.Errorf("got %d bytes for %d findings, want at most %d for each", bytes, len(findings), maxBytesPerFinding)
 	}
 }

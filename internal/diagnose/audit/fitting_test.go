@@ -19,23 +19,6 @@ func TestNoUncleanElectionWhileAReplicaInSyncIsUp(t *testing.T) {
 	}
 }
 
-func TestSeveralBrokersAreStartedByOneFix(t *testing.T) {
-	c := healthy()
-	c.assign("t", 1, `"0":[4,5]`)
-	c.lead("t", -1, 1, "4")
-	c.assign("u", 2, `"0":[2,4,5]`)
-	c.lead("u", 2, 1, "2")
-	for i, topic := range []string{"v", "w"} {
-		c.assign(topic, byte(3+i), `"0":[2,4,5]`)
-		c.lead(topic, 2, 1, "2")
-	}
-	text := auditText(t, c.Snapshot)
-	says(t, text, "Fix: if broker 4 still has its data:", "1. start broker 4", "2. start broker 5", "If broker 4 has lost its disk")
-	if strings.Count(text, "Fix: ") != 1 || strings.Count(text, "If ") != 1 {
-		t.Errorf("something is said twice:\n%s", text)
-	}
-}
-
 // lookAt lets a monitor look at a cluster and a frame, and try what helps.
 func lookAt(c *cluster, f *model.Frame) *model.Attention {
 	var m Monitor

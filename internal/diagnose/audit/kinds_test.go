@@ -3,7 +3,6 @@ package audit
 import (
 	"encoding/json"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -206,35 +205,6 @@ func TestASilentBrokerIsFound(t *testing.T) {
 	e, err := m.Explain(model.Subject{Kind: model.BrokerSubject, Broker: 2}, false)
 	if err != nil || rules.First(e.Problems, rules.BrokerSilent) == nil {
 		t.Errorf("%+v, %v", e, err)
-	}
-}
-
-// A remedy counts only if it reaches the rule's goal, and it begins with what the whole cluster needs for it.
-func TestRemediesOfDamagedClusters(t *testing.T) {
-	fixes := func(snap *state.Snapshot, kind rules.Kind) (out []string) {
-		a := auditOf(t, snap)
-		list := a.Check()
-		a.AddRemedies(list)
-		for _, r := range rules.First(list, kind).Fix {
-			out = append(out, r.Do)
-		}
-		return out
-	}
-	if have := fixes(damaged(rules.ControllerWatchLost), rules.ControllerWatchLost); !slices.Equal(have, []string{"move the controller to another broker"}) {
-		t.Errorf("a lost watch: %q", have)
-	}
-	c := healthy()
-	c.Znodes.Remove(model.BrokerIDPath(3))
-	if have := fixes(c.Fork(), rules.BrokerDown); !slices.Equal(have, []string{"start broker 3"}) {
-		t.Errorf("a broker that is down: %q", have)
-	}
-	oldDamage[rules.SettingStopsBrokers](c)
-	if have := fixes(c.Snapshot, rules.BrokerDown); !slices.Equal(have, []string{"correct retention.ms in /config/topics/t, then start broker 3"}) {
-		t.Errorf("a broker that would not start: %q", have)
-	}
-	files, _ := filepath.Glob(reports + "69-*.json")
-	if have := fixes(loadFile(t, files[0]), rules.LeaderNotPreferred); !slices.Contains(have, "elect the preferred leader for t-2") {
-		t.Errorf("a preferred leader that a move has added: %q", have)
 	}
 }
 

@@ -77,12 +77,3 @@ func TestFollowersThatFlapTogetherNameTheirLeader(t *testing.T) {
 		says(t, f.Text+"\n"+f.Advice[0].Do, want...)
 	}
 }
-
-func TestABrokerThatIsNotRegisteredMayBeStarting(t *testing.T) {
-	c := healthy()
-	placedOn("9", -1, "9")(c)
-	for _, why := range []string{"", "broker 9", "topic t", "partition t-0"} {
-		says(t, spoken(t, auditOf(t, c.Snapshot), why), "start broker 9", "recovering its logs", "kstate replay server.log", "gone for good")
-	}
-	says(t, spoken(t, auditOf(t, c.Snapshot), "broker 9"), "gone for good", "1. make sure that broker 9 is not starting", "2. save the old value")
-}

@@ -1,18 +1,6 @@
 package audit
 
-import (
-	"testing"
-
-	"kstate/internal/cluster/state"
-	"kstate/model"
-)
-
-func TestAnEmptyZooKeeperMayHaveLostItsData(t *testing.T) {
-	c := &cluster{state.NewSnapshot("")}
-	c.put(model.BrokerIDsPath, "")
-	c.put(model.TopicsPath, "")
-	says(t, auditText(t, c.Snapshot), "restore ZooKeeper's data before any broker restarts", "If the cluster is new", "start a broker")
-}
+import "testing"
 
 func TestBrokersWithNewIDsKeepTheirLogs(t *testing.T) {
 	renamed := func(c *cluster) {

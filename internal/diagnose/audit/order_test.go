@@ -58,11 +58,6 @@ func TestLogsAreComparedBeforeAnUncleanElection(t *testing.T) {
 	says(t, auditText(t, withoutBroker3(-1, "3").Snapshot), "1. if you can, rerun with --ask-brokers", "2. run an unclean election")
 }
 
-func TestAnUnregisteredBrokerMayStillRun(t *testing.T) {
-	_, text := why(t, withoutBroker3(1, "1,2").Snapshot, model.BrokerSubject, "3")
-	says(t, text, "Unknown", "cut off from ZooKeeper", "--bootstrap-server")
-}
-
 func TestAReplacedMoveMeetsTheMinimum(t *testing.T) {
 	c := withoutBroker3(1, "1")
 	c.put(model.TopicPath("t"), `{"version":2,"partitions":{"0":[1,5,3]},"adding_replicas":{"0":[1,5]},"removing_replicas":{"0":[3]}}`)

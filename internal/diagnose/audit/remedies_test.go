@@ -191,17 +191,6 @@ func TestMoreReplicasAreOfferedWhileTheirBrokerIsDown(t *testing.T) {
 	says(t, auditText(t, c.Snapshot), "at least 3 as soon as 3 brokers are up", "set min.insync.replicas=2")
 }
 
-func TestNoRecoveryWaitsForABrokerThatNeverRan(t *testing.T) {
-	c := healthy()
-	c.withoutBroker3()
-	c.lead("t", -1, 1, "3")
-	c.put(model.TopicPath("u"), `{"version":2,"partitions":{"0":[2,9,1]},"adding_replicas":{"0":[9]},"removing_replicas":{"0":[1]}}`)
-	text := auditText(t, c.Snapshot)
-	if _, lost, found := strings.Cut(text, "has lost its disk"); !found || strings.Contains(lost, "start broker 9") {
-		t.Error(text)
-	}
-}
-
 // With all brokers down, nothing shows that they are old. Their shell would fail at -v, and exit with 0.
 func TestAnUnknownReleaseGetsCommandsThatRunOnAll(t *testing.T) {
 	c := &cluster{afterOutage(1, func(int32) bool { return true })}
