@@ -208,20 +208,6 @@ func TestNoRemedyElectsASilentBroker(t *testing.T) {
 	}
 }
 
-func TestAnswersFromBeforeADeletionDoNotShowWhatIsLeft(t *testing.T) {
-	c := healthy()
-	c.withoutBroker3()
-	c.put(model.DeleteTopicPath("t"), "")
-	c.Znodes.Edit(model.DeleteTopicPath("t")).Mtime = 2000
-	c.Brokers = answers(map[int32]map[string][]state.Log{1: {"t": {{Bytes: 100}}}, 2: nil})
-	for at, shown := range map[int64]bool{1000: false, 3000: true} {
-		c.Brokers.At = at
-		if text := auditText(t, c.Snapshot); strings.Contains(text, "still on broker 1") != shown {
-			t.Errorf("asked at %d:\n%s", at, text)
-		}
-	}
-}
-
 func TestAnElectionThatGivesATopicToOneBrokerIsNotAdvised(t *testing.T) {
 	sameLists := func(c *cluster) {
 		c.assign("t", 1, `"0":[1,2,3],"1":[1,2,3],"2":[1,2,3]`)

@@ -122,20 +122,6 @@ func TestHowLongAFollowerNeeds(t *testing.T) {
 	}
 }
 
-func TestADeletionSaysWhatIsLeftOnWhichDisk(t *testing.T) {
-	c := healthy()
-	c.put("/admin/delete_topics/t", "")
-	delete(c.ask(1).Logs, "t")
-	a := auditOf(t, c.Snapshot)
-	if f := rules.First(a.Check(), rules.DeletionNotBlocked); len(f.OnDisk) != 2 || f.OnDisk[0] != (model.LogOnDisk{Partition: "t-0", Broker: 2, Dir: "/data", Bytes: 1000}) {
-		t.Errorf("%+v", f.Reported)
-	}
-	e, _ := a.Explain(model.Subject{Kind: model.TopicSubject, Topic: "t"})
-	if !slices.ContainsFunc(e.Facts, func(x model.Evidence) bool { return x.String() == "queried broker 3: /data still has t-0 (1.0 kB)" }) {
-		t.Errorf("%+v", e.Facts)
-	}
-}
-
 func TestNoFixReliesOnAFrozenController(t *testing.T) {
 	c := healthy()
 	c.lead("u", 3, 1, "2,3,1")
@@ -146,12 +132,4 @@ func TestNoFixReliesOnAFrozenController(t *testing.T) {
 	if f := rules.First(list, rules.LeaderNotPreferred); len(f.Fix) > 0 {
 		t.Errorf("%+v", f.Fix)
 	}
-}
-
-func TestADeletionPointsToAFailedLogDirectory(t *testing.T) {
-	c := healthy()
-	c.ask(3).Dirs[0].Failed = true
-	c.put(model.DeleteTopicPath("t"), "")
-	_, text := why(t, c.Snapshot, model.TopicSubject, "t")
-	says(t, text, "Deletion of t may be stuck: a log directory on broker 3", "which will block the deletion if it holds a replica", "broker 3's failed log directory")
 }

@@ -1,61 +1,160 @@
 package audit
 
 import (
+	"maps"
+	"os/exec"
 	"strings"
 	"testing"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
+	"kstate/internal/testkit/system"
 	"kstate/model"
 )
 
-func TestNoSettingIsJustRemoved(t *testing.T) {
-	for _, key := range []string{"retention.ms", "retention.bytes", "cleanup.policy", "min.insync.replicas", model.UncleanSetting, "segment.ms"} {
-		c := healthy()
-		c.set("topics/t", key, "much")
-		says(t, auditText(t, c.Snapshot), `{"`+key+`":"'<NEW_VALUE>'"}`)
+// These tests check the remedies that edit a znode by hand. They must not discard anything that may
+// still be needed, and must leave it to the operator to supply a value that kstate can't know. They
+// start from healthyCluster (cluster_test.go): brokers 1 to 3, with topics t and u.
+
+// Removing the config would fall back to the broker's default, which may delete records.
+func TestInvalidConfigIsCorrectedRatherThanRemoved(t *testing.T) {
+	keys := []string{
+		"retention.ms", "retention.bytes", "cleanup.policy", "min.insync.replicas", model.UncleanSetting, "segment.ms",
+	}
+	for _, key := range keys {
+		t.Run(key, func(t *testing.T) {
+			c := clusterWith(withTopicConfig("t", key, "much"))
+			wantContains(t, auditText(t, c.Snapshot), `{"`+key+`":"'<NEW_VALUE>'"}`)
+		})
 	}
 }
 
-func TestAnOrphanPartitionIsKeptWhileABrokerHasItsLog(t *testing.T) {
-	const deletion = "delete /brokers/topics/t/partitions/1"
-	c := healthy()
-	c.put(model.TopicPartitionStatePath(model.TP("t", 1)), `{"controller_epoch":1,"leader":2,"version":1,"leader_epoch":0,"isr":[2]}`)
-	says(t, auditText(t, c.Snapshot), "if no broker has a log for t-1", deletion, "If a broker has", `"1":[2]`)
-	c.ask(1)
-	says(t, auditText(t, c.Snapshot), "follow these steps", deletion)
+func TestConfigCorrectionRunsOnlyAfterPlaceholderIsFilledIn(t *testing.T) {
+	// This value must survive the shell's quoting, and must not be taken for the placeholder.
+	const owner = "it's <NEW_VALUE>s"
+	tests := []struct{ key, invalid, intended string }{
+		{"max.message.bytes", "5MB", "5242880"},
+		{"message.timestamp.type", "logAppendTime", "LogAppendTime"},
+		{"cleanup.policy", "compacted", "compact"},
+		{"min.compaction.lag.ms", "1h", "3600000"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.key, func(t *testing.T) {
+			step, remedy := correctionFor(t, healthyCluster(), map[string]string{tt.key: tt.invalid, "owner": owner})
 
-	c.ask(3).Logs["t"] = append(c.ask(3).Logs["t"], state.Log{Partition: 1})
-	c.ask(3).Strays = map[string][]int32{"t": {1}}
+			// Neither a script, the dashboard nor a shell can run the command as it is printed.
+			wantEqual(t, "step is runnable", step.Kind == model.ActionRun, false)
+			wantEqual(t, "remedy has a dashboard action", remedy.Act != nil, false)
+			if data, err := dataWrittenBy(t, step.Command); err == nil {
+				t.Errorf("%s writes %s, want it to fail", step.Command, data)
+			}
+
+			// With the value filled in, it corrects that config and keeps the other.
+			command := strings.Replace(step.Command, "'<NEW_VALUE>'", "''"+tt.intended+"''", 1)
+			data, err := dataWrittenBy(t, command)
+			if err != nil {
+				t.Fatalf("%s: %v", command, err)
+			}
+			got, _ := model.DecodeConfig("", []byte(data))
+			if want := map[string]string{tt.key: tt.intended, "owner": owner}; !maps.Equal(got, want) {
+				t.Errorf("%s writes %s, want the configs %v", command, data, want)
+			}
+		})
+	}
+}
+
+// The invalid config is all that keeps the controller from electing a replica that is not in sync.
+func TestConfigCorrectionDisablesUncleanElection(t *testing.T) {
+	tests := map[string]map[string]string{
+		"another config is invalid":    {"retention.ms": "soon", model.UncleanSetting: "true"},
+		"the config itself is invalid": {model.UncleanSetting: "yes"},
+	}
+	for name, configs := range tests {
+		t.Run(name, func(t *testing.T) {
+			c := clusterWith(withTopic("t", replicas(9, 1), noLeader, isr(9)))
+
+			step, _ := correctionFor(t, c, configs)
+
+			wantContains(t, step.Command, `"`+model.UncleanSetting+`":"false"`)
+		})
+	}
+}
+
+// correctionFor gives t the configs, and returns the first step that rewrites them, with its remedy.
+func correctionFor(t *testing.T, c *cluster, configs map[string]string) (model.Action, model.Remedy) {
+	t.Helper()
+	c.put(model.TopicConfigPath("t"), string(model.EncodeConfig(configs)))
+
+	for _, remedy := range remediesFor(t, c.Snapshot) {
+		for _, step := range remedy.Order {
+			if strings.Contains(step.Command, " set /config/topics/t ") {
+				return step, remedy
+			}
+		}
+	}
+	t.Fatalf("no advice corrects the configs:\n%s", auditText(t, c.Snapshot))
+	return model.Action{}, model.Remedy{}
+}
+
+// dataWrittenBy runs "zookeeper-shell.sh HOST set PATH DATA" in bash, with a stub that returns DATA.
+func dataWrittenBy(t *testing.T, command string) (string, error) {
+	t.Helper()
+	system.NeedBash(t)
+	const stub = "zookeeper-shell.sh() { printf %s \"$4\"; }\n"
+	bash := exec.Command("bash", "-c", stub+command)
+	bash.Dir = t.TempDir()
+	data, err := bash.Output()
+	return string(data), err
+}
+
+func TestOrphanPartitionIsKeptWhileBrokerHasItsLog(t *testing.T) {
+	const deleteOrphan = "delete /brokers/topics/t/partitions/1"
+	c := healthyCluster()
+	c.setState("t-1", leader(2), isr(2)) // t's znode lists only partition 0
+
+	// Without the brokers' responses, the advice covers both cases.
+	wantInOrder(t, auditText(t, c.Snapshot), "if no broker has a log for t-1", deleteOrphan, "If a broker has", `"1":[2]`)
+
+	// If no broker has a log, the znode can go.
+	c.queryBrokers()
+	wantInOrder(t, auditText(t, c.Snapshot), "follow these steps", deleteOrphan)
+
+	// If one has, the partition is added back with that broker as a replica.
+	c.response(3).Logs["t"] = append(c.response(3).Logs["t"], state.Log{Partition: 1})
+	c.response(3).Strays = map[string][]int32{"t": {1}}
 	text := auditText(t, c.Snapshot)
-	says(t, text, "add t-1 back", `"1":[2,3]`)
-	if strings.Contains(text, deletion) || strings.Contains(text, "stray") {
-		t.Error(text)
-	}
+	wantInOrder(t, text, "add t-1 back", `"1":[2,3]`)
+	wantAbsent(t, text, deleteOrphan, "stray")
 }
 
-func TestTheControllerEpochIsRaisedWithAMargin(t *testing.T) {
-	c := healthy()
+// The brokers may have seen a higher epoch than any state znode shows.
+func TestMissingControllerEpochIsRecreatedWithMargin(t *testing.T) {
+	c := healthyCluster() // its states have controller epoch 1
 	c.Znodes.Remove(model.ControllerEpochPath)
-	says(t, auditText(t, c.Snapshot), "create /controller_epoch 50001")
+
+	wantContains(t, auditText(t, c.Snapshot), "create /controller_epoch 50001")
 }
 
-func TestAValueToFillInHasNoQuotesAndAForm(t *testing.T) {
-	c := healthy()
-	c.put(model.TopicPath("t"), `{"version":2,"partitions":{"0":[1,2,3]}}`)
-	says(t, auditText(t, c.Snapshot), " /brokers/topics/t <NEW_VALUE>", "full value", `"topic_id":"ID"`)
+func TestPlaceholderForZnodeIsUnquotedAndShowsFormat(t *testing.T) {
+	c := healthyCluster()
+	c.put(model.TopicPath("t"), `{"version":2,"partitions":{"0":[1,2,3]}}`) // the topic ID is lost
+
+	wantInOrder(t, auditText(t, c.Snapshot), " /brokers/topics/t <NEW_VALUE>", "full value", `"topic_id":"ID"`)
 }
 
-func TestALockedStateIsNamedIfTheBrokersIdentityIsNotKnown(t *testing.T) {
-	c := healthy()
-	c.withoutBroker3()
-	c.lead("t", 3, 1, "3,1,2")
-	c.SetACL(model.TopicPartitionStatePath(model.TP("t", 0)), []state.ACL{alice, {Scheme: "world", ID: "anyone", Perms: "r"}})
-	_, text := why(t, c.Snapshot, model.PartitionSubject, "t-0")
-	says(t, text, "only digest:alice may write", "unless the brokers authenticate", "<NEW_ACL>", "run it as digest:alice or ZooKeeper's super user")
-	if strings.Contains(text, "HASH") || strings.Contains(text, ": move the controller") || strings.Contains(text, ":  move the controller") {
-		t.Error(text)
-	}
+func TestReadOnlyStateZnodeIsSuspectedIfBrokerIdentityIsUnknown(t *testing.T) {
+	c := clusterWith(withBroker3Down)
+	c.setState("t-0", leader(3), isr(3, 1, 2)) // the controller hasn't replaced the dead leader
+	c.SetACL(statePath("t-0"), []state.ACL{alice, worldReadable})
+
+	text := whyText(t, c.Snapshot, "partition t-0")
+
+	wantInOrder(t, text,
+		"only digest:alice may write",
+		"unless the brokers authenticate",
+		"<NEW_ACL>",
+		"run it as digest:alice or ZooKeeper's super user")
+	wantAbsent(t, text, "HASH", ": move the controller", ":  move the controller")
 }
 
 func TestAnOffsetBeyondTheEndIsAnErrorOnlyWithASecondSign(t *testing.T) {

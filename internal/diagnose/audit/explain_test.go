@@ -14,6 +14,58 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the explanations in testdata/why")
 
+// TestExplanations runs kstate why on saved snapshots of broken clusters, and compares its whole
+// output with the golden files in testdata/why.
+func TestExplanations(t *testing.T) {
+	tests := []struct {
+		report  string // the number of a snapshot in reportsDir
+		subject string // the arguments of kstate why
+	}{
+		{"01", "topic orders"},
+		{"07", "topic moved"},
+		{"11", "topic keepme"},
+		{"12", "topic ghost"},
+		{"14", "topic blank"},
+		{"17", "topic scratch"},
+		{"20", "topic payments"},
+		{"20", "partition payments-0"},
+		{"20", "partition payments-2"},
+		{"21", "partition events-0"},
+		{"33", "partition ledger-0"},
+		{"37", "partition t-0"},
+		{"62", "partition stuck-0"},
+		{"62", "partition stuck-1"},
+		{"69", "partition t-0"},
+		{"20", "replica payments-0@1"},
+		{"30", "broker 10"},
+		{"04", "broker 9"},
+		{"35", "leadership"},
+		{"17", "controller"},
+		{"40", "controller"},
+	}
+	for _, tt := range tests {
+		name := tt.report + "-" + strings.ReplaceAll(tt.subject, " ", "-")
+		t.Run(name, func(t *testing.T) {
+			got := whyText(t, loadReport(t, tt.report), tt.subject)
+			got = strings.ReplaceAll(got, " "+shell.Quote("")+"\n", " ''\n") // Windows uses other quotes
+
+			golden := "testdata/why/" + name + ".txt"
+			if *update {
+				if err := os.WriteFile(golden, []byte(got), 0o644); err != nil {
+					t.Fatal(err)
+				}
+			}
+			want, err := os.ReadFile(golden)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got != string(want) {
+				t.Errorf("the output differs from %s (-update rewrites it). Got:\n%s\nwant:\n%s", golden, got, want)
+			}
+		})
+	}
+}
+
 // explained is what kstate why says about a subject of a report.
 func explained(t *testing.T, report string, kind model.SubjectKind, name string) string {
 	t.Helper()
@@ -35,31 +87,4 @@ func explained(t *testing.T, report string, kind model.SubjectKind, name string)
 		t.Fatal(err)
 	}
 	return b.String()
-}
-
-func TestExplanations(t *testing.T) {
-	for _, x := range []struct {
-		report string
-		kind   model.SubjectKind
-		name   string
-	}{
-		{"01", model.TopicSubject, "orders"}, {"07", model.TopicSubject, "moved"}, {"11", model.TopicSubject, "keepme"},
-		{"12", model.TopicSubject, "ghost"}, {"14", model.TopicSubject, "blank"}, {"17", model.TopicSubject, "scratch"}, {"20", model.TopicSubject, "payments"},
-		{"20", model.PartitionSubject, "payments-0"}, {"20", model.PartitionSubject, "payments-2"}, {"21", model.PartitionSubject, "events-0"},
-		{"33", model.PartitionSubject, "ledger-0"}, {"37", model.PartitionSubject, "t-0"}, {"62", model.PartitionSubject, "stuck-0"}, {"62", model.PartitionSubject, "stuck-1"},
-		{"69", model.PartitionSubject, "t-0"}, {"20", model.ReplicaSubject, "payments-0@1"}, {"30", model.BrokerSubject, "10"}, {"04", model.BrokerSubject, "9"},
-		{"35", model.LeadershipSubject, ""}, {"17", model.ControllerSubject, ""}, {"40", model.ControllerSubject, ""},
-	} {
-		path := "testdata/why/" + strings.Trim(x.report+"-"+x.kind.String()+"-"+x.name, "-") + ".txt"
-		have := explained(t, x.report, x.kind, x.name)
-		have = strings.ReplaceAll(have, " "+shell.Quote("")+"\n", " ''\n") // Windows has other quotes
-		if *update {
-			if err := os.WriteFile(path, []byte(have), 0o644); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if want, err := os.ReadFile(path); err != nil || string(want) != have {
-			t.Errorf("%s differs (%v); -update writes it anew. Now:\n%s", path, err, have)
-		}
-	}
 }

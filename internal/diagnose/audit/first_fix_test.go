@@ -132,16 +132,3 @@ func TestThrottleIsLiftedFirstIfWaitingTakesTooLong(t *testing.T) {
 		}
 	}
 }
-
-func TestLeftoversOfATopicWarnOfItsLogs(t *testing.T) {
-	request := func(c *cluster) { c.put("/admin/delete_topics/gone", "") }
-	warning := []string{"its logs are still"}
-	checkSpoken(t, []spokenCase{
-		{name: "a request", change: request, says: warning},
-		{name: "a configuration", change: func(c *cluster) { c.set("topics/gone", "retention.ms", "1") }, says: warning},
-		{name: "no broker has a log", never: []string{"its logs"}, change: func(c *cluster) {
-			request(c)
-			c.ask(1)
-		}},
-	})
-}

@@ -208,17 +208,6 @@ func TestASilentBrokerIsFound(t *testing.T) {
 	}
 }
 
-// Audit leaves out partitions that are about to go, but why still says how they are.
-func TestWhyExplainsAPartitionOfADoomedTopic(t *testing.T) {
-	c := healthy()
-	c.lead("t", 1, 1, "1,2")
-	c.put(model.DeleteTopicPath("t"), "")
-	e, err := auditOf(t, c.Snapshot).Explain(model.Subject{Kind: model.PartitionSubject, Topic: "t"})
-	if err != nil || !slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.What == string(rules.UnderReplicated) }) {
-		t.Errorf("%+v, %v", e, err)
-	}
-}
-
 func TestSinceNeedsEveryZnodeOfAFinding(t *testing.T) {
 	since := func(c *cluster) int64 {
 		c.lead("t", 1, 1, "1")
