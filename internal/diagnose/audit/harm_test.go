@@ -11,6 +11,95 @@ import (
 	"kstate/model"
 )
 
+// kstate simulates advice on only a part of the cluster. This test repeats all advice that replaces
+// the controller on the whole cluster, for the snapshots in testdata/harm and a sample of those in
+// reportsDir. A new controller must be able to start, and must lose only the records that the advice
+// warns of.
+func TestNoAdviceDoesHarm(t *testing.T) {
+	files := mustGlob(t, "testdata/harm/*.json")
+	files = append(files, rounds.Sample(mustGlob(t, reportsDir+"*.json"), sampleStride)...)
+
+	checked := 0
+	for _, file := range files {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			a := mustAudit(t, loadFile(t, file))
+			for _, advice := range slices.Concat(failoversAdvisedByWhy(t, a), failoversAdvisedByAudit(a)) {
+				checkFailover(t, a, advice)
+				checked++
+			}
+		})
+	}
+
+	wantAtLeast := 1
+	if rounds.Thorough() {
+		wantAtLeast = 50
+	}
+	if checked < wantAtLeast {
+		t.Errorf("checked %d remedies that replace the controller, want at least %d", checked, wantAtLeast)
+	}
+}
+
+// failoversAdvisedByWhy returns the simulated advice for all subjects that leads to a new controller.
+func failoversAdvisedByWhy(t *testing.T, a *Audit) []model.Advice {
+	var failovers []model.Advice
+	for _, subject := range mainSubjects(a.Cluster) {
+		explanation, err := a.Explain(subject)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, cause := range explanation.Causes {
+			for _, advice := range cause.Resumes {
+				if advice.Tried && replacesController(advice.Steps, a.Cluster.Controller().ID) {
+					failovers = append(failovers, advice)
+				}
+			}
+		}
+	}
+	return failovers
+}
+
+// replacesController reports whether a new controller takes over after the steps. controller is
+// negative if there is none now.
+func replacesController(steps []model.Change, controller int32) bool {
+	return slices.ContainsFunc(steps, func(step model.Change) bool {
+		stopsController := step.Do == "broker_down" && step.Broker == controller
+		startsFirstController := step.Do == "broker_up" && controller < 0
+		return step.Path == model.ControllerPath || stopsController || startsFirstController
+	})
+}
+
+// failoversAdvisedByAudit returns the fixes that consist of moving the controller.
+func failoversAdvisedByAudit(a *Audit) []model.Advice {
+	move := []model.Change{{Do: "delete", Path: model.ControllerPath}}
+
+	var failovers []model.Advice
+	for _, finding := range findWithRemedies(a).Findings {
+		for _, fix := range finding.Fix {
+			if fix.Command == "kstate controller move" {
+				failovers = append(failovers, model.Advice{Remedy: fix, Steps: move})
+			}
+		}
+	}
+	return failovers
+}
+
+// checkFailover applies the advice to the whole cluster and starts a new controller on it.
+func checkFailover(t *testing.T, a *Audit, advice model.Advice) {
+	successor, err := whatif.Successor(a.Snapshot, a.Cluster, advice.Steps)
+	if err != nil {
+		t.Errorf("%q leaves no controller: %v", advice.Do, err)
+		return
+	}
+	defer successor.Close()
+
+	listIsComplete := advice.More == 0
+	for _, partition := range whatif.Names(successor.Lost()) {
+		if listIsComplete && !slices.Contains(advice.Loses, partition) {
+			t.Errorf("%q loses records of %s, but warns only of %v", advice.Do, partition, advice.Loses)
+		}
+	}
+}
+
 // subjects are all that can be explained of a tree.
 func subjects(s *state.Cluster) []model.Subject {
 	out := []model.Subject{{Kind: model.ControllerSubject}}
@@ -26,65 +115,4 @@ func subjects(s *state.Cluster) []model.Subject {
 		out = append(out, model.Subject{Kind: model.BrokerSubject, Broker: b.ID})
 	}
 	return out
-}
-
-// replacing tells whether another controller takes over after these steps.
-func replacing(steps []model.Change, holder int32) bool {
-	return slices.ContainsFunc(steps, func(s model.Change) bool {
-		return s.Path == model.ControllerPath || s.Do == "broker_down" && s.Broker == holder || s.Do == "broker_up" && holder < 0
-	})
-}
-
-// An advice that replaces the controller must never leave a cluster without one, and must say which
-// records it costs anywhere in the cluster. It is tried on a part of the tree; this test uses all
-// of it.
-func TestNoAdviceDoesHarm(t *testing.T) {
-	trees, _ := filepath.Glob("testdata/harm/*.json")
-	others, _ := filepath.Glob(reports + "*.json")
-	tried := 0
-	for _, file := range append(trees, rounds.Sample(others, sampleStride)...) {
-		f := loadFile(t, file)
-		whole := auditOf(t, f)
-		s := whole.Cluster
-		check := func(what string, steps []model.Change, loses []string, more int) {
-			t.Helper()
-			tried++
-			c, err := whatif.Successor(f, s, steps)
-			if err != nil {
-				t.Errorf("%s: %s leaves no controller: %v", filepath.Base(file), what, err)
-				return
-			}
-			defer c.Close()
-			for _, name := range whatif.Names(c.Lost()) {
-				if more == 0 && !slices.Contains(loses, name) {
-					t.Errorf("%s: %s loses records of %s, and says %v", filepath.Base(file), what, name, loses)
-				}
-			}
-		}
-		for _, subject := range subjects(s) {
-			e, err := whole.Explain(subject)
-			if err != nil {
-				t.Fatal(err)
-			}
-			for i := range e.Causes {
-				for _, a := range e.Causes[i].Resumes {
-					if a.Tried && replacing(a.Steps, s.Controller().ID) {
-						check(subject.Name()+": "+a.Do, a.Steps, a.Loses, a.More)
-					}
-				}
-			}
-		}
-		findings := whole.Check()
-		whole.AddRemedies(findings)
-		for _, x := range findings {
-			for _, r := range x.Fix {
-				if r.Command == "kstate controller move" {
-					check(x.Text+": "+r.Do, []model.Change{{Do: "delete", Path: model.ControllerPath}}, r.Loses, r.More)
-				}
-			}
-		}
-	}
-	if tried == 0 || tried < 50 && rounds.Thorough() {
-		t.Errorf("only %d advices replace the controller", tried)
-	}
 }
