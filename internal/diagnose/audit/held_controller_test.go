@@ -13,95 +13,118 @@ import (
 	"kstate/model"
 )
 
-func TestAWorkingControllerIsNeverBlamed(t *testing.T) {
+// These tests check that kstate tells a slow controller from one that has stopped working. They run
+// random histories on a watchedCluster (watched_cluster_test.go), which simulates a cluster with a
+// clock and a dashboard. Its controller runs only when told to: w.kill and w.moveController run it,
+// but w.register, w.unregister and w.wait don't.
+
+// At no point during a working controller's reaction may the dashboard or a command blame it, or warn
+// of lost records.
+func TestWorkingControllerIsNeverBlamed(t *testing.T) {
 	t.Parallel()
 	for seed := range rounds.Tiered(4, 20, 300) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
-			w := newOldWatchedCluster(t, seed)
-			commands := &oneOffCommands{w: w}
-			w.onLook = func() {
-				w.expectSoundAdvice("Home", w.home.Concerns)
+			w := newWatchedCluster(t, seed)
+			commands := &commandRunner{w: w}
+			w.afterRefresh = func() {
+				w.checkNoFalseAlarm("the dashboard", w.dashboard.Concerns)
 				commands.advance()
 			}
 
-			w.actSeveralTimes(8)
+			w.runRandomEvents(8)
 		})
 	}
 }
 
-func TestAHeldControllerIsFoundAndItsMoveEndsThat(t *testing.T) {
+func TestStoppedControllerIsBlamedUntilItMoves(t *testing.T) {
 	t.Parallel()
 	seeds := rounds.Tiered(10, 40, 300)
-	found := 0
+	usefulSeeds := 0
 	for seed := range seeds {
-		w := newOldWatchedCluster(t, seed)
-		w.actSeveralTimes(w.random.IntN(5))
+		w := newWatchedCluster(t, seed)
+		w.runRandomEvents(w.random.IntN(5))
 		w.wait(2 * time.Minute)
-		id, ok := w.anyBrokerButTheController()
+		broker, ok := w.randomNonControllerBroker()
 		if !ok {
 			continue
 		}
-		leads, replaceable := w.leadership(id)
+		leads, replaceable := w.leadership(broker)
 
-		// From here on, the controller takes no step.
-		w.unregister(id)
-		w.expectBlameAfter(9*time.Second, false)
-		w.expectBlameAfter(2*time.Second, replaceable)
+		// From here on, the controller does nothing. A broker dies, and ten seconds later the
+		// controller is blamed if it could have elected another leader.
+		w.unregister(broker)
+		w.wait(9 * time.Second)
+		w.wantControllerBlamed(false)
+		w.wait(2 * time.Second)
+		w.wantControllerBlamed(replaceable)
 
-		w.register(id)
-		w.expectBlameAfter(5*time.Second, leads)
+		// The broker returns, and the controller should confirm it as the leader of its partitions.
+		w.register(broker)
+		w.wait(5 * time.Second)
+		w.wantControllerBlamed(leads)
 		if !leads {
 			continue
 		}
-		found++
+		usefulSeeds++
 
+		// After 90 seconds, the suspicion becomes certain.
 		w.wait(90 * time.Second)
-		if home := w.home.Concerns; home[0].Kind != string(rules.ControllerNotDraining) || !movesFirst(home) {
-			t.Fatalf("%v: 95 s after the return of broker %d, Home has\n%s", w.diary, id, concernsText(home))
+		concerns := w.dashboard.Concerns
+		if rules.Kind(concerns[0].Kind) != rules.ControllerNotDraining || !advisesMoveFirst(concerns) {
+			t.Fatalf("%v: 95 s after broker %d returned, want a stuck controller and a move, got:\n%s",
+				w.history, broker, concernsText(concerns))
 		}
 
+		// A new controller ends it for good.
 		w.moveController()
-		w.expectBlameAfter(0, false)
-		w.expectBlameAfter(5*time.Second, false)
-		w.expectBlameAfter(2*time.Minute, false)
+		for _, delay := range []time.Duration{0, 5 * time.Second, 2 * time.Minute} {
+			w.wait(delay)
+			w.wantControllerBlamed(false)
+		}
 	}
-	if found < seeds/2 {
-		t.Errorf("only %d of %d rounds had a controller to find", found, seeds)
+
+	if usefulSeeds < seeds/2 {
+		t.Errorf("only %d of %d seeds gave the controller work to miss, want at least half", usefulSeeds, seeds)
 	}
 }
 
-func TestANewControllerThatDoesNothingIsFound(t *testing.T) {
+func TestNewControllerThatDoesNothingIsBlamedAfter30Seconds(t *testing.T) {
 	t.Parallel()
 	seeds := rounds.Tiered(10, 40, 300)
-	found := 0
+	usefulSeeds := 0
 	for seed := range seeds {
-		w := newOldWatchedCluster(t, seed)
-		w.actSeveralTimes(w.random.IntN(3))
+		w := newWatchedCluster(t, seed)
+		w.runRandomEvents(w.random.IntN(3))
 		if w.controller == nil {
 			continue
 		}
-		old := w.controllerID()
-		if _, replaceable := w.leadership(old); !replaceable {
+		oldController := w.controllerID()
+		if _, replaceable := w.leadership(oldController); !replaceable {
 			continue
 		}
-		found++
+		usefulSeeds++
 
-		w.unregister(old)
-		w.endTerm()
+		// The controller's broker dies, and its successor never elects new leaders.
+		w.unregister(oldController)
+		w.stopController()
 		w.electIdleController()
-		w.expectBlameAfter(29*time.Second, false)
-		w.expectBlameAfter(2*time.Second, true)
-		if !movesFirst(w.home.Concerns) {
-			t.Errorf("%v: the first fix does not move the controller:\n%s", w.diary, concernsText(w.home.Concerns))
+
+		w.wait(29 * time.Second)
+		w.wantControllerBlamed(false)
+		w.wait(2 * time.Second)
+		w.wantControllerBlamed(true)
+		if !advisesMoveFirst(w.dashboard.Concerns) {
+			t.Errorf("%v: the first fix does not move the controller:\n%s", w.history, concernsText(w.dashboard.Concerns))
 		}
 	}
-	if found < seeds/3 {
-		t.Errorf("only %d of %d rounds had a controller to find", found, seeds)
+
+	if usefulSeeds < seeds/3 {
+		t.Errorf("only %d of %d seeds gave the controller work to miss, want at least a third", usefulSeeds, seeds)
 	}
 }
 
-func (w *oldWatchedCluster) anyBrokerButTheController() (id int32, found bool) {
+func (w *watchedCluster) randomNonControllerBroker() (id int32, ok bool) {
 	if w.controller == nil {
 		return 0, false
 	}
@@ -112,43 +135,56 @@ func (w *oldWatchedCluster) anyBrokerButTheController() (id int32, found bool) {
 	return others[w.random.IntN(len(others))], true
 }
 
-func (w *oldWatchedCluster) expectBlameAfter(d time.Duration, want bool) {
+func (w *watchedCluster) wantControllerBlamed(want bool) {
 	w.t.Helper()
-	w.wait(d)
-	if got := blamesController(w.home.Concerns); got != want {
-		w.t.Fatalf("%v: after %v more, blame is %t, want %t:\n%s", w.diary, d, got, want, concernsText(w.home.Concerns))
+	if got := blamesController(w.dashboard.Concerns); got != want {
+		w.t.Fatalf("%v: controller is blamed: got %t, want %t:\n%s", w.history, got, want, concernsText(w.dashboard.Concerns))
 	}
 }
 
-// blamesController reports whether there is a finding about the controller, or a problem whose first fix moves it.
+// checkNoFalseAlarm fails if the concerns blame the controller while a broker is up, or warn of lost
+// records. reporter names their origin for the failure message.
+func (w *watchedCluster) checkNoFalseAlarm(reporter string, concerns []model.Concern) {
+	if blamesController(concerns) && len(w.view().Live()) > 0 {
+		w.t.Fatalf("%v: %s blames the controller:\n%s", w.history, reporter, concernsText(concerns))
+	}
+	if warning := falseLossWarning(concerns); warning != "" {
+		w.t.Fatalf("%v: %s warns of lost records: %s\n%s", w.history, reporter, warning, concernsText(concerns))
+	}
+}
+
+// blamesController reports whether a concern is about the controller, or has a move as its first fix.
 func blamesController(concerns []model.Concern) bool {
 	kinds := append([]rules.Kind{rules.ControllerNotReacting, rules.BrokerReturnMissed}, rules.ControllerOutOfAction...)
-	for c := range (&model.Attention{Concerns: concerns}).All {
-		if slices.Contains(kinds, rules.Kind(c.Kind)) {
+	for concern := range (&model.Attention{Concerns: concerns}).All {
+		if slices.Contains(kinds, rules.Kind(concern.Kind)) {
 			return true
 		}
 	}
-	return movesFirst(concerns)
+	return advisesMoveFirst(concerns)
 }
 
-func movesFirst(concerns []model.Concern) bool {
-	return slices.ContainsFunc(concerns, func(c model.Concern) bool { return len(c.Fix) > 0 && isControllerMove(&c.Fix[0].Remedy) })
+func advisesMoveFirst(concerns []model.Concern) bool {
+	return slices.ContainsFunc(concerns, func(concern model.Concern) bool {
+		return len(concern.Fix) > 0 && isControllerMove(&concern.Fix[0].Remedy)
+	})
 }
 
 func isControllerMove(r *model.Remedy) bool {
 	return r.Kind == rules.MoveController || r.Kind == rules.InOrder(rules.DisableUnclean, rules.MoveController)
 }
 
-// falseLoss returns a warning of lost records, or "" if there is none. In a watchedCluster, nobody removes a request
-// by hand, and no disk is lost.
-func falseLoss(concerns []model.Concern) string {
-	for c := range (&model.Attention{Concerns: concerns}).All {
-		if c.Kind == string(rules.UnfinishedDeletion) || strings.Contains(c.Text, "by hand") {
-			return c.Text
+// falseLossWarning returns a warning of lost records, or "" if there is none. Such a warning is false
+// in a watchedCluster, where no disk is lost and nobody removes a znode by hand.
+func falseLossWarning(concerns []model.Concern) string {
+	for concern := range (&model.Attention{Concerns: concerns}).All {
+		if rules.Kind(concern.Kind) == rules.UnfinishedDeletion || strings.Contains(concern.Text, "by hand") {
+			return concern.Text
 		}
-		for i, fix := range c.Fix {
+		for i, fix := range concern.Fix {
 			// A later fix may be an unclean election, which does lose records.
-			if (i == 0 && fix.Worst() >= model.LosesRecords) || strings.Contains(fix.Price, "by hand") {
+			firstFixLoses := i == 0 && fix.Worst() >= model.LosesRecords
+			if firstFixLoses || strings.Contains(fix.Price, "by hand") {
 				return fix.Text("")
 			}
 		}
@@ -156,96 +192,89 @@ func falseLoss(concerns []model.Concern) string {
 	return ""
 }
 
-func (w *oldWatchedCluster) expectSoundAdvice(who string, concerns []model.Concern) {
-	if blamesController(concerns) && len(w.view().Live()) > 0 {
-		w.t.Fatalf("%v: %s blames the controller:\n%s", w.diary, who, concernsText(concerns))
-	}
-	if warning := falseLoss(concerns); warning != "" {
-		w.t.Fatalf("%v: %s warns of lost records: %s\n%s", w.diary, who, warning, concernsText(concerns))
-	}
+// A commandRunner keeps starting kstate audit and kstate check --if-down on a watchedCluster, and checks
+// their results. Like source.Decode, a run may read the cluster up to three times, but it waits for
+// the simulated clock in between.
+type commandRunner struct {
+	w       *watchedCluster
+	waiting []commandRun
 }
 
-// oneOffCommands runs audit and check --if-down again and again. Like source.Decode, each run may read the cluster up
-// to three times, but it waits on the simulated clock.
-type oneOffCommands struct {
-	w       *oldWatchedCluster
-	waiting []waitingCommand
-}
-
-type waitingCommand struct {
-	reads   int
-	backlog *state.Backlog // of its last read
-	until   int64
+type commandRun struct {
+	reads      int
+	backlog    *state.Backlog // from its last read
+	nextReadAt int64
 }
 
 // advance starts a new run, and continues the runs that have waited long enough.
-func (c *oneOffCommands) advance() {
-	runs := append(c.waiting, waitingCommand{})
-	c.waiting = nil
+func (r *commandRunner) advance() {
+	runs := append(r.waiting, commandRun{})
+	r.waiting = nil
 	for _, run := range runs {
-		if run.until > c.w.now {
-			c.waiting = append(c.waiting, run)
+		if run.nextReadAt > r.w.now {
+			r.waiting = append(r.waiting, run)
 		} else {
-			c.read(run)
+			r.readCluster(run)
 		}
 	}
 }
 
-func (c *oneOffCommands) read(run waitingCommand) {
-	snap := c.w.snapshot()
-	cluster := state.ClusterOf(snap)
-	run.reads++
+// readCluster reads the cluster once. It then either schedules another read or finishes the run.
+func (r *commandRunner) readCluster(run commandRun) {
+	snap := r.w.snapshot()
+	decoded := state.ClusterOf(snap)
 	if run.backlog != nil {
-		cluster.CompareWith(run.backlog)
-		snap.Timing = cluster.Timing()
+		decoded.CompareWith(run.backlog)
+		snap.Timing = decoded.Timing()
 	}
+	run.reads++
+	run.backlog = decoded.Backlog()
 
-	run.backlog = cluster.Backlog()
-	if (run.reads == 1 && run.backlog.NeedsRecheck()) || (run.reads == 2 && run.backlog.HasNewSuspicion()) {
-		run.until = c.w.now + snap.Timing.RecheckAfter.Milliseconds()
-		c.waiting = append(c.waiting, run)
+	needsSecondRead := run.reads == 1 && run.backlog.NeedsRecheck()
+	needsThirdRead := run.reads == 2 && run.backlog.HasNewSuspicion()
+	if needsSecondRead || needsThirdRead {
+		run.nextReadAt = r.w.now + snap.Timing.RecheckAfter.Milliseconds()
+		r.waiting = append(r.waiting, run)
 		return
 	}
 
-	result := judged(c.w.t, snap)
-	c.expectSoundAudit(result)
-	for _, id := range cluster.View().Live() {
-		c.expectSoundCheck(result, id)
+	result := runAudit(r.w.t, snap)
+	r.w.checkAuditResult(result)
+	for _, broker := range decoded.View().Live() {
+		r.w.checkIfDownResult(result, broker)
 	}
 }
 
-func (c *oneOffCommands) expectSoundAudit(result *Result) {
-	w := c.w
-
-	// A command reports a missing controller even if only its last read happened to fall between two terms.
+func (w *watchedCluster) checkAuditResult(result *Result) {
+	// A command reports a missing controller even if only its last read fell between two controllers.
 	if w.controller == nil && result.Snapshot.Timing.Watched {
 		return
 	}
-	w.expectSoundAdvice("audit", rules.Concerns(result.Findings))
+	w.checkNoFalseAlarm("audit", rules.Concerns(result.Findings))
 
-	// The text orders its remedies differently from Home.
+	// The printed output orders its remedies differently from the dashboard.
 	if advice := rules.Advice(result.Findings); len(advice) > 0 && isControllerMove(&advice[0]) {
-		w.t.Fatalf("%v: audit first moves the controller:\n%s", w.diary, auditText(w.t, result.Snapshot))
+		w.t.Fatalf("%v: audit first moves the controller:\n%s", w.history, auditText(w.t, result.Snapshot))
 	}
 }
 
-func (c *oneOffCommands) expectSoundCheck(result *Result, id int32) {
-	w := c.w
-	outage, err := result.IfDown(w.t.Context(), id)
+// checkIfDownResult fails if the verdict warns of lost records, or is safe while the controller has yet
+// to replace a dead leader.
+func (w *watchedCluster) checkIfDownResult(result *Result, broker int32) {
+	outage, err := result.IfDown(w.t.Context(), broker)
 	if err != nil {
-		return
+		return // "unknown" is always acceptable
 	}
-
-	command := fmt.Sprint("check --if-down ", id)
 	if len(outage.Lost) > 0 {
-		w.t.Fatalf("%v: %s warns of lost records: %s", w.diary, command, outage.Reason)
+		w.t.Fatalf("%v: check --if-down %d warns of lost records: %s", w.history, broker, outage.Reason)
 	}
 	if !outage.Safe {
 		return
 	}
+
 	for _, dead := range model.Without(watchedBrokers, result.Cluster.View().Live()) {
 		if _, replaceable := w.leadership(dead); replaceable {
-			w.t.Fatalf("%v: %s approves, although dead broker %d is still a leader", w.diary, command, dead)
+			w.t.Fatalf("%v: check --if-down %d is safe, although dead broker %d is still a leader", w.history, broker, dead)
 		}
 	}
 }
