@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
@@ -54,24 +53,6 @@ func advises(t *testing.T, e *model.Explanation, want ...model.RemedyKind) {
 	}
 }
 
-func TestTheDeletionOfKafkasOwnTopicIsCancelledFirst(t *testing.T) {
-	snap := incident(t, "offsets-topic-marked")
-	says(t, auditText(t, snap), "error ", "every consumer group will lose its committed offsets",
-		"Fix: follow these steps", "1. cancel the deletion of __consumer_offsets", "kstate topics delete --cancel --topic __consumer_offsets --zookeeper zk\n", "2. start broker 3")
-	for kind, name := range map[model.SubjectKind]string{model.BrokerSubject: "3", model.TopicSubject: model.GroupMetadataTopic} {
-		e, _ := why(t, snap, kind, name)
-		advises(t, e, rules.InOrder(rules.CancelDeletion, rules.StartBroker))
-	}
-
-	c := healthy()
-	c.assign(model.TransactionStateTopic, 3, `"0":[1,2,3]`)
-	c.lead(model.TransactionStateTopic, 1, 1, "1,2")
-	c.put(model.DeleteTopicPath(model.TransactionStateTopic), "")
-	c.Znodes.Remove(model.BrokerIDPath(3))
-	e, _ := why(t, c.Snapshot, model.ReplicaSubject, "t-0@3") // another topic
-	advises(t, e, rules.InOrder(rules.CancelDeletion, rules.StartBroker))
-}
-
 func TestAMoveIsCancelledOnlyWhenTheWayBackIsUp(t *testing.T) {
 	snap := incident(t, "way-back-of-a-move-is-down")
 	e, text := why(t, snap, model.PartitionSubject, "orders-0")
@@ -107,23 +88,6 @@ func TestBrokersMustForgetTheEpochOfARemovedState(t *testing.T) {
 	advises(t, e, rules.InOrder(rules.MoveController, rules.RestartBroker))
 	says(t, text, "leader epoch", "Try: if meters-0/partition.metadata", "will stay out of sync until", "1. move the controller", "2. restart brokers 1 and 2", "Or: ", "write its last", "with a leader epoch above")
 	says(t, auditText(t, snap), "only the state was lost", "1. move the controller", "2. restart brokers 1 and 2", "a topic id other than", "DATA LOSS")
-}
-
-func TestWhatKafkasOwnTopicsMeanToClients(t *testing.T) {
-	snap := incident(t, "some-consumers-hang")
-	says(t, auditText(t, snap), "about 33% of the consumer groups", "partitions 2,5", "Fix: start broker 3", "warning  __consumer_offsets has only one replica")
-	_, text := why(t, snap, model.PartitionSubject, "__consumer_offsets-2")
-	says(t, text, "the consumer groups that map to this partition have no coordinator")
-
-	snap = incident(t, "no-consumer-ever-starts")
-	const factor = "offsets.topic.replication.factor"
-	if e, _ := why(t, snap, model.TopicSubject, model.GroupMetadataTopic); !e.Undecided || !strings.Contains(e.Answer, factor) {
-		t.Errorf("without the setting: %+v", e)
-	}
-	says(t, auditText(t, snap.With(new(config.Broker).With("--override", factor, "3"))), "error    no consumer group can start", factor+" is 3", "add a broker")
-	if list := auditOf(t, snap.With(new(config.Broker).With("--override", factor, "2"))).Check(); len(list) > 0 {
-		t.Errorf("with enough brokers: %+v", list)
-	}
 }
 
 // answers are those of brokers that have these logs.

@@ -1,117 +1,185 @@
 package audit
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
 
+// These tests check --ignore KIND[:TOPIC], which lets kstate check accept findings that the operator
+// knows about. Those that need a cluster start from healthyCluster (cluster_test.go).
+
 func TestParseIgnore(t *testing.T) {
 	const kind = string(rules.OfflinePartition)
-	for name, row := range map[string]struct {
+	tests := []struct {
+		name    string
 		text    string
 		want    Ignore
 		wantErr string
 	}{
-		"all topics":      {text: kind, want: Ignore{Kind: rules.OfflinePartition}},
-		"one topic":       {text: kind + ":t", want: Ignore{Kind: rules.OfflinePartition, Topic: "t"}},
-		"an empty topic":  {text: kind + ":", wantErr: "the topic is missing"},
-		"a misspelt kind": {text: kind + "s", wantErr: "did you mean " + kind + "?"},
-		"an unknown kind": {text: "zzzzzzzz", wantErr: "kstate help findings lists them"},
-	} {
-		got, err := ParseIgnore(row.text)
+		{name: "all topics", text: kind, want: Ignore{Kind: rules.OfflinePartition}},
+		{name: "one topic", text: kind + ":t", want: Ignore{Kind: rules.OfflinePartition, Topic: "t"}},
+		{name: "empty topic", text: kind + ":", wantErr: "the topic is missing"},
+		{name: "misspelled kind", text: kind + "s", wantErr: "did you mean " + kind + "?"},
+		{name: "unknown kind", text: "zzzzzzzz", wantErr: "kstate help findings lists them"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			got, err := ParseIgnore(tt.text)
 
-		if got != row.want || (err == nil) != (row.wantErr == "") || (err != nil && !strings.Contains(err.Error(), row.wantErr)) {
-			t.Errorf("%s: got %+v and the error %v, want %+v and the error %q", name, got, err, row.want, row.wantErr)
-		}
+			wantEqual(t, "result", got, tt.want)
+			if tt.wantErr != "" {
+				wantContains(t, fmt.Sprint(err), tt.wantErr)
+			} else if err != nil {
+				t.Errorf("got the error %v, want none", err)
+			}
+		})
 	}
 }
 
 func TestCountedDropsAFindingOnlyIfAllItsTopicsAreIgnored(t *testing.T) {
-	const kind = rules.UnderMinISR
-	onlyT := IgnoreList{{Kind: kind, Topic: "t"}}
-	brokerDown := IgnoreList{{Kind: rules.BrokerDown}}
+	const kind = string(rules.UnderMinISR)
+	var (
+		aboutNoTopic = model.Finding{Kind: kind}
+		aboutT       = model.Finding{Kind: kind, Topic: "t"}
+		aboutT0      = model.Finding{Kind: kind, Partition: "t-0"}
+		aboutU0      = model.Finding{Kind: kind, Partition: "u-0"}
+		aboutTAndU   = model.Finding{Kind: kind, Topics: []string{"t", "u"}}
+		deadReplica  = model.Finding{Kind: string(rules.ReplicaOnMissingBroker)}
 
-	for name, row := range map[string]struct {
-		kind    rules.Kind
-		finding model.Finding
-		ignore  IgnoreList
-		counted bool
+		inAllTopics = IgnoreList{{Kind: rules.UnderMinISR}}
+		inT         = IgnoreList{{Kind: rules.UnderMinISR, Topic: "t"}}
+		deadBrokers = IgnoreList{{Kind: rules.BrokerDown}}
+	)
+	tests := []struct {
+		name        string
+		finding     model.Finding
+		ignore      IgnoreList
+		wantCounted bool
 	}{
-		"nothing is ignored":        {kind: kind, finding: model.Finding{Topic: "t"}, counted: true},
-		"its kind is ignored":       {kind: kind, ignore: IgnoreList{{Kind: kind}}},
-		"another kind is ignored":   {kind: kind, finding: model.Finding{Topic: "t"}, ignore: brokerDown, counted: true},
-		"its topic is ignored":      {kind: kind, finding: model.Finding{Topic: "t"}, ignore: onlyT},
-		"its partition is ignored":  {kind: kind, finding: model.Finding{Partition: "t-0"}, ignore: onlyT},
-		"another topic is ignored":  {kind: kind, finding: model.Finding{Partition: "u-0"}, ignore: onlyT, counted: true},
-		"it names no topic":         {kind: kind, ignore: onlyT, counted: true},
-		"one of its two is ignored": {kind: kind, finding: model.Finding{Topics: []string{"t", "u"}}, ignore: onlyT, counted: true},
-
-		"a replica of an ignored dead broker": {kind: rules.ReplicaOnMissingBroker, ignore: brokerDown},
-		"a replica of another dead broker":    {kind: rules.ReplicaOnMissingBroker, ignore: onlyT, counted: true},
-	} {
-		row.finding.Kind = string(row.kind)
-		r := Result{Audit: &Audit{Ignore: row.ignore}, Findings: []model.Finding{row.finding}}
-
-		if got := len(r.Counted()) == 1; got != row.counted {
-			t.Errorf("%s: got counted=%t, want %t", name, got, row.counted)
-		}
+		{"nothing is ignored", aboutT, nil, true},
+		{"its kind is ignored", aboutNoTopic, inAllTopics, false},
+		{"another kind is ignored", aboutT, deadBrokers, true},
+		{"its topic is ignored", aboutT, inT, false},
+		{"its partition's topic is ignored", aboutT0, inT, false},
+		{"another topic is ignored", aboutU0, inT, true},
+		{"it names no topic", aboutNoTopic, inT, true},
+		{"one of its two topics is ignored", aboutTAndU, inT, true},
+		{"replica of a dead broker, which is ignored", deadReplica, deadBrokers, false},
+		{"replica of a dead broker, which is not ignored", deadReplica, inT, true},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			result := Result{Audit: &Audit{Ignore: tt.ignore}, Findings: []model.Finding{tt.finding}}
+			wantEqual(t, "counted", len(result.Counted()) == 1, tt.wantCounted)
+		})
 	}
 }
 
 func TestCountedChecksThePartitionsThatABrokerReports(t *testing.T) {
-	c := healthy()
-	oldDamage[rules.FollowerNotFetching](c) // on u-0
-	a := auditOf(t, c.Snapshot)
-	r := Result{Audit: a, Findings: a.Check()}
+	result := runRules(t, clusterWith(withBroker3StalledOnU(state.FetchesNothing)).Snapshot)
 
-	for topic, want := range map[string]bool{"t": true, "u": false} {
-		r.Ignore = IgnoreList{{Kind: rules.FollowerNotFetching, Topic: topic}}
-		if got := rules.First(r.Counted(), rules.FollowerNotFetching) != nil; got != want {
-			t.Errorf("ignoring %s: got counted=%t, want %t", topic, got, want)
-		}
-	}
+	result.Ignore = IgnoreList{{Kind: rules.FollowerNotFetching, Topic: "t"}}
+	mustFind(t, result.Counted(), rules.FollowerNotFetching)
+
+	result.Ignore = IgnoreList{{Kind: rules.FollowerNotFetching, Topic: "u"}}
+	wantNoFinding(t, result.Counted(), rules.FollowerNotFetching)
 }
 
 func TestIfDownAcceptsIgnoredHarmButNoLoss(t *testing.T) {
 	offlineT := Ignore{Kind: rules.OfflinePartition, Topic: "t"}
-	lastInSync := placedOn("3,1", 3, "3")
+	broker3LastInSync := withTopic("t", replicas(3, 1), leader(3), isr(3))
 
-	for name, row := range map[string]struct {
+	tests := []struct {
+		name   string
 		change func(*cluster)
 		ignore Ignore
-		want   string // how the answer for broker 3 begins
+		want   string // how the verdict for stopping broker 3 begins
 	}{
-		"the partition goes offline": {change: lastInSync, ignore: offlineT, want: "safe: apart from t-0,"},
-		"another topic is ignored": {
-			change: lastInSync, ignore: Ignore{Kind: rules.OfflinePartition, Topic: "u"}, want: "unsafe: 1 partition would go offline",
+		{
+			name:   "the partition goes offline",
+			change: broker3LastInSync,
+			ignore: offlineT,
+			want:   "safe: apart from t-0,",
 		},
-		"it loses its only candidate": {
-			change: placedOn("3,4", model.NoLeader, "3"), ignore: offlineT, want: "safe: apart from t-0,",
+		{
+			name:   "another topic is ignored",
+			change: broker3LastInSync,
+			ignore: Ignore{Kind: rules.OfflinePartition, Topic: "u"},
+			want:   "unsafe: 1 partition would go offline",
 		},
-		"it rejects writes": {
-			change: withMinISR("t", "3"), ignore: Ignore{Kind: rules.UnderMinISR}, want: "safe: apart from t-0,",
+		{
+			name:   "it loses its only candidate for leader",
+			change: withTopic("t", replicas(3, 4), noLeader, isr(3)),
+			ignore: offlineT,
+			want:   "safe: apart from t-0,",
 		},
-		"it loses records": {
-			change: inOrder(lastInSync, withUncleanElection("t")), ignore: offlineT, want: "unsafe: 1 partition would lose records",
+		{
+			name:   "it rejects writes",
+			change: withMinISR("t", "3"),
+			ignore: Ignore{Kind: rules.UnderMinISR},
+			want:   "safe: apart from t-0,",
 		},
-		"an unknown setting could make it lose records": {
-			change: inOrder(lastInSync, withoutSettings), ignore: offlineT,
-			want: "unknown: cannot tell whether it is safe to stop broker 3: t-0 would lose records unless",
+		{
+			name:   "it loses records",
+			change: allOf(broker3LastInSync, withUncleanElection("t")),
+			ignore: offlineT,
+			want:   "unsafe: 1 partition would lose records",
 		},
-	} {
-		r := resultAfter(t, row.change)
-		r.Ignore = IgnoreList{row.ignore}
+		{
+			name:   "an unknown config could make it lose records",
+			change: allOf(broker3LastInSync, withoutStaticConfigs),
+			ignore: offlineT,
+			want:   "unknown: cannot tell whether it is safe to stop broker 3: t-0 would lose records unless",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			result := resultAfter(t, tt.change)
+			result.Ignore = IgnoreList{tt.ignore}
 
-		o, err := r.IfDown(t.Context(), 3)
+			outage, err := result.IfDown(t.Context(), 3)
 
-		if got := answerOf(o, err); !strings.HasPrefix(got, row.want) {
-			t.Errorf("%s: got %q, want %q", name, got, row.want)
-		} else if err == nil && o.Safe && !slices.Equal(o.Ignored, []string{"t-0"}) {
-			t.Errorf("%s: got the ignored partitions %q, want t-0", name, o.Ignored)
+			wantPrefix(t, formatVerdict(outage, err), tt.want)
+			if err == nil && outage.Safe && !slices.Equal(outage.Ignored, []string{"t-0"}) {
+				t.Errorf("got the ignored partitions %q, want t-0", outage.Ignored)
+			}
+		})
+	}
+}
+
+// An operator can accept downtime, but not the unclean election that would happen instead.
+func TestIgnoringDowntimeDoesNotHideUncleanElection(t *testing.T) {
+	tests := []struct {
+		name       string
+		change     func(*cluster)
+		wantReason string
+		wantSafe   bool
+	}{
+		{"the topic allows it", withUncleanElection("k"), "would lose records: k-0", false},
+		{"the topic forbids it", withTopicConfig("k", model.UncleanSetting, "false"), "apart from k-0", true},
+		{"the config is unknown", noChange, "k-0 would lose records unless", false},
+	}
+	modes := map[string]func(*cluster){"ZooKeeper mode": noChange, "dual-write": inDualWrite}
+
+	for _, tt := range tests {
+		for modeName, mode := range modes {
+			t.Run(tt.name+"/"+modeName, func(t *testing.T) {
+				c := clusterWith(withTopic("k", replicas(3, 2), leader(3), isr(3)), tt.change, mode)
+				c.setBrokerConfig("<default>", "min.insync.replicas", "1")
+				result := runAudit(t, c.Snapshot)
+				result.Ignore = IgnoreList{{Kind: rules.OfflinePartition}}
+
+				verdict := stopVerdict(t, result, 3)
+
+				wantContains(t, verdict, tt.wantReason)
+				wantEqual(t, "safe", strings.HasPrefix(verdict, "safe: "), tt.wantSafe)
+			})
 		}
 	}
 }

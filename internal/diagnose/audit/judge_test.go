@@ -1,15 +1,173 @@
 package audit
 
 import (
-	"strings"
 	"testing"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/diagnose/whatif"
 	"kstate/model"
 )
+
+// These tests check the judge, which simulates a plan and decides whether to recommend it. The rules
+// rarely propose a harmful plan, so the tests take plans that were made for one cluster and evaluate
+// them on another. The clusters derive from healthyCluster (cluster_test.go), where broker 1 is the
+// controller and leads t-0, and broker 2 leads u-0.
+
+// evaluatePlan returns the labeled advice that the judge makes of a plan, or why it rejects the plan.
+func evaluatePlan(a *Audit, plan rules.Plan) string {
+	j := a.newJudge(a.Check())
+	defer j.close()
+
+	evaluated := j.evaluate(plan)
+	if evaluated.err != nil {
+		return evaluated.err.Error()
+	}
+	advice := evaluated.advice()
+	return advice.Label() + ": " + advice.Text("")
+}
+
+// A plan is labeled "Fix" only if the simulation covered everything at risk, and otherwise "Try".
+func TestJudgeLabelsOrRejectsPlan(t *testing.T) {
+	start := planToStartBroker3(t, rules.StartBroker)
+	startEmpty := planToStartBroker3(t, rules.StartEmptyBroker)
+	checker := mustAudit(t, healthyCluster().Snapshot).checker
+	restartController := checker.RestartAfter(rules.Plan{}, []int32{1})
+	restartBroker2 := checker.RestartAfter(rules.Plan{}, []int32{2})
+
+	broker2LastInSync := withState("u-0", leader(2), isr(2))
+	uncleanDisabled := func(c *cluster) { c.Snapshot = c.With(override(model.UncleanSetting, "false")) }
+	manyTopicsWithoutState := func(c *cluster) {
+		for i, list := range [][]int32{{1}, {2}, {1, 2}, {2, 1}} {
+			c.setReplicas(numberedTopic(i), list)
+			c.put(model.TopicPartitionsPath(numberedTopic(i)), "")
+		}
+	}
+
+	tests := []struct {
+		name       string
+		change     func(*cluster) // applied after broker 3 has gone down
+		plan       rules.Plan
+		wantPrefix string
+	}{
+		{
+			name: "empty broker would follow", change: noChange, plan: startEmpty,
+			wantPrefix: "Fix: if broker 3 has lost its disk, start an empty broker",
+		},
+		{
+			name: "empty broker would lead", change: withState("t-0", noLeader, isr(3)), plan: startEmpty,
+			wantPrefix: "an empty replica would lead t-0",
+		},
+		{
+			name: "everything at risk is simulated", change: noChange, plan: start,
+			wantPrefix: "Fix: start broker 3",
+		},
+		{
+			name: "too much is at risk to simulate", change: manyTopicsWithoutState, plan: start,
+			wantPrefix: "Try: start broker 3; not tested on ",
+		},
+		{
+			name: "a topic is unreadable", change: withNoAuth(model.TopicPath("u")), plan: start,
+			wantPrefix: "Try: start broker 3; not tested on all topics",
+		},
+		{
+			name:   "last in-sync replica restarts",
+			change: allOf(broker2LastInSync, uncleanDisabled), plan: restartBroker2,
+			wantPrefix: "Try: restart broker 2",
+		},
+		{
+			name:   "last in-sync replica restarts, with unknown configs",
+			change: broker2LastInSync, plan: restartBroker2,
+			wantPrefix: "Try: set unclean.leader.election.enable=false for u",
+		},
+		{
+			name:   "next controller would damage a topic",
+			change: withZnode(model.TopicPath("u"), "{"), plan: restartController,
+			wantPrefix: "another controller would do harm",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			a := mustAudit(t, clusterWith(withBroker3Down, tt.change).Snapshot)
+			a.maxPartitions = 1
+
+			wantPrefix(t, evaluatePlan(a, tt.plan), tt.wantPrefix)
+		})
+	}
+}
+
+func TestJudgeSimulatesPlanWithItsPrerequisites(t *testing.T) {
+	a := mustAudit(t, clusterWith(damage[rules.SettingStopsBrokers], withBroker3Down).Snapshot)
+	j := a.newJudge(a.Check())
+	defer j.close()
+
+	evaluated := j.evaluate(planToStartBroker3(t, rules.StartBroker))
+	if evaluated.err != nil {
+		t.Fatal(evaluated.err)
+	}
+
+	// The invalid config was corrected, since the broker couldn't start otherwise.
+	wantNoFinding(t, runRules(t, evaluated.after).Findings, rules.SettingStopsBrokers)
+}
+
+// The real safeguards nearly always help, so this test replaces them with one that restarts a broker.
+func TestJudgeKeepsOnlySafeguardThatHelps(t *testing.T) {
+	original := safeguards
+	t.Cleanup(func() { safeguards = original })
+	start := planToStartBroker3(t, rules.StartBroker)
+
+	// Broker 2 rejects the leader epoch of a new state for t-0 until it restarts.
+	lostState := func(c *cluster) {
+		c.setReplicas("t", replicas(2))
+		c.Znodes.Remove(statePath("t-0"))
+	}
+	uncleanIfBroker2Stops := allOf(withTopic("u", replicas(2, 1), leader(2), isr(2)), withUncleanElection("u"))
+
+	tests := []struct {
+		name     string
+		change   func(*cluster) // applied after broker 3 has gone down
+		restart  int32          // the broker that the safeguard restarts
+		wantKept bool
+	}{
+		{name: "it changes nothing", change: noChange, restart: 2},
+		{name: "it causes a harmful failover", change: withZnode(model.TopicPath("u"), "{"), restart: 1},
+		{name: "it revives a partition", change: lostState, restart: 2, wantKept: true},
+		{
+			name:   "it revives one, but another loses records",
+			change: allOf(lostState, uncleanIfBroker2Stops), restart: 2,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			safeguards = []safeguard{func(checker *rules.Checker, plan rules.Plan, _ *harm) rules.Plan {
+				return checker.RestartAfter(plan, []int32{tt.restart})
+			}}
+			a := mustAudit(t, clusterWith(withBroker3Down, tt.change).Snapshot)
+
+			advice := evaluatePlan(a, start)
+
+			wantContains(t, advice, "start broker 3")
+			wantContainsIf(t, tt.wantKept, advice, "restart broker")
+		})
+	}
+}
+
+// If a config is unknown, the judge also simulates the plan with the config's other value.
+func TestJudgeRejectsPlanThatFailsOnAlternative(t *testing.T) {
+	a := mustAudit(t, healthyCluster().Snapshot)
+	restartController := a.checker.RestartAfter(rules.Plan{}, []int32{1})
+	j := a.newJudge(a.Check())
+	defer j.close()
+
+	// As the alternative, plant a cluster in which no controller can start.
+	broken := damagedCluster(rules.BrokerIDNotInteger).Snapshot
+	brokenSandbox := newSandbox(whatif.Part{Snapshot: broken}, state.ClusterOf(broken), nil)
+	j.sandboxFor(restartController).cachedAlternatives = []alternative{{sandbox: brokenSandbox}}
+
+	if j.evaluate(restartController).err == nil {
+		t.Error("the plan is advised, want it rejected")
+	}
+}
 
 // startOfBroker3 is a plan of this kind from a cluster on which it is harmless.
 func startOfBroker3(t *testing.T, kind model.RemedyKind) rules.Plan {
@@ -24,125 +182,4 @@ func startOfBroker3(t *testing.T, kind model.RemedyKind) rules.Plan {
 	}
 	t.Fatalf("no plan to %s", kind)
 	return rules.Plan{}
-}
-
-// The rules propose few plans that do harm, so these rows give the judge plans that were made for another cluster.
-func TestTheJudge(t *testing.T) {
-	start := startOfBroker3(t, rules.StartBroker)
-	startEmpty := startOfBroker3(t, rules.StartEmptyBroker)
-	restart := func(id int32) rules.Plan {
-		return auditOf(t, healthy().Snapshot).checker.RestartAfter(rules.Plan{}, []int32{id})
-	}
-	for _, row := range []struct {
-		name   string
-		change func(*cluster) // of one in which broker 3 is down
-		plan   rules.Plan
-		want   string // how the evaluation begins
-	}{
-		{"an empty follower", func(*cluster) {}, startEmpty, "Fix: if broker 3 has lost its disk, start an empty broker"},
-		{"an empty leader", func(c *cluster) { c.lead("t", model.NoLeader, 1, "3") }, startEmpty, "an empty replica would lead t-0"},
-		{"all at risk is on the copy", func(*cluster) {}, start, "Fix: start broker 3"},
-		{"not all at risk is on the copy", func(c *cluster) {
-			for i, replicas := range []string{"1", "2", "1,2", "2,1"} {
-				c.assign(ascending(i), byte(10+i), `"0":[`+replicas+"]")
-				c.put(model.TopicPartitionsPath(ascending(i)), "")
-			}
-		}, start, "Try: start broker 3; not tested on "},
-		{"a topic cannot be read", refuse(model.TopicPath("u")), start, "Try: start broker 3; not tested on all topics"},
-		{"the only replica in sync restarts", func(c *cluster) {
-			c.lead("u", 2, 1, "2")
-			c.Snapshot = c.With(new(config.Broker).With(config.OverrideSource, model.UncleanSetting, "false"))
-		}, restart(2), "Try: restart broker 2"},
-		{"the same with unknown settings", func(c *cluster) { c.lead("u", 2, 1, "2") }, restart(2),
-			"Try: set unclean.leader.election.enable=false for u"},
-		{"the next controller damages a topic", func(c *cluster) { c.put(model.TopicPath("u"), "{") }, restart(1),
-			"another controller would do harm"},
-	} {
-		c := healthy()
-		c.withoutBroker3()
-		row.change(c)
-		a := auditOf(t, c.Snapshot)
-		a.maxPartitions = 1
-		if have := rulingOn(a, row.plan); !strings.HasPrefix(have, row.want) {
-			t.Errorf("%s: %q, want %q", row.name, have, row.want)
-		}
-	}
-}
-
-func rulingOn(a *Audit, p rules.Plan) string {
-	j := a.newJudge(a.Check())
-	defer j.close()
-	r := j.evaluate(p)
-	if r.err != nil {
-		return r.err.Error()
-	}
-	advice := r.advice()
-	return advice.Label() + ": " + advice.Text("")
-}
-
-func TestAPlanIsTriedWithItsPrerequisites(t *testing.T) {
-	c := &cluster{damaged(rules.SettingStopsBrokers)}
-	c.withoutBroker3()
-	a := auditOf(t, c.Snapshot)
-	j := a.newJudge(a.Check())
-	defer j.close()
-	r := j.evaluate(startOfBroker3(t, rules.StartBroker))
-	if r.err != nil {
-		t.Fatal(r.err)
-	}
-	if f := rules.First(auditOf(t, r.after).Check(), rules.SettingStopsBrokers); f != nil {
-		t.Errorf("after the trial: %s", f.Text)
-	}
-}
-
-// The real safeguards nearly always help, so this test replaces them with one that restarts a broker.
-func TestTheJudgeKeepsOnlyASafeguardThatHelps(t *testing.T) {
-	usual := safeguards
-	t.Cleanup(func() { safeguards = usual })
-	start := startOfBroker3(t, rules.StartBroker)
-	// Broker 2 refuses the leader epoch of a new state for t-0 until it restarts.
-	loseState := func(c *cluster) {
-		c.assign("t", 1, `"0":[2]`)
-		c.Znodes.Remove(model.TopicPartitionStatePath(model.TP("t", 0)))
-	}
-	for name, row := range map[string]struct {
-		change   func(*cluster) // of one in which broker 3 is down
-		restarts int32
-		kept     bool
-	}{
-		"it changes nothing":     {func(*cluster) {}, 2, false},
-		"it is forbidden":        {func(c *cluster) { c.put(model.TopicPath("u"), "{") }, 1, false},
-		"it revives a partition": {loseState, 2, true},
-		"it revives a partition, but another loses records": {func(c *cluster) {
-			loseState(c)
-			c.assign("u", 2, `"0":[2,1]`)
-			c.lead("u", 2, 1, "2")
-			c.set("topics/u", model.UncleanSetting, "true")
-		}, 2, false},
-	} {
-		restart := func(c *rules.Checker, p rules.Plan, _ *harm) rules.Plan {
-			return c.RestartAfter(p, []int32{row.restarts})
-		}
-		safeguards = []safeguard{restart}
-		c := healthy()
-		c.withoutBroker3()
-		row.change(c)
-		have := rulingOn(auditOf(t, c.Snapshot), start)
-		if !strings.Contains(have, "start broker 3") || strings.Contains(have, "restart broker") != row.kept {
-			t.Errorf("%s: %s", name, have)
-		}
-	}
-}
-
-func TestAPlanThatFailsOnAnAlternativeIsNotAdvised(t *testing.T) {
-	a := auditOf(t, healthy().Snapshot)
-	restart := a.checker.RestartAfter(rules.Plan{}, []int32{1})
-	j := a.newJudge(a.Check())
-	defer j.close()
-	// This cluster stands in for another value of a setting. No controller starts in it.
-	other := damaged(rules.BrokerIDNotInteger)
-	j.sandboxFor(restart).cachedAlternatives = []alternative{{sandbox: newSandbox(whatif.Part{Snapshot: other}, state.ClusterOf(other), nil)}}
-	if j.evaluate(restart).err == nil {
-		t.Error("the plan is advised")
-	}
 }

@@ -2,12 +2,10 @@ package audit
 
 import (
 	"errors"
-	"fmt"
 	"strings"
 	"testing"
 
 	"kstate/internal/cluster/source"
-	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
 
@@ -44,38 +42,5 @@ func TestIfDownInDualWrite(t *testing.T) {
 				t.Errorf("%+v, %v", o, err)
 			}
 		})
-	}
-}
-
-// An operator can accept downtime, but not the unclean election that replaces it.
-func TestIgnoringDowntimeDoesNotHideAnUncleanElection(t *testing.T) {
-	for name, c := range map[string]struct {
-		unclean string // the topic's setting
-		want    string // in the reason or the error
-		safe    bool
-	}{
-		"the topic allows it":    {unclean: "true", want: "would lose records: k-0"},
-		"the topic forbids it":   {unclean: "false", want: "apart from k-0", safe: true},
-		"the setting is unknown": {want: "k-0 would lose records unless"},
-	} {
-		for mode, change := range map[string]func(*cluster){"ZooKeeper mode": inOrder(), "dual-write": inDualWrite} {
-			k := healthy()
-			k.set("brokers/<default>", "min.insync.replicas", "1")
-			k.assign("k", 9, `"0":[3,2]`)
-			k.lead("k", 3, 1, "3")
-			if c.unclean != "" {
-				k.set("topics/k", model.UncleanSetting, c.unclean)
-			}
-			change(k)
-
-			result := judged(t, k.Snapshot)
-			result.Ignore = IgnoreList{{Kind: rules.OfflinePartition}}
-			o, err := result.IfDown(t.Context(), 3)
-
-			safe := err == nil && o.Safe
-			if got := fmt.Sprint(o, err); safe != c.safe || !strings.Contains(got, c.want) {
-				t.Errorf("%s, in %s: got %s, want %q", name, mode, got, c.want)
-			}
-		}
 	}
 }

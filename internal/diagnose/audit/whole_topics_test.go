@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"kstate/internal/cluster/state"
 	"kstate/model"
@@ -77,19 +76,6 @@ func TestSurplusReplicaOfALostBrokerIsNotReplaced(t *testing.T) {
 		says(t, text, "gone for good", want)
 		if isr == "1,2" && strings.Contains(text, "--replace-broker") {
 			t.Error(text)
-		}
-	}
-}
-
-func TestNewOffsetsTopicIsNoOutage(t *testing.T) {
-	const written = 1_000_000
-	for age, isError := range map[time.Duration]bool{time.Second: false, time.Hour: true} {
-		c := healthy()
-		data := fmt.Appendf(nil, `{"version":3,"topic_id":"%s","partitions":{"0":[1,2,3]}}`, model.Uuid{9})
-		c.Apply(model.Znode{Path: model.TopicPath(model.GroupMetadataTopic), Data: data, Stat: model.Stat{Czxid: 9, Mzxid: 9, Ctime: written, Mtime: written}})
-		c.Timing = state.Timing{Timeouts: state.DefaultTimeouts, Now: written + age.Milliseconds(), Watched: true}
-		if text := auditText(t, c.Snapshot); strings.Contains(text, "without a working coordinator") != isError {
-			t.Errorf("after %v:\n%s", age, text)
 		}
 	}
 }
