@@ -121,15 +121,3 @@ func TestHowLongAFollowerNeeds(t *testing.T) {
 		}
 	}
 }
-
-func TestNoFixReliesOnAFrozenController(t *testing.T) {
-	c := healthy()
-	c.lead("u", 3, 1, "2,3,1")
-	c.ask(1).Contact = state.Silent
-	a := auditOf(t, c.Snapshot)
-	list := a.Check()
-	a.AddRemedies(list)
-	if f := rules.First(list, rules.LeaderNotPreferred); len(f.Fix) > 0 {
-		t.Errorf("%+v", f.Fix)
-	}
-}

@@ -113,20 +113,3 @@ func TestWithAZnodeClosedKstateSaysTheSameOrLess(t *testing.T) {
 		}
 	}
 }
-
-func TestWhyFindsSomethingWhereAuditHasAnError(t *testing.T) {
-	for name, snap := range brokenClusters(t) {
-		a := auditOf(t, snap)
-		for _, f := range filter(a.Check(), func(f model.Finding) bool { return f.Severity == model.SeverityError }) {
-			about := []model.Subject{f.About()}
-			if f.About().Kind == model.PartitionSubject {
-				about = append(about, model.Subject{Kind: model.TopicSubject, Topic: f.About().Topic})
-			}
-			for _, subject := range about {
-				if e, err := a.checker.Explain(subject); err != nil || !e.Found || e.Undecided {
-					t.Errorf("%s: %s, but why %s finds nothing (%v)", name, f.Text, subject.Kind, err)
-				}
-			}
-		}
-	}
-}

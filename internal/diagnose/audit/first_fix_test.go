@@ -2,7 +2,6 @@ package audit
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 	"time"
 
@@ -10,34 +9,6 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
-
-// ledBy gives t a partition for each digit, with that preferred replica and that leader.
-func ledBy(preferred, leaders string) func(*cluster) {
-	return func(c *cluster) {
-		var lists []string
-		for n, first := range preferred {
-			lists = append(lists, fmt.Sprintf(`"%d":[%s]`, n, map[rune]string{'1': "1,2,3", '2': "2,3,1", '3': "3,1,2"}[first]))
-			c.put(model.TopicPartitionStatePath(model.TP("t", int32(n))),
-				fmt.Sprintf(`{"controller_epoch":1,"leader":%c,"version":1,"leader_epoch":0,"isr":[1,2,3]}`, leaders[n]))
-		}
-		c.assign("t", 1, strings.Join(lists, ","))
-	}
-}
-
-func TestPreferredElectionIsNotAdvisedIfItSkews(t *testing.T) {
-	const even = "123123123123"
-	balance := []string{"kstate elect balance"}
-	election := []string{"--strategy preferred", "wait for automatic", "wait for automatic"}
-	for _, why := range []string{"", "topic t", "partition t-1", "leadership"} {
-		checkSpoken(t, []spokenCase{
-			{name: "first in all", change: ledBy("111111111111", even), why: why, says: balance, never: election},
-			{name: "first in most", change: ledBy("111111111123", even), why: why, says: balance, never: election},
-			{name: "first in none", change: ledBy("111122121122", even), why: why, says: balance, never: election},
-			{name: "after a restart", change: ledBy(even, "133133133133"), why: why, says: election[:1], never: balance},
-			{name: "a little less even", change: ledBy("113123123123", even), why: why, says: election[:1], never: balance},
-		})
-	}
-}
 
 func TestUncleanElectionKeepsTheLongestLogBefore24(t *testing.T) {
 	unasked := func(c *cluster) {

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 
 	"kstate/internal/cluster/state"
@@ -12,6 +11,150 @@ import (
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
+
+// These tests check that every rule is triggered somewhere, and that kstate why agrees with kstate
+// audit about each finding. They use brokenClusters: the saved snapshots, and a cluster for each
+// entry in the damage table in damage_test.go.
+
+// kindsTestedElsewhere lists the kinds of finding that no single snapshot can show, each with the
+// test that triggers it.
+var kindsTestedElsewhere = map[rules.Kind]string{
+	rules.BrokerDrained:      "TestADrainIsRememberedAndIsOneEvent",
+	rules.BrokerFlapping:     "TestFlappingBrokerIsNotElected",
+	rules.ReplicaFlapping:    "TestFlappingBrokerIsNotElected",
+	rules.LeaderWithoutLog:   "TestEmptyLeaderIsStoppedBeforeControllerMoves",
+	rules.LogEndFell:         "TestMonitorReportsFallingLogEndOffset",
+	rules.UncleanElection:    "TestMonitorReportsObservedUncleanElection",
+	rules.UnfinishedDeletion: "TestDashboardRemembersAnUnfinishedDeletion",
+	rules.DeletionDropped:    "TestDroppedDeletionRequestIsReported",
+	rules.ControllerPaused:   "TestWorkWaitingForPausedControllerIsOnlyANote",
+	rules.ControllerReplaced: "TestMonitorReportsReplacedController",
+	rules.LabFailure:         "app.TestWhyListsWhatTheScreenFinds",
+	rules.ControllerRival:    "app.TestWhyListsWhatTheScreenFinds",
+	rules.CopySkipped:        "migrate.TestDangers",
+	rules.BrokerCutOff:       "migrate.TestDangers",
+	rules.KRaftQuorumLost:    "migrate.TestEveryQuorumOfThree",
+	rules.KRaftFlagMissing:   "migrate.TestEveryQuorumOfThree",
+	rules.KRaftNotHeard:      "migrate.TestAPhaseIsHealthyOnlyOnEvidence",
+	rules.MigrationStalled:   "migrate.TestAPhaseIsHealthyOnlyOnEvidence",
+}
+
+func TestHealthyClusterHasNoFindings(t *testing.T) {
+	wantCleanAudit(t, healthyCluster().Snapshot)
+}
+
+func TestEachDamageCausesItsFinding(t *testing.T) {
+	for kind := range damage {
+		t.Run(string(kind), func(t *testing.T) {
+			mustFind(t, runRules(t, damagedCluster(kind).Snapshot).Findings, kind)
+		})
+	}
+}
+
+func TestEveryKindIsRaised(t *testing.T) {
+	raised := map[rules.Kind]bool{}
+	for _, snap := range brokenClusters(t) {
+		for _, finding := range runRules(t, snap).Findings {
+			raised[rules.KindOf(&finding)] = true
+		}
+	}
+
+	for _, rule := range rules.All() {
+		if !raised[rule.Kind] && kindsTestedElsewhere[rule.Kind] == "" {
+			t.Errorf("no test raises %s: add a row to damage", rule.Kind)
+		}
+	}
+}
+
+func TestWhyReportsEveryAuditFinding(t *testing.T) {
+	for name, snap := range brokenClusters(t) {
+		t.Run(name, func(t *testing.T) {
+			result := runRules(t, snap)
+			for _, finding := range result.Findings {
+				checkWhyReports(t, result.checker, &finding)
+			}
+		})
+	}
+}
+
+// checkWhyReports checks that the explanation of a finding's subject lists the finding unchanged.
+// Unless the finding is only a note or the explanation is undecided, it must also give it as a cause.
+func checkWhyReports(t *testing.T, checker *rules.Checker, finding *model.Finding) {
+	subject := finding.About()
+	if rules.KindOf(finding) == rules.ControllerCannotStart { // whichever znode is to blame
+		subject = model.Subject{Kind: model.ControllerSubject}
+	}
+	explanation, err := checker.Explain(subject)
+	if err != nil {
+		t.Errorf("explaining %q: %v", finding.Text, err)
+		return
+	}
+
+	findingJSON, _ := json.Marshal(finding)
+	problemsJSON, _ := json.Marshal(explanation.Problems)
+	wantContains(t, string(problemsJSON), string(findingJSON))
+
+	if explanation.Undecided || finding.Severity == model.SeverityInfo {
+		return
+	}
+	isItsCause := func(cause model.Cause) bool { return cause.What == finding.Kind || rules.Explains(&cause, finding) }
+	if !slices.ContainsFunc(explanation.Causes, isItsCause) {
+		t.Errorf("the answer %q has no cause for the finding %q", explanation.Answer, finding.Text)
+	}
+}
+
+// If kstate audit reports an error, kstate why must find a problem with its subject. For a partition,
+// it must also find one with the topic.
+func TestWhyFindsProblemForEveryAuditError(t *testing.T) {
+	for name, snap := range brokenClusters(t) {
+		result := runRules(t, snap)
+		for _, finding := range result.Findings {
+			if finding.Severity != model.SeverityError {
+				continue
+			}
+
+			affected := []model.Subject{finding.About()}
+			if finding.About().Kind == model.PartitionSubject {
+				affected = append(affected, model.Subject{Kind: model.TopicSubject, Topic: finding.About().Topic})
+			}
+			for _, subject := range affected {
+				explanation, err := result.checker.Explain(subject)
+				if err != nil {
+					t.Errorf("%s: why %s %s: %v", name, subject.Kind, subject.Name(), err)
+				} else if !explanation.Found || explanation.Undecided {
+					t.Errorf("%s: got the answer %q, want a problem because %s", name, explanation.Answer, finding.Text)
+				}
+			}
+		}
+	}
+}
+
+// A finding dates from the last write to the znodes that cause it. If a cause is not in a znode, the
+// finding's age is unknown.
+func TestFindingIsDatedOnlyIfAllItsCausesAre(t *testing.T) {
+	const configWrittenAt = 9 // later than the state znode
+
+	t.Run("min.insync.replicas in a topic config", func(t *testing.T) {
+		c := healthyCluster()
+		c.setState("t-0", leader(1), isr(1))
+		c.Apply(model.Znode{
+			Path: model.TopicConfigPath("t"),
+			Data: model.EncodeConfig(map[string]string{config.MinISR: "2"}),
+			Stat: model.Stat{Mtime: configWrittenAt},
+		})
+
+		finding := mustFind(t, runRules(t, c.Snapshot).Findings, rules.UnderMinISR)
+		wantEqual(t, "Since", finding.Since, configWrittenAt)
+	})
+
+	t.Run("min.insync.replicas in a static config", func(t *testing.T) {
+		c := healthyCluster()
+		c.setState("t-0", leader(1), isr(1))
+
+		finding := mustFind(t, runRules(t, c.With(override(config.MinISR, "2"))).Findings, rules.UnderMinISR)
+		wantEqual(t, "Since", finding.Since, 0)
+	})
+}
 
 // damage is what raises a kind of finding in the cluster that healthy returns. The broken clusters in
 // the reports raise the kinds that are not here.
@@ -148,54 +291,6 @@ func damaged(kind rules.Kind) *state.Snapshot {
 	return c.Snapshot
 }
 
-func TestEveryKindIsRaised(t *testing.T) {
-	if list := auditOf(t, healthy().Snapshot).Check(); len(list) > 0 {
-		t.Fatalf("the healthy cluster has findings: %+v", list)
-	}
-	for kind := range oldDamage {
-		if list := auditOf(t, damaged(kind)).Check(); rules.First(list, kind) == nil {
-			t.Errorf("%s is not found, only %+v", kind, list)
-		}
-	}
-	raised := map[rules.Kind]bool{}
-	for _, snap := range brokenClusters(t) {
-		for _, f := range auditOf(t, snap).Check() {
-			raised[rules.KindOf(&f)] = true
-		}
-	}
-	for _, rule := range rules.All() {
-		if !raised[rule.Kind] && beyondTheZnodes[rule.Kind] == "" {
-			t.Errorf("no test raises %s: add a row to damage", rule.Kind)
-		}
-	}
-}
-
-// For each finding, kstate why about its subject lists it as audit does, and names it in its text.
-func TestWhyKnowsWhatAuditKnows(t *testing.T) {
-	for name, snap := range brokenClusters(t) {
-		a := auditOf(t, snap)
-		for _, f := range a.Check() {
-			subject := f.About()
-			if rules.KindOf(&f) == rules.ControllerCannotStart { // whichever znode is to blame
-				subject = model.Subject{Kind: model.ControllerSubject}
-			}
-			e, err := a.checker.Explain(subject)
-			if err != nil {
-				t.Errorf("%s: %s: %v", name, f.Text, err)
-				continue
-			}
-			want, _ := json.Marshal(f)
-			if have, _ := json.Marshal(e.Problems); !strings.Contains(string(have), string(want)) {
-				t.Errorf("%s: why %s lacks %s", name, e.Subject.Name(), want)
-			}
-			named := slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return x.What == f.Kind || rules.Explains(&x, &f) })
-			if !named && !e.Undecided && f.Severity != model.SeverityInfo {
-				t.Errorf("%s: no cause of %q stands for %s", name, e.Answer, f.Text)
-			}
-		}
-	}
-}
-
 func TestASilentBrokerIsFound(t *testing.T) {
 	snap := healthy().Snapshot
 	f := &model.Frame{Now: 1 + model.SilentAfter, View: state.ClusterOf(snap).View(), Channels: []model.Channel{{Broker: 2, Depth: 1, HeadSince: 1}}}
@@ -205,22 +300,6 @@ func TestASilentBrokerIsFound(t *testing.T) {
 	e, err := m.Explain(model.Subject{Kind: model.BrokerSubject, Broker: 2}, false)
 	if err != nil || rules.First(e.Problems, rules.BrokerSilent) == nil {
 		t.Errorf("%+v, %v", e, err)
-	}
-}
-
-func TestSinceNeedsEveryZnodeOfAFinding(t *testing.T) {
-	since := func(c *cluster) int64 {
-		c.lead("t", 1, 1, "1")
-		return rules.First(auditOf(t, c.Snapshot).Check(), rules.UnderMinISR).Since
-	}
-	c := healthy()
-	c.Apply(model.Znode{Path: model.TopicConfigPath("t"), Data: model.EncodeConfig(map[string]string{config.MinISR: "2"}), Stat: model.Stat{Mtime: 9}})
-	if at := since(c); at != 9 {
-		t.Errorf("with a setting from time 9: since %d", at)
-	}
-	given := healthy().With(new(config.Broker).With("--override", config.MinISR, "2"))
-	if at := since(&cluster{given}); at != 0 {
-		t.Errorf("with a setting of unknown age: since %d", at)
 	}
 }
 

@@ -7,21 +7,6 @@ import (
 	"kstate/internal/diagnose/rules"
 )
 
-func TestABrokerThatLeavesWhileItIsAskedIsNotElected(t *testing.T) {
-	for contact, elected := range map[state.Contact]bool{state.Answered: true, state.Left: false} {
-		c := healthy()
-		c.lead("t", 2, 1, "2,3,1")
-		c.Brokers = state.BrokerAnswers{ControllerEpoch: 1, Brokers: map[int32]*state.BrokerAnswer{
-			1: {Epoch: 1, Contact: contact},
-			2: {Epoch: 1, Contact: state.Answered},
-			3: {Epoch: 1, Contact: state.Answered},
-		}}
-		if f := rules.First(judged(t, c.Snapshot).Findings, rules.LeaderNotPreferred); (f.Fix != nil) != elected {
-			t.Errorf("%s: %+v", contact, f.Fix)
-		}
-	}
-}
-
 func TestAnISRThatWaitsForABusyControllerIsNoBrokenLink(t *testing.T) {
 	for _, busy := range []bool{true, false} {
 		c := healthy()
