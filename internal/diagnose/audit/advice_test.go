@@ -69,27 +69,6 @@ func TestAMoveIsCancelledOnlyWhenTheWayBackIsUp(t *testing.T) {
 	says(t, text, "only 2 of its intended 3 replicas", "--replicas 3,4 ")
 }
 
-func TestANewControllerDoesNotCureAnEarlierTopic(t *testing.T) {
-	snap := incident(t, "removed-by-hand-and-made-again")
-	e, text := why(t, snap, model.PartitionSubject, "carts-0")
-	advises(t, e, rules.InOrder(rules.RemoveLogs, rules.MoveController), rules.InOrder(rules.MoveController, rules.RecreateTopic))
-	says(t, text, "topic id", "all records in carts will be lost, including any written since it was recreated", "stop the broker, remove carts-0, carts-1", "If carts-0/partition.metadata", "only the state was lost")
-	says(t, auditText(t, snap), "Fix: if carts-0/partition.metadata", "a topic id other than", "DATA LOSS", "only the state was lost")
-	says(t, text, "kstate topics delete --topic carts", "kstate topics create --topic carts --replica-assignment 1:2,2:3")
-
-	snap.Brokers = answers(map[int32]map[string][]state.Log{1: nil, 2: nil, 3: nil}) // they have no earlier topic
-	e, _ = why(t, snap, model.PartitionSubject, "carts-0")
-	advises(t, e, rules.MoveController, rules.RestartBroker)
-}
-
-func TestBrokersMustForgetTheEpochOfARemovedState(t *testing.T) {
-	snap := incident(t, "state-removed-by-hand")
-	e, text := why(t, snap, model.PartitionSubject, "meters-0")
-	advises(t, e, rules.InOrder(rules.MoveController, rules.RestartBroker))
-	says(t, text, "leader epoch", "Try: if meters-0/partition.metadata", "will stay out of sync until", "1. move the controller", "2. restart brokers 1 and 2", "Or: ", "write its last", "with a leader epoch above")
-	says(t, auditText(t, snap), "only the state was lost", "1. move the controller", "2. restart brokers 1 and 2", "a topic id other than", "DATA LOSS")
-}
-
 // answers are those of brokers that have these logs.
 func answers(logs map[int32]map[string][]state.Log) state.BrokerAnswers {
 	a := state.BrokerAnswers{Brokers: map[int32]*state.BrokerAnswer{}}

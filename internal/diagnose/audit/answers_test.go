@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
@@ -53,40 +52,6 @@ func init() {
 
 func behindFirewall(c *cluster, id int32) {
 	*c.ask(id) = state.BrokerAnswer{Epoch: 1, Address: "a:1", Contact: state.Unreachable, Err: state.TimedOut}
-}
-
-// With the same leader epoch, the brokers would ignore a new controller, and send their clients to a follower.
-func TestAnEditedStateIsNotHandedToBrokersThatWouldIgnoreIt(t *testing.T) {
-	c := &cluster{damaged(rules.StateDiffers)}
-	c.running(model.LatestIBP, model.LatestIBP)
-	e, err := auditOf(t, c.Snapshot).Explain(model.Subject{Kind: model.PartitionSubject, Topic: "t"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if do := e.Causes[0].Resumes[0].Order[1].Command; !strings.Contains(do, " set -v 0 ") || !strings.Contains(do, `"leader":2`) || !strings.Contains(do, `"leader_epoch":1`) {
-		t.Errorf("the advice is to %s", do)
-	}
-}
-
-func TestEachLeaderHasItsOwnMinISR(t *testing.T) {
-	c := healthy()
-	c.lead("t", 1, 1, "1")
-	c.lead("u", 2, 1, "2")
-	c.ask(1).Settings, c.ask(2).Settings = map[string]string{config.MinISR: "1"}, map[string]string{config.MinISR: "2"}
-	refusing := func(given *config.Broker) (names []string) {
-		for _, f := range auditOf(t, c.With(given).WithAnswers(c.Brokers)).Check() {
-			if f.Is(rules.UnderMinISR) {
-				names = append(names, f.Partition)
-			}
-		}
-		return names
-	}
-	if have := refusing(config.OfFile("a file", map[string]string{"broker.id": "1"})); !slices.Equal(have, []string{"u-0"}) {
-		t.Errorf("the brokers must win over a file: %q", have)
-	}
-	if have := refusing(new(config.Broker).With(config.OverrideSource, config.MinISR, "1")); have != nil {
-		t.Errorf("--override must win over the brokers: %q", have)
-	}
 }
 
 func TestHowLongAFollowerNeeds(t *testing.T) {

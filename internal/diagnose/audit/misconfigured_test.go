@@ -9,6 +9,167 @@ import (
 	"kstate/model"
 )
 
+// These tests check that kstate traces a problem back to a broker's configuration: its advertised
+// address, protocol version, chroot or rack. They start from healthyCluster (cluster_test.go), where
+// brokers 1 to 3 all hold t-0, led by broker 1, and u-0, led by broker 2.
+
+func TestLocalOnlyAdvertisedHostIsDetected(t *testing.T) {
+	localOnly := []string{
+		"localhost", "LOCALHOST.localdomain", "kafka.localhost",
+		"127.0.0.1", "127.0.1.1", "::1", // loopback
+		"0.0.0.0", "::", "", // unspecified
+		"169.254.0.7", "fe80::1", // link-local
+	}
+	for _, host := range localOnly {
+		t.Run(host, func(t *testing.T) {
+			text := commandText(t, clusterWith(withBroker3Advertising(host)).Snapshot, "audit")
+
+			// The shrunken ISR is indented as an effect of the address.
+			wantContains(t, text, "error    broker 3 advertises", "\n           t-0 has only")
+		})
+	}
+
+	routable := []string{"10.0.0.3", "172.17.0.3", "fd00::3", "localhost-3.example", "localhost.example"}
+	for _, host := range routable {
+		t.Run(host, func(t *testing.T) {
+			text := commandText(t, clusterWith(withBroker3Advertising(host)).Snapshot, "audit")
+			wantAbsent(t, text, "advertises")
+		})
+	}
+}
+
+func TestLocalOnlyAdvertisedHostExplainsItsEffects(t *testing.T) {
+	broker3OnLocalhost := withBroker3Advertising("localhost")
+	deletingT := allOf(broker3OnLocalhost, withDeletionOf("t"))
+	leaderOnLocalhost := func(c *cluster) {
+		c.setHosts(1, "localhost")
+		c.setState("t-0", leader(1), isr(1))
+	}
+	allOnOneMachine := func(c *cluster) {
+		c.setHosts(1, "localhost")
+		c.setHosts(2, "127.0.0.1")
+		c.setHosts(3, "::1")
+	}
+	onlySSLOnLocalhost := func(c *cluster) {
+		c.setHosts(1, "a", "a")
+		c.setHosts(2, "a", "a")
+		c.setHosts(3, "a", "localhost")
+	}
+	fix := []string{"localhost:9030", "set broker 3's advertised.listeners"}
+	futile := []string{"catch up", "move the controller", "nothing in ZooKeeper is blocking"}
+
+	runOutputTests(t, []outputTest{
+		{name: "why replica", change: broker3OnLocalhost, command: "why replica t-0@3", want: fix, dontWant: futile},
+		{name: "why partition", change: broker3OnLocalhost, command: "why partition t-0", want: fix, dontWant: futile},
+		{name: "why broker", change: broker3OnLocalhost, command: "why broker 3", want: fix, dontWant: futile},
+		{
+			name: "why topic during a deletion", change: deletingT, command: "why topic t",
+			want:     append(fix, "Deletion of t is stuck"),
+			dontWant: futile,
+		},
+		{
+			name: "audit during a deletion", change: deletingT, command: "audit",
+			want:     []string{"the deletion of t is waiting for broker 3"},
+			dontWant: append(futile, "is being deleted"),
+		},
+		{
+			name: "the leader's address", change: leaderOnLocalhost, command: "why replica t-0@2",
+			want: []string{"broker 1 advertises"},
+		},
+		{
+			name: "broker is in sync anyway", change: func(c *cluster) { c.setHosts(3, "::1") }, command: "audit",
+			want: []string{"info     broker 3 advertises [::1]:9030"},
+		},
+		{
+			name: "all brokers share one machine", change: allOnOneMachine, command: "audit",
+			dontWant: []string{"advertises"},
+		},
+		{
+			name: "only a client listener", change: onlySSLOnLocalhost, command: "audit",
+			want: []string{"warning  broker 3 advertises localhost:9031 for listener SSL"},
+		},
+	})
+}
+
+func TestBrokerResponsesRevealMisconfiguration(t *testing.T) {
+	deletionDisabledOnController := func(c *cluster) {
+		c.response(1).Settings = map[string]string{config.DeleteTopicEnable: "false"}
+		c.response(2).Settings = map[string]string{config.DeleteTopicEnable: "true"}
+		c.Snapshot = c.WithAnswers(c.Brokers)
+	}
+	broker9InOtherCluster := func(c *cluster) {
+		c.setTopic("t", replicas(1, 9), leader(1), isr(1))
+		c.symptoms().ForeignBrokers = []state.ForeignBroker{{Broker: 9, Address: "a:9", ClusterID: "other"}}
+	}
+
+	runOutputTests(t, []outputTest{
+		{
+			name: "protocol was raised too early", change: withHalfDoneUpgrade("3.9"), command: "audit",
+			want:     []string{"too old for inter.broker.protocol.version=3.9", "upgrade broker 2"},
+			dontWant: []string{"connection"},
+		},
+		{
+			name: "protocol suits all brokers", change: withHalfDoneUpgrade("2.8"), command: "audit",
+			want:     []string{"connection"},
+			dontWant: []string{"too old"},
+		},
+		{
+			name:   "deletion is disabled on the controller",
+			change: deletionDisabledOnController, command: "why topic t",
+			want:     []string{"broker 1, will drop", "delete.topic.enable", "true on broker 2"},
+			dontWant: []string{"nobody asked"},
+		},
+		{
+			name: "broker has the wrong chroot", change: broker9InOtherCluster, command: "audit",
+			want:     []string{"has joined another cluster", "1. stop broker 9", "meta.properties"},
+			dontWant: []string{"is down", "gone for good"},
+		},
+	})
+}
+
+func TestReplicasInOneRackAreReportedIfAvoidable(t *testing.T) {
+	const finding = "t-0 has all its replicas in rack zone-a"
+	inRacks := func(names ...string) func(*cluster) {
+		return func(c *cluster) { c.setRacks(names...) }
+	}
+	needsTwo := withMinISR("t", "2")
+
+	runOutputTests(t, []outputTest{
+		{name: "audit", change: withTInOneRack, command: "audit", want: []string{finding}, dontWant: []string{"u-0"}},
+		{name: "why topic", change: withTInOneRack, command: "why topic t", want: []string{finding}},
+		{
+			name: "why partition", change: withTInOneRack, command: "why partition t-0",
+			want: []string{"to a broker in another rack"},
+		},
+		{
+			name: "a rack failure would go below min ISR", command: "audit",
+			change:   allOf(inRacks("a", "a", "b", "c"), needsTwo),
+			want:     []string{"t-0 has 2 of its 3 replicas in rack a"},
+			dontWant: []string{"u-0"},
+		},
+		{
+			name: "no better spread is possible", command: "audit",
+			change:   allOf(inRacks("a", "a", "b"), needsTwo),
+			dontWant: []string{"in rack"},
+		},
+		{
+			name: "there is only one rack", command: "audit",
+			change:   inRacks("a", "a", "a"),
+			dontWant: []string{"in rack"},
+		},
+		{
+			name: "there is only one replica", command: "audit",
+			change:   allOf(withTInOneRack, withTopic("t", replicas(1), leader(1), isr(1))),
+			dontWant: []string{"in rack"},
+		},
+		{
+			name: "the topic has placement constraints", command: "audit",
+			change:   allOf(withTInOneRack, withTopicConfig("t", state.PlacementSetting, "{}")),
+			dontWant: []string{"in rack"},
+		},
+	})
+}
+
 // halfUpgraded leaves broker 2 on Kafka 2.8, while the controller uses a protocol.
 func halfUpgraded(protocol string) func(*cluster) {
 	return func(c *cluster) {
@@ -27,22 +188,4 @@ func init() {
 		c.Config.Paste = state.Paste{Tool: "kafka-topics --describe"}
 		c.lead("t", -1, 1, "")
 	}
-}
-
-func TestWhatTheBrokersTellExplainsTheSymptom(t *testing.T) {
-	disabled := func(c *cluster) {
-		c.ask(1).Settings = map[string]string{config.DeleteTopicEnable: "false"}
-		c.ask(2).Settings = map[string]string{config.DeleteTopicEnable: "true"}
-		c.Snapshot = c.WithAnswers(c.Brokers)
-	}
-	foreign := func(c *cluster) {
-		placedOn("1,9", 1, "1")(c)
-		c.symptoms().ForeignBrokers = []state.ForeignBroker{{Broker: 9, Address: "a:9", ClusterID: "other"}}
-	}
-	checkSpoken(t, []spokenCase{
-		{"protocol", halfUpgraded("3.9"), "", []string{"too old for inter.broker.protocol.version=3.9", "upgrade broker 2"}, []string{"connection"}},
-		{"a proper upgrade", halfUpgraded("2.8"), "", []string{"connection"}, []string{"too old"}},
-		{"deletion", disabled, "topic t", []string{"broker 1, will drop", "delete.topic.enable", "true on broker 2"}, []string{"nobody asked"}},
-		{"chroot", foreign, "", []string{"has joined another cluster", "1. stop broker 9", "meta.properties"}, []string{"is down", "gone for good"}},
-	})
 }

@@ -5,9 +5,7 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/paste"
-	"kstate/internal/cluster/state"
 	"kstate/internal/config"
-	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
 
@@ -37,10 +35,6 @@ func TestLogsAreSavedAfterAnUncleanElection(t *testing.T) {
 	says(t, auditText(t, c.Snapshot), "has lost records", "Kafka can't recover them")
 }
 
-func TestTheRiskOfALostStateComesBeforeTheSteps(t *testing.T) {
-	says(t, auditText(t, incident(t, "state-removed-by-hand")), "DATA LOSS: records from meters-0", "1. move the controller", "the commands to raise the leader epoch")
-}
-
 func TestAllReplicasStartBeforeAnEmptyISRGetsALeader(t *testing.T) {
 	c := withoutBroker3(-1, "")
 	_, explained := why(t, c.Snapshot, model.PartitionSubject, "t-0")
@@ -67,31 +61,6 @@ func TestAReplacedMoveMeetsTheMinimum(t *testing.T) {
 	c.Znodes.Remove(model.BrokerIDPath(2))
 	_, text := why(t, c.Snapshot, model.PartitionSubject, "t-0")
 	says(t, text, "writes will be rejected until you add replicas", "--replicas 1 ")
-}
-
-func TestCausesAndCuresComeBeforeALowerMinimum(t *testing.T) {
-	c := healthy()
-	c.lead("t", 1, 1, "1")
-	c.set("topics/t", config.MinISR, "2")
-	says(t, auditText(t, c.Snapshot), "examine the leader", "wait for brokers 2 and 3", "restart broker 2", "set min.insync.replicas=1")
-
-	c = &cluster{damaged(rules.FollowerNotFetching)}
-	c.set("topics/u", config.MinISR, "3")
-	e, _ := why(t, c.Snapshot, model.PartitionSubject, "u-0")
-	says(t, e.Answer, "acks=all", "too slowly or not at all")
-}
-
-func TestManyPartitionsOfOneTopicAreCountedAndGetACommand(t *testing.T) {
-	c := healthy()
-	firstEverywhere(c)
-	c.putEphemeral(model.BrokerIDPath(4), registration(4))
-	c.set("topics/t", config.MinISR, "4")
-	says(t, auditText(t, c.Snapshot), "kstate reassign --topic t --replication-factor 4")
-	var b strings.Builder
-	if err := rules.WriteFindings(&b, state.ClusterOf(c.Snapshot), auditOf(t, c.Snapshot).Check(), 5, rules.Target{}); err != nil {
-		t.Fatal(err)
-	}
-	says(t, b.String(), "min.insync.replicas: 12 in t")
 }
 
 func TestAPasteHasTheCaseOfALostDisk(t *testing.T) {

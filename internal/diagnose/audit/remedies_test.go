@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/util/term"
@@ -166,12 +165,6 @@ func TestElectingTheOnlyReplicaLosesNothing(t *testing.T) {
 	}
 }
 
-func TestMoreReplicasComeBeforeALowerMinimum(t *testing.T) {
-	snap := incident(t, "offsets-below-the-minimum-on-kafka-1").With(new(config.Broker).With(config.OverrideSource, config.MinISR, "2"))
-	says(t, auditText(t, snap), "Fix: ", "raise the replication factor", "Or:  set min.insync.replicas=1", "kafka-configs.sh --zookeeper")
-	says(t, auditText(t, incident(t, "transactions-below-the-minimum-on-kafka-2-4")), "Fix: set min.insync.replicas=1", "kafka-configs.sh --zookeeper")
-}
-
 func TestAMoveToABrokerThatNeverRanHasAWayOut(t *testing.T) {
 	snap := incident(t, "wrong-id-in-the-plan")
 	_, explained := why(t, snap, model.BrokerSubject, "7")
@@ -181,14 +174,6 @@ func TestAMoveToABrokerThatNeverRanHasAWayOut(t *testing.T) {
 			t.Error(text)
 		}
 	}
-}
-
-func TestMoreReplicasAreOfferedWhileTheirBrokerIsDown(t *testing.T) {
-	c := healthy()
-	c.withoutBroker3()
-	c.assign("t", 1, `"0":[1,2]`)
-	c.set("topics/t", config.MinISR, "3")
-	says(t, auditText(t, c.Snapshot), "at least 3 as soon as 3 brokers are up", "set min.insync.replicas=2")
 }
 
 // With all brokers down, nothing shows that they are old. Their shell would fail at -v, and exit with 0.

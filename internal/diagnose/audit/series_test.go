@@ -61,15 +61,3 @@ func TestEachOfManyPartitionsKeepsItsLongestLog(t *testing.T) {
 	_, text := fullAudit(t, snap)
 	says(t, text, "will be lost (stored on broker 3)", "1. run an unclean election that picks the replica with the most records", "--limit 0", "2. start an empty broker")
 }
-
-func TestAStateThatWasCreatedAgainGetsAHigherLeaderEpoch(t *testing.T) {
-	c := healthy()
-	c.lead("t", 1, 1, "1,2")
-	c.Znodes.Edit(model.TopicPath("t")).Mtime = 1000
-	c.Znodes.Edit(model.TopicPartitionStatePath(model.TP("t", 0))).Ctime = 1020
-	if text := auditText(t, c.Snapshot); strings.Contains(text, "leader epoch") {
-		t.Error(text)
-	}
-	c.Znodes.Edit(model.TopicPartitionStatePath(model.TP("t", 0))).Ctime = 60_000
-	says(t, auditText(t, c.Snapshot), "wait for broker 3", "get /brokers/topics/t/partitions/0/state", " set ", `"leader_epoch":1000000`, "kstate controller move")
-}

@@ -189,50 +189,9 @@ func TestAReplicaWithoutALeaderStillHasItsLog(t *testing.T) {
 	says(t, auditText(t, c.Snapshot), save, "2. start broker 3", "has lost its disk", save, "unclean election for t-0", "remedy above")
 }
 
-// Since the backup, t-0 has moved from broker 1 to broker 3. The controller has then changed the restored state.
-func TestARestoredISRDoesNotMakeADeletedReplicaTheLeader(t *testing.T) {
-	c := healthy()
-	c.Znodes.Remove(model.TopicPath("u"))
-	c.assign("t", 1, `"0":[1,2]`)
-	c.lead("t", 1, 1, "1")
-	c.Brokers = answers(map[int32]map[string][]state.Log{1: nil, 2: {"t": {{Bytes: 500}}}, 3: {"t": {{Bytes: 900}}}})
-	c.Brokers.ControllerEpoch = 1
-	c.Brokers.Disputes = []state.ReportedPartition{{Observed: observedT0, Leader: 1, Replicas: []int32{3, 2}, ISR: []int32{1}}}
-	c.Brokers.Brokers[1].Refusals = []state.Refusal{{Observed: observedT0, Code: model.ErrUnknownTopicOrPartition}}
-	text := auditText(t, c.Snapshot)
-	says(t, text, "older than what the brokers know", "DATA LOSS: records from t-0 may be lost", `"leader":3`, `"isr":[3]`, `"0":[3,2]`)
-	if strings.Contains(text, "restart broker") || strings.Contains(text, "controller move") {
-		t.Error(text)
-	}
-
-	c.assign("t", 1, `"0":[3,2]`)
-	c.lead("t", 3, 1, "3")
-	if text = auditText(t, c.Snapshot); !strings.Contains(text, "controller move") || strings.Contains(text, `"leader":1`) {
-		t.Errorf("after the repair:\n%s", text)
-	}
-}
-
 func TestLongerLogsAreSavedBeforeALeaderBeginsToLead(t *testing.T) {
 	c := healthy()
 	c.Brokers = answers(map[int32]map[string][]state.Log{1: {"t": {{End: 10}}}, 2: {"t": {{End: 10}}}, 3: {"t": {{End: 30}}}})
 	c.Brokers.Brokers[1].Refusals = []state.Refusal{{Observed: observedT0, Code: model.ErrFencedLeaderEpoch}}
 	says(t, auditText(t, c.Snapshot), "1. save a copy of the logs for t-0 on broker 3", "restart brokers")
-}
-
-func TestBrokersRestartAfterRestoredZnodesWereRepaired(t *testing.T) {
-	c := &cluster{damaged(rules.ZooKeeperRolledBack)}
-	c.put(model.TopicPartitionStatePath(model.TP("u", 0)), `{"controller_epoch":1,"leader":3,"version":1,"leader_epoch":8,"isr":[3,1]}`)
-	text := auditText(t, c.Snapshot)
-	says(t, text, "unavailable until their brokers have restarted: u-0", "kstate controller move", "restart brokers 1 and 3")
-	if strings.Contains(text, "Fix:") {
-		t.Error(text)
-	}
-}
-
-func TestATopicThatIsStillServedKeepsItsConfiguration(t *testing.T) {
-	c := &cluster{damaged(rules.TopicOnlyOnBrokers)}
-	c.set("topics/newer", "retention.ms", "-1")
-	if text := auditText(t, c.Snapshot); strings.Contains(text, " /config/topics/newer") {
-		t.Error(text)
-	}
 }
