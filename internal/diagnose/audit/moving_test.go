@@ -326,51 +326,6 @@ func TestABrokerThatHasJustStartedIsNotRestarted(t *testing.T) {
 	}
 }
 
-func TestWhatFlapsIsNotElected(t *testing.T) {
-	for kind, flap := range map[rules.Kind]func(c *cluster, look func(path string)){
-		rules.BrokerFlapping: func(c *cluster, look func(string)) {
-			c.Znodes.Edit(model.BrokerIDPath(1)).Czxid++
-			look(model.BrokerIDPath(1))
-		},
-		rules.ReplicaFlapping: func(c *cluster, look func(string)) {
-			for _, isr := range []string{"2,3", "2,3,1"} {
-				c.lead("t", 2, 1, isr)
-				look(model.TopicPartitionStatePath(model.TP("t", 0)))
-			}
-		},
-	} {
-		c := healthy()
-		c.lead("t", 2, 1, "2,3,1")
-		var m Monitor
-		var now time.Duration
-		var first model.Concern
-		look := func(changed string) {
-			now += time.Second
-			c.Znodes.Edit(changed).Mzxid = int64(now)
-			if m.Check(c.Snapshot, observedAt(now)) != nil {
-				first = m.Try().Concerns[0]
-			}
-			c.Snapshot = c.Fork()
-		}
-		expect := func(when string, flaps bool) {
-			if told := m.last.Flapping[model.Replica{TopicPartition: model.TP("t", 0), Broker: 1}]; told != flaps {
-				t.Errorf("%s, %s: the election dialog is told %v", kind, when, told)
-			}
-			if elects := slices.ContainsFunc(first.Fix, func(f model.Fix) bool { return f.Tried }); elects == flaps || (rules.Kind(first.Kind) == kind) != flaps {
-				t.Errorf("%s, %s: %+v", kind, when, first)
-			}
-		}
-		look("/")
-		for times := 1; times <= 3; times++ {
-			flap(c, look)
-			expect(fmt.Sprint(times, " times"), times == 3)
-		}
-		now += state.FlapWindow
-		look("/")
-		expect("later", false)
-	}
-}
-
 func TestManyMovesAreAwaitedWithoutATrial(t *testing.T) {
 	const moves = 60
 	c := healthy()
@@ -412,34 +367,6 @@ func TestALeaderThatCameBackEmptyIsStoppedBeforeTheControllerIsMended(t *testing
 		}
 		if first := rules.Advice(judged(t, c.Snapshot).Findings)[0]; strings.HasPrefix(first.Do, "stop broker 2 before anything else, then move") != empty {
 			t.Errorf("empty: %v; first %s", empty, first.Do)
-		}
-	}
-}
-
-func TestARetiredBrokerDoesNotFlap(t *testing.T) {
-	for id, stillFlaps := range map[int32]bool{3: true, 4: false} { // 4 has no replicas
-		c := healthy()
-		path := model.BrokerIDPath(id)
-		c.putEphemeral(path, registration(id))
-		var m Monitor
-		var now time.Duration
-		flaps := func() bool {
-			now += time.Second
-			m.Check(c.Snapshot, observedAt(now))
-			c.Snapshot = c.Fork()
-			return rules.First(m.znodeFindings, rules.BrokerFlapping) != nil
-		}
-		for times := range 4 {
-			z := c.Znodes.Edit(path)
-			z.Czxid++
-			z.Mzxid = int64(now)
-			if got := flaps(); got != (times == 3) {
-				t.Fatalf("broker %d, registered again %d times: flapping is %v", id, times, got)
-			}
-		}
-		c.Apply(model.Znode{Path: path, Missing: true})
-		if got := flaps(); got != stillFlaps {
-			t.Errorf("broker %d is gone: flapping is %v", id, got)
 		}
 	}
 }

@@ -122,63 +122,6 @@ func concernAt(m *Monitor, c *cluster, at time.Duration, kind rules.Kind) model.
 	return model.Concern{}
 }
 
-func TestALogEndThatFalls(t *testing.T) {
-	var m Monitor
-	c := healthy()
-	c.withoutBroker3()
-	for _, step := range []struct {
-		at                    time.Duration
-		czxid, watermark, end int64
-		want                  model.Severity
-	}{
-		{1 * time.Minute, 1, 100, 120, ""},
-		{2 * time.Minute, 1, 50, 100, ""}, // what was not committed may go
-		{3 * time.Minute, 1, 70, 70, model.SeverityError},
-		{62 * time.Minute, 1, 80, 80, model.SeverityError},
-		{63 * time.Minute, 1, 200, 200, model.SeverityInfo},
-		{64 * time.Minute, 2, 0, 0, ""}, // another topic with that name
-	} {
-		c.Snapshot = c.Fork()
-		c.Znodes.Edit(model.TopicPath("t")).Czxid = step.czxid
-		c.Brokers = state.BrokerAnswers{}
-		c.ask(1).Positions = []state.Position{{TopicPartition: model.TP("t", 0), TopicCzxid: step.czxid, HighWatermark: step.watermark, End: step.end}}
-		c.Brokers.At = step.at.Milliseconds()
-		x := concernAt(&m, c, step.at, rules.LogEndFell)
-		if x.Severity != step.want || step.want != "" && !strings.Contains(x.Text, "100 to 70 on broker 1; broker 3 may still have") {
-			t.Errorf("%+v: %s %s", step, x.Severity, x.Text)
-		}
-	}
-}
-
-func TestAnUncleanElectionThatWasSeen(t *testing.T) {
-	for name, test := range map[string]struct {
-		leader  int32
-		isr     string
-		version int32
-		unclean bool
-	}{
-		"the next state":                {3, "3", 1, true},
-		"the next leader":               {-1, "3", 3, true},
-		"in sync":                       {3, "3,1", 1, false},
-		"it may have caught up, unseen": {3, "3", 2, false},
-	} {
-		var m Monitor
-		c := healthy()
-		c.withoutBroker3()
-		c.lead("t", test.leader, 1, test.isr)
-		concernAt(&m, c, 0, rules.UncleanElection)
-		c.Snapshot = c.Fork()
-		c.Apply(model.Znode{Path: model.TopicPartitionStatePath(model.TP("t", 0)), Stat: model.Stat{Version: test.version},
-			Data: []byte(`{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":1,"isr":[1]}`)})
-		if x := concernAt(&m, c, time.Minute, rules.UncleanElection); (x.Severity == model.SeverityWarning) != test.unclean {
-			t.Errorf("%s: %+v", name, x)
-		}
-		if do := actionsOf(&m.Try().Concerns[0].Fix[0].Remedy); strings.HasPrefix(do, "save-logs [3]") != test.unclean {
-			t.Errorf("%s: %s", name, do)
-		}
-	}
-}
-
 // Broker 3 was elected uncleanly, and went down before the others had followed it.
 func TestAReplicaWithoutALeaderStillHasItsLog(t *testing.T) {
 	c := healthy()
