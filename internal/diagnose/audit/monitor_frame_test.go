@@ -62,23 +62,6 @@ func TestAReplacedController(t *testing.T) {
 	}
 }
 
-func TestACauseIsAsOldAsItsEffects(t *testing.T) {
-	tree, _ := grid(1)
-	addOffline(tree, "x", 20, 40)
-	addOffline(tree, "y", 20, 40)
-	tree.Apply(&model.Znode{Path: model.DeleteTopicPath("y"), Stat: model.Stat{Czxid: 1, Mtime: 30}})
-	a := attentionAt(tree, &model.Frame{Now: 100})
-	cause := a.Find("broker-down 20")
-	if cause.Since != 40 || len(cause.Effects) != 2 || a.Offline != 1 || a.OfflineDeleting != 1 {
-		t.Fatalf("%d + %d offline: %+v", a.Offline, a.OfflineDeleting, cause)
-	}
-	for _, x := range cause.Effects {
-		if x.Since != 40 {
-			t.Errorf("%s since %d", x.Text, x.Since)
-		}
-	}
-}
-
 func TestOnlyANewcomerCanBeABrokerThatCameBack(t *testing.T) {
 	for registered, suspected := range map[int64]bool{30: false, 50: true, 0: true} { // 0: a tree file has no times
 		tree, _ := grid(1)

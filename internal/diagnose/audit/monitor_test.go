@@ -3,7 +3,6 @@ package audit
 import (
 	"fmt"
 	"math/rand/v2"
-	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -16,42 +15,138 @@ import (
 	"kstate/model"
 )
 
-// While znodes of broken clusters come and go, a monitor says what an audit of the whole tree says.
-func TestAMonitorAgreesWithAnAudit(t *testing.T) {
-	files, _ := filepath.Glob(reports + "*.json")
-	if len(files) == 0 {
-		t.Fatal("no reports")
-	}
-	r := rand.New(rand.NewPCG(1, 2))
-	for _, name := range rounds.Sample(files, sampleStride) {
-		f, now := loadFile(t, name), znodes.New()
-		all := slices.Collect(f.All)[1:] // without the root
-		put := func(z model.Znode, missing bool) {
-			z.Missing = missing
-			now.Apply(&z)
-		}
+// These tests check that a Monitor, which updates its findings incrementally, gets the same results as
+// a full audit at less cost. gridCluster(n) has 12 brokers and n topics of 100 partitions, all written
+// at time 5. monitor_helpers_test.go has the other helpers.
+
+// The test removes random znodes from saved snapshots and restores them. After each change, the
+// monitor must report what a fresh audit reports.
+func TestMonitorAgreesWithAudit(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	for _, file := range rounds.Sample(mustGlob(t, reportsDir+"*.json"), sampleStride) {
+		original := loadFile(t, file)
+		originalZnodes := slices.Collect(original.All)[1:] // without the root
+
+		tree := znodes.New()
 		var m Monitor
-		var got *model.Attention
+		var latest *model.Attention
 		for round := range 7 {
+			// Every third round restores all znodes. The others remove one.
 			if round%3 == 0 {
-				for _, z := range all {
-					put(z, false)
+				for _, znode := range originalZnodes {
+					znode.Missing = false
+					tree.Apply(&znode)
 				}
-			} else if len(all) > 0 {
-				put(all[r.IntN(len(all))], true)
+			} else if len(originalZnodes) > 0 {
+				znode := originalZnodes[random.IntN(len(originalZnodes))]
+				znode.Missing = true
+				tree.Apply(&znode)
 			}
-			whole := &state.Snapshot{Znodes: now.Fork(), Config: f.Config}
-			if m.Check(whole, &model.Frame{}) != nil {
-				got = m.Try()
+
+			snap := &state.Snapshot{Znodes: tree.Fork(), Config: original.Config}
+			if m.Check(snap, &model.Frame{}) != nil {
+				latest = m.Try()
 			}
-			a := auditOf(t, whole)
-			s, list := a.Cluster, a.Check()
-			a.AddRemedies(list)
-			if have, want := concernsText(got.Concerns), concernsText(rules.Concerns(list)); have != want || got.Health != s.Health() {
-				t.Fatalf("%s, round %d:\n%swant\n%s", name, round, have, want)
+
+			result := runAudit(t, snap)
+			if got, want := concernsText(latest.Concerns), concernsText(rules.Concerns(result.Findings)); got != want {
+				t.Fatalf("%s, round %d: got the concerns\n%swant\n%s", file, round, got, want)
+			}
+			if got, want := latest.Health, result.Cluster.Health(); got != want {
+				t.Fatalf("%s, round %d: got the health %+v, want %+v", file, round, got, want)
 			}
 		}
 	}
+}
+
+// A problem that was there at the start dates from its znodes, and may be older still. One that
+// appears later dates from when the monitor saw it.
+func TestMonitorDatesOldAndNewConcerns(t *testing.T) {
+	c := gridCluster(1)
+	c.setState("t0-0", leader(0), isr(0, 1))
+	var m Monitor
+	m.Check(c.freeze(), &model.Frame{Now: 100})
+	m.Try()
+
+	if update := m.Check(c.freeze(), &model.Frame{Now: 150}); update != nil {
+		t.Errorf("got an update without a change:\n%s", concernsText(update.Concerns))
+	}
+
+	c.removeBrokers(7)
+	m.Check(c.freeze(), &model.Frame{Now: 200})
+	attention := m.Try()
+
+	old := attention.Find("under-replicated")
+	wantEqual(t, "old concern: Since", old.Since, 5)
+	wantEqual(t, "old concern: Earlier", old.Earlier, true)
+	fresh := attention.Find("broker-down 7")
+	wantEqual(t, "new concern: Since", fresh.Since, 200)
+	wantEqual(t, "new concern: Earlier", fresh.Earlier, false)
+}
+
+// A dead broker has no znode to date it, so it gets the time at which its partitions went offline.
+func TestCauseIsAsOldAsItsEffects(t *testing.T) {
+	const deadBroker, diedAt = 20, 40
+	c := gridCluster(1)
+	c.addOfflineTopic("x", deadBroker, diedAt)
+	c.addOfflineTopic("y", deadBroker, diedAt)
+	c.requestDeletion("y")
+	c.Znodes.Edit(model.DeleteTopicPath("y")).Mtime = diedAt - 10
+
+	attention := monitorOnce(c.Snapshot, &model.Frame{Now: 100})
+
+	wantEqual(t, "Offline", attention.Offline, 1)
+	wantEqual(t, "OfflineDeleting", attention.OfflineDeleting, 1)
+	cause := attention.Find("broker-down 20")
+	wantEqual(t, "Since of the cause", cause.Since, diedAt)
+	wantEqual(t, "number of effects", len(cause.Effects), 2)
+	for _, effect := range cause.Effects {
+		wantEqual(t, "Since of "+effect.Text, effect.Since, diedAt)
+	}
+}
+
+func TestMonitorDecodesOnlyWhatChanged(t *testing.T) {
+	c := gridCluster(100)
+	var m Monitor
+	check := func() { m.Check(c.freeze(), &model.Frame{}) }
+
+	initial, _ := cost.Allocations(check)
+	c.setState("t7-0", leader(0), isr(0, 1))
+	incremental, _ := cost.Allocations(check)
+
+	if incremental > initial/3 {
+		t.Errorf("got %d allocations after one change, want at most a third of the initial %d", incremental, initial)
+	}
+	wantEqual(t, "UnderReplicated", m.Try().UnderReplicated, 1)
+}
+
+// BenchmarkMonitor logs how soon the findings follow a change at 200,000 partitions. The aim is a
+// second at most.
+func BenchmarkMonitor(b *testing.B) {
+	for b.Loop() {
+		c := gridCluster(2000)
+		var m Monitor
+		timeUpdate(b, &m, c, "the first check", 3*time.Second)
+
+		c.setState("t7-0", leader(0), isr(0, 1))
+		attention := timeUpdate(b, &m, c, "one znode", time.Second/2)
+		wantEqual(b, "UnderReplicated", attention.UnderReplicated, 1)
+
+		c.removeBrokers(7)
+		attention = timeUpdate(b, &m, c, "a broker dies", time.Second)
+		wantEqual(b, "Offline", attention.Offline, 16_000)
+		wantEqual(b, "first fix", attention.Concerns[0].Fix[0].Kind, rules.StartBroker)
+	}
+}
+
+// timeUpdate passes the cluster to m, and logs how long the findings and the remedies take.
+func timeUpdate(b *testing.B, m *Monitor, c *cluster, what string, aim time.Duration) *model.Attention {
+	start := time.Now()
+	m.Check(c.freeze(), &model.Frame{})
+	findingsTime := time.Since(start)
+	attention := m.Try()
+	b.Logf("%s: findings after %v (aim %v), remedies after %v", what, findingsTime, aim, time.Since(start))
+	return attention
 }
 
 // grid is a cluster of 12 brokers, with topics of 100 partitions. Everything was written at time 5.
@@ -78,66 +173,4 @@ func grid(topics int) (t *znodes.Tree, setISR func(model.TopicPartition, ...int3
 		put(model.TopicPath(name), model.EncodeTopic(a), 0)
 	}
 	return t, setISR
-}
-
-func TestSinceWhen(t *testing.T) {
-	now, setISR := grid(1)
-	setISR(model.TP("t0", 0), 0, 1)
-	var m Monitor
-	m.Check(&state.Snapshot{Znodes: now.Fork(), Config: state.DefaultConfig()}, &model.Frame{Now: 100})
-	m.Try()
-	if m.Check(&state.Snapshot{Znodes: now.Fork(), Config: state.DefaultConfig()}, &model.Frame{Now: 150}) != nil {
-		t.Error("news without a change")
-	}
-	now.Remove(model.BrokerIDPath(7))
-	m.Check(&state.Snapshot{Znodes: now.Fork(), Config: state.DefaultConfig()}, &model.Frame{Now: 200})
-	a := m.Try()
-	if old, fresh := a.Find("under-replicated"), a.Find("broker-down 7"); old.Since != 5 || !old.Earlier || fresh.Since != 200 || fresh.Earlier {
-		t.Errorf("%+v\n%+v", old, fresh)
-	}
-}
-
-// After one change, the monitor must not read the whole cluster again.
-func TestAMonitorReadsOnlyWhatChanged(t *testing.T) {
-	now, setISR := grid(100)
-	var m Monitor
-	look := func() { m.Check(&state.Snapshot{Znodes: now.Fork(), Config: state.DefaultConfig()}, &model.Frame{}) }
-	first, _ := cost.Allocations(look)
-	setISR(model.TP("t7", 0), 0, 1)
-	second, _ := cost.Allocations(look)
-	if t.Logf("%d allocations for the first look, %d after one znode has changed", first, second); second > first/3 {
-		t.Error("the second look is too dear")
-	}
-	if a := m.Try(); a.UnderReplicated != 1 {
-		t.Errorf("%+v", a.Health)
-	}
-}
-
-// At 200,000 partitions, the findings should follow a change within a second.
-func BenchmarkMonitor(b *testing.B) {
-	for b.Loop() {
-		measureMonitor(b)
-	}
-}
-
-func measureMonitor(b *testing.B) {
-	now, setISR := grid(2000)
-	var m Monitor
-	look := func(what string, aim time.Duration) *model.Attention {
-		began := time.Now()
-		m.Check(&state.Snapshot{Znodes: now.Fork(), Config: state.DefaultConfig()}, &model.Frame{})
-		found := time.Since(began)
-		a := m.Try()
-		b.Logf("%s: findings after %v (aim %v), remedies after %v", what, found, aim, time.Since(began))
-		return a
-	}
-	look("the first look", 3*time.Second)
-	setISR(model.TP("t7", 0), 0, 1)
-	if a := look("one znode", time.Second/2); a.UnderReplicated != 1 {
-		b.Errorf("%+v", a.Health)
-	}
-	now.Remove(model.BrokerIDPath(7))
-	if a := look("a broker dies", time.Second); a.Offline != 16_000 || a.Concerns[0].Fix[0].Kind != rules.StartBroker {
-		b.Errorf("%+v, %+v", a.Health, a.Concerns[0].Fix)
-	}
 }
