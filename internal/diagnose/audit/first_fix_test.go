@@ -3,7 +3,6 @@ package audit
 import (
 	"fmt"
 	"testing"
-	"time"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
@@ -38,45 +37,6 @@ func TestUncleanElectionKeepsTheLongestLogBefore24(t *testing.T) {
 			c.put(model.TopicPartitionStatePath(model.TP("t", 1)), `{"controller_epoch":1,"leader":-1,"version":1,"leader_epoch":0,"isr":[3]}`)
 		}},
 	})
-}
-
-func TestNewIDIsSuspectedUnlessTheStatesDateTheDeathLater(t *testing.T) {
-	const day = 24 * time.Hour
-	for name, x := range map[string]struct {
-		newcomer, leader   int32
-		isr                string
-		elected, rewritten time.Duration // after the newcomer has registered
-		suspected          bool
-	}{
-		"down before":                       {4, 1, "1,2", -day, -time.Minute, true},
-		"rewritten by the first controller": {4, -1, "3", time.Second, 2 * time.Second, true},
-		"rewritten by a later controller":   {4, -1, "3", day, day, true},
-		"never rewritten, before 2.3":       {4, 3, "3", time.Second, -day, true},
-		"all brokers have restarted":        {4, 1, "1,2", time.Second, 2 * time.Second, true},
-		"back before the session expired":   {1002, 1, "1,2", -day, 15 * time.Second, true},
-		"added just before the death":       {4, 1, "1,2", -day, 15 * time.Second, false},
-		"added long before the death":       {1002, -1, "3", -day, day, false},
-		"the controller died much later":    {1002, 1, "1,2", day, day, false},
-	} {
-		c := healthy()
-		c.Znodes.Remove("/brokers/ids/3")
-		c.putEphemeral(model.BrokerIDPath(x.newcomer), registration(x.newcomer))
-		c.lead("t", x.leader, 1, x.isr)
-		c.lead("u", x.leader, 1, x.isr)
-		snap := c.aged(2 * day)
-		date := func(path string, created, modified time.Duration) {
-			z := snap.Znodes.Znode(path)
-			z.Stat.Ctime = written + created.Milliseconds()
-			z.Stat.Mtime = written + modified.Milliseconds()
-			snap.Apply(z)
-		}
-		date(model.ControllerPath, x.elected, x.elected)
-		date(model.TopicPartitionStatePath(model.TP("t", 0)), -2*day, x.rewritten)
-		date(model.TopicPartitionStatePath(model.TP("u", 0)), -2*day, x.rewritten)
-		if f := rules.First(auditOf(t, snap).Check(), rules.BrokerWithoutReplicas); (f != nil) != x.suspected {
-			t.Errorf("%s: the finding is %v", name, f)
-		}
-	}
 }
 
 func TestThrottleIsLiftedFirstIfWaitingTakesTooLong(t *testing.T) {

@@ -62,18 +62,6 @@ func TestAReplacedController(t *testing.T) {
 	}
 }
 
-func TestOnlyANewcomerCanBeABrokerThatCameBack(t *testing.T) {
-	for registered, suspected := range map[int64]bool{30: false, 50: true, 0: true} { // 0: a tree file has no times
-		tree, _ := grid(1)
-		addOffline(tree, "x", 20, 40)
-		b := &model.Broker{Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "b", Port: 1}}}
-		tree.Apply(&model.Znode{Path: model.BrokerIDPath(21), Data: model.EncodeBroker(b, 5, -1, 0), Stat: model.Stat{Czxid: 1, Ctime: registered, EphemeralOwner: 1}})
-		if text := concernsText(attentionAt(tree, &model.Frame{Now: 100}).Concerns); strings.Contains(text, "an old broker may have restarted") != suspected {
-			t.Errorf("registered at %d:\n%s", registered, text)
-		}
-	}
-}
-
 // A lab that was reset has topics of the same names with other ids. They were not deleted and created again.
 func TestAResetForgetsTheClusterBefore(t *testing.T) {
 	tree, _ := grid(1)

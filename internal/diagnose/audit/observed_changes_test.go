@@ -8,30 +8,94 @@ import (
 	"kstate/model"
 )
 
-func TestARecreatedTopicWithoutStatesNeedsTheBrokersAnswers(t *testing.T) {
-	for _, byHand := range []bool{true, false} {
-		c := healthy()
-		var m Monitor
-		homeAt(&m, c.aged(0), 0)
-		c.Znodes.Remove(model.TopicPath("t"))
-		recreate(c)
-		first := "is being created"
-		if byHand {
-			c.ObservedChanges.RemovedTopics = []int64{1}
-			first = "query the brokers"
-		}
-		snap := c.aged(0)
-		says(t, homeAt(&m, snap, 10*time.Second), first)
-		later := homeAt(&m, snap, 100*time.Second)
-		says(t, later, "query the brokers")
-		neverSays(t, later, "has stopped working", "controller move")
+// While the dashboard watches ZooKeeper, it records events that leave no trace in the znodes, such as
+// a dropped deletion request. Snapshot.ObservedChanges lists them, each by the creation zxid of the
+// znode concerned. These tests check the findings that result. They start from healthyCluster
+// (cluster_test.go), whose znodes were all created at zxid 1.
 
-		for id := int32(1); id <= 3; id++ {
-			delete(c.ask(id).Logs, "t")
-		}
-		c.Brokers.At = 1
-		says(t, homeAt(&m, c.aged(0), 200*time.Second), "has stopped working", "controller move")
+// The brokers may still have the old topic's logs, so moving the controller could lose records.
+func TestRecreatedTopicWithoutStatesRequiresBrokerQuery(t *testing.T) {
+	tests := []struct {
+		name          string
+		removedByHand []int64
+		wantAtFirst   string
+	}{
+		{name: "removed by hand", removedByHand: []int64{1}, wantAtFirst: "query the brokers"},
+		{name: "deleted normally", wantAtFirst: "is being created"},
 	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			c := healthyCluster()
+			var m Monitor
+			dashboardText(&m, c.snapshotAfter(0), 0)
+
+			c.removeTopic("t")
+			withRecreatedT(c)
+			c.ObservedChanges.RemovedTopics = tt.removedByHand
+			snap := c.snapshotAfter(0)
+			wantContains(t, dashboardText(&m, snap, 10*time.Second), tt.wantAtFirst)
+
+			// Even when the states are overdue, the controller is not blamed yet.
+			overdue := dashboardText(&m, snap, 100*time.Second)
+			wantContains(t, overdue, "query the brokers")
+			wantAbsent(t, overdue, "has stopped working", "controller move")
+
+			// It is blamed once the brokers report that they have no logs.
+			c.deleteLogs("t", 1, 2, 3)
+			c.Brokers.At = 1
+			wantInOrder(t, dashboardText(&m, c.snapshotAfter(0), 200*time.Second), "has stopped working", "controller move")
+		})
+	}
+}
+
+func TestLogDirFailureIsReportedUntilBrokerRestarts(t *testing.T) {
+	const registeredAt = 20
+	c := healthyCluster()
+	c.Znodes.Edit(model.BrokerIDPath(2)).Czxid = registeredAt
+	c.setState("t-0", leader(1), isr(1, 3))
+	c.setState("u-0", noLeader, isr(2))
+	var m Monitor
+
+	// From the znodes alone, broker 2 only seems to lag.
+	wantContains(t, dashboardText(&m, c.snapshotAfter(0), time.Hour), "catch up")
+
+	c.ObservedChanges.FailedDirs = []int64{registeredAt}
+	text := dashboardText(&m, c.snapshotAfter(0), time.Hour)
+	wantInOrder(t, text, "a log directory on broker 2 has failed", "query the brokers", "restart broker 2")
+	wantAbsent(t, text, "catch up", "controller move")
+
+	// The failure doesn't apply to a later registration.
+	c.Znodes.Edit(model.BrokerIDPath(2)).Czxid = registeredAt + 10
+	wantAbsent(t, dashboardText(&m, c.snapshotAfter(0), time.Hour), "a log directory on broker 2")
+}
+
+func TestDroppedDeletionRequestIsReported(t *testing.T) {
+	const topicCreatedAt = 7
+	c := healthyCluster()
+	c.Znodes.Edit(model.TopicPath("t")).Czxid = topicCreatedAt
+	c.ObservedChanges.DroppedDeletions = []int64{topicCreatedAt}
+
+	wantInOrder(t, dashboardText(&Monitor{}, c.snapshotAfter(0), time.Hour),
+		"the request to delete t was dropped", "delete.topic.enable=true")
+
+	text := whyText(t, c.snapshotAfter(time.Minute), "topic t")
+	wantContains(t, text, "was dropped")
+	wantAbsent(t, text, "recreated")
+}
+
+func TestDeletionRequestIsLeftoverAtOnceIfTopicVanishedWhileBlocked(t *testing.T) {
+	c := clusterWith(withDeletionOf("t"))
+	c.removeTopic("t")
+	var m Monitor
+
+	// A request that briefly outlives its topic is normal.
+	wantContains(t, dashboardText(&m, c.snapshotAfter(0), 10*time.Second), "t is being deleted")
+
+	// It is not if the topic went while the controller was unable to delete it.
+	c.ObservedChanges.StrandedDeletions = []int64{1}
+	wantInOrder(t, dashboardText(&m, c.snapshotAfter(0), 11*time.Second),
+		"its deletion request was left behind", "controller move")
+	wantEqual(t, "LeftBehind in the deletion queue", m.last.Deletions["t"].LeftBehind, true)
 }
 
 func TestALaggingReplicaOfARecreatedTopicIsNotJustAwaited(t *testing.T) {
@@ -39,23 +103,6 @@ func TestALaggingReplicaOfARecreatedTopicIsNotJustAwaited(t *testing.T) {
 	recreatedInThePast(c)
 	c.lead("t", 1, 1, "1,2")
 	says(t, auditText(t, c.Snapshot), "query the brokers to see whether they are serving t")
-}
-
-func TestAReportedDirectoryFailureLastsUntilTheBrokerRestarts(t *testing.T) {
-	c := healthy()
-	c.Znodes.Edit(model.BrokerIDPath(2)).Czxid = 20
-	c.lead("t", 1, 1, "1,3")
-	c.lead("u", -1, 1, "2")
-	var m Monitor
-	says(t, homeAt(&m, c.aged(0), time.Hour), "catch up")
-
-	c.ObservedChanges.FailedDirs = []int64{20}
-	text := homeAt(&m, c.aged(0), time.Hour)
-	says(t, text, "a log directory on broker 2 has failed", "query the brokers", "restart broker 2")
-	neverSays(t, text, "catch up", "controller move")
-
-	c.Znodes.Edit(model.BrokerIDPath(2)).Czxid = 30
-	neverSays(t, homeAt(&m, c.aged(0), time.Hour), "a log directory on broker 2")
 }
 
 func TestWorkInProgressIsAboutWhatItsFixHelps(t *testing.T) {
@@ -66,30 +113,5 @@ func TestWorkInProgressIsAboutWhatItsFixHelps(t *testing.T) {
 	homeAt(&m, c.aged(0), time.Minute)
 	if about := m.last.Find("in progress").About; about.Topic != "t" {
 		t.Errorf("the line is about %+v", about)
-	}
-}
-
-func TestADroppedRequestStaysOnHomeAndInWhy(t *testing.T) {
-	c := healthy()
-	c.Znodes.Edit(model.TopicPath("t")).Czxid = 7
-	c.ObservedChanges.DroppedDeletions = []int64{7}
-	var m Monitor
-	says(t, homeAt(&m, c.aged(0), time.Hour), "the request to delete t was dropped", "delete.topic.enable=true")
-	_, text := why(t, c.aged(time.Minute), model.TopicSubject, "t")
-	says(t, text, "was dropped")
-	neverSays(t, text, "recreated")
-}
-
-func TestARequestIsLeftBehindAtOnceIfItsTopicWentWhileBlocked(t *testing.T) {
-	c := healthy()
-	c.put(model.DeleteTopicPath("t"), "")
-	c.Znodes.Remove(model.TopicPath("t"))
-	var m Monitor
-	says(t, homeAt(&m, c.aged(0), 10*time.Second), "t is being deleted")
-
-	c.ObservedChanges.StrandedDeletions = []int64{1}
-	says(t, homeAt(&m, c.aged(0), 11*time.Second), "its deletion request was left behind", "controller move")
-	if !m.last.Deletions["t"].LeftBehind {
-		t.Error("the queue is not told")
 	}
 }

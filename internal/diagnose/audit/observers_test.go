@@ -9,76 +9,104 @@ import (
 	"kstate/model"
 )
 
-// observed makes the replica of t on broker 3 an observer. All of u is in sync.
-func observed(c *cluster) {
-	c.racks("north", "north", "south")
-	c.set("topics/t", state.PlacementSetting, placementOf("north", "south"))
-	c.lead("t", 1, 1, "1,2")
+// In Confluent's Kafka, an observer is a replica that stays out of the ISR by design. These tests check
+// that kstate doesn't report one as lagging. They start from healthyCluster (cluster_test.go), where
+// brokers 1 to 3 all hold t-0, led by broker 1, and u-0, led by broker 2.
+
+// withObserverOnBroker3 makes broker 3's replica of t-0 an observer. Topic u has none.
+func withObserverOnBroker3(c *cluster) {
+	c.setRacks("north", "north", "south")
+	c.setTopicConfig("t", state.PlacementSetting, placementJSON("north", "south"))
+	c.setState("t-0", leader(1), isr(1, 2))
 }
 
-func placementOf(replicas, observers string) string {
-	return fmt.Sprintf(`{"version":2,"replicas":[{"count":2,"constraints":{"rack":%q}}],"observers":[{"count":1,"constraints":{"rack":%q}}]}`, replicas, observers)
+// placementJSON returns placement constraints for two ordinary replicas and one observer.
+func placementJSON(replicaRack, observerRack string) string {
+	const format = `{"version":2,` +
+		`"replicas":[{"count":2,"constraints":{"rack":%q}}],` +
+		`"observers":[{"count":1,"constraints":{"rack":%q}}]}`
+	return fmt.Sprintf(format, replicaRack, observerRack)
 }
 
-func TestObserversAreNoFault(t *testing.T) {
-	blame := []string{"in sync, missing", "catch up", "behind;"}
-	checkSpoken(t, []spokenCase{
-		{name: "audit", change: observed, never: append(blame, "warning", "Assuming")},
-		{name: "replica", change: observed, why: "replica t-0@3", says: []string{"is an observer", state.PlacementSetting}, never: blame},
-		{name: "partition", change: observed, why: "partition t-0", says: []string{"observer"}, never: blame},
-		{name: "broker", change: observed, why: "broker 3", says: []string{"an observer for 1"}, never: blame},
-		{name: "in the rack of the others", never: blame, change: func(c *cluster) {
-			observed(c)
-			c.racks("north", "north", "north")
-			c.set("topics/t", state.PlacementSetting, placementOf("north", "north"))
-		}},
-		{name: "listed in the topic's znode", never: blame, change: func(c *cluster) {
-			c.put("/brokers/topics/t", `{"version":3,"topic_id":"`+model.Uuid{1, 1}.String()+`","partitions":{"0":[1,2,3]},"observers":{"0":[3]}}`)
-			c.lead("t", 1, 1, "1,2")
-		}},
-		{name: "promoted in place of a replica", says: []string{"t-0 has only 1 of 2 replicas in sync, missing broker 2"}, change: func(c *cluster) {
-			observed(c)
-			c.lead("t", 1, 1, "1,3")
-		}},
-		{name: "in another rack", says: []string{"missing broker 3"}, change: func(c *cluster) {
-			observed(c)
-			c.racks("north", "north", "west")
-		}},
-		{name: "down", says: []string{"broker 3 is down"}, never: []string{"t-0 has only"}, change: func(c *cluster) {
-			observed(c)
-			c.Znodes.Remove("/brokers/ids/3")
-		}},
+func TestObserverIsNotReportedAsLagging(t *testing.T) {
+	allInOneRack := func(c *cluster) {
+		withObserverOnBroker3(c)
+		c.setRacks("north", "north", "north")
+		c.setTopicConfig("t", state.PlacementSetting, placementJSON("north", "north"))
+	}
+	listedInTopicZnode := func(c *cluster) {
+		c.putTopicJSON("t", `"partitions":{"0":[1,2,3]},"observers":{"0":[3]}`)
+		c.setState("t-0", leader(1), isr(1, 2))
+	}
+	lagging := []string{"in sync, missing", "catch up", "behind;"}
+
+	runOutputTests(t, []outputTest{
+		{
+			name: "audit", change: withObserverOnBroker3, command: "audit",
+			dontWant: append(lagging, "warning", "Assuming"),
+		},
+		{
+			name: "why replica", change: withObserverOnBroker3, command: "why replica t-0@3",
+			want:     []string{"is an observer", state.PlacementSetting},
+			dontWant: lagging,
+		},
+		{
+			name: "why partition", change: withObserverOnBroker3, command: "why partition t-0",
+			want:     []string{"observer"},
+			dontWant: lagging,
+		},
+		{
+			name: "why broker", change: withObserverOnBroker3, command: "why broker 3",
+			want:     []string{"an observer for 1"},
+			dontWant: lagging,
+		},
+		{name: "in the same rack as the others", change: allInOneRack, command: "audit", dontWant: lagging},
+		{name: "listed in the topic's znode", change: listedInTopicZnode, command: "audit", dontWant: lagging},
 	})
 }
 
-func TestObserversFollowTheirSetting(t *testing.T) {
-	c := healthy()
-	observed(c)
-	s := state.ClusterOf(c.Snapshot)
-	if h := s.Health(); h != (model.Health{}) {
-		t.Errorf("with an observer: %+v", h)
-	}
-	s.Apply(model.Znode{Path: "/config/topics/t", Missing: true})
-	if h := s.Health(); h.UnderReplicated != 1 {
-		t.Errorf("without: %+v", h)
-	}
+func TestObserverDoesNotHideRealProblems(t *testing.T) {
+	runOutputTests(t, []outputTest{
+		{
+			name: "observer was promoted in place of a replica", command: "audit",
+			change: allOf(withObserverOnBroker3, withState("t-0", leader(1), isr(1, 3))),
+			want:   []string{"t-0 has only 1 of 2 replicas in sync, missing broker 2"},
+		},
+		{
+			name: "broker is not in the observers' rack", command: "audit",
+			change: allOf(withObserverOnBroker3, func(c *cluster) { c.setRacks("north", "north", "west") }),
+			want:   []string{"missing broker 3"},
+		},
+		{
+			name: "observer is down", command: "audit",
+			change:   allOf(withObserverOnBroker3, func(c *cluster) { c.removeBrokers(3) }),
+			want:     []string{"broker 3 is down"},
+			dontWant: []string{"t-0 has only"},
+		},
+	})
 }
 
-func TestAnObserverStaysOutOfTheISROfACopy(t *testing.T) {
-	c := healthy()
-	observed(c)
-	c.Znodes.Remove("/brokers/ids/3")
-	c.lead("u", 2, 1, "2,1")
-	copied, err := whatif.Adopt(c.Snapshot, state.ClusterOf(c.Snapshot))
+func TestObserverCountsAsLaggingOncePlacementIsRemoved(t *testing.T) {
+	decoded := state.ClusterOf(clusterWith(withObserverOnBroker3).Snapshot)
+	wantEqual(t, "health with the placement config", decoded.Health(), model.Health{})
+
+	decoded.Apply(model.Znode{Path: model.TopicConfigPath("t"), Missing: true})
+	wantEqual(t, "under-replicated partitions without it", decoded.Health().UnderReplicated, 1)
+}
+
+func TestObserverStaysOutOfISRInSimulation(t *testing.T) {
+	c := clusterWith(withObserverOnBroker3, withBroker3Down)
+	simulation, err := whatif.Adopt(c.Snapshot, state.ClusterOf(c.Snapshot))
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer copied.Close()
-	if err := copied.Change(model.Change{Do: "broker_up", Broker: 3}); err != nil {
+	defer simulation.Close()
+
+	if err := simulation.Change(model.Change{Do: "broker_up", Broker: 3}); err != nil {
 		t.Fatal(err)
 	}
-	v := state.ClusterOf(copied.Snapshot()).View()
-	if observer, follower := v.Leadership(model.TP("t", 0)).ISR, v.Leadership(model.TP("u", 0)).ISR; len(observer) != 2 || len(follower) != 3 {
-		t.Errorf("the ISR of t is %v, that of u %v", observer, follower)
-	}
+
+	view := state.ClusterOf(simulation.Snapshot()).View()
+	wantEqual(t, "ISR size of t-0, which broker 3 observes", len(view.Leadership(model.TP("t", 0)).ISR), 2)
+	wantEqual(t, "ISR size of u-0, which it follows", len(view.Leadership(model.TP("u", 0)).ISR), 3)
 }

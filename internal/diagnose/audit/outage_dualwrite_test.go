@@ -2,44 +2,71 @@ package audit
 
 import (
 	"errors"
-	"strings"
 	"testing"
 
 	"kstate/internal/cluster/source"
 	"kstate/model"
 )
 
+// During a migration's dual-write phase, a KRaft controller is in charge but keeps ZooKeeper up to
+// date. kstate check --if-down can't simulate that controller, so it judges by the ISRs alone.
+//
+// The test adds a topic k to healthyCluster (cluster_test.go), and asks about stopping its leader.
 func TestIfDownInDualWrite(t *testing.T) {
-	for name, c := range map[string]struct {
-		isr, minISR string
-		dualWrite   bool
-		safe        bool
-		want        string // in the reason, or in the error if unknown
-		unknown     bool
+	const (
+		kraftController = `{"version":2,"brokerid":3000,"timestamp":"1","kraftControllerEpoch":2}`
+		leaderOfK       = 1
+	)
+	tests := []struct {
+		name         string
+		isr          []int32
+		minISR       string // of topic k; unknown if empty
+		phaseUnknown bool   // kstate doesn't know that the cluster is in dual-write
+		wantVerdict  string
+		wantReason   string
 	}{
-		"all in sync":             {"1,2,3", "2", true, true, "will keep a leader", false},
-		"min ISR is assumed":      {"1,2,3", "", true, true, "assuming", false},
-		"one is still behind":     {"1,2", "2", true, false, "reject acks=all writes: k-0", false},
-		"it is alone":             {"1", "1", true, false, "go offline: k-0", false},
-		"min ISR decides":         {"1,2", "", true, false, "Pass --properties", true},
-		"ZooKeeper may be behind": {"1,2,3", "2", false, false, "KRaft", true},
-	} {
-		t.Run(name, func(t *testing.T) {
-			k := healthy()
-			k.put(model.ControllerPath, `{"version":2,"brokerid":3000,"timestamp":"1","kraftControllerEpoch":2}`)
-			k.assign("k", 9, `"0":[1,2,3]`)
-			k.lead("k", 1, 1, c.isr)
-			if c.minISR != "" {
-				k.set("topics/k", "min.insync.replicas", c.minISR)
+		{
+			name: "all replicas are in sync", isr: []int32{1, 2, 3}, minISR: "2",
+			wantVerdict: "safe", wantReason: "will keep a leader",
+		},
+		{
+			name: "min ISR is assumed", isr: []int32{1, 2, 3},
+			wantVerdict: "safe", wantReason: "assuming",
+		},
+		{
+			name: "one replica is still behind", isr: []int32{1, 2}, minISR: "2",
+			wantVerdict: "unsafe", wantReason: "reject acks=all writes: k-0",
+		},
+		{
+			name: "leader is alone in the ISR", isr: []int32{1}, minISR: "1",
+			wantVerdict: "unsafe", wantReason: "go offline: k-0",
+		},
+		{
+			name: "unknown min ISR would decide", isr: []int32{1, 2},
+			wantVerdict: "unknown", wantReason: "Pass --properties",
+		},
+		{
+			name: "ZooKeeper may be outdated", isr: []int32{1, 2, 3}, minISR: "2", phaseUnknown: true,
+			wantVerdict: "unknown", wantReason: "KRaft",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			c := healthyCluster()
+			c.put(model.ControllerPath, kraftController)
+			c.Config.DualWrite = !tt.phaseUnknown
+			c.setTopic("k", replicas(1, 2, 3), leader(leaderOfK), isr(tt.isr...))
+			if tt.minISR != "" {
+				c.setTopicConfig("k", "min.insync.replicas", tt.minISR)
 			}
-			k.Snapshot.Config.DualWrite = c.dualWrite
-			o, err := ifDown(t, k, 1)
-			if c.unknown {
-				if _, is := errors.AsType[*source.UnknownError](err); !is || !strings.Contains(err.Error(), c.want) {
-					t.Errorf("%+v, %v", o, err)
-				}
-			} else if err != nil || o.Safe != c.safe || !strings.Contains(o.Reason, c.want) {
-				t.Errorf("%+v, %v", o, err)
+
+			outage, err := runRules(t, c.Snapshot).IfDown(t.Context(), leaderOfK)
+
+			verdict := formatVerdict(outage, err)
+			wantPrefix(t, verdict, tt.wantVerdict+": ")
+			wantContains(t, verdict, tt.wantReason)
+			if _, isUnknown := errors.AsType[*source.UnknownError](err); err != nil && !isUnknown {
+				t.Errorf("got an error of type %T, want *source.UnknownError", err)
 			}
 		})
 	}
