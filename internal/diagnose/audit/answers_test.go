@@ -50,10 +50,6 @@ func init() {
 	})
 }
 
-func behindFirewall(c *cluster, id int32) {
-	*c.ask(id) = state.BrokerAnswer{Epoch: 1, Address: "a:1", Contact: state.Unreachable, Err: state.TimedOut}
-}
-
 func TestHowLongAFollowerNeeds(t *testing.T) {
 	for name, test := range map[string]struct {
 		change func(*cluster)

@@ -5,113 +5,235 @@ import (
 	"strings"
 	"testing"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/model"
 )
 
+// Before the user stops a broker, the dashboard previews the resulting elections and gives a verdict.
+// These tests check that preview. Most start from healthyCluster (cluster_test.go), where brokers 1 to
+// 3 all hold t-0, led by broker 1, and u-0, led by broker 2.
+
+// The two ways for a broker to stop.
 const (
-	failure  = model.OfflineStrategy
-	shutdown = model.ControlledShutdownStrategy
+	crash         = model.OfflineStrategy
+	cleanShutdown = model.ControlledShutdownStrategy
 )
 
-func previewStop(t *testing.T, r *Result, s model.Strategy, broker int32) *model.ElectionPreview {
+func stopRequest(how model.Strategy, broker int32) model.PreviewElection {
 	scope := model.Scope{Subject: model.Subject{Kind: model.BrokerSubject, Broker: broker}}
-	return r.PreviewStop(t.Context(), model.PreviewElection{Strategy: s, Scope: scope, Stops: true})
+	return model.PreviewElection{Strategy: how, Scope: scope, Stops: true}
 }
 
 func TestStopPreviewIsSafeOnlyIfCheckAgrees(t *testing.T) {
 	t.Parallel()
 	for name, snap := range brokenClusters(t) {
-		r := judged(t, snap)
-		for _, id := range r.Cluster.View().Live() {
-			o, err := r.IfDown(t.Context(), id)
-			for _, s := range []model.Strategy{failure, shutdown} {
-				p := previewStop(t, r, s, id)
-				objects := p.Stop.Objection != "" || (len(p.Groups) > 0 && p.Groups[0].Harm != 0)
-				switch {
-				case err == nil && !o.Safe && (!objects || p.Stop.Safe != ""):
-					t.Errorf("%s, %s of broker %d: check says %q, and the preview %+v", name, s, id, o.Reason, p.Stop)
-				case err != nil && !objects && p.Stop.Unknown == nil:
-					t.Errorf("%s, %s of broker %d: check says %q, and the preview %+v", name, s, id, err, p.Stop)
+		result := runAudit(t, snap)
+		for _, broker := range result.Cluster.View().Live() {
+			outage, err := result.IfDown(t.Context(), broker)
+			for _, how := range []model.Strategy{crash, cleanShutdown} {
+				preview := result.PreviewStop(t.Context(), stopRequest(how, broker))
+				if !isAsCautious(preview, outage, err) {
+					t.Errorf("%s, %s of broker %d: got the preview %+v, but check --if-down says %q",
+						name, how, broker, preview.Stop, formatVerdict(outage, err))
 				}
 			}
 		}
 	}
 }
 
+// isAsCautious reports whether a preview is at least as cautious as the results of IfDown.
+func isAsCautious(preview *model.ElectionPreview, outage *Outage, err error) bool {
+	showsHarm := len(preview.Groups) > 0 && preview.Groups[0].Harm != 0
+	objects := showsHarm || preview.Stop.Objection != ""
+	if err != nil {
+		return objects || preview.Stop.Unknown != nil
+	}
+	if !outage.Safe {
+		return objects && preview.Stop.Safe == ""
+	}
+	return true
+}
+
 func TestStopPreviewListsTheWorstFirst(t *testing.T) {
-	needing := func(n string) func(*cluster) { return func(c *cluster) { c.needing(n) } }
-	unclean := func(c *cluster) { c.set("topics/t", model.UncleanSetting, "true") }
-	lastInSync := placedOn("2,1", 2, "2")
-	for name, row := range map[string]struct {
-		change   func(*cluster)
-		strategy model.Strategy
-		harm     model.StopHarm
-		first    string
-		unknown  string
+	const stoppedBroker = 2
+	const harmless model.StopHarm = 0
+	lastInSync := withTopic("t", replicas(2, 1), leader(2), isr(2))
+
+	tests := []struct {
+		name        string
+		change      func(*cluster)
+		how         model.Strategy
+		wantFirst   string // how "PARTITION to LEADER by STRATEGY" begins for the first election
+		wantHarm    model.StopHarm
+		wantUnknown string // in the caveats, or "" for none
 	}{
-		"failure":          {needing("1"), failure, 0, "u-0 to 3 by offline", ""},
-		"shutdown":         {needing("1"), shutdown, 0, "u-0 to 3 by " + shutdown.String(), ""},
-		"too few in sync":  {inOrder(needing("2"), placedOn("1,2", 1, "1,2")), failure, model.StopRejectsWrites, "t-0 to 1", ""},
-		"an only replica":  {inOrder(needing("1"), placedOn("2", 2, "2")), shutdown, model.StopTakesOffline, "t-0 to -1", ""},
-		"the last in sync": {lastInSync, shutdown, model.StopIsHeldUp, "t-0 to -1", "would lose records unless"},
-		"unclean election": {inOrder(needing("1"), lastInSync, unclean), failure, model.StopLosesRecords, "t-0 to 1", ""},
-		"no settings":      {lastInSync, failure, model.StopTakesOffline, "t-0 to -1", "min.insync.replicas is unknown"},
-	} {
-		c := healthy()
-		row.change(c)
-		p := previewStop(t, judged(t, c.Snapshot), row.strategy, 2)
-		r := p.Results[p.Groups[0].Shown[0]]
-		first := fmt.Sprintf("%s to %d by %s", r.TopicPartition, r.Verdict.Leader, r.Verdict.Strategy)
-		if r.Harm != row.harm || !strings.HasPrefix(first, row.first) || (p.Stop.Safe != "") != (row.harm == 0) {
-			t.Errorf("%s: %s, harm %d, %+v", name, first, r.Harm, p.Stop)
-		}
-		if unknown := strings.Join(p.Stop.Unknown, "; "); !strings.Contains(unknown, row.unknown) || (unknown == "") != (row.unknown == "") {
-			t.Errorf("%s: unknown: %q", name, unknown)
-		}
+		{
+			name: "crash", change: withStaticMinISR(1), how: crash,
+			wantFirst: "u-0 to 3 by offline", wantHarm: harmless,
+		},
+		{
+			name: "shutdown", change: withStaticMinISR(1), how: cleanShutdown,
+			wantFirst: "u-0 to 3 by " + cleanShutdown.String(), wantHarm: harmless,
+		},
+		{
+			name: "too few stay in sync", how: crash,
+			change:    allOf(withStaticMinISR(2), withTopic("t", replicas(1, 2), leader(1), isr(1, 2))),
+			wantFirst: "t-0 to 1", wantHarm: model.StopRejectsWrites,
+		},
+		{
+			name: "only replica", how: cleanShutdown,
+			change:    allOf(withStaticMinISR(1), withTopic("t", replicas(2), leader(2), isr(2))),
+			wantFirst: "t-0 to -1", wantHarm: model.StopTakesOffline,
+		},
+		{
+			name: "last in-sync replica shuts down", change: lastInSync, how: cleanShutdown,
+			wantFirst: "t-0 to -1", wantHarm: model.StopIsHeldUp, wantUnknown: "would lose records unless",
+		},
+		{
+			name: "last in-sync replica crashes", change: lastInSync, how: crash,
+			wantFirst: "t-0 to -1", wantHarm: model.StopTakesOffline, wantUnknown: "min.insync.replicas is unknown",
+		},
+		{
+			name: "unclean election", how: crash,
+			change:    allOf(withStaticMinISR(1), lastInSync, withUncleanElection("t")),
+			wantFirst: "t-0 to 1", wantHarm: model.StopLosesRecords,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			result := runAudit(t, clusterWith(tt.change).Snapshot)
+
+			preview := result.PreviewStop(t.Context(), stopRequest(tt.how, stoppedBroker))
+
+			first := preview.Results[preview.Groups[0].Shown[0]]
+			election := fmt.Sprintf("%s to %d by %s", first.TopicPartition, first.Verdict.Leader, first.Verdict.Strategy)
+			wantPrefix(t, election, tt.wantFirst)
+			wantEqual(t, "harm", first.Harm, tt.wantHarm)
+			wantEqual(t, "called safe", preview.Stop.Safe != "", tt.wantHarm == harmless)
+
+			caveats := strings.Join(preview.Stop.Unknown, "; ")
+			if tt.wantUnknown == "" {
+				wantEqual(t, "caveats", caveats, "")
+			} else {
+				wantContains(t, caveats, tt.wantUnknown)
+			}
+		})
 	}
 }
 
-func TestStopPreviewGivesNoAllClearInAnUnsettledCluster(t *testing.T) {
-	for want, change := range map[string]func(*cluster, *model.Frame){
-		"":              func(*cluster, *model.Frame) {},
-		"not connected": func(_ *cluster, f *model.Frame) { f.Connection.Connected = false },
-		"unfinished work": func(_ *cluster, f *model.Frame) {
-			f.Run = model.Paused
-			f.QueueLen = 1
+func TestStopPreviewDoesNotRepeatWhatItsElectionsShow(t *testing.T) {
+	const stoppedBroker = 3
+	onlyReplica := withTopic("t", replicas(3), leader(3), isr(3))
+
+	tests := []struct {
+		name                       string
+		change                     func(*cluster)
+		wantObjection, wantUnknown string // how each begins, or "" for none
+	}{
+		{name: "the stop is safe", change: noChange},
+		{name: "the elections show the harm", change: onlyReplica},
+		{
+			name:          "there is an obstacle too",
+			change:        allOf(onlyReplica, withSilentBroker(2)),
+			wantObjection: "another broker is already in trouble",
 		},
-		"broker 3 is stopping too": func(_ *cluster, f *model.Frame) {
-			memory := model.NewCluster()
-			memory.SetShuttingDown(3, true)
-			f.View = memory.Freeze()
+		{
+			name:        "a topic is unreadable",
+			change:      allOf(onlyReplica, withNoAuth(statePath("u-0"))),
+			wantUnknown: "some topics were skipped",
 		},
-		"broker 4 is down": func(c *cluster, _ *model.Frame) { placedOn("4,1,3", 4, "4,1,3")(c) },
-	} {
-		c := healthy()
-		c.needing("1")
-		f := ownFrame(1, 1)
-		f.Connection.Connected = true
-		change(c, f)
-		var m Monitor
-		m.Check(c.Snapshot, f)
-		scope := model.Scope{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 2}}
-		verdict := m.PreviewStop(model.PreviewElection{Strategy: failure, Scope: scope, Stops: true}, f).Stop
-		if (verdict.Safe != "") != (want == "") || !strings.Contains(strings.Join(verdict.Unknown, "; "), want) {
-			t.Errorf("got %+v, want %q", verdict, want)
-		}
+		{
+			name: "no config could lead to an election",
+			change: allOf(
+				withTopic("t", replicas(3, 4), leader(3), isr(3)),
+				withoutStaticConfigs,
+				withMinISR("u", "1"),
+			),
+		},
+		{name: "the broker is down", change: withBroker3Down, wantUnknown: "broker 3 is not registered"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			verdict := resultAfter(t, tt.change).PreviewStop(t.Context(), stopRequest(crash, stoppedBroker)).Stop
+
+			wantPrefixOrEmpty(t, verdict.Objection, tt.wantObjection)
+			wantPrefixOrEmpty(t, strings.Join(verdict.Unknown, "; "), tt.wantUnknown)
+		})
 	}
 }
 
+// wantPrefixOrEmpty is like wantPrefix, but an empty prefix matches only an empty text.
+func wantPrefixOrEmpty(t *testing.T, text, prefix string) {
+	t.Helper()
+	if prefix == "" && text != "" {
+		t.Errorf("got %q, want nothing", text)
+	}
+	wantPrefix(t, text, prefix)
+}
+
+func TestStopPreviewIsNotSafeInUnsettledCluster(t *testing.T) {
+	const stoppedBroker = 2
+	tests := []struct {
+		name        string
+		change      func(*cluster, *model.Frame)
+		wantUnknown string // in the caveats, or "" if the stop is safe
+	}{
+		{name: "settled", change: func(*cluster, *model.Frame) {}},
+		{
+			name:        "disconnected from ZooKeeper",
+			change:      func(_ *cluster, frame *model.Frame) { frame.Connection.Connected = false },
+			wantUnknown: "not connected",
+		},
+		{
+			name: "controller is paused",
+			change: func(_ *cluster, frame *model.Frame) {
+				frame.Run = model.Paused
+				frame.QueueLen = 1
+			},
+			wantUnknown: "unfinished work",
+		},
+		{
+			name: "another broker is shutting down",
+			change: func(_ *cluster, frame *model.Frame) {
+				memory := model.NewCluster()
+				memory.SetShuttingDown(3, true)
+				frame.View = memory.Freeze()
+			},
+			wantUnknown: "broker 3 is stopping too",
+		},
+		{
+			name:        "a dead broker still leads",
+			change:      func(c *cluster, _ *model.Frame) { c.setTopic("t", replicas(4, 1, 3), leader(4), isr(4, 1, 3)) },
+			wantUnknown: "broker 4 is down",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			c := clusterWith(withStaticMinISR(1))
+			frame := labFrame()
+			frame.Connection.Connected = true
+			tt.change(c, frame)
+			var m Monitor
+			m.Check(c.Snapshot, frame)
+
+			verdict := m.PreviewStop(stopRequest(crash, stoppedBroker), frame).Stop
+
+			wantEqual(t, "called safe", verdict.Safe != "", tt.wantUnknown == "")
+			wantContains(t, strings.Join(verdict.Unknown, "; "), tt.wantUnknown)
+		})
+	}
+}
+
+// After a crash, the partitions stall until the broker's ZooKeeper session expires.
 func TestStopPreviewQuotesTheSessionTimeoutOfACrash(t *testing.T) {
-	c := healthy()
-	if p := previewStop(t, judged(t, c.Snapshot), shutdown, 2); p.Stop.Stall != "" {
-		t.Errorf("a shutdown: %q", p.Stop.Stall)
+	stallText := func(snap *state.Snapshot, how model.Strategy) string {
+		return runAudit(t, snap).PreviewStop(t.Context(), stopRequest(how, 2)).Stop.Stall
 	}
-	if p := previewStop(t, judged(t, c.Snapshot), failure, 2); !strings.HasSuffix(p.Stop.Stall, "(by default 18 s, or 6 s before Kafka 2.5)") {
-		t.Errorf("without the setting: %q", p.Stop.Stall)
-	}
-	given := config.OfFile("server.properties", map[string]string{config.SessionTimeout: "4500"})
-	if p := previewStop(t, judged(t, c.With(given)), failure, 2); !strings.HasSuffix(p.Stop.Stall, "(4.5 s)") {
-		t.Errorf("with the setting: %q", p.Stop.Stall)
-	}
+	c := healthyCluster()
+	configs := config.OfFile("server.properties", map[string]string{config.SessionTimeout: "4500"})
+
+	wantEqual(t, "stall of a clean shutdown", stallText(c.Snapshot, cleanShutdown), "")
+	wantSuffix(t, stallText(c.Snapshot, crash), "(by default 18 s, or 6 s before Kafka 2.5)")
+	wantSuffix(t, stallText(c.With(configs), crash), "(4.5 s)")
 }

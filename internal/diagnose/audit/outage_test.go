@@ -2,8 +2,7 @@ package audit
 
 import (
 	"errors"
-	"fmt"
-	"strings"
+	"slices"
 	"testing"
 
 	"kstate/internal/cluster/state"
@@ -12,142 +11,248 @@ import (
 	"kstate/model"
 )
 
+// These tests check what makes kstate check --if-down call a stop unsafe, or refuse to judge it. They
+// start from healthyCluster (cluster_test.go), where brokers 1 to 3 all hold t-0 and u-0, and broker 1
+// is the controller. stopVerdict returns "safe: ", "unsafe: " or "unknown: ", followed by the reason.
+
+// An ifDownTest asks whether some brokers may stop. Unless the change says otherwise,
+// min.insync.replicas is 1 and unclean leader election is disabled.
+type ifDownTest struct {
+	name        string
+	change      func(*cluster)
+	stop        []int32
+	wantVerdict string // "safe", "unsafe" or "unknown"
+	wantReason  string // a part of the reason
+}
+
+func runIfDownTests(t *testing.T, tests []ifDownTest) {
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			result := runAudit(t, clusterWith(withStaticMinISR(1), tt.change).Snapshot)
+
+			verdict := stopVerdict(t, result, tt.stop...)
+
+			wantPrefix(t, verdict, tt.wantVerdict+": ")
+			wantContains(t, verdict, tt.wantReason)
+		})
+	}
+}
+
+func TestIfDownReportsObstacles(t *testing.T) {
+	broker2TimesOut := func(c *cluster) {
+		c.response(2).Gaps = []state.Gap{{About: state.AboutOffsets, Why: state.TimedOut}}
+	}
+	stateOfULost := func(c *cluster) { c.Znodes.Remove(statePath("u-0")) }
+	uncleanOnlyOnBroker2 := func(c *cluster) {
+		c.setTopic("t", replicas(4, 2), noLeader, isr(4))
+		c.setBrokerConfig("<default>", model.UncleanSetting, "false")
+		c.setBrokerConfig("2", model.UncleanSetting, "true")
+	}
+
+	runIfDownTests(t, []ifDownTest{
+		{
+			name: "no obstacle", change: noChange, stop: []int32{1},
+			wantVerdict: "safe", wantReason: "will keep a leader",
+		},
+		{
+			name: "all brokers would stop", change: noChange, stop: []int32{1, 2, 3},
+			wantVerdict: "unsafe", wantReason: "no other broker is up",
+		},
+		{
+			name: "no such broker", change: noChange, stop: []int32{9},
+			wantVerdict: "unknown", wantReason: "there is no broker 9",
+		},
+		{
+			name: "pasted output shows too little", change: asPaste, stop: []int32{3},
+			wantVerdict: "unknown", wantReason: "the paste shows no obstacle",
+		},
+		{
+			name: "a topic keeps changing", change: withUnstable(model.TopicPath("t")), stop: []int32{3},
+			wantVerdict: "unknown", wantReason: "try again",
+		},
+		{
+			name:   "only candidate for leader",
+			change: withTopic("t", replicas(3, 4), noLeader, isr(3)), stop: []int32{3},
+			wantVerdict: "unsafe", wantReason: "only broker 3 can lead",
+		},
+		{
+			name: "its registration is persistent", change: damage[rules.BrokerZnodePersistent], stop: []int32{3},
+			wantVerdict: "unsafe", wantReason: "the controller wouldn't notice",
+		},
+		{
+			name: "another registration is persistent", change: damage[rules.BrokerZnodePersistent], stop: []int32{2},
+			wantVerdict: "unknown", wantReason: "is not tied to a session",
+		},
+		{
+			name: "another broker times out", change: broker2TimesOut, stop: []int32{3},
+			wantVerdict: "unknown", wantReason: "whether broker 2 can take over",
+		},
+		{
+			name: "a follower is not fetching", change: damage[rules.FollowerNotFetching], stop: []int32{1},
+			wantVerdict: "unsafe", wantReason: "are not replicating properly",
+		},
+		{
+			name: "next controller would change a topic ID", change: withoutIDOfU, stop: []int32{1},
+			wantVerdict: "unsafe", wantReason: "failover would do harm",
+		},
+		{
+			name: "next controller would guess a leader", change: stateOfULost, stop: []int32{1},
+			wantVerdict: "unsafe", wantReason: "is missing records",
+		},
+		{
+			name: "it may be the last in-sync replica", change: stateOfULost, stop: []int32{3},
+			wantVerdict: "unsafe", wantReason: "has lost the ISR",
+		},
+		{
+			name: "next controller may elect uncleanly", change: uncleanOnlyOnBroker2, stop: []int32{1},
+			wantVerdict: "unknown", wantReason: "false on the next controller",
+		},
+	})
+}
+
+func TestIfDownWithUnreadableZnodes(t *testing.T) {
+	brokerConfigsHidden := withNoAuth(model.ConfigBrokersPath)
+
+	runIfDownTests(t, []ifDownTest{
+		{
+			name: "its registration", change: withNoAuth(model.BrokerIDPath(3)), stop: []int32{3},
+			wantVerdict: "unknown", wantReason: "whether broker 3 is up",
+		},
+		{
+			name: "a topic that it may hold", change: withNoAuth(model.TopicPath("t")), stop: []int32{9},
+			wantVerdict: "unknown", wantReason: "whether it has replicas",
+		},
+		{
+			name: "a partition's state", change: withNoAuth(statePath("t-0")), stop: []int32{3},
+			wantVerdict: "unknown", wantReason: "cannot tell",
+		},
+		{
+			name: "one broker's configs", change: withNoAuth(model.BrokerConfigPath(1)), stop: []int32{3},
+			wantVerdict: "unknown", wantReason: "min.insync.replicas is unknown",
+		},
+		{
+			name:   "all configs, and none given",
+			change: allOf(brokerConfigsHidden, withoutStaticConfigs), stop: []int32{3},
+			wantVerdict: "unknown", wantReason: "min.insync.replicas is unknown",
+		},
+		{
+			name: "all configs, but given with --override", change: brokerConfigsHidden, stop: []int32{3},
+			wantVerdict: "safe", wantReason: "will keep a leader",
+		},
+	})
+}
+
+func TestIfDownReportsObstaclesInDualWrite(t *testing.T) {
+	runIfDownTests(t, []ifDownTest{
+		{
+			name: "no such broker", change: inDualWrite, stop: []int32{9},
+			wantVerdict: "unknown", wantReason: "whether there is a broker 9",
+		},
+		{
+			name:   "a topic keeps changing",
+			change: allOf(inDualWrite, withUnstable(model.TopicPath("t"))), stop: []int32{3},
+			wantVerdict: "unknown", wantReason: "try again",
+		},
+		{
+			name: "a state is unreadable", change: allOf(inDualWrite, withNoAuth(statePath("t-0"))), stop: []int32{3},
+			wantVerdict: "unknown", wantReason: "cannot tell",
+		},
+		{
+			name:   "only replica",
+			change: allOf(inDualWrite, withTopic("t", replicas(3), leader(3), isr(3))), stop: []int32{3},
+			wantVerdict: "unsafe", wantReason: "Waiting will not help",
+		},
+	})
+}
+
+// A controller won't change a state that has a later epoch than its own. So t-0 gets a new leader
+// here only if the simulation also replaces the controller.
+func TestSimulatedStopFailsOverOnlyIfControllerStops(t *testing.T) {
+	tests := []struct {
+		name        string
+		stop        int32
+		wantOffline []model.TopicPartition
+	}{
+		{"the controller", 1, nil},
+		{"another broker", 2, []model.TopicPartition{model.TP("t", 0)}},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			c := clusterWith(withState("t-0", leader(tt.stop), isr(1, 2, 3), controllerEpoch(2)))
+
+			diff, err := stopOnCopy(t.Context(), c.Snapshot, state.ClusterOf(c.Snapshot), []int32{tt.stop})
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			if diff.NoController != nil {
+				t.Errorf("got no controller: %v", diff.NoController)
+			}
+			if !slices.Equal(diff.Offline, tt.wantOffline) {
+				t.Errorf("got %v offline, want %v", diff.Offline, tt.wantOffline)
+			}
+		})
+	}
+}
+
+func TestOutageThatLeavesNoControllerIsUnsafe(t *testing.T) {
+	var outage Outage
+
+	outage.setVerdict(&whatif.Difference{NoController: errors.New("its start fails")})
+
+	wantEqual(t, "Safe", outage.Safe, false)
+	wantContains(t, outage.Reason, "its start fails")
+}
+
+func TestIfDownNamesClientsOfInternalTopic(t *testing.T) {
+	clientsByTopic := map[string]string{
+		model.GroupMetadataTopic:    "all consumer groups",
+		model.TransactionStateTopic: "all transactional producers",
+	}
+	for topic, clients := range clientsByTopic {
+		t.Run(topic, func(t *testing.T) {
+			c := clusterWith(withTopic(topic, replicas(3), leader(3), isr(3)))
+			wantInOrder(t, stopVerdict(t, runRules(t, c.Snapshot), 3), "unsafe: ", clients)
+		})
+	}
+}
+
+// Whenever a broker stops, the controller tries to elect leaders for all offline partitions, even
+// those that aren't on that broker.
+func TestNoBrokerMayStopIfAnUnknownSettingCouldLoseRecords(t *testing.T) {
+	c := clusterWith(withTopic("v", replicas(4, 2), noLeader, isr(4)))
+	wantInOrder(t, stopVerdict(t, runRules(t, c.Snapshot), 3), "unknown: ", model.UncleanSetting)
+
+	c.setTopicConfig("v", model.UncleanSetting, "false")
+	wantPrefix(t, stopVerdict(t, runRules(t, c.Snapshot), 3), "safe: ")
+
+	c.setTopicConfig("v", model.UncleanSetting, "true")
+	wantPrefix(t, stopVerdict(t, runRules(t, c.Snapshot), 3), "unsafe: ")
+}
+
+// If querying the brokers for min.insync.replicas has just failed, --ask-brokers is no help.
+func TestIfDownDoesNotAdviseAskingAgain(t *testing.T) {
+	twoInSync := withState("t-0", leader(1), isr(1, 3))
+	changes := map[string]func(*cluster){
+		"the config is not in ZooKeeper":   twoInSync,
+		"one config znode is unreadable":   withNoAuth(model.BrokerConfigPath(1)),
+		"all config znodes are unreadable": allOf(withNoAuth(model.ConfigBrokersPath), twoInSync),
+	}
+	for name, change := range changes {
+		t.Run(name, func(t *testing.T) {
+			c := clusterWith(withoutStaticConfigs, change)
+			c.firewallBrokers(1, 2, 3)
+
+			verdict := stopVerdict(t, runRules(t, c.Snapshot), 3)
+
+			wantPrefix(t, verdict, "unknown: ")
+			wantAbsent(t, verdict, "--ask-brokers")
+		})
+	}
+}
+
 func ifDown(t *testing.T, c *cluster, id int32) (*Outage, error) {
 	t.Helper()
 	a := auditOf(t, c.Snapshot)
 	return (&Result{a, a.Check()}).IfDown(t.Context(), id)
-}
-
-func TestWhatKeepsABrokerFromBeingStopped(t *testing.T) {
-	const yes, no, unknown = "yes", "no", "unknown"
-	var (
-		noSettings  = func(c *cluster) { c.Config.Settings = nil }
-		hiddenState = refuse(model.TopicPartitionStatePath(model.TP("t", 0)))
-		lostID      = func(c *cluster) { c.put(model.TopicPath("u"), `{"version":1,"partitions":{"0":[2,3,1]}}`) }
-		timingOut   = func(c *cluster) { c.ask(2).Gaps = []state.Gap{{About: state.AboutOffsets, Why: state.TimedOut}} }
-		lostState   = func(c *cluster) {
-			c.Apply(model.Znode{Path: model.TopicPartitionStatePath(model.TP("u", 0)), Missing: true})
-		}
-		uncleanOn2 = inOrder(placedOn("4,2", model.NoLeader, "4"), func(c *cluster) {
-			c.set("brokers/<default>", model.UncleanSetting, "false")
-			c.set("brokers/2", model.UncleanSetting, "true")
-		})
-		topicChanges = func(c *cluster) { c.UnstablePaths = state.UnstablePaths{model.TopicPath("t")} }
-	)
-	for name, row := range map[string]struct {
-		change      func(*cluster)
-		brokers     []int32
-		answer, why string
-	}{
-		"nothing":                  {inOrder(), []int32{1}, yes, "will keep a leader"},
-		"they are all there are":   {inOrder(), []int32{1, 2, 3}, no, "no other broker is up"},
-		"there is no such broker":  {inOrder(), []int32{9}, unknown, "there is no broker 9"},
-		"a paste shows too little": {asPaste, []int32{3}, unknown, "the paste shows no obstacle"},
-		"a topic keeps changing":   {topicChanges, []int32{3}, unknown, "try again"},
-		"it is the only candidate": {placedOn("3,4", model.NoLeader, "3"), []int32{3}, no, "only broker 3 can lead"},
-
-		"its registration is persistent": {oldDamage[rules.BrokerZnodePersistent], []int32{3}, no, "the controller wouldn't notice"},
-		"another one is persistent":      {oldDamage[rules.BrokerZnodePersistent], []int32{2}, unknown, "is not tied to a session"},
-		"another broker times out":       {timingOut, []int32{3}, unknown, "whether broker 2 can take over"},
-		"a follower does not fetch":      {oldDamage[rules.FollowerNotFetching], []int32{1}, no, "are not replicating properly"},
-		"the next controller does harm":  {lostID, []int32{1}, no, "failover would do harm"},
-
-		"the next controller guesses a leader": {lostState, []int32{1}, no, "is missing records"},
-		"nobody knows whether it is needed":    {lostState, []int32{3}, no, "has lost the ISR"},
-		"the next controller elects uncleanly": {uncleanOn2, []int32{1}, unknown, "false on the next controller"},
-
-		"its registration is hidden":       {refuse(model.BrokerIDPath(3)), []int32{3}, unknown, "whether broker 3 is up"},
-		"it may have hidden replicas":      {refuse(model.TopicPath("t")), []int32{9}, unknown, "whether it has replicas"},
-		"a state is hidden":                {hiddenState, []int32{3}, unknown, "cannot tell"},
-		"one broker's settings are hidden": {refuse(model.BrokerConfigPath(1)), []int32{3}, unknown, "min.insync.replicas is unknown"},
-		"all are hidden, and not given":    {inOrder(refuse(model.ConfigBrokersPath), noSettings), []int32{3}, unknown, "min.insync.replicas is unknown"},
-		"all are hidden, but given":        {refuse(model.ConfigBrokersPath), []int32{3}, yes, "will keep a leader"},
-
-		"dual write, no such broker":         {inDualWrite, []int32{9}, unknown, "whether there is a broker 9"},
-		"dual write, a topic keeps changing": {inOrder(inDualWrite, topicChanges), []int32{3}, unknown, "try again"},
-		"dual write, a state is hidden":      {inOrder(inDualWrite, hiddenState), []int32{3}, unknown, "cannot tell"},
-		"dual write, an only replica":        {inOrder(inDualWrite, placedOn("3", 3, "3")), []int32{3}, no, "Waiting will not help"},
-	} {
-		c := healthy()
-		c.needing("1")
-		row.change(c)
-		o, err := judged(t, c.Snapshot).IfDown(t.Context(), row.brokers...)
-		answer, why := unknown, fmt.Sprint(err)
-		if err == nil {
-			answer = map[bool]string{true: yes, false: no}[o.Safe]
-			why = o.Reason
-		}
-		if answer != row.answer || !strings.Contains(why, row.why) {
-			t.Errorf("%s: %s: %s\nwant %s: %s", name, answer, why, row.answer, row.why)
-		}
-	}
-}
-
-// A controller changes no state that has a later epoch than its own, so only a successor can elect here.
-func TestAStopOnACopyFailsOverOnlyForTheController(t *testing.T) {
-	const controller, other, nextEpoch = 1, 2, 2
-	for stopped, offline := range map[int32]string{controller: "[]", other: "[t-0]"} {
-		c := healthy()
-		c.lead("t", stopped, nextEpoch, "1,2,3")
-		d, err := stopOnCopy(t.Context(), c.Snapshot, state.ClusterOf(c.Snapshot), []int32{stopped})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if d.NoController != nil || fmt.Sprint(d.Offline) != offline {
-			t.Errorf("without broker %d, %v are offline, want %s; %v", stopped, d.Offline, offline, d.NoController)
-		}
-	}
-}
-
-func TestAnOutageThatLeavesNoControllerIsNotSafe(t *testing.T) {
-	var o Outage
-	o.setVerdict(&whatif.Difference{NoController: errors.New("its start fails")})
-	if o.Safe || !strings.Contains(o.Reason, "its start fails") {
-		t.Errorf("%+v", o)
-	}
-}
-
-func TestAnOutageOfKafkasOwnTopicsNamesTheClients(t *testing.T) {
-	for topic, want := range map[string]string{model.GroupMetadataTopic: "all consumer groups", model.TransactionStateTopic: "all transactional producers"} {
-		c := healthy()
-		c.assign(topic, 3, `"0":[3]`)
-		c.lead(topic, 3, 1, "3")
-		if o, err := ifDown(t, c, 3); err != nil || o.Safe || !strings.Contains(o.Reason, want) {
-			t.Errorf("%s: %+v, %v", topic, o, err)
-		}
-	}
-}
-
-// Whenever a broker stops, the controller tries to elect leaders for all offline partitions.
-func TestNoBrokerMayStopIfAnUnknownSettingCouldLoseRecords(t *testing.T) {
-	c := healthy()
-	c.assign("v", 3, `"0":[4,2]`)
-	c.lead("v", model.NoLeader, 1, "4")
-	if o, err := ifDown(t, c, 3); err == nil || !strings.Contains(err.Error(), model.UncleanSetting) {
-		t.Errorf("without the setting: %+v, %v", o, err)
-	}
-	for value, safe := range map[string]bool{"false": true, "true": false} {
-		c.set("topics/v", model.UncleanSetting, value)
-		if o, err := ifDown(t, c, 3); err != nil || o.Safe != safe {
-			t.Errorf("with %s: %+v, %v", value, o, err)
-		}
-	}
-}
-
-func TestIfDownDoesNotAdviseAskingAgain(t *testing.T) {
-	for name, change := range map[string]func(*cluster){
-		"the setting is not in ZooKeeper": func(c *cluster) { c.lead("t", 1, 1, "1,3") },
-		"its znode is hidden":             refuse(model.BrokerConfigPath(1)),
-		"all znodes are hidden":           inOrder(refuse(model.ConfigBrokersPath), func(c *cluster) { c.lead("t", 1, 1, "1,3") }),
-	} {
-		c := healthy()
-		c.Config.Settings = nil
-		change(c)
-		for id := int32(1); id <= 3; id++ {
-			behindFirewall(c, id)
-		}
-		if _, err := ifDown(t, c, 3); err == nil || strings.Contains(err.Error(), "--ask-brokers") {
-			t.Errorf("%s: %v", name, err)
-		}
-	}
 }

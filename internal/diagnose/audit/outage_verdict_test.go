@@ -131,35 +131,6 @@ func TestIfDownWarnsOfLostOffsetsOnlyInTheirTopic(t *testing.T) {
 	}
 }
 
-func TestStopPreviewAddsOnlyWhatItsElectionsDontShow(t *testing.T) {
-	onlyReplica := placedOn("3", 3, "3")
-	for name, row := range map[string]struct {
-		change             func(*cluster)
-		objection, unknown string // how each begins, or "" if there must be none
-	}{
-		"the stop is safe":            {change: inOrder()},
-		"the elections show the harm": {change: onlyReplica},
-		"there is an obstacle too": {
-			change: inOrder(onlyReplica, oldDamage[rules.BrokerSilent]), objection: "another broker is already in trouble",
-		},
-		"a topic is unreadable": {
-			change:  inOrder(onlyReplica, refuse(model.TopicPartitionStatePath(model.TP("u", 0)))),
-			unknown: "some topics were skipped",
-		},
-		"no setting could elect a leader": {
-			change: inOrder(placedOn("3,4", 3, "3"), withoutSettings, withMinISR("u", "1")),
-		},
-		"the broker is down": {change: (*cluster).withoutBroker3, unknown: "broker 3 is not registered"},
-	} {
-		stop := previewStop(t, resultAfter(t, row.change), failure, 3).Stop
-
-		matches := func(got, want string) bool { return strings.HasPrefix(got, want) && (got == "") == (want == "") }
-		if !matches(stop.Objection, row.objection) || !matches(strings.Join(stop.Unknown, "; "), row.unknown) {
-			t.Errorf("%s: got %+v, want the objection %q and the caveat %q", name, stop, row.objection, row.unknown)
-		}
-	}
-}
-
 func TestIfDownDoubtsOnlyOtherBrokersThatKeepDeletedLogs(t *testing.T) {
 	r := resultAfter(t, func(c *cluster) {
 		c.beginDeletion()
