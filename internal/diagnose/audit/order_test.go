@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/cluster/paste"
 	"kstate/internal/config"
 	"kstate/model"
 )
@@ -61,15 +60,4 @@ func TestAReplacedMoveMeetsTheMinimum(t *testing.T) {
 	c.Znodes.Remove(model.BrokerIDPath(2))
 	_, text := why(t, c.Snapshot, model.PartitionSubject, "t-0")
 	says(t, text, "writes will be rejected until you add replicas", "--replicas 1 ")
-}
-
-func TestAPasteHasTheCaseOfALostDisk(t *testing.T) {
-	read, err := paste.Read(strings.NewReader("Topic: pay\tPartition: 0\tLeader: none\tReplicas: 1,2,3\tIsr: 3\n"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, explained := why(t, read.Snapshot, model.BrokerSubject, "3")
-	for _, text := range []string{explained, auditText(t, read.Snapshot)} {
-		says(t, text, "if broker 3 still has its data", "start broker 3", "If broker 3 has lost its disk", "do not start it yet")
-	}
 }

@@ -1,87 +1,187 @@
 package audit
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	"kstate/internal/cluster/paste"
+	"kstate/internal/cluster/state"
+	"kstate/model"
 )
 
-// spokenOfPaste is spoken for a topic t with these settings and partitions.
-func spokenOfPaste(t *testing.T, why, header string, partitions ...string) string {
+// These tests check the advice that kstate gives for pasted output of kafka-topics --describe. Such
+// output doesn't show which brokers are up, and older versions don't show reassignments.
+
+func mustParsePaste(t *testing.T, text string) *state.Snapshot {
 	t.Helper()
-	text := "Topic: t\t" + header + "\n"
-	for _, p := range partitions {
-		text += "\tTopic: t\t" + p + "\n"
-	}
 	result, err := paste.Read(strings.NewReader(text))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return spoken(t, auditOf(t, result.Snapshot), why)
+	return result.Snapshot
 }
 
-func TestAnExtraReplicaInAPasteMayBeAReassignment(t *testing.T) {
-	const header, settled = "PartitionCount: 2\tReplicationFactor: 2\tConfigs: ", "Partition: 0\tLeader: 3\tReplicas: 3,1\tIsr: 3,1"
-	const extra = "Partition: 1\tLeader: 1\tReplicas: 1,2,3\tIsr: 1,2"
-	for _, why := range []string{"", "topic t", "partition t-1"} {
-		says(t, spokenOfPaste(t, why, header, settled, extra), "reassignment", "Try: check whether a reassignment is running", "kstate reassign --list")
+// pastedTopic parses the description of a topic t. Each argument is a line without its "Topic: t".
+func pastedTopic(t *testing.T, header string, partitions ...string) *state.Snapshot {
+	t.Helper()
+	text := "Topic: t\t" + header + "\n"
+	for _, partition := range partitions {
+		text += "\tTopic: t\t" + partition + "\n"
 	}
-	for name, text := range map[string]string{
-		"one of the usual replicas": spokenOfPaste(t, "", header, settled, "Partition: 1\tLeader: 1\tReplicas: 1,3\tIsr: 1"),
-		"a tool that shows moves":   spokenOfPaste(t, "", "TopicId: SiX7TQJGmcLYK70KZR63Zg\t"+header, settled, extra),
-	} {
-		if strings.Contains(text, "running") || strings.Contains(text, "reassign --list") {
-			t.Errorf("%s:\n%s", name, text)
+	return mustParsePaste(t, text)
+}
+
+// pasteOf prints snap as kafka-topics --describe would, and parses that output. It returns nil if
+// there are no partitions.
+func pasteOf(snap *state.Snapshot) *state.Snapshot {
+	const (
+		topicFormat     = "Topic: %s\tPartitionCount: %d\tReplicationFactor: 2\tConfigs: %s\n"
+		partitionFormat = "\tTopic: %s\tPartition: %d\tLeader: %d\tReplicas: %s\tIsr: %s\n"
+	)
+	decoded := state.ClusterOf(snap)
+
+	var text strings.Builder
+	for topic := range decoded.View().Topics() {
+		configs := ""
+		if unclean := decoded.Setting(model.UncleanSetting, topic.Name, decoded.Controller().ID); unclean.Missing == nil {
+			configs = model.UncleanSetting + "=" + unclean.Value
 		}
-	}
-}
+		fmt.Fprintf(&text, topicFormat, topic.Name, topic.PartitionCount(), configs)
 
-func TestAPasteShowsAnUncleanElectionThatIsDue(t *testing.T) {
-	const header = "PartitionCount: 2\tReplicationFactor: 2\tConfigs: unclean.leader.election.enable="
-	partitions := []string{"Partition: 0\tLeader: 4\tReplicas: 1,4\tIsr: 4,1", "Partition: 1\tLeader: -1\tReplicas: 4,5\tIsr: 5"}
-	for _, why := range []string{"", "topic t", "partition t-1"} {
-		says(t, spokenOfPaste(t, why, header+"true", partitions...), "the next election will make broker 4 the leader of t-1", "in effect")
-		if text := spokenOfPaste(t, why, header+"false", partitions...); strings.Contains(text, "next election") {
-			t.Errorf("although it is off:\n%s", text)
-		}
-	}
-}
-
-func TestAPasteGetsThePreferredElection(t *testing.T) {
-	const header, command = "PartitionCount: 1\tReplicationFactor: 2\tConfigs: ", "kstate elect run --strategy preferred"
-	for _, why := range []string{"", "leadership", "topic t", "partition t-0"} {
-		says(t, spokenOfPaste(t, why, header, "Partition: 0\tLeader: 1\tReplicas: 2,1\tIsr: 1,2"), command)
-		if text := spokenOfPaste(t, why, header, "Partition: 0\tLeader: 1\tReplicas: 2,1\tIsr: 1"); strings.Contains(text, command) {
-			t.Errorf("although broker 2 is not in sync:\n%s", text)
-		}
-	}
-}
-
-func TestAPasteWithEmptyISRsGetsOnePlanWithTheElection(t *testing.T) {
-	const online = "Partition: 0\tLeader: 1\tReplicas: 1,2,3\tIsr: 1,2"
-	text := spokenOfPaste(t, "", "PartitionCount: 3\tConfigs:", online,
-		"Partition: 1\tLeader: -1\tReplicas: 3,4\tIsr: ", "Partition: 2\tLeader: -1\tReplicas: 4,5\tIsr: ")
-	says(t, text, "start brokers 3, 4 and 5", "elect the replica with the most records")
-	if n := strings.Count(text, "Try:"); n != 1 {
-		t.Errorf("%d plans:\n%s", n, text)
-	}
-	allUp := spokenOfPaste(t, "partition t-1", "PartitionCount: 2\tConfigs:", online, "Partition: 1\tLeader: -1\tReplicas: 1,2\tIsr: ")
-	says(t, allUp, "elect the replica with the most records")
-}
-
-func TestAPasteSaysWhatUnfinishedWorkWaitsFor(t *testing.T) {
-	const plain = "PartitionCount: 1\tConfigs:"
-	const marked = plain + "\tMarkedForDeletion: true"
-	const lacking = "Partition: 0\tLeader: 1\tReplicas: 3,1\tIsr: 1"
-	const moving = "\tAdding Replicas: 3\tRemoving Replicas: 1"
-	for _, why := range []string{"", "topic t"} {
-		for _, text := range []string{spokenOfPaste(t, why, marked, lacking), spokenOfPaste(t, why, plain, lacking+moving)} {
-			says(t, text, "is waiting for broker 3 if that broker is down", "start broker 3 if it is down")
-			if strings.Count(text, "waiting for broker 3") != 1 {
-				t.Errorf("the broker is not named once:\n%s", text)
+		for n, p := range topic.Partitions() {
+			leaderID := model.NoLeader
+			if p.IsOnline() {
+				leaderID = p.Leader()
 			}
+			fmt.Fprintf(&text, partitionFormat,
+				topic.Name, n, leaderID, model.JoinIDs(p.Assignment.Replicas), model.JoinIDs(p.ISR()))
 		}
-		says(t, spokenOfPaste(t, why, marked, lacking+",3"+moving), "is waiting for the reassignment of t-0")
 	}
+
+	result, err := paste.Read(strings.NewReader(text.String()))
+	if err != nil {
+		return nil
+	}
+	return result.Snapshot
+}
+
+func TestExtraReplicaInPasteMayBeReassignment(t *testing.T) {
+	const (
+		header       = "PartitionCount: 2\tReplicationFactor: 2\tConfigs: "
+		healthyLine  = "Partition: 0\tLeader: 3\tReplicas: 3,1\tIsr: 3,1"
+		extraReplica = "Partition: 1\tLeader: 1\tReplicas: 1,2,3\tIsr: 1,2"
+	)
+	for _, command := range []string{"audit", "why topic t", "why partition t-1"} {
+		t.Run(command, func(t *testing.T) {
+			text := commandText(t, pastedTopic(t, header, healthyLine, extraReplica), command)
+			wantInOrder(t, text, "reassignment", "Try: check whether a reassignment is running", "kstate reassign --list")
+		})
+	}
+
+	t.Run("the lagging replica is not an extra one", func(t *testing.T) {
+		snap := pastedTopic(t, header, healthyLine, "Partition: 1\tLeader: 1\tReplicas: 1,3\tIsr: 1")
+		wantAbsent(t, commandText(t, snap, "audit"), "running", "reassign --list")
+	})
+
+	t.Run("a tool that prints topic IDs would show a reassignment", func(t *testing.T) {
+		snap := pastedTopic(t, "TopicId: SiX7TQJGmcLYK70KZR63Zg\t"+header, healthyLine, extraReplica)
+		wantAbsent(t, commandText(t, snap, "audit"), "running", "reassign --list")
+	})
+}
+
+func TestPasteShowsPendingUncleanElection(t *testing.T) {
+	topicWithUnclean := func(t *testing.T, enabled string) *state.Snapshot {
+		return pastedTopic(t,
+			"PartitionCount: 2\tReplicationFactor: 2\tConfigs: unclean.leader.election.enable="+enabled,
+			"Partition: 0\tLeader: 4\tReplicas: 1,4\tIsr: 4,1", // so broker 4 is up
+			"Partition: 1\tLeader: -1\tReplicas: 4,5\tIsr: 5")
+	}
+
+	for _, command := range []string{"audit", "why topic t", "why partition t-1"} {
+		t.Run(command, func(t *testing.T) {
+			wantInOrder(t, commandText(t, topicWithUnclean(t, "true"), command),
+				"the next election will make broker 4 the leader of t-1", "in effect")
+			wantAbsent(t, commandText(t, topicWithUnclean(t, "false"), command), "next election")
+		})
+	}
+}
+
+func TestPasteGetsPreferredElectionIfReplicaIsInSync(t *testing.T) {
+	const header = "PartitionCount: 1\tReplicationFactor: 2\tConfigs: "
+	const election = "kstate elect run --strategy preferred"
+	inSync := pastedTopic(t, header, "Partition: 0\tLeader: 1\tReplicas: 2,1\tIsr: 1,2")
+	outOfSync := pastedTopic(t, header, "Partition: 0\tLeader: 1\tReplicas: 2,1\tIsr: 1")
+
+	for _, command := range []string{"audit", "why leadership", "why topic t", "why partition t-0"} {
+		t.Run(command, func(t *testing.T) {
+			wantContains(t, commandText(t, inSync, command), election)
+			wantAbsent(t, commandText(t, outOfSync, command), election)
+		})
+	}
+}
+
+func TestPasteWithEmptyISRsGetsOneRemedyEndingInElection(t *testing.T) {
+	const online = "Partition: 0\tLeader: 1\tReplicas: 1,2,3\tIsr: 1,2" // so brokers 1 and 2 are up
+
+	t.Run("the replicas may be down", func(t *testing.T) {
+		snap := pastedTopic(t, "PartitionCount: 3\tConfigs:",
+			online,
+			"Partition: 1\tLeader: -1\tReplicas: 3,4\tIsr: ",
+			"Partition: 2\tLeader: -1\tReplicas: 4,5\tIsr: ")
+
+		text := commandText(t, snap, "audit")
+		wantInOrder(t, text, "start brokers 3, 4 and 5", "elect the replica with the most records")
+		wantCount(t, text, "Try:", 1)
+	})
+
+	t.Run("the replicas are up", func(t *testing.T) {
+		snap := pastedTopic(t, "PartitionCount: 2\tConfigs:", online, "Partition: 1\tLeader: -1\tReplicas: 1,2\tIsr: ")
+
+		wantContains(t, whyText(t, snap, "partition t-1"), "elect the replica with the most records")
+	})
+}
+
+func TestPasteShowsWhatPendingWorkWaitsFor(t *testing.T) {
+	const (
+		header          = "PartitionCount: 1\tConfigs:"
+		marked          = "\tMarkedForDeletion: true"
+		broker3Lags     = "Partition: 0\tLeader: 1\tReplicas: 3,1\tIsr: 1"
+		allInSync       = "Partition: 0\tLeader: 1\tReplicas: 3,1\tIsr: 1,3"
+		movingToBroker3 = "\tAdding Replicas: 3\tRemoving Replicas: 1"
+	)
+	deletion := pastedTopic(t, header+marked, broker3Lags)
+	reassignment := pastedTopic(t, header, broker3Lags+movingToBroker3)
+	deletionDuringReassignment := pastedTopic(t, header+marked, allInSync+movingToBroker3)
+
+	for _, command := range []string{"audit", "why topic t"} {
+		t.Run(command, func(t *testing.T) {
+			for _, snap := range []*state.Snapshot{deletion, reassignment} {
+				text := commandText(t, snap, command)
+				wantInOrder(t, text, "is waiting for broker 3 if that broker is down", "start broker 3 if it is down")
+				wantCount(t, text, "waiting for broker 3", 1)
+			}
+			wantContains(t, commandText(t, deletionDuringReassignment, command), "is waiting for the reassignment of t-0")
+		})
+	}
+}
+
+func TestPasteAdviceCoversLostDisk(t *testing.T) {
+	snap := mustParsePaste(t, "Topic: pay\tPartition: 0\tLeader: none\tReplicas: 1,2,3\tIsr: 3\n")
+
+	for _, text := range []string{whyText(t, snap, "broker 3"), auditText(t, snap)} {
+		wantInOrder(t, text,
+			"if broker 3 still has its data", "start broker 3", "If broker 3 has lost its disk", "do not start it yet")
+	}
+}
+
+func TestPasteAdviceStartsBrokersInSafeOrder(t *testing.T) {
+	c := clusterWith(withBroker3Down)
+	wantContains(t, whyText(t, pasteOf(c.Snapshot), "broker 3"), "Try: start broker 3 if it is down\n")
+
+	// Now broker 3 would be elected uncleanly if it started before broker 4.
+	c.setTopic("payments", replicas(4, 3), noLeader, isr(4))
+	c.setTopicConfig("payments", model.UncleanSetting, "true")
+	wantInOrder(t, whyText(t, pasteOf(c.Snapshot), "broker 3"),
+		"if broker 4 still has its data", "1. start broker 4", "2. start broker 3", "do not start it yet")
 }

@@ -1,44 +1,16 @@
 package audit
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"kstate/engine"
-	"kstate/internal/cluster/paste"
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
-
-// pasteOf is what kstate makes of the cluster's kafka-topics --describe; nil if that has no partition.
-func pasteOf(snap *state.Snapshot) *state.Snapshot {
-	var text strings.Builder
-	s := state.ClusterOf(snap)
-	for t := range s.View().Topics() {
-		configs := ""
-		if own := s.Setting(model.UncleanSetting, t.Name, s.Controller().ID); own.Missing == nil {
-			configs = model.UncleanSetting + "=" + own.Value
-		}
-		fmt.Fprintf(&text, "Topic: %s\tPartitionCount: %d\tReplicationFactor: 2\tConfigs: %s\n", t.Name, t.PartitionCount(), configs)
-		for n, p := range t.Partitions() {
-			leader := model.NoLeader
-			if p.IsOnline() {
-				leader = p.Leader()
-			}
-			fmt.Fprintf(&text, "\tTopic: %s\tPartition: %d\tLeader: %d\tReplicas: %s\tIsr: %s\n",
-				t.Name, n, leader, model.JoinIDs(p.Assignment.Replicas), model.JoinIDs(p.ISR()))
-		}
-	}
-	result, err := paste.Read(strings.NewReader(text.String()))
-	if err != nil {
-		return nil
-	}
-	return result.Snapshot
-}
 
 // untestedAdvice is that of all findings, and of the causes of all subjects.
 func untestedAdvice(a *Audit, list []model.Finding) (all []model.Advice) {
@@ -93,19 +65,6 @@ func printedChanges(r *model.Remedy, s *state.Cluster) (list []model.Change) {
 		}
 	}
 	return list
-}
-
-func TestAPasteStartsBrokersInASafeOrder(t *testing.T) {
-	c := healthy()
-	c.withoutBroker3()
-	_, text := why(t, pasteOf(c.Snapshot), model.BrokerSubject, "3")
-	says(t, text, "Try: start broker 3 if it is down\n")
-
-	c.assign("payments", 3, `"0":[4,3]`)
-	c.lead("payments", model.NoLeader, 1, "4")
-	c.set("topics/payments", model.UncleanSetting, "true")
-	_, text = why(t, pasteOf(c.Snapshot), model.BrokerSubject, "3")
-	says(t, text, "if broker 4 still has its data", "1. start broker 4", "2. start broker 3", "do not start it yet")
 }
 
 func TestCancellingADeletionWarnsOfTheNextController(t *testing.T) {
