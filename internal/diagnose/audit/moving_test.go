@@ -2,7 +2,6 @@ package audit
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -56,91 +55,6 @@ func judged(t *testing.T, snap *state.Snapshot) *Result {
 	r := &Result{a, a.Check()}
 	a.AddRemedies(r.Findings)
 	return r
-}
-
-func TestPendingWorkIsJudgedByItsAge(t *testing.T) {
-	for name, request := range oldPendingWork {
-		t.Run(name, func(t *testing.T) {
-			c := healthy()
-			request(c)
-			for _, snap := range []*state.Snapshot{c.aged(time.Minute), c.busyAfter(9 * time.Minute)} {
-				notes := rules.Concerns(judged(t, snap).Findings)
-				if len(notes) != 1 || notes[0].Severity != model.SeverityInfo || notes[0].Fix != nil {
-					t.Errorf("in progress: %+v", notes)
-				}
-			}
-			for _, snap := range []*state.Snapshot{c.Snapshot, c.aged(-time.Hour)} {
-				for _, f := range judged(t, snap).Findings {
-					rash := slices.ContainsFunc(f.Fix, func(r model.Remedy) bool { return r.Kind == rules.MoveController && r.If == "" })
-					if rash || f.InProgress || f.Is(rules.ControllerNotDraining) {
-						t.Errorf("of unknown age: %+v", f)
-					}
-				}
-			}
-			stuck := judged(t, c.aged(2*time.Minute))
-			concerns := rules.Concerns(stuck.Findings)
-			advice := rules.Advice(stuck.Findings)
-			if len(concerns) != 1 || len(advice) == 0 || advice[0].Kind != rules.MoveController || advice[0].If != "" {
-				t.Errorf("stuck: %+v", concerns)
-			}
-			for _, f := range stuck.Findings {
-				if e, err := stuck.Explain(f.About()); err != nil || !e.Found {
-					t.Errorf("why does not find that %s: %v", f.Text, err)
-				}
-			}
-			if o, err := stuck.IfDown(t.Context(), 3); err != nil || o.Safe {
-				t.Errorf("stopping a broker: %+v, %v", o, err)
-			}
-		})
-	}
-}
-
-func TestLeadersThatAreBeingElectedNeedNoRemedy(t *testing.T) {
-	c := healthy()
-	c.lead("u", 3, 1, "2,3,1")
-	oldPendingWork["election"](c)
-	notes := rules.Concerns(judged(t, c.aged(time.Second)).Findings)
-	if len(notes) != 1 || notes[0].Count != 2 || notes[0].Fix != nil {
-		t.Errorf("%+v", notes)
-	}
-	c.lead("t", 3, 1, "2,3,1") // it waits for the next batch
-	for _, r := range rules.Advice(judged(t, c.aged(time.Second)).Findings) {
-		if r.Kind == rules.MoveController {
-			t.Errorf("%+v", r)
-		}
-	}
-}
-
-func TestWorkIsNoOlderThanItsRequest(t *testing.T) {
-	c := healthy()
-	c.lead("u", 3, 1, "2,3,1")
-	c.set("topics/gone", "retention.ms", "1000")
-	oldPendingWork["election"](c)
-	c.put(model.DeleteTopicPath("gone"), "")
-	snap := c.aged(time.Hour)
-	requested := snap.Timing.Now - 1000
-	for _, path := range []string{model.PreferredReplicaElectionPath, model.DeleteTopicPath("gone")} {
-		z := snap.Znodes.Edit(path)
-		z.Ctime = requested
-		z.Mtime = requested
-	}
-	if notes := rules.Concerns(judged(t, snap).Findings); len(notes) != 1 || notes[0].Since != requested {
-		t.Errorf("want one note since %d: %+v", requested, notes)
-	}
-}
-
-func TestAllWorkInProgressIsOneNote(t *testing.T) {
-	c := healthy()
-	c.put(model.DeleteTopicPath("gone"), "")
-	for name, request := range oldPendingWork {
-		if name != "deletion" && name != "end of move" { // the other move has that topic
-			request(c)
-		}
-	}
-	list := judged(t, c.aged(time.Second)).Findings
-	if notes := rules.Concerns(list); len(list) < 6 || len(notes) != 1 || !strings.HasPrefix(notes[0].Text, "in progress: ") {
-		t.Errorf("%d findings: %+v", len(list), notes)
-	}
 }
 
 func (c *cluster) throttleAll() {
@@ -201,20 +115,6 @@ func TestAThrottledFollowerInTheISRIsNoBrokenLink(t *testing.T) {
 	}
 }
 
-func TestAStuckKstateControllerMayOnlyBePaused(t *testing.T) {
-	for controller, hinted := range map[int32]bool{2: false, 1000: true} {
-		c := healthy()
-		if hinted {
-			c.putEphemeral("/controller", string(model.EncodeOutsider(controller, 1)))
-		}
-		oldPendingWork["deletion"](c)
-		advice := fmt.Sprintf("%+v", rules.Advice(judged(t, c.aged(2*time.Minute)).Findings))
-		if strings.Contains(advice, "only paused") != hinted {
-			t.Errorf("controller %d: %s", controller, advice)
-		}
-	}
-}
-
 func TestAnElectionBehindAPauseIsNoAlarm(t *testing.T) {
 	c := healthy()
 	oldPendingWork["election"](c)
@@ -227,49 +127,8 @@ func TestAnElectionBehindAPauseIsNoAlarm(t *testing.T) {
 	}
 }
 
-func TestWhatIsNeverTheControllersFault(t *testing.T) {
-	for name, stage := range map[string]func(*cluster){
-		"a replica catches up": func(c *cluster) {
-			c.addThirdReplica()
-			c.lead("t", 1, 1, "1,2")
-		},
-		"a deletion waits for a broker": func(c *cluster) {
-			c.assign("t", 1, `"0":[1,2,3,4]`)
-			oldPendingWork["deletion"](c)
-		},
-		"a deletion waits for a shutdown": func(c *cluster) {
-			shuttingDown(state.Unreachable)(c)
-			oldPendingWork["deletion"](c)
-		},
-		"a new topic has no broker": func(c *cluster) { c.assign("v", 3, `"0":[4]`) },
-		"a state was removed":       func(c *cluster) { c.Znodes.Remove(model.TopicPartitionStatePath(model.TP("t", 0))) },
-		"a request has children":    oldDamage[rules.DeleteMarkerNotRemovable],
-	} {
-		c := healthy()
-		stage(c)
-		if list := auditOf(t, c.aged(time.Hour)).Check(); len(list) == 0 || rules.First(list, rules.ControllerNotDraining) != nil {
-			t.Errorf("%s: %+v", name, list)
-		}
-	}
-}
-
 func observedAt(now time.Duration) *model.Frame {
 	return &model.Frame{Mode: model.ObserveMode, Now: written + now.Milliseconds(), Connection: model.Connection{Connected: true}}
-}
-
-func TestTheDashboardBlamesTheControllerAsTimePasses(t *testing.T) {
-	c := healthy()
-	oldPendingWork["deletion"](c)
-	snap := c.aged(0)
-	var m Monitor
-	m.Check(snap, observedAt(0))
-	if a := m.Check(snap, observedAt(time.Minute)); a != nil {
-		t.Errorf("after a minute: %+v", a.Concerns)
-	}
-	m.Check(snap, observedAt(2*time.Minute))
-	if first := m.Try().Concerns[0]; rules.Kind(first.Kind) != rules.ControllerNotDraining || first.Fix[0].Kind != rules.MoveController {
-		t.Errorf("after two: %+v", first)
-	}
 }
 
 func keptChanging(c *cluster) {

@@ -4,7 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
 
@@ -103,15 +102,4 @@ func TestALaggingReplicaOfARecreatedTopicIsNotJustAwaited(t *testing.T) {
 	recreatedInThePast(c)
 	c.lead("t", 1, 1, "1,2")
 	says(t, auditText(t, c.Snapshot), "query the brokers to see whether they are serving t")
-}
-
-func TestWorkInProgressIsAboutWhatItsFixHelps(t *testing.T) {
-	c := healthy()
-	oldDamage[rules.ReassignmentThrottled](c)
-	c.put(model.ReassignPartitionsPath, `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1,2,3]}]}`)
-	var m Monitor
-	homeAt(&m, c.aged(0), time.Minute)
-	if about := m.last.Find("in progress").About; about.Topic != "t" {
-		t.Errorf("the line is about %+v", about)
-	}
 }

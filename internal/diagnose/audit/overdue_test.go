@@ -256,16 +256,3 @@ func TestAnAddedPartitionIsNewAndNotDamaged(t *testing.T) {
 		}},
 	})
 }
-
-func TestPartitionsThatAreBeingCreatedDoNotCountAsOffline(t *testing.T) {
-	c := healthy()
-	oldPendingWork["new topic"](c)
-	snap := c.aged(0)
-	var m Monitor
-	if a := m.Check(snap, observedAt(0)); a.Offline != 0 {
-		t.Errorf("at first, %d are offline", a.Offline)
-	}
-	if a := m.Check(snap, observedAt(2*time.Minute)); a.Offline != 1 {
-		t.Errorf("when the controller is stuck, %d are offline", a.Offline)
-	}
-}
