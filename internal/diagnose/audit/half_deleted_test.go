@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -10,52 +11,72 @@ import (
 	"kstate/model"
 )
 
-// halfDeleted is a cluster in which the deletion of t has lost its marker while it waited for broker 3.
-func halfDeleted() *cluster {
-	c := healthy()
-	c.needing("1")
-	c.withoutBroker3()
-	c.lead("t", model.NoLeader, 1, "2")
-	return c
+// A topic is half deleted if someone removes its deletion request by hand while the deletion waits for
+// a dead broker. The live brokers have deleted their logs, so the dead one has the last copy. It loses
+// that copy if it starts as a follower of an empty leader. These tests check that the advice prevents
+// this. They build on healthyCluster (cluster_test.go), where broker 1 is the controller.
+
+// halfDeletedCluster returns a cluster in which t is half deleted, and broker 3 is down. ZooKeeper only
+// shows that t-0 has no leader although its in-sync replica is up.
+func halfDeletedCluster() *cluster {
+	return clusterWith(withStaticMinISR(1), withBroker3Down, withState("t-0", noLeader, isr(2)))
 }
 
-func (c *cluster) withoutLogsOfT() {
-	delete(c.ask(1).Logs, "t")
-	delete(c.ask(2).Logs, "t")
+func withLogsOfTDeleted(c *cluster) { c.deleteLogs("t", 1, 2) }
+
+func withT0DroppedFromMetadata(c *cluster) {
+	c.Brokers.Disputes = []state.ReportedPartition{{Observed: observedT0, Missing: true}}
 }
 
 func TestHalfDeletedTopicGetsAdviceThatKeepsTheLastCopy(t *testing.T) {
-	allowUnclean := func(c *cluster) { c.set("topics/t", model.UncleanSetting, "true") }
-	for name, test := range map[string]struct {
-		change func(*cluster)
-		first  []string
-		risky  bool // a bare start or move
+	tests := []struct {
+		name      string
+		change    func(*cluster)
+		wantFirst []string // in the first remedy, in order
+		wantRisky bool     // whether just starting the broker or moving the controller warns of lost records
 	}{
-		"brokers were not queried": {inOrder(), []string{"query the brokers", "--ask-brokers"}, true},
-		"the logs are gone":        {(*cluster).withoutLogsOfT, []string{"--cancel --topic t --ask-brokers", "start broker 3"}, true},
-		"broker 3 was last in sync": {func(c *cluster) {
-			c.lead("t", model.NoLeader, 1, "3")
-			c.withoutLogsOfT()
-			c.Brokers.Disputes = []state.ReportedPartition{{Observed: observedT0, Missing: true}}
-		}, []string{"--cancel", "start broker 3"}, true},
-		"unclean election is enabled": {inOrder((*cluster).withoutLogsOfT, allowUnclean), []string{model.UncleanSetting, "--cancel", "start broker 3"}, true},
-		"the logs are there":          {func(c *cluster) { c.ask(2) }, []string{"controller move"}, false},
-	} {
-		t.Run(name, func(t *testing.T) {
-			c := halfDeleted()
-			test.change(c)
-			a := auditOf(t, c.Snapshot)
-			findings := a.Check()
-			a.AddRemedies(findings)
-			advice := rules.Advice(findings)
-			says(t, advice[0].Text(""), test.first...)
-			if advice[0].Harm != model.Harmless {
-				t.Errorf("the first remedy does harm: %s", advice[0].Text(""))
-			}
-			for _, r := range advice {
-				isBare := r.Kind == rules.StartBroker || r.Kind == rules.MoveController
-				if isBare && (r.Harm >= model.LosesRecords) != test.risky {
-					t.Errorf("the price is wrong: %s", r.Text(""))
+		{
+			name:      "brokers were not queried",
+			change:    noChange,
+			wantFirst: []string{"query the brokers", "--ask-brokers"},
+			wantRisky: true,
+		},
+		{
+			name:      "the logs are gone",
+			change:    withLogsOfTDeleted,
+			wantFirst: []string{"--cancel --topic t --ask-brokers", "start broker 3"},
+			wantRisky: true,
+		},
+		{
+			name:      "broker 3 was last in sync",
+			change:    allOf(withState("t-0", noLeader, isr(3)), withLogsOfTDeleted, withT0DroppedFromMetadata),
+			wantFirst: []string{"--cancel", "start broker 3"},
+			wantRisky: true,
+		},
+		{
+			name:      "unclean election is enabled",
+			change:    allOf(withLogsOfTDeleted, withUncleanElection("t")),
+			wantFirst: []string{model.UncleanSetting, "--cancel", "start broker 3"},
+			wantRisky: true,
+		},
+		{
+			name:      "the logs are still there",
+			change:    withBrokersQueried,
+			wantFirst: []string{"controller move"},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			c := halfDeletedCluster()
+			tt.change(c)
+
+			remedies := remediesFor(t, c.Snapshot)
+
+			wantInOrder(t, remedies[0].Text(""), tt.wantFirst...)
+			wantEqual(t, "harm of the first remedy", remedies[0].Harm, model.Harmless)
+			for _, remedy := range remedies {
+				if remedy.Kind == rules.StartBroker || remedy.Kind == rules.MoveController {
+					wantEqual(t, remedy.Do+" loses records", remedy.Harm >= model.LosesRecords, tt.wantRisky)
 				}
 			}
 		})
@@ -63,84 +84,108 @@ func TestHalfDeletedTopicGetsAdviceThatKeepsTheLastCopy(t *testing.T) {
 }
 
 func TestHalfDeletedTopicWithTwoBrokersDownIsSavedBeforeEitherStarts(t *testing.T) {
-	c := halfDeleted()
-	c.withoutLogsOfT()
-	c.Apply(model.Znode{Path: model.BrokerIDPath(2), Missing: true})
-	c.lead("u", 1, 1, "1")
-	c.Brokers.Disputes = []state.ReportedPartition{{Observed: observedT0, Missing: true}}
+	c := halfDeletedCluster()
+	withLogsOfTDeleted(c)
+	withT0DroppedFromMetadata(c)
+	c.removeBrokers(2)
+	c.setState("u-0", leader(1), isr(1))
 
-	a := auditOf(t, c.Snapshot)
-	findings := a.Check()
-	a.AddRemedies(findings)
+	first := firstRemedy(t, c.Snapshot).Text("")
 
-	first := rules.Advice(findings)[0].Text("")
-	says(t, first, "--cancel --topic t --ask-brokers", "start broker", "save a copy of their logs before you start one")
-	says(t, first, "records from t-0 will be lost if the new leader deleted its logs")
-	if strings.Count(first, "--cancel") != 1 {
-		t.Errorf("the deletion is cancelled more than once: %s", first)
-	}
+	wantInOrder(t, first,
+		"--cancel --topic t --ask-brokers", "start broker", "save a copy of their logs before you start one")
+	wantContains(t, first, "records from t-0 will be lost if the new leader deleted its logs")
+	wantCount(t, first, "--cancel", 1)
 }
 
-func TestIfDownDoubtsTheFailoverBesideAHalfDeletedTopic(t *testing.T) {
-	const controller = 1
-	for name, test := range map[string]struct {
-		change func(*cluster)
-		stops  int32
-		want   string
+// A new controller would elect the in-sync replica, which may have deleted its log.
+func TestIfDownWarnsOfFailoverWhileTopicIsHalfDeleted(t *testing.T) {
+	const controller, brokerWithoutReplicas = 1, 4
+	tests := []struct {
+		name       string
+		change     func(*cluster)
+		stop       int32
+		wantReason string
 	}{
-		"the controller":      {inOrder(), controller, "lose records: t-0 if a request to delete t was removed by hand (see kstate audit --ask-brokers)"},
-		"the logs are gone":   {(*cluster).withoutLogsOfT, controller, "lose records: t-0"},
-		"the logs are there":  {func(c *cluster) { c.ask(2) }, controller, "will keep a leader"},
-		"another broker":      {inOrder(), 4, "will keep a leader"},
-		"a recreated topic v": {func(c *cluster) { c.assign("v", 3, `"0":[2]`) }, controller, "or if v was removed by hand and recreated"},
-	} {
-		c := halfDeleted()
-		c.putEphemeral(model.BrokerIDPath(4), registration(4))
-		c.lead("u", 2, 1, "2,1")
-		test.change(c)
-		o, err := judged(t, c.Snapshot).IfDown(t.Context(), test.stops)
-		if err != nil || !strings.Contains(o.Reason, test.want) || o.Safe != (len(o.Lost) == 0) {
-			t.Errorf("%s: %+v, %v", name, o, err)
-		}
+		{
+			name: "brokers were not queried", change: noChange, stop: controller,
+			wantReason: "lose records: t-0 if a request to delete t was removed by hand (see kstate audit --ask-brokers)",
+		},
+		{name: "the logs are gone", change: withLogsOfTDeleted, stop: controller, wantReason: "lose records: t-0"},
+		{name: "the logs are there", change: withBrokersQueried, stop: controller, wantReason: "will keep a leader"},
+		{name: "another broker stops", change: noChange, stop: brokerWithoutReplicas, wantReason: "will keep a leader"},
+		{
+			name: "another topic has no state", change: withReplicas("v", replicas(2)), stop: controller,
+			wantReason: "or if v was removed by hand and recreated",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			c := halfDeletedCluster()
+			c.addBroker(brokerWithoutReplicas)
+			tt.change(c)
+
+			outage, err := runAudit(t, c.Snapshot).IfDown(t.Context(), tt.stop)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			wantContains(t, outage.Reason, tt.wantReason)
+			if outage.Safe != (len(outage.Lost) == 0) {
+				t.Errorf("got Safe=%t with the losses %v, want it safe exactly if there are none", outage.Safe, outage.Lost)
+			}
+		})
 	}
 }
 
-func TestMovingAStuckControllerBesideANewTopicQueriesTheBrokersFirst(t *testing.T) {
-	c := healthy()
-	oldPendingWork["new topic"](c)
-	says(t, auditText(t, c.aged(2*time.Minute)), "DATA LOSS: records from v-0 will be lost if v was removed by hand and recreated",
-		"1. query the brokers", "2. move the controller")
-	c.ask(1)
-	for _, b := range c.Brokers.Brokers {
-		delete(b.Logs, "v")
-	}
-	if text := auditText(t, c.aged(2*time.Minute)); strings.Contains(text, "DATA LOSS") || !strings.Contains(text, "Fix: move the controller") {
-		t.Error(text)
-	}
+// A topic without states may be new, or may replace one that was removed by hand and still has logs.
+func TestBrokersAreQueriedBeforeMovingControllerStuckOnNewTopic(t *testing.T) {
+	c := clusterWith(withNewTopicV)
+	wantInOrder(t, auditText(t, c.snapshotAfter(2*time.Minute)),
+		"DATA LOSS: records from v-0 will be lost if v was removed by hand and recreated",
+		"1. query the brokers",
+		"2. move the controller")
+
+	c.queryBrokers() // none has a log for v
+	text := auditText(t, c.snapshotAfter(2*time.Minute))
+	wantContains(t, text, "Fix: move the controller")
+	wantAbsent(t, text, "DATA LOSS")
 }
 
+// Once a new controller has elected a leader, only a dashboard that saw the request knows of the risk.
 func TestDashboardRemembersAnUnfinishedDeletion(t *testing.T) {
-	for _, wasDeleting := range []bool{true, false} {
-		var m Monitor
-		c := halfDeleted()
-		if wasDeleting {
-			c.put(model.DeleteTopicPath("t"), "")
-			concernAt(&m, c, 0, rules.UnfinishedDeletion)
-			c.Snapshot = c.Fork()
-			c.Znodes.Remove(model.DeleteTopicPath("t"))
-		}
-		c.put(model.ControllerEpochPath, "2")
-		c.lead("t", 2, 2, "2")
-		x := concernAt(&m, c, time.Minute, rules.UnfinishedDeletion)
-		if strings.Contains(x.Text, "broker 3 may still have the records") != wasDeleting {
-			t.Errorf("after a deletion: %t: %+v", wasDeleting, x)
-		}
-		for concern := range m.Try().All {
-			for _, fix := range concern.Fix {
-				if do := actionsOf(&fix.Remedy); strings.Contains(do, "start [3]") && strings.HasPrefix(do, "save-logs [3]") != wasDeleting {
-					t.Errorf("after a deletion: %t: %s", wasDeleting, do)
+	for _, sawRequest := range []bool{true, false} {
+		t.Run(fmt.Sprint("sawRequest=", sawRequest), func(t *testing.T) {
+			var m Monitor
+			c := halfDeletedCluster()
+			if sawRequest {
+				c.requestDeletion("t")
+				updateMonitor(&m, c, 0)
+				c.Znodes.Remove(model.DeleteTopicPath("t"))
+			}
+
+			c.put(model.ControllerEpochPath, "2")
+			c.setState("t-0", leader(2), isr(2), controllerEpoch(2))
+			updateMonitor(&m, c, time.Minute)
+
+			concern := concernOfKind(&m, rules.UnfinishedDeletion)
+			wantContainsIf(t, sawRequest, concern.Text, "broker 3 may still have the records")
+			for concern := range m.Try().All {
+				for _, fix := range concern.Fix {
+					if actions := actionsOf(&fix.Remedy); strings.Contains(actions, "start [3]") {
+						wantEqual(t, actions+": saves the logs first", strings.HasPrefix(actions, "save-logs [3]"), sawRequest)
+					}
 				}
 			}
-		}
+		})
 	}
+}
+
+// halfDeleted is a cluster in which the deletion of t has lost its marker while it waited for broker 3.
+func halfDeleted() *cluster {
+	c := healthy()
+	c.needing("1")
+	c.withoutBroker3()
+	c.lead("t", model.NoLeader, 1, "2")
+	return c
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
@@ -109,17 +108,6 @@ func TestAStandstillWithAnotherCauseBlamesNoLink(t *testing.T) {
 			t.Errorf("%s: %s", name, f.Text)
 		}
 	}
-}
-
-// concernAt lets a monitor look at a cluster. It is zero if there is none of this kind.
-func concernAt(m *Monitor, c *cluster, at time.Duration, kind rules.Kind) model.Concern {
-	m.Check(c.Fork(), &model.Frame{Now: at.Milliseconds(), View: state.ClusterOf(c.Snapshot).View()})
-	for x := range m.last.All {
-		if rules.Kind(x.Kind) == kind {
-			return *x
-		}
-	}
-	return model.Concern{}
 }
 
 // Broker 3 was elected uncleanly, and went down before the others had followed it.
