@@ -10,140 +10,187 @@ import (
 	"kstate/model"
 )
 
-// answerOf puts the results of IfDown into one line, such as "unsafe: no other broker is up".
-func answerOf(o *Outage, err error) string {
-	switch {
-	case err != nil:
-		return "unknown: " + err.Error()
-	case o.Safe:
-		return "safe: " + o.Reason
-	}
-	return "unsafe: " + o.Reason
-}
+// These tests check which problems kstate check --if-down holds against a stop, and what else its
+// result tells a script. resultAfter applies a change to healthyCluster (cluster_test.go), where
+// brokers 1 to 3 all hold t-0 and u-0, with min.insync.replicas=1 and no unclean elections.
 
-func withoutSettings(c *cluster) { c.Config.Settings = nil }
-
-func TestIfDownWeighsOnlyWhatTheStopChanges(t *testing.T) {
+func TestIfDownConsidersOnlyWhatTheStopChanges(t *testing.T) {
 	const safe = "safe: every online partition will keep a leader and enough in-sync replicas"
-	notOnBroker3 := placedOn("1,2", 1, "1,2")
-	stateOfT := model.TopicPartitionStatePath(model.TP("t", 0))
+	notOnBroker3 := withTopic("t", replicas(1, 2), leader(1), isr(1, 2))
+	onlyOnBroker3 := withTopic("t", replicas(3), leader(3), isr(3))
+	belowMinISRElsewhere := allOf(withTopic("t", replicas(1, 2), leader(1), isr(1)), withMinISR("t", "2"))
 
-	for name, row := range map[string]struct {
-		change  func(*cluster)
-		brokers []int32
-		want    string // how the answer begins
+	tests := []struct {
+		name       string
+		change     func(*cluster)
+		stop       []int32
+		wantPrefix string
 	}{
-		"it is down already": {change: (*cluster).withoutBroker3, brokers: []int32{3}, want: "safe: broker 3 is already down"},
-		"both are down already": {
-			change:  inOrder((*cluster).withoutBroker3, placedOn("1,4", 1, "1")),
-			brokers: []int32{3, 4}, want: "safe: they are already down",
+		// The broker is already down.
+		{
+			name: "one broker is down", change: withBroker3Down, stop: []int32{3},
+			wantPrefix: "safe: broker 3 is already down",
+		},
+		{
+			name: "both brokers are down", stop: []int32{3, 4},
+			change:     allOf(withBroker3Down, withTopic("t", replicas(1, 4), leader(1), isr(1))),
+			wantPrefix: "safe: they are already down",
 		},
 
-		"it is the silent broker":      {change: oldDamage[rules.BrokerSilent], brokers: []int32{2}, want: safe},
-		"it is the stalled follower":   {change: oldDamage[rules.FollowerNotFetching], brokers: []int32{3}, want: safe},
-		"it is the leader that fails":  {change: oldDamage[rules.LeaderNotServing], brokers: []int32{1}, want: safe},
-		"another broker is silent":     {change: oldDamage[rules.BrokerSilent], brokers: []int32{3}, want: "unsafe: another broker is already in trouble"},
-		"another leader doesn't serve": {change: oldDamage[rules.LeaderNotServing], brokers: []int32{3}, want: "unsafe: ZooKeeper does not show"},
-
-		"a state elsewhere keeps changing": {change: inOrder(notOnBroker3, withUnstable(stateOfT)), brokers: []int32{3}, want: safe},
-		"an assignment elsewhere keeps changing": {
-			change: inOrder(notOnBroker3, withUnstable(model.TopicPath("t"))), brokers: []int32{3}, want: "unknown: ",
+		// A broker in trouble may stop, but the others may not.
+		{name: "it is the silent broker", change: withSilentBroker(2), stop: []int32{2}, wantPrefix: safe},
+		{
+			name: "it is the stalled follower", change: damage[rules.FollowerNotFetching], stop: []int32{3},
+			wantPrefix: safe,
 		},
-		"the harm is certain, and a setting unknown": {
-			change:  inOrder(placedOn("3", 3, "3"), withoutSettings, refuse(model.ConfigBrokersPath)),
-			brokers: []int32{3}, want: "unsafe: 1 partition would go offline",
+		{name: "it is the failing leader", change: withLeaderRejectingT0, stop: []int32{1}, wantPrefix: safe},
+		{
+			name: "another broker is silent", change: withSilentBroker(2), stop: []int32{3},
+			wantPrefix: "unsafe: another broker is already in trouble",
 		},
-		"no setting could end an outage": {
-			change: inOrder(placedOn("4,5", model.NoLeader, "4"), withoutSettings), brokers: []int32{3}, want: safe,
-		},
-		"a partition is below the minimum already": {
-			change:  inOrder(placedOn("1,2", 1, "1"), withMinISR("t", "2")),
-			brokers: []int32{3}, want: safe + ", except for 1 partition already below the minimum",
+		{
+			name: "another leader is failing", change: withLeaderRejectingT0, stop: []int32{3},
+			wantPrefix: "unsafe: ZooKeeper does not show",
 		},
 
-		"a paste shows harm": {
-			change: inOrder(asPaste, placedOn("3", 3, "3")), brokers: []int32{3}, want: "unsafe: 1 partition would go offline",
+		// Missing knowledge matters only if it could change the verdict.
+		{
+			name: "a state elsewhere keeps changing", stop: []int32{3},
+			change:     allOf(notOnBroker3, withUnstable(statePath("t-0"))),
+			wantPrefix: safe,
 		},
-		"dual write, it has no replica": {
-			change:  inOrder(inDualWrite, func(c *cluster) { c.putEphemeral(model.BrokerIDPath(4), registration(4)) }),
-			brokers: []int32{4}, want: safe,
+		{
+			name: "an assignment elsewhere keeps changing", stop: []int32{3},
+			change:     allOf(notOnBroker3, withUnstable(model.TopicPath("t"))),
+			wantPrefix: "unknown: ",
 		},
-		"dual write, it runs in KRaft mode": {change: inOrder(inDualWrite, placedOn("1,4", 1, "1,4")), brokers: []int32{4}, want: safe},
-		"dual write, another ISR is too small": {
-			change: inOrder(inDualWrite, placedOn("1,2", 1, "1"), withMinISR("t", "2")), brokers: []int32{3}, want: safe,
+		{
+			name: "the harm is certain despite unknown configs", stop: []int32{3},
+			change:     allOf(onlyOnBroker3, withoutStaticConfigs, withNoAuth(model.ConfigBrokersPath)),
+			wantPrefix: "unsafe: 1 partition would go offline",
 		},
-		"dual write, its only replica is being deleted": {
-			change:  inOrder(inDualWrite, placedOn("3", 3, "3"), func(c *cluster) { c.put(model.DeleteTopicPath("t"), "") }),
-			brokers: []int32{3}, want: safe,
+		{
+			name: "pasted output shows the harm", stop: []int32{3},
+			change:     allOf(asPaste, onlyOnBroker3),
+			wantPrefix: "unsafe: 1 partition would go offline",
 		},
-		"dual write, its partition is offline already": {
-			change: inOrder(inDualWrite, placedOn("4", model.NoLeader, "4")), brokers: []int32{4}, want: safe,
+		{
+			name: "no config could elect a leader for an offline partition", stop: []int32{3},
+			change:     allOf(withTopic("t", replicas(4, 5), noLeader, isr(4)), withoutStaticConfigs),
+			wantPrefix: safe,
 		},
-	} {
-		got := answerOf(resultAfter(t, row.change).IfDown(t.Context(), row.brokers...))
-		if !strings.HasPrefix(got, row.want) {
-			t.Errorf("%s: got %q, want %q", name, got, row.want)
-		}
+
+		// A problem that the stop doesn't affect is only mentioned.
+		{
+			name: "another partition is below min ISR", change: belowMinISRElsewhere, stop: []int32{3},
+			wantPrefix: safe + ", except for 1 partition already below the minimum",
+		},
+
+		// The same holds under a KRaft controller.
+		{
+			name: "dual-write, it has no replica", stop: []int32{4},
+			change:     allOf(inDualWrite, withBroker(4)),
+			wantPrefix: safe,
+		},
+		{
+			name: "dual-write, it runs in KRaft mode", stop: []int32{4},
+			change:     allOf(inDualWrite, withTopic("t", replicas(1, 4), leader(1), isr(1, 4))),
+			wantPrefix: safe,
+		},
+		{
+			name: "dual-write, another partition is below min ISR", stop: []int32{3},
+			change:     allOf(inDualWrite, belowMinISRElsewhere),
+			wantPrefix: safe,
+		},
+		{
+			name: "dual-write, its only replica is being deleted", stop: []int32{3},
+			change:     allOf(inDualWrite, onlyOnBroker3, withDeletionOf("t")),
+			wantPrefix: safe,
+		},
+		{
+			name: "dual-write, its partition is already offline", stop: []int32{4},
+			change:     allOf(inDualWrite, withTopic("t", replicas(4), noLeader, isr(4))),
+			wantPrefix: safe,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			wantPrefix(t, stopVerdict(t, resultAfter(t, tt.change), tt.stop...), tt.wantPrefix)
+		})
 	}
 }
 
 // A script that waits for a safe verdict gives up if Outage.Never lists a partition.
 func TestIfDownSaysWhetherWaitingHelps(t *testing.T) {
-	for name, row := range map[string]struct {
+	tests := []struct {
+		name   string
 		change func(*cluster)
-		want   string // why waiting won't help, or "" if it will
+		want   string // why waiting won't make it safe to stop broker 3, or "" if it will
 	}{
-		"a follower can catch up":       {change: placedOn("3,1", 3, "3")},
-		"enough followers can catch up": {change: inOrder(placedOn("1,2,3", 1, "1,3"), withMinISR("t", "2"))},
-		"there is no other replica":     {change: placedOn("3", 3, "3"), want: "no other broker has a replica of t-0"},
-		"there are too few other replicas": {
-			change: withMinISR("t", "3"), want: "the other brokers have fewer replicas than min.insync.replicas for t-0",
+		{name: "a follower can catch up", change: withTopic("t", replicas(3, 1), leader(3), isr(3))},
+		{
+			name:   "enough followers can catch up",
+			change: allOf(withState("t-0", leader(1), isr(1, 3)), withMinISR("t", "2")),
 		},
-	} {
-		o, err := resultAfter(t, row.change).IfDown(t.Context(), 3)
-		if err != nil || o.Safe {
-			t.Fatalf("%s: got %q, want unsafe", name, answerOf(o, err))
-		}
+		{
+			name:   "there is no other replica",
+			change: withTopic("t", replicas(3), leader(3), isr(3)),
+			want:   "no other broker has a replica of t-0",
+		},
+		{
+			name:   "there are too few other replicas",
+			change: withMinISR("t", "3"),
+			want:   "the other brokers have fewer replicas than min.insync.replicas for t-0",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			outage, err := resultAfter(t, tt.change).IfDown(t.Context(), 3)
+			if err != nil || outage.Safe {
+				t.Fatalf("got %q, want unsafe", formatVerdict(outage, err))
+			}
 
-		_, got, isHopeless := strings.Cut(o.Reason, "Waiting will not help: ")
-		if got != row.want || slices.Contains(o.Never, "t-0") != isHopeless {
-			t.Errorf("%s: got %q for %q, want %q", name, got, o.Never, row.want)
-		}
+			_, reason, isHopeless := strings.Cut(outage.Reason, "Waiting will not help: ")
+			wantEqual(t, "why waiting won't help", reason, tt.want)
+			wantEqual(t, "Never lists t-0", slices.Contains(outage.Never, "t-0"), isHopeless)
+		})
 	}
 }
 
 func TestIfDownWarnsOfLostOffsetsOnlyInTheirTopic(t *testing.T) {
-	for topic, want := range map[string][]string{
-		model.GroupMetadataTopic: {rules.IfDamaged(model.GroupMetadataTopic)},
-		"v":                      nil,
-	} {
-		r := resultAfter(t, func(c *cluster) {
-			c.assign(topic, 3, `"0":[3,1]`)
-			c.lead(topic, 3, 1, "3")
-			withUncleanElection(topic)(c)
+	tests := []struct {
+		topic       string // loses records to an unclean election when broker 3 stops
+		wantClients []string
+	}{
+		{model.GroupMetadataTopic, []string{rules.IfDamaged(model.GroupMetadataTopic)}},
+		{"v", nil},
+	}
+	for _, tt := range tests {
+		t.Run(tt.topic, func(t *testing.T) {
+			change := allOf(withTopic(tt.topic, replicas(3, 1), leader(3), isr(3)), withUncleanElection(tt.topic))
+
+			outage, err := resultAfter(t, change).IfDown(t.Context(), 3)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			wantEqual(t, "partitions that lose records", len(outage.Lost), 1)
+			if !slices.Equal(outage.Clients, tt.wantClients) {
+				t.Errorf("got the effects on clients %q, want %q", outage.Clients, tt.wantClients)
+			}
 		})
-
-		o, err := r.IfDown(t.Context(), 3)
-
-		if err != nil || len(o.Lost) != 1 || !slices.Equal(o.Clients, want) {
-			t.Errorf("%s: got %+v and the error %v, want a loss with the effects %q", topic, o, err, want)
-		}
 	}
 }
 
-func TestIfDownDoubtsOnlyOtherBrokersThatKeepDeletedLogs(t *testing.T) {
-	r := resultAfter(t, func(c *cluster) {
-		c.beginDeletion()
-		c.deletedOn(1, 2)
-		c.Snapshot = c.busyAfter(10 * time.Minute)
-	})
+// A broker that hasn't deleted its logs after ten minutes may be broken. It may stop, but no other may
+// rely on it.
+func TestIfDownIsUnknownWhileAnotherBrokerKeepsDeletedLogs(t *testing.T) {
+	c := clusterWith(withStaticMinISR(1), withDeletionBegun)
+	c.deleteLogs("t", 1, 2)
 
-	for broker, want := range map[int32]string{
-		2: "unknown: cannot tell whether it is safe to stop broker 2: broker 3 has not deleted its logs",
-		3: "safe: ",
-	} {
-		if got := answerOf(r.IfDown(t.Context(), broker)); !strings.HasPrefix(got, want) {
-			t.Errorf("broker %d: got %q, want %q", broker, got, want)
-		}
-	}
+	result := runRules(t, c.busySnapshotAfter(10*time.Minute))
+
+	wantPrefix(t, stopVerdict(t, result, 2),
+		"unknown: cannot tell whether it is safe to stop broker 2: broker 3 has not deleted its logs")
+	wantPrefix(t, stopVerdict(t, result, 3), "safe: ")
 }
