@@ -180,12 +180,3 @@ func TestDashboardRemembersAnUnfinishedDeletion(t *testing.T) {
 		})
 	}
 }
-
-// halfDeleted is a cluster in which the deletion of t has lost its marker while it waited for broker 3.
-func halfDeleted() *cluster {
-	c := healthy()
-	c.needing("1")
-	c.withoutBroker3()
-	c.lead("t", model.NoLeader, 1, "2")
-	return c
-}

@@ -1,128 +1,134 @@
 package audit
 
 import (
-	"strings"
 	"testing"
 	"time"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
 
-// textsAfter30Seconds returns the audit's text when all znodes are 29 and 31 seconds old.
-func (c *cluster) textsAfter30Seconds(t *testing.T) (before, after string) {
-	return auditText(t, c.aged(29*time.Second)), auditText(t, c.aged(31*time.Second))
-}
+// A new controller gets 30 seconds to take over, and brokers get as long to apply its updates. These
+// tests check that kstate advises waiting during that time, and not afterwards. They start from
+// healthyCluster (cluster_test.go). snapshotAfter gives all znodes, including /controller, the same age.
 
-func (c *cluster) withDeadLeader() { c.Znodes.Remove(model.BrokerIDPath(2)) }
+// Ages on either side of the 30 seconds.
+const (
+	withinGracePeriod = 29 * time.Second
+	afterGracePeriod  = 31 * time.Second
+)
 
 func TestTakeoverGetsOnlyTheAdviceToWait(t *testing.T) {
-	c := healthy()
-	c.needing("1")
-	c.withDeadLeader()
+	c := clusterWith(withStaticMinISR(1))
+	c.removeBrokers(2) // it still leads u-0
 
-	before, after := c.textsAfter30Seconds(t)
-	says(t, before, "error", "u-0 is offline", "wait a few seconds", "has not finished taking over")
-	neverSays(t, before, "move the controller", "start broker")
-	says(t, after, "move the controller")
+	early := auditText(t, c.snapshotAfter(withinGracePeriod))
+	wantInOrder(t, early, "error", "u-0 is offline", "wait a few seconds", "has not finished taking over")
+	wantAbsent(t, early, "move the controller", "start broker")
 
-	_, err := judged(t, c.aged(29*time.Second)).IfDown(t.Context(), 3)
-	if err == nil || !strings.Contains(err.Error(), "has not finished taking over") {
-		t.Errorf("check --if-down gives %v, want it to name the takeover", err)
-	}
+	verdict := stopVerdict(t, runAudit(t, c.snapshotAfter(withinGracePeriod)), 3)
+	wantInOrder(t, verdict, "unknown: ", "has not finished taking over")
+
+	wantContains(t, auditText(t, c.snapshotAfter(afterGracePeriod)), "move the controller")
 }
 
 func TestTakeoverDoesNotDelayARepair(t *testing.T) {
-	c := healthy()
-	c.withDeadLeader()
-	c.lead("t", model.NoLeader, 9, "1")
+	c := healthyCluster()
+	c.removeBrokers(2)
+	c.setState("t-0", noLeader, isr(1), controllerEpoch(9)) // the controller, in epoch 1, can't change this
 
-	says(t, auditText(t, c.aged(time.Second)), model.ControllerEpochPath, "move the controller")
+	wantInOrder(t, auditText(t, c.snapshotAfter(time.Second)), model.ControllerEpochPath, "move the controller")
 }
 
 func TestTakeoverThatCannotSucceedGetsNoTime(t *testing.T) {
-	c := healthy()
-	c.withDeadLeader()
-	c.put(model.PreferredReplicaElectionPath, `{"partitions":7}`)
+	c := healthyCluster()
+	c.removeBrokers(2)
+	c.put(model.PreferredReplicaElectionPath, `{"partitions":7}`) // a controller fails to start on this
 
-	neverSays(t, auditText(t, c.aged(time.Second)), "wait a few seconds")
+	wantAbsent(t, auditText(t, c.snapshotAfter(time.Second)), "wait a few seconds")
 }
 
-func TestHalfDeletedTopicGetsNoClaimWhileAnElectionIsAwaited(t *testing.T) {
-	c := halfDeleted()
+// In ZooKeeper, a half-deleted topic looks like one whose leader is about to be elected.
+func TestHalfDeletedTopicIsNotSuspectedWhileElectionMayBePending(t *testing.T) {
+	c := halfDeletedCluster()
 
-	before, after := c.textsAfter30Seconds(t)
-	says(t, before, "t-0 is offline", "wait a few seconds")
-	neverSays(t, before, "by hand", "DATA LOSS", "start broker 3")
-	says(t, after, "removed by hand")
+	early := auditText(t, c.snapshotAfter(withinGracePeriod))
+	wantInOrder(t, early, "t-0 is offline", "wait a few seconds")
+	wantAbsent(t, early, "by hand", "DATA LOSS", "start broker 3")
 
-	young := judged(t, c.aged(29*time.Second))
-	for _, id := range young.Cluster.View().Live() {
-		if outage, err := young.IfDown(t.Context(), id); err == nil {
-			t.Errorf("broker %d: got the verdict %q, want none", id, outage.Reason)
-		}
+	result := runAudit(t, c.snapshotAfter(withinGracePeriod))
+	for _, broker := range result.Cluster.View().Live() {
+		wantPrefix(t, stopVerdict(t, result, broker), "unknown: ")
 	}
+
+	wantContains(t, auditText(t, c.snapshotAfter(afterGracePeriod)), "removed by hand")
 }
 
 func TestDashboardThatSawTheDeletionKeepsItsWarningDuringAnElection(t *testing.T) {
 	var m Monitor
-	c := halfDeleted()
-	c.put(model.DeleteTopicPath("t"), "")
-	homeAt(&m, c.aged(0), 0)
+	c := halfDeletedCluster()
+	c.requestDeletion("t")
+	dashboardText(&m, c.snapshotAfter(0), 0)
 
 	c.Znodes.Remove(model.DeleteTopicPath("t"))
-	says(t, homeAt(&m, c.aged(0), time.Second), "removed by hand")
+
+	wantContains(t, dashboardText(&m, c.snapshotAfter(0), time.Second), "removed by hand")
 }
 
 func TestBrokersGetTimeToApplyANewState(t *testing.T) {
-	for name, c := range map[string]struct {
-		change func(*cluster)
-		later  string // the advice after 30 seconds
-	}{
-		"all brokers still have the old leader": {later: "move the controller", change: func(c *cluster) {
-			c.ask(1)
-			c.put(model.TopicPartitionStatePath(model.TP("t", 0)), `{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":1,"isr":[1,2,3]}`)
-			old := state.ReportedPartition{Observed: observedT0, Leader: model.NoLeader, Epoch: 0, ISR: []int32{1, 2, 3}, Replicas: []int32{1, 2, 3}}
-			c.Brokers.Disputes = []state.ReportedPartition{old}
-		}},
-		"all brokers still name the old controller": {later: "find the cause", change: func(c *cluster) {
-			for id := int32(1); id <= 3; id++ {
-				c.ask(id).OtherController = new(int32(2))
-			}
-		}},
-		"the new leader is not serving yet": {later: "restart broker 1", change: oldDamage[rules.LeaderNotServing]},
-	} {
-		t.Run(name, func(t *testing.T) {
-			cluster := healthy()
-			c.change(cluster)
+	brokersHaveOldState := func(c *cluster) {
+		c.setState("t-0", leader(1), isr(1, 2, 3), leaderEpoch(1))
+		c.queryBrokers()
+		c.Brokers.Disputes = []state.ReportedPartition{
+			{Observed: observedT0, Leader: model.NoLeader, Epoch: 0, ISR: []int32{1, 2, 3}, Replicas: []int32{1, 2, 3}},
+		}
+	}
+	brokersHaveOldController := func(c *cluster) {
+		for id := int32(1); id <= 3; id++ {
+			c.response(id).OtherController = new(int32(2))
+		}
+	}
 
-			before, after := cluster.textsAfter30Seconds(t)
-			says(t, before, "wait 30 seconds")
-			neverSays(t, before, "move the controller", "restart broker")
-			says(t, after, c.later)
+	tests := []struct {
+		name      string
+		change    func(*cluster)
+		wantLater string // the advice after the grace period
+	}{
+		{"all brokers still have the old leader", brokersHaveOldState, "move the controller"},
+		{"all brokers still name the old controller", brokersHaveOldController, "find the cause"},
+		{"the new leader is not serving yet", withLeaderRejectingT0, "restart broker 1"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			c := clusterWith(tt.change)
+
+			early := auditText(t, c.snapshotAfter(withinGracePeriod))
+			wantContains(t, early, "wait 30 seconds")
+			wantAbsent(t, early, "move the controller", "restart broker")
+
+			wantContains(t, auditText(t, c.snapshotAfter(afterGracePeriod)), tt.wantLater)
 		})
 	}
 }
 
-func TestLongerLogOfAFormerLeaderIsNoLastCopy(t *testing.T) {
-	for name, c := range map[string]struct {
-		leaderEnd int64
+// Right after an election, a follower may still have uncommitted records that the new leader lacks.
+func TestLongerFollowerLogIsNotSavedRightAfterElection(t *testing.T) {
+	tests := []struct {
+		name      string
+		leaderEnd int64 // the follower's log ends at 10
 		age       time.Duration
-		saves     bool
+		wantSave  bool
 	}{
-		"the leader was just elected": {leaderEnd: 9, age: time.Second},
-		"it still refuses":            {leaderEnd: 9, age: time.Minute, saves: true},
-		"it is empty":                 {leaderEnd: 0, age: time.Second, saves: true},
-	} {
-		cluster := healthy()
-		oldDamage[rules.LeaderNotServing](cluster)
-		cluster.ask(1).Logs["t"][0].End = c.leaderEnd
-		cluster.withoutBroker3()
+		{name: "the leader was just elected", leaderEnd: 9, age: time.Second},
+		{name: "it still rejects requests after a minute", leaderEnd: 9, age: time.Minute, wantSave: true},
+		{name: "it is empty", leaderEnd: 0, age: time.Second, wantSave: true},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			c := clusterWith(withLeaderRejectingT0, withBroker3Down)
+			c.response(1).Logs["t"][0].End = tt.leaderEnd
 
-		text := auditText(t, cluster.aged(c.age))
-		if saves := strings.Contains(text, "save a copy of the logs"); saves != c.saves {
-			t.Errorf("%s: advises saving logs: %t, want %t:\n%s", name, saves, c.saves, text)
-		}
+			wantContainsIf(t, tt.wantSave, auditText(t, c.snapshotAfter(tt.age)), "save a copy of the logs")
+		})
 	}
 }

@@ -2,13 +2,9 @@ package audit
 
 import (
 	"regexp"
-	"slices"
 	"strings"
-	"testing"
 
-	"kstate/engine"
 	"kstate/internal/cluster/state"
-	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
 
@@ -65,28 +61,4 @@ func printedChanges(r *model.Remedy, s *state.Cluster) (list []model.Change) {
 		}
 	}
 	return list
-}
-
-func TestCancellingADeletionWarnsOfTheNextController(t *testing.T) {
-	c := healthy()
-	c.withoutBroker3()
-	c.put(model.DeleteTopicPath("t"), "")
-	c.put(model.TopicPath("u"), `{"version":3,"partitions":{"0":[2,`)
-	var m Monitor
-	m.Check(c.Snapshot, &model.Frame{})
-	role := m.cluster.Controller()
-	role.Self = true
-	memory := rules.OfMemory(rules.Memory{View: m.cluster.View(), Controller: role, Config: engine.DefaultConfig(1)})
-	for name, checker := range map[string]*rules.Checker{"znodes": m.audit.checker, "memory": memory} {
-		e, err := m.ExplainBy(checker, model.Subject{Kind: model.TopicSubject, Topic: "t"}, false)
-		if err != nil {
-			t.Fatal(err)
-		}
-		warns := func(a model.Advice) bool {
-			return strings.HasPrefix(a.Do, "repair the znode for u first") && strings.Contains(a.Do, "cancel the deletion")
-		}
-		if !slices.ContainsFunc(e.Causes, func(x model.Cause) bool { return slices.ContainsFunc(x.Resumes, warns) }) {
-			t.Errorf("by the %s: %+v", name, e.Causes)
-		}
-	}
 }
