@@ -2,7 +2,6 @@ package audit
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -39,34 +38,6 @@ func says(t *testing.T, text string, parts ...string) {
 			t.Fatalf("%q is missing, or out of order, in\n%s", part, text)
 		}
 	}
-}
-
-// advises checks the kinds of all remedies for the first cause, in their order.
-func advises(t *testing.T, e *model.Explanation, want ...model.RemedyKind) {
-	t.Helper()
-	var have []model.RemedyKind
-	for _, r := range e.Causes[0].Fix {
-		have = append(have, r.Kind)
-	}
-	if !slices.Equal(have, want) {
-		t.Errorf("%s: the remedies are %q, want %q", e.Answer, have, want)
-	}
-}
-
-func TestAMoveIsCancelledOnlyWhenTheWayBackIsUp(t *testing.T) {
-	snap := incident(t, "way-back-of-a-move-is-down")
-	e, text := why(t, snap, model.PartitionSubject, "orders-0")
-	advises(t, e, rules.StartBroker, rules.ReplaceMove, rules.InOrder(rules.StartBroker, rules.CancelMove))
-	says(t, text, "start broker 5", "--replicas 3,4,1", "start broker 2 and wait until it is in sync", "2. cancel the reassignment")
-	says(t, auditText(t, snap), "cannot be reassigned to broker 5", "Fix: start broker 5")
-
-	c := &cluster{snap} // both old replicas are down, so a cancellation would leave no leader
-	c.Znodes.Remove(model.BrokerIDPath(1))
-	c.putEphemeral(model.ControllerPath, string(model.EncodeController(1, 3, 1, -1)))
-	c.lead("orders", 3, 7, "3,4")
-	e, text = why(t, snap, model.PartitionSubject, "orders-0")
-	advises(t, e, rules.StartBroker, rules.ReplaceMove)
-	says(t, text, "only 2 of its intended 3 replicas", "--replicas 3,4 ")
 }
 
 // answers are those of brokers that have these logs.

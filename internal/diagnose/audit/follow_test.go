@@ -11,7 +11,6 @@ import (
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
-	"kstate/internal/testkit/rounds"
 	"kstate/model"
 )
 
@@ -197,10 +196,4 @@ func (x *oldAccident) audit(t *testing.T) (*Audit, []model.Finding) {
 	list := a.Check()
 	a.AddRemedies(list)
 	return a, list
-}
-
-func eachSeed(t *testing.T, few, all int, test func(t *testing.T, seed uint64)) {
-	for seed := range uint64(rounds.Tiered(max(few/sampleStride, 1), few, all)) {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) { test(t, seed) })
-	}
 }

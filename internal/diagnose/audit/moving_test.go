@@ -185,31 +185,6 @@ func TestABrokerThatHasJustStartedIsNotRestarted(t *testing.T) {
 	}
 }
 
-func TestManyMovesAreAwaitedWithoutATrial(t *testing.T) {
-	const moves = 60
-	c := healthy()
-	a := model.TopicAssignment{ID: model.Uuid{1, 1}}
-	for n := range int32(moves) {
-		added := 2 + n/(moves-1) // only the last one waits for broker 3
-		p := model.PartitionAssignment{Partition: n}
-		p.Replicas = []int32{1, added}
-		p.Adding = []int32{added}
-		a.Partitions = append(a.Partitions, p)
-		c.put(model.TopicPartitionStatePath(model.TP("t", n)), `{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":0,"isr":[1]}`)
-	}
-	c.put(model.TopicPath("t"), string(model.EncodeTopic(a)))
-	r := judged(t, c.Snapshot)
-	for _, f := range r.Findings {
-		if f.Is(rules.ReassignmentInProgress) && (f.Fix == nil || slices.ContainsFunc(f.Advice, func(a model.Advice) bool { return a.Tried })) {
-			t.Fatalf("%+v", f)
-		}
-	}
-	var text strings.Builder
-	if err := rules.WriteFindings(&text, r.Cluster, r.Findings, 3, rules.Target{}); err != nil || !strings.Contains(text.String(), "wait for brokers 2 and 3") {
-		t.Errorf("%v\n%s", err, &text)
-	}
-}
-
 func TestALeaderThatCameBackEmptyIsStoppedBeforeTheControllerIsMended(t *testing.T) {
 	records := map[string][]state.Log{"u": {{Bytes: 400, End: 5}}}
 	for _, empty := range []bool{true, false} {

@@ -50,14 +50,3 @@ func TestAllReplicasStartBeforeAnEmptyISRGetsALeader(t *testing.T) {
 func TestLogsAreComparedBeforeAnUncleanElection(t *testing.T) {
 	says(t, auditText(t, withoutBroker3(-1, "3").Snapshot), "1. if you can, rerun with --ask-brokers", "2. run an unclean election")
 }
-
-func TestAReplacedMoveMeetsTheMinimum(t *testing.T) {
-	c := withoutBroker3(1, "1")
-	c.put(model.TopicPath("t"), `{"version":2,"partitions":{"0":[1,5,3]},"adding_replicas":{"0":[1,5]},"removing_replicas":{"0":[3]}}`)
-	if _, text := why(t, c.Snapshot, model.PartitionSubject, "t-0"); strings.Contains(text, "--replicas 1 ") {
-		t.Error(text)
-	}
-	c.Znodes.Remove(model.BrokerIDPath(2))
-	_, text := why(t, c.Snapshot, model.PartitionSubject, "t-0")
-	says(t, text, "writes will be rejected until you add replicas", "--replicas 1 ")
-}

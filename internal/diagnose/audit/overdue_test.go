@@ -301,27 +301,3 @@ func mayStop(t *testing.T, r *Result, id int32) bool {
 	o, err := r.IfDown(t.Context(), id)
 	return err == nil && o.Safe
 }
-
-func TestAMoveThatCannotEndUnderItsThrottleIsAWarning(t *testing.T) {
-	for name, x := range map[string]struct {
-		age            time.Duration
-		growth, copied int64
-		starved        bool
-	}{
-		"starved":              {2 * time.Minute, 100, 500, true},
-		"young":                {time.Minute, 100, 500, false},
-		"it comes closer":      {2 * time.Minute, 1, 500, false},
-		"it has copied it all": {2 * time.Minute, 100, 1000, false},
-	} {
-		c := healthy()
-		oldDamage[rules.ReassignmentThrottled](c)
-		c.ask(1).Logs["t"][0].Growth = x.growth
-		c.ask(3).Logs["t"][0].Bytes = x.copied
-		r := judged(t, c.aged(x.age))
-		f := rules.First(r.Findings, rules.ReassignmentThrottled)
-		waits := f.Advice[0].Kind == rules.AwaitMove
-		if (f.Severity == model.SeverityWarning) != x.starved || waits == x.starved || (len(rules.Advice(r.Findings)) > 0) != x.starved {
-			t.Errorf("%s: %+v", name, spoken(t, r.Audit, ""))
-		}
-	}
-}

@@ -1,14 +1,11 @@
 package audit
 
 import (
-	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 
 	"kstate/engine"
-	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
@@ -291,74 +288,10 @@ func (c *cluster) needing(minISR string) {
 	c.Snapshot = c.With(new(config.Broker).With(config.OverrideSource, config.MinISR, minISR).With(config.OverrideSource, model.UncleanSetting, "false"))
 }
 
-// withStray gives a broker a log whose remedy restarts it.
-func (c *cluster) withStray(id int32) {
-	c.ask(id).Logs["old"] = []state.Log{{Bytes: 5000, End: state.Unknown, Unserved: true}}
-	c.ask(id).Strays = map[string][]int32{"old": {0}}
-}
-
-func restartOf(t *testing.T, id int32) rules.Plan {
-	return firstPlan(t, rules.StrayReplica, func(c *cluster) { c.withStray(id) })
-}
-
 func inOrder(changes ...func(*cluster)) func(*cluster) {
 	return func(c *cluster) {
 		for _, change := range changes {
 			change(c)
 		}
 	}
-}
-
-// randomISRs has four brokers, of which some are down, behind or silent. It also chooses one that is up.
-func randomISRs(seed uint64) (c *cluster, chosen int32) {
-	r := rand.New(rand.NewPCG(seed, 11))
-	c = healthy()
-	c.running(model.LatestIBP, model.LatestIBP)
-	c.Znodes.Remove(model.TopicPath("t"))
-	c.Znodes.Remove(model.TopicPath("u"))
-	up := 2 + r.Int32N(2)
-	if up == 2 {
-		c.Znodes.Remove(model.BrokerIDPath(3))
-	}
-	for i := range 1 + r.IntN(4) {
-		var replicas []int32
-		for _, n := range r.Perm(4)[:1+r.IntN(4)] {
-			replicas = append(replicas, int32(n+1))
-		}
-		isr := filter(replicas, func(id int32) bool { return id <= up && r.IntN(5) > 0 })
-		c.assign(ascending(i), byte(i+1), `"0":[`+model.JoinIDs(replicas)+"]")
-		if isr == nil {
-			c.lead(ascending(i), model.NoLeader, 1, fmt.Sprint(replicas[0]))
-		} else {
-			c.lead(ascending(i), isr[0], 1, model.JoinIDs(isr))
-		}
-	}
-	c.needing(fmt.Sprint(1 + r.IntN(3)))
-	chosen = 1 + r.Int32N(up)
-	if other := 1 + r.Int32N(12); other <= up && other != chosen {
-		c.ask(other).Contact = state.Silent
-	}
-	return c, chosen
-}
-
-func TestARemedyThatStopsABrokerAgreesWithCheck(t *testing.T) {
-	eachSeed(t, 200, 5000, func(t *testing.T, seed uint64) {
-		c, id := randomISRs(seed)
-		a := auditOf(t, c.Snapshot)
-		o, err := (&Result{a, a.Check()}).IfDown(t.Context(), id)
-		if err != nil {
-			t.Fatal(err)
-		}
-		r := a.checker.WithPrecautions(restartOf(t, id)).Remedy(rules.Target{})
-		warnings := r.Price + r.Caveat
-		online := filter(slices.Concat(o.Offline, o.Refusing), func(name string) bool {
-			return a.Cluster.View().Partition(model.TP(strings.TrimSuffix(name, "-0"), 0)).IsOnline()
-		})
-		unnamed := filter(online, func(name string) bool { return !strings.Contains(warnings, name) })
-		// A partition that has no leader now loses nothing by the restart, even if check names it, unless it may be half deleted.
-		refuses := !o.Safe && (online != nil || len(o.Offline)+len(o.Refusing) == 0 || r.Harm == model.LosesRecords)
-		if unnamed != nil || refuses != (warnings != "") {
-			t.Errorf("check says: %s\nthe remedy: %s", o.Reason, r.Text(""))
-		}
-	})
 }

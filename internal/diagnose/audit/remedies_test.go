@@ -151,28 +151,11 @@ func TestAdviceIsPrintedOnceInShortLines(t *testing.T) {
 	})
 }
 
-func TestWaitingComesBeforeCancelling(t *testing.T) {
-	e, text := why(t, incident(t, "move-that-is-going-well"), model.PartitionSubject, "scans-0")
-	advises(t, e, rules.AwaitMove, rules.CancelMove)
-	says(t, text, "Fix: wait for broker 13", "Or:  cancel the reassignment")
-}
-
 func TestElectingTheOnlyReplicaLosesNothing(t *testing.T) {
 	text := auditText(t, incident(t, "only-replica-with-an-empty-isr"))
 	says(t, text, "enable=true for meters", "kafka-configs.sh --zookeeper", "move the controller", "enable=false for meters", "loses nothing")
 	if strings.Contains(text, "DATA LOSS") {
 		t.Error(text)
-	}
-}
-
-func TestAMoveToABrokerThatNeverRanHasAWayOut(t *testing.T) {
-	snap := incident(t, "wrong-id-in-the-plan")
-	_, explained := why(t, snap, model.BrokerSubject, "7")
-	for _, text := range []string{explained, auditText(t, snap)} {
-		says(t, text, "has never run", "Fix: start broker 7", "If broker 7 does not exist", "delete /admin/reassign_partitions 0\n", "move the controller", "--replicas 5,6 --zookeeper")
-		if strings.Count(text, "Fix: ")+strings.Count(text, "Try: ") != 1 {
-			t.Error(text)
-		}
 	}
 }
 

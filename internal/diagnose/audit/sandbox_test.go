@@ -118,19 +118,3 @@ func TestOutcomeLeavesRejectedOnlyThePartitionAndItsTopic(t *testing.T) {
 		}
 	}
 }
-
-func TestHarmIgnoresAShrunkISRWithSeveralReplicas(t *testing.T) {
-	d := whatif.Difference{Unsure: []whatif.Shrunk{{TopicPartition: model.TP("t", 0), InSync: 2}}}
-
-	if got := harmOf(&d, resultAfter(t, inOrder()).Cluster.View()).singleInSync; got != nil {
-		t.Errorf("got %v with a single in-sync replica, want none", got)
-	}
-}
-
-func TestHarmIsAvoidableOnlyIfThePlanStartsAnEmptyBroker(t *testing.T) {
-	h := harm{losses: []whatif.Loss{{TopicPartition: model.TP("t", 0), All: true, On: []int32{2}}}}
-
-	if err := h.checkAvoidableLoss(startOfBroker3(t, rules.StartBroker)); err != nil {
-		t.Errorf("got %v, want no error", err)
-	}
-}

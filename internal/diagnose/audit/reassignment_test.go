@@ -1,0 +1,152 @@
+package audit
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"kstate/internal/diagnose/rules"
+	"kstate/model"
+)
+
+// These tests check the advice for reassignments that are running, stuck or throttled. They use the
+// incidents in testdata/advice, or healthyCluster (cluster_test.go), where brokers 1 to 3 all hold
+// t-0, led by broker 1, and u-0, led by broker 2.
+
+func TestWaitingComesBeforeCancelling(t *testing.T) {
+	explanation := runWhy(t, loadIncident(t, "move-that-is-going-well"), "partition scans-0")
+
+	wantRemedyKinds(t, explanation, rules.AwaitMove, rules.CancelMove)
+	wantInOrder(t, explanationText(t, explanation), "Fix: wait for broker 13", "Or:  cancel the reassignment")
+}
+
+func TestReassignmentIsCancelledOnlyIfOriginalReplicasAreUp(t *testing.T) {
+	// Both the new replica on broker 5 and the original one on broker 2 are down.
+	c := &cluster{loadIncident(t, "way-back-of-a-move-is-down")}
+	explanation := runWhy(t, c.Snapshot, "partition orders-0")
+	wantRemedyKinds(t, explanation,
+		rules.StartBroker, rules.ReplaceMove, rules.InOrder(rules.StartBroker, rules.CancelMove))
+	wantInOrder(t, explanationText(t, explanation),
+		"start broker 5",
+		"--replicas 3,4,1",
+		"start broker 2 and wait until it is in sync", "2. cancel the reassignment")
+	wantInOrder(t, auditText(t, c.Snapshot), "cannot be reassigned to broker 5", "Fix: start broker 5")
+
+	// With both original replicas down, cancelling would leave no leader.
+	c.removeBrokers(1)
+	c.setController(3)
+	c.setState("orders-0", leader(3), isr(3, 4), controllerEpoch(7))
+	explanation = runWhy(t, c.Snapshot, "partition orders-0")
+	wantRemedyKinds(t, explanation, rules.StartBroker, rules.ReplaceMove)
+	wantInOrder(t, explanationText(t, explanation), "only 2 of its intended 3 replicas", "--replicas 3,4 ")
+}
+
+func TestReplacementReassignmentMeetsMinISR(t *testing.T) {
+	// t-0 needs two in-sync replicas, and is being reassigned to brokers 1 and 5. Broker 5 is down.
+	c := clusterWithoutBroker3(leader(1), isr(1))
+	c.put(model.TopicPath("t"),
+		`{"version":2,"partitions":{"0":[1,5,3]},"adding_replicas":{"0":[1,5]},"removing_replicas":{"0":[3]}}`)
+	wantAbsent(t, whyText(t, c.Snapshot, "partition t-0"), "--replicas 1 ")
+
+	// If broker 1 is the only one left, the advice warns of the consequence.
+	c.removeBrokers(2)
+	wantInOrder(t, whyText(t, c.Snapshot, "partition t-0"),
+		"writes will be rejected until you add replicas", "--replicas 1 ")
+}
+
+func TestReassignmentToUnknownBrokerCanBeUndone(t *testing.T) {
+	snap := loadIncident(t, "wrong-id-in-the-plan")
+
+	for _, text := range []string{whyText(t, snap, "broker 7"), auditText(t, snap)} {
+		wantInOrder(t, text,
+			"has never run",
+			"Fix: start broker 7",
+			"If broker 7 does not exist",
+			"delete /admin/reassign_partitions 0\n",
+			"move the controller",
+			"--replicas 5,6 --zookeeper")
+		wantCount(t, text, "Fix: ", 1)
+		wantAbsent(t, text, "Try: ")
+	}
+}
+
+func TestManyReassignmentsAreAwaitedWithoutSimulation(t *testing.T) {
+	// All partitions are adding broker 2, except for the last, which is adding broker 3.
+	const partitions = 60
+	c := healthyCluster()
+	topic := model.TopicAssignment{ID: topicID("t")}
+	for n := range int32(partitions) {
+		added := int32(2)
+		if n == partitions-1 {
+			added = 3
+		}
+		topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+			Partition:         n,
+			ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{1, added}, Adding: []int32{added}},
+		})
+		c.setState(fmt.Sprint("t-", n), leader(1), isr(1))
+	}
+	c.put(model.TopicPath("t"), string(model.EncodeTopic(topic)))
+
+	result := runAudit(t, c.Snapshot)
+
+	for _, finding := range result.Findings {
+		if !finding.Is(rules.ReassignmentInProgress) {
+			continue
+		}
+		if finding.Fix == nil {
+			t.Fatalf("got no fix for: %s", finding.Text)
+		}
+		for _, advice := range finding.Advice {
+			if advice.Tried {
+				t.Fatalf("%q was simulated for: %s", advice.Do, finding.Text)
+			}
+		}
+	}
+	const limit = 3
+	wantContains(t, resultText(t, result, limit), "wait for brokers 2 and 3")
+}
+
+func TestThrottledReassignmentIsAwaitedFirst(t *testing.T) {
+	c := damagedCluster(rules.ReassignmentThrottled)
+
+	for _, age := range []time.Duration{time.Second, time.Hour} {
+		t.Run(age.String(), func(t *testing.T) {
+			finding := mustFind(t, runAudit(t, c.snapshotAfter(age)).Findings, rules.ReassignmentThrottled)
+			wantEqual(t, "first advice", finding.Advice[0].Kind, rules.AwaitMove)
+		})
+	}
+}
+
+func TestReassignmentThatCannotFinishUnderThrottleIsWarning(t *testing.T) {
+	// The leader's log has 1000 bytes, and the throttle allows 10 bytes per second.
+	tests := []struct {
+		name         string
+		age          time.Duration
+		leaderGrowth int64 // in bytes per second
+		copiedBytes  int64
+		wantWarning  bool
+	}{
+		{
+			name: "leader outgrows the throttle", age: 2 * time.Minute, leaderGrowth: 100, copiedBytes: 500,
+			wantWarning: true,
+		},
+		{name: "too early to tell", age: time.Minute, leaderGrowth: 100, copiedBytes: 500},
+		{name: "follower is catching up", age: 2 * time.Minute, leaderGrowth: 1, copiedBytes: 500},
+		{name: "follower has copied everything", age: 2 * time.Minute, leaderGrowth: 100, copiedBytes: 1000},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			c := damagedCluster(rules.ReassignmentThrottled)
+			c.response(1).Logs["t"][0].Growth = tt.leaderGrowth
+			c.response(3).Logs["t"][0].Bytes = tt.copiedBytes
+
+			findings := runAudit(t, c.snapshotAfter(tt.age)).Findings
+
+			finding := mustFind(t, findings, rules.ReassignmentThrottled)
+			wantEqual(t, "is a warning", finding.Severity == model.SeverityWarning, tt.wantWarning)
+			wantEqual(t, "first advice is to wait", finding.Advice[0].Kind == rules.AwaitMove, !tt.wantWarning)
+			wantEqual(t, "audit prints a remedy", len(rules.Advice(findings)) > 0, tt.wantWarning)
+		})
+	}
+}
