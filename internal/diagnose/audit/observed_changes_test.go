@@ -96,10 +96,3 @@ func TestDeletionRequestIsLeftoverAtOnceIfTopicVanishedWhileBlocked(t *testing.T
 		"its deletion request was left behind", "controller move")
 	wantEqual(t, "LeftBehind in the deletion queue", m.last.Deletions["t"].LeftBehind, true)
 }
-
-func TestALaggingReplicaOfARecreatedTopicIsNotJustAwaited(t *testing.T) {
-	c := healthy()
-	recreatedInThePast(c)
-	c.lead("t", 1, 1, "1,2")
-	says(t, auditText(t, c.Snapshot), "query the brokers to see whether they are serving t")
-}

@@ -1,13 +1,117 @@
 package audit
 
 import (
-	"strings"
+	"fmt"
 	"testing"
+	"time"
 
 	"kstate/internal/cluster/state"
+	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
+
+// These tests check what kstate reports about a topic that was deleted and created again, or that may
+// have been. They start from healthyCluster (cluster_test.go). withRecreatedT gives t a new znode and
+// ID, and withHistoryOfT records that the old topic existed.
+
+var idChangeOfT = "was deleted and recreated: its id was " + topicID("t").String() +
+	", and is now " + recreatedTopicID.String()
+
+func TestWhyReportsRecreationOnlyWithHistory(t *testing.T) {
+	c := clusterWith(withRecreatedT)
+	text := whyText(t, c.Snapshot, "topic t")
+	wantContains(t, text, "created 2023-11-1") // the day depends on the time zone
+	wantAbsent(t, text, "deleted and recreated")
+
+	withHistoryOfT(c)
+	wantContains(t, whyText(t, c.Snapshot, "topic t"), idChangeOfT, "auto.create.topics.enable")
+}
+
+// Someone who asks about a healthy topic may have just deleted it, and a client has created it again.
+func TestWhyHintsAtAutoCreationForYoungTopic(t *testing.T) {
+	young := runWhy(t, healthyCluster().snapshotAfter(12*time.Second), "topic t")
+	wantInOrder(t, young.Answer, "t is healthy", "It was created 12s ago", config.AutoCreateTopics)
+
+	// For an old topic, the hint moves from the answer to the evidence.
+	old := runWhy(t, healthyCluster().snapshotAfter(time.Hour), "topic t")
+	wantAbsent(t, old.Answer, "created")
+	wantInOrder(t, explanationText(t, old), "Evidence", "if you deleted it before that", config.AutoCreateTopics)
+}
+
+func TestMonitorNoticesRecreatedTopic(t *testing.T) {
+	// The monitor must remember the old topic even if Snapshot.Config changes in between.
+	for _, configChanges := range []bool{false, true} {
+		t.Run(fmt.Sprint("configChanges=", configChanges), func(t *testing.T) {
+			c := healthyCluster()
+			var m Monitor
+			m.Check(c.freeze(), &model.Frame{})
+
+			c.removeTopic("t")
+			c.Config.DualWrite = configChanges
+			m.Check(c.freeze(), &model.Frame{})
+
+			withRecreatedT(c)
+			c.setState("t-0", leader(1), isr(1, 2, 3))
+			attention := m.Check(c.freeze(), &model.Frame{})
+
+			wantContains(t, concernsText(attention.Concerns), idChangeOfT)
+			explanation, err := m.Explain(parseSubject(t, "topic t"), includeRemedies)
+			if err != nil {
+				t.Fatal(err)
+			}
+			mustFind(t, explanation.Problems, rules.TopicRecreated)
+		})
+	}
+}
+
+func TestLaggingReplicaOfRecreatedTopicIsNotJustAwaited(t *testing.T) {
+	c := clusterWith(withRecreatedT, withHistoryOfT, withState("t-0", leader(1), isr(1, 2)))
+
+	wantContains(t, auditText(t, c.Snapshot), "query the brokers to see whether they are serving t")
+}
+
+// withUnservedFollowerLog makes broker 1 an out-of-sync follower that has a log but doesn't serve it.
+func withUnservedFollowerLog(topic string) func(*cluster) {
+	return func(c *cluster) {
+		c.setState(topic+"-0", leader(2), isr(2, 3))
+		c.response(1).Logs[topic] = unservedLog(1000)
+	}
+}
+
+// A broker doesn't serve a log from an earlier topic. But it doesn't serve any log while it is starting.
+func TestUnservedLogIsSuspectOnlyAfterBrokerHasStarted(t *testing.T) {
+	changes := map[string]func(*cluster){
+		"follower": withUnservedFollowerLog("t"),
+		"leader":   withUnservedLeaderLog,
+	}
+	for name, change := range changes {
+		t.Run(name, func(t *testing.T) {
+			// The brokers have just registered, but the partition is an hour old.
+			snap := clusterWith(change).snapshotAfter(0)
+			snap.Znodes.Edit(statePath("t-0")).Ctime -= time.Hour.Milliseconds()
+			var m Monitor
+
+			starting := dashboardText(&m, snap, 10*time.Second)
+			wantContains(t, starting, "wait")
+			wantAbsent(t, starting, "old log", "earlier topic", "was recreated")
+
+			started := dashboardText(&m, snap, 2*time.Minute)
+			wantInOrder(t, started, "an old log", "if all topic ids are the same", "reject writes", "delete the topic t")
+		})
+	}
+}
+
+func TestInternalTopicIsNotDeletedForUnservedLog(t *testing.T) {
+	c := clusterWith(
+		withReplicas(model.GroupMetadataTopic, replicas(2, 3, 1)),
+		withUnservedFollowerLog(model.GroupMetadataTopic))
+
+	text := dashboardText(&Monitor{}, c.snapshotAfter(0), time.Hour)
+
+	wantContains(t, text, "an old log")
+	wantAbsent(t, text, "delete the topic")
+}
 
 // recreate gives t another znode and another id.
 func recreate(c *cluster) {
@@ -19,36 +123,4 @@ func recreate(c *cluster) {
 func recreatedInThePast(c *cluster) {
 	recreate(c)
 	c.Ended = []state.Incarnation{{Topic: "t", ID: model.Uuid{1, 1}, Czxid: 1}}
-}
-
-var oldAndNewID = "was deleted and recreated: its id was " + model.Uuid{1, 1}.String() + ", and is now " + model.Uuid{1, 7}.String()
-
-func TestWhyClaimsNoMoreOfAComebackThanItsSourceShows(t *testing.T) {
-	checkSpoken(t, []spokenCase{
-		{name: "one moment", change: recreate, why: "topic t", says: []string{"created 2023-11-1"}, never: []string{"deleted and recreated"}},
-		{name: "with a past", change: recreatedInThePast, why: "topic t", says: []string{oldAndNewID, "auto.create.topics.enable"}},
-	})
-}
-
-func TestAMonitorSeesATopicComeBack(t *testing.T) {
-	for _, otherConfig := range []bool{false, true} { // for which it starts over
-		c := healthy()
-		var m Monitor
-		look := func() *model.Attention {
-			defer func() { c.Snapshot = c.Fork() }() // the monitor keeps the other
-			return m.Check(c.Snapshot, &model.Frame{})
-		}
-		look()
-		c.Znodes.Remove("/brokers/topics/t")
-		c.Config.DualWrite = otherConfig
-		look()
-		recreate(c)
-		c.lead("t", 1, 1, "1,2,3")
-		if a := look(); !strings.Contains(concernsText(a.Concerns), oldAndNewID) {
-			t.Errorf("the dashboard shows %s", concernsText(a.Concerns))
-		}
-		if e, err := m.Explain(model.Subject{Kind: model.TopicSubject, Topic: "t"}, true); err != nil || rules.First(e.Problems, rules.TopicRecreated) == nil {
-			t.Errorf("why says %+v, %v", e, err)
-		}
-	}
 }

@@ -8,79 +8,110 @@ import (
 	"kstate/model"
 )
 
+// These tests check how the plans that rules propose become a finding's advice (Finding.Advice), and
+// which advice is then listed as a fix (Finding.Fix). Advice is "tried" if a simulation showed that it
+// works. resultAfter applies a change to healthyCluster (cluster_test.go) and runs the rules.
+
 func TestOfferAddsOnlyAdviceThatIsNeededAndWorks(t *testing.T) {
-	start := startOfBroker3(t, rules.StartBroker)
-	startEmpty := startOfBroker3(t, rules.StartEmptyBroker)
-	move := firstPlan(t, rules.ControllerWatchLost, oldDamage[rules.ControllerWatchLost])
+	// All plans are offered for the finding that broker 3 is down.
+	brokerDown := *mustFind(t, resultAfter(t, withBroker3Down).Findings, rules.BrokerDown)
+	start := planToStartBroker3(t, rules.StartBroker)
+	startEmpty := planToStartBroker3(t, rules.StartEmptyBroker)
+	moveController := firstPlan(t, rules.ControllerWatchLost, damage[rules.ControllerWatchLost])
 	manual := rules.Postponed(start) // can't be simulated
-	down := (*cluster).withoutBroker3
-	brokerDown := *rules.First(resultAfter(t, down).Findings, rules.BrokerDown)
 
 	const tried, untried = true, false
-	for name, row := range map[string]struct {
-		change    func(*cluster)
-		proposals []rules.Proposal
-		want      []bool // Advice.Tried of each piece of advice for brokerDown
+	tests := []struct {
+		name       string
+		brokerIsUp bool // in the cluster that is simulated
+		proposals  []rules.Proposal
+		want       []bool // Advice.Tried for each piece of advice
 	}{
-		"the plan works":          {change: down, proposals: []rules.Proposal{{Plan: start}}, want: []bool{tried}},
-		"it is proposed twice":    {change: down, proposals: []rules.Proposal{{Plan: start}, {Plan: start}}, want: []bool{tried}},
-		"it doesn't help":         {change: down, proposals: []rules.Proposal{{Plan: move}}},
-		"it is proven":            {change: down, proposals: []rules.Proposal{{Plan: move, Proven: true}}, want: []bool{untried}},
-		"the copy has no problem": {change: inOrder(), proposals: []rules.Proposal{{Plan: move}}},
+		{name: "the plan works", proposals: []rules.Proposal{{Plan: start}}, want: []bool{tried}},
+		{name: "it is proposed twice", proposals: []rules.Proposal{{Plan: start}, {Plan: start}}, want: []bool{tried}},
+		{name: "it doesn't help", proposals: []rules.Proposal{{Plan: moveController}}},
+		{name: "it is meant for another finding", proposals: []rules.Proposal{{Plan: start, For: new(brokerDown)}}},
+		{
+			name:       "the simulation lacks the problem",
+			brokerIsUp: true, proposals: []rules.Proposal{{Plan: moveController}},
+		},
+		{
+			name:      "it is safe by construction",
+			proposals: []rules.Proposal{{Plan: moveController, Proven: true}},
+			want:      []bool{untried},
+		},
+		{
+			name:      "a last resort is needed",
+			proposals: []rules.Proposal{{Plan: manual, LastResort: true}},
+			want:      []bool{untried},
+		},
+		{
+			name:      "a simulated last resort is not needed",
+			proposals: []rules.Proposal{{Plan: start}, {Plan: startEmpty, LastResort: true}},
+			want:      []bool{tried},
+		},
+		{
+			name:      "a manual last resort is not needed",
+			proposals: []rules.Proposal{{Plan: start}, {Plan: manual, LastResort: true}},
+			want:      []bool{tried},
+		},
+		{
+			name:      "a proven last resort is not needed",
+			proposals: []rules.Proposal{{Plan: start}, {Plan: moveController, Proven: true, LastResort: true}},
+			want:      []bool{tried},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			change := withBroker3Down
+			if tt.brokerIsUp {
+				change = noChange
+			}
+			finding := brokerDown
+			j := resultAfter(t, change).newJudge([]model.Finding{finding})
+			defer j.close()
 
-		"a last resort is needed": {
-			change: down, proposals: []rules.Proposal{{Plan: manual, LastResort: true}}, want: []bool{untried},
-		},
-		"a simulated last resort is not needed": {
-			change: down, proposals: []rules.Proposal{{Plan: start}, {Plan: startEmpty, LastResort: true}}, want: []bool{tried},
-		},
-		"it is meant for another finding": {change: down, proposals: []rules.Proposal{{Plan: start, For: new(brokerDown)}}},
-		"a manual last resort is not needed": {
-			change: down, proposals: []rules.Proposal{{Plan: start}, {Plan: manual, LastResort: true}}, want: []bool{tried},
-		},
-		"a proven last resort is not needed": {
-			change: down, proposals: []rules.Proposal{{Plan: start}, {Plan: move, Proven: true, LastResort: true}}, want: []bool{tried},
-		},
-	} {
-		f := brokerDown
-		j := resultAfter(t, row.change).newJudge([]model.Finding{f})
+			for _, proposal := range tt.proposals {
+				j.offer(&proposal, []*model.Finding{&finding})
+			}
 
-		for _, p := range row.proposals {
-			j.offer(&p, []*model.Finding{&f})
-		}
-		j.close()
-
-		var got []bool
-		for _, advice := range f.Advice {
-			got = append(got, advice.Tried)
-		}
-		if !slices.Equal(got, row.want) {
-			t.Errorf("%s: got Tried=%v, want %v", name, got, row.want)
-		}
+			var got []bool
+			for _, advice := range finding.Advice {
+				got = append(got, advice.Tried)
+			}
+			if !slices.Equal(got, tt.want) {
+				t.Errorf("got Tried=%v, want %v", got, tt.want)
+			}
+		})
 	}
 }
 
 func TestAddAdviceLimitsTheHarmForAnInformationalFinding(t *testing.T) {
-	for name, row := range map[string]struct {
-		severity model.Severity
-		remedy   model.Remedy
-		tried    bool
-		want     bool
+	harmsWrites := model.Remedy{Harm: model.HarmsWrites}
+	losesRecords := model.Remedy{Harm: model.LosesRecords}
+	retreat := model.Remedy{Harm: model.LosesRecords, Retreat: true}
+
+	tests := []struct {
+		name      string
+		severity  model.Severity
+		advice    model.Advice
+		wantAdded bool
 	}{
-		"it is harmless":          {severity: model.SeverityInfo, tried: true, want: true},
-		"it harms writes":         {severity: model.SeverityInfo, remedy: model.Remedy{Harm: model.HarmsWrites}, tried: true},
-		"it only warns of that":   {severity: model.SeverityInfo, remedy: model.Remedy{Harm: model.HarmsWrites}, want: true},
-		"it may lose records":     {severity: model.SeverityInfo, remedy: model.Remedy{Harm: model.LosesRecords}},
-		"it is a retreat":         {severity: model.SeverityInfo, remedy: model.Remedy{Harm: model.LosesRecords, Retreat: true}, want: true},
-		"the finding is an error": {severity: model.SeverityError, remedy: model.Remedy{Harm: model.LosesRecords}, want: true},
-	} {
-		f := model.Finding{Severity: row.severity}
+		{"it is harmless", model.SeverityInfo, model.Advice{Tried: true}, true},
+		{"it was shown to harm writes", model.SeverityInfo, model.Advice{Remedy: harmsWrites, Tried: true}, false},
+		{"it only might harm writes", model.SeverityInfo, model.Advice{Remedy: harmsWrites}, true},
+		{"it might lose records", model.SeverityInfo, model.Advice{Remedy: losesRecords}, false},
+		{"it undoes the operator's work", model.SeverityInfo, model.Advice{Remedy: retreat}, true},
+		{"the finding is an error", model.SeverityError, model.Advice{Remedy: losesRecords}, true},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			finding := model.Finding{Severity: tt.severity}
 
-		addAdvice(&f, model.Advice{Remedy: row.remedy, Tried: row.tried})
+			addAdvice(&finding, tt.advice)
 
-		if got := len(f.Advice) == 1; got != row.want {
-			t.Errorf("%s: got added=%t, want %t", name, got, row.want)
-		}
+			wantEqual(t, "added", len(finding.Advice) == 1, tt.wantAdded)
+		})
 	}
 }
 
@@ -88,47 +119,66 @@ func TestChooseFixesListsUnsimulatedAdviceOnlyIfNothingElseCanHelp(t *testing.T)
 	simulated := model.Advice{Remedy: model.Remedy{Do: "simulated"}, Tried: true}
 	manual := model.Advice{Remedy: model.Remedy{Do: "manual"}}
 
-	for name, row := range map[string]struct {
+	tests := []struct {
+		name       string
 		kind       rules.Kind
 		inProgress bool
 		advice     []model.Advice
-		want       []string
+		wantFixes  []string
 	}{
-		"a simulation can show the problem": {kind: rules.BrokerDown, inProgress: true, advice: []model.Advice{manual}},
-		"no simulation can show it": {
-			kind: rules.ZombieBroker, advice: []model.Advice{manual, simulated}, want: []string{"simulated", "manual"},
+		{
+			name: "a simulation can show the problem", kind: rules.BrokerDown, inProgress: true,
+			advice:    []model.Advice{manual},
+			wantFixes: nil,
 		},
-		"a running reassignment has no other fix": {
-			kind: rules.ReassignmentInProgress, inProgress: true, advice: []model.Advice{manual}, want: []string{"manual"},
+		{
+			name: "no simulation can show it", kind: rules.ZombieBroker,
+			advice:    []model.Advice{manual, simulated},
+			wantFixes: []string{"simulated", "manual"},
 		},
-		"a running reassignment has another fix": {
-			kind: rules.ReassignmentInProgress, inProgress: true, advice: []model.Advice{manual, simulated}, want: []string{"simulated"},
+		{
+			name: "a running reassignment has no other fix", kind: rules.ReassignmentInProgress, inProgress: true,
+			advice:    []model.Advice{manual},
+			wantFixes: []string{"manual"},
 		},
-		"a reassignment is stuck": {kind: rules.ReassignmentInProgress, advice: []model.Advice{manual}},
-	} {
-		f := model.Finding{Kind: string(row.kind), InProgress: row.inProgress, Advice: row.advice}
+		{
+			name: "a running reassignment has another fix", kind: rules.ReassignmentInProgress, inProgress: true,
+			advice:    []model.Advice{manual, simulated},
+			wantFixes: []string{"simulated"},
+		},
+		{
+			name: "a reassignment is stuck", kind: rules.ReassignmentInProgress,
+			advice:    []model.Advice{manual},
+			wantFixes: nil,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			finding := model.Finding{Kind: string(tt.kind), InProgress: tt.inProgress, Advice: tt.advice}
 
-		chooseFixes(&f)
+			chooseFixes(&finding)
 
-		var got []string
-		for _, fix := range f.Fix {
-			got = append(got, fix.Do)
-		}
-		if !slices.Equal(got, row.want) {
-			t.Errorf("%s: got %q, want %q", name, got, row.want)
-		}
+			var got []string
+			for _, fix := range finding.Fix {
+				got = append(got, fix.Do)
+			}
+			if !slices.Equal(got, tt.wantFixes) {
+				t.Errorf("got the fixes %q, want %q", got, tt.wantFixes)
+			}
+		})
 	}
 }
 
+// A finding that comes from the dashboard's frame, rather than from the znodes, brings its own remedies.
 func TestAddRemediesKeepsTheRemediesOfAFrameFinding(t *testing.T) {
-	r := resultAfter(t, (*cluster).withoutBroker3)
-	f := rules.First(r.Findings, rules.BrokerDown)
-	f.OfFrame = true
-	f.Fix = []model.Remedy{{Do: "its own"}}
+	result := resultAfter(t, withBroker3Down)
+	finding := mustFind(t, result.Findings, rules.BrokerDown)
+	finding.OfFrame = true
+	finding.Fix = []model.Remedy{{Do: "its own"}}
 
-	r.AddRemedies(r.Findings)
+	result.AddRemedies(result.Findings)
 
-	if len(f.Fix) != 1 || f.Fix[0].Do != "its own" {
-		t.Errorf("got %+v, want only its own remedy", f.Fix)
+	if len(finding.Fix) != 1 || finding.Fix[0].Do != "its own" {
+		t.Errorf("got %+v, want only its own remedy", finding.Fix)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
@@ -134,15 +133,4 @@ func TestTheLineAboutARetirementDoesNotReassignADeletedTopic(t *testing.T) {
 		t.Fatal(err)
 	}
 	says(t, brief.String(), "gone for good, edit the replica lists")
-}
-
-func TestAYoungTopicMayHaveComeBack(t *testing.T) {
-	young, _ := why(t, healthy().aged(12*time.Second), model.TopicSubject, "t")
-	says(t, young.Answer, "t is healthy", "It was created 12s ago", config.AutoCreateTopics)
-
-	old, text := why(t, healthy().aged(time.Hour), model.TopicSubject, "t")
-	if strings.Contains(old.Answer, "created") {
-		t.Errorf("the answer about an old topic: %s", old.Answer)
-	}
-	says(t, text, "Evidence", "if you deleted it before that", config.AutoCreateTopics)
 }
