@@ -5,13 +5,6 @@ import (
 	"kstate/model"
 )
 
-// said is all that kstate says of a cluster without trying anything on a copy.
-type said struct {
-	healthy  state.Verdict
-	findings map[string]model.Finding // by kind and subject
-	answers  map[model.Subject]*model.Explanation
-}
-
 // everySubject has the replicas and the leadership, too.
 func everySubject(s *state.Cluster) []model.Subject {
 	list := subjects(s)

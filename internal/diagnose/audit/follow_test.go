@@ -2,14 +2,10 @@ package audit
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
-	"kstate/internal/cluster/state"
-	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
@@ -132,68 +128,4 @@ func summarizeStartAdvice(result *Result) string {
 		}
 	}
 	return text.String()
-}
-
-// accident is a cluster with brokers down, and what kstate can't see of it.
-type oldAccident struct {
-	truth *state.Snapshot // with the brokers' settings
-	told  bool            // kstate is given those
-	lost  []int32         // these brokers' disks
-}
-
-// randomAccident names its topics as it is told, and is otherwise the same for a seed.
-func randomAccident(seed uint64, name func(i int) string) *oldAccident {
-	const brokers = 5
-	r, c := rand.New(rand.NewPCG(seed, 7)), healthy()
-	c.running(model.LatestIBP, model.LatestIBP)
-	c.Znodes.Remove(model.TopicPath("t"))
-	c.Znodes.Remove(model.TopicPath("u"))
-	x, up := &oldAccident{told: r.IntN(2) == 0}, r.Int32N(brokers)
-	var down []int32
-	for id := int32(1); id <= brokers; id++ {
-		c.putEphemeral(model.BrokerIDPath(id), registration(id))
-		if id > up {
-			c.Znodes.Remove(model.BrokerIDPath(id))
-			down = append(down, id)
-		}
-	}
-	if up == 0 {
-		c.Znodes.Remove(model.ControllerPath)
-	}
-	x.lost = filter(down, func(int32) bool { return r.IntN(3) == 0 })
-	for i := range 2 + r.IntN(5) {
-		var replicas []int32
-		for _, n := range r.Perm(brokers)[:1+r.IntN(3)] {
-			replicas = append(replicas, int32(n+1))
-		}
-		isr, leader := model.Without(replicas, down), model.NoLeader
-		if dead := model.Without(replicas, isr); len(isr) == 0 || len(dead) > 0 && r.IntN(2) == 0 {
-			isr = dead[r.IntN(len(dead)):]
-		} else {
-			leader = isr[0]
-		}
-		c.assign(name(i), byte(i+1), `"0":[`+model.JoinIDs(replicas)+"]")
-		c.lead(name(i), leader, 1, model.JoinIDs(isr))
-		c.put(model.TopicConfigPath(name(i)), string(model.EncodeConfig(nil)))
-		if r.IntN(2) == 0 {
-			c.set("topics/"+name(i), model.UncleanSetting, strconv.FormatBool(r.IntN(2) == 0))
-		}
-	}
-	x.truth = c.With(new(config.Broker).With(config.OverrideSource, model.UncleanSetting, strconv.FormatBool(r.IntN(2) == 0)))
-	return x
-}
-
-func ascending(i int) string { return fmt.Sprint("t", i) }
-
-// audit looks at the cluster as kstate does, with room for few partitions on a copy.
-func (x *oldAccident) audit(t *testing.T) (*Audit, []model.Finding) {
-	seen := x.truth.Fork()
-	if !x.told {
-		seen.Config.Settings = nil
-	}
-	a := auditOf(t, seen)
-	a.maxPartitions, a.Target = 2, rules.Target{Flags: " --zookeeper zk", ZooKeeper: "zk"}
-	list := a.Check()
-	a.AddRemedies(list)
-	return a, list
 }

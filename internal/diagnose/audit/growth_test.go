@@ -2,7 +2,6 @@ package audit
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -14,6 +13,151 @@ import (
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
 )
+
+// These tests check that an audit with remedies allocates in proportion to the cluster's size. Each
+// compares a cluster with one that is four times as large. large_clusters_test.go has the helpers that
+// enlarge a cluster.
+
+// growthFactor is how many times as large the second cluster of a comparison is. Quadratic cost would
+// show as a factor of 16. The limits leave room for slices and maps, which grow in steps.
+const (
+	growthFactor     = 4
+	maxObjectsFactor = growthFactor + 1
+	maxBytesFactor   = growthFactor + 2
+)
+
+func checkLinearGrowth(t *testing.T, name string, small, large *state.Snapshot) {
+	t.Helper()
+	smallObjects, smallBytes := cost.Allocations(func() { runShortAudit(t, small) })
+	largeObjects, largeBytes := cost.Allocations(func() { runShortAudit(t, large) })
+
+	if largeObjects > maxObjectsFactor*smallObjects {
+		t.Errorf("%s: got %d objects, want at most %d times %d", name, largeObjects, maxObjectsFactor, smallObjects)
+	}
+	if largeBytes > maxBytesFactor*smallBytes {
+		t.Errorf("%s: got %d bytes, want at most %d times %d", name, largeBytes, maxBytesFactor, smallBytes)
+	}
+}
+
+// Each kind of remedy is measured on the smallest of the troubledClusters that needs it.
+func TestNoRemedyGrowsFasterThanItsCluster(t *testing.T) {
+	skipUnlessMeasuringGrowth(t)
+	const smallFactor = 21 // up to 20 findings of a kind are simulated one by one
+	const largeFactor = smallFactor * growthFactor
+
+	clusters := troubledClusters(t)
+	kindsWithAdvice := map[rules.Kind]bool{}
+	measured := map[string]bool{}
+	for _, name := range smallestFirst(clusters) {
+		snap := clusters[name]
+		findings, _ := runShortAudit(t, snap)
+
+		measuredBefore := len(measured)
+		for _, finding := range findings {
+			for _, advice := range finding.Advice {
+				kindsWithAdvice[rules.KindOf(&finding)] = true
+				for _, key := range measurementKeys(finding.Kind, advice.Kind) {
+					measured[key] = true
+				}
+			}
+		}
+		if len(measured) == measuredBefore {
+			continue // smaller clusters had all its remedies
+		}
+
+		t.Run(name, func(t *testing.T) {
+			checkLinearGrowth(t, "more topics",
+				multiplyTopics(snap, smallFactor), multiplyTopics(snap, largeFactor))
+			checkLinearGrowth(t, "more partitions",
+				multiplyPartitions(snap, smallFactor), multiplyPartitions(snap, largeFactor))
+		})
+	}
+
+	for _, rule := range rules.All() {
+		if rule.Remedies != nil && !kindsWithAdvice[rule.Kind] && kindsTestedElsewhere[rule.Kind] == "" {
+			t.Errorf("no cluster has a remedy for %s", rule.Kind)
+		}
+	}
+}
+
+// smallestFirst returns the clusters' names, sorted by their number of partitions.
+func smallestFirst(clusters map[string]*state.Snapshot) []string {
+	partitions := map[string]int{}
+	for name, snap := range clusters {
+		partitions[name] = state.ClusterOf(snap).View().PartitionCount()
+	}
+	return slices.SortedFunc(maps.Keys(clusters), func(a, b string) int {
+		return cmp.Or(partitions[a]-partitions[b], cmp.Compare(a, b))
+	})
+}
+
+// measurementKeys decides which remedies count as the same. With KSTATE_SWEEP=1, each remedy is
+// measured for each rule. Otherwise each action is measured once, whatever remedy it is part of.
+func measurementKeys(findingKind string, remedy model.RemedyKind) []string {
+	if rounds.All() {
+		return []string{findingKind + " " + string(remedy)}
+	}
+	return strings.Split(string(remedy), "+")
+}
+
+func TestBalancingLargeTopicIsSimulatedAndGrowsLinearly(t *testing.T) {
+	skipUnlessMeasuringGrowth(t)
+
+	// All partitions will prefer broker 1. The topic is simulated anyway, because broker 3 is down.
+	c := healthyCluster()
+	c.setRelease(model.LatestIBP, model.LatestIBP)
+	c.removeBrokers(3)
+	c.removeTopic("u")
+	c.setState("t-0", leader(1), isr(1, 2))
+
+	isTestedBalancing := func(advice model.Advice) bool { return advice.Kind == rules.BalanceLeaders && advice.Tested }
+	bytesFor := func(partitions int) int {
+		snap := multiplyPartitions(c.Snapshot, partitions)
+		var findings []model.Finding
+		var text string
+		_, bytes := cost.Allocations(func() { findings, text = runShortAudit(t, snap) })
+
+		if !slices.ContainsFunc(mustFind(t, findings, rules.PreferredReplicasUneven).Advice, isTestedBalancing) {
+			t.Errorf("%d partitions: got no tested advice to balance the leaders:\n%s", partitions, text)
+		}
+		return bytes
+	}
+
+	small := bytesFor(1000)
+	large := bytesFor(1000 * growthFactor)
+	if large > maxBytesFactor*small {
+		t.Errorf("got %d bytes, want at most %d times %d", large, maxBytesFactor, small)
+	}
+}
+
+func TestLargeReassignmentGrowsLinearly(t *testing.T) {
+	skipUnlessMeasuringGrowth(t)
+
+	// t-0 is being reassigned to broker 3, which is down.
+	c := healthyCluster()
+	c.removeBrokers(3)
+	moving := model.ReplicaAssignment{Replicas: []int32{1, 2}}.ReassignTo([]int32{1, 3})
+	topic := model.TopicAssignment{
+		Version:    3,
+		ID:         topicID("t"),
+		Partitions: []model.PartitionAssignment{{ReplicaAssignment: moving}},
+	}
+	c.put(model.TopicPath("t"), string(model.EncodeTopic(topic)))
+	c.setState("t-0", leader(1), isr(1, 2))
+
+	// Repeat that partition, and list all copies in one request, as kafka-reassign-partitions --zookeeper does.
+	reassigning := func(partitions int) *state.Snapshot {
+		var request []model.PartitionReassignment
+		for n := range int32(partitions) {
+			request = append(request, model.PartitionReassignment{TopicPartition: model.TP("t", n), Replicas: moving.Target()})
+		}
+		larger := &cluster{multiplyPartitions(c.Snapshot, partitions)}
+		larger.put(model.ReassignPartitionsPath, string(model.EncodeReassignPartitions(request)))
+		return larger.Snapshot
+	}
+
+	checkLinearGrowth(t, "more partitions", reassigning(200), reassigning(200*growthFactor))
+}
 
 // growth is how many times as large the second cluster of a comparison is.
 const growth = 4
@@ -27,112 +171,6 @@ func checkGrowth(t *testing.T, name string, small, large *state.Snapshot) {
 		t.Errorf("%s: %d times the cluster takes %.1f times the objects and %.1f times the bytes",
 			name, growth, float64(objects)/float64(fewObjects), float64(bytes)/float64(fewBytes))
 	}
-}
-
-// Each kind of remedy of each rule is measured on the smallest cluster that has it. The quick tier takes each kind
-// of action only once, whatever its rule.
-func TestNoRemedyGrowsFasterThanItsCluster(t *testing.T) {
-	measuresGrowth(t)
-	const times = 21 // up to 20 findings of a kind get a trial each
-	all := troubledClusters(t)
-	size := map[string]int{}
-	for name, snap := range all {
-		size[name] = state.ClusterOf(snap).View().PartitionCount()
-	}
-	advised, measured := map[rules.Kind]bool{}, map[string]bool{}
-	for _, name := range slices.SortedFunc(maps.Keys(all), func(a, b string) int { return cmp.Or(size[a]-size[b], cmp.Compare(a, b)) }) {
-		snap, isNew := all[name], false
-		list, _ := fullAudit(t, snap)
-		for _, f := range list {
-			for _, advice := range f.Advice {
-				advised[rules.KindOf(&f)] = true
-				kinds := strings.Split(string(advice.Kind), "+")
-				if rounds.All() {
-					kinds = []string{f.Kind + " " + string(advice.Kind)}
-				}
-				for _, kind := range kinds {
-					isNew = isNew || !measured[kind]
-					measured[kind] = true
-				}
-			}
-		}
-		if isNew {
-			t.Run(name, func(t *testing.T) {
-				checkGrowth(t, "by topics", withMoreTopics(snap, times), withMoreTopics(snap, growth*times))
-				checkGrowth(t, "by partitions", withMorePartitions(snap, times), withMorePartitions(snap, growth*times))
-			})
-		}
-	}
-	for _, rule := range rules.All() {
-		if rule.Remedies != nil && !advised[rule.Kind] && beyondTheZnodes[rule.Kind] == "" {
-			t.Errorf("no cluster has a remedy for %s", rule.Kind)
-		}
-	}
-}
-
-// The topic is on the copy because a broker is down, and all its partitions prefer the same broker.
-func TestBalancingAVeryLargeTopicIsTested(t *testing.T) {
-	measuresGrowth(t)
-	c := healthy()
-	c.running(model.LatestIBP, model.LatestIBP)
-	c.Znodes.Remove(model.BrokerIDPath(3))
-	c.Znodes.Remove(model.TopicPath("u"))
-	c.lead("t", 1, 1, "1,2")
-	allocated := func(partitions int) int {
-		snap := withMorePartitions(c.Snapshot, partitions)
-		_, bytes := cost.Allocations(func() {
-			list, text := fullAudit(t, snap)
-			advice := rules.First(list, rules.PreferredReplicasUneven).Advice
-			if !slices.ContainsFunc(advice, func(a model.Advice) bool { return a.Kind == rules.BalanceLeaders && a.Tested }) {
-				t.Errorf("no tested advice to balance the leaders:\n%s", text)
-			}
-		})
-		return bytes
-	}
-	if few, many := allocated(1000), allocated(1000*growth); many > (growth+2)*few {
-		t.Errorf("%d bytes, and %d for %d times the partitions", few, many, growth)
-	}
-}
-
-// All partitions of a topic are being moved to a broker that is down, as kafka-reassign-partitions --zookeeper asks for it.
-func TestALargeReassignmentGrowsLikeItsTopic(t *testing.T) {
-	measuresGrowth(t)
-	c := healthy()
-	c.Znodes.Remove(model.BrokerIDPath(3))
-	moving := model.ReplicaAssignment{Replicas: []int32{1, 2}}.ReassignTo([]int32{1, 3})
-	c.put(model.TopicPath("t"), string(model.EncodeTopic(model.TopicAssignment{Version: 3, ID: model.Uuid{9},
-		Partitions: []model.PartitionAssignment{{ReplicaAssignment: moving}}})))
-	c.lead("t", 1, 1, "1,2")
-	requested := func(partitions int) *state.Snapshot {
-		var moves []model.PartitionReassignment
-		for n := range int32(partitions) {
-			moves = append(moves, model.PartitionReassignment{TopicPartition: model.TP("t", n), Replicas: moving.Target()})
-		}
-		large := &cluster{withMorePartitions(c.Snapshot, partitions)}
-		large.put(model.ReassignPartitionsPath, string(model.EncodeReassignPartitions(moves)))
-		return large.Snapshot
-	}
-	checkGrowth(t, "by partitions", requested(200), requested(200*growth))
-}
-
-// withMoreTopics has each topic so many times, with its configuration and its deletion marker.
-func withMoreTopics(snap *state.Snapshot, times int) *state.Snapshot {
-	out := snap.Fork()
-	for z := range snap.All {
-		ref := model.ParsePath(z.Path)
-		for i := 1; i < times && ref.Topic != ""; i++ {
-			twin, names := z, strings.Split(z.Path, "/")
-			names[3] = fmt.Sprint(ref.Topic, "_", i)
-			twin.Path = strings.Join(names, "/")
-			if topic, ok := assignmentIn(z); ok && !topic.ID.IsZero() {
-				topic.ID[14] ^= byte(i >> 8)
-				topic.ID[13] ^= byte(i)
-				twin.Data = model.EncodeTopic(topic)
-			}
-			out.Apply(twin)
-		}
-	}
-	return out
 }
 
 // withMorePartitions has each partition so many times in its topic.

@@ -233,28 +233,6 @@ var oldDamage = map[rules.Kind]func(c *cluster){
 
 const copiedMigration = `{"version":0,"kraft_metadata_offset":40,"kraft_controller_id":3000,"kraft_metadata_epoch":1,"kraft_controller_epoch":1}`
 
-// beyondTheZnodes are the kinds that no snapshot shows, each with the test that raises it.
-var beyondTheZnodes = map[rules.Kind]string{
-	rules.BrokerDrained:      "TestADrainIsRememberedAndIsOneEvent",
-	rules.BrokerFlapping:     "TestWhatFlapsIsNotElected",
-	rules.ReplicaFlapping:    "TestWhatFlapsIsNotElected",
-	rules.LeaderWithoutLog:   "TestALeaderThatCameBackEmptyIsStoppedBeforeTheControllerIsMended",
-	rules.LogEndFell:         "TestALogEndThatFalls",
-	rules.UncleanElection:    "TestAnUncleanElectionThatWasSeen",
-	rules.UnfinishedDeletion: "TestDashboardRemembersAnUnfinishedDeletion",
-	rules.DeletionDropped:    "TestADroppedRequestStaysOnHomeAndInWhy",
-	rules.LabFailure:         "app.TestWhyListsWhatTheScreenFinds",
-	rules.ControllerRival:    "app.TestWhyListsWhatTheScreenFinds",
-	rules.CopySkipped:        "migrate.TestDangers",
-	rules.ControllerPaused:   "TestWhatWaitsForAPausedControllerNeedsNoOtherRemedy",
-	rules.ControllerReplaced: "TestAReplacedController",
-	rules.BrokerCutOff:       "migrate.TestDangers",
-	rules.KRaftQuorumLost:    "migrate.TestEveryQuorumOfThree",
-	rules.KRaftNotHeard:      "migrate.TestAPhaseIsHealthyOnlyOnEvidence",
-	rules.MigrationStalled:   "migrate.TestAPhaseIsHealthyOnlyOnEvidence",
-	rules.KRaftFlagMissing:   "migrate.TestEveryQuorumOfThree",
-}
-
 // healthy has the brokers 1 to 3, and the topics t and u with one partition each.
 func healthy() *cluster {
 	c := &cluster{state.NewSnapshot("")}

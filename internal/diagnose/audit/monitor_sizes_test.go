@@ -116,12 +116,3 @@ func TestTopicSizesAreSummedOncePerPoll(t *testing.T) {
 		t.Errorf("without responses, got the sizes %v, want none", sizes)
 	}
 }
-
-// measured returns a healthy cluster whose replicas each hold 1000 bytes.
-func measured() *cluster {
-	c := healthy()
-	c.ask(1)
-	c.Brokers.At = 1
-	c.Brokers.NewestTopic = 1
-	return c
-}

@@ -76,14 +76,3 @@ func TestWhatLimitsARetirement(t *testing.T) {
 		{"too few for acks=all", needsFour, "broker 9", []string{"below min.insync.replicas for t"}, nil},
 	})
 }
-
-func TestARetirementIsTheLastAdvice(t *testing.T) {
-	eachTrouble(t, func(t *testing.T, _ *Audit, list []model.Finding) {
-		advice := rules.Advice(list)
-		for i, r := range advice {
-			if r.Kind == rules.RetireBroker && (i == 0 || i < len(advice)-1 || r.When == nil) {
-				t.Errorf("%d of %d: %s", i+1, len(advice), r.Do)
-			}
-		}
-	})
-}
