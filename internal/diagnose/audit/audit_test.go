@@ -176,11 +176,3 @@ func fewClustersUnlessSweep(all map[string]*state.Snapshot) map[string]*state.Sn
 	}
 	return few
 }
-
-// measuresGrowth marks a test that compares what large clusters allocate.
-func measuresGrowth(t *testing.T) {
-	cost.SkipUnderRace(t)
-	if !rounds.Thorough() {
-		t.Skip("it needs large clusters: set KSTATE_THOROUGH=1")
-	}
-}

@@ -162,17 +162,6 @@ func TestLargeReassignmentGrowsLinearly(t *testing.T) {
 // growth is how many times as large the second cluster of a comparison is.
 const growth = 4
 
-// checkGrowth leaves room for lists and maps, which grow in steps. A square would be a factor of 16.
-func checkGrowth(t *testing.T, name string, small, large *state.Snapshot) {
-	t.Helper()
-	fewObjects, fewBytes := cost.Allocations(func() { fullAudit(t, small) })
-	objects, bytes := cost.Allocations(func() { fullAudit(t, large) })
-	if objects > (growth+1)*fewObjects || bytes > (growth+2)*fewBytes {
-		t.Errorf("%s: %d times the cluster takes %.1f times the objects and %.1f times the bytes",
-			name, growth, float64(objects)/float64(fewObjects), float64(bytes)/float64(fewBytes))
-	}
-}
-
 // withMorePartitions has each partition so many times in its topic.
 func withMorePartitions(snap *state.Snapshot, times int) *state.Snapshot {
 	out := snap.Fork()

@@ -1,72 +1,147 @@
 package audit
 
 import (
-	"errors"
 	"fmt"
-	"math/rand/v2"
-	"slices"
 	"strings"
 	"testing"
 
 	"kstate/internal/cluster/report"
 	"kstate/internal/cluster/state"
-	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
 )
 
+// These tests check that the output stays short and the audit cheap when many brokers fail at once.
+// They use outageCluster (large_clusters_test.go): 30 brokers in three racks, where each partition has
+// a replica in every rack.
+
+type outageScenario struct {
+	name      string
+	hasFailed func(id int32) bool
+}
+
+var (
+	threeBrokersDown = outageScenario{"three brokers", func(id int32) bool { return id < 3 }}
+	oneRackDown      = outageScenario{"a rack", func(id int32) bool { return id%outageRacks == 0 }}
+	twoRacksDown     = outageScenario{"two racks", func(id int32) bool { return id%outageRacks != 0 }}
+	mostBrokersDown  = outageScenario{"most brokers", func(id int32) bool { return id >= 5 }}
+	allBrokersDown   = outageScenario{"all brokers", func(int32) bool { return true }}
+
+	outageScenarios = []outageScenario{threeBrokersDown, oneRackDown, twoRacksDown, mostBrokersDown, allBrokersDown}
+)
+
+func wantShortOutput(t *testing.T, text string) {
+	t.Helper()
+	const maxLines = 60
+	if lines := strings.Count(text, "\n"); lines > maxLines {
+		t.Errorf("got %d lines, want at most %d:\n%s", lines, maxLines, text)
+	}
+}
+
+func TestLargeOutageIsOneCauseWithOneRemedy(t *testing.T) {
+	const topics = 2
+	for _, scenario := range []outageScenario{oneRackDown, twoRacksDown, mostBrokersDown, allBrokersDown} {
+		t.Run(scenario.name, func(t *testing.T) {
+			findings, text := runShortAudit(t, outageCluster(topics, scenario.hasFailed).Snapshot)
+
+			wantCount(t, text, " down", 1)
+			wantCount(t, text, "Fix:", 1)
+			wantShortOutput(t, text)
+
+			// The order in which the brokers start matters only if partitions are offline.
+			hasOffline := rules.First(findings, rules.OfflinePartition) != nil
+			wantContainsIf(t, hasOffline, text, "2. start broker")
+		})
+	}
+}
+
+// Each topic that allows unclean elections adds steps to the advice for lost disks.
+func TestLargeOutageStaysShortInEveryFormat(t *testing.T) {
+	const topics = 12
+	withOfflinePartitions := []outageScenario{mostBrokersDown, allBrokersDown}
+
+	for _, scenario := range rounds.Sample(withOfflinePartitions, sampleStride) {
+		for _, uncleanTopics := range []int{7, topics} {
+			t.Run(fmt.Sprintf("%s/%d unclean topics", scenario.name, uncleanTopics), func(t *testing.T) {
+				c := outageCluster(topics, scenario.hasFailed)
+				for i := range uncleanTopics {
+					c.setTopicConfig(numberedTopic(i), model.UncleanSetting, "true")
+				}
+				result := runAudit(t, c.Snapshot)
+
+				// The abbreviated text still warns of the loss, and the full text leaves nothing out.
+				short := resultText(t, result, shortLimit)
+				wantShortOutput(t, short)
+				wantContains(t, short, "lost")
+				full := resultText(t, result, noLimit)
+				wantContains(t, full, "lost their disks")
+				wantAbsent(t, full, "--limit 0")
+
+				// The JSON has few alternatives for each finding.
+				var asJSON strings.Builder
+				if err := report.WriteAudit(&asJSON, result.Cluster, result.Findings, nil); err != nil {
+					t.Fatal(err)
+				}
+				limit := 3 * len(result.Findings)
+				if got := strings.Count(asJSON.String(), `"else"`); got > limit {
+					t.Errorf("got %d alternatives in the JSON, want at most %d", got, limit)
+				}
+
+				// The dashboard has one line for all dead brokers.
+				isBrokerDown := func(concern model.Concern) bool { return rules.Kind(concern.Kind) == rules.BrokerDown }
+				concern := mustBeOneConcern(t, filter(rules.Concerns(result.Findings), isBrokerDown))
+				wantEqual(t, "brokers in the concern", len(concern.Others), outageBrokers-len(result.Cluster.View().Live()))
+			})
+		}
+	}
+}
+
+func TestLargeOutageGrowsLinearly(t *testing.T) {
+	skipUnlessMeasuringGrowth(t)
+	const topics = 2
+	for _, scenario := range outageScenarios {
+		small := outageCluster(topics, scenario.hasFailed)
+		large := outageCluster(topics*growthFactor, scenario.hasFailed)
+		checkLinearGrowth(t, scenario.name, small.Snapshot, large.Snapshot)
+	}
+}
+
+// To save time, kstate audit skips the finding for each replica of a dead broker when it prints text.
+func TestTextIsSameWithoutPerReplicaFindings(t *testing.T) {
+	for name, snap := range sampleOf(brokenClusters(t)) {
+		a := mustAudit(t, snap)
+		if rules.First(a.Check(), rules.ReplicaOnMissingBroker) == nil {
+			continue
+		}
+		textWith := func(detail rules.Detail) string {
+			findings := a.checker.FindingsExcept(nil, detail, nil)
+			a.AddRemedies(findings)
+			return resultText(t, &Result{Audit: a, Findings: findings}, noLimit)
+		}
+
+		want := textWith(rules.ByReplica)
+		if got := textWith(rules.ByBroker); got != want {
+			t.Errorf("%s: without per-replica findings, got:\n%s\nwant:\n%s", name, got, want)
+		}
+	}
+}
+
+// BenchmarkOutage audits 100,000 partitions on 30 brokers.
+func BenchmarkOutage(b *testing.B) {
+	const topics = 1000
+	for _, scenario := range outageScenarios {
+		b.Run(scenario.name, func(b *testing.B) {
+			snap := outageCluster(topics, scenario.hasFailed).Snapshot
+			b.ReportAllocs()
+			for b.Loop() {
+				runShortAudit(b, snap)
+			}
+		})
+	}
+}
+
 const racks, brokersInRack = 3, 10
-
-// outages say which brokers fail. The rack of a broker is its id modulo racks.
-var outages = []struct {
-	name  string
-	fails func(id int32) bool
-}{
-	{"three brokers", func(id int32) bool { return id < 3 }},
-	{"a rack", func(id int32) bool { return id%racks == 0 }},
-	{"two racks", func(id int32) bool { return id%racks != 0 }},
-	{"most brokers", func(id int32) bool { return id >= 5 }},
-	{"all brokers", func(int32) bool { return true }},
-}
-
-// afterOutage has topics of 100 partitions, each with a replica in every rack. The brokers have failed in a random
-// order. Every tenth topic allows unclean elections; for the others, that is not known.
-func afterOutage(topics int, fails func(id int32) bool) *state.Snapshot {
-	c, random := &cluster{state.NewSnapshot("")}, rand.New(rand.NewPCG(1, 1))
-	for _, path := range model.PersistentPaths() {
-		c.put(path, "")
-	}
-	c.put(model.ControllerEpochPath, "1")
-	failedAt := random.Perm(racks * brokersInRack)
-	for id := range int32(len(failedAt)) {
-		if !fails(id) {
-			c.putEphemeral(model.BrokerIDPath(id), registration(id+1))
-			c.putEphemeral(model.ControllerPath, string(model.EncodeController(2, id, 1, -1)))
-		}
-	}
-	for i := range topics {
-		name, assignment := fmt.Sprint("t", i), model.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(i), byte(i >> 8)}}
-		for n := range int32(100) {
-			var replicas []int32
-			for _, rack := range random.Perm(racks) {
-				replicas = append(replicas, int32(rack+racks*random.IntN(brokersInRack)))
-			}
-			last := slices.MaxFunc(replicas, func(a, b int32) int { return failedAt[a] - failedAt[b] })
-			l := model.LeaderAndIsr{Leader: model.NoLeader, ISR: []int32{last}}
-			if up := slices.DeleteFunc(slices.Clone(replicas), fails); len(up) > 0 {
-				l = model.LeaderAndIsr{Leader: up[0], ISR: up}
-			}
-			assignment.Partitions = append(assignment.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas}})
-			c.put(model.TopicPartitionStatePath(model.TP(name, n)), string(model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: l, ControllerEpoch: 1})))
-		}
-		c.put(model.TopicPath(name), string(model.EncodeTopic(assignment)))
-		if i%10 == 0 {
-			c.set("topics/"+name, model.UncleanSetting, "true")
-		}
-	}
-	return c.With(new(config.Broker).With(config.OverrideSource, config.MinISR, "2"))
-}
 
 // fullAudit does what kstate audit does once it has read the cluster.
 func fullAudit(t testing.TB, snap *state.Snapshot) (list []model.Finding, text string) {
@@ -78,92 +153,4 @@ func fullAudit(t testing.TB, snap *state.Snapshot) (list []model.Finding, text s
 		t.Fatal(err)
 	}
 	return list, out.String()
-}
-
-func TestALargeOutageIsOneCauseWithOneRemedy(t *testing.T) {
-	for _, outage := range outages[1:] {
-		list, text := fullAudit(t, afterOutage(2, outage.fails))
-		if strings.Count(text, " down") != 1 || strings.Count(text, "Fix:") != 1 || strings.Count(text, "\n") > 60 {
-			t.Errorf("%s:\n%s", outage.name, text)
-		}
-		ordered := strings.Contains(text, "2. start broker")
-		if offline := rules.First(list, rules.OfflinePartition) != nil; ordered != offline {
-			t.Errorf("%s: the order of the start matters: %t\n%s", outage.name, offline, text)
-		}
-	}
-}
-
-// Each topic that allows unclean elections adds steps to the cases of lost disks.
-func TestALargeOutageStaysShortInEveryForm(t *testing.T) {
-	const topics = 12
-	for _, outage := range rounds.Sample(outages[3:], sampleStride) { // those with offline partitions
-		for _, unclean := range []int{7, topics} {
-			c := &cluster{afterOutage(topics, outage.fails)}
-			for i := range unclean {
-				c.set(fmt.Sprint("topics/t", i), model.UncleanSetting, "true")
-			}
-			a := auditOf(t, c.Snapshot)
-			list := a.Check()
-			a.AddRemedies(list)
-			var short, whole, asJSON strings.Builder
-			err := errors.Join(rules.WriteFindings(&short, a.Cluster, list, 12, a.Target),
-				rules.WriteFindings(&whole, a.Cluster, list, 0, a.Target), report.WriteAudit(&asJSON, a.Cluster, list, nil))
-			if err != nil {
-				t.Fatal(err)
-			}
-			if strings.Count(short.String(), "\n") > 60 || !strings.Contains(short.String(), "lost") {
-				t.Errorf("%s, %d unclean topics:\n%s", outage.name, unclean, &short)
-			}
-			if !strings.Contains(whole.String(), "lost their disks") || strings.Contains(whole.String(), "--limit 0") {
-				t.Errorf("%s, %d unclean topics: without a limit, a case or a command is missing", outage.name, unclean)
-			}
-			if cases := strings.Count(asJSON.String(), `"else"`); cases > 3*len(list) {
-				t.Errorf("%s: %d findings have %d cases in JSON", outage.name, len(list), cases)
-			}
-			down := slices.DeleteFunc(rules.Concerns(list), func(c model.Concern) bool { return rules.Kind(c.Kind) != rules.BrokerDown })
-			if len(down) != 1 || len(down[0].Others) != racks*brokersInRack-len(a.Cluster.View().Live()) {
-				t.Errorf("%s: the dashboard has %d causes, or a wrong count of brokers", outage.name, len(down))
-			}
-		}
-	}
-}
-
-func TestOutagesGrowLikeTheCluster(t *testing.T) {
-	measuresGrowth(t)
-	for _, outage := range outages {
-		checkGrowth(t, outage.name, afterOutage(2, outage.fails), afterOutage(2*growth, outage.fails))
-	}
-}
-
-func TestNoTextNeedsAFindingForEachReplica(t *testing.T) {
-	for name, snap := range sampleOf(brokenClusters(t)) {
-		a := auditOf(t, snap)
-		if rules.First(a.Check(), rules.ReplicaOnMissingBroker) == nil {
-			continue
-		}
-		var texts [2]strings.Builder
-		for _, detail := range []rules.Detail{rules.ByReplica, rules.ByBroker} {
-			list := a.checker.FindingsExcept(nil, detail, nil)
-			a.AddRemedies(list)
-			if err := rules.WriteFindings(&texts[detail], a.Cluster, list, 0, a.Target); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if texts[0].String() != texts[1].String() {
-			t.Errorf("%s:\n%s\nbut by broker:\n%s", name, &texts[0], &texts[1])
-		}
-	}
-}
-
-// BenchmarkOutage audits 100,000 partitions on 30 brokers.
-func BenchmarkOutage(b *testing.B) {
-	for _, outage := range outages {
-		b.Run(outage.name, func(b *testing.B) {
-			snap := afterOutage(1000, outage.fails)
-			b.ReportAllocs()
-			for b.Loop() {
-				fullAudit(b, snap)
-			}
-		})
-	}
 }

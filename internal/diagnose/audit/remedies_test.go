@@ -262,11 +262,3 @@ func TestElectingTheOnlyReplicaLosesNothing(t *testing.T) {
 		t.Error(text)
 	}
 }
-
-// With all brokers down, nothing shows that they are old. Their shell would fail at -v, and exit with 0.
-func TestAnUnknownReleaseGetsCommandsThatRunOnAll(t *testing.T) {
-	c := &cluster{afterOutage(1, func(int32) bool { return true })}
-	topic, _ := assignmentIn(c.Znodes.Znode(model.TopicPath("t0")))
-	c.put(model.TopicPath("t0"), string(model.EncodeTopic(model.TopicAssignment{Version: 1, Partitions: topic.Partitions})))
-	says(t, auditText(t, c.Snapshot), ` set /config/topics/t0 '`, "only if you pass it with -v")
-}

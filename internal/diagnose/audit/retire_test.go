@@ -4,8 +4,153 @@ import (
 	"testing"
 
 	"kstate/internal/diagnose/rules"
-	"kstate/model"
 )
+
+// If a broker is gone for good, the last resort is to retire it by replacing it in every replica list.
+// These tests check that advice. They start from healthyCluster (cluster_test.go), where only brokers
+// 1 to 3 are up, so brokers such as 9 and 1000 are down.
+
+var (
+	withDeadFollower9  = withTopic("t", replicas(1, 9), leader(1), isr(1))
+	withOnlyReplicaOn9 = withTopic("t", replicas(9), noLeader, isr(9))
+	withAllBrokersAnd9 = withTopic("t", replicas(1, 2, 3, 9), leader(1), isr(1, 2, 3))
+)
+
+func TestDeadBrokerCanBeRetired(t *testing.T) {
+	runOutputTests(t, []outputTest{
+		{
+			name: "one command replaces it", change: withDeadFollower9, command: "audit",
+			want:     []string{"Fix: start broker 9", "kstate reassign --replace-broker 9"},
+			dontWant: []string{"fewer"},
+		},
+		{
+			name: "why partition refers to the broker", change: withDeadFollower9, command: "why partition t-0",
+			want:     []string{"see kstate why broker 9"},
+			dontWant: []string{"--replace-broker"},
+		},
+		{
+			name: "no broker is left to replace it", change: withAllBrokersAnd9, command: "why broker 9",
+			want: []string{"will drop to 3", "--allow-fewer-replicas", "server.log"},
+		},
+		{
+			name: "two brokers are gone", command: "why broker 9",
+			change: withTopic("t", replicas(9, 8, 1), noLeader, isr(9)),
+			want:   []string{"DATA LOSS", "--strategy unclean", "--replace-broker 8,9"},
+		},
+		{
+			name: "it had the only replica", change: withOnlyReplicaOn9, command: "why broker 9",
+			want: []string{"all records in t-0", `{"0":[1]}`, "--strategy unclean"},
+		},
+		{
+			name: "the loss is only a note afterwards", command: "audit",
+			change:   withTopic("t", replicas(1), leader(1), isr(1), leaderEpoch(2), recovering),
+			want:     []string{"t-0 has lost records"},
+			dontWant: []string{"warning"},
+		},
+		{
+			name: "it may be back with a generated ID", command: "why broker 9",
+			change: allOf(withTopic("t", replicas(9, 1), noLeader, isr(9)), withBroker(1001)),
+			want:   []string{"in meta.properties in each of its log.dirs\n       3. run an unclean"},
+		},
+	})
+}
+
+// kstate's own controller has the ID 1000 by default. A topic may get assigned to that ID, although no
+// such broker exists.
+func TestReplicaOnKstateControllerIDCanBeReplaced(t *testing.T) {
+	assignedTo1000 := withReplicas("v", replicas(1000))
+
+	runOutputTests(t, []outputTest{
+		{
+			name:   "kstate is still the controller",
+			change: allOf(assignedTo1000, withKstateAsController(1000)), command: "audit",
+			want:     []string{"let it continue"},
+			dontWant: []string{"start broker 1000"},
+		},
+		{
+			name: "audit", change: assignedTo1000, command: "audit",
+			want: []string{"only if you really have a broker 1000"},
+		},
+		{
+			name: "why broker", change: assignedTo1000, command: "why broker 1000",
+			want:     []string{"kstate's own controller", `{"0":[1]}`},
+			dontWant: []string{"DATA LOSS", "--strategy"},
+		},
+		{
+			name:   "the topic is being deleted",
+			change: allOf(assignedTo1000, withDeletionOf("v")), command: "why broker 1000",
+			want:     []string{`{"0":[1]}`, "controller move"},
+			dontWant: []string{"--replace-broker"},
+		},
+	})
+}
+
+func TestRetirementIsOfferedOnlyIfPossible(t *testing.T) {
+	allBrokersGone := func(c *cluster) {
+		withoutController(c)
+		c.removeBrokers(1, 2, 3)
+	}
+	tests := []struct {
+		name        string
+		change      func(*cluster)
+		wantOffered bool
+	}{
+		{"ordinary dead broker", withDeadFollower9, true},
+		{"its ID holds /controller", allOf(withDeadFollower9, withKstateAsController(9)), false},
+		{"pasted output", allOf(withDeadFollower9, asPaste), false},
+		{"KRaft controller", allOf(withDeadFollower9, inDualWrite), false},
+		{"no broker is left", allBrokersGone, false},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			text := commandText(t, clusterWith(tt.change).Snapshot, "audit")
+			wantContainsIf(t, tt.wantOffered, text, "gone for good")
+		})
+	}
+}
+
+func TestRetirementAvoidsOrNamesItsHarm(t *testing.T) {
+	runOutputTests(t, []outputTest{
+		{
+			name: "it would let the offsets topic be deleted", command: "why broker 4",
+			change:   damage[rules.InternalTopicDeleting],
+			dontWant: []string{"remove broker 4 from"},
+		},
+		{
+			name: "two kinds of loss", command: "why broker 9",
+			change: allOf(withOnlyReplicaOn9, withTopic("u", replicas(9, 1), noLeader, isr(9))),
+			want:   []string{"all records in t-0 will be lost\n", "the newest records in u-0 will be lost\n"},
+		},
+		{
+			name: "too few replicas remain for acks=all", command: "why broker 9",
+			change: allOf(withAllBrokersAnd9, withStaticMinISR(4)),
+			want:   []string{"below min.insync.replicas for t"},
+		},
+	})
+}
+
+// briefAuditText returns the abbreviated output of kstate audit, which has one line for a retirement.
+func briefAuditText(t *testing.T, c *cluster) string {
+	const limit = 10
+	return resultText(t, runAudit(t, c.Snapshot), limit)
+}
+
+func TestRetirementSummaryNamesItsLoss(t *testing.T) {
+	const withLoss = "edit the replica lists in ZooKeeper. DATA LOSS: all records in t-0 will be lost (see kstate why broker 9)"
+	c := clusterWith(withOnlyReplicaOn9)
+	wantContains(t, whyText(t, c.Snapshot, "topic t"), withLoss)
+	wantContains(t, briefAuditText(t, c), withLoss)
+
+	const withoutLoss = "reassign the replicas (see kstate why broker 9)"
+	c = clusterWith(withDeadFollower9)
+	wantContains(t, whyText(t, c.Snapshot, "topic t"), withoutLoss)
+}
+
+func TestRetirementSummaryDoesNotReassignTopicBeingDeleted(t *testing.T) {
+	c := clusterWith(withDeadFollower9, withDeletionOf("t"))
+
+	wantContains(t, briefAuditText(t, c), "gone for good, edit the replica lists")
+}
 
 // placedOn gives t-0 other replicas. Only brokers 1 to 3 are up.
 func placedOn(replicas string, leader int32, isr string) func(*cluster) {
@@ -13,66 +158,4 @@ func placedOn(replicas string, leader int32, isr string) func(*cluster) {
 		c.assign("t", 1, `"0":[`+replicas+`]`)
 		c.lead("t", leader, 1, isr)
 	}
-}
-
-func TestABrokerThatIsGoneHasAWayOut(t *testing.T) {
-	neverLed := func(c *cluster) { c.assign("v", 3, `"0":[1000]`) }
-	deleting := func(c *cluster) {
-		neverLed(c)
-		c.put(model.DeleteTopicPath("v"), "")
-	}
-	replaced := func(c *cluster) {
-		placedOn("9,1", -1, "9")(c)
-		c.putEphemeral(model.BrokerIDPath(1001), registration(1001))
-	}
-	emptied := func(c *cluster) {
-		c.assign("t", 1, `"0":[1]`)
-		c.put(model.TopicPartitionStatePath(model.TP("t", 0)),
-			`{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":2,"isr":[1],"leader_recovery_state":1}`)
-	}
-	paused := func(c *cluster) {
-		neverLed(c)
-		c.putEphemeral(model.ControllerPath, string(model.EncodeOutsider(1000, 0)))
-	}
-	checkSpoken(t, []spokenCase{
-		{"kstate has the role", paused, "", []string{"let it continue"}, []string{"start broker 1000"}},
-		{"kstate had the role", neverLed, "", []string{"only if you really have a broker 1000"}, nil},
-		{"afterwards", emptied, "", []string{"t-0 has lost records"}, []string{"warning"}},
-		{"one command", placedOn("1,9", 1, "1"), "", []string{"Fix: start broker 9", "kstate reassign --replace-broker 9"}, []string{"fewer"}},
-		{"a partition", placedOn("1,9", 1, "1"), "partition t-0", []string{"see kstate why broker 9"}, []string{"--replace-broker"}},
-		{"too few", placedOn("1,2,3,9", 1, "1,2,3"), "broker 9", []string{"will drop to 3", "--allow-fewer-replicas", "server.log"}, nil},
-		{"two", placedOn("9,8,1", -1, "9"), "broker 9", []string{"DATA LOSS", "--strategy unclean", "--replace-broker 8,9"}, nil},
-		{"the only replica", placedOn("9", -1, "9"), "broker 9", []string{"all records in t-0", `{"0":[1]}`, "--strategy unclean"}, nil},
-		{"kstate's id", neverLed, "broker 1000", []string{"kstate's own controller", `{"0":[1]}`}, []string{"DATA LOSS", "--strategy"}},
-		{"a deletion", deleting, "broker 1000", []string{`{"0":[1]}`, "controller move"}, []string{"--replace-broker"}},
-		{"a generated id", replaced, "broker 9", []string{"in meta.properties in each of its log.dirs\n       3. run an unclean"}, nil},
-	})
-}
-
-func TestWhatLimitsARetirement(t *testing.T) {
-	gone := placedOn("1,9", 1, "1")
-	isController := func(c *cluster) { c.putEphemeral(model.ControllerPath, string(model.EncodeOutsider(9, 0))) }
-	noneIsUp := func(c *cluster) {
-		c.Znodes.Remove(model.ControllerPath)
-		for id := int32(1); id <= 3; id++ {
-			c.Znodes.Remove(model.BrokerIDPath(id))
-		}
-	}
-	twoLosses := func(c *cluster) {
-		placedOn("9", model.NoLeader, "9")(c)
-		c.assign("u", 2, `"0":[9,1]`)
-		c.lead("u", model.NoLeader, 1, "9")
-	}
-	needsFour := inOrder(placedOn("1,2,3,9", 1, "1,2,3"), func(c *cluster) { c.needing("4") })
-	retirement := []string{"gone for good"}
-	checkSpoken(t, []spokenCase{
-		{"nothing", gone, "", retirement, nil},
-		{"it is the controller", inOrder(gone, isController), "", nil, retirement},
-		{"a paste", inOrder(gone, asPaste), "", nil, retirement},
-		{"KRaft", inOrder(gone, inDualWrite), "", nil, retirement},
-		{"no broker is left", noneIsUp, "", nil, retirement},
-		{"it would finish the deletion of the offsets", oldDamage[rules.InternalTopicDeleting], "broker 4", nil, []string{"remove broker 4 from"}},
-		{"two kinds of loss", twoLosses, "broker 9", []string{"all records in t-0 will be lost\n", "the newest records in u-0 will be lost\n"}, nil},
-		{"too few for acks=all", needsFour, "broker 9", []string{"below min.insync.replicas for t"}, nil},
-	})
 }

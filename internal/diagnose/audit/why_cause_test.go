@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"kstate/internal/config"
-	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
 )
@@ -100,37 +99,4 @@ func TestWhatWhySaysFirst(t *testing.T) {
 		{"a new id, of the old broker", newID, "broker 9", []string{"broker 4 has no replicas"}, nil},
 		{"a new id, of another topic", newID, "topic u", nil, []string{"broker 4"}},
 	})
-}
-
-func TestTheLineAboutARetirementNamesItsLoss(t *testing.T) {
-	const loss = "edit the replica lists in ZooKeeper. DATA LOSS: all records in t-0 will be lost (see kstate why broker 9)"
-	c := healthy()
-	placedOn("9", -1, "9")(c)
-	_, text := why(t, c.Snapshot, model.TopicSubject, "t")
-	says(t, text, loss)
-
-	a := auditOf(t, c.Snapshot)
-	list := a.Check()
-	a.AddRemedies(list)
-	var brief strings.Builder
-	if err := rules.WriteFindings(&brief, a.Cluster, list, 10, rules.Target{}); err != nil {
-		t.Fatal(err)
-	}
-	says(t, brief.String(), loss)
-
-	placedOn("1,9", 1, "1")(c)
-	_, text = why(t, c.Snapshot, model.TopicSubject, "t")
-	says(t, text, "reassign the replicas (see kstate why broker 9)")
-}
-
-func TestTheLineAboutARetirementDoesNotReassignADeletedTopic(t *testing.T) {
-	c := healthy()
-	placedOn("1,9", 1, "1")(c)
-	c.put(model.DeleteTopicPath("t"), "")
-	r := judged(t, c.Snapshot)
-	var brief strings.Builder
-	if err := rules.WriteFindings(&brief, r.Cluster, r.Findings, 10, rules.Target{}); err != nil {
-		t.Fatal(err)
-	}
-	says(t, brief.String(), "gone for good, edit the replica lists")
 }
