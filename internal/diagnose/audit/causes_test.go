@@ -89,37 +89,6 @@ func TestNoLogIsMovedBeforeTheTopicIDsAreCompared(t *testing.T) {
 	}
 }
 
-func TestBrokersThatIgnoreTheController(t *testing.T) {
-	all := namingController(1, 2, 3)
-	const raise = "to /controller_epoch"
-	checkSpoken(t, []spokenCase{
-		{name: "all of them", change: all, never: []string{"Fix:", "can reach broker", "remedy above"},
-			says: []string{"broker 1 is not hearing from the controller: it thinks broker 3 is the controller, but ZooKeeper says broker 1", "connects to them and a move didn't help", raise}},
-		{name: "why controller", change: all, why: "controller", says: []string{"it thinks broker 3 is the controller"}},
-		{name: "why broker", change: all, why: "broker 2", says: []string{"it thinks broker 3 is the controller"}},
-		{name: "one of them", change: namingController(2), says: []string{"can reach broker 2"}, never: []string{raise}},
-		{name: "a new controller since", change: func(c *cluster) { all(c); c.put(model.ControllerEpochPath, "2") }, never: []string{"is not hearing"}},
-		{name: "a controller that is known to fail", change: func(c *cluster) { all(c); oldDamage[rules.ControllerWatchLost](c) }, never: []string{"is not hearing"}},
-		{name: "a partition that none knows", change: lackingPartition, says: []string{"connects to them and a move didn't help", raise}, never: []string{"Fix:"}},
-	})
-	laterState := func(c *cluster) { c.lead("u", 2, 2, "2,3,1") }
-	recreated := func(c *cluster) {
-		c.put(model.TopicPartitionsPath("t"), "")
-		c.Znodes.Edit(model.ControllerEpochPath).Czxid = 9
-	}
-	for name, change := range map[string]func(*cluster){
-		"a later state, and a partition that none knows": inOrder(laterState, lackingPartition),
-		"a later state, and other znodes":                inOrder(laterState, oldDamage[rules.StateDiffers]),
-		"a new epoch znode, and another controller":      inOrder(recreated, all),
-	} {
-		c := healthy()
-		change(c)
-		if r := firstAdvice(t, c); !strings.Contains(r.Do, raise) || r.If != "" {
-			t.Errorf("%s: the first advice is to %s", name, r.Do)
-		}
-	}
-}
-
 func losingGround(c *cluster) {
 	oldDamage[rules.FollowerNotFetching](c)
 	c.ask(3).Logs["u"][0].Growth = 200
@@ -231,18 +200,4 @@ func TestWhyAPartitionListsItsFollowersStandstill(t *testing.T) {
 	if rules.First(about, rules.FollowerNotFetching) == nil {
 		t.Errorf("%+v", about)
 	}
-}
-
-func TestAnOldControllerMayStillHaveARecreatedTopicQueued(t *testing.T) {
-	on := func(release model.Release) func(*cluster) {
-		return func(c *cluster) {
-			lackingPartition(c)
-			c.Config.Inferred.Release = release
-		}
-	}
-	queued := []string{"the controller keeps the name queued"}
-	checkSpoken(t, []spokenCase{
-		{name: "2.6", change: on(model.Release{}.Until(model.IBP_2_6_IV0)), says: queued},
-		{name: "2.7", change: on(model.Release{}.Since(model.IBP_2_7_IV0)), never: queued},
-	})
 }

@@ -203,24 +203,3 @@ func TestWhatTheLabHasBrokenIsOneCause(t *testing.T) {
 		}
 	}
 }
-
-func TestStaleMetadataBecomesAnErrorAlthoughTheZnodesKeepChanging(t *testing.T) {
-	c := healthy()
-	oldDamage[rules.BrokerMetadataStale](c)
-	var m Monitor
-	for _, at := range []time.Duration{0, 20 * time.Second, 31 * time.Second} {
-		snap := c.aged(0)
-		snap.Znodes.Edit(model.TopicPartitionStatePath(model.TP("t", 0))).Mtime += at.Milliseconds()
-		homeAt(&m, snap, at)
-		want := model.SeverityWarning
-		if at > rules.BusyFor {
-			want = model.SeverityError
-		}
-		if first := m.last.Concerns[0]; first.Kind != string(rules.BrokerMetadataStale) || first.Severity != want {
-			t.Errorf("after %v: %s: %s", at, first.Severity, first.Text)
-		}
-	}
-	if mayStop(t, judged(t, c.aged(time.Second)), 3) {
-		t.Error("broker 3 may stop while broker 2 is behind")
-	}
-}

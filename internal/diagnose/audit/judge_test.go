@@ -168,18 +168,3 @@ func TestJudgeRejectsPlanThatFailsOnAlternative(t *testing.T) {
 		t.Error("the plan is advised, want it rejected")
 	}
 }
-
-// startOfBroker3 is a plan of this kind from a cluster on which it is harmless.
-func startOfBroker3(t *testing.T, kind model.RemedyKind) rules.Plan {
-	c := healthy()
-	c.withoutBroker3()
-	c.put(model.DeleteTopicPath("t"), "")
-	a := auditOf(t, c.Snapshot)
-	for _, p := range a.checker.Proposals([]*model.Finding{rules.First(a.Check(), rules.DeletionBlocked)}) {
-		if p.Kind() == kind {
-			return p.Plan
-		}
-	}
-	t.Fatalf("no plan to %s", kind)
-	return rules.Plan{}
-}

@@ -127,10 +127,6 @@ func TestAnElectionBehindAPauseIsNoAlarm(t *testing.T) {
 	}
 }
 
-func observedAt(now time.Duration) *model.Frame {
-	return &model.Frame{Mode: model.ObserveMode, Now: written + now.Milliseconds(), Connection: model.Connection{Connected: true}}
-}
-
 func keptChanging(c *cluster) {
 	c.UnstablePaths = state.UnstablePaths{model.TopicPartitionPath(model.TP("t", 0))}
 }

@@ -296,8 +296,3 @@ func TestAddedPartitionIsNotMistakenForLostState(t *testing.T) {
 		},
 	})
 }
-
-func mayStop(t *testing.T, r *Result, id int32) bool {
-	o, err := r.IfDown(t.Context(), id)
-	return err == nil && o.Safe
-}

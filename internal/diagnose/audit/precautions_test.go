@@ -287,11 +287,3 @@ func TestCancellingDeletionRepairsZnodeForNextController(t *testing.T) {
 func (c *cluster) needing(minISR string) {
 	c.Snapshot = c.With(new(config.Broker).With(config.OverrideSource, config.MinISR, minISR).With(config.OverrideSource, model.UncleanSetting, "false"))
 }
-
-func inOrder(changes ...func(*cluster)) func(*cluster) {
-	return func(c *cluster) {
-		for _, change := range changes {
-			change(c)
-		}
-	}
-}

@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"fmt"
 	"testing"
 
 	"kstate/internal/diagnose/rules"
@@ -9,112 +8,143 @@ import (
 	"kstate/model"
 )
 
-// withEmptyState gives the topic a state znode that keeps any new controller from starting.
-func withEmptyState(topic string) func(*cluster) {
-	return func(c *cluster) { c.put(model.TopicPartitionStatePath(model.TP(topic, 0)), "") }
+// These tests check the sandbox, which simulates a plan on a copy of the cluster. The rules rarely
+// propose a plan that fails, so the tests take each plan from one cluster and try it on another. The
+// clusters derive from healthyCluster (cluster_test.go), where broker 1 is the controller and leads t-0.
+
+// withBlockingState gives the topic an empty state znode, which keeps a new controller from starting.
+func withBlockingState(topic string) func(*cluster) {
+	return withZnode(statePath(topic+"-0"), "")
 }
 
-// withoutStateOfT makes a controller start t-0 again from leader epoch 0, which broker 1 rejects.
-func withoutStateOfT(c *cluster) {
-	c.Znodes.Remove(model.TopicPartitionStatePath(model.TP("t", 0)))
-	c.ask(1).Logs["t"][0].Epoch = 5
+// withLostStateOfT makes a controller start t-0 again from leader epoch 0, which broker 1 rejects.
+func withLostStateOfT(c *cluster) {
+	c.Znodes.Remove(statePath("t-0"))
+	c.response(1).Logs["t"][0].Epoch = 5
 }
 
-// tryPlan tries p on the healthy cluster after a change.
-func tryPlan(t *testing.T, p rules.Plan, change func(*cluster)) (*outcome, error) {
+// simulatePlan tries a plan on healthyCluster after a change.
+func simulatePlan(t *testing.T, plan rules.Plan, change func(*cluster)) (*outcome, error) {
 	t.Helper()
-	a := resultAfter(t, change)
-	box := newSandbox(whatif.Part{Snapshot: a.Snapshot}, a.Cluster, a.startupBlockers)
+	result := resultAfter(t, change)
+	box := newSandbox(whatif.Part{Snapshot: result.Snapshot}, result.Cluster, result.startupBlockers)
 	defer box.close()
-	return box.try(p)
+	return box.try(plan)
 }
 
 func TestSandboxRejectsAPlanThatLeavesNoController(t *testing.T) {
-	move := firstPlan(t, rules.ControllerWatchLost, oldDamage[rules.ControllerWatchLost])
-	// This plan rewrites u's znode with the topic ID that t has in the healthy cluster.
+	moveController := firstPlan(t, rules.ControllerWatchLost, damage[rules.ControllerWatchLost])
+
+	// This plan repairs u's znode, and keeps its topic ID. In healthyCluster, that ID belongs to t, and
+	// a duplicate ID keeps a new controller from starting.
 	duplicateID := firstPlan(t, rules.ControllerCannotStart, func(c *cluster) {
-		c.assign("t", 9, `"0":[1,2,3]`)
+		c.putTopic("t", topicID("other"), `"0":[1,2,3]`)
 		c.put(model.TopicPath("u"),
-			`{"version":3,"topic_id":"`+model.Uuid{1, 1}.String()+`","partitions":{"0":[]},"removing_replicas":{"0":[1,2]}}`)
+			`{"version":3,"topic_id":"`+topicID("t").String()+`","partitions":{"0":[]},"removing_replicas":{"0":[1,2]}}`)
 		withoutController(c)
 	})
-	thenRestartController := auditOf(t, healthy().Snapshot).checker.RestartAfter(duplicateID, []int32{1})
+	duplicateIDThenRestart := mustAudit(t, healthyCluster().Snapshot).checker.RestartAfter(duplicateID, []int32{1})
 
-	for name, row := range map[string]struct {
-		plan   rules.Plan
-		change func(*cluster)
-		want   string
+	const noSuccessor = "no other controller could take over afterwards"
+	tests := []struct {
+		name    string
+		plan    rules.Plan
+		change  func(*cluster)
+		wantErr string
 	}{
-		"it moves the controller":           {plan: move, change: inOrder(), want: "<nil>"},
-		"there is no controller to move":    {plan: move, change: withoutController, want: "there is no controller"},
-		"it blocks the next controller":     {plan: duplicateID, change: inOrder(), want: "no other controller could take over afterwards"},
-		"it blocks the first controller":    {plan: duplicateID, change: withoutController, want: "no other controller could take over afterwards"},
-		"it also stops the controller":      {plan: thenRestartController, change: inOrder(), want: "there would be no controller"},
-		"startup was blocked to begin with": {plan: duplicateID, change: withEmptyState("t"), want: "<nil>"},
-	} {
-		if _, err := tryPlan(t, row.plan, row.change); fmt.Sprint(err) != row.want {
-			t.Errorf("%s: got %v, want %s", name, err, row.want)
-		}
+		{"it moves the controller", moveController, noChange, ""},
+		{"there is no controller to move", moveController, withoutController, "there is no controller"},
+		{"it blocks the next controller", duplicateID, noChange, noSuccessor},
+		{"it blocks the first controller", duplicateID, withoutController, noSuccessor},
+		{"it also stops the controller", duplicateIDThenRestart, noChange, "there would be no controller"},
+		{"startup was already blocked", duplicateID, withBlockingState("t"), ""},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			_, err := simulatePlan(t, tt.plan, tt.change)
+
+			gotErr := ""
+			if err != nil {
+				gotErr = err.Error()
+			}
+			wantEqual(t, "error", gotErr, tt.wantErr)
+		})
 	}
 }
 
 // Rejected requests count as a plan's harm only if a new controller would send them right away.
 // Otherwise they just keep the partition from counting as fixed.
 func TestSandboxCountsRejectedRequestsOfANewController(t *testing.T) {
-	move := firstPlan(t, rules.ControllerWatchLost, oldDamage[rules.ControllerWatchLost])
-	start := startOfBroker3(t, rules.StartBroker)
-	removeStateOfT := firstPlan(t, rules.ControllerCannotStart, inOrder(withEmptyState("t"), withEmptyState("u")))
-	brokerDownAndStateLost := inOrder((*cluster).withoutBroker3, withoutStateOfT)
-	atLeaderEpoch5 := func(c *cluster) {
-		c.put(model.TopicPartitionStatePath(model.TP("t", 0)),
-			`{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":5,"isr":[1,2]}`)
-	}
+	twoBlockers := allOf(withBlockingState("t"), withBlockingState("u"))
+	moveController := firstPlan(t, rules.ControllerWatchLost, damage[rules.ControllerWatchLost])
+	startBroker3 := planToStartBroker3(t, rules.StartBroker)
+	removeStateOfT := firstPlan(t, rules.ControllerCannotStart, twoBlockers)
 
-	for name, row := range map[string]struct {
-		plan             rules.Plan
-		change           func(*cluster)
-		rejected, isHarm bool
+	tests := []struct {
+		name                   string
+		plan                   rules.Plan
+		change                 func(*cluster)
+		wantRejected, wantHarm bool
 	}{
-		"the controller stays": {plan: start, change: brokerDownAndStateLost, rejected: true},
-		"the controller moves": {plan: move, change: withoutStateOfT, rejected: true, isHarm: true},
-		"a broker starts and becomes the controller": {
-			plan: start, change: inOrder(brokerDownAndStateLost, withoutController), rejected: true, isHarm: true,
+		{
+			name: "the controller stays", plan: startBroker3, change: allOf(withBroker3Down, withLostStateOfT),
+			wantRejected: true, wantHarm: false,
 		},
-		"there is still no controller": {plan: removeStateOfT, change: inOrder(atLeaderEpoch5, withoutController), rejected: true},
-
-		"it repairs the only blocker": {plan: removeStateOfT, change: withEmptyState("t"), rejected: true, isHarm: true},
-		"it repairs one of two blockers": {
-			plan: removeStateOfT, change: inOrder(withEmptyState("t"), withEmptyState("u")), rejected: true, isHarm: true,
+		{
+			name: "the controller moves", plan: moveController, change: withLostStateOfT,
+			wantRejected: true, wantHarm: true,
 		},
-		"it repairs no blocker": {plan: removeStateOfT, change: withEmptyState("u")},
-	} {
-		o, err := tryPlan(t, row.plan, row.change)
-		if err != nil {
-			t.Fatalf("%s: %v", name, err)
-		}
+		{
+			name: "a broker starts and becomes the controller", plan: startBroker3,
+			change:       allOf(withBroker3Down, withLostStateOfT, withoutController),
+			wantRejected: true, wantHarm: true,
+		},
+		{
+			name: "there is still no controller", plan: removeStateOfT,
+			change:       allOf(withState("t-0", leader(1), isr(1, 2), leaderEpoch(5)), withoutController),
+			wantRejected: true, wantHarm: false,
+		},
+		{
+			name: "it repairs the only blocker", plan: removeStateOfT, change: withBlockingState("t"),
+			wantRejected: true, wantHarm: true,
+		},
+		{
+			name: "it repairs one of two blockers", plan: removeStateOfT, change: twoBlockers,
+			wantRejected: true, wantHarm: true,
+		},
+		{
+			name: "it repairs no blocker", plan: removeStateOfT, change: withBlockingState("u"),
+			wantRejected: false, wantHarm: false,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			got, err := simulatePlan(t, tt.plan, tt.change)
+			if err != nil {
+				t.Fatal(err)
+			}
 
-		rejected := o.rejected[model.TP("t", 0)]
-		isHarm := len(o.harm.rejecting) > 0
-		if rejected != row.rejected || isHarm != row.isHarm {
-			t.Errorf("%s: got rejected=%t and isHarm=%t, want %t and %t", name, rejected, isHarm, row.rejected, row.isHarm)
-		}
+			wantEqual(t, "requests for t-0 are rejected", got.rejected[model.TP("t", 0)], tt.wantRejected)
+			wantEqual(t, "that counts as harm", len(got.harm.rejecting) > 0, tt.wantHarm)
+		})
 	}
 }
 
-func TestOutcomeLeavesRejectedOnlyThePartitionAndItsTopic(t *testing.T) {
-	o := outcome{rejected: map[model.TopicPartition]bool{model.TP("t", 1): true}}
+func TestRejectedRequestsAffectOnlyPartitionAndItsTopic(t *testing.T) {
+	t1Rejected := outcome{rejected: map[model.TopicPartition]bool{model.TP("t", 1): true}}
 
-	for name, row := range map[string]struct {
-		subject model.Subject
+	tests := []struct {
+		subject string
 		want    bool
 	}{
-		"the partition":     {subject: model.Subject{Kind: model.PartitionSubject, Topic: "t", Partition: 1}, want: true},
-		"another partition": {subject: model.Subject{Kind: model.PartitionSubject, Topic: "t"}},
-		"its topic":         {subject: model.Subject{Kind: model.TopicSubject, Topic: "t"}, want: true},
-		"another topic":     {subject: model.Subject{Kind: model.TopicSubject, Topic: "u"}},
-	} {
-		if got := o.leavesRejected(row.subject); got != row.want {
-			t.Errorf("%s: got %t, want %t", name, got, row.want)
+		{"partition t-1", true},
+		{"partition t-0", false},
+		{"topic t", true},
+		{"topic u", false},
+	}
+	for _, tt := range tests {
+		if got := t1Rejected.leavesRejected(parseSubject(t, tt.subject)); got != tt.want {
+			t.Errorf("leavesRejected(%s) = %t, want %t", tt.subject, got, tt.want)
 		}
 	}
 }

@@ -1,0 +1,215 @@
+package audit
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
+	"kstate/model"
+)
+
+// These tests check the advice for brokers that don't receive the controller's updates. If a
+// certificate has expired, open connections still work but new ones fail, so moving the controller or
+// stopping a broker can make things worse. They start from healthyCluster (cluster_test.go), where
+// broker 1 is the controller.
+
+// withNoMetadataOn makes a broker look as if it had received nothing since it started.
+func withNoMetadataOn(id int32) func(*cluster) {
+	return func(c *cluster) {
+		c.response(id).Stale = []state.ReportedPartition{
+			{Observed: observedT0, Missing: true},
+			{Observed: observedU0, Missing: true},
+		}
+	}
+}
+
+// withNoBrokerUpdated leaves brokers 1 and 2 with the previous controller, and broker 3 with nothing.
+func withNoBrokerUpdated(c *cluster) {
+	c.response(1).OtherController = new(int32(2))
+	c.response(2).OtherController = new(int32(2))
+	withNoMetadataOn(3)(c)
+}
+
+func TestControllerMovesOnlyAfterItsLogWasRead(t *testing.T) {
+	changes := map[string]func(*cluster){
+		"the broker leads nothing": withNoMetadataOn(3),
+		"the broker still leads":   withNoMetadataOn(2),
+		"no broker is updated":     withNoBrokerUpdated,
+	}
+	for name, change := range changes {
+		t.Run(name, func(t *testing.T) {
+			remedies := remediesFor(t, clusterWith(change).Snapshot)
+
+			first := remedies[0].Text("")
+			wantContains(t, first, "controller.log")
+			wantAbsent(t, first, "controller move")
+
+			// A move is still offered, in case the log shows that the controller has stopped.
+			moves := filter(remedies, func(r model.Remedy) bool { return r.Kind == rules.MoveController })
+			if len(moves) == 0 {
+				t.Error("got no remedy that moves the controller, want one with a condition")
+			}
+			for _, move := range moves {
+				wantContains(t, move.If, "shows no attempt")
+			}
+		})
+	}
+}
+
+func TestBrokersThatAllMissTheControllerAreOneProblem(t *testing.T) {
+	findings := runAudit(t, clusterWith(withNoBrokerUpdated).Snapshot).Findings
+
+	mustBeOneConcern(t, rules.Concerns(findings))
+}
+
+func TestStopIsOfferedOnlyIfOthersCanTakeOver(t *testing.T) {
+	tests := []struct {
+		name     string
+		change   func(*cluster)
+		stale    []int32 // brokers that believe t-0 has no leader
+		wantStop bool
+	}{
+		{name: "the others are up to date", change: noChange, stale: []int32{2}, wantStop: true},
+		{name: "another is stale too", change: noChange, stale: []int32{2, 3}},
+		{name: "it is the controller", change: noChange, stale: []int32{1}},
+		{name: "it is in no ISR", change: withBroker3InNoISR, stale: []int32{3}},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			c := clusterWith(tt.change)
+			for _, id := range tt.stale {
+				c.response(id).Stale = []state.ReportedPartition{{Observed: observedT0, Leader: model.NoLeader}}
+			}
+
+			wantContainsIf(t, tt.wantStop, auditText(t, c.Snapshot), "stop broker")
+		})
+	}
+}
+
+// raiseEpoch is part of the advice to write a higher controller epoch. Brokers ignore a controller
+// whose epoch is lower than one they have seen.
+const raiseEpoch = "to /controller_epoch"
+
+func TestBrokersThatIgnoreTheController(t *testing.T) {
+	allIgnore := withWrongControllerOn(1, 2, 3)
+
+	runOutputTests(t, []outputTest{
+		{
+			name: "all brokers", change: allIgnore, command: "audit",
+			want: []string{
+				"broker 1 is not hearing from the controller: it thinks broker 3 is the controller, but ZooKeeper says broker 1",
+				"connects to them and a move didn't help",
+				raiseEpoch,
+			},
+			dontWant: []string{"Fix:", "can reach broker", "remedy above"},
+		},
+		{
+			name: "why controller", change: allIgnore, command: "why controller",
+			want: []string{"it thinks broker 3 is the controller"},
+		},
+		{
+			name: "why broker", change: allIgnore, command: "why broker 2",
+			want: []string{"it thinks broker 3 is the controller"},
+		},
+		{
+			name: "one broker", change: withWrongControllerOn(2), command: "audit",
+			want:     []string{"can reach broker 2"},
+			dontWant: []string{raiseEpoch},
+		},
+		{
+			name: "controller changed after the query", command: "audit",
+			change:   allOf(allIgnore, withZnode(model.ControllerEpochPath, "2")),
+			dontWant: []string{"is not hearing"},
+		},
+		{
+			name: "controller is known to be broken", command: "audit",
+			change:   allOf(allIgnore, damage[rules.ControllerWatchLost]),
+			dontWant: []string{"is not hearing"},
+		},
+		{
+			name: "no broker knows a partition", change: withT0UnknownToBrokers, command: "audit",
+			want:     []string{"connects to them and a move didn't help", raiseEpoch},
+			dontWant: []string{"Fix:"},
+		},
+	})
+}
+
+func TestControllerEpochIsRaisedFirstIfZnodesShowItWasReset(t *testing.T) {
+	stateFromLaterEpoch := withState("u-0", leader(2), isr(2, 3, 1), controllerEpoch(2))
+	epochZnodeRecreated := func(c *cluster) {
+		c.put(model.TopicPartitionsPath("t"), "") // written by a controller, at zxid 1
+		c.Znodes.Edit(model.ControllerEpochPath).Czxid = 9
+	}
+	changes := map[string]func(*cluster){
+		"later epoch in a state, brokers lack a partition":    allOf(stateFromLaterEpoch, withT0UnknownToBrokers),
+		"later epoch in a state, brokers name another leader": allOf(stateFromLaterEpoch, damage[rules.StateDiffers]),
+		"recreated znode, brokers name another controller":    allOf(epochZnodeRecreated, withWrongControllerOn(1, 2, 3)),
+	}
+	for name, change := range changes {
+		t.Run(name, func(t *testing.T) {
+			remedy := firstRemedy(t, clusterWith(change).Snapshot)
+			wantContains(t, remedy.Do, raiseEpoch)
+			wantEqual(t, "condition", remedy.If, "")
+		})
+	}
+}
+
+func TestControllerBefore27MayKeepRecreatedTopicQueuedForDeletion(t *testing.T) {
+	const hint = "the controller keeps the name queued"
+	c := clusterWith(withT0UnknownToBrokers)
+
+	c.Config.Inferred.Release = model.Release{}.Until(model.IBP_2_6_IV0)
+	wantContains(t, commandText(t, c.Snapshot, "audit"), hint)
+
+	c.Config.Inferred.Release = model.Release{}.Since(model.IBP_2_7_IV0)
+	wantAbsent(t, commandText(t, c.Snapshot, "audit"), hint)
+}
+
+func TestStaleBrokerIsAssumedBusyFor30Seconds(t *testing.T) {
+	changes := map[string]func(*cluster){
+		"wrong leader":     withStaleMetadataOn(2),
+		"wrong controller": withWrongControllerOn(2),
+	}
+	for name, change := range changes {
+		t.Run(name, func(t *testing.T) {
+			snap := clusterWith(change).snapshotAfter(0)
+			var m Monitor
+
+			early := dashboardText(&m, snap, 10*time.Second)
+			wantContains(t, early, "wait 30 seconds")
+			wantAbsent(t, early, "stop broker")
+
+			late := dashboardText(&m, snap, 40*time.Second)
+			wantInOrder(t, late, "is not hearing from the controller", "stop broker 2")
+			wantAbsent(t, late, "busy")
+		})
+	}
+}
+
+func TestStaleMetadataBecomesErrorEvenIfZnodesKeepChanging(t *testing.T) {
+	c := clusterWith(withStaleMetadataOn(2))
+	steps := []struct {
+		elapsed time.Duration
+		want    model.Severity
+	}{
+		{0, model.SeverityWarning},
+		{20 * time.Second, model.SeverityWarning},
+		{rules.BusyFor + time.Second, model.SeverityError},
+	}
+
+	var m Monitor
+	for _, step := range steps {
+		snap := c.snapshotAfter(0)
+		snap.Znodes.Edit(statePath("t-0")).Mtime += step.elapsed.Milliseconds() // it was just rewritten
+		dashboardText(&m, snap, step.elapsed)
+
+		first := m.last.Concerns[0]
+		wantEqual(t, fmt.Sprint("concern after ", step.elapsed), rules.Kind(first.Kind), rules.BrokerMetadataStale)
+		wantEqual(t, fmt.Sprint("severity after ", step.elapsed), first.Severity, step.want)
+	}
+
+	// Even while it is only a warning, no other broker may stop.
+	wantNotSafe(t, runAudit(t, c.snapshotAfter(time.Second)), 3)
+}
