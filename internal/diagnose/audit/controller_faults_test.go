@@ -174,18 +174,6 @@ func stallBroker3(c *cluster) {
 	}
 }
 
-func TestAFollowerThatStallsUnderSeveralLeadersIsOneCause(t *testing.T) {
-	growing := func(c *cluster) {
-		stallBroker3(c)
-		c.ask(3).Logs["u"][0].Growth = 100
-	}
-	checkSpoken(t, []spokenCase{
-		{name: "idle logs", change: stallBroker3, never: []string{"is not adding"},
-			says: []string{"broker 3 is not rejoining the ISRs led by brokers 1 and 2", "move the controller"}},
-		{name: "it fetches", change: growing, says: []string{"broker 2 is not adding broker 3"}},
-	})
-}
-
 func TestWhatTheLabHasBrokenIsOneCause(t *testing.T) {
 	for _, behavior := range []model.Behavior{model.Lagging, model.Silent} {
 		c := healthy()

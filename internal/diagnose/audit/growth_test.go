@@ -159,9 +159,6 @@ func TestLargeReassignmentGrowsLinearly(t *testing.T) {
 	checkLinearGrowth(t, "more partitions", reassigning(200), reassigning(200*growthFactor))
 }
 
-// growth is how many times as large the second cluster of a comparison is.
-const growth = 4
-
 // withMorePartitions has each partition so many times in its topic.
 func withMorePartitions(snap *state.Snapshot, times int) *state.Snapshot {
 	out := snap.Fork()

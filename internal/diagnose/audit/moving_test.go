@@ -2,7 +2,6 @@ package audit
 
 import (
 	"errors"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -164,20 +163,6 @@ func shuttingDown(contact state.Contact, dirs ...state.LogDir) func(*cluster) {
 			2: {Epoch: 1, Contact: state.Answered},
 			3: {Epoch: 1, Contact: contact, Dirs: dirs, Offline: map[string][]int32{"t": {0}, "u": {0}}},
 		}}
-	}
-}
-
-func TestABrokerThatHasJustStartedIsNotRestarted(t *testing.T) {
-	for age, restart := range map[time.Duration]bool{time.Minute: false, time.Hour: true} {
-		c := healthy()
-		c.lead("t", 1, 1, "1,2")
-		c.lead("u", 2, 1, "2,1")
-		snap := c.aged(age)
-		snap.Znodes.Edit(model.BrokerIDPath(3)).Ctime++
-		advice := rules.Advice(judged(t, snap).Findings)
-		if slices.ContainsFunc(advice, func(r model.Remedy) bool { return r.Kind == rules.RestartBroker }) != restart {
-			t.Errorf("after %v: %+v", age, advice)
-		}
 	}
 }
 

@@ -250,9 +250,3 @@ func TestIfDownDoesNotAdviseAskingAgain(t *testing.T) {
 		})
 	}
 }
-
-func ifDown(t *testing.T, c *cluster, id int32) (*Outage, error) {
-	t.Helper()
-	a := auditOf(t, c.Snapshot)
-	return (&Result{a, a.Check()}).IfDown(t.Context(), id)
-}

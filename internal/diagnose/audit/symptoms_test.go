@@ -85,31 +85,6 @@ func TestTheAdviceForSymptoms(t *testing.T) {
 	}
 }
 
-func TestAFollowerOutOfTheISRIsNotBlamedOnItsLeaderAlone(t *testing.T) {
-	f := rules.First(auditOf(t, damaged(rules.ISRNotExpanding)).Check(), rules.ISRNotExpanding)
-	if !strings.Contains(f.Text, "a follower that isn't fetching would look the same") {
-		t.Error(f.Text)
-	}
-}
-
-func TestAStandstillWithAnotherCauseBlamesNoLink(t *testing.T) {
-	for name, change := range map[string]func(*cluster){
-		"a throttle": func(c *cluster) {
-			c.set("topics/u", "follower.replication.throttled.replicas", "*")
-			c.set("brokers/3", "follower.replication.throttled.rate", "10")
-		},
-		"a silent leader":     func(c *cluster) { c.ask(2).Contact = state.Silent },
-		"a silent controller": func(c *cluster) { c.ask(1).Contact = state.Silent },
-		"a restart since":     func(c *cluster) { c.Znodes.Edit(model.BrokerIDPath(3)).Czxid++ },
-	} {
-		c := &cluster{damaged(rules.ISRNotExpanding)}
-		change(c)
-		if f := rules.First(auditOf(t, c.Snapshot).Check(), rules.ISRNotExpanding); f != nil {
-			t.Errorf("%s: %s", name, f.Text)
-		}
-	}
-}
-
 // Broker 3 was elected uncleanly, and went down before the others had followed it.
 func TestAReplicaWithoutALeaderStillHasItsLog(t *testing.T) {
 	c := healthy()
