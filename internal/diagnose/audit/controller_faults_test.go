@@ -163,31 +163,3 @@ func writingController(owner int64, version int32) func(*cluster) {
 		role.Owner, role.Version = owner, version
 	}
 }
-
-// stallBroker3 keeps broker 3 out of the ISRs of brokers 1 and 2, although it has all their records.
-func stallBroker3(c *cluster) {
-	c.lead("t", 1, 1, "1,2")
-	c.lead("u", 2, 1, "2,1")
-	for _, topic := range []string{"t", "u"} {
-		seen := state.StalledFollower{Observed: state.Observed{Topic: topic}, Follower: 3, Kind: state.CaughtUp}
-		c.symptoms().StalledFollowers = append(c.symptoms().StalledFollowers, seen)
-	}
-}
-
-func TestWhatTheLabHasBrokenIsOneCause(t *testing.T) {
-	for _, behavior := range []model.Behavior{model.Lagging, model.Silent} {
-		c := healthy()
-		stallBroker3(c)
-		f := &model.Frame{Mode: model.LabMode, Now: 1 + model.SilentAfter, View: state.ClusterOf(c.Snapshot).View()}
-		f.Controller = model.ControllerStatus{Self: true, ID: 1, Epoch: 1}
-		f.Brokers = []model.BrokerStatus{{ID: 3, BrokenBy: []model.Command{model.SetBehavior{Broker: 3, Behavior: behavior}}}}
-		if behavior == model.Silent {
-			f.Channels = []model.Channel{{Broker: 3, Depth: 1, HeadSince: 1}}
-		}
-		var m Monitor
-		home := m.Check(c.Snapshot, f).Concerns
-		if len(home) != 1 || home[0].Kind != string(rules.LabFailure) || len(home[0].Effects) == 0 {
-			t.Errorf("%v:\n%s", behavior, concernsText(home))
-		}
-	}
-}

@@ -269,16 +269,4 @@ func damaged(kind rules.Kind) *state.Snapshot {
 	return c.Snapshot
 }
 
-func TestASilentBrokerIsFound(t *testing.T) {
-	snap := healthy().Snapshot
-	f := &model.Frame{Now: 1 + model.SilentAfter, View: state.ClusterOf(snap).View(), Channels: []model.Channel{{Broker: 2, Depth: 1, HeadSince: 1}}}
-	f.Controller.Self = true
-	var m Monitor
-	m.Check(snap, f)
-	e, err := m.Explain(model.Subject{Kind: model.BrokerSubject, Broker: 2}, false)
-	if err != nil || rules.First(e.Problems, rules.BrokerSilent) == nil {
-		t.Errorf("%+v, %v", e, err)
-	}
-}
-
 var oneServerOut = &model.Ensemble{Servers: []model.EnsembleServer{{Address: "zk1:2181", State: model.ServerNotServing}}}

@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -147,30 +146,4 @@ func timeUpdate(b *testing.B, m *Monitor, c *cluster, what string, aim time.Dura
 	attention := m.Try()
 	b.Logf("%s: findings after %v (aim %v), remedies after %v", what, findingsTime, aim, time.Since(start))
 	return attention
-}
-
-// grid is a cluster of 12 brokers, with topics of 100 partitions. Everything was written at time 5.
-func grid(topics int) (t *znodes.Tree, setISR func(model.TopicPartition, ...int32)) {
-	t = new(znodes.New())
-	put := func(path string, data []byte, owner int64) {
-		t.Apply(&model.Znode{Path: path, Data: data, Stat: model.Stat{Czxid: 1, Mtime: 5, EphemeralOwner: owner}})
-	}
-	setISR = func(tp model.TopicPartition, isr ...int32) {
-		put(model.TopicPartitionStatePath(tp), model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: isr[0], ISR: isr}, ControllerEpoch: 1}), 0)
-	}
-	put(model.ControllerPath, model.EncodeController(2, 1, 1, -1), 1)
-	put(model.ControllerEpochPath, []byte("1"), 0)
-	for id := range int32(12) {
-		put(model.BrokerIDPath(id), model.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "a", Port: id + 1}}}, 5, -1, 0), 1)
-	}
-	for i := range topics {
-		name, a := fmt.Sprint("t", i), model.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(i), byte(i >> 8)}}
-		for n := range int32(100) {
-			ids := []int32{n % 12, (n + 1) % 12, (n + 2) % 12}
-			a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: model.ReplicaAssignment{Replicas: ids}})
-			setISR(model.TP(name, n), ids...)
-		}
-		put(model.TopicPath(name), model.EncodeTopic(a), 0)
-	}
-	return t, setISR
 }

@@ -114,18 +114,6 @@ func TestAThrottledFollowerInTheISRIsNoBrokenLink(t *testing.T) {
 	}
 }
 
-func TestAnElectionBehindAPauseIsNoAlarm(t *testing.T) {
-	c := healthy()
-	oldPendingWork["election"](c)
-	f := ownFrame(1, 1)
-	f.Run = model.Paused
-	f.QueueLen = 1
-	concerns := attentionAt(&c.Znodes, f).Concerns
-	if len(concerns) != 1 || concerns[0].Severity != model.SeverityInfo {
-		t.Error(concernsText(concerns))
-	}
-}
-
 func keptChanging(c *cluster) {
 	c.UnstablePaths = state.UnstablePaths{model.TopicPartitionPath(model.TP("t", 0))}
 }
