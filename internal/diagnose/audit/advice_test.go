@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 
@@ -58,14 +57,4 @@ func TestAnUncleanElectionKeepsTheLongestLog(t *testing.T) {
 	_, text := why(t, c.Snapshot, model.PartitionSubject, "t-0")
 	says(t, text, "make broker 2 the leader of t-0 with an unclean election", "kstate elect run --leader 2 --topic t --partition 0 --bootstrap-server", "(stored on broker 3)",
 		"t-0 will be lost (at least 300 offsets, stored on brokers 2 and 3)", "to make broker 1 the leader")
-}
-
-// firstEverywhere makes broker 1 the preferred replica and the leader of 12 partitions.
-func firstEverywhere(c *cluster) {
-	var lists []string
-	for n := range int32(12) {
-		lists = append(lists, fmt.Sprintf(`"%d":[1,2,3]`, n))
-		c.put(model.TopicPartitionStatePath(model.TP("t", n)), `{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":0,"isr":[1,2,3]}`)
-	}
-	c.assign("t", 1, strings.Join(lists, ","))
 }

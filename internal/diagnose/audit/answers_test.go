@@ -1,14 +1,12 @@
 package audit
 
 import (
-	"maps"
 	"slices"
 	"strings"
 	"testing"
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
-	"kstate/model"
 )
 
 // ask gives the cluster the answers of brokers that have nothing to report, and returns that of one.
@@ -22,32 +20,6 @@ func (c *cluster) ask(id int32) *state.BrokerAnswer {
 		}
 	}
 	return c.Brokers.Brokers[id]
-}
-
-func init() {
-	maps.Copy(oldDamage, map[rules.Kind]func(c *cluster){
-		rules.BrokerSilent:        func(c *cluster) { c.ask(2).Contact = state.Silent },
-		rules.ListenerUnreachable: func(c *cluster) { c.ask(2).Contact = state.Unreachable },
-		rules.BrokerMetadataStale: func(c *cluster) { c.ask(2).Stale = []state.ReportedPartition{{Observed: observedT0, Leader: 3}} },
-		rules.LeaderNotServing: func(c *cluster) {
-			c.ask(1).Refusals = []state.Refusal{{Observed: observedT0, Code: model.ErrNotLeaderOrFollower}}
-		},
-		rules.HighWatermarkStuck: func(c *cluster) {
-			c.ask(1).Stalls = []state.Stall{{Observed: observedT0, HighWatermark: 5, End: 10, Followers: []int32{2}}}
-		},
-		rules.StateDiffers: func(c *cluster) {
-			c.ask(1)
-			c.Brokers.Disputes = []state.ReportedPartition{{Observed: observedT0, Leader: 2, Replicas: []int32{1, 2, 3}, ISR: []int32{1, 2, 3}}}
-		},
-		rules.LogDirOffline: func(c *cluster) {
-			c.ask(3).Dirs[0].Failed, c.ask(3).Offline = true, map[string][]int32{"t": {0}}
-			c.lead("t", 1, 1, "1,2")
-		},
-		rules.DiskNearlyFull: func(c *cluster) { c.ask(2).Dirs[0].Usable = 4e7 },
-		rules.StrayReplica: func(c *cluster) {
-			c.ask(2).Logs["old"], c.ask(2).Strays = []state.Log{{Bytes: 5000, End: state.Unknown, Unserved: true}}, map[string][]int32{"old": {0}}
-		},
-	})
 }
 
 func TestHowLongAFollowerNeeds(t *testing.T) {

@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"maps"
 	"testing"
 	"time"
 
@@ -132,34 +131,4 @@ func TestEditedControllerZnodeIsDetectedByOwnerAndVersion(t *testing.T) {
 			want: []string{"no working controller", move},
 		},
 	})
-}
-
-func init() {
-	missed := func(c *cluster) {
-		missingAReturn(c)
-		c.Snapshot = c.aged(10 * time.Second)
-	}
-	maps.Copy(oldDamage, map[rules.Kind]func(c *cluster){
-		rules.ControllerNotReacting: missed,
-		rules.BrokerReturnMissed:    missed,
-		rules.ControllerZnodeEdited: writingController(8, 1),
-	})
-}
-
-// missingAReturn registers broker 2 after the controller has written the state that makes it the leader of u.
-func missingAReturn(c *cluster) {
-	c.Config.Inferred.Release = model.Release{}.Since(model.IBP_2_8_IV0)
-	for _, topic := range []string{"t", "u"} {
-		c.Znodes.Edit(model.TopicPartitionStatePath(model.TP(topic, 0))).Mzxid = 10
-	}
-	c.Znodes.Edit(model.BrokerIDPath(2)).Czxid = 20
-}
-
-// writingController sets the owner and the version of /controller. The session of broker 1, which it names, is 7.
-func writingController(owner int64, version int32) func(*cluster) {
-	return func(c *cluster) {
-		c.Znodes.Edit(model.BrokerIDPath(1)).Owner = 7
-		role := c.Znodes.Edit(model.ControllerPath)
-		role.Owner, role.Version = owner, version
-	}
 }

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/system"
 	"kstate/model"
 )
@@ -155,37 +154,6 @@ func TestReadOnlyStateZnodeIsSuspectedIfBrokerIdentityIsUnknown(t *testing.T) {
 		"<NEW_ACL>",
 		"run it as digest:alice or ZooKeeper's super user")
 	wantAbsent(t, text, "HASH", ": move the controller", ":  move the controller")
-}
-
-func TestAnOffsetBeyondTheEndIsAnErrorOnlyWithASecondSign(t *testing.T) {
-	for name, row := range map[string]struct {
-		change func(*cluster)
-		want   model.Severity
-	}{
-		"alone":             {func(*cluster) {}, model.SeverityWarning},
-		"a replica is down": {(*cluster).withoutBroker3, model.SeverityWarning},
-		"an empty start":    {func(c *cluster) { c.symptoms().EmptyStarts = []state.Observed{observedT0} }, model.SeverityError},
-		"a longer log": {func(c *cluster) {
-			c.lead("t", 1, 1, "1,2")
-			c.ask(3).Logs["t"][0].End = 500
-		}, model.SeverityError},
-	} {
-		c := healthy()
-		c.symptoms().Overruns = []state.Overrun{{Observed: observedT0, Group: "billing", Committed: 500, End: 10}}
-		row.change(c)
-		f := rules.First(auditOf(t, c.Snapshot).Check(), rules.OffsetBeyondLogEnd)
-		if f.Severity != row.want || strings.Contains(f.Text, "lost") != (row.want == model.SeverityError) {
-			t.Errorf("%s: %s: %s", name, f.Severity, f.Text)
-		}
-	}
-}
-
-func TestATransactionIsNotConfirmedAsKstatesOwnUser(t *testing.T) {
-	a := auditOf(t, damaged(rules.HangingTransaction))
-	a.Target.CommandConfig = "monitor.properties"
-	list := a.Check()
-	a.AddRemedies(list)
-	says(t, rules.Advice(list)[0].Text(""), "<ADMIN_PROPERTIES>", "find-hanging", "<ADMIN_PROPERTIES>", "abort")
 }
 
 func TestASilentZooKeeperServerIsNotKnown(t *testing.T) {

@@ -156,83 +156,6 @@ func TestFindingIsDatedOnlyIfAllItsCausesAre(t *testing.T) {
 	})
 }
 
-// damage is what raises a kind of finding in the cluster that healthy returns. The broken clusters in
-// the reports raise the kinds that are not here.
-var oldDamage = map[rules.Kind]func(c *cluster){
-	rules.AddressNotRoutable:    advertising("localhost"),
-	rules.StillChanging:         keptChanging,
-	rules.BrokerStopping:        shuttingDown(state.Unreachable),
-	rules.BrokerIDNotInteger:    func(c *cluster) { c.put("/brokers/ids/one", "") },
-	rules.BrokerZnodePersistent: func(c *cluster) { c.put("/brokers/ids/3", registration(3)) },
-	rules.BrokerSuspect: func(c *cluster) {
-		c.Config.Paste = state.Paste{Tool: "kafka-topics --describe"}
-		c.Znodes.Remove(model.BrokerIDsPath)
-		c.lead("t", 1, 1, "1,2")
-		c.lead("u", 2, 1, "2,1")
-	},
-	rules.DeletionMarked: func(c *cluster) {
-		c.Config.Paste = state.Paste{Tool: "kafka-topics --describe"}
-		c.Znodes.Remove(model.BrokerIDsPath)
-		c.put("/admin/delete_topics/t", "")
-	},
-	rules.ConfigUnparsable:          func(c *cluster) { c.put("/config/topics/t", "{") },
-	rules.ControllerEpochUnparsable: func(c *cluster) { c.put("/controller_epoch", "x") },
-	rules.ControllerZnodeUnparsable: func(c *cluster) { c.putEphemeral("/controller", "{") },
-	rules.ControllerNotAnswering:    func(c *cluster) { c.Elections = 5 },
-	rules.ZooKeeperServerOut:        func(c *cluster) { c.Ensemble = oneServerOut },
-	rules.DeleteMarkerNotRemovable:  func(c *cluster) { c.put("/admin/delete_topics/t/x", "") },
-	rules.DeleteTopicsNotWritable:   guarded(true, alice),
-	rules.DeletionFlagOff:           flagged("false"),
-	rules.ElectionUnparsable:        func(c *cluster) { c.put("/admin/preferred_replica_election", "{") },
-	rules.InvalidReplicaID:          func(c *cluster) { c.assign("t", 1, `"0":[1,2,3,-4]`) },
-	rules.LeaderNotInISR:            func(c *cluster) { c.lead("t", 1, 1, "2,3") },
-	rules.LeftoverThrottle:          func(c *cluster) { c.set("topics/t", "leader.replication.throttled.replicas", "*") },
-	rules.MigrationLeftBehind:       func(c *cluster) { c.put("/migration", copiedMigration) },
-	rules.NoFollowerInSync:          func(c *cluster) { c.lead("t", 1, 1, "1"); c.lead("u", 2, 1, "2") },
-	rules.OrphanBrokerConfig:        func(c *cluster) { c.set("brokers/9", "log.cleaner.threads", "2") },
-	rules.PartitionNumberMissing:    func(c *cluster) { c.assign("t", 1, `"0":[1,2,3],"2":[1,2,3]`) },
-	rules.PreferredReplicasUneven:   firstEverywhere,
-	rules.RackNotRedundant:          inOneRack,
-	rules.SettingMayStopBrokers:     func(c *cluster) { c.set("topics/t", "remote.storage.enable", "true") },
-	rules.SettingStopsBrokers:       func(c *cluster) { c.set("topics/t", "retention.ms", "soon") },
-	rules.TopicIDDuplicate:          func(c *cluster) { c.assign("u", 1, `"0":[2,3,1]`) },
-	rules.TopicRecreated:            recreatedInThePast,
-	rules.TopicSettingInvalid:       func(c *cluster) { c.set("topics/t", "unclean.leader.election.enable", "perhaps") },
-	rules.VendorRegistration:        ofVendor("", 1, 2, 3),
-	rules.EmptyCluster:              func(c *cluster) { c.Snapshot = state.NewSnapshot("") },
-	rules.InternalTopicDeleting: func(c *cluster) {
-		c.assign(model.GroupMetadataTopic, 3, `"0":[1,2,4]`)
-		c.lead(model.GroupMetadataTopic, 1, 1, "1,2")
-		c.put(model.DeleteTopicPath(model.GroupMetadataTopic), "")
-	},
-	rules.InternalTopicNotCreatable: func(c *cluster) {
-		c.Snapshot = c.With(new(config.Broker).With("--override", "offsets.topic.replication.factor", "4"))
-	},
-	rules.ConfigChangesPending: func(c *cluster) {
-		for n := range 10 {
-			c.put(fmt.Sprintf("/config/changes/config_change_%010d", n), `{"version":2,"entity_path":"topics/t"}`)
-		}
-	},
-	rules.ControllerWatchLost: func(c *cluster) {
-		c.Apply(model.Znode{Path: "/admin/delete_topics", Stat: model.Stat{Czxid: 2}})
-	},
-	rules.ReadFailed: func(c *cluster) {
-		c.Apply(model.Znode{Path: "/config/topics/t", Err: model.CodeConnectionLoss.String()})
-	},
-	rules.ReassignmentEntryStale: func(c *cluster) {
-		c.put("/admin/reassign_partitions", `{"version":1,"partitions":[{"topic":"gone","partition":0,"replicas":[1]}]}`)
-	},
-	rules.ReassignmentThrottled: func(c *cluster) {
-		c.put("/brokers/topics/t", `{"version":3,"topic_id":"`+model.Uuid{1, 1}.String()+`","partitions":{"0":[1,2,3]},"adding_replicas":{"0":[3]},"removing_replicas":{}}`)
-		c.lead("t", 1, 1, "1,2")
-		c.set("topics/t", "leader.replication.throttled.replicas", "*")
-		c.set("brokers/1", "leader.replication.throttled.rate", "10")
-	},
-	rules.StateEpochAbove: func(c *cluster) { c.put("/migration", copiedMigration); c.lead("t", 1, 9, "1,2,3") },
-}
-
-const copiedMigration = `{"version":0,"kraft_metadata_offset":40,"kraft_controller_id":3000,"kraft_metadata_epoch":1,"kraft_controller_epoch":1}`
-
 // healthy has the brokers 1 to 3, and the topics t and u with one partition each.
 func healthy() *cluster {
 	c := &cluster{state.NewSnapshot("")}
@@ -262,11 +185,3 @@ func (c *cluster) lead(topic string, leader, controllerEpoch int32, isr string) 
 func (c *cluster) set(entity, key, value string) {
 	c.put("/config/"+entity, string(model.EncodeConfig(map[string]string{key: value})))
 }
-
-func damaged(kind rules.Kind) *state.Snapshot {
-	c := healthy()
-	oldDamage[kind](c)
-	return c.Snapshot
-}
-
-var oneServerOut = &model.Ensemble{Servers: []model.EnsembleServer{{Address: "zk1:2181", State: model.ServerNotServing}}}

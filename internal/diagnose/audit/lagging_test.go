@@ -2,14 +2,6 @@ package audit
 
 import "testing"
 
-// advertising lets broker 3 advertise a host. It has dropped out of the ISR of t.
-func advertising(host string) func(*cluster) {
-	return func(c *cluster) {
-		c.register(3, "", host)
-		c.lead("t", 1, 1, "1,2")
-	}
-}
-
 func TestAThrottleSlowsEveryReplicaThatIsOutOfSync(t *testing.T) {
 	throttled := func(side, list, broker, rate string) func(*cluster) {
 		return func(c *cluster) {

@@ -141,8 +141,6 @@ func BenchmarkOutage(b *testing.B) {
 	}
 }
 
-const racks, brokersInRack = 3, 10
-
 // fullAudit does what kstate audit does once it has read the cluster.
 func fullAudit(t testing.TB, snap *state.Snapshot) (list []model.Finding, text string) {
 	a := auditOf(t, snap)

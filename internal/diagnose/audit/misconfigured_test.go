@@ -5,8 +5,6 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/config"
-	"kstate/internal/diagnose/rules"
-	"kstate/model"
 )
 
 // These tests check that kstate traces a problem back to a broker's configuration: its advertised
@@ -168,24 +166,4 @@ func TestReplicasInOneRackAreReportedIfAvoidable(t *testing.T) {
 			dontWant: []string{"in rack"},
 		},
 	})
-}
-
-// halfUpgraded leaves broker 2 on Kafka 2.8, while the controller uses a protocol.
-func halfUpgraded(protocol string) func(*cluster) {
-	return func(c *cluster) {
-		c.running(model.IBP_3_9_IV0, model.IBP_3_9_IV0)
-		c.ask(1).Newest = model.IBP_3_9_IV0
-		c.ask(1).Settings = map[string]string{config.Protocol: protocol}
-		c.ask(2).Oldest = model.IBP_2_8_IV0
-		c.ask(2).Newest = model.IBP_2_8_IV1
-		c.ask(2).Stale = []state.ReportedPartition{{Observed: observedT0, Leader: 3}}
-	}
-}
-
-func init() {
-	oldDamage[rules.ProtocolUnsupported] = halfUpgraded("3.9")
-	oldDamage[rules.TopicWithoutISRs] = func(c *cluster) {
-		c.Config.Paste = state.Paste{Tool: "kafka-topics --describe"}
-		c.lead("t", -1, 1, "")
-	}
 }

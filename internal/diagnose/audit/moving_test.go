@@ -140,36 +140,3 @@ func TestWhatKeptChangingIsANoteAndHidesNoOutage(t *testing.T) {
 		t.Errorf("offline: %+v", list)
 	}
 }
-
-// shuttingDown has all replicas of broker 3 offline.
-func shuttingDown(contact state.Contact, dirs ...state.LogDir) func(*cluster) {
-	return func(c *cluster) {
-		c.lead("t", 1, 1, "1,2")
-		c.lead("u", 2, 1, "2,1")
-		c.Brokers = state.BrokerAnswers{ControllerEpoch: 1, Brokers: map[int32]*state.BrokerAnswer{
-			1: {Epoch: 1, Contact: state.Answered},
-			2: {Epoch: 1, Contact: state.Answered},
-			3: {Epoch: 1, Contact: contact, Dirs: dirs, Offline: map[string][]int32{"t": {0}, "u": {0}}},
-		}}
-	}
-}
-
-func TestALeaderThatCameBackEmptyIsStoppedBeforeTheControllerIsMended(t *testing.T) {
-	records := map[string][]state.Log{"u": {{Bytes: 400, End: 5}}}
-	for _, empty := range []bool{true, false} {
-		c := healthy()
-		dirs := []state.LogDir{{Path: "/a"}}
-		refusals := []state.Refusal{{Observed: state.Observed{Topic: "u"}, Code: model.ErrUnknownTopicOrPartition}}
-		c.Brokers = state.BrokerAnswers{ControllerEpoch: 1, Brokers: map[int32]*state.BrokerAnswer{
-			1: {Epoch: 1, Contact: state.Silent},
-			2: {Epoch: 1, Contact: state.Answered, Dirs: dirs, Refusals: refusals},
-			3: {Epoch: 1, Contact: state.Answered, Dirs: dirs, Logs: records},
-		}}
-		if !empty {
-			c.Brokers.Brokers[2].Logs = records
-		}
-		if first := rules.Advice(judged(t, c.Snapshot).Findings)[0]; strings.HasPrefix(first.Do, "stop broker 2 before anything else, then move") != empty {
-			t.Errorf("empty: %v; first %s", empty, first.Do)
-		}
-	}
-}

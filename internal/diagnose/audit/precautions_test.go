@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"kstate/engine"
-	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
@@ -282,8 +281,4 @@ func TestCancellingDeletionRepairsZnodeForNextController(t *testing.T) {
 			t.Errorf("got no advice that repairs u before cancelling:\n%s", explanationText(t, explanation))
 		})
 	}
-}
-
-func (c *cluster) needing(minISR string) {
-	c.Snapshot = c.With(new(config.Broker).With(config.OverrideSource, config.MinISR, minISR).With(config.OverrideSource, model.UncleanSetting, "false"))
 }

@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
@@ -111,16 +110,4 @@ func TestInternalTopicIsNotDeletedForUnservedLog(t *testing.T) {
 
 	wantContains(t, text, "an old log")
 	wantAbsent(t, text, "delete the topic")
-}
-
-// recreate gives t another znode and another id.
-func recreate(c *cluster) {
-	c.assign("t", 7, `"0":[1,2,3]`)
-	n := c.Znodes.Edit("/brokers/topics/t")
-	n.Czxid, n.Ctime = 50, 1_700_000_000_000
-}
-
-func recreatedInThePast(c *cluster) {
-	recreate(c)
-	c.Ended = []state.Incarnation{{Topic: "t", ID: model.Uuid{1, 1}, Czxid: 1}}
 }

@@ -65,20 +65,3 @@ func spoken(t *testing.T, a *Audit, why string) string {
 	}
 	return out.String()
 }
-
-// register gives a broker a rack, and a host for each of the listeners PLAINTEXT and SSL.
-func (c *cluster) register(id int32, rack string, hosts ...string) {
-	b := &model.Broker{Rack: rack}
-	for i, host := range hosts {
-		name := []string{"PLAINTEXT", "SSL"}[i]
-		b.Endpoints = append(b.Endpoints, model.Endpoint{Listener: name, Protocol: name, Host: host, Port: 9000 + 10*id + int32(i)})
-	}
-	c.putEphemeral(model.BrokerIDPath(id), string(model.EncodeBroker(b, 5, -1, 0)))
-}
-
-// racks puts the brokers from 1 on into these racks.
-func (c *cluster) racks(names ...string) {
-	for i, name := range names {
-		c.register(int32(i+1), name, "a")
-	}
-}
