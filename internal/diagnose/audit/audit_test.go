@@ -167,12 +167,3 @@ func auditOf(t testing.TB, snap *state.Snapshot) *Audit {
 	}
 	return a
 }
-
-// fewClustersUnlessSweep is for the slowest tests over all clusters.
-func fewClustersUnlessSweep(all map[string]*state.Snapshot) map[string]*state.Snapshot {
-	few := map[string]*state.Snapshot{}
-	for group := range slices.Chunk(slices.Sorted(maps.Keys(all)), rounds.Of(sampleStride, 1)) {
-		few[group[0]] = all[group[0]]
-	}
-	return few
-}

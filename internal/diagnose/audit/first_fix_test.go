@@ -1,11 +1,8 @@
 package audit
 
 import (
-	"fmt"
 	"testing"
 
-	"kstate/internal/cluster/state"
-	"kstate/internal/diagnose/rules"
 	"kstate/model"
 )
 
@@ -37,29 +34,4 @@ func TestUncleanElectionKeepsTheLongestLogBefore24(t *testing.T) {
 			c.put(model.TopicPartitionStatePath(model.TP("t", 1)), `{"controller_epoch":1,"leader":-1,"version":1,"leader_epoch":0,"isr":[3]}`)
 		}},
 	})
-}
-
-func TestThrottleIsLiftedFirstIfWaitingTakesTooLong(t *testing.T) {
-	for _, x := range []struct {
-		rate, minutes int64
-		lifted        bool
-	}{{10, 30, false}, {10, 300, true}, {50e6, 300, false}, {50e6, 3000, true}} {
-		for _, kind := range []rules.Kind{rules.ReassignmentInProgress, rules.UnderReplicated} {
-			c := healthy()
-			if kind == rules.ReassignmentInProgress {
-				c.addThirdReplica()
-			}
-			c.lead("t", 1, 1, "1,2")
-			c.set("topics/t", "follower.replication.throttled.replicas", "*")
-			c.set("brokers/3", "follower.replication.throttled.rate", fmt.Sprint(x.rate))
-			c.ask(1).Logs["t"][0].Bytes = x.rate * x.minutes * 60
-			c.ask(3).Logs["t"][0] = state.Log{Bytes: 400, End: 4}
-			a := auditOf(t, c.Snapshot)
-			list := a.Check()
-			a.AddRemedies(list)
-			if first := rules.First(list, kind).Advice[0]; (first.Kind == rules.RemoveThrottle) != x.lifted {
-				t.Errorf("%s, %+v: %s", kind, x, first.Do)
-			}
-		}
-	}
 }

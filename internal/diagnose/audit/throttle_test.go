@@ -1,0 +1,248 @@
+package audit
+
+import (
+	"testing"
+	"time"
+
+	"kstate/internal/cluster/state"
+	"kstate/internal/diagnose/rules"
+	"kstate/model"
+)
+
+// These tests check how replication throttles explain a follower's lag, and when kstate advises
+// removing them. They start from healthyCluster (cluster_test.go), where broker 1 leads t-0 and broker
+// 2 leads u-0. Broker 3 is the follower that lags. Rates are in bytes per second.
+
+// A throttle is a replication throttle on topic t.
+type throttle struct {
+	side     string // "leader" or "follower"
+	replicas string // the topic's list of throttled replicas
+	broker   string // the broker that has the rate
+	rate     string
+}
+
+// withLagUnder drops broker 3 from the ISR of t-0 and sets the throttle.
+func withLagUnder(th throttle) func(*cluster) {
+	return func(c *cluster) {
+		c.setState("t-0", leader(1), isr(1, 2))
+		c.setTopicConfig("t", th.side+".replication.throttled.replicas", th.replicas)
+		c.setBrokerConfig(th.broker, th.side+".replication.throttled.rate", th.rate)
+	}
+}
+
+// A throttle slows any replica that is out of sync, even without a reassignment.
+func TestThrottleExplainsOutOfSyncReplica(t *testing.T) {
+	broker3Throttled := withLagUnder(throttle{side: "follower", replicas: "*", broker: "3", rate: "10"})
+	blamesFollower := []string{"too slowly or not at all", "restart broker"}
+	blamesThrottle := []string{"bytes per second"}
+
+	runOutputTests(t, []outputTest{
+		{
+			name: "follower throttle", command: "why replica t-0@3",
+			change:   withLagUnder(throttle{side: "follower", replicas: "*", broker: "3", rate: "2048"}),
+			want:     []string{"broker 3 copies at most 2048", "/config/brokers/3", "/config/topics/t"},
+			dontWant: blamesFollower,
+		},
+		{
+			name: "leader throttle", command: "why replica t-0@3",
+			change:   withLagUnder(throttle{side: "leader", replicas: "0:2, 0:1", broker: "1", rate: "10"}),
+			want:     []string{"broker 1 sends at most 10", "/config/brokers/1"},
+			dontWant: blamesFollower,
+		},
+		{
+			name: "default rate", command: "why replica t-0@3",
+			change:   withLagUnder(throttle{side: "follower", replicas: "0:3", broker: "<default>", rate: "10"}),
+			want:     []string{"/config/brokers/<default>", "3.9 and later do"},
+			dontWant: blamesFollower,
+		},
+		{
+			name: "why partition", command: "why partition t-0", change: broker3Throttled,
+			want: []string{"--delete-config follower.replication.throttled.rate"},
+		},
+		{
+			name: "why broker", command: "why broker 3", change: broker3Throttled,
+			want:     []string{"remove the follower throttle from"},
+			dontWant: blamesFollower,
+		},
+		{
+			name: "audit lists the lag as an effect", command: "audit", change: broker3Throttled,
+			want: []string{"is throttled", "\n           t-0 has only"},
+		},
+		{
+			name: "other replicas are throttled", command: "why replica t-0@3",
+			change:   withLagUnder(throttle{side: "follower", replicas: "0:2,1:3", broker: "3", rate: "10"}),
+			dontWant: blamesThrottle,
+		},
+		{
+			name: "other broker has the rate", command: "why replica t-0@3",
+			change:   withLagUnder(throttle{side: "follower", replicas: "*", broker: "2", rate: "10"}),
+			dontWant: blamesThrottle,
+		},
+		{
+			name: "rate is unlimited", command: "why replica t-0@3",
+			change:   withLagUnder(throttle{side: "follower", replicas: "*", broker: "3", rate: "9223372036854775807"}),
+			dontWant: blamesThrottle,
+		},
+	})
+}
+
+func TestCatchUpTimeIsEstimatedFromThrottle(t *testing.T) {
+	tests := []struct {
+		name       string
+		change     func(*cluster)
+		wantSuffix string
+	}{
+		{
+			name:       "growth alone gives no estimate",
+			change:     func(c *cluster) { c.response(3).Logs["t"][0].Growth = 30 },
+			wantSuffix: "400 B of 1.0 kB copied, 6 records behind",
+		},
+		{
+			name:       "throttled",
+			change:     func(c *cluster) { c.throttleBroker3(10, "t") },
+			wantSuffix: "about 60 s left",
+		},
+		{
+			name: "leader grows as fast as the throttle",
+			change: func(c *cluster) {
+				c.throttleBroker3(10, "t")
+				c.response(1).Logs["t"][0].Growth = 10
+			},
+			wantSuffix: "not currently catching up",
+		},
+		{
+			name: "throttle is shared with a replica that lacks 100 bytes",
+			change: func(c *cluster) {
+				c.throttleBroker3(10, "t", "u")
+				c.setState("u-0", leader(2), isr(2, 1))
+				c.response(3).Logs["u"][0].Bytes = 900
+			},
+			wantSuffix: "about 70 s left",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			c := healthyCluster()
+			c.setState("t-0", leader(1), isr(1, 2))
+			c.response(3).Logs["t"][0] = state.Log{Bytes: 400, End: 4} // the leader has 1000 bytes, up to offset 10
+			tt.change(c)
+
+			finding := mustFind(t, runRules(t, c.Snapshot).Findings, rules.UnderReplicated)
+			wantSuffix(t, finding.Text, tt.wantSuffix)
+		})
+	}
+}
+
+func TestThrottleIsLiftedFirstIfWaitingTakesTooLong(t *testing.T) {
+	tests := []struct {
+		name        string
+		rate        int64
+		minutesLeft int64
+		wantLifted  bool
+	}{
+		{name: "low rate, short wait", rate: 10, minutesLeft: 30},
+		{name: "low rate, long wait", rate: 10, minutesLeft: 300, wantLifted: true},
+		{name: "high rate, long wait", rate: 50e6, minutesLeft: 300},
+		{name: "high rate, very long wait", rate: 50e6, minutesLeft: 3000, wantLifted: true},
+	}
+	for _, tt := range tests {
+		for _, kind := range []rules.Kind{rules.ReassignmentInProgress, rules.UnderReplicated} {
+			t.Run(tt.name+"/"+string(kind), func(t *testing.T) {
+				c := healthyCluster()
+				if kind == rules.ReassignmentInProgress {
+					withReassignmentAdding3(c)
+				}
+				c.setState("t-0", leader(1), isr(1, 2))
+				c.throttleBroker3(tt.rate, "t")
+				c.response(1).Logs["t"][0].Bytes = tt.rate * tt.minutesLeft * 60
+				c.response(3).Logs["t"][0] = state.Log{Bytes: 400, End: 4}
+
+				first := mustFind(t, runAudit(t, c.Snapshot).Findings, kind).Advice[0]
+				if lifted := first.Kind == rules.RemoveThrottle; lifted != tt.wantLifted {
+					t.Errorf("got the first advice %q, want the throttle lifted: %t", first.Do, tt.wantLifted)
+				}
+			})
+		}
+	}
+}
+
+// A throttle on u that was set together with the reassignment of t is not a separate problem.
+func TestThrottledReassignmentIsOneNote(t *testing.T) {
+	stages := map[string]func(*cluster){
+		"copying":                  withReassignmentAdding3,
+		"removing the old replica": withReassignmentRemoving3,
+	}
+	for name, stage := range stages {
+		t.Run(name, func(t *testing.T) {
+			c := clusterWith(stage)
+			c.setState("t-0", leader(1), isr(1, 2))
+			c.throttleBroker3(1000, "t", "u")
+
+			note := mustBeOneConcern(t, rules.Concerns(runAudit(t, c.snapshotAfter(time.Minute)).Findings))
+			wantEqual(t, "severity", note.Severity, model.SeverityInfo)
+			wantContains(t, note.Text, "u will stay throttled")
+		})
+	}
+}
+
+func TestThrottleUnrelatedToReassignmentIsLeftover(t *testing.T) {
+	throttled := func(c *cluster) { c.throttleBroker3(1000, "t", "u") }
+	reassigningT := allOf(throttled, withReassignmentAdding3, withState("t-0", leader(1), isr(1, 2)))
+
+	olderThrottle := clusterWith(reassigningT).snapshotAfter(time.Minute)
+	olderThrottle.Znodes.Edit(model.TopicConfigPath("u")).Mtime -= time.Hour.Milliseconds()
+	laggingU := clusterWith(reassigningT, withState("u-0", leader(2), isr(2, 1)))
+
+	snapshots := map[string]*state.Snapshot{
+		"reassignment is done":                  clusterWith(throttled).snapshotAfter(time.Minute),
+		"throttle slows u, in a saved snapshot": laggingU.Snapshot,
+		"throttle on u is older":                olderThrottle,
+		"throttle slows u":                      laggingU.snapshotAfter(time.Minute),
+	}
+	for name, snap := range snapshots {
+		t.Run(name, func(t *testing.T) {
+			finding := mustFind(t, runRules(t, snap).Findings, rules.LeftoverThrottle)
+			wantEqual(t, "severity", finding.Severity, model.SeverityWarning)
+		})
+	}
+}
+
+func TestLeftoverThrottlesHaveDistinctConcernKeys(t *testing.T) {
+	c := healthyCluster()
+	c.throttleBroker3(1000, "t", "u")
+
+	concerns := rules.Concerns(runRules(t, c.Snapshot).Findings)
+
+	if len(concerns) != 2 {
+		t.Fatalf("got %d concerns, want 2:\n%s", len(concerns), concernsText(concerns))
+	}
+	if concerns[0].Key == concerns[1].Key {
+		t.Errorf("got the key %q twice, want distinct keys", concerns[0].Key)
+	}
+}
+
+func TestThrottleExplainsStuckHighWatermark(t *testing.T) {
+	tests := []struct {
+		name          string
+		follower      int32 // holds back the high watermark of t-0
+		wantThrottled bool
+	}{
+		{"follower is not throttled", 2, false},
+		{"follower is throttled", 3, true},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			c := healthyCluster()
+			c.throttleBroker3(1000, "t", "u")
+			c.response(1).Stalls = []state.Stall{
+				{Observed: observedT0, HighWatermark: 5, End: 10, Followers: []int32{tt.follower}},
+			}
+
+			finding := mustFind(t, runAudit(t, c.Snapshot).Findings, rules.HighWatermarkStuck)
+
+			wantContainsIf(t, tt.wantThrottled, finding.Text, "throttled")
+			firstStep := finding.Advice[0].Order[0]
+			wantEqual(t, "first step is to wait", firstStep.Kind == model.ActionWait, tt.wantThrottled)
+		})
+	}
+}
