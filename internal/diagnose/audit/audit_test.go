@@ -157,8 +157,6 @@ func allSubjects(c *state.Cluster) []model.Subject {
 	return append(list, model.Subject{Kind: model.LeadershipSubject})
 }
 
-const reports = "../../cluster/state/testdata/reports/"
-
 func auditOf(t testing.TB, snap *state.Snapshot) *Audit {
 	t.Helper()
 	a, err := New(snap)

@@ -3,13 +3,10 @@ package audit
 import (
 	"flag"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
-	"kstate/internal/diagnose/rules"
 	"kstate/internal/util/shell"
-	"kstate/model"
 )
 
 var update = flag.Bool("update", false, "rewrite the explanations in testdata/why")
@@ -64,27 +61,4 @@ func TestExplanations(t *testing.T) {
 			}
 		})
 	}
-}
-
-// explained is what kstate why says about a subject of a report.
-func explained(t *testing.T, report string, kind model.SubjectKind, name string) string {
-	t.Helper()
-	files, err := filepath.Glob(reports + report + "-*.json")
-	if err != nil || len(files) != 1 {
-		t.Fatalf("report %s: %v, %v", report, files, err)
-	}
-	f := loadFile(t, files[0])
-	subject, err := model.ParseSubject(kind, name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	e, err := auditOf(t, f).Explain(subject)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var b strings.Builder
-	if err := rules.WriteText(&b, e, 0); err != nil {
-		t.Fatal(err)
-	}
-	return b.String()
 }

@@ -158,28 +158,3 @@ func TestLargeReassignmentGrowsLinearly(t *testing.T) {
 
 	checkLinearGrowth(t, "more partitions", reassigning(200), reassigning(200*growthFactor))
 }
-
-// withMorePartitions has each partition so many times in its topic.
-func withMorePartitions(snap *state.Snapshot, times int) *state.Snapshot {
-	out := snap.Fork()
-	for z := range snap.All {
-		topic, ok := assignmentIn(z)
-		if !ok || len(topic.Partitions) == 0 {
-			continue
-		}
-		name, originals := model.ChildName(z.Path), topic.Partitions
-		step := originals[len(originals)-1].Partition + 1
-		for i := 1; i < times; i++ {
-			for _, p := range originals {
-				twin := snap.Znodes.Znode(model.TopicPartitionStatePath(model.TP(name, p.Partition)))
-				p.Partition += int32(i) * step
-				twin.Path = model.TopicPartitionStatePath(model.TP(name, p.Partition))
-				topic.Partitions = append(topic.Partitions, p)
-				out.Apply(twin)
-			}
-		}
-		z.Data = model.EncodeTopic(topic)
-		out.Apply(z)
-	}
-	return out
-}

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"kstate/internal/cluster/report"
-	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/rules"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
@@ -139,16 +138,4 @@ func BenchmarkOutage(b *testing.B) {
 			}
 		})
 	}
-}
-
-// fullAudit does what kstate audit does once it has read the cluster.
-func fullAudit(t testing.TB, snap *state.Snapshot) (list []model.Finding, text string) {
-	a := auditOf(t, snap)
-	list = a.checker.FindingsExcept(nil, rules.ByBroker, nil)
-	a.AddRemedies(list)
-	var out strings.Builder
-	if err := rules.WriteFindings(&out, a.Cluster, list, 12, a.Target); err != nil {
-		t.Fatal(err)
-	}
-	return list, out.String()
 }

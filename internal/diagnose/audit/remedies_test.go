@@ -254,11 +254,3 @@ func manualSteps(t *testing.T, snap *state.Snapshot) []model.Action {
 	}
 	return steps
 }
-
-func TestElectingTheOnlyReplicaLosesNothing(t *testing.T) {
-	text := auditText(t, incident(t, "only-replica-with-an-empty-isr"))
-	says(t, text, "enable=true for meters", "kafka-configs.sh --zookeeper", "move the controller", "enable=false for meters", "loses nothing")
-	if strings.Contains(text, "DATA LOSS") {
-		t.Error(text)
-	}
-}

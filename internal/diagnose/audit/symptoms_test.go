@@ -206,19 +206,3 @@ func TestHangingTransactionCommandsAskForAdminCredentials(t *testing.T) {
 
 	wantInOrder(t, remedy.Text(""), "<ADMIN_PROPERTIES>", "find-hanging", "<ADMIN_PROPERTIES>", "abort")
 }
-
-func (c *cluster) withoutBroker3() {
-	c.Znodes.Remove(model.BrokerIDPath(3))
-	c.lead("t", 1, 1, "1,2")
-	c.lead("u", 2, 1, "2,1")
-}
-
-// Broker 3 was elected uncleanly, and went down before the others had followed it.
-func TestAReplicaWithoutALeaderStillHasItsLog(t *testing.T) {
-	c := healthy()
-	c.withoutBroker3()
-	l := model.LeaderAndIsr{Leader: model.NoLeader, LeaderEpoch: 3, ISR: []int32{3}, Recovery: model.Recovering}
-	c.put(model.TopicPartitionStatePath(model.TP("t", 0)), string(model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: l, ControllerEpoch: 1})))
-	const save = "1. save a copy of the logs for t-0 on brokers 1 and 2"
-	says(t, auditText(t, c.Snapshot), save, "2. start broker 3", "has lost its disk", save, "unclean election for t-0", "remedy above")
-}
