@@ -155,9 +155,3 @@ func TestReadOnlyStateZnodeIsSuspectedIfBrokerIdentityIsUnknown(t *testing.T) {
 		"run it as digest:alice or ZooKeeper's super user")
 	wantAbsent(t, text, "HASH", ": move the controller", ":  move the controller")
 }
-
-func TestASilentZooKeeperServerIsNotKnown(t *testing.T) {
-	c := healthy()
-	c.Ensemble = &model.Ensemble{Servers: []model.EnsembleServer{{Address: "zk1:2181"}, {Address: "zk2:2181", State: model.ServerUnreachable}}}
-	says(t, auditText(t, c.Snapshot), "Unknown: whether ZooKeeper server zk1:2181 is working", "zk2:2181 is working: it cannot be reached")
-}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"testing"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/diagnose/whatif"
 	"kstate/internal/testkit/rounds"
 	"kstate/model"
@@ -98,21 +97,4 @@ func checkFailover(t *testing.T, a *Audit, advice model.Advice) {
 			t.Errorf("%q loses records of %s, but warns only of %v", advice.Do, partition, advice.Loses)
 		}
 	}
-}
-
-// subjects are all that can be explained of a tree.
-func subjects(s *state.Cluster) []model.Subject {
-	out := []model.Subject{{Kind: model.ControllerSubject}}
-	for t := range s.Topics() {
-		out = append(out, model.Subject{Kind: model.TopicSubject, Topic: t.Name})
-	}
-	for t := range s.View().Topics() {
-		for n := range t.Partitions() {
-			out = append(out, model.Subject{Kind: model.PartitionSubject, Topic: t.Name, Partition: n})
-		}
-	}
-	for _, b := range s.Brokers() {
-		out = append(out, model.Subject{Kind: model.BrokerSubject, Broker: b.ID})
-	}
-	return out
 }
