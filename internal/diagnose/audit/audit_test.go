@@ -156,12 +156,3 @@ func allSubjects(c *state.Cluster) []model.Subject {
 	}
 	return append(list, model.Subject{Kind: model.LeadershipSubject})
 }
-
-func auditOf(t testing.TB, snap *state.Snapshot) *Audit {
-	t.Helper()
-	a, err := New(snap)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return a
-}

@@ -2,11 +2,9 @@ package audit
 
 import (
 	"encoding/json"
-	"fmt"
 	"slices"
 	"testing"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/config"
 	"kstate/internal/diagnose/rules"
 	"kstate/model"
@@ -154,34 +152,4 @@ func TestFindingIsDatedOnlyIfAllItsCausesAre(t *testing.T) {
 		finding := mustFind(t, runRules(t, c.With(override(config.MinISR, "2"))).Findings, rules.UnderMinISR)
 		wantEqual(t, "Since", finding.Since, 0)
 	})
-}
-
-// healthy has the brokers 1 to 3, and the topics t and u with one partition each.
-func healthy() *cluster {
-	c := &cluster{state.NewSnapshot("")}
-	for _, path := range model.PersistentPaths() {
-		c.put(path, "")
-	}
-	for id := int32(1); id <= 3; id++ {
-		c.putEphemeral(model.BrokerIDPath(id), registration(id))
-	}
-	c.putEphemeral("/controller", string(model.EncodeController(2, 1, 1, -1)))
-	c.put("/controller_epoch", "1")
-	c.assign("t", 1, `"0":[1,2,3]`)
-	c.lead("t", 1, 1, "1,2,3")
-	c.assign("u", 2, `"0":[2,3,1]`)
-	c.lead("u", 2, 1, "2,3,1")
-	return c
-}
-
-func (c *cluster) assign(topic string, id byte, partitions string) {
-	c.put(model.TopicPath(topic), fmt.Sprintf(`{"version":3,"topic_id":"%s","partitions":{%s},"adding_replicas":{},"removing_replicas":{}}`, model.Uuid{1, id}, partitions))
-}
-
-func (c *cluster) lead(topic string, leader, controllerEpoch int32, isr string) {
-	c.put(model.TopicPartitionStatePath(model.TP(topic, 0)), fmt.Sprintf(`{"controller_epoch":%d,"leader":%d,"version":1,"leader_epoch":0,"isr":[%s]}`, controllerEpoch, leader, isr))
-}
-
-func (c *cluster) set(entity, key, value string) {
-	c.put("/config/"+entity, string(model.EncodeConfig(map[string]string{key: value})))
 }

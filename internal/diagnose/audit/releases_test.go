@@ -150,8 +150,3 @@ func TestUnknownReleaseGetsCommandsThatWorkOnAllReleases(t *testing.T) {
 
 	wantInOrder(t, auditText(t, c.Snapshot), ` set /config/topics/t0 '`, "only if you pass it with -v")
 }
-
-// running says which releases the brokers may run.
-func (c *cluster) running(oldest, newest model.InterBrokerProtocol) {
-	c.Config.Inferred.Release = model.Release{}.Since(oldest).Until(newest)
-}

@@ -151,11 +151,3 @@ func TestRetirementSummaryDoesNotReassignTopicBeingDeleted(t *testing.T) {
 
 	wantContains(t, briefAuditText(t, c), "gone for good, edit the replica lists")
 }
-
-// placedOn gives t-0 other replicas. Only brokers 1 to 3 are up.
-func placedOn(replicas string, leader int32, isr string) func(*cluster) {
-	return func(c *cluster) {
-		c.assign("t", 1, `"0":[`+replicas+`]`)
-		c.lead("t", leader, 1, isr)
-	}
-}
