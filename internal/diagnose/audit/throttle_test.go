@@ -191,11 +191,17 @@ func TestThrottleUnrelatedToReassignmentIsLeftover(t *testing.T) {
 
 	olderThrottle := clusterWith(reassigningT).snapshotAfter(time.Minute)
 	olderThrottle.Znodes.Edit(model.TopicConfigPath("u")).Mtime -= time.Hour.Milliseconds()
+
+	noTimes := clusterWith(reassigningT)
+	noTimes.Znodes.Edit(model.TopicConfigPath("t")).Mtime = 0
+	noTimes.Znodes.Edit(model.TopicConfigPath("u")).Mtime = 0
+
 	laggingU := clusterWith(reassigningT, withState("u-0", leader(2), isr(2, 1)))
 
 	snapshots := map[string]*state.Snapshot{
 		"reassignment is done":                  clusterWith(throttled).snapshotAfter(time.Minute),
 		"throttle slows u, in a saved snapshot": laggingU.Snapshot,
+		"times are unknown":                     noTimes.Snapshot,
 		"throttle on u is older":                olderThrottle,
 		"throttle slows u":                      laggingU.snapshotAfter(time.Minute),
 	}
