@@ -55,7 +55,7 @@ func holds(want, have any) bool {
 	return reflect.DeepEqual(want, have)
 }
 
-func TestAuditOfBrokenTrees(t *testing.T) {
+func TestAuditMatchesEveryReportTree(t *testing.T) {
 	files, err := filepath.Glob(clitest.Reports + "*.json")
 	if err != nil || len(files) < 40 {
 		t.Fatalf("only %d trees: %v", len(files), err)
@@ -116,9 +116,9 @@ func checkProblems(t *testing.T, want *auditWanted, have []map[string]any) {
 	}
 }
 
-// TestAnswers asks about clusters of real operators. Each case lists what the answers must
+// TestIncidentsAreExplained asks about clusters of real operators. Each case lists what the answers must
 // name between them, and what they must not say.
-func TestAnswers(t *testing.T) {
+func TestIncidentsAreExplained(t *testing.T) {
 	files, err := filepath.Glob("testdata/answers/*.expect.json")
 	if err != nil || len(files) < 17 {
 		t.Fatalf("only %d cases: %v", len(files), err)
@@ -189,7 +189,7 @@ func sameAsKafka(t *testing.T, want any, args ...string) {
 	}
 }
 
-func TestDescribeWhere(t *testing.T) {
+func TestTopicsDescribeFiltersWithWhere(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "tree.json")
 	f := &state.File{Config: state.DefaultConfig(), Znodes: []state.Znode{{Path: model.TopicPath("orders"), Data: []byte(`{"version":1,"partitions":{"0":[1,2],"1":[2,3]}}`)}}}
 	if err := writeFile(name, func(w io.Writer) error { return state.Write(w, f) }); err != nil {
@@ -201,7 +201,7 @@ func TestDescribeWhere(t *testing.T) {
 	clitest.Kstate(t, "topics", "describe", "--tree", name, "--where", "isr<").Check(t, exitUsage, "", "isr< needs a value")
 }
 
-func TestDescribeDoesNotGuessMinISR(t *testing.T) {
+func TestTopicsDescribeDoesNotGuessMinISR(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "tree.json")
 	f := &state.File{Config: state.DefaultConfig(), Znodes: []state.Znode{
 		{Path: model.BrokerIDPath(1), Ephemeral: true, Data: []byte(`{"version":1,"host":"a","port":1,"jmx_port":-1}`)},
@@ -215,7 +215,7 @@ func TestDescribeDoesNotGuessMinISR(t *testing.T) {
 	clitest.Kstate(t, append(args, "--override", "min.insync.replicas=2")...).Check(t, 0, "Partition: 0", "")
 }
 
-func TestSuggestedCommandsRepeatTheLoginButNoPassword(t *testing.T) {
+func TestSuggestedCommandsRepeatLoginButNoPassword(t *testing.T) {
 	for digest, shown := range map[string]string{"admin:hush": "<USER:PASSWORD>", "@login": shell.Quote("@login")} {
 		inv := &invocation{flagValues: map[string][]string{"zookeeper-tls-ca": {"my ca.pem"}, "zookeeper-digest": {digest}}}
 		if have, want := loginArguments(inv), " --zookeeper-tls-ca "+shell.Quote("my ca.pem")+" --zookeeper-digest "+shown; have != want {
@@ -224,7 +224,7 @@ func TestSuggestedCommandsRepeatTheLoginButNoPassword(t *testing.T) {
 	}
 }
 
-func TestACertainProblemBeatsWhatCannotBeListed(t *testing.T) {
+func TestCertainProblemOutranksDeniedListing(t *testing.T) {
 	for _, closed := range []string{"/brokers/ids", "/brokers/topics"} {
 		for epoch, want := range map[string]int{"1": exitUnknown, "x": exitFound} {
 			tree := `{"format": 1, "znodes": [{"path": "` + closed + `", "error": "NoAuth"}, {"path": "/controller_epoch", "data": "` + epoch + `"},

@@ -111,7 +111,7 @@ func productionLab(t *testing.T) *labtest.Lab {
 	return d
 }
 
-func TestEveryQuestionHasItsDecisionOnTheScreen(t *testing.T) {
+func TestEveryPromptShowsDecisionOnLastScreen(t *testing.T) {
 	t.Parallel()
 	const topic, doomed = "prod.eu-central-1.inventory.reservation-expired.v1", "prod.eu-west-1.checkout.order-placed.v2"
 	d := productionLab(t)
@@ -165,7 +165,7 @@ func TestEveryQuestionHasItsDecisionOnTheScreen(t *testing.T) {
 	checkDecision(t, plan, nil, "as the controller", c.Addr, "will resume 1 deletion and 1 reassignment")
 }
 
-func TestADecisionFitsForAnySizeOfPlan(t *testing.T) {
+func TestDecisionFitsForPlanOfAnySize(t *testing.T) {
 	for seed := range uint64(rounds.Of(40, 1000)) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		name := strings.Repeat("n", 1+r.IntN([]int{20, 60, 249}[seed%3]))

@@ -10,7 +10,7 @@ import (
 	"kstate/internal/util/term"
 )
 
-func TestACommandWithoutATaskIsNotSilent(t *testing.T) {
+func TestStatusLineAppearsWithoutTask(t *testing.T) {
 	t.Parallel()
 	shown := make(chan struct{})
 	terminal := &term.Terminal{Writer: &clitest.Trigger{Text: "working", Do: func() { close(shown) }}}

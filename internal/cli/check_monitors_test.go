@@ -37,7 +37,7 @@ func TestNagiosAlwaysGetsOneStatusLine(t *testing.T) {
 	}
 }
 
-func TestPrometheusAlwaysGetsSamples(t *testing.T) {
+func TestPrometheusGetsSamplesFromFailedCheck(t *testing.T) {
 	for _, c := range []struct {
 		tree    string
 		args    []string
@@ -57,7 +57,7 @@ func TestPrometheusAlwaysGetsSamples(t *testing.T) {
 	clitest.Kstate(t, "check", "--format", "prometheus", "--tree", clitest.TreeFile(t, "35")).Check(t, exitFound, "\nkstate_up 1\n", "")
 }
 
-func TestCheckIgnores(t *testing.T) {
+func TestCheckIgnoresSelectedFindings(t *testing.T) {
 	for _, c := range []struct {
 		tree, args string
 		code       int
@@ -115,7 +115,7 @@ func TestAlertRulesUseOnlyRealMetrics(t *testing.T) {
 	}
 }
 
-func TestTheMonitoringGuideShowsRealOutput(t *testing.T) {
+func TestMonitoringGuideShowsRealOutput(t *testing.T) {
 	guide := string(clitest.Contents(t, clitest.ProjectRoot+"docs/monitoring.md"))
 	for _, format := range []string{formatText, formatNagios} {
 		if out := clitest.Kstate(t, "check", "--format", format, "--tree", promised+"offline.json").Out; out == "" || !strings.Contains(guide, "\n"+out) {
@@ -124,7 +124,7 @@ func TestTheMonitoringGuideShowsRealOutput(t *testing.T) {
 	}
 }
 
-func TestMonitorsLearnOfAnAssumedMinISR(t *testing.T) {
+func TestMonitorsReportAssumedMinISR(t *testing.T) {
 	check := strings.Fields("check --tree testdata/answers/307-all-followers-of-one-partition.json --format")
 	for flags, want := range map[string]string{
 		"prometheus": "\nkstate_assumptions 1\n",
@@ -137,7 +137,7 @@ func TestMonitorsLearnOfAnAssumedMinISR(t *testing.T) {
 	}
 }
 
-func TestEverySeriesHasTheClusterLabel(t *testing.T) {
+func TestEverySeriesHasClusterLabel(t *testing.T) {
 	for _, tree := range []string{"offline", "missing"} {
 		o := clitest.Kstate(t, "check", "--tree", "testdata/promised/"+tree+".json", "--format", "prometheus", "--cluster-label", `Prod"b`)
 		for line := range strings.SplitSeq(strings.TrimSpace(o.Out), "\n") {

@@ -61,7 +61,7 @@ func TestCheck(t *testing.T) {
 }
 
 // A command that only reads takes any broker's file, and it stands in for /config/brokers.
-func TestCheckWithABrokersProperties(t *testing.T) {
+func TestCheckReadsBrokerProperties(t *testing.T) {
 	properties := filepath.Join(t.TempDir(), "server.properties")
 	text := "min.insync.replicas=2\nauthorizer.class.name=com.example.Authorizer\nzookeeper.metadata.migration.enable=true\n"
 	if err := os.WriteFile(properties, []byte(text), 0o600); err != nil {
@@ -89,7 +89,7 @@ func TestCheckWithABrokersProperties(t *testing.T) {
 }
 
 // Each change is tried on a copy first. The plan says what comes of it.
-func TestChangesAreForeseen(t *testing.T) {
+func TestDryRunPredictsResult(t *testing.T) {
 	const move, remove, keep = "controller move", "topics delete --topic ", "topics delete --cancel --topic "
 	for _, c := range []struct {
 		tree, line string
@@ -121,7 +121,7 @@ func TestChangesAreForeseen(t *testing.T) {
 }
 
 // With --severity error, the warning about a znode that can't be read does not count. An outage may lie behind it.
-func TestWhatWasNotReadIsNotHealthy(t *testing.T) {
+func TestUnreadablePartitionStateIsNotHealthy(t *testing.T) {
 	for _, failure := range []string{"NoAuth", "ConnectionLoss"} {
 		f := labtest.LoadTree(t, clitest.TreeFile(t, "52"))
 		i := slices.IndexFunc(f.Znodes, func(z state.Znode) bool { return strings.HasSuffix(z.Path, "/state") })
@@ -142,7 +142,7 @@ func TestWhatWasNotReadIsNotHealthy(t *testing.T) {
 // healthyWithout is a tree file of a healthy cluster, in which one znode may not be read.
 func healthyWithout(t *testing.T, path string) string { return reportWithout(t, "52", path) }
 
-func TestNoBrokerMayStopOnWhatWasNotRead(t *testing.T) {
+func TestCheckIfDownIsUnknownIfNeededZnodeIsDenied(t *testing.T) {
 	for _, path := range []string{model.BrokerDefaultConfigPath(), model.BrokerConfigPath(1), "/config", model.ConfigTopicsPath,
 		model.ControllerPath, model.ControllerEpochPath, model.DeleteTopicsPath} {
 		clitest.KstateWith(t, healthyWithout(t, path), "check", "--tree", "-", "--if-down", "2", "--override", "min.insync.replicas=1").Check(t, exitUnknown, "", path)
@@ -150,7 +150,7 @@ func TestNoBrokerMayStopOnWhatWasNotRead(t *testing.T) {
 }
 
 // An export has more than a controller needs, and Kafka itself closes some of that.
-func TestClosedZnodesOfOthersChangeNoAnswer(t *testing.T) {
+func TestCheckPassesIfUnrelatedZnodeIsDenied(t *testing.T) {
 	for _, path := range []string{model.ConfigUsersPath, model.DelegationTokensPath, model.BrokerSequenceIDPath, "/hbase", "/controllers"} {
 		tree := healthyWithout(t, path)
 		clitest.KstateWith(t, tree, "check", "--tree", "-", "--severity", "error").Check(t, exitOK, "healthy", "")

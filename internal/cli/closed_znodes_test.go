@@ -26,7 +26,7 @@ func reportWithout(t *testing.T, report, path string) string {
 	return tree.String()
 }
 
-func TestAClosedZnodeIsNeitherAbsentNorBrokenNorDefault(t *testing.T) {
+func TestDeniedZnodeIsTreatedAsUnknown(t *testing.T) {
 	properties := filepath.Join(t.TempDir(), "server.properties")
 	if err := os.WriteFile(properties, []byte("broker.id=1\n"), 0o600); err != nil {
 		t.Fatal(err)

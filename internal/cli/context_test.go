@@ -62,7 +62,7 @@ func flagsAfterDefaults(t *testing.T, line string) (flags, said string) {
 	return strings.Join(got, " "), stderr.String()
 }
 
-func TestWhichClusterIsMeant(t *testing.T) {
+func TestConnectionFlagPrecedence(t *testing.T) {
 	path := writeContexts(t, `
 		"prod": {"cluster_id": "P", "read_only": true, "flags": {"zookeeper": "p1,p2", "bootstrap-server": "pb:1", "read-rate": 1}},
 		"tls": {"flags": {"zookeeper": "t", "zookeeper-tls": true}},
@@ -146,7 +146,7 @@ func TestWhichClusterIsMeant(t *testing.T) {
 	}
 }
 
-func TestAContextHoldsPathsAndNoPasswords(t *testing.T) {
+func TestContextStoresPathsButNoPasswords(t *testing.T) {
 	path, dir := clitest.OwnContexts(t), t.TempDir()
 	const relative = "login"
 	login := filepath.Join(dir, relative)
@@ -189,7 +189,7 @@ func TestAContextHoldsPathsAndNoPasswords(t *testing.T) {
 	clitest.Kstate(t, "context", "list").Check(t, exitOK, "There are no contexts", "")
 }
 
-func TestAContextTellsThatItsPropertiesHaveAnotherAddress(t *testing.T) {
+func TestContextWarnsIfAddressInPropertiesChanges(t *testing.T) {
 	clitest.OwnContexts(t)
 	properties := clitest.PEMFile(t, "zookeeper.connect=e\n")
 	clitest.Kstate(t, "context", "save", "file", "--offline", "--properties", properties).Check(t, exitOK, "Saved", "")
@@ -210,7 +210,7 @@ func TestAContextTellsThatItsPropertiesHaveAnotherAddress(t *testing.T) {
 }
 
 // The refusal in words is a courtesy. What counts is that the connections can't write.
-func TestAReadOnlyContextClosesTheGates(t *testing.T) {
+func TestReadOnlyContextMakesConnectionsReadOnly(t *testing.T) {
 	d := labtest.Start(t, lab.Options{Brokers: 3})
 	d.Up()
 	broker, _ := d.Cluster().Cluster().Broker(1).Address()

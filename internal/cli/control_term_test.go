@@ -7,7 +7,7 @@ import (
 	"kstate/internal/util/term"
 )
 
-func TestACommandInAMessageIsNotWrapped(t *testing.T) {
+func TestCommandInMessageIsNotWrapped(t *testing.T) {
 	const command = "  kstate reassign --replace-broker 1000 --allow-fewer-replicas --zookeeper zk1:2181/kafka"
 	var out strings.Builder
 	printMessage(&term.Terminal{Writer: &out, Width: 40}, term.Faint, "to move them:\n"+command)

@@ -7,7 +7,7 @@ import (
 )
 
 // --override must win over --properties.
-func TestOverride(t *testing.T) {
+func TestOverrideBeatsPropertiesFile(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "server.properties")
 	if err := os.WriteFile(file, []byte("num.partitions=4\nbroker.rack=r\n"), 0o600); err != nil {
 		t.Fatal(err)

@@ -69,7 +69,7 @@ func answerOn(t testing.TB, file, line, says string) {
 	}
 }
 
-func TestWhatACopyCosts(t *testing.T) {
+func TestSimulatingCommandsStayWithinAllocationBudget(t *testing.T) {
 	const topics, partitions = 30, 30 * scalePartitions
 	file := settledTree(t, topics, scalePartitions)
 	readObjects, readBytes := cost.Allocations(func() { answerOn(t, file, "check", "is down") })

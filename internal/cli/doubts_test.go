@@ -8,7 +8,7 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-func TestADoubtAboutTheSettingsHoldsForEverySource(t *testing.T) {
+func TestIrrelevantPropertiesMakeResultUnknown(t *testing.T) {
 	properties := filepath.Join(t.TempDir(), "server.properties")
 	if err := os.WriteFile(properties, []byte("colour=blue\n"), 0o600); err != nil {
 		t.Fatal(err)

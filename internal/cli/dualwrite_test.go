@@ -11,7 +11,7 @@ import (
 	"kstate/internal/testkit/labtest"
 )
 
-func TestAMigrationIsExplained(t *testing.T) {
+func TestCommandsAnswerOnlyDuringDualWrite(t *testing.T) {
 	f := labtest.LoadTree(t, clitest.DualWrite)
 	f.Config.DualWrite = false
 	finalized := filepath.Join(t.TempDir(), "finalized.json")
@@ -29,7 +29,7 @@ func TestAMigrationIsExplained(t *testing.T) {
 	}
 }
 
-func TestARollingRestartIsGuardedInDualWrite(t *testing.T) {
+func TestCheckIfDownWorksDuringDualWrite(t *testing.T) {
 	check := func(args ...string) clitest.Output {
 		return clitest.Kstate(t, append([]string{"check", "--tree", clitest.DualWrite}, args...)...)
 	}
@@ -37,7 +37,7 @@ func TestARollingRestartIsGuardedInDualWrite(t *testing.T) {
 	check("--if-down-rack", "a").Check(t, exitUnknown, "", "Name the brokers with --if-down")
 }
 
-func TestDualWriteSuggestsNoFlagThatIsIgnored(t *testing.T) {
+func TestAskBrokersIsNotSuggestedDuringDualWrite(t *testing.T) {
 	for _, command := range []string{"check --ignore offline-partition,under-replicated", "audit"} {
 		if o := clitest.Kstate(t, append(strings.Fields(command), "--tree", clitest.DualWrite)...); strings.Contains(o.Out, "--ask-brokers") || !strings.Contains(o.Out, "not queried while KRaft") {
 			t.Errorf("%s: %s", command, o.Out)
@@ -45,7 +45,7 @@ func TestDualWriteSuggestsNoFlagThatIsIgnored(t *testing.T) {
 	}
 }
 
-func TestAnElectionInDualWriteNamesKafkasCommand(t *testing.T) {
+func TestElectionDuringDualWriteSuggestsKafkaTool(t *testing.T) {
 	const tool = "kafka-leader-election.sh --bootstrap-server HOST:PORT --election-type preferred"
 	for want, scope := range map[string][]string{
 		tool + " --all-topic-partitions":                                           {"--all"},

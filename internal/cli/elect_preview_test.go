@@ -11,7 +11,7 @@ import (
 )
 
 // The takeover of the copy elects uncleanly. The preview must not hide that.
-func TestAPreviewNamesWhatTheNextElectionLoses(t *testing.T) {
+func TestElectPreviewReportsLossFromControllerStartup(t *testing.T) {
 	t.Parallel()
 	args := []string{"elect", "preview", "--strategy", "unclean", "--all", "--tree", clitest.Reports + "21-unclean-enabled-on-topic.json"}
 	o := clitest.Kstate(t, args...)
@@ -22,7 +22,7 @@ func TestAPreviewNamesWhatTheNextElectionLoses(t *testing.T) {
 	clitest.Kstate(t, append(args, "--json")...).Check(t, exitFound, `"loses_records": true`, "")
 }
 
-func TestAPreviewWithoutAControllerPointsToTheCause(t *testing.T) {
+func TestElectPreviewExplainsWhyNoControllerStarts(t *testing.T) {
 	t.Parallel()
 	for tree, want := range map[string]string{
 		"07": "there is no election: IllegalStateException",
@@ -32,7 +32,7 @@ func TestAPreviewWithoutAControllerPointsToTheCause(t *testing.T) {
 	}
 }
 
-func TestPreviewsAndPlansNameWhatTheyAssume(t *testing.T) {
+func TestPreviewAndPlanNameTheirAssumptions(t *testing.T) {
 	t.Parallel()
 	snap := labtest.LoadSnapshot(t, clitest.Reports+"21-unclean-enabled-on-topic.json").Fork()
 	snap.Apply(model.Znode{Path: model.TopicConfigPath("events"), Err: "NoAuth"})

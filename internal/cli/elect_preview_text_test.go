@@ -8,7 +8,7 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-func TestReorderingIsAdvisedIfOneBrokerIsFirstInEveryList(t *testing.T) {
+func TestBalanceIsSuggestedIfOneBrokerIsAlwaysPreferred(t *testing.T) {
 	for firsts, want := range map[string]bool{"111111": true, "121212": false, "11": false} {
 		paste := fmt.Sprintf("Topic: t\tPartitionCount: %d\tConfigs:\n", len(firsts))
 		for n, first := range firsts {

@@ -26,7 +26,7 @@ import (
 )
 
 // The sweep has 50,000 partitions, whose election in one znode would have 2 MB.
-func TestALargeElectionGoesOnAfterAKill(t *testing.T) {
+func TestLargeElectionResumesAfterKill(t *testing.T) {
 	t.Parallel()
 	topics, perTopic := rounds.Of(2, 500), rounds.Of(10, 100)
 	total := topics * perTopic

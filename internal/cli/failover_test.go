@@ -12,9 +12,9 @@ import (
 	"kstate/internal/testkit/system"
 )
 
-// TestFailoverOfEveryReport checks that the JSON tells whether a controller starts, and
+// TestFailoverExitCodeAgreesWithJSON checks that the JSON tells whether a controller starts, and
 // that the exit code agrees.
-func TestFailoverOfEveryReport(t *testing.T) {
+func TestFailoverExitCodeAgreesWithJSON(t *testing.T) {
 	files, err := filepath.Glob(clitest.Reports + "*.json")
 	if err != nil || len(files) < 40 {
 		t.Fatalf("%d reports: %v", len(files), err)
@@ -35,7 +35,7 @@ func TestFailoverOfEveryReport(t *testing.T) {
 	}
 }
 
-func TestFailoverInWords(t *testing.T) {
+func TestFailoverTextDescribesOutcome(t *testing.T) {
 	dead := clitest.Reports + "02-delete-dead-replica-live-marker.json"
 	o := clitest.Kstate(t, "failover", "--tree", dead, "--steps", dead)
 	o.Check(t, exitOK, "a new controller would start with epoch 8\nbrokers: 1,2\n", "")
@@ -77,7 +77,7 @@ func TestFailoverListsAreBounded(t *testing.T) {
 	}
 }
 
-func TestFailoverThatMeansNothing(t *testing.T) {
+func TestFailoverRejectsInvalidInput(t *testing.T) {
 	any := clitest.Reports + "01-delete-dead-replica-after-failover.json"
 	steps := filepath.Join(t.TempDir(), "steps.json")
 	if err := os.WriteFile(steps, []byte(`{"steps":[{"do":"dance"}]}`), 0o600); err != nil {

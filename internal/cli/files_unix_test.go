@@ -14,7 +14,7 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-func TestACrashHasNoExitCodeOfAResult(t *testing.T) {
+func TestCrashEndsWithSignalInsteadOfExitCode(t *testing.T) {
 	if os.Getenv("KSTATE_TEST_CRASH") != "" {
 		abortOnCrash()
 		go panic("on purpose")
@@ -42,7 +42,7 @@ func zipOf(t *testing.T, dir string) string {
 	return out.Name()
 }
 
-func TestZooKeepersDataInAFolderAboveItOrInAnArchive(t *testing.T) {
+func TestZooKeeperDataIsFoundInParentDirectoryOrArchive(t *testing.T) {
 	const clusters = "../../internal/debug/replay/testdata"
 	want := clitest.Kstate(t, "topics", "describe", "--zookeeper-data", clusters+"/kafka-3.9.2/zookeeper").Out
 	for _, place := range []string{clusters + "/kafka-3.9.2", zipOf(t, clusters+"/kafka-3.9.2")} {
@@ -53,7 +53,7 @@ func TestZooKeepersDataInAFolderAboveItOrInAnArchive(t *testing.T) {
 	clitest.Kstate(t, "state", "--zookeeper-data", clusters).Check(t, exitError, "", "one server only")
 }
 
-func TestAJournalOrABundleInAnotherPacking(t *testing.T) {
+func TestReplayReadsJournalOrBundleInsideArchive(t *testing.T) {
 	const journal, bundle = "testdata/releases/2847ee3/scenario.journal", "testdata/format3/bundle.zip"
 	for _, name := range []string{journal, bundle} {
 		dir := t.TempDir()

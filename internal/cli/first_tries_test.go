@@ -15,7 +15,7 @@ func TestKRaftPropertiesAreRecognized(t *testing.T) {
 	clitest.KstateWith(t, kraft, "topics", "list", "--properties", "-", "--tree", threeTopics(t)).Check(t, exitOK, "jobs", "")
 }
 
-func TestFlagsMayPrecedeTheCommand(t *testing.T) {
+func TestFlagsMayPrecedeCommand(t *testing.T) {
 	t.Chdir(t.TempDir())
 	if err := os.WriteFile("failover", nil, 0o600); err != nil {
 		t.Fatal(err)
@@ -37,7 +37,7 @@ func TestFlagsMayPrecedeTheCommand(t *testing.T) {
 	}
 }
 
-func TestKubectlHabitsGetASuggestion(t *testing.T) {
+func TestKubectlSyntaxGetsSuggestion(t *testing.T) {
 	for typed, want := range map[string]string{
 		"get topics":                     "kstate topics list",
 		"list topics --zookeeper h:1":    "kstate topics list",
@@ -77,7 +77,7 @@ func TestTrailingCommasInJSONAreNamed(t *testing.T) {
 	clitest.KstateWith(t, `{"format":1,"znodes":[{"path":"/a"},]}`, "state", "--tree", "-").Check(t, exitError, "", "trailing comma")
 }
 
-func TestQuotesAroundZooKeeperConnectAreBlamed(t *testing.T) {
+func TestQuotesAroundZooKeeperConnectAreExplained(t *testing.T) {
 	for _, address := range []string{`"127.0.0.1:1"`, `'127.0.0.1:1/kafka'`} {
 		clitest.KstateWith(t, "zookeeper.connect="+address, "state", "--properties", "-").Check(t, exitUsage, "", "Remove the quotes")
 	}

@@ -22,7 +22,7 @@ func TestDurationsTakeUnits(t *testing.T) {
 	}
 }
 
-func TestSpellingsMeanTheSame(t *testing.T) {
+func TestEquivalentSpellingsGiveSameOutput(t *testing.T) {
 	const reassign = "reassign --dry-run --topic orders --partition 0 --replicas "
 	for a, b := range map[string]string{
 		"state --format json":                           "state --json",

@@ -27,7 +27,7 @@ func checkWidth(t *testing.T, help, examples string, width int) {
 	}
 }
 
-func TestHelpFitsAPipe(t *testing.T) {
+func TestHelpInPipeFits80Columns(t *testing.T) {
 	var visit func(c *cobra.Command)
 	visit = func(c *cobra.Command) {
 		checkWidth(t, helpOn(t, commandName(c)), c.Example, 80)
@@ -44,7 +44,7 @@ func TestHelpFitsAPipe(t *testing.T) {
 	}
 }
 
-func TestHelpFitsANarrowTerminal(t *testing.T) {
+func TestHelpFitsNarrowTerminal(t *testing.T) {
 	var out strings.Builder
 	run(t.Context(), []string{"check", "--help"}, console{out: &term.Terminal{Writer: &out, Width: 60}, err: &out})
 	checkWidth(t, out.String(), checkCommand().Example, 60)

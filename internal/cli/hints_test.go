@@ -72,7 +72,7 @@ func TestStrayAddressIsExplainedByEveryCommandThatConnects(t *testing.T) {
 	}
 }
 
-func TestStrayWordIsNotTakenForASource(t *testing.T) {
+func TestStrayWordIsNotMistakenForCluster(t *testing.T) {
 	enterClusterFiles(t)
 
 	for situation, typed := range map[string]string{

@@ -48,7 +48,7 @@ func expectInterrupted(t *testing.T, task, line string) {
 	}
 }
 
-func TestInterruptedCommandsSaySo(t *testing.T) {
+func TestInterruptedCommandReportsInterruption(t *testing.T) {
 	_, c := clitest.PlainCluster(t)
 	live := " --zookeeper " + c.Addr
 	for _, line := range []string{"export --out -" + live, "reassign --list" + live, "migrate status" + live, "lab --headless --fork " + c.Addr} {
@@ -64,7 +64,7 @@ func TestInterruptedCommandsSaySo(t *testing.T) {
 	}
 }
 
-func TestPlanningIsNotWaitedFor(t *testing.T) {
+func TestInterruptDoesNotWaitForPlanning(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
 	inv := &invocation{ctx: ctx, command: electBalanceCommand(), console: console{strings.NewReader(troubledTree()), io.Discard, io.Discard},
@@ -79,7 +79,7 @@ func TestPlanningIsNotWaitedFor(t *testing.T) {
 	}
 }
 
-func TestAnInterruptedCommandKeepsTheOldFile(t *testing.T) {
+func TestInterruptedCommandKeepsOldOutputFile(t *testing.T) {
 	for command, task := range map[string]string{"bundle": "writing the bundle", "export": "saving the cluster"} {
 		dir := t.TempDir()
 		name := filepath.Join(dir, "old")
@@ -94,7 +94,7 @@ func TestAnInterruptedCommandKeepsTheOldFile(t *testing.T) {
 	}
 }
 
-func TestABadOutIsRefusedBeforeReading(t *testing.T) {
+func TestInvalidOutIsRejectedBeforeReadingCluster(t *testing.T) {
 	dir := t.TempDir()
 	for _, command := range []string{"bundle", "export"} {
 		for _, out := range []string{dir, filepath.Join(dir, "missing", "x")} {
@@ -123,7 +123,7 @@ func TestPlanningCountsItsStages(t *testing.T) {
 	}
 }
 
-func TestWhatCanBeCheckedIsCheckedBeforeReading(t *testing.T) {
+func TestFilesAndPortsAreCheckedBeforeReadingCluster(t *testing.T) {
 	dir := t.TempDir()
 	letter := filepath.Join(dir, "letter")
 	if err := os.WriteFile(letter, []byte("Dear reader"), 0o600); err != nil {

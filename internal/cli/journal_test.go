@@ -15,7 +15,7 @@ import (
 
 // A controller must record from start to end, by default in the user's state directory, and
 // the recording must be replayable.
-func TestControlRecords(t *testing.T) {
+func TestControlRecordsReplayableJournal(t *testing.T) {
 	home := t.TempDir()
 	t.Setenv("XDG_STATE_HOME", home)
 	l := clitest.Keeper(t)

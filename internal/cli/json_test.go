@@ -27,7 +27,7 @@ func checkFailure(t *testing.T, line string, exit int, code errorCode) {
 	}
 }
 
-func TestEveryCommandFailsInJSON(t *testing.T) {
+func TestEveryCommandReportsFailureAsJSON(t *testing.T) {
 	t.Parallel()
 	f := clitest.LoadReport(t, "20-isr-only-member-dead.json")
 	open := clitest.Serve(t, f)
@@ -76,7 +76,7 @@ func TestEveryCommandFailsInJSON(t *testing.T) {
 	}
 }
 
-func TestAnErrorJoinsTheJSONHoweverItIsWritten(t *testing.T) {
+func TestJSONDocumentAppendsErrorForAnyWriteSize(t *testing.T) {
 	const answer = "{\"a\":{\"b\":\"}\"}\n}\n"
 	for size := 1; size <= len(answer); size++ {
 		for err, want := range map[error]string{nil: answer, errors.New("x"): "{\"a\":{\"b\":\"}\"},\n \"error\": \"x\",\n \"code\": \"failed\"\n}\n"} {

@@ -110,7 +110,7 @@ func forkOf(t *testing.T, s *liveSource) (znodes []server.Znode, source *model.F
 // Tries out a deletion on a copy of a live cluster. The simulated brokers must have the
 // same ids, racks and listener names, and the epochs must continue. Nothing may write to
 // the live cluster or connect to its brokers.
-func TestADeletionIsTriedOnAFork(t *testing.T) {
+func TestTopicCanBeDeletedInForkWithoutTouchingSource(t *testing.T) {
 	src := serveSource(t)
 	znodes, source, said := forkOf(t, src)
 	if !strings.HasPrefix(source.String(), "COPY of "+src.addr+" at 20") || !strings.Contains(said, source.String()) || !strings.Contains(said, "secrets omitted from 3 znodes") {
@@ -172,7 +172,7 @@ func TestADeletionIsTriedOnAFork(t *testing.T) {
 	}
 }
 
-func TestAForkStartsHeadless(t *testing.T) {
+func TestForkStartsHeadless(t *testing.T) {
 	src := serveSource(t)
 	p := clitest.Launch(t, "lab", "--headless", "--fork", src.addr, "--read-rate", "0")
 	addr := p.Addr
@@ -188,7 +188,7 @@ func TestAForkStartsHeadless(t *testing.T) {
 	}
 }
 
-func TestWrongForkFlags(t *testing.T) {
+func TestForkRejectsInvalidFlags(t *testing.T) {
 	for _, c := range []struct{ args, want string }{
 		{"--fork x:1 --tree y", "pass --fork or --tree, not both"},
 		{"--fork x:1 --brokers 3", "the lab has the brokers of the copied cluster"},
@@ -203,7 +203,7 @@ func TestWrongForkFlags(t *testing.T) {
 
 // The copy must fail if a znode is missing that a controller needs. Other missing znodes
 // are only listed.
-func TestACopyThatWouldNotBeTheCluster(t *testing.T) {
+func TestForkFailsOnlyWithoutEssentialZnode(t *testing.T) {
 	for _, chroot := range []string{"", "/kafka"} {
 		for path, stops := range map[string]bool{"": true, "/brokers": true, "/brokers/ids": true, "/brokers/topics": true, "/brokers/topics/a": false, "/config": false} {
 			z := chroot + path
@@ -223,7 +223,7 @@ func TestACopyThatWouldNotBeTheCluster(t *testing.T) {
 }
 
 // A copy may only use an empty data directory.
-func TestAForkDoesNotCoverAnotherCluster(t *testing.T) {
+func TestForkRefusesDataDirectoryWithCluster(t *testing.T) {
 	src := serveSource(t)
 	dir := t.TempDir()
 	first := clitest.Launch(t, "lab", "--headless", "--fork", src.addr, "--zookeeper-data", dir)
@@ -234,7 +234,7 @@ func TestAForkDoesNotCoverAnotherCluster(t *testing.T) {
 	clitest.Kstate(t, "lab", "--headless", "--fork", src.addr, "--zookeeper-data", dir).Check(t, exitError, "", "already has a cluster")
 }
 
-func TestAnExportHoldsNoSecrets(t *testing.T) {
+func TestExportOmitsSecrets(t *testing.T) {
 	src := serveSource(t)
 	o := clitest.Kstate(t, "export", "--zookeeper", src.addr, "--out", "-")
 	o.Check(t, exitOK, "/kafka/config/users/u", "")

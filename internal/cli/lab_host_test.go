@@ -7,7 +7,7 @@ import (
 	"kstate/zkwatch"
 )
 
-func TestTheLabIsOfferedAfterAWarningOfLostData(t *testing.T) {
+func TestLabHintWarnsOfLostDataFirst(t *testing.T) {
 	text := labHint(&zkwatch.NoKafkaError{})
 	before, _, offered := strings.Cut(text, "kstate lab")
 	if !offered || !strings.Contains(before, "lost its data") {

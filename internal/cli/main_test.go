@@ -18,7 +18,7 @@ import (
 
 func TestMain(m *testing.M) { clitest.RunTests(m, Main, Run) }
 
-func TestCommandLinesThatMeanNothing(t *testing.T) {
+func TestInvalidCommandLineIsUsageError(t *testing.T) {
 	for _, c := range []struct {
 		args, want string
 	}{
@@ -68,7 +68,7 @@ func TestCommandLinesThatMeanNothing(t *testing.T) {
 
 // After a wrong command line, the error must fit on the screen, with the command to type
 // for more help.
-func TestErrorsStayOnTheScreen(t *testing.T) {
+func TestUsageErrorIsShortAndPointsToHelp(t *testing.T) {
 	for _, args := range []string{"nonsense", "topics", "lab no-such-scenario", "lab --no-such-flag", "run", "control --zookeeper h:1 --id x"} {
 		o := clitest.Kstate(t, strings.Fields(args)...)
 		if n := strings.Count(o.Err, "\n"); o.Code != exitUsage || n > 5 || !strings.Contains(o.Err, "kstate help ") {
@@ -78,7 +78,7 @@ func TestErrorsStayOnTheScreen(t *testing.T) {
 }
 
 // Errors repeat what was typed, so they must not contain control characters.
-func TestErrorsHoldNoControlCharacters(t *testing.T) {
+func TestErrorsEscapeControlCharacters(t *testing.T) {
 	const odd = "a\x1b[2J\u202e\u009b\xff"
 	const shown = `a\x1b[2J\u202e\u009b\xff`
 	for _, args := range [][]string{
@@ -96,7 +96,7 @@ func TestErrorsHoldNoControlCharacters(t *testing.T) {
 
 // Names and payloads may contain anything, but what is printed cannot send a terminal
 // commands or turn its text around, as text and as JSON.
-func TestAnswersHoldNoControlCharacters(t *testing.T) {
+func TestTextAndJSONOutputEscapeControlCharacters(t *testing.T) {
 	const tree = `{"format":1,"znodes":[
 {"path":"/brokers/ids/1","data":"{\"version\":5,\"host\":\"h\\u202e\",\"port\":1,\"jmx_port\":-1,\"timestamp\":\"1\",\"endpoints\":[\"PLAINTEXT://h:1\"],\"listener_security_protocol_map\":{\"PLAINTEXT\":\"PLAINTEXT\"},\"rack\":\"r\\u009b31m\"}"},
 {"path":"/brokers/topics/a\u202eb","data":"{\"version\":3,\"partitions\":{\"0\":[1]}}"},
@@ -120,7 +120,7 @@ func TestAnswersHoldNoControlCharacters(t *testing.T) {
 }
 
 // If a wrong command line contains a password, the error must leave it out.
-func TestErrorsHoldNoPassword(t *testing.T) {
+func TestUsageErrorsShowNoPassword(t *testing.T) {
 	for _, args := range []string{
 		"state --zookeper-digest=user:hush --zookeeper h:1", "state -zookeeper-digest=user:hush", "state --zookeeper-digest user:hush",
 		"state --zookeeper h:1 --zookeeper-digest hush", "state --zookeeper-digest user:hush --zookeeper-digest user:hush",
@@ -174,7 +174,7 @@ func TestHelpKeepsFlagsInOnePiece(t *testing.T) {
 }
 
 // Scripts rely on these names, so they must have the same style everywhere.
-func TestTheTableOfCommands(t *testing.T) {
+func TestCommandTableFollowsConventions(t *testing.T) {
 	meaning := map[string]string{}
 	names := map[string]bool{}
 	for _, c := range runnable(commands()) {
@@ -197,7 +197,7 @@ func TestTheTableOfCommands(t *testing.T) {
 	}
 }
 
-func TestStateOfEveryReport(t *testing.T) {
+func TestStateAndTopicsHandleEveryReportTree(t *testing.T) {
 	t.Parallel()
 	files, err := filepath.Glob(clitest.Reports + "*.json")
 	if err != nil || len(files) < 40 {
@@ -214,7 +214,7 @@ func TestStateOfEveryReport(t *testing.T) {
 	}
 }
 
-func TestZnodesThatCannotBeReadAreNamed(t *testing.T) {
+func TestStateNamesUnreadableZnodes(t *testing.T) {
 	for file, want := range map[string]string{
 		"56-topic-znode-malformed-json.json": "kstate: znode /brokers/topics/broken: payload is ",
 		"55-topic-znode-null-data.json":      "kstate: znode /brokers/topics/empty: has no data (null)",
@@ -231,20 +231,20 @@ func TestZnodesThatCannotBeReadAreNamed(t *testing.T) {
 	clitest.KstateWith(t, broken, "state", "--tree", "-").Check(t, exitOK, "znodes that cannot be read: 1 (listed on standard error)", "leader_epoch")
 }
 
-func TestTreeFilesThatCannotBeRead(t *testing.T) {
+func TestUnreadableTreeFileIsExplained(t *testing.T) {
 	clitest.Kstate(t, "state", "--tree", "testdata/nothing.json").Check(t, exitError, "", "tree file testdata/nothing.json: "+system.NoSuchFile)
 	clitest.KstateWith(t, `{"format": 1, "znodes": [{"path": "/a"},`, "state", "--tree", "-").Check(t, exitError, "", "tree file -: the file is incomplete: it ends after znode 1, /a")
 	clitest.KstateWith(t, `{"format": 99, "znodes": []}`, "topics", "list", "--tree", "-").Check(t, exitError, "", "format 99, but this kstate reads format 1")
 }
 
-func TestATreeWithoutKafka(t *testing.T) {
+func TestStateIsEmptyIfChrootHasNoCluster(t *testing.T) {
 	o := clitest.KstateWith(t, `{"format": 1, "chroot": "/x", "znodes": [{"path": "/y"}]}`, "state", "--json", "--tree", "-")
 	o.Check(t, exitOK, `"brokers": []`, "tree file -: ignored outside the chroot /x: 1 znode\n")
 	o.Check(t, exitOK, `"controller": {"status":"absent","id":null,"epoch":null}`, "")
 	clitest.Kstate(t, "state", "--json", "--tree", clitest.Reports+"74-wrong-chroot.json").Check(t, exitOK, `"partitions": []`, "")
 }
 
-func TestNoPermissionForAnything(t *testing.T) {
+func TestStateIsUnknownWithoutPermission(t *testing.T) {
 	clitest.KstateWith(t, `{"format": 1, "znodes": [{"path": "/brokers", "error": "NoAuth"}, {"path": "/controller", "error": "NoAuth"}]}`, "state", "--tree", "-").
 		Check(t, exitUnknown, "", "no permission to read anything")
 	clitest.KstateWith(t, `{"format": 1, "znodes": [{"path": "/brokers/ids", "error": "NoAuth"}, {"path": "/brokers/topics"}]}`, "state", "--tree", "-").
@@ -266,7 +266,7 @@ func TestTopicsByName(t *testing.T) {
 		Check(t, exitOK, "Partition: 2\tLeader: 2\tReplicas: 2,1\tIsr: 2,1\tState: OfflinePartition (its leader is down; a leader can be elected now)\n", "")
 }
 
-func TestExportNamesOtherApplications(t *testing.T) {
+func TestExportWarnsOfOtherApplicationsZnodes(t *testing.T) {
 	const tree = `{"format":1,"chroot":"","znodes":[{"path":"/brokers/ids"},{"path":"/dubbo/providers","data":"x"}]}`
 	for _, out := range []string{"-", filepath.Join(t.TempDir(), "tree.json")} {
 		o := clitest.KstateWith(t, tree, "export", "--tree", "-", "--out", out)
@@ -284,7 +284,7 @@ func TestExportIsReadBack(t *testing.T) {
 	clitest.Kstate(t, "export", "--tree", out, "--out", filepath.Join(out, "x")).Check(t, exitError, "", "--out")
 }
 
-func TestNoZooKeeper(t *testing.T) {
+func TestUnreachableZooKeeperMakesResultUnknown(t *testing.T) {
 	t.Parallel()
 	o := clitest.Kstate(t, "state", "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300")
 	if o.Check(t, exitUnknown, "", "127.0.0.1:1"); o.Out != "" {

@@ -11,7 +11,7 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-func TestEveryCommandHasAManPage(t *testing.T) {
+func TestManPagesListEveryCommandAndFlag(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "man1")
 	clitest.Kstate(t, "man", dir).Check(t, exitOK, "", "")
 	for _, c := range runnable(commands()) {
@@ -30,7 +30,7 @@ func TestEveryCommandHasAManPage(t *testing.T) {
 	}
 }
 
-func TestTheVersionNamesTheCommit(t *testing.T) {
+func TestVersionNamesCommit(t *testing.T) {
 	settings := []debug.BuildSetting{{Key: "vcs.revision", Value: "0123456789abcdef"}, {Key: "vcs.modified", Value: "true"}}
 	for n, want := range []string{"unknown", "0123456789ab", "0123456789ab-dirty"} {
 		if got := recordedCommit(settings[:n]); got != want {

@@ -7,7 +7,7 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-func TestTheReadmeAndTheHelpOpenAlike(t *testing.T) {
+func TestHelpAndReadmeShareIntroduction(t *testing.T) {
 	readme, help := string(clitest.Contents(t, clitest.ProjectRoot+"README.md")), clitest.Kstate(t, "--help").Out
 	sentence, _, _ := strings.Cut(help, "\n")
 	if !strings.HasPrefix(readme, "# kstate\n\n"+sentence+"\n") {

@@ -9,7 +9,7 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-func TestOutDoesNotReplaceASavedOrder(t *testing.T) {
+func TestOutDoesNotReplaceSavedReplicaOrder(t *testing.T) {
 	saved, err := os.ReadFile("../../internal/ops/order/testdata/format-1.json")
 	if err != nil {
 		t.Fatal(err)

@@ -15,7 +15,7 @@ import (
 	"kstate/model"
 )
 
-func TestAPasteAndItsExportClaimOnlyWhatItShows(t *testing.T) {
+func TestPasteClaimsOnlyWhatItShows(t *testing.T) {
 	exported := clitest.KstateWith(t, clitest.Pasted, "export", "--tree", "-", "--out", "-").Out
 	stored, err := os.ReadFile("testdata/format4/tree.json")
 	if err != nil {
@@ -59,18 +59,18 @@ func TestAPasteAndItsExportClaimOnlyWhatItShows(t *testing.T) {
 	}
 }
 
-func TestAPasteWithoutFaultsIsNotHealthy(t *testing.T) {
+func TestPasteWithoutFaultsIsNotHealthy(t *testing.T) {
 	clitest.KstateWith(t, clitest.PastedWell, "check", "--tree", "-").Check(t, exitUnknown, "", "a paste does not show whether the controller and brokers are working")
 	clitest.KstateWith(t, clitest.PastedWell, "audit", "--tree", "-").Check(t, exitOK, "Unknown: the other partitions in these topics.", "")
 	clitest.KstateWith(t, clitest.PastedWell, "topics", "describe", "--json", "--tree", "-").Check(t, exitOK, `"partition_count": null, "replication_factor": 2, "internal": false, "configs": null`, "")
 }
 
-func TestADeletionInAPasteIsAFinding(t *testing.T) {
+func TestAuditFindsDeletionInPaste(t *testing.T) {
 	marked := strings.Replace(clitest.Pasted, "\n", "\tMarkedForDeletion: true\n", 1)
 	clitest.KstateWith(t, marked, "audit", "--tree", "-").Check(t, exitFound, "jobs is marked for deletion", "")
 }
 
-func TestKstatesOwnDescriptionIsAPaste(t *testing.T) {
+func TestTopicsDescribeOutputCanBePasted(t *testing.T) {
 	want := clitest.KstateWith(t, clitest.Pasted, "state", "--json", "--tree", "-").Out
 	for _, flags := range [][]string{nil, {"--json"}} {
 		own := clitest.KstateWith(t, clitest.Pasted, append([]string{"topics", "describe", "--tree", "-"}, flags...)...).Out
@@ -102,7 +102,7 @@ func threeTopics(t *testing.T) string {
 	return name
 }
 
-func TestWhatPeopleType(t *testing.T) {
+func TestKafkaToolSyntaxAndTyposAreUnderstood(t *testing.T) {
 	tree := threeTopics(t)
 	const plan = `{"partitions":[{"topic":"jobs","partition":0,"replicas":[%s]}]}`
 	generated := "Current partition replica assignment\n" + fmt.Sprintf(plan, "2,1") + "\n\nProposed partition reassignment configuration\n" + fmt.Sprintf(plan, "1") + "\n$ "
@@ -139,7 +139,7 @@ func TestWhatPeopleType(t *testing.T) {
 	}
 }
 
-func TestErrorsHaveNoWordsOfGo(t *testing.T) {
+func TestErrorsAvoidGoJargon(t *testing.T) {
 	tree, gone := threeTopics(t), filepath.Join(t.TempDir(), "no", "such")
 	goWords := regexp.MustCompile(`strconv|json: |Go (struct|value)|invalid character|(open|stat|read|mkdir) /|error parsing|\bEOF\b|parsing time`)
 	for _, c := range [][2]string{{"x", "failover --steps -"}, {`{"steps":5}`, "failover --steps -"}, {"", "failover --steps -"}, {"", "export --out " + gone},
@@ -150,7 +150,7 @@ func TestErrorsHaveNoWordsOfGo(t *testing.T) {
 	}
 }
 
-func TestABundleServesAsATree(t *testing.T) {
+func TestTreeFlagAcceptsBundle(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "bundle.zip")
 	clitest.Kstate(t, "bundle", "--tree", clitest.TreeFile(t, "52"), "--out", name).Check(t, exitOK, "", "written")
 	clitest.Kstate(t, "topics", "list", "--tree", name).Check(t, exitOK, clitest.Kstate(t, "topics", "list", "--tree", clitest.TreeFile(t, "52")).Out, "")

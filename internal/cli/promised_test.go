@@ -209,7 +209,7 @@ func fields(t *testing.T, name, text string) (facts []string) {
 	return facts
 }
 
-func TestFormerWordsWorkAndAreHidden(t *testing.T) {
+func TestDeprecatedNamesWorkButAreHidden(t *testing.T) {
 	clitest.Kstate(t, "lab", "--headless", "--mend", "nothing").Check(t, exitUsage, "", `there is no fix "nothing"`)
 	clitest.Kstate(t, "sim", "--seeds", "2").Check(t, exitOK, "2 seeds", "")
 	clitest.Kstate(t, "sim", "--seed", "1", "--seeds", "2").Check(t, exitUsage, "", "--seed plays one seed")

@@ -9,7 +9,7 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-func TestTheFlagsOfARepairAreChecked(t *testing.T) {
+func TestRepairRejectsInvalidFlags(t *testing.T) {
 	for _, flags := range []string{
 		"--replace-broker 3 --partition 0", "--replace-broker 3 --list", "--replace-broker 3 --replication-factor 2",
 		"--replication-factor 2", "--topic t --replication-factor 2000000000", "--list --allow-fewer-replicas",
@@ -21,7 +21,7 @@ func TestTheFlagsOfARepairAreChecked(t *testing.T) {
 	}
 }
 
-func TestTheCommandsForKafkasToolsSayWhatASecuredClusterNeeds(t *testing.T) {
+func TestSuggestedKafkaCommandsIncludeSecurityFlags(t *testing.T) {
 	healthy, err := os.ReadFile("testdata/promised/healthy.json")
 	if err != nil {
 		t.Fatal(err)

@@ -139,22 +139,22 @@ func TestStoredJournals(t *testing.T) {
 }
 
 // In this recording, kstate learns the brokers' settings, takes over, and deletes a topic.
-func TestAJournalOfFormat2(t *testing.T) {
+func TestJournalFormat2Replays(t *testing.T) {
 	checkReplaysWhole(t, "testdata/format2/control.journal", "ReplicaDeletionSuccessful")
 }
 
 // In this recording, the operator abandons a deletion that has shrunk the ISRs, and then a reassignment.
-func TestAJournalOfFormat3(t *testing.T) {
+func TestJournalFormat3Replays(t *testing.T) {
 	checkReplaysWhole(t, "testdata/format3/abandoned.journal", "you abandoned the reassignment of visits-0")
 }
 
 // In this recording, the operator abandons one deletion, and quits in another whose marker somebody has removed.
-func TestAJournalOfFormat4(t *testing.T) {
+func TestJournalFormat4Replays(t *testing.T) {
 	checkReplaysWhole(t, "testdata/format4/abandoned.journal", "kstate resigns")
 }
 
 // In this recording, the operator quits in a stepped deletion, so the resignation removes its marker.
-func TestAJournalOfFormat5(t *testing.T) {
+func TestJournalFormat5Replays(t *testing.T) {
 	checkReplaysWhole(t, "testdata/format5/abandoned.journal", "call delete /admin/delete_topics/orders")
 }
 

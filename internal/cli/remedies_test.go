@@ -11,7 +11,7 @@ import (
 	"kstate/model"
 )
 
-func TestNoFixBeginsWithACommandThatIsRefused(t *testing.T) {
+func TestSuggestedRemediesPassDryRun(t *testing.T) {
 	t.Parallel()
 	reports, _ := filepath.Glob(filepath.Join(filepath.Dir(clitest.TreeFile(t, "01")), "*.json"))
 	incidents, _ := filepath.Glob("../../internal/diagnose/audit/testdata/*/*.json")

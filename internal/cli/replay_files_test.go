@@ -19,7 +19,7 @@ func directoryWith(t *testing.T, files map[string]string) string {
 	return dir
 }
 
-func TestReplayOfARolledLog(t *testing.T) {
+func TestReplayFindsRolledLogs(t *testing.T) {
 	dir := directoryWith(t, map[string]string{
 		"server.log.2025-03-04-12": "[2025-03-04 12:00:00,000] INFO [GroupMetadataManager brokerId=2] Removed 0 expired offsets in 0 milliseconds.\n",
 		"server.log.2025-03-04-13": "[2025-03-04 13:59:50,000] ERROR Error while appending records to a-1 in dir /d\njava.io.IOException: No space left on device\n",

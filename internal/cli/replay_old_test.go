@@ -8,7 +8,7 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-func TestReplayKeepsTheMovesThatAnOldControllerLists(t *testing.T) {
+func TestReplayKeepsReassignmentsListedByOldController(t *testing.T) {
 	log := string(clitest.Contents(t, "testdata/answers/831-abandoned-move-is-over.log"))
 	for listed, isPending := range map[string]bool{
 		"Map(orders-1 -> Buffer(1, 2))":                                false,
@@ -23,7 +23,7 @@ func TestReplayKeepsTheMovesThatAnOldControllerLists(t *testing.T) {
 	}
 }
 
-func TestReplayTellsALateStateFromANewTopic(t *testing.T) {
+func TestReplayTellsLateStateFromRecreatedTopic(t *testing.T) {
 	line := func(at string, leader, epoch int, isr string) string {
 		return fmt.Sprintf("[2021-03-01 %s,000] TRACE [Broker id=1] Cached leader info PartitionState(controllerEpoch=1, leader=%d, leaderEpoch=%d, "+
 			"isr=[%s], zkVersion=%[3]d, replicas=[2, 1], offlineReplicas=[]) for partition orders-0 in response to UpdateMetadata request "+

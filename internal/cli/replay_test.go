@@ -15,7 +15,7 @@ import (
 const past = "../../internal/cluster/source/testdata/past"
 
 // Every command that reads a cluster can look at ZooKeeper's own files.
-func TestCommandsReadThePast(t *testing.T) {
+func TestCommandsReadZooKeeperData(t *testing.T) {
 	for _, c := range []struct {
 		args string
 		code int
@@ -111,7 +111,7 @@ func halfOfThePast(t *testing.T) string {
 }
 
 // No answer about a doubtful tree ends with exit code 0.
-func TestADoubtfulPast(t *testing.T) {
+func TestTruncatedLogMakesResultUnknown(t *testing.T) {
 	dir := halfOfThePast(t)
 	const why = "log.1.gz, byte 10232: damaged: its gzip data is cut off. This is the cluster at 0x4c; what came later is not known"
 	for _, c := range []struct{ args, want string }{
@@ -137,7 +137,7 @@ func TestADoubtfulPast(t *testing.T) {
 	clitest.Kstate(t, "why", "partition", "nowhere-0", "--zookeeper-data", dir).Check(t, exitError, "", why)
 }
 
-func TestTimesWithoutADay(t *testing.T) {
+func TestTimeFlagsAcceptTimeWithoutDate(t *testing.T) {
 	end := time.UnixMilli(1797524736630)
 	clock := func(after time.Duration) string { return end.Add(after).Format("15:04:05") }
 	clitest.Kstate(t, "check", "--zookeeper-data", past, "--at", clock(time.Minute)).Check(t, exitFound, "broker 1 is down",
@@ -147,7 +147,7 @@ func TestTimesWithoutADay(t *testing.T) {
 		"no transactions from "+end.Add(time.Minute).Format("2006-01-02 15:04:05")+"; the data ends at 0x88 ")
 }
 
-func TestRangesThatMeanNothing(t *testing.T) {
+func TestReplayRejectsInvalidRange(t *testing.T) {
 	for args, want := range map[string]string{
 		"--at 16:25":                       "--at is for the dashboard: for a list, pass --from and --to",
 		"--from 0x9 --to 0x7":              "--to 0x7 is before --from 0x9",
@@ -159,7 +159,7 @@ func TestRangesThatMeanNothing(t *testing.T) {
 }
 
 // A range that begins before the logs is not known as a whole.
-func TestReplayFromBeforeTheLogs(t *testing.T) {
+func TestReplayWarnsIfRangePrecedesLogs(t *testing.T) {
 	dir := t.TempDir()
 	data, err := os.ReadFile(filepath.Join(past, "version-2", "log.55.gz"))
 	if err != nil {
@@ -188,7 +188,7 @@ func TestHistoryAndBundle(t *testing.T) {
 }
 
 // With 2>&1, a note must not land inside a line of the list.
-func TestANoteComesAfterTheList(t *testing.T) {
+func TestReplayPrintsNotesAfterList(t *testing.T) {
 	var both strings.Builder
 	args := []string{"replay", "../../internal/logs/triage/testdata/outage.log.gz"}
 	code := clitest.Execute(t.Context(), args, strings.NewReader(""), &both, &both)

@@ -377,7 +377,7 @@ func readTreeWith(t testing.TB, command, file string) {
 	}
 }
 
-func TestAnAuditGrowsLikeTheCluster(t *testing.T) {
+func TestAuditAllocationsGrowLinearly(t *testing.T) {
 	allocations := func(topics int32) int {
 		file := treeWithADeadBroker(t, topics)
 		objects, _ := cost.Allocations(func() { readTreeWith(t, "audit", file) })

@@ -52,7 +52,7 @@ func TestErrorsAboutOverridesKeepSecrets(t *testing.T) {
 	}
 }
 
-func TestACommandConfigWithCRLineEnds(t *testing.T) {
+func TestCommandConfigMayHaveCRLineEndings(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "client.properties")
 	text := "security.protocol=SASL_PLAINTEXT\rsasl.mechanism=PLAIN\r" +
 		`sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="ann" password="` + clitest.Password + "\";\r"

@@ -33,7 +33,7 @@ func brokersProperties(t *testing.T) string {
 	return path
 }
 
-func TestWhatReadsAClusterTakesItsSettings(t *testing.T) {
+func TestCommandsThatReadClusterAcceptBrokerSettings(t *testing.T) {
 	for _, c := range runnable(commands()) {
 		has := func(flag string) bool { return c.Flags().Lookup(flag) != nil }
 		overrides := has("override") || commandName(c) == "context save" // a context holds no settings, which may be passwords
@@ -43,7 +43,7 @@ func TestWhatReadsAClusterTakesItsSettings(t *testing.T) {
 	}
 }
 
-func TestOnlyControlHasLimits(t *testing.T) {
+func TestOnlyControlRejectsUnsupportedSettings(t *testing.T) {
 	properties := brokersProperties(t)
 	for _, line := range []string{"state", "topics describe", "audit", "check", "why partition t-0", "failover", "elect preview --all --strategy preferred",
 		"export --out -", "bundle --out -", "migrate status", "topics delete --topic t --dry-run"} {
@@ -55,7 +55,7 @@ func TestOnlyControlHasLimits(t *testing.T) {
 	clitest.Kstate(t, "control", "--headless", "--properties", properties).Check(t, exitUsage, "", "authorizer.class.name")
 }
 
-func TestAnExportGivesTheSameAnswers(t *testing.T) {
+func TestExportPreservesBrokerSettings(t *testing.T) {
 	tree, properties := clitest.TreeFile(t, "two-of-three-in-sync"), brokersProperties(t)
 	saved := clitest.Kstate(t, "export", "--tree", tree, "--properties", properties, "--out", "-").Out
 	if !strings.HasPrefix(saved, `{"format": 2,`) || strings.Contains(saved, "hunter2") || strings.Contains(saved, properties) {
@@ -85,7 +85,7 @@ func inBundle(t *testing.T, bundle, name string) string {
 	return string(data)
 }
 
-func TestWithoutSettingsToSaveTheFormatIs1(t *testing.T) {
+func TestExportWithoutSettingsUsesFormat1(t *testing.T) {
 	for _, flags := range [][]string{nil, {"--override", "ssl.keystore.password=hunter2"}} {
 		flags = append(flags, "--tree", clitest.TreeFile(t, "20"), "--out", "-")
 		clitest.Kstate(t, append([]string{"export"}, flags...)...).Check(t, exitOK, `{"format": 1,`, "")
@@ -95,7 +95,7 @@ func TestWithoutSettingsToSaveTheFormatIs1(t *testing.T) {
 	}
 }
 
-func TestABundleHasTheGivenSettings(t *testing.T) {
+func TestBundleIncludesBrokerSettings(t *testing.T) {
 	args := []string{"bundle", "--tree", clitest.TreeFile(t, "two-of-three-in-sync"), "--properties", brokersProperties(t), "--out", "-"}
 	plain, masked := clitest.Kstate(t, args...).Out, clitest.Kstate(t, append(args, "--mask", "hosts")...).Out
 	for _, name := range []string{"versions.json", "tree.json"} {
@@ -122,14 +122,14 @@ func TestStoredSettings(t *testing.T) {
 	}
 }
 
-func TestSuggestedCommandsKeepTheSettings(t *testing.T) {
+func TestSuggestedCommandsKeepSettings(t *testing.T) {
 	o := clitest.Kstate(t, "audit", "--tree", clitest.TreeFile(t, "20"), "--override", "min.insync.replicas=3", "--override", "ssl.key.password=hunter2")
 	if !strings.Contains(o.Out, " --zookeeper ... --override min.insync.replicas=3") || strings.Contains(o.Out, "hunter2") {
 		t.Error(o.Out)
 	}
 }
 
-func TestWhyIsSuggestedForTheSameFile(t *testing.T) {
+func TestSuggestedCommandsKeepTreeFile(t *testing.T) {
 	tree := clitest.TreeFile(t, "20")
 	o := clitest.Kstate(t, "why", "replica", "payments-0@1", "--tree", tree, "--override", "min.insync.replicas=2")
 	o.Check(t, exitFound, "kstate why partition payments-0 --tree "+shell.Quote(tree)+" --override min.insync.replicas=2\n", "")

@@ -20,7 +20,7 @@ import (
 )
 
 // An export may hold a znode whose read had failed.
-func TestAFailedReadInATreeFileIsNotALackOfPermission(t *testing.T) {
+func TestFailedReadIsNotBlamedOnPermissions(t *testing.T) {
 	const file = `{"format":1,"znodes":[{"path":"/brokers/ids"},{"path":"/controller_epoch","data":"1"},{"path":"/brokers/topics/a","error":"CODE(-127)"}]}`
 	// That there is no controller is certain, whatever the znode holds.
 	for command, code := range map[string]int{"check": exitFound, "audit": exitFound, "topics list": exitUnknown, "state": exitUnknown} {
@@ -46,7 +46,7 @@ func frameFrom(c net.Conn) []byte {
 	return append(head, body...)
 }
 
-func TestDataWithoutAQuorumIsNeverHealthy(t *testing.T) {
+func TestDataWithoutQuorumIsNeverHealthy(t *testing.T) {
 	address := clitest.ProxyTo(t, func(client, server net.Conn) net.Conn {
 		hello := frameFrom(client)
 		if hello == nil || hello[len(hello)-1] != 1 { // the client does not accept a read-only session
@@ -85,7 +85,7 @@ func selfSigned(t *testing.T, dnsNames ...string) (tls.Certificate, string) {
 	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: private}, file
 }
 
-func TestTheNameInZooKeepersCertificate(t *testing.T) {
+func TestZooKeeperCertificateNameIsVerified(t *testing.T) {
 	cert, ca := selfSigned(t)
 	address := clitest.ProxyTo(t, func(client, _ net.Conn) net.Conn {
 		return tls.Server(client, &tls.Config{Certificates: []tls.Certificate{cert}})
@@ -119,7 +119,7 @@ func TestTheNameInZooKeepersCertificate(t *testing.T) {
 	}
 }
 
-func TestAddressWithTheNameOfItsSettingIsAUsageError(t *testing.T) {
+func TestAddressWithSettingNameIsUsageError(t *testing.T) {
 	clitest.Kstate(t, "audit", "--zookeeper", "zookeeper.connect=127.0.0.1:1").Check(t, exitUsage, "", `leave out "zookeeper.connect="`)
 	clitest.Kstate(t, "audit", "--zookeeper", "127.0.0.1:1", "--bootstrap-server", "bootstrap.servers=127.0.0.1:1").Check(t, exitUsage, "", "must be HOST:PORT")
 }

@@ -63,7 +63,7 @@ func onTerminal(in string, args ...string) clitest.Output {
 
 var styleSequence = regexp.MustCompile("\x1b\\[[0-9;]*m")
 
-func TestPlainCommandsOnATerminalAndInAPipe(t *testing.T) {
+func TestOutputAdaptsToTerminalAndPipe(t *testing.T) {
 	t.Parallel()
 	tree := troubledTree()
 	for _, c := range []struct {
@@ -123,7 +123,7 @@ func TestPlainCommandsOnATerminalAndInAPipe(t *testing.T) {
 }
 
 // Programs read these, also through a terminal, as with ssh -t.
-func TestPromisedFormsAreTheSameOnATerminal(t *testing.T) {
+func TestPromisedFormatsAreUnchangedOnTerminal(t *testing.T) {
 	t.Parallel()
 	tree := troubledTree()
 	for _, line := range []string{"state --json", "check --format nagios", "check --format prometheus", "topics list", "topics describe"} {

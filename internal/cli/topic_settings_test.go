@@ -45,7 +45,7 @@ func treeWithSettings(t *testing.T, old, down bool, name string, config map[stri
 	return file
 }
 
-func TestSettingsOfANewTopic(t *testing.T) {
+func TestTopicsCreateValidatesConfigs(t *testing.T) {
 	const tiered = " --override remote.log.storage.system.enable="
 	for _, x := range []struct {
 		old   bool

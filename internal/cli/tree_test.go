@@ -10,7 +10,7 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-func TestTreeReadsAnExtractedBundle(t *testing.T) {
+func TestTreeFlagAcceptsExtractedBundle(t *testing.T) {
 	bundle := filepath.Join(t.TempDir(), "incident.zip")
 	clitest.Kstate(t, "bundle", "--tree", threeTopics(t), "--out", bundle).Check(t, exitOK, "", "")
 
@@ -29,7 +29,7 @@ func TestTreeReadsAnExtractedBundle(t *testing.T) {
 	clitest.Kstate(t, "topics", "list", "--tree", t.TempDir()).Check(t, exitError, "", "pass --zookeeper-data")
 }
 
-func TestReplayOfATreeSuggestsAudit(t *testing.T) {
+func TestReplayOfTreeFileSuggestsAudit(t *testing.T) {
 	tree := clitest.Contents(t, threeTopics(t))
 	t.Chdir(t.TempDir())
 

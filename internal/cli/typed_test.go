@@ -7,7 +7,7 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-func TestValuesThatAreRefusedInFewWords(t *testing.T) {
+func TestRejectedValueGetsShortError(t *testing.T) {
 	for args, want := range map[string]string{
 		"topics list --topic (?!__).*":     "pass --exclude-internal",
 		"topics describe --topic .*(?<!x)": "no lookahead or lookbehind",

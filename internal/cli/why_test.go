@@ -55,7 +55,7 @@ func TestWhyWithoutPermission(t *testing.T) {
 
 // A broker that is the controller is registered, too. kstate is not, and says so in
 // /controller.
-func TestWhyOfKstateAsTheController(t *testing.T) {
+func TestWhyRecognizesKstateAsController(t *testing.T) {
 	for data, want := range map[string]clitest.Output{
 		`{\"version\":1,\"brokerid\":1000}`:                   {Code: exitFound, Out: "The controller, broker 1000, is not registered"},
 		`{\"version\":2,\"brokerid\":1000,\"by\":\"kstate\"}`: {Code: exitOK, Out: "Broker 1000 is the controller"},
@@ -66,7 +66,7 @@ func TestWhyOfKstateAsTheController(t *testing.T) {
 }
 
 // Explains every subject of each report's tree. Text and JSON must agree.
-func TestWhyOfEveryReport(t *testing.T) {
+func TestWhyTextAndJSONAgreeOnEveryReportTree(t *testing.T) {
 	t.Parallel()
 	files, err := filepath.Glob(clitest.Reports + "*.json")
 	if err != nil || len(files) < 40 {

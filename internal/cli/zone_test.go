@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestZonesInTheFormOfPOSIX(t *testing.T) {
+func TestPOSIXTimeZonesAreParsed(t *testing.T) {
 	for _, c := range []struct{ tz, offsets, remark string }{
 		{"CET-1CEST,M3.5.0,M10.5.0/3", "+01:00 +02:00", ""},
 		{"<+0530>-5:30", "+05:30 +05:30", ""},
