@@ -30,15 +30,15 @@ type auditWanted struct {
 	}
 }
 
-// holds tells whether have has everything that want has. The order of a list doesn't matter.
-func holds(want, have any) bool {
+// matchesJSON tells whether have has everything that want has. The order of a list doesn't matter.
+func matchesJSON(want, have any) bool {
 	switch want := want.(type) {
 	case nil:
 		return have == nil
 	case map[string]any:
 		have, ok := have.(map[string]any)
 		for k, v := range want {
-			ok = ok && holds(v, have[k])
+			ok = ok && matchesJSON(v, have[k])
 		}
 		return ok
 	case []any:
@@ -84,7 +84,7 @@ func TestAuditMatchesEveryReportTree(t *testing.T) {
 				name       string
 				want, have any
 			}{{"controller", e.Controller, have.Controller}, {"live_brokers", e.LiveBrokers, have.LiveBrokers}, {"topics", e.Topics, have.Topics}, {"partitions", e.Partitions, have.Partitions}} {
-				if c.want != nil && !holds(c.want, c.have) {
+				if c.want != nil && !matchesJSON(c.want, c.have) {
 					t.Errorf("%s: %v, want %v", c.name, c.have, c.want)
 				}
 			}
@@ -101,7 +101,7 @@ func checkProblems(t *testing.T, want *auditWanted, have []map[string]any) {
 	var kinds []string
 	for _, p := range want.Expect.Problems {
 		kinds = append(kinds, fmt.Sprint(p["kind"]))
-		if !slices.ContainsFunc(have, func(h map[string]any) bool { return holds(p, h) }) {
+		if !slices.ContainsFunc(have, func(h map[string]any) bool { return matchesJSON(p, h) }) {
 			t.Errorf("not found: %v", p)
 		}
 	}
@@ -184,7 +184,7 @@ func TestIncidentsAreExplained(t *testing.T) {
 func sameAsKafka(t *testing.T, want any, args ...string) {
 	t.Helper()
 	var have any
-	if o := clitest.Kstate(t, append(args, "--json")...); json.Unmarshal([]byte(o.Out), &have) != nil || !holds(want, have) {
+	if o := clitest.Kstate(t, append(args, "--json")...); json.Unmarshal([]byte(o.Out), &have) != nil || !matchesJSON(want, have) {
 		t.Errorf("%v: %s\nwant %v", args, o.Out, want)
 	}
 }

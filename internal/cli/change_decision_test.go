@@ -35,8 +35,8 @@ func terminalRows(text string) (rows []string) {
 	return rows
 }
 
-// unwrapped has no white space, so that a text is found wherever it was wrapped.
-func unwrapped(rows ...string) string {
+// stripSpace has no white space, so that a text is found wherever it was wrapped.
+func stripSpace(rows ...string) string {
 	return strings.Join(strings.Fields(strings.Join(rows, " ")), "")
 }
 
@@ -46,12 +46,12 @@ var countOfWarnings = regexp.MustCompile(`(\d+)morewarnings?(above|:)`)
 func checkDecision(t *testing.T, text string, warnings []string, facts ...string) {
 	t.Helper()
 	rows := terminalRows(text)
-	screen := unwrapped(rows[max(0, len(rows)-screenRows):]...)
+	screen := stripSpace(rows[max(0, len(rows)-screenRows):]...)
 	if len(rows) >= 100 {
 		t.Errorf("%d rows", len(rows))
 	}
 	for _, fact := range facts {
-		if !strings.Contains(screen, unwrapped(fact)) {
+		if !strings.Contains(screen, stripSpace(fact)) {
 			t.Errorf("the screen lacks %q", fact)
 		}
 	}
@@ -61,7 +61,7 @@ func checkDecision(t *testing.T, text string, warnings []string, facts ...string
 		shown -= above
 	}
 	for _, warning := range warnings[:shown] {
-		start := unwrapped("WARNING: " + warning)
+		start := stripSpace("WARNING: " + warning)
 		var found bool
 		if _, rest, found = strings.Cut(rest, start[:min(len(start), 60)]); !found {
 			t.Errorf("the screen lacks this warning, or has it out of order: %s", warning)
@@ -75,8 +75,8 @@ func checkDecision(t *testing.T, text string, warnings []string, facts ...string
 	}
 }
 
-// asks runs a command on a terminal, and checks its question against the plan of a dry run.
-func asks(c *clitest.Changer, line, effect string) {
+// checkPrompt runs a command on a terminal, and checks its question against the plan of a dry run.
+func checkPrompt(c *clitest.Changer, line, effect string) {
 	c.T.Helper()
 	// Neither run has a time limit: under the race detector, a plan for hundreds of partitions can take a minute.
 	var plan, out, errs strings.Builder
@@ -100,8 +100,8 @@ func asks(c *clitest.Changer, line, effect string) {
 	}
 }
 
-// productionLab has broker 5 down.
-func productionLab(t *testing.T) *labtest.Lab {
+// startProductionLab has broker 5 down.
+func startProductionLab(t *testing.T) *labtest.Lab {
 	scenario, err := script.Shipped("production")
 	if err != nil {
 		t.Fatal(err)
@@ -114,10 +114,10 @@ func productionLab(t *testing.T) *labtest.Lab {
 func TestEveryPromptShowsDecisionOnLastScreen(t *testing.T) {
 	t.Parallel()
 	const topic, doomed = "prod.eu-central-1.inventory.reservation-expired.v1", "prod.eu-west-1.checkout.order-placed.v2"
-	d := productionLab(t)
+	d := startProductionLab(t)
 	c := clitest.NewChanger(t, d.Cluster().Addr())
-	asks(c, "reassign --replace-broker 5", "replicas from broker 5.")
-	asks(c, "topics delete "+topic, "This will delete 6 partitions with 18 replicas")
+	checkPrompt(c, "reassign --replace-broker 5", "replicas from broker 5.")
+	checkPrompt(c, "topics delete "+topic, "This will delete 6 partitions with 18 replicas")
 	if !rounds.Thorough() {
 		return
 	}
@@ -136,28 +136,28 @@ func TestEveryPromptShowsDecisionOnLastScreen(t *testing.T) {
 		{"elect drain --broker 1", "new leaders"},
 		{"controller move", "One of 5 brokers will take over. The failover won't change any leaders"},
 	} {
-		asks(c, x.line, x.effect)
+		checkPrompt(c, x.line, x.effect)
 	}
 	c.JSON(exitOK, "elect drain --broker 2 --topic "+topic+" --save "+order)
-	asks(c, "elect restore "+order, "1 reordered partition")
+	checkPrompt(c, "elect restore "+order, "1 reordered partition")
 	d.Cluster().Cluster().Broker(1).SetBehavior(clitest.Lagging)
 	c.JSON(exitOK, "reassign --timeout 0 --topic "+topic+" --partition 0 --replicas 2,3,1")
 	d.Await("the move runs", func(f *model.Frame) bool { return f.View.IsBeingReassigned(model.TP(topic, 0)) })
-	asks(c, "reassign --cancel --topic "+topic+" --partition 0"+byRequest, "remove 1 replica from broker 1")
+	checkPrompt(c, "reassign --cancel --topic "+topic+" --partition 0"+byRequest, "remove 1 replica from broker 1")
 	c.JSON(exitOK, "topics delete --timeout 0 "+doomed)
 	d.Await("the deletion is waiting", func(f *model.Frame) bool { return f.View.IsQueued(doomed) && labtest.Idle(f) })
-	asks(c, "topics delete --cancel "+doomed, "This will keep 6 partitions")
+	checkPrompt(c, "topics delete --cancel "+doomed, "This will keep 6 partitions")
 
 	// An election asks only if it can elect a leader.
 	c.JSON(exitOK, "topics create skewed --replica-assignment 2:3")
 	c.JSON(exitOK, "reassign --topic skewed --partition 0 --replicas 3,2"+byRequest)
-	asks(c, "elect run --all", "no new leader can be elected")
+	checkPrompt(c, "elect run --all", "no new leader can be elected")
 	busy := clitest.StartBusyLab(t, 0)
-	asks(busy.Changer, busy.Expand("elect run --strategy unclean --all VIA"), "unclean")
+	checkPrompt(busy.Changer, busy.Expand("elect run --strategy unclean --all VIA"), "unclean")
 
 	f := labtest.LoadTree(t, clitest.MigrationTrees+"two-after-rollback.json")
 	_, addr := labtest.ServeTree(t, f)
-	asks(clitest.NewChanger(t, addr+f.Chroot), "migrate back", "epoch from 12 to 13")
+	checkPrompt(clitest.NewChanger(t, addr+f.Chroot), "migrate back", "epoch from 12 to 13")
 
 	// With --take-over, starting kstate is the answer, so its plan ends in the same way without a question.
 	control := clitest.StartControl(t, "--take-over", "--zookeeper", c.Addr, "--listener", "127.0.0.1:0", "--id", "2000")
@@ -190,9 +190,9 @@ func TestDecisionFitsForPlanOfAnySize(t *testing.T) {
 			return text.String()
 		}
 		checkDecision(t, printed(-1), plan.Warnings, "delete topic n", "on prod-eu: cluster", plan.Source, plan.Outcome, plan.Risk.String())
-		all := unwrapped(printed(0))
+		all := stripSpace(printed(0))
 		for _, text := range slices.Concat(plan.Warnings, plan.Notes, plan.Expect) {
-			if !strings.Contains(all, unwrapped(text)) {
+			if !strings.Contains(all, stripSpace(text)) {
 				t.Fatalf("seed %d: --limit 0 lacks %s", seed, text)
 			}
 		}

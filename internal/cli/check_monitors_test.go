@@ -118,7 +118,7 @@ func TestAlertRulesUseOnlyRealMetrics(t *testing.T) {
 func TestMonitoringGuideShowsRealOutput(t *testing.T) {
 	guide := string(clitest.Contents(t, clitest.ProjectRoot+"docs/monitoring.md"))
 	for _, format := range []string{formatText, formatNagios} {
-		if out := clitest.Kstate(t, "check", "--format", format, "--tree", promised+"offline.json").Out; out == "" || !strings.Contains(guide, "\n"+out) {
+		if out := clitest.Kstate(t, "check", "--format", format, "--tree", promisedDir+"offline.json").Out; out == "" || !strings.Contains(guide, "\n"+out) {
 			t.Errorf("docs/monitoring.md lacks %q", out)
 		}
 	}

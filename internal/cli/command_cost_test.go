@@ -32,8 +32,8 @@ func (c commandCost) String() string {
 	return fmt.Sprintf("%d ms, %d ms of CPU, peak %d MB", c.Millis, c.CPUMillis, c.PeakMB)
 }
 
-// commandRole runs a command, and prints what that has cost.
-func commandRole(args []string) (err error) {
+// commandChild runs a command, and prints what that has cost.
+func commandChild(args []string) (err error) {
 	var c commandCost
 	began := time.Now()
 	c.Objects, c.Bytes = cost.Allocations(func() {
@@ -50,7 +50,7 @@ const costRuns = 3
 
 // costOfOneRun runs a command in a process of its own, which must end with that code.
 func costOfOneRun(b *testing.B, code int, args ...string) (c commandCost) {
-	if runRole(b, "command 0 0", &c, args...); c.Code != code {
+	if runChild(b, "command 0 0", &c, args...); c.Code != code {
 		b.Fatalf("%v: exit code %d, want %d", args, c.Code, code)
 	}
 	return c
@@ -66,8 +66,8 @@ func costOfCommand(b *testing.B, code int, args []string) (best commandCost) {
 	return best
 }
 
-// sickCluster returns the znodes of 30 brokers, three of which are down, without /controller.
-func sickCluster(b *testing.B, topics, partitions int) []server.Znode {
+// degradedCluster returns the znodes of 30 brokers, three of which are down, without /controller.
+func degradedCluster(b *testing.B, topics, partitions int) []server.Znode {
 	const brokers, down = 30, 3
 	znodes := clitest.ClusterWith(brokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
 		first, shift := int32(topic+partition), int32(topic/brokers+partition/brokers)%(brokers-2)
@@ -93,19 +93,19 @@ func sickCluster(b *testing.B, topics, partitions int) []server.Znode {
 	return withIDsAndSettings(b, znodes)
 }
 
-// sickController is the data of /controller for a sickCluster.
-func sickController() []byte { return model.EncodeController(2, 30, 1, -1) }
+// degradedController is the data of /controller for a sickCluster.
+func degradedController() []byte { return model.EncodeController(2, 30, 1, -1) }
 
-// serveSick serves a sickCluster, and counts the znodes that it is asked for.
-func serveSick(b *testing.B, topics, partitions int) (addr string, reads *atomic.Int64) {
+// serveDegraded serves a sickCluster, and counts the znodes that it is asked for.
+func serveDegraded(b *testing.B, topics, partitions int) (addr string, reads *atomic.Int64) {
 	reads = new(atomic.Int64)
 	store := server.NewStore(server.Options{Intercept: func(r server.Request) server.Verdict {
 		reads.Add(int64(len(r.Paths)))
 		return server.Verdict{}
 	}})
 	session, _ := store.CreateSession(time.Hour)
-	controller := server.Znode{Path: model.ControllerPath, Data: sickController(), Owner: session}
-	if err := store.Load(append(sickCluster(b, topics, partitions), controller)); err != nil {
+	controller := server.Znode{Path: model.ControllerPath, Data: degradedController(), Owner: session}
+	if err := store.Load(append(degradedCluster(b, topics, partitions), controller)); err != nil {
 		b.Fatal(err)
 	}
 	return clitest.ServeStore(b, store), reads
@@ -147,7 +147,7 @@ func BenchmarkQuestions(b *testing.B) {
 		{10 * scaleTopics, scalePartitions, whole},
 	} {
 		b.Run(fmt.Sprintf("%dx%d", c.topics, c.partitions), func(b *testing.B) {
-			addr, reads := serveSick(b, c.topics, c.partitions)
+			addr, reads := serveDegraded(b, c.topics, c.partitions)
 			for _, q := range c.questions {
 				b.Run(q.line, func(b *testing.B) {
 					b.ReportAllocs()

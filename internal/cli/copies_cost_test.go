@@ -19,9 +19,9 @@ import (
 	"kstate/model"
 )
 
-// settledTree writes a cluster of 30 brokers whose controller has dealt with the death of broker 2, and returns
+// writeSettledTree writes a cluster of 30 brokers whose controller has dealt with the death of broker 2, and returns
 // the file's name.
-func settledTree(t testing.TB, topics, partitions int) string {
+func writeSettledTree(t testing.TB, topics, partitions int) string {
 	const brokers, dead = 30, 2
 	f := &state.File{Config: state.DefaultConfig()}
 	znodes := clitest.ClusterWith(brokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
@@ -51,8 +51,8 @@ func settledTree(t testing.TB, topics, partitions int) string {
 	return name
 }
 
-// onCopies are the commands that run a controller on a copy.
-var onCopies = []struct {
+// simulatingCommands are the commands that run a controller on a copy.
+var simulatingCommands = []struct {
 	name, line, says string
 	objects, bytes   int // that it may allocate for each partition, besides what kstate check does
 }{
@@ -62,7 +62,7 @@ var onCopies = []struct {
 	{"failover", "failover", "a new controller would start", 16, 2400},
 }
 
-func answerOn(t testing.TB, file, line, says string) {
+func mustRunOnTree(t testing.TB, file, line, says string) {
 	t.Helper()
 	if o := clitest.Kstate(t, append(strings.Fields(line), "--tree", file)...); !strings.Contains(o.Out, says) {
 		t.Fatalf("%s: %+v", line, o)
@@ -71,10 +71,10 @@ func answerOn(t testing.TB, file, line, says string) {
 
 func TestSimulatingCommandsStayWithinAllocationBudget(t *testing.T) {
 	const topics, partitions = 30, 30 * scalePartitions
-	file := settledTree(t, topics, scalePartitions)
-	readObjects, readBytes := cost.Allocations(func() { answerOn(t, file, "check", "is down") })
-	for _, c := range onCopies {
-		objects, bytes := cost.Allocations(func() { answerOn(t, file, c.line, c.says) })
+	file := writeSettledTree(t, topics, scalePartitions)
+	readObjects, readBytes := cost.Allocations(func() { mustRunOnTree(t, file, "check", "is down") })
+	for _, c := range simulatingCommands {
+		objects, bytes := cost.Allocations(func() { mustRunOnTree(t, file, c.line, c.says) })
 		if objects, bytes = (objects-readObjects)/partitions, (bytes-readBytes)/partitions; objects > c.objects || bytes > c.bytes {
 			t.Errorf("%s: %d objects and %d bytes for each partition", c.line, objects, bytes)
 		}
@@ -88,19 +88,19 @@ func BenchmarkCopies(b *testing.B) {
 			b.ReportAllocs()
 			began := cpuTime()
 			for b.Loop() {
-				answerOn(b, file, line, says)
+				mustRunOnTree(b, file, line, says)
 			}
 			b.ReportMetric((cpuTime()-began).Seconds()/float64(b.N), "cpu-s/op")
 		})
 	}
-	file := settledTree(b, scaleTopics, scalePartitions)
+	file := writeSettledTree(b, scaleTopics, scalePartitions)
 	measure("state", file, "state", "partitions")
 	measure("audit", file, "audit", "start broker 2")
-	for _, c := range onCopies {
+	for _, c := range simulatingCommands {
 		measure(c.name, file, c.line, c.says)
 	}
 	measureStopPreviews(b, file)
-	measure("audit-small-topics", settledTree(b, scaleTopics*scalePartitions/2, 2), "audit", "start broker 2")
+	measure("audit-small-topics", writeSettledTree(b, scaleTopics*scalePartitions/2, 2), "audit", "start broker 2")
 }
 
 // measureStopPreviews measures the dashboard's what-if for broker 1, which is the controller, and so costs the most.

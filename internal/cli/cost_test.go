@@ -33,16 +33,16 @@ import (
 // Bubble Tea alone.
 
 const (
-	costRole   = "KSTATE_TEST_COST_OF" // environment variable that says what such a process does
-	costWindow = 2 * time.Second
-	costWarmUp = 700 * time.Millisecond
-	stepRate   = 1000 // per second
-	frameRate  = 20   // at most, per second
+	childJobEnv = "KSTATE_TEST_COST_OF" // environment variable that says what such a process does
+	costWindow  = 2 * time.Second
+	costWarmUp  = 700 * time.Millisecond
+	stepRate    = 1000 // per second
+	frameRate   = 20   // at most, per second
 )
 
 func init() {
-	if role := os.Getenv(costRole); role != "" {
-		os.Exit(costMain(role))
+	if role := os.Getenv(childJobEnv); role != "" {
+		os.Exit(childMain(role))
 	}
 }
 
@@ -60,13 +60,13 @@ func (c screenCost) String() string {
 
 func BenchmarkScreen(b *testing.B) {
 	for b.Loop() {
-		without := measure(b, "steps", 80, 24)
+		without := measureScreen(b, "steps", 80, 24)
 		b.Logf("engine alone         %v", without)
 		for _, c := range []struct {
 			w, h int
 			aim  float64 // share of a core
 		}{{80, 24, 0.10}, {160, 50, 0.20}} {
-			bare, with := measure(b, "bare", c.w, c.h), measure(b, "screen", c.w, c.h)
+			bare, with := measureScreen(b, "bare", c.w, c.h), measureScreen(b, "screen", c.w, c.h)
 			with.CPU -= without.CPU
 			size := fmt.Sprintf("%dx%d", c.w, c.h)
 			b.Logf("Bubble Tea alone %6s  %v", size, bare)
@@ -81,31 +81,31 @@ func BenchmarkScreen(b *testing.B) {
 	}
 }
 
-// measure runs a process and returns its cost.
-func measure(t testing.TB, role string, w, h int) screenCost {
+// measureScreen runs a process and returns its cost.
+func measureScreen(t testing.TB, role string, w, h int) screenCost {
 	t.Helper()
 	var c screenCost
-	runRole(t, fmt.Sprintf("%s %d %d", role, w, h), &c)
+	runChild(t, fmt.Sprintf("%s %d %d", role, w, h), &c)
 	return c
 }
 
-// roleCommand runs this test binary as such a process. It makes the process use colours and
+// childCommand runs this test binary as such a process. It makes the process use colours and
 // everything else, as in a real terminal.
-func roleCommand(t testing.TB, role string) *exec.Cmd {
+func childCommand(t testing.TB, role string) *exec.Cmd {
 	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
 	cmd := exec.Command(self)
-	cmd.Env = append(os.Environ(), costRole+"="+role, "TTY_FORCE=1", "TERM=xterm-256color", "COLORTERM=truecolor")
+	cmd.Env = append(os.Environ(), childJobEnv+"="+role, "TTY_FORCE=1", "TERM=xterm-256color", "COLORTERM=truecolor")
 	return cmd
 }
 
-// runRole runs such a process and decodes its result.
-func runRole(t testing.TB, role string, into any, args ...string) {
+// runChild runs such a process and decodes its result.
+func runChild(t testing.TB, role string, into any, args ...string) {
 	t.Helper()
-	cmd := roleCommand(t, role)
+	cmd := childCommand(t, role)
 	cmd.Args = append(cmd.Args, args...)
 	var errs strings.Builder
 	cmd.Stderr = &errs
@@ -118,23 +118,23 @@ func runRole(t testing.TB, role string, into any, args ...string) {
 	}
 }
 
-// costMain is the main function of such a process.
-func costMain(role string) int {
+// childMain is the main function of such a process.
+func childMain(role string) int {
 	var what, addr string
 	var w, h int
 	_, err := fmt.Sscan(role+" .", &what, &w, &h, &addr)
 	switch {
 	case err != nil:
 	case what == "serve":
-		err = serveRole(w, h)
+		err = serverChild(w, h)
 	case what == "observe" || what == "start":
-		err = observeRole(addr, w, h, what == "start")
+		err = observerChild(addr, w, h, what == "start")
 	case what == "command":
-		err = commandRole(os.Args[1:])
+		err = commandChild(os.Args[1:])
 	case what == "lab":
-		err = labRole(w, h, addr)
+		err = labChild(w, h, addr)
 	default:
-		err = screenRole(what, w, h)
+		err = screenChild(what, w, h)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -143,8 +143,8 @@ func costMain(role string) int {
 	return 0
 }
 
-// screenRole measures for a while and prints the result.
-func screenRole(what string, w, h int) error {
+// screenChild measures for a while and prints the result.
+func screenChild(what string, w, h int) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	terminal := &meteredTerminal{}
@@ -155,7 +155,7 @@ func screenRole(what string, w, h int) error {
 		p := tea.NewProgram(&bareScreen{w: w, h: h}, tea.WithContext(ctx), tea.WithOutput(terminal), tea.WithInput(never), tea.WithFPS(frameRate), tea.WithWindowSize(w, h))
 		go p.Run()
 	case "steps", "screen":
-		session := stepping(ctx, &steps)
+		session := startBusyController(ctx, &steps)
 		if what == "screen" {
 			go ui.Run(ctx, ui.Options{Frames: session.Frames(), Do: session.Do, In: never, Out: terminal, Width: w, Height: h, Zone: time.UTC})
 		} else {
@@ -242,10 +242,10 @@ func (b *bareScreen) View() tea.View {
 	return v
 }
 
-// stepping runs a controller that takes 1,000 steps a second, because a broker keeps coming
+// startBusyController runs a controller that takes 1,000 steps a second, because a broker keeps coming
 // and going.
-func stepping(ctx context.Context, steps *atomic.Int64) *debugger.Session {
-	world := newBusyWorld()
+func startBusyController(ctx context.Context, steps *atomic.Int64) *debugger.Session {
+	world := newFlappingCluster()
 	session := debugger.NewSession(debugger.Options{Engine: engine.New(engine.DefaultConfig(1000)), Env: world, Mode: model.LabMode, Source: "127.0.0.1:2181",
 		Recorded: []func(model.Record){func(r model.Record) {
 			if r.Step != nil {
@@ -267,18 +267,18 @@ func stepping(ctx context.Context, steps *atomic.Int64) *debugger.Session {
 	return session
 }
 
-// busyWorld is an environment that two goroutines can use: the session's loop, and the one
+// flappingCluster is an environment that two goroutines can use: the session's loop, and the one
 // that carries out its calls.
-type busyWorld struct {
+type flappingCluster struct {
 	mu    sync.Mutex
 	world *world.World
 	owner int64 // the brokers' session
 	here  bool  // whether broker 3 is registered
 }
 
-func newBusyWorld() *busyWorld {
+func newFlappingCluster() *flappingCluster {
 	store := server.NewStore(server.Options{})
-	b := &busyWorld{world: world.New(world.Options{Store: store}), here: true}
+	b := &flappingCluster{world: world.New(world.Options{Store: store}), here: true}
 	b.owner, _ = store.CreateSession(time.Hour)
 	znodes := []server.Znode{{Path: model.DeleteTopicsPath}, {Path: model.IsrChangeNotificationPath}, {Path: model.LogDirEventNotificationPath}}
 	for id := int32(1); id <= 3; id++ {
@@ -301,7 +301,7 @@ func newBusyWorld() *busyWorld {
 }
 
 // Perform implements debugger.Environment.
-func (b *busyWorld) Perform(s model.Step) model.Result {
+func (b *flappingCluster) Perform(s model.Step) model.Result {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	r := b.world.Perform(s)
@@ -311,19 +311,19 @@ func (b *busyWorld) Perform(s model.Step) model.Result {
 }
 
 // EventEnded implements debugger.Environment.
-func (b *busyWorld) EventEnded(model.Event, *model.View, bool) {}
+func (b *flappingCluster) EventEnded(model.Event, *model.View, bool) {}
 
 // ExpireSession implements debugger.Environment.
-func (b *busyWorld) ExpireSession() error { return nil }
+func (b *flappingCluster) ExpireSession() error { return nil }
 
 // Connection implements debugger.Environment.
-func (b *busyWorld) Connection() model.Connection { return model.Connection{Connected: true} }
+func (b *flappingCluster) Connection() model.Connection { return model.Connection{Connected: true} }
 
 // Channels implements debugger.Environment.
-func (b *busyWorld) Channels() []model.Channel { return nil }
+func (b *flappingCluster) Channels() []model.Channel { return nil }
 
 // Brokers implements debugger.Environment.
-func (b *busyWorld) Brokers(v *model.View) []model.BrokerStatus {
+func (b *flappingCluster) Brokers(v *model.View) []model.BrokerStatus {
 	var out []model.BrokerStatus
 	for id := int32(1); id <= 3; id++ {
 		st := model.BrokerStatus{ID: id, State: "down", Leads: v.Leads(id), Replicas: v.Hosts(id)}
@@ -336,7 +336,7 @@ func (b *busyWorld) Brokers(v *model.View) []model.BrokerStatus {
 }
 
 // toggle removes broker 3 or brings it back, and returns the resulting inputs.
-func (b *busyWorld) toggle() []model.Input {
+func (b *flappingCluster) toggle() []model.Input {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	op := server.Delete(model.BrokerIDPath(3), -1)

@@ -27,8 +27,8 @@ func TestCrashEndsWithSignalInsteadOfExitCode(t *testing.T) {
 	}
 }
 
-// zipOf packs a directory.
-func zipOf(t *testing.T, dir string) string {
+// zipDirectory packs a directory.
+func zipDirectory(t *testing.T, dir string) string {
 	t.Helper()
 	out, err := os.Create(filepath.Join(t.TempDir(), "archive"))
 	if err != nil {
@@ -45,7 +45,7 @@ func zipOf(t *testing.T, dir string) string {
 func TestZooKeeperDataIsFoundInParentDirectoryOrArchive(t *testing.T) {
 	const clusters = "../../internal/debug/replay/testdata"
 	want := clitest.Kstate(t, "topics", "describe", "--zookeeper-data", clusters+"/kafka-3.9.2/zookeeper").Out
-	for _, place := range []string{clusters + "/kafka-3.9.2", zipOf(t, clusters+"/kafka-3.9.2")} {
+	for _, place := range []string{clusters + "/kafka-3.9.2", zipDirectory(t, clusters+"/kafka-3.9.2")} {
 		if got := clitest.Kstate(t, "topics", "describe", "--zookeeper-data", place); got.Out != want || want == "" {
 			t.Errorf("%s: %+v", place, got)
 		}
@@ -61,7 +61,7 @@ func TestReplayReadsJournalOrBundleInsideArchive(t *testing.T) {
 		if err := errors.Join(err, os.WriteFile(filepath.Join(dir, "past"), data, 0o600)); err != nil {
 			t.Fatal(err)
 		}
-		if got, want := clitest.Kstate(t, "replay", zipOf(t, dir)), clitest.Kstate(t, "replay", name); got.Out != want.Out || got.Code != exitOK {
+		if got, want := clitest.Kstate(t, "replay", zipDirectory(t, dir)), clitest.Kstate(t, "replay", name); got.Out != want.Out || got.Code != exitOK {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}

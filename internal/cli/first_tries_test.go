@@ -12,7 +12,7 @@ func TestKRaftPropertiesAreRecognized(t *testing.T) {
 	const kraft = "process.roles=broker,controller\nnode.id=1\n"
 	clitest.KstateWith(t, kraft, "audit", "--properties", "-").Check(t, exitUsage, "", "is for a KRaft node")
 	clitest.KstateWith(t, "broker.id=1\n", "audit", "--properties", "-").Check(t, exitUsage, "", "Pass a broker's server.properties")
-	clitest.KstateWith(t, kraft, "topics", "list", "--properties", "-", "--tree", threeTopics(t)).Check(t, exitOK, "jobs", "")
+	clitest.KstateWith(t, kraft, "topics", "list", "--properties", "-", "--tree", writeThreeTopicTree(t)).Check(t, exitOK, "jobs", "")
 }
 
 func TestFlagsMayPrecedeCommand(t *testing.T) {
@@ -62,7 +62,7 @@ func TestKubectlSyntaxGetsSuggestion(t *testing.T) {
 }
 
 func TestTrailingCommasInJSONAreNamed(t *testing.T) {
-	tree := threeTopics(t)
+	tree := writeThreeTopicTree(t)
 	for _, c := range []struct{ args, in, want string }{
 		{"reassign --execute --dry-run --reassignment-json-file -", `{"partitions":[{},]}`, "column 19: JSON cannot have ']'"},
 		{"elect run --strategy preferred --dry-run --path-to-json-file -", `{"partitions":[],}`, "column 18: JSON cannot have '}'"},
@@ -85,7 +85,7 @@ func TestQuotesAroundZooKeeperConnectAreExplained(t *testing.T) {
 
 func TestTypographicQuotesInJSONAreNamed(t *testing.T) {
 	const named = `column 2: there is a typographic quotation mark (“): write " instead`
-	tree := threeTopics(t)
+	tree := writeThreeTopicTree(t)
 
 	for _, c := range []struct{ args, in, want string }{
 		{"reassign --execute --dry-run --reassignment-json-file -", `{“partitions”:[]}`, named},

@@ -32,7 +32,7 @@ func TestEquivalentSpellingsGiveSameOutput(t *testing.T) {
 		"elect preview --topic orders --partition 0,1,": "elect preview --topic orders --partition 0 --partition 1",
 		reassign + "2,1,":                               reassign + "2,1",
 	} {
-		const tree = " --tree " + promised + "healthy.json"
+		const tree = " --tree " + promisedDir + "healthy.json"
 		if x, y := clitest.Kstate(t, strings.Fields(a+tree)...), clitest.Kstate(t, strings.Fields(b+tree)...); x != y || x.Code == exitUsage {
 			t.Errorf("%s: %+v\n%s: %+v", a, x, b, y)
 		}

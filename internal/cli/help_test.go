@@ -11,7 +11,7 @@ import (
 	"kstate/internal/util/term"
 )
 
-func helpOn(t *testing.T, name string) string {
+func helpText(t *testing.T, name string) string {
 	t.Helper()
 	o := clitest.Kstate(t, strings.Fields("help "+name)...)
 	o.Check(t, exitOK, "", "")
@@ -30,14 +30,14 @@ func checkWidth(t *testing.T, help, examples string, width int) {
 func TestHelpInPipeFits80Columns(t *testing.T) {
 	var visit func(c *cobra.Command)
 	visit = func(c *cobra.Command) {
-		checkWidth(t, helpOn(t, commandName(c)), c.Example, 80)
+		checkWidth(t, helpText(t, commandName(c)), c.Example, 80)
 		for _, sub := range c.Commands() {
 			visit(sub)
 		}
 	}
 	visit(commands())
 	for _, topic := range helpTopics() {
-		checkWidth(t, helpOn(t, topic.name), "", 80)
+		checkWidth(t, helpText(t, topic.name), "", 80)
 	}
 	if rows := strings.Count(clitest.Kstate(t, "check", "--help").Out, "\n"); rows > 50 {
 		t.Errorf("check --help has %d rows", rows)
@@ -51,8 +51,8 @@ func TestHelpFitsNarrowTerminal(t *testing.T) {
 }
 
 func TestHelpNamesEveryFlag(t *testing.T) {
-	for _, c := range runnable(commands()) {
-		words := strings.Fields(helpOn(t, commandName(c)))
+	for _, c := range leafCommands(commands()) {
+		words := strings.Fields(helpText(t, commandName(c)))
 		for _, f := range flagsOf(c) {
 			if !slices.Contains(words, "--"+f.Name) {
 				t.Errorf("the help of %s lacks --%s", commandName(c), f.Name)

@@ -11,7 +11,7 @@ import (
 // enterClusterFiles changes to a new directory with the files that users pass as arguments by mistake.
 func enterClusterFiles(t *testing.T) {
 	t.Helper()
-	tree := string(clitest.Contents(t, threeTopics(t)))
+	tree := string(clitest.Contents(t, writeThreeTopicTree(t)))
 	t.Chdir(t.TempDir())
 
 	for _, dir := range []string{"data/version-2", "jobs"} {
@@ -62,7 +62,7 @@ func TestStraySourceGetsItsFlag(t *testing.T) {
 }
 
 func TestStrayAddressIsExplainedByEveryCommandThatConnects(t *testing.T) {
-	for _, c := range documented(commands()) {
+	for _, c := range documentedCommands(commands()) {
 		if c.Flags().Lookup("zookeeper") == nil || strings.Contains(c.Use, " ") {
 			continue
 		}

@@ -18,18 +18,18 @@ import (
 	"kstate/internal/util/progress"
 )
 
-// watching is a context that calls look whenever the work looks at it, so no clock decides where that is.
-type watching struct {
+// hookedContext is a context that calls look whenever the work looks at it, so no clock decides where that is.
+type hookedContext struct {
 	context.Context
 	look func()
 }
 
-func (c watching) Err() error            { c.look(); return c.Context.Err() }
-func (c watching) Done() <-chan struct{} { c.look(); return c.Context.Done() }
-func (c watching) Value(key any) any     { c.look(); return c.Context.Value(key) }
+func (c hookedContext) Err() error            { c.look(); return c.Context.Err() }
+func (c hookedContext) Done() <-chan struct{} { c.look(); return c.Context.Done() }
+func (c hookedContext) Value(key any) any     { c.look(); return c.Context.Value(key) }
 
-// expectInterrupted runs a command line with Ctrl-C during a task.
-func expectInterrupted(t *testing.T, task, line string) {
+// checkInterrupt runs a command line with Ctrl-C during a task.
+func checkInterrupt(t *testing.T, task, line string) {
 	t.Helper()
 	board := &progress.Board{}
 	limited, stop := context.WithTimeout(progress.With(t.Context(), board), time.Minute)
@@ -42,7 +42,7 @@ func expectInterrupted(t *testing.T, task, line string) {
 			cancel(errors.New("interrupt signal received"))
 		}
 	}
-	code := clitest.Execute(watching{ctx, interrupt}, strings.Fields(line), strings.NewReader(troubledTree()), &out, &errs)
+	code := clitest.Execute(hookedContext{ctx, interrupt}, strings.Fields(line), strings.NewReader(troubledTree()), &out, &errs)
 	if limited.Err() != nil || code != exitUnknown || out.String() != "" || errs.String() != "kstate: interrupted\n" {
 		t.Errorf("%s, while %s: exit code %d\n%s%s", line, task, code, out.String(), errs.String())
 	}
@@ -52,12 +52,12 @@ func TestInterruptedCommandReportsInterruption(t *testing.T) {
 	_, c := clitest.PlainCluster(t)
 	live := " --zookeeper " + c.Addr
 	for _, line := range []string{"export --out -" + live, "reassign --list" + live, "migrate status" + live, "lab --headless --fork " + c.Addr} {
-		expectInterrupted(t, "connecting", line)
+		checkInterrupt(t, "connecting", line)
 	}
 	for _, line := range []string{"elect balance", "elect drain --broker 1", "controller move", "topics delete --topic a --topic b"} {
-		expectInterrupted(t, "planning", line+" --dry-run --tree -")
-		expectInterrupted(t, "planning", line+" --yes --audit-log "+c.Log+live)
-		expectInterrupted(t, "connecting", line+" --dry-run"+live)
+		checkInterrupt(t, "planning", line+" --dry-run --tree -")
+		checkInterrupt(t, "planning", line+" --yes --audit-log "+c.Log+live)
+		checkInterrupt(t, "connecting", line+" --dry-run"+live)
 	}
 	if n := c.Records(); n != 0 {
 		t.Errorf("%d records in the audit log", n)
@@ -86,7 +86,7 @@ func TestInterruptedCommandKeepsOldOutputFile(t *testing.T) {
 		if err := os.WriteFile(name, []byte("old"), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		expectInterrupted(t, task, command+" --tree - --out "+name)
+		checkInterrupt(t, task, command+" --tree - --out "+name)
 		text, _ := os.ReadFile(name)
 		if files, _ := os.ReadDir(dir); string(text) != "old" || len(files) != 1 {
 			t.Errorf("%s has left %v, with %.20q", command, files, text)
@@ -105,7 +105,7 @@ func TestInvalidOutIsRejectedBeforeReadingCluster(t *testing.T) {
 
 func TestPlanningCountsItsStages(t *testing.T) {
 	board, seen := &progress.Board{}, []string{}
-	ctx := watching{progress.With(t.Context(), board), func() {
+	ctx := hookedContext{progress.With(t.Context(), board), func() {
 		if s, busy := board.Current(); busy && !slices.Contains(seen, s.String()) {
 			seen = append(seen, s.String())
 		}

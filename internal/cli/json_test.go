@@ -48,7 +48,7 @@ func TestEveryCommandReportsFailureAsJSON(t *testing.T) {
 		{"zookeeper-data", missing, exitError, "file-not-found"},
 		{"properties", missing + " --zookeeper " + open, exitError, "file-not-found"},
 	}
-	for _, c := range runnable(commands()) {
+	for _, c := range leafCommands(commands()) {
 		has := func(flag string) bool { return c.Flags().Lookup(flag) != nil }
 		line := commandName(c) + " " + neededArguments[commandName(c)]
 		checkFailure(t, line+" --nonsense --json", exitUsage, "usage")

@@ -55,7 +55,7 @@ type labCost struct {
 func BenchmarkFirstFrameOfTheLab(b *testing.B) {
 	var best labCost
 	for b.Loop() {
-		best = bestOf(3, func(c labCost) int64 { return c.ScreenMillis }, func() labCost { return runLabRole(b, "lab 160 50") })
+		best = bestOf(3, func(c labCost) int64 { return c.ScreenMillis }, func() labCost { return runLabChild(b, "lab 160 50") })
 	}
 	b.Logf("first frame of the lab after %d ms (aim %v), %d ms of CPU, peak %d MB", best.ScreenMillis, labFirstFrame, best.CPUMillis, best.PeakMB)
 }
@@ -72,7 +72,7 @@ func BenchmarkLargeLab(b *testing.B) {
 			}
 			var c labCost
 			for b.Loop() {
-				c = bestOf(2, func(c labCost) int64 { return c.WholeMillis }, func() labCost { return runLabRole(b, "lab 0 0 "+file) })
+				c = bestOf(2, func(c labCost) int64 { return c.WholeMillis }, func() labCost { return runLabChild(b, "lab 0 0 "+file) })
 			}
 			b.Logf("a lab of %d brokers and %d partitions: online after %d ms, told after %d ms (aim %v), %d ms of CPU, peak %d MB (aim %d)", labBrokers,
 				labTopics*labPartitions, c.OnlineMillis, c.WholeMillis, labWhole, c.CPUMillis, c.PeakMB, labPeakMB)
@@ -97,16 +97,16 @@ func BenchmarkLargeFork(b *testing.B) {
 	addr := clitest.Serve(b, largeLab(true))
 	var c labCost
 	for b.Loop() {
-		c = runLabRole(b, "lab 0 0 fork:"+addr)
+		c = runLabChild(b, "lab 0 0 fork:"+addr)
 	}
 	b.Logf("a copy of %d brokers and %d partitions: online after %d ms, told after %d ms, %d ms of CPU, peak %d MB (aim %d)", labBrokers,
 		labTopics*labPartitions, c.OnlineMillis, c.WholeMillis, c.CPUMillis, c.PeakMB, labPeakMB)
 }
 
-func runLabRole(t testing.TB, role string) (c labCost) {
+func runLabChild(t testing.TB, role string) (c labCost) {
 	t.Helper()
 	t.Setenv(labBegan, strconv.FormatInt(time.Now().UnixNano(), 10))
-	runRole(t, role, &c)
+	runChild(t, role, &c)
 	return c
 }
 
@@ -137,9 +137,9 @@ func largeLab(states bool) *state.File {
 	return f
 }
 
-// labRole starts a lab like the command does, and measures. With a screen size, it waits
+// labChild starts a lab like the command does, and measures. With a screen size, it waits
 // for the first screen, otherwise until all partitions are served.
-func labRole(w, h int, file string) error {
+func labChild(w, h int, file string) error {
 	nanos, err := strconv.ParseInt(os.Getenv(labBegan), 10, 64)
 	if err != nil {
 		return fmt.Errorf("%s: %w", labBegan, err)
@@ -207,7 +207,7 @@ func labRole(w, h int, file string) error {
 			}
 		}()
 		for id := int32(1); id <= labBrokers; id++ {
-			for !served(l.Cluster().Cluster().Broker(id)) {
+			for !servesAllReplicas(l.Cluster().Cluster().Broker(id)) {
 				if ctx.Err() != nil {
 					return fmt.Errorf("broker %d was not told of all", id)
 				}
@@ -226,8 +226,8 @@ func labRole(w, h int, file string) error {
 	return json.NewEncoder(os.Stdout).Encode(c)
 }
 
-// served reports whether a broker leads or follows all of its replicas.
-func served(b *broker.Broker) bool {
+// servesAllReplicas reports whether a broker leads or follows all of its replicas.
+func servesAllReplicas(b *broker.Broker) bool {
 	s := b.Snapshot()
 	for i := range s.Hosted {
 		if s.Hosted[i].Leader < 0 {

@@ -22,9 +22,9 @@ import (
 	"kstate/model"
 )
 
-// liveSource is a ZooKeeper with a cluster's tree under /kafka. The brokers' endpoints are
+// sourceCluster is a ZooKeeper with a cluster's tree under /kafka. The brokers' endpoints are
 // listeners that count connections.
-type liveSource struct {
+type sourceCluster struct {
 	store   *server.Store
 	addr    string // with the chroot
 	callers atomic.Int32
@@ -32,7 +32,7 @@ type liveSource struct {
 }
 
 // endpoint is an address to which nothing may connect.
-func (s *liveSource) endpoint(t *testing.T) string {
+func (s *sourceCluster) endpoint(t *testing.T) string {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -52,9 +52,9 @@ func (s *liveSource) endpoint(t *testing.T) string {
 	return l.Addr().String()
 }
 
-func serveSource(t *testing.T) *liveSource {
+func startSourceCluster(t *testing.T) *sourceCluster {
 	t.Helper()
-	s := &liveSource{}
+	s := &sourceCluster{}
 	s.store = server.NewStore(server.Options{OnTxn: func(x server.Txn) {
 		if x.Kind == server.TxnRequest {
 			s.writes.Add(1)
@@ -96,7 +96,7 @@ func serveSource(t *testing.T) *liveSource {
 }
 
 // forkOf copies a source like --fork does, and returns the copy and the output.
-func forkOf(t *testing.T, s *liveSource) (znodes []server.Znode, source *model.ForkOrigin, said string) {
+func forkOf(t *testing.T, s *sourceCluster) (znodes []server.Znode, source *model.ForkOrigin, said string) {
 	t.Helper()
 	var errs bytes.Buffer
 	inv := &invocation{ctx: context.Background(), command: labCommand(), flagValues: map[string][]string{"fork": {s.addr}}, console: console{err: &errs}}
@@ -111,7 +111,7 @@ func forkOf(t *testing.T, s *liveSource) (znodes []server.Znode, source *model.F
 // same ids, racks and listener names, and the epochs must continue. Nothing may write to
 // the live cluster or connect to its brokers.
 func TestTopicCanBeDeletedInForkWithoutTouchingSource(t *testing.T) {
-	src := serveSource(t)
+	src := startSourceCluster(t)
 	znodes, source, said := forkOf(t, src)
 	if !strings.HasPrefix(source.String(), "COPY of "+src.addr+" at 20") || !strings.Contains(said, source.String()) || !strings.Contains(said, "secrets omitted from 3 znodes") {
 		t.Errorf("it is called %q, and it said\n%s", source, said)
@@ -173,7 +173,7 @@ func TestTopicCanBeDeletedInForkWithoutTouchingSource(t *testing.T) {
 }
 
 func TestForkStartsHeadless(t *testing.T) {
-	src := serveSource(t)
+	src := startSourceCluster(t)
 	p := clitest.Launch(t, "lab", "--headless", "--fork", src.addr, "--read-rate", "0")
 	addr := p.Addr
 	clitest.AwaitState(t, addr, "its brokers are there", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 2, 3) })
@@ -224,7 +224,7 @@ func TestForkFailsOnlyWithoutEssentialZnode(t *testing.T) {
 
 // A copy may only use an empty data directory.
 func TestForkRefusesDataDirectoryWithCluster(t *testing.T) {
-	src := serveSource(t)
+	src := startSourceCluster(t)
 	dir := t.TempDir()
 	first := clitest.Launch(t, "lab", "--headless", "--fork", src.addr, "--zookeeper-data", dir)
 	clitest.AwaitState(t, first.Addr, "the copy is there", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 2, 3) })
@@ -235,7 +235,7 @@ func TestForkRefusesDataDirectoryWithCluster(t *testing.T) {
 }
 
 func TestExportOmitsSecrets(t *testing.T) {
-	src := serveSource(t)
+	src := startSourceCluster(t)
 	o := clitest.Kstate(t, "export", "--zookeeper", src.addr, "--out", "-")
 	o.Check(t, exitOK, "/kafka/config/users/u", "")
 	if strings.Contains(o.Out, "hunter2") || strings.Contains(o.Out, "/delegation_token/tokens/t") {

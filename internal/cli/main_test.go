@@ -152,20 +152,20 @@ func TestHelpAndVersion(t *testing.T) {
 		Check(t, exitError, "", "no such topic: --help")
 }
 
-// runnable returns the commands that do something, including those in groups.
-func runnable(c *cobra.Command) (list []*cobra.Command) {
+// leafCommands returns the commands that do something, including those in groups.
+func leafCommands(c *cobra.Command) (list []*cobra.Command) {
 	if !c.HasSubCommands() {
 		return []*cobra.Command{c}
 	}
 	for _, sub := range c.Commands() {
-		list = append(list, runnable(sub)...)
+		list = append(list, leafCommands(sub)...)
 	}
 	return list
 }
 
 // A line of the help may not end inside a flag: "--" and "solution" are not what to type.
 func TestHelpKeepsFlagsInOnePiece(t *testing.T) {
-	for _, c := range runnable(commands()) {
+	for _, c := range leafCommands(commands()) {
 		o := clitest.Kstate(t, append([]string{"help"}, strings.Fields(commandName(c))...)...)
 		if at := strings.Index(o.Out, "-\n"); at >= 0 {
 			t.Errorf("%s: %q", commandName(c), o.Out[max(0, at-20):at+20])
@@ -177,7 +177,7 @@ func TestHelpKeepsFlagsInOnePiece(t *testing.T) {
 func TestCommandTableFollowsConventions(t *testing.T) {
 	meaning := map[string]string{}
 	names := map[string]bool{}
-	for _, c := range runnable(commands()) {
+	for _, c := range leafCommands(commands()) {
 		if names[commandName(c)] || c.Short == "" || strings.HasSuffix(c.Short, ".") || c.RunE == nil {
 			t.Errorf("command %q: twice, without Short or RunE, or a Short with a full stop", commandName(c))
 		}

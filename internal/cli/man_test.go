@@ -14,7 +14,7 @@ import (
 func TestManPagesListEveryCommandAndFlag(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "man1")
 	clitest.Kstate(t, "man", dir).Check(t, exitOK, "", "")
-	for _, c := range runnable(commands()) {
+	for _, c := range leafCommands(commands()) {
 		if c.Hidden {
 			continue
 		}

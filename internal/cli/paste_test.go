@@ -81,8 +81,8 @@ func TestTopicsDescribeOutputCanBePasted(t *testing.T) {
 	}
 }
 
-// threeTopics writes a tree in which partition 0 of each topic lacks its preferred leader.
-func threeTopics(t *testing.T) string {
+// writeThreeTopicTree writes a tree in which partition 0 of each topic lacks its preferred leader.
+func writeThreeTopicTree(t *testing.T) string {
 	t.Helper()
 	read, err := paste.Read(strings.NewReader(clitest.PastedHead + clitest.PastedWell + strings.ReplaceAll(clitest.PastedWell, "jobs", "-x") + strings.ReplaceAll(clitest.PastedWell, "jobs", "rest") +
 		"Topic: jobs Partition: 1 Leader: 1 Replicas: 1,2 Isr: 1"))
@@ -103,7 +103,7 @@ func threeTopics(t *testing.T) string {
 }
 
 func TestKafkaToolSyntaxAndTyposAreUnderstood(t *testing.T) {
-	tree := threeTopics(t)
+	tree := writeThreeTopicTree(t)
 	const plan = `{"partitions":[{"topic":"jobs","partition":0,"replicas":[%s]}]}`
 	generated := "Current partition replica assignment\n" + fmt.Sprintf(plan, "2,1") + "\n\nProposed partition reassignment configuration\n" + fmt.Sprintf(plan, "1") + "\n$ "
 	for _, c := range []struct {
@@ -140,7 +140,7 @@ func TestKafkaToolSyntaxAndTyposAreUnderstood(t *testing.T) {
 }
 
 func TestErrorsAvoidGoJargon(t *testing.T) {
-	tree, gone := threeTopics(t), filepath.Join(t.TempDir(), "no", "such")
+	tree, gone := writeThreeTopicTree(t), filepath.Join(t.TempDir(), "no", "such")
 	goWords := regexp.MustCompile(`strconv|json: |Go (struct|value)|invalid character|(open|stat|read|mkdir) /|error parsing|\bEOF\b|parsing time`)
 	for _, c := range [][2]string{{"x", "failover --steps -"}, {`{"steps":5}`, "failover --steps -"}, {"", "failover --steps -"}, {"", "export --out " + gone},
 		{"", "bundle --out - --journal " + gone}, {"", "topics list --topic a["}, {"{x", "reassign --dry-run --reassignment-json-file -"}} {

@@ -23,11 +23,11 @@ import (
 
 // These tests guard the promises of docs/compatibility.md.
 
-const promised = "testdata/promised/"
+const promisedDir = "testdata/promised/"
 
 func checkPromises(t *testing.T, list string, facts []string) {
 	t.Helper()
-	if err := (compat.List{Path: promised + list, Update: *clitest.Update}).Check(facts); err != nil {
+	if err := (compat.List{Path: promisedDir + list, Update: *clitest.Update}).Check(facts); err != nil {
 		t.Error(err)
 	}
 }
@@ -43,7 +43,7 @@ func TestPromisedCommands(t *testing.T) {
 	for _, g := range gauges {
 		facts = append(facts, fmt.Sprint("metric ", g.name, " ", g.labels))
 	}
-	for _, c := range runnable(commands()) {
+	for _, c := range leafCommands(commands()) {
 		facts = append(facts, c.CommandPath())
 		describe := func(name string, f *pflag.Flag) {
 			fact, v := c.CommandPath()+" --"+name, f.Value.(*flagValue)
@@ -70,7 +70,7 @@ func TestPromisedCommands(t *testing.T) {
 // Each of these runs on each tree in testdata/promised. What follows the comma is left out of the list.
 var onEachTree = []string{
 	"state --json", "audit --json", "check --json", "check --json, --if-down 2", "export, --out -",
-	"failover --json", "failover --json, --steps " + promised + "steps.json", "topics list --json", "topics describe --json",
+	"failover --json", "failover --json, --steps " + promisedDir + "steps.json", "topics list --json", "topics describe --json",
 	"why --json, topic orders", "why --json, partition orders-0", "why --json, replica orders-0@3", "why --json, broker 3",
 	"why --json, leadership", "why --json, controller", "reassign --list --json",
 	"elect preview --json, --strategy preferred --all", "elect preview --json, --strategy unclean --all",
@@ -84,11 +84,11 @@ var onEachTree = []string{
 }
 
 var onThePast = []string{
-	"replay --json, " + releases + "2847ee3/lab.journal",
-	"replay --json, " + releases + "2847ee3/observe.journal",
+	"replay --json, " + releasesDir + "2847ee3/lab.journal",
+	"replay --json, " + releasesDir + "2847ee3/observe.journal",
 	"replay --zookeeper-data --json, ../../internal/debug/replay/testdata/kafka-3.9.2/zookeeper",
-	"history partition --json, kept-0 " + releases + "2847ee3/lab.journal",
-	"run --json, " + releases + "2847ee3/scenario.kstate",
+	"history partition --json, kept-0 " + releasesDir + "2847ee3/lab.journal",
+	"run --json, " + releasesDir + "2847ee3/scenario.kstate",
 }
 
 // commandLine puts the arguments after the comma in: before --json, which may follow anything.
@@ -108,22 +108,22 @@ func TestPromisedFields(t *testing.T) {
 	for _, line := range onEachTree {
 		name, args := commandLine(line)
 		for _, tree := range []string{"healthy", "offline", "stuck", "damaged"} {
-			facts = append(facts, fields(t, name, clitest.Kstate(t, append(args, "--tree", promised+tree+".json")...).Out)...)
+			facts = append(facts, jsonFields(t, name, clitest.Kstate(t, append(args, "--tree", promisedDir+tree+".json")...).Out)...)
 		}
 	}
 	for _, line := range onThePast {
 		name, args := commandLine(line)
-		facts = append(facts, fields(t, name, clitest.Kstate(t, args...).Out)...)
+		facts = append(facts, jsonFields(t, name, clitest.Kstate(t, args...).Out)...)
 	}
 	for _, tree := range []string{"healthy", "offline"} {
-		for _, m := range regexp.MustCompile(`(?m)^kstate_\w+`).FindAllString(clitest.Kstate(t, "check", "--format", "prometheus", "--tree", promised+tree+".json").Out, -1) {
+		for _, m := range regexp.MustCompile(`(?m)^kstate_\w+`).FindAllString(clitest.Kstate(t, "check", "--format", "prometheus", "--tree", promisedDir+tree+".json").Out, -1) {
 			facts = append(facts, "check --format prometheus: "+m)
 		}
 	}
-	facts = append(facts, fields(t, "version --json", clitest.Kstate(t, "version", "--json").Out)...)
+	facts = append(facts, jsonFields(t, "version --json", clitest.Kstate(t, "version", "--json").Out)...)
 	simulated := clitest.Kstate(t, "sim", "--json", "--seed", "1", "--max-steps", "50", "--traces", t.TempDir())
 	simulated.Check(t, exitFound, `"failures"`, "kstate-sim-1.journal")
-	checkPromises(t, "fields.txt", slices.Concat(facts, fields(t, "sim --json", simulated.Out), fieldsOfAJournal(t), fieldsOfAChange(t), fieldsOfAContext(t), fieldsOfAMigration(t)))
+	checkPromises(t, "fields.txt", slices.Concat(facts, jsonFields(t, "sim --json", simulated.Out), fieldsOfAJournal(t), fieldsOfAChange(t), fieldsOfAContext(t), fieldsOfAMigration(t)))
 }
 
 // fieldsOfAMigration include those that only KRaft controllers, or the nodes' files, bring about.
@@ -135,13 +135,13 @@ func fieldsOfAMigration(t *testing.T) []string {
 	if err := errors.Join(report.WriteJSON(&check), st.WriteJSON(&status)); err != nil {
 		t.Fatal(err)
 	}
-	return slices.Concat(fields(t, "migrate check --json", check.String()), fields(t, "migrate status --json", status.String()))
+	return slices.Concat(jsonFields(t, "migrate check --json", check.String()), jsonFields(t, "migrate status --json", status.String()))
 }
 
 func fieldsOfAContext(t *testing.T) []string {
 	clitest.Kstate(t, "context", "save", "promised", "--replace", "--offline", "--zookeeper", "z").Check(t, exitOK, "", "")
-	return slices.Concat(fields(t, "context list --json", clitest.Kstate(t, "context", "list", "--json").Out),
-		fields(t, "context show --json", clitest.Kstate(t, "context", "show", "promised", "--json").Out))
+	return slices.Concat(jsonFields(t, "context list --json", clitest.Kstate(t, "context", "list", "--json").Out),
+		jsonFields(t, "context show --json", clitest.Kstate(t, "context", "show", "promised", "--json").Out))
 }
 
 // fieldsOfAJournal are those of its header, its settings and its steps. What else it has depends on timing.
@@ -150,9 +150,9 @@ func fieldsOfAJournal(t *testing.T) []string {
 	t.Run("record", func(t *testing.T) {
 		labtest.Start(t, lab.Options{Brokers: 3}, func(o *app.LabOptions) { o.Journal.Path = path }).Up()
 	})
-	lines := regexp.MustCompile(`(?m)^.*"(kstate_journal|engine|step)":.*$`).FindAllString(unzipped(t, path), -1)
+	lines := regexp.MustCompile(`(?m)^.*"(kstate_journal|engine|step)":.*$`).FindAllString(readGzipFile(t, path), -1)
 	lines = slices.DeleteFunc(lines, func(line string) bool { return strings.Contains(line, `"step":"Reply"`) })
-	return fields(t, "a journal", strings.Join(lines, "\n"))
+	return jsonFields(t, "a journal", strings.Join(lines, "\n"))
 }
 
 // fieldsOfAChange are those that need a live cluster.
@@ -172,14 +172,14 @@ func fieldsOfAChange(t *testing.T) []string {
 			ofTheTopic += line
 		}
 	}
-	return slices.Concat(fields(t, "topics create --json", change.Out), fields(t, "the audit log", string(clitest.Contents(t, log))), fields(t, "watch", ofTheTopic))
+	return slices.Concat(jsonFields(t, "topics create --json", change.Out), jsonFields(t, "the audit log", string(clitest.Contents(t, log))), jsonFields(t, "watch", ofTheTopic))
 }
 
 // keyedByData matches objects whose keys are data, not fields.
 var keyedByData = regexp.MustCompile(`^\.(figures\.(faults|elections|excluded)|engine\.BrokerConfig|of\.Broker\.Features)$`)
 
-// fields lists the paths in JSON or JSON lines, each with its type. A null says nothing about that.
-func fields(t *testing.T, name, text string) (facts []string) {
+// jsonFields lists the paths in JSON or JSON lines, each with its type. A null says nothing about that.
+func jsonFields(t *testing.T, name, text string) (facts []string) {
 	t.Helper()
 	var walk func(path string, v any)
 	walk = func(path string, v any) {

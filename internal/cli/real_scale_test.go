@@ -23,8 +23,8 @@ func BenchmarkRealObservingALargeCluster(b *testing.B) {
 
 // BenchmarkSmallTopics with a real ZooKeeper.
 func BenchmarkRealSmallTopics(b *testing.B) {
-	large := serveReal(b, sickCluster(b, scaleTopics, scalePartitions), sickController())
-	small := serveReal(b, sickCluster(b, smallTopics, smallPartitions), sickController())
+	large := serveReal(b, degradedCluster(b, scaleTopics, scalePartitions), degradedController())
+	small := serveReal(b, degradedCluster(b, smallTopics, smallPartitions), degradedController())
 	compareInTurns(b, large, small)
 }
 

@@ -43,7 +43,7 @@ func exitsByCommand() (rows []helpEntry) {
 		}
 		return strings.Join(lines, "<br>")
 	}
-	for _, c := range documented(commands()) {
+	for _, c := range documentedCommands(commands()) {
 		text := joined(exitEntries(c))
 		if i := slices.IndexFunc(rows, func(e helpEntry) bool { return e.text == text }); i >= 0 {
 			rows[i].label += "`, `" + commandName(c)
@@ -70,7 +70,7 @@ var foldings = []struct{ from, to string }{
 
 // promisedTypes are the types of the promised fields, by output and path.
 func promisedTypes(t *testing.T) map[string]map[string]string {
-	text := string(clitest.Contents(t, promised+"fields.txt"))
+	text := string(clitest.Contents(t, promisedDir+"fields.txt"))
 	for _, f := range foldings {
 		text = regexp.MustCompile("(?m)"+f.from).ReplaceAllString(text, f.to)
 	}

@@ -27,8 +27,8 @@ func TestTheReferenceIsUpToDate(t *testing.T) {
 	}
 }
 
-func documented(c *cobra.Command) []*cobra.Command {
-	return slices.DeleteFunc(runnable(c), func(c *cobra.Command) bool { return c.Hidden })
+func documentedCommands(c *cobra.Command) []*cobra.Command {
+	return slices.DeleteFunc(leafCommands(c), func(c *cobra.Command) bool { return c.Hidden })
 }
 
 // flagGroups are the help topics with flags. Unlike the help, the page does not repeat those of changes.
@@ -51,7 +51,7 @@ func commandReference(root *cobra.Command) string {
 		"A duration takes a unit, as in `500ms`, `30s` or `5m`. A list may end with a comma. [Exit codes](json.md#exit-codes) are listed by command.\n")
 	for _, g := range root.Groups() {
 		fmt.Fprintf(&b, "\n| %s | |\n|---|---|\n", strings.TrimSuffix(g.Title, ":"))
-		for _, c := range documented(root) {
+		for _, c := range documentedCommands(root) {
 			if c.GroupID == g.ID || c.Parent().GroupID == g.ID {
 				fmt.Fprintf(&b, "| [`%s`](#%s) | %s |\n", c.CommandPath(), manName(c), cell(c.Short))
 			}
@@ -61,7 +61,7 @@ func commandReference(root *cobra.Command) string {
 		fmt.Fprintf(&b, "\n## Shared flags: %s\n\n%s\n", group.name, group.text)
 		writeTable(&b, "flag | meaning", flagEntries(group.flags))
 	}
-	for _, c := range documented(root) {
+	for _, c := range documentedCommands(root) {
 		writeReference(&b, c)
 	}
 	return b.String()

@@ -23,18 +23,18 @@ import (
 	"kstate/model"
 )
 
-// releases has a directory for each release, with files that its binary has written. They never change.
+// releasesDir has a directory for each release, with files that its binary has written. They never change.
 // The tests read them without kstate's own readers, to know what "whole" is.
-const releases = "testdata/releases/"
+const releasesDir = "testdata/releases/"
 
-// eachStored runs a test for each stored file that matches. There must be that many.
-func eachStored(t *testing.T, pattern string, least int, test func(t *testing.T, path string)) {
-	paths, _ := filepath.Glob(releases + "*/" + pattern)
+// forEachStoredFile runs a test for each stored file that matches. There must be that many.
+func forEachStoredFile(t *testing.T, pattern string, least int, test func(t *testing.T, path string)) {
+	paths, _ := filepath.Glob(releasesDir + "*/" + pattern)
 	if len(paths) < least {
 		t.Fatalf("%d stored files are %s, want %d", len(paths), pattern, least)
 	}
 	for _, path := range paths {
-		t.Run(strings.TrimPrefix(path, releases), func(t *testing.T) { test(t, path) })
+		t.Run(strings.TrimPrefix(path, releasesDir), func(t *testing.T) { test(t, path) })
 	}
 }
 
@@ -47,8 +47,8 @@ func readStoredTree(t *testing.T, text string) storedTree {
 	return clitest.JSONValues[storedTree](t, text)[0]
 }
 
-// hasAll tells whether an object has all fields of another.
-func hasAll(got, want map[string]any) bool {
+// hasAllFields tells whether an object has all fields of another.
+func hasAllFields(got, want map[string]any) bool {
 	for key, v := range want {
 		if !reflect.DeepEqual(got[key], v) {
 			return false
@@ -58,16 +58,16 @@ func hasAll(got, want map[string]any) bool {
 }
 
 func TestStoredTreeFiles(t *testing.T) {
-	eachStored(t, "tree.json", 13, func(t *testing.T, path string) {
+	forEachStoredFile(t, "tree.json", 13, func(t *testing.T, path string) {
 		want, got := readStoredTree(t, string(clitest.Contents(t, path))), readStoredTree(t, clitest.Kstate(t, "export", "--tree", path, "--out", "-").Out)
-		if !slices.EqualFunc(got.Znodes, want.Znodes, hasAll) || !hasAll(got.Config, want.Config) {
+		if !slices.EqualFunc(got.Znodes, want.Znodes, hasAllFields) || !hasAllFields(got.Config, want.Config) {
 			t.Errorf("got %v\nwant %v", got, want)
 		}
 		clitest.Kstate(t, "topics", "list", "--tree", path).Check(t, exitOK, "kept", "")
 	})
 }
 
-func unzipped(t *testing.T, path string) string {
+func readGzipFile(t *testing.T, path string) string {
 	z, err := gzip.NewReader(bytes.NewReader(clitest.Contents(t, path)))
 	if err != nil {
 		t.Fatal(err)
@@ -87,7 +87,7 @@ func recordedSteps(t *testing.T, path string) (texts []string) {
 		Moves                   int
 		Ops                     []struct{ Op, Path string }
 	}
-	for _, l := range clitest.JSONValues[line](t, unzipped(t, path)) {
+	for _, l := range clitest.JSONValues[line](t, readGzipFile(t, path)) {
 		switch {
 		case l.Moves > 0:
 			texts = append(texts, slices.Repeat([]string{fmt.Sprint(l.From, " -> ", l.Into)}, l.Moves)...)
@@ -105,7 +105,7 @@ func recordedSteps(t *testing.T, path string) (texts []string) {
 }
 
 func TestStoredJournals(t *testing.T) {
-	eachStored(t, "*.journal", 39, func(t *testing.T, path string) {
+	forEachStoredFile(t, "*.journal", 39, func(t *testing.T, path string) {
 		clitest.Kstate(t, "replay", path).Check(t, exitOK, "move replica", "")
 		l := clitest.LoadPast(t, path)
 		h, want := l.Frame.History, recordedSteps(t, path)
@@ -121,7 +121,7 @@ func TestStoredJournals(t *testing.T) {
 			}
 		}
 	})
-	eachStored(t, "lab.journal", 13, func(t *testing.T, path string) {
+	forEachStoredFile(t, "lab.journal", 13, func(t *testing.T, path string) {
 		l := clitest.LoadPast(t, path)
 		m, _ := l.Frame.History.Moment(l.Last)
 		checkPartitionZnodes(t, m.Znodes, filepath.Dir(path))
@@ -130,7 +130,7 @@ func TestStoredJournals(t *testing.T) {
 		}
 		clitest.Kstate(t, "history", "partition", "kept-0", path).Check(t, exitOK, "leader 1 -> 3", "")
 	})
-	eachStored(t, "scenario.journal", 13, func(t *testing.T, path string) {
+	forEachStoredFile(t, "scenario.journal", 13, func(t *testing.T, path string) {
 		l := clitest.LoadPast(t, path)
 		if m, _ := l.Frame.History.Moment(l.Last); m.View.IneligibleReason("orders") != model.OfflineReplicas || m.View.IsLive(3) {
 			t.Error("the end does not show the deletion that waits for broker 3")
@@ -182,7 +182,7 @@ func checkPartitionZnodes(t *testing.T, got model.Znodes, release string) {
 }
 
 func TestStoredLabDataAndAuditLogs(t *testing.T) {
-	eachStored(t, "lab-data", 13, func(t *testing.T, path string) {
+	forEachStoredFile(t, "lab-data", 13, func(t *testing.T, path string) {
 		dir := t.TempDir()
 		if err := os.CopyFS(dir, os.DirFS(filepath.Dir(path))); err != nil {
 			t.Fatal(err)
@@ -212,11 +212,11 @@ func TestStoredLabDataAndAuditLogs(t *testing.T) {
 
 func TestStoredScenarios(t *testing.T) {
 	t.Parallel()
-	eachStored(t, "*.kstate", 13, func(t *testing.T, path string) { clitest.Kstate(t, "run", "--quiet", path).Check(t, exitOK, "", "") })
+	forEachStoredFile(t, "*.kstate", 13, func(t *testing.T, path string) { clitest.Kstate(t, "run", "--quiet", path).Check(t, exitOK, "", "") })
 }
 
 func TestStoredBundles(t *testing.T) {
-	eachStored(t, "bundle.zip", 12, func(t *testing.T, path string) {
+	forEachStoredFile(t, "bundle.zip", 12, func(t *testing.T, path string) {
 		z, err := zip.OpenReader(path)
 		if err != nil {
 			t.Fatal(err)
@@ -249,7 +249,7 @@ func TestStoredBundles(t *testing.T) {
 }
 
 func TestStoredBreakpoints(t *testing.T) {
-	eachStored(t, "breakpoints.json", 12, func(t *testing.T, path string) {
+	forEachStoredFile(t, "breakpoints.json", 12, func(t *testing.T, path string) {
 		saved, copied := clitest.Contents(t, path), filepath.Join(t.TempDir(), "breakpoints.json")
 		if err := os.WriteFile(copied, saved, 0o600); err != nil {
 			t.Fatal(err)
@@ -276,7 +276,7 @@ func TestStoredOtherController(t *testing.T) {
 		}
 	}
 	want := clitest.JSONValues[map[string]any](t, string(clitest.Contents(t, path)))[0]
-	if got := clitest.JSONValues[map[string]any](t, clitest.Kstate(t, "export", "--tree", path, "--out", "-").Out)[0]; !hasAll(got, want) {
+	if got := clitest.JSONValues[map[string]any](t, clitest.Kstate(t, "export", "--tree", path, "--out", "-").Out)[0]; !hasAllFields(got, want) {
 		t.Errorf("got %v\nwant %v", got, want)
 	}
 }

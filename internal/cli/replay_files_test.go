@@ -9,7 +9,7 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-func directoryWith(t *testing.T, files map[string]string) string {
+func writeTempDir(t *testing.T, files map[string]string) string {
 	dir := t.TempDir()
 	for name, text := range files {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
@@ -20,7 +20,7 @@ func directoryWith(t *testing.T, files map[string]string) string {
 }
 
 func TestReplayFindsRolledLogs(t *testing.T) {
-	dir := directoryWith(t, map[string]string{
+	dir := writeTempDir(t, map[string]string{
 		"server.log.2025-03-04-12": "[2025-03-04 12:00:00,000] INFO [GroupMetadataManager brokerId=2] Removed 0 expired offsets in 0 milliseconds.\n",
 		"server.log.2025-03-04-13": "[2025-03-04 13:59:50,000] ERROR Error while appending records to a-1 in dir /d\njava.io.IOException: No space left on device\n",
 		"server.log": "[2025-03-04 14:00:01,000] WARN [ReplicaManager broker=2] Unable to describe replica dirs for /d\n" +
@@ -41,7 +41,7 @@ func TestReplayFindsRolledLogs(t *testing.T) {
 
 func TestReplayOfUntimedMessagesKeepsThemApart(t *testing.T) {
 	for _, level := range []string{"", "ERROR "} {
-		dir := directoryWith(t, map[string]string{"paste": level + "[Partition a-1 broker=2] ISR updated to 2,3\n" +
+		dir := writeTempDir(t, map[string]string{"paste": level + "[Partition a-1 broker=2] ISR updated to 2,3\n" +
 			level + "[ReplicaManager broker=2] Error processing fetch on partition b-7\norg.apache.kafka.common.errors.CorruptRecordException: size 0\n"})
 		if r := clitest.Kstate(t, "replay", filepath.Join(dir, "paste")); !strings.Contains(r.Err, "a damaged record in b-7.") {
 			t.Errorf("level %q: %s", level, r.Err)

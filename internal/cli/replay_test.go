@@ -11,8 +11,8 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-// past is what a real cluster left behind: broker 1 died at 0x4e.
-const past = "../../internal/cluster/source/testdata/past"
+// zookeeperDataDir is what a real cluster left behind: broker 1 died at 0x4e.
+const zookeeperDataDir = "../../internal/cluster/source/testdata/past"
 
 // Every command that reads a cluster can look at ZooKeeper's own files.
 func TestCommandsReadZooKeeperData(t *testing.T) {
@@ -36,24 +36,24 @@ func TestCommandsReadZooKeeperData(t *testing.T) {
 		{"reassign --list", exitOK, "no partitions are being reassigned"},
 		{"export --out -", exitOK, `"path":"/kafka/brokers/topics/orders"`},
 	} {
-		o := clitest.Kstate(t, append(strings.Fields(c.args), "--zookeeper-data", past)...)
+		o := clitest.Kstate(t, append(strings.Fields(c.args), "--zookeeper-data", zookeeperDataDir)...)
 		if o.Code != c.code || !strings.Contains(o.Out, c.want) {
 			t.Errorf("%s: exit code %d, want %d and %q in\n%s%s", c.args, o.Code, c.code, c.want, o.Out, o.Err)
 		}
 	}
-	clitest.Kstate(t, "state", "--zookeeper-data", past, "--at", "0x99").Check(t, exitUnknown, "", "ends at 0x88")
-	clitest.Kstate(t, "state", "--zookeeper-data", past, "--at", "noon").Check(t, exitUsage, "", "--at noon: neither a time nor a zxid; examples: 03:12")
+	clitest.Kstate(t, "state", "--zookeeper-data", zookeeperDataDir, "--at", "0x99").Check(t, exitUnknown, "", "ends at 0x88")
+	clitest.Kstate(t, "state", "--zookeeper-data", zookeeperDataDir, "--at", "noon").Check(t, exitUsage, "", "--at noon: neither a time nor a zxid; examples: 03:12")
 	clitest.Kstate(t, "state", "--zookeeper-data", t.TempDir()).Check(t, exitError, "", "there are no snapshots and no logs of ZooKeeper")
-	clitest.Kstate(t, "topics", "delete", "--topic", "orders", "--zookeeper-data", past).Check(t, exitUsage, "", "only a live cluster can be changed; pass --dry-run")
+	clitest.Kstate(t, "topics", "delete", "--topic", "orders", "--zookeeper-data", zookeeperDataDir).Check(t, exitUsage, "", "only a live cluster can be changed; pass --dry-run")
 }
 
 func TestReplay(t *testing.T) {
-	o := clitest.Kstate(t, "replay", "--zookeeper-data", past, "--from", "0x4e", "--to", "0x5d")
+	o := clitest.Kstate(t, "replay", "--zookeeper-data", zookeeperDataDir, "--from", "0x4e", "--to", "0x5d")
 	o.Check(t, exitOK, "  0x57  broker 2  orders-0: leader none -> 2, ISR 2\n", "1 refused request not listed")
 	if lines := strings.Count(o.Out, "\n"); lines != 15 {
 		t.Errorf("%d lines\n%s", lines, o.Out)
 	}
-	o = clitest.Kstate(t, "replay", "--zookeeper-data", past, "--json")
+	o = clitest.Kstate(t, "replay", "--zookeeper-data", zookeeperDataDir, "--json")
 	var first, multi struct {
 		Zxid, Session, Type string
 		At                  int64
@@ -75,7 +75,7 @@ func TestReplay(t *testing.T) {
 func TestReplayOfDamagedFiles(t *testing.T) {
 	dir := t.TempDir()
 	for _, name := range []string{"log.1.gz", "log.55.gz"} {
-		data, err := os.ReadFile(filepath.Join(past, "version-2", name))
+		data, err := os.ReadFile(filepath.Join(zookeeperDataDir, "version-2", name))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -94,12 +94,12 @@ func TestReplayOfDamagedFiles(t *testing.T) {
 	o.Check(t, exitUnknown, `{"doubt":"missing",`, "")
 }
 
-// halfOfThePast has the first 0x4c transactions. What follows in their log is cut off.
-func halfOfThePast(t *testing.T) string {
+// writeTruncatedDataDir has the first 0x4c transactions. What follows in their log is cut off.
+func writeTruncatedDataDir(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	for name, size := range map[string]int{"log.1.gz": 2800, "snapshot.0": 457} {
-		data, err := os.ReadFile(filepath.Join(past, "version-2", name))
+		data, err := os.ReadFile(filepath.Join(zookeeperDataDir, "version-2", name))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -112,7 +112,7 @@ func halfOfThePast(t *testing.T) string {
 
 // No answer about a doubtful tree ends with exit code 0.
 func TestTruncatedLogMakesResultUnknown(t *testing.T) {
-	dir := halfOfThePast(t)
+	dir := writeTruncatedDataDir(t)
 	const why = "log.1.gz, byte 10232: damaged: its gzip data is cut off. This is the cluster at 0x4c; what came later is not known"
 	for _, c := range []struct{ args, want string }{
 		{"state", "brokers: 2"},
@@ -140,10 +140,10 @@ func TestTruncatedLogMakesResultUnknown(t *testing.T) {
 func TestTimeFlagsAcceptTimeWithoutDate(t *testing.T) {
 	end := time.UnixMilli(1797524736630)
 	clock := func(after time.Duration) string { return end.Add(after).Format("15:04:05") }
-	clitest.Kstate(t, "check", "--zookeeper-data", past, "--at", clock(time.Minute)).Check(t, exitFound, "broker 1 is down",
+	clitest.Kstate(t, "check", "--zookeeper-data", zookeeperDataDir, "--at", clock(time.Minute)).Check(t, exitFound, "broker 1 is down",
 		"this is the cluster on "+end.Add(time.Minute).Format("2006-01-02 at 15:04:05")+", after transaction 0x88 ")
-	clitest.Kstate(t, "replay", "--zookeeper-data", past, "--from", clock(-time.Second), "--to", clock(time.Minute)).Check(t, exitOK, "  0x88  ", "")
-	clitest.Kstate(t, "replay", "--zookeeper-data", past, "--from", clock(time.Minute)).Check(t, exitOK, "",
+	clitest.Kstate(t, "replay", "--zookeeper-data", zookeeperDataDir, "--from", clock(-time.Second), "--to", clock(time.Minute)).Check(t, exitOK, "  0x88  ", "")
+	clitest.Kstate(t, "replay", "--zookeeper-data", zookeeperDataDir, "--from", clock(time.Minute)).Check(t, exitOK, "",
 		"no transactions from "+end.Add(time.Minute).Format("2006-01-02 15:04:05")+"; the data ends at 0x88 ")
 }
 
@@ -154,14 +154,14 @@ func TestReplayRejectsInvalidRange(t *testing.T) {
 		"--from 0x88 --to 0x87":            "--to 0x87 is before --from 0x88",
 		"--from 2030-01-01T00:00 --to 0x7": "--to 0x7 is before --from 2030-01-01 00:00:00",
 	} {
-		clitest.Kstate(t, append([]string{"replay", "--zookeeper-data", past}, strings.Fields(args)...)...).Check(t, exitUsage, "", want)
+		clitest.Kstate(t, append([]string{"replay", "--zookeeper-data", zookeeperDataDir}, strings.Fields(args)...)...).Check(t, exitUsage, "", want)
 	}
 }
 
 // A range that begins before the logs is not known as a whole.
 func TestReplayWarnsIfRangePrecedesLogs(t *testing.T) {
 	dir := t.TempDir()
-	data, err := os.ReadFile(filepath.Join(past, "version-2", "log.55.gz"))
+	data, err := os.ReadFile(filepath.Join(zookeeperDataDir, "version-2", "log.55.gz"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -176,10 +176,10 @@ func TestHistoryAndBundle(t *testing.T) {
 	t.Parallel()
 	const change, logs = "0x57  broker 2  leader none -> 2", "../../internal/debug/replay/testdata/kafka-3.9.2/broker-1/"
 	file := filepath.Join(t.TempDir(), "bundle.zip")
-	clitest.Kstate(t, "history", "partition", "orders-0", "--zookeeper-data", past).Check(t, exitOK, change, "")
-	clitest.Kstate(t, "history", "partition", "orders-0", "--zookeeper-data", past, "--from", "0x57").Check(t, exitOK, "at the beginning: leader none", "")
-	clitest.Kstate(t, "history", "partition", "orders-9", "--zookeeper-data", past).Check(t, exitError, "", "nothing about the leader of orders-9")
-	clitest.Kstate(t, "bundle", "--zookeeper-data", past, "--out", file).Check(t, exitOK, "", "kstate replay "+file)
+	clitest.Kstate(t, "history", "partition", "orders-0", "--zookeeper-data", zookeeperDataDir).Check(t, exitOK, change, "")
+	clitest.Kstate(t, "history", "partition", "orders-0", "--zookeeper-data", zookeeperDataDir, "--from", "0x57").Check(t, exitOK, "at the beginning: leader none", "")
+	clitest.Kstate(t, "history", "partition", "orders-9", "--zookeeper-data", zookeeperDataDir).Check(t, exitError, "", "nothing about the leader of orders-9")
+	clitest.Kstate(t, "bundle", "--zookeeper-data", zookeeperDataDir, "--out", file).Check(t, exitOK, "", "kstate replay "+file)
 	clitest.Kstate(t, "bundle", "--journal", file, "--out", file).Check(t, exitUsage, "", "would replace")
 	clitest.Kstate(t, "history", "partition", "unclean-0", "--zookeeper-data", logs+"../zookeeper", "--from", "2026-12-17T14:25:12Z", "--to", "2026-12-17T14:25:14Z").Check(t, exitOK, "at the beginning: leader 2", "")
 	clitest.Kstate(t, "history", "partition", "orders-0", file).Check(t, exitOK, change, "")

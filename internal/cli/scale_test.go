@@ -54,8 +54,8 @@ func clusterOfSize(topics, partitions int) []server.Znode {
 	})
 }
 
-// observed is the result of a process that observes.
-type observed struct {
+// observerCost is the result of a process that observes.
+type observerCost struct {
 	FirstMillis  int64   // until the screen showed progress
 	WholeMillis  int64   // until a frame had the whole cluster
 	Frames       int     // until then
@@ -117,9 +117,9 @@ func observeLarge(t testing.TB, addr string) {
 }
 
 // observeOnce runs a process that observes, and prints its figures.
-func observeOnce(t testing.TB, what string, w, h int, addr string) (o observed) {
+func observeOnce(t testing.TB, what string, w, h int, addr string) (o observerCost) {
 	t.Helper()
-	runRole(t, fmt.Sprintf("observe %d %d %s", w, h, addr), &o)
+	runChild(t, fmt.Sprintf("observe %d %d %s", w, h, addr), &o)
 	t.Logf("%s: first screen after %d ms, whole picture after %d ms and %d frames, followed after %d ms, peak %d MB, idle %.1f%% of a core",
 		what, o.FirstMillis, o.WholeMillis, o.Frames, o.FollowMillis, o.PeakMB, 100*o.Idle)
 	t.Logf("%s: until then %d ms of CPU, and %d allocations of %d MB; %d MB are kept", what, o.CPUMillis, o.Allocations, o.AllocatedMB, o.LiveMB)
@@ -132,7 +132,7 @@ func observeOnce(t testing.TB, what string, w, h int, addr string) (o observed) 
 // serveLarge runs an embedded server in its own process.
 func serveLarge(t testing.TB, topics, partitions int) (stop func(), addr string) {
 	t.Helper()
-	cmd := roleCommand(t, fmt.Sprintf("serve %d %d", topics, partitions))
+	cmd := childCommand(t, fmt.Sprintf("serve %d %d", topics, partitions))
 	in, err := cmd.StdinPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -151,8 +151,8 @@ func serveLarge(t testing.TB, topics, partitions int) (stop func(), addr string)
 	return func() { in.Close(); _ = cmd.Wait() }, strings.TrimSpace(line)
 }
 
-// serveRole runs the server until its standard input ends.
-func serveRole(topics, partitions int) error {
+// serverChild runs the server until its standard input ends.
+func serverChild(topics, partitions int) error {
 	store := server.NewStore(server.Options{})
 	if err := store.Load(clusterOfSize(topics, partitions)); err != nil {
 		return err
@@ -171,9 +171,9 @@ func serveRole(topics, partitions int) error {
 	return err
 }
 
-// observeRole observes the cluster and prints the result. It only has a screen if a size is
+// observerChild observes the cluster and prints the result. It only has a screen if a size is
 // given. With onlyStart, it does not wait to measure the time at rest.
-func observeRole(addr string, w, h int, onlyStart bool) error {
+func observerChild(addr string, w, h int, onlyStart bool) error {
 	began := time.Now()
 	setGCPercent(observerGCPercent)
 	conn, err := zkwatch.Dial(context.Background(), zkwatch.Options{Servers: addr, Gate: zkwatch.ReadOnly()})
@@ -191,7 +191,7 @@ func observeRole(addr string, w, h int, onlyStart bool) error {
 }
 
 func measureObserver(ctx context.Context, o app.Screen, addr string, began time.Time, w, h int, onlyStart bool) (err error) {
-	var report observed
+	var report observerCost
 	whole, follows := make(chan struct{}), make(chan struct{})
 	followed := sync.OnceFunc(func() { report.FollowMillis = time.Since(began).Milliseconds(); close(follows) })
 	var takenOver atomic.Bool // the steps of a second controller were told

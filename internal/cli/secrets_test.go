@@ -12,15 +12,15 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-// swallowed are ways in which a password ends up in the value of another setting.
-var swallowed = []string{"x ssl.key.password=" + clitest.Password, "xssl.key.password:" + clitest.Password, "x\rsasl.jaas.config=M required user_a=\"" + clitest.Password + "\";",
+// valuesWithPassword are ways in which a password ends up in the value of another setting.
+var valuesWithPassword = []string{"x ssl.key.password=" + clitest.Password, "xssl.key.password:" + clitest.Password, "x\rsasl.jaas.config=M required user_a=\"" + clitest.Password + "\";",
 	"x vendor.key " + clitest.Password, "-----BEGIN PRIVATE KEY----- " + clitest.Password}
 
 func TestErrorsAboutClientSettingsKeepSecrets(t *testing.T) {
 	good := map[string]string{"security.protocol": "SASL_SSL", "sasl.mechanism": "PLAIN", "ssl.truststore.type": "PEM", "ssl.keystore.type": "PEM"}
 	for _, name := range []string{"security.protocol", "sasl.mechanism", "sasl.jaas.config", "ssl.enabled.protocols", "ssl.cipher.suites",
 		"ssl.endpoint.identification.algorithm", "ssl.truststore.location", "ssl.truststore.type", "ssl.keystore.location", "ssl.truststore.certificates"} {
-		for _, value := range append(swallowed, "password:"+clitest.Password+" required;") {
+		for _, value := range append(valuesWithPassword, "password:"+clitest.Password+" required;") {
 			values := maps.Clone(good)
 			if values[name] = value; name == "ssl.truststore.type" {
 				values["ssl.truststore.location"] = "store"
@@ -36,7 +36,7 @@ func TestErrorsAboutClientSettingsKeepSecrets(t *testing.T) {
 
 func TestErrorsAboutBrokerSettingsKeepSecrets(t *testing.T) {
 	for _, name := range config.Names() {
-		for _, value := range swallowed {
+		for _, value := range valuesWithPassword {
 			if _, err := config.Read(map[string]string{name: value}); err != nil {
 				clitest.KeepsTheSecret(t, name, err.Error())
 			}

@@ -14,8 +14,8 @@ import (
 	"kstate/internal/util/shell"
 )
 
-// ofABroker has settings that change answers, secrets, and what only kstate control must refuse.
-const ofABroker = `broker.id=1
+// brokerProperties has settings that change answers, secrets, and what only kstate control must refuse.
+const brokerProperties = `broker.id=1
 min.insync.replicas=3
 unclean.leader.election.enable=true
 create.topic.policy.class.name=com.example.Policy
@@ -25,16 +25,16 @@ authorizer.class.name=com.example.Authorizer
 zookeeper.metadata.migration.enable=true
 `
 
-func brokersProperties(t *testing.T) string {
+func writeBrokerProperties(t *testing.T) string {
 	path := filepath.Join(t.TempDir(), "server.properties")
-	if err := os.WriteFile(path, []byte(ofABroker), 0o600); err != nil {
+	if err := os.WriteFile(path, []byte(brokerProperties), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	return path
 }
 
 func TestCommandsThatReadClusterAcceptBrokerSettings(t *testing.T) {
-	for _, c := range runnable(commands()) {
+	for _, c := range leafCommands(commands()) {
 		has := func(flag string) bool { return c.Flags().Lookup(flag) != nil }
 		overrides := has("override") || commandName(c) == "context save" // a context holds no settings, which may be passwords
 		if (has("zookeeper") || has("tree")) && !(has("properties") && overrides) {
@@ -44,7 +44,7 @@ func TestCommandsThatReadClusterAcceptBrokerSettings(t *testing.T) {
 }
 
 func TestOnlyControlRejectsUnsupportedSettings(t *testing.T) {
-	properties := brokersProperties(t)
+	properties := writeBrokerProperties(t)
 	for _, line := range []string{"state", "topics describe", "audit", "check", "why partition t-0", "failover", "elect preview --all --strategy preferred",
 		"export --out -", "bundle --out -", "migrate status", "topics delete --topic t --dry-run"} {
 		o := clitest.Kstate(t, append(strings.Fields(line), "--tree", clitest.TreeFile(t, "two-of-three-in-sync"), "--properties", properties)...)
@@ -56,7 +56,7 @@ func TestOnlyControlRejectsUnsupportedSettings(t *testing.T) {
 }
 
 func TestExportPreservesBrokerSettings(t *testing.T) {
-	tree, properties := clitest.TreeFile(t, "two-of-three-in-sync"), brokersProperties(t)
+	tree, properties := clitest.TreeFile(t, "two-of-three-in-sync"), writeBrokerProperties(t)
 	saved := clitest.Kstate(t, "export", "--tree", tree, "--properties", properties, "--out", "-").Out
 	if !strings.HasPrefix(saved, `{"format": 2,`) || strings.Contains(saved, "hunter2") || strings.Contains(saved, properties) {
 		t.Errorf("the export is:\n%s", saved)
@@ -72,7 +72,7 @@ func TestExportPreservesBrokerSettings(t *testing.T) {
 	clitest.KstateWith(t, broken, "audit", "--tree", "-").Check(t, exitError, "", "field broker_settings")
 }
 
-func inBundle(t *testing.T, bundle, name string) string {
+func readFromBundle(t *testing.T, bundle, name string) string {
 	t.Helper()
 	files, err := zip.NewReader(strings.NewReader(bundle), int64(len(bundle)))
 	if err != nil {
@@ -89,24 +89,24 @@ func TestExportWithoutSettingsUsesFormat1(t *testing.T) {
 	for _, flags := range [][]string{nil, {"--override", "ssl.keystore.password=hunter2"}} {
 		flags = append(flags, "--tree", clitest.TreeFile(t, "20"), "--out", "-")
 		clitest.Kstate(t, append([]string{"export"}, flags...)...).Check(t, exitOK, `{"format": 1,`, "")
-		if versions := inBundle(t, clitest.Kstate(t, append([]string{"bundle"}, flags...)...).Out, "versions.json"); !strings.Contains(versions, `"kstate_bundle":1`) {
+		if versions := readFromBundle(t, clitest.Kstate(t, append([]string{"bundle"}, flags...)...).Out, "versions.json"); !strings.Contains(versions, `"kstate_bundle":1`) {
 			t.Error(versions)
 		}
 	}
 }
 
 func TestBundleIncludesBrokerSettings(t *testing.T) {
-	args := []string{"bundle", "--tree", clitest.TreeFile(t, "two-of-three-in-sync"), "--properties", brokersProperties(t), "--out", "-"}
+	args := []string{"bundle", "--tree", clitest.TreeFile(t, "two-of-three-in-sync"), "--properties", writeBrokerProperties(t), "--out", "-"}
 	plain, masked := clitest.Kstate(t, args...).Out, clitest.Kstate(t, append(args, "--mask", "hosts")...).Out
 	for _, name := range []string{"versions.json", "tree.json"} {
-		if text := inBundle(t, plain, name); !strings.Contains(text, "com.example.Policy") || strings.Contains(text, "hunter2") {
+		if text := readFromBundle(t, plain, name); !strings.Contains(text, "com.example.Policy") || strings.Contains(text, "hunter2") {
 			t.Errorf("%s: %s", name, text)
 		}
-		if text := inBundle(t, masked, name); strings.Contains(text, "example") || !strings.Contains(text, `"min.insync.replicas":"3"`) {
+		if text := readFromBundle(t, masked, name); strings.Contains(text, "example") || !strings.Contains(text, `"min.insync.replicas":"3"`) {
 			t.Errorf("%s, masked: %s", name, text)
 		}
 	}
-	if findings := inBundle(t, plain, "findings.json"); !strings.Contains(findings, clitest.RefusesProducers) {
+	if findings := readFromBundle(t, plain, "findings.json"); !strings.Contains(findings, clitest.RefusesProducers) {
 		t.Error(findings)
 	}
 }

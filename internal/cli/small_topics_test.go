@@ -11,8 +11,8 @@ const smallTopics, smallPartitions = 50_000, 2
 
 // The same 100,000 partitions in 1,000 topics and in 50,000.
 func BenchmarkSmallTopics(b *testing.B) {
-	large, _ := serveSick(b, scaleTopics, scalePartitions)
-	small, _ := serveSick(b, smallTopics, smallPartitions)
+	large, _ := serveDegraded(b, scaleTopics, scalePartitions)
+	small, _ := serveDegraded(b, smallTopics, smallPartitions)
 	compareInTurns(b, large, small)
 }
 
@@ -60,8 +60,8 @@ func median(values []float64) float64 { return slices.Sorted(slices.Values(value
 
 // startObserver is what the screen costs until it has its remedies and follows the controller.
 func startObserver(b *testing.B, addr string) commandCost {
-	var o observed
-	if runRole(b, "start 160 50 "+addr, &o); o.Partitions == 0 {
+	var o observerCost
+	if runChild(b, "start 160 50 "+addr, &o); o.Partitions == 0 {
 		b.Fatal("no partition is online")
 	}
 	return commandCost{Millis: o.FollowMillis, CPUMillis: o.CPUMillis, PeakMB: o.PeakMB, Objects: int(o.Allocations), Bytes: int(o.AllocatedMB << 20)}

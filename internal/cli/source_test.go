@@ -32,9 +32,9 @@ func TestFailedReadIsNotBlamedOnPermissions(t *testing.T) {
 	}
 }
 
-// frameFrom reads a frame with its length. It is nil if that fails, and for the "srvr" that a slow dial sends: as a
+// readFrame reads a frame with its length. It is nil if that fails, and for the "srvr" that a slow dial sends: as a
 // length, that would be 1.9 GB.
-func frameFrom(c net.Conn) []byte {
+func readFrame(c net.Conn) []byte {
 	head := make([]byte, 4)
 	if _, err := io.ReadFull(c, head); err != nil || string(head) == "srvr" {
 		return nil
@@ -48,12 +48,12 @@ func frameFrom(c net.Conn) []byte {
 
 func TestDataWithoutQuorumIsNeverHealthy(t *testing.T) {
 	address := clitest.ProxyTo(t, func(client, server net.Conn) net.Conn {
-		hello := frameFrom(client)
+		hello := readFrame(client)
 		if hello == nil || hello[len(hello)-1] != 1 { // the client does not accept a read-only session
 			return nil
 		}
 		server.Write(hello)
-		answer := frameFrom(server)
+		answer := readFrame(server)
 		answer[len(answer)-1] = 1
 		client.Write(answer)
 		return client
@@ -70,8 +70,8 @@ func TestDataWithoutQuorumIsNeverHealthy(t *testing.T) {
 	clitest.Kstate(t, "check", "--if-down", "2", "--json", "--severity", "error", "--override", "min.insync.replicas=3", "--zookeeper", address).Check(t, exitFound, `"verdict": "the readable znodes show no problems, but the check is incomplete`, stale)
 }
 
-// selfSigned makes a certificate with the common name zk1, and a file that has it.
-func selfSigned(t *testing.T, dnsNames ...string) (tls.Certificate, string) {
+// newSelfSignedCert makes a certificate with the common name zk1, and a file that has it.
+func newSelfSignedCert(t *testing.T, dnsNames ...string) (tls.Certificate, string) {
 	public, private, _ := ed25519.GenerateKey(nil)
 	template := &x509.Certificate{Subject: pkix.Name{CommonName: "zk1"}, DNSNames: dnsNames, NotAfter: time.Now().AddDate(1, 0, 0)}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
@@ -86,14 +86,14 @@ func selfSigned(t *testing.T, dnsNames ...string) (tls.Certificate, string) {
 }
 
 func TestZooKeeperCertificateNameIsVerified(t *testing.T) {
-	cert, ca := selfSigned(t)
+	cert, ca := newSelfSignedCert(t)
 	address := clitest.ProxyTo(t, func(client, _ net.Conn) net.Conn {
 		return tls.Server(client, &tls.Config{Certificates: []tls.Certificate{cert}})
 	})
 	clitest.Kstate(t, "check", "--zookeeper", address, "--zookeeper-tls-ca", ca,
 		"--zookeeper-tls-server-name", "zk0", "--zookeeper-tls-server-name", "zk1").Check(t, exitOK, "healthy", "")
 
-	named, namedCA := selfSigned(t, "zk2")
+	named, namedCA := newSelfSignedCert(t, "zk2")
 	for _, c := range []struct {
 		cert           tls.Certificate
 		ca, name, want string

@@ -12,7 +12,7 @@ import (
 
 func TestTreeFlagAcceptsExtractedBundle(t *testing.T) {
 	bundle := filepath.Join(t.TempDir(), "incident.zip")
-	clitest.Kstate(t, "bundle", "--tree", threeTopics(t), "--out", bundle).Check(t, exitOK, "", "")
+	clitest.Kstate(t, "bundle", "--tree", writeThreeTopicTree(t), "--out", bundle).Check(t, exitOK, "", "")
 
 	archive, err := zip.OpenReader(bundle)
 	if err != nil {
@@ -30,7 +30,7 @@ func TestTreeFlagAcceptsExtractedBundle(t *testing.T) {
 }
 
 func TestReplayOfTreeFileSuggestsAudit(t *testing.T) {
-	tree := clitest.Contents(t, threeTopics(t))
+	tree := clitest.Contents(t, writeThreeTopicTree(t))
 	t.Chdir(t.TempDir())
 
 	for name, text := range map[string]string{
