@@ -2,17 +2,13 @@ package cli
 
 import (
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
-	"kstate/internal/cluster/paste"
-	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/clitest"
-	"kstate/model"
 )
 
 func TestPasteClaimsOnlyWhatItShows(t *testing.T) {
@@ -79,27 +75,6 @@ func TestTopicsDescribeOutputCanBePasted(t *testing.T) {
 			t.Errorf("%s\nis read as\n%s", own, got)
 		}
 	}
-}
-
-// writeThreeTopicTree writes a tree in which partition 0 of each topic lacks its preferred leader.
-func writeThreeTopicTree(t *testing.T) string {
-	t.Helper()
-	read, err := paste.Read(strings.NewReader(clitest.PastedHead + clitest.PastedWell + strings.ReplaceAll(clitest.PastedWell, "jobs", "-x") + strings.ReplaceAll(clitest.PastedWell, "jobs", "rest") +
-		"Topic: jobs Partition: 1 Leader: 1 Replicas: 1,2 Isr: 1"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	snap, _ := paste.Staged(read.Snapshot)
-	snap.Apply(model.Znode{Path: model.ControllerEpochPath, Data: []byte("1")})
-	snap.Apply(model.Znode{Path: model.ControllerPath, Data: model.EncodeController(1, 1, 0, 0), Stat: model.Stat{EphemeralOwner: 1}})
-	for _, path := range model.PersistentPaths() {
-		snap.Znodes.Make(path)
-	}
-	name := filepath.Join(t.TempDir(), "tree.json")
-	if err := writeFile(name, func(w io.Writer) error { return state.Write(w, snap.File()) }); err != nil {
-		t.Fatal(err)
-	}
-	return name
 }
 
 func TestKafkaToolSyntaxAndTyposAreUnderstood(t *testing.T) {
