@@ -6,12 +6,10 @@ import (
 	"bufio"
 	"bytes"
 	"context"
-	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -295,63 +293,6 @@ func (p *progressTerminal) Write(b []byte) (int, error) {
 		p.seen()
 	}
 	return len(b), nil
-}
-
-// bareMultiRead reads znodes with multiRead, 1,000 at a time and with four requests in
-// flight. It ignores the answers except for their length.
-func bareMultiRead(t testing.TB, addr string, paths []string) time.Duration {
-	t.Helper()
-	conn, err := net.Dial("tcp", addr)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer conn.Close()
-	be := binary.BigEndian
-	frame := func(body []byte) []byte { return append(be.AppendUint32(nil, uint32(len(body))), body...) }
-	in := bufio.NewReaderSize(conn, 1<<20)
-	var size [4]byte
-	answer := func() {
-		if _, err := io.ReadFull(in, size[:]); err != nil {
-			t.Fatal(err)
-		}
-		if _, err := in.Discard(int(be.Uint32(size[:]))); err != nil {
-			t.Fatal(err)
-		}
-	}
-	hello := be.AppendUint32(nil, 0)                                // protocol version
-	hello = be.AppendUint64(hello, 0)                               // last zxid
-	hello = be.AppendUint32(hello, 30_000)                          // timeout
-	hello = be.AppendUint64(hello, 0)                               // no session yet
-	hello = append(be.AppendUint32(hello, 16), make([]byte, 17)...) // password, not read-only
-	if _, err := conn.Write(frame(hello)); err != nil {
-		t.Fatal(err)
-	}
-	answer()
-	began := time.Now()
-	flying := 0
-	for xid := uint32(1); len(paths) > 0; xid++ {
-		n := min(len(paths), 1000)
-		body := be.AppendUint32(be.AppendUint32(nil, xid), 22) // multiRead
-		for _, p := range paths[:n] {
-			body = append(be.AppendUint32(body, 4), 0) // getData follows
-			body = be.AppendUint32(body, 0xffffffff)   // no error
-			body = append(be.AppendUint32(body, uint32(len(p))), p...)
-			body = append(body, 0) // no watch
-		}
-		body = be.AppendUint32(append(be.AppendUint32(body, 0xffffffff), 1), 0xffffffff) // the end
-		paths = paths[n:]
-		if _, err := conn.Write(frame(body)); err != nil {
-			t.Fatal(err)
-		}
-		if flying++; flying == 4 {
-			answer()
-			flying--
-		}
-	}
-	for range flying {
-		answer()
-	}
-	return time.Since(began)
 }
 
 // treeWithADeadBroker writes a cluster in which a broker is down that leads one partition in
