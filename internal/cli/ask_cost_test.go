@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -26,96 +27,117 @@ import (
 const (
 	askBrokers     = 30
 	askStartLimit  = 10 * time.Minute
-	askRounds      = 3
-	askMaxTraffic  = 100_000 // bytes a second, for each broker
-	askSilentLimit = 5 * time.Second
+	askRounds      = 3               // of broker queries to measure
+	askMaxTraffic  = 100_000         // bytes a second, for each broker
+	askSilentLimit = 5 * time.Second // the target for the delay that an unresponsive broker adds
 )
 
-// Asks 30 simulated brokers with 100,000 partitions. They and their ZooKeeper share the machine with kstate.
+// BenchmarkAskingALargeCluster measures what it costs to query 30 simulated brokers with 100,000
+// partitions, in an audit and on the dashboard. The brokers and ZooKeeper share the machine with kstate.
 func BenchmarkAskingALargeCluster(b *testing.B) {
-	l := startLargeLab(b)
-	addr := l.Cluster().Addr()
-	audit := func(code int, flags ...string) commandCost {
-		return costOfCommand(b, code, append([]string{"audit", "--zookeeper", addr}, flags...))
+	cluster := startLargeLab(b).Cluster()
+	audit := func(wantExit int, flags ...string) commandCost {
+		return costOfCommand(b, wantExit, append([]string{"audit", "--zookeeper", cluster.Addr()}, flags...))
 	}
+
 	for b.Loop() {
-		without, with := audit(exitOK), audit(exitOK, "--ask-brokers")
-		b.Logf("audit: %v", without)
-		b.Logf("audit --ask-brokers: %v; %.2f times the time, %.2f times the memory (aim 2)", with, float64(with.Millis)/float64(without.Millis), float64(with.PeakMB)/float64(without.PeakMB))
-		frozen := l.Cluster().Cluster().Broker(askBrokers)
-		frozen.SetBehavior(broker.Behavior{Mode: model.Frozen})
+		plain := audit(exitOK)
+		querying := audit(exitOK, "--ask-brokers")
+		b.Logf("audit: %v", plain)
+		b.Logf("audit --ask-brokers: %v; %.2f times the time, %.2f times the memory (aim 2)", querying,
+			float64(querying.Millis)/float64(plain.Millis), float64(querying.PeakMB)/float64(plain.PeakMB))
+
+		lastBroker := cluster.Cluster().Broker(askBrokers)
+		lastBroker.SetBehavior(broker.Behavior{Mode: model.Frozen})
 		silent := audit(exitFound, "--ask-brokers")
-		frozen.SetBehavior(broker.Behavior{})
-		b.Logf("with a silent broker: %v; that costs %d ms (aim %v)", silent, silent.Millis-with.Millis, askSilentLimit)
-		measureAskingScreen(b, addr)
+		lastBroker.SetBehavior(broker.Behavior{})
+		b.Logf("with a silent broker: %v; that costs %d ms (aim %v)", silent, silent.Millis-querying.Millis, askSilentLimit)
+
+		measureDashboardPolling(b, cluster.Addr())
 	}
 }
 
-// startLargeLab returns when every broker has been told all.
-func startLargeLab(b *testing.B) *app.Lab {
-	opt := lab.Options{Brokers: askBrokers, SessionTimeout: 20 * time.Minute, TickTime: time.Minute,
-		Setup: func(_ int32, s *broker.Settings) { s.ReplicaLagTime = time.Hour }}
-	for i := range int32(scaleTopics) {
-		t := model.CreateTopic{Topic: fmt.Sprintf("orders-of-the-day-%04d", i)}
-		for n := range int32(scalePartitions) {
-			t.Assignment = append(t.Assignment, []int32{(n+i)%askBrokers + 1, (n+i+1)%askBrokers + 1, (n+i+2)%askBrokers + 1})
-		}
-		opt.Topics = append(opt.Topics, t)
+// patientLabOptions returns options with timeouts so long that a slow machine changes no session or ISR.
+func patientLabOptions(brokers int) lab.Options {
+	return lab.Options{
+		Brokers:        brokers,
+		SessionTimeout: 20 * time.Minute,
+		TickTime:       time.Minute,
+		Setup:          func(_ int32, s *broker.Settings) { s.ReplicaLagTime = time.Hour },
 	}
-	began := time.Now()
-	l, err := app.StartLab(b.Context(), app.LabOptions{Cluster: opt, KeepLeaders: true})
+}
+
+// startLargeLab starts a simulated cluster, and waits until its controller has nothing left to send.
+func startLargeLab(b *testing.B) *app.Lab {
+	options := patientLabOptions(askBrokers)
+	for i := range int32(scaleTopics) {
+		topic := model.CreateTopic{Topic: fmt.Sprintf("orders-of-the-day-%04d", i)}
+		for n := range int32(scalePartitions) {
+			topic.Assignment = append(topic.Assignment, threeConsecutiveBrokers(n+i, askBrokers))
+		}
+		options.Topics = append(options.Topics, topic)
+	}
+
+	start := time.Now()
+	largeLab, err := app.StartLab(b.Context(), app.LabOptions{Cluster: options, KeepLeaders: true})
 	if err != nil {
 		b.Fatal(err)
 	}
-	b.Cleanup(func() { l.Close() })
-	for ; time.Since(began) < askStartLimit; time.Sleep(100 * time.Millisecond) {
-		f, err := l.Session().Frame(b.Context())
+	b.Cleanup(func() { largeLab.Close() })
+
+	for time.Since(start) < askStartLimit {
+		frame, err := largeLab.Session().Frame(b.Context())
 		if err != nil {
 			b.Fatal(err)
 		}
-		busy := f.At != nil || f.View.PartitionCounts[model.OnlinePartition] < scaleTopics*scalePartitions
-		for _, c := range f.Channels {
-			busy = busy || c.Depth > 0
-		}
-		if !busy {
+		allOnline := frame.View.PartitionCounts[model.OnlinePartition] >= scaleTopics*scalePartitions
+		sending := slices.ContainsFunc(frame.Channels, func(c model.Channel) bool { return c.Depth > 0 })
+		if frame.At == nil && allOnline && !sending {
 			peak, _ := cost.Peak(os.Getpid())
-			b.Logf("the lab is up after %v, peak %d MB", time.Since(began).Round(time.Millisecond), peak)
-			return l
+			b.Logf("the lab is up after %v, peak %d MB", time.Since(start).Round(time.Millisecond), peak)
+			return largeLab
 		}
+		time.Sleep(100 * time.Millisecond)
 	}
-	b.Fatal("the lab does not come up")
+	b.Fatalf("the lab is not up after %v", askStartLimit)
 	return nil
 }
 
-// meteredProber counts the bytes of a screen's rounds.
+// A meteredProber records the start and the traffic of each round of broker queries.
 type meteredProber struct {
 	probe.Prober
 
 	mu     sync.Mutex
 	starts []time.Time
-	bytes  []int64 // of each round that has ended, for the broker with the most
+	bytes  []int64 // for each round, the traffic of the busiest broker
 }
 
-func (p *meteredProber) Ask(ctx context.Context, s *state.Snapshot, c *state.Cluster, read probe.Read) (state.BrokerAnswers, error) {
-	began := time.Now()
-	answers, err := p.Prober.Ask(ctx, s, c, read)
-	var most int64
-	for _, b := range answers.Brokers {
-		most = max(most, b.Traffic)
+func (p *meteredProber) Ask(
+	ctx context.Context, snap *state.Snapshot, cluster *state.Cluster, read probe.Read,
+) (state.BrokerAnswers, error) {
+	start := time.Now()
+	answers, err := p.Prober.Ask(ctx, snap, cluster, read)
+	var busiest int64
+	for _, answer := range answers.Brokers {
+		busiest = max(busiest, answer.Traffic)
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.starts, p.bytes = append(p.starts, began), append(p.bytes, most)
+	p.starts = append(p.starts, start)
+	p.bytes = append(p.bytes, busiest)
 	return answers, err
 }
 
-// rate is the bytes a second of the whole rounds so far; done tells that there were enough.
+// rate returns the bytes per second and the mean period of the first askRounds rounds. done is false
+// until another round has followed them.
 func (p *meteredProber) rate() (perSecond float64, period time.Duration, done bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if len(p.starts) <= askRounds {
 		return 0, 0, false
 	}
+
 	var sum int64
 	for _, n := range p.bytes[:askRounds] {
 		sum += n
@@ -124,44 +146,55 @@ func (p *meteredProber) rate() (perSecond float64, period time.Duration, done bo
 	return float64(sum) / took.Seconds(), took / askRounds, true
 }
 
-// measureAskingScreen observes the cluster for some rounds. Meanwhile it keeps choosing another broker for
-// the inspector, and measures how long the screen waits for that.
-func measureAskingScreen(b *testing.B, addr string) {
+// measureDashboardPolling observes the cluster for askRounds rounds of queries. Meanwhile it inspects
+// one broker after another, to measure whether the dashboard stays responsive.
+func measureDashboardPolling(b *testing.B, addr string) {
 	conn, err := source.Connect(b.Context(), zkwatch.Options{Servers: addr, Gate: zkwatch.ReadOnly()})
 	if err != nil {
 		b.Fatal(err)
 	}
 	defer conn.Close()
+
 	prober := &meteredProber{Prober: probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}}}
-	opt := app.ObserveOptions{Conn: conn, Source: addr, Poller: analysis.NewPoller(prober, brokerPollInterval, true)}
-	err = app.Observe(b.Context(), opt, func(s app.Screen) error {
-		for f := range s.Frames {
-			if f.Attention != nil && f.Attention.Brokers != nil {
+	poller := analysis.NewPoller(prober, brokerPollInterval, true)
+	options := app.ObserveOptions{Conn: conn, Source: addr, Poller: poller}
+	var slowest time.Duration
+	err = app.Observe(b.Context(), options, func(screen app.Screen) error {
+		// Wait for the brokers' first responses.
+		for frame := range screen.Frames {
+			if frame.Attention != nil && frame.Attention.Brokers != nil {
 				break
 			}
 		}
-		var slowest time.Duration
 		for i := int32(0); ; i++ {
-			if rate, period, done := prober.rate(); done {
-				b.Logf("the screen asks every %v: %.0f bytes a second for each broker (aim %d); the slowest answer to a key took %v",
-					period.Round(time.Millisecond), rate, askMaxTraffic, slowest.Round(time.Millisecond))
-				if rate >= askMaxTraffic {
-					b.Error("that is too much traffic")
-				}
+			if _, _, done := prober.rate(); done {
 				return nil
 			}
-			began, subject := time.Now(), model.Subject{Kind: model.BrokerSubject, Broker: i%askBrokers + 1}
-			s.Do(model.Inspect{Subject: subject})
-			for f := range s.Frames {
-				if f.Inspection != nil && f.Inspection.Subject == subject {
-					break
-				}
-			}
-			slowest = max(slowest, time.Since(began))
+			slowest = max(slowest, timeInspection(screen, i%askBrokers+1))
 			time.Sleep(100 * time.Millisecond)
 		}
 	})
 	if err != nil {
 		b.Fatal(err)
 	}
+
+	rate, period, _ := prober.rate()
+	b.Logf("the screen asks every %v: %.0f bytes a second for each broker (aim %d); the slowest answer to a key took %v",
+		period.Round(time.Millisecond), rate, askMaxTraffic, slowest.Round(time.Millisecond))
+	if rate >= askMaxTraffic {
+		b.Errorf("got %.0f bytes a second for a broker, want fewer than %d", rate, askMaxTraffic)
+	}
+}
+
+// timeInspection returns how long the dashboard takes to show a broker in its inspector.
+func timeInspection(screen app.Screen, brokerID int32) time.Duration {
+	start := time.Now()
+	subject := model.Subject{Kind: model.BrokerSubject, Broker: brokerID}
+	screen.Do(model.Inspect{Subject: subject})
+	for frame := range screen.Frames {
+		if frame.Inspection != nil && frame.Inspection.Subject == subject {
+			break
+		}
+	}
+	return time.Since(start)
 }

@@ -5,9 +5,7 @@ package cli
 import (
 	"bytes"
 	"encoding/binary"
-	"io"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -19,91 +17,75 @@ import (
 	"kstate/model"
 )
 
-// writeSettledTree writes a cluster of 30 brokers whose controller has dealt with the death of broker 2, and returns
-// the file's name.
-func writeSettledTree(t testing.TB, topics, partitions int) string {
-	const brokers, dead = 30, 2
-	f := &state.File{Config: state.DefaultConfig()}
-	znodes := clitest.ClusterWith(brokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
-		at := int32(topic + partition)
-		return []int32{at%brokers + 1, (at+1)%brokers + 1, (at+2)%brokers + 1}, 0
-	})
-	for i, z := range append(znodes, server.Znode{Path: model.ControllerPath, Data: clitest.RoleHolder()}) {
-		switch model.ParsePath(z.Path).Kind {
-		case model.TopicZnode:
-			a, _, _ := model.DecodeTopic(z.Path, z.Data)
-			binary.BigEndian.PutUint64(a.ID[:], uint64(i))
-			z.Data = model.EncodeTopic(a)
-		case model.PartitionStateZnode:
-			l, _, _ := model.DecodePartitionState(z.Path, z.Data)
-			l.ISR = model.Without(l.ISR, []int32{dead})
-			l.Leader = l.ISR[0]
-			z.Data = model.EncodePartitionState(l)
-		}
-		if z.Path != model.BrokerIDPath(dead) {
-			f.Znodes = append(f.Znodes, state.Znode{Path: z.Path, Data: z.Data, Ephemeral: z.Path == model.ControllerPath || strings.HasPrefix(z.Path, model.BrokerIDsPath+"/")})
-		}
-	}
-	name := filepath.Join(t.TempDir(), "tree.json")
-	if err := writeFile(name, func(w io.Writer) error { return state.Write(w, f) }); err != nil {
-		t.Fatal(err)
-	}
-	return name
-}
+// Some commands predict a result by running a controller on a copy of the cluster. This file measures
+// what that costs.
 
-// simulatingCommands are the commands that run a controller on a copy.
 var simulatingCommands = []struct {
-	name, line, says string
-	objects, bytes   int // that it may allocate for each partition, besides what kstate check does
-}{
-	{"if-down", "check --if-down 7", "safe to stop", 12, 1600},
-	{"preview", "elect preview --all", "cannot change", 22, 4500},
-	{"preview-topic", "elect preview --topic orders-of-the-day-0000", "cannot change", 3, 500},
-	{"failover", "failover", "a new controller would start", 16, 2400},
-}
+	name, line string
+	wantStdout string
 
-func mustRunOnTree(t testing.TB, file, line, says string) {
-	t.Helper()
-	if o := clitest.Kstate(t, append(strings.Fields(line), "--tree", file)...); !strings.Contains(o.Out, says) {
-		t.Fatalf("%s: %+v", line, o)
-	}
+	// The allocation budget for each partition, in addition to what kstate check needs.
+	maxObjects, maxBytes int
+}{
+	{name: "if-down", line: "check --if-down 7", maxObjects: 12, maxBytes: 1600, wantStdout: "safe to stop"},
+	{name: "preview", line: "elect preview --all", maxObjects: 22, maxBytes: 4500, wantStdout: "cannot change"},
+	{
+		name: "preview-topic", line: "elect preview --topic orders-of-the-day-0000", maxObjects: 3, maxBytes: 500,
+		wantStdout: "cannot change",
+	},
+	{
+		name: "failover", line: "failover", maxObjects: 16, maxBytes: 2400,
+		wantStdout: "a new controller would start",
+	},
 }
 
 func TestSimulatingCommandsStayWithinAllocationBudget(t *testing.T) {
-	const topics, partitions = 30, 30 * scalePartitions
-	file := writeSettledTree(t, topics, scalePartitions)
-	readObjects, readBytes := cost.Allocations(func() { mustRunOnTree(t, file, "check", "is down") })
-	for _, c := range simulatingCommands {
-		objects, bytes := cost.Allocations(func() { mustRunOnTree(t, file, c.line, c.says) })
-		if objects, bytes = (objects-readObjects)/partitions, (bytes-readBytes)/partitions; objects > c.objects || bytes > c.bytes {
-			t.Errorf("%s: %d objects and %d bytes for each partition", c.line, objects, bytes)
+	const topics = 30
+	const partitions = topics * scalePartitions
+	tree := writeSettledTree(t, topics, scalePartitions)
+	baseObjects, baseBytes := cost.Allocations(func() { mustRunOnTree(t, tree, "check", "is down") })
+
+	for _, command := range simulatingCommands {
+		objects, size := cost.Allocations(func() { mustRunOnTree(t, tree, command.line, command.wantStdout) })
+
+		if got := (objects - baseObjects) / partitions; got > command.maxObjects {
+			t.Errorf("%s: got %d objects per partition, want at most %d", command.line, got, command.maxObjects)
+		}
+		if got := (size - baseBytes) / partitions; got > command.maxBytes {
+			t.Errorf("%s: got %d bytes per partition, want at most %d", command.line, got, command.maxBytes)
 		}
 	}
 }
 
-// BenchmarkCopies has 100,000 partitions. Reading them from the file costs what kstate state does.
+// BenchmarkCopies runs the simulating commands on 100,000 partitions. Its "state" case shows the cost
+// of reading the file. It also measures the preview of a broker's stop, whose cost grows with that
+// broker's replicas.
 func BenchmarkCopies(b *testing.B) {
-	measure := func(name, file, line, says string) {
+	measure := func(name, tree, line, wantStdout string) {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()
 			began := cpuTime()
 			for b.Loop() {
-				mustRunOnTree(b, file, line, says)
+				mustRunOnTree(b, tree, line, wantStdout)
 			}
 			b.ReportMetric((cpuTime()-began).Seconds()/float64(b.N), "cpu-s/op")
 		})
 	}
+
 	file := writeSettledTree(b, scaleTopics, scalePartitions)
 	measure("state", file, "state", "partitions")
 	measure("audit", file, "audit", "start broker 2")
-	for _, c := range simulatingCommands {
-		measure(c.name, file, c.line, c.says)
+	for _, command := range simulatingCommands {
+		measure(command.name, file, command.line, command.wantStdout)
 	}
 	measureStopPreviews(b, file)
-	measure("audit-small-topics", writeSettledTree(b, scaleTopics*scalePartitions/2, 2), "audit", "start broker 2")
+
+	smallTopicsFile := writeSettledTree(b, smallTopics, smallPartitions)
+	measure("audit-small-topics", smallTopicsFile, "audit", "start broker 2")
 }
 
-// measureStopPreviews measures the dashboard's what-if for broker 1, which is the controller, and so costs the most.
+// measureStopPreviews measures the dashboard's preview of stopping broker 1. That broker is the
+// controller, so it costs the most.
 func measureStopPreviews(b *testing.B, file string) {
 	data, err := os.ReadFile(file)
 	if err != nil {
@@ -116,15 +98,50 @@ func measureStopPreviews(b *testing.B, file string) {
 	var monitor audit.Monitor
 	frame := &model.Frame{Mode: model.ObserveMode}
 	monitor.Check(snap, frame)
+
 	scope := model.Scope{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 1}}
-	for _, s := range []model.Strategy{model.OfflineStrategy, model.ControlledShutdownStrategy} {
-		b.Run("what-if-"+s.String(), func(b *testing.B) {
+	for _, strategy := range []model.Strategy{model.OfflineStrategy, model.ControlledShutdownStrategy} {
+		request := model.PreviewElection{Strategy: strategy, Scope: scope, Stops: true}
+		b.Run("what-if-"+strategy.String(), func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
-				if p := monitor.Fork().PreviewStop(model.PreviewElection{Strategy: s, Scope: scope, Stops: true}, frame); p.Total == 0 {
-					b.Fatalf("no results: %+v", p.Stop)
+				preview := monitor.Fork().PreviewStop(request, frame)
+				if preview.Total == 0 {
+					b.Fatalf("got an empty preview: %+v", preview.Stop)
 				}
 			}
 		})
+	}
+}
+
+// writeSettledTree writes a cluster of 30 brokers whose controller has already handled the death of
+// broker 2, and returns the file's path.
+func writeSettledTree(t testing.TB, topics, partitions int) string {
+	const brokers, dead = 30, 2
+	znodes := clitest.ClusterWith(brokers, topics, partitions, func(topic, partition int) ([]int32, int32) {
+		return threeConsecutiveBrokers(int32(topic+partition), brokers), 0 // removeFromISRs sets the leader
+	})
+	removeFromISRs(znodes, []int32{dead})
+
+	// Give each topic its own ID.
+	for i, z := range znodes {
+		if model.ParsePath(z.Path).Kind == model.TopicZnode {
+			topic, _, _ := model.DecodeTopic(z.Path, z.Data)
+			binary.BigEndian.PutUint64(topic.ID[:], uint64(i))
+			znodes[i].Data = model.EncodeTopic(topic)
+		}
+	}
+
+	znodes = append(znodes, server.Znode{Path: model.ControllerPath, Data: clitest.RoleHolder()})
+	return writeTree(t, treeOf(withoutBroker(znodes, dead)))
+}
+
+// mustRunOnTree runs a command, and checks its output so that a failure isn't measured by mistake.
+func mustRunOnTree(t testing.TB, tree, line, wantStdout string) {
+	t.Helper()
+	got := runKstate(t, line+" --tree", tree)
+	if !strings.Contains(got.stdout, wantStdout) {
+		got.errorf("want %q in stdout", wantStdout)
+		t.FailNow()
 	}
 }
