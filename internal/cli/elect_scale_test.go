@@ -5,19 +5,15 @@ package cli
 import (
 	"bufio"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/lab"
-	"kstate/internal/lab/broker"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
@@ -25,49 +21,80 @@ import (
 	"kstate/model"
 )
 
-// The sweep has 50,000 partitions, whose election in one znode would have 2 MB.
+// If kstate is killed between two batches of an election, running it again elects the rest. With
+// KSTATE_SWEEP=1 there are 50,000 partitions, whose election would take 2 MB in a single znode.
 func TestLargeElectionResumesAfterKill(t *testing.T) {
 	t.Parallel()
-	topics, perTopic := rounds.Of(2, 500), rounds.Of(10, 100)
+	topics := rounds.Of(2, 500)
+	perTopic := rounds.Of(10, 100)
 	total := topics * perTopic
-	d := labtest.Start(t, lab.Options{Brokers: 2, Znodes: ledBySecondReplicas(topics, perTopic), SessionTimeout: 20 * time.Minute, TickTime: time.Minute,
-		Setup: func(_ int32, s *broker.Settings) { s.ReplicaLagTime = time.Hour }})
-	d.Online(total, 2*total)
-	c := clitest.NewChanger(t, d.Cluster().Addr())
+
+	// Broker 2 leads every partition, although broker 1 is preferred.
+	options := patientLabOptions(2)
+	options.Znodes = clitest.ClusterWith(2, topics, perTopic, func(int, int) (replicas []int32, leader int32) {
+		return []int32{1, 2}, 2
+	})
+	cluster := labtest.Start(t, options)
+	cluster.Online(total, 2*total)
+	changer := clitest.NewChanger(t, cluster.Cluster().Addr())
 	line := fmt.Sprintf("elect run --strategy preferred --all --batch-size %d", rounds.Of(2, 1000))
 
+	args := append(strings.Fields(line), "--pause", "1s", "--yes", "--zookeeper", changer.Addr, "--audit-log", changer.Log)
+	runAndKillAt(t, fmt.Sprintf(" %d of %d batches", rounds.Of(0, 20), rounds.Of(10, 50)), args)
+
+	start := time.Now()
+	resumed := changer.JSON(exitOK, line+" --pause 0")
+	t.Logf("after the kill: %s in %v", resumed.Outcome.Text, time.Since(start).Round(100*time.Millisecond))
+
+	if got := len(resumed.Elections); got == 0 || got == total {
+		t.Errorf("the second run elected %d of %d partitions, want some but not all", got, total)
+	}
+	cluster.Await("broker 1 leads every partition", func(f *model.Frame) bool { return f.View.Leads(1) == total })
+}
+
+// runAndKillAt runs kstate in its own process, and kills it as soon as it prints phrase.
+func runAndKillAt(t *testing.T, phrase string, args []string) {
 	self, _ := os.Executable()
-	first := exec.Command(self, append(strings.Fields(line), "--pause", "1s", "--yes", "--zookeeper", c.Addr, "--audit-log", c.Log)...)
-	first.Env = append(os.Environ(), clitest.AsCommand+"=1")
-	out, _ := first.StdoutPipe()
-	if err := first.Start(); err != nil {
+	cmd := exec.Command(self, args...)
+	cmd.Env = append(os.Environ(), clitest.AsCommand+"=1")
+	stdout, _ := cmd.StdoutPipe()
+	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	killAt := fmt.Sprintf(" %d of %d batches", rounds.Of(0, 20), rounds.Of(10, 50))
-	for lines := bufio.NewScanner(out); lines.Scan() && !strings.Contains(lines.Text(), killAt); {
-	}
-	_ = first.Process.Kill()
-	_ = first.Wait()
 
-	began := time.Now()
-	r := c.JSON(exitOK, line+" --pause 0")
-	t.Logf("after the kill: %s in %v", r.Outcome.Text, time.Since(began).Round(100*time.Millisecond))
-	if n := len(r.Elections); n == 0 || n == total {
-		t.Errorf("the second run has elected %d of %d", n, total)
+	lines := bufio.NewScanner(stdout)
+	for lines.Scan() {
+		if strings.Contains(lines.Text(), phrase) {
+			break
+		}
 	}
-	d.Await("broker 1 leads all", func(f *model.Frame) bool { return f.View.Leads(1) == total })
+	_ = cmd.Process.Kill()
+	_ = cmd.Wait()
 }
 
-// ledBySecondReplicas has partitions on the brokers 1 and 2, and broker 2 leads all.
-func ledBySecondReplicas(topics, perTopic int) []server.Znode {
-	return clitest.ClusterWith(2, topics, perTopic, func(int, int) (replicas []int32, leader int32) { return []int32{1, 2}, 2 })
-}
-
-// Planning a balance should take at most twice as long as an audit. The lowest id of each partition leads it, so
-// that many leaders must change.
+// BenchmarkBalance compares planning a leader balance with an audit. It should take at most twice as long.
 func BenchmarkBalance(b *testing.B) {
-	type spent struct{ wall, cpu time.Duration }
-	r, f := rand.New(rand.NewPCG(1, 1)), &state.File{Config: state.DefaultConfig()}
+	tree := unbalancedTree()
+	sources := map[string]string{"--tree": writeTree(b, tree), "--zookeeper": clitest.Serve(b, tree)}
+	for flag, value := range sources {
+		b.Run(flag, func(b *testing.B) {
+			var audit, balance commandTimer
+			for b.Loop() {
+				audit.run(b, "audit "+flag, value, "uneven")
+				balance.run(b, "elect balance --dry-run "+flag, value, "No data will be copied")
+			}
+
+			b.ReportMetric(float64(balance.wall)/float64(audit.wall), "times(aim:2)")
+			b.ReportMetric(audit.cpu.Seconds()/float64(b.N), "cpu-s/audit")
+			b.ReportMetric(balance.cpu.Seconds()/float64(b.N), "cpu-s/balance")
+		})
+	}
+}
+
+// unbalancedTree returns a large cluster with random replicas. The lowest broker ID leads each
+// partition, so many leaders must change.
+func unbalancedTree() *state.File {
+	r := rand.New(rand.NewPCG(1, 1))
 	znodes := clitest.ClusterWith(askBrokers, scaleTopics, scalePartitions, func(int, int) (replicas []int32, leader int32) {
 		for _, i := range r.Perm(askBrokers)[:3] {
 			replicas = append(replicas, int32(i+1))
@@ -75,30 +102,16 @@ func BenchmarkBalance(b *testing.B) {
 		slices.Sort(replicas)
 		return replicas, replicas[0]
 	})
-	for _, z := range append(znodes, server.Znode{Path: model.ControllerPath, Data: clitest.RoleHolder()}) {
-		f.Znodes = append(f.Znodes, state.Znode{Path: z.Path, Data: z.Data, Ephemeral: z.Path == model.ControllerPath || strings.HasPrefix(z.Path, model.BrokerIDsPath+"/")})
-	}
-	file := filepath.Join(b.TempDir(), "tree.json")
-	if err := writeFile(file, func(w io.Writer) error { return state.Write(w, f) }); err != nil {
-		b.Fatal(err)
-	}
-	for source, name := range map[string]string{"--tree": file, "--zookeeper": clitest.Serve(b, f)} {
-		measure := func(sum *spent, says string, args ...string) {
-			began, cpu := time.Now(), cpuTime()
-			if o := clitest.Kstate(b, append(args, source, name)...); o.Code != exitOK || !strings.Contains(o.Out, says) {
-				b.Fatalf("%+v", o)
-			}
-			sum.wall, sum.cpu = sum.wall+time.Since(began), sum.cpu+cpuTime()-cpu
-		}
-		b.Run(source, func(b *testing.B) {
-			var audit, balance spent
-			for b.Loop() {
-				measure(&audit, "uneven", "audit")
-				measure(&balance, "No data will be copied", "elect", "balance", "--dry-run")
-			}
-			b.ReportMetric(float64(balance.wall)/float64(audit.wall), "times(aim:2)")
-			b.ReportMetric(audit.cpu.Seconds()/float64(b.N), "cpu-s/audit")
-			b.ReportMetric(balance.cpu.Seconds()/float64(b.N), "cpu-s/balance")
-		})
-	}
+	return treeOf(append(znodes, server.Znode{Path: model.ControllerPath, Data: clitest.RoleHolder()}))
+}
+
+// A commandTimer adds up the time that commands take.
+type commandTimer struct{ wall, cpu time.Duration }
+
+func (c *commandTimer) run(b *testing.B, line, lastArg, wantStdout string) {
+	start := time.Now()
+	cpuBefore := cpuTime()
+	runKstate(b, line, lastArg).wantExit(exitOK).wantInStdout(wantStdout)
+	c.wall += time.Since(start)
+	c.cpu += cpuTime() - cpuBefore
 }

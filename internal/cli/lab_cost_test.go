@@ -8,9 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
-	"path/filepath"
 	"runtime/pprof"
 	"strconv"
 	"strings"
@@ -24,21 +22,32 @@ import (
 	"kstate/internal/lab/broker"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/cost"
+	"kstate/internal/zk/server"
 	"kstate/model"
-	"kstate/ui"
 )
 
-// The sizes and aims of the default lab and of a large one.
+// These benchmarks measure how fast a lab, a simulated cluster, starts. Each lab runs in a child
+// process (see child_process_test.go).
+
+// The size of the large lab.
 const (
-	labFirstFrame   = 300 * time.Millisecond
-	labBrokers      = 20
-	labTopics       = 100
-	labPartitions   = 100 // per topic
-	labReplicas     = 3   // per partition
-	labWhole        = 2 * time.Second
-	labPeakMB       = 300
-	labBegan        = "KSTATE_TEST_COST_BEGAN" // environment variable: when the process was started, in Unix nanoseconds
-	labProfile      = "KSTATE_COST_PROFILE"    // environment variable: file for a CPU profile of the large lab
+	labBrokers    = 20
+	labTopics     = 100
+	labPartitions = 100 // per topic
+	labReplicas   = 3   // per partition
+)
+
+// The targets, which are only logged.
+const (
+	firstFrameTarget  = 300 * time.Millisecond
+	largeLabTarget    = 2 * time.Second
+	labMemoryTargetMB = 300
+)
+
+const (
+	labStartEnv   = "KSTATE_TEST_COST_BEGAN" // when the child was started, in Unix nanoseconds
+	labProfileEnv = "KSTATE_COST_PROFILE"    // an optional file for the child's CPU profile
+
 	labStartTimeout = 2 * time.Minute
 )
 
@@ -51,101 +60,114 @@ type labCost struct {
 	PeakMB       int
 }
 
-// The first frame of the default lab must come at once.
+// BenchmarkFirstFrameOfTheLab measures how soon the default lab appears on the screen.
 func BenchmarkFirstFrameOfTheLab(b *testing.B) {
 	var best labCost
 	for b.Loop() {
-		best = bestOf(3, func(c labCost) int64 { return c.ScreenMillis }, func() labCost { return runLabChild(b, "lab 160 50") })
+		best = fastestLabRun(b, "lab 160 50", 3, func(c labCost) int64 { return c.ScreenMillis })
 	}
-	b.Logf("first frame of the lab after %d ms (aim %v), %d ms of CPU, peak %d MB", best.ScreenMillis, labFirstFrame, best.CPUMillis, best.PeakMB)
+	b.Logf("first frame of the lab after %d ms (aim %v), %d ms of CPU, peak %d MB",
+		best.ScreenMillis, firstFrameTarget, best.CPUMillis, best.PeakMB)
 }
 
-// Starts 20 brokers with 10,000 partitions, and measures until all are online and every
-// broker has handled its requests. It runs once with state znodes, like a copy of a live
-// cluster, and once without, so that the controller must create them.
+// BenchmarkLargeLab measures until 10,000 partitions are online and every broker has handled its requests.
 func BenchmarkLargeLab(b *testing.B) {
-	for _, states := range []bool{true, false} {
-		b.Run(map[bool]string{true: "with states", false: "without states"}[states], func(b *testing.B) {
-			file := filepath.Join(b.TempDir(), "tree.json")
-			if err := writeFile(file, func(w io.Writer) error { return state.Write(w, largeLab(states)) }); err != nil {
-				b.Fatal(err)
-			}
-			var c labCost
+	tests := []struct {
+		name       string
+		withStates bool
+	}{
+		{"with states", true},     // like a copy of a live cluster
+		{"without states", false}, // the controller must create the state znodes
+	}
+	for _, tt := range tests {
+		b.Run(tt.name, func(b *testing.B) {
+			tree := writeTree(b, largeLabTree(tt.withStates))
+			var best labCost
 			for b.Loop() {
-				c = bestOf(2, func(c labCost) int64 { return c.WholeMillis }, func() labCost { return runLabChild(b, "lab 0 0 "+file) })
+				best = fastestLabRun(b, "lab 0 0 "+tree, 2, func(c labCost) int64 { return c.WholeMillis })
 			}
-			b.Logf("a lab of %d brokers and %d partitions: online after %d ms, told after %d ms (aim %v), %d ms of CPU, peak %d MB (aim %d)", labBrokers,
-				labTopics*labPartitions, c.OnlineMillis, c.WholeMillis, labWhole, c.CPUMillis, c.PeakMB, labPeakMB)
+			logLargeLabCost(b, "a lab", best)
 		})
 	}
 }
 
-// bestOf returns the best of several runs, because other programs may disturb some. The
-// first run also has to load the program from the disk.
-func bestOf(n int, figure func(labCost) int64, run func() labCost) labCost {
-	best := run()
-	for range n - 1 {
-		if c := run(); figure(c) < figure(best) {
-			best = c
+// BenchmarkLargeFork is like BenchmarkLargeLab, but copies the cluster from a ZooKeeper server.
+func BenchmarkLargeFork(b *testing.B) {
+	addr := clitest.Serve(b, largeLabTree(true))
+	var result labCost
+	for b.Loop() {
+		result = runLabChild(b, "lab 0 0 fork:"+addr)
+	}
+	logLargeLabCost(b, "a copy", result)
+}
+
+func logLargeLabCost(b *testing.B, name string, c labCost) {
+	b.Logf("%s of %d brokers and %d partitions: online after %d ms, served after %d ms (aim %v)",
+		name, labBrokers, labTopics*labPartitions, c.OnlineMillis, c.WholeMillis, largeLabTarget)
+	b.Logf("%d ms of CPU, peak %d MB (aim %d)", c.CPUMillis, c.PeakMB, labMemoryTargetMB)
+}
+
+// fastestLabRun returns the best of several runs, because other programs may disturb some. The first
+// run also has to load the program from disk.
+func fastestLabRun(b *testing.B, job string, runs int, millis func(labCost) int64) labCost {
+	best := runLabChild(b, job)
+	for range runs - 1 {
+		if result := runLabChild(b, job); millis(result) < millis(best) {
+			best = result
 		}
 	}
 	return best
 }
 
-// Copies the same cluster from a ZooKeeper.
-func BenchmarkLargeFork(b *testing.B) {
-	addr := clitest.Serve(b, largeLab(true))
-	var c labCost
-	for b.Loop() {
-		c = runLabChild(b, "lab 0 0 fork:"+addr)
-	}
-	b.Logf("a copy of %d brokers and %d partitions: online after %d ms, told after %d ms, %d ms of CPU, peak %d MB (aim %d)", labBrokers,
-		labTopics*labPartitions, c.OnlineMillis, c.WholeMillis, c.CPUMillis, c.PeakMB, labPeakMB)
-}
-
-func runLabChild(t testing.TB, role string) (c labCost) {
+func runLabChild(t testing.TB, job string) labCost {
 	t.Helper()
-	t.Setenv(labBegan, strconv.FormatInt(time.Now().UnixNano(), 10))
-	runChild(t, role, &c)
-	return c
+	t.Setenv(labStartEnv, strconv.FormatInt(time.Now().UnixNano(), 10))
+	var result labCost
+	runChild(t, job, &result)
+	return result
 }
 
-// largeLab is the tree of the large lab.
-func largeLab(states bool) *state.File {
-	f := &state.File{Config: state.DefaultConfig()}
-	put := func(path string, data []byte) { f.Znodes = append(f.Znodes, state.Znode{Path: path, Data: data}) }
+// largeLabTree returns the large lab's cluster, with or without the partitions' state znodes.
+func largeLabTree(withStates bool) *state.File {
+	tree := &state.File{Config: state.DefaultConfig()}
+	put := func(path string, data []byte) { tree.Znodes = append(tree.Znodes, state.Znode{Path: path, Data: data}) }
 	for id := int32(1); id <= labBrokers; id++ {
 		put(model.BrokerIDPath(id), clitest.Registration(id))
 	}
 	put(model.ControllerEpochPath, []byte("1"))
+
 	for i := range int32(labTopics) {
 		topic := fmt.Sprintf("orders-of-the-day-%04d", i)
-		var a model.TopicAssignment
+		var assignment model.TopicAssignment
 		for n := range int32(labPartitions) {
-			var replicas []int32
-			for r := range int32(labReplicas) {
-				replicas = append(replicas, (n+i+r)%labBrokers+1)
-			}
-			a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas}})
-			if states {
-				put(model.TopicPartitionStatePath(model.TP(topic, n)), model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
-					LeaderAndIsr: model.LeaderAndIsr{Leader: replicas[0], LeaderEpoch: 3, ISR: replicas}, ControllerEpoch: 1}))
+			replicas := threeConsecutiveBrokers(n+i, labBrokers)
+			assignment.Partitions = append(assignment.Partitions, model.PartitionAssignment{
+				Partition:         n,
+				ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
+			})
+			if withStates {
+				leadership := model.LeaderIsrAndControllerEpoch{
+					LeaderAndIsr:    model.LeaderAndIsr{Leader: replicas[0], LeaderEpoch: 3, ISR: replicas},
+					ControllerEpoch: 1,
+				}
+				put(model.TopicPartitionStatePath(model.TP(topic, n)), model.EncodePartitionState(leadership))
 			}
 		}
-		put(model.TopicPath(topic), model.EncodeTopic(a))
+		put(model.TopicPath(topic), model.EncodeTopic(assignment))
 	}
-	return f
+	return tree
 }
 
-// labChild starts a lab like the command does, and measures. With a screen size, it waits
-// for the first screen, otherwise until all partitions are served.
-func labChild(w, h int, file string) error {
-	nanos, err := strconv.ParseInt(os.Getenv(labBegan), 10, 64)
+// labChild starts a lab as the command does, and prints a labCost. With a screen size, it starts the
+// default lab and waits for the first frame. Otherwise it loads source and waits until that is served.
+func labChild(width, height int, source string) error {
+	nanos, err := strconv.ParseInt(os.Getenv(labStartEnv), 10, 64)
 	if err != nil {
-		return fmt.Errorf("%s: %w", labBegan, err)
+		return fmt.Errorf("%s: %w", labStartEnv, err)
 	}
-	began := time.Unix(0, nanos)
-	if name := os.Getenv(labProfile); name != "" {
+	start := time.Unix(0, nanos)
+
+	if name := os.Getenv(labProfileEnv); name != "" {
 		out, err := os.Create(name)
 		if err != nil {
 			return err
@@ -155,75 +177,99 @@ func labChild(w, h int, file string) error {
 		}
 		defer pprof.StopCPUProfile()
 	}
-	opt := lab.Options{Brokers: 3, TickTime: 2 * time.Second}
-	if w == 0 {
-		inv := &invocation{ctx: context.Background(), command: labCommand(), console: console{err: os.Stderr}}
-		if addr, ok := strings.CutPrefix(file, "fork:"); ok {
-			inv.flagValues = map[string][]string{"fork": {addr}, "read-rate": {"0"}}
-			opt.Znodes, _, err = forkCluster(inv)
-		} else {
-			inv.flagValues = map[string][]string{"tree": {file}}
-			var f *state.Snapshot
-			if f, err = loadTree(inv); err == nil {
-				opt.Znodes = app.LabZnodes(f)
-			}
-		}
+
+	options := lab.Options{Brokers: 3, TickTime: 2 * time.Second}
+	if width == 0 {
+		options.Znodes, err = loadLabSource(source)
 		if err != nil {
 			return err
 		}
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), labStartTimeout)
 	defer cancel()
-	l, err := app.StartLab(ctx, app.LabOptions{Cluster: opt})
+	running, err := app.StartLab(ctx, app.LabOptions{Cluster: options})
 	if err != nil {
 		return err
 	}
-	session := l.Session()
-	var c labCost
-	since := func() int64 { return time.Since(began).Milliseconds() }
-	if w > 0 {
-		seen := make(chan struct{})
-		terminal := &labTerminal{seen: sync.OnceFunc(func() { c.ScreenMillis = since(); close(seen) })}
-		never, _ := io.Pipe()
-		go ui.Run(ctx, ui.Options{Frames: session.Frames(), Do: session.Do, In: never, Out: terminal, Width: w, Height: h, Zone: time.UTC})
-		select {
-		case <-seen:
-		case <-ctx.Done():
-			return errors.New("no screen of the lab")
-		}
+
+	var result labCost
+	if width > 0 {
+		result, err = waitForFirstFrame(ctx, running, start, width, height)
 	} else {
-		for c.OnlineMillis == 0 {
-			select {
-			case f := <-session.Frames():
-				if f.View.PartitionCounts[model.OnlinePartition] == labTopics*labPartitions {
-					c.OnlineMillis = since()
-				}
-			case <-ctx.Done():
-				return errors.New("the partitions do not come online")
-			}
-		}
-		go func() {
-			for range session.Frames() { // drop the other frames
-			}
-		}()
-		for id := int32(1); id <= labBrokers; id++ {
-			for !servesAllReplicas(l.Cluster().Cluster().Broker(id)) {
-				if ctx.Err() != nil {
-					return fmt.Errorf("broker %d was not told of all", id)
-				}
-				time.Sleep(5 * time.Millisecond)
-			}
-		}
-		c.WholeMillis = since()
+		result, err = waitUntilServed(ctx, running, start)
 	}
-	c.CPUMillis = cpuTime().Milliseconds()
-	if c.PeakMB, err = cost.Peak(os.Getpid()); err != nil {
+	if err != nil {
 		return err
 	}
-	if err := l.Close(); err != nil {
+
+	result.CPUMillis = cpuTime().Milliseconds()
+	result.PeakMB, err = cost.Peak(os.Getpid())
+	if err != nil {
 		return err
 	}
-	return json.NewEncoder(os.Stdout).Encode(c)
+	if err := running.Close(); err != nil {
+		return err
+	}
+	return json.NewEncoder(os.Stdout).Encode(result)
+}
+
+// loadLabSource returns the znodes of source, which is a tree file or "fork:ADDRESS".
+func loadLabSource(source string) ([]server.Znode, error) {
+	inv := &invocation{ctx: context.Background(), command: labCommand(), console: console{err: os.Stderr}}
+	if addr, ok := strings.CutPrefix(source, "fork:"); ok {
+		inv.flagValues = map[string][]string{"fork": {addr}, "read-rate": {"0"}}
+		znodes, _, err := forkCluster(inv)
+		return znodes, err
+	}
+
+	inv.flagValues = map[string][]string{"tree": {source}}
+	snap, err := loadTree(inv)
+	if err != nil {
+		return nil, err
+	}
+	return app.LabZnodes(snap), nil
+}
+
+func waitForFirstFrame(ctx context.Context, running *app.Lab, start time.Time, width, height int) (labCost, error) {
+	drawn := make(chan time.Duration, 1)
+	terminal := &labTerminal{onLabDrawn: sync.OnceFunc(func() { drawn <- time.Since(start) })}
+	session := running.Session()
+	go drawDashboard(ctx, app.Screen{Frames: session.Frames(), Do: session.Do}, terminal, width, height)
+
+	select {
+	case elapsed := <-drawn:
+		return labCost{ScreenMillis: elapsed.Milliseconds()}, nil
+	case <-ctx.Done():
+		return labCost{}, errors.New("timed out waiting for the first frame")
+	}
+}
+
+// waitUntilServed waits until all partitions are online, and then until the brokers know it.
+func waitUntilServed(ctx context.Context, running *app.Lab, start time.Time) (labCost, error) {
+	var result labCost
+	frames := running.Session().Frames()
+	for result.OnlineMillis == 0 {
+		select {
+		case frame := <-frames:
+			if frame.View.PartitionCounts[model.OnlinePartition] == labTopics*labPartitions {
+				result.OnlineMillis = time.Since(start).Milliseconds()
+			}
+		case <-ctx.Done():
+			return result, errors.New("timed out waiting for the partitions to come online")
+		}
+	}
+	go discardFrames(frames)
+
+	for id := int32(1); id <= labBrokers; id++ {
+		for !servesAllReplicas(running.Cluster().Cluster().Broker(id)) {
+			if ctx.Err() != nil {
+				return result, fmt.Errorf("timed out waiting for broker %d to serve its replicas", id)
+			}
+			time.Sleep(5 * time.Millisecond)
+		}
+	}
+	result.WholeMillis = time.Since(start).Milliseconds()
+	return result, nil
 }
 
 // servesAllReplicas reports whether a broker leads or follows all of its replicas.
@@ -237,12 +283,12 @@ func servesAllReplicas(b *broker.Broker) bool {
 	return len(s.Hosted) == labTopics*labPartitions*labReplicas/labBrokers
 }
 
-// labTerminal notices when the lab's screen has been drawn, by its status line.
-type labTerminal struct{ seen func() }
+// A labTerminal calls onLabDrawn whenever the lab's status line is drawn.
+type labTerminal struct{ onLabDrawn func() }
 
 func (l *labTerminal) Write(b []byte) (int, error) {
 	if bytes.Contains(b, []byte("LAB")) && bytes.Contains(b, []byte("Partitions")) {
-		l.seen()
+		l.onLabDrawn()
 	}
 	return len(b), nil
 }
