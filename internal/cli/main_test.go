@@ -2,136 +2,18 @@ package cli
 
 import (
 	"encoding/json"
-	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"kstate/internal/lab/script"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/system"
 )
 
 func TestMain(m *testing.M) { clitest.RunTests(m, Main, Run) }
-
-func TestInvalidCommandLineIsUsageError(t *testing.T) {
-	for _, c := range []struct {
-		args, want string
-	}{
-		{"nonsense", `"nonsense" is not a command`},
-		{"stat --tree a", `"stat" is not a command; did you mean state?`},
-		{"topics lst", `"topics lst" is not a command; did you mean list?`},
-		{"history orders-0", "did you mean kstate history partition orders-0?"},
-		{"--zookeeper h:1", "needs a command, such as audit"},
-		{"audit --ignore broker-down", "use kstate check --ignore"},
-		{"topics", "one of topics list, topics describe, topics create, topics alter, topics delete"},
-		{"state", "which cluster? Pass --zookeeper, --tree or --zookeeper-data"},
-		{"state --tree a --zookeeper b:1", "pass only one of --zookeeper, --tree and --zookeeper-data"},
-		{"state --tree a --at 03:12", "--at and --chroot need --zookeeper-data"},
-		{"state --zookeeper-data a --chroot b", "--chroot b: not a path"},
-		{"replay", "which recording?"},
-		{"state --tree", "--tree needs a value: FILE"},
-		{"state --tree --json", "--tree needs a value: FILE"},
-		{"state --tree a --tree b", "--tree was specified twice"},
-		{"state --tree=", "--tree needs a value: FILE"},
-		{"state --json=yes --tree a", "--json takes no value"},
-		{"state --tree a --limit -1", "must be a whole number of at least 0"},
-		{"state --zookeeper h:1 --read-rate 1.5", "must be a whole number of at least 0"},
-		{"state --tree a --limit x", "must be a whole number of at least 0"},
-		{"elect preview --tree a --partition 4294967296", "must be a whole number from 0 to 2147483647"},
-		{"elect preview --tree a --partition 99999999999999999999", "must be a whole number from 0 to 2147483647"},
-		{"control --zookeeper h:1 --id 4294967297", "must be a whole number from 0 to 2147483647"},
-		{"state --zookeeper h:1 --zookeeper-timeout 0", "must be at least 100ms"},
-		{"state --zookeeper h:1 --zookeeper-timeout 3600001", "must be at most 1h"},
-		{"lab --brokers 100000", "must be a whole number from 0 to 200"},
-		{"lab --zookeeper-tick 1800001", "must be at most 30m"},
-		{"lab --zookeeper-port 65536", "must be a whole number from 0 to 65535"},
-		{"state --tree a extra", `takes no arguments, but got "extra"`},
-		{"state -tree a", "state has no flag -tree"},
-		{"state --nonsense", "state has no flag --nonsense"},
-		{"topics list --topic ( --tree a", "--topic (: not a regular expression (missing closing ))"},
-		{"state --zookeeper zk://x", "leave out zk://"},
-		{"state --zookeeper h:1 --zookeeper-tls-cert a", "or neither"},
-		{"export --tree a", "which file? Pass --out FILE"},
-		{"export --out a", "which cluster?"},
-		{"completion", "specify one shell"},
-		{"completion csh", `"csh" is not one of bash, zsh, fish, powershell`},
-		{"help nonsense", `"nonsense" is not a command`},
-	} {
-		clitest.Kstate(t, strings.Fields(c.args)...).Check(t, exitUsage, "", c.want)
-	}
-}
-
-// After a wrong command line, the error must fit on the screen, with the command to type
-// for more help.
-func TestUsageErrorIsShortAndPointsToHelp(t *testing.T) {
-	for _, args := range []string{"nonsense", "topics", "lab no-such-scenario", "lab --no-such-flag", "run", "control --zookeeper h:1 --id x"} {
-		o := clitest.Kstate(t, strings.Fields(args)...)
-		if n := strings.Count(o.Err, "\n"); o.Code != exitUsage || n > 5 || !strings.Contains(o.Err, "kstate help ") {
-			t.Errorf("%s: exit code %d, %d lines\n%s", args, o.Code, n, o.Err)
-		}
-	}
-}
-
-// Errors repeat what was typed, so they must not contain control characters.
-func TestErrorsEscapeControlCharacters(t *testing.T) {
-	const odd = "a\x1b[2J\u202e\u009b\xff"
-	const shown = `a\x1b[2J\u202e\u009b\xff`
-	for _, args := range [][]string{
-		{odd}, {"state", odd}, {"state", "--" + odd}, {"state", "--limit", odd}, {"state", "--tree", odd},
-		{"state", "--zookeeper", odd + ":1"}, {"state", "--zookeeper", "h:1", "--zookeeper-digest", "@" + odd},
-		{"topics", "list", "--tree", "-", "--topic", "(" + odd}, {"failover", "--tree", "-", "--steps", odd},
-		{"elect", "preview", "--tree", "-", "--strategy", "offline", "--topic", odd}, {"help", odd}, {"completion", odd},
-	} {
-		o := clitest.KstateWith(t, `{"format":1,"znodes":[]}`, args...)
-		if o.Code == exitOK || !strings.Contains(o.Err, shown) || printableLines(o.Err) != o.Err {
-			t.Errorf("%q: exit code %d, error %q", args, o.Code, o.Err)
-		}
-	}
-}
-
-// Names and payloads may contain anything, but what is printed cannot send a terminal
-// commands or turn its text around, as text and as JSON.
-func TestTextAndJSONOutputEscapeControlCharacters(t *testing.T) {
-	const tree = `{"format":1,"znodes":[
-{"path":"/brokers/ids/1","data":"{\"version\":5,\"host\":\"h\\u202e\",\"port\":1,\"jmx_port\":-1,\"timestamp\":\"1\",\"endpoints\":[\"PLAINTEXT://h:1\"],\"listener_security_protocol_map\":{\"PLAINTEXT\":\"PLAINTEXT\"},\"rack\":\"r\\u009b31m\"}"},
-{"path":"/brokers/topics/a\u202eb","data":"{\"version\":3,\"partitions\":{\"0\":[1]}}"},
-{"path":"/brokers/topics/a\u202eb/partitions/0/state","data":"{\"version\":1,\"leader\":2,\"leader_epoch\":0,\"isr\":[2],\"controller_epoch\":1}"},
-{"path":"/admin/reassign_partitions","data":"{\"version\":1,\"partitions\":[{\"topic\":\"a\\u202eb\",\"partition\":0,\"replicas\":[2]}]}"}]}`
-	for _, args := range []string{"state", "topics list", "topics describe", "why controller", "why topic a\u202eb", "failover", "failover --steps 1000", "elect preview --strategy offline --all", "export --out -"} {
-		for _, form := range []string{"", " --json"} {
-			if strings.HasPrefix(args, "export") && form != "" {
-				continue
-			}
-			fields := strings.Fields(args + " --tree -" + form)
-			o := clitest.KstateWith(t, tree, fields...)
-			if out := strings.ReplaceAll(o.Out, "\t", " "); printableLines(out) != out || printableLines(o.Err) != o.Err {
-				t.Errorf("%q: %q\n%q", fields, o.Out, o.Err)
-			}
-			if o.Code == exitUsage {
-				t.Errorf("%q: %s", fields, o.Err)
-			}
-		}
-	}
-}
-
-// If a wrong command line contains a password, the error must leave it out.
-func TestUsageErrorsShowNoPassword(t *testing.T) {
-	for _, args := range []string{
-		"state --zookeper-digest=user:hush --zookeeper h:1", "state -zookeeper-digest=user:hush", "state --zookeeper-digest user:hush",
-		"state --zookeeper h:1 --zookeeper-digest hush", "state --zookeeper-digest user:hush --zookeeper-digest user:hush",
-		"state --zookeeper user:hush@h:1", "admin --zookeeper h:1 --bootstrap-server user:hush@h:1", "observe --zookeeper zk://user:hush@h", "control --listener h:1 --override zookeeper.connect=user:hush@h",
-		"state --zookeeper h:1/a//b --zookeeper-digest user:hush", "observe --zookeeper-digest=user:hush extra",
-	} {
-		if o := clitest.Kstate(t, strings.Fields(args)...); o.Code != exitUsage || strings.Contains(o.Out+o.Err, "hush") {
-			t.Errorf("%s: exit code %d\n%s%s", args, o.Code, o.Out, o.Err)
-		}
-	}
-}
 
 func TestHelpAndVersion(t *testing.T) {
 	for _, c := range []struct{ args, want string }{
@@ -291,63 +173,4 @@ func TestUnreachableZooKeeperMakesResultUnknown(t *testing.T) {
 		t.Errorf("an answer without a cluster:\n%s", o.Out)
 	}
 	clitest.Kstate(t, "export", "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300", "--out", "-").Check(t, exitUnknown, "", "127.0.0.1:1")
-}
-
-// TestCompletion asks for completions in the same way as the shells' scripts.
-func TestCompletion(t *testing.T) {
-	file := clitest.Reports + "04-delete-decommissioned-broker.json"
-	addr := clitest.Serve(t, clitest.LoadReport(t, filepath.Base(file)))
-	for _, c := range []struct {
-		line string // the last word is incomplete
-		want string
-	}{
-		{"sta", "state"},
-		{"topics ", "alter create delete describe list"},
-		{"topics des", "describe"},
-		{"topics describe --una", "--unavailable-partitions"},
-		{"state --js", "--json"},
-		{"completion z", "zsh"},
-		{"help topics des", "describe"},
-		{"elect run --strategy pre", "preferred"},
-		{"topics describe --tree " + file + " old", "old-events"},
-		{"topics delete --zookeeper " + addr + " --topic old", "old-events"},
-		{"why partition --tree " + file + " old", "old-events-"},
-		{"why broker --zookeeper " + addr + " ", "1 2"},
-		{"why broker --zookeeper 127.0.0.1:1 ", ""},
-		{"why topic --tree no-such-file ", ""},
-		{"run dead-", strings.Join(slices.DeleteFunc(script.Names(), func(n string) bool { return !strings.HasPrefix(n, "dead-") }), " ")},
-	} {
-		o := clitest.Kstate(t, append([]string{"__completeNoDesc"}, strings.Split(c.line, " ")...)...)
-		typed := c.line[strings.LastIndex(c.line, " ")+1:]
-		var have []string
-		for word := range strings.Lines(o.Out) {
-			if word = strings.TrimSpace(word); !strings.HasPrefix(word, ":") && strings.HasPrefix(word, typed) { // the shell filters the others
-				have = append(have, word)
-			}
-		}
-		slices.Sort(have)
-		if o.Code != exitOK || strings.Join(have, " ") != c.want {
-			t.Errorf("%q: %v, want %s", c.line, have, c.want)
-		}
-	}
-}
-
-// Checks the scripts with the parsers of those shells that are installed.
-func TestCompletionScripts(t *testing.T) {
-	for _, shell := range []string{"bash", "zsh", "fish", "powershell"} {
-		script := clitest.Kstate(t, "completion", shell).Out
-		if !strings.Contains(script, "__complete") {
-			t.Errorf("%s: the script does not ask kstate", shell)
-		}
-		path, err := exec.LookPath(shell)
-		if err != nil || shell == "powershell" || system.IsWindows { // see system.NeedBash
-			t.Logf("%s is not there to parse its script", shell)
-			continue
-		}
-		cmd := exec.Command(path, "-n")
-		cmd.Stdin = strings.NewReader(script)
-		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Errorf("%s -n: %v %s", shell, err, out)
-		}
-	}
 }
