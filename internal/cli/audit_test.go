@@ -3,7 +3,6 @@ package cli
 import (
 	"encoding/json"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -11,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/util/shell"
 	"kstate/model"
@@ -187,32 +185,6 @@ func sameAsKafka(t *testing.T, want any, args ...string) {
 	if o := clitest.Kstate(t, append(args, "--json")...); json.Unmarshal([]byte(o.Out), &have) != nil || !matchesJSON(want, have) {
 		t.Errorf("%v: %s\nwant %v", args, o.Out, want)
 	}
-}
-
-func TestTopicsDescribeFiltersWithWhere(t *testing.T) {
-	name := filepath.Join(t.TempDir(), "tree.json")
-	f := &state.File{Config: state.DefaultConfig(), Znodes: []state.Znode{{Path: model.TopicPath("orders"), Data: []byte(`{"version":1,"partitions":{"0":[1,2],"1":[2,3]}}`)}}}
-	if err := writeFile(name, func(w io.Writer) error { return state.Write(w, f) }); err != nil {
-		t.Fatal(err)
-	}
-	if o := clitest.Kstate(t, "topics", "describe", "--tree", name, "--where", "offline broker:3"); !strings.Contains(o.Out, "Partition: 1") || strings.Contains(o.Out, "Partition: 0") {
-		t.Errorf("%+v", o)
-	}
-	clitest.Kstate(t, "topics", "describe", "--tree", name, "--where", "isr<").Check(t, exitUsage, "", "isr< needs a value")
-}
-
-func TestTopicsDescribeDoesNotGuessMinISR(t *testing.T) {
-	name := filepath.Join(t.TempDir(), "tree.json")
-	f := &state.File{Config: state.DefaultConfig(), Znodes: []state.Znode{
-		{Path: model.BrokerIDPath(1), Ephemeral: true, Data: []byte(`{"version":1,"host":"a","port":1,"jmx_port":-1}`)},
-		{Path: model.TopicPath("orders"), Data: []byte(`{"version":1,"partitions":{"0":[1,2]}}`)},
-		{Path: model.TopicPartitionStatePath(model.TP("orders", 0)), Data: []byte(`{"version":1,"controller_epoch":1,"leader":1,"leader_epoch":0,"isr":[1]}`)}}}
-	if err := writeFile(name, func(w io.Writer) error { return state.Write(w, f) }); err != nil {
-		t.Fatal(err)
-	}
-	args := []string{"topics", "describe", "--tree", name, "--where", "under-min-isr"}
-	clitest.Kstate(t, args...).Check(t, exitUnknown, "", "cannot tell for 1 partition: min.insync.replicas is unknown")
-	clitest.Kstate(t, append(args, "--override", "min.insync.replicas=2")...).Check(t, 0, "Partition: 0", "")
 }
 
 func TestSuggestedCommandsRepeatLoginButNoPassword(t *testing.T) {

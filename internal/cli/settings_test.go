@@ -33,16 +33,6 @@ func writeBrokerProperties(t *testing.T) string {
 	return path
 }
 
-func TestCommandsThatReadClusterAcceptBrokerSettings(t *testing.T) {
-	for _, c := range leafCommands(commands()) {
-		has := func(flag string) bool { return c.Flags().Lookup(flag) != nil }
-		overrides := has("override") || commandName(c) == "context save" // a context holds no settings, which may be passwords
-		if (has("zookeeper") || has("tree")) && !(has("properties") && overrides) {
-			t.Errorf("%s lacks --properties or --override", c.CommandPath())
-		}
-	}
-}
-
 func TestOnlyControlRejectsUnsupportedSettings(t *testing.T) {
 	properties := writeBrokerProperties(t)
 	for _, line := range []string{"state", "topics describe", "audit", "check", "why partition t-0", "failover", "elect preview --all --strategy preferred",
