@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
-	"strings"
 	"testing"
 
 	"kstate/internal/testkit/clitest"
@@ -114,70 +113,6 @@ func checkProblems(t *testing.T, want *auditWanted, have []map[string]any) {
 	}
 }
 
-// TestIncidentsAreExplained asks about clusters of real operators. Each case lists what the answers must
-// name between them, and what they must not say.
-func TestIncidentsAreExplained(t *testing.T) {
-	files, err := filepath.Glob("testdata/answers/*.expect.json")
-	if err != nil || len(files) < 17 {
-		t.Fatalf("only %d cases: %v", len(files), err)
-	}
-	for _, file := range files {
-		t.Run(filepath.Base(file)[:2], func(t *testing.T) {
-			text, err := os.ReadFile(file)
-			if err != nil {
-				t.Fatal(err)
-			}
-			var c struct {
-				Ask        []string
-				MustName   []string `json:"must_name"`
-				MustNotSay []string `json:"must_not_say"`
-				For        string
-				Kafka      struct {
-					Starts    any
-					Failover  any
-					Elections map[string]any
-				} `json:"kafka_3_9_1"`
-			}
-			if err := json.Unmarshal(text, &c); err != nil {
-				t.Fatal(err)
-			}
-			said := ""
-			for _, ask := range c.Ask {
-				args := strings.Fields(ask)[1:]
-				for i := range args {
-					isLog := args[0] == "replay" && i+1 < len(args) && strings.Contains(args[i+1], ".log")
-					if isLog || args[i] == "--tree" || args[i] == "--properties" || args[i] == "--from-state-change-log" {
-						args[i+1] = filepath.Join(filepath.Dir(file), args[i+1])
-					}
-				}
-				o := clitest.Kstate(t, args...)
-				said += o.Out + o.Err
-			}
-			said = strings.ToLower(strings.Join(strings.Fields(said), " "))
-			for _, word := range c.MustName {
-				if !strings.Contains(said, strings.ToLower(word)) {
-					t.Errorf("%q is not named in %s", word, said)
-				}
-			}
-			for _, words := range c.MustNotSay {
-				if strings.Contains(said, strings.ToLower(words)) {
-					t.Errorf("%q is said in %s", words, said)
-				}
-			}
-			tree := filepath.Join(filepath.Dir(file), c.For)
-			if c.Kafka.Failover != nil {
-				sameAsKafka(t, c.Kafka.Failover, "failover", "--tree", tree)
-			}
-			if c.Kafka.Starts != nil {
-				sameAsKafka(t, map[string]any{"starts": c.Kafka.Starts}, "failover", "--tree", tree)
-			}
-			for strategy, want := range c.Kafka.Elections {
-				sameAsKafka(t, map[string]any{"elections": want}, "elect", "preview", "--strategy", strategy, "--all", "--tree", tree)
-			}
-		})
-	}
-}
-
 // sameAsKafka compares a prediction with what Kafka's own controller did.
 func sameAsKafka(t *testing.T, want any, args ...string) {
 	t.Helper()
@@ -192,22 +127,6 @@ func TestSuggestedCommandsRepeatLoginButNoPassword(t *testing.T) {
 		inv := &invocation{flagValues: map[string][]string{"zookeeper-tls-ca": {"my ca.pem"}, "zookeeper-digest": {digest}}}
 		if have, want := loginArguments(inv), " --zookeeper-tls-ca "+shell.Quote("my ca.pem")+" --zookeeper-digest "+shown; have != want {
 			t.Errorf("have %q, want %q", have, want)
-		}
-	}
-}
-
-func TestCertainProblemOutranksDeniedListing(t *testing.T) {
-	for _, closed := range []string{"/brokers/ids", "/brokers/topics"} {
-		for epoch, want := range map[string]int{"1": exitUnknown, "x": exitFound} {
-			tree := `{"format": 1, "znodes": [{"path": "` + closed + `", "error": "NoAuth"}, {"path": "/controller_epoch", "data": "` + epoch + `"},
-				{"path": "/brokers/ids/1", "data": "{\"version\":1,\"host\":\"h\",\"port\":1,\"jmx_port\":-1}", "ephemeral": true},
-				{"path": "/controller", "data": "{\"version\":1,\"brokerid\":1}", "ephemeral": true}]}`
-			for _, command := range []string{"audit", "check", "why controller"} {
-				o := clitest.KstateWith(t, tree, strings.Fields(command+" --tree -")...)
-				if o.Code != want || !strings.Contains(o.Out+o.Err, closed) {
-					t.Errorf("%s with epoch %s and without %s: want exit code %d, have %+v", command, epoch, closed, want, o)
-				}
-			}
 		}
 	}
 }

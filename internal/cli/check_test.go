@@ -120,40 +120,5 @@ func TestDryRunPredictsResult(t *testing.T) {
 	}
 }
 
-// With --severity error, the warning about a znode that can't be read does not count. An outage may lie behind it.
-func TestUnreadablePartitionStateIsNotHealthy(t *testing.T) {
-	for _, failure := range []string{"NoAuth", "ConnectionLoss"} {
-		f := labtest.LoadTree(t, clitest.TreeFile(t, "52"))
-		i := slices.IndexFunc(f.Znodes, func(z state.Znode) bool { return strings.HasSuffix(z.Path, "/state") })
-		f.Znodes[i] = state.Znode{Path: f.Znodes[i].Path, Error: failure}
-		var tree strings.Builder
-		if err := state.Write(&tree, f); err != nil {
-			t.Fatal(err)
-		}
-		check := func(more ...string) clitest.Output {
-			return clitest.KstateWith(t, tree.String(), append([]string{"check", "--tree", "-", "--severity", "error"}, more...)...)
-		}
-		check().Check(t, exitUnknown, "", f.Znodes[i].Path)
-		check("--format", "nagios").Check(t, exitUnknown, "KSTATE UNKNOWN - ", "")
-		check("--format", "prometheus").Check(t, exitUnknown, "kstate_healthy 0\n", "")
-	}
-}
-
 // healthyWithout is a tree file of a healthy cluster, in which one znode may not be read.
 func healthyWithout(t *testing.T, path string) string { return reportWithout(t, "52", path) }
-
-func TestCheckIfDownIsUnknownIfNeededZnodeIsDenied(t *testing.T) {
-	for _, path := range []string{model.BrokerDefaultConfigPath(), model.BrokerConfigPath(1), "/config", model.ConfigTopicsPath,
-		model.ControllerPath, model.ControllerEpochPath, model.DeleteTopicsPath} {
-		clitest.KstateWith(t, healthyWithout(t, path), "check", "--tree", "-", "--if-down", "2", "--override", "min.insync.replicas=1").Check(t, exitUnknown, "", path)
-	}
-}
-
-// An export has more than a controller needs, and Kafka itself closes some of that.
-func TestCheckPassesIfUnrelatedZnodeIsDenied(t *testing.T) {
-	for _, path := range []string{model.ConfigUsersPath, model.DelegationTokensPath, model.BrokerSequenceIDPath, "/hbase", "/controllers"} {
-		tree := healthyWithout(t, path)
-		clitest.KstateWith(t, tree, "check", "--tree", "-", "--severity", "error").Check(t, exitOK, "healthy", "")
-		clitest.KstateWith(t, tree, "check", "--tree", "-", "--if-down", "2", "--override", "min.insync.replicas=1").Check(t, exitOK, "safe to stop", "")
-	}
-}

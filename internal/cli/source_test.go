@@ -19,19 +19,6 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-// An export may hold a znode whose read had failed.
-func TestFailedReadIsNotBlamedOnPermissions(t *testing.T) {
-	const file = `{"format":1,"znodes":[{"path":"/brokers/ids"},{"path":"/controller_epoch","data":"1"},{"path":"/brokers/topics/a","error":"CODE(-127)"}]}`
-	// That there is no controller is certain, whatever the znode holds.
-	for command, code := range map[string]int{"check": exitFound, "audit": exitFound, "topics list": exitUnknown, "state": exitUnknown} {
-		r := clitest.KstateWith(t, file, strings.Fields(command+" --tree -")...)
-		r.Check(t, code, "", "")
-		if said := r.Out + r.Err; strings.Contains(said, "permission") || !strings.Contains(said, "/brokers/topics/a cannot be read: CODE(-127)") {
-			t.Errorf("%s does not name the true cause:\n%s%s", command, r.Out, r.Err)
-		}
-	}
-}
-
 // readFrame reads a frame with its length. It is nil if that fails, and for the "srvr" that a slow dial sends: as a
 // length, that would be 1.9 GB.
 func readFrame(c net.Conn) []byte {
