@@ -3,130 +3,125 @@ package cli
 import (
 	"encoding/json"
 	"fmt"
-	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
 	"testing"
 
 	"kstate/internal/testkit/clitest"
-	"kstate/internal/util/shell"
 	"kstate/model"
 )
 
-// auditWanted is what a report tree expects of an audit.
-type auditWanted struct {
-	Expect struct {
-		Controller    any              `json:"controller"`
-		LiveBrokers   any              `json:"live_brokers"`
-		Topics        any              `json:"topics"`
-		Partitions    any              `json:"partitions"`
-		Problems      []map[string]any `json:"problems"`
-		NoProblems    []string         `json:"no_problems"`
-		ProblemsExact bool             `json:"problems_exact"`
-	}
+// Each report tree is a JSON dump of a cluster's znodes. Its "expect" object says what
+// kstate audit --json must print for it.
+
+// An auditOutput is the part of kstate audit --json that the report trees describe.
+type auditOutput struct {
+	Controller  any              `json:"controller"`
+	LiveBrokers any              `json:"live_brokers"`
+	Topics      any              `json:"topics"`
+	Partitions  any              `json:"partitions"`
+	Problems    []map[string]any `json:"problems"`
 }
 
-// matchesJSON tells whether have has everything that want has. The order of a list doesn't matter.
-func matchesJSON(want, have any) bool {
-	switch want := want.(type) {
-	case nil:
-		return have == nil
-	case map[string]any:
-		have, ok := have.(map[string]any)
-		for k, v := range want {
-			ok = ok && matchesJSON(v, have[k])
-		}
-		return ok
-	case []any:
-		have, _ := have.([]any)
-		texts := func(list []any) (out []string) {
-			for _, v := range list {
-				out = append(out, fmt.Sprint(v))
-			}
-			slices.Sort(out)
-			return out
-		}
-		return slices.Equal(texts(want), texts(have))
-	}
-	return reflect.DeepEqual(want, have)
+// An auditExpectation is the "expect" object of a report tree. Fields that it omits aren't checked.
+type auditExpectation struct {
+	auditOutput
+	NoProblems    []string `json:"no_problems"`    // kinds of findings that must not appear
+	ProblemsExact bool     `json:"problems_exact"` // every warning or error must be of a kind in Problems
 }
 
 func TestAuditMatchesEveryReportTree(t *testing.T) {
-	files, err := filepath.Glob(clitest.Reports + "*.json")
-	if err != nil || len(files) < 40 {
-		t.Fatalf("only %d trees: %v", len(files), err)
-	}
-	for _, file := range files {
-		t.Run(filepath.Base(file)[:2], func(t *testing.T) {
-			text, err := os.ReadFile(file)
-			if err != nil {
+	for _, tree := range allReportTrees(t) {
+		t.Run(filepath.Base(tree), func(t *testing.T) {
+			var file struct{ Expect auditExpectation }
+			if err := json.Unmarshal(clitest.Contents(t, tree), &file); err != nil {
 				t.Fatal(err)
 			}
-			var want auditWanted
-			if err := json.Unmarshal(text, &want); err != nil {
-				t.Fatal(err)
-			}
-			o := clitest.Kstate(t, "audit", "--tree", file, "--json")
-			var have struct {
-				Controller, Topics, Partitions any
-				LiveBrokers                    any `json:"live_brokers"`
-				Problems                       []map[string]any
-			}
-			if err := json.Unmarshal([]byte(o.Out), &have); err != nil {
-				t.Fatalf("%v: %s%s", err, o.Out, o.Err)
-			}
-			e := &want.Expect
-			for _, c := range []struct {
-				name       string
-				want, have any
-			}{{"controller", e.Controller, have.Controller}, {"live_brokers", e.LiveBrokers, have.LiveBrokers}, {"topics", e.Topics, have.Topics}, {"partitions", e.Partitions, have.Partitions}} {
-				if c.want != nil && !matchesJSON(c.want, c.have) {
-					t.Errorf("%s: %v, want %v", c.name, c.have, c.want)
-				}
-			}
-			checkProblems(t, &want, have.Problems)
-			if worse := slices.ContainsFunc(have.Problems, func(p map[string]any) bool { return p["severity"] != string(model.SeverityInfo) }); o.Code != map[bool]int{true: exitFound}[worse] {
-				t.Errorf("exit code %d with problems %v", o.Code, have.Problems)
+			want := file.Expect
+
+			result := runKstate(t, "audit --json --tree", tree)
+			var got auditOutput
+			result.mustDecodeJSON(&got)
+
+			checkAuditField(t, "controller", got.Controller, want.Controller)
+			checkAuditField(t, "live_brokers", got.LiveBrokers, want.LiveBrokers)
+			checkAuditField(t, "topics", got.Topics, want.Topics)
+			checkAuditField(t, "partitions", got.Partitions, want.Partitions)
+			checkFindings(t, got.Problems, want)
+			if slices.ContainsFunc(got.Problems, isWarningOrError) {
+				result.wantExit(exitFound)
+			} else {
+				result.wantExit(exitOK)
 			}
 		})
 	}
 }
 
-func checkProblems(t *testing.T, want *auditWanted, have []map[string]any) {
+func checkAuditField(t *testing.T, name string, got, want any) {
 	t.Helper()
-	var kinds []string
-	for _, p := range want.Expect.Problems {
-		kinds = append(kinds, fmt.Sprint(p["kind"]))
-		if !slices.ContainsFunc(have, func(h map[string]any) bool { return matchesJSON(p, h) }) {
-			t.Errorf("not found: %v", p)
+	if want != nil && !matchesJSON(want, got) {
+		t.Errorf("%s: got %v, want %v", name, got, want)
+	}
+}
+
+// checkFindings checks that every expected finding is present, and that there is no false alarm.
+func checkFindings(t *testing.T, findings []map[string]any, want auditExpectation) {
+	t.Helper()
+	expectedKinds := map[string]bool{}
+	for _, wanted := range want.Problems {
+		expectedKinds[fmt.Sprint(wanted["kind"])] = true
+		if !slices.ContainsFunc(findings, func(got map[string]any) bool { return matchesJSON(wanted, got) }) {
+			t.Errorf("missing finding: %v", wanted)
 		}
 	}
-	for _, h := range have {
-		kind := fmt.Sprint(h["kind"])
-		if h["severity"] == "" || h["text"] == "" {
-			t.Errorf("a finding says nothing: %v", h)
+
+	for _, finding := range findings {
+		kind := fmt.Sprint(finding["kind"])
+		if finding["severity"] == "" || finding["text"] == "" {
+			t.Errorf("finding without a severity or a text: %v", finding)
 		}
-		if slices.Contains(want.Expect.NoProblems, kind) || want.Expect.ProblemsExact && h["severity"] != string(model.SeverityInfo) && !slices.Contains(kinds, kind) {
-			t.Errorf("false alarm: %v", h)
+		unlisted := want.ProblemsExact && isWarningOrError(finding) && !expectedKinds[kind]
+		if unlisted || slices.Contains(want.NoProblems, kind) {
+			t.Errorf("false alarm: %v", finding)
 		}
 	}
 }
 
-// sameAsKafka compares a prediction with what Kafka's own controller did.
-func sameAsKafka(t *testing.T, want any, args ...string) {
-	t.Helper()
-	var have any
-	if o := clitest.Kstate(t, append(args, "--json")...); json.Unmarshal([]byte(o.Out), &have) != nil || !matchesJSON(want, have) {
-		t.Errorf("%v: %s\nwant %v", args, o.Out, want)
+func isWarningOrError(finding map[string]any) bool {
+	return finding["severity"] != string(model.SeverityInfo)
+}
+
+// matchesJSON reports whether two decoded JSON values match. Objects in got may have additional
+// fields. Arrays must have the same elements, in any order.
+func matchesJSON(want, got any) bool {
+	switch want := want.(type) {
+	case map[string]any:
+		object, ok := got.(map[string]any)
+		for key, value := range want {
+			ok = ok && matchesJSON(value, object[key])
+		}
+		return ok
+	case []any:
+		array, _ := got.([]any)
+		return slices.Equal(sortedStrings(array), sortedStrings(want))
+	default:
+		return reflect.DeepEqual(got, want)
 	}
 }
 
-func TestSuggestedCommandsRepeatLoginButNoPassword(t *testing.T) {
-	for digest, shown := range map[string]string{"admin:hush": "<USER:PASSWORD>", "@login": shell.Quote("@login")} {
-		inv := &invocation{flagValues: map[string][]string{"zookeeper-tls-ca": {"my ca.pem"}, "zookeeper-digest": {digest}}}
-		if have, want := loginArguments(inv), " --zookeeper-tls-ca "+shell.Quote("my ca.pem")+" --zookeeper-digest "+shown; have != want {
-			t.Errorf("have %q, want %q", have, want)
-		}
+func sortedStrings(values []any) []string {
+	var texts []string
+	for _, value := range values {
+		texts = append(texts, fmt.Sprint(value))
 	}
+	slices.Sort(texts)
+	return texts
+}
+
+func TestAuditBySeverity(t *testing.T) {
+	runKstate(t, "audit --severity error --tree", underReplicatedTree).
+		wantExit(exitOK).wantInStdout("No findings at").wantInStderr("hides")
+	runKstate(t, "audit --severity error --tree", offlinePartitionsTree).
+		wantExit(exitFound).wantInStdout("broker 2 is down").wantInStderr("hides")
 }

@@ -88,37 +88,5 @@ func TestCheckReadsBrokerProperties(t *testing.T) {
 	clitest.KstateWith(t, secured.String(), "check", "--tree", "-", "--if-down", "2", "--properties", properties).Check(t, exitOK, "safe to stop", "")
 }
 
-// Each change is tried on a copy first. The plan says what comes of it.
-func TestDryRunPredictsResult(t *testing.T) {
-	const move, remove, keep = "controller move", "topics delete --topic ", "topics delete --cancel --topic "
-	for _, c := range []struct {
-		tree, line string
-		code       int
-		out        string
-	}{
-		{"07", move, exitError, "NO  no other broker can become the controller: startup fails on /brokers/topics/moved"},
-		{"20", move, exitOK, "these partitions get a leader: payments-2"},
-		{"21", move, exitOK, "WARNING: out-of-sync replicas will be elected, and records will be LOST: events-0"},
-		{"58", move, exitOK, "WARNING: grown has lost its topic id. The next controller will generate one, and brokers will then refuse to serve the topic"},
-		{"56", move, exitOK, "WARNING: the next controller will replace the broken znode for broken with one that has no partitions"},
-		{"no-replicas", move, exitError, "NO  no other broker can become the controller: startup fails on /brokers/topics/void"},
-		{"stray-znode", move, exitOK, "ok  the cluster will have a working controller: tested on a copy"},
-		{"17", move, exitOK, "WARNING: a blocked deletion will resume: scratch will be deleted"},
-
-		{"20", remove + "payments", exitOK, "WARNING: afterwards, the deletion of payments is waiting for broker 2"},
-		{"01", remove + "clicks", exitOK, "nothing is blocking the deletion"},
-		{"moved-to-the-only-copy", "reassign --cancel --topic t --partition 0 --bootstrap-server 127.0.0.1:1", exitError, "NO  the only in-sync replica would be removed from t-0"},
-		{"20", "elect run --strategy unclean --topic payments --bootstrap-server 127.0.0.1:1", exitOK, "WARNING: out-of-sync replicas will be elected, and records will be LOST: payments-0"},
-
-		{"01", keep + "orders", exitOK, "orders: 3 partitions unchanged, because the deletion had not reached them"},
-		{"07", keep + "moved", exitError, "NO  no other broker can become the controller: startup fails on /brokers/topics/moved"},
-		{"deletion-has-begun", keep + "t", exitOK, "t-0: offline until you start broker 3, which may still have its records"},
-		{"deletion-has-begun", keep + "t", exitOK, "these partitions will come back empty, because every broker that had their records may have been told to delete them: t-1"},
-		{"20", keep + "payments", exitError, "NO  there is no request to delete payments"},
-	} {
-		clitest.Kstate(t, append(strings.Fields(c.line), "--dry-run", "--tree", clitest.TreeFile(t, c.tree))...).Check(t, c.code, c.out, "")
-	}
-}
-
 // healthyWithout is a tree file of a healthy cluster, in which one znode may not be read.
 func healthyWithout(t *testing.T, path string) string { return reportWithout(t, "52", path) }

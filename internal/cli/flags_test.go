@@ -41,8 +41,3 @@ func TestEquivalentSpellingsGiveSameOutput(t *testing.T) {
 	clitest.Kstate(t, "topics", "delete", "--topic", "a", "b").Check(t, exitUsage, "", "not both")
 	clitest.Kstate(t, "topics", "delete", "a", "-y").Check(t, exitUsage, "", "no flag -y")
 }
-
-func TestAuditBySeverity(t *testing.T) {
-	clitest.Kstate(t, "audit", "--severity", "error", "--tree", clitest.TreeFile(t, "35")).Check(t, exitOK, "No findings at", "hides")
-	clitest.Kstate(t, "audit", "--severity", "error", "--tree", clitest.TreeFile(t, "20")).Check(t, exitFound, "broker 2 is down", "hides")
-}

@@ -8,85 +8,135 @@ import (
 	"testing"
 
 	"kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/labtest"
 )
 
-// neededArguments get a command past its usage errors.
+// With --json, a command that fails must print one object with a message and a stable error code.
+
+// neededArguments has the arguments without which a command would stop at a usage error.
 var neededArguments = map[string]string{
-	"why topic": "orders", "why partition": "orders-0", "why replica": "orders-0@1", "why broker": "1",
-	"topics create": "new --replica-assignment 1", "topics alter": "orders --partitions 9", "topics delete": "orders",
-	"reassign": "--topic orders --partition 0 --replicas 1", "elect run": "--all", "elect drain": "--broker 1",
-	"elect restore": "../../internal/ops/order/testdata/format-1.json", "history partition": "orders-0",
+	"why topic":         "orders",
+	"why partition":     "orders-0",
+	"why replica":       "orders-0@1",
+	"why broker":        "1",
+	"topics create":     "new --replica-assignment 1",
+	"topics alter":      "orders --partitions 9",
+	"topics delete":     "orders",
+	"reassign":          "--topic orders --partition 0 --replicas 1",
+	"elect run":         "--all",
+	"elect drain":       "--broker 1",
+	"elect restore":     "../../internal/ops/order/testdata/format-1.json",
+	"history partition": "orders-0",
 }
 
-func checkFailure(t *testing.T, line string, exit int, code errorCode) {
+// checkFailure runs a command line that must fail. Its JSON must have the given code, and the same
+// message as stderr.
+func checkFailure(t *testing.T, line string, wantExit int, wantCode errorCode) {
 	t.Helper()
-	o := clitest.Kstate(t, strings.Fields(line)...)
-	objects := clitest.JSONValues[failureJSON](t, o.Out)
-	if o.Code != exit || len(objects) != 1 || objects[0].Code != code || objects[0].Error == "" || !strings.Contains(o.Err, objects[0].Error) {
-		t.Errorf("%s: exit code %d and %+v, want %d and %s\n%s", line, o.Code, objects, exit, code, o.Err)
+	got := runKstate(t, line).wantExit(wantExit)
+
+	objects := clitest.JSONValues[failureJSON](t, got.stdout)
+	if len(objects) != 1 {
+		got.errorf("got %d JSON objects, want 1", len(objects))
+		return
 	}
+	if objects[0].Code != wantCode {
+		got.errorf("got error code %q, want %q", objects[0].Code, wantCode)
+	}
+	if objects[0].Error == "" {
+		got.errorf("got no error message in the JSON")
+	}
+	got.wantInStderr(objects[0].Error)
 }
 
 func TestEveryCommandReportsFailureAsJSON(t *testing.T) {
 	t.Parallel()
-	f := clitest.LoadReport(t, "20-isr-only-member-dead.json")
-	open := clitest.Serve(t, f)
-	for i := range f.Znodes {
-		f.Znodes[i].Error = "NoAuth"
+	tree := labtest.LoadTree(t, offlinePartitionsTree)
+	open := clitest.Serve(t, tree)
+	for i := range tree.Znodes {
+		tree.Znodes[i].Error = "NoAuth"
 	}
+	denied := clitest.Serve(t, tree)
 	missing := filepath.Join(t.TempDir(), "missing")
+	truncated := writeTempFile(t, "tree.json", `{"format": 1, "znodes": [`)
+
+	// These failures apply to every command that has --json and the flag.
 	failures := []struct {
 		flag, value string
-		exit        int
-		code        errorCode
+		wantExit    int
+		wantCode    errorCode
 	}{
 		{"zookeeper", "127.0.0.1:1 --zookeeper-timeout 100ms", exitUnknown, "no-connection"},
 		{"zookeeper", open + "/elsewhere", exitError, "wrong-chroot"},
-		{"zookeeper", clitest.Serve(t, f), exitUnknown, "permission-denied"},
+		{"zookeeper", denied, exitUnknown, "permission-denied"},
 		{"tree", missing, exitError, "file-not-found"},
-		{"tree", clitest.PEMFile(t, `{"format": 1, "znodes": [`), exitError, "bad-file"},
+		{"tree", truncated, exitError, "bad-file"},
 		{"zookeeper-data", missing, exitError, "file-not-found"},
 		{"properties", missing + " --zookeeper " + open, exitError, "file-not-found"},
 	}
 	for _, c := range leafCommands(commands()) {
-		has := func(flag string) bool { return c.Flags().Lookup(flag) != nil }
 		line := commandName(c) + " " + neededArguments[commandName(c)]
 		checkFailure(t, line+" --nonsense --json", exitUsage, "usage")
 		checkFailure(t, line+" --format=json --nonsense", exitUsage, "usage")
-		if has("dry-run") {
+
+		if hasFlag(c, "dry-run") {
 			line += " --dry-run"
 		}
-		for _, x := range failures {
-			if has("json") && has(x.flag) && (x.flag != "properties" || has("zookeeper")) {
-				checkFailure(t, line+" --json --"+x.flag+" "+x.value, x.exit, x.code)
+		for _, failure := range failures {
+			if failure.flag == "properties" && !hasFlag(c, "zookeeper") {
+				continue // that case passes --zookeeper too
+			}
+			if hasFlag(c, "json") && hasFlag(c, failure.flag) {
+				checkFailure(t, line+" --json --"+failure.flag+" "+failure.value, failure.wantExit, failure.wantCode)
 			}
 		}
 	}
+
+	// The topic or broker doesn't exist.
 	for _, line := range []string{"why topic gone", "topics describe gone", "check --if-down 9", "elect preview --topic gone"} {
 		checkFailure(t, line+" --json --zookeeper "+open, exitError, "not-found")
 	}
+
+	// These failures are specific to one command.
 	checkFailure(t, "run --json "+missing, exitError, "file-not-found")
 	checkFailure(t, "context show missing --json", exitError, "failed")
 	checkFailure(t, "topics delete gone --dry-run --json --zookeeper "+open, exitError, "refused")
-	checkFailure(t, "check --if-down 2 --json --tree "+clitest.TreeFile(t, "kraft"), exitUnknown, "undetermined")
+	checkFailure(t, "check --if-down 2 --json --tree "+testTree("kraft"), exitUnknown, "undetermined")
 	checkFailure(t, "check --timeout 200ms --json --zookeeper 127.0.0.1:1", exitUnknown, "timeout")
 	checkFailure(t, "check --format nagios --json --tree "+missing, int(nagiosUnknown), "file-not-found")
+
+	// Only the list of brokers is unreadable.
+	brokersDenied := writeTempFile(t, "tree.json", denyAccess(t, healthyTree, "/brokers/ids"))
 	for _, name := range []string{"state", "audit", "check", "topics list", "topics describe", "why controller"} {
-		checkFailure(t, name+" --json --tree "+clitest.PEMFile(t, healthyWithout(t, "/brokers/ids")), exitUnknown, "permission-denied")
+		checkFailure(t, name+" --json --tree "+brokersDenied, exitUnknown, "permission-denied")
 	}
 }
 
+// A jsonDocument holds back the closing brace, so that it can add an error to a partial result. It
+// must find that brace however the object is split into writes.
 func TestJSONDocumentAppendsErrorForAnyWriteSize(t *testing.T) {
-	const answer = "{\"a\":{\"b\":\"}\"}\n}\n"
-	for size := 1; size <= len(answer); size++ {
-		for err, want := range map[error]string{nil: answer, errors.New("x"): "{\"a\":{\"b\":\"}\"},\n \"error\": \"x\",\n \"code\": \"failed\"\n}\n"} {
+	const object = `{"a":{"b":"}"}` + "\n}\n"
+	tests := []struct {
+		err  error
+		want string
+	}{
+		{nil, object},
+		{errors.New("x"), `{"a":{"b":"}"}` + ",\n \"error\": \"x\",\n \"code\": \"failed\"\n}\n"},
+	}
+	for _, tt := range tests {
+		for size := 1; size <= len(object); size++ {
 			var out strings.Builder
-			d := &jsonDocument{out: &out}
-			for part := range slices.Chunk([]byte(answer), size) {
-				d.Write(part)
+			document := &jsonDocument{out: &out}
+			for chunk := range slices.Chunk([]byte(object), size) {
+				document.Write(chunk)
 			}
-			if got := d.finish(err); !errors.Is(got, err) || out.String() != want {
-				t.Errorf("in parts of %d bytes: %q, %v", size, out.String(), got)
+			err := document.finish(tt.err)
+
+			if !errors.Is(err, tt.err) {
+				t.Errorf("writes of %d bytes: got error %v, want %v", size, err, tt.err)
+			}
+			if got := out.String(); got != tt.want {
+				t.Errorf("writes of %d bytes: got %q, want %q", size, got, tt.want)
 			}
 		}
 	}

@@ -2,32 +2,47 @@ package cli
 
 import (
 	"maps"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"kstate/internal/config"
 	"kstate/internal/kafka/security"
 	"kstate/internal/testkit/clitest"
+	"kstate/internal/util/shell"
 )
 
-// valuesWithPassword are ways in which a password ends up in the value of another setting.
-var valuesWithPassword = []string{"x ssl.key.password=" + clitest.Password, "xssl.key.password:" + clitest.Password, "x\rsasl.jaas.config=M required user_a=\"" + clitest.Password + "\";",
-	"x vendor.key " + clitest.Password, "-----BEGIN PRIVATE KEY----- " + clitest.Password}
+// These tests check that errors and suggested commands never repeat clitest.Password.
+// clitest.KeepsTheSecret fails the test if a text does.
+
+// valuesWithPassword are values into which a missing line break or a bad paste has put a password.
+var valuesWithPassword = []string{
+	"x ssl.key.password=" + clitest.Password,
+	"xssl.key.password:" + clitest.Password,
+	"x\rsasl.jaas.config=M required user_a=\"" + clitest.Password + "\";",
+	"x vendor.key " + clitest.Password,
+	"-----BEGIN PRIVATE KEY----- " + clitest.Password,
+}
 
 func TestErrorsAboutClientSettingsKeepSecrets(t *testing.T) {
-	good := map[string]string{"security.protocol": "SASL_SSL", "sasl.mechanism": "PLAIN", "ssl.truststore.type": "PEM", "ssl.keystore.type": "PEM"}
-	for _, name := range []string{"security.protocol", "sasl.mechanism", "sasl.jaas.config", "ssl.enabled.protocols", "ssl.cipher.suites",
-		"ssl.endpoint.identification.algorithm", "ssl.truststore.location", "ssl.truststore.type", "ssl.keystore.location", "ssl.truststore.certificates"} {
+	valid := map[string]string{
+		"security.protocol": "SASL_SSL", "sasl.mechanism": "PLAIN", "ssl.truststore.type": "PEM", "ssl.keystore.type": "PEM",
+	}
+	names := []string{
+		"security.protocol", "sasl.mechanism", "sasl.jaas.config", "ssl.enabled.protocols", "ssl.cipher.suites",
+		"ssl.endpoint.identification.algorithm", "ssl.truststore.location", "ssl.truststore.type",
+		"ssl.keystore.location", "ssl.truststore.certificates",
+	}
+	for _, name := range names {
 		for _, value := range append(valuesWithPassword, "password:"+clitest.Password+" required;") {
-			values := maps.Clone(good)
-			if values[name] = value; name == "ssl.truststore.type" {
+			values := maps.Clone(valid)
+			values[name] = value
+			if name == "ssl.truststore.type" { // it matters only if there is a truststore
 				values["ssl.truststore.location"] = "store"
 			}
+
 			_, err := security.ClientChannel(security.Settings{Values: values})
 			if err == nil || !strings.HasPrefix(err.Error(), name) {
-				t.Fatalf("%s=%q: %v", name, value, err)
+				t.Fatalf("%s=%q: got error %v, want one about that setting", name, value, err)
 			}
 			clitest.KeepsTheSecret(t, name, err.Error())
 		}
@@ -45,22 +60,42 @@ func TestErrorsAboutBrokerSettingsKeepSecrets(t *testing.T) {
 }
 
 func TestErrorsAboutOverridesKeepSecrets(t *testing.T) {
-	for _, args := range [][]string{{"ssl.key.password", clitest.Password}, {"ssl.key.password=a", clitest.Password}, {"ssl.key.password:" + clitest.Password}, {"=" + clitest.Password}} {
-		r := clitest.Kstate(t, append([]string{"check", "--tree", clitest.TreeFile(t, "52"), "--override"}, args...)...)
-		r.Check(t, exitUsage, "", "KEY=VALUE")
-		clitest.KeepsTheSecret(t, "--override", r.Out+r.Err)
+	malformedOverrides := [][]string{
+		{"ssl.key.password", clitest.Password},
+		{"ssl.key.password=a", clitest.Password},
+		{"ssl.key.password:" + clitest.Password},
+		{"=" + clitest.Password},
+	}
+	for _, override := range malformedOverrides {
+		got := runKstate(t, "check", append([]string{"--tree", healthyTree, "--override"}, override...)...)
+		got.wantExit(exitUsage).wantInStderr("KEY=VALUE")
+		clitest.KeepsTheSecret(t, "--override", got.stdout+got.stderr)
 	}
 }
 
 func TestCommandConfigMayHaveCRLineEndings(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "client.properties")
-	text := "security.protocol=SASL_PLAINTEXT\rsasl.mechanism=PLAIN\r" +
-		`sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="ann" password="` + clitest.Password + "\";\r"
-	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
+	file := writeTempFile(t, "client.properties", "security.protocol=SASL_PLAINTEXT\rsasl.mechanism=PLAIN\r"+
+		`sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required `+
+		`username="ann" password="`+clitest.Password+"\";\r")
+
+	got := runKstate(t, "elect run --strategy unclean --topic payments --dry-run --bootstrap-server 127.0.0.1:1",
+		"--tree", offlinePartitionsTree, "--command-config", file)
+
+	got.wantExit(exitOK).wantInStdout("SASL_PLAINTEXT, PLAIN as ann")
+	clitest.KeepsTheSecret(t, "--command-config", got.stdout+got.stderr)
+}
+
+func TestSuggestedCommandsRepeatLoginButNoPassword(t *testing.T) {
+	tests := []struct{ digest, wantShown string }{
+		{"admin:hush", "<USER:PASSWORD>"},
+		{"@login", shell.Quote("@login")}, // a file name
 	}
-	r := clitest.Kstate(t, "elect", "run", "--strategy", "unclean", "--topic", "payments", "--dry-run", "--tree", clitest.TreeFile(t, "20"),
-		"--bootstrap-server", "127.0.0.1:1", "--command-config", file)
-	r.Check(t, exitOK, "SASL_PLAINTEXT, PLAIN as ann", "")
-	clitest.KeepsTheSecret(t, "--command-config", r.Out+r.Err)
+	for _, tt := range tests {
+		flagValues := map[string][]string{"zookeeper-tls-ca": {"my ca.pem"}, "zookeeper-digest": {tt.digest}}
+		got := loginArguments(&invocation{flagValues: flagValues})
+		want := " --zookeeper-tls-ca " + shell.Quote("my ca.pem") + " --zookeeper-digest " + tt.wantShown
+		if got != want {
+			t.Errorf("digest %s: got %q, want %q", tt.digest, got, want)
+		}
+	}
 }
