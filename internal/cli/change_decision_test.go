@@ -22,109 +22,26 @@ import (
 	"kstate/model"
 )
 
-// terminalRows are the rows that a text has on a terminal of 80 columns.
-func terminalRows(text string) (rows []string) {
-	for line := range strings.SplitSeq(text, "\n") {
-		for rest := []rune(line); ; rest = rest[screenColumns:] {
-			rows = append(rows, string(rest[:min(len(rest), screenColumns)]))
-			if len(rest) <= screenColumns {
-				break
-			}
-		}
-	}
-	return rows
-}
+// Before it changes a cluster, kstate prints a plan and asks for confirmation. These tests check that
+// whatever the operator needs for that decision is still visible on an 80x24 terminal at the prompt.
 
-// stripSpace has no white space, so that a text is found wherever it was wrapped.
-func stripSpace(rows ...string) string {
-	return strings.Join(strings.Fields(strings.Join(rows, " ")), "")
-}
-
-var countOfWarnings = regexp.MustCompile(`(\d+)morewarnings?(above|:)`)
-
-// checkDecision reads the last screen of a text. It must have the facts, and the first warnings, and count the others.
-func checkDecision(t *testing.T, text string, warnings []string, facts ...string) {
-	t.Helper()
-	rows := terminalRows(text)
-	screen := stripSpace(rows[max(0, len(rows)-screenRows):]...)
-	if len(rows) >= 100 {
-		t.Errorf("%d rows", len(rows))
-	}
-	for _, fact := range facts {
-		if !strings.Contains(screen, stripSpace(fact)) {
-			t.Errorf("the screen lacks %q", fact)
-		}
-	}
-	shown, rest := len(warnings), screen
-	if count := countOfWarnings.FindStringSubmatch(screen); count != nil {
-		above, _ := strconv.Atoi(count[1])
-		shown -= above
-	}
-	for _, warning := range warnings[:shown] {
-		start := stripSpace("WARNING: " + warning)
-		var found bool
-		if _, rest, found = strings.Cut(rest, start[:min(len(start), 60)]); !found {
-			t.Errorf("the screen lacks this warning, or has it out of order: %s", warning)
-		}
-	}
-	if shown == 0 && len(warnings) > 0 {
-		t.Error("the screen lacks the worst warning")
-	}
-	if t.Failed() {
-		t.Fatalf("\n%s", text)
-	}
-}
-
-// checkPrompt runs a command on a terminal, and checks its question against the plan of a dry run.
-func checkPrompt(c *clitest.Changer, line, effect string) {
-	c.T.Helper()
-	// Neither run has a time limit: under the race detector, a plan for hundreds of partitions can take a minute.
-	var plan, out, errs strings.Builder
-	clitest.Execute(c.T.Context(), append(strings.Fields(line), "--dry-run", "--json", "--zookeeper", c.Addr, "--audit-log", c.Log),
-		strings.NewReader(""), &plan, &errs)
-	var r clitest.ChangeOutput
-	if json.Unmarshal([]byte(plan.String()), &r) != nil || r.Plan == nil {
-		c.T.Fatalf("%s has no plan:\n%s%s", line, &plan, &errs)
-	}
-	records := c.Records()
-	clitest.Execute(c.T.Context(), append(strings.Fields(line), "--zookeeper", c.Addr, "--audit-log", c.Log),
-		strings.NewReader("\n"), &term.Terminal{Writer: &out, Width: screenColumns}, &errs)
-	if !strings.HasSuffix(out.String(), "Anything else cancels: ") || c.Records() != records {
-		c.T.Fatalf("%s does not ask:\n%s%s", line, &out, &errs)
-	}
-	risk := model.Risk(slices.Index(riskVerdicts[:], planVerdict(r.Plan.Verdict)))
-	verdict := (&model.Plan{Risk: risk, Assumed: r.Plan.Assumed, Erases: strings.HasPrefix(r.Plan.What, "delete topic")}).RiskText()
-	checkDecision(c.T, out.String(), r.Plan.Warnings, r.Plan.What, r.Plan.ClusterID, r.Plan.Source, effect, verdict)
-	if strings.Contains(out.String(), "which must") {
-		c.T.Errorf("%s prints its writes:\n%s", line, &out)
-	}
-}
-
-// startProductionLab has broker 5 down.
-func startProductionLab(t *testing.T) *labtest.Lab {
-	scenario, err := script.Shipped("production")
-	if err != nil {
-		t.Fatal(err)
-	}
-	d := labtest.Start(t, lab.Options{}, func(o *app.LabOptions) { o.Scenario = scenario })
-	d.Await("the scenario is set up", func(f *model.Frame) bool { return f.Scenario != nil && f.Scenario.Ready })
-	return d
-}
-
+// The steps share one simulated cluster, and the later ones change it.
 func TestEveryPromptShowsDecisionOnLastScreen(t *testing.T) {
 	t.Parallel()
-	const topic, doomed = "prod.eu-central-1.inventory.reservation-expired.v1", "prod.eu-west-1.checkout.order-placed.v2"
-	d := startProductionLab(t)
-	c := clitest.NewChanger(t, d.Cluster().Addr())
-	checkPrompt(c, "reassign --replace-broker 5", "replicas from broker 5.")
-	checkPrompt(c, "topics delete "+topic, "This will delete 6 partitions with 18 replicas")
+	const topic = "prod.eu-central-1.inventory.reservation-expired.v1"
+	cluster := startProductionLab(t)
+	changer := clitest.NewChanger(t, cluster.Cluster().Addr())
+
+	checkPrompt(changer, "reassign --replace-broker 5", "replicas from broker 5.")
+	checkPrompt(changer, "topics delete "+topic, "This will delete 6 partitions with 18 replicas")
 	if !rounds.Thorough() {
 		return
 	}
-	broker, _ := d.Cluster().Cluster().Broker(1).ClientAddress()
+
+	// These changes need no preparation.
+	broker, _ := cluster.Cluster().Cluster().Broker(1).ClientAddress()
 	byRequest := fmt.Sprintf(" --bootstrap-server %s:%d", broker.Host, broker.Port)
-	order := filepath.Join(t.TempDir(), "order.json")
-	for _, x := range []struct{ line, effect string }{
+	changes := []struct{ line, wantEffect string }{
 		{"topics create wide --partitions 300 --replication-factor 3", "300 partitions with 900 replicas"},
 		{"topics alter " + topic + " --partitions 200", "194 partitions with 582 replicas"},
 		{"reassign --topic " + topic + " --partition 0 --replicas 1,6", "will copy 2 replicas to brokers 1 and 6 and remove 3 replicas"},
@@ -135,66 +52,212 @@ func TestEveryPromptShowsDecisionOnLastScreen(t *testing.T) {
 		{"elect balance", "new leaders"},
 		{"elect drain --broker 1", "new leaders"},
 		{"controller move", "One of 5 brokers will take over. The failover won't change any leaders"},
-	} {
-		checkPrompt(c, x.line, x.effect)
 	}
-	c.JSON(exitOK, "elect drain --broker 2 --topic "+topic+" --save "+order)
-	checkPrompt(c, "elect restore "+order, "1 reordered partition")
-	d.Cluster().Cluster().Broker(1).SetBehavior(clitest.Lagging)
-	c.JSON(exitOK, "reassign --timeout 0 --topic "+topic+" --partition 0 --replicas 2,3,1")
-	d.Await("the move runs", func(f *model.Frame) bool { return f.View.IsBeingReassigned(model.TP(topic, 0)) })
-	checkPrompt(c, "reassign --cancel --topic "+topic+" --partition 0"+byRequest, "remove 1 replica from broker 1")
-	c.JSON(exitOK, "topics delete --timeout 0 "+doomed)
-	d.Await("the deletion is waiting", func(f *model.Frame) bool { return f.View.IsQueued(doomed) && labtest.Idle(f) })
-	checkPrompt(c, "topics delete --cancel "+doomed, "This will keep 6 partitions")
+	for _, change := range changes {
+		checkPrompt(changer, change.line, change.wantEffect)
+	}
 
-	// An election asks only if it can elect a leader.
-	c.JSON(exitOK, "topics create skewed --replica-assignment 2:3")
-	c.JSON(exitOK, "reassign --topic skewed --partition 0 --replicas 3,2"+byRequest)
-	checkPrompt(c, "elect run --all", "no new leader can be elected")
+	// Restoring the replica order after a drain.
+	order := filepath.Join(t.TempDir(), "order.json")
+	changer.JSON(exitOK, "elect drain --broker 2 --topic "+topic+" --save "+order)
+	checkPrompt(changer, "elect restore "+order, "1 reordered partition")
+
+	// Canceling a reassignment that waits for a lagging broker.
+	cluster.Cluster().Cluster().Broker(1).SetBehavior(clitest.Lagging)
+	changer.JSON(exitOK, "reassign --timeout 0 --topic "+topic+" --partition 0 --replicas 2,3,1")
+	cluster.Await("the move runs", func(f *model.Frame) bool { return f.View.IsBeingReassigned(model.TP(topic, 0)) })
+	checkPrompt(changer, "reassign --cancel --topic "+topic+" --partition 0"+byRequest, "remove 1 replica from broker 1")
+
+	// Canceling a deletion that is stuck.
+	const doomed = "prod.eu-west-1.checkout.order-placed.v2"
+	changer.JSON(exitOK, "topics delete --timeout 0 "+doomed)
+	cluster.Await("the deletion waits", func(f *model.Frame) bool { return f.View.IsQueued(doomed) && labtest.Idle(f) })
+	checkPrompt(changer, "topics delete --cancel "+doomed, "This will keep 6 partitions")
+
+	// An election prompts only if it can elect a leader, so create such a partition.
+	changer.JSON(exitOK, "topics create skewed --replica-assignment 2:3")
+	changer.JSON(exitOK, "reassign --topic skewed --partition 0 --replicas 3,2"+byRequest)
+	checkPrompt(changer, "elect run --all", "no new leader can be elected")
+
+	// An unclean election, on another cluster. Expand replaces VIA with a --bootstrap-server flag.
 	busy := clitest.StartBusyLab(t, 0)
 	checkPrompt(busy.Changer, busy.Expand("elect run --strategy unclean --all VIA"), "unclean")
 
+	// Rolling back a migration to KRaft, on a third cluster.
 	f := labtest.LoadTree(t, clitest.MigrationTrees+"two-after-rollback.json")
 	_, addr := labtest.ServeTree(t, f)
 	checkPrompt(clitest.NewChanger(t, addr+f.Chroot), "migrate back", "epoch from 12 to 13")
 
-	// With --take-over, starting kstate is the answer, so its plan ends in the same way without a question.
-	control := clitest.StartControl(t, "--take-over", "--zookeeper", c.Addr, "--listener", "127.0.0.1:0", "--id", "2000")
+	// --take-over is its own confirmation, so there is no prompt. The plan must still end in the same way.
+	control := clitest.StartControl(t,
+		"--take-over", "--zookeeper", changer.Addr, "--listener", "127.0.0.1:0", "--id", "2000")
 	plan := control.Says(`(?s)^(.*?\n)[^\n]*is the controller, epoch`)[1]
-	checkDecision(t, plan, nil, "as the controller", c.Addr, "will resume 1 deletion and 1 reassignment")
+	checkLastScreen(t, plan, nil, "as the controller", changer.Addr, "will resume 1 deletion and 1 reassignment")
 }
 
+// startProductionLab starts a simulated cluster in which broker 5 is down.
+func startProductionLab(t *testing.T) *labtest.Lab {
+	scenario, err := script.Shipped("production")
+	if err != nil {
+		t.Fatal(err)
+	}
+	cluster := labtest.Start(t, lab.Options{}, func(o *app.LabOptions) { o.Scenario = scenario })
+	cluster.Await("the scenario is set up", func(f *model.Frame) bool { return f.Scenario != nil && f.Scenario.Ready })
+	return cluster
+}
+
+// checkPrompt runs a command on a terminal and cancels it at the prompt. The last screen must show
+// wantEffect, and agree with the plan that a dry run prints as JSON.
+func checkPrompt(changer *clitest.Changer, line, wantEffect string) {
+	t := changer.T
+	t.Helper()
+	// Neither run has a time limit: under the race detector, a plan for hundreds of partitions can take a minute.
+	args := append(strings.Fields(line), "--zookeeper", changer.Addr, "--audit-log", changer.Log)
+	var dryRun, stdout, stderr strings.Builder
+	clitest.Execute(t.Context(), append(args, "--dry-run", "--json"), strings.NewReader(""), &dryRun, &stderr)
+	var output clitest.ChangeOutput
+	if err := json.Unmarshal([]byte(dryRun.String()), &output); err != nil || output.Plan == nil {
+		t.Fatalf("%s: want a plan as JSON, got:\n%s%s", line, &dryRun, &stderr)
+	}
+	plan := output.Plan
+
+	recordsBefore := changer.Records()
+	terminal := &term.Terminal{Writer: &stdout, Width: screenColumns}
+	clitest.Execute(t.Context(), args, strings.NewReader("\n"), terminal, &stderr)
+
+	if !strings.HasSuffix(stdout.String(), "Anything else cancels: ") {
+		t.Fatalf("%s: want a prompt at the end, got:\n%s%s", line, &stdout, &stderr)
+	}
+	if got := changer.Records(); got != recordsBefore {
+		t.Fatalf("%s: got %d audit log records after canceling, want %d", line, got, recordsBefore)
+	}
+	checkLastScreen(t, stdout.String(), plan.Warnings, plan.What, plan.ClusterID, plan.Source, wantEffect, riskText(plan))
+	checkOmits(t, line, stdout.String(), "which must") // part of the exact writes, which the short plan omits
+}
+
+// riskText returns the sentence that a terminal shows for the verdict of a JSON plan.
+func riskText(output *clitest.PlanOutput) string {
+	plan := &model.Plan{
+		Risk:    model.Risk(slices.Index(riskVerdicts[:], planVerdict(output.Verdict))),
+		Assumed: output.Assumed,
+		Erases:  strings.HasPrefix(output.What, "delete topic"),
+	}
+	return plan.RiskText()
+}
+
+// However long a plan is, its decision fits on the last screen, and --limit 0 shows everything.
 func TestDecisionFitsForPlanOfAnySize(t *testing.T) {
 	for seed := range uint64(rounds.Of(40, 1000)) {
-		r := rand.New(rand.NewPCG(seed, 0))
-		name := strings.Repeat("n", 1+r.IntN([]int{20, 60, 249}[seed%3]))
-		texts := func(kind string, most int) (list []string) {
-			for i := range r.IntN(most) {
-				list = append(list, fmt.Sprintf("%s %d of %s: the reason", kind, i, strings.Repeat(name+"-0, ", r.IntN(12))))
-			}
-			return list
-		}
-		plan := &model.Plan{What: "delete topic " + name, Source: "zk1:2181,zk2:2181,zk3:2181/kafka", Context: "prod-eu", ClusterID: "abcdefghijklmnopqrstuv",
-			Confirm: name, Outcome: "This will delete 12 partitions.", Risk: model.MayLoseData,
-			Warnings: texts("warning", 1<<r.IntN(8)), Notes: texts("note", 60), Expect: texts("line", 200)}
-		printed := func(limit int) string {
-			var text strings.Builder
-			var w io.Writer = &term.Terminal{Writer: &text, Width: screenColumns}
-			if err := writeShortPlan(w, plan, limit); err != nil {
-				t.Fatal(err)
-			}
-			p := term.NewPrinter(w)
-			printQuestion(p, &model.Plan{Confirm: name})
-			p.Flush()
-			return text.String()
-		}
-		checkDecision(t, printed(-1), plan.Warnings, "delete topic n", "on prod-eu: cluster", plan.Source, plan.Outcome, plan.Risk.String())
-		all := stripSpace(printed(0))
+		plan := randomDeletionPlan(seed)
+		checkLastScreen(t, renderPrompt(t, plan, fitToScreen), plan.Warnings,
+			"delete topic n", "on prod-eu: cluster", plan.Source, plan.Outcome, plan.Risk.String())
+
+		all := stripSpace(renderPrompt(t, plan, noLimit))
 		for _, text := range slices.Concat(plan.Warnings, plan.Notes, plan.Expect) {
 			if !strings.Contains(all, stripSpace(text)) {
 				t.Fatalf("seed %d: --limit 0 lacks %s", seed, text)
 			}
 		}
 	}
+}
+
+// randomDeletionPlan returns a plan with a topic name of random length, and with random numbers of
+// warnings, notes and expected outcomes.
+func randomDeletionPlan(seed uint64) *model.Plan {
+	r := rand.New(rand.NewPCG(seed, 0))
+	maxNameLength := []int{20, 60, 249}[seed%3]
+	name := strings.Repeat("n", 1+r.IntN(maxNameLength))
+	randomLines := func(kind string, most int) (list []string) {
+		for i := range r.IntN(most) {
+			list = append(list, fmt.Sprintf("%s %d of %s: the reason", kind, i, strings.Repeat(name+"-0, ", r.IntN(12))))
+		}
+		return list
+	}
+
+	return &model.Plan{
+		What:      "delete topic " + name,
+		Source:    "zk1:2181,zk2:2181,zk3:2181/kafka",
+		Context:   "prod-eu",
+		ClusterID: "abcdefghijklmnopqrstuv",
+		Confirm:   name,
+		Outcome:   "This will delete 12 partitions.",
+		Risk:      model.MayLoseData,
+		Warnings:  randomLines("warning", 1<<r.IntN(8)),
+		Notes:     randomLines("note", 60),
+		Expect:    randomLines("line", 200),
+	}
+}
+
+// renderPrompt returns the short form of a plan and its prompt, as printed on a terminal.
+func renderPrompt(t *testing.T, plan *model.Plan, limit int) string {
+	var text strings.Builder
+	var w io.Writer = &term.Terminal{Writer: &text, Width: screenColumns}
+	if err := writeShortPlan(w, plan, limit); err != nil {
+		t.Fatal(err)
+	}
+	p := term.NewPrinter(w)
+	printQuestion(p, &model.Plan{Confirm: plan.Confirm})
+	p.Flush()
+	return text.String()
+}
+
+// moreWarnings matches a line such as "3 more warnings above", after stripSpace.
+var moreWarnings = regexp.MustCompile(`(\d+)morewarnings?(above|:)`)
+
+// checkLastScreen checks the part of text that stays visible on a terminal. It must show all the facts
+// and the first warnings, which are the worst, and count the other warnings. A failure ends the test.
+func checkLastScreen(t *testing.T, text string, warnings []string, facts ...string) {
+	t.Helper()
+	rows := terminalRows(text)
+	screen := stripSpace(rows[max(0, len(rows)-screenRows):]...)
+	if len(rows) >= 100 {
+		t.Errorf("got %d rows of output, want fewer than 100", len(rows))
+	}
+	for _, fact := range facts {
+		if !strings.Contains(screen, stripSpace(fact)) {
+			t.Errorf("the screen lacks %q", fact)
+		}
+	}
+
+	shown := len(warnings)
+	if match := moreWarnings.FindStringSubmatch(screen); match != nil {
+		hidden, _ := strconv.Atoi(match[1])
+		shown -= hidden
+	}
+	if shown == 0 && len(warnings) > 0 {
+		t.Error("the screen lacks the worst warning")
+	}
+
+	// A long warning may be shortened, so look only for its beginning.
+	rest := screen
+	for _, warning := range warnings[:shown] {
+		start := stripSpace("WARNING: " + warning)
+		var found bool
+		_, rest, found = strings.Cut(rest, start[:min(len(start), 60)])
+		if !found {
+			t.Errorf("the screen lacks this warning, or has it out of order: %s", warning)
+		}
+	}
+
+	if t.Failed() {
+		t.Fatalf("\n%s", text)
+	}
+}
+
+// terminalRows splits text into the rows that it fills on a terminal of screenColumns columns.
+func terminalRows(text string) (rows []string) {
+	for line := range strings.SplitSeq(text, "\n") {
+		rest := []rune(line)
+		for len(rest) > screenColumns {
+			rows = append(rows, string(rest[:screenColumns]))
+			rest = rest[screenColumns:]
+		}
+		rows = append(rows, string(rest))
+	}
+	return rows
+}
+
+// stripSpace joins rows and removes all white space, so that a phrase is found wherever it was wrapped.
+func stripSpace(rows ...string) string {
+	return strings.Join(strings.Fields(strings.Join(rows, " ")), "")
 }

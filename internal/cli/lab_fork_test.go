@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"io"
@@ -22,34 +21,17 @@ import (
 	"kstate/model"
 )
 
-// sourceCluster is a ZooKeeper with a cluster's tree under /kafka. The brokers' endpoints are
-// listeners that count connections.
-type sourceCluster struct {
-	store   *server.Store
-	addr    string // with the chroot
-	callers atomic.Int32
-	writes  atomic.Int32
-}
+// kstate lab --fork copies a live cluster's znodes into a lab, which is an embedded ZooKeeper with
+// simulated brokers. These tests check that the copy is faithful and leaves the original alone.
 
-// endpoint is an address to which nothing may connect.
-func (s *sourceCluster) endpoint(t *testing.T) string {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { l.Close() })
-	go func() {
-		for {
-			c, err := l.Accept()
-			if err != nil {
-				return
-			}
-			s.callers.Add(1)
-			c.Close()
-		}
-	}()
-	return l.Addr().String()
+// A sourceCluster plays the live cluster. It is a ZooKeeper server with brokers 5 and 7, and with the
+// topic orders, which also has a replica on the dead broker 9. Three znodes hold the secret "hunter2".
+type sourceCluster struct {
+	store *server.Store
+	addr  string // with the chroot
+
+	writes            atomic.Int32 // to ZooKeeper
+	brokerConnections atomic.Int32 // to the brokers' advertised listeners
 }
 
 func startSourceCluster(t *testing.T) *sourceCluster {
@@ -61,10 +43,16 @@ func startSourceCluster(t *testing.T) *sourceCluster {
 		}
 	}})
 	owner, _ := s.store.CreateSession(0)
+
+	// The brokers advertise listeners that only count connections.
+	count := func(net.Conn) { s.brokerConnections.Add(1) }
 	registration := func(rack string) []byte {
-		return fmt.Appendf(nil, `{"version":5,"host":"x","port":1,"jmx_port":-1,"timestamp":"1","rack":%q,"features":{},"endpoints":["CLIENT://%s","INTERNAL://%s"],`+
-			`"listener_security_protocol_map":{"CLIENT":"SASL_SSL","INTERNAL":"SSL"}}`, rack, s.endpoint(t), s.endpoint(t))
+		const format = `{"version":5,"host":"x","port":1,"jmx_port":-1,"timestamp":"1","rack":%q,"features":{},` +
+			`"endpoints":["CLIENT://%s","INTERNAL://%s"],` +
+			`"listener_security_protocol_map":{"CLIENT":"SASL_SSL","INTERNAL":"SSL"}}`
+		return fmt.Appendf(nil, format, rack, clitest.ListenWith(t, count), clitest.ListenWith(t, count))
 	}
+
 	err := s.store.Load([]server.Znode{
 		{Path: "/kafka/brokers/ids/5", Data: registration("east"), Owner: owner, Czxid: 71},
 		{Path: "/kafka/brokers/ids/7", Data: registration("west"), Owner: owner, Czxid: 72},
@@ -73,9 +61,13 @@ func startSourceCluster(t *testing.T) *sourceCluster {
 		{Path: "/kafka/controller_epoch", Data: []byte("41"), Version: 41},
 		{Path: "/kafka/consumers/g/ids/member", Data: []byte("x"), Owner: owner},
 		{Path: "/kafka/admin/delete_topics"},
+
+		// The secrets.
 		{Path: "/kafka/config/users/u", Data: []byte(`{"version":1,"config":{"SCRAM-SHA-256":"salt=hunter2"}}`)},
 		{Path: "/kafka/config/brokers/<default>", Data: []byte(`{"version":1,"config":{"ssl.keystore.password":"hunter2"}}`)},
 		{Path: "/kafka/delegation_token/tokens/t", Data: []byte("hunter2")},
+
+		// The topic.
 		{Path: "/kafka/brokers/topics/orders", Data: []byte(`{"version":2,"partitions":{"0":[5,7],"1":[7,9]},"adding_replicas":{},"removing_replicas":{}}`)},
 		{Path: "/kafka/brokers/topics/orders/partitions/0/state", Version: 3,
 			Data: []byte(`{"controller_epoch":41,"leader":5,"version":1,"leader_epoch":12,"isr":[5,7]}`)},
@@ -85,162 +77,210 @@ func startSourceCluster(t *testing.T) *sourceCluster {
 	if err != nil {
 		t.Fatal(err)
 	}
-	server := server.NewServer(s.store, server.ServerOptions{})
-	t.Cleanup(func() { server.Close() })
-	addr, err := server.Listen("127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	s.addr = addr.String() + "/kafka"
+
+	s.addr = clitest.ServeStore(t, s.store) + "/kafka"
 	return s
 }
 
-// forkOf copies a source like --fork does, and returns the copy and the output.
-func forkOf(t *testing.T, s *sourceCluster) (znodes []server.Znode, source *model.ForkOrigin, said string) {
+func (s *sourceCluster) checkUntouched(t *testing.T) {
 	t.Helper()
-	var errs bytes.Buffer
-	inv := &invocation{ctx: context.Background(), command: labCommand(), flagValues: map[string][]string{"fork": {s.addr}}, console: console{err: &errs}}
-	znodes, source, err := forkCluster(inv)
+	if got := s.writes.Load(); got != 0 {
+		t.Errorf("got %d writes to the source's ZooKeeper, want none", got)
+	}
+	if got := s.brokerConnections.Load(); got != 0 {
+		t.Errorf("got %d connections to the source's brokers, want none", got)
+	}
+}
+
+func TestTopicCanBeDeletedInForkWithoutTouchingSource(t *testing.T) {
+	source := startSourceCluster(t)
+	znodes, origin := mustCopyCluster(t, source)
+
+	// The fork identifies itself as a copy, and continues where the source left off.
+	fork := labtest.Start(t, lab.Options{Brokers: 3, Znodes: znodes}, func(o *app.LabOptions) { o.ForkOf = origin })
+	frame := fork.Await("the fork's controller is active", func(f *model.Frame) bool {
+		return labtest.Idle(f) && f.Controller.Self && f.View.PartitionCounts[model.OnlinePartition] == 2
+	})
+	forkAddr := fork.Cluster().Addr()
+	checkContains(t, "the frame's source", frame.Source, origin.String(), forkAddr)
+	if frame.Address != forkAddr {
+		t.Errorf("got address %s, want the fork's own, %s", frame.Address, forkAddr)
+	}
+	if got := frame.Controller.Epoch; got != 42 {
+		t.Errorf("got controller epoch %d, want 42, one more than the source's", got)
+	}
+	if got := fork.State(model.TP("orders", 0)); got.Leader != 5 || got.LeaderEpoch != 12 {
+		t.Errorf("orders-0: got leader %d in epoch %d, want leader 5 in epoch 12", got.Leader, got.LeaderEpoch)
+	}
+
+	// It has the source's cluster ID and brokers.
+	const wantID = "the-real-cluster-id-22"
+	store := fork.Cluster().Store()
+	idZnode, _, _ := store.Get(model.ClusterIDPath)
+	checkContains(t, model.ClusterIDPath, string(idZnode), wantID)
+	if got := fork.Cluster().ClusterID(); got != wantID {
+		t.Errorf("got cluster ID %q, want %q", got, wantID)
+	}
+	checkForkedBroker(t, store, 5, "east")
+	checkForkedBroker(t, store, 7, "west")
+
+	// As on the real cluster, a deletion has to wait for the dead broker.
+	fork.Do(model.DeleteTopic{Topic: "orders"})
+	fork.Await("the deletion waits for broker 9", func(f *model.Frame) bool {
+		return labtest.Idle(f) && f.View.IneligibleReason("orders") == model.OfflineReplicas
+	})
+	fork.Do(model.StartBroker{Broker: 9})
+	fork.Await("the topic is gone", func(f *model.Frame) bool {
+		return labtest.Idle(f) && f.View.TopicCount == 0 && f.View.TopicsToBeDeleted.Len() == 0
+	})
+
+	if _, code := store.Exists(model.TopicPath("orders")); code != server.NoNode {
+		t.Errorf("topic znode in the fork: got %v, want NoNode", code)
+	}
+	if _, code := source.store.Exists("/kafka" + model.TopicPath("orders")); code != server.OK {
+		t.Errorf("topic znode in the source: got %v, want OK", code)
+	}
+	source.checkUntouched(t)
+}
+
+// mustCopyCluster copies the source as --fork does. It checks that the copy is labeled as one, and
+// that it has neither the secrets nor the source's controller and consumers.
+func mustCopyCluster(t *testing.T, source *sourceCluster) ([]server.Znode, *model.ForkOrigin) {
+	t.Helper()
+	var stderr strings.Builder
+	znodes, origin, err := forkCluster(&invocation{
+		ctx:        context.Background(),
+		command:    labCommand(),
+		flagValues: map[string][]string{"fork": {source.addr}},
+		console:    console{err: &stderr},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return znodes, source, errs.String()
+
+	wantPrefix := "COPY of " + source.addr + " at 20" // the current date follows
+	if !strings.HasPrefix(origin.String(), wantPrefix) {
+		t.Errorf("got origin %q, want prefix %q", origin, wantPrefix)
+	}
+	checkContains(t, "stderr", stderr.String(), origin.String(), "secrets omitted from 3 znodes")
+	for _, z := range znodes {
+		checkOmits(t, z.Path, string(z.Data), "hunter2")
+		if z.Path == model.ControllerPath || strings.HasPrefix(z.Path, "/consumers/g/ids/") {
+			t.Errorf("got the ephemeral znode %s in the copy", z.Path)
+		}
+	}
+	return znodes, origin
 }
 
-// Tries out a deletion on a copy of a live cluster. The simulated brokers must have the
-// same ids, racks and listener names, and the epochs must continue. Nothing may write to
-// the live cluster or connect to its brokers.
-func TestTopicCanBeDeletedInForkWithoutTouchingSource(t *testing.T) {
-	src := startSourceCluster(t)
-	znodes, source, said := forkOf(t, src)
-	if !strings.HasPrefix(source.String(), "COPY of "+src.addr+" at 20") || !strings.Contains(said, source.String()) || !strings.Contains(said, "secrets omitted from 3 znodes") {
-		t.Errorf("it is called %q, and it said\n%s", source, said)
-	}
-	for _, z := range znodes {
-		if strings.Contains(string(z.Data), "hunter2") || strings.HasPrefix(z.Path, "/consumers/g/ids/") || z.Path == model.ControllerPath {
-			t.Errorf("%s %q is in the copy", z.Path, z.Data)
-		}
-	}
-	d := labtest.Start(t, lab.Options{Brokers: 3, Znodes: znodes}, func(o *app.LabOptions) { o.ForkOf = source })
-	store := func() *server.Store { return d.Cluster().Store() }
-	f := d.Await("its controller is there", func(f *model.Frame) bool {
-		return labtest.Idle(f) && f.Controller.Self && f.View.PartitionCounts[model.OnlinePartition] == 2
-	})
-	if !strings.Contains(f.Source, source.String()) || f.Address != d.Cluster().Addr() || !strings.Contains(f.Source, d.Cluster().Addr()) {
-		t.Errorf("the screen says %q", f.Source)
-	}
-	if f.Controller.Epoch != 42 {
-		t.Errorf("controller epoch %d, want 42, one beyond the source's", f.Controller.Epoch)
-	}
-	if data, _, _ := store().Get(model.ClusterIDPath); !strings.Contains(string(data), "the-real-cluster-id-22") || d.Cluster().ClusterID() != "the-real-cluster-id-22" {
-		t.Errorf("/cluster/id is %s, the lab says %s", data, d.Cluster().ClusterID())
-	}
-	for id, rack := range map[int32]string{5: "east", 7: "west"} {
-		data, stat, _ := store().Get(model.BrokerIDPath(id))
-		reg, err := model.DecodeBroker(model.BrokerIDPath(id), data)
-		if err != nil {
-			t.Fatal(err)
-		}
-		var names []string
-		for _, e := range reg.Endpoints {
-			names = append(names, e.Listener+" "+e.Protocol)
-		}
-		if slices.Sort(names); !slices.Equal(names, []string{"CLIENT PLAINTEXT", "INTERNAL PLAINTEXT"}) || reg.Rack != rack || stat.Czxid <= 72 {
-			t.Errorf("broker %d registered %s with epoch %d", id, data, stat.Czxid)
-		}
-	}
-	if st := d.State(model.TP("orders", 0)); st.Leader != 5 || st.LeaderEpoch != 12 {
-		t.Errorf("orders-0: %+v", st)
+// checkForkedBroker checks a simulated broker's registration. It must keep the original's rack and
+// listener names, but use PLAINTEXT and have a later broker epoch.
+func checkForkedBroker(t *testing.T, store *server.Store, id int32, wantRack string) {
+	t.Helper()
+	data, stat, _ := store.Get(model.BrokerIDPath(id))
+	reg, err := model.DecodeBroker(model.BrokerIDPath(id), data)
+	if err != nil {
+		t.Fatal(err)
 	}
 
-	d.Do(model.DeleteTopic{Topic: "orders"})
-	d.Await("the dead broker 9 holds the deletion", func(f *model.Frame) bool {
-		return labtest.Idle(f) && f.View.IneligibleReason("orders") == model.OfflineReplicas
+	var names []string
+	for _, e := range reg.Endpoints {
+		names = append(names, e.Listener+" "+e.Protocol)
+	}
+	slices.Sort(names)
+	if want := []string{"CLIENT PLAINTEXT", "INTERNAL PLAINTEXT"}; !slices.Equal(names, want) {
+		t.Errorf("broker %d: got listeners %q, want %q", id, names, want)
+	}
+	if reg.Rack != wantRack {
+		t.Errorf("broker %d: got rack %q, want %q", id, reg.Rack, wantRack)
+	}
+	if stat.Czxid <= 72 {
+		t.Errorf("broker %d: got epoch %d, want more than the source's highest, 72", id, stat.Czxid)
+	}
+}
+
+// runHeadlessFork runs a fork in its own process until its partitions are online, and returns its output.
+func runHeadlessFork(t *testing.T, source *sourceCluster, flags ...string) string {
+	t.Helper()
+	const partitions, liveReplicas = 2, 3
+	process := clitest.Launch(t, append([]string{"lab", "--headless", "--fork", source.addr}, flags...)...)
+	clitest.AwaitState(t, process.Addr, "the copied partitions are online", func(st *clitest.ClusterState) bool {
+		return clitest.OnlineIn(st, partitions, liveReplicas)
 	})
-	d.Do(model.StartBroker{Broker: 9})
-	d.Await("the topic is gone", func(f *model.Frame) bool {
-		return labtest.Idle(f) && f.View.TopicCount == 0 && f.View.TopicsToBeDeleted.Len() == 0
-	})
-	if _, code := store().Exists(model.TopicPath("orders")); code != server.NoNode {
-		t.Errorf("the topic's znode: %v", code)
+	if err := process.End(syscall.SIGTERM); err != nil {
+		t.Fatalf("stopping the lab: %v", err)
 	}
-	if _, code := src.store.Exists("/kafka" + model.TopicPath("orders")); code != server.OK {
-		t.Errorf("the source's topic: %v", code)
-	}
-	if src.writes.Load() != 0 || src.callers.Load() != 0 {
-		t.Errorf("the source saw %d writes, and %d connections to its brokers", src.writes.Load(), src.callers.Load())
-	}
+	return process.Said()
 }
 
 func TestForkStartsHeadless(t *testing.T) {
-	src := startSourceCluster(t)
-	p := clitest.Launch(t, "lab", "--headless", "--fork", src.addr, "--read-rate", "0")
-	addr := p.Addr
-	clitest.AwaitState(t, addr, "its brokers are there", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 2, 3) })
-	if err := p.End(syscall.SIGTERM); err != nil {
-		t.Error(err)
-	}
-	if said := p.Said(); !strings.Contains(said, "COPY of "+src.addr) {
-		t.Errorf("it said\n%s", said)
-	}
-	if src.callers.Load() != 0 {
-		t.Errorf("%d connections to the source's brokers", src.callers.Load())
+	source := startSourceCluster(t)
+
+	output := runHeadlessFork(t, source, "--read-rate", "0")
+
+	checkContains(t, "the output", output, "COPY of "+source.addr)
+	if got := source.brokerConnections.Load(); got != 0 {
+		t.Errorf("got %d connections to the source's brokers, want none", got)
 	}
 }
 
 func TestForkRejectsInvalidFlags(t *testing.T) {
-	for _, c := range []struct{ args, want string }{
+	tests := []struct{ flags, wantStderr string }{
 		{"--fork x:1 --tree y", "pass --fork or --tree, not both"},
 		{"--fork x:1 --brokers 3", "the lab has the brokers of the copied cluster"},
 		{"--fork x:y", "--fork:"},
 		{"--read-rate 3", "needs --fork"},
 		{"--zookeeper-tls", "needs --fork"},
-	} {
-		clitest.Kstate(t, append([]string{"lab", "--headless"}, strings.Fields(c.args)...)...).Check(t, exitUsage, "", c.want)
 	}
-	clitest.Kstate(t, "lab", "--headless", "--zookeeper-timeout", "200", "--fork", "127.0.0.1:1").Check(t, exitUnknown, "", "127.0.0.1:1")
+	for _, tt := range tests {
+		runKstate(t, "lab --headless "+tt.flags).wantExit(exitUsage).wantInStderr(tt.wantStderr)
+	}
+
+	runKstate(t, "lab --headless --zookeeper-timeout 200 --fork 127.0.0.1:1").
+		wantExit(exitUnknown).wantInStderr("127.0.0.1:1")
 }
 
-// The copy must fail if a znode is missing that a controller needs. Other missing znodes
-// are only listed.
+// A fork must list each znode that it couldn't read, but fail only if a controller can't work without it.
 func TestForkFailsOnlyWithoutEssentialZnode(t *testing.T) {
+	wantErrByPath := map[string]bool{
+		"/": true, "/brokers": true, "/brokers/ids": true, "/brokers/topics": true,
+		"/brokers/topics/a": false, "/config": false,
+	}
 	for _, chroot := range []string{"", "/kafka"} {
-		for path, stops := range map[string]bool{"": true, "/brokers": true, "/brokers/ids": true, "/brokers/topics": true, "/brokers/topics/a": false, "/config": false} {
-			z := chroot + path
-			if z == "" {
-				z = "/"
+		for relative, wantErr := range wantErrByPath {
+			denied := filepath.ToSlash(filepath.Join(chroot, relative))
+			tree := &state.File{Chroot: chroot, Znodes: []state.Znode{{Path: denied, Error: "NoAuth"}}}
+			var stderr strings.Builder
+
+			err := checkCopyUsable(&stderr, tree.Snapshot())
+
+			if gotErr := err != nil; gotErr != wantErr {
+				t.Errorf("without %s: got error %v, want an error: %t", denied, err, wantErr)
 			}
-			var said bytes.Buffer
-			err := checkCopyUsable(&said, (&state.File{Chroot: chroot, Znodes: []state.Znode{{Path: z, Error: "NoAuth"}}}).Snapshot())
-			if (err != nil) != stops || !strings.Contains(said.String(), z+" is not in the copy: NoAuth") {
-				t.Errorf("%s: %v, it said %s", z, err, said.String())
-			}
+			checkContains(t, "stderr", stderr.String(), denied+" is not in the copy: NoAuth")
 		}
 	}
-	if err := checkCopyUsable(io.Discard, (&state.File{Chroot: "/kafka", Znodes: []state.Znode{{Path: "/", Error: "NoAuth"}}}).Snapshot()); err != nil {
-		t.Errorf("what lies above the chroot: %v", err)
+
+	aboveChroot := &state.File{Chroot: "/kafka", Znodes: []state.Znode{{Path: "/", Error: "NoAuth"}}}
+	if err := checkCopyUsable(io.Discard, aboveChroot.Snapshot()); err != nil {
+		t.Errorf("without a znode above the chroot: got error %v, want none", err)
 	}
 }
 
-// A copy may only use an empty data directory.
 func TestForkRefusesDataDirectoryWithCluster(t *testing.T) {
-	src := startSourceCluster(t)
+	source := startSourceCluster(t)
 	dir := t.TempDir()
-	first := clitest.Launch(t, "lab", "--headless", "--fork", src.addr, "--zookeeper-data", dir)
-	clitest.AwaitState(t, first.Addr, "the copy is there", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 2, 3) })
-	if err := first.End(syscall.SIGTERM); err != nil {
-		t.Fatal(err)
-	}
-	clitest.Kstate(t, "lab", "--headless", "--fork", src.addr, "--zookeeper-data", dir).Check(t, exitError, "", "already has a cluster")
+	runHeadlessFork(t, source, "--zookeeper-data", dir)
+
+	second := runKstate(t, "lab --headless --fork", source.addr, "--zookeeper-data", dir)
+	second.wantExit(exitError).wantInStderr("already has a cluster")
 }
 
 func TestExportOmitsSecrets(t *testing.T) {
 	src := startSourceCluster(t)
-	o := clitest.Kstate(t, "export", "--zookeeper", src.addr, "--out", "-")
-	o.Check(t, exitOK, "/kafka/config/users/u", "")
-	if strings.Contains(o.Out, "hunter2") || strings.Contains(o.Out, "/delegation_token/tokens/t") {
-		t.Errorf("exported was\n%s", o.Out)
-	}
+	got := runKstate(t, "export --out - --zookeeper", src.addr).wantExit(exitOK)
+	got.wantInStdout("/kafka/config/users/u").wantNotInStdout("hunter2", "/delegation_token/tokens/t")
+
 	file := filepath.Join(t.TempDir(), "tree.json")
-	clitest.Kstate(t, "export", "--zookeeper", src.addr, "--out", file).Check(t, exitOK, "", "secrets omitted from 3 znodes")
+	runKstate(t, "export --zookeeper", src.addr, "--out", file).
+		wantExit(exitOK).wantInStderr("secrets omitted from 3 znodes")
 }
