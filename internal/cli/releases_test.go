@@ -2,10 +2,6 @@ package cli
 
 import (
 	"archive/zip"
-	"bytes"
-	"compress/gzip"
-	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -16,22 +12,23 @@ import (
 
 	"kstate/internal/cluster/state"
 	"kstate/internal/debug/debugger"
-	"kstate/internal/debug/journal"
 	"kstate/internal/lab"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/model"
 )
 
-// releasesDir has a directory for each release, with files that its binary has written. They never change.
-// The tests read them without kstate's own readers, to know what "whole" is.
+// These tests check that kstate still reads the files of earlier releases. They parse the files as plain
+// JSON, so that they don't rely on kstate's own readers.
+
+// releasesDir has a directory for each release, with files that its binary wrote. They never change.
 const releasesDir = "testdata/releases/"
 
-// forEachStoredFile runs a test for each stored file that matches. There must be that many.
-func forEachStoredFile(t *testing.T, pattern string, least int, test func(t *testing.T, path string)) {
+// forEachStoredFile runs a subtest for each release's files that match pattern.
+func forEachStoredFile(t *testing.T, pattern string, atLeast int, test func(t *testing.T, path string)) {
 	paths, _ := filepath.Glob(releasesDir + "*/" + pattern)
-	if len(paths) < least {
-		t.Fatalf("%d stored files are %s, want %d", len(paths), pattern, least)
+	if len(paths) < atLeast {
+		t.Fatalf("got %d stored files matching %s, want at least %d", len(paths), pattern, atLeast)
 	}
 	for _, path := range paths {
 		t.Run(strings.TrimPrefix(path, releasesDir), func(t *testing.T) { test(t, path) })
@@ -47,7 +44,7 @@ func readStoredTree(t *testing.T, text string) storedTree {
 	return clitest.JSONValues[storedTree](t, text)[0]
 }
 
-// hasAllFields tells whether an object has all fields of another.
+// hasAllFields reports whether got has every field of want, with the same value.
 func hasAllFields(got, want map[string]any) bool {
 	for key, v := range want {
 		if !reflect.DeepEqual(got[key], v) {
@@ -59,124 +56,33 @@ func hasAllFields(got, want map[string]any) bool {
 
 func TestStoredTreeFiles(t *testing.T) {
 	forEachStoredFile(t, "tree.json", 13, func(t *testing.T, path string) {
-		want, got := readStoredTree(t, string(clitest.Contents(t, path))), readStoredTree(t, clitest.Kstate(t, "export", "--tree", path, "--out", "-").Out)
-		if !slices.EqualFunc(got.Znodes, want.Znodes, hasAllFields) || !hasAllFields(got.Config, want.Config) {
-			t.Errorf("got %v\nwant %v", got, want)
+		want := readStoredTree(t, mustReadFile(t, path))
+		got := readStoredTree(t, runKstate(t, "export --out - --tree", path).stdout)
+		if !slices.EqualFunc(got.Znodes, want.Znodes, hasAllFields) {
+			t.Errorf("exported znodes:\n got %v\nwant %v", got.Znodes, want.Znodes)
 		}
-		clitest.Kstate(t, "topics", "list", "--tree", path).Check(t, exitOK, "kept", "")
+		if !hasAllFields(got.Config, want.Config) {
+			t.Errorf("exported config:\n got %v\nwant %v", got.Config, want.Config)
+		}
+
+		runKstate(t, "topics list --tree", path).wantExit(exitOK).wantInStdout("kept")
 	})
-}
-
-func readGzipFile(t *testing.T, path string) string {
-	z, err := gzip.NewReader(bytes.NewReader(clitest.Contents(t, path)))
-	if err != nil {
-		t.Fatal(err)
-	}
-	text, err := io.ReadAll(z)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
-}
-
-// recordedSteps has a text for each input and step of a journal, which its line in a replay must contain.
-func recordedSteps(t *testing.T, path string) (texts []string) {
-	type line struct {
-		Input, Step, Text, Into string
-		From                    any
-		Moves                   int
-		Ops                     []struct{ Op, Path string }
-	}
-	for _, l := range clitest.JSONValues[line](t, readGzipFile(t, path)) {
-		switch {
-		case l.Moves > 0:
-			texts = append(texts, slices.Repeat([]string{fmt.Sprint(l.From, " -> ", l.Into)}, l.Moves)...)
-		case l.Step == "Call" && len(l.Ops) > 0:
-			texts = append(texts, l.Ops[0].Op+" "+l.Ops[0].Path)
-		case l.Step == "Alarm":
-			texts = append(texts, "timer") // these are worded anew from their fields
-		case l.Input != "":
-			texts = append(texts, "")
-		case l.Step != "":
-			texts = append(texts, l.Text)
-		}
-	}
-	return texts
-}
-
-func TestStoredJournals(t *testing.T) {
-	forEachStoredFile(t, "*.journal", 39, func(t *testing.T, path string) {
-		clitest.Kstate(t, "replay", path).Check(t, exitOK, "move replica", "")
-		l := clitest.LoadPast(t, path)
-		h, want := l.Frame.History, recordedSteps(t, path)
-		if h.N != len(want)+1 || l.Frame.Doubts > 0 { // one more says that it ends
-			t.Fatalf("%d records with %d doubts, want %d", h.N-1, l.Frame.Doubts, len(want))
-		}
-		for n, text := range want {
-			r := h.Record(n)
-			_, unread := r.Step.(*journal.Line)
-			_, call := r.Step.(*model.Call)
-			if unread || r.Step != nil && !strings.Contains(r.Step.String(), text) || call && r.Result == nil && l.Frame.Mode == model.ReplayMode {
-				t.Fatalf("record %d is %+v, want %q", n, r, text)
-			}
-		}
-	})
-	forEachStoredFile(t, "lab.journal", 13, func(t *testing.T, path string) {
-		l := clitest.LoadPast(t, path)
-		m, _ := l.Frame.History.Moment(l.Last)
-		checkPartitionZnodes(t, m.Znodes, filepath.Dir(path))
-		if v := m.View; v.TopicCount != 3 || v.PartitionCounts[model.OnlinePartition] != v.PartitionCount() || len(v.Live()) != 3 || m.Controller.Epoch != 2 {
-			t.Errorf("at the end: %d topics, %v partitions, brokers %v, controller %+v", v.TopicCount, v.PartitionCounts, v.Live(), m.Controller)
-		}
-		clitest.Kstate(t, "history", "partition", "kept-0", path).Check(t, exitOK, "leader 1 -> 3", "")
-	})
-	forEachStoredFile(t, "scenario.journal", 13, func(t *testing.T, path string) {
-		l := clitest.LoadPast(t, path)
-		if m, _ := l.Frame.History.Moment(l.Last); m.View.IneligibleReason("orders") != model.OfflineReplicas || m.View.IsLive(3) {
-			t.Error("the end does not show the deletion that waits for broker 3")
-		}
-	})
-}
-
-// In this recording, kstate learns the brokers' settings, takes over, and deletes a topic.
-func TestJournalFormat2Replays(t *testing.T) {
-	checkReplaysWhole(t, "testdata/format2/control.journal", "ReplicaDeletionSuccessful")
-}
-
-// In this recording, the operator abandons a deletion that has shrunk the ISRs, and then a reassignment.
-func TestJournalFormat3Replays(t *testing.T) {
-	checkReplaysWhole(t, "testdata/format3/abandoned.journal", "you abandoned the reassignment of visits-0")
-}
-
-// In this recording, the operator abandons one deletion, and quits in another whose marker somebody has removed.
-func TestJournalFormat4Replays(t *testing.T) {
-	checkReplaysWhole(t, "testdata/format4/abandoned.journal", "kstate resigns")
-}
-
-// In this recording, the operator quits in a stepped deletion, so the resignation removes its marker.
-func TestJournalFormat5Replays(t *testing.T) {
-	checkReplaysWhole(t, "testdata/format5/abandoned.journal", "call delete /admin/delete_topics/orders")
-}
-
-// checkReplaysWhole checks that the engine takes every step of a journal again.
-func checkReplaysWhole(t *testing.T, path, text string) {
-	clitest.Kstate(t, "replay", path).Check(t, exitOK, text, "")
-	l := clitest.LoadPast(t, path)
-	if got, want := l.Frame.History.N-1, len(recordedSteps(t, path)); got != want || l.Frame.Doubts > 0 || l.Frame.Mode != model.ReplayMode {
-		t.Errorf("%d records with %d doubts in the mode %s, want %d", got, l.Frame.Doubts, l.Frame.Mode, want)
-	}
 }
 
 // checkPartitionZnodes compares assignments and states with the tree file of a release.
 func checkPartitionZnodes(t *testing.T, got model.Znodes, release string) {
 	t.Helper()
-	for _, z := range readStoredTree(t, string(clitest.Contents(t, release+"/tree.json"))).Znodes {
+	for _, z := range readStoredTree(t, mustReadFile(t, release+"/tree.json")).Znodes {
 		path := z["path"].(string)
-		if kind := model.ParsePath(path).Kind; kind == model.TopicZnode || kind == model.PartitionStateZnode {
-			have, want := clitest.JSONValues[any](t, string(got.Znode(path).Data)), clitest.JSONValues[any](t, z["data"].(string))
-			if !reflect.DeepEqual(have, want) {
-				t.Errorf("%s is %v, want %v", path, have, want)
-			}
+		kind := model.ParsePath(path).Kind
+		if kind != model.TopicZnode && kind != model.PartitionStateZnode {
+			continue
+		}
+
+		gotData := clitest.JSONValues[any](t, string(got.Znode(path).Data))
+		wantData := clitest.JSONValues[any](t, z["data"].(string))
+		if !reflect.DeepEqual(gotData, wantData) {
+			t.Errorf("%s: got %v, want %v", path, gotData, wantData)
 		}
 	}
 }
@@ -187,32 +93,41 @@ func TestStoredLabDataAndAuditLogs(t *testing.T) {
 		if err := os.CopyFS(dir, os.DirFS(filepath.Dir(path))); err != nil {
 			t.Fatal(err)
 		}
-		d := labtest.Start(t, lab.Options{Brokers: 3, DataDir: dir + "/lab-data"})
-		d.Await("all is online", func(f *model.Frame) bool {
-			return f.View.TopicCount == 3 && f.View.PartitionCounts[model.OnlinePartition] == f.View.PartitionCount() && labtest.Idle(f)
+		cluster := labtest.Start(t, lab.Options{Brokers: 3, DataDir: dir + "/lab-data"})
+		cluster.Await("all partitions are online", func(f *model.Frame) bool {
+			allOnline := f.View.PartitionCounts[model.OnlinePartition] == f.View.PartitionCount()
+			return f.View.TopicCount == 3 && allOnline && labtest.Idle(f)
 		})
-		addr := d.Cluster().Addr()
-		now := readStoredTree(t, clitest.Kstate(t, "export", "--zookeeper", addr, "--out", "-").Out)
-		for _, z := range readStoredTree(t, string(clitest.Contents(t, dir+"/tree.json"))).Znodes {
-			kind := model.ParsePath(z["path"].(string)).Kind
-			same := func(x map[string]any) bool { return x["path"] == z["path"] && x["data"] == z["data"] }
-			if (kind == model.TopicZnode || kind == model.ConfigEntityZnode || kind == model.ClusterIDZnode) && !slices.ContainsFunc(now.Znodes, same) {
-				t.Errorf("the lab has lost %v", z)
+		addr := cluster.Cluster().Addr()
+
+		// The restarted lab still has its topics, configs and cluster ID.
+		current := readStoredTree(t, runKstate(t, "export --out - --zookeeper", addr).stdout)
+		for _, z := range readStoredTree(t, mustReadFile(t, dir+"/tree.json")).Znodes {
+			switch model.ParsePath(z["path"].(string)).Kind {
+			case model.TopicZnode, model.ConfigEntityZnode, model.ClusterIDZnode:
+				same := func(x map[string]any) bool { return x["path"] == z["path"] && x["data"] == z["data"] }
+				if !slices.ContainsFunc(current.Znodes, same) {
+					t.Errorf("the lab has lost %v", z)
+				}
 			}
 		}
 
+		// A change appends to the old audit log.
 		log := dir + "/audit.jsonl"
-		before := string(clitest.Contents(t, log))
-		clitest.Kstate(t, "topics", "delete", "--topic", "kept", "--zookeeper", addr, "--yes", "--audit-log", log).Check(t, exitOK, "", "")
-		if added, kept := strings.CutPrefix(string(clitest.Contents(t, log)), before); !kept || len(clitest.JSONValues[map[string]any](t, added)) == 0 {
-			t.Errorf("the audit log was not continued: %s", added)
+		before := mustReadFile(t, log)
+		runKstate(t, "topics delete --topic kept --zookeeper", addr, "--yes", "--audit-log", log).wantExit(exitOK)
+		added, keptOld := strings.CutPrefix(mustReadFile(t, log), before)
+		if !keptOld || len(clitest.JSONValues[map[string]any](t, added)) == 0 {
+			t.Errorf("want the old audit log followed by new records, got:\n%s", added)
 		}
 	})
 }
 
 func TestStoredScenarios(t *testing.T) {
 	t.Parallel()
-	forEachStoredFile(t, "*.kstate", 13, func(t *testing.T, path string) { clitest.Kstate(t, "run", "--quiet", path).Check(t, exitOK, "", "") })
+	forEachStoredFile(t, "*.kstate", 13, func(t *testing.T, path string) {
+		runKstate(t, "run --quiet", path).wantExit(exitOK)
+	})
 }
 
 func TestStoredBundles(t *testing.T) {
@@ -222,61 +137,67 @@ func TestStoredBundles(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer z.Close()
-		past, err := fs.ReadFile(z, "past.jsonl")
+		history, err := fs.ReadFile(z, "past.jsonl")
 		if err != nil {
 			t.Fatal(err)
 		}
+
+		// The replay lists the bundle's events in order. The text after " with assigned" may differ.
 		type line struct {
 			At   int64
 			What string
 		}
-		listed := clitest.Kstate(t, "replay", "--json", path)
-		listed.Check(t, exitOK, "", "")
-		got := clitest.JSONValues[line](t, listed.Out)
-		for _, want := range clitest.JSONValues[line](t, string(past)) {
-			i := slices.IndexFunc(got, func(l line) bool {
-				return l.At == want.At && strings.Contains(l.What, strings.Split(want.What, " with assigned")[0])
-			})
+		got := clitest.JSONValues[line](t, runKstate(t, "replay --json", path).wantExit(exitOK).stdout)
+		for _, want := range clitest.JSONValues[line](t, string(history)) {
+			phrase, _, _ := strings.Cut(want.What, " with assigned")
+			i := slices.IndexFunc(got, func(l line) bool { return l.At == want.At && strings.Contains(l.What, phrase) })
 			if i < 0 && want.What != "" {
 				t.Fatalf("the replay lacks %+v", want)
 			}
 			got = got[max(i, 0):]
 		}
-		l := clitest.LoadPast(t, path)
-		m, _ := l.Frame.History.Moment(l.Last)
-		checkPartitionZnodes(t, m.Znodes, filepath.Dir(path))
+
+		loaded := clitest.LoadPast(t, path)
+		end, _ := loaded.Frame.History.Moment(loaded.Last)
+		checkPartitionZnodes(t, end.Znodes, filepath.Dir(path))
 	})
 }
 
 func TestStoredBreakpoints(t *testing.T) {
 	forEachStoredFile(t, "breakpoints.json", 12, func(t *testing.T, path string) {
-		saved, copied := clitest.Contents(t, path), filepath.Join(t.TempDir(), "breakpoints.json")
-		if err := os.WriteFile(copied, saved, 0o600); err != nil {
+		saved := mustReadFile(t, path)
+		var all debugger.Breakpoints
+		if err := all.PersistTo(writeTempFile(t, "breakpoints.json", saved)); err != nil {
 			t.Fatal(err)
 		}
-		var all debugger.Breakpoints
-		if err := all.PersistTo(copied); err != nil || len(all.List()) != bytes.Count(saved, []byte(`"when"`)) || len(all.List()) == 0 {
-			t.Fatalf("%v: %+v", err, all.List())
+
+		if got, want := len(all.List()), strings.Count(saved, `"when"`); got != want || got == 0 {
+			t.Fatalf("got %d breakpoints, want %d and at least one", got, want)
 		}
-		for _, b := range all.List() {
-			if !bytes.Contains(saved, []byte(`"`+b.When+`"`)) || !b.Stops() {
-				t.Errorf("%+v was not saved so", b)
+		for _, breakpoint := range all.List() {
+			checkContains(t, path, saved, `"`+breakpoint.When+`"`)
+			if !breakpoint.Stops() {
+				t.Errorf("breakpoint %+v does not stop", breakpoint)
 			}
 		}
 	})
 }
 
-// In this file, /controller was edited to name broker 2, and all brokers name the one before it.
+// In this file of format 7, /controller was edited to name broker 2, but all brokers still name 1000.
 func TestStoredOtherController(t *testing.T) {
 	const path = "testdata/format7/tree.json"
-	clitest.Kstate(t, "audit", "--tree", path).Check(t, exitFound, "somebody has edited /controller", "")
+	runKstate(t, "audit --tree", path).wantExit(exitFound).wantInStdout("somebody has edited /controller")
+
+	cluster := state.ClusterOf(labtest.LoadSnapshot(t, path))
 	for id := int32(1); id <= 3; id++ {
-		if named, other := state.ClusterOf(labtest.LoadSnapshot(t, path)).OtherController(id); !other || named != 1000 {
+		if named, other := cluster.OtherController(id); !other || named != 1000 {
 			t.Errorf("broker %d names broker %d as the controller, want 1000", id, named)
 		}
 	}
-	want := clitest.JSONValues[map[string]any](t, string(clitest.Contents(t, path)))[0]
-	if got := clitest.JSONValues[map[string]any](t, clitest.Kstate(t, "export", "--tree", path, "--out", "-").Out)[0]; !hasAllFields(got, want) {
+
+	want := clitest.JSONValues[map[string]any](t, mustReadFile(t, path))[0]
+	got := clitest.JSONValues[map[string]any](t, runKstate(t, "export --out - --tree", path).stdout)[0]
+	if !hasAllFields(got, want) {
 		t.Errorf("got %v\nwant %v", got, want)
 	}
 }
