@@ -2,110 +2,237 @@ package cli
 
 import (
 	"encoding/json"
-	"os"
-	"path/filepath"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
-	"kstate/internal/testkit/clitest"
 	"kstate/model"
 )
 
-// treeWithSettings writes a tree with one topic, orders, as the brokers of 3.9 or of 1.1 leave it.
-// Broker 2 has a replica; it is down if down is set. /config/topics/name has the settings.
-func treeWithSettings(t *testing.T, old, down bool, name string, config map[string]string) string {
+// Whether a topic config is safe depends on the brokers' version, which kstate infers from their znodes.
+
+// A configScenario describes a cluster with the topic orders, which has replicas on brokers 1 and 2.
+type configScenario struct {
+	oldKafka    bool // the znodes look like those of Kafka 1.1 instead of 3.9
+	broker2Down bool
+	configTopic string // the topic whose config znode holds config
+	config      map[string]string
+}
+
+// writeTree writes the scenario's tree file and returns its path.
+func (s configScenario) writeTree(t *testing.T) string {
 	t.Helper()
-	type znode struct {
-		Path      string `json:"path"`
-		Data      string `json:"data"`
-		Ephemeral bool   `json:"ephemeral"`
-	}
-	broker := func(id string) znode {
-		return znode{"/brokers/ids/" + id, `{"version":4,"jmx_port":-1,"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"},"endpoints":["PLAINTEXT://b` + id + `:9092"]}`, true}
-	}
-	controller, isr := `{"version":2,"brokerid":1,"timestamp":"1","kraftControllerEpoch":-1}`, "1"
-	if old {
+	const (
+		registration = `{"version":4,"jmx_port":-1,"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"},` +
+			`"endpoints":["PLAINTEXT://b%d:9092"]}`
+		partitionState = `{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":0,"isr":[%s]}`
+	)
+	controller := `{"version":2,"brokerid":1,"timestamp":"1","kraftControllerEpoch":-1}`
+	if s.oldKafka {
 		controller = `{"version":1,"brokerid":1,"timestamp":"1"}`
 	}
-	znodes := []znode{broker("1"), {"/controller", controller, true}, {"/controller_epoch", "1", false}, {"/admin/delete_topics", "", false},
-		{"/brokers/topics/orders", `{"version":1,"partitions":{"0":[1,2]}}`, false}, {model.TopicConfigPath(name), string(model.EncodeConfig(config)), false}}
-	if !down {
-		znodes, isr = append(znodes, broker("2")), "1,2"
+	live := []int32{1, 2}
+	if s.broker2Down {
+		live = []int32{1}
 	}
-	znodes = append(znodes, znode{"/brokers/topics/orders/partitions/0/state", `{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":0,"isr":[` + isr + `]}`, false})
-	data, err := json.Marshal(map[string]any{"format": 1, "znodes": znodes})
-	file := filepath.Join(t.TempDir(), "tree.json")
-	if err == nil {
-		err = os.WriteFile(file, data, 0o600)
+
+	var tree rawTree
+	for _, id := range live {
+		tree.addEphemeral(model.BrokerIDPath(id), fmt.Sprintf(registration, id))
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	return file
+	tree.addEphemeral("/controller", controller)
+	tree.add("/controller_epoch", "1")
+	tree.add("/admin/delete_topics", "")
+	tree.add("/brokers/topics/orders", `{"version":1,"partitions":{"0":[1,2]}}`)
+	tree.add("/brokers/topics/orders/partitions/0/state", fmt.Sprintf(partitionState, model.JoinIDs(live)))
+	tree.add(model.TopicConfigPath(s.configTopic), string(model.EncodeConfig(s.config)))
+	return writeTempFile(t, "tree.json", tree.encode())
 }
 
 func TestTopicsCreateValidatesConfigs(t *testing.T) {
 	const tiered = " --override remote.log.storage.system.enable="
-	for _, x := range []struct {
-		old   bool
-		flags string
-		code  int
-		says  string
+	tests := []struct {
+		name       string
+		oldKafka   bool
+		config     string // and any further flags
+		wantExit   int
+		wantOutput string
 	}{
-		{false, "remote.storage.enable=true", exitError, "no --properties or --override shows that"},
-		{false, "remote.storage.enable=true" + tiered + "false", exitError, "which the brokers do not have"},
-		{false, "remote.storage.enable=true" + tiered + "true", exitOK, "nothing was written"},
-		{false, "remote.storage.enable=true --override log.cleanup.policy=compact" + tiered + "true", exitError, "cleanup.policy=compact"},
-		{false, "remote.log.copy.disable=true --override inter.broker.protocol.version=3.9", exitError, "No broker would be able to restart"},
-		{false, "min.compaction.lag.ms=5000 --config max.compaction.lag.ms=1000", exitError, "goes beyond"},
-		{false, "compression.lz4.level=3", exitOK, "WARNING: brokers older than Kafka 3.8 do not know compression.lz4.level"},
-		{true, "compression.lz4.level=3", exitError, "do not know compression.lz4.level"},
-		{true, "compression.type=zstd", exitError, "older brokers would fail to restart"},
-		{true, "compression.type=zstd --override inter.broker.protocol.version=2.1", exitOK, "nothing was written"},
-		{true, "compression.type=zstd --override inter.broker.protocol.version=1.1", exitError, "2.1 or newer, not 1.1"},
-	} {
-		args := strings.Fields("topics create --topic x --partitions 1 --replication-factor 1 --dry-run --config " + x.flags)
-		o := clitest.Kstate(t, append(args, "--tree", treeWithSettings(t, x.old, false, "orders", nil))...)
-		if o.Code != x.code || !strings.Contains(o.Out+o.Err, x.says) {
-			t.Errorf("%s: exit code %d, want %d and %q\n%s%s", x.flags, o.Code, x.code, x.says, o.Out, o.Err)
-		}
+		{
+			name: "tiered storage is unknown", config: "remote.storage.enable=true",
+			wantExit: exitError, wantOutput: "no --properties or --override shows that",
+		},
+		{
+			name: "tiered storage is off", config: "remote.storage.enable=true" + tiered + "false",
+			wantExit: exitError, wantOutput: "which the brokers do not have",
+		},
+		{
+			name: "tiered storage is on", config: "remote.storage.enable=true" + tiered + "true",
+			wantExit: exitOK, wantOutput: "nothing was written",
+		},
+		{
+			name:     "tiered storage with compaction",
+			config:   "remote.storage.enable=true --override log.cleanup.policy=compact" + tiered + "true",
+			wantExit: exitError, wantOutput: "cleanup.policy=compact",
+		},
+		{
+			name:     "config would stop brokers",
+			config:   "remote.log.copy.disable=true --override inter.broker.protocol.version=3.9",
+			wantExit: exitError, wantOutput: "No broker would be able to restart",
+		},
+		{
+			name:     "compaction lags conflict",
+			config:   "min.compaction.lag.ms=5000 --config max.compaction.lag.ms=1000",
+			wantExit: exitError, wantOutput: "goes beyond",
+		},
+		{
+			name: "new config on unknown version", config: "compression.lz4.level=3",
+			wantExit: exitOK, wantOutput: "WARNING: brokers older than Kafka 3.8 do not know compression.lz4.level",
+		},
+		{
+			name: "new config on old brokers", oldKafka: true, config: "compression.lz4.level=3",
+			wantExit: exitError, wantOutput: "do not know compression.lz4.level",
+		},
+		{
+			name: "zstd on old brokers", oldKafka: true, config: "compression.type=zstd",
+			wantExit: exitError, wantOutput: "older brokers would fail to restart",
+		},
+		{
+			name:     "zstd with a new protocol",
+			oldKafka: true,
+			config:   "compression.type=zstd --override inter.broker.protocol.version=2.1",
+			wantExit: exitOK, wantOutput: "nothing was written",
+		},
+		{
+			name:     "zstd with an old protocol",
+			oldKafka: true,
+			config:   "compression.type=zstd --override inter.broker.protocol.version=1.1",
+			wantExit: exitError, wantOutput: "2.1 or newer, not 1.1",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			const create = "topics create --topic x --partitions 1 --replication-factor 1 --dry-run --config "
+			tree := configScenario{oldKafka: tt.oldKafka, configTopic: "orders"}.writeTree(t)
+			runKstate(t, create+tt.config+" --tree", tree).wantExit(tt.wantExit).wantInOutput(tt.wantOutput)
+		})
 	}
 }
 
 func TestAuditFindsSettingsThatStopBrokers(t *testing.T) {
 	const stops, may = "topic-setting-stops-brokers", "topic-setting-may-stop-brokers"
 	const tiered = "--override inter.broker.protocol.version=3.9 --override remote.log.storage.system.enable="
-	for _, x := range []struct {
-		old, down             bool
-		topic, setting, flags string
-		kind                  string // empty: neither
-		severity              model.Severity
-		remedy                string
+	tests := []struct {
+		name                  string
+		oldKafka, broker2Down bool
+		topic, config, flags  string
+
+		wantKind     string // empty for no finding
+		wantSeverity model.Severity
+		wantRemedy   string
 	}{
-		{false, true, "orders", "remote.storage.enable=true", tiered + "false", stops, model.SeverityError, "correct remote.storage.enable in /config/topics/orders"},
-		{false, true, "orders", "remote.storage.enable=true", "", may, model.SeverityWarning, "correct remote.storage.enable in /config/topics/orders"},
-		{false, false, "orders", "remote.storage.enable=true", "", may, model.SeverityInfo, "correct remote.storage.enable"},
-		{false, true, "orders", "remote.storage.enable=true", tiered + "true", "", "", ""},
-		{true, false, "orders", "remote.storage.enable=true", "", "", "", ""},
-		{true, true, "orders", "compression.type=zstd", "", may, model.SeverityWarning, "correct compression.type"},
-		{false, false, "orders", "compression.type=zstd", "", "", "", ""},
-		{true, false, "orders", "message.format.version=3.0", "", stops, model.SeverityError, "correct message.format.version"},
-		{false, false, "gone", "retention.ms=soon", tiered + "true", stops, model.SeverityError, "delete /config/topics/gone"},
-		{true, false, "gone", "retention.ms=soon", "", "", "", ""},
-	} {
-		key, value, _ := strings.Cut(x.setting, "=")
-		args := append(strings.Fields("audit "+x.flags), "--tree", treeWithSettings(t, x.old, x.down, x.topic, map[string]string{key: value}))
-		var report struct{ Problems []model.Finding }
-		if o := clitest.Kstate(t, append(args, "--json")...); json.Unmarshal([]byte(o.Out), &report) != nil {
-			t.Fatalf("%+v: %+v", x, o)
-		}
-		var found model.Finding
-		if i := slices.IndexFunc(report.Problems, func(f model.Finding) bool { return f.Kind == stops || f.Kind == may }); i >= 0 {
-			found = report.Problems[i]
-		}
-		if text := clitest.Kstate(t, args...).Out; found.Kind != x.kind || found.Severity != x.severity || !strings.Contains(text, x.remedy) {
-			t.Errorf("%+v: found %+v\n%s", x, found, text)
-		}
+		{
+			name:         "tiered storage is off",
+			broker2Down:  true,
+			topic:        "orders",
+			config:       "remote.storage.enable=true",
+			flags:        tiered + "false",
+			wantKind:     stops,
+			wantSeverity: model.SeverityError,
+			wantRemedy:   "correct remote.storage.enable in /config/topics/orders",
+		},
+		{
+			name:         "tiered storage is unknown and a broker is down",
+			broker2Down:  true,
+			topic:        "orders",
+			config:       "remote.storage.enable=true",
+			wantKind:     may,
+			wantSeverity: model.SeverityWarning,
+			wantRemedy:   "correct remote.storage.enable in /config/topics/orders",
+		},
+		{
+			name: "tiered storage is unknown", topic: "orders", config: "remote.storage.enable=true",
+			wantKind: may, wantSeverity: model.SeverityInfo, wantRemedy: "correct remote.storage.enable",
+		},
+		{
+			name:        "tiered storage is on",
+			broker2Down: true,
+			topic:       "orders",
+			config:      "remote.storage.enable=true",
+			flags:       tiered + "true",
+		},
+		{
+			name:     "old brokers ignore tiered storage",
+			oldKafka: true,
+			topic:    "orders",
+			config:   "remote.storage.enable=true",
+		},
+		{
+			name:        "zstd on old brokers",
+			oldKafka:    true,
+			broker2Down: true,
+			topic:       "orders",
+			config:      "compression.type=zstd",
+			wantKind:    may, wantSeverity: model.SeverityWarning, wantRemedy: "correct compression.type",
+		},
+		{name: "zstd on new brokers", topic: "orders", config: "compression.type=zstd"},
+		{
+			name:     "new message format on old brokers",
+			oldKafka: true,
+			topic:    "orders",
+			config:   "message.format.version=3.0",
+			wantKind: stops, wantSeverity: model.SeverityError, wantRemedy: "correct message.format.version",
+		},
+		{
+			name:     "invalid config of a deleted topic",
+			topic:    "gone",
+			config:   "retention.ms=soon",
+			flags:    tiered + "true",
+			wantKind: stops, wantSeverity: model.SeverityError, wantRemedy: "delete /config/topics/gone",
+		},
+		{name: "old brokers ignore a deleted topic", oldKafka: true, topic: "gone", config: "retention.ms=soon"},
 	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			key, value, _ := strings.Cut(tt.config, "=")
+			tree := configScenario{
+				oldKafka: tt.oldKafka, broker2Down: tt.broker2Down,
+				configTopic: tt.topic, config: map[string]string{key: value},
+			}.writeTree(t)
+
+			var report struct{ Problems []model.Finding }
+			runKstate(t, "audit --json "+tt.flags+" --tree", tree).mustDecodeJSON(&report)
+			var got model.Finding
+			i := slices.IndexFunc(report.Problems, func(f model.Finding) bool { return f.Kind == stops || f.Kind == may })
+			if i >= 0 {
+				got = report.Problems[i]
+			}
+
+			if got.Kind != tt.wantKind || got.Severity != tt.wantSeverity {
+				t.Errorf("got finding %q (%s), want %q (%s)", got.Kind, got.Severity, tt.wantKind, tt.wantSeverity)
+			}
+			runKstate(t, "audit "+tt.flags+" --tree", tree).wantInStdout(tt.wantRemedy)
+		})
+	}
+}
+
+// A rawTree builds a tree file from literal znode data.
+type rawTree []rawZnode
+
+type rawZnode struct {
+	Path      string `json:"path"`
+	Data      string `json:"data"`
+	Ephemeral bool   `json:"ephemeral,omitempty"`
+}
+
+func (r *rawTree) add(path, data string) { *r = append(*r, rawZnode{Path: path, Data: data}) }
+
+func (r *rawTree) addEphemeral(path, data string) {
+	*r = append(*r, rawZnode{Path: path, Data: data, Ephemeral: true})
+}
+
+func (r *rawTree) encode() string {
+	text, _ := json.Marshal(map[string]any{"format": 1, "znodes": *r}) // strings and booleans can't fail
+	return string(text)
 }
