@@ -1,9 +1,7 @@
 package cli
 
 import (
-	"encoding/json"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -12,51 +10,53 @@ import (
 	"kstate/internal/testkit/system"
 )
 
-// TestFailoverExitCodeAgreesWithJSON checks that the JSON tells whether a controller starts, and
-// that the exit code agrees.
+// kstate failover predicts what a new controller would do. With --steps, it then applies the changes
+// listed in a file. A report tree can serve as its own steps file.
+
 func TestFailoverExitCodeAgreesWithJSON(t *testing.T) {
-	files, err := filepath.Glob(clitest.Reports + "*.json")
-	if err != nil || len(files) < 40 {
-		t.Fatalf("%d reports: %v", len(files), err)
-	}
-	for _, file := range files {
-		o := clitest.Kstate(t, "failover", "--tree", file, "--steps", file, "--json")
-		var got struct {
-			Starts bool
-			Steps  []struct{ Active bool }
-		}
-		if err := json.Unmarshal([]byte(o.Out), &got); err != nil {
-			t.Errorf("%s: %v\n%s", file, err, o.Err)
-			continue
-		}
-		if want := map[bool]int{true: exitOK, false: exitFound}[got.Starts]; o.Code != want {
-			t.Errorf("%s: exit code %d, want %d", file, o.Code, want)
-		}
+	for _, tree := range allReportTrees(t) {
+		t.Run(filepath.Base(tree), func(t *testing.T) {
+			result := runKstate(t, "failover --json --tree", tree, "--steps", tree)
+			var got struct {
+				Starts bool
+				Steps  []struct{ Active bool }
+			}
+			result.mustDecodeJSON(&got)
+
+			if got.Starts {
+				result.wantExit(exitOK)
+			} else {
+				result.wantExit(exitFound)
+			}
+		})
 	}
 }
 
 func TestFailoverTextDescribesOutcome(t *testing.T) {
-	dead := clitest.Reports + "02-delete-dead-replica-live-marker.json"
-	o := clitest.Kstate(t, "failover", "--tree", dead, "--steps", dead)
-	o.Check(t, exitOK, "a new controller would start with epoch 8\nbrokers: 1,2\n", "")
-	o.Check(t, exitOK, "after step 1:", "")
-	o.Check(t, exitOK, "deletion stuck: orders", "")
-	clitest.Kstate(t, "failover", "--tree", clitest.Reports+"07-delete-interrupted-with-reassignment-fields.json").Check(t, exitFound,
-		"no controller can start on this tree: every broker that takes over will fail in the same way\nIllegalStateException: ", "")
-	clitest.Kstate(t, "failover", "--tree", clitest.Reports+"41-controller-znode-persistent.json").Check(t, exitFound, "no controller can start on this tree\n", "")
+	tree := reportFile("02-delete-dead-replica-live-marker.json")
+	got := runKstate(t, "failover --tree", tree, "--steps", tree).wantExit(exitOK)
+	got.wantInStdout("a new controller would start with epoch 8\nbrokers: 1,2\n")
+	got.wantInStdout("after step 1:", "deletion stuck: orders")
+
+	runKstate(t, "failover --tree", crashingControllerTree).
+		wantExit(exitFound).
+		wantInStdout("no controller can start on this tree: every broker that takes over will fail in the same way\nIllegalStateException: ")
+	runKstate(t, "failover --tree", persistentControllerTree).
+		wantExit(exitFound).wantInStdout("no controller can start on this tree\n")
 }
 
 func TestFailoverWarnsOfPossibleLosses(t *testing.T) {
 	const reason = "ZooKeeper no longer shows which replicas were in sync"
-	tree := clitest.Reports + "62-state-znode-unparsable.json"
-	clitest.Kstate(t, "failover", "--tree", tree).Check(t, exitOK, "WARNING: stuck-1 would get a leader, but "+reason+"\n", "")
+	tree := unparsableStateTree
+	runKstate(t, "failover --tree", tree).
+		wantExit(exitOK).wantInStdout("WARNING: stuck-1 would get a leader, but " + reason + "\n")
 
 	var got struct {
 		PossibleLosses map[string]string `json:"possible_losses"`
 	}
-	o := clitest.Kstate(t, "failover", "--tree", tree, "--json")
-	if err := json.Unmarshal([]byte(o.Out), &got); err != nil || got.PossibleLosses["stuck-1"] != reason {
-		t.Errorf("%q, %v", got.PossibleLosses, err)
+	runKstate(t, "failover --json --tree", tree).mustDecodeJSON(&got)
+	if got.PossibleLosses["stuck-1"] != reason {
+		t.Errorf("got possible losses %q, want %q for stuck-1", got.PossibleLosses, reason)
 	}
 }
 
@@ -68,31 +68,30 @@ func TestFailoverListsAreBounded(t *testing.T) {
 		fmt.Fprintf(&tree, `,{"path":"/brokers/topics/t%02d","data":"{\"version\":1,\"partitions\":{\"0\":[7]}}"}`, i)
 	}
 	tree.WriteString("]}")
-	o := clitest.KstateWith(t, tree.String(), "failover", "--tree", "-")
-	o.Check(t, exitOK, "  t39-0  NewPartition\n  ... and 10 more: --limit 0 shows all\n", "")
-	o = clitest.KstateWith(t, tree.String(), "failover", "--tree", "-", "--limit", "0")
-	o.Check(t, exitOK, "  t49-0  NewPartition\n", "")
-	if strings.Contains(o.Out, " more") {
-		t.Error(o.Out)
-	}
+
+	bounded := runOnTreeText(t, tree.String(), "failover").wantExit(exitOK)
+	bounded.wantInStdout("  t39-0  NewPartition\n  ... and 10 more: --limit 0 shows all\n")
+
+	complete := runOnTreeText(t, tree.String(), "failover --limit 0").wantExit(exitOK)
+	complete.wantInStdout("  t49-0  NewPartition\n").wantNotInStdout(" more")
 }
 
 func TestFailoverRejectsInvalidInput(t *testing.T) {
-	any := clitest.Reports + "01-delete-dead-replica-after-failover.json"
-	steps := filepath.Join(t.TempDir(), "steps.json")
-	if err := os.WriteFile(steps, []byte(`{"steps":[{"do":"dance"}]}`), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	clitest.Kstate(t, "failover", "--tree", any, "--steps", steps).Check(t, exitError, "", "step dance: no such step")
-	clitest.Kstate(t, "failover", "--tree", any, "--steps", "nowhere.json").Check(t, exitError, "", "--steps nowhere.json: "+system.NoSuchFile)
-	clitest.Kstate(t, "failover").Check(t, exitUsage, "", "which cluster?")
+	steps := writeTempFile(t, "steps.json", `{"steps":[{"do":"dance"}]}`)
+	got := runKstate(t, "failover --tree", stuckDeletionTree, "--steps", steps)
+	got.wantExit(exitError).wantInStderr("step dance: no such step")
+
+	got = runKstate(t, "failover --steps nowhere.json --tree", stuckDeletionTree)
+	got.wantExit(exitError).wantInStderr("--steps nowhere.json: " + system.NoSuchFile)
+
+	runKstate(t, "failover").wantExit(exitUsage).wantInStderr("which cluster?")
 }
 
 // TestElectPreview checks that every candidate is explained, and that the exit code says
 // whether all partitions get a leader.
 func TestElectPreview(t *testing.T) {
 	tree := clitest.Reports + "26-preferred-election-outcomes.json"
-	o := clitest.Kstate(t, "elect", "preview", "--strategy", "preferred", "--topic", "orders", "--partition", "0", "--tree", tree, "--json")
+	result := runKstate(t, "elect preview --strategy preferred --topic orders --partition 0 --json --tree", tree)
 	var got struct {
 		Elections map[string]struct {
 			Leader     *int32
@@ -100,25 +99,37 @@ func TestElectPreview(t *testing.T) {
 			Candidates []struct{ Broker int32 }
 		}
 	}
-	if err := json.Unmarshal([]byte(o.Out), &got); err != nil {
-		t.Fatal(err)
+	result.wantExit(exitOK).mustDecodeJSON(&got)
+
+	election, ok := got.Elections["orders-0"]
+	if !ok || len(got.Elections) != 1 {
+		t.Fatalf("got elections %+v, want one for orders-0 only", got.Elections)
 	}
-	e, ok := got.Elections["orders-0"]
-	if o.Code != exitOK || !ok || len(got.Elections) != 1 || *e.Leader != 1 || e.Error != nil || e.Candidates[0].Broker != 1 {
-		t.Errorf("exit code %d: %s", o.Code, o.Out)
+	if election.Error != nil {
+		t.Fatalf("got error %s, want none", *election.Error)
 	}
-	o = clitest.Kstate(t, "elect", "preview", "--strategy", "preferred", "--all", "--tree", tree)
-	o.Check(t, exitFound, "no election needed: 1\n  orders-1\n", "")
-	o.Check(t, exitFound, "  broker 1 is up and in sync", "")
-	clitest.Kstate(t, "elect", "preview", "--strategy", "offline", "--topic", "nowhere", "--tree", tree).Check(t, exitError, "", "topic nowhere does not exist, or has no partitions")
-	clitest.Kstate(t, "elect", "preview", "--strategy", "dance", "--all", "--tree", tree).Check(t, exitUsage, "", "must be one of offline, unclean, reassign, preferred, controlled-shutdown")
-	if byDefault := clitest.Kstate(t, "elect", "preview", "--tree", tree); byDefault != o {
-		t.Errorf("without a strategy and partitions: %+v", byDefault)
+	if leader, first := *election.Leader, election.Candidates[0].Broker; leader != 1 || first != 1 {
+		t.Errorf("got leader %d and first candidate %d, want broker 1 for both", leader, first)
 	}
-	clitest.Kstate(t, "elect", "preview", "--partition", "0", "--tree", tree).Check(t, exitUsage, "", "--partition needs --topic")
-	clitest.Kstate(t, "elect", "preview").Check(t, exitUsage, "", "kstate: which cluster? Pass --zookeeper, --tree or --zookeeper-data")
-	broken := clitest.Kstate(t, "elect", "preview", "--strategy", "offline", "--all", "--tree", clitest.Reports+"55-topic-znode-null-data.json")
-	if broken.Code != exitError || !strings.Contains(broken.Err, "IllegalArgumentException") {
-		t.Errorf("exit code %d: %s", broken.Code, broken.Err)
+
+	// The default is a preferred election of all partitions.
+	explicit := clitest.Kstate(t, "elect", "preview", "--strategy", "preferred", "--all", "--tree", tree)
+	explicit.Check(t, exitFound, "no election needed: 1\n  orders-1\n", "")
+	checkContains(t, "the preview", explicit.Out, "  broker 1 is up and in sync")
+	if byDefault := clitest.Kstate(t, "elect", "preview", "--tree", tree); byDefault != explicit {
+		t.Errorf("without flags:\n got %+v\nwant %+v", byDefault, explicit)
 	}
+
+	// Previews that are impossible.
+	runKstate(t, "elect preview --strategy offline --topic nowhere --tree", tree).
+		wantExit(exitError).wantInStderr("topic nowhere does not exist, or has no partitions")
+	runKstate(t, "elect preview --strategy dance --all --tree", tree).
+		wantExit(exitUsage).
+		wantInStderr("must be one of offline, unclean, reassign, preferred, controlled-shutdown")
+	runKstate(t, "elect preview --partition 0 --tree", tree).
+		wantExit(exitUsage).wantInStderr("--partition needs --topic")
+	runKstate(t, "elect preview").
+		wantExit(exitUsage).wantInStderr("kstate: which cluster? Pass --zookeeper, --tree or --zookeeper-data")
+	runKstate(t, "elect preview --strategy offline --all --tree", reportFile("55-topic-znode-null-data.json")).
+		wantExit(exitError).wantInStderr("IllegalArgumentException")
 }

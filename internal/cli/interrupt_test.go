@@ -18,17 +18,22 @@ import (
 	"kstate/internal/util/progress"
 )
 
-// hookedContext is a context that calls look whenever the work looks at it, so no clock decides where that is.
+// Most of these tests interrupt a command, as Ctrl-C would, while it works on a given task. Commands
+// publish their current task on a progress.Board, which they find in their context.
+
+// A hookedContext calls onUse whenever it is consulted. That lets a test act at a fixed point in the
+// work, without depending on timing.
 type hookedContext struct {
 	context.Context
-	look func()
+	onUse func()
 }
 
-func (c hookedContext) Err() error            { c.look(); return c.Context.Err() }
-func (c hookedContext) Done() <-chan struct{} { c.look(); return c.Context.Done() }
-func (c hookedContext) Value(key any) any     { c.look(); return c.Context.Value(key) }
+func (c hookedContext) Err() error            { c.onUse(); return c.Context.Err() }
+func (c hookedContext) Done() <-chan struct{} { c.onUse(); return c.Context.Done() }
+func (c hookedContext) Value(key any) any     { c.onUse(); return c.Context.Value(key) }
 
-// checkInterrupt runs a command line with Ctrl-C during a task.
+// checkInterrupt runs a command line with troubledTree on stdin, and interrupts it as soon as the name
+// of its current task begins with task. The command must print nothing but "interrupted".
 func checkInterrupt(t *testing.T, task, line string) {
 	t.Helper()
 	board := &progress.Board{}
@@ -36,63 +41,114 @@ func checkInterrupt(t *testing.T, task, line string) {
 	defer stop()
 	ctx, cancel := context.WithCancelCause(limited)
 	defer cancel(nil)
-	var out, errs clitest.SharedText
 	interrupt := func() {
 		if s, _ := board.Current(); strings.HasPrefix(s.What, task) {
 			cancel(errors.New("interrupt signal received"))
 		}
 	}
-	code := clitest.Execute(hookedContext{ctx, interrupt}, strings.Fields(line), strings.NewReader(troubledTree()), &out, &errs)
-	if limited.Err() != nil || code != exitUnknown || out.String() != "" || errs.String() != "kstate: interrupted\n" {
-		t.Errorf("%s, while %s: exit code %d\n%s%s", line, task, code, out.String(), errs.String())
+
+	var out, errs clitest.SharedText
+	stdin := strings.NewReader(troubledTree())
+	code := clitest.Execute(hookedContext{ctx, interrupt}, strings.Fields(line), stdin, &out, &errs)
+
+	if limited.Err() != nil {
+		t.Errorf("%s: timed out instead of being interrupted while %s", line, task)
+	}
+	got := clitest.Output{Code: code, Out: out.String(), Err: errs.String()}
+	if want := (clitest.Output{Code: exitUnknown, Err: "kstate: interrupted\n"}); got != want {
+		t.Errorf("%s, interrupted while %s:\n got %+v\nwant %+v", line, task, got, want)
 	}
 }
 
 func TestInterruptedCommandReportsInterruption(t *testing.T) {
 	_, c := clitest.PlainCluster(t)
 	live := " --zookeeper " + c.Addr
-	for _, line := range []string{"export --out -" + live, "reassign --list" + live, "migrate status" + live, "lab --headless --fork " + c.Addr} {
-		checkInterrupt(t, "connecting", line)
-	}
-	for _, line := range []string{"elect balance", "elect drain --broker 1", "controller move", "topics delete --topic a --topic b"} {
+
+	checkInterrupt(t, "connecting", "export --out -"+live)
+	checkInterrupt(t, "connecting", "reassign --list"+live)
+	checkInterrupt(t, "connecting", "migrate status"+live)
+	checkInterrupt(t, "connecting", "lab --headless --fork "+c.Addr)
+
+	changes := []string{"elect balance", "elect drain --broker 1", "controller move", "topics delete --topic a --topic b"}
+	for _, line := range changes {
 		checkInterrupt(t, "planning", line+" --dry-run --tree -")
 		checkInterrupt(t, "planning", line+" --yes --audit-log "+c.Log+live)
 		checkInterrupt(t, "connecting", line+" --dry-run"+live)
 	}
 	if n := c.Records(); n != 0 {
-		t.Errorf("%d records in the audit log", n)
+		t.Errorf("got %d records in the audit log, want none", n)
+	}
+}
+
+// newDryRunInvocation returns the invocation for "elect balance --dry-run" on troubledTree.
+func newDryRunInvocation(ctx context.Context) *invocation {
+	return &invocation{
+		ctx:        ctx,
+		command:    electBalanceCommand(),
+		flagValues: map[string][]string{"tree": {"-"}, "dry-run": {"true"}},
+		console:    console{in: strings.NewReader(troubledTree()), out: io.Discard, err: io.Discard},
 	}
 }
 
 func TestInterruptDoesNotWaitForPlanning(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
-	inv := &invocation{ctx: ctx, command: electBalanceCommand(), console: console{strings.NewReader(troubledTree()), io.Discard, io.Discard},
-		flagValues: map[string][]string{"tree": {"-"}, "dry-run": {"true"}}}
-	err := runOperation(inv, func(*admin.Administrator) (*admin.Operation, error) {
+
+	// This planner doesn't return until the test has ended.
+	err := runOperation(newDryRunInvocation(ctx), func(*admin.Administrator) (*admin.Operation, error) {
 		interrupt()
 		<-t.Context().Done()
 		return nil, nil
 	})
 	if err != errInterrupted {
-		t.Errorf("got %v", err)
+		t.Errorf("got error %v, want %v", err, errInterrupted)
 	}
 }
 
 func TestInterruptedCommandKeepsOldOutputFile(t *testing.T) {
-	for command, task := range map[string]string{"bundle": "writing the bundle", "export": "saving the cluster"} {
-		dir := t.TempDir()
-		name := filepath.Join(dir, "old")
-		if err := os.WriteFile(name, []byte("old"), 0o600); err != nil {
-			t.Fatal(err)
-		}
+	taskByCommand := map[string]string{"bundle": "writing the bundle", "export": "saving the cluster"}
+	for command, task := range taskByCommand {
+		name := writeTempFile(t, "old", "old")
+
 		checkInterrupt(t, task, command+" --tree - --out "+name)
-		text, _ := os.ReadFile(name)
-		if files, _ := os.ReadDir(dir); string(text) != "old" || len(files) != 1 {
-			t.Errorf("%s has left %v, with %.20q", command, files, text)
+
+		if got := mustReadFile(t, name); got != "old" {
+			t.Errorf("%s: got file contents %.20q, want the old ones", command, got)
+		}
+		if files, _ := os.ReadDir(filepath.Dir(name)); len(files) != 1 {
+			t.Errorf("%s: got files %v, want only the old one", command, files)
 		}
 	}
 }
+
+func TestPlanningCountsItsStages(t *testing.T) {
+	// Record the status whenever the planner consults its context.
+	board := &progress.Board{}
+	var seen []string
+	ctx := hookedContext{progress.With(t.Context(), board), func() {
+		if s, busy := board.Current(); busy && !slices.Contains(seen, s.String()) {
+			seen = append(seen, s.String())
+		}
+	}}
+
+	administrator := &admin.Administrator{Ctx: ctx}
+	err := withPlanner(newDryRunInvocation(t.Context()), administrator, func() error {
+		_, err := administrator.Prepare((*admin.Planner).MoveController)
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for stage := 1; stage < 6; stage++ {
+		if want := fmt.Sprintf("planning and testing on a copy: %d of 6 stages", stage); !slices.Contains(seen, want) {
+			t.Errorf("got statuses %q, want them to include %q", seen, want)
+		}
+	}
+}
+
+// Reading a large cluster takes time, so kstate checks its files and ports first. The next two tests
+// name a cluster that can't be read, and expect the error about the file or port instead.
 
 func TestInvalidOutIsRejectedBeforeReadingCluster(t *testing.T) {
 	dir := t.TempDir()
@@ -103,40 +159,21 @@ func TestInvalidOutIsRejectedBeforeReadingCluster(t *testing.T) {
 	}
 }
 
-func TestPlanningCountsItsStages(t *testing.T) {
-	board, seen := &progress.Board{}, []string{}
-	ctx := hookedContext{progress.With(t.Context(), board), func() {
-		if s, busy := board.Current(); busy && !slices.Contains(seen, s.String()) {
-			seen = append(seen, s.String())
-		}
-	}}
-	a := &admin.Administrator{Ctx: ctx}
-	inv := &invocation{ctx: t.Context(), command: electBalanceCommand(), console: console{strings.NewReader(troubledTree()), io.Discard, io.Discard},
-		flagValues: map[string][]string{"tree": {"-"}, "dry-run": {"true"}}}
-	if err := withPlanner(inv, a, func() error { _, err := a.Prepare((*admin.Planner).MoveController); return err }); err != nil {
-		t.Fatal(err)
-	}
-	for stage := 1; stage < 6; stage++ {
-		if want := fmt.Sprintf("planning and testing on a copy: %d of 6 stages", stage); !slices.Contains(seen, want) {
-			t.Errorf("no %q in %q", want, seen)
-		}
-	}
-}
-
 func TestFilesAndPortsAreCheckedBeforeReadingCluster(t *testing.T) {
-	dir := t.TempDir()
-	letter := filepath.Join(dir, "letter")
-	if err := os.WriteFile(letter, []byte("Dear reader"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	letter := writeTempFile(t, "letter", "Dear reader")
+	dir := filepath.Dir(letter)
+
+	// This listener serves both as a port that is in use and as a ZooKeeper that never responds.
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer taken.Close() // it never answers, so a command that asks it ends with another error
+	defer taken.Close()
 	_, port, _ := net.SplitHostPort(taken.Addr().String())
-	fork, live := "lab --headless --fork "+taken.Addr().String(), " --zookeeper "+taken.Addr().String()
-	for line, why := range map[string]string{
+
+	fork := "lab --headless --fork " + taken.Addr().String()
+	live := " --zookeeper " + taken.Addr().String()
+	wantErrorByLine := map[string]string{
 		fork + " --journal " + letter:                        "not a kstate journal",
 		fork + " --journal " + filepath.Join(dir, "no", "j"): "cannot be written",
 		fork + " --zookeeper-data " + letter:                 "the lab's ZooKeeper data",
@@ -144,10 +181,12 @@ func TestFilesAndPortsAreCheckedBeforeReadingCluster(t *testing.T) {
 		"lab --headless --tree - --journal " + letter:        "not a kstate journal",
 		"elect balance --yes --audit-log " + dir + live:      "audit log " + dir,
 		"elect preview --path-to-json-file " + letter + live: letter,
-	} {
-		clitest.KstateWith(t, "not a tree", strings.Fields(line)...).Check(t, exitError, "", why)
 	}
+	for line, why := range wantErrorByLine {
+		runWithStdin(t, "not a tree", line).wantExit(exitError).wantInStderr(why)
+	}
+
 	if files, _ := os.ReadDir(dir); len(files) != 1 {
-		t.Errorf("left behind: %v", files)
+		t.Errorf("got files %v afterwards, want only the letter", files)
 	}
 }
