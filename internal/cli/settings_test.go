@@ -3,8 +3,6 @@ package cli
 import (
 	"archive/zip"
 	"io/fs"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -14,7 +12,11 @@ import (
 	"kstate/internal/util/shell"
 )
 
-// brokerProperties has settings that change answers, secrets, and what only kstate control must refuse.
+// ZooKeeper doesn't hold the brokers' static settings, so users pass them with --properties or
+// --override. These tests check that exports, bundles and suggested commands keep them, without secrets.
+
+// brokerProperties has settings that change results, secrets ("hunter2"), and settings that only
+// kstate control must refuse.
 const brokerProperties = `broker.id=1
 min.insync.replicas=3
 unclean.leader.election.enable=true
@@ -26,40 +28,49 @@ zookeeper.metadata.migration.enable=true
 `
 
 func writeBrokerProperties(t *testing.T) string {
-	path := filepath.Join(t.TempDir(), "server.properties")
-	if err := os.WriteFile(path, []byte(brokerProperties), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return path
+	return writeTempFile(t, "server.properties", brokerProperties)
 }
 
 func TestOnlyControlRejectsUnsupportedSettings(t *testing.T) {
 	properties := writeBrokerProperties(t)
-	for _, line := range []string{"state", "topics describe", "audit", "check", "why partition t-0", "failover", "elect preview --all --strategy preferred",
-		"export --out -", "bundle --out -", "migrate status", "topics delete --topic t --dry-run"} {
-		o := clitest.Kstate(t, append(strings.Fields(line), "--tree", clitest.TreeFile(t, "two-of-three-in-sync"), "--properties", properties)...)
-		if o.Code != exitOK && o.Code != exitFound {
-			t.Errorf("%s: exit code %d: %s", line, o.Code, o.Err)
+	lines := []string{
+		"state", "topics describe", "audit", "check", "why partition t-0", "failover",
+		"elect preview --all --strategy preferred", "export --out -", "bundle --out -",
+		"migrate status", "topics delete --topic t --dry-run",
+	}
+	for _, line := range lines {
+		got := runKstate(t, line+" --tree", testTree("two-of-three-in-sync"), "--properties", properties)
+		if got.code != exitOK && got.code != exitFound {
+			got.errorf("got exit code %d, want %d or %d", got.code, exitOK, exitFound)
 		}
 	}
-	clitest.Kstate(t, "control", "--headless", "--properties", properties).Check(t, exitUsage, "", "authorizer.class.name")
+
+	runKstate(t, "control --headless --properties", properties).
+		wantExit(exitUsage).wantInStderr("authorizer.class.name")
 }
 
 func TestExportPreservesBrokerSettings(t *testing.T) {
-	tree, properties := clitest.TreeFile(t, "two-of-three-in-sync"), writeBrokerProperties(t)
-	saved := clitest.Kstate(t, "export", "--tree", tree, "--properties", properties, "--out", "-").Out
-	if !strings.HasPrefix(saved, `{"format": 2,`) || strings.Contains(saved, "hunter2") || strings.Contains(saved, properties) {
-		t.Errorf("the export is:\n%s", saved)
+	tree := testTree("two-of-three-in-sync")
+	properties := writeBrokerProperties(t)
+	saved := runKstate(t, "export --out - --tree", tree, "--properties", properties).stdout
+	if !strings.HasPrefix(saved, `{"format": 2,`) {
+		t.Errorf("want an export of format 2, got:\n%s", saved)
 	}
-	clitest.KstateWith(t, saved, "audit", "--json", "--tree", "-").Check(t, exitFound, clitest.Kstate(t, "audit", "--json", "--tree", tree, "--properties", properties).Out, "")
-	clitest.KstateWith(t, saved, "export", "--tree", "-", "--out", "-").Check(t, exitOK, saved, "")
-	for _, flags := range [][]string{{"--override", "min.insync.replicas=2"}, {"--properties", "testdata/format2/defaults.properties"}} {
-		if o := clitest.KstateWith(t, saved, append([]string{"audit", "--tree", "-"}, flags...)...); o.Code != exitFound || strings.Contains(o.Out, clitest.RefusesProducers) {
-			t.Errorf("%v does not win over the file: %s%s", flags, o.Out, o.Err)
-		}
+	checkOmits(t, "the export", saved, "hunter2", properties)
+
+	// The export gives the same audit without the properties file, and can be exported again.
+	wantAudit := runKstate(t, "audit --json --tree", tree, "--properties", properties).stdout
+	runOnTreeText(t, saved, "audit --json").wantExit(exitFound).wantInStdout(wantAudit)
+	runWithStdin(t, saved, "export --tree - --out -").wantExit(exitOK).wantInStdout(saved)
+
+	// Flags beat the saved min.insync.replicas=3.
+	for _, flags := range []string{"--override min.insync.replicas=2", "--properties testdata/format2/defaults.properties"} {
+		runOnTreeText(t, saved, "audit "+flags).wantExit(exitFound).wantNotInStdout(clitest.RefusesProducers)
 	}
+
+	// An invalid saved setting is an error.
 	broken := strings.Replace(saved, `"min.insync.replicas":"3"`, `"min.insync.replicas":"many"`, 1)
-	clitest.KstateWith(t, broken, "audit", "--tree", "-").Check(t, exitError, "", "field broker_settings")
+	runOnTreeText(t, broken, "audit").wantExit(exitError).wantInStderr("field broker_settings")
 }
 
 func readFromBundle(t *testing.T, bundle, name string) string {
@@ -76,61 +87,75 @@ func readFromBundle(t *testing.T, bundle, name string) string {
 }
 
 func TestExportWithoutSettingsUsesFormat1(t *testing.T) {
-	for _, flags := range [][]string{nil, {"--override", "ssl.keystore.password=hunter2"}} {
-		flags = append(flags, "--tree", clitest.TreeFile(t, "20"), "--out", "-")
-		clitest.Kstate(t, append([]string{"export"}, flags...)...).Check(t, exitOK, `{"format": 1,`, "")
-		if versions := readFromBundle(t, clitest.Kstate(t, append([]string{"bundle"}, flags...)...).Out, "versions.json"); !strings.Contains(versions, `"kstate_bundle":1`) {
-			t.Error(versions)
-		}
+	for _, override := range []string{"", " --override ssl.keystore.password=hunter2"} {
+		flags := override + " --out - --tree"
+		runKstate(t, "export"+flags, offlinePartitionsTree).wantExit(exitOK).wantInStdout(`{"format": 1,`)
+
+		bundle := runKstate(t, "bundle"+flags, offlinePartitionsTree).stdout
+		checkContains(t, "versions.json", readFromBundle(t, bundle, "versions.json"), `"kstate_bundle":1`)
 	}
 }
 
 func TestBundleIncludesBrokerSettings(t *testing.T) {
-	args := []string{"bundle", "--tree", clitest.TreeFile(t, "two-of-three-in-sync"), "--properties", writeBrokerProperties(t), "--out", "-"}
-	plain, masked := clitest.Kstate(t, args...).Out, clitest.Kstate(t, append(args, "--mask", "hosts")...).Out
+	args := []string{"--tree", testTree("two-of-three-in-sync"), "--properties", writeBrokerProperties(t)}
+	plain := runKstate(t, "bundle --out -", args...).stdout
+	masked := runKstate(t, "bundle --out - --mask hosts", args...).stdout
+
 	for _, name := range []string{"versions.json", "tree.json"} {
-		if text := readFromBundle(t, plain, name); !strings.Contains(text, "com.example.Policy") || strings.Contains(text, "hunter2") {
-			t.Errorf("%s: %s", name, text)
-		}
-		if text := readFromBundle(t, masked, name); strings.Contains(text, "example") || !strings.Contains(text, `"min.insync.replicas":"3"`) {
-			t.Errorf("%s, masked: %s", name, text)
-		}
+		text := readFromBundle(t, plain, name)
+		checkContains(t, name, text, "com.example.Policy")
+		checkOmits(t, name, text, "hunter2")
+
+		text = readFromBundle(t, masked, name)
+		checkContains(t, "the masked "+name, text, `"min.insync.replicas":"3"`)
+		checkOmits(t, "the masked "+name, text, "example")
 	}
-	if findings := readFromBundle(t, plain, "findings.json"); !strings.Contains(findings, clitest.RefusesProducers) {
-		t.Error(findings)
-	}
+	checkContains(t, "findings.json", readFromBundle(t, plain, "findings.json"), clitest.RefusesProducers)
 }
 
 // The files in testdata/format2 never change.
 func TestStoredSettings(t *testing.T) {
-	clitest.Kstate(t, "audit", "--tree", "testdata/format2/tree.json").Check(t, exitFound, clitest.RefusesProducers, "")
-	past := clitest.LoadPast(t, "testdata/format2/bundle.zip")
-	end := timeline.FrameAt(&past.Frame, past.Frame.History, past.Last)
-	snap := past.Snapshot(end, timeline.Znodes(end), nil)
-	if h := state.ClusterOf(snap).Health(); h.UnderMinISR != 1 || !snap.Config.UncleanElection() {
-		t.Errorf("the bundle has lost its settings: %+v", h)
+	runKstate(t, "audit --tree testdata/format2/tree.json").wantExit(exitFound).wantInStdout(clitest.RefusesProducers)
+
+	bundle := clitest.LoadPast(t, "testdata/format2/bundle.zip")
+	end := timeline.FrameAt(&bundle.Frame, bundle.Frame.History, bundle.Last)
+	snap := bundle.Snapshot(end, timeline.Znodes(end), nil)
+	if got := state.ClusterOf(snap).Health().UnderMinISR; got != 1 {
+		t.Errorf("got %d partitions under the bundle's min.insync.replicas, want 1", got)
+	}
+	if !snap.Config.UncleanElection() {
+		t.Error("the bundle has lost unclean.leader.election.enable=true")
 	}
 }
 
 func TestSuggestedCommandsKeepSettings(t *testing.T) {
-	o := clitest.Kstate(t, "audit", "--tree", clitest.TreeFile(t, "20"), "--override", "min.insync.replicas=3", "--override", "ssl.key.password=hunter2")
-	if !strings.Contains(o.Out, " --zookeeper ... --override min.insync.replicas=3") || strings.Contains(o.Out, "hunter2") {
-		t.Error(o.Out)
-	}
+	got := runKstate(t, "audit --override min.insync.replicas=3 --override ssl.key.password=hunter2 --tree",
+		offlinePartitionsTree)
+	got.wantInStdout(" --zookeeper ... --override min.insync.replicas=3").wantNotInStdout("hunter2")
 }
 
 func TestSuggestedCommandsKeepTreeFile(t *testing.T) {
-	tree := clitest.TreeFile(t, "20")
-	o := clitest.Kstate(t, "why", "replica", "payments-0@1", "--tree", tree, "--override", "min.insync.replicas=2")
-	o.Check(t, exitFound, "kstate why partition payments-0 --tree "+shell.Quote(tree)+" --override min.insync.replicas=2\n", "")
+	tree := offlinePartitionsTree
+	got := runKstate(t, "why replica payments-0@1 --tree", tree, "--override", "min.insync.replicas=2").wantExit(exitFound)
+	got.wantInStdout("kstate why partition payments-0 --tree " + shell.Quote(tree) + " --override min.insync.replicas=2\n")
 
-	tree = clitest.TreeFile(t, "67")
-	clitest.Kstate(t, "audit", "--tree", tree).Check(t, exitFound, " --tree "+shell.Quote(tree)+"\n", "")
+	tree = oddTopicNamesTree
+	runKstate(t, "audit --tree", tree).wantExit(exitFound).wantInStdout(" --tree " + shell.Quote(tree) + "\n")
 }
 
+// The files in testdata/format3 include the brokers' responses.
 func TestStoredAnswers(t *testing.T) {
-	clitest.Kstate(t, "audit", "--tree", "testdata/format3/tree.json").Check(t, exitFound, "orders-0 is not being served by its leader, broker 3", "")
-	if b := clitest.LoadPast(t, "testdata/format3/bundle.zip").Answers().Brokers[3]; b == nil || len(b.Stale) != 1 || len(b.Refusals) != 1 || b.Logs["orders"][0].Bytes != 10_000 {
-		t.Errorf("the bundle has lost the answer of broker 3: %+v", b)
+	runKstate(t, "audit --tree testdata/format3/tree.json").
+		wantExit(exitFound).wantInStdout("orders-0 is not being served by its leader, broker 3")
+
+	answer := clitest.LoadPast(t, "testdata/format3/bundle.zip").Answers().Brokers[3]
+	if answer == nil {
+		t.Fatal("the bundle has lost the response of broker 3")
+	}
+	if len(answer.Stale) != 1 || len(answer.Refusals) != 1 {
+		t.Errorf("got %d stale partitions and %d refusals, want 1 of each", len(answer.Stale), len(answer.Refusals))
+	}
+	if got := answer.Logs["orders"][0].Bytes; got != 10_000 {
+		t.Errorf("got %d bytes for orders-0, want 10000", got)
 	}
 }

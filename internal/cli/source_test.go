@@ -8,10 +8,9 @@ import (
 	"crypto/x509/pkix"
 	"encoding/binary"
 	"encoding/pem"
+	"fmt"
 	"io"
 	"net"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -19,8 +18,11 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-// readFrame reads a frame with its length. It is nil if that fails, and for the "srvr" that a slow dial sends: as a
-// length, that would be 1.9 GB.
+// These tests cover the connection to ZooKeeper. clitest.ProxyTo serves a healthy cluster behind a proxy,
+// and lets a test handle the start of each connection.
+
+// readFrame reads a packet, including its length. It returns nil on an error, and for the "srvr" command
+// that a slow dial sends, which would look like a length of 1.9 GB.
 func readFrame(c net.Conn) []byte {
 	head := make([]byte, 4)
 	if _, err := io.ReadFull(c, head); err != nil || string(head) == "srvr" {
@@ -34,79 +36,104 @@ func readFrame(c net.Conn) []byte {
 }
 
 func TestDataWithoutQuorumIsNeverHealthy(t *testing.T) {
-	address := clitest.ProxyTo(t, func(client, server net.Conn) net.Conn {
-		hello := readFrame(client)
+	// Act like a server in read-only mode. The last byte of the connect request and response is that flag.
+	address := clitest.ProxyTo(t, func(conn, upstream net.Conn) net.Conn {
+		hello := readFrame(conn)
 		if hello == nil || hello[len(hello)-1] != 1 { // the client does not accept a read-only session
 			return nil
 		}
-		server.Write(hello)
-		answer := readFrame(server)
+		upstream.Write(hello)
+		answer := readFrame(upstream)
 		answer[len(answer)-1] = 1
-		client.Write(answer)
-		return client
+		conn.Write(answer)
+		return conn
 	})
+
 	const stale = "has no quorum and is in read-only mode, so its data may be stale"
-	clitest.Kstate(t, "topics", "list", "--zookeeper", address).Check(t, exitUnknown, "\n", stale)
+	runKstate(t, "topics list --zookeeper", address).wantExit(exitUnknown).wantInStdout("\n").wantInStderr(stale)
 	for _, command := range []string{"check", "audit"} {
-		r := clitest.Kstate(t, command, "--zookeeper", address)
-		if r.Check(t, exitUnknown, "", "the result is uncertain for the reason above"); strings.Count(r.Err, stale) != 1 || strings.Contains(r.Out, "healthy") || strings.Contains(r.Out, "No problems found") {
-			t.Errorf("%s says %q", command, r.Out)
+		got := runKstate(t, command+" --zookeeper", address).wantExit(exitUnknown)
+		got.wantInStderr("the result is uncertain for the reason above").wantNotInStdout("healthy", "No problems found")
+		if n := strings.Count(got.stderr, stale); n != 1 {
+			got.errorf("got the warning %d times, want it once", n)
 		}
 	}
-	clitest.Kstate(t, "check", "--if-down", "2", "--format", "nagios", "--zookeeper", address).Check(t, exitUnknown, "KSTATE UNKNOWN", stale)
-	clitest.Kstate(t, "check", "--if-down", "2", "--json", "--severity", "error", "--override", "min.insync.replicas=3", "--zookeeper", address).Check(t, exitFound, `"verdict": "the readable znodes show no problems, but the check is incomplete`, stale)
+	runKstate(t, "check --if-down 2 --format nagios --zookeeper", address).
+		wantExit(exitUnknown).wantInStdout("KSTATE UNKNOWN").wantInStderr(stale)
+	got := runKstate(t, "check --if-down 2 --json --severity error --override min.insync.replicas=3 --zookeeper", address)
+	got.wantExit(exitFound).wantInStderr(stale)
+	got.wantInStdout(`"verdict": "the readable znodes show no problems, but the check is incomplete`)
 }
 
-// newSelfSignedCert makes a certificate with the common name zk1, and a file that has it.
+// newSelfSignedCert returns a certificate with the common name zk1, and the path of its PEM file.
 func newSelfSignedCert(t *testing.T, dnsNames ...string) (tls.Certificate, string) {
 	public, private, _ := ed25519.GenerateKey(nil)
-	template := &x509.Certificate{Subject: pkix.Name{CommonName: "zk1"}, DNSNames: dnsNames, NotAfter: time.Now().AddDate(1, 0, 0)}
+	template := &x509.Certificate{
+		Subject: pkix.Name{CommonName: "zk1"}, DNSNames: dnsNames, NotAfter: time.Now().AddDate(1, 0, 0),
+	}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
 	if err != nil {
 		t.Fatal(err)
 	}
-	file := filepath.Join(t.TempDir(), "ca.pem")
-	if err := os.WriteFile(file, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	file := writeTempFile(t, "ca.pem", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})))
 	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: private}, file
 }
 
 func TestZooKeeperCertificateNameIsVerified(t *testing.T) {
+	// It is enough if one of several expected names matches.
 	cert, ca := newSelfSignedCert(t)
-	address := clitest.ProxyTo(t, func(client, _ net.Conn) net.Conn {
-		return tls.Server(client, &tls.Config{Certificates: []tls.Certificate{cert}})
+	address := clitest.ProxyTo(t, func(conn, _ net.Conn) net.Conn {
+		return tls.Server(conn, &tls.Config{Certificates: []tls.Certificate{cert}})
 	})
-	clitest.Kstate(t, "check", "--zookeeper", address, "--zookeeper-tls-ca", ca,
-		"--zookeeper-tls-server-name", "zk0", "--zookeeper-tls-server-name", "zk1").Check(t, exitOK, "healthy", "")
+	got := runKstate(t, "check --zookeeper-tls-server-name zk0 --zookeeper-tls-server-name zk1",
+		"--zookeeper", address, "--zookeeper-tls-ca", ca)
+	got.wantExit(exitOK).wantInStdout("healthy")
 
 	named, namedCA := newSelfSignedCert(t, "zk2")
-	for _, c := range []struct {
-		cert           tls.Certificate
-		ca, name, want string
+	tests := []struct {
+		name                    string
+		cert                    tls.Certificate
+		ca, serverName, wantErr string
 	}{
-		{cert, ca, "zk2", "the certificate is for zk1, not for zk2"},
-		{cert, namedCA, "zk1", "unknown authority"},
-		{named, namedCA, "zk1", "the certificate is for zk2, not for zk1"},
-		{named, namedCA, "zk2", ""},
-	} {
-		opt, err := zookeeperOptions(&invocation{flagValues: map[string][]string{"zookeeper": {"zk"}, "zookeeper-tls-ca": {c.ca}, "zookeeper-tls-server-name": {c.name}}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		conn, err := tls.Dial("tcp", clitest.ListenWith(t, func(client net.Conn) {
-			tls.Server(client, &tls.Config{Certificates: []tls.Certificate{c.cert}}).Handshake()
-		}), opt.TLS)
-		if err == nil {
-			conn.Close()
-		}
-		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%s: error %v, want %q", c.name, err, c.want)
-		}
+		{
+			name: "wrong common name", cert: cert, ca: ca, serverName: "zk2",
+			wantErr: "the certificate is for zk1, not for zk2",
+		},
+		{name: "wrong CA", cert: cert, ca: namedCA, serverName: "zk1", wantErr: "unknown authority"},
+		{
+			name: "DNS name overrides common name", cert: named, ca: namedCA, serverName: "zk1",
+			wantErr: "the certificate is for zk2, not for zk1",
+		},
+		{name: "matching DNS name", cert: named, ca: namedCA, serverName: "zk2"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			options, err := zookeeperOptions(&invocation{flagValues: map[string][]string{
+				"zookeeper": {"zk"}, "zookeeper-tls-ca": {tt.ca}, "zookeeper-tls-server-name": {tt.serverName},
+			}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			addr := clitest.ListenWith(t, func(conn net.Conn) {
+				tls.Server(conn, &tls.Config{Certificates: []tls.Certificate{tt.cert}}).Handshake()
+			})
+
+			conn, err := tls.Dial("tcp", addr, options.TLS)
+
+			if err == nil {
+				conn.Close()
+			}
+			if gotErr := err != nil; gotErr != (tt.wantErr != "") {
+				t.Fatalf("got error %v, want %q", err, tt.wantErr)
+			}
+			checkContains(t, "the error", fmt.Sprint(err), tt.wantErr)
+		})
 	}
 }
 
 func TestAddressWithSettingNameIsUsageError(t *testing.T) {
-	clitest.Kstate(t, "audit", "--zookeeper", "zookeeper.connect=127.0.0.1:1").Check(t, exitUsage, "", `leave out "zookeeper.connect="`)
-	clitest.Kstate(t, "audit", "--zookeeper", "127.0.0.1:1", "--bootstrap-server", "bootstrap.servers=127.0.0.1:1").Check(t, exitUsage, "", "must be HOST:PORT")
+	runKstate(t, "audit --zookeeper zookeeper.connect=127.0.0.1:1").
+		wantExit(exitUsage).wantInStderr(`leave out "zookeeper.connect="`)
+	runKstate(t, "audit --zookeeper 127.0.0.1:1 --bootstrap-server bootstrap.servers=127.0.0.1:1").
+		wantExit(exitUsage).wantInStderr("must be HOST:PORT")
 }
