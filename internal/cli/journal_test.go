@@ -18,40 +18,58 @@ import (
 func TestControlRecordsReplayableJournal(t *testing.T) {
 	home := t.TempDir()
 	t.Setenv("XDG_STATE_HOME", home)
-	l := clitest.Keeper(t)
-	c := clitest.StartControl(t, "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0")
-	path := c.Says(`recording to (\S+)`)[1]
+	addr := clitest.Keeper(t).Addr() + "/kafka" // an empty ZooKeeper
+
+	control := clitest.StartControl(t, "--zookeeper", addr, "--listener", "127.0.0.1:0")
+	path := control.Says(`recording to (\S+)`)[1]
 	if filepath.Dir(path) != filepath.Join(home, "kstate") || !strings.HasSuffix(path, "_kafka-1000.journal") {
-		t.Error(path)
+		t.Errorf("got journal %s, want %s/kstate/*_kafka-1000.journal", path, home)
 	}
-	c.Says(`is the controller, epoch 1`)
-	o := clitest.Kstate(t, "control", "--headless", "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0", "--id", "1000")
-	o.Check(t, exitError, "", "another kstate is writing to this file")
-	c.Cancel()
-	if code := c.End(); code != exitOK {
-		t.Fatal(code)
+	control.Says(`is the controller, epoch 1`)
+
+	// A second controller with the same ID can't use the same journal.
+	second := runKstate(t, "control --headless --listener 127.0.0.1:0 --id 1000 --zookeeper", addr)
+	second.wantExit(exitError).wantInStderr("another kstate is writing to this file")
+
+	control.Cancel()
+	if code := control.End(); code != exitOK {
+		t.Fatalf("got exit code %d, want %d", code, exitOK)
 	}
+
 	in, err := journal.Open(path, false)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer in.Close()
-	if h := in.Header; h.Mode != model.ControlMode || h.Source != l.Addr()+"/kafka" || h.Kstate != version() {
-		t.Errorf("%+v", h)
+	if h := in.Header; h.Mode != model.ControlMode || h.Source != addr || h.Kstate != version() {
+		t.Errorf("got header %+v, want control mode, source %s and version %s", h, addr, version())
 	}
-	p, err := debugger.NewReplay(in)
+
+	// In the replay, the engine becomes the controller and ends with a shutdown.
+	replay, err := debugger.NewReplay(in)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { p.Close() }()
-	was, last := false, ""
-	for err == nil {
-		var rec *journal.Record
-		if rec, err = p.Next(); err == nil && rec.Kind == journal.Taken {
-			was, last = was || p.Engine.IsActive(), rec.Text
+	defer replay.Close()
+	var wasActive bool
+	var lastStep string
+	for {
+		record, err := replay.Next()
+		if errors.Is(err, io.EOF) {
+			break
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		if record.Kind == journal.Taken {
+			wasActive = wasActive || replay.Engine.IsActive()
+			lastStep = record.Text
 		}
 	}
-	if !errors.Is(err, io.EOF) || !was || last != "end ShutdownEventThread" {
-		t.Errorf("%v; it was the controller: %v; the last step is %s", err, was, last)
+	if !wasActive {
+		t.Error("the replayed engine never became the active controller")
+	}
+	if want := "end ShutdownEventThread"; lastStep != want {
+		t.Errorf("got last step %q, want %q", lastStep, want)
 	}
 }

@@ -7,36 +7,66 @@ import (
 	"kstate/internal/ops/migrate"
 )
 
-// A script that has waited for a step goes on, unless something strikes now.
+// kstate migrate status --until waits for a milestone. A script that has waited for one should go on,
+// unless there is an urgent danger.
 func TestMigrateStatusUntil(t *testing.T) {
 	yes, no := true, false
-	for _, c := range []struct {
-		phase         migrate.Phase
-		finalize      *bool
-		danger        migrate.Danger
-		reached       string
-		plain, waited int // exit codes
+	tests := []struct {
+		name           string
+		phase          migrate.Phase
+		safeToFinalize *bool
+		danger         migrate.Danger
+
+		wantMilestones              string
+		wantExit, wantExitAfterWait int
 	}{
-		{migrate.Copying, &no, "", "", exitOK, exitOK},
-		{migrate.DualWrite, &no, "", "dual-write", exitOK, exitOK},
-		{migrate.DualWrite, &yes, migrate.EpochAbove, "dual-write finalizable", exitOK, exitOK},
-		{migrate.Waiting, &no, migrate.QuorumLost, "", exitFound, exitFound},
-		{migrate.DualWrite, &no, migrate.FlagMissing, "dual-write", exitFound, exitFound},
-		{migrate.DualWrite, &no, migrate.CopySkipped, "dual-write", exitFound, exitFound},
-		{migrate.Finalized, &no, "", "dual-write finalizable", exitOK, exitOK},
-		{migrate.Finalized, &no, migrate.CutOff, "dual-write finalizable", exitFound, exitFound},
-	} {
-		st := &migrate.Status{Phases: []migrate.Phase{c.phase}, Finalize: migrate.Verdict{Safe: c.finalize}}
-		if c.danger != "" {
-			st.Dangers = append(st.Dangers, c.danger)
-		}
-		for _, step := range []string{"dual-write", "finalizable"} {
-			if got := milestones[step](st); got != strings.Contains(c.reached, step) {
-				t.Errorf("%s, %s: %s is reached: %v", c.phase, c.danger, step, got)
+		{name: "copying", phase: migrate.Copying, safeToFinalize: &no, wantExit: exitOK, wantExitAfterWait: exitOK},
+		{
+			name: "dual write", phase: migrate.DualWrite, safeToFinalize: &no,
+			wantMilestones: "dual-write", wantExit: exitOK, wantExitAfterWait: exitOK,
+		},
+		{
+			name: "minor danger", phase: migrate.DualWrite, safeToFinalize: &yes, danger: migrate.EpochAbove,
+			wantMilestones: "dual-write finalizable", wantExit: exitOK, wantExitAfterWait: exitOK,
+		},
+		{
+			name: "quorum lost", phase: migrate.Waiting, safeToFinalize: &no, danger: migrate.QuorumLost,
+			wantExit: exitFound, wantExitAfterWait: exitFound,
+		},
+		{
+			name: "flag missing", phase: migrate.DualWrite, safeToFinalize: &no, danger: migrate.FlagMissing,
+			wantMilestones: "dual-write", wantExit: exitFound, wantExitAfterWait: exitFound,
+		},
+		{
+			name: "copy skipped", phase: migrate.DualWrite, safeToFinalize: &no, danger: migrate.CopySkipped,
+			wantMilestones: "dual-write", wantExit: exitFound, wantExitAfterWait: exitFound,
+		},
+		{
+			name: "finalized", phase: migrate.Finalized, safeToFinalize: &no,
+			wantMilestones: "dual-write finalizable", wantExit: exitOK, wantExitAfterWait: exitOK,
+		},
+		{
+			name: "broker cut off", phase: migrate.Finalized, safeToFinalize: &no, danger: migrate.CutOff,
+			wantMilestones: "dual-write finalizable", wantExit: exitFound, wantExitAfterWait: exitFound,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			status := &migrate.Status{Phases: []migrate.Phase{tt.phase}, Finalize: migrate.Verdict{Safe: tt.safeToFinalize}}
+			if tt.danger != "" {
+				status.Dangers = append(status.Dangers, tt.danger)
 			}
-		}
-		if plain, waited := statusCode(st, false), statusCode(st, true); plain != c.plain || waited != c.waited {
-			t.Errorf("%s, %s: exit codes %d and %d, want %d and %d", c.phase, c.danger, plain, waited, c.plain, c.waited)
-		}
+
+			for _, step := range []string{"dual-write", "finalizable"} {
+				if got, want := milestones[step](status), strings.Contains(tt.wantMilestones, step); got != want {
+					t.Errorf("reached %s: got %t, want %t", step, got, want)
+				}
+			}
+			for waited, want := range map[bool]int{false: tt.wantExit, true: tt.wantExitAfterWait} {
+				if got := statusCode(status, waited); got != want {
+					t.Errorf("statusCode(waited=%t) = %d, want %d", waited, got, want)
+				}
+			}
+		})
 	}
 }
