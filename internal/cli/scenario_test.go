@@ -4,30 +4,35 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
-
-	"kstate/internal/testkit/clitest"
 )
 
 func TestRunInJSON(t *testing.T) {
 	if testing.Short() {
 		t.Skip("-short: no labs")
 	}
-	out, stderr, code := clitest.RunIn(t, "run --json --solution delete-topic")
-	if code != exitOK {
-		t.Fatalf("exit code %d: %s", code, stderr)
-	}
-	kinds := map[string]int{}
-	for line := range strings.SplitSeq(strings.TrimSpace(out), "\n") {
-		var x scenarioEventJSON
-		if err := json.Unmarshal([]byte(line), &x); err != nil {
+	got := runKstate(t, "run --json --solution delete-topic").wantExit(exitOK)
+
+	counts := map[string]int{}
+	for line := range strings.Lines(got.stdout) {
+		var event scenarioEventJSON
+		if err := json.Unmarshal([]byte(line), &event); err != nil {
 			t.Fatalf("%s: %v", line, err)
 		}
-		kinds[x.Kind]++
-		if x.Kind == "expect" && (x.Holds == nil || !*x.Holds) || x.Kind == "step" && x.Grain == "" {
-			t.Errorf("%s", line)
+		counts[event.Kind]++
+		if event.Kind == "expect" && (event.Holds == nil || !*event.Holds) {
+			t.Errorf("got an expectation that doesn't hold: %s", line)
+		}
+		if event.Kind == "step" && event.Grain == "" {
+			t.Errorf("got a step without a grain: %s", line)
 		}
 	}
-	if kinds["end"] != 1 || kinds["step"] < 50 || kinds["do"] < 5 || kinds["expect"] < 8 {
-		t.Errorf("%v", kinds)
+
+	if counts["end"] != 1 {
+		t.Errorf("got %d end events, want 1", counts["end"])
+	}
+	for kind, atLeast := range map[string]int{"step": 50, "do": 5, "expect": 8} {
+		if counts[kind] < atLeast {
+			t.Errorf("got %d %s events, want at least %d", counts[kind], kind, atLeast)
+		}
 	}
 }
