@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// It includes the making of all commands and their flags.
+// BenchmarkVersion measures what every command pays at its start, including the construction of all
+// commands and their flags.
 func BenchmarkVersion(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
