@@ -1,0 +1,137 @@
+package lab_test
+
+import (
+	"context"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"kstate/internal/app"
+	"kstate/internal/config"
+	"kstate/internal/debug/env"
+	"kstate/internal/debug/journal"
+	"kstate/internal/testkit/clitest"
+	"kstate/internal/zk/server"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// This file lets a test operate "kstate control" as its dashboard would. kstate joins a lab, whose
+// own controller plays the part of Kafka's:
+//
+//	err := runControl(t.Context(), t, newControlOptions(t, cluster), func(dash dashboard) {
+//		plan := dash.plan(model.TakeOver{})
+//		outcome := dash.confirm(plan)
+//	})
+
+// The IDs of the two controllers.
+const (
+	labControllerID = 1000
+	kstateID        = 1001 // the first free ID
+)
+
+// currentController returns the ID in /controller, or model.NoBroker.
+func currentController(store *server.Store) int32 {
+	data, _, _ := store.Get(model.ControllerPath)
+	id, present, _ := model.DecodeController(model.ControllerPath, data)
+	if !present {
+		return model.NoBroker
+	}
+	return id
+}
+
+// newControlOptions returns options with which kstate joins a lab as a standby controller.
+func newControlOptions(t *testing.T, cluster labCluster) app.ControlOptions {
+	settings, err := new(config.Broker).With(config.OverrideSource, config.AutoRebalance, "false").Controller()
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	return app.ControlOptions{
+		ZooKeeper: zkwatch.Options{Servers: cluster.addr(), SessionTimeout: 30 * time.Second},
+		Settings:  settings,
+		ID:        -1, // choose a free one
+		Listeners: []env.Listener{{Name: "PLAINTEXT", Address: "127.0.0.1:0"}},
+		Time:      app.TimeOptions{HistoryBytes: 1 << 24},
+		Journal:   journal.Options{Path: filepath.Join(dir, "journal")},
+		AuditLog:  filepath.Join(dir, "audit.log"),
+		Say:       func(string) {},
+	}
+}
+
+// runControl runs control mode and calls operate in place of the dashboard. kstate quits when operate
+// returns. Cancelling ctx has the effect of a signal.
+func runControl(ctx context.Context, t *testing.T, options app.ControlOptions, operate func(dashboard)) error {
+	control, err := app.NewControl(t.Context(), options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return control.Run(ctx, func(_ context.Context, screen app.Screen) error {
+		operate(dashboard{screen, t})
+		return nil
+	})
+}
+
+// A dashboard sends commands with Do, and receives frames: snapshots of the controller's state.
+type dashboard struct {
+	app.Screen
+	t *testing.T
+}
+
+// waitFor returns the first new frame that meets a condition.
+func (d dashboard) waitFor(goal string, condition func(*model.Frame) bool) *model.Frame {
+	d.t.Helper()
+	timeout := time.After(clitest.Timeout)
+	var frame model.Frame
+	for {
+		select {
+		case frame = <-d.Frames:
+			if condition(&frame) {
+				return &frame
+			}
+		case <-timeout:
+			d.t.Fatalf("timed out after %v waiting for %s; notices: %+v", clitest.Timeout, goal, frame.Notices)
+		}
+	}
+}
+
+// requestFrame sends a harmless command, so that a new frame arrives even if the controller is idle.
+func (d dashboard) requestFrame() { d.Do(model.KeepPaused{}) }
+
+// plan sends a command that changes the cluster, and returns the plan that awaits confirmation.
+func (d dashboard) plan(command model.Command) *model.Plan {
+	d.t.Helper()
+	d.requestFrame()
+	previous := d.waitFor("the znodes", func(f *model.Frame) bool { return f.Znodes != nil }).Plan
+	d.Do(command)
+	return d.waitFor("a plan", func(f *model.Frame) bool { return f.Plan != previous }).Plan
+}
+
+func (d dashboard) confirmWithoutWaiting(plan *model.Plan) {
+	d.Do(model.Consent{Number: plan.Number, Typed: plan.Confirm})
+}
+
+// confirm confirms a plan, waits until the change has ended, and returns the last line of its outcome.
+func (d dashboard) confirm(plan *model.Plan) string {
+	d.t.Helper()
+	d.confirmWithoutWaiting(plan)
+	frame := d.waitFor(plan.What, func(f *model.Frame) bool { return f.Outcome != nil && f.Outcome.Done })
+	lines := frame.Outcome.Lines
+	return lines[len(lines)-1].Text
+}
+
+// waitForPausedStep waits until the controller is paused at a step.
+func (d dashboard) waitForPausedStep() *model.Frame {
+	d.t.Helper()
+	d.requestFrame()
+	return d.waitFor("a paused step", func(f *model.Frame) bool { return f.Run == model.Paused && f.At != nil })
+}
+
+// step advances the paused controller from the given frame, and waits until it has paused again.
+func (d dashboard) step(from *model.Frame, size model.Grain) *model.Frame {
+	d.t.Helper()
+	d.Do(model.StepBy{Grain: size, Position: from.Position})
+	return d.waitFor("the next pause", func(f *model.Frame) bool {
+		return f.Run == model.Paused && f.Position > from.Position
+	})
+}

@@ -1,0 +1,38 @@
+package lab_test
+
+import (
+	"sync"
+	"testing"
+
+	"kstate/internal/testkit/drill"
+	"kstate/internal/testkit/drilltest"
+	"kstate/internal/testkit/rounds"
+)
+
+// concurrentDrillRounds far exceeds the number of processors, because a round spends most of its time
+// waiting for kstate to query the brokers a second time.
+const concurrentDrillRounds = 30
+
+// newDriller returns a driller that tests the given kstate on simulated clusters.
+func newDriller(kstate drill.Kstate) drilltest.Driller {
+	return drilltest.Driller{
+		Kstate:  kstate,
+		Site:    drill.OnLab(),
+		AtOnce:  concurrentDrillRounds,
+		Package: "./internal/e2e/lab",
+	}
+}
+
+// parallelUnlessHeavy runs a drill in parallel with other tests, unless it needs the processors to
+// itself: in a thorough run, or with -short, which CI passes when it uses the race detector.
+func parallelUnlessHeavy(t *testing.T) {
+	if !rounds.Thorough() && !testing.Short() {
+		t.Parallel()
+	}
+}
+
+// startSubtest runs a subtest in the background. Unlike t.Parallel, it isn't limited by -parallel, so it
+// suits subtests that mostly wait. The caller must wait for running before it returns.
+func startSubtest(t *testing.T, running *sync.WaitGroup, name string, test func(*testing.T)) {
+	running.Go(func() { t.Run(name, test) })
+}
