@@ -1,8 +1,6 @@
 package lab_test
 
 import (
-	"slices"
-	"strings"
 	"testing"
 
 	"kstate/internal/cluster/state"
@@ -13,57 +11,74 @@ import (
 	"kstate/zkwatch"
 )
 
-// An operator may have another identity than the brokers, which must still be able to write below a
-// new topic.
-func TestNewZnodesGetTheACLOfTheirParent(t *testing.T) {
+// These tests cover writes to a ZooKeeper with ACLs. Given any ACL, labtest.ServeTree also grants
+// all permissions to the brokers' user, kafka:secret.
+
+const createTopicX = "topics create --topic x --partitions 1 --replication-factor 1 --timeout 0 --yes"
+
+// An operator may log in as a different user than the brokers, which must still be able to write
+// below the operator's new topic.
+func TestNewZnodesInheritParentACL(t *testing.T) {
 	t.Parallel()
-	operator := server.ACL{Perms: server.PermAll, Scheme: "digest", ID: server.Digest("ops:other")}
-	everybody := server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"}
-	store, addr := labtest.ServeTree(t, labtest.LoadTree(t, clitest.TreeFile(t, "52")), operator, everybody)
-	c := clitest.NewChanger(t, addr)
-	const create = "topics create --topic x --partitions 1 --replication-factor 1 --timeout 0 --yes"
-	c.With("", create).Check(t, clitest.ExitUnknown, "WARNING: only digest:kafka, digest:ops may create these znodes", "is not authenticated. To authenticate, pass that user with --zookeeper-digest")
-	c.With("", create+" --zookeeper-digest eve:other").Check(t, clitest.ExitUnknown, "digest:eve", "as digest:eve. That identity lacks the permission")
-	allowed := c.With("", create+" --zookeeper-digest ops:other --override zookeeper.set.acl=true")
-	if allowed.Check(t, clitest.ExitOK, "acl digest:kafka:cdrwa, digest:ops:cdrwa, world:anyone:r", ""); strings.Contains(allowed.Out, "may create") {
-		t.Errorf("a warning for who has the right:\n%s", allowed.Out)
-	}
-	for _, path := range []string{model.TopicPath("x"), model.TopicConfigPath("x")} {
-		if _, code := store.Exists(path); code != server.OK {
-			t.Fatalf("%s: %s", path, code)
-		}
-	}
-	brokers, err := zkwatch.Dial(t.Context(), zkwatch.Options{Servers: addr, Digest: "kafka:secret", Gate: zkwatch.Admin()})
+	opsACL := server.ACL{Perms: server.PermAll, Scheme: "digest", ID: server.Digest("ops:other")}
+	store, addr := labtest.ServeTree(t, loadTree(t, healthyTree), opsACL, worldReadable)
+	op := newOperator(t, addr)
+
+	// Users without the permission are warned, and then rejected.
+	out := op.run(createTopicX)
+	checkStdout(t, out, clitest.ExitUnknown, "WARNING: only digest:kafka, digest:ops may create these znodes")
+	checkContains(t, "stderr", out.Err, "is not authenticated. To authenticate, pass that user with --zookeeper-digest")
+
+	out = op.run(createTopicX + " --zookeeper-digest eve:other")
+	checkStdout(t, out, clitest.ExitUnknown, "digest:eve")
+	checkContains(t, "stderr", out.Err, "as digest:eve. That identity lacks the permission")
+
+	// The user ops creates the topic without a warning.
+	out = op.run(createTopicX + " --zookeeper-digest ops:other --override zookeeper.set.acl=true")
+	checkStdout(t, out, clitest.ExitOK, "acl digest:kafka:cdrwa, digest:ops:cdrwa, world:anyone:r")
+	checkOmits(t, "stdout", out.Out, "may create")
+	checkZnodeExists(t, store, model.TopicPath("x"))
+	checkZnodeExists(t, store, model.TopicConfigPath("x"))
+
+	// The brokers' user can create its partitions.
+	asBroker, err := zkwatch.Dial(t.Context(), zkwatch.Options{Servers: addr, Digest: "kafka:secret", Gate: zkwatch.Admin()})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer brokers.Close()
-	op := model.Op{Kind: model.OpCreate, Path: model.TopicPath("x") + "/partitions"}
-	if err := brokers.Gate().Permit(op); err != nil {
+	defer asBroker.Close()
+	create := model.Op{Kind: model.OpCreate, Path: model.TopicPath("x") + "/partitions"}
+	if err := asBroker.Gate().Permit(create); err != nil {
 		t.Fatal(err)
 	}
-	if r := brokers.Do(&model.Call{Ops: []model.Op{op}}); r.Ops[0].Code != model.CodeOK {
-		t.Errorf("the brokers cannot create the partitions: %s", r.Ops[0].Code)
+	reply := asBroker.Do(&model.Call{Ops: []model.Op{create}})
+	if got := reply.Ops[0].Code; got != model.CodeOK {
+		t.Errorf("creating %s as the brokers' user: got %s, want %s", create.Path, got, model.CodeOK)
 	}
 }
 
-func TestSetACLOnAnOpenClusterNeedsALogin(t *testing.T) {
+func TestSetACLOnOpenClusterNeedsLogin(t *testing.T) {
 	t.Parallel()
-	c := clitest.NewChanger(t, clitest.Serve(t, labtest.LoadTree(t, clitest.TreeFile(t, "52"))))
-	c.With("", "topics create --topic x --partitions 1 --replication-factor 1 --timeout 0 --yes --override zookeeper.set.acl=true").
-		Check(t, clitest.ExitError, "ZooKeeper will reject this", "INVALIDACL: nothing was written: zookeeper.set.acl in your settings")
+	op := newOperator(t, serveTree(t, healthyTree))
+
+	out := op.run(createTopicX + " --override zookeeper.set.acl=true")
+
+	checkStdout(t, out, clitest.ExitError, "ZooKeeper will reject this")
+	checkContains(t, "stderr", out.Err, "INVALIDACL: nothing was written: zookeeper.set.acl in your settings")
 }
 
-// A controller's znodes get its own identity, which has to be that of the brokers.
-func TestControlNeedsTheBrokersIdentity(t *testing.T) {
+// A controller's znodes belong to the user it logs in as, so that must be the brokers' user.
+func TestControlMustLogInAsBrokersUser(t *testing.T) {
 	t.Parallel()
-	everybody := server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"}
-	_, addr := labtest.ServeTree(t, &state.File{Znodes: []state.Znode{{Path: model.BrokersPath}, {Path: model.BrokerIDsPath}}}, everybody)
-	control := []string{"--zookeeper", addr, "--listener", "127.0.0.1:0", "--override", "zookeeper.set.acl=true"}
-	refused := func(flags ...string) clitest.Output {
-		return clitest.Kstate(t, slices.Concat([]string{"control", "--headless"}, control, flags)...)
-	}
-	refused().Check(t, clitest.ExitUsage, "", "there are no credentials for ZooKeeper")
-	refused("--zookeeper-digest", "ops:other").Check(t, clitest.ExitError, "", "ZooKeeper knows them as digest:kafka, and kstate as ")
-	clitest.StartControl(t, append(control, "--zookeeper-digest", "kafka:secret")...).Says("listening on")
+	tree := &state.File{Znodes: []state.Znode{{Path: model.BrokersPath}, {Path: model.BrokerIDsPath}}}
+	_, addr := labtest.ServeTree(t, tree, worldReadable)
+	line := "control --headless --listener 127.0.0.1:0 --override zookeeper.set.acl=true --zookeeper " + addr
+
+	out := runKstate(t, line)
+	checkStderr(t, out, clitest.ExitUsage, "there are no credentials for ZooKeeper")
+
+	out = runKstate(t, line+" --zookeeper-digest ops:other")
+	checkStderr(t, out, clitest.ExitError, "ZooKeeper knows them as digest:kafka, and kstate as ")
+
+	control := startControl(t, addr, "--override", "zookeeper.set.acl=true", "--zookeeper-digest", "kafka:secret")
+	control.Says("listening on") // waits for this line on stderr
 }

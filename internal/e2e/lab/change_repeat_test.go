@@ -2,12 +2,10 @@ package lab_test
 
 import (
 	"context"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"kstate/internal/cluster/state"
-	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
@@ -16,121 +14,196 @@ import (
 	"kstate/model"
 )
 
-// interrupts runs a command, and presses Ctrl-C as soon as it has written its change.
-func interrupts(c *clitest.Changer, line string) {
-	c.T.Helper()
-	ctx, interrupt := context.WithCancel(c.T.Context())
-	defer interrupt()
-	var out, errs clitest.SharedText
-	code := make(chan int, 1)
-	args := append(strings.Fields(line), "--yes", "--timeout", "2s", "--zookeeper", c.Addr, "--audit-log", c.Log)
-	go func() { code <- clitest.Execute(ctx, args, strings.NewReader(""), &out, &errs) }()
-	wait.For(c.T, "the write of "+line, func() bool { return strings.Contains(out.String(), "\nwritten\n") || len(code) > 0 })
-	interrupt()
-	if code := <-code; code != clitest.ExitUnknown && code != clitest.ExitFound {
-		c.T.Fatalf("%s, interrupted: exit code %d\n%s%s", line, code, out.String(), errs.String())
-	}
+// An operator who interrupts a command may run it again while the cluster is still working on the
+// first request. The second run must neither report success nor write the change again.
+//
+// Unclean elections and cancelled reassignments aren't covered: the controller responds to those
+// requests only when it is done, so they leave no unfinished work.
+
+// A repeatCase is a command on a lab with three brokers and a topic t, whose two partitions are on
+// brokers 1 and 2. In its command lines, ORDER stands for a temporary file.
+type repeatCase struct {
+	line  string
+	setup string // a command to run first
+
+	// The change is held up by pausing the controller or, if this is set, by making broker 3 lag.
+	laggingFollower bool
+
+	// wantCode is the exit code of the second run: ExitUnknown if it follows the unfinished change, or
+	// ExitError if it refuses.
+	wantCode int
+
+	// If wantFinal is set, a third run must succeed once the change is no longer held up, and leave t-0
+	// with these replicas and this leader.
+	wantFinal string
 }
 
-// repeats runs a command whose work is held up. It must not call that done, and must write nothing more.
-func repeats(c *clitest.Changer, line string, want int) {
-	c.T.Helper()
-	records := c.Records()
-	for _, flags := range []string{" --dry-run", " --yes --timeout 200ms"} {
-		if o := c.With("", line+flags); o.Code != want || strings.Contains(o.Out, "nothing to do") || c.Records() != records {
-			c.T.Fatalf("%s%s, repeated: exit code %d, want %d\n%s%s", line, flags, o.Code, want, o.Out, o.Err)
-		}
-	}
+var repeatCases = []repeatCase{
+	{
+		line:            "reassign --replace-broker 1 --topic t",
+		laggingFollower: true,
+		wantCode:        clitest.ExitUnknown,
+		wantFinal:       "3,2 led by 3",
+	},
+	{
+		line:            "reassign --replication-factor 3 --topic t",
+		laggingFollower: true,
+		wantCode:        clitest.ExitUnknown,
+		wantFinal:       "1,2,3 led by 1",
+	},
 }
 
-// A request that the controller answers only when it is done, as for an unclean election or the cancellation of a move,
-// leaves no work that could be held up.
-func TestARepeatedChangeIsNotCalledDone(t *testing.T) {
+var thoroughRepeatCases = []repeatCase{
+	{line: "reassign --replace-broker 1 --topic t", wantCode: clitest.ExitUnknown, wantFinal: "3,2 led by 3"},
+	{line: "reassign --replication-factor 3 --topic t", wantCode: clitest.ExitUnknown, wantFinal: "1,2,3 led by 1"},
+	{
+		line:            "reassign --topic t --partition 0 --replicas 1,3",
+		laggingFollower: true,
+		wantCode:        clitest.ExitUnknown,
+		wantFinal:       "1,3 led by 1",
+	},
+	{line: "reassign --topic t --partition 0 --replicas 2,1", wantCode: clitest.ExitUnknown, wantFinal: "2,1 led by 1"},
+	{line: "topics create new --replica-assignment 1:2", wantCode: clitest.ExitError},
+	{line: "topics alter t --partitions 3", wantCode: clitest.ExitError},
+	{line: "topics delete t", wantCode: clitest.ExitError},
+	{line: "topics delete t --cancel", setup: "topics delete t --timeout 0", wantCode: clitest.ExitError},
+	{line: "controller move", wantCode: clitest.ExitError},
+	{
+		line:      "elect run --topic t",
+		setup:     "reassign --topic t --partition 0 --replicas 2,1",
+		wantCode:  clitest.ExitError,
+		wantFinal: "2,1 led by 2",
+	},
+	{line: "elect run --topic t --leader 2", wantCode: clitest.ExitError, wantFinal: "2,1 led by 2"},
+	{line: "elect drain --topic t --broker 1", wantCode: clitest.ExitError, wantFinal: "2,1 led by 2"},
+	{line: "elect balance --topic t", wantCode: clitest.ExitError},
+	{
+		line:      "elect restore ORDER",
+		setup:     "elect drain --topic t --broker 1 --save ORDER",
+		wantCode:  clitest.ExitError,
+		wantFinal: "1,2 led by 1",
+	},
+}
+
+func TestRepeatedChangeIsNotReportedDone(t *testing.T) {
 	t.Parallel()
-	type change struct {
-		line     string
-		copies   bool   // a follower that does not fetch holds it up; otherwise the paused controller
-		before   string // prepares for it
-		repeated int    // the exit code meanwhile
-		goal     string // the replicas and leader of t-0, if the command then exits with 0
-	}
-	changes := []change{
-		{line: "reassign --replace-broker 1 --topic t", copies: true, repeated: clitest.ExitUnknown, goal: "3,2 led by 3"},
-		{line: "reassign --replication-factor 3 --topic t", copies: true, repeated: clitest.ExitUnknown, goal: "1,2,3 led by 1"},
-	}
+	tests := repeatCases
 	if rounds.Thorough() {
-		changes = append(changes, []change{
-			{line: "reassign --replace-broker 1 --topic t", repeated: clitest.ExitUnknown, goal: "3,2 led by 3"},
-			{line: "reassign --replication-factor 3 --topic t", repeated: clitest.ExitUnknown, goal: "1,2,3 led by 1"},
-			{line: "reassign --topic t --partition 0 --replicas 1,3", copies: true, repeated: clitest.ExitUnknown, goal: "1,3 led by 1"},
-			{line: "reassign --topic t --partition 0 --replicas 2,1", repeated: clitest.ExitUnknown, goal: "2,1 led by 1"},
-			{line: "topics create new --replica-assignment 1:2", repeated: clitest.ExitError},
-			{line: "topics alter t --partitions 3", repeated: clitest.ExitError},
-			{line: "topics delete t", repeated: clitest.ExitError},
-			{line: "topics delete t --cancel", before: "topics delete t --timeout 0", repeated: clitest.ExitError},
-			{line: "controller move", repeated: clitest.ExitError},
-			{line: "elect run --topic t", before: "reassign --topic t --partition 0 --replicas 2,1", repeated: clitest.ExitError, goal: "2,1 led by 2"},
-			{line: "elect run --topic t --leader 2", repeated: clitest.ExitError, goal: "2,1 led by 2"},
-			{line: "elect drain --topic t --broker 1", repeated: clitest.ExitError, goal: "2,1 led by 2"},
-			{line: "elect balance --topic t", repeated: clitest.ExitError},
-			{line: "elect restore ORDER", before: "elect drain --topic t --broker 1 --save ORDER", repeated: clitest.ExitError, goal: "1,2 led by 1"},
-		}...)
+		tests = append(tests, thoroughRepeatCases...)
 	}
-	for _, x := range changes {
-		t.Run(x.line, func(t *testing.T) {
+	for _, tt := range tests {
+		t.Run(tt.line, func(t *testing.T) {
 			t.Parallel()
-			d := labtest.Start(t, lab.Options{Brokers: 3})
-			d.Up()
-			c, follower := clitest.NewChanger(t, d.Cluster().Addr()), d.Cluster().Cluster().Broker(3)
-			order := strings.NewReplacer("ORDER", filepath.Join(t.TempDir(), "order.json"))
-			line := order.Replace(x.line)
-			c.JSON(clitest.ExitOK, "topics create t --replica-assignment 1:2,1:2")
-			d.Settled()
-			if strings.Contains(line, "--cancel") {
-				d.Cut(2)
-			}
-			if x.before != "" {
-				c.JSON(clitest.ExitOK, order.Replace(x.before))
-				d.Settled()
-			}
-			if x.copies {
-				follower.SetBehavior(clitest.Lagging)
-			} else {
-				d.Pause()
-			}
-			interrupts(c, line)
-			if x.copies {
-				d.Await("the copying", func(f *model.Frame) bool { return f.View.IsBeingReassigned(model.TP("t", 0)) && labtest.Idle(f) })
-			}
-			repeats(c, line, x.repeated)
-			if x.repeated == clitest.ExitUnknown {
-				if r := c.JSON(clitest.ExitOK, line+" --timeout 0"); r.Plan.Verdict != "in-progress" || r.Written {
-					t.Errorf("told not to wait: %+v", r.Plan)
-				}
-			}
-			if x.goal == "" {
-				return
-			}
-			follower.SetBehavior(broker.Behavior{})
-			d.Continue()
-			if x.repeated == clitest.ExitError {
-				wait.For(t, "the end of the request", func() bool { return c.With("", line+" --dry-run").Code == clitest.ExitOK })
-			}
-			c.JSON(clitest.ExitOK, line)
-			_, now := (&planProperty{Changer: c}).export()
-			p := state.ClusterOf(now).View().Partition(model.TP("t", 0))
-			if have := model.JoinIDs(p.Assignment.Replicas) + " led by " + model.LeaderName(p.Leader()); have != x.goal {
-				t.Errorf("exit code 0, but t-0 is on %s, want %s", have, x.goal)
-			}
+			testRepeatedChange(t, tt)
 		})
 	}
 }
 
-func TestARepeatedWayBackIsNotCalledDone(t *testing.T) {
+func testRepeatedChange(t *testing.T, tt repeatCase) {
+	cluster := startLab(t)
+	op := newOperator(t, cluster.addr())
+	t0 := model.TP("t", 0)
+	withOrderFile := strings.NewReplacer("ORDER", tempPath(t, "order.json"))
+	line := withOrderFile.Replace(tt.line)
+
+	op.apply(clitest.ExitOK, "topics create t --replica-assignment 1:2,1:2")
+	cluster.Settled()
+	if strings.Contains(line, "--cancel") {
+		cluster.killBroker(2) // keeps the deletion pending, so that there is something to cancel
+	}
+	if tt.setup != "" {
+		op.apply(clitest.ExitOK, withOrderFile.Replace(tt.setup))
+		cluster.Settled()
+	}
+
+	// The first run writes the change, which can't complete.
+	if tt.laggingFollower {
+		cluster.broker(3).SetBehavior(clitest.Lagging)
+		interruptAfterWrite(t, op, line)
+		cluster.Await("t-0 is being reassigned", func(f *model.Frame) bool {
+			return f.View.IsBeingReassigned(t0) && labtest.Idle(f)
+		})
+	} else {
+		cluster.Pause()
+		interruptAfterWrite(t, op, line)
+	}
+
+	// The second run finds it unfinished.
+	mustFindUnfinished(t, op, line, tt.wantCode)
+	if tt.wantCode == clitest.ExitUnknown {
+		result := op.apply(clitest.ExitOK, line+" --timeout 0")
+		checkNotWritten(t, result)
+		if got := result.Plan.Verdict; got != "in-progress" {
+			t.Errorf("with --timeout 0: got verdict %q, want in-progress", got)
+		}
+	}
+	if tt.wantFinal == "" {
+		return
+	}
+
+	// The third run succeeds once the cluster can make progress.
+	cluster.broker(3).SetBehavior(broker.Behavior{})
+	cluster.Continue()
+	if tt.wantCode == clitest.ExitError {
+		wait.For(t, "the end of the first request", func() bool {
+			return op.run(line+" --dry-run").Code == clitest.ExitOK
+		})
+	}
+	op.apply(clitest.ExitOK, line)
+
+	_, snap := op.export()
+	partition := state.ClusterOf(snap).View().Partition(t0)
+	got := model.JoinIDs(partition.Assignment.Replicas) + " led by " + model.LeaderName(partition.Leader())
+	if got != tt.wantFinal {
+		t.Errorf("after a successful run, t-0 is on %s, want %s", got, tt.wantFinal)
+	}
+}
+
+func TestRepeatedMigrateBackIsNotReportedDone(t *testing.T) {
 	t.Parallel()
-	f := labtest.LoadTree(t, clitest.MigrationTrees+"two-after-rollback.json")
-	_, addr := labtest.ServeTree(t, f) // which has no broker that could become the controller
-	c := clitest.NewChanger(t, addr+f.Chroot)
-	interrupts(c, "migrate back")
-	repeats(c, "migrate back", clitest.ExitUnknown)
+	// No broker runs here, so none becomes the controller, and the rollback stays unfinished.
+	tree := labtest.LoadTree(t, clitest.MigrationTrees+"two-after-rollback.json")
+	op := newOperator(t, clitest.Serve(t, tree)+tree.Chroot)
+
+	interruptAfterWrite(t, op, "migrate back")
+	mustFindUnfinished(t, op, "migrate back", clitest.ExitUnknown)
+}
+
+// interruptAfterWrite runs a command, and interrupts it as soon as it has written its change.
+func interruptAfterWrite(t *testing.T, op operator, line string) {
+	t.Helper()
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	var stdout, stderr clitest.SharedText
+	exited := make(chan int, 1)
+	go func() {
+		exited <- clitest.Execute(ctx, op.args(line+" --yes --timeout 2s"), strings.NewReader(""), &stdout, &stderr)
+	}()
+
+	wait.For(t, "the write of "+line, func() bool {
+		return strings.Contains(stdout.String(), "\nwritten\n") || len(exited) > 0
+	})
+	interrupt()
+
+	code := <-exited
+	if code != clitest.ExitUnknown && code != clitest.ExitFound {
+		t.Fatalf("interrupting %s: got exit code %d, want %d or %d; output:\n%s%s",
+			line, code, clitest.ExitUnknown, clitest.ExitFound, &stdout, &stderr)
+	}
+}
+
+// mustFindUnfinished repeats a command, as a dry run and then for real. Neither run may claim that
+// there is nothing to do, or write anything.
+func mustFindUnfinished(t *testing.T, op operator, line string, wantCode int) {
+	t.Helper()
+	records := op.Records()
+	for _, flags := range []string{" --dry-run", " --yes --timeout 200ms"} {
+		out := op.run(line + flags)
+		checkExit(t, out, wantCode)
+		checkOmits(t, "stdout", out.Out, "nothing to do")
+		op.checkAuditRecords(records)
+		if t.Failed() {
+			t.Fatalf("the failing command was: %s%s", line, flags)
+		}
+	}
 }

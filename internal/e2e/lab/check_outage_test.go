@@ -5,7 +5,6 @@ package lab_test
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 
 	"kstate/internal/cluster/state"
@@ -14,45 +13,112 @@ import (
 	"kstate/model"
 )
 
-func TestSeveralBrokersStopTogether(t *testing.T) {
-	f := &state.File{Config: state.DefaultConfig()}
-	lists := [][]int32{{1, 2, 3}, {2, 4, 3}, {4}}
-	for _, z := range append(clitest.ClusterWith(4, 1, 3, func(_, n int) ([]int32, int32) { return lists[n], lists[n][0] }), server.Znode{Path: model.ControllerPath, Data: clitest.RoleHolder()}) {
-		ref := model.ParsePath(z.Path)
+// newRackedTree returns the znodes of a healthy cluster. Brokers 1 and 2 are in rack a, broker 3 in
+// rack b, and broker 4 in rack c. Its topic, orders-of-the-day-0000, has three partitions.
+func newRackedTree() *state.File {
+	racks := map[int32]string{1: "a", 2: "a", 3: "b", 4: "c"}
+	replicas := [][]int32{{1, 2, 3}, {2, 4, 3}, {4}}
+	znodes := clitest.ClusterWith(int32(len(racks)), 1, len(replicas), func(_, partition int) ([]int32, int32) {
+		return replicas[partition], replicas[partition][0]
+	})
+	znodes = append(znodes, server.Znode{Path: model.ControllerPath, Data: clitest.RoleHolder()})
+
+	tree := &state.File{Config: state.DefaultConfig()}
+	for _, znode := range znodes {
+		ref := model.ParsePath(znode.Path)
 		if ref.Kind == model.BrokerZnode {
-			z.Data = fmt.Appendf(nil, `{"rack":"%c",%s`, "aabc"[ref.Broker-1], z.Data[1:])
+			// Insert the rack after the registration's opening brace.
+			znode.Data = fmt.Appendf(nil, `{"rack":%q,%s`, racks[ref.Broker], znode.Data[1:])
 		}
-		f.Znodes = append(f.Znodes, state.Znode{Path: z.Path, Data: z.Data, Ephemeral: ref.Kind == model.BrokerZnode || ref.Kind == model.ControllerZnode})
+		ephemeral := ref.Kind == model.BrokerZnode || ref.Kind == model.ControllerZnode
+		tree.Znodes = append(tree.Znodes, state.Znode{Path: znode.Path, Data: znode.Data, Ephemeral: ephemeral})
 	}
-	var tree strings.Builder
-	if err := state.Write(&tree, f); err != nil {
-		t.Fatal(err)
-	}
-	const one, two, first = " --override min.insync.replicas=1", " --override min.insync.replicas=2", "orders-of-the-day-0000-0"
-	for _, c := range []struct {
-		line     string
-		code     int
-		out, err string
+	return tree
+}
+
+func TestCheckIfSeveralBrokersAreDown(t *testing.T) {
+	tree := encodeTree(t, newRackedTree())
+	tests := []struct {
+		name                   string
+		flags                  string
+		wantCode               int
+		wantStdout, wantStderr string
 	}{
-		{"--if-down 2,1" + one, clitest.ExitOK, "safe to stop brokers 1 and 2", ""},
-		{"--if-down-rack a" + one, clitest.ExitOK, "safe to stop brokers 1 and 2", ""},
-		{"--if-down-rack a", clitest.ExitUnknown, "", "cannot tell whether it is safe to stop brokers 1 and 2"},
-		{"--if-down-rack a" + two, clitest.ExitFound, "Waiting will not help: the other brokers have fewer replicas than min.insync.replicas for " + first, ""},
-		{"--if-down-rack a --if-down 3" + one, clitest.ExitFound, "do not stop brokers 1, 2 and 3: 1 partition would go offline: " + first, ""},
-		{"--if-down 4" + one, clitest.ExitFound, "Waiting will not help: no other broker has a replica of orders-of-the-day-0000-2", ""},
-		{"--if-down 1,2 --format prometheus" + one, clitest.ExitOK, "kstate_may_stop_broker{broker=\"1\"} 1\nkstate_may_stop_broker{broker=\"2\"} 1\n", ""},
-		{"--if-down 1,9", clitest.ExitError, "", "there is no broker 9"},
-		{"--if-down 1,x", clitest.ExitUsage, "", "must be a non-negative whole number"},
-		{"--if-down-rack d", clitest.ExitError, "", "the racks are a, b, c"},
-	} {
-		clitest.KstateWith(t, tree.String(), append([]string{"check", "--tree", "-"}, strings.Fields(c.line)...)...).Check(t, c.code, c.out, c.err)
+		{
+			name:       "list of brokers",
+			flags:      "--if-down 2,1 --override min.insync.replicas=1",
+			wantCode:   clitest.ExitOK,
+			wantStdout: "safe to stop brokers 1 and 2",
+		},
+		{
+			name:       "rack",
+			flags:      "--if-down-rack a --override min.insync.replicas=1",
+			wantCode:   clitest.ExitOK,
+			wantStdout: "safe to stop brokers 1 and 2",
+		},
+		{
+			name:       "min ISR is unknown",
+			flags:      "--if-down-rack a",
+			wantCode:   clitest.ExitUnknown,
+			wantStderr: "cannot tell whether it is safe to stop brokers 1 and 2",
+		},
+		{
+			name:       "too few replicas would remain",
+			flags:      "--if-down-rack a --override min.insync.replicas=2",
+			wantCode:   clitest.ExitFound,
+			wantStdout: "Waiting will not help: the other brokers have fewer replicas than min.insync.replicas for orders-of-the-day-0000-0",
+		},
+		{
+			name:       "rack and another broker",
+			flags:      "--if-down-rack a --if-down 3 --override min.insync.replicas=1",
+			wantCode:   clitest.ExitFound,
+			wantStdout: "do not stop brokers 1, 2 and 3: 1 partition would go offline: orders-of-the-day-0000-0",
+		},
+		{
+			name:       "only replica",
+			flags:      "--if-down 4 --override min.insync.replicas=1",
+			wantCode:   clitest.ExitFound,
+			wantStdout: "Waiting will not help: no other broker has a replica of orders-of-the-day-0000-2",
+		},
+		{
+			name:       "Prometheus format",
+			flags:      "--if-down 1,2 --format prometheus --override min.insync.replicas=1",
+			wantCode:   clitest.ExitOK,
+			wantStdout: "kstate_may_stop_broker{broker=\"1\"} 1\nkstate_may_stop_broker{broker=\"2\"} 1\n",
+		},
+		{
+			name:       "unknown broker",
+			flags:      "--if-down 1,9",
+			wantCode:   clitest.ExitError,
+			wantStderr: "there is no broker 9",
+		},
+		{
+			name:       "malformed broker ID",
+			flags:      "--if-down 1,x",
+			wantCode:   clitest.ExitUsage,
+			wantStderr: "must be a non-negative whole number",
+		},
+		{
+			name:       "unknown rack",
+			flags:      "--if-down-rack d",
+			wantCode:   clitest.ExitError,
+			wantStderr: "the racks are a, b, c",
+		},
 	}
-	f.Znodes = slices.DeleteFunc(f.Znodes, func(z state.Znode) bool { return z.Path == model.BrokerIDPath(2) })
-	tree.Reset()
-	if err := state.Write(&tree, f); err != nil {
-		t.Fatal(err)
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			out := runKstateWithInput(t, tree, "check --tree - "+tt.flags)
+			out.Check(t, tt.wantCode, tt.wantStdout, tt.wantStderr)
+		})
 	}
-	if o := clitest.KstateWith(t, tree.String(), strings.Fields("check --tree - --if-down-rack a"+one)...); !strings.Contains(o.Out, "a broker that is down, so this skips broker 2") {
-		t.Errorf("%+v", o)
-	}
+}
+
+// A broker's rack is in its registration, so the rack of a broker that is down is unknown.
+func TestCheckIfRackIsDownSkipsDeadBroker(t *testing.T) {
+	tree := newRackedTree()
+	tree.Znodes = slices.DeleteFunc(tree.Znodes, func(z state.Znode) bool { return z.Path == model.BrokerIDPath(2) })
+
+	out := runKstateWithInput(t, encodeTree(t, tree), "check --tree - --if-down-rack a --override min.insync.replicas=1")
+
+	checkContains(t, "stdout", out.Out, "a broker that is down, so this skips broker 2")
 }

@@ -6,9 +6,14 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-func TestAContextTellsTwoLabsApart(t *testing.T) {
+// A saved context remembers its cluster, so it can't be used with another cluster's address.
+func TestContextRejectsAnotherCluster(t *testing.T) {
 	clitest.OwnContexts(t)
-	a, b := clitest.Launch(t, "lab", "--headless", "--brokers", "1"), clitest.Launch(t, "lab", "--headless", "--brokers", "1")
-	clitest.Kstate(t, "context", "save", "a", "--zookeeper", a.Addr).Check(t, clitest.ExitOK, "Saved", "")
-	clitest.Kstate(t, "state", "--context", "a", "--zookeeper", b.Addr).Check(t, clitest.ExitError, "", "context a is for another cluster")
+	saved := clitest.Launch(t, "lab", "--headless", "--brokers", "1")
+	other := clitest.Launch(t, "lab", "--headless", "--brokers", "1")
+	checkStdout(t, runKstate(t, "context save a --zookeeper", saved.Addr), clitest.ExitOK, "Saved")
+
+	out := runKstate(t, "state --context a --zookeeper", other.Addr)
+
+	checkStderr(t, out, clitest.ExitError, "context a is for another cluster")
 }
