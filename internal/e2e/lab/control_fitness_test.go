@@ -1,44 +1,46 @@
 package lab_test
 
 import (
-	"strings"
 	"testing"
 
-	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
 	"kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/labtest"
-	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
+// A controller that every broker rejects would leave the cluster without a working one. Here, Says
+// waits for a line on kstate's standard error, and End waits for its exit code.
 func TestControlTakesOverOnlyIfABrokerAcceptsIt(t *testing.T) {
 	t.Parallel()
-	l := labtest.Start(t, lab.Options{Brokers: 3})
-	l.Up()
-	store := l.Cluster().Store()
-	brokers := l.Cluster().Cluster()
-	for _, id := range brokers.IDs() {
-		brokers.Broker(id).SetBehavior(broker.Behavior{Mode: model.Refusing})
-	}
-	args := []string{"--zookeeper", l.Cluster().Addr(), "--listener", "127.0.0.1:0", "--inter-broker-protocol", "3.9"}
-	refused := clitest.StartControl(t, append(args, "--take-over")...)
-	refused.Says(`cannot take over: no broker accepts kstate`)
-	if code := refused.End(); code != clitest.ExitError || controllerIn(store) != labController {
-		t.Fatalf("exit code %d, controller %d", code, controllerIn(store))
+	cluster := startLab(t)
+	for _, id := range cluster.brokerIDs() {
+		cluster.broker(id).SetBehavior(broker.Behavior{Mode: model.Refusing})
 	}
 
-	standby := clitest.StartControl(t, args...)
+	// --take-over fails, and leaves the existing controller in place.
+	refused := startControl(t, cluster.addr(), "--inter-broker-protocol", "3.9", "--take-over")
+	refused.Says(`cannot take over: no broker accepts kstate`)
+	if code := refused.End(); code != clitest.ExitError {
+		t.Fatalf("--take-over: got exit code %d, want %d", code, clitest.ExitError)
+	}
+	if got := currentController(cluster.store()); got != labControllerID {
+		t.Fatalf("after the failed takeover, the controller is %d, want %d", got, labControllerID)
+	}
+
+	// A standby doesn't take the role even when it is vacant.
+	standby := startControl(t, cluster.addr(), "--inter-broker-protocol", "3.9")
 	standby.Says(`waiting: the controller is 1000`)
-	l.Pause()
-	store.Apply(0, server.Delete(model.ControllerPath, -1))
+	cluster.Pause() // keeps the lab's controller from electing itself again
+	deleteZnode(cluster.store(), model.ControllerPath)
 	standby.Says(`staying out of the election`)
 	standby.Cancel()
-	if code := standby.End(); code != clitest.ExitOK || strings.Contains(standby.Errs.String(), "is the controller, epoch") {
-		t.Fatalf("exit code %d", code)
+	if code := standby.End(); code != clitest.ExitOK {
+		t.Fatalf("standby: got exit code %d, want %d", code, clitest.ExitOK)
 	}
+	checkOmits(t, "the standby's stderr", standby.Errs.String(), "is the controller, epoch")
 
-	brokers.Broker(1).SetBehavior(broker.Behavior{Mode: model.Denying})
-	accepted := clitest.StartControl(t, append(args, "--take-over")...)
+	// One broker that accepts connections is enough, even if it denies client requests.
+	cluster.broker(1).SetBehavior(broker.Behavior{Mode: model.Denying})
+	accepted := startControl(t, cluster.addr(), "--inter-broker-protocol", "3.9", "--take-over")
 	accepted.Says(`(?s)some brokers do not accept kstate.*may have an authorizer.*is the controller, epoch 2`)
 }

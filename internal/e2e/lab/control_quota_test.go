@@ -10,64 +10,79 @@ import (
 	"kstate/internal/lab/broker"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/wait"
-	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
-// A client may create 1 partition a second, or 11 at once. Above that it must be throttled,
-// or refused if its version of the request supports that. Other clients must not be
-// affected.
+// With controller_mutation_rate=1, a client may create 1 partition a second, or 11 in a burst. The
+// request that exceeds this is throttled, and later ones are rejected. Other clients are unaffected.
 func TestControlHeedsQuotas(t *testing.T) {
 	t.Parallel()
-	l := clitest.Keeper(t)
-	c := clitest.StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0")
-	address := c.Says(`listening on PLAINTEXT://(\S+)`)[1]
-	c.Says(`is the controller`)
-	brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}})
-	t.Cleanup(brokers.Close)
-	if _, err := brokers.Add(1, broker.Settings{}); err != nil {
-		t.Fatal(err)
+	zooKeeper := clitest.Keeper(t)
+	control := startControl(t, zooKeeper.Addr())
+	controllerAddr := control.Says(`listening on PLAINTEXT://(\S+)`)[1]
+	control.Says(`is the controller`)
+	startBrokers(t, newBrokers(t, zooKeeper.Addr(), "", 1, broker.Settings{}))
+
+	quota := model.EncodeConfig(map[string]string{"controller_mutation_rate": "1.0"})
+	mustCreateZnode(t, zooKeeper.Store(), model.ConfigEntityPath(model.ConfigTypeClients, "slow%20one"), quota)
+	waitForBrokerCount(t, zooKeeper.Addr(), 1)
+	observer := newKafkaClient(t, controllerAddr, kgo.ClientID("observer"))
+	wait.For(t, "metadata with the broker and the controller", func() bool {
+		return len(fetchMetadata(t, observer).Brokers) == 2
+	})
+
+	// The second request depends on the first, which overdraws the quota by 60-11 = 49 seconds.
+	requests := []struct {
+		name                     string
+		clientID                 string
+		partitions               int32
+		wantError                model.KafkaError
+		minThrottle, maxThrottle int32 // milliseconds
+	}{
+		{
+			name: "exceeding the quota", clientID: "slow one", partitions: 60,
+			wantError: model.ErrNone, minThrottle: 45_000, maxThrottle: 49_000,
+		},
+		{
+			name: "already over the quota", clientID: "slow one", partitions: 1,
+			wantError: model.ErrThrottlingQuotaExceeded, minThrottle: 15_000, maxThrottle: 49_000,
+		},
+		{
+			name: "another client", clientID: "other", partitions: 1,
+			wantError: model.ErrNone, minThrottle: 0, maxThrottle: 0,
+		},
 	}
-	if err := brokers.Start(clitest.Soon(t)); err != nil {
-		t.Fatal(err)
-	}
-	data := model.EncodeConfig(map[string]string{"controller_mutation_rate": "1.0"})
-	if r, _ := l.Store().Apply(0, server.Create(model.ConfigEntityPath(model.ConfigTypeClients, "slow%20one"), data, 0)); r.Code != server.OK {
-		t.Fatal(r.Code)
-	}
-	clitest.AwaitState(t, l.Addr(), "the broker", func(st *clitest.ClusterState) bool { return len(st.Brokers) == 1 })
-	n := 0
-	create := func(client *kgo.Client, partitions int32) (model.KafkaError, int32) {
-		t.Helper()
-		n++
-		q := kmsg.NewPtrCreateTopicsRequest()
-		q.TimeoutMillis = 20_000
-		topic := kmsg.NewCreateTopicsRequestTopic()
-		topic.Topic, topic.NumPartitions, topic.ReplicationFactor = fmt.Sprintf("t%d", n), partitions, 1
-		q.Topics = append(q.Topics, topic)
-		a, err := q.RequestWith(clitest.Soon(t), client.SeedBrokers()[0])
-		if err != nil || len(a.Topics) != 1 {
-			t.Fatalf("%+v, %v", a, err)
+	for i, tt := range requests {
+		// Each request gets a new client, because a throttled one would wait before sending.
+		client := newKafkaClient(t, controllerAddr, kgo.ClientID(tt.clientID))
+		response := sendCreateTopic(t, client, fmt.Sprintf("t%d", i+1), tt.partitions)
+
+		if got := model.KafkaError(response.Topics[0].ErrorCode); got != tt.wantError {
+			t.Errorf("%s: got error %v, want %v", tt.name, got, tt.wantError)
 		}
-		return model.KafkaError(a.Topics[0].ErrorCode), a.ThrottleMillis
-	}
-	dial := func(id string, opts ...kgo.Opt) *kgo.Client {
-		cl, err := kgo.NewClient(append(opts, kgo.SeedBrokers(address), kgo.ClientID(id))...)
-		if err != nil {
-			t.Fatal(err)
+		if got := response.ThrottleMillis; got < tt.minThrottle || got > tt.maxThrottle {
+			t.Errorf("%s: throttled for %d ms, want %d to %d", tt.name, got, tt.minThrottle, tt.maxThrottle)
 		}
-		t.Cleanup(cl.Close)
-		return cl
 	}
-	wait.For(t, "the controller knows the broker", func() bool { return len(askMetadata(t, dial("look")).Brokers) == 2 })
-	// A client waits as long as it is told to, so the second request needs a new client.
-	if code, wait := create(dial("slow one"), 60); code != model.ErrNone || wait < 45_000 || wait > 49_000 {
-		t.Errorf("the first: %v, to wait %d ms", code, wait)
+}
+
+// sendCreateTopic sends one CreateTopics request, and returns a response that has exactly one topic.
+func sendCreateTopic(t *testing.T, client *kgo.Client, name string, partitions int32) *kmsg.CreateTopicsResponse {
+	t.Helper()
+	topic := kmsg.NewCreateTopicsRequestTopic()
+	topic.Topic = name
+	topic.NumPartitions = partitions
+	topic.ReplicationFactor = 1
+	request := kmsg.NewPtrCreateTopicsRequest()
+	request.TimeoutMillis = 20_000
+	request.Topics = append(request.Topics, topic)
+
+	response, err := request.RequestWith(clitest.Soon(t), client.SeedBrokers()[0])
+	if err != nil {
+		t.Fatalf("creating %s: %v", name, err)
 	}
-	if code, wait := create(dial("slow one"), 1); code != model.ErrThrottlingQuotaExceeded || wait < 15_000 || wait > 49_000 {
-		t.Errorf("beyond the quota: %v, to wait %d ms", code, wait)
+	if len(response.Topics) != 1 {
+		t.Fatalf("creating %s: got %d topics in the response, want 1", name, len(response.Topics))
 	}
-	if code, wait := create(dial("other"), 1); code != model.ErrNone || wait != 0 {
-		t.Errorf("another client: %v, to wait %d ms", code, wait)
-	}
+	return response
 }

@@ -3,9 +3,6 @@ package lab_test
 import (
 	"crypto/x509/pkix"
 	"errors"
-	"fmt"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -15,7 +12,6 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"kstate/internal/kafka/security"
-	"kstate/internal/lab"
 	"kstate/internal/lab/broker"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/testcert"
@@ -24,154 +20,189 @@ import (
 	"kstate/model"
 )
 
-// putUser stores a user's SCRAM password in ZooKeeper.
-func putUser(t testing.TB, l *lab.Lab, user, password string) {
-	t.Helper()
-	c, err := security.DeriveScram(security.ScramSHA512, password, []byte("salt of "+user), security.MinScramIterations)
-	if err != nil {
-		t.Fatal(err)
-	}
-	data := model.EncodeConfig(map[string]string{string(security.ScramSHA512): c.Encode()})
-	if r, _ := l.Store().Apply(0, server.Create(model.ConfigEntityPath(model.ConfigTypeUsers, user), data, 0)); r.Code != server.OK {
-		t.Fatal(r.Code)
-	}
-}
+// These tests cover authentication and authorization on the listeners of "kstate control".
+// control.Says waits for a line on its standard error, and returns the pattern's submatches.
 
-// Uses one listener with TLS and SASL, and one in plaintext. A client that isn't ours logs
-// in with credentials from ZooKeeper and creates a topic. No password may ever be printed.
+// Clients log in to a SASL_SSL listener with SCRAM credentials from ZooKeeper. Every valid password
+// here contains "hush", which kstate must not print.
 func TestControlOverSaslSsl(t *testing.T) {
 	t.Parallel()
-	l := clitest.Keeper(t)
+	zooKeeper := clitest.Keeper(t)
 	ca := testcert.NewAuthority(t)
 	cert, key := ca.Issue(t, pkix.Name{CommonName: "controller"}, "localhost")
-	properties := filepath.Join(t.TempDir(), "server.properties")
-	if err := os.WriteFile(properties, fmt.Appendf(nil, `listener.security.protocol.map=PLAINTEXT:PLAINTEXT,OUT:SASL_SSL
+	properties := writeTempFile(t, "server.properties", `listener.security.protocol.map=PLAINTEXT:PLAINTEXT,OUT:SASL_SSL
 ssl.keystore.type=PEM
-ssl.keystore.location=%s
+ssl.keystore.location=`+clitest.PEMFile(t, cert+key)+`
 ssl.keystore.password=hush
 listener.name.out.sasl.enabled.mechanisms=SCRAM-SHA-512,PLAIN
 listener.name.out.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_bob="hush";
-`, clitest.PEMFile(t, cert+key)), 0o600); err != nil {
-		t.Fatal(err)
+`)
+
+	// Of the two listeners, only the unauthenticated one gets a warning.
+	control := startControl(t, zooKeeper.Addr(), "--listener", "OUT://localhost:0", "--properties", properties)
+	secureAddr := control.Says(`OUT://(\S+)`)[1]
+	control.Says(`anyone who can connect to listener PLAINTEXT can create, change and delete topics`)
+	control.Says(`is the controller`)
+
+	createScramUser(t, zooKeeper.Store(), "ann", "hush")
+	startBrokers(t, newBrokers(t, zooKeeper.Addr(), "", 1, broker.Settings{}))
+	waitForBrokerCount(t, zooKeeper.Addr(), 1)
+	logInAsAnn := func(password string) *kadm.Client {
+		mechanism := scram.Auth{User: "ann", Pass: password}.AsSha512Mechanism()
+		return kadm.NewClient(newKafkaClient(t, secureAddr, kgo.DialTLSConfig(ca.Trust()), kgo.SASL(mechanism)))
 	}
-	c := clitest.StartControl(t, "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--listener", "OUT://localhost:0", "--properties", properties)
-	address := c.Says(`OUT://(\S+)`)[1]
-	c.Says(`anyone who can connect to listener PLAINTEXT can create, change and delete topics`) // and not OUT
-	c.Says(`is the controller`)
-	putUser(t, l, "ann", "hush")
-	brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}})
-	t.Cleanup(brokers.Close)
-	if _, err := brokers.Add(1, broker.Settings{}); err != nil {
-		t.Fatal(err)
+
+	// A third-party client creates a topic and changes its own password.
+	ann := logInAsAnn("hush")
+	waitForTopicCreation(t, ann, "over-tls", 2)
+	waitForOnline(t, zooKeeper.Addr(), 2, 2)
+	newPassword := kadm.UpsertSCRAM{User: "ann", Mechanism: kadm.ScramSha512, Iterations: 8192, Password: "hush hush"}
+	altered, err := ann.AlterUserSCRAMs(clitest.Soon(t), nil, []kadm.UpsertSCRAM{newPassword})
+	if err := errors.Join(err, altered["ann"].Err); err != nil {
+		t.Errorf("changing the password: %v", err)
 	}
-	if err := brokers.Start(clitest.Soon(t)); err != nil {
-		t.Fatal(err)
+
+	// The new password works, and a wrong one doesn't.
+	if _, err := logInAsAnn("hush hush").Metadata(clitest.Soon(t)); err != nil {
+		t.Errorf("logging in with the new password: %v", err)
 	}
-	trust := ca.Trust()
-	dial := func(password string) *kadm.Client {
-		cl, err := kgo.NewClient(kgo.SeedBrokers(address), kgo.DialTLSConfig(trust), kgo.SASL(scram.Auth{User: "ann", Pass: password}.AsSha512Mechanism()))
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(cl.Close)
-		return kadm.NewClient(cl)
-	}
-	clitest.AwaitState(t, l.Addr(), "the broker", func(st *clitest.ClusterState) bool { return len(st.Brokers) == 1 })
-	ann := dial("hush")
-	wait.For(t, "a topic", func() bool {
-		made, err := ann.CreateTopic(clitest.Soon(t), 2, 1, nil, "over-tls")
-		return err == nil || errors.Is(made.Err, kerr.TopicAlreadyExists)
-	})
-	clitest.AwaitState(t, l.Addr(), "the topic", func(st *clitest.ClusterState) bool { return clitest.OnlineIn(st, 2, 2) })
-	if a, err := ann.AlterUserSCRAMs(clitest.Soon(t), nil, []kadm.UpsertSCRAM{{User: "ann", Mechanism: kadm.ScramSha512, Iterations: 8192, Password: "hush hush"}}); err != nil || a["ann"].Err != nil {
-		t.Errorf("a password: %+v, %v", a, err)
-	}
-	if _, err := dial("hush hush").Metadata(clitest.Soon(t)); err != nil {
-		t.Errorf("with the new password: %v", err)
-	}
-	if _, err := dial("wrong").Metadata(clitest.Soon(t)); !errors.Is(err, kerr.SaslAuthenticationFailed) {
-		t.Errorf("with a wrong password: %v", err)
-	}
-	c.Says(`connection of \S+: authentication with SCRAM-SHA-512 failed`)
-	if said := c.Errs.String() + c.Out.String() + changedOverSaslSsl(t, l.Addr(), address, clitest.PEMFile(t, ca.PEM)); strings.Contains(said, "hush") {
-		t.Errorf("a password was said:\n%s", said)
-	}
+	_, err = logInAsAnn("wrong").Metadata(clitest.Soon(t))
+	checkErrorIs(t, "logging in with a wrong password", err, kerr.SaslAuthenticationFailed)
+	control.Says(`connection of \S+: authentication with SCRAM-SHA-512 failed`)
+
+	checkCommandsOverSaslSsl(t, newOperator(t, zooKeeper.Addr()), secureAddr, clitest.PEMFile(t, ca.PEM))
+	checkOmits(t, "the controller's output", control.Errs.String()+control.Out.String(), "hush")
 }
 
-// With a rule file, forbidden requests must fail with Kafka's error code, without creating
-// a deletion marker. With AclAuthorizer, the rules come from ZooKeeper, and changes of them
-// must count.
-func TestControlAuthorizes(t *testing.T) {
+// checkCommandsOverSaslSsl uses kstate as the client, with good and bad --command-config files.
+func checkCommandsOverSaslSsl(t *testing.T, op operator, secureAddr, caFile string) {
+	reassignWith := func(settings ...string) clitest.Output {
+		t.Helper()
+		configFile := writeTempFile(t, "client.properties", strings.Join(settings, "\n"))
+		out := op.run("reassign --topic over-tls --partition 0 --replicas 1 --yes --timeout 20000" +
+			" --bootstrap-server " + secureAddr + " --command-config " + configFile)
+		checkOmits(t, "the command's output", out.Out+out.Err, "hush")
+		return out
+	}
+	saslSsl := `security.protocol=SASL_SSL
+sasl.mechanism=SCRAM-SHA-512
+ssl.truststore.type=PEM
+ssl.truststore.location=` + caFile
+	const jaas = `sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="ann" `
+
+	currentPassword := reassignWith(saslSsl, jaas+`password="hush hush";`)
+	checkStdout(t, currentPassword, clitest.ExitOK, "1 of 1 partition moved")
+
+	oldPassword := reassignWith(saslSsl, jaas+`password="hush";`)
+	checkStderr(t, oldPassword, clitest.ExitUnknown, "SASL")
+
+	noLogin := reassignWith(saslSsl)
+	checkStderr(t, noLogin, clitest.ExitError, "sasl.jaas.config: it is missing")
+
+	unsupportedStore := reassignWith("security.protocol=SSL", "ssl.truststore.location="+caFile, "ssl.truststore.type=BCFKS")
+	checkStderr(t, unsupportedStore, clitest.ExitError, "Convert the store")
+}
+
+func TestControlAuthorizesWithRuleFile(t *testing.T) {
 	t.Parallel()
-	rules := filepath.Join(t.TempDir(), "rules")
-	if err := os.WriteFile(rules, []byte("--allow-principal User:ANONYMOUS --operation Create --cluster\n--allow-principal User:ANONYMOUS --operation Describe --topic *\n"), 0o600); err != nil {
+	rules := writeTempFile(t, "rules", `--allow-principal User:ANONYMOUS --operation Create --cluster
+--allow-principal User:ANONYMOUS --operation Describe --topic *
+`)
+	zooKeeper := clitest.Keeper(t)
+	controllerAddr := startAuthorizingControl(t, zooKeeper.Addr(), "--authorization", rules)
+	startBrokers(t, newBrokers(t, zooKeeper.Addr(), "", 1, broker.Settings{}))
+	waitForBrokerCount(t, zooKeeper.Addr(), 1)
+
+	admin := kadm.NewClient(newKafkaClient(t, controllerAddr))
+	checkMayOnlyCreateTopics(t, admin, zooKeeper.Store())
+}
+
+func TestControlAuthorizesWithACLsInZooKeeper(t *testing.T) {
+	t.Parallel()
+	zooKeeper := clitest.Keeper(t)
+	controllerAddr := startAuthorizingControl(t, zooKeeper.Addr(),
+		"--override", "authorizer.class.name=kafka.security.authorizer.AclAuthorizer",
+		"--override", "super.users=User:root;User:admin")
+	put := func(path, data string) {
+		t.Helper()
+		mustCreateZnodeWithParents(t, zooKeeper.Store(), path, []byte(data))
+	}
+	put("/kafka-acl/Cluster/kafka-cluster", `{"version":1,"acls":[`+
+		`{"principal":"User:ANONYMOUS","permissionType":"Allow","operation":"Create","host":"*"},`+
+		`{"principal":"User:ANONYMOUS","permissionType":"Allow","operation":"ClusterAction","host":"*"}]}`)
+	put("/kafka-acl/Topic/*", `{"version":1,"acls":[`+
+		`{"principal":"User:*","permissionType":"Allow","operation":"Describe","host":"127.0.0.1"}]}`)
+	put("/kafka-acl-changes/acl_changes_0000000000", "Topic:*")
+	startBrokers(t, newBrokers(t, zooKeeper.Addr(), "", 1, broker.Settings{}))
+	waitForBrokerCount(t, zooKeeper.Addr(), 1)
+
+	admin := kadm.NewClient(newKafkaClient(t, controllerAddr))
+	checkMayOnlyCreateTopics(t, admin, zooKeeper.Store())
+
+	// A new ACL takes effect without a restart.
+	put("/kafka-acl/Topic/kept", `{"version":1,"acls":[`+
+		`{"principal":"User:ANONYMOUS","permissionType":"Allow","operation":"Delete","host":"*"}]}`)
+	put("/kafka-acl-changes/acl_changes_0000000001", "Topic:kept")
+	wait.For(t, "permission to delete the topic", func() bool {
+		deleted, err := admin.DeleteTopic(clitest.Soon(t), "kept")
+		return err == nil && deleted.Err == nil
+	})
+}
+
+// startAuthorizingControl starts a controller, checks that it doesn't warn about an open listener, and
+// returns the listener's address.
+func startAuthorizingControl(t *testing.T, zooKeeperAddr string, flags ...string) string {
+	t.Helper()
+	control := startControl(t, zooKeeperAddr, flags...)
+	addr := control.Says(`listening on PLAINTEXT://(\S+)`)[1]
+	control.Says(`is the controller`)
+	checkOmits(t, "stderr", control.Errs.String(), "anyone who can connect")
+	return addr
+}
+
+// checkMayOnlyCreateTopics creates the topic "kept", and checks that other changes fail with Kafka's
+// authorization errors.
+func checkMayOnlyCreateTopics(t *testing.T, admin *kadm.Client, store *server.Store) {
+	waitForTopicCreation(t, admin, "kept", 1)
+
+	deleted, _ := admin.DeleteTopic(clitest.Soon(t), "kept")
+	checkErrorIs(t, "DeleteTopic", deleted.Err, kerr.TopicAuthorizationFailed)
+
+	added, err := admin.CreatePartitions(clitest.Soon(t), 1, "kept")
+	if err != nil {
+		t.Errorf("CreatePartitions: %v", err)
+	}
+	checkErrorIs(t, "CreatePartitions", added["kept"].Err, kerr.TopicAuthorizationFailed)
+
+	_, err = admin.ElectLeaders(clitest.Soon(t), kadm.ElectPreferredReplica, nil)
+	checkErrorIs(t, "ElectLeaders", err, kerr.ClusterAuthorizationFailed)
+
+	checkNoZnode(t, store, model.DeleteTopicPath("kept"))
+}
+
+// waitForTopicCreation tries to create a topic with one replica per partition until it exists.
+func waitForTopicCreation(t *testing.T, admin *kadm.Client, topic string, partitions int32) {
+	t.Helper()
+	wait.For(t, "the creation of "+topic, func() bool {
+		created, err := admin.CreateTopic(clitest.Soon(t), partitions, 1, nil, topic)
+		return errors.Join(err, created.Err) == nil || errors.Is(created.Err, kerr.TopicAlreadyExists)
+	})
+}
+
+func createScramUser(t *testing.T, store *server.Store, user, password string) {
+	t.Helper()
+	salt := []byte("salt of " + user)
+	credential, err := security.DeriveScram(security.ScramSHA512, password, salt, security.MinScramIterations)
+	if err != nil {
 		t.Fatal(err)
 	}
-	for name, args := range map[string][]string{
-		"a file":    {"--authorization", rules},
-		"ZooKeeper": {"--override", "authorizer.class.name=kafka.security.authorizer.AclAuthorizer", "--override", "super.users=User:root;User:admin"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			l := clitest.Keeper(t)
-			put := func(path, data string) {
-				t.Helper()
-				if r, _ := l.Store().Apply(0, server.Create(path, []byte(data), 0)); r.Code != server.OK {
-					t.Fatal(path, r.Code)
-				}
-			}
-			brokers := broker.New(broker.Config{ZooKeeper: []string{l.Addr()}})
-			t.Cleanup(brokers.Close)
-			if _, err := brokers.Add(1, broker.Settings{}); err != nil {
-				t.Fatal(err)
-			}
-			c := clitest.StartControl(t, append([]string{"--zookeeper", l.Addr(), "--listener", "127.0.0.1:0"}, args...)...)
-			address := c.Says(`listening on PLAINTEXT://(\S+)`)[1]
-			c.Says(`is the controller`)
-			if said := c.Errs.String(); strings.Contains(said, "anyone who can connect") {
-				t.Errorf("there are rules, but it said:\n%s", said)
-			}
-			if name == "ZooKeeper" {
-				for _, path := range []string{"/kafka-acl", "/kafka-acl/Topic", "/kafka-acl/Cluster", "/kafka-acl-changes"} {
-					put(path, "")
-				}
-				put("/kafka-acl/Cluster/kafka-cluster", `{"version":1,"acls":[{"principal":"User:ANONYMOUS","permissionType":"Allow","operation":"Create","host":"*"},{"principal":"User:ANONYMOUS","permissionType":"Allow","operation":"ClusterAction","host":"*"}]}`)
-				put("/kafka-acl/Topic/*", `{"version":1,"acls":[{"principal":"User:*","permissionType":"Allow","operation":"Describe","host":"127.0.0.1"}]}`)
-				put("/kafka-acl-changes/acl_changes_0000000000", "Topic:*")
-			}
-			if err := brokers.Start(clitest.Soon(t)); err != nil {
-				t.Fatal(err)
-			}
-			clitest.AwaitState(t, l.Addr(), "the broker", func(st *clitest.ClusterState) bool { return len(st.Brokers) == 1 })
-			cl, err := kgo.NewClient(kgo.SeedBrokers(address))
-			if err != nil {
-				t.Fatal(err)
-			}
-			t.Cleanup(cl.Close)
-			adm := kadm.NewClient(cl)
-			wait.For(t, "a topic", func() bool {
-				made, err := adm.CreateTopic(clitest.Soon(t), 1, 1, nil, "kept")
-				return err == nil && made.Err == nil || errors.Is(made.Err, kerr.TopicAlreadyExists)
-			})
-			if a, err := adm.DeleteTopic(clitest.Soon(t), "kept"); !errors.Is(a.Err, kerr.TopicAuthorizationFailed) {
-				t.Errorf("deletion: %+v, %v", a, err)
-			}
-			if a, err := adm.CreatePartitions(clitest.Soon(t), 1, "kept"); err != nil || !errors.Is(a["kept"].Err, kerr.TopicAuthorizationFailed) {
-				t.Errorf("growth: %+v, %v", a, err)
-			}
-			if a, err := adm.ElectLeaders(clitest.Soon(t), kadm.ElectPreferredReplica, nil); !errors.Is(err, kerr.ClusterAuthorizationFailed) {
-				t.Errorf("election: %+v, %v", a, err)
-			}
-			if _, code := l.Store().Exists(model.DeleteTopicPath("kept")); code != server.NoNode {
-				t.Errorf("a marker: %v", code)
-			}
-			if name == "ZooKeeper" {
-				put("/kafka-acl/Topic/kept", `{"version":1,"acls":[{"principal":"User:ANONYMOUS","permissionType":"Allow","operation":"Delete","host":"*"}]}`)
-				put("/kafka-acl-changes/acl_changes_0000000001", "Topic:kept")
-				wait.For(t, "the deletion, which is allowed now", func() bool {
-					a, err := adm.DeleteTopic(clitest.Soon(t), "kept")
-					return err == nil && a.Err == nil
-				})
-			}
-		})
+	config := model.EncodeConfig(map[string]string{string(security.ScramSHA512): credential.Encode()})
+	mustCreateZnode(t, store, model.ConfigEntityPath(model.ConfigTypeUsers, user), config)
+}
+
+func checkErrorIs(t *testing.T, action string, got, want error) {
+	t.Helper()
+	if !errors.Is(got, want) {
+		t.Errorf("%s: got error %v, want %v", action, got, want)
 	}
 }
