@@ -6,13 +6,20 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-// belowAFile is a path that cannot be created on any system.
-const belowAFile = "doc.go/x"
-
-func TestAdminNeedsATerminal(t *testing.T) {
-	clitest.Kstate(t, "admin").Check(t, clitest.ExitUsage, "", "which cluster?")
-	_, c := clitest.PlainCluster(t)
-	clitest.Kstate(t, "admin", "--zookeeper", c.Addr, "--audit-log", c.Log).Check(t, clitest.ExitUsage, "", "standard output is not a terminal")
-	clitest.Kstate(t, "admin", "--zookeeper", "h:1", "--audit-log", belowAFile).Check(t, clitest.ExitError, "", "audit log "+belowAFile)
-	clitest.Kstate(t, "admin", "--zookeeper", "h:1", "--bootstrap-server", "nowhere").Check(t, clitest.ExitUsage, "", "must be HOST:PORT")
+func TestAdminRefusesToStart(t *testing.T) {
+	t.Run("no cluster", func(t *testing.T) {
+		checkStderr(t, runKstate(t, "admin"), clitest.ExitUsage, "which cluster?")
+	})
+	t.Run("no terminal", func(t *testing.T) {
+		_, op := servePlainCluster(t)
+		checkStderr(t, op.run("admin"), clitest.ExitUsage, "standard output is not a terminal")
+	})
+	t.Run("unwritable audit log", func(t *testing.T) {
+		out := runKstate(t, "admin --zookeeper h:1 --audit-log", uncreatablePath)
+		checkStderr(t, out, clitest.ExitError, "audit log "+uncreatablePath)
+	})
+	t.Run("bootstrap server without a port", func(t *testing.T) {
+		out := runKstate(t, "admin --zookeeper h:1 --bootstrap-server nowhere")
+		checkStderr(t, out, clitest.ExitUsage, "must be HOST:PORT")
+	})
 }

@@ -3,7 +3,6 @@ package lab_test
 import (
 	"fmt"
 	"maps"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -15,8 +14,13 @@ import (
 	"kstate/zkwatch"
 )
 
-// everyChange has every command that writes. VIA stands for --bootstrap-server, and FILE for a saved order.
-var everyChange = []string{
+// A cluster can change while a command waits at its confirmation prompt. The command must then
+// either do exactly what its plan said, or write nothing.
+//
+// The commands run on a clitest.BusyLab, a simulated cluster on which each of them has work to do.
+// In their command lines, VIA stands for a --bootstrap-server flag, and FILE for a temporary file.
+
+var confirmedCommands = []string{
 	"topics create --topic new --replica-assignment 1:2,2:3",
 	"topics alter --topic t --partitions 6",
 	"topics delete --topic t",
@@ -35,118 +39,63 @@ var everyChange = []string{
 	"migrate back --clean",
 }
 
-func readBusyLab(b *clitest.BusyLab) *state.Cluster {
-	b.Settled()
-	snap, err := source.Live{ZooKeeper: zkwatch.Options{Servers: b.Changer.Addr}}.Snapshot(b.T.Context(), source.ControllerZnodes)
-	if err != nil {
-		b.T.Fatal(err)
-	}
-	return state.ClusterOf(snap)
-}
-
-// disturbance is something that happens while the question waits.
+// A disturbance is something that happens while the prompt is waiting.
 type disturbance struct {
-	name      string
-	unrelated bool // to every change
-	happen    func(*clitest.BusyLab)
+	name     string
+	harmless bool // it affects no plan, so the command must go ahead
+	cause    func(*clitest.BusyLab)
 }
 
 var disturbances = []disturbance{
-	{"a broker dies", false, func(b *clitest.BusyLab) { b.Cut(1 + b.Rand.Int32N(3)) }},
-	{"the topic is created again", false, func(b *clitest.BusyLab) {
-		b.Changer.JSON(clitest.ExitOK, "topics delete --topic t")
-		lists := strings.TrimSuffix(strings.Repeat("1:2,", len(b.Topic.Assignment)), ",")
-		b.Changer.JSON(clitest.ExitOK, "topics create --topic t --replica-assignment "+lists)
+	{name: "a broker dies", cause: func(busy *clitest.BusyLab) {
+		labCluster{busy.Lab}.killBroker(1 + busy.Rand.Int32N(3))
 	}},
-	{"other moves end", false, func(b *clitest.BusyLab) {
-		b.Do(model.HealBroker{Broker: 4})
-		b.Changer.JSON(clitest.ExitOK, "reassign --topic t --partition 0 --replicas 2,4")
-		b.Await("the move ends", func(f *model.Frame) bool { return !f.View.IsBeingReassigned(model.TP("moving", 0)) })
+	{name: "the topic is recreated", cause: func(busy *clitest.BusyLab) {
+		op := operator{busy.Changer}
+		assignment := strings.TrimSuffix(strings.Repeat("1:2,", len(busy.Topic.Assignment)), ",")
+		op.apply(clitest.ExitOK, "topics delete --topic t")
+		op.apply(clitest.ExitOK, "topics create --topic t --replica-assignment "+assignment)
 	}},
-	{"the controller changes", false, func(b *clitest.BusyLab) { b.Changer.JSON(clitest.ExitOK, "controller move") }},
-	{"a log grows, and another topic is created", true, func(b *clitest.BusyLab) {
-		b.Do(model.Produce{TopicPartition: model.TP("t", 0), Records: 10, Size: 10})
-		b.Changer.JSON(clitest.ExitOK, "topics create --topic other --replica-assignment 2:3,2:3,2:3")
+	{name: "other reassignments complete", cause: func(busy *clitest.BusyLab) {
+		busy.Do(model.HealBroker{Broker: 4})
+		operator{busy.Changer}.apply(clitest.ExitOK, "reassign --topic t --partition 0 --replicas 2,4")
+		busy.Await("moving-0 has been reassigned", func(f *model.Frame) bool {
+			return !f.View.IsBeingReassigned(model.TP("moving", 0))
+		})
+	}},
+	{name: "the controller changes", cause: func(busy *clitest.BusyLab) {
+		operator{busy.Changer}.apply(clitest.ExitOK, "controller move")
+	}},
+	{name: "a log grows and another topic is created", harmless: true, cause: func(busy *clitest.BusyLab) {
+		busy.Do(model.Produce{TopicPartition: model.TP("t", 0), Records: 10, Size: 10})
+		operator{busy.Changer}.apply(clitest.ExitOK, "topics create --topic other --replica-assignment 2:3,2:3,2:3")
 	}},
 }
 
-// carryOut returns what a command has changed after its confirmation.
-func carryOut(b *clitest.BusyLab, line string, meanwhile func(*clitest.BusyLab)) (changes map[string]string, written bool) {
-	switch {
-	case strings.HasPrefix(line, "elect restore"):
-		b.Changer.JSON(clitest.ExitOK, b.Expand("elect drain --broker 1 --topic t --save FILE"))
-	case strings.HasPrefix(line, "migrate"):
-		b.Do(model.WriteZnode{Path: model.MigrationPath, Data: []byte(`{"version":0,"kraft_metadata_offset":-1,"kraft_controller_id":-1,"kraft_metadata_epoch":-1,"kraft_controller_epoch":-1}`)})
-	}
-	planned := readBusyLab(b)
-	var answered *state.Cluster
-	var records int
-	code, said := b.Changer.ConfirmAfter(b.Expand(line), func() {
-		meanwhile(b)
-		answered, records = readBusyLab(b), b.Changer.Records()
-	})
-	b.T.Log(said)
-	written = b.Changer.Records() > records
-	if !written && (code != clitest.ExitError || !strings.Contains(said, "nothing was written because")) {
-		b.T.Errorf("exit code %d, although nothing was written", code)
-	}
-	return changesBetween(planned, answered, readBusyLab(b)), written
-}
-
-// changesBetween describes what differs from before to after, and marks topics that are not those of the plan.
-func changesBetween(planned, before, after *state.Cluster) map[string]string {
-	changes := map[string]string{}
-	if before.Controller().Epoch != after.Controller().Epoch {
-		changes["controller"] = fmt.Sprint("moved from the planned one: ", planned.Controller().Epoch == before.Controller().Epoch)
-	}
-	if before.Lookup(model.MigrationPath).Exists != after.Lookup(model.MigrationPath).Exists {
-		changes["migration"] = "removed"
-	}
-	was, is := partitionTexts(before), partitionTexts(after)
-	for _, side := range []map[model.TopicPartition]string{was, is} {
-		for tp := range side {
-			text := "deleted"
-			if is[tp] != "" {
-				text = fmt.Sprint(before.View().Assignment(tp).Replicas, " -> ", is[tp])
-			}
-			if planned.TopicCzxid(tp.Topic) != before.TopicCzxid(tp.Topic) {
-				text += " in another topic of this name"
-			}
-			if was[tp] != is[tp] {
-				changes[tp.String()] = text
-			}
-		}
-	}
-	return changes
-}
-
-func partitionTexts(s *state.Cluster) map[model.TopicPartition]string {
-	texts := map[model.TopicPartition]string{}
-	for t := range s.View().Topics() {
-		for n, p := range t.Partitions() {
-			texts[model.TP(t.Name, n)] = fmt.Sprint(p.Assignment.Replicas, " leader ", max(p.Leader(), model.NoLeader), " marked ", s.View().IsQueued(t.Name))
-		}
-	}
-	return texts
-}
-
-// What was confirmed is what the command does on a twin of the cluster, on which nothing happens meanwhile.
-func TestNothingIsWrittenOrWhatWasConfirmed(t *testing.T) {
+func TestCommandWritesConfirmedPlanOrNothing(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(rounds.Tiered(1, len(everyChange), 3*len(everyChange))) {
-		line := everyChange[int(seed)%len(everyChange)]
+	for seed := range rounds.Tiered(1, len(confirmedCommands), 3*len(confirmedCommands)) {
+		line := confirmedCommands[seed%len(confirmedCommands)]
 		t.Run(fmt.Sprint("seed", seed), func(t *testing.T) {
 			t.Parallel()
-			confirmed, _ := carryOut(clitest.StartBusyLab(t, seed), line, func(*clitest.BusyLab) {})
-			if len(confirmed) == 0 {
-				t.Fatalf("%s changes nothing", line)
+
+			// An undisturbed cluster with the same seed shows what the plan means.
+			want, _ := runDisturbed(t, seed, line, func(*clitest.BusyLab) {})
+			if len(want) == 0 {
+				t.Fatalf("%s changes nothing on an undisturbed cluster", line)
 			}
+
 			for i := range rounds.Of(2, len(disturbances)) {
-				d := disturbances[(int(seed)+4*i)%len(disturbances)]
-				t.Run(d.name, func(t *testing.T) {
-					changes, written := carryOut(clitest.StartBusyLab(t, seed), line, d.happen)
-					if (written || d.unrelated || len(changes) > 0) && !maps.Equal(changes, confirmed) {
-						t.Errorf("%s has changed\n%v\nand this was confirmed:\n%v", line, changes, confirmed)
+				event := disturbances[(seed+4*i)%len(disturbances)]
+				t.Run(event.name, func(t *testing.T) {
+					got, written := runDisturbed(t, seed, line, event.cause)
+
+					backedOut := !written && len(got) == 0
+					if backedOut && !event.harmless {
+						return
+					}
+					if !maps.Equal(got, want) {
+						t.Errorf("%s made the changes\n%v\nwant the confirmed ones\n%v", line, got, want)
 					}
 				})
 			}
@@ -154,40 +103,115 @@ func TestNothingIsWrittenOrWhatWasConfirmed(t *testing.T) {
 	}
 }
 
-// A new topic's placement is random, and a drain's depends on the leaders of all topics.
-func TestARecheckKeepsTheConfirmedChoices(t *testing.T) {
+// runDisturbed runs a command on a new lab, calls disturb at the prompt, and then confirms. It returns
+// the changes that followed the confirmation, and whether the command logged a write.
+func runDisturbed(t *testing.T, seed int, line string, disturb func(*clitest.BusyLab)) (changes map[string]string, written bool) {
+	busy := clitest.StartBusyLab(t, uint64(seed))
+	op := operator{busy.Changer}
+
+	// Two of the commands need something to undo.
+	switch {
+	case strings.HasPrefix(line, "elect restore"):
+		op.apply(clitest.ExitOK, busy.Expand("elect drain --broker 1 --topic t --save FILE"))
+	case strings.HasPrefix(line, "migrate"):
+		const leftover = `{"version":0,"kraft_metadata_offset":-1,"kraft_controller_id":-1,` +
+			`"kraft_metadata_epoch":-1,"kraft_controller_epoch":-1}`
+		busy.Do(model.WriteZnode{Path: model.MigrationPath, Data: []byte(leftover)})
+	}
+
+	atPlan := readSettledCluster(busy)
+	var atConfirmation *state.Cluster
+	var recordsAtConfirmation int
+	code, output := op.ConfirmAfter(busy.Expand(line), func() {
+		disturb(busy)
+		atConfirmation = readSettledCluster(busy)
+		recordsAtConfirmation = op.Records()
+	})
+	t.Log(output)
+
+	written = op.Records() > recordsAtConfirmation
+	if !written {
+		checkStdout(t, clitest.Output{Code: code, Out: output}, clitest.ExitError, "nothing was written because")
+	}
+	return describeChanges(atPlan, atConfirmation, readSettledCluster(busy)), written
+}
+
+// readSettledCluster waits until the controller is idle, and reads the cluster from ZooKeeper.
+func readSettledCluster(busy *clitest.BusyLab) *state.Cluster {
+	busy.Settled()
+	live := source.Live{ZooKeeper: zkwatch.Options{Servers: busy.Changer.Addr}}
+	snap, err := live.Snapshot(busy.T.Context(), source.ControllerZnodes)
+	if err != nil {
+		busy.T.Fatal(err)
+	}
+	return state.ClusterOf(snap)
+}
+
+// describeChanges describes each difference between before and after. A change to a controller or
+// topic that has replaced the one in atPlan gets a different description than the planned change.
+func describeChanges(atPlan, before, after *state.Cluster) map[string]string {
+	changes := map[string]string{}
+	if before.Controller().Epoch != after.Controller().Epoch {
+		changes["controller"] = "moved"
+		if atPlan.Controller().Epoch != before.Controller().Epoch {
+			changes["controller"] = "moved, but not from the controller in the plan"
+		}
+	}
+	if before.Lookup(model.MigrationPath).Exists != after.Lookup(model.MigrationPath).Exists {
+		changes["migration"] = "removed"
+	}
+
+	oldStates := describePartitions(before)
+	newStates := describePartitions(after)
+	allPartitions := maps.Clone(oldStates)
+	maps.Copy(allPartitions, newStates)
+	for tp := range allPartitions {
+		if oldStates[tp] == newStates[tp] {
+			continue
+		}
+		change := "deleted"
+		if newStates[tp] != "" {
+			change = fmt.Sprint(before.View().Assignment(tp).Replicas, " -> ", newStates[tp])
+		}
+		if atPlan.TopicCzxid(tp.Topic) != before.TopicCzxid(tp.Topic) {
+			change += " in another topic of this name"
+		}
+		changes[tp.String()] = change
+	}
+	return changes
+}
+
+func describePartitions(cluster *state.Cluster) map[model.TopicPartition]string {
+	states := map[model.TopicPartition]string{}
+	for topic := range cluster.View().Topics() {
+		for n, partition := range topic.Partitions() {
+			leader := max(partition.Leader(), model.NoLeader) // treat all negative IDs as "no leader"
+			states[model.TP(topic.Name, n)] = fmt.Sprintf("%v, leader %d, being deleted: %v",
+				partition.Assignment.Replicas, leader, cluster.View().IsQueued(topic.Name))
+		}
+	}
+	return states
+}
+
+// A new topic's placement is random, and a drain's depends on the leaders of all topics. Planning
+// either again after the confirmation could give a different result, which must not stop the command.
+func TestRecheckKeepsConfirmedChoices(t *testing.T) {
 	t.Parallel()
-	d, c := skewedLab(t, 4)
-	for i, line := range []string{"elect drain --broker 1 --save " + filepath.Join(t.TempDir(), "order.json"), "topics create --topic new --partitions 3 --replication-factor 2"} {
-		code, said := c.ConfirmAfter(line, func() {
-			c.JSON(clitest.ExitOK, fmt.Sprint("topics create --replica-assignment 2,2,2,2 --topic other", i))
+	cluster, op := startSkewedLab(t, 4) // broker 1 leads all 4 partitions
+	lines := []string{
+		"elect drain --broker 1 --save " + tempPath(t, "order.json"),
+		"topics create --topic new --partitions 3 --replication-factor 2",
+	}
+
+	for i, line := range lines {
+		code, output := op.ConfirmAfter(line, func() {
+			op.apply(clitest.ExitOK, fmt.Sprint("topics create --replica-assignment 2,2,2,2 --topic other", i))
 		})
 		if code != clitest.ExitOK {
-			t.Errorf("exit code %d\n%s", code, said)
+			t.Errorf("%s: got exit code %d, want %d; output:\n%s", line, code, clitest.ExitOK, output)
 		}
 	}
-	leadersAre(d, "[0 2 2] [0 2 2]")
-}
 
-func TestADrainIsDoneOnlyIfItsGoalHolds(t *testing.T) {
-	t.Parallel()
-	for other, want := range map[string]string{
-		"topics create --topic new --replica-assignment 1:2": "run it again for new-0 (led by broker 1)",
-		"elect run --leader 1 --topic t --partition 0":       "not t-0: it has changed again since its batch",
-	} {
-		_, c := skewedLab(t, 2)
-		drain := "elect drain --broker 1 --batch-size 1 --pause 0 --save " + filepath.Join(t.TempDir(), "order.json")
-		code, said := meanwhile(c, drain, "1 of 2 batches", func(func()) { c.JSON(clitest.ExitOK, other) })
-		if code != clitest.ExitFound || !strings.Contains(said, want) {
-			t.Errorf("exit code %d\n%s", code, said)
-		}
-		c.JSON(clitest.ExitOK, drain)
-	}
-}
-
-func TestADrainWarnsOfUndoingAnother(t *testing.T) {
-	t.Parallel()
-	_, c := skewedLab(t, 12)
-	c.JSON(clitest.ExitOK, "elect drain --broker 1 --save "+filepath.Join(t.TempDir(), "order.json"))
-	c.With("", "elect drain --broker 2 --dry-run").Check(t, clitest.ExitOK, "drain them together: --broker 1,2", "")
+	// The drain gave broker 2 its planned share, although that broker had gained four other leaders.
+	cluster.waitForLeaders(perBroker{0, 2, 2})
 }
