@@ -1,26 +1,24 @@
 package lab_test
 
 import (
-	"strings"
 	"testing"
 
-	"kstate/internal/lab"
 	"kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/labtest"
 )
 
-// The reason why a leader stays must come from znodes that were read.
-func TestAnElectionThatChangesNothingNamesTheTrueReason(t *testing.T) {
+// If a preferred replica is down, the election must give that as the reason, rather than something
+// derived from znodes that it hasn't read, such as the controller epoch.
+func TestImpossibleElectionNamesDeadBroker(t *testing.T) {
 	t.Parallel()
-	d := labtest.Start(t, lab.Options{Brokers: 3})
-	d.Up()
-	d.Cut(3)
-	c := clitest.NewChanger(t, d.Cluster().Addr())
-	if o := c.With("", "elect run --topic orders"); o.Code != clitest.ExitFound || !strings.Contains(o.Err, "no leader can be elected now") {
-		t.Errorf("there is nothing to confirm: %+v", o)
-	}
-	r := c.JSON(clitest.ExitFound, "elect run --strategy preferred --topic orders")
-	if text := r.Outcome.Text; !strings.Contains(text, "broker 3") || strings.Contains(text, "epoch") {
-		t.Errorf("the outcome is %q", text)
-	}
+	cluster := startLab(t)
+	cluster.killBroker(3)
+	op := newOperator(t, cluster.addr())
+
+	// There is nothing to confirm, so the command doesn't prompt.
+	out := op.run("elect run --topic orders")
+	checkStderr(t, out, clitest.ExitFound, "no leader can be elected now")
+
+	result := op.apply(clitest.ExitFound, "elect run --strategy preferred --topic orders")
+	checkContains(t, "the outcome", result.Outcome.Text, "broker 3")
+	checkOmits(t, "the outcome", result.Outcome.Text, "epoch")
 }

@@ -1,60 +1,69 @@
 package lab_test
 
 import (
-	"path/filepath"
 	"strings"
 	"testing"
 
-	"kstate/internal/lab"
 	"kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/labtest"
 	"kstate/internal/util/shell"
 	"kstate/model"
 )
 
-func TestABrokerIsReplacedAndReplicasAreAdded(t *testing.T) {
+// "reassign --replace-broker" moves all replicas off a broker, here a dead one. op.apply runs a command
+// with --yes and --json, requires the given exit code, and returns the decoded result.
+func TestReassignReplacesDeadBroker(t *testing.T) {
 	t.Parallel()
-	d := labtest.Start(t, lab.Options{Brokers: 3})
-	d.Up()
-	c := clitest.NewChanger(t, d.Cluster().Addr())
-	c.JSON(clitest.ExitOK, "topics create --topic new --replica-assignment 3:1,2:3")
-	c.JSON(clitest.ExitOK, "topics create --topic wide --replica-assignment 3")
-	c.JSON(clitest.ExitOK, "reassign --topic wide --replication-factor 3")
-	c.JSON(clitest.ExitOK, "topics create --topic lone --replica-assignment 3")
-	d.Cut(3)
-	hasReplicas := func(topic, want string) {
-		t.Helper()
-		d.Await(topic+"-0 is on "+want, func(f *model.Frame) bool { // the latest frame may be older than the command
-			return model.JoinIDs(f.View.Assignment(model.TP(topic, 0)).Replicas) == want
-		})
-		d.Settled()
-	}
+	cluster := startLab(t)
+	op := newOperator(t, cluster.addr())
+	op.apply(clitest.ExitOK, "topics create --topic new --replica-assignment 3:1,2:3")
+	op.apply(clitest.ExitOK, "topics create --topic wide --replica-assignment 3")
+	op.apply(clitest.ExitOK, "reassign --topic wide --replication-factor 3")
+	op.apply(clitest.ExitOK, "topics create --topic lone --replica-assignment 3")
+	cluster.killBroker(3)
 
-	file := filepath.Join(t.TempDir(), "plan.json")
-	r := c.JSON(clitest.ExitOK, "reassign --replace-broker 3 --topic new --out "+file)
-	if len(r.Plan.Writes) == 0 || r.Plan.Writes[0].Path != model.ReassignPartitionsPath {
-		t.Errorf("scripts read the moves from plan.writes: %+v", r.Plan)
+	// With --out, kstate only saves the moves, and prints the commands that would execute them.
+	movesFile := tempPath(t, "plan.json")
+	saveMoves := "reassign --replace-broker 3 --topic new --out " + movesFile
+	result := op.apply(clitest.ExitOK, saveMoves)
+	checkNotWritten(t, result)
+	if writes := result.Plan.Writes; len(writes) == 0 || writes[0].Path != model.ReassignPartitionsPath {
+		t.Errorf("got plan.writes %+v, want %s first, where scripts read the moves", writes, model.ReassignPartitionsPath)
 	}
-	notes := strings.Join(r.Plan.Notes, "\n")
-	if r.Written || !strings.Contains(notes, shell.Quote(file)+" --execute\n") || !strings.Contains(notes, "throttled.replicas=[0:2,1:1]") || strings.Contains(notes, ".first") || !strings.Contains(r.Plan.Expect[0], "will copy") {
-		t.Errorf("%+v", r.Plan)
-	}
-	if o := c.With("", "reassign --replace-broker 3 --topic new --out "+file); !strings.HasSuffix(o.Out, " --verify\n") {
-		t.Errorf("the commands are not last: %s", o.Out)
-	} else if strings.Contains(o.Out, "kstate will then monitor") {
-		t.Errorf("kstate starts nothing that it could follow: %s", o.Out)
-	}
-	c.JSON(clitest.ExitOK, "reassign --reassignment-json-file "+file+".first") // deprecated, but promised
-	hasReplicas("new", "1")
-	c.JSON(clitest.ExitOK, "reassign --reassignment-json-file "+file)
-	hasReplicas("new", "2,1")
+	checkContains(t, "the plan", result.Plan.Expect[0], "will copy")
+	notes := strings.Join(result.Plan.Notes, "\n")
+	checkContains(t, "the notes", notes, shell.Quote(movesFile)+" --execute\n", "throttled.replicas=[0:2,1:1]")
+	checkOmits(t, "the notes", notes, ".first")
 
-	if o := c.With("", "reassign --replace-broker 3 --topic wide --yes"); o.Code != clitest.ExitError || !strings.Contains(o.Err, "too few brokers") {
-		t.Errorf("%+v", o)
+	// As text, those commands come last, and kstate doesn't claim that it will follow the moves.
+	out := op.run(saveMoves)
+	if !strings.HasSuffix(out.Out, " --verify\n") {
+		t.Errorf("stdout does not end with the --verify command:\n%s", out.Out)
 	}
-	r = c.JSON(clitest.ExitFound, "reassign --replace-broker 3 --allow-fewer-replicas")
-	if !r.Written || !strings.Contains(r.Outcome.Text, "lone-0 can't be reassigned because there is no live replica to copy from, so an election won't help") {
-		t.Errorf("%+v", r.Outcome)
-	}
-	d.Await("broker 3 has only lone-0", func(f *model.Frame) bool { return f.View.Hosts(3) == 1 })
+	checkOmits(t, "stdout", out.Out, "kstate will then monitor")
+
+	// The ".first" file only drops the dead replica. It is deprecated, but must still be written.
+	op.apply(clitest.ExitOK, "reassign --reassignment-json-file "+movesFile+".first")
+	waitForReplicas(cluster, model.TP("new", 0), "1")
+	op.apply(clitest.ExitOK, "reassign --reassignment-json-file "+movesFile)
+	waitForReplicas(cluster, model.TP("new", 0), "2,1")
+
+	// Two brokers can't hold three replicas.
+	out = op.run("reassign --replace-broker 3 --topic wide --yes")
+	checkStderr(t, out, clitest.ExitError, "too few brokers")
+
+	// If fewer replicas are acceptable, everything moves except the partition that has no other copy.
+	result = op.apply(clitest.ExitFound, "reassign --replace-broker 3 --allow-fewer-replicas")
+	checkWritten(t, result)
+	checkContains(t, "the outcome", result.Outcome.Text,
+		"lone-0 can't be reassigned because there is no live replica to copy from, so an election won't help")
+	cluster.Await("broker 3 hosts only lone-0", func(f *model.Frame) bool { return f.View.Hosts(3) == 1 })
+}
+
+// waitForReplicas waits until a partition has the given replicas and the controller is idle.
+func waitForReplicas(cluster labCluster, tp model.TopicPartition, want string) {
+	cluster.T.Helper()
+	cluster.Await(tp.String()+" is on "+want, func(f *model.Frame) bool {
+		return model.JoinIDs(f.View.Assignment(tp).Replicas) == want
+	})
+	cluster.Settled()
 }

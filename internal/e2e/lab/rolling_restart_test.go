@@ -13,20 +13,182 @@ import (
 
 	"kstate/internal/lab"
 	"kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/system"
 	"kstate/model"
 )
 
-// rollingRestart is a run of docs/rolling-restart.sh, the script that operators copy.
-type rollingRestart struct {
-	kstate  string                    // the shell script that runs as kstate
-	env     []string                  // further variables
-	restart func(id int32) (code int) // does the work of the operator's restart program
+// These tests run docs/rolling-restart.sh, the script that operators copy. For each broker, it drains
+// the leaders, checks that the broker may stop, calls the operator's restart program, and restores the
+// leaders. Some tests give it the real kstate and a simulated cluster, and others a fake kstate.
+
+// scriptStopped is the script's exit code when it gives up.
+const scriptStopped = 1
+
+func TestRollingRestartRestartsEachBrokerAndRestoresItsLeaders(t *testing.T) {
+	t.Parallel()
+	cluster, script := newRestartScriptOnLab(t, "WAIT_SECONDS=60", "IGNORE=offline-partition:scratch")
+
+	out, restarted := script.run(t, "3", "1")
+
+	checkStdout(t, out, 0, "broker 1 is done")
+	if want := []int32{3, 1}; !slices.Equal(restarted, want) {
+		t.Fatalf("restarted the brokers %v, want %v", restarted, want)
+	}
+	cluster.waitForLeaders(perBroker{1, 1, 0}) // as before
 }
 
-// run returns the script's result, and the brokers that it has asked to restart.
-func (r rollingRestart) run(t *testing.T, brokers ...string) (result clitest.Output, restarted []int32) {
+func TestRollingRestartRefusesToTakePartitionOffline(t *testing.T) {
+	t.Parallel()
+	_, script := newRestartScriptOnLab(t, "WAIT_SECONDS=60", "TIME_OUT_ON=the cluster can do without broker 3")
+
+	out, restarted := script.run(t, "1", "3")
+
+	checkStdout(t, out, scriptStopped, "no other broker has a replica of scratch-0")
+	checkContains(t, "stderr", out.Err, "STOPPED")
+	checkOmits(t, "stdout", out.Out, "draining")
+	if len(restarted) > 0 {
+		t.Errorf("restarted the brokers %v, want none", restarted)
+	}
+}
+
+// fakeKstate is shell code that responds as kstate would on a healthy cluster, in which broker 1 gets a
+// new epoch when it restarts. The files "drained" and "restarted-1" record the script's progress. Once
+// the file $AFTER exists, a command that matches the glob $COMMAND first runs the shell code $FAULT.
+const fakeKstate = `
+	if [[ $2 == drain ]]; then touch drained "$6"; fi # $6 is the file after --save
+	if [[ -e $AFTER && $* == $COMMAND ]]; then eval "$FAULT"; fi
+	if [[ -e restarted-1 ]]; then epoch=20; else epoch=10; fi
+	if [[ $1 == state ]]; then echo '{"brokers": [{"id": 1, "state": "live", "epoch": '$epoch'}]}'; fi`
+
+// Whatever goes wrong with the first broker, the script must not go on to the second one, and must say
+// how to undo the drain. Exit code 2 from kstate means "no", and 3 means "can't tell".
+func TestRollingRestartStopsHalfway(t *testing.T) {
+	t.Parallel()
+	tests := []struct {
+		name                  string
+		after, command, fault string // see fakeKstate
+		restartExitCode       int
+		wantRestarts          int
+		wantStderr            string
+	}{
+		{
+			name:  "drain refused",
+			after: "drained", command: "elect drain *", fault: "exit 1",
+			wantStderr: "exited with 1",
+		},
+		{
+			name:  "drain unfinished",
+			after: "drained", command: "elect drain *", fault: "exit 3",
+			wantStderr: "exited with 3",
+		},
+		{
+			name:  "drain interrupted",
+			after: "drained", command: "elect drain *", fault: "kill -TERM $$; exit 2",
+			wantStderr: "interrupted",
+		},
+		{
+			name:  "no longer healthy",
+			after: "drained", command: "check --ask-brokers", fault: "exit 2",
+			wantStderr: "gave up waiting until broker 1 may be stopped",
+		},
+		{
+			name:  "no longer safe",
+			after: "drained", command: "*--if-down 1", fault: "exit 2",
+			wantStderr: "gave up waiting until broker 1 may be stopped",
+		},
+		{
+			name:  "not known to be safe",
+			after: "drained", command: "*--if-down 1", fault: "exit 3",
+			wantStderr: "gave up waiting until broker 1 may be stopped",
+		},
+		{
+			name:  "check crashes",
+			after: "drained", command: "*--if-down 1", fault: "exit 134",
+			wantStderr: "exit code 134",
+		},
+		{
+			name:            "restart fails",
+			restartExitCode: 7,
+			wantRestarts:    1, wantStderr: "exited with 7",
+		},
+		{
+			name:  "restart does nothing",
+			after: "restarted-1", command: "state *", fault: "rm restarted-1",
+			wantRestarts: 1, wantStderr: "until broker 1 has restarted",
+		},
+		{
+			name:  "broker stays down",
+			after: "restarted-1", command: "state *", fault: `echo '{"brokers": []}'; exit 0`,
+			wantRestarts: 1, wantStderr: "until broker 1 has restarted",
+		},
+		{
+			name:  "broker stays behind",
+			after: "restarted-1", command: "check *", fault: "exit 2",
+			wantRestarts: 1, wantStderr: "until the cluster is healthy again",
+		},
+		{
+			name:  "leaders are not restored",
+			after: "restarted-1", command: "elect restore *", fault: "exit 2",
+			wantRestarts: 1, wantStderr: "until broker 1 has its leaders back",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			script := restartScript{
+				kstate:  fakeKstate,
+				env:     []string{"WAIT_SECONDS=0", "AFTER=" + tt.after, "COMMAND=" + tt.command, "FAULT=" + tt.fault},
+				restart: func(int32) int { return tt.restartExitCode },
+			}
+
+			out, restarted := script.run(t, "1", "2")
+
+			checkStderr(t, out, scriptStopped, tt.wantStderr, "kstate elect restore ")
+			if len(restarted) != tt.wantRestarts {
+				t.Errorf("restarted the brokers %v, want %d restarts", restarted, tt.wantRestarts)
+			}
+		})
+	}
+}
+
+func TestRollingRestartRetriesFailedCheck(t *testing.T) {
+	t.Parallel()
+	for _, exitCode := range []string{"2", "3"} {
+		t.Run("exit code "+exitCode, func(t *testing.T) {
+			failOnce := "rm drained; echo not yet >&2; exit " + exitCode
+			script := restartScript{
+				kstate:  fakeKstate,
+				env:     []string{"WAIT_SECONDS=60", "AFTER=drained", "COMMAND=*--if-down 1", "FAULT=" + failOnce},
+				restart: func(int32) int { return 0 },
+			}
+
+			out, _ := script.run(t, "1")
+
+			checkStdout(t, out, 0, "broker 1 is done")
+			checkContains(t, "stderr", out.Err, "not yet")
+		})
+	}
+}
+
+// A restartScript runs the script with substitutes for the programs that it calls.
+type restartScript struct {
+	kstate  string                        // shell code that runs in place of kstate
+	restart func(id int32) (exitCode int) // runs in place of the operator's restart program
+	env     []string                      // additional environment variables
+}
+
+// restartScriptWrapper defines the substitutes as exported shell functions, and runs the script ($0).
+//
+// restart_broker prints a request to the test, and reads its exit code from standard input. sleep is
+// shortened. If the script is waiting for the condition $TIME_OUT_ON, sleep skips to the deadline.
+const restartScriptWrapper = `
+	kstate() (%s)
+	restart_broker() { local code; echo "please restart $1"; read -r code; touch "restarted-$1"; return "$code"; }
+	sleep() { if [[ $condition == "${TIME_OUT_ON-}" ]]; then ((SECONDS += WAIT_SECONDS)); else command sleep 0.05; fi; }
+	export -f kstate restart_broker sleep
+	exec bash "$0" restart_broker "$@"`
+
+// run runs the script for the given brokers. It returns the result, and the brokers that were restarted.
+func (s restartScript) run(t *testing.T, brokers ...string) (out clitest.Output, restarted []int32) {
 	t.Helper()
 	system.NeedBash(t)
 	if _, err := exec.LookPath("jq"); err != nil && os.Getenv("CI") != "true" {
@@ -35,146 +197,68 @@ func (r rollingRestart) run(t *testing.T, brokers ...string) (result clitest.Out
 	ctx, cancel := context.WithTimeout(t.Context(), 5*clitest.Timeout)
 	defer cancel()
 
-	// The programs that the script calls are exported functions. The restart program prints
-	// its request, and reads its exit code from the test. If the script waits for the
-	// condition $HOPELESS, sleep moves its clock past the deadline.
-	programs := `kstate() (` + r.kstate + `)
-		restart_broker() { local code; echo "please restart $1"; read -r code; touch "restarted-$1"; return "$code"; }
-		sleep() { if [[ $condition == "${HOPELESS-}" ]]; then ((SECONDS += WAIT_SECONDS)); else command sleep 0.05; fi; }
-		export -f kstate restart_broker sleep
-		exec bash "$0" restart_broker "$@"`
-	cmd := exec.CommandContext(ctx, "bash", append([]string{"-c", programs, clitest.AbsolutePath(t, clitest.ProjectRoot+"docs/rolling-restart.sh")}, brokers...)...)
+	scriptPath := clitest.AbsolutePath(t, clitest.ProjectRoot+"docs/rolling-restart.sh")
+	args := append([]string{"-c", fmt.Sprintf(restartScriptWrapper, s.kstate), scriptPath}, brokers...)
+	cmd := exec.CommandContext(ctx, "bash", args...)
 	cmd.Dir = t.TempDir()
-	cmd.Env = slices.Concat(os.Environ(), []string{"IGNORE=", "XDG_STATE_HOME=" + filepath.Join(cmd.Dir, "state")}, r.env)
-	var out, errs strings.Builder
-	cmd.Stderr = &errs
-	stdin, err := cmd.StdinPipe()
+	cmd.Env = slices.Concat(os.Environ(), []string{"IGNORE=", "XDG_STATE_HOME=" + filepath.Join(cmd.Dir, "state")}, s.env)
+	var stdout, stderr strings.Builder
+	cmd.Stderr = &stderr
+	toScript, err := cmd.StdinPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
-	stdout, err := cmd.StdoutPipe()
+	fromScript, err := cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	for lines := bufio.NewScanner(stdout); lines.Scan(); {
-		fmt.Fprintln(&out, lines.Text())
+
+	// Serve the requests of restart_broker until the script exits.
+	lines := bufio.NewScanner(fromScript)
+	for lines.Scan() {
+		fmt.Fprintln(&stdout, lines.Text())
 		var id int32
 		if _, err := fmt.Sscanf(lines.Text(), "please restart %d", &id); err == nil {
 			restarted = append(restarted, id)
-			fmt.Fprintln(stdin, r.restart(id))
+			fmt.Fprintln(toScript, s.restart(id))
 		}
 	}
 	_ = cmd.Wait() // the caller checks the exit code
-	return clitest.Output{Code: cmd.ProcessState.ExitCode(), Out: out.String(), Err: errs.String()}, restarted
+	return clitest.Output{Code: cmd.ProcessState.ExitCode(), Out: stdout.String(), Err: stderr.String()}, restarted
 }
 
-// rollingRestartOfLab starts three brokers. Brokers 1 and 2 each lead a partition of the topic t,
-// and broker 3 has the only replica of the topic scratch.
-func rollingRestartOfLab(t *testing.T, env ...string) (*labtest.Lab, rollingRestart) {
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
-	l := labtest.Start(t, lab.Options{Brokers: 3, Topics: []model.CreateTopic{
+// newRestartScriptOnLab starts three brokers, and returns a script that restarts them with the real
+// kstate. Brokers 1 and 2 each lead a partition of the topic t. Broker 3 has the only replica of scratch.
+func newRestartScriptOnLab(t *testing.T, env ...string) (labCluster, restartScript) {
+	cluster := startLabWith(t, lab.Options{Brokers: 3, Topics: []model.CreateTopic{
 		{Topic: "t", Assignment: [][]int32{{1, 2, 3}, {2, 3, 1}}},
 		{Topic: "scratch", Assignment: [][]int32{{3}}},
 	}})
-	l.Online(3, 7)
-	l.Settled()
+	cluster.Online(3, 7) // partitions and replicas
+	cluster.Settled()
+	t0 := model.TP("t", 0)
+	t1 := model.TP("t", 1)
+
 	restart := func(id int32) int {
-		l.Await(fmt.Sprintf("broker %d has been drained", id), func(f *model.Frame) bool {
-			return f.View.Partition(model.TP("t", 0)).Leader() != id && f.View.Partition(model.TP("t", 1)).Leader() != id
+		cluster.Await(fmt.Sprintf("broker %d has been drained", id), func(f *model.Frame) bool {
+			return f.View.Partition(t0).Leader() != id && f.View.Partition(t1).Leader() != id
 		})
-		l.Cut(id)
-		l.Back(id)
-		// A check that meets a lagging replica takes three seconds.
-		l.Await("all replicas are in sync", func(f *model.Frame) bool {
-			return len(f.View.Partition(model.TP("t", 0)).ISR()) == 3 && len(f.View.Partition(model.TP("t", 1)).ISR()) == 3
+		cluster.killBroker(id)
+		cluster.startBroker(id)
+
+		// This only saves time: a check that finds a lagging replica takes three seconds.
+		cluster.Await("all replicas are in sync", func(f *model.Frame) bool {
+			return len(f.View.Partition(t0).ISR()) == 3 && len(f.View.Partition(t1).ISR()) == 3
 		})
-		l.Settled()
+		cluster.Settled()
 		return 0
 	}
-	env = append(env, "TEST_BINARY="+self, clitest.AsCommand+"=1", "KSTATE_ZOOKEEPER="+l.Cluster().Addr())
-	return l, rollingRestart{kstate: `exec "$TEST_BINARY" "$@"`, env: env, restart: restart}
-}
-
-func TestRollingRestartRestartsEachBrokerAndRestoresItsLeaders(t *testing.T) {
-	t.Parallel()
-	l, script := rollingRestartOfLab(t, "WAIT_SECONDS=60", "IGNORE=offline-partition:scratch")
-	result, restarted := script.run(t, "3", "1")
-	result.Check(t, 0, "broker 1 is done", "")
-	if !slices.Equal(restarted, []int32{3, 1}) {
-		t.Fatalf("restarted %v, want 3 and 1", restarted)
-	}
-	leadersAre(l, "[1 1 0] [1 1 0]")
-}
-
-func TestRollingRestartRefusesToTakeAPartitionOffline(t *testing.T) {
-	t.Parallel()
-	_, script := rollingRestartOfLab(t, "WAIT_SECONDS=60", "HOPELESS=the cluster can do without broker 3")
-	result, restarted := script.run(t, "1", "3")
-	result.Check(t, 1, "no other broker has a replica of scratch-0", "STOPPED")
-	if len(restarted) > 0 || strings.Contains(result.Out, "draining") {
-		t.Errorf("the script has changed the cluster:\n%s", result.Out)
-	}
-}
-
-// fakeKstate answers as for a healthy cluster, in which broker 1 has a new epoch after its restart.
-// Once the file $AFTER exists, a command that matches the pattern $COMMAND runs $FAULT first.
-const fakeKstate = `
-	if [[ $2 == drain ]]; then touch drained "$6"; fi
-	if [[ -e $AFTER && $* == $COMMAND ]]; then eval "$FAULT"; fi
-	if [[ -e restarted-1 ]]; then epoch=20; else epoch=10; fi
-	if [[ $1 == state ]]; then echo '{"brokers": [{"id": 1, "state": "live", "epoch": '$epoch'}]}'; fi`
-
-func TestRollingRestartStopsHalfway(t *testing.T) {
-	t.Parallel()
-	for _, c := range []struct {
-		name                  string
-		after, command, fault string // see fakeKstate
-		restartCode           int
-		wantRestarts          int
-		want                  string
-	}{
-		{"drain refused", "drained", "elect drain *", "exit 1", 0, 0, "exited with 1"},
-		{"drain unfinished", "drained", "elect drain *", "exit 3", 0, 0, "exited with 3"},
-		{"drain interrupted", "drained", "elect drain *", "kill -TERM $$; exit 2", 0, 0, "interrupted"},
-		{"no longer healthy", "drained", "check --ask-brokers", "exit 2", 0, 0, "gave up waiting until broker 1 may be stopped"},
-		{"no longer safe", "drained", "*--if-down 1", "exit 2", 0, 0, "gave up waiting until broker 1 may be stopped"},
-		{"not known to be safe", "drained", "*--if-down 1", "exit 3", 0, 0, "gave up waiting until broker 1 may be stopped"},
-		{"check crashes", "drained", "*--if-down 1", "exit 134", 0, 0, "exit code 134"},
-		{"restart fails", "", "", "", 7, 1, "exited with 7"},
-		{"restart does nothing", "restarted-1", "state *", "rm restarted-1", 0, 1, "until broker 1 has restarted"},
-		{"broker stays down", "restarted-1", "state *", `echo '{"brokers": []}'; exit 0`, 0, 1, "until broker 1 has restarted"},
-		{"broker stays behind", "restarted-1", "check *", "exit 2", 0, 1, "until the cluster is healthy again"},
-		{"leaders stay away", "restarted-1", "elect restore *", "exit 2", 0, 1, "until broker 1 has its leaders back"},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			result, restarted := rollingRestart{
-				kstate:  fakeKstate,
-				env:     []string{"WAIT_SECONDS=0", "AFTER=" + c.after, "COMMAND=" + c.command, "FAULT=" + c.fault},
-				restart: func(int32) int { return c.restartCode },
-			}.run(t, "1", "2")
-			result.Check(t, 1, "", c.want)
-			result.Check(t, 1, "", "kstate elect restore ")
-			if len(restarted) != c.wantRestarts {
-				t.Errorf("restarted %v, want %d restarts", restarted, c.wantRestarts)
-			}
-		})
-	}
-}
-
-func TestRollingRestartAsksAgain(t *testing.T) {
-	t.Parallel()
-	for _, code := range []string{"2", "3"} {
-		result, _ := rollingRestart{
-			kstate:  fakeKstate,
-			env:     []string{"WAIT_SECONDS=60", "AFTER=drained", "COMMAND=*--if-down 1", "FAULT=rm drained; echo not yet >&2; exit " + code},
-			restart: func(int32) int { return 0 },
-		}.run(t, "1")
-		result.Check(t, 0, "broker 1 is done", "not yet")
+	return cluster, restartScript{
+		kstate:  `exec "$TEST_BINARY" "$@"`,
+		restart: restart,
+		env:     append(env, "TEST_BINARY="+testBinary(t), clitest.AsCommand+"=1", "KSTATE_ZOOKEEPER="+cluster.addr()),
 	}
 }
