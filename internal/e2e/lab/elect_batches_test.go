@@ -1,0 +1,195 @@
+package lab_test
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	"kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/labtest"
+	"kstate/internal/testkit/wait"
+	"kstate/model"
+)
+
+// The elect commands move leaders in batches, and print their progress, such as "1 of 3 batches". These
+// tests change the cluster or interrupt the command when it prints such a line (op.runWithHook).
+//
+// startSkewedLab has one topic, t, whose partitions are all on brokers 1,2,3 and led by broker 1.
+// perBroker{4, 1, 1} means four partitions for broker 1, and one each for brokers 2 and 3.
+
+func TestInterruptedDrainResumesAndKeepsOriginalOrder(t *testing.T) {
+	t.Parallel()
+	cluster, op := startSkewedLab(t, 6)
+	orderFile := tempPath(t, "order.json")
+	drain := "elect drain --broker 1 --batch-size 2 --pause 0 --save " + orderFile
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+
+	// The batch that has begun is completed.
+	out := op.runWithHook(ctx, drain, "0 of 3 batches", interrupt)
+	checkStdout(t, out, clitest.ExitFound,
+		"interrupted; after 1 of 3 batches, 2 of 6 partitions changed",
+		"kstate elect restore "+model.QuoteTopic(orderFile))
+	cluster.waitForLeaders(perBroker{4, 1, 1})
+
+	op.apply(clitest.ExitOK, drain)
+	cluster.waitForLeaders(perBroker{0, 3, 3})
+
+	op.apply(clitest.ExitOK, "elect restore "+orderFile)
+	cluster.waitForLeaders(perBroker{6, 0, 0})
+}
+
+func TestBatchesNoticeConcurrentChanges(t *testing.T) {
+	t.Parallel()
+	cluster, op := startSkewedLab(t, 4)
+	t3 := model.TP("t", 3)
+
+	// A partition that is reassigned before its batch is left alone.
+	out := op.runWithHook(t.Context(), "elect run --leader 2 --topic t --batch-size 2 --pause 0", "1 of 2 batches", func() {
+		cluster.Do(model.Reassign{TopicPartition: t3, Target: []int32{1, 2}})
+		cluster.Await("t-3 has been reassigned", func(f *model.Frame) bool {
+			return len(f.View.Assignment(t3).Replicas) == 2 && labtest.Idle(f)
+		})
+	})
+	checkStdout(t, out, clitest.ExitFound, "not t-3: its replicas have changed since the plan")
+	if replicas := cluster.Frame().View.Assignment(t3).Replicas; len(replicas) != 2 {
+		t.Errorf("t-3 has the replicas %v, want the two that it was reassigned to", replicas)
+	}
+
+	// A broker's death stops the command.
+	out = op.runWithHook(t.Context(), "elect run --leader 1 --topic t --batch-size 1 --pause 0", "1 of 3 batches", func() {
+		cluster.killBroker(3)
+	})
+	checkStdout(t, out, clitest.ExitFound,
+		"broker 3 has gone down; after 1 of 3 batches",
+		"kstate can't query broker 1 between")
+}
+
+// A crashed broker stays registered and in the ISR until its session expires, so only querying it shows
+// that it can't lead.
+func TestBatchesStopIfNewLeaderStopsResponding(t *testing.T) {
+	t.Parallel()
+	tests := []struct {
+		name             string
+		alreadyPreferred bool // broker 2 is the first replica, so the first write is the election itself
+		crashAt          string
+		want             string
+	}{
+		{
+			name:    "between batches",
+			crashAt: "1 of 3 batches",
+			want:    "broker 2 has stopped answering",
+		},
+		{
+			name:             "after an election was requested",
+			alreadyPreferred: true,
+			crashAt:          "0 of 3 batches",
+			want:             "t-0 may be unavailable because the new leader is not responding",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			cluster, op := startSkewedLab(t, 3)
+			if tt.alreadyPreferred {
+				for n := range int32(3) {
+					cluster.Do(model.Reassign{TopicPartition: model.TP("t", n), Target: []int32{2, 1, 3}})
+				}
+				cluster.waitForLeadersAndPreferred(perBroker{3, 0, 0}, perBroker{0, 3, 0})
+			}
+
+			const line = "elect run --leader 2 --topic t --batch-size 1 --pause 0 --ask-brokers"
+			out := op.runWithHook(t.Context(), line, tt.crashAt, func() { cluster.Do(model.KillBroker{Broker: 2}) })
+
+			checkStdout(t, out, clitest.ExitFound, tt.want)
+			checkOmits(t, "the output", out.Out, "can't query")
+			if got := cluster.Frame().View.Partition(model.TP("t", 1)).Leader(); got != 1 {
+				t.Errorf("t-1, of the second batch, has leader %d, want still 1", got)
+			}
+		})
+	}
+}
+
+func TestElectReportsUnfinishedWork(t *testing.T) {
+	t.Parallel()
+	cluster, op := startSkewedLab(t, 2)
+
+	// Draining all brokers leaves none to lead.
+	op.apply(clitest.ExitFound, "elect drain --broker 1,2,3 --dry-run")
+
+	// A command that is interrupted after its first write lists the partitions it didn't reach.
+	ctx, interrupt := context.WithCancel(t.Context())
+	go func() {
+		defer interrupt()
+		wait.Within(clitest.Timeout, func() bool { return op.Records() > 0 })
+	}()
+	out := runKstateContext(ctx, "elect run --leader 2 --topic t --batch-size 1 --pause 1h --json --yes",
+		"--zookeeper", op.Addr, "--audit-log", op.Log)
+	var result clitest.ChangeOutput
+	mustDecodeJSON(t, out, &result)
+	if len(result.Missed) != 1 || result.Missed["t-1"] == "" {
+		t.Errorf("got not_done = %v, want only t-1, with a reason", result.Missed)
+	}
+
+	// With --timeout 0, it says that it hasn't waited for the result.
+	out = op.run("elect run --leader 2 --topic t --yes --timeout 0")
+	checkStdout(t, out, clitest.ExitOK, "requested: not followed")
+	cluster.waitForLeaders(perBroker{0, 2, 0})
+}
+
+func TestDrainThatSkippedPartitionCanBeRepeated(t *testing.T) {
+	t.Parallel()
+	cluster, op := startSkewedLab(t, 2)
+	t1 := model.TP("t", 1)
+	orderFile := tempPath(t, "order.json")
+	drain := "elect drain --broker 1 --batch-size 1 --pause 0 --save " + orderFile
+
+	out := op.runWithHook(t.Context(), drain+" --ask-brokers", "1 of 2 batches", func() {
+		cluster.Do(model.Reassign{TopicPartition: t1, Target: []int32{1, 3, 2}})
+		cluster.Await("t-1 has been reordered", func(f *model.Frame) bool {
+			return f.View.Assignment(t1).Replicas[1] == 3 && labtest.Idle(f)
+		})
+	})
+	checkExit(t, out, clitest.ExitFound)
+
+	// The suggested restore command keeps the drain's --ask-brokers.
+	_, suggestion, _ := strings.Cut(out.Out, "To restore")
+	suggestion, _, _ = strings.Cut(suggestion, "\n")
+	if !strings.HasSuffix(suggestion, " --ask-brokers") {
+		t.Errorf("the suggested restore command does not end with --ask-brokers:\n%s", out.Out)
+	}
+
+	op.apply(clitest.ExitOK, drain)
+	op.apply(clitest.ExitOK, "elect restore "+orderFile)
+	cluster.waitForLeaders(perBroker{2, 0, 0})
+}
+
+// Finishing all batches isn't enough: at the end, the drained broker must lead nothing.
+func TestDrainFailsIfBrokerRegainsLeadership(t *testing.T) {
+	t.Parallel()
+	tests := []struct{ name, concurrentCommand, want string }{
+		{
+			name:              "new topic",
+			concurrentCommand: "topics create --topic new --replica-assignment 1:2",
+			want:              "run it again for new-0 (led by broker 1)",
+		},
+		{
+			name:              "drained partition is moved back",
+			concurrentCommand: "elect run --leader 1 --topic t --partition 0",
+			want:              "not t-0: it has changed again since its batch",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			_, op := startSkewedLab(t, 2)
+			drain := "elect drain --broker 1 --batch-size 1 --pause 0 --save " + tempPath(t, "order.json")
+
+			out := op.runWithHook(t.Context(), drain, "1 of 2 batches", func() {
+				op.apply(clitest.ExitOK, tt.concurrentCommand)
+			})
+			checkStdout(t, out, clitest.ExitFound, tt.want)
+
+			// A second run finishes the job.
+			op.apply(clitest.ExitOK, drain)
+		})
+	}
+}
