@@ -7,78 +7,76 @@ import (
 	"testing"
 
 	"kstate/internal/lab"
-	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/wait"
-	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
-// A broker restarts at some step of a deletion. During the pause and after any ending, it tells clients the same
-// partitions as the other brokers.
-func TestABrokerThatStartsDuringAPauseHasTheOthersMetadata(t *testing.T) {
+// A broker restarts while kstate, as the controller, is paused at a random step of a topic deletion.
+// The broker must cache the same partitions as the other brokers, both during the pause and however
+// the deletion ends.
+func TestBrokerStartedDuringPauseGetsSameMetadata(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(12) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
-			restartDuringDeletion(t, rand.New(rand.NewPCG(seed, 0)))
+			testRestartDuringDeletion(t, rand.New(rand.NewPCG(seed, 0)))
 		})
 	}
 }
 
-func restartDuringDeletion(t *testing.T, random *rand.Rand) {
+func testRestartDuringDeletion(t *testing.T, random *rand.Rand) {
 	const brokers = 4
-	l := labtest.Start(t, lab.Options{Brokers: brokers, Topics: []model.CreateTopic{
+	cluster := startLabWith(t, lab.Options{Brokers: brokers, Topics: []model.CreateTopic{
 		{Topic: "orders", Partitions: 1, ReplicationFactor: 2},
 		{Topic: "unrelated", Partitions: 1, ReplicationFactor: brokers},
 	}})
-	l.Online(2, 2+brokers)
-	id := 1 + random.Int32N(brokers)
-	newcomer := l.Cluster().Cluster().Broker(id)
-	other := l.Cluster().Cluster().Broker(1 + id%brokers)
-	agree := func() bool { return slices.Equal(newcomer.Snapshot().Cached, other.Snapshot().Cached) }
+	cluster.Online(2, 2+brokers) // partitions and replicas
 
-	afterSteppedDeletion(t, l, func(d controlDesk) {
+	id := 1 + random.Int32N(brokers)
+	restarted := cluster.broker(id)
+	other := cluster.broker(1 + id%brokers)
+	haveSamePartitions := func() bool { return slices.Equal(restarted.Snapshot().Cached, other.Snapshot().Cached) }
+
+	runPausedDeletion(t, cluster, func(dash dashboard) {
 		for range random.IntN(3) {
-			d.stepPhase()
+			dash.step(dash.waitForPausedStep(), model.PhaseGrain)
 		}
-		session := newcomer.SessionID()
-		newcomer.Kill()
-		l.Cluster().Store().Expire(session)
-		if err := newcomer.Start(t.Context()); err != nil {
+		killAndExpire(cluster.store(), restarted)
+		if err := restarted.Start(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		wait.For(t, "the same metadata during the pause", agree)
-		if s := newcomer.Snapshot(); len(s.Hosted) > 0 || !slices.Equal(s.Alive, other.Snapshot().Alive) {
-			t.Errorf("the broker hosts %v, and knows the brokers %v", s.Hosted, s.Alive)
+
+		// During the pause, the broker gets metadata, but no replicas.
+		wait.For(t, "the same metadata during the pause", haveSamePartitions)
+		got := restarted.Snapshot()
+		if len(got.Hosted) > 0 {
+			t.Errorf("the restarted broker hosts %v, want no replicas", got.Hosted)
+		}
+		if want := other.Snapshot().Alive; !slices.Equal(got.Alive, want) {
+			t.Errorf("the restarted broker knows the brokers %v, want %v", got.Alive, want)
 		}
 
-		isOutdated := d.held().Outdated != nil
-		switch ending := random.IntN(4); {
-		case ending == 0:
-			return // kstate quits
-		case ending == 1 || isOutdated:
-			d.Do(model.DropStep{})
-		default:
-			d.Do(model.Continue{})
-		}
-		d.await("the end of the deletion", func(f *model.Frame) bool { return f.Outcome.Done })
+		endDeletionAtRandom(dash, random)
 	})
 
-	_, topic := l.Cluster().Store().Exists(model.TopicPath("orders"))
+	topicExists := znodeExists(cluster.store(), model.TopicPath("orders"))
 	wait.For(t, "the same metadata as in ZooKeeper", func() bool {
-		isCached := slices.Contains(newcomer.Snapshot().Cached, model.TP("orders", 0))
-		return agree() && isCached == (topic == server.OK)
+		topicCached := slices.Contains(restarted.Snapshot().Cached, model.TP("orders", 0))
+		return haveSamePartitions() && topicCached == topicExists
 	})
 }
 
-// held waits until the controller is paused at a step.
-func (d controlDesk) held() *model.Frame {
-	d.Do(model.KeepPaused{})
-	return d.await("a held step", func(f *model.Frame) bool { return f.Run == model.Paused && f.At != nil })
-}
-
-func (d controlDesk) stepPhase() {
-	from := d.held().Position
-	d.Do(model.StepBy{Grain: model.PhaseGrain, Position: from})
-	d.await("the next phase", func(f *model.Frame) bool { return f.Run == model.Paused && f.Position > from })
+// endDeletionAtRandom abandons the paused deletion, completes it, or leaves it for kstate's exit.
+func endDeletionAtRandom(dash dashboard, random *rand.Rand) {
+	outdated := dash.waitForPausedStep().Outdated != nil // the restart has invalidated the paused step
+	choice := random.IntN(4)
+	switch {
+	case choice == 0:
+		return
+	case choice == 1 || outdated:
+		dash.Do(model.DropStep{})
+	default:
+		dash.Do(model.Continue{})
+	}
+	dash.waitFor("the end of the deletion", func(f *model.Frame) bool { return f.Outcome.Done })
 }

@@ -14,8 +14,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kstate/internal/app"
-	"kstate/internal/lab"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/requesttest"
@@ -25,8 +23,14 @@ import (
 	"kstate/model"
 )
 
-// The controller of a lab stands for Kafka's, and kstate borrows its role.
-const labController, borrower = 1000, 1001
+// While kstate is the controller, brokers take it for a broker, and may place replicas of
+// automatically created topics on it. This test creates such topics while kstate's term as the
+// controller ends in one of four ways. It checks that:
+//
+//   - kstate leaves no broker registration behind;
+//   - if it resigns voluntarily, it first moves its replicas of the topics that existed by then;
+//   - it names any replicas that remain on its ID, and the command that repairs them;
+//   - its clients never get incomplete metadata.
 
 type termEnding string
 
@@ -37,175 +41,192 @@ const (
 	byControllerMove termEnding = "controller move"
 )
 
-// borrowedLab is a lab whose brokers create topics while kstate is the controller.
-type borrowedLab struct {
-	store   *server.Store
-	term    int32        // the version of /controller_epoch in kstate's term
-	created atomic.Int32 // topics so far
-}
-
-func autoTopic(n int32) string { return fmt.Sprintf("auto%03d", n) }
-
-func controllerIn(store *server.Store) int32 {
-	data, _, _ := store.Get(model.ControllerPath)
-	id, present, _ := model.DecodeController(model.ControllerPath, data)
-	if !present {
-		return model.NoBroker
-	}
-	return id
-}
-
-// createTopic counts kstate as a broker, as brokers do until there is a successor.
-func (b *borrowedLab) createTopic() {
-	n := b.created.Load()
-	path := model.TopicPath(autoTopic(n))
-	b.store.Multi(0, []server.Op{server.Check(model.ControllerEpochPath, b.term),
-		server.Create(path, requesttest.TopicZnode(byte(n+10), []int32{1 + n%3, borrower}), 0)})
-	b.created.Add(1)
-}
-
-// leftovers are the partitions of the first topics that have a replica on kstate's id.
-func (b *borrowedLab) leftovers(topics int32) (names []string) {
-	for n := range topics {
-		data, _, _ := b.store.Get(model.TopicPath(autoTopic(n)))
-		a, _, _ := model.DecodeTopic(model.TopicPath(autoTopic(n)), data)
-		if len(a.Partitions) > 0 && slices.Contains(a.Partitions[0].Replicas, borrower) {
-			names = append(names, autoTopic(n)+"-0")
-		}
-	}
-	return names
-}
-
-func (b *borrowedLab) namesLeftovers(text string) bool {
-	left := b.leftovers(b.created.Load())
-	return len(left) == 0 || clitest.Holding(append(left, "kstate reassign --replace-broker 1001")...)(text)
-}
-
-func (b *borrowedLab) unregistered() bool {
-	_, code := b.store.Exists(model.BrokerIDPath(borrower))
-	return code == server.NoNode
-}
-
-// pollMetadata is a client of kstate's listener until ctx ends.
-func pollMetadata(ctx context.Context, t *testing.T, address string, answers *atomic.Int32) {
-	client, err := kgo.NewClient(kgo.SeedBrokers(address))
-	if err != nil {
-		t.Error(err)
-		return
-	}
-	defer client.Close()
-	for ; ctx.Err() == nil; time.Sleep(2 * time.Millisecond) {
-		m, err := kmsg.NewPtrMetadataRequest().RequestWith(ctx, client.SeedBrokers()[0])
-		if err != nil {
-			continue
-		}
-		answers.Add(1)
-		if len(m.Brokers) != 4 || len(m.Topics) < 3 {
-			t.Errorf("a client is told of the brokers %v and %d topics", m.Brokers, len(m.Topics))
-			return
-		}
-	}
-}
-
-// pauseAtRandom holds the controller somewhere in the creation of a topic.
-func (b *borrowedLab) pauseAtRandom(d controlDesk, r *rand.Rand) {
-	d.Do(model.Pause{})
-	d.await("the pause", func(f *model.Frame) bool { return f.Run == model.Paused })
-	b.createTopic()
-	f := d.await("an urgent topic", func(f *model.Frame) bool { return f.Urgent == "a new topic is waiting for its first leader" })
-	for steps := r.IntN(10); steps > 0 && f.At != nil; steps-- {
-		d.Do(model.StepBy{Grain: model.IOGrain, Position: f.Position})
-		f = d.await("a step", func(next *model.Frame) bool { return next.Position > f.Position && next.Run == model.Paused })
-	}
-	b.createTopic()
-}
-
-// awaitStandby passes at once if kstate wins the next election.
-func (b *borrowedLab) awaitStandby(d controlDesk) {
-	d.await("the leftovers, and no registration", func(f *model.Frame) bool {
-		holder := controllerIn(b.store)
-		return holder == borrower || holder == labController && b.unregistered() && b.namesLeftovers(fmt.Sprint(f.Notices))
-	})
-}
-
-func TestATermEndsWithoutATrace(t *testing.T) {
+func TestControlCleansUpWhenTermEnds(t *testing.T) {
 	t.Parallel()
 	endings := []termEnding{byQuitting, bySignal, byExpiredSession, byControllerMove}
+	protocols := []model.InterBrokerProtocol{model.IBP_2_8_IV1, model.IBP_3_9_IV0}
+
+	// Every 16 seeds cover all combinations.
 	for seed := range rounds.Of(16, 96) {
-		ending := endings[seed%len(endings)]
-		paused := seed&4 == 0
-		protocol := []model.InterBrokerProtocol{model.IBP_2_8_IV1, model.IBP_3_9_IV0}[seed/8%2]
+		ending := endings[seed%4]
+		paused := seed/4%2 == 0
+		protocol := protocols[seed/8%2]
 		t.Run(fmt.Sprintf("%d %s paused=%v %s", seed, ending, paused, protocol), func(t *testing.T) {
-			endTerm(t, rand.New(rand.NewPCG(uint64(seed), 0)), ending, paused, protocol)
+			testEndOfTerm(t, rand.New(rand.NewPCG(uint64(seed), 0)), ending, paused, protocol)
 		})
 	}
 }
 
-func endTerm(t *testing.T, r *rand.Rand, ending termEnding, paused bool, protocol model.InterBrokerProtocol) {
-	l := labtest.Start(t, lab.Options{Brokers: 3})
-	l.Up()
-	b := &borrowedLab{store: l.Cluster().Store()}
-	var said clitest.SharedText
-	opt := controlOptions(t, l)
-	opt.TakeOver = true
-	opt.MinTimeout = clitest.Timeout
-	opt.Settings.Engine.IBP = protocol
-	opt.Say = func(line string) { fmt.Fprintln(&said, line) }
-	c, err := app.NewControl(t.Context(), opt)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var clients, creating sync.WaitGroup
-	defer clients.Wait()
-	polling, stopPolling := context.WithCancel(t.Context())
-	defer stopPolling()
-	ctx, signal := context.WithCancel(t.Context())
-	defer signal()
-	var mustRepair int32
-	err = c.Run(ctx, func(_ context.Context, s app.Screen) error {
-		d := controlDesk{s, t}
-		_, listener, _ := strings.Cut(said.String(), "listening on PLAINTEXT://")
-		var answers atomic.Int32
-		clients.Go(func() { pollMetadata(polling, t, strings.Fields(listener)[0], &answers) })
-		d.await("the term", func(f *model.Frame) bool { return f.Controller.Self && labtest.Idle(f) })
-		wait.For(t, "an answer to the client", func() bool { return answers.Load() > 0 })
-		epoch, _ := b.store.Exists(model.ControllerEpochPath)
-		b.term = epoch.Version
+func testEndOfTerm(t *testing.T, random *rand.Rand, ending termEnding, paused bool, protocol model.InterBrokerProtocol) {
+	cluster := startLab(t)
+	store := cluster.store()
+	topics := &autoTopics{store: store}
+	var output clitest.SharedText
+	options := newControlOptions(t, cluster)
+	options.TakeOver = true
+	options.MinTimeout = clitest.Timeout
+	options.Settings.Engine.IBP = protocol
+	options.Say = func(line string) { fmt.Fprintln(&output, line) }
+	ctx, sendSignal := context.WithCancel(t.Context())
+	defer sendSignal()
+
+	var creating sync.WaitGroup
+	var mustBeRepaired int32 // the number of topics that existed when kstate was told to resign
+	err := runControl(ctx, t, options, func(dash dashboard) {
+		_, rest, _ := strings.Cut(output.String(), "listening on PLAINTEXT://")
+		responses := startMetadataPoller(t, strings.Fields(rest)[0])
+		dash.waitFor("the takeover", func(f *model.Frame) bool { return f.Controller.Self && labtest.Idle(f) })
+		wait.For(t, "a metadata response", func() bool { return responses.Load() > 0 })
+
+		// Create topics until kstate has a successor.
+		epochStat, _ := store.Exists(model.ControllerEpochPath)
+		topics.epochVersion = epochStat.Version
 		if paused {
-			b.pauseAtRandom(d, r)
+			pauseDuringTopicCreation(dash, topics, random)
 		}
 		creating.Go(func() {
 			for range 40 {
-				b.createTopic()
+				topics.createNext()
 				time.Sleep(time.Millisecond)
 			}
 		})
-		time.Sleep(time.Duration(r.IntN(20)) * time.Millisecond)
+
+		// End the term at a random moment.
+		time.Sleep(time.Duration(random.IntN(20)) * time.Millisecond)
 		switch ending {
-		case byQuitting:
-			mustRepair = b.created.Load()
-		case bySignal:
-			mustRepair = b.created.Load()
-			signal()
-			wait.For(t, "a successor while the screen hangs", func() bool { return controllerIn(b.store) == labController })
+		case byQuitting: // kstate quits when this function returns
+			mustBeRepaired = topics.count.Load()
+		case bySignal: // kstate must resign even though its dashboard doesn't return
+			mustBeRepaired = topics.count.Load()
+			sendSignal()
+			wait.For(t, "a successor", func() bool { return currentController(store) == labControllerID })
 		case byExpiredSession:
-			role, _ := b.store.Exists(model.ControllerPath)
-			b.store.Expire(role.EphemeralOwner)
-			b.awaitStandby(d)
+			controllerStat, _ := store.Exists(model.ControllerPath)
+			store.Expire(controllerStat.EphemeralOwner)
+			waitForCleanupAsStandby(dash, topics)
 		case byControllerMove:
-			b.store.Apply(0, server.Delete(model.ControllerPath, -1))
-			b.awaitStandby(d)
+			deleteZnode(store, model.ControllerPath)
+			waitForCleanupAsStandby(dash, topics)
 		}
-		return nil
 	})
 	creating.Wait()
-	if err != nil || !b.unregistered() {
-		t.Errorf("%v; unregistered: %v", err, b.unregistered())
+
+	if err != nil {
+		t.Errorf("control mode failed: %v", err)
 	}
-	if left := b.leftovers(mustRepair); len(left) > 0 {
-		t.Errorf("not repaired: %v\n%s", left, said.String())
+	checkNoZnode(t, store, model.BrokerIDPath(kstateID))
+	if left := topics.partitionsOnKstate(mustBeRepaired); len(left) > 0 {
+		t.Errorf("%v still have a replica on kstate's ID; output:\n%s", left, &output)
 	}
-	if !b.namesLeftovers(said.String()) {
-		t.Errorf("%v are left, but it said:\n%s", b.leftovers(b.created.Load()), said.String())
+	checkContains(t, "the output", output.String(), topics.wantInReport()...)
+}
+
+// pauseDuringTopicCreation leaves the controller paused at a random step of creating one topic, with
+// another topic waiting.
+func pauseDuringTopicCreation(dash dashboard, topics *autoTopics, random *rand.Rand) {
+	dash.Do(model.Pause{})
+	dash.waitFor("the pause", func(f *model.Frame) bool { return f.Run == model.Paused })
+	topics.createNext()
+	frame := dash.waitFor("the notice about the new topic", func(f *model.Frame) bool {
+		return f.Urgent == "a new topic is waiting for its first leader"
+	})
+	for steps := random.IntN(10); steps > 0 && frame.At != nil; steps-- {
+		frame = dash.step(frame, model.IOGrain)
 	}
+	topics.createNext()
+}
+
+// waitForCleanupAsStandby waits until kstate, having lost the role, has unregistered and reported the
+// replicas that it leaves behind. If it wins the next election, there is nothing to wait for.
+func waitForCleanupAsStandby(dash dashboard, topics *autoTopics) {
+	dash.waitFor("the cleanup", func(f *model.Frame) bool {
+		controller := currentController(topics.store)
+		if controller != labControllerID {
+			return controller == kstateID
+		}
+		if znodeExists(topics.store, model.BrokerIDPath(kstateID)) {
+			return false
+		}
+		notices := fmt.Sprint(f.Notices)
+		for _, phrase := range topics.wantInReport() {
+			if !strings.Contains(notices, phrase) {
+				return false
+			}
+		}
+		return true
+	})
+}
+
+// autoTopics creates topics as brokers would while kstate is the controller. Each has one partition,
+// with one replica on a real broker and one on kstate's ID.
+type autoTopics struct {
+	store        *server.Store
+	epochVersion int32        // the version of /controller_epoch during kstate's term
+	count        atomic.Int32 // attempts so far
+}
+
+func autoTopicName(n int32) string { return fmt.Sprintf("auto%03d", n) }
+
+// createNext creates the next topic, unless kstate already has a successor.
+func (a *autoTopics) createNext() {
+	n := a.count.Load()
+	topicID := byte(n + 10)
+	replicas := []int32{1 + n%3, kstateID}
+	a.store.Multi(noSession, []server.Op{
+		server.Check(model.ControllerEpochPath, a.epochVersion),
+		server.Create(model.TopicPath(autoTopicName(n)), requesttest.TopicZnode(topicID, replicas), server.Persistent),
+	})
+	a.count.Add(1)
+}
+
+// partitionsOnKstate returns the partitions of the first count topics with a replica on kstate's ID.
+func (a *autoTopics) partitionsOnKstate(count int32) []string {
+	var partitions []string
+	for n := range count {
+		path := model.TopicPath(autoTopicName(n))
+		data, _, _ := a.store.Get(path)
+		topic, _, _ := model.DecodeTopic(path, data)
+		if len(topic.Partitions) > 0 && slices.Contains(topic.Partitions[0].Replicas, kstateID) {
+			partitions = append(partitions, autoTopicName(n)+"-0")
+		}
+	}
+	return partitions
+}
+
+// wantInReport returns the phrases that kstate must print about the replicas left on its ID, if any.
+func (a *autoTopics) wantInReport() []string {
+	left := a.partitionsOnKstate(a.count.Load())
+	if len(left) == 0 {
+		return nil
+	}
+	return append(left, "kstate reassign --replace-broker 1001")
+}
+
+// startMetadataPoller requests metadata from kstate until the test ends, and checks that each response
+// is complete. It returns a counter of the responses.
+func startMetadataPoller(t *testing.T, addr string) *atomic.Int32 {
+	client, err := kgo.NewClient(kgo.SeedBrokers(addr))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var responses atomic.Int32
+	var polling sync.WaitGroup
+	t.Cleanup(polling.Wait)
+
+	polling.Go(func() {
+		defer client.Close()
+		for t.Context().Err() == nil {
+			metadata, err := kmsg.NewPtrMetadataRequest().RequestWith(t.Context(), client.SeedBrokers()[0])
+			if err == nil {
+				responses.Add(1)
+				if len(metadata.Brokers) != 4 || len(metadata.Topics) < 3 {
+					t.Errorf("got metadata with the brokers %v and %d topics, want 3 brokers and kstate, and at least 3 topics",
+						metadata.Brokers, len(metadata.Topics))
+					return
+				}
+			}
+			time.Sleep(2 * time.Millisecond)
+		}
+	})
+	return &responses
 }
