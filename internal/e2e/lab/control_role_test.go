@@ -1,0 +1,115 @@
+package lab_test
+
+import (
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"kstate/internal/testkit/clitest"
+	"kstate/internal/testkit/wait"
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// These tests cover how "kstate control" chooses its ID, and how it gains and gives up the controller
+// role. Says waits for a line on its standard error, Cancel interrupts it, and End returns its exit code.
+
+func TestControlWaitsAndTakesOver(t *testing.T) {
+	addr := clitest.Keeper(t).Addr()
+
+	// A second instance waits, and names the controller.
+	first := startControl(t, addr)
+	first.Says(`is the controller, epoch 1`)
+	second := startControl(t, addr, "--id", "1001")
+	second.Says(`waiting: the controller is 1000`)
+
+	// With --take-over, a third one takes the role.
+	third := startControl(t, addr, "--id", "1002", "--take-over")
+	third.Says(`is the controller, epoch 2`)
+	first.Says(`no longer the controller: the controller is 1002`)
+	second.Says(`waiting: the controller is 1002`)
+
+	// When it exits, one of the others succeeds it.
+	third.Cancel()
+	third.End()
+	wait.For(t, "a successor", func() bool {
+		return strings.Contains(first.Errs.String()+second.Errs.String(), "is the controller, epoch 3")
+	})
+}
+
+func TestControlInstancesGetDifferentIDsAndJournals(t *testing.T) {
+	addr := clitest.Keeper(t).Addr()
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+
+	first := startControl(t, addr)
+	first.Says(`recording to \S+-1000\.journal`)
+	first.Says(`is the controller, epoch 1`)
+
+	second := startControl(t, addr)
+	second.Says(`recording to \S+-1001\.journal`)
+	second.Says(`waiting: the controller is 1000\n`)
+
+	// An instance that is given the controller's ID points out the clash.
+	third := startControl(t, addr, "--id", "1000", "--journal", tempPath(t, "third.journal"))
+	third.Says(`waiting: the controller is 1000: another kstate with this id`)
+}
+
+// IDs start at 1000.
+func TestControlSkipsIDsThatHaveReplicas(t *testing.T) {
+	zooKeeper := clitest.Keeper(t)
+	topic := model.TopicAssignment{Version: 3, Partitions: assignmentOf([]int32{1000, 1}, []int32{1001})}
+	mustCreateZnodeWithParents(t, zooKeeper.Store(), model.TopicPath("t"), model.EncodeTopic(topic))
+
+	startControl(t, zooKeeper.Addr()).Says(`id 1002, listening`)
+}
+
+func TestControlResignsIfBrokerRegistersWithItsID(t *testing.T) {
+	zooKeeper := clitest.Keeper(t)
+	control := startControl(t, zooKeeper.Addr(), "--id", "7")
+	control.Says(`is the controller`)
+
+	session, _ := zooKeeper.Store().CreateSession(time.Minute)
+	register := server.Create(model.BrokerIDPath(7), dummyRegistration(), server.Ephemeral)
+	if result, _ := zooKeeper.Store().Apply(session, register); result.Code != server.OK {
+		t.Fatalf("registering broker 7: %v", result.Code)
+	}
+
+	if code := control.End(); code != clitest.ExitError {
+		t.Errorf("got exit code %d, want %d", code, clitest.ExitError)
+	}
+	control.Says(`a broker with id 7 has registered`)
+	checkNoZnode(t, zooKeeper.Store(), model.ControllerPath)
+}
+
+// dummyRegistration returns the znode data of a broker that has only a PLAINTEXT listener.
+func dummyRegistration() []byte {
+	const (
+		formatVersion = 5
+		noJMXPort     = -1
+		timestampMs   = 1
+	)
+	endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "h", Port: 1}
+	return model.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, formatVersion, noJMXPort, timestampMs)
+}
+
+// kstate must exit even if ZooKeeper stops responding while it resigns.
+func TestControlExitsIfZooKeeperHangs(t *testing.T) {
+	t.Parallel()
+	var hanging atomic.Bool
+	store := server.NewStore(server.Options{Intercept: func(request server.Request) server.Verdict {
+		isEpochRequest := slices.Equal(request.Paths, []string{"/kafka" + model.ControllerEpochPath})
+		return server.Verdict{DropReply: hanging.Load() && isEpochRequest}
+	}})
+	control := startControl(t, clitest.ServeStore(t, store)+"/kafka")
+	control.Says("is the controller, epoch 1")
+
+	hanging.Store(true)
+	control.Cancel()
+
+	if code := control.End(); code != clitest.ExitOK {
+		t.Errorf("got exit code %d, want %d", code, clitest.ExitOK)
+	}
+	control.Says("was not deleted: ZooKeeper did not answer")
+}
