@@ -10,18 +10,27 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
+// Run without arguments and without a terminal, kstate prints its demos as plain text.
+
 func TestDemosWithoutATerminal(t *testing.T) {
-	t.Setenv("KSTATE_CONTEXT", "missing") // either would be an error if it were read
+	// The demos must ignore the environment. Either of these would be an error if it were read.
+	t.Setenv("KSTATE_CONTEXT", "missing")
 	t.Setenv("KSTATE_ZOOKEEPER", ":::")
-	o := clitest.Kstate(t)
-	if o.Code != clitest.ExitOK || o.Err != "" {
-		t.Fatalf("exit code %d\n%s%s", o.Code, o.Out, o.Err)
+
+	out := clitest.Kstate(t)
+
+	if out.Code != clitest.ExitOK || out.Err != "" {
+		t.Fatalf("got exit code %d and stderr %q, want success and an empty stderr", out.Code, out.Err)
 	}
-	if strings.Count(o.Out, "\n") > 120 || strings.ContainsFunc(o.Out, func(r rune) bool { return r > '~' }) {
-		t.Errorf("it is too long, or not ASCII:\n%s", o.Out)
+	if lines := strings.Count(out.Out, "\n"); lines > 120 {
+		t.Errorf("got %d lines, want at most 120", lines)
 	}
-	anyBroker := regexp.MustCompile(`broker \d deleted`) // the brokers answer in any order
-	got := anyBroker.ReplaceAllString(o.Out, "broker N deleted")
+	if strings.ContainsFunc(out.Out, func(r rune) bool { return r > '~' }) {
+		t.Errorf("the output is not plain ASCII:\n%s", out.Out)
+	}
+
+	// The brokers respond in any order.
+	got := regexp.MustCompile(`broker \d deleted`).ReplaceAllString(out.Out, "broker N deleted")
 	const golden = "testdata/demos.txt"
 	if *clitest.Update {
 		if err := os.WriteFile(golden, []byte(got), 0o644); err != nil {
@@ -29,27 +38,28 @@ func TestDemosWithoutATerminal(t *testing.T) {
 		}
 	}
 	if got != string(clitest.Contents(t, golden)) {
-		t.Errorf("this differs from %s (use -update):\n%s", golden, got)
+		t.Errorf("the output differs from %s (use -update):\n%s", golden, got)
 	}
 }
 
-func TestDemosEndQuietlyAtAClosedPipe(t *testing.T) {
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
+func TestDemosExitQuietlyOnClosedPipe(t *testing.T) {
 	reader, writer, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer writer.Close()
 	reader.Close()
-	var said strings.Builder
-	cmd := exec.CommandContext(t.Context(), self)
+
+	var stderr strings.Builder
+	cmd := exec.CommandContext(t.Context(), testBinary(t))
 	cmd.Env = append(os.Environ(), clitest.AsCommand+"=1")
 	cmd.Stdout = writer
-	cmd.Stderr = &said
-	if err := cmd.Run(); err != nil || said.Len() > 0 {
-		t.Errorf("%v: %s", err, &said)
+	cmd.Stderr = &stderr
+
+	if err := cmd.Run(); err != nil {
+		t.Errorf("kstate failed: %v", err)
+	}
+	if stderr.Len() > 0 {
+		t.Errorf("got stderr %q, want none", &stderr)
 	}
 }

@@ -13,85 +13,103 @@ import (
 	"kstate/internal/testkit/drilltest"
 )
 
-// lying gives a fixed answer to the command lines that begin with these words.
-func lying(words string, code int, answer string) drill.Kstate {
+// The drill (docs/dev/drill.md) breaks a cluster, and checks kstate's diagnosis and advice with a set
+// of oracles. These tests check the drill itself, by giving it a kstate with a planted bug.
+
+// Rounds in the drill's notation. Before the bar are the topics: "m1=bc" has min.insync.replicas=1 and
+// one partition on brokers b and c, where a is broker 1. After the bar are the actions.
+const (
+	outageRound      = "m1=b | kill:b"
+	degradedRound    = "m1=bc | kill:b"
+	lostDiskRound    = "m1=bc | stop:c lose:b start:c"
+	halfDeletedRound = "m1=abc | kill:c delete:0 unmark:0 movectl"
+	unsafeStopRound  = "m1=b | ifdown:b"
+)
+
+// stubCommand returns a kstate that gives a fixed result for command lines with the given prefix.
+func stubCommand(prefix string, exitCode int, output string) drill.Kstate {
 	return func(ctx context.Context, args []string, stdout, stderr io.Writer) int {
-		if !strings.HasPrefix(strings.Join(args, " "), words) {
+		if !strings.HasPrefix(strings.Join(args, " "), prefix) {
 			return drilltest.DrilledKstate(ctx, args, stdout, stderr)
 		}
-		fmt.Fprintln(stdout, answer)
-		return code
+		fmt.Fprintln(stdout, output)
+		return exitCode
 	}
 }
 
-// garbling replaces a text in the JSON of audit.
-func garbling(right, wrong string) drill.Kstate {
+// replaceInAudit returns a kstate whose audit command prints wrong wherever it should print right.
+func replaceInAudit(right, wrong string) drill.Kstate {
 	return func(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		if args[0] != "audit" {
 			return drilltest.DrilledKstate(ctx, args, stdout, stderr)
 		}
-		var out strings.Builder
-		code := drilltest.DrilledKstate(ctx, args, &out, stderr)
-		fmt.Fprint(stdout, strings.ReplaceAll(out.String(), right, wrong))
+		var report strings.Builder
+		code := drilltest.DrilledKstate(ctx, args, &report, stderr)
+		fmt.Fprint(stdout, strings.ReplaceAll(report.String(), right, wrong))
 		return code
 	}
 }
 
-// Each round is right with kstate as it is, and violates the oracle with the planted fault.
 func TestEachOracleOfTheDrillCanFail(t *testing.T) {
-	parallelIfFew(t)
-	const (
-		outage      = "m1=b | kill:b"
-		degraded    = "m1=bc | kill:b"
-		lostDisk    = "m1=bc | stop:c lose:b start:c"
-		halfDeleted = "m1=abc | kill:c delete:0 unmark:0 movectl"
-	)
-	var playing sync.WaitGroup
-	play := func(name, line string, kstate drill.Kstate, holds func(drill.Result) bool) {
-		playing.Go(func() {
-			t.Run(name, func(t *testing.T) {
-				if r := drill.Play(t, drill.OnLab(), kstate, drilltest.DrillPlan(t, line)); !holds(r) {
-					t.Errorf("%s violates %v\n%s", line, r.Wrong, r.Diary)
-				}
-			})
+	parallelUnlessHeavy(t)
+	tests := []struct {
+		wantViolated drill.Oracle
+		round        string
+		buggyKstate  drill.Kstate
+	}{
+		{drill.AuditSees, outageRound, replaceInAudit(`"error"`, `"warning"`)},
+		{drill.CheckSees, outageRound, stubCommand("check", clitest.ExitOK, "")},
+		{drill.WhySees, outageRound, stubCommand("why", clitest.ExitOK, "")},
+		{drill.NoFalseOutage, degradedRound, replaceInAudit(`"under-replicated"`, `"offline-partition"`)},
+		{drill.HealedIsWell, degradedRound, stubCommand("audit", clitest.ExitFound, `{"advice": []}`)},
+		{drill.RightCause, degradedRound, replaceInAudit(`"broker:2"`, `"broker:3"`)},
+		{drill.WellFormed, degradedRound, replaceInAudit(`"start"`, `"boot"`)},
+		{drill.CommandsRun, lostDiskRound, replaceInAudit(`"--strategy"`, `"--tactic"`)},
+		{drill.AdviceEnds, degradedRound, replaceInAudit(`"start"`, `"wait"`)},
+		{drill.EndsWritable, outageRound, stubCommand("audit", clitest.ExitOK, `{"advice": []}`)},
+		{drill.RecordsKept, outageRound, replaceInAudit(`"start"`, `"start-empty"`)},
+		{drill.SafeToStop, unsafeStopRound, stubCommand("check --if-down", clitest.ExitOK, "")},
+		{
+			drill.ClaimHolds, halfDeletedRound,
+			stubCommand("controller move --dry-run", clitest.ExitOK, `{"plan": {"verdict": "no-data-loss"}}`),
+		},
+		{drill.KeepsRunning, degradedRound, stubCommand("observe", clitest.ExitError, "")},
+		{drill.NoDivergence, degradedRound, stubCommand("watch", clitest.ExitOK, `{"type": "diverged"}`)},
+	}
+
+	var running sync.WaitGroup
+	usedRounds := map[string]bool{}
+	for _, tt := range tests {
+		usedRounds[tt.round] = true
+		startSubtest(t, &running, string(tt.wantViolated), func(t *testing.T) {
+			result := drill.Play(t, drill.OnLab(), tt.buggyKstate, drilltest.DrillPlan(t, tt.round))
+			if result.Wrong[tt.wantViolated] == "" {
+				t.Errorf("%s: got the violations %v, want %s\n%s", tt.round, result.Wrong, tt.wantViolated, result.Diary)
+			}
 		})
 	}
-	lines := map[string]bool{}
-	for _, c := range []struct {
-		oracle drill.Oracle
-		line   string
-		kstate drill.Kstate
-	}{
-		{drill.AuditSees, outage, garbling(`"error"`, `"warning"`)},
-		{drill.CheckSees, outage, lying("check", clitest.ExitOK, "")},
-		{drill.WhySees, outage, lying("why", clitest.ExitOK, "")},
-		{drill.NoFalseOutage, degraded, garbling(`"under-replicated"`, `"offline-partition"`)},
-		{drill.HealedIsWell, degraded, lying("audit", clitest.ExitFound, `{"advice": []}`)},
-		{drill.RightCause, degraded, garbling(`"broker:2"`, `"broker:3"`)},
-		{drill.WellFormed, degraded, garbling(`"start"`, `"boot"`)},
-		{drill.CommandsRun, lostDisk, garbling(`"--strategy"`, `"--tactic"`)},
-		{drill.AdviceEnds, degraded, garbling(`"start"`, `"wait"`)},
-		{drill.EndsWritable, outage, lying("audit", clitest.ExitOK, `{"advice": []}`)},
-		{drill.RecordsKept, outage, garbling(`"start"`, `"start-empty"`)},
-		{drill.SafeToStop, "m1=b | ifdown:b", lying("check --if-down", clitest.ExitOK, "")},
-		{drill.ClaimHolds, halfDeleted, lying("controller move --dry-run", clitest.ExitOK, `{"plan": {"verdict": "no-data-loss"}}`)},
-		{drill.KeepsRunning, degraded, lying("observe", clitest.ExitError, "")},
-		{drill.NoDivergence, degraded, lying("watch", clitest.ExitOK, `{"type": "diverged"}`)},
-	} {
-		lines[c.line] = true
-		play(string(c.oracle), c.line, c.kstate, func(r drill.Result) bool { return r.Wrong[c.oracle] != "" })
+
+	// Without a planted bug, the same rounds must pass.
+	for round := range usedRounds {
+		startSubtest(t, &running, "nothing planted", func(t *testing.T) {
+			result := drill.Play(t, drill.OnLab(), drilltest.DrilledKstate, drilltest.DrillPlan(t, round))
+			if len(result.Wrong) > 0 {
+				t.Errorf("%s: got the violations %v, want none\n%s", round, result.Wrong, result.Diary)
+			}
+		})
 	}
-	for line := range lines {
-		play("nothing planted", line, drilltest.DrilledKstate, func(r drill.Result) bool { return len(r.Wrong) == 0 })
-	}
-	playing.Wait()
+	running.Wait()
 }
 
-func TestTheDrillShrinksAWrongRound(t *testing.T) {
-	parallelIfFew(t)
-	d := drilltest.Driller{Kstate: lying("check", clitest.ExitOK, ""), Site: drill.OnLab(), AtOnce: labsAtOnce, Package: "./internal/e2e/lab"}
-	failed := drill.Result{Wrong: map[drill.Oracle]string{drill.CheckSees: "planted"}}
-	if small := d.Shrink(t, drilltest.DrillPlan(t, "m1=ac m1=b | kill:b"), failed); small.String() != "m1=b | kill:b" {
-		t.Errorf("it is shrunk to %v", small)
+func TestDrillShrinksFailingRound(t *testing.T) {
+	parallelUnlessHeavy(t)
+	driller := newDriller(stubCommand("check", clitest.ExitOK, ""))
+	withUnrelatedTopic := drilltest.DrillPlan(t, "m1=ac m1=b | kill:b")
+	failure := drill.Result{Wrong: map[drill.Oracle]string{drill.CheckSees: "planted"}}
+
+	got := driller.Shrink(t, withUnrelatedTopic, failure).String()
+
+	if got != outageRound {
+		t.Errorf("the round was shrunk to %q, want %q", got, outageRound)
 	}
 }

@@ -14,44 +14,89 @@ import (
 	"kstate/internal/testkit/rounds"
 )
 
-func TestDrillDuringWork(t *testing.T) {
-	parallelIfFew(t)
-	seeds := rounds.Tiered(2, 12, 120)
-	drilltest.HoldWork(t, drill.OnLab(), labsAtOnce/2, seeds, func(seed int) drill.Work {
-		jobs := []drill.Job{drilltest.AllJobs[seed%len(drilltest.AllJobs)], drilltest.AllJobs[(seed+3)%len(drilltest.AllJobs)]}
-		return drill.Work{Jobs: jobs, Held: []drill.Job{drill.Requests[seed%len(drill.Requests)]}, LeaderDies: seed%2 == 1}
-	})
-}
+// In this variant of the drill (docs/dev/drill.md), the cluster does routine work, such as deletions
+// and reassignments. kstate must raise no alarm during a drill.Work's Jobs. During its Held jobs the
+// controller is paused, and kstate must blame the controller once the work is stuck.
 
-func TestEachOracleOfWorkCanFail(t *testing.T) {
-	parallelIfFew(t)
-	stuckAfter := func(d time.Duration) drill.Kstate {
-		return func(ctx context.Context, args []string, stdout, stderr io.Writer) int {
-			return drilltest.DrilledKstate(state.WithTimeouts(ctx, state.Timeouts{StuckAfter: d}), args, stdout, stderr)
+func TestDrillDuringWork(t *testing.T) {
+	parallelUnlessHeavy(t)
+	jobs := drilltest.AllJobs
+	workForSeed := func(seed int) drill.Work {
+		return drill.Work{
+			Jobs:       []drill.Job{jobs[seed%len(jobs)], jobs[(seed+3)%len(jobs)]},
+			Held:       []drill.Job{drill.Requests[seed%len(drill.Requests)]},
+			LeaderDies: seed%2 == 1,
 		}
 	}
-	held := drill.Work{Seed: 1, Held: []drill.Job{drill.Deletion}}
-	running := drill.Work{Seed: 1, Jobs: []drill.Job{drill.Deletion}}
-	var playing sync.WaitGroup
-	for name, c := range map[string]struct {
-		oracle drill.Oracle
-		work   drill.Work
-		kstate drill.Kstate
+	seeds := rounds.Tiered(2, 12, 120)
+	drilltest.HoldWork(t, drill.OnLab(), concurrentDrillRounds/2, seeds, workForSeed)
+}
+
+// Each of the drill's checks (oracles) must catch a kstate with a planted bug.
+func TestEachOracleOfWorkCanFail(t *testing.T) {
+	parallelUnlessHeavy(t)
+	normalDeletion := drill.Work{Seed: 1, Jobs: []drill.Job{drill.Deletion}}
+	stuckDeletion := drill.Work{Seed: 1, Held: []drill.Job{drill.Deletion}}
+	tests := []struct {
+		name         string
+		work         drill.Work
+		buggyKstate  drill.Kstate
+		wantViolated drill.Oracle
 	}{
-		"no patience":      {drill.WorkIsNoFault, held, stuckAfter(time.Nanosecond)},
-		"a torn reading":   {drill.WorkIsNoFault, running, lying("audit", clitest.ExitFound, `{"problems": [{"kind": "partition-not-initialized"}]}`)},
-		"a rash remedy":    {drill.WorkIsNoFault, running, lying("audit", clitest.ExitOK, `{"problems": [], "advice": [{"order": [{"action": "restart"}]}]}`)},
-		"endless patience": {drill.StallIsFound, held, stuckAfter(time.Hour)},
-		"blind trust":      {drill.StallIsFound, drill.Work{Seed: 1, LeaderDies: true}, lying("check", clitest.ExitOK, "")},
-		"useless advice":   {drill.StallIsEnded, held, lying("controller move", clitest.ExitOK, "")},
-	} {
-		playing.Go(func() {
-			t.Run(name, func(t *testing.T) {
-				if r := drilltest.PlayWork(t, drill.OnLab(), c.kstate, c.work); r.Wrong[c.oracle] == "" {
-					t.Errorf("it violates only %v\n%s", r.Wrong, r.Diary)
-				}
-			})
+		{
+			name:         "calls work stuck at once",
+			work:         stuckDeletion,
+			buggyKstate:  withStuckTimeout(time.Nanosecond),
+			wantViolated: drill.WorkIsNoFault,
+		},
+		{
+			name:         "reports a transient state as a problem",
+			work:         normalDeletion,
+			buggyKstate:  stubCommand("audit", clitest.ExitFound, `{"problems": [{"kind": "partition-not-initialized"}]}`),
+			wantViolated: drill.WorkIsNoFault,
+		},
+		{
+			name:         "advises a needless restart",
+			work:         normalDeletion,
+			buggyKstate:  stubCommand("audit", clitest.ExitOK, `{"problems": [], "advice": [{"order": [{"action": "restart"}]}]}`),
+			wantViolated: drill.WorkIsNoFault,
+		},
+		{
+			name:         "never calls work stuck",
+			work:         stuckDeletion,
+			buggyKstate:  withStuckTimeout(time.Hour),
+			wantViolated: drill.StallIsFound,
+		},
+		{
+			name:         "overlooks a dead leader",
+			work:         drill.Work{Seed: 1, LeaderDies: true},
+			buggyKstate:  stubCommand("check", clitest.ExitOK, ""),
+			wantViolated: drill.StallIsFound,
+		},
+		{
+			name:         "fails to move the controller",
+			work:         stuckDeletion,
+			buggyKstate:  stubCommand("controller move", clitest.ExitOK, ""),
+			wantViolated: drill.StallIsEnded,
+		},
+	}
+
+	var running sync.WaitGroup
+	for _, tt := range tests {
+		startSubtest(t, &running, tt.name, func(t *testing.T) {
+			result := drilltest.PlayWork(t, drill.OnLab(), tt.buggyKstate, tt.work)
+			if result.Wrong[tt.wantViolated] == "" {
+				t.Errorf("got the violations %v, want %s\n%s", result.Wrong, tt.wantViolated, result.Diary)
+			}
 		})
 	}
-	playing.Wait()
+	running.Wait()
+}
+
+// withStuckTimeout returns a kstate that considers pending work stuck after the given time.
+func withStuckTimeout(timeout time.Duration) drill.Kstate {
+	return func(ctx context.Context, args []string, stdout, stderr io.Writer) int {
+		ctx = state.WithTimeouts(ctx, state.Timeouts{StuckAfter: timeout})
+		return drilltest.DrilledKstate(ctx, args, stdout, stderr)
+	}
 }

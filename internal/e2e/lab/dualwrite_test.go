@@ -2,7 +2,7 @@ package lab_test
 
 import (
 	"fmt"
-	"path/filepath"
+	"sync"
 	"testing"
 	"time"
 
@@ -11,29 +11,42 @@ import (
 	"kstate/internal/zk/server"
 )
 
-// On a live cluster, kstate sees whether the KRaft controller writes, and an export says so.
-func TestAMigrationOfALiveCluster(t *testing.T) {
+// During a migration to KRaft, ZooKeeper is current only while the KRaft controller keeps writing to
+// it. On a live cluster, kstate can see whether it does.
+func TestZooKeeperIsTrustedOnlyWhileKRaftControllerWrites(t *testing.T) {
 	t.Parallel()
 	store, addr := labtest.ServeTree(t, labtest.LoadTree(t, clitest.DualWrite))
-	clitest.Kstate(t, "check", "--zookeeper", addr).Check(t, clitest.ExitUnknown, "", "What ZooKeeper shows may be old")
-	stop, stopped := make(chan struct{}), make(chan struct{})
-	go func() {
-		defer close(stopped)
+
+	// Without writes, kstate can't tell what state the cluster is in.
+	checkStderr(t, runKstate(t, "check --zookeeper", addr), clitest.ExitUnknown, "What ZooKeeper shows may be old")
+
+	// With writes, it gives definite answers. Five of the shared examples are enough.
+	startKRaftWrites(t, store)
+	for _, example := range clitest.DuringMigration[:5] {
+		out := clitest.Kstate(t, append(example.Args, "--zookeeper", addr)...)
+		checkStdout(t, out, example.Code, example.Out)
+	}
+
+	// An export records that the controller was writing.
+	exportFile := tempPath(t, "tree.json")
+	checkExit(t, runKstate(t, "export", "--zookeeper", addr, "--out", exportFile), clitest.ExitOK)
+	checkStdout(t, runKstate(t, "state --tree", exportFile), clitest.ExitOK, "OfflinePartition")
+}
+
+// startKRaftWrites advances the offset in /migration, as a KRaft controller does, until the test ends.
+func startKRaftWrites(t *testing.T, store *server.Store) {
+	const migration = `{"version":0,"kraft_metadata_offset":%d,"kraft_controller_id":3000,` +
+		`"kraft_metadata_epoch":1,"kraft_controller_epoch":1}`
+	var writing sync.WaitGroup
+	t.Cleanup(writing.Wait)
+	writing.Go(func() {
 		for offset := 1000; ; offset++ {
 			select {
-			case <-stop:
+			case <-t.Context().Done():
 				return
 			case <-time.After(100 * time.Millisecond):
 			}
-			data := fmt.Sprintf(`{"version":0,"kraft_metadata_offset":%d,"kraft_controller_id":3000,"kraft_metadata_epoch":1,"kraft_controller_epoch":1}`, offset)
-			store.Apply(0, server.Set("/migration", []byte(data), -1))
+			store.Apply(noSession, server.Set("/migration", fmt.Appendf(nil, migration, offset), server.AnyVersion))
 		}
-	}()
-	defer func() { close(stop); <-stopped }()
-	for _, c := range clitest.DuringMigration[:5] {
-		clitest.Kstate(t, append(c.Args, "--zookeeper", addr)...).Check(t, c.Code, c.Out, "")
-	}
-	saved := filepath.Join(t.TempDir(), "tree.json")
-	clitest.Kstate(t, "export", "--zookeeper", addr, "--out", saved).Check(t, clitest.ExitOK, "", "")
-	clitest.Kstate(t, "state", "--tree", saved).Check(t, clitest.ExitOK, "OfflinePartition", "")
+	})
 }
