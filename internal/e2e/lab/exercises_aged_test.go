@@ -1,9 +1,9 @@
 package lab_test
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -15,150 +15,187 @@ import (
 	"kstate/internal/lab/script"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/rounds"
+	"kstate/internal/testkit/wait"
 )
 
-// exerciseCause is what kstate may say of an exercise from outside.
-type exerciseCause struct {
-	alarms []rules.Kind // the cause and its effects; any other error or warning names a wrong cause
-	named  rules.Kind   // one of them that audit must find if it asks the brokers; empty if it may say less
-	// held tells that the controller does nothing, so that it may be blamed.
-	held bool
+// kstate's built-in scenarios leave a cluster with a known problem, and often with work that can't
+// finish. Once that work looks stuck, kstate's commands must still name the real cause, and must not
+// blame a controller that is working.
+
+// A diagnosis lists what kstate may report about a scenario.
+type diagnosis struct {
+	cause             rules.Kind   // "audit --ask-brokers" must report this; empty if nothing is wrong
+	effects           []rules.Kind // the other errors and warnings that audit may report
+	controllerStalled bool         // the controller really does nothing, so it may be blamed
 }
 
-func withCause(named rules.Kind, effects ...rules.Kind) exerciseCause {
-	return exerciseCause{alarms: append(effects, named), named: named}
+func causedBy(cause rules.Kind, effects ...rules.Kind) diagnosis {
+	return diagnosis{cause: cause, effects: effects}
 }
 
-func brokerDown(effects ...rules.Kind) exerciseCause {
-	return withCause(rules.BrokerDown, append(effects, rules.ReplicaOnMissingBroker, rules.UnderReplicated)...)
+func causedByDeadBroker(effects ...rules.Kind) diagnosis {
+	return causedBy(rules.BrokerDown, append(effects, rules.ReplicaOnMissingBroker, rules.UnderReplicated)...)
 }
 
-func controllerHeld(cause exerciseCause) exerciseCause {
-	cause.alarms = append(cause.alarms, rules.ControllerNotDraining)
-	cause.held = true
-	return cause
+func (d diagnosis) withStalledController() diagnosis {
+	d.effects = append(d.effects, rules.ControllerNotDraining)
+	d.controllerStalled = true
+	return d
 }
 
-var exerciseCauses = map[string]exerciseCause{
-	"delete-topic":                 {},
-	"deletion-dead-broker":         brokerDown(rules.DeletionBlocked),
-	"deletion-failed-log-dir":      withCause(rules.LogDirOffline, rules.DeletionBlocked, rules.DeletionNotBlocked),
-	"deletion-silent-broker":       withCause(rules.DeletionBlocked, rules.DeletionNotBlocked),
-	"deletion-during-reassignment": withCause(rules.DeletionBlocked, rules.ReassignmentEntryStale),
-	"deletion-failover":            controllerHeld(withCause(rules.ControllerNotDraining, rules.DeletionNotBlocked)),
-	"deletion-partitions-added":    brokerDown(rules.DeletionBlocked),
-	"recreation":                   brokerDown(rules.DeletionBlocked),
-	"offline-restart":              brokerDown(rules.OfflinePartition),
-	"offline-unclean-election":     brokerDown(rules.OfflinePartition),
-	"offline-unclean-setting":      brokerDown(rules.OfflinePartition),
-	"unclean-loses":                brokerDown(rules.LeaderRecovering),
-	"preferred-election":           {},
-	"balancer":                     {},
-	"reassignment":                 {},
-	"rolling-restart":              {},
-	"zombie-controller":            controllerHeld(brokerDown(rules.OfflinePartition, rules.ControllerNotRegistered, rules.ControllerZnodeEdited, rules.BrokerMetadataStale)),
-	"badversion-race":              controllerHeld(brokerDown(rules.OfflinePartition)),
-	"lost-reply":                   withCause(rules.StateDiffers),
-	"session-expires":              controllerHeld(withCause(rules.ControllerNotDraining)),
-	"half-deleted-topic":           controllerHeld(withCause(rules.ControllerCannotStart, rules.NoController, rules.DeletionBlocked)),
-	"migration-left-behind":        withCause(rules.MigrationLeftBehind, rules.MigrationStatePresent),
-	"migration-back-by-hand":       brokerDown(rules.OfflinePartition, rules.StateFromNewerEpoch),
-	"deaf-broker":                  withCause(rules.BrokerMetadataStale, rules.LeaderNotServing),
-	"unclean-choice":               brokerDown(rules.OfflinePartition),
-	"stray-log":                    withCause(rules.LeaderNotServing),
-	"production":                   brokerDown(rules.OfflinePartition, rules.UnderMinISR),
+var scenarioDiagnoses = map[string]diagnosis{
+	// Nothing is wrong.
+	"delete-topic":       {},
+	"preferred-election": {},
+	"balancer":           {},
+	"reassignment":       {},
+	"rolling-restart":    {},
+
+	// A broker is down.
+	"deletion-dead-broker":      causedByDeadBroker(rules.DeletionBlocked),
+	"deletion-partitions-added": causedByDeadBroker(rules.DeletionBlocked),
+	"recreation":                causedByDeadBroker(rules.DeletionBlocked),
+	"offline-restart":           causedByDeadBroker(rules.OfflinePartition),
+	"offline-unclean-election":  causedByDeadBroker(rules.OfflinePartition),
+	"offline-unclean-setting":   causedByDeadBroker(rules.OfflinePartition),
+	"unclean-choice":            causedByDeadBroker(rules.OfflinePartition),
+	"unclean-loses":             causedByDeadBroker(rules.LeaderRecovering),
+	"migration-back-by-hand":    causedByDeadBroker(rules.OfflinePartition, rules.StateFromNewerEpoch),
+	"production":                causedByDeadBroker(rules.OfflinePartition, rules.UnderMinISR),
+
+	// Something else is wrong, but the controller works.
+	"deletion-failed-log-dir":      causedBy(rules.LogDirOffline, rules.DeletionBlocked, rules.DeletionNotBlocked),
+	"deletion-silent-broker":       causedBy(rules.DeletionBlocked, rules.DeletionNotBlocked),
+	"deletion-during-reassignment": causedBy(rules.DeletionBlocked, rules.ReassignmentEntryStale),
+	"lost-reply":                   causedBy(rules.StateDiffers),
+	"migration-left-behind":        causedBy(rules.MigrationLeftBehind, rules.MigrationStatePresent),
+	"deaf-broker":                  causedBy(rules.BrokerMetadataStale, rules.LeaderNotServing),
+	"stray-log":                    causedBy(rules.LeaderNotServing),
+
+	// The controller is stalled.
+	"deletion-failover":  causedBy(rules.ControllerNotDraining, rules.DeletionNotBlocked).withStalledController(),
+	"session-expires":    causedBy(rules.ControllerNotDraining).withStalledController(),
+	"badversion-race":    causedByDeadBroker(rules.OfflinePartition).withStalledController(),
+	"half-deleted-topic": causedBy(rules.ControllerCannotStart, rules.NoController, rules.DeletionBlocked).withStalledController(),
+	"zombie-controller": causedByDeadBroker(
+		rules.OfflinePartition, rules.ControllerNotRegistered, rules.ControllerZnodeEdited, rules.BrokerMetadataStale,
+	).withStalledController(),
 }
 
-// blame has the words with which any command says that the controller is at fault.
-var blame = []string{
+// controllerBlamePhrases are the ways in which a command can say that the controller is at fault.
+var controllerBlamePhrases = []string{
 	"has stopped working", "may have stopped working", "no working controller",
 	"is not answering", "NOT ANSWERING", "is waiting for the controller",
 }
 
-// Each exercise is served until its pending work is old, and then asked about from outside.
-func TestAnOldExerciseIsLaidToItsCause(t *testing.T) {
+// shortTimeouts make pending work look stuck in under a second.
+var shortTimeouts = state.Timeouts{
+	StuckAfter:   300 * time.Millisecond,
+	RecheckAfter: 50 * time.Millisecond,
+	OverdueAfter: 600 * time.Millisecond,
+}
+
+func TestStuckScenarioIsBlamedOnItsRealCause(t *testing.T) {
 	t.Parallel()
-	patience := state.Timeouts{StuckAfter: 300 * time.Millisecond, RecheckAfter: 50 * time.Millisecond, OverdueAfter: 600 * time.Millisecond}
+	alwaysRun := []string{"deletion-silent-broker", "session-expires"}
 	for _, name := range script.Names() {
-		cause, known := exerciseCauses[name]
-		if !known {
-			t.Errorf("the exercise %s has no row in exerciseCauses", name)
-		}
-		if !known || !rounds.Thorough() && name != "deletion-silent-broker" && name != "session-expires" {
+		want, ok := scenarioDiagnoses[name]
+		if !ok {
+			t.Errorf("the scenario %s is missing from scenarioDiagnoses", name)
 			continue
 		}
+		if !rounds.Thorough() && !slices.Contains(alwaysRun, name) {
+			continue
+		}
+
 		t.Run(name, func(t *testing.T) {
-			x := agedExercise{causeInLab(t, shippedScenario(name)), cause, patience}
-			time.Sleep(patience.OverdueAfter)
-			var asking sync.WaitGroup
-			for _, brokers := range []string{"", " --ask-brokers"} {
-				for _, question := range []string{"why controller", "why topic orders", "check", "check --if-down 2"} {
-					asking.Go(func() { x.ask(clitest.Timeout, question+brokers) })
+			t.Parallel()
+			scenario := stuckScenario{t: t, addr: startIncident(t, builtInScenario(name)).addr(), want: want}
+			time.Sleep(shortTimeouts.OverdueAfter)
+
+			// The commands mostly wait, so they run concurrently.
+			var running sync.WaitGroup
+			for _, flag := range []string{"", " --ask-brokers"} {
+				for _, line := range []string{"why controller", "why topic orders", "check", "check --if-down 2"} {
+					running.Go(func() { scenario.runAndCheck(line+flag, clitest.Timeout) })
 				}
-				asking.Go(func() { x.audit(brokers) })
+				running.Go(func() { scenario.waitForCorrectAudit(flag) })
 			}
-			x.ask(5*patience.StuckAfter, "observe --headless") // it can't ask the brokers
-			asking.Wait()
+			scenario.runAndCheck("observe --headless", 5*shortTimeouts.StuckAfter) // it can't query the brokers
+			running.Wait()
+
 			if name == "deletion-silent-broker" {
-				x.awaitWords("why broker 2 --ask-brokers", "the deletion of orders is waiting for it")
+				scenario.waitForProblem("why broker 2 --ask-brokers", "the deletion of orders is waiting for it")
 			}
 		})
 	}
 }
 
-type agedExercise struct {
-	*labIncident
-	cause    exerciseCause
-	patience state.Timeouts
+// A stuckScenario runs commands against a scenario's cluster, and compares them with its diagnosis.
+type stuckScenario struct {
+	t    *testing.T
+	addr string
+	want diagnosis
 }
 
-// ask runs a command for at most so long, and holds what it says of the controller against the cause.
-func (x agedExercise) ask(limit time.Duration, line string) clitest.Output {
-	ctx, cancel := context.WithTimeout(state.WithTimeouts(x.t.Context(), x.patience), limit)
+// runAndCheck runs a command for at most the given time, and checks what it says about the controller.
+func (s stuckScenario) runAndCheck(line string, timeout time.Duration) clitest.Output {
+	ctx, cancel := context.WithTimeout(state.WithTimeouts(s.t.Context(), shortTimeouts), timeout)
 	defer cancel()
-	var out, errs bytes.Buffer
-	code := clitest.Execute(ctx, strings.Fields(line+" --zookeeper "+x.Cluster().Addr()), strings.NewReader(""), &out, &errs)
-	said := out.String() + errs.String()
-	blames := slices.ContainsFunc(blame, func(words string) bool { return strings.Contains(said, words) })
+	out := runKstateContext(ctx, line, "--zookeeper", s.addr)
+	output := out.Out + out.Err
+
 	switch {
-	case code == clitest.ExitUsage:
-		x.t.Errorf("%s: %s", line, said)
-	case blames && !x.cause.held:
-		x.t.Errorf("%s blames a controller that works:\n%s", line, said)
-	case x.cause.held && strings.Contains(line, "--if-down") && code == clitest.ExitOK:
-		x.t.Errorf("%s relies on a controller that is held:\n%s", line, said)
+	case out.Code == clitest.ExitUsage:
+		s.t.Errorf("%s: usage error: %s", line, output)
+	case !s.want.controllerStalled:
+		checkOmits(s.t, "the output of "+line, output, controllerBlamePhrases...)
+	case strings.Contains(line, "--if-down") && out.Code == clitest.ExitOK:
+		s.t.Errorf("%s allows stopping a broker although the controller is stalled:\n%s", line, output)
 	}
-	return clitest.Output{Code: code, Out: out.String(), Err: errs.String()}
+	return out
 }
 
-// awaitWords asks until the answer has the words, and holds that it fails.
-func (x agedExercise) awaitWords(line, words string) {
-	for deadline := time.Now().Add(clitest.Timeout); ; {
-		o := x.ask(clitest.Timeout, line)
-		if o.Code != clitest.ExitOK && strings.Contains(o.Out, words) {
-			return
-		}
-		if time.Now().After(deadline) {
-			x.t.Errorf("%s exits with %d, and must say %q:\n%s", line, o.Code, words, o.Out)
-			return
-		}
+// waitForProblem repeats a command until it prints the phrase and exits with a nonzero code.
+func (s stuckScenario) waitForProblem(line, phrase string) {
+	var out clitest.Output
+	found := wait.Within(clitest.Timeout, func() bool {
+		out = s.runAndCheck(line, clitest.Timeout)
+		return out.Code != clitest.ExitOK && strings.Contains(out.Out, phrase)
+	})
+	if !found {
+		s.t.Errorf("%s: got exit code %d, want a nonzero one and %q in:\n%s", line, out.Code, phrase, out.Out)
 	}
 }
 
-// audit asks until the answer is right: on a slow machine, a broker may seem silent for a moment.
-func (x agedExercise) audit(brokers string) {
-	for deadline := time.Now().Add(clitest.Timeout); ; {
-		var report clitest.AuditReport
-		o := x.ask(clitest.Timeout, "audit --json"+brokers)
-		err := json.Unmarshal([]byte(o.Out), &report)
-		wrong := slices.DeleteFunc(report.Alarms(), func(kind string) bool { return slices.Contains(x.cause.alarms, rules.Kind(kind)) })
-		missed := brokers != "" && x.cause.named != "" && !slices.Contains(report.Alarms(), string(x.cause.named))
-		if err == nil && len(wrong) == 0 && !missed {
-			return
-		}
-		if time.Now().After(deadline) {
-			x.t.Errorf("audit%s has %v, of which %v are wrong; the cause is %q (%v)", brokers, report.Alarms(), wrong, x.cause.named, err)
-			return
+// waitForCorrectAudit repeats the audit until it matches the diagnosis. On a slow machine, a broker may
+// seem unresponsive for a moment.
+func (s stuckScenario) waitForCorrectAudit(flag string) {
+	var mismatch error
+	wait.Within(clitest.Timeout, func() bool {
+		out := s.runAndCheck("audit --json"+flag, clitest.Timeout)
+		mismatch = s.want.compareWithAudit(out.Out, flag != "")
+		return mismatch == nil
+	})
+	if mismatch != nil {
+		s.t.Errorf("audit%s: %v", flag, mismatch)
+	}
+}
+
+func (d diagnosis) compareWithAudit(auditJSON string, queriedBrokers bool) error {
+	var report clitest.AuditReport
+	if err := json.Unmarshal([]byte(auditJSON), &report); err != nil {
+		return err
+	}
+
+	alarms := report.Alarms() // the kinds of its errors and warnings
+	for _, alarm := range alarms {
+		if kind := rules.Kind(alarm); kind != d.cause && !slices.Contains(d.effects, kind) {
+			return fmt.Errorf("got %s, want only the cause %q and the effects %v", alarm, d.cause, d.effects)
 		}
 	}
+	if queriedBrokers && d.cause != "" && !slices.Contains(alarms, string(d.cause)) {
+		return fmt.Errorf("got %v, want the cause %s among them", alarms, d.cause)
+	}
+	return nil
 }
