@@ -1,80 +1,64 @@
 package lab_test
 
 import (
+	"fmt"
+	"maps"
+	"regexp"
 	"strings"
 	"testing"
 
-	"kstate/internal/lab/broker"
 	"kstate/internal/testkit/clitest"
 	"kstate/model"
 )
 
-// ordersOnTwo begins a scenario in which a follower soon leaves the ISR.
-const ordersOnTwo = `lag 200ms
-topic orders assignment 1,2
-start:
-  expect eventually writable orders-0
-  produce 100 to orders-0
-`
+// These tests cover incidents in which records are lost or at risk. Each causes one with a scenario
+// (docs/scenarios.md), and waits until "kstate audit" reports it. A finding is written as its kind and
+// some of its JSON fields. The helpers are in helpers_incident_test.go.
 
-func (x *labIncident) broker(id int32) *broker.Broker { return x.Cluster().Cluster().Broker(id) }
-
-func TestIncidentUnreachableLeader(t *testing.T) {
-	x := causeInLab(t, ordersOnTwo+"wait idle")
-	x.broker(2).CutFromLeader(1, true)
-	x.Do(model.Produce{TopicPartition: orders0, Records: 5, Size: 100})
-	x.expect(clitest.ExitFound, "follower-not-fetching brokers=[2,1] partitions=[orders-0]")
-	x.broker(2).CutFromLeader(1, false)
-	x.heal()
-}
-
-func TestIncidentLeaderWithoutController(t *testing.T) {
-	x := causeInLab(t, ordersOnTwo+`make broker 2 lagging
-produce 5 to orders-0
-expect eventually isr orders-0 1
-wait idle
-cut broker 1 from controller
-heal broker 2`)
-	x.expect(clitest.ExitFound, "isr-not-expanding broker=1 partitions=[orders-0]")
-	x.heal(model.HealBroker{Broker: 1})
-}
-
-func TestIncidentZombie(t *testing.T) {
-	x := causeInLab(t, ordersOnTwo+`wait idle
-cut broker 1 from zookeeper
-expire session of broker 1
-expect eventually leader orders-0 2`)
-	if a := x.expect(clitest.ExitFound, "zombie-broker broker=1 partitions=[orders-0]"); strings.Contains(a.Output.Out, "is down") {
-		t.Error(a.Output.Out)
-	}
-	x.heal(model.HealBroker{Broker: 1})
-}
-
+// The last ISR member crashes and is restarted, with or without its data.
 func TestIncidentLeaderComesBackEmpty(t *testing.T) {
-	for wiped, alarms := range map[bool]string{
-		true:  "leader-started-empty partition=orders-0",
-		false: "alarms broker-down replica-on-missing-broker under-replicated",
-	} {
-		t.Run(alarms, func(t *testing.T) {
-			x := causeInLab(t, ordersOnTwo+"shut down broker 2\nexpect eventually isr orders-0 1\nkill broker 1\nexpire session of broker 1\nexpect eventually leader orders-0 none")
-			if wiped {
-				if err := x.broker(1).EraseLogDir(x.broker(1).Dirs()[0].Path); err != nil {
+	tests := []struct {
+		name        string
+		eraseDisk   bool
+		wantFinding string
+	}{
+		{"disk erased", true, "leader-started-empty partition=orders-0"},
+		{"disk intact", false, exactAlarms("broker-down", "replica-on-missing-broker", "under-replicated")},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			incident := startIncident(t, twoReplicaScenario+`shut down broker 2
+expect eventually isr orders-0 1
+kill broker 1
+expire session of broker 1
+expect eventually leader orders-0 none`)
+			if tt.eraseDisk {
+				leader := incident.broker(1)
+				if err := leader.EraseLogDir(leader.Dirs()[0].Path); err != nil {
 					t.Fatal(err)
 				}
 			}
-			x.Do(model.StartBroker{Broker: 1})
-			x.expect(clitest.ExitFound, alarms)
-			x.Settled()
-			x.Do(model.Produce{TopicPartition: orders0, Records: 500, Size: 100})
-			if a := x.expect(clitest.ExitFound, alarms); strings.Contains(a.Output.Out, "save-logs") != wiped {
-				t.Error(a.Output.Out)
+
+			incident.Do(model.StartBroker{Broker: 1})
+			incident.waitForAudit(clitest.ExitFound, tt.wantFinding)
+
+			// New records must not change the diagnosis.
+			incident.Settled()
+			incident.Do(model.Produce{TopicPartition: orders0, Records: 500, Size: 100})
+			report := incident.waitForAudit(clitest.ExitFound, tt.wantFinding)
+			if got := strings.Contains(report.Output.Out, "save-logs"); got != tt.eraseDisk {
+				t.Errorf("the audit advises saving logs: got %v, want %v\n%s", got, tt.eraseDisk, report.Output.Out)
 			}
 		})
 	}
 }
 
+// After a shared start of 100 records, broker 2 takes 300 more as the only ISR member. After an unclean
+// election, brokers 3 and 1 take 200 others. Broker 2 has the longest log, but lacks those 200.
 func TestIncidentDivergedLogs(t *testing.T) {
-	x := causeInLab(t, `lag 200ms
+	t.Parallel()
+	incident := startIncident(t, `lag 200ms
 topic orders assignment 2,3,1
 start:
   expect eventually writable orders-0
@@ -100,26 +84,97 @@ start:
   expect eventually leader orders-0 none
   start broker 2
   wait idle`)
-	x.expect(clitest.ExitFound, "broker-down broker=3")
-	x.Settled()
-	if e := x.preview("unclean"); e.Leader != 2 || e.Furthest != 2 || e.Lost != 200 {
-		t.Errorf("%+v", e)
+	incident.waitForAudit(clitest.ExitFound, "broker-down broker=3")
+	incident.Settled()
+
+	got := incident.previewElection("unclean")
+	if got.Leader != 2 || got.LongestLog != 2 || got.RecordsLost != 200 {
+		t.Errorf("got the preview %+v, want Leader 2, LongestLog 2 and RecordsLost 200", got)
 	}
-	if a := x.expect(clitest.ExitFound); !strings.Contains(a.Only("offline-partition").Commands(), "--leader 1 ") || !strings.Contains(a.Output.Out, "at least 300") {
-		t.Error(a.Output.Out)
-	}
+
+	// The audit offers broker 1 instead, and says what that would lose.
+	report := incident.waitForAudit(clitest.ExitFound)
+	checkContains(t, "the advice", report.Only("offline-partition").Commands(), "--leader 1 ")
+	checkContains(t, "the audit", report.Output.Out, "at least 300")
 }
 
-func TestIncidentZnodeGoesBack(t *testing.T) {
-	x := causeInLab(t, ordersOnTwo+`shut down broker 1
+// The state znode reverts to an earlier leader epoch, as after restoring a ZooKeeper backup.
+func TestIncidentZooKeeperRolledBack(t *testing.T) {
+	t.Parallel()
+	incident := startIncident(t, twoReplicaScenario+`shut down broker 1
 expect eventually leader orders-0 2
 wait idle
 write znode /brokers/topics/orders/partitions/0/state "{\"controller_epoch\":1,\"leader\":1,\"version\":1,\"leader_epoch\":0,\"isr\":[1,2]}"`)
-	if a := x.expect(clitest.ExitFound, "zookeeper-rolled-back partitions=[orders-0]"); a.Has("offline-partition") || strings.Contains(a.Output.Out, "controller move") {
-		t.Error(a.Output.Out)
+
+	report := incident.waitForAudit(clitest.ExitFound, "zookeeper-rolled-back partitions=[orders-0]")
+
+	// Broker 2 still leads, and a new controller would act on the old state.
+	if report.Has("offline-partition") {
+		t.Errorf("the audit calls orders-0 offline:\n%s", report.Output.Out)
+	}
+	checkOmits(t, "the audit", report.Output.Out, "controller move")
+}
+
+// Kafka's unclean election takes the first live replica, here broker 1, even if another has more records.
+func TestIncidentUncleanElectionPicksShorterLog(t *testing.T) {
+	t.Parallel()
+	incident := startIncident(t, builtInScenario("unclean-choice"))
+
+	// The preview predicts the loss.
+	got := incident.previewElection("unclean")
+	if got.Leader != 1 || !got.Unclean {
+		t.Errorf("got the preview %+v, want an unclean election of broker 1", got)
+	}
+	if got.LongestLog != 2 || got.RecordsLost != 300 {
+		t.Errorf("got the preview %+v, want LongestLog 2 and RecordsLost 300", got)
+	}
+	logEnds := map[int32]int64{}
+	for _, candidate := range got.Candidates {
+		if candidate.LogEndOffset != nil {
+			logEnds[candidate.Broker] = *candidate.LogEndOffset
+		}
+	}
+	if want := (map[int32]int64{1: 100, 2: 400}); !maps.Equal(logEnds, want) {
+		t.Errorf("got the log end offsets %v, want %v", logEnds, want)
+	}
+
+	// The plan warns of it, and suggests the broker with the longer log.
+	var dryRun clitest.ChangeOutput
+	incident.runJSON("elect run --strategy unclean --topic orders --dry-run --bootstrap-server 127.0.0.1:1", &dryRun)
+	warnings := strings.Join(dryRun.Plan.Warnings, "\n")
+	checkContains(t, "the warnings", warnings, "at least 300 offsets lost", "--leader 2")
+
+	// The election does lose those records.
+	incident.Do(model.RunElection{Strategy: model.OfflineUncleanStrategy})
+	incident.Await("broker 2 has truncated its log", func(*model.Frame) bool {
+		logEnd, _ := incident.broker(2).LogEnd(orders0)
+		return logEnd == 100
+	})
+
+	incident.repair(model.StartBroker{Broker: 3})
+}
+
+func TestUncleanElectionNamesItsLossOnce(t *testing.T) {
+	t.Parallel()
+	incident := startIncident(t, builtInScenario("offline-unclean-election"))
+	bootstrap := fmt.Sprint("127.0.0.1:", incident.Frame().View.Broker(2).Endpoints[0].Port)
+	repeatedLoss := regexp.MustCompile(`will be lost.*will be lost`)
+	lines := []string{
+		"elect preview --strategy unclean",
+		"elect run --strategy unclean --all --dry-run --bootstrap-server " + bootstrap,
+	}
+
+	for _, line := range lines {
+		out := runKstate(t, line+" --ask-brokers --zookeeper", incident.addr())
+		checkContains(t, "the output of "+line, out.Out, "has a longer log")
+		if repeatedLoss.MatchString(out.Out) {
+			t.Errorf("%s names the loss twice on one line:\n%s", line, out.Out)
+		}
 	}
 }
 
-func TestStoredSymptoms(t *testing.T) {
-	clitest.Kstate(t, "audit", "--tree", clitest.Testdata+"format5/tree.json").Check(t, clitest.ExitFound, "if it had records before", "")
+// Tree files of format 5 store what the brokers reported. They must stay readable.
+func TestFormat5TreeFileKeepsItsFindings(t *testing.T) {
+	out := runKstate(t, "audit --tree", clitest.Testdata+"format5/tree.json")
+	checkStdout(t, out, clitest.ExitFound, "if it had records before")
 }

@@ -7,25 +7,86 @@ import (
 	"kstate/model"
 )
 
-// A replica that can't follow is no sign that its broker replicates badly, and waiting would not help it.
-func TestIncidentBehindForAKnownReason(t *testing.T) {
+// These tests cover incidents that disturb replication. Each causes one with a scenario
+// (docs/scenarios.md), and waits until "kstate audit" reports it. A finding is written as its kind and
+// some of its JSON fields. The helpers are in helpers_incident_test.go.
+
+// twoReplicaScenario begins a scenario in which broker 1 leads orders-0. "lag" sets
+// replica.lag.time.max.ms, so broker 2 soon leaves the ISR if it stops fetching.
+const twoReplicaScenario = `lag 200ms
+topic orders assignment 1,2
+start:
+  expect eventually writable orders-0
+  produce 100 to orders-0
+`
+
+func TestIncidentUnreachableLeader(t *testing.T) {
 	t.Parallel()
-	for fault, alarms := range map[string]string{
-		"make broker 2 frozen":     "alarms broker-not-answering under-replicated",
-		"fail log dir of broker 2": "alarms offline-log-dir under-replicated",
-	} {
-		t.Run(fault, func(t *testing.T) {
-			causeInLab(t, "broker 2 dirs 2\n"+ordersOnTwo+fault+"\nexpect eventually isr orders-0 1").expect(clitest.ExitFound, alarms)
+	incident := startIncident(t, twoReplicaScenario+"wait idle")
+
+	incident.broker(2).CutFromLeader(1, true)
+	incident.Do(model.Produce{TopicPartition: orders0, Records: 5, Size: 100})
+	incident.waitForAudit(clitest.ExitFound, "follower-not-fetching brokers=[2,1] partitions=[orders-0]")
+
+	incident.broker(2).CutFromLeader(1, false)
+	incident.waitForAudit(clitest.ExitOK, exactAlarms())
+}
+
+// The follower has caught up, but the leader can't ask the controller to add it to the ISR.
+func TestIncidentLeaderWithoutController(t *testing.T) {
+	t.Parallel()
+	incident := startIncident(t, twoReplicaScenario+`make broker 2 lagging
+produce 5 to orders-0
+expect eventually isr orders-0 1
+wait idle
+cut broker 1 from controller
+heal broker 2`)
+
+	incident.waitForAudit(clitest.ExitFound, "isr-not-expanding broker=1 partitions=[orders-0]")
+
+	incident.repair(model.HealBroker{Broker: 1})
+}
+
+// A broker that has lost its ZooKeeper session is still running, so it must not be called down.
+func TestIncidentZombieBroker(t *testing.T) {
+	t.Parallel()
+	incident := startIncident(t, twoReplicaScenario+`wait idle
+cut broker 1 from zookeeper
+expire session of broker 1
+expect eventually leader orders-0 2`)
+
+	report := incident.waitForAudit(clitest.ExitFound, "zombie-broker broker=1 partitions=[orders-0]")
+	checkOmits(t, "the audit", report.Output.Out, "is down")
+
+	incident.repair(model.HealBroker{Broker: 1})
+}
+
+// If a replica is behind for a known reason, kstate must not also report slow replication.
+func TestIncidentReplicaBehindForKnownReason(t *testing.T) {
+	t.Parallel()
+	tests := []struct{ fault, wantCause string }{
+		{"make broker 2 frozen", "broker-not-answering"},
+		{"fail log dir of broker 2", "offline-log-dir"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.fault, func(t *testing.T) {
+			t.Parallel()
+			incident := startIncident(t, "broker 2 dirs 2\n"+twoReplicaScenario+tt.fault+"\nexpect eventually isr orders-0 1")
+			incident.waitForAudit(clitest.ExitFound, exactAlarms(tt.wantCause, "under-replicated"))
 		})
 	}
 }
 
 // Without broker 3, broker 1 would lead payments-0, and broker 2 could not follow it.
-func TestIncidentNoStopBesideABrokenLink(t *testing.T) {
-	x := causeInLab(t, "topic payments assignment 3,1,2\n"+ordersOnTwo+"wait idle")
-	x.Do(model.ChangeSetting{Topic: "payments", Name: "min.insync.replicas", Value: "2"})
-	x.broker(2).CutFromLeader(1, true)
-	x.Do(model.Produce{TopicPartition: orders0, Records: 5, Size: 100})
-	x.expect(clitest.ExitFound, "follower-not-fetching brokers=[2,1]")
-	x.ask(&struct{}{}, "check", "--if-down", "3").Check(t, clitest.ExitFound, "broker 2 is fetching from broker 1 too slowly or not at all", "")
+func TestIncidentBrokenLinkMakesOtherBrokerUnsafeToStop(t *testing.T) {
+	t.Parallel()
+	incident := startIncident(t, "topic payments assignment 3,1,2\n"+twoReplicaScenario+"wait idle")
+	incident.Do(model.ChangeSetting{Topic: "payments", Name: "min.insync.replicas", Value: "2"})
+	incident.broker(2).CutFromLeader(1, true)
+	incident.Do(model.Produce{TopicPartition: orders0, Records: 5, Size: 100})
+	incident.waitForAudit(clitest.ExitFound, "follower-not-fetching brokers=[2,1]")
+
+	out := incident.runJSON("check --if-down 3", &struct{}{})
+
+	checkStdout(t, out, clitest.ExitFound, "broker 2 is fetching from broker 1 too slowly or not at all")
 }
