@@ -15,76 +15,136 @@ import (
 	"kstate/model"
 )
 
-// times finds what an answer says of the times of znodes, which an export does not have.
-var times = regexp.MustCompile(`\n *"since": \d+,|,\s*\{[^{}]*"says": "created [^{}]*\}`)
+// To answer a question about one topic, kstate reads only part of a live cluster. These tests check
+// that it reads enough, even if the cause of the topic's problem lies in another topic.
 
-// A live cluster is read only in part, and its export is whole. The cause of one topic's trouble can be another topic.
-func TestATopicIsSeenLiveAsInAnExport(t *testing.T) {
+func TestPartialReadGivesSameAnswersAsFullExport(t *testing.T) {
 	t.Parallel()
-	trees := map[string]*state.File{"twins": withTwin(clitest.LoadReport(t, "35-auto-rebalance-imbalance.json")), "blocked": withTwoBlockers(t)}
+	var running sync.WaitGroup // the commands mostly wait, in order to count elections
+	for name, tree := range treesForPartialReads(t) {
+		addr := labtest.ServeTreeOfUnknownAge(t, tree) + tree.Chroot
+		exportFile := tempPath(t, "tree.json")
+		runKstate(t, "export", "--zookeeper", addr, "--out", exportFile)
+
+		topics := strings.Fields(runKstate(t, "topics list --tree", exportFile).Out)
+		if name == "colliding topics" && len(topics) < 3 {
+			t.Fatalf("%s: got the topics %v, want the original and its two copies", name, topics)
+		}
+		maxTopics := rounds.Tiered(2, 4, 20)
+		for _, topic := range topics[:min(len(topics), maxTopics)] {
+			running.Go(func() { compareLiveWithExport(t, name, topic, addr, exportFile) })
+		}
+	}
+	running.Wait()
+}
+
+// treesForPartialReads returns two constructed clusters, and the saved ones whose problem involves
+// several topics. A sweep (KSTATE_SWEEP=1) takes the other saved clusters too.
+func treesForPartialReads(t *testing.T) map[string]*state.File {
+	trees := map[string]*state.File{
+		"colliding topics":     treeWithCollidingTopics(t),
+		"two malformed states": treeWithTwoMalformedStates(t),
+	}
+
+	multiTopicNumbers := []string{"20", "40", "55", "58", "67"}
 	files, _ := filepath.Glob(clitest.Reports + "*.json")
 	for _, file := range files {
 		name := filepath.Base(file)
-		if rounds.All() || slices.Contains([]string{"20", "40", "55", "58", "67"}, name[:2]) { // those about more than one topic
+		if rounds.All() || slices.Contains(multiTopicNumbers, name[:2]) {
 			trees[name] = labtest.LoadTree(t, file)
 		}
 	}
-	// Piled-up requests blame the controller only in a source without times. On a live cluster it takes their age.
+
+	// Here the answers differ by design. With a file, piled-up requests are enough to blame the
+	// controller. On a live cluster, they must also be old.
 	delete(trees, "17-deletion-not-progressing.json")
-	var runs sync.WaitGroup // they mostly wait, to count elections
-	for name, f := range trees {
-		addr, export := labtest.ServeTreeOfUnknownAge(t, f)+f.Chroot, filepath.Join(t.TempDir(), "tree.json")
-		clitest.Kstate(t, "export", "--zookeeper", addr, "--out", export)
-		topics := strings.Fields(clitest.Kstate(t, "topics", "list", "--tree", export).Out)
-		if name == "twins" && len(topics) < 3 {
-			t.Fatalf("only %v", topics)
-		}
-		for _, topic := range topics[:min(len(topics), rounds.Tiered(2, 4, 20))] {
-			runs.Go(func() {
-				for _, question := range [][]string{{"why", "topic", "--json", "--topic"}, {"why", "partition", "--json", "--partition", "0", "--topic"},
-					{"topics", "describe", "--topic"}, {"topics", "list", "--json", "--topic"}} {
-					live := clitest.Kstate(t, slices.Concat(question, []string{topic, "--zookeeper", addr})...)
-					saved := clitest.Kstate(t, slices.Concat(question, []string{topic, "--tree", export})...)
-					if out := strings.ReplaceAll(times.ReplaceAllString(live.Out, ""), "--zookeeper "+addr, "--tree "+export); live.Code != saved.Code || withoutSteps(out) != withoutSteps(saved.Out) {
-						t.Errorf("%s: %v %s: live, exit code %d:\n%s\nfrom the export, exit code %d:\n%s", name, question, topic, live.Code, out, saved.Code, saved.Out)
-					}
-				}
-			})
+	return trees
+}
+
+func compareLiveWithExport(t *testing.T, treeName, topic, addr, exportFile string) {
+	lines := []string{"why topic --json", "why partition --json --partition 0", "topics describe", "topics list --json"}
+	for _, line := range lines {
+		live := runKstate(t, line, "--topic", topic, "--zookeeper", addr)
+		saved := runKstate(t, line, "--topic", topic, "--tree", exportFile)
+
+		got := znodeTimes.ReplaceAllString(live.Out, "")
+		got = strings.ReplaceAll(got, "--zookeeper "+addr, "--tree "+exportFile)
+		got = withoutRemedySteps(got)
+		want := withoutRemedySteps(saved.Out)
+		if live.Code != saved.Code || got != want {
+			t.Errorf("%s: %s --topic %s: got exit code %d from the live cluster:\n%s\nwant %d, as from its export:\n%s",
+				treeName, line, topic, live.Code, got, saved.Code, want)
 		}
 	}
-	runs.Wait()
 }
 
-// withTwoBlockers has two topics whose first partition is well, and whose second keeps every controller from starting.
-func withTwoBlockers(t *testing.T) *state.File {
-	f := clitest.LoadReport(t, "45-wide-cluster-counts.json")
-	f.Znodes = slices.DeleteFunc(f.Znodes, func(z state.Znode) bool { return model.ParsePath(z.Path).Topic > "wide-01" })
-	for i := range f.Znodes {
-		if z := &f.Znodes[i]; strings.HasSuffix(z.Path, "/partitions/1/state") {
-			z.Data = []byte("{}")
+// znodeTimes matches the parts of a JSON answer that come from znode timestamps, which an export lacks.
+var znodeTimes = regexp.MustCompile(`\n *"since": \d+,|,\s*\{[^{}]*"says": "created [^{}]*\}`)
+
+// withoutRemedySteps removes each "order" array from indented JSON. These hold the steps of remedies,
+// which have an address only for a live cluster.
+func withoutRemedySteps(answer string) string {
+	var kept strings.Builder
+	closingBracket := "" // with its indentation; set while inside an array
+	for line := range strings.Lines(answer) {
+		indent, opensArray := strings.CutSuffix(line, "\"order\": [\n")
+		switch {
+		case opensArray:
+			closingBracket = indent + "]"
+		case closingBracket == "":
+			kept.WriteString(line)
+		case strings.HasPrefix(line, closingBracket):
+			closingBracket = ""
 		}
 	}
-	return f
+	return kept.String()
 }
 
-func TestARepairHasItsPriceWhileAnotherTopicBlocksToo(t *testing.T) {
+func TestRemedyNamesSideEffectWhenAnotherTopicAlsoBlocksController(t *testing.T) {
 	t.Parallel()
-	clitest.Kstate(t, "why", "partition", "wide-00-0", "--zookeeper", clitest.Serve(t, withTwoBlockers(t))).Check(t, clitest.ExitOK, "brokers will reject the controller's requests for wide-00-1", "wide-00")
+	addr := clitest.Serve(t, treeWithTwoMalformedStates(t))
+
+	out := runKstate(t, "why partition wide-00-0 --zookeeper", addr)
+
+	checkStdout(t, out, clitest.ExitOK, "brokers will reject the controller's requests for wide-00-1")
+	checkContains(t, "stderr", out.Err, "wide-00")
 }
 
-func TestStatesBelowAnUnreadableParentAreNotCalledMissing(t *testing.T) {
+func TestStateBelowUnreadableParentIsUnknownNotMissing(t *testing.T) {
 	t.Parallel()
-	f := clitest.LoadReport(t, "30-broker-out-of-every-isr.json")
-	f.Znodes = slices.DeleteFunc(f.Znodes, func(z state.Znode) bool { return z.Path == model.TopicPartitionsPath("a") })
-	f.Znodes = append(f.Znodes, state.Znode{Path: model.TopicPartitionsPath("a"), Error: "NoAuth"})
-	clitest.Kstate(t, "why", "partition", "a-0", "--zookeeper", clitest.Serve(t, f)).Check(t, clitest.ExitUnknown, "Cannot tell whether a-0 is online", "cannot be read")
+	tree := clitest.LoadReport(t, "30-broker-out-of-every-isr.json")
+	parent := model.TopicPartitionsPath("a")
+	tree.Znodes = slices.DeleteFunc(tree.Znodes, func(z state.Znode) bool { return z.Path == parent })
+	tree.Znodes = append(tree.Znodes, state.Znode{Path: parent, Error: "NoAuth"})
+
+	out := runKstate(t, "why partition a-0 --zookeeper", clitest.Serve(t, tree))
+
+	checkStdout(t, out, clitest.ExitUnknown, "Cannot tell whether a-0 is online")
+	checkContains(t, "stderr", out.Err, "cannot be read")
 }
 
-// withTwin adds two copies of a topic, which have its id and names that collide.
-func withTwin(f *state.File) *state.File {
+// treeWithTwoMalformedStates returns a cluster with the topics wide-00 and wide-01. In each, partition 0
+// is healthy, but partition 1 has a state znode that keeps any controller from starting.
+func treeWithTwoMalformedStates(t *testing.T) *state.File {
+	tree := clitest.LoadReport(t, "45-wide-cluster-counts.json")
+	tree.Znodes = slices.DeleteFunc(tree.Znodes, func(z state.Znode) bool {
+		return model.ParsePath(z.Path).Topic > "wide-01"
+	})
+	for i, znode := range tree.Znodes {
+		if strings.HasSuffix(znode.Path, "/partitions/1/state") {
+			tree.Znodes[i].Data = []byte("{}")
+		}
+	}
+	return tree
+}
+
+// treeWithCollidingTopics returns a cluster with two copies of its first topic. The copies have that
+// topic's ID, and names that collide with each other.
+func treeWithCollidingTopics(t *testing.T) *state.File {
+	tree := clitest.LoadReport(t, "35-auto-rebalance-imbalance.json")
 	original := ""
-	for _, z := range f.Znodes {
-		path, _ := model.StripChroot(f.Chroot, z.Path)
+	for _, znode := range tree.Znodes {
+		path, _ := model.StripChroot(tree.Chroot, znode.Path)
 		ref := model.ParsePath(path)
 		if original == "" && ref.Kind == model.TopicZnode {
 			original = ref.Topic
@@ -92,29 +152,12 @@ func withTwin(f *state.File) *state.File {
 		if original == "" || ref.Topic != original {
 			continue
 		}
-		for _, twin := range []string{"a.twin", "a_twin"} {
-			copied := z
-			copied.Path = strings.Replace(z.Path, "/topics/"+original, "/topics/"+twin, 1)
-			f.Znodes = append(f.Znodes, copied)
-		}
-	}
-	return f
-}
 
-// withoutSteps drops the steps of remedies from a JSON answer: only those of a live cluster have its address.
-func withoutSteps(answer string) string {
-	var kept []string
-	end := ""
-	for line := range strings.Lines(answer) {
-		indent, isOrder := strings.CutSuffix(line, "\"order\": [\n")
-		switch {
-		case isOrder:
-			end = indent + "]"
-		case end == "":
-			kept = append(kept, line)
-		case strings.HasPrefix(line, end):
-			end = ""
+		for _, name := range []string{"a.twin", "a_twin"} {
+			copied := znode
+			copied.Path = strings.Replace(znode.Path, "/topics/"+original, "/topics/"+name, 1)
+			tree.Znodes = append(tree.Znodes, copied)
 		}
 	}
-	return strings.Join(kept, "")
+	return tree
 }

@@ -1,64 +1,118 @@
 package lab_test
 
 import (
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
+	"kstate/internal/cluster/state"
 	"kstate/internal/testkit/clitest"
 	"kstate/model"
 )
 
-func TestALiveClusterIsSeenAsItsFile(t *testing.T) {
+// These tests cover reading a cluster from ZooKeeper. clitest.Serve and serveTree load a tree file, a
+// saved copy of a cluster's znodes, into a new server.
+
+func TestLiveStateMatchesTreeFileAndExport(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"04-delete-decommissioned-broker.json", "45-wide-cluster-counts.json", "62-state-znode-unparsable.json"} {
-		addr := clitest.Serve(t, clitest.LoadReport(t, name))
-		live := clitest.Kstate(t, "state", "--json", "--zookeeper", addr)
-		live.Check(t, clitest.ExitOK, `{"mode": "observe", "source": "`+addr+`"`, "")
-		clitest.SameState(t, clitest.Kstate(t, "state", "--json", "--tree", clitest.Reports+name), live)
-		out := filepath.Join(t.TempDir(), "tree.json")
-		clitest.Kstate(t, "export", "--zookeeper", addr, "--out", out).Check(t, clitest.ExitOK, "", "znodes written")
-		clitest.SameState(t, live, clitest.Kstate(t, "state", "--json", "--tree", out))
+	names := []string{"04-delete-decommissioned-broker.json", "45-wide-cluster-counts.json", "62-state-znode-unparsable.json"}
+	for _, name := range names {
+		t.Run(name, func(t *testing.T) {
+			addr := clitest.Serve(t, clitest.LoadReport(t, name))
+
+			live := runKstate(t, "state --json --zookeeper", addr)
+			checkStdout(t, live, clitest.ExitOK, `{"mode": "observe", "source": "`+addr+`"`)
+			clitest.SameState(t, runKstate(t, "state --json --tree", clitest.Reports+name), live)
+
+			exportFile := tempPath(t, "tree.json")
+			checkStderr(t, runKstate(t, "export", "--zookeeper", addr, "--out", exportFile), clitest.ExitOK, "znodes written")
+			clitest.SameState(t, live, runKstate(t, "state --json --tree", exportFile))
+		})
 	}
 }
 
-func TestAChrootIsFollowed(t *testing.T) {
-	f := clitest.LoadReport(t, "20-isr-only-member-dead.json")
-	for i := range f.Znodes {
-		f.Znodes[i].Path = model.JoinChroot("/a/b", f.Znodes[i].Path)
+func TestLiveFailoverMatchesTreeFile(t *testing.T) {
+	saved := runKstate(t, "failover --tree", clitest.TreeFile(t, offlinePartitionTree))
+	live := runKstate(t, "failover --zookeeper", serveTree(t, offlinePartitionTree))
+
+	checkExit(t, saved, clitest.ExitOK)
+	checkExit(t, live, clitest.ExitOK)
+	if live.Out != saved.Out {
+		t.Errorf("got this for the live cluster:\n%s\nwant the same as for its file:\n%s", live.Out, saved.Out)
 	}
-	addr := clitest.Serve(t, f)
-	clitest.Kstate(t, "topics", "list", "--zookeeper", addr+"/a/b").Check(t, clitest.ExitOK, "payments\n", "")
-	clitest.Kstate(t, "state", "--zookeeper", addr+"/a").Check(t, clitest.ExitError, "", "there is one under /a/b")
-	clitest.Kstate(t, "export", "--zookeeper", addr+"/a/b", "--out", "-").Check(t, clitest.ExitOK, `"path":"/a/b/brokers/topics/payments"`, "")
 }
 
-func TestAnEmptyTreeBesideARealOne(t *testing.T) {
+func TestWhyExplainsOfflinePartitionOfLiveCluster(t *testing.T) {
+	t.Parallel()
+	out := runKstate(t, "why partition payments-0 --json --zookeeper", serveTree(t, offlinePartitionTree))
+
+	checkStdout(t, out, clitest.ExitFound, `"why": [
+  "leader-not-live",
+  "no-live-isr-member",
+  "unclean-election-disabled"
+ ]`)
+}
+
+func TestCommandsUseChroot(t *testing.T) {
+	addr := clitest.Serve(t, loadTreeUnderChroot(t, offlinePartitionTree, "/a/b"))
+
+	out := runKstate(t, "topics list --zookeeper", addr+"/a/b")
+	checkStdout(t, out, clitest.ExitOK, "payments\n")
+
+	// An export has the full paths.
+	out = runKstate(t, "export --out - --zookeeper", addr+"/a/b")
+	checkStdout(t, out, clitest.ExitOK, `"path":"/a/b/brokers/topics/payments"`)
+
+	// Given the wrong chroot, kstate finds the right one.
+	out = runKstate(t, "state --zookeeper", addr+"/a")
+	checkStderr(t, out, clitest.ExitError, "there is one under /a/b")
+}
+
+// This server has an empty cluster at its root, and the real one under a chroot.
+func TestEmptyClusterPointsToOtherChroots(t *testing.T) {
 	addr := clitest.Serve(t, clitest.LoadReport(t, "74-wrong-chroot.json"))
-	clitest.Kstate(t, "state", "--zookeeper", addr).Check(t, clitest.ExitError, "", "there are Kafka trees under /")
+	checkStderr(t, runKstate(t, "state --zookeeper", addr), clitest.ExitError, "there are Kafka trees under /")
 }
 
-func TestLivePermissions(t *testing.T) {
-	f := clitest.LoadReport(t, "04-delete-decommissioned-broker.json")
-	for i := range f.Znodes {
-		if strings.HasPrefix(f.Znodes[i].Path, "/brokers/topics/old-events/partitions/0") {
-			f.Znodes[i].Error = "NoAuth"
+func TestReadingProtectedZnodes(t *testing.T) {
+	const protected = "/brokers/topics/old-events/partitions/0"
+	tree := clitest.LoadReport(t, "04-delete-decommissioned-broker.json")
+	protectZnodes(tree, protected)
+	addr := clitest.Serve(t, tree)
+
+	t.Run("without a login", func(t *testing.T) {
+		out := runKstate(t, "state --json --zookeeper", addr)
+		checkStdout(t, out, clitest.ExitOK, `"topic": "old-events", "partition": 0, "state": "`)
+		checkContains(t, "stderr", out.Err, "kstate: znode "+protected)
+	})
+	t.Run("login on the command line", func(t *testing.T) {
+		out := runKstate(t, "state --json --zookeeper-digest kafka:secret --zookeeper", addr)
+		checkStdout(t, out, clitest.ExitOK, `"topic": "old-events", "partition": 0, "state": "OnlinePartition"`)
+	})
+	t.Run("login in a file", func(t *testing.T) {
+		digestFile := writeTempFile(t, "digest", "kafka:secret\n")
+		out := runKstate(t, "topics describe old-events", "--zookeeper", addr, "--zookeeper-digest", "@"+digestFile)
+		checkStdout(t, out, clitest.ExitOK, "State: OnlinePartition")
+	})
+	t.Run("nothing is readable", func(t *testing.T) {
+		protectZnodes(tree, "/")
+		checkStderr(t, runKstate(t, "state --zookeeper", clitest.Serve(t, tree)), clitest.ExitUnknown, "NOAUTH")
+	})
+}
+
+// loadTreeUnderChroot reads a tree file and moves its znodes under a chroot.
+func loadTreeUnderChroot(t *testing.T, name, chroot string) *state.File {
+	tree := loadTree(t, name)
+	for i, znode := range tree.Znodes {
+		tree.Znodes[i].Path = model.JoinChroot(chroot, znode.Path)
+	}
+	return tree
+}
+
+// protectZnodes marks the znodes with a path prefix so that clitest.Serve lets only kafka:secret read them.
+func protectZnodes(tree *state.File, prefix string) {
+	for i, znode := range tree.Znodes {
+		if strings.HasPrefix(znode.Path, prefix) {
+			tree.Znodes[i].Error = "NoAuth"
 		}
 	}
-	addr := clitest.Serve(t, f)
-	clitest.Kstate(t, "state", "--json", "--zookeeper", addr).Check(t, clitest.ExitOK, `"topic": "old-events", "partition": 0, "state": "`,
-		"kstate: znode /brokers/topics/old-events/partitions/0")
-	clitest.Kstate(t, "state", "--json", "--zookeeper", addr, "--zookeeper-digest", "kafka:secret").Check(t, clitest.ExitOK,
-		`"topic": "old-events", "partition": 0, "state": "OnlinePartition"`, "")
-	secret := filepath.Join(t.TempDir(), "digest")
-	if err := os.WriteFile(secret, []byte("kafka:secret\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	clitest.Kstate(t, "topics", "describe", "old-events", "--zookeeper", addr, "--zookeeper-digest", "@"+secret).Check(t, clitest.ExitOK, "State: OnlinePartition", "")
-
-	for i := range f.Znodes {
-		f.Znodes[i].Error = "NoAuth"
-	}
-	clitest.Kstate(t, "state", "--zookeeper", clitest.Serve(t, f)).Check(t, clitest.ExitUnknown, "", "NOAUTH")
 }
