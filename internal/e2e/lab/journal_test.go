@@ -1,13 +1,10 @@
 package lab_test
 
 import (
-	"context"
 	"errors"
 	"io"
 	"os"
 	"os/exec"
-	"path/filepath"
-	"strings"
 	"testing"
 
 	"kstate/internal/debug/debugger"
@@ -19,119 +16,137 @@ import (
 	"kstate/model"
 )
 
-// If the controller can't record, it must not start, and must not change ZooKeeper.
-func TestControlDoesNotStartWithoutAJournal(t *testing.T) {
-	l := clitest.Keeper(t)
-	letter := filepath.Join(t.TempDir(), "letter")
-	if err := os.WriteFile(letter, []byte("Dear reader"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	for path, why := range map[string]string{letter: "not a kstate journal", filepath.Join(t.TempDir(), "none", "j"): system.NoSuchFile} {
-		o := clitest.Kstate(t, "control", "--headless", "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--journal", path)
-		o.Check(t, clitest.ExitError, "", why)
-		if !strings.Contains(o.Err, "control mode requires a journal") {
-			t.Error(o.Err)
-		}
-	}
-	if _, code := l.Store().Exists(model.BrokersPath); code == 0 {
-		t.Error("the paths of a cluster were made")
-	}
-	t.Setenv("XDG_STATE_HOME", "")
-	t.Setenv("HOME", "")
-	t.Setenv("USERPROFILE", "")
-	clitest.Kstate(t, "control", "--headless", "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0").Check(t, clitest.ExitError, "", "pass --journal FILE")
-	clitest.Kstate(t, "lab", "--brokers", "0", "--headless", "--journal", "x").Check(t, clitest.ExitUsage, "", "no controller")
+// A journal is a file in which kstate records its inputs, so that a session can be replayed.
+
+// A controller that can't record must neither start nor change ZooKeeper.
+func TestControlDoesNotStartWithoutJournal(t *testing.T) {
+	zooKeeper := clitest.Keeper(t)
+	control := "control --headless --listener 127.0.0.1:0 --zookeeper " + zooKeeper.Addr()
+
+	t.Run("another kind of file", func(t *testing.T) {
+		out := runKstate(t, control, "--journal", writeTempFile(t, "letter", "Dear reader"))
+		checkStderr(t, out, clitest.ExitError, "not a kstate journal", "control mode requires a journal")
+	})
+	t.Run("missing directory", func(t *testing.T) {
+		out := runKstate(t, control, "--journal", tempPath(t, "none/j"))
+		checkStderr(t, out, clitest.ExitError, system.NoSuchFile, "control mode requires a journal")
+	})
+	t.Run("no default directory", func(t *testing.T) {
+		t.Setenv("XDG_STATE_HOME", "")
+		t.Setenv("HOME", "")
+		t.Setenv("USERPROFILE", "")
+		checkStderr(t, runKstate(t, control), clitest.ExitError, "pass --journal FILE")
+	})
+
+	checkNoZnode(t, zooKeeper.Store(), model.BrokersPath)
 }
 
-// An observer can record, too, but such a recording can't be replayed.
-func TestObserveRecords(t *testing.T) {
-	l := clitest.Keeper(t)
-	c := clitest.StartControl(t, "--zookeeper", l.Addr()+"/kafka", "--listener", "127.0.0.1:0")
-	c.Says(`is the controller, epoch 1`)
-	path := filepath.Join(t.TempDir(), "seen")
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	var errs clitest.SharedText
-	done := make(chan int, 1)
-	go func() {
-		done <- clitest.Execute(ctx, []string{"observe", "--headless", "--zookeeper", l.Addr() + "/kafka", "--journal", path}, strings.NewReader(""), io.Discard, &errs)
-	}()
-	// An early change would only be part of the first copy, so repeat it until it is
-	// recorded.
-	marker := "/kafka" + model.DeleteTopicPath("nothing")
-	wait.For(t, "a change is in the journal", func() bool {
-		l.Store().Apply(0, server.Create(marker, nil, 0))
-		l.Store().Apply(0, server.Delete(marker, -1))
-		in, err := journal.Open(path, false)
+func TestLabWithoutControllerRejectsJournal(t *testing.T) {
+	checkStderr(t, runKstate(t, "lab --brokers 0 --headless --journal x"), clitest.ExitUsage, "no controller")
+}
+
+// An observer can record too, but its journal can't be replayed as a controller's.
+func TestObserveRecordsZnodeChanges(t *testing.T) {
+	zooKeeper := clitest.Keeper(t)
+	addr := zooKeeper.Addr() + "/kafka"
+	startControl(t, addr).Says(`is the controller, epoch 1`)
+	journalFile := tempPath(t, "observer.journal")
+	observer := clitest.StartCommand(t, "observe", "--headless", "--zookeeper", addr, "--journal", journalFile)
+
+	// A change before the observer's first read wouldn't be recorded as one, so repeat it.
+	marker := model.DeleteTopicPath("nothing")
+	wait.For(t, "the change in the journal", func() bool {
+		zooKeeper.Store().Apply(noSession, server.Create("/kafka"+marker, nil, server.Persistent))
+		deleteZnode(zooKeeper.Store(), "/kafka"+marker)
+		return journalHasZnode(journalFile, marker)
+	})
+	observer.Cancel()
+	if code := observer.End(); code != clitest.ExitOK {
+		t.Errorf("got exit code %d, want %d", code, clitest.ExitOK)
+	}
+
+	reader, err := journal.Open(journalFile, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer reader.Close()
+	_, err = debugger.NewReplay(reader)
+	if err == nil {
+		t.Fatal("NewReplay accepted an observer's journal, want an error")
+	}
+	checkContains(t, "the error", err.Error(), "was recorded from outside")
+}
+
+// journalHasZnode reports whether a journal has recorded a change to the given znode so far.
+func journalHasZnode(journalFile, path string) bool {
+	reader, err := journal.Open(journalFile, false)
+	if err != nil {
+		return false
+	}
+	defer reader.Close()
+	for {
+		record, err := reader.Read()
 		if err != nil {
 			return false
 		}
-		defer in.Close()
-		for {
-			rec, err := in.Read()
-			if err != nil {
-				return false
-			}
-			if z, ok := rec.Input.(*model.ZnodeSeen); ok && z.Path == model.DeleteTopicPath("nothing") {
-				return true
-			}
+		if seen, ok := record.Input.(*model.ZnodeSeen); ok && seen.Path == path {
+			return true
 		}
-	})
-	cancel()
-	if code := <-done; code != clitest.ExitOK {
-		t.Errorf("exit code %d: %s", code, errs.String())
-	}
-	in, err := journal.Open(path, false)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer in.Close()
-	if _, err := debugger.NewReplay(in); err == nil || !strings.Contains(err.Error(), "was recorded from outside") {
-		t.Error(err)
 	}
 }
 
-// After kill -9, everything up to the last half second must be in the journal, and it must
-// be replayable.
-func TestAKilledControllersJournalIsRead(t *testing.T) {
-	l := clitest.Keeper(t)
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
-	path := filepath.Join(t.TempDir(), "killed")
-	cmd := exec.Command(self, "control", "--headless", "--zookeeper", l.Addr(), "--listener", "127.0.0.1:0", "--journal", path)
+// A running controller flushes its journal, so that the journal can be replayed even after kill -9.
+func TestKilledControllerLeavesReplayableJournal(t *testing.T) {
+	addr := clitest.Keeper(t).Addr()
+	journalFile := tempPath(t, "killed.journal")
+	cmd := exec.Command(testBinary(t),
+		"control", "--headless", "--zookeeper", addr, "--listener", "127.0.0.1:0", "--journal", journalFile)
 	cmd.Env = append(os.Environ(), clitest.AsCommand+"=1")
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
 	defer cmd.Wait()
 	defer cmd.Process.Kill()
-	elected := func() (was bool, err error) {
-		in, err := journal.Open(path, false)
-		if err != nil {
-			return false, err
-		}
-		defer in.Close()
-		p, err := debugger.NewReplay(in)
-		if err != nil {
-			return false, err
-		}
-		defer func() { p.Close() }()
-		for err == nil {
-			if _, err = p.Next(); err == nil {
-				was = was || p.Engine.IsActive()
-			}
-		}
-		return was, err
-	}
-	wait.For(t, "the election is in the journal", func() bool { was, _ := elected(); return was })
+	wait.For(t, "the election in the journal", func() bool {
+		elected, _ := replayJournal(journalFile)
+		return elected
+	})
+
 	if err := cmd.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
 	cmd.Wait()
+
+	elected, err := replayJournal(journalFile)
+	if !elected {
+		t.Error("the replay ended before the controller's election")
+	}
 	var corrupt *journal.CorruptError
-	if was, err := elected(); !was || !errors.Is(err, io.EOF) && !errors.As(err, &corrupt) {
-		t.Errorf("%v, %v", was, err)
+	if !errors.Is(err, io.EOF) && !errors.As(err, &corrupt) {
+		t.Errorf("the replay ended with %v, want EOF or a truncated record", err)
+	}
+}
+
+// replayJournal replays a journal. It reports whether the controller became active, and returns the
+// error that ended the replay.
+func replayJournal(journalFile string) (elected bool, err error) {
+	reader, err := journal.Open(journalFile, false)
+	if err != nil {
+		return false, err
+	}
+	defer reader.Close()
+	replay, err := debugger.NewReplay(reader)
+	if err != nil {
+		return false, err
+	}
+	defer replay.Close()
+
+	for {
+		if _, err := replay.Next(); err != nil {
+			return elected, err
+		}
+		if replay.Engine.IsActive() {
+			elected = true
+		}
 	}
 }

@@ -4,104 +4,150 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/lab"
 	"kstate/internal/lab/script"
 	"kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/server"
 )
 
-// isUnwritten reports whether no znode has ever been created at the root of a new server.
-func isUnwritten(outside *lab.Lab) bool {
-	fresh, _ := server.NewStore(server.Options{}).Exists("/")
-	root, _ := outside.Store().Exists("/")
-	return root.CVersion == fresh.CVersion
-}
+// "kstate lab --zookeeper" runs a hosted lab: a simulated cluster that keeps its znodes on the user's
+// ZooKeeper, under a chroot of its own. It must write there only when it is explicitly asked to.
+// In these tests, clitest.Keeper, an empty ZooKeeper, plays the user's server.
 
-func TestHostedLabRefusals(t *testing.T) {
-	outside := clitest.Keeper(t)
-	at := outside.Addr()
-	for _, c := range []struct {
-		line string
-		code int
-		says string
+func TestHostedLabRefusesWithoutWriting(t *testing.T) {
+	host := clitest.Keeper(t)
+	addr := host.Addr()
+
+	// ADDR stands for the host's address.
+	tests := []struct {
+		line       string
+		wantCode   int
+		wantStderr string
 	}{
-		{"--zookeeper AT --yes", clitest.ExitUsage, "kstate observe --zookeeper AT\n"},
-		{"--yes --zookeeper=AT/kafka", clitest.ExitUsage, "kstate lab --zookeeper AT\n"},
-		{"lab --yes --zookeeper AT/kafka", clitest.ExitUsage, "kstate lab --fork AT/kafka"},
-		{"lab --yes --zookeeper AT --fork AT", clitest.ExitUsage, "--zookeeper or --fork"},
-		{"lab --yes --zookeeper AT --tree x.json", clitest.ExitUsage, "--zookeeper or --tree"},
-		{"lab --yes --zookeeper AT --context prod", clitest.ExitUsage, "--zookeeper or --context"},
-		{"lab --yes --zookeeper AT --zookeeper-port 1", clitest.ExitUsage, "needs the built-in ZooKeeper"},
-		{"lab --yes --zookeeper AT --zookeeper-tls", clitest.ExitUsage, "neither TLS nor a login"},
-		{"lab --yes --zookeeper AT --brokers 0", clitest.ExitUsage, "only the built-in ZooKeeper"},
-		{"lab --yes --zookeeper AT --brokers 16", clitest.ExitUsage, "at most 15 brokers"},
-		{"lab --yes --zookeeper AT lost-reply", clitest.ExitError, "only the built-in ZooKeeper can lose a request"},
-		{"lab --zookeeper AT", clitest.ExitError, "not confirmed"},
-		{"lab --yes --zookeeper-timeout 200ms --zookeeper 127.0.0.1:" + clitest.FreePort(t), clitest.ExitUnknown, "127.0.0.1"},
-		{"observe --zookeeper AT", clitest.ExitError, "kstate lab --zookeeper AT"},
-	} {
-		args := strings.Fields(strings.ReplaceAll(c.line, "AT", at) + " --headless")
-		clitest.KstateWith(t, "no\n", args...).Check(t, c.code, "", strings.ReplaceAll(c.says, "AT", at))
+		// Without a subcommand, kstate suggests one.
+		{"--zookeeper ADDR --yes", clitest.ExitUsage, "kstate observe --zookeeper ADDR\n"},
+		{"--yes --zookeeper=ADDR/kafka", clitest.ExitUsage, "kstate lab --zookeeper ADDR\n"},
+
+		{"lab --yes --zookeeper ADDR/kafka", clitest.ExitUsage, "kstate lab --fork ADDR/kafka"},
+		{"lab --yes --zookeeper ADDR --fork ADDR", clitest.ExitUsage, "--zookeeper or --fork"},
+		{"lab --yes --zookeeper ADDR --tree x.json", clitest.ExitUsage, "--zookeeper or --tree"},
+		{"lab --yes --zookeeper ADDR --context prod", clitest.ExitUsage, "--zookeeper or --context"},
+		{"lab --yes --zookeeper ADDR --zookeeper-port 1", clitest.ExitUsage, "needs the built-in ZooKeeper"},
+		{"lab --yes --zookeeper ADDR --zookeeper-tls", clitest.ExitUsage, "neither TLS nor a login"},
+		{"lab --yes --zookeeper ADDR --brokers 0", clitest.ExitUsage, "only the built-in ZooKeeper"},
+		{"lab --yes --zookeeper ADDR --brokers 16", clitest.ExitUsage, "at most 15 brokers"},
+		{"lab --yes --zookeeper ADDR lost-reply", clitest.ExitError, "only the built-in ZooKeeper can lose a request"},
+		{"lab --zookeeper ADDR", clitest.ExitError, "not confirmed"},
 	}
-	clitest.Kstate(t, "audit", "--zookeeper", at).Check(t, clitest.ExitError, "", "kstate lab --zookeeper "+at)
-	for _, line := range []string{"check --format nagios", "audit --json"} {
-		out := clitest.Kstate(t, append(strings.Fields(line), "--zookeeper", at)...).Out
-		if !strings.Contains(out, "no Kafka cluster") || strings.Contains(out, "kstate lab") {
-			t.Errorf("%s gives a program %q", line, out)
-		}
+	withAddr := strings.NewReplacer("ADDR", addr)
+	for _, tt := range tests {
+		t.Run(tt.line, func(t *testing.T) {
+			out := runKstateWithInput(t, "no\n", withAddr.Replace(tt.line)+" --headless")
+			checkStderr(t, out, tt.wantCode, withAddr.Replace(tt.wantStderr))
+		})
 	}
 
-	t.Setenv("KSTATE_READ_ONLY", "true")
-	clitest.Kstate(t, "lab", "--headless", "--yes", "--zookeeper", at).Check(t, clitest.ExitError, "", "KSTATE_READ_ONLY")
-	t.Setenv("KSTATE_READ_ONLY", "")
+	t.Run("unreachable server", func(t *testing.T) {
+		out := runKstate(t, "lab --headless --yes --zookeeper-timeout 200ms --zookeeper 127.0.0.1:"+clitest.FreePort(t))
+		checkStderr(t, out, clitest.ExitUnknown, "127.0.0.1")
+	})
+	t.Run("read-only mode", func(t *testing.T) {
+		t.Setenv("KSTATE_READ_ONLY", "true")
+		checkStderr(t, runKstate(t, "lab --headless --yes --zookeeper", addr), clitest.ExitError, "KSTATE_READ_ONLY")
+	})
+	t.Run("no permission", func(t *testing.T) {
+		restrict := server.Op{Kind: server.OpSetACL, Path: "/", Version: server.AnyVersion, ACL: []server.ACL{worldReadable}}
+		host.Store().Apply(noSession, restrict)
+		checkStderr(t, runKstate(t, "lab --headless --yes --zookeeper", addr), clitest.ExitError, "NOAUTH")
+	})
 
-	outside.Store().Apply(0, server.Op{Kind: server.OpSetACL, Path: "/", Version: -1, ACL: []server.ACL{{Perms: 1, Scheme: "world", ID: "anyone"}}})
-	clitest.Kstate(t, "lab", "--headless", "--yes", "--zookeeper", at).Check(t, clitest.ExitError, "", "NOAUTH")
-	if !isUnwritten(outside) {
-		t.Error("something was written")
+	checkRootUntouched(t, host.Store())
+}
+
+// checkRootUntouched checks that no znode has been created under the root, even temporarily.
+func checkRootUntouched(t *testing.T, store *server.Store) {
+	t.Helper()
+	got, _ := store.Exists("/")
+	want, _ := server.NewStore(server.Options{}).Exists("/")
+	if got.CVersion != want.CVersion {
+		t.Errorf("the root's child version is %d, want %d as on a new server", got.CVersion, want.CVersion)
 	}
 }
 
-func TestHostedLabIsNotChosenByTheEnvironment(t *testing.T) {
-	production := labtest.Start(t, lab.Options{Brokers: 3})
-	production.Up()
-	at := production.Cluster().Addr()
+func TestEmptyZooKeeperSuggestsHostedLabOnlyToPeople(t *testing.T) {
+	host := clitest.Keeper(t)
+
+	for _, line := range []string{"observe --headless", "audit"} {
+		out := runKstate(t, line, "--zookeeper", host.Addr())
+		checkStderr(t, out, clitest.ExitError, "kstate lab --zookeeper "+host.Addr())
+	}
+
+	// Output that is meant for programs has no such hint.
+	for _, line := range []string{"check --format nagios", "audit --json"} {
+		out := runKstate(t, line, "--zookeeper", host.Addr())
+		checkContains(t, "the output of "+line, out.Out, "no Kafka cluster")
+		checkOmits(t, "the output of "+line, out.Out, "kstate lab")
+	}
+
+	checkRootUntouched(t, host.Store())
+}
+
+func TestHostedLabIsNotChosenByEnvironment(t *testing.T) {
+	production := startLab(t)
+	addr := production.addr()
 	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
-	clitest.Kstate(t, "context", "save", "prod", "--zookeeper", at).Check(t, clitest.ExitOK, "", "")
-	clitest.Kstate(t, "context", "save", "guarded", "--read-only", "--zookeeper", at).Check(t, clitest.ExitOK, "", "")
-	before, _ := production.Cluster().Store().Exists("/")
-	for variable, value := range map[string]string{"KSTATE_ZOOKEEPER": at, "KSTATE_CONTEXT": "prod"} {
+	checkExit(t, runKstate(t, "context save prod --zookeeper", addr), clitest.ExitOK)
+	checkExit(t, runKstate(t, "context save guarded --read-only --zookeeper", addr), clitest.ExitOK)
+	rootBefore, _ := production.store().Exists("/")
+
+	// A lab uses its built-in ZooKeeper even if the environment names a cluster.
+	for variable, value := range map[string]string{"KSTATE_ZOOKEEPER": addr, "KSTATE_CONTEXT": "prod"} {
 		t.Setenv(variable, value)
 		for _, line := range []string{"--headless", "lab --headless"} {
-			if used := clitest.StartCommand(t, strings.Fields(line)...).Says(`ZooKeeper is at (\S+)`)[1]; strings.HasPrefix(used, at) {
-				t.Errorf("with %s, the lab is at %s", variable, used)
+			running := clitest.StartCommand(t, strings.Fields(line)...)
+			labAddr := running.Says(`ZooKeeper is at (\S+)`)[1]
+			if strings.HasPrefix(labAddr, addr) {
+				t.Errorf("with %s set, kstate %s put its lab on the production server: %s", variable, line, labAddr)
 			}
 		}
 		t.Setenv(variable, "")
 	}
+
+	// A read-only context in the environment forbids even an explicit request.
 	t.Setenv("KSTATE_CONTEXT", "guarded")
-	clitest.Kstate(t, "lab", "--headless", "--yes", "--zookeeper", at).Check(t, clitest.ExitError, "", "read-only")
-	if after, _ := production.Cluster().Store().Exists("/"); after != before {
-		t.Error("the root has changed")
+	checkStderr(t, runKstate(t, "lab --headless --yes --zookeeper", addr), clitest.ExitError, "read-only")
+
+	if rootAfter, _ := production.store().Exists("/"); rootAfter != rootBefore {
+		t.Errorf("the production root's stat is %+v, want still %+v", rootAfter, rootBefore)
 	}
 }
 
-func TestHostedLabIsNoClusterToASearch(t *testing.T) {
+func TestHostedLabIsNotMistakenForRealCluster(t *testing.T) {
 	t.Parallel()
-	at := clitest.Keeper(t).Addr()
-	running := clitest.StartCommand(t, "lab", "--headless", "--yes", "--zookeeper", at)
-	clitest.Kstate(t, "topics", "list", "--zookeeper", running.Says(`ZooKeeper is at (\S+)`)[1]).Check(t, clitest.ExitOK, "orders", "")
-	clitest.Kstate(t, "audit", "--zookeeper", at).Check(t, clitest.ExitError, "", "no cluster under any other chroot")
-	clitest.Kstate(t, "audit", "--zookeeper", at).Check(t, clitest.ExitError, "", "give its chroot:\n  --zookeeper "+at+"/kstate-lab-")
+	hostAddr := clitest.Keeper(t).Addr()
+	running := clitest.StartCommand(t, "lab", "--headless", "--yes", "--zookeeper", hostAddr)
+	labAddr := running.Says(`ZooKeeper is at (\S+)`)[1]
+
+	// Given its chroot, commands see the lab.
+	checkStdout(t, runKstate(t, "topics list --zookeeper", labAddr), clitest.ExitOK, "orders")
+
+	// Without it, the search for clusters mentions the lab, but doesn't count it.
+	checkStderr(t, runKstate(t, "audit --zookeeper", hostAddr), clitest.ExitError,
+		"no cluster under any other chroot",
+		"give its chroot:\n  --zookeeper "+hostAddr+"/kstate-lab-")
+
+	// The lab removes its znodes when it exits.
 	running.Cancel()
-	if code, left := running.End(), clitest.LabsAt(t, at); code != clitest.ExitOK || len(left) > 0 {
-		t.Errorf("exit code %d, and %v is left", code, left)
+	if code := running.End(); code != clitest.ExitOK {
+		t.Errorf("got exit code %d, want %d", code, clitest.ExitOK)
+	}
+	if left := clitest.LabsAt(t, hostAddr); len(left) > 0 {
+		t.Errorf("the lab left %v behind, want nothing", left)
 	}
 }
 
 func TestHostedLabPlaysScenarios(t *testing.T) {
 	t.Parallel()
-	clitest.PlayScenariosAt(t, clitest.Keeper(t).Addr(), rounds.Sample(script.Names(), 4))
+	scenarios := rounds.Sample(script.Names(), 4) // every fourth, or all in a thorough run
+	clitest.PlayScenariosAt(t, clitest.Keeper(t).Addr(), scenarios)
 }
