@@ -3,106 +3,201 @@ package lab_test
 import (
 	"crypto/tls"
 	"crypto/x509/pkix"
-	"fmt"
 	"io"
 	"net"
 	"strings"
 	"testing"
 
 	"kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/testcert"
 )
 
-func TestTheAddressInABrokersProperties(t *testing.T) {
+// These tests cover how kstate takes its connection settings from Kafka's own configuration files,
+// and what it says when they don't work.
+
+// byteOrderMark begins files that were saved by some Windows editors.
+const byteOrderMark = "\ufeff"
+
+func TestZooKeeperAddressFromBrokerProperties(t *testing.T) {
 	t.Parallel()
-	tree := clitest.TreeFile(t, "52")
-	address := clitest.Serve(t, labtest.LoadTree(t, tree))
-	here, nowhere := "\ufeffzookeeper.connect = "+address+" \r\n", clitest.PEMFile(t, "zookeeper.connect=127.0.0.1:1\n")
-	clitest.KstateWith(t, here, "state", "--json", "--properties", "-").Check(t, clitest.ExitOK, address, "")
-	clitest.KstateWith(t, here, "topics", "create", "--topic", "x", "--replica-assignment", "1", "--dry-run", "--properties", "-").Check(t, clitest.ExitOK, address, "")
-	clitest.Kstate(t, "state", "--json", "--properties", nowhere, "--zookeeper", address).Check(t, clitest.ExitOK, address, "")
-	clitest.Kstate(t, "state", "--json", "--properties", nowhere, "--tree", tree).Check(t, clitest.ExitOK, `"mode": "tree"`, "")
-	if r := clitest.KstateWith(t, here, "migrate", "check", "--json", "--properties", "-", "--properties", nowhere); !strings.Contains(r.Out, `"outcome"`) {
-		t.Errorf("the first of two files: %+v", r)
-	}
-	clitest.KstateWith(t, "KAFKA_ZOOKEEPER_CONNECT="+address, "state", "--properties", "-").Check(t, clitest.ExitOK, "", "")
-	clitest.KstateWith(t, "broker.id=1", "state", "--properties", "-").Check(t, clitest.ExitUsage, "", "has no zookeeper.connect")
+	addr := serveTree(t, healthyTree)
+	properties := byteOrderMark + "zookeeper.connect = " + addr + " \r\n"
+	deadAddrFile := writeTempFile(t, "server.properties", "zookeeper.connect=127.0.0.1:1\n")
+
+	t.Run("reading command", func(t *testing.T) {
+		out := runKstateWithInput(t, properties, "state --json --properties -")
+		checkStdout(t, out, clitest.ExitOK, addr)
+	})
+	t.Run("writing command", func(t *testing.T) {
+		out := runKstateWithInput(t, properties, "topics create --topic x --replica-assignment 1 --dry-run --properties -")
+		checkStdout(t, out, clitest.ExitOK, addr)
+	})
+	t.Run("--zookeeper takes precedence", func(t *testing.T) {
+		out := runKstate(t, "state --json", "--properties", deadAddrFile, "--zookeeper", addr)
+		checkStdout(t, out, clitest.ExitOK, addr)
+	})
+	t.Run("--tree takes precedence", func(t *testing.T) {
+		out := runKstate(t, "state --json", "--properties", deadAddrFile, "--tree", clitest.TreeFile(t, healthyTree))
+		checkStdout(t, out, clitest.ExitOK, `"mode": "tree"`)
+	})
+	t.Run("first of two files", func(t *testing.T) {
+		out := runKstateWithInput(t, properties, "migrate check --json --properties - --properties", deadAddrFile)
+		checkContains(t, "stdout", out.Out, `"outcome"`)
+	})
+	t.Run("Docker-style variable", func(t *testing.T) {
+		out := runKstateWithInput(t, "KAFKA_ZOOKEEPER_CONNECT="+addr, "state --properties -")
+		checkExit(t, out, clitest.ExitOK)
+	})
+	t.Run("no address", func(t *testing.T) {
+		out := runKstateWithInput(t, "broker.id=1", "state --properties -")
+		checkStderr(t, out, clitest.ExitUsage, "has no zookeeper.connect")
+	})
 }
 
-func TestWhereZooKeepersTLSComesFrom(t *testing.T) {
+func TestZooKeeperTLSSettings(t *testing.T) {
 	t.Parallel()
 	ca := testcert.NewAuthority(t)
 	cert, key := ca.Issue(t, pkix.Name{CommonName: "localhost"}, "")
-	own, err := tls.X509KeyPair([]byte(cert), []byte(key))
+	addr := startMutualTLSZooKeeper(t, ca, cert, key)
+	keystore := clitest.PEMFile(t, key+cert)
+	truststore := clitest.PEMFile(t, ca.PEM)
+	writeProperties := func(keystore, truststore string) string {
+		return writeTempFile(t, "server.properties", "zookeeper.connect="+addr+"\n"+
+			"zookeeper.ssl.client.enable=true\n"+
+			"zookeeper.ssl.keystore.location="+keystore+"\n"+
+			"zookeeper.ssl.truststore.location="+truststore+"\n")
+	}
+	good := writeProperties(keystore, truststore)
+	missingStores := writeProperties(keystore+"-gone", truststore+"-gone")
+
+	t.Run("from the broker's properties", func(t *testing.T) {
+		checkStdout(t, runKstate(t, "check --properties", good), clitest.ExitOK, "healthy")
+	})
+	t.Run("missing stores", func(t *testing.T) {
+		out := runKstate(t, "check --properties", missingStores)
+		checkStderr(t, out, clitest.ExitError, "zookeeper.ssl.truststore.location in "+missingStores+": cannot read")
+	})
+	t.Run("TLS config file overrides the properties", func(t *testing.T) {
+		out := runKstate(t, "check", "--properties", missingStores, "--zk-tls-config-file", good)
+		checkStdout(t, out, clitest.ExitOK, "healthy")
+	})
+	t.Run("flag overrides the TLS config file", func(t *testing.T) {
+		missingTruststore := writeProperties(keystore, truststore+"-gone")
+		out := runKstate(t, "check", "--properties", missingStores,
+			"--zk-tls-config-file", missingTruststore, "--zookeeper-tls-ca", truststore)
+		checkStdout(t, out, clitest.ExitOK, "healthy")
+	})
+	t.Run("another server is reached without TLS", func(t *testing.T) {
+		out := runKstate(t, "check", "--properties", missingStores, "--zookeeper", serveTree(t, healthyTree))
+		checkStdout(t, out, clitest.ExitOK, "healthy")
+		checkContains(t, "stderr", out.Err, "connecting without TLS")
+	})
+	t.Run("TLS config file without ZooKeeper settings", func(t *testing.T) {
+		clientConfig := writeTempFile(t, "client.properties", "ssl.truststore.location="+truststore)
+		out := runKstate(t, "check", "--zookeeper", addr, "--zk-tls-config-file", clientConfig)
+		checkStderr(t, out, clitest.ExitError, "does not turn TLS on")
+	})
+	t.Run("no client certificate", func(t *testing.T) {
+		out := runKstate(t, "check --properties", writeProperties("", truststore))
+		checkStderr(t, out, clitest.ExitUnknown, "refuses TLS without a client certificate")
+	})
+	t.Run("untrusted client certificate", func(t *testing.T) {
+		eveCert, eveKey := testcert.NewAuthority(t).Issue(t, pkix.Name{CommonName: "eve"}, "")
+		eveKeystore := clitest.PEMFile(t, eveKey+eveCert)
+		out := runKstate(t, "check --properties", writeProperties(eveKeystore, truststore))
+		checkStderr(t, out, clitest.ExitUnknown, "refuses TLS with the certificate CN=eve in "+eveKeystore)
+	})
+}
+
+// startMutualTLSZooKeeper serves a healthy cluster to clients that have a certificate from ca.
+func startMutualTLSZooKeeper(t *testing.T, ca *testcert.Authority, cert, key string) (addr string) {
+	serverCert, err := tls.X509KeyPair([]byte(cert), []byte(key))
 	if err != nil {
 		t.Fatal(err)
 	}
-	address := strings.Replace(clitest.ProxyTo(t, func(client, _ net.Conn) net.Conn {
-		return tls.Server(client, &tls.Config{Certificates: []tls.Certificate{own}, ClientAuth: tls.RequireAndVerifyClientCert, ClientCAs: ca.Trust().RootCAs})
-	}), "127.0.0.1", "localhost", 1)
-	keys, trust := clitest.PEMFile(t, key+cert), clitest.PEMFile(t, ca.PEM)
-	settings := func(keys, trust string) string {
-		return clitest.PEMFile(t, fmt.Sprintf("zookeeper.connect=%s\nzookeeper.ssl.client.enable=true\nzookeeper.ssl.keystore.location=%s\nzookeeper.ssl.truststore.location=%s\n", address, keys, trust))
-	}
-	check := func(flags ...string) clitest.Output { return clitest.Kstate(t, append([]string{"check"}, flags...)...) }
-	good, stale := settings(keys, trust), settings(keys+"-gone", trust+"-gone")
-	check("--properties", good).Check(t, clitest.ExitOK, "healthy", "")
-	check("--properties", stale).Check(t, clitest.ExitError, "", "zookeeper.ssl.truststore.location in "+stale+": cannot read")
-	check("--properties", stale, "--zk-tls-config-file", good).Check(t, clitest.ExitOK, "healthy", "")
-	check("--properties", stale, "--zk-tls-config-file", settings(keys, trust+"-gone"), "--zookeeper-tls-ca", trust).Check(t, clitest.ExitOK, "healthy", "")
-	check("--properties", stale, "--zookeeper", clitest.Serve(t, labtest.LoadTree(t, clitest.TreeFile(t, "52")))).Check(t, clitest.ExitOK, "healthy", "connecting without TLS")
-	check("--zookeeper", address, "--zk-tls-config-file", clitest.PEMFile(t, "ssl.truststore.location="+trust)).Check(t, clitest.ExitError, "", "does not turn TLS on")
-	check("--properties", settings("", trust)).Check(t, clitest.ExitUnknown, "", "refuses TLS without a client certificate")
-	cert, key = testcert.NewAuthority(t).Issue(t, pkix.Name{CommonName: "eve"}, "")
-	keys = clitest.PEMFile(t, key+cert)
-	check("--properties", settings(keys, trust)).Check(t, clitest.ExitUnknown, "", "refuses TLS with the certificate CN=eve in "+keys)
+	addr = clitest.ProxyTo(t, func(client, _ net.Conn) net.Conn {
+		return tls.Server(client, &tls.Config{
+			Certificates: []tls.Certificate{serverCert},
+			ClientAuth:   tls.RequireAndVerifyClientCert,
+			ClientCAs:    ca.Trust().RootCAs,
+		})
+	})
+	return strings.Replace(addr, "127.0.0.1", "localhost", 1) // the name in the certificate
 }
 
-// The lab's ZooKeeper has no SASL.
-func TestAJAASFileThatNobodyAskedFor(t *testing.T) {
-	address := clitest.Serve(t, labtest.LoadTree(t, clitest.TreeFile(t, "52")))
-	check := func(flags ...string) clitest.Output {
-		return clitest.Kstate(t, append([]string{"check", "--zookeeper", address}, flags...)...)
-	}
-	broken := clitest.PEMFile(t, "Client {\n a.DigestLoginModule required password="+clitest.Password+"\n};")
-	t.Setenv("KAFKA_OPTS", clitest.JaasOption+broken)
-	for _, r := range []clitest.Output{check(), check("--jaas", broken)} {
-		clitest.KeepsTheSecret(t, "--jaas", r.Err)
-	}
-	check().Check(t, clitest.ExitOK, "healthy", broken+": line 2: the semicolon")
-	check("--jaas", broken).Check(t, clitest.ExitError, "", broken+": line 2: the semicolon")
-	check("--jaas", clitest.PEMFile(t, "Client { "+clitest.ByPassword(clitest.DigestModule, "ann", clitest.Password)+"; };")).Check(t, clitest.ExitOK, "healthy", "it has no SASL")
-	check("--jaas", clitest.PEMFile(t, "KafkaClient { a.B required; };")).Check(t, clitest.ExitOK, "healthy", "has no Client section")
-	if r := check("--jaas", "none"); r.Code != clitest.ExitOK || r.Err != "" {
-		t.Errorf("--jaas none: %+v", r)
-	}
-}
+// kstate picks up a JAAS file from KAFKA_OPTS without being asked, and this ZooKeeper has no SASL. Only
+// a malformed file that the user named explicitly is an error.
+func TestUnusableJAASFile(t *testing.T) {
+	check := "check --zookeeper " + serveTree(t, healthyTree)
+	malformed := writeTempFile(t, "jaas.conf", "Client {\n a.DigestLoginModule required password="+clitest.Password+"\n};")
+	t.Setenv("KAFKA_OPTS", clitest.JaasOption+malformed)
 
-func TestClientSettingsWithoutAProtocolAreNotTakenInSilence(t *testing.T) {
-	plan := []string{"elect", "run", "--strategy", "unclean", "--topic", "payments", "--dry-run", "--tree", clitest.TreeFile(t, "20"), "--bootstrap-server", "127.0.0.1:1", "--command-config", "-"}
-	clitest.KstateWith(t, "\ufeffsecurity.protocol=SSL\r\n", plan...).Check(t, clitest.ExitOK, "127.0.0.1:1, SSL", "")
-	clitest.KstateWith(t, "KAFKA_SECURITY_PROTOCOL=SSL\n", plan...).Check(t, clitest.ExitOK, "PLAINTEXT", "has no line security.protocol")
-}
-
-func TestAFailedConnectionSaysWhatToDo(t *testing.T) {
-	t.Parallel()
-	address := clitest.Serve(t, labtest.LoadTree(t, clitest.TreeFile(t, "20")))
-	kerberos := clitest.PEMFile(t, `Client { com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true keyTab="`+t.TempDir()+`/gone" principal="ann@A.TEST"; };`)
-	o := clitest.Kstate(t, "check", "--properties", clitest.PEMFile(t, "zookeeper.connect="+address), "--jaas", kerberos)
-	o.Check(t, clitest.ExitUnknown, "", "\n(most clusters can be read without authentication: --jaas none)")
-
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer listener.Close()
-	go func() {
-		for conn, err := listener.Accept(); err == nil; conn, err = listener.Accept() {
-			conn.Write([]byte{21, 3, 3, 0, 2, 2, 80}) // an alert of TLS
-			go func() { io.Copy(io.Discard, conn); conn.Close() }()
+	t.Run("malformed, from KAFKA_OPTS", func(t *testing.T) {
+		out := runKstate(t, check)
+		checkStdout(t, out, clitest.ExitOK, "healthy")
+		checkContains(t, "stderr", out.Err, malformed+": line 2: the semicolon")
+		clitest.KeepsTheSecret(t, "KAFKA_OPTS", out.Err)
+	})
+	t.Run("malformed, from --jaas", func(t *testing.T) {
+		out := runKstate(t, check, "--jaas", malformed)
+		checkStderr(t, out, clitest.ExitError, malformed+": line 2: the semicolon")
+		clitest.KeepsTheSecret(t, "--jaas", out.Err)
+	})
+	t.Run("server without SASL", func(t *testing.T) {
+		login := clitest.ByPassword(clitest.DigestModule, "ann", clitest.Password)
+		out := runKstate(t, check, "--jaas", writeTempFile(t, "jaas.conf", "Client { "+login+"; };"))
+		checkStdout(t, out, clitest.ExitOK, "healthy")
+		checkContains(t, "stderr", out.Err, "it has no SASL")
+	})
+	t.Run("no Client section", func(t *testing.T) {
+		out := runKstate(t, check, "--jaas", writeTempFile(t, "jaas.conf", "KafkaClient { a.B required; };"))
+		checkStdout(t, out, clitest.ExitOK, "healthy")
+		checkContains(t, "stderr", out.Err, "has no Client section")
+	})
+	t.Run("--jaas none", func(t *testing.T) {
+		out := runKstate(t, check+" --jaas none")
+		checkExit(t, out, clitest.ExitOK)
+		if out.Err != "" {
+			t.Errorf("got stderr %q, want none", out.Err)
 		}
-	}()
-	clitest.Kstate(t, "elect", "run", "--strategy", "unclean", "--topic", "payments", "--dry-run", "--timeout", "5000", "--zookeeper", address, "--bootstrap-server", listener.Addr().String()).
-		Check(t, clitest.ExitUnknown, "", "this listener uses TLS. Give a client's settings for it with --command-config")
+	})
+}
+
+func TestCommandConfigWithoutProtocolGetsWarning(t *testing.T) {
+	const line = "elect run --strategy unclean --topic payments --dry-run --bootstrap-server 127.0.0.1:1 --command-config - --tree"
+	treeFile := clitest.TreeFile(t, offlinePartitionTree)
+
+	out := runKstateWithInput(t, byteOrderMark+"security.protocol=SSL\r\n", line, treeFile)
+	checkStdout(t, out, clitest.ExitOK, "127.0.0.1:1, SSL")
+
+	out = runKstateWithInput(t, "KAFKA_SECURITY_PROTOCOL=SSL\n", line, treeFile)
+	checkStdout(t, out, clitest.ExitOK, "PLAINTEXT")
+	checkContains(t, "stderr", out.Err, "has no line security.protocol")
+}
+
+func TestFailedConnectionSuggestsFix(t *testing.T) {
+	t.Parallel()
+	addr := serveTree(t, offlinePartitionTree)
+
+	t.Run("missing Kerberos keytab", func(t *testing.T) {
+		properties := writeTempFile(t, "server.properties", "zookeeper.connect="+addr)
+		jaas := writeTempFile(t, "jaas.conf", `Client { com.sun.security.auth.module.Krb5LoginModule required `+
+			`useKeyTab=true keyTab="`+t.TempDir()+`/gone" principal="ann@A.TEST"; };`)
+
+		out := runKstate(t, "check", "--properties", properties, "--jaas", jaas)
+
+		checkStderr(t, out, clitest.ExitUnknown, "\n(most clusters can be read without authentication: --jaas none)")
+	})
+	t.Run("plaintext to a TLS listener", func(t *testing.T) {
+		tlsAlert := []byte{21, 3, 3, 0, 2, 2, 80}
+		brokerAddr := clitest.ListenWith(t, func(conn net.Conn) {
+			conn.Write(tlsAlert)
+			io.Copy(io.Discard, conn)
+		})
+
+		out := runKstate(t, "elect run --strategy unclean --topic payments --dry-run --timeout 5000",
+			"--zookeeper", addr, "--bootstrap-server", brokerAddr)
+
+		checkStderr(t, out, clitest.ExitUnknown, "this listener uses TLS. Give a client's settings for it with --command-config")
+	})
 }
