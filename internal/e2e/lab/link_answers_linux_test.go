@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 	"net/netip"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -17,183 +16,230 @@ import (
 	"kstate/internal/cluster/source"
 	"kstate/internal/debug/analysis"
 	"kstate/internal/kafka/security"
-	"kstate/internal/lab"
 	"kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/util/clock"
 	"kstate/model"
 	"kstate/zkwatch"
 )
 
-// way is the links from kstate to a lab, one of which has a fault.
-type way struct {
-	fault     linkFault
-	toBrokers bool // that one; otherwise the one to ZooKeeper
-	after     int  // packets
-}
-
-// open returns the address of ZooKeeper behind the links.
-func (w way) open(t *testing.T, d *labtest.Lab) string {
-	zooKeeper, brokers := newLink(t, w.fault, w.after), newLink(t, noFault, 0)
-	if w.toBrokers {
-		zooKeeper, brokers = brokers, zooKeeper
-	}
-	ports := map[int]int{}
-	for _, b := range d.Frame().View.Brokers() {
-		ports[int(b.Endpoints[0].Port)] = 0
-	}
-	zooKeeper.edit = func(packet []byte) { replacePorts(packet, ports) }
-	brokers.edit = zooKeeper.edit
-	for port := range ports {
-		ports[port] = brokers.forward(port)
-	}
-	if w.toBrokers && w.after == 0 {
-		brokers.count() // the fault is there before the first connection
-	}
-	server, chroot, _ := strings.Cut(d.Cluster().Addr(), "/")
-	return "127.0.0.1:" + strconv.Itoa(zooKeeper.forward(int(netip.MustParseAddrPort(server).Port()))) + strings.TrimSuffix("/"+chroot, "/")
-}
-
-// claims are what an answer says is wrong. complete is false if it admits that it may have missed something.
-type claims struct {
-	alarms   []string
-	complete bool
-	text     string
-}
-
-// askers each ask one question through the ZooKeeper address that they get.
-var askers = map[string]func(t *testing.T, zooKeeper string) claims{
-	"audit":     askByCommand("audit", "--json"),
-	"check":     askByCommand("check", "--json"),
-	"why":       askByCommand("why", "topic", "orders", "--json"),
-	"dashboard": askDashboard,
-}
-
-func askByCommand(args ...string) func(*testing.T, string) claims {
-	return func(t *testing.T, zooKeeper string) claims {
-		o := clitest.Kstate(t, slices.Concat(args, []string{"--ask-brokers", "--zookeeper", zooKeeper, "--zookeeper-timeout", "4s"})...)
-		c := claims{complete: o.Code != clitest.ExitUnknown, text: fmt.Sprintf("exit code %d\n%s%s", o.Code, o.Out, o.Err)}
-		if o.Code == clitest.ExitError || o.Code == clitest.ExitUsage {
-			t.Errorf("the way is taken for an error: %s", c.text)
-		}
-		for _, answer := range clitest.JSONValues[struct {
-			Problems, Causes []model.Finding
-			NotKnown         []any `json:"not_known"`
-			Complete         *bool
-			Findings         map[string]int // of check, by severity
-		}](t, o.Out) {
-			for _, f := range slices.Concat(answer.Problems, answer.Causes) {
-				if f.Severity != model.SeverityInfo {
-					c.alarms = append(c.alarms, f.Kind+" "+f.Partition)
-				}
-			}
-			for severity, n := range answer.Findings {
-				for i := range n {
-					c.alarms = append(c.alarms, fmt.Sprint(severity, " ", i+1))
-				}
-			}
-			c.complete = c.complete && len(answer.NotKnown) == 0 && (answer.Complete == nil || *answer.Complete)
-		}
-		return c
-	}
-}
-
-// askDashboard has every alarm that the dashboard shows within a while, and is complete if its last screen is.
-func askDashboard(t *testing.T, zooKeeper string) (c claims) {
-	ctx, cancel := context.WithTimeout(t.Context(), 12*time.Second)
-	defer cancel()
-	conn, err := source.Connect(ctx, zkwatch.Options{Servers: zooKeeper, Gate: zkwatch.ReadOnly(), SessionTimeout: 4 * time.Second})
-	if err != nil {
-		return claims{text: err.Error()}
-	}
-	defer conn.Close()
-	prober := &probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}, Clock: clock.New()} // as the command line makes it
-	poller := analysis.NewPoller(prober, time.Second, true)
-	app.Observe(ctx, app.ObserveOptions{Conn: conn, Poller: poller}, func(s app.Screen) error {
-		for {
-			select {
-			case <-ctx.Done():
-				return nil
-			case f, open := <-s.Frames:
-				if !open {
-					c.complete = false
-					return nil
-				}
-				a := f.Attention
-				c.complete = f.Connection.Connected && a != nil && a.Unknown == "" && a.Brokers != nil && a.Gaps == nil
-				for concern := range a.All {
-					if concern.Severity != model.SeverityInfo && !slices.Contains(c.alarms, concern.Kind) {
-						c.alarms = append(c.alarms, concern.Kind)
-						c.text += concern.Text + "\n"
-					}
-				}
-			}
-		}
-	})
-	return c
-}
-
-// A link before a lab delays, stalls, cuts or drops from a random packet on. Each answer is that of the good link, or
-// says less.
-func TestABadLinkOnlySaysLess(t *testing.T) {
+// A bad network between kstate and a cluster must not be mistaken for a problem in the cluster. This
+// test reaches a cluster through a proxy (link_linux_test.go) that fails from a random packet on, and
+// compares kstate's report with the one it gives over a good network. The report may have no additional
+// alarms, and may lack some only if it admits that it is incomplete.
+func TestBadNetworkCausesNoFalseAlarms(t *testing.T) {
 	if testing.Short() {
 		t.Skip("under the race detector, so many clients at once can make a broker of the lab miss a real timeout")
 	}
 	t.Parallel()
-	healthy, broken := labtest.Start(t, lab.Options{Brokers: 3}), labtest.Start(t, lab.Options{Brokers: 3})
-	healthy.Up()
-	broken.Up()
-	broken.Cut(3)
-	broken.Settled()
-
-	var running sync.WaitGroup
-	slots := make(chan struct{}, 40) // a round mostly waits
-	start := func(name string, round func(*testing.T)) {
-		slots <- struct{}{}
-		running.Go(func() {
-			defer func() { <-slots }()
-			t.Run(name, round)
-		})
+	healthy := startLab(t)
+	degraded := startLab(t)
+	degraded.killBroker(3)
+	degraded.Settled()
+	clusters := []struct {
+		name       string
+		lab        labCluster
+		wantAlarms bool
+	}{
+		{name: "healthy", lab: healthy},
+		{name: "degraded", lab: degraded, wantAlarms: true},
 	}
-	names := []string{"audit", "check", "why", "dashboard"}
-	labs := []*labtest.Lab{healthy, broken}
-	var good [2][4]claims
-	for i, d := range labs {
-		for j, name := range names {
-			start(fmt.Sprint(name, " of lab ", i), func(t *testing.T) {
-				good[i][j] = askers[name](t, way{fault: noFault}.open(t, d))
-				if c := good[i][j]; (c.alarms == nil) != (d == healthy) || (d == healthy && !c.complete) {
-					t.Errorf("through a good link: %+v", c)
+
+	// Get a baseline from each reporter for each cluster.
+	var running sync.WaitGroup
+	var baselines [2][len(healthReporters)]healthReport
+	for i, cluster := range clusters {
+		for j, reporter := range healthReporters {
+			startSubtest(t, &running, reporter.name+" of "+cluster.name+" cluster", func(t *testing.T) {
+				got := reporter.run(t, startProxies(t, cluster.lab, networkFault{kind: noFault}))
+				if hasAlarms := len(got.alarms) > 0; hasAlarms != cluster.wantAlarms {
+					t.Errorf("got the alarms %q, want alarms: %v\n%s", got.alarms, cluster.wantAlarms, got.output)
 				}
+				if !cluster.wantAlarms && !got.complete {
+					t.Errorf("the report is incomplete over a good network:\n%s", got.output)
+				}
+				baselines[i][j] = got
 			})
 		}
 	}
 	running.Wait()
 
-	faults := []linkFault{delays, stalls, cuts, drops}
+	// Every 32 seeds cover all combinations of reporter, fault and affected connection.
+	kinds := []linkFault{delays, stalls, cuts, drops}
+	slots := make(chan struct{}, 40) // a round mostly waits, so many can run at once
 	for seed := range rounds.Of(32, 320) {
 		random := rand.New(rand.NewPCG(78, uint64(seed)))
-		w := way{fault: faults[seed/4%4], toBrokers: seed/16%2 == 1, after: random.IntN(2) * random.IntN(70)}
-		i, j := random.IntN(len(labs)), seed%len(names)
-		start(fmt.Sprintf("%d %s of lab %d %+v", seed, names[j], i, w), func(t *testing.T) {
-			got, want := askers[names[j]](t, w.open(t, labs[i])), good[i][j]
-			if more := without(got.alarms, want.alarms); more != nil {
-				t.Errorf("the cluster is blamed for %q:\n%s", more, got.text)
-			}
-			if missed := without(want.alarms, got.alarms); missed != nil && got.complete {
-				t.Errorf("%q is missed in silence:\n%s", missed, got.text)
-			}
+		fault := networkFault{
+			kind:         kinds[seed/4%4],
+			toBrokers:    seed/16%2 == 1,
+			afterPackets: random.IntN(2) * random.IntN(70), // 0 in half of the rounds
+		}
+		i := random.IntN(len(clusters))
+		j := seed % len(healthReporters)
+		name := fmt.Sprintf("%d %s of %s cluster %+v", seed, healthReporters[j].name, clusters[i].name, fault)
+
+		slots <- struct{}{}
+		running.Go(func() {
+			defer func() { <-slots }()
+			t.Run(name, func(t *testing.T) {
+				got := healthReporters[j].run(t, startProxies(t, clusters[i].lab, fault))
+				compareWithBaseline(t, got, baselines[i][j])
+			})
 		})
 	}
 	running.Wait()
 }
 
-func without(all, some []string) (rest []string) {
-	for _, s := range all {
-		if !slices.Contains(some, s) {
-			rest = append(rest, s)
+func compareWithBaseline(t *testing.T, got, baseline healthReport) {
+	t.Helper()
+	for _, alarm := range got.alarms {
+		if !slices.Contains(baseline.alarms, alarm) {
+			t.Errorf("false alarm %q:\n%s", alarm, got.output)
 		}
 	}
-	return rest
+	for _, alarm := range baseline.alarms {
+		if got.complete && !slices.Contains(got.alarms, alarm) {
+			t.Errorf("the report claims to be complete, but lacks the alarm %q:\n%s", alarm, got.output)
+		}
+	}
+}
+
+// A networkFault affects kstate's connections to either ZooKeeper or the brokers.
+type networkFault struct {
+	kind         linkFault
+	toBrokers    bool
+	afterPackets int
+}
+
+// startProxies puts one proxy in front of ZooKeeper and one in front of the brokers, and returns the
+// ZooKeeper connect string that leads through them.
+func startProxies(t *testing.T, cluster labCluster, fault networkFault) string {
+	var zooKeeperLink, brokerLink *link
+	if fault.toBrokers {
+		zooKeeperLink = newLink(t, noFault, 0)
+		brokerLink = newLink(t, fault.kind, fault.afterPackets)
+	} else {
+		zooKeeperLink = newLink(t, fault.kind, fault.afterPackets)
+		brokerLink = newLink(t, noFault, 0)
+	}
+
+	// Registrations and metadata must advertise the proxy's ports in place of the brokers' own.
+	proxyPorts := map[int]int{}
+	advertiseProxy := func(packet []byte) { replacePorts(packet, proxyPorts) }
+	zooKeeperLink.editResponse = advertiseProxy
+	brokerLink.editResponse = advertiseProxy
+	for _, broker := range cluster.Frame().View.Brokers() {
+		port := int(broker.Endpoints[0].Port)
+		proxyPorts[port] = brokerLink.forward(port)
+	}
+	if fault.toBrokers && fault.afterPackets == 0 {
+		brokerLink.countPacket() // starts the fault before the first connection
+	}
+
+	hostPort, chroot, _ := strings.Cut(cluster.addr(), "/")
+	zooKeeperPort := int(netip.MustParseAddrPort(hostPort).Port())
+	addr := fmt.Sprint("127.0.0.1:", zooKeeperLink.forward(zooKeeperPort))
+	if chroot != "" {
+		addr += "/" + chroot
+	}
+	return addr
+}
+
+// A healthReport is what kstate says about a cluster.
+type healthReport struct {
+	alarms   []string // the errors and warnings
+	complete bool     // false if kstate admits that it may have missed something
+	output   string   // for failure messages
+}
+
+// healthReporters are the ways to ask kstate about the cluster at a ZooKeeper address.
+var healthReporters = [...]struct {
+	name string
+	run  func(t *testing.T, addr string) healthReport
+}{
+	{"audit", func(t *testing.T, addr string) healthReport { return reportFromCommand(t, addr, "audit") }},
+	{"check", func(t *testing.T, addr string) healthReport { return reportFromCommand(t, addr, "check") }},
+	{"why", func(t *testing.T, addr string) healthReport { return reportFromCommand(t, addr, "why topic orders") }},
+	{"dashboard", reportFromDashboard},
+}
+
+// healthJSON has the relevant JSON fields of audit, check and why.
+type healthJSON struct {
+	Problems        []model.Finding
+	Causes          []model.Finding
+	CountBySeverity map[string]int `json:"findings"` // check gives only these counts
+	NotKnown        []any          `json:"not_known"`
+	Complete        *bool
+}
+
+func reportFromCommand(t *testing.T, addr, line string) healthReport {
+	out := runKstate(t, line+" --json --ask-brokers --zookeeper-timeout 4s --zookeeper", addr)
+	report := healthReport{
+		complete: out.Code != clitest.ExitUnknown,
+		output:   fmt.Sprintf("exit code %d\n%s%s", out.Code, out.Out, out.Err),
+	}
+	if out.Code == clitest.ExitError || out.Code == clitest.ExitUsage {
+		t.Errorf("%s treats the network fault as an error: %s", line, report.output)
+	}
+
+	for _, answer := range clitest.JSONValues[healthJSON](t, out.Out) {
+		for _, finding := range slices.Concat(answer.Problems, answer.Causes) {
+			if finding.Severity != model.SeverityInfo {
+				report.alarms = append(report.alarms, finding.Kind+" "+finding.Partition)
+			}
+		}
+		for severity, count := range answer.CountBySeverity {
+			for i := range count {
+				report.alarms = append(report.alarms, fmt.Sprint(severity, " ", i+1))
+			}
+		}
+		if len(answer.NotKnown) > 0 || (answer.Complete != nil && !*answer.Complete) {
+			report.complete = false
+		}
+	}
+	return report
+}
+
+// reportFromDashboard collects every alarm that the dashboard shows within 12 seconds.
+func reportFromDashboard(t *testing.T, addr string) healthReport {
+	ctx, cancel := context.WithTimeout(t.Context(), 12*time.Second)
+	defer cancel()
+	conn, err := source.Connect(ctx, zkwatch.Options{Servers: addr, Gate: zkwatch.ReadOnly(), SessionTimeout: 4 * time.Second})
+	if err != nil {
+		return healthReport{output: err.Error()}
+	}
+	defer conn.Close()
+
+	// The prober is configured as the command line would.
+	prober := &probe.Prober{Channel: security.Channel{Protocol: security.Plaintext}, Clock: clock.New()}
+	options := app.ObserveOptions{Conn: conn, Poller: analysis.NewPoller(prober, time.Second, true)}
+	var report healthReport
+	app.Observe(ctx, options, func(screen app.Screen) error {
+		for {
+			select {
+			case <-ctx.Done():
+				return nil
+			case frame, open := <-screen.Frames:
+				if !open {
+					report.complete = false
+					return nil
+				}
+				report.addFrame(&frame)
+			}
+		}
+	})
+	return report
+}
+
+// addFrame adds the alarms on one screen of the dashboard. The last screen decides about completeness.
+func (r *healthReport) addFrame(frame *model.Frame) {
+	attention := frame.Attention
+	r.complete = frame.Connection.Connected && attention != nil &&
+		attention.Unknown == "" && attention.Brokers != nil && attention.Gaps == nil
+	for concern := range attention.All {
+		if concern.Severity != model.SeverityInfo && !slices.Contains(r.alarms, concern.Kind) {
+			r.alarms = append(r.alarms, concern.Kind)
+			r.output += concern.Text + "\n"
+		}
+	}
 }

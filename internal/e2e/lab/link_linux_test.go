@@ -12,103 +12,131 @@ import (
 	"time"
 )
 
-// linkFault is what a link does from some moment on.
+// A link is a TCP proxy for ZooKeeper or Kafka that simulates a failing network. It forwards any number
+// of local ports. After a given number of packets (length-prefixed messages), its fault begins on all
+// of them:
+//
+//	link := newLink(t, stalls, 10)
+//	proxyPort := link.forward(zooKeeperPort)
+type link struct {
+	t            *testing.T
+	fault        linkFault
+	editResponse func(packet []byte) // changes the servers' packets in place; may be nil
+	testEnded    chan struct{}
+
+	mu          sync.Mutex
+	packetsLeft int // before the fault begins; negative once it has
+	listeners   []*net.TCPListener
+	conns       []net.Conn
+}
+
 type linkFault string
 
 const (
 	noFault linkFault = "none"
 	delays  linkFault = "delay" // each packet is late
-	stalls  linkFault = "stall" // connections are made and stay open, but nothing passes
+	stalls  linkFault = "stall" // connections are accepted and stay open, but nothing passes
 	cuts    linkFault = "cut"   // connections are closed, and new ones are refused
-	drops   linkFault = "drop"  // nothing passes, and attempts to connect get no answer, as behind a firewall
+	drops   linkFault = "drop"  // nothing passes, and connection attempts get no reply, as behind a firewall
 )
 
-// link is a proxy before some ports. Its fault begins after a number of packets, on all of them.
-type link struct {
-	t     *testing.T
-	fault linkFault
-	edit  func(packet []byte) // changes what a server sends; may be nil
-	ended chan struct{}
-
-	mu        sync.Mutex
-	left      int // packets before the fault
-	listeners []*net.TCPListener
-	conns     []net.Conn
-}
-
-func newLink(t *testing.T, fault linkFault, after int) *link {
-	l := &link{t: t, fault: fault, left: after, ended: make(chan struct{})}
+func newLink(t *testing.T, fault linkFault, afterPackets int) *link {
+	l := &link{t: t, fault: fault, packetsLeft: afterPackets, testEnded: make(chan struct{})}
 	t.Cleanup(func() {
-		close(l.ended)
+		close(l.testEnded)
 		l.closeAll()
 	})
 	return l
 }
 
-// forward returns a port that leads to another.
-func (l *link) forward(port int) int {
+// forward starts to proxy a local port, and returns the proxy's port.
+func (l *link) forward(serverPort int) int {
 	listener, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
 		l.t.Fatal(err)
 	}
 	l.listeners = append(l.listeners, listener)
-	go func() {
-		for peer, err := listener.Accept(); err == nil; peer, err = listener.Accept() {
-			server, err := net.Dial("tcp", "127.0.0.1:"+strconv.Itoa(port))
-			if err != nil {
-				peer.Close()
-				continue
-			}
-			l.mu.Lock()
-			l.conns = append(l.conns, peer, server)
-			l.mu.Unlock()
-			go l.relay(peer, server, nil)
-			go l.relay(server, peer, l.edit)
-		}
-	}()
+	go l.acceptConnections(listener, serverPort)
 	return listener.Addr().(*net.TCPAddr).Port
 }
 
-// relay passes packets on. Those of both Kafka and ZooKeeper begin with their length.
+func (l *link) acceptConnections(listener net.Listener, serverPort int) {
+	for {
+		client, err := listener.Accept()
+		if err != nil {
+			return
+		}
+		server, err := net.Dial("tcp", "127.0.0.1:"+strconv.Itoa(serverPort))
+		if err != nil {
+			client.Close()
+			continue
+		}
+
+		l.mu.Lock()
+		l.conns = append(l.conns, client, server)
+		l.mu.Unlock()
+		go l.relay(client, server, nil)
+		go l.relay(server, client, l.editResponse)
+	}
+}
+
+// relay copies packets in one direction, subject to the link's fault.
 func (l *link) relay(from, to net.Conn, edit func([]byte)) {
 	defer to.Close()
 	for {
-		head := make([]byte, 4)
-		if _, err := io.ReadFull(from, head); err != nil || binary.BigEndian.Uint32(head) > 1<<24 { // that is a four-letter word
-			return
-		}
-		packet := append(head, make([]byte, binary.BigEndian.Uint32(head))...)
-		if _, err := io.ReadFull(from, packet[4:]); err != nil {
+		packet, ok := readPacket(from)
+		if !ok {
 			return
 		}
 		if edit != nil {
 			edit(packet)
 		}
-		switch l.count() {
+
+		switch l.countPacket() {
 		case delays:
 			time.Sleep(40 * time.Millisecond)
 		case stalls, drops, cuts:
-			<-l.ended
+			<-l.testEnded
 			return
 		}
 		to.Write(packet)
 	}
 }
 
-// count takes a packet, and returns the fault that it meets.
-func (l *link) count() linkFault {
+// readPacket reads one message, including its four-byte length prefix.
+func readPacket(conn net.Conn) (packet []byte, ok bool) {
+	prefix := make([]byte, 4)
+	if _, err := io.ReadFull(conn, prefix); err != nil {
+		return nil, false
+	}
+	length := binary.BigEndian.Uint32(prefix)
+	if length > 1<<24 {
+		return nil, false // not a length, but one of ZooKeeper's four-letter commands
+	}
+
+	packet = append(prefix, make([]byte, length)...)
+	_, err := io.ReadFull(conn, packet[4:])
+	return packet, err == nil
+}
+
+// countPacket counts a packet, starts the fault if it is due, and returns the fault that applies.
+func (l *link) countPacket() linkFault {
 	l.mu.Lock()
-	l.left--
-	left := l.left
+	left := l.packetsLeft
+	l.packetsLeft--
 	l.mu.Unlock()
-	switch {
-	case left >= 0:
+
+	if left > 0 {
 		return noFault
-	case left == -1 && l.fault == cuts:
-		l.closeAll()
-		l.reservePorts()
-	case left == -1 && l.fault == drops:
-		l.dropNewConnections()
+	}
+	if left == 0 {
+		switch l.fault {
+		case cuts:
+			l.closeAll()
+			l.reservePorts()
+		case drops:
+			l.dropNewConnections()
+		}
 	}
 	return l.fault
 }
@@ -124,30 +152,35 @@ func (l *link) closeAll() {
 	}
 }
 
-// reservePorts binds the closed ports without listening. Otherwise another link could get one, and answer there.
+// reservePorts binds the closed ports without listening on them. Otherwise, another link could be given
+// one, and would accept the connections that must be refused.
 func (l *link) reservePorts() {
 	for _, listener := range l.listeners {
 		fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
 		if err != nil {
 			continue
 		}
+		port := listener.Addr().(*net.TCPAddr).Port
 		syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, 1) // its connections may still be closing
-		syscall.Bind(fd, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}, Port: listener.Addr().(*net.TCPAddr).Port})
+		syscall.Bind(fd, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}, Port: port})
 		go func() {
-			<-l.ended
+			<-l.testEnded
 			syscall.Close(fd)
 		}()
 	}
 }
 
-// dropNewConnections fills the backlog of each port, after which Linux ignores attempts to connect.
+// dropNewConnections makes Linux ignore connection attempts, which it does when a port's backlog is full.
 func (l *link) dropNewConnections() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, listener := range l.listeners {
-		listener.SetDeadline(time.Now()) // it accepts no more
+		// Stop accepting, and shrink the backlog to its minimum.
+		listener.SetDeadline(time.Now())
 		raw, _ := listener.SyscallConn()
 		raw.Control(func(fd uintptr) { syscall.Listen(int(fd), 0) })
+
+		// Fill the backlog.
 		for range 2 {
 			if conn, err := net.DialTimeout("tcp", listener.Addr().String(), 50*time.Millisecond); err == nil {
 				l.conns = append(l.conns, conn)
@@ -156,16 +189,22 @@ func (l *link) dropNewConnections() {
 	}
 }
 
-// replacePorts changes the ports in a packet, as text and as Kafka's numbers behind a host. The kernel gives all ports
-// five digits.
+// replacePorts replaces each key of ports with its value. The packet's length doesn't change, because
+// the ports that the kernel assigns all have five digits.
 func replacePorts(packet []byte, ports map[int]int) {
-	forms := func(port int) [][]byte {
-		text := strconv.Itoa(port)
-		return [][]byte{[]byte("127.0.0.1:" + text), []byte(`"port":` + text), binary.BigEndian.AppendUint32([]byte("127.0.0.1"), uint32(port))}
-	}
-	for from, to := range ports {
-		for i, old := range forms(from) {
-			copy(packet, bytes.ReplaceAll(packet, old, forms(to)[i]))
+	for oldPort, newPort := range ports {
+		replacements := portEncodings(newPort)
+		for i, old := range portEncodings(oldPort) {
+			copy(packet, bytes.ReplaceAll(packet, old, replacements[i]))
 		}
+	}
+}
+
+// portEncodings returns the forms in which a local port can appear in a packet.
+func portEncodings(port int) [][]byte {
+	return [][]byte{
+		[]byte("127.0.0.1:" + strconv.Itoa(port)),                        // an endpoint in a broker's registration
+		[]byte(`"port":` + strconv.Itoa(port)),                           // the registration's legacy field
+		binary.BigEndian.AppendUint32([]byte("127.0.0.1"), uint32(port)), // Kafka's wire protocol
 	}
 }
