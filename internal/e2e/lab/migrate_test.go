@@ -1,7 +1,6 @@
 package lab_test
 
 import (
-	"encoding/json"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -13,25 +12,82 @@ import (
 	"kstate/internal/zk/server"
 )
 
+// These tests cover the commands for a migration to KRaft. They use the tree files (saved copies of a
+// cluster's znodes) in clitest.MigrationTrees.
+
+func migrationTreeFile(name string) string { return clitest.MigrationTrees + name + ".json" }
+
+// serveMigrationTree loads a tree file into a new ZooKeeper, and returns the address with its chroot.
+func serveMigrationTree(t *testing.T, file string, acl ...server.ACL) string {
+	tree := labtest.LoadTree(t, file)
+	_, addr := labtest.ServeTree(t, tree, acl...)
+	return addr + tree.Chroot
+}
+
+type migrateCase struct {
+	name       string
+	tree       string
+	flags      string
+	wantCode   int
+	wantStdout string // a part of it
+}
+
+func runMigrateCases(t *testing.T, command string, tests []migrateCase) {
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			out := runKstate(t, command+" "+tt.flags, "--tree", migrationTreeFile(tt.tree))
+			checkStdout(t, out, tt.wantCode, tt.wantStdout)
+		})
+	}
+}
+
 func TestMigrateCheck(t *testing.T) {
-	for _, c := range []struct {
-		tree string
-		args []string
-		code int
-		out  string
-	}{
-		{"healthy-one-broker", nil, clitest.ExitOK, "The migration goes through.\n\nFree ids for the KRaft controllers: 3000,3001,3002\n"},
-		{"healthy-one-broker", []string{"--override", "inter.broker.protocol.version=2.3"}, clitest.ExitFound, "but 3.4 is needed"},
-		{"deletion-pending", nil, clitest.ExitOK, "warning  Topic clicks is being deleted\n"},
-		{"two-broker-gone-and-quota", nil, clitest.ExitFound, `The migration would never begin: the new controllers would wait, and the old one would stay in charge.
+	runMigrateCases(t, "migrate check", []migrateCase{
+		{
+			name:       "healthy",
+			tree:       "healthy-one-broker",
+			wantCode:   clitest.ExitOK,
+			wantStdout: "The migration goes through.\n\nFree ids for the KRaft controllers: 3000,3001,3002\n",
+		},
+		{
+			name:       "healthy as JSON",
+			tree:       "healthy-one-broker",
+			flags:      "--json",
+			wantCode:   clitest.ExitOK,
+			wantStdout: `"findings": [],`,
+		},
+		{
+			name:       "old protocol version",
+			tree:       "healthy-one-broker",
+			flags:      "--override inter.broker.protocol.version=2.3",
+			wantCode:   clitest.ExitFound,
+			wantStdout: "but 3.4 is needed",
+		},
+		{
+			name:       "warning only",
+			tree:       "deletion-pending",
+			wantCode:   clitest.ExitOK,
+			wantStdout: "warning  Topic clicks is being deleted\n",
+		},
+		{
+			name:     "two errors",
+			tree:     "two-broker-gone-and-quota",
+			wantCode: clitest.ExitFound,
+			wantStdout: `The migration would never begin: the new controllers would wait, and the old one would stay in charge.
 
 error    Broker 4 is down but hosts replicas
          The new controllers will wait for every broker that has a replica.
          Fix: Start it. If it is gone for good, move its replicas to other brokers.
 
 error    A quota in /config/users/alice is not a number: producer_byte_rate
-`},
-		{"two-broker-gone-and-quota", []string{"--json"}, clitest.ExitFound, `{
+`,
+		},
+		{
+			name:     "two errors as JSON",
+			tree:     "two-broker-gone-and-quota",
+			flags:    "--json",
+			wantCode: clitest.ExitFound,
+			wantStdout: `{
  "outcome": "waits",
  "findings": [
   {
@@ -39,66 +95,74 @@ error    A quota in /config/users/alice is not a number: producer_byte_rate
    "subject": "4",
    "severity": "error",
    "text": "Broker 4 is down but hosts replicas",
-`},
-		{"healthy-one-broker", []string{"--json"}, clitest.ExitOK, `"findings": [],`},
-		{"report-77-no-auth-on-some-paths", nil, clitest.ExitUnknown, "Permission denied on /config/users\n"},
-		{"secured-hidden-and-broker-gone", nil, clitest.ExitFound, "Broker 4 is down"},
-	} {
-		args := append([]string{"migrate", "check", "--tree", clitest.MigrationTrees + c.tree + ".json"}, c.args...)
-		clitest.Kstate(t, args...).Check(t, c.code, c.out, "")
-	}
+`,
+		},
+		{
+			name:       "unreadable znodes",
+			tree:       "report-77-no-auth-on-some-paths",
+			wantCode:   clitest.ExitUnknown,
+			wantStdout: "Permission denied on /config/users\n",
+		},
+		{
+			name:       "error despite unreadable znodes",
+			tree:       "secured-hidden-and-broker-gone",
+			wantCode:   clitest.ExitFound,
+			wantStdout: "Broker 4 is down",
+		},
+	})
 }
 
-// A live cluster also shows to whom its znodes belong.
-func TestMigrateCheckOfASecuredCluster(t *testing.T) {
-	f := labtest.LoadTree(t, clitest.MigrationTrees+"healthy-one-broker.json")
-	_, addr := labtest.ServeTree(t, f, server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"})
-	clitest.Kstate(t, "migrate", "check", "--zookeeper", addr+f.Chroot).Check(t, clitest.ExitOK, "note     Znodes belong to digest:kafka\n", "")
+func TestMigrateCheckNamesOwnerOfSecuredZnodes(t *testing.T) {
+	addr := serveMigrationTree(t, migrationTreeFile("healthy-one-broker"), worldReadable)
+
+	out := runKstate(t, "migrate check --zookeeper", addr)
+
+	checkStdout(t, out, clitest.ExitOK, "note     Znodes belong to digest:kafka\n")
 }
 
-// A live cluster gives the same answers as its saved tree.
-func TestMigrateCheckOfALiveCluster(t *testing.T) {
+func TestMigrateCheckOfLiveClusterMatchesTreeFile(t *testing.T) {
 	t.Parallel()
 	files, err := filepath.Glob(clitest.MigrationTrees + "*.json")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for i, file := range files {
-		if i%4 != 0 || filepath.Base(file) == "deletion-disabled.json" {
-			continue // ZooKeeper does not show delete.topic.enable; and each takes a server of its own
+		if i%4 != 0 {
+			continue // each file needs a server, so take a sample
 		}
+		if filepath.Base(file) == "deletion-disabled.json" {
+			continue // ZooKeeper doesn't show delete.topic.enable
+		}
+
 		t.Run(filepath.Base(file), func(t *testing.T) {
-			f := labtest.LoadTree(t, file)
-			_, addr := labtest.ServeTree(t, f)
-			live := clitest.Kstate(t, "migrate", "check", "--json", "--zookeeper", addr+f.Chroot)
-			saved := clitest.Kstate(t, "migrate", "check", "--json", "--tree", file)
-			if a, b := predicted(t, live), predicted(t, saved); live.Code != saved.Code || !reflect.DeepEqual(a, b) {
-				t.Errorf("live: exit code %d, %v\nsaved: exit code %d, %v", live.Code, a, saved.Code, b)
+			live := runKstate(t, "migrate check --json --zookeeper", serveMigrationTree(t, file))
+			saved := runKstate(t, "migrate check --json --tree", file)
+
+			checkExit(t, live, saved.Code)
+			if got, want := comparableReport(t, live), comparableReport(t, saved); !reflect.DeepEqual(got, want) {
+				t.Errorf("got this for the live cluster:\n%+v\nwant the same as for its file:\n%+v", got, want)
 			}
 		})
 	}
 }
 
-// predicted is the report in the output, without what only one of the sources can know.
-func predicted(t *testing.T, o clitest.Output) migrate.Report {
+// comparableReport decodes a report, and removes the parts that depend on whether the cluster is live.
+func comparableReport(t *testing.T, out clitest.Output) migrate.Report {
 	t.Helper()
-	var r migrate.Report
-	if err := json.Unmarshal([]byte(o.Out), &r); err != nil {
-		t.Fatalf("%v in %s %s", err, o.Out, o.Err)
-	}
-	r.NotChecked = nil
-	r.Findings = slices.DeleteFunc(r.Findings, func(f migrate.Finding) bool { return f.Kind == "secured-znodes" })
-	return r
+	var report migrate.Report
+	mustDecodeJSON(t, out, &report)
+	report.NotChecked = nil
+	report.Findings = slices.DeleteFunc(report.Findings, func(f migrate.Finding) bool { return f.Kind == "secured-znodes" })
+	return report
 }
 
 func TestMigrateStatus(t *testing.T) {
-	for _, c := range []struct {
-		tree string
-		args []string
-		code int
-		out  string
-	}{
-		{"healthy-one-broker", nil, clitest.ExitOK, `No migration is under way
+	runMigrateCases(t, "migrate status", []migrateCase{
+		{
+			name:     "no migration",
+			tree:     "healthy-one-broker",
+			wantCode: clitest.ExitOK,
+			wantStdout: `No migration is under way
 
 Mode not known (pass --bootstrap-server): broker 1
 
@@ -106,51 +170,71 @@ Finalize: no, no migration is under way
 Go back:  there is nothing to go back from
 
 Next: see whether a migration would go through: kstate migrate check
-`},
-		{"stale-migration", nil, clitest.ExitFound, "Danger: /migration was left behind by an earlier migration."},
-		{"stale-migration", []string{"--json"}, clitest.ExitFound, ` "phases": [
+`,
+		},
+		{
+			name:       "leftover znode",
+			tree:       "stale-migration",
+			wantCode:   clitest.ExitFound,
+			wantStdout: "Danger: /migration was left behind by an earlier migration.",
+		},
+		{
+			name:     "leftover znode as JSON",
+			tree:     "stale-migration",
+			flags:    "--json",
+			wantCode: clitest.ExitFound,
+			wantStdout: ` "phases": [
   "rolled-back",
   "waiting"
- ],`},
-		{"fine-migration-begun-never-copied", nil, clitest.ExitOK, "The new controllers wait until all brokers are ready, if they are still running\n"},
-		{"healthy-one-broker", []string{"--until", "dual-write"}, clitest.ExitUsage, ""},
-	} {
-		args := append([]string{"migrate", "status", "--tree", clitest.MigrationTrees + c.tree + ".json"}, c.args...)
-		clitest.Kstate(t, args...).Check(t, c.code, c.out, "")
-	}
+ ],`,
+		},
+		{
+			name:       "waiting for brokers",
+			tree:       "fine-migration-begun-never-copied",
+			wantCode:   clitest.ExitOK,
+			wantStdout: "The new controllers wait until all brokers are ready, if they are still running\n",
+		},
+		{
+			name:     "--until with a tree file",
+			tree:     "healthy-one-broker",
+			flags:    "--until dual-write",
+			wantCode: clitest.ExitUsage,
+		},
+	})
 }
 
-// The way back is one transaction, and only what was confirmed is written.
 func TestMigrateBack(t *testing.T) {
 	t.Parallel()
-	f := labtest.LoadTree(t, clitest.MigrationTrees+"two-after-rollback.json")
-	store, addr := labtest.ServeTree(t, f)
-	back := func(args ...string) clitest.Output {
-		args = append([]string{"migrate", "back", "--zookeeper", addr + f.Chroot, "--audit-log", filepath.Join(t.TempDir(), "audit.log"), "--timeout", "0"}, args...)
-		return clitest.Kstate(t, args...)
+	tree := labtest.LoadTree(t, migrationTreeFile("two-after-rollback"))
+	store, addr := labtest.ServeTree(t, tree)
+	op := newOperator(t, addr+tree.Chroot)
+
+	// Neither a dry run nor a refused command writes anything.
+	out := op.run("migrate back --timeout 0 --dry-run")
+	checkStdout(t, out, clitest.ExitOK, "set /controller_epoch, which must have version 0\n    old 12\n    new 13\n")
+	out = op.run("migrate back --timeout 0 --clean --yes")
+	checkStderr(t, out, clitest.ExitError, "/controller belongs to KRaft controller 3000; omit --clean")
+	checkZnodeExists(t, store, tree.Chroot+"/migration")
+
+	// The rollback removes the KRaft controller's znodes, and increments the controller epoch.
+	out = op.run("migrate back --timeout 0 --yes")
+	checkStdout(t, out, clitest.ExitOK, "written\n")
+	checkNoZnode(t, store, tree.Chroot+"/controller")
+	checkNoZnode(t, store, tree.Chroot+"/migration")
+	if epoch, _, _ := store.Get(tree.Chroot + "/controller_epoch"); string(epoch) != "13" {
+		t.Errorf("got controller epoch %s, want 13", epoch)
 	}
-	back("--dry-run").Check(t, clitest.ExitOK, "set /controller_epoch, which must have version 0\n    old 12\n    new 13\n", "")
-	back("--clean", "--yes").Check(t, clitest.ExitError, "", "/controller belongs to KRaft controller 3000; omit --clean")
-	there := func(path string) bool { _, code := store.Exists(f.Chroot + path); return code == server.OK }
-	if !there("/migration") {
-		t.Fatal("it was written without consent")
-	}
-	back("--yes").Check(t, clitest.ExitOK, "written\n", "")
-	for _, path := range []string{"/controller", "/migration"} {
-		if there(path) {
-			t.Errorf("%s is still there", path)
-		}
-	}
-	if data, _, _ := store.Get(f.Chroot + "/controller_epoch"); string(data) != "13" {
-		t.Errorf("epoch %s, want 13", data)
-	}
-	back("--yes").Check(t, clitest.ExitOK, "there is nothing to roll back", "")
+
+	out = op.run("migrate back --timeout 0 --yes")
+	checkStdout(t, out, clitest.ExitOK, "there is nothing to roll back")
 }
 
-// Without this, the operator learns of it when the controllers are stopped already.
-func TestADryRunOfTheWayBackNeedsTheZooKeeperLogin(t *testing.T) {
+// Otherwise, the operator would find out only after stopping the KRaft controllers.
+func TestMigrateBackDryRunReportsMissingLogin(t *testing.T) {
 	t.Parallel()
-	f := labtest.LoadTree(t, clitest.MigrationTrees+"two-after-rollback.json")
-	_, addr := labtest.ServeTree(t, f, server.ACL{Perms: server.PermRead, Scheme: "world", ID: "anyone"})
-	clitest.Kstate(t, "migrate", "back", "--dry-run", "--zookeeper", addr+f.Chroot).Check(t, clitest.ExitError, "", "kstate is not authenticated")
+	addr := serveMigrationTree(t, migrationTreeFile("two-after-rollback"), worldReadable)
+
+	out := runKstate(t, "migrate back --dry-run --zookeeper", addr)
+
+	checkStderr(t, out, clitest.ExitError, "kstate is not authenticated")
 }

@@ -1,10 +1,8 @@
 package lab_test
 
 import (
-	"bytes"
 	"context"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -12,87 +10,105 @@ import (
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/util/term"
 	"kstate/internal/zk/server"
-	"kstate/model"
 )
 
-// observeHeadless runs kstate observe --headless for some time.
-func observeHeadless(t *testing.T, span time.Duration, args ...string) clitest.Output {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), span)
+// observeFor runs "kstate observe --headless", and interrupts it if it is still running after timeout.
+func observeFor(timeout time.Duration, flags ...string) clitest.Output {
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	var out, errs bytes.Buffer
-	code := clitest.Execute(ctx, append([]string{"observe", "--headless"}, args...), strings.NewReader(""), &out, &errs)
-	return clitest.Output{Code: code, Out: out.String(), Err: errs.String()}
+	return runKstateContext(ctx, "observe --headless", flags...)
 }
 
-// observeBriefly observes for two seconds, and for longer if a slow machine was still connecting by then.
-func observeBriefly(t *testing.T, zookeeper string) clitest.Output {
-	t.Helper()
-	for span := 2 * time.Second; ; span *= 2 {
-		o := observeHeadless(t, span, "--zookeeper", zookeeper)
-		if !strings.Contains(o.Err, "interrupted") || span > clitest.Timeout {
-			return o
+// observeBriefly observes for two seconds. It retries for longer if a slow machine was still connecting.
+func observeBriefly(addr string) clitest.Output {
+	for timeout := 2 * time.Second; ; timeout *= 2 {
+		out := observeFor(timeout, "--zookeeper", addr)
+		if !strings.Contains(out.Err, "interrupted") || timeout > clitest.Timeout {
+			return out
 		}
 	}
 }
 
-// If the chroot is wrong, kstate must not show a healthy, empty cluster.
-func TestObserveRefusesWhatIsNoCluster(t *testing.T) {
+// Given a wrong address, kstate must fail rather than show a healthy, empty cluster.
+func TestObserveRequiresKafkaCluster(t *testing.T) {
 	t.Parallel()
-	f := clitest.LoadReport(t, "20-isr-only-member-dead.json")
-	for i := range f.Znodes {
-		f.Znodes[i].Path = model.JoinChroot("/a/b", f.Znodes[i].Path)
-	}
-	addr := clitest.Serve(t, f)
-	observeBriefly(t, addr+"/a/b").Check(t, clitest.ExitOK, "", "")
-	observeHeadless(t, clitest.Timeout, "--zookeeper", addr).Check(t, clitest.ExitError, "", "there is one under /a/b")
-	observeHeadless(t, clitest.Timeout, "--zookeeper", addr+"/nowhere").Check(t, clitest.ExitError, "", "no Kafka cluster under the chroot /nowhere")
-	observeHeadless(t, clitest.Timeout, "--zookeeper", clitest.Serve(t, clitest.LoadReport(t, "74-wrong-chroot.json"))).Check(t, clitest.ExitError, "", "there are Kafka trees under /")
-	observeHeadless(t, clitest.Timeout, "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300").Check(t, clitest.ExitUnknown, "", "127.0.0.1:1")
-	observeHeadless(t, clitest.Timeout).Check(t, clitest.ExitUsage, "", "which cluster?")
-	for i := range f.Znodes {
-		f.Znodes[i].Error = "NoAuth"
-	}
-	observeHeadless(t, clitest.Timeout, "--zookeeper", clitest.Serve(t, f)+"/a/b").Check(t, clitest.ExitUnknown, "", "NOAUTH")
+	tree := loadTreeUnderChroot(t, offlinePartitionTree, "/a/b")
+	addr := clitest.Serve(t, tree)
+
+	t.Run("correct chroot", func(t *testing.T) {
+		checkExit(t, observeBriefly(addr+"/a/b"), clitest.ExitOK)
+	})
+	t.Run("no chroot", func(t *testing.T) {
+		out := observeFor(clitest.Timeout, "--zookeeper", addr)
+		checkStderr(t, out, clitest.ExitError, "there is one under /a/b")
+	})
+	t.Run("nonexistent chroot", func(t *testing.T) {
+		out := observeFor(clitest.Timeout, "--zookeeper", addr+"/nowhere")
+		checkStderr(t, out, clitest.ExitError, "no Kafka cluster under the chroot /nowhere")
+	})
+	t.Run("empty cluster next to a real one", func(t *testing.T) {
+		out := observeFor(clitest.Timeout, "--zookeeper", clitest.Serve(t, clitest.LoadReport(t, "74-wrong-chroot.json")))
+		checkStderr(t, out, clitest.ExitError, "there are Kafka trees under /")
+	})
+	t.Run("unreachable server", func(t *testing.T) {
+		out := observeFor(clitest.Timeout, "--zookeeper", "127.0.0.1:1", "--zookeeper-timeout", "300")
+		checkStderr(t, out, clitest.ExitUnknown, "127.0.0.1:1")
+	})
+	t.Run("no address", func(t *testing.T) {
+		checkStderr(t, observeFor(clitest.Timeout), clitest.ExitUsage, "which cluster?")
+	})
+	t.Run("no permission", func(t *testing.T) {
+		protectZnodes(tree, "/")
+		out := observeFor(clitest.Timeout, "--zookeeper", clitest.Serve(t, tree)+"/a/b")
+		checkStderr(t, out, clitest.ExitUnknown, "NOAUTH")
+	})
 }
 
-// A new cluster without brokers and topics is also valid.
-func TestObserveOfAFreshCluster(t *testing.T) {
+func TestObserveAcceptsClusterWithoutBrokersOrTopics(t *testing.T) {
 	t.Parallel()
 	store := server.NewStore(server.Options{})
 	if err := store.Load([]server.Znode{{Path: "/kafka/brokers/ids"}, {Path: "/kafka/brokers/topics"}}); err != nil {
 		t.Fatal(err)
 	}
-	addr := clitest.ServeStore(t, store)
-	observeBriefly(t, addr+"/kafka").Check(t, clitest.ExitOK, "", "")
-	clitest.Kstate(t, "state", "--json", "--zookeeper", addr+"/kafka").Check(t, clitest.ExitOK, `"partitions": []`, "")
+	addr := clitest.ServeStore(t, store) + "/kafka"
+
+	checkExit(t, observeBriefly(addr), clitest.ExitOK)
+	checkStdout(t, runKstate(t, "state --json --zookeeper", addr), clitest.ExitOK, `"partitions": []`)
 }
 
-func TestADashboardNeedsATerminal(t *testing.T) {
-	addr := clitest.Serve(t, clitest.LoadReport(t, "20-isr-only-member-dead.json"))
-	for _, args := range [][]string{
+func TestDashboardsNeedTerminal(t *testing.T) {
+	addr := serveTree(t, offlinePartitionTree)
+	commands := [][]string{
 		{"lab"},
 		{"observe", "--zookeeper", addr},
 		{"admin", "--zookeeper", addr},
-		{"control", "--zookeeper", addr, "--listener", "127.0.0.1:0", "--journal", filepath.Join(t.TempDir(), "journal")},
-	} {
-		o := clitest.Kstate(t, args...)
-		o.Check(t, clitest.ExitUsage, "", "")
-		if !strings.HasPrefix(o.Err, "kstate: standard output is not a terminal") { // nothing was started before
-			t.Errorf("%s says %s", args[0], o.Err)
-		}
+		{"control", "--zookeeper", addr, "--listener", "127.0.0.1:0", "--journal", tempPath(t, "journal")},
 	}
-	clitest.Kstate(t, "lab", "--list").Check(t, clitest.ExitOK, "deletion-dead-broker", "")
+	for _, args := range commands {
+		t.Run(args[0], func(t *testing.T) {
+			out := clitest.Kstate(t, args...)
+
+			// The error must come first, before anything is started.
+			checkExit(t, out, clitest.ExitUsage)
+			if want := "kstate: standard output is not a terminal"; !strings.HasPrefix(out.Err, want) {
+				t.Errorf("got stderr %q, want the prefix %q", out.Err, want)
+			}
+		})
+	}
+
+	// Listing the scenarios opens no dashboard.
+	checkStdout(t, runKstate(t, "lab --list"), clitest.ExitOK, "deletion-dead-broker")
 }
 
-// /dev/null is a character device, too.
-func TestNullIsNoTerminal(t *testing.T) {
+// The null device is a character device too, but kstate must not draw on it or prompt there.
+func TestNullDeviceIsNotTerminal(t *testing.T) {
 	null, err := os.OpenFile(os.DevNull, os.O_RDWR, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer null.Close()
+
 	if term.IsTerminal(null) {
-		t.Error("a screen would be drawn into it, and a confirmation read from it")
+		t.Errorf("IsTerminal(%s) = true, want false", os.DevNull)
 	}
 }

@@ -10,16 +10,21 @@ import (
 	"kstate/internal/testkit/clitest"
 )
 
-func TestALabStartsWithAPaste(t *testing.T) {
-	read, err := paste.Read(strings.NewReader(clitest.Pasted))
+// clitest.Pasted is output of "kafka-topics --describe" in which jobs-1 is offline, with broker 3 as its
+// only ISR member. A lab that is built from that text must have the same problem.
+func TestLabStartsFromPastedTopicDescription(t *testing.T) {
+	pasted, err := paste.Read(strings.NewReader(clitest.Pasted))
 	if err != nil {
 		t.Fatal(err)
 	}
-	snap, _ := paste.Staged(read.Snapshot)
-	l, err := app.StartLab(t.Context(), app.LabOptions{Cluster: lab.Options{Brokers: 3, Znodes: app.LabZnodes(snap)}})
+	snap, _ := paste.Staged(pasted.Snapshot)
+	running, err := app.StartLab(t.Context(), app.LabOptions{Cluster: lab.Options{Brokers: 3, Znodes: app.LabZnodes(snap)}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer l.Close()
-	clitest.Kstate(t, "why", "partition", "jobs-1", "--zookeeper", l.Cluster().Addr()).Check(t, clitest.ExitFound, "start broker 3", "")
+	defer running.Close()
+
+	out := runKstate(t, "why partition jobs-1 --zookeeper", running.Cluster().Addr())
+
+	checkStdout(t, out, clitest.ExitFound, "start broker 3")
 }

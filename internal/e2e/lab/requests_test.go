@@ -7,11 +7,14 @@ import (
 	"kstate/internal/testkit/requesttest"
 )
 
-// kstate must send the same requests to brokers as Kafka's own controller, in each step.
-// The order doesn't matter.
-func TestControlAsksWhatKafkaAsks(t *testing.T) {
+// At each step of a recorded session, kstate must send the brokers the same requests as Kafka's own
+// controller did, in any order.
+func TestControlSendsSameRequestsAsKafka(t *testing.T) {
 	t.Parallel()
-	for _, r := range requesttest.RecordedRequests {
-		t.Run(r.Release, func(t *testing.T) { requesttest.AsksAsKafka(t, clitest.Keeper(t).Addr(), r.Release, r.Protocol) })
+	for _, recording := range requesttest.RecordedRequests {
+		t.Run(recording.Release, func(t *testing.T) {
+			zooKeeper := clitest.Keeper(t)
+			requesttest.AsksAsKafka(t, zooKeeper.Addr(), recording.Release, recording.Protocol)
+		})
 	}
 }
