@@ -1,9 +1,7 @@
 package lab_test
 
 import (
-	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
 	"kstate/internal/cluster/observe"
@@ -12,47 +10,68 @@ import (
 	"kstate/model"
 )
 
-// By Kafka's default, the deletion in this tree would wait for a broker.
-func TestWatchJudgesByTheGivenSettings(t *testing.T) {
+// ZooKeeper doesn't show the brokers' static settings, so the user gives them to kstate with --override
+// or --properties.
+
+// With Kafka's default setting, the deletion in this tree would be waiting for a broker instead.
+func TestWatchUsesGivenSettings(t *testing.T) {
 	t.Parallel()
 	clitest.EachWayToGive(t, "delete.topic.enable=false", func(t *testing.T, flags ...string) {
-		address := clitest.Serve(t, labtest.LoadTree(t, clitest.Testdata+"promised/stuck.json"))
-		events := clitest.RunBeside(t, append([]string{"watch", "--zookeeper", address}, flags...)...)
-		events.Await(clitest.Timeout, "that the setting blocks the deletion", func(e observe.Event) bool {
+		addr := clitest.Serve(t, labtest.LoadTree(t, clitest.Testdata+"promised/stuck.json"))
+
+		watch := clitest.RunBeside(t, append([]string{"watch", "--zookeeper", addr}, flags...)...)
+
+		watch.Await(clitest.Timeout, "that the setting blocks the deletion", func(e observe.Event) bool {
 			return e.Type == observe.DeletionEvent && slices.Equal(e.BlockedBy, []string{"config:delete.topic.enable"})
 		})
 	})
 }
 
-// Each answer changes with the setting, from a file and from a live cluster alike.
-func TestCommandsJudgeByTheGivenSettings(t *testing.T) {
+// Each phrase must appear with the setting and not without it, for a tree file and a live cluster alike.
+func TestCommandsUseGivenSettings(t *testing.T) {
 	t.Parallel()
-	const minISR, unclean = "min.insync.replicas=3", model.UncleanSetting + "=true"
-	for _, c := range []struct{ tree, line, setting, want string }{
-		{"two-of-three-in-sync", "audit", minISR, clitest.RefusesProducers},
-		{"20", "audit --json", unclean, "unclean-election-imminent"},
-		{"20", "why partition payments-0", unclean, "the next election will lose records"},
-		{"20", "failover --json", unclean, `"leader_recovery_state": 1`},
-		{"20", "state --json", "delete.topic.enable=false", `"enabled":false`},
-		{"two-of-three-in-sync", "why partition t-0", minISR, "acks=all"},
-		{"two-of-three-in-sync", "topics describe", minISR, "UnderMinIsr: 1"},
-	} {
-		file := clitest.TreeFile(t, c.tree)
-		for _, from := range [][]string{{"--tree", file}, {"--zookeeper", clitest.Serve(t, labtest.LoadTree(t, file))}} {
-			args := append(strings.Fields(c.line), from...)
-			without, with := clitest.Kstate(t, args...), clitest.Kstate(t, append(args, "--override", c.setting)...)
-			if strings.Contains(without.Out, c.want) || !strings.Contains(with.Out, c.want) {
-				t.Errorf("%s %s: want %q only with %s\nwithout: %.1500s\nwith: %.1500s%s", c.line, from[0], c.want, c.setting, without.Out, with.Out, with.Err)
+	const (
+		shrunkISRTree = "two-of-three-in-sync"
+		minISR3       = "min.insync.replicas=3"
+		allowUnclean  = model.UncleanSetting + "=true"
+	)
+	tests := []struct{ tree, line, setting, wantPhrase string }{
+		{shrunkISRTree, "audit", minISR3, clitest.RefusesProducers},
+		{shrunkISRTree, "why partition t-0", minISR3, "acks=all"},
+		{shrunkISRTree, "topics describe", minISR3, "UnderMinIsr: 1"},
+		{offlinePartitionTree, "audit --json", allowUnclean, "unclean-election-imminent"},
+		{offlinePartitionTree, "why partition payments-0", allowUnclean, "the next election will lose records"},
+		{offlinePartitionTree, "failover --json", allowUnclean, `"leader_recovery_state": 1`},
+		{offlinePartitionTree, "state --json", "delete.topic.enable=false", `"enabled":false`},
+	}
+	for _, tt := range tests {
+		t.Run(tt.line, func(t *testing.T) {
+			sources := map[string]string{"--tree": clitest.TreeFile(t, tt.tree), "--zookeeper": serveTree(t, tt.tree)}
+			for flag, source := range sources {
+				out := runKstate(t, tt.line, flag, source)
+				checkOmits(t, "the default output for "+flag, out.Out, tt.wantPhrase)
+
+				out = runKstate(t, tt.line, flag, source, "--override", tt.setting)
+				checkContains(t, "the output for "+flag+" with "+tt.setting, out.Out, tt.wantPhrase)
 			}
-		}
+		})
 	}
 }
 
-func TestABundleTakesTheAddressOnlyIfTheJournalHasNoTree(t *testing.T) {
+// "kstate bundle" uses the ZooKeeper address in --properties only if the journal lacks the znodes.
+func TestBundleConnectsOnlyIfJournalHasNoTree(t *testing.T) {
 	t.Parallel()
-	bundle := func(journal, address string) clitest.Output {
-		return clitest.Kstate(t, "bundle", "--journal", clitest.Testdata+"releases/2847ee3/"+journal, "--properties", clitest.PEMFile(t, "zookeeper.connect="+address), "--out", filepath.Join(t.TempDir(), "b.zip"))
+	tests := []struct{ name, journal, zooKeeperConnect string }{
+		{"journal without a tree", "observe.journal", serveTree(t, healthyTree)},
+		{"journal with a tree", "lab.journal", "not an address"},
 	}
-	bundle("observe.journal", clitest.Serve(t, labtest.LoadTree(t, clitest.TreeFile(t, "52")))).Check(t, clitest.ExitOK, "", "written")
-	bundle("lab.journal", "not an address").Check(t, clitest.ExitOK, "", "written")
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			out := runKstate(t, "bundle",
+				"--journal", clitest.Testdata+"releases/2847ee3/"+tt.journal,
+				"--properties", writeTempFile(t, "server.properties", "zookeeper.connect="+tt.zooKeeperConnect),
+				"--out", tempPath(t, "b.zip"))
+			checkStderr(t, out, clitest.ExitOK, "written")
+		})
+	}
 }

@@ -1,32 +1,32 @@
 package lab_test
 
 import (
-	"os"
-	"path/filepath"
-	"strings"
 	"testing"
 
-	"kstate/internal/lab"
 	"kstate/internal/testkit/clitest"
-	"kstate/internal/testkit/labtest"
 )
 
-func TestDrainWithoutAHomeNamesTheVariable(t *testing.T) {
-	l := labtest.Start(t, lab.Options{Brokers: 3})
-	l.Up()
-	notADirectory := filepath.Join(t.TempDir(), "file")
-	if err := os.WriteFile(notADirectory, nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
+// A drain writes two files, an audit log and the old replica order, which default to the user's state
+// directory. If either has nowhere to go, the error must name the variable that would fix that.
+func TestDrainWithoutHomeDirectoryNamesVariable(t *testing.T) {
+	cluster := startLab(t)
 	t.Setenv("XDG_STATE_HOME", "")
-	for _, home := range []string{"", notADirectory} {
-		t.Setenv("HOME", home)
-		t.Setenv("USERPROFILE", home)
-		for _, given := range []string{"--audit-log", "--save"} {
-			o := clitest.Kstate(t, "elect", "drain", "--broker", "1", "--zookeeper", l.Cluster().Addr(), "--yes", given, filepath.Join(t.TempDir(), "file"))
-			if o.Code != clitest.ExitError || !strings.Contains(o.Out+o.Err, "XDG_STATE_HOME") {
-				t.Errorf("HOME=%s and %s: %+v", home, given, o)
-			}
+	homes := []struct{ name, path string }{
+		{"home is unset", ""},
+		{"home is a file", writeTempFile(t, "file", "")},
+	}
+
+	for _, home := range homes {
+		for _, givenFile := range []string{"--audit-log", "--save"} {
+			t.Run(home.name+" with only "+givenFile, func(t *testing.T) {
+				t.Setenv("HOME", home.path)
+				t.Setenv("USERPROFILE", home.path)
+
+				out := runKstate(t, "elect drain --broker 1 --yes", "--zookeeper", cluster.addr(), givenFile, tempPath(t, "file"))
+
+				checkExit(t, out, clitest.ExitError)
+				checkContains(t, "the output", out.Out+out.Err, "XDG_STATE_HOME")
+			})
 		}
 	}
 }
