@@ -1,10 +1,8 @@
 package lab_test
 
 import (
-	"bytes"
 	"context"
 	"encoding/binary"
-	"fmt"
 	"io"
 	"maps"
 	"net"
@@ -19,118 +17,152 @@ import (
 	"kstate/model"
 )
 
-// asking are the commands that read a live cluster. ADDRESS stands for it, and DIR for a
-// directory.
-var asking = []string{
-	"state --zookeeper ADDRESS", "why controller --zookeeper ADDRESS", "topics list --zookeeper ADDRESS", "topics describe a --zookeeper ADDRESS",
-	"failover --zookeeper ADDRESS", "elect preview --strategy preferred --all --zookeeper ADDRESS", "export --out - --zookeeper ADDRESS", "reassign --list --zookeeper ADDRESS",
-	"watch --zookeeper ADDRESS", "observe --headless --zookeeper ADDRESS", "admin --headless --audit-log DIR/1 --zookeeper ADDRESS",
-	"control --headless --listener 127.0.0.1:0 --journal DIR/2 --zookeeper ADDRESS", "lab --headless --fork ADDRESS",
+// connectingCommands are commands that read a live cluster. ADDRESS stands for its ZooKeeper, and DIR
+// for a temporary directory.
+var connectingCommands = []string{
+	"state --zookeeper ADDRESS",
+	"why controller --zookeeper ADDRESS",
+	"topics list --zookeeper ADDRESS",
+	"topics describe a --zookeeper ADDRESS",
+	"failover --zookeeper ADDRESS",
+	"elect preview --strategy preferred --all --zookeeper ADDRESS",
+	"export --out - --zookeeper ADDRESS",
+	"reassign --list --zookeeper ADDRESS",
+	"watch --zookeeper ADDRESS",
+	"observe --headless --zookeeper ADDRESS",
+	"admin --headless --audit-log DIR/1 --zookeeper ADDRESS",
+	"control --headless --listener 127.0.0.1:0 --journal DIR/2 --zookeeper ADDRESS",
+	"lab --headless --fork ADDRESS",
 	"topics create --topic a --partitions 1 --replication-factor 1 --yes --audit-log DIR/3 --zookeeper ADDRESS",
-	"elect run --strategy preferred --all --yes --audit-log DIR/4 --zookeeper ADDRESS", "controller move --yes --audit-log DIR/5 --zookeeper ADDRESS",
+	"elect run --strategy preferred --all --yes --audit-log DIR/4 --zookeeper ADDRESS",
+	"controller move --yes --audit-log DIR/5 --zookeeper ADDRESS",
 }
 
-// A server that accepts connections, but gives no useful answer, must not hold up a command.
-func TestEveryCommandEndsWithAUselessServer(t *testing.T) {
+// A ZooKeeper that accepts connections but gives no useful responses must not make a command hang. The
+// command must exit with "can't tell", and name the server.
+func TestCommandsGiveUpOnBrokenZooKeeper(t *testing.T) {
 	t.Parallel()
-	cut, mute := server.Verdict{Cut: server.CutBefore}, server.Verdict{DropReply: true}
-	busy := server.Verdict{Code: model.CodeThrottledOp}
-	for name, listen := range map[string]func(*testing.T) string{
-		"it says nothing":                  func(t *testing.T) string { return clitest.ListenWith(t, func(c net.Conn) { io.Copy(io.Discard, c) }) },
-		"it talks nonsense":                func(t *testing.T) string { return clitest.ListenWith(t, talkNonsense) },
-		"it closes at every request":       func(t *testing.T) string { return failingServer(t, 0, cut) },
-		"it closes after some requests":    func(t *testing.T) string { return failingServer(t, 2, cut) },
-		"it throttles every request":       func(t *testing.T) string { return failingServer(t, 0, busy) },
-		"it throttles after some requests": func(t *testing.T) string { return failingServer(t, 3, busy) },
-		"it answers only pings":            func(t *testing.T) string { return failingServer(t, 0, mute) },
-		"it answers only pings any more":   func(t *testing.T) string { return failingServer(t, 2, mute) },
-	} {
-		t.Run(name, func(t *testing.T) {
+	disconnect := server.Verdict{Cut: server.CutBefore}
+	throttle := server.Verdict{Code: model.CodeThrottledOp}
+	ignore := server.Verdict{DropReply: true} // pings still get a response
+	tests := []struct {
+		name        string
+		startServer serverStarter
+	}{
+		{"never responds", rawServer(func(conn net.Conn) { io.Copy(io.Discard, conn) })},
+		{"responds with garbage", rawServer(respondWithGarbage)},
+		{"disconnects on every request", zooKeeperFailingAfter(0, disconnect)},
+		{"disconnects after two requests", zooKeeperFailingAfter(2, disconnect)},
+		{"throttles every request", zooKeeperFailingAfter(0, throttle)},
+		{"throttles after three requests", zooKeeperFailingAfter(3, throttle)},
+		{"ignores every request", zooKeeperFailingAfter(0, ignore)},
+		{"ignores requests after two", zooKeeperFailingAfter(2, ignore)},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			dir := t.TempDir()
-			type end struct{ line, wrong string }
-			ended := make(chan end, len(asking))
-			running := map[string]bool{}
-			for _, line := range asking {
-				address := listen(t)
-				args := strings.Fields(strings.NewReplacer("ADDRESS", address, "DIR", dir).Replace(line + " --zookeeper-timeout 500"))
-				running[line] = true
-				go func() {
-					var errs bytes.Buffer
-					e := end{line: line}
-					code := clitest.Execute(context.Background(), args, strings.NewReader(""), io.Discard, &errs)
-					if code != clitest.ExitUnknown || !strings.Contains(errs.String(), address) {
-						e.wrong = fmt.Sprintf("exit code %d: %s", code, errs.String())
-					}
-					ended <- e
-				}()
-			}
-			limit := time.After(clitest.Timeout)
-			for len(running) > 0 {
-				select {
-				case e := <-ended:
-					delete(running, e.line)
-					if e.wrong != "" {
-						t.Errorf("%s: %s", e.line, e.wrong)
-					}
-				case <-limit:
-					t.Fatalf("these don't end: %q", slices.Collect(maps.Keys(running)))
-				}
-			}
+			checkCommandsGiveUp(t, tt.startServer)
 		})
 	}
 }
 
-// failingServer is a ZooKeeper with an empty Kafka cluster. After some requests, it treats
-// all others in the same way.
-func failingServer(t *testing.T, after int32, v server.Verdict) string {
-	var requests atomic.Int32
-	store := server.NewStore(server.Options{Intercept: func(server.Request) server.Verdict {
-		if requests.Add(1) <= after {
-			return server.Verdict{}
+// checkCommandsGiveUp runs all connectingCommands concurrently, each against a server of its own.
+func checkCommandsGiveUp(t *testing.T, startServer serverStarter) {
+	type result struct {
+		line, addr string
+		out        clitest.Output
+	}
+	results := make(chan result, len(connectingCommands))
+	running := map[string]bool{}
+	dir := t.TempDir()
+	for _, line := range connectingCommands {
+		addr := startServer(t)
+		expanded := strings.NewReplacer("ADDRESS", addr, "DIR", dir).Replace(line)
+		running[line] = true
+		go func() {
+			results <- result{line, addr, runKstateContext(context.Background(), expanded+" --zookeeper-timeout 500")}
+		}()
+	}
+
+	timeout := time.After(clitest.Timeout)
+	for len(running) > 0 {
+		select {
+		case r := <-results:
+			delete(running, r.line)
+			if r.out.Code != clitest.ExitUnknown {
+				t.Errorf("%s: got exit code %d, want %d; stderr:\n%s", r.line, r.out.Code, clitest.ExitUnknown, r.out.Err)
+			}
+			checkContains(t, "the stderr of "+r.line, r.out.Err, r.addr)
+		case <-timeout:
+			t.Fatalf("still running after %v: %q", clitest.Timeout, slices.Collect(maps.Keys(running)))
 		}
-		return v
-	}})
-	if err := store.Load([]server.Znode{{Path: model.BrokersPath}, {Path: model.BrokerIDsPath}, {Path: model.TopicsPath}}); err != nil {
-		t.Fatal(err)
 	}
-	server := server.NewServer(store, server.ServerOptions{TickTime: 100 * time.Millisecond})
-	address, err := server.Listen("127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { server.Close() })
-	return address.String()
 }
 
-// talkNonsense opens a session, and then answers each request with success and rubbish.
-func talkNonsense(c net.Conn) {
-	session := uint64(0)
-	for {
-		var head [4]byte
-		if _, err := io.ReadFull(c, head[:]); err != nil {
+// A serverStarter starts a server that runs until the test ends.
+type serverStarter func(t *testing.T) (addr string)
+
+// rawServer passes each TCP connection to handle.
+func rawServer(handle func(net.Conn)) serverStarter {
+	return func(t *testing.T) string { return clitest.ListenWith(t, handle) }
+}
+
+// zooKeeperFailingAfter serves an empty Kafka cluster, but applies the fault to all requests after the
+// first goodRequests.
+func zooKeeperFailingAfter(goodRequests int32, fault server.Verdict) serverStarter {
+	return func(t *testing.T) string {
+		var requests atomic.Int32
+		store := server.NewStore(server.Options{Intercept: func(server.Request) server.Verdict {
+			if requests.Add(1) <= goodRequests {
+				return server.Verdict{}
+			}
+			return fault
+		}})
+		emptyCluster := []server.Znode{{Path: model.BrokersPath}, {Path: model.BrokerIDsPath}, {Path: model.TopicsPath}}
+		if err := store.Load(emptyCluster); err != nil {
+			t.Fatal(err)
+		}
+
+		zooKeeper := server.NewServer(store, server.ServerOptions{TickTime: 100 * time.Millisecond})
+		addr, err := zooKeeper.Listen("127.0.0.1:0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { zooKeeper.Close() })
+		return addr.String()
+	}
+}
+
+// respondWithGarbage opens a session, and then answers each request with a valid header and a
+// malformed body.
+func respondWithGarbage(conn net.Conn) {
+	for sessionOpen := false; ; sessionOpen = true {
+		var prefix [4]byte
+		if _, err := io.ReadFull(conn, prefix[:]); err != nil {
 			return
 		}
-		// A four-letter command reads as a length of gigabytes, so nothing is allocated in advance.
-		length := int64(binary.BigEndian.Uint32(head[:]))
-		request, err := io.ReadAll(io.LimitReader(c, length))
+		// A four-letter command looks like a length of gigabytes, so don't allocate in advance.
+		length := int64(binary.BigEndian.Uint32(prefix[:]))
+		request, err := io.ReadAll(io.LimitReader(conn, length))
 		if err != nil || int64(len(request)) < length {
 			return
 		}
-		var answer []byte
-		if session == 0 {
-			session = 1
-			answer = binary.BigEndian.AppendUint32(answer, 0)       // version
-			answer = binary.BigEndian.AppendUint32(answer, 500)     // timeout
-			answer = binary.BigEndian.AppendUint64(answer, session) //
-			answer = binary.BigEndian.AppendUint32(answer, 16)      // length of the password
-			answer = append(answer, make([]byte, 17)...)            // password, not read-only
+
+		var response []byte
+		if sessionOpen {
+			response = append(response, request[:4]...)      // xid
+			response = append(response, make([]byte, 12)...) // zxid, and no error
+			response = append(response, "\xffrubbish"...)
 		} else {
-			answer = append(answer, request[:4]...)      // xid
-			answer = append(answer, make([]byte, 12)...) // zxid, no error
-			answer = append(answer, "\xffrubbish"...)
+			response = binary.BigEndian.AppendUint32(response, 0)   // protocol version
+			response = binary.BigEndian.AppendUint32(response, 500) // session timeout
+			response = binary.BigEndian.AppendUint64(response, 1)   // session ID
+			response = binary.BigEndian.AppendUint32(response, 16)  // password length
+			response = append(response, make([]byte, 17)...)        // password, and not read-only
 		}
-		if _, err := c.Write(append(binary.BigEndian.AppendUint32(nil, uint32(len(answer))), answer...)); err != nil {
+
+		packet := binary.BigEndian.AppendUint32(nil, uint32(len(response)))
+		if _, err := conn.Write(append(packet, response...)); err != nil {
 			return
 		}
 	}

@@ -1,11 +1,9 @@
 package lab_test
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
-	"os"
 	"slices"
 	"strings"
 	"syscall"
@@ -13,122 +11,158 @@ import (
 	"time"
 
 	"kstate/internal/cluster/observe"
-	"kstate/internal/lab"
 	"kstate/internal/testkit/clitest"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/realkafka"
 	"kstate/model"
 )
 
-// An observer sees only the znodes of a lab's controller. It must print the same
-// transitions that the controller makes.
+// "kstate observe" and "kstate watch" see only a cluster's znodes, from which they must infer the same
+// partition and replica transitions that the controller makes. clitest.RunBeside runs them in the
+// background.
 func TestObservePrintsWhatTheControllerDoes(t *testing.T) {
-	d := labtest.Start(t, lab.Options{Brokers: 3})
-	d.Up()
-	addr := d.Cluster().Addr()
-	log := clitest.RunBeside(t, "observe", "--headless", "--zookeeper", addr, "--state-change-log", "-")
-	log.AwaitSaid(clitest.Timeout, "kstate is following the controller")
-	events := clitest.RunBeside(t, "watch", "--zookeeper", addr)
-	events.Await(clitest.Timeout, "synced", func(e observe.Event) bool { return e.Type == observe.ConnectionEvent && e.What == "synced" })
-	// An observer cannot see a state that is over before it reads, so each action waits for it.
-	compared := labtest.Records(new(d.Frame()))
-	compare := func() {
-		t.Helper()
-		f := d.Settled()
-		want := transitionsAfter(&f, compared)
-		if got := log.Transitions(want); len(want) == 0 || !clitest.SameSet(got, want) {
-			t.Fatalf("observe printed\n%v\nand the controller did\n%v", got, want)
-		}
-		compared = labtest.Records(&f)
-	}
-	d.Cut(2)
-	compare()
-	d.Do(model.DeleteTopic{Topic: "clicks"})
-	d.Await("broker 1 has deleted its replicas", func(f *model.Frame) bool {
+	cluster := startLab(t)
+	observer := clitest.RunBeside(t, "observe", "--headless", "--zookeeper", cluster.addr(), "--state-change-log", "-")
+	observer.AwaitSaid(clitest.Timeout, "kstate is following the controller")
+	watch := clitest.RunBeside(t, "watch", "--zookeeper", cluster.addr())
+	watch.Await(clitest.Timeout, "the initial sync", func(e observe.Event) bool {
+		return e.Type == observe.ConnectionEvent && e.What == "synced"
+	})
+
+	// An observer misses states that end before it reads them, so compare after each action.
+	frame := cluster.Frame()
+	position := labtest.Records(&frame) // in the controller's history
+
+	// A broker dies.
+	cluster.killBroker(2)
+	position = mustObserveSameTransitions(t, cluster, observer, position)
+
+	// A deletion waits for that broker.
+	cluster.Do(model.DeleteTopic{Topic: "clicks"})
+	cluster.Await("broker 1 has deleted its replicas", func(f *model.Frame) bool {
 		return f.View.ReplicaCounts[model.ReplicaDeletionSuccessful] == 2
 	})
-	events.Await(clitest.Timeout, "deletion that waits", func(e observe.Event) bool {
+	watch.Await(clitest.Timeout, "the blocked deletion", func(e observe.Event) bool {
 		return e.Type == observe.DeletionEvent && e.State == "waiting" && slices.Equal(e.BlockedBy, []string{"broker:2"})
 	})
-	compare()
-	d.Back(2)
-	d.Await("clicks is gone", func(f *model.Frame) bool { return !f.View.KnowsTopic("clicks") && labtest.Idle(f) })
-	compare()
-	for _, line := range log.Unmarked() {
-		t.Errorf("not marked as inferred: %s", line)
-	}
-	events.Await(clitest.Timeout, "end of the deletion", func(e observe.Event) bool {
+	position = mustObserveSameTransitions(t, cluster, observer, position)
+
+	// The broker returns, and the deletion completes.
+	cluster.startBroker(2)
+	cluster.Await("clicks is gone", func(f *model.Frame) bool { return !f.View.KnowsTopic("clicks") && labtest.Idle(f) })
+	mustObserveSameTransitions(t, cluster, observer, position)
+	watch.Await(clitest.Timeout, "the end of the deletion", func(e observe.Event) bool {
 		return e.Type == observe.DeletionEvent && e.Topic == "clicks" && e.State == "done"
 	})
-	events.Await(clitest.Timeout, "last transition", func(e observe.Event) bool {
-		return e.Type == observe.TransitionEvent && e.Topic == "clicks" && e.To == "NonExistentReplica" && e.Evidence == "inferred"
+
+	// Transitions that follow a broker's response leave no trace in ZooKeeper, so they are marked as inferred.
+	for _, line := range observer.Unmarked() {
+		t.Errorf("not marked as inferred: %s", line)
+	}
+	watch.Await(clitest.Timeout, "the last transition", func(e observe.Event) bool {
+		return e.Type == observe.TransitionEvent && e.Topic == "clicks" &&
+			e.To == "NonExistentReplica" && e.Evidence == "inferred"
 	})
-	log.End()
-	events.End()
-	text, err := os.ReadFile(events.Out)
-	if err != nil {
-		t.Fatal(err)
+
+	observer.End()
+	watch.End()
+	checkEventsHaveCommonFields(t, string(clitest.Contents(t, watch.Out)))
+}
+
+// mustObserveSameTransitions waits until the observer has printed the transitions that the controller
+// made after a position in its history. It returns the new position.
+func mustObserveSameTransitions(t *testing.T, cluster labCluster, observer *clitest.Beside, position uint64) uint64 {
+	t.Helper()
+	frame := cluster.Settled()
+	want := transitionsAfter(&frame, position)
+	if len(want) == 0 {
+		t.Fatal("the controller made no transitions, so there is nothing to compare")
 	}
-	for line := range strings.Lines(string(text)) {
-		var fields struct {
-			Type, What *string
-			At, Zxid   *int64
-		}
-		if err := json.Unmarshal([]byte(line), &fields); err != nil || fields.Type == nil || fields.What == nil || fields.At == nil || fields.Zxid == nil {
-			t.Errorf("line %q: %v", line, err)
-		}
+	if got := observer.Transitions(want); !clitest.SameSet(got, want) {
+		t.Fatalf("observe printed\n%v\nwant the controller's transitions\n%v", got, want)
 	}
+	return labtest.Records(&frame)
 }
 
 // transitionsAfter returns the transitions in a frame's history that follow a position.
-func transitionsAfter(f *model.Frame, position uint64) []realkafka.Transition {
-	var list []realkafka.Transition
-	for i := range f.History.N {
-		r := f.History.At(i)
-		if r.Position <= position {
+func transitionsAfter(frame *model.Frame, position uint64) []realkafka.Transition {
+	var transitions []realkafka.Transition
+	for i := range frame.History.N {
+		record := frame.History.At(i)
+		if record.Position <= position {
 			continue
 		}
-		switch m := r.Step.(type) {
+		switch step := record.Step.(type) {
 		case *model.MovePartition:
-			list = append(list, realkafka.Transition{
-				Kind: "partition", Subject: m.TopicPartition.String(), From: m.From.String(), To: m.To.String(),
+			transitions = append(transitions, realkafka.Transition{
+				Kind: "partition", Subject: step.TopicPartition.String(), From: step.From.String(), To: step.To.String(),
 			})
 		case *model.MoveReplica:
-			list = append(list, realkafka.Transition{
-				Kind: "replica", Subject: m.Replica.String(), From: m.From.String(), To: m.To.String(),
+			transitions = append(transitions, realkafka.Transition{
+				Kind: "replica", Subject: step.Replica.String(), From: step.From.String(), To: step.To.String(),
 			})
 		}
 	}
-	return list
+	return transitions
 }
 
-// refusing accepts one line and then returns errors.
-type refusing struct {
-	bytes.Buffer
-	with error
-}
-
-func (w *refusing) Write(b []byte) (int, error) {
-	if w.Len() > 0 {
-		return 0, w.with
-	}
-	return w.Buffer.Write(b)
-}
-
-func TestWatchEndsWhenNobodyReads(t *testing.T) {
-	addr := clitest.Serve(t, clitest.LoadReport(t, "20-isr-only-member-dead.json"))
-	for _, c := range []struct {
-		with error
-		code int
-		said string
-	}{{syscall.EPIPE, clitest.ExitOK, ""}, {errors.New("the disk is full"), clitest.ExitError, "the disk is full"}} {
-		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-		out, errs := &refusing{with: c.with}, &strings.Builder{}
-		code := clitest.Execute(ctx, []string{"watch", "--zookeeper", addr}, strings.NewReader(""), out, errs)
-		if code != c.code || !strings.Contains(errs.String(), c.said) || ctx.Err() != nil {
-			t.Errorf("%v: exit code %d, said %q, %v", c.with, code, errs.String(), ctx.Err())
+func checkEventsHaveCommonFields(t *testing.T, watchOutput string) {
+	t.Helper()
+	for line := range strings.Lines(watchOutput) {
+		var event struct {
+			Type, What *string
+			At, Zxid   *int64
 		}
-		cancel()
+		if err := json.Unmarshal([]byte(line), &event); err != nil {
+			t.Errorf("decoding %q: %v", line, err)
+		} else if event.Type == nil || event.What == nil || event.At == nil || event.Zxid == nil {
+			t.Errorf("got the event %q, want the fields type, what, at and zxid", line)
+		}
 	}
-	clitest.Kstate(t, "watch").Check(t, clitest.ExitUsage, "", "which cluster?")
+}
+
+// A failingWriter accepts its first output, and returns err after that.
+type failingWriter struct {
+	err     error
+	written int
+}
+
+func (w *failingWriter) Write(p []byte) (int, error) {
+	if w.written > 0 {
+		return 0, w.err
+	}
+	w.written += len(p)
+	return len(p), nil
+}
+
+func TestWatchExitsWhenOutputFails(t *testing.T) {
+	addr := serveTree(t, offlinePartitionTree)
+	tests := []struct {
+		name       string
+		writeErr   error
+		wantCode   int
+		wantStderr string
+	}{
+		{"closed pipe", syscall.EPIPE, clitest.ExitOK, ""},
+		{"other error", errors.New("the disk is full"), clitest.ExitError, "the disk is full"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+			defer cancel()
+			stdout := &failingWriter{err: tt.writeErr}
+			var stderr strings.Builder
+
+			code := clitest.Execute(ctx, []string{"watch", "--zookeeper", addr}, strings.NewReader(""), stdout, &stderr)
+
+			if ctx.Err() != nil {
+				t.Error("watch kept running until the test interrupted it")
+			}
+			checkStderr(t, clitest.Output{Code: code, Err: stderr.String()}, tt.wantCode, tt.wantStderr)
+		})
+	}
+}
+
+func TestWatchRequiresCluster(t *testing.T) {
+	checkStderr(t, runKstate(t, "watch"), clitest.ExitUsage, "which cluster?")
 }
