@@ -260,9 +260,6 @@ wait idle`)
 	checkExit(t, runKstate(t, "bundle --ask-brokers", "--zookeeper", incident.addr(), "--out", bundle), clitest.ExitOK)
 
 	frame := replayUntilAnalyzed(t, bundle)
-	if frame.Attention == nil {
-		return
-	}
 
 	if got := frame.Attention.Brokers[1].Answers; got != "stale" {
 		t.Errorf("broker 1 is shown as %q, want stale", got)
@@ -290,5 +287,6 @@ func replayUntilAnalyzed(t *testing.T, bundle string) model.Frame {
 			return frame
 		}
 	}
+	t.Fatal("the replay ended without findings")
 	return model.Frame{}
 }
