@@ -11,7 +11,7 @@ import (
 	"kstate/internal/testkit/labtest"
 )
 
-// By Kafka's default, two replicas in sync are enough: see TestCommandsJudgeByTheGivenSettings.
+// By Kafka's default, two replicas in sync are enough: see TestCommandsUseGivenSettings.
 func TestScreensJudgeByTheGivenSettings(t *testing.T) {
 	t.Parallel()
 	for mode, own := range map[string]func(t *testing.T) []string{
