@@ -8,27 +8,43 @@ import (
 	"kstate/ui/internal/dump"
 )
 
-func textOfLines(lines []line) string {
+func TestZnodeDiffMarksChangedFields(t *testing.T) {
+	before := []byte(`{"leader":1,"isr":[1,2],"gone":1}`)
+	after := []byte(`{"leader":2,"isr":[1,2]}`)
+	const want = ` {
+-  "leader": 1,
++  "leader": 2,
+   "isr": [1, 2]
+-  "gone": 1
+ }
+`
+	var payloads dump.Payloads
+	got := znodeDiffText(payloads.Changed("/x", before, after))
+
+	if got != want {
+		t.Errorf("got\n%swant\n%s", got, want)
+	}
+}
+
+func TestZnodeDiffHidesPasswords(t *testing.T) {
+	path := model.ConfigEntityPath(model.ConfigTypeBrokers, "1")
+	configWith := func(password string) model.Znode {
+		return model.Znode{Path: path, Data: model.EncodeConfig(map[string]string{"ssl.key.password": password})}
+	}
+	var record model.Record
+	record.Keep(configWith("before-secret"), configWith("after-secret"))
+
+	got := znodeDiffText(changeLines(record.Changed.Changes, &dump.Payloads{}))
+
+	checkContains(t, "the diff", got, "set "+path)
+	checkOmits(t, "the diff", got, "-secret")
+}
+
+// znodeDiffText returns the lines of a diff without their styles.
+func znodeDiffText(diff []line) string {
 	var b strings.Builder
-	for _, l := range lines {
+	for _, l := range diff {
 		b.WriteString(l.Text() + "\n")
 	}
 	return b.String()
-}
-
-func TestOldAndNewContent(t *testing.T) {
-	var p dump.Payloads
-	got := textOfLines(p.Changed("/x", []byte(`{"leader":1,"isr":[1,2],"gone":1}`), []byte(`{"leader":2,"isr":[1,2]}`)))
-	if want := " {\n-  \"leader\": 1,\n+  \"leader\": 2,\n   \"isr\": [1, 2]\n-  \"gone\": 1\n }\n"; got != want {
-		t.Errorf("got\n%swant\n%s", got, want)
-	}
-	var r model.Record
-	path := model.ConfigEntityPath(model.ConfigTypeBrokers, "1")
-	with := func(password string) model.Znode {
-		return model.Znode{Path: path, Data: model.EncodeConfig(map[string]string{"ssl.key.password": password})}
-	}
-	r.Keep(with("before-secret"), with("after-secret"))
-	if got := textOfLines(changeLines(r.Changed.Changes, &p)); strings.Contains(got, "-secret") || !strings.Contains(got, "set "+path) {
-		t.Errorf("got\n%s", got)
-	}
 }

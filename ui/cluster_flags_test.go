@@ -1,29 +1,40 @@
 package ui
 
 import (
-	"fmt"
 	"testing"
 
 	"kstate/model"
 )
 
-func TestCommandsHaveTheFlagsOfTheCommandLine(t *testing.T) {
-	const live = " --zookeeper zk:2281 --properties server.properties"
-	for mode, want := range map[model.Mode]string{
-		model.ObserveMode: live, model.AdminMode: live, model.ControlMode: live,
-		model.LabMode: " --zookeeper 127.0.0.1:42811", // as for a copy of the live cluster
-	} {
-		f := brokerDownFrame()
-		f.Mode = mode
-		remedy := model.Remedy{Do: "move it", Command: "kstate controller move"}
-		f.Attention.Concerns[0].Fix[0].Remedy = remedy
-		s := newScreen(f, 80, 24)
-		s.flags = live
-		if got := fmt.Sprint(s.pressKeys("y", "j", "j").press(keyPress("enter"))()); got != remedy.Command+want {
-			t.Errorf("%s copies %q", mode, got)
-		}
-		if got := s.why.withFlags(&model.Explanation{}, f).Flags; got != want {
-			t.Errorf("%s explains with %q", mode, got)
-		}
+// A shell command that the dashboard suggests must connect to the cluster on the screen.
+func TestSuggestedCommandsHaveConnectionFlags(t *testing.T) {
+	const startFlags = " --zookeeper zk:2281 --properties server.properties" // kstate was started with these
+	tests := []struct {
+		mode      model.Mode
+		wantFlags string
+	}{
+		{model.ObserveMode, startFlags},
+		{model.AdminMode, startFlags},
+		{model.ControlMode, startFlags},
+		{model.LabMode, " --zookeeper 127.0.0.1:42811"}, // a lab copy of the cluster has its own address
+	}
+	for _, tt := range tests {
+		t.Run(string(tt.mode), func(t *testing.T) {
+			remedy := model.Remedy{Do: "move it", Command: "kstate controller move"}
+			f := brokerDownFrame()
+			f.Mode = tt.mode
+			f.Attention.Concerns[0].Fix[0].Remedy = remedy
+			s := newScreen(f, 80, 24)
+			s.flags = startFlags
+
+			s.pressKeys("y", "j", "j") // the command is the third row of the copy menu
+			if got, want := copyChosenRow(s), remedy.Command+tt.wantFlags; got != want {
+				t.Errorf("copied %q, want %q", got, want)
+			}
+
+			if got := s.why.withFlags(&model.Explanation{}, f).Flags; got != tt.wantFlags {
+				t.Errorf("got an explanation with the flags %q, want %q", got, tt.wantFlags)
+			}
+		})
 	}
 }

@@ -7,32 +7,39 @@ import (
 	"kstate/model"
 )
 
-// The dialogs of the lists at the usual size, and the large ones at other sizes.
+// TestDialogs compares the dialogs with testdata/dialogs.txt: each at the usual size, and the large ones
+// at other sizes too. docs/keys.md says which dialog a key opens.
 func TestDialogs(t *testing.T) {
-	trouble := brokerDownFrame()
-	var a album
-	add := func(key string, s *screen) {
-		a.add(fmt.Sprintf("%s at %dx%d", key, s.w, s.h), dialogText(s.pressKeys(key)))
-	}
+	outage := brokerDownFrame()
+	control := labFrame()
+	control.Mode = model.ControlMode
+
+	// These functions return a screen that is ready for a dialog's key.
 	onReplica := func(w, h int) *screen {
 		return newScreen(offlineFrame(), w, h).pressKeys(">Partitions", "down", "down", "right")
 	}
-	for _, key := range []string{"C", "A", "D", "R", "K", "S", "d", "X", "?"} {
-		add(key, onReplica(80, 24))
+	onOfflinePartition := func(w, h int) *screen { return newScreen(outage, w, h).pressKeys(">Partitions") }
+	inControlMode := func(w, h int) *screen { return newScreen(control, w, h) }
+
+	groups := []struct {
+		start func(w, h int) *screen
+		size  terminalSize
+		keys  []string // each opens one dialog
+	}{
+		{onReplica, terminalSize{80, 24}, []string{"C", "A", "D", "R", "K", "S", "d", "X", "?"}},
+		{onReplica, terminalSize{60, 16}, []string{"C", "D", "?"}},
+		{onReplica, terminalSize{160, 50}, []string{"?"}},
+		{onOfflinePartition, terminalSize{80, 24}, []string{"f", ":", "y", "o", "s"}},
+		{onOfflinePartition, terminalSize{60, 16}, []string{"f", ":"}},
+		{inControlMode, terminalSize{80, 24}, []string{"q"}},
+		{inControlMode, terminalSize{60, 16}, []string{"q"}},
 	}
-	for _, key := range []string{"C", "D", "?"} {
-		add(key, onReplica(60, 16))
+	var pictures album
+	for _, group := range groups {
+		for _, key := range group.keys {
+			s := group.start(group.size.w, group.size.h).pressKeys(key)
+			pictures.add(fmt.Sprintf("%s at %dx%d", key, s.w, s.h), dialogText(s))
+		}
 	}
-	add("?", onReplica(160, 50))
-	for _, key := range []string{"f", ":", "y", "o", "s"} {
-		add(key, newScreen(trouble, 80, 24).pressKeys(">Partitions"))
-	}
-	for _, key := range []string{"f", ":"} {
-		add(key, newScreen(trouble, 60, 16).pressKeys(">Partitions"))
-	}
-	control := labFrame()
-	control.Mode = model.ControlMode
-	add("q", newScreen(control, 80, 24))
-	add("q", newScreen(control, 60, 16))
-	checkGolden(t, "dialogs", a.String())
+	checkGolden(t, "dialogs", pictures.String())
 }

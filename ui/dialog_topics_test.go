@@ -7,45 +7,67 @@ import (
 	"kstate/model"
 )
 
-func TestASettingMayBeAList(t *testing.T) {
+// These tests cover the dialogs that create (key C) and delete (key D) a topic.
+
+// A comma separates configs, but also the elements of a value that is a list.
+func TestParseTopicConfigsAcceptsListValue(t *testing.T) {
 	want := map[string]string{"cleanup.policy": "compact,delete", "retention.ms": "5"}
-	for _, text := range []string{"cleanup.policy=compact,delete,retention.ms=5", "retention.ms=5, cleanup.policy=[compact, delete]"} {
-		if got, err := parseTopicConfigs(text); err != nil || !maps.Equal(got, want) {
-			t.Errorf("%s: %v, %v", text, got, err)
+	inputs := []string{
+		"cleanup.policy=compact,delete,retention.ms=5",
+		"retention.ms=5, cleanup.policy=[compact, delete]",
+	}
+	for _, input := range inputs {
+		got, err := parseTopicConfigs(input)
+		if err != nil {
+			t.Errorf("parseTopicConfigs(%q): %v", input, err)
+		} else if !maps.Equal(got, want) {
+			t.Errorf("parseTopicConfigs(%q) = %v, want %v", input, got, want)
 		}
 	}
 }
 
-func TestANewTopicGetsTheControllersDefaults(t *testing.T) {
-	f := &model.Frame{Mode: model.ControlMode, Term: &model.Term{Settings: []string{"num.partitions=6", "default.replication.factor=2"}}}
-	if partitions, factor := topicDefaults(f); partitions != "6" || factor != "2" {
-		t.Errorf("%s partitions with %s replicas", partitions, factor)
+func TestNewTopicGetsControllersDefaults(t *testing.T) {
+	term := &model.Term{Settings: []string{"num.partitions=6", "default.replication.factor=2"}}
+
+	partitions, factor := topicDefaults(&model.Frame{Mode: model.ControlMode, Term: term})
+
+	if partitions != "6" || factor != "2" {
+		t.Errorf("got %s partitions with %s replicas, want 6 with 2", partitions, factor)
 	}
 }
 
-func TestCreateTopicSaysWhyANameIsTaken(t *testing.T) {
+func TestCreateTopicSaysWhyNameIsTaken(t *testing.T) {
+	tests := []struct{ topic, wantReason string }{
+		{"orders", "topic orders is being deleted: wait until it is gone"},
+		{"unclean", "topic unclean is being deleted"}, // its deletion is blocked, and has not begun
+		{"clicks", "topic clicks already exists"},
+	}
 	for _, mode := range []model.Mode{model.LabMode, model.AdminMode, model.ControlMode} {
-		for topic, reason := range map[string]string{
-			"orders":  "topic orders is being deleted: wait until it is gone",
-			"unclean": "topic unclean is being deleted", // its deletion is blocked, and has not begun
-			"clicks":  "topic clicks already exists",
-		} {
-			f := deletionFrame()
-			f.Mode = mode
-			s := newScreen(f, 80, 24).pressKeys("C", "'"+topic, "enter")
-			checkContains(t, string(mode), s.text(), "Create a topic", reason)
-			if len(s.commands) > 0 {
-				t.Errorf("%s mode, topic %s: commands %#v", mode, topic, s.commands)
-			}
+		for _, tt := range tests {
+			t.Run(string(mode)+"/"+tt.topic, func(t *testing.T) {
+				f := deletionFrame()
+				f.Mode = mode
+
+				s := newScreen(f, 80, 24).pressKeys("C", "'"+tt.topic, "enter")
+
+				checkContains(t, "the form", s.text(), "Create a topic", tt.wantReason)
+				checkNothingSent(t, s.commands)
+			})
 		}
 	}
 }
 
-func TestDeletionQuestionNamesTheBrokersThatAreDown(t *testing.T) {
-	s := newOrdersCluster([]int32{3, 1, 2}, []int32{1, 2, 3})
-	defer s.engine.Close()
-	if got := deletionWarnings(s.killBroker(4).frameWhenIdle(), "orders"); len(got) != 1 {
-		t.Errorf("broker 4 has no replica: %q", got)
+func TestDeletionQuestionNamesBrokersThatBlockIt(t *testing.T) {
+	cluster := newOrdersCluster([]int32{3, 1, 2}, []int32{1, 2, 3})
+	defer cluster.engine.Close()
+
+	// Broker 4 has no replica of the topic.
+	f := cluster.killBroker(4).frameWhenIdle()
+	if got := deletionWarnings(f, "orders"); len(got) != 1 {
+		t.Errorf("with broker 4 down, got the warnings %q, want only the general one", got)
 	}
-	checkContains(t, "the prompt", newScreen(s.killBroker(3).frameWhenIdle(), 80, 24).pressKeys("2", "D").text(), "can't finish without broker 3", "immediately")
+
+	f = cluster.killBroker(3).frameWhenIdle()
+	s := newScreen(f, 80, 24).pressKeys(">Topics", "D")
+	checkContains(t, "with broker 3 down", s.text(), "can't finish without broker 3", "immediately")
 }

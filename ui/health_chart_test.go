@@ -7,27 +7,38 @@ import (
 	"kstate/ui/internal/panes"
 )
 
-func TestHealthChart(t *testing.T) {
-	s, now := newScreen(nil, 120, 36), int64(testNow)
-	pass := func(intervals, offline int, connected bool) {
-		for range intervals {
+// The chart of offline partitions has one column for each interval: a bar for a count, a blank for a
+// time without a connection, and a dot for the time before kstate started.
+func TestHealthChartShowsHistoryAndGaps(t *testing.T) {
+	type period struct {
+		intervals    int
+		offline      int
+		disconnected bool
+	}
+	s := newScreen(nil, 120, 36)
+	now := int64(testNow)
+	observe := func(p period) {
+		for range p.intervals {
 			f := labFrame()
 			f.Mode = model.ObserveMode
 			f.Now = now
-			f.Attention = &model.Attention{}
-			f.Attention.Offline = offline
-			f.Connection = model.Connection{Connected: connected}
+			f.Attention = &model.Attention{Health: model.Health{Offline: p.offline}}
+			f.Connection = model.Connection{Connected: !p.disconnected}
 			s.setFrame(f)
 			now += panes.IntervalMillis
 		}
 	}
-	pass(2, 0, true)
-	pass(2, 100, true)
-	pass(3, 100, false)
+
+	observe(period{intervals: 2, offline: 0})
+	observe(period{intervals: 2, offline: 100})
+	observe(period{intervals: 3, offline: 100, disconnected: true})
 	checkContains(t, "without a connection", s.text(), "? offline")
-	pass(1, 25, true)
-	pass(1, 0, true)
-	checkContains(t, "afterwards", s.text(), "··▁▁██   ▄▁ ", "max 100")
-	pass(panes.ChartIntervals, 7, true)
+
+	observe(period{intervals: 1, offline: 25})
+	observe(period{intervals: 1, offline: 0})
+	checkContains(t, "after the outage", s.text(), "··▁▁██   ▄▁ ", "max 100")
+
+	// The maximum shrinks once the outage has scrolled out of the chart.
+	observe(period{intervals: panes.ChartIntervals, offline: 7})
 	checkContains(t, "much later", s.text(), "max 7 ")
 }

@@ -1,0 +1,85 @@
+package ui
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/model"
+)
+
+// This file has checks for what a dialog on a screen (see screen_rig_test.go) has sent and drawn.
+
+// checkLastSent checks the newest command that s has sent.
+func checkLastSent(t *testing.T, s *screen, want model.Command) {
+	t.Helper()
+	if got := s.lastCommand(); !reflect.DeepEqual(got, want) {
+		t.Errorf("got the last command %#v, want %#v; the screen shows:\n%s", got, want, s.text())
+	}
+}
+
+// checkSentExactly checks that got consists of the wanted commands, in order.
+func checkSentExactly(t *testing.T, got []model.Command, want ...model.Command) {
+	t.Helper()
+	isEqual := func(a, b model.Command) bool { return reflect.DeepEqual(a, b) }
+	if !slices.EqualFunc(got, want, isEqual) {
+		t.Errorf("got the commands %#v, want %#v", got, want)
+	}
+}
+
+// checkNothingSent checks that got has no commands.
+func checkNothingSent(t *testing.T, got []model.Command) {
+	t.Helper()
+	if len(got) > 0 {
+		t.Errorf("got the commands %#v, want none", got)
+	}
+}
+
+// mustHaveSent returns the newest command that s has sent. It stops the test unless that is a C.
+func mustHaveSent[C model.Command](t *testing.T, s *screen) C {
+	t.Helper()
+	command, ok := s.lastCommand().(C)
+	if !ok {
+		t.Fatalf("got the last command %#v, want a %T; the screen shows:\n%s", s.lastCommand(), command, s.text())
+	}
+	return command
+}
+
+// checkLastSentIsNot checks that the newest command that s has sent, if any, is not a C.
+func checkLastSentIsNot[C model.Command](t *testing.T, s *screen) {
+	t.Helper()
+	if command, ok := s.lastCommand().(C); ok {
+		t.Errorf("got the last command %#v, want no %T", command, command)
+	}
+}
+
+// checkDialogsOpen checks how many dialogs are open.
+func checkDialogsOpen(t *testing.T, s *screen, want int) {
+	t.Helper()
+	if got := s.dialogs.len(); got != want {
+		t.Errorf("got %d open dialogs, want %d; the screen shows:\n%s", got, want, s.text())
+	}
+}
+
+// checkPhraseCount checks how often text contains phrase.
+func checkPhraseCount(t *testing.T, text, phrase string, want int) {
+	t.Helper()
+	if got := strings.Count(text, phrase); got != want {
+		t.Errorf("got %q %d times, want %d in:\n%s", phrase, got, want, text)
+	}
+}
+
+// unwrapDialogText removes the side borders and line breaks from text, so that a wrapped sentence can be found.
+func unwrapDialogText(text string) string {
+	withoutBorders := strings.ReplaceAll(text, "│", "")
+	return strings.Join(strings.Fields(withoutBorders), " ")
+}
+
+// checkStepViewIsOpen checks that s shows the Step view.
+func checkStepViewIsOpen(t *testing.T, s *screen) {
+	t.Helper()
+	if !s.showsSteps() {
+		t.Errorf("got the view %s, want Step; the screen shows:\n%s", s.viewName(s.view), s.text())
+	}
+}

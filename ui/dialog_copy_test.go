@@ -1,0 +1,46 @@
+package ui
+
+import (
+	"fmt"
+	"testing"
+
+	"kstate/model"
+)
+
+// The key y opens a menu of texts to copy, in which j moves down one row.
+
+// copyChosenRow presses enter in the copy menu, and returns the text that goes to the clipboard.
+func copyChosenRow(s *screen) string {
+	setClipboard := s.press(keyPress("enter"))
+	return fmt.Sprint(setClipboard())
+}
+
+func TestCopyMenuCopiesChosenText(t *testing.T) {
+	f := brokerDownFrame()
+	f.Attention.Concerns[0].Fix[0].Remedy = model.Remedy{Do: "move it", Command: "kstate controller move"}
+	f.Explanation = &model.Explanation{
+		Subject: model.Subject{Kind: model.BrokerSubject, Broker: 3},
+		Answer:  "It is \x1bdown",
+	}
+
+	tests := []struct {
+		name string
+		keys []string
+		want string
+	}{
+		{"name", []string{">Partitions", "y"}, "audit-0"},
+		{"row", []string{">Partitions", "y", "j"}, "audit-0  Offline  no  -1  1  3  3"},
+		{"cell", []string{">Partitions", "y", "j", "j"}, "Offline"},
+		{"command of a remedy", []string{"y", "j", "j"}, "kstate controller move --zookeeper 127.0.0.1:42811"},
+		{"explanation with a control character", []string{"w", "y"}, "It is ␛down"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := newScreen(f, 80, 24).pressKeys(tt.keys...)
+
+			if got := copyChosenRow(s); got != tt.want {
+				t.Errorf("copied %q, want %q", got, tt.want)
+			}
+		})
+	}
+}
