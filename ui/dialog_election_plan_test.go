@@ -8,21 +8,6 @@ import (
 	"kstate/model"
 )
 
-var electPreferred = model.RunElection{Strategy: model.PreferredStrategy}
-
-// plannedElectionScreen is V in admin mode, at the moment when a plan has come.
-func plannedElectionScreen(change func(*model.Frame)) *screen {
-	f := electionFrame()
-	f.Mode = model.AdminMode
-	s := newScreen(f, 80, 24).pressKeys("V").answerElectionPreview()
-	f = withPlan(s.frame, &model.Plan{Number: 1, Confirm: "all", Risk: model.NoDataLoss, Warnings: []string{"broker 11 is slow"},
-		Leaders: &model.LeaderPlan{Changes: []model.LeaderChange{{TopicPartition: model.TP("events", 10), OldLeader: 13, Leader: 11}}}}, nil)
-	f.Planned = electPreferred
-	change(f)
-	s.setFrame(f)
-	return s
-}
-
 func TestYConfirmsThePlanOnThePreview(t *testing.T) {
 	s := plannedElectionScreen(func(*model.Frame) {})
 	checkContains(t, "the preview", s.text(), "1 leader will change", "Tested on a copy: no data loss.", "broker 11 is slow")

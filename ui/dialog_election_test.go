@@ -10,40 +10,6 @@ import (
 	"kstate/model"
 )
 
-// electionFrame has 706 partitions on 20 brokers. 4, 5 and 12 are down. 11 is back and in sync, but leads nothing.
-func electionFrame() *model.Frame {
-	const brokers = 20
-	c, down := model.NewCluster(), []int32{4, 5, 12}
-	c.Epoch = 1
-	for id := range int32(brokers) {
-		if !slices.Contains(down, id+1) {
-			c.PutBroker(model.Broker{ID: id + 1, Epoch: 20})
-		}
-	}
-	for _, t := range []struct {
-		name                 string
-		partitions, replicas int32
-	}{{"events", 300, 3}, {"logs", 200, 2}, {"payments", 150, 3}, {"scratch", 50, 1}, {"tiny", 6, 2}} {
-		lists := make([][]int32, t.partitions)
-		for n := range t.partitions {
-			for r := range t.replicas {
-				lists[n] = append(lists[n], (n+r*(1+n/brokers%7))%brokers+1)
-			}
-		}
-		addTopic(c, t.name, lists...)
-		for n, replicas := range lists {
-			tp, isr := model.TP(t.name, int32(n)), model.Without(replicas, down)
-			if len(isr) == 0 {
-				c.PutLeadership(tp, leadership(model.NoLeader, 1, replicas[0]))
-				c.PutPartitionState(tp, model.OfflinePartition)
-			} else {
-				c.PutLeadership(tp, leadership(append(model.Without(isr, []int32{11}), 11)[0], 1, isr...))
-			}
-		}
-	}
-	return frameWithCluster(c)
-}
-
 func TestChoosingTheShownStrategyKeepsItsPreview(t *testing.T) {
 	s := newScreen(needsUncleanElectionFrame(), 80, 24).pressKeys("V").answerElectionPreview()
 	checkContains(t, "the strategy that helps", s.text(), "[3 unclean]")

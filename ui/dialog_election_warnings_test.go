@@ -8,7 +8,6 @@ import (
 	"kstate/internal/cluster/probe"
 	"kstate/internal/diagnose/leaders"
 	"kstate/internal/kafka/security"
-	"kstate/internal/lab/script"
 	"kstate/internal/ops/admin"
 	"kstate/model"
 	"kstate/zkwatch"
@@ -37,10 +36,14 @@ func TestMergeWarningsRecognizesLessEvenLeaders(t *testing.T) {
 
 func TestMergeWarningsRecognizesBetterReplica(t *testing.T) {
 	t.Parallel()
-	scenario, _ := script.Text("unclean-choice")
-	o, lab := startScenario(t, "unclean-choice", scenario)
-	o.play("V|~Make broker 2 the leader|3|~Another replica would lose less")
-	fc := o.dialogs.top().(*leaderElectionDialog).forecast
+
+	// Preview Kafka's unclean election, which picks broker 1 although broker 2 has more records.
+	o, lab := startShippedScenario(t, "unclean-choice")
+	o.pressKeys("V")
+	o.play("~Make broker 2 the leader") // wait for this text
+	o.pressKeys(uncleanTab)
+	o.play("~Another replica would lose less")
+	fc := electionDialogOf(o.screen).forecast
 
 	// Plan the same election as kstate would on a real cluster.
 	administrator := &admin.Administrator{
@@ -74,28 +77,29 @@ func TestMergeWarningsRecognizesBetterReplica(t *testing.T) {
 	}
 }
 
+// The preview warns that it can't compare the replicas' logs. That warning is dropped if the plan knows the loss.
 func TestMergeWarningsRecognizesUnknownLogs(t *testing.T) {
-	tp := model.TP("orders", 0)
-	cluster := needsUncleanElectionFrame().View.Thaw()
-	cluster.UpdateAssignment(tp, model.ReplicaAssignment{Replicas: []int32{9, 1, 2}})
-	s := newScreen(frameWithCluster(cluster), 80, 24).pressKeys("V").answerElectionPreview()
-	fc := s.dialogs.top().(*leaderElectionDialog).forecast
+	s := openElectionDialog(twoUncleanCandidatesFrame())
+	fc := electionDialogOf(s).forecast
 
-	for _, test := range []struct {
+	tests := []struct {
 		name         string
 		loss         string
 		wantWarnings int
 	}{
 		{name: "the plan doesn't know the loss either", loss: "", wantWarnings: 1},
 		{name: "the plan knows the loss", loss: "3 records", wantWarnings: 0},
-	} {
-		change := model.LeaderChange{TopicPartition: tp, Unclean: true, Loss: test.loss}
-		plan := &model.Plan{Leaders: &model.LeaderPlan{Changes: []model.LeaderChange{change}}}
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			change := model.LeaderChange{TopicPartition: model.TP("orders", 0), Unclean: true, Loss: tt.loss}
+			plan := &model.Plan{Leaders: &model.LeaderPlan{Changes: []model.LeaderChange{change}}}
 
-		got := fc.mergeWarnings(s.frame, plan)
+			got := fc.mergeWarnings(s.frame, plan)
 
-		if len(got) != test.wantWarnings {
-			t.Errorf("%s: got %q, want %d warnings", test.name, got, test.wantWarnings)
-		}
+			if len(got) != tt.wantWarnings {
+				t.Errorf("got %q, want %d warnings", got, tt.wantWarnings)
+			}
+		})
 	}
 }

@@ -1,0 +1,86 @@
+package ui
+
+import (
+	"testing"
+	"time"
+
+	"kstate/internal/app"
+	"kstate/internal/cluster/probe"
+	"kstate/internal/cluster/source"
+	"kstate/internal/debug/analysis"
+	"kstate/internal/kafka/security"
+	"kstate/internal/lab/broker"
+	"kstate/model"
+	"kstate/zkwatch"
+)
+
+// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
+// the screen, ">" goes to a page, and other steps are keys.
+
+// An observer reads only ZooKeeper, until the operator presses a. It then also queries the brokers, and
+// finds faults that ZooKeeper doesn't show.
+func TestObserverQueriesBrokersOnRequest(t *testing.T) {
+	t.Parallel()
+	// With these long timeouts, a broker's fault changes neither its registration nor an ISR.
+	const scenario = `session 40s
+bury 10m
+lag 10m
+topic orders 1x3
+start:
+ expect eventually writable orders-0
+ wait idle
+`
+	_, lab := startScenario(t, "live", scenario)
+	brokers := lab.Cluster().Cluster()
+
+	observeWithPoller(t, lab, func(o *operator) {
+		o.play("~ZooKeeper shows no problems; brokers were not queried .press a")
+		o.play("a|~✓ No problems found")
+
+		brokers.Broker(2).SetBehavior(broker.Behavior{DiskFilled: 60})
+		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Frozen})
+		o.play("~broker 3 accepts connections but is not responding")
+
+		// Ask why (w) in the list of brokers. On a busy machine, another broker may be silent for a
+		// moment, and come first on Home.
+		o.play(">Brokers|~3 +up.* silent +-.*1 +up.*2 +up.* yes +60%")
+		o.play("w|~queried broker 3: no answer")
+
+		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Refusing})
+		o.play(">Home|~connections to broker 3 fail")
+
+		brokers.Broker(3).SetBehavior(broker.Behavior{Mode: model.Denying})
+		o.play(">Home|~No problems found. Unknown: .*broker 3")
+
+		brokers.Broker(3).Kill()
+		o.play("~broker 3 has stopped responding and is probably dead")
+
+		o.play("a|~brokers were not queried")
+	})
+}
+
+// observeWithPoller connects an observer to the lab, and calls use with its dashboard. The observer can
+// query the brokers, but doesn't at first.
+func observeWithPoller(t *testing.T, lab *app.Lab, use func(*operator)) {
+	conn, err := source.Connect(t.Context(), zkwatch.Options{Servers: lab.Cluster().Addr(), Gate: zkwatch.ReadOnly()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+
+	prober := &probe.Prober{
+		Channel:        security.Channel{Protocol: security.Plaintext},
+		Pause:          time.Millisecond,
+		ContactTimeout: 300 * time.Millisecond,
+	}
+	const period, startsOn = 20 * time.Millisecond, false
+	options := app.ObserveOptions{Conn: conn, Source: "zk1:2181", Poller: analysis.NewPoller(prober, period, startsOn)}
+
+	err = app.Observe(t.Context(), options, func(backend app.Screen) error {
+		use(newOperator(t, backend))
+		return nil
+	})
+	if err != nil {
+		t.Errorf("Observe: %v", err)
+	}
+}
