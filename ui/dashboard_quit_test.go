@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -9,41 +8,83 @@ import (
 	"kstate/model"
 )
 
+// kstate asks before it quits if it is a cluster's controller, or shows a lab copy that would be lost.
+
+// pressQuits presses a key without drawing first, and reports whether the dashboard has asked Bubble Tea
+// for anything. In these tests, that can only be to quit.
+func pressQuits(s *screen, key string) bool {
+	return s.press(keyPress(key)) != nil
+}
+
+func TestQuittingCopyAsksFirst(t *testing.T) {
+	tests := []struct {
+		originalMode model.Mode
+		key          string
+		wantQuestion string
+	}{
+		{model.ObserveMode, "q", "To close just the copy"},
+		{model.ControlMode, "q", "it will resign"},
+		{model.ControlMode, "ctrl+c", "it will resign"},
+	}
+	for _, tt := range tests {
+		t.Run(string(tt.originalMode)+"/"+tt.key, func(t *testing.T) {
+			s := newScreen(frameInMode(tt.originalMode, asCopy), 80, 24)
+
+			if pressQuits(s, tt.key) {
+				t.Error("kstate quit at once, want a question")
+			}
+			checkContains(t, "the question", s.text(), tt.wantQuestion)
+		})
+	}
+}
+
 func TestQuitIsCancelledByAnyOtherKey(t *testing.T) {
-	f := noWayBackFrame()
+	f := noWayBackFrame() // in control mode
 	for _, key := range allKeyNames() {
 		s := newScreen(f, 80, 24).pressKeys("q")
 		s.draw()
-		quits := s.press(keyPress(key)) != nil
-		if quits != (key == "y") || s.isAskingToQuit() != (key == "ctrl+c") {
-			t.Errorf("%s quits: %t, and leaves the question open: %t", key, quits, s.isAskingToQuit())
+
+		if got, want := pressQuits(s, key), key == "y"; got != want {
+			t.Errorf("%s: got quit=%t, want %t", key, got, want)
+		}
+
+		// ctrl+c asks the question anew.
+		if got, want := s.isAskingToQuit(), key == "ctrl+c"; got != want {
+			t.Errorf("%s: got question open=%t, want %t", key, got, want)
 		}
 	}
 }
 
-func TestQuitFollowsTheCluster(t *testing.T) {
+// The question promises to abandon the deletion that is being stepped. If that becomes impossible, the
+// text changes, and y counts only after the new text has been drawn.
+func TestQuitQuestionChangesWithCluster(t *testing.T) {
 	const promise = "First it will abandon"
-	f := noWayBackFrame()
-	disconnected := *f
+	stepping := noWayBackFrame()
+
+	disconnected := *stepping
 	disconnected.Connection.Connected = false
-	erased := *f
+
+	erased := *stepping
 	erased.Stepped = nil
 	erased.Request = nil
-	for _, later := range []*model.Frame{&disconnected, &erased} {
-		synctest.Test(t, func(t *testing.T) {
-			s := newScreen(f, 200, 50).pressKeys("q")
-			checkContains(t, "at first", s.text(), promise)
-			s.setFrame(later)
-			if s.press(keyPress("y")) != nil {
-				t.Error("y counts for a text that has not been drawn")
-			}
-			if text := s.text(); strings.Contains(text, promise) {
-				t.Errorf("the promise stays:\n%s", text)
-			}
-			time.Sleep(keyRepeatGap)
-			if s.press(keyPress("y")) == nil {
-				t.Error("y does not count for the new text")
-			}
+
+	for name, later := range map[string]*model.Frame{"connection lost": &disconnected, "topic erased": &erased} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := newScreen(stepping, 200, 50).pressKeys("q")
+				checkContains(t, "the first question", s.text(), promise)
+
+				s.setFrame(later)
+				if pressQuits(s, "y") {
+					t.Error("y quit before the new text was drawn, want it ignored")
+				}
+				checkOmits(t, "the new question", s.text(), promise)
+
+				time.Sleep(keyRepeatGap)
+				if !pressQuits(s, "y") {
+					t.Error("y was ignored after the new text was drawn, want it to quit")
+				}
+			})
 		})
 	}
 }

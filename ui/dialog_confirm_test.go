@@ -2,64 +2,126 @@ package ui
 
 import (
 	"reflect"
-	"strings"
 	"testing"
 
 	"kstate/model"
 )
 
+// These tests check that only y confirms a change. In a list of keys, "'" starts text to type (see
+// screen.pressKeys).
+
 // In forms, menus, questions and the palette alike, enter changes nothing, however often it is pressed.
-func TestOnlyYMeansYes(t *testing.T) {
-	for keys, want := range map[string]model.Command{
-		"C|'yearly":            model.CreateTopic{},
-		"2|A":                  model.AddPartitions{},
-		"R|'orders-0|tab|'3,1": model.Reassign{},
-		"K":                    model.KillBroker{},
-		"K|'1":                 model.KillBroker{},
-		"S|'new":               model.StartBroker{},
-		"F":                    model.InjectFault{},
-		"Z|right":              model.ExpireSession{},
-		"Z|left|y|ctrl+u|'/a":  model.WriteZnode{},
-		"X":                    model.ResetLab{},
-		":|'restart c":         model.RestartController{},
-		"3|:|'restart":         model.RestartBroker{},
-	} {
-		s := newScreen(labFrame(), 80, 24).pressKeys(strings.Split(keys, "|")...).pressKeys("enter", "enter", "enter")
-		if len(s.commandsWithoutPreviews()) > 0 {
-			t.Errorf("%s: enter gives %#v", keys, s.commands)
-			continue
-		}
-		checkContains(t, keys, s.text(), "─ y ")
-		if got := s.pressKeys("y").lastCommand(); reflect.TypeOf(got) != reflect.TypeOf(want) || s.dialogs.len() > 0 {
-			t.Errorf("%s: y gives %#v, want a %T and no dialog:\n%s", keys, got, want, s.text())
-		}
+func TestOnlyYConfirmsChange(t *testing.T) {
+	tests := []struct {
+		name     string
+		keys     []string
+		wantType model.Command
+	}{
+		{"create a topic", []string{"C", "'yearly"}, model.CreateTopic{}},
+		{"add partitions", []string{">Topics", "A"}, model.AddPartitions{}},
+		{"reassign", []string{"R", "'orders-0", "tab", "'3,1"}, model.Reassign{}},
+		{"kill the proposed broker", []string{"K"}, model.KillBroker{}},
+		{"kill a typed broker", []string{"K", "'1"}, model.KillBroker{}},
+		{"start a new broker", []string{"S", "'new"}, model.StartBroker{}},
+		{"inject a fault", []string{"F"}, model.InjectFault{}},
+		{"expire the controller's session", []string{"Z", "right"}, model.ExpireSession{}},
+		{"write a znode", []string{"Z", "left", "y", "ctrl+u", "'/a"}, model.WriteZnode{}},
+		{"reset the lab", []string{"X"}, model.ResetLab{}},
+		{"restart the controller by palette", []string{":", "'restart c"}, model.RestartController{}},
+		{"restart a broker by palette", []string{">Brokers", ":", "'restart"}, model.RestartBroker{}},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := newScreen(labFrame(), 80, 24).pressKeys(tt.keys...)
+
+			s.pressKeys("enter", "enter", "enter")
+			checkNothingSent(t, s.commandsWithoutPreviews())
+			checkContains(t, "the dialog's legend", s.text(), "─ y ")
+
+			s.pressKeys("y")
+			if got := s.lastCommand(); reflect.TypeOf(got) != reflect.TypeOf(tt.wantType) {
+				t.Errorf("y sent %#v, want a %T", got, tt.wantType)
+			}
+			checkDialogsOpen(t, s, 0)
+		})
 	}
 }
 
 func TestEnterNeitherFixesNorQuits(t *testing.T) {
-	s := newScreen(brokerDownFrame(), 80, 24).pressKeys("f", "enter", "enter")
-	if len(s.commands) > 0 || s.pressKeys("y").lastCommand() == nil {
-		t.Errorf("the fix does not wait for y: %#v", s.commands)
+	s := newScreen(brokerDownFrame(), 80, 24)
+
+	s.pressKeys("f", "enter", "enter")
+	checkNothingSent(t, s.commands)
+	s.pressKeys("y")
+	if s.lastCommand() == nil {
+		t.Error("y sent no command, want the fix")
 	}
-	s.frame.ForkOf = &model.ForkOrigin{}
-	if s.pressKeys("q").press(keyPress("enter")) != nil {
-		t.Error("enter quits")
+
+	s.frame.ForkOf = &model.ForkOrigin{} // in a copy of a cluster, q asks first
+	s.pressKeys("q")
+	if pressQuits(s, "enter") {
+		t.Error("enter confirmed quitting, want only y to do so")
 	}
 }
 
 func TestDecliningKeepsWhatWasTyped(t *testing.T) {
 	s := newScreen(labFrame(), 80, 24).pressKeys("C", "'yearly", "enter")
-	checkContains(t, "the prompt", s.text(), "create topic yearly: 1 partition, replication factor 1")
-	checkContains(t, "after esc", s.pressKeys("esc").text(), "Create a topic", "yearly")
-	if len(s.commands) > 0 {
-		t.Errorf("commands %v", s.commands)
+	checkContains(t, "the question", s.text(), "create topic yearly: 1 partition, replication factor 1")
+
+	s.pressKeys("esc")
+
+	checkContains(t, "the form", s.text(), "Create a topic", "yearly")
+	checkNothingSent(t, s.commands)
+}
+
+// The guard must remember a key that comes too early, so that it can ignore that key's repeats too.
+func TestConfirmGuardRemembersEarlyKey(t *testing.T) {
+	var guard confirmGuard // its prompt has not been drawn
+
+	if guard.accepts() {
+		t.Error("accepts() = true, want false")
+	}
+	if guard.lastIgnoredAt.IsZero() {
+		t.Error("lastIgnoredAt is zero, want the time of the key")
 	}
 }
 
-// A y that comes too early starts the time in which its repeats do not count either.
-func TestAnEarlyYIsRemembered(t *testing.T) {
-	var s confirmGuard
-	if s.accepts() || s.lastIgnoredAt.IsZero() {
-		t.Errorf("after a y before anything was drawn: %+v", s)
+// Whichever key or menu leads to it, a config change that allows unclean elections must be confirmed.
+func TestEnablingUncleanElectionsNeedsConfirmation(t *testing.T) {
+	enable := model.ChangeSetting{Topic: "orders", Name: model.UncleanSetting, Value: "TRUE"}
+	s := newScreen(needsUncleanElectionFrame(), 80, 24)
+
+	s.applyOutcome(outcome{command: enable})
+	checkContains(t, "the question", s.text(), "They are already down", "orders-0.", "y change the config")
+
+	s.pressKeys("enter")
+	checkNothingSent(t, s.commands)
+
+	s.pressKeys("y")
+	checkLastSent(t, s, enable)
+}
+
+func TestConfigChangeWarnsOnlyIfItAllowsUncleanElections(t *testing.T) {
+	const unclean = model.UncleanSetting
+	f := labFrame()
+	f.Settings = []model.SettingValue{{Name: unclean, Value: "true"}} // the brokers' config
+
+	tests := []struct {
+		name        string
+		change      model.ChangeSetting
+		wantWarning bool
+	}{
+		{"enable on the brokers", model.ChangeSetting{Name: unclean, Value: "true"}, true},
+		{"disable on the brokers", model.ChangeSetting{Name: unclean, Value: "false"}, false},
+		{"unset on the brokers", model.ChangeSetting{Name: unclean, Unset: true}, false},
+		{"topic inherits from the brokers", model.ChangeSetting{Name: unclean, Topic: "orders", Unset: true}, true},
+		{"another config", model.ChangeSetting{Name: "delete.topic.enable", Value: "true"}, false},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := dataLossWarning(f, tt.change) != nil; got != tt.wantWarning {
+				t.Errorf("%+v: got warning=%t, want %t", tt.change, got, tt.wantWarning)
+			}
+		})
 	}
 }

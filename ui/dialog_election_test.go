@@ -10,150 +10,212 @@ import (
 	"kstate/model"
 )
 
-func TestChoosingTheShownStrategyKeepsItsPreview(t *testing.T) {
-	s := newScreen(needsUncleanElectionFrame(), 80, 24).pressKeys("V").answerElectionPreview()
-	checkContains(t, "the strategy that helps", s.text(), "[3 unclean]")
-	if run, ok := s.pressKeys("3", "y").lastCommand().(model.RunElection); !ok || run.Strategy != model.OfflineUncleanStrategy || s.dialogs.len() > 0 {
-		t.Errorf("3 and y give %#v:\n%s", s.lastCommand(), s.text())
+// These tests cover the election dialog (key V): the strategy and scope that it proposes, and that y
+// runs only what the operator has seen. Its fixtures are in dialog_election_fixtures_test.go.
+
+func TestElectionDialogPictures(t *testing.T) {
+	outage := electionFrame()
+	for _, size := range []terminalSize{{60, 16}, {80, 24}, {120, 36}, {160, 50}} {
+		openOn := func(f *model.Frame) *screen {
+			return newScreen(f, size.w, size.h).pressKeys("V").answerElectionPreview()
+		}
+		var pictures strings.Builder
+		addPicture := func(caption string, s *screen) { fmt.Fprintf(&pictures, "%s\n%s\n", caption, s.text()) }
+
+		s := openOn(outage)
+		addPicture("three brokers are down", s)
+		addPicture("those that cannot change, and why", s.pressKeys("enter", "w"))
+		addPicture("healthy", openOn(frameWithCluster(sampleCluster())))
+		addPicture("unclean", openOn(needsUncleanElectionFrame()))
+
+		checkGolden(t, fmt.Sprintf("election_%dx%d", size.w, size.h), pictures.String())
 	}
 }
 
-func TestTheElectionDialog(t *testing.T) {
-	big := electionFrame()
-	for _, size := range [][2]int{{60, 16}, {80, 24}, {120, 36}, {160, 50}} {
-		var b strings.Builder
-		shoot := func(what string, s *screen) { fmt.Fprintf(&b, "%s\n%s\n", what, s.text()) }
-		s := newScreen(big, size[0], size[1]).pressKeys("V").answerElectionPreview()
-		shoot("three brokers are down", s)
-		shoot("those that cannot change, and why", s.pressKeys("enter", "w"))
-		shoot("healthy", newScreen(frameWithCluster(sampleCluster()), size[0], size[1]).pressKeys("V").answerElectionPreview())
-		shoot("unclean", newScreen(needsUncleanElectionFrame(), size[0], size[1]).pressKeys("V").answerElectionPreview())
-		checkGolden(t, fmt.Sprintf("election_%dx%d", size[0], size[1]), b.String())
-	}
+func TestElectionOpensOnStrategyThatHelps(t *testing.T) {
+	t.Run("a preferred replica is back", func(t *testing.T) {
+		s := openElectionDialog(electionFrame())
+		checkContains(t, "the dialog", s.text(),
+			"[1 preferred]", "leaders will change.", "No data loss.", "prefer broker 5, which is down")
+
+		s.pressKeys("y")
+		checkLastSent(t, s, electPreferred)
+	})
+
+	t.Run("no in-sync replica is up", func(t *testing.T) {
+		s := openElectionDialog(needsUncleanElectionFrame())
+		checkContains(t, "the dialog", s.text(), "[3 unclean]", "orders-0 will lose records.")
+	})
+
+	t.Run("healthy cluster", func(t *testing.T) {
+		s := openElectionDialog(frameWithCluster(sampleCluster())).pressKeys("y")
+		checkContains(t, "after y", s.text(), "No leaders would change. 6 unchanged.", "There is nothing to do.")
+
+		s.pressKeys(offlineTab)
+		checkContains(t, "the offline tab", s.text(), "what if broker 1 fails?")
+	})
 }
 
-func TestTheElectionBeginsOnWhatHelps(t *testing.T) {
-	s := newScreen(electionFrame(), 80, 24).pressKeys("V").answerElectionPreview()
-	checkContains(t, "preferred", s.text(), "[1 preferred]", "leaders will change.", "No data loss.", "prefer broker 5, which is down")
-	if s.pressKeys("y"); s.lastCommand() != model.Command(model.RunElection{Strategy: model.PreferredStrategy}) {
-		t.Errorf("V y gives %#v", s.lastCommand())
+func TestElectionKeepsPreviewWhenCurrentTabIsChosen(t *testing.T) {
+	s := openElectionDialog(needsUncleanElectionFrame())
+	checkContains(t, "the dialog", s.text(), "[3 unclean]")
+
+	s.pressKeys(uncleanTab, "y")
+
+	if got := mustHaveSent[model.RunElection](t, s).Strategy; got != model.OfflineUncleanStrategy {
+		t.Errorf("got the strategy %v, want %v", got, model.OfflineUncleanStrategy)
 	}
-	checkContains(t, "unclean", newScreen(needsUncleanElectionFrame(), 80, 24).pressKeys("V").answerElectionPreview().text(), "[3 unclean]", "orders-0 will lose records.")
-	healthy := newScreen(frameWithCluster(sampleCluster()), 80, 24).pressKeys("V").answerElectionPreview()
-	checkContains(t, "healthy", healthy.pressKeys("y").text(), "No leaders would change. 6 unchanged.", "There is nothing to do.")
-	checkContains(t, "offline, when healthy", healthy.pressKeys("2").text(), "what if broker 1 fails?")
+	checkDialogsOpen(t, s, 0)
 }
 
 // The selected row is the scope, unless only other partitions need an election.
-func TestTheScopeOfAnElection(t *testing.T) {
+func TestElectionScope(t *testing.T) {
+	// Only orders-2 needs an election: broker 1 leads it, but it prefers broker 3.
 	c := sampleCluster()
 	c.PutLeadership(model.TP("orders", 2), leadership(1, 1, 1, 2, 3))
-	f, orders := frameWithCluster(c), model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}}
-	s := newScreen(f, 80, 24).pressKeys("2", "V").answerElectionPreview()
-	checkContains(t, "on clicks", s.text(), "for all 6 partitions", "No election is needed for topic clicks")
-	if s = newScreen(f, 80, 24).pressKeys("2", "down", "V").answerElectionPreview().pressKeys("y"); s.lastCommand() != model.Command(model.RunElection{Strategy: model.PreferredStrategy, Scope: orders}) {
-		t.Errorf("on orders: %#v", s.lastCommand())
-	}
-	s = newScreen(f, 80, 24).pressKeys("V").answerElectionPreview().pressKeys("/", "'nope", "enter")
-	checkContains(t, "a wrong name", s.text(), "there is no topic, partition or broker nope")
-	checkContains(t, "a broker", s.pressKeys("ctrl+u", "'broker 3", "enter").answerElectionPreview().text(), "for the partitions on broker 3", "1 leader will change. 3 unchanged.")
-	checkContains(t, "tab", s.pressKeys("tab").answerElectionPreview().text(), "for all 6 partitions")
+	f := frameWithCluster(c)
+
+	t.Run("selected topic needs no election", func(t *testing.T) {
+		s := newScreen(f, 80, 24).pressKeys(">Topics", "V").answerElectionPreview()
+		checkContains(t, "the dialog", s.text(), "for all 6 partitions", "No election is needed for topic clicks")
+	})
+
+	t.Run("selected topic needs an election", func(t *testing.T) {
+		s := newScreen(f, 80, 24).pressKeys(">Topics", "down", "V").answerElectionPreview().pressKeys("y")
+
+		orders := model.Scope{Subject: model.Subject{Kind: model.TopicSubject, Topic: "orders"}}
+		checkLastSent(t, s, model.RunElection{Strategy: model.PreferredStrategy, Scope: orders})
+	})
+
+	t.Run("typed scope", func(t *testing.T) {
+		s := openElectionDialog(f).pressKeys("/", "'nope", "enter")
+		checkContains(t, "an unknown name", s.text(), "there is no topic, partition or broker nope")
+
+		s.pressKeys("ctrl+u", "'broker 3", "enter").answerElectionPreview()
+		checkContains(t, "a broker", s.text(), "for the partitions on broker 3", "1 leader will change. 3 unchanged.")
+
+		s.pressKeys("tab").answerElectionPreview()
+		checkContains(t, "the next scope", s.text(), "for all 6 partitions")
+	})
 }
 
-// y runs only the preview that is on the screen.
-func TestAnElectionIsPreviewedFirst(t *testing.T) {
-	s := newScreen(electionFrame(), 80, 24).pressKeys("V").answerElectionPreview().pressKeys("3").answerElectionPreview().pressKeys("1")
-	ran := func() bool { _, is := s.lastCommand().(model.RunElection); return is }
-	if s.setFrame(s.frame); s.pressKeys("y").lastCommand() != model.Command(model.PreviewElection{Strategy: model.PreferredStrategy}) {
-		t.Fatalf("an election ran on the preview of another strategy: %#v", s.commands)
-	}
-	e := s.dialogs.top().(*leaderElectionDialog)
-	e.guard.lastIgnoredAt = time.Time{}
-	if s.answerElectionPreview().press(keyPress("y")); ran() {
-		t.Fatal("an election ran before its preview was drawn")
-	}
-	e.guard.lastIgnoredAt = time.Now().Add(time.Minute)
-	if s.pressKeys("y"); ran() {
-		t.Fatal("a key that is held down ran an election")
-	}
-	e.guard.lastIgnoredAt = time.Time{}
-	if s.pressKeys("y"); !ran() {
-		t.Errorf("y gives %#v", s.lastCommand())
-	}
-	if s.pressKeys("V", "y"); ran() {
-		t.Error("an election ran on the preview of the last one")
-	}
+func TestElectionRunsOnlyAfterItsPreviewIsDrawn(t *testing.T) {
+	s := openElectionDialog(electionFrame()).pressKeys(uncleanTab).answerElectionPreview()
+	guard := &electionDialogOf(s).guard
+
+	// After a switch of tabs, the frame still has the preview of the unclean election.
+	s.pressKeys(preferredTab)
+	s.setFrame(s.frame)
+	s.pressKeys("y")
+	checkLastSent(t, s, model.PreviewElection{Strategy: model.PreferredStrategy})
+
+	// The right preview has arrived, but has not been drawn.
+	guard.lastIgnoredAt = time.Time{}
+	s.answerElectionPreview().press(keyPress("y"))
+	checkLastSentIsNot[model.RunElection](t, s)
+
+	// It has been drawn, but y is still held down.
+	guard.lastIgnoredAt = time.Now().Add(time.Minute)
+	s.pressKeys("y")
+	checkLastSentIsNot[model.RunElection](t, s)
+
+	// A fresh y runs the election.
+	guard.lastIgnoredAt = time.Time{}
+	s.pressKeys("y")
+	mustHaveSent[model.RunElection](t, s)
+
+	// A new dialog must not use the preview of the last one.
+	s.pressKeys("V", "y")
+	checkLastSentIsNot[model.RunElection](t, s)
 }
 
-func TestThePreviewFollowsTheCluster(t *testing.T) {
-	s := newScreen(frameWithCluster(sampleCluster()), 80, 24).pressKeys("V").answerElectionPreview()
-	if s.setFrame(s.frame); len(s.commands) != 1 {
-		t.Errorf("a cluster at rest is previewed again: %#v", s.commands)
-	}
-	f := needsUncleanElectionFrame()
-	f.History = deletionFrame().History
-	s.setFrame(f)
+func TestElectionPreviewIsRenewedWhenClusterChanges(t *testing.T) {
+	s := openElectionDialog(frameWithCluster(sampleCluster()))
+
+	s.setFrame(s.frame)
+	checkNothingSent(t, s.commands[1:]) // only the first preview was requested
+
+	changed := needsUncleanElectionFrame()
+	changed.History = deletionFrame().History
+	s.setFrame(changed)
 	checkContains(t, "after a change", s.answerElectionPreview().text(), "1 prefers broker 9, which is down")
 }
 
-// A preview of very many partitions does not hide the last one, which loses records.
-func TestALossIsOnlyThatWhichWasShown(t *testing.T) {
+// A preview of very many partitions must not hide the last one, which loses records. The election is
+// then limited to that partition.
+func TestUncleanElectionRunsOnlyForShownLoss(t *testing.T) {
+	const deadBroker = 9
+	last := model.TP("wide", 2999)
 	c := sampleCluster()
-	addTopic(c, "wide", slices.Repeat([][]int32{{1, 9}}, 3000)...)
-	c.PutLeadership(model.TP("wide", 2999), leadership(model.NoLeader, 1, 9))
-	c.PutPartitionState(model.TP("wide", 2999), model.OfflinePartition)
-	s := newScreen(frameWithCluster(c), 80, 24).pressKeys("V", "3").answerElectionPreview()
-	checkContains(t, "the rest", s.pressKeys("enter", "end").text(), "2999 more not shown")
-	checkContains(t, "the loss", s.text(), "wide-2999 will lose records.")
-	only := model.Scope{Subject: model.PartitionAsSubject(model.TP("wide", 2999))}
-	if s.pressKeys("y").lastCommand() != model.Command(model.RunElection{Strategy: model.OfflineUncleanStrategy, Scope: only}) {
-		t.Errorf("y gives %#v", s.lastCommand())
-	}
+	addTopic(c, "wide", slices.Repeat([][]int32{{1, deadBroker}}, 3000)...)
+	c.PutLeadership(last, leadership(model.NoLeader, 1, deadBroker))
+	c.PutPartitionState(last, model.OfflinePartition)
+	s := newScreen(frameWithCluster(c), 80, 24).pressKeys("V", uncleanTab).answerElectionPreview()
+
+	s.pressKeys("enter", "end") // go to the end of the unchanged partitions
+	checkContains(t, "the dialog", s.text(), "2999 more not shown", "wide-2999 will lose records.")
+
+	s.pressKeys("y")
+	onlyLast := model.Scope{Subject: model.PartitionAsSubject(last)}
+	checkLastSent(t, s, model.RunElection{Strategy: model.OfflineUncleanStrategy, Scope: onlyLast})
 }
 
-// If there is no preview, the dialog says why.
-func TestRefusedPreview(t *testing.T) {
-	f := offlineFrame()
-	f.Notices = []model.Notice{{Seq: 3, At: testNow, Level: model.Warn, Text: "an older notice"}}
-	s := newScreen(f, 80, 24).pressKeys("V")
-	if strings.Contains(s.text(), "an older notice") {
-		t.Errorf("an older notice is taken for the refusal:\n%s", s.text())
-	}
-	g := offlineFrame()
-	g.Notices = append(f.Notices, model.Notice{Seq: 4, At: testNow, Level: model.Warn, Text: "refused: there is no controller to ask"})
-	s.setFrame(g)
-	checkContains(t, "the refusal", s.pressKeys("down").text(), "refused: there is no controller to ask")
+func TestElectionShowsWhyPreviewWasRefused(t *testing.T) {
+	older := model.Notice{Seq: 3, At: testNow, Level: model.Warn, Text: "an older notice"}
+	refusal := model.Notice{Seq: 4, At: testNow, Level: model.Warn, Text: "refused: there is no controller to ask"}
+
+	before := offlineFrame()
+	before.Notices = []model.Notice{older}
+	s := newScreen(before, 80, 24).pressKeys("V")
+	checkOmits(t, "before the refusal", s.text(), older.Text)
+
+	after := offlineFrame()
+	after.Notices = []model.Notice{older, refusal}
+	s.setFrame(after)
+	checkContains(t, "after the refusal", s.pressKeys("down").text(), refusal.Text)
 }
 
-func TestPreviewInReadOnlyMode(t *testing.T) {
+func TestElectionIsNotOfferedInObserveMode(t *testing.T) {
 	f := electionFrame()
-	f.Mode, f.ReadOnly = model.ObserveMode, true
-	s := newScreen(f, 80, 24).pressKeys("V").answerElectionPreview()
-	if text := s.text(); !strings.Contains(text, "Preview only: observe mode is read-only.") || strings.Contains(text, " y elect") {
-		t.Errorf("the election is offered:\n%s", text)
-	}
-	if s.pressKeys("y"); len(s.commands) != 1 {
-		t.Errorf("commands %#v", s.commands)
-	}
+	f.Mode = model.ObserveMode
+	f.ReadOnly = true
+
+	s := openElectionDialog(f)
+	checkContains(t, "the dialog", s.text(), "Preview only: observe mode is read-only.")
+	checkOmits(t, "the dialog", s.text(), " y elect")
+
+	s.pressKeys("y")
+	checkNothingSent(t, s.commands[1:]) // only the preview was requested
 }
 
-// However it is reached, a setting that allows unclean elections has to be confirmed.
-func TestTheUncleanSettingIsGuarded(t *testing.T) {
-	on := model.ChangeSetting{Topic: "orders", Name: model.UncleanSetting, Value: "TRUE"}
-	s := newScreen(needsUncleanElectionFrame(), 80, 24)
-	s.applyOutcome(outcome{command: on})
-	checkContains(t, "the prompt", s.text(), "They are already down", "orders-0.", "y change the config")
-	if s.pressKeys("enter"); len(s.commands) > 0 || s.pressKeys("y").lastCommand() != model.Command(on) {
-		t.Errorf("commands %#v", s.commands)
-	}
-	f := labFrame()
-	f.Settings = []model.SettingValue{{Name: model.UncleanSetting, Value: "true"}}
-	for c, asks := range map[model.ChangeSetting]bool{{Name: on.Name, Value: "true"}: true, {Name: on.Name, Value: "false"}: false, {Name: on.Name, Unset: true}: false,
-		{Name: on.Name, Topic: "orders", Unset: true}: true, {Name: "delete.topic.enable", Value: "true"}: false} {
-		if (dataLossWarning(f, c) != nil) != asks {
-			t.Errorf("%+v: want a question: %v", c, asks)
-		}
-	}
+func TestElectionNamesPartitionsThatStayOffline(t *testing.T) {
+	allReplicasDown := newScreen(electionFrame(), 160, 50).pressKeys("V").answerElectionPreview()
+	checkContains(t, "with all replicas down", allReplicasDown.text(),
+		"partitions will stay offline", "no live replica to elect. Start brokers 4, 5 and 12.")
+
+	outOfSyncReplicaUp := newScreen(needsUncleanElectionFrame(), 160, 50).pressKeys("V").answerElectionPreview()
+	checkOmits(t, "with an out-of-sync replica up", outOfSyncReplicaUp.text(), "no live replica to elect")
+}
+
+func TestElectionClearsOldMessageForNewPreview(t *testing.T) {
+	t.Parallel()
+	const scenario = `brokers 2
+topic orders 2x2
+start:
+ wait idle
+ kill broker 1
+ expect eventually broker 1 down
+ wait idle
+`
+	o, _ := startScenario(t, "return", scenario)
+	o.pressKeys("V", preferredTab)
+	o.play("~prefers broker 1") // wait for this text
+	electionDialogOf(o.screen).message = span{plain, "There is nothing to do."}
+
+	o.sendCommand(model.StartBroker{Broker: 1})
+	o.play("~1 leader will change")
+
+	checkOmits(t, "the new preview", o.text(), "nothing to do")
 }
 
 func BenchmarkElectionDialog(b *testing.B) {
@@ -169,25 +231,4 @@ func BenchmarkElectionDialog(b *testing.B) {
 			s.draw()
 		}
 	})
-}
-
-func TestTheElectionSaysWhatNoElectionHelps(t *testing.T) {
-	checkContains(t, "all replicas down", newScreen(electionFrame(), 160, 50).pressKeys("V").answerElectionPreview().text(), "partitions will stay offline", "no live replica to elect. Start brokers 4, 5 and 12.")
-	if text := newScreen(needsUncleanElectionFrame(), 160, 50).pressKeys("V").answerElectionPreview().text(); strings.Contains(text, "no live replica to elect") {
-		t.Errorf("an unclean one does:\n%s", text)
-	}
-}
-
-func TestElectionForgetsThatThereWasNothingToDo(t *testing.T) {
-	t.Parallel()
-	o, _ := startScenario(t, "return", "brokers 2\ntopic orders 2x2\nstart:\n wait idle\n kill broker 1\n expect eventually broker 1 down\n wait idle\n")
-	o.play("V|1|~prefers broker 1")
-	o.dialogs.top().(*leaderElectionDialog).message = span{plain, "There is nothing to do."}
-
-	o.sendCommand(model.StartBroker{Broker: 1})
-	o.play("~1 leader will change")
-
-	if text := o.text(); strings.Contains(text, "nothing to do") {
-		t.Errorf("the old message contradicts the new preview:\n%s", text)
-	}
 }

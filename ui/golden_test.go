@@ -30,7 +30,7 @@ var goldenTests = []string{
 	"TestKeysDocument",
 	"TestPictures",
 	"TestRecordDetail",
-	"TestTheElectionDialog",
+	"TestElectionDialogPictures",
 	"TestTheGraphOfAMigration",
 	"TestTheReorderDialogs",
 	"TestTheScreenOfAScenario",
