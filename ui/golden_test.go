@@ -32,7 +32,7 @@ var goldenTests = []string{
 	"TestRecordDetail",
 	"TestElectionDialogPictures",
 	"TestTheGraphOfAMigration",
-	"TestTheReorderDialogs",
+	"TestReorderDialogPictures",
 	"TestTheScreenOfAScenario",
 	"TestTooSmallTerminalShowsMessage",
 	"TestViews",
