@@ -2,7 +2,6 @@ package ui
 
 import (
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -10,7 +9,11 @@ import (
 	"kstate/model"
 )
 
-func listScreen(mode model.Mode, tab string) *screen {
+// These tests cover the tabs of the election dialog (key V) in which the operator chooses a broker from
+// a list, such as the one to drain. The dialog's fixtures are in dialog_election_fixtures_test.go.
+
+// openElectionTab returns a screen on which the given tab waits for its preview. Broker 1 is selected.
+func openElectionTab(mode model.Mode, tab string) *screen {
 	f := frameWithCluster(sampleCluster())
 	f.Mode = mode
 	f.Connection.Connected = true
@@ -18,108 +21,120 @@ func listScreen(mode model.Mode, tab string) *screen {
 }
 
 func TestDigitsSwitchEveryElectionTab(t *testing.T) {
-	s := listScreen(model.LabMode, "7")
-	for _, tab := range []string{"8", "9", "4", "7", "9", "2", "5", "7"} {
-		if text := s.pressKeys(tab).text(); s.dialogs.len() != 1 || !strings.Contains(text, "["+tab+" ") {
-			t.Errorf("after %s:\n%s", tab, text)
-		}
+	s := openElectionTab(model.LabMode, drainTab)
+
+	tabs := []string{
+		restoreTab, namedLeaderTab, reassignTab, drainTab,
+		namedLeaderTab, offlineTab, shutdownTab, drainTab,
+	}
+	for _, tab := range tabs {
+		s.pressKeys(tab)
+		checkDialogsOpen(t, s, 1)
+		checkContains(t, "after "+tab, s.text(), "["+tab+" ") // brackets mark the current tab
 	}
 }
 
-func TestBrokerListActsOnlyOnTheDrawnPreview(t *testing.T) {
-	for _, tab := range []string{"7", "9"} {
-		s := listScreen(model.LabMode, tab).answerLeaderPreview()
-		first := s.frame
-		s.pressKeys("down")
-		late := *first
-		late.LeaderPreview = new(*first.LeaderPreview)
-		s.setFrame(&late)
-		for _, key := range []string{"y", "s"} {
-			if _, previews := s.pressKeys(key).lastCommand().(model.PreviewLeaders); !previews {
-				t.Errorf("tab %s: before broker 2's preview, %s sends %#v", tab, key, s.lastCommand())
+func TestBrokerListActsOnlyOnDrawnPreview(t *testing.T) {
+	for name, tab := range map[string]string{"drain": drainTab, "named leader": namedLeaderTab} {
+		t.Run(name, func(t *testing.T) {
+			s := openElectionTab(model.LabMode, tab).answerLeaderPreview()
+
+			// The operator selects broker 2, and then a second preview for broker 1 arrives.
+			late := *s.frame
+			late.LeaderPreview = new(*s.frame.LeaderPreview)
+			s.pressKeys("down")
+			s.setFrame(&late)
+
+			// Neither y (run) nor s (step) may act on it.
+			for _, key := range []string{"y", "s"} {
+				s.pressKeys(key)
+				mustHaveSent[model.PreviewLeaders](t, s)
 			}
-		}
-		s.answerLeaderPreview().dialogs.top().(*leaderElectionDialog).guard = confirmGuard{}
-		c, _ := s.pressKeys("y").lastCommand().(model.MoveLeaders)
-		if c.Leader != 2 && !slices.Equal(c.Brokers, []int32{2}) {
-			t.Errorf("tab %s: y sends %#v", tab, s.lastCommand())
-		}
+
+			// With broker 2's preview, y acts on broker 2.
+			s.answerLeaderPreview()
+			electionDialogOf(s).guard = confirmGuard{} // forget the ignored keys
+			move := mustHaveSent[model.MoveLeaders](t, s.pressKeys("y"))
+			if move.Leader != 2 && !slices.Equal(move.Brokers, []int32{2}) {
+				t.Errorf("got %#v, want broker 2 to be the new leader or to be drained", move)
+			}
+		})
 	}
 }
 
-func TestBrokerListNeedsThePlansOwnConfirmation(t *testing.T) {
-	for _, c := range []struct {
-		mode     model.Mode
-		tab, key string
+// On a real cluster, the first key only requests and opens the plan. A second one must confirm it.
+func TestBrokerListNeedsSeparateConfirmationOfPlan(t *testing.T) {
+	tests := []struct {
+		name      string
+		mode      model.Mode
+		tab, key  string
+		wantPause bool
 	}{
-		{model.AdminMode, "7", "y"}, {model.AdminMode, "9", "y"}, {model.AdminMode, "7", "p"},
-		{model.ControlMode, "7", "y"}, {model.ControlMode, "7", "s"}, {model.ControlMode, "9", "s"},
-	} {
-		s := listScreen(c.mode, c.tab).answerLeaderPreview().pressKeys("down").answerLeaderPreview().pressKeys("up").answerLeaderPreview()
-		if slices.ContainsFunc(s.commands, model.IsPlanned) {
-			t.Errorf("%v: moving the cursor has asked for a plan: %#v", c, s.commands)
-		}
-		move, ok := s.pressKeys(c.key).lastCommand().(model.MoveLeaders)
-		if !ok {
-			t.Fatalf("%v: it sends %#v", c, s.lastCommand())
-		}
-		f := withPlan(s.frame, &model.Plan{Number: 1, What: "change broker 1", Risk: model.NoDataLoss}, nil)
-		f.Planned = move
-		s.setFrame(f)
-		checkContains(t, "the plan", s.text(), "Confirm", "change broker 1")
-		plan := s.dialogs.top().(*planDialog)
-		if plan.stage == planConfirmed || !plan.guard.hasIgnoredKey() {
-			t.Errorf("%v: a held key could confirm the plan", c)
-		}
-		plan.guard.lastIgnoredAt = time.Time{}
-		if got := s.pressKeys("y").lastCommand(); got != model.Command(model.Consent{Number: 1, Typed: "y"}) {
-			t.Errorf("%v: the second key sends a %T:\n%s", c, got, s.text())
-		}
-		if paused := slices.ContainsFunc(s.commands, func(c model.Command) bool { return c == model.Pause{ForPlan: true} }); paused != (c.key == "s") {
-			t.Errorf("%v: paused: %t", c, paused)
-		}
+		{name: "admin runs a drain", mode: model.AdminMode, tab: drainTab, key: "y"},
+		{name: "admin names a leader", mode: model.AdminMode, tab: namedLeaderTab, key: "y"},
+		{name: "admin opens the plan of a drain", mode: model.AdminMode, tab: drainTab, key: "p"},
+		{name: "control runs a drain", mode: model.ControlMode, tab: drainTab, key: "y"},
+		{name: "control steps a drain", mode: model.ControlMode, tab: drainTab, key: "s", wantPause: true},
+		{name: "control steps a named leader", mode: model.ControlMode, tab: namedLeaderTab, key: "s", wantPause: true},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := openElectionTab(tt.mode, tt.tab).answerLeaderPreview()
+			s.pressKeys("down").answerLeaderPreview()
+			s.pressKeys("up").answerLeaderPreview()
+			if slices.ContainsFunc(s.commands, model.IsPlanned) {
+				t.Errorf("after moving the cursor, got %#v, want no request for a plan", s.commands)
+			}
+
+			// The first key requests the plan, which opens unconfirmed.
+			move := mustHaveSent[model.MoveLeaders](t, s.pressKeys(tt.key))
+			planned := withPlan(s.frame, &model.Plan{Number: 1, What: "change broker 1", Risk: model.NoDataLoss}, nil)
+			planned.Planned = move
+			s.setFrame(planned)
+			checkContains(t, "the plan", s.text(), "Confirm", "change broker 1")
+			dialog := s.dialogs.top().(*planDialog)
+			if dialog.stage == planConfirmed {
+				t.Error("the first key has confirmed the plan, want it only opened")
+			}
+			if !dialog.guard.hasIgnoredKey() {
+				t.Error("the plan would accept a repeat of the first key, want it ignored")
+			}
+
+			// A fresh y confirms it.
+			dialog.guard.lastIgnoredAt = time.Time{}
+			s.pressKeys("y")
+			checkLastSent(t, s, model.Consent{Number: 1, Typed: "y"})
+			paused := slices.Contains(s.commands, model.Command(model.Pause{ForPlan: true}))
+			if paused != tt.wantPause {
+				t.Errorf("got paused=%t, want %t", paused, tt.wantPause)
+			}
+		})
 	}
 }
 
-func TestDrainFormOverridesTheListUntilTheCursorMoves(t *testing.T) {
-	s := listScreen(model.LabMode, "7").pressKeys("b", "'2,3", "enter").answerLeaderPreview()
-	checkContains(t, "the form's brokers", s.text(), "► broker 2", "► broker 3")
-	if c := s.pressKeys("up").lastCommand().(model.PreviewLeaders); !slices.Equal(c.Brokers, []int32{1}) {
-		t.Errorf("after ↑ it previews %v", c.Brokers)
+func TestDrainFormOverridesListUntilCursorMoves(t *testing.T) {
+	s := openElectionTab(model.LabMode, drainTab)
+
+	s.pressKeys("b", "'2,3", "enter").answerLeaderPreview() // b opens the form
+	checkContains(t, "after the form", s.text(), "► broker 2", "► broker 3")
+
+	s.pressKeys("up")
+	if got := mustHaveSent[model.PreviewLeaders](t, s).Brokers; !slices.Equal(got, []int32{1}) {
+		t.Errorf("after ↑, got a preview for brokers %v, want [1]", got)
 	}
 }
 
-func TestReassignmentConfirmationNamesTheLeader(t *testing.T) {
-	t.Parallel()
-	o, _ := startScenario(t, "move", "brokers 4\ntopic orders assignment 1,2\nstart:\n wait idle\n")
-	o.play("idle|V|4|enter|enter|~orders-0 +on 1,2|enter|'2,1|enter|~Broker 1 will remain the leader")
-	o.play("esc|ctrl+u|'3,2|enter|~The leader will change from broker 1 to broker 3|y")
-	o.waitFor("the announced leader", func() bool { return o.frame.View.Partition(model.TP("orders", 0)).Leader() == 3 })
-}
+func TestDrainOfDownBrokerSaysThatItLeadsNothing(t *testing.T) {
+	cluster := newSimCluster()
+	defer cluster.engine.Close()
+	cluster.killBroker(1).runUntilIdle()
 
-func TestCancelledReassignmentIsNotCalledAccepted(t *testing.T) {
-	t.Parallel()
-	o, _ := startScenario(t, "cancel", "brokers 2\ntopic orders assignment 1\nstart:\n wait idle\n make broker 2 lagging\n reassign orders-0 to 2\n")
-	o.waitFor("the reassignment", func() bool { return o.frame.View.ReassigningCount() == 1 })
-	o.play("R|'orders-0|enter|enter|~Broker 1 will remain the leader|y|~request to cancel the reassignment of orders-0 was accepted")
-}
+	// This release is too old to reorder the replicas of a broker that is down.
+	oldRelease := model.Release{}.Until(model.IBP_2_2_IV0)
+	oldCluster := leaders.Cluster{View: cluster.frame().View, Release: oldRelease}
+	plan := leaders.Plan(oldCluster, model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
 
-func TestDrainOfADownBrokerSaysThatItLeadsNothing(t *testing.T) {
-	stage := newSimCluster()
-	defer stage.engine.Close()
-	stage.killBroker(1).runUntilIdle()
-	old := leaders.Cluster{View: stage.frame().View, Release: model.Release{}.Until(model.IBP_2_2_IV0)} // it can't reorder them
-	p := leaders.Plan(old, model.MoveLeaders{Goal: model.DrainLeaders, Brokers: []int32{1}})
-	if p.Outcome != "no partition is led by broker 1 now" {
-		t.Errorf("%+v", p)
-	}
-}
-
-func TestCrashPreviewWarnsOfTheStall(t *testing.T) {
-	t.Parallel()
-	o, _ := startScenario(t, "crash", "brokers 3\ntopic orders 3x3\nstart:\n wait idle\n")
-	o.play("idle|V|2|~would move.*A crash stalls acks=all writes|5|~shuts down.*would move")
-	if strings.Contains(o.text(), "stalls") {
-		t.Errorf("a shutdown:\n%s", o.text())
+	if want := "no partition is led by broker 1 now"; plan.Outcome != want {
+		t.Errorf("got the outcome %q, want %q", plan.Outcome, want)
 	}
 }

@@ -8,71 +8,105 @@ import (
 	"kstate/ui/internal/panes"
 )
 
-func TestStrategyLeadsToItsElection(t *testing.T) {
+// Kafka uses some election strategies only in reaction to an event, such as a broker's shutdown. In their
+// tabs of the election dialog (key V), enter offers to cause that event.
+//
+// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
+// the screen, "'" starts text to type, and other steps are keys.
+
+func TestStrategyTabLeadsToItsElection(t *testing.T) {
 	t.Parallel()
-	for class, keys := range map[string]string{
-		"OfflinePartition":            "2|~what if broker 1 fails|enter|~kill broker 1|s",
-		"ReassignPartition":           "4|enter|~Reassign a partition|'orders-0|tab|'2,3|enter|~s step|s",
-		"ControlledShutdownPartition": "5|enter|~shut down broker 1|s",
-	} {
-		t.Run(class, func(t *testing.T) {
+	tests := []struct {
+		strategy string // the start of the name of Kafka's class
+		tab      string
+		script   string // causes the election, and presses s to step through it
+	}{
+		{"OfflinePartition", offlineTab, "~what if broker 1 fails|enter|~kill broker 1|s"},
+		{"ReassignPartition", reassignTab, "enter|~Reassign a partition|'orders-0|tab|'2,3|enter|~s step|s"},
+		{"ControlledShutdownPartition", shutdownTab, "enter|~shut down broker 1|s"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.strategy, func(t *testing.T) {
 			t.Parallel()
-			o, l := startScenario(t, "stepped", "brokers 3\ntopic orders assignment 1,2,3\nstart:\n wait idle\n")
-			leader := func() int32 {
-				state, _ := partitionStateIn(new(l.Cluster().Store().Znodes()), model.TP("orders", 0))
+			o, lab := startScenario(t, "stepped", "brokers 3\ntopic orders assignment 1,2,3\nstart:\n wait idle\n")
+			leaderInZooKeeper := func() int32 {
+				state, _ := partitionStateIn(new(lab.Cluster().Store().Znodes()), model.TP("orders", 0))
 				return state.Leader
 			}
-			o.play("V|" + keys)
-			for o.waitForStop(); !strings.Contains(o.text(), class+panes.StrategyClassSuffix); o.waitForStop() {
+			o.pressKeys("V", tt.tab)
+			o.play(tt.script)
+
+			// Step until the screen announces the strategy.
+			o.waitForStop()
+			for !strings.Contains(o.text(), tt.strategy+panes.StrategyClassSuffix) {
 				o.pressKeys("right")
+				o.waitForStop()
 			}
-			before := leader()
+			if got := leaderInZooKeeper(); got != 1 {
+				t.Errorf("before the election's step, got leader %d, want 1", got)
+			}
+
 			o.play("right|~Last ━  Elected broker 2")
-			if before != 1 || leader() != 2 {
-				t.Errorf("the step has changed the leader from %d to %d", before, leader())
+			if got := leaderInZooKeeper(); got != 2 {
+				t.Errorf("after the election's step, got leader %d, want 2", got)
 			}
 		})
 	}
 }
 
-func TestStrategyThatAModeCannotCause(t *testing.T) {
+func TestStrategyTabSuggestsCopyInObserveMode(t *testing.T) {
 	f := frameWithCluster(sampleCluster())
 	f.Mode = model.ObserveMode
 	f.ReadOnly = true
-	s := newScreen(f, 80, 24).pressKeys("V").answerElectionPreview().pressKeys("4")
-	sent := len(s.commands)
-	checkContains(t, "the tab", s.pressKeys("enter", "y").text(), "To try it on a copy, press L, then R.", "7 drain   8 restore   9 named leader")
-	if len(s.commands) > sent {
-		t.Errorf("it has sent %v", s.commands[sent:])
-	}
-}
+	s := openElectionDialog(f).pressKeys(reassignTab)
+	sentBefore := len(s.commands)
 
-func TestStrategyDialogClosesWithItsCommand(t *testing.T) {
-	s := newScreen(frameWithCluster(sampleCluster()), 80, 24).pressKeys("V").answerElectionPreview()
-	checkContains(t, "after esc", s.pressKeys("5", "enter", "esc").text(), "[5 controlled shutdown]")
 	s.pressKeys("enter", "y")
-	if s.dialogs.len() > 0 || s.lastCommand() != model.Command(model.ShutDownBroker{Broker: 1}) {
-		t.Errorf("it has sent %v:\n%s", s.lastCommand(), s.text())
-	}
+
+	checkContains(t, "the tab", s.text(),
+		"To try it on a copy, press L, then R.", "7 drain   8 restore   9 named leader")
+	checkNothingSent(t, s.commands[sentBefore:])
 }
 
-// Broker 2 is back in sync, so an election of all partitions would give it its leaders.
+func TestStrategyTabClosesOnlyWhenCauseIsConfirmed(t *testing.T) {
+	s := openElectionDialog(frameWithCluster(sampleCluster())).pressKeys(shutdownTab)
+
+	s.pressKeys("enter", "esc")
+	checkContains(t, "after declining", s.text(), "[5 controlled shutdown]")
+
+	s.pressKeys("enter", "y")
+	checkLastSent(t, s, model.ShutDownBroker{Broker: 1})
+	checkDialogsOpen(t, s, 0)
+}
+
 func TestOfflineStrategyLeavesOnlinePartitionsAlone(t *testing.T) {
-	s := newSimCluster()
-	defer s.engine.Close()
-	s.killBroker(2).runUntilIdle()
-	s.startBroker(2).runUntilIdle()
-	s.expandISRs().runUntilIdle()
-	screen := newScreen(s.killBroker(3).frameWhenIdle(), 80, 24).pressKeys("V").answerElectionPreview().pressKeys("2").answerElectionPreview()
-	checkContains(t, "the tab", screen.text(), "for 1 offline partition", "No leaders would change.", "audit-0")
+	// Broker 2 is back in sync, so an election of all partitions would make it a leader again.
+	cluster := newSimCluster()
+	defer cluster.engine.Close()
+	cluster.killBroker(2).runUntilIdle()
+	cluster.startBroker(2).runUntilIdle()
+	cluster.expandISRs().runUntilIdle()
+	f := cluster.killBroker(3).frameWhenIdle() // it has the only replica of audit-0
+
+	s := openElectionDialog(f).pressKeys(offlineTab).answerElectionPreview()
+
+	checkContains(t, "the tab", s.text(), "for 1 offline partition", "No leaders would change.", "audit-0")
 }
 
-func TestElectionDigitsBrowseKafkasStrategies(t *testing.T) {
+func TestElectionDigitsSelectTabsInOrder(t *testing.T) {
 	s := newScreen(labFrame(), 80, 24).pressKeys("V")
-	for i := range methodForGoal(model.DrainLeaders) {
-		s.pressKeys(itoa(i + 1))
-		if e, ok := s.dialogs.top().(*leaderElectionDialog); !ok || e.method != i {
-			t.Fatalf("after %d:\n%s", i+1, s.text())
+
+	// These are the tabs before drain. The digit 1 selects the one with index 0.
+	for index := range methodForGoal(model.DrainLeaders) {
+		digit := itoa(index + 1)
+		s.pressKeys(digit)
+
+		dialog, ok := s.dialogs.top().(*leaderElectionDialog)
+		if !ok {
+			t.Fatalf("after %s, got the dialog %T, want the election dialog", digit, s.dialogs.top())
+		}
+		if dialog.method != index {
+			t.Fatalf("after %s, got the tab with index %d, want %d", digit, dialog.method, index)
 		}
 	}
 }
