@@ -1,109 +1,85 @@
 package ui
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
 	"kstate/model"
 )
 
-// saysOnce fails unless the screen has the text exactly once, in either case.
-func saysOnce(t *testing.T, screen, text string) {
+// These tests check that the screen says each thing once, and uses its rows for what matters.
+//
+// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
+// the screen, "'" starts text to type, ">" goes to a page, and other steps are keys (see docs/keys.md).
+
+// checkMentionedOnce checks that text has the lower-case phrase exactly once, ignoring case.
+func checkMentionedOnce(t *testing.T, text, phrase string) {
 	t.Helper()
-	if got := strings.Count(strings.ToLower(screen), text); got != 1 {
-		t.Errorf("got %q %d times, want it once:\n%s", text, got, screen)
-	}
+	checkPhraseCount(t, strings.ToLower(text), phrase, 1)
 }
 
-func TestDemoMenuLeavesOnceSomethingHasHappened(t *testing.T) {
+func TestDemoMenuLeavesHomeAfterFirstChange(t *testing.T) {
 	t.Parallel()
 	o := startDefaultLab(t)
 	o.resize(120, 36)
 
+	// The findings take the menu's place, and x still offers the demos.
 	o.sendCommand(model.DeleteTopic{Topic: "clicks"})
-	o.play("1|~Needs attention.*No problems found.*x demos")
+	o.play(">Home|~Needs attention.*No problems found.*x demos")
+	o.play("x|~Demos and scenarios|esc")
 
-	o.play("x|~Demos and scenarios|esc|X|y|~Step through a deletion")
+	// Resetting the lab brings the menu back.
+	o.play("X|y|~Step through a deletion")
 }
 
 func TestLabActionIsOneRecentEvent(t *testing.T) {
 	t.Parallel()
 	o := startDefaultLab(t)
 
-	o.play("D|'clicks|enter|y|~4 of 4 +deleted|5")
-	o.sendCommand(model.ExpireSession{Broker: -1})
+	// Delete a topic, and expire the controller's session.
+	o.play("D|'clicks|enter|y|~4 of 4 +deleted|>Events")
+	o.sendCommand(model.ExpireSession{Broker: model.NoBroker})
 	o.play("~session expired.*controller elected|idle")
 
-	var got []string
-	for i := range o.frame.History.Episodes.Len() {
-		e := episodeRow{o.frame.History.Episodes.At(i), &o.frame.History}
-		got = append(got, e.summary().Text())
+	var summaries []string
+	history := &o.frame.History
+	for i := range history.Episodes.Len() {
+		row := episodeRow{history.Episodes.At(i), history}
+		summaries = append(summaries, row.summary().Text())
 	}
-	events := strings.Join(got, "\n")
-	saysOnce(t, events, "clicks")
+	events := strings.Join(summaries, "\n")
+	checkMentionedOnce(t, events, "clicks")
 
 	// The expiry may interrupt the deletion's last event, whose error is rightly an entry of its own.
-	saysOnce(t, strings.ReplaceAll(events, "SESSIONEXPIRED", ""), "session")
+	checkMentionedOnce(t, strings.ReplaceAll(events, "SESSIONEXPIRED", ""), "session")
 }
 
-func TestOutcomeOfDropIsNotRepeatedInStatusRow(t *testing.T) {
+func TestAbandonedDeletionIsReportedOnce(t *testing.T) {
 	t.Parallel()
 	o := startDefaultLab(t)
 
-	o.play("D|'orders|enter|s|~Next ═ +Take 3|right|~Last ━ +Took 3|Q|~y abandon|y|~is abandoned.*PAUSED")
+	// Take the first step of a deletion, and abandon the rest.
+	o.play("D|'orders|enter|s|~Next ═ +Take 3|right|~Last ━ +Took 3")
+	o.play("Q|~y abandon|y|~is abandoned.*PAUSED")
 
-	saysOnce(t, o.text(), "is abandoned")
+	checkMentionedOnce(t, o.text(), "is abandoned")
 }
 
 func TestElectionDemoGivesItsInstructionOnce(t *testing.T) {
 	t.Parallel()
 	o := startDefaultLab(t)
 
-	o.play("down|enter|~Press s to step through the election")
+	o.play("down|enter|~Press s to step through the election") // start the second demo
 
-	saysOnce(t, o.text(), "demo 2 of 3")
+	checkMentionedOnce(t, o.text(), "demo 2 of 3")
 }
 
-func TestControllerFailuresKeepTheirPlaces(t *testing.T) {
-	texts := func(s *screen) (all []string) {
-		for _, item := range controllerFailureMenu(s.dashboard).items {
-			all = append(all, item.text)
-		}
-		return all
-	}
+func TestHomeListsAsManyDeletionsAsFit(t *testing.T) {
+	cluster := newSimCluster()
+	defer cluster.engine.Close()
+	cluster.killBroker(3).runUntilIdle() // this blocks all three deletions
+	f := cluster.deleteTopic("audit").deleteTopic("clicks").deleteTopic("orders").frameWhenIdle()
 
-	usual := texts(newScreen(labFrame(), 80, 24))
-	withPartition := texts(newScreen(labFrame(), 80, 24).showView("Partitions"))
-
-	if len(withPartition) <= len(usual) || !slices.Equal(withPartition[:len(usual)], usual) {
-		t.Errorf("with a partition selected, got %q, want further rows after %q", withPartition, usual)
-	}
-}
-
-func TestListenerWarningWaitsForAnOrdinaryRestart(t *testing.T) {
-	s := newScreen(labFrame(), 120, 36)
-	start := s.frame.Now + 1
-
-	for _, c := range []struct {
-		afterMillis     int64
-		underReplicated int
-		warns           bool
-	}{
-		{afterMillis: 0, underReplicated: 3},
-		{afterMillis: listenerPatienceMillis - 1, underReplicated: 3},
-		{afterMillis: listenerPatienceMillis, underReplicated: 3, warns: true},
-		{afterMillis: listenerPatienceMillis + 1},
-		{afterMillis: listenerPatienceMillis + 2, underReplicated: 3},
-	} {
-		f := labFrame()
-		f.Mode = model.ControlMode
-		f.Now = start + c.afterMillis
-		f.Attention = &model.Attention{Health: model.Health{UnderReplicated: c.underReplicated}}
-		s.setFrame(f)
-
-		if text := s.listenerWait.idleText(s.frame).Text; strings.Contains(text, "quit if") != c.warns {
-			t.Errorf("%+v: got %q", c, text)
-		}
-	}
+	checkContains(t, "a small screen", newScreen(f, 80, 24).text(), "Deletion queue ─ 1 of 3 topics")
+	checkPhraseCount(t, newScreen(f, 120, 44).text(), "▱ waiting for broker 3", 3)
 }

@@ -1,46 +1,97 @@
 package ui
 
 import (
+	"strings"
 	"testing"
 
-	"kstate/internal/lab/script"
 	"kstate/model"
+	"kstate/ui/internal/canvas"
 )
 
-func TestTheElectionOpensOnTheReplicaThatLosesLeast(t *testing.T) {
+// These tests cover how the election dialog (key V) warns of data loss, and steers the operator away from it.
+//
+// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
+// the screen, and other steps are keys.
+
+// Broker 3 was the last in-sync replica, and is down. Kafka would elect broker 1, but broker 2 has more records.
+func TestElectionOpensOnReplicaThatLosesLeast(t *testing.T) {
 	t.Parallel()
-	text, _ := script.Text("unclean-choice")
-	o, _ := startScenario(t, "unclean-choice", text)
+	o, _ := startShippedScenario(t, "unclean-choice")
+
 	o.play(`V|~Make broker 2 the leader.*To avoid data loss, start broker 3.*will change.*\(press 3\) would pick broker 1`)
-	o.play(`3|~Another replica would lose less.*goes to broker 1.*b best replica|b|~goes to broker 2`)
+
+	// The tab of Kafka's unclean election leads back to the better replica.
+	o.play("3|~Another replica would lose less.*goes to broker 1.*b best replica")
+	o.play("b|~goes to broker 2")
 }
 
-func TestTheElectionSaysFirstWhatLosesNothing(t *testing.T) {
+func TestElectionOffersLosslessFixFirst(t *testing.T) {
 	t.Parallel()
-	text, _ := script.Text("offline-restart")
-	o, _ := startScenario(t, "offline-restart", text)
-	o.play("V|~To avoid data loss, start broker 1 if it still has its data.*will lose records.*f fix without data loss|f|y|~Goal reached")
+	o, _ := startShippedScenario(t, "offline-restart")
+
+	o.play("V|~To avoid data loss, start broker 1 if it still has its data.*will lose records.*f fix without data loss")
+	o.play("f|y|~Goal reached")
 }
 
-func TestTheElectionSaysThatLogsAreUnknown(t *testing.T) {
-	c := needsUncleanElectionFrame().View.Thaw()
-	c.UpdateAssignment(model.TP("orders", 0), model.ReplicaAssignment{Replicas: []int32{9, 1, 2}})
-	text := newScreen(frameWithCluster(c), 80, 24).pressKeys("V").answerElectionPreview().text()
-	checkContains(t, "two replicas that were not asked", text, "kstate can't tell which replica has the most records for orders-0")
+func TestElectionSaysWhenLogLengthsAreUnknown(t *testing.T) {
+	s := openElectionDialog(twoUncleanCandidatesFrame())
+
+	checkContains(t, "the dialog", s.text(), "kstate can't tell which replica has the most records for orders-0")
 }
 
-func TestALossOfOnePartitionIsConfirmedByItsName(t *testing.T) {
+func TestElectionAnnouncesLossOnce(t *testing.T) {
+	text := newScreen(needsUncleanElectionFrame(), 80, 24).pressKeys("V", uncleanTab).answerElectionPreview().text()
+
+	if got := strings.Count(text, "lose records") + strings.Count(text, "loses records"); got != 1 {
+		t.Errorf("got %d warnings of lost records, want 1 in:\n%s", got, text)
+	}
+}
+
+// The operator types the name of the partition that loses records. The Consent still carries the name
+// that the plan asks for.
+func TestLossOfOnePartitionIsConfirmedByItsName(t *testing.T) {
 	f := needsUncleanElectionFrame()
 	f.Mode = model.AdminMode
-	s := newScreen(f, 80, 24).pressKeys("V").answerElectionPreview()
-	withPlan := *s.frame
-	withPlan.Plan = &model.Plan{Number: 1, Confirm: "orders", Risk: model.MayLoseData}
-	s.setFrame(&withPlan)
-	checkContains(t, "y", s.pressKeys("y").text(), "To confirm, type orders-0", "enter elect")
-	if _, agreed := s.pressKeys("'all", "enter").lastCommand().(model.Consent); agreed {
-		t.Fatal("another name confirms it")
+	s := openElectionDialog(f)
+	s.setFrame(withPlan(s.frame, &model.Plan{Number: 1, Confirm: "orders", Risk: model.MayLoseData}, nil))
+
+	s.pressKeys("y")
+	checkContains(t, "after y", s.text(), "To confirm, type orders-0", "enter elect")
+
+	s.pressKeys("'all", "enter")
+	checkLastSentIsNot[model.Consent](t, s)
+
+	s.pressKeys("ctrl+u", "'orders-0", "enter")
+	checkLastSent(t, s, model.Consent{Number: 1, Typed: "orders"})
+}
+
+func TestElectionVerdictIsGreenOnlyWithoutWarning(t *testing.T) {
+	// Broker 3 is back in sync, and can lead orders-0 again.
+	cluster := newOrdersCluster([]int32{3, 1, 2}, []int32{4})
+	defer cluster.engine.Close()
+	cluster.killBroker(3).runUntilIdle()
+	cluster.startBroker(3).runUntilIdle()
+	s := newScreen(cluster.expandISRs().frameWhenIdle(), 80, 24).pressKeys("V", preferredTab).answerElectionPreview()
+	if got := styleOfPhrase(t, s, "No data loss"); got != good {
+		t.Errorf("without a warning, got the style %v, want %v (green):\n%s", got, good, s.text())
 	}
-	if got := s.pressKeys("ctrl+u", "'orders-0", "enter").lastCommand(); got != model.Command(model.Consent{Number: 1, Typed: "orders"}) {
-		t.Errorf("the name gives %#v", got)
+
+	// Broker 4 has the only replica of orders-1.
+	s = newScreen(cluster.killBroker(4).frameWhenIdle(), 80, 24).pressKeys("V", preferredTab).answerElectionPreview()
+	checkContains(t, "the warning", s.text(), "1 partition will stay offline")
+	if styleOfPhrase(t, s, "No data loss") == good {
+		t.Errorf("got a green verdict above a warning, want another style:\n%s", s.text())
 	}
+}
+
+// styleOfPhrase returns the style of the cell at which phrase first appears on the screen.
+func styleOfPhrase(t *testing.T, s *screen, phrase string) style {
+	t.Helper()
+	for y, row := range strings.Split(s.text(), "\n") {
+		if before, _, found := strings.Cut(row, phrase); found {
+			return s.canvas.All().At(canvas.Width(before), y).Style
+		}
+	}
+	t.Fatalf("want %q in:\n%s", phrase, s.text())
+	return plain
 }

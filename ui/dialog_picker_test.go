@@ -1,41 +1,54 @@
 package ui
 
 import (
-	"strings"
 	"testing"
 
 	"kstate/model"
-	"kstate/ui/internal/sample"
 )
 
-func TestPickerOpenedDuringAFailoverFillsOnce(t *testing.T) {
-	for name, openForm := range map[string]action{
+// A picker is the list of choices below a form's field.
+
+// During a failover, the controller knows no topics. A picker that opens then must fill when they have
+// been read. After that, it must not move the rows from which the operator is choosing.
+func TestPickerOpenedDuringFailoverFillsOnce(t *testing.T) {
+	forms := map[string]action{
 		"delete":         deleteTopic,
 		"add partitions": open(newAddPartitions),
 		"reassign":       open(newReassign),
-	} {
+	}
+	for name, openForm := range forms {
 		for _, typed := range []string{"", "ord"} {
 			t.Run(name+"/"+typed, func(t *testing.T) {
-				failover := sample.LabFrame()
+				failover := labFrame()
 				failover.View = model.NewCluster().Freeze()
 				s := newScreen(failover, 80, 24)
 				openForm(s.dashboard)
-				checkContains(t, "before the topics are read", s.pressKeys("'"+typed).text(), "no matches")
+				s.pressKeys("'" + typed)
+				checkContains(t, "before the topics are read", s.text(), "no matches")
 
-				s.setFrame(sample.LabFrame())
-				if text := s.text(); strings.Contains(text, "no matches") || !strings.Contains(text, "orders") {
-					t.Fatalf("the topics have been read, but are not offered:\n%s", text)
-				}
+				s.setFrame(labFrame())
+				checkContains(t, "after the topics are read", s.text(), "orders")
+				checkOmits(t, "after the topics are read", s.text(), "no matches")
 
-				cluster := sample.Cluster()
-				sample.AddTopic(cluster, "accord", []int32{1})
-				later := sample.LabFrame()
+				cluster := sampleCluster()
+				addTopic(cluster, "accord", []int32{1}) // this name also matches "ord"
+				later := labFrame()
 				later.View = cluster.Freeze()
 				s.setFrame(later)
-				if text := s.text(); strings.Contains(text, "accord") {
-					t.Errorf("a new topic moved the rows that the operator is choosing from:\n%s", text)
-				}
+				checkOmits(t, "after a topic is created", s.text(), "accord")
 			})
 		}
 	}
+}
+
+// A controller on standby has forgotten the brokers, which must not make them look unregistered.
+func TestBrokerPickerShowsRunningBrokersOnStandby(t *testing.T) {
+	t.Parallel()
+	o, _ := startScenario(t, "standby", "brokers 2\nstart:\n wait idle\n")
+	o.onCommand(model.RivalTakesOver{})
+	o.play("~on standby") // wait until the screen matches
+
+	o.pressKeys("K") // the form for killing a broker
+
+	o.play("~1  running.*2  running")
 }
