@@ -33,7 +33,7 @@ var goldenTests = []string{
 	"TestElectionDialogPictures",
 	"TestTheGraphOfAMigration",
 	"TestReorderDialogPictures",
-	"TestTheScreenOfAScenario",
+	"TestScenarioPictures",
 	"TestTooSmallTerminalShowsMessage",
 	"TestViews",
 	"TestWhyPane",
