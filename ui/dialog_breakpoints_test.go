@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"strings"
 	"testing"
 
 	"kstate/engine"
@@ -11,117 +10,197 @@ import (
 	"kstate/model"
 )
 
-func TestBreakpointFormTakesABareMethod(t *testing.T) {
+// These tests cover breakpoints, above all those at a method of Kafka's controller ("method=NAME").
+// The key U opens the form for a breakpoint, and * opens the list of breakpoints.
+//
+// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
+// the screen, "'" starts text to type, ">" goes to a page, and other steps are keys.
+
+// methodBreakpointFrame returns a lab frame that lists the methods at which the controller can stop.
+func methodBreakpointFrame() *model.Frame {
 	f := labFrame()
 	f.Methods = engine.Methods()
-	for typed, want := range map[string]string{
-		"onPartitionDeletion":   "method=onPartitionDeletion",
-		"KafkaController.elect": "method=KafkaController.elect",
-		"onpartitiondeletion":   "method=onPartitionDeletion",
-		"onPartitionDeletion()": "method=onPartitionDeletion",
-		"elect":                 "elect",
-		"StopReplica":           "StopReplica",
-		`"userEvents"`:          `"userEvents"`,
-	} {
-		if got, _ := newScreen(f, 80, 24).pressKeys("U", "'"+typed, "enter").lastCommand().(model.SetBreakpoint); got.When != want {
-			t.Errorf("%s sets %q, want %s", typed, got.When, want)
-		}
-	}
-	checkContains(t, "a typo", newScreen(f, 80, 24).pressKeys("U", "'leaderForOfline", "enter").text(), "try leaderForOffline")
-	checkContains(t, "no stacks", newScreen(labFrame(), 80, 24).pressKeys("U", "'leaderForOffline", "enter").text(), "no call stacks")
+	return f
+}
 
-	f.Breakpoints = []model.Breakpoint{{ID: 1, When: "onPartitionDeletion"}}
-	if got, _ := newScreen(f, 80, 24).pressKeys("*", "G", "e", "enter").lastCommand().(model.SetBreakpoint); got.When != "onPartitionDeletion" {
-		t.Errorf("a saved text becomes %q", got.When)
+// checkBreakpointSet checks that the last command sets a breakpoint with the wanted condition.
+func checkBreakpointSet(t *testing.T, s *screen, want string) {
+	t.Helper()
+	if got := mustHaveSent[model.SetBreakpoint](t, s).When; got != want {
+		t.Errorf("got a breakpoint at %q, want %q", got, want)
 	}
 }
 
-func TestBreakpointAtAMethodOfAnElection(t *testing.T) {
+func TestBreakpointFormAcceptsBareMethodName(t *testing.T) {
+	f := methodBreakpointFrame()
+	tests := []struct{ name, typed, want string }{
+		{"method", "onPartitionDeletion", "method=onPartitionDeletion"},
+		{"method with class", "KafkaController.elect", "method=KafkaController.elect"},
+		{"lower case", "onpartitiondeletion", "method=onPartitionDeletion"},
+		{"parentheses", "onPartitionDeletion()", "method=onPartitionDeletion"},
+		{"plain word stays text", "elect", "elect"},
+		{"request name stays text", "StopReplica", "StopReplica"},
+		{"quoted name stays text", `"userEvents"`, `"userEvents"`},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := newScreen(f, 80, 24).pressKeys("U", "'"+tt.typed, "enter")
+			checkBreakpointSet(t, s, tt.want)
+		})
+	}
+}
+
+func TestBreakpointFormExplainsRejectedMethod(t *testing.T) {
+	s := newScreen(methodBreakpointFrame(), 80, 24).pressKeys("U", "'leaderForOfline", "enter")
+	checkContains(t, "a typo", s.text(), "try leaderForOffline")
+
+	s = newScreen(labFrame(), 80, 24).pressKeys("U", "'leaderForOffline", "enter")
+	checkContains(t, "a frame without methods", s.text(), "no call stacks")
+}
+
+// The rejection ends with the advice to use quotes, which a long name must not push off the screen.
+func TestBreakpointFormShowsWholeRejection(t *testing.T) {
+	f := methodBreakpointFrame()
+	unknownMethods := []string{
+		"KafkaController.unregisterPartitionReassignmentIsrChangeHandlers",
+		"KafkaController.processTopicDeletionStopReplicaResponseRecieved",
+	}
+	for _, name := range unknownMethods {
+		for _, size := range []terminalSize{{80, 24}, {minWidth, minHeight}} {
+			s := newScreen(f, size.w, size.h).pressKeys("U", "'"+name, "enter")
+			checkContains(t, name, s.text(), " quotes ")
+		}
+	}
+}
+
+func TestBreakpointFormListsMethods(t *testing.T) {
+	f := methodBreakpointFrame()
+	tests := []struct{ typed, wantListed, wantSet string }{
+		{"onpartitiondel", "method=onPartitionDeletion", "method=onPartitionDeletion"},
+		{"topic=orders method=leaderForOf", "method=leaderForOffline", "topic=orders method=leaderForOffline"},
+		{"Election.leaderForRe", "method=leaderForReassign", "method=leaderForReassign"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.typed, func(t *testing.T) {
+			s := newScreen(f, 80, 24).pressKeys("U", "'"+tt.typed)
+			checkContains(t, "the form", s.text(), "Kafka's methods", tt.wantListed)
+
+			s.pressKeys("down", "enter")
+			checkBreakpointSet(t, s, tt.wantSet)
+		})
+	}
+}
+
+func TestEditedTextBreakpointDoesNotBecomeMethod(t *testing.T) {
+	f := methodBreakpointFrame()
+	f.Breakpoints = []model.Breakpoint{{ID: 1, When: "onPartitionDeletion"}}
+
+	s := newScreen(f, 80, 24).pressKeys("*", "G", "e", "enter") // edit the last row, and save it unchanged
+
+	checkBreakpointSet(t, s, "onPartitionDeletion")
+}
+
+// Typing in the list of breakpoints starts a new one, without losing a letter.
+func TestBreakpointListPassesTypingToForm(t *testing.T) {
+	lists := map[string][]model.Breakpoint{
+		"no breakpoints": nil,
+		"one breakpoint": {{ID: 1, When: "elect"}},
+	}
+	for name, existing := range lists {
+		t.Run(name, func(t *testing.T) {
+			f := methodBreakpointFrame()
+			f.Breakpoints = existing
+
+			s := newScreen(f, 80, 24).pressKeys("*", "'onPartitionDel", "enter")
+
+			checkBreakpointSet(t, s, "method=onPartitionDeletion")
+		})
+	}
+}
+
+func TestBreakpointHitIsReportedOnceAndPointsToCallStack(t *testing.T) {
+	f := methodBreakpointFrame()
+	f.Breakpoints = []model.Breakpoint{{ID: 1, When: "method=elect"}}
+	f.Run = model.Paused
+	f.StopReason = f.Breakpoints[0].String()
+
+	for _, width := range []int{80, 200} {
+		s := newScreen(f, width, 24).pressKeys(">Home")
+		s.notify(model.Info, "stopped at "+f.StopReason)
+
+		checkPhraseCount(t, s.text(), f.StopReason, 1)
+		checkContains(t, "Home", s.text(), "4 call stack")
+		checkOmits(t, "Step, which has the call stack", s.pressKeys(">Step").text(), "4 call stack")
+	}
+}
+
+// crashBroker3 kills broker 3, and expires its session so that the controller notices at once.
+var crashBroker3 = model.Sequence{Commands: []model.Command{model.KillBroker{Broker: 3}, model.ExpireSession{Broker: 3}}}
+
+func TestBreakpointStopsInElectionMethod(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "methods", threeByThreeScenario)
 	o.resize(120, 36)
-	o.play(`4|U|'leaderForOffline|enter|~\*1`)
-	o.onCommand(model.Sequence{Commands: []model.Command{model.KillBroker{Broker: 3}, model.ExpireSession{Broker: 3}}})
-	o.play(`~► leaderForOffline.*PAUSED|right|~► onReplicasBecomeOffline.*triggerOnlinePartitionStateChange.*\(OnlinePartition\).*after leaderForOffline`)
-	o.play(`*|~stop at method=KafkaController.onBrokerFailure.*stop at method=Election.leaderForOffline.*1 hit|esc`)
-	o.play(`[|~► leaderForOffline.*PAST`)
+	o.play(`>Step|U|'leaderForOffline|enter|~\*1`) // "*1" counts the breakpoints
+
+	// In the call stack, ► marks the current method.
+	o.onCommand(crashBroker3)
+	o.play("~► leaderForOffline.*PAUSED")
+	o.play("right")
+	o.play(`~► onReplicasBecomeOffline.*triggerOnlinePartitionStateChange.*\(OnlinePartition\).*after leaderForOffline`)
+
+	// The list suggests a calling method, and counts the hit.
+	o.play("*|~stop at method=KafkaController.onBrokerFailure.*stop at method=Election.leaderForOffline.*1 hit|esc")
+
+	// Looking back returns to the hit.
+	o.play("[|~► leaderForOffline.*PAST")
 }
 
-func TestBreakpointFlagWithABareMethodGetsAHint(t *testing.T) {
+func TestCallStackMarksMethodOfBreakpoint(t *testing.T) {
 	t.Parallel()
-	list := &debugger.Breakpoints{}
-	if err := list.Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "onPartitionDeletion"}}); err != nil {
+	o, _ := startScenario(t, "stops", "brokers 3\ntopic orders assignment 3,1,2\nstart:\n wait idle\n")
+	o.resize(120, 36)
+	o.play(`>Step|*|'electLeaderForPartitions|enter|~\*1`)
+
+	o.onCommand(crashBroker3)
+
+	o.play("~► electLeaderForPartitions.*PAUSED")
+	o.play(">Brokers|~down.*Broker 3 ─ controller's memory.*registered")
+}
+
+// A breakpoint from the command line doesn't pass through the form, so a bare method name remains text.
+func TestBreakpointFlagWithBareMethodGetsHint(t *testing.T) {
+	t.Parallel()
+	breakpoints := &debugger.Breakpoints{}
+	err := breakpoints.Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: "onPartitionDeletion"}})
+	if err != nil {
 		t.Fatal(err)
 	}
-	l, err := app.StartLab(t.Context(), app.LabOptions{Cluster: lab.Options{Brokers: 1}, Time: app.TimeOptions{Breakpoints: list}})
+
+	options := app.LabOptions{Cluster: lab.Options{Brokers: 1}, Time: app.TimeOptions{Breakpoints: breakpoints}}
+	l, err := app.StartLab(t.Context(), options)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer l.Close()
+
 	o := newOperator(t, l.Screen(t.Context()))
 	o.play("~did you mean method=onPartitionDeletion")
 }
 
-func TestBreakpointFormListsMethods(t *testing.T) {
-	f := labFrame()
-	f.Methods = engine.Methods()
-	for typed, want := range map[string]string{
-		"onpartitiondel":                  "method=onPartitionDeletion",
-		"topic=orders method=leaderForOf": "topic=orders method=leaderForOffline",
-		"Election.leaderForRe":            "method=leaderForReassign",
-	} {
-		s := newScreen(f, 80, 24).pressKeys("U", "'"+typed)
-		checkContains(t, typed, s.text(), "Kafka's methods", strings.TrimPrefix(want, "topic=orders "))
-		if got, _ := s.pressKeys("down", "enter").lastCommand().(model.SetBreakpoint); got.When != want {
-			t.Errorf("%s sets %q, want %s", typed, got.When, want)
-		}
-	}
-}
-
-func TestBreakpointFormShowsAWholeRefusal(t *testing.T) {
-	f := labFrame()
-	f.Methods = engine.Methods()
-	for _, name := range []string{"KafkaController.unregisterPartitionReassignmentIsrChangeHandlers", "KafkaController.processTopicDeletionStopReplicaResponseRecieved"} {
-		checkContains(t, name, newScreen(f, 80, 24).pressKeys("U", "'"+name, "enter").text(), " quotes ")
-		checkContains(t, name, newScreen(f, minWidth, minHeight).pressKeys("U", "'"+name, "enter").text(), " quotes ")
-	}
-}
-
-func TestBreakpointHitIsSaidOnceAndLeadsToTheStack(t *testing.T) {
-	f := labFrame()
-	f.Methods = engine.Methods()
-	f.Breakpoints = []model.Breakpoint{{ID: 1, When: "method=elect"}}
-	f.Run = model.Paused
-	f.StopReason = f.Breakpoints[0].String()
-	for _, w := range []int{80, 200} {
-		s := newScreen(f, w, 24).pressKeys("1")
-		s.notify(model.Info, "stopped at "+f.StopReason)
-		if text := s.text(); strings.Count(text, f.StopReason) != 1 || !strings.Contains(text, "4 call stack") {
-			t.Errorf("on Home:\n%s", text)
-		}
-		if text := s.pressKeys("4").text(); strings.Contains(text, "4 call stack") {
-			t.Errorf("in Step:\n%s", text)
-		}
-	}
-}
-
-func TestBreakpointDialogKeepsWhatIsTyped(t *testing.T) {
-	for _, existing := range [][]model.Breakpoint{nil, {{ID: 1, When: "elect"}}} {
-		f := labFrame()
-		f.Methods = engine.Methods()
-		f.Breakpoints = existing
-		got, _ := newScreen(f, 80, 24).pressKeys("*", "'onPartitionDel", "enter").lastCommand().(model.SetBreakpoint)
-		if got.When != "method=onPartitionDeletion" {
-			t.Errorf("with %d breakpoints, it sets %q", len(existing), got.When)
-		}
-	}
-}
-
-func TestCallStackMarksTheMethodOfTheBreakpoint(t *testing.T) {
+func TestRunUntilSetsLastingBreakpoint(t *testing.T) {
 	t.Parallel()
-	o, _ := startScenario(t, "stops", "brokers 3\ntopic orders assignment 3,1,2\nstart:\n wait idle\n")
-	o.resize(120, 36)
-	o.play(`4|*|'electLeaderForPartitions|enter|~\*1`)
-	o.onCommand(model.Sequence{Commands: []model.Command{model.KillBroker{Broker: 3}, model.ExpireSession{Broker: 3}}})
-	o.play(`~► electLeaderForPartitions.*PAUSED|3|~down.*Broker 3 ─ controller's memory.*registered`)
+	o, _ := startScenario(t, "until", "brokers 1\ntopic orders 1x1\nstart:\n wait idle\n")
+	o.play(`U|'ReplicaDeletionStarted|enter|~\*1`)
+
+	// The breakpoint outlasts a pause, and stops a later deletion.
+	o.play(`space|~PAUSED|space|~RUNNING.*\*1`)
+	o.play("D|'orders|enter|y|~PAUSED.*ReplicaDeletionStarted")
+
+	if got, want := o.frame.StopReason, "breakpoint 1: ReplicaDeletionStarted"; got != want {
+		t.Errorf("got the stop reason %q, want %q", got, want)
+	}
+	if move, ok := o.frame.At.(*model.MoveReplica); ok && move.To != model.ReplicaDeletionStarted {
+		t.Errorf("paused before a move to %v, want %v", move.To, model.ReplicaDeletionStarted)
+	}
 }

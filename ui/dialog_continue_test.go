@@ -2,7 +2,6 @@ package ui
 
 import (
 	"slices"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -11,8 +10,13 @@ import (
 	"kstate/ui/internal/story"
 )
 
-// unhurried presses keys, and reads the screen for a second before each. It returns the last screen.
-func (r *controlRig) unhurried(keys ...string) string {
+// On a real cluster, a topic's deletion first erases the consumers' offsets, and then the logs. While the
+// operator steps through one, no stray key may do either. Continuing (space) needs ctrl+y as a confirmation,
+// and a step that erases data needs → in the Step view. These tests use a controlRig (control_rig_test.go).
+
+// pressSlowly presses keys like an operator who reads an up-to-date screen for a second before each.
+// It returns the text of the screen after the last one.
+func (r *controlRig) pressSlowly(keys ...string) string {
 	for _, key := range keys {
 		r.showNewestFrame()
 		r.draw()
@@ -24,7 +28,8 @@ func (r *controlRig) unhurried(keys ...string) string {
 	return r.text()
 }
 
-func (r *controlRig) wantLost(want erasedData) {
+// mustHaveErased lets the controller act for a second, and then checks what the brokers have erased.
+func (r *controlRig) mustHaveErased(want erasedData) {
 	r.t.Helper()
 	r.advance(time.Second)
 	if got := r.erasedSoFar(); got != want {
@@ -32,7 +37,8 @@ func (r *controlRig) wantLost(want erasedData) {
 	}
 }
 
-func withSteppedDeletion(t *testing.T, test func(*testing.T, *controlRig)) {
+// withRequestedDeletion runs test on a fake clock, with a controller that is paused before it deletes orders.
+func withRequestedDeletion(t *testing.T, test func(*testing.T, *controlRig)) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newControlRig(t, 80, 24)
 		r.requestDeletion()
@@ -41,119 +47,179 @@ func withSteppedDeletion(t *testing.T, test func(*testing.T, *controlRig)) {
 }
 
 func TestContinueAsksInEveryView(t *testing.T) {
-	for _, keys := range []string{"1 space", "2 c", "4 space", "4 enter space", "5 :continue", "6 space", "1 f down y"} {
-		withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
-			checkContains(t, keys, r.unhurried(strings.Fields(keys)...),
-				"─ Confirm ─", "ctrl+y will delete orders", "won't pause again", "Q abandons", "abandoning your deletion in")
-			checkContains(t, keys, r.unhurried("y"), "press ctrl+y")
-			r.wantLost(erasedData{})
-			r.unhurried("ctrl+y")
-			r.wantLost(erasedData{offsets: true, logs: true})
+	waysToContinue := map[string][]string{
+		"space in Home":             {">Home", "space"},
+		"c in Topics":               {">Topics", "c"},
+		"space in Step":             {">Step", "space"},
+		"space in a step's details": {">Step", "enter", "space"},
+		"palette in the log":        {">Events", ":continue"},
+		"space in Inspect":          {">Inspect", "space"},
+		"fix menu in Home":          {">Home", "f", "down", "y"},
+	}
+	for name, keys := range waysToContinue {
+		t.Run(name, func(t *testing.T) {
+			withRequestedDeletion(t, func(t *testing.T, r *controlRig) {
+				checkContains(t, "the question", r.pressSlowly(keys...),
+					"─ Confirm ─", "ctrl+y will delete orders", "won't pause again",
+					"Q abandons", "abandoning your deletion in")
+
+				checkContains(t, "after y", r.pressSlowly("y"), "press ctrl+y")
+				r.mustHaveErased(erasedData{})
+
+				r.pressSlowly("ctrl+y")
+				r.mustHaveErased(erasedData{offsets: true, logs: true})
+			})
 		})
 	}
 }
 
-func TestContinueAsksForEachPhaseOfAWatchedRun(t *testing.T) {
-	for _, keys := range []string{"6 - space", "6 U 'nowhere enter"} {
-		withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
-			checkContains(t, keys, r.unhurried(strings.Fields(keys)...), "but won't erase anything yet")
-			checkContains(t, keys, r.unhurried("ctrl+y", "space"), "ctrl+y will erase the consumers' committed offsets", "wrongly commit or abort", "[6 Inspect]")
-			r.wantLost(erasedData{})
-			checkContains(t, keys, r.unhurried("ctrl+y", "space"), "ctrl+y will delete the logs for orders")
-			r.wantLost(erasedData{offsets: true})
-			r.unhurried("ctrl+y")
-			r.wantLost(erasedData{offsets: true, logs: true})
+// At a slow pace or with a breakpoint, the controller pauses again before each phase that erases data.
+func TestContinueAsksForEachPhaseOfWatchedRun(t *testing.T) {
+	waysToContinue := map[string][]string{
+		"slower pace":        {">Inspect", "-", "space"},
+		"until a breakpoint": {">Inspect", "U", "'nowhere", "enter"},
+	}
+	for name, keys := range waysToContinue {
+		t.Run(name, func(t *testing.T) {
+			withRequestedDeletion(t, func(t *testing.T, r *controlRig) {
+				checkContains(t, "the first question", r.pressSlowly(keys...), "but won't erase anything yet")
+
+				checkContains(t, "the second question", r.pressSlowly("ctrl+y", "space"),
+					"ctrl+y will erase the consumers' committed offsets", "wrongly commit or abort", "[6 Inspect]")
+				r.mustHaveErased(erasedData{})
+
+				checkContains(t, "the third question", r.pressSlowly("ctrl+y", "space"),
+					"ctrl+y will delete the logs for orders")
+				r.mustHaveErased(erasedData{offsets: true})
+
+				r.pressSlowly("ctrl+y")
+				r.mustHaveErased(erasedData{offsets: true, logs: true})
+			})
 		})
 	}
 }
 
-func TestContinueIgnoresAnEarlyYes(t *testing.T) {
-	withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
+func TestContinueIgnoresEarlyConfirmation(t *testing.T) {
+	withRequestedDeletion(t, func(t *testing.T, r *controlRig) {
+		// The operator presses ctrl+y just too soon, and holds it down.
 		r.showNewestFrame()
 		r.pressKeys("space").draw()
 		r.advance(minReadingTime - time.Millisecond)
-		for range 30 { // held down
+		for range 30 {
 			r.pressKeys("ctrl+y")
 			r.advance(keyRepeatGap / 2)
 		}
-		checkContains(t, "too soon", r.text(), "key ignored: too soon")
+		checkContains(t, "after the held key", r.text(), "key ignored: too soon")
 
+		// A new question is open for long enough, but has not been drawn.
 		r.pressKeys("esc", "space")
 		r.advance(time.Second)
-		r.press(keyPress("ctrl+y")) // the question has not been drawn
-		r.wantLost(erasedData{})
+		r.press(keyPress("ctrl+y"))
+
+		r.mustHaveErased(erasedData{})
 	})
 }
 
-func TestContinueIgnoresAYesAfterTheTimer(t *testing.T) {
-	withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
-		r.unhurried("space")
-		r.advance(2 * time.Minute)
+func TestContinueIgnoresConfirmationAfterPauseTimesOut(t *testing.T) {
+	withRequestedDeletion(t, func(t *testing.T, r *controlRig) {
+		r.pressSlowly("space")
+		r.advance(longestPause)
 		r.showNewestFrame()
 		r.advance(10 * time.Second)
-		checkContains(t, "late", r.unhurried("ctrl+y"), "is abandoned", "the prompt has closed")
-		r.wantLost(erasedData{})
+
+		checkContains(t, "after ctrl+y", r.pressSlowly("ctrl+y"), "is abandoned", "the prompt has closed")
+		r.mustHaveErased(erasedData{})
 	})
 }
 
-func TestContinueLeadsToAbandoning(t *testing.T) {
-	withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
-		checkContains(t, "Q", r.unhurried("space", "Q", "y"), "is abandoned")
-		checkContains(t, "space is one key again", r.unhurried("space"), "RUNNING")
-		r.wantLost(erasedData{})
+func TestContinueQuestionOffersToAbandon(t *testing.T) {
+	withRequestedDeletion(t, func(t *testing.T, r *controlRig) {
+		checkContains(t, "after Q", r.pressSlowly("space", "Q", "y"), "is abandoned")
+
+		// With the deletion gone, space needs no confirmation.
+		checkContains(t, "after space", r.pressSlowly("space"), "RUNNING")
+		r.mustHaveErased(erasedData{})
 	})
 }
 
-func TestErasingStepIsTakenOnlyInStep(t *testing.T) {
-	withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
-		checkContains(t, "Inspect", r.unhurried("6", "s", "s", "s"), "[6 Inspect]", "go to Step (4)", "transactions may wrongly commit or abort")
-		checkContains(t, "Home", r.unhurried("1", "right"), "[1 Home]", "go to Step (4)")
+func TestErasingStepNeedsRightArrowInStepView(t *testing.T) {
+	withRequestedDeletion(t, func(t *testing.T, r *controlRig) {
+		// Other views refuse the third step, which erases the offsets.
+		checkContains(t, "s in Inspect", r.pressSlowly(">Inspect", "s", "s", "s"),
+			"[6 Inspect]", "go to Step (4)", "transactions may wrongly commit or abort")
+		checkContains(t, "→ in Home", r.pressSlowly(">Home", "right"), "[1 Home]", "go to Step (4)")
+
+		// Stepping through another request doesn't switch to the Step view either.
 		r.stepThrough(nil)
-		checkContains(t, "another stepped request", r.unhurried(), "[1 Home]")
-		checkContains(t, "zoomed", r.unhurried("4", "z", "right"), "zoom out (z) first")
-		checkContains(t, "the palette", r.unhurried("z", "n", ":next phase"), "erases data: press →")
-		checkContains(t, "s", r.unhurried("s"), "erases data: press →")
-		checkContains(t, "l", r.unhurried("l"), "erases data: press →")
-		r.wantLost(erasedData{})
-		r.unhurried("right")
-		r.wantLost(erasedData{offsets: true})
+		checkContains(t, "after another request", r.pressSlowly(), "[1 Home]")
+
+		// The Step view refuses it while zoomed, and from any key but →.
+		checkContains(t, "→ while zoomed", r.pressSlowly(">Step", "z", "right"), "zoom out (z) first")
+		checkContains(t, "the palette", r.pressSlowly("z", "n", ":next phase"), "erases data: press →")
+		checkContains(t, "s in Step", r.pressSlowly("s"), "erases data: press →")
+		checkContains(t, "l in Step", r.pressSlowly("l"), "erases data: press →")
+		r.mustHaveErased(erasedData{})
+
+		r.pressSlowly("right")
+		r.mustHaveErased(erasedData{offsets: true})
 	})
 }
 
-func TestErasingStepIgnoresAKeyForTheViewBefore(t *testing.T) {
-	withSteppedDeletion(t, func(t *testing.T, r *controlRig) {
-		r.unhurried("4", "right", "right")
-		for _, way := range [][2]string{{"6", "esc"}, {"2", "4"}, {"left", "."}, {"?", "esc"}} {
-			r.unhurried(way[0])
-			r.pressKeys(way[1])
+// A → that follows right after a return to the Step view may have been meant for the previous screen.
+func TestErasingStepIgnoresKeyRightAfterReturn(t *testing.T) {
+	detours := []struct{ name, leaveKey, returnKey string }{
+		{"Inspect", "6", "esc"},
+		{"Topics", "2", "4"},
+		{"the history", "left", "."},
+		{"the help", "?", "esc"},
+	}
+	withRequestedDeletion(t, func(t *testing.T, r *controlRig) {
+		r.pressSlowly(">Step", "right", "right") // the next step erases the offsets
+
+		for _, detour := range detours {
+			r.pressSlowly(detour.leaveKey)
+			r.pressKeys(detour.returnKey)
 			r.advance(keyRepeatGap)
 			r.showNewestFrame()
 			r.draw()
 			r.advance(minReadingTime / 2)
-			checkContains(t, way[0], r.pressKeys("right").text(), "key ignored")
-			r.wantLost(erasedData{})
+
+			r.pressKeys("right")
+
+			checkContains(t, "back from "+detour.name, r.text(), "key ignored")
+			r.mustHaveErased(erasedData{})
 		}
 	})
 }
 
-func TestSpaceInThePastNeverReachesTheController(t *testing.T) {
+// The key ← looks at the past, and "." returns to the present. A space that is pressed while the screen
+// still shows the past must neither continue nor pause the real controller.
+func TestSpaceInPastDoesNotReachController(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newControlRig(t, 80, 24)
-		checkContains(t, "paused", r.unhurried("left"), "PAST")
-		r.pressKeys(".", "space")
-		checkContains(t, "paused", r.unhurried("."), "PAUSED")
 
-		checkContains(t, "running", r.unhurried("space", "left"), "PAST")
-		r.frame.Run = model.Running // a playback that has ended meanwhile
+		// A paused controller stays paused.
+		checkContains(t, "looking back while paused", r.pressSlowly("left"), "PAST")
 		r.pressKeys(".", "space")
-		checkContains(t, "running", r.unhurried("."), "RUNNING")
+		checkContains(t, "back in the present", r.pressSlowly("."), "PAUSED")
+
+		// A running controller keeps running.
+		checkContains(t, "looking back while running", r.pressSlowly("space", "left"), "PAST")
+		r.frame.Run = model.Running // the screen shows a playback, which has ended in the meantime
+		r.pressKeys(".", "space")
+		checkContains(t, "back in the present", r.pressSlowly("."), "RUNNING")
 	})
 }
 
-func TestKeysForACopyDoNotReachItsOriginal(t *testing.T) {
-	f := pausedFrame()
-	f.Original = noWayBackFrame()
-	if s := newScreen(f, 80, 24).pressKeys("4", "L", "right", "space"); slices.ContainsFunc(s.commands, story.LetsRun) {
-		t.Errorf("it sends %#v", s.commands)
+func TestKeysForCopyDoNotReachOriginal(t *testing.T) {
+	copied := pausedFrame()
+	copied.Original = noWayBackFrame()
+	s := newScreen(copied, 80, 24).pressKeys(">Step")
+
+	// L discards the copy, but the screen still shows it when the next keys arrive.
+	s.pressKeys("L", "right", "space")
+
+	if slices.ContainsFunc(s.commands, story.LetsRun) {
+		t.Errorf("got the commands %#v, want none that steps or continues", s.commands)
 	}
 }
