@@ -1,7 +1,7 @@
 package ui
 
 import (
-	"reflect"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -9,224 +9,299 @@ import (
 	"kstate/model"
 )
 
-func TestConsentIsTyped(t *testing.T) {
+// On a real cluster, a command such as DeleteTopic only requests a plan. The plan dialog shows that plan, and
+// sends a Consent when the operator confirms it: with y, or by typing a name if data may be lost.
+//
+// The tests supply the plan in a later frame, with withPlan. samplePlan(n) is plan number n, which deletes
+// orders and is confirmed by that name. In a list of keys, "'" starts text to type.
+
+// requestDeletionPlan returns an 80x24 screen that has requested a plan for deleting orders.
+func requestDeletionPlan(f *model.Frame) *screen {
+	return newScreen(f, 80, 24).pressKeys(">Topics", "down", "D", "enter")
+}
+
+// requestControllerMovePlan returns an 80x24 screen that has requested a plan for moving the controller.
+func requestControllerMovePlan() *screen {
+	return newScreen(adminFrame(), 80, 24).pressKeys("M")
+}
+
+func TestRiskyPlanIsConfirmedByTypedName(t *testing.T) {
+	request := model.DeleteTopic{Topic: "orders"}
+
+	// The plan of an earlier change is not the answer to this request, so it can't be confirmed.
 	f := adminFrame()
-	f.Plan = samplePlan(1) // of an earlier change: not the answer
-	s := newScreen(f, 80, 24).pressKeys("2", "down", "D", "enter")
-	if want := (model.DeleteTopic{Topic: "orders"}); len(s.commands) != 1 || s.commands[0] != want {
-		t.Fatalf("commands %#v, want %#v", s.commands, want)
-	}
-	if text := s.text(); !strings.Contains(text, "planning …") || strings.Contains(text, "To confirm") {
-		t.Fatalf("an old plan is taken for the answer:\n%s", text)
-	}
+	f.Plan = samplePlan(1)
+	s := requestDeletionPlan(f)
+	checkSentExactly(t, s.commands, request)
+	checkContains(t, "before the plan", s.text(), "planning …")
+	checkOmits(t, "before the plan", s.text(), "To confirm")
 	s.pressKeys("'orders", "enter")
-	plan := samplePlan(2)
-	s.setFrame(withPlan(f, plan, nil))
-	checkGolden(t, "consent80x24", dialogText(s)+dialogText(s.pressKeys("tab")))
+
+	// The right plan arrives, and tab shows its details.
+	s.setFrame(withPlan(f, samplePlan(2), nil))
+	summary := dialogText(s)
+	details := dialogText(s.pressKeys("tab"))
+	checkGolden(t, "consent80x24", summary+details)
+
+	// Neither y nor a part of the name confirms it.
 	s.pressKeys("y", "enter", "backspace")
 	s.pressKeys("'order", "enter")
-	if text := s.text(); len(s.commands) != 1 || !strings.Contains(text, "Type orders to confirm.") {
-		t.Fatalf("commands %#v after a wrong name:\n%s", s.commands, text)
-	}
+	checkContains(t, "after a wrong name", s.text(), "Type orders to confirm.")
+	checkSentExactly(t, s.commands, request)
+
+	// The whole name confirms it, once.
 	s.pressKeys("'s", "enter", "enter")
-	if want := (model.Consent{Number: 2, Typed: "orders"}); len(s.commands) != 2 || s.commands[1] != want {
-		t.Fatalf("commands %#v, want the second to be %#v", s.commands, want)
-	}
+	checkSentExactly(t, s.commands, request, model.Consent{Number: 2, Typed: "orders"})
 }
 
-func TestTheOutcomeIsShown(t *testing.T) {
+func TestPlanDialogShowsProgress(t *testing.T) {
 	f := adminFrame()
-	s := newScreen(f, 160, 50).pressKeys("2", "down", "A", "enter")
-	s.setFrame(withPlan(f, samplePlan(2), nil))
-	s.pressKeys("'orders", "enter")
-	if !strings.Contains(s.text(), "writing …") {
-		t.Errorf("nothing is said after consent:\n%s", s.text())
-	}
-	other := &model.PlanProgress{Number: 1, Lines: []model.PlanLine{{At: testNow, Text: "of another"}}}
-	s.setFrame(withPlan(f, s.frame.Plan, other))
-	if strings.Contains(s.text(), "of another") {
-		t.Error("the progress of another plan is shown")
-	}
-	s.setFrame(withPlan(f, s.frame.Plan, &model.PlanProgress{Number: 2, State: "waiting", Lines: []model.PlanLine{{At: testNow, Text: "written"}, {At: testNow, Text: "waiting: broker 2 is down"}}}))
-	if text := s.text(); !strings.Contains(text, "waiting: broker 2 is down") || !strings.Contains(text, "keeps watching") {
-		t.Errorf("the progress is not shown:\n%s", text)
-	}
-	s.setFrame(withPlan(f, s.frame.Plan, &model.PlanProgress{Number: 2, State: "done", Done: true, Lines: []model.PlanLine{{At: testNow, Text: "done: gone"}}}))
-	if text := s.text(); !strings.Contains(text, "done: gone") || strings.Contains(text, "keeps watching") {
-		t.Errorf("the end is not shown:\n%s", text)
-	}
-	n := len(s.commands)
-	s.pressKeys("esc")
-	if s.dialogs.len() != 0 || len(s.commands) != n {
-		t.Errorf("esc at the end gives %#v, %d dialogs", s.commands[n:], s.dialogs.len())
-	}
-}
-
-func TestWhatCannotBeConsentedTo(t *testing.T) {
-	refused, nothing := samplePlan(2), samplePlan(2)
-	refused.Checks[0] = model.PlanCheck{What: "the topic is not being deleted", Saw: "topic orders is being deleted"}
-	nothing.Nothing = "it is so already"
-	for _, p := range []*model.Plan{refused, nothing} {
-		f := adminFrame()
-		s := newScreen(f, 80, 24).pressKeys("2", "down", "D", "enter")
-		s.setFrame(withPlan(f, p, nil))
-		text := s.text()
-		if !strings.Contains(text, "Not possible: topic orders is being deleted") && !strings.Contains(text, "nothing to do: it is so already") {
-			t.Errorf("it is not said why:\n%s", text)
-		}
-		if s.pressKeys("'orders", "enter"); len(s.commands) != 1 || s.dialogs.len() != 0 {
-			t.Errorf("commands %#v, %d dialogs", s.commands, s.dialogs.len())
-		}
-	}
-}
-
-// A y that was typed before the plan was on the screen confirms nothing.
-func TestYIsNotTypedAhead(t *testing.T) {
-	f, plan := adminFrame(), samplePlan(2)
-	plan.Risk = model.NoDataLoss
-	s := newScreen(f, 80, 24).pressKeys("M", "y")
-	c := s.dialogs.top().(*planDialog)
-	c.guard.lastIgnoredAt = time.Time{}
-	s.setFrame(withPlan(f, plan, nil))
-	s.press(keyPress("y"))
-	checkContains(t, "too early", s.text(), "y was pressed before the plan", "y apply")
-	s.paste("y")
-	if s.pressKeys("enter"); len(s.commands) != 1 {
-		t.Fatalf("commands %#v", s.commands)
-	}
-	c.guard.lastIgnoredAt = time.Time{}
-	if s.pressKeys("y"); s.lastCommand() != model.Command(model.Consent{Number: 2, Typed: "y"}) {
-		t.Errorf("y gives %#v", s.lastCommand())
-	}
-}
-
-// q closes the outcome, as it closes other dialogs. In the name it is a letter.
-func TestQClosesTheOutcome(t *testing.T) {
-	f := adminFrame()
-	s := newScreen(f, 80, 24).pressKeys("2", "down", "D", "enter", "q")
 	plan := samplePlan(2)
-	plan.Confirm = "q"
+	s := newScreen(f, 160, 50).pressKeys(">Topics", "down", "A", "enter")
 	s.setFrame(withPlan(f, plan, nil))
-	s.pressKeys("q", "enter")
-	if s.dialogs.len() != 1 || s.commands[len(s.commands)-1] != (model.Consent{Number: 2, Typed: "q"}) {
-		t.Fatalf("%d dialogs, commands %#v", s.dialogs.len(), s.commands)
+	showProgress := func(progress model.PlanProgress, lines ...string) {
+		for _, text := range lines {
+			progress.Lines = append(progress.Lines, model.PlanLine{At: testNow, Text: text})
+		}
+		s.setFrame(withPlan(f, plan, &progress))
 	}
-	if s.pressKeys("q"); s.dialogs.len() != 0 {
-		t.Errorf("q does nothing:\n%s", s.text())
-	}
+
+	s.pressKeys("'orders", "enter")
+	checkContains(t, "after the consent", s.text(), "writing …")
+
+	showProgress(model.PlanProgress{Number: 1}, "of another")
+	checkOmits(t, "the progress of another plan", s.text(), "of another")
+
+	showProgress(model.PlanProgress{Number: 2, State: "waiting"}, "written", "waiting: broker 2 is down")
+	checkContains(t, "while waiting", s.text(), "waiting: broker 2 is down", "keeps watching")
+
+	showProgress(model.PlanProgress{Number: 2, State: "done", Done: true}, "done: gone")
+	checkContains(t, "when done", s.text(), "done: gone")
+	checkOmits(t, "when done", s.text(), "keeps watching")
+
+	sentBefore := len(s.commands)
+	s.pressKeys("esc")
+	checkDialogsOpen(t, s, 0)
+	checkNothingSent(t, s.commands[sentBefore:])
 }
 
-// Keys in admin mode ask for a plan. The operator agrees to it or it is refused.
-func TestAdminKeys(t *testing.T) {
-	for _, c := range []struct {
-		keys []string
-		want model.Command
+func TestImpossibleOrNeedlessPlanCannotBeConfirmed(t *testing.T) {
+	impossible := samplePlan(2)
+	impossible.Checks[0] = model.PlanCheck{What: "the topic is not being deleted", Saw: "topic orders is being deleted"}
+	needless := samplePlan(2)
+	needless.Nothing = "it is so already"
+
+	tests := []struct {
+		name       string
+		plan       *model.Plan
+		wantReason string
 	}{
-		{[]string{"C", "'new", "tab", "'2", "enter"}, model.CreateTopic{Topic: "new", Partitions: 2, ReplicationFactor: 3}},
-		{[]string{"2", "down", "A", "enter"}, model.AddPartitions{Topic: "orders", Total: 4}},
-		{[]string{">Partitions", "R", "'3,1", "enter"}, model.Reassign{TopicPartition: model.TP("clicks", 0), Target: []int32{3, 1}}},
-		{[]string{"M"}, model.MoveController{}},
-	} {
-		f := adminFrame()
-		s := newScreen(f, 80, 24).pressKeys(c.keys...)
-		if len(s.commands) != 1 || !reflect.DeepEqual(s.commands[0], c.want) || s.dialogs.len() != 1 {
-			t.Errorf("%v gives %#v, want %#v and a dialog:\n%s", c.keys, s.commands, c.want, s.text())
-			continue
-		}
-		s.setFrame(withPlan(f, samplePlan(5), nil))
-		s.pressKeys("esc")
-		if len(s.commands) != 2 || s.commands[1] != (model.Withdraw{Number: 5}) || s.dialogs.len() != 0 {
-			t.Errorf("%v and esc gives %#v", c.keys, s.commands)
-		}
+		{"failed check", impossible, "Not possible: topic orders is being deleted"},
+		{"nothing to do", needless, "nothing to do: it is so already"},
 	}
-	for _, f := range []*model.Frame{labFrame(), disconnectedFrame()} {
-		if s := newScreen(f, 80, 24).pressKeys("M"); len(s.commands) != 0 {
-			t.Errorf("%s mode: M gives %#v", f.Mode, s.commands)
-		}
-	}
-	s := newScreen(adminFrame(), 80, 24).pressKeys("space", "right", "K", "X")
-	if len(s.commands) != 0 || s.dialogs.len() != 0 || !strings.Contains(s.text(), "works only in the lab") {
-		t.Errorf("admin mode takes keys of the lab: %#v\n%s", s.commands, s.text())
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := requestDeletionPlan(adminFrame())
+			s.setFrame(withPlan(s.frame, tt.plan, nil))
+			checkContains(t, "the plan", s.text(), tt.wantReason)
+
+			s.pressKeys("'orders", "enter")
+
+			checkSentExactly(t, s.commands, model.DeleteTopic{Topic: "orders"})
+			checkDialogsOpen(t, s, 0)
+		})
 	}
 }
 
-// If a plan cannot be made, the dialog says why.
-func TestNoPlanComes(t *testing.T) {
-	f := adminFrame()
-	s := newScreen(f, 80, 24).pressKeys("M")
-	g := *f
-	g.Notices = []model.Notice{{Seq: 1, At: testNow, Level: model.Error, Text: "no plan: the connection is lost"}}
-	s.setFrame(&g)
-	if text := dialogText(s); !strings.Contains(text, "the connection is lost") {
-		t.Errorf("the pane does not say why:\n%s", s.text())
-	}
-	if s.pressKeys("esc"); s.dialogs.len() != 0 || len(s.commands) != 1 {
-		t.Errorf("commands %#v", s.commands)
-	}
-}
+func TestYTypedAheadDoesNotConfirmPlan(t *testing.T) {
+	plan := samplePlan(2)
+	plan.Risk = model.NoDataLoss
+	s := requestControllerMovePlan()
+	guard := &s.dialogs.top().(*planDialog).guard
+	releaseKey := func() { guard.lastIgnoredAt = time.Time{} } // the next y is no repeat of the last
 
-// The question has the whole name. The title repeats it only if that fits into a row.
-func TestALongNameIsShownWhole(t *testing.T) {
-	for length, inTitle := range map[int]bool{34: true, 63: true, 64: false, 76: false, 249: false} {
-		f, plan, name := adminFrame(), samplePlan(2), strings.Repeat("Q", length)
-		plan.What = "delete topic " + name
-		plan.Confirm = name
-		s := newScreen(f, 80, 24)
-		s.applyOutcome(outcome{command: model.DeleteTopic{Topic: name}})
-		s.setFrame(withPlan(f, plan, nil))
-		title, letters := "delete the topic", length
-		if inTitle {
-			title, letters = plan.What, 2*length
-		}
-		checkContains(t, "the plan", s.text(), title, "enter delete")
-		if n := strings.Count(s.text(), "Q"); n != letters {
-			t.Errorf("%d letters of %d:\n%s", n, letters, s.text())
-		}
-	}
+	// Press y before the plan has arrived, and again before it is drawn.
+	s.pressKeys("y")
+	releaseKey()
+	s.setFrame(withPlan(s.frame, plan, nil))
+	s.press(keyPress("y"))
+	checkContains(t, "after an early y", s.text(), "y was pressed before the plan", "y apply")
+
+	// A pasted y doesn't count either.
+	s.paste("y")
+	s.pressKeys("enter")
+	checkSentExactly(t, s.commands, model.MoveController{})
+
+	releaseKey()
+	s.pressKeys("y")
+	checkLastSent(t, s, model.Consent{Number: 2, Typed: "y"})
 }
 
 // A consent is for one plan, which the operator has seen, and is sent once.
-func TestWhatDoesNotConfirmAPlan(t *testing.T) {
-	replan := func(s *screen) *screen {
-		plan := *s.frame.Plan
-		plan.Number++
-		s.setFrame(withPlan(s.frame, &plan, nil))
-		return s
+func TestStrayInputSendsNoConsent(t *testing.T) {
+	replacePlan := func(s *screen) {
+		newer := *s.frame.Plan
+		newer.Number++
+		s.setFrame(withPlan(s.frame, &newer, nil))
 	}
-	for _, c := range []struct {
-		name     string
-		risk     model.Risk
-		input    func(*screen)
-		consents int
+	tests := []struct {
+		name         string
+		risk         model.Risk
+		input        func(*screen)
+		wantConsents int
 	}{
-		{"a second y", model.NoDataLoss, func(s *screen) { s.pressKeys("y", "y") }, 1},
-		{"y before a newer plan is drawn", model.NoDataLoss, func(s *screen) { replan(s).press(keyPress("y")) }, 0},
-		{"a name in place of y", model.NoDataLoss, func(s *screen) { s.pressKeys("'orders", "enter") }, 0},
-		{"a name typed for an older plan", model.MayLoseData, func(s *screen) { replan(s.pressKeys("'orders")).pressKeys("enter") }, 0},
-		{"a name pasted into a tiny terminal", model.MayLoseData, func(s *screen) {
-			s.resize(minWidth-1, 24)
-			s.paste("orders")
-			s.resize(80, 24)
-			s.pressKeys("enter")
-		}, 0},
-	} {
-		plan := samplePlan(2)
-		plan.Risk = c.risk
-		s := newScreen(adminFrame(), 80, 24).pressKeys("M")
-		s.setFrame(withPlan(s.frame, plan, nil))
-		s.draw()
-		c.input(s)
-		if got := s.commands[1:]; len(got) != c.consents {
-			t.Errorf("%s sends %#v", c.name, got)
-		}
+		{
+			name:         "a second y",
+			risk:         model.NoDataLoss,
+			input:        func(s *screen) { s.pressKeys("y", "y") },
+			wantConsents: 1,
+		},
+		{
+			name: "y before a newer plan is drawn",
+			risk: model.NoDataLoss,
+			input: func(s *screen) {
+				replacePlan(s)
+				s.press(keyPress("y"))
+			},
+		},
+		{
+			name:  "a name in place of y",
+			risk:  model.NoDataLoss,
+			input: func(s *screen) { s.pressKeys("'orders", "enter") },
+		},
+		{
+			name: "a name typed for an older plan",
+			risk: model.MayLoseData,
+			input: func(s *screen) {
+				s.pressKeys("'orders")
+				replacePlan(s)
+				s.pressKeys("enter")
+			},
+		},
+		{
+			name: "a name pasted into a tiny terminal",
+			risk: model.MayLoseData,
+			input: func(s *screen) {
+				s.resize(minWidth-1, 24)
+				s.paste("orders")
+				s.resize(80, 24)
+				s.pressKeys("enter")
+			},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			plan := samplePlan(2)
+			plan.Risk = tt.risk
+			s := requestControllerMovePlan()
+			s.setFrame(withPlan(s.frame, plan, nil))
+			s.draw()
+
+			tt.input(s)
+
+			if got := s.commands[1:]; len(got) != tt.wantConsents {
+				t.Errorf("after the request, got %#v, want %d consents", got, tt.wantConsents)
+			}
+		})
 	}
 }
 
-func TestALaterPlanIsNotShownAsConfirmed(t *testing.T) {
-	s := newScreen(adminFrame(), 80, 24).pressKeys("M")
+func TestQClosesPlanDialogOnlyAfterConsent(t *testing.T) {
+	plan := samplePlan(2)
+	plan.Confirm = "q"
+
+	// Until the consent, q is a letter of the name.
+	s := requestDeletionPlan(adminFrame()).pressKeys("q")
+	s.setFrame(withPlan(s.frame, plan, nil))
+	s.pressKeys("q", "enter")
+	checkDialogsOpen(t, s, 1)
+	checkLastSent(t, s, model.Consent{Number: 2, Typed: "q"})
+
+	s.pressKeys("q")
+	checkDialogsOpen(t, s, 0)
+}
+
+func TestPlanDialogSaysWhyPlanningFailed(t *testing.T) {
+	s := requestControllerMovePlan()
+
+	failed := *s.frame
+	failed.Notices = []model.Notice{{Seq: 1, At: testNow, Level: model.Error, Text: "no plan: the connection is lost"}}
+	s.setFrame(&failed)
+	checkContains(t, "the dialog", dialogText(s), "the connection is lost")
+
+	// There is no plan to withdraw.
+	s.pressKeys("esc")
+	checkDialogsOpen(t, s, 0)
+	checkSentExactly(t, s.commands, model.MoveController{})
+}
+
+func TestPlanDialogKeepsShowingConfirmedPlan(t *testing.T) {
+	s := requestControllerMovePlan()
 	s.setFrame(withPlan(s.frame, samplePlan(2), nil))
+	s.pressKeys("'orders", "enter")
+
 	later := samplePlan(3)
 	later.What = "delete topic clicks"
-	s.pressKeys("'orders", "enter").setFrame(withPlan(s.frame, later, nil))
-	checkContains(t, "the confirmed plan", s.text(), "Confirmed", "delete topic orders")
+	s.setFrame(withPlan(s.frame, later, nil))
+
+	checkContains(t, "the dialog", s.text(), "Confirmed", "delete topic orders")
+}
+
+// The question has the whole name. The title repeats it only if it fits into a row.
+func TestPlanDialogShowsLongNameWhole(t *testing.T) {
+	tests := []struct {
+		length      int
+		wantInTitle bool
+	}{
+		{34, true},
+		{63, true},
+		{64, false},
+		{76, false},
+		{249, false}, // Kafka's limit
+	}
+	for _, tt := range tests {
+		t.Run(fmt.Sprint(tt.length, " letters"), func(t *testing.T) {
+			name := strings.Repeat("Q", tt.length) // no other text on the screen has a Q
+			plan := samplePlan(2)
+			plan.What = "delete topic " + name
+			plan.Confirm = name
+
+			s := newScreen(adminFrame(), 80, 24)
+			s.applyOutcome(outcome{command: model.DeleteTopic{Topic: name}})
+			s.setFrame(withPlan(s.frame, plan, nil))
+
+			wantTitle := "delete the topic"
+			wantLetters := tt.length
+			if tt.wantInTitle {
+				wantTitle = plan.What
+				wantLetters = 2 * tt.length
+			}
+			checkContains(t, "the plan", s.text(), wantTitle, "enter delete")
+			checkPhraseCount(t, s.text(), "Q", wantLetters)
+		})
+	}
+}
+
+// The summary counts the leader changes of each topic, and puts internal topics last.
+func TestPlanDialogGroupsManyLeaderChangesByTopic(t *testing.T) {
+	plan := &model.Plan{
+		Risk:    model.NoDataLoss,
+		Leaders: &model.LeaderPlan{},
+		Expect:  []string{"broker 1: 20 -> 0 leaders"},
+	}
+	for _, topic := range []string{"__consumer_offsets", "orders"} {
+		for n := range int32(10) {
+			change := model.LeaderChange{TopicPartition: model.TP(topic, n), OldLeader: 1, Leader: 2}
+			plan.Leaders.Changes = append(plan.Leaders.Changes, change)
+			plan.Expect = append(plan.Expect, change.String())
+		}
+	}
+	s := newScreen(adminFrame(), 120, 40).pressKeys("M")
+	s.setFrame(withPlan(s.frame, plan, nil))
+
+	above, below, _ := strings.Cut(s.text(), "__consumer_offsets")
+	checkContains(t, "above the internal topic", above, "broker 1: 20 → 0", "orders: 10 new leaders")
+	checkOmits(t, "below the internal topic", below, "orders-0")
+
+	checkContains(t, "the details", s.pressKeys("tab").text(), "orders-9: leader 1 -> 2")
 }

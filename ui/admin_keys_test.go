@@ -1,0 +1,70 @@
+package ui
+
+import (
+	"testing"
+
+	"kstate/model"
+)
+
+// In admin mode, a key that changes the cluster sends a command, which only requests a plan. In a list of
+// keys, "'" starts text to type, and ">" goes to a page (see screen.pressKeys).
+
+func TestAdminKeysRequestPlanThatEscWithdraws(t *testing.T) {
+	tests := []struct {
+		name string
+		keys []string
+		want model.Command
+	}{
+		{
+			name: "create a topic",
+			keys: []string{"C", "'new", "tab", "'2", "enter"},
+			want: model.CreateTopic{Topic: "new", Partitions: 2, ReplicationFactor: 3},
+		},
+		{
+			name: "add partitions",
+			keys: []string{">Topics", "down", "A", "enter"},
+			want: model.AddPartitions{Topic: "orders", Total: 4},
+		},
+		{
+			name: "reassign",
+			keys: []string{">Partitions", "R", "'3,1", "enter"},
+			want: model.Reassign{TopicPartition: model.TP("clicks", 0), Target: []int32{3, 1}},
+		},
+		{
+			name: "move the controller",
+			keys: []string{"M"},
+			want: model.MoveController{},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := newScreen(adminFrame(), 80, 24).pressKeys(tt.keys...)
+			checkSentExactly(t, s.commands, tt.want)
+			checkDialogsOpen(t, s, 1)
+
+			const planNumber = 5
+			s.setFrame(withPlan(s.frame, samplePlan(planNumber), nil))
+			s.pressKeys("esc")
+			checkSentExactly(t, s.commands, tt.want, model.Withdraw{Number: planNumber})
+			checkDialogsOpen(t, s, 0)
+		})
+	}
+}
+
+func TestMoveControllerKeySendsNothingInLabOrObserveMode(t *testing.T) {
+	for _, f := range []*model.Frame{labFrame(), disconnectedFrame()} {
+		t.Run(string(f.Mode), func(t *testing.T) {
+			s := newScreen(f, 80, 24).pressKeys("M")
+			checkNothingSent(t, s.commands)
+		})
+	}
+}
+
+func TestAdminModeRefusesLabKeys(t *testing.T) {
+	// Try to pause, to step, to kill a broker and to reset the lab.
+	s := newScreen(adminFrame(), 80, 24).pressKeys("space", "right", "K", "X")
+
+	checkNothingSent(t, s.commands)
+	checkDialogsOpen(t, s, 0)
+	checkContains(t, "the screen", s.text(), "works only in the lab")
+}
