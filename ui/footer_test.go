@@ -8,125 +8,156 @@ import (
 	"kstate/ui/internal/narration"
 )
 
-// In each view the footer shows the keys that matter there, and always the way to all others.
+// These tests cover the rows that surround every view: the tabs at the top, and at the bottom the status
+// row and the footer, which lists keys.
+
+// statusAndFooter returns the last two rows of a screen that has 24.
+func statusAndFooter(s *screen) (status, footer string) {
+	rows := strings.Split(s.text(), "\n")
+	return rows[22], rows[23]
+}
+
+// In each view, the footer shows the keys that matter there, and the way to all others.
 func TestFooterByView(t *testing.T) {
-	for _, c := range []struct {
-		view string
-		keys []string // pressed before
-		has  []string
+	tests := []struct {
+		view    string
+		pressed []string
+		want    []string
 	}{
-		{"Home", nil, []string{"w why", "← → step", "space continue"}},
-		{"Step", nil, []string{"← → step  space continue  enter details  w why"}},
-		{"Topics", nil, []string{"enter partitions", "w why", "/ filter"}},
-		{"Topics", []string{"/", "'ord", "enter"}, []string{"enter partitions", "esc show all"}},
-		{"Partitions", nil, []string{"enter inspect", "/ filter"}},
-		{"Brokers", nil, []string{"enter inspect", "w why"}},
-		{"Queue", nil, []string{"← → step", "enter step through"}},
-		{"Requests", nil, []string{"enter inspect", "w why"}},
-		{"Events", nil, []string{"enter expand", "w why", "/ filter"}},
-		{"Entries", nil, []string{"enter entry", "w why", "/ filter"}},
-		{"Inspect", nil, []string{"enter details", "s step"}},
-		{"Why", nil, []string{"esc back", "→ scroll right"}},
-	} {
-		s := newScreen(pausedFrame(), 80, 24)
-		s.showView(c.view)
-		checkContains(t, c.view, strings.Split(s.pressKeys(c.keys...).text(), "\n")[23], append(c.has, ": commands  ? help  q quit")...)
+		{view: "Home", want: []string{"w why", "← → step", "space continue"}},
+		{view: "Step", want: []string{"← → step  space continue  enter details  w why"}},
+		{view: "Topics", want: []string{"enter partitions", "w why", "/ filter"}},
+		{view: "Topics", pressed: []string{"/", "'ord", "enter"}, want: []string{"enter partitions", "esc show all"}},
+		{view: "Partitions", want: []string{"enter inspect", "/ filter"}},
+		{view: "Brokers", want: []string{"enter inspect", "w why"}},
+		{view: "Queue", want: []string{"← → step", "enter step through"}},
+		{view: "Requests", want: []string{"enter inspect", "w why"}},
+		{view: "Events", want: []string{"enter expand", "w why", "/ filter"}},
+		{view: "Entries", want: []string{"enter entry", "w why", "/ filter"}},
+		{view: "Inspect", want: []string{"enter details", "s step"}},
+		{view: "Why", want: []string{"esc back", "→ scroll right"}},
+	}
+	for _, tt := range tests {
+		s := newScreen(pausedFrame(), 80, 24).showView(tt.view).pressKeys(tt.pressed...)
+
+		_, footer := statusAndFooter(s)
+		checkContains(t, tt.view, footer, tt.want...)
+		checkContains(t, tt.view, footer, ": commands  ? help  q quit")
 	}
 }
 
-// A message goes into the status row, and leaves the keys where they are.
-func TestAMessageLeavesTheKeys(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24)
-	keys := strings.Split(s.text(), "\n")[23]
-	if rows := strings.Split(s.pressKeys("Y").text(), "\n"); rows[23] != keys || !strings.HasPrefix(rows[22], " RUNNING  Y does nothing here") {
-		t.Error(s.text())
-	}
-}
-
-// A digit opens its view, and pressed again goes from page to page.
-func TestTabs(t *testing.T) {
-	s := newScreen(labFrame(), 60, 16)
-	checkContains(t, "the least width", s.text(), " [1 Home] 2 Topics 3 Brokers 4 Step 5 Log 6 Inspect\n")
-	s.resize(80, 24)
-	for _, c := range [][2]string{{"─ Topics ─", "2 for Partitions"}, {"─ Partitions ─", "2 for Map"}, {"─ Replica map ─", "[2 Topics]"}, {"─ Topics ─", "[2 Topics]"}} {
-		checkContains(t, "2", s.pressKeys("2").text(), c[0], c[1])
-	}
-	checkContains(t, "an explanation", s.pressKeys("w").text(), "─ Why ─", "[2 Topics]")
-}
-
-// Every key in the footer works.
-func TestFooterOffersWhatWorks(t *testing.T) {
+func TestFooterOffersOnlyEnabledKeys(t *testing.T) {
 	for name, f := range sampleFrames() {
-		for _, v := range viewNames() {
-			s := newScreen(f, 160, 50)
-			s.showView(v)
+		for _, view := range viewNames() {
+			s := newScreen(f, 160, 50).showView(view)
 			s.draw()
+
 			for _, b := range s.keys {
-				if why := b.disabledReason(s.dashboard); why != "" && b.currentFooterGroup(s.dashboard) != footerHidden {
-					t.Errorf("%s, view %s: %s is offered, but %s", name, v, b.Help().Desc, why)
+				reason := b.disabledReason(s.dashboard)
+				if reason != "" && b.currentFooterGroup(s.dashboard) != footerHidden {
+					t.Errorf("frame %s, view %s: the footer offers %q, but %s", name, view, b.Help().Desc, reason)
 				}
 			}
 		}
 	}
 }
 
-// While the controller runs, the screen says WAITING only if a call takes long. After a step it
-// says so at once.
-func TestWaiting(t *testing.T) {
-	waits := func(position uint64, now int64) *model.Frame {
-		f := offlineFrame()
-		f.Position, f.Now = position, now
+func TestMessageGoesToStatusRowAndLeavesFooter(t *testing.T) {
+	s := newScreen(labFrame(), 80, 24)
+	_, footerBefore := statusAndFooter(s)
+
+	s.pressKeys("Y")
+
+	status, footer := statusAndFooter(s)
+	if want := " RUNNING  Y does nothing here"; !strings.HasPrefix(status, want) {
+		t.Errorf("got the status row %q, want it to start with %q", status, want)
+	}
+	if footer != footerBefore {
+		t.Errorf("got the footer %q, want still %q", footer, footerBefore)
+	}
+}
+
+func TestTabKeyCyclesThroughPages(t *testing.T) {
+	s := newScreen(labFrame(), 60, 16)
+	checkContains(t, "the narrowest screen", s.text(), " [1 Home] 2 Topics 3 Brokers 4 Step 5 Log 6 Inspect\n")
+	s.resize(80, 24)
+
+	checkContains(t, "the first press", s.pressKeys("2").text(), "─ Topics ─", "2 for Partitions")
+	checkContains(t, "the second press", s.pressKeys("2").text(), "─ Partitions ─", "2 for Map")
+	checkContains(t, "the third press", s.pressKeys("2").text(), "─ Replica map ─", "[2 Topics]")
+	checkContains(t, "the fourth press", s.pressKeys("2").text(), "─ Topics ─", "[2 Topics]")
+
+	// An explanation stays under the tab from which it was opened.
+	checkContains(t, "an explanation", s.pressKeys("w").text(), "─ Why ─", "[2 Topics]")
+}
+
+// While the controller runs, the status says WAITING only if one call to ZooKeeper takes long. While the
+// operator steps, it says so at once.
+func TestStatusSaysWaitingForSlowOrSteppedCall(t *testing.T) {
+	waitingAt := func(position uint64, now int64) *model.Frame {
+		f := offlineFrame() // its controller waits for a call
+		f.Position = position
+		f.Now = now
 		return f
 	}
+	const start = testNow + 100
+
+	// These frames arrive in order, on the same screen.
+	frames := []struct {
+		name      string
+		frame     *model.Frame
+		wantBadge string
+	}{
+		{"a call begins", waitingAt(500, start), "RUNNING"},
+		{"another call begins", waitingAt(501, start+narration.SlowMillis), "RUNNING"},
+		{"that call takes long", waitingAt(501, start+2*narration.SlowMillis), "WAITING"},
+		{"the controller is idle", labFrame(), "RUNNING"},
+		{"the operator pauses", pausedFrame(), "PAUSED"},
+		{"the operator steps into a call", waitingAt(4712, testNow), "WAITING"},
+	}
 	s := newScreen(labFrame(), 80, 24)
-	says := func(word string) {
-		t.Helper()
-		if row := strings.Split(s.text(), "\n")[22]; !strings.HasPrefix(row, " "+word+" ") {
-			t.Errorf("want %s: %q", word, row)
+	for _, tt := range frames {
+		s.setFrame(tt.frame)
+
+		if status, _ := statusAndFooter(s); !strings.HasPrefix(status, " "+tt.wantBadge+" ") {
+			t.Errorf("%s: got the status row %q, want the badge %s", tt.name, status, tt.wantBadge)
 		}
 	}
-	s.setFrame(waits(500, testNow+100))
-	says("RUNNING")
-	s.setFrame(waits(501, testNow+100+narration.SlowMillis))
-	says("RUNNING")
-	s.setFrame(waits(501, testNow+100+2*narration.SlowMillis))
-	says("WAITING")
-	s.setFrame(labFrame())
-	says("RUNNING")
-	s.setFrame(pausedFrame())
-	says("PAUSED")
-	s.setFrame(waits(4712, testNow))
-	says("WAITING")
-	if s.pressKeys("8"); strings.Contains(s.text(), "idle") {
-		t.Errorf("the step that was asked for is gone:\n%s", s.text())
-	}
+
+	// In another view, the controller is still busy with that step.
+	s.pressKeys("8")
+	checkOmits(t, "inspecting the controller", s.text(), "idle")
 }
 
-// Observe mode cannot pause the controller, and does not offer it.
-func TestObserveCannotHold(t *testing.T) {
-	f := disconnectedFrame()
+func TestObserveModeOffersNoPause(t *testing.T) {
+	f := disconnectedFrame() // in observe mode
 	f.Notices = nil
 	s := newScreen(f, 160, 50)
-	if text := s.text(); strings.Contains(text, "space pause") || strings.Contains(text, "RUNNING") || !strings.Contains(text, "\n STALE ") {
-		t.Errorf("observe mode looks like a controller of one's own:\n%s", text)
-	}
-	s.pressKeys("space", "c", "right")
-	if len(s.commands) != 0 {
-		t.Errorf("commands %v", s.commands)
-	}
-	f = labFrame()
-	f.Run = model.Paused
-	s = newScreen(f, 80, 24)
-	checkContains(t, "a paused controller without events", s.text(), "PAUSED  idle; will pause when there is work")
-	if text := s.pressKeys("F").text(); strings.Contains(text, "running") {
-		t.Errorf("the faults of a paused controller:\n%s", text)
-	}
+	checkContains(t, "the screen", s.text(), "\n STALE ")
+	checkOmits(t, "the screen", s.text(), "space pause", "RUNNING")
+
+	s.pressKeys("space", "c", "right") // pause, continue and step
+
+	checkNothingSent(t, s.commands)
 }
 
-// The next step keeps what happens and the number of its partition, however long its name is.
-func TestTheNextStepIsWhole(t *testing.T) {
+func TestPausedIdleControllerIsNotCalledRunning(t *testing.T) {
+	f := labFrame()
+	f.Run = model.Paused
+	s := newScreen(f, 80, 24)
+
+	checkContains(t, "the status row", s.text(), "PAUSED  idle; will pause when there is work")
+	checkOmits(t, "the menu of faults", s.pressKeys("F").text(), "running")
+}
+
+// However long a topic's name is, the status row keeps the step's action and the partition's number.
+func TestStatusShortensOnlyTopicOfNextStep(t *testing.T) {
+	veryLongName := hostileNames[0]
 	f := pausedFrame()
-	f.At.(*model.MoveReplica).Topic = hostileNames[0]
+	f.At.(*model.MoveReplica).Topic = veryLongName
 	f.Forecast = &model.Forecast{Step: model.StepBy{Grain: model.EffectGrain}, Records: []model.Record{{Step: f.At}}}
-	checkContains(t, "80 columns", newScreen(f, 80, 24).text(), "next: Record that broker 2 deleted replica an.ext", "xx-0\n")
+
+	s := newScreen(f, 80, 24)
+
+	checkContains(t, "the status row", s.text(), "next: Record that broker 2 deleted replica an.ext", "xx-0\n")
 }
