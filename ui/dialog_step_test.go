@@ -3,7 +3,6 @@ package ui
 import (
 	"os"
 	"path/filepath"
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -12,137 +11,200 @@ import (
 	"kstate/model"
 )
 
+// A question about a change offers two keys: y runs the change, and s pauses the controller to step
+// through it.
+//
+// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
+// the screen, "'" starts text to type, "idle" waits for the controller, and other steps are keys.
+
 // s and y may be letters of the name, so neither acts before enter. Nothing is paused until the operator has chosen.
-func TestTheChoiceFollowsTheName(t *testing.T) {
+func TestStepOrRunIsChosenAfterTypedName(t *testing.T) {
 	f := labFrame()
 	f.Mode = model.ControlMode
 	f.PauseLimit = 20_000
 	s := newScreen(f, 120, 24).pressKeys("D", "'orders", "enter")
 	s.setFrame(withPlan(f, samplePlan(1), nil))
+	request := model.DeleteTopic{Topic: "orders"}
+
 	s.pressKeys("'orderss", "backspace", "y", "backspace", "enter", "enter")
-	checkContains(t, "after the name", s.text(), "s step  y delete", "(20 s at most without a keypress) or you", "quit, the deletion will be abandoned", "only if you keep stepping, or press space and", "ctrl+y")
-	if len(s.commands) != 1 {
-		t.Fatalf("before the choice: %#v", s.commands)
-	}
-	want := []model.Command{model.Pause{ForPlan: true}, model.Consent{Number: 1, Typed: "orders"}}
-	if got := s.pressKeys("s").commands[1:]; !slices.Equal(got, want) {
-		t.Errorf("s gives %#v", got)
-	}
+	checkContains(t, "after the name", s.text(),
+		"s step  y delete",
+		"(20 s at most without a keypress) or you",
+		"quit, the deletion will be abandoned",
+		"only if you keep stepping, or press space and",
+		"ctrl+y")
+	checkSentExactly(t, s.commands, request)
+
+	s.pressKeys("s")
+	checkSentExactly(t, s.commands, request, model.Pause{ForPlan: true}, model.Consent{Number: 1, Typed: "orders"})
 }
 
-func TestSIsNotTypedAhead(t *testing.T) {
-	f, plan := labFrame(), samplePlan(1)
+func TestSTypedAheadDoesNotConfirmPlan(t *testing.T) {
+	f := labFrame()
 	f.Mode = model.ControlMode
+	plan := samplePlan(1)
 	plan.Risk = model.NoDataLoss
-	s := newScreen(f, 80, 24).pressKeys("C", "'fresh", "enter", "s")
+	s := newScreen(f, 80, 24).pressKeys("C", "'fresh", "enter")
+
+	// Press s before the plan has arrived, and again before it is drawn.
+	s.pressKeys("s")
 	s.setFrame(withPlan(f, plan, nil))
 	s.press(keyPress("s"))
-	if len(s.commands) != 1 {
-		t.Errorf("commands %#v", s.commands)
-	}
-	checkContains(t, "too early", s.text(), "s was pressed before the plan")
+
+	checkNothingSent(t, s.commands[1:]) // only the plan was requested
+	checkContains(t, "the plan", s.text(), "s was pressed before the plan")
 }
 
-// Each kind of work stops before its first effect, without the operator having paused.
-func TestSStopsBeforeTheFirstEffect(t *testing.T) {
-	for keys, next := range map[string]string{
-		"D|'orders|enter|s":              "Take 3 partitions offline",
-		"C|'fresh|enter|s":               "Create fresh-0",
-		"R|'orders-0|tab|'2,3,4|enter|s": "Add broker 4 to orders-0",
-		"K|'1|s":                         "Take orders-0 offline",
-		"d|'1|s":                         "Elect broker 2 for orders-0",
-		"S|enter|s":                      "Tell 4 brokers",
-	} {
-		t.Run(keys, func(t *testing.T) {
+// Each kind of work stops before its first effect, although the operator has not paused the controller.
+func TestSStopsBeforeFirstEffect(t *testing.T) {
+	const scenario = "brokers 4\ntopic orders assignment 1,2,3;2,3,1;3,1,2\nstart:\n wait idle\n"
+	tests := []struct{ name, openQuestion, wantNextStep string }{
+		{"delete a topic", "D|'orders|enter", "Take 3 partitions offline"},
+		{"create a topic", "C|'fresh|enter", "Create fresh-0"},
+		{"reassign", "R|'orders-0|tab|'2,3,4|enter", "Add broker 4 to orders-0"},
+		{"kill a broker", "K|'1", "Take orders-0 offline"},
+		{"shut down a broker", "d|'1", "Elect broker 2 for orders-0"},
+		{"start a broker", "S|enter", "Tell 4 brokers"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			o, _ := startScenario(t, "step", "brokers 4\ntopic orders assignment 1,2,3;2,3,1;3,1,2\nstart:\n wait idle\n")
-			o.play("idle|" + keys + "|~Next ═  " + next + ".*\n PAUSED")
-			if v := o.frame.View; v.TopicCount < 1 || v.PartitionCounts[model.OnlinePartition] != 3 || v.ReplicaCounts[model.OnlineReplica] != 9 {
-				t.Errorf("something has changed already:\n%s", o.text())
+			o, _ := startScenario(t, "step", scenario)
+			o.play("idle|" + tt.openQuestion)
+
+			o.play("s|~Next ═  " + tt.wantNextStep + ".*\n PAUSED")
+
+			view := o.frame.View
+			if view.TopicCount < 1 {
+				t.Error("got no topics, want orders to remain")
+			}
+			if got := view.PartitionCounts[model.OnlinePartition]; got != 3 {
+				t.Errorf("got %d online partitions, want still 3:\n%s", got, o.text())
+			}
+			if got := view.ReplicaCounts[model.OnlineReplica]; got != 9 {
+				t.Errorf("got %d online replicas, want still 9:\n%s", got, o.text())
 			}
 		})
 	}
 }
 
-// After one change was stepped to its end, y in the next question must not seem to do nothing.
-func TestYRunsAfterASteppedChange(t *testing.T) {
+// stepDeletionToEnd deletes a topic with s, and takes all its steps. The controller is then idle, but paused.
+func stepDeletionToEnd(o *operator, topic string) {
+	o.t.Helper()
+	const moreThanEnoughSteps = 12
+	o.play("idle|D|'" + topic + "|enter|s")
+	o.play(strings.Repeat("right|", moreThanEnoughSteps) + "~" + topic + " was deleted.*PAUSED")
+	o.waitFor("the last step", func() bool { return o.frame.At == nil && len(o.steps.queued) == 0 })
+}
+
+// If the controller stayed paused, y in the next question would seem to do nothing.
+func TestYRunsDeletionAfterSteppedChange(t *testing.T) {
 	t.Parallel()
 	o, _ := startScenario(t, "two", "brokers 3\ntopic orders 1x1\ntopic other 1x1\nstart:\n wait idle\n")
-	o.play("idle|D|'orders|enter|s|" + strings.Repeat("right|", 12) + "~orders was deleted.*PAUSED")
-	o.waitFor("that no step is left", func() bool { return o.frame.At == nil && len(o.steps.queued) == 0 })
+	stepDeletionToEnd(o, "orders")
+
 	o.play("D|'other|enter|y|~other was deleted.*RUNNING")
 }
 
-// workingCommands has one command of each type that gives the lab's controller work.
-var workingCommands = []model.Command{
-	model.CreateTopic{}, model.AddPartitions{}, model.DeleteTopic{}, model.Reassign{}, model.RunElection{}, model.MoveLeaders{},
-	model.StartBroker{}, model.KillBroker{}, model.ShutDownBroker{}, model.RestartBroker{}, model.ExpireSession{},
-	model.CutBroker{}, model.HealBroker{}, model.SetBehavior{}, model.FailLogDir{}, model.RepairLogDirs{}, model.FillDisk{},
+func TestYMovesLeadersAfterSteppedChange(t *testing.T) {
+	t.Parallel()
+	o, _ := startScenario(t, "skew", "brokers 2\ntopic orders assignment 1,2;1,2\ntopic other 1x1\nstart:\n wait idle\n")
+	stepDeletionToEnd(o, "other")
+
+	o.pressKeys("V", balanceTab)
+	o.play("~1 leader will change|y|~RUNNING.*changed as planned")
+}
+
+func TestYResumesOnlyIdleLabAfterStepping(t *testing.T) {
+	tests := []struct {
+		name       string
+		mode       model.Mode
+		nextStep   model.Step
+		wantResume bool
+	}{
+		{name: "idle lab", mode: model.LabMode, wantResume: true},
+		{name: "lab with a step left", mode: model.LabMode, nextStep: &model.MovePartition{}},
+		{name: "control mode", mode: model.ControlMode},
+	}
+	isContinue := func(c model.Command) bool {
+		_, ok := c.(model.Continue)
+		return ok
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			for _, command := range commandsWithWork {
+				// The controller is paused because the operator chose to step through a deletion.
+				s := newScreen(labFrame(), 80, 24).pressKeys(">Topics", "D", "s")
+				paused := *s.frame
+				paused.Mode = tt.mode
+				paused.Run = model.Paused
+				paused.At = tt.nextStep
+				s.setFrame(&paused)
+				sentBefore := len(s.commands)
+
+				s.dialogs.push(&question{onYes: outcome{close: 1, command: command, confirmed: true}})
+				s.pressKeys("y")
+
+				checkLastSent(t, s, command)
+				sent := s.commands[sentBefore:]
+				if resumes := slices.ContainsFunc(sent, isContinue); resumes != tt.wantResume {
+					t.Errorf("%T: y sent %#v, want resume=%t", command, sent, tt.wantResume)
+				}
+			}
+		})
+	}
+}
+
+// commandsWithWork has one command of each type that gives the lab's controller work.
+var commandsWithWork = []model.Command{
+	model.CreateTopic{}, model.AddPartitions{}, model.DeleteTopic{}, model.Reassign{},
+	model.RunElection{}, model.MoveLeaders{},
+
+	model.StartBroker{}, model.KillBroker{}, model.ShutDownBroker{}, model.RestartBroker{},
+	model.ExpireSession{}, model.CutBroker{}, model.HealBroker{}, model.SetBehavior{},
+	model.FailLogDir{}, model.RepairLogDirs{}, model.FillDisk{},
+
 	model.WriteZnode{}, model.ChangeSetting{}, model.ForceMove{}, model.Produce{}, model.ReleaseAnswers{},
 	model.MoveController{}, model.RestartController{}, model.RivalTakesOver{}, model.RivalLeaves{},
 	model.Sequence{Commands: []model.Command{model.ClearFault{}, model.MoveLeaders{}}},
 }
 
-// commandsWithoutWork are the other types: they look, step, prepare or end work, or exist only on real clusters.
+// commandsWithoutWork names the other types. By line, they inspect the cluster, control stepping, prepare
+// or end work, and exist only on real clusters.
 var commandsWithoutWork = strings.Fields(`
 	Inspect Explain AskBrokers PreviewElection PreviewLeaders PreviewStep PreviewDrop Travel LookAt Rehearse
 	Pause Continue KeepPaused StepBy RunUntil ChangePace SetPace SetBreakpoint
 	InjectFault ClearFault ResetLab DropStep StopBatches
 	Consent Withdraw TakeOver CancelDeletion`)
 
-// commandTypes returns the names of all types that implement model.Command.
-func commandTypes(t *testing.T) (names []string) {
+// A new type of command must join one of the two lists, or the test above could miss it.
+func TestEveryCommandIsListedWithOrWithoutWork(t *testing.T) {
+	listed := slices.Clone(commandsWithoutWork)
+	for _, command := range commandsWithWork {
+		listed = append(listed, commandTypeName(command))
+	}
+	slices.Sort(listed)
+
+	if want := declaredCommandTypes(t); !slices.Equal(listed, want) {
+		t.Errorf("the lists have\n%v\nwant the types in package model:\n%v", listed, want)
+	}
+}
+
+// declaredCommandTypes returns the sorted names of the types that implement model.Command.
+func declaredCommandTypes(t *testing.T) []string {
+	markerMethod := regexp.MustCompile(`(?m)^func \((\w+)\) command\(\)`)
 	files, _ := filepath.Glob("../model/*.go")
+
+	var names []string
 	for _, file := range files {
 		source, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, m := range regexp.MustCompile(`(?m)^func \((\w+)\) command\(\)`).FindAllSubmatch(source, -1) {
-			names = append(names, string(m[1]))
+		for _, match := range markerMethod.FindAllSubmatch(source, -1) {
+			names = append(names, string(match[1]))
 		}
 	}
+	slices.Sort(names)
 	return names
-}
-
-func TestYResumesOnlyAnIdleLabAfterStepping(t *testing.T) {
-	listed := slices.Clone(commandsWithoutWork)
-	for _, c := range workingCommands {
-		listed = append(listed, reflect.TypeOf(c).Name())
-		for name, pause := range map[string]struct {
-			mode    model.Mode
-			held    model.Step
-			resumes bool
-		}{
-			"an idle lab":  {model.LabMode, nil, true},
-			"a held step":  {model.LabMode, &model.MovePartition{}, false},
-			"control mode": {model.ControlMode, nil, false},
-		} {
-			s := newScreen(labFrame(), 80, 24).pressKeys("2", "D", "s")
-			f := *s.frame
-			f.Mode, f.Run, f.At = pause.mode, model.Paused, pause.held
-			s.setFrame(&f)
-			s.dialogs.push(&question{onYes: outcome{close: 1, command: c, confirmed: true}})
-			before := len(s.commands)
-			sent := s.pressKeys("y").commands[before:]
-			resumes := slices.ContainsFunc(sent, func(c model.Command) bool {
-				_, continues := c.(model.Continue)
-				return continues
-			})
-			if resumes != pause.resumes || !reflect.DeepEqual(s.lastCommand(), c) {
-				t.Errorf("%T in %s: y sends %#v", c, name, sent)
-			}
-		}
-	}
-	if all := commandTypes(t); !slices.Equal(slices.Sorted(slices.Values(all)), slices.Sorted(slices.Values(listed))) {
-		t.Errorf("the commands are %v, but this test has %v", all, listed)
-	}
-}
-
-func TestYMovesLeadersAfterASteppedChange(t *testing.T) {
-	t.Parallel()
-	o, _ := startScenario(t, "skew", "brokers 2\ntopic orders assignment 1,2;1,2\ntopic other 1x1\nstart:\n wait idle\n")
-	o.play("idle|D|'other|enter|s|" + strings.Repeat("right|", 12) + "~other was deleted.*PAUSED")
-	o.waitFor("that no step is left", func() bool { return o.frame.At == nil && len(o.steps.queued) == 0 })
-	o.play("V|6|~1 leader will change|y|~RUNNING.*changed as planned")
 }

@@ -1,150 +1,229 @@
 package ui
 
 import (
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
-	"kstate/internal/lab/script"
 	"kstate/model"
 	"kstate/ui/internal/story"
 )
 
-// uncleanChoice pauses the lab before the unclean election of broker 1, while broker 3 has the most records.
-func uncleanChoice(t *testing.T) *operator {
-	text, _ := script.Text("unclean-choice")
-	o, _ := startScenario(t, "unclean-choice", text)
-	o.play("~broker 3 is down|V|3|~at least 300 offsets lost.*s step|s|~Next ═  Elect broker 1.*NO WAY BACK  At least 300 offsets lost.*Q abandon")
+// While the controller is paused before a step, the cluster may change so that the step becomes outdated.
+// These tests cover what the screen says of such a step, and how the operator abandons (key Q) or drops it.
+//
+// In a script for operator.play, "|" separates the steps, "~" starts a regular expression to wait for on
+// the screen, "'" starts text to type, ">" goes to a page, and other steps are keys. The key "right" takes
+// a step, and "space" pauses or continues. On the screen, "Next ═" introduces the next step.
+
+// pauseBeforeUncleanElection returns a lab that is paused before it elects broker 1 for orders-0. Broker 3
+// has the most records, but is down.
+func pauseBeforeUncleanElection(t *testing.T) *operator {
+	o, _ := startShippedScenario(t, "unclean-choice")
+	o.play("~broker 3 is down")
+
+	o.pressKeys("V", uncleanTab)
+	o.play("~at least 300 offsets lost.*s step")
+	o.play("s|~Next ═  Elect broker 1.*NO WAY BACK  At least 300 offsets lost.*Q abandon")
 	return o
 }
 
-func TestTheRestOfAnElectionAnnouncesNoLoss(t *testing.T) {
-	t.Parallel()
-	o := uncleanChoice(t)
-	o.play("u|u|right|~already written.*PAUSED|u|u|~Next") // one call, and then whole phases again
-	if !o.narrator().NextPhase().IsRemainder || strings.Contains(o.text(), "NO WAY BACK") {
-		t.Errorf("the leader is written, and the screen still warns:\n%s", o.text())
+func checkLeaderOfOrders0(t *testing.T, o *operator, want int32) {
+	t.Helper()
+	if got := o.frame.View.Partition(model.TP("orders", 0)).Leader(); got != want {
+		t.Errorf("got leader %d for orders-0, want %d:\n%s", got, want, o.text())
 	}
 }
 
-func TestARemedyBeginsByAbandoningTheHeldElection(t *testing.T) {
+func TestLossWarningEndsOnceLeaderIsWritten(t *testing.T) {
 	t.Parallel()
-	o := uncleanChoice(t)
-	o.play("1|~abandon the unclean election of orders-0,\\s+then start broker 3  tested on a copy: no data loss|f|y|~is abandoned")
-	o.waitFor("broker 3", func() bool { return o.frame.IsRegistered(3) && o.frame.Run == model.Paused })
+	o := pauseBeforeUncleanElection(t)
+
+	// Change the step size (u) to take only the write, and then change it back to whole phases.
+	o.play("u|u|right|~already written.*PAUSED")
+	o.play("u|u|~Next")
+
+	if !o.narrator().NextPhase().IsRemainder {
+		t.Errorf("want the next step to be the rest of the election, got:\n%s", o.text())
+	}
+	checkOmits(t, "after the write", o.text(), "NO WAY BACK")
+}
+
+func TestRemedyAbandonsPausedElectionFirst(t *testing.T) {
+	t.Parallel()
+	o := pauseBeforeUncleanElection(t)
+	o.play(`>Home|~abandon the unclean election of orders-0,\s+then start broker 3  tested on a copy: no data loss`)
+
+	o.play("f|y|~is abandoned") // apply that fix
+	o.waitFor("broker 3 to register", func() bool { return o.frame.IsRegistered(3) && o.frame.Run == model.Paused })
 	o.play("space|in sync")
-	if leader := o.frame.View.Partition(model.TP("orders", 0)).Leader(); leader != 3 {
-		t.Errorf("broker %d leads", leader)
-	}
+
+	checkLeaderOfOrders0(t, o, 3)
 }
 
-var calledDown = regexp.MustCompile(`3 +(is |\()?down|orders-0 .*✗ down`)
-
-func TestNoPanelCallsAReturnedBrokerDown(t *testing.T) {
+// The paused controller still thinks that broker 3 is down, but the screen must know better.
+func TestReturnedBrokerIsNotShownAsDown(t *testing.T) {
 	t.Parallel()
-	o := uncleanChoice(t)
-	o.play("S|y|~broker 3  in the ISR; came back.*OUTDATED  broker 3 is back: the step would now lose records from orders-0")
+	o := pauseBeforeUncleanElection(t)
+
+	o.play("S|y") // start broker 3
+	o.play("~broker 3  in the ISR; came back.*OUTDATED  broker 3 is back: the step would now lose records from orders-0")
+
+	// The explanation blames the pause, not a stuck controller or broker.
 	o.play("w|~Cause: the controller is paused at an outdated step")
-	if text := o.text(); strings.Contains(text, "move the controller") || strings.Contains(text, "restart broker") {
-		t.Errorf("the pause is taken for a stuck controller:\n%s", text)
-	}
-	for _, name := range viewNames() {
-		if text := o.showView(name).text(); calledDown.MatchString(text) {
-			t.Errorf("%s:\n%s", name, text)
+	checkOmits(t, "the explanation", o.text(), "move the controller", "restart broker")
+
+	saysDown := regexp.MustCompile(`3 +(is |\()?down|orders-0 .*✗ down`)
+	for _, view := range viewNames() {
+		if text := o.showView(view).text(); saysDown.MatchString(text) {
+			t.Errorf("%s: want no match for %s in:\n%s", view, saysDown, text)
 		}
 	}
-	o.play("4|Q|~abandon the unclean election of orders-0.*leader none → 3.*y abandon|y|~is abandoned|5|~unclean election \\(dropped\\)")
+
+	// Abandoning the election makes broker 3 the leader.
+	o.play(">Step|Q|~abandon the unclean election of orders-0.*leader none → 3.*y abandon")
+	o.play("y|~is abandoned")
+	o.play(`>Events|~unclean election \(dropped\)`)
 }
 
 func TestQSaysWhyItCannotAbandon(t *testing.T) {
 	t.Parallel()
-	o := uncleanChoice(t)
-	o.play("right|~✓ written|Q|~too late to abandon the election|space|~RUNNING|Q|~the controller is not paused")
+	o := pauseBeforeUncleanElection(t)
+
+	o.play("right|~✓ written|Q|~too late to abandon the election")
+	o.play("space|~RUNNING|Q|~the controller is not paused")
 }
 
-func TestOnARealClusterAKeyDropsAnOutdatedStep(t *testing.T) {
-	changes := func(s *screen) (list []model.Command) {
-		for _, c := range s.commands {
-			if _, drops := c.(model.DropStep); drops || story.LetsRun(c) {
-				list = append(list, c)
-			}
-		}
-		return list
-	}
-	for _, key := range []string{"right", "space", "c", "s", ":next event"} {
-		f := outdatedFrame(model.NoDataLoss)
-		want := []model.Command{model.DropStep{Position: f.Position}}
-		s := newScreen(f, 80, 24).pressKeys("4")
-		checkContains(t, key, s.text(), "OUTDATED  broker 1 is down", "Then orders-0: leader 3 → 2", "broker 1  went down after the leader", "Next ═  Drop the outdated step", "dropping the step in 20 s")
-		if got := changes(s.skipReadingTime().pressKeys(key)); !reflect.DeepEqual(got, want) {
-			t.Errorf("%s sends %v", key, got)
-		}
-
-		s = newScreen(outdatedFrame(model.MayLoseData), 80, 24).pressKeys("4").skipReadingTime().pressKeys(key, "y", "backspace")
-		if got := changes(s); got != nil {
-			t.Errorf("%s sends %v, although the new term can lose data", key, got)
-		}
-		if got := changes(s.pressKeys("'drop", "enter")); !reflect.DeepEqual(got, want) {
-			t.Errorf("the confirmation sends %v", got)
-		}
-	}
-}
-
-// The question is about one step. If the timer has ended the pause, it must not abandon another.
-func TestTheQuestionClosesWhenTheStepIsGone(t *testing.T) {
-	f := outdatedFrame(model.MayLoseData)
-	s := newScreen(f, 80, 24).pressKeys("space")
-	later := *f
-	later.Position++
-	if s.setFrame(&later); s.dialogs.len() != 0 {
-		t.Errorf("it is still open:\n%s", s.text())
-	}
-}
-
-// The partitions get leaders that had left their ISRs, as in an unclean election.
-func TestAnAbandonedDeletionLeavesNoFinding(t *testing.T) {
+func TestQAbandonsElectionOfEachStrategy(t *testing.T) {
 	t.Parallel()
-	o, _ := startScenario(t, "kept", "topic orders 3x3\nstart:\n wait idle\n")
-	o.play("4|space|~PAUSED|D|'orders|enter|y|~Next ═  Handle|right|~Next ═  Take 3 partitions|right|~erases the consumers' committed offsets|right|~Next ═  Take 9|right|~NO WAY BACK")
-	o.waitFor("the findings", func() bool { return o.frame.Attention.View.Partition(model.TP("orders", 0)).Leader() == model.NoLeader })
-	o.play("Q|~WARNING: The consumers' committed offsets.*y abandon|y|~is abandoned.*PAUSED|space|1|~No problems found")
-}
-
-// A broker repeats its request to shut down while the controller is held. By then its replicas have left their ISRs.
-func TestARepeatedShutdownAnnouncesNoWrite(t *testing.T) {
-	s := newOrdersCluster(slices.Repeat([][]int32{{1, 2, 3}}, model.MembersKept+1)...)
-	defer s.engine.Close()
-	s.requestShutdown(3)
-	s.runUntilIdle()
-	s.requestShutdown(3)
-	s.runUntil(func(at model.Step) bool { _, moves := at.(*model.MoveReplica); return moves })
-	if text := newScreen(s.frame(), 80, 24).pressKeys("4").text(); !strings.Contains(text, "Next ═  Take") || strings.Contains(text, "in ZooKeeper;") {
-		t.Errorf("got:\n%s", text)
+	tests := []struct {
+		strategy   string
+		trigger    string // kills or shuts down broker 1, or moves orders-0 away from it
+		wantLeader int32
+	}{
+		{"offline", "K|'1|enter|y", 2}, // the next controller also replaces a dead leader
+		{"controlled-shutdown", "d|'1|enter|y", 1},
+		{"reassignment", ">Partitions|R|'2,3|enter|y|>Step", 1},
 	}
-}
-
-func TestQAbandonsAnElectionOfEachStrategy(t *testing.T) {
-	t.Parallel()
-	for strategy, trigger := range map[string]string{"offline": "K|'1|enter|y", "controlled-shutdown": "d|'1|enter|y", "reassignment": ">Partitions|R|'2,3|enter|y|4"} {
-		t.Run(strategy, func(t *testing.T) {
+	for _, tt := range tests {
+		t.Run(tt.strategy, func(t *testing.T) {
 			t.Parallel()
 			o, _ := startScenario(t, "abandoned", "topic orders assignment 1,2,3\nstart:\n wait idle\n")
-			o.play("4|space|~PAUSED|" + trigger + "|~Next ═  Handle")
+			o.play(">Step|space|~PAUSED")
+			o.play(tt.trigger)
+
+			// Step up to the election.
+			o.play("~Next ═  Handle")
 			for !strings.Contains(o.text(), "Next ═  Elect broker 2") {
-				seen := o.frame.Position
+				position := o.frame.Position
 				o.play("right")
-				o.waitFor("the next step", func() bool { return o.frame.Position > seen && o.frame.Run == model.Paused && o.frame.At != nil })
+				o.waitFor("the next step", func() bool {
+					return o.frame.Position > position && o.frame.Run == model.Paused && o.frame.At != nil
+				})
 			}
-			o.play("Q|~abandon the " + strategy + ".*y abandon|y|~is abandoned.*PAUSED")
-			want := int32(1)
-			if strategy == "offline" { // any controller replaces a dead leader
-				want = 2
-			}
-			if leader := o.frame.View.Partition(model.TP("orders", 0)).Leader(); leader != want {
-				t.Errorf("broker %d leads:\n%s", leader, o.text())
-			}
+
+			o.play("Q|~abandon the " + tt.strategy + ".*y abandon")
+			o.play("y|~is abandoned.*PAUSED")
+
+			checkLeaderOfOrders0(t, o, tt.wantLeader)
 		})
 	}
+}
+
+// After an abandoned deletion, the partitions get leaders that had left their ISRs. That resembles an
+// unclean election, but must not be reported as a problem.
+func TestAbandonedDeletionLeavesNoFinding(t *testing.T) {
+	t.Parallel()
+	o, _ := startScenario(t, "kept", "topic orders 3x3\nstart:\n wait idle\n")
+
+	// Step through a deletion, up to the step that would erase the logs.
+	o.play(">Step|space|~PAUSED")
+	o.play("D|'orders|enter|y|~Next ═  Handle")
+	o.play("right|~Next ═  Take 3 partitions")
+	o.play("right|~erases the consumers' committed offsets")
+	o.play("right|~Next ═  Take 9")
+	o.play("right|~NO WAY BACK")
+	o.waitFor("the findings to know that orders-0 has no leader", func() bool {
+		return o.frame.Attention.View.Partition(model.TP("orders", 0)).Leader() == model.NoLeader
+	})
+
+	o.play("Q|~WARNING: The consumers' committed offsets.*y abandon")
+	o.play("y|~is abandoned.*PAUSED")
+
+	o.play("space|>Home|~No problems found")
+}
+
+// On a real cluster, an outdated step must not run. Each key that would take it drops it instead.
+func TestStepKeysDropOutdatedStepOnRealCluster(t *testing.T) {
+	for _, key := range []string{"right", "space", "c", "s", ":next event"} {
+		t.Run(key+"/no data loss", func(t *testing.T) {
+			f := outdatedFrame(model.NoDataLoss)
+			s := newScreen(f, 80, 24).pressKeys(">Step")
+			checkContains(t, "the Step view", s.text(),
+				"OUTDATED  broker 1 is down",
+				"Then orders-0: leader 3 → 2",
+				"broker 1  went down after the leader",
+				"Next ═  Drop the outdated step",
+				"dropping the step in 20 s")
+
+			s.skipReadingTime().pressKeys(key)
+
+			checkSentExactly(t, commandsEndingPause(s), model.DropStep{Position: f.Position})
+		})
+
+		t.Run(key+"/data loss needs a typed word", func(t *testing.T) {
+			f := outdatedFrame(model.MayLoseData)
+			s := newScreen(f, 80, 24).pressKeys(">Step").skipReadingTime()
+
+			s.pressKeys(key, "y", "backspace")
+			checkNothingSent(t, commandsEndingPause(s))
+
+			s.pressKeys("'drop", "enter")
+			checkSentExactly(t, commandsEndingPause(s), model.DropStep{Position: f.Position})
+		})
+	}
+}
+
+// commandsEndingPause returns the commands that s has sent to take or drop a step.
+func commandsEndingPause(s *screen) []model.Command {
+	var commands []model.Command
+	for _, c := range s.commands {
+		if _, drops := c.(model.DropStep); drops || story.LetsRun(c) {
+			commands = append(commands, c)
+		}
+	}
+	return commands
+}
+
+// The question is about one step. If the pause has timed out in the meantime, it must not drop another.
+func TestDropQuestionClosesWhenStepIsGone(t *testing.T) {
+	f := outdatedFrame(model.MayLoseData)
+	s := newScreen(f, 80, 24).pressKeys("space")
+
+	later := *f
+	later.Position++
+	s.setFrame(&later)
+
+	checkDialogsOpen(t, s, 0)
+}
+
+// A broker repeats its request to shut down while the controller is paused. By then its replicas have left
+// their ISRs, so the second request writes nothing.
+func TestRepeatedShutdownAnnouncesNoWrite(t *testing.T) {
+	const partitions = model.MembersKept + 1 // more than a step lists individually
+	cluster := newOrdersCluster(slices.Repeat([][]int32{{1, 2, 3}}, partitions)...)
+	defer cluster.engine.Close()
+	cluster.requestShutdown(3)
+	cluster.runUntilIdle()
+
+	cluster.requestShutdown(3)
+	cluster.runUntil(func(next model.Step) bool {
+		_, movesReplica := next.(*model.MoveReplica)
+		return movesReplica
+	})
+
+	s := newScreen(cluster.frame(), 80, 24).pressKeys(">Step")
+	checkContains(t, "the Step view", s.text(), "Next ═  Take")
+	checkOmits(t, "the Step view", s.text(), "in ZooKeeper;")
 }
