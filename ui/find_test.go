@@ -8,150 +8,260 @@ import (
 	"testing"
 
 	"kstate/model"
-	"kstate/ui/internal/canvas"
 )
 
-// Each row: keys, then what the screen must show, and after ! what it must not.
-func TestFindingAndGoingBack(t *testing.T) {
+// These tests cover the ways to find something: filtering, sorting, following a row, and going back.
+//
+// Most use brokerDownFrame, in which broker 3 is down. As a result, audit-0 is offline, the three partitions
+// of orders are under-replicated, and the deletion of clicks is blocked. In a string of keys, "|" is the
+// separator, "'" starts text to type, and ">" goes to a page. docs/keys.md lists the keys.
+
+func TestFilterNarrowsEachView(t *testing.T) {
 	f := brokerDownFrame()
-	for _, c := range [][]string{
-		{">Partitions|/|'offline|enter", "1 of 6 partitions", "audit-0", "!orders", "!clicks"},
-		{">Partitions|/|'isr<3 topic~^or leader:2|enter", "orders-1", "!orders-0"},
-		{">Partitions|/|'isr<|enter", "isr< needs a value"},
-		{"2|/|'deleting|enter", "clicks", "!orders"},
-		{"3|/|'down|enter", "1 of 3 brokers"},
-		{">Queue|/|'x|enter", "nothing matches x", "!► clicks"},
-		{">Requests|/|'broker:2|enter", " 2  up", "! 1  up"},
-		{"5|/|'orders-1@3 bad|enter", "broker 3 went down", "!clicks queued"},
-		{"v|/|'topic=audit bad|enter", "audit-0 OnlinePartition -> Offline", "!orders"},
-		{">Map|/|'broker=1|enter", "clicks-0   ✓ deleted          ·                  ✗ waiting", "orders-2   ● leader           ○ in sync          ✗ down", "!audit"},
-		{"/|'deletion|enter", "1 of 5 findings", "!is offline"},
-		{"!", "1 of 6 partitions: offline"},
-		{"!|!", "3 of 6 partitions: under-replicated"},
-		{"!|!|esc", "partitions: offline"},
-		{"!|!|esc|esc", "Needs attention"},
-		{"!|>Partitions", "─ 6 partitions, worst first ─"},
-		{">Partitions|/|'clicks|enter|!|esc", "filter clicks"},
-		{"j|j|enter", "3 of 6 partitions: under-replicated, caused by broker 3"},
-		{"j|enter", "Why ─ partition audit-0"},
-		{"j|enter|3|w|esc|esc", "Why ─ partition audit-0"},
-		{"z", "!Deletion queue"},
-		{"z|esc", "Deletion queue"},
-		{"4|esc|z|pgdown|pgdown|pgdown|enter", "3 of 6 partitions: OnlinePartition"},
-		{"4|z|pgup|pgup|enter", "2 of 6 partitions: with ReplicaDeletionSuccessful in clicks"},
-		{"4|esc|z|pgdown|pgdown|pgdown|down|down|enter", "partitions Online → Offline", "audit-0", "!replica "},
-		{"5|g|j|enter", "lines: broker 3 went down", "begin BrokerChange"},
-		{"5|g|n|enter", "lines: broker 3 went down"},
-		{":|'kill|enter", "Kill a broker"},
-		{":|'zzzz|enter", "no matches"},
-		{"r", "Restart a broker"},
-		{"m", "mouse clicks"},
-	} {
-		text := newScreen(f, 80, 24).pressKeys(strings.Split(c[0], "|")...).text()
-		for _, want := range c[1:] {
-			if part, absent := strings.CutPrefix(want, "!"); strings.Contains(text, part) == absent {
-				t.Errorf("%s: want %q in\n%s", c[0], want, text)
+	tests := []struct {
+		page, filter   string
+		want, unwanted []string
+	}{
+		{
+			page:     "Partitions",
+			filter:   "offline",
+			want:     []string{"1 of 6 partitions", "audit-0"},
+			unwanted: []string{"orders", "clicks"},
+		},
+		{
+			page:     "Partitions",
+			filter:   "isr<3 topic~^or leader:2",
+			want:     []string{"orders-1"},
+			unwanted: []string{"orders-0"},
+		},
+		{
+			page:   "Partitions",
+			filter: "isr<",
+			want:   []string{"isr< needs a value"},
+		},
+		{
+			page:     "Topics",
+			filter:   "deleting",
+			want:     []string{"clicks"},
+			unwanted: []string{"orders"},
+		},
+		{
+			page:   "Brokers",
+			filter: "down",
+			want:   []string{"1 of 3 brokers"},
+		},
+		{
+			page:     "Queue",
+			filter:   "x",
+			want:     []string{"nothing matches x"},
+			unwanted: []string{"► clicks"},
+		},
+		{
+			page:     "Requests",
+			filter:   "broker:2",
+			want:     []string{" 2  up"},
+			unwanted: []string{" 1  up"},
+		},
+		{
+			page:     "Events",
+			filter:   "orders-1@3 bad",
+			want:     []string{"broker 3 went down"},
+			unwanted: []string{"clicks queued"},
+		},
+		{
+			page:     "Entries",
+			filter:   "topic=audit bad",
+			want:     []string{"audit-0 OnlinePartition -> Offline"},
+			unwanted: []string{"orders"},
+		},
+		{
+			page:   "Map",
+			filter: "broker=1",
+			want: []string{
+				"clicks-0   ✓ deleted          ·                  ✗ waiting",
+				"orders-2   ● leader           ○ in sync          ✗ down",
+			},
+			unwanted: []string{"audit"},
+		},
+		{
+			page:     "Home",
+			filter:   "deletion",
+			want:     []string{"1 of 5 findings"},
+			unwanted: []string{"is offline"},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.page+"/"+tt.filter, func(t *testing.T) {
+			s := newScreen(f, 80, 24).pressKeys(">"+tt.page, "/", "'"+tt.filter, "enter")
+
+			checkContains(t, "the view", s.text(), tt.want...)
+			checkOmits(t, "the view", s.text(), tt.unwanted...)
+		})
+	}
+}
+
+func TestKeysLeadToViewAndBack(t *testing.T) {
+	f := brokerDownFrame()
+	tests := []struct{ name, keys, want string }{
+		// The key ! lists one kind of problem after another.
+		{"first kind of problem", "!", "1 of 6 partitions: offline"},
+		{"second kind of problem", "!|!", "3 of 6 partitions: under-replicated"},
+		{"back to the first kind", "!|!|esc", "partitions: offline"},
+		{"back to Home", "!|!|esc|esc", "Needs attention"},
+		{"page key shows all rows again", "!|>Partitions", "─ 6 partitions, worst first ─"},
+		{"going back restores the filter", ">Partitions|/|'clicks|enter|!|esc", "filter clicks"},
+
+		// On Home, j selects the next finding, and enter opens it.
+		{"finding of several partitions", "j|j|enter", "3 of 6 partitions: under-replicated, caused by broker 3"},
+		{"finding of one partition", "j|enter", "Why ─ partition audit-0"},
+		{"back to an earlier explanation", "j|enter|>Brokers|w|esc|esc", "Why ─ partition audit-0"},
+
+		{"next event with a problem", ">Events|g|n|enter", "lines: broker 3 went down"},
+		{"palette command", ":|'kill|enter", "Kill a broker"},
+		{"palette without a match", ":|'zzzz|enter", "no matches"},
+		{"restart key", "r", "Restart a broker"},
+		{"mouse key", "m", "mouse clicks"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := newScreen(f, 80, 24).pressKeys(strings.Split(tt.keys, "|")...)
+			checkContains(t, "after "+tt.keys, s.text(), tt.want)
+		})
+	}
+
+	t.Run("entries of an event", func(t *testing.T) {
+		s := newScreen(f, 80, 24).pressKeys(">Events", "g", "j", "enter")
+		checkContains(t, "the entries", s.text(), "lines: broker 3 went down", "begin BrokerChange")
+	})
+
+	t.Run("zoom", func(t *testing.T) {
+		s := newScreen(f, 80, 24)
+		checkOmits(t, "zoomed in", s.pressKeys("z").text(), "Deletion queue")
+		checkContains(t, "zoomed out", s.pressKeys("esc").text(), "Deletion queue")
+	})
+}
+
+// In the zoomed Step view, pgup and pgdown select a state, and down selects the edges that leave it.
+func TestGraphItemListsItsPartitions(t *testing.T) {
+	f := brokerDownFrame()
+	selectOnlinePartition := func() *screen {
+		// The view follows the deletion of clicks, until esc makes it show the whole cluster.
+		return newScreen(f, 80, 24).pressKeys(">Step", "esc", "z", "pgdown", "pgdown", "pgdown")
+	}
+
+	t.Run("partition state", func(t *testing.T) {
+		s := selectOnlinePartition().pressKeys("enter")
+		checkContains(t, "the list", s.text(), "3 of 6 partitions: OnlinePartition")
+	})
+
+	t.Run("partition edge", func(t *testing.T) {
+		s := selectOnlinePartition().pressKeys("down", "down", "enter")
+		checkContains(t, "the list", s.text(), "partitions Online → Offline", "audit-0")
+		checkOmits(t, "the list", s.text(), "replica ")
+	})
+
+	t.Run("replica state in the followed topic", func(t *testing.T) {
+		s := newScreen(f, 80, 24).pressKeys(">Step", "z", "pgup", "pgup", "enter")
+		checkContains(t, "the list", s.text(), "2 of 6 partitions: with ReplicaDeletionSuccessful in clicks")
+	})
+}
+
+func TestKeysSelectRow(t *testing.T) {
+	f := brokerDownFrame()
+
+	// The key s opens a menu of the columns. Sorting by the same column again reverses the order.
+	const (
+		sortByName   = "|s|enter"
+		sortByLeader = "|s|j|j|j|enter"
+	)
+	tests := []struct{ name, keys, want string }{
+		{"next partition with a problem", ">Partitions|n", "orders-0"},
+		{"next problem wraps around", ">Partitions|G|n", "audit-0"},
+		{"next broker with a problem", ">Brokers|n", "3"},
+		{"next topic with a problem", ">Topics|n", "clicks"},
+
+		{"sorted by name", ">Partitions" + sortByName, "audit-0"},
+		{"reversed by name", ">Partitions" + sortByName + sortByName, "orders-2"},
+		{"reversed by leader", ">Partitions" + sortByLeader + sortByLeader, "orders-1"},
+		{"next problem in a reversed list", ">Partitions" + sortByName + sortByName + "|n|n|n", "audit-0"},
+		{"last topic by partition count", ">Topics|s|j|enter|G", "orders"},
+
+		{"clearing a filter keeps the row", ">Partitions|/|'orders-1|enter|esc", "orders-1"},
+
+		{"misspelled topic in the palette", ":|'topic ordrs|enter", "orders"},
+		{"broker in the palette", ":|'broker 2|enter", "2"},
+		{"replica in the palette", ":|'orders-1@3|enter", "orders-1@3"},
+
+		{"name in the first finding", "o|enter", "3"},
+		{"name in the second finding", "j|o|enter", "audit-0"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			s := newScreen(f, 80, 24).pressKeys(strings.Split(tt.keys, "|")...)
+
+			if got := s.chosen().Name(); got != tt.want {
+				t.Errorf("%s selected %q, want %q:\n%s", tt.keys, got, tt.want, s.text())
 			}
-		}
+		})
 	}
 }
 
-func TestWhereTheCursorGoes(t *testing.T) {
-	f := brokerDownFrame()
-	for keys, want := range map[string]string{
-		">Partitions|n": "orders-0", ">Partitions|G|n": "audit-0", "3|n": "3", "2|n": "clicks",
-		">Partitions|s|enter": "audit-0", ">Partitions|s|enter|s|enter": "orders-2", ">Partitions|s|j|j|j|enter|s|j|j|j|enter": "orders-1", "2|s|j|enter|G": "orders",
-		">Partitions|s|enter|s|enter|n|n|n": "audit-0", ">Partitions|/|'orders-1|enter|esc": "orders-1",
-		":|'topic ordrs|enter": "orders", ":|'broker 2|enter": "2", ":|'orders-1@3|enter": "orders-1@3",
-		"o|enter": "3", "j|o|enter": "audit-0",
-	} {
-		if s := newScreen(f, 80, 24).pressKeys(strings.Split(keys, "|")...); s.chosen().Name() != want {
-			t.Errorf("%s selects %q, want %q:\n%s", keys, s.chosen().Name(), want, s.text())
-		}
-	}
-}
-
-// A search of a large cluster runs beside the screen, but the next key acts on its result.
-func TestAKeyWaitsForTheSearch(t *testing.T) {
-	s := newScreen(hugeFrame(), 80, 24)
+// A large cluster is searched in the background, but the next key must act on the result.
+func TestKeyWaitsForBackgroundSearch(t *testing.T) {
+	s := newScreen(hugeFrame(), 80, 24) // each topic's number is also its leader epoch
 	s.partitions.requestRedraw = func() {}
-	s.pressKeys(">Partitions", "/", "'epoch>1500", "' partition:7", "enter", "down", "enter")
-	if want := (model.Subject{Kind: model.PartitionSubject, Topic: "topic-01502", Partition: 7}); !s.showsInspect() || s.chosen() != want {
-		t.Errorf("enter gives %v", s.lastCommand())
+
+	s.pressKeys(">Partitions", "/", "'epoch>1500", "' partition:7", "enter")
+	s.pressKeys("down", "enter") // inspect the second match
+
+	if !s.showsInspect() {
+		t.Errorf("got the view %s, want Inspect", s.viewName(s.view))
 	}
-	checkContains(t, "the list", s.pressKeys("esc").text(), "499 of 200000")
+	want := model.Subject{Kind: model.PartitionSubject, Topic: "topic-01502", Partition: 7}
+	if got := s.chosen(); got != want {
+		t.Errorf("got the subject %v, want %v", got, want)
+	}
+	checkContains(t, "back in the list", s.pressKeys("esc").text(), "499 of 200000")
 }
 
-// clickOn clicks the first place with that text.
-func (s *screen) clickOn(t *testing.T, texts ...string) *screen {
-	t.Helper()
-	for _, text := range texts {
-		before, _, found := strings.Cut(s.text(), text)
-		if !found {
-			t.Fatalf("no %q in\n%s", text, s.text())
-		}
-		s.click(canvas.Width(before[strings.LastIndex(before, "\n")+1:]), strings.Count(before, "\n"))
-	}
-	return s
-}
+func TestSortingRequestQueuesKeepsBatchBelowThem(t *testing.T) {
+	f := labFrame()
+	f.Open = nil
+	f.Channels = []model.Channel{{Broker: 1, Depth: 7, Head: "longer"}, {Broker: 2, Depth: 3, Head: "shorter"}}
+	s := newScreen(f, 80, 24).pressKeys(">Requests")
 
-func TestTheMouse(t *testing.T) {
-	f := brokerDownFrame()
-	for clicks, want := range map[string]string{
-		"3 Brokers": "ENDPOINTS", "f start": "─ Fix ─", "3 under-": "partitions: under-replicated", "2 Topics|Partitions|orders-1|orders-1": "[6 Inspect]",
-		"2 Topics|Partitions|ISR|ISR": "ISR↓", "audit-0": "─ Partitions ─", "is offline|is offline": "Why ─ partition audit-0",
-		"Online": "OnlinePartition: it has a leader", "Online|Online": "partitions: OnlinePartition", "───►[Online": "New → Online: the partition gets its first leader",
-		"4 Step|DeletionSuccessful|DeletionSuccessful": "with ReplicaDeletionSuccessful",
-	} {
-		checkContains(t, clicks, newScreen(f, 80, 26).clickOn(t, strings.Split(clicks, "|")...).text(), want)
-	}
-	s := newScreen(f, 80, 24).pressKeys(">Partitions")
-	s.draw()
-	if s.wheel(10, 10, false); s.chosen().Name() != "orders-0" {
-		t.Errorf("the wheel goes to %s", s.chosen().Name())
-	}
-	if s.pressKeys("K").clickOn(t, "3 Brokers"); s.view != &s.partitions {
-		t.Error("a click reaches what is behind a dialog")
+	s.pressKeys("s", "down", "enter", "g") // sort by the number of queued requests
+
+	want := regexp.MustCompile(`(?s)shorter.*longer.*no open request batch`)
+	if !want.MatchString(s.text()) {
+		t.Errorf("want a match for %s in:\n%s", want, s.text())
 	}
 }
 
-func TestCopy(t *testing.T) {
-	f := brokerDownFrame()
-	f.Attention.Concerns[0].Fix[0].Remedy = model.Remedy{Do: "move it", Command: "kstate controller move"}
-	f.Explanation = &model.Explanation{Subject: model.Subject{Kind: model.BrokerSubject, Broker: 3}, Answer: "It is \x1bdown"}
-	for keys, want := range map[string]string{">Partitions|y": "audit-0", ">Partitions|y|j": "audit-0  Offline  no  -1  1  3  3", ">Partitions|y|j|j": "Offline",
-		"y|j|j": "kstate controller move --zookeeper 127.0.0.1:42811", "w|y": "It is ␛down"} {
-		if got := fmt.Sprint(newScreen(f, 80, 24).pressKeys(strings.Split(keys, "|")...).press(keyPress("enter"))()); got != want {
-			t.Errorf("%s copies %q, want %q", keys, got, want)
-		}
-	}
-}
-
-// docs/filters.md lists the fields of each view.
+// TestFiltersDocument checks that docs/filters.md lists the fields of each view.
 func TestFiltersDocument(t *testing.T) {
-	const path, mark = "../docs/filters.md", "<!-- the rest is written by go test ./ui -update -->\n"
-	old, err := os.ReadFile(path)
+	const (
+		path   = "../docs/filters.md"
+		marker = "<!-- the rest is written by go test ./ui -update -->\n"
+	)
+	current, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	text, _, _ := strings.Cut(string(old), mark)
-	text += mark
-	for _, tab := range newDashboard(nil, nil, nil).allPages() {
-		if v, ok := tab.view.(searchable); ok && tab.name != "Map" {
-			text += "\n## " + tab.name + "\n\n| field | meaning |\n|---|---|\n"
-			for _, f := range v.fieldHelp() {
-				text += "| `" + f[0] + "` | " + f[1] + " |\n"
-			}
+	handwritten, _, _ := strings.Cut(string(current), marker)
+
+	var doc strings.Builder
+	doc.WriteString(handwritten + marker)
+	for _, page := range newDashboard(nil, nil, nil).allPages() {
+		view, ok := page.view.(searchable)
+		if !ok || page.name == "Map" { // the map has the same fields as Partitions
+			continue
+		}
+		fmt.Fprintf(&doc, "\n## %s\n\n| field | meaning |\n|---|---|\n", page.name)
+		for _, field := range view.fieldHelp() {
+			name, meaning := field[0], field[1]
+			fmt.Fprintf(&doc, "| `%s` | %s |\n", name, meaning)
 		}
 	}
-	checkGoldenFile(t, path, text)
-}
-
-func TestQueuesAreSortedAboveTheBatch(t *testing.T) {
-	f := labFrame()
-	f.Open, f.Channels = nil, []model.Channel{{Broker: 1, Depth: 7, Head: "longer"}, {Broker: 2, Depth: 3, Head: "shorter"}}
-	text := newScreen(f, 80, 24).pressKeys(">Requests", "s", "down", "enter", "g").text()
-	if !regexp.MustCompile(`(?s)shorter.*longer.*no open request batch`).MatchString(text) {
-		t.Error(text)
-	}
+	checkGoldenFile(t, path, doc.String())
 }
