@@ -7,336 +7,237 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"unicode"
 
 	"kstate/model"
 	"kstate/ui/internal/graph"
 	"kstate/ui/internal/panes"
+	"kstate/ui/internal/story"
 )
 
-// These tests read the screen as a person does: they find a box by its name and follow each
-// stroke. They share no code with package graph.
+// These tests check the graphs of Kafka's partition and replica state machines in the Step view. They read
+// the boxes and edges off the screen with the functions in graph_reader_test.go.
 
-// box is a node on the screen, borders included.
-type box struct{ x0, y0, x1, y1 int }
-
-func (b box) border(x, y int) bool {
-	return x >= b.x0 && x <= b.x1 && y >= b.y0 && y <= b.y1 && (x == b.x0 || x == b.x1 || y == b.y0 || y == b.y1)
-}
-
-const sideGlyphs = "│├┤┝┥╞╡►◄"
-
-// findBox finds the box around a name.
-func (g runeGrid) findBox(name string) (box, bool) {
-	for y := range g {
-		row := string(g[y])
-		i := strings.Index(row, name)
-		if i < 0 {
-			continue
-		}
-		x0 := len([]rune(row[:i])) - 1
-		for g.at(x0, y) == ' ' {
-			x0--
-		}
-		x1 := x0 + 1
-		for x1 < len(g[y]) && !strings.ContainsRune(sideGlyphs, g[y][x1]) {
-			x1++
-		}
-		if x0 >= 0 && x1 < len(g[y]) && strings.ContainsRune(sideGlyphs, g[y][x0]) && strings.TrimSpace(string(g[y][x0+1:x1])) == name {
-			return box{x0, y - 1, x1, y + 2}, true
-		}
-	}
-	return box{}, false
-}
-
-// screenNames are the names that a state can have on the screen.
-func screenNames(state string) []string {
-	return []string{state, strings.NewReplacer("Partition", "", "Replica", "").Replace(state)}
-}
-
-// graphsOf cuts a screen between its two graphs, whose short names are the same.
-func graphsOf(text string) (partitions, replicas runeGrid) {
-	at := max(strings.Index(text, "\nReplicas"), strings.Index(text, "\n│Replicas"))
-	return newRuneGrid(text[:max(at, 0)]), newRuneGrid(text[at+1:])
-}
-
-// strokes are the directions in which a glyph continues: r, l, d, u.
-var strokes = map[rune]string{
-	'─': "rl", '━': "rl", '═': "rl", '│': "du", '┃': "du", '║': "du",
-	'╭': "rd", '┏': "rd", '╔': "rd", '╮': "ld", '┓': "ld", '╗': "ld",
-	'╰': "ru", '┗': "ru", '╚': "ru", '╯': "lu", '┛': "lu", '╝': "lu",
-}
-
-// exits are the glyphs in a border where a stroke begins.
-var exits = map[rune]byte{'├': 'r', '┝': 'r', '╞': 'r', '┤': 'l', '┥': 'l', '╡': 'l', '┬': 'd', '┰': 'd', '╥': 'd', '┴': 'u', '┸': 'u', '╨': 'u'}
-
-var arrows = map[rune]byte{'►': 'r', '◄': 'l', '▼': 'd', '▲': 'u'}
-
-var opposite = map[byte]byte{'r': 'l', 'l': 'r', 'u': 'd', 'd': 'u'}
-
-func stepTo(x, y int, d byte) (int, int) {
-	switch d {
-	case 'r':
-		return x + 1, y
-	case 'l':
-		return x - 1, y
-	case 'd':
-		return x, y + 1
-	}
-	return x, y - 1
-}
-
-// stroke is a stroke that was followed: its glyphs after the first, and its end.
-type stroke struct {
-	glyphs, number string
-	x, y           int
-	ok             bool // ended at an arrowhead that points along it
-}
-
-func (g runeGrid) follow(x, y int, d byte) stroke {
-	s := stroke{glyphs: string(g.at(x, y))}
-	for range 1000 {
-		x, y = stepTo(x, y, d)
-		r := g.at(x, y)
-		if arrows[r] == d {
-			s.x, s.y, s.ok = x, y, true
-			return s
-		}
-		if (r == ' ' || unicode.IsDigit(r)) && (d == 'r' || d == 'l') && len(s.number) < 6 { // the number on an edge
-			s.number += string(r)
-			continue
-		}
-		sides := strokes[r]
-		if !strings.Contains(sides, string(opposite[d])) {
-			return s
-		}
-		s.glyphs += string(r)
-		d = strings.Replace(sides, string(opposite[d]), "", 1)[0]
-	}
-	return s
-}
-
-// drawnEdges follows every stroke that begins at a box.
-func drawnEdges(t *testing.T, g runeGrid, states []string) map[[2]string]stroke {
-	t.Helper()
-	boxes := map[string]box{}
-	for _, s := range states {
-		found := false
-		for _, name := range screenNames(s) {
-			if b, ok := g.findBox(name); ok && !found {
-				boxes[s], found = b, true
-			}
-		}
-		if !found {
-			t.Fatalf("no box is called %s", s)
-		}
-	}
-	edges := map[[2]string]stroke{}
-	for _, from := range states {
-		b := boxes[from]
-		for y := b.y0; y <= b.y1; y++ {
-			for x := b.x0; x <= b.x1; x++ {
-				d, ok := exits[g.at(x, y)]
-				if !ok || !b.border(x, y) {
-					continue
-				}
-				s := g.follow(x, y, d)
-				if !s.ok {
-					t.Errorf("a stroke that leaves %s at column %d, row %d ends without an arrowhead", from, x, y)
-					continue
-				}
-				to := ""
-				for name, c := range boxes {
-					if c.border(s.x, s.y) {
-						to = name
-					}
-				}
-				if _, twice := edges[[2]string{from, to}]; twice || to == "" {
-					t.Errorf("stroke from %s to %q: twice, or into nothing", from, to)
-				}
-				edges[[2]string{from, to}] = s
-			}
-		}
-	}
-	return edges
-}
-
-func legalEdges[S interface {
-	comparable
-	String() string
-}](g *model.Graph[S]) (states []string, edges [][2]string) {
-	for _, s := range g.States {
-		states = append(states, s.String())
-	}
-	for _, e := range g.Edges {
-		edges = append(edges, [2]string{e.From.String(), e.To.String()})
-	}
-	return states, edges
-}
-
-var graphSizes = []struct{ w, h int }{{80, 24}, {120, 36}, {160, 50}}
-
-// graphsAt shows the graphs. At the least size they need the whole screen for every edge.
-func graphsAt(f *model.Frame, w, h int) (partitions, replicas runeGrid) {
-	s := newScreen(f, w, h).pressKeys("4")
-	if s.following.Follow(f, "", true); h == 24 {
-		s.pressKeys("z")
+// drawStateGraphs returns the two graphs for the whole cluster.
+func drawStateGraphs(f *model.Frame, size terminalSize) (partitions, replicas runeGrid) {
+	const allTopics = ""
+	s := newScreen(f, size.w, size.h).pressKeys(">Step")
+	s.following.Follow(f, allTopics, story.ByOperator)
+	if size.h == 24 {
+		s.pressKeys("z") // a small screen has room for every edge only when zoomed
 	}
 	s.dirty = true
-	return graphsOf(s.text())
+	return splitGraphs(s.text())
 }
 
-// The screen has every legal edge and no other.
-func TestEveryLegalEdgeIsDrawn(t *testing.T) {
-	for _, size := range graphSizes {
+// graphStateNames returns the names of a graph's states.
+func graphStateNames[S comparable](g *model.Graph[S]) []string {
+	var names []string
+	for _, state := range g.States {
+		names = append(names, fmt.Sprint(state))
+	}
+	return names
+}
+
+func TestGraphsDrawExactlyTheLegalEdges(t *testing.T) {
+	if got, want := len(model.PartitionGraph.Edges), 8; got != want {
+		t.Fatalf("partitions have %d legal edges, want %d", got, want)
+	}
+	if got, want := len(model.ReplicaGraph.Edges), 14; got != want {
+		t.Fatalf("replicas have %d legal edges, want %d", got, want)
+	}
+
+	for _, size := range terminalSizes {
 		t.Run(fmt.Sprintf("%dx%d", size.w, size.h), func(t *testing.T) {
-			partitions, replicas := graphsAt(labFrame(), size.w, size.h)
-			states, legal := legalEdges(model.PartitionGraph)
-			checkEdges(t, drawnEdges(t, partitions, states), legal, 8)
-			states, legal = legalEdges(model.ReplicaGraph)
-			checkEdges(t, drawnEdges(t, replicas, states), legal, 14)
+			partitions, replicas := drawStateGraphs(labFrame(), size)
+
+			checkDrawnEdgesMatch(t, partitions, model.PartitionGraph)
+			checkDrawnEdgesMatch(t, replicas, model.ReplicaGraph)
 		})
 	}
 }
 
-func checkEdges(t *testing.T, drawn map[[2]string]stroke, legal [][2]string, n int) {
+// checkDrawnEdgesMatch checks that the picture has each edge of the state machine, and no other.
+func checkDrawnEdgesMatch[S comparable](t *testing.T, picture runeGrid, machine *model.Graph[S]) {
 	t.Helper()
-	if len(legal) != n {
-		t.Fatalf("%d legal edges, want %d", len(legal), n)
-	}
-	for _, e := range legal {
-		if _, ok := drawn[e]; !ok {
-			t.Errorf("no stroke leads from %s to %s", e[0], e[1])
+	drawn := readDrawnEdges(t, picture, graphStateNames(machine))
+
+	for _, e := range machine.Edges {
+		legal := namedEdge{from: fmt.Sprint(e.From), to: fmt.Sprint(e.To)}
+		if _, ok := drawn[legal]; !ok {
+			t.Errorf("the legal edge %v is not drawn", legal)
 		}
+		delete(drawn, legal)
 	}
-	for e := range drawn {
-		if !slices.Contains(legal, e) {
-			t.Errorf("a stroke leads from %s to %s, which is not legal", e[0], e[1])
+	for edge := range drawn {
+		t.Errorf("the edge %v is drawn, but not legal", edge)
+	}
+}
+
+// The edge of the last step is drawn with heavy lines, and that of the next step with double lines.
+func TestGraphsHighlightOnlyEdgeOfStep(t *testing.T) {
+	const (
+		heavyGlyphs  = "━┃┏┓┗┛┝┥┰┸"
+		doubleGlyphs = "═║╔╗╚╝╞╡╥╨"
+	)
+	for _, size := range terminalSizes {
+		for _, step := range stepsAlongLegalEdges() {
+			transition, _ := graph.TransitionOf(step)
+			edge := namedEdge{from: transition.From.String(), to: transition.To.String()}
+
+			afterStep := frameAfterSteps(step)
+			checkOnlyEdgeHighlighted(t, afterStep, size, edge, heavyGlyphs)
+
+			beforeStep := frameAfterSteps()
+			beforeStep.At = step
+			checkOnlyEdgeHighlighted(t, beforeStep, size, edge, doubleGlyphs)
 		}
 	}
 }
 
-// transitions has a step for each legal edge.
-func transitions() (steps []model.Step) {
+// stepsAlongLegalEdges returns a step for each edge of both state machines.
+func stepsAlongLegalEdges() []model.Step {
 	tp := model.TP("orders", 0)
+	replica := model.Replica{TopicPartition: tp, Broker: 1}
+
+	var steps []model.Step
 	for _, e := range model.PartitionGraph.Edges {
 		steps = append(steps, &model.MovePartition{TopicPartition: tp, From: e.From, To: e.To})
 	}
 	for _, e := range model.ReplicaGraph.Edges {
-		steps = append(steps, &model.MoveReplica{Replica: model.Replica{TopicPartition: tp, Broker: 1}, From: e.From, To: e.To})
+		steps = append(steps, &model.MoveReplica{Replica: replica, From: e.From, To: e.To})
 	}
 	return steps
 }
 
-// Each edge is lit alone, and its shape is different.
-func TestLitEdges(t *testing.T) {
-	for _, size := range graphSizes {
-		for _, step := range transitions() {
-			x, _ := graph.TransitionOf(step)
-			checkLit(t, frameAfterSteps(step), size.w, size.h, x.From.String(), x.To.String(), "━┃┏┓┗┛┝┥┰┸")
-			f := frameAfterSteps()
-			f.At = step
-			checkLit(t, f, size.w, size.h, x.From.String(), x.To.String(), "═║╔╗╚╝╞╡╥╨")
-		}
-	}
-}
-
-func checkLit(t *testing.T, f *model.Frame, w, h int, from, to, glyphs string) {
+// checkOnlyEdgeHighlighted checks that want, and no other edge, is drawn entirely with the given glyphs.
+func checkOnlyEdgeHighlighted(t *testing.T, f *model.Frame, size terminalSize, want namedEdge, glyphs string) {
 	t.Helper()
-	partitions, replicas := graphsAt(f, w, h)
-	edges := drawnEdges(t, partitions, first(legalEdges(model.PartitionGraph)))
-	maps.Copy(edges, drawnEdges(t, replicas, first(legalEdges(model.ReplicaGraph))))
-	for e, s := range edges {
-		lit := strings.IndexFunc(s.glyphs, func(r rune) bool { return !strings.ContainsRune(glyphs, r) }) < 0
-		if lit != (e == [2]string{from, to}) {
-			t.Errorf("%dx%d, %s to %s is lit: the stroke from %s to %s is %s", w, h, from, to, e[0], e[1], s.glyphs)
+	partitions, replicas := drawStateGraphs(f, size)
+	edges := readDrawnEdges(t, partitions, graphStateNames(model.PartitionGraph))
+	maps.Copy(edges, readDrawnEdges(t, replicas, graphStateNames(model.ReplicaGraph)))
+
+	for edge, stroke := range edges {
+		isHighlighted := strings.Trim(stroke.glyphs, glyphs) == ""
+		if isHighlighted != (edge == want) {
+			t.Errorf("%dx%d: %v is drawn as %s, want only %v to use %s",
+				size.w, size.h, edge, stroke.glyphs, want, glyphs)
 		}
 	}
 }
 
-func first[A, B any](a A, _ B) A { return a }
-
-func TestHomeKeepsTheCountsOfTheLastEvent(t *testing.T) {
-	const want = "┝━ 2 ━►"
+func TestGraphsKeepEdgeCountsOfLastEvent(t *testing.T) {
+	const edgeTakenTwice = "┝━ 2 ━►"
 	step := &model.MoveReplica{From: model.OnlineReplica, To: model.OfflineReplica}
-	for _, ago := range []int64{0, 600_000} {
-		f := frameAfterSteps(step, step)
-		f.Run, f.Now = model.Running, testNow+ago
-		_, replicas, _ := strings.Cut(newScreen(f, 120, 36).text(), "│Replicas")
-		checkContains(t, fmt.Sprint(ago, " ms later"), replicas, want)
-		checkContains(t, "the Step view", newScreen(f, 120, 36).pressKeys("4").text(), "┝━ 2 ━►", "Last ━  Took 2 replicas")
+
+	for name, elapsedMillis := range map[string]int64{"at once": 0, "ten minutes later": 600_000} {
+		t.Run(name, func(t *testing.T) {
+			f := frameAfterSteps(step, step)
+			f.Run = model.Running
+			f.Now = testNow + elapsedMillis
+
+			_, replicasOnHome, _ := strings.Cut(newScreen(f, 120, 36).text(), "│Replicas")
+			checkContains(t, "Home", replicasOnHome, edgeTakenTwice)
+
+			stepView := newScreen(f, 120, 36).pressKeys(">Step").text()
+			checkContains(t, "the Step view", stepView, edgeTakenTwice, "Last ━  Took 2 replicas")
+		})
 	}
 }
 
-// The boxes show the counts of the cluster: with dots for few, and a bar for many.
-func TestMembersInTheBoxes(t *testing.T) {
+func TestGraphBoxesShowCountsOfCluster(t *testing.T) {
 	for _, f := range []*model.Frame{labFrame(), deletionFrame(), offlineFrame(), hugeFrame()} {
-		for _, size := range graphSizes {
-			partitions, replicas := graphsAt(f, size.w, size.h)
-			for _, s := range model.PartitionStates {
-				checkMembers(t, partitions, s.String(), f.View.PartitionCounts[s])
+		for _, size := range terminalSizes {
+			partitions, replicas := drawStateGraphs(f, size)
+
+			for _, state := range model.PartitionStates {
+				checkCountInStateBox(t, partitions, state.String(), f.View.PartitionCounts[state])
 			}
-			for _, s := range model.ReplicaStates {
-				checkMembers(t, replicas, s.String(), f.View.ReplicaCounts[s])
+			for _, state := range model.ReplicaStates {
+				checkCountInStateBox(t, replicas, state.String(), f.View.ReplicaCounts[state])
 			}
 		}
 	}
 }
 
-func checkMembers(t *testing.T, g runeGrid, state string, want int) {
+// checkCountInStateBox checks the row below a state's name. It has the count, followed by a dot for each
+// member or by a bar if there are many. It is blank for a count of zero.
+func checkCountInStateBox(t *testing.T, g runeGrid, state string, want int) {
 	t.Helper()
-	for _, name := range screenNames(state) {
-		b, ok := g.findBox(name)
-		if !ok {
-			continue
-		}
-		got := strings.TrimSpace(string(g[b.y1-1][b.x0+1 : b.x1]))
-		number, symbols, _ := strings.Cut(got, " ")
-		few := want <= panes.MaxDots && len([]rune(symbols)) == want || want > panes.MaxDots && strings.HasPrefix(symbols, "▇")
-		if cmp.Or(number, "0") != fmt.Sprint(want) || !few {
-			t.Errorf("%s shows %q, want %d", state, got, want)
-		}
-		return
+	box := mustFindStateBox(t, g, state)
+	row := strings.TrimSpace(string(g[box.bottom-1][box.left+1 : box.right]))
+	count, symbols, _ := strings.Cut(row, " ")
+
+	if cmp.Or(count, "0") != itoa(want) {
+		t.Errorf("%s shows %q, want the count %d", state, row, want)
 	}
-	t.Errorf("no box is called %s", state)
-}
-
-// An illegal transition has no edge, so a sentence tells of it.
-func TestRefusedEdgeThatIsNotLegal(t *testing.T) {
-	f := frameAfterSteps(&model.RefusePartition{TopicPartition: model.TP("orders", 0), From: model.OnlinePartition, To: model.NewPartition, Invalid: true, Reason: "it is online"})
-	checkContains(t, "refused", newScreen(f, 80, 24).pressKeys("4").text(), "Could not move orders-0 to New: it is online.")
-}
-
-// Each state and edge can be selected, and says in one row of 80 columns what it means.
-func TestEveryItemSaysWhatItMeans(t *testing.T) {
-	s := newScreen(labFrame(), 80, 24).pressKeys("4", "z")
-	for _, item := range panes.GraphItems[1:] {
-		if s.pressKeys("down"); s.graphs.selected != item || graph.StateMeanings[item.From] == "" || !item.IsState() && graph.EdgeMeanings[graph.Edge(item)] == "" {
-			t.Fatalf("%v is selected, want %v with a meaning", s.graphs.selected, item)
+	if want > panes.MaxDots {
+		if !strings.HasPrefix(symbols, "▇") {
+			t.Errorf("%s shows %q, want a bar", state, row)
 		}
-		checkContains(t, "its meaning", s.text(), item.Meaning().Text())
+	} else if len([]rune(symbols)) != want {
+		t.Errorf("%s shows %q, want %d dots", state, row, want)
 	}
 }
 
+// An illegal transition has no edge to highlight.
+func TestIllegalTransitionIsDescribedInWords(t *testing.T) {
+	f := frameAfterSteps(&model.RefusePartition{
+		TopicPartition: model.TP("orders", 0),
+		From:           model.OnlinePartition,
+		To:             model.NewPartition,
+		Invalid:        true,
+		Reason:         "it is online",
+	})
+
+	s := newScreen(f, 80, 24).pressKeys(">Step")
+
+	checkContains(t, "the Step view", s.text(), "Could not move orders-0 to New: it is online.")
+}
+
+// Each state and edge can be selected, and has a meaning that fits into one row of 80 columns.
+func TestEveryGraphItemShowsItsMeaning(t *testing.T) {
+	s := newScreen(labFrame(), 80, 24).pressKeys(">Step", "z")
+
+	for _, item := range panes.GraphItems[1:] { // the first item stands for no selection
+		s.pressKeys("down")
+		if s.graphs.selected != item {
+			t.Fatalf("got the selection %v, want %v", s.graphs.selected, item)
+		}
+
+		if graph.StateMeanings[item.From] == "" {
+			t.Errorf("the state %v has no meaning", item.From)
+		}
+		if !item.IsState() && graph.EdgeMeanings[graph.Edge(item)] == "" {
+			t.Errorf("the edge %v has no meaning", item)
+		}
+		checkContains(t, "the Step view", s.text(), item.Meaning().Text())
+	}
+}
+
+// Unless the graphs are zoomed, the cursor skips empty states and unused edges.
 func TestGraphCursorVisitsOnlyWhatIsInUse(t *testing.T) {
 	t.Parallel()
-	o := startDefaultLab(t)
-	o.play("D|'orders|enter|s|~Next ═ +Take 3|right|~Last ━ +Took 3|right|~Next ═ +Take 9|right|~Last ━ +Took 9")
 
+	// Step through a deletion until the replicas are offline. A "~" waits for text (see operator.play).
+	o := startDefaultLab(t)
+	o.play("D|'orders|enter|s|~Next ═ +Take 3")
+	o.play("right|~Last ━ +Took 3")
+	o.play("right|~Next ═ +Take 9")
+	o.play("right|~Last ━ +Took 9")
+
+	want := []string{
+		"from=OnlineReplica state=OfflineReplica", // the last step's edge
+		"state=OfflineReplica",
+		"from=OfflineReplica state=ReplicaDeletionStarted", // the next step's edge
+		"state=NonExistentPartition",
+		"from=OnlineReplica state=OfflineReplica", // the cursor wraps around
+	}
 	var got []string
-	for range 5 {
+	for range want {
 		o.pressKeys("down")
 		got = append(got, o.graphs.selected.Condition())
 	}
-
-	want := []string{
-		"from=OnlineReplica state=OfflineReplica",
-		"state=OfflineReplica",
-		"from=OfflineReplica state=ReplicaDeletionStarted",
-		"state=NonExistentPartition",
-		"from=OnlineReplica state=OfflineReplica",
-	}
 	if !slices.Equal(got, want) {
-		t.Errorf("got the stops %q, want %q", got, want)
+		t.Errorf("the cursor visited %q, want %q", got, want)
 	}
 }
