@@ -200,6 +200,7 @@ func commandsEndingPause(s *screen) []model.Command {
 func TestDropQuestionClosesWhenStepIsGone(t *testing.T) {
 	f := outdatedFrame(model.MayLoseData)
 	s := newScreen(f, 80, 24).pressKeys("space")
+	checkDialogsOpen(t, s, 1)
 
 	later := *f
 	later.Position++
