@@ -78,12 +78,15 @@ func KeepProducing(
 ) (stop func(), acknowledged *map[string]bool) {
 	var mu sync.Mutex
 	acked := map[string]bool{}
+	failures := map[string]int{}
 	onResult := func(record *kgo.Record, err error) {
-		if err != nil {
-			return // the client may give up if a broker closes a new connection while it shuts down
-		}
 		mu.Lock()
 		defer mu.Unlock()
+		if err != nil {
+			// The client may give up if a broker closes a new connection while it shuts down.
+			failures[err.Error()]++
+			return
+		}
 		acked[string(record.Value)] = true
 	}
 
@@ -107,6 +110,12 @@ func KeepProducing(
 		loop.Wait()
 		if err := producer.Flush(ctx); err != nil {
 			t.Errorf("flush: %v", err)
+		}
+
+		mu.Lock()
+		defer mu.Unlock()
+		for reason, count := range failures {
+			t.Logf("%d records were not acknowledged: %s", count, reason)
 		}
 	}
 	return stop, &acked
