@@ -77,7 +77,8 @@ func SnapshotAt(whole znodes.Tree, chroot string) *Snapshot {
 	return s
 }
 
-// Fork returns a modifiable copy of s. It is very cheap.
+// Fork returns a modifiable copy of s. It is very cheap, because the two share their znodes. Don't
+// modify s afterwards: that could change the copy too.
 func (s *Snapshot) Fork() *Snapshot {
 	f := *s
 	f.Znodes = f.Znodes.Fork()
