@@ -12,13 +12,6 @@ import (
 	"kstate/model"
 )
 
-// This file has the notation of testdata/scenarios: how states, records and requests are
-// written there, and how expected and actual values are compared. It exports names for
-// package engine_test.
-
-// Object is a JSON object as encoding/json reads it.
-type Object = map[string]any
-
 // Plain converts v to what encoding/json would read from its JSON.
 func Plain(v any) any {
 	text, err := json.Marshal(v)
