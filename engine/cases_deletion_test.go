@@ -1,0 +1,165 @@
+package engine
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/model"
+)
+
+// This file runs the cases of testdata/scenarios/topic_deletion.json that have the level "manager".
+// Like Kafka's TopicDeletionManagerTest, they call the deletion manager directly, here on a fixture
+// (see fixture_test.go), and check its state after each call.
+
+// A deletionCase is one such case.
+type deletionCase struct {
+	Brokers       []int32            `json:"brokers"`
+	DeleteEnabled bool               `json:"delete_enabled"`
+	Assignment    map[string][]int32 `json:"assignment"`
+	Steps         []deletionStep     `json:"steps"`
+}
+
+// A deletionStep is one call and its expected result. Op determines which other fields apply.
+type deletionStep struct {
+	Op         string   `json:"op"`
+	Queued     []string `json:"queued"`
+	Ineligible []string `json:"ineligible"`
+	Topics     []string `json:"topics"`
+	Replicas   []string `json:"replicas"`
+	Broker     int32    `json:"broker"`
+	State      string   `json:"state"`
+	Expect     Object   `json:"expect"`
+}
+
+// RunDeletionCase runs a case of the deletion manager.
+func RunDeletionCase(t *testing.T, text []byte) {
+	var c deletionCase
+	mustReadCase(t, json.Unmarshal, text, &c)
+	if len(c.Steps) == 0 {
+		t.Fatal("the case has no steps")
+	}
+	f := c.setUp(t)
+
+	for i, step := range c.Steps {
+		name := fmt.Sprintf("step %d (%s)", i, step.Op)
+		f.steps = nil
+		for _, topic := range step.Topics {
+			f.addChangeHandler(model.TopicPath(topic))
+		}
+
+		if err := f.runEvent(func() error { return step.apply(f) }); err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+
+		partitions, replicas, _ := StateObjects(&f.ctx.View)
+		got := Object{
+			"queued":           f.ctx.TopicsToBeDeleted.Slice(),
+			"started":          f.ctx.TopicsWithDeletionStarted.Slice(),
+			"ineligible":       f.ctx.TopicsIneligibleForDeletion.Slice(),
+			"replica_states":   replicas,
+			"partition_states": partitions,
+			"known_partitions": NonNil(slices.Sorted(maps.Keys(f.assignmentObjects()))),
+			"client_calls":     deletionClientCalls(f),
+		}
+		wantJSON(t, name, got, step.Expect)
+	}
+}
+
+// setUp returns a fixture in which all partitions are online and all replicas are in sync.
+func (c *deletionCase) setUp(t *testing.T) *fixture {
+	cfg := DefaultConfig(1)
+	cfg.DeleteTopicEnable = c.DeleteEnabled
+	f := newFixture(t, cfg)
+	f.setControllerEpoch(1)
+	f.addBrokers(c.Brokers...)
+
+	for _, name := range slices.Sorted(maps.Keys(c.Assignment)) {
+		tp := f.parsePartition(name)
+		replicas := c.Assignment[name]
+		leadership := &leadershipSpec{Leader: replicas[0], ISR: replicas}
+		f.addPartition(tp, partitionSpec{Replicas: replicas, State: "Online", Znode: leadership, Cached: leadership})
+		f.setReplicaStates(tp, model.OnlineReplica)
+		f.addChangeHandler(model.TopicPath(tp.Topic))
+	}
+	return f
+}
+
+func (s deletionStep) apply(f *fixture) error {
+	switch s.Op {
+	// These ops call the deletion manager.
+	case "init":
+		ineligible := map[string]model.IneligibleReason{}
+		for _, topic := range s.Ineligible {
+			ineligible[topic] = model.OfflineReplicas
+		}
+		return f.deletion.init(s.Queued, ineligible)
+	case "enqueue":
+		return f.deletion.enqueueTopicsForDeletion(s.Topics)
+	case "resume":
+		return f.deletion.resumeDeletionForTopics(s.Topics, "the case")
+	case "mark_ineligible":
+		f.deletion.markTopicIneligibleForDeletion(s.Topics, "the case", model.OfflineReplicas)
+	case "try_deletion":
+		return f.deletion.resumeDeletions()
+	case "complete_replicas":
+		return f.deletion.completeReplicaDeletion(f.parseReplicas(s.Replicas))
+	case "fail_replicas":
+		return f.deletion.failReplicaDeletion(f.parseReplicas(s.Replicas), "the case")
+
+	// These ops change the controller's state directly.
+	case "broker_gone":
+		f.ctx.RemoveBroker(s.Broker)
+		delete(f.channels.open, s.Broker)
+	case "broker_back":
+		f.addBrokers(s.Broker)
+	case "replicas_to":
+		target := mustParse(f.t, parseReplicaState, s.State)
+		for _, replica := range f.parseReplicas(s.Replicas) {
+			f.ctx.PutReplicaState(replica, target)
+		}
+	default:
+		return errors.New("unknown op")
+	}
+	return nil
+}
+
+// deletionClientCalls translates f's steps into the calls that Kafka's deletion manager would have
+// made to its DeletionClient, in order.
+func deletionClientCalls(f *fixture) []string {
+	calls := []string{}
+
+	// The controller's own batch sends the same metadata to each broker, which counts as one call.
+	awaitingMetadata := false
+	for _, step := range f.steps {
+		switch step := step.(type) {
+		case *model.CloseBatch:
+			awaitingMetadata = step.Machine == model.ControllerItself
+		case *model.Send:
+			if request, ok := step.Request.(*model.UpdateMetadataRequest); ok && awaitingMetadata {
+				awaitingMetadata = false
+				var names []string
+				for _, entry := range request.Entries {
+					names = append(names, entry.TopicPartition.String())
+				}
+				calls = append(calls, "metadata "+strings.Join(names, ","))
+			}
+		case *model.Watch:
+			calls = append(calls, "mute "+model.ChildName(step.Path))
+		case *model.Call:
+			if step.Purpose == "delete_topic_config" {
+				calls = append(calls, "delete_topic "+model.ChildName(step.Ops[0].Path))
+			}
+			if step.Purpose == "delete_topic_deletions" && !f.cfg.DeleteTopicEnable {
+				for _, op := range step.Ops {
+					calls = append(calls, "remove_requests "+model.ChildName(op.Path))
+				}
+			}
+		}
+	}
+	return calls
+}
