@@ -353,7 +353,7 @@ func (c *candidate) Perform(s model.Step) model.Result {
 			c.channels[s.Broker.ID] = &channel{}
 		}
 	case *model.Elect:
-		c.lab.unclean += engine.UncleanElections([]model.Step{s})
+		c.lab.unclean += engine.CountUncleanElections([]model.Step{s})
 	case *model.End:
 		if s.Err != nil {
 			c.failed = s.Err

@@ -182,7 +182,7 @@ type layoutReplicas struct {
 
 func (v *layoutValue) state() model.LeaderIsrAndControllerEpoch {
 	l := model.LeaderIsrAndControllerEpoch{ControllerEpoch: v.ControlEp}
-	l.Leader, l.LeaderEpoch, l.ISR = v.Leader, v.LeaderEpoch, engine.List(v.ISR)
+	l.Leader, l.LeaderEpoch, l.ISR = v.Leader, v.LeaderEpoch, engine.NonNil(v.ISR)
 	if v.Recovery == "RECOVERING" {
 		l.Recovery = model.Recovering
 	}
@@ -441,7 +441,7 @@ func decodeLayout(t *testing.T, c layoutCase, data []byte) (d decoded) {
 		d.got, d.want, d.err = fmt.Sprint(topic), fmt.Sprint(v.topic(t)), err
 	case "state":
 		state, present, err := model.DecodePartitionState(c.Path, data)
-		state.ISR = engine.List(state.ISR)
+		state.ISR = engine.NonNil(state.ISR)
 		d.got, d.want, d.present, d.err = state, v.state(), present, err
 	case "isr_change":
 		list, err := model.DecodeIsrChange(c.Path, data)

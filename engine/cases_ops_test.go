@@ -355,7 +355,7 @@ func concurrentStateWrite(c *candidate, s *step) error {
 }
 
 func zkFault(c *candidate, s *step) error {
-	if err := engine.CheckFault(s.ZkOp, s.Error); err != nil {
+	if err := engine.ValidateFault(s.ZkOp, s.Error); err != nil {
 		return err
 	}
 	c.faults = append(c.faults, &fault{s.ZkOp, s.Error, s.times()})

@@ -29,18 +29,18 @@ var runners = map[string]func(*testing.T, *scenario){
 	"controlled_shutdown":    runTraceCase,
 	"reassignment":           runTraceCase,
 	"topic_deletion":         runTraceCase,
-	"elections":              func(t *testing.T, s *scenario) { engine.RunElectionCase(t, s.text) },
-	"partition_transitions":  func(t *testing.T, s *scenario) { engine.RunMachineCase(t, s.text, true) },
-	"replica_transitions":    func(t *testing.T, s *scenario) { engine.RunMachineCase(t, s.text, false) },
-	"engine_facts":           func(t *testing.T, s *scenario) { engine.RunFactCase(t, s.text) },
+	"elections":              func(t *testing.T, s *scenario) { engine.RunStrategyCase(t, s.text) },
+	"partition_transitions":  func(t *testing.T, s *scenario) { engine.RunPartitionTransitionCase(t, s.text) },
+	"replica_transitions":    func(t *testing.T, s *scenario) { engine.RunReplicaTransitionCase(t, s.text) },
+	"engine_facts":           func(t *testing.T, s *scenario) { engine.RunEngineFactCase(t, s.text) },
 	"zk_layout":              runLayoutCase,
-	"zk_operations":          func(t *testing.T, s *scenario) { engine.RunOperationCase(t, s.text) },
-	"control_requests":       func(t *testing.T, s *scenario) { engine.RunRequestCase(t, s.text) },
+	"zk_operations":          func(t *testing.T, s *scenario) { engine.RunZooKeeperCase(t, s.text) },
+	"control_requests":       func(t *testing.T, s *scenario) { engine.RunBatchCase(t, s.text) },
 }
 
 func runTraceCase(t *testing.T, s *scenario) {
 	if s.Level == "manager" {
-		engine.RunManagerCase(t, s.text)
+		engine.RunDeletionCase(t, s.text)
 		return
 	}
 	var c traceCase

@@ -29,7 +29,7 @@ type traceCase struct {
 func runTrace(t *testing.T, c *traceCase) {
 	l := newLab(t)
 	l.startCluster(c)
-	var match engine.Matcher
+	var match engine.JSONMatcher
 	before := l.look()
 	waited := true // false if the last step did not wait for its effects
 	for i := range c.Steps {
@@ -107,7 +107,7 @@ func (l *lab) do(s *step) (any, error) {
 	}
 	if s.AnswerLater {
 		if r := asked.response(); r != nil {
-			return nil, fmt.Errorf("the answer came at once: %s", engine.Text(r))
+			return nil, fmt.Errorf("the answer came at once: %s", engine.ToJSON(r))
 		}
 		l.pending = append(l.pending, asked)
 		return nil, nil
@@ -118,7 +118,7 @@ func (l *lab) do(s *step) (any, error) {
 // compareTrace compares what happened with a recorded trace. The order in which one event
 // handles several things is not specified. So if the requests to a broker are about more
 // than one partition, their order does not matter.
-func compareTrace(m *engine.Matcher, want, got engine.Object, waited bool) []string {
+func compareTrace(m *engine.JSONMatcher, want, got engine.Object, waited bool) []string {
 	want, got = maps.Clone(want), maps.Clone(got)
 	for _, side := range []engine.Object{want, got} {
 		if requests, ok := side["requests"].(engine.Object); ok {
@@ -130,7 +130,7 @@ func compareTrace(m *engine.Matcher, want, got engine.Object, waited bool) []str
 			})
 		}
 	}
-	return m.Diff("trace", want, got, false)
+	return m.Diff("trace", got, want)
 }
 
 func tidyRequests(requests engine.Object, waited bool) engine.Object {
@@ -148,7 +148,7 @@ func tidyRequests(requests engine.Object, waited bool) engine.Object {
 			}
 		}
 		if len(partitions) > 1 || !waited {
-			sort.SliceStable(rs, func(i, j int) bool { return engine.Text(rs[i]) < engine.Text(rs[j]) })
+			sort.SliceStable(rs, func(i, j int) bool { return engine.ToJSON(rs[i]) < engine.ToJSON(rs[j]) })
 		}
 		out[broker] = rs
 	}
@@ -156,14 +156,14 @@ func tidyRequests(requests engine.Object, waited bool) engine.Object {
 }
 
 // checkAssert checks a step against the assertions of the case.
-func (l *lab) checkAssert(m *engine.Matcher, want engine.Object, before, after *picture, response any) []string {
+func (l *lab) checkAssert(m *engine.JSONMatcher, want engine.Object, before, after *picture, response any) []string {
 	var out []string
 	fail := func(format string, args ...any) { out = append(out, fmt.Sprintf("assert "+format, args...)) }
 	for _, key := range slices.Sorted(maps.Keys(want)) {
 		w := want[key]
 		switch key {
 		case "states":
-			out = append(out, m.Diff("assert states", w, after.states(w.(engine.Object)), true)...)
+			out = append(out, m.DiffPartial("assert states", after.states(w.(engine.Object)), w)...)
 		case "state_versions":
 			for name, version := range w.(engine.Object) {
 				if v := after.tree[statePath(name)].Stat.Version; float64(v) != version {
@@ -178,24 +178,24 @@ func (l *lab) checkAssert(m *engine.Matcher, want engine.Object, before, after *
 				}
 			}
 		case "response":
-			out = append(out, m.Diff("assert response", w, response, true)...)
+			out = append(out, m.DiffPartial("assert response", response, w)...)
 		case "present", "absent", "unchanged":
 			out = append(out, checkPaths(key, w.([]any), before, after)...)
 		case "data":
 			out = append(out, checkData(m, w.(engine.Object), before, after)...)
 		case "engine":
-			out = append(out, m.Diff("assert engine", w, any(after.engine), true)...)
+			out = append(out, m.DiffPartial("assert engine", any(after.engine), w)...)
 		case "engine_absent":
 			for _, entry := range w.([]any) {
 				part, name, _ := strings.Cut(entry.(string), "/")
 				if in, ok := after.engine[part].(engine.Object); ok && in[name] != nil {
-					fail("engine_absent %s: have %s", entry, engine.Text(in[name]))
+					fail("engine_absent %s: have %s", entry, engine.ToJSON(in[name]))
 				}
 			}
 		case "controller":
-			out = append(out, m.Diff("assert controller", w, after.controller["id"], false)...)
+			out = append(out, m.Diff("assert controller", after.controller["id"], w)...)
 		case "controller_epoch":
-			out = append(out, m.Diff("assert controller_epoch", w, after.controller["epoch"], false)...)
+			out = append(out, m.Diff("assert controller_epoch", after.controller["epoch"], w)...)
 		case "unclean_elections":
 			if n := after.unclean - before.unclean; float64(n) != w {
 				fail("unclean_elections: want %v, have %d", w, n)
@@ -224,7 +224,7 @@ func (p *picture) states(wanted engine.Object) any {
 			out[name] = nil
 		}
 	}
-	return engine.Plain(out)
+	return engine.ToJSONValue(out)
 }
 
 func checkPaths(key string, paths []any, before, after *picture) []string {
@@ -244,7 +244,7 @@ func checkPaths(key string, paths []any, before, after *picture) []string {
 	return out
 }
 
-func checkData(m *engine.Matcher, want engine.Object, before, after *picture) []string {
+func checkData(m *engine.JSONMatcher, want engine.Object, before, after *picture) []string {
 	var out []string
 	for path, data := range want {
 		now, has := after.tree[path]
@@ -252,25 +252,25 @@ func checkData(m *engine.Matcher, want engine.Object, before, after *picture) []
 		case !has || now.Stat.Mzxid == before.tree[path].Stat.Mzxid:
 			out = append(out, fmt.Sprintf("assert data: %s was not written", path))
 		default:
-			out = append(out, m.Diff("assert data "+path, data, jsonOf(now.Data), true)...)
+			out = append(out, m.DiffPartial("assert data "+path, jsonOf(now.Data), data)...)
 		}
 	}
 	return out
 }
 
 // checkRequests checks assertions about requests.
-func (l *lab) checkRequests(m *engine.Matcher, key string, want any) []string {
-	got := engine.Plain(l.requests()).(engine.Object)
+func (l *lab) checkRequests(m *engine.JSONMatcher, key string, want any) []string {
+	got := engine.ToJSONValue(l.requests()).(engine.Object)
 	switch key {
 	case "no_requests":
 		if len(got) > 0 == want.(bool) {
-			return []string{"assert no_requests: have " + engine.Text(got)}
+			return []string{"assert no_requests: have " + engine.ToJSON(got)}
 		}
 		return nil
 	case "leader_and_isr_to":
-		return m.Diff("assert "+key, want, receivers(got, "LEADER_AND_ISR"), false)
+		return m.Diff("assert "+key, receivers(got, "LEADER_AND_ISR"), want)
 	case "update_metadata_to":
-		return m.Diff("assert "+key, want, receivers(got, "UPDATE_METADATA"), false)
+		return m.Diff("assert "+key, receivers(got, "UPDATE_METADATA"), want)
 	case "stop_replica":
 		return diffStopReplica(m, want.(engine.Object), got)
 	case "metadata_includes":
@@ -278,7 +278,7 @@ func (l *lab) checkRequests(m *engine.Matcher, key string, want any) []string {
 		for broker, ps := range want.(engine.Object) {
 			for tp, fields := range ps.(engine.Object) {
 				if !includesMetadata(m, got[broker], tp, fields) {
-					out = append(out, fmt.Sprintf("assert metadata_includes: broker %s did not get %s with %s", broker, tp, engine.Text(fields)))
+					out = append(out, fmt.Sprintf("assert metadata_includes: broker %s did not get %s with %s", broker, tp, engine.ToJSON(fields)))
 				}
 			}
 		}
@@ -296,10 +296,10 @@ func receivers(got engine.Object, api string) any {
 		}
 	}
 	sort.Ints(ids)
-	return engine.Plain(ids)
+	return engine.ToJSONValue(ids)
 }
 
-func diffStopReplica(m *engine.Matcher, want, got engine.Object) []string {
+func diffStopReplica(m *engine.JSONMatcher, want, got engine.Object) []string {
 	entries := engine.Object{}
 	for broker, list := range got {
 		var all []any
@@ -315,7 +315,7 @@ func diffStopReplica(m *engine.Matcher, want, got engine.Object) []string {
 	var out []string
 	for broker := range entries {
 		if want[broker] == nil {
-			out = append(out, fmt.Sprintf("assert stop_replica: broker %s got %s", broker, engine.Text(entries[broker])))
+			out = append(out, fmt.Sprintf("assert stop_replica: broker %s got %s", broker, engine.ToJSON(entries[broker])))
 		}
 	}
 	for broker, list := range want {
@@ -327,19 +327,19 @@ func diffStopReplica(m *engine.Matcher, want, got engine.Object) []string {
 			})
 			return all
 		}
-		out = append(out, m.Diff("assert stop_replica "+broker, sorted(list), any(sorted(entries[broker])), true)...)
+		out = append(out, m.DiffPartial("assert stop_replica "+broker, any(sorted(entries[broker])), sorted(list))...)
 	}
 	return out
 }
 
-func includesMetadata(m *engine.Matcher, requests any, tp string, fields any) bool {
+func includesMetadata(m *engine.JSONMatcher, requests any, tp string, fields any) bool {
 	list, _ := requests.([]any)
 	for _, r := range list {
 		if r.(engine.Object)["api"] != "UPDATE_METADATA" {
 			continue
 		}
 		for _, p := range r.(engine.Object)["partitions"].([]any) {
-			if p.(engine.Object)["tp"] == tp && len(m.Diff("", fields, p, true)) == 0 {
+			if p.(engine.Object)["tp"] == tp && len(m.DiffPartial("", p, fields)) == 0 {
 				return true
 			}
 		}

@@ -38,7 +38,7 @@ func (l *lab) look() *picture {
 	if v, ok := p.tree[model.ControllerEpochPath]; ok {
 		p.controller["epoch"], _ = strconv.Atoi(string(v.Data))
 	}
-	p.controller = engine.Plain(p.controller).(engine.Object)
+	p.controller = engine.ToJSONValue(p.controller).(engine.Object)
 	if c := l.active(); c != nil {
 		p.engine = engineView(c.id, c.engine.View())
 	}
@@ -83,8 +83,8 @@ func engineView(id int32, v *model.View) engine.Object {
 	for _, list := range offline {
 		sort.Strings(list)
 	}
-	return engine.Plain(engine.Object{
-		"controller": id, "controller_epoch": v.Epoch, "live_brokers": engine.List(v.Live()), "shutting_down": engine.List(v.ShuttingDown()),
+	return engine.ToJSONValue(engine.Object{
+		"controller": id, "controller_epoch": v.Epoch, "live_brokers": engine.NonNil(v.Live()), "shutting_down": engine.NonNil(v.ShuttingDown()),
 		"partitions": partitions, "replicas": replicas, "assignments": assignments, "leadership": leadership,
 		"reassigning": append([]string{}, reassigning...), "topics_with_id": append([]string{}, withID...), "offline_dirs": offline,
 		"deletion": engine.Object{"queued": v.TopicsToBeDeleted.Slice(), "started": v.TopicsWithDeletionStarted.Slice(),
@@ -119,7 +119,7 @@ func stateObject(v server.Value) engine.Object {
 	if !ok || err != nil {
 		return engine.Object{"raw": string(v.Data), "version": v.Stat.Version}
 	}
-	out := engine.Object{"leader": l.Leader, "isr": engine.List(l.ISR), "leader_epoch": l.LeaderEpoch, "controller_epoch": l.ControllerEpoch, "version": v.Stat.Version}
+	out := engine.Object{"leader": l.Leader, "isr": engine.NonNil(l.ISR), "leader_epoch": l.LeaderEpoch, "controller_epoch": l.ControllerEpoch, "version": v.Stat.Version}
 	if l.Recovery == model.Recovering {
 		out["recovery"] = l.Recovery.String()
 	}
@@ -150,7 +150,7 @@ func (l *lab) seen(before, after *picture, response any, first bool) engine.Obje
 	parts := engine.Object{}
 	for key, part := range after.engine {
 		known := before.engine != nil && !first
-		if known && engine.Text(part) != engine.Text(before.engine[key]) || !known && !blank(part) || !known && key == "controller" {
+		if known && engine.ToJSON(part) != engine.ToJSON(before.engine[key]) || !known && !blank(part) || !known && key == "controller" {
 			parts[key] = part
 		}
 	}
@@ -160,10 +160,10 @@ func (l *lab) seen(before, after *picture, response any, first bool) engine.Obje
 	case len(parts) > 0:
 		out["engine"] = parts
 	}
-	if first && after.controller["id"] != nil || !first && engine.Text(before.controller) != engine.Text(after.controller) {
+	if first && after.controller["id"] != nil || !first && engine.ToJSON(before.controller) != engine.ToJSON(after.controller) {
 		out["controller"] = after.controller
 	}
-	return engine.Plain(out).(engine.Object)
+	return engine.ToJSONValue(out).(engine.Object)
 }
 
 func changedStates(before, after *picture) engine.Object {
@@ -242,7 +242,8 @@ func (l *lab) requests() engine.Object {
 	for id, list := range l.received {
 		var rs []any
 		for _, r := range list {
-			rs = append(rs, engine.RequestObject(r.request, r.epoch, false))
+			object, _ := engine.DescribeRequest(r.request, r.epoch)
+			rs = append(rs, object)
 		}
 		out[strconv.Itoa(int(id))] = rs
 	}

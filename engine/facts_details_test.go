@@ -272,7 +272,7 @@ func TestAReassignmentIsCompletedAfterTheAnswer(t *testing.T) {
 // The controller takes all steps of its resignation before it deletes /controller.
 func TestTheRoleIsUndoneBeforeItIsGivenUp(t *testing.T) {
 	s := newStage(t, nil, 1)
-	engine.LeaveInOwnBatch(s.engine)
+	engine.LeaveUnsentRequest(s.engine)
 	s.inv.Fault("something is left in the own batch")
 	mark := len(s.taken)
 	s.start(2)

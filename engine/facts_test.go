@@ -92,14 +92,14 @@ func TestLeftoversOutliveTheTerm(t *testing.T) {
 // controller already, it does not clean up its memory.
 func TestDisorderInTheOwnBatch(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
-	engine.LeaveInOwnBatch(s.engine)
+	engine.LeaveUnsentRequest(s.engine)
 	s.inv.Fault("something is left in the own batch")
 	s.start(4)
 	s.run()
 	if v := s.engine.View(); !s.engine.IsActive() || v.Epoch != 2 || v.Broker(4) == nil {
 		t.Fatalf("active %t, epoch %d", s.engine.IsActive(), v.Epoch)
 	}
-	engine.LeaveInOwnBatch(s.engine)
+	engine.LeaveUnsentRequest(s.engine)
 	s.kill(4)
 	s.usurp()
 	s.run()

@@ -39,7 +39,7 @@ func TestResumingComesToTheSameMemory(t *testing.T) {
 		var b strings.Builder
 		for topic := range e.View().Topics() {
 			for n, p := range topic.Partitions() {
-				fmt.Fprintln(&b, topic.Name, topic.ID, n, *p.Assignment, p.Leadership, p.State, p.Reassigning, p.Replicas, engine.ToldLeader(e, model.TP(topic.Name, n)))
+				fmt.Fprintln(&b, topic.Name, topic.ID, n, *p.Assignment, p.Leadership, p.State, p.Reassigning, p.Replicas, engine.AnnouncedLeader(e, model.TP(topic.Name, n)))
 			}
 		}
 		return b.String(), steps, stateReads

@@ -108,7 +108,7 @@ func TestWorkedTracesWithoutCleanLeader(t *testing.T) {
 		s.config("T", "unclean.leader.election.enable", "true")
 		s.world.Push(&model.UncleanEnabled{Topic: "T"})
 	})
-	if n := engine.UncleanElections(s.taken); n != 1 {
+	if n := engine.CountUncleanElections(s.taken); n != 1 {
 		t.Errorf("%d unclean elections", n)
 	}
 }
