@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"reflect"
 	"slices"
 	"sort"
 	"strings"
@@ -273,19 +272,6 @@ func describeStopReplica(r *model.StopReplicaRequest) Object {
 	return Object{"api": "STOP_REPLICA", "partitions": partitions}
 }
 
-// Plain converts v to what encoding/json would read from its JSON.
-func Plain(v any) any {
-	text, err := json.Marshal(v)
-	if err != nil {
-		panic(err)
-	}
-	var out any
-	if err := json.Unmarshal(text, &out); err != nil {
-		panic(err)
-	}
-	return out
-}
-
 // Text is v as JSON, with sorted keys.
 func Text(v any) string {
 	text, err := json.Marshal(v)
@@ -295,108 +281,8 @@ func Text(v any) string {
 	return string(text)
 }
 
-// Matcher compares JSON values. A name such as <uuid-1> stands for one id, which is the
-// same everywhere. <ms> stands for any time.
-type Matcher struct{ ids map[string]string }
-
-// Diff lists the differences between want and got. With part, objects in got may have
-// more keys, unless the object in want is empty.
-func (m *Matcher) Diff(path string, want, got any, part bool) []string {
-	if w, ok := want.(string); ok && strings.HasPrefix(w, "<") {
-		return m.diffName(path, w, got)
-	}
-	switch w := want.(type) {
-	case Object:
-		g, ok := got.(Object)
-		if !ok {
-			break
-		}
-		return m.diffObject(path, w, g, part && len(w) > 0)
-	case []any:
-		g, ok := got.([]any)
-		if !ok || len(g) != len(w) {
-			break
-		}
-		var out []string
-		for i := range w {
-			out = append(out, m.Diff(fmt.Sprintf("%s[%d]", path, i), w[i], g[i], part)...)
-		}
-		return out
-	default:
-		if reflect.DeepEqual(want, got) {
-			return nil
-		}
-	}
-	return []string{fmt.Sprintf("%s: want %s, have %s", path, Text(want), Text(got))}
-}
-
-func (m *Matcher) diffObject(path string, want, got Object, part bool) []string {
-	var out []string
-	for _, k := range slices.Sorted(maps.Keys(want)) {
-		g, ok := got[k]
-		if !ok {
-			out = append(out, fmt.Sprintf("%s.%s: want %s, have none", path, k, Text(want[k])))
-			continue
-		}
-		out = append(out, m.Diff(path+"."+k, want[k], g, part)...)
-	}
-	for _, k := range slices.Sorted(maps.Keys(got)) {
-		if _, ok := want[k]; !ok && !part {
-			out = append(out, fmt.Sprintf("%s.%s: want none, have %s", path, k, Text(got[k])))
-		}
-	}
-	return out
-}
-
-// diffName gives a name its value when it is first used.
-func (m *Matcher) diffName(path, name string, got any) []string {
-	text, ok := got.(string)
-	if !ok {
-		return []string{fmt.Sprintf("%s: want %s, have %s", path, name, Text(got))}
-	}
-	if !strings.HasPrefix(name, "<uuid") {
-		return nil
-	}
-	if m.ids == nil {
-		m.ids = map[string]string{}
-	}
-	if bound, ok := m.ids[name]; ok && bound != text {
-		return []string{fmt.Sprintf("%s: want %s (%s), have %s", path, name, bound, text)}
-	}
-	for other, id := range m.ids {
-		if id == text && other != name {
-			return []string{fmt.Sprintf("%s: want %s, have the id of %s", path, name, other)}
-		}
-	}
-	m.ids[name] = text
-	return nil
-}
-
-func cutLast(s, sep string) (string, string, bool) {
-	i := strings.LastIndex(s, sep)
-	if i < 0 {
-		return s, "", false
-	}
-	return s[:i], s[i+len(sep):], true
-}
-
-// Names are the names of these things, sorted.
-func Names[T fmt.Stringer](list []T) []string {
-	out := make([]string, 0, len(list))
-	for _, x := range list {
-		out = append(out, x.String())
-	}
-	sort.Strings(out)
-	return out
-}
-
 // List is never nil, so that JSON shows [].
 func List(ids []int32) []int32 { return append([]int32{}, ids...) }
-
-func recordObject(l model.LeaderAndIsr) Object {
-	return Object{"leader": l.Leader, "isr": List(l.ISR), "leader_epoch": l.LeaderEpoch,
-		"partition_epoch": l.PartitionEpoch, "recovery": l.Recovery.String()}
-}
 
 // RequestObject shows a request to a broker. epoch is that of the broker's registration;
 // if the request has another one, it shows as newer or older. version adds the version of
