@@ -6,6 +6,202 @@ import (
 	"kstate/model"
 )
 
+// These tests cover the elections that clients, admin znodes and the automatic leader rebalance trigger.
+// They call the controller's methods on a fixture (see fixture_test.go) in which brokers 1 to 3 are live
+// and any others are down. t0, t1 and u0 are the partitions t-0, t-1 and u-0.
+//
+// Kafka: KafkaController.processReplicaLeaderElection, onReplicaElection, checkAndTriggerAutoLeaderRebalance.
+
+// newImbalancedFixture returns a fixture with three partitions whose preferred replica is broker 1.
+func newImbalancedFixture(t *testing.T) *fixture {
+	f := newThreeBrokerFixture(t)
+	f.addOnline(t0, onBrokers(1, 2), withISR(2, 1)) // broker 2 leads, and broker 1 could take over
+	f.addOnline(t1, onBrokers(1, 2), withISR(2))    // broker 2 leads, and broker 1 is out of sync
+	f.addOnline(u0, onBrokers(1, 2), withISR(1, 2)) // broker 1 leads
+	return f
+}
+
+type errorsByPartition map[model.TopicPartition]model.KafkaError
+
+// electByClient handles a client's request for preferred leaders, and returns the errors in the
+// response. Without tps, the request is for all partitions.
+func (f *fixture) electByClient(tps ...model.TopicPartition) (errorsByPartition, error) {
+	const requestID = 1
+	request := &model.ElectLeaders{Type: model.PreferredElection, Partitions: tps}
+	f.clients.unanswered[requestID] = request
+	event := &model.ReplicaLeaderElection{Trigger: model.AdminClientTriggered, RequestID: requestID, Request: request}
+
+	err := f.runEvent(func() error { return f.controller.processReplicaLeaderElection(event) })
+
+	codes := errorsByPartition{}
+	for _, reply := range OfType[*model.Reply](f.steps) {
+		for _, result := range reply.Response.(*model.ElectLeadersResponse).Results {
+			codes[result.TopicPartition] = result.Error
+		}
+	}
+	return codes, err
+}
+
+// electByZnode runs an election that an admin znode has triggered.
+func (f *fixture) electByZnode(kind model.ElectionType, tps ...model.TopicPartition) error {
+	return f.runEvent(func() error {
+		_, err := f.controller.onReplicaElection(tps, kind, model.ZkTriggered)
+		return err
+	})
+}
+
+// Kafka: KafkaApis.handleElectLeaders.
+func TestElectionOfAllPartitionsOmitsUnneededOnes(t *testing.T) {
+	f := newImbalancedFixture(t)
+	f.addNew(model.TP("new", 0), onBrokers(4))
+
+	got, err := f.electByClient()
+
+	wantEqual(t, "error", err, nil)
+	wantEqual(t, "response", got, errorsByPartition{t0: model.ErrNone, t1: model.ErrPreferredLeaderNotAvailable})
+
+	// The results go to the client, and not to the log.
+	f.wantLogLines(0, "error completing")
+	f.wantLogLines(0, "completed preferred")
+}
+
+func TestElectionReportsDistinctErrorForEachCause(t *testing.T) {
+	f := newImbalancedFixture(t)
+	unassigned := model.TP("t", 2)
+	f.ctx.PutPartitionState(unassigned, model.NonExistentPartition)
+	f.failFirstOp("get_state", noAuthResult) // the state of t-0
+
+	got, err := f.electByClient(t0, t1, unassigned)
+
+	wantEqual(t, "error", err, nil)
+	wantEqual(t, "response", got, errorsByPartition{
+		t0:         model.ErrUnknownServerError,
+		t1:         model.ErrPreferredLeaderNotAvailable,
+		unassigned: model.ErrUnknownTopicOrPartition,
+	})
+}
+
+func TestElectionFailsEntirelyIfOnePartitionHasNoReplicas(t *testing.T) {
+	f := newImbalancedFixture(t)
+	f.setAssignment(u0, model.ReplicaAssignment{})
+
+	if _, err := f.electByClient(t0, u0); err == nil {
+		t.Error("the election succeeded, want an error")
+	}
+	wantEqual(t, "leader of t-0", f.ctx.Leadership(t0).Leader, 2)
+}
+
+func TestElectionByZnodeLogsEachResult(t *testing.T) {
+	f := newImbalancedFixture(t)
+
+	err := f.electByZnode(model.PreferredElection, t0, t1)
+
+	wantEqual(t, "error", err, nil)
+	f.wantLogLines(1, "t-0 completed")
+	f.wantLogLines(1, "t-1 failed to complete")
+	f.wantLogLines(1, "error completing")
+}
+
+// Even an election of no partitions ends with a fenced write, which deletes the admin znode.
+func TestElectionByZnodeNoticesNewerController(t *testing.T) {
+	f := newThreeBrokerFixture(t)
+	f.raiseStoredEpoch()
+
+	err := f.electByZnode(model.PreferredElection)
+
+	wantEqual(t, "error", err, ErrControllerMoved)
+}
+
+// Only a client's request may force an unclean election against the topic's config.
+func TestUncleanElectionByZnodeObeysTopicConfig(t *testing.T) {
+	tests := []struct {
+		uncleanEnable string
+		wantLeader    int32
+	}{
+		{uncleanEnable: "true", wantLeader: 1},
+		{uncleanEnable: "false", wantLeader: 4},
+	}
+	for _, tt := range tests {
+		t.Run(tt.uncleanEnable, func(t *testing.T) {
+			f := newThreeBrokerFixture(t)
+			f.addOnline(t0, onBrokers(4, 1), withISR(4))
+			config := map[string]string{model.UncleanSetting: tt.uncleanEnable}
+			f.putZnode(model.TopicConfigPath("t"), model.EncodeConfig(config))
+
+			err := f.electByZnode(model.UncleanElection, t0)
+
+			wantEqual(t, "error", err, nil)
+			wantEqual(t, "leader", f.ctx.Leadership(t0).Leader, tt.wantLeader)
+		})
+	}
+}
+
+func TestAutoRebalanceElectsOnlyWhereItCanSucceed(t *testing.T) {
+	f := newImbalancedFixture(t)
+	f.addOnline(model.TP("doomed", 0), onBrokers(1, 2), withISR(2, 1))
+	f.ctx.QueueTopicDeletion("doomed")
+	f.putZnode(model.PreferredReplicaElectionPath, nil)
+
+	f.mustRunEvent(f.controller.checkAndTriggerAutoLeaderRebalance)
+
+	elections := OfType[*model.Elect](f.steps)
+	if len(elections) != 1 || elections[0].TopicPartition != t0 {
+		t.Errorf("got the elections %v, want one for t-0", elections)
+	}
+	if !f.exists(model.PreferredReplicaElectionPath) {
+		t.Error("the rebalance deleted an operator's election request")
+	}
+}
+
+// An operator may hand an illegal transition to a state machine to watch it being rejected. A legal one
+// isn't attempted, because only Kafka's own rules may change a state.
+func TestOperatorTransitionIsCheckedButNotPerformed(t *testing.T) {
+	tests := []struct {
+		name                  string
+		transition            model.Transition
+		inactive              bool
+		wantPartitionRefusals int
+		wantReplicaRefusals   int
+	}{
+		{
+			name:                  "illegal for a partition",
+			transition:            model.Transition{Broker: model.NoBroker, ToPartition: model.NewPartition},
+			wantPartitionRefusals: 1,
+		},
+		{
+			name:                "illegal for a replica",
+			transition:          model.Transition{Broker: 1, ToReplica: model.ReplicaDeletionStarted},
+			wantReplicaRefusals: 1,
+		},
+		{
+			name:       "legal",
+			transition: model.Transition{Broker: 1, ToReplica: model.OfflineReplica},
+		},
+		{
+			name:       "illegal on an inactive controller",
+			transition: model.Transition{Broker: 1, ToReplica: model.ReplicaDeletionStarted},
+			inactive:   true,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			f := newImbalancedFixture(t)
+			if tt.inactive {
+				f.controller.activeControllerID = 1
+			}
+			event := &model.OperatorTransition{Transition: tt.transition}
+			event.Transition.TopicPartition = t0
+
+			f.mustRunEvent(func() error { return f.controller.processOperatorTransition(event) })
+
+			wantEqual(t, "refused partitions", len(OfType[*model.RefusePartition](f.steps)), tt.wantPartitionRefusals)
+			wantEqual(t, "refused replicas", len(OfType[*model.RefuseReplica](f.steps)), tt.wantReplicaRefusals)
+			f.wantNoRequests()
+		})
+	}
+}
+
+
 // Kafka: KafkaController.processReplicaLeaderElection, onReplicaElection, checkAndTriggerAutoLeaderRebalance.
 
 // imbalancedCluster can give t-0 its preferred leader, and cannot do so for t-1. u-0 has it already.
@@ -15,121 +211,4 @@ func imbalancedCluster(t *testing.T) *bench {
 	b.led(t1, []int32{1, 2}, 2)
 	b.led(u0, []int32{1, 2}, 1, 2)
 	return b
-}
-
-type electionCodes map[model.TopicPartition]model.KafkaError
-
-// electByClient asks for preferred leaders, of all partitions if none is given.
-func (b *bench) electByClient(tps ...model.TopicPartition) (electionCodes, error) {
-	request := &model.ElectLeaders{Type: model.PreferredElection, Partitions: tps}
-	b.e.clients.unanswered[1] = request
-	err := b.run(func() error {
-		return b.e.controller.processReplicaLeaderElection(&model.ReplicaLeaderElection{Trigger: model.AdminClientTriggered, RequestID: 1, Request: request})
-	})
-	codes := electionCodes{}
-	for _, reply := range stepsOf[*model.Reply](b) {
-		for _, r := range reply.Response.(*model.ElectLeadersResponse).Results {
-			codes[r.TopicPartition] = r.Error
-		}
-	}
-	return codes, err
-}
-
-// Kafka: KafkaApis.handleElectLeaders.
-func TestElectionOfAllAnswersOnlyForThoseThatNeedIt(t *testing.T) {
-	b := imbalancedCluster(t)
-	b.unled(model.TP("new", 0), 4)
-	codes, err := b.electByClient()
-	wantEqual(t, "error", err, nil)
-	wantEqual(t, "answer", codes, electionCodes{t0: model.ErrNone, t1: model.ErrPreferredLeaderNotAvailable})
-	b.wantLogged("error completing", 0) // the client is told instead
-	b.wantLogged("completed preferred", 0)
-}
-
-func TestElectionTellsAFaultFromAMissingCandidate(t *testing.T) {
-	b := imbalancedCluster(t)
-	unassigned := model.TP("t", 2)
-	b.e.ctx.PutPartitionState(unassigned, model.NonExistentPartition)
-	b.answerOnce("get_state", model.OpResult{Code: model.CodeNoAuth})
-	codes, err := b.electByClient(t0, t1, unassigned)
-	wantEqual(t, "error", err, nil)
-	wantEqual(t, "answer", codes, electionCodes{
-		t0: model.ErrUnknownServerError, t1: model.ErrPreferredLeaderNotAvailable, unassigned: model.ErrUnknownTopicOrPartition,
-	})
-}
-
-func TestElectionFailsAsAWholeOnAPartitionWithoutReplicas(t *testing.T) {
-	b := imbalancedCluster(t)
-	b.assign(u0, model.ReplicaAssignment{})
-	_, err := b.electByClient(t0, u0)
-	wantEqual(t, "failed", err != nil, true)
-	wantEqual(t, "leader", b.e.ctx.Leadership(t0).Leader, 2)
-}
-
-func (b *bench) electByZnode(kind model.ElectionType, tps ...model.TopicPartition) error {
-	return b.run(func() error {
-		_, err := b.e.controller.onReplicaElection(tps, kind, model.ZkTriggered)
-		return err
-	})
-}
-
-func TestElectionByZnodeLogsEachResult(t *testing.T) {
-	b := imbalancedCluster(t)
-	wantEqual(t, "error", b.electByZnode(model.PreferredElection, t0, t1), nil)
-	b.wantLogged("t-0 completed", 1)
-	b.wantLogged("t-1 failed to complete", 1)
-	b.wantLogged("error completing", 1)
-}
-
-func TestElectionByZnodeNoticesAnotherControllerAtItsEnd(t *testing.T) {
-	b := smallCluster(t)
-	b.loseFence()
-	wantEqual(t, "error", b.electByZnode(model.PreferredElection), ErrControllerMoved)
-}
-
-func TestElectionThatNoClientAskedForObeysTheUncleanSetting(t *testing.T) {
-	for setting, leader := range map[string]int32{"true": 1, "false": 4} {
-		b := smallCluster(t)
-		b.led(t0, []int32{4, 1}, 4)
-		b.create(model.TopicConfigPath("t"), model.EncodeConfig(map[string]string{model.UncleanSetting: setting}))
-		wantEqual(t, "error", b.electByZnode(model.UncleanElection, t0), nil)
-		wantEqual(t, setting, b.e.ctx.Leadership(t0).Leader, leader)
-	}
-}
-
-func TestBalancerElectsOnlyWhereItCanSucceed(t *testing.T) {
-	b := imbalancedCluster(t)
-	b.led(model.TP("doomed", 0), []int32{1, 2}, 2, 1)
-	b.e.ctx.QueueTopicDeletion("doomed")
-	b.create(model.PreferredReplicaElectionPath, nil)
-	b.succeed(b.e.controller.checkAndTriggerAutoLeaderRebalance)
-	if elections := stepsOf[*model.Elect](b); len(elections) != 1 || elections[0].TopicPartition != t0 {
-		t.Errorf("the elections are %v, want only that of t-0", elections)
-	}
-	wantEqual(t, "somebody else's request stays", b.has(model.PreferredReplicaElectionPath), true)
-}
-
-func TestOperatorTransitionIsRefusedAndNeverMade(t *testing.T) {
-	for name, c := range map[string]struct {
-		transition           model.Transition
-		standby              bool
-		partitions, replicas int // that are refused
-	}{
-		"illegal for a partition": {transition: model.Transition{Broker: model.NoBroker, ToPartition: model.NewPartition}, partitions: 1},
-		"illegal for a replica":   {transition: model.Transition{Broker: 1, ToReplica: model.ReplicaDeletionStarted}, replicas: 1},
-		"legal":                   {transition: model.Transition{Broker: 1, ToReplica: model.OfflineReplica}},
-		"on standby":              {transition: model.Transition{Broker: 1, ToReplica: model.ReplicaDeletionStarted}, standby: true},
-	} {
-		b := imbalancedCluster(t)
-		if c.standby {
-			b.e.controller.activeControllerID = 1
-		}
-		c.transition.TopicPartition = t0
-		b.succeed(func() error {
-			return b.e.controller.processOperatorTransition(&model.OperatorTransition{Transition: c.transition})
-		})
-		wantEqual(t, name+": refused partitions", len(stepsOf[*model.RefusePartition](b)), c.partitions)
-		wantEqual(t, name+": refused replicas", len(stepsOf[*model.RefuseReplica](b)), c.replicas)
-		wantEqual(t, name+": requests", stepsOf[*model.Send](b), nil)
-	}
 }
