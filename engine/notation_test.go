@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sort"
 	"strings"
 
 	"kstate/model"
@@ -283,62 +282,3 @@ func Text(v any) string {
 
 // List is never nil, so that JSON shows [].
 func List(ids []int32) []int32 { return append([]int32{}, ids...) }
-
-// RequestObject shows a request to a broker. epoch is that of the broker's registration;
-// if the request has another one, it shows as newer or older. version adds the version of
-// the request. If that version does not have a field, the value is what the broker would
-// read.
-func RequestObject(r model.ControlRequest, epoch int64, version bool) Object {
-	out := Object{}
-	var h model.RequestHeader
-	ps := []Object{}
-	switch r := r.(type) {
-	case *model.LeaderAndIsrRequest:
-		h, out["api"] = r.RequestHeader, "LEADER_AND_ISR"
-		leaders := []int32{}
-		for _, l := range r.LiveLeaders {
-			leaders = append(leaders, l.ID)
-		}
-		out["live_leaders"] = leaders
-		for _, e := range r.Entries {
-			p := LeadershipObject(e.Leadership)
-			p["tp"], p["is_new"], p["recovery"] = e.TopicPartition.String(), e.IsNew, e.Recovery.String()
-			maps.Copy(p, AssignmentObject(*e.Assignment))
-			ps = append(ps, p)
-		}
-	case *model.UpdateMetadataRequest:
-		h, out["api"] = r.RequestHeader, "UPDATE_METADATA"
-		live := []int32{}
-		for _, b := range r.LiveBrokers {
-			live = append(live, b.ID)
-		}
-		out["live_brokers"] = live
-		for _, e := range r.Entries {
-			p := LeadershipObject(e.Leadership)
-			delete(p, "recovery")
-			p["tp"], p["replicas"], p["offline_replicas"] = e.TopicPartition.String(), List(e.Replicas), List(e.Offline)
-			ps = append(ps, p)
-		}
-	case *model.StopReplicaRequest:
-		h, out["api"] = r.RequestHeader, "STOP_REPLICA"
-		for _, e := range r.Entries {
-			leaderEpoch := e.LeaderEpoch
-			if h.Version < 3 {
-				leaderEpoch = model.NoEpoch
-			}
-			ps = append(ps, Object{"tp": e.TopicPartition.String(), "leader_epoch": leaderEpoch, "delete": e.Delete})
-		}
-	}
-	sort.Slice(ps, func(i, j int) bool { return ps[i]["tp"].(string) < ps[j]["tp"].(string) })
-	out["controller_epoch"], out["partitions"] = h.ControllerEpoch, ps
-	switch {
-	case h.BrokerEpoch > epoch:
-		out["broker_epoch"] = "newer"
-	case h.BrokerEpoch < epoch:
-		out["broker_epoch"] = "older"
-	}
-	if version {
-		out["version"] = h.Version
-	}
-	return out
-}
