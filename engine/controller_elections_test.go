@@ -200,15 +200,3 @@ func TestOperatorTransitionIsCheckedButNotPerformed(t *testing.T) {
 		})
 	}
 }
-
-
-// Kafka: KafkaController.processReplicaLeaderElection, onReplicaElection, checkAndTriggerAutoLeaderRebalance.
-
-// imbalancedCluster can give t-0 its preferred leader, and cannot do so for t-1. u-0 has it already.
-func imbalancedCluster(t *testing.T) *bench {
-	b := smallCluster(t)
-	b.led(t0, []int32{1, 2}, 2, 1)
-	b.led(t1, []int32{1, 2}, 2)
-	b.led(u0, []int32{1, 2}, 1, 2)
-	return b
-}

@@ -7,83 +7,115 @@ import (
 	"kstate/model"
 )
 
+// These tests call the replica state machine on a fixture (see fixture_test.go). t0 and t1 are the
+// partitions t-0 and t-1. In newImbalancedFixture, both are on brokers 1 and 2 and are led by broker 2.
+//
 // Kafka: ZkReplicaStateMachine.
 
-func (b *bench) movedReplicas() (moved []model.Replica) {
-	for _, m := range stepsOf[*model.MoveReplica](b) {
-		moved = append(moved, m.Replica)
+// movedReplicas returns the replicas that have changed state, in order.
+func (f *fixture) movedReplicas() []model.Replica {
+	var moved []model.Replica
+	for _, move := range OfType[*model.MoveReplica](f.steps) {
+		moved = append(moved, move.Replica)
 	}
 	return moved
 }
 
-func TestReplicaBatchIsNotOpenedForNothing(t *testing.T) {
-	b := smallCluster(t)
-	b.moveReplicas(model.OfflineReplica)
-	wantEqual(t, "batches", stepsOf[*model.OpenBatch](b), nil)
+func TestReplicaBatchIsNotOpenedWithoutReplicas(t *testing.T) {
+	f := newThreeBrokerFixture(t)
+
+	f.moveReplicas(model.OfflineReplica)
+
+	wantEqual(t, "batches", OfType[*model.OpenBatch](f.steps), nil)
 }
 
-func TestReplicasMoveInSortedOrderUnlessKafkasOrderMatters(t *testing.T) {
+// Kafka visits the brokers in the order of a Scala hash map. The engine copies that order only where it
+// affects the result, and otherwise sorts them.
+func TestReplicasMoveInSortedOrderUnlessHashOrderMatters(t *testing.T) {
 	brokers := []int32{1, 2, 3, 4, 5}
-	for _, c := range []struct {
-		from, to model.ReplicaState
-		order    []int32
+	tests := []struct {
+		from, to  model.ReplicaState
+		wantOrder []int32
 	}{
 		{model.OfflineReplica, model.OnlineReplica, brokers},
 		{model.ReplicaDeletionSuccessful, model.NonExistentReplica, inHashOrder(slices.Clone(brokers))},
-	} {
-		b := smallCluster(t)
-		for _, tp := range []model.TopicPartition{t0, t1} {
-			b.unled(tp, brokers...)
-			b.putReplicas(tp, c.from)
-		}
-		var want []model.Replica
-		for _, id := range c.order {
-			want = append(want, replicaOn(id, t0), replicaOn(id, t1))
-		}
-		given := slices.Clone(want)
-		slices.Reverse(given)
-		b.moveReplicas(c.to, given...)
-		wantEqual(t, c.to.String(), b.movedReplicas(), want)
+	}
+	for _, tt := range tests {
+		t.Run("to "+tt.to.String(), func(t *testing.T) {
+			f := newThreeBrokerFixture(t)
+			for _, tp := range []model.TopicPartition{t0, t1} {
+				f.addNew(tp, brokers)
+				f.setReplicaStates(tp, tt.from)
+			}
+			var want []model.Replica
+			for _, id := range tt.wantOrder {
+				want = append(want, replicaOn(id, t0), replicaOn(id, t1))
+			}
+			reversed := slices.Clone(want)
+			slices.Reverse(reversed)
+
+			f.moveReplicas(tt.to, reversed...)
+
+			wantEqual(t, "moved replicas", f.movedReplicas(), want)
+		})
 	}
 }
 
-func TestReplicaStaysOnlineIfItCannotLeaveTheISR(t *testing.T) {
-	denied := model.OpResult{Code: model.CodeNoAuth}
-	onlyTheOther := []model.Replica{replicaOn(2, t1)}
-	for name, c := range map[string]struct {
-		purpose string
-		result  model.OpResult // for t-0
-		moved   []model.Replica
-		refused int
+func TestReplicaStaysOnlineIfItCannotLeaveISR(t *testing.T) {
+	tests := []struct {
+		name         string
+		failingCall  string
+		resultForT0  model.OpResult
+		wantMoved    []model.Replica
+		wantRefusals int
 	}{
-		"the read is denied":   {"get_state", denied, onlyTheOther, 1},
-		"the write is denied":  {"update_state", denied, onlyTheOther, 1},
-		"the state is invalid": {"get_state", invalidState, nil, 0},
-	} {
-		b := imbalancedCluster(t)
-		b.answerOnce(c.purpose, c.result)
-		b.moveReplicas(model.OfflineReplica, replicaOn(2, t0), replicaOn(2, t1))
-		wantEqual(t, name+": moved", b.movedReplicas(), c.moved)
-		wantEqual(t, name+": refused", len(stepsOf[*model.RefuseReplica](b)), c.refused)
+		{
+			name:        "read is denied",
+			failingCall: "get_state", resultForT0: noAuthResult,
+			wantMoved: []model.Replica{replicaOn(2, t1)}, wantRefusals: 1,
+		},
+		{
+			name:        "write is denied",
+			failingCall: "update_state", resultForT0: noAuthResult,
+			wantMoved: []model.Replica{replicaOn(2, t1)}, wantRefusals: 1,
+		},
+		{
+			name:        "invalid state aborts the whole batch",
+			failingCall: "get_state", resultForT0: invalidStateResult,
+			wantMoved: nil, wantRefusals: 0,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			f := newImbalancedFixture(t)
+			f.failFirstOp(tt.failingCall, tt.resultForT0)
+
+			f.moveReplicas(model.OfflineReplica, replicaOn(2, t0), replicaOn(2, t1))
+
+			wantEqual(t, "moved replicas", f.movedReplicas(), tt.wantMoved)
+			wantEqual(t, "refusals", len(OfType[*model.RefuseReplica](f.steps)), tt.wantRefusals)
+		})
 	}
 }
 
-func TestReplicaStaysOnlineIfANewerControllerWritesFirst(t *testing.T) {
-	b := imbalancedCluster(t)
-	b.call = func(c *model.Call) *model.Result {
-		if c.Writes() {
-			b.interfere(machineFault{Partition: "t-0", ControllerEpoch: new(int32(2))})
-		}
-		return nil
-	}
-	b.moveReplicas(model.OfflineReplica, replicaOn(1, t0))
-	wantEqual(t, "moved", b.movedReplicas(), nil)
-	wantEqual(t, "ISR", b.e.ctx.Leadership(t0).ISR, []int32{2, 1})
+func TestReplicaStaysOnlineIfNewerControllerWritesFirst(t *testing.T) {
+	f := newImbalancedFixture(t)
+	raiseEpoch := func(stored *model.LeaderIsrAndControllerEpoch) { stored.ControllerEpoch = 2 }
+	f.beforeEachWrite(func() { f.editStateZnode(t0, raiseEpoch) })
+
+	f.moveReplicas(model.OfflineReplica, replicaOn(1, t0))
+
+	wantEqual(t, "moved replicas", f.movedReplicas(), nil)
+	wantEqual(t, "ISR", f.ctx.Leadership(t0).ISR, []int32{2, 1})
 }
 
-func TestReplicasStayOnlineWithoutAStepWhenResuming(t *testing.T) {
-	b := imbalancedCluster(t)
-	b.e.Resume(func(string) bool { return false })
-	b.succeed(func() error { return b.e.replicas.startup(b.e.controller.failoverCache.isResuming()) })
-	wantEqual(t, "moved", b.movedReplicas(), nil)
+// After Engine.Resume, a failover skips the transitions from OnlineReplica to OnlineReplica.
+func TestResumedStartupSkipsOnlineReplicas(t *testing.T) {
+	f := newImbalancedFixture(t)
+	topicChanged := func(string) bool { return false }
+	f.Resume(topicChanged)
+
+	f.mustRunEvent(func() error { return f.replicas.startup(f.controller.failoverCache.isResuming()) })
+
+	wantEqual(t, "moved replicas", f.movedReplicas(), nil)
 }
