@@ -7,10 +7,11 @@ import (
 	"kstate/model"
 )
 
-// stepping is an engine in an event that never ends.
-func stepping(t testing.TB) *Engine {
+// newEndlessEngine returns an engine in the middle of an event that takes the same step forever.
+func newEndlessEngine(t testing.TB) *Engine {
 	e := New(DefaultConfig(1))
 	t.Cleanup(e.Close)
+
 	line := &model.Log{Logger: controllerLogger, Text: "a step"}
 	e.pendingStep = e.start(model.QueuedEvent{Event: &model.Startup{}}, func() error {
 		for {
@@ -20,34 +21,39 @@ func stepping(t testing.TB) *Engine {
 	return e
 }
 
-func TestAStepAllocatesNothing(t *testing.T) {
-	e := stepping(t)
-	if n := testing.AllocsPerRun(1000, func() { e.Settle(model.Result{At: 1}) }); n > 0 {
-		t.Errorf("%v allocations for a step", n)
+func TestStepAllocatesNothing(t *testing.T) {
+	e := newEndlessEngine(t)
+
+	allocs := testing.AllocsPerRun(1000, func() { e.Settle(model.Result{At: 1}) })
+
+	if allocs > 0 {
+		t.Errorf("got %v allocations per step, want 0", allocs)
 	}
 }
 
-// A step should cost less than 1 µs if nobody watches.
+// A step should take less than 1 µs when no debugger is recording origins.
 func BenchmarkStep(b *testing.B) {
-	e := stepping(b)
+	e := newEndlessEngine(b)
 	for b.Loop() {
 		e.Settle(model.Result{At: 1})
 	}
 }
 
-// An event that is abandoned in the middle leaves no coroutine behind.
-func TestAbandonedEventsUnwind(t *testing.T) {
+// Closing an engine in the middle of an event must end the event's coroutine.
+func TestCloseUnwindsSuspendedEvent(t *testing.T) {
 	before := runtime.NumGoroutine()
+
 	for range 1000 {
 		e := New(DefaultConfig(1))
 		e.Accept(model.TimedInput{At: 1, Of: &model.Started{}})
-		e.Settle(model.Result{At: 1}) // Begin; the event now waits at its first own step
+		e.Settle(model.Result{At: 1}) // the event begins, and is suspended at its first step
 		if e.At() == nil {
-			t.Fatal("the event does not rest")
+			t.Fatal("the Startup event ended, want it to be suspended")
 		}
 		e.Close()
 	}
+
 	if after := runtime.NumGoroutine(); after > before {
-		t.Fatalf("%d goroutines before, %d after", before, after)
+		t.Errorf("got %d goroutines, want at most the %d from before", after, before)
 	}
 }

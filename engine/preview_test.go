@@ -7,103 +7,222 @@ import (
 	"kstate/model"
 )
 
-// The codes are those of KafkaController.processReplicaLeaderElection, and the leaders those of
-// PartitionLeaderElectionAlgorithms.
-func TestPreviewSaysWhatTheOperatorsElectionDoes(t *testing.T) {
-	balanced := func(b *bench) { b.led(t0, []int32{1, 2}, 1, 2) }
-	imbalanced := func(b *bench) { b.led(t0, []int32{1, 2}, 2, 1) }
-	lostISR := func(b *bench) { b.led(t0, []int32{4, 2}, 4) }
-	lagging := func(b *bench) { b.led(t0, []int32{1, 2}, 2) }
-	allDown := func(b *bench) { b.led(t0, []int32{4, 5}, 4, 5) }
-	fresh := func(b *bench) { b.unled(t0, 4, 2, 1) }
-	freshAndDown := func(b *bench) { b.unled(t0, 4) }
-	unknown := func(*bench) {}
-	inState := func(prepare func(*bench), state model.PartitionState) func(*bench) {
-		return func(b *bench) {
-			prepare(b)
-			b.e.ctx.PutPartitionState(t0, state)
-		}
-	}
-	queued := func(b *bench) {
-		imbalanced(b)
-		b.e.ctx.QueueTopicDeletion("t")
-		b.e.ctx.SetUnreadable(t0, "NOAUTH") // Kafka refuses before it reads
-	}
-	unreadable := func(b *bench) {
-		imbalanced(b)
-		b.e.ctx.SetUnreadable(t0, "NOAUTH")
-		b.answerOnce("get_state", model.OpResult{Code: model.CodeNoAuth})
-	}
-	const (
-		preferred = model.PreferredStrategy
-		offline   = model.OfflineStrategy
-		unclean   = model.OfflineUncleanStrategy
-		shutdown  = model.ControlledShutdownStrategy
-		nobody    = model.NoLeader
-	)
-	for name, c := range map[string]struct {
-		prepare      func(*bench)
-		strategy     model.Strategy
-		old, elected int32
-		code         model.KafkaError
-		why          string
+// These tests check Preview, which predicts an election without running it. They use a fixture (see
+// fixture_test.go) in which brokers 1 to 3 are live and any others are down. t0 is the partition t-0, and
+// the first member of an ISR is the leader.
+
+// Each case previews an election of t-0, and then runs it to check that it writes the predicted state.
+// The error codes are those of KafkaController.processReplicaLeaderElection.
+func TestPreviewMatchesOperatorElection(t *testing.T) {
+	const none = model.NoLeader
+	tests := []struct {
+		name     string
+		setUp    func(*fixture)
+		strategy model.Strategy
+
+		wantOldLeader, wantNewLeader int32
+		wantError                    model.KafkaError
+		wantReason                   string // a part of the explanation
 	}{
-		"preferred":              {imbalanced, preferred, 2, 1, model.ErrNone, ""},
-		"preferred, not needed":  {balanced, preferred, 1, nobody, model.ErrElectionNotNeeded, "leads already"},
-		"preferred, out of sync": {lagging, preferred, 2, nobody, model.ErrPreferredLeaderNotAvailable, "broker 1 is not in sync"},
-		"unclean":                {lostISR, unclean, 4, 2, model.ErrNone, ""},
-		"unclean, not needed":    {imbalanced, unclean, 2, nobody, model.ErrElectionNotNeeded, "leader is up"},
-		"unclean, all down":      {allDown, unclean, 4, nobody, model.ErrEligibleLeadersNotAvailable, "no assigned replica is online"},
-		"offline, ISR down":      {lostISR, offline, 4, nobody, model.ErrEligibleLeadersNotAvailable, "not allowed"},
-		"new":                    {fresh, offline, nobody, 2, model.ErrNone, ""},
-		"new, all down":          {freshAndDown, offline, nobody, nobody, model.ErrEligibleLeadersNotAvailable, "no assigned replica is online"},
-		"new, preferred":         {fresh, preferred, nobody, nobody, model.ErrUnknownServerError, "missing"},
-		"new, for a shutdown":    {fresh, shutdown, nobody, nobody, model.ErrUnknownServerError, "missing"},
-		"offline, never led":     {inState(fresh, model.OfflinePartition), offline, nobody, nobody, model.ErrUnknownServerError, "missing"},
-		"unknown":                {unknown, preferred, nobody, nobody, model.ErrUnknownTopicOrPartition, "no such"},
-		"unassigned":             {inState(unknown, model.OfflinePartition), offline, nobody, nobody, model.ErrUnknownTopicOrPartition, "no such"},
-		"removed":                {inState(imbalanced, model.NonExistentPartition), preferred, 2, nobody, model.ErrUnknownTopicOrPartition, "NonExistent"},
-		"being deleted":          {queued, preferred, 2, nobody, model.ErrInvalidTopicException, "deletion"},
-		"unreadable":             {unreadable, preferred, 2, nobody, model.ErrUnknownServerError, "cannot be read"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			b := smallCluster(t)
-			c.prepare(b)
+		{
+			name:          "preferred replica is in sync",
+			setUp:         func(f *fixture) { f.addOnline(t0, onBrokers(1, 2), withISR(2, 1)) },
+			strategy:      model.PreferredStrategy,
+			wantOldLeader: 2, wantNewLeader: 1,
+		},
+		{
+			name:          "preferred replica already leads",
+			setUp:         func(f *fixture) { f.addOnline(t0, onBrokers(1, 2), withISR(1, 2)) },
+			strategy:      model.PreferredStrategy,
+			wantOldLeader: 1, wantNewLeader: none,
+			wantError: model.ErrElectionNotNeeded, wantReason: "leads already",
+		},
+		{
+			name:          "preferred replica is out of sync",
+			setUp:         func(f *fixture) { f.addOnline(t0, onBrokers(1, 2), withISR(2)) },
+			strategy:      model.PreferredStrategy,
+			wantOldLeader: 2, wantNewLeader: none,
+			wantError: model.ErrPreferredLeaderNotAvailable, wantReason: "broker 1 is not in sync",
+		},
+		{
+			name:          "unclean election with the ISR down",
+			setUp:         func(f *fixture) { f.addOnline(t0, onBrokers(4, 2), withISR(4)) },
+			strategy:      model.OfflineUncleanStrategy,
+			wantOldLeader: 4, wantNewLeader: 2,
+		},
+		{
+			name:          "unclean election with a live leader",
+			setUp:         func(f *fixture) { f.addOnline(t0, onBrokers(1, 2), withISR(2, 1)) },
+			strategy:      model.OfflineUncleanStrategy,
+			wantOldLeader: 2, wantNewLeader: none,
+			wantError: model.ErrElectionNotNeeded, wantReason: "leader is up",
+		},
+		{
+			name:          "unclean election with all replicas down",
+			setUp:         func(f *fixture) { f.addOnline(t0, onBrokers(4, 5), withISR(4, 5)) },
+			strategy:      model.OfflineUncleanStrategy,
+			wantOldLeader: 4, wantNewLeader: none,
+			wantError: model.ErrEligibleLeadersNotAvailable, wantReason: "no assigned replica is online",
+		},
+		{
+			name:          "clean election with the ISR down",
+			setUp:         func(f *fixture) { f.addOnline(t0, onBrokers(4, 2), withISR(4)) },
+			strategy:      model.OfflineStrategy,
+			wantOldLeader: 4, wantNewLeader: none,
+			wantError: model.ErrEligibleLeadersNotAvailable, wantReason: "not allowed",
+		},
+		{
+			name:          "new partition",
+			setUp:         func(f *fixture) { f.addNew(t0, onBrokers(4, 2, 1)) },
+			strategy:      model.OfflineStrategy,
+			wantOldLeader: none, wantNewLeader: 2,
+		},
+		{
+			name:          "new partition with all replicas down",
+			setUp:         func(f *fixture) { f.addNew(t0, onBrokers(4)) },
+			strategy:      model.OfflineStrategy,
+			wantOldLeader: none, wantNewLeader: none,
+			wantError: model.ErrEligibleLeadersNotAvailable, wantReason: "no assigned replica is online",
+		},
+		{
+			name:          "preferred election of a new partition",
+			setUp:         func(f *fixture) { f.addNew(t0, onBrokers(4, 2, 1)) },
+			strategy:      model.PreferredStrategy,
+			wantOldLeader: none, wantNewLeader: none,
+			wantError: model.ErrUnknownServerError, wantReason: "missing",
+		},
+		{
+			name:          "shutdown election of a new partition",
+			setUp:         func(f *fixture) { f.addNew(t0, onBrokers(4, 2, 1)) },
+			strategy:      model.ControlledShutdownStrategy,
+			wantOldLeader: none, wantNewLeader: none,
+			wantError: model.ErrUnknownServerError, wantReason: "missing",
+		},
+		{
+			name: "offline partition that never had a leader",
+			setUp: func(f *fixture) {
+				f.addNew(t0, onBrokers(4, 2, 1))
+				f.ctx.PutPartitionState(t0, model.OfflinePartition)
+			},
+			strategy:      model.OfflineStrategy,
+			wantOldLeader: none, wantNewLeader: none,
+			wantError: model.ErrUnknownServerError, wantReason: "missing",
+		},
+		{
+			name:          "unknown partition",
+			setUp:         func(*fixture) {},
+			strategy:      model.PreferredStrategy,
+			wantOldLeader: none, wantNewLeader: none,
+			wantError: model.ErrUnknownTopicOrPartition, wantReason: "no such",
+		},
+		{
+			name:          "partition without an assignment",
+			setUp:         func(f *fixture) { f.ctx.PutPartitionState(t0, model.OfflinePartition) },
+			strategy:      model.OfflineStrategy,
+			wantOldLeader: none, wantNewLeader: none,
+			wantError: model.ErrUnknownTopicOrPartition, wantReason: "no such",
+		},
+		{
+			name: "removed partition",
+			setUp: func(f *fixture) {
+				f.addOnline(t0, onBrokers(1, 2), withISR(2, 1))
+				f.ctx.PutPartitionState(t0, model.NonExistentPartition)
+			},
+			strategy:      model.PreferredStrategy,
+			wantOldLeader: 2, wantNewLeader: none,
+			wantError: model.ErrUnknownTopicOrPartition, wantReason: "NonExistent",
+		},
+		{
+			name: "topic queued for deletion",
+			setUp: func(f *fixture) {
+				f.addOnline(t0, onBrokers(1, 2), withISR(2, 1))
+				f.ctx.QueueTopicDeletion("t")
+				f.ctx.SetUnreadable(t0, "NOAUTH") // has no effect, because Kafka refuses before it reads
+			},
+			strategy:      model.PreferredStrategy,
+			wantOldLeader: 2, wantNewLeader: none,
+			wantError: model.ErrInvalidTopicException, wantReason: "deletion",
+		},
+		{
+			name: "unreadable state znode",
+			setUp: func(f *fixture) {
+				f.addOnline(t0, onBrokers(1, 2), withISR(2, 1))
+				f.ctx.SetUnreadable(t0, "NOAUTH")
+				f.failFirstOp("get_state", noAuthResult)
+			},
+			strategy:      model.PreferredStrategy,
+			wantOldLeader: 2, wantNewLeader: none,
+			wantError: model.ErrUnknownServerError, wantReason: "cannot be read",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			f := newThreeBrokerFixture(t)
+			tt.setUp(f)
 			tps := []model.TopicPartition{t0}
-			r := Preview(&b.e.ctx.View, b.e.cfg.IBP, c.strategy, tps, func(string) (bool, error) { return false, nil })[0]
-			wantEqual(t, "old leader", r.OldLeader, c.old)
-			wantEqual(t, "new leader", r.Verdict.Leader, c.elected)
-			wantEqual(t, "code", r.Error, c.code)
-			if !strings.Contains(r.Why, c.why) {
-				t.Errorf("the reason is %q, want %q", r.Why, c.why)
+			forbidUnclean := func(string) (bool, error) { return false, nil }
+
+			preview := Preview(&f.ctx.View, f.cfg.IBP, tt.strategy, tps, forbidUnclean)[0]
+
+			wantEqual(t, "old leader", preview.OldLeader, tt.wantOldLeader)
+			wantEqual(t, "new leader", preview.Verdict.Leader, tt.wantNewLeader)
+			wantEqual(t, "error", preview.Error, tt.wantError)
+			if !strings.Contains(preview.Why, tt.wantReason) {
+				t.Errorf("got the reason %q, want it to contain %q", preview.Why, tt.wantReason)
 			}
 
-			b.succeed(func() error {
-				return b.e.controller.processOperatorElection(&model.OperatorElection{Strategy: c.strategy, Partitions: tps})
-			})
+			event := &model.OperatorElection{Strategy: tt.strategy, Partitions: tps}
+			f.mustRunEvent(func() error { return f.controller.processOperatorElection(event) })
+
 			var written *model.LeaderAndIsr
-			for _, move := range stepsOf[*model.MovePartition](b) {
-				written = new(move.Leadership.WithPartitionEpoch(0)) // a verdict has the version that was read
+			for _, move := range OfType[*model.MovePartition](f.steps) {
+				written = new(move.Leadership.WithPartitionEpoch(0)) // a preview has the epoch from before the write
 			}
-			wantEqual(t, "written", written, r.Verdict.New)
+			wantEqual(t, "state that the election wrote", written, preview.Verdict.New)
 		})
 	}
 }
 
+// Preview reads a topic's config at most once, and only if the whole ISR of a partition is down.
 // Kafka: ZkPartitionStateMachine.collectUncleanLeaderElectionState.
-func TestPreviewReadsASettingOnceAndOnlyIfTheISRIsDown(t *testing.T) {
-	b := smallCluster(t)
-	b.led(t0, []int32{4, 2}, 4)
-	b.led(t1, []int32{4, 2}, 4)
-	b.led(u0, []int32{4, 2}, 4, 2)
-	var asked []string
-	allowed := func(topic string) (bool, error) {
-		asked = append(asked, topic)
+func TestPreviewReadsTopicConfigOnlyWhenNeeded(t *testing.T) {
+	f := newThreeBrokerFixture(t)
+	f.addOnline(t0, onBrokers(4, 2), withISR(4))
+	f.addOnline(t1, onBrokers(4, 2), withISR(4))
+	f.addOnline(u0, onBrokers(4, 2), withISR(4, 2))
+	var configsRead []string
+	allowUnclean := func(topic string) (bool, error) {
+		configsRead = append(configsRead, topic)
 		return true, nil
 	}
-	for _, r := range Preview(&b.e.ctx.View, b.e.cfg.IBP, model.OfflineStrategy, []model.TopicPartition{t0, t1, u0}, allowed) {
-		wantEqual(t, "leader", r.Verdict.Leader, 2)
-		wantEqual(t, "unclean", r.Verdict.Unclean, r.Topic == "t")
+
+	previews := Preview(&f.ctx.View, f.cfg.IBP, model.OfflineStrategy, []model.TopicPartition{t0, t1, u0}, allowUnclean)
+
+	for _, preview := range previews {
+		wantEqual(t, "leader in topic "+preview.Topic, preview.Verdict.Leader, 2)
+		wantEqual(t, "unclean in topic "+preview.Topic, preview.Verdict.Unclean, preview.Topic == "t")
 	}
-	wantEqual(t, "settings read", asked, []string{"t"})
+	wantEqual(t, "configs read", configsRead, []string{"t"})
+}
+
+// A controller must not change a state that a newer controller has written.
+func TestPreviewRefusesStateOfNewerController(t *testing.T) {
+	cluster := model.NewCluster()
+	cluster.Epoch = 3
+	cluster.AddTopic(t0.Topic)
+	cluster.PutBroker(model.Broker{ID: 1})
+	cluster.UpdateAssignment(t0, model.ReplicaAssignment{Replicas: []int32{1}})
+	cluster.PutPartitionState(t0, model.OfflinePartition)
+
+	wantByEpoch := map[int32]model.KafkaError{3: model.ErrNone, 4: model.ErrEligibleLeadersNotAvailable}
+	for epoch, want := range wantByEpoch {
+		stored := leadershipSpec{Leader: model.NoLeader, ISR: []int32{1}, ControllerEpoch: epoch}
+		cluster.PutLeadership(t0, stored.toModel())
+
+		got := Preview(cluster.Freeze(), model.NoIBP, model.OfflineStrategy, []model.TopicPartition{t0}, nil)[0]
+
+		if got.Error != want {
+			t.Errorf("state from controller epoch %d: got %s (%s), want %s", epoch, got.Error, got.Why, want)
+		}
+	}
 }
