@@ -1,99 +1,141 @@
 package engine
 
 import (
+	"fmt"
 	"testing"
 
 	"kstate/model"
 )
 
+// These tests fill the controller's request batch on a fixture (see fixture_test.go) in which brokers 1 to 3
+// are live and any others are down. t0 and t1 are the partitions t-0 and t-1.
+//
 // Kafka: AbstractControllerBrokerRequestBatch.
 
-func (b *bench) sendBatch(fill func(*requestBatch)) {
-	b.t.Helper()
-	b.succeed(func() error { return b.e.controller.withOwnBatch(func() { fill(b.e.controller.batch) }) })
+// sendBatch opens the controller's own batch, calls fill, and sends the requests.
+func (f *fixture) sendBatch(fill func()) {
+	f.t.Helper()
+	f.mustRunEvent(func() error { return f.controller.withOwnBatch(fill) })
 }
 
-func (b *bench) addLeadership(tp model.TopicPartition, brokers ...int32) {
-	b.e.controller.batch.addLeaderAndIsrRequestForBrokers(brokers, tp, b.e.ctx.Leadership(tp), b.e.ctx.partitionFullReplicaAssignment(tp), false)
+// addLeaderAndIsr adds tp's current leadership to the batch's LeaderAndIsr request for one broker.
+func (f *fixture) addLeaderAndIsr(broker int32, tp model.TopicPartition) {
+	const isNew = false
+	assignment := f.ctx.partitionFullReplicaAssignment(tp)
+	f.controller.batch.addLeaderAndIsrRequestForBrokers([]int32{broker}, tp, f.ctx.Leadership(tp), assignment, isNew)
 }
 
-func TestBatchSendsTheTopicIDWithALeadership(t *testing.T) {
-	b := smallCluster(t)
-	b.led(t0, []int32{1}, 1)
-	b.e.ctx.PutTopicID("t", model.Uuid{7})
-	b.sendBatch(func(*requestBatch) { b.addLeadership(t0, 1) })
-	wantEqual(t, "topic id", requestsOf[*model.LeaderAndIsrRequest](b)[0].Entries[0].TopicID, model.Uuid{7})
+func TestBatchSendsTopicIDInLeaderAndIsr(t *testing.T) {
+	f := newThreeBrokerFixture(t)
+	f.addOnline(t0, onBrokers(1), withISR(1))
+	id := model.Uuid{7}
+	f.ctx.PutTopicID("t", id)
+
+	f.sendBatch(func() { f.addLeaderAndIsr(1, t0) })
+
+	entry := sentRequests[*model.LeaderAndIsrRequest](f)[0].Entries[0]
+	wantEqual(t, "topic ID", entry.TopicID, id)
 }
 
-func TestBatchCollectsNothingForNoLeader(t *testing.T) {
-	b := smallCluster(t)
-	b.led(t0, []int32{1}, 1)
-	b.addLeadership(t0, model.NoLeader)
-	b.e.controller.batch.addStopReplicaRequestForBrokers(model.NoLeader, t0, false)
-	b.e.controller.batch.addUpdateMetadataRequestForBrokers([]int32{model.NoLeader}, nil)
-	wantEqual(t, "collected", b.e.controller.batch.describeRecipients(), "LeaderAndIsr to [], StopReplica to [], UpdateMetadata to [1 2 3]")
+func TestBatchIgnoresNoLeaderAsRecipient(t *testing.T) {
+	f := newThreeBrokerFixture(t)
+	f.addOnline(t0, onBrokers(1), withISR(1))
+	batch := f.controller.batch
+
+	f.addLeaderAndIsr(model.NoLeader, t0) // this also addresses metadata to all live brokers
+	batch.addStopReplicaRequestForBrokers(model.NoLeader, t0, keepLog)
+	batch.addUpdateMetadataRequestForBrokers([]int32{model.NoLeader}, nil)
+
+	const want = "LeaderAndIsr to [], StopReplica to [], UpdateMetadata to [1 2 3]"
+	wantEqual(t, "recipients", batch.describeRecipients(), want)
 }
 
-func TestBatchSendsTheLatestAssignment(t *testing.T) {
-	b := smallCluster(t)
-	b.e.ctx.PutLeadership(t0, (&record{Leader: 1, ISR: []int32{1}}).state())
-	b.sendBatch(func(own *requestBatch) {
-		b.addLeadership(t0, 1) // not assigned yet
-		wantEqual(t, "without an assignment", own.leaderAndIsr[1].list[0].Assignment, &model.ReplicaAssignment{})
-		b.assign(t0, model.ReplicaAssignment{Replicas: []int32{1, 4}})
-		b.addLeadership(t0, 1)
+func TestBatchSendsLatestAssignment(t *testing.T) {
+	f := newThreeBrokerFixture(t)
+	f.setLeader(t0, 1, withISR(1))
+
+	f.sendBatch(func() {
+		f.addLeaderAndIsr(1, t0)
+		batched := f.controller.batch.leaderAndIsr[1].list[0]
+		wantEqual(t, "assignment of an unassigned partition", batched.Assignment, &model.ReplicaAssignment{})
+
+		f.setAssignment(t0, model.ReplicaAssignment{Replicas: []int32{1, 4}})
+		f.addLeaderAndIsr(1, t0)
 	})
-	entry := requestsOf[*model.UpdateMetadataRequest](b)[0].Entries[0]
+
+	entry := sentRequests[*model.UpdateMetadataRequest](f)[0].Entries[0]
 	wantEqual(t, "replicas", entry.Replicas, []int32{1, 4})
 	wantEqual(t, "offline replicas", entry.Offline, []int32{4})
 }
 
-// Before version 3, one flag decides for the whole request, so a mixed one would delete a log that must stay.
+// Before StopReplica version 3, one flag applies to the whole request, so a mixed request would delete a
+// log that must stay.
 func TestBatchSeparatesDeletionsForOldBrokers(t *testing.T) {
-	for release, want := range map[string][][]bool{"2.5": {{true}, {false}}, "2.6": {{false, true}}} {
-		b := smallCluster(t)
-		ibp, err := model.ParseInterBrokerProtocol(release)
-		if err != nil {
-			t.Fatal(err)
-		}
-		b.e.cfg.IBP = ibp
-		b.sendBatch(func(own *requestBatch) {
-			own.addStopReplicaRequestForBrokers(1, t0, false)
-			own.addStopReplicaRequestForBrokers(1, t1, true)
-		})
-		var got [][]bool
-		for _, r := range requestsOf[*model.StopReplicaRequest](b) {
-			var deletes []bool
-			for _, x := range r.Entries {
-				deletes = append(deletes, x.Delete)
+	tests := []struct {
+		ibp       string
+		wantFlags [][]bool // the flags of the entries in each request
+	}{
+		{"2.5", [][]bool{{deleteLog}, {keepLog}}},
+		{"2.6", [][]bool{{keepLog, deleteLog}}},
+	}
+	for _, tt := range tests {
+		t.Run(tt.ibp, func(t *testing.T) {
+			f := newThreeBrokerFixture(t)
+			f.cfg.IBP = mustParse(t, model.ParseInterBrokerProtocol, tt.ibp)
+
+			f.sendBatch(func() {
+				f.controller.batch.addStopReplicaRequestForBrokers(1, t0, keepLog)
+				f.controller.batch.addStopReplicaRequestForBrokers(1, t1, deleteLog)
+			})
+
+			var got [][]bool
+			for _, request := range sentRequests[*model.StopReplicaRequest](f) {
+				var flags []bool
+				for _, entry := range request.Entries {
+					flags = append(flags, entry.Delete)
+				}
+				got = append(got, flags)
 			}
-			got = append(got, deletes)
-		}
-		wantEqual(t, release, got, want)
+			wantEqual(t, "delete flags", got, tt.wantFlags)
+		})
 	}
 }
 
-// Brokers find the controller's address among the live brokers.
-func TestBatchListsTheControllerOnce(t *testing.T) {
-	for self, want := range map[int32][]int32{0: {0, 1, 2, 3}, 2: {1, 2, 3}} {
-		b := smallCluster(t)
-		b.e.cfg.Self = &model.Broker{ID: self}
-		b.sendBatch(func(own *requestBatch) { own.addMetadataForAll() })
-		wantEqual(t, "live brokers", model.BrokerIDs(requestsOf[*model.UpdateMetadataRequest](b)[0].LiveBrokers), want)
+// Brokers look for the controller's address among the live brokers in UpdateMetadata.
+func TestBatchListsControllerOnceAmongLiveBrokers(t *testing.T) {
+	tests := []struct {
+		name         string
+		controllerID int32
+		want         []int32
+	}{
+		{"controller is not a broker", 0, []int32{0, 1, 2, 3}},
+		{"controller has a broker's ID", 2, []int32{1, 2, 3}},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			f := newThreeBrokerFixture(t)
+			f.cfg.Self = &model.Broker{ID: tt.controllerID}
+
+			f.sendBatch(func() { f.controller.batch.addMetadataForAll() })
+
+			request := sentRequests[*model.UpdateMetadataRequest](f)[0]
+			wantEqual(t, "live brokers", model.BrokerIDs(request.LiveBrokers), tt.want)
+		})
 	}
 }
 
-func TestBatchShowsItsFirstEntriesAndCountsAll(t *testing.T) {
-	b := smallCluster(t)
+func TestBatchSummaryLimitsEntriesButCountsAll(t *testing.T) {
+	f := newThreeBrokerFixture(t)
 	for _, tp := range []model.TopicPartition{t0, t1} {
-		b.led(tp, []int32{1, 2}, 1)
-		b.addLeadership(tp, 1)
-		b.e.controller.batch.addStopReplicaRequestForBrokers(2, tp, false)
+		f.addOnline(tp, onBrokers(1, 2), withISR(1))
+		f.addLeaderAndIsr(1, tp)
+		f.controller.batch.addStopReplicaRequestForBrokers(2, tp, keepLog)
 	}
-	const total = 6 // each partition is in three kinds of requests
+	const total = 6 // both partitions are in LeaderAndIsr, UpdateMetadata and StopReplica
+
 	for limit := range total + 2 {
-		shown := b.e.controller.batch.summarize(limit)
-		wantEqual(t, "entries", len(shown.Entries), min(limit, total))
-		wantEqual(t, "total", shown.Total, total)
+		summary := f.controller.batch.summarize(limit)
+		wantEqual(t, fmt.Sprint("entries with limit ", limit), len(summary.Entries), min(limit, total))
+		wantEqual(t, fmt.Sprint("total with limit ", limit), summary.Total, total)
 	}
 }

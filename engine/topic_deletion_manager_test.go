@@ -3,106 +3,144 @@ package engine
 import (
 	"testing"
 
-	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
+// These tests call the topic deletion manager on a fixture (see fixture_test.go) in which brokers 1 to 3 are
+// live. t0 and u0 are the partitions t-0 and u-0.
+//
 // Kafka: TopicDeletionManager, and its callers in KafkaController.
 
-// queuedDeletion has the topic t queued, and not yet started.
-func queuedDeletion(t *testing.T) *bench {
-	b := smallCluster(t)
-	b.led(t0, []int32{1, 2}, 1, 2)
-	b.create(model.DeleteTopicPath("t"), nil)
-	b.e.ctx.QueueTopicDeletion("t")
-	return b
+// newQueuedDeletionFixture returns a fixture in which the deletion of topic t is queued, but hasn't started.
+func newQueuedDeletionFixture(t *testing.T) *fixture {
+	f := newThreeBrokerFixture(t)
+	f.addOnline(t0, onBrokers(1, 2), withISR(1, 2))
+	f.putZnode(model.DeleteTopicPath("t"), nil)
+	f.ctx.QueueTopicDeletion("t")
+	return f
 }
 
+// Queuing a topic updates the imbalance metric, which fails for a partition that has a leader but no
+// replicas. The topic is queued nonetheless.
 // Kafka: ControllerContext.cleanPreferredReplicaImbalanceMetric.
-func TestDeletionFailsOnALeaderWithoutReplicas(t *testing.T) {
-	b := smallCluster(t)
-	b.led(t0, nil, 1)
-	b.unled(u0)
-	for topic, fails := range map[string]bool{"t": true, "u": false} {
-		err := b.run(func() error { return b.e.ctx.queueTopicDeletion([]string{topic}, "a test") })
-		wantEqual(t, topic+" fails", err != nil, fails)
-		wantEqual(t, topic+" is queued", b.e.ctx.IsQueued(topic), true)
+func TestQueuingDeletionFailsOnLeaderWithoutReplicas(t *testing.T) {
+	f := newThreeBrokerFixture(t)
+	f.addOnline(t0, onBrokers(), withISR(1))
+	f.addNew(u0, onBrokers())
+	queue := func(topic string) error {
+		return f.runEvent(func() error { return f.ctx.queueTopicDeletion([]string{topic}, "a test") })
 	}
+
+	if err := queue("t"); err == nil {
+		t.Error("queuing the topic with a leader succeeded, want an error")
+	}
+	if err := queue("u"); err != nil {
+		t.Errorf("queuing the topic without a leader: %v", err)
+	}
+	wantEqual(t, "t is queued", f.ctx.IsQueued("t"), true)
+	wantEqual(t, "u is queued", f.ctx.IsQueued("u"), true)
 }
 
+// Events that concern only other topics must not start the deletion of topic t.
 func TestDeletionIsNotResumedForAnotherTopic(t *testing.T) {
-	b := queuedDeletion(t)
-	b.led(u0, []int32{1}, 1)
-	b.store.Apply(0, server.Delete(model.DeleteTopicPath("t"), server.AnyVersion))
-	b.create(model.DeleteTopicPath("typo"), nil)
-	failure := &model.TopicDeletionStopReplicaResponseReceived{Broker: 1,
-		Partitions: []model.PartitionError{{TopicPartition: u0, Error: model.ErrKafkaStorageError}}}
-	for name, cause := range map[string]func() error{
-		"a change":          func() error { return b.e.deletion.resumeDeletionForTopics([]string{"u"}, "a test") },
-		"a failed deletion": func() error { return b.e.controller.processTopicDeletionStopReplicaResponseReceived(failure) },
-		"an unknown marker": b.e.controller.processTopicDeletion,
-	} {
-		b.succeed(cause)
-		wantEqual(t, name, stepsOf[*model.Send](b), nil)
+	f := newQueuedDeletionFixture(t)
+	f.addOnline(u0, onBrokers(1), withISR(1))
+	f.deleteZnode(model.DeleteTopicPath("t"))
+	f.putZnode(model.DeleteTopicPath("typo"), nil)
+	failure := &model.TopicDeletionStopReplicaResponseReceived{
+		Broker:     1,
+		Partitions: []model.PartitionError{{TopicPartition: u0, Error: model.ErrKafkaStorageError}},
+	}
+
+	events := map[string]func() error{
+		"a change to topic u": func() error {
+			return f.deletion.resumeDeletionForTopics([]string{"u"}, "a test")
+		},
+		"a failed deletion of u-0": func() error {
+			return f.controller.processTopicDeletionStopReplicaResponseReceived(failure)
+		},
+		"a marker for an unknown topic": f.controller.processTopicDeletion,
+	}
+	for name, event := range events {
+		f.mustRunEvent(event)
+		wantEqual(t, "requests after "+name, OfType[*model.Send](f.steps), nil)
 	}
 }
 
 func TestDeletionIsNeitherHaltedNorResumedWhileDisabled(t *testing.T) {
-	b := queuedDeletion(t)
-	b.e.cfg.DeleteTopicEnable = false
-	b.succeed(func() error {
-		b.e.deletion.markTopicIneligibleForDeletion([]string{"t"}, "a test", model.OfflineReplicas)
-		return b.e.deletion.resumeDeletionForTopics([]string{"t"}, "a test")
+	f := newQueuedDeletionFixture(t)
+	f.cfg.DeleteTopicEnable = false
+
+	f.mustRunEvent(func() error {
+		f.deletion.markTopicIneligibleForDeletion([]string{"t"}, "a test", model.OfflineReplicas)
+		return f.deletion.resumeDeletionForTopics([]string{"t"}, "a test")
 	})
-	wantEqual(t, "marks", stepsOf[*model.Mark](b), nil)
+
+	wantEqual(t, "changes to the topic's deletion state", OfType[*model.Mark](f.steps), nil)
 }
 
-func TestDeletionOfAQueuedTopicIsHaltedByAReassignment(t *testing.T) {
-	b := queuedDeletion(t)
-	b.e.ctx.SetReassigning(t0, true)
-	b.succeed(b.e.controller.processTopicDeletion)
-	wantEqual(t, "halted by", b.e.ctx.IneligibleReason("t"), model.ReassignmentInProgress)
-	wantEqual(t, "requests", stepsOf[*model.Send](b), nil)
+func TestDeletionIsHaltedByReassignment(t *testing.T) {
+	f := newQueuedDeletionFixture(t)
+	f.ctx.SetReassigning(t0, true)
+
+	f.mustRunEvent(f.controller.processTopicDeletion)
+
+	wantEqual(t, "why t is ineligible", f.ctx.IneligibleReason("t"), model.ReassignmentInProgress)
+	f.wantNoRequests()
 }
 
-func TestDeletionIsRetriedAfterAnErrorOfTheWholeRequest(t *testing.T) {
-	b := queuedDeletion(t)
-	b.succeed(b.e.controller.processTopicDeletion)
+func TestDeletionIsRetriedAfterTopLevelError(t *testing.T) {
+	f := newQueuedDeletionFixture(t)
+	f.mustRunEvent(f.controller.processTopicDeletion)
+
+	// Both brokers reject the request as a whole, without an error for the partition.
 	for _, broker := range []int32{1, 2} {
-		refusal := &model.TopicDeletionStopReplicaResponseReceived{Broker: broker, Error: model.ErrStaleBrokerEpoch,
-			Partitions: []model.PartitionError{{TopicPartition: t0}}}
-		b.succeed(func() error { return b.e.controller.processTopicDeletionStopReplicaResponseReceived(refusal) })
+		rejection := &model.TopicDeletionStopReplicaResponseReceived{
+			Broker:     broker,
+			Error:      model.ErrStaleBrokerEpoch,
+			Partitions: []model.PartitionError{{TopicPartition: t0}},
+		}
+		f.mustRunEvent(func() error { return f.controller.processTopicDeletionStopReplicaResponseReceived(rejection) })
 	}
-	wantEqual(t, "halted by", b.e.ctx.IneligibleReason("t"), model.ReplicaDeletionFailed)
+	wantEqual(t, "why t is ineligible", f.ctx.IneligibleReason("t"), model.ReplicaDeletionFailed)
 
-	b.succeed(func() error { return b.e.deletion.resumeDeletionForTopics([]string{"t"}, "a test") })
-	wantEqual(t, "state", b.e.ctx.ReplicaState(replicaOn(1, t0)), model.ReplicaDeletionStarted)
-	wantEqual(t, "partitions that are removed twice", stepsOf[*model.RefusePartition](b), nil)
+	// The retry deletes the replicas again, but doesn't repeat the partition's transitions.
+	f.mustRunEvent(func() error { return f.deletion.resumeDeletionForTopics([]string{"t"}, "a test") })
+	wantEqual(t, "state of t-0 on broker 1", f.ctx.ReplicaState(replicaOn(1, t0)), model.ReplicaDeletionStarted)
+	wantEqual(t, "illegal partition transitions", OfType[*model.RefusePartition](f.steps), nil)
 }
 
-func TestDeletionRetriesOnlyTheReplicasThatFailed(t *testing.T) {
-	b := queuedDeletion(t)
-	b.succeed(b.e.controller.processTopicDeletion)
+func TestDeletionRetriesOnlyFailedReplicas(t *testing.T) {
+	f := newQueuedDeletionFixture(t)
+	f.mustRunEvent(f.controller.processTopicDeletion)
 	deleted := replicaOn(1, t0)
 	failed := replicaOn(2, t0)
-	b.succeed(func() error { return b.e.deletion.completeReplicaDeletion([]model.Replica{deleted}) })
-	b.succeed(func() error { return b.e.deletion.failReplicaDeletion([]model.Replica{failed}, "a test") })
-	wantEqual(t, "the failed replica", b.e.ctx.ReplicaState(failed), model.OfflineReplica)
-	wantEqual(t, "the deleted replica", b.e.ctx.ReplicaState(deleted), model.ReplicaDeletionSuccessful)
-	wantEqual(t, "illegal transitions", stepsOf[*model.RefuseReplica](b), nil)
+
+	f.mustRunEvent(func() error { return f.deletion.completeReplicaDeletion([]model.Replica{deleted}) })
+	f.mustRunEvent(func() error { return f.deletion.failReplicaDeletion([]model.Replica{failed}, "a test") })
+
+	wantEqual(t, "state of the failed replica", f.ctx.ReplicaState(failed), model.OfflineReplica)
+	wantEqual(t, "state of the deleted replica", f.ctx.ReplicaState(deleted), model.ReplicaDeletionSuccessful)
+	wantEqual(t, "illegal replica transitions", OfType[*model.RefuseReplica](f.steps), nil)
 }
 
-func TestDeletionLogsOnlyTheWorkThatItHas(t *testing.T) {
-	b := smallCluster(t)
-	b.succeed(b.e.deletion.resumeDeletions)
-	b.wantLogged("deletion", 0)
+func TestDeletionLogsNothingWhenIdle(t *testing.T) {
+	f := newThreeBrokerFixture(t)
 
-	b = queuedDeletion(t)
-	b.led(u0, []int32{1}, 1)
-	b.putReplicas(u0, model.ReplicaDeletionIneligible)
-	b.create(model.DeleteTopicPath("u"), nil)
-	b.succeed(b.e.controller.processTopicDeletion)
-	b.wantLogged("handling deletion for topics [t u]", 1)
-	b.wantLogged("retrying deletion of topics [u]", 1)
-	b.wantLogged("non-existing", 0)
+	f.mustRunEvent(f.deletion.resumeDeletions)
+
+	f.wantLogLines(0, "deletion")
+}
+
+func TestDeletionLogsHandledAndRetriedTopics(t *testing.T) {
+	f := newQueuedDeletionFixture(t)
+	f.addOnline(u0, onBrokers(1), withISR(1))
+	f.setReplicaStates(u0, model.ReplicaDeletionIneligible)
+	f.putZnode(model.DeleteTopicPath("u"), nil)
+
+	f.mustRunEvent(f.controller.processTopicDeletion)
+
+	f.wantLogLines(1, "handling deletion for topics [t u]")
+	f.wantLogLines(1, "retrying deletion of topics [u]")
+	f.wantLogLines(0, "non-existing")
 }
