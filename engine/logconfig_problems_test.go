@@ -7,81 +7,154 @@ import (
 	"kstate/model"
 )
 
-// pairs reads KEY=VALUE;KEY=VALUE.
-func pairs(text string) map[string]string {
-	out := map[string]string{}
-	for pair := range strings.SplitSeq(text, ";") {
-		if key, value, ok := strings.Cut(pair, "="); ok {
-			out[key] = value
-		}
-	}
-	return out
+// These tests check how TopicConfigProblems judges a topic's config, given what is known about the
+// brokers. Configs are written as "key=value;key=value".
+
+// A configSeverity is the worst finding about a config.
+type configSeverity struct {
+	invalid      Certainty // whether brokers would reject it for a new topic
+	stopsBrokers Certainty // whether brokers would fail to start if it were in ZooKeeper
 }
 
-func TestTopicConfigProblems(t *testing.T) {
-	speaking := func(v model.InterBrokerProtocol, settings string) BrokerTraits {
-		return BrokerTraits{Protocol: v, Settings: pairs(settings)}
-	}
-	const tiered, remote = TieredStorageSetting + "=true;", "remote.storage.enable=true;"
-	latest, old, unknown := speaking(model.LatestIBP, ""), BrokerTraits{Release: model.Release{}.Until(model.IBP_1_1_IV0)}, BrokerTraits{}
-	for _, x := range []struct {
-		config         string
-		brokers        BrokerTraits
-		invalid, stops Certainty
-	}{
-		{"retention.ms=1000;cleanup.policy=compact, delete;min.cleanable.dirty.ratio=0.5d", unknown, CertainlyNot, CertainlyNot},
-		{"no.such=1", latest, Certainly, CertainlyNot},
-		{"retention.ms=soon", old, Certainly, Certainly},
-		{"retention.ms=1000\u00a0", latest, Certainly, Certainly},
-		{"min.cleanable.dirty.ratio=nan", latest, Certainly, Certainly},
-		{"compression.gzip.level=00", latest, Certainly, Certainly},
-		{"compression.gzip.level=00", old, Certainly, CertainlyNot},
-		{"flush.messages=0", old, Certainly, CertainlyNot},
-		{"flush.messages=0", unknown, Certainly, Perhaps},
+var (
+	acceptable      = configSeverity{invalid: CertainlyNot, stopsBrokers: CertainlyNot}
+	maybeRejected   = configSeverity{invalid: Perhaps, stopsBrokers: CertainlyNot}
+	maybeBoth       = configSeverity{invalid: Perhaps, stopsBrokers: Perhaps}
+	onlyRejected    = configSeverity{invalid: Certainly, stopsBrokers: CertainlyNot}
+	mayStopBrokers  = configSeverity{invalid: Certainly, stopsBrokers: Perhaps}
+	willStopBrokers = configSeverity{invalid: Certainly, stopsBrokers: Certainly}
+)
 
-		{"compression.lz4.level=3", latest, CertainlyNot, CertainlyNot},
-		{"compression.lz4.level=3", unknown, Perhaps, CertainlyNot},
-		{"compression.lz4.level=3", old, Certainly, CertainlyNot},
-		{"compression.type=zstd", speaking(model.IBP_2_1_IV0, ""), CertainlyNot, CertainlyNot},
-		{"compression.type=zstd", speaking(model.IBP_1_1_IV0, ""), Certainly, Perhaps},
-		{"compression.type=zstd", unknown, Perhaps, Perhaps},
-		{"compression.type=zstd", old, Certainly, Certainly},
-		{"message.format.version=2.8", speaking(model.IBP_2_8_IV0, ""), CertainlyNot, CertainlyNot},
-		{"message.format.version=3.0", speaking(model.IBP_2_8_IV1, ""), Certainly, Perhaps},
-		{"message.format.version=3.0", unknown, Perhaps, Perhaps},
-		{"message.format.version=3.0", old, Certainly, Certainly},
+var (
+	latestBrokers  = BrokerTraits{Protocol: model.LatestIBP}
+	oldBrokers     = BrokerTraits{Release: model.Release{}.Until(model.IBP_1_1_IV0)}
+	unknownBrokers = BrokerTraits{}
+)
 
-		{"leader.replication.throttled.replicas=0:1,1:2,;follower.replication.throttled.replicas=*", latest, CertainlyNot, CertainlyNot},
-		{"leader.replication.throttled.replicas=0:1,,1:2", latest, Certainly, Certainly},
-		{"leader.replication.throttled.replicas=0:1, 1:2", latest, Certainly, Perhaps},
+// brokersWithProtocol returns brokers of which only the inter-broker protocol is known. Their release may be newer.
+func brokersWithProtocol(ibp model.InterBrokerProtocol) BrokerTraits {
+	return BrokerTraits{Protocol: ibp}
+}
 
-		{"min.compaction.lag.ms=1000;max.compaction.lag.ms=1000", latest, CertainlyNot, CertainlyNot},
-		{"min.compaction.lag.ms=5000;max.compaction.lag.ms=1000", latest, Certainly, CertainlyNot},
-		{"max.compaction.lag.ms=1000", speaking(model.LatestIBP, "log.cleaner.min.compaction.lag.ms=5000"), Certainly, CertainlyNot},
+// latestBrokersWith returns the latest brokers, with these entries in server.properties.
+func latestBrokersWith(settings string) BrokerTraits {
+	return BrokerTraits{Protocol: model.LatestIBP, Settings: parseSettings(settings)}
+}
 
-		{"remote.storage.enable=false;remote.log.copy.disable=false;local.retention.ms=-1", latest, CertainlyNot, CertainlyNot},
-		{"remote.log.copy.disable=true", latest, Certainly, Certainly},
-		{"remote.log.delete.on.disable=true", unknown, Certainly, Perhaps},
-		{remote, latest, Certainly, Perhaps},
-		{remote, speaking(model.LatestIBP, TieredStorageSetting+"=false"), Certainly, Certainly},
-		{remote + "local.retention.ms=1000", speaking(model.LatestIBP, tiered), CertainlyNot, CertainlyNot},
-		{remote + "cleanup.policy=delete,compact", speaking(model.LatestIBP, tiered), Certainly, CertainlyNot},
-		{remote, speaking(model.LatestIBP, tiered+"log.cleanup.policy=compact"), Certainly, CertainlyNot},
-		{remote + "local.retention.bytes=-1;retention.bytes=5", speaking(model.LatestIBP, tiered), Certainly, CertainlyNot},
-		{remote + "local.retention.ms=700000000", speaking(model.LatestIBP, tiered), Perhaps, CertainlyNot},
-		{remote + "local.retention.ms=700000000", speaking(model.LatestIBP, tiered+"log.retention.hours=200"), CertainlyNot, CertainlyNot},
-		{remote + "local.retention.ms=700000000", speaking(model.LatestIBP, tiered+"log.retention.hours=200;log.retention.minutes=5"), Certainly, CertainlyNot},
-	} {
-		problems := TopicConfigProblems(pairs(x.config), x.brokers)
-		invalid, stops := CertainlyNot, CertainlyNot
-		for _, p := range problems {
-			invalid, stops = max(invalid, p.Invalid), max(stops, p.StopsBrokers)
-			if _, own := pairs(x.config)[p.Setting]; !own || !strings.Contains(p.Text, p.Setting) {
-				t.Errorf("%s: %q is blamed for: %s", x.config, p.Setting, p.Text)
+type topicConfigTest struct {
+	config  string
+	brokers BrokerTraits
+	want    configSeverity
+}
+
+func TestTopicConfigProblemsInSingleValues(t *testing.T) {
+	checkTopicConfigs(t, []topicConfigTest{
+		{"retention.ms=1000;cleanup.policy=compact, delete;min.cleanable.dirty.ratio=0.5d", unknownBrokers, acceptable},
+		{"no.such=1", latestBrokers, onlyRejected},
+		{"retention.ms=soon", oldBrokers, willStopBrokers},
+		{"retention.ms=1000\u00a0", latestBrokers, willStopBrokers},
+		{"min.cleanable.dirty.ratio=nan", latestBrokers, willStopBrokers},
+		{"compression.gzip.level=00", latestBrokers, willStopBrokers},
+		{"compression.gzip.level=00", oldBrokers, onlyRejected},
+		{"flush.messages=0", oldBrokers, onlyRejected},
+		{"flush.messages=0", unknownBrokers, mayStopBrokers},
+	})
+}
+
+func TestTopicConfigProblemsDependOnBrokerVersion(t *testing.T) {
+	checkTopicConfigs(t, []topicConfigTest{
+		{"compression.lz4.level=3", latestBrokers, acceptable},
+		{"compression.lz4.level=3", unknownBrokers, maybeRejected},
+		{"compression.lz4.level=3", oldBrokers, onlyRejected},
+
+		{"compression.type=zstd", brokersWithProtocol(model.IBP_2_1_IV0), acceptable},
+		{"compression.type=zstd", brokersWithProtocol(model.IBP_1_1_IV0), mayStopBrokers},
+		{"compression.type=zstd", unknownBrokers, maybeBoth},
+		{"compression.type=zstd", oldBrokers, willStopBrokers},
+
+		{"message.format.version=2.8", brokersWithProtocol(model.IBP_2_8_IV0), acceptable},
+		{"message.format.version=3.0", brokersWithProtocol(model.IBP_2_8_IV1), mayStopBrokers},
+		{"message.format.version=3.0", unknownBrokers, maybeBoth},
+		{"message.format.version=3.0", oldBrokers, willStopBrokers},
+	})
+}
+
+func TestTopicConfigProblemsInThrottledReplicas(t *testing.T) {
+	const leader, follower = "leader.replication.throttled.replicas", "follower.replication.throttled.replicas"
+	checkTopicConfigs(t, []topicConfigTest{
+		{leader + "=0:1,1:2,;" + follower + "=*", latestBrokers, acceptable},
+		{leader + "=0:1,,1:2", latestBrokers, willStopBrokers},
+		{leader + "=0:1, 1:2", latestBrokers, mayStopBrokers},
+	})
+}
+
+func TestTopicConfigProblemsInCompactionLag(t *testing.T) {
+	checkTopicConfigs(t, []topicConfigTest{
+		{"min.compaction.lag.ms=1000;max.compaction.lag.ms=1000", latestBrokers, acceptable},
+		{"min.compaction.lag.ms=5000;max.compaction.lag.ms=1000", latestBrokers, onlyRejected},
+		{"max.compaction.lag.ms=1000", latestBrokersWith("log.cleaner.min.compaction.lag.ms=5000"), onlyRejected},
+	})
+}
+
+func TestTopicConfigProblemsInTieredStorage(t *testing.T) {
+	const (
+		remote    = "remote.storage.enable=true;"
+		longLocal = remote + "local.retention.ms=700000000" // about 194 hours
+		tiered    = TieredStorageSetting + "=true;"
+	)
+	checkTopicConfigs(t, []topicConfigTest{
+		{"remote.storage.enable=false;remote.log.copy.disable=false;local.retention.ms=-1", latestBrokers, acceptable},
+		{"remote.log.copy.disable=true", latestBrokers, willStopBrokers},
+		{"remote.log.delete.on.disable=true", unknownBrokers, mayStopBrokers},
+
+		// The brokers must have tiered storage enabled.
+		{remote, latestBrokers, mayStopBrokers},
+		{remote, latestBrokersWith(TieredStorageSetting + "=false"), willStopBrokers},
+		{remote + "local.retention.ms=1000", latestBrokersWith(tiered), acceptable},
+
+		// The topic must not be compacted.
+		{remote + "cleanup.policy=delete,compact", latestBrokersWith(tiered), onlyRejected},
+		{remote, latestBrokersWith(tiered + "log.cleanup.policy=compact"), onlyRejected},
+
+		// The local retention must not exceed the total retention.
+		{remote + "local.retention.bytes=-1;retention.bytes=5", latestBrokersWith(tiered), onlyRejected},
+		{longLocal, latestBrokersWith(tiered), maybeRejected},
+		{longLocal, latestBrokersWith(tiered + "log.retention.hours=200"), acceptable},
+		{longLocal, latestBrokersWith(tiered + "log.retention.hours=200;log.retention.minutes=5"), onlyRejected},
+	})
+}
+
+// checkTopicConfigs checks the severity of each config, and that each problem blames one of its settings.
+func checkTopicConfigs(t *testing.T, tests []topicConfigTest) {
+	t.Helper()
+	for _, tt := range tests {
+		config := parseSettings(tt.config)
+		problems := TopicConfigProblems(config, tt.brokers)
+
+		var got configSeverity
+		for _, problem := range problems {
+			got.invalid = max(got.invalid, problem.Invalid)
+			got.stopsBrokers = max(got.stopsBrokers, problem.StopsBrokers)
+
+			if _, isSet := config[problem.Setting]; !isSet {
+				t.Errorf("%s: a problem blames %q, which the topic doesn't set", tt.config, problem.Setting)
+			}
+			if !strings.Contains(problem.Text, problem.Setting) {
+				t.Errorf("%s: got the text %q, want it to name %q", tt.config, problem.Text, problem.Setting)
 			}
 		}
-		if invalid != x.invalid || stops != x.stops {
-			t.Errorf("%s on %+v: want invalid %d, stops %d; have %+v", x.config, x.brokers, x.invalid, x.stops, problems)
+		if got != tt.want {
+			t.Errorf("%s on %+v: got %+v, want %+v; the problems are %+v", tt.config, tt.brokers, got, tt.want, problems)
 		}
 	}
+}
+
+func parseSettings(text string) map[string]string {
+	settings := map[string]string{}
+	for pair := range strings.SplitSeq(text, ";") {
+		if key, value, ok := strings.Cut(pair, "="); ok {
+			settings[key] = value
+		}
+	}
+	return settings
 }
