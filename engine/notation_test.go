@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -270,15 +269,3 @@ func describeStopReplica(r *model.StopReplicaRequest) Object {
 	}
 	return Object{"api": "STOP_REPLICA", "partitions": partitions}
 }
-
-// Text is v as JSON, with sorted keys.
-func Text(v any) string {
-	text, err := json.Marshal(v)
-	if err != nil {
-		return err.Error()
-	}
-	return string(text)
-}
-
-// List is never nil, so that JSON shows [].
-func List(ids []int32) []int32 { return append([]int32{}, ids...) }
