@@ -59,21 +59,21 @@ func TestBrokersThatDoNotLetTheControllerAct(t *testing.T) {
 	s := newStage(t, nil, 1, 2)
 	s.refuse = model.ErrClusterAuthorizationFailed
 	mark := len(s.taken)
-	s.create("orders", []int32{1, 2})
+	s.putTopic("orders", []int32{1, 2})
 	s.run()
 	for _, text := range []string{"received error CLUSTER_AUTHORIZATION_FAILED in LeaderAndIsr response from broker 1", "received error CLUSTER_AUTHORIZATION_FAILED in UpdateMetadata response from broker 2"} {
 		if !s.said(text, mark) {
 			t.Errorf("it is not said: %s", text)
 		}
 	}
-	s.mark("orders")
+	s.markForDeletion("orders")
 	s.run()
 	v := s.engine.View()
 	if !s.engine.IsActive() || v.IneligibleReason("orders") != model.ReplicaDeletionFailed || !s.has(model.TopicPath("orders")) {
 		t.Fatalf("active %t, ineligible for %q", s.engine.IsActive(), v.IneligibleReason("orders"))
 	}
 	s.refuse = model.ErrNone
-	s.bounce(1)
+	s.bounceBroker(1)
 	s.run()
 	if s.has(model.TopicPath("orders")) {
 		t.Error("the topic is still there after the brokers give way")
@@ -86,7 +86,7 @@ func TestATopLevelErrorHidesThePartitions(t *testing.T) {
 	s := newStage(t, nil, 1, 2)
 	s.refuse = model.ErrStaleControllerEpoch
 	s.badDirs[model.Replica{TopicPartition: tp0("orders"), Broker: 1}] = true
-	s.create("orders", []int32{1, 2})
+	s.putTopic("orders", []int32{1, 2})
 	s.run()
 	if v := s.engine.View(); v.OnOfflineDir(1, tp0("orders")) || v.Leadership(tp0("orders")).Leader != 1 {
 		t.Error("a partition of a refused request was looked at")
@@ -103,9 +103,9 @@ func TestWhatBrokersWriteIsWatchedAndNotWrittenOver(t *testing.T) {
 			s.put(p, nil)
 		}
 		for b := range int32(3) {
-			s.start(b + 1)
+			s.startBroker(b + 1)
 		}
-		s.create("orders", []int32{1, 2})
+		s.putTopic("orders", []int32{1, 2})
 		s.begin()
 		armed := map[string]bool{}
 		for _, c := range s.calls {
@@ -134,7 +134,7 @@ func TestWhatBrokersWriteIsWatchedAndNotWrittenOver(t *testing.T) {
 			s.apply(server.Set(model.TopicPartitionStatePath(tp), model.EncodePartitionState(l), stat.Version))
 			return nil
 		}})
-		s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: []int32{1, 3}}}})
+		s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: []int32{1, 3}}}})
 		s.run()
 		if l := s.engine.View().Leadership(tp); !slices.Equal(l.ISR, []int32{1}) || l.LeaderEpoch != 1 { // the leader epoch is raised only once
 			t.Errorf("%v: the leader's ISR is lost: %+v", ibp, l)
@@ -163,7 +163,7 @@ func TestWhatBrokersWriteIsWatchedAndNotWrittenOver(t *testing.T) {
 func TestProducerIDsBesideOthers(t *testing.T) {
 	s := newStage(t, nil, 1)
 	ask := func() *model.AllocateProducerIDsResponse {
-		id := s.ask(&model.AllocateProducerIDs{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)})
+		id := s.send(&model.AllocateProducerIDs{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)})
 		s.run()
 		return s.answers[id].(*model.AllocateProducerIDsResponse)
 	}
@@ -193,7 +193,7 @@ func TestProducerIDsBesideOthers(t *testing.T) {
 // ignores that.
 func TestOnlyNewPartitionsOfATopicZnodeCount(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
-	s.create("orders", []int32{1, 2}, []int32{2, 1})
+	s.putTopic("orders", []int32{1, 2}, []int32{2, 1})
 	s.run()
 	mark := len(s.taken)
 	s.put(model.TopicPath("orders"), model.EncodeTopic(assignmentOf("orders", []int32{3, 1})))
@@ -209,11 +209,11 @@ func TestOnlyNewPartitionsOfATopicZnodeCount(t *testing.T) {
 // controller's memory.
 func TestARestoredAssignmentIsThatOfMemory(t *testing.T) {
 	s := newStage(t, nil, 1, 2)
-	s.create("orders", []int32{1, 2}, []int32{2, 1})
+	s.putTopic("orders", []int32{1, 2}, []int32{2, 1})
 	s.run()
-	s.kill(2)
+	s.killBroker(2)
 	s.run()
-	s.mark("orders") // it waits for broker 2
+	s.markForDeletion("orders") // it waits for broker 2
 	s.run()
 	s.remove(model.TopicPartitionPath(model.TP("orders", 1)))
 	s.put(model.TopicPath("orders"), model.EncodeTopic(assignmentOf("orders", []int32{2, 1}, []int32{2, 1}, []int32{1, 2})))
@@ -229,20 +229,20 @@ func TestARestoredAssignmentIsThatOfMemory(t *testing.T) {
 // proposed ISR is the one that the controller already knows.
 func TestAReassignmentIsCompletedAfterTheAnswer(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
-	s.create("orders", []int32{1, 2})
+	s.putTopic("orders", []int32{1, 2})
 	s.run()
 	tp := tp0("orders")
-	s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: []int32{1, 3}}}})
+	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: []int32{1, 3}}}})
 	s.run()
 	mark := len(s.taken)
 	s.propose(tp, []int32{1, 2, 3})
 	s.run()
 	s.inOrder(t, mark, "reply", "move replica orders-0@3 NewReplica -> OnlineReplica")
 
-	s.create("payments", []int32{1, 2})
+	s.putTopic("payments", []int32{1, 2})
 	s.run()
 	tp = tp0("payments")
-	s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: []int32{1, 3}}}})
+	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: []int32{1, 3}}}})
 	s.run()
 	reads := 0
 	strike := func(*model.Call) *model.Result { // the read that checks whether it is complete fails
@@ -275,7 +275,7 @@ func TestTheRoleIsUndoneBeforeItIsGivenUp(t *testing.T) {
 	engine.LeaveUnsentRequest(s.engine)
 	s.inv.Fault("something is left in the own batch")
 	mark := len(s.taken)
-	s.start(2)
+	s.startBroker(2)
 	s.run()
 	s.inOrder(t, mark, "forcing the controller to resign", "log controller INFO resigned", "delete "+model.ControllerPath)
 }
@@ -287,10 +287,10 @@ func TestLeftoversAreNamed(t *testing.T) {
 	s.inv.Fault("a flush fails")
 	s.apply(server.Set(model.BrokerIDPath(2), registration(2, model.Endpoint{Listener: "OTHER", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 1}, "", nil), -1))
 	s.run()
-	s.create("a", []int32{2})
+	s.putTopic("a", []int32{2})
 	s.run()
 	mark := len(s.taken)
-	s.create("b", []int32{1})
+	s.putTopic("b", []int32{1})
 	s.run()
 	if !s.said("LeaderAndIsr changes for brokers [2] might be lost", mark) {
 		t.Error("what is left is not named")
@@ -329,7 +329,7 @@ func TestOnlyChangedDataModifiesABroker(t *testing.T) {
 // UpdateMetadata has the ids of topics.
 func TestMetadataCarriesTopicIDs(t *testing.T) {
 	s := newStage(t, nil, 1)
-	s.create("orders", []int32{1})
+	s.putTopic("orders", []int32{1})
 	s.run()
 	id, told := s.engine.View().Topic("orders").ID, 0
 	for _, x := range s.world.Sent {
@@ -354,13 +354,13 @@ func TestAStateOfANewerControllerIsLeftAlone(t *testing.T) {
 	tp := tp0("orders")
 	for name, happen := range map[string]func(*stage){
 		"epoch": func(s *stage) {
-			s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: []int32{1, 2, 3}}}})
+			s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: []int32{1, 2, 3}}}})
 		},
-		"isr":      func(s *stage) { s.kill(2) },
-		"election": func(s *stage) { s.kill(1) },
+		"isr":      func(s *stage) { s.killBroker(2) },
+		"election": func(s *stage) { s.killBroker(1) },
 	} {
 		s := newStage(t, nil, 1, 2, 3)
-		s.create("orders", []int32{1, 2})
+		s.putTopic("orders", []int32{1, 2})
 		s.run()
 		data, stat, _ := s.read(model.TopicPartitionStatePath(tp))
 		l, _, err := model.DecodePartitionState("", data)
@@ -404,17 +404,17 @@ func TestAConfigThatCannotBeReadIsSaidTwice(t *testing.T) {
 // except for topics that are queued for deletion.
 func TestPendingElectionsLeaveOutWhatIsDeleted(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
-	s.create("orders", []int32{1, 2})
-	s.create("payments", []int32{1, 2})
+	s.putTopic("orders", []int32{1, 2})
+	s.putTopic("payments", []int32{1, 2})
 	s.run()
-	s.bounce(1)
+	s.bounceBroker(1)
 	s.run()
 	expand(s)
 	s.world.Expire()
 	s.run()
-	s.kill(3)
+	s.killBroker(3)
 	s.put(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{tp0("orders"), tp0("payments")}))
-	s.mark("payments")
+	s.markForDeletion("payments")
 	mark := len(s.taken)
 	s.world.Renew()
 	s.run()
@@ -428,26 +428,26 @@ func TestPendingElectionsLeaveOutWhatIsDeleted(t *testing.T) {
 // there was an election, they know already, and there is no extra one.
 func TestADeathIsToldOnce(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
-	s.create("orders", []int32{1})
+	s.putTopic("orders", []int32{1})
 	s.run()
 	mark := len(s.taken)
-	s.kill(3) // it has no replica
+	s.killBroker(3) // it has no replica
 	s.run()
 	if n := s.sends(mark); n != 2 {
 		t.Errorf("%d requests", n)
 	}
 	s = newStage(t, nil, 1, 2, 3)
-	s.create("orders", []int32{1, 2})
+	s.putTopic("orders", []int32{1, 2})
 	s.run()
-	s.kill(2)
+	s.killBroker(2)
 	s.run()
-	s.kill(1)
+	s.killBroker(1)
 	s.run()
-	s.start(2)
+	s.startBroker(2)
 	s.run()
-	s.config("orders", "unclean.leader.election.enable", "true")
+	s.setTopicConfig("orders", "unclean.leader.election.enable", "true")
 	mark = len(s.taken)
-	s.kill(3) // this leads to a new attempt, which sees the setting
+	s.killBroker(3) // this leads to a new attempt, which sees the setting
 	s.run()
 	if n := s.sends(mark); n != 2 || s.engine.View().Leadership(tp0("orders")).Leader != 2 {
 		t.Errorf("with an election: %d requests", n)
@@ -458,9 +458,9 @@ func TestADeathIsToldOnce(t *testing.T) {
 // one.
 func TestAFailedCheckOfTheBalancerSetsTheNext(t *testing.T) {
 	s := newStage(t, func(c *engine.Config) { c.AutoRebalance = true }, 1, 2)
-	s.create("orders", []int32{1, 2})
+	s.putTopic("orders", []int32{1, 2})
 	s.run()
-	s.bounce(1) // 2 leads now, and 1 is out of the ISR
+	s.bounceBroker(1) // 2 leads now, and 1 is out of the ISR
 	s.run()
 	expand(s)
 	s.inv.Fault("a fence fails")
@@ -480,15 +480,15 @@ func TestAFailedCheckOfTheBalancerSetsTheNext(t *testing.T) {
 func TestAMissingStateOfADoomedTopicIsPassedOver(t *testing.T) {
 	for _, doomed := range []bool{false, true} {
 		s := newStage(t, nil, 1, 2)
-		s.create("orders", []int32{1, 2})
+		s.putTopic("orders", []int32{1, 2})
 		s.run()
 		s.inv.Fault("a state znode is gone")
 		s.remove(model.TopicPartitionStatePath(tp0("orders")))
 		mark := len(s.taken)
 		if doomed {
-			s.mark("orders")
+			s.markForDeletion("orders")
 		} else {
-			s.kill(2)
+			s.killBroker(2)
 		}
 		s.run()
 		said := s.said("the leader and isr path in ZooKeeper is empty", mark)
@@ -502,10 +502,10 @@ func TestAMissingStateOfADoomedTopicIsPassedOver(t *testing.T) {
 // does not try to elect a leader for them, and does not report them.
 func TestASingleReplicaIsNoPartOfAShutdown(t *testing.T) {
 	s := newStage(t, nil, 1, 2)
-	s.create("orders", []int32{1})
+	s.putTopic("orders", []int32{1})
 	s.run()
 	mark := len(s.taken)
-	id := s.ask(&model.ControlledShutdown{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)})
+	id := s.send(&model.ControlledShutdown{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)})
 	s.run()
 	a := s.answers[id].(*model.ControlledShutdownResponse)
 	if a.Error != model.ErrNone || len(a.Remaining) > 0 || s.when("elect", mark) >= 0 || s.sends(mark) > 0 {
@@ -518,9 +518,9 @@ func TestASingleReplicaIsNoPartOfAShutdown(t *testing.T) {
 func TestTheBalancerCountsWhatHasNoLeader(t *testing.T) {
 	for percentage, moves := range map[int]bool{60: false, 40: true} {
 		s := newStage(t, func(c *engine.Config) { c.ImbalancePercentage = percentage }, 1, 2)
-		s.create("orders", []int32{1, 2})
+		s.putTopic("orders", []int32{1, 2})
 		s.run()
-		s.bounce(1) // 2 leads now, and 1 is out of the ISR
+		s.bounceBroker(1) // 2 leads now, and 1 is out of the ISR
 		s.run()
 		expand(s)
 		s.arm(&injection{purpose: "create_state", act: func(c *model.Call) *model.Result {
@@ -531,7 +531,7 @@ func TestTheBalancerCountsWhatHasNoLeader(t *testing.T) {
 			return &r
 		}})
 		s.inv.Fault("a state cannot be created")
-		s.create("never", []int32{1})
+		s.putTopic("never", []int32{1})
 		s.run()
 		if s.engine.View().Leadership(tp0("never")) != nil {
 			t.Fatal("it has a leader")
@@ -547,15 +547,15 @@ func TestTheBalancerCountsWhatHasNoLeader(t *testing.T) {
 // The controller retries failed deletions before it starts new ones.
 func TestRetriesComeBeforeStarts(t *testing.T) {
 	s := newStage(t, nil, 1, 3)
-	s.create("a", []int32{3})
-	s.create("b", []int32{1})
+	s.putTopic("a", []int32{3})
+	s.putTopic("b", []int32{1})
 	s.run()
-	s.kill(3)
+	s.killBroker(3)
 	s.run()
-	s.mark("a")
+	s.markForDeletion("a")
 	s.run()
 	mark := len(s.taken)
-	s.mark("b")
+	s.markForDeletion("b")
 	s.run()
 	s.inOrder(t, mark, "move replica a-0@3 ReplicaDeletionIneligible -> OfflineReplica", "move partition b-0 OnlinePartition -> OfflinePartition", "move replica b-0@1 OnlineReplica -> OfflineReplica")
 }
@@ -563,11 +563,11 @@ func TestRetriesComeBeforeStarts(t *testing.T) {
 // The topic's znodes are deleted first, then its config, and the marker last.
 func TestTheMarkerGoesLast(t *testing.T) {
 	s := newStage(t, nil, 1)
-	s.create("orders", []int32{1})
-	s.config("orders", "retention.ms", "1000")
+	s.putTopic("orders", []int32{1})
+	s.setTopicConfig("orders", "retention.ms", "1000")
 	s.run()
 	mark := len(s.taken)
-	s.mark("orders")
+	s.markForDeletion("orders")
 	s.run()
 	s.inOrder(t, mark, "delete "+model.TopicPartitionStatePath(tp0("orders")), "delete "+model.TopicConfigPath("orders"), "delete "+model.DeleteTopicPath("orders"))
 }
@@ -589,7 +589,7 @@ func TestAParentMadeInBetweenIsFine(t *testing.T) {
 		return nil
 	}
 	s.arm(&injection{purpose: "create_config", act: again})
-	id := s.ask(&model.CreateTopics{Topics: []model.NewTopic{{Topic: "orders", Partitions: 1, ReplicationFactor: 1}}})
+	id := s.send(&model.CreateTopics{Topics: []model.NewTopic{{Topic: "orders", Partitions: 1, ReplicationFactor: 1}}})
 	s.run()
 	if a, ok := s.answers[id].(*model.CreateTopicsResponse); !made || !ok || a.Topics[0].Error != model.ErrRequestTimedOut || !s.has(model.TopicConfigPath("orders")) {
 		t.Errorf("made %t, %+v", made, s.answers[id])

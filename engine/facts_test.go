@@ -68,14 +68,14 @@ func TestLeftoversOutliveTheTerm(t *testing.T) {
 			s.usurp()
 			return nil
 		}})
-		s.kill(3) // it leads nothing, so only the replica machine has work, and its fenced write fails
+		s.killBroker(3) // it leads nothing, so only the replica machine has work, and its fenced write fails
 		s.run()
 		if s.engine.IsActive() {
 			t.Fatal("still active behind another controller")
 		}
 		s.store.Expire(s.usurper)
 		s.run()
-		s.create("later", []int32{1, 2})
+		s.putTopic("later", []int32{1, 2})
 		s.run()
 		state := s.engine.View().ReplicaState(model.Replica{TopicPartition: tp0("later"), Broker: 1})
 		if fixed != (state == model.OnlineReplica) {
@@ -94,13 +94,13 @@ func TestDisorderInTheOwnBatch(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
 	engine.LeaveUnsentRequest(s.engine)
 	s.inv.Fault("something is left in the own batch")
-	s.start(4)
+	s.startBroker(4)
 	s.run()
 	if v := s.engine.View(); !s.engine.IsActive() || v.Epoch != 2 || v.Broker(4) == nil {
 		t.Fatalf("active %t, epoch %d", s.engine.IsActive(), v.Epoch)
 	}
 	engine.LeaveUnsentRequest(s.engine)
-	s.kill(4)
+	s.killBroker(4)
 	s.usurp()
 	s.run()
 	if v := s.engine.View(); s.engine.IsActive() || v.Epoch != 2 || v.Broker(4) != nil {
@@ -121,7 +121,7 @@ func TestARefusedRegistrationEndsTheEvent(t *testing.T) {
 	s := newStage(t, func(c *engine.Config) { c.Registration = registration(1000, plain(1000), "", nil) }, 1)
 	s.world.Expire()
 	s.run()
-	s.start(1000) // in another session
+	s.startBroker(1000) // in another session
 	s.world.Renew()
 	s.run()
 	if s.engine.IsActive() || s.has(model.ControllerPath) {
@@ -139,7 +139,7 @@ func TestAnEpochRaisedByHandMakesAZombie(t *testing.T) {
 	s.apply(server.Set(model.ControllerEpochPath, []byte("7"), -1))
 	s.inv.Fault("the epoch was raised by hand")
 	for _, topic := range []string{"orders", "payments"} {
-		s.create(topic, []int32{1, 2})
+		s.putTopic(topic, []int32{1, 2})
 		s.run()
 		if s.has(model.TopicPartitionStatePath(tp0(topic))) || !s.engine.IsActive() {
 			t.Fatalf("%s: state written, or the role lost", topic)
@@ -162,13 +162,13 @@ func TestAnIncompatibleBrokerIsNewForEver(t *testing.T) {
 	s.begin()
 	for range 2 {
 		mark := len(s.taken)
-		s.bounce(1) // it has no features
+		s.bounceBroker(1) // it has no features
 		s.run()
 		if s.engine.View().Broker(1) != nil || !s.said("newly added brokers: [1]", mark) {
 			t.Fatal("the broker is known, or not new")
 		}
 	}
-	s.kill(1)
+	s.killBroker(1)
 	s.run()
 	if !s.world.Links[1] {
 		t.Fatal("the channel was dropped")
@@ -201,9 +201,9 @@ func TestARackAloneIsIgnored(t *testing.T) {
 func TestADeletedReassignmentHauntsTheNextTopic(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3, 4)
 	orders(s)
-	s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Target: []int32{4, 1}}}})
+	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Target: []int32{4, 1}}}})
 	s.run()
-	s.mark("orders")
+	s.markForDeletion("orders")
 	s.run()
 	if s.has(model.TopicPath("orders")) || !s.engine.View().IsBeingReassigned(tp0("orders")) {
 		t.Fatal("not deleted, or the mark is gone")
@@ -240,9 +240,9 @@ func TestAnOverwrittenReassignmentIsNotNoticed(t *testing.T) {
 // but the request fails. The added replica has no state (an exception to INV25).
 func TestAReassignmentWithoutALeaderIsHalfDone(t *testing.T) {
 	s := newStage(t, nil, 1, 2)
-	s.create("orders", []int32{9})
+	s.putTopic("orders", []int32{9})
 	s.run()
-	id := s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Target: []int32{1}}}})
+	id := s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Target: []int32{1}}}})
 	s.run()
 	a := s.answers[id].(*model.AlterPartitionReassignmentsResponse)
 	v := s.engine.View()
@@ -252,7 +252,7 @@ func TestAReassignmentWithoutALeaderIsHalfDone(t *testing.T) {
 	if st := v.ReplicaState(model.Replica{TopicPartition: tp0("orders"), Broker: 1}); st != model.NoReplicaState {
 		t.Fatalf("the added replica is in %s", st)
 	}
-	s.mark("orders") // the deletion fails on the replica without a state
+	s.markForDeletion("orders") // the deletion fails on the replica without a state
 	s.run()
 	if len(s.failed) == 0 || !s.has(model.DeleteTopicPath("orders")) {
 		t.Fatalf("failed: %v", s.failed)
@@ -266,13 +266,13 @@ func TestAReassignmentWithoutALeaderIsHalfDone(t *testing.T) {
 // whether the leader is up.
 func TestAReassignmentTakenBackLeavesAForeignLeader(t *testing.T) {
 	s := newStage(t, nil, 1, 2)
-	s.create("orders", []int32{9})
+	s.putTopic("orders", []int32{9})
 	s.run()
-	s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Target: []int32{1}}}})
+	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Target: []int32{1}}}})
 	s.run()
-	s.bounce(2) // partitions without a leader are tried again: replica 1 is elected
+	s.bounceBroker(2) // partitions without a leader are tried again: replica 1 is elected
 	s.run()
-	s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Cancel: true}}})
+	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Cancel: true}}})
 	s.run()
 	is := func(want model.PartitionState, when string) {
 		t.Helper()
@@ -283,9 +283,9 @@ func TestAReassignmentTakenBackLeavesAForeignLeader(t *testing.T) {
 		}
 	}
 	is(model.OnlinePartition, "taken back")
-	s.kill(1)
+	s.killBroker(1)
 	s.run()
-	s.start(1)
+	s.startBroker(1)
 	s.run()
 	is(model.OfflinePartition, "the leader was away")
 	s.renew()
@@ -296,18 +296,18 @@ func TestAReassignmentTakenBackLeavesAForeignLeader(t *testing.T) {
 // reassigned, every new controller fails on it, until somebody repairs the topic's znode.
 func TestAReassignmentWithoutALeaderStopsEveryController(t *testing.T) {
 	s := newStage(t, nil, 1)
-	s.create("orders", []int32{9})
+	s.putTopic("orders", []int32{9})
 	s.run()
-	s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Target: []int32{1}}}})
+	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Target: []int32{1}}}})
 	s.run()
 	s.world.Expire()
 	s.run()
-	s.kill(1)
+	s.killBroker(1)
 	s.world.Renew()
 	if s.steps(2000) || !s.said("no controller can start", 0) {
 		t.Fatal("a new controller comes to rest, or does not say what stops it")
 	}
-	s.create("orders", []int32{9}) // without the reassignment
+	s.putTopic("orders", []int32{9}) // without the reassignment
 	s.run()
 	if !s.engine.IsActive() {
 		t.Fatal("no controller after the znode was repaired")
@@ -319,9 +319,9 @@ func TestAReassignmentWithoutALeaderStopsEveryController(t *testing.T) {
 // controller fails on that znode, until somebody deletes it.
 func TestAPartitionThatNeverHadALeaderBreaksElections(t *testing.T) {
 	s := newStage(t, nil, 1, 2)
-	s.create("orders", []int32{9})
+	s.putTopic("orders", []int32{9})
 	s.run()
-	id := s.ask(&model.ElectLeaders{Type: model.PreferredElection, Partitions: []model.TopicPartition{tp0("orders")}})
+	id := s.send(&model.ElectLeaders{Type: model.PreferredElection, Partitions: []model.TopicPartition{tp0("orders")}})
 	s.run()
 	if s.answered[id] > 0 || len(s.failed) != 1 {
 		t.Fatalf("answered, or failed: %v", s.failed)
@@ -372,7 +372,7 @@ func TestFeatureUpdates(t *testing.T) {
 		{Feature: "f", MaxLevel: 3, Type: model.UnsafeDowngrade}, // higher
 		{Feature: "f", MaxLevel: 0, Type: model.UpgradeUnknown},  // no deletion
 	}
-	id := s.ask(&model.UpdateFeatures{Updates: append(slices.Clone(refused), model.FeatureUpdate{Feature: "f", MaxLevel: 3, Type: model.Upgrade})})
+	id := s.send(&model.UpdateFeatures{Updates: append(slices.Clone(refused), model.FeatureUpdate{Feature: "f", MaxLevel: 3, Type: model.Upgrade})})
 	s.run()
 	a := s.answers[id].(*model.UpdateFeaturesResponse)
 	for i, u := range refused {
@@ -400,7 +400,7 @@ func TestFeatureUpdates(t *testing.T) {
 	s.arm(&injection{purpose: "write_feature", act: func(c *model.Call) *model.Result {
 		return &model.Result{Ops: []model.OpResult{{Code: model.CodeNoAuth}}}
 	}})
-	id = s.ask(&model.UpdateFeatures{Updates: []model.FeatureUpdate{{Feature: "f", MaxLevel: 0, Type: model.SafeDowngrade}}})
+	id = s.send(&model.UpdateFeatures{Updates: []model.FeatureUpdate{{Feature: "f", MaxLevel: 0, Type: model.SafeDowngrade}}})
 	s.run()
 	if a := s.answers[id].(*model.UpdateFeaturesResponse); a.Features[0].Error != model.ErrFeatureUpdateFailed || level() != 3 {
 		t.Fatalf("%+v, level %d", a, level())
@@ -412,8 +412,8 @@ func TestFeatureUpdates(t *testing.T) {
 func TestAnUnparsableTopicSettingBlocksElections(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
 	lost(s)
-	s.config("orders", "retention.ms", "soon")
-	s.config("payments", "unclean.leader.election.enable", "true")
+	s.setTopicConfig("orders", "retention.ms", "soon")
+	s.setTopicConfig("payments", "unclean.leader.election.enable", "true")
 	s.world.Push(&model.UncleanEnabled{})
 	s.run()
 	for _, topic := range []string{"orders", "payments"} {
@@ -421,7 +421,7 @@ func TestAnUnparsableTopicSettingBlocksElections(t *testing.T) {
 			t.Fatalf("%s is in %s", topic, st)
 		}
 	}
-	s.config("orders", "retention.ms", "1000")
+	s.setTopicConfig("orders", "retention.ms", "1000")
 	s.world.Push(&model.UncleanEnabled{})
 	s.run()
 	if st := s.engine.View().PartitionState(tp0("payments")); st != model.OnlinePartition {
@@ -448,8 +448,8 @@ func TestALeaderWithoutTheListener(t *testing.T) {
 	s.apply(server.Set(model.BrokerIDPath(2), registration(2, foreign, "", nil), -1))
 	s.run()
 	mark := len(s.taken)
-	s.create("a", []int32{1})
-	s.create("b", []int32{2})
+	s.putTopic("a", []int32{1})
+	s.putTopic("b", []int32{2})
 	s.run()
 	if !s.has(model.TopicPartitionStatePath(tp0("b"))) || s.sends(mark) != 1 {
 		t.Fatalf("nothing written, or %d requests", s.sends(mark))

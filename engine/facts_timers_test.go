@@ -47,9 +47,9 @@ func TestTheBalancersTimer(t *testing.T) {
 		}
 		return out
 	}
-	s.create("orders", []int32{1, 2})
+	s.putTopic("orders", []int32{1, 2})
 	s.run()
-	s.bounce(1) // 2 leads now, and 1 is out of the ISR
+	s.bounceBroker(1) // 2 leads now, and 1 is out of the ISR
 	s.run()
 	expand(s)
 	s.arm(&injection{purpose: "update_state", act: func(*model.Call) *model.Result {
@@ -72,14 +72,14 @@ func TestTheBalancersTimer(t *testing.T) {
 func TestTheBalancersThresholdIsStrict(t *testing.T) {
 	for percentage, moves := range map[int]bool{50: false, 49: true} {
 		s := newStage(t, func(c *engine.Config) { c.ImbalancePercentage = percentage }, 1, 2)
-		s.create("orders", []int32{1, 2}, []int32{1, 2})
+		s.putTopic("orders", []int32{1, 2}, []int32{1, 2})
 		s.run()
-		s.kill(1)
+		s.killBroker(1)
 		s.run()
-		s.start(1)
+		s.startBroker(1)
 		s.run()
 		expand(s)
-		s.ask(&model.ElectLeaders{Partitions: []model.TopicPartition{tp0("orders")}})
+		s.send(&model.ElectLeaders{Partitions: []model.TopicPartition{tp0("orders")}})
 		s.run() // one of the two is led by broker 1 again
 		s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
 		s.run()
@@ -93,11 +93,11 @@ func TestTheBalancersThresholdIsStrict(t *testing.T) {
 // completes the reassignment.
 func TestACompletionGoesOnWithoutALeader(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3, 4)
-	s.create("orders", []int32{1, 2})
+	s.putTopic("orders", []int32{1, 2})
 	s.run()
-	s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Target: []int32{4}}}})
+	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Target: []int32{4}}}})
 	s.run()
-	s.kill(4)
+	s.killBroker(4)
 	s.run()
 	s.follow(tp0("orders"), []int32{1, 2, 4}) // the leader does not know yet that broker 4 is gone
 	s.run()
@@ -121,7 +121,7 @@ func TestADeletedParentEndsItsWatch(t *testing.T) {
 	s.apply(server.Delete(model.DeleteTopicsPath, -1))
 	s.run()
 	s.put(model.DeleteTopicsPath, nil)
-	s.mark("orders")
+	s.markForDeletion("orders")
 	s.run()
 	if s.engine.View().IsQueued("orders") || !s.has(model.TopicPath("orders")) {
 		t.Fatal("the marker was noticed")
@@ -137,8 +137,8 @@ func TestADeletedParentEndsItsWatch(t *testing.T) {
 func TestDisabledDeletionQueuesNothing(t *testing.T) {
 	s := newStage(t, func(c *engine.Config) { c.DeleteTopicEnable = false }, 1, 2, 3)
 	orders(s)
-	s.mark("orders")
-	s.grow("orders", []int32{1, 2, 3})
+	s.markForDeletion("orders")
+	s.addPartitions("orders", []int32{1, 2, 3})
 	s.run()
 	s.check("grown")
 	if s.has(model.DeleteTopicPath("orders")) || s.engine.View().PartitionState(model.TP("orders", 2)) != model.OnlinePartition {

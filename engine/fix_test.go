@@ -42,7 +42,7 @@ func withAndWithoutFix(t *testing.T, fix engine.Fixes, check func(t *testing.T, 
 func TestGhostStates(t *testing.T) {
 	withAndWithoutFix(t, engine.Fixes{GhostStates: true}, func(t *testing.T, s *stage, fixed bool) {
 		orders(s)
-		s.kill(3) // so that the old states differ from those of a new topic
+		s.killBroker(3) // so that the old states differ from those of a new topic
 		s.run()
 		s.remove(model.TopicPath("orders"))
 		s.run()
@@ -74,17 +74,17 @@ func TestGhostStates(t *testing.T) {
 // start. With the fix, it can.
 func TestGhostMarks(t *testing.T) {
 	withAndWithoutFix(t, engine.Fixes{GhostStates: true}, func(t *testing.T, s *stage, fixed bool) {
-		s.create("orders", []int32{1, 2})
+		s.putTopic("orders", []int32{1, 2})
 		s.run()
 		s.broken[2] = model.ErrKafkaStorageError
-		s.mark("orders")
+		s.markForDeletion("orders")
 		s.run()
 		if !s.engine.View().TopicsIneligibleForDeletion.Has("orders") {
 			t.Fatal("a failed deletion does not mark the topic")
 		}
 		s.remove(model.TopicPath("orders"))
 		s.run()
-		s.create("orders", []int32{1})
+		s.putTopic("orders", []int32{1})
 		s.run()
 		if has := s.engine.View().TopicsIneligibleForDeletion.Has("orders"); has == fixed {
 			t.Errorf("the new topic is marked: %t", has)
@@ -99,17 +99,17 @@ func TestGhostMarks(t *testing.T) {
 // simulation has found this.
 func TestGhostsAreNotTheStatesOfATopicThatLives(t *testing.T) {
 	withAndWithoutFix(t, engine.Fixes{GhostStates: true}, func(t *testing.T, s *stage, fixed bool) {
-		s.create("orders", []int32{1, 2})
+		s.putTopic("orders", []int32{1, 2})
 		s.run()
 		s.hold = true
-		s.mark("orders")
+		s.markForDeletion("orders")
 		s.run()
 		s.releaseAll()
 		s.world.Push(&model.WatchFired{Path: model.TopicPath("orders"), Kind: model.NodeDataChanged})
 		for s.has(model.DeleteTopicPath("orders")) { // until the topic is deleted, while the other event still waits
 			s.steps(1)
 		}
-		s.create("orders", []int32{2, 1})
+		s.putTopic("orders", []int32{2, 1})
 		s.run()
 		p := s.engine.View().Partition(tp0("orders"))
 		if fixed && (p == nil || p.State != model.OnlinePartition) {
@@ -132,8 +132,8 @@ func TestHalfDeletedTopics(t *testing.T) {
 		// None of its replicas is live, so its partition never gets a state znode.
 		half.Partitions[0].Replicas, half.Partitions[0].Adding = []int32{9, 8}, []int32{8}
 		s.put(model.TopicPath("half"), model.EncodeTopic(half))
-		s.create("whole", []int32{1})
-		s.start(1)
+		s.putTopic("whole", []int32{1})
+		s.startBroker(1)
 		s.world.Push(&model.Started{Session: s.world.Session})
 		if rests := s.steps(2000); rests != fixed {
 			t.Fatalf("fixed %t: it comes to rest: %t", fixed, rests)
@@ -157,8 +157,8 @@ func TestUnreadableTopics(t *testing.T) {
 			s.put(p, nil)
 		}
 		s.put(model.TopicPath("torn"), nil)
-		s.create("whole", []int32{1})
-		s.start(1)
+		s.putTopic("whole", []int32{1})
+		s.startBroker(1)
 		s.world.Push(&model.Started{Session: s.world.Session})
 		if rests := s.steps(2000); rests != fixed {
 			t.Fatalf("fixed %t: it comes to rest: %t", fixed, rests)
@@ -169,7 +169,7 @@ func TestUnreadableTopics(t *testing.T) {
 		if data, stat, _ := s.read(model.TopicPath("torn")); data != nil || stat.Version != 0 {
 			t.Errorf("the torn znode was written: %q, version %d", data, stat.Version)
 		}
-		s.create("torn", []int32{1})
+		s.putTopic("torn", []int32{1})
 		s.run()
 		if p := s.engine.View().Partition(tp0("torn")); p == nil || p.State != model.OnlinePartition {
 			t.Error("the topic is not taken in once its znode was written")

@@ -53,43 +53,43 @@ func replicas(n int) []int32 {
 var moves = map[string]func(*stage, move){
 	"create": func(s *stage, m move) {
 		if !s.has(model.TopicPath(m.topic())) && !s.has(model.DeleteTopicPath(m.topic())) {
-			s.create(m.topic(), replicas(m.x), replicas(m.x+m.z))
+			s.putTopic(m.topic(), replicas(m.x), replicas(m.x+m.z))
 		}
 	},
-	"grow": func(s *stage, m move) { s.grow(m.topic(), replicas(m.x)) },
+	"grow": func(s *stage, m move) { s.addPartitions(m.topic(), replicas(m.x)) },
 	"mark": func(s *stage, m move) {
 		if m.x%2 == 0 || s.has(model.TopicPath(m.topic())) {
-			s.mark(m.topic())
+			s.markForDeletion(m.topic())
 		}
 	},
 	"kill": func(s *stage, m move) {
-		if s.up(m.broker()) {
-			s.kill(m.broker())
+		if s.isUp(m.broker()) {
+			s.killBroker(m.broker())
 		}
 	},
 	"start": func(s *stage, m move) {
-		if !s.up(m.broker()) {
-			s.start(m.broker())
+		if !s.isUp(m.broker()) {
+			s.startBroker(m.broker())
 		}
 	},
 	"bounce": func(s *stage, m move) {
-		if s.up(m.broker()) {
-			s.bounce(m.broker())
+		if s.isUp(m.broker()) {
+			s.bounceBroker(m.broker())
 		}
 	},
 	"endpoint": func(s *stage, m move) {
-		if s.up(m.broker()) {
+		if s.isUp(m.broker()) {
 			s.apply(server.Set(model.BrokerIDPath(m.broker()), brokerData(m.broker(), int32(10_000+m.z)), -1))
 		}
 	},
 	"shutdown": func(s *stage, m move) {
-		s.ask(&model.ControlledShutdown{BrokerID: m.broker(), BrokerEpoch: s.brokerEpoch(m.broker())})
+		s.send(&model.ControlledShutdown{BrokerID: m.broker(), BrokerEpoch: s.brokerEpoch(m.broker())})
 	},
 	"reassign": func(s *stage, m move) {
-		s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: m.tp(), Target: replicas(m.x)}}})
+		s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: m.tp(), Target: replicas(m.x)}}})
 	},
 	"cancel": func(s *stage, m move) {
-		s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: m.tp(), Cancel: true}}})
+		s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: m.tp(), Cancel: true}}})
 	},
 	"reassign by znode": func(s *stage, m move) {
 		s.put(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: m.tp(), Replicas: replicas(m.x)}}))
@@ -99,7 +99,7 @@ var moves = map[string]func(*stage, move){
 		if m.x%5 == 0 {
 			a.Partitions = nil
 		}
-		s.ask(a)
+		s.send(a)
 	},
 	"elect by znode": func(s *stage, m move) {
 		s.run()
@@ -113,7 +113,7 @@ var moves = map[string]func(*stage, move){
 	},
 	"balance": func(s *stage, m move) { s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"}) },
 	"unclean": func(s *stage, m move) {
-		s.config(m.topic(), "unclean.leader.election.enable", fmt.Sprint(m.x%3 > 0))
+		s.setTopicConfig(m.topic(), "unclean.leader.election.enable", fmt.Sprint(m.x%3 > 0))
 		if m.x%3 > 0 {
 			s.world.Push(&model.UncleanEnabled{Topic: m.topic()})
 		}
@@ -160,18 +160,18 @@ var moves = map[string]func(*stage, move){
 		s.apply(server.Delete(model.ControllerPath, -1))
 	},
 	"create by request": func(s *stage, m move) {
-		s.ask(&model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 100}, Topics: []model.NewTopic{{Topic: m.topic(), Partitions: int32(1 + m.x%3), ReplicationFactor: int16(1 + m.z%4)}}})
+		s.send(&model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 100}, Topics: []model.NewTopic{{Topic: m.topic(), Partitions: int32(1 + m.x%3), ReplicationFactor: int16(1 + m.z%4)}}})
 	},
 	"delete by request": func(s *stage, m move) {
-		s.ask(&model.DeleteTopics{Mutation: model.Mutation{TimeoutMillis: 100}, Version: 6, Topics: []model.TopicOrID{{Topic: m.topic()}}})
+		s.send(&model.DeleteTopics{Mutation: model.Mutation{TimeoutMillis: 100}, Version: 6, Topics: []model.TopicOrID{{Topic: m.topic()}}})
 	},
 	"grow by request": func(s *stage, m move) {
-		s.ask(&model.CreatePartitions{Mutation: model.Mutation{TimeoutMillis: 100}, Topics: []model.GrownTopic{{Topic: m.topic(), Count: int32(2 + m.x%3)}}})
+		s.send(&model.CreatePartitions{Mutation: model.Mutation{TimeoutMillis: 100}, Topics: []model.GrownTopic{{Topic: m.topic(), Count: int32(2 + m.x%3)}}})
 	},
 	"producer ids": func(s *stage, m move) {
-		s.ask(&model.AllocateProducerIDs{BrokerID: m.broker(), BrokerEpoch: s.brokerEpoch(m.broker())})
+		s.send(&model.AllocateProducerIDs{BrokerID: m.broker(), BrokerEpoch: s.brokerEpoch(m.broker())})
 	},
-	"list": func(s *stage, m move) { s.ask(&model.ListPartitionReassignments{All: true}) },
+	"list": func(s *stage, m move) { s.send(&model.ListPartitionReassignments{All: true}) },
 }
 
 // troubles happen only in histories with faults.
@@ -262,7 +262,7 @@ func live(t failer, h scene, faults bool, lines *strings.Builder) *stage {
 	if faults {
 		s.inv.Fault("faults are part of this history")
 	}
-	s.create("topic-0", []int32{1, 2, 3}, []int32{2, 3, 1})
+	s.putTopic("topic-0", []int32{1, 2, 3}, []int32{2, 3, 1})
 	s.run()
 	for n, m := range h.moves {
 		if s.stopped {
@@ -295,11 +295,11 @@ func (s *stage) heal() {
 		s.renew()
 	}
 	for _, b := range historyBrokers {
-		if s.up(b) {
-			s.kill(b)
+		if s.isUp(b) {
+			s.killBroker(b)
 			s.run()
 		}
-		s.start(b)
+		s.startBroker(b)
 		s.run()
 	}
 	for range 3 {

@@ -81,7 +81,7 @@ func newStage(t failer, change func(*engine.Config), brokers ...int32) *stage {
 		s.put(p, nil)
 	}
 	for _, b := range brokers {
-		s.start(b)
+		s.startBroker(b)
 	}
 	s.begin()
 	return s
@@ -344,9 +344,9 @@ func (s *stage) remove(path string) {
 	s.apply(server.Delete(path, -1))
 }
 
-func (s *stage) up(b int32) bool { return s.session[b] != 0 }
+func (s *stage) isUp(b int32) bool { return s.session[b] != 0 }
 
-func (s *stage) start(b int32) {
+func (s *stage) startBroker(b int32) {
 	id, _ := s.store.CreateSession(1 << 40)
 	s.session[b] = id
 	s.store.Multi(id, []server.Op{server.Create(model.BrokerIDPath(b), nil, server.Ephemeral), server.Set(model.BrokerIDPath(b), brokerData(b, 9092), 0)})
@@ -356,14 +356,14 @@ func brokerData(b, port int32) []byte {
 	return model.EncodeBroker(&model.Broker{ID: b, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: port + b}}}, 5, -1, 1)
 }
 
-func (s *stage) kill(b int32) {
+func (s *stage) killBroker(b int32) {
 	s.store.Expire(s.session[b])
 	delete(s.session, b)
 }
 
-func (s *stage) bounce(b int32) {
-	s.kill(b)
-	s.start(b)
+func (s *stage) bounceBroker(b int32) {
+	s.killBroker(b)
+	s.startBroker(b)
 }
 
 func assignmentOf(topic string, replicas ...[]int32) model.TopicAssignment {
@@ -375,12 +375,12 @@ func assignmentOf(topic string, replicas ...[]int32) model.TopicAssignment {
 	return a
 }
 
-func (s *stage) create(topic string, replicas ...[]int32) {
+func (s *stage) putTopic(topic string, replicas ...[]int32) {
 	s.put(model.TopicPath(topic), model.EncodeTopic(assignmentOf(topic, replicas...)))
 }
 
-// grow adds partitions to the topic's znode.
-func (s *stage) grow(topic string, replicas ...[]int32) {
+// addPartitions adds partitions to the topic's znode.
+func (s *stage) addPartitions(topic string, replicas ...[]int32) {
 	data, _, ok := s.read(model.TopicPath(topic))
 	if !ok {
 		return
@@ -395,13 +395,13 @@ func (s *stage) grow(topic string, replicas ...[]int32) {
 	s.apply(server.Set(model.TopicPath(topic), model.EncodeTopic(a), -1))
 }
 
-func (s *stage) mark(topic string) { s.put(model.DeleteTopicPath(topic), nil) }
+func (s *stage) markForDeletion(topic string) { s.put(model.DeleteTopicPath(topic), nil) }
 
-func (s *stage) config(topic, key, value string) {
+func (s *stage) setTopicConfig(topic, key, value string) {
 	s.put(model.TopicConfigPath(topic), model.EncodeConfig(map[string]string{key: value}))
 }
 
-func (s *stage) ask(a model.Request) uint64 {
+func (s *stage) send(a model.Request) uint64 {
 	s.asks++
 	s.world.Push(&model.Asked{ID: s.asks, Request: a})
 	return s.asks
@@ -421,7 +421,7 @@ func (s *stage) propose(tp model.TopicPartition, isr []int32) {
 	if l == nil || t == nil || v.Broker(l.Leader) == nil || len(isr) == 0 {
 		return
 	}
-	s.ask(&model.AlterPartition{Version: 2, BrokerID: l.Leader, BrokerEpoch: v.Broker(l.Leader).Epoch, Partitions: []model.AlterPartitionEntry{{
+	s.send(&model.AlterPartition{Version: 2, BrokerID: l.Leader, BrokerEpoch: v.Broker(l.Leader).Epoch, Partitions: []model.AlterPartitionEntry{{
 		TopicPartition: tp, TopicID: t.ID, ISR: isr, LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch}}})
 }
 

@@ -43,7 +43,7 @@ func emptyTree() []server.Znode {
 }
 
 func orders(s *stage) {
-	s.create("orders", []int32{1, 2, 3}, []int32{2, 3, 1})
+	s.putTopic("orders", []int32{1, 2, 3}, []int32{2, 3, 1})
 	s.run()
 }
 
@@ -78,72 +78,72 @@ var plays = []play{
 		s.run()
 	}},
 	{name: "a topic on a controller that is no broker", change: asOutsider, happen: func(s *stage) {
-		s.create("orders", []int32{1000, 1, 2}, []int32{1000})
+		s.putTopic("orders", []int32{1000, 1, 2}, []int32{1000})
 		s.run()
-		s.grow("orders", []int32{2, 1000})
+		s.addPartitions("orders", []int32{2, 1000})
 		s.run()
 	}},
 	{name: "topic creation", happen: orders},
 	{name: "topic creation with a dead broker and no id", happen: func(s *stage) {
-		s.kill(1)
+		s.killBroker(1)
 		a := assignmentOf("orders", []int32{1, 2}, []int32{1})
 		a.ID = model.Uuid{}
 		s.put(model.TopicPath("orders"), model.EncodeTopic(a))
 		s.run()
-		s.start(1)
+		s.startBroker(1)
 		s.run()
 	}},
 	{name: "partition growth", before: orders, happen: func(s *stage) {
-		s.grow("orders", []int32{3, 1, 2})
+		s.addPartitions("orders", []int32{3, 1, 2})
 		s.run()
 	}},
 	{name: "growth during deletion", before: func(s *stage) {
 		orders(s)
-		s.kill(3)
+		s.killBroker(3)
 		s.run()
-		s.mark("orders")
+		s.markForDeletion("orders")
 		s.run()
 	}, happen: func(s *stage) {
-		s.grow("orders", []int32{1, 2})
+		s.addPartitions("orders", []int32{1, 2})
 		s.run()
 	}},
 	{name: "deletion with all up", before: orders, happen: func(s *stage) {
-		s.config("orders", "retention.ms", "1000")
-		s.mark("orders")
-		s.mark("nowhere")
+		s.setTopicConfig("orders", "retention.ms", "1000")
+		s.markForDeletion("orders")
+		s.markForDeletion("nowhere")
 		s.run()
 	}},
 	{name: "deletion with a dead broker", before: orders, happen: func(s *stage) {
-		s.kill(3)
+		s.killBroker(3)
 		s.run()
-		s.mark("orders")
+		s.markForDeletion("orders")
 		s.run()
-		s.start(3)
+		s.startBroker(3)
 		s.run()
 	}},
 	{name: "deletion answered with errors", before: orders, happen: func(s *stage) {
 		s.broken[2] = model.ErrKafkaStorageError
-		s.mark("orders")
+		s.markForDeletion("orders")
 		s.run()
 		delete(s.broken, 2)
-		s.bounce(2)
+		s.bounceBroker(2)
 		s.run()
 	}},
 	{name: "deletion disabled", change: func(c *engine.Config) { c.DeleteTopicEnable = false }, before: orders, happen: func(s *stage) {
-		s.mark("orders")
+		s.markForDeletion("orders")
 		s.run()
 	}},
 	{name: "broker death and return", before: orders, happen: func(s *stage) {
-		s.kill(1)
+		s.killBroker(1)
 		s.run()
-		s.kill(2)
+		s.killBroker(2)
 		s.run()
-		s.start(1)
-		s.start(2)
+		s.startBroker(1)
+		s.startBroker(2)
 		s.run()
 	}},
 	{name: "broker bounce", before: orders, happen: func(s *stage) {
-		s.bounce(1)
+		s.bounceBroker(1)
 		s.run()
 	}},
 	{name: "broker endpoint", before: orders, happen: func(s *stage) {
@@ -151,15 +151,15 @@ var plays = []play{
 		s.run()
 	}},
 	{name: "controlled shutdown", before: orders, happen: func(s *stage) {
-		s.ask(&model.ControlledShutdown{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)})
+		s.send(&model.ControlledShutdown{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)})
 		s.run()
-		s.kill(1)
+		s.killBroker(1)
 		s.run()
 	}},
 	{name: "reassignment by request", before: orders, happen: func(s *stage) {
-		s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Target: []int32{4, 2}}}})
+		s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Target: []int32{4, 2}}}})
 		s.run()
-		s.ask(&model.ListPartitionReassignments{All: true})
+		s.send(&model.ListPartitionReassignments{All: true})
 		expand(s)
 	}},
 	{name: "reassignment by znode", before: orders, happen: func(s *stage) {
@@ -176,10 +176,10 @@ var plays = []play{
 	}},
 	{name: "reassignment replaced and cancelled", before: orders, happen: func(s *stage) {
 		for _, target := range [][]int32{{4, 1, 2}, {1, 2, 3, 4}} {
-			s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Target: target}}})
+			s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Target: target}}})
 			s.run()
 		}
-		s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Cancel: true}}})
+		s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Cancel: true}}})
 		s.run()
 	}},
 	{name: "preferred election by znode", before: ledElsewhere, happen: func(s *stage) {
@@ -187,15 +187,15 @@ var plays = []play{
 		s.run()
 	}},
 	{name: "preferred election by request and by the balancer", before: ledElsewhere, happen: func(s *stage) {
-		s.ask(&model.ElectLeaders{Type: model.PreferredElection, Partitions: []model.TopicPartition{tp0("orders"), tp0("nowhere")}})
+		s.send(&model.ElectLeaders{Type: model.PreferredElection, Partitions: []model.TopicPartition{tp0("orders"), tp0("nowhere")}})
 		s.run()
 		s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
 		s.run()
 	}},
 	{name: "unclean elections", before: lost, happen: func(s *stage) {
-		s.ask(&model.ElectLeaders{Type: model.UncleanElection, Partitions: []model.TopicPartition{tp0("orders")}})
+		s.send(&model.ElectLeaders{Type: model.UncleanElection, Partitions: []model.TopicPartition{tp0("orders")}})
 		s.run()
-		s.config("payments", "unclean.leader.election.enable", "true")
+		s.setTopicConfig("payments", "unclean.leader.election.enable", "true")
 		s.world.Push(&model.UncleanEnabled{Topic: "payments"})
 		s.run()
 		s.world.Push(&model.UncleanEnabled{})
@@ -218,19 +218,19 @@ var plays = []play{
 	}},
 	{name: "producer ids and features", happen: func(s *stage) {
 		for range 2 {
-			s.ask(&model.AllocateProducerIDs{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)})
+			s.send(&model.AllocateProducerIDs{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)})
 			s.run()
 		}
-		s.ask(&model.UpdateFeatures{Updates: []model.FeatureUpdate{{Feature: "nothing", MaxLevel: 1, Type: model.Upgrade}}})
+		s.send(&model.UpdateFeatures{Updates: []model.FeatureUpdate{{Feature: "nothing", MaxLevel: 1, Type: model.Upgrade}}})
 		s.run()
 	}},
 	{name: "requests for topics", happen: func(s *stage) {
 		m := model.Mutation{From: "client", TimeoutMillis: 1000}
-		s.ask(&model.CreateTopics{Mutation: m, Topics: []model.NewTopic{{Topic: "orders.a", Partitions: 2, ReplicationFactor: 2}}})
+		s.send(&model.CreateTopics{Mutation: m, Topics: []model.NewTopic{{Topic: "orders.a", Partitions: 2, ReplicationFactor: 2}}})
 		s.run()
-		s.ask(&model.CreatePartitions{Mutation: m, Topics: []model.GrownTopic{{Topic: "orders.a", Count: 3}}})
+		s.send(&model.CreatePartitions{Mutation: m, Topics: []model.GrownTopic{{Topic: "orders.a", Count: 3}}})
 		s.run()
-		s.ask(&model.DeleteTopics{Mutation: m, Version: 6, Topics: []model.TopicOrID{{Topic: "orders.a"}}})
+		s.send(&model.DeleteTopics{Mutation: m, Version: 6, Topics: []model.TopicOrID{{Topic: "orders.a"}}})
 		s.run()
 	}},
 	{name: "topic deleted from outside", before: orders, happen: func(s *stage) {
@@ -250,29 +250,29 @@ func (s *stage) brokerEpoch(b int32) int64 {
 
 // ledElsewhere makes broker 3 the leader of both partitions.
 func ledElsewhere(s *stage) {
-	s.create("orders", []int32{1, 3, 2}, []int32{2, 3, 1})
+	s.putTopic("orders", []int32{1, 3, 2}, []int32{2, 3, 1})
 	s.run()
-	s.kill(1)
-	s.kill(2)
+	s.killBroker(1)
+	s.killBroker(2)
 	s.run()
-	s.start(1)
-	s.start(2)
+	s.startBroker(1)
+	s.startBroker(2)
 	s.run()
 	expand(s)
 }
 
 // lost makes two partitions whose only ISR member is down.
 func lost(s *stage) {
-	s.create("orders", []int32{1, 2})
-	s.create("payments", []int32{1, 3})
+	s.putTopic("orders", []int32{1, 2})
+	s.putTopic("payments", []int32{1, 3})
 	s.run()
-	s.kill(2)
-	s.kill(3)
+	s.killBroker(2)
+	s.killBroker(3)
 	s.run()
-	s.kill(1)
+	s.killBroker(1)
 	s.run()
-	s.start(2)
-	s.start(3)
+	s.startBroker(2)
+	s.startBroker(3)
 	s.run()
 }
 
@@ -280,27 +280,27 @@ func lost(s *stage) {
 func everythingPending(change func(*engine.Config)) []server.Znode {
 	s := newStage(giveUp{}, change, 1, 2, 3, 4)
 	ledElsewhere(s)
-	s.create("doomed", []int32{1, 2}, []int32{4})
-	s.create("moving", []int32{1, 2})
-	s.create("unled", []int32{9})
+	s.putTopic("doomed", []int32{1, 2}, []int32{4})
+	s.putTopic("moving", []int32{1, 2})
+	s.putTopic("unled", []int32{9})
 	s.run()
-	s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("moving"), Target: []int32{3, 4}}}})
+	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("moving"), Target: []int32{3, 4}}}})
 	s.run()
-	s.kill(4)
+	s.killBroker(4)
 	s.run()
-	s.mark("doomed")
-	s.mark("nowhere")
+	s.markForDeletion("doomed")
+	s.markForDeletion("nowhere")
 	s.run()
 	s.check("everything pending")
 	s.world.Expire() // from here on nobody watches
 	s.run()
 	s.engine.Close()
-	s.create("fresh", []int32{2, 1})
+	s.putTopic("fresh", []int32{2, 1})
 	s.put(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: model.TP("orders", 1), Replicas: []int32{2, 3}}}))
 	s.put(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{tp0("orders")}))
 	s.notify(model.LogDirEventNotificationPath, "log_dir_event_", model.EncodeLogDirEvent(1))
 	s.notify(model.IsrChangeNotificationPath, "isr_change_", model.EncodeIsrChange([]model.TopicPartition{tp0("orders")}))
-	s.mark("orders")
+	s.markForDeletion("orders")
 	return s.tree()
 }
 
@@ -468,10 +468,10 @@ func (s *stage) goesOn() {
 	if !s.engine.IsActive() {
 		s.t.Fatalf("not the controller in a new session; /controller there: %t", s.has(model.ControllerPath))
 	}
-	if !s.up(2) {
-		s.start(2)
+	if !s.isUp(2) {
+		s.startBroker(2)
 	}
-	s.create("probe", []int32{2, 3})
+	s.putTopic("probe", []int32{2, 3})
 	s.run()
 	s.check("a new topic")
 	if st := s.engine.View().PartitionState(tp0("probe")); st != model.OnlinePartition {

@@ -13,7 +13,7 @@ import (
 func TestTermNamesItsWatches(t *testing.T) {
 	s := newStage(t, func(c *engine.Config) { c.DeleteTopicEnable, c.Fix.GhostStates = false, true }, 1, 2, 3)
 	orders(s)
-	s.create("later", []int32{1})
+	s.putTopic("later", []int32{1})
 	s.run()
 	term := s.engine.Term()
 	for _, want := range []model.WatchGroup{

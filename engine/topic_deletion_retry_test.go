@@ -11,14 +11,14 @@ import (
 func TestDeletionRetryLeavesOutDeletedReplicas(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
 	defer s.engine.Close()
-	s.create("t", []int32{1, 2, 3})
+	s.putTopic("t", []int32{1, 2, 3})
 	s.run()
-	s.kill(3)
-	s.mark("t")
+	s.killBroker(3)
+	s.markForDeletion("t")
 	s.run() // brokers 1 and 2 delete their replicas
 
 	s.taken = nil
-	s.start(3)
+	s.startBroker(3)
 	s.run()
 	var retried []int32
 	for _, step := range s.taken {

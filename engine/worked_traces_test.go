@@ -67,7 +67,7 @@ func requestWord(x *model.Send) string {
 // when it is created.
 func traceStage(t *testing.T, up ...int32) *stage {
 	s := newStage(t, nil, up...)
-	s.create("T", []int32{1, 2, 3})
+	s.putTopic("T", []int32{1, 2, 3})
 	s.run()
 	return s
 }
@@ -87,25 +87,25 @@ func (s *stage) wants(t *testing.T, name, want string, happen func()) {
 func TestWorkedTraces(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
 	s.wants(t, "S1, create with all up", `P:New R1:New R2:New R3:New Z(1;1,2,3;0) P:Online L1*(1;0) L2*(1;0) L3*(1;0) M1(1) M2(1) M3(1)
-		R1:Online R2:Online R3:Online`, func() { s.create("T", []int32{1, 2, 3}) })
-	s.wants(t, "S3, the leader dies", `P:Offline Z(2;2,3;1) P:Online L2(2;1) L3(2;1) M2(2) M3(2) R1:Offline L2(2;1) L3(2;1) M2(2) M3(2)`, func() { s.kill(1) })
+		R1:Online R2:Online R3:Online`, func() { s.putTopic("T", []int32{1, 2, 3}) })
+	s.wants(t, "S3, the leader dies", `P:Offline Z(2;2,3;1) P:Online L2(2;1) L3(2;1) M2(2) M3(2) R1:Offline L2(2;1) L3(2;1) M2(2) M3(2)`, func() { s.killBroker(1) })
 
 	s = newStage(t, nil, 2, 3)
 	s.wants(t, "S2, create with 1 down", `P:New R1:New R2:New R3:New Z(2;2,3;0) P:Online L2*(2;0) L3*(2;0) M2(2) M3(2) R1:Online R2:Online R3:Online`,
-		func() { s.create("T", []int32{1, 2, 3}) })
-	s.wants(t, "S2, 1 starts", `M2 M3 M1(2) R1:Online L1(2;0) M1(2) M2(2) M3(2)`, func() { s.start(1) })
+		func() { s.putTopic("T", []int32{1, 2, 3}) })
+	s.wants(t, "S2, 1 starts", `M2 M3 M1(2) R1:Online L1(2;0) M1(2) M2(2) M3(2)`, func() { s.startBroker(1) })
 }
 
 func TestWorkedTracesWithoutCleanLeader(t *testing.T) {
 	s := traceStage(t, 1, 2, 3)
 	s.propose(tp0("T"), []int32{1})
 	s.run()
-	s.wants(t, "S4, the only member of the ISR dies", `P:Offline Z(-1;1;1) R1:Offline L2(-1;1) L3(-1;1) M2(-1) M3(-1)`, func() { s.kill(1) })
-	s.wants(t, "S4, it returns", `M2 M3 M1(-1) R1:Online L1(-1;1) M1(-1) M2(-1) M3(-1) Z(1;1;2) P:Online L1(1;2) L2(1;2) L3(1;2) M1(1) M2(1) M3(1)`, func() { s.start(1) })
-	s.kill(1)
+	s.wants(t, "S4, the only member of the ISR dies", `P:Offline Z(-1;1;1) R1:Offline L2(-1;1) L3(-1;1) M2(-1) M3(-1)`, func() { s.killBroker(1) })
+	s.wants(t, "S4, it returns", `M2 M3 M1(-1) R1:Online L1(-1;1) M1(-1) M2(-1) M3(-1) Z(1;1;2) P:Online L1(1;2) L2(1;2) L3(1;2) M1(1) M2(1) M3(1)`, func() { s.startBroker(1) })
+	s.killBroker(1)
 	s.run()
 	s.wants(t, "S5, unclean is turned on", `Z(2;2;4)RECOVERING P:Online L2(2;4) L3(2;4) M2(2) M3(2)`, func() {
-		s.config("T", "unclean.leader.election.enable", "true")
+		s.setTopicConfig("T", "unclean.leader.election.enable", "true")
 		s.world.Push(&model.UncleanEnabled{Topic: "T"})
 	})
 	if n := engine.CountUncleanElections(s.taken); n != 1 {
@@ -117,7 +117,7 @@ func TestWorkedTraceOfAFailover(t *testing.T) {
 	s := traceStage(t, 1, 2, 3)
 	s.world.Expire()
 	s.run()
-	s.kill(1)
+	s.killBroker(1)
 	s.wants(t, "S6, failover with a dead leader", `M2 M3 R2:Online R3:Online L2(1;0) L3(1;0) M2(1) M3(1)
 		Z(-1;2,3;1) R1:Offline L2(-1;1) L3(-1;1) M2(-1) M3(-1) Z(2;2,3;2) P:Online L2(2;2) L3(2;2) M2(2) M3(2)`, func() { s.world.Renew() })
 }
@@ -125,10 +125,10 @@ func TestWorkedTraceOfAFailover(t *testing.T) {
 func TestWorkedTracesOfShutdown(t *testing.T) {
 	s := traceStage(t, 1, 2, 3)
 	s.wants(t, "S7, the leader shuts down", `Z(2;2,3;1) P:Online L1(2;1) L2(2;1) L3(2;1) M1(2) M2(2) M3(2)`,
-		func() { s.ask(&model.ControlledShutdown{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)}) })
+		func() { s.send(&model.ControlledShutdown{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)}) })
 	s = traceStage(t, 1, 2, 3)
 	s.wants(t, "S7, a follower shuts down", `S3(0) Z(1;1,2;1) R3:Offline L1(1;1) L2(1;1) M1(1) M2(1) M3(1) S3(0)`,
-		func() { s.ask(&model.ControlledShutdown{BrokerID: 3, BrokerEpoch: s.brokerEpoch(3)}) })
+		func() { s.send(&model.ControlledShutdown{BrokerID: 3, BrokerEpoch: s.brokerEpoch(3)}) })
 }
 
 // deletionStarts is the beginning of a deletion if all replicas are on live brokers.
@@ -139,24 +139,24 @@ const deletionStarts = `P:Offline P:NonExistent M1(-2) M2(-2) M3(-2)
 func TestWorkedTracesOfDeletion(t *testing.T) {
 	s := traceStage(t, 1, 2, 3)
 	s.wants(t, "S8, delete with all up", deletionStarts+` R1:DeletionSuccessful R2:DeletionSuccessful R3:DeletionSuccessful
-		R1:NonExistent R2:NonExistent R3:NonExistent`, func() { s.mark("T") })
+		R1:NonExistent R2:NonExistent R3:NonExistent`, func() { s.markForDeletion("T") })
 	if s.has(model.TopicPath("T")) || s.has(model.DeleteTopicPath("T")) {
 		t.Error("S8: znodes are left")
 	}
 
 	s = traceStage(t, 1, 2, 3)
-	s.kill(3)
+	s.killBroker(3)
 	s.run()
 	s.wants(t, "S9, delete with 3 down", `P:Offline P:NonExistent M1(-2) M2(-2) R3:DeletionIneligible
 		Z(-1;2;2) R1:Offline Z(-1;2;3) R2:Offline S1(-2) S2(-2) R1:DeletionStarted R2:DeletionStarted D1(-2) D2(-2)
-		R1:DeletionSuccessful R2:DeletionSuccessful R3:Offline`, func() { s.mark("T") })
+		R1:DeletionSuccessful R2:DeletionSuccessful R3:Offline`, func() { s.markForDeletion("T") })
 	s.wants(t, "S9, 3 starts", `M1 M2 M3 R3:Online L3(-1;3) M1(-2) M2(-2) M3(-2) M1(-2) M2(-2) M3(-2) R3:Offline S3(-2) R3:DeletionStarted D3(-2)
-		R3:DeletionSuccessful R1:NonExistent R2:NonExistent R3:NonExistent`, func() { s.start(3) })
+		R3:DeletionSuccessful R1:NonExistent R2:NonExistent R3:NonExistent`, func() { s.startBroker(3) })
 
 	s = traceStage(t, 1, 2, 3)
 	s.broken[2] = model.ErrKafkaStorageError
 	s.wants(t, "S10, 2 answers with an error", deletionStarts+` R1:DeletionSuccessful R2:DeletionIneligible R3:DeletionSuccessful
-		R2:Offline S2(-2)`, func() { s.mark("T") })
+		R2:Offline S2(-2)`, func() { s.markForDeletion("T") })
 	if why := s.engine.View().IneligibleReason("T"); why != model.ReplicaDeletionFailed {
 		t.Errorf("S10: ineligible for %q", why)
 	}
@@ -165,7 +165,7 @@ func TestWorkedTracesOfDeletion(t *testing.T) {
 func TestWorkedTraceOfADeletionAcrossControllers(t *testing.T) {
 	s := traceStage(t, 1, 2, 3)
 	s.hold = true
-	s.mark("T")
+	s.markForDeletion("T")
 	s.run()
 	s.world.Expire()
 	s.run()
@@ -178,15 +178,15 @@ func TestWorkedTraceOfADeletionAcrossControllers(t *testing.T) {
 
 func TestWorkedTraceOfADeletionAmidAReassignment(t *testing.T) {
 	s := newStage(t, func(c *engine.Config) {}, 1, 2, 3, 4)
-	s.create("T", []int32{1, 2, 3})
+	s.putTopic("T", []int32{1, 2, 3})
 	s.run()
-	s.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("T"), Target: []int32{4, 1, 2}}}})
+	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("T"), Target: []int32{4, 1, 2}}}})
 	s.run()
 	s.wants(t, "S12, delete amid a reassignment", `P:Offline P:NonExistent M1(-2) M2(-2) M3(-2) M4(-2)
 		Z(-1;2,3;2) R1:Offline Z(-1;3;3) R2:Offline Z(-1;3;4) R3:Offline R4:Offline S1(-2) S2(-2) S3(-2) S4(-2)
 		R1:DeletionStarted R2:DeletionStarted R3:DeletionStarted R4:DeletionStarted D1(-2) D2(-2) D3(-2) D4(-2)
 		R1:DeletionSuccessful R2:DeletionSuccessful R3:DeletionSuccessful R4:DeletionSuccessful
-		R1:NonExistent R2:NonExistent R3:NonExistent R4:NonExistent`, func() { s.mark("T") })
+		R1:NonExistent R2:NonExistent R3:NonExistent R4:NonExistent`, func() { s.markForDeletion("T") })
 	if _, code := s.store.Exists(model.TopicPath("T")); code != server.NoNode || !s.engine.View().IsBeingReassigned(tp0("T")) {
 		t.Error("S12: the topic is left, or its mark is not")
 	}
