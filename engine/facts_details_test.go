@@ -13,17 +13,17 @@ import (
 // These tests check details that other tests don't: the order of steps, the limits of
 // conditions, and what remains after a failure.
 
-// when is the index of the first step since mark that contains the text, or -1.
-func (s *stage) when(text string, since int) int {
+// stepIndex is the index of the first step since mark that contains the text, or -1.
+func (s *stage) stepIndex(text string, since int) int {
 	return slices.IndexFunc(s.taken[since:], func(x model.Step) bool { return strings.Contains(x.String(), text) })
 }
 
-// inOrder fails unless there were steps with these texts, in this order.
-func (s *stage) inOrder(t *testing.T, since int, texts ...string) {
+// wantStepsInOrder fails unless there were steps with these texts, in this order.
+func (s *stage) wantStepsInOrder(t *testing.T, since int, texts ...string) {
 	t.Helper()
 	last := -1
 	for _, text := range texts {
-		at := s.when(text, since)
+		at := s.stepIndex(text, since)
 		if at <= last {
 			t.Errorf("%q is at %d, what comes before it at %d", text, at, last)
 		}
@@ -31,8 +31,8 @@ func (s *stage) inOrder(t *testing.T, since int, texts ...string) {
 	}
 }
 
-// begun counts the events with this name since mark.
-func (s *stage) begun(name string, since int) int {
+// countEvents counts the events with this name since mark.
+func (s *stage) countEvents(name string, since int) int {
 	n := 0
 	for _, x := range s.taken[since:] {
 		if b, ok := x.(*model.Begin); ok && strings.HasPrefix(b.Event.Event.String(), name) {
@@ -62,20 +62,20 @@ func TestBrokersThatDoNotLetTheControllerAct(t *testing.T) {
 	s.putTopic("orders", []int32{1, 2})
 	s.run()
 	for _, text := range []string{"received error CLUSTER_AUTHORIZATION_FAILED in LeaderAndIsr response from broker 1", "received error CLUSTER_AUTHORIZATION_FAILED in UpdateMetadata response from broker 2"} {
-		if !s.said(text, mark) {
+		if !s.hasStep(text, mark) {
 			t.Errorf("it is not said: %s", text)
 		}
 	}
 	s.markForDeletion("orders")
 	s.run()
 	v := s.engine.View()
-	if !s.engine.IsActive() || v.IneligibleReason("orders") != model.ReplicaDeletionFailed || !s.has(model.TopicPath("orders")) {
+	if !s.engine.IsActive() || v.IneligibleReason("orders") != model.ReplicaDeletionFailed || !s.exists(model.TopicPath("orders")) {
 		t.Fatalf("active %t, ineligible for %q", s.engine.IsActive(), v.IneligibleReason("orders"))
 	}
 	s.refuse = model.ErrNone
 	s.bounceBroker(1)
 	s.run()
-	if s.has(model.TopicPath("orders")) {
+	if s.exists(model.TopicPath("orders")) {
 		t.Error("the topic is still there after the brokers give way")
 	}
 }
@@ -85,10 +85,10 @@ func TestBrokersThatDoNotLetTheControllerAct(t *testing.T) {
 func TestATopLevelErrorHidesThePartitions(t *testing.T) {
 	s := newStage(t, nil, 1, 2)
 	s.refuse = model.ErrStaleControllerEpoch
-	s.badDirs[model.Replica{TopicPartition: tp0("orders"), Broker: 1}] = true
+	s.badDirs[model.Replica{TopicPartition: partition0("orders"), Broker: 1}] = true
 	s.putTopic("orders", []int32{1, 2})
 	s.run()
-	if v := s.engine.View(); v.OnOfflineDir(1, tp0("orders")) || v.Leadership(tp0("orders")).Leader != 1 {
+	if v := s.engine.View(); v.OnOfflineDir(1, partition0("orders")) || v.Leadership(partition0("orders")).Leader != 1 {
 		t.Error("a partition of a refused request was looked at")
 	}
 }
@@ -100,13 +100,13 @@ func TestWhatBrokersWriteIsWatchedAndNotWrittenOver(t *testing.T) {
 	for _, ibp := range []model.InterBrokerProtocol{model.IBP_2_6_IV0, model.IBP_3_9_IV0} {
 		s := bareStage(t, func(c *engine.Config) { c.IBP = ibp })
 		for _, p := range model.PersistentPaths() {
-			s.put(p, nil)
+			s.putZnode(p, nil)
 		}
 		for b := range int32(3) {
 			s.startBroker(b + 1)
 		}
 		s.putTopic("orders", []int32{1, 2})
-		s.begin()
+		s.startController()
 		armed := map[string]bool{}
 		for _, c := range s.calls {
 			for i := range c.Ops {
@@ -123,9 +123,9 @@ func TestWhatBrokersWriteIsWatchedAndNotWrittenOver(t *testing.T) {
 			}
 		}
 		// The leader writes between the controller's read and its write.
-		tp := tp0("orders")
+		tp := partition0("orders")
 		s.arm(&injection{purpose: "update_state", act: func(*model.Call) *model.Result {
-			data, stat, _ := s.read(model.TopicPartitionStatePath(tp))
+			data, stat, _ := s.readZnode(model.TopicPartitionStatePath(tp))
 			l, _, err := model.DecodePartitionState("", data)
 			if err != nil {
 				t.Fatal(err)
@@ -183,7 +183,7 @@ func TestProducerIDsBesideOthers(t *testing.T) {
 	if a := ask(); a.Error != model.ErrUnknownServerError {
 		t.Errorf("of empty data: %+v", a)
 	}
-	s.remove(model.ProducerIDBlockPath)
+	s.deleteZnode(model.ProducerIDBlockPath)
 	if a := ask(); a.Error != model.ErrUnknownServerError {
 		t.Errorf("without the znode: %+v", a)
 	}
@@ -196,11 +196,11 @@ func TestOnlyNewPartitionsOfATopicZnodeCount(t *testing.T) {
 	s.putTopic("orders", []int32{1, 2}, []int32{2, 1})
 	s.run()
 	mark := len(s.taken)
-	s.put(model.TopicPath("orders"), model.EncodeTopic(assignmentOf("orders", []int32{3, 1})))
+	s.putZnode(model.TopicPath("orders"), model.EncodeTopic(assignmentOf("orders", []int32{3, 1})))
 	s.run()
 	v := s.engine.View()
-	if a := v.Assignment(tp0("orders")); !slices.Equal(a.Replicas, []int32{1, 2}) || v.Partition(model.TP("orders", 1)) == nil || s.sends(mark) > 0 {
-		t.Errorf("%+v, %d requests", a, s.sends(mark))
+	if a := v.Assignment(partition0("orders")); !slices.Equal(a.Replicas, []int32{1, 2}) || v.Partition(model.TP("orders", 1)) == nil || s.requestsSent(mark) > 0 {
+		t.Errorf("%+v, %d requests", a, s.requestsSent(mark))
 	}
 }
 
@@ -215,10 +215,10 @@ func TestARestoredAssignmentIsThatOfMemory(t *testing.T) {
 	s.run()
 	s.markForDeletion("orders") // it waits for broker 2
 	s.run()
-	s.remove(model.TopicPartitionPath(model.TP("orders", 1)))
-	s.put(model.TopicPath("orders"), model.EncodeTopic(assignmentOf("orders", []int32{2, 1}, []int32{2, 1}, []int32{1, 2})))
+	s.deleteZnode(model.TopicPartitionPath(model.TP("orders", 1)))
+	s.putZnode(model.TopicPath("orders"), model.EncodeTopic(assignmentOf("orders", []int32{2, 1}, []int32{2, 1}, []int32{1, 2})))
 	s.run()
-	data, _, _ := s.read(model.TopicPath("orders"))
+	data, _, _ := s.readZnode(model.TopicPath("orders"))
 	a, _, err := model.DecodeTopic(model.TopicPath("orders"), data)
 	if err != nil || len(a.Partitions) != 1 || !slices.Equal(a.Partitions[0].Replicas, []int32{1, 2}) {
 		t.Errorf("%+v, %v", a, err)
@@ -231,17 +231,17 @@ func TestAReassignmentIsCompletedAfterTheAnswer(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
 	s.putTopic("orders", []int32{1, 2})
 	s.run()
-	tp := tp0("orders")
+	tp := partition0("orders")
 	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: []int32{1, 3}}}})
 	s.run()
 	mark := len(s.taken)
-	s.propose(tp, []int32{1, 2, 3})
+	s.proposeISR(tp, []int32{1, 2, 3})
 	s.run()
-	s.inOrder(t, mark, "reply", "move replica orders-0@3 NewReplica -> OnlineReplica")
+	s.wantStepsInOrder(t, mark, "reply", "move replica orders-0@3 NewReplica -> OnlineReplica")
 
 	s.putTopic("payments", []int32{1, 2})
 	s.run()
-	tp = tp0("payments")
+	tp = partition0("payments")
 	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: []int32{1, 3}}}})
 	s.run()
 	reads := 0
@@ -257,12 +257,12 @@ func TestAReassignmentIsCompletedAfterTheAnswer(t *testing.T) {
 		}})
 		return nil
 	}})
-	s.propose(tp, []int32{1, 2, 3})
+	s.proposeISR(tp, []int32{1, 2, 3})
 	s.run()
 	if v := s.engine.View(); reads != 1 || !v.IsBeingReassigned(tp) || len(v.Leadership(tp).ISR) != 3 {
 		t.Fatalf("%d reads failed, reassigning %t, %+v", reads, v.IsBeingReassigned(tp), v.Leadership(tp))
 	}
-	s.propose(tp, []int32{1, 2, 3}) // nothing to change
+	s.proposeISR(tp, []int32{1, 2, 3}) // nothing to change
 	s.run()
 	if s.engine.View().IsBeingReassigned(tp) {
 		t.Error("an ISR that is known already completes nothing")
@@ -277,7 +277,7 @@ func TestTheRoleIsUndoneBeforeItIsGivenUp(t *testing.T) {
 	mark := len(s.taken)
 	s.startBroker(2)
 	s.run()
-	s.inOrder(t, mark, "forcing the controller to resign", "log controller INFO resigned", "delete "+model.ControllerPath)
+	s.wantStepsInOrder(t, mark, "forcing the controller to resign", "log controller INFO resigned", "delete "+model.ControllerPath)
 }
 
 // The error names the kind of request that was left in a batch. LeaderAndIsr comes
@@ -292,7 +292,7 @@ func TestLeftoversAreNamed(t *testing.T) {
 	mark := len(s.taken)
 	s.putTopic("b", []int32{1})
 	s.run()
-	if !s.said("LeaderAndIsr changes for brokers [2] might be lost", mark) {
+	if !s.hasStep("LeaderAndIsr changes for brokers [2] might be lost", mark) {
 		t.Error("what is left is not named")
 	}
 }
@@ -303,7 +303,7 @@ func TestADeletedParentIsNoEvent(t *testing.T) {
 	mark := len(s.taken)
 	s.apply(server.Delete(model.DeleteTopicsPath, -1))
 	s.run()
-	if n := s.begun("TopicDeletion", mark); n != 0 {
+	if n := s.countEvents("TopicDeletion", mark); n != 0 {
 		t.Errorf("%d events", n)
 	}
 }
@@ -316,12 +316,12 @@ func TestOnlyChangedDataModifiesABroker(t *testing.T) {
 		s.world.Push(&model.WatchFired{Path: model.BrokerIDPath(1), Kind: kind})
 		s.run()
 	}
-	if n := s.begun("BrokerModifications", mark); n != 0 {
+	if n := s.countEvents("BrokerModifications", mark); n != 0 {
 		t.Errorf("%d events", n)
 	}
 	s.world.Push(&model.WatchFired{Path: model.BrokerIDPath(1), Kind: model.NodeDataChanged})
 	s.run()
-	if n := s.begun("BrokerModifications", mark); n != 1 {
+	if n := s.countEvents("BrokerModifications", mark); n != 1 {
 		t.Errorf("%d events of changed data", n)
 	}
 }
@@ -351,7 +351,7 @@ func TestMetadataCarriesTopicIDs(t *testing.T) {
 // epochs, for changes of the ISR and for elections. The controller does not resign
 // because of it.
 func TestAStateOfANewerControllerIsLeftAlone(t *testing.T) {
-	tp := tp0("orders")
+	tp := partition0("orders")
 	for name, happen := range map[string]func(*stage){
 		"epoch": func(s *stage) {
 			s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: []int32{1, 2, 3}}}})
@@ -362,7 +362,7 @@ func TestAStateOfANewerControllerIsLeftAlone(t *testing.T) {
 		s := newStage(t, nil, 1, 2, 3)
 		s.putTopic("orders", []int32{1, 2})
 		s.run()
-		data, stat, _ := s.read(model.TopicPartitionStatePath(tp))
+		data, stat, _ := s.readZnode(model.TopicPartitionStatePath(tp))
 		l, _, err := model.DecodePartitionState("", data)
 		if err != nil {
 			t.Fatal(err)
@@ -372,7 +372,7 @@ func TestAStateOfANewerControllerIsLeftAlone(t *testing.T) {
 		s.inv.Fault("a newer controller wrote")
 		happen(s)
 		s.run()
-		if _, now, _ := s.read(model.TopicPartitionStatePath(tp)); now.Version != stat.Version+1 || !s.engine.IsActive() {
+		if _, now, _ := s.readZnode(model.TopicPartitionStatePath(tp)); now.Version != stat.Version+1 || !s.engine.IsActive() {
 			t.Errorf("%s: the znode's version is %d after %d, active %t", name, now.Version, stat.Version+1, s.engine.IsActive())
 		}
 	}
@@ -394,7 +394,7 @@ func TestAConfigThatCannotBeReadIsSaidTwice(t *testing.T) {
 	}})
 	s.world.Push(&model.UncleanEnabled{})
 	s.run()
-	why := s.refusals(tp0("orders"), mark)
+	why := s.refusals(partition0("orders"), mark)
 	if len(why) != 2 || !strings.Contains(why[0], "NOAUTH") || !strings.Contains(why[1], "the leadership record is not available") {
 		t.Errorf("%q", why)
 	}
@@ -413,13 +413,13 @@ func TestPendingElectionsLeaveOutWhatIsDeleted(t *testing.T) {
 	s.world.Expire()
 	s.run()
 	s.killBroker(3)
-	s.put(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{tp0("orders"), tp0("payments")}))
+	s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{partition0("orders"), partition0("payments")}))
 	s.markForDeletion("payments")
 	mark := len(s.taken)
 	s.world.Renew()
 	s.run()
-	if !s.said("resuming preferred replica election for 1 partitions", mark) || s.engine.View().Leadership(tp0("orders")).Leader != 1 {
-		t.Errorf("leader %d", s.engine.View().Leadership(tp0("orders")).Leader)
+	if !s.hasStep("resuming preferred replica election for 1 partitions", mark) || s.engine.View().Leadership(partition0("orders")).Leader != 1 {
+		t.Errorf("leader %d", s.engine.View().Leadership(partition0("orders")).Leader)
 	}
 }
 
@@ -433,7 +433,7 @@ func TestADeathIsToldOnce(t *testing.T) {
 	mark := len(s.taken)
 	s.killBroker(3) // it has no replica
 	s.run()
-	if n := s.sends(mark); n != 2 {
+	if n := s.requestsSent(mark); n != 2 {
 		t.Errorf("%d requests", n)
 	}
 	s = newStage(t, nil, 1, 2, 3)
@@ -449,7 +449,7 @@ func TestADeathIsToldOnce(t *testing.T) {
 	mark = len(s.taken)
 	s.killBroker(3) // this leads to a new attempt, which sees the setting
 	s.run()
-	if n := s.sends(mark); n != 2 || s.engine.View().Leadership(tp0("orders")).Leader != 2 {
+	if n := s.requestsSent(mark); n != 2 || s.engine.View().Leadership(partition0("orders")).Leader != 2 {
 		t.Errorf("with an election: %d requests", n)
 	}
 }
@@ -470,7 +470,7 @@ func TestAFailedCheckOfTheBalancerSetsTheNext(t *testing.T) {
 	mark := len(s.taken)
 	s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
 	s.run()
-	if next := s.world.Alarms["auto-leader-rebalance"]; len(s.failed) != 1 || next == 0 || s.when("set timer", mark) < 0 {
+	if next := s.world.Alarms["auto-leader-rebalance"]; len(s.failed) != 1 || next == 0 || s.stepIndex("set timer", mark) < 0 {
 		t.Errorf("failed %v, the next alarm at %d", s.failed, next)
 	}
 }
@@ -483,7 +483,7 @@ func TestAMissingStateOfADoomedTopicIsPassedOver(t *testing.T) {
 		s.putTopic("orders", []int32{1, 2})
 		s.run()
 		s.inv.Fault("a state znode is gone")
-		s.remove(model.TopicPartitionStatePath(tp0("orders")))
+		s.deleteZnode(model.TopicPartitionStatePath(partition0("orders")))
 		mark := len(s.taken)
 		if doomed {
 			s.markForDeletion("orders")
@@ -491,8 +491,8 @@ func TestAMissingStateOfADoomedTopicIsPassedOver(t *testing.T) {
 			s.killBroker(2)
 		}
 		s.run()
-		said := s.said("the leader and isr path in ZooKeeper is empty", mark)
-		if st := s.engine.View().ReplicaState(model.Replica{TopicPartition: tp0("orders"), Broker: 2}); said == doomed || st != model.OnlineReplica {
+		said := s.hasStep("the leader and isr path in ZooKeeper is empty", mark)
+		if st := s.engine.View().ReplicaState(model.Replica{TopicPartition: partition0("orders"), Broker: 2}); said == doomed || st != model.OnlineReplica {
 			t.Errorf("doomed %t: said %t, the replica is in %s", doomed, said, st)
 		}
 	}
@@ -508,8 +508,8 @@ func TestASingleReplicaIsNoPartOfAShutdown(t *testing.T) {
 	id := s.send(&model.ControlledShutdown{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)})
 	s.run()
 	a := s.answers[id].(*model.ControlledShutdownResponse)
-	if a.Error != model.ErrNone || len(a.Remaining) > 0 || s.when("elect", mark) >= 0 || s.sends(mark) > 0 {
-		t.Errorf("%+v, %d requests", a, s.sends(mark))
+	if a.Error != model.ErrNone || len(a.Remaining) > 0 || s.stepIndex("elect", mark) >= 0 || s.requestsSent(mark) > 0 {
+		t.Errorf("%+v, %d requests", a, s.requestsSent(mark))
 	}
 }
 
@@ -533,12 +533,12 @@ func TestTheBalancerCountsWhatHasNoLeader(t *testing.T) {
 		s.inv.Fault("a state cannot be created")
 		s.putTopic("never", []int32{1})
 		s.run()
-		if s.engine.View().Leadership(tp0("never")) != nil {
+		if s.engine.View().Leadership(partition0("never")) != nil {
 			t.Fatal("it has a leader")
 		}
 		s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
 		s.run()
-		if got := s.engine.View().Leadership(tp0("orders")).Leader == 1; got != moves {
+		if got := s.engine.View().Leadership(partition0("orders")).Leader == 1; got != moves {
 			t.Errorf("at %d%%: moved %t", percentage, got)
 		}
 	}
@@ -557,7 +557,7 @@ func TestRetriesComeBeforeStarts(t *testing.T) {
 	mark := len(s.taken)
 	s.markForDeletion("b")
 	s.run()
-	s.inOrder(t, mark, "move replica a-0@3 ReplicaDeletionIneligible -> OfflineReplica", "move partition b-0 OnlinePartition -> OfflinePartition", "move replica b-0@1 OnlineReplica -> OfflineReplica")
+	s.wantStepsInOrder(t, mark, "move replica a-0@3 ReplicaDeletionIneligible -> OfflineReplica", "move partition b-0 OnlinePartition -> OfflinePartition", "move replica b-0@1 OnlineReplica -> OfflineReplica")
 }
 
 // The topic's znodes are deleted first, then its config, and the marker last.
@@ -569,7 +569,7 @@ func TestTheMarkerGoesLast(t *testing.T) {
 	mark := len(s.taken)
 	s.markForDeletion("orders")
 	s.run()
-	s.inOrder(t, mark, "delete "+model.TopicPartitionStatePath(tp0("orders")), "delete "+model.TopicConfigPath("orders"), "delete "+model.DeleteTopicPath("orders"))
+	s.wantStepsInOrder(t, mark, "delete "+model.TopicPartitionStatePath(partition0("orders")), "delete "+model.TopicConfigPath("orders"), "delete "+model.DeleteTopicPath("orders"))
 }
 
 // It is no error if somebody else creates a parent znode in the meantime. A client
@@ -577,12 +577,12 @@ func TestTheMarkerGoesLast(t *testing.T) {
 func TestAParentMadeInBetweenIsFine(t *testing.T) {
 	s := newStage(t, nil, 1)
 	parent := model.ParentPath(model.TopicConfigPath("orders"))
-	s.remove(parent)
+	s.deleteZnode(parent)
 	made := false
 	var again func(c *model.Call) *model.Result
 	again = func(c *model.Call) *model.Result {
 		if made = c.Ops[0].Path == parent; made {
-			s.put(parent, nil)
+			s.putZnode(parent, nil)
 		} else {
 			s.arm(&injection{purpose: "create_config", act: again})
 		}
@@ -591,7 +591,7 @@ func TestAParentMadeInBetweenIsFine(t *testing.T) {
 	s.arm(&injection{purpose: "create_config", act: again})
 	id := s.send(&model.CreateTopics{Topics: []model.NewTopic{{Topic: "orders", Partitions: 1, ReplicationFactor: 1}}})
 	s.run()
-	if a, ok := s.answers[id].(*model.CreateTopicsResponse); !made || !ok || a.Topics[0].Error != model.ErrRequestTimedOut || !s.has(model.TopicConfigPath("orders")) {
+	if a, ok := s.answers[id].(*model.CreateTopicsResponse); !made || !ok || a.Topics[0].Error != model.ErrRequestTimedOut || !s.exists(model.TopicConfigPath("orders")) {
 		t.Errorf("made %t, %+v", made, s.answers[id])
 	}
 }

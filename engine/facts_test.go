@@ -12,12 +12,12 @@ import (
 
 // This file tests facts that no case in testdata covers.
 
-// said tells whether a step since mark contains the text.
-func (s *stage) said(text string, since int) bool {
+// hasStep tells whether a step since mark contains the text.
+func (s *stage) hasStep(text string, since int) bool {
 	return slices.ContainsFunc(s.taken[since:], func(x model.Step) bool { return strings.Contains(x.String(), text) })
 }
 
-func (s *stage) sends(since int) int {
+func (s *stage) requestsSent(since int) int {
 	n := 0
 	for _, x := range s.taken[since:] {
 		if _, ok := x.(*model.Send); ok {
@@ -40,7 +40,7 @@ func plain(b int32) model.Endpoint {
 func TestALostAnswerDoesNotLoseTheElection(t *testing.T) {
 	s := bareStage(t, nil)
 	for _, p := range model.PersistentPaths() {
-		s.put(p, nil)
+		s.putZnode(p, nil)
 	}
 	s.arm(&injection{purpose: "controller_epoch", act: func(c *model.Call) *model.Result {
 		r := s.world.Perform(c)
@@ -49,8 +49,8 @@ func TestALostAnswerDoesNotLoseTheElection(t *testing.T) {
 		}
 		return &r
 	}})
-	s.begin()
-	_, stat, _ := s.read(model.ControllerEpochPath)
+	s.startController()
+	_, stat, _ := s.readZnode(model.ControllerEpochPath)
 	if v := s.engine.View(); !s.engine.IsActive() || v.Epoch != 1 || v.EpochZkVersion != stat.Version {
 		t.Fatalf("active %t, epoch %d, version %d; the znode has version %d", s.engine.IsActive(), v.Epoch, v.EpochZkVersion, stat.Version)
 	}
@@ -65,7 +65,7 @@ func TestLeftoversOutliveTheTerm(t *testing.T) {
 		orders(s)
 		s.inv.Fault("a fence fails")
 		s.arm(&injection{purpose: "update_state", act: func(c *model.Call) *model.Result {
-			s.usurp()
+			s.electRival()
 			return nil
 		}})
 		s.killBroker(3) // it leads nothing, so only the replica machine has work, and its fenced write fails
@@ -77,11 +77,11 @@ func TestLeftoversOutliveTheTerm(t *testing.T) {
 		s.run()
 		s.putTopic("later", []int32{1, 2})
 		s.run()
-		state := s.engine.View().ReplicaState(model.Replica{TopicPartition: tp0("later"), Broker: 1})
+		state := s.engine.View().ReplicaState(model.Replica{TopicPartition: partition0("later"), Broker: 1})
 		if fixed != (state == model.OnlineReplica) {
 			t.Errorf("fixed %t: the replica is in %q", fixed, state)
 		}
-		if !s.said("KAFKA-12315", 0) && !fixed {
+		if !s.hasStep("KAFKA-12315", 0) && !fixed {
 			t.Error("it is not said")
 		}
 	}
@@ -101,7 +101,7 @@ func TestDisorderInTheOwnBatch(t *testing.T) {
 	}
 	engine.LeaveUnsentRequest(s.engine)
 	s.killBroker(4)
-	s.usurp()
+	s.electRival()
 	s.run()
 	if v := s.engine.View(); s.engine.IsActive() || v.Epoch != 2 || v.Broker(4) != nil {
 		t.Fatalf("active %t, epoch %d: the term should be left as it is", s.engine.IsActive(), v.Epoch)
@@ -110,7 +110,7 @@ func TestDisorderInTheOwnBatch(t *testing.T) {
 	s.store.Expire(s.usurper)
 	s.run()
 	v := s.engine.View()
-	if !s.engine.IsActive() || v.Epoch != 5 || !s.said("already been started", mark) { // the usurper had 3, and the failover with 4 failed
+	if !s.engine.IsActive() || v.Epoch != 5 || !s.hasStep("already been started", mark) { // the usurper had 3, and the failover with 4 failed
 		t.Fatalf("active %t, epoch %d", s.engine.IsActive(), v.Epoch)
 	}
 }
@@ -124,7 +124,7 @@ func TestARefusedRegistrationEndsTheEvent(t *testing.T) {
 	s.startBroker(1000) // in another session
 	s.world.Renew()
 	s.run()
-	if s.engine.IsActive() || s.has(model.ControllerPath) {
+	if s.engine.IsActive() || s.exists(model.ControllerPath) {
 		t.Fatal("it took the role")
 	}
 	if len(s.failed) == 0 {
@@ -141,7 +141,7 @@ func TestAnEpochRaisedByHandMakesAZombie(t *testing.T) {
 	for _, topic := range []string{"orders", "payments"} {
 		s.putTopic(topic, []int32{1, 2})
 		s.run()
-		if s.has(model.TopicPartitionStatePath(tp0(topic))) || !s.engine.IsActive() {
+		if s.exists(model.TopicPartitionStatePath(partition0(topic))) || !s.engine.IsActive() {
 			t.Fatalf("%s: state written, or the role lost", topic)
 		}
 	}
@@ -156,15 +156,15 @@ func TestAnEpochRaisedByHandMakesAZombie(t *testing.T) {
 func TestAnIncompatibleBrokerIsNewForEver(t *testing.T) {
 	s := bareStage(t, func(c *engine.Config) { c.Features = map[string]model.VersionRange{"f": {Min: 1, Max: 3}} })
 	for _, p := range model.PersistentPaths() {
-		s.put(p, nil)
+		s.putZnode(p, nil)
 	}
-	s.put(model.FeaturePath, model.EncodeFeatures(model.FinalizedFeatures{Version: 2, Status: model.FeaturesEnabled, Features: map[string]int16{"f": 2}}))
-	s.begin()
+	s.putZnode(model.FeaturePath, model.EncodeFeatures(model.FinalizedFeatures{Version: 2, Status: model.FeaturesEnabled, Features: map[string]int16{"f": 2}}))
+	s.startController()
 	for range 2 {
 		mark := len(s.taken)
 		s.bounceBroker(1) // it has no features
 		s.run()
-		if s.engine.View().Broker(1) != nil || !s.said("newly added brokers: [1]", mark) {
+		if s.engine.View().Broker(1) != nil || !s.hasStep("newly added brokers: [1]", mark) {
 			t.Fatal("the broker is known, or not new")
 		}
 	}
@@ -182,13 +182,13 @@ func TestARackAloneIsIgnored(t *testing.T) {
 	mark := len(s.taken)
 	s.apply(server.Set(model.BrokerIDPath(1), registration(1, plain(1), "r1", nil), -1))
 	s.run()
-	if s.sends(mark) > 0 || s.engine.View().Broker(1).Rack != "" {
+	if s.requestsSent(mark) > 0 || s.engine.View().Broker(1).Rack != "" {
 		t.Fatal("the rack was noticed")
 	}
 	s.apply(server.Set(model.BrokerIDPath(1), registration(1, plain(100), "r1", nil), -1))
 	s.run()
-	if s.sends(mark) != 2 || s.said("link", mark) {
-		t.Fatalf("%d requests", s.sends(mark))
+	if s.requestsSent(mark) != 2 || s.hasStep("link", mark) {
+		t.Fatalf("%d requests", s.requestsSent(mark))
 	}
 	if b := s.engine.View().Broker(1); b.Rack != "r1" || b.Endpoints[0].Port != 9192 {
 		t.Fatalf("%+v", b)
@@ -201,19 +201,19 @@ func TestARackAloneIsIgnored(t *testing.T) {
 func TestADeletedReassignmentHauntsTheNextTopic(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3, 4)
 	orders(s)
-	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Target: []int32{4, 1}}}})
+	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: []int32{4, 1}}}})
 	s.run()
 	s.markForDeletion("orders")
 	s.run()
-	if s.has(model.TopicPath("orders")) || !s.engine.View().IsBeingReassigned(tp0("orders")) {
+	if s.exists(model.TopicPath("orders")) || !s.engine.View().IsBeingReassigned(partition0("orders")) {
 		t.Fatal("not deleted, or the mark is gone")
 	}
 	orders(s)
-	epoch := s.engine.View().Leadership(tp0("orders")).LeaderEpoch
-	s.propose(tp0("orders"), []int32{1, 2})
+	epoch := s.engine.View().Leadership(partition0("orders")).LeaderEpoch
+	s.proposeISR(partition0("orders"), []int32{1, 2})
 	s.run()
-	if v := s.engine.View(); v.IsBeingReassigned(tp0("orders")) || v.Leadership(tp0("orders")).LeaderEpoch != epoch+1 {
-		t.Fatalf("marked %t, leader epoch %d after %d", v.IsBeingReassigned(tp0("orders")), v.Leadership(tp0("orders")).LeaderEpoch, epoch)
+	if v := s.engine.View(); v.IsBeingReassigned(partition0("orders")) || v.Leadership(partition0("orders")).LeaderEpoch != epoch+1 {
+		t.Fatalf("marked %t, leader epoch %d after %d", v.IsBeingReassigned(partition0("orders")), v.Leadership(partition0("orders")).LeaderEpoch, epoch)
 	}
 }
 
@@ -222,16 +222,16 @@ func TestAnOverwrittenReassignmentIsNotNoticed(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3, 4)
 	orders(s)
 	write := func(target ...int32) {
-		s.put(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: tp0("orders"), Replicas: target}}))
+		s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: partition0("orders"), Replicas: target}}))
 		s.run()
 	}
 	write(4, 1)
 	write(3, 1)
-	if a := s.engine.View().Assignment(tp0("orders")); !slices.Equal(a.Adding, []int32{4}) {
+	if a := s.engine.View().Assignment(partition0("orders")); !slices.Equal(a.Adding, []int32{4}) {
 		t.Fatalf("assignment %+v", a)
 	}
-	s.renew()
-	if a := s.engine.View().Assignment(tp0("orders")); slices.Contains(a.Replicas, 4) {
+	s.failOver()
+	if a := s.engine.View().Assignment(partition0("orders")); slices.Contains(a.Replicas, 4) {
 		t.Fatalf("assignment %+v after a failover", a)
 	}
 }
@@ -242,19 +242,19 @@ func TestAReassignmentWithoutALeaderIsHalfDone(t *testing.T) {
 	s := newStage(t, nil, 1, 2)
 	s.putTopic("orders", []int32{9})
 	s.run()
-	id := s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Target: []int32{1}}}})
+	id := s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: []int32{1}}}})
 	s.run()
 	a := s.answers[id].(*model.AlterPartitionReassignmentsResponse)
 	v := s.engine.View()
-	if a.Partitions[0].Error != model.ErrUnknownServerError || !slices.Equal(v.Assignment(tp0("orders")).Replicas, []int32{1, 9}) || !v.IsBeingReassigned(tp0("orders")) {
-		t.Fatalf("%+v, assignment %+v", a, v.Assignment(tp0("orders")))
+	if a.Partitions[0].Error != model.ErrUnknownServerError || !slices.Equal(v.Assignment(partition0("orders")).Replicas, []int32{1, 9}) || !v.IsBeingReassigned(partition0("orders")) {
+		t.Fatalf("%+v, assignment %+v", a, v.Assignment(partition0("orders")))
 	}
-	if st := v.ReplicaState(model.Replica{TopicPartition: tp0("orders"), Broker: 1}); st != model.NoReplicaState {
+	if st := v.ReplicaState(model.Replica{TopicPartition: partition0("orders"), Broker: 1}); st != model.NoReplicaState {
 		t.Fatalf("the added replica is in %s", st)
 	}
 	s.markForDeletion("orders") // the deletion fails on the replica without a state
 	s.run()
-	if len(s.failed) == 0 || !s.has(model.DeleteTopicPath("orders")) {
+	if len(s.failed) == 0 || !s.exists(model.DeleteTopicPath("orders")) {
 		t.Fatalf("failed: %v", s.failed)
 	}
 }
@@ -268,16 +268,16 @@ func TestAReassignmentTakenBackLeavesAForeignLeader(t *testing.T) {
 	s := newStage(t, nil, 1, 2)
 	s.putTopic("orders", []int32{9})
 	s.run()
-	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Target: []int32{1}}}})
+	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: []int32{1}}}})
 	s.run()
 	s.bounceBroker(2) // partitions without a leader are tried again: replica 1 is elected
 	s.run()
-	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Cancel: true}}})
+	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Cancel: true}}})
 	s.run()
 	is := func(want model.PartitionState, when string) {
 		t.Helper()
 		v := s.engine.View()
-		p := v.Partition(tp0("orders"))
+		p := v.Partition(partition0("orders"))
 		if l := p.Leadership; p.State != want || l == nil || l.Leader != 1 || !slices.Equal(p.Assignment.Replicas, []int32{9}) || p.Reassigning {
 			t.Fatalf("%s: %s %+v, leadership %+v", when, p.State, *p.Assignment, l)
 		}
@@ -288,7 +288,7 @@ func TestAReassignmentTakenBackLeavesAForeignLeader(t *testing.T) {
 	s.startBroker(1)
 	s.run()
 	is(model.OfflinePartition, "the leader was away")
-	s.renew()
+	s.failOver()
 	is(model.OnlinePartition, "a new controller")
 }
 
@@ -298,13 +298,13 @@ func TestAReassignmentWithoutALeaderStopsEveryController(t *testing.T) {
 	s := newStage(t, nil, 1)
 	s.putTopic("orders", []int32{9})
 	s.run()
-	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Target: []int32{1}}}})
+	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: []int32{1}}}})
 	s.run()
 	s.world.Expire()
 	s.run()
 	s.killBroker(1)
 	s.world.Renew()
-	if s.steps(2000) || !s.said("no controller can start", 0) {
+	if s.runAtMost(2000) || !s.hasStep("no controller can start", 0) {
 		t.Fatal("a new controller comes to rest, or does not say what stops it")
 	}
 	s.putTopic("orders", []int32{9}) // without the reassignment
@@ -321,23 +321,23 @@ func TestAPartitionThatNeverHadALeaderBreaksElections(t *testing.T) {
 	s := newStage(t, nil, 1, 2)
 	s.putTopic("orders", []int32{9})
 	s.run()
-	id := s.send(&model.ElectLeaders{Type: model.PreferredElection, Partitions: []model.TopicPartition{tp0("orders")}})
+	id := s.send(&model.ElectLeaders{Type: model.PreferredElection, Partitions: []model.TopicPartition{partition0("orders")}})
 	s.run()
 	if s.answered[id] > 0 || len(s.failed) != 1 {
 		t.Fatalf("answered, or failed: %v", s.failed)
 	}
-	s.put(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{tp0("orders")}))
+	s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{partition0("orders")}))
 	s.run()
-	if !s.has(model.PreferredReplicaElectionPath) {
+	if !s.exists(model.PreferredReplicaElectionPath) {
 		t.Fatal("the znode is gone")
 	}
 	s.world.Expire()
 	s.run()
 	s.world.Renew()
-	if s.steps(2000) || !s.said("no controller can start", 0) {
+	if s.runAtMost(2000) || !s.hasStep("no controller can start", 0) {
 		t.Fatal("a new controller comes to rest, or does not say what stops it")
 	}
-	s.remove(model.PreferredReplicaElectionPath)
+	s.deleteZnode(model.PreferredReplicaElectionPath)
 	s.run()
 	if !s.engine.IsActive() {
 		t.Fatal("no controller after the znode is gone")
@@ -350,12 +350,12 @@ func TestFeatureUpdates(t *testing.T) {
 		c.Features = map[string]model.VersionRange{"f": {Min: 1, Max: 5}, "g": {Min: 1, Max: 5}}
 	})
 	for _, p := range model.PersistentPaths() {
-		s.put(p, nil)
+		s.putZnode(p, nil)
 	}
-	s.put(model.FeaturePath, model.EncodeFeatures(model.FinalizedFeatures{Version: 2, Status: model.FeaturesEnabled, Features: map[string]int16{"f": 2}}))
+	s.putZnode(model.FeaturePath, model.EncodeFeatures(model.FinalizedFeatures{Version: 2, Status: model.FeaturesEnabled, Features: map[string]int16{"f": 2}}))
 	session, _ := s.store.CreateSession(1 << 40)
 	s.store.Apply(session, server.Create(model.BrokerIDPath(1), registration(1, plain(1), "", map[string]model.VersionRange{"f": {Min: 1, Max: 3}}), server.Ephemeral))
-	s.begin()
+	s.startController()
 	refused := []model.FeatureUpdate{
 		{Feature: "", MaxLevel: 1, Type: model.Upgrade},
 		{Feature: "f", MaxLevel: 3, Type: model.UpgradeUnknown},
@@ -387,7 +387,7 @@ func TestFeatureUpdates(t *testing.T) {
 		t.Errorf("the valid one: %+v", last)
 	}
 	level := func() int16 {
-		data, _, _ := s.read(model.FeaturePath)
+		data, _, _ := s.readZnode(model.FeaturePath)
 		f, err := model.DecodeFeatures(model.FeaturePath, data)
 		if err != nil {
 			t.Fatal(err)
@@ -417,17 +417,17 @@ func TestAnUnparsableTopicSettingBlocksElections(t *testing.T) {
 	s.world.Push(&model.UncleanEnabled{})
 	s.run()
 	for _, topic := range []string{"orders", "payments"} {
-		if st := s.engine.View().PartitionState(tp0(topic)); st != model.OfflinePartition {
+		if st := s.engine.View().PartitionState(partition0(topic)); st != model.OfflinePartition {
 			t.Fatalf("%s is in %s", topic, st)
 		}
 	}
 	s.setTopicConfig("orders", "retention.ms", "1000")
 	s.world.Push(&model.UncleanEnabled{})
 	s.run()
-	if st := s.engine.View().PartitionState(tp0("payments")); st != model.OnlinePartition {
+	if st := s.engine.View().PartitionState(partition0("payments")); st != model.OnlinePartition {
 		t.Fatalf("payments is in %s", st)
 	}
-	s.check("in the end")
+	s.checkInvariants("in the end")
 }
 
 // If a new broker does not have the controller's listener, the event fails.
@@ -451,8 +451,8 @@ func TestALeaderWithoutTheListener(t *testing.T) {
 	s.putTopic("a", []int32{1})
 	s.putTopic("b", []int32{2})
 	s.run()
-	if !s.has(model.TopicPartitionStatePath(tp0("b"))) || s.sends(mark) != 1 {
-		t.Fatalf("nothing written, or %d requests", s.sends(mark))
+	if !s.exists(model.TopicPartitionStatePath(partition0("b"))) || s.requestsSent(mark) != 1 {
+		t.Fatalf("nothing written, or %d requests", s.requestsSent(mark))
 	}
 	open := s.engine.OpenRequests(10)
 	if open == nil || open.Total != 4 { // the batch still has the requests to broker 1, although they were sent, and the metadata for both

@@ -79,7 +79,7 @@ func TestTheBalancersThresholdIsStrict(t *testing.T) {
 		s.startBroker(1)
 		s.run()
 		expand(s)
-		s.send(&model.ElectLeaders{Partitions: []model.TopicPartition{tp0("orders")}})
+		s.send(&model.ElectLeaders{Partitions: []model.TopicPartition{partition0("orders")}})
 		s.run() // one of the two is led by broker 1 again
 		s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
 		s.run()
@@ -95,20 +95,20 @@ func TestACompletionGoesOnWithoutALeader(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3, 4)
 	s.putTopic("orders", []int32{1, 2})
 	s.run()
-	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Target: []int32{4}}}})
+	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: []int32{4}}}})
 	s.run()
 	s.killBroker(4)
 	s.run()
-	s.follow(tp0("orders"), []int32{1, 2, 4}) // the leader does not know yet that broker 4 is gone
+	s.writeISRAsLeader(partition0("orders"), []int32{1, 2, 4}) // the leader does not know yet that broker 4 is gone
 	s.run()
 	v := s.engine.View()
-	if a := v.Assignment(tp0("orders")); !slices.Equal(a.Replicas, []int32{4}) || a.IsBeingReassigned() {
+	if a := v.Assignment(partition0("orders")); !slices.Equal(a.Replicas, []int32{4}) || a.IsBeingReassigned() {
 		t.Fatalf("assignment %+v", a)
 	}
-	if l := v.Leadership(tp0("orders")); l.Leader != model.NoLeader || !slices.Equal(l.ISR, []int32{4}) {
+	if l := v.Leadership(partition0("orders")); l.Leader != model.NoLeader || !slices.Equal(l.ISR, []int32{4}) {
 		t.Fatalf("leadership %s", l)
 	}
-	if st := v.PartitionState(tp0("orders")); st != model.OnlinePartition { // ANTI2
+	if st := v.PartitionState(partition0("orders")); st != model.OnlinePartition { // ANTI2
 		t.Fatalf("state %s", st)
 	}
 }
@@ -120,14 +120,14 @@ func TestADeletedParentEndsItsWatch(t *testing.T) {
 	orders(s)
 	s.apply(server.Delete(model.DeleteTopicsPath, -1))
 	s.run()
-	s.put(model.DeleteTopicsPath, nil)
+	s.putZnode(model.DeleteTopicsPath, nil)
 	s.markForDeletion("orders")
 	s.run()
-	if s.engine.View().IsQueued("orders") || !s.has(model.TopicPath("orders")) {
+	if s.engine.View().IsQueued("orders") || !s.exists(model.TopicPath("orders")) {
 		t.Fatal("the marker was noticed")
 	}
-	s.renew()
-	if s.has(model.TopicPath("orders")) {
+	s.failOver()
+	if s.exists(model.TopicPath("orders")) {
 		t.Fatal("the topic is still there after a failover")
 	}
 }
@@ -140,8 +140,8 @@ func TestDisabledDeletionQueuesNothing(t *testing.T) {
 	s.markForDeletion("orders")
 	s.addPartitions("orders", []int32{1, 2, 3})
 	s.run()
-	s.check("grown")
-	if s.has(model.DeleteTopicPath("orders")) || s.engine.View().PartitionState(model.TP("orders", 2)) != model.OnlinePartition {
+	s.checkInvariants("grown")
+	if s.exists(model.DeleteTopicPath("orders")) || s.engine.View().PartitionState(model.TP("orders", 2)) != model.OnlinePartition {
 		t.Fatal("the marker is there, or the partition is not online")
 	}
 }

@@ -44,16 +44,16 @@ func TestGhostStates(t *testing.T) {
 		orders(s)
 		s.killBroker(3) // so that the old states differ from those of a new topic
 		s.run()
-		s.remove(model.TopicPath("orders"))
+		s.deleteZnode(model.TopicPath("orders"))
 		s.run()
-		if !s.said("the states of 2 partitions stay in memory", 0) {
+		if !s.hasStep("the states of 2 partitions stay in memory", 0) {
 			t.Error("the outside deletion is not said")
 		}
 		orders(s)
-		if has := s.has(model.TopicPartitionStatePath(tp0("orders"))); has != fixed {
+		if has := s.exists(model.TopicPartitionStatePath(partition0("orders"))); has != fixed {
 			t.Fatalf("orders-0 has a state znode: %t", has)
 		}
-		p := s.engine.View().Partition(tp0("orders"))
+		p := s.engine.View().Partition(partition0("orders"))
 		if (p.Leadership != nil) != fixed {
 			t.Errorf("leadership %v", p.Leadership)
 		}
@@ -63,7 +63,7 @@ func TestGhostStates(t *testing.T) {
 		if n := s.engine.View().OfflinePartitionCount; fixed && n != 0 {
 			t.Errorf("%d partitions count as offline", n)
 		}
-		if fixed != s.said("are forgotten (--fix ghost-states)", 0) {
+		if fixed != s.hasStep("are forgotten (--fix ghost-states)", 0) {
 			t.Error("the log does not say what the fix did, or says it without the fix")
 		}
 	})
@@ -82,7 +82,7 @@ func TestGhostMarks(t *testing.T) {
 		if !s.engine.View().TopicsIneligibleForDeletion.Has("orders") {
 			t.Fatal("a failed deletion does not mark the topic")
 		}
-		s.remove(model.TopicPath("orders"))
+		s.deleteZnode(model.TopicPath("orders"))
 		s.run()
 		s.putTopic("orders", []int32{1})
 		s.run()
@@ -104,18 +104,18 @@ func TestGhostsAreNotTheStatesOfATopicThatLives(t *testing.T) {
 		s.hold = true
 		s.markForDeletion("orders")
 		s.run()
-		s.releaseAll()
+		s.releaseAllResponses()
 		s.world.Push(&model.WatchFired{Path: model.TopicPath("orders"), Kind: model.NodeDataChanged})
-		for s.has(model.DeleteTopicPath("orders")) { // until the topic is deleted, while the other event still waits
-			s.steps(1)
+		for s.exists(model.DeleteTopicPath("orders")) { // until the topic is deleted, while the other event still waits
+			s.runAtMost(1)
 		}
 		s.putTopic("orders", []int32{2, 1})
 		s.run()
-		p := s.engine.View().Partition(tp0("orders"))
+		p := s.engine.View().Partition(partition0("orders"))
 		if fixed && (p == nil || p.State != model.OnlinePartition) {
 			t.Errorf("the partition is %+v", p)
 		}
-		s.check("in the end")
+		s.checkInvariants("in the end")
 	})
 }
 
@@ -127,21 +127,21 @@ func TestHalfDeletedTopics(t *testing.T) {
 	for _, fixed := range []bool{false, true} {
 		s := bareStage(t, func(c *engine.Config) { c.Fix.HalfDeletedTopics = fixed })
 		for _, p := range model.PersistentPaths() {
-			s.put(p, nil)
+			s.putZnode(p, nil)
 		}
 		// None of its replicas is live, so its partition never gets a state znode.
 		half.Partitions[0].Replicas, half.Partitions[0].Adding = []int32{9, 8}, []int32{8}
-		s.put(model.TopicPath("half"), model.EncodeTopic(half))
+		s.putZnode(model.TopicPath("half"), model.EncodeTopic(half))
 		s.putTopic("whole", []int32{1})
 		s.startBroker(1)
 		s.world.Push(&model.Started{Session: s.world.Session})
-		if rests := s.steps(2000); rests != fixed {
+		if rests := s.runAtMost(2000); rests != fixed {
 			t.Fatalf("fixed %t: it comes to rest: %t", fixed, rests)
 		}
-		if fixed != s.said("HALF-DELETED TOPIC", 0) || fixed == s.said("no controller can start", 0) {
+		if fixed != s.hasStep("HALF-DELETED TOPIC", 0) || fixed == s.hasStep("no controller can start", 0) {
 			t.Errorf("fixed %t: it is not said", fixed)
 		}
-		if p := s.engine.View().Partition(tp0("whole")); fixed && (p == nil || p.State != model.OnlinePartition) {
+		if p := s.engine.View().Partition(partition0("whole")); fixed && (p == nil || p.State != model.OnlinePartition) {
 			t.Error("the other topic is not online")
 		}
 	}
@@ -154,24 +154,24 @@ func TestUnreadableTopics(t *testing.T) {
 	for _, fixed := range []bool{false, true} {
 		s := bareStage(t, func(c *engine.Config) { c.Fix.HalfDeletedTopics = fixed })
 		for _, p := range model.PersistentPaths() {
-			s.put(p, nil)
+			s.putZnode(p, nil)
 		}
-		s.put(model.TopicPath("torn"), nil)
+		s.putZnode(model.TopicPath("torn"), nil)
 		s.putTopic("whole", []int32{1})
 		s.startBroker(1)
 		s.world.Push(&model.Started{Session: s.world.Session})
-		if rests := s.steps(2000); rests != fixed {
+		if rests := s.runAtMost(2000); rests != fixed {
 			t.Fatalf("fixed %t: it comes to rest: %t", fixed, rests)
 		}
 		if !fixed {
 			continue
 		}
-		if data, stat, _ := s.read(model.TopicPath("torn")); data != nil || stat.Version != 0 {
+		if data, stat, _ := s.readZnode(model.TopicPath("torn")); data != nil || stat.Version != 0 {
 			t.Errorf("the torn znode was written: %q, version %d", data, stat.Version)
 		}
 		s.putTopic("torn", []int32{1})
 		s.run()
-		if p := s.engine.View().Partition(tp0("torn")); p == nil || p.State != model.OnlinePartition {
+		if p := s.engine.View().Partition(partition0("torn")); p == nil || p.State != model.OnlinePartition {
 			t.Error("the topic is not taken in once its znode was written")
 		}
 	}

@@ -52,13 +52,13 @@ func replicas(n int) []int32 {
 // moves can happen in every history.
 var moves = map[string]func(*stage, move){
 	"create": func(s *stage, m move) {
-		if !s.has(model.TopicPath(m.topic())) && !s.has(model.DeleteTopicPath(m.topic())) {
+		if !s.exists(model.TopicPath(m.topic())) && !s.exists(model.DeleteTopicPath(m.topic())) {
 			s.putTopic(m.topic(), replicas(m.x), replicas(m.x+m.z))
 		}
 	},
 	"grow": func(s *stage, m move) { s.addPartitions(m.topic(), replicas(m.x)) },
 	"mark": func(s *stage, m move) {
-		if m.x%2 == 0 || s.has(model.TopicPath(m.topic())) {
+		if m.x%2 == 0 || s.exists(model.TopicPath(m.topic())) {
 			s.markForDeletion(m.topic())
 		}
 	},
@@ -92,7 +92,7 @@ var moves = map[string]func(*stage, move){
 		s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: m.tp(), Cancel: true}}})
 	},
 	"reassign by znode": func(s *stage, m move) {
-		s.put(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: m.tp(), Replicas: replicas(m.x)}}))
+		s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: m.tp(), Replicas: replicas(m.x)}}))
 	},
 	"elect": func(s *stage, m move) {
 		a := &model.ElectLeaders{Type: model.ElectionType(m.x % 2), Partitions: []model.TopicPartition{m.tp()}}
@@ -104,7 +104,7 @@ var moves = map[string]func(*stage, move){
 	"elect by znode": func(s *stage, m move) {
 		s.run()
 		if s.engine.View().Leadership(m.tp()) != nil { // without one, every new controller would fail
-			s.put(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{m.tp()}))
+			s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{m.tp()}))
 			s.run()
 		}
 	},
@@ -134,12 +134,12 @@ var moves = map[string]func(*stage, move){
 				isr = append(isr, b)
 			}
 		}
-		s.propose(m.tp(), isr)
+		s.proposeISR(m.tp(), isr)
 	},
 	"catch up": func(s *stage, m move) { s.run(); expand(s) },
 	"follow": func(s *stage, m move) {
 		if p := s.engine.View().Partition(m.tp()); p != nil && p.Leadership != nil && p.Assignment != nil && len(p.Assignment.Replicas) > 0 {
-			s.follow(m.tp(), p.Assignment.Replicas[:1+m.x%len(p.Assignment.Replicas)])
+			s.writeISRAsLeader(m.tp(), p.Assignment.Replicas[:1+m.x%len(p.Assignment.Replicas)])
 		}
 	},
 	"dir fails": func(s *stage, m move) {
@@ -154,8 +154,8 @@ var moves = map[string]func(*stage, move){
 			s.release(m.x % len(s.pending))
 		}
 	},
-	"release all": func(s *stage, m move) { s.releaseAll() },
-	"new session": func(s *stage, m move) { s.renew() },
+	"release all": func(s *stage, m move) { s.releaseAllResponses() },
+	"new session": func(s *stage, m move) { s.failOver() },
 	"move the controller": func(s *stage, m move) {
 		s.apply(server.Delete(model.ControllerPath, -1))
 	},
@@ -176,13 +176,13 @@ var moves = map[string]func(*stage, move){
 
 // troubles happen only in histories with faults.
 var troubles = map[string]func(*stage, move){
-	"topic vanishes":  func(s *stage, m move) { s.remove(model.TopicPath(m.topic())) },
-	"state vanishes":  func(s *stage, m move) { s.remove(model.TopicPartitionStatePath(m.tp())) },
-	"marker vanishes": func(s *stage, m move) { s.remove(model.DeleteTopicPath(m.topic())) },
+	"topic vanishes":  func(s *stage, m move) { s.deleteZnode(model.TopicPath(m.topic())) },
+	"state vanishes":  func(s *stage, m move) { s.deleteZnode(model.TopicPartitionStatePath(m.tp())) },
+	"marker vanishes": func(s *stage, m move) { s.deleteZnode(model.DeleteTopicPath(m.topic())) },
 	"state is another's": func(s *stage, m move) {
 		path := model.TopicPartitionStatePath(m.tp())
-		data, _, ok := s.read(path)
-		epoch, _, there := s.read(model.ControllerEpochPath)
+		data, _, ok := s.readZnode(path)
+		epoch, _, there := s.readZnode(model.ControllerEpochPath)
 		l, present, err := model.DecodePartitionState(path, data)
 		if ok && there && present && err == nil {
 			l.Leader, l.ISR, l.LeaderEpoch = 1, []int32{1, 2}, l.LeaderEpoch+10
@@ -190,7 +190,7 @@ var troubles = map[string]func(*stage, move){
 			s.apply(server.Set(path, model.EncodePartitionState(l), -1))
 		}
 	},
-	"another controller": func(s *stage, m move) { s.usurp() },
+	"another controller": func(s *stage, m move) { s.electRival() },
 	"it goes": func(s *stage, m move) {
 		if s.usurper != 0 {
 			s.store.Expire(s.usurper)
@@ -213,7 +213,7 @@ func callFails(s *stage, m move) {
 	}})
 }
 
-func (s *stage) releaseAll() {
+func (s *stage) releaseAllResponses() {
 	for s.hold = false; len(s.pending) > 0; {
 		s.release(0)
 	}
@@ -275,11 +275,11 @@ func live(t failer, h scene, faults bool, lines *strings.Builder) *stage {
 		}
 		if m.rest {
 			s.run()
-			s.check(fmt.Sprintf("move %d, %s", n, m))
+			s.checkInvariants(fmt.Sprintf("move %d, %s", n, m))
 		}
 	}
 	s.run()
-	s.check("in the end")
+	s.checkInvariants("in the end")
 	return s
 }
 
@@ -287,12 +287,12 @@ func live(t failer, h scene, faults bool, lines *strings.Builder) *stage {
 // that reassignments can complete.
 func (s *stage) heal() {
 	s.fault = nil
-	s.releaseAll()
+	s.releaseAllResponses()
 	clear(s.broken)
 	clear(s.badDirs)
 	s.run()
 	if s.stateless() {
-		s.renew()
+		s.failOver()
 	}
 	for _, b := range historyBrokers {
 		if s.isUp(b) {
@@ -307,13 +307,13 @@ func (s *stage) heal() {
 	}
 	// The controller does not notice if this znode was overwritten, but a new one
 	// would read it.
-	s.remove(model.ReassignPartitionsPath)
+	s.deleteZnode(model.ReassignPartitionsPath)
 	s.run()
 	if s.deletedWhileMoved() {
-		s.renew()
+		s.failOver()
 		s.run()
 	}
-	s.check("healed")
+	s.checkInvariants("healed")
 }
 
 // deletedWhileMoved tells whether a topic is queued for deletion while a partition of it
@@ -370,7 +370,7 @@ func (s *stage) deleted() {
 func (s *stage) sameAsFailover() {
 	other := bareStage(s.t, func(c *engine.Config) { *c = s.engine.Config(); c.ID = 2000 })
 	var tree []server.Znode
-	for _, z := range s.tree() {
+	for _, z := range s.allZnodes() {
 		if z.Path != model.ControllerPath {
 			tree = append(tree, z)
 		}
@@ -378,9 +378,9 @@ func (s *stage) sameAsFailover() {
 	if err := other.store.Load(tree); err != nil {
 		s.t.Fatalf("%v", err)
 	}
-	other.begin()
+	other.startController()
 	defer other.engine.Close()
-	other.check("failover")
+	other.checkInvariants("failover")
 	a, b := s.engine.View(), other.engine.View()
 	for t := range a.Topics() {
 		if a.IsQueued(t.Name) {
@@ -439,7 +439,7 @@ func TestRandomHistoriesWithFaults(t *testing.T) {
 		defer s.engine.Close()
 		if s.fault = nil; !s.stopped {
 			s.run()
-			s.goesOn()
+			s.checkRecovers()
 		}
 	})
 }

@@ -78,12 +78,12 @@ var stageClock = time.Date(2024, 10, 25, 0, 0, 0, 0, time.UTC)
 func newStage(t failer, change func(*engine.Config), brokers ...int32) *stage {
 	s := bareStage(t, change)
 	for _, p := range model.PersistentPaths() {
-		s.put(p, nil)
+		s.putZnode(p, nil)
 	}
 	for _, b := range brokers {
 		s.startBroker(b)
 	}
-	s.begin()
+	s.startController()
 	return s
 }
 
@@ -98,17 +98,17 @@ func bareStage(t failer, change func(*engine.Config)) *stage {
 		change(&cfg)
 	}
 	s.engine, s.began = engine.New(cfg), cfg
-	s.inv = invariants.New(s.engine, s.read)
+	s.inv = invariants.New(s.engine, s.readZnode)
 	return s
 }
 
-func (s *stage) begin() {
+func (s *stage) startController() {
 	s.world.Push(&model.Started{Session: s.world.Session})
 	s.run()
 }
 
-// tree is everything that is in ZooKeeper now.
-func (s *stage) tree() []server.Znode {
+// allZnodes is everything that is in ZooKeeper now.
+func (s *stage) allZnodes() []server.Znode {
 	var out []server.Znode
 	s.store.Walk("/", func(path string, data []byte, stat server.Stat) bool {
 		if path != "/" && !strings.HasPrefix(path, "/zookeeper") {
@@ -119,7 +119,7 @@ func (s *stage) tree() []server.Znode {
 	return out
 }
 
-func (s *stage) read(path string) ([]byte, model.Stat, bool) {
+func (s *stage) readZnode(path string) ([]byte, model.Stat, bool) {
 	data, stat, code := s.store.Get(path)
 	return data, stat.Stat, code == server.OK
 }
@@ -188,7 +188,7 @@ const stepLimit = 20_000
 
 func (s *stage) run() {
 	s.t.Helper()
-	if s.stopped || s.steps(stepLimit) {
+	if s.stopped || s.runAtMost(stepLimit) {
 		return
 	}
 	// In some situations, as in Kafka, every new controller fails on the same znode.
@@ -212,8 +212,8 @@ func (s *stage) complaints() []*model.Log {
 	return out
 }
 
-// steps takes at most limit steps, and tells whether the controller came to rest.
-func (s *stage) steps(limit int) bool {
+// runAtMost takes at most limit steps, and tells whether the controller came to rest.
+func (s *stage) runAtMost(limit int) bool {
 	s.t.Helper()
 	for range limit {
 		for {
@@ -300,8 +300,8 @@ func inFull(what fmt.Stringer) string {
 	return b.String()
 }
 
-// check checks the invariants so far.
-func (s *stage) check(doing string) {
+// checkInvariants checks the invariants so far.
+func (s *stage) checkInvariants(doing string) {
 	s.t.Helper()
 	if b := s.inv.Violations(); len(b) > 0 {
 		s.t.Fatalf("%s:\n%s", doing, strings.Join(b, "\n"))
@@ -320,7 +320,7 @@ func (s *stage) apply(op server.Op) server.Code {
 	return r.Code
 }
 
-func (s *stage) put(path string, data []byte) {
+func (s *stage) putZnode(path string, data []byte) {
 	for i := 1; i < len(path); i++ {
 		if path[i] == '/' {
 			s.apply(server.Create(path[:i], nil, 0))
@@ -331,15 +331,15 @@ func (s *stage) put(path string, data []byte) {
 	}
 }
 
-func (s *stage) has(path string) bool {
+func (s *stage) exists(path string) bool {
 	_, code := s.store.Exists(path)
 	return code == server.OK
 }
 
-func (s *stage) remove(path string) {
+func (s *stage) deleteZnode(path string) {
 	kids, _, _ := s.store.Children(path)
 	for _, k := range kids {
-		s.remove(path + "/" + k)
+		s.deleteZnode(path + "/" + k)
 	}
 	s.apply(server.Delete(path, -1))
 }
@@ -376,12 +376,12 @@ func assignmentOf(topic string, replicas ...[]int32) model.TopicAssignment {
 }
 
 func (s *stage) putTopic(topic string, replicas ...[]int32) {
-	s.put(model.TopicPath(topic), model.EncodeTopic(assignmentOf(topic, replicas...)))
+	s.putZnode(model.TopicPath(topic), model.EncodeTopic(assignmentOf(topic, replicas...)))
 }
 
 // addPartitions adds partitions to the topic's znode.
 func (s *stage) addPartitions(topic string, replicas ...[]int32) {
-	data, _, ok := s.read(model.TopicPath(topic))
+	data, _, ok := s.readZnode(model.TopicPath(topic))
 	if !ok {
 		return
 	}
@@ -395,10 +395,10 @@ func (s *stage) addPartitions(topic string, replicas ...[]int32) {
 	s.apply(server.Set(model.TopicPath(topic), model.EncodeTopic(a), -1))
 }
 
-func (s *stage) markForDeletion(topic string) { s.put(model.DeleteTopicPath(topic), nil) }
+func (s *stage) markForDeletion(topic string) { s.putZnode(model.DeleteTopicPath(topic), nil) }
 
 func (s *stage) setTopicConfig(topic, key, value string) {
-	s.put(model.TopicConfigPath(topic), model.EncodeConfig(map[string]string{key: value}))
+	s.putZnode(model.TopicConfigPath(topic), model.EncodeConfig(map[string]string{key: value}))
 }
 
 func (s *stage) send(a model.Request) uint64 {
@@ -410,12 +410,12 @@ func (s *stage) send(a model.Request) uint64 {
 // notify creates a notification with a sequence number.
 func (s *stage) notify(parent, prefix string, data []byte) {
 	s.seq++
-	s.put(fmt.Sprintf("%s/%s%010d", parent, prefix, s.seq), data)
+	s.putZnode(fmt.Sprintf("%s/%s%010d", parent, prefix, s.seq), data)
 }
 
-// propose lets the leader of a partition propose an ISR. The leader knows the current
+// proposeISR lets the leader of a partition propose an ISR. The leader knows the current
 // state.
-func (s *stage) propose(tp model.TopicPartition, isr []int32) {
+func (s *stage) proposeISR(tp model.TopicPartition, isr []int32) {
 	v := s.engine.View()
 	l, t := v.Leadership(tp), v.Topic(tp.Topic)
 	if l == nil || t == nil || v.Broker(l.Leader) == nil || len(isr) == 0 {
@@ -425,11 +425,11 @@ func (s *stage) propose(tp model.TopicPartition, isr []int32) {
 		TopicPartition: tp, TopicID: t.ID, ISR: isr, LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch}}})
 }
 
-// follow writes an ISR and a notification, as leaders with an old inter-broker protocol
+// writeISRAsLeader writes an ISR and a notification, as leaders with an old inter-broker protocol
 // do.
-func (s *stage) follow(tp model.TopicPartition, isr []int32) {
+func (s *stage) writeISRAsLeader(tp model.TopicPartition, isr []int32) {
 	path := model.TopicPartitionStatePath(tp)
-	data, stat, ok := s.read(path)
+	data, stat, ok := s.readZnode(path)
 	if !ok {
 		return
 	}
@@ -440,8 +440,8 @@ func (s *stage) follow(tp model.TopicPartition, isr []int32) {
 	}
 }
 
-// renew gives the controller a new session: it resigns and tries to get elected again.
-func (s *stage) renew() {
+// failOver gives the controller a new session: it resigns and tries to get elected again.
+func (s *stage) failOver() {
 	s.world.Expire()
 	s.run()
 	s.world.Renew()

@@ -37,9 +37,9 @@ func asOutsider(c *engine.Config) {
 func emptyTree() []server.Znode {
 	s := bareStage(giveUp{}, nil)
 	for _, p := range model.PersistentPaths() {
-		s.put(p, nil)
+		s.putZnode(p, nil)
 	}
-	return s.tree()
+	return s.allZnodes()
 }
 
 func orders(s *stage) {
@@ -47,7 +47,7 @@ func orders(s *stage) {
 	s.run()
 }
 
-func tp0(topic string) model.TopicPartition { return model.TP(topic, 0) }
+func partition0(topic string) model.TopicPartition { return model.TP(topic, 0) }
 
 // expand lets leaders add all assigned replicas to the ISR.
 func expand(s *stage) {
@@ -56,7 +56,7 @@ func expand(s *stage) {
 		for n, p := range t.Partitions() {
 			if p.Leadership != nil && len(model.Without(p.Assignment.Replicas, p.Leadership.ISR)) > 0 {
 				isr := append(slices.Clone(p.Leadership.ISR), model.Without(p.Assignment.Replicas, p.Leadership.ISR)...)
-				s.propose(model.TP(t.Name, n), isr)
+				s.proposeISR(model.TP(t.Name, n), isr)
 				s.run()
 			}
 		}
@@ -64,13 +64,13 @@ func expand(s *stage) {
 }
 
 var plays = []play{
-	{name: "failover over everything pending", found: everythingPending(nil), happen: func(s *stage) { s.begin() }},
-	{name: "failover before protocol 2.8", change: old, found: everythingPending(old), happen: func(s *stage) { s.begin() }},
-	{name: "the first controller ever", found: emptyTree(), happen: func(s *stage) { s.begin() }},
-	{name: "a new session of a broker", change: asBroker, before: orders, happen: func(s *stage) { s.renew() }},
+	{name: "failover over everything pending", found: everythingPending(nil), happen: func(s *stage) { s.startController() }},
+	{name: "failover before protocol 2.8", change: old, found: everythingPending(old), happen: func(s *stage) { s.startController() }},
+	{name: "the first controller ever", found: emptyTree(), happen: func(s *stage) { s.startController() }},
+	{name: "a new session of a broker", change: asBroker, before: orders, happen: func(s *stage) { s.failOver() }},
 	{name: "another controller goes", before: func(s *stage) {
 		orders(s)
-		s.usurp()
+		s.electRival()
 		s.inv.Fault("another controller was there")
 		s.run()
 	}, happen: func(s *stage) {
@@ -88,7 +88,7 @@ var plays = []play{
 		s.killBroker(1)
 		a := assignmentOf("orders", []int32{1, 2}, []int32{1})
 		a.ID = model.Uuid{}
-		s.put(model.TopicPath("orders"), model.EncodeTopic(a))
+		s.putZnode(model.TopicPath("orders"), model.EncodeTopic(a))
 		s.run()
 		s.startBroker(1)
 		s.run()
@@ -157,43 +157,43 @@ var plays = []play{
 		s.run()
 	}},
 	{name: "reassignment by request", before: orders, happen: func(s *stage) {
-		s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Target: []int32{4, 2}}}})
+		s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: []int32{4, 2}}}})
 		s.run()
 		s.send(&model.ListPartitionReassignments{All: true})
 		expand(s)
 	}},
 	{name: "reassignment by znode", before: orders, happen: func(s *stage) {
-		s.put(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{
-			{TopicPartition: tp0("orders"), Replicas: []int32{2, 4}}, {TopicPartition: tp0("nowhere"), Replicas: []int32{1}}}))
+		s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{
+			{TopicPartition: partition0("orders"), Replicas: []int32{2, 4}}, {TopicPartition: partition0("nowhere"), Replicas: []int32{1}}}))
 		s.run()
 		expand(s)
 	}},
 	{name: "reassignment before protocol 2.7", change: old, before: orders, happen: func(s *stage) {
-		s.put(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: tp0("orders"), Replicas: []int32{4, 3}}}))
+		s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: partition0("orders"), Replicas: []int32{4, 3}}}))
 		s.run()
-		s.follow(tp0("orders"), []int32{1, 2, 3, 4})
+		s.writeISRAsLeader(partition0("orders"), []int32{1, 2, 3, 4})
 		s.run()
 	}},
 	{name: "reassignment replaced and cancelled", before: orders, happen: func(s *stage) {
 		for _, target := range [][]int32{{4, 1, 2}, {1, 2, 3, 4}} {
-			s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Target: target}}})
+			s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: target}}})
 			s.run()
 		}
-		s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("orders"), Cancel: true}}})
+		s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Cancel: true}}})
 		s.run()
 	}},
 	{name: "preferred election by znode", before: ledElsewhere, happen: func(s *stage) {
-		s.put(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{tp0("orders"), model.TP("orders", 1)}))
+		s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{partition0("orders"), model.TP("orders", 1)}))
 		s.run()
 	}},
 	{name: "preferred election by request and by the balancer", before: ledElsewhere, happen: func(s *stage) {
-		s.send(&model.ElectLeaders{Type: model.PreferredElection, Partitions: []model.TopicPartition{tp0("orders"), tp0("nowhere")}})
+		s.send(&model.ElectLeaders{Type: model.PreferredElection, Partitions: []model.TopicPartition{partition0("orders"), partition0("nowhere")}})
 		s.run()
 		s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
 		s.run()
 	}},
 	{name: "unclean elections", before: lost, happen: func(s *stage) {
-		s.send(&model.ElectLeaders{Type: model.UncleanElection, Partitions: []model.TopicPartition{tp0("orders")}})
+		s.send(&model.ElectLeaders{Type: model.UncleanElection, Partitions: []model.TopicPartition{partition0("orders")}})
 		s.run()
 		s.setTopicConfig("payments", "unclean.leader.election.enable", "true")
 		s.world.Push(&model.UncleanEnabled{Topic: "payments"})
@@ -202,18 +202,18 @@ var plays = []play{
 		s.run()
 	}},
 	{name: "ISR notification", before: orders, happen: func(s *stage) {
-		s.follow(tp0("orders"), []int32{1, 3})
-		s.follow(model.TP("orders", 1), []int32{2})
+		s.writeISRAsLeader(partition0("orders"), []int32{1, 3})
+		s.writeISRAsLeader(model.TP("orders", 1), []int32{2})
 		s.run()
 	}},
 	{name: "log directory failure", before: orders, happen: func(s *stage) {
-		s.badDirs[model.Replica{TopicPartition: tp0("orders"), Broker: 1}] = true
+		s.badDirs[model.Replica{TopicPartition: partition0("orders"), Broker: 1}] = true
 		s.notify(model.LogDirEventNotificationPath, "log_dir_event_", model.EncodeLogDirEvent(1))
 		s.run()
 	}},
 	{name: "AlterPartition", before: orders, happen: func(s *stage) {
-		s.propose(tp0("orders"), []int32{1, 2})
-		s.propose(model.TP("orders", 1), []int32{2})
+		s.proposeISR(partition0("orders"), []int32{1, 2})
+		s.proposeISR(model.TP("orders", 1), []int32{2})
 		s.run()
 	}},
 	{name: "producer ids and features", happen: func(s *stage) {
@@ -234,7 +234,7 @@ var plays = []play{
 		s.run()
 	}},
 	{name: "topic deleted from outside", before: orders, happen: func(s *stage) {
-		s.remove(model.TopicPath("orders"))
+		s.deleteZnode(model.TopicPath("orders"))
 		s.run()
 		orders(s)
 	}},
@@ -284,24 +284,24 @@ func everythingPending(change func(*engine.Config)) []server.Znode {
 	s.putTopic("moving", []int32{1, 2})
 	s.putTopic("unled", []int32{9})
 	s.run()
-	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("moving"), Target: []int32{3, 4}}}})
+	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("moving"), Target: []int32{3, 4}}}})
 	s.run()
 	s.killBroker(4)
 	s.run()
 	s.markForDeletion("doomed")
 	s.markForDeletion("nowhere")
 	s.run()
-	s.check("everything pending")
+	s.checkInvariants("everything pending")
 	s.world.Expire() // from here on nobody watches
 	s.run()
 	s.engine.Close()
 	s.putTopic("fresh", []int32{2, 1})
-	s.put(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: model.TP("orders", 1), Replicas: []int32{2, 3}}}))
-	s.put(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{tp0("orders")}))
+	s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: model.TP("orders", 1), Replicas: []int32{2, 3}}}))
+	s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{partition0("orders")}))
 	s.notify(model.LogDirEventNotificationPath, "log_dir_event_", model.EncodeLogDirEvent(1))
-	s.notify(model.IsrChangeNotificationPath, "isr_change_", model.EncodeIsrChange([]model.TopicPartition{tp0("orders")}))
+	s.notify(model.IsrChangeNotificationPath, "isr_change_", model.EncodeIsrChange([]model.TopicPartition{partition0("orders")}))
 	s.markForDeletion("orders")
-	return s.tree()
+	return s.allZnodes()
 }
 
 // giveUp replaces the test where there is none yet.
@@ -354,7 +354,7 @@ func strikes() []strike {
 			return spoil(s, c, hit, model.OpResult{Code: model.CodeRuntimeInconsistency, Check: model.CodeBadVersion})
 		}},
 		strike{name: "another controller", act: func(s *stage, c *model.Call, _ func(int) bool) *model.Result {
-			s.usurp()
+			s.electRival()
 			return nil
 		}},
 		strike{name: "lost before", act: func(s *stage, c *model.Call, hit func(int) bool) *model.Result {
@@ -412,13 +412,13 @@ func spoil(s *stage, c *model.Call, hit func(int) bool, with model.OpResult) *mo
 	return r
 }
 
-// usurp makes another process the controller.
-func (s *stage) usurp() {
+// electRival makes another process the controller.
+func (s *stage) electRival() {
 	s.usurper, _ = s.store.CreateSession(1 << 40)
 	s.apply(server.Delete(model.ControllerPath, -1))
 	s.store.Apply(s.usurper, server.Create(model.ControllerPath, model.EncodeController(2, 77, 1, -1), server.Ephemeral))
 	epoch := int32(0)
-	if data, _, ok := s.read(model.ControllerEpochPath); ok {
+	if data, _, ok := s.readZnode(model.ControllerEpochPath); ok {
 		epoch, _ = model.DecodeControllerEpoch(model.ControllerEpochPath, data)
 		s.apply(server.Set(model.ControllerEpochPath, model.EncodeControllerEpoch(epoch+1), -1))
 	}
@@ -439,20 +439,20 @@ func perform(t *testing.T, p play, f *injection) *stage {
 	if p.before != nil {
 		p.before(s)
 	}
-	s.check(p.name + ", before")
+	s.checkInvariants(p.name + ", before")
 	s.written = 0
 	s.arm(f)
 	if f != nil {
 		f.on = s
 	}
 	p.happen(s)
-	s.check(p.name)
+	s.checkInvariants(p.name)
 	return s
 }
 
-// goesOn checks that the controller still works: in a new session it must be elected and
+// checkRecovers checks that the controller still works: in a new session it must be elected and
 // bring a new topic online.
-func (s *stage) goesOn() {
+func (s *stage) checkRecovers() {
 	s.t.Helper()
 	s.fault = nil
 	if s.usurper != 0 {
@@ -460,21 +460,21 @@ func (s *stage) goesOn() {
 		s.run()
 	}
 	leftovers := s.engine.OpenRequests(1) != nil
-	s.renew()
-	s.check("in a new session")
+	s.failOver()
+	s.checkInvariants("in a new session")
 	if s.stopped || leftovers {
 		return // the state machines of this process refuse every transition: KAFKA-12315
 	}
 	if !s.engine.IsActive() {
-		s.t.Fatalf("not the controller in a new session; /controller there: %t", s.has(model.ControllerPath))
+		s.t.Fatalf("not the controller in a new session; /controller there: %t", s.exists(model.ControllerPath))
 	}
 	if !s.isUp(2) {
 		s.startBroker(2)
 	}
 	s.putTopic("probe", []int32{2, 3})
 	s.run()
-	s.check("a new topic")
-	if st := s.engine.View().PartitionState(tp0("probe")); st != model.OnlinePartition {
+	s.checkInvariants("a new topic")
+	if st := s.engine.View().PartitionState(partition0("probe")); st != model.OnlinePartition {
 		s.t.Fatalf("the new topic is in %q", st)
 	}
 }
@@ -489,7 +489,7 @@ func TestHistoriesWithoutFaults(t *testing.T) {
 					t.Errorf("request %d was answered %d times", id+1, s.answered[id+1])
 				}
 			}
-			s.goesOn()
+			s.checkRecovers()
 		})
 	}
 }
@@ -551,5 +551,5 @@ func failOnce(t *testing.T, p play, x strike, at int, name string, written int) 
 	if x.name == model.CodeBadVersion.String() && struck.Purpose == "update_state" && !proposed && s.written != written {
 		t.Fatalf("INV34: %d state znodes were written over, %d without the conflict", s.written, written)
 	}
-	s.goesOn()
+	s.checkRecovers()
 }

@@ -31,7 +31,7 @@ func TestTermNamesItsWatches(t *testing.T) {
 			t.Errorf("%s is not among %q", want, term.Settings)
 		}
 	}
-	s.usurp()
+	s.electRival()
 	s.run()
 	if w := s.engine.Term().Watches; len(w) != 1 || w[0].Path != model.ControllerPath {
 		t.Errorf("without the role: %+v", w)

@@ -32,7 +32,7 @@ func TestDeletionRetryLeavesOutDeletedReplicas(t *testing.T) {
 	if !slices.Equal(retried, []int32{3}) {
 		t.Errorf("the deletion is retried on brokers %v, want only 3", retried)
 	}
-	if s.has(model.TopicPath("t")) {
+	if s.exists(model.TopicPath("t")) {
 		t.Error("the topic is not deleted")
 	}
 }

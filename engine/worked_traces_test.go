@@ -78,7 +78,7 @@ func (s *stage) wants(t *testing.T, name, want string, happen func()) {
 	mark := len(s.taken)
 	happen()
 	s.run()
-	s.check(name)
+	s.checkInvariants(name)
 	if got := s.traced(mark); got != strings.Join(strings.Fields(want), " ") {
 		t.Errorf("%s:\nhave %s\nwant %s", name, got, strings.Join(strings.Fields(want), " "))
 	}
@@ -98,7 +98,7 @@ func TestWorkedTraces(t *testing.T) {
 
 func TestWorkedTracesWithoutCleanLeader(t *testing.T) {
 	s := traceStage(t, 1, 2, 3)
-	s.propose(tp0("T"), []int32{1})
+	s.proposeISR(partition0("T"), []int32{1})
 	s.run()
 	s.wants(t, "S4, the only member of the ISR dies", `P:Offline Z(-1;1;1) R1:Offline L2(-1;1) L3(-1;1) M2(-1) M3(-1)`, func() { s.killBroker(1) })
 	s.wants(t, "S4, it returns", `M2 M3 M1(-1) R1:Online L1(-1;1) M1(-1) M2(-1) M3(-1) Z(1;1;2) P:Online L1(1;2) L2(1;2) L3(1;2) M1(1) M2(1) M3(1)`, func() { s.startBroker(1) })
@@ -140,7 +140,7 @@ func TestWorkedTracesOfDeletion(t *testing.T) {
 	s := traceStage(t, 1, 2, 3)
 	s.wants(t, "S8, delete with all up", deletionStarts+` R1:DeletionSuccessful R2:DeletionSuccessful R3:DeletionSuccessful
 		R1:NonExistent R2:NonExistent R3:NonExistent`, func() { s.markForDeletion("T") })
-	if s.has(model.TopicPath("T")) || s.has(model.DeleteTopicPath("T")) {
+	if s.exists(model.TopicPath("T")) || s.exists(model.DeleteTopicPath("T")) {
 		t.Error("S8: znodes are left")
 	}
 
@@ -180,14 +180,14 @@ func TestWorkedTraceOfADeletionAmidAReassignment(t *testing.T) {
 	s := newStage(t, func(c *engine.Config) {}, 1, 2, 3, 4)
 	s.putTopic("T", []int32{1, 2, 3})
 	s.run()
-	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp0("T"), Target: []int32{4, 1, 2}}}})
+	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("T"), Target: []int32{4, 1, 2}}}})
 	s.run()
 	s.wants(t, "S12, delete amid a reassignment", `P:Offline P:NonExistent M1(-2) M2(-2) M3(-2) M4(-2)
 		Z(-1;2,3;2) R1:Offline Z(-1;3;3) R2:Offline Z(-1;3;4) R3:Offline R4:Offline S1(-2) S2(-2) S3(-2) S4(-2)
 		R1:DeletionStarted R2:DeletionStarted R3:DeletionStarted R4:DeletionStarted D1(-2) D2(-2) D3(-2) D4(-2)
 		R1:DeletionSuccessful R2:DeletionSuccessful R3:DeletionSuccessful R4:DeletionSuccessful
 		R1:NonExistent R2:NonExistent R3:NonExistent R4:NonExistent`, func() { s.markForDeletion("T") })
-	if _, code := s.store.Exists(model.TopicPath("T")); code != server.NoNode || !s.engine.View().IsBeingReassigned(tp0("T")) {
+	if _, code := s.store.Exists(model.TopicPath("T")); code != server.NoNode || !s.engine.View().IsBeingReassigned(partition0("T")) {
 		t.Error("S12: the topic is left, or its mark is not")
 	}
 }
