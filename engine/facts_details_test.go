@@ -15,7 +15,7 @@ import (
 
 // stepIndex is the index of the first step since mark that contains the text, or -1.
 func (s *stage) stepIndex(text string, since int) int {
-	return slices.IndexFunc(s.taken[since:], func(x model.Step) bool { return strings.Contains(x.String(), text) })
+	return slices.IndexFunc(s.steps[since:], func(x model.Step) bool { return strings.Contains(x.String(), text) })
 }
 
 // wantStepsInOrder fails unless there were steps with these texts, in this order.
@@ -34,7 +34,7 @@ func (s *stage) wantStepsInOrder(t *testing.T, since int, texts ...string) {
 // countEvents counts the events with this name since mark.
 func (s *stage) countEvents(name string, since int) int {
 	n := 0
-	for _, x := range s.taken[since:] {
+	for _, x := range s.steps[since:] {
 		if b, ok := x.(*model.Begin); ok && strings.HasPrefix(b.Event.Event.String(), name) {
 			n++
 		}
@@ -44,7 +44,7 @@ func (s *stage) countEvents(name string, since int) int {
 
 // refusals lists why transitions of a partition have failed since mark.
 func (s *stage) refusals(tp model.TopicPartition, since int) (why []string) {
-	for _, x := range s.taken[since:] {
+	for _, x := range s.steps[since:] {
 		if r, ok := x.(*model.RefusePartition); ok && r.TopicPartition == tp {
 			why = append(why, r.Reason)
 		}
@@ -57,8 +57,8 @@ func (s *stage) refusals(tp model.TopicPartition, since int) (why []string) {
 // logs that and does not resign. A deletion stops with that error.
 func TestBrokersThatDoNotLetTheControllerAct(t *testing.T) {
 	s := newStage(t, nil, 1, 2)
-	s.refuse = model.ErrClusterAuthorizationFailed
-	mark := len(s.taken)
+	s.requestError = model.ErrClusterAuthorizationFailed
+	mark := len(s.steps)
 	s.putTopic("orders", []int32{1, 2})
 	s.run()
 	for _, text := range []string{"received error CLUSTER_AUTHORIZATION_FAILED in LeaderAndIsr response from broker 1", "received error CLUSTER_AUTHORIZATION_FAILED in UpdateMetadata response from broker 2"} {
@@ -72,7 +72,7 @@ func TestBrokersThatDoNotLetTheControllerAct(t *testing.T) {
 	if !s.engine.IsActive() || v.IneligibleReason("orders") != model.ReplicaDeletionFailed || !s.exists(model.TopicPath("orders")) {
 		t.Fatalf("active %t, ineligible for %q", s.engine.IsActive(), v.IneligibleReason("orders"))
 	}
-	s.refuse = model.ErrNone
+	s.requestError = model.ErrNone
 	s.bounceBroker(1)
 	s.run()
 	if s.exists(model.TopicPath("orders")) {
@@ -84,8 +84,8 @@ func TestBrokersThatDoNotLetTheControllerAct(t *testing.T) {
 // ignores its partitions. Here they have failed log directories.
 func TestATopLevelErrorHidesThePartitions(t *testing.T) {
 	s := newStage(t, nil, 1, 2)
-	s.refuse = model.ErrStaleControllerEpoch
-	s.badDirs[model.Replica{TopicPartition: partition0("orders"), Broker: 1}] = true
+	s.requestError = model.ErrStaleControllerEpoch
+	s.offlineDirs[model.Replica{TopicPartition: partition0("orders"), Broker: 1}] = true
 	s.putTopic("orders", []int32{1, 2})
 	s.run()
 	if v := s.engine.View(); v.OnOfflineDir(1, partition0("orders")) || v.Leadership(partition0("orders")).Leader != 1 {
@@ -124,7 +124,7 @@ func TestWhatBrokersWriteIsWatchedAndNotWrittenOver(t *testing.T) {
 		}
 		// The leader writes between the controller's read and its write.
 		tp := partition0("orders")
-		s.arm(&injection{purpose: "update_state", act: func(*model.Call) *model.Result {
+		s.setFault(&callFault{purpose: "update_state", act: func(*model.Call) *model.Result {
 			data, stat, _ := s.readZnode(model.TopicPartitionStatePath(tp))
 			l, _, err := model.DecodePartitionState("", data)
 			if err != nil {
@@ -165,9 +165,9 @@ func TestProducerIDsBesideOthers(t *testing.T) {
 	ask := func() *model.AllocateProducerIDsResponse {
 		id := s.send(&model.AllocateProducerIDs{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)})
 		s.run()
-		return s.answers[id].(*model.AllocateProducerIDsResponse)
+		return s.responses[id].(*model.AllocateProducerIDsResponse)
 	}
-	s.arm(&injection{purpose: "set_producer_id_block", act: func(*model.Call) *model.Result { // somebody else takes the block
+	s.setFault(&callFault{purpose: "set_producer_id_block", act: func(*model.Call) *model.Result { // somebody else takes the block
 		s.apply(server.Set(model.ProducerIDBlockPath, model.EncodeProducerIDBlock(model.ProducerIDBlock{Broker: 9, Size: model.ProducerIDBlockSize}), -1))
 		return nil
 	}})
@@ -175,7 +175,7 @@ func TestProducerIDsBesideOthers(t *testing.T) {
 		t.Errorf("beside another: %+v", a)
 	}
 	s.apply(server.Set(model.ControllerEpochPath, []byte("7"), -1))
-	s.inv.Fault("the epoch was raised by hand")
+	s.checker.Fault("the epoch was raised by hand")
 	if a := ask(); a.Error != model.ErrNone || a.Start != 2000 {
 		t.Errorf("behind a raised epoch: %+v", a)
 	}
@@ -195,8 +195,8 @@ func TestOnlyNewPartitionsOfATopicZnodeCount(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
 	s.putTopic("orders", []int32{1, 2}, []int32{2, 1})
 	s.run()
-	mark := len(s.taken)
-	s.putZnode(model.TopicPath("orders"), model.EncodeTopic(assignmentOf("orders", []int32{3, 1})))
+	mark := len(s.steps)
+	s.putZnode(model.TopicPath("orders"), model.EncodeTopic(topicAssignment("orders", []int32{3, 1})))
 	s.run()
 	v := s.engine.View()
 	if a := v.Assignment(partition0("orders")); !slices.Equal(a.Replicas, []int32{1, 2}) || v.Partition(model.TP("orders", 1)) == nil || s.requestsSent(mark) > 0 {
@@ -216,7 +216,7 @@ func TestARestoredAssignmentIsThatOfMemory(t *testing.T) {
 	s.markForDeletion("orders") // it waits for broker 2
 	s.run()
 	s.deleteZnode(model.TopicPartitionPath(model.TP("orders", 1)))
-	s.putZnode(model.TopicPath("orders"), model.EncodeTopic(assignmentOf("orders", []int32{2, 1}, []int32{2, 1}, []int32{1, 2})))
+	s.putZnode(model.TopicPath("orders"), model.EncodeTopic(topicAssignment("orders", []int32{2, 1}, []int32{2, 1}, []int32{1, 2})))
 	s.run()
 	data, _, _ := s.readZnode(model.TopicPath("orders"))
 	a, _, err := model.DecodeTopic(model.TopicPath("orders"), data)
@@ -234,7 +234,7 @@ func TestAReassignmentIsCompletedAfterTheAnswer(t *testing.T) {
 	tp := partition0("orders")
 	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: []int32{1, 3}}}})
 	s.run()
-	mark := len(s.taken)
+	mark := len(s.steps)
 	s.proposeISR(tp, []int32{1, 2, 3})
 	s.run()
 	s.wantStepsInOrder(t, mark, "reply", "move replica orders-0@3 NewReplica -> OnlineReplica")
@@ -249,10 +249,10 @@ func TestAReassignmentIsCompletedAfterTheAnswer(t *testing.T) {
 		reads++
 		return &model.Result{Code: model.CodeNoAuth}
 	}
-	s.inv.Fault("a read fails")
-	s.arm(&injection{purpose: "update_state", act: func(*model.Call) *model.Result {
-		s.arm(&injection{purpose: "get_state", act: func(*model.Call) *model.Result { // the read of the new record succeeds
-			s.arm(&injection{purpose: "get_state", act: strike})
+	s.checker.Fault("a read fails")
+	s.setFault(&callFault{purpose: "update_state", act: func(*model.Call) *model.Result {
+		s.setFault(&callFault{purpose: "get_state", act: func(*model.Call) *model.Result { // the read of the new record succeeds
+			s.setFault(&callFault{purpose: "get_state", act: strike})
 			return nil
 		}})
 		return nil
@@ -273,8 +273,8 @@ func TestAReassignmentIsCompletedAfterTheAnswer(t *testing.T) {
 func TestTheRoleIsUndoneBeforeItIsGivenUp(t *testing.T) {
 	s := newStage(t, nil, 1)
 	engine.LeaveUnsentRequest(s.engine)
-	s.inv.Fault("something is left in the own batch")
-	mark := len(s.taken)
+	s.checker.Fault("something is left in the own batch")
+	mark := len(s.steps)
 	s.startBroker(2)
 	s.run()
 	s.wantStepsInOrder(t, mark, "forcing the controller to resign", "log controller INFO resigned", "delete "+model.ControllerPath)
@@ -284,12 +284,12 @@ func TestTheRoleIsUndoneBeforeItIsGivenUp(t *testing.T) {
 // first.
 func TestLeftoversAreNamed(t *testing.T) {
 	s := newStage(t, nil, 1, 2)
-	s.inv.Fault("a flush fails")
-	s.apply(server.Set(model.BrokerIDPath(2), registration(2, model.Endpoint{Listener: "OTHER", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 1}, "", nil), -1))
+	s.checker.Fault("a flush fails")
+	s.apply(server.Set(model.BrokerIDPath(2), brokerRegistration(2, model.Endpoint{Listener: "OTHER", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 1}, "", nil), -1))
 	s.run()
 	s.putTopic("a", []int32{2})
 	s.run()
-	mark := len(s.taken)
+	mark := len(s.steps)
 	s.putTopic("b", []int32{1})
 	s.run()
 	if !s.hasStep("LeaderAndIsr changes for brokers [2] might be lost", mark) {
@@ -300,7 +300,7 @@ func TestLeftoversAreNamed(t *testing.T) {
 // If a watched parent znode is deleted, that is no event for its children.
 func TestADeletedParentIsNoEvent(t *testing.T) {
 	s := newStage(t, nil, 1)
-	mark := len(s.taken)
+	mark := len(s.steps)
 	s.apply(server.Delete(model.DeleteTopicsPath, -1))
 	s.run()
 	if n := s.countEvents("TopicDeletion", mark); n != 0 {
@@ -311,7 +311,7 @@ func TestADeletedParentIsNoEvent(t *testing.T) {
 // Of all changes to a broker's znode, only new data leads to this event.
 func TestOnlyChangedDataModifiesABroker(t *testing.T) {
 	s := newStage(t, nil, 1)
-	mark := len(s.taken)
+	mark := len(s.steps)
 	for _, kind := range []model.WatchKind{model.NodeCreated, model.NodeDeleted} {
 		s.world.Push(&model.WatchFired{Path: model.BrokerIDPath(1), Kind: kind})
 		s.run()
@@ -369,7 +369,7 @@ func TestAStateOfANewerControllerIsLeftAlone(t *testing.T) {
 		}
 		l.ControllerEpoch++
 		s.apply(server.Set(model.TopicPartitionStatePath(tp), model.EncodePartitionState(l), stat.Version))
-		s.inv.Fault("a newer controller wrote")
+		s.checker.Fault("a newer controller wrote")
 		happen(s)
 		s.run()
 		if _, now, _ := s.readZnode(model.TopicPartitionStatePath(tp)); now.Version != stat.Version+1 || !s.engine.IsActive() {
@@ -382,10 +382,10 @@ func TestAStateOfANewerControllerIsLeftAlone(t *testing.T) {
 // that it found no leader, since the strategy does not get the record.
 func TestAConfigThatCannotBeReadIsSaidTwice(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
-	lost(s)
-	s.inv.Fault("a read fails")
-	mark := len(s.taken)
-	s.arm(&injection{purpose: "get_config", act: func(c *model.Call) *model.Result {
+	createTopicsWithDeadISR(s)
+	s.checker.Fault("a read fails")
+	mark := len(s.steps)
+	s.setFault(&callFault{purpose: "get_config", act: func(c *model.Call) *model.Result {
 		r := s.world.Perform(c)
 		for i := range r.Ops {
 			r.Ops[i] = model.OpResult{Code: model.CodeNoAuth}
@@ -409,13 +409,13 @@ func TestPendingElectionsLeaveOutWhatIsDeleted(t *testing.T) {
 	s.run()
 	s.bounceBroker(1)
 	s.run()
-	expand(s)
+	catchUpAllReplicas(s)
 	s.world.Expire()
 	s.run()
 	s.killBroker(3)
 	s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{partition0("orders"), partition0("payments")}))
 	s.markForDeletion("payments")
-	mark := len(s.taken)
+	mark := len(s.steps)
 	s.world.Renew()
 	s.run()
 	if !s.hasStep("resuming preferred replica election for 1 partitions", mark) || s.engine.View().Leadership(partition0("orders")).Leader != 1 {
@@ -430,7 +430,7 @@ func TestADeathIsToldOnce(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
 	s.putTopic("orders", []int32{1})
 	s.run()
-	mark := len(s.taken)
+	mark := len(s.steps)
 	s.killBroker(3) // it has no replica
 	s.run()
 	if n := s.requestsSent(mark); n != 2 {
@@ -446,7 +446,7 @@ func TestADeathIsToldOnce(t *testing.T) {
 	s.startBroker(2)
 	s.run()
 	s.setTopicConfig("orders", "unclean.leader.election.enable", "true")
-	mark = len(s.taken)
+	mark = len(s.steps)
 	s.killBroker(3) // this leads to a new attempt, which sees the setting
 	s.run()
 	if n := s.requestsSent(mark); n != 2 || s.engine.View().Leadership(partition0("orders")).Leader != 2 {
@@ -462,16 +462,16 @@ func TestAFailedCheckOfTheBalancerSetsTheNext(t *testing.T) {
 	s.run()
 	s.bounceBroker(1) // 2 leads now, and 1 is out of the ISR
 	s.run()
-	expand(s)
-	s.inv.Fault("a fence fails")
-	s.arm(&injection{purpose: "update_state", act: func(c *model.Call) *model.Result {
+	catchUpAllReplicas(s)
+	s.checker.Fault("a fence fails")
+	s.setFault(&callFault{purpose: "update_state", act: func(c *model.Call) *model.Result {
 		return &model.Result{Ops: []model.OpResult{{Check: model.CodeBadVersion, Code: model.CodeRuntimeInconsistency}}}
 	}})
-	mark := len(s.taken)
+	mark := len(s.steps)
 	s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
 	s.run()
-	if next := s.world.Alarms["auto-leader-rebalance"]; len(s.failed) != 1 || next == 0 || s.stepIndex("set timer", mark) < 0 {
-		t.Errorf("failed %v, the next alarm at %d", s.failed, next)
+	if next := s.world.Alarms["auto-leader-rebalance"]; len(s.eventErrors) != 1 || next == 0 || s.stepIndex("set timer", mark) < 0 {
+		t.Errorf("failed %v, the next alarm at %d", s.eventErrors, next)
 	}
 }
 
@@ -482,9 +482,9 @@ func TestAMissingStateOfADoomedTopicIsPassedOver(t *testing.T) {
 		s := newStage(t, nil, 1, 2)
 		s.putTopic("orders", []int32{1, 2})
 		s.run()
-		s.inv.Fault("a state znode is gone")
+		s.checker.Fault("a state znode is gone")
 		s.deleteZnode(model.TopicPartitionStatePath(partition0("orders")))
-		mark := len(s.taken)
+		mark := len(s.steps)
 		if doomed {
 			s.markForDeletion("orders")
 		} else {
@@ -504,10 +504,10 @@ func TestASingleReplicaIsNoPartOfAShutdown(t *testing.T) {
 	s := newStage(t, nil, 1, 2)
 	s.putTopic("orders", []int32{1})
 	s.run()
-	mark := len(s.taken)
+	mark := len(s.steps)
 	id := s.send(&model.ControlledShutdown{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)})
 	s.run()
-	a := s.answers[id].(*model.ControlledShutdownResponse)
+	a := s.responses[id].(*model.ControlledShutdownResponse)
 	if a.Error != model.ErrNone || len(a.Remaining) > 0 || s.stepIndex("elect", mark) >= 0 || s.requestsSent(mark) > 0 {
 		t.Errorf("%+v, %d requests", a, s.requestsSent(mark))
 	}
@@ -522,15 +522,15 @@ func TestTheBalancerCountsWhatHasNoLeader(t *testing.T) {
 		s.run()
 		s.bounceBroker(1) // 2 leads now, and 1 is out of the ISR
 		s.run()
-		expand(s)
-		s.arm(&injection{purpose: "create_state", act: func(c *model.Call) *model.Result {
+		catchUpAllReplicas(s)
+		s.setFault(&callFault{purpose: "create_state", act: func(c *model.Call) *model.Result {
 			r := model.Result{}
 			for range c.Ops {
 				r.Ops = append(r.Ops, model.OpResult{Code: model.CodeNoAuth})
 			}
 			return &r
 		}})
-		s.inv.Fault("a state cannot be created")
+		s.checker.Fault("a state cannot be created")
 		s.putTopic("never", []int32{1})
 		s.run()
 		if s.engine.View().Leadership(partition0("never")) != nil {
@@ -554,7 +554,7 @@ func TestRetriesComeBeforeStarts(t *testing.T) {
 	s.run()
 	s.markForDeletion("a")
 	s.run()
-	mark := len(s.taken)
+	mark := len(s.steps)
 	s.markForDeletion("b")
 	s.run()
 	s.wantStepsInOrder(t, mark, "move replica a-0@3 ReplicaDeletionIneligible -> OfflineReplica", "move partition b-0 OnlinePartition -> OfflinePartition", "move replica b-0@1 OnlineReplica -> OfflineReplica")
@@ -566,7 +566,7 @@ func TestTheMarkerGoesLast(t *testing.T) {
 	s.putTopic("orders", []int32{1})
 	s.setTopicConfig("orders", "retention.ms", "1000")
 	s.run()
-	mark := len(s.taken)
+	mark := len(s.steps)
 	s.markForDeletion("orders")
 	s.run()
 	s.wantStepsInOrder(t, mark, "delete "+model.TopicPartitionStatePath(partition0("orders")), "delete "+model.TopicConfigPath("orders"), "delete "+model.DeleteTopicPath("orders"))
@@ -584,14 +584,14 @@ func TestAParentMadeInBetweenIsFine(t *testing.T) {
 		if made = c.Ops[0].Path == parent; made {
 			s.putZnode(parent, nil)
 		} else {
-			s.arm(&injection{purpose: "create_config", act: again})
+			s.setFault(&callFault{purpose: "create_config", act: again})
 		}
 		return nil
 	}
-	s.arm(&injection{purpose: "create_config", act: again})
+	s.setFault(&callFault{purpose: "create_config", act: again})
 	id := s.send(&model.CreateTopics{Topics: []model.NewTopic{{Topic: "orders", Partitions: 1, ReplicationFactor: 1}}})
 	s.run()
-	if a, ok := s.answers[id].(*model.CreateTopicsResponse); !made || !ok || a.Topics[0].Error != model.ErrRequestTimedOut || !s.exists(model.TopicConfigPath("orders")) {
-		t.Errorf("made %t, %+v", made, s.answers[id])
+	if a, ok := s.responses[id].(*model.CreateTopicsResponse); !made || !ok || a.Topics[0].Error != model.ErrRequestTimedOut || !s.exists(model.TopicConfigPath("orders")) {
+		t.Errorf("made %t, %+v", made, s.responses[id])
 	}
 }

@@ -14,12 +14,12 @@ import (
 
 // hasStep tells whether a step since mark contains the text.
 func (s *stage) hasStep(text string, since int) bool {
-	return slices.ContainsFunc(s.taken[since:], func(x model.Step) bool { return strings.Contains(x.String(), text) })
+	return slices.ContainsFunc(s.steps[since:], func(x model.Step) bool { return strings.Contains(x.String(), text) })
 }
 
 func (s *stage) requestsSent(since int) int {
 	n := 0
-	for _, x := range s.taken[since:] {
+	for _, x := range s.steps[since:] {
 		if _, ok := x.(*model.Send); ok {
 			n++
 		}
@@ -27,11 +27,11 @@ func (s *stage) requestsSent(since int) int {
 	return n
 }
 
-func registration(b int32, e model.Endpoint, rack string, features map[string]model.VersionRange) []byte {
+func brokerRegistration(b int32, e model.Endpoint, rack string, features map[string]model.VersionRange) []byte {
 	return model.EncodeBroker(&model.Broker{ID: b, Endpoints: []model.Endpoint{e}, Rack: rack, Features: features}, 5, -1, 1)
 }
 
-func plain(b int32) model.Endpoint {
+func localEndpoint(b int32) model.Endpoint {
 	return model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9092 + b}
 }
 
@@ -42,7 +42,7 @@ func TestALostAnswerDoesNotLoseTheElection(t *testing.T) {
 	for _, p := range model.PersistentPaths() {
 		s.putZnode(p, nil)
 	}
-	s.arm(&injection{purpose: "controller_epoch", act: func(c *model.Call) *model.Result {
+	s.setFault(&callFault{purpose: "controller_epoch", act: func(c *model.Call) *model.Result {
 		r := s.world.Perform(c)
 		for i := range r.Ops {
 			r.Ops[i] = model.OpResult{Code: model.CodeConnectionLoss}
@@ -62,9 +62,9 @@ func TestALostAnswerDoesNotLoseTheElection(t *testing.T) {
 func TestLeftoversOutliveTheTerm(t *testing.T) {
 	for _, fixed := range []bool{false, true} {
 		s := newStage(t, func(c *engine.Config) { c.Fix.ClearBatches = fixed }, 1, 2, 3)
-		orders(s)
-		s.inv.Fault("a fence fails")
-		s.arm(&injection{purpose: "update_state", act: func(c *model.Call) *model.Result {
+		createOrders(s)
+		s.checker.Fault("a fence fails")
+		s.setFault(&callFault{purpose: "update_state", act: func(c *model.Call) *model.Result {
 			s.electRival()
 			return nil
 		}})
@@ -73,7 +73,7 @@ func TestLeftoversOutliveTheTerm(t *testing.T) {
 		if s.engine.IsActive() {
 			t.Fatal("still active behind another controller")
 		}
-		s.store.Expire(s.usurper)
+		s.store.Expire(s.rivalSession)
 		s.run()
 		s.putTopic("later", []int32{1, 2})
 		s.run()
@@ -93,7 +93,7 @@ func TestLeftoversOutliveTheTerm(t *testing.T) {
 func TestDisorderInTheOwnBatch(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
 	engine.LeaveUnsentRequest(s.engine)
-	s.inv.Fault("something is left in the own batch")
+	s.checker.Fault("something is left in the own batch")
 	s.startBroker(4)
 	s.run()
 	if v := s.engine.View(); !s.engine.IsActive() || v.Epoch != 2 || v.Broker(4) == nil {
@@ -106,8 +106,8 @@ func TestDisorderInTheOwnBatch(t *testing.T) {
 	if v := s.engine.View(); s.engine.IsActive() || v.Epoch != 2 || v.Broker(4) != nil {
 		t.Fatalf("active %t, epoch %d: the term should be left as it is", s.engine.IsActive(), v.Epoch)
 	}
-	mark := len(s.taken)
-	s.store.Expire(s.usurper)
+	mark := len(s.steps)
+	s.store.Expire(s.rivalSession)
 	s.run()
 	v := s.engine.View()
 	if !s.engine.IsActive() || v.Epoch != 5 || !s.hasStep("already been started", mark) { // the usurper had 3, and the failover with 4 failed
@@ -118,7 +118,7 @@ func TestDisorderInTheOwnBatch(t *testing.T) {
 // If another session has registered the same broker id, the event fails, and the
 // process does not try to become the controller.
 func TestARefusedRegistrationEndsTheEvent(t *testing.T) {
-	s := newStage(t, func(c *engine.Config) { c.Registration = registration(1000, plain(1000), "", nil) }, 1)
+	s := newStage(t, func(c *engine.Config) { c.Registration = brokerRegistration(1000, localEndpoint(1000), "", nil) }, 1)
 	s.world.Expire()
 	s.run()
 	s.startBroker(1000) // in another session
@@ -127,7 +127,7 @@ func TestARefusedRegistrationEndsTheEvent(t *testing.T) {
 	if s.engine.IsActive() || s.exists(model.ControllerPath) {
 		t.Fatal("it took the role")
 	}
-	if len(s.failed) == 0 {
+	if len(s.eventErrors) == 0 {
 		t.Fatal("no event failed")
 	}
 }
@@ -137,7 +137,7 @@ func TestARefusedRegistrationEndsTheEvent(t *testing.T) {
 func TestAnEpochRaisedByHandMakesAZombie(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
 	s.apply(server.Set(model.ControllerEpochPath, []byte("7"), -1))
-	s.inv.Fault("the epoch was raised by hand")
+	s.checker.Fault("the epoch was raised by hand")
 	for _, topic := range []string{"orders", "payments"} {
 		s.putTopic(topic, []int32{1, 2})
 		s.run()
@@ -145,8 +145,8 @@ func TestAnEpochRaisedByHandMakesAZombie(t *testing.T) {
 			t.Fatalf("%s: state written, or the role lost", topic)
 		}
 	}
-	if len(s.failed) < 2 {
-		t.Fatalf("failed: %v", s.failed)
+	if len(s.eventErrors) < 2 {
+		t.Fatalf("failed: %v", s.eventErrors)
 	}
 }
 
@@ -161,7 +161,7 @@ func TestAnIncompatibleBrokerIsNewForEver(t *testing.T) {
 	s.putZnode(model.FeaturePath, model.EncodeFeatures(model.FinalizedFeatures{Version: 2, Status: model.FeaturesEnabled, Features: map[string]int16{"f": 2}}))
 	s.startController()
 	for range 2 {
-		mark := len(s.taken)
+		mark := len(s.steps)
 		s.bounceBroker(1) // it has no features
 		s.run()
 		if s.engine.View().Broker(1) != nil || !s.hasStep("newly added brokers: [1]", mark) {
@@ -179,13 +179,13 @@ func TestAnIncompatibleBrokerIsNewForEver(t *testing.T) {
 // stays as it is. If it changes only its rack, nobody notices.
 func TestARackAloneIsIgnored(t *testing.T) {
 	s := newStage(t, nil, 1, 2)
-	mark := len(s.taken)
-	s.apply(server.Set(model.BrokerIDPath(1), registration(1, plain(1), "r1", nil), -1))
+	mark := len(s.steps)
+	s.apply(server.Set(model.BrokerIDPath(1), brokerRegistration(1, localEndpoint(1), "r1", nil), -1))
 	s.run()
 	if s.requestsSent(mark) > 0 || s.engine.View().Broker(1).Rack != "" {
 		t.Fatal("the rack was noticed")
 	}
-	s.apply(server.Set(model.BrokerIDPath(1), registration(1, plain(100), "r1", nil), -1))
+	s.apply(server.Set(model.BrokerIDPath(1), brokerRegistration(1, localEndpoint(100), "r1", nil), -1))
 	s.run()
 	if s.requestsSent(mark) != 2 || s.hasStep("link", mark) {
 		t.Fatalf("%d requests", s.requestsSent(mark))
@@ -200,7 +200,7 @@ func TestARackAloneIsIgnored(t *testing.T) {
 // does not exist.
 func TestADeletedReassignmentHauntsTheNextTopic(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3, 4)
-	orders(s)
+	createOrders(s)
 	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: []int32{4, 1}}}})
 	s.run()
 	s.markForDeletion("orders")
@@ -208,7 +208,7 @@ func TestADeletedReassignmentHauntsTheNextTopic(t *testing.T) {
 	if s.exists(model.TopicPath("orders")) || !s.engine.View().IsBeingReassigned(partition0("orders")) {
 		t.Fatal("not deleted, or the mark is gone")
 	}
-	orders(s)
+	createOrders(s)
 	epoch := s.engine.View().Leadership(partition0("orders")).LeaderEpoch
 	s.proposeISR(partition0("orders"), []int32{1, 2})
 	s.run()
@@ -220,7 +220,7 @@ func TestADeletedReassignmentHauntsTheNextTopic(t *testing.T) {
 // The controller notices only when the znode is created, not when it changes.
 func TestAnOverwrittenReassignmentIsNotNoticed(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3, 4)
-	orders(s)
+	createOrders(s)
 	write := func(target ...int32) {
 		s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: partition0("orders"), Replicas: target}}))
 		s.run()
@@ -244,7 +244,7 @@ func TestAReassignmentWithoutALeaderIsHalfDone(t *testing.T) {
 	s.run()
 	id := s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: []int32{1}}}})
 	s.run()
-	a := s.answers[id].(*model.AlterPartitionReassignmentsResponse)
+	a := s.responses[id].(*model.AlterPartitionReassignmentsResponse)
 	v := s.engine.View()
 	if a.Partitions[0].Error != model.ErrUnknownServerError || !slices.Equal(v.Assignment(partition0("orders")).Replicas, []int32{1, 9}) || !v.IsBeingReassigned(partition0("orders")) {
 		t.Fatalf("%+v, assignment %+v", a, v.Assignment(partition0("orders")))
@@ -254,8 +254,8 @@ func TestAReassignmentWithoutALeaderIsHalfDone(t *testing.T) {
 	}
 	s.markForDeletion("orders") // the deletion fails on the replica without a state
 	s.run()
-	if len(s.failed) == 0 || !s.exists(model.DeleteTopicPath("orders")) {
-		t.Fatalf("failed: %v", s.failed)
+	if len(s.eventErrors) == 0 || !s.exists(model.DeleteTopicPath("orders")) {
+		t.Fatalf("failed: %v", s.eventErrors)
 	}
 }
 
@@ -323,8 +323,8 @@ func TestAPartitionThatNeverHadALeaderBreaksElections(t *testing.T) {
 	s.run()
 	id := s.send(&model.ElectLeaders{Type: model.PreferredElection, Partitions: []model.TopicPartition{partition0("orders")}})
 	s.run()
-	if s.answered[id] > 0 || len(s.failed) != 1 {
-		t.Fatalf("answered, or failed: %v", s.failed)
+	if s.responseCounts[id] > 0 || len(s.eventErrors) != 1 {
+		t.Fatalf("answered, or failed: %v", s.eventErrors)
 	}
 	s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{partition0("orders")}))
 	s.run()
@@ -354,7 +354,7 @@ func TestFeatureUpdates(t *testing.T) {
 	}
 	s.putZnode(model.FeaturePath, model.EncodeFeatures(model.FinalizedFeatures{Version: 2, Status: model.FeaturesEnabled, Features: map[string]int16{"f": 2}}))
 	session, _ := s.store.CreateSession(1 << 40)
-	s.store.Apply(session, server.Create(model.BrokerIDPath(1), registration(1, plain(1), "", map[string]model.VersionRange{"f": {Min: 1, Max: 3}}), server.Ephemeral))
+	s.store.Apply(session, server.Create(model.BrokerIDPath(1), brokerRegistration(1, localEndpoint(1), "", map[string]model.VersionRange{"f": {Min: 1, Max: 3}}), server.Ephemeral))
 	s.startController()
 	refused := []model.FeatureUpdate{
 		{Feature: "", MaxLevel: 1, Type: model.Upgrade},
@@ -374,7 +374,7 @@ func TestFeatureUpdates(t *testing.T) {
 	}
 	id := s.send(&model.UpdateFeatures{Updates: append(slices.Clone(refused), model.FeatureUpdate{Feature: "f", MaxLevel: 3, Type: model.Upgrade})})
 	s.run()
-	a := s.answers[id].(*model.UpdateFeaturesResponse)
+	a := s.responses[id].(*model.UpdateFeaturesResponse)
 	for i, u := range refused {
 		if a.Features[i].Error != model.ErrInvalidRequest || a.Features[i].Message == "" {
 			t.Errorf("%+v: %+v", u, a.Features[i])
@@ -397,12 +397,12 @@ func TestFeatureUpdates(t *testing.T) {
 	if level() != 3 {
 		t.Fatalf("level %d", level())
 	}
-	s.arm(&injection{purpose: "write_feature", act: func(c *model.Call) *model.Result {
+	s.setFault(&callFault{purpose: "write_feature", act: func(c *model.Call) *model.Result {
 		return &model.Result{Ops: []model.OpResult{{Code: model.CodeNoAuth}}}
 	}})
 	id = s.send(&model.UpdateFeatures{Updates: []model.FeatureUpdate{{Feature: "f", MaxLevel: 0, Type: model.SafeDowngrade}}})
 	s.run()
-	if a := s.answers[id].(*model.UpdateFeaturesResponse); a.Features[0].Error != model.ErrFeatureUpdateFailed || level() != 3 {
+	if a := s.responses[id].(*model.UpdateFeaturesResponse); a.Features[0].Error != model.ErrFeatureUpdateFailed || level() != 3 {
 		t.Fatalf("%+v, level %d", a, level())
 	}
 }
@@ -411,7 +411,7 @@ func TestFeatureUpdates(t *testing.T) {
 // same call fail. The partitions keep their states.
 func TestAnUnparsableTopicSettingBlocksElections(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
-	lost(s)
+	createTopicsWithDeadISR(s)
 	s.setTopicConfig("orders", "retention.ms", "soon")
 	s.setTopicConfig("payments", "unclean.leader.election.enable", "true")
 	s.world.Push(&model.UncleanEnabled{})
@@ -437,17 +437,17 @@ func TestALeaderWithoutTheListener(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
 	foreign := model.Endpoint{Listener: "OTHER", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 1}
 	session, _ := s.store.CreateSession(1 << 40)
-	s.store.Apply(session, server.Create(model.BrokerIDPath(4), registration(4, foreign, "", nil), server.Ephemeral))
+	s.store.Apply(session, server.Create(model.BrokerIDPath(4), brokerRegistration(4, foreign, "", nil), server.Ephemeral))
 	s.run()
-	if len(s.failed) != 1 || s.engine.View().Broker(4) != nil {
-		t.Fatalf("failed: %v", s.failed)
+	if len(s.eventErrors) != 1 || s.engine.View().Broker(4) != nil {
+		t.Fatalf("failed: %v", s.eventErrors)
 	}
 	s.store.Expire(session)
 	s.run()
-	s.inv.Fault("a flush fails")
-	s.apply(server.Set(model.BrokerIDPath(2), registration(2, foreign, "", nil), -1))
+	s.checker.Fault("a flush fails")
+	s.apply(server.Set(model.BrokerIDPath(2), brokerRegistration(2, foreign, "", nil), -1))
 	s.run()
-	mark := len(s.taken)
+	mark := len(s.steps)
 	s.putTopic("a", []int32{1})
 	s.putTopic("b", []int32{2})
 	s.run()

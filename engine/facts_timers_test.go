@@ -16,12 +16,12 @@ import (
 // next one.
 func TestEveryFailoverEndsWithAnElection(t *testing.T) {
 	s := newStage(t, nil, 1)
-	tried := slices.ContainsFunc(s.taken, func(x model.Step) bool {
+	tried := slices.ContainsFunc(s.steps, func(x model.Step) bool {
 		c, ok := x.(*model.Call)
 		return ok && c.Purpose == "delete_preferred_election"
 	})
 	elections := 0
-	for _, x := range s.taken {
+	for _, x := range s.steps {
 		if b, ok := x.(*model.Begin); ok {
 			if _, ok := b.Event.Event.(*model.ReplicaLeaderElection); ok {
 				elections++
@@ -40,7 +40,7 @@ func TestTheBalancersTimer(t *testing.T) {
 	const alarm = "auto-leader-rebalance"
 	alarms := func() []model.Alarm {
 		var out []model.Alarm
-		for _, x := range s.taken {
+		for _, x := range s.steps {
 			if a, ok := x.(*model.Alarm); ok {
 				out = append(out, *a)
 			}
@@ -51,9 +51,9 @@ func TestTheBalancersTimer(t *testing.T) {
 	s.run()
 	s.bounceBroker(1) // 2 leads now, and 1 is out of the ISR
 	s.run()
-	expand(s)
-	s.arm(&injection{purpose: "update_state", act: func(*model.Call) *model.Result {
-		s.inv.Fault("the election's write fails")
+	catchUpAllReplicas(s)
+	s.setFault(&callFault{purpose: "update_state", act: func(*model.Call) *model.Result {
+		s.checker.Fault("the election's write fails")
 		return &model.Result{Code: model.CodeNoAuth}
 	}})
 	s.world.Push(&model.AlarmRang{Name: alarm})
@@ -78,7 +78,7 @@ func TestTheBalancersThresholdIsStrict(t *testing.T) {
 		s.run()
 		s.startBroker(1)
 		s.run()
-		expand(s)
+		catchUpAllReplicas(s)
 		s.send(&model.ElectLeaders{Partitions: []model.TopicPartition{partition0("orders")}})
 		s.run() // one of the two is led by broker 1 again
 		s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
@@ -117,7 +117,7 @@ func TestACompletionGoesOnWithoutALeader(t *testing.T) {
 // the next failover.
 func TestADeletedParentEndsItsWatch(t *testing.T) {
 	s := newStage(t, nil, 1, 2, 3)
-	orders(s)
+	createOrders(s)
 	s.apply(server.Delete(model.DeleteTopicsPath, -1))
 	s.run()
 	s.putZnode(model.DeleteTopicsPath, nil)
@@ -136,7 +136,7 @@ func TestADeletedParentEndsItsWatch(t *testing.T) {
 // deleted, and they can still get more partitions.
 func TestDisabledDeletionQueuesNothing(t *testing.T) {
 	s := newStage(t, func(c *engine.Config) { c.DeleteTopicEnable = false }, 1, 2, 3)
-	orders(s)
+	createOrders(s)
 	s.markForDeletion("orders")
 	s.addPartitions("orders", []int32{1, 2, 3})
 	s.run()

@@ -41,7 +41,7 @@ func withAndWithoutFix(t *testing.T, fix engine.Fixes, check func(t *testing.T, 
 // its old states are still in memory. With the fix, it gets one.
 func TestGhostStates(t *testing.T) {
 	withAndWithoutFix(t, engine.Fixes{GhostStates: true}, func(t *testing.T, s *stage, fixed bool) {
-		orders(s)
+		createOrders(s)
 		s.killBroker(3) // so that the old states differ from those of a new topic
 		s.run()
 		s.deleteZnode(model.TopicPath("orders"))
@@ -49,7 +49,7 @@ func TestGhostStates(t *testing.T) {
 		if !s.hasStep("the states of 2 partitions stay in memory", 0) {
 			t.Error("the outside deletion is not said")
 		}
-		orders(s)
+		createOrders(s)
 		if has := s.exists(model.TopicPartitionStatePath(partition0("orders"))); has != fixed {
 			t.Fatalf("orders-0 has a state znode: %t", has)
 		}
@@ -76,7 +76,7 @@ func TestGhostMarks(t *testing.T) {
 	withAndWithoutFix(t, engine.Fixes{GhostStates: true}, func(t *testing.T, s *stage, fixed bool) {
 		s.putTopic("orders", []int32{1, 2})
 		s.run()
-		s.broken[2] = model.ErrKafkaStorageError
+		s.deletionErrors[2] = model.ErrKafkaStorageError
 		s.markForDeletion("orders")
 		s.run()
 		if !s.engine.View().TopicsIneligibleForDeletion.Has("orders") {
@@ -101,7 +101,7 @@ func TestGhostsAreNotTheStatesOfATopicThatLives(t *testing.T) {
 	withAndWithoutFix(t, engine.Fixes{GhostStates: true}, func(t *testing.T, s *stage, fixed bool) {
 		s.putTopic("orders", []int32{1, 2})
 		s.run()
-		s.hold = true
+		s.holdResponses = true
 		s.markForDeletion("orders")
 		s.run()
 		s.releaseAllResponses()
@@ -122,7 +122,7 @@ func TestGhostsAreNotTheStatesOfATopicThatLives(t *testing.T) {
 // If a partition without a state znode is being reassigned, every new
 // controller fails. With the fix, it skips that partition and continues with the others.
 func TestHalfDeletedTopics(t *testing.T) {
-	half := assignmentOf("half", []int32{9, 1})
+	half := topicAssignment("half", []int32{9, 1})
 	half.Partitions[0].Adding = []int32{1}
 	for _, fixed := range []bool{false, true} {
 		s := bareStage(t, func(c *engine.Config) { c.Fix.HalfDeletedTopics = fixed })

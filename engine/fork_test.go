@@ -51,8 +51,8 @@ func (p *player) next() error {
 			}
 		}
 	}
-	if at == nil || inFull(at) != inFull(x.step) {
-		return fmt.Errorf("%d before the end: %v, want %s", len(p.tape), at, inFull(x.step))
+	if at == nil || describeFully(at) != describeFully(x.step) {
+		return fmt.Errorf("%d before the end: %v, want %s", len(p.tape), at, describeFully(x.step))
 	}
 	if x.aside > 0 {
 		p.SettleAside(x.aside, x.result)
@@ -85,7 +85,7 @@ func forks(t *rapid.T) []*player {
 	for same < min(len(a.tape), len(b.tape)) && a.tape[same].String() == b.tape[same].String() {
 		same++
 	}
-	p := &player{engine.New(a.began), a.tape}
+	p := &player{engine.New(a.initialConfig), a.tape}
 	fork, at := p.Fork(), 0
 	for n := range rapid.IntRange(0, same).Draw(t, "steps before the forks") {
 		if err := p.next(); err != nil {
@@ -102,7 +102,7 @@ func (x played) String() string {
 	if x.step == nil {
 		return x.input.Of.String()
 	}
-	return fmt.Sprint(x.aside, inFull(x.step), x.result.Ops)
+	return fmt.Sprint(x.aside, describeFully(x.step), x.result.Ops)
 }
 
 func TestForksGoTheirOwnWay(t *testing.T) {

@@ -136,22 +136,22 @@ var moves = map[string]func(*stage, move){
 		}
 		s.proposeISR(m.tp(), isr)
 	},
-	"catch up": func(s *stage, m move) { s.run(); expand(s) },
+	"catch up": func(s *stage, m move) { s.run(); catchUpAllReplicas(s) },
 	"follow": func(s *stage, m move) {
 		if p := s.engine.View().Partition(m.tp()); p != nil && p.Leadership != nil && p.Assignment != nil && len(p.Assignment.Replicas) > 0 {
 			s.writeISRAsLeader(m.tp(), p.Assignment.Replicas[:1+m.x%len(p.Assignment.Replicas)])
 		}
 	},
 	"dir fails": func(s *stage, m move) {
-		s.badDirs[model.Replica{TopicPartition: m.tp(), Broker: m.broker()}] = true
+		s.offlineDirs[model.Replica{TopicPartition: m.tp(), Broker: m.broker()}] = true
 		s.notify(model.LogDirEventNotificationPath, "log_dir_event_", model.EncodeLogDirEvent(m.broker()))
 	},
-	"errors":  func(s *stage, m move) { s.broken[m.broker()] = model.ErrKafkaStorageError },
-	"no more": func(s *stage, m move) { delete(s.broken, m.broker()) },
-	"hold":    func(s *stage, m move) { s.hold = true },
+	"errors":  func(s *stage, m move) { s.deletionErrors[m.broker()] = model.ErrKafkaStorageError },
+	"no more": func(s *stage, m move) { delete(s.deletionErrors, m.broker()) },
+	"hold":    func(s *stage, m move) { s.holdResponses = true },
 	"release": func(s *stage, m move) {
-		if len(s.pending) > 0 {
-			s.release(m.x % len(s.pending))
+		if len(s.heldRequests) > 0 {
+			s.release(m.x % len(s.heldRequests))
 		}
 	},
 	"release all": func(s *stage, m move) { s.releaseAllResponses() },
@@ -192,9 +192,9 @@ var troubles = map[string]func(*stage, move){
 	},
 	"another controller": func(s *stage, m move) { s.electRival() },
 	"it goes": func(s *stage, m move) {
-		if s.usurper != 0 {
-			s.store.Expire(s.usurper)
-			s.usurper = 0
+		if s.rivalSession != 0 {
+			s.store.Expire(s.rivalSession)
+			s.rivalSession = 0
 		}
 	},
 	"call fails":       callFails,
@@ -205,7 +205,7 @@ var troubles = map[string]func(*stage, move){
 func callFails(s *stage, m move) {
 	all := strikes()
 	x := all[m.x%len(all)]
-	s.arm(&injection{at: 1 + m.y%12, act: func(c *model.Call) *model.Result {
+	s.setFault(&callFault{at: 1 + m.y%12, act: func(c *model.Call) *model.Result {
 		if !x.fits(c) {
 			return nil
 		}
@@ -214,7 +214,7 @@ func callFails(s *stage, m move) {
 }
 
 func (s *stage) releaseAllResponses() {
-	for s.hold = false; len(s.pending) > 0; {
+	for s.holdResponses = false; len(s.heldRequests) > 0; {
 		s.release(0)
 	}
 }
@@ -243,7 +243,7 @@ var settings = map[string]func(*engine.Config){
 	"protocol 1.0":      func(c *engine.Config) { c.IBP = model.IBP_1_0_IV0 },
 	"deletion disabled": func(c *engine.Config) { c.DeleteTopicEnable = false },
 	"balancer":          func(c *engine.Config) { c.AutoRebalance = true },
-	"no broker":         asOutsider,
+	"no broker":         runningAsOutsider,
 }
 
 // scene is a history and its configuration.
@@ -253,19 +253,19 @@ type scene struct {
 }
 
 // live plays a history from the beginning.
-func live(t failer, h scene, faults bool, lines *strings.Builder) *stage {
+func live(t reporter, h scene, faults bool, lines *strings.Builder) *stage {
 	s := newStage(t, func(c *engine.Config) {
 		settings[h.with](c)
 		c.Fix.ClearBatches = faults
 	}, 1, 2, 3)
-	s.lines = lines
+	s.transcript = lines
 	if faults {
-		s.inv.Fault("faults are part of this history")
+		s.checker.Fault("faults are part of this history")
 	}
 	s.putTopic("topic-0", []int32{1, 2, 3}, []int32{2, 3, 1})
 	s.run()
 	for n, m := range h.moves {
-		if s.stopped {
+		if s.cannotStart {
 			return s
 		}
 		if act := moves[m.what]; act != nil {
@@ -288,8 +288,8 @@ func live(t failer, h scene, faults bool, lines *strings.Builder) *stage {
 func (s *stage) heal() {
 	s.fault = nil
 	s.releaseAllResponses()
-	clear(s.broken)
-	clear(s.badDirs)
+	clear(s.deletionErrors)
+	clear(s.offlineDirs)
 	s.run()
 	if s.stateless() {
 		s.failOver()
@@ -303,7 +303,7 @@ func (s *stage) heal() {
 		s.run()
 	}
 	for range 3 {
-		expand(s)
+		catchUpAllReplicas(s)
 	}
 	// The controller does not notice if this znode was overwritten, but a new one
 	// would read it.
@@ -425,7 +425,7 @@ func TestRandomHistoriesWithoutFaults(t *testing.T) {
 		s := live(rt, history(false).Draw(rt, "history"), false, nil)
 		defer s.engine.Close()
 		s.heal()
-		if s.stopped {
+		if s.cannotStart {
 			return
 		}
 		s.deleted()
@@ -437,7 +437,7 @@ func TestRandomHistoriesWithFaults(t *testing.T) {
 	property.Check(t, func(rt *rapid.T) {
 		s := live(rt, history(true).Draw(rt, "history"), true, nil)
 		defer s.engine.Close()
-		if s.fault = nil; !s.stopped {
+		if s.fault = nil; !s.cannotStart {
 			s.run()
 			s.checkRecovers()
 		}

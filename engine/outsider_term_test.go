@@ -19,7 +19,7 @@ func inRacks(racks ...string) func(*cluster) {
 	return func(c *cluster) {
 		for i, rack := range racks {
 			id := int32(i + 1)
-			c.put(model.BrokerIDPath(id), registration(id, plain(id), rack, nil))
+			c.put(model.BrokerIDPath(id), brokerRegistration(id, localEndpoint(id), rack, nil))
 		}
 	}
 }

@@ -13,8 +13,8 @@ import (
 	"kstate/model"
 )
 
-// failer has the methods of a test that a stage needs. *testing.T and *rapid.T have them.
-type failer interface {
+// reporter has the methods of a test that a stage needs. *testing.T and *rapid.T have them.
+type reporter interface {
 	Helper()
 	Fatalf(format string, args ...any)
 }
@@ -22,39 +22,39 @@ type failer interface {
 // stage is a controller with a ZooKeeper in memory and with brokers that answer when the
 // test lets them. It checks the invariants all the time. Everything is deterministic.
 type stage struct {
-	t       failer
-	store   *server.Store
-	world   *world.World
-	engine  *engine.Engine
-	began   engine.Config // of the engine
-	inv     *invariants.Checker
-	session map[int32]int64 // of each broker that is up
+	t             reporter
+	store         *server.Store
+	world         *world.World
+	engine        *engine.Engine
+	initialConfig engine.Config // of the engine
+	checker       *invariants.Checker
+	session       map[int32]int64 // of each broker that is up
 
-	hold     bool // answers wait in pending instead of coming at once
-	pending  []world.Sent
-	broken   map[int32]model.KafkaError // brokers that answer deletions with an error
-	badDirs  map[model.Replica]bool     // replicas for which brokers answer a LeaderAndIsr with a storage error
-	refuse   model.KafkaError           // the error with which brokers refuse all requests
-	asks     uint64
-	answered map[uint64]int // request -> times
-	events   int            // ended
-	calls    []*model.Call  // since the last arm
-	fault    *injection
-	lines    *strings.Builder // every step with its result; nil: not kept
-	seq      int
-	expired  bool  // a fault has ended the session; the next one begins when the controller is at rest
-	usurper  int64 // session of another controller
-	written  int   // state znodes that the controller wrote over
-	taken    []model.Step
-	tape     tape
-	stopped  bool // no controller can start any more
-	answers  map[uint64]model.Response
-	failed   []error // events that ended with an error
+	holdResponses  bool // answers wait in pending instead of coming at once
+	heldRequests   []world.Sent
+	deletionErrors map[int32]model.KafkaError // brokers that answer deletions with an error
+	offlineDirs    map[model.Replica]bool     // replicas for which brokers answer a LeaderAndIsr with a storage error
+	requestError   model.KafkaError           // the error with which brokers refuse all requests
+	lastRequestID  uint64
+	responseCounts map[uint64]int // request -> times
+	events         int            // ended
+	calls          []*model.Call  // since the last arm
+	fault          *callFault
+	transcript     *strings.Builder // every step with its result; nil: not kept
+	seq            int
+	renewWhenIdle  bool  // a fault has ended the session; the next one begins when the controller is at rest
+	rivalSession   int64 // session of another controller
+	stateUpdates   int   // state znodes that the controller wrote over
+	steps          []model.Step
+	tape           tape
+	cannotStart    bool // no controller can start any more
+	responses      map[uint64]model.Response
+	eventErrors    []error // events that ended with an error
 }
 
-// injection is a fault. It hits the n-th call after arm, or the first call with this
+// callFault is a fault. It hits the n-th call after arm, or the first call with this
 // purpose.
-type injection struct {
+type callFault struct {
 	at      int
 	purpose string
 	on      *stage
@@ -62,10 +62,10 @@ type injection struct {
 	struck  string // the call that it hit
 }
 
-// counting replaces the random source, so that the results are always the same.
-type counting struct{}
+// fixedRandom replaces the random source, so that the results are always the same.
+type fixedRandom struct{}
 
-func (counting) Read(p []byte) (int, error) {
+func (fixedRandom) Read(p []byte) (int, error) {
 	for i := range p {
 		p[i] = byte(i + 1)
 	}
@@ -75,7 +75,7 @@ func (counting) Read(p []byte) (int, error) {
 var stageClock = time.Date(2024, 10, 25, 0, 0, 0, 0, time.UTC)
 
 // newStage has these brokers and an active controller.
-func newStage(t failer, change func(*engine.Config), brokers ...int32) *stage {
+func newStage(t reporter, change func(*engine.Config), brokers ...int32) *stage {
 	s := bareStage(t, change)
 	for _, p := range model.PersistentPaths() {
 		s.putZnode(p, nil)
@@ -88,17 +88,17 @@ func newStage(t failer, change func(*engine.Config), brokers ...int32) *stage {
 }
 
 // bareStage has an empty ZooKeeper and a controller that has not started.
-func bareStage(t failer, change func(*engine.Config)) *stage {
-	s := &stage{t: t, session: map[int32]int64{}, broken: map[int32]model.KafkaError{}, badDirs: map[model.Replica]bool{}, answered: map[uint64]int{}, answers: map[uint64]model.Response{}}
-	s.store = server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return stageClock }, Random: counting{}})
-	s.world = world.New(world.Options{Store: s.store, Respond: s.respond, Fault: s.strike})
+func bareStage(t reporter, change func(*engine.Config)) *stage {
+	s := &stage{t: t, session: map[int32]int64{}, deletionErrors: map[int32]model.KafkaError{}, offlineDirs: map[model.Replica]bool{}, responseCounts: map[uint64]int{}, responses: map[uint64]model.Response{}}
+	s.store = server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return stageClock }, Random: fixedRandom{}})
+	s.world = world.New(world.Options{Store: s.store, Respond: s.respond, Fault: s.interceptCall})
 	cfg := engine.DefaultConfig(1000)
 	cfg.AutoRebalance = false
 	if change != nil {
 		change(&cfg)
 	}
-	s.engine, s.began = engine.New(cfg), cfg
-	s.inv = invariants.New(s.engine, s.readZnode)
+	s.engine, s.initialConfig = engine.New(cfg), cfg
+	s.checker = invariants.New(s.engine, s.readZnode)
 	return s
 }
 
@@ -124,7 +124,7 @@ func (s *stage) readZnode(path string) ([]byte, model.Stat, bool) {
 	return data, stat.Stat, code == server.OK
 }
 
-func (s *stage) strike(c *model.Call) *model.Result {
+func (s *stage) interceptCall(c *model.Call) *model.Result {
 	s.calls = append(s.calls, c)
 	if s.fault == nil || len(s.calls) != s.fault.at && (s.fault.purpose == "" || s.fault.purpose != c.Purpose) {
 		return nil
@@ -135,25 +135,25 @@ func (s *stage) strike(c *model.Call) *model.Result {
 	return f.act(c)
 }
 
-// arm prepares a fault. It counts the calls from now on.
-func (s *stage) arm(f *injection) { s.calls, s.fault = nil, f }
+// setFault prepares a fault. It counts the calls from now on.
+func (s *stage) setFault(f *callFault) { s.calls, s.fault = nil, f }
 
 func (s *stage) respond(broker int32, r model.ControlRequest) (model.ControlResponse, bool) {
-	if s.hold {
-		s.pending = append(s.pending, world.Sent{Broker: broker, Request: r})
+	if s.holdResponses {
+		s.heldRequests = append(s.heldRequests, world.Sent{Broker: broker, Request: r})
 		return model.ControlResponse{}, false
 	}
-	return s.answer(broker, r), true
+	return s.brokerResponse(broker, r), true
 }
 
-// answer is the answer of a broker: success, or the error that the test has set.
-func (s *stage) answer(broker int32, r model.ControlRequest) model.ControlResponse {
-	out := model.ControlResponse{Error: s.refuse}
+// brokerResponse is the answer of a broker: success, or the error that the test has set.
+func (s *stage) brokerResponse(broker int32, r model.ControlRequest) model.ControlResponse {
+	out := model.ControlResponse{Error: s.requestError}
 	switch r := r.(type) {
 	case *model.LeaderAndIsrRequest:
 		for _, e := range r.Entries {
 			p := model.PartitionError{TopicPartition: e.TopicPartition}
-			if s.badDirs[model.Replica{TopicPartition: e.TopicPartition, Broker: broker}] {
+			if s.offlineDirs[model.Replica{TopicPartition: e.TopicPartition, Broker: broker}] {
 				p.Error = model.ErrKafkaStorageError
 			}
 			out.Partitions = append(out.Partitions, p)
@@ -162,10 +162,10 @@ func (s *stage) answer(broker int32, r model.ControlRequest) model.ControlRespon
 		for _, e := range r.Entries {
 			p := model.PartitionError{TopicPartition: e.TopicPartition}
 			if e.Delete {
-				p.Error = s.broken[broker]
+				p.Error = s.deletionErrors[broker]
 			}
-			if s.refuse != model.ErrNone {
-				p.Error = s.refuse
+			if s.requestError != model.ErrNone {
+				p.Error = s.requestError
 			}
 			out.Partitions = append(out.Partitions, p)
 		}
@@ -176,11 +176,11 @@ func (s *stage) answer(broker int32, r model.ControlRequest) model.ControlRespon
 // release answers the n-th pending request. If the same broker has an older one, it
 // answers that instead.
 func (s *stage) release(n int) {
-	broker := s.pending[n].Broker
-	n = slices.IndexFunc(s.pending, func(x world.Sent) bool { return x.Broker == broker })
-	x := s.pending[n]
-	s.pending = slices.Delete(s.pending, n, n+1)
-	s.world.Push(&model.Responded{Broker: x.Broker, Request: x.Request, Response: s.answer(x.Broker, x.Request)})
+	broker := s.heldRequests[n].Broker
+	n = slices.IndexFunc(s.heldRequests, func(x world.Sent) bool { return x.Broker == broker })
+	x := s.heldRequests[n]
+	s.heldRequests = slices.Delete(s.heldRequests, n, n+1)
+	s.world.Push(&model.Responded{Broker: x.Broker, Request: x.Request, Response: s.brokerResponse(x.Broker, x.Request)})
 }
 
 // stepLimit is more than any history here needs until the controller is at rest.
@@ -188,21 +188,21 @@ const stepLimit = 20_000
 
 func (s *stage) run() {
 	s.t.Helper()
-	if s.stopped || s.runAtMost(stepLimit) {
+	if s.cannotStart || s.runAtMost(stepLimit) {
 		return
 	}
 	// In some situations, as in Kafka, every new controller fails on the same znode.
-	why := s.complaints()
-	s.stopped = slices.ContainsFunc(why, func(l *model.Log) bool { _, ok := engine.NeverLed(l.Err); return ok })
-	if !s.stopped {
+	why := s.lastLoggedErrors()
+	s.cannotStart = slices.ContainsFunc(why, func(l *model.Log) bool { _, ok := engine.NeverLed(l.Err); return ok })
+	if !s.cannotStart {
 		s.t.Fatalf("the controller does not come to rest; at %v; the last errors: %v", s.engine.At(), why)
 	}
 }
 
-// complaints are the last errors in the controller's log.
-func (s *stage) complaints() []*model.Log {
+// lastLoggedErrors are the last errors in the controller's log.
+func (s *stage) lastLoggedErrors() []*model.Log {
 	var out []*model.Log
-	for _, x := range slices.Backward(s.taken) {
+	for _, x := range slices.Backward(s.steps) {
 		if l, ok := x.(*model.Log); ok && l.Level == model.Error {
 			if out = append(out, l); len(out) == 5 {
 				break
@@ -222,20 +222,20 @@ func (s *stage) runAtMost(limit int) bool {
 				break
 			}
 			s.engine.Accept(in)
-			s.line("input", in.Of, model.Result{})
+			s.transcribe("input", in.Of, model.Result{})
 			s.tape = append(s.tape, played{input: in})
 		}
 		if asides := s.engine.Asides(); len(asides) > 0 {
 			r := s.world.Perform(asides[0].Step)
-			s.line("aside", asides[0].Step, r)
-			s.replied(asides[0].Step)
+			s.transcribe("aside", asides[0].Step, r)
+			s.recordStep(asides[0].Step)
 			s.engine.SettleAside(asides[0].ID, r)
 			s.tape = append(s.tape, played{aside: asides[0].ID, step: asides[0].Step, result: r})
 			continue
 		}
 		step := s.engine.At()
-		if step == nil && s.expired {
-			s.expired = false
+		if step == nil && s.renewWhenIdle {
+			s.renewWhenIdle = false
 			s.world.Renew()
 			continue
 		}
@@ -244,50 +244,50 @@ func (s *stage) runAtMost(limit int) bool {
 		}
 		r := s.world.Perform(step)
 		s.engine.Settle(r)
-		s.line("step", step, r)
+		s.transcribe("step", step, r)
 		s.tape = append(s.tape, played{step: step, result: r})
-		s.replied(step)
+		s.recordStep(step)
 		if l, ok := step.(*model.Link); ok && !l.Up {
-			s.pending = slices.DeleteFunc(s.pending, func(x world.Sent) bool { return x.Broker == l.Broker.ID })
+			s.heldRequests = slices.DeleteFunc(s.heldRequests, func(x world.Sent) bool { return x.Broker == l.Broker.ID })
 		}
-		s.count(step, r)
-		s.inv.CheckStep(step, r)
+		s.countStep(step, r)
+		s.checker.CheckStep(step, r)
 	}
 	return false
 }
 
-func (s *stage) count(step model.Step, r model.Result) {
+func (s *stage) countStep(step model.Step, r model.Result) {
 	switch x := step.(type) {
 	case *model.End:
 		s.events++
 		if x.Err != nil {
-			s.failed = append(s.failed, x.Err)
+			s.eventErrors = append(s.eventErrors, x.Err)
 		}
 	case *model.Call:
 		for i := range r.Ops {
 			if x.Purpose == "update_state" && r.Ops[i].Code == model.CodeOK {
-				s.written++
+				s.stateUpdates++
 			}
 		}
 	}
 }
 
-func (s *stage) replied(step model.Step) {
-	s.taken = append(s.taken, step)
+func (s *stage) recordStep(step model.Step) {
+	s.steps = append(s.steps, step)
 	if r, ok := step.(*model.Reply); ok {
-		s.answered[r.RequestID]++
-		s.answers[r.RequestID] = r.Response
+		s.responseCounts[r.RequestID]++
+		s.responses[r.RequestID] = r.Response
 	}
 }
 
-func (s *stage) line(kind string, what fmt.Stringer, r model.Result) {
-	if s.lines != nil {
-		fmt.Fprintf(s.lines, "%s %s %d %v\n", kind, inFull(what), r.At, r.Ops)
+func (s *stage) transcribe(kind string, what fmt.Stringer, r model.Result) {
+	if s.transcript != nil {
+		fmt.Fprintf(s.transcript, "%s %s %d %v\n", kind, describeFully(what), r.At, r.Ops)
 	}
 }
 
-// inFull is an input or a step, with the data that a call writes.
-func inFull(what fmt.Stringer) string {
+// describeFully is an input or a step, with the data that a call writes.
+func describeFully(what fmt.Stringer) string {
 	c, ok := what.(*model.Call)
 	if !ok {
 		return what.String()
@@ -303,10 +303,10 @@ func inFull(what fmt.Stringer) string {
 // checkInvariants checks the invariants so far.
 func (s *stage) checkInvariants(doing string) {
 	s.t.Helper()
-	if b := s.inv.Violations(); len(b) > 0 {
+	if b := s.checker.Violations(); len(b) > 0 {
 		s.t.Fatalf("%s:\n%s", doing, strings.Join(b, "\n"))
 	}
-	for id, n := range s.answered {
+	for id, n := range s.responseCounts {
 		if n > 1 {
 			s.t.Fatalf("%s: request %d was answered %d times", doing, id, n)
 		}
@@ -366,7 +366,7 @@ func (s *stage) bounceBroker(b int32) {
 	s.startBroker(b)
 }
 
-func assignmentOf(topic string, replicas ...[]int32) model.TopicAssignment {
+func topicAssignment(topic string, replicas ...[]int32) model.TopicAssignment {
 	a := model.TopicAssignment{Version: 3}
 	copy(a.ID[:], topic)
 	for i, r := range replicas {
@@ -376,7 +376,7 @@ func assignmentOf(topic string, replicas ...[]int32) model.TopicAssignment {
 }
 
 func (s *stage) putTopic(topic string, replicas ...[]int32) {
-	s.putZnode(model.TopicPath(topic), model.EncodeTopic(assignmentOf(topic, replicas...)))
+	s.putZnode(model.TopicPath(topic), model.EncodeTopic(topicAssignment(topic, replicas...)))
 }
 
 // addPartitions adds partitions to the topic's znode.
@@ -402,9 +402,9 @@ func (s *stage) setTopicConfig(topic, key, value string) {
 }
 
 func (s *stage) send(a model.Request) uint64 {
-	s.asks++
-	s.world.Push(&model.Asked{ID: s.asks, Request: a})
-	return s.asks
+	s.lastRequestID++
+	s.world.Push(&model.Asked{ID: s.lastRequestID, Request: a})
+	return s.lastRequestID
 }
 
 // notify creates a notification with a sequence number.

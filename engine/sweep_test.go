@@ -25,12 +25,14 @@ type play struct {
 	found  []server.Znode // what before leaves in ZooKeeper, for a controller that takes over
 }
 
-func old(c *engine.Config) { c.IBP = model.IBP_2_6_IV0 }
+func withIBP26(c *engine.Config) { c.IBP = model.IBP_2_6_IV0 }
 
-func asBroker(c *engine.Config) { c.Registration = registration(1000, plain(1000), "", nil) }
+func runningInBroker(c *engine.Config) {
+	c.Registration = brokerRegistration(1000, localEndpoint(1000), "", nil)
+}
 
-func asOutsider(c *engine.Config) {
-	c.Self = &model.Broker{ID: 1000, Endpoints: []model.Endpoint{plain(1000)}}
+func runningAsOutsider(c *engine.Config) {
+	c.Self = &model.Broker{ID: 1000, Endpoints: []model.Endpoint{localEndpoint(1000)}}
 }
 
 // emptyTree has the znodes that the first broker creates.
@@ -42,15 +44,15 @@ func emptyTree() []server.Znode {
 	return s.allZnodes()
 }
 
-func orders(s *stage) {
+func createOrders(s *stage) {
 	s.putTopic("orders", []int32{1, 2, 3}, []int32{2, 3, 1})
 	s.run()
 }
 
 func partition0(topic string) model.TopicPartition { return model.TP(topic, 0) }
 
-// expand lets leaders add all assigned replicas to the ISR.
-func expand(s *stage) {
+// catchUpAllReplicas lets leaders add all assigned replicas to the ISR.
+func catchUpAllReplicas(s *stage) {
 	v := s.engine.View()
 	for t := range v.Topics() {
 		for n, p := range t.Partitions() {
@@ -65,40 +67,40 @@ func expand(s *stage) {
 
 var plays = []play{
 	{name: "failover over everything pending", found: everythingPending(nil), happen: func(s *stage) { s.startController() }},
-	{name: "failover before protocol 2.8", change: old, found: everythingPending(old), happen: func(s *stage) { s.startController() }},
+	{name: "failover before protocol 2.8", change: withIBP26, found: everythingPending(withIBP26), happen: func(s *stage) { s.startController() }},
 	{name: "the first controller ever", found: emptyTree(), happen: func(s *stage) { s.startController() }},
-	{name: "a new session of a broker", change: asBroker, before: orders, happen: func(s *stage) { s.failOver() }},
+	{name: "a new session of a broker", change: runningInBroker, before: createOrders, happen: func(s *stage) { s.failOver() }},
 	{name: "another controller goes", before: func(s *stage) {
-		orders(s)
+		createOrders(s)
 		s.electRival()
-		s.inv.Fault("another controller was there")
+		s.checker.Fault("another controller was there")
 		s.run()
 	}, happen: func(s *stage) {
-		s.store.Expire(s.usurper)
+		s.store.Expire(s.rivalSession)
 		s.run()
 	}},
-	{name: "a topic on a controller that is no broker", change: asOutsider, happen: func(s *stage) {
+	{name: "a topic on a controller that is no broker", change: runningAsOutsider, happen: func(s *stage) {
 		s.putTopic("orders", []int32{1000, 1, 2}, []int32{1000})
 		s.run()
 		s.addPartitions("orders", []int32{2, 1000})
 		s.run()
 	}},
-	{name: "topic creation", happen: orders},
+	{name: "topic creation", happen: createOrders},
 	{name: "topic creation with a dead broker and no id", happen: func(s *stage) {
 		s.killBroker(1)
-		a := assignmentOf("orders", []int32{1, 2}, []int32{1})
+		a := topicAssignment("orders", []int32{1, 2}, []int32{1})
 		a.ID = model.Uuid{}
 		s.putZnode(model.TopicPath("orders"), model.EncodeTopic(a))
 		s.run()
 		s.startBroker(1)
 		s.run()
 	}},
-	{name: "partition growth", before: orders, happen: func(s *stage) {
+	{name: "partition growth", before: createOrders, happen: func(s *stage) {
 		s.addPartitions("orders", []int32{3, 1, 2})
 		s.run()
 	}},
 	{name: "growth during deletion", before: func(s *stage) {
-		orders(s)
+		createOrders(s)
 		s.killBroker(3)
 		s.run()
 		s.markForDeletion("orders")
@@ -107,13 +109,13 @@ var plays = []play{
 		s.addPartitions("orders", []int32{1, 2})
 		s.run()
 	}},
-	{name: "deletion with all up", before: orders, happen: func(s *stage) {
+	{name: "deletion with all up", before: createOrders, happen: func(s *stage) {
 		s.setTopicConfig("orders", "retention.ms", "1000")
 		s.markForDeletion("orders")
 		s.markForDeletion("nowhere")
 		s.run()
 	}},
-	{name: "deletion with a dead broker", before: orders, happen: func(s *stage) {
+	{name: "deletion with a dead broker", before: createOrders, happen: func(s *stage) {
 		s.killBroker(3)
 		s.run()
 		s.markForDeletion("orders")
@@ -121,19 +123,19 @@ var plays = []play{
 		s.startBroker(3)
 		s.run()
 	}},
-	{name: "deletion answered with errors", before: orders, happen: func(s *stage) {
-		s.broken[2] = model.ErrKafkaStorageError
+	{name: "deletion answered with errors", before: createOrders, happen: func(s *stage) {
+		s.deletionErrors[2] = model.ErrKafkaStorageError
 		s.markForDeletion("orders")
 		s.run()
-		delete(s.broken, 2)
+		delete(s.deletionErrors, 2)
 		s.bounceBroker(2)
 		s.run()
 	}},
-	{name: "deletion disabled", change: func(c *engine.Config) { c.DeleteTopicEnable = false }, before: orders, happen: func(s *stage) {
+	{name: "deletion disabled", change: func(c *engine.Config) { c.DeleteTopicEnable = false }, before: createOrders, happen: func(s *stage) {
 		s.markForDeletion("orders")
 		s.run()
 	}},
-	{name: "broker death and return", before: orders, happen: func(s *stage) {
+	{name: "broker death and return", before: createOrders, happen: func(s *stage) {
 		s.killBroker(1)
 		s.run()
 		s.killBroker(2)
@@ -142,39 +144,39 @@ var plays = []play{
 		s.startBroker(2)
 		s.run()
 	}},
-	{name: "broker bounce", before: orders, happen: func(s *stage) {
+	{name: "broker bounce", before: createOrders, happen: func(s *stage) {
 		s.bounceBroker(1)
 		s.run()
 	}},
-	{name: "broker endpoint", before: orders, happen: func(s *stage) {
+	{name: "broker endpoint", before: createOrders, happen: func(s *stage) {
 		s.apply(server.Set(model.BrokerIDPath(1), brokerData(1, 19092), -1))
 		s.run()
 	}},
-	{name: "controlled shutdown", before: orders, happen: func(s *stage) {
+	{name: "controlled shutdown", before: createOrders, happen: func(s *stage) {
 		s.send(&model.ControlledShutdown{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)})
 		s.run()
 		s.killBroker(1)
 		s.run()
 	}},
-	{name: "reassignment by request", before: orders, happen: func(s *stage) {
+	{name: "reassignment by request", before: createOrders, happen: func(s *stage) {
 		s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: []int32{4, 2}}}})
 		s.run()
 		s.send(&model.ListPartitionReassignments{All: true})
-		expand(s)
+		catchUpAllReplicas(s)
 	}},
-	{name: "reassignment by znode", before: orders, happen: func(s *stage) {
+	{name: "reassignment by znode", before: createOrders, happen: func(s *stage) {
 		s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{
 			{TopicPartition: partition0("orders"), Replicas: []int32{2, 4}}, {TopicPartition: partition0("nowhere"), Replicas: []int32{1}}}))
 		s.run()
-		expand(s)
+		catchUpAllReplicas(s)
 	}},
-	{name: "reassignment before protocol 2.7", change: old, before: orders, happen: func(s *stage) {
+	{name: "reassignment before protocol 2.7", change: withIBP26, before: createOrders, happen: func(s *stage) {
 		s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: partition0("orders"), Replicas: []int32{4, 3}}}))
 		s.run()
 		s.writeISRAsLeader(partition0("orders"), []int32{1, 2, 3, 4})
 		s.run()
 	}},
-	{name: "reassignment replaced and cancelled", before: orders, happen: func(s *stage) {
+	{name: "reassignment replaced and cancelled", before: createOrders, happen: func(s *stage) {
 		for _, target := range [][]int32{{4, 1, 2}, {1, 2, 3, 4}} {
 			s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: target}}})
 			s.run()
@@ -182,17 +184,17 @@ var plays = []play{
 		s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Cancel: true}}})
 		s.run()
 	}},
-	{name: "preferred election by znode", before: ledElsewhere, happen: func(s *stage) {
+	{name: "preferred election by znode", before: createOrdersLedByBroker3, happen: func(s *stage) {
 		s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{partition0("orders"), model.TP("orders", 1)}))
 		s.run()
 	}},
-	{name: "preferred election by request and by the balancer", before: ledElsewhere, happen: func(s *stage) {
+	{name: "preferred election by request and by the balancer", before: createOrdersLedByBroker3, happen: func(s *stage) {
 		s.send(&model.ElectLeaders{Type: model.PreferredElection, Partitions: []model.TopicPartition{partition0("orders"), partition0("nowhere")}})
 		s.run()
 		s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
 		s.run()
 	}},
-	{name: "unclean elections", before: lost, happen: func(s *stage) {
+	{name: "unclean elections", before: createTopicsWithDeadISR, happen: func(s *stage) {
 		s.send(&model.ElectLeaders{Type: model.UncleanElection, Partitions: []model.TopicPartition{partition0("orders")}})
 		s.run()
 		s.setTopicConfig("payments", "unclean.leader.election.enable", "true")
@@ -201,17 +203,17 @@ var plays = []play{
 		s.world.Push(&model.UncleanEnabled{})
 		s.run()
 	}},
-	{name: "ISR notification", before: orders, happen: func(s *stage) {
+	{name: "ISR notification", before: createOrders, happen: func(s *stage) {
 		s.writeISRAsLeader(partition0("orders"), []int32{1, 3})
 		s.writeISRAsLeader(model.TP("orders", 1), []int32{2})
 		s.run()
 	}},
-	{name: "log directory failure", before: orders, happen: func(s *stage) {
-		s.badDirs[model.Replica{TopicPartition: partition0("orders"), Broker: 1}] = true
+	{name: "log directory failure", before: createOrders, happen: func(s *stage) {
+		s.offlineDirs[model.Replica{TopicPartition: partition0("orders"), Broker: 1}] = true
 		s.notify(model.LogDirEventNotificationPath, "log_dir_event_", model.EncodeLogDirEvent(1))
 		s.run()
 	}},
-	{name: "AlterPartition", before: orders, happen: func(s *stage) {
+	{name: "AlterPartition", before: createOrders, happen: func(s *stage) {
 		s.proposeISR(partition0("orders"), []int32{1, 2})
 		s.proposeISR(model.TP("orders", 1), []int32{2})
 		s.run()
@@ -233,10 +235,10 @@ var plays = []play{
 		s.send(&model.DeleteTopics{Mutation: m, Version: 6, Topics: []model.TopicOrID{{Topic: "orders.a"}}})
 		s.run()
 	}},
-	{name: "topic deleted from outside", before: orders, happen: func(s *stage) {
+	{name: "topic deleted from outside", before: createOrders, happen: func(s *stage) {
 		s.deleteZnode(model.TopicPath("orders"))
 		s.run()
-		orders(s)
+		createOrders(s)
 	}},
 }
 
@@ -248,8 +250,8 @@ func (s *stage) brokerEpoch(b int32) int64 {
 	return -1
 }
 
-// ledElsewhere makes broker 3 the leader of both partitions.
-func ledElsewhere(s *stage) {
+// createOrdersLedByBroker3 makes broker 3 the leader of both partitions.
+func createOrdersLedByBroker3(s *stage) {
 	s.putTopic("orders", []int32{1, 3, 2}, []int32{2, 3, 1})
 	s.run()
 	s.killBroker(1)
@@ -258,11 +260,11 @@ func ledElsewhere(s *stage) {
 	s.startBroker(1)
 	s.startBroker(2)
 	s.run()
-	expand(s)
+	catchUpAllReplicas(s)
 }
 
-// lost makes two partitions whose only ISR member is down.
-func lost(s *stage) {
+// createTopicsWithDeadISR makes two partitions whose only ISR member is down.
+func createTopicsWithDeadISR(s *stage) {
 	s.putTopic("orders", []int32{1, 2})
 	s.putTopic("payments", []int32{1, 3})
 	s.run()
@@ -279,7 +281,7 @@ func lost(s *stage) {
 // everythingPending is a tree with all kinds of unfinished work for a new controller.
 func everythingPending(change func(*engine.Config)) []server.Znode {
 	s := newStage(giveUp{}, change, 1, 2, 3, 4)
-	ledElsewhere(s)
+	createOrdersLedByBroker3(s)
 	s.putTopic("doomed", []int32{1, 2}, []int32{4})
 	s.putTopic("moving", []int32{1, 2})
 	s.putTopic("unled", []int32{9})
@@ -347,7 +349,7 @@ func strikes() []strike {
 				s.world.Perform(&applied)
 			}
 			s.world.Expire()
-			s.expired = true
+			s.renewWhenIdle = true
 			return &model.Result{Code: model.CodeSessionExpired}
 		}},
 		strike{name: "fence failure", when: fenced, act: func(s *stage, c *model.Call, hit func(int) bool) *model.Result {
@@ -414,9 +416,9 @@ func spoil(s *stage, c *model.Call, hit func(int) bool, with model.OpResult) *mo
 
 // electRival makes another process the controller.
 func (s *stage) electRival() {
-	s.usurper, _ = s.store.CreateSession(1 << 40)
+	s.rivalSession, _ = s.store.CreateSession(1 << 40)
 	s.apply(server.Delete(model.ControllerPath, -1))
-	s.store.Apply(s.usurper, server.Create(model.ControllerPath, model.EncodeController(2, 77, 1, -1), server.Ephemeral))
+	s.store.Apply(s.rivalSession, server.Create(model.ControllerPath, model.EncodeController(2, 77, 1, -1), server.Ephemeral))
 	epoch := int32(0)
 	if data, _, ok := s.readZnode(model.ControllerEpochPath); ok {
 		epoch, _ = model.DecodeControllerEpoch(model.ControllerEpochPath, data)
@@ -425,7 +427,7 @@ func (s *stage) electRival() {
 }
 
 // perform plays a history, with a fault if f is not nil.
-func perform(t *testing.T, p play, f *injection) *stage {
+func perform(t *testing.T, p play, f *callFault) *stage {
 	t.Helper()
 	var s *stage
 	if p.found == nil {
@@ -440,8 +442,8 @@ func perform(t *testing.T, p play, f *injection) *stage {
 		p.before(s)
 	}
 	s.checkInvariants(p.name + ", before")
-	s.written = 0
-	s.arm(f)
+	s.stateUpdates = 0
+	s.setFault(f)
 	if f != nil {
 		f.on = s
 	}
@@ -455,14 +457,14 @@ func perform(t *testing.T, p play, f *injection) *stage {
 func (s *stage) checkRecovers() {
 	s.t.Helper()
 	s.fault = nil
-	if s.usurper != 0 {
-		s.store.Expire(s.usurper)
+	if s.rivalSession != 0 {
+		s.store.Expire(s.rivalSession)
 		s.run()
 	}
 	leftovers := s.engine.OpenRequests(1) != nil
 	s.failOver()
 	s.checkInvariants("in a new session")
-	if s.stopped || leftovers {
+	if s.cannotStart || leftovers {
 		return // the state machines of this process refuse every transition: KAFKA-12315
 	}
 	if !s.engine.IsActive() {
@@ -484,9 +486,9 @@ func TestHistoriesWithoutFaults(t *testing.T) {
 		t.Run(p.name, func(t *testing.T) {
 			s := perform(t, p, nil)
 			defer s.engine.Close()
-			for id := range s.asks {
-				if s.answered[id+1] != 1 {
-					t.Errorf("request %d was answered %d times", id+1, s.answered[id+1])
+			for id := range s.lastRequestID {
+				if s.responseCounts[id+1] != 1 {
+					t.Errorf("request %d was answered %d times", id+1, s.responseCounts[id+1])
 				}
 			}
 			s.checkRecovers()
@@ -507,7 +509,7 @@ func TestEveryCallFailsInEveryWay(t *testing.T) {
 			t.Parallel()
 			base := perform(t, p, nil)
 			defer base.engine.Close()
-			calls, written := slices.Clone(base.calls), base.written
+			calls, written := slices.Clone(base.calls), base.stateUpdates
 			runs := 0
 			defer func() { t.Logf("%d runs, %d calls", runs, len(calls)) }()
 			for _, x := range strikes() {
@@ -528,13 +530,13 @@ func failOnce(t *testing.T, p play, x strike, at int, name string, written int) 
 	t.Helper()
 	var struck *model.Call
 	var during model.Event
-	f := &injection{at: at}
+	f := &callFault{at: at}
 	f.act = func(c *model.Call) *model.Result {
 		struck = c
 		if q := f.on.engine.Current(); q != nil {
 			during = q.Event
 		}
-		f.on.inv.Fault(name)
+		f.on.checker.Fault(name)
 		return x.act(f.on, c, func(i int) bool { return !x.one || i == len(c.Ops)/2 })
 	}
 	defer func() {
@@ -548,8 +550,8 @@ func failOnce(t *testing.T, p play, x strike, at int, name string, written int) 
 		return
 	}
 	_, proposed := during.(*model.AlterPartitionReceived) // the controller does not repeat the writes of this event
-	if x.name == model.CodeBadVersion.String() && struck.Purpose == "update_state" && !proposed && s.written != written {
-		t.Fatalf("INV34: %d state znodes were written over, %d without the conflict", s.written, written)
+	if x.name == model.CodeBadVersion.String() && struck.Purpose == "update_state" && !proposed && s.stateUpdates != written {
+		t.Fatalf("INV34: %d state znodes were written over, %d without the conflict", s.stateUpdates, written)
 	}
 	s.checkRecovers()
 }

@@ -12,7 +12,7 @@ import (
 // one on /controller.
 func TestTermNamesItsWatches(t *testing.T) {
 	s := newStage(t, func(c *engine.Config) { c.DeleteTopicEnable, c.Fix.GhostStates = false, true }, 1, 2, 3)
-	orders(s)
+	createOrders(s)
 	s.putTopic("later", []int32{1})
 	s.run()
 	term := s.engine.Term()

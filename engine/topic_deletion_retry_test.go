@@ -17,11 +17,11 @@ func TestDeletionRetryLeavesOutDeletedReplicas(t *testing.T) {
 	s.markForDeletion("t")
 	s.run() // brokers 1 and 2 delete their replicas
 
-	s.taken = nil
+	s.steps = nil
 	s.startBroker(3)
 	s.run()
 	var retried []int32
-	for _, step := range s.taken {
+	for _, step := range s.steps {
 		if move, ok := step.(*model.MoveReplica); ok && move.To == model.ReplicaDeletionStarted {
 			retried = append(retried, move.Broker)
 		}

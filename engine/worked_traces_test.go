@@ -22,7 +22,7 @@ import (
 func (s *stage) traced(mark int) string {
 	var out []string
 	add := func(format string, args ...any) { out = append(out, fmt.Sprintf(format, args...)) }
-	for _, x := range s.taken[mark:] {
+	for _, x := range s.steps[mark:] {
 		switch x := x.(type) {
 		case *model.MovePartition:
 			add("P:%s", strings.TrimSuffix(x.To.String(), "Partition"))
@@ -75,7 +75,7 @@ func traceStage(t *testing.T, up ...int32) *stage {
 // wants lets something happen and compares the trace.
 func (s *stage) wants(t *testing.T, name, want string, happen func()) {
 	t.Helper()
-	mark := len(s.taken)
+	mark := len(s.steps)
 	happen()
 	s.run()
 	s.checkInvariants(name)
@@ -108,7 +108,7 @@ func TestWorkedTracesWithoutCleanLeader(t *testing.T) {
 		s.setTopicConfig("T", "unclean.leader.election.enable", "true")
 		s.world.Push(&model.UncleanEnabled{Topic: "T"})
 	})
-	if n := engine.CountUncleanElections(s.taken); n != 1 {
+	if n := engine.CountUncleanElections(s.steps); n != 1 {
 		t.Errorf("%d unclean elections", n)
 	}
 }
@@ -154,7 +154,7 @@ func TestWorkedTracesOfDeletion(t *testing.T) {
 		R3:DeletionSuccessful R1:NonExistent R2:NonExistent R3:NonExistent`, func() { s.startBroker(3) })
 
 	s = traceStage(t, 1, 2, 3)
-	s.broken[2] = model.ErrKafkaStorageError
+	s.deletionErrors[2] = model.ErrKafkaStorageError
 	s.wants(t, "S10, 2 answers with an error", deletionStarts+` R1:DeletionSuccessful R2:DeletionIneligible R3:DeletionSuccessful
 		R2:Offline S2(-2)`, func() { s.markForDeletion("T") })
 	if why := s.engine.View().IneligibleReason("T"); why != model.ReplicaDeletionFailed {
@@ -164,12 +164,12 @@ func TestWorkedTracesOfDeletion(t *testing.T) {
 
 func TestWorkedTraceOfADeletionAcrossControllers(t *testing.T) {
 	s := traceStage(t, 1, 2, 3)
-	s.hold = true
+	s.holdResponses = true
 	s.markForDeletion("T")
 	s.run()
 	s.world.Expire()
 	s.run()
-	s.hold = false
+	s.holdResponses = false
 	s.wants(t, "S11, a new controller in the middle of a deletion", `M1 M2 M3 R1:Online R2:Online R3:Online L1(-1;3) L2(-1;3) L3(-1;3) M1(-2) M2(-2) M3(-2)
 		P:Offline P:NonExistent M1(-2) M2(-2) M3(-2) R1:Offline R2:Offline Z(-1;3;4) R3:Offline S1(-2) S2(-2) S3(-2)
 		R1:DeletionStarted R2:DeletionStarted R3:DeletionStarted D1(-2) D2(-2) D3(-2)
