@@ -14,12 +14,12 @@ import (
 // conditions, and what remains after a failure.
 
 // stepIndex is the index of the first step since mark that contains the text, or -1.
-func (s *stage) stepIndex(text string, since int) int {
+func (s *simulation) stepIndex(text string, since int) int {
 	return slices.IndexFunc(s.steps[since:], func(x model.Step) bool { return strings.Contains(x.String(), text) })
 }
 
 // wantStepsInOrder fails unless there were steps with these texts, in this order.
-func (s *stage) wantStepsInOrder(t *testing.T, since int, texts ...string) {
+func (s *simulation) wantStepsInOrder(t *testing.T, since int, texts ...string) {
 	t.Helper()
 	last := -1
 	for _, text := range texts {
@@ -32,7 +32,7 @@ func (s *stage) wantStepsInOrder(t *testing.T, since int, texts ...string) {
 }
 
 // countEvents counts the events with this name since mark.
-func (s *stage) countEvents(name string, since int) int {
+func (s *simulation) countEvents(name string, since int) int {
 	n := 0
 	for _, x := range s.steps[since:] {
 		if b, ok := x.(*model.Begin); ok && strings.HasPrefix(b.Event.Event.String(), name) {
@@ -43,7 +43,7 @@ func (s *stage) countEvents(name string, since int) int {
 }
 
 // refusals lists why transitions of a partition have failed since mark.
-func (s *stage) refusals(tp model.TopicPartition, since int) (why []string) {
+func (s *simulation) refusals(tp model.TopicPartition, since int) (why []string) {
 	for _, x := range s.steps[since:] {
 		if r, ok := x.(*model.RefusePartition); ok && r.TopicPartition == tp {
 			why = append(why, r.Reason)
@@ -56,7 +56,7 @@ func (s *stage) refusals(tp model.TopicPartition, since int) (why []string) {
 // CLUSTER_AUTHORIZATION_FAILED, also for each partition of a StopReplica. The controller
 // logs that and does not resign. A deletion stops with that error.
 func TestBrokersThatDoNotLetTheControllerAct(t *testing.T) {
-	s := newStage(t, nil, 1, 2)
+	s := newSimulation(t, nil, 1, 2)
 	s.requestError = model.ErrClusterAuthorizationFailed
 	mark := len(s.steps)
 	s.putTopic("orders", []int32{1, 2})
@@ -83,7 +83,7 @@ func TestBrokersThatDoNotLetTheControllerAct(t *testing.T) {
 // If a LeaderAndIsr answer has an error for the whole request, the controller
 // ignores its partitions. Here they have failed log directories.
 func TestATopLevelErrorHidesThePartitions(t *testing.T) {
-	s := newStage(t, nil, 1, 2)
+	s := newSimulation(t, nil, 1, 2)
 	s.requestError = model.ErrStaleControllerEpoch
 	s.offlineDirs[model.Replica{TopicPartition: partition0("orders"), Broker: 1}] = true
 	s.putTopic("orders", []int32{1, 2})
@@ -98,7 +98,7 @@ func TestATopLevelErrorHidesThePartitions(t *testing.T) {
 // that it has not read.
 func TestWhatBrokersWriteIsWatchedAndNotWrittenOver(t *testing.T) {
 	for _, ibp := range []model.InterBrokerProtocol{model.IBP_2_6_IV0, model.IBP_3_9_IV0} {
-		s := bareStage(t, func(c *engine.Config) { c.IBP = ibp })
+		s := newEmptySimulation(t, func(c *engine.Config) { c.IBP = ibp })
 		for _, p := range model.PersistentPaths() {
 			s.putZnode(p, nil)
 		}
@@ -161,7 +161,7 @@ func TestWhatBrokersWriteIsWatchedAndNotWrittenOver(t *testing.T) {
 // write is not fenced. If the znode is missing, the request is refused, while Kafka's
 // event thread would try forever.
 func TestProducerIDsBesideOthers(t *testing.T) {
-	s := newStage(t, nil, 1)
+	s := newSimulation(t, nil, 1)
 	ask := func() *model.AllocateProducerIDsResponse {
 		id := s.send(&model.AllocateProducerIDs{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)})
 		s.run()
@@ -192,7 +192,7 @@ func TestProducerIDsBesideOthers(t *testing.T) {
 // If a topic znode changes or omits partitions that the controller knows, it
 // ignores that.
 func TestOnlyNewPartitionsOfATopicZnodeCount(t *testing.T) {
-	s := newStage(t, nil, 1, 2, 3)
+	s := newSimulation(t, nil, 1, 2, 3)
 	s.putTopic("orders", []int32{1, 2}, []int32{2, 1})
 	s.run()
 	mark := len(s.steps)
@@ -208,7 +208,7 @@ func TestOnlyNewPartitionsOfATopicZnodeCount(t *testing.T) {
 // removes them again. Partitions that have a znode stay, with the replicas from the
 // controller's memory.
 func TestARestoredAssignmentIsThatOfMemory(t *testing.T) {
-	s := newStage(t, nil, 1, 2)
+	s := newSimulation(t, nil, 1, 2)
 	s.putTopic("orders", []int32{1, 2}, []int32{2, 1})
 	s.run()
 	s.killBroker(2)
@@ -228,7 +228,7 @@ func TestARestoredAssignmentIsThatOfMemory(t *testing.T) {
 // A reassignment is completed after the answer to AlterPartition, even if the
 // proposed ISR is the one that the controller already knows.
 func TestAReassignmentIsCompletedAfterTheAnswer(t *testing.T) {
-	s := newStage(t, nil, 1, 2, 3)
+	s := newSimulation(t, nil, 1, 2, 3)
 	s.putTopic("orders", []int32{1, 2})
 	s.run()
 	tp := partition0("orders")
@@ -271,7 +271,7 @@ func TestAReassignmentIsCompletedAfterTheAnswer(t *testing.T) {
 
 // The controller takes all steps of its resignation before it deletes /controller.
 func TestTheRoleIsUndoneBeforeItIsGivenUp(t *testing.T) {
-	s := newStage(t, nil, 1)
+	s := newSimulation(t, nil, 1)
 	engine.LeaveUnsentRequest(s.engine)
 	s.checker.Fault("something is left in the own batch")
 	mark := len(s.steps)
@@ -283,7 +283,7 @@ func TestTheRoleIsUndoneBeforeItIsGivenUp(t *testing.T) {
 // The error names the kind of request that was left in a batch. LeaderAndIsr comes
 // first.
 func TestLeftoversAreNamed(t *testing.T) {
-	s := newStage(t, nil, 1, 2)
+	s := newSimulation(t, nil, 1, 2)
 	s.checker.Fault("a flush fails")
 	s.apply(server.Set(model.BrokerIDPath(2), brokerRegistration(2, model.Endpoint{Listener: "OTHER", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 1}, "", nil), -1))
 	s.run()
@@ -299,7 +299,7 @@ func TestLeftoversAreNamed(t *testing.T) {
 
 // If a watched parent znode is deleted, that is no event for its children.
 func TestADeletedParentIsNoEvent(t *testing.T) {
-	s := newStage(t, nil, 1)
+	s := newSimulation(t, nil, 1)
 	mark := len(s.steps)
 	s.apply(server.Delete(model.DeleteTopicsPath, -1))
 	s.run()
@@ -310,7 +310,7 @@ func TestADeletedParentIsNoEvent(t *testing.T) {
 
 // Of all changes to a broker's znode, only new data leads to this event.
 func TestOnlyChangedDataModifiesABroker(t *testing.T) {
-	s := newStage(t, nil, 1)
+	s := newSimulation(t, nil, 1)
 	mark := len(s.steps)
 	for _, kind := range []model.WatchKind{model.NodeCreated, model.NodeDeleted} {
 		s.world.Push(&model.WatchFired{Path: model.BrokerIDPath(1), Kind: kind})
@@ -328,7 +328,7 @@ func TestOnlyChangedDataModifiesABroker(t *testing.T) {
 
 // UpdateMetadata has the ids of topics.
 func TestMetadataCarriesTopicIDs(t *testing.T) {
-	s := newStage(t, nil, 1)
+	s := newSimulation(t, nil, 1)
 	s.putTopic("orders", []int32{1})
 	s.run()
 	id, told := s.engine.View().Topic("orders").ID, 0
@@ -352,14 +352,14 @@ func TestMetadataCarriesTopicIDs(t *testing.T) {
 // because of it.
 func TestAStateOfANewerControllerIsLeftAlone(t *testing.T) {
 	tp := partition0("orders")
-	for name, happen := range map[string]func(*stage){
-		"epoch": func(s *stage) {
+	for name, happen := range map[string]func(*simulation){
+		"epoch": func(s *simulation) {
 			s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: []int32{1, 2, 3}}}})
 		},
-		"isr":      func(s *stage) { s.killBroker(2) },
-		"election": func(s *stage) { s.killBroker(1) },
+		"isr":      func(s *simulation) { s.killBroker(2) },
+		"election": func(s *simulation) { s.killBroker(1) },
 	} {
-		s := newStage(t, nil, 1, 2, 3)
+		s := newSimulation(t, nil, 1, 2, 3)
 		s.putTopic("orders", []int32{1, 2})
 		s.run()
 		data, stat, _ := s.readZnode(model.TopicPartitionStatePath(tp))
@@ -381,7 +381,7 @@ func TestAStateOfANewerControllerIsLeftAlone(t *testing.T) {
 // If a topic's config can't be read, the controller logs that. Then it also logs
 // that it found no leader, since the strategy does not get the record.
 func TestAConfigThatCannotBeReadIsSaidTwice(t *testing.T) {
-	s := newStage(t, nil, 1, 2, 3)
+	s := newSimulation(t, nil, 1, 2, 3)
 	createTopicsWithDeadISR(s)
 	s.checker.Fault("a read fails")
 	mark := len(s.steps)
@@ -403,7 +403,7 @@ func TestAConfigThatCannotBeReadIsSaidTwice(t *testing.T) {
 // After a failover, the controller continues the elections of preferred leaders,
 // except for topics that are queued for deletion.
 func TestPendingElectionsLeaveOutWhatIsDeleted(t *testing.T) {
-	s := newStage(t, nil, 1, 2, 3)
+	s := newSimulation(t, nil, 1, 2, 3)
 	s.putTopic("orders", []int32{1, 2})
 	s.putTopic("payments", []int32{1, 2})
 	s.run()
@@ -427,7 +427,7 @@ func TestPendingElectionsLeaveOutWhatIsDeleted(t *testing.T) {
 // topics that are being deleted, the others hear of it by an extra UpdateMetadata. If
 // there was an election, they know already, and there is no extra one.
 func TestADeathIsToldOnce(t *testing.T) {
-	s := newStage(t, nil, 1, 2, 3)
+	s := newSimulation(t, nil, 1, 2, 3)
 	s.putTopic("orders", []int32{1})
 	s.run()
 	mark := len(s.steps)
@@ -436,7 +436,7 @@ func TestADeathIsToldOnce(t *testing.T) {
 	if n := s.requestsSent(mark); n != 2 {
 		t.Errorf("%d requests", n)
 	}
-	s = newStage(t, nil, 1, 2, 3)
+	s = newSimulation(t, nil, 1, 2, 3)
 	s.putTopic("orders", []int32{1, 2})
 	s.run()
 	s.killBroker(2)
@@ -457,7 +457,7 @@ func TestADeathIsToldOnce(t *testing.T) {
 // Even if a check of the preferred leaders fails, it sets the timer for the next
 // one.
 func TestAFailedCheckOfTheBalancerSetsTheNext(t *testing.T) {
-	s := newStage(t, func(c *engine.Config) { c.AutoRebalance = true }, 1, 2)
+	s := newSimulation(t, func(c *engine.Config) { c.AutoRebalance = true }, 1, 2)
 	s.putTopic("orders", []int32{1, 2})
 	s.run()
 	s.bounceBroker(1) // 2 leads now, and 1 is out of the ISR
@@ -479,7 +479,7 @@ func TestAFailedCheckOfTheBalancerSetsTheNext(t *testing.T) {
 // controller ignores that without a message. The replica keeps its state.
 func TestAMissingStateOfADoomedTopicIsPassedOver(t *testing.T) {
 	for _, doomed := range []bool{false, true} {
-		s := newStage(t, nil, 1, 2)
+		s := newSimulation(t, nil, 1, 2)
 		s.putTopic("orders", []int32{1, 2})
 		s.run()
 		s.checker.Fault("a state znode is gone")
@@ -501,7 +501,7 @@ func TestAMissingStateOfADoomedTopicIsPassedOver(t *testing.T) {
 // A controlled shutdown ignores partitions with only one replica. It
 // does not try to elect a leader for them, and does not report them.
 func TestASingleReplicaIsNoPartOfAShutdown(t *testing.T) {
-	s := newStage(t, nil, 1, 2)
+	s := newSimulation(t, nil, 1, 2)
 	s.putTopic("orders", []int32{1})
 	s.run()
 	mark := len(s.steps)
@@ -517,7 +517,7 @@ func TestASingleReplicaIsNoPartOfAShutdown(t *testing.T) {
 // 2 has another leader.
 func TestTheBalancerCountsWhatHasNoLeader(t *testing.T) {
 	for percentage, moves := range map[int]bool{60: false, 40: true} {
-		s := newStage(t, func(c *engine.Config) { c.ImbalancePercentage = percentage }, 1, 2)
+		s := newSimulation(t, func(c *engine.Config) { c.ImbalancePercentage = percentage }, 1, 2)
 		s.putTopic("orders", []int32{1, 2})
 		s.run()
 		s.bounceBroker(1) // 2 leads now, and 1 is out of the ISR
@@ -546,7 +546,7 @@ func TestTheBalancerCountsWhatHasNoLeader(t *testing.T) {
 
 // The controller retries failed deletions before it starts new ones.
 func TestRetriesComeBeforeStarts(t *testing.T) {
-	s := newStage(t, nil, 1, 3)
+	s := newSimulation(t, nil, 1, 3)
 	s.putTopic("a", []int32{3})
 	s.putTopic("b", []int32{1})
 	s.run()
@@ -562,7 +562,7 @@ func TestRetriesComeBeforeStarts(t *testing.T) {
 
 // The topic's znodes are deleted first, then its config, and the marker last.
 func TestTheMarkerGoesLast(t *testing.T) {
-	s := newStage(t, nil, 1)
+	s := newSimulation(t, nil, 1)
 	s.putTopic("orders", []int32{1})
 	s.setTopicConfig("orders", "retention.ms", "1000")
 	s.run()
@@ -575,7 +575,7 @@ func TestTheMarkerGoesLast(t *testing.T) {
 // It is no error if somebody else creates a parent znode in the meantime. A client
 // that does not want to wait gets a timeout.
 func TestAParentMadeInBetweenIsFine(t *testing.T) {
-	s := newStage(t, nil, 1)
+	s := newSimulation(t, nil, 1)
 	parent := model.ParentPath(model.TopicConfigPath("orders"))
 	s.deleteZnode(parent)
 	made := false

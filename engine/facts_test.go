@@ -13,11 +13,11 @@ import (
 // This file tests facts that no case in testdata covers.
 
 // hasStep tells whether a step since mark contains the text.
-func (s *stage) hasStep(text string, since int) bool {
+func (s *simulation) hasStep(text string, since int) bool {
 	return slices.ContainsFunc(s.steps[since:], func(x model.Step) bool { return strings.Contains(x.String(), text) })
 }
 
-func (s *stage) requestsSent(since int) int {
+func (s *simulation) requestsSent(since int) int {
 	n := 0
 	for _, x := range s.steps[since:] {
 		if _, ok := x.(*model.Send); ok {
@@ -38,7 +38,7 @@ func localEndpoint(b int32) model.Endpoint {
 // If ZooKeeper refuses to register the controller, the znodes can still show that
 // an earlier attempt has succeeded.
 func TestALostAnswerDoesNotLoseTheElection(t *testing.T) {
-	s := bareStage(t, nil)
+	s := newEmptySimulation(t, nil)
 	for _, p := range model.PersistentPaths() {
 		s.putZnode(p, nil)
 	}
@@ -61,7 +61,7 @@ func TestALostAnswerDoesNotLoseTheElection(t *testing.T) {
 // (KAFKA-12315).
 func TestLeftoversOutliveTheTerm(t *testing.T) {
 	for _, fixed := range []bool{false, true} {
-		s := newStage(t, func(c *engine.Config) { c.Fix.ClearBatches = fixed }, 1, 2, 3)
+		s := newSimulation(t, func(c *engine.Config) { c.Fix.ClearBatches = fixed }, 1, 2, 3)
 		createOrders(s)
 		s.checker.Fault("a fence fails")
 		s.setFault(&callFault{purpose: "update_state", act: func(c *model.Call) *model.Result {
@@ -91,7 +91,7 @@ func TestLeftoversOutliveTheTerm(t *testing.T) {
 // competitor it is elected again, with an empty batch. If there is another
 // controller already, it does not clean up its memory.
 func TestDisorderInTheOwnBatch(t *testing.T) {
-	s := newStage(t, nil, 1, 2, 3)
+	s := newSimulation(t, nil, 1, 2, 3)
 	engine.LeaveUnsentRequest(s.engine)
 	s.checker.Fault("something is left in the own batch")
 	s.startBroker(4)
@@ -118,7 +118,7 @@ func TestDisorderInTheOwnBatch(t *testing.T) {
 // If another session has registered the same broker id, the event fails, and the
 // process does not try to become the controller.
 func TestARefusedRegistrationEndsTheEvent(t *testing.T) {
-	s := newStage(t, func(c *engine.Config) { c.Registration = brokerRegistration(1000, localEndpoint(1000), "", nil) }, 1)
+	s := newSimulation(t, func(c *engine.Config) { c.Registration = brokerRegistration(1000, localEndpoint(1000), "", nil) }, 1)
 	s.world.Expire()
 	s.run()
 	s.startBroker(1000) // in another session
@@ -135,7 +135,7 @@ func TestARefusedRegistrationEndsTheEvent(t *testing.T) {
 // If somebody raises the controller epoch by hand, the controller does not resign,
 // but all its writes fail.
 func TestAnEpochRaisedByHandMakesAZombie(t *testing.T) {
-	s := newStage(t, nil, 1, 2, 3)
+	s := newSimulation(t, nil, 1, 2, 3)
 	s.apply(server.Set(model.ControllerEpochPath, []byte("7"), -1))
 	s.checker.Fault("the epoch was raised by hand")
 	for _, topic := range []string{"orders", "payments"} {
@@ -154,7 +154,7 @@ func TestAnEpochRaisedByHandMakesAZombie(t *testing.T) {
 // to it, but never counts it as live. So the broker is new again at each change, and its
 // channel stays open when it is gone.
 func TestAnIncompatibleBrokerIsNewForEver(t *testing.T) {
-	s := bareStage(t, func(c *engine.Config) { c.Features = map[string]model.VersionRange{"f": {Min: 1, Max: 3}} })
+	s := newEmptySimulation(t, func(c *engine.Config) { c.Features = map[string]model.VersionRange{"f": {Min: 1, Max: 3}} })
 	for _, p := range model.PersistentPaths() {
 		s.putZnode(p, nil)
 	}
@@ -178,7 +178,7 @@ func TestAnIncompatibleBrokerIsNewForEver(t *testing.T) {
 // If a broker changes its endpoints, all brokers hear of it, and its channel
 // stays as it is. If it changes only its rack, nobody notices.
 func TestARackAloneIsIgnored(t *testing.T) {
-	s := newStage(t, nil, 1, 2)
+	s := newSimulation(t, nil, 1, 2)
 	mark := len(s.steps)
 	s.apply(server.Set(model.BrokerIDPath(1), brokerRegistration(1, localEndpoint(1), "r1", nil), -1))
 	s.run()
@@ -199,7 +199,7 @@ func TestARackAloneIsIgnored(t *testing.T) {
 // When a topic of the same name is created, the controller completes a reassignment that
 // does not exist.
 func TestADeletedReassignmentHauntsTheNextTopic(t *testing.T) {
-	s := newStage(t, nil, 1, 2, 3, 4)
+	s := newSimulation(t, nil, 1, 2, 3, 4)
 	createOrders(s)
 	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: []int32{4, 1}}}})
 	s.run()
@@ -219,7 +219,7 @@ func TestADeletedReassignmentHauntsTheNextTopic(t *testing.T) {
 
 // The controller notices only when the znode is created, not when it changes.
 func TestAnOverwrittenReassignmentIsNotNoticed(t *testing.T) {
-	s := newStage(t, nil, 1, 2, 3, 4)
+	s := newSimulation(t, nil, 1, 2, 3, 4)
 	createOrders(s)
 	write := func(target ...int32) {
 		s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: partition0("orders"), Replicas: target}}))
@@ -239,7 +239,7 @@ func TestAnOverwrittenReassignmentIsNotNoticed(t *testing.T) {
 // If a partition without a state znode is reassigned, it gets the new assignment,
 // but the request fails. The added replica has no state (an exception to INV25).
 func TestAReassignmentWithoutALeaderIsHalfDone(t *testing.T) {
-	s := newStage(t, nil, 1, 2)
+	s := newSimulation(t, nil, 1, 2)
 	s.putTopic("orders", []int32{9})
 	s.run()
 	id := s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: []int32{1}}}})
@@ -265,7 +265,7 @@ func TestAReassignmentWithoutALeaderIsHalfDone(t *testing.T) {
 // memory, since no assigned replica is in the ISR. But a new controller checks only
 // whether the leader is up.
 func TestAReassignmentTakenBackLeavesAForeignLeader(t *testing.T) {
-	s := newStage(t, nil, 1, 2)
+	s := newSimulation(t, nil, 1, 2)
 	s.putTopic("orders", []int32{9})
 	s.run()
 	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: []int32{1}}}})
@@ -295,7 +295,7 @@ func TestAReassignmentTakenBackLeavesAForeignLeader(t *testing.T) {
 // If a partition without a state znode and without a live replica is being
 // reassigned, every new controller fails on it, until somebody repairs the topic's znode.
 func TestAReassignmentWithoutALeaderStopsEveryController(t *testing.T) {
-	s := newStage(t, nil, 1)
+	s := newSimulation(t, nil, 1)
 	s.putTopic("orders", []int32{9})
 	s.run()
 	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: []int32{1}}}})
@@ -318,7 +318,7 @@ func TestAReassignmentWithoutALeaderStopsEveryController(t *testing.T) {
 // gets no answer. If the request is in the znode, the znode stays. Then every new
 // controller fails on that znode, until somebody deletes it.
 func TestAPartitionThatNeverHadALeaderBreaksElections(t *testing.T) {
-	s := newStage(t, nil, 1, 2)
+	s := newSimulation(t, nil, 1, 2)
 	s.putTopic("orders", []int32{9})
 	s.run()
 	id := s.send(&model.ElectLeaders{Type: model.PreferredElection, Partitions: []model.TopicPartition{partition0("orders")}})
@@ -346,7 +346,7 @@ func TestAPartitionThatNeverHadALeaderBreaksElections(t *testing.T) {
 
 // Invalid updates are refused, and valid ones are written together.
 func TestFeatureUpdates(t *testing.T) {
-	s := bareStage(t, func(c *engine.Config) {
+	s := newEmptySimulation(t, func(c *engine.Config) {
 		c.Features = map[string]model.VersionRange{"f": {Min: 1, Max: 5}, "g": {Min: 1, Max: 5}}
 	})
 	for _, p := range model.PersistentPaths() {
@@ -410,7 +410,7 @@ func TestFeatureUpdates(t *testing.T) {
 // If one topic has an invalid setting, the elections of all partitions in the
 // same call fail. The partitions keep their states.
 func TestAnUnparsableTopicSettingBlocksElections(t *testing.T) {
-	s := newStage(t, nil, 1, 2, 3)
+	s := newSimulation(t, nil, 1, 2, 3)
 	createTopicsWithDeadISR(s)
 	s.setTopicConfig("orders", "retention.ms", "soon")
 	s.setTopicConfig("payments", "unclean.leader.election.enable", "true")
@@ -434,7 +434,7 @@ func TestAnUnparsableTopicSettingBlocksElections(t *testing.T) {
 // If a known broker loses that listener, the controller can't send
 // requests that name it as a leader. What was written to ZooKeeper stays there.
 func TestALeaderWithoutTheListener(t *testing.T) {
-	s := newStage(t, nil, 1, 2, 3)
+	s := newSimulation(t, nil, 1, 2, 3)
 	foreign := model.Endpoint{Listener: "OTHER", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 1}
 	session, _ := s.store.CreateSession(1 << 40)
 	s.store.Apply(session, server.Create(model.BrokerIDPath(4), brokerRegistration(4, foreign, "", nil), server.Ephemeral))

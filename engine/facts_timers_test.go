@@ -15,7 +15,7 @@ import (
 // preferred leaders, even if there is none. Then it queues the event that watches for the
 // next one.
 func TestEveryFailoverEndsWithAnElection(t *testing.T) {
-	s := newStage(t, nil, 1)
+	s := newSimulation(t, nil, 1)
 	tried := slices.ContainsFunc(s.steps, func(x model.Step) bool {
 		c, ok := x.(*model.Call)
 		return ok && c.Purpose == "delete_preferred_election"
@@ -36,7 +36,7 @@ func TestEveryFailoverEndsWithAnElection(t *testing.T) {
 // The first check of preferred leaders is 5 s after the failover. Each
 // check sets the timer for the next one, even if it fails. A resignation stops the timer.
 func TestTheBalancersTimer(t *testing.T) {
-	s := newStage(t, func(c *engine.Config) { c.AutoRebalance = true }, 1, 2)
+	s := newSimulation(t, func(c *engine.Config) { c.AutoRebalance = true }, 1, 2)
 	const alarm = "auto-leader-rebalance"
 	alarms := func() []model.Alarm {
 		var out []model.Alarm
@@ -71,7 +71,7 @@ func TestTheBalancersTimer(t *testing.T) {
 // The controller acts only above the threshold, not when it is just reached.
 func TestTheBalancersThresholdIsStrict(t *testing.T) {
 	for percentage, moves := range map[int]bool{50: false, 49: true} {
-		s := newStage(t, func(c *engine.Config) { c.ImbalancePercentage = percentage }, 1, 2)
+		s := newSimulation(t, func(c *engine.Config) { c.ImbalancePercentage = percentage }, 1, 2)
 		s.putTopic("orders", []int32{1, 2}, []int32{1, 2})
 		s.run()
 		s.killBroker(1)
@@ -92,7 +92,7 @@ func TestTheBalancersThresholdIsStrict(t *testing.T) {
 // If no target replica can become the leader, the controller logs that and
 // completes the reassignment.
 func TestACompletionGoesOnWithoutALeader(t *testing.T) {
-	s := newStage(t, nil, 1, 2, 3, 4)
+	s := newSimulation(t, nil, 1, 2, 3, 4)
 	s.putTopic("orders", []int32{1, 2})
 	s.run()
 	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: []int32{4}}}})
@@ -116,7 +116,7 @@ func TestACompletionGoesOnWithoutALeader(t *testing.T) {
 // If a watched parent znode is deleted and created again, nobody watches it until
 // the next failover.
 func TestADeletedParentEndsItsWatch(t *testing.T) {
-	s := newStage(t, nil, 1, 2, 3)
+	s := newSimulation(t, nil, 1, 2, 3)
 	createOrders(s)
 	s.apply(server.Delete(model.DeleteTopicsPath, -1))
 	s.run()
@@ -135,7 +135,7 @@ func TestADeletedParentEndsItsWatch(t *testing.T) {
 // If deletion is disabled, topics are never queued for it. Their markers are
 // deleted, and they can still get more partitions.
 func TestDisabledDeletionQueuesNothing(t *testing.T) {
-	s := newStage(t, func(c *engine.Config) { c.DeleteTopicEnable = false }, 1, 2, 3)
+	s := newSimulation(t, func(c *engine.Config) { c.DeleteTopicEnable = false }, 1, 2, 3)
 	createOrders(s)
 	s.markForDeletion("orders")
 	s.addPartitions("orders", []int32{1, 2, 3})

@@ -29,10 +29,10 @@ func TestParseFixes(t *testing.T) {
 }
 
 // withAndWithoutFix runs a check twice: without any fix, as Kafka is, and with this one.
-func withAndWithoutFix(t *testing.T, fix engine.Fixes, check func(t *testing.T, s *stage, fixed bool)) {
+func withAndWithoutFix(t *testing.T, fix engine.Fixes, check func(t *testing.T, s *simulation, fixed bool)) {
 	for name, m := range map[string]engine.Fixes{"as Kafka": {}, "fixed": fix} {
 		t.Run(name, func(t *testing.T) {
-			check(t, newStage(t, func(c *engine.Config) { c.Fix = m }, 1, 2, 3), m == fix)
+			check(t, newSimulation(t, func(c *engine.Config) { c.Fix = m }, 1, 2, 3), m == fix)
 		})
 	}
 }
@@ -40,7 +40,7 @@ func withAndWithoutFix(t *testing.T, fix engine.Fixes, check func(t *testing.T, 
 // If a topic is deleted from outside and created again, it gets no leader, because
 // its old states are still in memory. With the fix, it gets one.
 func TestGhostStates(t *testing.T) {
-	withAndWithoutFix(t, engine.Fixes{GhostStates: true}, func(t *testing.T, s *stage, fixed bool) {
+	withAndWithoutFix(t, engine.Fixes{GhostStates: true}, func(t *testing.T, s *simulation, fixed bool) {
 		createOrders(s)
 		s.killBroker(3) // so that the old states differ from those of a new topic
 		s.run()
@@ -73,7 +73,7 @@ func TestGhostStates(t *testing.T) {
 // stays. When a topic of that name is created and deleted again, its deletion can't
 // start. With the fix, it can.
 func TestGhostMarks(t *testing.T) {
-	withAndWithoutFix(t, engine.Fixes{GhostStates: true}, func(t *testing.T, s *stage, fixed bool) {
+	withAndWithoutFix(t, engine.Fixes{GhostStates: true}, func(t *testing.T, s *simulation, fixed bool) {
 		s.putTopic("orders", []int32{1, 2})
 		s.run()
 		s.deletionErrors[2] = model.ErrKafkaStorageError
@@ -98,7 +98,7 @@ func TestGhostMarks(t *testing.T) {
 // partition would be created a second time and never come online. Seed 30192 of the
 // simulation has found this.
 func TestGhostsAreNotTheStatesOfATopicThatLives(t *testing.T) {
-	withAndWithoutFix(t, engine.Fixes{GhostStates: true}, func(t *testing.T, s *stage, fixed bool) {
+	withAndWithoutFix(t, engine.Fixes{GhostStates: true}, func(t *testing.T, s *simulation, fixed bool) {
 		s.putTopic("orders", []int32{1, 2})
 		s.run()
 		s.holdResponses = true
@@ -125,7 +125,7 @@ func TestHalfDeletedTopics(t *testing.T) {
 	half := topicAssignment("half", []int32{9, 1})
 	half.Partitions[0].Adding = []int32{1}
 	for _, fixed := range []bool{false, true} {
-		s := bareStage(t, func(c *engine.Config) { c.Fix.HalfDeletedTopics = fixed })
+		s := newEmptySimulation(t, func(c *engine.Config) { c.Fix.HalfDeletedTopics = fixed })
 		for _, p := range model.PersistentPaths() {
 			s.putZnode(p, nil)
 		}
@@ -152,7 +152,7 @@ func TestHalfDeletedTopics(t *testing.T) {
 // controller reads it.
 func TestUnreadableTopics(t *testing.T) {
 	for _, fixed := range []bool{false, true} {
-		s := bareStage(t, func(c *engine.Config) { c.Fix.HalfDeletedTopics = fixed })
+		s := newEmptySimulation(t, func(c *engine.Config) { c.Fix.HalfDeletedTopics = fixed })
 		for _, p := range model.PersistentPaths() {
 			s.putZnode(p, nil)
 		}

@@ -50,80 +50,80 @@ func replicas(n int) []int32 {
 }
 
 // moves can happen in every history.
-var moves = map[string]func(*stage, move){
-	"create": func(s *stage, m move) {
+var moves = map[string]func(*simulation, move){
+	"create": func(s *simulation, m move) {
 		if !s.exists(model.TopicPath(m.topic())) && !s.exists(model.DeleteTopicPath(m.topic())) {
 			s.putTopic(m.topic(), replicas(m.x), replicas(m.x+m.z))
 		}
 	},
-	"grow": func(s *stage, m move) { s.addPartitions(m.topic(), replicas(m.x)) },
-	"mark": func(s *stage, m move) {
+	"grow": func(s *simulation, m move) { s.addPartitions(m.topic(), replicas(m.x)) },
+	"mark": func(s *simulation, m move) {
 		if m.x%2 == 0 || s.exists(model.TopicPath(m.topic())) {
 			s.markForDeletion(m.topic())
 		}
 	},
-	"kill": func(s *stage, m move) {
+	"kill": func(s *simulation, m move) {
 		if s.isUp(m.broker()) {
 			s.killBroker(m.broker())
 		}
 	},
-	"start": func(s *stage, m move) {
+	"start": func(s *simulation, m move) {
 		if !s.isUp(m.broker()) {
 			s.startBroker(m.broker())
 		}
 	},
-	"bounce": func(s *stage, m move) {
+	"bounce": func(s *simulation, m move) {
 		if s.isUp(m.broker()) {
 			s.bounceBroker(m.broker())
 		}
 	},
-	"endpoint": func(s *stage, m move) {
+	"endpoint": func(s *simulation, m move) {
 		if s.isUp(m.broker()) {
 			s.apply(server.Set(model.BrokerIDPath(m.broker()), brokerData(m.broker(), int32(10_000+m.z)), -1))
 		}
 	},
-	"shutdown": func(s *stage, m move) {
+	"shutdown": func(s *simulation, m move) {
 		s.send(&model.ControlledShutdown{BrokerID: m.broker(), BrokerEpoch: s.brokerEpoch(m.broker())})
 	},
-	"reassign": func(s *stage, m move) {
+	"reassign": func(s *simulation, m move) {
 		s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: m.tp(), Target: replicas(m.x)}}})
 	},
-	"cancel": func(s *stage, m move) {
+	"cancel": func(s *simulation, m move) {
 		s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: m.tp(), Cancel: true}}})
 	},
-	"reassign by znode": func(s *stage, m move) {
+	"reassign by znode": func(s *simulation, m move) {
 		s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: m.tp(), Replicas: replicas(m.x)}}))
 	},
-	"elect": func(s *stage, m move) {
+	"elect": func(s *simulation, m move) {
 		a := &model.ElectLeaders{Type: model.ElectionType(m.x % 2), Partitions: []model.TopicPartition{m.tp()}}
 		if m.x%5 == 0 {
 			a.Partitions = nil
 		}
 		s.send(a)
 	},
-	"elect by znode": func(s *stage, m move) {
+	"elect by znode": func(s *simulation, m move) {
 		s.run()
 		if s.engine.View().Leadership(m.tp()) != nil { // without one, every new controller would fail
 			s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{m.tp()}))
 			s.run()
 		}
 	},
-	"elect by operator": func(s *stage, m move) {
+	"elect by operator": func(s *simulation, m move) {
 		s.world.Push(&model.OperatorElects{Strategy: model.Strategies[m.x%5], Partitions: []model.TopicPartition{m.tp(), model.TP(m.topic(), 0)}})
 	},
-	"balance": func(s *stage, m move) { s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"}) },
-	"unclean": func(s *stage, m move) {
+	"balance": func(s *simulation, m move) { s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"}) },
+	"unclean": func(s *simulation, m move) {
 		s.setTopicConfig(m.topic(), "unclean.leader.election.enable", fmt.Sprint(m.x%3 > 0))
 		if m.x%3 > 0 {
 			s.world.Push(&model.UncleanEnabled{Topic: m.topic()})
 		}
 	},
-	"unclean by default": func(s *stage, m move) {
+	"unclean by default": func(s *simulation, m move) {
 		if m.x%4 == 0 {
 			s.world.Push(&model.UncleanEnabled{})
 		}
 	},
-	"propose": func(s *stage, m move) {
+	"propose": func(s *simulation, m move) {
 		p := s.engine.View().Partition(m.tp())
 		if p == nil || p.Leadership == nil || p.Assignment == nil {
 			return
@@ -136,50 +136,50 @@ var moves = map[string]func(*stage, move){
 		}
 		s.proposeISR(m.tp(), isr)
 	},
-	"catch up": func(s *stage, m move) { s.run(); catchUpAllReplicas(s) },
-	"follow": func(s *stage, m move) {
+	"catch up": func(s *simulation, m move) { s.run(); catchUpAllReplicas(s) },
+	"follow": func(s *simulation, m move) {
 		if p := s.engine.View().Partition(m.tp()); p != nil && p.Leadership != nil && p.Assignment != nil && len(p.Assignment.Replicas) > 0 {
 			s.writeISRAsLeader(m.tp(), p.Assignment.Replicas[:1+m.x%len(p.Assignment.Replicas)])
 		}
 	},
-	"dir fails": func(s *stage, m move) {
+	"dir fails": func(s *simulation, m move) {
 		s.offlineDirs[model.Replica{TopicPartition: m.tp(), Broker: m.broker()}] = true
 		s.notify(model.LogDirEventNotificationPath, "log_dir_event_", model.EncodeLogDirEvent(m.broker()))
 	},
-	"errors":  func(s *stage, m move) { s.deletionErrors[m.broker()] = model.ErrKafkaStorageError },
-	"no more": func(s *stage, m move) { delete(s.deletionErrors, m.broker()) },
-	"hold":    func(s *stage, m move) { s.holdResponses = true },
-	"release": func(s *stage, m move) {
+	"errors":  func(s *simulation, m move) { s.deletionErrors[m.broker()] = model.ErrKafkaStorageError },
+	"no more": func(s *simulation, m move) { delete(s.deletionErrors, m.broker()) },
+	"hold":    func(s *simulation, m move) { s.holdResponses = true },
+	"release": func(s *simulation, m move) {
 		if len(s.heldRequests) > 0 {
 			s.release(m.x % len(s.heldRequests))
 		}
 	},
-	"release all": func(s *stage, m move) { s.releaseAllResponses() },
-	"new session": func(s *stage, m move) { s.failOver() },
-	"move the controller": func(s *stage, m move) {
+	"release all": func(s *simulation, m move) { s.releaseAllResponses() },
+	"new session": func(s *simulation, m move) { s.failOver() },
+	"move the controller": func(s *simulation, m move) {
 		s.apply(server.Delete(model.ControllerPath, -1))
 	},
-	"create by request": func(s *stage, m move) {
+	"create by request": func(s *simulation, m move) {
 		s.send(&model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 100}, Topics: []model.NewTopic{{Topic: m.topic(), Partitions: int32(1 + m.x%3), ReplicationFactor: int16(1 + m.z%4)}}})
 	},
-	"delete by request": func(s *stage, m move) {
+	"delete by request": func(s *simulation, m move) {
 		s.send(&model.DeleteTopics{Mutation: model.Mutation{TimeoutMillis: 100}, Version: 6, Topics: []model.TopicOrID{{Topic: m.topic()}}})
 	},
-	"grow by request": func(s *stage, m move) {
+	"grow by request": func(s *simulation, m move) {
 		s.send(&model.CreatePartitions{Mutation: model.Mutation{TimeoutMillis: 100}, Topics: []model.GrownTopic{{Topic: m.topic(), Count: int32(2 + m.x%3)}}})
 	},
-	"producer ids": func(s *stage, m move) {
+	"producer ids": func(s *simulation, m move) {
 		s.send(&model.AllocateProducerIDs{BrokerID: m.broker(), BrokerEpoch: s.brokerEpoch(m.broker())})
 	},
-	"list": func(s *stage, m move) { s.send(&model.ListPartitionReassignments{All: true}) },
+	"list": func(s *simulation, m move) { s.send(&model.ListPartitionReassignments{All: true}) },
 }
 
 // troubles happen only in histories with faults.
-var troubles = map[string]func(*stage, move){
-	"topic vanishes":  func(s *stage, m move) { s.deleteZnode(model.TopicPath(m.topic())) },
-	"state vanishes":  func(s *stage, m move) { s.deleteZnode(model.TopicPartitionStatePath(m.tp())) },
-	"marker vanishes": func(s *stage, m move) { s.deleteZnode(model.DeleteTopicPath(m.topic())) },
-	"state is another's": func(s *stage, m move) {
+var troubles = map[string]func(*simulation, move){
+	"topic vanishes":  func(s *simulation, m move) { s.deleteZnode(model.TopicPath(m.topic())) },
+	"state vanishes":  func(s *simulation, m move) { s.deleteZnode(model.TopicPartitionStatePath(m.tp())) },
+	"marker vanishes": func(s *simulation, m move) { s.deleteZnode(model.DeleteTopicPath(m.topic())) },
+	"state is another's": func(s *simulation, m move) {
 		path := model.TopicPartitionStatePath(m.tp())
 		data, _, ok := s.readZnode(path)
 		epoch, _, there := s.readZnode(model.ControllerEpochPath)
@@ -190,8 +190,8 @@ var troubles = map[string]func(*stage, move){
 			s.apply(server.Set(path, model.EncodePartitionState(l), -1))
 		}
 	},
-	"another controller": func(s *stage, m move) { s.electRival() },
-	"it goes": func(s *stage, m move) {
+	"another controller": func(s *simulation, m move) { s.electRival() },
+	"it goes": func(s *simulation, m move) {
 		if s.rivalSession != 0 {
 			s.store.Expire(s.rivalSession)
 			s.rivalSession = 0
@@ -202,7 +202,7 @@ var troubles = map[string]func(*stage, move){
 }
 
 // callFails makes a later call fail.
-func callFails(s *stage, m move) {
+func callFails(s *simulation, m move) {
 	all := strikes()
 	x := all[m.x%len(all)]
 	s.setFault(&callFault{at: 1 + m.y%12, act: func(c *model.Call) *model.Result {
@@ -213,7 +213,7 @@ func callFails(s *stage, m move) {
 	}})
 }
 
-func (s *stage) releaseAllResponses() {
+func (s *simulation) releaseAllResponses() {
 	for s.holdResponses = false; len(s.heldRequests) > 0; {
 		s.release(0)
 	}
@@ -253,8 +253,8 @@ type scene struct {
 }
 
 // live plays a history from the beginning.
-func live(t reporter, h scene, faults bool, lines *strings.Builder) *stage {
-	s := newStage(t, func(c *engine.Config) {
+func live(t reporter, h scene, faults bool, lines *strings.Builder) *simulation {
+	s := newSimulation(t, func(c *engine.Config) {
 		settings[h.with](c)
 		c.Fix.ClearBatches = faults
 	}, 1, 2, 3)
@@ -285,7 +285,7 @@ func live(t reporter, h scene, faults bool, lines *strings.Builder) *stage {
 
 // heal starts all brokers and lets them answer. Leaders add all replicas to the ISR, so
 // that reassignments can complete.
-func (s *stage) heal() {
+func (s *simulation) heal() {
 	s.fault = nil
 	s.releaseAllResponses()
 	clear(s.deletionErrors)
@@ -320,7 +320,7 @@ func (s *stage) heal() {
 // is being reassigned that has never had a leader. Whenever a broker of that
 // partition starts, the reassignment fails, and the event ends before it can resume the
 // deletion. Only a new controller can continue.
-func (s *stage) deletedWhileMoved() bool {
+func (s *simulation) deletedWhileMoved() bool {
 	v := s.engine.View()
 	for t := range v.TopicsToBeDeleted.All() {
 		for n := range v.Topic(t).Partitions() {
@@ -335,7 +335,7 @@ func (s *stage) deletedWhileMoved() bool {
 // stateless tells whether there are added replicas without a state, because a partition
 // was reassigned that never had a leader. Only a new controller gives them one.
 // Until then the topic can't be deleted.
-func (s *stage) stateless() bool {
+func (s *simulation) stateless() bool {
 	for t := range s.engine.View().Topics() {
 		for _, p := range t.Partitions() {
 			for _, b := range p.Assignment.Replicas {
@@ -349,7 +349,7 @@ func (s *stage) stateless() bool {
 }
 
 // deleted checks that every queued topic gets deleted.
-func (s *stage) deleted() {
+func (s *simulation) deleted() {
 	v := s.engine.View()
 	if v.TopicsToBeDeleted.Len() > 0 {
 		for t := range v.TopicsToBeDeleted.All() {
@@ -367,8 +367,8 @@ func (s *stage) deleted() {
 
 // sameAsFailover compares the controller's memory with that of a new controller, which
 // knows only the znodes.
-func (s *stage) sameAsFailover() {
-	other := bareStage(s.t, func(c *engine.Config) { *c = s.engine.Config(); c.ID = 2000 })
+func (s *simulation) sameAsFailover() {
+	other := newEmptySimulation(s.t, func(c *engine.Config) { *c = s.engine.Config(); c.ID = 2000 })
 	var tree []server.Znode
 	for _, z := range s.allZnodes() {
 		if z.Path != model.ControllerPath {

@@ -19,9 +19,9 @@ type reporter interface {
 	Fatalf(format string, args ...any)
 }
 
-// stage is a controller with a ZooKeeper in memory and with brokers that answer when the
+// simulation is a controller with a ZooKeeper in memory and with brokers that answer when the
 // test lets them. It checks the invariants all the time. Everything is deterministic.
-type stage struct {
+type simulation struct {
 	t             reporter
 	store         *server.Store
 	world         *world.World
@@ -57,7 +57,7 @@ type stage struct {
 type callFault struct {
 	at      int
 	purpose string
-	on      *stage
+	on      *simulation
 	act     func(c *model.Call) *model.Result
 	struck  string // the call that it hit
 }
@@ -74,9 +74,9 @@ func (fixedRandom) Read(p []byte) (int, error) {
 
 var stageClock = time.Date(2024, 10, 25, 0, 0, 0, 0, time.UTC)
 
-// newStage has these brokers and an active controller.
-func newStage(t reporter, change func(*engine.Config), brokers ...int32) *stage {
-	s := bareStage(t, change)
+// newSimulation has these brokers and an active controller.
+func newSimulation(t reporter, change func(*engine.Config), brokers ...int32) *simulation {
+	s := newEmptySimulation(t, change)
 	for _, p := range model.PersistentPaths() {
 		s.putZnode(p, nil)
 	}
@@ -87,9 +87,9 @@ func newStage(t reporter, change func(*engine.Config), brokers ...int32) *stage 
 	return s
 }
 
-// bareStage has an empty ZooKeeper and a controller that has not started.
-func bareStage(t reporter, change func(*engine.Config)) *stage {
-	s := &stage{t: t, session: map[int32]int64{}, deletionErrors: map[int32]model.KafkaError{}, offlineDirs: map[model.Replica]bool{}, responseCounts: map[uint64]int{}, responses: map[uint64]model.Response{}}
+// newEmptySimulation has an empty ZooKeeper and a controller that has not started.
+func newEmptySimulation(t reporter, change func(*engine.Config)) *simulation {
+	s := &simulation{t: t, session: map[int32]int64{}, deletionErrors: map[int32]model.KafkaError{}, offlineDirs: map[model.Replica]bool{}, responseCounts: map[uint64]int{}, responses: map[uint64]model.Response{}}
 	s.store = server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return stageClock }, Random: fixedRandom{}})
 	s.world = world.New(world.Options{Store: s.store, Respond: s.respond, Fault: s.interceptCall})
 	cfg := engine.DefaultConfig(1000)
@@ -102,13 +102,13 @@ func bareStage(t reporter, change func(*engine.Config)) *stage {
 	return s
 }
 
-func (s *stage) startController() {
+func (s *simulation) startController() {
 	s.world.Push(&model.Started{Session: s.world.Session})
 	s.run()
 }
 
 // allZnodes is everything that is in ZooKeeper now.
-func (s *stage) allZnodes() []server.Znode {
+func (s *simulation) allZnodes() []server.Znode {
 	var out []server.Znode
 	s.store.Walk("/", func(path string, data []byte, stat server.Stat) bool {
 		if path != "/" && !strings.HasPrefix(path, "/zookeeper") {
@@ -119,12 +119,12 @@ func (s *stage) allZnodes() []server.Znode {
 	return out
 }
 
-func (s *stage) readZnode(path string) ([]byte, model.Stat, bool) {
+func (s *simulation) readZnode(path string) ([]byte, model.Stat, bool) {
 	data, stat, code := s.store.Get(path)
 	return data, stat.Stat, code == server.OK
 }
 
-func (s *stage) interceptCall(c *model.Call) *model.Result {
+func (s *simulation) interceptCall(c *model.Call) *model.Result {
 	s.calls = append(s.calls, c)
 	if s.fault == nil || len(s.calls) != s.fault.at && (s.fault.purpose == "" || s.fault.purpose != c.Purpose) {
 		return nil
@@ -136,9 +136,9 @@ func (s *stage) interceptCall(c *model.Call) *model.Result {
 }
 
 // setFault prepares a fault. It counts the calls from now on.
-func (s *stage) setFault(f *callFault) { s.calls, s.fault = nil, f }
+func (s *simulation) setFault(f *callFault) { s.calls, s.fault = nil, f }
 
-func (s *stage) respond(broker int32, r model.ControlRequest) (model.ControlResponse, bool) {
+func (s *simulation) respond(broker int32, r model.ControlRequest) (model.ControlResponse, bool) {
 	if s.holdResponses {
 		s.heldRequests = append(s.heldRequests, world.Sent{Broker: broker, Request: r})
 		return model.ControlResponse{}, false
@@ -147,7 +147,7 @@ func (s *stage) respond(broker int32, r model.ControlRequest) (model.ControlResp
 }
 
 // brokerResponse is the answer of a broker: success, or the error that the test has set.
-func (s *stage) brokerResponse(broker int32, r model.ControlRequest) model.ControlResponse {
+func (s *simulation) brokerResponse(broker int32, r model.ControlRequest) model.ControlResponse {
 	out := model.ControlResponse{Error: s.requestError}
 	switch r := r.(type) {
 	case *model.LeaderAndIsrRequest:
@@ -175,7 +175,7 @@ func (s *stage) brokerResponse(broker int32, r model.ControlRequest) model.Contr
 
 // release answers the n-th pending request. If the same broker has an older one, it
 // answers that instead.
-func (s *stage) release(n int) {
+func (s *simulation) release(n int) {
 	broker := s.heldRequests[n].Broker
 	n = slices.IndexFunc(s.heldRequests, func(x world.Sent) bool { return x.Broker == broker })
 	x := s.heldRequests[n]
@@ -186,7 +186,7 @@ func (s *stage) release(n int) {
 // stepLimit is more than any history here needs until the controller is at rest.
 const stepLimit = 20_000
 
-func (s *stage) run() {
+func (s *simulation) run() {
 	s.t.Helper()
 	if s.cannotStart || s.runAtMost(stepLimit) {
 		return
@@ -200,7 +200,7 @@ func (s *stage) run() {
 }
 
 // lastLoggedErrors are the last errors in the controller's log.
-func (s *stage) lastLoggedErrors() []*model.Log {
+func (s *simulation) lastLoggedErrors() []*model.Log {
 	var out []*model.Log
 	for _, x := range slices.Backward(s.steps) {
 		if l, ok := x.(*model.Log); ok && l.Level == model.Error {
@@ -213,7 +213,7 @@ func (s *stage) lastLoggedErrors() []*model.Log {
 }
 
 // runAtMost takes at most limit steps, and tells whether the controller came to rest.
-func (s *stage) runAtMost(limit int) bool {
+func (s *simulation) runAtMost(limit int) bool {
 	s.t.Helper()
 	for range limit {
 		for {
@@ -256,7 +256,7 @@ func (s *stage) runAtMost(limit int) bool {
 	return false
 }
 
-func (s *stage) countStep(step model.Step, r model.Result) {
+func (s *simulation) countStep(step model.Step, r model.Result) {
 	switch x := step.(type) {
 	case *model.End:
 		s.events++
@@ -272,7 +272,7 @@ func (s *stage) countStep(step model.Step, r model.Result) {
 	}
 }
 
-func (s *stage) recordStep(step model.Step) {
+func (s *simulation) recordStep(step model.Step) {
 	s.steps = append(s.steps, step)
 	if r, ok := step.(*model.Reply); ok {
 		s.responseCounts[r.RequestID]++
@@ -280,7 +280,7 @@ func (s *stage) recordStep(step model.Step) {
 	}
 }
 
-func (s *stage) transcribe(kind string, what fmt.Stringer, r model.Result) {
+func (s *simulation) transcribe(kind string, what fmt.Stringer, r model.Result) {
 	if s.transcript != nil {
 		fmt.Fprintf(s.transcript, "%s %s %d %v\n", kind, describeFully(what), r.At, r.Ops)
 	}
@@ -301,7 +301,7 @@ func describeFully(what fmt.Stringer) string {
 }
 
 // checkInvariants checks the invariants so far.
-func (s *stage) checkInvariants(doing string) {
+func (s *simulation) checkInvariants(doing string) {
 	s.t.Helper()
 	if b := s.checker.Violations(); len(b) > 0 {
 		s.t.Fatalf("%s:\n%s", doing, strings.Join(b, "\n"))
@@ -315,12 +315,12 @@ func (s *stage) checkInvariants(doing string) {
 
 // The functions below are what others do: brokers, clients and operators.
 
-func (s *stage) apply(op server.Op) server.Code {
+func (s *simulation) apply(op server.Op) server.Code {
 	r, _ := s.store.Apply(0, op)
 	return r.Code
 }
 
-func (s *stage) putZnode(path string, data []byte) {
+func (s *simulation) putZnode(path string, data []byte) {
 	for i := 1; i < len(path); i++ {
 		if path[i] == '/' {
 			s.apply(server.Create(path[:i], nil, 0))
@@ -331,12 +331,12 @@ func (s *stage) putZnode(path string, data []byte) {
 	}
 }
 
-func (s *stage) exists(path string) bool {
+func (s *simulation) exists(path string) bool {
 	_, code := s.store.Exists(path)
 	return code == server.OK
 }
 
-func (s *stage) deleteZnode(path string) {
+func (s *simulation) deleteZnode(path string) {
 	kids, _, _ := s.store.Children(path)
 	for _, k := range kids {
 		s.deleteZnode(path + "/" + k)
@@ -344,9 +344,9 @@ func (s *stage) deleteZnode(path string) {
 	s.apply(server.Delete(path, -1))
 }
 
-func (s *stage) isUp(b int32) bool { return s.session[b] != 0 }
+func (s *simulation) isUp(b int32) bool { return s.session[b] != 0 }
 
-func (s *stage) startBroker(b int32) {
+func (s *simulation) startBroker(b int32) {
 	id, _ := s.store.CreateSession(1 << 40)
 	s.session[b] = id
 	s.store.Multi(id, []server.Op{server.Create(model.BrokerIDPath(b), nil, server.Ephemeral), server.Set(model.BrokerIDPath(b), brokerData(b, 9092), 0)})
@@ -356,12 +356,12 @@ func brokerData(b, port int32) []byte {
 	return model.EncodeBroker(&model.Broker{ID: b, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: port + b}}}, 5, -1, 1)
 }
 
-func (s *stage) killBroker(b int32) {
+func (s *simulation) killBroker(b int32) {
 	s.store.Expire(s.session[b])
 	delete(s.session, b)
 }
 
-func (s *stage) bounceBroker(b int32) {
+func (s *simulation) bounceBroker(b int32) {
 	s.killBroker(b)
 	s.startBroker(b)
 }
@@ -375,12 +375,12 @@ func topicAssignment(topic string, replicas ...[]int32) model.TopicAssignment {
 	return a
 }
 
-func (s *stage) putTopic(topic string, replicas ...[]int32) {
+func (s *simulation) putTopic(topic string, replicas ...[]int32) {
 	s.putZnode(model.TopicPath(topic), model.EncodeTopic(topicAssignment(topic, replicas...)))
 }
 
 // addPartitions adds partitions to the topic's znode.
-func (s *stage) addPartitions(topic string, replicas ...[]int32) {
+func (s *simulation) addPartitions(topic string, replicas ...[]int32) {
 	data, _, ok := s.readZnode(model.TopicPath(topic))
 	if !ok {
 		return
@@ -395,27 +395,27 @@ func (s *stage) addPartitions(topic string, replicas ...[]int32) {
 	s.apply(server.Set(model.TopicPath(topic), model.EncodeTopic(a), -1))
 }
 
-func (s *stage) markForDeletion(topic string) { s.putZnode(model.DeleteTopicPath(topic), nil) }
+func (s *simulation) markForDeletion(topic string) { s.putZnode(model.DeleteTopicPath(topic), nil) }
 
-func (s *stage) setTopicConfig(topic, key, value string) {
+func (s *simulation) setTopicConfig(topic, key, value string) {
 	s.putZnode(model.TopicConfigPath(topic), model.EncodeConfig(map[string]string{key: value}))
 }
 
-func (s *stage) send(a model.Request) uint64 {
+func (s *simulation) send(a model.Request) uint64 {
 	s.lastRequestID++
 	s.world.Push(&model.Asked{ID: s.lastRequestID, Request: a})
 	return s.lastRequestID
 }
 
 // notify creates a notification with a sequence number.
-func (s *stage) notify(parent, prefix string, data []byte) {
+func (s *simulation) notify(parent, prefix string, data []byte) {
 	s.seq++
 	s.putZnode(fmt.Sprintf("%s/%s%010d", parent, prefix, s.seq), data)
 }
 
 // proposeISR lets the leader of a partition propose an ISR. The leader knows the current
 // state.
-func (s *stage) proposeISR(tp model.TopicPartition, isr []int32) {
+func (s *simulation) proposeISR(tp model.TopicPartition, isr []int32) {
 	v := s.engine.View()
 	l, t := v.Leadership(tp), v.Topic(tp.Topic)
 	if l == nil || t == nil || v.Broker(l.Leader) == nil || len(isr) == 0 {
@@ -427,7 +427,7 @@ func (s *stage) proposeISR(tp model.TopicPartition, isr []int32) {
 
 // writeISRAsLeader writes an ISR and a notification, as leaders with an old inter-broker protocol
 // do.
-func (s *stage) writeISRAsLeader(tp model.TopicPartition, isr []int32) {
+func (s *simulation) writeISRAsLeader(tp model.TopicPartition, isr []int32) {
 	path := model.TopicPartitionStatePath(tp)
 	data, stat, ok := s.readZnode(path)
 	if !ok {
@@ -441,7 +441,7 @@ func (s *stage) writeISRAsLeader(tp model.TopicPartition, isr []int32) {
 }
 
 // failOver gives the controller a new session: it resigns and tries to get elected again.
-func (s *stage) failOver() {
+func (s *simulation) failOver() {
 	s.world.Expire()
 	s.run()
 	s.world.Renew()

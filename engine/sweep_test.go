@@ -20,8 +20,8 @@ import (
 type play struct {
 	name   string
 	change func(*engine.Config)
-	before func(*stage)
-	happen func(*stage)
+	before func(*simulation)
+	happen func(*simulation)
 	found  []server.Znode // what before leaves in ZooKeeper, for a controller that takes over
 }
 
@@ -37,14 +37,14 @@ func runningAsOutsider(c *engine.Config) {
 
 // emptyTree has the znodes that the first broker creates.
 func emptyTree() []server.Znode {
-	s := bareStage(giveUp{}, nil)
+	s := newEmptySimulation(giveUp{}, nil)
 	for _, p := range model.PersistentPaths() {
 		s.putZnode(p, nil)
 	}
 	return s.allZnodes()
 }
 
-func createOrders(s *stage) {
+func createOrders(s *simulation) {
 	s.putTopic("orders", []int32{1, 2, 3}, []int32{2, 3, 1})
 	s.run()
 }
@@ -52,7 +52,7 @@ func createOrders(s *stage) {
 func partition0(topic string) model.TopicPartition { return model.TP(topic, 0) }
 
 // catchUpAllReplicas lets leaders add all assigned replicas to the ISR.
-func catchUpAllReplicas(s *stage) {
+func catchUpAllReplicas(s *simulation) {
 	v := s.engine.View()
 	for t := range v.Topics() {
 		for n, p := range t.Partitions() {
@@ -66,27 +66,27 @@ func catchUpAllReplicas(s *stage) {
 }
 
 var plays = []play{
-	{name: "failover over everything pending", found: everythingPending(nil), happen: func(s *stage) { s.startController() }},
-	{name: "failover before protocol 2.8", change: withIBP26, found: everythingPending(withIBP26), happen: func(s *stage) { s.startController() }},
-	{name: "the first controller ever", found: emptyTree(), happen: func(s *stage) { s.startController() }},
-	{name: "a new session of a broker", change: runningInBroker, before: createOrders, happen: func(s *stage) { s.failOver() }},
-	{name: "another controller goes", before: func(s *stage) {
+	{name: "failover over everything pending", found: everythingPending(nil), happen: func(s *simulation) { s.startController() }},
+	{name: "failover before protocol 2.8", change: withIBP26, found: everythingPending(withIBP26), happen: func(s *simulation) { s.startController() }},
+	{name: "the first controller ever", found: emptyTree(), happen: func(s *simulation) { s.startController() }},
+	{name: "a new session of a broker", change: runningInBroker, before: createOrders, happen: func(s *simulation) { s.failOver() }},
+	{name: "another controller goes", before: func(s *simulation) {
 		createOrders(s)
 		s.electRival()
 		s.checker.Fault("another controller was there")
 		s.run()
-	}, happen: func(s *stage) {
+	}, happen: func(s *simulation) {
 		s.store.Expire(s.rivalSession)
 		s.run()
 	}},
-	{name: "a topic on a controller that is no broker", change: runningAsOutsider, happen: func(s *stage) {
+	{name: "a topic on a controller that is no broker", change: runningAsOutsider, happen: func(s *simulation) {
 		s.putTopic("orders", []int32{1000, 1, 2}, []int32{1000})
 		s.run()
 		s.addPartitions("orders", []int32{2, 1000})
 		s.run()
 	}},
 	{name: "topic creation", happen: createOrders},
-	{name: "topic creation with a dead broker and no id", happen: func(s *stage) {
+	{name: "topic creation with a dead broker and no id", happen: func(s *simulation) {
 		s.killBroker(1)
 		a := topicAssignment("orders", []int32{1, 2}, []int32{1})
 		a.ID = model.Uuid{}
@@ -95,27 +95,27 @@ var plays = []play{
 		s.startBroker(1)
 		s.run()
 	}},
-	{name: "partition growth", before: createOrders, happen: func(s *stage) {
+	{name: "partition growth", before: createOrders, happen: func(s *simulation) {
 		s.addPartitions("orders", []int32{3, 1, 2})
 		s.run()
 	}},
-	{name: "growth during deletion", before: func(s *stage) {
+	{name: "growth during deletion", before: func(s *simulation) {
 		createOrders(s)
 		s.killBroker(3)
 		s.run()
 		s.markForDeletion("orders")
 		s.run()
-	}, happen: func(s *stage) {
+	}, happen: func(s *simulation) {
 		s.addPartitions("orders", []int32{1, 2})
 		s.run()
 	}},
-	{name: "deletion with all up", before: createOrders, happen: func(s *stage) {
+	{name: "deletion with all up", before: createOrders, happen: func(s *simulation) {
 		s.setTopicConfig("orders", "retention.ms", "1000")
 		s.markForDeletion("orders")
 		s.markForDeletion("nowhere")
 		s.run()
 	}},
-	{name: "deletion with a dead broker", before: createOrders, happen: func(s *stage) {
+	{name: "deletion with a dead broker", before: createOrders, happen: func(s *simulation) {
 		s.killBroker(3)
 		s.run()
 		s.markForDeletion("orders")
@@ -123,7 +123,7 @@ var plays = []play{
 		s.startBroker(3)
 		s.run()
 	}},
-	{name: "deletion answered with errors", before: createOrders, happen: func(s *stage) {
+	{name: "deletion answered with errors", before: createOrders, happen: func(s *simulation) {
 		s.deletionErrors[2] = model.ErrKafkaStorageError
 		s.markForDeletion("orders")
 		s.run()
@@ -131,11 +131,11 @@ var plays = []play{
 		s.bounceBroker(2)
 		s.run()
 	}},
-	{name: "deletion disabled", change: func(c *engine.Config) { c.DeleteTopicEnable = false }, before: createOrders, happen: func(s *stage) {
+	{name: "deletion disabled", change: func(c *engine.Config) { c.DeleteTopicEnable = false }, before: createOrders, happen: func(s *simulation) {
 		s.markForDeletion("orders")
 		s.run()
 	}},
-	{name: "broker death and return", before: createOrders, happen: func(s *stage) {
+	{name: "broker death and return", before: createOrders, happen: func(s *simulation) {
 		s.killBroker(1)
 		s.run()
 		s.killBroker(2)
@@ -144,39 +144,39 @@ var plays = []play{
 		s.startBroker(2)
 		s.run()
 	}},
-	{name: "broker bounce", before: createOrders, happen: func(s *stage) {
+	{name: "broker bounce", before: createOrders, happen: func(s *simulation) {
 		s.bounceBroker(1)
 		s.run()
 	}},
-	{name: "broker endpoint", before: createOrders, happen: func(s *stage) {
+	{name: "broker endpoint", before: createOrders, happen: func(s *simulation) {
 		s.apply(server.Set(model.BrokerIDPath(1), brokerData(1, 19092), -1))
 		s.run()
 	}},
-	{name: "controlled shutdown", before: createOrders, happen: func(s *stage) {
+	{name: "controlled shutdown", before: createOrders, happen: func(s *simulation) {
 		s.send(&model.ControlledShutdown{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)})
 		s.run()
 		s.killBroker(1)
 		s.run()
 	}},
-	{name: "reassignment by request", before: createOrders, happen: func(s *stage) {
+	{name: "reassignment by request", before: createOrders, happen: func(s *simulation) {
 		s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: []int32{4, 2}}}})
 		s.run()
 		s.send(&model.ListPartitionReassignments{All: true})
 		catchUpAllReplicas(s)
 	}},
-	{name: "reassignment by znode", before: createOrders, happen: func(s *stage) {
+	{name: "reassignment by znode", before: createOrders, happen: func(s *simulation) {
 		s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{
 			{TopicPartition: partition0("orders"), Replicas: []int32{2, 4}}, {TopicPartition: partition0("nowhere"), Replicas: []int32{1}}}))
 		s.run()
 		catchUpAllReplicas(s)
 	}},
-	{name: "reassignment before protocol 2.7", change: withIBP26, before: createOrders, happen: func(s *stage) {
+	{name: "reassignment before protocol 2.7", change: withIBP26, before: createOrders, happen: func(s *simulation) {
 		s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: partition0("orders"), Replicas: []int32{4, 3}}}))
 		s.run()
 		s.writeISRAsLeader(partition0("orders"), []int32{1, 2, 3, 4})
 		s.run()
 	}},
-	{name: "reassignment replaced and cancelled", before: createOrders, happen: func(s *stage) {
+	{name: "reassignment replaced and cancelled", before: createOrders, happen: func(s *simulation) {
 		for _, target := range [][]int32{{4, 1, 2}, {1, 2, 3, 4}} {
 			s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: target}}})
 			s.run()
@@ -184,17 +184,17 @@ var plays = []play{
 		s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Cancel: true}}})
 		s.run()
 	}},
-	{name: "preferred election by znode", before: createOrdersLedByBroker3, happen: func(s *stage) {
+	{name: "preferred election by znode", before: createOrdersLedByBroker3, happen: func(s *simulation) {
 		s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{partition0("orders"), model.TP("orders", 1)}))
 		s.run()
 	}},
-	{name: "preferred election by request and by the balancer", before: createOrdersLedByBroker3, happen: func(s *stage) {
+	{name: "preferred election by request and by the balancer", before: createOrdersLedByBroker3, happen: func(s *simulation) {
 		s.send(&model.ElectLeaders{Type: model.PreferredElection, Partitions: []model.TopicPartition{partition0("orders"), partition0("nowhere")}})
 		s.run()
 		s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
 		s.run()
 	}},
-	{name: "unclean elections", before: createTopicsWithDeadISR, happen: func(s *stage) {
+	{name: "unclean elections", before: createTopicsWithDeadISR, happen: func(s *simulation) {
 		s.send(&model.ElectLeaders{Type: model.UncleanElection, Partitions: []model.TopicPartition{partition0("orders")}})
 		s.run()
 		s.setTopicConfig("payments", "unclean.leader.election.enable", "true")
@@ -203,22 +203,22 @@ var plays = []play{
 		s.world.Push(&model.UncleanEnabled{})
 		s.run()
 	}},
-	{name: "ISR notification", before: createOrders, happen: func(s *stage) {
+	{name: "ISR notification", before: createOrders, happen: func(s *simulation) {
 		s.writeISRAsLeader(partition0("orders"), []int32{1, 3})
 		s.writeISRAsLeader(model.TP("orders", 1), []int32{2})
 		s.run()
 	}},
-	{name: "log directory failure", before: createOrders, happen: func(s *stage) {
+	{name: "log directory failure", before: createOrders, happen: func(s *simulation) {
 		s.offlineDirs[model.Replica{TopicPartition: partition0("orders"), Broker: 1}] = true
 		s.notify(model.LogDirEventNotificationPath, "log_dir_event_", model.EncodeLogDirEvent(1))
 		s.run()
 	}},
-	{name: "AlterPartition", before: createOrders, happen: func(s *stage) {
+	{name: "AlterPartition", before: createOrders, happen: func(s *simulation) {
 		s.proposeISR(partition0("orders"), []int32{1, 2})
 		s.proposeISR(model.TP("orders", 1), []int32{2})
 		s.run()
 	}},
-	{name: "producer ids and features", happen: func(s *stage) {
+	{name: "producer ids and features", happen: func(s *simulation) {
 		for range 2 {
 			s.send(&model.AllocateProducerIDs{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)})
 			s.run()
@@ -226,7 +226,7 @@ var plays = []play{
 		s.send(&model.UpdateFeatures{Updates: []model.FeatureUpdate{{Feature: "nothing", MaxLevel: 1, Type: model.Upgrade}}})
 		s.run()
 	}},
-	{name: "requests for topics", happen: func(s *stage) {
+	{name: "requests for topics", happen: func(s *simulation) {
 		m := model.Mutation{From: "client", TimeoutMillis: 1000}
 		s.send(&model.CreateTopics{Mutation: m, Topics: []model.NewTopic{{Topic: "orders.a", Partitions: 2, ReplicationFactor: 2}}})
 		s.run()
@@ -235,7 +235,7 @@ var plays = []play{
 		s.send(&model.DeleteTopics{Mutation: m, Version: 6, Topics: []model.TopicOrID{{Topic: "orders.a"}}})
 		s.run()
 	}},
-	{name: "topic deleted from outside", before: createOrders, happen: func(s *stage) {
+	{name: "topic deleted from outside", before: createOrders, happen: func(s *simulation) {
 		s.deleteZnode(model.TopicPath("orders"))
 		s.run()
 		createOrders(s)
@@ -243,7 +243,7 @@ var plays = []play{
 }
 
 // brokerEpoch is a broker's epoch in the controller's memory.
-func (s *stage) brokerEpoch(b int32) int64 {
+func (s *simulation) brokerEpoch(b int32) int64 {
 	if known := s.engine.View().Broker(b); known != nil {
 		return known.Epoch
 	}
@@ -251,7 +251,7 @@ func (s *stage) brokerEpoch(b int32) int64 {
 }
 
 // createOrdersLedByBroker3 makes broker 3 the leader of both partitions.
-func createOrdersLedByBroker3(s *stage) {
+func createOrdersLedByBroker3(s *simulation) {
 	s.putTopic("orders", []int32{1, 3, 2}, []int32{2, 3, 1})
 	s.run()
 	s.killBroker(1)
@@ -264,7 +264,7 @@ func createOrdersLedByBroker3(s *stage) {
 }
 
 // createTopicsWithDeadISR makes two partitions whose only ISR member is down.
-func createTopicsWithDeadISR(s *stage) {
+func createTopicsWithDeadISR(s *simulation) {
 	s.putTopic("orders", []int32{1, 2})
 	s.putTopic("payments", []int32{1, 3})
 	s.run()
@@ -280,7 +280,7 @@ func createTopicsWithDeadISR(s *stage) {
 
 // everythingPending is a tree with all kinds of unfinished work for a new controller.
 func everythingPending(change func(*engine.Config)) []server.Znode {
-	s := newStage(giveUp{}, change, 1, 2, 3, 4)
+	s := newSimulation(giveUp{}, change, 1, 2, 3, 4)
 	createOrdersLedByBroker3(s)
 	s.putTopic("doomed", []int32{1, 2}, []int32{4})
 	s.putTopic("moving", []int32{1, 2})
@@ -318,7 +318,7 @@ type strike struct {
 	name string
 	one  bool
 	when func(c *model.Call) bool // nil: at any call
-	act  func(s *stage, c *model.Call, hit func(i int) bool) *model.Result
+	act  func(s *simulation, c *model.Call, hit func(i int) bool) *model.Result
 }
 
 var sweepCodes = []model.Code{model.CodeNoNode, model.CodeNodeExists, model.CodeBadVersion, model.CodeNotEmpty, model.CodeNoAuth}
@@ -333,12 +333,12 @@ func strikes() []strike {
 	single := func(c *model.Call) bool { return !c.Atomic }
 	var out []strike
 	for _, code := range sweepCodes {
-		out = append(out, strike{name: code.String(), act: func(s *stage, c *model.Call, hit func(int) bool) *model.Result {
+		out = append(out, strike{name: code.String(), act: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
 			return spoil(s, c, hit, model.OpResult{Code: code})
 		}})
 	}
 	out = append(out,
-		strike{name: "SESSIONEXPIRED", act: func(s *stage, c *model.Call, hit func(int) bool) *model.Result {
+		strike{name: "SESSIONEXPIRED", act: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
 			first := 0
 			for !hit(first) {
 				first++
@@ -352,17 +352,17 @@ func strikes() []strike {
 			s.renewWhenIdle = true
 			return &model.Result{Code: model.CodeSessionExpired}
 		}},
-		strike{name: "fence failure", when: fenced, act: func(s *stage, c *model.Call, hit func(int) bool) *model.Result {
+		strike{name: "fence failure", when: fenced, act: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
 			return spoil(s, c, hit, model.OpResult{Code: model.CodeRuntimeInconsistency, Check: model.CodeBadVersion})
 		}},
-		strike{name: "another controller", act: func(s *stage, c *model.Call, _ func(int) bool) *model.Result {
+		strike{name: "another controller", act: func(s *simulation, c *model.Call, _ func(int) bool) *model.Result {
 			s.electRival()
 			return nil
 		}},
-		strike{name: "lost before", act: func(s *stage, c *model.Call, hit func(int) bool) *model.Result {
+		strike{name: "lost before", act: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
 			return spoil(s, c, hit, model.OpResult{Code: model.CodeConnectionLoss})
 		}},
-		strike{name: "lost after", when: single, act: func(s *stage, c *model.Call, hit func(int) bool) *model.Result {
+		strike{name: "lost after", when: single, act: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
 			r := s.world.Perform(c)
 			for i := range r.Ops {
 				if hit(i) {
@@ -371,7 +371,7 @@ func strikes() []strike {
 			}
 			return &r
 		}},
-		strike{name: "lost after, one transaction", when: func(c *model.Call) bool { return c.Atomic }, act: func(s *stage, c *model.Call, _ func(int) bool) *model.Result {
+		strike{name: "lost after, one transaction", when: func(c *model.Call) bool { return c.Atomic }, act: func(s *simulation, c *model.Call, _ func(int) bool) *model.Result {
 			r := s.world.Perform(c)
 			for i := range r.Ops {
 				r.Ops[i] = model.OpResult{Code: model.CodeConnectionLoss}
@@ -387,7 +387,7 @@ func strikes() []strike {
 
 // spoil carries out the ops that are not hit, and answers the others with a result. A
 // transaction fails as a whole.
-func spoil(s *stage, c *model.Call, hit func(int) bool, with model.OpResult) *model.Result {
+func spoil(s *simulation, c *model.Call, hit func(int) bool, with model.OpResult) *model.Result {
 	r := &model.Result{Ops: make([]model.OpResult, len(c.Ops))}
 	rest := *c
 	rest.Ops = nil
@@ -415,7 +415,7 @@ func spoil(s *stage, c *model.Call, hit func(int) bool, with model.OpResult) *mo
 }
 
 // electRival makes another process the controller.
-func (s *stage) electRival() {
+func (s *simulation) electRival() {
 	s.rivalSession, _ = s.store.CreateSession(1 << 40)
 	s.apply(server.Delete(model.ControllerPath, -1))
 	s.store.Apply(s.rivalSession, server.Create(model.ControllerPath, model.EncodeController(2, 77, 1, -1), server.Ephemeral))
@@ -427,13 +427,13 @@ func (s *stage) electRival() {
 }
 
 // perform plays a history, with a fault if f is not nil.
-func perform(t *testing.T, p play, f *callFault) *stage {
+func perform(t *testing.T, p play, f *callFault) *simulation {
 	t.Helper()
-	var s *stage
+	var s *simulation
 	if p.found == nil {
-		s = newStage(t, p.change, 1, 2, 3, 4)
+		s = newSimulation(t, p.change, 1, 2, 3, 4)
 	} else {
-		s = bareStage(t, p.change)
+		s = newEmptySimulation(t, p.change)
 		if err := s.store.Load(p.found); err != nil {
 			t.Fatal(err)
 		}
@@ -454,7 +454,7 @@ func perform(t *testing.T, p play, f *callFault) *stage {
 
 // checkRecovers checks that the controller still works: in a new session it must be elected and
 // bring a new topic online.
-func (s *stage) checkRecovers() {
+func (s *simulation) checkRecovers() {
 	s.t.Helper()
 	s.fault = nil
 	if s.rivalSession != 0 {

@@ -9,7 +9,7 @@ import (
 
 // Kafka: TopicDeletionManager.onPartitionDeletion.
 func TestDeletionRetryLeavesOutDeletedReplicas(t *testing.T) {
-	s := newStage(t, nil, 1, 2, 3)
+	s := newSimulation(t, nil, 1, 2, 3)
 	defer s.engine.Close()
 	s.putTopic("t", []int32{1, 2, 3})
 	s.run()

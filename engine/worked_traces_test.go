@@ -19,7 +19,7 @@ import (
 // number of the broker: L2(leader;epoch) is LeaderAndIsr, and L2*(...) the same with
 // isNew. S2(epoch) is StopReplica, and D2(epoch) one that deletes. M(leader) is
 // UpdateMetadata to all brokers.
-func (s *stage) traced(mark int) string {
+func (s *simulation) traced(mark int) string {
 	var out []string
 	add := func(format string, args ...any) { out = append(out, fmt.Sprintf(format, args...)) }
 	for _, x := range s.steps[mark:] {
@@ -63,17 +63,17 @@ func requestWord(x *model.Send) string {
 	return word
 }
 
-// traceStage has topic T on the brokers 1, 2 and 3. Only the brokers in up are running
+// newTracedSimulation has topic T on the brokers 1, 2 and 3. Only the brokers in up are running
 // when it is created.
-func traceStage(t *testing.T, up ...int32) *stage {
-	s := newStage(t, nil, up...)
+func newTracedSimulation(t *testing.T, up ...int32) *simulation {
+	s := newSimulation(t, nil, up...)
 	s.putTopic("T", []int32{1, 2, 3})
 	s.run()
 	return s
 }
 
 // wants lets something happen and compares the trace.
-func (s *stage) wants(t *testing.T, name, want string, happen func()) {
+func (s *simulation) wants(t *testing.T, name, want string, happen func()) {
 	t.Helper()
 	mark := len(s.steps)
 	happen()
@@ -85,19 +85,19 @@ func (s *stage) wants(t *testing.T, name, want string, happen func()) {
 }
 
 func TestWorkedTraces(t *testing.T) {
-	s := newStage(t, nil, 1, 2, 3)
+	s := newSimulation(t, nil, 1, 2, 3)
 	s.wants(t, "S1, create with all up", `P:New R1:New R2:New R3:New Z(1;1,2,3;0) P:Online L1*(1;0) L2*(1;0) L3*(1;0) M1(1) M2(1) M3(1)
 		R1:Online R2:Online R3:Online`, func() { s.putTopic("T", []int32{1, 2, 3}) })
 	s.wants(t, "S3, the leader dies", `P:Offline Z(2;2,3;1) P:Online L2(2;1) L3(2;1) M2(2) M3(2) R1:Offline L2(2;1) L3(2;1) M2(2) M3(2)`, func() { s.killBroker(1) })
 
-	s = newStage(t, nil, 2, 3)
+	s = newSimulation(t, nil, 2, 3)
 	s.wants(t, "S2, create with 1 down", `P:New R1:New R2:New R3:New Z(2;2,3;0) P:Online L2*(2;0) L3*(2;0) M2(2) M3(2) R1:Online R2:Online R3:Online`,
 		func() { s.putTopic("T", []int32{1, 2, 3}) })
 	s.wants(t, "S2, 1 starts", `M2 M3 M1(2) R1:Online L1(2;0) M1(2) M2(2) M3(2)`, func() { s.startBroker(1) })
 }
 
 func TestWorkedTracesWithoutCleanLeader(t *testing.T) {
-	s := traceStage(t, 1, 2, 3)
+	s := newTracedSimulation(t, 1, 2, 3)
 	s.proposeISR(partition0("T"), []int32{1})
 	s.run()
 	s.wants(t, "S4, the only member of the ISR dies", `P:Offline Z(-1;1;1) R1:Offline L2(-1;1) L3(-1;1) M2(-1) M3(-1)`, func() { s.killBroker(1) })
@@ -114,7 +114,7 @@ func TestWorkedTracesWithoutCleanLeader(t *testing.T) {
 }
 
 func TestWorkedTraceOfAFailover(t *testing.T) {
-	s := traceStage(t, 1, 2, 3)
+	s := newTracedSimulation(t, 1, 2, 3)
 	s.world.Expire()
 	s.run()
 	s.killBroker(1)
@@ -123,10 +123,10 @@ func TestWorkedTraceOfAFailover(t *testing.T) {
 }
 
 func TestWorkedTracesOfShutdown(t *testing.T) {
-	s := traceStage(t, 1, 2, 3)
+	s := newTracedSimulation(t, 1, 2, 3)
 	s.wants(t, "S7, the leader shuts down", `Z(2;2,3;1) P:Online L1(2;1) L2(2;1) L3(2;1) M1(2) M2(2) M3(2)`,
 		func() { s.send(&model.ControlledShutdown{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)}) })
-	s = traceStage(t, 1, 2, 3)
+	s = newTracedSimulation(t, 1, 2, 3)
 	s.wants(t, "S7, a follower shuts down", `S3(0) Z(1;1,2;1) R3:Offline L1(1;1) L2(1;1) M1(1) M2(1) M3(1) S3(0)`,
 		func() { s.send(&model.ControlledShutdown{BrokerID: 3, BrokerEpoch: s.brokerEpoch(3)}) })
 }
@@ -137,14 +137,14 @@ const deletionStarts = `P:Offline P:NonExistent M1(-2) M2(-2) M3(-2)
 	R1:DeletionStarted R2:DeletionStarted R3:DeletionStarted D1(-2) D2(-2) D3(-2)`
 
 func TestWorkedTracesOfDeletion(t *testing.T) {
-	s := traceStage(t, 1, 2, 3)
+	s := newTracedSimulation(t, 1, 2, 3)
 	s.wants(t, "S8, delete with all up", deletionStarts+` R1:DeletionSuccessful R2:DeletionSuccessful R3:DeletionSuccessful
 		R1:NonExistent R2:NonExistent R3:NonExistent`, func() { s.markForDeletion("T") })
 	if s.exists(model.TopicPath("T")) || s.exists(model.DeleteTopicPath("T")) {
 		t.Error("S8: znodes are left")
 	}
 
-	s = traceStage(t, 1, 2, 3)
+	s = newTracedSimulation(t, 1, 2, 3)
 	s.killBroker(3)
 	s.run()
 	s.wants(t, "S9, delete with 3 down", `P:Offline P:NonExistent M1(-2) M2(-2) R3:DeletionIneligible
@@ -153,7 +153,7 @@ func TestWorkedTracesOfDeletion(t *testing.T) {
 	s.wants(t, "S9, 3 starts", `M1 M2 M3 R3:Online L3(-1;3) M1(-2) M2(-2) M3(-2) M1(-2) M2(-2) M3(-2) R3:Offline S3(-2) R3:DeletionStarted D3(-2)
 		R3:DeletionSuccessful R1:NonExistent R2:NonExistent R3:NonExistent`, func() { s.startBroker(3) })
 
-	s = traceStage(t, 1, 2, 3)
+	s = newTracedSimulation(t, 1, 2, 3)
 	s.deletionErrors[2] = model.ErrKafkaStorageError
 	s.wants(t, "S10, 2 answers with an error", deletionStarts+` R1:DeletionSuccessful R2:DeletionIneligible R3:DeletionSuccessful
 		R2:Offline S2(-2)`, func() { s.markForDeletion("T") })
@@ -163,7 +163,7 @@ func TestWorkedTracesOfDeletion(t *testing.T) {
 }
 
 func TestWorkedTraceOfADeletionAcrossControllers(t *testing.T) {
-	s := traceStage(t, 1, 2, 3)
+	s := newTracedSimulation(t, 1, 2, 3)
 	s.holdResponses = true
 	s.markForDeletion("T")
 	s.run()
@@ -177,7 +177,7 @@ func TestWorkedTraceOfADeletionAcrossControllers(t *testing.T) {
 }
 
 func TestWorkedTraceOfADeletionAmidAReassignment(t *testing.T) {
-	s := newStage(t, func(c *engine.Config) {}, 1, 2, 3, 4)
+	s := newSimulation(t, func(c *engine.Config) {}, 1, 2, 3, 4)
 	s.putTopic("T", []int32{1, 2, 3})
 	s.run()
 	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("T"), Target: []int32{4, 1, 2}}}})
