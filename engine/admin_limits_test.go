@@ -13,22 +13,22 @@ import (
 // memory.
 func TestAFewBytesCannotAskForBillionsOfPartitions(t *testing.T) {
 	c := newCluster(t, 1, 2, 3)
-	c.create("orders", []int32{1})
+	c.putTopic("orders", []int32{1})
 	c.run()
 	for id, partitions := range []int32{math.MaxInt32, model.MostPartitions + 1} {
-		c.ask(uint64(2*id), &model.CreateTopics{ValidateOnly: true, Topics: []model.NewTopic{newTopic("wide", partitions, 1), newTopic("small", 1, 1)}})
-		created := c.answer(uint64(2 * id)).(*model.CreateTopicsResponse).Topics
+		c.sendAndRun(uint64(2*id), &model.CreateTopics{ValidateOnly: true, Topics: []model.NewTopic{newTopic("wide", partitions, 1), newTopic("small", 1, 1)}})
+		created := c.response(uint64(2 * id)).(*model.CreateTopicsResponse).Topics
 		if created[0].Error != model.ErrInvalidPartitions || created[1].Error != model.ErrNone {
 			t.Errorf("%d partitions: %+v", partitions, created)
 		}
-		c.ask(uint64(2*id+1), &model.CreatePartitions{ValidateOnly: true, Topics: []model.GrownTopic{{Topic: "orders", Count: partitions + int32(id)}}})
-		if grown := c.answer(uint64(2*id + 1)).(*model.CreatePartitionsResponse).Topics; grown[0].Error != model.ErrInvalidPartitions {
+		c.sendAndRun(uint64(2*id+1), &model.CreatePartitions{ValidateOnly: true, Topics: []model.GrownTopic{{Topic: "orders", Count: partitions + int32(id)}}})
+		if grown := c.response(uint64(2*id + 1)).(*model.CreatePartitionsResponse).Topics; grown[0].Error != model.ErrInvalidPartitions {
 			t.Errorf("grow to %d partitions: %+v", partitions, grown)
 		}
 	}
 	// Nor can many topics of one request together.
-	c.ask(9, &model.CreateTopics{ValidateOnly: true, Topics: []model.NewTopic{newTopic("a", model.MostPartitions/2+1, 1), newTopic("b", model.MostPartitions/2, 1), newTopic("c", 1, 1)}})
-	if r := c.answer(9).(*model.CreateTopicsResponse).Topics; r[0].Error != model.ErrNone || r[1].Error != model.ErrInvalidPartitions || r[2].Error != model.ErrNone {
+	c.sendAndRun(9, &model.CreateTopics{ValidateOnly: true, Topics: []model.NewTopic{newTopic("a", model.MostPartitions/2+1, 1), newTopic("b", model.MostPartitions/2, 1), newTopic("c", 1, 1)}})
+	if r := c.response(9).(*model.CreateTopicsResponse).Topics; r[0].Error != model.ErrNone || r[1].Error != model.ErrInvalidPartitions || r[2].Error != model.ErrNone {
 		t.Errorf("%+v", r)
 	}
 }
@@ -37,7 +37,7 @@ func TestAFewBytesCannotAskForBillionsOfPartitions(t *testing.T) {
 // request's own topics count too.
 func TestNamesAreReadOncePerRequest(t *testing.T) {
 	c := newCluster(t, 1)
-	c.create("dot.ted", []int32{1})
+	c.putTopic("dot.ted", []int32{1})
 	c.run()
 	reads := 0
 	c.world.Fault = func(call *model.Call) *model.Result {
@@ -47,9 +47,9 @@ func TestNamesAreReadOncePerRequest(t *testing.T) {
 		return nil
 	}
 	a := &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{newTopic("dot_ted", 1, 1), newTopic("new.one", 1, 1), newTopic("new_one", 1, 1), newTopic("x_y", 1, 1)}}
-	c.ask(1, a)
+	c.sendAndRun(1, a)
 	var got []model.KafkaError
-	for _, r := range c.answer(1).(*model.CreateTopicsResponse).Topics {
+	for _, r := range c.response(1).(*model.CreateTopicsResponse).Topics {
 		got = append(got, r.Error)
 	}
 	if want := fmt.Sprint([]model.KafkaError{model.ErrInvalidTopicException, model.ErrNone, model.ErrInvalidTopicException, model.ErrNone}); fmt.Sprint(got) != want || reads != 1 {
@@ -71,14 +71,14 @@ func TestWorkStopsWhenTheClientHasGone(t *testing.T) {
 		}
 		return nil
 	}
-	c.ask(1, a)
+	c.sendAndRun(1, a)
 	made := 0
 	for t := range c.engine.View().Topics() {
 		made++
 		_ = t
 	}
-	if made < 3 || made > 4 || c.answer(1) != nil || len(c.engine.Asides()) != 0 {
-		t.Errorf("%d topics, answer %v", made, c.answer(1))
+	if made < 3 || made > 4 || c.response(1) != nil || len(c.engine.Asides()) != 0 {
+		t.Errorf("%d topics, answer %v", made, c.response(1))
 	}
 	// One that only waits for leaders no longer does.
 	c.world.Fault = nil
@@ -91,8 +91,8 @@ func TestWorkStopsWhenTheClientHasGone(t *testing.T) {
 	}
 	c.world.Push(&model.ClientLeft{ID: 2})
 	c.run()
-	if len(c.world.Alarms) != 0 || c.answer(2) != nil {
-		t.Errorf("alarms %v, answer %v", c.world.Alarms, c.answer(2))
+	if len(c.world.Alarms) != 0 || c.response(2) != nil {
+		t.Errorf("alarms %v, answer %v", c.world.Alarms, c.response(2))
 	}
 }
 

@@ -9,14 +9,14 @@ import (
 	"kstate/model"
 )
 
-// ask gives a request to the controller and runs until nothing is left to do.
-func (c *cluster) ask(id uint64, a model.Request) {
+// sendAndRun gives a request to the controller and runs until nothing is left to do.
+func (c *cluster) sendAndRun(id uint64, a model.Request) {
 	c.world.Push(&model.Asked{ID: id, From: "client", Request: a})
 	c.run()
 }
 
-// answer is the answer to a request, or nil if there is none yet.
-func (c *cluster) answer(id uint64) model.Response {
+// response is the answer to a request, or nil if there is none yet.
+func (c *cluster) response(id uint64) model.Response {
 	for _, r := range c.world.Replies {
 		if r.RequestID == id {
 			return r.Response
@@ -31,10 +31,10 @@ func newTopic(name string, partitions int32, factor int16) model.NewTopic {
 
 func TestCreateTopicsAnswersWhenLeadersAreThere(t *testing.T) {
 	c := newCluster(t, 1, 2, 3)
-	c.ask(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{newTopic("orders", 6, 2)}})
-	a, ok := c.answer(1).(*model.CreateTopicsResponse)
+	c.sendAndRun(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{newTopic("orders", 6, 2)}})
+	a, ok := c.response(1).(*model.CreateTopicsResponse)
 	if !ok || a.Topics[0].Error != model.ErrNone || a.Topics[0].Partitions != 6 || a.Topics[0].ReplicationFactor != 2 || a.Topics[0].ID.IsZero() {
-		t.Fatalf("answer %+v", c.answer(1))
+		t.Fatalf("answer %+v", c.response(1))
 	}
 	if n := c.engine.View().PartitionCounts[model.OnlinePartition]; n != 6 {
 		t.Fatalf("%d partitions online", n)
@@ -53,10 +53,10 @@ func TestCreateTopicsAnswersWhenLeadersAreThere(t *testing.T) {
 
 func TestCreateTopicsRefusals(t *testing.T) {
 	c := newCluster(t, 1, 2, 3)
-	c.create("here", []int32{1})
-	c.create("dot.ted", []int32{1})
+	c.putTopic("here", []int32{1})
+	c.putTopic("dot.ted", []int32{1})
 	c.run()
-	c.put(model.DeleteTopicPath("marked"), nil) // dropped by the controller: the topic is unknown
+	c.putZnode(model.DeleteTopicPath("marked"), nil) // dropped by the controller: the topic is unknown
 	cases := []struct {
 		topic model.NewTopic
 		want  model.KafkaError
@@ -78,16 +78,16 @@ func TestCreateTopicsRefusals(t *testing.T) {
 	}
 	for i, x := range cases {
 		id := uint64(100 + i)
-		c.ask(id, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{x.topic}})
-		if got := c.answer(id).(*model.CreateTopicsResponse).Topics[0]; got.Error != x.want {
+		c.sendAndRun(id, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{x.topic}})
+		if got := c.response(id).(*model.CreateTopicsResponse).Topics[0]; got.Error != x.want {
 			t.Errorf("%s: %v %q, want %v", x.topic.Topic, got.Error, got.Message, x.want)
 		}
 		if _, code := c.store.Exists(model.TopicPath(x.topic.Topic)); x.topic.Topic != "here" && code == server.OK {
 			t.Errorf("%s was created", x.topic.Topic)
 		}
 	}
-	c.ask(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{newTopic("twice", 1, 1), newTopic("twice", 1, 1)}})
-	for _, r := range c.answer(1).(*model.CreateTopicsResponse).Topics {
+	c.sendAndRun(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{newTopic("twice", 1, 1), newTopic("twice", 1, 1)}})
+	for _, r := range c.response(1).(*model.CreateTopicsResponse).Topics {
 		if r.Error != model.ErrInvalidRequest {
 			t.Errorf("a topic named twice: %v", r.Error)
 		}
@@ -96,8 +96,8 @@ func TestCreateTopicsRefusals(t *testing.T) {
 
 func TestValidateOnlyWritesNothing(t *testing.T) {
 	c := newCluster(t, 1)
-	c.ask(1, &model.CreateTopics{ValidateOnly: true, Topics: []model.NewTopic{newTopic("a", 1, 1)}})
-	if r := c.answer(1).(*model.CreateTopicsResponse).Topics[0]; r.Error != model.ErrNone {
+	c.sendAndRun(1, &model.CreateTopics{ValidateOnly: true, Topics: []model.NewTopic{newTopic("a", 1, 1)}})
+	if r := c.response(1).(*model.CreateTopicsResponse).Topics[0]; r.Error != model.ErrNone {
 		t.Fatal(r.Error)
 	}
 	if _, code := c.store.Exists(model.TopicPath("a")); code != server.NoNode {
@@ -110,8 +110,8 @@ func TestValidateOnlyWritesNothing(t *testing.T) {
 
 func TestWithoutTimeACreationIsAnsweredAsTimedOut(t *testing.T) {
 	c := newCluster(t, 1)
-	c.ask(1, &model.CreateTopics{Topics: []model.NewTopic{newTopic("a", 1, 1)}})
-	if r := c.answer(1).(*model.CreateTopicsResponse).Topics[0]; r.Error != model.ErrRequestTimedOut {
+	c.sendAndRun(1, &model.CreateTopics{Topics: []model.NewTopic{newTopic("a", 1, 1)}})
+	if r := c.response(1).(*model.CreateTopicsResponse).Topics[0]; r.Error != model.ErrRequestTimedOut {
 		t.Fatal(r.Error)
 	}
 	if !c.engine.View().KnowsTopic("a") {
@@ -123,10 +123,10 @@ func TestWithoutTimeACreationIsAnsweredAsTimedOut(t *testing.T) {
 // the time is up.
 func TestACreationWithoutLeadersTimesOut(t *testing.T) {
 	c := newCluster(t, 1)
-	c.ask(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 500},
+	c.sendAndRun(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 500},
 		Topics: []model.NewTopic{{Topic: "a", Partitions: -1, ReplicationFactor: -1, Assignment: map[int32][]int32{0: {7}}}}})
-	if c.answer(1) != nil {
-		t.Fatalf("answered early: %+v", c.answer(1))
+	if c.response(1) != nil {
+		t.Fatalf("answered early: %+v", c.response(1))
 	}
 	if len(c.world.Alarms) != 1 {
 		t.Fatalf("alarms %v", c.world.Alarms)
@@ -135,20 +135,20 @@ func TestACreationWithoutLeadersTimesOut(t *testing.T) {
 		c.world.Push(&model.AlarmRang{Name: name})
 	}
 	c.run()
-	if r := c.answer(1).(*model.CreateTopicsResponse).Topics[0]; r.Error != model.ErrRequestTimedOut {
+	if r := c.response(1).(*model.CreateTopicsResponse).Topics[0]; r.Error != model.ErrRequestTimedOut {
 		t.Fatal(r.Error)
 	}
 }
 
 func TestDeleteTopicsAnswersWhenTheMetadataIsGone(t *testing.T) {
 	c := newCluster(t, 1, 2)
-	c.ask(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{newTopic("a", 2, 2), newTopic("b", 1, 2)}})
-	id := c.answer(1).(*model.CreateTopicsResponse).Topics[1].ID
-	c.kill(2)
+	c.sendAndRun(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{newTopic("a", 2, 2), newTopic("b", 1, 2)}})
+	id := c.response(1).(*model.CreateTopicsResponse).Topics[1].ID
+	c.killBroker(2)
 	c.run()
-	c.ask(2, &model.DeleteTopics{Version: 6, Mutation: model.Mutation{TimeoutMillis: 1000},
+	c.sendAndRun(2, &model.DeleteTopics{Version: 6, Mutation: model.Mutation{TimeoutMillis: 1000},
 		Topics: []model.TopicOrID{{Topic: "a"}, {ID: id}, {Topic: "none"}, {ID: model.Uuid{9}}}})
-	a, ok := c.answer(2).(*model.DeleteTopicsResponse)
+	a, ok := c.response(2).(*model.DeleteTopicsResponse)
 	if !ok {
 		t.Fatal("no answer although the metadata is gone")
 	}
@@ -166,7 +166,7 @@ func TestDeleteTopicsAnswersWhenTheMetadataIsGone(t *testing.T) {
 func TestFailoverForgetsTopicsThatAnotherControllerDeleted(t *testing.T) {
 	c := newCluster(t, 1)
 	waits := model.Mutation{TimeoutMillis: 1000}
-	c.ask(1, &model.CreateTopics{Mutation: waits, Topics: []model.NewTopic{newTopic("gone", 1, 1), newTopic("smaller", 2, 1)}})
+	c.sendAndRun(1, &model.CreateTopics{Mutation: waits, Topics: []model.NewTopic{newTopic("gone", 1, 1), newTopic("smaller", 2, 1)}})
 	c.world.Expire()
 	c.run()
 	var paths []string
@@ -177,26 +177,26 @@ func TestFailoverForgetsTopicsThatAnotherControllerDeleted(t *testing.T) {
 	for _, path := range slices.Backward(paths[1:]) {
 		c.store.Apply(0, server.Delete(path, server.AnyVersion))
 	}
-	c.put(model.TopicPath("smaller"), []byte(`{"version":1,"partitions":{"0":[1]}}`))
+	c.putZnode(model.TopicPath("smaller"), []byte(`{"version":1,"partitions":{"0":[1]}}`))
 	c.world.Renew()
 	c.run()
 
-	c.ask(2, &model.CreateTopics{Mutation: waits, Topics: []model.NewTopic{newTopic("gone", 1, 1)}})
-	if code := c.answer(2).(*model.CreateTopicsResponse).Topics[0].Error; code != model.ErrNone {
+	c.sendAndRun(2, &model.CreateTopics{Mutation: waits, Topics: []model.NewTopic{newTopic("gone", 1, 1)}})
+	if code := c.response(2).(*model.CreateTopicsResponse).Topics[0].Error; code != model.ErrNone {
 		t.Errorf("creating the deleted topic fails with %s", code)
 	}
-	c.ask(3, &model.DeleteTopics{Version: 5, Mutation: waits, Topics: []model.TopicOrID{{Topic: "smaller"}}})
-	if r, ok := c.answer(3).(*model.DeleteTopicsResponse); !ok || r.Topics[0].Error != model.ErrNone {
+	c.sendAndRun(3, &model.DeleteTopics{Version: 5, Mutation: waits, Topics: []model.TopicOrID{{Topic: "smaller"}}})
+	if r, ok := c.response(3).(*model.DeleteTopicsResponse); !ok || r.Topics[0].Error != model.ErrNone {
 		t.Errorf("deleting the topic that came back gets %+v", r)
 	}
 }
 
 func TestCreatePartitions(t *testing.T) {
 	c := newCluster(t, 1, 2, 3)
-	c.ask(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{newTopic("a", 1, 2)}})
+	c.sendAndRun(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{newTopic("a", 1, 2)}})
 	grow := func(id uint64, topic string, count int32, lists ...[]int32) model.KafkaError {
-		c.ask(id, &model.CreatePartitions{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.GrownTopic{{Topic: topic, Count: count, Assignment: lists}}})
-		return c.answer(id).(*model.CreatePartitionsResponse).Topics[0].Error
+		c.sendAndRun(id, &model.CreatePartitions{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.GrownTopic{{Topic: topic, Count: count, Assignment: lists}}})
+		return c.response(id).(*model.CreatePartitionsResponse).Topics[0].Error
 	}
 	for i, x := range []struct {
 		topic string
@@ -231,11 +231,11 @@ func TestAnIdleControllerAnswersNotController(t *testing.T) {
 	c.store.Apply(0, server.Delete(model.ControllerPath, -1))
 	c.store.Apply(0, server.Create(model.ControllerPath, model.EncodeController(2, 1, 1, -1), 0))
 	c.run()
-	c.ask(1, &model.CreateTopics{Topics: []model.NewTopic{newTopic("a", 1, 1)}})
-	c.ask(2, &model.DeleteTopics{Version: 6, Topics: []model.TopicOrID{{Topic: "a"}}})
-	c.ask(3, &model.CreatePartitions{Topics: []model.GrownTopic{{Topic: "a", Count: 2}}})
-	got := []model.KafkaError{c.answer(1).(*model.CreateTopicsResponse).Topics[0].Error,
-		c.answer(2).(*model.DeleteTopicsResponse).Topics[0].Error, c.answer(3).(*model.CreatePartitionsResponse).Topics[0].Error}
+	c.sendAndRun(1, &model.CreateTopics{Topics: []model.NewTopic{newTopic("a", 1, 1)}})
+	c.sendAndRun(2, &model.DeleteTopics{Version: 6, Topics: []model.TopicOrID{{Topic: "a"}}})
+	c.sendAndRun(3, &model.CreatePartitions{Topics: []model.GrownTopic{{Topic: "a", Count: 2}}})
+	got := []model.KafkaError{c.response(1).(*model.CreateTopicsResponse).Topics[0].Error,
+		c.response(2).(*model.DeleteTopicsResponse).Topics[0].Error, c.response(3).(*model.CreatePartitionsResponse).Topics[0].Error}
 	for i, e := range got {
 		if e != model.ErrNotController {
 			t.Errorf("request %d: %v", i+1, e)
@@ -249,8 +249,8 @@ func TestMutationQuota(t *testing.T) {
 	c := newCluster(t, 1)
 	create := func(id uint64, partitions int32, strict bool) (model.KafkaError, int32) {
 		m := model.Mutation{From: "u", Rate: 1, Strict: strict, TimeoutMillis: 1000}
-		c.ask(id, &model.CreateTopics{Mutation: m, Topics: []model.NewTopic{newTopic(fmt.Sprintf("t%d", id), partitions, 1)}})
-		a := c.answer(id).(*model.CreateTopicsResponse)
+		c.sendAndRun(id, &model.CreateTopics{Mutation: m, Topics: []model.NewTopic{newTopic(fmt.Sprintf("t%d", id), partitions, 1)}})
+		a := c.response(id).(*model.CreateTopicsResponse)
 		return a.Topics[0].Error, a.ThrottleMillis
 	}
 	if e, _ := create(1, 20, true); e != model.ErrNone {
@@ -287,7 +287,7 @@ func TestTopicRequestsDoNotWaitForTheEventThread(t *testing.T) {
 	if c.engine.At() != held {
 		t.Fatal("the event moved")
 	}
-	if c.answer(1) == nil {
+	if c.response(1) == nil {
 		t.Fatal("no answer")
 	}
 	if _, code := c.store.Exists(model.TopicPath("a")); code != server.OK {
@@ -304,7 +304,7 @@ func TestPlacementByRack(t *testing.T) {
 		c.store.Multi(s, []server.Op{server.Create(model.BrokerIDPath(b), nil, server.Ephemeral), server.Set(model.BrokerIDPath(b), data, 0)})
 	}
 	c.run()
-	c.ask(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{newTopic("a", 12, 3)}})
+	c.sendAndRun(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{newTopic("a", 12, 3)}})
 	v := c.engine.View()
 	leads := map[int32]int{}
 	for p := range int32(12) {

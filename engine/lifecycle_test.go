@@ -24,11 +24,11 @@ type cluster struct {
 func newCluster(t testing.TB, brokers ...int32) *cluster {
 	c := &cluster{t: t, store: server.NewStore(server.Options{FirstZxid: 1}), session: map[int32]int64{}}
 	for _, p := range model.PersistentPaths() {
-		c.put(p, nil)
+		c.putZnode(p, nil)
 	}
 	c.world = world.New(world.Options{Store: c.store, Respond: world.Obey})
 	for _, b := range brokers {
-		c.start(b)
+		c.startBroker(b)
 	}
 	cfg := engine.DefaultConfig(1000)
 	cfg.AutoRebalance = false
@@ -51,7 +51,7 @@ func (c *cluster) run() {
 	c.t.Fatalf("the controller does not come to rest; at %v", c.engine.At())
 }
 
-func (c *cluster) put(path string, data []byte) {
+func (c *cluster) putZnode(path string, data []byte) {
 	c.t.Helper()
 	for i := 1; i <= len(path); i++ {
 		if i < len(path) && path[i] != '/' {
@@ -67,24 +67,24 @@ func (c *cluster) put(path string, data []byte) {
 	}
 }
 
-func (c *cluster) start(b int32) {
+func (c *cluster) startBroker(b int32) {
 	s, _ := c.store.CreateSession(1 << 40)
 	c.session[b] = s
 	data := model.EncodeBroker(&model.Broker{ID: b, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9092 + b}}}, 5, -1, 1)
 	c.store.Multi(s, []server.Op{server.Create(model.BrokerIDPath(b), nil, server.Ephemeral), server.Set(model.BrokerIDPath(b), data, 0)})
 }
 
-func (c *cluster) kill(b int32) { c.store.Expire(c.session[b]) }
+func (c *cluster) killBroker(b int32) { c.store.Expire(c.session[b]) }
 
-func (c *cluster) create(topic string, replicas ...[]int32) {
+func (c *cluster) putTopic(topic string, replicas ...[]int32) {
 	a := model.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(len(topic))}}
 	for i, r := range replicas {
 		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: int32(i), ReplicaAssignment: model.ReplicaAssignment{Replicas: r}})
 	}
-	c.put(model.TopicPath(topic), model.EncodeTopic(a))
+	c.putZnode(model.TopicPath(topic), model.EncodeTopic(a))
 }
 
-func (c *cluster) lines(prefix string) string {
+func (c *cluster) stepTexts(prefix string) string {
 	var b strings.Builder
 	for _, s := range c.steps {
 		if strings.HasPrefix(s.String(), prefix) {
@@ -97,19 +97,19 @@ func (c *cluster) lines(prefix string) string {
 func TestTopicIsCreatedAndDeleted(t *testing.T) {
 	c := newCluster(t, 1, 2, 3)
 	if !c.engine.IsActive() {
-		t.Fatalf("not the controller; steps:\n%s", c.lines(""))
+		t.Fatalf("not the controller; steps:\n%s", c.stepTexts(""))
 	}
-	c.create("orders", []int32{1, 2, 3}, []int32{2, 3, 1})
+	c.putTopic("orders", []int32{1, 2, 3}, []int32{2, 3, 1})
 	c.run()
 	v := c.engine.View()
 	if v.PartitionCounts[model.OnlinePartition] != 2 || v.ReplicaCounts[model.OnlineReplica] != 6 {
-		t.Fatalf("counts %v %v\n%s", v.PartitionCounts, v.ReplicaCounts, c.lines(""))
+		t.Fatalf("counts %v %v\n%s", v.PartitionCounts, v.ReplicaCounts, c.stepTexts(""))
 	}
 	c.steps = nil
-	c.put(model.DeleteTopicPath("orders"), nil)
+	c.putZnode(model.DeleteTopicPath("orders"), nil)
 	c.run()
 	if _, code := c.store.Exists(model.TopicPath("orders")); code != server.NoNode {
-		t.Fatalf("the topic is still there: %v\n%s", code, c.lines(""))
+		t.Fatalf("the topic is still there: %v\n%s", code, c.stepTexts(""))
 	}
 	if _, code := c.store.Exists(model.DeleteTopicPath("orders")); code != server.NoNode {
 		t.Fatal("the marker is still there")
@@ -125,11 +125,11 @@ func TestAnEarlierSessionsRoleIsNotOurs(t *testing.T) {
 	store := server.NewStore(server.Options{FirstZxid: 1})
 	c := &cluster{t: t, store: store, session: map[int32]int64{}}
 	for _, p := range model.PersistentPaths() {
-		c.put(p, nil)
+		c.putZnode(p, nil)
 	}
 	old, _ := store.CreateSession(1 << 40)
 	store.Apply(old, server.Create(model.ControllerPath, model.EncodeController(2, 1000, 1, -1), server.Ephemeral))
-	c.put(model.ControllerEpochPath, model.EncodeControllerEpoch(7))
+	c.putZnode(model.ControllerEpochPath, model.EncodeControllerEpoch(7))
 	c.world = world.New(world.Options{Store: store, Respond: world.Obey})
 	c.engine = engine.New(engine.DefaultConfig(1000))
 	t.Cleanup(c.engine.Close)

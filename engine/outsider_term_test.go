@@ -19,15 +19,15 @@ func inRacks(racks ...string) func(*cluster) {
 	return func(c *cluster) {
 		for i, rack := range racks {
 			id := int32(i + 1)
-			c.put(model.BrokerIDPath(id), brokerRegistration(id, localEndpoint(id), rack, nil))
+			c.putZnode(model.BrokerIDPath(id), brokerRegistration(id, localEndpoint(id), rack, nil))
 		}
 	}
 }
 
-// depose makes broker 1 the controller.
-func (c *cluster) depose() {
+// makeBroker1Controller makes broker 1 the controller.
+func (c *cluster) makeBroker1Controller() {
 	c.store.Apply(0, server.Delete(model.ControllerPath, -1))
-	c.put(model.ControllerPath, model.EncodeController(1, 1, 1, -1))
+	c.putZnode(model.ControllerPath, model.EncodeController(1, 1, 1, -1))
 	c.store.Apply(0, server.Set(model.ControllerEpochPath, []byte("2"), -1))
 }
 
@@ -53,12 +53,12 @@ func TestAnOutsiderRegistersInARackOfTheBrokers(t *testing.T) {
 
 func TestTheRegistrationOfAnOutsiderEndsWithItsTerm(t *testing.T) {
 	for name, end := range map[string]func(*cluster){
-		"deposed": (*cluster).depose,
+		"deposed": (*cluster).makeBroker1Controller,
 		"stopped": func(c *cluster) { c.world.Push(&model.Stopping{}) },
 		"expired": func(c *cluster) {
 			c.world.Expire()
 			c.run()
-			c.depose()
+			c.makeBroker1Controller()
 			c.world.Renew()
 		},
 	} {
@@ -74,15 +74,15 @@ func TestTheRegistrationOfAnOutsiderEndsWithItsTerm(t *testing.T) {
 func TestAnOutsiderRepairsAssignmentsOnlyWithTheRole(t *testing.T) {
 	for deposed, want := range map[bool][][]int32{false: {{4, 1}}, true: {{1000, 1}}} {
 		c := newOutsider(t, nil, inRacks("a", "a", "b", "b"))
-		c.put(model.TopicPath("broken"), []byte(`{"partitions":7}`))
-		c.create("t", []int32{1000, 1})
+		c.putZnode(model.TopicPath("broken"), []byte(`{"partitions":7}`))
+		c.putTopic("t", []int32{1000, 1})
 		c.store.Apply(0, server.Delete(model.BrokerIDPath(3), -1))
 		if deposed {
-			c.depose()
+			c.makeBroker1Controller()
 		}
 		c.world.Push(&model.Stopping{})
 		c.run()
-		if got := replicasOf(c.topic("t")); !reflect.DeepEqual(got, want) {
+		if got := replicasOf(c.storedTopic("t")); !reflect.DeepEqual(got, want) {
 			t.Errorf("deposed %v: replicas %v, want %v", deposed, got, want)
 		}
 	}
@@ -90,12 +90,12 @@ func TestAnOutsiderRepairsAssignmentsOnlyWithTheRole(t *testing.T) {
 
 func TestAnOutsiderDoesNotRewriteAPartitionThatHasALeader(t *testing.T) {
 	c := newOutsider(t, nil, func(c *cluster) {
-		c.create("t", []int32{1, 1000}, []int32{1, 1000})
-		c.put(model.TopicPartitionStatePath(model.TP("t", 0)), []byte(`{"controller_epoch":0,"leader":1,"version":1,"leader_epoch":0,"isr":[1]}`))
+		c.putTopic("t", []int32{1, 1000}, []int32{1, 1000})
+		c.putZnode(model.TopicPartitionStatePath(model.TP("t", 0)), []byte(`{"controller_epoch":0,"leader":1,"version":1,"leader_epoch":0,"isr":[1]}`))
 	}, 1, 2)
 	c.world.Push(&model.Stopping{})
 	c.run()
-	if got, want := replicasOf(c.topic("t")), [][]int32{{1, 1000}, {1, 2}}; !reflect.DeepEqual(got, want) {
+	if got, want := replicasOf(c.storedTopic("t")), [][]int32{{1, 1000}, {1, 2}}; !reflect.DeepEqual(got, want) {
 		t.Errorf("replicas %v, want %v", got, want)
 	}
 }

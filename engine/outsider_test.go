@@ -17,11 +17,11 @@ import (
 func newOutsider(t *testing.T, change func(*engine.Config), before func(*cluster), brokers ...int32) *cluster {
 	c := &cluster{t: t, store: server.NewStore(server.Options{FirstZxid: 1}), session: map[int32]int64{}}
 	for _, p := range model.PersistentPaths() {
-		c.put(p, nil)
+		c.putZnode(p, nil)
 	}
 	c.world = world.New(world.Options{Store: c.store, Respond: world.Obey})
 	for _, b := range brokers {
-		c.start(b)
+		c.startBroker(b)
 	}
 	if before != nil {
 		before(c)
@@ -39,8 +39,8 @@ func newOutsider(t *testing.T, change func(*engine.Config), before func(*cluster
 	return c
 }
 
-// topic is the content of the topic's znode.
-func (c *cluster) topic(name string) model.TopicAssignment {
+// storedTopic is the content of the topic's znode.
+func (c *cluster) storedTopic(name string) model.TopicAssignment {
 	c.t.Helper()
 	data, _, code := c.store.Get(model.TopicPath(name))
 	if code != server.OK {
@@ -65,17 +65,17 @@ func replicasOf(a model.TopicAssignment) [][]int32 {
 // choose the controller. It must move such replicas away.
 func TestAControllerThatIsNoBrokerHoldsNoReplica(t *testing.T) {
 	c := newOutsider(t, nil, nil, 1, 2, 3)
-	c.create("t", []int32{1000, 1}, []int32{2, 1000, 3}, []int32{1, 2}, []int32{1000}, []int32{3, 1, 2, 1000})
+	c.putTopic("t", []int32{1000, 1}, []int32{2, 1000, 3}, []int32{1, 2}, []int32{1000}, []int32{3, 1, 2, 1000})
 	c.run()
-	a := c.topic("t")
+	a := c.storedTopic("t")
 	want := [][]int32{{3, 1}, {2, 1, 3}, {1, 2}, {2}, {3, 1, 2}}
 	if got := replicasOf(a); !slices.EqualFunc(got, want, slices.Equal) || a.ID.IsZero() {
 		t.Errorf("replicas %v of %v, want %v", got, a.ID, want)
 	}
 	if n := c.engine.View().PartitionCounts[model.OnlinePartition]; n != 5 {
-		t.Errorf("%d partitions are online\n%s", n, c.lines("log"))
+		t.Errorf("%d partitions are online\n%s", n, c.stepTexts("log"))
 	}
-	if text := c.lines("move replica"); strings.Contains(text, "1000") {
+	if text := c.stepTexts("move replica"); strings.Contains(text, "1000") {
 		t.Errorf("a replica on the controller moved:\n%s", text)
 	}
 	for _, s := range c.steps {
@@ -88,17 +88,17 @@ func TestAControllerThatIsNoBrokerHoldsNoReplica(t *testing.T) {
 	}
 
 	// The same must happen with added partitions.
-	grown := c.topic("t")
+	grown := c.storedTopic("t")
 	grown.Partitions = append(grown.Partitions, model.PartitionAssignment{Partition: 5, ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{1000, 2}}})
 	c.store.Apply(0, server.Set(model.TopicPath("t"), model.EncodeTopic(grown), server.AnyVersion))
 	c.run()
-	if got := replicasOf(c.topic("t"))[5]; slices.Contains(got, 1000) || len(got) != 2 || c.engine.View().PartitionCounts[model.OnlinePartition] != 6 {
+	if got := replicasOf(c.storedTopic("t"))[5]; slices.Contains(got, 1000) || len(got) != 2 || c.engine.View().PartitionCounts[model.OnlinePartition] != 6 {
 		t.Errorf("the added partition is on %v", got)
 	}
 
 	// Topics that the controller itself creates are never on it.
-	c.ask(7, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{{Topic: "own", Partitions: 6, ReplicationFactor: 3}}})
-	for _, r := range replicasOf(c.topic("own")) {
+	c.sendAndRun(7, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{{Topic: "own", Partitions: 6, ReplicationFactor: 3}}})
+	for _, r := range replicasOf(c.storedTopic("own")) {
 		if slices.Contains(r, 1000) {
 			t.Errorf("own assignment %v", r)
 		}
@@ -112,15 +112,15 @@ func TestLeavingOutMeetsAnotherWriter(t *testing.T) {
 	c.world.Fault = func(call *model.Call) *model.Result {
 		if call.Purpose == "leave_out_controller" && !raced {
 			raced = true
-			a := c.topic("t")
+			a := c.storedTopic("t")
 			a.Partitions[0].Replicas = []int32{1000, 1}
 			c.store.Apply(0, server.Set(model.TopicPath("t"), model.EncodeTopic(a), server.AnyVersion))
 		}
 		return nil
 	}
-	c.create("t", []int32{1000})
+	c.putTopic("t", []int32{1000})
 	c.run()
-	if got := replicasOf(c.topic("t"))[0]; !raced || !slices.Equal(got, []int32{2, 1}) {
+	if got := replicasOf(c.storedTopic("t"))[0]; !raced || !slices.Equal(got, []int32{2, 1}) {
 		t.Errorf("replicas %v", got)
 	}
 }
@@ -132,11 +132,11 @@ func TestTheProtocolIsWhatBrokersSpeak(t *testing.T) {
 	if _, code := c.store.Exists(model.FeaturePath); code != server.NoNode || !c.engine.IsActive() {
 		t.Fatalf("active %v, %s: %v", c.engine.IsActive(), model.FeaturePath, code)
 	}
-	c.start(1)
-	c.start(2)
-	c.create("t", []int32{1, 2})
+	c.startBroker(1)
+	c.startBroker(2)
+	c.putTopic("t", []int32{1, 2})
 	c.run()
-	if text := c.lines("ask brokers"); !strings.HasSuffix(text, "ask brokers [1,2] what they speak\n") || len(c.world.Sent) > 0 {
+	if text := c.stepTexts("ask brokers"); !strings.HasSuffix(text, "ask brokers [1,2] what they speak\n") || len(c.world.Sent) > 0 {
 		t.Fatalf("%s; sent %v", text, c.world.Sent)
 	}
 	c.world.Push(&model.ProtocolLearned{IBP: model.IBP_2_4_IV1})
@@ -178,8 +178,8 @@ func TestTheProtocolIsWhatBrokersSpeak(t *testing.T) {
 // offline.
 func TestItDoesNotTakeOverWithoutTheProtocol(t *testing.T) {
 	c := newOutsider(t, func(cfg *engine.Config) { cfg.IBP = model.NoIBP }, nil, 1, 2)
-	if c.engine.IsActive() || c.lines("ask brokers") != "ask brokers [1,2] what they speak\n" {
-		t.Fatalf("active %v\n%s", c.engine.IsActive(), c.lines(""))
+	if c.engine.IsActive() || c.stepTexts("ask brokers") != "ask brokers [1,2] what they speak\n" {
+		t.Fatalf("active %v\n%s", c.engine.IsActive(), c.stepTexts(""))
 	}
 	c.world.Push(&model.ProtocolLearned{IBP: model.IBP_2_8_IV1})
 	c.run()
@@ -190,7 +190,7 @@ func TestItDoesNotTakeOverWithoutTheProtocol(t *testing.T) {
 
 func TestABrokerTakesTheControllersID(t *testing.T) {
 	c := newOutsider(t, nil, nil, 1)
-	c.start(1000)
+	c.startBroker(1000)
 	c.run()
 	if c.engine.IsActive() || c.engine.Disqualified() == nil {
 		t.Fatalf("active %v, disqualified %v", c.engine.IsActive(), c.engine.Disqualified())
@@ -206,7 +206,7 @@ func TestABrokerTakesTheControllersID(t *testing.T) {
 func TestTakingOver(t *testing.T) {
 	hold := func(data []byte) func(*cluster) {
 		return func(c *cluster) {
-			c.put(model.ControllerEpochPath, []byte("7"))
+			c.putZnode(model.ControllerEpochPath, []byte("7"))
 			s, _ := c.store.CreateSession(time.Hour)
 			c.store.Apply(s, server.Create(model.ControllerPath, data, server.Ephemeral))
 		}
@@ -218,7 +218,7 @@ func TestTakingOver(t *testing.T) {
 	}
 	takes := newOutsider(t, func(cfg *engine.Config) { cfg.TakeOver = true }, broker, 1)
 	if !takes.engine.IsActive() || takes.engine.Epoch() != 8 {
-		t.Errorf("active %v in epoch %d\n%s", takes.engine.IsActive(), takes.engine.Epoch(), takes.lines("log"))
+		t.Errorf("active %v in epoch %d\n%s", takes.engine.IsActive(), takes.engine.Epoch(), takes.stepTexts("log"))
 	}
 	data, st, _ := takes.store.Get(model.ControllerPath)
 	if id, _, err := model.DecodeController(model.ControllerPath, data); id != 1000 || err != nil || st.EphemeralOwner != takes.world.Session {
@@ -251,7 +251,7 @@ func TestTopicRequestsWaitForBrokers(t *testing.T) {
 		}
 		c.run()
 	}
-	c.ask(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{{Topic: "t", Partitions: 1, ReplicationFactor: 3}}})
+	c.sendAndRun(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{{Topic: "t", Partitions: 1, ReplicationFactor: 3}}})
 	if answered(1) || len(held) != 3 {
 		t.Fatalf("answered %v, told %v", answered(1), held)
 	}
@@ -266,23 +266,23 @@ func TestTopicRequestsWaitForBrokers(t *testing.T) {
 	taken(1)
 
 	// The controller does not wait for a broker that has gone.
-	c.ask(2, &model.DeleteTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Version: 6, Topics: []model.TopicOrID{{Topic: "t"}}})
+	c.sendAndRun(2, &model.DeleteTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Version: 6, Topics: []model.TopicOrID{{Topic: "t"}}})
 	if answered(2) || len(held) < 3 {
 		t.Fatalf("answered %v, told %v", answered(2), held)
 	}
-	c.kill(1)
-	c.kill(2)
+	c.killBroker(1)
+	c.killBroker(2)
 	c.run()
 	if !answered(2) {
 		t.Error("it waits for brokers that are gone")
 	}
 
 	// The time is up. The topics exist, and the answer says so.
-	c.start(1)
-	c.start(2)
+	c.startBroker(1)
+	c.startBroker(2)
 	c.run()
 	held = nil
-	c.ask(3, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{{Topic: "u", Partitions: 1, ReplicationFactor: 1}}})
+	c.sendAndRun(3, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{{Topic: "u", Partitions: 1, ReplicationFactor: 1}}})
 	c.world.Push(&model.AlarmRang{Name: "request-3"})
 	c.run()
 	for _, r := range c.world.Replies {
