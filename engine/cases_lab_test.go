@@ -18,19 +18,19 @@ import (
 // several processes that can become the controller, each with its own session, and
 // brokers that answer every request.
 type lab struct {
-	t          tester
-	patience   int                                                // after so many steps, a controller will not come to rest any more
-	onCall     func(c *candidate, call *model.Call) *model.Result // may answer a call instead of ZooKeeper; can be nil
-	store      *server.Store
-	config     map[string]string // of controllers that start later
-	candidates []*candidate      // in the order of their start
-	stubs      map[int32]*stub
-	epochs     map[int32]int64 // of each broker's registration, as last read between two steps
-	received   map[int32][]received
-	unclean    int // unclean elections, with failed attempts, as Kafka's meter counts them
-	drawn      uint64
-	asked      uint64
-	pending    []call // requests whose answers a later step wants to see
+	t             tester
+	maxSteps      int                                                // after so many steps, a controller will not come to rest any more
+	onCall        func(c *candidate, call *model.Call) *model.Result // may answer a call instead of ZooKeeper; can be nil
+	store         *server.Store
+	config        map[string]string // of controllers that start later
+	candidates    []*candidate      // in the order of their start
+	brokers       map[int32]*fakeBroker
+	epochs        map[int32]int64 // of each broker's registration, as last read between two steps
+	received      map[int32][]received
+	unclean       int // unclean elections, with failed attempts, as Kafka's meter counts them
+	lastTopicID   uint64
+	lastRequestID uint64
+	pending       []pendingCall // requests whose answers a later step wants to see
 }
 
 // received is a request that a broker has got.
@@ -39,8 +39,8 @@ type received struct {
 	epoch   int64 // of the broker's registration at that time
 }
 
-// stub is a broker: its session, and how it answers.
-type stub struct {
+// fakeBroker is a broker: its session, and how it answers.
+type fakeBroker struct {
 	id      int32
 	session int64 // 0: down
 	port    int32
@@ -53,17 +53,17 @@ type stub struct {
 // candidate is a process that can become the controller. It is also the environment of
 // its engine.
 type candidate struct {
-	lab      *lab
-	id       int32
-	engine   *engine.Engine
-	world    *world.World
-	channels map[int32]*channel
-	answers  map[uint64]model.Response
-	paused   bool
-	failed   error // of the last event that failed
-	expired  bool  // the next session begins when the Expire event has ended
-	faults   []*fault
-	writes   []*concurrentWrite
+	lab            *lab
+	id             int32
+	engine         *engine.Engine
+	world          *world.World
+	channels       map[int32]*channel
+	responses      map[uint64]model.Response
+	paused         bool
+	lastEventError error // of the last event that failed
+	expired        bool  // the next session begins when the Expire event has ended
+	faults         []*fault
+	writes         []*concurrentWrite
 }
 
 // channel is the queue of requests for one broker. Only one request is sent at a time.
@@ -94,10 +94,10 @@ type tester interface {
 }
 
 func newLab(t tester) *lab {
-	l := &lab{t: t, patience: 1_000_000, config: map[string]string{}, stubs: map[int32]*stub{}, epochs: map[int32]int64{}, received: map[int32][]received{}}
+	l := &lab{t: t, maxSteps: 1_000_000, config: map[string]string{}, brokers: map[int32]*fakeBroker{}, epochs: map[int32]int64{}, received: map[int32][]received{}}
 	l.store = server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(1) }})
 	for _, p := range model.PersistentPaths() {
-		l.create(p, nil)
+		l.putZnode(p, nil)
 	}
 	t.Cleanup(func() {
 		for _, c := range l.candidates {
@@ -107,8 +107,8 @@ func newLab(t tester) *lab {
 	return l
 }
 
-// create creates a znode and its missing parents, or sets its data if it exists.
-func (l *lab) create(path string, data []byte) {
+// putZnode creates a znode and its missing parents, or sets its data if it exists.
+func (l *lab) putZnode(path string, data []byte) {
 	l.t.Helper()
 	for i := 1; i < len(path); i++ {
 		if path[i] == '/' {
@@ -124,8 +124,8 @@ func (l *lab) create(path string, data []byte) {
 	}
 }
 
-// settle runs everything until there is nothing left to do.
-func (l *lab) settle() {
+// runUntilIdle runs everything until there is nothing left to do.
+func (l *lab) runUntilIdle() {
 	l.t.Helper()
 	for range 1000 {
 		moved := false
@@ -143,7 +143,7 @@ func (l *lab) settle() {
 // believes it is active, or nil.
 func (l *lab) active() *candidate {
 	var found *candidate
-	holder, _ := l.holder()
+	holder, _ := l.controllerInZnode()
 	for _, c := range l.candidates {
 		if c.engine.IsActive() && (found == nil || c.id == holder) {
 			found = c
@@ -152,8 +152,8 @@ func (l *lab) active() *candidate {
 	return found
 }
 
-// holder is the id in /controller.
-func (l *lab) holder() (int32, bool) {
+// controllerInZnode is the id in /controller.
+func (l *lab) controllerInZnode() (int32, bool) {
 	data, _, code := l.store.Get(model.ControllerPath)
 	if code != server.OK {
 		return 0, false
@@ -171,40 +171,40 @@ func (l *lab) candidate(id int32) *candidate {
 	return nil
 }
 
-func (l *lab) draw() (id model.Uuid) {
-	l.drawn++
+func (l *lab) newTopicID() (id model.Uuid) {
+	l.lastTopicID++
 	id[0] = 1
-	binary.BigEndian.PutUint64(id[8:], l.drawn)
+	binary.BigEndian.PutUint64(id[8:], l.lastTopicID)
 	return id
 }
 
-func (l *lab) stub(id int32) *stub {
-	s := l.stubs[id]
+func (l *lab) broker(id int32) *fakeBroker {
+	s := l.brokers[id]
 	if s == nil {
-		s = &stub{id: id, port: 9092 + id, hold: map[string]bool{}, errors: map[string]model.KafkaError{}}
-		l.stubs[id] = s
+		s = &fakeBroker{id: id, port: 9092 + id, hold: map[string]bool{}, errors: map[string]model.KafkaError{}}
+		l.brokers[id] = s
 	}
 	return s
 }
 
-func (s *stub) registration() []byte {
+func (s *fakeBroker) registration() []byte {
 	return model.EncodeBroker(&model.Broker{ID: s.id, Rack: s.rack, Endpoints: []model.Endpoint{
 		{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: s.port}}}, 5, -1, 1)
 }
 
 // register creates and sets the broker's znode in one transaction, as Kafka does.
-func (l *lab) register(s *stub, session int64) {
+func (l *lab) register(s *fakeBroker, session int64) {
 	path := model.BrokerIDPath(s.id)
 	rs, _ := l.store.Multi(session, []server.Op{server.Create(path, nil, server.Ephemeral), server.Set(path, s.registration(), server.AnyVersion)})
 	if rs[0].Code != server.OK {
 		l.t.Fatalf("register broker %d: %v", s.id, rs[0].Code)
 	}
 	s.session, s.up = session, true
-	l.noteEpoch(s.id)
+	l.refreshEpoch(s.id)
 }
 
-// noteEpoch saves the epoch of a broker's registration, if there is one.
-func (l *lab) noteEpoch(id int32) int64 {
+// refreshEpoch saves the epoch of a broker's registration, if there is one.
+func (l *lab) refreshEpoch(id int32) int64 {
 	if stat, code := l.store.Exists(model.BrokerIDPath(id)); code == server.OK {
 		l.epochs[id] = stat.Czxid
 	}
@@ -213,11 +213,11 @@ func (l *lab) noteEpoch(id int32) int64 {
 
 func (l *lab) startBroker(id int32) {
 	session, _ := l.store.CreateSession(time.Hour)
-	l.register(l.stub(id), session)
+	l.register(l.broker(id), session)
 }
 
 func (l *lab) stopBroker(id int32) {
-	s := l.stub(id)
+	s := l.broker(id)
 	l.store.CloseSession(s.session)
 	s.session, s.up = 0, false
 }
@@ -227,10 +227,10 @@ func (l *lab) startCandidate(id int32) error {
 	if err != nil {
 		return err
 	}
-	s := l.stub(id)
+	s := l.broker(id)
 	cfg.Registration = s.registration()
 	c := &candidate{lab: l, id: id, engine: engine.New(cfg), world: world.New(world.Options{Store: l.store}),
-		channels: map[int32]*channel{}, answers: map[uint64]model.Response{}}
+		channels: map[int32]*channel{}, responses: map[uint64]model.Response{}}
 	l.register(s, c.world.Session)
 	l.candidates = append(l.candidates, c)
 	c.world.Push(&model.Started{})
@@ -240,7 +240,7 @@ func (l *lab) startCandidate(id int32) error {
 // stopCandidate lets the controller resign, and then ends its session.
 func (l *lab) stopCandidate(c *candidate) {
 	l.shutDown(c)
-	l.stub(c.id).up, l.stub(c.id).session = false, 0
+	l.broker(c.id).up, l.broker(c.id).session = false, 0
 	l.store.CloseSession(c.world.Session)
 }
 
@@ -290,7 +290,7 @@ func (l *lab) engineConfig(id int32) (engine.Config, error) {
 func (c *candidate) run() bool {
 	moved := false
 	for n := 0; ; n++ {
-		if n > c.lab.patience {
+		if n > c.lab.maxSteps {
 			c.lab.t.Fatalf("controller %d does not come to rest; at %v", c.id, c.engine.At())
 		}
 		for {
@@ -317,7 +317,7 @@ func (c *candidate) renew() bool {
 	}
 	c.expired = false
 	c.world.Renew()
-	c.lab.stub(c.id).session = c.world.Session
+	c.lab.broker(c.id).session = c.world.Session
 	return true
 }
 
@@ -330,12 +330,12 @@ func (c *candidate) Perform(s model.Step) model.Result {
 				return *r
 			}
 		}
-		if r := c.disturb(s); r != nil {
+		if r := c.injectFaults(s); r != nil {
 			return *r
 		}
 	case *model.Draw:
 		r := c.world.Perform(s)
-		r.ID = c.lab.draw()
+		r.ID = c.lab.newTopicID()
 		return r
 	}
 	r := c.world.Perform(s)
@@ -356,19 +356,19 @@ func (c *candidate) Perform(s model.Step) model.Result {
 		c.lab.unclean += engine.CountUncleanElections([]model.Step{s})
 	case *model.End:
 		if s.Err != nil {
-			c.failed = s.Err
+			c.lastEventError = s.Err
 		}
 	case *model.Reply:
-		if _, twice := c.answers[s.RequestID]; twice {
+		if _, twice := c.responses[s.RequestID]; twice {
 			c.lab.t.Errorf("ask #%d is answered twice", s.RequestID)
 		}
-		c.answers[s.RequestID] = s.Response
+		c.responses[s.RequestID] = s.Response
 	}
 	return r
 }
 
-// disturb makes a call fail, or lets a leader write before it.
-func (c *candidate) disturb(call *model.Call) *model.Result {
+// injectFaults makes a call fail, or lets a leader write before it.
+func (c *candidate) injectFaults(call *model.Call) *model.Result {
 	for _, f := range c.faults {
 		if r := engine.FaultResult(call, f.op, f.error); r != nil && f.times > 0 {
 			f.times--
@@ -405,7 +405,7 @@ func (l *lab) writeState(tp model.TopicPartition, isr []int32) {
 
 // deliver sends the next requests to a broker, unless it is down or delays an answer.
 func (c *candidate) deliver(broker int32) {
-	ch, s := c.channels[broker], c.lab.stub(broker)
+	ch, s := c.channels[broker], c.lab.broker(broker)
 	for ch != nil && ch.held == nil && s.up && len(ch.queue) > 0 {
 		request := ch.queue[0]
 		ch.queue = ch.queue[1:]
@@ -421,7 +421,7 @@ func (c *candidate) deliver(broker int32) {
 
 // release sends the answers that a broker has delayed.
 func (l *lab) release(broker int32) {
-	clear(l.stub(broker).hold)
+	clear(l.broker(broker).hold)
 	for _, c := range l.candidates {
 		if ch := c.channels[broker]; ch != nil && ch.held != nil {
 			c.world.Push(ch.held)
@@ -436,7 +436,7 @@ func apiName(r model.ControlRequest) string {
 }
 
 // answer is a success, unless the case has set an error.
-func (s *stub) answer(r model.ControlRequest) model.ControlResponse {
+func (s *fakeBroker) answer(r model.ControlRequest) model.ControlResponse {
 	api := apiName(r)
 	out := model.ControlResponse{Error: s.errors[api]}
 	add := func(tp model.TopicPartition) {

@@ -144,34 +144,34 @@ func checkLayoutVersion(t *testing.T, c layoutCase) {
 
 // layoutValue has the fields of all kinds of values in the table.
 type layoutValue struct {
-	BrokerID    int32                      `json:"brokerid"`
-	KRaftEpoch  *int32                     `json:"kraft_controller_epoch"`
-	Epoch       int32                      `json:"epoch"`
-	Version     int32                      `json:"version"`
-	Endpoints   []json.RawMessage          `json:"endpoints"`
-	Host        string                     `json:"host"`
-	Port        int32                      `json:"port"`
-	Protocols   map[string]string          `json:"protocols"` // by listener; if it is missing, it has the listener's name
-	JMXPort     *int32                     `json:"jmx_port"`
-	Rack        *string                    `json:"rack"`
-	Features    map[string]json.RawMessage `json:"features"`
-	TopicID     *string                    `json:"topic_id"`
-	Partitions  map[string]layoutReplicas  `json:"partitions"`
-	Leader      int32                      `json:"leader"`
-	LeaderEpoch int32                      `json:"leader_epoch"`
-	ISR         []int32                    `json:"isr"`
-	ControlEp   int32                      `json:"controller_epoch"`
-	Recovery    string                     `json:"recovery"`
-	Broker      int32                      `json:"broker"`
-	EntityPath  string                     `json:"entity_path"`
-	ID          string                     `json:"id"`
-	First       int64                      `json:"first"`
-	Last        int64                      `json:"last"`
-	Size        int32                      `json:"size"`
-	Status      string                     `json:"status"`
-	Type        string                     `json:"type"`
-	Name        string                     `json:"name"`
-	Pattern     string                     `json:"pattern"`
+	BrokerID        int32                      `json:"brokerid"`
+	KRaftEpoch      *int32                     `json:"kraft_controller_epoch"`
+	Epoch           int32                      `json:"epoch"`
+	Version         int32                      `json:"version"`
+	Endpoints       []json.RawMessage          `json:"endpoints"`
+	Host            string                     `json:"host"`
+	Port            int32                      `json:"port"`
+	Protocols       map[string]string          `json:"protocols"` // by listener; if it is missing, it has the listener's name
+	JMXPort         *int32                     `json:"jmx_port"`
+	Rack            *string                    `json:"rack"`
+	Features        map[string]json.RawMessage `json:"features"`
+	TopicID         *string                    `json:"topic_id"`
+	Partitions      map[string]layoutReplicas  `json:"partitions"`
+	Leader          int32                      `json:"leader"`
+	LeaderEpoch     int32                      `json:"leader_epoch"`
+	ISR             []int32                    `json:"isr"`
+	ControllerEpoch int32                      `json:"controller_epoch"`
+	Recovery        string                     `json:"recovery"`
+	Broker          int32                      `json:"broker"`
+	EntityPath      string                     `json:"entity_path"`
+	ID              string                     `json:"id"`
+	First           int64                      `json:"first"`
+	Last            int64                      `json:"last"`
+	Size            int32                      `json:"size"`
+	Status          string                     `json:"status"`
+	Type            string                     `json:"type"`
+	Name            string                     `json:"name"`
+	Pattern         string                     `json:"pattern"`
 }
 
 type layoutReplicas struct {
@@ -181,7 +181,7 @@ type layoutReplicas struct {
 }
 
 func (v *layoutValue) state() model.LeaderIsrAndControllerEpoch {
-	l := model.LeaderIsrAndControllerEpoch{ControllerEpoch: v.ControlEp}
+	l := model.LeaderIsrAndControllerEpoch{ControllerEpoch: v.ControllerEpoch}
 	l.Leader, l.LeaderEpoch, l.ISR = v.Leader, v.LeaderEpoch, engine.NonNil(v.ISR)
 	if v.Recovery == "RECOVERING" {
 		l.Recovery = model.Recovering

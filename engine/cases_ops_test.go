@@ -14,8 +14,8 @@ import (
 	"kstate/model"
 )
 
-// step is one step of a trace. The README of testdata lists the fields of each op.
-type step struct {
+// traceStep is one step of a trace. The README of testdata lists the fields of each op.
+type traceStep struct {
 	Op          string          `json:"op"`
 	DoNotWait   bool            `json:"do_not_wait"`
 	AnswerLater bool            `json:"answer_later"`
@@ -48,7 +48,7 @@ type step struct {
 	Trace       engine.Object   `json:"trace"`
 }
 
-func (s *step) times() int {
+func (s *traceStep) times() int {
 	if s.Times == nil {
 		return 1
 	}
@@ -56,45 +56,48 @@ func (s *step) times() int {
 }
 
 // clusterOps are the ops that change the cluster. They have no answer.
-var clusterOps = map[string]func(*lab, *step) error{
-	"start_broker":       func(l *lab, s *step) error { l.startBroker(s.Broker); return nil },
-	"stop_broker":        func(l *lab, s *step) error { l.stopBroker(s.Broker); return nil },
-	"start_candidate":    func(l *lab, s *step) error { return l.startCandidate(s.Broker) },
+var clusterOps = map[string]func(*lab, *traceStep) error{
+	"start_broker":       func(l *lab, s *traceStep) error { l.startBroker(s.Broker); return nil },
+	"stop_broker":        func(l *lab, s *traceStep) error { l.stopBroker(s.Broker); return nil },
+	"start_candidate":    func(l *lab, s *traceStep) error { return l.startCandidate(s.Broker) },
 	"stop_candidate":     onCandidate((*lab).stopCandidate),
 	"re_register":        reRegister,
 	"update_broker_info": updateBrokerInfo,
-	"pause_controller":   onActive(func(c *candidate, _ *step) error { c.paused = true; return nil }),
+	"pause_controller":   onActive(func(c *candidate, _ *traceStep) error { c.paused = true; return nil }),
 	"resume_controller":  resumeControllers,
 	"create_topic":       createTopic,
 	"set_topic_znode":    setTopicZnode,
 	"write_znode":        writeZnode,
 	"delete_znode":       deleteZnode,
-	"delete_topic":       func(l *lab, s *step) error { l.create(model.DeleteTopicPath(s.Topic), nil); return nil },
+	"delete_topic":       func(l *lab, s *traceStep) error { l.putZnode(model.DeleteTopicPath(s.Topic), nil); return nil },
 	"zk_preferred":       zkPreferred,
 	"zk_reassign":        zkReassign,
-	"auto_rebalance": onActive(func(c *candidate, _ *step) error {
+	"auto_rebalance": onActive(func(c *candidate, _ *traceStep) error {
 		c.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
 		return nil
 	}),
-	"isr_change":                 isrChange,
-	"log_dir_event":              logDirEvent,
-	"set_topic_config":           setTopicConfig,
-	"unclean_topic_enabled":      onActive(func(c *candidate, s *step) error { c.world.Push(&model.UncleanEnabled{Topic: s.Topic}); return nil }),
-	"unclean_default_enabled":    onActive(func(c *candidate, s *step) error { c.world.Push(&model.UncleanEnabled{}); return nil }),
+	"isr_change":       isrChange,
+	"log_dir_event":    logDirEvent,
+	"set_topic_config": setTopicConfig,
+	"unclean_topic_enabled": onActive(func(c *candidate, s *traceStep) error {
+		c.world.Push(&model.UncleanEnabled{Topic: s.Topic})
+		return nil
+	}),
+	"unclean_default_enabled":    onActive(func(c *candidate, s *traceStep) error { c.world.Push(&model.UncleanEnabled{}); return nil }),
 	"hold_responses":             holdResponses,
-	"release_responses":          func(l *lab, s *step) error { l.release(s.Broker); return nil },
+	"release_responses":          func(l *lab, s *traceStep) error { l.release(s.Broker); return nil },
 	"set_response_error":         setResponseError,
 	"controller_moves_elsewhere": controllerMovesElsewhere,
-	"delete_controller_znode":    func(l *lab, s *step) error { l.deleteTree(model.ControllerPath); return nil },
+	"delete_controller_znode":    func(l *lab, s *traceStep) error { l.deleteTree(model.ControllerPath); return nil },
 	"expire_session":             expireSession,
 	"concurrent_state_write":     onActive(concurrentStateWrite),
 	"zk_fault":                   onActive(zkFault),
 	"set_config":                 setConfig,
-	"check":                      func(*lab, *step) error { return nil },
+	"check":                      func(*lab, *traceStep) error { return nil },
 }
 
-func onActive(do func(*candidate, *step) error) func(*lab, *step) error {
-	return func(l *lab, s *step) error {
+func onActive(do func(*candidate, *traceStep) error) func(*lab, *traceStep) error {
+	return func(l *lab, s *traceStep) error {
 		c := l.active()
 		if c == nil {
 			return fmt.Errorf("op %s: there is no active controller", s.Op)
@@ -103,8 +106,8 @@ func onActive(do func(*candidate, *step) error) func(*lab, *step) error {
 	}
 }
 
-func onCandidate(do func(*lab, *candidate)) func(*lab, *step) error {
-	return func(l *lab, s *step) error {
+func onCandidate(do func(*lab, *candidate)) func(*lab, *traceStep) error {
+	return func(l *lab, s *traceStep) error {
 		c := l.candidate(s.Broker)
 		if c == nil {
 			return fmt.Errorf("op %s: broker %d runs no controller", s.Op, s.Broker)
@@ -114,7 +117,7 @@ func onCandidate(do func(*lab, *candidate)) func(*lab, *step) error {
 	}
 }
 
-func resumeControllers(l *lab, _ *step) error {
+func resumeControllers(l *lab, _ *traceStep) error {
 	for _, c := range l.candidates {
 		c.paused = false
 	}
@@ -122,7 +125,7 @@ func resumeControllers(l *lab, _ *step) error {
 }
 
 // reRegister ends the session of a broker and begins the next one at once.
-func reRegister(l *lab, s *step) error {
+func reRegister(l *lab, s *traceStep) error {
 	if c := l.candidate(s.Broker); c != nil {
 		return expireSession(l, s)
 	}
@@ -131,8 +134,8 @@ func reRegister(l *lab, s *step) error {
 	return nil
 }
 
-func updateBrokerInfo(l *lab, s *step) error {
-	b := l.stub(s.Broker)
+func updateBrokerInfo(l *lab, s *traceStep) error {
+	b := l.broker(s.Broker)
 	if s.Port != nil {
 		b.port = *s.Port
 	}
@@ -145,11 +148,11 @@ func updateBrokerInfo(l *lab, s *step) error {
 
 // expireSession ends a session. A process that can become the controller opens another
 // one; any other broker is gone.
-func expireSession(l *lab, s *step) error {
+func expireSession(l *lab, s *traceStep) error {
 	c := l.candidate(s.Broker)
 	if c == nil {
-		l.store.Expire(l.stub(s.Broker).session)
-		l.stub(s.Broker).up = false
+		l.store.Expire(l.broker(s.Broker).session)
+		l.broker(s.Broker).up = false
 		return nil
 	}
 	c.world.Expire()
@@ -157,9 +160,9 @@ func expireSession(l *lab, s *step) error {
 	return nil
 }
 
-// assignment reads an object whose keys are partition numbers. The values are lists of
+// parseAssignment reads an object whose keys are partition numbers. The values are lists of
 // replicas, or objects with replicas, adding and removing.
-func assignment(raw json.RawMessage) ([]model.PartitionAssignment, error) {
+func parseAssignment(raw json.RawMessage) ([]model.PartitionAssignment, error) {
 	var byNumber map[int32]json.RawMessage
 	if err := json.Unmarshal(raw, &byNumber); err != nil {
 		return nil, err
@@ -177,7 +180,7 @@ func assignment(raw json.RawMessage) ([]model.PartitionAssignment, error) {
 	return out, nil
 }
 
-func config(raw json.RawMessage) (map[string]string, error) {
+func parseConfig(raw json.RawMessage) (map[string]string, error) {
 	if raw == nil {
 		return nil, nil
 	}
@@ -185,28 +188,28 @@ func config(raw json.RawMessage) (map[string]string, error) {
 	return out, json.Unmarshal(raw, &out)
 }
 
-func createTopic(l *lab, s *step) error {
-	ps, err := assignment(s.Assignment)
+func createTopic(l *lab, s *traceStep) error {
+	ps, err := parseAssignment(s.Assignment)
 	if err != nil {
 		return err
 	}
-	settings, err := config(s.Config)
+	settings, err := parseConfig(s.Config)
 	if err != nil {
 		return err
 	}
 	if settings != nil {
-		l.create(model.TopicConfigPath(s.Topic), model.EncodeConfig(settings))
+		l.putZnode(model.TopicConfigPath(s.Topic), model.EncodeConfig(settings))
 	}
 	a := model.TopicAssignment{Version: 3, Partitions: ps}
 	if s.TopicID {
-		a.ID = l.draw()
+		a.ID = l.newTopicID()
 	}
-	l.create(model.TopicPath(s.Topic), model.EncodeTopic(a))
+	l.putZnode(model.TopicPath(s.Topic), model.EncodeTopic(a))
 	return nil
 }
 
-func setTopicZnode(l *lab, s *step) error {
-	ps, err := assignment(s.Assignment)
+func setTopicZnode(l *lab, s *traceStep) error {
+	ps, err := parseAssignment(s.Assignment)
 	if err != nil {
 		return err
 	}
@@ -219,24 +222,24 @@ func setTopicZnode(l *lab, s *step) error {
 	if s.DropTopicID {
 		old.ID = model.Uuid{}
 	}
-	l.create(path, model.EncodeTopic(model.TopicAssignment{Version: 3, ID: old.ID, Partitions: ps}))
+	l.putZnode(path, model.EncodeTopic(model.TopicAssignment{Version: 3, ID: old.ID, Partitions: ps}))
 	return nil
 }
 
-func writeZnode(l *lab, s *step) error {
+func writeZnode(l *lab, s *traceStep) error {
 	var text string
 	switch {
 	case s.Data == nil:
-		l.create(s.Path, nil)
+		l.putZnode(s.Path, nil)
 	case json.Unmarshal(s.Data, &text) == nil:
-		l.create(s.Path, []byte(text))
+		l.putZnode(s.Path, []byte(text))
 	default:
-		l.create(s.Path, s.Data)
+		l.putZnode(s.Path, s.Data)
 	}
 	return nil
 }
 
-func deleteZnode(l *lab, s *step) error {
+func deleteZnode(l *lab, s *traceStep) error {
 	if s.Recursive {
 		l.deleteTree(s.Path)
 		return nil
@@ -255,16 +258,16 @@ func (l *lab) deleteTree(path string) {
 	l.store.Apply(0, server.Delete(path, server.AnyVersion))
 }
 
-func zkPreferred(l *lab, s *step) error {
+func zkPreferred(l *lab, s *traceStep) error {
 	tps, err := partitionList(s.Partitions)
 	if err != nil {
 		return err
 	}
-	l.create(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(tps))
+	l.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(tps))
 	return nil
 }
 
-func zkReassign(l *lab, s *step) error {
+func zkReassign(l *lab, s *traceStep) error {
 	targets, err := reassignTargets(s.Partitions)
 	if err != nil {
 		return err
@@ -273,13 +276,13 @@ func zkReassign(l *lab, s *step) error {
 	for _, t := range targets {
 		list = append(list, model.PartitionReassignment{TopicPartition: t.TopicPartition, Replicas: t.Target})
 	}
-	l.create(model.ReassignPartitionsPath, model.EncodeReassignPartitions(list))
+	l.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions(list))
 	return nil
 }
 
 // isrChange is what a leader does without AlterPartition: it writes its state and creates
 // a notification.
-func isrChange(l *lab, s *step) error {
+func isrChange(l *lab, s *traceStep) error {
 	targets, err := reassignTargets(s.Partitions)
 	if err != nil {
 		return err
@@ -295,38 +298,38 @@ func isrChange(l *lab, s *step) error {
 	return nil
 }
 
-func logDirEvent(l *lab, s *step) error {
+func logDirEvent(l *lab, s *traceStep) error {
 	l.store.Apply(0, server.Create(model.LogDirEventPath(""), model.EncodeLogDirEvent(s.Broker), server.Sequential))
 	return nil
 }
 
-func setTopicConfig(l *lab, s *step) error {
-	settings, err := config(s.Config)
+func setTopicConfig(l *lab, s *traceStep) error {
+	settings, err := parseConfig(s.Config)
 	if err != nil {
 		return err
 	}
-	l.create(model.TopicConfigPath(s.Topic), model.EncodeConfig(settings))
+	l.putZnode(model.TopicConfigPath(s.Topic), model.EncodeConfig(settings))
 	return nil
 }
 
-func holdResponses(l *lab, s *step) error {
+func holdResponses(l *lab, s *traceStep) error {
 	for _, api := range s.APIs {
-		l.stub(s.Broker).hold[api] = true
+		l.broker(s.Broker).hold[api] = true
 	}
 	return nil
 }
 
-func setResponseError(l *lab, s *step) error {
+func setResponseError(l *lab, s *traceStep) error {
 	code, err := model.ParseKafkaError(s.Error)
 	if err != nil {
 		return err
 	}
-	l.stub(s.Broker).errors[strings.TrimSpace(s.API+" "+s.Partition)] = code
+	l.broker(s.Broker).errors[strings.TrimSpace(s.API+" "+s.Partition)] = code
 	return nil
 }
 
 // controllerMovesElsewhere makes another process the controller.
-func controllerMovesElsewhere(l *lab, s *step) error {
+func controllerMovesElsewhere(l *lab, s *traceStep) error {
 	session, _ := l.store.CreateSession(time.Hour)
 	data, _, _ := l.store.Get(model.ControllerEpochPath)
 	epoch, err := model.DecodeControllerEpoch(model.ControllerEpochPath, data)
@@ -345,7 +348,7 @@ func controllerMovesElsewhere(l *lab, s *step) error {
 	return nil
 }
 
-func concurrentStateWrite(c *candidate, s *step) error {
+func concurrentStateWrite(c *candidate, s *traceStep) error {
 	tp, err := model.ParseTopicPartition(s.Partition)
 	if err != nil {
 		return err
@@ -354,7 +357,7 @@ func concurrentStateWrite(c *candidate, s *step) error {
 	return nil
 }
 
-func zkFault(c *candidate, s *step) error {
+func zkFault(c *candidate, s *traceStep) error {
 	if err := engine.ValidateFault(s.ZkOp, s.Error); err != nil {
 		return err
 	}
@@ -362,8 +365,8 @@ func zkFault(c *candidate, s *step) error {
 	return nil
 }
 
-func setConfig(l *lab, s *step) error {
-	settings, err := config(s.Config)
+func setConfig(l *lab, s *traceStep) error {
+	settings, err := parseConfig(s.Config)
 	maps.Copy(l.config, settings)
 	return err
 }

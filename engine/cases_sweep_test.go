@@ -22,13 +22,13 @@ var caseFailures = []struct {
 	when func(*model.Call) bool
 	act  func(*candidate, *model.Call) *model.Result
 }{
-	{"NONODE", anyCall, answerAll(model.OpResult{Code: model.CodeNoNode})},
-	{"NODEEXISTS", anyCall, answerAll(model.OpResult{Code: model.CodeNodeExists})},
-	{"BADVERSION", anyCall, answerAll(model.OpResult{Code: model.CodeBadVersion})},
-	{"NOTEMPTY", anyCall, answerAll(model.OpResult{Code: model.CodeNotEmpty})},
-	{"NOAUTH", anyCall, answerAll(model.OpResult{Code: model.CodeNoAuth})},
+	{"NONODE", anyCall, failEachOp(model.OpResult{Code: model.CodeNoNode})},
+	{"NODEEXISTS", anyCall, failEachOp(model.OpResult{Code: model.CodeNodeExists})},
+	{"BADVERSION", anyCall, failEachOp(model.OpResult{Code: model.CodeBadVersion})},
+	{"NOTEMPTY", anyCall, failEachOp(model.OpResult{Code: model.CodeNotEmpty})},
+	{"NOAUTH", anyCall, failEachOp(model.OpResult{Code: model.CodeNoAuth})},
 	{"fence failure", func(c *model.Call) bool { return c.Fenced },
-		answerAll(model.OpResult{Code: model.CodeRuntimeInconsistency, Check: model.CodeBadVersion})},
+		failEachOp(model.OpResult{Code: model.CodeRuntimeInconsistency, Check: model.CodeBadVersion})},
 	{"lost after", anyCall, func(c *candidate, call *model.Call) *model.Result {
 		c.world.Perform(call)
 		r := c.world.Perform(call)
@@ -43,7 +43,7 @@ var caseFailures = []struct {
 
 func anyCall(*model.Call) bool { return true }
 
-func answerAll(with model.OpResult) func(*candidate, *model.Call) *model.Result {
+func failEachOp(with model.OpResult) func(*candidate, *model.Call) *model.Result {
 	return func(c *candidate, call *model.Call) *model.Result {
 		r := &model.Result{At: c.world.Now, Ops: make([]model.OpResult, len(call.Ops))}
 		for i := range r.Ops {
@@ -53,43 +53,43 @@ func answerAll(with model.OpResult) func(*candidate, *model.Call) *model.Result 
 	}
 }
 
-// onlooker replaces the test of a lab whose trace may go wrong. If the lab misses
+// lenientTester replaces the test of a lab whose trace may go wrong. If the lab misses
 // something, only that run ends. The test fails only if the cluster does not come to
 // rest. Even that is fine if a controller is elected, fails to start and resigns, again
 // and again, as in Kafka.
-type onlooker struct {
+type lenientTester struct {
 	*testing.T
 	name string
 	lab  *lab
 }
 
-type ended struct{}
+type runAborted struct{}
 
-func (o *onlooker) Errorf(string, ...any) {}
+func (o *lenientTester) Errorf(string, ...any) {}
 
-func (o *onlooker) Fatalf(format string, args ...any) {
+func (o *lenientTester) Fatalf(format string, args ...any) {
 	for _, c := range o.lab.candidates {
 		if c.engine.TakeoverError() != nil {
-			panic(ended{})
+			panic(runAborted{})
 		}
 	}
 	if strings.Contains(format, "come to rest") {
 		o.T.Fatalf(o.name+": "+format, args...)
 	}
-	panic(ended{})
+	panic(runAborted{})
 }
 
-func onlookersLab(t *testing.T, name string) *lab {
-	o := &onlooker{T: t, name: name}
+func newLenientLab(t *testing.T, name string) *lab {
+	o := &lenientTester{T: t, name: name}
 	o.lab = newLab(o)
-	o.lab.patience = 20_000
+	o.lab.maxSteps = 20_000
 	return o.lab
 }
 
-// untilEnded runs f until the lab can't continue.
-func untilEnded(f func()) {
+// runUntilAborted runs f until the lab can't continue.
+func runUntilAborted(f func()) {
 	defer func() {
-		if r := recover(); r != nil && r != any(ended{}) {
+		if r := recover(); r != nil && r != any(runAborted{}) {
 			panic(r)
 		}
 	}()
@@ -99,23 +99,23 @@ func untilEnded(f func()) {
 // playTrace runs a trace without its expectations, until the lab can't continue. Then the
 // cluster must come to rest.
 func playTrace(l *lab, c *traceCase) {
-	untilEnded(func() {
+	runUntilAborted(func() {
 		l.startCluster(c)
 		for i := range c.Steps {
 			clear(l.received)
-			if _, err := l.do(&c.Steps[i]); err != nil {
+			if _, err := l.performStep(&c.Steps[i]); err != nil {
 				return
 			}
 			for id := range l.epochs {
-				l.noteEpoch(id)
+				l.refreshEpoch(id)
 			}
-			l.settle()
+			l.runUntilIdle()
 		}
 	})
 	for _, x := range l.candidates {
 		x.paused = false
 	}
-	untilEnded(l.settle)
+	runUntilAborted(l.runUntilIdle)
 }
 
 func TestEveryCallOfEveryCaseFails(t *testing.T) {
@@ -147,7 +147,7 @@ func TestEveryCallOfEveryCaseFails(t *testing.T) {
 // these runs, by their names.
 func failCalls(t *testing.T, id string, c *traceCase) int {
 	calls := 0
-	l := onlookersLab(t, id)
+	l := newLenientLab(t, id)
 	l.onCall = func(*candidate, *model.Call) *model.Result { calls++; return nil }
 	playTrace(l, c)
 	closeLab(l)
@@ -160,7 +160,7 @@ func failCalls(t *testing.T, id string, c *traceCase) int {
 			}
 			runs++
 			n := 0
-			l := onlookersLab(t, name)
+			l := newLenientLab(t, name)
 			l.onCall = func(who *candidate, call *model.Call) *model.Result {
 				if n++; n != at || !x.when(call) {
 					return nil

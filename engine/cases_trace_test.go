@@ -20,8 +20,8 @@ type traceCase struct {
 		Controllers []int32           `json:"controllers"`
 		Config      map[string]string `json:"config"`
 	} `json:"cluster"`
-	Steps       []step `json:"steps"`
-	TraceVaries bool   `json:"trace_varies"`
+	Steps       []traceStep `json:"steps"`
+	TraceVaries bool        `json:"trace_varies"`
 }
 
 // runTrace runs the steps of a case. It checks each one against the assertions (assert)
@@ -30,23 +30,23 @@ func runTrace(t *testing.T, c *traceCase) {
 	l := newLab(t)
 	l.startCluster(c)
 	var match engine.JSONMatcher
-	before := l.look()
+	before := l.snapshot()
 	waited := true // false if the last step did not wait for its effects
 	for i := range c.Steps {
 		s := &c.Steps[i]
 		clear(l.received)
-		response, err := l.do(s)
+		response, err := l.performStep(s)
 		if err != nil {
 			t.Fatalf("step %d (%s): %v", i, s.Op, err)
 		}
 		for id := range l.epochs {
-			l.noteEpoch(id)
+			l.refreshEpoch(id)
 		}
-		after := l.look()
+		after := l.snapshot()
 		where := fmt.Sprintf("step %d (%s)", i, s.Op)
 		failures := l.checkAssert(&match, s.Assert, before, after, response)
 		if !c.TraceVaries && s.Trace != nil {
-			failures = append(failures, compareTrace(&match, s.Trace, l.seen(before, after, response, i == 0), waited)...)
+			failures = append(failures, compareTrace(&match, s.Trace, l.observedTrace(before, after, response, i == 0), waited)...)
 		}
 		for _, f := range failures {
 			t.Errorf("%s: %s", where, f)
@@ -62,20 +62,20 @@ func (l *lab) startCluster(c *traceCase) {
 		if err := l.startCandidate(id); err != nil {
 			l.t.Fatalf("%v", err)
 		}
-		l.settle()
+		l.runUntilIdle()
 	}
 	for _, id := range c.Cluster.Brokers {
 		if !slices.Contains(c.Cluster.Controllers, id) {
 			l.startBroker(id)
-			l.settle()
+			l.runUntilIdle()
 		}
 	}
 }
 
-// do runs one op and waits until the cluster is at rest. It returns the answer to a
+// performStep runs one op and waits until the cluster is at rest. It returns the answer to a
 // request.
-func (l *lab) do(s *step) (any, error) {
-	var asked call
+func (l *lab) performStep(s *traceStep) (any, error) {
+	var asked pendingCall
 	switch {
 	case clusterOps[s.Op] != nil:
 		if err := clusterOps[s.Op](l, s); err != nil {
@@ -88,12 +88,12 @@ func (l *lab) do(s *step) (any, error) {
 		}
 	case s.Op == "shutdown_with_pending":
 		response, err := l.shutdownWithPending(s)
-		l.settle()
+		l.runUntilIdle()
 		return response, err
 	case s.Op == "illegal_state":
 		return l.illegalState(s)
 	case s.Op == "await_response":
-		l.settle()
+		l.runUntilIdle()
 		if len(l.pending) == 0 {
 			return nil, fmt.Errorf("nothing to await")
 		}
@@ -103,7 +103,7 @@ func (l *lab) do(s *step) (any, error) {
 		return nil, fmt.Errorf("no such op")
 	}
 	if !s.DoNotWait {
-		l.settle()
+		l.runUntilIdle()
 	}
 	if s.AnswerLater {
 		if r := asked.response(); r != nil {
@@ -122,7 +122,7 @@ func compareTrace(m *engine.JSONMatcher, want, got engine.Object, waited bool) [
 	want, got = maps.Clone(want), maps.Clone(got)
 	for _, side := range []engine.Object{want, got} {
 		if requests, ok := side["requests"].(engine.Object); ok {
-			side["requests"] = tidyRequests(requests, waited)
+			side["requests"] = normalizeRequests(requests, waited)
 		}
 		if znodes, ok := side["znodes"].([]any); ok {
 			sort.SliceStable(znodes, func(i, j int) bool {
@@ -133,7 +133,7 @@ func compareTrace(m *engine.JSONMatcher, want, got engine.Object, waited bool) [
 	return m.Diff("trace", got, want)
 }
 
-func tidyRequests(requests engine.Object, waited bool) engine.Object {
+func normalizeRequests(requests engine.Object, waited bool) engine.Object {
 	out := engine.Object{}
 	for broker, list := range requests {
 		rs := slices.Clone(list.([]any))
@@ -156,7 +156,7 @@ func tidyRequests(requests engine.Object, waited bool) engine.Object {
 }
 
 // checkAssert checks a step against the assertions of the case.
-func (l *lab) checkAssert(m *engine.JSONMatcher, want engine.Object, before, after *picture, response any) []string {
+func (l *lab) checkAssert(m *engine.JSONMatcher, want engine.Object, before, after *labSnapshot, response any) []string {
 	var out []string
 	fail := func(format string, args ...any) { out = append(out, fmt.Sprintf("assert "+format, args...)) }
 	for _, key := range slices.Sorted(maps.Keys(want)) {
@@ -215,7 +215,7 @@ func statePath(name string) string {
 	return model.TopicPartitionStatePath(tp)
 }
 
-func (p *picture) states(wanted engine.Object) any {
+func (p *labSnapshot) states(wanted engine.Object) any {
 	out := engine.Object{}
 	for name := range wanted {
 		if v, ok := p.tree[statePath(name)]; ok {
@@ -227,7 +227,7 @@ func (p *picture) states(wanted engine.Object) any {
 	return engine.ToJSONValue(out)
 }
 
-func checkPaths(key string, paths []any, before, after *picture) []string {
+func checkPaths(key string, paths []any, before, after *labSnapshot) []string {
 	var out []string
 	for _, p := range paths {
 		path := p.(string)
@@ -244,7 +244,7 @@ func checkPaths(key string, paths []any, before, after *picture) []string {
 	return out
 }
 
-func checkData(m *engine.JSONMatcher, want engine.Object, before, after *picture) []string {
+func checkData(m *engine.JSONMatcher, want engine.Object, before, after *labSnapshot) []string {
 	var out []string
 	for path, data := range want {
 		now, has := after.tree[path]
@@ -252,7 +252,7 @@ func checkData(m *engine.JSONMatcher, want engine.Object, before, after *picture
 		case !has || now.Stat.Mzxid == before.tree[path].Stat.Mzxid:
 			out = append(out, fmt.Sprintf("assert data: %s was not written", path))
 		default:
-			out = append(out, m.DiffPartial("assert data "+path, jsonOf(now.Data), data)...)
+			out = append(out, m.DiffPartial("assert data "+path, decodeZnodeData(now.Data), data)...)
 		}
 	}
 	return out

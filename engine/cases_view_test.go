@@ -16,23 +16,23 @@ import (
 // This file shows a lab in the notation of the traces: the tree and its changes, the
 // memory of the active controller, and the requests to brokers.
 
-// picture is the state of a lab after a step.
-type picture struct {
+// labSnapshot is the state of a lab after a step.
+type labSnapshot struct {
 	tree       map[string]server.Value
 	engine     engine.Object // nil: no active controller
 	controller engine.Object
 	unclean    int
 }
 
-func (l *lab) look() *picture {
-	p := &picture{tree: map[string]server.Value{}, controller: engine.Object{"id": nil, "epoch": nil}, unclean: l.unclean}
+func (l *lab) snapshot() *labSnapshot {
+	p := &labSnapshot{tree: map[string]server.Value{}, controller: engine.Object{"id": nil, "epoch": nil}, unclean: l.unclean}
 	l.store.Walk("/", func(path string, data []byte, stat server.Stat) bool {
 		if !strings.HasPrefix(path, "/zookeeper") && path != "/" {
 			p.tree[path] = server.Value{Data: slices.Clone(data), Stat: stat}
 		}
 		return true
 	})
-	if id, ok := l.holder(); ok {
+	if id, ok := l.controllerInZnode(); ok {
 		p.controller["id"] = id
 	}
 	if v, ok := p.tree[model.ControllerEpochPath]; ok {
@@ -93,8 +93,8 @@ func engineView(id int32, v *model.View) engine.Object {
 	}).(engine.Object)
 }
 
-// blank tells whether a part of the memory is empty or 0.
-func blank(part any) bool {
+// isBlank tells whether a part of the memory is empty or 0.
+func isBlank(part any) bool {
 	switch x := part.(type) {
 	case nil:
 		return true
@@ -104,7 +104,7 @@ func blank(part any) bool {
 		return len(x) == 0
 	case engine.Object:
 		for _, v := range x {
-			if !blank(v) {
+			if !isBlank(v) {
 				return false
 			}
 		}
@@ -126,14 +126,14 @@ func stateObject(v server.Value) engine.Object {
 	return out
 }
 
-func isState(path string) (model.TopicPartition, bool) {
+func parseStatePath(path string) (model.TopicPartition, bool) {
 	ref := model.ParsePath(path)
 	return ref.TopicPartition(), ref.Kind == model.PartitionStateZnode
 }
 
-// seen is everything that happened in a step, in the notation of the traces. first is
+// observedTrace is everything that happened in a step, in the notation of the traces. first is
 // true for the first step of a case.
-func (l *lab) seen(before, after *picture, response any, first bool) engine.Object {
+func (l *lab) observedTrace(before, after *labSnapshot, response any, first bool) engine.Object {
 	out := engine.Object{}
 	if response != nil {
 		out["response"] = response
@@ -150,7 +150,7 @@ func (l *lab) seen(before, after *picture, response any, first bool) engine.Obje
 	parts := engine.Object{}
 	for key, part := range after.engine {
 		known := before.engine != nil && !first
-		if known && engine.ToJSON(part) != engine.ToJSON(before.engine[key]) || !known && !blank(part) || !known && key == "controller" {
+		if known && engine.ToJSON(part) != engine.ToJSON(before.engine[key]) || !known && !isBlank(part) || !known && key == "controller" {
 			parts[key] = part
 		}
 	}
@@ -166,17 +166,17 @@ func (l *lab) seen(before, after *picture, response any, first bool) engine.Obje
 	return engine.ToJSONValue(out).(engine.Object)
 }
 
-func changedStates(before, after *picture) engine.Object {
+func changedStates(before, after *labSnapshot) engine.Object {
 	out := engine.Object{}
 	for path, v := range after.tree {
-		if tp, ok := isState(path); ok {
+		if tp, ok := parseStatePath(path); ok {
 			if old, had := before.tree[path]; !had || old.Stat.Mzxid != v.Stat.Mzxid {
 				out[tp.String()] = stateObject(v)
 			}
 		}
 	}
 	for path := range before.tree {
-		if tp, ok := isState(path); ok {
+		if tp, ok := parseStatePath(path); ok {
 			if _, has := after.tree[path]; !has {
 				out[tp.String()] = nil
 			}
@@ -186,11 +186,11 @@ func changedStates(before, after *picture) engine.Object {
 }
 
 // changedZnodes lists the changes by path. It leaves out updates of state znodes.
-func changedZnodes(before, after *picture) []any {
+func changedZnodes(before, after *labSnapshot) []any {
 	changes := map[string]engine.Object{}
 	for path, v := range after.tree {
 		old, had := before.tree[path]
-		_, isState := isState(path)
+		_, isState := parseStatePath(path)
 		change := ""
 		switch {
 		case !had:
@@ -205,7 +205,7 @@ func changedZnodes(before, after *picture) []any {
 		c := engine.Object{"path": path, "change": change}
 		if !isState {
 			c["version"] = v.Stat.Version
-			if data := jsonOf(v.Data); data != nil && model.ParsePath(path).Kind != model.BrokerZnode {
+			if data := decodeZnodeData(v.Data); data != nil && model.ParsePath(path).Kind != model.BrokerZnode {
 				c["data"] = data
 			}
 		}
@@ -223,9 +223,9 @@ func changedZnodes(before, after *picture) []any {
 	return out
 }
 
-// jsonOf is a znode's data as JSON, or as a text if it is not valid JSON. It is nil if
+// decodeZnodeData is a znode's data as JSON, or as a text if it is not valid JSON. It is nil if
 // there is no data.
-func jsonOf(data []byte) any {
+func decodeZnodeData(data []byte) any {
 	var out any
 	switch {
 	case len(data) == 0:
