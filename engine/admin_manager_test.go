@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
+	"kstate/engine"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -228,8 +230,8 @@ func TestCreatePartitions(t *testing.T) {
 
 func TestAnIdleControllerAnswersNotController(t *testing.T) {
 	c := newCluster(t, 1)
-	c.store.Apply(0, server.Delete(model.ControllerPath, -1))
-	c.store.Apply(0, server.Create(model.ControllerPath, model.EncodeController(2, 1, 1, -1), 0))
+	c.store.Apply(0, server.Delete(model.ControllerPath, server.AnyVersion))
+	c.store.Apply(0, server.Create(model.ControllerPath, engine.ControllerZnode(1), 0))
 	c.run()
 	c.sendAndRun(1, &model.CreateTopics{Topics: []model.NewTopic{newTopic("a", 1, 1)}})
 	c.sendAndRun(2, &model.DeleteTopics{Version: 6, Topics: []model.TopicOrID{{Topic: "a"}}})
@@ -299,8 +301,8 @@ func TestTopicRequestsDoNotWaitForTheEventThread(t *testing.T) {
 func TestPlacementByRack(t *testing.T) {
 	c := newCluster(t)
 	for b, rack := range map[int32]string{1: "a", 2: "a", 3: "b", 4: "b", 5: "c", 6: "c"} {
-		s, _ := c.store.CreateSession(1 << 40)
-		data := model.EncodeBroker(&model.Broker{ID: b, Rack: rack, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "h", Port: b}}}, 5, -1, 1)
+		s, _ := c.store.CreateSession(time.Hour)
+		data := engine.BrokerZnode(model.Broker{ID: b, Rack: rack, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "h", Port: b}}})
 		c.store.Multi(s, []server.Op{server.Create(model.BrokerIDPath(b), nil, server.Ephemeral), server.Set(model.BrokerIDPath(b), data, 0)})
 	}
 	c.run()

@@ -188,8 +188,7 @@ func (l *lab) broker(id int32) *fakeBroker {
 }
 
 func (s *fakeBroker) registration() []byte {
-	return model.EncodeBroker(&model.Broker{ID: s.id, Rack: s.rack, Endpoints: []model.Endpoint{
-		{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: s.port}}}, 5, -1, 1)
+	return model.EncodeBroker(&model.Broker{ID: s.id, Rack: s.rack, Endpoints: engine.LocalEndpoints(s.port)}, 5, -1, 1)
 }
 
 // register creates and sets the broker's znode in one transaction, as Kafka does.

@@ -338,7 +338,7 @@ func controllerMovesElsewhere(l *lab, s *traceStep) error {
 	}
 	rs, _ := l.store.Multi(session, []server.Op{
 		server.Delete(model.ControllerPath, server.AnyVersion),
-		server.Create(model.ControllerPath, model.EncodeController(2, s.Broker, 1, -1), server.Ephemeral),
+		server.Create(model.ControllerPath, engine.ControllerZnode(s.Broker), server.Ephemeral),
 		server.Set(model.ControllerEpochPath, model.EncodeControllerEpoch(epoch+1), server.AnyVersion)})
 	for _, r := range rs {
 		if r.Code != server.OK {

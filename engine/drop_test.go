@@ -41,11 +41,6 @@ func (c *cluster) dropStep(w model.Withdrawal) {
 	c.run()
 }
 
-func (c *cluster) exists(path string) bool {
-	_, code := c.store.Exists(path)
-	return code == server.OK
-}
-
 func (c *cluster) wantState(leader int32, isr ...int32) {
 	c.t.Helper()
 	if p := c.engine.View().Partition(droppedTP); p.Leader() != leader || !slices.Equal(p.ISR(), isr) {
@@ -112,7 +107,7 @@ func TestAWithdrawnDeletionKeepsLeadersAndISRs(t *testing.T) {
 // A new term would complete this reassignment, because its new replicas are in sync.
 func TestAWithdrawnReassignmentRemovesOnlyTheAddedReplica(t *testing.T) {
 	c := newDropCluster(t)
-	c.sendAndRun(1, &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: droppedTP, Target: []int32{3}}}})
+	c.sendAndRun(1, reassignRequest(droppedTP, []int32{3}))
 	c.run()
 	l := c.engine.View().Leadership(droppedTP)
 	caughtUp := model.AlterPartitionEntry{TopicPartition: droppedTP, ISR: []int32{1, 2, 3}, LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch}
@@ -215,7 +210,7 @@ func TestADropRefusesOnlyTheClientsOfItsPartitions(t *testing.T) {
 	other := model.TP("other", 0)
 	requests := []model.Request{
 		&model.ElectLeaders{Type: model.PreferredElection},
-		&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: other, Target: []int32{3}}}},
+		reassignRequest(other, []int32{3}),
 		&model.DeleteTopics{Version: 5, Mutation: model.Mutation{TimeoutMillis: 60_000}, Topics: []model.TopicOrID{{Topic: "t"}, {Topic: "other"}}},
 	}
 	for id, request := range requests {
@@ -240,7 +235,7 @@ func TestADropRefusesOnlyTheClientsOfItsPartitions(t *testing.T) {
 // The timer refuses an unclean election that waits behind the answer to a reassignment of the same partition.
 func TestADropDoesNotRefuseAReassignmentThatStands(t *testing.T) {
 	c := newDropCluster(t)
-	c.world.Push(&model.Asked{ID: 1, Request: &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: droppedTP, Target: []int32{3}}}}})
+	c.world.Push(&model.Asked{ID: 1, Request: reassignRequest(droppedTP, []int32{3})})
 	c.runUntil("reply")
 	c.world.Push(&model.StepDropped{Refuse: []model.TopicPartition{droppedTP}})
 	c.run()

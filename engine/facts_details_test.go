@@ -85,10 +85,10 @@ func TestBrokersThatDoNotLetTheControllerAct(t *testing.T) {
 func TestATopLevelErrorHidesThePartitions(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2)
 	s.requestError = model.ErrStaleControllerEpoch
-	s.offlineDirs[model.Replica{TopicPartition: partition0("orders"), Broker: 1}] = true
+	s.offlineDirs[model.Replica{TopicPartition: orders0, Broker: 1}] = true
 	s.putTopic("orders", []int32{1, 2})
 	s.run()
-	if v := s.engine.View(); v.OnOfflineDir(1, partition0("orders")) || v.Leadership(partition0("orders")).Leader != 1 {
+	if v := s.engine.View(); v.OnOfflineDir(1, orders0) || v.Leadership(orders0).Leader != 1 {
 		t.Error("a partition of a refused request was looked at")
 	}
 }
@@ -123,7 +123,7 @@ func TestWhatBrokersWriteIsWatchedAndNotWrittenOver(t *testing.T) {
 			}
 		}
 		// The leader writes between the controller's read and its write.
-		tp := partition0("orders")
+		tp := orders0
 		s.setFault(&callFault{purpose: "update_state", act: func(*model.Call) *model.Result {
 			data, stat, _ := s.readZnode(model.TopicPartitionStatePath(tp))
 			l, _, err := model.DecodePartitionState("", data)
@@ -134,7 +134,7 @@ func TestWhatBrokersWriteIsWatchedAndNotWrittenOver(t *testing.T) {
 			s.apply(server.Set(model.TopicPartitionStatePath(tp), model.EncodePartitionState(l), stat.Version))
 			return nil
 		}})
-		s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: []int32{1, 3}}}})
+		s.send(reassignRequest(tp, []int32{1, 3}))
 		s.run()
 		if l := s.engine.View().Leadership(tp); !slices.Equal(l.ISR, []int32{1}) || l.LeaderEpoch != 1 { // the leader epoch is raised only once
 			t.Errorf("%v: the leader's ISR is lost: %+v", ibp, l)
@@ -168,18 +168,18 @@ func TestProducerIDsBesideOthers(t *testing.T) {
 		return s.responses[id].(*model.AllocateProducerIDsResponse)
 	}
 	s.setFault(&callFault{purpose: "set_producer_id_block", act: func(*model.Call) *model.Result { // somebody else takes the block
-		s.apply(server.Set(model.ProducerIDBlockPath, model.EncodeProducerIDBlock(model.ProducerIDBlock{Broker: 9, Size: model.ProducerIDBlockSize}), -1))
+		s.apply(server.Set(model.ProducerIDBlockPath, model.EncodeProducerIDBlock(model.ProducerIDBlock{Broker: 9, Size: model.ProducerIDBlockSize}), server.AnyVersion))
 		return nil
 	}})
 	if a := ask(); a.Error != model.ErrNone || a.Start != 1000 || a.Len != 1000 {
 		t.Errorf("beside another: %+v", a)
 	}
-	s.apply(server.Set(model.ControllerEpochPath, []byte("7"), -1))
+	s.apply(server.Set(model.ControllerEpochPath, []byte("7"), server.AnyVersion))
 	s.checker.Fault("the epoch was raised by hand")
 	if a := ask(); a.Error != model.ErrNone || a.Start != 2000 {
 		t.Errorf("behind a raised epoch: %+v", a)
 	}
-	s.apply(server.Set(model.ProducerIDBlockPath, []byte{}, -1))
+	s.apply(server.Set(model.ProducerIDBlockPath, []byte{}, server.AnyVersion))
 	if a := ask(); a.Error != model.ErrUnknownServerError {
 		t.Errorf("of empty data: %+v", a)
 	}
@@ -199,7 +199,7 @@ func TestOnlyNewPartitionsOfATopicZnodeCount(t *testing.T) {
 	s.putZnode(model.TopicPath("orders"), model.EncodeTopic(topicAssignment("orders", []int32{3, 1})))
 	s.run()
 	v := s.engine.View()
-	if a := v.Assignment(partition0("orders")); !slices.Equal(a.Replicas, []int32{1, 2}) || v.Partition(model.TP("orders", 1)) == nil || s.requestsSent(mark) > 0 {
+	if a := v.Assignment(orders0); !slices.Equal(a.Replicas, []int32{1, 2}) || v.Partition(model.TP("orders", 1)) == nil || s.requestsSent(mark) > 0 {
 		t.Errorf("%+v, %d requests", a, s.requestsSent(mark))
 	}
 }
@@ -231,8 +231,8 @@ func TestAReassignmentIsCompletedAfterTheAnswer(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2, 3)
 	s.putTopic("orders", []int32{1, 2})
 	s.run()
-	tp := partition0("orders")
-	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: []int32{1, 3}}}})
+	tp := orders0
+	s.send(reassignRequest(tp, []int32{1, 3}))
 	s.run()
 	mark := len(s.steps)
 	s.proposeISR(tp, []int32{1, 2, 3})
@@ -242,7 +242,7 @@ func TestAReassignmentIsCompletedAfterTheAnswer(t *testing.T) {
 	s.putTopic("payments", []int32{1, 2})
 	s.run()
 	tp = partition0("payments")
-	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: []int32{1, 3}}}})
+	s.send(reassignRequest(tp, []int32{1, 3}))
 	s.run()
 	reads := 0
 	strike := func(*model.Call) *model.Result { // the read that checks whether it is complete fails
@@ -285,7 +285,7 @@ func TestTheRoleIsUndoneBeforeItIsGivenUp(t *testing.T) {
 func TestLeftoversAreNamed(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2)
 	s.checker.Fault("a flush fails")
-	s.apply(server.Set(model.BrokerIDPath(2), brokerRegistration(2, model.Endpoint{Listener: "OTHER", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 1}, "", nil), -1))
+	s.apply(server.Set(model.BrokerIDPath(2), brokerRegistration(2, model.Endpoint{Listener: "OTHER", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 1}, "", nil), server.AnyVersion))
 	s.run()
 	s.putTopic("a", []int32{2})
 	s.run()
@@ -301,7 +301,7 @@ func TestLeftoversAreNamed(t *testing.T) {
 func TestADeletedParentIsNoEvent(t *testing.T) {
 	s := newSimulation(t, nil, 1)
 	mark := len(s.steps)
-	s.apply(server.Delete(model.DeleteTopicsPath, -1))
+	s.apply(server.Delete(model.DeleteTopicsPath, server.AnyVersion))
 	s.run()
 	if n := s.countEvents("TopicDeletion", mark); n != 0 {
 		t.Errorf("%d events", n)
@@ -351,10 +351,10 @@ func TestMetadataCarriesTopicIDs(t *testing.T) {
 // epochs, for changes of the ISR and for elections. The controller does not resign
 // because of it.
 func TestAStateOfANewerControllerIsLeftAlone(t *testing.T) {
-	tp := partition0("orders")
+	tp := orders0
 	for name, happen := range map[string]func(*simulation){
 		"epoch": func(s *simulation) {
-			s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: tp, Target: []int32{1, 2, 3}}}})
+			s.send(reassignRequest(tp, []int32{1, 2, 3}))
 		},
 		"isr":      func(s *simulation) { s.killBroker(2) },
 		"election": func(s *simulation) { s.killBroker(1) },
@@ -394,7 +394,7 @@ func TestAConfigThatCannotBeReadIsSaidTwice(t *testing.T) {
 	}})
 	s.world.Push(&model.UncleanEnabled{})
 	s.run()
-	why := s.refusals(partition0("orders"), mark)
+	why := s.refusals(orders0, mark)
 	if len(why) != 2 || !strings.Contains(why[0], "NOAUTH") || !strings.Contains(why[1], "the leadership record is not available") {
 		t.Errorf("%q", why)
 	}
@@ -413,13 +413,13 @@ func TestPendingElectionsLeaveOutWhatIsDeleted(t *testing.T) {
 	s.world.Expire()
 	s.run()
 	s.killBroker(3)
-	s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{partition0("orders"), partition0("payments")}))
+	s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{orders0, partition0("payments")}))
 	s.markForDeletion("payments")
 	mark := len(s.steps)
 	s.world.Renew()
 	s.run()
-	if !s.hasStep("resuming preferred replica election for 1 partitions", mark) || s.engine.View().Leadership(partition0("orders")).Leader != 1 {
-		t.Errorf("leader %d", s.engine.View().Leadership(partition0("orders")).Leader)
+	if !s.hasStep("resuming preferred replica election for 1 partitions", mark) || s.engine.View().Leadership(orders0).Leader != 1 {
+		t.Errorf("leader %d", s.engine.View().Leadership(orders0).Leader)
 	}
 }
 
@@ -449,7 +449,7 @@ func TestADeathIsToldOnce(t *testing.T) {
 	mark = len(s.steps)
 	s.killBroker(3) // this leads to a new attempt, which sees the setting
 	s.run()
-	if n := s.requestsSent(mark); n != 2 || s.engine.View().Leadership(partition0("orders")).Leader != 2 {
+	if n := s.requestsSent(mark); n != 2 || s.engine.View().Leadership(orders0).Leader != 2 {
 		t.Errorf("with an election: %d requests", n)
 	}
 }
@@ -483,7 +483,7 @@ func TestAMissingStateOfADoomedTopicIsPassedOver(t *testing.T) {
 		s.putTopic("orders", []int32{1, 2})
 		s.run()
 		s.checker.Fault("a state znode is gone")
-		s.deleteZnode(model.TopicPartitionStatePath(partition0("orders")))
+		s.deleteZnode(model.TopicPartitionStatePath(orders0))
 		mark := len(s.steps)
 		if doomed {
 			s.markForDeletion("orders")
@@ -492,7 +492,7 @@ func TestAMissingStateOfADoomedTopicIsPassedOver(t *testing.T) {
 		}
 		s.run()
 		said := s.hasStep("the leader and isr path in ZooKeeper is empty", mark)
-		if st := s.engine.View().ReplicaState(model.Replica{TopicPartition: partition0("orders"), Broker: 2}); said == doomed || st != model.OnlineReplica {
+		if st := s.engine.View().ReplicaState(model.Replica{TopicPartition: orders0, Broker: 2}); said == doomed || st != model.OnlineReplica {
 			t.Errorf("doomed %t: said %t, the replica is in %s", doomed, said, st)
 		}
 	}
@@ -538,7 +538,7 @@ func TestTheBalancerCountsWhatHasNoLeader(t *testing.T) {
 		}
 		s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
 		s.run()
-		if got := s.engine.View().Leadership(partition0("orders")).Leader == 1; got != moves {
+		if got := s.engine.View().Leadership(orders0).Leader == 1; got != moves {
 			t.Errorf("at %d%%: moved %t", percentage, got)
 		}
 	}
@@ -569,7 +569,7 @@ func TestTheMarkerGoesLast(t *testing.T) {
 	mark := len(s.steps)
 	s.markForDeletion("orders")
 	s.run()
-	s.wantStepsInOrder(t, mark, "delete "+model.TopicPartitionStatePath(partition0("orders")), "delete "+model.TopicConfigPath("orders"), "delete "+model.DeleteTopicPath("orders"))
+	s.wantStepsInOrder(t, mark, "delete "+model.TopicPartitionStatePath(orders0), "delete "+model.TopicConfigPath("orders"), "delete "+model.DeleteTopicPath("orders"))
 }
 
 // It is no error if somebody else creates a parent znode in the meantime. A client

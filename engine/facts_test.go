@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"kstate/engine"
 	"kstate/internal/zk/server"
@@ -28,7 +29,7 @@ func (s *simulation) requestsSent(since int) int {
 }
 
 func brokerRegistration(b int32, e model.Endpoint, rack string, features map[string]model.VersionRange) []byte {
-	return model.EncodeBroker(&model.Broker{ID: b, Endpoints: []model.Endpoint{e}, Rack: rack, Features: features}, 5, -1, 1)
+	return engine.BrokerZnode(model.Broker{ID: b, Endpoints: []model.Endpoint{e}, Rack: rack, Features: features})
 }
 
 func localEndpoint(b int32) model.Endpoint {
@@ -136,7 +137,7 @@ func TestARefusedRegistrationEndsTheEvent(t *testing.T) {
 // but all its writes fail.
 func TestAnEpochRaisedByHandMakesAZombie(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2, 3)
-	s.apply(server.Set(model.ControllerEpochPath, []byte("7"), -1))
+	s.apply(server.Set(model.ControllerEpochPath, []byte("7"), server.AnyVersion))
 	s.checker.Fault("the epoch was raised by hand")
 	for _, topic := range []string{"orders", "payments"} {
 		s.putTopic(topic, []int32{1, 2})
@@ -180,12 +181,12 @@ func TestAnIncompatibleBrokerIsNewForEver(t *testing.T) {
 func TestARackAloneIsIgnored(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2)
 	mark := len(s.steps)
-	s.apply(server.Set(model.BrokerIDPath(1), brokerRegistration(1, localEndpoint(1), "r1", nil), -1))
+	s.apply(server.Set(model.BrokerIDPath(1), brokerRegistration(1, localEndpoint(1), "r1", nil), server.AnyVersion))
 	s.run()
 	if s.requestsSent(mark) > 0 || s.engine.View().Broker(1).Rack != "" {
 		t.Fatal("the rack was noticed")
 	}
-	s.apply(server.Set(model.BrokerIDPath(1), brokerRegistration(1, localEndpoint(100), "r1", nil), -1))
+	s.apply(server.Set(model.BrokerIDPath(1), brokerRegistration(1, localEndpoint(100), "r1", nil), server.AnyVersion))
 	s.run()
 	if s.requestsSent(mark) != 2 || s.hasStep("link", mark) {
 		t.Fatalf("%d requests", s.requestsSent(mark))
@@ -201,19 +202,19 @@ func TestARackAloneIsIgnored(t *testing.T) {
 func TestADeletedReassignmentHauntsTheNextTopic(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2, 3, 4)
 	createOrders(s)
-	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: []int32{4, 1}}}})
+	s.send(reassignRequest(orders0, []int32{4, 1}))
 	s.run()
 	s.markForDeletion("orders")
 	s.run()
-	if s.exists(model.TopicPath("orders")) || !s.engine.View().IsBeingReassigned(partition0("orders")) {
+	if s.exists(model.TopicPath("orders")) || !s.engine.View().IsBeingReassigned(orders0) {
 		t.Fatal("not deleted, or the mark is gone")
 	}
 	createOrders(s)
-	epoch := s.engine.View().Leadership(partition0("orders")).LeaderEpoch
-	s.proposeISR(partition0("orders"), []int32{1, 2})
+	epoch := s.engine.View().Leadership(orders0).LeaderEpoch
+	s.proposeISR(orders0, []int32{1, 2})
 	s.run()
-	if v := s.engine.View(); v.IsBeingReassigned(partition0("orders")) || v.Leadership(partition0("orders")).LeaderEpoch != epoch+1 {
-		t.Fatalf("marked %t, leader epoch %d after %d", v.IsBeingReassigned(partition0("orders")), v.Leadership(partition0("orders")).LeaderEpoch, epoch)
+	if v := s.engine.View(); v.IsBeingReassigned(orders0) || v.Leadership(orders0).LeaderEpoch != epoch+1 {
+		t.Fatalf("marked %t, leader epoch %d after %d", v.IsBeingReassigned(orders0), v.Leadership(orders0).LeaderEpoch, epoch)
 	}
 }
 
@@ -222,16 +223,16 @@ func TestAnOverwrittenReassignmentIsNotNoticed(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2, 3, 4)
 	createOrders(s)
 	write := func(target ...int32) {
-		s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: partition0("orders"), Replicas: target}}))
+		s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: orders0, Replicas: target}}))
 		s.run()
 	}
 	write(4, 1)
 	write(3, 1)
-	if a := s.engine.View().Assignment(partition0("orders")); !slices.Equal(a.Adding, []int32{4}) {
+	if a := s.engine.View().Assignment(orders0); !slices.Equal(a.Adding, []int32{4}) {
 		t.Fatalf("assignment %+v", a)
 	}
 	s.failOver()
-	if a := s.engine.View().Assignment(partition0("orders")); slices.Contains(a.Replicas, 4) {
+	if a := s.engine.View().Assignment(orders0); slices.Contains(a.Replicas, 4) {
 		t.Fatalf("assignment %+v after a failover", a)
 	}
 }
@@ -242,14 +243,14 @@ func TestAReassignmentWithoutALeaderIsHalfDone(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2)
 	s.putTopic("orders", []int32{9})
 	s.run()
-	id := s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: []int32{1}}}})
+	id := s.send(reassignRequest(orders0, []int32{1}))
 	s.run()
 	a := s.responses[id].(*model.AlterPartitionReassignmentsResponse)
 	v := s.engine.View()
-	if a.Partitions[0].Error != model.ErrUnknownServerError || !slices.Equal(v.Assignment(partition0("orders")).Replicas, []int32{1, 9}) || !v.IsBeingReassigned(partition0("orders")) {
-		t.Fatalf("%+v, assignment %+v", a, v.Assignment(partition0("orders")))
+	if a.Partitions[0].Error != model.ErrUnknownServerError || !slices.Equal(v.Assignment(orders0).Replicas, []int32{1, 9}) || !v.IsBeingReassigned(orders0) {
+		t.Fatalf("%+v, assignment %+v", a, v.Assignment(orders0))
 	}
-	if st := v.ReplicaState(model.Replica{TopicPartition: partition0("orders"), Broker: 1}); st != model.NoReplicaState {
+	if st := v.ReplicaState(model.Replica{TopicPartition: orders0, Broker: 1}); st != model.NoReplicaState {
 		t.Fatalf("the added replica is in %s", st)
 	}
 	s.markForDeletion("orders") // the deletion fails on the replica without a state
@@ -268,16 +269,16 @@ func TestAReassignmentTakenBackLeavesAForeignLeader(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2)
 	s.putTopic("orders", []int32{9})
 	s.run()
-	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: []int32{1}}}})
+	s.send(reassignRequest(orders0, []int32{1}))
 	s.run()
 	s.bounceBroker(2) // partitions without a leader are tried again: replica 1 is elected
 	s.run()
-	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Cancel: true}}})
+	s.send(cancelReassignmentRequest(orders0))
 	s.run()
 	is := func(want model.PartitionState, when string) {
 		t.Helper()
 		v := s.engine.View()
-		p := v.Partition(partition0("orders"))
+		p := v.Partition(orders0)
 		if l := p.Leadership; p.State != want || l == nil || l.Leader != 1 || !slices.Equal(p.Assignment.Replicas, []int32{9}) || p.Reassigning {
 			t.Fatalf("%s: %s %+v, leadership %+v", when, p.State, *p.Assignment, l)
 		}
@@ -298,7 +299,7 @@ func TestAReassignmentWithoutALeaderStopsEveryController(t *testing.T) {
 	s := newSimulation(t, nil, 1)
 	s.putTopic("orders", []int32{9})
 	s.run()
-	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: []int32{1}}}})
+	s.send(reassignRequest(orders0, []int32{1}))
 	s.run()
 	s.world.Expire()
 	s.run()
@@ -321,12 +322,12 @@ func TestAPartitionThatNeverHadALeaderBreaksElections(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2)
 	s.putTopic("orders", []int32{9})
 	s.run()
-	id := s.send(&model.ElectLeaders{Type: model.PreferredElection, Partitions: []model.TopicPartition{partition0("orders")}})
+	id := s.send(&model.ElectLeaders{Type: model.PreferredElection, Partitions: []model.TopicPartition{orders0}})
 	s.run()
 	if s.responseCounts[id] > 0 || len(s.eventErrors) != 1 {
 		t.Fatalf("answered, or failed: %v", s.eventErrors)
 	}
-	s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{partition0("orders")}))
+	s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{orders0}))
 	s.run()
 	if !s.exists(model.PreferredReplicaElectionPath) {
 		t.Fatal("the znode is gone")
@@ -353,7 +354,7 @@ func TestFeatureUpdates(t *testing.T) {
 		s.putZnode(p, nil)
 	}
 	s.putZnode(model.FeaturePath, model.EncodeFeatures(model.FinalizedFeatures{Version: 2, Status: model.FeaturesEnabled, Features: map[string]int16{"f": 2}}))
-	session, _ := s.store.CreateSession(1 << 40)
+	session, _ := s.store.CreateSession(time.Hour)
 	s.store.Apply(session, server.Create(model.BrokerIDPath(1), brokerRegistration(1, localEndpoint(1), "", map[string]model.VersionRange{"f": {Min: 1, Max: 3}}), server.Ephemeral))
 	s.startController()
 	refused := []model.FeatureUpdate{
@@ -436,7 +437,7 @@ func TestAnUnparsableTopicSettingBlocksElections(t *testing.T) {
 func TestALeaderWithoutTheListener(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2, 3)
 	foreign := model.Endpoint{Listener: "OTHER", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 1}
-	session, _ := s.store.CreateSession(1 << 40)
+	session, _ := s.store.CreateSession(time.Hour)
 	s.store.Apply(session, server.Create(model.BrokerIDPath(4), brokerRegistration(4, foreign, "", nil), server.Ephemeral))
 	s.run()
 	if len(s.eventErrors) != 1 || s.engine.View().Broker(4) != nil {
@@ -445,7 +446,7 @@ func TestALeaderWithoutTheListener(t *testing.T) {
 	s.store.Expire(session)
 	s.run()
 	s.checker.Fault("a flush fails")
-	s.apply(server.Set(model.BrokerIDPath(2), brokerRegistration(2, foreign, "", nil), -1))
+	s.apply(server.Set(model.BrokerIDPath(2), brokerRegistration(2, foreign, "", nil), server.AnyVersion))
 	s.run()
 	mark := len(s.steps)
 	s.putTopic("a", []int32{1})

@@ -79,7 +79,7 @@ func TestTheBalancersThresholdIsStrict(t *testing.T) {
 		s.startBroker(1)
 		s.run()
 		catchUpAllReplicas(s)
-		s.send(&model.ElectLeaders{Partitions: []model.TopicPartition{partition0("orders")}})
+		s.send(&model.ElectLeaders{Partitions: []model.TopicPartition{orders0}})
 		s.run() // one of the two is led by broker 1 again
 		s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
 		s.run()
@@ -95,20 +95,20 @@ func TestACompletionGoesOnWithoutALeader(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2, 3, 4)
 	s.putTopic("orders", []int32{1, 2})
 	s.run()
-	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: []int32{4}}}})
+	s.send(reassignRequest(orders0, []int32{4}))
 	s.run()
 	s.killBroker(4)
 	s.run()
-	s.writeISRAsLeader(partition0("orders"), []int32{1, 2, 4}) // the leader does not know yet that broker 4 is gone
+	s.writeISRAsLeader(orders0, []int32{1, 2, 4}) // the leader does not know yet that broker 4 is gone
 	s.run()
 	v := s.engine.View()
-	if a := v.Assignment(partition0("orders")); !slices.Equal(a.Replicas, []int32{4}) || a.IsBeingReassigned() {
+	if a := v.Assignment(orders0); !slices.Equal(a.Replicas, []int32{4}) || a.IsBeingReassigned() {
 		t.Fatalf("assignment %+v", a)
 	}
-	if l := v.Leadership(partition0("orders")); l.Leader != model.NoLeader || !slices.Equal(l.ISR, []int32{4}) {
+	if l := v.Leadership(orders0); l.Leader != model.NoLeader || !slices.Equal(l.ISR, []int32{4}) {
 		t.Fatalf("leadership %s", l)
 	}
-	if st := v.PartitionState(partition0("orders")); st != model.OnlinePartition { // ANTI2
+	if st := v.PartitionState(orders0); st != model.OnlinePartition { // ANTI2
 		t.Fatalf("state %s", st)
 	}
 }
@@ -118,7 +118,7 @@ func TestACompletionGoesOnWithoutALeader(t *testing.T) {
 func TestADeletedParentEndsItsWatch(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2, 3)
 	createOrders(s)
-	s.apply(server.Delete(model.DeleteTopicsPath, -1))
+	s.apply(server.Delete(model.DeleteTopicsPath, server.AnyVersion))
 	s.run()
 	s.putZnode(model.DeleteTopicsPath, nil)
 	s.markForDeletion("orders")

@@ -50,10 +50,10 @@ func TestGhostStates(t *testing.T) {
 			t.Error("the outside deletion is not said")
 		}
 		createOrders(s)
-		if has := s.exists(model.TopicPartitionStatePath(partition0("orders"))); has != fixed {
+		if has := s.exists(model.TopicPartitionStatePath(orders0)); has != fixed {
 			t.Fatalf("orders-0 has a state znode: %t", has)
 		}
-		p := s.engine.View().Partition(partition0("orders"))
+		p := s.engine.View().Partition(orders0)
 		if (p.Leadership != nil) != fixed {
 			t.Errorf("leadership %v", p.Leadership)
 		}
@@ -111,7 +111,7 @@ func TestGhostsAreNotTheStatesOfATopicThatLives(t *testing.T) {
 		}
 		s.putTopic("orders", []int32{2, 1})
 		s.run()
-		p := s.engine.View().Partition(partition0("orders"))
+		p := s.engine.View().Partition(orders0)
 		if fixed && (p == nil || p.State != model.OnlinePartition) {
 			t.Errorf("the partition is %+v", p)
 		}

@@ -80,7 +80,7 @@ var narrowEvents = []struct {
 		w.world.Push(&model.OperatorElects{Strategy: model.ReassignStrategy, Partitions: []model.TopicPartition{model.TP("topic-00004", int32(n))}})
 	}},
 	{"cancelling what is not moved", func(w *wide, n int) {
-		w.ask(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: model.TP("topic-00003", int32(n)), Cancel: true}}})
+		w.ask(cancelReassignmentRequest(model.TP("topic-00003", int32(n))))
 	}},
 	{"list of reassignments", func(w *wide, _ int) { w.ask(&model.ListPartitionReassignments{All: true}) }},
 	{"producer ids", func(w *wide, _ int) { w.ask(&model.AllocateProducerIDs{BrokerID: 1, BrokerEpoch: 1}) }},

@@ -79,17 +79,17 @@ var moves = map[string]func(*simulation, move){
 	},
 	"endpoint": func(s *simulation, m move) {
 		if s.isUp(m.broker()) {
-			s.apply(server.Set(model.BrokerIDPath(m.broker()), brokerData(m.broker(), int32(10_000+m.z)), -1))
+			s.apply(server.Set(model.BrokerIDPath(m.broker()), brokerData(m.broker(), int32(10_000+m.z)), server.AnyVersion))
 		}
 	},
 	"shutdown": func(s *simulation, m move) {
 		s.send(&model.ControlledShutdown{BrokerID: m.broker(), BrokerEpoch: s.brokerEpoch(m.broker())})
 	},
 	"reassign": func(s *simulation, m move) {
-		s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: m.tp(), Target: replicas(m.x)}}})
+		s.send(reassignRequest(m.tp(), replicas(m.x)))
 	},
 	"cancel": func(s *simulation, m move) {
-		s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: m.tp(), Cancel: true}}})
+		s.send(cancelReassignmentRequest(m.tp()))
 	},
 	"reassign by znode": func(s *simulation, m move) {
 		s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: m.tp(), Replicas: replicas(m.x)}}))
@@ -157,7 +157,7 @@ var moves = map[string]func(*simulation, move){
 	"release all": func(s *simulation, m move) { s.releaseAllResponses() },
 	"new session": func(s *simulation, m move) { s.failOver() },
 	"move the controller": func(s *simulation, m move) {
-		s.apply(server.Delete(model.ControllerPath, -1))
+		s.apply(server.Delete(model.ControllerPath, server.AnyVersion))
 	},
 	"create by request": func(s *simulation, m move) {
 		s.send(&model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 100}, Topics: []model.NewTopic{{Topic: m.topic(), Partitions: int32(1 + m.x%3), ReplicationFactor: int16(1 + m.z%4)}}})
@@ -187,7 +187,7 @@ var troubles = map[string]func(*simulation, move){
 		if ok && there && present && err == nil {
 			l.Leader, l.ISR, l.LeaderEpoch = 1, []int32{1, 2}, l.LeaderEpoch+10
 			l.ControllerEpoch, _ = model.DecodeControllerEpoch(model.ControllerEpochPath, epoch)
-			s.apply(server.Set(path, model.EncodePartitionState(l), -1))
+			s.apply(server.Set(path, model.EncodePartitionState(l), server.AnyVersion))
 		}
 	},
 	"another controller": func(s *simulation, m move) { s.electRival() },

@@ -3,6 +3,7 @@ package engine_test
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"kstate/engine"
 	"kstate/internal/diagnose/whatif/world"
@@ -13,16 +14,12 @@ import (
 // cluster is a controller with a ZooKeeper in memory, and with brokers that answer every
 // request with success.
 type cluster struct {
-	t       testing.TB
-	store   *server.Store
-	world   *world.World
-	engine  *engine.Engine
-	steps   []model.Step
+	testbed
 	session map[int32]int64
 }
 
 func newCluster(t testing.TB, brokers ...int32) *cluster {
-	c := &cluster{t: t, store: server.NewStore(server.Options{FirstZxid: 1}), session: map[int32]int64{}}
+	c := &cluster{testbed: testbed{t: t, store: server.NewStore(server.Options{FirstZxid: 1})}, session: map[int32]int64{}}
 	for _, p := range model.PersistentPaths() {
 		c.putZnode(p, nil)
 	}
@@ -68,9 +65,9 @@ func (c *cluster) putZnode(path string, data []byte) {
 }
 
 func (c *cluster) startBroker(b int32) {
-	s, _ := c.store.CreateSession(1 << 40)
+	s, _ := c.store.CreateSession(time.Hour)
 	c.session[b] = s
-	data := model.EncodeBroker(&model.Broker{ID: b, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9092 + b}}}, 5, -1, 1)
+	data := engine.BrokerZnode(model.Broker{ID: b, Endpoints: engine.LocalEndpoints(9092 + b)})
 	c.store.Multi(s, []server.Op{server.Create(model.BrokerIDPath(b), nil, server.Ephemeral), server.Set(model.BrokerIDPath(b), data, 0)})
 }
 
@@ -123,12 +120,12 @@ func TestTopicIsCreatedAndDeleted(t *testing.T) {
 // controller. It waits until the znode is gone, as it would for any other controller.
 func TestAnEarlierSessionsRoleIsNotOurs(t *testing.T) {
 	store := server.NewStore(server.Options{FirstZxid: 1})
-	c := &cluster{t: t, store: store, session: map[int32]int64{}}
+	c := &cluster{testbed: testbed{t: t, store: store}, session: map[int32]int64{}}
 	for _, p := range model.PersistentPaths() {
 		c.putZnode(p, nil)
 	}
-	old, _ := store.CreateSession(1 << 40)
-	store.Apply(old, server.Create(model.ControllerPath, model.EncodeController(2, 1000, 1, -1), server.Ephemeral))
+	old, _ := store.CreateSession(time.Hour)
+	store.Apply(old, server.Create(model.ControllerPath, engine.ControllerZnode(1000), server.Ephemeral))
 	c.putZnode(model.ControllerEpochPath, model.EncodeControllerEpoch(7))
 	c.world = world.New(world.Options{Store: store, Respond: world.Obey})
 	c.engine = engine.New(engine.DefaultConfig(1000))

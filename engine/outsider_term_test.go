@@ -26,9 +26,9 @@ func inRacks(racks ...string) func(*cluster) {
 
 // makeBroker1Controller makes broker 1 the controller.
 func (c *cluster) makeBroker1Controller() {
-	c.store.Apply(0, server.Delete(model.ControllerPath, -1))
+	c.store.Apply(0, server.Delete(model.ControllerPath, server.AnyVersion))
 	c.putZnode(model.ControllerPath, model.EncodeController(1, 1, 1, -1))
-	c.store.Apply(0, server.Set(model.ControllerEpochPath, []byte("2"), -1))
+	c.store.Apply(0, server.Set(model.ControllerEpochPath, []byte("2"), server.AnyVersion))
 }
 
 func TestAnOutsiderRegistersInARackOfTheBrokers(t *testing.T) {
@@ -76,7 +76,7 @@ func TestAnOutsiderRepairsAssignmentsOnlyWithTheRole(t *testing.T) {
 		c := newOutsider(t, nil, inRacks("a", "a", "b", "b"))
 		c.putZnode(model.TopicPath("broken"), []byte(`{"partitions":7}`))
 		c.putTopic("t", []int32{1000, 1})
-		c.store.Apply(0, server.Delete(model.BrokerIDPath(3), -1))
+		c.store.Apply(0, server.Delete(model.BrokerIDPath(3), server.AnyVersion))
 		if deposed {
 			c.makeBroker1Controller()
 		}

@@ -15,7 +15,7 @@ import (
 // newOutsider is a controller that is not a broker, with id 1000. There is a registered
 // broker for each id. before runs when the brokers are there.
 func newOutsider(t *testing.T, change func(*engine.Config), before func(*cluster), brokers ...int32) *cluster {
-	c := &cluster{t: t, store: server.NewStore(server.Options{FirstZxid: 1}), session: map[int32]int64{}}
+	c := &cluster{testbed: testbed{t: t, store: server.NewStore(server.Options{FirstZxid: 1})}, session: map[int32]int64{}}
 	for _, p := range model.PersistentPaths() {
 		c.putZnode(p, nil)
 	}
@@ -28,7 +28,7 @@ func newOutsider(t *testing.T, change func(*engine.Config), before func(*cluster
 	}
 	cfg := engine.DefaultConfig(1000)
 	cfg.AutoRebalance = false
-	cfg.Self = &model.Broker{ID: 1000, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9999}}}
+	cfg.Self = &model.Broker{ID: 1000, Endpoints: engine.LocalEndpoints(9999)}
 	if change != nil {
 		change(&cfg)
 	}
@@ -48,7 +48,7 @@ func (c *cluster) storedTopic(name string) model.TopicAssignment {
 	}
 	a, _, err := model.DecodeTopic(model.TopicPath(name), data)
 	if err != nil {
-		c.t.Fatal(err)
+		c.t.Fatalf("decoding topic %s: %v", name, err)
 	}
 	return a
 }
@@ -211,7 +211,7 @@ func TestTakingOver(t *testing.T) {
 			c.store.Apply(s, server.Create(model.ControllerPath, data, server.Ephemeral))
 		}
 	}
-	broker := hold(model.EncodeController(2, 1, 1, -1))
+	broker := hold(engine.ControllerZnode(1))
 	waits := newOutsider(t, nil, broker, 1)
 	if waits.engine.IsActive() || waits.engine.ActiveController() != 1 {
 		t.Errorf("without being asked to it took over: %d", waits.engine.ActiveController())

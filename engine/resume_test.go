@@ -16,9 +16,9 @@ func TestResumingComesToTheSameMemory(t *testing.T) {
 	const changedTopic = "topic-00001"
 	run := func(resume bool) (memory string, steps, stateReads int) {
 		store := wideTopics(t, 4, 6)
-		store.Apply(0, server.Delete(model.BrokerIDPath(2), -1))
-		store.Apply(0, server.Delete(model.TopicPartitionStatePath(model.TP("topic-00002", 0)), -1))
-		store.Apply(0, server.Set(model.TopicPath("topic-00003"), []byte(`{"partitions":{"0":[4,5,6,1]},"adding_replicas":{"0":[1]}}`), -1))
+		store.Apply(0, server.Delete(model.BrokerIDPath(2), server.AnyVersion))
+		store.Apply(0, server.Delete(model.TopicPartitionStatePath(model.TP("topic-00002", 0)), server.AnyVersion))
+		store.Apply(0, server.Set(model.TopicPath("topic-00003"), []byte(`{"partitions":{"0":[4,5,6,1]},"adding_replicas":{"0":[1]}}`), server.AnyVersion))
 		decoded := state.ClusterOf(state.SnapshotOf(store.Znodes(), nil)).Freeze()
 		store.Apply(0, server.Set(model.TopicPartitionStatePath(model.TP(changedTopic, 3)),
 			model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: 6, LeaderEpoch: 4, ISR: []int32{6}}, ControllerEpoch: 1}), -1))

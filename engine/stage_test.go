@@ -16,40 +16,49 @@ import (
 // reporter has the methods of a test that a stage needs. *testing.T and *rapid.T have them.
 type reporter interface {
 	Helper()
+	Errorf(format string, args ...any)
 	Fatalf(format string, args ...any)
 }
 
-// simulation is a controller with a ZooKeeper in memory and with brokers that answer when the
-// test lets them. It checks the invariants all the time. Everything is deterministic.
+// A simulation is a deterministic cluster in which a test can make things go wrong: ZooKeeper calls can
+// fail, and brokers can delay or reject requests. Each step of an event goes to a checker of the
+// controller's invariants. A test acts as brokers and operators do (see simulation_actions_test.go), runs
+// the controller until it is idle, and uses the checks of testbed:
+//
+//	s := newSimulation(t, nil, 1, 2, 3)
+//	s.putTopic("orders", []int32{1, 2})
+//	s.run()
+//	s.wantLeader(orders0, 1)
 type simulation struct {
-	t             reporter
-	store         *server.Store
-	world         *world.World
-	engine        *engine.Engine
-	initialConfig engine.Config // of the engine
+	testbed
+	initialConfig engine.Config
 	checker       *invariants.Checker
-	session       map[int32]int64 // of each broker that is up
+	session       map[int32]int64 // the ZooKeeper session of each broker that is up
+	lastRequestID uint64
+	seq           int // the sequence number of the latest notification znode
 
-	holdResponses  bool // answers wait in pending instead of coming at once
-	heldRequests   []world.Sent
-	deletionErrors map[int32]model.KafkaError // brokers that answer deletions with an error
-	offlineDirs    map[model.Replica]bool     // replicas for which brokers answer a LeaderAndIsr with a storage error
-	requestError   model.KafkaError           // the error with which brokers refuse all requests
-	lastRequestID  uint64
-	responseCounts map[uint64]int // request -> times
-	events         int            // ended
-	calls          []*model.Call  // since the last arm
-	fault          *callFault
-	transcript     *strings.Builder // every step with its result; nil: not kept
-	seq            int
-	renewWhenIdle  bool  // a fault has ended the session; the next one begins when the controller is at rest
-	rivalSession   int64 // session of another controller
-	stateUpdates   int   // state znodes that the controller wrote over
-	steps          []model.Step
-	tape           tape
-	cannotStart    bool // no controller can start any more
-	responses      map[uint64]model.Response
-	eventErrors    []error // events that ended with an error
+	// How the brokers respond.
+	holdResponses  bool                       // whether requests wait in heldRequests
+	heldRequests   []world.Sent               // oldest first
+	requestError   model.KafkaError           // the top-level error of all responses
+	deletionErrors map[int32]model.KafkaError // by broker, the error for each replica that it should delete
+	offlineDirs    map[model.Replica]bool     // the replicas for which LeaderAndIsr returns a storage error
+
+	// Faults.
+	fault         *callFault // the pending fault, if any
+	renewWhenIdle bool       // whether a fault has expired the session, and run must open a new one
+	rivalSession  int64      // the session of a rival controller, or 0
+
+	// What has happened.
+	calls          []*model.Call             // the ZooKeeper calls since setFault
+	events         int                       // how many events have ended
+	eventErrors    []error                   // the errors with which events have ended
+	responses      map[uint64]model.Response // by request ID
+	responseCounts map[uint64]int            // by request ID
+	stateUpdates   int                       // successful writes to existing state znodes
+	tape           tape                      // all inputs and steps, for replaying
+	transcript     *strings.Builder          // if set, the same as text
+	cannotStart    bool                      // whether every new controller fails, so that run has given up
 }
 
 // callFault is a fault. It hits the n-th call after arm, or the first call with this
@@ -89,7 +98,14 @@ func newSimulation(t reporter, change func(*engine.Config), brokers ...int32) *s
 
 // newEmptySimulation has an empty ZooKeeper and a controller that has not started.
 func newEmptySimulation(t reporter, change func(*engine.Config)) *simulation {
-	s := &simulation{t: t, session: map[int32]int64{}, deletionErrors: map[int32]model.KafkaError{}, offlineDirs: map[model.Replica]bool{}, responseCounts: map[uint64]int{}, responses: map[uint64]model.Response{}}
+	s := &simulation{
+		testbed:        testbed{t: t},
+		session:        map[int32]int64{},
+		deletionErrors: map[int32]model.KafkaError{},
+		offlineDirs:    map[model.Replica]bool{},
+		responseCounts: map[uint64]int{},
+		responses:      map[uint64]model.Response{},
+	}
 	s.store = server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return stageClock }, Random: fixedRandom{}})
 	s.world = world.New(world.Options{Store: s.store, Respond: s.respond, Fault: s.interceptCall})
 	cfg := engine.DefaultConfig(1000)
@@ -327,13 +343,8 @@ func (s *simulation) putZnode(path string, data []byte) {
 		}
 	}
 	if s.apply(server.Create(path, data, 0)) == server.NodeExists && data != nil {
-		s.apply(server.Set(path, data, -1))
+		s.apply(server.Set(path, data, server.AnyVersion))
 	}
-}
-
-func (s *simulation) exists(path string) bool {
-	_, code := s.store.Exists(path)
-	return code == server.OK
 }
 
 func (s *simulation) deleteZnode(path string) {
@@ -341,19 +352,19 @@ func (s *simulation) deleteZnode(path string) {
 	for _, k := range kids {
 		s.deleteZnode(path + "/" + k)
 	}
-	s.apply(server.Delete(path, -1))
+	s.apply(server.Delete(path, server.AnyVersion))
 }
 
 func (s *simulation) isUp(b int32) bool { return s.session[b] != 0 }
 
 func (s *simulation) startBroker(b int32) {
-	id, _ := s.store.CreateSession(1 << 40)
+	id, _ := s.store.CreateSession(time.Hour)
 	s.session[b] = id
 	s.store.Multi(id, []server.Op{server.Create(model.BrokerIDPath(b), nil, server.Ephemeral), server.Set(model.BrokerIDPath(b), brokerData(b, 9092), 0)})
 }
 
 func brokerData(b, port int32) []byte {
-	return model.EncodeBroker(&model.Broker{ID: b, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: port + b}}}, 5, -1, 1)
+	return engine.BrokerZnode(model.Broker{ID: b, Endpoints: engine.LocalEndpoints(port + b)})
 }
 
 func (s *simulation) killBroker(b int32) {
@@ -392,7 +403,7 @@ func (s *simulation) addPartitions(topic string, replicas ...[]int32) {
 	for _, r := range replicas {
 		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: int32(len(a.Partitions)), ReplicaAssignment: model.ReplicaAssignment{Replicas: r}})
 	}
-	s.apply(server.Set(model.TopicPath(topic), model.EncodeTopic(a), -1))
+	s.apply(server.Set(model.TopicPath(topic), model.EncodeTopic(a), server.AnyVersion))
 }
 
 func (s *simulation) markForDeletion(topic string) { s.putZnode(model.DeleteTopicPath(topic), nil) }

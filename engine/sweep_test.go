@@ -5,6 +5,7 @@ import (
 	"hash/fnv"
 	"slices"
 	"testing"
+	"time"
 
 	"kstate/engine"
 	"kstate/internal/testkit/rounds"
@@ -149,7 +150,7 @@ var plays = []play{
 		s.run()
 	}},
 	{name: "broker endpoint", before: createOrders, happen: func(s *simulation) {
-		s.apply(server.Set(model.BrokerIDPath(1), brokerData(1, 19092), -1))
+		s.apply(server.Set(model.BrokerIDPath(1), brokerData(1, 19092), server.AnyVersion))
 		s.run()
 	}},
 	{name: "controlled shutdown", before: createOrders, happen: func(s *simulation) {
@@ -159,43 +160,43 @@ var plays = []play{
 		s.run()
 	}},
 	{name: "reassignment by request", before: createOrders, happen: func(s *simulation) {
-		s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: []int32{4, 2}}}})
+		s.send(reassignRequest(orders0, []int32{4, 2}))
 		s.run()
 		s.send(&model.ListPartitionReassignments{All: true})
 		catchUpAllReplicas(s)
 	}},
 	{name: "reassignment by znode", before: createOrders, happen: func(s *simulation) {
 		s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{
-			{TopicPartition: partition0("orders"), Replicas: []int32{2, 4}}, {TopicPartition: partition0("nowhere"), Replicas: []int32{1}}}))
+			{TopicPartition: orders0, Replicas: []int32{2, 4}}, {TopicPartition: partition0("nowhere"), Replicas: []int32{1}}}))
 		s.run()
 		catchUpAllReplicas(s)
 	}},
 	{name: "reassignment before protocol 2.7", change: withIBP26, before: createOrders, happen: func(s *simulation) {
-		s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: partition0("orders"), Replicas: []int32{4, 3}}}))
+		s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: orders0, Replicas: []int32{4, 3}}}))
 		s.run()
-		s.writeISRAsLeader(partition0("orders"), []int32{1, 2, 3, 4})
+		s.writeISRAsLeader(orders0, []int32{1, 2, 3, 4})
 		s.run()
 	}},
 	{name: "reassignment replaced and cancelled", before: createOrders, happen: func(s *simulation) {
 		for _, target := range [][]int32{{4, 1, 2}, {1, 2, 3, 4}} {
-			s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Target: target}}})
+			s.send(reassignRequest(orders0, target))
 			s.run()
 		}
-		s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("orders"), Cancel: true}}})
+		s.send(cancelReassignmentRequest(orders0))
 		s.run()
 	}},
 	{name: "preferred election by znode", before: createOrdersLedByBroker3, happen: func(s *simulation) {
-		s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{partition0("orders"), model.TP("orders", 1)}))
+		s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{orders0, model.TP("orders", 1)}))
 		s.run()
 	}},
 	{name: "preferred election by request and by the balancer", before: createOrdersLedByBroker3, happen: func(s *simulation) {
-		s.send(&model.ElectLeaders{Type: model.PreferredElection, Partitions: []model.TopicPartition{partition0("orders"), partition0("nowhere")}})
+		s.send(&model.ElectLeaders{Type: model.PreferredElection, Partitions: []model.TopicPartition{orders0, partition0("nowhere")}})
 		s.run()
 		s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
 		s.run()
 	}},
 	{name: "unclean elections", before: createTopicsWithDeadISR, happen: func(s *simulation) {
-		s.send(&model.ElectLeaders{Type: model.UncleanElection, Partitions: []model.TopicPartition{partition0("orders")}})
+		s.send(&model.ElectLeaders{Type: model.UncleanElection, Partitions: []model.TopicPartition{orders0}})
 		s.run()
 		s.setTopicConfig("payments", "unclean.leader.election.enable", "true")
 		s.world.Push(&model.UncleanEnabled{Topic: "payments"})
@@ -204,17 +205,17 @@ var plays = []play{
 		s.run()
 	}},
 	{name: "ISR notification", before: createOrders, happen: func(s *simulation) {
-		s.writeISRAsLeader(partition0("orders"), []int32{1, 3})
+		s.writeISRAsLeader(orders0, []int32{1, 3})
 		s.writeISRAsLeader(model.TP("orders", 1), []int32{2})
 		s.run()
 	}},
 	{name: "log directory failure", before: createOrders, happen: func(s *simulation) {
-		s.offlineDirs[model.Replica{TopicPartition: partition0("orders"), Broker: 1}] = true
+		s.offlineDirs[model.Replica{TopicPartition: orders0, Broker: 1}] = true
 		s.notify(model.LogDirEventNotificationPath, "log_dir_event_", model.EncodeLogDirEvent(1))
 		s.run()
 	}},
 	{name: "AlterPartition", before: createOrders, happen: func(s *simulation) {
-		s.proposeISR(partition0("orders"), []int32{1, 2})
+		s.proposeISR(orders0, []int32{1, 2})
 		s.proposeISR(model.TP("orders", 1), []int32{2})
 		s.run()
 	}},
@@ -286,7 +287,7 @@ func everythingPending(change func(*engine.Config)) []server.Znode {
 	s.putTopic("moving", []int32{1, 2})
 	s.putTopic("unled", []int32{9})
 	s.run()
-	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("moving"), Target: []int32{3, 4}}}})
+	s.send(reassignRequest(partition0("moving"), []int32{3, 4}))
 	s.run()
 	s.killBroker(4)
 	s.run()
@@ -299,9 +300,9 @@ func everythingPending(change func(*engine.Config)) []server.Znode {
 	s.engine.Close()
 	s.putTopic("fresh", []int32{2, 1})
 	s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: model.TP("orders", 1), Replicas: []int32{2, 3}}}))
-	s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{partition0("orders")}))
+	s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{orders0}))
 	s.notify(model.LogDirEventNotificationPath, "log_dir_event_", model.EncodeLogDirEvent(1))
-	s.notify(model.IsrChangeNotificationPath, "isr_change_", model.EncodeIsrChange([]model.TopicPartition{partition0("orders")}))
+	s.notify(model.IsrChangeNotificationPath, "isr_change_", model.EncodeIsrChange([]model.TopicPartition{orders0}))
 	s.markForDeletion("orders")
 	return s.allZnodes()
 }
@@ -310,6 +311,7 @@ func everythingPending(change func(*engine.Config)) []server.Znode {
 type giveUp struct{}
 
 func (giveUp) Helper()                           {}
+func (giveUp) Errorf(format string, args ...any) { panic(fmt.Sprintf(format, args...)) }
 func (giveUp) Fatalf(format string, args ...any) { panic(fmt.Sprintf(format, args...)) }
 
 // strike is one way in which a call can fail. With one, only a single op fails, and
@@ -416,13 +418,13 @@ func spoil(s *simulation, c *model.Call, hit func(int) bool, with model.OpResult
 
 // electRival makes another process the controller.
 func (s *simulation) electRival() {
-	s.rivalSession, _ = s.store.CreateSession(1 << 40)
-	s.apply(server.Delete(model.ControllerPath, -1))
-	s.store.Apply(s.rivalSession, server.Create(model.ControllerPath, model.EncodeController(2, 77, 1, -1), server.Ephemeral))
+	s.rivalSession, _ = s.store.CreateSession(time.Hour)
+	s.apply(server.Delete(model.ControllerPath, server.AnyVersion))
+	s.store.Apply(s.rivalSession, server.Create(model.ControllerPath, engine.ControllerZnode(77), server.Ephemeral))
 	epoch := int32(0)
 	if data, _, ok := s.readZnode(model.ControllerEpochPath); ok {
 		epoch, _ = model.DecodeControllerEpoch(model.ControllerEpochPath, data)
-		s.apply(server.Set(model.ControllerEpochPath, model.EncodeControllerEpoch(epoch+1), -1))
+		s.apply(server.Set(model.ControllerEpochPath, model.EncodeControllerEpoch(epoch+1), server.AnyVersion))
 	}
 }
 

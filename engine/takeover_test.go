@@ -29,8 +29,8 @@ func wideTopics(t testing.TB, topics int, partitions int32) *server.Store {
 	}
 	add(model.ControllerEpochPath, []byte("1"))
 	for b := int32(1); b <= 6; b++ {
-		znodes = append(znodes, server.Znode{Path: model.BrokerIDPath(b), Owner: int64(100 + b), Czxid: int64(b), Data: model.EncodeBroker(&model.Broker{ID: b,
-			Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9092 + b}}}, 5, -1, 1)})
+		znodes = append(znodes, server.Znode{Path: model.BrokerIDPath(b), Owner: int64(100 + b), Czxid: int64(b), Data: engine.BrokerZnode(model.Broker{ID: b,
+			Endpoints: engine.LocalEndpoints(9092 + b)})})
 	}
 	for i := range topics {
 		topic := fmt.Sprintf("topic-%05d", i)
@@ -212,7 +212,7 @@ func TestTakeOverOfAWideCluster(t *testing.T) {
 func TestWithoutStateRequestsTheTransitionsAreTheSame(t *testing.T) {
 	run := func(omit bool) (moves []string, sent map[model.RequestKind]int) {
 		store := wideTopics(t, 2, 6)
-		store.Apply(0, server.Delete(model.BrokerIDPath(2), -1))
+		store.Apply(0, server.Delete(model.BrokerIDPath(2), server.AnyVersion))
 		w, e := world.New(world.Options{Store: store}), engine.New(engine.DefaultConfig(1000))
 		defer e.Close()
 		if sent = map[model.RequestKind]int{}; omit {

@@ -180,7 +180,7 @@ func TestWorkedTraceOfADeletionAmidAReassignment(t *testing.T) {
 	s := newSimulation(t, func(c *engine.Config) {}, 1, 2, 3, 4)
 	s.putTopic("T", []int32{1, 2, 3})
 	s.run()
-	s.send(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: partition0("T"), Target: []int32{4, 1, 2}}}})
+	s.send(reassignRequest(partition0("T"), []int32{4, 1, 2}))
 	s.run()
 	s.wants(t, "S12, delete amid a reassignment", `P:Offline P:NonExistent M1(-2) M2(-2) M3(-2) M4(-2)
 		Z(-1;2,3;2) R1:Offline Z(-1;3;3) R2:Offline Z(-1;3;4) R3:Offline R4:Offline S1(-2) S2(-2) S3(-2) S4(-2)
