@@ -28,14 +28,6 @@ func (s *simulation) requestsSent(since int) int {
 	return n
 }
 
-func brokerRegistration(b int32, e model.Endpoint, rack string, features map[string]model.VersionRange) []byte {
-	return engine.BrokerZnode(model.Broker{ID: b, Endpoints: []model.Endpoint{e}, Rack: rack, Features: features})
-}
-
-func localEndpoint(b int32) model.Endpoint {
-	return model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9092 + b}
-}
-
 // If ZooKeeper refuses to register the controller, the znodes can still show that
 // an earlier attempt has succeeded.
 func TestALostAnswerDoesNotLoseTheElection(t *testing.T) {

@@ -39,65 +39,59 @@ func withAndWithoutFix(t *testing.T, fix engine.Fixes, check func(t *testing.T, 
 
 // If a topic is deleted from outside and created again, it gets no leader, because
 // its old states are still in memory. With the fix, it gets one.
-func TestGhostStates(t *testing.T) {
+func TestGhostStatesKeepRecreatedTopicLeaderless(t *testing.T) {
 	withAndWithoutFix(t, engine.Fixes{GhostStates: true}, func(t *testing.T, s *simulation, fixed bool) {
 		createOrders(s)
 		s.killBroker(3) // so that the old states differ from those of a new topic
 		s.run()
 		s.deleteZnode(model.TopicPath("orders"))
 		s.run()
-		if !s.hasStep("the states of 2 partitions stay in memory", 0) {
-			t.Error("the outside deletion is not said")
-		}
+
+		s.wantSteps("the states of 2 partitions stay in memory")
+
 		createOrders(s)
-		if has := s.exists(model.TopicPartitionStatePath(orders0)); has != fixed {
-			t.Fatalf("orders-0 has a state znode: %t", has)
+		wantEqual(t, "the new topic has a state znode", s.exists(model.TopicPartitionStatePath(orders0)), fixed)
+
+		wantEqual(t, "the new topic has a leader", s.engine.View().Leadership(orders0) != nil, fixed)
+
+		if fixed {
+			s.wantPartitionState(orders0, model.OnlinePartition)
+			wantEqual(t, "state of the replica on broker 1", s.replicaState(orders0, 1), model.OnlineReplica)
+
+			wantEqual(t, "offline partitions", s.engine.View().OfflinePartitionCount, 0)
 		}
-		p := s.engine.View().Partition(orders0)
-		if (p.Leadership != nil) != fixed {
-			t.Errorf("leadership %v", p.Leadership)
-		}
-		if r, _ := p.Replica(1); fixed && (p.State != model.OnlinePartition || r.State != model.OnlineReplica) {
-			t.Errorf("partition in %s, replica in %s", p.State, r.State)
-		}
-		if n := s.engine.View().OfflinePartitionCount; fixed && n != 0 {
-			t.Errorf("%d partitions count as offline", n)
-		}
-		if fixed != s.hasStep("are forgotten (--fix ghost-states)", 0) {
-			t.Error("the log does not say what the fix did, or says it without the fix")
-		}
+
+		wantEqual(t, "the log mentions the fix", s.findStep("are forgotten (--fix ghost-states)") >= 0, fixed)
 	})
 }
 
 // If a topic's deletion was completed while it was marked as ineligible, the mark
 // stays. When a topic of that name is created and deleted again, its deletion can't
 // start. With the fix, it can.
-func TestGhostMarks(t *testing.T) {
+func TestGhostStatesKeepRecreatedTopicIneligible(t *testing.T) {
 	withAndWithoutFix(t, engine.Fixes{GhostStates: true}, func(t *testing.T, s *simulation, fixed bool) {
 		s.putTopic("orders", []int32{1, 2})
 		s.run()
 		s.deletionErrors[2] = model.ErrKafkaStorageError
 		s.markForDeletion("orders")
 		s.run()
-		if !s.engine.View().TopicsIneligibleForDeletion.Has("orders") {
-			t.Fatal("a failed deletion does not mark the topic")
-		}
+
+		wantEqual(t, "the old topic is ineligible", s.engine.View().TopicsIneligibleForDeletion.Has("orders"), true)
+
 		s.deleteZnode(model.TopicPath("orders"))
 		s.run()
 		s.putTopic("orders", []int32{1})
 		s.run()
-		if has := s.engine.View().TopicsIneligibleForDeletion.Has("orders"); has == fixed {
-			t.Errorf("the new topic is marked: %t", has)
-		}
+
+		wantEqual(t, "the new topic is ineligible", s.engine.View().TopicsIneligibleForDeletion.Has("orders"), !fixed)
 	})
 }
 
 // An event for the znode of a deleted topic can still be in the queue when a topic of the
 // same name is created. That event then finds the new topic before the event of its
 // creation does, so what is in memory belongs to the new topic. If it were dropped, the
-// partition would be created a second time and never come online. Seed 30192 of the
-// simulation has found this.
-func TestGhostsAreNotTheStatesOfATopicThatLives(t *testing.T) {
+// partition would be created a second time and never come online.
+func TestGhostStatesFixKeepsStatesOfNewTopic(t *testing.T) {
 	withAndWithoutFix(t, engine.Fixes{GhostStates: true}, func(t *testing.T, s *simulation, fixed bool) {
 		s.putTopic("orders", []int32{1, 2})
 		s.run()
@@ -111,46 +105,47 @@ func TestGhostsAreNotTheStatesOfATopicThatLives(t *testing.T) {
 		}
 		s.putTopic("orders", []int32{2, 1})
 		s.run()
-		p := s.engine.View().Partition(orders0)
-		if fixed && (p == nil || p.State != model.OnlinePartition) {
-			t.Errorf("the partition is %+v", p)
+		if fixed {
+			s.wantPartitionState(orders0, model.OnlinePartition)
 		}
+
 		s.checkInvariants("in the end")
 	})
 }
 
 // If a partition without a state znode is being reassigned, every new
 // controller fails. With the fix, it skips that partition and continues with the others.
-func TestHalfDeletedTopics(t *testing.T) {
-	half := topicAssignment("half", []int32{9, 1})
-	half.Partitions[0].Adding = []int32{1}
+func TestHalfDeletedTopicStopsFailover(t *testing.T) {
+	half := topicAssignment("half", []int32{9, 8})
+	half.Partitions[0].Adding = []int32{8}
 	for _, fixed := range []bool{false, true} {
 		s := newEmptySimulation(t, func(c *engine.Config) { c.Fix.HalfDeletedTopics = fixed })
 		for _, p := range model.PersistentPaths() {
 			s.putZnode(p, nil)
 		}
 		// None of its replicas is live, so its partition never gets a state znode.
-		half.Partitions[0].Replicas, half.Partitions[0].Adding = []int32{9, 8}, []int32{8}
 		s.putZnode(model.TopicPath("half"), model.EncodeTopic(half))
 		s.putTopic("whole", []int32{1})
 		s.startBroker(1)
 		s.world.Push(&model.Started{Session: s.world.Session})
-		if rests := s.runAtMost(2000); rests != fixed {
-			t.Fatalf("fixed %t: it comes to rest: %t", fixed, rests)
+		wantEqual(t, "the controller becomes idle", s.runAtMost(2000), fixed)
+
+		if !fixed {
+			s.wantSteps("no controller can start")
+			s.wantNoStep("HALF-DELETED TOPIC")
+			continue
 		}
-		if fixed != s.hasStep("HALF-DELETED TOPIC", 0) || fixed == s.hasStep("no controller can start", 0) {
-			t.Errorf("fixed %t: it is not said", fixed)
-		}
-		if p := s.engine.View().Partition(partition0("whole")); fixed && (p == nil || p.State != model.OnlinePartition) {
-			t.Error("the other topic is not online")
-		}
+		s.wantSteps("HALF-DELETED TOPIC")
+		s.wantNoStep("no controller can start")
+
+		s.wantPartitionState(partition0("whole"), model.OnlinePartition)
 	}
 }
 
 // If a topic znode can't be read, every new controller fails. With the fix, it skips
 // the topic and does not change the znode. When somebody repairs the znode, the
 // controller reads it.
-func TestUnreadableTopics(t *testing.T) {
+func TestEmptyTopicZnodeStopsFailover(t *testing.T) {
 	for _, fixed := range []bool{false, true} {
 		s := newEmptySimulation(t, func(c *engine.Config) { c.Fix.HalfDeletedTopics = fixed })
 		for _, p := range model.PersistentPaths() {
@@ -160,19 +155,18 @@ func TestUnreadableTopics(t *testing.T) {
 		s.putTopic("whole", []int32{1})
 		s.startBroker(1)
 		s.world.Push(&model.Started{Session: s.world.Session})
-		if rests := s.runAtMost(2000); rests != fixed {
-			t.Fatalf("fixed %t: it comes to rest: %t", fixed, rests)
-		}
+		wantEqual(t, "the controller becomes idle", s.runAtMost(2000), fixed)
+
 		if !fixed {
 			continue
 		}
-		if data, stat, _ := s.readZnode(model.TopicPath("torn")); data != nil || stat.Version != 0 {
-			t.Errorf("the torn znode was written: %q, version %d", data, stat.Version)
-		}
+		data, stat, _ := s.readZnode(model.TopicPath("torn"))
+		wantEqual(t, "data of the empty znode", data, nil)
+		wantEqual(t, "version of the empty znode", stat.Version, 0)
+
 		s.putTopic("torn", []int32{1})
 		s.run()
-		if p := s.engine.View().Partition(partition0("torn")); p == nil || p.State != model.OnlinePartition {
-			t.Error("the topic is not taken in once its znode was written")
-		}
+
+		s.wantPartitionState(partition0("torn"), model.OnlinePartition)
 	}
 }

@@ -458,3 +458,35 @@ func (s *simulation) failOver() {
 	s.world.Renew()
 	s.run()
 }
+func brokerRegistration(b int32, e model.Endpoint, rack string, features map[string]model.VersionRange) []byte {
+	return engine.BrokerZnode(model.Broker{ID: b, Endpoints: []model.Endpoint{e}, Rack: rack, Features: features})
+}
+
+func localEndpoint(b int32) model.Endpoint {
+	return model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9092 + b}
+}
+
+// engineID is the node ID of the engine under test. Brokers have small IDs.
+const engineID = 1000
+
+// absentBroker is a broker that never starts. A partition that is only on it never gets a leader.
+const absentBroker = 9
+
+// otherListener is an endpoint that the controller can't use.
+var otherListener = model.Endpoint{Listener: "OTHER", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 1}
+
+// failWith returns a fault that makes each operation of a call fail with code.
+func failWith(code model.Code) func(*model.Call) *model.Result {
+	return func(call *model.Call) *model.Result {
+		return &model.Result{Ops: slices.Repeat([]model.OpResult{{Code: code}}, len(call.Ops))}
+	}
+}
+
+// wantFailoverLoop runs a controller that is starting, and checks that it fails over and over and says so.
+func (s *simulation) wantFailoverLoop() {
+	s.t.Helper()
+	if idle := s.runAtMost(2000); idle {
+		s.t.Fatalf("the controller became idle, want it to fail again and again")
+	}
+	s.wantSteps("no controller can start")
+}

@@ -11,7 +11,10 @@ import (
 // The active controller has the watches that its failover has set. Any other has only the
 // one on /controller.
 func TestTermNamesItsWatches(t *testing.T) {
-	s := newSimulation(t, func(c *engine.Config) { c.DeleteTopicEnable, c.Fix.GhostStates = false, true }, 1, 2, 3)
+	s := newSimulation(t, func(c *engine.Config) {
+		c.DeleteTopicEnable = false
+		c.Fix.GhostStates = true
+	}, 1, 2, 3)
 	createOrders(s)
 	s.putTopic("later", []int32{1})
 	s.run()
