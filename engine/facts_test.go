@@ -1,8 +1,8 @@
 package engine_test
 
 import (
+	"fmt"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -13,46 +13,28 @@ import (
 
 // This file tests facts that no case in testdata covers.
 
-// hasStep tells whether a step since mark contains the text.
-func (s *simulation) hasStep(text string, since int) bool {
-	return slices.ContainsFunc(s.steps[since:], func(x model.Step) bool { return strings.Contains(x.String(), text) })
-}
-
-func (s *simulation) requestsSent(since int) int {
-	n := 0
-	for _, x := range s.steps[since:] {
-		if _, ok := x.(*model.Send); ok {
-			n++
-		}
-	}
-	return n
-}
-
-// If ZooKeeper refuses to register the controller, the znodes can still show that
-// an earlier attempt has succeeded.
-func TestALostAnswerDoesNotLoseTheElection(t *testing.T) {
+// If the response to the controller's registration is lost, the retry fails because /controller exists. The
+// znodes show that the first attempt succeeded, so the election is won.
+func TestControllerElectionSurvivesLostResponse(t *testing.T) {
 	s := newEmptySimulation(t, nil)
 	for _, p := range model.PersistentPaths() {
 		s.putZnode(p, nil)
 	}
 	s.setFault(&callFault{purpose: "controller_epoch", act: func(c *model.Call) *model.Result {
-		r := s.world.Perform(c)
-		for i := range r.Ops {
-			r.Ops[i] = model.OpResult{Code: model.CodeConnectionLoss}
-		}
-		return &r
+		s.world.Perform(c)
+		return failWith(model.CodeConnectionLoss)(c)
 	}})
 	s.startController()
 	_, stat, _ := s.readZnode(model.ControllerEpochPath)
-	if v := s.engine.View(); !s.engine.IsActive() || v.Epoch != 1 || v.EpochZkVersion != stat.Version {
-		t.Fatalf("active %t, epoch %d, version %d; the znode has version %d", s.engine.IsActive(), v.Epoch, v.EpochZkVersion, stat.Version)
-	}
+	s.wantActive()
+	s.wantEpoch(1)
+	wantEqual(t, "cached version of /controller_epoch", s.engine.View().EpochZkVersion, stat.Version)
 }
 
 // If a transition fails and leaves requests in a state machine's
 // batch, all later transitions of that machine fail, even after the next failover
 // (KAFKA-12315).
-func TestLeftoversOutliveTheTerm(t *testing.T) {
+func TestUnsentRequestsBlockStateMachineInNextTerm(t *testing.T) {
 	for _, fixed := range []bool{false, true} {
 		s := newSimulation(t, func(c *engine.Config) { c.Fix.ClearBatches = fixed }, 1, 2, 3)
 		createOrders(s)
@@ -63,19 +45,18 @@ func TestLeftoversOutliveTheTerm(t *testing.T) {
 		}})
 		s.killBroker(3) // it leads nothing, so only the replica machine has work, and its fenced write fails
 		s.run()
-		if s.engine.IsActive() {
-			t.Fatal("still active behind another controller")
-		}
+
+		s.wantInactive()
+
 		s.store.Expire(s.rivalSession)
 		s.run()
 		s.putTopic("later", []int32{1, 2})
 		s.run()
-		state := s.engine.View().ReplicaState(model.Replica{TopicPartition: partition0("later"), Broker: 1})
-		if fixed != (state == model.OnlineReplica) {
-			t.Errorf("fixed %t: the replica is in %q", fixed, state)
-		}
-		if !s.hasStep("KAFKA-12315", 0) && !fixed {
-			t.Error("it is not said")
+		online := s.replicaState(partition0("later"), 1) == model.OnlineReplica
+		wantEqual(t, fmt.Sprintf("the new replica is online if fixed is %t", fixed), online, fixed)
+
+		if !fixed {
+			s.wantSteps("KAFKA-12315")
 		}
 	}
 }
@@ -83,43 +64,51 @@ func TestLeftoversOutliveTheTerm(t *testing.T) {
 // If the controller finds old requests in its own batch, it resigns. Without a
 // competitor it is elected again, with an empty batch. If there is another
 // controller already, it does not clean up its memory.
-func TestDisorderInTheOwnBatch(t *testing.T) {
+func TestUnsentRequestsInOwnBatchForceResignation(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2, 3)
 	engine.LeaveUnsentRequest(s.engine)
 	s.checker.Fault("something is left in the own batch")
 	s.startBroker(4)
 	s.run()
-	if v := s.engine.View(); !s.engine.IsActive() || v.Epoch != 2 || v.Broker(4) == nil {
-		t.Fatalf("active %t, epoch %d", s.engine.IsActive(), v.Epoch)
-	}
+
+	s.wantActive()
+	s.wantEpoch(2)
+	wantEqual(t, "broker 4 is known after its start", s.engine.View().Broker(4) != nil, true)
+
+	// With a rival, which takes epoch 3, the engine keeps the state of its old term.
 	engine.LeaveUnsentRequest(s.engine)
 	s.killBroker(4)
 	s.electRival()
 	s.run()
-	if v := s.engine.View(); s.engine.IsActive() || v.Epoch != 2 || v.Broker(4) != nil {
-		t.Fatalf("active %t, epoch %d: the term should be left as it is", s.engine.IsActive(), v.Epoch)
-	}
-	mark := len(s.steps)
+
+	s.wantInactive()
+	s.wantEpoch(2)
+	wantEqual(t, "broker 4 is known after its death", s.engine.View().Broker(4) != nil, false)
+
+	// That state makes the failover in epoch 4 fail. The next one succeeds.
+	s.forgetSteps()
+
 	s.store.Expire(s.rivalSession)
 	s.run()
-	v := s.engine.View()
-	if !s.engine.IsActive() || v.Epoch != 5 || !s.hasStep("already been started", mark) { // the usurper had 3, and the failover with 4 failed
-		t.Fatalf("active %t, epoch %d", s.engine.IsActive(), v.Epoch)
-	}
+
+	s.wantSteps("already been started")
+	s.wantActive()
+	s.wantEpoch(5)
 }
 
 // If another session has registered the same broker id, the event fails, and the
 // process does not try to become the controller.
-func TestARefusedRegistrationEndsTheEvent(t *testing.T) {
-	s := newSimulation(t, func(c *engine.Config) { c.Registration = brokerRegistration(1000, localEndpoint(1000), "", nil) }, 1)
+func TestFailedBrokerRegistrationPreventsControllerElection(t *testing.T) {
+	s := newSimulation(t, runningInBroker, 1)
 	s.world.Expire()
 	s.run()
-	s.startBroker(1000) // in another session
+	s.startBroker(engineID) // in another session
 	s.world.Renew()
 	s.run()
-	if s.engine.IsActive() || s.exists(model.ControllerPath) {
-		t.Fatal("it took the role")
-	}
+
+	s.wantInactive()
+	s.wantNoZnode(model.ControllerPath)
+
 	if len(s.eventErrors) == 0 {
 		t.Fatal("no event failed")
 	}
@@ -127,129 +116,131 @@ func TestARefusedRegistrationEndsTheEvent(t *testing.T) {
 
 // If somebody raises the controller epoch by hand, the controller does not resign,
 // but all its writes fail.
-func TestAnEpochRaisedByHandMakesAZombie(t *testing.T) {
+func TestEpochRaisedByHandMakesZombieController(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2, 3)
 	s.apply(server.Set(model.ControllerEpochPath, []byte("7"), server.AnyVersion))
 	s.checker.Fault("the epoch was raised by hand")
 	for _, topic := range []string{"orders", "payments"} {
 		s.putTopic(topic, []int32{1, 2})
 		s.run()
-		if s.exists(model.TopicPartitionStatePath(partition0(topic))) || !s.engine.IsActive() {
-			t.Fatalf("%s: state written, or the role lost", topic)
-		}
+
+		s.wantNoZnode(model.TopicPartitionStatePath(partition0(topic)))
+		s.wantActive()
 	}
 	if len(s.eventErrors) < 2 {
-		t.Fatalf("failed: %v", s.eventErrors)
+		t.Fatalf("got the event errors %v, want one for each topic", s.eventErrors)
 	}
 }
 
 // If a broker does not support a finalized feature, the controller opens a channel
 // to it, but never counts it as live. So the broker is new again at each change, and its
 // channel stays open when it is gone.
-func TestAnIncompatibleBrokerIsNewForEver(t *testing.T) {
+func TestIncompatibleBrokerAlwaysLooksNew(t *testing.T) {
 	s := newEmptySimulation(t, func(c *engine.Config) { c.Features = map[string]model.VersionRange{"f": {Min: 1, Max: 3}} })
 	for _, p := range model.PersistentPaths() {
 		s.putZnode(p, nil)
 	}
-	s.putZnode(model.FeaturePath, model.EncodeFeatures(model.FinalizedFeatures{Version: 2, Status: model.FeaturesEnabled, Features: map[string]int16{"f": 2}}))
+	finalized := model.FinalizedFeatures{Version: 2, Status: model.FeaturesEnabled, Features: map[string]int16{"f": 2}}
+	s.putZnode(model.FeaturePath, model.EncodeFeatures(finalized))
 	s.startController()
 	for range 2 {
-		mark := len(s.steps)
+		s.forgetSteps()
+
 		s.bounceBroker(1) // it has no features
 		s.run()
-		if s.engine.View().Broker(1) != nil || !s.hasStep("newly added brokers: [1]", mark) {
-			t.Fatal("the broker is known, or not new")
-		}
+
+		wantEqual(t, "broker 1 in memory", s.engine.View().Broker(1), nil)
+		s.wantSteps("newly added brokers: [1]")
 	}
 	s.killBroker(1)
 	s.run()
-	if !s.world.Links[1] {
-		t.Fatal("the channel was dropped")
-	}
+
+	wantEqual(t, "the channel to broker 1 is open", s.world.Links[1], true)
 }
 
 // If a broker changes its endpoints, all brokers hear of it, and its channel
 // stays as it is. If it changes only its rack, nobody notices.
-func TestARackAloneIsIgnored(t *testing.T) {
+func TestRackChangeAloneIsIgnored(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2)
-	mark := len(s.steps)
+	s.forgetSteps()
+
 	s.apply(server.Set(model.BrokerIDPath(1), brokerRegistration(1, localEndpoint(1), "r1", nil), server.AnyVersion))
 	s.run()
-	if s.requestsSent(mark) > 0 || s.engine.View().Broker(1).Rack != "" {
-		t.Fatal("the rack was noticed")
-	}
+
+	s.wantRequestsSent(0)
+	wantEqual(t, "rack after it alone changed", s.engine.View().Broker(1).Rack, "")
+
 	s.apply(server.Set(model.BrokerIDPath(1), brokerRegistration(1, localEndpoint(100), "r1", nil), server.AnyVersion))
 	s.run()
-	if s.requestsSent(mark) != 2 || s.hasStep("link", mark) {
-		t.Fatalf("%d requests", s.requestsSent(mark))
-	}
-	if b := s.engine.View().Broker(1); b.Rack != "r1" || b.Endpoints[0].Port != 9192 {
-		t.Fatalf("%+v", b)
-	}
+
+	s.wantRequestsSent(2)
+	s.wantNoStep("link")
+
+	wantEqual(t, "rack after the port changed", s.engine.View().Broker(1).Rack, "r1")
+	wantEqual(t, "port", s.engine.View().Broker(1).Endpoints[0].Port, localEndpoint(100).Port)
 }
 
 // If a topic is deleted during a reassignment, it stays marked as being reassigned.
 // When a topic of the same name is created, the controller completes a reassignment that
 // does not exist.
-func TestADeletedReassignmentHauntsTheNextTopic(t *testing.T) {
+func TestReassignmentOfDeletedTopicAffectsNextTopic(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2, 3, 4)
 	createOrders(s)
 	s.send(reassignRequest(orders0, []int32{4, 1}))
 	s.run()
 	s.markForDeletion("orders")
 	s.run()
-	if s.exists(model.TopicPath("orders")) || !s.engine.View().IsBeingReassigned(orders0) {
-		t.Fatal("not deleted, or the mark is gone")
-	}
+
+	s.wantNoZnode(model.TopicPath("orders"))
+	s.wantReassigning(orders0, true)
+
 	createOrders(s)
 	epoch := s.engine.View().Leadership(orders0).LeaderEpoch
 	s.proposeISR(orders0, []int32{1, 2})
 	s.run()
-	if v := s.engine.View(); v.IsBeingReassigned(orders0) || v.Leadership(orders0).LeaderEpoch != epoch+1 {
-		t.Fatalf("marked %t, leader epoch %d after %d", v.IsBeingReassigned(orders0), v.Leadership(orders0).LeaderEpoch, epoch)
-	}
+
+	s.wantReassigning(orders0, false)
+	wantEqual(t, "leader epoch", s.engine.View().Leadership(orders0).LeaderEpoch, epoch+1)
 }
 
-// The controller notices only when the znode is created, not when it changes.
-func TestAnOverwrittenReassignmentIsNotNoticed(t *testing.T) {
+// The controller notices when /admin/reassign_partitions is created, but not when it's overwritten.
+func TestOverwrittenReassignmentZnodeIsIgnoredUntilFailover(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2, 3, 4)
 	createOrders(s)
-	write := func(target ...int32) {
+	reassignTo := func(target ...int32) {
 		s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: orders0, Replicas: target}}))
 		s.run()
 	}
-	write(4, 1)
-	write(3, 1)
-	if a := s.engine.View().Assignment(orders0); !slices.Equal(a.Adding, []int32{4}) {
-		t.Fatalf("assignment %+v", a)
-	}
+	reassignTo(4, 1)
+	reassignTo(3, 1)
+	wantEqual(t, "replicas being added", s.engine.View().Assignment(orders0).Adding, []int32{4})
+
 	s.failOver()
 	if a := s.engine.View().Assignment(orders0); slices.Contains(a.Replicas, 4) {
-		t.Fatalf("assignment %+v after a failover", a)
+		t.Fatalf("after a failover: got %+v, want no replica on broker 4", a)
 	}
 }
 
 // If a partition without a state znode is reassigned, it gets the new assignment,
-// but the request fails. The added replica has no state (an exception to INV25).
-func TestAReassignmentWithoutALeaderIsHalfDone(t *testing.T) {
+// but the request fails. The added replica has no state.
+func TestReassignmentWithoutLeaderFailsHalfway(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2)
-	s.putTopic("orders", []int32{9})
+	s.putTopic("orders", []int32{absentBroker})
 	s.run()
 	id := s.send(reassignRequest(orders0, []int32{1}))
 	s.run()
-	a := s.responses[id].(*model.AlterPartitionReassignmentsResponse)
-	v := s.engine.View()
-	if a.Partitions[0].Error != model.ErrUnknownServerError || !slices.Equal(v.Assignment(orders0).Replicas, []int32{1, 9}) || !v.IsBeingReassigned(orders0) {
-		t.Fatalf("%+v, assignment %+v", a, v.Assignment(orders0))
-	}
-	if st := v.ReplicaState(model.Replica{TopicPartition: orders0, Broker: 1}); st != model.NoReplicaState {
-		t.Fatalf("the added replica is in %s", st)
-	}
+	response := s.responses[id].(*model.AlterPartitionReassignmentsResponse)
+	wantEqual(t, "error", response.Partitions[0].Error, model.ErrUnknownServerError)
+	s.wantReplicas(orders0, []int32{1, absentBroker})
+	s.wantReassigning(orders0, true)
+
+	wantEqual(t, "state of the added replica", s.replicaState(orders0, 1), model.NoReplicaState)
+
 	s.markForDeletion("orders") // the deletion fails on the replica without a state
 	s.run()
-	if len(s.eventErrors) == 0 || !s.exists(model.DeleteTopicPath("orders")) {
-		t.Fatalf("failed: %v", s.eventErrors)
-	}
+
+	wantEqual(t, "an event failed", len(s.eventErrors) > 0, true)
+	s.wantZnode(model.DeleteTopicPath("orders"))
 }
 
 // If such a reassignment is canceled after the added replica became the leader,
@@ -257,9 +248,9 @@ func TestAReassignmentWithoutALeaderIsHalfDone(t *testing.T) {
 // is not assigned to it. After a restart of its broker, the partition is offline in
 // memory, since no assigned replica is in the ISR. But a new controller checks only
 // whether the leader is up.
-func TestAReassignmentTakenBackLeavesAForeignLeader(t *testing.T) {
+func TestCanceledReassignmentLeavesUnassignedLeader(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2)
-	s.putTopic("orders", []int32{9})
+	s.putTopic("orders", []int32{absentBroker})
 	s.run()
 	s.send(reassignRequest(orders0, []int32{1}))
 	s.run()
@@ -267,29 +258,32 @@ func TestAReassignmentTakenBackLeavesAForeignLeader(t *testing.T) {
 	s.run()
 	s.send(cancelReassignmentRequest(orders0))
 	s.run()
-	is := func(want model.PartitionState, when string) {
+
+	wantUnassignedLeader := func(want model.PartitionState) {
 		t.Helper()
-		v := s.engine.View()
-		p := v.Partition(orders0)
-		if l := p.Leadership; p.State != want || l == nil || l.Leader != 1 || !slices.Equal(p.Assignment.Replicas, []int32{9}) || p.Reassigning {
-			t.Fatalf("%s: %s %+v, leadership %+v", when, p.State, *p.Assignment, l)
-		}
+		s.wantPartitionState(orders0, want)
+		s.wantLeader(orders0, 1)
+		s.wantReplicas(orders0, []int32{absentBroker})
+		s.wantReassigning(orders0, false)
 	}
-	is(model.OnlinePartition, "taken back")
+
+	wantUnassignedLeader(model.OnlinePartition)
 	s.killBroker(1)
 	s.run()
 	s.startBroker(1)
 	s.run()
-	is(model.OfflinePartition, "the leader was away")
+
+	wantUnassignedLeader(model.OfflinePartition)
 	s.failOver()
-	is(model.OnlinePartition, "a new controller")
+
+	wantUnassignedLeader(model.OnlinePartition)
 }
 
 // If a partition without a state znode and without a live replica is being
 // reassigned, every new controller fails on it, until somebody repairs the topic's znode.
-func TestAReassignmentWithoutALeaderStopsEveryController(t *testing.T) {
+func TestReassignmentWithoutLeaderStopsEveryController(t *testing.T) {
 	s := newSimulation(t, nil, 1)
-	s.putTopic("orders", []int32{9})
+	s.putTopic("orders", []int32{absentBroker})
 	s.run()
 	s.send(reassignRequest(orders0, []int32{1}))
 	s.run()
@@ -297,44 +291,41 @@ func TestAReassignmentWithoutALeaderStopsEveryController(t *testing.T) {
 	s.run()
 	s.killBroker(1)
 	s.world.Renew()
-	if s.runAtMost(2000) || !s.hasStep("no controller can start", 0) {
-		t.Fatal("a new controller comes to rest, or does not say what stops it")
-	}
-	s.putTopic("orders", []int32{9}) // without the reassignment
+	s.wantFailoverLoop()
+
+	s.putTopic("orders", []int32{absentBroker}) // without the reassignment
 	s.run()
-	if !s.engine.IsActive() {
-		t.Fatal("no controller after the znode was repaired")
-	}
+
+	s.wantActive()
 }
 
 // If a client asks for an election of a partition that has never had a leader, it
 // gets no answer. If the request is in the znode, the znode stays. Then every new
 // controller fails on that znode, until somebody deletes it.
-func TestAPartitionThatNeverHadALeaderBreaksElections(t *testing.T) {
+func TestElectionOfNeverLedPartitionStopsEveryController(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2)
-	s.putTopic("orders", []int32{9})
+	s.putTopic("orders", []int32{absentBroker})
 	s.run()
 	id := s.send(&model.ElectLeaders{Type: model.PreferredElection, Partitions: []model.TopicPartition{orders0}})
 	s.run()
-	if s.responseCounts[id] > 0 || len(s.eventErrors) != 1 {
-		t.Fatalf("answered, or failed: %v", s.eventErrors)
-	}
+
+	wantEqual(t, "responses", s.responseCounts[id], 0)
+	wantEqual(t, "failed events", len(s.eventErrors), 1)
+
 	s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{orders0}))
 	s.run()
-	if !s.exists(model.PreferredReplicaElectionPath) {
-		t.Fatal("the znode is gone")
-	}
+
+	s.wantZnode(model.PreferredReplicaElectionPath)
+
 	s.world.Expire()
 	s.run()
 	s.world.Renew()
-	if s.runAtMost(2000) || !s.hasStep("no controller can start", 0) {
-		t.Fatal("a new controller comes to rest, or does not say what stops it")
-	}
+	s.wantFailoverLoop()
+
 	s.deleteZnode(model.PreferredReplicaElectionPath)
 	s.run()
-	if !s.engine.IsActive() {
-		t.Fatal("no controller after the znode is gone")
-	}
+
+	s.wantActive()
 }
 
 // Invalid updates are refused, and valid ones are written together.
@@ -345,10 +336,14 @@ func TestFeatureUpdates(t *testing.T) {
 	for _, p := range model.PersistentPaths() {
 		s.putZnode(p, nil)
 	}
-	s.putZnode(model.FeaturePath, model.EncodeFeatures(model.FinalizedFeatures{Version: 2, Status: model.FeaturesEnabled, Features: map[string]int16{"f": 2}}))
+	finalized := model.FinalizedFeatures{Version: 2, Status: model.FeaturesEnabled, Features: map[string]int16{"f": 2}}
+	s.putZnode(model.FeaturePath, model.EncodeFeatures(finalized))
 	session, _ := s.store.CreateSession(time.Hour)
-	s.store.Apply(session, server.Create(model.BrokerIDPath(1), brokerRegistration(1, localEndpoint(1), "", map[string]model.VersionRange{"f": {Min: 1, Max: 3}}), server.Ephemeral))
+	registration := brokerRegistration(1, localEndpoint(1), "", map[string]model.VersionRange{"f": {Min: 1, Max: 3}})
+	s.store.Apply(session, server.Create(model.BrokerIDPath(1), registration, server.Ephemeral))
 	s.startController()
+
+	// Feature f is at level 2. Send these invalid updates in one request, followed by a valid one.
 	refused := []model.FeatureUpdate{
 		{Feature: "", MaxLevel: 1, Type: model.Upgrade},
 		{Feature: "f", MaxLevel: 3, Type: model.UpgradeUnknown},
@@ -365,44 +360,42 @@ func TestFeatureUpdates(t *testing.T) {
 		{Feature: "f", MaxLevel: 3, Type: model.UnsafeDowngrade}, // higher
 		{Feature: "f", MaxLevel: 0, Type: model.UpgradeUnknown},  // no deletion
 	}
-	id := s.send(&model.UpdateFeatures{Updates: append(slices.Clone(refused), model.FeatureUpdate{Feature: "f", MaxLevel: 3, Type: model.Upgrade})})
+	valid := model.FeatureUpdate{Feature: "f", MaxLevel: 3, Type: model.Upgrade}
+	id := s.send(&model.UpdateFeatures{Updates: append(slices.Clone(refused), valid)})
 	s.run()
-	a := s.responses[id].(*model.UpdateFeaturesResponse)
-	for i, u := range refused {
-		if a.Features[i].Error != model.ErrInvalidRequest || a.Features[i].Message == "" {
-			t.Errorf("%+v: %+v", u, a.Features[i])
-		}
-		if u.MaxLevel < 1 && u.Type == model.Upgrade && !strings.Contains(a.Features[i].Message, "less than 1 without a downgrade") {
-			t.Errorf("%+v: %s", u, a.Features[i].Message)
+	response := s.responses[id].(*model.UpdateFeaturesResponse)
+	for i, update := range refused {
+		wantEqual(t, fmt.Sprintf("error for %+v", update), response.Features[i].Error, model.ErrInvalidRequest)
+		wantEqual(t, fmt.Sprintf("%+v has a message", update), response.Features[i].Message != "", true)
+
+		if update.MaxLevel < 1 && update.Type == model.Upgrade {
+			wantContains(t, "message", response.Features[i].Message, "less than 1 without a downgrade")
 		}
 	}
-	if last := a.Features[len(refused)]; last.Error != model.ErrNone {
-		t.Errorf("the valid one: %+v", last)
-	}
+	wantEqual(t, "error for the valid update", response.Features[len(refused)].Error, model.ErrNone)
+
 	level := func() int16 {
 		data, _, _ := s.readZnode(model.FeaturePath)
 		f, err := model.DecodeFeatures(model.FeaturePath, data)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		return f.Features["f"]
 	}
-	if level() != 3 {
-		t.Fatalf("level %d", level())
-	}
-	s.setFault(&callFault{purpose: "write_feature", act: func(c *model.Call) *model.Result {
-		return &model.Result{Ops: []model.OpResult{{Code: model.CodeNoAuth}}}
-	}})
+	wantEqual(t, "stored level", level(), 3)
+
+	s.setFault(&callFault{purpose: "write_feature", act: failWith(model.CodeNoAuth)})
 	id = s.send(&model.UpdateFeatures{Updates: []model.FeatureUpdate{{Feature: "f", MaxLevel: 0, Type: model.SafeDowngrade}}})
 	s.run()
-	if a := s.responses[id].(*model.UpdateFeaturesResponse); a.Features[0].Error != model.ErrFeatureUpdateFailed || level() != 3 {
-		t.Fatalf("%+v, level %d", a, level())
-	}
+	response = s.responses[id].(*model.UpdateFeaturesResponse)
+	wantEqual(t, "error if the write fails", response.Features[0].Error, model.ErrFeatureUpdateFailed)
+	wantEqual(t, "stored level after the failed write", level(), 3)
 }
 
 // If one topic has an invalid setting, the elections of all partitions in the
 // same call fail. The partitions keep their states.
-func TestAnUnparsableTopicSettingBlocksElections(t *testing.T) {
+func TestInvalidTopicConfigBlocksOtherElections(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2, 3)
 	createTopicsWithDeadISR(s)
 	s.setTopicConfig("orders", "retention.ms", "soon")
@@ -410,45 +403,48 @@ func TestAnUnparsableTopicSettingBlocksElections(t *testing.T) {
 	s.world.Push(&model.UncleanEnabled{})
 	s.run()
 	for _, topic := range []string{"orders", "payments"} {
-		if st := s.engine.View().PartitionState(partition0(topic)); st != model.OfflinePartition {
-			t.Fatalf("%s is in %s", topic, st)
-		}
+		s.wantPartitionState(partition0(topic), model.OfflinePartition)
 	}
 	s.setTopicConfig("orders", "retention.ms", "1000")
 	s.world.Push(&model.UncleanEnabled{})
 	s.run()
-	if st := s.engine.View().PartitionState(partition0("payments")); st != model.OnlinePartition {
-		t.Fatalf("payments is in %s", st)
-	}
+
+	s.wantPartitionState(partition0("payments"), model.OnlinePartition)
+
 	s.checkInvariants("in the end")
 }
 
 // If a new broker does not have the controller's listener, the event fails.
 // If a known broker loses that listener, the controller can't send
 // requests that name it as a leader. What was written to ZooKeeper stays there.
-func TestALeaderWithoutTheListener(t *testing.T) {
+func TestBrokerWithoutControllersListener(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2, 3)
-	foreign := model.Endpoint{Listener: "OTHER", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 1}
 	session, _ := s.store.CreateSession(time.Hour)
-	s.store.Apply(session, server.Create(model.BrokerIDPath(4), brokerRegistration(4, foreign, "", nil), server.Ephemeral))
+	s.store.Apply(session, server.Create(model.BrokerIDPath(4), brokerRegistration(4, otherListener, "", nil), server.Ephemeral))
 	s.run()
-	if len(s.eventErrors) != 1 || s.engine.View().Broker(4) != nil {
-		t.Fatalf("failed: %v", s.eventErrors)
-	}
+
+	wantEqual(t, "failed events", len(s.eventErrors), 1)
+	wantEqual(t, "broker 4 in memory", s.engine.View().Broker(4), nil)
+
 	s.store.Expire(session)
 	s.run()
+
+	// Broker 2 loses the listener, and then becomes the leader of topic b.
 	s.checker.Fault("a flush fails")
-	s.apply(server.Set(model.BrokerIDPath(2), brokerRegistration(2, foreign, "", nil), server.AnyVersion))
+	s.apply(server.Set(model.BrokerIDPath(2), brokerRegistration(2, otherListener, "", nil), server.AnyVersion))
 	s.run()
-	mark := len(s.steps)
+	s.forgetSteps()
+
 	s.putTopic("a", []int32{1})
 	s.putTopic("b", []int32{2})
 	s.run()
-	if !s.exists(model.TopicPartitionStatePath(partition0("b"))) || s.requestsSent(mark) != 1 {
-		t.Fatalf("nothing written, or %d requests", s.requestsSent(mark))
-	}
+
+	s.wantZnode(model.TopicPartitionStatePath(partition0("b")))
+	s.wantRequestsSent(1)
+
+	// The batch still holds LeaderAndIsr and metadata for both topics, including what was sent to broker 1.
 	open := s.engine.OpenRequests(10)
-	if open == nil || open.Total != 4 { // the batch still has the requests to broker 1, although they were sent, and the metadata for both
-		t.Fatalf("left: %+v", open)
+	if open == nil || open.Total != 4 {
+		t.Fatalf("got the batch %+v, want 4 entries", open)
 	}
 }
