@@ -11,22 +11,22 @@ import (
 // written. The rest of the request goes on.
 func TestDeniedTopicsAreRefused(t *testing.T) {
 	c := newCluster(t, 1)
-	c.sendAndRun(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{newTopic("a", 1, 1), newTopic("b", 1, 1), newTopic("c", 1, 1)}})
-	denied := newTopic("denied", 1, 1)
+	c.sendAndRun(1, createRequest(smallTopic("a"), smallTopic("b"), smallTopic("c")))
+	denied := smallTopic("denied")
 	denied.Denied = true
-	c.sendAndRun(2, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{denied, newTopic("d", 1, 1)}})
+	c.sendAndRun(2, createRequest(denied, smallTopic("d")))
 	if a := c.response(2).(*model.CreateTopicsResponse).Topics; a[0].Error != model.ErrTopicAuthorizationFailed || a[1].Error != model.ErrNone {
 		t.Errorf("creation: %+v", a)
 	}
 	if _, code := c.store.Exists(model.TopicPath("denied")); code != server.NoNode {
 		t.Error("a denied topic was created")
 	}
-	c.sendAndRun(3, &model.CreatePartitions{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.GrownTopic{{Topic: "a", Count: 2, Denied: true}, {Topic: "b", Count: 2}}})
+	c.sendAndRun(3, &model.CreatePartitions{Mutation: oneSecond, Topics: []model.GrownTopic{{Topic: "a", Count: 2, Denied: true}, {Topic: "b", Count: 2}}})
 	if a := c.response(3).(*model.CreatePartitionsResponse).Topics; a[0].Error != model.ErrTopicAuthorizationFailed || a[1].Error != model.ErrNone {
 		t.Errorf("growth: %+v", a)
 	}
 	id := func(topic string) model.Uuid { return c.engine.View().Topic(topic).ID }
-	c.sendAndRun(4, &model.DeleteTopics{Version: 6, Mutation: model.Mutation{TimeoutMillis: 1000},
+	c.sendAndRun(4, &model.DeleteTopics{Version: 6, Mutation: oneSecond,
 		Topics: []model.TopicOrID{{Topic: "a"}, {ID: id("b")}, {ID: id("c")}, {ID: id("d")}, {Topic: "none"}},
 		Access: []model.TopicAccess{{Topic: "a", Describe: true}, {Topic: "b"}, {Topic: "c", Describe: true}, {}, {Topic: "none"}}})
 	want := []struct {

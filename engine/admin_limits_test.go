@@ -16,7 +16,7 @@ func TestAFewBytesCannotAskForBillionsOfPartitions(t *testing.T) {
 	c.putTopic("orders", []int32{1})
 	c.run()
 	for id, partitions := range []int32{math.MaxInt32, model.MostPartitions + 1} {
-		c.sendAndRun(uint64(2*id), &model.CreateTopics{ValidateOnly: true, Topics: []model.NewTopic{newTopic("wide", partitions, 1), newTopic("small", 1, 1)}})
+		c.sendAndRun(uint64(2*id), &model.CreateTopics{ValidateOnly: true, Topics: []model.NewTopic{newTopic("wide", partitions, 1), smallTopic("small")}})
 		created := c.response(uint64(2 * id)).(*model.CreateTopicsResponse).Topics
 		if created[0].Error != model.ErrInvalidPartitions || created[1].Error != model.ErrNone {
 			t.Errorf("%d partitions: %+v", partitions, created)
@@ -27,7 +27,7 @@ func TestAFewBytesCannotAskForBillionsOfPartitions(t *testing.T) {
 		}
 	}
 	// Nor can many topics of one request together.
-	c.sendAndRun(9, &model.CreateTopics{ValidateOnly: true, Topics: []model.NewTopic{newTopic("a", model.MostPartitions/2+1, 1), newTopic("b", model.MostPartitions/2, 1), newTopic("c", 1, 1)}})
+	c.sendAndRun(9, &model.CreateTopics{ValidateOnly: true, Topics: []model.NewTopic{newTopic("a", model.MostPartitions/2+1, 1), newTopic("b", model.MostPartitions/2, 1), smallTopic("c")}})
 	if r := c.response(9).(*model.CreateTopicsResponse).Topics; r[0].Error != model.ErrNone || r[1].Error != model.ErrInvalidPartitions || r[2].Error != model.ErrNone {
 		t.Errorf("%+v", r)
 	}
@@ -46,7 +46,7 @@ func TestNamesAreReadOncePerRequest(t *testing.T) {
 		}
 		return nil
 	}
-	a := &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{newTopic("dot_ted", 1, 1), newTopic("new.one", 1, 1), newTopic("new_one", 1, 1), newTopic("x_y", 1, 1)}}
+	a := &model.CreateTopics{Mutation: oneSecond, Topics: []model.NewTopic{smallTopic("dot_ted"), smallTopic("new.one"), smallTopic("new_one"), smallTopic("x_y")}}
 	c.sendAndRun(1, a)
 	var got []model.KafkaError
 	for _, r := range c.response(1).(*model.CreateTopicsResponse).Topics {

@@ -11,29 +11,9 @@ import (
 	"kstate/model"
 )
 
-// sendAndRun gives a request to the controller and runs until nothing is left to do.
-func (c *cluster) sendAndRun(id uint64, a model.Request) {
-	c.world.Push(&model.Asked{ID: id, From: "client", Request: a})
-	c.run()
-}
-
-// response is the answer to a request, or nil if there is none yet.
-func (c *cluster) response(id uint64) model.Response {
-	for _, r := range c.world.Replies {
-		if r.RequestID == id {
-			return r.Response
-		}
-	}
-	return nil
-}
-
-func newTopic(name string, partitions int32, factor int16) model.NewTopic {
-	return model.NewTopic{Topic: name, Partitions: partitions, ReplicationFactor: factor}
-}
-
 func TestCreateTopicsAnswersWhenLeadersAreThere(t *testing.T) {
 	c := newCluster(t, 1, 2, 3)
-	c.sendAndRun(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{newTopic("orders", 6, 2)}})
+	c.sendAndRun(1, createRequest(newTopic("orders", 6, 2)))
 	a, ok := c.response(1).(*model.CreateTopicsResponse)
 	if !ok || a.Topics[0].Error != model.ErrNone || a.Topics[0].Partitions != 6 || a.Topics[0].ReplicationFactor != 2 || a.Topics[0].ID.IsZero() {
 		t.Fatalf("answer %+v", c.response(1))
@@ -63,9 +43,9 @@ func TestCreateTopicsRefusals(t *testing.T) {
 		topic model.NewTopic
 		want  model.KafkaError
 	}{
-		{newTopic("here", 1, 1), model.ErrTopicAlreadyExists},
-		{newTopic("bad name", 1, 1), model.ErrInvalidTopicException},
-		{newTopic("dot_ted", 1, 1), model.ErrInvalidTopicException},
+		{smallTopic("here"), model.ErrTopicAlreadyExists},
+		{smallTopic("bad name"), model.ErrInvalidTopicException},
+		{smallTopic("dot_ted"), model.ErrInvalidTopicException},
 		{newTopic("zero", 0, 1), model.ErrInvalidPartitions},
 		{newTopic("wide", 1, 4), model.ErrInvalidReplicationFactor},
 		{newTopic("none", 1, 0), model.ErrInvalidReplicationFactor},
@@ -80,7 +60,7 @@ func TestCreateTopicsRefusals(t *testing.T) {
 	}
 	for i, x := range cases {
 		id := uint64(100 + i)
-		c.sendAndRun(id, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{x.topic}})
+		c.sendAndRun(id, createRequest(x.topic))
 		if got := c.response(id).(*model.CreateTopicsResponse).Topics[0]; got.Error != x.want {
 			t.Errorf("%s: %v %q, want %v", x.topic.Topic, got.Error, got.Message, x.want)
 		}
@@ -88,7 +68,7 @@ func TestCreateTopicsRefusals(t *testing.T) {
 			t.Errorf("%s was created", x.topic.Topic)
 		}
 	}
-	c.sendAndRun(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{newTopic("twice", 1, 1), newTopic("twice", 1, 1)}})
+	c.sendAndRun(1, createRequest(smallTopic("twice"), smallTopic("twice")))
 	for _, r := range c.response(1).(*model.CreateTopicsResponse).Topics {
 		if r.Error != model.ErrInvalidRequest {
 			t.Errorf("a topic named twice: %v", r.Error)
@@ -98,7 +78,7 @@ func TestCreateTopicsRefusals(t *testing.T) {
 
 func TestValidateOnlyWritesNothing(t *testing.T) {
 	c := newCluster(t, 1)
-	c.sendAndRun(1, &model.CreateTopics{ValidateOnly: true, Topics: []model.NewTopic{newTopic("a", 1, 1)}})
+	c.sendAndRun(1, &model.CreateTopics{ValidateOnly: true, Topics: []model.NewTopic{smallTopic("a")}})
 	if r := c.response(1).(*model.CreateTopicsResponse).Topics[0]; r.Error != model.ErrNone {
 		t.Fatal(r.Error)
 	}
@@ -112,7 +92,7 @@ func TestValidateOnlyWritesNothing(t *testing.T) {
 
 func TestWithoutTimeACreationIsAnsweredAsTimedOut(t *testing.T) {
 	c := newCluster(t, 1)
-	c.sendAndRun(1, &model.CreateTopics{Topics: []model.NewTopic{newTopic("a", 1, 1)}})
+	c.sendAndRun(1, &model.CreateTopics{Topics: []model.NewTopic{smallTopic("a")}})
 	if r := c.response(1).(*model.CreateTopicsResponse).Topics[0]; r.Error != model.ErrRequestTimedOut {
 		t.Fatal(r.Error)
 	}
@@ -144,11 +124,11 @@ func TestACreationWithoutLeadersTimesOut(t *testing.T) {
 
 func TestDeleteTopicsAnswersWhenTheMetadataIsGone(t *testing.T) {
 	c := newCluster(t, 1, 2)
-	c.sendAndRun(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{newTopic("a", 2, 2), newTopic("b", 1, 2)}})
+	c.sendAndRun(1, createRequest(newTopic("a", 2, 2), newTopic("b", 1, 2)))
 	id := c.response(1).(*model.CreateTopicsResponse).Topics[1].ID
 	c.killBroker(2)
 	c.run()
-	c.sendAndRun(2, &model.DeleteTopics{Version: 6, Mutation: model.Mutation{TimeoutMillis: 1000},
+	c.sendAndRun(2, &model.DeleteTopics{Version: 6, Mutation: oneSecond,
 		Topics: []model.TopicOrID{{Topic: "a"}, {ID: id}, {Topic: "none"}, {ID: model.Uuid{9}}}})
 	a, ok := c.response(2).(*model.DeleteTopicsResponse)
 	if !ok {
@@ -167,8 +147,8 @@ func TestDeleteTopicsAnswersWhenTheMetadataIsGone(t *testing.T) {
 
 func TestFailoverForgetsTopicsThatAnotherControllerDeleted(t *testing.T) {
 	c := newCluster(t, 1)
-	waits := model.Mutation{TimeoutMillis: 1000}
-	c.sendAndRun(1, &model.CreateTopics{Mutation: waits, Topics: []model.NewTopic{newTopic("gone", 1, 1), newTopic("smaller", 2, 1)}})
+	waits := oneSecond
+	c.sendAndRun(1, createRequest(smallTopic("gone"), newTopic("smaller", 2, 1)))
 	c.world.Expire()
 	c.run()
 	var paths []string
@@ -183,7 +163,7 @@ func TestFailoverForgetsTopicsThatAnotherControllerDeleted(t *testing.T) {
 	c.world.Renew()
 	c.run()
 
-	c.sendAndRun(2, &model.CreateTopics{Mutation: waits, Topics: []model.NewTopic{newTopic("gone", 1, 1)}})
+	c.sendAndRun(2, createRequest(smallTopic("gone")))
 	if code := c.response(2).(*model.CreateTopicsResponse).Topics[0].Error; code != model.ErrNone {
 		t.Errorf("creating the deleted topic fails with %s", code)
 	}
@@ -195,9 +175,9 @@ func TestFailoverForgetsTopicsThatAnotherControllerDeleted(t *testing.T) {
 
 func TestCreatePartitions(t *testing.T) {
 	c := newCluster(t, 1, 2, 3)
-	c.sendAndRun(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{newTopic("a", 1, 2)}})
+	c.sendAndRun(1, createRequest(newTopic("a", 1, 2)))
 	grow := func(id uint64, topic string, count int32, lists ...[]int32) model.KafkaError {
-		c.sendAndRun(id, &model.CreatePartitions{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.GrownTopic{{Topic: topic, Count: count, Assignment: lists}}})
+		c.sendAndRun(id, &model.CreatePartitions{Mutation: oneSecond, Topics: []model.GrownTopic{{Topic: topic, Count: count, Assignment: lists}}})
 		return c.response(id).(*model.CreatePartitionsResponse).Topics[0].Error
 	}
 	for i, x := range []struct {
@@ -233,7 +213,7 @@ func TestAnIdleControllerAnswersNotController(t *testing.T) {
 	c.store.Apply(0, server.Delete(model.ControllerPath, server.AnyVersion))
 	c.store.Apply(0, server.Create(model.ControllerPath, engine.ControllerZnode(1), 0))
 	c.run()
-	c.sendAndRun(1, &model.CreateTopics{Topics: []model.NewTopic{newTopic("a", 1, 1)}})
+	c.sendAndRun(1, &model.CreateTopics{Topics: []model.NewTopic{smallTopic("a")}})
 	c.sendAndRun(2, &model.DeleteTopics{Version: 6, Topics: []model.TopicOrID{{Topic: "a"}}})
 	c.sendAndRun(3, &model.CreatePartitions{Topics: []model.GrownTopic{{Topic: "a", Count: 2}}})
 	got := []model.KafkaError{c.response(1).(*model.CreateTopicsResponse).Topics[0].Error,
@@ -282,7 +262,7 @@ func TestTopicRequestsDoNotWaitForTheEventThread(t *testing.T) {
 		t.Fatal("no event")
 	}
 	c.engine.Accept(model.TimedInput{At: c.world.Now, Of: &model.Asked{ID: 1, From: "client",
-		Request: &model.CreateTopics{Topics: []model.NewTopic{newTopic("a", 1, 1)}}}})
+		Request: &model.CreateTopics{Topics: []model.NewTopic{smallTopic("a")}}}})
 	for asides := c.engine.Asides(); len(asides) > 0; asides = c.engine.Asides() {
 		c.engine.SettleAside(asides[0].ID, c.world.Perform(asides[0].Step))
 	}
@@ -306,7 +286,7 @@ func TestPlacementByRack(t *testing.T) {
 		c.store.Multi(s, []server.Op{server.Create(model.BrokerIDPath(b), nil, server.Ephemeral), server.Set(model.BrokerIDPath(b), data, 0)})
 	}
 	c.run()
-	c.sendAndRun(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{newTopic("a", 12, 3)}})
+	c.sendAndRun(1, createRequest(newTopic("a", 12, 3)))
 	v := c.engine.View()
 	leads := map[int32]int{}
 	for p := range int32(12) {

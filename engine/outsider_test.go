@@ -12,55 +12,6 @@ import (
 	"kstate/model"
 )
 
-// newOutsider is a controller that is not a broker, with id 1000. There is a registered
-// broker for each id. before runs when the brokers are there.
-func newOutsider(t *testing.T, change func(*engine.Config), before func(*cluster), brokers ...int32) *cluster {
-	c := &cluster{testbed: testbed{t: t, store: server.NewStore(server.Options{FirstZxid: 1})}, session: map[int32]int64{}}
-	for _, p := range model.PersistentPaths() {
-		c.putZnode(p, nil)
-	}
-	c.world = world.New(world.Options{Store: c.store, Respond: world.Obey})
-	for _, b := range brokers {
-		c.startBroker(b)
-	}
-	if before != nil {
-		before(c)
-	}
-	cfg := engine.DefaultConfig(1000)
-	cfg.AutoRebalance = false
-	cfg.Self = &model.Broker{ID: 1000, Endpoints: engine.LocalEndpoints(9999)}
-	if change != nil {
-		change(&cfg)
-	}
-	c.engine = engine.New(cfg)
-	t.Cleanup(c.engine.Close)
-	c.world.Push(&model.Started{Session: c.world.Session})
-	c.run()
-	return c
-}
-
-// storedTopic is the content of the topic's znode.
-func (c *cluster) storedTopic(name string) model.TopicAssignment {
-	c.t.Helper()
-	data, _, code := c.store.Get(model.TopicPath(name))
-	if code != server.OK {
-		c.t.Fatalf("topic %s: %v", name, code)
-	}
-	a, _, err := model.DecodeTopic(model.TopicPath(name), data)
-	if err != nil {
-		c.t.Fatalf("decoding topic %s: %v", name, err)
-	}
-	return a
-}
-
-func replicasOf(a model.TopicAssignment) [][]int32 {
-	var out [][]int32
-	for _, p := range a.Partitions {
-		out = append(out, p.Replicas)
-	}
-	return out
-}
-
 // Brokers that create topics by themselves choose among all listed brokers, so they can
 // choose the controller. It must move such replicas away.
 func TestAControllerThatIsNoBrokerHoldsNoReplica(t *testing.T) {
@@ -97,7 +48,7 @@ func TestAControllerThatIsNoBrokerHoldsNoReplica(t *testing.T) {
 	}
 
 	// Topics that the controller itself creates are never on it.
-	c.sendAndRun(7, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{{Topic: "own", Partitions: 6, ReplicationFactor: 3}}})
+	c.sendAndRun(7, createRequest(newTopic("own", 6, 3)))
 	for _, r := range replicasOf(c.storedTopic("own")) {
 		if slices.Contains(r, 1000) {
 			t.Errorf("own assignment %v", r)
@@ -251,7 +202,7 @@ func TestTopicRequestsWaitForBrokers(t *testing.T) {
 		}
 		c.run()
 	}
-	c.sendAndRun(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{{Topic: "t", Partitions: 1, ReplicationFactor: 3}}})
+	c.sendAndRun(1, createRequest(newTopic("t", 1, 3)))
 	if answered(1) || len(held) != 3 {
 		t.Fatalf("answered %v, told %v", answered(1), held)
 	}
@@ -266,7 +217,7 @@ func TestTopicRequestsWaitForBrokers(t *testing.T) {
 	taken(1)
 
 	// The controller does not wait for a broker that has gone.
-	c.sendAndRun(2, &model.DeleteTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Version: 6, Topics: []model.TopicOrID{{Topic: "t"}}})
+	c.sendAndRun(2, &model.DeleteTopics{Mutation: oneSecond, Version: 6, Topics: []model.TopicOrID{{Topic: "t"}}})
 	if answered(2) || len(held) < 3 {
 		t.Fatalf("answered %v, told %v", answered(2), held)
 	}
@@ -282,7 +233,7 @@ func TestTopicRequestsWaitForBrokers(t *testing.T) {
 	c.startBroker(2)
 	c.run()
 	held = nil
-	c.sendAndRun(3, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 1000}, Topics: []model.NewTopic{{Topic: "u", Partitions: 1, ReplicationFactor: 1}}})
+	c.sendAndRun(3, createRequest(newTopic("u", 1, 1)))
 	c.world.Push(&model.AlarmRang{Name: "request-3"})
 	c.run()
 	for _, r := range c.world.Replies {
