@@ -3,11 +3,15 @@ package engine_test
 import (
 	"fmt"
 	"math"
+	"slices"
 	"testing"
 
 	"kstate/internal/testkit/cost"
 	"kstate/model"
 )
+
+// These tests check that a client can't make the controller work for minutes or run out of memory.
+// They use a cluster (see cluster_test.go). sendAndRun and response take a request ID.
 
 // A request of a few bytes must not make the controller work for minutes, or need all
 // memory.
@@ -46,24 +50,23 @@ func TestNamesAreReadOncePerRequest(t *testing.T) {
 		}
 		return nil
 	}
-	a := &model.CreateTopics{Mutation: oneSecond, Topics: []model.NewTopic{smallTopic("dot_ted"), smallTopic("new.one"), smallTopic("new_one"), smallTopic("x_y")}}
-	c.sendAndRun(1, a)
-	var got []model.KafkaError
-	for _, r := range c.response(1).(*model.CreateTopicsResponse).Topics {
-		got = append(got, r.Error)
-	}
-	if want := fmt.Sprint([]model.KafkaError{model.ErrInvalidTopicException, model.ErrNone, model.ErrInvalidTopicException, model.ErrNone}); fmt.Sprint(got) != want || reads != 1 {
-		t.Errorf("%v after %d reads of all names, want %s after 1", got, reads, want)
-	}
+
+	response := c.call(createRequest(smallTopic("dot_ted"), smallTopic("new.one"), smallTopic("new_one"), smallTopic("x_y")))
+
+	const collision = model.ErrInvalidTopicException // names that differ only in '.' and '_' collide
+	wantTopicErrors(t, response, collision, model.ErrNone, collision, model.ErrNone)
+	wantEqual(t, "listings of all topics", reads, 1)
 }
 
 // When a client closes its connection, the topic that is being created is finished, and the
 // others are not begun.
 func TestWorkStopsWhenTheClientHasGone(t *testing.T) {
 	c := newCluster(t, 1)
-	a := &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: math.MaxInt32}}
+
+	// The client asks for 100 topics, and disconnects during the third.
+	request := &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: math.MaxInt32}}
 	for i := range 100 {
-		a.Topics = append(a.Topics, newTopic(fmt.Sprintf("t%d", i), 1, 1))
+		request.Topics = append(request.Topics, newTopic(fmt.Sprintf("t%d", i), 1, 1))
 	}
 	c.world.Fault = func(call *model.Call) *model.Result {
 		if call.Purpose == "create_topic" && call.Ops[0].Path == model.TopicPath("t2") {
@@ -71,16 +74,15 @@ func TestWorkStopsWhenTheClientHasGone(t *testing.T) {
 		}
 		return nil
 	}
-	c.sendAndRun(1, a)
-	made := 0
-	for t := range c.engine.View().Topics() {
-		made++
-		_ = t
+	c.sendAndRun(1, request)
+
+	if created := len(slices.Collect(c.engine.View().Topics())); created < 3 || created > 4 {
+		t.Errorf("got %d topics, want 3 or 4", created)
 	}
-	if made < 3 || made > 4 || c.response(1) != nil || len(c.engine.Asides()) != 0 {
-		t.Errorf("%d topics, answer %v", made, c.response(1))
-	}
-	// One that only waits for leaders no longer does.
+	wantEqual(t, "response to the creation", c.response(1), nil)
+	wantEqual(t, "running admin requests", len(c.engine.Asides()), 0)
+
+	// Another client disconnects while its request only waits for the deletion to take effect.
 	c.world.Fault = nil
 	c.world.Respond = nil
 	c.world.Push(&model.Asked{ID: 2, From: "client", Request: &model.DeleteTopics{Mutation: model.Mutation{TimeoutMillis: math.MaxInt32}, Topics: []model.TopicOrID{{Topic: "t0"}}}})
@@ -91,9 +93,8 @@ func TestWorkStopsWhenTheClientHasGone(t *testing.T) {
 	}
 	c.world.Push(&model.ClientLeft{ID: 2})
 	c.run()
-	if len(c.world.Alarms) != 0 || c.response(2) != nil {
-		t.Errorf("alarms %v, answer %v", c.world.Alarms, c.response(2))
-	}
+	wantEqual(t, "running timers", len(c.world.Alarms), 0)
+	wantEqual(t, "response to the deletion", c.response(2), nil)
 }
 
 // queued is a controller with that many events in its queue.
@@ -106,7 +107,7 @@ func queued(t testing.TB, events int) *cluster {
 }
 
 // An event must not cost more because many others wait behind it.
-func TestALongQueueIsNotCopied(t *testing.T) {
+func TestLongQueueIsNotCopied(t *testing.T) {
 	_, few := cost.Allocations(queued(t, 1000).run)
 	_, many := cost.Allocations(queued(t, 10_000).run)
 	if many > 20*few {

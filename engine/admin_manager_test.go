@@ -11,26 +11,28 @@ import (
 	"kstate/model"
 )
 
-func TestCreateTopicsAnswersWhenLeadersAreThere(t *testing.T) {
+// These tests cover the requests that create, grow and delete topics. They use a cluster (see cluster_test.go).
+// newTopic takes a name, a partition count and a replication factor. sendAndRun and response take a request ID.
+
+func TestCreateTopicsRespondsOnceLeadersAreElected(t *testing.T) {
 	c := newCluster(t, 1, 2, 3)
 	c.sendAndRun(1, createRequest(newTopic("orders", 6, 2)))
-	a, ok := c.response(1).(*model.CreateTopicsResponse)
-	if !ok || a.Topics[0].Error != model.ErrNone || a.Topics[0].Partitions != 6 || a.Topics[0].ReplicationFactor != 2 || a.Topics[0].ID.IsZero() {
-		t.Fatalf("answer %+v", c.response(1))
-	}
-	if n := c.engine.View().PartitionCounts[model.OnlinePartition]; n != 6 {
-		t.Fatalf("%d partitions online", n)
-	}
-	if len(c.world.Alarms) != 0 {
-		t.Fatalf("alarms left: %v", c.world.Alarms)
-	}
+
+	wantTopicErrors(t, c.response(1), model.ErrNone)
+	created := c.response(1).(*model.CreateTopicsResponse).Topics[0]
+	wantEqual(t, "partitions", created.Partitions, 6)
+	wantEqual(t, "replication factor", created.ReplicationFactor, 2)
+	wantEqual(t, "the ID is missing", created.ID.IsZero(), false)
+
+	c.wantOnlinePartitions(6)
+
+	wantEqual(t, "running timers", len(c.world.Alarms), 0)
+
 	leads := map[int32]int{}
 	for p := range int32(6) {
 		leads[c.engine.View().Leadership(model.TP("orders", p)).Leader]++
 	}
-	if leads[1] != 2 || leads[2] != 2 || leads[3] != 2 {
-		t.Fatalf("leaders are not spread: %v", leads)
-	}
+	wantEqual(t, "partitions led by each broker", leads, map[int32]int{1: 2, 2: 2, 3: 2})
 }
 
 func TestCreateTopicsRefusals(t *testing.T) {
@@ -39,7 +41,16 @@ func TestCreateTopicsRefusals(t *testing.T) {
 	c.putTopic("dot.ted", []int32{1})
 	c.run()
 	c.putZnode(model.DeleteTopicPath("marked"), nil) // dropped by the controller: the topic is unknown
-	cases := []struct {
+
+	assigned := func(name string, assignment map[int32][]int32) model.NewTopic {
+		return model.NewTopic{Topic: name, Partitions: -1, ReplicationFactor: -1, Assignment: assignment}
+	}
+	configured := func(name, key, value string) model.NewTopic {
+		topic := smallTopic(name)
+		topic.Config = map[string]string{key: value}
+		return topic
+	}
+	tests := []struct {
 		topic model.NewTopic
 		want  model.KafkaError
 	}{
@@ -50,52 +61,42 @@ func TestCreateTopicsRefusals(t *testing.T) {
 		{newTopic("wide", 1, 4), model.ErrInvalidReplicationFactor},
 		{newTopic("none", 1, 0), model.ErrInvalidReplicationFactor},
 		{model.NewTopic{Topic: "both", Partitions: 1, ReplicationFactor: -1, Assignment: map[int32][]int32{0: {1}}}, model.ErrInvalidRequest},
-		{model.NewTopic{Topic: "dup", Partitions: -1, ReplicationFactor: -1, Assignment: map[int32][]int32{0: {1, 1}}}, model.ErrInvalidReplicaAssignment},
-		{model.NewTopic{Topic: "uneven", Partitions: -1, ReplicationFactor: -1, Assignment: map[int32][]int32{0: {1}, 1: {1, 2}}}, model.ErrInvalidReplicaAssignment},
-		{model.NewTopic{Topic: "gap", Partitions: -1, ReplicationFactor: -1, Assignment: map[int32][]int32{0: {1}, 2: {1}}}, model.ErrInvalidReplicaAssignment},
-		{model.NewTopic{Topic: "conf", Partitions: 1, ReplicationFactor: 1, Config: map[string]string{"no.such": "1"}}, model.ErrInvalidConfig},
-		{model.NewTopic{Topic: "conf2", Partitions: 1, ReplicationFactor: 1, Config: map[string]string{"retention.ms": "soon"}}, model.ErrInvalidConfig},
-		{model.NewTopic{Topic: "tiered", Partitions: 1, ReplicationFactor: 1, Config: map[string]string{"remote.storage.enable": "true"}}, model.ErrInvalidConfig},
+		{assigned("dup", map[int32][]int32{0: {1, 1}}), model.ErrInvalidReplicaAssignment},
+		{assigned("uneven", map[int32][]int32{0: {1}, 1: {1, 2}}), model.ErrInvalidReplicaAssignment},
+		{assigned("gap", map[int32][]int32{0: {1}, 2: {1}}), model.ErrInvalidReplicaAssignment},
+		{configured("conf", "no.such", "1"), model.ErrInvalidConfig},
+		{configured("conf2", "retention.ms", "soon"), model.ErrInvalidConfig},
+		{configured("tiered", "remote.storage.enable", "true"), model.ErrInvalidConfig},
 		{model.NewTopic{Topic: "null", Partitions: 1, ReplicationFactor: 1, NullConfig: true}, model.ErrInvalidRequest},
 	}
-	for i, x := range cases {
-		id := uint64(100 + i)
-		c.sendAndRun(id, createRequest(x.topic))
-		if got := c.response(id).(*model.CreateTopicsResponse).Topics[0]; got.Error != x.want {
-			t.Errorf("%s: %v %q, want %v", x.topic.Topic, got.Error, got.Message, x.want)
-		}
-		if _, code := c.store.Exists(model.TopicPath(x.topic.Topic)); x.topic.Topic != "here" && code == server.OK {
-			t.Errorf("%s was created", x.topic.Topic)
+	for _, tt := range tests {
+		response := c.call(createRequest(tt.topic)).(*model.CreateTopicsResponse)
+		wantEqual(t, "error for topic "+tt.topic.Topic, response.Topics[0].Error, tt.want)
+
+		if tt.want != model.ErrTopicAlreadyExists {
+			c.wantNoZnode(model.TopicPath(tt.topic.Topic))
 		}
 	}
-	c.sendAndRun(1, createRequest(smallTopic("twice"), smallTopic("twice")))
-	for _, r := range c.response(1).(*model.CreateTopicsResponse).Topics {
-		if r.Error != model.ErrInvalidRequest {
-			t.Errorf("a topic named twice: %v", r.Error)
-		}
-	}
+
+	// A request must not name a topic twice.
+	response := c.call(createRequest(smallTopic("twice"), smallTopic("twice")))
+	wantTopicErrors(t, response, model.ErrInvalidRequest, model.ErrInvalidRequest)
 }
 
 func TestValidateOnlyWritesNothing(t *testing.T) {
 	c := newCluster(t, 1)
 	c.sendAndRun(1, &model.CreateTopics{ValidateOnly: true, Topics: []model.NewTopic{smallTopic("a")}})
-	if r := c.response(1).(*model.CreateTopicsResponse).Topics[0]; r.Error != model.ErrNone {
-		t.Fatal(r.Error)
-	}
-	if _, code := c.store.Exists(model.TopicPath("a")); code != server.NoNode {
-		t.Fatal("the topic was created")
-	}
-	if _, code := c.store.Exists(model.TopicConfigPath("a")); code != server.NoNode {
-		t.Fatal("the config was created")
-	}
+	wantTopicErrors(t, c.response(1), model.ErrNone)
+	c.wantNoZnode(model.TopicPath("a"))
+	c.wantNoZnode(model.TopicConfigPath("a"))
+
 }
 
-func TestWithoutTimeACreationIsAnsweredAsTimedOut(t *testing.T) {
+func TestCreateTopicsWithZeroTimeoutTimesOutButCreates(t *testing.T) {
 	c := newCluster(t, 1)
 	c.sendAndRun(1, &model.CreateTopics{Topics: []model.NewTopic{smallTopic("a")}})
-	if r := c.response(1).(*model.CreateTopicsResponse).Topics[0]; r.Error != model.ErrRequestTimedOut {
-		t.Fatal(r.Error)
-	}
+	wantTopicErrors(t, c.response(1), model.ErrRequestTimedOut)
+
 	if !c.engine.View().KnowsTopic("a") {
 		t.Fatal("the topic is not there")
 	}
@@ -103,26 +104,23 @@ func TestWithoutTimeACreationIsAnsweredAsTimedOut(t *testing.T) {
 
 // If no broker of a topic is up, it gets no leader. The client then gets a timeout when
 // the time is up.
-func TestACreationWithoutLeadersTimesOut(t *testing.T) {
+func TestCreateTopicsTimesOutWithoutLeaders(t *testing.T) {
 	c := newCluster(t, 1)
 	c.sendAndRun(1, &model.CreateTopics{Mutation: model.Mutation{TimeoutMillis: 500},
 		Topics: []model.NewTopic{{Topic: "a", Partitions: -1, ReplicationFactor: -1, Assignment: map[int32][]int32{0: {7}}}}})
-	if c.response(1) != nil {
-		t.Fatalf("answered early: %+v", c.response(1))
-	}
-	if len(c.world.Alarms) != 1 {
-		t.Fatalf("alarms %v", c.world.Alarms)
-	}
+	wantEqual(t, "response before the timeout", c.response(1), nil)
+
+	wantEqual(t, "running timers", len(c.world.Alarms), 1)
+
 	for name := range c.world.Alarms {
 		c.world.Push(&model.AlarmRang{Name: name})
 	}
 	c.run()
-	if r := c.response(1).(*model.CreateTopicsResponse).Topics[0]; r.Error != model.ErrRequestTimedOut {
-		t.Fatal(r.Error)
-	}
+	wantTopicErrors(t, c.response(1), model.ErrRequestTimedOut)
 }
 
-func TestDeleteTopicsAnswersWhenTheMetadataIsGone(t *testing.T) {
+// The response doesn't wait for a dead broker to delete its replicas, so the marker is still there.
+func TestDeleteTopicsRespondsOnceMetadataIsGone(t *testing.T) {
 	c := newCluster(t, 1, 2)
 	c.sendAndRun(1, createRequest(newTopic("a", 2, 2), newTopic("b", 1, 2)))
 	id := c.response(1).(*model.CreateTopicsResponse).Topics[1].ID
@@ -130,25 +128,16 @@ func TestDeleteTopicsAnswersWhenTheMetadataIsGone(t *testing.T) {
 	c.run()
 	c.sendAndRun(2, &model.DeleteTopics{Version: 6, Mutation: oneSecond,
 		Topics: []model.TopicOrID{{Topic: "a"}, {ID: id}, {Topic: "none"}, {ID: model.Uuid{9}}}})
-	a, ok := c.response(2).(*model.DeleteTopicsResponse)
-	if !ok {
-		t.Fatal("no answer although the metadata is gone")
-	}
-	want := []model.KafkaError{model.ErrNone, model.ErrNone, model.ErrUnknownTopicOrPartition, model.ErrUnknownTopicID}
-	for i, r := range a.Topics {
-		if r.Error != want[i] {
-			t.Errorf("%+v, want %v", r, want[i])
-		}
-	}
-	if _, code := c.store.Exists(model.DeleteTopicPath("a")); code != server.OK {
-		t.Error("the deletion is complete although a broker is down")
-	}
+
+	wantTopicErrors(t, c.response(2), model.ErrNone, model.ErrNone, model.ErrUnknownTopicOrPartition, model.ErrUnknownTopicID)
+	c.wantZnode(model.DeleteTopicPath("a"))
 }
 
 func TestFailoverForgetsTopicsThatAnotherControllerDeleted(t *testing.T) {
 	c := newCluster(t, 1)
-	waits := oneSecond
 	c.sendAndRun(1, createRequest(smallTopic("gone"), newTopic("smaller", 2, 1)))
+
+	// While the engine has no session, both topics are deleted, and one comes back with fewer partitions.
 	c.world.Expire()
 	c.run()
 	var paths []string
@@ -164,27 +153,22 @@ func TestFailoverForgetsTopicsThatAnotherControllerDeleted(t *testing.T) {
 	c.run()
 
 	c.sendAndRun(2, createRequest(smallTopic("gone")))
-	if code := c.response(2).(*model.CreateTopicsResponse).Topics[0].Error; code != model.ErrNone {
-		t.Errorf("creating the deleted topic fails with %s", code)
-	}
-	c.sendAndRun(3, &model.DeleteTopics{Version: 5, Mutation: waits, Topics: []model.TopicOrID{{Topic: "smaller"}}})
-	if r, ok := c.response(3).(*model.DeleteTopicsResponse); !ok || r.Topics[0].Error != model.ErrNone {
-		t.Errorf("deleting the topic that came back gets %+v", r)
-	}
+	wantTopicErrors(t, c.response(2), model.ErrNone)
+
+	c.sendAndRun(3, &model.DeleteTopics{Version: 5, Mutation: oneSecond, Topics: []model.TopicOrID{{Topic: "smaller"}}})
+	wantTopicErrors(t, c.response(3), model.ErrNone)
 }
 
 func TestCreatePartitions(t *testing.T) {
 	c := newCluster(t, 1, 2, 3)
-	c.sendAndRun(1, createRequest(newTopic("a", 1, 2)))
-	grow := func(id uint64, topic string, count int32, lists ...[]int32) model.KafkaError {
-		c.sendAndRun(id, &model.CreatePartitions{Mutation: oneSecond, Topics: []model.GrownTopic{{Topic: topic, Count: count, Assignment: lists}}})
-		return c.response(id).(*model.CreatePartitionsResponse).Topics[0].Error
-	}
-	for i, x := range []struct {
-		topic string
-		count int32
-		lists [][]int32
-		want  model.KafkaError
+	c.call(createRequest(newTopic("a", 1, 2)))
+
+	// The requests run in order. Only the last two change the topic.
+	tests := []struct {
+		topic       string
+		count       int32
+		newReplicas [][]int32
+		want        model.KafkaError
 	}{
 		{"none", 2, nil, model.ErrUnknownTopicOrPartition},
 		{"a", 1, nil, model.ErrInvalidPartitions},
@@ -195,39 +179,37 @@ func TestCreatePartitions(t *testing.T) {
 		{"a", 2, [][]int32{{1, 1}}, model.ErrInvalidReplicaAssignment},
 		{"a", 2, [][]int32{{3, 1}}, model.ErrNone},
 		{"a", 4, nil, model.ErrNone},
-	} {
-		if got := grow(uint64(10+i), x.topic, x.count, x.lists...); got != x.want {
-			t.Errorf("%s to %d %v: %v, want %v", x.topic, x.count, x.lists, got, x.want)
-		}
 	}
-	if a := c.engine.View().Assignment(model.TP("a", 1)); !slices.Equal(a.Replicas, []int32{3, 1}) {
-		t.Errorf("assignment %v", a)
+	for _, tt := range tests {
+		request := model.GrownTopic{Topic: tt.topic, Count: tt.count, Assignment: tt.newReplicas}
+		response := c.call(&model.CreatePartitions{Mutation: oneSecond, Topics: []model.GrownTopic{request}})
+		wantEqual(t, fmt.Sprintf("error for %+v", request), response.(*model.CreatePartitionsResponse).Topics[0].Error, tt.want)
 	}
-	if n := c.engine.View().PartitionCounts[model.OnlinePartition]; n != 4 {
-		t.Errorf("%d partitions online", n)
-	}
+	c.wantReplicas(model.TP("a", 1), []int32{3, 1})
+
+	c.wantOnlinePartitions(4)
 }
 
-func TestAnIdleControllerAnswersNotController(t *testing.T) {
+func TestInactiveEngineRespondsNotController(t *testing.T) {
 	c := newCluster(t, 1)
 	c.store.Apply(0, server.Delete(model.ControllerPath, server.AnyVersion))
 	c.store.Apply(0, server.Create(model.ControllerPath, engine.ControllerZnode(1), 0))
 	c.run()
-	c.sendAndRun(1, &model.CreateTopics{Topics: []model.NewTopic{smallTopic("a")}})
-	c.sendAndRun(2, &model.DeleteTopics{Version: 6, Topics: []model.TopicOrID{{Topic: "a"}}})
-	c.sendAndRun(3, &model.CreatePartitions{Topics: []model.GrownTopic{{Topic: "a", Count: 2}}})
-	got := []model.KafkaError{c.response(1).(*model.CreateTopicsResponse).Topics[0].Error,
-		c.response(2).(*model.DeleteTopicsResponse).Topics[0].Error, c.response(3).(*model.CreatePartitionsResponse).Topics[0].Error}
-	for i, e := range got {
-		if e != model.ErrNotController {
-			t.Errorf("request %d: %v", i+1, e)
-		}
-	}
+
+	response := c.call(&model.CreateTopics{Topics: []model.NewTopic{smallTopic("a")}})
+	wantTopicErrors(t, response, model.ErrNotController)
+
+	response = c.call(&model.DeleteTopics{Version: 6, Topics: []model.TopicOrID{{Topic: "a"}}})
+	wantTopicErrors(t, response, model.ErrNotController)
+
+	response = c.call(&model.CreatePartitions{Topics: []model.GrownTopic{{Topic: "a", Count: 2}}})
+	wantTopicErrors(t, response, model.ErrNotController)
 }
 
 // When a client has used up its quota, strict requests are refused and others are only
 // slowed down.
 func TestMutationQuota(t *testing.T) {
+	const strict, permissive = true, false
 	c := newCluster(t, 1)
 	create := func(id uint64, partitions int32, strict bool) (model.KafkaError, int32) {
 		m := model.Mutation{From: "u", Rate: 1, Strict: strict, TimeoutMillis: 1000}
@@ -235,15 +217,16 @@ func TestMutationQuota(t *testing.T) {
 		a := c.response(id).(*model.CreateTopicsResponse)
 		return a.Topics[0].Error, a.ThrottleMillis
 	}
-	if e, _ := create(1, 20, true); e != model.ErrNone {
-		t.Fatalf("the first request: %v", e)
-	}
-	if e, wait := create(2, 1, true); e != model.ErrThrottlingQuotaExceeded || wait <= 0 {
-		t.Fatalf("a strict request beyond the quota: %v, wait %d", e, wait)
-	}
-	if e, wait := create(3, 1, false); e != model.ErrNone || wait <= 0 {
-		t.Fatalf("a permissive request beyond the quota: %v, wait %d", e, wait)
-	}
+	code, _ := create(1, 20, strict)
+	wantEqual(t, "error of the burst that uses up the quota", code, model.ErrNone)
+
+	code, throttleMillis := create(2, 1, strict)
+	wantEqual(t, "error of a strict request", code, model.ErrThrottlingQuotaExceeded)
+	wantEqual(t, "the strict request is throttled", throttleMillis > 0, true)
+
+	code, throttleMillis = create(3, 1, permissive)
+	wantEqual(t, "error of a permissive request", code, model.ErrNone)
+	wantEqual(t, "the permissive request is throttled", throttleMillis > 0, true)
 }
 
 // Requests for topics go on while the controller is held in the middle of an event.
@@ -261,20 +244,17 @@ func TestTopicRequestsDoNotWaitForTheEventThread(t *testing.T) {
 	if held == nil {
 		t.Fatal("no event")
 	}
+
 	c.engine.Accept(model.TimedInput{At: c.world.Now, Of: &model.Asked{ID: 1, From: "client",
 		Request: &model.CreateTopics{Topics: []model.NewTopic{smallTopic("a")}}}})
 	for asides := c.engine.Asides(); len(asides) > 0; asides = c.engine.Asides() {
 		c.engine.SettleAside(asides[0].ID, c.world.Perform(asides[0].Step))
 	}
-	if c.engine.At() != held {
-		t.Fatal("the event moved")
-	}
-	if c.response(1) == nil {
-		t.Fatal("no answer")
-	}
-	if _, code := c.store.Exists(model.TopicPath("a")); code != server.OK {
-		t.Fatal("no topic znode")
-	}
+	wantEqual(t, "next step of the paused event", c.engine.At(), held)
+
+	wantEqual(t, "the request got a response", c.response(1) != nil, true)
+
+	c.wantZnode(model.TopicPath("a"))
 }
 
 // With racks, the replicas of a partition are on as many racks as possible.

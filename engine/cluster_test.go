@@ -36,7 +36,7 @@ func newCluster(t testing.TB, brokers ...int32) *cluster {
 	for _, b := range brokers {
 		c.startBroker(b)
 	}
-	cfg := engine.DefaultConfig(1000)
+	cfg := engine.DefaultConfig(engineID)
 	cfg.AutoRebalance = false
 	c.engine = engine.New(cfg)
 	t.Cleanup(c.engine.Close)
@@ -59,9 +59,9 @@ func newOutsider(t *testing.T, change func(*engine.Config), before func(*cluster
 	if before != nil {
 		before(c)
 	}
-	cfg := engine.DefaultConfig(1000)
+	cfg := engine.DefaultConfig(engineID)
 	cfg.AutoRebalance = false
-	cfg.Self = &model.Broker{ID: 1000, Endpoints: engine.LocalEndpoints(9999)}
+	cfg.Self = &model.Broker{ID: engineID, Endpoints: engine.LocalEndpoints(9999)}
 	if change != nil {
 		change(&cfg)
 	}
