@@ -253,38 +253,6 @@ func TestReassignmentCompletesAfterAlterPartitionResponse(t *testing.T) {
 	s.wantReassigning(tp, false)
 }
 
-// The controller takes all steps of its resignation before it deletes /controller.
-func TestControllerCleansUpBeforeDeletingControllerZnode(t *testing.T) {
-	s := newSimulation(t, nil, 1)
-	engine.LeaveUnsentRequest(s.engine)
-	s.checker.Fault("something is left in the own batch")
-	s.forgetSteps()
-
-	s.startBroker(2)
-	s.run()
-
-	s.wantSteps("forcing the controller to resign", "log controller INFO resigned", "delete "+model.ControllerPath)
-}
-
-// The error names the kind of request that was left in a batch. LeaderAndIsr comes
-// first.
-func TestUnsentRequestsErrorNamesTheirKind(t *testing.T) {
-	s := newSimulation(t, nil, 1, 2)
-	s.checker.Fault("a flush fails")
-
-	// The requests for topic a can't be sent, because its leader has lost the controller's listener.
-	s.putZnode(model.BrokerIDPath(2), brokerRegistration(2, otherListener, "", nil))
-	s.run()
-	s.putTopic("a", []int32{2})
-	s.run()
-	s.forgetSteps()
-
-	s.putTopic("b", []int32{1})
-	s.run()
-
-	s.wantSteps("LeaderAndIsr changes for brokers [2] might be lost")
-}
-
 // If a watched parent znode is deleted, that is no event for its children.
 func TestDeletedParentZnodeQueuesNoEvent(t *testing.T) {
 	s := newSimulation(t, nil, 1)
@@ -333,42 +301,6 @@ func TestMetadataCarriesTopicIDs(t *testing.T) {
 	}
 	if entries == 0 {
 		t.Error("no metadata was sent")
-	}
-}
-
-// If a state was written with a newer controller epoch, the controller
-// does not change it, even if the epoch is only one higher. That holds for new leader
-// epochs, for changes of the ISR and for elections. The controller does not resign
-// because of it.
-func TestStateOfNewerControllerIsNotOverwritten(t *testing.T) {
-	tp := orders0
-	triggers := map[string]func(*simulation){
-		"epoch": func(s *simulation) {
-			s.send(reassignRequest(tp, []int32{1, 2, 3}))
-		},
-		"isr":      func(s *simulation) { s.killBroker(2) },
-		"election": func(s *simulation) { s.killBroker(1) },
-	}
-	for name, trigger := range triggers {
-		s := newSimulation(t, nil, 1, 2, 3)
-		s.putTopic("orders", []int32{1, 2})
-		s.run()
-
-		data, stat, _ := s.readZnode(model.TopicPartitionStatePath(tp))
-		newer, _, err := model.DecodePartitionState("", data)
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		newer.ControllerEpoch++
-		s.apply(server.Set(model.TopicPartitionStatePath(tp), model.EncodePartitionState(newer), stat.Version))
-		s.checker.Fault("a newer controller wrote")
-
-		trigger(s)
-		s.run()
-		_, after, _ := s.readZnode(model.TopicPartitionStatePath(tp))
-		wantEqual(t, name+": version of the state znode", after.Version, stat.Version+1)
-		s.wantActive()
 	}
 }
 

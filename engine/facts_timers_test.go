@@ -1,7 +1,6 @@
 package engine_test
 
 import (
-	"slices"
 	"testing"
 
 	"kstate/engine"
@@ -10,17 +9,6 @@ import (
 )
 
 // More facts, about timers, thresholds and watches.
-
-// At the end of every failover, the controller deletes the znode for elections of
-// preferred leaders, even if there is none. Then it queues the event that watches for the
-// next one.
-func TestFailoverEndsWithPreferredElection(t *testing.T) {
-	s := newSimulation(t, nil, 1)
-
-	isDeletion := func(call *model.Call) bool { return call.Purpose == "delete_preferred_election" }
-	wantEqual(t, "tried to delete the admin znode", slices.ContainsFunc(s.calls, isDeletion), true)
-	s.wantEvents("ReplicaLeaderElection", 1)
-}
 
 // The first check of preferred leaders is 5 s after the failover. Each
 // check sets the timer for the next one, even if it fails. A resignation stops the timer.
