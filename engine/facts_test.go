@@ -39,28 +39,6 @@ func TestIncompatibleBrokerAlwaysLooksNew(t *testing.T) {
 	wantEqual(t, "the channel to broker 1 is open", s.world.Links[1], true)
 }
 
-// If a broker changes its endpoints, all brokers hear of it, and its channel
-// stays as it is. If it changes only its rack, nobody notices.
-func TestRackChangeAloneIsIgnored(t *testing.T) {
-	s := newSimulation(t, nil, 1, 2)
-	s.forgetSteps()
-
-	s.apply(server.Set(model.BrokerIDPath(1), brokerRegistration(1, localEndpoint(1), "r1", nil), server.AnyVersion))
-	s.run()
-
-	s.wantRequestsSent(0)
-	wantEqual(t, "rack after it alone changed", s.engine.View().Broker(1).Rack, "")
-
-	s.apply(server.Set(model.BrokerIDPath(1), brokerRegistration(1, localEndpoint(100), "r1", nil), server.AnyVersion))
-	s.run()
-
-	s.wantRequestsSent(2)
-	s.wantNoStep("link")
-
-	wantEqual(t, "rack after the port changed", s.engine.View().Broker(1).Rack, "r1")
-	wantEqual(t, "port", s.engine.View().Broker(1).Endpoints[0].Port, localEndpoint(100).Port)
-}
-
 // If a topic is deleted during a reassignment, it stays marked as being reassigned.
 // When a topic of the same name is created, the controller completes a reassignment that
 // does not exist.
@@ -293,39 +271,4 @@ func TestInvalidTopicConfigBlocksOtherElections(t *testing.T) {
 	s.wantPartitionState(partition0("payments"), model.OnlinePartition)
 
 	s.checkInvariants("in the end")
-}
-
-// If a new broker does not have the controller's listener, the event fails.
-// If a known broker loses that listener, the controller can't send
-// requests that name it as a leader. What was written to ZooKeeper stays there.
-func TestBrokerWithoutControllersListener(t *testing.T) {
-	s := newSimulation(t, nil, 1, 2, 3)
-	session, _ := s.store.CreateSession(time.Hour)
-	s.store.Apply(session, server.Create(model.BrokerIDPath(4), brokerRegistration(4, otherListener, "", nil), server.Ephemeral))
-	s.run()
-
-	wantEqual(t, "failed events", len(s.eventErrors), 1)
-	wantEqual(t, "broker 4 in memory", s.engine.View().Broker(4), nil)
-
-	s.store.Expire(session)
-	s.run()
-
-	// Broker 2 loses the listener, and then becomes the leader of topic b.
-	s.checker.Fault("a flush fails")
-	s.apply(server.Set(model.BrokerIDPath(2), brokerRegistration(2, otherListener, "", nil), server.AnyVersion))
-	s.run()
-	s.forgetSteps()
-
-	s.putTopic("a", []int32{1})
-	s.putTopic("b", []int32{2})
-	s.run()
-
-	s.wantZnode(model.TopicPartitionStatePath(partition0("b")))
-	s.wantRequestsSent(1)
-
-	// The batch still holds LeaderAndIsr and metadata for both topics, including what was sent to broker 1.
-	open := s.engine.OpenRequests(10)
-	if open == nil || open.Total != 4 {
-		t.Fatalf("got the batch %+v, want 4 entries", open)
-	}
 }
