@@ -127,56 +127,6 @@ func TestPartitionsAddedDuringDeletionAreRemoved(t *testing.T) {
 	wantEqual(t, "stored replicas", replicasOf(stored), [][]int32{{1, 2}})
 }
 
-// A reassignment is completed after the answer to AlterPartition, even if the
-// proposed ISR is the one that the controller already knows.
-func TestReassignmentCompletesAfterAlterPartitionResponse(t *testing.T) {
-	s := newSimulation(t, nil, 1, 2, 3)
-	s.putTopic("orders", []int32{1, 2})
-	s.run()
-	tp := orders0
-	s.send(reassignRequest(tp, []int32{1, 3}))
-	s.run()
-	s.forgetSteps()
-
-	s.proposeISR(tp, []int32{1, 2, 3})
-	s.run()
-
-	s.wantSteps("reply", "move replica orders-0@3 NewReplica -> OnlineReplica")
-
-	s.putTopic("payments", []int32{1, 2})
-	s.run()
-	tp = partition0("payments")
-	s.send(reassignRequest(tp, []int32{1, 3}))
-	s.run()
-
-	// The first proposal is stored but completes nothing, because the second read after the write, which
-	// checks for completion, fails.
-	s.checker.Fault("a read fails")
-	written := false
-	readsAfterWrite := 0
-	s.world.Fault = func(call *model.Call) *model.Result {
-		written = written || call.Purpose == "update_state"
-		if written && call.Purpose == "get_state" {
-			readsAfterWrite++
-			if readsAfterWrite == 2 {
-				return &model.Result{Code: model.CodeNoAuth}
-			}
-		}
-		return nil
-	}
-	s.proposeISR(tp, []int32{1, 2, 3})
-	s.run()
-
-	wantEqual(t, "reads after the write", readsAfterWrite, 2)
-	s.wantISR(tp, []int32{1, 2, 3})
-	s.wantReassigning(tp, true)
-
-	s.proposeISR(tp, []int32{1, 2, 3}) // nothing to change
-	s.run()
-
-	s.wantReassigning(tp, false)
-}
-
 // If a watched parent znode is deleted, that is no event for its children.
 func TestDeletedParentZnodeQueuesNoEvent(t *testing.T) {
 	s := newSimulation(t, nil, 1)

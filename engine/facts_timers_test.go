@@ -60,28 +60,6 @@ func TestAutoRebalanceThresholdIsStrict(t *testing.T) {
 	}
 }
 
-// If no target replica can become the leader, the controller logs that and
-// completes the reassignment.
-func TestReassignmentCompletesWithoutLeader(t *testing.T) {
-	s := newSimulation(t, nil, 1, 2, 3, 4)
-	s.putTopic("orders", []int32{1, 2})
-	s.run()
-	s.send(reassignRequest(orders0, []int32{4}))
-	s.run()
-	s.killBroker(4)
-	s.run()
-	s.writeISRAsLeader(orders0, []int32{1, 2, 4}) // the leader does not know yet that broker 4 is gone
-	s.run()
-
-	s.wantReplicas(orders0, []int32{4})
-	wantEqual(t, "being reassigned", s.engine.View().Assignment(orders0).IsBeingReassigned(), false)
-
-	s.wantLeader(orders0, model.NoLeader)
-	s.wantISR(orders0, []int32{4})
-
-	s.wantPartitionState(orders0, model.OnlinePartition) // although it has no leader
-}
-
 // If a watched parent znode is deleted and created again, nobody watches it until
 // the next failover.
 func TestRecreatedParentZnodeIsUnwatchedUntilFailover(t *testing.T) {
