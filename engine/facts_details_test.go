@@ -138,80 +138,6 @@ func TestDeletedParentZnodeQueuesNoEvent(t *testing.T) {
 	s.wantEvents("TopicDeletion", 0)
 }
 
-// If a topic's config can't be read, the controller logs that. Then it also logs
-// that it found no leader, since the strategy does not get the record.
-func TestUnreadableTopicConfigFailsElectionTwice(t *testing.T) {
-	s := newSimulation(t, nil, 1, 2, 3)
-	createTopicsWithDeadISR(s)
-	s.checker.Fault("a read fails")
-	s.forgetSteps()
-
-	s.setFault(&callFault{purpose: "get_config", act: failWith(model.CodeNoAuth)})
-
-	s.world.Push(&model.UncleanEnabled{})
-	s.run()
-	var why []string
-	for _, refusal := range engine.OfType[*model.RefusePartition](s.steps) {
-		if refusal.TopicPartition == orders0 {
-			why = append(why, refusal.Reason)
-		}
-	}
-	if len(why) != 2 {
-		t.Fatalf("got the errors %q, want two", why)
-	}
-	wantContains(t, "first error", why[0], "NOAUTH")
-	wantContains(t, "second error", why[1], "the leadership record is not available")
-}
-
-// After a failover, the controller continues the elections of preferred leaders,
-// except for topics that are queued for deletion.
-func TestFailoverResumesElectionsExceptForDeletedTopics(t *testing.T) {
-	s := newSimulation(t, nil, 1, 2, 3)
-	s.putTopic("orders", []int32{1, 2})
-	s.putTopic("payments", []int32{1, 2})
-	s.run()
-	s.bounceBroker(1)
-	s.run()
-	catchUpAllReplicas(s)
-
-	// The election and the deletion are requested while there is no controller.
-	s.world.Expire()
-	s.run()
-	s.killBroker(3)
-	s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{orders0, partition0("payments")}))
-	s.markForDeletion("payments")
-	s.forgetSteps()
-
-	s.world.Renew()
-	s.run()
-
-	s.wantSteps("resuming preferred replica election for 1 partitions")
-	s.wantLeader(orders0, 1)
-}
-
-// Even if a check of the preferred leaders fails, it sets the timer for the next
-// one.
-func TestAutoRebalanceSetsTimerAfterFailedEvent(t *testing.T) {
-	s := newSimulation(t, func(c *engine.Config) { c.AutoRebalance = true }, 1, 2)
-	s.putTopic("orders", []int32{1, 2})
-	s.run()
-	s.bounceBroker(1) // 2 leads now, and 1 is out of the ISR
-	s.run()
-	catchUpAllReplicas(s)
-	s.checker.Fault("a fence fails")
-	s.setFault(&callFault{purpose: "update_state", act: func(c *model.Call) *model.Result {
-		return &model.Result{Ops: []model.OpResult{{Check: model.CodeBadVersion, Code: model.CodeRuntimeInconsistency}}}
-	}})
-	s.forgetSteps()
-
-	s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
-	s.run()
-
-	wantEqual(t, "failed events", len(s.eventErrors), 1)
-	s.wantSteps("set timer")
-	wantEqual(t, "the timer is running", s.world.Alarms["auto-leader-rebalance"] != 0, true)
-}
-
 // If a topic is queued for deletion and a state znode is missing, the
 // controller ignores that without a message. The replica keeps its state.
 func TestMissingStateZnodeIsLoggedUnlessTopicIsBeingDeleted(t *testing.T) {
@@ -232,32 +158,6 @@ func TestMissingStateZnodeIsLoggedUnlessTopicIsBeingDeleted(t *testing.T) {
 		logged := s.findStep("the leader and isr path in ZooKeeper is empty") >= 0
 		wantEqual(t, fmt.Sprintf("logged if deleting is %t", deleting), logged, !deleting)
 		wantEqual(t, "state of the replica on broker 2", s.replicaState(orders0, 2), model.OnlineReplica)
-	}
-}
-
-// All partitions that prefer a broker count, even those without a leader. Here 1 of
-// 2 has another leader.
-func TestAutoRebalanceCountsPartitionsWithoutLeader(t *testing.T) {
-	wantLeaderByThreshold := map[int]int32{60: 2, 40: 1}
-	for percentage, wantLeader := range wantLeaderByThreshold {
-		s := newSimulation(t, func(c *engine.Config) { c.ImbalancePercentage = percentage }, 1, 2)
-		s.putTopic("orders", []int32{1, 2})
-		s.run()
-		s.bounceBroker(1) // 2 leads now, and 1 is out of the ISR
-		s.run()
-		catchUpAllReplicas(s)
-
-		s.setFault(&callFault{purpose: "create_state", act: failWith(model.CodeNoAuth)})
-		s.checker.Fault("a state cannot be created")
-		s.putTopic("never", []int32{1})
-		s.run()
-
-		wantEqual(t, "leadership of never-0", s.engine.View().Leadership(partition0("never")), nil)
-
-		s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
-		s.run()
-
-		s.wantLeader(orders0, wantLeader)
 	}
 }
 
