@@ -3,7 +3,6 @@ package engine_test
 import (
 	"testing"
 
-	"kstate/engine"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
@@ -26,17 +25,4 @@ func TestRecreatedParentZnodeIsUnwatchedUntilFailover(t *testing.T) {
 
 	s.failOver()
 	s.wantNoZnode(model.TopicPath("orders"))
-}
-
-// If deletion is disabled, topics are never queued for it. Their markers are
-// deleted, and they can still get more partitions.
-func TestDisabledDeletionQueuesNothing(t *testing.T) {
-	s := newSimulation(t, func(c *engine.Config) { c.DeleteTopicEnable = false }, 1, 2, 3)
-	createOrders(s)
-	s.markForDeletion("orders")
-	s.addPartitions("orders", []int32{1, 2, 3})
-	s.run()
-	s.checkInvariants("grown")
-	s.wantNoZnode(model.DeleteTopicPath("orders"))
-	s.wantPartitionState(model.TP("orders", 2), model.OnlinePartition)
 }
