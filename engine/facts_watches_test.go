@@ -9,8 +9,9 @@ import (
 	"kstate/model"
 )
 
-// These tests check details that other tests don't: the order of steps, the limits of
-// conditions, and what remains after a failure.
+// These tests pin down how Kafka's controller watches znodes, in situations that no case in
+// testdata covers. Where Kafka has a bug, the engine has it too. They run on a simulation (see
+// simulation_test.go): newSimulation takes a change to the config and the brokers' IDs. orders0 is orders-0.
 
 // Real brokers write to ZooKeeper, too. The controller watches everything that
 // they write, with the old and the new way to change ISRs. It never overwrites a state
@@ -98,4 +99,22 @@ func TestDeletedParentZnodeQueuesNoEvent(t *testing.T) {
 	s.run()
 
 	s.wantEvents("TopicDeletion", 0)
+}
+
+// If a watched parent znode is deleted and created again, nobody watches it until
+// the next failover.
+func TestRecreatedParentZnodeIsUnwatchedUntilFailover(t *testing.T) {
+	s := newSimulation(t, nil, 1, 2, 3)
+	createOrders(s)
+	s.apply(server.Delete(model.DeleteTopicsPath, server.AnyVersion))
+	s.run()
+	s.putZnode(model.DeleteTopicsPath, nil)
+	s.markForDeletion("orders")
+	s.run()
+
+	wantEqual(t, "orders is queued for deletion", s.engine.View().IsQueued("orders"), false)
+	s.wantZnode(model.TopicPath("orders"))
+
+	s.failOver()
+	s.wantNoZnode(model.TopicPath("orders"))
 }
