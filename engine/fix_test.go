@@ -7,6 +7,9 @@ import (
 	"kstate/model"
 )
 
+// The engine reproduces Kafka's bugs unless engine.Fixes turns on a fix. These tests show each bug with and
+// without its fix, on a simulation (see simulation_test.go). orders0 is the partition orders-0.
+
 func TestParseFixes(t *testing.T) {
 	for list, want := range map[string]engine.Fixes{
 		"":                                    {},
