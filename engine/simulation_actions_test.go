@@ -172,3 +172,119 @@ func (s *simulation) wantFailoverLoop() {
 	}
 	s.wantSteps("no controller can start")
 }
+
+func withIBP26(c *engine.Config) { c.IBP = model.IBP_2_6_IV0 }
+
+func runningInBroker(c *engine.Config) {
+	c.Registration = brokerRegistration(1000, localEndpoint(1000), "", nil)
+}
+
+func runningAsOutsider(c *engine.Config) {
+	c.Self = &model.Broker{ID: 1000, Endpoints: []model.Endpoint{localEndpoint(1000)}}
+}
+
+func partition0(topic string) model.TopicPartition { return model.TP(topic, 0) }
+
+// brokerEpoch is the epoch that the broker sends.
+func (l *lab) brokerEpoch(s *traceStep) (int64, error) {
+	current := l.refreshEpoch(s.Broker)
+	switch s.BrokerEpoch {
+	case "", "current":
+		return current, nil
+	case "older":
+		return current - 1, nil
+	case "newer":
+		return current + 1, nil
+	case "unknown":
+		return -1, nil
+	}
+	return 0, fmt.Errorf("no broker_epoch %q", s.BrokerEpoch)
+}
+
+// electRival makes another process the controller.
+func (s *simulation) electRival() {
+	s.rivalSession, _ = s.store.CreateSession(time.Hour)
+	s.apply(server.Delete(model.ControllerPath, server.AnyVersion))
+	s.store.Apply(s.rivalSession, server.Create(model.ControllerPath, engine.ControllerZnode(77), server.Ephemeral))
+	epoch := int32(0)
+	if data, _, ok := s.readZnode(model.ControllerEpochPath); ok {
+		epoch, _ = model.DecodeControllerEpoch(model.ControllerEpochPath, data)
+		s.apply(server.Set(model.ControllerEpochPath, model.EncodeControllerEpoch(epoch+1), server.AnyVersion))
+	}
+}
+
+func createOrders(s *simulation) {
+	s.putTopic("orders", []int32{1, 2, 3}, []int32{2, 3, 1})
+	s.run()
+}
+
+// catchUpAllReplicas lets leaders add all assigned replicas to the ISR.
+func catchUpAllReplicas(s *simulation) {
+	v := s.engine.View()
+	for t := range v.Topics() {
+		for n, p := range t.Partitions() {
+			if p.Leadership != nil && len(model.Without(p.Assignment.Replicas, p.Leadership.ISR)) > 0 {
+				isr := append(slices.Clone(p.Leadership.ISR), model.Without(p.Assignment.Replicas, p.Leadership.ISR)...)
+				s.proposeISR(model.TP(t.Name, n), isr)
+				s.run()
+			}
+		}
+	}
+}
+
+// createOrdersLedByBroker3 makes broker 3 the leader of both partitions.
+func createOrdersLedByBroker3(s *simulation) {
+	s.putTopic("orders", []int32{1, 3, 2}, []int32{2, 3, 1})
+	s.run()
+	s.killBroker(1)
+	s.killBroker(2)
+	s.run()
+	s.startBroker(1)
+	s.startBroker(2)
+	s.run()
+	catchUpAllReplicas(s)
+}
+
+// createTopicsWithDeadISR makes two partitions whose only ISR member is down.
+func createTopicsWithDeadISR(s *simulation) {
+	s.putTopic("orders", []int32{1, 2})
+	s.putTopic("payments", []int32{1, 3})
+	s.run()
+	s.killBroker(2)
+	s.killBroker(3)
+	s.run()
+	s.killBroker(1)
+	s.run()
+	s.startBroker(2)
+	s.startBroker(3)
+	s.run()
+}
+
+// checkRecovers checks that the controller still works: in a new session it must be elected and
+// bring a new topic online.
+func (s *simulation) checkRecovers() {
+	s.t.Helper()
+	s.fault = nil
+	if s.rivalSession != 0 {
+		s.store.Expire(s.rivalSession)
+		s.run()
+	}
+	leftovers := s.engine.OpenRequests(1) != nil
+	s.failOver()
+	s.checkInvariants("in a new session")
+	if s.cannotStart || leftovers {
+		return // the state machines of this process refuse every transition: KAFKA-12315
+	}
+	if !s.engine.IsActive() {
+		s.t.Fatalf("not the controller in a new session; /controller there: %t", s.exists(model.ControllerPath))
+	}
+	if !s.isUp(2) {
+		s.startBroker(2)
+	}
+	s.putTopic("probe", []int32{2, 3})
+	s.run()
+	s.checkInvariants("a new topic")
+	if st := s.engine.View().PartitionState(partition0("probe")); st != model.OnlinePartition {
+		s.t.Fatalf("the new topic is in %q", st)
+	}
+}

@@ -5,7 +5,6 @@ import (
 	"hash/fnv"
 	"slices"
 	"testing"
-	"time"
 
 	"kstate/engine"
 	"kstate/internal/testkit/rounds"
@@ -26,16 +25,6 @@ type play struct {
 	found  []server.Znode // what before leaves in ZooKeeper, for a controller that takes over
 }
 
-func withIBP26(c *engine.Config) { c.IBP = model.IBP_2_6_IV0 }
-
-func runningInBroker(c *engine.Config) {
-	c.Registration = brokerRegistration(1000, localEndpoint(1000), "", nil)
-}
-
-func runningAsOutsider(c *engine.Config) {
-	c.Self = &model.Broker{ID: 1000, Endpoints: []model.Endpoint{localEndpoint(1000)}}
-}
-
 // emptyTree has the znodes that the first broker creates.
 func emptyTree() []server.Znode {
 	s := newEmptySimulation(giveUp{}, nil)
@@ -43,27 +32,6 @@ func emptyTree() []server.Znode {
 		s.putZnode(p, nil)
 	}
 	return s.allZnodes()
-}
-
-func createOrders(s *simulation) {
-	s.putTopic("orders", []int32{1, 2, 3}, []int32{2, 3, 1})
-	s.run()
-}
-
-func partition0(topic string) model.TopicPartition { return model.TP(topic, 0) }
-
-// catchUpAllReplicas lets leaders add all assigned replicas to the ISR.
-func catchUpAllReplicas(s *simulation) {
-	v := s.engine.View()
-	for t := range v.Topics() {
-		for n, p := range t.Partitions() {
-			if p.Leadership != nil && len(model.Without(p.Assignment.Replicas, p.Leadership.ISR)) > 0 {
-				isr := append(slices.Clone(p.Leadership.ISR), model.Without(p.Assignment.Replicas, p.Leadership.ISR)...)
-				s.proposeISR(model.TP(t.Name, n), isr)
-				s.run()
-			}
-		}
-	}
 }
 
 var plays = []play{
@@ -251,34 +219,6 @@ func (s *simulation) brokerEpoch(b int32) int64 {
 	return -1
 }
 
-// createOrdersLedByBroker3 makes broker 3 the leader of both partitions.
-func createOrdersLedByBroker3(s *simulation) {
-	s.putTopic("orders", []int32{1, 3, 2}, []int32{2, 3, 1})
-	s.run()
-	s.killBroker(1)
-	s.killBroker(2)
-	s.run()
-	s.startBroker(1)
-	s.startBroker(2)
-	s.run()
-	catchUpAllReplicas(s)
-}
-
-// createTopicsWithDeadISR makes two partitions whose only ISR member is down.
-func createTopicsWithDeadISR(s *simulation) {
-	s.putTopic("orders", []int32{1, 2})
-	s.putTopic("payments", []int32{1, 3})
-	s.run()
-	s.killBroker(2)
-	s.killBroker(3)
-	s.run()
-	s.killBroker(1)
-	s.run()
-	s.startBroker(2)
-	s.startBroker(3)
-	s.run()
-}
-
 // everythingPending is a tree with all kinds of unfinished work for a new controller.
 func everythingPending(change func(*engine.Config)) []server.Znode {
 	s := newSimulation(giveUp{}, change, 1, 2, 3, 4)
@@ -314,120 +254,6 @@ func (giveUp) Helper()                           {}
 func (giveUp) Errorf(format string, args ...any) { panic(fmt.Sprintf(format, args...)) }
 func (giveUp) Fatalf(format string, args ...any) { panic(fmt.Sprintf(format, args...)) }
 
-// strike is one way in which a call can fail. With one, only a single op fails, and
-// otherwise all.
-type strike struct {
-	name string
-	one  bool
-	when func(c *model.Call) bool // nil: at any call
-	act  func(s *simulation, c *model.Call, hit func(i int) bool) *model.Result
-}
-
-var sweepCodes = []model.Code{model.CodeNoNode, model.CodeNodeExists, model.CodeBadVersion, model.CodeNotEmpty, model.CodeNoAuth}
-
-// fits tells whether this call can fail in that way.
-func (x *strike) fits(c *model.Call) bool {
-	return (!x.one || len(c.Ops) > 1) && (x.when == nil || x.when(c))
-}
-
-func strikes() []strike {
-	fenced := func(c *model.Call) bool { return c.Fenced }
-	single := func(c *model.Call) bool { return !c.Atomic }
-	var out []strike
-	for _, code := range sweepCodes {
-		out = append(out, strike{name: code.String(), act: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
-			return spoil(s, c, hit, model.OpResult{Code: code})
-		}})
-	}
-	out = append(out,
-		strike{name: "SESSIONEXPIRED", act: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
-			first := 0
-			for !hit(first) {
-				first++
-			}
-			if !c.Atomic {
-				applied := *c
-				applied.Ops = c.Ops[:first]
-				s.world.Perform(&applied)
-			}
-			s.world.Expire()
-			s.renewWhenIdle = true
-			return &model.Result{Code: model.CodeSessionExpired}
-		}},
-		strike{name: "fence failure", when: fenced, act: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
-			return spoil(s, c, hit, model.OpResult{Code: model.CodeRuntimeInconsistency, Check: model.CodeBadVersion})
-		}},
-		strike{name: "another controller", act: func(s *simulation, c *model.Call, _ func(int) bool) *model.Result {
-			s.electRival()
-			return nil
-		}},
-		strike{name: "lost before", act: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
-			return spoil(s, c, hit, model.OpResult{Code: model.CodeConnectionLoss})
-		}},
-		strike{name: "lost after", when: single, act: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
-			r := s.world.Perform(c)
-			for i := range r.Ops {
-				if hit(i) {
-					r.Ops[i] = model.OpResult{Code: model.CodeConnectionLoss}
-				}
-			}
-			return &r
-		}},
-		strike{name: "lost after, one transaction", when: func(c *model.Call) bool { return c.Atomic }, act: func(s *simulation, c *model.Call, _ func(int) bool) *model.Result {
-			r := s.world.Perform(c)
-			for i := range r.Ops {
-				r.Ops[i] = model.OpResult{Code: model.CodeConnectionLoss}
-			}
-			return &r
-		}})
-	for _, x := range slices.Clone(out) {
-		x.one, x.name = true, x.name+" at one op"
-		out = append(out, x)
-	}
-	return out
-}
-
-// spoil carries out the ops that are not hit, and answers the others with a result. A
-// transaction fails as a whole.
-func spoil(s *simulation, c *model.Call, hit func(int) bool, with model.OpResult) *model.Result {
-	r := &model.Result{Ops: make([]model.OpResult, len(c.Ops))}
-	rest := *c
-	rest.Ops = nil
-	for i := range c.Ops {
-		if !hit(i) {
-			rest.Ops = append(rest.Ops, c.Ops[i])
-		}
-	}
-	var done []model.OpResult
-	if !c.Atomic && len(rest.Ops) > 0 {
-		done = s.world.Perform(&rest).Ops
-	}
-	lost := with.Code == model.CodeConnectionLoss
-	for i := range r.Ops {
-		switch {
-		case hit(i) || c.Atomic && lost:
-			r.Ops[i] = with
-		case c.Atomic:
-			r.Ops[i].Code = model.CodeRuntimeInconsistency
-		default:
-			r.Ops[i], done = done[0], done[1:]
-		}
-	}
-	return r
-}
-
-// electRival makes another process the controller.
-func (s *simulation) electRival() {
-	s.rivalSession, _ = s.store.CreateSession(time.Hour)
-	s.apply(server.Delete(model.ControllerPath, server.AnyVersion))
-	s.store.Apply(s.rivalSession, server.Create(model.ControllerPath, engine.ControllerZnode(77), server.Ephemeral))
-	epoch := int32(0)
-	if data, _, ok := s.readZnode(model.ControllerEpochPath); ok {
-		epoch, _ = model.DecodeControllerEpoch(model.ControllerEpochPath, data)
-		s.apply(server.Set(model.ControllerEpochPath, model.EncodeControllerEpoch(epoch+1), server.AnyVersion))
-	}
-}
-
 // perform plays a history, with a fault if f is not nil.
 func perform(t *testing.T, p play, f *callFault) *simulation {
 	t.Helper()
@@ -452,35 +278,6 @@ func perform(t *testing.T, p play, f *callFault) *simulation {
 	p.happen(s)
 	s.checkInvariants(p.name)
 	return s
-}
-
-// checkRecovers checks that the controller still works: in a new session it must be elected and
-// bring a new topic online.
-func (s *simulation) checkRecovers() {
-	s.t.Helper()
-	s.fault = nil
-	if s.rivalSession != 0 {
-		s.store.Expire(s.rivalSession)
-		s.run()
-	}
-	leftovers := s.engine.OpenRequests(1) != nil
-	s.failOver()
-	s.checkInvariants("in a new session")
-	if s.cannotStart || leftovers {
-		return // the state machines of this process refuse every transition: KAFKA-12315
-	}
-	if !s.engine.IsActive() {
-		s.t.Fatalf("not the controller in a new session; /controller there: %t", s.exists(model.ControllerPath))
-	}
-	if !s.isUp(2) {
-		s.startBroker(2)
-	}
-	s.putTopic("probe", []int32{2, 3})
-	s.run()
-	s.checkInvariants("a new topic")
-	if st := s.engine.View().PartitionState(partition0("probe")); st != model.OnlinePartition {
-		s.t.Fatalf("the new topic is in %q", st)
-	}
 }
 
 func TestHistoriesWithoutFaults(t *testing.T) {
