@@ -328,3 +328,9 @@ func (s *simulation) checkInvariants(doing string) {
 		}
 	}
 }
+
+func (s *simulation) releaseAllResponses() {
+	for s.holdResponses = false; len(s.heldRequests) > 0; {
+		s.release(0)
+	}
+}
