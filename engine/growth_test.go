@@ -5,55 +5,11 @@ import (
 	"slices"
 	"testing"
 
-	"kstate/engine"
-	"kstate/internal/diagnose/whatif/world"
 	"kstate/internal/testkit/cost"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/zk/server"
 	"kstate/model"
 )
-
-// wide is a controller at rest, in a cluster whose brokers answer.
-type wide struct {
-	t     *testing.T
-	store *server.Store
-	world *world.World
-	e     *engine.Engine
-	asks  uint64
-	steps int
-}
-
-func newWide(t *testing.T, partitions int32) *wide {
-	w := &wide{t: t, store: wideTopics(t, 10, partitions)}
-	w.world = world.New(world.Options{Store: w.store, Respond: world.Obey})
-	cfg := engine.DefaultConfig(1000)
-	cfg.AutoRebalance = false
-	w.e = engine.New(cfg)
-	w.world.Push(&model.Started{})
-	w.run()
-	if !w.e.IsActive() {
-		t.Fatal("no take-over")
-	}
-	return w
-}
-
-func (w *wide) run() {
-	for s, _ := w.world.TakeStep(w.e); s != nil; s, _ = w.world.TakeStep(w.e) {
-		w.steps++
-	}
-	w.world.Sent, w.world.Replies = nil, nil
-}
-
-func (w *wide) ask(a model.Request) {
-	w.asks++
-	w.world.Push(&model.Asked{ID: w.asks, From: "a test", Request: a})
-}
-
-func (w *wide) write(op server.Op) {
-	if r, _ := w.store.Apply(0, op); r.Code != server.OK {
-		w.t.Fatalf("%s: %v", op.Path, r.Code)
-	}
-}
 
 // narrowEvents are events that should not take longer in a larger cluster, since they
 // don't in Kafka. n is the number of the round.
@@ -90,13 +46,6 @@ var narrowEvents = []struct {
 	{"deletion of a topic", func(w *wide, n int) {
 		w.write(server.Create(model.DeleteTopicPath(fmt.Sprintf("small-%d", n)), nil, 0))
 	}},
-}
-
-func (w *wide) alter(tp model.TopicPartition, isr []int32) {
-	v := w.e.View()
-	l := v.Leadership(tp)
-	w.ask(&model.AlterPartition{Version: 3, BrokerID: l.Leader, BrokerEpoch: v.Broker(l.Leader).Epoch,
-		Partitions: []model.AlterPartitionEntry{{TopicPartition: tp, TopicID: v.Topic(tp.Topic).ID, ISR: isr, LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch}}})
 }
 
 // cost measures the allocations and steps of an event, and returns the lowest numbers of

@@ -15,56 +15,6 @@ import (
 	"kstate/model"
 )
 
-// wideStore is a tree with topics of 100 partitions each.
-func wideStore(t testing.TB, topics int) *server.Store { return wideTopics(t, topics, 100) }
-
-// wideTopics is a tree with topics of that many partitions. There are 6 registered
-// brokers, 3 replicas of each partition, and every state znode.
-func wideTopics(t testing.TB, topics int, partitions int32) *server.Store {
-	store := server.NewStore(server.Options{FirstZxid: 1})
-	var znodes []server.Znode
-	add := func(path string, data []byte) { znodes = append(znodes, server.Znode{Path: path, Data: data}) }
-	for _, p := range model.PersistentPaths() {
-		add(p, nil)
-	}
-	add(model.ControllerEpochPath, []byte("1"))
-	for b := int32(1); b <= 6; b++ {
-		znodes = append(znodes, server.Znode{Path: model.BrokerIDPath(b), Owner: int64(100 + b), Czxid: int64(b), Data: engine.BrokerZnode(model.Broker{ID: b,
-			Endpoints: engine.LocalEndpoints(9092 + b)})})
-	}
-	for i := range topics {
-		topic := fmt.Sprintf("topic-%05d", i)
-		a := model.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(i >> 8), byte(i)}}
-		for p := int32(0); p < partitions; p++ {
-			r := []int32{1 + (p+int32(i))%6, 1 + (p+int32(i)+1)%6, 1 + (p+int32(i)+2)%6}
-			a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: p, ReplicaAssignment: model.ReplicaAssignment{Replicas: r}})
-			add(model.TopicPartitionStatePath(model.TP(topic, p)), model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
-				LeaderAndIsr: model.LeaderAndIsr{Leader: r[0], ISR: r}, ControllerEpoch: 1}))
-		}
-		add(model.TopicPath(topic), model.EncodeTopic(a))
-	}
-	if err := store.Load(znodes); err != nil {
-		t.Fatal(err)
-	}
-	return store
-}
-
-// takeOver runs a controller on this tree until it is at rest.
-func takeOver(t testing.TB, store *server.Store) (*engine.Engine, int) {
-	world := world.New(world.Options{Store: store})
-	cfg := engine.DefaultConfig(1000)
-	e := engine.New(cfg)
-	steps := 0
-	world.Push(&model.Started{})
-	for s, _ := world.TakeStep(e); s != nil; s, _ = world.TakeStep(e) {
-		steps++
-	}
-	if !e.IsActive() {
-		t.Fatalf("no take-over: at %v", e.At())
-	}
-	return e, steps
-}
-
 // A takeover reads each partition's state once, in round trips whose number does not grow
 // with the cluster, and allocates a few objects for each partition.
 func TestWhatATakeoverCosts(t *testing.T) {

@@ -1,0 +1,110 @@
+package engine_test
+
+import (
+	"fmt"
+	"testing"
+
+	"kstate/engine"
+	"kstate/internal/diagnose/whatif/world"
+	"kstate/internal/zk/server"
+	"kstate/model"
+)
+
+// wideStore is a tree with topics of 100 partitions each.
+func wideStore(t testing.TB, topics int) *server.Store { return wideTopics(t, topics, 100) }
+
+// wideTopics is a tree with topics of that many partitions. There are 6 registered
+// brokers, 3 replicas of each partition, and every state znode.
+func wideTopics(t testing.TB, topics int, partitions int32) *server.Store {
+	store := server.NewStore(server.Options{FirstZxid: 1})
+	var znodes []server.Znode
+	add := func(path string, data []byte) { znodes = append(znodes, server.Znode{Path: path, Data: data}) }
+	for _, p := range model.PersistentPaths() {
+		add(p, nil)
+	}
+	add(model.ControllerEpochPath, []byte("1"))
+	for b := int32(1); b <= 6; b++ {
+		znodes = append(znodes, server.Znode{Path: model.BrokerIDPath(b), Owner: int64(100 + b), Czxid: int64(b), Data: engine.BrokerZnode(model.Broker{ID: b,
+			Endpoints: engine.LocalEndpoints(9092 + b)})})
+	}
+	for i := range topics {
+		topic := fmt.Sprintf("topic-%05d", i)
+		a := model.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(i >> 8), byte(i)}}
+		for p := int32(0); p < partitions; p++ {
+			r := []int32{1 + (p+int32(i))%6, 1 + (p+int32(i)+1)%6, 1 + (p+int32(i)+2)%6}
+			a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: p, ReplicaAssignment: model.ReplicaAssignment{Replicas: r}})
+			add(model.TopicPartitionStatePath(model.TP(topic, p)), model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
+				LeaderAndIsr: model.LeaderAndIsr{Leader: r[0], ISR: r}, ControllerEpoch: 1}))
+		}
+		add(model.TopicPath(topic), model.EncodeTopic(a))
+	}
+	if err := store.Load(znodes); err != nil {
+		t.Fatal(err)
+	}
+	return store
+}
+
+// takeOver runs a controller on this tree until it is at rest.
+func takeOver(t testing.TB, store *server.Store) (*engine.Engine, int) {
+	world := world.New(world.Options{Store: store})
+	cfg := engine.DefaultConfig(1000)
+	e := engine.New(cfg)
+	steps := 0
+	world.Push(&model.Started{})
+	for s, _ := world.TakeStep(e); s != nil; s, _ = world.TakeStep(e) {
+		steps++
+	}
+	if !e.IsActive() {
+		t.Fatalf("no take-over: at %v", e.At())
+	}
+	return e, steps
+}
+
+// wide is a controller at rest, in a cluster whose brokers answer.
+type wide struct {
+	t     *testing.T
+	store *server.Store
+	world *world.World
+	e     *engine.Engine
+	asks  uint64
+	steps int
+}
+
+func newWide(t *testing.T, partitions int32) *wide {
+	w := &wide{t: t, store: wideTopics(t, 10, partitions)}
+	w.world = world.New(world.Options{Store: w.store, Respond: world.Obey})
+	cfg := engine.DefaultConfig(1000)
+	cfg.AutoRebalance = false
+	w.e = engine.New(cfg)
+	w.world.Push(&model.Started{})
+	w.run()
+	if !w.e.IsActive() {
+		t.Fatal("no take-over")
+	}
+	return w
+}
+
+func (w *wide) run() {
+	for s, _ := w.world.TakeStep(w.e); s != nil; s, _ = w.world.TakeStep(w.e) {
+		w.steps++
+	}
+	w.world.Sent, w.world.Replies = nil, nil
+}
+
+func (w *wide) ask(a model.Request) {
+	w.asks++
+	w.world.Push(&model.Asked{ID: w.asks, From: "a test", Request: a})
+}
+
+func (w *wide) write(op server.Op) {
+	if r, _ := w.store.Apply(0, op); r.Code != server.OK {
+		w.t.Fatalf("%s: %v", op.Path, r.Code)
+	}
+}
+
+func (w *wide) alter(tp model.TopicPartition, isr []int32) {
+	v := w.e.View()
+	l := v.Leadership(tp)
+	w.ask(&model.AlterPartition{Version: 3, BrokerID: l.Leader, BrokerEpoch: v.Broker(l.Leader).Epoch,
+		Partitions: []model.AlterPartitionEntry{{TopicPartition: tp, TopicID: v.Topic(tp.Topic).ID, ISR: isr, LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch}}})
+}
