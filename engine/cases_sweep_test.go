@@ -155,7 +155,7 @@ func failCalls(t *testing.T, id string, c *traceCase) int {
 	for at := 1; at <= calls; at++ {
 		for _, x := range caseFailures {
 			name := fmt.Sprintf("%s: %s at call %d", id, x.name, at)
-			if !drawn(name, 256) {
+			if !isSampled(name, 256) {
 				continue
 			}
 			runs++

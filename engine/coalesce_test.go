@@ -13,7 +13,7 @@ import (
 
 const coalescedTopics, coalescedPartitions = 2, 8
 
-func somePartitions(r *rand.Rand) (list []model.TopicPartition) {
+func randomPartitions(r *rand.Rand) (list []model.TopicPartition) {
 	for topic := range coalescedTopics {
 		for _, n := range r.Perm(coalescedPartitions)[:1+r.IntN(coalescedPartitions)] {
 			list = append(list, model.TP(fmt.Sprintf("topic-%05d", topic), int32(n)))
@@ -22,9 +22,9 @@ func somePartitions(r *rand.Rand) (list []model.TopicPartition) {
 	return list
 }
 
-// someTarget is often a reorder, which ends at once.
-func (w *wide) someTarget(r *rand.Rand, tp model.TopicPartition) (target []int32) {
-	from := w.e.View().Assignment(tp).Replicas
+// randomTarget is often a reorder, which ends at once.
+func (w *largeCluster) randomTarget(r *rand.Rand, tp model.TopicPartition) (target []int32) {
+	from := w.engine.View().Assignment(tp).Replicas
 	if len(from) == 0 || r.IntN(2) == 0 {
 		from = []int32{1, 2, 3, 4, 5, 6}
 	}
@@ -34,35 +34,35 @@ func (w *wide) someTarget(r *rand.Rand, tp model.TopicPartition) (target []int32
 	return target
 }
 
-// aroundReassignments may fail, and then do nothing.
-var aroundReassignments = []func(w *wide, r *rand.Rand){
-	func(w *wide, r *rand.Rand) {
+// randomReassignmentActions may fail, and then do nothing.
+var randomReassignmentActions = []func(w *largeCluster, r *rand.Rand){
+	func(w *largeCluster, r *rand.Rand) {
 		request := &model.AlterPartitionReassignments{}
-		for _, tp := range somePartitions(r) {
-			request.Partitions = append(request.Partitions, model.ReassignmentTarget{TopicPartition: tp, Target: w.someTarget(r, tp), Cancel: r.IntN(5) == 0})
+		for _, tp := range randomPartitions(r) {
+			request.Partitions = append(request.Partitions, model.ReassignmentTarget{TopicPartition: tp, Target: w.randomTarget(r, tp), Cancel: r.IntN(5) == 0})
 		}
-		w.ask(request)
+		w.send(request)
 	},
-	func(w *wide, r *rand.Rand) {
+	func(w *largeCluster, r *rand.Rand) {
 		var moves []model.PartitionReassignment
-		for _, tp := range somePartitions(r) {
-			moves = append(moves, model.PartitionReassignment{TopicPartition: tp, Replicas: w.someTarget(r, tp)})
+		for _, tp := range randomPartitions(r) {
+			moves = append(moves, model.PartitionReassignment{TopicPartition: tp, Replicas: w.randomTarget(r, tp)})
 		}
 		w.store.Apply(0, server.Create(model.ReassignPartitionsPath, model.EncodeReassignPartitions(moves), server.Persistent))
 	},
-	func(w *wide, r *rand.Rand) { // the new replicas catch up
-		v := w.e.View()
+	func(w *largeCluster, r *rand.Rand) { // the new replicas catch up
+		v := w.engine.View()
 		request := &model.AlterPartition{Version: 1, BrokerID: 1, BrokerEpoch: 1}
-		for _, tp := range somePartitions(r) {
+		for _, tp := range randomPartitions(r) {
 			if l := v.Leadership(tp); l != nil {
 				request.Partitions = append(request.Partitions, model.AlterPartitionEntry{TopicPartition: tp, ISR: v.Assignment(tp).Replicas,
 					LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch})
 			}
 		}
-		w.ask(request)
+		w.send(request)
 	},
-	func(w *wide, r *rand.Rand) {
-		tp := somePartitions(r)[0]
+	func(w *largeCluster, r *rand.Rand) {
+		tp := randomPartitions(r)[0]
 		faults := []server.Op{
 			server.Delete(model.TopicPartitionStatePath(tp), server.AnyVersion),
 			server.Delete(model.BrokerIDPath(2+r.Int32N(5)), server.AnyVersion),
@@ -73,7 +73,7 @@ var aroundReassignments = []func(w *wide, r *rand.Rand){
 }
 
 // reassignedZnodes has the data of those whose writes may be coalesced.
-func (w *wide) reassignedZnodes() (list []string) {
+func (w *largeCluster) reassignedZnodes() (list []string) {
 	for _, path := range []string{model.ReassignPartitionsPath, model.TopicPath("topic-00000"), model.TopicPath("topic-00001")} {
 		data, _, _ := w.store.Get(path)
 		list = append(list, string(data))
@@ -84,21 +84,21 @@ func (w *wide) reassignedZnodes() (list []string) {
 func TestCoalescedWritesGiveTheSameResult(t *testing.T) {
 	saved := 0
 	for seed := range uint64(rounds.Of(60, 1000)) {
-		plain, coalesced := newWide(t, coalescedPartitions), newWide(t, coalescedPartitions)
-		coalesced.e.CoalesceWrites()
+		plain, coalesced := newLargeCluster(t, coalescedPartitions), newLargeCluster(t, coalescedPartitions)
+		coalesced.engine.CoalesceWrites()
 		for step := range uint64(12) {
-			for _, w := range []*wide{plain, coalesced} {
+			for _, w := range []*largeCluster{plain, coalesced} {
 				r := rand.New(rand.NewPCG(seed, step))
-				aroundReassignments[r.IntN(len(aroundReassignments))](w, r)
+				randomReassignmentActions[r.IntN(len(randomReassignmentActions))](w, r)
 				w.world.Sent = nil
-				for s, _ := w.world.TakeStep(w.e); s != nil; s, _ = w.world.TakeStep(w.e) {
+				for s, _ := w.world.TakeStep(w.engine); s != nil; s, _ = w.world.TakeStep(w.engine) {
 					w.steps++
 				}
 			}
 			if want, have := plain.reassignedZnodes(), coalesced.reassignedZnodes(); !reflect.DeepEqual(want, have) {
 				t.Fatalf("seed %d, step %d: the znodes are\n%s\nwant\n%s", seed, step, have, want)
 			}
-			if plain.e.Digest() != coalesced.e.Digest() || !reflect.DeepEqual(plain.world.Sent, coalesced.world.Sent) {
+			if plain.engine.Digest() != coalesced.engine.Digest() || !reflect.DeepEqual(plain.world.Sent, coalesced.world.Sent) {
 				t.Fatalf("seed %d, step %d: the memory or the requests differ", seed, step)
 			}
 		}

@@ -17,25 +17,25 @@ import (
 // on a tape. An engine that gets what is on the tape must take the same steps again. So
 // must a fork of it, whatever the other forks do in the meantime.
 
-// played is an input, or a step with its result.
-type played struct {
+// tapeEntry is an input, or a step with its result.
+type tapeEntry struct {
 	input  model.TimedInput
 	aside  uint64 // the admin request of the step, or 0
 	step   model.Step
 	result model.Result
 }
 
-type tape []played
+type tape []tapeEntry
 
-// player is an engine that gets what is on a tape.
-type player struct {
+// replayer is an engine that gets what is on a tape.
+type replayer struct {
 	*engine.Engine
 	tape tape // the rest of it
 }
 
-// next gives the engine the next input or result. The error says where it does something
+// replayNext gives the engine the next input or result. The error says where it does something
 // else than on the tape.
-func (p *player) next() error {
+func (p *replayer) replayNext() error {
 	x := p.tape[0]
 	p.tape = p.tape[1:]
 	at := p.At()
@@ -62,43 +62,43 @@ func (p *player) next() error {
 	return nil
 }
 
-func (p *player) toTheEnd() error {
+func (p *replayer) replayAll() error {
 	for len(p.tape) > 0 {
-		if err := p.next(); err != nil {
+		if err := p.replayNext(); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// forks plays two histories that begin alike. It returns an engine somewhere in the common
+// drawForks plays two histories that begin alike. It returns an engine somewhere in the common
 // part, and three forks from the last moment between two events, each with the rest of a
 // tape. The last fork goes the other way.
-func forks(t *rapid.T) []*player {
-	one, other := history(true).Draw(t, "history"), history(true).Draw(t, "other")
+func drawForks(t *rapid.T) []*replayer {
+	one, other := genHistory(true).Draw(t, "history"), genHistory(true).Draw(t, "other")
 	common := rapid.IntRange(0, len(one.moves)).Draw(t, "common moves")
-	other = scene{one.with, slices.Concat(one.moves[:common], other.moves)}
-	a, b := live(t, one, true, nil), live(t, other, true, nil)
+	other = randomHistory{one.config, slices.Concat(one.moves[:common], other.moves)}
+	a, b := playHistory(t, one, true, nil), playHistory(t, other, true, nil)
 	a.engine.Close()
 	b.engine.Close()
 	same := 0
 	for same < min(len(a.tape), len(b.tape)) && a.tape[same].String() == b.tape[same].String() {
 		same++
 	}
-	p := &player{engine.New(a.initialConfig), a.tape}
+	p := &replayer{engine.New(a.initialConfig), a.tape}
 	fork, at := p.Fork(), 0
 	for n := range rapid.IntRange(0, same).Draw(t, "steps before the forks") {
-		if err := p.next(); err != nil {
+		if err := p.replayNext(); err != nil {
 			t.Fatalf("the same engine again: %v", err)
 		}
 		if f := p.Fork(); f != nil {
 			fork, at = f, n+1
 		}
 	}
-	return []*player{p, {fork.Fork(), a.tape[at:]}, {fork.Fork(), b.tape[at:]}, {fork, a.tape[at:]}}
+	return []*replayer{p, {fork.Fork(), a.tape[at:]}, {fork.Fork(), b.tape[at:]}, {fork, a.tape[at:]}}
 }
 
-func (x played) String() string {
+func (x tapeEntry) String() string {
 	if x.step == nil {
 		return x.input.Of.String()
 	}
@@ -108,7 +108,7 @@ func (x played) String() string {
 func TestForksGoTheirOwnWay(t *testing.T) {
 	waiting := 0
 	property.Check(t, func(t *rapid.T) {
-		players := forks(t)
+		players := drawForks(t)
 		if _, n := players[1].Queue(0); n > 0 {
 			waiting++
 		}
@@ -119,7 +119,7 @@ func TestForksGoTheirOwnWay(t *testing.T) {
 				players = slices.Delete(players, i%len(players), i%len(players)+1)
 				continue
 			}
-			if err := p.next(); err != nil {
+			if err := p.replayNext(); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -132,12 +132,12 @@ func TestForksGoTheirOwnWay(t *testing.T) {
 // This is for the race detector.
 func TestForksInParallel(t *testing.T) {
 	property.Check(t, func(t *rapid.T) {
-		players := forks(t)
+		players := drawForks(t)
 		errs := make([]error, len(players))
 		var group sync.WaitGroup
 		for i, p := range players {
 			group.Go(func() {
-				errs[i] = p.toTheEnd()
+				errs[i] = p.replayAll()
 				p.Close()
 			})
 		}

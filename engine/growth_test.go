@@ -11,46 +11,46 @@ import (
 	"kstate/model"
 )
 
-// narrowEvents are events that should not take longer in a larger cluster, since they
+// localEvents are events that should not take longer in a larger cluster, since they
 // don't in Kafka. n is the number of the round.
-var narrowEvents = []struct {
+var localEvents = []struct {
 	name string
-	do   func(w *wide, n int)
+	do   func(w *largeCluster, n int)
 }{
-	{"creation of a topic", func(w *wide, n int) {
+	{"creation of a topic", func(w *largeCluster, n int) {
 		a := model.TopicAssignment{Version: 3, ID: model.Uuid{2, byte(n)}, Partitions: []model.PartitionAssignment{{ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{1, 2, 3}}}}}
 		w.write(server.Create(model.TopicPath(fmt.Sprintf("small-%d", n)), model.EncodeTopic(a), 0))
 	}},
-	{"AlterPartition", func(w *wide, n int) { w.alter(model.TP(fmt.Sprintf("small-%d", n), 0), []int32{1, 2}) }},
-	{"AlterPartition of a wide topic", func(w *wide, n int) {
+	{"AlterPartition", func(w *largeCluster, n int) { w.proposeISR(model.TP(fmt.Sprintf("small-%d", n), 0), []int32{1, 2}) }},
+	{"AlterPartition of a wide topic", func(w *largeCluster, n int) {
 		tp := model.TP("topic-00000", int32(n))
-		w.alter(tp, w.e.View().Leadership(tp).ISR[:2])
+		w.proposeISR(tp, w.engine.View().Leadership(tp).ISR[:2])
 	}},
-	{"notice of an ISR", func(w *wide, n int) {
+	{"notice of an ISR", func(w *largeCluster, n int) {
 		w.write(server.Create(model.IsrChangePath(""), model.EncodeIsrChange([]model.TopicPartition{model.TP("topic-00001", int32(n))}), server.Sequential))
 	}},
-	{"preferred election of one partition", func(w *wide, n int) {
-		w.ask(&model.ElectLeaders{Partitions: []model.TopicPartition{model.TP("topic-00002", int32(n))}})
+	{"preferred election of one partition", func(w *largeCluster, n int) {
+		w.send(&model.ElectLeaders{Partitions: []model.TopicPartition{model.TP("topic-00002", int32(n))}})
 	}},
-	{"election of one partition", func(w *wide, n int) {
+	{"election of one partition", func(w *largeCluster, n int) {
 		w.world.Push(&model.OperatorElects{Strategy: model.ReassignStrategy, Partitions: []model.TopicPartition{model.TP("topic-00004", int32(n))}})
 	}},
-	{"cancelling what is not moved", func(w *wide, n int) {
-		w.ask(cancelReassignmentRequest(model.TP("topic-00003", int32(n))))
+	{"cancelling what is not moved", func(w *largeCluster, n int) {
+		w.send(cancelReassignmentRequest(model.TP("topic-00003", int32(n))))
 	}},
-	{"list of reassignments", func(w *wide, _ int) { w.ask(&model.ListPartitionReassignments{All: true}) }},
-	{"producer ids", func(w *wide, _ int) { w.ask(&model.AllocateProducerIDs{BrokerID: 1, BrokerEpoch: 1}) }},
-	{"answer of a broker", func(w *wide, _ int) {
+	{"list of reassignments", func(w *largeCluster, _ int) { w.send(&model.ListPartitionReassignments{All: true}) }},
+	{"producer ids", func(w *largeCluster, _ int) { w.send(&model.AllocateProducerIDs{BrokerID: 1, BrokerEpoch: 1}) }},
+	{"answer of a broker", func(w *largeCluster, _ int) {
 		w.world.Push(&model.Responded{Broker: 1, Request: &model.UpdateMetadataRequest{}})
 	}},
-	{"deletion of a topic", func(w *wide, n int) {
+	{"deletion of a topic", func(w *largeCluster, n int) {
 		w.write(server.Create(model.DeleteTopicPath(fmt.Sprintf("small-%d", n)), nil, 0))
 	}},
 }
 
-// cost measures the allocations and steps of an event, and returns the lowest numbers of
+// measure measures the allocations and steps of an event, and returns the lowest numbers of
 // several rounds.
-func (w *wide) cost(do func(w *wide, n int)) (allocations, steps int) {
+func (w *largeCluster) measure(do func(w *largeCluster, n int)) (allocations, steps int) {
 	var a, s []int
 	for n := range 5 {
 		do(w, n)
@@ -69,12 +69,12 @@ func TestEventsDoNotGrowWithTheCluster(t *testing.T) {
 // one partition must take the same steps in both clusters, and about the same
 // allocations.
 func checkGrowth(t *testing.T, partitions int32) {
-	small, large := newWide(t, 100), newWide(t, partitions)
-	defer small.e.Close()
-	defer large.e.Close()
-	for _, event := range narrowEvents {
-		fewer, steps := small.cost(event.do)
-		more, moreSteps := large.cost(event.do)
+	small, large := newLargeCluster(t, 100), newLargeCluster(t, partitions)
+	defer small.engine.Close()
+	defer large.engine.Close()
+	for _, event := range localEvents {
+		fewer, steps := small.measure(event.do)
+		more, moreSteps := large.measure(event.do)
 		t.Logf("%s: %d steps, %d allocations; in the large cluster %d and %d", event.name, steps, fewer, moreSteps, more)
 		if steps == 0 || moreSteps != steps {
 			t.Errorf("%s: %d steps, in the large cluster %d", event.name, steps, moreSteps)

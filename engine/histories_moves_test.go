@@ -18,12 +18,14 @@ import (
 // move is one thing that happens. x, y and z choose the topic, broker and so on. With
 // rest, the controller finishes its work before the next move.
 type move struct {
-	what    string
-	x, y, z int
-	rest    bool
+	kind     string
+	x, y, z  int
+	runAfter bool
 }
 
-func (m move) String() string { return fmt.Sprintf("%s(%d,%d,%d) %t", m.what, m.x, m.y, m.z, m.rest) }
+func (m move) String() string {
+	return fmt.Sprintf("%s(%d,%d,%d) %t", m.kind, m.x, m.y, m.z, m.runAfter)
+}
 
 var historyBrokers = []int32{1, 2, 3, 4}
 
@@ -33,8 +35,8 @@ func (m move) tp() model.TopicPartition {
 	return model.TP(m.topic(), int32(m.z%3))
 }
 
-// replicas is a list of 1 to 4 brokers in an order that n chooses.
-func replicas(n int) []int32 {
+// pickReplicas is a list of 1 to 4 brokers in an order that n chooses.
+func pickReplicas(n int) []int32 {
 	left := slices.Clone(historyBrokers)
 	count := 1 + n%4
 	var out []int32
@@ -50,10 +52,10 @@ func replicas(n int) []int32 {
 var moves = map[string]func(*simulation, move){
 	"create": func(s *simulation, m move) {
 		if !s.exists(model.TopicPath(m.topic())) && !s.exists(model.DeleteTopicPath(m.topic())) {
-			s.putTopic(m.topic(), replicas(m.x), replicas(m.x+m.z))
+			s.putTopic(m.topic(), pickReplicas(m.x), pickReplicas(m.x+m.z))
 		}
 	},
-	"grow": func(s *simulation, m move) { s.addPartitions(m.topic(), replicas(m.x)) },
+	"grow": func(s *simulation, m move) { s.addPartitions(m.topic(), pickReplicas(m.x)) },
 	"mark": func(s *simulation, m move) {
 		if m.x%2 == 0 || s.exists(model.TopicPath(m.topic())) {
 			s.markForDeletion(m.topic())
@@ -83,13 +85,13 @@ var moves = map[string]func(*simulation, move){
 		s.send(&model.ControlledShutdown{BrokerID: m.broker(), BrokerEpoch: s.brokerEpoch(m.broker())})
 	},
 	"reassign": func(s *simulation, m move) {
-		s.send(reassignRequest(m.tp(), replicas(m.x)))
+		s.send(reassignRequest(m.tp(), pickReplicas(m.x)))
 	},
 	"cancel": func(s *simulation, m move) {
 		s.send(cancelReassignmentRequest(m.tp()))
 	},
 	"reassign by znode": func(s *simulation, m move) {
-		s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: m.tp(), Replicas: replicas(m.x)}}))
+		s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: m.tp(), Replicas: pickReplicas(m.x)}}))
 	},
 	"elect": func(s *simulation, m move) {
 		a := &model.ElectLeaders{Type: model.ElectionType(m.x % 2), Partitions: []model.TopicPartition{m.tp()}}
@@ -171,8 +173,8 @@ var moves = map[string]func(*simulation, move){
 	"list": func(s *simulation, m move) { s.send(&model.ListPartitionReassignments{All: true}) },
 }
 
-// troubles happen only in histories with faults.
-var troubles = map[string]func(*simulation, move){
+// faultMoves happen only in histories with faults.
+var faultMoves = map[string]func(*simulation, move){
 	"topic vanishes":  func(s *simulation, m move) { s.deleteZnode(model.TopicPath(m.topic())) },
 	"state vanishes":  func(s *simulation, m move) { s.deleteZnode(model.TopicPartitionStatePath(m.tp())) },
 	"marker vanishes": func(s *simulation, m move) { s.deleteZnode(model.DeleteTopicPath(m.topic())) },
@@ -200,35 +202,35 @@ var troubles = map[string]func(*simulation, move){
 
 // callFails makes a later call fail.
 func callFails(s *simulation, m move) {
-	all := strikes()
+	all := failureModes()
 	x := all[m.x%len(all)]
-	s.setFault(&callFault{at: 1 + m.y%12, act: func(c *model.Call) *model.Result {
-		if !x.fits(c) {
+	s.setFault(&callFault{callNumber: 1 + m.y%12, act: func(c *model.Call) *model.Result {
+		if !x.canHit(c) {
 			return nil
 		}
-		return x.act(s, c, func(i int) bool { return !x.one || i == m.z%len(c.Ops) })
+		return x.inject(s, c, func(i int) bool { return !x.oneOp || i == m.z%len(c.Ops) })
 	}})
 }
 
-func history(faults bool) *rapid.Generator[scene] {
+func genHistory(faults bool) *rapid.Generator[randomHistory] {
 	names := sortedNames(moves)
 	names = append(names, "create", "create", "kill", "start", "release", "mark", "catch up", "reassign") // these happen more often
 	if faults {
-		names = append(names, sortedNames(troubles)...)
+		names = append(names, sortedNames(faultMoves)...)
 	}
 	one := rapid.Custom(func(t *rapid.T) move {
 		n := rapid.IntRange(0, 999)
 		return move{rapid.SampledFrom(names).Draw(t, "what"), n.Draw(t, "x"), n.Draw(t, "y"), n.Draw(t, "z"), rapid.Bool().Draw(t, "rest")}
 	})
-	return rapid.Custom(func(t *rapid.T) scene {
-		return scene{rapid.SampledFrom(sortedNames(settings)).Draw(t, "with"), rapid.SliceOfN(one, rapid.SampledFrom([]int{1, 30}).Draw(t, "at least"), 80).Draw(t, "moves")}
+	return rapid.Custom(func(t *rapid.T) randomHistory {
+		return randomHistory{rapid.SampledFrom(sortedNames(historyConfigs)).Draw(t, "with"), rapid.SliceOfN(one, rapid.SampledFrom([]int{1, 30}).Draw(t, "at least"), 80).Draw(t, "moves")}
 	})
 }
 
 func sortedNames[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
 
-// settings are the configurations with which histories are played.
-var settings = map[string]func(*engine.Config){
+// historyConfigs are the configurations with which histories are played.
+var historyConfigs = map[string]func(*engine.Config){
 	"defaults":          func(*engine.Config) {},
 	"protocol 2.6":      func(c *engine.Config) { c.IBP = model.IBP_2_6_IV0 },
 	"protocol 1.0":      func(c *engine.Config) { c.IBP = model.IBP_1_0_IV0 },
@@ -237,8 +239,8 @@ var settings = map[string]func(*engine.Config){
 	"no broker":         runningAsOutsider,
 }
 
-// scene is a history and its configuration.
-type scene struct {
-	with  string
-	moves []move
+// randomHistory is a history and its configuration.
+type randomHistory struct {
+	config string
+	moves  []move
 }

@@ -14,10 +14,10 @@ import (
 	"kstate/model"
 )
 
-// live plays a history from the beginning.
-func live(t reporter, h scene, faults bool, lines *strings.Builder) *simulation {
+// playHistory plays a history from the beginning.
+func playHistory(t reporter, h randomHistory, faults bool, lines *strings.Builder) *simulation {
 	s := newSimulation(t, func(c *engine.Config) {
-		settings[h.with](c)
+		historyConfigs[h.config](c)
 		c.Fix.ClearBatches = faults
 	}, 1, 2, 3)
 	s.transcript = lines
@@ -30,12 +30,12 @@ func live(t reporter, h scene, faults bool, lines *strings.Builder) *simulation 
 		if s.cannotStart {
 			return s
 		}
-		if act := moves[m.what]; act != nil {
+		if act := moves[m.kind]; act != nil {
 			act(s, m)
 		} else {
-			troubles[m.what](s, m)
+			faultMoves[m.kind](s, m)
 		}
-		if m.rest {
+		if m.runAfter {
 			s.run()
 			s.checkInvariants(fmt.Sprintf("move %d, %s", n, m))
 		}
@@ -53,7 +53,7 @@ func (s *simulation) heal() {
 	clear(s.deletionErrors)
 	clear(s.offlineDirs)
 	s.run()
-	if s.stateless() {
+	if s.hasReplicaWithoutState() {
 		s.failOver()
 	}
 	for _, b := range historyBrokers {
@@ -71,18 +71,18 @@ func (s *simulation) heal() {
 	// would read it.
 	s.deleteZnode(model.ReassignPartitionsPath)
 	s.run()
-	if s.deletedWhileMoved() {
+	if s.isDeletingReassignedTopic() {
 		s.failOver()
 		s.run()
 	}
 	s.checkInvariants("healed")
 }
 
-// deletedWhileMoved tells whether a topic is queued for deletion while a partition of it
+// isDeletingReassignedTopic tells whether a topic is queued for deletion while a partition of it
 // is being reassigned that has never had a leader. Whenever a broker of that
 // partition starts, the reassignment fails, and the event ends before it can resume the
 // deletion. Only a new controller can continue.
-func (s *simulation) deletedWhileMoved() bool {
+func (s *simulation) isDeletingReassignedTopic() bool {
 	v := s.engine.View()
 	for t := range v.TopicsToBeDeleted.All() {
 		for n := range v.Topic(t).Partitions() {
@@ -94,10 +94,10 @@ func (s *simulation) deletedWhileMoved() bool {
 	return false
 }
 
-// stateless tells whether there are added replicas without a state, because a partition
+// hasReplicaWithoutState tells whether there are added replicas without a state, because a partition
 // was reassigned that never had a leader. Only a new controller gives them one.
 // Until then the topic can't be deleted.
-func (s *simulation) stateless() bool {
+func (s *simulation) hasReplicaWithoutState() bool {
 	for t := range s.engine.View().Topics() {
 		for _, p := range t.Partitions() {
 			for _, b := range p.Assignment.Replicas {
@@ -110,8 +110,8 @@ func (s *simulation) stateless() bool {
 	return false
 }
 
-// deleted checks that every queued topic gets deleted.
-func (s *simulation) deleted() {
+// checkDeletionsFinished checks that every queued topic gets deleted.
+func (s *simulation) checkDeletionsFinished() {
 	v := s.engine.View()
 	if v.TopicsToBeDeleted.Len() > 0 {
 		for t := range v.TopicsToBeDeleted.All() {
@@ -127,9 +127,9 @@ func (s *simulation) deleted() {
 	}
 }
 
-// sameAsFailover compares the controller's memory with that of a new controller, which
+// checkSameAsAfterFailover compares the controller's memory with that of a new controller, which
 // knows only the znodes.
-func (s *simulation) sameAsFailover() {
+func (s *simulation) checkSameAsAfterFailover() {
 	other := newEmptySimulation(s.t, func(c *engine.Config) { *c = s.engine.Config(); c.ID = 2000 })
 	var tree []server.Znode
 	for _, z := range s.allZnodes() {
@@ -153,7 +153,7 @@ func (s *simulation) sameAsFailover() {
 			if q == nil || q.Assignment == nil {
 				s.t.Fatalf("a failover does not know %s-%d", t.Name, n)
 			}
-			one, two := describe(p), describe(q)
+			one, two := describePartition(p), describePartition(q)
 			if one != two {
 				s.t.Fatalf("%s-%d: memory has %s, a failover makes %s", t.Name, n, one, two)
 			}
@@ -164,9 +164,9 @@ func (s *simulation) sameAsFailover() {
 	}
 }
 
-// describe has everything about a partition that must be the same after a failover. The
+// describePartition has everything about a partition that must be the same after a failover. The
 // leader epoch is left out during a reassignment, since each new controller raises it.
-func describe(p *model.Partition) string {
+func describePartition(p *model.Partition) string {
 	s := fmt.Sprint(p.State, *p.Assignment, p.Reassigning)
 	if l := p.Leadership; l != nil {
 		s += fmt.Sprint(" leader ", l.Leader, " isr ", l.ISR, " ", l.Recovery)
@@ -184,20 +184,20 @@ func describe(p *model.Partition) string {
 
 func TestRandomHistoriesWithoutFaults(t *testing.T) {
 	property.Check(t, func(rt *rapid.T) {
-		s := live(rt, history(false).Draw(rt, "history"), false, nil)
+		s := playHistory(rt, genHistory(false).Draw(rt, "history"), false, nil)
 		defer s.engine.Close()
 		s.heal()
 		if s.cannotStart {
 			return
 		}
-		s.deleted()
-		s.sameAsFailover()
+		s.checkDeletionsFinished()
+		s.checkSameAsAfterFailover()
 	})
 }
 
 func TestRandomHistoriesWithFaults(t *testing.T) {
 	property.Check(t, func(rt *rapid.T) {
-		s := live(rt, history(true).Draw(rt, "history"), true, nil)
+		s := playHistory(rt, genHistory(true).Draw(rt, "history"), true, nil)
 		defer s.engine.Close()
 		if s.fault = nil; !s.cannotStart {
 			s.run()
@@ -209,10 +209,10 @@ func TestRandomHistoriesWithFaults(t *testing.T) {
 // The same history always gives the same steps, byte for byte.
 func TestHistoriesRepeat(t *testing.T) {
 	property.Check(t, func(rt *rapid.T) {
-		h := history(true).Draw(rt, "history")
+		h := genHistory(true).Draw(rt, "history")
 		var one, two strings.Builder
-		live(rt, h, true, &one).engine.Close()
-		live(rt, h, true, &two).engine.Close()
+		playHistory(rt, h, true, &one).engine.Close()
+		playHistory(rt, h, true, &two).engine.Close()
 		if one.String() != two.String() {
 			a, b := strings.Split(one.String(), "\n"), strings.Split(two.String(), "\n")
 			for i := range min(len(a), len(b)) {

@@ -10,12 +10,12 @@ import (
 	"kstate/model"
 )
 
-// wideStore is a tree with topics of 100 partitions each.
-func wideStore(t testing.TB, topics int) *server.Store { return wideTopics(t, topics, 100) }
+// storeWithTopics is a tree with topics of 100 partitions each.
+func storeWithTopics(t testing.TB, topics int) *server.Store { return newLargeStore(t, topics, 100) }
 
-// wideTopics is a tree with topics of that many partitions. There are 6 registered
+// newLargeStore is a tree with topics of that many partitions. There are 6 registered
 // brokers, 3 replicas of each partition, and every state znode.
-func wideTopics(t testing.TB, topics int, partitions int32) *server.Store {
+func newLargeStore(t testing.TB, topics int, partitions int32) *server.Store {
 	store := server.NewStore(server.Options{FirstZxid: 1})
 	var znodes []server.Znode
 	add := func(path string, data []byte) { znodes = append(znodes, server.Znode{Path: path, Data: data}) }
@@ -60,51 +60,51 @@ func takeOver(t testing.TB, store *server.Store) (*engine.Engine, int) {
 	return e, steps
 }
 
-// wide is a controller at rest, in a cluster whose brokers answer.
-type wide struct {
-	t     *testing.T
-	store *server.Store
-	world *world.World
-	e     *engine.Engine
-	asks  uint64
-	steps int
+// largeCluster is a controller at rest, in a cluster whose brokers answer.
+type largeCluster struct {
+	t             *testing.T
+	store         *server.Store
+	world         *world.World
+	engine        *engine.Engine
+	lastRequestID uint64
+	steps         int
 }
 
-func newWide(t *testing.T, partitions int32) *wide {
-	w := &wide{t: t, store: wideTopics(t, 10, partitions)}
+func newLargeCluster(t *testing.T, partitions int32) *largeCluster {
+	w := &largeCluster{t: t, store: newLargeStore(t, 10, partitions)}
 	w.world = world.New(world.Options{Store: w.store, Respond: world.Obey})
 	cfg := engine.DefaultConfig(1000)
 	cfg.AutoRebalance = false
-	w.e = engine.New(cfg)
+	w.engine = engine.New(cfg)
 	w.world.Push(&model.Started{})
 	w.run()
-	if !w.e.IsActive() {
+	if !w.engine.IsActive() {
 		t.Fatal("no take-over")
 	}
 	return w
 }
 
-func (w *wide) run() {
-	for s, _ := w.world.TakeStep(w.e); s != nil; s, _ = w.world.TakeStep(w.e) {
+func (w *largeCluster) run() {
+	for s, _ := w.world.TakeStep(w.engine); s != nil; s, _ = w.world.TakeStep(w.engine) {
 		w.steps++
 	}
 	w.world.Sent, w.world.Replies = nil, nil
 }
 
-func (w *wide) ask(a model.Request) {
-	w.asks++
-	w.world.Push(&model.Asked{ID: w.asks, From: "a test", Request: a})
+func (w *largeCluster) send(a model.Request) {
+	w.lastRequestID++
+	w.world.Push(&model.Asked{ID: w.lastRequestID, From: "a test", Request: a})
 }
 
-func (w *wide) write(op server.Op) {
+func (w *largeCluster) write(op server.Op) {
 	if r, _ := w.store.Apply(0, op); r.Code != server.OK {
 		w.t.Fatalf("%s: %v", op.Path, r.Code)
 	}
 }
 
-func (w *wide) alter(tp model.TopicPartition, isr []int32) {
-	v := w.e.View()
+func (w *largeCluster) proposeISR(tp model.TopicPartition, isr []int32) {
+	v := w.engine.View()
 	l := v.Leadership(tp)
-	w.ask(&model.AlterPartition{Version: 3, BrokerID: l.Leader, BrokerEpoch: v.Broker(l.Leader).Epoch,
+	w.send(&model.AlterPartition{Version: 3, BrokerID: l.Leader, BrokerEpoch: v.Broker(l.Leader).Epoch,
 		Partitions: []model.AlterPartitionEntry{{TopicPartition: tp, TopicID: v.Topic(tp.Topic).ID, ISR: isr, LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch}}})
 }

@@ -15,7 +15,7 @@ import (
 func TestResumingComesToTheSameMemory(t *testing.T) {
 	const changedTopic = "topic-00001"
 	run := func(resume bool) (memory string, steps, stateReads int) {
-		store := wideTopics(t, 4, 6)
+		store := newLargeStore(t, 4, 6)
 		store.Apply(0, server.Delete(model.BrokerIDPath(2), server.AnyVersion))
 		store.Apply(0, server.Delete(model.TopicPartitionStatePath(model.TP("topic-00002", 0)), server.AnyVersion))
 		store.Apply(0, server.Set(model.TopicPath("topic-00003"), []byte(`{"partitions":{"0":[4,5,6,1]},"adding_replicas":{"0":[1]}}`), server.AnyVersion))

@@ -64,11 +64,11 @@ type simulation struct {
 // callFault is a fault. It hits the n-th call after arm, or the first call with this
 // purpose.
 type callFault struct {
-	at      int
-	purpose string
-	on      *simulation
-	act     func(c *model.Call) *model.Result
-	struck  string // the call that it hit
+	callNumber int
+	purpose    string
+	sim        *simulation
+	act        func(c *model.Call) *model.Result
+	hitCall    string // the call that it hit
 }
 
 // fixedRandom replaces the random source, so that the results are always the same.
@@ -142,12 +142,12 @@ func (s *simulation) readZnode(path string) ([]byte, model.Stat, bool) {
 
 func (s *simulation) interceptCall(c *model.Call) *model.Result {
 	s.calls = append(s.calls, c)
-	if s.fault == nil || len(s.calls) != s.fault.at && (s.fault.purpose == "" || s.fault.purpose != c.Purpose) {
+	if s.fault == nil || len(s.calls) != s.fault.callNumber && (s.fault.purpose == "" || s.fault.purpose != c.Purpose) {
 		return nil
 	}
 	f := s.fault
 	s.fault = nil
-	f.struck = c.Purpose + ": " + c.String()
+	f.hitCall = c.Purpose + ": " + c.String()
 	return f.act(c)
 }
 
@@ -239,14 +239,14 @@ func (s *simulation) runAtMost(limit int) bool {
 			}
 			s.engine.Accept(in)
 			s.transcribe("input", in.Of, model.Result{})
-			s.tape = append(s.tape, played{input: in})
+			s.tape = append(s.tape, tapeEntry{input: in})
 		}
 		if asides := s.engine.Asides(); len(asides) > 0 {
 			r := s.world.Perform(asides[0].Step)
 			s.transcribe("aside", asides[0].Step, r)
 			s.recordStep(asides[0].Step)
 			s.engine.SettleAside(asides[0].ID, r)
-			s.tape = append(s.tape, played{aside: asides[0].ID, step: asides[0].Step, result: r})
+			s.tape = append(s.tape, tapeEntry{aside: asides[0].ID, step: asides[0].Step, result: r})
 			continue
 		}
 		step := s.engine.At()
@@ -261,7 +261,7 @@ func (s *simulation) runAtMost(limit int) bool {
 		r := s.world.Perform(step)
 		s.engine.Settle(r)
 		s.transcribe("step", step, r)
-		s.tape = append(s.tape, played{step: step, result: r})
+		s.tape = append(s.tape, tapeEntry{step: step, result: r})
 		s.recordStep(step)
 		if l, ok := step.(*model.Link); ok && !l.Up {
 			s.heldRequests = slices.DeleteFunc(s.heldRequests, func(x world.Sent) bool { return x.Broker == l.Broker.ID })

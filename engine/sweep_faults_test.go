@@ -6,33 +6,33 @@ import (
 	"kstate/model"
 )
 
-// strike is one way in which a call can fail. With one, only a single op fails, and
+// failureMode is one way in which a call can fail. With one, only a single op fails, and
 // otherwise all.
-type strike struct {
-	name string
-	one  bool
-	when func(c *model.Call) bool // nil: at any call
-	act  func(s *simulation, c *model.Call, hit func(i int) bool) *model.Result
+type failureMode struct {
+	name      string
+	oneOp     bool
+	appliesTo func(c *model.Call) bool // nil: at any call
+	inject    func(s *simulation, c *model.Call, hit func(i int) bool) *model.Result
 }
 
 var sweepCodes = []model.Code{model.CodeNoNode, model.CodeNodeExists, model.CodeBadVersion, model.CodeNotEmpty, model.CodeNoAuth}
 
-// fits tells whether this call can fail in that way.
-func (x *strike) fits(c *model.Call) bool {
-	return (!x.one || len(c.Ops) > 1) && (x.when == nil || x.when(c))
+// canHit tells whether this call can fail in that way.
+func (x *failureMode) canHit(c *model.Call) bool {
+	return (!x.oneOp || len(c.Ops) > 1) && (x.appliesTo == nil || x.appliesTo(c))
 }
 
-func strikes() []strike {
+func failureModes() []failureMode {
 	fenced := func(c *model.Call) bool { return c.Fenced }
 	single := func(c *model.Call) bool { return !c.Atomic }
-	var out []strike
+	var out []failureMode
 	for _, code := range sweepCodes {
-		out = append(out, strike{name: code.String(), act: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
-			return spoil(s, c, hit, model.OpResult{Code: code})
+		out = append(out, failureMode{name: code.String(), inject: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
+			return failOps(s, c, hit, model.OpResult{Code: code})
 		}})
 	}
 	out = append(out,
-		strike{name: "SESSIONEXPIRED", act: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
+		failureMode{name: "SESSIONEXPIRED", inject: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
 			first := 0
 			for !hit(first) {
 				first++
@@ -46,17 +46,17 @@ func strikes() []strike {
 			s.renewWhenIdle = true
 			return &model.Result{Code: model.CodeSessionExpired}
 		}},
-		strike{name: "fence failure", when: fenced, act: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
-			return spoil(s, c, hit, model.OpResult{Code: model.CodeRuntimeInconsistency, Check: model.CodeBadVersion})
+		failureMode{name: "fence failure", appliesTo: fenced, inject: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
+			return failOps(s, c, hit, model.OpResult{Code: model.CodeRuntimeInconsistency, Check: model.CodeBadVersion})
 		}},
-		strike{name: "another controller", act: func(s *simulation, c *model.Call, _ func(int) bool) *model.Result {
+		failureMode{name: "another controller", inject: func(s *simulation, c *model.Call, _ func(int) bool) *model.Result {
 			s.electRival()
 			return nil
 		}},
-		strike{name: "lost before", act: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
-			return spoil(s, c, hit, model.OpResult{Code: model.CodeConnectionLoss})
+		failureMode{name: "lost before", inject: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
+			return failOps(s, c, hit, model.OpResult{Code: model.CodeConnectionLoss})
 		}},
-		strike{name: "lost after", when: single, act: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
+		failureMode{name: "lost after", appliesTo: single, inject: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
 			r := s.world.Perform(c)
 			for i := range r.Ops {
 				if hit(i) {
@@ -65,7 +65,7 @@ func strikes() []strike {
 			}
 			return &r
 		}},
-		strike{name: "lost after, one transaction", when: func(c *model.Call) bool { return c.Atomic }, act: func(s *simulation, c *model.Call, _ func(int) bool) *model.Result {
+		failureMode{name: "lost after, one transaction", appliesTo: func(c *model.Call) bool { return c.Atomic }, inject: func(s *simulation, c *model.Call, _ func(int) bool) *model.Result {
 			r := s.world.Perform(c)
 			for i := range r.Ops {
 				r.Ops[i] = model.OpResult{Code: model.CodeConnectionLoss}
@@ -73,15 +73,15 @@ func strikes() []strike {
 			return &r
 		}})
 	for _, x := range slices.Clone(out) {
-		x.one, x.name = true, x.name+" at one op"
+		x.oneOp, x.name = true, x.name+" at one op"
 		out = append(out, x)
 	}
 	return out
 }
 
-// spoil carries out the ops that are not hit, and answers the others with a result. A
+// failOps carries out the ops that are not hit, and answers the others with a result. A
 // transaction fails as a whole.
-func spoil(s *simulation, c *model.Call, hit func(int) bool, with model.OpResult) *model.Result {
+func failOps(s *simulation, c *model.Call, hit func(int) bool, with model.OpResult) *model.Result {
 	r := &model.Result{Ops: make([]model.OpResult, len(c.Ops))}
 	rest := *c
 	rest.Ops = nil

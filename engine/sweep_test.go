@@ -22,36 +22,36 @@ func (s *simulation) brokerEpoch(b int32) int64 {
 	return -1
 }
 
-// perform plays a history, with a fault if f is not nil.
-func perform(t *testing.T, p play, f *callFault) *simulation {
+// runScript plays a history, with a fault if f is not nil.
+func runScript(t *testing.T, p script, f *callFault) *simulation {
 	t.Helper()
 	var s *simulation
-	if p.found == nil {
-		s = newSimulation(t, p.change, 1, 2, 3, 4)
+	if p.znodes == nil {
+		s = newSimulation(t, p.configure, 1, 2, 3, 4)
 	} else {
-		s = newEmptySimulation(t, p.change)
-		if err := s.store.Load(p.found); err != nil {
+		s = newEmptySimulation(t, p.configure)
+		if err := s.store.Load(p.znodes); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if p.before != nil {
-		p.before(s)
+	if p.setUp != nil {
+		p.setUp(s)
 	}
 	s.checkInvariants(p.name + ", before")
 	s.stateUpdates = 0
 	s.setFault(f)
 	if f != nil {
-		f.on = s
+		f.sim = s
 	}
-	p.happen(s)
+	p.action(s)
 	s.checkInvariants(p.name)
 	return s
 }
 
 func TestHistoriesWithoutFaults(t *testing.T) {
-	for _, p := range plays {
+	for _, p := range scripts {
 		t.Run(p.name, func(t *testing.T) {
-			s := perform(t, p, nil)
+			s := runScript(t, p, nil)
 			defer s.engine.Close()
 			for id := range s.lastRequestID {
 				if s.responseCounts[id+1] != 1 {
@@ -63,28 +63,28 @@ func TestHistoriesWithoutFaults(t *testing.T) {
 	}
 }
 
-// drawn chooses one of n runs by its name, or all of them.
-func drawn(name string, n uint32) bool {
+// isSampled chooses one of n runs by its name, or all of them.
+func isSampled(name string, n uint32) bool {
 	h := fnv.New32a()
 	h.Write([]byte(name))
 	return rounds.All() || h.Sum32()%n == 0
 }
 
 func TestEveryCallFailsInEveryWay(t *testing.T) {
-	for _, p := range plays {
+	for _, p := range scripts {
 		t.Run(p.name, func(t *testing.T) {
 			t.Parallel()
-			base := perform(t, p, nil)
+			base := runScript(t, p, nil)
 			defer base.engine.Close()
 			calls, written := slices.Clone(base.calls), base.stateUpdates
 			runs := 0
 			defer func() { t.Logf("%d runs, %d calls", runs, len(calls)) }()
-			for _, x := range strikes() {
+			for _, x := range failureModes() {
 				for i, c := range calls {
 					name := fmt.Sprintf("%s: %s at call %d", p.name, x.name, i+1)
-					if x.fits(c) && drawn(name, 16) {
+					if x.canHit(c) && isSampled(name, 16) {
 						runs++
-						failOnce(t, p, x, i+1, name, written)
+						runWithFailure(t, p, x, i+1, name, written)
 					}
 				}
 			}
@@ -92,26 +92,26 @@ func TestEveryCallFailsInEveryWay(t *testing.T) {
 	}
 }
 
-// failOnce plays a history in which one call fails.
-func failOnce(t *testing.T, p play, x strike, at int, name string, written int) {
+// runWithFailure plays a history in which one call fails.
+func runWithFailure(t *testing.T, p script, x failureMode, at int, name string, written int) {
 	t.Helper()
 	var struck *model.Call
 	var during model.Event
-	f := &callFault{at: at}
+	f := &callFault{callNumber: at}
 	f.act = func(c *model.Call) *model.Result {
 		struck = c
-		if q := f.on.engine.Current(); q != nil {
+		if q := f.sim.engine.Current(); q != nil {
 			during = q.Event
 		}
-		f.on.checker.Fault(name)
-		return x.act(f.on, c, func(i int) bool { return !x.one || i == len(c.Ops)/2 })
+		f.sim.checker.Fault(name)
+		return x.inject(f.sim, c, func(i int) bool { return !x.oneOp || i == len(c.Ops)/2 })
 	}
 	defer func() {
 		if t.Failed() {
-			t.Logf("%s: %s", name, f.struck)
+			t.Logf("%s: %s", name, f.hitCall)
 		}
 	}()
-	s := perform(t, p, f)
+	s := runScript(t, p, f)
 	defer s.engine.Close()
 	if struck == nil {
 		return

@@ -19,7 +19,7 @@ import (
 // with the cluster, and allocates a few objects for each partition.
 func TestWhatATakeoverCosts(t *testing.T) {
 	count := func(topics int) (roundTrips, operations, objects int) {
-		w := world.New(world.Options{Store: wideStore(t, topics)})
+		w := world.New(world.Options{Store: storeWithTopics(t, topics)})
 		e := engine.New(engine.DefaultConfig(1000))
 		defer e.Close()
 		w.Push(&model.Started{})
@@ -53,7 +53,7 @@ func TestWhatATakeoverCosts(t *testing.T) {
 
 // An engine that shares with a view takes the same steps to the same memory, also if the view is out of date.
 func TestATakeoverSharesWhatIsEqual(t *testing.T) {
-	alone, steps := takeOver(t, wideStore(t, 2))
+	alone, steps := takeOver(t, storeWithTopics(t, 2))
 	defer alone.Close()
 	want, stale := alone.View(), alone.View().Thaw()
 	for n, change := range []func(*model.LeaderIsrAndControllerEpoch){
@@ -68,7 +68,7 @@ func TestATakeoverSharesWhatIsEqual(t *testing.T) {
 	}
 	stale.DropPartition(model.TP("topic-00001", 0))
 
-	w, e := world.New(world.Options{Store: wideStore(t, 2)}), engine.New(engine.DefaultConfig(1000))
+	w, e := world.New(world.Options{Store: storeWithTopics(t, 2)}), engine.New(engine.DefaultConfig(1000))
 	defer e.Close()
 	e.ShareWith(stale.Freeze())
 	w.Push(&model.Started{})
@@ -97,7 +97,7 @@ func BenchmarkTakeover(b *testing.B) {
 	peak := 0
 	for b.Loop() {
 		b.StopTimer()
-		store := wideStore(b, 1000)
+		store := storeWithTopics(b, 1000)
 		runtime.GC()
 		b.StartTimer()
 		e, _ := takeOver(b, store)
@@ -114,7 +114,7 @@ func BenchmarkTakeover(b *testing.B) {
 
 func TestAForkDoesNotGrowWithTheCluster(t *testing.T) {
 	allocations := func(topics int) float64 {
-		e, _ := takeOver(t, wideStore(t, topics))
+		e, _ := takeOver(t, storeWithTopics(t, topics))
 		defer e.Close()
 		return testing.AllocsPerRun(100, func() { e.Fork() })
 	}
@@ -126,7 +126,7 @@ func TestAForkDoesNotGrowWithTheCluster(t *testing.T) {
 func BenchmarkFork(b *testing.B) {
 	for _, topics := range []int{10, 2000} {
 		b.Run(fmt.Sprint(100*topics, " partitions"), func(b *testing.B) {
-			e, _ := takeOver(b, wideStore(b, topics))
+			e, _ := takeOver(b, storeWithTopics(b, topics))
 			defer e.Close()
 			b.ReportAllocs()
 			for b.Loop() {
@@ -151,7 +151,7 @@ func TestTakeOverOfAWideCluster(t *testing.T) {
 	if testing.Short() {
 		topics = 20
 	}
-	e, _ := takeOver(t, wideStore(t, topics))
+	e, _ := takeOver(t, storeWithTopics(t, topics))
 	defer e.Close()
 	v := e.View()
 	if v.PartitionCounts[model.OnlinePartition] != 100*topics || v.ReplicaCounts[model.OnlineReplica] != 300*topics || v.PreferredReplicaImbalanceCount != 0 {
@@ -161,7 +161,7 @@ func TestTakeOverOfAWideCluster(t *testing.T) {
 
 func TestWithoutStateRequestsTheTransitionsAreTheSame(t *testing.T) {
 	run := func(omit bool) (moves []string, sent map[model.RequestKind]int) {
-		store := wideTopics(t, 2, 6)
+		store := newLargeStore(t, 2, 6)
 		store.Apply(0, server.Delete(model.BrokerIDPath(2), server.AnyVersion))
 		w, e := world.New(world.Options{Store: store}), engine.New(engine.DefaultConfig(1000))
 		defer e.Close()
