@@ -6,104 +6,120 @@ import (
 	"kstate/model"
 )
 
-// failureMode is one way in which a call can fail. With one, only a single op fails, and
-// otherwise all.
+// This file defines the ways in which a ZooKeeper call can fail in a simulation. The fault sweep
+// (sweep_test.go) and the random histories (histories_test.go) use them.
+
+// A failureMode is one way in which a call can fail.
 type failureMode struct {
-	name      string
-	oneOp     bool
-	appliesTo func(c *model.Call) bool // nil: at any call
-	inject    func(s *simulation, c *model.Call, hit func(i int) bool) *model.Result
+	name      string                 // part of the run's name, by which the sweep samples its runs
+	oneOp     bool                   // whether only one operation of the call fails, rather than all
+	appliesTo func(*model.Call) bool // nil for any call
+	inject    injector
 }
 
-var sweepCodes = []model.Code{model.CodeNoNode, model.CodeNodeExists, model.CodeBadVersion, model.CodeNotEmpty, model.CodeNoAuth}
+// An injector makes the operations of a call fail for which hit returns true. It returns the call's result,
+// or nil to let ZooKeeper perform the call.
+type injector func(s *simulation, call *model.Call, hit func(op int) bool) *model.Result
 
-// canHit tells whether this call can fail in that way.
-func (x *failureMode) canHit(c *model.Call) bool {
-	return (!x.oneOp || len(c.Ops) > 1) && (x.appliesTo == nil || x.appliesTo(c))
+// canHit reports whether call can fail in this way.
+func (m *failureMode) canHit(call *model.Call) bool {
+	if m.oneOp && len(call.Ops) <= 1 {
+		return false
+	}
+	return m.appliesTo == nil || m.appliesTo(call)
 }
 
+// failureModes returns all modes: first for whole calls, then the same for single operations.
 func failureModes() []failureMode {
-	fenced := func(c *model.Call) bool { return c.Fenced }
-	single := func(c *model.Call) bool { return !c.Atomic }
-	var out []failureMode
-	for _, code := range sweepCodes {
-		out = append(out, failureMode{name: code.String(), inject: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
-			return failOps(s, c, hit, model.OpResult{Code: code})
-		}})
+	isFenced := func(call *model.Call) bool { return call.Fenced }
+	isAtomic := func(call *model.Call) bool { return call.Atomic }
+	isBatch := func(call *model.Call) bool { return !call.Atomic }
+	fenceFailure := model.OpResult{Code: model.CodeRuntimeInconsistency, Check: model.CodeBadVersion}
+
+	var modes []failureMode
+	codes := []model.Code{model.CodeNoNode, model.CodeNodeExists, model.CodeBadVersion, model.CodeNotEmpty, model.CodeNoAuth}
+	for _, code := range codes {
+		modes = append(modes, failureMode{name: code.String(), inject: rejectOps(model.OpResult{Code: code})})
 	}
-	out = append(out,
-		failureMode{name: "SESSIONEXPIRED", inject: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
-			first := 0
-			for !hit(first) {
-				first++
-			}
-			if !c.Atomic {
-				applied := *c
-				applied.Ops = c.Ops[:first]
-				s.world.Perform(&applied)
-			}
-			s.world.Expire()
-			s.renewWhenIdle = true
-			return &model.Result{Code: model.CodeSessionExpired}
-		}},
-		failureMode{name: "fence failure", appliesTo: fenced, inject: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
-			return failOps(s, c, hit, model.OpResult{Code: model.CodeRuntimeInconsistency, Check: model.CodeBadVersion})
-		}},
-		failureMode{name: "another controller", inject: func(s *simulation, c *model.Call, _ func(int) bool) *model.Result {
-			s.electRival()
-			return nil
-		}},
-		failureMode{name: "lost before", inject: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
-			return failOps(s, c, hit, model.OpResult{Code: model.CodeConnectionLoss})
-		}},
-		failureMode{name: "lost after", appliesTo: single, inject: func(s *simulation, c *model.Call, hit func(int) bool) *model.Result {
-			r := s.world.Perform(c)
-			for i := range r.Ops {
-				if hit(i) {
-					r.Ops[i] = model.OpResult{Code: model.CodeConnectionLoss}
-				}
-			}
-			return &r
-		}},
-		failureMode{name: "lost after, one transaction", appliesTo: func(c *model.Call) bool { return c.Atomic }, inject: func(s *simulation, c *model.Call, _ func(int) bool) *model.Result {
-			r := s.world.Perform(c)
-			for i := range r.Ops {
-				r.Ops[i] = model.OpResult{Code: model.CodeConnectionLoss}
-			}
-			return &r
-		}})
-	for _, x := range slices.Clone(out) {
-		x.oneOp, x.name = true, x.name+" at one op"
-		out = append(out, x)
+	modes = append(modes,
+		failureMode{name: "SESSIONEXPIRED", inject: expireSessionMidCall},
+		failureMode{name: "fence failure", appliesTo: isFenced, inject: rejectOps(fenceFailure)},
+		failureMode{name: "another controller", inject: electRivalBeforeCall},
+		failureMode{name: "lost before", inject: rejectOps(model.OpResult{Code: model.CodeConnectionLoss})},
+		failureMode{name: "lost after", appliesTo: isBatch, inject: loseResponses},
+		failureMode{name: "lost after, one transaction", appliesTo: isAtomic, inject: loseResponses},
+	)
+
+	for _, mode := range slices.Clone(modes) {
+		mode.oneOp = true
+		mode.name += " at one op"
+		modes = append(modes, mode)
 	}
-	return out
+	return modes
 }
 
-// failOps carries out the ops that are not hit, and answers the others with a result. A
-// transaction fails as a whole.
-func failOps(s *simulation, c *model.Call, hit func(int) bool, with model.OpResult) *model.Result {
-	r := &model.Result{Ops: make([]model.OpResult, len(c.Ops))}
-	rest := *c
-	rest.Ops = nil
-	for i := range c.Ops {
-		if !hit(i) {
-			rest.Ops = append(rest.Ops, c.Ops[i])
+// rejectOps gives the operations that are hit the result failure, and performs the others. A transaction
+// fails as a whole.
+func rejectOps(failure model.OpResult) injector {
+	return func(s *simulation, call *model.Call, hit func(int) bool) *model.Result {
+		rest := *call
+		rest.Ops = nil
+		for i, op := range call.Ops {
+			if !hit(i) {
+				rest.Ops = append(rest.Ops, op)
+			}
+		}
+		var performed []model.OpResult
+		if !call.Atomic && len(rest.Ops) > 0 {
+			performed = s.world.Perform(&rest).Ops
+		}
+
+		transactionLost := call.Atomic && failure.Code == model.CodeConnectionLoss
+		results := make([]model.OpResult, len(call.Ops))
+		for i := range results {
+			switch {
+			case hit(i) || transactionLost:
+				results[i] = failure
+			case call.Atomic:
+				results[i].Code = model.CodeRuntimeInconsistency
+			default:
+				results[i] = performed[0]
+				performed = performed[1:]
+			}
+		}
+		return &model.Result{Ops: results}
+	}
+}
+
+// loseResponses performs the call, but loses the responses that are hit. A transaction has only one.
+func loseResponses(s *simulation, call *model.Call, hit func(int) bool) *model.Result {
+	result := s.world.Perform(call)
+	for i := range result.Ops {
+		if call.Atomic || hit(i) {
+			result.Ops[i] = model.OpResult{Code: model.CodeConnectionLoss}
 		}
 	}
-	var done []model.OpResult
-	if !c.Atomic && len(rest.Ops) > 0 {
-		done = s.world.Perform(&rest).Ops
+	return &result
+}
+
+// expireSessionMidCall expires the session just before the first operation that is hit.
+func expireSessionMidCall(s *simulation, call *model.Call, hit func(int) bool) *model.Result {
+	firstHit := 0
+	for !hit(firstHit) {
+		firstHit++
 	}
-	lost := with.Code == model.CodeConnectionLoss
-	for i := range r.Ops {
-		switch {
-		case hit(i) || c.Atomic && lost:
-			r.Ops[i] = with
-		case c.Atomic:
-			r.Ops[i].Code = model.CodeRuntimeInconsistency
-		default:
-			r.Ops[i], done = done[0], done[1:]
-		}
+	if !call.Atomic {
+		earlier := *call
+		earlier.Ops = call.Ops[:firstHit]
+		s.world.Perform(&earlier)
 	}
-	return r
+
+	s.world.Expire()
+	s.renewWhenIdle = true
+	return &model.Result{Code: model.CodeSessionExpired}
+}
+
+func electRivalBeforeCall(s *simulation, _ *model.Call, _ func(int) bool) *model.Result {
+	s.electRival()
+	return nil
 }
