@@ -24,7 +24,7 @@ func TestElectionOfNeverLedPartitionStopsEveryController(t *testing.T) {
 	wantEqual(t, "responses", s.responseCounts[id], 0)
 	wantEqual(t, "failed events", len(s.eventErrors), 1)
 
-	s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{orders0}))
+	s.putElectionZnode(orders0)
 	s.run()
 
 	s.wantZnode(model.PreferredReplicaElectionPath)
@@ -101,7 +101,7 @@ func TestFailoverResumesElectionsExceptForDeletedTopics(t *testing.T) {
 	s.world.Expire()
 	s.run()
 	s.killBroker(3)
-	s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{orders0, partition0("payments")}))
+	s.putElectionZnode(orders0, partition0("payments"))
 	s.markForDeletion("payments")
 	s.forgetSteps()
 

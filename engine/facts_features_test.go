@@ -20,9 +20,7 @@ import (
 // channel stays open when it is gone.
 func TestIncompatibleBrokerAlwaysLooksNew(t *testing.T) {
 	s := newEmptySimulation(t, func(c *engine.Config) { c.Features = map[string]model.VersionRange{"f": {Min: 1, Max: 3}} })
-	for _, p := range model.PersistentPaths() {
-		s.putZnode(p, nil)
-	}
+	s.createRootZnodes()
 	finalized := model.FinalizedFeatures{Version: 2, Status: model.FeaturesEnabled, Features: map[string]int16{"f": 2}}
 	s.putZnode(model.FeaturePath, model.EncodeFeatures(finalized))
 	s.startController()
@@ -46,9 +44,7 @@ func TestFeatureUpdates(t *testing.T) {
 	s := newEmptySimulation(t, func(c *engine.Config) {
 		c.Features = map[string]model.VersionRange{"f": {Min: 1, Max: 5}, "g": {Min: 1, Max: 5}}
 	})
-	for _, p := range model.PersistentPaths() {
-		s.putZnode(p, nil)
-	}
+	s.createRootZnodes()
 	finalized := model.FinalizedFeatures{Version: 2, Status: model.FeaturesEnabled, Features: map[string]int16{"f": 2}}
 	s.putZnode(model.FeaturePath, model.EncodeFeatures(finalized))
 	session, _ := s.store.CreateSession(time.Hour)

@@ -39,7 +39,7 @@ func TestOverwrittenReassignmentZnodeIsIgnoredUntilFailover(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2, 3, 4)
 	createOrders(s)
 	reassignTo := func(target ...int32) {
-		s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: orders0, Replicas: target}}))
+		s.putReassignmentZnode(orders0, target)
 		s.run()
 	}
 	reassignTo(4, 1)

@@ -18,9 +18,7 @@ import (
 // znodes show that the first attempt succeeded, so the election is won.
 func TestControllerElectionSurvivesLostResponse(t *testing.T) {
 	s := newEmptySimulation(t, nil)
-	for _, p := range model.PersistentPaths() {
-		s.putZnode(p, nil)
-	}
+	s.createRootZnodes()
 	s.setFault(&callFault{purpose: "controller_epoch", act: func(c *model.Call) *model.Result {
 		s.world.Perform(c)
 		return failWith(model.CodeConnectionLoss)(c)

@@ -19,9 +19,7 @@ import (
 func TestControllerWatchesAndKeepsBrokersWrites(t *testing.T) {
 	for _, ibp := range []model.InterBrokerProtocol{model.IBP_2_6_IV0, model.IBP_3_9_IV0} {
 		s := newEmptySimulation(t, func(c *engine.Config) { c.IBP = ibp })
-		for _, p := range model.PersistentPaths() {
-			s.putZnode(p, nil)
-		}
+		s.createRootZnodes()
 		for b := range int32(3) {
 			s.startBroker(b + 1)
 		}

@@ -123,9 +123,7 @@ func TestHalfDeletedTopicStopsFailover(t *testing.T) {
 	half.Partitions[0].Adding = []int32{8}
 	for _, fixed := range []bool{false, true} {
 		s := newEmptySimulation(t, func(c *engine.Config) { c.Fix.HalfDeletedTopics = fixed })
-		for _, p := range model.PersistentPaths() {
-			s.putZnode(p, nil)
-		}
+		s.createRootZnodes()
 		// None of its replicas is live, so its partition never gets a state znode.
 		s.putZnode(model.TopicPath("half"), model.EncodeTopic(half))
 		s.putTopic("whole", []int32{1})
@@ -151,9 +149,7 @@ func TestHalfDeletedTopicStopsFailover(t *testing.T) {
 func TestEmptyTopicZnodeStopsFailover(t *testing.T) {
 	for _, fixed := range []bool{false, true} {
 		s := newEmptySimulation(t, func(c *engine.Config) { c.Fix.HalfDeletedTopics = fixed })
-		for _, p := range model.PersistentPaths() {
-			s.putZnode(p, nil)
-		}
+		s.createRootZnodes()
 		s.putZnode(model.TopicPath("torn"), nil)
 		s.putTopic("whole", []int32{1})
 		s.startBroker(1)

@@ -91,7 +91,7 @@ var moves = map[string]func(*simulation, move){
 		s.send(cancelReassignmentRequest(m.tp()))
 	},
 	"reassign by znode": func(s *simulation, m move) {
-		s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: m.tp(), Replicas: pickReplicas(m.x)}}))
+		s.putReassignmentZnode(m.tp(), pickReplicas(m.x))
 	},
 	"elect": func(s *simulation, m move) {
 		a := &model.ElectLeaders{Type: model.ElectionType(m.x % 2), Partitions: []model.TopicPartition{m.tp()}}
@@ -103,7 +103,7 @@ var moves = map[string]func(*simulation, move){
 	"elect by znode": func(s *simulation, m move) {
 		s.run()
 		if s.engine.View().Leadership(m.tp()) != nil { // without one, every new controller would fail
-			s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{m.tp()}))
+			s.putElectionZnode(m.tp())
 			s.run()
 		}
 	},

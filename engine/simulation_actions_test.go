@@ -288,3 +288,19 @@ func (s *simulation) checkRecovers() {
 		s.t.Fatalf("the new topic is in %q", st)
 	}
 }
+
+// createRootZnodes creates the znodes that the first broker of a cluster creates.
+func (s *simulation) createRootZnodes() {
+	for _, path := range model.PersistentPaths() {
+		s.putZnode(path, nil)
+	}
+}
+
+func (s *simulation) putReassignmentZnode(tp model.TopicPartition, target []int32) {
+	request := []model.PartitionReassignment{{TopicPartition: tp, Replicas: target}}
+	s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions(request))
+}
+
+func (s *simulation) putElectionZnode(tps ...model.TopicPartition) {
+	s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection(tps))
+}

@@ -86,9 +86,7 @@ var stageClock = time.Date(2024, 10, 25, 0, 0, 0, 0, time.UTC)
 // newSimulation has these brokers and an active controller.
 func newSimulation(t reporter, change func(*engine.Config), brokers ...int32) *simulation {
 	s := newEmptySimulation(t, change)
-	for _, p := range model.PersistentPaths() {
-		s.putZnode(p, nil)
-	}
+	s.createRootZnodes()
 	for _, b := range brokers {
 		s.startBroker(b)
 	}

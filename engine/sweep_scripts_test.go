@@ -8,198 +8,323 @@ import (
 	"kstate/model"
 )
 
-// script is a history: the situation before, and what happens then.
+// This file holds the scripts that sweep_test.go runs, with and without ZooKeeper failures. Together they take
+// the controller through its main jobs. Each runs on a simulation (see simulation_test.go) with brokers 1 to 4.
+
+// A script is a situation, and an action whose ZooKeeper calls the sweep makes fail.
 type script struct {
 	name      string
-	configure func(*engine.Config)
-	setUp     func(*simulation)
+	configure func(*engine.Config) // may be nil
+	znodes    []server.Znode       // if set, the simulation has only these znodes, and the action starts the controller
+	setUp     func(*simulation)    // runs without failures; may be nil
 	action    func(*simulation)
-	znodes    []server.Znode // what before leaves in ZooKeeper, for a controller that takes over
 }
 
 var scripts = []script{
-	{name: "failover over everything pending", znodes: everythingPending(nil), action: func(s *simulation) { s.startController() }},
-	{name: "failover before protocol 2.8", configure: withIBP26, znodes: everythingPending(withIBP26), action: func(s *simulation) { s.startController() }},
-	{name: "the first controller ever", znodes: emptyTree(), action: func(s *simulation) { s.startController() }},
-	{name: "a new session of a broker", configure: runningInBroker, setUp: createOrders, action: func(s *simulation) { s.failOver() }},
-	{name: "another controller goes", setUp: func(s *simulation) {
-		createOrders(s)
-		s.electRival()
-		s.checker.Fault("another controller was there")
-		s.run()
-	}, action: func(s *simulation) {
-		s.store.Expire(s.rivalSession)
-		s.run()
-	}},
-	{name: "a topic on a controller that is no broker", configure: runningAsOutsider, action: func(s *simulation) {
-		s.putTopic("orders", []int32{1000, 1, 2}, []int32{1000})
-		s.run()
-		s.addPartitions("orders", []int32{2, 1000})
-		s.run()
-	}},
-	{name: "topic creation", action: createOrders},
-	{name: "topic creation with a dead broker and no id", action: func(s *simulation) {
-		s.killBroker(1)
-		a := topicAssignment("orders", []int32{1, 2}, []int32{1})
-		a.ID = model.Uuid{}
-		s.putZnode(model.TopicPath("orders"), model.EncodeTopic(a))
-		s.run()
-		s.startBroker(1)
-		s.run()
-	}},
-	{name: "partition growth", setUp: createOrders, action: func(s *simulation) {
-		s.addPartitions("orders", []int32{3, 1, 2})
-		s.run()
-	}},
-	{name: "growth during deletion", setUp: func(s *simulation) {
-		createOrders(s)
-		s.killBroker(3)
-		s.run()
-		s.markForDeletion("orders")
-		s.run()
-	}, action: func(s *simulation) {
-		s.addPartitions("orders", []int32{1, 2})
-		s.run()
-	}},
-	{name: "deletion with all up", setUp: createOrders, action: func(s *simulation) {
-		s.setTopicConfig("orders", "retention.ms", "1000")
-		s.markForDeletion("orders")
-		s.markForDeletion("nowhere")
-		s.run()
-	}},
-	{name: "deletion with a dead broker", setUp: createOrders, action: func(s *simulation) {
-		s.killBroker(3)
-		s.run()
-		s.markForDeletion("orders")
-		s.run()
-		s.startBroker(3)
-		s.run()
-	}},
-	{name: "deletion answered with errors", setUp: createOrders, action: func(s *simulation) {
-		s.deletionErrors[2] = model.ErrKafkaStorageError
-		s.markForDeletion("orders")
-		s.run()
-		delete(s.deletionErrors, 2)
-		s.bounceBroker(2)
-		s.run()
-	}},
-	{name: "deletion disabled", configure: func(c *engine.Config) { c.DeleteTopicEnable = false }, setUp: createOrders, action: func(s *simulation) {
-		s.markForDeletion("orders")
-		s.run()
-	}},
-	{name: "broker death and return", setUp: createOrders, action: func(s *simulation) {
-		s.killBroker(1)
-		s.run()
-		s.killBroker(2)
-		s.run()
-		s.startBroker(1)
-		s.startBroker(2)
-		s.run()
-	}},
-	{name: "broker bounce", setUp: createOrders, action: func(s *simulation) {
-		s.bounceBroker(1)
-		s.run()
-	}},
-	{name: "broker endpoint", setUp: createOrders, action: func(s *simulation) {
-		s.apply(server.Set(model.BrokerIDPath(1), brokerData(1, 19092), server.AnyVersion))
-		s.run()
-	}},
-	{name: "controlled shutdown", setUp: createOrders, action: func(s *simulation) {
-		s.send(&model.ControlledShutdown{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)})
-		s.run()
-		s.killBroker(1)
-		s.run()
-	}},
-	{name: "reassignment by request", setUp: createOrders, action: func(s *simulation) {
-		s.send(reassignRequest(orders0, []int32{4, 2}))
-		s.run()
-		s.send(&model.ListPartitionReassignments{All: true})
-		catchUpAllReplicas(s)
-	}},
-	{name: "reassignment by znode", setUp: createOrders, action: func(s *simulation) {
-		s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{
-			{TopicPartition: orders0, Replicas: []int32{2, 4}}, {TopicPartition: partition0("nowhere"), Replicas: []int32{1}}}))
-		s.run()
-		catchUpAllReplicas(s)
-	}},
-	{name: "reassignment before protocol 2.7", configure: withIBP26, setUp: createOrders, action: func(s *simulation) {
-		s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: orders0, Replicas: []int32{4, 3}}}))
-		s.run()
-		s.writeISRAsLeader(orders0, []int32{1, 2, 3, 4})
-		s.run()
-	}},
-	{name: "reassignment replaced and cancelled", setUp: createOrders, action: func(s *simulation) {
-		for _, target := range [][]int32{{4, 1, 2}, {1, 2, 3, 4}} {
-			s.send(reassignRequest(orders0, target))
+	{
+		name:   "failover over everything pending",
+		znodes: everythingPending(nil),
+		action: (*simulation).startController,
+	},
+	{
+		name:      "failover before protocol 2.8",
+		configure: withIBP26,
+		znodes:    everythingPending(withIBP26),
+		action:    (*simulation).startController,
+	},
+	{
+		name:   "the first controller ever",
+		znodes: emptyTree(),
+		action: (*simulation).startController,
+	},
+	{
+		name:      "a new session of a broker",
+		configure: runningInBroker,
+		setUp:     createOrders,
+		action:    func(s *simulation) { s.failOver() },
+	},
+	{
+		name: "another controller goes",
+		setUp: func(s *simulation) {
+			createOrders(s)
+			s.electRival()
+			s.checker.Fault("another controller was there")
 			s.run()
-		}
-		s.send(cancelReassignmentRequest(orders0))
-		s.run()
-	}},
-	{name: "preferred election by znode", setUp: createOrdersLedByBroker3, action: func(s *simulation) {
-		s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{orders0, model.TP("orders", 1)}))
-		s.run()
-	}},
-	{name: "preferred election by request and by the balancer", setUp: createOrdersLedByBroker3, action: func(s *simulation) {
-		s.send(&model.ElectLeaders{Type: model.PreferredElection, Partitions: []model.TopicPartition{orders0, partition0("nowhere")}})
-		s.run()
-		s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
-		s.run()
-	}},
-	{name: "unclean elections", setUp: createTopicsWithDeadISR, action: func(s *simulation) {
-		s.send(&model.ElectLeaders{Type: model.UncleanElection, Partitions: []model.TopicPartition{orders0}})
-		s.run()
-		s.setTopicConfig("payments", "unclean.leader.election.enable", "true")
-		s.world.Push(&model.UncleanEnabled{Topic: "payments"})
-		s.run()
-		s.world.Push(&model.UncleanEnabled{})
-		s.run()
-	}},
-	{name: "ISR notification", setUp: createOrders, action: func(s *simulation) {
-		s.writeISRAsLeader(orders0, []int32{1, 3})
-		s.writeISRAsLeader(model.TP("orders", 1), []int32{2})
-		s.run()
-	}},
-	{name: "log directory failure", setUp: createOrders, action: func(s *simulation) {
-		s.offlineDirs[model.Replica{TopicPartition: orders0, Broker: 1}] = true
-		s.notify(model.LogDirEventNotificationPath, "log_dir_event_", model.EncodeLogDirEvent(1))
-		s.run()
-	}},
-	{name: "AlterPartition", setUp: createOrders, action: func(s *simulation) {
-		s.proposeISR(orders0, []int32{1, 2})
-		s.proposeISR(model.TP("orders", 1), []int32{2})
-		s.run()
-	}},
-	{name: "producer ids and features", action: func(s *simulation) {
-		for range 2 {
-			s.send(&model.AllocateProducerIDs{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)})
+		},
+		action: func(s *simulation) {
+			s.store.Expire(s.rivalSession)
 			s.run()
-		}
-		s.send(&model.UpdateFeatures{Updates: []model.FeatureUpdate{{Feature: "nothing", MaxLevel: 1, Type: model.Upgrade}}})
-		s.run()
-	}},
-	{name: "requests for topics", action: func(s *simulation) {
-		m := model.Mutation{From: "client", TimeoutMillis: 1000}
-		s.send(&model.CreateTopics{Mutation: m, Topics: []model.NewTopic{{Topic: "orders.a", Partitions: 2, ReplicationFactor: 2}}})
-		s.run()
-		s.send(&model.CreatePartitions{Mutation: m, Topics: []model.GrownTopic{{Topic: "orders.a", Count: 3}}})
-		s.run()
-		s.send(&model.DeleteTopics{Mutation: m, Version: 6, Topics: []model.TopicOrID{{Topic: "orders.a"}}})
-		s.run()
-	}},
-	{name: "topic deleted from outside", setUp: createOrders, action: func(s *simulation) {
-		s.deleteZnode(model.TopicPath("orders"))
-		s.run()
-		createOrders(s)
-	}},
+		},
+	},
+	{
+		name:      "a topic on a controller that is no broker",
+		configure: runningAsOutsider,
+		action: func(s *simulation) {
+			s.putTopic("orders", []int32{1000, 1, 2}, []int32{1000})
+			s.run()
+			s.addPartitions("orders", []int32{2, 1000})
+			s.run()
+		},
+	},
+	{
+		name:   "topic creation",
+		action: createOrders,
+	},
+	{
+		name: "topic creation with a dead broker and no id",
+		action: func(s *simulation) {
+			s.killBroker(1)
+			a := topicAssignment("orders", []int32{1, 2}, []int32{1})
+			a.ID = model.Uuid{}
+			s.putZnode(model.TopicPath("orders"), model.EncodeTopic(a))
+			s.run()
+			s.startBroker(1)
+			s.run()
+		},
+	},
+	{
+		name:  "partition growth",
+		setUp: createOrders,
+		action: func(s *simulation) {
+			s.addPartitions("orders", []int32{3, 1, 2})
+			s.run()
+		},
+	},
+	{
+		name: "growth during deletion",
+		setUp: func(s *simulation) {
+			createOrders(s)
+			s.killBroker(3)
+			s.run()
+			s.markForDeletion("orders")
+			s.run()
+		},
+		action: func(s *simulation) {
+			s.addPartitions("orders", []int32{1, 2})
+			s.run()
+		},
+	},
+	{
+		name:  "deletion with all up",
+		setUp: createOrders,
+		action: func(s *simulation) {
+			s.setTopicConfig("orders", "retention.ms", "1000")
+			s.markForDeletion("orders")
+			s.markForDeletion("nowhere")
+			s.run()
+		},
+	},
+	{
+		name:  "deletion with a dead broker",
+		setUp: createOrders,
+		action: func(s *simulation) {
+			s.killBroker(3)
+			s.run()
+			s.markForDeletion("orders")
+			s.run()
+			s.startBroker(3)
+			s.run()
+		},
+	},
+	{
+		name:  "deletion answered with errors",
+		setUp: createOrders,
+		action: func(s *simulation) {
+			s.deletionErrors[2] = model.ErrKafkaStorageError
+			s.markForDeletion("orders")
+			s.run()
+			delete(s.deletionErrors, 2)
+			s.bounceBroker(2)
+			s.run()
+		},
+	},
+	{
+		name:      "deletion disabled",
+		configure: func(c *engine.Config) { c.DeleteTopicEnable = false },
+		setUp:     createOrders,
+		action: func(s *simulation) {
+			s.markForDeletion("orders")
+			s.run()
+		},
+	},
+	{
+		name:  "broker death and return",
+		setUp: createOrders,
+		action: func(s *simulation) {
+			s.killBroker(1)
+			s.run()
+			s.killBroker(2)
+			s.run()
+			s.startBroker(1)
+			s.startBroker(2)
+			s.run()
+		},
+	},
+	{
+		name:  "broker bounce",
+		setUp: createOrders,
+		action: func(s *simulation) {
+			s.bounceBroker(1)
+			s.run()
+		},
+	},
+	{
+		name:  "broker endpoint",
+		setUp: createOrders,
+		action: func(s *simulation) {
+			s.apply(server.Set(model.BrokerIDPath(1), brokerData(1, 19092), server.AnyVersion))
+			s.run()
+		},
+	},
+	{
+		name:  "controlled shutdown",
+		setUp: createOrders,
+		action: func(s *simulation) {
+			s.send(&model.ControlledShutdown{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)})
+			s.run()
+			s.killBroker(1)
+			s.run()
+		},
+	},
+	{
+		name:  "reassignment by request",
+		setUp: createOrders,
+		action: func(s *simulation) {
+			s.send(reassignRequest(orders0, []int32{4, 2}))
+			s.run()
+			s.send(&model.ListPartitionReassignments{All: true})
+			catchUpAllReplicas(s)
+		},
+	},
+	{
+		name:  "reassignment by znode",
+		setUp: createOrders,
+		action: func(s *simulation) {
+			s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{
+				{TopicPartition: orders0, Replicas: []int32{2, 4}}, {TopicPartition: partition0("nowhere"), Replicas: []int32{1}}}))
+			s.run()
+			catchUpAllReplicas(s)
+		},
+	},
+	{
+		name:      "reassignment before protocol 2.7",
+		configure: withIBP26,
+		setUp:     createOrders,
+		action: func(s *simulation) {
+			s.putReassignmentZnode(orders0, []int32{4, 3})
+			s.run()
+			s.writeISRAsLeader(orders0, []int32{1, 2, 3, 4})
+			s.run()
+		},
+	},
+	{
+		name:  "reassignment replaced and cancelled",
+		setUp: createOrders,
+		action: func(s *simulation) {
+			for _, target := range [][]int32{{4, 1, 2}, {1, 2, 3, 4}} {
+				s.send(reassignRequest(orders0, target))
+				s.run()
+			}
+			s.send(cancelReassignmentRequest(orders0))
+			s.run()
+		},
+	},
+	{
+		name:  "preferred election by znode",
+		setUp: createOrdersLedByBroker3,
+		action: func(s *simulation) {
+			s.putElectionZnode(orders0, model.TP("orders", 1))
+			s.run()
+		},
+	},
+	{
+		name:  "preferred election by request and by the balancer",
+		setUp: createOrdersLedByBroker3,
+		action: func(s *simulation) {
+			s.send(&model.ElectLeaders{Type: model.PreferredElection, Partitions: []model.TopicPartition{orders0, partition0("nowhere")}})
+			s.run()
+			s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
+			s.run()
+		},
+	},
+	{
+		name:  "unclean elections",
+		setUp: createTopicsWithDeadISR,
+		action: func(s *simulation) {
+			s.send(&model.ElectLeaders{Type: model.UncleanElection, Partitions: []model.TopicPartition{orders0}})
+			s.run()
+			s.setTopicConfig("payments", "unclean.leader.election.enable", "true")
+			s.world.Push(&model.UncleanEnabled{Topic: "payments"})
+			s.run()
+			s.world.Push(&model.UncleanEnabled{})
+			s.run()
+		},
+	},
+	{
+		name:  "ISR notification",
+		setUp: createOrders,
+		action: func(s *simulation) {
+			s.writeISRAsLeader(orders0, []int32{1, 3})
+			s.writeISRAsLeader(model.TP("orders", 1), []int32{2})
+			s.run()
+		},
+	},
+	{
+		name:  "log directory failure",
+		setUp: createOrders,
+		action: func(s *simulation) {
+			s.offlineDirs[model.Replica{TopicPartition: orders0, Broker: 1}] = true
+			s.notify(model.LogDirEventNotificationPath, "log_dir_event_", model.EncodeLogDirEvent(1))
+			s.run()
+		},
+	},
+	{
+		name:  "AlterPartition",
+		setUp: createOrders,
+		action: func(s *simulation) {
+			s.proposeISR(orders0, []int32{1, 2})
+			s.proposeISR(model.TP("orders", 1), []int32{2})
+			s.run()
+		},
+	},
+	{
+		name: "producer ids and features",
+		action: func(s *simulation) {
+			for range 2 {
+				s.send(&model.AllocateProducerIDs{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)})
+				s.run()
+			}
+			s.send(&model.UpdateFeatures{Updates: []model.FeatureUpdate{{Feature: "nothing", MaxLevel: 1, Type: model.Upgrade}}})
+			s.run()
+		},
+	},
+	{
+		name: "requests for topics",
+		action: func(s *simulation) {
+			m := model.Mutation{From: "client", TimeoutMillis: 1000}
+			s.send(&model.CreateTopics{Mutation: m, Topics: []model.NewTopic{{Topic: "orders.a", Partitions: 2, ReplicationFactor: 2}}})
+			s.run()
+			s.send(&model.CreatePartitions{Mutation: m, Topics: []model.GrownTopic{{Topic: "orders.a", Count: 3}}})
+			s.run()
+			s.send(&model.DeleteTopics{Mutation: m, Version: 6, Topics: []model.TopicOrID{{Topic: "orders.a"}}})
+			s.run()
+		},
+	},
+	{
+		name:  "topic deleted from outside",
+		setUp: createOrders,
+		action: func(s *simulation) {
+			s.deleteZnode(model.TopicPath("orders"))
+			s.run()
+			createOrders(s)
+		},
+	},
 }
 
 // emptyTree has the znodes that the first broker creates.
 func emptyTree() []server.Znode {
 	s := newEmptySimulation(panicReporter{}, nil)
-	for _, p := range model.PersistentPaths() {
-		s.putZnode(p, nil)
-	}
+	s.createRootZnodes()
 	return s.allZnodes()
 }
 
@@ -223,15 +348,15 @@ func everythingPending(change func(*engine.Config)) []server.Znode {
 	s.run()
 	s.engine.Close()
 	s.putTopic("fresh", []int32{2, 1})
-	s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: model.TP("orders", 1), Replicas: []int32{2, 3}}}))
-	s.putZnode(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{orders0}))
+	s.putReassignmentZnode(model.TP("orders", 1), []int32{2, 3})
+	s.putElectionZnode(orders0)
 	s.notify(model.LogDirEventNotificationPath, "log_dir_event_", model.EncodeLogDirEvent(1))
 	s.notify(model.IsrChangeNotificationPath, "isr_change_", model.EncodeIsrChange([]model.TopicPartition{orders0}))
 	s.markForDeletion("orders")
 	return s.allZnodes()
 }
 
-// panicReporter replaces the test where there is none yet.
+// A panicReporter stands in for a test while the package is being initialized.
 type panicReporter struct{}
 
 func (panicReporter) Helper()                           {}

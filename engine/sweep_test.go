@@ -10,9 +10,9 @@ import (
 	"kstate/model"
 )
 
-// This file takes a set of histories, and lets every call to ZooKeeper fail in every
-// possible way. Each time the event must end, the controller must continue with the next
-// ones, and the invariants must hold.
+// These tests make ZooKeeper fail the controller in many ways. They run each script of sweep_scripts_test.go on
+// a simulation, once for each of its ZooKeeper calls and each failure mode of sweep_faults_test.go. Every time,
+// the controller must become idle, keep its invariants, and work again in a new session.
 
 // brokerEpoch is a broker's epoch in the controller's memory.
 func (s *simulation) brokerEpoch(b int32) int64 {
@@ -22,40 +22,41 @@ func (s *simulation) brokerEpoch(b int32) int64 {
 	return -1
 }
 
-// runScript plays a history, with a fault if f is not nil.
-func runScript(t *testing.T, p script, f *callFault) *simulation {
+// runScript runs a script in a new simulation. If fault isn't nil, it applies to the script's action.
+func runScript(t *testing.T, sc script, fault *callFault) *simulation {
 	t.Helper()
 	var s *simulation
-	if p.znodes == nil {
-		s = newSimulation(t, p.configure, 1, 2, 3, 4)
+	if sc.znodes == nil {
+		s = newSimulation(t, sc.configure, 1, 2, 3, 4)
 	} else {
-		s = newEmptySimulation(t, p.configure)
-		if err := s.store.Load(p.znodes); err != nil {
+		s = newEmptySimulation(t, sc.configure)
+		if err := s.store.Load(sc.znodes); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if p.setUp != nil {
-		p.setUp(s)
+	if sc.setUp != nil {
+		sc.setUp(s)
 	}
-	s.checkInvariants(p.name + ", before")
+	s.checkInvariants(sc.name + ", before")
+
 	s.stateUpdates = 0
-	s.setFault(f)
-	if f != nil {
-		f.sim = s
+	s.setFault(fault)
+	if fault != nil {
+		fault.sim = s
 	}
-	p.action(s)
-	s.checkInvariants(p.name)
+	sc.action(s)
+	s.checkInvariants(sc.name)
 	return s
 }
 
 func TestHistoriesWithoutFaults(t *testing.T) {
-	for _, p := range scripts {
-		t.Run(p.name, func(t *testing.T) {
-			s := runScript(t, p, nil)
+	for _, sc := range scripts {
+		t.Run(sc.name, func(t *testing.T) {
+			s := runScript(t, sc, nil)
 			defer s.engine.Close()
 			for id := range s.lastRequestID {
 				if s.responseCounts[id+1] != 1 {
-					t.Errorf("request %d was answered %d times", id+1, s.responseCounts[id+1])
+					t.Errorf("request %d got %d responses, want one", id+1, s.responseCounts[id+1])
 				}
 			}
 			s.checkRecovers()
@@ -63,7 +64,7 @@ func TestHistoriesWithoutFaults(t *testing.T) {
 	}
 }
 
-// isSampled chooses one of n runs by its name, or all of them.
+// isSampled selects about one in n runs, by their names. With all rounds enabled, it selects every run.
 func isSampled(name string, n uint32) bool {
 	h := fnv.New32a()
 	h.Write([]byte(name))
@@ -71,20 +72,22 @@ func isSampled(name string, n uint32) bool {
 }
 
 func TestEveryCallFailsInEveryWay(t *testing.T) {
-	for _, p := range scripts {
-		t.Run(p.name, func(t *testing.T) {
+	for _, sc := range scripts {
+		t.Run(sc.name, func(t *testing.T) {
 			t.Parallel()
-			base := runScript(t, p, nil)
+			base := runScript(t, sc, nil)
 			defer base.engine.Close()
-			calls, written := slices.Clone(base.calls), base.stateUpdates
+			calls := slices.Clone(base.calls)
+			wantUpdates := base.stateUpdates
+
 			runs := 0
 			defer func() { t.Logf("%d runs, %d calls", runs, len(calls)) }()
-			for _, x := range failureModes() {
+			for _, mode := range failureModes() {
 				for i, c := range calls {
-					name := fmt.Sprintf("%s: %s at call %d", p.name, x.name, i+1)
-					if x.canHit(c) && isSampled(name, 16) {
+					name := fmt.Sprintf("%s: %s at call %d", sc.name, mode.name, i+1)
+					if mode.canHit(c) && isSampled(name, 16) {
 						runs++
-						runWithFailure(t, p, x, i+1, name, written)
+						runWithFailure(t, sc, mode, i+1, name, wantUpdates)
 					}
 				}
 			}
@@ -92,33 +95,41 @@ func TestEveryCallFailsInEveryWay(t *testing.T) {
 	}
 }
 
-// runWithFailure plays a history in which one call fails.
-func runWithFailure(t *testing.T, p script, x failureMode, at int, name string, written int) {
+// runWithFailure runs a script in which the call with the given number fails. wantUpdates is the number of
+// state znodes that the script overwrites without a failure.
+func runWithFailure(t *testing.T, sc script, mode failureMode, at int, name string, wantUpdates int) {
 	t.Helper()
-	var struck *model.Call
-	var during model.Event
-	f := &callFault{callNumber: at}
-	f.act = func(c *model.Call) *model.Result {
-		struck = c
-		if q := f.sim.engine.Current(); q != nil {
-			during = q.Event
+	var failedCall *model.Call
+	var failedEvent model.Event
+	fault := &callFault{callNumber: at}
+	fault.act = func(c *model.Call) *model.Result {
+		failedCall = c
+		if q := fault.sim.engine.Current(); q != nil {
+			failedEvent = q.Event
 		}
-		f.sim.checker.Fault(name)
-		return x.inject(f.sim, c, func(i int) bool { return !x.oneOp || i == len(c.Ops)/2 })
+		fault.sim.checker.Fault(name)
+		return mode.inject(fault.sim, c, func(i int) bool { return !mode.oneOp || i == len(c.Ops)/2 })
 	}
+
 	defer func() {
 		if t.Failed() {
-			t.Logf("%s: %s", name, f.hitCall)
+			t.Logf("%s: %s", name, fault.hitCall)
 		}
 	}()
-	s := runScript(t, p, f)
+
+	s := runScript(t, sc, fault)
 	defer s.engine.Close()
-	if struck == nil {
+	if failedCall == nil {
 		return
 	}
-	_, proposed := during.(*model.AlterPartitionReceived) // the controller does not repeat the writes of this event
-	if x.name == model.CodeBadVersion.String() && struck.Purpose == "update_state" && !proposed && s.stateUpdates != written {
-		t.Fatalf("INV34: %d state znodes were written over, %d without the conflict", s.stateUpdates, written)
+
+	// After a version conflict, the controller rereads the state and repeats the write, so it must end up with
+	// as many updates as without the conflict. Only AlterPartition leaves the retry to the leader.
+	isConflict := mode.name == model.CodeBadVersion.String() && failedCall.Purpose == "update_state"
+	_, isAlterPartition := failedEvent.(*model.AlterPartitionReceived)
+	if isConflict && !isAlterPartition && s.stateUpdates != wantUpdates {
+		t.Fatalf("got %d updates of state znodes, want %d as without the conflict", s.stateUpdates, wantUpdates)
 	}
+
 	s.checkRecovers()
 }
