@@ -11,6 +11,9 @@ import (
 	"kstate/model"
 )
 
+// Engine.CoalesceWrites skips intermediate writes during reassignments. This test applies the same random
+// actions to two clusters (see large_cluster_test.go), one of which coalesces, and compares them after each.
+
 const coalescedTopics, coalescedPartitions = 2, 8
 
 func randomPartitions(r *rand.Rand) (list []model.TopicPartition) {
@@ -22,7 +25,8 @@ func randomPartitions(r *rand.Rand) (list []model.TopicPartition) {
 	return list
 }
 
-// randomTarget is often a reorder, which ends at once.
+// randomTarget returns target replicas for tp. Half the time they come from its current replicas, so that the
+// reassignment can complete at once.
 func (w *largeCluster) randomTarget(r *rand.Rand, tp model.TopicPartition) (target []int32) {
 	from := w.engine.View().Assignment(tp).Replicas
 	if len(from) == 0 || r.IntN(2) == 0 {
@@ -34,7 +38,8 @@ func (w *largeCluster) randomTarget(r *rand.Rand, tp model.TopicPartition) (targ
 	return target
 }
 
-// randomReassignmentActions may fail, and then do nothing.
+// randomReassignmentActions start reassignments by request or by znode, let replicas catch up, or break
+// something. An action that is impossible does nothing.
 var randomReassignmentActions = []func(w *largeCluster, r *rand.Rand){
 	func(w *largeCluster, r *rand.Rand) {
 		request := &model.AlterPartitionReassignments{}
@@ -87,6 +92,7 @@ func TestCoalescedWritesGiveTheSameResult(t *testing.T) {
 		plain, coalesced := newLargeCluster(t, coalescedPartitions), newLargeCluster(t, coalescedPartitions)
 		coalesced.engine.CoalesceWrites()
 		for step := range uint64(12) {
+			// Both clusters get the same action, from equally seeded generators.
 			for _, w := range []*largeCluster{plain, coalesced} {
 				r := rand.New(rand.NewPCG(seed, step))
 				randomReassignmentActions[r.IntN(len(randomReassignmentActions))](w, r)
@@ -95,16 +101,20 @@ func TestCoalescedWritesGiveTheSameResult(t *testing.T) {
 					w.steps++
 				}
 			}
-			if want, have := plain.reassignedZnodes(), coalesced.reassignedZnodes(); !reflect.DeepEqual(want, have) {
-				t.Fatalf("seed %d, step %d: the znodes are\n%s\nwant\n%s", seed, step, have, want)
+			if want, got := plain.reassignedZnodes(), coalesced.reassignedZnodes(); !reflect.DeepEqual(want, got) {
+				t.Fatalf("seed %d, step %d: the znodes are\n%s\nwant\n%s", seed, step, got, want)
 			}
-			if plain.engine.Digest() != coalesced.engine.Digest() || !reflect.DeepEqual(plain.world.Sent, coalesced.world.Sent) {
-				t.Fatalf("seed %d, step %d: the memory or the requests differ", seed, step)
+
+			if plain.engine.Digest() != coalesced.engine.Digest() {
+				t.Fatalf("seed %d, step %d: the controllers' memories differ", seed, step)
+			}
+			if !reflect.DeepEqual(plain.world.Sent, coalesced.world.Sent) {
+				t.Fatalf("seed %d, step %d: the requests to brokers differ", seed, step)
 			}
 		}
 		saved += plain.steps - coalesced.steps
 	}
 	if saved <= 0 {
-		t.Errorf("it saves %d steps", saved)
+		t.Errorf("coalescing saved %d steps, want some", saved)
 	}
 }

@@ -13,9 +13,9 @@ import (
 	"kstate/model"
 )
 
-// Here, random histories are played on a stage first, and their inputs and results are kept
-// on a tape. An engine that gets what is on the tape must take the same steps again. So
-// must a fork of it, whatever the other forks do in the meantime.
+// These tests check that forks of an engine are independent. A simulation first plays a random history (see
+// histories_test.go), and records all inputs, steps and results on a tape. An engine that replays the tape must
+// take the same steps again. So must a fork of it, whatever the other forks do in the meantime.
 
 // tapeEntry is an input, or a step with its result.
 type tapeEntry struct {
@@ -36,28 +36,28 @@ type replayer struct {
 // replayNext gives the engine the next input or result. The error says where it does something
 // else than on the tape.
 func (p *replayer) replayNext() error {
-	x := p.tape[0]
+	entry := p.tape[0]
 	p.tape = p.tape[1:]
 	at := p.At()
 	switch {
-	case x.step == nil:
-		p.Accept(x.input)
+	case entry.step == nil:
+		p.Accept(entry.input)
 		return nil
-	case x.aside > 0:
+	case entry.aside > 0:
 		at = nil
 		for _, a := range p.Asides() {
-			if a.ID == x.aside {
+			if a.ID == entry.aside {
 				at = a.Step
 			}
 		}
 	}
-	if at == nil || describeFully(at) != describeFully(x.step) {
-		return fmt.Errorf("%d before the end: %v, want %s", len(p.tape), at, describeFully(x.step))
+	if at == nil || describeFully(at) != describeFully(entry.step) {
+		return fmt.Errorf("%d before the end: %v, want %s", len(p.tape), at, describeFully(entry.step))
 	}
-	if x.aside > 0 {
-		p.SettleAside(x.aside, x.result)
+	if entry.aside > 0 {
+		p.SettleAside(entry.aside, entry.result)
 	} else {
-		p.Settle(x.result)
+		p.Settle(entry.result)
 	}
 	return nil
 }
@@ -71,52 +71,71 @@ func (p *replayer) replayAll() error {
 	return nil
 }
 
-// drawForks plays two histories that begin alike. It returns an engine somewhere in the common
-// part, and three forks from the last moment between two events, each with the rest of a
-// tape. The last fork goes the other way.
+// drawForks records two histories with a common beginning. It returns an engine somewhere in that common part,
+// and three forks from its last moment between two events. One fork replays the second history.
 func drawForks(t *rapid.T) []*replayer {
-	one, other := genHistory(true).Draw(t, "history"), genHistory(true).Draw(t, "other")
-	common := rapid.IntRange(0, len(one.moves)).Draw(t, "common moves")
-	other = randomHistory{one.config, slices.Concat(one.moves[:common], other.moves)}
-	a, b := playHistory(t, one, true, nil), playHistory(t, other, true, nil)
-	a.engine.Close()
-	b.engine.Close()
-	same := 0
-	for same < min(len(a.tape), len(b.tape)) && a.tape[same].String() == b.tape[same].String() {
-		same++
-	}
-	p := &replayer{engine.New(a.initialConfig), a.tape}
-	fork, at := p.Fork(), 0
-	for n := range rapid.IntRange(0, same).Draw(t, "steps before the forks") {
-		if err := p.replayNext(); err != nil {
-			t.Fatalf("the same engine again: %v", err)
+	first := genHistory(withFaults).Draw(t, "history")
+	second := genHistory(withFaults).Draw(t, "other")
+	commonMoves := rapid.IntRange(0, len(first.moves)).Draw(t, "common moves")
+	second = randomHistory{config: first.config, moves: slices.Concat(first.moves[:commonMoves], second.moves)}
+
+	firstRun := playHistory(t, first, withFaults, nil)
+	secondRun := playHistory(t, second, withFaults, nil)
+	firstRun.engine.Close()
+	secondRun.engine.Close()
+	common := commonPrefixLength(firstRun.tape, secondRun.tape)
+
+	// Replay some of the common part, and keep the latest fork. Fork returns nil during an event.
+	original := &replayer{Engine: engine.New(firstRun.initialConfig), tape: firstRun.tape}
+	fork := original.Fork()
+	forkedAt := 0
+	for i := range rapid.IntRange(0, common).Draw(t, "steps before the forks") {
+		if err := original.replayNext(); err != nil {
+			t.Fatalf("replaying on a new engine: %v", err)
 		}
-		if f := p.Fork(); f != nil {
-			fork, at = f, n+1
+		if latest := original.Fork(); latest != nil {
+			fork = latest
+			forkedAt = i + 1
 		}
 	}
-	return []*replayer{p, {fork.Fork(), a.tape[at:]}, {fork.Fork(), b.tape[at:]}, {fork, a.tape[at:]}}
+
+	return []*replayer{
+		original,
+		{Engine: fork.Fork(), tape: firstRun.tape[forkedAt:]},
+		{Engine: fork.Fork(), tape: secondRun.tape[forkedAt:]},
+		{Engine: fork, tape: firstRun.tape[forkedAt:]},
+	}
 }
 
-func (x tapeEntry) String() string {
-	if x.step == nil {
-		return x.input.Of.String()
+func commonPrefixLength(a, b tape) int {
+	n := 0
+	for n < min(len(a), len(b)) && a[n].String() == b[n].String() {
+		n++
 	}
-	return fmt.Sprint(x.aside, describeFully(x.step), x.result.Ops)
+	return n
 }
 
-func TestForksGoTheirOwnWay(t *testing.T) {
-	waiting := 0
+func (entry tapeEntry) String() string {
+	if entry.step == nil {
+		return entry.input.Of.String()
+	}
+	return fmt.Sprint(entry.aside, describeFully(entry.step), entry.result.Ops)
+}
+
+func TestInterleavedForksAreIndependent(t *testing.T) {
+	forkedWithQueue := 0
 	property.Check(t, func(t *rapid.T) {
-		players := drawForks(t)
-		if _, n := players[1].Queue(0); n > 0 {
-			waiting++
+		replayers := drawForks(t)
+		if _, n := replayers[1].Queue(0); n > 0 {
+			forkedWithQueue++
 		}
-		for i := 0; len(players) > 0; i++ {
-			p := players[i%len(players)]
+
+		// The engines take turns, one tape entry each, until all tapes are used up.
+		for i := 0; len(replayers) > 0; i++ {
+			p := replayers[i%len(replayers)]
 			if len(p.tape) == 0 {
 				p.Close()
-				players = slices.Delete(players, i%len(players), i%len(players)+1)
+				replayers = slices.Delete(replayers, i%len(replayers), i%len(replayers)+1)
 				continue
 			}
 			if err := p.replayNext(); err != nil {
@@ -124,18 +143,18 @@ func TestForksGoTheirOwnWay(t *testing.T) {
 			}
 		}
 	})
-	if waiting == 0 {
+	if forkedWithQueue == 0 {
 		t.Error("no engine was forked while events waited")
 	}
 }
 
-// This is for the race detector.
+// Forks may run concurrently. This test is mainly for the race detector.
 func TestForksInParallel(t *testing.T) {
 	property.Check(t, func(t *rapid.T) {
-		players := drawForks(t)
-		errs := make([]error, len(players))
+		replayers := drawForks(t)
+		errs := make([]error, len(replayers))
 		var group sync.WaitGroup
-		for i, p := range players {
+		for i, p := range replayers {
 			group.Go(func() {
 				errs[i] = p.replayAll()
 				p.Close()

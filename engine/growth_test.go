@@ -11,6 +11,9 @@ import (
 	"kstate/model"
 )
 
+// This test checks that an event for one topic or partition costs the same in a small and in a large cluster.
+// For largeCluster, see large_cluster_test.go.
+
 // localEvents are events that should not take longer in a larger cluster, since they
 // don't in Kafka. n is the number of the round.
 var localEvents = []struct {
@@ -73,14 +76,14 @@ func checkGrowth(t *testing.T, partitions int32) {
 	defer small.engine.Close()
 	defer large.engine.Close()
 	for _, event := range localEvents {
-		fewer, steps := small.measure(event.do)
-		more, moreSteps := large.measure(event.do)
-		t.Logf("%s: %d steps, %d allocations; in the large cluster %d and %d", event.name, steps, fewer, moreSteps, more)
-		if steps == 0 || moreSteps != steps {
-			t.Errorf("%s: %d steps, in the large cluster %d", event.name, steps, moreSteps)
+		smallAllocs, steps := small.measure(event.do)
+		largeAllocs, largeSteps := large.measure(event.do)
+		t.Logf("%s: %d steps, %d allocations; in the large cluster %d and %d", event.name, steps, smallAllocs, largeSteps, largeAllocs)
+		if steps == 0 || largeSteps != steps {
+			t.Errorf("%s: %d steps, in the large cluster %d", event.name, steps, largeSteps)
 		}
-		if more > fewer+fewer/4+40 {
-			t.Errorf("%s: %d allocations, in the large cluster %d", event.name, fewer, more)
+		if largeAllocs > smallAllocs+smallAllocs/4+40 {
+			t.Errorf("%s: %d allocations, in the large cluster %d", event.name, smallAllocs, largeAllocs)
 		}
 	}
 }

@@ -14,6 +14,57 @@ import (
 	"kstate/model"
 )
 
+// These tests play random histories on a simulation (see simulation_test.go). In a history, operators, brokers
+// and clients make moves in any order, optionally with faults. histories_moves_test.go generates them. The
+// controller's invariants must hold throughout, and each test adds a property of its own.
+
+// Once all brokers are healthy again, every deletion must finish, and the controller's memory must equal that
+// of a new controller.
+func TestRandomHistoriesWithoutFaults(t *testing.T) {
+	property.Check(t, func(rt *rapid.T) {
+		s := playHistory(rt, genHistory(withoutFaults).Draw(rt, "history"), withoutFaults, nil)
+		defer s.engine.Close()
+		s.heal()
+		if s.cannotStart {
+			return
+		}
+		s.checkDeletionsFinished()
+		s.checkSameAsAfterFailover()
+	})
+}
+
+// Whatever has failed, the engine must work again in a new session.
+func TestRandomHistoriesWithFaults(t *testing.T) {
+	property.Check(t, func(rt *rapid.T) {
+		s := playHistory(rt, genHistory(true).Draw(rt, "history"), withFaults, nil)
+		defer s.engine.Close()
+		s.fault = nil
+		if !s.cannotStart {
+			s.run()
+			s.checkRecovers()
+		}
+	})
+}
+
+// The same history always gives the same steps, byte for byte.
+func TestHistoriesRepeat(t *testing.T) {
+	property.Check(t, func(rt *rapid.T) {
+		h := genHistory(withFaults).Draw(rt, "history")
+		var first, second strings.Builder
+		playHistory(rt, h, withFaults, &first).engine.Close()
+		playHistory(rt, h, withFaults, &second).engine.Close()
+
+		want := strings.Split(first.String(), "\n")
+		got := strings.Split(second.String(), "\n")
+		for i := range min(len(got), len(want)) {
+			if got[i] != want[i] {
+				rt.Fatalf("line %d of the second run:\n got %s\nwant %s", i, got[i], want[i])
+			}
+		}
+		wantEqual(rt, "lines of the second run", len(got), len(want))
+	})
+}
+
 // playHistory plays a history from the beginning.
 func playHistory(t reporter, h randomHistory, faults bool, lines *strings.Builder) *simulation {
 	s := newSimulation(t, func(c *engine.Config) {
@@ -116,21 +167,24 @@ func (s *simulation) checkDeletionsFinished() {
 	if v.TopicsToBeDeleted.Len() > 0 {
 		for t := range v.TopicsToBeDeleted.All() {
 			for n, p := range v.Topic(t).Partitions() {
-				s.t.Fatalf("INV30: %s is still queued (ineligible: %q); %s-%d: %v %+v %v", t, v.IneligibleReason(t), t, n, p.State, *p.Assignment, p.Replicas)
+				s.t.Fatalf("%s is still queued (ineligible: %q); %s-%d: %v %+v %v", t, v.IneligibleReason(t), t, n, p.State, *p.Assignment, p.Replicas)
 			}
-			s.t.Fatalf("INV30: %s is still queued", t)
+			s.t.Fatalf("%s is still queued", t)
 		}
 	}
 	left, _, _ := s.store.Children(model.DeleteTopicsPath)
 	if len(left) > 0 {
-		s.t.Fatalf("INV30: markers %v are left", left)
+		s.t.Fatalf("markers %v are left", left)
 	}
 }
 
 // checkSameAsAfterFailover compares the controller's memory with that of a new controller, which
 // knows only the znodes.
 func (s *simulation) checkSameAsAfterFailover() {
-	other := newEmptySimulation(s.t, func(c *engine.Config) { *c = s.engine.Config(); c.ID = 2000 })
+	other := newEmptySimulation(s.t, func(c *engine.Config) {
+		*c = s.engine.Config()
+		c.ID = 2000
+	})
 	var tree []server.Znode
 	for _, z := range s.allZnodes() {
 		if z.Path != model.ControllerPath {
@@ -143,24 +197,27 @@ func (s *simulation) checkSameAsAfterFailover() {
 	other.startController()
 	defer other.engine.Close()
 	other.checkInvariants("failover")
-	a, b := s.engine.View(), other.engine.View()
-	for t := range a.Topics() {
-		if a.IsQueued(t.Name) {
+
+	before := s.engine.View()
+	after := other.engine.View()
+	for t := range before.Topics() {
+		if before.IsQueued(t.Name) {
 			continue
 		}
 		for n, p := range t.Partitions() {
-			q := b.Partition(model.TP(t.Name, n))
+			q := after.Partition(model.TP(t.Name, n))
 			if q == nil || q.Assignment == nil {
 				s.t.Fatalf("a failover does not know %s-%d", t.Name, n)
 			}
-			one, two := describePartition(p), describePartition(q)
-			if one != two {
-				s.t.Fatalf("%s-%d: memory has %s, a failover makes %s", t.Name, n, one, two)
+			inMemory := describePartition(p)
+			reloaded := describePartition(q)
+			if inMemory != reloaded {
+				s.t.Fatalf("%s-%d: memory has %s, a failover makes %s", t.Name, n, inMemory, reloaded)
 			}
 		}
 	}
-	if a.OfflinePartitionCount != b.OfflinePartitionCount || a.TopicCount != b.TopicCount {
-		s.t.Fatalf("memory has %d offline partitions of %d topics, a failover %d of %d", a.OfflinePartitionCount, a.TopicCount, b.OfflinePartitionCount, b.TopicCount)
+	if before.OfflinePartitionCount != after.OfflinePartitionCount || before.TopicCount != after.TopicCount {
+		s.t.Fatalf("memory has %d offline partitions of %d topics, a failover %d of %d", before.OfflinePartitionCount, before.TopicCount, after.OfflinePartitionCount, after.TopicCount)
 	}
 }
 
@@ -180,47 +237,4 @@ func describePartition(p *model.Partition) string {
 		}
 	}
 	return s
-}
-
-func TestRandomHistoriesWithoutFaults(t *testing.T) {
-	property.Check(t, func(rt *rapid.T) {
-		s := playHistory(rt, genHistory(false).Draw(rt, "history"), false, nil)
-		defer s.engine.Close()
-		s.heal()
-		if s.cannotStart {
-			return
-		}
-		s.checkDeletionsFinished()
-		s.checkSameAsAfterFailover()
-	})
-}
-
-func TestRandomHistoriesWithFaults(t *testing.T) {
-	property.Check(t, func(rt *rapid.T) {
-		s := playHistory(rt, genHistory(true).Draw(rt, "history"), true, nil)
-		defer s.engine.Close()
-		if s.fault = nil; !s.cannotStart {
-			s.run()
-			s.checkRecovers()
-		}
-	})
-}
-
-// The same history always gives the same steps, byte for byte.
-func TestHistoriesRepeat(t *testing.T) {
-	property.Check(t, func(rt *rapid.T) {
-		h := genHistory(true).Draw(rt, "history")
-		var one, two strings.Builder
-		playHistory(rt, h, true, &one).engine.Close()
-		playHistory(rt, h, true, &two).engine.Close()
-		if one.String() != two.String() {
-			a, b := strings.Split(one.String(), "\n"), strings.Split(two.String(), "\n")
-			for i := range min(len(a), len(b)) {
-				if a[i] != b[i] {
-					rt.Fatalf("line %d:\n%s\n%s", i, a[i], b[i])
-				}
-			}
-			rt.Fatalf("%d and %d lines", len(a), len(b))
-		}
-	})
 }

@@ -10,6 +10,8 @@ import (
 	"kstate/model"
 )
 
+// This file builds clusters of any size, for the tests and benchmarks that measure what the controller costs.
+
 // storeWithTopics is a tree with topics of 100 partitions each.
 func storeWithTopics(t testing.TB, topics int) *server.Store { return newLargeStore(t, topics, 100) }
 

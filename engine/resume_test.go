@@ -12,18 +12,24 @@ import (
 	"kstate/model"
 )
 
-func TestResumingComesToTheSameMemory(t *testing.T) {
+// After Engine.Resume, a failover reuses a decoded view for the topics that haven't changed. It must reach the
+// same state as a normal failover, with fewer steps and reads.
+func TestResumedFailoverReachesSameState(t *testing.T) {
 	const changedTopic = "topic-00001"
 	run := func(resume bool) (memory string, steps, stateReads int) {
+		// Broker 2 is down, one state znode is missing, and one partition is being reassigned.
 		store := newLargeStore(t, 4, 6)
 		store.Apply(0, server.Delete(model.BrokerIDPath(2), server.AnyVersion))
 		store.Apply(0, server.Delete(model.TopicPartitionStatePath(model.TP("topic-00002", 0)), server.AnyVersion))
 		store.Apply(0, server.Set(model.TopicPath("topic-00003"), []byte(`{"partitions":{"0":[4,5,6,1]},"adding_replicas":{"0":[1]}}`), server.AnyVersion))
+
+		// One state changes after the view is decoded.
 		decoded := state.ClusterOf(state.SnapshotOf(store.Znodes(), nil)).Freeze()
 		store.Apply(0, server.Set(model.TopicPartitionStatePath(model.TP(changedTopic, 3)),
 			model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: 6, LeaderEpoch: 4, ISR: []int32{6}}, ControllerEpoch: 1}), -1))
 
-		w, e := world.New(world.Options{Store: store}), engine.New(engine.DefaultConfig(1000))
+		w := world.New(world.Options{Store: store})
+		e := engine.New(engine.DefaultConfig(1000))
 		defer e.Close()
 		if resume {
 			e.ShareWith(decoded)
@@ -36,6 +42,7 @@ func TestResumingComesToTheSameMemory(t *testing.T) {
 			}
 			steps++
 		}
+
 		var b strings.Builder
 		for topic := range e.View().Topics() {
 			for n, p := range topic.Partitions() {
@@ -44,13 +51,13 @@ func TestResumingComesToTheSameMemory(t *testing.T) {
 		}
 		return b.String(), steps, stateReads
 	}
+
 	want, allSteps, allReads := run(false)
 	got, steps, reads := run(true)
-	if got != want || strings.Count(want, "\n") != 19 {
-		t.Errorf("it remembers\n%s\nwant\n%s", got, want)
-	}
+	wantEqual(t, "memory", got, want)
+	wantEqual(t, "partitions in memory", strings.Count(want, "\n"), 19)
+
 	const known = 6 + 5 + 1 // states in the other topics
-	if steps >= allSteps || reads != allReads-known {
-		t.Errorf("%d steps and %d reads of states; without resuming %d and %d", steps, reads, allSteps, allReads)
-	}
+	wantEqual(t, "the resumed failover takes fewer steps", steps < allSteps, true)
+	wantEqual(t, "reads of state znodes", reads, allReads-known)
 }

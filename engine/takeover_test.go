@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"runtime"
-	"slices"
 	"testing"
 
 	"kstate/engine"
@@ -15,10 +14,13 @@ import (
 	"kstate/model"
 )
 
+// These tests and benchmarks measure a takeover: a new controller's failover in an existing cluster. The znodes
+// come from large_cluster_test.go. storeWithTopics makes topics of 100 partitions, with three replicas each.
+
 // A takeover reads each partition's state once, in round trips whose number does not grow
 // with the cluster, and allocates a few objects for each partition.
-func TestWhatATakeoverCosts(t *testing.T) {
-	count := func(topics int) (roundTrips, operations, objects int) {
+func TestTakeoverCostIsBounded(t *testing.T) {
+	measure := func(topics int) (roundTrips, operations, objects int) {
 		w := world.New(world.Options{Store: storeWithTopics(t, topics)})
 		e := engine.New(engine.DefaultConfig(1000))
 		defer e.Close()
@@ -34,33 +36,41 @@ func TestWhatATakeoverCosts(t *testing.T) {
 		if n := e.View().PartitionCounts[model.OnlinePartition]; n != 100*topics {
 			t.Fatalf("%d partitions online", n)
 		}
+
 		t.Logf("%d partitions: %d round trips, %d operations, %d allocations", 100*topics, roundTrips, operations, objects)
 		return roundTrips, operations, objects
 	}
+
 	const partitions = 10_000
-	fewTrips, _, _ := count(10)
-	roundTrips, operations, objects := count(partitions / 100)
+	fewTrips, _, _ := measure(10)
+	roundTrips, operations, objects := measure(partitions / 100)
 	if roundTrips > fewTrips {
-		t.Errorf("%d round trips to ZooKeeper, in a tenth of the cluster %d", roundTrips, fewTrips)
+		t.Errorf("%d round trips to ZooKeeper, want no more than the %d of a tenth of the cluster", roundTrips, fewTrips)
 	}
+
 	if operations > partitions*11/10 {
-		t.Errorf("%d operations in ZooKeeper for %d partitions", operations, partitions)
+		t.Errorf("%d operations in ZooKeeper for %d partitions, want at most 1.1 each", operations, partitions)
 	}
+
 	if objects > 20*partitions {
-		t.Errorf("%d allocations for %d partitions", objects, partitions)
+		t.Errorf("%d allocations for %d partitions, want at most 20 each", objects, partitions)
 	}
 }
 
-// An engine that shares with a view takes the same steps to the same memory, also if the view is out of date.
-func TestATakeoverSharesWhatIsEqual(t *testing.T) {
+// With ShareWith, a takeover reuses the records of a view that are still current, and takes the same steps.
+func TestTakeoverSharesOnlyEqualLeaderships(t *testing.T) {
 	alone, steps := takeOver(t, storeWithTopics(t, 2))
 	defer alone.Close()
-	want, stale := alone.View(), alone.View().Thaw()
-	for n, change := range []func(*model.LeaderIsrAndControllerEpoch){
+	want := alone.View()
+
+	// Make four records of the view out of date.
+	stale := alone.View().Thaw()
+	changes := []func(*model.LeaderIsrAndControllerEpoch){
 		func(l *model.LeaderIsrAndControllerEpoch) { l.ControllerEpoch++ },
 		func(l *model.LeaderIsrAndControllerEpoch) { l.PartitionEpoch++ },
 		func(l *model.LeaderIsrAndControllerEpoch) { l.ISR = l.ISR[:1] },
-	} {
+	}
+	for n, change := range changes {
 		tp := model.TP("topic-00000", int32(n))
 		l := *want.Leadership(tp)
 		change(&l)
@@ -68,13 +78,16 @@ func TestATakeoverSharesWhatIsEqual(t *testing.T) {
 	}
 	stale.DropPartition(model.TP("topic-00001", 0))
 
-	w, e := world.New(world.Options{Store: storeWithTopics(t, 2)}), engine.New(engine.DefaultConfig(1000))
+	w := world.New(world.Options{Store: storeWithTopics(t, 2)})
+	e := engine.New(engine.DefaultConfig(1000))
 	defer e.Close()
 	e.ShareWith(stale.Freeze())
+	sharingSteps := 0
 	w.Push(&model.Started{})
 	for s, _ := w.TakeStep(e); s != nil; s, _ = w.TakeStep(e) {
-		steps--
+		sharingSteps++
 	}
+
 	shared := 0
 	for topic := range e.View().Topics() {
 		for n, p := range topic.Partitions() {
@@ -82,14 +95,14 @@ func TestATakeoverSharesWhatIsEqual(t *testing.T) {
 			if p.Leadership.String() != l.String() {
 				t.Errorf("%s-%d has %s, want %s", topic.Name, n, p.Leadership, l)
 			}
+
 			if p.Leadership == l {
 				shared++
 			}
 		}
 	}
-	if shared != 196 || steps != 0 {
-		t.Errorf("%d of 200 records are shared, in %d steps less", shared, steps)
-	}
+	wantEqual(t, "shared records, of 200", shared, 196)
+	wantEqual(t, "steps", sharingSteps, steps)
 }
 
 // The aim for 1,000 topics of 100 partitions is 0.6 s and 250 MB.
@@ -112,7 +125,7 @@ func BenchmarkTakeover(b *testing.B) {
 	b.ReportMetric(float64(peak), "peak-MB")
 }
 
-func TestAForkDoesNotGrowWithTheCluster(t *testing.T) {
+func TestForkCostIsIndependentOfClusterSize(t *testing.T) {
 	allocations := func(topics int) float64 {
 		e, _ := takeOver(t, storeWithTopics(t, topics))
 		defer e.Close()
@@ -146,7 +159,7 @@ func residentMB(t testing.TB) int {
 }
 
 // A controller takes over a large cluster in which everything is in order.
-func TestTakeOverOfAWideCluster(t *testing.T) {
+func TestTakeoverOfLargeCluster(t *testing.T) {
 	topics := 300
 	if testing.Short() {
 		topics = 20
@@ -154,18 +167,20 @@ func TestTakeOverOfAWideCluster(t *testing.T) {
 	e, _ := takeOver(t, storeWithTopics(t, topics))
 	defer e.Close()
 	v := e.View()
-	if v.PartitionCounts[model.OnlinePartition] != 100*topics || v.ReplicaCounts[model.OnlineReplica] != 300*topics || v.PreferredReplicaImbalanceCount != 0 {
-		t.Fatalf("partitions %v, replicas %v, imbalance %d", v.PartitionCounts, v.ReplicaCounts, v.PreferredReplicaImbalanceCount)
-	}
+	wantEqual(t, "online partitions", v.PartitionCounts[model.OnlinePartition], 100*topics)
+	wantEqual(t, "online replicas", v.ReplicaCounts[model.OnlineReplica], 300*topics)
+	wantEqual(t, "imbalanced partitions", v.PreferredReplicaImbalanceCount, 0)
 }
 
-func TestWithoutStateRequestsTheTransitionsAreTheSame(t *testing.T) {
+func TestOmitStateRequestsKeepsTransitions(t *testing.T) {
 	run := func(omit bool) (moves []string, sent map[model.RequestKind]int) {
 		store := newLargeStore(t, 2, 6)
 		store.Apply(0, server.Delete(model.BrokerIDPath(2), server.AnyVersion))
-		w, e := world.New(world.Options{Store: store}), engine.New(engine.DefaultConfig(1000))
+		w := world.New(world.Options{Store: store})
+		e := engine.New(engine.DefaultConfig(1000))
 		defer e.Close()
-		if sent = map[model.RequestKind]int{}; omit {
+		sent = map[model.RequestKind]int{}
+		if omit {
 			e.OmitStateRequests()
 		}
 		w.Push(&model.Started{})
@@ -181,7 +196,8 @@ func TestWithoutStateRequestsTheTransitionsAreTheSame(t *testing.T) {
 	}
 	want, all := run(false)
 	got, few := run(true)
-	if !slices.Equal(got, want) || all[model.LeaderAndIsrKind] == 0 || few[model.LeaderAndIsrKind]+few[model.UpdateMetadataKind] != 0 {
-		t.Errorf("%d transitions and %v, want %d and less than %v", len(got), few, len(want), all)
-	}
+	wantEqual(t, "transitions", got, want)
+	wantEqual(t, "a normal takeover sends LeaderAndIsr", all[model.LeaderAndIsrKind] > 0, true)
+	wantEqual(t, "LeaderAndIsr requests", few[model.LeaderAndIsrKind], 0)
+	wantEqual(t, "UpdateMetadata requests", few[model.UpdateMetadataKind], 0)
 }
