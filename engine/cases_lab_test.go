@@ -14,12 +14,19 @@ import (
 	"kstate/model"
 )
 
+// This file defines the lab, the cluster on which the cases of level "controller" in testdata/scenarios run. It
+// has an in-memory ZooKeeper and two kinds of nodes:
+//   - a fakeBroker registers in ZooKeeper and responds to the controller's requests.
+//   - a candidate is a broker that also runs an engine, and so can become the controller.
+//
+// cases_trace_test.go applies a case's steps to a lab, and cases_candidate_test.go runs the engines.
+
 // lab is a cluster for the traces of testdata/scenarios. It has a ZooKeeper in memory,
 // several processes that can become the controller, each with its own session, and
 // brokers that answer every request.
 type lab struct {
 	t             tester
-	maxSteps      int                                                // after so many steps, a controller will not come to rest any more
+	maxSteps      int                                                // how many steps a controller may take before it counts as stuck
 	onCall        func(c *candidate, call *model.Call) *model.Result // may answer a call instead of ZooKeeper; can be nil
 	store         *server.Store
 	config        map[string]string // of controllers that start later
@@ -94,7 +101,14 @@ type tester interface {
 }
 
 func newLab(t tester) *lab {
-	l := &lab{t: t, maxSteps: 1_000_000, config: map[string]string{}, brokers: map[int32]*fakeBroker{}, epochs: map[int32]int64{}, received: map[int32][]received{}}
+	l := &lab{
+		t:        t,
+		maxSteps: 1_000_000,
+		config:   map[string]string{},
+		brokers:  map[int32]*fakeBroker{},
+		epochs:   map[int32]int64{},
+		received: map[int32][]received{},
+	}
 	l.store = server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return time.UnixMilli(1) }})
 	for _, p := range model.PersistentPaths() {
 		l.putZnode(p, nil)
@@ -128,11 +142,11 @@ func (l *lab) putZnode(path string, data []byte) {
 func (l *lab) runUntilIdle() {
 	l.t.Helper()
 	for range 1000 {
-		moved := false
+		progressed := false
 		for _, c := range slices.Clone(l.candidates) {
-			moved = c.run() || moved
+			progressed = c.run() || progressed
 		}
-		if !moved {
+		if !progressed {
 			return
 		}
 	}
@@ -239,7 +253,9 @@ func (l *lab) startCandidate(id int32) error {
 // stopCandidate lets the controller resign, and then ends its session.
 func (l *lab) stopCandidate(c *candidate) {
 	l.shutDown(c)
-	l.broker(c.id).up, l.broker(c.id).session = false, 0
+	broker := l.broker(c.id)
+	broker.up = false
+	broker.session = 0
 	l.store.CloseSession(c.world.Session)
 }
 
@@ -282,178 +298,4 @@ func (l *lab) engineConfig(id int32) (engine.Config, error) {
 		}
 	}
 	return cfg, nil
-}
-
-// run takes inputs and steps until there are none. If the controller is paused, it ends
-// the current event and begins no other. run tells whether anything happened.
-func (c *candidate) run() bool {
-	moved := false
-	for n := 0; ; n++ {
-		if n > c.lab.maxSteps {
-			c.lab.t.Fatalf("controller %d does not come to rest; at %v", c.id, c.engine.At())
-		}
-		for {
-			in, ok := c.world.Next()
-			if !ok {
-				break
-			}
-			c.engine.Accept(in)
-			moved = true
-		}
-		s := c.engine.At()
-		if _, begin := s.(*model.Begin); s == nil || begin && c.paused {
-			return c.renew() || moved
-		}
-		c.engine.Settle(c.Perform(s))
-		moved = true
-	}
-}
-
-// renew opens the session after an expired one, when the Expire event has ended.
-func (c *candidate) renew() bool {
-	if !c.expired || c.engine.At() != nil {
-		return false
-	}
-	c.expired = false
-	c.world.Renew()
-	c.lab.broker(c.id).session = c.world.Session
-	return true
-}
-
-// Perform carries out a step.
-func (c *candidate) Perform(s model.Step) model.Result {
-	switch s := s.(type) {
-	case *model.Call:
-		if c.lab.onCall != nil {
-			if r := c.lab.onCall(c, s); r != nil {
-				return *r
-			}
-		}
-		if r := c.injectFaults(s); r != nil {
-			return *r
-		}
-	case *model.Draw:
-		r := c.world.Perform(s)
-		r.ID = c.lab.newTopicID()
-		return r
-	}
-	r := c.world.Perform(s)
-	switch s := s.(type) {
-	case *model.Send:
-		ch := c.channels[s.Broker]
-		if ch == nil {
-			c.lab.t.Fatalf("a request for broker %d without a channel", s.Broker)
-		}
-		ch.queue = append(ch.queue, s.Request)
-		c.deliver(s.Broker)
-	case *model.Link:
-		delete(c.channels, s.Broker.ID)
-		if s.Up {
-			c.channels[s.Broker.ID] = &channel{}
-		}
-	case *model.Elect:
-		c.lab.unclean += engine.CountUncleanElections([]model.Step{s})
-	case *model.End:
-		if s.Err != nil {
-			c.lastEventError = s.Err
-		}
-	case *model.Reply:
-		if _, twice := c.responses[s.RequestID]; twice {
-			c.lab.t.Errorf("ask #%d is answered twice", s.RequestID)
-		}
-		c.responses[s.RequestID] = s.Response
-	}
-	return r
-}
-
-// injectFaults makes a call fail, or lets a leader write before it.
-func (c *candidate) injectFaults(call *model.Call) *model.Result {
-	for _, f := range c.faults {
-		if r := engine.FaultResult(call, f.op, f.error); r != nil && f.times > 0 {
-			f.times--
-			r.At = c.world.Now
-			return r
-		}
-	}
-	if call.Purpose != "update_state" {
-		return nil
-	}
-	for _, w := range c.writes {
-		path := model.TopicPartitionStatePath(w.tp)
-		if w.times > 0 && slices.ContainsFunc(call.Ops, func(o model.Op) bool { return o.Path == path }) {
-			w.times--
-			c.lab.writeState(w.tp, w.isr)
-		}
-	}
-	return nil
-}
-
-// writeState lets a leader write its state znode, with a new ISR if isr is not nil.
-func (l *lab) writeState(tp model.TopicPartition, isr []int32) {
-	path := model.TopicPartitionStatePath(tp)
-	data, _, _ := l.store.Get(path)
-	state, ok, err := model.DecodePartitionState(path, data)
-	if !ok || err != nil {
-		l.t.Fatalf("state of %s: %v", tp, err)
-	}
-	if isr != nil {
-		state.ISR = isr
-	}
-	l.store.Apply(0, server.Set(path, model.EncodePartitionState(state), server.AnyVersion))
-}
-
-// deliver sends the next requests to a broker, unless it is down or delays an answer.
-func (c *candidate) deliver(broker int32) {
-	ch, s := c.channels[broker], c.lab.broker(broker)
-	for ch != nil && ch.held == nil && s.up && len(ch.queue) > 0 {
-		request := ch.queue[0]
-		ch.queue = ch.queue[1:]
-		c.lab.received[broker] = append(c.lab.received[broker], received{request, c.lab.epochs[broker]})
-		answer := &model.Responded{Broker: broker, Request: request, Response: s.answer(request)}
-		if s.hold[apiName(request)] {
-			ch.held = answer
-			return
-		}
-		c.world.Push(answer)
-	}
-}
-
-// release sends the answers that a broker has delayed.
-func (l *lab) release(broker int32) {
-	clear(l.broker(broker).hold)
-	for _, c := range l.candidates {
-		if ch := c.channels[broker]; ch != nil && ch.held != nil {
-			c.world.Push(ch.held)
-			ch.held = nil
-			c.deliver(broker)
-		}
-	}
-}
-
-func apiName(r model.ControlRequest) string {
-	return map[model.RequestKind]string{model.LeaderAndIsrKind: "LEADER_AND_ISR", model.UpdateMetadataKind: "UPDATE_METADATA", model.StopReplicaKind: "STOP_REPLICA"}[r.Kind()]
-}
-
-// answer is a success, unless the case has set an error.
-func (s *fakeBroker) answer(r model.ControlRequest) model.ControlResponse {
-	api := apiName(r)
-	out := model.ControlResponse{Error: s.errors[api]}
-	add := func(tp model.TopicPartition) {
-		code := out.Error
-		if code == model.ErrNone {
-			code = s.errors[api+" "+tp.String()]
-		}
-		out.Partitions = append(out.Partitions, model.PartitionError{TopicPartition: tp, Error: code})
-	}
-	switch r := r.(type) {
-	case *model.LeaderAndIsrRequest:
-		for _, e := range r.Entries {
-			add(e.TopicPartition)
-		}
-	case *model.StopReplicaRequest:
-		for _, e := range r.Entries {
-			add(e.TopicPartition)
-		}
-	}
-	return out
 }

@@ -13,6 +13,10 @@ import (
 	"kstate/engine"
 )
 
+// TestCases runs the JSON cases in testdata. Each describes a state, something that happens, and what Kafka's own
+// controller does then. testdata/README.md explains where they come from. This file finds the cases, and passes
+// each to the runner for its file. The runners are in the other cases_*_test.go files.
+
 // scenario is a case of testdata/scenarios. Its content depends on the file.
 type scenario struct {
 	ID    string `json:"id"`
