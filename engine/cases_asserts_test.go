@@ -21,48 +21,48 @@ func (l *lab) checkAssert(m *engine.JSONMatcher, want engine.Object, before, aft
 	var out []string
 	fail := func(format string, args ...any) { out = append(out, fmt.Sprintf("assert "+format, args...)) }
 	for _, key := range slices.Sorted(maps.Keys(want)) {
-		w := want[key]
+		claim := want[key]
 		switch key {
 		case "states":
-			out = append(out, m.DiffPartial("assert states", after.states(w.(engine.Object)), w)...)
+			out = append(out, m.DiffPartial("assert states", after.states(claim.(engine.Object)), claim)...)
 		case "state_versions":
-			for name, version := range w.(engine.Object) {
+			for name, version := range claim.(engine.Object) {
 				if v := after.tree[statePath(name)].Stat.Version; float64(v) != version {
-					fail("state_versions %s: want %v, have %d", name, version, v)
+					fail("state_versions %s: got %d, want %v", name, v, version)
 				}
 			}
 		case "recovery":
-			for name, recovery := range w.(engine.Object) {
+			for name, recovery := range claim.(engine.Object) {
 				l, _, _ := model.DecodePartitionState("", after.tree[statePath(name)].Data)
 				if l.Recovery.String() != recovery {
 					fail("recovery %s: want %v, have %s", name, recovery, l.Recovery)
 				}
 			}
 		case "response":
-			out = append(out, m.DiffPartial("assert response", response, w)...)
+			out = append(out, m.DiffPartial("assert response", response, claim)...)
 		case "present", "absent", "unchanged":
-			out = append(out, checkPaths(key, w.([]any), before, after)...)
+			out = append(out, checkPaths(key, claim.([]any), before, after)...)
 		case "data":
-			out = append(out, checkData(m, w.(engine.Object), before, after)...)
+			out = append(out, checkData(m, claim.(engine.Object), before, after)...)
 		case "engine":
-			out = append(out, m.DiffPartial("assert engine", any(after.engine), w)...)
+			out = append(out, m.DiffPartial("assert engine", any(after.engine), claim)...)
 		case "engine_absent":
-			for _, entry := range w.([]any) {
+			for _, entry := range claim.([]any) {
 				part, name, _ := strings.Cut(entry.(string), "/")
 				if in, ok := after.engine[part].(engine.Object); ok && in[name] != nil {
 					fail("engine_absent %s: have %s", entry, engine.ToJSON(in[name]))
 				}
 			}
 		case "controller":
-			out = append(out, m.Diff("assert controller", after.controller["id"], w)...)
+			out = append(out, m.Diff("assert controller", after.controller["id"], claim)...)
 		case "controller_epoch":
-			out = append(out, m.Diff("assert controller_epoch", after.controller["epoch"], w)...)
+			out = append(out, m.Diff("assert controller_epoch", after.controller["epoch"], claim)...)
 		case "unclean_elections":
-			if n := after.unclean - before.unclean; float64(n) != w {
-				fail("unclean_elections: want %v, have %d", w, n)
+			if n := after.unclean - before.unclean; float64(n) != claim {
+				fail("unclean_elections: want %v, have %d", claim, n)
 			}
 		default:
-			out = append(out, l.checkRequests(m, key, w)...)
+			out = append(out, l.checkRequests(m, key, claim)...)
 		}
 	}
 	return out
@@ -124,7 +124,7 @@ func (l *lab) checkRequests(m *engine.JSONMatcher, key string, want any) []strin
 	got := engine.ToJSONValue(l.requests()).(engine.Object)
 	switch key {
 	case "no_requests":
-		if len(got) > 0 == want.(bool) {
+		if hasNone := len(got) == 0; hasNone != want.(bool) {
 			return []string{"assert no_requests: have " + engine.ToJSON(got)}
 		}
 		return nil

@@ -14,7 +14,11 @@ import (
 	"kstate/model"
 )
 
-// traceStep is one step of a trace. The README of testdata lists the fields of each op.
+// A lab (see cases_lab_test.go) is the cluster on which the cases of level "controller" in testdata/scenarios run.
+// This file implements the ops with which their steps change the cluster, such as
+// {"op": "stop_broker", "broker": 1}. The ops that send a request are in cases_calls_test.go.
+
+// A traceStep is one step of a case. Op determines which other fields apply.
 type traceStep struct {
 	Op          string          `json:"op"`
 	DoNotWait   bool            `json:"do_not_wait"`
@@ -57,21 +61,33 @@ func (s *traceStep) times() int {
 
 // clusterOps are the ops that change the cluster. They have no answer.
 var clusterOps = map[string]func(*lab, *traceStep) error{
-	"start_broker":       func(l *lab, s *traceStep) error { l.startBroker(s.Broker); return nil },
-	"stop_broker":        func(l *lab, s *traceStep) error { l.stopBroker(s.Broker); return nil },
+	"start_broker": func(l *lab, s *traceStep) error {
+		l.startBroker(s.Broker)
+		return nil
+	},
+	"stop_broker": func(l *lab, s *traceStep) error {
+		l.stopBroker(s.Broker)
+		return nil
+	},
 	"start_candidate":    func(l *lab, s *traceStep) error { return l.startCandidate(s.Broker) },
 	"stop_candidate":     onCandidate((*lab).stopCandidate),
 	"re_register":        reRegister,
 	"update_broker_info": updateBrokerInfo,
-	"pause_controller":   onActive(func(c *candidate, _ *traceStep) error { c.paused = true; return nil }),
-	"resume_controller":  resumeControllers,
-	"create_topic":       createTopic,
-	"set_topic_znode":    setTopicZnode,
-	"write_znode":        writeZnode,
-	"delete_znode":       deleteZnode,
-	"delete_topic":       func(l *lab, s *traceStep) error { l.putZnode(model.DeleteTopicPath(s.Topic), nil); return nil },
-	"zk_preferred":       zkPreferred,
-	"zk_reassign":        zkReassign,
+	"pause_controller": onActive(func(c *candidate, _ *traceStep) error {
+		c.paused = true
+		return nil
+	}),
+	"resume_controller": resumeControllers,
+	"create_topic":      createTopic,
+	"set_topic_znode":   setTopicZnode,
+	"write_znode":       writeZnode,
+	"delete_znode":      deleteZnode,
+	"delete_topic": func(l *lab, s *traceStep) error {
+		l.putZnode(model.DeleteTopicPath(s.Topic), nil)
+		return nil
+	},
+	"zk_preferred": zkPreferred,
+	"zk_reassign":  zkReassign,
 	"auto_rebalance": onActive(func(c *candidate, _ *traceStep) error {
 		c.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
 		return nil
@@ -83,17 +99,26 @@ var clusterOps = map[string]func(*lab, *traceStep) error{
 		c.world.Push(&model.UncleanEnabled{Topic: s.Topic})
 		return nil
 	}),
-	"unclean_default_enabled":    onActive(func(c *candidate, s *traceStep) error { c.world.Push(&model.UncleanEnabled{}); return nil }),
-	"hold_responses":             holdResponses,
-	"release_responses":          func(l *lab, s *traceStep) error { l.release(s.Broker); return nil },
+	"unclean_default_enabled": onActive(func(c *candidate, s *traceStep) error {
+		c.world.Push(&model.UncleanEnabled{})
+		return nil
+	}),
+	"hold_responses": holdResponses,
+	"release_responses": func(l *lab, s *traceStep) error {
+		l.release(s.Broker)
+		return nil
+	},
 	"set_response_error":         setResponseError,
 	"controller_moves_elsewhere": controllerMovesElsewhere,
-	"delete_controller_znode":    func(l *lab, s *traceStep) error { l.deleteTree(model.ControllerPath); return nil },
-	"expire_session":             expireSession,
-	"concurrent_state_write":     onActive(concurrentStateWrite),
-	"zk_fault":                   onActive(zkFault),
-	"set_config":                 setConfig,
-	"check":                      func(*lab, *traceStep) error { return nil },
+	"delete_controller_znode": func(l *lab, s *traceStep) error {
+		l.deleteTree(model.ControllerPath)
+		return nil
+	},
+	"expire_session":         expireSession,
+	"concurrent_state_write": onActive(concurrentStateWrite),
+	"zk_fault":               onActive(zkFault),
+	"set_config":             setConfig,
+	"check":                  func(*lab, *traceStep) error { return nil },
 }
 
 func onActive(do func(*candidate, *traceStep) error) func(*lab, *traceStep) error {

@@ -10,10 +10,9 @@ import (
 	"kstate/model"
 )
 
-// This file runs the traces of testdata/scenarios again, each time with one failed call.
-// Their assertions don't hold then. But every event must end, the cluster must come to
-// rest, and it must be possible to replace the controller. TestEveryCallFailsInEveryWay
-// checks the invariants after such failures.
+// This test runs the controller cases of testdata/scenarios again (see cases_trace_test.go), each time with one
+// failing ZooKeeper call. A case's expectations no longer hold then, but the cluster must still become idle.
+// TestEveryCallFailsInEveryWay checks the invariants after such failures.
 
 // caseFailures are the ways in which a call can fail. A request that is lost on the way
 // to ZooKeeper is not among them: it is sent again, and nobody notices.
@@ -53,10 +52,9 @@ func failEachOp(with model.OpResult) func(*candidate, *model.Call) *model.Result
 	}
 }
 
-// lenientTester replaces the test of a lab whose trace may go wrong. If the lab misses
-// something, only that run ends. The test fails only if the cluster does not come to
-// rest. Even that is fine if a controller is elected, fails to start and resigns, again
-// and again, as in Kafka.
+// A lenientTester stands in for the test in a lab whose case may go wrong. A fatal error aborts only that run, by
+// panicking with runAborted. The test fails only if the cluster never becomes idle, unless that is because a
+// controller fails to start again and again, as Kafka's does.
 type lenientTester struct {
 	*testing.T
 	name string
@@ -148,13 +146,16 @@ func TestEveryCallOfEveryCaseFails(t *testing.T) {
 func failCalls(t *testing.T, id string, c *traceCase) int {
 	calls := 0
 	l := newLenientLab(t, id)
-	l.onCall = func(*candidate, *model.Call) *model.Result { calls++; return nil }
+	l.onCall = func(*candidate, *model.Call) *model.Result {
+		calls++
+		return nil
+	}
 	playTrace(l, c)
 	closeLab(l)
 	runs := 0
 	for at := 1; at <= calls; at++ {
-		for _, x := range caseFailures {
-			name := fmt.Sprintf("%s: %s at call %d", id, x.name, at)
+		for _, failure := range caseFailures {
+			name := fmt.Sprintf("%s: %s at call %d", id, failure.name, at)
 			if !isSampled(name, 256) {
 				continue
 			}
@@ -162,10 +163,11 @@ func failCalls(t *testing.T, id string, c *traceCase) int {
 			n := 0
 			l := newLenientLab(t, name)
 			l.onCall = func(who *candidate, call *model.Call) *model.Result {
-				if n++; n != at || !x.when(call) {
+				n++
+				if n != at || !failure.when(call) {
 					return nil
 				}
-				return x.act(who, call)
+				return failure.act(who, call)
 			}
 			playTrace(l, c)
 			closeLab(l)

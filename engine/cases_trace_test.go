@@ -10,6 +10,13 @@ import (
 	"kstate/engine"
 )
 
+// This file runs the cases of level "controller" in testdata/scenarios on a lab (see cases_lab_test.go). A case
+// starts some brokers and controllers, and then takes steps such as this one:
+//
+//   {"op": "create_topic", "topic": "t", "assignment": {"0": [0, 1]}, "assert": {...}, "trace": {...}}
+//
+// "assert" is what the case claims (see cases_asserts_test.go), and "trace" is all that Kafka did in that step.
+
 // traceCase is a case with the level "controller".
 type traceCase struct {
 	Cluster struct {

@@ -13,8 +13,9 @@ import (
 	"kstate/model"
 )
 
-// This file shows a lab in the notation of the traces: the tree and its changes, the
-// memory of the active controller, and the requests to brokers.
+// A lab (see cases_lab_test.go) is the cluster on which the cases of level "controller" in testdata/scenarios run.
+// This file describes a lab in the notation of the recorded traces: the znodes that a step changed, the memory of
+// the active controller, and the requests to brokers. engine.Object is a decoded JSON object.
 
 // labSnapshot is the state of a lab after a step.
 type labSnapshot struct {
@@ -47,7 +48,9 @@ func (l *lab) snapshot() *labSnapshot {
 
 // engineView is the memory of a controller, in the notation of the traces.
 func engineView(id int32, v *model.View) engine.Object {
-	partitions, replicas, assignments, leadership := engine.Object{}, engine.Object{}, engine.Object{}, engine.Object{}
+	partitions, replicas, leadership := engine.StateObjects(v)
+
+	assignments := engine.Object{}
 	var reassigning, withID []string
 	offline := map[string][]string{}
 	for t := range v.Entries() {
@@ -56,22 +59,13 @@ func engineView(id int32, v *model.View) engine.Object {
 		}
 		for n, p := range t.Entries() {
 			tp := model.TP(t.Name, n)
-			if p.State != model.NoPartitionState {
-				partitions[tp.String()] = engine.ShortState(p.State)
-			}
 			if p.Assignment != nil {
 				assignments[tp.String()] = engine.AssignmentObject(*p.Assignment)
-			}
-			if p.Leadership != nil {
-				leadership[tp.String()] = engine.LeadershipObject(p.Leadership)
 			}
 			if p.Reassigning {
 				reassigning = append(reassigning, tp.String())
 			}
 			for _, r := range p.Replicas {
-				if r.State != model.NoReplicaState {
-					replicas[engine.ReplicaName(tp, r.Broker)] = engine.ShortState(r.State)
-				}
 				if r.OfflineDir {
 					key := strconv.Itoa(int(r.Broker))
 					offline[key] = append(offline[key], tp.String())
@@ -84,12 +78,24 @@ func engineView(id int32, v *model.View) engine.Object {
 		sort.Strings(list)
 	}
 	return engine.ToJSONValue(engine.Object{
-		"controller": id, "controller_epoch": v.Epoch, "live_brokers": engine.NonNil(v.Live()), "shutting_down": engine.NonNil(v.ShuttingDown()),
-		"partitions": partitions, "replicas": replicas, "assignments": assignments, "leadership": leadership,
-		"reassigning": append([]string{}, reassigning...), "topics_with_id": append([]string{}, withID...), "offline_dirs": offline,
-		"deletion": engine.Object{"queued": v.TopicsToBeDeleted.Slice(), "started": v.TopicsWithDeletionStarted.Slice(),
-			"ineligible": v.TopicsIneligibleForDeletion.Slice()},
-		"offline_partition_count": v.OfflinePartitionCount, "preferred_replica_imbalance_count": v.PreferredReplicaImbalanceCount,
+		"controller":       id,
+		"controller_epoch": v.Epoch,
+		"live_brokers":     engine.NonNil(v.Live()),
+		"shutting_down":    engine.NonNil(v.ShuttingDown()),
+		"partitions":       partitions,
+		"replicas":         replicas,
+		"assignments":      assignments,
+		"leadership":       leadership,
+		"reassigning":      append([]string{}, reassigning...),
+		"topics_with_id":   append([]string{}, withID...),
+		"offline_dirs":     offline,
+		"deletion": engine.Object{
+			"queued":     v.TopicsToBeDeleted.Slice(),
+			"started":    v.TopicsWithDeletionStarted.Slice(),
+			"ineligible": v.TopicsIneligibleForDeletion.Slice(),
+		},
+		"offline_partition_count":           v.OfflinePartitionCount,
+		"preferred_replica_imbalance_count": v.PreferredReplicaImbalanceCount,
 	}).(engine.Object)
 }
 
@@ -147,10 +153,17 @@ func (l *lab) observedTrace(before, after *labSnapshot, response any, first bool
 	if requests := l.requests(); len(requests) > 0 {
 		out["requests"] = requests
 	}
+
+	// A trace lists only the parts of the controller's memory that changed. If there is nothing to compare with,
+	// it lists the controller's ID and the parts that aren't blank.
+	hasBaseline := before.engine != nil && !first
 	parts := engine.Object{}
 	for key, part := range after.engine {
-		known := before.engine != nil && !first
-		if known && engine.ToJSON(part) != engine.ToJSON(before.engine[key]) || !known && !isBlank(part) || !known && key == "controller" {
+		listed := key == "controller" || !isBlank(part)
+		if hasBaseline {
+			listed = engine.ToJSON(part) != engine.ToJSON(before.engine[key])
+		}
+		if listed {
 			parts[key] = part
 		}
 	}
@@ -160,7 +173,12 @@ func (l *lab) observedTrace(before, after *labSnapshot, response any, first bool
 	case len(parts) > 0:
 		out["engine"] = parts
 	}
-	if first && after.controller["id"] != nil || !first && engine.ToJSON(before.controller) != engine.ToJSON(after.controller) {
+
+	controllerListed := after.controller["id"] != nil
+	if !first {
+		controllerListed = engine.ToJSON(before.controller) != engine.ToJSON(after.controller)
+	}
+	if controllerListed {
 		out["controller"] = after.controller
 	}
 	return engine.ToJSONValue(out).(engine.Object)
