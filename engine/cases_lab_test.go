@@ -212,7 +212,8 @@ func (l *lab) register(s *fakeBroker, session int64) {
 	if rs[0].Code != server.OK {
 		l.t.Fatalf("register broker %d: %v", s.id, rs[0].Code)
 	}
-	s.session, s.up = session, true
+	s.session = session
+	s.up = true
 	l.refreshEpoch(s.id)
 }
 
@@ -232,7 +233,8 @@ func (l *lab) startBroker(id int32) {
 func (l *lab) stopBroker(id int32) {
 	s := l.broker(id)
 	l.store.CloseSession(s.session)
-	s.session, s.up = 0, false
+	s.session = 0
+	s.up = false
 }
 
 func (l *lab) startCandidate(id int32) error {

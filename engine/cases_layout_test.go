@@ -2,16 +2,12 @@ package engine_test
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
-	"net"
 	"reflect"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -19,7 +15,11 @@ import (
 	"kstate/model"
 )
 
-// layoutCase is one case of testdata/zk_layout.json.
+// This file runs the cases of testdata/scenarios/zk_layout.json, which check that package model lays out znodes as
+// Kafka does. The "kind" of a case says what it checks: a path, a list of paths, a format version, or the encoding
+// or decoding between a "value" (see cases_layout_values_test.go) and a znode's "payload".
+
+// A layoutCase is one case of that file. Kind determines which other fields apply.
 type layoutCase struct {
 	ID      string          `json:"id"`
 	What    string          `json:"what"`
@@ -133,164 +133,20 @@ func checkLayoutVersion(t *testing.T, c layoutCase) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, ok := map[string]int32{"broker": v.BrokerZnodeVersion(), "feature": v.FeatureZnodeVersion(), "controller": 2, "topic": 3, "state": 1}[c.Znode]
+
+	versions := map[string]int32{
+		"broker":     v.BrokerZnodeVersion(),
+		"feature":    v.FeatureZnodeVersion(),
+		"controller": 2,
+		"topic":      3,
+		"state":      1,
+	}
+	got, ok := versions[c.Znode]
 	if !ok {
 		t.Fatalf("no versions of %q", c.Znode)
 	}
 	if got != c.Version {
 		t.Errorf("version %d, want %d", got, c.Version)
-	}
-}
-
-// layoutValue has the fields of all kinds of values in the table.
-type layoutValue struct {
-	BrokerID        int32                      `json:"brokerid"`
-	KRaftEpoch      *int32                     `json:"kraft_controller_epoch"`
-	Epoch           int32                      `json:"epoch"`
-	Version         int32                      `json:"version"`
-	Endpoints       []json.RawMessage          `json:"endpoints"`
-	Host            string                     `json:"host"`
-	Port            int32                      `json:"port"`
-	Protocols       map[string]string          `json:"protocols"` // by listener; if it is missing, it has the listener's name
-	JMXPort         *int32                     `json:"jmx_port"`
-	Rack            *string                    `json:"rack"`
-	Features        map[string]json.RawMessage `json:"features"`
-	TopicID         *string                    `json:"topic_id"`
-	Partitions      map[string]layoutReplicas  `json:"partitions"`
-	Leader          int32                      `json:"leader"`
-	LeaderEpoch     int32                      `json:"leader_epoch"`
-	ISR             []int32                    `json:"isr"`
-	ControllerEpoch int32                      `json:"controller_epoch"`
-	Recovery        string                     `json:"recovery"`
-	Broker          int32                      `json:"broker"`
-	EntityPath      string                     `json:"entity_path"`
-	ID              string                     `json:"id"`
-	First           int64                      `json:"first"`
-	Last            int64                      `json:"last"`
-	Size            int32                      `json:"size"`
-	Status          string                     `json:"status"`
-	Type            string                     `json:"type"`
-	Name            string                     `json:"name"`
-	Pattern         string                     `json:"pattern"`
-}
-
-type layoutReplicas struct {
-	Replicas []int32 `json:"replicas"`
-	Adding   []int32 `json:"adding"`
-	Removing []int32 `json:"removing"`
-}
-
-func (v *layoutValue) state() model.LeaderIsrAndControllerEpoch {
-	l := model.LeaderIsrAndControllerEpoch{ControllerEpoch: v.ControllerEpoch}
-	l.Leader, l.LeaderEpoch, l.ISR = v.Leader, v.LeaderEpoch, engine.NonNil(v.ISR)
-	if v.Recovery == "RECOVERING" {
-		l.Recovery = model.Recovering
-	}
-	return l
-}
-
-func (v *layoutValue) topic(t *testing.T) model.TopicAssignment {
-	var out model.TopicAssignment
-	if v.TopicID != nil {
-		id, err := model.ParseUuid(*v.TopicID)
-		if err != nil {
-			t.Fatal(err)
-		}
-		out.ID = id
-	}
-	for key, p := range v.Partitions {
-		n, err := strconv.Atoi(key)
-		if err != nil {
-			t.Fatal(err)
-		}
-		out.Partitions = append(out.Partitions, model.PartitionAssignment{Partition: int32(n), ReplicaAssignment: model.ReplicaAssignment(p)})
-	}
-	slices.SortFunc(out.Partitions, func(a, b model.PartitionAssignment) int { return int(a.Partition - b.Partition) })
-	return out
-}
-
-func (v *layoutValue) broker(t *testing.T) *model.Broker {
-	b := &model.Broker{ID: 1}
-	for _, raw := range v.Endpoints {
-		var text string
-		if json.Unmarshal(raw, &text) == nil { // LISTENER://host:port
-			listener, address, _ := strings.Cut(text, "://")
-			host, port, err := net.SplitHostPort(address)
-			if err != nil {
-				t.Fatal(err)
-			}
-			n, err := strconv.Atoi(port)
-			if err != nil {
-				t.Fatal(err)
-			}
-			protocol := cmp.Or(v.Protocols[listener], listener)
-			b.Endpoints = append(b.Endpoints, model.Endpoint{Listener: listener, Protocol: protocol, Host: host, Port: int32(n)})
-			continue
-		}
-		var e model.Endpoint
-		unmarshal(t, raw, &e)
-		b.Endpoints = append(b.Endpoints, e)
-	}
-	if v.Rack != nil {
-		b.Rack = *v.Rack
-	}
-	for name, raw := range v.Features {
-		var r [2]int16
-		unmarshal(t, raw, &r)
-		if b.Features == nil {
-			b.Features = map[string]model.VersionRange{}
-		}
-		b.Features[name] = model.VersionRange{Min: r[0], Max: r[1]}
-	}
-	return b
-}
-
-func (v *layoutValue) finalized(t *testing.T) model.FinalizedFeatures {
-	f := model.FinalizedFeatures{Version: v.Version, Features: map[string]int16{}}
-	if v.Status == "enabled" {
-		f.Status = model.FeaturesEnabled
-	}
-	for name, raw := range v.Features {
-		var level int16
-		unmarshal(t, raw, &level)
-		f.Features[name] = level
-	}
-	return f
-}
-
-// reassignments reads {"topic-partition": [ids]} and sorts by partition.
-func reassignments(t *testing.T, raw json.RawMessage) []model.PartitionReassignment {
-	var m map[string][]int32
-	unmarshal(t, raw, &m)
-	out := []model.PartitionReassignment{}
-	for _, name := range slices.Sorted(maps.Keys(m)) {
-		tp, err := model.ParseTopicPartition(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		out = append(out, model.PartitionReassignment{TopicPartition: tp, Replicas: m[name]})
-	}
-	return out
-}
-
-func partitionNames(t *testing.T, raw json.RawMessage) []model.TopicPartition {
-	var names []string
-	unmarshal(t, raw, &names)
-	out := []model.TopicPartition{}
-	for _, name := range names {
-		tp, err := model.ParseTopicPartition(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		out = append(out, tp)
-	}
-	return out
-}
-
-func unmarshal(t *testing.T, raw json.RawMessage, v any) {
-	t.Helper()
-	if err := json.Unmarshal(raw, v); err != nil {
-		t.Fatalf("%s: %v", raw, err)
 	}
 }
 
@@ -376,11 +232,11 @@ func checkLayoutDecode(t *testing.T, c layoutCase) {
 	if c.Payload != nil {
 		data = []byte(*c.Payload)
 	}
-	d := decodeLayout(t, c, data)
+	result := decodeLayout(t, c, data)
 	if c.Expect.Error != "" {
 		var bad *model.DecodeError
-		if !errors.As(d.err, &bad) {
-			t.Fatalf("error %v, want %s", d.err, c.Expect.Error)
+		if !errors.As(result.err, &bad) {
+			t.Fatalf("error %v, want %s", result.err, c.Expect.Error)
 		}
 		if bad.Category != c.Expect.Error || bad.Path != c.Path || !strings.Contains(bad.Error(), c.Path) {
 			t.Errorf("error %q with category %s, want %s", bad, bad.Category, c.Expect.Error)
@@ -391,16 +247,16 @@ func checkLayoutDecode(t *testing.T, c layoutCase) {
 		return
 	}
 	switch {
-	case d.err != nil:
-		t.Errorf("error %v", d.err)
-	case d.present == c.Expect.Absent:
-		t.Errorf("present %v, want %v", d.present, !c.Expect.Absent)
-	case !c.Expect.Absent && !reflect.DeepEqual(d.got, d.want):
-		t.Errorf("value\n%+v, want\n%+v", d.got, d.want)
+	case result.err != nil:
+		t.Errorf("error %v", result.err)
+	case result.present == c.Expect.Absent:
+		t.Errorf("present %v, want %v", result.present, !c.Expect.Absent)
+	case !c.Expect.Absent && !reflect.DeepEqual(result.got, result.want):
+		t.Errorf("value\n%+v, want\n%+v", result.got, result.want)
 	}
 }
 
-func decodeLayout(t *testing.T, c layoutCase, data []byte) (d decoded) {
+func decodeLayout(t *testing.T, c layoutCase, data []byte) (result decoded) {
 	var v layoutValue
 	isObject := len(c.Expect.Value) > 0 && c.Expect.Value[0] == '{'
 	if isObject && c.Znode != "config" && c.Znode != "reassign_partitions" {
@@ -412,70 +268,88 @@ func decodeLayout(t *testing.T, c layoutCase, data []byte) (d decoded) {
 		}
 		return c.Expect.Value
 	}
-	d.present = true
+	result.present = true
 	switch c.Znode {
 	case "controller":
 		if c.Reader == "registration" {
-			_, d.err = model.DecodeControllerRegistration(c.Path, data)
-			return d
+			_, result.err = model.DecodeControllerRegistration(c.Path, data)
+			return result
 		}
 		reg, regErr := model.DecodeControllerRegistration(c.Path, data)
-		d.got, d.present, d.err = firstOf(model.DecodeController(c.Path, data))
-		d.want = v.BrokerID
-		if d.err == nil && d.present && (regErr != nil || reg.Broker != d.got) {
+		result.got, result.present, result.err = firstOf(model.DecodeController(c.Path, data))
+		result.want = v.BrokerID
+		if result.err == nil && result.present && (regErr != nil || reg.Broker != result.got) {
 			t.Errorf("the reader of the whole registration says %v, %v", reg, regErr)
 		}
 	case "controller_epoch":
-		d.got, d.err = model.DecodeControllerEpoch(c.Path, data)
-		d.want = v.Epoch
+		result.got, result.err = model.DecodeControllerEpoch(c.Path, data)
+		result.want = v.Epoch
 	case "broker":
 		reg, err := model.DecodeBroker(c.Path, data)
 		want := v.broker(t)
 		if v.JMXPort == nil {
 			v.JMXPort = &reg.JMXPort
 		}
-		d.got, d.want, d.err = fmt.Sprint(reg.Broker, reg.JMXPort), fmt.Sprint(*want, *v.JMXPort), err
+		result.got = fmt.Sprint(reg.Broker, reg.JMXPort)
+		result.want = fmt.Sprint(*want, *v.JMXPort)
+		result.err = err
 	case "topic":
 		topic, _, err := model.DecodeTopic(c.Path, data) // invalid JSON is a topic without partitions
 		topic.Version = 0
-		d.got, d.want, d.err = fmt.Sprint(topic), fmt.Sprint(v.topic(t)), err
+		result.got = fmt.Sprint(topic)
+		result.want = fmt.Sprint(v.topic(t))
+		result.err = err
 	case "state":
 		state, present, err := model.DecodePartitionState(c.Path, data)
 		state.ISR = engine.NonNil(state.ISR)
-		d.got, d.want, d.present, d.err = state, v.state(), present, err
+		result.got = state
+		result.want = v.state()
+		result.present = present
+		result.err = err
 	case "isr_change":
 		list, err := model.DecodeIsrChange(c.Path, data)
-		d.got, d.want, d.err = append([]model.TopicPartition{}, list...), partitionNames(t, value()), err
+		result.got = append([]model.TopicPartition{}, list...)
+		result.want = partitionNames(t, value())
+		result.err = err
 	case "preferred_replica_election":
 		list, err := model.DecodePreferredReplicaElection(c.Path, data)
-		d.got, d.want, d.err = append([]model.TopicPartition{}, list...), partitionNames(t, value()), err
+		result.got = append([]model.TopicPartition{}, list...)
+		result.want = partitionNames(t, value())
+		result.err = err
 	case "log_dir_event":
-		d.got, d.present, d.err = firstOf(model.DecodeLogDirEvent(c.Path, data))
-		d.want = v.Broker
+		result.got, result.present, result.err = firstOf(model.DecodeLogDirEvent(c.Path, data))
+		result.want = v.Broker
 	case "reassign_partitions":
 		list, err := model.DecodeReassignPartitions(c.Path, data)
-		d.got, d.want, d.err = append([]model.PartitionReassignment{}, list...), reassignments(t, value()), err
+		result.got = append([]model.PartitionReassignment{}, list...)
+		result.want = reassignments(t, value())
+		result.err = err
 	case "config":
 		want := map[string]string{}
 		unmarshal(t, value(), &want)
-		d.got, d.err = model.DecodeConfig(c.Path, data)
-		d.want = want
+		result.got, result.err = model.DecodeConfig(c.Path, data)
+		result.want = want
 	case "cluster_id":
-		d.got, d.err = model.DecodeClusterID(c.Path, data)
-		d.want = v.ID
+		result.got, result.err = model.DecodeClusterID(c.Path, data)
+		result.want = v.ID
 	case "producer_id_block":
 		b, err := model.DecodeProducerIDBlock(c.Path, data)
-		d.got, d.want, d.err = fmt.Sprint(b, b.Last()), fmt.Sprint(model.ProducerIDBlock{Broker: v.Broker, First: v.First, Size: v.Size}, v.Last), err
+		result.got = fmt.Sprint(b, b.Last())
+		result.want = fmt.Sprint(model.ProducerIDBlock{Broker: v.Broker, First: v.First, Size: v.Size}, v.Last)
+		result.err = err
 	case "config_change":
 		change, present, err := model.DecodeConfigChange(c.Path, data)
-		d.got, d.want, d.present, d.err = change.EntityPath, v.EntityPath, present, err
+		result.got = change.EntityPath
+		result.want = v.EntityPath
+		result.present = present
+		result.err = err
 	case "feature":
-		d.got, d.err = model.DecodeFeatures(c.Path, data)
-		d.want = v.finalized(t)
+		result.got, result.err = model.DecodeFeatures(c.Path, data)
+		result.want = v.finalized(t)
 	default:
 		t.Fatalf("no decoder for %q", c.Znode)
 	}
-	return d
+	return result
 }
 
 // firstOf lets the three results of a decoder be passed on as they are.

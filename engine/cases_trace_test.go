@@ -101,7 +101,8 @@ func (l *lab) performStep(s *traceStep) (any, error) {
 		if len(l.pending) == 0 {
 			return nil, fmt.Errorf("nothing to await")
 		}
-		asked, l.pending = l.pending[0], l.pending[1:]
+		asked = l.pending[0]
+		l.pending = l.pending[1:]
 		return asked.response(), nil
 	default:
 		return nil, fmt.Errorf("no such op")
@@ -123,7 +124,8 @@ func (l *lab) performStep(s *traceStep) (any, error) {
 // handles several things is not specified. So if the requests to a broker are about more
 // than one partition, their order does not matter.
 func compareTrace(m *engine.JSONMatcher, want, got engine.Object, waited bool) []string {
-	want, got = maps.Clone(want), maps.Clone(got)
+	want = maps.Clone(want)
+	got = maps.Clone(got)
 	for _, side := range []engine.Object{want, got} {
 		if requests, ok := side["requests"].(engine.Object); ok {
 			side["requests"] = normalizeRequests(requests, waited)

@@ -59,7 +59,8 @@ func (w *largeCluster) measure(do func(w *largeCluster, n int)) (allocations, st
 		do(w, n)
 		w.steps = 0
 		objects, _ := cost.Allocations(w.run)
-		a, s = append(a, objects), append(s, w.steps)
+		a = append(a, objects)
+		s = append(s, w.steps)
 	}
 	return slices.Min(a), slices.Min(s)
 }

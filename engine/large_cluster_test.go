@@ -90,7 +90,8 @@ func (w *largeCluster) run() {
 	for s, _ := w.world.TakeStep(w.engine); s != nil; s, _ = w.world.TakeStep(w.engine) {
 		w.steps++
 	}
-	w.world.Sent, w.world.Replies = nil, nil
+	w.world.Sent = nil
+	w.world.Replies = nil
 }
 
 func (w *largeCluster) send(a model.Request) {

@@ -111,7 +111,8 @@ func newEmptySimulation(t reporter, change func(*engine.Config)) *simulation {
 	if change != nil {
 		change(&cfg)
 	}
-	s.engine, s.initialConfig = engine.New(cfg), cfg
+	s.engine = engine.New(cfg)
+	s.initialConfig = cfg
 	s.checker = invariants.New(s.engine, s.readZnode)
 	return s
 }
