@@ -13,28 +13,30 @@ import (
 // These tests check that a client can't make the controller work for minutes or run out of memory.
 // They use a cluster (see cluster_test.go). sendAndRun and response take a request ID.
 
-// A request of a few bytes must not make the controller work for minutes, or need all
-// memory.
+// A request of a few bytes can ask for two billion partitions. The controller must reject it.
 func TestAFewBytesCannotAskForBillionsOfPartitions(t *testing.T) {
+	const limit = model.MostPartitions
 	c := newCluster(t, 1, 2, 3)
 	c.putTopic("orders", []int32{1})
 	c.run()
-	for id, partitions := range []int32{math.MaxInt32, model.MostPartitions + 1} {
-		c.sendAndRun(uint64(2*id), &model.CreateTopics{ValidateOnly: true, Topics: []model.NewTopic{newTopic("wide", partitions, 1), smallTopic("small")}})
-		created := c.response(uint64(2 * id)).(*model.CreateTopicsResponse).Topics
-		if created[0].Error != model.ErrInvalidPartitions || created[1].Error != model.ErrNone {
-			t.Errorf("%d partitions: %+v", partitions, created)
-		}
-		c.sendAndRun(uint64(2*id+1), &model.CreatePartitions{ValidateOnly: true, Topics: []model.GrownTopic{{Topic: "orders", Count: partitions + int32(id)}}})
-		if grown := c.response(uint64(2*id + 1)).(*model.CreatePartitionsResponse).Topics; grown[0].Error != model.ErrInvalidPartitions {
-			t.Errorf("grow to %d partitions: %+v", partitions, grown)
-		}
+	validate := func(topics ...model.NewTopic) model.Response {
+		return c.call(&model.CreateTopics{ValidateOnly: true, Topics: topics})
 	}
-	// Nor can many topics of one request together.
-	c.sendAndRun(9, &model.CreateTopics{ValidateOnly: true, Topics: []model.NewTopic{newTopic("a", model.MostPartitions/2+1, 1), newTopic("b", model.MostPartitions/2, 1), smallTopic("c")}})
-	if r := c.response(9).(*model.CreateTopicsResponse).Topics; r[0].Error != model.ErrNone || r[1].Error != model.ErrInvalidPartitions || r[2].Error != model.ErrNone {
-		t.Errorf("%+v", r)
+
+	for _, count := range []int32{math.MaxInt32, limit + 1} {
+		response := validate(newTopic("wide", count, 1), smallTopic("small"))
+		wantTopicErrors(t, response, model.ErrInvalidPartitions, model.ErrNone)
 	}
+
+	// When a topic grows, only the added partitions count, and orders has one already.
+	for _, count := range []int32{math.MaxInt32, limit + 2} {
+		topics := []model.GrownTopic{{Topic: "orders", Count: count}}
+		wantTopicErrors(t, c.call(&model.CreatePartitions{ValidateOnly: true, Topics: topics}), model.ErrInvalidPartitions)
+	}
+
+	// The limit applies to all topics of a request together.
+	response := validate(newTopic("a", limit/2+1, 1), newTopic("b", limit/2, 1), smallTopic("c"))
+	wantTopicErrors(t, response, model.ErrNone, model.ErrInvalidPartitions, model.ErrNone)
 }
 
 // The names of all topics are read once for a request, not for each of its topics. The

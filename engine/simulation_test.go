@@ -61,8 +61,8 @@ type simulation struct {
 	cannotStart    bool                      // whether every new controller fails, so that run has given up
 }
 
-// callFault is a fault. It hits the n-th call after arm, or the first call with this
-// purpose.
+// A callFault intercepts one ZooKeeper call: the first since setFault that has this number or purpose. act runs
+// before the call, and a non-nil result replaces ZooKeeper's.
 type callFault struct {
 	callNumber int
 	purpose    string
@@ -83,7 +83,7 @@ func (fixedRandom) Read(p []byte) (int, error) {
 
 var stageClock = time.Date(2024, 10, 25, 0, 0, 0, 0, time.UTC)
 
-// newSimulation has these brokers and an active controller.
+// newSimulation returns a cluster with the given brokers and an active controller. change may be nil.
 func newSimulation(t reporter, change func(*engine.Config), brokers ...int32) *simulation {
 	s := newEmptySimulation(t, change)
 	s.createRootZnodes()
@@ -106,7 +106,7 @@ func newEmptySimulation(t reporter, change func(*engine.Config)) *simulation {
 	}
 	s.store = server.NewStore(server.Options{FirstZxid: 1, Now: func() time.Time { return stageClock }, Random: fixedRandom{}})
 	s.world = world.New(world.Options{Store: s.store, Respond: s.respond, Fault: s.interceptCall})
-	cfg := engine.DefaultConfig(1000)
+	cfg := engine.DefaultConfig(engineID)
 	cfg.AutoRebalance = false
 	if change != nil {
 		change(&cfg)
@@ -141,9 +141,14 @@ func (s *simulation) readZnode(path string) ([]byte, model.Stat, bool) {
 
 func (s *simulation) interceptCall(c *model.Call) *model.Result {
 	s.calls = append(s.calls, c)
-	if s.fault == nil || len(s.calls) != s.fault.callNumber && (s.fault.purpose == "" || s.fault.purpose != c.Purpose) {
+	if s.fault == nil {
 		return nil
 	}
+	matchesPurpose := s.fault.purpose != "" && s.fault.purpose == c.Purpose
+	if !matchesPurpose && len(s.calls) != s.fault.callNumber {
+		return nil
+	}
+
 	f := s.fault
 	s.fault = nil
 	f.hitCall = c.Purpose + ": " + c.String()
@@ -151,7 +156,10 @@ func (s *simulation) interceptCall(c *model.Call) *model.Result {
 }
 
 // setFault prepares a fault. It counts the calls from now on.
-func (s *simulation) setFault(f *callFault) { s.calls, s.fault = nil, f }
+func (s *simulation) setFault(f *callFault) {
+	s.calls = nil
+	s.fault = f
+}
 
 func (s *simulation) respond(broker int32, r model.ControlRequest) (model.ControlResponse, bool) {
 	if s.holdResponses {
@@ -208,7 +216,10 @@ func (s *simulation) run() {
 	}
 	// In some situations, as in Kafka, every new controller fails on the same znode.
 	why := s.lastLoggedErrors()
-	s.cannotStart = slices.ContainsFunc(why, func(l *model.Log) bool { _, ok := engine.NeverLed(l.Err); return ok })
+	s.cannotStart = slices.ContainsFunc(why, func(l *model.Log) bool {
+		_, ok := engine.NeverLed(l.Err)
+		return ok
+	})
 	if !s.cannotStart {
 		s.t.Fatalf("the controller does not come to rest; at %v; the last errors: %v", s.engine.At(), why)
 	}
@@ -219,7 +230,8 @@ func (s *simulation) lastLoggedErrors() []*model.Log {
 	var out []*model.Log
 	for _, x := range slices.Backward(s.steps) {
 		if l, ok := x.(*model.Log); ok && l.Level == model.Error {
-			if out = append(out, l); len(out) == 5 {
+			out = append(out, l)
+			if len(out) == 5 {
 				break
 			}
 		}
@@ -227,7 +239,7 @@ func (s *simulation) lastLoggedErrors() []*model.Log {
 	return out
 }
 
-// runAtMost takes at most limit steps, and tells whether the controller came to rest.
+// runAtMost takes up to limit steps, and reports whether the controller became idle.
 func (s *simulation) runAtMost(limit int) bool {
 	s.t.Helper()
 	for range limit {
@@ -329,7 +341,8 @@ func (s *simulation) checkInvariants(doing string) {
 }
 
 func (s *simulation) releaseAllResponses() {
-	for s.holdResponses = false; len(s.heldRequests) > 0; {
+	s.holdResponses = false
+	for len(s.heldRequests) > 0 {
 		s.release(0)
 	}
 }
