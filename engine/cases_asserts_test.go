@@ -173,12 +173,14 @@ func diffStopReplica(m *engine.JSONMatcher, want, got engine.Object) []string {
 			entries[broker] = all
 		}
 	}
+
 	var out []string
 	for broker := range entries {
 		if want[broker] == nil {
 			out = append(out, fmt.Sprintf("assert stop_replica: broker %s got %s", broker, engine.ToJSON(entries[broker])))
 		}
 	}
+
 	for broker, list := range want {
 		sorted := func(v any) []any {
 			all, _ := v.([]any)

@@ -66,6 +66,7 @@ func (c *candidate) Perform(s model.Step) model.Result {
 		r.ID = c.lab.newTopicID()
 		return r
 	}
+
 	r := c.world.Perform(s)
 	switch s := s.(type) {
 	case *model.Send:
@@ -107,6 +108,7 @@ func (c *candidate) injectFaults(call *model.Call) *model.Result {
 	if call.Purpose != "update_state" {
 		return nil
 	}
+
 	for _, w := range c.writes {
 		path := model.TopicPartitionStatePath(w.tp)
 		if w.times > 0 && slices.ContainsFunc(call.Ops, func(o model.Op) bool { return o.Path == path }) {
@@ -182,6 +184,7 @@ func (s *fakeBroker) answer(r model.ControlRequest) model.ControlResponse {
 		}
 		out.Partitions = append(out.Partitions, model.PartitionError{TopicPartition: tp, Error: code})
 	}
+
 	switch r := r.(type) {
 	case *model.LeaderAndIsrRequest:
 		for _, e := range r.Entries {

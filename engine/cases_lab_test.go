@@ -129,6 +129,7 @@ func (l *lab) putZnode(path string, data []byte) {
 			l.store.Apply(0, server.Create(path[:i], nil, 0))
 		}
 	}
+
 	r, _ := l.store.Apply(0, server.Create(path, data, 0))
 	if r.Code == server.NodeExists {
 		r, _ = l.store.Apply(0, server.Set(path, data, server.AnyVersion))
@@ -172,6 +173,7 @@ func (l *lab) controllerInZnode() (int32, bool) {
 	if code != server.OK {
 		return 0, false
 	}
+
 	id, ok, err := model.DecodeController(model.ControllerPath, data)
 	return id, ok && err == nil
 }
@@ -208,7 +210,10 @@ func (s *fakeBroker) registration() []byte {
 // register creates and sets the broker's znode in one transaction, as Kafka does.
 func (l *lab) register(s *fakeBroker, session int64) {
 	path := model.BrokerIDPath(s.id)
-	rs, _ := l.store.Multi(session, []server.Op{server.Create(path, nil, server.Ephemeral), server.Set(path, s.registration(), server.AnyVersion)})
+	rs, _ := l.store.Multi(session, []server.Op{
+		server.Create(path, nil, server.Ephemeral),
+		server.Set(path, s.registration(), server.AnyVersion),
+	})
 	if rs[0].Code != server.OK {
 		l.t.Fatalf("register broker %d: %v", s.id, rs[0].Code)
 	}
@@ -242,6 +247,7 @@ func (l *lab) startCandidate(id int32) error {
 	if err != nil {
 		return err
 	}
+
 	s := l.broker(id)
 	cfg.Registration = s.registration()
 	c := &candidate{lab: l, id: id, engine: engine.New(cfg), world: world.New(world.Options{Store: l.store}),

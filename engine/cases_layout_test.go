@@ -48,6 +48,7 @@ func runLayoutCase(t *testing.T, s *scenario) {
 	if err := json.Unmarshal(s.text, &c); err != nil {
 		t.Fatalf("the case cannot be read: %v", err)
 	}
+
 	switch c.Kind {
 	case "path":
 		checkLayoutPath(t, c)
@@ -101,6 +102,7 @@ func checkLayoutPath(t *testing.T, c layoutCase) {
 		unmarshal(t, c.Value, &v)
 		paths[c.Path] = model.ConsumerOffsetPath(v.Group, model.TP(v.Topic, v.Partition))
 	}
+
 	want := strings.NewReplacer("<id>", "7", "<n>", "7", "<seq>", "0000000007").Replace(c.Path)
 	if path, ok := paths[c.Path]; ok && path != want {
 		t.Errorf("path %s, want %s", path, want)
@@ -112,6 +114,7 @@ func checkLayoutPath(t *testing.T, c layoutCase) {
 	if ref.Kind == model.ACLZnode || ref.Kind == model.DelegationTokenZnode {
 		return // package model has no kind for these notifications, so there is no mode to check
 	}
+
 	if mode := ref.Kind.Mode().String(); mode != c.Mode {
 		t.Errorf("%v is created %s, want %s", ref.Kind, mode, c.Mode)
 	}
@@ -121,7 +124,11 @@ func checkLayoutPathList(t *testing.T, c layoutCase) {
 	lists := [][]string{model.PersistentPaths(), model.SecureRootPaths(), model.SensitiveRootPaths()}
 	for _, pattern := range []string{model.LiteralPattern, model.PrefixedPattern} {
 		root := model.ParentPath(model.ACLTypePath(pattern, "TOPIC"))
-		lists = append(lists, []string{root, model.ACLTypePath(pattern, "TOPIC"), model.ParentPath(model.ACLChangePath(pattern, ""))})
+		lists = append(lists, []string{
+			root,
+			model.ACLTypePath(pattern, "TOPIC"),
+			model.ParentPath(model.ACLChangePath(pattern, "")),
+		})
 	}
 	if !slices.ContainsFunc(lists, func(l []string) bool { return slices.Equal(l, c.Paths) }) {
 		t.Errorf("paths %q: there is no such list; the lists are %q", c.Paths, lists)
@@ -141,6 +148,7 @@ func checkLayoutVersion(t *testing.T, c layoutCase) {
 		"topic":      3,
 		"state":      1,
 	}
+
 	got, ok := versions[c.Znode]
 	if !ok {
 		t.Fatalf("no versions of %q", c.Znode)
@@ -215,6 +223,7 @@ func checkLayoutEncode(t *testing.T, c layoutCase) {
 	default:
 		t.Fatalf("no encoder for %q", c.Znode)
 	}
+
 	if text := timestampField.ReplaceAllString(string(got), `"timestamp":"<ms>"`); text != *c.Payload {
 		t.Errorf("payload\n%s, want\n%s", text, *c.Payload)
 	}
@@ -232,6 +241,7 @@ func checkLayoutDecode(t *testing.T, c layoutCase) {
 	if c.Payload != nil {
 		data = []byte(*c.Payload)
 	}
+
 	result := decodeLayout(t, c, data)
 	if c.Expect.Error != "" {
 		var bad *model.DecodeError
@@ -246,6 +256,7 @@ func checkLayoutDecode(t *testing.T, c layoutCase) {
 		}
 		return
 	}
+
 	switch {
 	case result.err != nil:
 		t.Errorf("error %v", result.err)
@@ -262,6 +273,7 @@ func decodeLayout(t *testing.T, c layoutCase, data []byte) (result decoded) {
 	if isObject && c.Znode != "config" && c.Znode != "reassign_partitions" {
 		unmarshal(t, c.Expect.Value, &v)
 	}
+
 	value := func() json.RawMessage {
 		if c.Expect.Value == nil {
 			return json.RawMessage("null")

@@ -75,12 +75,16 @@ func (v *layoutValue) topic(t *testing.T) model.TopicAssignment {
 		}
 		out.ID = id
 	}
+
 	for key, p := range v.Partitions {
 		n, err := strconv.Atoi(key)
 		if err != nil {
 			t.Fatal(err)
 		}
-		out.Partitions = append(out.Partitions, model.PartitionAssignment{Partition: int32(n), ReplicaAssignment: model.ReplicaAssignment(p)})
+		out.Partitions = append(out.Partitions, model.PartitionAssignment{
+			Partition:         int32(n),
+			ReplicaAssignment: model.ReplicaAssignment(p),
+		})
 	}
 	slices.SortFunc(out.Partitions, func(a, b model.PartitionAssignment) int { return int(a.Partition - b.Partition) })
 	return out
@@ -101,7 +105,12 @@ func (v *layoutValue) broker(t *testing.T) *model.Broker {
 				t.Fatal(err)
 			}
 			protocol := cmp.Or(v.Protocols[listener], listener)
-			b.Endpoints = append(b.Endpoints, model.Endpoint{Listener: listener, Protocol: protocol, Host: host, Port: int32(n)})
+			b.Endpoints = append(b.Endpoints, model.Endpoint{
+				Listener: listener,
+				Protocol: protocol,
+				Host:     host,
+				Port:     int32(n),
+			})
 			continue
 		}
 		var e model.Endpoint
@@ -111,6 +120,7 @@ func (v *layoutValue) broker(t *testing.T) *model.Broker {
 	if v.Rack != nil {
 		b.Rack = *v.Rack
 	}
+
 	for name, raw := range v.Features {
 		var r [2]int16
 		unmarshal(t, raw, &r)
@@ -127,6 +137,7 @@ func (v *layoutValue) finalized(t *testing.T) model.FinalizedFeatures {
 	if v.Status == "enabled" {
 		f.Status = model.FeaturesEnabled
 	}
+
 	for name, raw := range v.Features {
 		var level int16
 		unmarshal(t, raw, &level)

@@ -192,6 +192,7 @@ func parseAssignment(raw json.RawMessage) ([]model.PartitionAssignment, error) {
 	if err := json.Unmarshal(raw, &byNumber); err != nil {
 		return nil, err
 	}
+
 	var out []model.PartitionAssignment
 	for _, n := range slices.Sorted(maps.Keys(byNumber)) {
 		p := model.PartitionAssignment{Partition: n}
@@ -209,6 +210,7 @@ func parseConfig(raw json.RawMessage) (map[string]string, error) {
 	if raw == nil {
 		return nil, nil
 	}
+
 	out := map[string]string{}
 	return out, json.Unmarshal(raw, &out)
 }
@@ -218,6 +220,7 @@ func createTopic(l *lab, s *traceStep) error {
 	if err != nil {
 		return err
 	}
+
 	settings, err := parseConfig(s.Config)
 	if err != nil {
 		return err
@@ -225,6 +228,7 @@ func createTopic(l *lab, s *traceStep) error {
 	if settings != nil {
 		l.putZnode(model.TopicConfigPath(s.Topic), model.EncodeConfig(settings))
 	}
+
 	a := model.TopicAssignment{Version: 3, Partitions: ps}
 	if s.TopicID {
 		a.ID = l.newTopicID()
@@ -238,6 +242,7 @@ func setTopicZnode(l *lab, s *traceStep) error {
 	if err != nil {
 		return err
 	}
+
 	path := model.TopicPath(s.Topic)
 	data, _, _ := l.store.Get(path)
 	old, _, err := model.DecodeTopic(path, data)
@@ -269,6 +274,7 @@ func deleteZnode(l *lab, s *traceStep) error {
 		l.deleteTree(s.Path)
 		return nil
 	}
+
 	if r, _ := l.store.Apply(0, server.Delete(s.Path, server.AnyVersion)); r.Code != server.OK {
 		return fmt.Errorf("delete %s: %v", s.Path, r.Code)
 	}
@@ -297,6 +303,7 @@ func zkReassign(l *lab, s *traceStep) error {
 	if err != nil {
 		return err
 	}
+
 	var list []model.PartitionReassignment
 	for _, t := range targets {
 		list = append(list, model.PartitionReassignment{TopicPartition: t.TopicPartition, Replicas: t.Target})
@@ -312,6 +319,7 @@ func isrChange(l *lab, s *traceStep) error {
 	if err != nil {
 		return err
 	}
+
 	var tps []model.TopicPartition
 	for _, t := range targets {
 		l.writeState(t.TopicPartition, t.Target)
@@ -361,6 +369,7 @@ func controllerMovesElsewhere(l *lab, s *traceStep) error {
 	if err != nil {
 		return err
 	}
+
 	rs, _ := l.store.Multi(session, []server.Op{
 		server.Delete(model.ControllerPath, server.AnyVersion),
 		server.Create(model.ControllerPath, engine.ControllerZnode(s.Broker), server.Ephemeral),
@@ -402,6 +411,7 @@ func partitionList(raw json.RawMessage) ([]model.TopicPartition, error) {
 	if err := json.Unmarshal(raw, &names); err != nil {
 		return nil, err
 	}
+
 	out := make([]model.TopicPartition, 0, len(names))
 	for _, n := range names {
 		tp, err := model.ParseTopicPartition(n)
@@ -419,6 +429,7 @@ func orderedKeys(raw json.RawMessage) ([]string, error) {
 	if _, err := d.Token(); err != nil {
 		return nil, err
 	}
+
 	var out []string
 	for d.More() {
 		key, err := d.Token()
@@ -441,10 +452,12 @@ func reassignTargets(raw json.RawMessage) ([]model.ReassignmentTarget, error) {
 	if err := json.Unmarshal(raw, &byName); err != nil {
 		return nil, err
 	}
+
 	names, err := orderedKeys(raw)
 	if err != nil {
 		return nil, err
 	}
+
 	var out []model.ReassignmentTarget
 	for _, n := range names {
 		tp, err := model.ParseTopicPartition(n)

@@ -47,6 +47,7 @@ func runTraceCase(t *testing.T, s *scenario) {
 		engine.RunDeletionCase(t, s.text)
 		return
 	}
+
 	var c traceCase
 	if err := json.Unmarshal(s.text, &c); err != nil {
 		t.Fatalf("the case cannot be read: %v", err)
@@ -69,6 +70,7 @@ func TestCases(t *testing.T) {
 	if other := os.Getenv("KSTATE_CASES"); other != "" {
 		roots = []string{other}
 	}
+
 	ran := 0
 	seen := map[string]bool{}
 	run := func(id string, f func(*testing.T)) {
@@ -90,6 +92,7 @@ func TestCases(t *testing.T) {
 			f(t)
 		})
 	}
+
 	for _, dir := range roots {
 		runCasesOf(t, dir, run)
 	}
@@ -120,6 +123,7 @@ func runCasesOf(t *testing.T, dir string, run func(id string, f func(*testing.T)
 			})
 		}
 	}
+
 	for _, file := range caseFiles(t, dir, "reports") {
 		run(strings.TrimSuffix(filepath.Base(file), ".json"), func(t *testing.T) { runReport(t, file) })
 	}
@@ -141,10 +145,12 @@ func readScenarios(file string) ([]*scenario, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var raw []json.RawMessage
 	if err := json.Unmarshal(text, &raw); err != nil {
 		return nil, fmt.Errorf("it is no list of cases: %w", err)
 	}
+
 	out := make([]*scenario, len(raw))
 	for i, r := range raw {
 		out[i] = &scenario{text: r}

@@ -68,6 +68,7 @@ func (l *lab) startCluster(c *traceCase) {
 		}
 		l.runUntilIdle()
 	}
+
 	for _, id := range c.Cluster.Brokers {
 		if !slices.Contains(c.Cluster.Controllers, id) {
 			l.startBroker(id)

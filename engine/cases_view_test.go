@@ -36,6 +36,7 @@ func (l *lab) snapshot() *labSnapshot {
 	if id, ok := l.controllerInZnode(); ok {
 		p.controller["id"] = id
 	}
+
 	if v, ok := p.tree[model.ControllerEpochPath]; ok {
 		p.controller["epoch"], _ = strconv.Atoi(string(v.Data))
 	}
@@ -125,7 +126,14 @@ func stateObject(v server.Value) engine.Object {
 	if !ok || err != nil {
 		return engine.Object{"raw": string(v.Data), "version": v.Stat.Version}
 	}
-	out := engine.Object{"leader": l.Leader, "isr": engine.NonNil(l.ISR), "leader_epoch": l.LeaderEpoch, "controller_epoch": l.ControllerEpoch, "version": v.Stat.Version}
+
+	out := engine.Object{
+		"leader":           l.Leader,
+		"isr":              engine.NonNil(l.ISR),
+		"leader_epoch":     l.LeaderEpoch,
+		"controller_epoch": l.ControllerEpoch,
+		"version":          v.Stat.Version,
+	}
 	if l.Recovery == model.Recovering {
 		out["recovery"] = l.Recovery.String()
 	}
@@ -144,12 +152,15 @@ func (l *lab) observedTrace(before, after *labSnapshot, response any, first bool
 	if response != nil {
 		out["response"] = response
 	}
+
 	if states := changedStates(before, after); len(states) > 0 {
 		out["states"] = states
 	}
+
 	if znodes := changedZnodes(before, after); len(znodes) > 0 {
 		out["znodes"] = znodes
 	}
+
 	if requests := l.requests(); len(requests) > 0 {
 		out["requests"] = requests
 	}
@@ -167,6 +178,7 @@ func (l *lab) observedTrace(before, after *labSnapshot, response any, first bool
 			parts[key] = part
 		}
 	}
+
 	switch {
 	case after.engine == nil && (before.engine != nil || first):
 		out["engine"] = nil
@@ -193,6 +205,7 @@ func changedStates(before, after *labSnapshot) engine.Object {
 			}
 		}
 	}
+
 	for path := range before.tree {
 		if tp, ok := parseStatePath(path); ok {
 			if _, has := after.tree[path]; !has {
@@ -229,11 +242,13 @@ func changedZnodes(before, after *labSnapshot) []any {
 		}
 		changes[path] = c
 	}
+
 	for path := range before.tree {
 		if _, has := after.tree[path]; !has {
 			changes[path] = engine.Object{"path": path, "change": "deleted"}
 		}
 	}
+
 	var out []any
 	for _, path := range slices.Sorted(maps.Keys(changes)) {
 		out = append(out, changes[path])
