@@ -23,14 +23,23 @@ func TestDeniedTopicsAreRefused(t *testing.T) {
 
 	c.wantNoZnode(model.TopicPath("denied"))
 
-	c.sendAndRun(3, &model.CreatePartitions{Mutation: oneSecond, Topics: []model.GrownTopic{{Topic: "a", Count: 2, Denied: true}, {Topic: "b", Count: 2}}})
+	c.sendAndRun(3, &model.CreatePartitions{
+		Mutation: oneSecond,
+		Topics:   []model.GrownTopic{{Topic: "a", Count: 2, Denied: true}, {Topic: "b", Count: 2}},
+	})
 	wantTopicErrors(t, c.response(3), model.ErrTopicAuthorizationFailed, model.ErrNone)
 
 	// The response reveals the name behind a topic ID only to a client that may describe the topic.
 	id := func(topic string) model.Uuid { return c.engine.View().Topic(topic).ID }
 	c.sendAndRun(4, &model.DeleteTopics{Version: 6, Mutation: oneSecond,
 		Topics: []model.TopicOrID{{Topic: "a"}, {ID: id("b")}, {ID: id("c")}, {ID: id("d")}, {Topic: "none"}},
-		Access: []model.TopicAccess{{Topic: "a", Describe: true}, {Topic: "b"}, {Topic: "c", Describe: true}, {}, {Topic: "none"}}})
+		Access: []model.TopicAccess{
+			{Topic: "a", Describe: true},
+			{Topic: "b"},
+			{Topic: "c", Describe: true},
+			{},
+			{Topic: "none"},
+		}})
 	want := []struct {
 		topic string
 		code  model.KafkaError
@@ -41,10 +50,12 @@ func TestDeniedTopicsAreRefused(t *testing.T) {
 		{"", model.ErrUnknownTopicID},               // by an ID without an entry in Access
 		{"none", model.ErrTopicAuthorizationFailed}, // a missing topic
 	}
+
 	for i, result := range c.response(4).(*model.DeleteTopicsResponse).Topics {
 		wantEqual(t, fmt.Sprint("error in deletion result ", i), result.Error, want[i].code)
 		wantEqual(t, fmt.Sprint("name in deletion result ", i), result.Topic, want[i].topic)
 	}
+
 	for _, topic := range []string{"a", "b", "c", "d"} {
 		c.wantNoZnode(model.DeleteTopicPath(topic))
 	}

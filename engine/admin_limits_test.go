@@ -87,7 +87,14 @@ func TestWorkStopsWhenTheClientHasGone(t *testing.T) {
 	// Another client disconnects while its request only waits for the deletion to take effect.
 	c.world.Fault = nil
 	c.world.Respond = nil
-	c.world.Push(&model.Asked{ID: 2, From: "client", Request: &model.DeleteTopics{Mutation: model.Mutation{TimeoutMillis: math.MaxInt32}, Topics: []model.TopicOrID{{Topic: "t0"}}}})
+	c.world.Push(&model.Asked{
+		ID:   2,
+		From: "client",
+		Request: &model.DeleteTopics{
+			Mutation: model.Mutation{TimeoutMillis: math.MaxInt32},
+			Topics:   []model.TopicOrID{{Topic: "t0"}},
+		},
+	})
 	for len(c.world.Alarms) == 0 {
 		if s, _ := c.world.TakeStep(c.engine); s == nil {
 			t.Fatal("the answer does not wait for the brokers")

@@ -45,11 +45,13 @@ func TestCreateTopicsRefusals(t *testing.T) {
 	assigned := func(name string, assignment map[int32][]int32) model.NewTopic {
 		return model.NewTopic{Topic: name, Partitions: -1, ReplicationFactor: -1, Assignment: assignment}
 	}
+
 	configured := func(name, key, value string) model.NewTopic {
 		topic := smallTopic(name)
 		topic.Config = map[string]string{key: value}
 		return topic
 	}
+
 	tests := []struct {
 		topic model.NewTopic
 		want  model.KafkaError
@@ -60,7 +62,10 @@ func TestCreateTopicsRefusals(t *testing.T) {
 		{newTopic("zero", 0, 1), model.ErrInvalidPartitions},
 		{newTopic("wide", 1, 4), model.ErrInvalidReplicationFactor},
 		{newTopic("none", 1, 0), model.ErrInvalidReplicationFactor},
-		{model.NewTopic{Topic: "both", Partitions: 1, ReplicationFactor: -1, Assignment: map[int32][]int32{0: {1}}}, model.ErrInvalidRequest},
+		{
+			model.NewTopic{Topic: "both", Partitions: 1, ReplicationFactor: -1, Assignment: map[int32][]int32{0: {1}}},
+			model.ErrInvalidRequest,
+		},
 		{assigned("dup", map[int32][]int32{0: {1, 1}}), model.ErrInvalidReplicaAssignment},
 		{assigned("uneven", map[int32][]int32{0: {1}, 1: {1, 2}}), model.ErrInvalidReplicaAssignment},
 		{assigned("gap", map[int32][]int32{0: {1}, 2: {1}}), model.ErrInvalidReplicaAssignment},
@@ -69,6 +74,7 @@ func TestCreateTopicsRefusals(t *testing.T) {
 		{configured("tiered", "remote.storage.enable", "true"), model.ErrInvalidConfig},
 		{model.NewTopic{Topic: "null", Partitions: 1, ReplicationFactor: 1, NullConfig: true}, model.ErrInvalidRequest},
 	}
+
 	for _, tt := range tests {
 		response := c.call(createRequest(tt.topic)).(*model.CreateTopicsResponse)
 		wantEqual(t, "error for topic "+tt.topic.Topic, response.Topics[0].Error, tt.want)
@@ -180,6 +186,7 @@ func TestCreatePartitions(t *testing.T) {
 		{"a", 2, [][]int32{{3, 1}}, model.ErrNone},
 		{"a", 4, nil, model.ErrNone},
 	}
+
 	for _, tt := range tests {
 		request := model.GrownTopic{Topic: tt.topic, Count: tt.count, Assignment: tt.newReplicas}
 		response := c.call(&model.CreatePartitions{Mutation: oneSecond, Topics: []model.GrownTopic{request}})
@@ -213,10 +220,14 @@ func TestMutationQuota(t *testing.T) {
 	c := newCluster(t, 1)
 	create := func(id uint64, partitions int32, strict bool) (model.KafkaError, int32) {
 		m := model.Mutation{From: "u", Rate: 1, Strict: strict, TimeoutMillis: 1000}
-		c.sendAndRun(id, &model.CreateTopics{Mutation: m, Topics: []model.NewTopic{newTopic(fmt.Sprintf("t%d", id), partitions, 1)}})
+		c.sendAndRun(id, &model.CreateTopics{
+			Mutation: m,
+			Topics:   []model.NewTopic{newTopic(fmt.Sprintf("t%d", id), partitions, 1)},
+		})
 		a := c.response(id).(*model.CreateTopicsResponse)
 		return a.Topics[0].Error, a.ThrottleMillis
 	}
+
 	code, _ := create(1, 20, strict)
 	wantEqual(t, "error of the burst that uses up the quota", code, model.ErrNone)
 
@@ -240,6 +251,7 @@ func TestTopicRequestsDoNotWaitForTheEventThread(t *testing.T) {
 		}
 		c.engine.Accept(in)
 	}
+
 	held := c.engine.At()
 	if held == nil {
 		t.Fatal("no event")
@@ -262,8 +274,15 @@ func TestPlacementByRack(t *testing.T) {
 	c := newCluster(t)
 	for b, rack := range map[int32]string{1: "a", 2: "a", 3: "b", 4: "b", 5: "c", 6: "c"} {
 		s, _ := c.store.CreateSession(time.Hour)
-		data := engine.BrokerZnode(model.Broker{ID: b, Rack: rack, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "h", Port: b}}})
-		c.store.Multi(s, []server.Op{server.Create(model.BrokerIDPath(b), nil, server.Ephemeral), server.Set(model.BrokerIDPath(b), data, 0)})
+		data := engine.BrokerZnode(model.Broker{
+			ID:        b,
+			Rack:      rack,
+			Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "h", Port: b}},
+		})
+		c.store.Multi(s, []server.Op{
+			server.Create(model.BrokerIDPath(b), nil, server.Ephemeral),
+			server.Set(model.BrokerIDPath(b), data, 0),
+		})
 	}
 	c.run()
 	c.sendAndRun(1, createRequest(newTopic("a", 12, 3)))
@@ -280,6 +299,7 @@ func TestPlacementByRack(t *testing.T) {
 		}
 		leads[a.Replicas[0]]++
 	}
+
 	for b := int32(1); b <= 6; b++ {
 		if leads[b] != 2 {
 			t.Errorf("broker %d is preferred by %d partitions", b, leads[b])

@@ -36,6 +36,7 @@ func newCluster(t testing.TB, brokers ...int32) *cluster {
 	for _, b := range brokers {
 		c.startBroker(b)
 	}
+
 	cfg := engine.DefaultConfig(engineID)
 	cfg.AutoRebalance = false
 	c.engine = engine.New(cfg)
@@ -59,6 +60,7 @@ func newOutsider(t *testing.T, change func(*engine.Config), before func(*cluster
 	if before != nil {
 		before(c)
 	}
+
 	cfg := engine.DefaultConfig(engineID)
 	cfg.AutoRebalance = false
 	cfg.Self = &model.Broker{ID: engineID, Endpoints: engine.LocalEndpoints(9999)}
@@ -79,6 +81,7 @@ func (c *cluster) storedTopic(name string) model.TopicAssignment {
 	if code != server.OK {
 		c.t.Fatalf("topic %s: %v", name, code)
 	}
+
 	a, _, err := model.DecodeTopic(model.TopicPath(name), data)
 	if err != nil {
 		c.t.Fatalf("decoding topic %s: %v", name, err)
@@ -145,7 +148,10 @@ func (c *cluster) startBroker(b int32) {
 	s, _ := c.store.CreateSession(time.Hour)
 	c.session[b] = s
 	data := engine.BrokerZnode(model.Broker{ID: b, Endpoints: engine.LocalEndpoints(9092 + b)})
-	c.store.Multi(s, []server.Op{server.Create(model.BrokerIDPath(b), nil, server.Ephemeral), server.Set(model.BrokerIDPath(b), data, 0)})
+	c.store.Multi(s, []server.Op{
+		server.Create(model.BrokerIDPath(b), nil, server.Ephemeral),
+		server.Set(model.BrokerIDPath(b), data, 0),
+	})
 }
 
 func (c *cluster) killBroker(b int32) { c.store.Expire(c.session[b]) }
@@ -154,7 +160,10 @@ func (c *cluster) killBroker(b int32) { c.store.Expire(c.session[b]) }
 func (c *cluster) putTopic(topic string, replicas ...[]int32) {
 	a := model.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(len(topic))}}
 	for i, r := range replicas {
-		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: int32(i), ReplicaAssignment: model.ReplicaAssignment{Replicas: r}})
+		a.Partitions = append(a.Partitions, model.PartitionAssignment{
+			Partition:         int32(i),
+			ReplicaAssignment: model.ReplicaAssignment{Replicas: r},
+		})
 	}
 	c.putZnode(model.TopicPath(topic), model.EncodeTopic(a))
 }

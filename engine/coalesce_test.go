@@ -32,6 +32,7 @@ func (w *largeCluster) randomTarget(r *rand.Rand, tp model.TopicPartition) (targ
 	if len(from) == 0 || r.IntN(2) == 0 {
 		from = []int32{1, 2, 3, 4, 5, 6}
 	}
+
 	for _, i := range r.Perm(len(from))[:min(len(from), 2+r.IntN(2))] {
 		target = append(target, from[i])
 	}
@@ -44,7 +45,11 @@ var randomReassignmentActions = []func(w *largeCluster, r *rand.Rand){
 	func(w *largeCluster, r *rand.Rand) {
 		request := &model.AlterPartitionReassignments{}
 		for _, tp := range randomPartitions(r) {
-			request.Partitions = append(request.Partitions, model.ReassignmentTarget{TopicPartition: tp, Target: w.randomTarget(r, tp), Cancel: r.IntN(5) == 0})
+			request.Partitions = append(request.Partitions, model.ReassignmentTarget{
+				TopicPartition: tp,
+				Target:         w.randomTarget(r, tp),
+				Cancel:         r.IntN(5) == 0,
+			})
 		}
 		w.send(request)
 	},

@@ -46,7 +46,10 @@ func (c *cluster) dropStep(w model.Withdrawal) {
 }
 
 func (c *cluster) shutDown(id int32) {
-	c.world.Push(&model.Asked{ID: 7, Request: &model.ControlledShutdown{BrokerID: id, BrokerEpoch: c.engine.View().Broker(id).Epoch}})
+	c.world.Push(&model.Asked{
+		ID:      7,
+		Request: &model.ControlledShutdown{BrokerID: id, BrokerEpoch: c.engine.View().Broker(id).Epoch},
+	})
 }
 
 func TestDroppedWriteIsNotPerformed(t *testing.T) {
@@ -92,7 +95,10 @@ func TestWithdrawnDeletionRestoresLeaderAndISR(t *testing.T) {
 	c.putZnode(model.DeleteTopicPath("t"), nil)
 	c.runUntil("move replica t-0@1 OfflineReplica -> ReplicaDeletionStarted")
 
-	c.dropStep(model.Withdrawal{Deletions: []string{"t"}, Leaders: []model.FormerLeader{{TopicPartition: droppedTP, Leader: 1, ISR: []int32{1, 2}}}})
+	c.dropStep(model.Withdrawal{
+		Deletions: []string{"t"},
+		Leaders:   []model.FormerLeader{{TopicPartition: droppedTP, Leader: 1, ISR: []int32{1, 2}}},
+	})
 
 	c.wantLeader(droppedTP, 1)
 	c.wantISR(droppedTP, []int32{1, 2})
@@ -122,6 +128,7 @@ func TestWithdrawnReassignmentRemovesOnlyAddedReplica(t *testing.T) {
 			emptied = append(emptied, sent.Broker)
 		}
 	}
+
 	stored := c.storedTopic("t").Partitions[0]
 	wantEqual(t, "stored replicas", stored.Replicas, []int32{1, 2})
 	wantEqual(t, "stored as being reassigned", stored.IsBeingReassigned(), false)
@@ -163,6 +170,7 @@ func TestDropRemovesFailedBrokersFromISRInOrder(t *testing.T) {
 		{gone: []int32{2, 1}, wantISR: []int32{1}},
 		{gone: []int32{3}, wantISR: []int32{1, 2}},
 	}
+
 	for _, tt := range tests {
 		t.Run(fmt.Sprint(tt.gone), func(t *testing.T) {
 			c := newDropCluster(t)
@@ -230,8 +238,13 @@ func TestDropRefusesOnlyRequestsForItsPartitions(t *testing.T) {
 	requests := []model.Request{
 		&model.ElectLeaders{Type: model.PreferredElection},
 		reassignRequest(other, []int32{3}),
-		&model.DeleteTopics{Version: 5, Mutation: model.Mutation{TimeoutMillis: 60_000}, Topics: []model.TopicOrID{{Topic: "t"}, {Topic: "other"}}},
+		&model.DeleteTopics{
+			Version:  5,
+			Mutation: model.Mutation{TimeoutMillis: 60_000},
+			Topics:   []model.TopicOrID{{Topic: "t"}, {Topic: "other"}},
+		},
 	}
+
 	for id, request := range requests {
 		c.world.Push(&model.Asked{ID: uint64(id + 1), Request: request})
 	}
@@ -241,7 +254,11 @@ func TestDropRefusesOnlyRequestsForItsPartitions(t *testing.T) {
 	for len(c.engine.Asides()) > 0 {
 		c.world.TakeStep(c.engine)
 	}
-	c.world.Push(&model.StepDropped{Abandons: "the deletion of t", Refuse: []model.TopicPartition{droppedTP}, Withdraw: model.Withdrawal{Deletions: []string{"t"}}})
+	c.world.Push(&model.StepDropped{
+		Abandons: "the deletion of t",
+		Refuse:   []model.TopicPartition{droppedTP},
+		Withdraw: model.Withdrawal{Deletions: []string{"t"}},
+	})
 	c.run()
 	elections := c.response(1).(*model.ElectLeadersResponse).Results
 	wantEqual(t, "election results", len(elections), 1)
@@ -287,7 +304,10 @@ func TestQuittingRemovesTheMarkerBeforeItRestoresTheISR(t *testing.T) {
 	c.runUntil("move replica t-0@1 OfflineReplica -> ReplicaDeletionStarted")
 	epoch := c.engine.Epoch()
 	former := []model.FormerLeader{{TopicPartition: droppedTP, Leader: 1, ISR: []int32{1, 2}}}
-	c.world.Push(&model.StepDropped{Abandons: "the deletion of t", Withdraw: model.Withdrawal{Deletions: []string{"t"}, Leaders: former}})
+	c.world.Push(&model.StepDropped{
+		Abandons: "the deletion of t",
+		Withdraw: model.Withdrawal{Deletions: []string{"t"}, Leaders: former},
+	})
 	c.world.Push(&model.Stopping{})
 	c.runUntil("call set /brokers/topics/t/partitions/0/state")
 	c.wantNoZnode(model.DeleteTopicPath("t"))
@@ -311,6 +331,11 @@ func (c *cluster) proposeISR(isr []int32) {
 		LeaderEpoch:    current.LeaderEpoch,
 		PartitionEpoch: current.PartitionEpoch,
 	}
-	request := &model.AlterPartition{BrokerID: 1, BrokerEpoch: view.Broker(1).Epoch, Partitions: []model.AlterPartitionEntry{entry}}
+
+	request := &model.AlterPartition{
+		BrokerID:    1,
+		BrokerEpoch: view.Broker(1).Epoch,
+		Partitions:  []model.AlterPartitionEntry{entry},
+	}
 	c.world.Push(&model.Asked{ID: proposalID, Request: request})
 }

@@ -187,6 +187,7 @@ func TestMetadataCarriesTopicIDs(t *testing.T) {
 	if id.IsZero() {
 		t.Fatal("the topic has no ID")
 	}
+
 	entries := 0
 	for _, sent := range s.world.Sent {
 		if r, ok := sent.Request.(*model.UpdateMetadataRequest); ok {

@@ -69,6 +69,7 @@ func TestFeatureUpdates(t *testing.T) {
 		{Feature: "f", MaxLevel: 3, Type: model.UnsafeDowngrade}, // higher
 		{Feature: "f", MaxLevel: 0, Type: model.UpgradeUnknown},  // no deletion
 	}
+
 	valid := model.FeatureUpdate{Feature: "f", MaxLevel: 3, Type: model.Upgrade}
 	id := s.send(&model.UpdateFeatures{Updates: append(slices.Clone(refused), valid)})
 	s.run()

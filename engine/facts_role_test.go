@@ -187,6 +187,7 @@ func TestStateOfNewerControllerIsNotOverwritten(t *testing.T) {
 		"isr":      func(s *simulation) { s.killBroker(2) },
 		"election": func(s *simulation) { s.killBroker(1) },
 	}
+
 	for name, trigger := range triggers {
 		s := newSimulation(t, nil, 1, 2, 3)
 		s.putTopic("orders", []int32{1, 2})

@@ -26,6 +26,7 @@ func TestParseFixes(t *testing.T) {
 			t.Errorf("%q reads as %+v, %v", got, again, err)
 		}
 	}
+
 	if _, err := engine.ParseFixes("clear-batches,ghosts"); err == nil {
 		t.Error("a fix that does not exist is accepted")
 	}

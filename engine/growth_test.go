@@ -21,7 +21,11 @@ var localEvents = []struct {
 	do   func(w *largeCluster, n int)
 }{
 	{"creation of a topic", func(w *largeCluster, n int) {
-		a := model.TopicAssignment{Version: 3, ID: model.Uuid{2, byte(n)}, Partitions: []model.PartitionAssignment{{ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{1, 2, 3}}}}}
+		a := model.TopicAssignment{
+			Version:    3,
+			ID:         model.Uuid{2, byte(n)},
+			Partitions: []model.PartitionAssignment{{ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{1, 2, 3}}}},
+		}
 		w.write(server.Create(model.TopicPath(fmt.Sprintf("small-%d", n)), model.EncodeTopic(a), 0))
 	}},
 	{"AlterPartition", func(w *largeCluster, n int) { w.proposeISR(model.TP(fmt.Sprintf("small-%d", n), 0), []int32{1, 2}) }},
@@ -36,7 +40,10 @@ var localEvents = []struct {
 		w.send(&model.ElectLeaders{Partitions: []model.TopicPartition{model.TP("topic-00002", int32(n))}})
 	}},
 	{"election of one partition", func(w *largeCluster, n int) {
-		w.world.Push(&model.OperatorElects{Strategy: model.ReassignStrategy, Partitions: []model.TopicPartition{model.TP("topic-00004", int32(n))}})
+		w.world.Push(&model.OperatorElects{
+			Strategy:   model.ReassignStrategy,
+			Partitions: []model.TopicPartition{model.TP("topic-00004", int32(n))},
+		})
 	}},
 	{"cancelling what is not moved", func(w *largeCluster, n int) {
 		w.send(cancelReassignmentRequest(model.TP("topic-00003", int32(n))))

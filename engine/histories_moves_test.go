@@ -109,7 +109,10 @@ var moves = map[string]func(*simulation, move){
 		}
 	},
 	"elect by operator": func(s *simulation, m move) {
-		s.world.Push(&model.OperatorElects{Strategy: model.Strategies[m.x%5], Partitions: []model.TopicPartition{m.tp(), model.TP(m.topic(), 0)}})
+		s.world.Push(&model.OperatorElects{
+			Strategy:   model.Strategies[m.x%5],
+			Partitions: []model.TopicPartition{m.tp(), model.TP(m.topic(), 0)},
+		})
 	},
 	"balance leaders": func(s *simulation, m move) { s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"}) },
 	"unclean allowed for topic": func(s *simulation, m move) {
@@ -170,7 +173,10 @@ var moves = map[string]func(*simulation, move){
 		s.send(&model.DeleteTopics{Mutation: shortTimeout, Version: 6, Topics: []model.TopicOrID{{Topic: m.topic()}}})
 	},
 	"grow topic by request": func(s *simulation, m move) {
-		s.send(&model.CreatePartitions{Mutation: shortTimeout, Topics: []model.GrownTopic{{Topic: m.topic(), Count: int32(2 + m.x%3)}}})
+		s.send(&model.CreatePartitions{
+			Mutation: shortTimeout,
+			Topics:   []model.GrownTopic{{Topic: m.topic(), Count: int32(2 + m.x%3)}},
+		})
 	},
 	"producer ids": func(s *simulation, m move) {
 		s.send(&model.AllocateProducerIDs{BrokerID: m.broker(), BrokerEpoch: s.brokerEpoch(m.broker())})

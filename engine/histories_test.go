@@ -107,6 +107,7 @@ func (s *simulation) heal() {
 	if s.hasReplicaWithoutState() {
 		s.failOver()
 	}
+
 	for _, b := range historyBrokers {
 		if s.isUp(b) {
 			s.killBroker(b)
@@ -115,9 +116,11 @@ func (s *simulation) heal() {
 		s.startBroker(b)
 		s.run()
 	}
+
 	for range 3 {
 		catchUpAllReplicas(s)
 	}
+
 	// The controller does not notice if this znode was overwritten, but a new one
 	// would read it.
 	s.deleteZnode(model.ReassignPartitionsPath)
@@ -172,6 +175,7 @@ func (s *simulation) checkDeletionsFinished() {
 			s.t.Fatalf("%s is still queued", t)
 		}
 	}
+
 	left, _, _ := s.store.Children(model.DeleteTopicsPath)
 	if len(left) > 0 {
 		s.t.Fatalf("markers %v are left", left)
@@ -191,6 +195,7 @@ func (s *simulation) checkSameAsAfterFailover() {
 			tree = append(tree, z)
 		}
 	}
+
 	if err := other.store.Load(tree); err != nil {
 		s.t.Fatalf("%v", err)
 	}
@@ -231,6 +236,7 @@ func describePartition(p *model.Partition) string {
 			s += fmt.Sprint(" epoch ", l.LeaderEpoch)
 		}
 	}
+
 	for _, r := range p.Replicas {
 		if slices.Contains(p.Assignment.Replicas, r.Broker) { // old states of other replicas may remain
 			s += fmt.Sprint(" ", r.Broker, ":", r.State)

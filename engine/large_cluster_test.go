@@ -29,17 +29,22 @@ func newLargeStore(t testing.TB, topics int, partitions int32) *server.Store {
 		znodes = append(znodes, server.Znode{Path: model.BrokerIDPath(b), Owner: int64(100 + b), Czxid: int64(b), Data: engine.BrokerZnode(model.Broker{ID: b,
 			Endpoints: engine.LocalEndpoints(9092 + b)})})
 	}
+
 	for i := range topics {
 		topic := fmt.Sprintf("topic-%05d", i)
 		a := model.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(i >> 8), byte(i)}}
 		for p := int32(0); p < partitions; p++ {
 			r := []int32{1 + (p+int32(i))%6, 1 + (p+int32(i)+1)%6, 1 + (p+int32(i)+2)%6}
-			a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: p, ReplicaAssignment: model.ReplicaAssignment{Replicas: r}})
+			a.Partitions = append(a.Partitions, model.PartitionAssignment{
+				Partition:         p,
+				ReplicaAssignment: model.ReplicaAssignment{Replicas: r},
+			})
 			add(model.TopicPartitionStatePath(model.TP(topic, p)), model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
 				LeaderAndIsr: model.LeaderAndIsr{Leader: r[0], ISR: r}, ControllerEpoch: 1}))
 		}
 		add(model.TopicPath(topic), model.EncodeTopic(a))
 	}
+
 	if err := store.Load(znodes); err != nil {
 		t.Fatal(err)
 	}
@@ -109,5 +114,11 @@ func (w *largeCluster) proposeISR(tp model.TopicPartition, isr []int32) {
 	v := w.engine.View()
 	l := v.Leadership(tp)
 	w.send(&model.AlterPartition{Version: 3, BrokerID: l.Leader, BrokerEpoch: v.Broker(l.Leader).Epoch,
-		Partitions: []model.AlterPartitionEntry{{TopicPartition: tp, TopicID: v.Topic(tp.Topic).ID, ISR: isr, LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch}}})
+		Partitions: []model.AlterPartitionEntry{{
+			TopicPartition: tp,
+			TopicID:        v.Topic(tp.Topic).ID,
+			ISR:            isr,
+			LeaderEpoch:    l.LeaderEpoch,
+			PartitionEpoch: l.PartitionEpoch,
+		}}})
 }

@@ -39,6 +39,7 @@ func TestEngineWaitsForItsEarlierSessionToEnd(t *testing.T) {
 	for _, p := range model.PersistentPaths() {
 		c.putZnode(p, nil)
 	}
+
 	earlierSession, _ := store.CreateSession(time.Hour)
 	store.Apply(earlierSession, server.Create(model.ControllerPath, engine.ControllerZnode(engineID), server.Ephemeral))
 	c.putZnode(model.ControllerEpochPath, model.EncodeControllerEpoch(7))

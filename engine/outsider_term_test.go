@@ -67,6 +67,7 @@ func TestOutsiderRegistrationEndsWithItsTerm(t *testing.T) {
 			c.world.Renew()
 		},
 	}
+
 	for name, end := range endings {
 		c := newOutsider(t, forOldBrokers, nil, 1)
 		end(c)

@@ -47,7 +47,10 @@ func TestOutsiderHoldsNoReplicas(t *testing.T) {
 
 	// The same must happen with added partitions.
 	grown := c.storedTopic("t")
-	grown.Partitions = append(grown.Partitions, model.PartitionAssignment{Partition: 5, ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{engineID, 2}}})
+	grown.Partitions = append(grown.Partitions, model.PartitionAssignment{
+		Partition:         5,
+		ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{engineID, 2}},
+	})
 	c.store.Apply(0, server.Set(model.TopicPath("t"), model.EncodeTopic(grown), server.AnyVersion))
 	c.run()
 	added := replicasOf(c.storedTopic("t"))[5]
@@ -111,6 +114,7 @@ func TestOutsiderLearnsProtocolFromBrokers(t *testing.T) {
 			t.Errorf("got LeaderAndIsr version %d, want 4", q.Version)
 		}
 	}
+
 	// Such old brokers look for the controller among the registered brokers.
 	data, stat, code := c.store.Get(model.BrokerIDPath(engineID))
 	reg, err := model.DecodeBroker(model.BrokerIDPath(engineID), data)
@@ -171,6 +175,7 @@ func TestOutsiderTakeOver(t *testing.T) {
 			c.store.Apply(s, server.Create(model.ControllerPath, data, server.Ephemeral))
 		}
 	}
+
 	broker := withIncumbent(engine.ControllerZnode(1))
 	waits := newOutsider(t, nil, broker, 1)
 	waits.wantInactive()
@@ -203,9 +208,11 @@ func TestTopicRequestsWaitForBrokers(t *testing.T) {
 		}
 		return world.Obey(b, r)
 	}
+
 	answered := func(id uint64) bool {
 		return slices.ContainsFunc(c.world.Replies, func(r *model.Reply) bool { return r.RequestID == id })
 	}
+
 	acknowledgeOldest := func() {
 		c.world.Push(&model.Responded{Broker: held[0].Broker, Request: held[0].Request})
 		held = held[1:]

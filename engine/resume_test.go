@@ -26,7 +26,10 @@ func TestResumedFailoverReachesSameState(t *testing.T) {
 		// One state changes after the view is decoded.
 		decoded := state.ClusterOf(state.SnapshotOf(store.Znodes(), nil)).Freeze()
 		store.Apply(0, server.Set(model.TopicPartitionStatePath(model.TP(changedTopic, 3)),
-			model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: 6, LeaderEpoch: 4, ISR: []int32{6}}, ControllerEpoch: 1}), -1))
+			model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
+				LeaderAndIsr:    model.LeaderAndIsr{Leader: 6, LeaderEpoch: 4, ISR: []int32{6}},
+				ControllerEpoch: 1,
+			}), -1))
 
 		w := world.New(world.Options{Store: store})
 		e := engine.New(engine.DefaultConfig(1000))

@@ -42,7 +42,10 @@ func (s *simulation) isUp(b int32) bool { return s.session[b] != 0 }
 func (s *simulation) startBroker(b int32) {
 	id, _ := s.store.CreateSession(time.Hour)
 	s.session[b] = id
-	s.store.Multi(id, []server.Op{server.Create(model.BrokerIDPath(b), nil, server.Ephemeral), server.Set(model.BrokerIDPath(b), brokerData(b, 9092), 0)})
+	s.store.Multi(id, []server.Op{
+		server.Create(model.BrokerIDPath(b), nil, server.Ephemeral),
+		server.Set(model.BrokerIDPath(b), brokerData(b, 9092), 0),
+	})
 }
 
 func brokerData(b, port int32) []byte {
@@ -63,7 +66,10 @@ func topicAssignment(topic string, replicas ...[]int32) model.TopicAssignment {
 	a := model.TopicAssignment{Version: 3}
 	copy(a.ID[:], topic)
 	for i, r := range replicas {
-		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: int32(i), ReplicaAssignment: model.ReplicaAssignment{Replicas: r}})
+		a.Partitions = append(a.Partitions, model.PartitionAssignment{
+			Partition:         int32(i),
+			ReplicaAssignment: model.ReplicaAssignment{Replicas: r},
+		})
 	}
 	return a
 }
@@ -78,12 +84,17 @@ func (s *simulation) addPartitions(topic string, replicas ...[]int32) {
 	if !ok {
 		return
 	}
+
 	a, _, err := model.DecodeTopic(model.TopicPath(topic), data)
 	if err != nil {
 		s.t.Fatalf("%v", err)
 	}
+
 	for _, r := range replicas {
-		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: int32(len(a.Partitions)), ReplicaAssignment: model.ReplicaAssignment{Replicas: r}})
+		a.Partitions = append(a.Partitions, model.PartitionAssignment{
+			Partition:         int32(len(a.Partitions)),
+			ReplicaAssignment: model.ReplicaAssignment{Replicas: r},
+		})
 	}
 	s.apply(server.Set(model.TopicPath(topic), model.EncodeTopic(a), server.AnyVersion))
 }
@@ -126,6 +137,7 @@ func (s *simulation) writeISRAsLeader(tp model.TopicPartition, isr []int32) {
 	if !ok {
 		return
 	}
+
 	if l, present, err := model.DecodePartitionState(path, data); err == nil && present && slices.Contains(isr, l.Leader) {
 		l.ISR = isr
 		s.apply(server.Set(path, model.EncodePartitionState(l), stat.Version))
@@ -269,6 +281,7 @@ func (s *simulation) checkRecovers() {
 		s.store.Expire(s.rivalSession)
 		s.run()
 	}
+
 	leftovers := s.engine.OpenRequests(1) != nil
 	s.failOver()
 	s.checkInvariants("in a new session")

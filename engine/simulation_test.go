@@ -13,7 +13,7 @@ import (
 	"kstate/model"
 )
 
-// reporter has the methods of a test that a stage needs. *testing.T and *rapid.T have them.
+// A reporter is the part of *testing.T and *rapid.T that a testbed needs.
 type reporter interface {
 	Helper()
 	Errorf(format string, args ...any)
@@ -127,7 +127,13 @@ func (s *simulation) allZnodes() []server.Znode {
 	var out []server.Znode
 	s.store.Walk("/", func(path string, data []byte, stat server.Stat) bool {
 		if path != "/" && !strings.HasPrefix(path, "/zookeeper") {
-			out = append(out, server.Znode{Path: path, Data: slices.Clone(data), Owner: stat.EphemeralOwner, Version: stat.Version, Czxid: stat.Czxid})
+			out = append(out, server.Znode{
+				Path:    path,
+				Data:    slices.Clone(data),
+				Owner:   stat.EphemeralOwner,
+				Version: stat.Version,
+				Czxid:   stat.Czxid,
+			})
 		}
 		return true
 	})
@@ -214,6 +220,7 @@ func (s *simulation) run() {
 	if s.cannotStart || s.runAtMost(stepLimit) {
 		return
 	}
+
 	// In some situations, as in Kafka, every new controller fails on the same znode.
 	why := s.lastLoggedErrors()
 	s.cannotStart = slices.ContainsFunc(why, func(l *model.Log) bool {
@@ -319,6 +326,7 @@ func describeFully(what fmt.Stringer) string {
 	if !ok {
 		return what.String()
 	}
+
 	var b strings.Builder
 	b.WriteString(c.String())
 	for i := range c.Ops {
@@ -333,6 +341,7 @@ func (s *simulation) checkInvariants(doing string) {
 	if b := s.checker.Violations(); len(b) > 0 {
 		s.t.Fatalf("%s:\n%s", doing, strings.Join(b, "\n"))
 	}
+
 	for id, n := range s.responseCounts {
 		if n > 1 {
 			s.t.Fatalf("%s: request %d was answered %d times", doing, id, n)

@@ -201,7 +201,10 @@ var scripts = []script{
 		setUp: createOrders,
 		action: func(s *simulation) {
 			s.putZnode(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{
-				{TopicPartition: orders0, Replicas: []int32{2, 4}}, {TopicPartition: partition0("nowhere"), Replicas: []int32{1}}}))
+				{TopicPartition: orders0, Replicas: []int32{2, 4}}, {
+					TopicPartition: partition0("nowhere"),
+					Replicas:       []int32{1},
+				}}))
 			s.run()
 			catchUpAllReplicas(s)
 		},
@@ -241,7 +244,10 @@ var scripts = []script{
 		name:  "preferred election by request and by the balancer",
 		setUp: createOrdersLedByBroker3,
 		action: func(s *simulation) {
-			s.send(&model.ElectLeaders{Type: model.PreferredElection, Partitions: []model.TopicPartition{orders0, partition0("nowhere")}})
+			s.send(&model.ElectLeaders{
+				Type:       model.PreferredElection,
+				Partitions: []model.TopicPartition{orders0, partition0("nowhere")},
+			})
 			s.run()
 			s.world.Push(&model.AlarmRang{Name: "auto-leader-rebalance"})
 			s.run()
@@ -294,7 +300,11 @@ var scripts = []script{
 				s.send(&model.AllocateProducerIDs{BrokerID: 1, BrokerEpoch: s.brokerEpoch(1)})
 				s.run()
 			}
-			s.send(&model.UpdateFeatures{Updates: []model.FeatureUpdate{{Feature: "nothing", MaxLevel: 1, Type: model.Upgrade}}})
+			s.send(&model.UpdateFeatures{Updates: []model.FeatureUpdate{{
+				Feature:  "nothing",
+				MaxLevel: 1,
+				Type:     model.Upgrade,
+			}}})
 			s.run()
 		},
 	},
@@ -302,7 +312,10 @@ var scripts = []script{
 		name: "requests for topics",
 		action: func(s *simulation) {
 			m := model.Mutation{From: "client", TimeoutMillis: 1000}
-			s.send(&model.CreateTopics{Mutation: m, Topics: []model.NewTopic{{Topic: "orders.a", Partitions: 2, ReplicationFactor: 2}}})
+			s.send(&model.CreateTopics{
+				Mutation: m,
+				Topics:   []model.NewTopic{{Topic: "orders.a", Partitions: 2, ReplicationFactor: 2}},
+			})
 			s.run()
 			s.send(&model.CreatePartitions{Mutation: m, Topics: []model.GrownTopic{{Topic: "orders.a", Count: 3}}})
 			s.run()

@@ -70,6 +70,7 @@ func TestTakeoverSharesOnlyEqualLeaderships(t *testing.T) {
 		func(l *model.LeaderIsrAndControllerEpoch) { l.PartitionEpoch++ },
 		func(l *model.LeaderIsrAndControllerEpoch) { l.ISR = l.ISR[:1] },
 	}
+
 	for n, change := range changes {
 		tp := model.TP("topic-00000", int32(n))
 		l := *want.Leadership(tp)
@@ -131,6 +132,7 @@ func TestForkCostIsIndependentOfClusterSize(t *testing.T) {
 		defer e.Close()
 		return testing.AllocsPerRun(100, func() { e.Fork() })
 	}
+
 	if small, large := allocations(1), allocations(rounds.Of(50, 2000)); large > small {
 		t.Errorf("%v allocations in the large cluster, %v in the small one", large, small)
 	}
@@ -164,6 +166,7 @@ func TestTakeoverOfLargeCluster(t *testing.T) {
 	if testing.Short() {
 		topics = 20
 	}
+
 	e, _ := takeOver(t, storeWithTopics(t, topics))
 	defer e.Close()
 	v := e.View()
@@ -194,6 +197,7 @@ func TestOmitStateRequestsKeepsTransitions(t *testing.T) {
 		}
 		return moves, sent
 	}
+
 	want, all := run(false)
 	got, few := run(true)
 	wantEqual(t, "transitions", got, want)

@@ -29,6 +29,7 @@ func TestTermNamesItsWatches(t *testing.T) {
 			t.Errorf("%+v is not among %+v", want, term.Watches)
 		}
 	}
+
 	for _, want := range []string{"delete.topic.enable=false", "unclean.leader.election.enable=false", "--fix ghost-states"} {
 		if !slices.Contains(term.Settings, want) {
 			t.Errorf("%s is not among %q", want, term.Settings)
