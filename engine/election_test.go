@@ -52,10 +52,12 @@ func checkAllStrategies(t *testing.T, in electionInput) {
 	checkElection(t, model.ControlledShutdownStrategy, in)
 
 	for _, uncleanAllowed := range []bool{false, true} {
-		offline := in
-		offline.uncleanAllowed = uncleanAllowed
-		offline.supportsRecovery = !uncleanAllowed
-		checkElection(t, model.OfflineStrategy, offline)
+		for _, supportsRecovery := range []bool{false, true} {
+			offline := in
+			offline.uncleanAllowed = uncleanAllowed
+			offline.supportsRecovery = supportsRecovery
+			checkElection(t, model.OfflineStrategy, offline)
+		}
 	}
 
 	for kept := range len(in.replicas) + 1 {
