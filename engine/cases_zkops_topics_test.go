@@ -157,7 +157,7 @@ func zkAddPartitions(f *fixture, given *zkGiven) (Object, error) {
 	var throttleMillis int32
 	if err := f.admin.growTopic(request, brokers, &model.CreatePartitions{}, &allowance, &throttleMillis); err != nil {
 		if _, hasCode := err.(*kafkaFailure); !hasCode {
-			err = labeledError("ADMIN_OPERATION")
+			err = &adminFailure{"ADMIN_OPERATION"}
 		}
 		return nil, err
 	}
@@ -197,7 +197,7 @@ func zkRequestDeletion(f *fixture, given *zkGiven) (Object, error) {
 
 	code, err := f.zk.createRecursive("create_delete_marker", marker, nil)
 	if err == nil && code == model.CodeNodeExists {
-		err = labeledError("ALREADY_MARKED or UNKNOWN_TOPIC_OR_PARTITION")
+		err = &adminFailure{"ALREADY_MARKED or UNKNOWN_TOPIC_OR_PARTITION"}
 	}
 	return nil, err
 }
