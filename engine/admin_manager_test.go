@@ -200,7 +200,7 @@ func TestCreatePartitions(t *testing.T) {
 func TestInactiveEngineRespondsNotController(t *testing.T) {
 	c := newCluster(t, 1)
 	c.store.Apply(0, server.Delete(model.ControllerPath, server.AnyVersion))
-	c.store.Apply(0, server.Create(model.ControllerPath, engine.ControllerZnode(1), 0))
+	c.store.Apply(0, server.Create(model.ControllerPath, engine.ControllerZnode(1), server.Persistent))
 	c.run()
 
 	response := c.call(&model.CreateTopics{Topics: []model.NewTopic{smallTopic("a")}})
@@ -243,7 +243,7 @@ func TestMutationQuota(t *testing.T) {
 // Requests for topics go on while the controller is held in the middle of an event.
 func TestTopicRequestsDoNotWaitForTheEventThread(t *testing.T) {
 	c := newCluster(t, 1)
-	c.store.Apply(0, server.Create(model.IsrChangeNotificationPath+"/isr_change_0000000000", nil, 0))
+	c.store.Apply(0, server.Create(model.IsrChangeNotificationPath+"/isr_change_0000000000", nil, server.Persistent))
 	for { // take the input, and hold at the event's first step
 		in, ok := c.world.Next()
 		if !ok {

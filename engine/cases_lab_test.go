@@ -126,11 +126,11 @@ func (l *lab) putZnode(path string, data []byte) {
 	l.t.Helper()
 	for i := 1; i < len(path); i++ {
 		if path[i] == '/' {
-			l.store.Apply(0, server.Create(path[:i], nil, 0))
+			l.store.Apply(0, server.Create(path[:i], nil, server.Persistent))
 		}
 	}
 
-	r, _ := l.store.Apply(0, server.Create(path, data, 0))
+	r, _ := l.store.Apply(0, server.Create(path, data, server.Persistent))
 	if r.Code == server.NodeExists {
 		r, _ = l.store.Apply(0, server.Set(path, data, server.AnyVersion))
 	}

@@ -115,7 +115,7 @@ func TestFailoverResumesElectionsExceptForDeletedTopics(t *testing.T) {
 // The first check of preferred leaders is 5 s after the failover. Each
 // check sets the timer for the next one, even if it fails. A resignation stops the timer.
 func TestAutoRebalanceTimer(t *testing.T) {
-	s := newSimulation(t, func(c *engine.Config) { c.AutoRebalance = true }, 1, 2)
+	s := newSimulation(t, func(cfg *engine.Config) { cfg.AutoRebalance = true }, 1, 2)
 	const alarm = "auto-leader-rebalance"
 	s.putTopic("orders", []int32{1, 2})
 	s.run()
@@ -144,14 +144,14 @@ func TestAutoRebalanceTimer(t *testing.T) {
 // Even if a check of the preferred leaders fails, it sets the timer for the next
 // one.
 func TestAutoRebalanceSetsTimerAfterFailedEvent(t *testing.T) {
-	s := newSimulation(t, func(c *engine.Config) { c.AutoRebalance = true }, 1, 2)
+	s := newSimulation(t, func(cfg *engine.Config) { cfg.AutoRebalance = true }, 1, 2)
 	s.putTopic("orders", []int32{1, 2})
 	s.run()
 	s.bounceBroker(1) // 2 leads now, and 1 is out of the ISR
 	s.run()
 	catchUpAllReplicas(s)
 	s.checker.Fault("a fence fails")
-	s.setFault(&callFault{purpose: "update_state", act: func(c *model.Call) *model.Result {
+	s.setFault(&callFault{purpose: "update_state", act: func(call *model.Call) *model.Result {
 		return &model.Result{Ops: []model.OpResult{{Check: model.CodeBadVersion, Code: model.CodeRuntimeInconsistency}}}
 	}})
 	s.forgetSteps()
@@ -168,7 +168,7 @@ func TestAutoRebalanceSetsTimerAfterFailedEvent(t *testing.T) {
 func TestAutoRebalanceThresholdIsStrict(t *testing.T) {
 	wantLeaderByThreshold := map[int]int32{50: 2, 49: 1}
 	for percentage, wantLeader := range wantLeaderByThreshold {
-		s := newSimulation(t, func(c *engine.Config) { c.ImbalancePercentage = percentage }, 1, 2)
+		s := newSimulation(t, func(cfg *engine.Config) { cfg.ImbalancePercentage = percentage }, 1, 2)
 		s.putTopic("orders", []int32{1, 2}, []int32{1, 2})
 		s.run()
 		s.killBroker(1)
@@ -190,7 +190,7 @@ func TestAutoRebalanceThresholdIsStrict(t *testing.T) {
 func TestAutoRebalanceCountsPartitionsWithoutLeader(t *testing.T) {
 	wantLeaderByThreshold := map[int]int32{60: 2, 40: 1}
 	for percentage, wantLeader := range wantLeaderByThreshold {
-		s := newSimulation(t, func(c *engine.Config) { c.ImbalancePercentage = percentage }, 1, 2)
+		s := newSimulation(t, func(cfg *engine.Config) { cfg.ImbalancePercentage = percentage }, 1, 2)
 		s.putTopic("orders", []int32{1, 2})
 		s.run()
 		s.bounceBroker(1) // 2 leads now, and 1 is out of the ISR

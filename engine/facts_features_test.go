@@ -19,7 +19,7 @@ import (
 // to it, but never counts it as live. So the broker is new again at each change, and its
 // channel stays open when it is gone.
 func TestIncompatibleBrokerAlwaysLooksNew(t *testing.T) {
-	s := newEmptySimulation(t, func(c *engine.Config) { c.Features = map[string]model.VersionRange{"f": {Min: 1, Max: 3}} })
+	s := newEmptySimulation(t, func(cfg *engine.Config) { cfg.Features = map[string]model.VersionRange{"f": {Min: 1, Max: 3}} })
 	s.createRootZnodes()
 	finalized := model.FinalizedFeatures{Version: 2, Status: model.FeaturesEnabled, Features: map[string]int16{"f": 2}}
 	s.putZnode(model.FeaturePath, model.EncodeFeatures(finalized))

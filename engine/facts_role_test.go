@@ -19,9 +19,9 @@ import (
 func TestControllerElectionSurvivesLostResponse(t *testing.T) {
 	s := newEmptySimulation(t, nil)
 	s.createRootZnodes()
-	s.setFault(&callFault{purpose: "controller_epoch", act: func(c *model.Call) *model.Result {
-		s.world.Perform(c)
-		return failWith(model.CodeConnectionLoss)(c)
+	s.setFault(&callFault{purpose: "controller_epoch", act: func(call *model.Call) *model.Result {
+		s.world.Perform(call)
+		return failWith(model.CodeConnectionLoss)(call)
 	}})
 	s.startController()
 	_, stat, _ := s.readZnode(model.ControllerEpochPath)
@@ -82,10 +82,10 @@ func TestEpochRaisedByHandMakesZombieController(t *testing.T) {
 // (KAFKA-12315).
 func TestUnsentRequestsBlockStateMachineInNextTerm(t *testing.T) {
 	for _, fixed := range []bool{false, true} {
-		s := newSimulation(t, func(c *engine.Config) { c.Fix.ClearBatches = fixed }, 1, 2, 3)
+		s := newSimulation(t, func(cfg *engine.Config) { cfg.Fix.ClearBatches = fixed }, 1, 2, 3)
 		createOrders(s)
 		s.checker.Fault("a fence fails")
-		s.setFault(&callFault{purpose: "update_state", act: func(c *model.Call) *model.Result {
+		s.setFault(&callFault{purpose: "update_state", act: func(call *model.Call) *model.Result {
 			s.electRival()
 			return nil
 		}})

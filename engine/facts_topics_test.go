@@ -13,8 +13,7 @@ import (
 // testdata covers. Where Kafka has a bug, the engine has it too. They run on a simulation (see
 // simulation_test.go): newSimulation takes a change to the config and the brokers' IDs. orders0 is orders-0.
 
-// If a topic znode changes or omits partitions that the controller knows, it
-// ignores that.
+// If a topic's znode changes or omits partitions that the controller already knows, it ignores that.
 func TestTopicZnodeChangeAffectsOnlyNewPartitions(t *testing.T) {
 	s := newSimulation(t, nil, 1, 2, 3)
 	s.putTopic("orders", []int32{1, 2}, []int32{2, 1})
@@ -77,7 +76,7 @@ func TestPartitionsAddedDuringDeletionAreRemoved(t *testing.T) {
 // If deletion is disabled, topics are never queued for it. Their markers are
 // deleted, and they can still get more partitions.
 func TestDisabledDeletionQueuesNothing(t *testing.T) {
-	s := newSimulation(t, func(c *engine.Config) { c.DeleteTopicEnable = false }, 1, 2, 3)
+	s := newSimulation(t, func(cfg *engine.Config) { cfg.DeleteTopicEnable = false }, 1, 2, 3)
 	createOrders(s)
 	s.markForDeletion("orders")
 	s.addPartitions("orders", []int32{1, 2, 3})

@@ -18,7 +18,7 @@ import (
 // that it has not read.
 func TestControllerWatchesAndKeepsBrokersWrites(t *testing.T) {
 	for _, ibp := range []model.InterBrokerProtocol{model.IBP_2_6_IV0, model.IBP_3_9_IV0} {
-		s := newEmptySimulation(t, func(c *engine.Config) { c.IBP = ibp })
+		s := newEmptySimulation(t, func(cfg *engine.Config) { cfg.IBP = ibp })
 		s.createRootZnodes()
 		for b := range int32(3) {
 			s.startBroker(b + 1)
@@ -28,9 +28,9 @@ func TestControllerWatchesAndKeepsBrokersWrites(t *testing.T) {
 
 		// The failover watches everything that brokers and operators write.
 		watches := map[string]bool{}
-		for _, c := range s.calls {
-			for i := range c.Ops {
-				if op := &c.Ops[i]; op.Watch {
+		for _, call := range s.calls {
+			for i := range call.Ops {
+				if op := &call.Ops[i]; op.Watch {
 					watches[op.Kind.String()+" "+op.Path] = true
 				}
 			}
@@ -49,7 +49,7 @@ func TestControllerWatchesAndKeepsBrokersWrites(t *testing.T) {
 		}
 		for _, want := range wantWatches {
 			if !watches[want] {
-				t.Errorf("%v: no watch by %s", ibp, want)
+				t.Errorf("%v: got no watch from %q, want one", ibp, want)
 			}
 		}
 
@@ -74,9 +74,9 @@ func TestControllerWatchesAndKeepsBrokersWrites(t *testing.T) {
 
 		// Writes to the state are conditional. Without AlterPartition, it is also watched during the reassignment.
 		watched := false
-		for _, c := range s.calls {
-			for i := range c.Ops {
-				op := &c.Ops[i]
+		for _, call := range s.calls {
+			for i := range call.Ops {
+				op := &call.Ops[i]
 				isState := model.ParsePath(op.Path).Kind == model.PartitionStateZnode
 				watched = watched || (isState && op.Watch)
 				if isState && op.Kind == model.OpSet && op.Version < 0 {

@@ -36,7 +36,7 @@ func TestParseFixes(t *testing.T) {
 func withAndWithoutFix(t *testing.T, fix engine.Fixes, check func(t *testing.T, s *simulation, fixed bool)) {
 	for name, m := range map[string]engine.Fixes{"as Kafka": {}, "fixed": fix} {
 		t.Run(name, func(t *testing.T) {
-			check(t, newSimulation(t, func(c *engine.Config) { c.Fix = m }, 1, 2, 3), m == fix)
+			check(t, newSimulation(t, func(cfg *engine.Config) { cfg.Fix = m }, 1, 2, 3), m == fix)
 		})
 	}
 }
@@ -123,7 +123,7 @@ func TestHalfDeletedTopicStopsFailover(t *testing.T) {
 	half := topicAssignment("half", []int32{9, 8})
 	half.Partitions[0].Adding = []int32{8}
 	for _, fixed := range []bool{false, true} {
-		s := newEmptySimulation(t, func(c *engine.Config) { c.Fix.HalfDeletedTopics = fixed })
+		s := newEmptySimulation(t, func(cfg *engine.Config) { cfg.Fix.HalfDeletedTopics = fixed })
 		s.createRootZnodes()
 		// None of its replicas is live, so its partition never gets a state znode.
 		s.putZnode(model.TopicPath("half"), model.EncodeTopic(half))
@@ -149,7 +149,7 @@ func TestHalfDeletedTopicStopsFailover(t *testing.T) {
 // controller reads it.
 func TestEmptyTopicZnodeStopsFailover(t *testing.T) {
 	for _, fixed := range []bool{false, true} {
-		s := newEmptySimulation(t, func(c *engine.Config) { c.Fix.HalfDeletedTopics = fixed })
+		s := newEmptySimulation(t, func(cfg *engine.Config) { cfg.Fix.HalfDeletedTopics = fixed })
 		s.createRootZnodes()
 		s.putZnode(model.TopicPath("torn"), nil)
 		s.putTopic("whole", []int32{1})

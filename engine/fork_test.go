@@ -25,6 +25,7 @@ type tapeEntry struct {
 	result model.Result
 }
 
+// A tape records all that an engine received and did, in order.
 type tape []tapeEntry
 
 // replayer is an engine that gets what is on a tape.

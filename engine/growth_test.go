@@ -14,8 +14,8 @@ import (
 // This test checks that an event for one topic or partition costs the same in a small and in a large cluster.
 // For largeCluster, see large_cluster_test.go.
 
-// localEvents are events that should not take longer in a larger cluster, since they
-// don't in Kafka. n is the number of the round.
+// localEvents are events whose cost in Kafka doesn't depend on the size of the cluster. Each runs in several
+// rounds, and n is the number of the round.
 var localEvents = []struct {
 	name string
 	do   func(w *largeCluster, n int)
@@ -26,7 +26,7 @@ var localEvents = []struct {
 			ID:         model.Uuid{2, byte(n)},
 			Partitions: []model.PartitionAssignment{{ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{1, 2, 3}}}},
 		}
-		w.write(server.Create(model.TopicPath(fmt.Sprintf("small-%d", n)), model.EncodeTopic(a), 0))
+		w.write(server.Create(model.TopicPath(fmt.Sprintf("small-%d", n)), model.EncodeTopic(a), server.Persistent))
 	}},
 	{"AlterPartition", func(w *largeCluster, n int) { w.proposeISR(model.TP(fmt.Sprintf("small-%d", n), 0), []int32{1, 2}) }},
 	{"AlterPartition of a wide topic", func(w *largeCluster, n int) {
@@ -54,7 +54,7 @@ var localEvents = []struct {
 		w.world.Push(&model.Responded{Broker: 1, Request: &model.UpdateMetadataRequest{}})
 	}},
 	{"deletion of a topic", func(w *largeCluster, n int) {
-		w.write(server.Create(model.DeleteTopicPath(fmt.Sprintf("small-%d", n)), nil, 0))
+		w.write(server.Create(model.DeleteTopicPath(fmt.Sprintf("small-%d", n)), nil, server.Persistent))
 	}},
 }
 

@@ -217,11 +217,11 @@ var faultMoves = map[string]func(*simulation, move){
 func callFails(s *simulation, m move) {
 	all := failureModes()
 	mode := all[m.x%len(all)]
-	s.setFault(&callFault{callNumber: 1 + m.y%12, act: func(c *model.Call) *model.Result {
-		if !mode.canHit(c) {
+	s.setFault(&callFault{callNumber: 1 + m.y%12, act: func(call *model.Call) *model.Result {
+		if !mode.canHit(call) {
 			return nil
 		}
-		return mode.inject(s, c, func(i int) bool { return !mode.oneOp || i == m.z%len(c.Ops) })
+		return mode.inject(s, call, func(i int) bool { return !mode.oneOp || i == m.z%len(call.Ops) })
 	}})
 }
 
@@ -260,10 +260,10 @@ func sortedNames[V any](m map[string]V) []string { return slices.Sorted(maps.Key
 // historyConfigs are the configurations with which histories are played.
 var historyConfigs = map[string]func(*engine.Config){
 	"defaults":          func(*engine.Config) {},
-	"protocol 2.6":      func(c *engine.Config) { c.IBP = model.IBP_2_6_IV0 },
-	"protocol 1.0":      func(c *engine.Config) { c.IBP = model.IBP_1_0_IV0 },
-	"deletion disabled": func(c *engine.Config) { c.DeleteTopicEnable = false },
-	"balancer":          func(c *engine.Config) { c.AutoRebalance = true },
+	"protocol 2.6":      func(cfg *engine.Config) { cfg.IBP = model.IBP_2_6_IV0 },
+	"protocol 1.0":      func(cfg *engine.Config) { cfg.IBP = model.IBP_1_0_IV0 },
+	"deletion disabled": func(cfg *engine.Config) { cfg.DeleteTopicEnable = false },
+	"balancer":          func(cfg *engine.Config) { cfg.AutoRebalance = true },
 	"not a broker":      runningAsOutsider,
 }
 

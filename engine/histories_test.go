@@ -49,10 +49,10 @@ func TestRandomHistoriesWithFaults(t *testing.T) {
 // The same history always gives the same steps, byte for byte.
 func TestHistoriesRepeat(t *testing.T) {
 	property.Check(t, func(rt *rapid.T) {
-		h := genHistory(withFaults).Draw(rt, "history")
+		history := genHistory(withFaults).Draw(rt, "history")
 		var first, second strings.Builder
-		playHistory(rt, h, withFaults, &first).engine.Close()
-		playHistory(rt, h, withFaults, &second).engine.Close()
+		playHistory(rt, history, withFaults, &first).engine.Close()
+		playHistory(rt, history, withFaults, &second).engine.Close()
 
 		want := strings.Split(first.String(), "\n")
 		got := strings.Split(second.String(), "\n")
@@ -65,10 +65,11 @@ func TestHistoriesRepeat(t *testing.T) {
 	})
 }
 
-// playHistory plays a history from the beginning.
-func playHistory(t reporter, h randomHistory, faults bool, lines *strings.Builder) *simulation {
+// playHistory plays a history in a new simulation, and checks the invariants as it goes. If lines isn't nil, it
+// receives a transcript of all inputs and steps.
+func playHistory(t reporter, history randomHistory, faults bool, lines *strings.Builder) *simulation {
 	s := newSimulation(t, func(c *engine.Config) {
-		historyConfigs[h.config](c)
+		historyConfigs[history.config](c)
 		c.Fix.ClearBatches = faults
 	}, 1, 2, 3)
 	s.transcript = lines
@@ -77,7 +78,7 @@ func playHistory(t reporter, h randomHistory, faults bool, lines *strings.Builde
 	}
 	s.putTopic("topic-0", []int32{1, 2, 3}, []int32{2, 3, 1})
 	s.run()
-	for n, m := range h.moves {
+	for n, m := range history.moves {
 		if s.cannotStart {
 			return s
 		}
@@ -96,8 +97,8 @@ func playHistory(t reporter, h randomHistory, faults bool, lines *strings.Builde
 	return s
 }
 
-// heal starts all brokers and lets them answer. Leaders add all replicas to the ISR, so
-// that reassignments can complete.
+// heal ends all faults, restarts the brokers, and lets all replicas catch up, so that pending reassignments and
+// deletions can finish.
 func (s *simulation) heal() {
 	s.fault = nil
 	s.releaseAllResponses()
@@ -137,10 +138,10 @@ func (s *simulation) heal() {
 // partition starts, the reassignment fails, and the event ends before it can resume the
 // deletion. Only a new controller can continue.
 func (s *simulation) isDeletingReassignedTopic() bool {
-	v := s.engine.View()
-	for t := range v.TopicsToBeDeleted.All() {
-		for n := range v.Topic(t).Partitions() {
-			if v.IsBeingReassigned(model.TP(t, n)) {
+	view := s.engine.View()
+	for t := range view.TopicsToBeDeleted.All() {
+		for n := range view.Topic(t).Partitions() {
+			if view.IsBeingReassigned(model.TP(t, n)) {
 				return true
 			}
 		}
@@ -153,9 +154,9 @@ func (s *simulation) isDeletingReassignedTopic() bool {
 // Until then the topic can't be deleted.
 func (s *simulation) hasReplicaWithoutState() bool {
 	for t := range s.engine.View().Topics() {
-		for _, p := range t.Partitions() {
-			for _, b := range p.Assignment.Replicas {
-				if r, _ := p.Replica(b); r.State == model.NoReplicaState || r.State == model.NonExistentReplica {
+		for _, partition := range t.Partitions() {
+			for _, b := range partition.Assignment.Replicas {
+				if r, _ := partition.Replica(b); r.State == model.NoReplicaState || r.State == model.NonExistentReplica {
 					return true
 				}
 			}
@@ -166,11 +167,11 @@ func (s *simulation) hasReplicaWithoutState() bool {
 
 // checkDeletionsFinished checks that every queued topic gets deleted.
 func (s *simulation) checkDeletionsFinished() {
-	v := s.engine.View()
-	if v.TopicsToBeDeleted.Len() > 0 {
-		for t := range v.TopicsToBeDeleted.All() {
-			for n, p := range v.Topic(t).Partitions() {
-				s.t.Fatalf("%s is still queued (ineligible: %q); %s-%d: %v %+v %v", t, v.IneligibleReason(t), t, n, p.State, *p.Assignment, p.Replicas)
+	view := s.engine.View()
+	if view.TopicsToBeDeleted.Len() > 0 {
+		for t := range view.TopicsToBeDeleted.All() {
+			for n, p := range view.Topic(t).Partitions() {
+				s.t.Fatalf("%s is still queued (ineligible: %q); %s-%d: %v %+v %v", t, view.IneligibleReason(t), t, n, p.State, *p.Assignment, p.Replicas)
 			}
 			s.t.Fatalf("%s is still queued", t)
 		}
@@ -209,12 +210,12 @@ func (s *simulation) checkSameAsAfterFailover() {
 		if before.IsQueued(t.Name) {
 			continue
 		}
-		for n, p := range t.Partitions() {
+		for n, partition := range t.Partitions() {
 			q := after.Partition(model.TP(t.Name, n))
 			if q == nil || q.Assignment == nil {
 				s.t.Fatalf("a failover does not know %s-%d", t.Name, n)
 			}
-			inMemory := describePartition(p)
+			inMemory := describePartition(partition)
 			reloaded := describePartition(q)
 			if inMemory != reloaded {
 				s.t.Fatalf("%s-%d: memory has %s, a failover makes %s", t.Name, n, inMemory, reloaded)

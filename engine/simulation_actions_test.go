@@ -21,57 +21,59 @@ func (s *simulation) apply(op server.Op) server.Code {
 func (s *simulation) putZnode(path string, data []byte) {
 	for i := 1; i < len(path); i++ {
 		if path[i] == '/' {
-			s.apply(server.Create(path[:i], nil, 0))
+			s.apply(server.Create(path[:i], nil, server.Persistent))
 		}
 	}
-	if s.apply(server.Create(path, data, 0)) == server.NodeExists && data != nil {
+	if s.apply(server.Create(path, data, server.Persistent)) == server.NodeExists && data != nil {
 		s.apply(server.Set(path, data, server.AnyVersion))
 	}
 }
 
 func (s *simulation) deleteZnode(path string) {
-	kids, _, _ := s.store.Children(path)
-	for _, k := range kids {
+	children, _, _ := s.store.Children(path)
+	for _, k := range children {
 		s.deleteZnode(path + "/" + k)
 	}
 	s.apply(server.Delete(path, server.AnyVersion))
 }
 
-func (s *simulation) isUp(b int32) bool { return s.session[b] != 0 }
+func (s *simulation) isUp(broker int32) bool { return s.session[broker] != 0 }
 
-func (s *simulation) startBroker(b int32) {
+func (s *simulation) startBroker(broker int32) {
 	id, _ := s.store.CreateSession(time.Hour)
-	s.session[b] = id
+	s.session[broker] = id
 	s.store.Multi(id, []server.Op{
-		server.Create(model.BrokerIDPath(b), nil, server.Ephemeral),
-		server.Set(model.BrokerIDPath(b), brokerData(b, 9092), 0),
+		server.Create(model.BrokerIDPath(broker), nil, server.Ephemeral),
+		server.Set(model.BrokerIDPath(broker), brokerData(broker, 9092), 0),
 	})
 }
 
-func brokerData(b, port int32) []byte {
-	return engine.BrokerZnode(model.Broker{ID: b, Endpoints: engine.LocalEndpoints(port + b)})
+func brokerData(broker, port int32) []byte {
+	return engine.BrokerZnode(model.Broker{ID: broker, Endpoints: engine.LocalEndpoints(port + broker)})
 }
 
-func (s *simulation) killBroker(b int32) {
-	s.store.Expire(s.session[b])
-	delete(s.session, b)
+func (s *simulation) killBroker(broker int32) {
+	s.store.Expire(s.session[broker])
+	delete(s.session, broker)
 }
 
-func (s *simulation) bounceBroker(b int32) {
-	s.killBroker(b)
-	s.startBroker(b)
+// bounceBroker restarts a broker before the controller can notice that it was gone.
+func (s *simulation) bounceBroker(broker int32) {
+	s.killBroker(broker)
+	s.startBroker(broker)
 }
 
+// topicAssignment returns a topic with one partition for each list of replicas, and an ID made from its name.
 func topicAssignment(topic string, replicas ...[]int32) model.TopicAssignment {
-	a := model.TopicAssignment{Version: 3}
-	copy(a.ID[:], topic)
+	assignment := model.TopicAssignment{Version: 3}
+	copy(assignment.ID[:], topic)
 	for i, r := range replicas {
-		a.Partitions = append(a.Partitions, model.PartitionAssignment{
+		assignment.Partitions = append(assignment.Partitions, model.PartitionAssignment{
 			Partition:         int32(i),
 			ReplicaAssignment: model.ReplicaAssignment{Replicas: r},
 		})
 	}
-	return a
+	return assignment
 }
 
 func (s *simulation) putTopic(topic string, replicas ...[]int32) {
@@ -85,18 +87,18 @@ func (s *simulation) addPartitions(topic string, replicas ...[]int32) {
 		return
 	}
 
-	a, _, err := model.DecodeTopic(model.TopicPath(topic), data)
+	assignment, _, err := model.DecodeTopic(model.TopicPath(topic), data)
 	if err != nil {
 		s.t.Fatalf("%v", err)
 	}
 
 	for _, r := range replicas {
-		a.Partitions = append(a.Partitions, model.PartitionAssignment{
-			Partition:         int32(len(a.Partitions)),
+		assignment.Partitions = append(assignment.Partitions, model.PartitionAssignment{
+			Partition:         int32(len(assignment.Partitions)),
 			ReplicaAssignment: model.ReplicaAssignment{Replicas: r},
 		})
 	}
-	s.apply(server.Set(model.TopicPath(topic), model.EncodeTopic(a), server.AnyVersion))
+	s.apply(server.Set(model.TopicPath(topic), model.EncodeTopic(assignment), server.AnyVersion))
 }
 
 func (s *simulation) markForDeletion(topic string) { s.putZnode(model.DeleteTopicPath(topic), nil) }
@@ -105,9 +107,9 @@ func (s *simulation) setTopicConfig(topic, key, value string) {
 	s.putZnode(model.TopicConfigPath(topic), model.EncodeConfig(map[string]string{key: value}))
 }
 
-func (s *simulation) send(a model.Request) uint64 {
+func (s *simulation) send(request model.Request) uint64 {
 	s.lastRequestID++
-	s.world.Push(&model.Asked{ID: s.lastRequestID, Request: a})
+	s.world.Push(&model.Asked{ID: s.lastRequestID, Request: request})
 	return s.lastRequestID
 }
 
@@ -120,12 +122,12 @@ func (s *simulation) notify(parent, prefix string, data []byte) {
 // proposeISR lets the leader of a partition propose an ISR. The leader knows the current
 // state.
 func (s *simulation) proposeISR(tp model.TopicPartition, isr []int32) {
-	v := s.engine.View()
-	l, t := v.Leadership(tp), v.Topic(tp.Topic)
-	if l == nil || t == nil || v.Broker(l.Leader) == nil || len(isr) == 0 {
+	view := s.engine.View()
+	l, t := view.Leadership(tp), view.Topic(tp.Topic)
+	if l == nil || t == nil || view.Broker(l.Leader) == nil || len(isr) == 0 {
 		return
 	}
-	s.send(&model.AlterPartition{Version: 2, BrokerID: l.Leader, BrokerEpoch: v.Broker(l.Leader).Epoch, Partitions: []model.AlterPartitionEntry{{
+	s.send(&model.AlterPartition{Version: 2, BrokerID: l.Leader, BrokerEpoch: view.Broker(l.Leader).Epoch, Partitions: []model.AlterPartitionEntry{{
 		TopicPartition: tp, TopicID: t.ID, ISR: isr, LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch}}})
 }
 
@@ -138,9 +140,9 @@ func (s *simulation) writeISRAsLeader(tp model.TopicPartition, isr []int32) {
 		return
 	}
 
-	if l, present, err := model.DecodePartitionState(path, data); err == nil && present && slices.Contains(isr, l.Leader) {
-		l.ISR = isr
-		s.apply(server.Set(path, model.EncodePartitionState(l), stat.Version))
+	if stored, present, err := model.DecodePartitionState(path, data); err == nil && present && slices.Contains(isr, stored.Leader) {
+		stored.ISR = isr
+		s.apply(server.Set(path, model.EncodePartitionState(stored), stat.Version))
 		s.notify(model.IsrChangeNotificationPath, "isr_change_", model.EncodeIsrChange([]model.TopicPartition{tp}))
 	}
 }
@@ -152,12 +154,12 @@ func (s *simulation) failOver() {
 	s.world.Renew()
 	s.run()
 }
-func brokerRegistration(b int32, e model.Endpoint, rack string, features map[string]model.VersionRange) []byte {
-	return engine.BrokerZnode(model.Broker{ID: b, Endpoints: []model.Endpoint{e}, Rack: rack, Features: features})
+func brokerRegistration(broker int32, e model.Endpoint, rack string, features map[string]model.VersionRange) []byte {
+	return engine.BrokerZnode(model.Broker{ID: broker, Endpoints: []model.Endpoint{e}, Rack: rack, Features: features})
 }
 
-func localEndpoint(b int32) model.Endpoint {
-	return model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9092 + b}
+func localEndpoint(broker int32) model.Endpoint {
+	return model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9092 + broker}
 }
 
 // engineID is the node ID of the engine under test. Brokers have small IDs.
@@ -185,6 +187,7 @@ func (s *simulation) wantFailoverLoop() {
 	s.wantSteps("no controller can start")
 }
 
+// withIBP26 selects an inter-broker protocol that has neither AlterPartition nor topic IDs.
 func withIBP26(c *engine.Config) { c.IBP = model.IBP_2_6_IV0 }
 
 func runningInBroker(c *engine.Config) {
@@ -225,18 +228,19 @@ func (s *simulation) electRival() {
 	}
 }
 
+// createOrders creates the topic "orders", with two partitions on brokers 1, 2 and 3, and runs the controller.
 func createOrders(s *simulation) {
 	s.putTopic("orders", []int32{1, 2, 3}, []int32{2, 3, 1})
 	s.run()
 }
 
-// catchUpAllReplicas lets leaders add all assigned replicas to the ISR.
+// catchUpAllReplicas lets each leader add all assigned replicas to its ISR, and runs the controller.
 func catchUpAllReplicas(s *simulation) {
-	v := s.engine.View()
-	for t := range v.Topics() {
-		for n, p := range t.Partitions() {
-			if p.Leadership != nil && len(model.Without(p.Assignment.Replicas, p.Leadership.ISR)) > 0 {
-				isr := append(slices.Clone(p.Leadership.ISR), model.Without(p.Assignment.Replicas, p.Leadership.ISR)...)
+	view := s.engine.View()
+	for t := range view.Topics() {
+		for n, partition := range t.Partitions() {
+			if partition.Leadership != nil && len(model.Without(partition.Assignment.Replicas, partition.Leadership.ISR)) > 0 {
+				isr := append(slices.Clone(partition.Leadership.ISR), model.Without(partition.Assignment.Replicas, partition.Leadership.ISR)...)
 				s.proposeISR(model.TP(t.Name, n), isr)
 				s.run()
 			}
@@ -244,7 +248,8 @@ func catchUpAllReplicas(s *simulation) {
 	}
 }
 
-// createOrdersLedByBroker3 makes broker 3 the leader of both partitions.
+// createOrdersLedByBroker3 creates the topic "orders" with two partitions that broker 3 leads, although their
+// preferred replicas are in sync. It runs the controller.
 func createOrdersLedByBroker3(s *simulation) {
 	s.putTopic("orders", []int32{1, 3, 2}, []int32{2, 3, 1})
 	s.run()
@@ -257,7 +262,8 @@ func createOrdersLedByBroker3(s *simulation) {
 	catchUpAllReplicas(s)
 }
 
-// createTopicsWithDeadISR makes two partitions whose only ISR member is down.
+// createTopicsWithDeadISR creates the offline partitions orders-0 and payments-0, and runs the controller. Broker 1,
+// the only member of their ISRs, is down. Each has another replica that is up but out of sync.
 func createTopicsWithDeadISR(s *simulation) {
 	s.putTopic("orders", []int32{1, 2})
 	s.putTopic("payments", []int32{1, 3})

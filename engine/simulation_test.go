@@ -145,20 +145,20 @@ func (s *simulation) readZnode(path string) ([]byte, model.Stat, bool) {
 	return data, stat.Stat, code == server.OK
 }
 
-func (s *simulation) interceptCall(c *model.Call) *model.Result {
-	s.calls = append(s.calls, c)
+func (s *simulation) interceptCall(call *model.Call) *model.Result {
+	s.calls = append(s.calls, call)
 	if s.fault == nil {
 		return nil
 	}
-	matchesPurpose := s.fault.purpose != "" && s.fault.purpose == c.Purpose
+	matchesPurpose := s.fault.purpose != "" && s.fault.purpose == call.Purpose
 	if !matchesPurpose && len(s.calls) != s.fault.callNumber {
 		return nil
 	}
 
-	f := s.fault
+	fault := s.fault
 	s.fault = nil
-	f.hitCall = c.Purpose + ": " + c.String()
-	return f.act(c)
+	fault.hitCall = call.Purpose + ": " + call.String()
+	return fault.act(call)
 }
 
 // setFault prepares a fault. It counts the calls from now on.
@@ -167,30 +167,30 @@ func (s *simulation) setFault(f *callFault) {
 	s.fault = f
 }
 
-func (s *simulation) respond(broker int32, r model.ControlRequest) (model.ControlResponse, bool) {
+func (s *simulation) respond(broker int32, request model.ControlRequest) (model.ControlResponse, bool) {
 	if s.holdResponses {
-		s.heldRequests = append(s.heldRequests, world.Sent{Broker: broker, Request: r})
+		s.heldRequests = append(s.heldRequests, world.Sent{Broker: broker, Request: request})
 		return model.ControlResponse{}, false
 	}
-	return s.brokerResponse(broker, r), true
+	return s.brokerResponse(broker, request), true
 }
 
 // brokerResponse is the answer of a broker: success, or the error that the test has set.
-func (s *simulation) brokerResponse(broker int32, r model.ControlRequest) model.ControlResponse {
+func (s *simulation) brokerResponse(broker int32, request model.ControlRequest) model.ControlResponse {
 	out := model.ControlResponse{Error: s.requestError}
-	switch r := r.(type) {
+	switch request := request.(type) {
 	case *model.LeaderAndIsrRequest:
-		for _, e := range r.Entries {
-			p := model.PartitionError{TopicPartition: e.TopicPartition}
-			if s.offlineDirs[model.Replica{TopicPartition: e.TopicPartition, Broker: broker}] {
+		for _, entry := range request.Entries {
+			p := model.PartitionError{TopicPartition: entry.TopicPartition}
+			if s.offlineDirs[model.Replica{TopicPartition: entry.TopicPartition, Broker: broker}] {
 				p.Error = model.ErrKafkaStorageError
 			}
 			out.Partitions = append(out.Partitions, p)
 		}
 	case *model.StopReplicaRequest:
-		for _, e := range r.Entries {
-			p := model.PartitionError{TopicPartition: e.TopicPartition}
-			if e.Delete {
+		for _, entry := range request.Entries {
+			p := model.PartitionError{TopicPartition: entry.TopicPartition}
+			if entry.Delete {
 				p.Error = s.deletionErrors[broker]
 			}
 			if s.requestError != model.ErrNone {

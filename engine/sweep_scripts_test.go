@@ -140,7 +140,7 @@ var scripts = []script{
 	},
 	{
 		name:      "deletion disabled",
-		configure: func(c *engine.Config) { c.DeleteTopicEnable = false },
+		configure: func(cfg *engine.Config) { cfg.DeleteTopicEnable = false },
 		setUp:     createOrders,
 		action: func(s *simulation) {
 			s.markForDeletion("orders")

@@ -15,8 +15,8 @@ import (
 // the controller must become idle, keep its invariants, and work again in a new session.
 
 // brokerEpoch is a broker's epoch in the controller's memory.
-func (s *simulation) brokerEpoch(b int32) int64 {
-	if known := s.engine.View().Broker(b); known != nil {
+func (s *simulation) brokerEpoch(broker int32) int64 {
+	if known := s.engine.View().Broker(broker); known != nil {
 		return known.Epoch
 	}
 	return -1
@@ -66,9 +66,9 @@ func TestHistoriesWithoutFaults(t *testing.T) {
 
 // isSampled selects about one in n runs, by their names. With all rounds enabled, it selects every run.
 func isSampled(name string, n uint32) bool {
-	h := fnv.New32a()
-	h.Write([]byte(name))
-	return rounds.All() || h.Sum32()%n == 0
+	history := fnv.New32a()
+	history.Write([]byte(name))
+	return rounds.All() || history.Sum32()%n == 0
 }
 
 func TestEveryCallFailsInEveryWay(t *testing.T) {
@@ -102,13 +102,13 @@ func runWithFailure(t *testing.T, sc script, mode failureMode, at int, name stri
 	var failedCall *model.Call
 	var failedEvent model.Event
 	fault := &callFault{callNumber: at}
-	fault.act = func(c *model.Call) *model.Result {
-		failedCall = c
+	fault.act = func(call *model.Call) *model.Result {
+		failedCall = call
 		if q := fault.sim.engine.Current(); q != nil {
 			failedEvent = q.Event
 		}
 		fault.sim.checker.Fault(name)
-		return mode.inject(fault.sim, c, func(i int) bool { return !mode.oneOp || i == len(c.Ops)/2 })
+		return mode.inject(fault.sim, call, func(i int) bool { return !mode.oneOp || i == len(call.Ops)/2 })
 	}
 
 	defer func() {

@@ -209,9 +209,9 @@ func (s *simulation) traced(start int) string {
 		case *model.Call:
 			for i := range step.Ops {
 				if step.Purpose == "create_state" || step.Purpose == "update_state" {
-					l, _, _ := model.DecodePartitionState(step.Ops[i].Path, step.Ops[i].Data)
-					word := fmt.Sprintf("Z(%d;%s;%d)", l.Leader, model.JoinIDs(l.ISR), l.LeaderEpoch)
-					if l.Recovery == model.Recovering {
+					stored, _, _ := model.DecodePartitionState(step.Ops[i].Path, step.Ops[i].Data)
+					word := fmt.Sprintf("Z(%d;%s;%d)", stored.Leader, model.JoinIDs(stored.ISR), stored.LeaderEpoch)
+					if stored.Recovery == model.Recovering {
 						word += "RECOVERING"
 					}
 					out = append(out, word)
@@ -228,25 +228,25 @@ func requestWord(step *model.Send) string {
 	word := ""
 	switch r := step.Request.(type) {
 	case *model.LeaderAndIsrRequest:
-		for _, e := range r.Entries {
+		for _, entry := range r.Entries {
 			isNew := ""
-			if e.IsNew {
+			if entry.IsNew {
 				isNew = "*"
 			}
-			word += fmt.Sprintf("L%d%s(%d;%d)", step.Broker, isNew, e.Leadership.Leader, e.Leadership.LeaderEpoch)
+			word += fmt.Sprintf("L%d%s(%d;%d)", step.Broker, isNew, entry.Leadership.Leader, entry.Leadership.LeaderEpoch)
 		}
 	case *model.StopReplicaRequest:
-		for _, e := range r.Entries {
+		for _, entry := range r.Entries {
 			letter := "S"
-			if e.Delete {
+			if entry.Delete {
 				letter = "D"
 			}
-			word += fmt.Sprintf("%s%d(%d)", letter, step.Broker, e.LeaderEpoch)
+			word += fmt.Sprintf("%s%d(%d)", letter, step.Broker, entry.LeaderEpoch)
 		}
 	case *model.UpdateMetadataRequest:
 		word = fmt.Sprintf("M%d", step.Broker)
-		for _, e := range r.Entries {
-			word += fmt.Sprintf("(%d)", e.Leadership.Leader)
+		for _, entry := range r.Entries {
+			word += fmt.Sprintf("(%d)", entry.Leadership.Leader)
 		}
 	}
 	return word
