@@ -136,8 +136,8 @@ func (l *lab) checkRequests(m *engine.JSONMatcher, key string, want any) []strin
 		return diffStopReplica(m, want.(engine.Object), got)
 	case "metadata_includes":
 		var out []string
-		for broker, ps := range want.(engine.Object) {
-			for tp, fields := range ps.(engine.Object) {
+		for broker, partitions := range want.(engine.Object) {
+			for tp, fields := range partitions.(engine.Object) {
 				if !includesMetadata(m, got[broker], tp, fields) {
 					out = append(out, fmt.Sprintf("assert metadata_includes: broker %s did not get %s with %s", broker, tp, engine.ToJSON(fields)))
 				}

@@ -161,65 +161,65 @@ func checkLayoutVersion(t *testing.T, c layoutCase) {
 var timestampField = regexp.MustCompile(`"timestamp":"\d+"`)
 
 func checkLayoutEncode(t *testing.T, c layoutCase) {
-	var v layoutValue
+	var value layoutValue
 	if c.Value[0] == '{' && c.Znode != "reassign_partitions" && c.Znode != "config" {
-		unmarshal(t, c.Value, &v)
+		unmarshal(t, c.Value, &value)
 	}
 	const now = 1700000000000
 	var got []byte
 	switch c.Znode {
 	case "controller":
 		epoch := int32(-1)
-		if v.KRaftEpoch != nil {
-			epoch = *v.KRaftEpoch
+		if value.KRaftEpoch != nil {
+			epoch = *value.KRaftEpoch
 		}
-		got = model.EncodeController(2, v.BrokerID, now, epoch)
+		got = model.EncodeController(2, value.BrokerID, now, epoch)
 	case "controller_epoch":
-		got = model.EncodeControllerEpoch(v.Epoch)
+		got = model.EncodeControllerEpoch(value.Epoch)
 	case "broker":
-		b := v.broker(t)
-		got = model.EncodeBroker(b, v.Version, *v.JMXPort, now)
+		b := value.broker(t)
+		got = model.EncodeBroker(b, value.Version, *value.JMXPort, now)
 		plaintext := slices.ContainsFunc(b.Endpoints, func(e model.Endpoint) bool { return e.Protocol == "PLAINTEXT" })
-		if v.Host != "" && !plaintext { // real brokers have a host only with a plaintext endpoint, but the case wants one
-			got = bytes.Replace(got, []byte(`"port":-1,"host":null`), fmt.Appendf(nil, `"port":%d,"host":%q`, v.Port, v.Host), 1)
+		if value.Host != "" && !plaintext { // real brokers have a host only with a plaintext endpoint, but the case wants one
+			got = bytes.Replace(got, []byte(`"port":-1,"host":null`), fmt.Appendf(nil, `"port":%d,"host":%q`, value.Port, value.Host), 1)
 		}
 	case "topic":
-		got = model.EncodeTopic(v.topic(t))
+		got = model.EncodeTopic(value.topic(t))
 	case "state":
-		got = model.EncodePartitionState(v.state())
+		got = model.EncodePartitionState(value.state())
 	case "isr_change":
 		got = model.EncodeIsrChange(partitionNames(t, c.Value))
 	case "log_dir_event":
-		got = model.EncodeLogDirEvent(v.Broker)
+		got = model.EncodeLogDirEvent(value.Broker)
 	case "reassign_partitions":
 		got = model.EncodeReassignPartitions(reassignments(t, c.Value))
 	case "config_change":
-		got = model.EncodeConfigChange(v.EntityPath)
+		got = model.EncodeConfigChange(value.EntityPath)
 	case "cluster_id":
-		got = model.EncodeClusterID(v.ID)
+		got = model.EncodeClusterID(value.ID)
 	case "preferred_replica_election":
 		got = model.EncodePreferredReplicaElection(partitionNames(t, c.Value))
 	case "producer_id_block":
-		size := v.Size
+		size := value.Size
 		if size == 0 {
-			size = int32(v.Last - v.First + 1)
+			size = int32(value.Last - value.First + 1)
 		}
-		got = model.EncodeProducerIDBlock(model.ProducerIDBlock{Broker: v.Broker, First: v.First, Size: size})
+		got = model.EncodeProducerIDBlock(model.ProducerIDBlock{Broker: value.Broker, First: value.First, Size: size})
 	case "config":
 		settings := map[string]string{}
 		unmarshal(t, c.Value, &settings)
 		got = model.EncodeConfig(settings)
 	case "feature":
-		got = model.EncodeFeatures(v.finalized(t))
+		got = model.EncodeFeatures(value.finalized(t))
 	case "acl_change":
-		pattern := v.Pattern
+		pattern := value.Pattern
 		if pattern == "" {
 			pattern = model.LiteralPattern
 		}
 		if want := strings.Replace(model.ACLChangePath(pattern, ""), "acl_changes_", "acl_changes_<seq>", 1); c.Path != want {
 			t.Errorf("path %s, want %s", want, c.Path)
 		}
-		got = model.EncodeACLChange(pattern, v.Type, v.Name)
+		got = model.EncodeACLChange(pattern, value.Type, value.Name)
 	default:
 		t.Fatalf("no encoder for %q", c.Znode)
 	}

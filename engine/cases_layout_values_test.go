@@ -55,28 +55,28 @@ type layoutReplicas struct {
 	Removing []int32 `json:"removing"`
 }
 
-func (v *layoutValue) state() model.LeaderIsrAndControllerEpoch {
-	l := model.LeaderIsrAndControllerEpoch{ControllerEpoch: v.ControllerEpoch}
-	l.Leader = v.Leader
-	l.LeaderEpoch = v.LeaderEpoch
-	l.ISR = engine.NonNil(v.ISR)
-	if v.Recovery == "RECOVERING" {
+func (value *layoutValue) state() model.LeaderIsrAndControllerEpoch {
+	l := model.LeaderIsrAndControllerEpoch{ControllerEpoch: value.ControllerEpoch}
+	l.Leader = value.Leader
+	l.LeaderEpoch = value.LeaderEpoch
+	l.ISR = engine.NonNil(value.ISR)
+	if value.Recovery == "RECOVERING" {
 		l.Recovery = model.Recovering
 	}
 	return l
 }
 
-func (v *layoutValue) topic(t *testing.T) model.TopicAssignment {
+func (value *layoutValue) topic(t *testing.T) model.TopicAssignment {
 	var out model.TopicAssignment
-	if v.TopicID != nil {
-		id, err := model.ParseUuid(*v.TopicID)
+	if value.TopicID != nil {
+		id, err := model.ParseUuid(*value.TopicID)
 		if err != nil {
 			t.Fatal(err)
 		}
 		out.ID = id
 	}
 
-	for key, p := range v.Partitions {
+	for key, p := range value.Partitions {
 		n, err := strconv.Atoi(key)
 		if err != nil {
 			t.Fatal(err)
@@ -90,9 +90,9 @@ func (v *layoutValue) topic(t *testing.T) model.TopicAssignment {
 	return out
 }
 
-func (v *layoutValue) broker(t *testing.T) *model.Broker {
+func (value *layoutValue) broker(t *testing.T) *model.Broker {
 	b := &model.Broker{ID: 1}
-	for _, raw := range v.Endpoints {
+	for _, raw := range value.Endpoints {
 		var text string
 		if json.Unmarshal(raw, &text) == nil { // LISTENER://host:port
 			listener, address, _ := strings.Cut(text, "://")
@@ -104,7 +104,7 @@ func (v *layoutValue) broker(t *testing.T) *model.Broker {
 			if err != nil {
 				t.Fatal(err)
 			}
-			protocol := cmp.Or(v.Protocols[listener], listener)
+			protocol := cmp.Or(value.Protocols[listener], listener)
 			b.Endpoints = append(b.Endpoints, model.Endpoint{
 				Listener: listener,
 				Protocol: protocol,
@@ -117,11 +117,11 @@ func (v *layoutValue) broker(t *testing.T) *model.Broker {
 		unmarshal(t, raw, &e)
 		b.Endpoints = append(b.Endpoints, e)
 	}
-	if v.Rack != nil {
-		b.Rack = *v.Rack
+	if value.Rack != nil {
+		b.Rack = *value.Rack
 	}
 
-	for name, raw := range v.Features {
+	for name, raw := range value.Features {
 		var r [2]int16
 		unmarshal(t, raw, &r)
 		if b.Features == nil {
@@ -132,13 +132,13 @@ func (v *layoutValue) broker(t *testing.T) *model.Broker {
 	return b
 }
 
-func (v *layoutValue) finalized(t *testing.T) model.FinalizedFeatures {
-	f := model.FinalizedFeatures{Version: v.Version, Features: map[string]int16{}}
-	if v.Status == "enabled" {
+func (value *layoutValue) finalized(t *testing.T) model.FinalizedFeatures {
+	f := model.FinalizedFeatures{Version: value.Version, Features: map[string]int16{}}
+	if value.Status == "enabled" {
 		f.Status = model.FeaturesEnabled
 	}
 
-	for name, raw := range v.Features {
+	for name, raw := range value.Features {
 		var level int16
 		unmarshal(t, raw, &level)
 		f.Features[name] = level

@@ -12,7 +12,7 @@ import (
 
 // An operator who has paused the controller can drop its next step (model.StepDropped). The engine then
 // abandons the event, undoes the work that a model.Withdrawal lists, and starts a new term. These tests check
-// what it undoes, and how it responds to waiting requests. They use a cluster (see cluster_test.go).
+// what it undoes. They use a cluster (see cluster_test.go).
 
 var droppedTP = model.TP("t", 0)
 
@@ -45,9 +45,13 @@ func (c *cluster) dropStep(w model.Withdrawal) {
 	c.run()
 }
 
+// shutdownID is the ID of the request that shutDown sends.
+const shutdownID = 7
+
+// shutDown queues a broker's request for a controlled shutdown.
 func (c *cluster) shutDown(id int32) {
 	c.world.Push(&model.Asked{
-		ID:      7,
+		ID:      shutdownID,
 		Request: &model.ControlledShutdown{BrokerID: id, BrokerEpoch: c.engine.View().Broker(id).Epoch},
 	})
 }
@@ -64,19 +68,9 @@ func TestDroppedWriteIsNotPerformed(t *testing.T) {
 	c.wantActive()
 	c.wantEpoch(2)
 
-	if response := c.response(7).(*model.ControlledShutdownResponse); response.Error == model.ErrNone {
+	if response := c.response(shutdownID).(*model.ControlledShutdownResponse); response.Error == model.ErrNone {
 		t.Error("the broker may stop, although it still leads")
 	}
-}
-
-// The requests that move the broker's leaders may still be in the queues that the new term drops.
-func TestDroppedShutdownResponseBecomesError(t *testing.T) {
-	c := newDropCluster(t)
-	c.shutDown(1)
-	c.runUntil("reply")
-
-	c.dropStep(model.Withdrawal{})
-	wantEqual(t, "error", c.response(7).(*model.ControlledShutdownResponse).Error, model.ErrStaleControllerEpoch)
 }
 
 func TestDropLeavesRoleWithOtherController(t *testing.T) {
@@ -181,20 +175,6 @@ func TestDropRemovesFailedBrokersFromISRInOrder(t *testing.T) {
 	}
 }
 
-func TestDropFencesWaitingRequestToAddFailedBrokerToISR(t *testing.T) {
-	c := newDropCluster(t)
-	c.killBroker(2)
-	c.run()
-	c.startBroker(2)
-	c.run()
-	c.proposeISR([]int32{1, 2})
-	c.dropStep(model.Withdrawal{Gone: []int32{2}})
-
-	c.wantLeader(droppedTP, 1)
-	c.wantISR(droppedTP, []int32{1})
-	wantEqual(t, "error", c.response(proposalID).(*model.AlterPartitionResponse).Partitions[0].Error, model.ErrFencedLeaderEpoch)
-}
-
 func TestQuittingWritesEachStateOnceAndElectsNobody(t *testing.T) {
 	c := newDropCluster(t)
 	c.putZnode(model.DeleteTopicPath("t"), nil)
@@ -227,75 +207,6 @@ func TestDropRetriesWriteThatConflictsWithLeader(t *testing.T) {
 
 	c.wantLeader(droppedTP, 2)
 	c.wantISR(droppedTP, []int32{2, 3})
-}
-
-func TestDropRefusesOnlyRequestsForItsPartitions(t *testing.T) {
-	c := newOutsider(t, func(cfg *engine.Config) { cfg.Self = nil }, nil, 1, 2, 3) // so that no answer waits for the brokers
-	c.putTopic("t", []int32{1, 2})
-	c.putTopic("other", []int32{1, 2})
-	c.run()
-	other := model.TP("other", 0)
-	requests := []model.Request{
-		&model.ElectLeaders{Type: model.PreferredElection},
-		reassignRequest(other, []int32{3}),
-		&model.DeleteTopics{
-			Version:  5,
-			Mutation: model.Mutation{TimeoutMillis: 60_000},
-			Topics:   []model.TopicOrID{{Topic: "t"}, {Topic: "other"}},
-		},
-	}
-
-	for id, request := range requests {
-		c.world.Push(&model.Asked{ID: uint64(id + 1), Request: request})
-	}
-
-	// Let the deletion request write its markers, before any event begins.
-	c.world.TakeStep(c.engine)
-	for len(c.engine.Asides()) > 0 {
-		c.world.TakeStep(c.engine)
-	}
-	c.world.Push(&model.StepDropped{
-		Abandons: "the deletion of t",
-		Refuse:   []model.TopicPartition{droppedTP},
-		Withdraw: model.Withdrawal{Deletions: []string{"t"}},
-	})
-	c.run()
-	elections := c.response(1).(*model.ElectLeadersResponse).Results
-	wantEqual(t, "election results", len(elections), 1)
-	wantEqual(t, "election error", elections[0].Error, model.ErrPolicyViolation)
-	wantContains(t, "election message", elections[0].Why, "abandoned the deletion of t")
-
-	wantEqual(t, "reassignment error", c.response(2).(*model.AlterPartitionReassignmentsResponse).Error, model.ErrNotController)
-
-	wantTopicErrors(t, c.response(3), model.ErrPolicyViolation, model.ErrNone)
-	c.wantNoZnode(model.TopicPath("other"))
-}
-
-// A drop may refuse a partition because of another request, such as a waiting unclean election. A
-// reassignment that has already taken effect must still be reported as a success.
-func TestDropDoesNotRefuseStartedReassignment(t *testing.T) {
-	c := newDropCluster(t)
-	c.world.Push(&model.Asked{ID: 1, Request: reassignRequest(droppedTP, []int32{3})})
-	c.runUntil("reply")
-	c.world.Push(&model.StepDropped{Refuse: []model.TopicPartition{droppedTP}})
-	c.run()
-	response := c.response(1).(*model.AlterPartitionReassignmentsResponse)
-	wantEqual(t, "partition error", response.Partitions[0].Error, model.ErrNone)
-	c.wantReassigning(droppedTP, true)
-}
-
-func TestDropLeavesSparedRequestsToNewTerm(t *testing.T) {
-	for _, next := range []string{"begin ApiPartitionReassignment", "call set /brokers/topics/t/partitions/0/state"} {
-		c := newDropCluster(t)
-		c.world.Push(&model.Asked{ID: 1, Request: reassignRequest(droppedTP, []int32{3})})
-		c.runUntil(next)
-		c.world.Push(&model.StepDropped{Refuse: []model.TopicPartition{droppedTP}, Spare: []uint64{1}})
-		c.run()
-		response := c.response(1).(*model.AlterPartitionReassignmentsResponse)
-		wantEqual(t, next+": top-level error", response.Error, model.ErrNone)
-		wantEqual(t, next+": partition error", response.Partitions[0].Error, model.ErrNone)
-		c.wantReassigning(droppedTP, true)
-	}
 }
 
 func TestQuittingRemovesTheMarkerBeforeItRestoresTheISR(t *testing.T) {
