@@ -1,7 +1,6 @@
 package hold_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
@@ -16,13 +15,6 @@ func (r *rig) wantMoveRefused(id uint64, reason string) {
 	answer, _ := r.answer(id).(*model.AlterPartitionReassignmentsResponse)
 	if answer == nil || len(answer.Partitions) != 1 || answer.Partitions[0].Error != model.ErrPolicyViolation || !strings.Contains(answer.Message, reason) {
 		r.t.Errorf("request %d is answered with %+v", id, answer)
-	}
-}
-
-func (r *rig) wantReplicas(brokers ...int32) {
-	r.t.Helper()
-	if a := r.engine.View().Assignment(t0); !slices.Equal(a.Replicas, brokers) || a.IsBeingReassigned() {
-		r.t.Errorf("the assignment is %+v, want %v", a, brokers)
 	}
 }
 

@@ -1,20 +1,11 @@
 package hold_test
 
 import (
-	"strings"
 	"testing"
 
 	"kstate/internal/debug/hold"
 	"kstate/model"
 )
-
-func (r *rig) wantUnwritten(what string) {
-	r.t.Helper()
-	r.notice()
-	if held := r.Request(); held == nil || held.What != what || !strings.HasPrefix(held.Done, "Nothing has been written") {
-		r.t.Errorf("the request is %+v, want %s before any write", held, what)
-	}
-}
 
 func TestRequestToMoveAPartitionThatIsBeingCreated(t *testing.T) {
 	r := newRig(t)

@@ -13,31 +13,60 @@ import (
 	"kstate/model"
 )
 
-var t0 = model.TP("t", 0)
+// This file defines the rig on which the package's tests run: a Hold, a real controller engine and an
+// in-memory ZooKeeper, all on one goroutine. It starts with brokers 1 to 4 and one partition, t-0, on
+// brokers 1, 2 and 3. Broker 1 leads it.
+//
+// The controller takes steps only when a test lets it. A typical test gives it work, pauses it before
+// one of its steps, changes the cluster, and checks what the Hold makes of that:
+//
+//	r := newRig(t)
+//	r.kill(1)            // the controller will elect broker 2
+//	r.holdAt(stateWrite) // pause just before it writes the new leader
+//	r.kill(2)
+//	r.wantOutdated("broker 2 is down, and taking the step would leave t-0 without a working leader")
+//
+// The methods that change the cluster are in situations_test.go, and the checks are in expect_test.go.
 
-const stateWrite = "call set /brokers/topics/t/partitions/0/state"
+// Tests name a step by a prefix of its text. An event's steps run from "begin" to "end". In between,
+// "call" goes to ZooKeeper, "move" is a state transition, "send" is a request to a broker, and "reply"
+// is the response to a client. The text "t-0@1" means the replica of t-0 on broker 1.
+const (
+	// stateWrite writes the leader and ISR of t-0.
+	stateWrite = "call set /brokers/topics/t/partitions/0/state"
 
-// rig does for a Hold what a session does, on one goroutine. It has brokers 1 to 4, and the topic t on 1, 2 and 3.
+	// startOfLogDeletion begins the phase of t's deletion that tells the brokers to delete their logs.
+	startOfLogDeletion = "move replica t-0@1 OfflineReplica -> ReplicaDeletionStarted"
+)
+
+// A rig drives a Hold the way a session does.
 type rig struct {
 	*hold.Hold
-	t        *testing.T
-	store    *server.Store
-	world    *world.World
+	t *testing.T
+
 	engine   *engine.Engine
-	sessions map[int32]int64
-	held     bool
-	now      time.Time
-	outcome  *hold.Outcome // of the last drop
+	store    *server.Store   // ZooKeeper
+	world    *world.World    // performs the engine's steps and queues its inputs
+	sessions map[int32]int64 // each broker's ZooKeeper session
+
+	held          bool // the operator has paused the controller; tests may set it directly
+	now           time.Time
+	lastRequestID uint64
+	outcome       *hold.Outcome // of the last drop, or nil if no drop has finished
 }
 
+// newRig returns a rig whose controller has started and is idle.
 func newRig(t *testing.T, options ...func(*engine.Config, *hold.Options)) *rig {
 	r := &rig{t: t, store: server.NewStore(server.Options{FirstZxid: 1}), sessions: map[int32]int64{}}
 	r.world = world.New(world.Options{Store: r.store, Respond: world.Obey})
-	for _, path := range append(model.PersistentPaths(), model.ParentPath(model.TopicConfigPath("t"))) {
+
+	for _, path := range model.PersistentPaths() {
 		r.put(path, nil)
 	}
+	r.put(model.ParentPath(model.TopicConfigPath("t")), nil)
 	r.start(1, 2, 3, 4)
 	r.assign([]int32{1, 2, 3})
+
 	cfg := engine.DefaultConfig(1000)
 	cfg.AutoRebalance = false
 	opt := hold.Options{
@@ -52,10 +81,128 @@ func newRig(t *testing.T, options ...func(*engine.Config, *hold.Options)) *rig {
 	t.Cleanup(r.engine.Close)
 	opt.Engine = r.engine
 	r.Hold = hold.New(opt)
+
 	r.world.Push(&model.Started{Session: r.world.Session})
 	r.run()
 	return r
 }
+
+// These functions are options for newRig.
+
+func inLab(_ *engine.Config, opt *hold.Options) { opt.HasRealBrokers = false }
+
+func withBalancer(cfg *engine.Config, _ *hold.Options) { cfg.AutoRebalance = true }
+
+// withoutZnodes denies the Hold its mirror of ZooKeeper, so that it knows only what the controller reads.
+func withoutZnodes(_ *engine.Config, opt *hold.Options) {
+	opt.Znodes = func() model.Znodes { return nil }
+}
+
+// inject passes an input straight to the Hold and the engine.
+func (r *rig) inject(in model.Input) {
+	r.Input(in)
+	r.engine.Accept(model.TimedInput{Of: in})
+}
+
+// deliverInputs lets the Hold and the engine learn what has happened, without taking a step of an event.
+// It passes on the queued inputs, runs the admin requests that bypass the event queue, advances the
+// clock by a second, and polls ZooKeeper if a poll is due.
+func (r *rig) deliverInputs() {
+	for {
+		for in, ok := r.world.Next(); ok; in, ok = r.world.Next() {
+			r.inject(in.Of)
+		}
+		asides := r.engine.Asides()
+		if len(asides) == 0 {
+			break
+		}
+		r.engine.SettleAside(asides[0].ID, r.perform(asides[0].Step))
+	}
+
+	r.now = r.now.Add(time.Second)
+	if poll, _ := r.NextPoll(r.now); poll != nil {
+		poll.Read(r.world.Perform)
+		r.FinishPoll(poll, r.now)
+	}
+}
+
+// perform carries out a step in the simulated cluster and returns its result.
+func (r *rig) perform(step model.Step) model.Result {
+	if reply, ok := step.(*model.Reply); ok {
+		r.Replied(reply)
+	}
+	return r.world.Perform(step)
+}
+
+// runTo takes steps until the text of the next one starts with prefix, and reports whether it got there.
+// It stops early if the controller is idle or the Hold forbids a step. It carries out any drop that is due.
+func (r *rig) runTo(prefix string) bool {
+	for {
+		r.deliverInputs()
+		step := r.engine.At()
+		if step == nil {
+			return false
+		}
+		if prefix != "" && strings.HasPrefix(step.String(), prefix) {
+			return true
+		}
+
+		verdict := r.Judge()
+		switch {
+		case r.IsDropDue():
+			r.inject(&r.BeginDrop().Input)
+		case verdict != hold.Proceed:
+			return false
+		default:
+			if outcome := r.Take(step, r.perform(step)); outcome != nil {
+				r.outcome = outcome
+			}
+		}
+	}
+}
+
+// run takes steps until the controller is idle or the Hold forbids a step.
+func (r *rig) run() { r.runTo("") }
+
+// holdAt pauses the controller and steps it until the text of its next step starts with prefix.
+func (r *rig) holdAt(prefix string) {
+	r.t.Helper()
+	r.held = true
+	if !r.runTo(prefix) {
+		r.t.Fatalf("the controller stopped at %v (outdated: %v), want it to reach %q", r.engine.At(), r.Outdated(), prefix)
+	}
+}
+
+// endHold ends the pause in the given way and lets the controller run.
+func (r *rig) endHold(by hold.Exit) {
+	r.deliverInputs()
+	r.Release(by)
+	r.held = false
+	if by == hold.ByResigning {
+		r.inject(&r.BeginDrop().Input)
+		r.inject(&model.Stopping{})
+	}
+	r.run()
+}
+
+// mustRequestDrop asks, as the operator, for the pending step to be dropped.
+func (r *rig) mustRequestDrop(command model.DropStep) {
+	r.t.Helper()
+	if err := r.RequestDrop(command); err != nil {
+		r.t.Fatalf("RequestDrop(%+v): %v", command, err)
+	}
+}
+
+// abandon drops the pending step, withdraws the request that it belongs to, and lets the controller run.
+func (r *rig) abandon() {
+	r.t.Helper()
+	r.deliverInputs()
+	r.mustRequestDrop(model.DropStep{Abandon: true, Prevent: true})
+	r.held = false
+	r.run()
+}
+
+var t0 = model.TP("t", 0)
 
 // put creates or sets a znode.
 func (r *rig) put(path string, data []byte) {
@@ -132,46 +279,6 @@ func (r *rig) notice() {
 	}
 }
 
-func (r *rig) perform(step model.Step) model.Result {
-	if reply, ok := step.(*model.Reply); ok {
-		r.Replied(reply)
-	}
-	return r.world.Perform(step)
-}
-
-// runTo takes steps until the next one begins with a text, or is not to be taken. It reports whether it has got there.
-func (r *rig) runTo(next string) bool {
-	for {
-		r.notice()
-		step := r.engine.At()
-		if step == nil || (next != "" && strings.HasPrefix(step.String(), next)) {
-			return step != nil
-		}
-		verdict := r.Judge()
-		switch {
-		case r.IsDropDue():
-			r.accept(&r.BeginDrop().Input)
-		case verdict != hold.Proceed:
-			return false
-		default:
-			if outcome := r.Take(step, r.perform(step)); outcome != nil {
-				r.outcome = outcome
-			}
-		}
-	}
-}
-
-func (r *rig) run() { r.runTo("") }
-
-// holdAt holds the controller, and steps it up to a step.
-func (r *rig) holdAt(next string) {
-	r.t.Helper()
-	r.held = true
-	if !r.runTo(next) {
-		r.t.Fatalf("it does not get to %q, but to %v; outdated: %v", next, r.engine.At(), r.Outdated())
-	}
-}
-
 // end ends the hold, and lets the controller run.
 func (r *rig) end(by hold.Exit) {
 	r.notice()
@@ -181,16 +288,6 @@ func (r *rig) end(by hold.Exit) {
 		r.accept(&r.BeginDrop().Input)
 		r.accept(&model.Stopping{})
 	}
-	r.run()
-}
-
-func (r *rig) abandon() {
-	r.t.Helper()
-	r.notice()
-	if err := r.RequestDrop(model.DropStep{Abandon: true, Prevent: true}); err != nil {
-		r.t.Fatal(err)
-	}
-	r.held = false
 	r.run()
 }
 
@@ -205,22 +302,6 @@ func (r *rig) wantState(leader int32, isr ...int32) {
 	r.t.Helper()
 	if l := r.state(); l.Leader != leader || !slices.Equal(l.ISR, isr) {
 		r.t.Errorf("leader %d and ISR %v, want %d and %v", l.Leader, l.ISR, leader, isr)
-	}
-}
-
-func (r *rig) wantOutdated(text string) {
-	r.t.Helper()
-	r.notice()
-	if o := r.Outdated(); o == nil || hold.Explain(o) != text || r.Judge() != hold.Stop {
-		r.t.Errorf("the step %v is outdated by %+v, want %q", r.engine.At(), o, text)
-	}
-}
-
-func (r *rig) wantCurrent() {
-	r.t.Helper()
-	r.notice()
-	if o := r.Outdated(); o != nil {
-		r.t.Errorf("the step %v is outdated by %+v", r.engine.At(), o)
 	}
 }
 

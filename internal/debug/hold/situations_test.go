@@ -1,8 +1,6 @@
 package hold_test
 
 import (
-	"kstate/engine"
-	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
@@ -12,17 +10,6 @@ var (
 	t1 = model.TP("t", 1)
 	u0 = model.TP("u", 0)
 )
-
-// inLab is an option of newRig.
-func inLab(_ *engine.Config, opt *hold.Options) { opt.HasRealBrokers = false }
-
-// withBalancer is an option of newRig.
-func withBalancer(cfg *engine.Config, _ *hold.Options) { cfg.AutoRebalance = true }
-
-// withoutZnodes is an option of newRig.
-func withoutZnodes(_ *engine.Config, opt *hold.Options) {
-	opt.Znodes = func() model.Znodes { return nil }
-}
 
 // create adds a topic with one partition, and lets the controller run.
 func (r *rig) create(topic string, replicas ...int32) {
