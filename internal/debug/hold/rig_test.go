@@ -202,51 +202,6 @@ func (r *rig) abandon() {
 	r.run()
 }
 
-var t0 = model.TP("t", 0)
-
-// put creates or sets a znode.
-func (r *rig) put(path string, data []byte) {
-	if parent := model.ParentPath(path); parent != "/" {
-		r.store.Apply(0, server.Create(parent, nil, 0))
-	}
-	if created, _ := r.store.Apply(0, server.Create(path, data, 0)); created.Code != server.OK {
-		r.store.Apply(0, server.Set(path, data, server.AnyVersion))
-	}
-}
-
-func (r *rig) remove(path string) { r.store.Apply(0, server.Delete(path, server.AnyVersion)) }
-
-func (r *rig) assign(partitions ...[]int32) {
-	a := model.TopicAssignment{Version: 3, ID: model.Uuid{1}}
-	for n, replicas := range partitions {
-		a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: int32(n), ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas}})
-	}
-	r.put(model.TopicPath("t"), model.EncodeTopic(a))
-}
-
-func (r *rig) configure(name, value string) {
-	r.put(model.TopicConfigPath("t"), model.EncodeConfig(map[string]string{name: value}))
-}
-
-func (r *rig) start(brokers ...int32) {
-	for _, id := range brokers {
-		b := &model.Broker{ID: id, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9092 + id}}}
-		r.sessions[id], _ = r.store.CreateSession(time.Hour)
-		r.store.Multi(r.sessions[id], []server.Op{server.Create(model.BrokerIDPath(id), model.EncodeBroker(b, 5, -1, 1), server.Ephemeral)})
-	}
-}
-
-func (r *rig) kill(brokers ...int32) {
-	for _, id := range brokers {
-		r.store.Expire(r.sessions[id])
-	}
-}
-
-func (r *rig) restart(id int32) {
-	r.kill(id)
-	r.start(id)
-}
-
 func (r *rig) ask(id uint64, request model.Request) {
 	r.world.Push(&model.Asked{ID: id, Request: request})
 }

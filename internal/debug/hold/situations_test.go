@@ -1,15 +1,257 @@
 package hold_test
 
 import (
+	"testing"
+	"time"
+
+	"kstate/internal/debug/hold"
+	"kstate/internal/zk/server"
 	"kstate/model"
 )
 
-// This file has the requests and the states of a cluster that many tests begin with.
+// This file has the ways in which tests change a rig's cluster (see rig_test.go), and the situations
+// that many of them start from. Unless a method calls run, the controller has yet to react to it.
 
+// The partitions t-0, t-1 and u-0. A new rig has only the first.
 var (
+	t0 = model.TP("t", 0)
 	t1 = model.TP("t", 1)
 	u0 = model.TP("u", 0)
 )
+
+// put creates or sets a znode. It creates the parent too, if that is missing.
+func (r *rig) put(path string, data []byte) {
+	if parent := model.ParentPath(path); parent != "/" {
+		r.store.Apply(0, server.Create(parent, nil, 0))
+	}
+	created, _ := r.store.Apply(0, server.Create(path, data, 0))
+	if created.Code != server.OK {
+		r.store.Apply(0, server.Set(path, data, server.AnyVersion))
+	}
+}
+
+func (r *rig) remove(path string) { r.store.Apply(0, server.Delete(path, server.AnyVersion)) }
+
+// Brokers and the controller.
+
+func (r *rig) start(brokers ...int32) {
+	for _, id := range brokers {
+		endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9092 + id}
+		registration := model.EncodeBroker(&model.Broker{ID: id, Endpoints: []model.Endpoint{endpoint}}, 5, -1, 1)
+		r.sessions[id], _ = r.store.CreateSession(time.Hour)
+		r.store.Multi(r.sessions[id], []server.Op{server.Create(model.BrokerIDPath(id), registration, server.Ephemeral)})
+	}
+}
+
+func (r *rig) kill(brokers ...int32) {
+	for _, id := range brokers {
+		r.store.Expire(r.sessions[id])
+	}
+}
+
+func (r *rig) restart(broker int32) {
+	r.kill(broker)
+	r.start(broker)
+}
+
+// triggerFailover makes the rig's controller resign and win the next election.
+func (r *rig) triggerFailover() { r.remove(model.ControllerPath) }
+
+// makeBroker2Controller takes the role away from the rig's controller.
+func (r *rig) makeBroker2Controller() {
+	r.put(model.ControllerPath, model.EncodeController(1, 2, 1, -1))
+	r.put(model.ControllerEpochPath, model.EncodeControllerEpoch(9))
+}
+
+// Topics.
+
+// assign sets the replicas of topic t, with one list for each partition.
+func (r *rig) assign(partitions ...[]int32) {
+	r.put(model.TopicPath("t"), encodeTopic(model.Uuid{1}, partitions...))
+}
+
+// createTopic adds a topic with one partition on the given brokers, and lets the controller run.
+func (r *rig) createTopic(topic string, replicas ...int32) {
+	var id model.Uuid
+	copy(id[:], topic)
+	r.put(model.TopicPath(topic), encodeTopic(id, replicas))
+	r.run()
+}
+
+func encodeTopic(id model.Uuid, partitions ...[]int32) []byte {
+	topic := model.TopicAssignment{Version: 3, ID: id}
+	for n, replicas := range partitions {
+		topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+			Partition:         int32(n),
+			ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
+		})
+	}
+	return model.EncodeTopic(topic)
+}
+
+// configure replaces the config of topic t with one setting.
+func (r *rig) configure(name, value string) {
+	r.put(model.TopicConfigPath("t"), model.EncodeConfig(map[string]string{name: value}))
+}
+
+// Requests. A method that sends one returns its ID.
+
+func (r *rig) send(request model.Request) uint64 {
+	r.lastRequestID++
+	r.world.Push(&model.Asked{ID: r.lastRequestID, Request: request})
+	return r.lastRequestID
+}
+
+func (r *rig) sendAsOperator(request model.Request) uint64 {
+	r.lastRequestID++
+	id := r.lastRequestID | hold.OperatorRequestBit
+	r.world.Push(&model.Asked{ID: id, Request: request})
+	return id
+}
+
+func moveTo(tp model.TopicPartition, brokers ...int32) model.ReassignmentTarget {
+	return model.ReassignmentTarget{TopicPartition: tp, Target: brokers}
+}
+
+func reassignment(targets ...model.ReassignmentTarget) model.Request {
+	return &model.AlterPartitionReassignments{Partitions: targets}
+}
+
+// reassignTo asks, as a client, for t-0 to move to the given brokers.
+func (r *rig) reassignTo(brokers ...int32) uint64 {
+	return r.send(reassignment(moveTo(t0, brokers...)))
+}
+
+// reassignByZnode makes the same request through /admin/reassign_partitions.
+func (r *rig) reassignByZnode(brokers ...int32) {
+	request := []model.PartitionReassignment{{TopicPartition: t0, Replicas: brokers}}
+	r.put(model.ReassignPartitionsPath, model.EncodeReassignPartitions(request))
+}
+
+func (r *rig) requestElection(kind model.ElectionType, partitions ...model.TopicPartition) uint64 {
+	return r.send(&model.ElectLeaders{Type: kind, Partitions: partitions})
+}
+
+// markForDeletion creates the topics' znodes under /admin/delete_topics, as a client.
+func (r *rig) markForDeletion(topics ...string) {
+	for _, topic := range topics {
+		r.put(model.DeleteTopicPath(topic), nil)
+	}
+}
+
+// requestSteppedDeletion creates that znode as the operator during a pause.
+func (r *rig) requestSteppedDeletion(topic string) {
+	r.OperatorWrites([]string{model.DeleteTopicPath(topic)}, true)
+	r.markForDeletion(topic)
+}
+
+// sendDeleteTopics asks for the deletion of t as a client that waits for the response.
+func (r *rig) sendDeleteTopics() uint64 {
+	return r.send(&model.DeleteTopics{
+		Version:  5,
+		Mutation: model.Mutation{TimeoutMillis: 60_000},
+		Topics:   []model.TopicOrID{{Topic: "t"}},
+	})
+}
+
+// proposeISR sends the AlterPartition request with which broker 1 changes the ISR of t-0.
+func (r *rig) proposeISR(isr ...int32) {
+	view := r.engine.View()
+	current := view.Leadership(t0)
+	r.send(&model.AlterPartition{
+		BrokerID:    1,
+		BrokerEpoch: view.Broker(1).Epoch,
+		Partitions: []model.AlterPartitionEntry{
+			{TopicPartition: t0, ISR: isr, LeaderEpoch: current.LeaderEpoch, PartitionEpoch: current.PartitionEpoch},
+		},
+	})
+}
+
+// leaderWritesISR changes the ISR of t-0 behind the controller's back, as broker 1 would before Kafka 2.7.
+func (r *rig) leaderWritesISR(isr ...int32) {
+	state := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: 1, ISR: isr}, ControllerEpoch: 1}
+	r.put(model.TopicPartitionStatePath(t0), model.EncodePartitionState(state))
+}
+
+// States of the cluster. Each leaves the controller idle.
+
+// preferBroker2 makes broker 2 the preferred replica of t-0. Broker 1 still leads.
+func (r *rig) preferBroker2() {
+	r.reassignTo(2, 1, 3)
+	r.run()
+}
+
+// shrinkISRToLeader leaves broker 1 alone in the ISR of t-0. Brokers 2 and 3 are up.
+func (r *rig) shrinkISRToLeader() {
+	r.kill(2, 3)
+	r.run()
+	r.start(2, 3)
+	r.run()
+}
+
+// takeOffline leaves t-0 without a leader: broker 1 is down, and the others are up but out of sync.
+func (r *rig) takeOffline() {
+	r.shrinkISRToLeader()
+	r.kill(1)
+	r.run()
+}
+
+// newOfflineUncleanRig returns a rig in which all replicas of t-0 are down and t allows unclean elections.
+// Broker 1 was the last in the ISR.
+func newOfflineUncleanRig(t *testing.T) *rig {
+	r := newRig(t)
+	r.kill(2, 3)
+	r.run()
+	r.kill(1)
+	r.run()
+	r.configure(model.UncleanSetting, "true")
+	return r
+}
+
+// Work for the controller. Each of these functions leaves it with an event to handle.
+
+func askPreferred(r *rig) {
+	r.preferBroker2()
+	r.requestElection(model.PreferredElection, t0)
+}
+
+func askPreferredByZnode(r *rig) {
+	r.preferBroker2()
+	r.put(model.PreferredReplicaElectionPath, []byte(`{"version":1,"partitions":[{"topic":"t","partition":0}]}`))
+}
+
+func askUnclean(r *rig) {
+	r.takeOffline()
+	r.requestElection(model.UncleanElection, t0)
+}
+
+func askReassignment(r *rig)        { r.reassignTo(4, 2) }
+func askReassignmentByZnode(r *rig) { r.reassignByZnode(4, 2) }
+func askDeletion(r *rig)            { r.markForDeletion("t") }
+func killLeader(r *rig)             { r.kill(1) }
+
+// killLastInSync causes an unclean election, which the topic's config allows.
+func killLastInSync(r *rig) {
+	r.configure(model.UncleanSetting, "true")
+	r.shrinkISRToLeader()
+	r.kill(1)
+}
+
+// completeReassignment starts moving t-0 to brokers 1 and 4, and reports that broker 4 has caught up.
+func completeReassignment(r *rig) {
+	r.reassignTo(1, 4)
+	r.run()
+	r.proposeISR(1, 2, 3, 4)
+}
+
+// steppedDeletionAt returns a rig that is paused at the given step of the operator's deletion of t.
+func steppedDeletionAt(t *testing.T, step string) *rig {
+	t.Helper()
+	r := newRig(t)
+	r.requestSteppedDeletion("t")
+	r.holdAt(step)
+	return r
+}
 
 // create adds a topic with one partition, and lets the controller run.
 func (r *rig) create(topic string, replicas ...int32) {
@@ -35,16 +277,8 @@ func (r *rig) elect(id uint64, kind model.ElectionType, partitions ...model.Topi
 	r.ask(id, &model.ElectLeaders{Type: kind, Partitions: partitions})
 }
 
-func (r *rig) electByZnode() {
-	r.put(model.PreferredReplicaElectionPath, []byte(`{"version":1,"partitions":[{"topic":"t","partition":0}]}`))
-}
-
 func (r *rig) moveByZnode(target ...int32) {
 	r.put(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: t0, Replicas: target}}))
-}
-
-func moveTo(tp model.TopicPartition, target ...int32) model.ReassignmentTarget {
-	return model.ReassignmentTarget{TopicPartition: tp, Target: target}
 }
 
 func (r *rig) moveAll(id uint64, targets ...model.ReassignmentTarget) {
@@ -70,33 +304,9 @@ func (r *rig) usurp() {
 	r.put(model.ControllerEpochPath, model.EncodeControllerEpoch(9))
 }
 
-// Each of these leaves the controller with one event to handle.
+func askMove(r *rig) { r.move(1, 4, 2) }
 
-func askPreferred(r *rig) {
-	r.preferFollower()
-	r.elect(1, model.PreferredElection, t0)
-}
-
-func askPreferredByZnode(r *rig) {
-	r.preferFollower()
-	r.electByZnode()
-}
-
-func askUnclean(r *rig) {
-	r.loseISR()
-	r.elect(1, model.UncleanElection, t0)
-}
-
-func askMove(r *rig)        { r.move(1, 4, 2) }
 func askMoveByZnode(r *rig) { r.moveByZnode(4, 2) }
-func askDeletion(r *rig)    { r.mark("t") }
-func killLeader(r *rig)     { r.kill(1) }
-
-func killLastInSync(r *rig) {
-	r.configure(model.UncleanSetting, "true")
-	r.isolateLeader()
-	r.kill(1)
-}
 
 func completeMove(r *rig) {
 	r.move(1, 1, 4)
