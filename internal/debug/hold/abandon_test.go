@@ -1,71 +1,187 @@
 package hold_test
 
 import (
-	"strings"
 	"testing"
 
 	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
-const beforeLogsGo = "move replica t-0@1 OfflineReplica -> ReplicaDeletionStarted"
+// These tests check that abandoning a request undoes it, and what its client and the operator are told.
+// They run on the rig in rig_test.go, which starts with brokers 1 to 4 and partition t-0 on brokers 1, 2 and 3.
+// holdAt pauses the controller just before the first step whose text starts with the given prefix.
 
-func (r *rig) wantMoveRefused(id uint64, reason string) {
+// wantReassignmentRejected checks that the client got POLICY_VIOLATION, with the reason in its message.
+func (r *rig) wantReassignmentRejected(requestID uint64, reason string) {
 	r.t.Helper()
-	answer, _ := r.answer(id).(*model.AlterPartitionReassignmentsResponse)
-	if answer == nil || len(answer.Partitions) != 1 || answer.Partitions[0].Error != model.ErrPolicyViolation || !strings.Contains(answer.Message, reason) {
-		r.t.Errorf("request %d is answered with %+v", id, answer)
+	response, _ := r.lastResponse(requestID).(*model.AlterPartitionReassignmentsResponse)
+	if response == nil || len(response.Partitions) != 1 {
+		r.t.Fatalf("got the response %+v, want one for a single partition", response)
 	}
+	wantEqual(r.t, "error", response.Partitions[0].Error, model.ErrPolicyViolation)
+	wantPhrase(r.t, "message", response.Message, reason)
 }
 
-func (r *rig) deleteByClient() {
-	r.ask(1, &model.DeleteTopics{Version: 5, Mutation: model.Mutation{TimeoutMillis: 60_000}, Topics: []model.TopicOrID{{Topic: "t"}}})
-}
-
-func TestAnAbandonedReassignmentIsRefusedAtAnyStep(t *testing.T) {
+func TestAbandonedReassignmentIsRejectedAtAnyStep(t *testing.T) {
 	for _, step := range []string{"begin ApiPartitionReassignment", stateWrite, "reply"} {
-		r := newRig(t)
-		r.move(1, 4, 2)
-		r.holdAt(step)
-		r.abandon()
-		r.wantMoveRefused(1, "has abandoned the reassignment of t-0")
-		r.wantReplicas(1, 2, 3)
+		t.Run(step, func(t *testing.T) {
+			r := newRig(t)
+			request := r.reassignTo(4, 2)
+			r.holdAt(step)
+
+			r.abandon()
+
+			r.wantReassignmentRejected(request, "has abandoned the reassignment of t-0")
+			r.wantReplicas(1, 2, 3)
+		})
 	}
 }
 
 // Java's client gives up its first attempt after 30 seconds, and sends the request again.
-func TestAbandoningTheSecondCopyOfARequestUndoesTheFirst(t *testing.T) {
-	for _, step := range []string{"begin ApiPartitionReassignment", stateWrite} {
-		r := newRig(t)
-		r.move(1, 4, 2)
-		r.holdAt(stateWrite)
-		r.world.Push(&model.ClientLeft{ID: 1})
-		r.move(2, 4, 2)
-		r.holdAt("end ApiPartitionReassignment")
-		r.holdAt(step)
-		r.abandon()
-		r.wantMoveRefused(2, "has abandoned")
-		r.wantReplicas(1, 2, 3)
+func TestAbandoningRetryUndoesFirstAttempt(t *testing.T) {
+	for _, stepOfRetry := range []string{"begin ApiPartitionReassignment", stateWrite} {
+		t.Run(stepOfRetry, func(t *testing.T) {
+			r := newRig(t)
+			firstAttempt := r.reassignTo(4, 2)
+			r.holdAt(stateWrite)
+			r.world.Push(&model.ClientLeft{ID: firstAttempt})
+			retry := r.reassignTo(4, 2)
+			r.holdAt("end ApiPartitionReassignment")
+			r.holdAt(stepOfRetry)
+
+			r.abandon()
+
+			r.wantReassignmentRejected(retry, "has abandoned")
+			r.wantReplicas(1, 2, 3)
+		})
 	}
 }
 
-func TestTheOperatorLearnsThatAClientWasToldYes(t *testing.T) {
-	const toldYes = "A client has already been told that its request succeeded"
-	r := newRig(t)
-	r.move(1, 4, 2)
-	r.holdAt("reply")
-	if done := r.Request().Done; strings.Contains(done, toldYes) {
-		t.Errorf("before the answer: %s", done)
-	}
-	r.holdAt("end ApiPartitionReassignment")
-	r.abandon()
-	r.wantTold("the reassignment of t-0 is abandoned", "t-0 reverts to replicas 1,2,3", toldYes)
+func TestAbandoningWarnsIfClientGotSuccess(t *testing.T) {
+	const warning = "A client has already been told that its request succeeded"
 
-	r = newRig(t)
-	r.deleteByClient()
-	r.holdAt(beforeLogsGo)
+	t.Run("reassignment", func(t *testing.T) {
+		r := newRig(t)
+		r.reassignTo(4, 2)
+		r.holdAt("reply")
+		wantNoPhrase(t, "Done before the response", r.Request().Done, warning)
+
+		r.holdAt("end ApiPartitionReassignment")
+		r.abandon()
+		r.wantOutcome("the reassignment of t-0 is abandoned", "t-0 reverts to replicas 1,2,3", warning)
+	})
+
+	t.Run("deletion", func(t *testing.T) {
+		r := newRig(t)
+		r.sendDeleteTopics()
+		r.holdAt(startOfLogDeletion)
+
+		r.abandon()
+
+		r.wantOutcome("the deletion of t is abandoned", warning)
+	})
+}
+
+// Moving the offline partition to broker 4 would elect a replica that has no records.
+func TestTimerRejectsReassignmentThatNeedsConfirmation(t *testing.T) {
+	r := newOfflineUncleanRig(t)
+	request := r.reassignTo(4)
+	r.holdAt("begin ApiPartitionReassignment")
+
+	r.endHold(hold.Unattended)
+
+	r.wantReassignmentRejected(request, "needs your confirmation")
+}
+
+func TestAbandonedReassignmentDoesNotElectItsEmptyReplica(t *testing.T) {
+	r := newOfflineUncleanRig(t)
+	r.reassignTo(4)
+	r.holdAt("reply")
+
 	r.abandon()
-	r.wantTold("the deletion of t is abandoned", toldYes)
+
+	r.wantLeaderAndISR(model.NoLeader, []int32{1})
+}
+
+func TestReassignmentOfUnknownPartitionHasNothingToAbandon(t *testing.T) {
+	r := newRig(t)
+	r.send(reassignment(moveTo(model.TP("typo", 0), 1)))
+
+	r.holdAt("begin ApiPartitionReassignment")
+
+	wantEqual(t, "held request", r.Request(), nil)
+	wantEqual(t, "DropsUnattended", r.DropsUnattended(), false)
+}
+
+// The controller still remembers the ISR 1,2,3, but broker 2 has left it.
+func TestAbandonedDeletionRestoresISRThatZooKeeperHad(t *testing.T) {
+	r := newRig(t)
+	r.markForDeletion("t")
+	r.holdAt("begin TopicDeletion")
+	r.leaderWritesISR(1, 3)
+	r.holdAt(startOfLogDeletion)
+
+	r.abandon()
+
+	r.wantLeaderAndISR(1, []int32{1, 3})
+}
+
+func TestAbandonedDeletionNamesWhatItCannotRestore(t *testing.T) {
+	for _, tiered := range []string{"true", "false"} {
+		t.Run("remote.storage.enable="+tiered, func(t *testing.T) {
+			r := newRig(t)
+			r.configure("remote.storage.enable", tiered)
+			r.markForDeletion("t")
+
+			r.holdAt("send to broker 1 UpdateMetadata")
+			wantEqual(t, "Lost before any broker is told", r.Request().Lost, "")
+
+			r.holdAt(startOfLogDeletion)
+			wantPhraseIf(t, "Lost", r.Request().Lost, "tiered storage", tiered == "true")
+
+			r.abandon()
+			r.wantOutcome(
+				"the logs stay",
+				"Not restored: the consumers' committed offsets",
+				"transactions that ended during the deletion",
+				"hanging-transaction",
+			)
+		})
+	}
+}
+
+func TestTieredStorageWarningWaitsUntilReplicasStop(t *testing.T) {
+	r := newRig(t)
+	r.configure("remote.storage.enable", "true")
+	r.markForDeletion("t")
+
+	// The brokers have been told to forget the topic, but not to stop its replicas.
+	r.holdAt("move replica")
+
+	lost := r.Request().Lost
+	wantPhrase(t, "Lost", lost, "committed offsets")
+	wantNoPhrase(t, "Lost", lost, "tiered storage")
+}
+
+func TestAbandoningElectionSparesQueuedCancellation(t *testing.T) {
+	r := newRig(t)
+	r.reassignTo(2, 4)
+	r.run()
+	election := r.requestElection(model.PreferredElection)
+	r.send(reassignment(model.ReassignmentTarget{TopicPartition: t0, Cancel: true}))
+	r.holdAt("begin ReplicaLeaderElection")
+
+	r.abandon()
+
+	r.wantReplicas(2, 1, 3)
+	response := r.lastResponse(election).(*model.ElectLeadersResponse)
+	wantEqual(t, "the election's error", response.Results[0].Error, model.ErrPolicyViolation)
+}
+
+const beforeLogsGo = "move replica t-0@1 OfflineReplica -> ReplicaDeletionStarted"
+
+func (r *rig) deleteByClient() {
+	r.ask(1, &model.DeleteTopics{Version: 5, Mutation: model.Mutation{TimeoutMillis: 60_000}, Topics: []model.TopicOrID{{Topic: "t"}}})
 }
 
 func offlineWithUncleanAllowed(t *testing.T) *rig {
@@ -76,58 +192,4 @@ func offlineWithUncleanAllowed(t *testing.T) *rig {
 	r.run()
 	r.configure(model.UncleanSetting, "true")
 	return r
-}
-
-func TestTheTimerRefusesAMoveThatNeedsTheOperator(t *testing.T) {
-	r := offlineWithUncleanAllowed(t)
-	r.move(1, 4)
-	r.holdAt("begin ApiPartitionReassignment")
-	r.end(hold.Unattended)
-	r.wantMoveRefused(1, "needs your confirmation")
-}
-
-func TestAnAbandonedMoveDoesNotElectItsEmptyReplica(t *testing.T) {
-	r := offlineWithUncleanAllowed(t)
-	r.move(1, 4)
-	r.holdAt("reply")
-	r.abandon()
-	r.wantState(model.NoLeader, 1)
-}
-
-func TestARequestForAnUnknownPartitionCanBeHeld(t *testing.T) {
-	r := newRig(t)
-	r.ask(1, &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: model.TP("typo", 0), Target: []int32{1}}}})
-	r.holdAt("begin ApiPartitionReassignment")
-	if r.Request() != nil || r.DropsUnattended() {
-		t.Errorf("the request is %+v", r.Request())
-	}
-}
-
-func TestAnAbandonedDeletionPutsBackTheISROfZooKeeper(t *testing.T) {
-	r := newRig(t)
-	r.put(model.DeleteTopicPath("t"), nil)
-	r.holdAt("begin TopicDeletion")
-	shrunk := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: 1, ISR: []int32{1, 3}}, ControllerEpoch: 1}
-	r.put(model.TopicPartitionStatePath(t0), model.EncodePartitionState(shrunk)) // as a leader does before protocol 2.7
-	r.holdAt(beforeLogsGo)
-	r.abandon()
-	r.wantState(1, 1, 3)
-}
-
-func TestARescueNamesWhatItCannotPutBack(t *testing.T) {
-	for _, tiered := range []string{"true", "false"} {
-		r := newRig(t)
-		r.configure("remote.storage.enable", tiered)
-		r.put(model.DeleteTopicPath("t"), nil)
-		r.holdAt("send to broker 1 UpdateMetadata")
-		if lost := r.Request().Lost; lost != "" {
-			t.Errorf("before the brokers are told: %s", lost)
-		}
-		r.holdAt(beforeLogsGo)
-		if lost := r.Request().Lost; strings.Contains(lost, "tiered storage") != (tiered == "true") {
-			t.Errorf("with remote.storage.enable=%s: %s", tiered, lost)
-		}
-		r.abandon()
-		r.wantTold("the logs stay", "Not restored: the consumers' committed offsets", "transactions that ended during the deletion", "hanging-transaction")
-	}
 }

@@ -8,154 +8,197 @@ import (
 	"kstate/model"
 )
 
+// A departure is a broker's death or restart that the controller has not handled yet. The Hold tracks them
+// because a new controller epoch would not notice a restart, and would keep the broker in the ISRs.
+//
+// The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
+// holdAt pauses the controller just before the first step whose text starts with the given prefix.
+
+func TestDeparturesStayInOrderUntilHandled(t *testing.T) {
+	r := newRig(t)
+	r.kill(4) // before the pause
+	r.holdAt("end BrokerChange")
+	r.restart(3)
+	r.kill(1, 3)
+	r.wantDeparted(4, 3, 1)
+
+	r.holdAt("begin BrokerChange")
+	r.wantDeparted(3, 1)
+
+	r.endHold(hold.Unattended)
+	r.wantDeparted()
+}
+
+// The controller is still handling the return of broker 3, so it doesn't watch its registration yet.
+func TestDepartureIsFoundWithoutWatch(t *testing.T) {
+	r := newRig(t)
+	r.kill(3)
+	r.run()
+	r.start(3)
+	r.holdAt("move replica")
+
+	r.restart(3)
+
+	r.wantDeparted(3)
+}
+
+func TestDepartureThatOnlyControllerFindsIsKept(t *testing.T) {
+	r := newRig(t)
+	r.start(5)
+	r.runTo("send") // the controller doesn't watch broker 5 yet
+
+	r.kill(5)
+	r.runTo("begin BrokerChange")
+	r.runTo("send")
+
+	r.wantDeparted(5)
+}
+
+func TestDepartureOfUnknownBrokerIsIgnored(t *testing.T) {
+	r := newRig(t)
+	r.held = true
+
+	r.inject(&model.WatchFired{Kind: model.NodeDeleted, Path: model.BrokerIDPath(5)})
+
+	r.wantDeparted()
+}
+
+func TestRewrittenRegistrationIsNotDeparture(t *testing.T) {
+	r := newRig(t)
+	r.held = true
+
+	registration, _, _ := r.store.Get(model.BrokerIDPath(1))
+	r.put(model.BrokerIDPath(1), registration)
+
+	r.wantDeparted()
+}
+
+// A controller that resigns closes its connections to all brokers.
+func TestResignationIsNotDeparture(t *testing.T) {
+	r := newRig(t)
+
+	r.makeBroker2Controller()
+	r.holdAt("end ControllerChange")
+
+	r.wantDeparted()
+}
+
+func TestBrokerThatDepartsTwiceIsListedOnce(t *testing.T) {
+	r := newRig(t)
+	r.held = true
+	r.restart(3)
+	r.holdAt("move replica t-0@3 OfflineReplica -> OnlineReplica")
+	wantEqual(t, "DeadBroker after its return", r.DeadBroker(), model.NoBroker)
+
+	r.kill(3)
+	r.wantDeparted(3)
+	wantEqual(t, "DeadBroker", r.DeadBroker(), 3)
+}
+
+func TestDepartureOutlivesDroppedEvent(t *testing.T) {
+	r := newRig(t)
+	r.kill(1)
+	r.holdAt(stateWrite)
+
+	r.mustRequestDrop(model.DropStep{Abandon: true})
+	r.runTo("begin NewTerm")
+
+	r.wantDeparted(1)
+}
+
+func TestDropRemovesRestartedLeaderFromISR(t *testing.T) {
+	r := newRig(t)
+	r.reassignTo(1, 2, 4)
+	r.holdAt("begin ApiPartitionReassignment")
+	r.restart(1)
+
+	r.abandon()
+
+	r.wantLeaderAndISR(2, []int32{2, 3})
+	r.wantOutcome("broker 1 went down and left every ISR that had another member")
+}
+
+func TestQuittingRemovesRestartedLeaderFromISR(t *testing.T) {
+	r := newRig(t)
+	r.kill(1)
+	r.holdAt(stateWrite)
+	r.start(1)
+
+	r.endHold(hold.ByResigning)
+
+	r.wantLeaderAndISR(model.NoLeader, []int32{2, 3})
+	wantEqual(t, "the drop's error", r.outcome.Err, nil)
+}
+
+// A controller that has lost its role can't change the ISR, so all that is left is to warn the operator.
+func TestLosingRoleWarnsOfRestartedBroker(t *testing.T) {
+	r := newRig(t)
+	r.held = true
+	r.restart(1)
+
+	r.put(model.ControllerPath, model.EncodeController(1, 2, 1, -1)) // broker 2 takes over
+	r.endHold(hold.ByLosingRole)
+
+	r.wantLeaderAndISR(1, []int32{1, 2, 3})
+	r.wantOutcome("can't detect a restart of broker 1", "records can be lost in t-0")
+}
+
+func TestDeadBrokerIgnoresDeathBeforePause(t *testing.T) {
+	r := newRig(t)
+	r.kill(1)
+	r.deliverInputs()
+	r.held = true
+	wantEqual(t, "after a death before the pause", r.DeadBroker(), model.NoBroker)
+
+	r.holdAt("end BrokerChange")
+	r.kill(2)
+	r.deliverInputs()
+	wantEqual(t, "after a death during the pause", r.DeadBroker(), 2)
+}
+
+func TestDeadBrokerIgnoresDeathDuringEarlierPause(t *testing.T) {
+	r := newRig(t)
+	r.held = true
+	r.kill(3)
+	r.deliverInputs()
+	wantEqual(t, "during the pause", r.DeadBroker(), 3)
+
+	r.held = false
+	wantEqual(t, "after the pause", r.DeadBroker(), model.NoBroker)
+
+	r.held = true
+	wantEqual(t, "during the next pause", r.DeadBroker(), model.NoBroker)
+}
+
+func TestDeadBrokerReportsFollowerButNotEmptyBroker(t *testing.T) {
+	const follower, emptyBroker = 3, 4
+	r := newRig(t)
+	r.held = true
+
+	r.kill(emptyBroker, follower)
+	r.deliverInputs()
+
+	wantEqual(t, "DeadBroker", r.DeadBroker(), follower)
+}
+
+// Until it has connected to the brokers, a new controller would not notice one of them restarting.
+func TestFailoverMustNotPauseBeforeConnectingToBrokers(t *testing.T) {
+	r := newRig(t)
+	r.triggerFailover()
+
+	for _, step := range []string{"call children /brokers/ids", "link up broker 1", "link up broker 4"} {
+		r.holdAt(step)
+		wantEqual(t, "MustNotHold at "+step, r.MustNotHold(), true)
+	}
+
+	r.holdAt("call children /admin/delete_topics")
+	wantEqual(t, "MustNotHold with all brokers connected", r.MustNotHold(), false)
+}
+
 func (r *rig) wantGone(brokers ...int32) {
 	r.t.Helper()
 	r.notice()
 	if !slices.Equal(r.DepartedBrokers(), brokers) {
 		r.t.Errorf("the brokers %v have gone, want %v", r.DepartedBrokers(), brokers)
 	}
-}
-
-func TestDeparturesAreKeptInOrderUntilTheyAreHandled(t *testing.T) {
-	r := newRig(t)
-	r.kill(4) // before the hold
-	r.holdAt("end BrokerChange")
-	r.restart(3)
-	r.kill(1, 3)
-	r.wantGone(4, 3, 1)
-	r.holdAt("begin BrokerChange")
-	r.wantGone(3, 1)
-	r.end(hold.Unattended)
-	r.wantGone()
-}
-
-func TestADepartureWithoutAWatchIsFound(t *testing.T) {
-	r := newRig(t)
-	r.kill(3)
-	r.run()
-	r.start(3)
-	r.holdAt("move replica")
-	r.restart(3)
-	r.wantGone(3)
-}
-
-func TestOnlyADeathDuringTheHoldEndsIt(t *testing.T) {
-	r := newRig(t)
-	r.kill(1)
-	r.notice()
-	r.held = true
-	if dead := r.DeadBroker(); dead != model.NoBroker {
-		t.Errorf("broker %d died before the hold", dead)
-	}
-	r.holdAt("end BrokerChange")
-	r.kill(2)
-	r.notice()
-	if dead := r.DeadBroker(); dead != 2 {
-		t.Errorf("the dead broker is %d", dead)
-	}
-}
-
-func TestADropTakesARestartedLeaderOutOfTheISR(t *testing.T) {
-	r := newRig(t)
-	r.move(1, 1, 2, 4)
-	r.holdAt("begin ApiPartitionReassignment")
-	r.restart(1)
-	r.abandon()
-	r.wantState(2, 2, 3)
-	r.wantTold("broker 1 went down and left every ISR that had another member")
-}
-
-func TestQuittingTakesARestartedLeaderOutOfTheISR(t *testing.T) {
-	r := newRig(t)
-	r.kill(1)
-	r.holdAt(stateWrite)
-	r.start(1)
-	r.end(hold.ByResigning)
-	r.wantState(model.NoLeader, 2, 3)
-	if r.outcome.Err != nil {
-		t.Error(r.outcome.Err)
-	}
-}
-
-func TestALostRoleNamesTheBrokersThatHaveGone(t *testing.T) {
-	r := newRig(t)
-	r.held = true
-	r.restart(1)
-	r.put(model.ControllerPath, model.EncodeController(1, 2, 1, -1))
-	r.end(hold.ByLosingRole)
-	r.wantState(1, 1, 2, 3)
-	r.wantTold("can't detect a restart of broker 1", "records can be lost in t-0")
-}
-
-func TestTheDeathOfAFollowerEndsTheHold(t *testing.T) {
-	r := newRig(t)
-	r.held = true
-	r.kill(4, 3) // broker 4 has no replica
-	r.notice()
-	if dead := r.DeadBroker(); dead != 3 {
-		t.Errorf("the dead broker is %d", dead)
-	}
-}
-
-func TestDepartureOfABrokerThatWasToldNothingIsIgnored(t *testing.T) {
-	r := newRig(t)
-	r.held = true
-	r.accept(&model.WatchFired{Kind: model.NodeDeleted, Path: model.BrokerIDPath(5)})
-	r.wantGone()
-}
-
-func TestDepartureIsNotAChangeOfARegistration(t *testing.T) {
-	r := newRig(t)
-	r.held = true
-	data, _, _ := r.store.Get(model.BrokerIDPath(1))
-	r.put(model.BrokerIDPath(1), data)
-	r.wantGone()
-}
-
-func TestDepartureIsNotTheEndOfATerm(t *testing.T) {
-	r := newRig(t)
-	r.usurp()
-	r.holdAt("end ControllerChange")
-	r.wantGone()
-}
-
-func TestDepartureThatOnlyTheControllerFindsIsKept(t *testing.T) {
-	r := newRig(t)
-	r.start(5)
-	r.runTo("send") // its watch is not set yet
-	r.kill(5)
-	r.runTo("begin BrokerChange")
-	r.runTo("send")
-	r.wantGone(5)
-}
-
-func TestBrokerThatGoesTwiceIsListedOnce(t *testing.T) {
-	r := newRig(t)
-	r.held = true
-	r.restart(3)
-	r.holdAt("move replica t-0@3 OfflineReplica -> OnlineReplica")
-	wantEqual(t, "dead after its return is known", r.DeadBroker(), model.NoBroker)
-	r.kill(3)
-	r.wantGone(3)
-	wantEqual(t, "dead", r.DeadBroker(), 3)
-}
-
-func TestDepartureIsNotHandledByADroppedEvent(t *testing.T) {
-	r := newRig(t)
-	r.kill(1)
-	r.holdAt(stateWrite)
-	wantEqual(t, "the refusal", r.RequestDrop(model.DropStep{Abandon: true}), nil)
-	r.runTo("begin NewTerm")
-	r.wantGone(1)
-}
-
-func TestFailoverIsNotHeldBeforeItWatchesTheBrokers(t *testing.T) {
-	r := newRig(t)
-	r.remove(model.ControllerPath)
-	for _, next := range []string{"call children /brokers/ids", "link up broker 1", "link up broker 4"} {
-		r.holdAt(next)
-		wantEqual(t, next, r.MustNotHold(), true)
-	}
-	r.holdAt("call children /admin/delete_topics")
-	wantEqual(t, "with all channels open", r.MustNotHold(), false)
 }

@@ -87,20 +87,6 @@ func TestOutcomeSaysOnlyWhatZooKeeperHasConfirmed(t *testing.T) {
 	}
 }
 
-func TestAbandoningAnElectionSparesACancellation(t *testing.T) {
-	r := newRig(t)
-	r.move(1, 2, 4)
-	r.run()
-	r.ask(2, &model.ElectLeaders{Type: model.PreferredElection})
-	r.ask(3, &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: t0, Cancel: true}}})
-	r.holdAt("begin ReplicaLeaderElection")
-	r.abandon()
-	r.wantReplicas(2, 1, 3)
-	if results := r.answer(2).(*model.ElectLeadersResponse).Results; results[0].Error != model.ErrPolicyViolation {
-		t.Errorf("the election is answered with %+v", results)
-	}
-}
-
 func TestOnlyADeletionRequestedDuringAPauseIsStepped(t *testing.T) {
 	marker := model.DeleteTopicPath("t")
 	r := newRig(t)
