@@ -4,217 +4,142 @@ import (
 	"strings"
 	"testing"
 
-	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
-func TestDeletionCanBeAbandonedUntilALogIsDeleted(t *testing.T) {
+// These tests check when the Hold offers a topic deletion for abandoning, and how it describes that.
+// They run on the rig in rig_test.go, which starts with brokers 1 to 4 and partition t-0 on brokers 1, 2 and 3.
+// holdAt pauses the controller just before the first step whose text starts with the given prefix.
+
+func TestDeletionCanBeAbandonedUntilFirstLogIsDeleted(t *testing.T) {
 	r := newRig(t)
-	r.mark("t")
-	for _, next := range []string{"begin", "move partition", beforeLogsGo, "send to broker 1 StopReplica"} {
-		r.holdAt(next)
-		held := r.request()
-		wantEqual(t, next, held.Withdrawal.Deletions, []string{"t"})
-		wantPhrase(t, next, held.Returns, "Abandoning removes the request")
-		wantEqual(t, next+": own", held.Own, false)
+	r.markForDeletion("t")
+
+	for _, step := range []string{"begin", "move partition", startOfLogDeletion, "send to broker 1 StopReplica"} {
+		r.holdAt(step)
+		held := r.heldRequest()
+		wantEqual(t, "Deletions at "+step, held.Withdrawal.Deletions, []string{"t"})
+		wantPhrase(t, "Returns at "+step, held.Returns, "Abandoning removes the request")
+		wantEqual(t, "Own at "+step, held.Own, false)
 	}
-	for _, next := range []string{"send to broker 2 StopReplica", "begin TopicDeletionStopReplica"} {
-		r.holdAt(next)
-		wantPhrase(t, next, r.request().TooLate, "brokers have been told to delete the logs")
+
+	for _, step := range []string{"send to broker 2 StopReplica", "begin TopicDeletionStopReplica"} {
+		r.holdAt(step)
+		wantPhrase(t, "TooLate at "+step, r.heldRequest().TooLate, "brokers have been told to delete the logs")
 	}
 }
 
 func TestDeletionOfManyTopicsNamesThem(t *testing.T) {
 	r := newRig(t)
-	r.create("u", 1)
-	r.create("v", 1)
-	r.mark("t", "typo", "u", "v")
-	r.holdAt(beforeLogsGo)
-	wantEqual(t, "what", r.request().What, "the deletion of 3 topics")
-	wantPhrase(t, "returns", r.request().Returns, "t, u, v")
+	r.createTopic("u", 1)
+	r.createTopic("v", 1)
+	r.markForDeletion("t", "typo", "u", "v")
+
+	r.holdAt(startOfLogDeletion)
+	wantEqual(t, "What", r.heldRequest().What, "the deletion of 3 topics")
+	wantPhrase(t, "Returns", r.heldRequest().Returns, "t, u, v")
+
 	r.kill(1)
-	r.notice()
-	wantPhrase(t, "cost", r.Outdated().Cost, "some of the logs for 3 topics")
+	r.deliverInputs()
+	wantPhrase(t, "Cost", r.Outdated().Cost, "some of the logs for 3 topics")
 }
 
-func TestDeletionOfAnOfflineTopicCanBeAbandoned(t *testing.T) {
+func TestDeletionOfOfflineTopicCanBeAbandoned(t *testing.T) {
 	r := newRig(t)
-	r.loseISR()
-	r.mark("t")
+	r.takeOffline()
+	r.markForDeletion("t")
+
 	r.holdAt("move partition")
-	wantPhrase(t, "too late", r.request().TooLate, "")
+
+	wantEqual(t, "TooLate", r.heldRequest().TooLate, "")
 }
 
-func TestDeletionOfAnEarlierTermIsJudgedByItsStates(t *testing.T) {
-	for lostAt, tooLate := range map[string]string{"begin": "", beforeLogsGo: "an earlier controller may have"} {
-		r := newRig(t)
-		r.mark("t")
-		r.holdAt(lostAt)
-		r.remove(model.ControllerPath)
-		r.notice()
-		r.Release(hold.ByLosingRole)
-		r.holdAt("begin Reelect")
-		r.holdAt("move replica")
-		wantPhrase(t, lostAt, r.request().TooLate, tooLate)
-	}
-}
+func TestAbandoningPromisesPreviousLeadersUnlessBrokerWentDown(t *testing.T) {
+	r := steppedDeletionAt(t, startOfLogDeletion)
+	wantPhrase(t, "Returns", r.heldRequest().Returns, "previous leaders")
 
-func TestRescuePromisesTheFormerLeadersOnlyIfNoBrokerHasGone(t *testing.T) {
-	r := steppedUpTo(t, beforeLogsGo)
-	wantPhrase(t, "returns", r.request().Returns, "previous leaders")
 	r.restart(1)
-	wantEqual(t, "promised after a restart", strings.Contains(r.request().Returns, "previous leaders"), false)
+	wantNoPhrase(t, "Returns after a restart", r.heldRequest().Returns, "previous leaders")
+
 	r.abandon()
-	r.wantState(2, 2, 3)
+	r.wantLeaderAndISR(2, []int32{2, 3})
 }
 
-func TestRescueRestoresWhatTheFirstSuccessfulWriteReplaced(t *testing.T) {
-	r := steppedUpTo(t, stateWrite)
-	shrunk := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: 1, ISR: []int32{1, 3}}, ControllerEpoch: 1}
-	r.put(model.TopicPartitionStatePath(t0), model.EncodePartitionState(shrunk)) // so the held write fails
-	r.holdAt(beforeLogsGo)
+func TestAbandoningRestoresStateBeforeFirstSuccessfulWrite(t *testing.T) {
+	r := steppedDeletionAt(t, stateWrite)
+	r.leaderWritesISR(1, 3) // makes the pending write fail
+	r.holdAt(startOfLogDeletion)
+
 	r.abandon()
-	r.wantState(1, 1, 3)
+
+	r.wantLeaderAndISR(1, []int32{1, 3})
 }
 
-func TestDeletionThatResumesComesBeforeQueuedRequests(t *testing.T) {
+func TestResumedDeletionComesBeforeQueuedRequests(t *testing.T) {
+	// The deletion waits for broker 3, and resumes when that returns.
 	r := newRig(t)
-	r.create("u", 1)
+	r.createTopic("u", 1)
 	r.kill(3)
-	r.mark("t")
+	r.markForDeletion("t")
 	r.run()
 	r.start(3)
 	r.holdAt("move replica t-0@3 OfflineReplica -> ReplicaDeletionStarted")
-	r.moveAll(1, moveTo(u0, 2))
-	wantEqual(t, "what", r.request().What, "the deletion of t")
+
+	r.send(reassignment(moveTo(u0, 2)))
+	wantEqual(t, "What", r.heldRequest().What, "the deletion of t")
+
+	// Withdrawing it can't save the topic, because the other brokers have deleted their logs.
 	r.remove(model.DeleteTopicPath("t"))
-	r.wantCurrent() // the other brokers have deleted their logs
+	r.wantCurrent()
 }
 
-func TestDeletionAfterARescueStartsAfresh(t *testing.T) {
-	r := steppedUpTo(t, beforeLogsGo)
+func TestDeletionAfterAbandonedOneStartsAfresh(t *testing.T) {
+	r := steppedDeletionAt(t, startOfLogDeletion)
 	r.abandon()
-	r.mark("t")
+
+	r.markForDeletion("t")
 	r.holdAt("move partition")
-	wantPhrase(t, "lost", r.request().Lost, "")
+
+	wantEqual(t, "Lost", r.heldRequest().Lost, "")
 }
 
-func TestDeletionIsAcceptedOnlyByASuccessForItsTopic(t *testing.T) {
+func TestDeletionIgnoresErrorsAndResponsesForOtherTopics(t *testing.T) {
 	r := newRig(t)
-	r.mark("t")
+	r.markForDeletion("t")
 	r.holdAt("move partition")
+
 	r.Replied(&model.Reply{Response: &model.DeleteTopicsResponse{Topics: []model.DeletedTopic{
 		{TopicOrID: model.TopicOrID{Topic: "t"}, Error: model.ErrRequestTimedOut},
 		{TopicOrID: model.TopicOrID{Topic: "u"}},
 	}}})
-	wantEqual(t, "told yes", strings.Contains(r.request().Done, saysToldYes), false)
+
+	wantNoPhrase(t, "Done", r.heldRequest().Done, saysToldYes)
 }
 
-func TestDeletionIsNotHeldByTheEventThatHaltsIt(t *testing.T) {
+func TestDeletionIsNotOfferedInEventThatHaltsIt(t *testing.T) {
 	r := newRig(t)
-	r.mark("t")
+	r.markForDeletion("t")
 	r.runTo("move partition")
+
 	r.kill(3)
 	r.runTo("end BrokerChange")
+
 	r.wantNoRequest()
 }
 
-func TestDeletionInAFailoverComesAfterItsElections(t *testing.T) {
-	r := newRig(t)
-	r.create("u", 4)
-	r.remove(model.ControllerPath)
-	r.mark("u")
-	r.kill(1)
-	r.holdAt("elect t-0")
-	r.holdAt(stateWrite)
-	r.wantUnwritten("the offline election of t-0")
-	r.holdAt("move partition u-0")
-	wantEqual(t, "states to restore", r.request().Withdrawal.Leaders, nil)
-}
+func TestDeletionInThisEpochHasCertainlyErasedOffsets(t *testing.T) {
+	r := steppedDeletionAt(t, startOfLogDeletion)
 
-// blockedDeletion returns a cluster in which brokers 1 and 2 have deleted their logs of t, and broker 3 is down.
-func blockedDeletion(t *testing.T) *rig {
-	r := newRig(t)
-	r.create("u", 1)
-	r.kill(3)
-	r.run()
-	r.mark("t")
-	r.run()
-	return r
-}
-
-func TestDeletionAfterACancelledOneStartsAfresh(t *testing.T) {
-	r := blockedDeletion(t)
-	r.remove(model.DeleteTopicPath("t"))
-	r.remove(model.ControllerPath)
-	r.run()
-	r.markStepped("t")
-	r.holdAt("move partition")
-	wantEqual(t, "stepped", r.HasStepped(), true)
-	wantPhrase(t, "lost", r.request().Lost, "")
-	r.holdAt("begin TopicDeletionStopReplica")
-	wantEqual(t, "stepped after the logs have gone", r.HasStepped(), false)
-	wantPhrase(t, "too late", r.request().TooLate, "told to delete the logs")
-}
-
-func TestDeletionWhoseLogsAreGoneCannotBeSteppedAgain(t *testing.T) {
-	r := blockedDeletion(t)
-	r.remove(model.DeleteTopicPath("t"))
-	r.run()
-	r.markStepped("t")
-	wantEqual(t, "stepped", r.HasStepped(), false)
-}
-
-func TestDeletionThatAFailoverHasNotQueuedIsNotOffered(t *testing.T) {
-	r := blockedDeletion(t)
-	r.remove(model.ControllerPath)
-	r.holdAt("mark")
-	r.mark("u")
-	r.wantNoRequest()
-}
-
-func TestDeletionOfAnEarlierTermMayHaveErasedTheOffsets(t *testing.T) {
-	r := newRig(t)
-	r.remove(model.ControllerPath)
-	r.mark("t")
-	r.holdAt("move replica")
-	wantPhrase(t, "lost", r.request().Lost, "offsets for t may have been deleted")
-	wantEqual(t, "returns", r.request().Returns, "Abandoning removes the request, and the logs stay intact.")
-}
-
-func TestDeletionThatIsSteppedDuringAFailoverIsNotInherited(t *testing.T) {
-	r := newRig(t)
-	r.remove(model.ControllerPath)
-	r.holdAt("call children /brokers/topics")
-	r.markStepped("t")
-	r.holdAt("move replica")
-	wantPhrase(t, "lost", r.request().Lost, "")
-}
-
-func TestDeletionOffersOnlyTheTopicsThatAreIntact(t *testing.T) {
-	r := blockedDeletion(t)
-	r.remove(model.ControllerPath)
-	r.mark("u")
-
-	r.holdAt("move replica")
-
-	held := r.request()
-	wantPhrase(t, "too late", held.TooLate, "")
-	wantEqual(t, "withdrawn", held.Withdrawal.Deletions, []string{"u"})
-}
-
-func TestDeletionOfThisTermHasCertainlyErasedTheOffsets(t *testing.T) {
-	r := steppedUpTo(t, beforeLogsGo)
-
-	wantPhrase(t, "lost", r.request().Lost, "offsets for t have been deleted")
+	wantPhrase(t, "Lost", r.heldRequest().Lost, "offsets for t have been deleted")
 }
 
 func TestDeletionIsNeitherOfferedNorOutdatedOnceItsTopicIsGone(t *testing.T) {
 	r := newRig(t)
-	r.mark("t")
+	r.markForDeletion("t")
 	r.holdAt("call delete /admin/delete_topics/t")
 	r.kill(1)
 
+	// Check before each remaining step of the event.
 	for step := r.engine.At(); !strings.HasPrefix(step.String(), "begin"); step = r.engine.At() {
 		r.wantCurrent()
 		if !r.engine.View().KnowsTopic("t") {
@@ -224,54 +149,54 @@ func TestDeletionIsNeitherOfferedNorOutdatedOnceItsTopicIsGone(t *testing.T) {
 	}
 }
 
-func TestDeletionIsNotOutdatedByARestartOfItsLeader(t *testing.T) {
+func TestDeletionIsNotOutdatedByLeaderRestart(t *testing.T) {
 	r := newRig(t)
-	r.preferFollower()
-	r.mark("t")
+	r.preferBroker2()
+	r.markForDeletion("t")
 	r.holdAt(stateWrite)
 
 	r.restart(1)
 
-	wantEqual(t, "all states are written", r.runTo("send"), true)
+	if !r.runTo("send") {
+		t.Errorf("the controller stopped at %v, want it to write all states", r.engine.At())
+	}
 }
 
-// The states of t look as if its logs were gone, but the Hold has seen that no broker was told to delete them.
-func TestDeletionThatADropHaltsIsStillKnownToBeIntact(t *testing.T) {
+// newBlockedDeletionRig returns a rig in which the deletion of t waits for broker 3, which is down.
+// Brokers 1 and 2 have deleted their logs. There is also a healthy topic u.
+func newBlockedDeletionRig(t *testing.T) *rig {
 	r := newRig(t)
-	r.mark("t")
-	r.holdAt(beforeLogsGo)
+	r.createTopic("u", 1)
 	r.kill(3)
-	r.end(hold.Unattended)
-
-	r.start(3)
-	r.holdAt(beforeLogsGo)
-
-	wantPhrase(t, "too late", r.request().TooLate, "")
+	r.run()
+	r.markForDeletion("t")
+	r.run()
+	return r
 }
 
-func TestDeletionThatADropResumesIsNotOffered(t *testing.T) {
-	r := newRig(t)
-	r.create("u", 4)
-	r.mark("t")
-	r.holdAt("begin")
-	r.markStepped("u")
-	r.notice()
-	r.Release(hold.Unattended)
+func TestDeletionAfterCancelledOneStartsAfresh(t *testing.T) {
+	// Cancel the first deletion by hand. The failover makes the controller forget it.
+	r := newBlockedDeletionRig(t)
+	r.remove(model.DeleteTopicPath("t"))
+	r.triggerFailover()
+	r.run()
 
-	r.holdAt("move partition t-0")
+	r.requestSteppedDeletion("t")
+	r.holdAt("move partition")
+	wantEqual(t, "HasStepped", r.HasStepped(), true)
+	wantEqual(t, "Lost", r.heldRequest().Lost, "")
 
-	r.wantNoRequest()
+	r.holdAt("begin TopicDeletionStopReplica")
+	wantEqual(t, "HasStepped after the logs are deleted", r.HasStepped(), false)
+	wantPhrase(t, "TooLate", r.heldRequest().TooLate, "told to delete the logs")
 }
 
-func TestRescueDoesNotUndoAnElectionInTheSameEvent(t *testing.T) {
-	r := newRig(t)
-	r.create("u", 4)
-	r.remove(model.ControllerPath)
-	r.mark("u")
-	r.kill(1)
-	r.holdAt("move partition u-0")
+func TestDeletionWhoseLogsAreGoneCannotBeSteppedAgain(t *testing.T) {
+	r := newBlockedDeletionRig(t)
+	r.remove(model.DeleteTopicPath("t"))
+	r.run()
 
-	r.markStepped("t")
+	r.requestSteppedDeletion("t")
 
-	wantEqual(t, "states to restore", r.Stepped().Withdrawal.Leaders, nil)
+	wantEqual(t, "HasStepped", r.HasStepped(), false)
 }

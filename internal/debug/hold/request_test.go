@@ -39,21 +39,6 @@ func TestRequestEndsWithItsTopicAlthoughThatIsCreatedAgain(t *testing.T) {
 	}
 }
 
-func TestRequestIsTooLateIfAnEarlierTermHasRemovedTheStates(t *testing.T) {
-	r := newRig(t)
-	r.put(model.DeleteTopicPath("t"), nil)
-	r.holdAt("call delete /brokers/topics/t/partitions/0/state")
-	r.remove(model.TopicPartitionStatePath(t0))
-	r.remove(model.ControllerPath)
-	r.notice()
-	r.Release(hold.ByLosingRole)
-	r.holdAt("begin Reelect")
-	r.holdAt("move replica")
-	if held := r.Request(); held == nil || held.TooLate != "an earlier controller may have deleted the logs" {
-		t.Errorf("the request is %+v", held)
-	}
-}
-
 func TestRequestBehindOtherWorkIsFound(t *testing.T) {
 	r := newRig(t)
 	r.create("u", 1)

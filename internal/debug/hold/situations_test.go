@@ -291,13 +291,6 @@ func (r *rig) preferFollower() {
 	r.run()
 }
 
-// loseISR takes t-0 offline: broker 1 is down, and the others are up but out of sync.
-func (r *rig) loseISR() {
-	r.isolateLeader()
-	r.kill(1)
-	r.run()
-}
-
 // usurp makes broker 2 the controller.
 func (r *rig) usurp() {
 	r.put(model.ControllerPath, model.EncodeController(1, 2, 1, -1))

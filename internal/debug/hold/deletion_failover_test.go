@@ -1,0 +1,157 @@
+package hold_test
+
+import (
+	"testing"
+
+	"kstate/internal/debug/hold"
+	"kstate/model"
+)
+
+// These tests cover topic deletions that continue in a new controller epoch, after a failover or a drop.
+// They run on the rig in rig_test.go, which starts with brokers 1 to 4 and partition t-0 on brokers 1, 2 and 3.
+// holdAt pauses the controller just before the first step whose text starts with the given prefix.
+
+// A new controller can't know how far an earlier one got, so the Hold goes by the partition states.
+func TestInheritedDeletionIsTooLateIfItsStatesHaveChanged(t *testing.T) {
+	tests := []struct{ name, roleLostAt, wantTooLate string }{
+		{name: "states are untouched", roleLostAt: "begin"},
+		{name: "ISR has shrunk", roleLostAt: startOfLogDeletion, wantTooLate: "an earlier controller may have"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			r := newRig(t)
+			r.markForDeletion("t")
+			r.holdAt(tt.roleLostAt)
+
+			r.loseRoleAndResumeDeletion()
+
+			wantPhrase(t, "TooLate", r.heldRequest().TooLate, tt.wantTooLate)
+		})
+	}
+}
+
+func TestInheritedDeletionIsTooLateIfItsStatesAreGone(t *testing.T) {
+	r := newRig(t)
+	r.markForDeletion("t")
+	r.holdAt("call delete /brokers/topics/t/partitions/0/state")
+	r.remove(model.TopicPartitionStatePath(t0))
+
+	r.loseRoleAndResumeDeletion()
+
+	wantEqual(t, "TooLate", r.heldRequest().TooLate, "an earlier controller may have deleted the logs")
+}
+
+// loseRoleAndResumeDeletion makes the paused controller lose its role and win it back. It pauses again at
+// the new epoch's first replica transition.
+func (r *rig) loseRoleAndResumeDeletion() {
+	r.t.Helper()
+	r.triggerFailover()
+	r.deliverInputs()
+	r.Release(hold.ByLosingRole)
+	r.holdAt("begin Reelect")
+	r.holdAt("move replica")
+}
+
+func TestInheritedDeletionMayHaveErasedOffsets(t *testing.T) {
+	r := newRig(t)
+	r.triggerFailover()
+	r.markForDeletion("t")
+
+	r.holdAt("move replica")
+
+	wantPhrase(t, "Lost", r.heldRequest().Lost, "offsets for t may have been deleted")
+	wantEqual(t, "Returns", r.heldRequest().Returns, "Abandoning removes the request, and the logs stay intact.")
+}
+
+func TestDeletionRequestedDuringFailoverIsNotInherited(t *testing.T) {
+	r := newRig(t)
+	r.triggerFailover()
+	r.holdAt("call children /brokers/topics")
+
+	r.requestSteppedDeletion("t")
+	r.holdAt("move replica")
+
+	wantEqual(t, "Lost", r.heldRequest().Lost, "")
+}
+
+func TestFailoverOffersItsElectionBeforeItsDeletion(t *testing.T) {
+	r := newRig(t)
+	r.createTopic("u", 4)
+	r.triggerFailover()
+	r.markForDeletion("u")
+	r.kill(1)
+
+	r.holdAt("elect t-0")
+	r.holdAt(stateWrite)
+	r.wantUnwritten("the offline election of t-0")
+
+	// Abandoning the deletion of u must not undo that election.
+	r.holdAt("move partition u-0")
+	wantEqual(t, "states to restore", r.heldRequest().Withdrawal.Leaders, nil)
+}
+
+// The failover has elected a leader for t-0 by the time that the operator asks to delete t.
+func TestAbandoningDeletionKeepsElectionOfSameEvent(t *testing.T) {
+	r := newRig(t)
+	r.createTopic("u", 4)
+	r.triggerFailover()
+	r.markForDeletion("u")
+	r.kill(1)
+	r.holdAt("move partition u-0")
+
+	r.requestSteppedDeletion("t")
+
+	wantEqual(t, "states to restore", r.Stepped().Withdrawal.Leaders, nil)
+}
+
+func TestDeletionThatFailoverHasNotQueuedIsNotOffered(t *testing.T) {
+	r := newBlockedDeletionRig(t)
+	r.triggerFailover()
+	r.holdAt("mark") // the new controller has already read the pending deletions
+
+	r.markForDeletion("u")
+
+	r.wantNoRequest()
+}
+
+// The new controller deletes both topics, but some logs of t are already gone.
+func TestDeletionOffersOnlyIntactTopics(t *testing.T) {
+	r := newBlockedDeletionRig(t)
+	r.triggerFailover()
+	r.markForDeletion("u")
+
+	r.holdAt("move replica")
+
+	held := r.heldRequest()
+	wantEqual(t, "TooLate", held.TooLate, "")
+	wantEqual(t, "deletions to withdraw", held.Withdrawal.Deletions, []string{"u"})
+}
+
+// The states of t look as if its logs were gone, but the Hold has seen that no broker was told to delete them.
+func TestDeletionHaltedByDropCanStillBeAbandoned(t *testing.T) {
+	r := newRig(t)
+	r.markForDeletion("t")
+	r.holdAt(startOfLogDeletion)
+	r.kill(3)
+	r.endHold(hold.Unattended)
+
+	r.start(3)
+	r.holdAt(startOfLogDeletion)
+
+	wantEqual(t, "TooLate", r.heldRequest().TooLate, "")
+}
+
+// The timer drops the step to abandon the operator's deletion of u. The new epoch goes on to delete t.
+func TestDeletionResumedByDropIsNotOffered(t *testing.T) {
+	r := newRig(t)
+	r.createTopic("u", 4)
+	r.markForDeletion("t")
+	r.holdAt("begin")
+	r.requestSteppedDeletion("u")
+	r.deliverInputs()
+	r.Release(hold.Unattended)
+
+	r.holdAt("move partition t-0")
+
+	r.wantNoRequest()
+}
