@@ -183,13 +183,3 @@ const beforeLogsGo = "move replica t-0@1 OfflineReplica -> ReplicaDeletionStarte
 func (r *rig) deleteByClient() {
 	r.ask(1, &model.DeleteTopics{Version: 5, Mutation: model.Mutation{TimeoutMillis: 60_000}, Topics: []model.TopicOrID{{Topic: "t"}}})
 }
-
-func offlineWithUncleanAllowed(t *testing.T) *rig {
-	r := newRig(t)
-	r.kill(2, 3)
-	r.run()
-	r.kill(1)
-	r.run()
-	r.configure(model.UncleanSetting, "true")
-	return r
-}

@@ -1,280 +1,203 @@
 package hold_test
 
 import (
-	"strings"
 	"testing"
 
 	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
-func TestMoveIsDescribedAtEachStage(t *testing.T) {
-	const unwritten, written = "Nothing has been written", "new assignment is in ZooKeeper"
+// These tests check how the Hold describes a reassignment, and whether it can still be abandoned.
+// They run on the rig in rig_test.go, which starts with brokers 1 to 4 and partition t-0 on brokers 1, 2 and 3.
+// holdAt pauses the controller just before the first step whose text starts with the given prefix.
+
+func TestReassignmentIsDescribedAtEachStage(t *testing.T) {
+	const (
+		unwritten = "Nothing has been written"
+		written   = "new assignment is in ZooKeeper"
+	)
 	replaceRunning := func(r *rig) {
-		r.move(2, 1, 2, 3, 4)
+		r.reassignTo(1, 2, 3, 4)
 		r.run()
-		askMove(r)
+		askReassignment(r)
 	}
-	for name, c := range map[string]struct {
-		cause    func(*rig)
-		at, done string
-		inMemory bool
+	tests := []struct {
+		name         string
+		cause        func(*rig)
+		holdAt       string
+		wantDone     string
+		wantInMemory bool // otherwise there is something to withdraw from ZooKeeper
 	}{
-		"queued":               {askMove, "begin", unwritten, true},
-		"written":              {askMove, stateWrite, written, false},
-		"between its events":   {askMove, "begin LeaderAndIsrResponse", written, false},
-		"by znode, queued":     {askMoveByZnode, "begin", unwritten, false},
-		"by znode, written":    {askMoveByZnode, stateWrite, written, false},
-		"in place of another":  {replaceRunning, "begin", unwritten, true},
-		"about to be complete": {completeMove, "move replica t-0@2 OnlineReplica -> OfflineReplica", written, false},
-	} {
-		t.Run(name, func(t *testing.T) {
-			r := newRig(t)
-			r.assign([]int32{1, 2, 3}, []int32{1})
-			r.run()
-			c.cause(r)
-			r.holdAt(c.at)
-			held := r.request()
-			wantEqual(t, "what", held.What, "the reassignment of t-0")
-			wantPhrase(t, "done", held.Done, c.done)
-			wantEqual(t, "in part too late", strings.Contains(held.Done, "too late"), false)
-			wantEqual(t, "in memory", held.InMemory, c.inMemory)
-			wantEqual(t, "ZooKeeper has something to withdraw", held.Withdrawal.Reassignments != nil, !c.inMemory)
-		})
-	}
-}
-
-func TestMoveIsTooLateOnceTheOldReplicasCannotReturn(t *testing.T) {
-	r := newRig(t)
-	completeMove(r)
-	r.holdAt("end AlterPartition")
-	wantPhrase(t, "deleted", r.request().TooLate, "told to delete the old replicas")
-
-	r = newRig(t)
-	r.move(1, 4)
-	r.run()
-	r.admit(1, 2, 3, 4)
-	r.holdAt("move replica t-0@1 OfflineReplica -> ReplicaDeletionStarted")
-	wantPhrase(t, "out of sync", r.request().TooLate, "none of the original replicas is in sync")
-}
-
-func TestMoveOfSeveralPartitionsIsAbandonedAsFarAsPossible(t *testing.T) {
-	r := newRig(t)
-	r.assign([]int32{1, 2, 3}, []int32{1, 2})
-	r.create("u", 1, 2)
-	r.create("v", 1, 2)
-	r.moveAll(1, moveTo(t0, 4), moveTo(t1, 4), moveTo(u0, 1), moveTo(model.TP("v", 0), 1))
-	r.holdAt("reply")
-	held := r.request()
-	wantPhrase(t, "done", held.Done, "too late for u-0 and v-0")
-	wantPhrase(t, "returns", held.Returns, "Each partition reverts")
-	wantEqual(t, "withdrawn", held.Withdrawal.Reassignments, []model.ReassignmentTarget{moveTo(t0, 1, 2, 3), moveTo(t1, 1, 2)})
-}
-
-func TestMoveIsNoLongerHeldOnceItIsOver(t *testing.T) {
-	for name, cause := range map[string]func(*rig){
-		"complete": func(r *rig) { r.move(1, 1, 2) },
-		"refused":  func(r *rig) { r.move(1, 7) },
-		"running without a hold": func(r *rig) {
-			r.held = false
-			askMove(r)
+		{name: "queued", cause: askReassignment, holdAt: "begin", wantDone: unwritten, wantInMemory: true},
+		{name: "written", cause: askReassignment, holdAt: stateWrite, wantDone: written},
+		{name: "between its events", cause: askReassignment, holdAt: "begin LeaderAndIsrResponse", wantDone: written},
+		{name: "by znode, queued", cause: askReassignmentByZnode, holdAt: "begin", wantDone: unwritten},
+		{name: "by znode, written", cause: askReassignmentByZnode, holdAt: stateWrite, wantDone: written},
+		{name: "replacing another", cause: replaceRunning, holdAt: "begin", wantDone: unwritten, wantInMemory: true},
+		{
+			name:     "about to complete",
+			cause:    completeReassignment,
+			holdAt:   "move replica t-0@2 OnlineReplica -> OfflineReplica",
+			wantDone: written,
 		},
-	} {
-		t.Run(name, func(t *testing.T) {
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
-			r.held = true
-			cause(r)
+			r.assign([]int32{1, 2, 3}, []int32{1}) // adds t-1, which doesn't move
 			r.run()
-			r.wantNoRequest()
+			tt.cause(r)
+
+			r.holdAt(tt.holdAt)
+
+			held := r.heldRequest()
+			wantEqual(t, "What", held.What, "the reassignment of t-0")
+			wantPhrase(t, "Done", held.Done, tt.wantDone)
+			wantNoPhrase(t, "Done", held.Done, "too late")
+			wantEqual(t, "InMemory", held.InMemory, tt.wantInMemory)
+			wantEqual(t, "there is something to withdraw", held.Withdrawal.Reassignments != nil, !tt.wantInMemory)
 		})
 	}
 }
 
-func TestMoveThatIsRunningIsNoPartOfOtherEvents(t *testing.T) {
-	r := newRig(t)
-	askMove(r)
-	r.run()
-	r.moveAll(2, model.ReassignmentTarget{TopicPartition: t0, Cancel: true})
-	r.holdAt("call")
-	r.wantNoRequest()
-}
-
-func TestMoveOfAHealthyPartitionLeavesUncleanElectionOn(t *testing.T) {
-	r := newRig(t)
-	r.configure(model.UncleanSetting, "true")
-	askMove(r)
-	r.holdAt("reply")
-	wantEqual(t, "forbidden", r.request().Withdrawal.ForbidUnclean, nil)
-}
-
-func TestMoveByZnodeCanBeAbandonedBeforeTheMirrorHasIt(t *testing.T) {
-	r := newRig(t, withoutZnodes)
-	askMoveByZnode(r)
-	r.holdAt(stateWrite)
-	r.abandon()
-	r.wantReplicas(1, 2, 3)
-}
-
-func TestCopyOfAControllerKnowsWhatItsMoveReplaces(t *testing.T) {
-	r := newRig(t)
-	adopt := func(begun *model.View) *hold.Hold {
-		h := hold.New(hold.Options{Engine: r.engine, IsHeld: func() bool { return true }})
-		h.Adopt(begun, r.engine.View().Brokers())
-		return h
-	}
-	wantEqual(t, "idle", adopt(nil).Request(), nil)
-	r.kill(3)
-	r.holdAt("call")
-	wantEqual(t, "in another event", adopt(r.ViewAtEventStart()).Request(), nil)
-	r.run()
-	askMove(r)
-	r.holdAt("call")
-	wantEqual(t, "without the earlier memory", adopt(nil).Request(), r.request())
-	r.holdAt(stateWrite)
-	wantEqual(t, "after the write", adopt(r.ViewAtEventStart()).Request(), r.request())
-}
-
-func TestMoveIsAcceptedOnlyByASuccessForItsRequest(t *testing.T) {
-	r := newRig(t)
-	askMove(r)
-	r.holdAt("reply")
-	for id, code := range map[uint64]model.KafkaError{1: model.ErrUnknownServerError, 2: model.ErrNone} {
-		answer := &model.AlterPartitionReassignmentsResponse{Partitions: []model.PartitionError{{TopicPartition: t0, Error: code}}}
-		r.Replied(&model.Reply{RequestID: id, Response: answer})
-	}
-	wantEqual(t, "told yes", strings.Contains(r.request().Done, saysToldYes), false)
-}
-
-func TestMoveOfAnotherPartitionIsANewRequest(t *testing.T) {
-	r := newRig(t)
-	r.create("u", 1)
-	r.held = true
-	askMove(r)
-	r.run()
-	r.moveAll(2, moveTo(u0, 4, 2))
-	r.wantUnwritten("the reassignment of u-0")
-}
-
-func TestMoveStaysHeldBehindARequestThatMovesNothing(t *testing.T) {
-	for _, ask := range []func(*rig){
-		func(r *rig) { r.moveAll(2, moveTo(model.TP("typo", 0), 1)) },
-		func(r *rig) { r.put(model.ReassignPartitionsPath, model.EncodeReassignPartitions(nil)) },
-		func(r *rig) { r.elect(2, model.PreferredElection, t0) },
-	} {
+func TestReassignmentIsTooLateOnceOldReplicasCannotReturn(t *testing.T) {
+	t.Run("they are deleted", func(t *testing.T) {
 		r := newRig(t)
-		r.held = true
-		askMove(r)
+		completeReassignment(r)
+
+		r.holdAt("end AlterPartition")
+
+		wantPhrase(t, "TooLate", r.heldRequest().TooLate, "told to delete the old replicas")
+	})
+
+	t.Run("they have left the ISR", func(t *testing.T) {
+		r := newRig(t)
+		r.reassignTo(4)
 		r.run()
-		ask(r)
-		r.run()
-		wantEqual(t, "withdrawn", r.request().Withdrawal.Reassignments, []model.ReassignmentTarget{moveTo(t0, 1, 2, 3)})
-	}
+		r.proposeISR(1, 2, 3, 4)
+
+		r.holdAt("move replica t-0@1 OfflineReplica -> ReplicaDeletionStarted")
+
+		wantPhrase(t, "TooLate", r.heldRequest().TooLate, "none of the original replicas is in sync")
+	})
 }
 
-func TestMoveIsTooLateForItsSecondCopyOnceItIsComplete(t *testing.T) {
-	r := newRig(t)
-	r.held = true
-	r.move(1, 1, 2)
-	r.run()
-	r.move(2, 1, 2)
-	wantPhrase(t, "too late", r.request().TooLate, "complete")
-}
-
-func TestMoveThatWasAbandonedLeavesNothingToTheNextRequest(t *testing.T) {
-	r := newRig(t)
-	askMove(r)
-	r.holdAt("end")
-	r.abandon()
-	r.move(2, 4, 2)
-	r.holdAt("reply")
-	wantEqual(t, "told yes", strings.Contains(r.request().Done, saysToldYes), false)
-}
-
-func TestMoveCanStillBeAbandonedAfterAnotherDrop(t *testing.T) {
-	r := newRig(t)
-	r.create("u", 1)
-	askMove(r)
-	r.holdAt("end")
-	r.markStepped("u")
-	wantEqual(t, "the refusal", r.RequestDrop(model.DropStep{}), nil)
-	r.run()
-	wantEqual(t, "withdrawn", r.request().Withdrawal.Reassignments, []model.ReassignmentTarget{moveTo(t0, 1, 2, 3)})
-}
-
-func TestMoveThatOnlyRemovesReplicasLeavesUncleanElectionOn(t *testing.T) {
-	r := offlineWithUncleanAllowed(t)
-	r.move(1, 2, 3)
-	r.holdAt("reply")
-	wantEqual(t, "forbidden", r.request().Withdrawal.ForbidUnclean, nil)
-}
-
-func TestMoveIsForgottenWithItsTopic(t *testing.T) {
-	r := newRig(t)
-	r.held = true
-	askMove(r)
-	r.run()
-	r.usurp() // a controller that resigns forgets all topics
-	r.run()
-	r.wantNoRequest()
-}
-
-func TestMoveThatIsUnwrittenIsNeverTooLate(t *testing.T) {
+func TestUnwrittenReassignmentIsNotTooLate(t *testing.T) {
+	// An earlier reassignment is still running, and all the original replicas are down.
 	r := newRig(t)
 	r.start(5)
 	r.run()
-	r.move(1, 4, 5)
+	r.reassignTo(4, 5)
 	r.run()
-	r.admit(1, 2, 3, 4)
+	r.proposeISR(1, 2, 3, 4)
 	r.run()
 	r.kill(1, 2, 3)
 	r.run()
 
-	r.move(2, 4)
+	r.reassignTo(4)
 	r.holdAt("begin")
 
 	r.wantUnwritten("the reassignment of t-0")
 }
 
-// The way back is a reassignment too. It can't finish here, because an original replica is down.
-func TestMoveThatWasAbandonedIsNotOfferedAgain(t *testing.T) {
+func TestReassignmentOfSeveralPartitionsIsAbandonedAsFarAsPossible(t *testing.T) {
 	r := newRig(t)
-	r.kill(3)
-	r.run()
-	askMove(r)
+	r.assign([]int32{1, 2, 3}, []int32{1, 2})
+	r.createTopic("u", 1, 2)
+	r.createTopic("v", 1, 2)
+
+	// u-0 and v-0 only lose a replica, so they finish at once.
+	r.send(reassignment(moveTo(t0, 4), moveTo(t1, 4), moveTo(u0, 1), moveTo(model.TP("v", 0), 1)))
 	r.holdAt("reply")
+
+	held := r.heldRequest()
+	wantPhrase(t, "Done", held.Done, "too late for u-0 and v-0")
+	wantPhrase(t, "Returns", held.Returns, "Each partition reverts")
+	want := []model.ReassignmentTarget{moveTo(t0, 1, 2, 3), moveTo(t1, 1, 2)}
+	wantEqual(t, "assignments to restore", held.Withdrawal.Reassignments, want)
+}
+
+func TestReassignmentOfHealthyPartitionLeavesUncleanElectionOn(t *testing.T) {
+	r := newRig(t)
+	r.configure(model.UncleanSetting, "true")
+	askReassignment(r)
+
+	r.holdAt("reply")
+
+	wantEqual(t, "ForbidUnclean", r.heldRequest().Withdrawal.ForbidUnclean, nil)
+}
+
+func TestReassignmentThatOnlyRemovesReplicasLeavesUncleanElectionOn(t *testing.T) {
+	r := newOfflineUncleanRig(t)
+	r.reassignTo(2, 3)
+
+	r.holdAt("reply")
+
+	wantEqual(t, "ForbidUnclean", r.heldRequest().Withdrawal.ForbidUnclean, nil)
+}
+
+func TestReassignmentByZnodeCanBeAbandonedWithoutMirror(t *testing.T) {
+	r := newRig(t, withoutZnodes)
+	askReassignmentByZnode(r)
+	r.holdAt(stateWrite)
 
 	r.abandon()
 
-	r.wantNoRequest()
+	r.wantReplicas(1, 2, 3)
 }
 
-func TestMoveIsOfferedAgainIfAbandoningItFails(t *testing.T) {
+// A Hold that adopts a controller in the middle of an event must describe the same request as one that
+// has followed it all along.
+func TestAdoptRecoversReassignmentInProgress(t *testing.T) {
 	r := newRig(t)
-	askMove(r)
+	adoptedRequest := func(viewAtStart *model.View) *model.HeldRequest {
+		h := hold.New(hold.Options{Engine: r.engine, IsHeld: func() bool { return true }})
+		h.Adopt(viewAtStart, r.engine.View().Brokers())
+		return h.Request()
+	}
+	wantEqual(t, "while idle", adoptedRequest(nil), nil)
+
+	r.kill(3)
+	r.holdAt("call")
+	wantEqual(t, "in another event", adoptedRequest(r.ViewAtEventStart()), nil)
+
+	r.run()
+	askReassignment(r)
+	r.holdAt("call")
+	wantEqual(t, "before the write, without the earlier state", adoptedRequest(nil), r.heldRequest())
+
+	r.holdAt(stateWrite)
+	wantEqual(t, "after the write", adoptedRequest(r.ViewAtEventStart()), r.heldRequest())
+}
+
+func TestReassignmentIgnoresErrorsAndResponsesToOtherRequests(t *testing.T) {
+	r := newRig(t)
+	request := r.reassignTo(4, 2)
 	r.holdAt("reply")
-	r.world.Fault = func(call *model.Call) *model.Result {
-		if call.Writes() && call.Ops[0].Path == model.TopicPath("t") {
-			return &model.Result{Ops: []model.OpResult{{Code: model.CodeNoAuth}}}
-		}
-		return nil
+	respond := func(requestID uint64, code model.KafkaError) {
+		results := []model.PartitionError{{TopicPartition: t0, Error: code}}
+		response := &model.AlterPartitionReassignmentsResponse{Partitions: results}
+		r.Replied(&model.Reply{RequestID: requestID, Response: response})
 	}
 
-	r.abandon()
+	respond(request, model.ErrUnknownServerError)
+	respond(request+1, model.ErrNone)
 
-	wantEqual(t, "abandoned", r.outcome.Abandoned, false)
-	wantEqual(t, "what", r.request().What, "the reassignment of t-0")
+	wantNoPhrase(t, "Done", r.heldRequest().Done, saysToldYes)
 }
 
-func TestMoveToANewTargetIsNotOutdatedByAFollowersDeath(t *testing.T) {
+func TestChangeOfTargetIsNotOutdatedByFollowerDeath(t *testing.T) {
 	r := newRig(t)
 	r.start(5)
 	r.run()
-	r.move(1, 1, 2, 4)
+	r.reassignTo(1, 2, 4)
 	r.run()
-	r.move(2, 1, 2, 5)
+	r.reassignTo(1, 2, 5)
 	r.holdAt(stateWrite)
 
 	r.kill(3)
 
-	wantEqual(t, "all states are written", r.runTo("reply"), true)
+	if !r.runTo("reply") {
+		t.Errorf("the controller stopped at %v, want it to write all states", r.engine.At())
+	}
 }

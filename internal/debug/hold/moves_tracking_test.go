@@ -1,0 +1,170 @@
+package hold_test
+
+import (
+	"testing"
+
+	"kstate/model"
+)
+
+// A reassignment takes several events. These tests check how long the Hold keeps offering it for abandoning.
+// They run on the rig in rig_test.go, which starts with brokers 1 to 4 and partition t-0 on brokers 1, 2 and 3.
+// holdAt pauses the controller just before the first step whose text starts with the given prefix.
+
+// wantRevertsTo checks that abandoning the held request would put t-0 back on the given brokers.
+func (r *rig) wantRevertsTo(brokers ...int32) {
+	r.t.Helper()
+	want := []model.ReassignmentTarget{moveTo(t0, brokers...)}
+	wantEqual(r.t, "assignments to restore", r.heldRequest().Withdrawal.Reassignments, want)
+}
+
+func TestReassignmentIsNotOfferedOnceItIsOver(t *testing.T) {
+	tests := []struct {
+		name  string
+		cause func(*rig)
+	}{
+		{"completed at once", func(r *rig) { r.reassignTo(1, 2) }},
+		{"rejected for an unknown broker", func(r *rig) { r.reassignTo(7) }},
+		{"started without a pause", func(r *rig) {
+			r.held = false
+			askReassignment(r)
+		}},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			r := newRig(t)
+			r.held = true
+
+			tt.cause(r)
+			r.run()
+
+			r.wantNoRequest()
+		})
+	}
+}
+
+func TestRunningReassignmentIsNotOfferedDuringItsCancellation(t *testing.T) {
+	r := newRig(t)
+	askReassignment(r)
+	r.run()
+
+	r.send(reassignment(model.ReassignmentTarget{TopicPartition: t0, Cancel: true}))
+	r.holdAt("call")
+
+	r.wantNoRequest()
+}
+
+func TestReassignmentOfAnotherPartitionIsNewRequest(t *testing.T) {
+	r := newRig(t)
+	r.createTopic("u", 1)
+	r.held = true
+	askReassignment(r)
+	r.run()
+
+	r.send(reassignment(moveTo(u0, 4, 2)))
+
+	r.wantUnwritten("the reassignment of u-0")
+}
+
+func TestReassignmentStaysOfferedAfterRequestThatChangesNothing(t *testing.T) {
+	tests := []struct {
+		name string
+		ask  func(*rig)
+	}{
+		{"unknown partition", func(r *rig) { r.send(reassignment(moveTo(model.TP("typo", 0), 1))) }},
+		{"empty znode", func(r *rig) { r.put(model.ReassignPartitionsPath, model.EncodeReassignPartitions(nil)) }},
+		{"preferred election", func(r *rig) { r.requestElection(model.PreferredElection, t0) }},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			r := newRig(t)
+			r.held = true
+			askReassignment(r)
+			r.run()
+
+			tt.ask(r)
+			r.run()
+
+			r.wantRevertsTo(1, 2, 3)
+		})
+	}
+}
+
+func TestRetryOfCompletedReassignmentIsTooLate(t *testing.T) {
+	r := newRig(t)
+	r.held = true
+	r.reassignTo(1, 2)
+	r.run()
+
+	r.reassignTo(1, 2)
+
+	wantPhrase(t, "TooLate", r.heldRequest().TooLate, "complete")
+}
+
+// The client of the first request got a success, but the client of the second has not.
+func TestReassignmentAfterAbandonedOneStartsAfresh(t *testing.T) {
+	r := newRig(t)
+	r.reassignTo(4, 2)
+	r.holdAt("end")
+	r.abandon()
+
+	r.reassignTo(4, 2)
+	r.holdAt("reply")
+
+	wantNoPhrase(t, "Done", r.heldRequest().Done, saysToldYes)
+}
+
+func TestReassignmentStaysOfferedAfterUnrelatedDrop(t *testing.T) {
+	r := newRig(t)
+	r.createTopic("u", 1)
+	askReassignment(r)
+	r.holdAt("end")
+
+	r.requestSteppedDeletion("u")
+	r.mustRequestDrop(model.DropStep{})
+	r.run()
+
+	r.wantRevertsTo(1, 2, 3)
+}
+
+func TestReassignmentIsForgottenWithItsTopic(t *testing.T) {
+	r := newRig(t)
+	r.held = true
+	askReassignment(r)
+	r.run()
+
+	r.makeBroker2Controller() // a controller that resigns forgets all topics
+	r.run()
+
+	r.wantNoRequest()
+}
+
+// The way back is a reassignment too. It can't finish here, because an original replica is down.
+func TestAbandonedReassignmentIsNotOfferedAgain(t *testing.T) {
+	r := newRig(t)
+	r.kill(3)
+	r.run()
+	askReassignment(r)
+	r.holdAt("reply")
+
+	r.abandon()
+
+	r.wantNoRequest()
+}
+
+func TestReassignmentIsOfferedAgainIfAbandoningFails(t *testing.T) {
+	r := newRig(t)
+	askReassignment(r)
+	r.holdAt("reply")
+
+	// ZooKeeper refuses to restore the assignment.
+	r.world.Fault = func(call *model.Call) *model.Result {
+		if call.Writes() && call.Ops[0].Path == model.TopicPath("t") {
+			return &model.Result{Ops: []model.OpResult{{Code: model.CodeNoAuth}}}
+		}
+		return nil
+	}
+	r.abandon()
+
+	wantEqual(t, "Abandoned", r.outcome.Abandoned, false)
+	wantEqual(t, "What", r.heldRequest().What, "the reassignment of t-0")
+}
