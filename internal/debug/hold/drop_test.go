@@ -1,6 +1,7 @@
 package hold_test
 
 import (
+	"fmt"
 	"testing"
 
 	"kstate/engine"
@@ -8,213 +9,280 @@ import (
 	"kstate/model"
 )
 
+// These tests check whether the pending step is taken or dropped when a pause ends (see the table in doc.go).
+// They run on the rig in rig_test.go, which starts with brokers 1 to 4 and partition t-0 on brokers 1, 2 and 3.
+// holdAt pauses the controller just before the first step whose text starts with the given prefix.
+
 func TestTimerDropsOnlyRequestsThatCanLoseRecords(t *testing.T) {
-	beforeAnotherElection := func(r *rig) {
+	killLastInSyncThenAskPreferred := func(r *rig) {
 		killLastInSync(r)
-		r.notice()
-		r.elect(1, model.PreferredElection, t0)
+		r.deliverInputs()
+		r.requestElection(model.PreferredElection, t0)
 	}
-	for name, c := range map[string]struct {
-		cause  func(*rig)
-		at     string
-		drops  bool
-		leader int32
+	tests := []struct {
+		name       string
+		cause      func(*rig)
+		holdAt     string
+		wantDrop   bool
+		wantLeader int32
 	}{
-		"unclean, queued":                  {askUnclean, "begin", true, model.NoLeader},
-		"unclean, chosen":                  {askUnclean, stateWrite, true, model.NoLeader},
-		"unclean, written":                 {askUnclean, "send", false, 2},
-		"preferred, queued":                {askPreferred, "begin", false, 2},
-		"preferred, chosen":                {askPreferred, stateWrite, false, 2},
-		"unclean by the topic's setting":   {killLastInSync, stateWrite, false, 2},
-		"the same, with a request waiting": {beforeAnotherElection, stateWrite, false, 2},
-		"a reassignment":                   {askMove, "begin", false, 1},
-	} {
-		t.Run(name, func(t *testing.T) {
+		{name: "unclean, queued", cause: askUnclean, holdAt: "begin", wantDrop: true, wantLeader: model.NoLeader},
+		{name: "unclean, chosen", cause: askUnclean, holdAt: stateWrite, wantDrop: true, wantLeader: model.NoLeader},
+		{name: "unclean, written", cause: askUnclean, holdAt: "send", wantLeader: 2},
+		{name: "preferred, queued", cause: askPreferred, holdAt: "begin", wantLeader: 2},
+		{name: "preferred, chosen", cause: askPreferred, holdAt: stateWrite, wantLeader: 2},
+		{name: "unclean by config", cause: killLastInSync, holdAt: stateWrite, wantLeader: 2},
+		{
+			name:       "unclean by config, with a request queued",
+			cause:      killLastInSyncThenAskPreferred,
+			holdAt:     stateWrite,
+			wantLeader: 2,
+		},
+		{name: "reassignment", cause: askReassignment, holdAt: "begin", wantLeader: 1},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
-			c.cause(r)
-			r.holdAt(c.at)
-			wantEqual(t, "a drop is announced", r.DropsUnattended(), c.drops)
-			r.end(hold.Unattended)
-			wantEqual(t, "dropped", r.outcome != nil, c.drops)
-			wantEqual(t, "leader", r.state().Leader, c.leader)
+			tt.cause(r)
+			r.holdAt(tt.holdAt)
+			wantEqual(t, "DropsUnattended", r.DropsUnattended(), tt.wantDrop)
+
+			r.endHold(hold.Unattended)
+
+			wantEqual(t, "a step was dropped", r.outcome != nil, tt.wantDrop)
+			wantEqual(t, "leader", r.storedState().Leader, tt.wantLeader)
 		})
 	}
 }
 
-func TestTimerDropsAChangeThatWillElectUncleanly(t *testing.T) {
-	for _, elects := range []bool{false, true} {
-		r := newRig(t, func(_ *engine.Config, opt *hold.Options) {
-			opt.ElectsUncleanly = func() bool { return elects }
+func TestTimerDropsChangeThatWillElectUncleanly(t *testing.T) {
+	for _, electsUncleanly := range []bool{false, true} {
+		t.Run(fmt.Sprint("ElectsUncleanly=", electsUncleanly), func(t *testing.T) {
+			r := newRig(t, func(_ *engine.Config, opt *hold.Options) {
+				opt.ElectsUncleanly = func() bool { return electsUncleanly }
+			})
+			askReassignment(r)
+			r.holdAt("begin")
+
+			r.Release(hold.Unattended)
+
+			wantEqual(t, "IsDropDue", r.IsDropDue(), electsUncleanly)
 		})
-		askMove(r)
-		r.holdAt("begin")
-		r.Release(hold.Unattended)
-		wantEqual(t, "a drop is due", r.IsDropDue(), elects)
 	}
 }
 
-func TestKeyTakesWhatTheTimerWouldDrop(t *testing.T) {
-	r := newRig(t)
-	askUnclean(r)
-	r.holdAt(stateWrite)
-	r.end(hold.ByKeypress)
-	r.wantState(2, 2)
+func TestKeypressTakesStepThatTimerWouldDrop(t *testing.T) {
+	t.Run("unclean election", func(t *testing.T) {
+		r := newRig(t)
+		askUnclean(r)
+		r.holdAt(stateWrite)
 
-	r = steppedUpTo(t, beforeLogsGo)
-	r.end(hold.ByKeypress)
-	wantEqual(t, "the topic exists", r.engine.View().KnowsTopic("t"), false)
+		r.endHold(hold.ByKeypress)
+
+		r.wantLeaderAndISR(2, []int32{2})
+	})
+
+	t.Run("stepped deletion", func(t *testing.T) {
+		r := steppedDeletionAt(t, startOfLogDeletion)
+
+		r.endHold(hold.ByKeypress)
+
+		wantEqual(t, "t exists", r.engine.View().KnowsTopic("t"), false)
+	})
 }
 
-func TestQuittingDropsOnlyAHeldStep(t *testing.T) {
-	quit := func(what string, r *rig, want hold.Verdict) {
-		r.notice()
+// The verdict Wait means that a drop is due.
+func TestQuittingDropsOnlyHeldStep(t *testing.T) {
+	verdictAfterQuitting := func(r *rig) hold.Verdict {
+		r.deliverInputs()
 		r.Release(hold.ByResigning)
-		wantEqual(t, what, r.Judge(), want)
+		return r.Judge()
 	}
+
 	r := newRig(t)
 	r.held = true
-	quit("idle", r, hold.Proceed)
-	r.held = false
-	askMove(r)
-	quit("running", r, hold.Proceed)
-	r.held = true
-	quit("held", r, hold.Wait)
+	wantEqual(t, "paused without work", verdictAfterQuitting(r), hold.Proceed)
 
-	r = newRig(t, inLab)
-	askMove(r)
+	r.held = false
+	askReassignment(r)
+	wantEqual(t, "running with work", verdictAfterQuitting(r), hold.Proceed)
+
 	r.held = true
-	quit("held in the lab", r, hold.Proceed)
+	wantEqual(t, "paused with work", verdictAfterQuitting(r), hold.Wait)
+
+	lab := newRig(t, inLab)
+	askReassignment(lab)
+	lab.held = true
+	wantEqual(t, "paused with work in the lab", verdictAfterQuitting(lab), hold.Proceed)
 }
 
-func outdatedFailover(r *rig) {
+// holdAtOutdatedElection pauses the controller before it makes broker 2 the leader, and kills that broker.
+func (r *rig) holdAtOutdatedElection() {
 	r.kill(1)
 	r.holdAt(stateWrite)
 	r.kill(2)
-	r.notice()
+	r.deliverInputs()
 }
 
-func TestLabShowsAnOutdatedStepAndTakesIt(t *testing.T) {
+func TestLabShowsOutdatedStepButTakesIt(t *testing.T) {
 	r := newRig(t, inLab)
-	outdatedFailover(r)
-	wantEqual(t, "outdated", r.Outdated() != nil, true)
+
+	r.holdAtOutdatedElection()
+
+	wantEqual(t, "the step is outdated", r.Outdated() != nil, true)
 	wantEqual(t, "verdict", r.Judge(), hold.Proceed)
 }
 
-func TestOutdatedStepStopsWhileTheOperatorIsThere(t *testing.T) {
+func TestOutdatedStepStopsWhileOperatorIsPresent(t *testing.T) {
 	r := newRig(t)
-	r.end(hold.Unattended) // an earlier hold
-	outdatedFailover(r)
-	wantEqual(t, "during the hold", r.Judge(), hold.Stop)
-	r.end(hold.ByKeypress)
-	wantEqual(t, "after a key", r.Judge(), hold.Stop)
-	r.wantState(1, 1, 2, 3)
+	r.endHold(hold.Unattended) // the operator's absence from an earlier pause must not count
+
+	r.holdAtOutdatedElection()
+	wantEqual(t, "verdict during the pause", r.Judge(), hold.Stop)
+
+	r.endHold(hold.ByKeypress)
+	wantEqual(t, "verdict after a keypress", r.Judge(), hold.Stop)
+	r.wantLeaderAndISR(1, []int32{1, 2, 3})
 }
 
-func TestDropByKeyNeedsAReason(t *testing.T) {
-	heldAt := func(next string) func(*rig) {
-		return func(r *rig) {
-			askPreferred(r)
-			r.holdAt(next)
-		}
+func TestRequestDropNeedsReason(t *testing.T) {
+	unwrittenElection := func(r *rig) {
+		askPreferred(r)
+		r.holdAt(stateWrite)
 	}
-	writtenBeforeStepped := func(r *rig) {
-		heldAt("send")(r)
-		r.markStepped("t")
+	writtenElection := func(r *rig) {
+		askPreferred(r)
+		r.holdAt("send")
 	}
-	outdatedAdmission := func(r *rig) {
-		r.isolateLeader()
-		r.admit(1, 2)
+	steppedDeletion := func(r *rig) {
+		writtenElection(r)
+		r.requestSteppedDeletion("t")
+	}
+	outdatedISRChange := func(r *rig) {
+		r.shrinkISRToLeader()
+		r.proposeISR(1, 2)
 		r.holdAt(stateWrite)
 		r.restart(2)
 	}
-	for name, c := range map[string]struct {
+	tests := []struct {
+		name    string
 		prepare func(*rig)
 		abandon bool
-		refusal string
+		wantErr string // empty if the drop is allowed
 	}{
-		"a current step":           {heldAt(stateWrite), false, "not outdated"},
-		"an outdated step":         {outdatedAdmission, false, ""},
-		"a stepped deletion":       {writtenBeforeStepped, false, ""},
-		"abandoning no request":    {outdatedAdmission, true, "not working on"},
-		"abandoning a written one": {heldAt("send"), true, "too late"},
-	} {
-		r := newRig(t)
-		c.prepare(r)
-		r.notice()
-		refusal := ""
-		if err := r.RequestDrop(model.DropStep{Abandon: c.abandon}); err != nil {
-			refusal = err.Error()
-		}
-		wantPhrase(t, name, refusal, c.refusal)
-		wantEqual(t, name+": a drop is due", r.IsDropDue(), c.refusal == "")
+		{name: "current step", prepare: unwrittenElection, wantErr: "not outdated"},
+		{name: "outdated step", prepare: outdatedISRChange},
+		{name: "stepped deletion", prepare: steppedDeletion},
+		{name: "abandoning without a request", prepare: outdatedISRChange, abandon: true, wantErr: "not working on"},
+		{name: "abandoning a written election", prepare: writtenElection, abandon: true, wantErr: "too late"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			r := newRig(t)
+			tt.prepare(r)
+			r.deliverInputs()
+
+			err := r.RequestDrop(model.DropStep{Abandon: tt.abandon})
+
+			gotErr := ""
+			if err != nil {
+				gotErr = err.Error()
+			}
+			wantPhrase(t, "error", gotErr, tt.wantErr)
+			wantEqual(t, "IsDropDue", r.IsDropDue(), tt.wantErr == "")
+		})
 	}
 }
 
-func TestDropOfASteppedDeletionByEachExit(t *testing.T) {
-	for exit, why := range map[hold.Exit]string{
-		hold.ByKeypress: "you asked", hold.Unattended: "ended automatically", hold.ByResigning: "is resigning", hold.ByLosingRole: "lost the controller role",
-	} {
-		r := steppedUpTo(t, stateWrite)
-		r.Release(exit)
-		if exit == hold.ByKeypress {
-			wantEqual(t, "the refusal", r.RequestDrop(model.DropStep{Abandon: true}), nil)
-		}
-		in := r.BeginDrop().Input
-		wantPhrase(t, "why", in.Why, why)
-		wantEqual(t, why+": abandons", in.Abandons, "the deletion of t")
-		wantEqual(t, why+": pauses again", in.Pauses, exit == hold.ByKeypress)
-		// The next controller completes the deletion, so "no" would be a lie.
-		wantEqual(t, why+": clients are told no", in.Refuse != nil, exit != hold.ByLosingRole)
+func TestDropOfSteppedDeletionDependsOnExit(t *testing.T) {
+	tests := []struct {
+		name          string
+		exit          hold.Exit
+		wantWhy       string
+		wantPause     bool // in the new epoch
+		wantRejection bool // of clients that wait for the deletion
+	}{
+		{name: "keypress", exit: hold.ByKeypress, wantWhy: "you asked", wantPause: true, wantRejection: true},
+		{name: "timer", exit: hold.Unattended, wantWhy: "ended automatically", wantRejection: true},
+		{name: "quitting", exit: hold.ByResigning, wantWhy: "is resigning", wantRejection: true},
+		// The next controller completes the deletion, so a rejection would be false.
+		{name: "losing the role", exit: hold.ByLosingRole, wantWhy: "lost the controller role"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			r := steppedDeletionAt(t, stateWrite)
+			r.Release(tt.exit)
+			if tt.exit == hold.ByKeypress {
+				r.mustRequestDrop(model.DropStep{Abandon: true})
+			}
+
+			got := r.BeginDrop().Input
+
+			wantPhrase(t, "Why", got.Why, tt.wantWhy)
+			wantEqual(t, "Abandons", got.Abandons, "the deletion of t")
+			wantEqual(t, "Pauses", got.Pauses, tt.wantPause)
+			wantEqual(t, "Refuse is set", got.Refuse != nil, tt.wantRejection)
+		})
 	}
 }
 
-func TestDropSparesTheOtherRequestsOfClients(t *testing.T) {
+func TestDropSparesUnrelatedClientRequests(t *testing.T) {
 	r := newRig(t)
-	r.create("u", 1, 2)
-	r.move(1, 4)
-	r.move(2, 4)
-	r.moveAll(3, moveTo(u0, 4))
-	r.elect(4, model.UncleanElection, t0)
-	r.moveAll(5|hold.OperatorRequestBit, moveTo(u0, 3))
-	r.admit(1, 2)
+	r.createTopic("u", 1, 2)
+	r.reassignTo(4) // the request to abandon
+	r.reassignTo(4) // its retry
+	otherReassignment := r.send(reassignment(moveTo(u0, 4)))
+	election := r.requestElection(model.UncleanElection, t0)
+	r.sendAsOperator(reassignment(moveTo(u0, 3)))
+	r.proposeISR(1, 2)
 	r.holdAt("begin")
-	wantEqual(t, "the refusal", r.RequestDrop(model.DropStep{Abandon: true}), nil)
-	wantEqual(t, "spared", r.BeginDrop().Input.Spare, []uint64{3, 4})
+
+	r.mustRequestDrop(model.DropStep{Abandon: true})
+
+	wantEqual(t, "spared requests", r.BeginDrop().Input.Spare, []uint64{otherReassignment, election})
 }
 
-func TestDropWithdrawsNoDeletionOfAClient(t *testing.T) {
+func TestDropWithdrawsOperatorsDeletionButNotClients(t *testing.T) {
 	r := newRig(t)
-	r.create("u", 4)
-	r.mark("t")
+	r.createTopic("u", 4)
+	r.markForDeletion("t")
 	r.holdAt(stateWrite)
-	r.markStepped("u")
-	r.end(hold.Unattended)
+	r.requestSteppedDeletion("u")
+
+	r.endHold(hold.Unattended)
+
 	wantEqual(t, "the client's topic exists", r.engine.View().KnowsTopic("t"), false)
 	wantEqual(t, "the operator's topic exists", r.engine.View().KnowsTopic("u"), true)
 }
 
-func TestQuittingDoesNotDropADrop(t *testing.T) {
-	r := steppedUpTo(t, beforeLogsGo)
+func TestQuittingDuringDropSchedulesNoSecondDrop(t *testing.T) {
+	r := steppedDeletionAt(t, startOfLogDeletion)
 	r.Release(hold.Unattended)
 	r.BeginDrop()
+
 	r.Release(hold.ByResigning)
-	wantEqual(t, "another drop is due", r.IsDropDue(), false)
+
+	wantEqual(t, "IsDropDue", r.IsDropDue(), false)
 }
 
-func TestDropWithdrawsADeletionOnce(t *testing.T) {
-	r := steppedUpTo(t, beforeLogsGo)
+// There are two reasons to withdraw this deletion: it is stepped, and its znode has been removed.
+func TestDropWithdrawsDeletionOnce(t *testing.T) {
+	r := steppedDeletionAt(t, startOfLogDeletion)
 	r.remove(model.DeleteTopicPath("t"))
-	r.notice()
+	r.deliverInputs()
+
 	r.Release(hold.Unattended)
-	wantEqual(t, "withdrawn", r.BeginDrop().Input.Withdraw.Deletions, []string{"t"})
+
+	wantEqual(t, "withdrawn deletions", r.BeginDrop().Input.Withdraw.Deletions, []string{"t"})
 }
 
 func TestJudgeChecksOnlyWritesOnceAllWorkWasFoundSafe(t *testing.T) {
+	// An unrelated broker dies during the pause. The election is still safe, and goes ahead.
 	r := newRig(t)
 	askPreferred(r)
 	r.holdAt("begin")
 	r.kill(4)
-	r.notice()
+	r.deliverInputs()
 	r.Release(hold.ByKeypress)
 	r.held = false
 	r.runTo("elect")

@@ -2,63 +2,109 @@ package hold_test
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 
 	"kstate/model"
 )
 
+// These tests check how the Hold describes a leader election that the operator could abandon.
+// They run on the rig in rig_test.go, which starts with brokers 1 to 4 and partition t-0 on brokers 1, 2 and 3.
+// holdAt pauses the controller just before the first step whose text starts with the given prefix.
+
 func TestElectionIsDescribedUntilItIsWritten(t *testing.T) {
-	byOperator := func(r *rig) {
-		r.preferFollower()
-		r.accept(&model.OperatorElects{Strategy: model.PreferredStrategy, Partitions: []model.TopicPartition{t0}})
+	operatorElects := func(r *rig, strategy model.Strategy) {
+		r.inject(&model.OperatorElects{Strategy: strategy, Partitions: []model.TopicPartition{t0}})
 	}
-	offlineByOperator := func(r *rig) {
-		r.accept(&model.OperatorElects{Strategy: model.OfflineStrategy, Partitions: []model.TopicPartition{t0}})
-	}
-	shutDown := func(r *rig) { r.ask(1, &model.ControlledShutdown{BrokerID: 1, BrokerEpoch: -1}) }
-	for name, c := range map[string]struct {
-		cause                     func(*rig)
-		strategy                  model.Strategy
-		own, inMemory, isReaction bool
-		repeats                   string
-		withdrawal                model.Withdrawal
+	tests := []struct {
+		name       string
+		cause      func(*rig)
+		strategy   model.Strategy
+		isReaction bool // nobody asked for the election, so it is unknown when its event begins
+
+		wantOwn, wantInMemory bool
+		wantRepeats           string
+		wantWithdrawal        model.Withdrawal
 	}{
-		"by a client":              {cause: askPreferred, strategy: model.PreferredStrategy, inMemory: true},
-		"by the operator":          {cause: byOperator, strategy: model.PreferredStrategy, inMemory: true, own: true},
-		"offline, by the operator": {cause: offlineByOperator, strategy: model.OfflineStrategy, inMemory: true, own: true},
-		"by znode":                 {cause: askPreferredByZnode, strategy: model.PreferredStrategy, withdrawal: model.Withdrawal{PreferredElection: true}},
-		"unclean":                  {cause: askUnclean, strategy: model.OfflineUncleanStrategy, inMemory: true},
-		"for a shutdown":           {cause: shutDown, strategy: model.ControlledShutdownStrategy, isReaction: true, repeats: "will retry its request"},
-		"for a death":              {cause: killLeader, strategy: model.OfflineStrategy, isReaction: true, repeats: "Like any controller, kstate will elect"},
-		"unclean, for a death": {cause: killLastInSync, strategy: model.OfflineUncleanStrategy, isReaction: true,
-			repeats: "would run an unclean election", withdrawal: model.Withdrawal{ForbidUnclean: []string{"t"}}},
-	} {
-		t.Run(name, func(t *testing.T) {
+		{name: "preferred, by a client", cause: askPreferred, strategy: model.PreferredStrategy, wantInMemory: true},
+		{
+			name: "preferred, by the operator",
+			cause: func(r *rig) {
+				r.preferBroker2()
+				operatorElects(r, model.PreferredStrategy)
+			},
+			strategy:     model.PreferredStrategy,
+			wantOwn:      true,
+			wantInMemory: true,
+		},
+		{
+			name:         "offline, by the operator",
+			cause:        func(r *rig) { operatorElects(r, model.OfflineStrategy) },
+			strategy:     model.OfflineStrategy,
+			wantOwn:      true,
+			wantInMemory: true,
+		},
+		{
+			name:           "preferred, by znode",
+			cause:          askPreferredByZnode,
+			strategy:       model.PreferredStrategy,
+			wantWithdrawal: model.Withdrawal{PreferredElection: true},
+		},
+		{name: "unclean, by a client", cause: askUnclean, strategy: model.OfflineUncleanStrategy, wantInMemory: true},
+		{
+			name:        "leader shuts down",
+			cause:       func(r *rig) { r.send(&model.ControlledShutdown{BrokerID: 1, BrokerEpoch: -1}) },
+			strategy:    model.ControlledShutdownStrategy,
+			isReaction:  true,
+			wantRepeats: "will retry its request",
+		},
+		{
+			name:        "leader dies",
+			cause:       killLeader,
+			strategy:    model.OfflineStrategy,
+			isReaction:  true,
+			wantRepeats: "Like any controller, kstate will elect",
+		},
+		{
+			name:           "last in-sync replica dies",
+			cause:          killLastInSync,
+			strategy:       model.OfflineUncleanStrategy,
+			isReaction:     true,
+			wantRepeats:    "would run an unclean election",
+			wantWithdrawal: model.Withdrawal{ForbidUnclean: []string{"t"}},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
-			r.create("u", 4)
-			c.cause(r)
-			check := func() {
-				r.wantUnwritten(fmt.Sprintf("the %s election of t-0", c.strategy))
-				held := r.request()
-				wantEqual(t, "own", held.Own, c.own)
-				wantEqual(t, "in memory", held.InMemory, c.inMemory)
-				wantEqual(t, "loses records", held.LosesRecords, c.strategy == model.OfflineUncleanStrategy)
-				wantEqual(t, "withdrawal", held.Withdrawal, c.withdrawal)
-				wantPhrase(t, "repeats", held.Repeats, c.repeats)
+			r.createTopic("u", 4)
+			tt.cause(r)
+			checkDescription := func() {
+				t.Helper()
+				r.wantUnwritten(fmt.Sprintf("the %s election of t-0", tt.strategy))
+				held := r.heldRequest()
+				wantEqual(t, "Own", held.Own, tt.wantOwn)
+				wantEqual(t, "InMemory", held.InMemory, tt.wantInMemory)
+				wantEqual(t, "LosesRecords", held.LosesRecords, tt.strategy == model.OfflineUncleanStrategy)
+				wantEqual(t, "Withdrawal", held.Withdrawal, tt.wantWithdrawal)
+				wantPhrase(t, "Repeats", held.Repeats, tt.wantRepeats)
 			}
+
 			r.holdAt("begin")
-			if c.isReaction {
+			if tt.isReaction {
 				r.wantNoRequest()
 			} else {
-				check()
+				checkDescription()
 			}
+
 			r.holdAt(stateWrite)
-			check()
+			checkDescription()
+
 			r.holdAt("send")
-			wantPhrase(t, "too late", r.request().TooLate, "leaders are already in")
+			wantPhrase(t, "TooLate", r.heldRequest().TooLate, "leaders are already in")
+
+			// Removing the request's znode causes one more event, which must not count as an election.
 			r.holdAt("end")
-			r.runTo("begin ReplicaLeaderElection") // follows the removal of the znode
+			r.runTo("begin ReplicaLeaderElection")
 			r.wantNoRequest()
 		})
 	}
@@ -66,20 +112,35 @@ func TestElectionIsDescribedUntilItIsWritten(t *testing.T) {
 
 func TestElectionOfAllPartitionsCountsThem(t *testing.T) {
 	r := newRig(t)
-	r.create("u", 1)
-	r.create("v", 1)
-	r.elect(1, model.PreferredElection)
+	r.createTopic("u", 1)
+	r.createTopic("v", 1)
+
+	r.requestElection(model.PreferredElection)
 	r.holdAt("begin")
+
 	r.wantUnwritten("the preferred election of 3 partitions")
 }
 
-func TestBalancerIsStoppedOnlyForAPreferredElection(t *testing.T) {
-	for stops, cause := range map[bool]func(*rig){true: askPreferred, false: askUnclean} {
-		r := newRig(t, withBalancer)
-		cause(r)
-		r.holdAt(stateWrite)
-		r.abandon()
-		wantEqual(t, "the balancer is on", r.engine.Config().AutoRebalance, !stops)
-		wantEqual(t, r.outcome.Text, strings.Contains(r.outcome.Text, "balancer is off"), stops)
+// Kafka's automatic leader balancer would soon repeat an abandoned preferred election.
+func TestAbandoningStopsBalancerOnlyForPreferredElection(t *testing.T) {
+	tests := []struct {
+		name        string
+		cause       func(*rig)
+		wantStopped bool
+	}{
+		{name: "preferred", cause: askPreferred, wantStopped: true},
+		{name: "unclean", cause: askUnclean},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			r := newRig(t, withBalancer)
+			tt.cause(r)
+			r.holdAt(stateWrite)
+
+			r.abandon()
+
+			wantEqual(t, "AutoRebalance", r.engine.Config().AutoRebalance, !tt.wantStopped)
+			wantPhraseIf(t, "outcome", r.outcome.Text, "balancer is off", tt.wantStopped)
+		})
 	}
 }

@@ -246,13 +246,6 @@ func (r *rig) end(by hold.Exit) {
 	r.run()
 }
 
-func (r *rig) state() model.LeaderAndIsr {
-	path := model.TopicPartitionStatePath(t0)
-	data, _, _ := r.store.Get(path)
-	l, _, _ := model.DecodePartitionState(path, data)
-	return l.LeaderAndIsr
-}
-
 func (r *rig) wantState(leader int32, isr ...int32) {
 	r.t.Helper()
 	if l := r.state(); l.Leader != leader || !slices.Equal(l.ISR, isr) {
@@ -285,4 +278,11 @@ func (r *rig) isolateLeader() {
 	r.run()
 	r.start(2, 3)
 	r.run()
+}
+
+func (r *rig) state() model.LeaderAndIsr {
+	path := model.TopicPartitionStatePath(t0)
+	data, _, _ := r.store.Get(path)
+	l, _, _ := model.DecodePartitionState(path, data)
+	return l.LeaderAndIsr
 }

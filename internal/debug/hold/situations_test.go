@@ -281,16 +281,6 @@ func (r *rig) moveByZnode(target ...int32) {
 	r.put(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: t0, Replicas: target}}))
 }
 
-func (r *rig) moveAll(id uint64, targets ...model.ReassignmentTarget) {
-	r.ask(id, &model.AlterPartitionReassignments{Partitions: targets})
-}
-
-// preferFollower makes broker 2 the preferred replica of t-0. Broker 1 still leads.
-func (r *rig) preferFollower() {
-	r.move(8, 2, 1, 3)
-	r.run()
-}
-
 // usurp makes broker 2 the controller.
 func (r *rig) usurp() {
 	r.put(model.ControllerPath, model.EncodeController(1, 2, 1, -1))
