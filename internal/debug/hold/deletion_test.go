@@ -113,7 +113,7 @@ func TestDeletionIgnoresErrorsAndResponsesForOtherTopics(t *testing.T) {
 		{TopicOrID: model.TopicOrID{Topic: "u"}},
 	}}})
 
-	wantNoPhrase(t, "Done", r.heldRequest().Done, saysToldYes)
+	wantNoPhrase(t, "Done", r.heldRequest().Done, saysClientGotSuccess)
 }
 
 func TestDeletionIsNotOfferedInEventThatHaltsIt(t *testing.T) {

@@ -145,13 +145,3 @@ func (r *rig) lastResponse(requestID uint64) (response model.Response) {
 	}
 	return response
 }
-
-// request fails the test if no request is held.
-func (r *rig) request() *model.HeldRequest {
-	r.t.Helper()
-	r.notice()
-	if r.Request() == nil {
-		r.t.Fatalf("no request is held at %v", r.engine.At())
-	}
-	return r.Request()
-}

@@ -183,7 +183,7 @@ func TestReassignmentIgnoresErrorsAndResponsesToOtherRequests(t *testing.T) {
 	respond(request, model.ErrUnknownServerError)
 	respond(request+1, model.ErrNone)
 
-	wantNoPhrase(t, "Done", r.heldRequest().Done, saysToldYes)
+	wantNoPhrase(t, "Done", r.heldRequest().Done, saysClientGotSuccess)
 }
 
 func TestChangeOfTargetIsNotOutdatedByFollowerDeath(t *testing.T) {

@@ -110,7 +110,7 @@ func TestReassignmentAfterAbandonedOneStartsAfresh(t *testing.T) {
 	r.reassignTo(4, 2)
 	r.holdAt("reply")
 
-	wantNoPhrase(t, "Done", r.heldRequest().Done, saysToldYes)
+	wantNoPhrase(t, "Done", r.heldRequest().Done, saysClientGotSuccess)
 }
 
 func TestReassignmentStaysOfferedAfterUnrelatedDrop(t *testing.T) {

@@ -2,146 +2,272 @@ package hold_test
 
 import (
 	"errors"
-	"fmt"
 	"slices"
-	"strings"
 	"testing"
 
 	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
-// The claims that an outcome can make.
+// An Outcome is the message that the operator gets after a step is dropped. These tests check what it claims.
+// They run on the rig in rig_test.go, which starts with brokers 1 to 4 and partition t-0 on brokers 1, 2 and 3.
+// holdAt pauses the controller just before the first step whose text starts with the given prefix.
+
+// Each of these phrases stands for one claim that an outcome can make.
 const (
-	saysDropped      = "the step was dropped"
-	saysAbandoned    = "is abandoned"
-	saysByItself     = "abandoned because"
-	saysYouAsked     = "you asked"
-	saysRequestLost  = "was discarded"
-	saysRecordsStay  = "All records in"
-	saysNotPutBack   = "Not restored"
-	saysToldYes      = "has already been told"
-	saysUncleanOff   = "is now false"
-	saysLeftISR      = "left every ISR"
-	saysUnprotected  = "can't detect a restart"
-	saysUnconfirmed  = "has not confirmed"
-	saysMayBeDeleted = "may be deleted"
-	saysShrunken     = "may be missing replicas"
+	saysDropped            = "the step was dropped"
+	saysAbandoned          = "is abandoned"
+	saysWhyAbandoned       = "abandoned because"
+	saysYouAsked           = "you asked"
+	saysRequestLost        = "was discarded"
+	saysRecordsKept        = "All records in"
+	saysNotRestored        = "Not restored"
+	saysClientGotSuccess   = "has already been told"
+	saysUncleanOff         = "is now false"
+	saysLeftISR            = "left every ISR"
+	saysRestartUndetected  = "can't detect a restart"
+	saysUnconfirmed        = "has not confirmed"
+	saysMayBeDeleted       = "may be deleted"
+	saysISRMayLackReplicas = "may be missing replicas"
 )
 
-var claims = []string{saysDropped, saysAbandoned, saysByItself, saysYouAsked, saysRequestLost, saysRecordsStay, saysNotPutBack,
-	saysToldYes, saysUncleanOff, saysLeftISR, saysUnprotected, saysUnconfirmed, saysMayBeDeleted, saysShrunken}
+var allClaims = []string{
+	saysDropped, saysAbandoned, saysWhyAbandoned, saysYouAsked, saysRequestLost, saysRecordsKept,
+	saysNotRestored, saysClientGotSuccess, saysUncleanOff, saysLeftISR, saysRestartUndetected,
+	saysUnconfirmed, saysMayBeDeleted, saysISRMayLackReplicas,
+}
+
+// These functions end a pause with a drop.
+
+func endByTimer(r *rig)    { r.endHold(hold.Unattended) }
+func endByQuitting(r *rig) { r.endHold(hold.ByResigning) }
+
+func loseRole(r *rig) {
+	r.makeBroker2Controller()
+	r.endHold(hold.ByLosingRole)
+}
+
+func loseRoleAfterRestartOf(broker int32) func(*rig) {
+	return func(r *rig) {
+		r.restart(broker)
+		loseRole(r)
+	}
+}
+
+// loseRoleDuringDrop loses the role just before a drop restores the state of t-0.
+func loseRoleDuringDrop(r *rig) {
+	r.Release(hold.Unattended)
+	r.holdAt(stateWrite)
+	r.makeBroker2Controller()
+	r.run()
+}
+
+func killBroker2AndDrop(r *rig) {
+	r.kill(2)
+	r.deliverInputs()
+	r.mustRequestDrop(model.DropStep{})
+	r.run()
+}
 
 func TestOutcomeClaimsWhatHappenedAndNothingElse(t *testing.T) {
 	abandon := (*rig).abandon
-	timer := func(r *rig) { r.end(hold.Unattended) }
-	quit := func(r *rig) { r.end(hold.ByResigning) }
-	loseRole := func(r *rig) {
-		r.usurp()
-		r.end(hold.ByLosingRole)
+	askSteppedDeletion := func(r *rig) { r.requestSteppedDeletion("t") }
+	askReassignmentThenDeletion := func(r *rig) {
+		r.createTopic("u", 1)
+		askReassignment(r)
+		r.deliverInputs()
+		r.requestSteppedDeletion("u")
 	}
-	loseRoleAfterRestart := func(broker int32) func(*rig) {
-		return func(r *rig) {
-			r.restart(broker)
-			loseRole(r)
-		}
+	askReassignmentWithISROfOne := func(r *rig) {
+		r.shrinkISRToLeader()
+		askReassignment(r)
 	}
-	loseRoleInDrop := func(r *rig) {
-		r.Release(hold.Unattended)
-		r.holdAt(stateWrite)
-		r.usurp()
-		r.run()
-	}
-	dropOutdated := func(r *rig) {
-		r.kill(2)
-		r.notice()
-		wantEqual(r.t, "the refusal", r.RequestDrop(model.DropStep{}), nil)
-		r.run()
-	}
-	stepped := func(r *rig) { r.markStepped("t") }
-	moveBeforeStepped := func(r *rig) {
-		r.create("u", 1)
-		askMove(r)
-		r.notice()
-		r.markStepped("u")
-	}
-	moveOfLoneLeader := func(r *rig) {
-		r.isolateLeader()
-		askMove(r)
-	}
-	for name, c := range map[string]struct {
-		cause func(*rig)
-		at    string
-		end   func(*rig)
-		level model.Level
-		says  []string
+	tests := []struct {
+		name       string
+		cause      func(*rig) // gives the controller work
+		holdAt     string
+		end        func(*rig) // ends the pause
+		wantLevel  model.Level
+		wantClaims []string
 	}{
-		"an abandoned election":             {askPreferred, stateWrite, abandon, model.Info, []string{saysAbandoned}},
-		"an abandoned unclean failover":     {killLastInSync, stateWrite, abandon, model.Info, []string{saysAbandoned, saysUncleanOff, saysLeftISR}},
-		"an abandoned deletion":             {stepped, "begin", abandon, model.Info, []string{saysAbandoned}},
-		"an accepted move":                  {askMove, "end", abandon, model.Warn, []string{saysAbandoned, saysToldYes}},
-		"a rescue":                          {stepped, beforeLogsGo, abandon, model.Warn, []string{saysAbandoned, saysNotPutBack}},
-		"an outdated election":              {askPreferred, stateWrite, dropOutdated, model.Warn, []string{saysDropped, saysRequestLost, saysLeftISR}},
-		"timer, unclean election":           {askUnclean, stateWrite, timer, model.Warn, []string{saysDropped, saysRequestLost}},
-		"timer, a client is spared":         {moveBeforeStepped, "begin", timer, model.Warn, []string{saysAbandoned, saysByItself}},
-		"quit, a client is not spared":      {moveBeforeStepped, "begin", quit, model.Warn, []string{saysAbandoned, saysByItself, saysRequestLost}},
-		"quit, request in a znode":          {askPreferredByZnode, stateWrite, quit, model.Warn, []string{saysDropped}},
-		"role lost":                         {askMove, "begin", loseRole, model.Warn, []string{saysDropped, saysRequestLost}},
-		"role lost, leader restarted":       {askMove, "begin", loseRoleAfterRestart(1), model.Error, []string{saysDropped, saysRequestLost, saysUnprotected}},
-		"role lost, empty broker restarted": {askMove, "begin", loseRoleAfterRestart(4), model.Warn, []string{saysDropped, saysRequestLost}},
-		"role lost, last in sync restarted": {moveOfLoneLeader, "begin", loseRoleAfterRestart(1), model.Warn, []string{saysDropped, saysRequestLost}},
-		"role lost before a rescue":         {stepped, beforeLogsGo, loseRole, model.Error, []string{saysUnconfirmed, saysMayBeDeleted}},
-		"role lost during a rescue":         {stepped, beforeLogsGo, loseRoleInDrop, model.Error, []string{saysAbandoned, saysShrunken, saysNotPutBack}},
-	} {
-		t.Run(name, func(t *testing.T) {
+		{
+			name:  "abandoned election",
+			cause: askPreferred, holdAt: stateWrite, end: abandon,
+			wantLevel: model.Info, wantClaims: []string{saysAbandoned},
+		},
+		{
+			name:  "abandoned unclean election after a death",
+			cause: killLastInSync, holdAt: stateWrite, end: abandon,
+			wantLevel: model.Info, wantClaims: []string{saysAbandoned, saysUncleanOff, saysLeftISR},
+		},
+		{
+			name:  "deletion abandoned before it begins",
+			cause: askSteppedDeletion, holdAt: "begin", end: abandon,
+			wantLevel: model.Info, wantClaims: []string{saysAbandoned},
+		},
+		{
+			name:  "deletion abandoned after offsets are erased",
+			cause: askSteppedDeletion, holdAt: startOfLogDeletion, end: abandon,
+			wantLevel: model.Warn, wantClaims: []string{saysAbandoned, saysNotRestored},
+		},
+		{
+			name:  "reassignment abandoned after the response",
+			cause: askReassignment, holdAt: "end", end: abandon,
+			wantLevel: model.Warn, wantClaims: []string{saysAbandoned, saysClientGotSuccess},
+		},
+		{
+			name:  "outdated election",
+			cause: askPreferred, holdAt: stateWrite, end: killBroker2AndDrop,
+			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost, saysLeftISR},
+		},
+		{
+			name:  "timer drops an unclean election",
+			cause: askUnclean, holdAt: stateWrite, end: endByTimer,
+			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost},
+		},
+		{
+			name:  "timer spares a client's request",
+			cause: askReassignmentThenDeletion, holdAt: "begin", end: endByTimer,
+			wantLevel: model.Warn, wantClaims: []string{saysAbandoned, saysWhyAbandoned},
+		},
+		{
+			name:  "quitting discards a client's request",
+			cause: askReassignmentThenDeletion, holdAt: "begin", end: endByQuitting,
+			wantLevel: model.Warn, wantClaims: []string{saysAbandoned, saysWhyAbandoned, saysRequestLost},
+		},
+		{
+			name:  "quitting keeps a request in a znode",
+			cause: askPreferredByZnode, holdAt: stateWrite, end: endByQuitting,
+			wantLevel: model.Warn, wantClaims: []string{saysDropped},
+		},
+		{
+			name:  "role lost",
+			cause: askReassignment, holdAt: "begin", end: loseRole,
+			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost},
+		},
+		{
+			name:  "role lost after the leader restarts",
+			cause: askReassignment, holdAt: "begin", end: loseRoleAfterRestartOf(1),
+			wantLevel: model.Error, wantClaims: []string{saysDropped, saysRequestLost, saysRestartUndetected},
+		},
+		{
+			name:  "role lost after an empty broker restarts",
+			cause: askReassignment, holdAt: "begin", end: loseRoleAfterRestartOf(4),
+			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost},
+		},
+		{
+			name:  "role lost after the last in-sync replica restarts",
+			cause: askReassignmentWithISROfOne, holdAt: "begin", end: loseRoleAfterRestartOf(1),
+			wantLevel: model.Warn, wantClaims: []string{saysDropped, saysRequestLost},
+		},
+		{
+			name:  "role lost before a deletion is withdrawn",
+			cause: askSteppedDeletion, holdAt: startOfLogDeletion, end: loseRole,
+			wantLevel: model.Error, wantClaims: []string{saysUnconfirmed, saysMayBeDeleted},
+		},
+		{
+			name:  "role lost before a deletion's ISR is restored",
+			cause: askSteppedDeletion, holdAt: startOfLogDeletion, end: loseRoleDuringDrop,
+			wantLevel: model.Error, wantClaims: []string{saysAbandoned, saysISRMayLackReplicas, saysNotRestored},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
 			r := newRig(t)
-			c.cause(r)
-			r.holdAt(c.at)
-			c.end(r)
+			tt.cause(r)
+			r.holdAt(tt.holdAt)
+
+			tt.end(r)
+
 			if r.outcome == nil {
-				t.Fatal("no step was dropped")
+				t.Fatal("no step was dropped, want a drop")
 			}
-			text := r.outcome.Text
-			wantEqual(t, "level", r.outcome.Level, c.level)
-			for _, claim := range claims {
-				wantEqual(t, fmt.Sprintf("%q says %q", text, claim), strings.Contains(text, claim), slices.Contains(c.says, claim))
+			wantEqual(t, "Level", r.outcome.Level, tt.wantLevel)
+			for _, claim := range allClaims {
+				wantPhraseIf(t, "Text", r.outcome.Text, claim, slices.Contains(tt.wantClaims, claim))
 			}
-			if strings.Contains(text+".", ". .") {
-				t.Errorf("%q has an empty sentence", text)
-			}
+			const emptySentence = ". ."
+			wantNoPhrase(t, "Text with a final period", r.outcome.Text+".", emptySentence)
+		})
+	}
+}
+
+func TestOutcomeSaysOnlyWhatZooKeeperHasConfirmed(t *testing.T) {
+	tests := []struct {
+		name          string
+		roleLostAt    string // a step of the drop
+		wantPhrase    string
+		wantAbandoned bool
+	}{
+		{
+			name:       "role lost before the request is removed",
+			roleLostAt: "call delete /admin/delete_topics/t",
+			wantPhrase: "so t may be deleted",
+		},
+		{
+			name:          "role lost before the ISR is restored",
+			roleLostAt:    stateWrite,
+			wantPhrase:    "The ISRs for t may be missing replicas",
+			wantAbandoned: true,
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			r := steppedDeletionAt(t, startOfLogDeletion)
+			r.Release(hold.Unattended)
+			r.holdAt(tt.roleLostAt)
+
+			r.makeBroker2Controller()
+			r.run()
+
+			r.wantOutcome(tt.wantPhrase)
+			wantEqual(t, "Abandoned", r.outcome.Abandoned, tt.wantAbandoned)
+			wantPhraseIf(t, "Text", r.outcome.Text, saysAbandoned, tt.wantAbandoned)
 		})
 	}
 }
 
 func TestUnfinishedDropIsNotCalledAbandoned(t *testing.T) {
 	timeout := errors.New("timeout")
-	r := steppedUpTo(t, beforeLogsGo)
-	wantEqual(t, "without a drop", r.UnfinishedDrop(timeout), nil)
-	r.Release(hold.ByResigning)
-	due := r.UnfinishedDrop(timeout)
-	r.BeginDrop()
-	for _, o := range []*hold.Outcome{due, r.UnfinishedDrop(timeout)} {
-		if o == nil || o.Abandoned || !strings.Contains(o.Text, saysMayBeDeleted) {
-			t.Errorf("the outcome is %+v", o)
+	r := steppedDeletionAt(t, startOfLogDeletion)
+	checkUnfinished := func(when string) {
+		t.Helper()
+		outcome := r.UnfinishedDrop(timeout)
+		if outcome == nil {
+			t.Fatalf("%s: got no outcome, want one", when)
 		}
+		wantEqual(t, "Abandoned "+when, outcome.Abandoned, false)
+		wantPhrase(t, "Text "+when, outcome.Text, saysMayBeDeleted)
 	}
+	wantEqual(t, "outcome without a drop", r.UnfinishedDrop(timeout), nil)
+
+	r.Release(hold.ByResigning)
+	checkUnfinished("while the drop is due")
+
+	r.BeginDrop()
+	checkUnfinished("once the drop has begun")
 }
 
-func TestOutcomeIsAbsentIfATermEndsWithoutADrop(t *testing.T) {
+func TestOutcomeIsAbsentIfEpochEndsWithoutDrop(t *testing.T) {
 	r := newRig(t)
-	r.accept(&model.Stopping{})
+
+	r.inject(&model.Stopping{})
 	r.run()
+
 	wantEqual(t, "outcome", r.outcome, nil)
 }
 
-func TestOutcomeDoesNotWarnOfTheISRsOfAClientsDeletion(t *testing.T) {
+// The drop withdraws only the operator's deletion of u. It doesn't matter that the ISR of t has shrunk.
+func TestOutcomeIgnoresISRsOfTopicThatClientDeletes(t *testing.T) {
 	r := newRig(t)
-	r.create("u", 4)
-	r.mark("t")
-	r.holdAt(beforeLogsGo)
-	r.markStepped("u")
+	r.createTopic("u", 4)
+	r.markForDeletion("t")
+	r.holdAt(startOfLogDeletion)
+	r.requestSteppedDeletion("u")
 	r.Release(hold.ByResigning)
+
 	text := r.UnfinishedDrop(errors.New("timeout")).Text
-	wantPhrase(t, "outcome", text, "so u "+saysMayBeDeleted)
-	wantEqual(t, text, strings.Contains(text, saysShrunken), false)
+
+	wantPhrase(t, "Text", text, "so u "+saysMayBeDeleted)
+	wantNoPhrase(t, "Text", text, saysISRMayLackReplicas)
 }

@@ -1,149 +1,157 @@
 package hold_test
 
 import (
-	"strings"
 	"testing"
 
 	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
-func steppedUpTo(t *testing.T, next string) *rig {
-	r := newRig(t)
-	r.OperatorWrites([]string{model.DeleteTopicPath("t")}, true)
-	r.put(model.DeleteTopicPath("t"), nil)
-	r.holdAt(next)
-	return r
-}
+// A stepped deletion is a topic deletion that the operator requests during a pause. These tests check that it
+// erases nothing without a keypress. A deletion has two erasures: first committed offsets, then logs.
+//
+// The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
+// holdAt pauses the controller just before the first step whose text starts with the given prefix.
 
-func TestSteppedDeletionIsAbandonedWithoutAKey(t *testing.T) {
-	for _, next := range []string{"begin TopicDeletion", stateWrite, beforeLogsGo} {
-		for _, exit := range []hold.Exit{hold.Unattended, hold.ByResigning} {
-			r := steppedUpTo(t, next)
-			r.end(exit)
-			r.wantState(1, 1, 2, 3)
-			r.wantTold("the deletion of t is abandoned because", "the logs stay")
+// The argument of NeedsKeypress says how the controller is running.
+const (
+	stepByStep  = true
+	atFullSpeed = false
+)
+
+func TestSteppedDeletionIsAbandonedWithoutKeypress(t *testing.T) {
+	exits := map[string]hold.Exit{"timer": hold.Unattended, "quitting": hold.ByResigning}
+	for _, step := range []string{"begin TopicDeletion", stateWrite, startOfLogDeletion} {
+		for name, exit := range exits {
+			t.Run(name+" at "+step, func(t *testing.T) {
+				r := steppedDeletionAt(t, step)
+
+				r.endHold(exit)
+
+				r.wantLeaderAndISR(1, []int32{1, 2, 3})
+				r.wantOutcome("the deletion of t is abandoned because", "the logs stay")
+			})
 		}
 	}
 }
 
-func TestSteppedDeletionNeedsAKeyForEachErasure(t *testing.T) {
-	r := steppedUpTo(t, "move partition")
+func TestSteppedDeletionNeedsKeypressForEachErasure(t *testing.T) {
+	const startOfOffsetDeletion = "move partition t-0 OfflinePartition -> NonExistentPartition"
+	r := steppedDeletionAt(t, "move partition")
 	r.PermitErasure() // too early to count
-	for _, next := range []string{"move partition t-0 OfflinePartition -> NonExistentPartition", beforeLogsGo} {
-		r.holdAt(next)
-		if !r.NeedsKeypress(false) {
-			t.Errorf("%s needs no key", next)
-		}
-		wantEqual(t, "it erases logs", r.ErasesLogs(), next == beforeLogsGo)
+
+	for _, step := range []string{startOfOffsetDeletion, startOfLogDeletion} {
+		r.holdAt(step)
+		wantEqual(t, "NeedsKeypress at "+step, r.NeedsKeypress(atFullSpeed), true)
+		wantEqual(t, "ErasesLogs at "+step, r.ErasesLogs(), step == startOfLogDeletion)
+
 		r.PermitErasure()
-		if r.NeedsKeypress(true) {
-			t.Errorf("%s needs a second key", next)
-		}
+		wantEqual(t, "NeedsKeypress after a keypress at "+step, r.NeedsKeypress(stepByStep), false)
 	}
 }
 
 // One BrokerChange resumes deletions twice: for the new brokers, and then for those that have restarted.
 // Kafka: KafkaController.processBrokerChange.
-func TestSecondErasureOfLogsInAnEventNeedsItsOwnKey(t *testing.T) {
+func TestSecondLogErasureInOneEventNeedsItsOwnKeypress(t *testing.T) {
+	// Topic u is on broker 4. The deletion of t waits for broker 3.
 	r := newRig(t)
-	onBroker4 := []model.PartitionAssignment{{ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{4}}}}
-	r.put(model.TopicPath("u"), model.EncodeTopic(model.TopicAssignment{Version: 3, ID: model.Uuid{2}, Partitions: onBroker4}))
+	r.put(model.TopicPath("u"), encodeTopic(model.Uuid{2}, []int32{4}))
 	r.kill(3)
-	r.put(model.DeleteTopicPath("t"), nil)
+	r.markForDeletion("t")
 	r.run()
-	r.put(model.DeleteTopicPath("u"), nil)
+
+	r.markForDeletion("u")
 	r.start(3)
 	r.restart(4)
 	r.runTo("begin BrokerChange")
 
 	for _, replica := range []string{"t-0@3", "u-0@4"} {
 		r.holdAt("move replica " + replica + " OfflineReplica -> ReplicaDeletionStarted")
-		if !r.NeedsKeypress(true) {
-			t.Errorf("the log of %s is deleted without a key", replica)
-		}
+		wantEqual(t, "NeedsKeypress for "+replica, r.NeedsKeypress(stepByStep), true)
 		r.PermitErasure()
 	}
 }
 
-func TestOutcomeSaysOnlyWhatZooKeeperHasConfirmed(t *testing.T) {
-	for _, c := range []struct {
-		lostBefore, told string
-		abandoned        bool
-	}{
-		{"call delete /admin/delete_topics/t", "so t may be deleted", false},
-		{stateWrite, "The ISRs for t may be missing replicas", true},
-	} {
-		r := steppedUpTo(t, beforeLogsGo)
-		r.Release(hold.Unattended)
-		r.holdAt(c.lostBefore)
-		r.put(model.ControllerPath, model.EncodeController(1, 2, 1, -1))
-		r.put(model.ControllerEpochPath, model.EncodeControllerEpoch(9))
-		r.run()
-		r.wantTold(c.told)
-		if o := r.outcome; o.Abandoned != c.abandoned || strings.Contains(o.Text, "is abandoned") != c.abandoned {
-			t.Errorf("before %s: %+v", c.lostBefore, o)
-		}
-	}
-}
-
-func TestOnlyADeletionRequestedDuringAPauseIsStepped(t *testing.T) {
+func TestOnlyDeletionRequestedDuringPauseIsStepped(t *testing.T) {
+	const paused, running = true, false
 	marker := model.DeleteTopicPath("t")
 	r := newRig(t)
-	r.OperatorWrites([]string{model.ReassignPartitionsPath}, true)
-	r.OperatorWrites([]string{marker}, false)
-	wantEqual(t, "stepped", r.Stepped(), nil)
-	r.OperatorWrites([]string{marker}, true)
-	r.Disown(model.TopicConfigPath("t"))
-	if stepped := r.Stepped(); stepped == nil || !stepped.Own {
-		t.Errorf("the stepped deletion is %+v", stepped)
+
+	r.OperatorWrites([]string{model.ReassignPartitionsPath}, paused)
+	r.OperatorWrites([]string{marker}, running)
+	wantEqual(t, "Stepped after other requests", r.Stepped(), nil)
+
+	r.OperatorWrites([]string{marker}, paused)
+	r.Disown(model.TopicConfigPath("t")) // another znode of the topic must not count
+	if got := r.Stepped(); got == nil || !got.Own {
+		t.Errorf("Stepped: got %+v, want the operator's own deletion", got)
 	}
+
 	r.Disown(marker)
-	wantEqual(t, "stepped without its marker", r.Stepped(), nil)
+	wantEqual(t, "Stepped without its marker", r.Stepped(), nil)
 }
 
-func TestSteppedDeletionIsCarriedOutUnlessADropIsDue(t *testing.T) {
-	r := steppedUpTo(t, stateWrite)
-	wantEqual(t, "carried out", r.CarryOutStepped() != nil, true)
-	wantEqual(t, "still stepped", r.HasStepped(), false)
+func TestSteppedDeletionIsCarriedOutUnlessDropIsDue(t *testing.T) {
+	t.Run("no drop is due", func(t *testing.T) {
+		r := steppedDeletionAt(t, stateWrite)
 
-	r = steppedUpTo(t, stateWrite)
-	r.Release(hold.Unattended)
-	wantEqual(t, "carried out", r.CarryOutStepped(), nil)
-	r.run()
-	r.wantState(1, 1, 2, 3)
+		carriedOut := r.CarryOutStepped()
+
+		wantEqual(t, "a deletion is carried out", carriedOut != nil, true)
+		wantEqual(t, "HasStepped", r.HasStepped(), false)
+	})
+
+	t.Run("drop is due", func(t *testing.T) {
+		r := steppedDeletionAt(t, stateWrite)
+		r.Release(hold.Unattended)
+
+		carriedOut := r.CarryOutStepped()
+		r.run()
+
+		wantEqual(t, "deletion carried out", carriedOut, nil)
+		r.wantLeaderAndISR(1, []int32{1, 2, 3})
+	})
 }
 
 func TestSteppedDeletionComesBeforeLaterRequests(t *testing.T) {
-	r := steppedUpTo(t, "begin")
-	askMove(r)
-	wantEqual(t, "what", r.request().What, "the deletion of t")
+	r := steppedDeletionAt(t, "begin")
+
+	askReassignment(r)
+
+	wantEqual(t, "What", r.heldRequest().What, "the deletion of t")
 }
 
-func TestKeyIsNeededOnlyToEraseATopic(t *testing.T) {
+func TestClientsDeletionNeedsKeypressOnlyWhenStepping(t *testing.T) {
 	r := newRig(t)
-	r.create("u", 4)
-	r.mark("t")
+	r.createTopic("u", 4)
+	r.markForDeletion("t")
 	r.holdAt(stateWrite)
-	wantEqual(t, "between the erasures", r.NeedsKeypress(true), false)
-	r.markStepped("u")
-	r.holdAt(beforeLogsGo)
-	wantEqual(t, "a client's deletion, at full speed", r.NeedsKeypress(false), false)
-	wantEqual(t, "a client's deletion, step by step", r.NeedsKeypress(true), true)
-	r.holdAt("end")
-	wantEqual(t, "after the erasures", r.NeedsKeypress(true), false)
+	wantEqual(t, "between the erasures", r.NeedsKeypress(stepByStep), false)
 
-	r = newRig(t)
-	completeMove(r)
-	r.holdAt("move replica t-0@2 OfflineReplica -> ReplicaDeletionStarted")
-	wantEqual(t, "the old replica of a move", r.NeedsKeypress(true), false)
+	r.requestSteppedDeletion("u") // must make no difference to t
+	r.holdAt(startOfLogDeletion)
+	wantEqual(t, "at full speed", r.NeedsKeypress(atFullSpeed), false)
+	wantEqual(t, "step by step", r.NeedsKeypress(stepByStep), true)
+
+	r.holdAt("end")
+	wantEqual(t, "after the erasures", r.NeedsKeypress(stepByStep), false)
 }
 
-func TestOneKeyErasesAllLogsOfAPhase(t *testing.T) {
-	r := steppedUpTo(t, "move replica")
-	wantEqual(t, "a replica only stops", r.NeedsKeypress(true), false)
-	r.holdAt(beforeLogsGo)
+func TestReassignmentDeletesOldReplicaWithoutKeypress(t *testing.T) {
+	r := newRig(t)
+	completeReassignment(r)
+
+	r.holdAt("move replica t-0@2 OfflineReplica -> ReplicaDeletionStarted")
+
+	wantEqual(t, "NeedsKeypress", r.NeedsKeypress(stepByStep), false)
+}
+
+func TestOneKeypressErasesAllLogs(t *testing.T) {
+	r := steppedDeletionAt(t, "move replica")
+	wantEqual(t, "NeedsKeypress to stop a replica", r.NeedsKeypress(stepByStep), false)
+
+	r.holdAt(startOfLogDeletion)
 	r.PermitErasure()
 	r.holdAt("send")
-	wantEqual(t, "a second key is needed", r.NeedsKeypress(true), false)
+	wantEqual(t, "NeedsKeypress after the first keypress", r.NeedsKeypress(stepByStep), false)
 }
