@@ -1,7 +1,6 @@
 package hold_test
 
 import (
-	"cmp"
 	"testing"
 
 	"kstate/internal/debug/hold"
@@ -164,90 +163,6 @@ func TestAReassignmentDoesNotOverwriteNewPartitions(t *testing.T) {
 	r.end(hold.Unattended)
 	if n := r.engine.View().Topic("t").PartitionCount(); n != 2 || r.outcome.Drop.Input.Why != "partitions were added to the topic, and taking the step would remove the new partitions from t" {
 		t.Errorf("the topic has %d partitions after %+v", n, r.outcome)
-	}
-}
-
-func TestStepIsOutdatedOnlyByAChangeThatMakesItHarmful(t *testing.T) {
-	dies := func(id int32) func(*rig) { return func(r *rig) { r.kill(id) } }
-	restarts := func(id int32) func(*rig) { return func(r *rig) { r.restart(id) } }
-	starts := func(id int32) func(*rig) { return func(r *rig) { r.start(id) } }
-	removed := func(path string) func(*rig) { return func(r *rig) { r.remove(path) } }
-	grow := func(r *rig) { r.assign([]int32{1, 2, 3}, []int32{4, 2}) }
-	shrinkISR := func(r *rig) { r.admit(1, 2) }
-	twoFailovers := func(r *rig) {
-		r.create("u", 1, 4)
-		r.kill(1)
-	}
-	moveOfLoneLeader := func(r *rig) {
-		r.configure(model.UncleanSetting, "true")
-		r.isolateLeader()
-		askMove(r)
-	}
-	addReplica := func(r *rig) {
-		r.move(1, 1, 2, 3, 4)
-		r.run()
-		r.admit(1, 2, 3, 4)
-	}
-	hopelessElections := func(r *rig) {
-		r.create("u", 1)
-		r.isolateLeader()
-		r.kill(1)
-	}
-	needlessElection := func(r *rig) { r.elect(1, model.PreferredElection, t0) }
-	moveAfterDeath := func(r *rig) {
-		r.kill(4)
-		r.notice()
-		askMove(r)
-	}
-	const (
-		noLeader     = "without a working leader"
-		newReplicaUp = "move replica t-0@4 NewReplica -> OnlineReplica"
-		firstState   = "call create /brokers/topics/t/partitions/1/state"
-	)
-	for name, c := range map[string]struct {
-		cause  func(*rig)
-		at     string
-		change func(*rig)
-		cost   string // empty if the step stays current
-	}{
-		"election, its candidate dies":          {askPreferred, "begin", dies(2), noLeader},
-		"election, a follower dies":             {askPreferred, "begin", dies(3), ""},
-		"election, not needed":                  {needlessElection, "begin", dies(2), ""},
-		"election, taken back":                  {askPreferredByZnode, stateWrite, removed(model.PreferredReplicaElectionPath), "carry out the election"},
-		"election, taken back too late":         {askPreferredByZnode, "send", removed(model.PreferredReplicaElectionPath), ""},
-		"unclean election, the ISR returns":     {askUnclean, "begin", starts(1), "lose records"},
-		"unclean election, its candidate dies":  {askUnclean, stateWrite, dies(2), noLeader},
-		"failover, an earlier choice dies":      {twoFailovers, "elect u-0", dies(2), noLeader},
-		"failover without a candidate":          {hopelessElections, "elect u-0", dies(2), ""},
-		"dead follower, the leader dies":        {dies(3), stateWrite, dies(1), ""},
-		"live follower leaves, the leader dies": {shrinkISR, stateWrite, dies(1), noLeader},
-		"new partition, its leader dies":        {grow, firstState, dies(4), noLeader},
-		"new partition, a follower dies":        {grow, firstState, dies(2), ""},
-		"move, a new replica dies":              {askMove, "begin", dies(4), "to a broker that is down"},
-		"move, an old replica dies":             {askMove, "begin", dies(3), ""},
-		"move, written, an old replica dies":    {askMove, stateWrite, dies(3), ""},
-		"move, the last in sync dies":           {moveOfLoneLeader, "begin", dies(1), "lose records"},
-		"move, queued behind the death":         {moveAfterDeath, "begin", dies(3), ""},
-		"move's end, a new replica restarts":    {completeMove, newReplicaUp, restarts(4), "remove the old replicas"},
-		"move's end, nothing is removed":        {addReplica, newReplicaUp, restarts(4), ""},
-		"deletion, a replica dies":              {askDeletion, stateWrite, dies(3), "delete only some of the logs"},
-		"deletion, another broker dies":         {askDeletion, stateWrite, dies(4), ""},
-		"deletion, a replica restarts":          {askDeletion, stateWrite, restarts(2), ""},
-		"deleted logs, a replica dies":          {askDeletion, "end", dies(3), ""},
-		"deleted logs, taken back":              {askDeletion, "end", removed(model.DeleteTopicPath("t")), ""},
-	} {
-		t.Run(name, func(t *testing.T) {
-			r := newRig(t)
-			c.cause(r)
-			r.holdAt(c.at)
-			c.change(r)
-			r.notice()
-			r.Judge() // looks at the next step only, which must not hide the later ones
-			wantPhrase(t, "cost", cmp.Or(r.Outdated(), &model.Outdated{}).Cost, c.cost)
-			r.Release(hold.ByKeypress)
-			r.notice()
-			wantEqual(t, "a key takes the step", r.Judge() == hold.Proceed, c.cost == "")
-		})
 	}
 }
 

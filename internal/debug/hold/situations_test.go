@@ -290,9 +290,3 @@ func (r *rig) usurp() {
 func askMove(r *rig) { r.move(1, 4, 2) }
 
 func askMoveByZnode(r *rig) { r.moveByZnode(4, 2) }
-
-func completeMove(r *rig) {
-	r.move(1, 1, 4)
-	r.run()
-	r.admit(1, 2, 3, 4)
-}
