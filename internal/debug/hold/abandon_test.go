@@ -177,9 +177,3 @@ func TestAbandoningElectionSparesQueuedCancellation(t *testing.T) {
 	response := r.lastResponse(election).(*model.ElectLeadersResponse)
 	wantEqual(t, "the election's error", response.Results[0].Error, model.ErrPolicyViolation)
 }
-
-const beforeLogsGo = "move replica t-0@1 OfflineReplica -> ReplicaDeletionStarted"
-
-func (r *rig) deleteByClient() {
-	r.ask(1, &model.DeleteTopics{Version: 5, Mutation: model.Mutation{TimeoutMillis: 60_000}, Topics: []model.TopicOrID{{Topic: "t"}}})
-}

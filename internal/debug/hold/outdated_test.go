@@ -1,235 +1,279 @@
 package hold_test
 
 import (
+	"fmt"
 	"testing"
 
 	"kstate/internal/debug/hold"
 	"kstate/model"
 )
 
-func TestAFailoverStaysCurrentWhenItsBrokerReturns(t *testing.T) {
+// A pending step is outdated if the cluster has changed so that taking it would do harm. These tests check
+// the reason that the Hold gives, and what happens when such a step is dropped.
+//
+// The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
+// holdAt pauses the controller just before the first step whose text starts with the given prefix.
+
+// newPendingElectionRig returns a rig whose controller is about to replace the dead broker 1 with broker 2
+// as the leader of t-0.
+func newPendingElectionRig(t *testing.T) *rig {
 	r := newRig(t)
 	r.kill(1)
 	r.holdAt(stateWrite)
-	r.start(1)
-	r.wantCurrent()
-	r.end(hold.Unattended)
-	r.wantState(2, 2, 3)
-	if r.outcome != nil {
-		t.Errorf("a step was dropped: %+v", r.outcome)
-	}
+	return r
 }
 
-func TestAFailoverIsOutdatedWhenItsNewLeaderRestarts(t *testing.T) {
-	r := newRig(t)
-	r.kill(1)
-	r.holdAt(stateWrite)
+func TestElectionStaysCurrentWhenOldLeaderReturns(t *testing.T) {
+	r := newPendingElectionRig(t)
+
+	r.start(1)
+	r.wantCurrent()
+
+	r.endHold(hold.Unattended)
+	r.wantLeaderAndISR(2, []int32{2, 3})
+	wantEqual(t, "outcome of a drop", r.outcome, nil)
+}
+
+func TestElectionIsOutdatedWhenNewLeaderRestarts(t *testing.T) {
+	r := newPendingElectionRig(t)
+
 	r.start(1)
 	r.restart(2)
 	r.wantOutdated("broker 2 has restarted, and taking the step would give t-0 a different leader than the controller would choose")
-	r.end(hold.Unattended)
-	r.wantState(3, 3)
+
+	r.endHold(hold.Unattended)
+	r.wantLeaderAndISR(3, []int32{3})
 }
 
-func TestAnElectionIsOutdatedWhenItsNewLeaderDies(t *testing.T) {
-	r := newRig(t)
-	r.kill(1)
-	r.holdAt(stateWrite)
+func TestElectionIsOutdatedWhenNewLeaderDies(t *testing.T) {
+	r := newPendingElectionRig(t)
+
 	r.kill(2)
+
 	r.wantOutdated("broker 2 is down, and taking the step would leave t-0 without a working leader")
 }
 
-// admit has the leader, broker 1, ask for an ISR.
-func (r *rig) admit(isr ...int32) {
-	l := r.engine.View().Leadership(t0)
-	entry := model.AlterPartitionEntry{TopicPartition: t0, ISR: isr, LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch}
-	r.ask(9, &model.AlterPartition{BrokerID: 1, BrokerEpoch: r.engine.View().Broker(1).Epoch, Partitions: []model.AlterPartitionEntry{entry}})
+func TestStepIsOutdatedByChangeThatOnlyPollFinds(t *testing.T) {
+	r := newPendingElectionRig(t)
+	r.start(5) // uses up the watch on the list of brokers
+
+	r.kill(2)
+	r.deliverInputs()
+	wantEqual(t, "Change", r.Outdated().Change, "broker 2 is down")
+
+	r.start(2)
+	r.wantOutdated("broker 2 has restarted, and taking the step would give t-0 a different leader than the controller would choose")
 }
 
-func TestAnAdmissionIsOutdatedWhenItsFollowerRestarts(t *testing.T) {
+func TestISRExpansionIsOutdatedWhenFollowerRestarts(t *testing.T) {
 	r := newRig(t)
-	r.isolateLeader()
-	r.admit(1, 2)
+	r.shrinkISRToLeader()
+	r.proposeISR(1, 2)
 	r.holdAt(stateWrite)
+
 	r.restart(2)
+
 	r.wantOutdated("broker 2 has restarted, and taking the step would write a stale ISR for t-0")
 }
 
-func TestTheEndOfAMoveIsOutdatedWhenANewReplicaDies(t *testing.T) {
+func TestEndOfReassignmentIsOutdatedWhenNewReplicaDies(t *testing.T) {
 	r := newRig(t)
-	r.move(1, 1, 4)
-	r.run()
-	r.admit(1, 2, 3, 4)
+	completeReassignment(r)
 	r.holdAt("move replica t-0@4 NewReplica -> OnlineReplica")
 	r.holdAt(stateWrite)
+
 	r.kill(4)
+
 	r.wantOutdated("broker 4 is down, and taking the step would remove the old replicas of t-0 before all new ones are in sync")
 }
 
-// One BrokerChange event takes its brokers out of the ISRs in the order of their hashes.
-func TestTheLastBrokerToGoStaysInTheISR(t *testing.T) {
+// One BrokerChange event takes its brokers out of the ISRs in the order of their hashes. After a pause,
+// that could leave a broker in the ISR that died long before the others.
+func TestLastBrokerToDieStaysInISR(t *testing.T) {
 	for _, order := range [][]int32{{1, 2, 3}, {3, 2, 1}, {1, 3, 2}} {
-		r := newRig(t)
-		r.held = true
-		r.kill(order...)
-		r.end(hold.Unattended)
-		r.wantState(model.NoLeader, order[2])
+		t.Run(fmt.Sprint(order), func(t *testing.T) {
+			r := newRig(t)
+			r.held = true
+			r.kill(order...)
+
+			r.endHold(hold.Unattended)
+
+			last := order[2]
+			r.wantLeaderAndISR(model.NoLeader, []int32{last})
+		})
 	}
 }
 
-func beforeUncleanFailover(t *testing.T) *rig {
+// The controller remembers broker 1 as the only ISR member, but has read that broker 2 is in sync too.
+// So electing broker 2 is clean, and stays right when broker 1 returns.
+func TestWriteIsJudgedByStateReadFromZooKeeper(t *testing.T) {
 	r := newRig(t)
-	r.configure(model.UncleanSetting, "true")
-	r.isolateLeader()
+	r.shrinkISRToLeader()
+	r.leaderWritesISR(1, 2)
 	r.kill(1)
+	r.holdAt(stateWrite)
+
+	r.start(1)
+
+	r.wantCurrent()
+}
+
+// newPendingUncleanElectionRig returns a rig whose controller is about to write an unclean election for
+// t-0, because broker 1 has died as the only ISR member.
+func newPendingUncleanElectionRig(t *testing.T) *rig {
+	r := newRig(t)
+	killLastInSync(r)
 	r.holdAt(stateWrite)
 	r.wantCurrent()
 	return r
 }
 
-func TestAnUncleanElectionIsOutdatedOnceItIsForbidden(t *testing.T) {
-	r := beforeUncleanFailover(t)
+func TestUncleanElectionIsOutdatedOnceDisabled(t *testing.T) {
+	r := newPendingUncleanElectionRig(t)
+
 	r.configure(model.UncleanSetting, "false")
 	r.wantOutdated("unclean election has been disabled, and taking the step would lose records from t-0")
-	r.end(hold.Unattended)
-	r.wantState(model.NoLeader, 1)
+
+	r.endHold(hold.Unattended)
+	r.wantLeaderAndISR(model.NoLeader, []int32{1})
 }
 
-func TestAnUncleanElectionIsOutdatedOnceItIsNotNeeded(t *testing.T) {
-	r := beforeUncleanFailover(t)
+func TestUncleanElectionIsOutdatedOnceInSyncReplicaReturns(t *testing.T) {
+	r := newPendingUncleanElectionRig(t)
+
 	r.start(1)
+
 	r.wantOutdated("broker 1 is back, and taking the step would lose records from t-0")
 }
 
-func TestNoStepIsTakenWhileZooKeeperDoesNotTell(t *testing.T) {
-	r := beforeUncleanFailover(t)
-	r.world.Fault = func(*model.Call) *model.Result { return &model.Result{Code: model.CodeConnectionLoss} }
-	r.Release(hold.ByKeypress)
-	r.notice()
-	if verdict := r.Judge(); verdict != hold.Wait {
-		t.Errorf("the verdict is %d", verdict)
-	}
-	r.world.Fault = nil
-	r.notice()
-	if verdict := r.Judge(); verdict != hold.Proceed {
-		t.Errorf("after ZooKeeper's return, the verdict is %d", verdict)
-	}
-}
-
-func TestADeletionIsOutdatedOnceItsMarkerIsRemoved(t *testing.T) {
-	r := newRig(t)
-	r.put(model.DeleteTopicPath("t"), nil)
-	r.holdAt(beforeLogsGo)
-	r.remove(model.DeleteTopicPath("t"))
-	r.wantOutdated("the request was withdrawn, and taking the step would delete t anyway")
-	r.end(hold.Unattended)
-	r.wantState(1, 1, 2, 3)
-	r.wantTold("All records in t were kept", "Not restored")
-	if r.Request() != nil {
-		t.Errorf("there is still %s", r.Request().What)
-	}
-}
-
-func TestTheClientOfADeletionThatWasTakenBackIsToldNo(t *testing.T) {
-	r := newRig(t)
-	r.deleteByClient()
-	r.holdAt("move partition")
-	r.remove(model.DeleteTopicPath("t"))
-	r.end(hold.Unattended)
-	if answer, _ := r.answer(1).(*model.DeleteTopicsResponse); answer == nil || answer.Topics[0].Error != model.ErrPolicyViolation {
-		t.Errorf("the answer is %+v", answer)
-	}
-}
-
-func TestARequestInAZnodeIsOutdatedUntilItIsWritten(t *testing.T) {
-	for step, outdated := range map[string]bool{"call set /brokers/topics/t": true, stateWrite: false} {
-		r := newRig(t)
-		r.put(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: t0, Replicas: []int32{4}}}))
-		r.holdAt(step)
-		r.remove(model.ReassignPartitionsPath)
-		if outdated {
-			r.wantOutdated("the request was withdrawn, and taking the step would carry out the reassignment anyway")
-		} else {
-			r.wantCurrent()
-		}
-	}
-}
-
-func TestAReassignmentDoesNotOverwriteNewPartitions(t *testing.T) {
-	r := newRig(t)
-	r.move(1, 4)
-	r.holdAt("begin ApiPartitionReassignment")
-	r.assign([]int32{1, 2, 3}, []int32{2})
-	r.end(hold.Unattended)
-	if n := r.engine.View().Topic("t").PartitionCount(); n != 2 || r.outcome.Drop.Input.Why != "partitions were added to the topic, and taking the step would remove the new partitions from t" {
-		t.Errorf("the topic has %d partitions after %+v", n, r.outcome)
-	}
-}
-
-func TestForbiddingUncleanElectionOutdatesOnlyThoseOfItsTopic(t *testing.T) {
+func TestDisablingUncleanElectionOutdatesOnlyThatTopicsUncleanElections(t *testing.T) {
+	// When broker 1 dies, t-0 and u-0 get unclean elections, and t-1 gets a clean one.
 	r := newRig(t)
 	r.assign([]int32{1, 2, 3}, []int32{1, 4})
-	r.create("u", 1, 2)
+	r.createTopic("u", 1, 2)
 	r.put(model.TopicConfigPath("u"), model.EncodeConfig(map[string]string{model.UncleanSetting: "true"}))
 	killLastInSync(r)
 	r.holdAt("call set")
-	r.configure(model.UncleanSetting, "false")
+
+	r.configure(model.UncleanSetting, "false") // for t only
+
 	r.wantOutdated("unclean election has been disabled, and taking the step would lose records from t-0")
 }
 
-func TestOutdatedStepCountsTopicsOrPartitions(t *testing.T) {
-	threeTopics := func() *rig {
-		r := newRig(t)
-		r.create("u", 1, 2)
-		r.create("v", 1, 2)
-		return r
-	}
-	r := threeTopics()
-	r.kill(1)
-	r.holdAt("call set")
-	r.kill(2)
-	r.wantOutdated("broker 2 is down, and taking the step would leave 3 partitions without a working leader")
+func TestStepWaitsWhileZooKeeperIsUnreachable(t *testing.T) {
+	r := newPendingUncleanElectionRig(t)
 
-	r = threeTopics()
-	r.mark("t", "u", "v")
-	r.holdAt(beforeLogsGo)
-	for _, topic := range []string{"t", "u", "v"} {
-		r.remove(model.DeleteTopicPath(topic))
-	}
-	r.wantOutdated("the request was withdrawn, and taking the step would delete 3 topics anyway")
+	r.world.Fault = func(*model.Call) *model.Result { return &model.Result{Code: model.CodeConnectionLoss} }
+	r.Release(hold.ByKeypress)
+	r.deliverInputs()
+	wantEqual(t, "verdict without ZooKeeper", r.Judge(), hold.Wait)
+
+	r.world.Fault = nil
+	r.deliverInputs()
+	wantEqual(t, "verdict after ZooKeeper's return", r.Judge(), hold.Proceed)
 }
 
-func TestDeletionIsOutdatedByADeathInAnyPartition(t *testing.T) {
+func TestDeletionIsOutdatedOnceItsMarkerIsRemoved(t *testing.T) {
 	r := newRig(t)
-	r.assign([]int32{1, 2, 3}, []int32{4})
+	r.markForDeletion("t")
+	r.holdAt(startOfLogDeletion)
+
+	r.remove(model.DeleteTopicPath("t"))
+	r.wantOutdated("the request was withdrawn, and taking the step would delete t anyway")
+
+	r.endHold(hold.Unattended)
+	r.wantLeaderAndISR(1, []int32{1, 2, 3})
+	r.wantOutcome("All records in t were kept", "Not restored")
+	wantEqual(t, "held request", r.Request(), nil)
+}
+
+func TestClientOfWithdrawnDeletionGetsError(t *testing.T) {
+	r := newRig(t)
+	request := r.sendDeleteTopics()
+	r.holdAt("move partition")
+
+	r.remove(model.DeleteTopicPath("t"))
+	r.endHold(hold.Unattended)
+
+	response, _ := r.lastResponse(request).(*model.DeleteTopicsResponse)
+	if response == nil {
+		t.Fatal("got no DeleteTopics response, want one")
+	}
+	wantEqual(t, "error", response.Topics[0].Error, model.ErrPolicyViolation)
+}
+
+func TestDeletionIsOutdatedByDeathInAnyPartition(t *testing.T) {
+	r := newRig(t)
+	r.assign([]int32{1, 2, 3}, []int32{4}) // adds t-1 on broker 4
 	r.run()
-	r.mark("t")
-	r.holdAt(beforeLogsGo)
+	r.markForDeletion("t")
+	r.holdAt(startOfLogDeletion)
+
 	r.kill(4)
 	r.Release(hold.ByKeypress)
+
 	r.wantOutdated("broker 4 is down, and taking the step would delete only some of the logs for t, then stall")
 }
 
-// Before protocol 2.7, a leader admits a follower without the controller.
-func TestWriteIsJudgedByTheStateThatWasRead(t *testing.T) {
-	r := newRig(t)
-	r.isolateLeader()
-	grown := model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: 1, ISR: []int32{1, 2}}, ControllerEpoch: 1}
-	r.put(model.TopicPartitionStatePath(t0), model.EncodePartitionState(grown))
-	r.kill(1)
-	r.holdAt(stateWrite)
-	r.start(1)
-	r.wantCurrent()
+func TestRemovingReassignmentZnodeMattersUntilAssignmentIsWritten(t *testing.T) {
+	withdrawAt := func(t *testing.T, step string) *rig {
+		r := newRig(t)
+		r.reassignByZnode(4)
+		r.holdAt(step)
+		r.remove(model.ReassignPartitionsPath)
+		return r
+	}
+
+	t.Run("before the write", func(t *testing.T) {
+		r := withdrawAt(t, "call set /brokers/topics/t")
+		r.wantOutdated("the request was withdrawn, and taking the step would carry out the reassignment anyway")
+	})
+	t.Run("after the write", func(t *testing.T) {
+		r := withdrawAt(t, stateWrite)
+		r.wantCurrent()
+	})
 }
 
-func TestStepIsOutdatedByAChangeThatOnlyALookFinds(t *testing.T) {
+func TestReassignmentDoesNotOverwriteNewPartitions(t *testing.T) {
 	r := newRig(t)
-	r.kill(1)
-	r.holdAt(stateWrite)
-	r.start(5) // uses up the watch on the list of brokers
-	r.kill(2)
-	r.notice()
-	wantEqual(t, "the change", r.Outdated().Change, "broker 2 is down")
-	r.start(2)
-	r.wantOutdated("broker 2 has restarted, and taking the step would give t-0 a different leader than the controller would choose")
+	r.reassignTo(4)
+	r.holdAt("begin ApiPartitionReassignment")
+
+	r.assign([]int32{1, 2, 3}, []int32{2}) // adds t-1
+	r.endHold(hold.Unattended)
+
+	wantEqual(t, "partitions of t", r.engine.View().Topic("t").PartitionCount(), 2)
+	const want = "partitions were added to the topic, and taking the step would remove the new partitions from t"
+	wantEqual(t, "reason for the drop", r.outcome.Drop.Input.Why, want)
+}
+
+func TestOutdatedStepCountsTopicsOrPartitions(t *testing.T) {
+	newThreeTopicRig := func(t *testing.T) *rig {
+		r := newRig(t)
+		r.createTopic("u", 1, 2)
+		r.createTopic("v", 1, 2)
+		return r
+	}
+
+	t.Run("partitions of an election", func(t *testing.T) {
+		r := newThreeTopicRig(t)
+		r.kill(1)
+		r.holdAt("call set")
+
+		r.kill(2)
+
+		r.wantOutdated("broker 2 is down, and taking the step would leave 3 partitions without a working leader")
+	})
+
+	t.Run("topics of a deletion", func(t *testing.T) {
+		r := newThreeTopicRig(t)
+		r.markForDeletion("t", "u", "v")
+		r.holdAt(startOfLogDeletion)
+
+		for _, topic := range []string{"t", "u", "v"} {
+			r.remove(model.DeleteTopicPath(topic))
+		}
+
+		r.wantOutdated("the request was withdrawn, and taking the step would delete 3 topics anyway")
+	})
 }

@@ -7,70 +7,98 @@ import (
 	"kstate/model"
 )
 
-func TestRequestToMoveAPartitionThatIsBeingCreated(t *testing.T) {
+// These tests check which request the Hold finds the controller working on, and when it forgets one.
+// They run on the rig in rig_test.go, which starts with brokers 1 to 4 and partition t-0 on brokers 1, 2 and 3.
+// holdAt pauses the controller just before the first step whose text starts with the given prefix.
+
+func TestRequestIsFoundWhileItsPartitionIsBeingCreated(t *testing.T) {
 	r := newRig(t)
-	r.assign([]int32{1, 2, 3}, []int32{1})
+	r.assign([]int32{1, 2, 3}, []int32{1}) // adds t-1
 	r.holdAt("move replica")
-	r.ask(1, &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: model.TP("t", 1), Target: []int32{3}}}})
+
+	r.send(reassignment(moveTo(t1, 3)))
+
 	r.wantUnwritten("the reassignment of t-1")
 }
 
-func TestRequestToMoveBackIsANewOne(t *testing.T) {
+func TestRequestToMoveBackIsNewRequest(t *testing.T) {
 	r := newRig(t)
 	r.held = true
-	r.move(1, 3, 2)
+	r.reassignTo(3, 2)
 	r.run()
-	r.move(2, 1, 2, 3)
+
+	r.reassignTo(1, 2, 3)
 	r.wantUnwritten("the reassignment of t-0")
+
+	// Abandoning it undoes only the second reassignment.
 	r.holdAt("reply")
 	r.abandon()
 	r.wantReplicas(3, 2)
 }
 
-func TestRequestEndsWithItsTopicAlthoughThatIsCreatedAgain(t *testing.T) {
+func TestFinishedDeletionIsForgottenEvenIfTopicIsRecreated(t *testing.T) {
 	r := newRig(t)
 	r.held = true
-	r.put(model.DeleteTopicPath("t"), nil)
+	r.markForDeletion("t")
 	r.run()
+
 	r.assign([]int32{1})
 	r.run()
-	if held := r.Request(); held != nil {
-		t.Errorf("the request is %+v", held)
-	}
+
+	wantEqual(t, "held request", r.Request(), nil)
 }
 
 func TestRequestBehindOtherWorkIsFound(t *testing.T) {
-	r := newRig(t)
-	r.create("u", 1)
-	r.admit(1, 2)
-	r.holdAt("end AlterPartition") // has written a state, but elected nobody
-	r.wantNoRequest()
-	askMove(r)
-	r.notice()
-	r.markStepped("u")
-	r.wantUnwritten("the reassignment of t-0")
+	t.Run("behind an ISR change", func(t *testing.T) {
+		r := newRig(t)
+		r.createTopic("u", 1)
+		r.proposeISR(1, 2)
+		r.holdAt("end AlterPartition") // has written a state, but elected nobody
+		r.wantNoRequest()
 
-	r = newRig(t)
-	r.mark("typo")
-	r.notice()
-	askMove(r)
-	r.wantUnwritten("the reassignment of t-0")
+		askReassignment(r)
+		r.deliverInputs()
+		r.requestSteppedDeletion("u") // is queued after the reassignment
+		r.wantUnwritten("the reassignment of t-0")
+	})
+
+	t.Run("behind the deletion of an unknown topic", func(t *testing.T) {
+		r := newRig(t)
+		r.markForDeletion("typo")
+		r.deliverInputs()
+
+		askReassignment(r)
+
+		r.wantUnwritten("the reassignment of t-0")
+	})
 }
 
-func TestRequestInAZnodeThatCannotBeReadIsNoPremise(t *testing.T) {
-	for _, result := range []model.Result{{Code: model.CodeConnectionLoss}, {Ops: []model.OpResult{{Code: model.CodeNoNode}}}} {
-		r := newRig(t)
-		askPreferredByZnode(r)
-		r.holdAt("call get " + model.PreferredReplicaElectionPath)
-		r.remove(model.PreferredReplicaElectionPath)
-		r.Take(r.engine.At(), result)
-		r.wantCurrent()
+// Removing a request's znode outdates the steps that are based on it. If the read failed, none is.
+func TestRequestZnodeMayBeRemovedIfReadingItFailed(t *testing.T) {
+	tests := []struct {
+		name       string
+		readResult model.Result
+	}{
+		{"connection loss", model.Result{Code: model.CodeConnectionLoss}},
+		{"no node", model.Result{Ops: []model.OpResult{{Code: model.CodeNoNode}}}},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			r := newRig(t)
+			askPreferredByZnode(r)
+			r.holdAt("call get " + model.PreferredReplicaElectionPath)
+
+			r.remove(model.PreferredReplicaElectionPath)
+			r.Take(r.engine.At(), tt.readResult)
+
+			r.wantCurrent()
+		})
 	}
 }
 
-func TestRequestInAZnodeMayBeRemovedOnceItIsCarriedOut(t *testing.T) {
+func TestRequestZnodeMayBeRemovedOnceItIsCarriedOut(t *testing.T) {
 	r := newRig(t)
-	r.moveByZnode(2, 1, 3)
+	r.reassignByZnode(2, 1, 3)
 	r.holdAt("call delete " + model.ReassignPartitionsPath)
 
 	r.remove(model.ReassignPartitionsPath)
@@ -78,14 +106,14 @@ func TestRequestInAZnodeMayBeRemovedOnceItIsCarriedOut(t *testing.T) {
 	r.wantCurrent()
 }
 
-func TestRequestThatWasWithdrawnDoesNotOutdateLaterEvents(t *testing.T) {
+func TestWithdrawnRequestDoesNotOutdateLaterEvents(t *testing.T) {
 	r := newRig(t)
 	askPreferredByZnode(r)
 	r.holdAt(stateWrite)
 	r.remove(model.PreferredReplicaElectionPath)
-	r.end(hold.Unattended)
+	r.endHold(hold.Unattended)
 
-	askMove(r)
+	askReassignment(r)
 	r.holdAt("begin")
 
 	r.wantCurrent()

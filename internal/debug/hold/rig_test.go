@@ -1,7 +1,6 @@
 package hold_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -244,45 +243,4 @@ func (r *rig) end(by hold.Exit) {
 		r.accept(&model.Stopping{})
 	}
 	r.run()
-}
-
-func (r *rig) wantState(leader int32, isr ...int32) {
-	r.t.Helper()
-	if l := r.state(); l.Leader != leader || !slices.Equal(l.ISR, isr) {
-		r.t.Errorf("leader %d and ISR %v, want %d and %v", l.Leader, l.ISR, leader, isr)
-	}
-}
-
-func (r *rig) wantTold(texts ...string) {
-	r.t.Helper()
-	for _, text := range texts {
-		if r.outcome == nil || !strings.Contains(r.outcome.Text, text) {
-			r.t.Errorf("the outcome is %+v, want %q", r.outcome, text)
-		}
-	}
-}
-
-// answer is the last one to a request, or nil.
-func (r *rig) answer(id uint64) (response model.Response) {
-	for _, reply := range r.world.Replies {
-		if reply.RequestID == id {
-			response = reply.Response
-		}
-	}
-	return response
-}
-
-// isolateLeader leaves broker 1 alone in the ISR, and the others up.
-func (r *rig) isolateLeader() {
-	r.kill(2, 3)
-	r.run()
-	r.start(2, 3)
-	r.run()
-}
-
-func (r *rig) state() model.LeaderAndIsr {
-	path := model.TopicPartitionStatePath(t0)
-	data, _, _ := r.store.Get(path)
-	l, _, _ := model.DecodePartitionState(path, data)
-	return l.LeaderAndIsr
 }

@@ -277,10 +277,6 @@ func (r *rig) elect(id uint64, kind model.ElectionType, partitions ...model.Topi
 	r.ask(id, &model.ElectLeaders{Type: kind, Partitions: partitions})
 }
 
-func (r *rig) moveByZnode(target ...int32) {
-	r.put(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: t0, Replicas: target}}))
-}
-
 // usurp makes broker 2 the controller.
 func (r *rig) usurp() {
 	r.put(model.ControllerPath, model.EncodeController(1, 2, 1, -1))
@@ -290,3 +286,7 @@ func (r *rig) usurp() {
 func askMove(r *rig) { r.move(1, 4, 2) }
 
 func askMoveByZnode(r *rig) { r.moveByZnode(4, 2) }
+
+func (r *rig) moveByZnode(target ...int32) {
+	r.put(model.ReassignPartitionsPath, model.EncodeReassignPartitions([]model.PartitionReassignment{{TopicPartition: t0, Replicas: target}}))
+}
