@@ -1,7 +1,6 @@
 package hold_test
 
 import (
-	"slices"
 	"testing"
 
 	"kstate/internal/debug/hold"
@@ -193,12 +192,4 @@ func TestFailoverMustNotPauseBeforeConnectingToBrokers(t *testing.T) {
 
 	r.holdAt("call children /admin/delete_topics")
 	wantEqual(t, "MustNotHold with all brokers connected", r.MustNotHold(), false)
-}
-
-func (r *rig) wantGone(brokers ...int32) {
-	r.t.Helper()
-	r.notice()
-	if !slices.Equal(r.DepartedBrokers(), brokers) {
-		r.t.Errorf("the brokers %v have gone, want %v", r.DepartedBrokers(), brokers)
-	}
 }

@@ -7,75 +7,90 @@ import (
 	"kstate/model"
 )
 
+// The Hold responds to ListPartitionReassignments for a paused controller, or returns nil to make the client
+// wait. It must not omit a reassignment, or kafka-reassign-partitions --verify would remove its throttles.
+//
+// The tests use the rig in rig_test.go. holdAt pauses the controller just before the named step.
+
 var listAll = &model.ListPartitionReassignments{All: true}
 
-func TestListingHasAReassignmentUntilItsLastEventEnds(t *testing.T) {
+func TestListingKeepsReassignmentUntilItsLastEventEnds(t *testing.T) {
 	r := newRig(t)
-	r.move(1, 1, 2, 4)
+	r.reassignTo(1, 2, 4)
 	r.run()
-	l := r.engine.View().Leadership(t0)
-	r.ask(2, &model.AlterPartition{BrokerID: 1, BrokerEpoch: r.engine.View().Broker(1).Epoch, Partitions: []model.AlterPartitionEntry{
-		{TopicPartition: t0, ISR: []int32{1, 2, 3, 4}, LeaderEpoch: l.LeaderEpoch, PartitionEpoch: l.PartitionEpoch}}})
-	for _, next := range []string{"begin AlterPartition", "send to broker 3 StopReplica", "end AlterPartition"} {
-		r.holdAt(next)
-		if answer := r.ListReassignments(listAll); answer == nil || len(answer.Partitions) != 1 {
-			t.Errorf("before %s, the answer is %+v", next, answer)
+	r.proposeISR(1, 2, 3, 4) // completes the reassignment
+
+	for _, step := range []string{"begin AlterPartition", "send to broker 3 StopReplica", "end AlterPartition"} {
+		r.holdAt(step)
+		if got := r.ListReassignments(listAll); got == nil || len(got.Partitions) != 1 {
+			t.Errorf("at %q: got %+v, want one reassignment", step, got)
 		}
 	}
+
 	r.run()
-	if answer := r.ListReassignments(listAll); answer == nil || answer.Partitions != nil {
-		t.Errorf("afterwards, the answer is %+v", answer)
+	if got := r.ListReassignments(listAll); got == nil || got.Partitions != nil {
+		t.Errorf("after the event: got %+v, want an empty list", got)
 	}
 }
 
-func TestListingWaitsIfItMightLackAReassignment(t *testing.T) {
-	for name, prepare := range map[string]func(*rig){
-		"no pause":         func(r *rig) { r.held = false },
-		"a queued request": func(r *rig) { r.move(1, 4) },
-		"a held request": func(r *rig) {
-			r.move(1, 4)
+func TestListingWaitsIfItMightOmitReassignment(t *testing.T) {
+	tests := []struct {
+		name    string
+		prepare func(*rig)
+	}{
+		{"no pause", func(r *rig) { r.held = false }},
+		{"queued request", func(r *rig) { r.reassignTo(4) }},
+		{"request in progress", func(r *rig) {
+			r.reassignTo(4)
 			r.holdAt("end ApiPartitionReassignment")
-		},
-		"a request by znode": func(r *rig) {
-			r.put(model.ReassignPartitionsPath, []byte(`{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[4]}]}`))
-		},
-		"a failover": func(r *rig) {
-			r.remove(model.ControllerPath)
+		}},
+		{"request by znode", func(r *rig) {
+			const request = `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[4]}]}`
+			r.put(model.ReassignPartitionsPath, []byte(request))
+		}},
+		{"failover", func(r *rig) {
+			r.triggerFailover()
 			r.holdAt("move replica")
-		},
-		"a drop that is due": func(r *rig) {
-			r.OperatorWrites([]string{model.DeleteTopicPath("t")}, true)
+		}},
+		{"drop is due", func(r *rig) {
+			const isPaused = true
+			r.OperatorWrites([]string{model.DeleteTopicPath("t")}, isPaused)
 			r.Release(hold.Unattended)
-		},
-	} {
-		r := newRig(t)
-		r.held = true
-		prepare(r)
-		r.notice()
-		if answer := r.ListReassignments(listAll); answer != nil {
-			t.Errorf("with %s, the answer is %+v", name, answer)
-		}
+		}},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			r := newRig(t)
+			r.held = true
+
+			tt.prepare(r)
+			r.deliverInputs()
+
+			wantEqual(t, "response", r.ListReassignments(listAll), nil)
+		})
 	}
 }
 
 // A change of settings reports the same controller state as a failover, but loads no reassignments.
-func TestListingDoesNotWaitForAChangeOfSettings(t *testing.T) {
+func TestListingDoesNotWaitForSettingsChange(t *testing.T) {
 	r := newRig(t)
 	r.held = true
 
-	r.accept(&model.SettingsLearned{})
+	r.inject(&model.SettingsLearned{})
 
 	wantEqual(t, "pending events", len(r.Events()), 1)
-	wantEqual(t, "answered", r.ListReassignments(listAll) != nil, true)
+	if r.ListReassignments(listAll) == nil {
+		t.Error("got no response, want one")
+	}
 }
 
-func TestListingWaitsIfTheStateBeforeTheEventIsUnknown(t *testing.T) {
+func TestListingWaitsIfStateBeforeEventIsUnknown(t *testing.T) {
 	r := newRig(t)
 	killLeader(r)
 	r.holdAt("move partition")
 
-	r.Adopt(nil, nil)
+	r.Adopt(nil, nil) // forgets the controller's state at the start of the event
 
-	wantEqual(t, "the answer", r.ListReassignments(listAll), nil)
+	wantEqual(t, "response", r.ListReassignments(listAll), nil)
 	r.wantNoRequest()
 }

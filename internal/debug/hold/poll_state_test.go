@@ -8,81 +8,106 @@ import (
 	"kstate/model"
 )
 
-func TestBrokerChangeNamesTheMostUrgent(t *testing.T) {
+// A paused controller doesn't notice brokers coming and going, so the Hold polls their registrations.
+// These tests check what it reports from those polls.
+//
+// The tests use the rig in rig_test.go, which starts with brokers 1 to 4 and t-0 on brokers 1, 2 and 3.
+// holdAt pauses the controller just before the first step whose text starts with the given prefix.
+
+// Each change in this test is more urgent than those before it.
+func TestDescribeBrokerChangeNamesMostUrgent(t *testing.T) {
+	const generic = "a broker has"
 	r := newRig(t)
 	r.kill(1)
 	r.run()
 	r.held = true
-	want := func(text string) {
+	wantDescription := func(phrase string) {
 		t.Helper()
-		r.notice()
-		wantPhrase(t, "the change", r.DescribeBrokerChange(), text)
+		r.deliverInputs()
+		wantPhrase(t, "DescribeBrokerChange", r.DescribeBrokerChange(), phrase)
 	}
-	want("a broker has")
+	wantDescription(generic)
+
 	r.kill(4) // has no replica
-	want("a broker has")
+	wantDescription(generic)
+
 	r.start(1)
-	want("broker 1 is back")
+	wantDescription("broker 1 is back")
+
 	r.restart(2)
-	want("broker 2 has restarted")
+	wantDescription("broker 2 has restarted")
+
 	r.kill(3)
-	want("broker 3 is down")
+	wantDescription("broker 3 is down")
 }
 
-func TestBrokersAreShownAsZooKeeperHasThem(t *testing.T) {
+func TestCorrectBrokersFollowsPolledRegistrations(t *testing.T) {
+	const registered, unregistered = 1, 2
 	r := newRig(t)
 	corrected := func(id int32, state model.BrokerState) model.BrokerState {
 		brokers := []model.BrokerStatus{{ID: id, State: state}}
 		r.CorrectBrokers(brokers)
 		return brokers[0].State
 	}
-	wantEqual(t, "without news", corrected(1, model.BrokerLive), model.BrokerLive)
+	wantEqual(t, "before any poll", corrected(registered, model.BrokerLive), model.BrokerLive)
+
 	r.held = true
-	r.kill(2)
-	r.notice()
-	for _, c := range []struct{ remembered, ifRegistered, otherwise model.BrokerState }{
-		{model.BrokerLive, model.BrokerLive, model.BrokerDead},
-		{model.BrokerShuttingDown, model.BrokerShuttingDown, model.BrokerDead},
-		{model.BrokerDead, model.BrokerLive, model.BrokerDead},
-		{model.BrokerRunning, model.BrokerLive, model.BrokerRunning},
-		{model.BrokerKilled, model.BrokerKilled, model.BrokerDown},
-	} {
-		wantEqual(t, string(c.remembered)+" and registered", corrected(1, c.remembered), c.ifRegistered)
-		wantEqual(t, string(c.remembered)+" and not registered", corrected(2, c.remembered), c.otherwise)
+	r.kill(unregistered)
+	r.deliverInputs()
+
+	tests := []struct{ state, wantIfRegistered, wantOtherwise model.BrokerState }{
+		{state: model.BrokerLive, wantIfRegistered: model.BrokerLive, wantOtherwise: model.BrokerDead},
+		{state: model.BrokerShuttingDown, wantIfRegistered: model.BrokerShuttingDown, wantOtherwise: model.BrokerDead},
+		{state: model.BrokerDead, wantIfRegistered: model.BrokerLive, wantOtherwise: model.BrokerDead},
+		{state: model.BrokerRunning, wantIfRegistered: model.BrokerLive, wantOtherwise: model.BrokerRunning},
+		{state: model.BrokerKilled, wantIfRegistered: model.BrokerKilled, wantOtherwise: model.BrokerDown},
+	}
+	for _, tt := range tests {
+		wantEqual(t, string(tt.state)+" and registered", corrected(registered, tt.state), tt.wantIfRegistered)
+		wantEqual(t, string(tt.state)+" and not registered", corrected(unregistered, tt.state), tt.wantOtherwise)
 	}
 }
 
-func TestBrokersAreWatchedFromAHeldChangeUntilItIsHandled(t *testing.T) {
+func TestBrokersArePolledUntilDelayedChangeIsHandled(t *testing.T) {
 	r := newRig(t)
-	want := func(when string, brokers ...int32) {
-		t.Helper()
-		r.notice()
-		wantEqual(t, when, slices.Sorted(maps.Keys(r.RegisteredEpochs())), brokers)
+	// polledBrokers returns nil unless the Hold is polling the brokers.
+	polledBrokers := func() []int32 {
+		r.deliverInputs()
+		return slices.Sorted(maps.Keys(r.RegisteredEpochs()))
 	}
+
 	r.kill(4)
-	want("without a hold")
+	wantEqual(t, "without a pause", polledBrokers(), nil)
+
 	r.held = true
-	want("held", 1, 2, 3)
+	wantEqual(t, "during the pause", polledBrokers(), []int32{1, 2, 3})
+
+	// The pause ends, but a second broker dies before the controller has caught up.
 	r.holdAt("end BrokerChange")
 	r.held = false
 	r.kill(3)
-	want("before the controller has caught up", 1, 2)
+	wantEqual(t, "at the end of the first change", polledBrokers(), []int32{1, 2})
+
 	r.runTo("begin BrokerChange")
-	want("before the second change", 1, 2)
+	wantEqual(t, "before the second change", polledBrokers(), []int32{1, 2})
+
 	r.run()
-	want("afterwards")
-	r.mark("t")
+	wantEqual(t, "after both changes", polledBrokers(), nil)
+
+	r.markForDeletion("t")
 	r.holdAt("move partition")
-	want("held for something else")
+	wantEqual(t, "during a pause without a broker change", polledBrokers(), nil)
 }
 
-func TestBrokersAreNotWatchedOnStandby(t *testing.T) {
+func TestBrokersAreNotPolledOnStandby(t *testing.T) {
 	r := newRig(t)
-	r.usurp()
+	r.makeBroker2Controller()
 	r.holdAt("begin ControllerChange")
 	r.kill(3)
-	r.notice()
+	r.deliverInputs()
+
 	r.held = false
-	r.runTo("begin BrokerChange")
-	wantEqual(t, "registered", r.RegisteredEpochs(), nil)
+	r.runTo("begin BrokerChange") // the controller has resigned by then
+
+	wantEqual(t, "RegisteredEpochs", r.RegisteredEpochs(), nil)
 }

@@ -10,82 +10,105 @@ import (
 	"kstate/model"
 )
 
-func afterHeldDeath(t *testing.T) *rig {
+// While the controller is paused, the Hold polls ZooKeeper itself. These tests check when it does so, and
+// that a step waits (the verdict Wait) until a fresh poll has succeeded.
+//
+// The tests use the rig in rig_test.go, which starts with brokers 1 to 4. Its deliverInputs method runs any
+// poll that is due, and holdAt pauses the controller just before the named step.
+
+// newPollingRig returns a paused rig whose Hold has just polled the brokers, because broker 4 has died.
+func newPollingRig(t *testing.T) *rig {
 	r := newRig(t)
 	r.held = true
 	r.kill(4)
-	r.notice()
+	r.deliverInputs()
 	return r
 }
 
-func TestLooksArePaced(t *testing.T) {
-	r := afterHeldDeath(t)
+func TestPollsArePaced(t *testing.T) {
+	r := newPollingRig(t)
 	poll, wait := r.NextPoll(r.now)
 	if poll != nil || wait <= 0 {
-		t.Fatalf("right after a look: %+v in %v", poll, wait)
+		t.Fatalf("right after a poll: got %+v and a wait of %v, want no poll and a positive wait", poll, wait)
 	}
+
 	r.now = r.now.Add(wait)
 	poll, _ = r.NextPoll(r.now)
 	if poll == nil {
-		t.Fatal("no look is due after the wait")
+		t.Fatalf("after waiting %v: got no poll, want one", wait)
 	}
 	second, _ := r.NextPoll(r.now)
-	wantEqual(t, "while one is under way", second, nil)
+	wantEqual(t, "poll while another is running", second, nil)
 	poll.Read(r.world.Perform)
 	r.FinishPoll(poll, r.now)
 
 	r.held = false
 	poll, _ = r.NextPoll(r.now.Add(time.Hour))
-	wantEqual(t, "without a hold", poll, nil)
+	wantEqual(t, "poll without a pause", poll, nil)
+
+	// A step that waits for a poll gets one at once.
 	r.Release(hold.ByKeypress)
-	if poll, _ := r.NextPoll(r.now); poll == nil {
-		t.Error("a step waits for a look that is not due")
+	poll, _ = r.NextPoll(r.now)
+	if poll == nil {
+		t.Error("after a keypress: got no poll, want one")
 	}
 }
 
-func TestLookIsNotNeededWhileNothingIsWatched(t *testing.T) {
+func TestPollIsNotNeededWhileNothingIsWatched(t *testing.T) {
 	r := newRig(t)
 	r.held = true
+
 	poll, _ := r.NextPoll(r.now.Add(time.Hour))
-	wantEqual(t, "the look", poll, nil)
+
+	wantEqual(t, "poll", poll, nil)
 }
 
-func TestLookThatBeganBeforeAChangeIsIgnored(t *testing.T) {
-	r := afterHeldDeath(t)
+func TestPollThatBeganBeforeChangeIsIgnored(t *testing.T) {
+	r := newPollingRig(t)
 	r.start(5)
 	poll, _ := r.NextPoll(r.now.Add(time.Second))
 	poll.Read(r.world.Perform)
+
 	r.kill(3)
-	r.notice()
+	r.deliverInputs()
 	r.FinishPoll(poll, r.now)
+
 	wantEqual(t, "verdict", r.Judge(), hold.Wait)
-	wantEqual(t, "brokers", model.BrokerIDs(r.Registrations()), []int32{1, 2, 3})
+	wantEqual(t, "last known brokers", model.BrokerIDs(r.Registrations()), []int32{1, 2, 3})
 }
 
-func TestLookThatFailsTakesNoBrokerForGone(t *testing.T) {
-	for name, c := range map[string]struct {
-		op     model.OpKind
-		result model.Result
+func TestFailedPollCountsNoBrokerAsDeparted(t *testing.T) {
+	connectionLoss := model.Result{Code: model.CodeConnectionLoss}
+	secondIsDenied := model.Result{Ops: []model.OpResult{{}, {Code: model.CodeNoAuth}, {}}}
+	tests := []struct {
+		name      string
+		failingOp model.OpKind
+		result    model.Result
 	}{
-		"the list":          {model.OpChildren, model.Result{Code: model.CodeConnectionLoss}},
-		"all registrations": {model.OpGet, model.Result{Code: model.CodeConnectionLoss}},
-		"one registration":  {model.OpGet, model.Result{Ops: []model.OpResult{{}, {Code: model.CodeNoAuth}, {}}}},
-	} {
-		r := afterHeldDeath(t)
-		r.world.Fault = func(call *model.Call) *model.Result {
-			if call.Ops[0].Kind == c.op {
-				return &c.result
+		{"listing the brokers fails", model.OpChildren, connectionLoss},
+		{"reading all registrations fails", model.OpGet, connectionLoss},
+		{"reading one registration fails", model.OpGet, secondIsDenied},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			r := newPollingRig(t)
+			r.world.Fault = func(call *model.Call) *model.Result {
+				if call.Ops[0].Kind == tt.failingOp {
+					return &tt.result
+				}
+				return nil
 			}
-			return nil
-		}
-		r.wantGone(4)
-		wantEqual(t, name+": verdict", r.Judge(), hold.Wait)
-		wantEqual(t, name+": last known", model.BrokerIDs(r.Registrations()), []int32{1, 2, 3})
+
+			r.wantDeparted(4) // polls first
+			wantEqual(t, "verdict", r.Judge(), hold.Wait)
+			wantEqual(t, "last known brokers", model.BrokerIDs(r.Registrations()), []int32{1, 2, 3})
+		})
 	}
 }
 
-func TestLookLeavesOutWhatIsNoRegistration(t *testing.T) {
-	r := afterHeldDeath(t)
+// The listing has a child that is not a broker ID, and broker 4, whose registration is gone when it is read.
+func TestPollSkipsChildrenWithoutRegistration(t *testing.T) {
+	r := newPollingRig(t)
 	r.world.Fault = func(call *model.Call) *model.Result {
 		if call.Ops[0].Kind == model.OpChildren {
 			return &model.Result{Ops: []model.OpResult{{Children: []string{"1", "2", "3", "4", "typo"}}}}
@@ -93,34 +116,43 @@ func TestLookLeavesOutWhatIsNoRegistration(t *testing.T) {
 		wantEqual(t, "registrations read", len(call.Ops), 4)
 		return nil
 	}
-	r.notice()
-	wantEqual(t, "registered", slices.Sorted(maps.Keys(r.RegisteredEpochs())), []int32{1, 2, 3})
+
+	r.deliverInputs()
+
+	wantEqual(t, "registered brokers", slices.Sorted(maps.Keys(r.RegisteredEpochs())), []int32{1, 2, 3})
 }
 
-func TestLookIsAwaitedFromTheFirstSignOfADeath(t *testing.T) {
+func TestPollIsAwaitedFromFirstSignOfDeath(t *testing.T) {
 	r := newRig(t)
 	askPreferred(r)
 	r.holdAt(stateWrite)
-	r.accept(&model.WatchFired{Kind: model.NodeDeleted, Path: model.BrokerIDPath(2)})
+
+	r.inject(&model.WatchFired{Kind: model.NodeDeleted, Path: model.BrokerIDPath(2)})
+
 	wantEqual(t, "verdict", r.Judge(), hold.Wait)
 }
 
-func TestLookIsRepeatedOnceTheControllerHasListedTheBrokers(t *testing.T) {
-	r := afterHeldDeath(t)
-	for _, want := range []hold.Verdict{hold.Wait, hold.Proceed} { // after the list, and after the registrations
+func TestPollIsRepeatedOnceControllerHasListedBrokers(t *testing.T) {
+	r := newPollingRig(t)
+	takeNextCall := func() {
 		r.holdAt("call")
 		step := r.engine.At()
 		r.Take(step, r.perform(step))
-		wantEqual(t, "after "+step.String(), r.Judge(), want)
 	}
+
+	takeNextCall()
+	wantEqual(t, "verdict after listing the brokers", r.Judge(), hold.Wait)
+
+	takeNextCall()
+	wantEqual(t, "verdict after reading their registrations", r.Judge(), hold.Proceed)
 }
 
 // The watch on a broker's registration can fire before the one that queues the BrokerChange event.
-func TestPollIsStillAwaitedAfterAnUnrelatedEvent(t *testing.T) {
+func TestPollIsStillAwaitedAfterUnrelatedEvent(t *testing.T) {
 	r := newRig(t)
 	askPreferred(r)
 	r.holdAt("end")
-	r.accept(&model.WatchFired{Kind: model.NodeDeleted, Path: model.BrokerIDPath(2)})
+	r.inject(&model.WatchFired{Kind: model.NodeDeleted, Path: model.BrokerIDPath(2)})
 
 	end := r.engine.At()
 	r.Take(end, r.perform(end))

@@ -7,94 +7,125 @@ import (
 	"kstate/model"
 )
 
+// These tests check what the Hold knows about who is waiting for a paused controller: a client, the operator
+// or a partition leader. That decides how long the pause may last.
+//
+// The tests use the rig in rig_test.go. holdAt pauses the controller just before the named step.
+
 func TestDelayedRequestIsNamed(t *testing.T) {
 	waits := model.Mutation{TimeoutMillis: 30_000}
-	for want, request := range map[string]model.Request{
-		"to create u":              &model.CreateTopics{Mutation: waits, Topics: []model.NewTopic{{Topic: "u", Partitions: 1, ReplicationFactor: 1}}},
-		"to add partitions to t":   &model.CreatePartitions{Mutation: waits, Topics: []model.GrownTopic{{Topic: "t", Count: 2}}},
-		"to delete t":              &model.DeleteTopics{Mutation: waits, Topics: []model.TopicOrID{{Topic: "t"}}},
-		"to elect leaders for t-0": &model.ElectLeaders{},
-		"to reassign t-0":          &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: t0, Target: []int32{4}}}},
-		"for UpdateFeatures":       &model.UpdateFeatures{},
-		"":                         &model.AlterPartition{},
-	} {
+	newTopic := model.NewTopic{Topic: "u", Partitions: 1, ReplicationFactor: 1}
+	grownTopic := model.GrownTopic{Topic: "t", Count: 2}
+	tests := []struct {
+		request model.Request
+		want    string
+	}{
+		{&model.CreateTopics{Mutation: waits, Topics: []model.NewTopic{newTopic}}, "to create u"},
+		{&model.CreatePartitions{Mutation: waits, Topics: []model.GrownTopic{grownTopic}}, "to add partitions to t"},
+		{&model.DeleteTopics{Mutation: waits, Topics: []model.TopicOrID{{Topic: "t"}}}, "to delete t"},
+		{&model.ElectLeaders{}, "to elect leaders for t-0"},
+		{reassignment(moveTo(t0, 4)), "to reassign t-0"},
+		{&model.UpdateFeatures{}, "for UpdateFeatures"},
+		{&model.AlterPartition{}, ""}, // comes from a broker, not a client
+	}
+	for _, tt := range tests {
 		r := newRig(t)
-		r.ask(1, request)
+		r.send(tt.request)
+
 		r.holdAt("begin")
-		if got := r.DelayedRequest(); got != want {
-			t.Errorf("%T: got %q, want %q", request, got, want)
+
+		if got := r.DelayedRequest(); got != tt.want {
+			t.Errorf("%T: got %q, want %q", tt.request, got, tt.want)
 		}
 	}
 }
 
-func TestDelayedRequestIsNeverTheOperators(t *testing.T) {
+func TestDelayedRequestIgnoresOperatorsRequests(t *testing.T) {
 	r := newRig(t)
-	r.move(1|hold.OperatorRequestBit, 4)
-	r.markStepped("t")
+	r.sendAsOperator(reassignment(moveTo(t0, 4)))
+	r.requestSteppedDeletion("t")
+
 	r.holdAt("begin")
-	wantPhrase(t, "delayed", r.DelayedRequest(), "")
+
+	wantEqual(t, "DelayedRequest", r.DelayedRequest(), "")
 }
 
 func TestDelayedDeletionIsNamedDuringItsEvent(t *testing.T) {
 	r := newRig(t)
-	r.mark("t")
+	r.markForDeletion("t")
+
 	r.holdAt(stateWrite)
-	wantPhrase(t, "delayed", r.DelayedRequest(), "to delete t")
+
+	wantPhrase(t, "DelayedRequest", r.DelayedRequest(), "to delete t")
 }
 
-func TestHoldIsForTheOperatorUntilTheControllerRunsFreely(t *testing.T) {
-	r := newRig(t)
-	r.move(1|hold.OperatorRequestBit, 4)
-	r.holdAt("begin")
-	r.abandon()
-	wantEqual(t, "after a drop by key", r.IsForOperator(), true)
-	r.move(2, 4)
-	r.end(hold.ByKeypress)
-	wantEqual(t, "after the hold", r.IsForOperator(), false)
-}
-
-func TestISRChangeIsUrgentUnlessItsTopicIsBeingDeleted(t *testing.T) {
-	r := newRig(t)
-	r.create("u", 1)
-	r.mark("t")
-	r.holdAt(stateWrite)
-	for tp, urgent := range map[model.TopicPartition]bool{t0: false, u0: true} {
-		for _, entry := range []model.AlterPartitionEntry{{TopicPartition: tp}, {TopicID: r.engine.View().Topic(tp.Topic).ID}} {
-			event := &model.AlterPartitionReceived{Request: &model.AlterPartition{Partitions: []model.AlterPartitionEntry{entry}}}
-			wantEqual(t, "a request for "+tp.Topic, r.ChangesLiveISR(event), urgent)
-		}
-		r.put(model.IsrChangePath("0000000001"), model.EncodeIsrChange([]model.TopicPartition{tp}))
-		wantEqual(t, "a notification for "+tp.Topic, r.ChangesLiveISR(&model.IsrChangeNotification{}), urgent)
-	}
-	wantEqual(t, "an unknown notification", newRig(t, withoutZnodes).ChangesLiveISR(&model.IsrChangeNotification{}), true)
-}
-
-func TestHoldIsNotForTheOperatorIfOnlyAClientHasAsked(t *testing.T) {
-	r := newRig(t)
-	askMove(r)
-
-	r.holdAt("begin")
-
-	wantEqual(t, "for the operator", r.IsForOperator(), false)
-}
-
-func TestHoldIsForTheOperatorUntilTheQueueIsEmpty(t *testing.T) {
-	r := newRig(t)
-	r.elect(1, model.PreferredElection, t0)
-	r.move(2|hold.OperatorRequestBit, 4)
-
-	r.runTo("begin ApiPartitionReassignment")
-	wantEqual(t, "after a client's event", r.IsForOperator(), true)
-
-	r.run()
-	wantEqual(t, "after the last event", r.IsForOperator(), false)
-}
-
-func TestDelayedMoveByZnodeIsNamedBeforeTheMirrorHasIt(t *testing.T) {
+func TestDelayedReassignmentByZnodeIsNamedWithoutMirror(t *testing.T) {
 	r := newRig(t, withoutZnodes)
-	askMoveByZnode(r)
+	askReassignmentByZnode(r)
 
 	r.holdAt("call set")
 
-	wantPhrase(t, "delayed", r.DelayedRequest(), "to reassign t-0")
+	wantPhrase(t, "DelayedRequest", r.DelayedRequest(), "to reassign t-0")
+}
+
+func TestHoldIsForOperatorUntilControllerRunsFreely(t *testing.T) {
+	r := newRig(t)
+	r.sendAsOperator(reassignment(moveTo(t0, 4)))
+	r.holdAt("begin")
+
+	r.abandon()
+	wantEqual(t, "IsForOperator after abandoning", r.IsForOperator(), true)
+
+	r.reassignTo(4) // as a client
+	r.endHold(hold.ByKeypress)
+	wantEqual(t, "IsForOperator after the pause", r.IsForOperator(), false)
+}
+
+func TestHoldIsNotForOperatorIfOnlyClientHasAsked(t *testing.T) {
+	r := newRig(t)
+	askReassignment(r)
+
+	r.holdAt("begin")
+
+	wantEqual(t, "IsForOperator", r.IsForOperator(), false)
+}
+
+func TestHoldIsForOperatorUntilQueueIsEmpty(t *testing.T) {
+	r := newRig(t)
+	r.requestElection(model.PreferredElection, t0)
+	r.sendAsOperator(reassignment(moveTo(t0, 4)))
+
+	r.runTo("begin ApiPartitionReassignment")
+	wantEqual(t, "IsForOperator after the client's event", r.IsForOperator(), true)
+
+	r.run()
+	wantEqual(t, "IsForOperator after the last event", r.IsForOperator(), false)
+}
+
+func TestChangesLiveISRIgnoresTopicsBeingDeleted(t *testing.T) {
+	r := newRig(t)
+	r.createTopic("u", 1)
+	r.markForDeletion("t")
+	r.holdAt(stateWrite)
+	alterPartition := func(entry model.AlterPartitionEntry) model.Event {
+		request := &model.AlterPartition{Partitions: []model.AlterPartitionEntry{entry}}
+		return &model.AlterPartitionReceived{Request: request}
+	}
+
+	for tp, want := range map[model.TopicPartition]bool{t0: false, u0: true} {
+		byName := alterPartition(model.AlterPartitionEntry{TopicPartition: tp})
+		wantEqual(t, "request that names "+tp.Topic, r.ChangesLiveISR(byName), want)
+
+		byID := alterPartition(model.AlterPartitionEntry{TopicID: r.engine.View().Topic(tp.Topic).ID})
+		wantEqual(t, "request with the ID of "+tp.Topic, r.ChangesLiveISR(byID), want)
+
+		r.put(model.IsrChangePath("0000000001"), model.EncodeIsrChange([]model.TopicPartition{tp}))
+		wantEqual(t, "notification for "+tp.Topic, r.ChangesLiveISR(&model.IsrChangeNotification{}), want)
+	}
+}
+
+func TestChangesLiveISRCountsUnreadNotification(t *testing.T) {
+	r := newRig(t, withoutZnodes)
+
+	wantEqual(t, "ChangesLiveISR", r.ChangesLiveISR(&model.IsrChangeNotification{}), true)
 }
