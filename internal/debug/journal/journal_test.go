@@ -8,7 +8,6 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"io"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -83,26 +82,6 @@ func create(t *testing.T, opt Options) *Writer {
 		t.Fatal(err)
 	}
 	return w
-}
-
-// readAll reads all records. The error is nil if the recording ends normally.
-func readAll(t *testing.T, path string, only bool) ([]*Record, error) {
-	t.Helper()
-	r, err := Open(path, only)
-	if err != nil {
-		return nil, err
-	}
-	defer r.Close()
-	var out []*Record
-	for {
-		rec, err := r.Read()
-		if err == io.EOF {
-			return out, nil
-		} else if err != nil {
-			return out, err
-		}
-		out = append(out, rec)
-	}
 }
 
 // headerAt reads a file's header. It is empty if the file is just being renamed.

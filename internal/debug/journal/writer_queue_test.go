@@ -7,32 +7,38 @@ import (
 	"kstate/model"
 )
 
-// TestTakenMemoryIsNotTheQueues checks that the queue never uses the memory of entries that
-// are still being encoded, not even after a round without entries. Otherwise new entries
-// would overwrite them.
-func TestTakenMemoryIsNotTheQueues(t *testing.T) {
+// The queue reuses the memory of released batches. It must not use that of a batch that is still being
+// encoded, not even after an empty batch, or new entries would overwrite it.
+func TestQueueDoesNotOverwriteBatchBeingEncoded(t *testing.T) {
+	// This Writer has no goroutines. The test plays the part of the encoder.
 	w := &Writer{opt: Options{QueueBytes: 1 << 20, Clock: time.Now}, wakeEncoder: make(chan struct{}, 1)}
 	w.room.L = &w.mu
-	took := func() []entry {
-		t.Helper()
+	enqueue := func(text string) { w.Input(model.TimedInput{Of: &model.Remarked{Text: text}}) }
+	take := func() []entry {
 		batch, _ := w.takeBatch()
 		return batch
 	}
-	input := func(text string) { w.Input(model.TimedInput{Of: &model.Remarked{Text: text}}) }
+
 	for round := range 3 {
-		input("first")
-		w.releaseBatch(took())
-		w.releaseBatch(took()) // nothing is waiting
-		input("second")
-		batch := took()
-		input("third")
-		if n := len(batch); n != 1 || batch[0].input.String() != "second" {
-			t.Fatalf("round %d: took %d entries, the first %+v; want the second input", round, n, batch[0])
-		}
+		enqueue("first")
+		w.releaseBatch(take())
+		w.releaseBatch(take()) // an empty batch
+
+		enqueue("second")
+		batch := take()
+		enqueue("third") // while the batch is being encoded
+		checkOnlyInput(t, round, batch, "second")
 		w.releaseBatch(batch)
-		if batch = took(); len(batch) != 1 || batch[0].input == nil || batch[0].input.String() != "third" {
-			t.Fatalf("round %d: took %+v; want the third input", round, batch)
-		}
+
+		batch = take()
+		checkOnlyInput(t, round, batch, "third")
 		w.releaseBatch(batch)
+	}
+}
+
+func checkOnlyInput(t *testing.T, round int, batch []entry, want string) {
+	t.Helper()
+	if len(batch) != 1 || batch[0].input == nil || batch[0].input.String() != want {
+		t.Fatalf("round %d: got the batch %+v, want only the input %q", round, batch, want)
 	}
 }
