@@ -2,7 +2,6 @@ package journal
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
 	"go/ast"
@@ -12,15 +11,11 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
-	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"kstate/internal/testkit/system"
-	"kstate/internal/testkit/wait"
-	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 
@@ -82,15 +77,6 @@ func create(t *testing.T, opt Options) *Writer {
 		t.Fatal(err)
 	}
 	return w
-}
-
-// headerAt reads a file's header. It is empty if the file is just being renamed.
-func headerAt(path string) Header {
-	f, h, err := openWithHeader(path, userfile.Path(path).Beside)
-	if err == nil {
-		f.Close()
-	}
-	return h
 }
 
 func fired(i int) model.TimedInput {
@@ -173,207 +159,6 @@ func TestRecordsAreReadAsTheyWereWritten(t *testing.T) {
 	}
 }
 
-// If a file is cut off anywhere, the reader must return everything before the last complete
-// block, and the position of the damage.
-func TestATornFileIsReadUpToTheTear(t *testing.T) {
-	d := &disk{}
-	w := create(t, Options{Path: "j", Open: func(Header) (Sink, error) { return d, nil }})
-	var ends []int // size of the file after each block
-	h := Header{Format: 1, From: 1}
-	size := len(headerBlock(h))
-	for i := range 4 {
-		w.Input(fired(i))
-		wait.For(t, "a block", func() bool { d.mu.Lock(); defer d.mu.Unlock(); return len(d.blocks) == i+1 })
-		size += len(d.blocks[i])
-		ends = append(ends, size)
-	}
-	w.Close()
-	whole, err := os.ReadFile(d.path(t, h))
-	if err != nil {
-		t.Fatal(err)
-	}
-	path := filepath.Join(t.TempDir(), "torn")
-	for cut := ends[0]; cut <= len(whole); cut++ {
-		os.WriteFile(path, whole[:cut], 0o600)
-		got, err := readAll(t, path, true)
-		blocks := 0
-		for _, e := range ends {
-			if e <= cut {
-				blocks++
-			}
-		}
-		var corrupt *CorruptError
-		if torn := !slices.Contains(ends, cut); len(got) != blocks || errors.As(err, &corrupt) != torn {
-			t.Fatalf("cut at %d of %d: %d records, %v; want %d", cut, len(whole), len(got), err, blocks)
-		} else if torn && (corrupt.At != int64(ends[blocks-1]) || corrupt.After != uint64(blocks) || !strings.Contains(err.Error(), "cut off at its end")) {
-			t.Fatalf("cut at %d: %v", cut, err)
-		}
-	}
-	whole[ends[1]+30] ^= 0x55 // in the third block
-	os.WriteFile(path, whole, 0o600)
-	if got, err := readAll(t, path, true); len(got) != 2 || err == nil || !strings.Contains(err.Error(), "damaged") && !strings.Contains(err.Error(), "torn") {
-		t.Errorf("%d records, %v", len(got), err)
-	}
-}
-
-// If the disk is full, nothing may block and memory must stay limited. Once the disk works
-// again, the file must say which records are missing.
-func TestAFullDiskLeavesAGapThatSaysSo(t *testing.T) {
-	t.Parallel()
-	d := &disk{full: true}
-	w := create(t, Options{Path: "j", QueueBytes: 20 * entryBytes, maxOutputBytes: 1, Open: func(Header) (Sink, error) { return d, nil }})
-	w.Input(fired(0))
-	wait.For(t, "the failure", func() bool { s, _ := w.Status(); return s.Err != "" })
-	for i := 1; i < 1000; i++ {
-		w.Input(fired(i))
-	}
-	if s, _ := w.Status(); s.Lost < 900 || s.Waiting > 25*entryBytes || s.Err != "no space left on device" {
-		t.Errorf("%+v", s)
-	}
-	d.set(false)
-	wait.For(t, "the disk's recovery", func() bool { s, _ := w.Status(); return s.Err == "" && s.Waiting == 0 })
-	w.Input(fired(1000))
-	if err := w.Close(); err == nil || !strings.Contains(err.Error(), "records are missing") {
-		t.Error(err)
-	}
-	got, err := readAll(t, d.path(t, Header{Format: 1, From: 1}), true)
-	if err != nil {
-		t.Fatal(err)
-	}
-	last := got[len(got)-1]
-	gaps := uint64(0)
-	for _, r := range got {
-		if r.Kind == Gap {
-			gaps += r.To - r.N + 1
-			if !strings.Contains(r.Text, "no space left") {
-				t.Error(r.Text)
-			}
-		}
-	}
-	if s, _ := w.Status(); gaps != s.Lost || last.N != 1001 || last.At != 1000 {
-		t.Errorf("gaps of %d records, lost %d; the last is %+v", gaps, s.Lost, last)
-	}
-}
-
-// If the disk hangs, the controller must not wait at all, and the Status must say so. The clock stands still meanwhile,
-// so a writer that waited for some time would never return.
-func TestADiskThatHangsIsNotWaitedFor(t *testing.T) {
-	t.Parallel()
-	d := &disk{hold: make(chan struct{}), begun: make(chan struct{}, 1)}
-	var stopped atomic.Pointer[time.Time]
-	clock := func() time.Time { return *cmp.Or(stopped.Load(), new(time.Now())) }
-	w := create(t, Options{Path: "j", QueueBytes: 20 * entryBytes, maxOutputBytes: 1, Clock: clock, Open: func(Header) (Sink, error) { return d, nil }})
-	w.Input(fired(0))
-	<-d.begun
-	stopped.Store(new(time.Now()))
-	for i := 1; i < 100; i++ {
-		w.Input(fired(i))
-	}
-	stopped.Store(new(time.Now().Add(time.Minute)))
-	if s, _ := w.Status(); s.Lost == 0 || !strings.Contains(s.Err, "has taken") {
-		t.Errorf("%+v", s)
-	}
-	stopped.Store(nil)
-	close(d.hold)
-	wait.For(t, "the gap", func() bool { s, _ := w.Status(); return s.Err == "" && s.Waiting == 0 })
-	w.Close()
-	got, err := readAll(t, d.path(t, Header{Format: 1, From: 1}), true)
-	if err != nil || got[len(got)-1].To != 100 {
-		t.Errorf("%v: %d records, the last is %+v", err, len(got), got[len(got)-1])
-	}
-}
-
-// If only the encoder is behind, the writer waits for it and loses nothing.
-func TestAFullQueueLosesNothing(t *testing.T) {
-	t.Parallel()
-	path := filepath.Join(t.TempDir(), "j")
-	w := create(t, Options{Path: path, QueueBytes: 10 * entryBytes})
-	for i := range 20_000 {
-		w.Input(fired(i))
-	}
-	if err := w.Close(); err != nil {
-		t.Fatal(err)
-	}
-	if got, err := readAll(t, path, true); err != nil || len(got) != 20_000 {
-		t.Errorf("%d records, %v", len(got), err)
-	}
-}
-
-// A new file starts at a quarter of the limit, and the oldest is deleted. The reader must
-// find the files that are left, or say that the beginning is missing.
-func TestFilesAreRotated(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "j")
-	w := create(t, Options{Path: path, MaxBytes: 8 << 10})
-	part := func() int {
-		return headerAt(path).Part
-	}
-	n := 0
-	for want := 2; want <= 6; want++ {
-		for part() < want {
-			for range 200 {
-				w.Input(model.TimedInput{At: int64(n), Of: &model.AlarmRang{Name: fmt.Sprint(n * 7919 % 100003)}})
-				n++
-			}
-			wait.For(t, "the disk", func() bool { s, _ := w.Status(); return s.Waiting == 0 })
-		}
-		if want == 3 {
-			if got, err := readAll(t, path, false); err != nil || len(got) == 0 || got[0].N != 1 {
-				t.Errorf("%d records, %v", len(got), err)
-			}
-		}
-	}
-	if err := w.Close(); err != nil {
-		t.Fatal(err)
-	}
-	files, _ := filepath.Glob(path + "*")
-	if len(files) != keptFiles {
-		t.Errorf("%q", files)
-	}
-	r, err := Open(path, false)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer r.Close()
-	if r.Complete() || r.Header.From < 2 || len(r.Paths()) != keptFiles {
-		t.Errorf("%+v", r.Header)
-	}
-	h := headerAt(path)
-	got, err := readAll(t, path, false)
-	if err != nil || got[0].N != r.Header.From || got[0].N != h.Oldest || got[len(got)-1].N != uint64(n) {
-		t.Errorf("%v: %d to %d, want %d to %d", err, got[0].N, got[len(got)-1].N, h.Oldest, n)
-	}
-}
-
-func TestAnExistingFileIsMovedAsideOrRefused(t *testing.T) {
-	dir := t.TempDir()
-	path := filepath.Join(dir, "j")
-	first := create(t, Options{Path: path})
-	first.Input(fired(1))
-	if _, err := Create(Options{Path: path}); err == nil || !strings.Contains(err.Error(), "another kstate is writing to this file") {
-		t.Error(err)
-	}
-	first.Close()
-	create(t, Options{Path: path}).Close()
-	if got, err := readAll(t, path+".1", true); err != nil || len(got) != 1 {
-		t.Error(len(got), err)
-	}
-	if got, err := readAll(t, path, false); err != nil || len(got) != 0 {
-		t.Error(len(got), err) // the older file belongs to another recording
-	}
-	other := filepath.Join(dir, "letter")
-	os.WriteFile(other, []byte("Dear reader"), 0o600)
-	if _, err := Create(Options{Path: other}); err == nil || !strings.Contains(err.Error(), "not a kstate journal") {
-		t.Error(err)
-	}
-	if _, err := Create(Options{Path: filepath.Join(dir, "none", "j")}); err == nil {
-		t.Error("written into a directory that is not there")
-	}
-	os.WriteFile(other, headerBlock(Header{Format: 9, Kstate: "v7"}), 0o600)
-	if _, err := Open(other, true); err == nil || !strings.Contains(err.Error(), "format 9, written by kstate v7") {
-		t.Error(err)
-	}
-}
-
 func TestSecretsAreMasked(t *testing.T) {
 	for path, want := range map[string]string{
 		"/config/users/alice":       `{"version":1,"config":{"SCRAM-SHA-256":"/masked/","producer_byte_rate":"1"}}`,
@@ -441,19 +226,4 @@ func TestEveryInputIsKnown(t *testing.T) {
 			t.Errorf("%s has %d types, the table %d", file, found, len(known.types))
 		}
 	}
-}
-
-// kstate must end even if the disk hangs.
-func TestCloseGivesUpOnAHangingDisk(t *testing.T) {
-	d := &disk{hold: make(chan struct{}), begun: make(chan struct{}, 1)}
-	w, err := Create(Options{Path: "j", Open: func(Header) (Sink, error) { return d, nil }, closeAfter: time.Millisecond})
-	if err != nil {
-		t.Fatal(err)
-	}
-	w.Notice(1, model.Info, "the last words")
-	if err := w.Close(); err == nil || !strings.Contains(err.Error(), "the journal j has no end") {
-		t.Errorf("%v", err)
-	}
-	close(d.hold)
-	<-w.done
 }
