@@ -7,31 +7,52 @@ import (
 	"kstate/model"
 )
 
-func TestAReorderIsOneEvent(t *testing.T) {
-	topic := func(replicas string) model.Znode {
-		return model.Znode{Path: model.TopicPath("t"), Data: []byte(`{"version":1,"partitions":{"0":[` + replicas + `]}}`)}
+// Moving a leader by reordering the replicas takes two writes: the assignment, and then the partition's
+// state. The history must show them as one episode.
+func TestReplicaReorderIsOneEpisode(t *testing.T) {
+	assignment := func(replicas string) model.Znode {
+		data := `{"version":1,"partitions":{"0":[` + replicas + `]}}`
+		return model.Znode{Path: model.TopicPath("t"), Data: []byte(data)}
 	}
-	leader := func(id string) model.Znode {
-		return model.Znode{Path: model.TopicPartitionStatePath(model.TP("t", 0)),
-			Data: []byte(`{"controller_epoch":1,"leader":` + id + `,"version":1,"leader_epoch":1,"isr":[1,2]}`)}
+	ledBy := func(leader string) model.Znode {
+		data := `{"controller_epoch":1,"leader":` + leader + `,"version":1,"leader_epoch":1,"isr":[1,2]}`
+		return model.Znode{Path: model.TopicPartitionStatePath(model.TP("t", 0)), Data: []byte(data)}
 	}
-	s := &Source{Mode: model.TraceMode, Play: func(p *Player) error {
-		tree := znodes.New()
-		tree.Apply(new(topic("1,2")))
-		tree.Apply(new(leader("1")))
-		z := p.Begin(tree, 1, true)
-		defer z.Close()
-		for i, c := range []model.Znode{topic("2,1"), leader("2")} {
-			zxid := int64(i + 1)
-			z.Write(model.Record{At: 2000 * zxid, Input: &model.Written{Paths: []string{c.Path}}}, zxid, []model.Znode{c})
-		}
-		return nil
-	}}
-	l, err := s.Load(Span{}, 1<<20, func(*Entry) bool { return false })
+	initial := []model.Znode{assignment("1,2"), ledBy("1")}
+	writes := []model.Znode{assignment("2,1"), ledBy("2")}
+
+	loaded, err := sourceOfWrites(initial, writes).Load(Span{}, 1<<20, func(*Entry) bool { return false })
 	if err != nil {
 		t.Fatal(err)
 	}
-	if all := l.Frame.History.Episodes; all.Len() != 1 || all.At(0).Input.String() != "replicas of 1 topic reordered: 1 leader moved" {
-		t.Errorf("%d events, first: %v", all.Len(), all.At(0).Input)
+
+	episodes := loaded.Frame.History.Episodes
+	if episodes.Len() != 1 {
+		t.Fatalf("got %d episodes, want 1", episodes.Len())
 	}
+	const want = "replicas of 1 topic reordered: 1 leader moved"
+	if got := episodes.At(0).Input.String(); got != want {
+		t.Errorf("got the episode %q, want %q", got, want)
+	}
+}
+
+// sourceOfWrites returns a Source that starts from the initial znodes and plays the writes two seconds apart.
+func sourceOfWrites(initial, writes []model.Znode) *Source {
+	play := func(p *Player) error {
+		tree := znodes.New()
+		for _, znode := range initial {
+			tree.Apply(&znode)
+		}
+		const startMillis, inferSteps = 1, true
+		playback := p.Begin(tree, startMillis, inferSteps)
+		defer playback.Close()
+
+		for i, znode := range writes {
+			zxid := int64(i + 1)
+			record := model.Record{At: 2000 * zxid, Input: &model.Written{Paths: []string{znode.Path}}}
+			playback.Write(record, zxid, []model.Znode{znode})
+		}
+		return nil
+	}
+	return &Source{Mode: model.TraceMode, Play: play}
 }
