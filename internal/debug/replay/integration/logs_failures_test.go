@@ -1,19 +1,10 @@
 package integration_test
 
 import (
-	"slices"
-	"strings"
 	"testing"
 
 	"kstate/internal/debug/replay"
 )
-
-func wantLines(t *testing.T, got []*replay.Line, want ...string) {
-	t.Helper()
-	if !slices.EqualFunc(got, want, func(l *replay.Line, words string) bool { return strings.Contains(l.What, words) }) {
-		t.Errorf("got %v\nwant %q", got, want)
-	}
-}
 
 func TestTheHistoryHasWhatFailed(t *testing.T) {
 	const (

@@ -91,11 +91,3 @@ func TestAnAnnouncedChangeOfAnISRIsNoFactYet(t *testing.T) {
 	wantLines(t, history(shrinks, other, reset), "still 5,6")
 	wantLines(t, history(known, shrinks), "ISR 5,6", "do not show that the controller accepted")
 }
-
-// A source that never lists the brokers does not show that one is down.
-func TestBrokersThatAreNotListedAreNotDown(t *testing.T) {
-	log := logOf("INFO [Controller id=3 epoch=6] Changed partition a-1 from OfflinePartition to OnlinePartition with state LeaderAndIsr(leader=5, leaderEpoch=1, isr=List(5, 6), zkVersion=1)")
-	if end(logsOf(log)).View.ShowsWhoIsDown() {
-		t.Error("brokers 5 and 6 count as down")
-	}
-}

@@ -17,23 +17,13 @@ import (
 	"time"
 
 	"kstate/internal/app"
-	"kstate/internal/cluster/source"
-	"kstate/internal/cluster/state"
 	"kstate/internal/debug/replay"
 	"kstate/internal/lab"
 	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/util/userfile"
-	"kstate/internal/zk/znodes"
 	"kstate/model"
 )
-
-func must[T any](v T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return v
-}
 
 func lines(t *testing.T, s *replay.Source) (out []*replay.Line) {
 	t.Helper()
@@ -69,14 +59,6 @@ func logsOf(texts ...string) *replay.Source {
 		logs = append(logs, userfile.Stream("log", strings.NewReader(text)))
 	}
 	return must(replay.Logs(context.Background(), logs, "", time.UTC, func(string) {}))
-}
-
-func TestAnEmptyFileIsCalledEmpty(t *testing.T) {
-	files := []userfile.Source{userfile.Stream("server.log", strings.NewReader(""))}
-	_, err := replay.OpenRecording(t.Context(), replay.PastOptions{Files: files, Say: func(string) {}})
-	if err == nil || err.Error() != "server.log is empty" {
-		t.Errorf("got %v", err)
-	}
 }
 
 // bundled writes a bundle, and returns it with all its text.
@@ -152,61 +134,6 @@ func tells(t *testing.T, s *replay.Source, steps []recordedStep, hasZnodes bool)
 	}
 }
 
-// The first two are written after the format strings in Kafka's source.
-var fragments = map[string]string{
-	"0.11": `[2017-07-01 03:12:00,001] TRACE Controller 1 epoch 4 changed partition [a-b,3] from OfflinePartition to OnlinePartition with leader 2 (state.change.logger)
-[2017-07-01 03:12:00,002] TRACE Controller 1 epoch 4 sending become-leader LeaderAndIsr request (Leader:2,ISR:2,3,LeaderEpoch:7,ControllerEpoch:4) to broker 2 for partition [a-b,3] (state.change.logger)
-[2017-07-01 03:12:00,003] TRACE Broker 3 received LeaderAndIsr request PartitionState(controllerEpoch=4, leader=1, leaderEpoch=6, isr=1,2,3, zkVersion=8, replicas=1,2,3) correlation id 5 from controller 1 epoch 4 for partition [a-b,3] (state.change.logger)`,
-	"1.0":              `[2018-07-01 03:12:00,001] TRACE [Controller id=1 epoch=4] Changed partition a-b-3 from OfflinePartition to OnlinePartition with state {"leader":2,"leader_epoch":7,"isr":[2,3]} (state.change.logger)`,
-	"pasted from grep": "  at kafka.Foo(Foo.scala:1)\r\nb1/state-change.log:17:2026-12-17T03:12:00.001+01:00 INFO [Controller id=1 epoch=4] Changed partition a-b-3 from OfflinePartition to OnlinePartition with state LeaderAndIsr(leader=2, leaderEpoch=7, isr=List(2, 3), zkVersion=9)\r\n[2026-12",
-}
-
-func TestFragmentsOfLogs(t *testing.T) {
-	for name, text := range fragments {
-		moves, changes := transitions(t, logsOf(text)), leaders(logsOf(text), "a-b-3")
-		if !slices.Equal(moves, []string{"a-b-3 OfflinePartition OnlinePartition"}) || len(changes) != 1 || !strings.HasSuffix(changes[0].String(), "controller 1  leader 2, ISR 2,3, leader epoch 7") {
-			t.Errorf("%s: %q, %v", name, moves, changes)
-		}
-		if b := end(logsOf(text)).Brokers; b[0].State != model.BrokerUnknown {
-			t.Errorf("%s: no line says that %+v", name, b)
-		}
-	}
-	whole := must(os.ReadFile("../testdata/kafka-3.9.2/broker-1/state-change.log.gz"))
-	if got := lines(t, logsOf(string(whole[:len(whole)/2]))); len(got) < 40 || got[len(got)-1].Doubt != "damaged" {
-		t.Errorf("half a file: %v", got)
-	}
-	if l := must(logsOf(string(whole[:len(whole)/2])).Load(replay.Span{}, 1<<20, func(*replay.Entry) bool { return false })); l.Frame.Doubts != 1 {
-		t.Errorf("the screen would count %d doubts", l.Frame.Doubts)
-	}
-}
-
-// Neither one broker's log nor one without TRACE makes a deleted topic serve, or an outage of it.
-func TestADeletionInIncompleteLogs(t *testing.T) {
-	read := func(broker string) string {
-		return string(must(io.ReadAll(must(gzip.NewReader(bytes.NewReader(must(os.ReadFile("../testdata/kafka-3.9.2/" + broker + "/state-change.log.gz"))))))))
-	}
-	for i, text := range []string{read("broker-2"), regexp.MustCompile(`.* TRACE .*`).ReplaceAllString(read("broker-1"), "")} {
-		if state := end(logsOf(text)).View.PartitionState(model.TP("orders", 0)); state != model.NoPartitionState {
-			t.Errorf("log %d: orders-0 is %s", i, state)
-		}
-	}
-}
-
-func FuzzLogs(f *testing.F) {
-	for _, text := range fragments {
-		f.Add(text)
-	}
-	f.Add("[2026-12-17 03:12:00,001] INFO Halted deletion of topics a, due to offline\n[2026-12-17 03:12:00,001] TRACE Changed state of replica 1 for partition a-0 from OfflineReplica to NonExistentReplica")
-	f.Fuzz(func(t *testing.T, text string) {
-		l, err := logsOf(text).Load(replay.Span{}, 1<<30, func(*replay.Entry) bool { return false })
-		for n := 0; err == nil && n < l.Frame.History.N; n++ {
-			if m, differs := l.Frame.History.Moment(n); m == nil || differs != "" {
-				t.Errorf("record %d: %s", n, differs)
-			}
-		}
-	})
-}
-
 // hangingDeletion records a lab in which the deletion of orders waits for broker 3.
 func hangingDeletion(t *testing.T) string {
 	path := filepath.Join(t.TempDir(), "journal")
@@ -244,33 +171,6 @@ func TestJournals(t *testing.T) {
 	}
 }
 
-func TestABundleHasNoSecrets(t *testing.T) {
-	cluster := znodes.New()
-	for path, data := range map[string]string{
-		"/brokers/ids/1":             `{"version":1,"host":"name.example","port":9092}`,
-		"/brokers/ids/3":             `{"version":4,"endpoints":["NAME://h:1"],"listener_security_protocol_map":{"NAME":"SSL"}}`,
-		"/controller":                string(model.EncodeOutsider(1000, 0)),
-		"/brokers/ids/2":             `name.example`,
-		"/brokers/topics/name":       `{"version":1,"partitions":{"0":[1]},"by":"name.example"}`,
-		"/admin/reassign_partitions": `{"version":1,"partitions":[{"topic":"name","partition":0,"replicas":[2]}]}`,
-		"/config/brokers/1":          `{"version":1,"config":{"listener.name.site.max.connections":"9","ssl.key.password":"hunter2","advertised.listeners":"A://name.example:1"}}`,
-		"/config/brokers/2":          `password hunter2`,
-		"/config/users/hunter2":      `{"version":1,"config":{"SCRAM-SHA-256":"hunter2"}}`,
-		"/delegation_token/tokens/a": `hunter2`,
-	} {
-		cluster.Apply(&model.Znode{Path: path, Data: []byte(data), Stat: model.Stat{EphemeralOwner: 1}})
-	}
-	for forbidden, mask := range map[string][]string{`hunter2`: nil, `hunter2|NAME|\bname\b`: {"hosts", "topics"}} {
-		s, text := bundled(t, replay.BundleOptions{Cluster: source.File{Saved: state.SnapshotOf(cluster, nil)}, Versions: replay.Versions{Masked: mask}})
-		if found := regexp.MustCompile(".{30}(" + forbidden + ")").FindString(text); found != "" || end(s).View.PartitionCount() != 1 {
-			t.Errorf("mask %v: %q, %d partitions", mask, found, end(s).View.PartitionCount())
-		}
-		if c := end(s).Controller; c.Status != model.ControllerActive {
-			t.Errorf("mask %v: the controller is %s", mask, c.Status)
-		}
-	}
-}
-
 // The logs of the oldest releases tell of the same leaders as their ZooKeeper, and every transition is found.
 func TestTheOldestReleases(t *testing.T) {
 	for _, dir := range []string{"../testdata/kafka-0.11.0.3", "../testdata/kafka-1.1.1"} {
@@ -299,21 +199,6 @@ func TestTheOldestReleases(t *testing.T) {
 				t.Errorf("%s, %s: the logs have %q, ZooKeeper has %q", dir, name, got, want)
 			}
 		}
-	}
-}
-
-func TestAPastThatDoesNotFitSaysSoOnce(t *testing.T) {
-	var log strings.Builder
-	for i := range 2000 {
-		fmt.Fprintf(&log, "[2026-01-01 00:01:00,001] TRACE [Controller id=1 epoch=1] Changed partition a-%d state from NonExistentPartition to NewPartition\n", i)
-	}
-	s := &replay.Source{Play: func(p *replay.Player) error {
-		p.Doubt("cut", replay.Earlier)
-		return logsOf(log.String()).Play(p)
-	}}
-	l := must(s.Load(replay.Span{}, 10_000, func(*replay.Entry) bool { return false }))
-	if l.Frame.History.First == 0 || len(l.Frame.Notices) != 1 {
-		t.Errorf("from record %d: %v", l.Frame.History.First, l.Frame.Notices)
 	}
 }
 

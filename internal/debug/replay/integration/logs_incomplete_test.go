@@ -1,0 +1,149 @@
+package integration_test
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/internal/debug/replay"
+	"kstate/internal/util/userfile"
+	"kstate/model"
+)
+
+// These tests check that a replay draws what it can from partial logs, and claims nothing more.
+// The helpers that read logs and query them are in helpers_test.go.
+
+func TestEmptyFileIsReportedAsEmpty(t *testing.T) {
+	files := []userfile.Source{userfile.Stream("server.log", strings.NewReader(""))}
+
+	_, err := replay.OpenRecording(t.Context(), replay.PastOptions{Files: files, Say: ignoreNote})
+
+	if want := "server.log is empty"; err == nil || err.Error() != want {
+		t.Errorf("got the error %v, want %q", err, want)
+	}
+}
+
+// In each of these fragments, controller 1 elects broker 2 for partition a-b-3. Those of 0.11 and 1.0
+// follow the format strings in Kafka's source.
+var fragments = map[string]string{
+	"0.11": `[2017-07-01 03:12:00,001] TRACE Controller 1 epoch 4 changed partition [a-b,3] from OfflinePartition to OnlinePartition with leader 2 (state.change.logger)
+[2017-07-01 03:12:00,002] TRACE Controller 1 epoch 4 sending become-leader LeaderAndIsr request (Leader:2,ISR:2,3,LeaderEpoch:7,ControllerEpoch:4) to broker 2 for partition [a-b,3] (state.change.logger)
+[2017-07-01 03:12:00,003] TRACE Broker 3 received LeaderAndIsr request PartitionState(controllerEpoch=4, leader=1, leaderEpoch=6, isr=1,2,3, zkVersion=8, replicas=1,2,3) correlation id 5 from controller 1 epoch 4 for partition [a-b,3] (state.change.logger)`,
+
+	"1.0": `[2018-07-01 03:12:00,001] TRACE [Controller id=1 epoch=4] Changed partition a-b-3 from OfflinePartition to OnlinePartition with state {"leader":2,"leader_epoch":7,"isr":[2,3]} (state.change.logger)`,
+
+	"pasted from grep": "  at kafka.Foo(Foo.scala:1)\r\n" +
+		"b1/state-change.log:17:2026-12-17T03:12:00.001+01:00 INFO [Controller id=1 epoch=4] Changed partition a-b-3 from OfflinePartition to OnlinePartition with state LeaderAndIsr(leader=2, leaderEpoch=7, isr=List(2, 3), zkVersion=9)\r\n" +
+		"[2026-12",
+}
+
+func TestLogFragmentShowsItsElection(t *testing.T) {
+	const wantChange = "controller 1  leader 2, ISR 2,3, leader epoch 7"
+	wantTransitions := []string{"a-b-3 OfflinePartition OnlinePartition"}
+	for name, log := range fragments {
+		t.Run(name, func(t *testing.T) {
+			if got := sortedTransitions(t, readLogs(log)); !slices.Equal(got, wantTransitions) {
+				t.Errorf("got the transitions %q, want %q", got, wantTransitions)
+			}
+
+			history := leadershipHistory(readLogs(log), "a-b-3")
+			if len(history) != 1 || !strings.HasSuffix(history[0].String(), wantChange) {
+				t.Errorf("got the history %v, want one line that ends in %q", history, wantChange)
+			}
+
+			// No line says whether a broker is up.
+			if got := lastMoment(readLogs(log)).Brokers[0]; got.State != model.BrokerUnknown {
+				t.Errorf("got the broker %+v, want its state unknown", got)
+			}
+		})
+	}
+}
+
+func TestTruncatedGzipIsReadUpToDamage(t *testing.T) {
+	whole := must(os.ReadFile("../testdata/kafka-3.9.2/broker-1/state-change.log.gz"))
+	half := string(whole[:len(whole)/2])
+
+	lines := listLines(t, readLogs(half))
+	if len(lines) < 40 {
+		t.Fatalf("got %d lines, want at least 40: %v", len(lines), lines)
+	}
+	if last := lines[len(lines)-1]; last.Doubt != "damaged" {
+		t.Errorf("got the last line %v, want a warning about the damage", last)
+	}
+
+	loaded := must(loadLatest(readLogs(half), 1<<20))
+	if got := loaded.Frame.Doubts; got != 1 {
+		t.Errorf("the dashboard would count %d warnings, want 1", got)
+	}
+}
+
+// A partition of a deleted topic must not appear as online or offline just because log lines are missing.
+func TestDeletedTopicIsGoneInIncompleteLogs(t *testing.T) {
+	controllerLog := readGzip("../testdata/kafka-3.9.2/broker-1/state-change.log.gz")
+	logs := map[string]string{
+		"only broker 2's log":          readGzip("../testdata/kafka-3.9.2/broker-2/state-change.log.gz"),
+		"broker 1's log without TRACE": regexp.MustCompile(`.* TRACE .*`).ReplaceAllString(controllerLog, ""),
+	}
+	for name, log := range logs {
+		got := lastMoment(readLogs(log)).View.PartitionState(model.TP("orders", 0))
+		if got != model.NoPartitionState {
+			t.Errorf("%s: orders-0 is %s, want it to have no state", name, got)
+		}
+	}
+}
+
+// A source that never lists the brokers does not show that one is down.
+func TestUnlistedBrokersDoNotCountAsDown(t *testing.T) {
+	log := timestamped("INFO [Controller id=3 epoch=6] Changed partition a-1 from OfflinePartition to OnlinePartition with state LeaderAndIsr(leader=5, leaderEpoch=1, isr=List(5, 6), zkVersion=1)")
+
+	if lastMoment(readLogs(log)).View.ShowsWhoIsDown() {
+		t.Error("brokers 5 and 6 count as down, want their state unknown")
+	}
+}
+
+// The source itself says that its beginning was left out, and Load has to leave out more.
+func TestHistoryThatDoesNotFitIsReportedOnce(t *testing.T) {
+	const line = "[2026-01-01 00:01:00,001] TRACE [Controller id=1 epoch=1] Changed partition a-%d state from NonExistentPartition to NewPartition\n"
+	var log strings.Builder
+	for partition := range 2000 {
+		fmt.Fprintf(&log, line, partition)
+	}
+	source := &replay.Source{Play: func(p *replay.Player) error {
+		p.Doubt("cut", replay.Earlier)
+		return readLogs(log.String()).Play(p)
+	}}
+
+	frame := must(loadLatest(source, 10_000)).Frame
+
+	if frame.History.First == 0 {
+		t.Error("the history starts at record 0, want its beginning left out")
+	}
+	if len(frame.Notices) != 1 {
+		t.Errorf("got the notices %v, want one", frame.Notices)
+	}
+}
+
+// FuzzLogs checks that, whatever a log says, the state before each record can be reconstructed exactly.
+func FuzzLogs(f *testing.F) {
+	for _, log := range fragments {
+		f.Add(log)
+	}
+	f.Add("[2026-12-17 03:12:00,001] INFO Halted deletion of topics a, due to offline\n" +
+		"[2026-12-17 03:12:00,001] TRACE Changed state of replica 1 for partition a-0 from OfflineReplica to NonExistentReplica")
+
+	f.Fuzz(func(t *testing.T, log string) {
+		loaded, err := loadLatest(readLogs(log), ampleBytes)
+		if err != nil {
+			return
+		}
+		history := loaded.Frame.History
+		for n := range history.N {
+			if moment, warning := history.Moment(n); moment == nil || warning != "" {
+				t.Errorf("record %d: got the warning %q, want an exact state", n, warning)
+			}
+		}
+	})
+}
