@@ -1,13 +1,9 @@
 package integration_test
 
 import (
-	"archive/zip"
-	"bytes"
-	"compress/gzip"
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -24,6 +20,170 @@ import (
 	"kstate/internal/util/userfile"
 	"kstate/model"
 )
+
+// These tests replay the files that real clusters left behind: ZooKeeper's data directory and the brokers'
+// logs (see ../testdata/README.md). The helpers that query a replay.Source are in helpers_test.go.
+
+// A recordedStep is an entry of recording.json: what the real cluster showed after one step of its scenario.
+type recordedStep struct {
+	Transitions [][]string // each has a kind, a subject, the old state and the new state
+	Partitions  map[string]recordedPartition
+	Tree        map[string]struct{ Data string } // the znodes, by path
+}
+
+type recordedPartition struct {
+	Leader      int32
+	LeaderEpoch int32 `json:"leader_epoch"`
+	ISR         []int32
+}
+
+// ZooKeeper's files, Kafka's logs and a bundle must each reproduce what was recorded on the real cluster.
+func TestSourcesMatchRecordedCluster(t *testing.T) {
+	for _, release := range rounds.Sample([]string{"kafka-3.9.2", "kafka-3.4.1", "kafka-2.4.1"}, 3) {
+		dir := "../testdata/" + release
+		var steps []recordedStep
+		mustSucceed(json.Unmarshal(must(os.ReadFile(dir+"/recording.json")), &steps))
+		var logs []string
+		for _, path := range must(filepath.Glob(dir + "/broker-*/*")) {
+			logs = append(logs, string(must(os.ReadFile(path))))
+		}
+		zooKeeper := replay.PastOptions{Data: dataDirectory(dir + "/zookeeper"), Derive: true}
+		bundle, _ := writeBundle(t, replay.BundleOptions{Past: &zooKeeper})
+
+		tests := []struct {
+			name      string
+			source    *replay.Source
+			hasZnodes bool
+		}{
+			{name: "data", source: must(replay.OpenRecording(t.Context(), zooKeeper)).Source, hasZnodes: true},
+			{name: "logs", source: readLogs(logs...)},
+			{name: "bundle", source: bundle, hasZnodes: true},
+		}
+		for _, tt := range tests {
+			t.Run(release+"/"+tt.name, func(t *testing.T) {
+				checkTransitions(t, tt.source, steps)
+				checkLeadershipHistories(t, tt.source, steps, tt.hasZnodes)
+				checkFinalState(t, tt.source, steps[len(steps)-1], tt.hasZnodes)
+			})
+		}
+	}
+}
+
+// checkTransitions checks that source has exactly the recorded transitions, in any order.
+func checkTransitions(t *testing.T, source *replay.Source, steps []recordedStep) {
+	t.Helper()
+	var want []string
+	for _, step := range steps {
+		for _, transition := range step.Transitions {
+			want = append(want, strings.Join(transition[1:], " "))
+		}
+	}
+	slices.Sort(want)
+
+	if got := sortedTransitions(t, source); !slices.Equal(got, want) {
+		t.Errorf("got %d transitions, want %d:\n got %q\nwant %q", len(got), len(want), got, want)
+	}
+}
+
+// checkLeadershipHistories checks that each recorded state of a partition appears in its history.
+func checkLeadershipHistories(t *testing.T, source *replay.Source, steps []recordedStep, hasZnodes bool) {
+	t.Helper()
+	histories := map[string][]*replay.Line{}
+	for _, step := range steps {
+		for name, want := range step.Partitions {
+			if histories[name] == nil {
+				histories[name] = leadershipHistory(source, name)
+			}
+			matches := func(line *replay.Line) bool { return showsChangeTo(line, want, hasZnodes) }
+			if !slices.ContainsFunc(histories[name], matches) {
+				t.Errorf("%s: got the history %v, want a change to %+v", name, histories[name], want)
+			}
+		}
+	}
+}
+
+// showsChangeTo reports whether line has the wanted leader and epoch, along with a time and an author.
+// A source with znodes must also know the ISR and the ZooKeeper session.
+func showsChangeTo(line *replay.Line, want recordedPartition, hasZnodes bool) bool {
+	if line.Leader == nil || *line.Leader != want.Leader || *line.LeaderEpoch != want.LeaderEpoch {
+		return false
+	}
+	if line.At <= 0 || line.Who == "" {
+		return false
+	}
+	return !hasZnodes || (line.Session != "" && slices.Equal(line.ISR, want.ISR))
+}
+
+func checkFinalState(t *testing.T, source *replay.Source, last recordedStep, hasZnodes bool) {
+	t.Helper()
+	end := lastMoment(source)
+	if got, want := end.View.PartitionCounts[model.OnlinePartition], len(last.Partitions); got != want {
+		t.Errorf("got %d online partitions at the end, want %d", got, want)
+	}
+	if got := end.View.TopicCount; got != 2 {
+		t.Errorf("got %d topics at the end, want 2", got)
+	}
+	if got, want := end.View.Live(), []int32{1, 2}; !slices.Equal(got, want) {
+		t.Errorf("got the live brokers %v at the end, want %v", got, want)
+	}
+
+	if !hasZnodes {
+		return
+	}
+	for path, want := range last.Tree {
+		if got := string(end.Znodes.Znode(path).Data); got != want.Data {
+			t.Errorf("%s at the end: got %s, want %s", path, got, want.Data)
+		}
+	}
+}
+
+// The oldest releases have no recording.json, so their logs are compared with their ZooKeeper data.
+func TestLogsOfOldestReleasesAgreeWithZooKeeper(t *testing.T) {
+	transitionPattern := regexp.MustCompile(`[Cc]hanged (state of replica|partition)`)
+	for _, release := range []string{"kafka-0.11.0.3", "kafka-1.1.1"} {
+		t.Run(release, func(t *testing.T) {
+			dir := "../testdata/" + release
+			var texts []string
+			for _, path := range must(filepath.Glob(dir + "/broker-*/*")) {
+				texts = append(texts, readGzip(path))
+			}
+			logs := readLogs(texts...)
+			options := replay.PastOptions{Data: dataDirectory(dir + "/zookeeper")}
+			zooKeeper := must(replay.OpenRecording(t.Context(), options)).Source
+
+			logged := transitionPattern.FindAllString(strings.Join(texts, ""), -1)
+			if got := sortedTransitions(t, logs); len(got) != len(logged) {
+				t.Errorf("got %d transitions, want the %d that were logged", len(got), len(logged))
+			}
+
+			for _, partition := range []string{"orders-0", "orders-1", "orders-2", "solo-0", "gone-0", "moved-0"} {
+				got := leadersByEpoch(t, logs, partition)
+				want := leadersByEpoch(t, zooKeeper, partition)
+				if len(want) < 2 {
+					t.Errorf("%s: ZooKeeper has %q, want at least two leader epochs", partition, want)
+				}
+				if !slices.Equal(got, want) {
+					t.Errorf("%s: the logs have %q, want %q as in ZooKeeper", partition, got, want)
+				}
+			}
+		})
+	}
+}
+
+// leadersByEpoch returns the partition's successive leaders, as in "2 in epoch 1". It also checks that each
+// line of the history has an author, unless it is a failure.
+func leadersByEpoch(t *testing.T, source *replay.Source, partition string) (leaders []string) {
+	t.Helper()
+	for _, line := range leadershipHistory(source, partition) {
+		if line.Leader != nil {
+			leaders = append(leaders, fmt.Sprint(*line.Leader, " in epoch ", *line.LeaderEpoch))
+		}
+		if line.Who == "" && line.Type != "failure" {
+			t.Errorf("%s: got the line %v without an author, want one", partition, line)
+		}
+	}
+	return slices.Compact(leaders)
+}
 
 func lines(t *testing.T, s *replay.Source) (out []*replay.Line) {
 	t.Helper()
@@ -61,79 +221,6 @@ func logsOf(texts ...string) *replay.Source {
 	return must(replay.Logs(context.Background(), logs, "", time.UTC, func(string) {}))
 }
 
-// bundled writes a bundle, and returns it with all its text.
-func bundled(t *testing.T, opt replay.BundleOptions) (s *replay.Source, text string) {
-	var data bytes.Buffer
-	path := filepath.Join(t.TempDir(), "bundle")
-	opt.Last, opt.Bytes = time.Hour, 1<<30
-	must(0, must(replay.CollectBundle(t.Context(), opt)).Write(t.Context(), &data))
-	must(0, os.WriteFile(path, data.Bytes(), 0o600))
-	for _, f := range must(zip.NewReader(bytes.NewReader(data.Bytes()), int64(data.Len()))).File {
-		text += string(must(io.ReadAll(must(f.Open()))))
-	}
-	return must(replay.Open(path)), text
-}
-
-type recordedStep struct {
-	Transitions [][]string
-	Partitions  map[string]struct {
-		Leader int32
-		Epoch  int32 `json:"leader_epoch"`
-		ISR    []int32
-	}
-	Tree map[string]struct{ Data string }
-}
-
-// ZooKeeper's files, Kafka's logs and a bundle each tell what was recorded on the real cluster.
-func TestWhatRealClustersLeftBehind(t *testing.T) {
-	releases := []string{"../testdata/kafka-3.9.2", "../testdata/kafka-3.4.1", "../testdata/kafka-2.4.1"}
-	for _, dir := range rounds.Sample(releases, 3) {
-		var steps []recordedStep
-		must(0, json.Unmarshal(must(os.ReadFile(dir+"/recording.json")), &steps))
-		var logs []string
-		for _, name := range must(filepath.Glob(dir + "/broker-*/*")) {
-			logs = append(logs, string(must(os.ReadFile(name))))
-		}
-		data := replay.PastOptions{Data: []userfile.Source{userfile.Path(dir + "/zookeeper")}, Derive: true}
-		bundle, _ := bundled(t, replay.BundleOptions{Past: &data})
-		for name, s := range map[string]*replay.Source{"data": must(replay.OpenRecording(t.Context(), data)).Source, "logs": logsOf(logs...), "bundle": bundle} {
-			t.Run(dir+"/"+name, func(t *testing.T) { tells(t, s, steps, name != "logs") })
-		}
-	}
-}
-
-func tells(t *testing.T, s *replay.Source, steps []recordedStep, hasZnodes bool) {
-	var want []string
-	changes := map[string][]*replay.Line{}
-	for _, step := range steps {
-		for _, x := range step.Transitions {
-			want = append(want, strings.Join(x[1:], " "))
-		}
-		for name, p := range step.Partitions {
-			if changes[name] == nil {
-				changes[name] = leaders(s, name)
-			}
-			if !slices.ContainsFunc(changes[name], func(l *replay.Line) bool {
-				return l.Leader != nil && *l.Leader == p.Leader && *l.LeaderEpoch == p.Epoch && l.At > 0 && l.Who != "" && (!hasZnodes || l.Session != "" && slices.Equal(l.ISR, p.ISR))
-			}) {
-				t.Errorf("%s: no change to %+v in %v", name, p, changes[name])
-			}
-		}
-	}
-	if got := transitions(t, s); !slices.Equal(got, slices.Sorted(slices.Values(want))) {
-		t.Errorf("%d transitions, want %d: %q", len(got), len(want), got)
-	}
-	m, last := end(s), steps[len(steps)-1]
-	if m.View.PartitionCounts[model.OnlinePartition] != len(last.Partitions) || m.View.TopicCount != 2 || !slices.Equal(m.View.Live(), []int32{1, 2}) {
-		t.Errorf("the end has %d topics, %v partitions, brokers %v", m.View.TopicCount, m.View.PartitionCounts, m.View.Live())
-	}
-	for path, z := range last.Tree {
-		if hasZnodes && string(m.Znodes.Znode(path).Data) != z.Data {
-			t.Errorf("%s is %s, want %s", path, m.Znodes.Znode(path).Data, z.Data)
-		}
-	}
-}
-
 // hangingDeletion records a lab in which the deletion of orders waits for broker 3.
 func hangingDeletion(t *testing.T) string {
 	path := filepath.Join(t.TempDir(), "journal")
@@ -147,87 +234,4 @@ func hangingDeletion(t *testing.T) string {
 		})
 	})
 	return path
-}
-
-func TestJournals(t *testing.T) {
-	path := hangingDeletion(t)
-	s := must(replay.Open(path))
-	want := transitions(t, s)
-	if m := end(s); !m.View.TopicsIneligibleForDeletion.Has("orders") || m.Znodes.Znode("/admin/delete_topics/orders").Missing || !m.Znodes.Znode("/brokers/ids/3").Missing {
-		t.Error("the end does not show the deletion that waits")
-	}
-	if got := fmt.Sprint(leaders(s, "orders-2")); !strings.Contains(got, "the controller  leader 3 -> 1") {
-		t.Error(got)
-	}
-	masked, text := bundled(t, replay.BundleOptions{Past: &replay.PastOptions{File: userfile.Path(path)}, Versions: replay.Versions{Masked: []string{"hosts", "topics"}}})
-	if name := regexp.MustCompile(`.{20}(orders|clicks|127\.0)`).FindString(text); name != "" || len(transitions(t, masked)) != len(want) || !strings.Contains(text, "waiting for broker 3") {
-		t.Errorf("the masked bundle has %q, and %d of %d transitions", name, len(transitions(t, masked)), len(want))
-	}
-
-	whole := must(os.ReadFile(path))
-	must(0, os.WriteFile(path, append(whole, whole[:30]...), 0o600))
-	if !slices.ContainsFunc(lines(t, s), func(l *replay.Line) bool { return l.Doubt == "torn" }) || !slices.Equal(transitions(t, s), want) {
-		t.Error("the tear is not reported, or transitions are missing")
-	}
-}
-
-// The logs of the oldest releases tell of the same leaders as their ZooKeeper, and every transition is found.
-func TestTheOldestReleases(t *testing.T) {
-	for _, dir := range []string{"../testdata/kafka-0.11.0.3", "../testdata/kafka-1.1.1"} {
-		var texts []string
-		for _, name := range must(filepath.Glob(dir + "/broker-*/*")) {
-			texts = append(texts, string(must(io.ReadAll(must(gzip.NewReader(bytes.NewReader(must(os.ReadFile(name)))))))))
-		}
-		logs, data := logsOf(texts...), must(replay.OpenRecording(t.Context(), replay.PastOptions{Data: []userfile.Source{userfile.Path(dir + "/zookeeper")}})).Source
-		logged := regexp.MustCompile(`[Cc]hanged (state of replica|partition)`).FindAllString(strings.Join(texts, ""), -1)
-		if got := transitions(t, logs); len(got) != len(logged) {
-			t.Errorf("%s: %d of %d transitions", dir, len(got), len(logged))
-		}
-		for _, name := range []string{"orders-0", "orders-1", "orders-2", "solo-0", "gone-0", "moved-0"} {
-			changes := func(s *replay.Source) (out []string) {
-				for _, l := range leaders(s, name) {
-					if l.Leader != nil {
-						out = append(out, fmt.Sprint(*l.Leader, " in epoch ", *l.LeaderEpoch))
-					}
-					if l.Who == "" && l.Type != "failure" {
-						t.Errorf("%s: nobody did this: %v", dir, l)
-					}
-				}
-				return slices.Compact(out)
-			}
-			if got, want := changes(logs), changes(data); len(want) < 2 || !slices.Equal(got, want) {
-				t.Errorf("%s, %s: the logs have %q, ZooKeeper has %q", dir, name, got, want)
-			}
-		}
-	}
-}
-
-// The engine that reads the journal must drop the same step, and a masked bundle must not name what was abandoned.
-func TestAJournalWithAnAbandonedDeletion(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "journal")
-	t.Run("record", func(t *testing.T) {
-		d := labtest.Start(t, lab.Options{Brokers: 3}, func(o *app.LabOptions) { o.Journal.Path = path })
-		d.Up()
-		d.Pause()
-		d.Do(model.DeleteTopic{Topic: "orders"})
-		for f := d.Held(); f.View.ReplicaCounts[model.OfflineReplica] == 0; {
-			f = d.Step(model.EffectGrain)
-		}
-		d.Session().Do(model.DropStep{Abandon: true})
-		d.Await("the pause in the new term", func(f *model.Frame) bool { return f.Controller.Epoch == 2 && f.Run == model.Paused })
-	})
-	s := must(replay.Open(path))
-	history := loaded(s).Frame.History
-	for n := history.First; n < history.End(); n++ {
-		if _, differs := history.Moment(n); differs != "" {
-			t.Fatalf("record %d: %s", n, differs)
-		}
-	}
-	if m := end(s); m.View.Epoch != 2 || m.View.IsQueued("orders") || m.View.Topic("orders").PartitionCounts[model.OnlinePartition] != 3 {
-		t.Errorf("at the end: epoch %d, %+v", m.View.Epoch, m.View.Topic("orders"))
-	}
-	_, text := bundled(t, replay.BundleOptions{Past: &replay.PastOptions{File: userfile.Path(path)}, Versions: replay.Versions{Masked: []string{"topics"}}})
-	if name := regexp.MustCompile(`.{20}orders`).FindString(text); name != "" {
-		t.Errorf("the masked bundle has %q", name)
-	}
 }
