@@ -12,10 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"kstate/internal/app"
 	"kstate/internal/debug/replay"
-	"kstate/internal/lab"
-	"kstate/internal/testkit/labtest"
 	"kstate/internal/testkit/rounds"
 	"kstate/internal/util/userfile"
 	"kstate/model"
@@ -219,19 +216,4 @@ func logsOf(texts ...string) *replay.Source {
 		logs = append(logs, userfile.Stream("log", strings.NewReader(text)))
 	}
 	return must(replay.Logs(context.Background(), logs, "", time.UTC, func(string) {}))
-}
-
-// hangingDeletion records a lab in which the deletion of orders waits for broker 3.
-func hangingDeletion(t *testing.T) string {
-	path := filepath.Join(t.TempDir(), "journal")
-	t.Run("record", func(t *testing.T) {
-		d := labtest.Start(t, lab.Options{Brokers: 3}, func(o *app.LabOptions) { o.Journal.Path = path })
-		d.Up()
-		d.Cut(3)
-		d.Do(model.DeleteTopic{Topic: "orders"})
-		d.Await("it hangs", func(f *model.Frame) bool {
-			return f.View.ReplicaCounts[model.ReplicaDeletionSuccessful] == 6 && labtest.Idle(f)
-		})
-	})
-	return path
 }

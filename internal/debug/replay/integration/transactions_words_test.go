@@ -1,6 +1,7 @@
 package integration_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -10,39 +11,40 @@ import (
 	"kstate/internal/debug/replay"
 	"kstate/internal/util/userfile"
 	"kstate/internal/zk/datadir"
-	"kstate/model"
 )
 
-// dataDir is what a real cluster left behind.
-const dataDir = "../../../cluster/source/testdata/past"
+// realDataDir is the ZooKeeper data directory of a real cluster with the chroot /kafka.
+const realDataDir = "../../../cluster/source/testdata/past"
 
-// replayed lists what Replay reports, as "who: what".
-func replayed(t *testing.T, dir string, opt source.ReplayOptions) []string {
+// describeTransactions lists the transactions in realDataDir as "zxid author: effect". The author is a
+// broker's ID if that is known, and a session otherwise. Warnings start with "!".
+func describeTransactions(t *testing.T, opt source.ReplayOptions) []string {
 	t.Helper()
-	d, err := datadir.Open(userfile.Path(dir))
+	dir, err := datadir.Open(userfile.Path(realDataDir))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var lines []string
-	if err := replay.ListTransactions(d, opt, func(x *replay.Replayed, doubt *replay.ReplayedDoubt) error {
+	err = replay.ListTransactions(dir, opt, func(txn *replay.Replayed, warning *replay.ReplayedDoubt) error {
 		switch {
-		case doubt != nil:
-			lines = append(lines, "! "+doubt.What)
-		case x.Broker != nil:
-			lines = append(lines, x.Zxid+" "+model.JoinIDs([]int32{*x.Broker})+": "+x.What)
+		case warning != nil:
+			lines = append(lines, "! "+warning.What)
+		case txn.Broker != nil:
+			lines = append(lines, fmt.Sprintf("%s %d: %s", txn.Zxid, *txn.Broker, txn.What))
 		default:
-			lines = append(lines, x.Zxid+" "+x.Session+": "+x.What)
+			lines = append(lines, fmt.Sprintf("%s %s: %s", txn.Zxid, txn.Session, txn.What))
 		}
 		return nil
-	}); err != nil {
+	})
+	if err != nil {
 		t.Fatal(err)
 	}
 	return lines
 }
 
-func TestReplayInWords(t *testing.T) {
-	have := replayed(t, dataDir, source.ReplayOptions{Chroot: "/kafka"})
-	for _, want := range []string{
+func TestTransactionsAreDescribedInKafkaTerms(t *testing.T) {
+	wantAmongOthers := []string{
 		"0x4 1: session begins, timeout 4000 ms",
 		"0x1c 1: broker 1 registers",
 		"0x1e 1: broker 1 becomes the controller; controller epoch 0 -> 1",
@@ -58,30 +60,42 @@ func TestReplayInWords(t *testing.T) {
 		"0x79 2: old-events-0: leader none, ISR 2, leader epoch 4 -> 5",
 		"0x7d 2: topic old-events is deleted",
 		"0x85 1: session is closed; broker 1 is gone",
-	} {
-		if !slices.Contains(have, want) {
-			t.Errorf("missing: %s", want)
+	}
+
+	got := describeTransactions(t, source.ReplayOptions{Chroot: "/kafka"})
+
+	for _, want := range wantAmongOthers {
+		if !slices.Contains(got, want) {
+			t.Errorf("the listing lacks %q", want)
 		}
 	}
-	if slices.ContainsFunc(have, func(line string) bool { return strings.HasPrefix(line, "0x21 ") }) {
-		t.Error("a session that did nothing in the cluster is listed")
+
+	// The chroot hides unrelated transactions, such as 0x21, whose session did nothing in the cluster.
+	for _, line := range got {
+		if strings.HasPrefix(line, "0x21 ") {
+			t.Errorf("got %q, want it left out", line)
+		}
 	}
-	if len(have) != 130 || len(replayed(t, dataDir, source.ReplayOptions{})) != 136 {
-		t.Errorf("%d lines", len(have))
+	if len(got) != 130 {
+		t.Errorf("got %d lines with the chroot, want 130", len(got))
+	}
+	if all := describeTransactions(t, source.ReplayOptions{}); len(all) != 136 {
+		t.Errorf("got %d lines without the chroot, want 136", len(all))
 	}
 }
 
-// The tree before the first line is that of a snapshot or of earlier transactions, so old
-// values are known there, too.
-func TestReplayOfAPart(t *testing.T) {
-	death := time.UnixMilli(1797524713077).UTC()
-	have := replayed(t, dataDir, source.ReplayOptions{From: death.Format(time.RFC3339Nano), To: "0x50"})
+// Even the first lines of a range show old values, which come from a snapshot or from earlier transactions.
+func TestRangeOfTransactionsShowsOldValues(t *testing.T) {
+	broker1Expires := time.UnixMilli(1797524713077).UTC()
+
+	got := describeTransactions(t, source.ReplayOptions{From: broker1Expires.Format(time.RFC3339Nano), To: "0x50"})
+
 	want := []string{
 		"0x4e 1: session has expired; broker 1 is no longer the controller; broker 1 is gone",
 		"0x4f 2: broker 2 becomes the controller; controller epoch 1 -> 2",
 		"0x50 2: old-events-0: leader 1 -> none, ISR 2",
 	}
-	if !slices.Equal(have, want) {
-		t.Errorf("have %q", have)
+	if !slices.Equal(got, want) {
+		t.Errorf("got  %q\nwant %q", got, want)
 	}
 }
