@@ -190,20 +190,6 @@ func lines(t *testing.T, s *replay.Source) (out []*replay.Line) {
 	return out
 }
 
-func transitions(t *testing.T, s *replay.Source) (out []string) {
-	for _, l := range lines(t, s) {
-		if l.Type == "transition" {
-			out = append(out, l.Subject+" "+l.From+" "+l.To)
-		}
-	}
-	return slices.Sorted(slices.Values(out))
-}
-
-func leaders(s *replay.Source, name string) (out []*replay.Line) {
-	must(s.Leadership(must(model.ParseTopicPartition(name)), replay.Span{}, func(l *replay.Line) error { out = append(out, l); return nil }))
-	return out
-}
-
 func end(s *replay.Source) *model.Moment {
 	l := must(s.Load(replay.Span{}, 1<<30, func(*replay.Entry) bool { return false }))
 	m, _ := l.Frame.History.Moment(l.Last)

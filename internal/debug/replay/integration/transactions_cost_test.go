@@ -10,7 +10,6 @@ import (
 	"kstate/internal/debug/replay"
 	"kstate/internal/testkit/cost"
 	"kstate/internal/testkit/txnlog"
-	"kstate/internal/util/userfile"
 	"kstate/internal/zk/datadir"
 	"kstate/model"
 )
@@ -112,27 +111,4 @@ func BenchmarkMillionTransactionsOnTheScreen(b *testing.B) {
 	if got := frame.Attention.UnderReplicated; got != 8 {
 		b.Errorf("got %d under-replicated partitions, want 8", got)
 	}
-}
-
-// list does what kstate replay --zookeeper-data does in a pipe, but for the printing.
-func list(t testing.TB, dir string, transitions bool) (lines int) {
-	data := []userfile.Source{userfile.Path(dir)}
-	if transitions {
-		r, err := replay.OpenRecording(t.Context(), replay.PastOptions{Data: data, Derive: true})
-		if err == nil {
-			err = r.Lines(r.Span, func(*replay.Line) error { lines++; return nil })
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		return lines
-	}
-	d, err := datadir.Open(data...)
-	if err == nil {
-		err = replay.ListTransactions(d, source.ReplayOptions{}, func(*replay.Replayed, *replay.ReplayedDoubt) error { lines++; return nil })
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	return lines
 }
