@@ -3,7 +3,6 @@ package integration_test
 import (
 	"archive/tar"
 	"archive/zip"
-	"bytes"
 	"compress/gzip"
 	"encoding/json"
 	"io"
@@ -20,105 +19,147 @@ import (
 	"kstate/internal/util/userfile"
 )
 
-// milliseconds are the lines of real logs, in groups with the same time.
-func milliseconds(names ...string) (groups [][]string) {
-	const timeLength = len("[2026-12-17 14:24:16,440]")
-	for _, name := range names {
-		for line := range strings.Lines(must(userfile.Read(userfile.Path(name), limit.Tree))) {
-			switch last := len(groups) - 1; {
-			case !strings.HasPrefix(line, "[20"), strings.Contains(line, "esponse"), strings.Contains(line, "[Broker id="): // for speed
-			case last >= 0 && groups[last][0][:timeLength] == line[:timeLength]:
+// Logs reach kstate in many forms: out of order, with a prefix on each line, in another encoding, or packed
+// into archives. This test puts a real log into a random form, and expects the same replay as from the original.
+func TestFormOfLogDoesNotChangeReplay(t *testing.T) {
+	groups := linesByMillisecond(
+		"../testdata/kafka-3.9.2/broker-1/controller.log.gz",
+		"../testdata/kafka-3.9.2/broker-1/state-change.log.gz",
+	)
+	want := listLines(t, readLogs(strings.Join(slices.Concat(groups...), "")))
+	if len(want) < 50 {
+		t.Fatalf("the original log gives %d records, want at least 50", len(want))
+	}
+
+	for seed := range rounds.Of(18, 1000) {
+		r := rand.New(rand.NewPCG(uint64(seed), 0))
+		log := strings.Join(reorder(r, seed, groups), "")
+		log = pickOne(r, unchanged, fromKubectl, fromSyslog, fromDockerCompose, asJSONLines, asCSV)(log)
+		log = pickOne(r, unchanged, withBOMAndCRLF, withCR, inUTF16)(log)
+		for range 2 {
+			log = pickOne(r, unchanged, inGzip, inZip, inTar)(log)
+		}
+
+		got := listLines(t, readLogs(log))
+
+		if len(got) != len(want) {
+			t.Errorf("seed %d: got %d records, want %d", seed, len(got), len(want))
+		}
+		for i := range min(len(got), len(want)) {
+			if !reflect.DeepEqual(got[i], want[i]) {
+				t.Errorf("seed %d, record %d: got %v, want %v", seed, i, got[i], want[i])
+				break
+			}
+		}
+	}
+}
+
+// linesByMillisecond returns the lines of the given logs, sorted by time. Consecutive lines with the same
+// timestamp form a group, because their order couldn't be restored if they were shuffled.
+func linesByMillisecond(paths ...string) (groups [][]string) {
+	timestamp := func(line string) string { return line[:len("[2026-12-17 14:24:16,440]")] }
+	for _, path := range paths {
+		for line := range strings.Lines(must(userfile.Read(userfile.Path(path), limit.Tree))) {
+			// For speed, leave out continuation lines, responses, and the broker's own lines.
+			if !strings.HasPrefix(line, "[20") || strings.Contains(line, "esponse") || strings.Contains(line, "[Broker id=") {
+				continue
+			}
+			if last := len(groups) - 1; last >= 0 && timestamp(groups[last][0]) == timestamp(line) {
 				groups[last] = append(groups[last], line)
-			default:
+			} else {
 				groups = append(groups, []string{line})
 			}
 		}
 	}
+
+	slices.SortStableFunc(groups, func(a, b []string) int { return strings.Compare(timestamp(a[0]), timestamp(b[0])) })
 	return groups
 }
 
-func eachLine(change func(string) string) func(string) string {
-	return func(text string) string {
-		var b strings.Builder
-		for line := range strings.Lines(text) {
-			b.WriteString(change(strings.TrimSuffix(line, "\n")) + "\n")
-		}
-		return b.String()
+// reorder returns the lines in one of three wrong orders, depending on the seed.
+func reorder(r *rand.Rand, seed int, groups [][]string) []string {
+	switch seed % 3 {
+	case 0: // shuffled
+		shuffled := slices.Clone(groups)
+		r.Shuffle(len(shuffled), func(i, j int) { shuffled[i], shuffled[j] = shuffled[j], shuffled[i] })
+		return slices.Concat(shuffled...)
+	case 1: // newest line first
+		lines := slices.Concat(groups...)
+		slices.Reverse(lines)
+		return lines
+	default: // two exports that overlap: the end of the log, and then all of it
+		end := groups[r.IntN(len(groups)):]
+		return append(slices.Concat(end...), slices.Concat(groups...)...)
 	}
 }
 
-func packed(pack func(io.Writer, string) (io.Writer, io.Closer)) func(string) string {
-	return func(text string) string {
-		var b bytes.Buffer
-		w, end := pack(&b, text)
-		must(io.WriteString(w, text))
-		must(0, end.Close())
-		return b.String()
-	}
+func unchanged(log string) string { return log }
+
+// These functions wrap each line as a log collector does.
+
+func fromKubectl(log string) string { return prefixLines(log, "[pod/kafka-1/kafka] ") }
+
+func fromSyslog(log string) string {
+	return prefixLines(log, "Dec 17 14:24:16 kafka1 kafka-server-start.sh[812]: ")
 }
 
-func unchanged(text string) string { return text }
+func fromDockerCompose(log string) string { return prefixLines(log, "\x1b[36mkafka-1  | \x1b[0m") }
 
-var (
-	prefixings = []func(string) string{unchanged,
-		eachLine(func(l string) string { return "[pod/kafka-1/kafka] " + l }),
-		eachLine(func(l string) string { return "Dec 17 14:24:16 kafka1 kafka-server-start.sh[812]: " + l }),
-		eachLine(func(l string) string { return "\x1b[36mkafka-1  | \x1b[0m" + l }),
-		eachLine(func(l string) string { return string(must(json.Marshal(map[string]string{"log": l + "\n"}))) }),
-		eachLine(func(l string) string { return `1,"` + strings.ReplaceAll(l, `"`, `""`) + `"` }),
-	}
-	encodings = []func(string) string{unchanged,
-		func(text string) string { return "\ufeff" + strings.ReplaceAll(text, "\n", "\r\n") },
-		func(text string) string { return strings.ReplaceAll(text, "\n", "\r") },
-		func(text string) string {
-			return must(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(text))
-		},
-	}
-	packings = []func(string) string{unchanged,
-		packed(func(w io.Writer, _ string) (io.Writer, io.Closer) {
-			z := must(gzip.NewWriterLevel(w, gzip.BestSpeed))
-			return z, z
-		}),
-		packed(func(w io.Writer, _ string) (io.Writer, io.Closer) {
-			z := zip.NewWriter(w)
-			return must(z.Create("a/b")), z
-		}),
-		packed(func(w io.Writer, text string) (io.Writer, io.Closer) {
-			z := tar.NewWriter(w)
-			return z, must(z, z.WriteHeader(&tar.Header{Name: "c", Size: int64(len(text))}))
-		}),
-	}
-)
+func asJSONLines(log string) string {
+	return mapLines(log, func(line string) string {
+		return string(must(json.Marshal(map[string]string{"log": line + "\n"})))
+	})
+}
 
-func TestTheFormOfALogDoesNotChangeItsHistory(t *testing.T) {
-	groups := milliseconds("../testdata/kafka-3.9.2/broker-1/controller.log.gz", "../testdata/kafka-3.9.2/broker-1/state-change.log.gz")
-	slices.SortStableFunc(groups, func(a, b []string) int { return strings.Compare(a[0][:25], b[0][:25]) })
-	want := lines(t, logsOf(strings.Join(slices.Concat(groups...), "")))
-	if len(want) < 50 {
-		t.Fatalf("only %d records", len(want))
+func asCSV(log string) string {
+	return mapLines(log, func(line string) string { return `1,"` + strings.ReplaceAll(line, `"`, `""`) + `"` })
+}
+
+func prefixLines(log, prefix string) string {
+	return mapLines(log, func(line string) string { return prefix + line })
+}
+
+func mapLines(log string, change func(line string) string) string {
+	var changed strings.Builder
+	for line := range strings.Lines(log) {
+		changed.WriteString(change(strings.TrimSuffix(line, "\n")) + "\n")
 	}
-	for seed := range rounds.Of(18, 1000) {
-		random, mixed := rand.New(rand.NewPCG(uint64(seed), 0)), slices.Clone(groups)
-		all := slices.Concat(mixed...)
-		switch seed % 3 {
-		case 0:
-			random.Shuffle(len(mixed), func(i, j int) { mixed[i], mixed[j] = mixed[j], mixed[i] })
-			all = slices.Concat(mixed...)
-		case 1:
-			slices.Reverse(all)
-		case 2: // two exports that overlap
-			all = slices.Concat(slices.Concat(mixed[random.IntN(len(mixed)):]...), all)
-		}
-		text := strings.Join(all, "")
-		for _, changes := range [][]func(string) string{prefixings, encodings, packings, packings} {
-			text = changes[random.IntN(len(changes))](text)
-		}
-		if got := lines(t, logsOf(text)); !reflect.DeepEqual(got, want) {
-			i := 0
-			for i < min(len(got), len(want))-1 && reflect.DeepEqual(got[i], want[i]) {
-				i++
-			}
-			t.Errorf("seed %d: %d records for %d; %v, want %v", seed, len(got), len(want), got[i], want[i])
-		}
-	}
+	return changed.String()
+}
+
+// These functions change the encoding or the line endings.
+
+func withBOMAndCRLF(log string) string { return "\ufeff" + strings.ReplaceAll(log, "\n", "\r\n") }
+
+func withCR(log string) string { return strings.ReplaceAll(log, "\n", "\r") }
+
+func inUTF16(log string) string {
+	return must(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(log))
+}
+
+// These functions compress or archive the log.
+
+func inGzip(log string) string {
+	var packed strings.Builder
+	w := must(gzip.NewWriterLevel(&packed, gzip.BestSpeed))
+	must(io.WriteString(w, log))
+	mustSucceed(w.Close())
+	return packed.String()
+}
+
+func inZip(log string) string {
+	var packed strings.Builder
+	w := zip.NewWriter(&packed)
+	must(io.WriteString(must(w.Create("a/b")), log))
+	mustSucceed(w.Close())
+	return packed.String()
+}
+
+func inTar(log string) string {
+	var packed strings.Builder
+	w := tar.NewWriter(&packed)
+	mustSucceed(w.WriteHeader(&tar.Header{Name: "c", Size: int64(len(log))}))
+	must(io.WriteString(w, log))
+	mustSucceed(w.Close())
+	return packed.String()
 }

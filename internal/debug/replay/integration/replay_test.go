@@ -1,7 +1,6 @@
 package integration_test
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -10,11 +9,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"kstate/internal/debug/replay"
 	"kstate/internal/testkit/rounds"
-	"kstate/internal/util/userfile"
 	"kstate/model"
 )
 
@@ -180,26 +177,4 @@ func leadersByEpoch(t *testing.T, source *replay.Source, partition string) (lead
 		}
 	}
 	return slices.Compact(leaders)
-}
-
-func lines(t *testing.T, s *replay.Source) (out []*replay.Line) {
-	t.Helper()
-	if err := s.Lines(replay.Span{}, func(l *replay.Line) error { out = append(out, l); return nil }); err != nil {
-		t.Fatal(err)
-	}
-	return out
-}
-
-func end(s *replay.Source) *model.Moment {
-	l := must(s.Load(replay.Span{}, 1<<30, func(*replay.Entry) bool { return false }))
-	m, _ := l.Frame.History.Moment(l.Last)
-	return m
-}
-
-func logsOf(texts ...string) *replay.Source {
-	var logs []userfile.Source
-	for _, text := range texts {
-		logs = append(logs, userfile.Stream("log", strings.NewReader(text)))
-	}
-	return must(replay.Logs(context.Background(), logs, "", time.UTC, func(string) {}))
 }
