@@ -10,6 +10,125 @@ import (
 	"kstate/model"
 )
 
+// These tests check which effects a simulation reports. The comments on type Difference explain each of them.
+// leaderAndISR, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
+// Its replicas are on brokers 3, 1 and 2. Broker 3 is down, and broker 1 is the controller.
+
+func TestCompareReportsEachKindOfEffect(t *testing.T) {
+	create := func(path string) model.Change { return model.Change{Do: "create", Path: path} }
+	removeLogsOnBroker2 := model.Change{Do: "remove_logs", Broker: 2, Path: model.TopicPath("t")}
+	tests := []struct {
+		name  string
+		snap  *state.Snapshot
+		steps []model.Change
+		want  string // the fields of the Difference that are set
+	}{
+		{
+			name:  "ISR shrinks, and min.insync.replicas is unknown",
+			snap:  leaderAndISR(1, "1,2"),
+			steps: []model.Change{brokerDown(2)},
+			want:  "Unsure",
+		},
+		{
+			name:  "ISR shrinks below min.insync.replicas",
+			snap:  withSetting(leaderAndISR(1, "1,2"), "min.insync.replicas", "2"),
+			steps: []model.Change{brokerDown(2)},
+			want:  "Refusing",
+		},
+		{
+			name:  "new leader doesn't respond",
+			snap:  withResponses(leaderAndISR(1, "1,2"), broker2IsSilent),
+			steps: []model.Change{brokerDown(1)},
+			want:  "Offline Rejecting",
+		},
+		{
+			name:  "malformed broker ID stops the next controller",
+			snap:  leaderAndISR(1, "1,2"),
+			steps: []model.Change{create("/brokers/ids/one"), controllerFailover},
+			want:  "NoController",
+		},
+		{
+			name:  "deletion begins",
+			snap:  leaderAndISR(1, "1,2"),
+			steps: []model.Change{create(model.DeleteTopicPath("t"))},
+			want:  "Erased Offline",
+		},
+		{
+			name:  "failover recreates a lost state znode",
+			snap:  clusterWithLostState(),
+			steps: []model.Change{controllerFailover},
+			want:  "Guessed Rejecting",
+		},
+		{
+			name:  "failover recreates a lost state znode, and the brokers restart",
+			snap:  clusterWithLostState(),
+			steps: []model.Change{controllerFailover, brokerDown(2), brokerUp(2), brokerDown(1), brokerUp(1)},
+			want:  "Guessed Online Stranded",
+		},
+		{
+			name:  "only in-sync replica loses its disk",
+			snap:  leaderAndISR(2, "2"),
+			steps: []model.Change{brokerDown(2), loseDisk(2), brokerUp(2)},
+			want:  "Lost",
+		},
+		{
+			name:  "only in-sync replica loses its logs of the topic",
+			snap:  leaderAndISR(2, "2"),
+			steps: []model.Change{brokerDown(2), removeLogsOnBroker2, brokerUp(2)},
+			want:  "Lost",
+		},
+		{
+			name:  "replica that left the ISR is elected uncleanly",
+			snap:  withSetting(leaderAndISR(1, "1,2"), model.UncleanSetting, "true"),
+			steps: []model.Change{brokerDown(2), brokerDown(1), brokerUp(2)},
+			want:  "Lost Unsure",
+		},
+		{
+			name:  "failover doesn't help a replica in a failed directory",
+			snap:  withResponses(leaderAndISR(model.NoLeader, "2"), broker2HasFailedDir),
+			steps: []model.Change{controllerFailover},
+			want:  "",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := effectsOf(simulate(t, tt.snap, tt.steps...)); got != tt.want {
+				t.Errorf("got the effects %q, want %q", got, tt.want)
+			}
+		})
+	}
+}
+
+// A Copy must report the loss from an unclean election even for a topic that it doesn't contain.
+func TestOmittedPartitionCanLoseRecords(t *testing.T) {
+	tests := []struct {
+		name     string
+		snap     *state.Snapshot
+		wantLoss bool
+	}{
+		{name: "its follower is out of sync", snap: leaderAndISR(1, "1"), wantLoss: true},
+		{name: "its follower can't be elected", snap: withResponses(leaderAndISR(1, "1"), broker2HasFailedDir)},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			whole := withSetting(tt.snap, model.UncleanSetting, "true")
+			whole = withZnode(whole, model.TopicPath("t"), `{"version":2,"partitions":{"0":[1,2]}}`)
+			withoutTopics := whole.OnlyTopics(func(string) bool { return false })
+			c, err := Adopt(withoutTopics, state.ClusterOf(whole))
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer c.Close()
+
+			mustChange(t, c, brokerDown(1))
+
+			if lost := c.Lost(); (lost != nil) != tt.wantLoss {
+				t.Errorf("got losses in %v, want a loss: %t", lost, tt.wantLoss)
+			}
+		})
+	}
+}
+
 // onlyPartition is that of oneTopic.
 var onlyPartition = model.TP("t", 0)
 
@@ -19,15 +138,6 @@ func ledBy(leader int32, isr string) *state.Snapshot {
 
 func lostState() *state.Snapshot {
 	return withZnode(oneTopic(""), model.TopicPartitionPath(onlyPartition), "")
-}
-
-func withZnode(snap *state.Snapshot, path, data string) *state.Snapshot {
-	snap.Apply(model.Znode{Path: path, Data: []byte(data), Stat: model.Stat{Czxid: 1}})
-	return snap
-}
-
-func withSetting(snap *state.Snapshot, name, value string) *state.Snapshot {
-	return withZnode(snap, model.TopicConfigPath("t"), string(model.EncodeConfig(map[string]string{name: value})))
 }
 
 // answered adds the answers of the brokers 1 and 2, whose logs end at 10 and 20. edit changes that of broker 2.
@@ -62,58 +172,4 @@ func filledFields(d *Difference) string {
 	}
 	slices.Sort(names)
 	return strings.Join(names, " ")
-}
-
-func TestWhatAComparisonShows(t *testing.T) {
-	down := func(id int32) model.Change { return model.Change{Do: "broker_down", Broker: id} }
-	up := func(id int32) model.Change { return model.Change{Do: "broker_up", Broker: id} }
-	create := func(path string) model.Change { return model.Change{Do: "create", Path: path} }
-	failover := model.Change{Do: "delete", Path: model.ControllerPath}
-	silent := func(b *state.BrokerAnswer) { b.Contact = state.Silent }
-	for name, c := range map[string]struct {
-		snap  *state.Snapshot
-		steps []model.Change
-		want  string
-	}{
-		"the ISR shrinks":              {ledBy(1, "1,2"), []model.Change{down(2)}, "Unsure"},
-		"the ISR becomes too small":    {withSetting(ledBy(1, "1,2"), "min.insync.replicas", "2"), []model.Change{down(2)}, "Refusing"},
-		"the new leader is silent":     {answered(ledBy(1, "1,2"), silent), []model.Change{down(1)}, "Defiant Offline"},
-		"no controller can start":      {ledBy(1, "1,2"), []model.Change{create("/brokers/ids/one"), failover}, "NoController"},
-		"a deletion begins":            {ledBy(1, "1,2"), []model.Change{create(model.DeleteTopicPath("t"))}, "Erased Offline"},
-		"a lost state is written anew": {lostState(), []model.Change{failover}, "Defiant Guessed"},
-		"the same with restarts":       {lostState(), []model.Change{failover, down(2), up(2), down(1), up(1)}, "Guessed Online Stranded"},
-		"the leader loses its disk":    {ledBy(2, "2"), []model.Change{down(2), {Do: "lose_disk", Broker: 2}, up(2)}, "Lost"},
-		"the leader loses its logs": {ledBy(2, "2"),
-			[]model.Change{down(2), {Do: "remove_logs", Broker: 2, Path: model.TopicPath("t")}, up(2)}, "Lost"},
-		"a replica leads that has left the ISR": {withSetting(ledBy(1, "1,2"), model.UncleanSetting, "true"),
-			[]model.Change{down(2), down(1), up(2)}, "Lost Unsure"},
-		"the last copy is in a failed directory": {answered(ledBy(model.NoLeader, "2"), failDir), []model.Change{failover}, ""},
-	} {
-		t.Run(name, func(t *testing.T) {
-			if have := filledFields(afterSteps(t, c.snap, c.steps...)); have != c.want {
-				t.Errorf("%q, want %q", have, c.want)
-			}
-		})
-	}
-}
-
-func TestAPartitionOutsideTheCopyLosesRecords(t *testing.T) {
-	for name, c := range map[string]struct {
-		snap *state.Snapshot
-		lost bool
-	}{
-		"its follower is behind":         {ledBy(1, "1"), true},
-		"its follower cannot be elected": {answered(ledBy(1, "1"), failDir), false},
-	} {
-		whole := withZnode(withSetting(c.snap, model.UncleanSetting, "true"), model.TopicPath("t"), `{"version":2,"partitions":{"0":[1,2]}}`)
-		part, err := Adopt(whole.OnlyTopics(func(string) bool { return false }), state.ClusterOf(whole))
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer part.Close()
-		err = part.Change(model.Change{Do: "broker_down", Broker: 1})
-		if err != nil || (part.Lost() != nil) != c.lost {
-			t.Errorf("%s: lost %v; %v", name, part.Lost(), err)
-		}
-	}
 }

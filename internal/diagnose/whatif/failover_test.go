@@ -9,20 +9,6 @@ import (
 	"kstate/model"
 )
 
-func brokerDown(id int32) model.Change { return model.Change{Do: "broker_down", Broker: id} }
-
-func brokerUp(id int32) model.Change { return model.Change{Do: "broker_up", Broker: id} }
-
-// controllerFailover is the step that makes a new controller take over.
-var controllerFailover = model.Change{Do: "delete", Path: model.ControllerPath}
-
-// withUnreadable denies kstate access to the znode at path.
-func withUnreadable(snap *state.Snapshot, path string) *state.Snapshot {
-	snap.Znodes.Remove(path)
-	snap.Apply(model.Znode{Path: path, Err: model.CodeNoAuth.String()})
-	return snap
-}
-
 func TestFailoverListsTheAssumptionsThatDecideALeader(t *testing.T) {
 	const (
 		unclean    = "otherwise an unclean election will lose records from t-0"

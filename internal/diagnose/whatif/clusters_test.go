@@ -1,0 +1,182 @@
+package whatif
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"kstate/internal/cluster/state"
+	"kstate/model"
+)
+
+// Most of the package's tests start from the small cluster that this file builds. Its only partition, t-0, has
+// replicas on brokers 3, 1 and 2. Broker 3 is down, and broker 1 is the controller. For example:
+//
+//	snap := withSetting(leaderAndISR(1, "1,2"), "min.insync.replicas", "2")
+//	diff := simulate(t, snap, brokerDown(2))
+//	effectsOf(diff) // "Refusing", because t-0 now rejects acks=all writes
+
+// t0 is the partition t-0.
+var t0 = model.TP("t", 0)
+
+// newCluster returns a cluster without topics, in which the given brokers are up and broker 1 is the controller.
+func newCluster(brokers ...int32) *state.Snapshot {
+	snap := state.NewSnapshot("")
+	for _, path := range model.PersistentPaths() {
+		withZnode(snap, path, "")
+	}
+	putEphemeral := func(path string, data []byte, session int64) {
+		snap.Apply(model.Znode{Path: path, Data: data, Stat: model.Stat{Czxid: 1, EphemeralOwner: session}})
+	}
+
+	for _, id := range brokers {
+		endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "a", Port: id}
+		registration := model.EncodeBroker(&model.Broker{Endpoints: []model.Endpoint{endpoint}}, 5, -1, 0)
+		putEphemeral(model.BrokerIDPath(id), registration, int64(id))
+	}
+	putEphemeral(model.ControllerPath, model.EncodeController(2, 1, 1, -1), 1)
+	return withZnode(snap, model.ControllerEpochPath, "1")
+}
+
+// clusterWithoutState returns the small cluster with no znodes below that of topic t.
+func clusterWithoutState() *state.Snapshot {
+	assignment := fmt.Sprintf(`{"version":3,"topic_id":"%s","partitions":{"0":[3,1,2]}}`, model.Uuid{1, 1})
+	return withZnode(newCluster(1, 2), model.TopicPath("t"), assignment)
+}
+
+// clusterWithLostState returns the small cluster after the state znode of t-0 has been deleted.
+func clusterWithLostState() *state.Snapshot {
+	return withZnode(clusterWithoutState(), model.TopicPartitionPath(t0), "")
+}
+
+// leaderAndISR returns the small cluster with the given leader and ISR, such as "1,2", in leader epoch 3.
+func leaderAndISR(leader int32, isr string) *state.Snapshot {
+	data := fmt.Sprintf(`{"controller_epoch":1,"leader":%d,"version":1,"leader_epoch":3,"isr":[%s]}`, leader, isr)
+	return withZnode(clusterWithoutState(), model.TopicPartitionStatePath(t0), data)
+}
+
+// withZnode creates or replaces a znode in snap, and returns snap.
+func withZnode(snap *state.Snapshot, path, data string) *state.Snapshot {
+	snap.Apply(model.Znode{Path: path, Data: []byte(data), Stat: model.Stat{Czxid: 1}})
+	return snap
+}
+
+// withSetting replaces the config of topic t with one setting.
+func withSetting(snap *state.Snapshot, name, value string) *state.Snapshot {
+	return withZnode(snap, model.TopicConfigPath("t"), string(model.EncodeConfig(map[string]string{name: value})))
+}
+
+// withUnreadable denies kstate access to the znode at path.
+func withUnreadable(snap *state.Snapshot, path string) *state.Snapshot {
+	snap.Znodes.Remove(path)
+	snap.Apply(model.Znode{Path: path, Err: model.CodeNoAuth.String()})
+	return snap
+}
+
+// withResponses adds the responses of brokers 1 and 2, whose logs of t-0 end at offsets 10 and 20.
+// Any edits are applied to the response of broker 2.
+func withResponses(snap *state.Snapshot, edits ...func(*state.BrokerAnswer)) *state.Snapshot {
+	responses := map[int32]*state.BrokerAnswer{}
+	for _, id := range []int32{1, 2} {
+		responses[id] = &state.BrokerAnswer{
+			Epoch:   1,
+			Contact: state.Answered,
+			Dirs:    []state.LogDir{{Path: "/data"}},
+			Logs:    map[string][]state.Log{"t": {{End: int64(10 * id)}}},
+		}
+	}
+	for _, edit := range edits {
+		edit(responses[2])
+	}
+	return snap.WithAnswers(state.BrokerAnswers{ControllerEpoch: 1, Brokers: responses})
+}
+
+// These functions are edits for withResponses.
+
+func broker2IsSilent(b *state.BrokerAnswer) { b.Contact = state.Silent }
+
+func broker2HasFailedDir(b *state.BrokerAnswer) {
+	b.Dirs[0].Failed = true
+	b.Offline = map[string][]int32{"t": {0}}
+}
+
+// These are steps of a simulation.
+
+func brokerDown(id int32) model.Change { return model.Change{Do: "broker_down", Broker: id} }
+func brokerUp(id int32) model.Change   { return model.Change{Do: "broker_up", Broker: id} }
+func loseDisk(id int32) model.Change   { return model.Change{Do: "lose_disk", Broker: id} }
+
+var controllerFailover = model.Change{Do: "delete", Path: model.ControllerPath}
+
+// mustAdopt returns a Copy of snap under its current controller, which is closed when the test ends.
+func mustAdopt(t *testing.T, snap *state.Snapshot) *Copy {
+	t.Helper()
+	c, err := Adopt(snap, state.ClusterOf(snap))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(c.Close)
+	return c
+}
+
+func mustChange(t *testing.T, c *Copy, steps ...model.Change) {
+	t.Helper()
+	if err := c.Change(steps...); err != nil {
+		t.Fatalf("Change(%+v): %v", steps, err)
+	}
+}
+
+// simulate applies the steps to a Copy of snap and returns what they change.
+func simulate(t *testing.T, snap *state.Snapshot, steps ...model.Change) *Difference {
+	t.Helper()
+	before := mustAdopt(t, snap)
+	after := before.Fork()
+	defer after.Close()
+
+	mustChange(t, after, steps...)
+	return Compare(before, after)
+}
+
+// effectsOf returns the names of the fields that are set in d, in alphabetical order. It ignores Losses and Gone.
+func effectsOf(d *Difference) string {
+	isSet := map[string]bool{
+		"Erased":       len(d.Erased) > 0,
+		"Guessed":      len(d.Guessed) > 0,
+		"Lost":         len(d.Lost) > 0,
+		"NoController": d.NoController != nil,
+		"Offline":      len(d.Offline) > 0,
+		"Online":       len(d.Online) > 0,
+		"Refusing":     len(d.Refusing) > 0,
+		"Rejecting":    len(d.Rejecting) > 0,
+		"Stranded":     len(d.Stranded) > 0,
+		"Unsure":       len(d.Unsure) > 0,
+	}
+	var names []string
+	for name, set := range isSet {
+		if set {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return strings.Join(names, " ")
+}
+
+// reportsDir holds tree files (saved clusters) that reproduce known problems.
+const reportsDir = "../../cluster/state/testdata/reports/"
+
+func loadTreeFile(t testing.TB, path string) *state.Snapshot {
+	t.Helper()
+	f, err := os.Open(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+
+	snap, err := state.ReadSnapshot(f)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return snap
+}
