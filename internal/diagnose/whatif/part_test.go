@@ -11,55 +11,80 @@ import (
 	"kstate/model"
 )
 
-// Brokers start in any order, some with an empty disk, and then the controller changes.
-func TestAPartLosesWhatTheWholeClusterLoses(t *testing.T) {
-	losing, overstated := 0, 0
+// A simulation on the topics that PartFor selects must find every partition that would lose records in the
+// whole cluster. It may find more now and then, because the whole cluster's controller can fail at an election.
+// The random clusters come from random_cluster_test.go.
+func TestPartFindsEveryLossOfWholeCluster(t *testing.T) {
+	var clustersWithLoss, overstated int
 	for seed := range uint64(rounds.Of(300, 5000)) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		snap := anyCluster(r)
-		snap.Config.Settings = snap.Config.Settings.WithRecorded("the test", model.UncleanSetting, fmt.Sprint(seed%2 == 0))
+		allowsUnclean := seed%2 == 0
+		snap.Config.Settings = snap.Config.Settings.WithRecorded("the test", model.UncleanSetting, fmt.Sprint(allowsUnclean))
 		whole := state.ClusterOf(snap)
 		if len(whole.ZnodeErrors()) > 0 || snap.Znodes.Find(model.FeaturePath) != nil {
-			continue
+			continue // malformed znodes and finalized features are beside the point here
 		}
-		var steps []model.Change
-		for _, i := range r.Perm(6) {
-			id := int32(i + 1)
-			if whole.View().IsLive(id) {
-				continue
-			}
-			if r.IntN(4) == 0 {
-				steps = append(steps, model.Change{Do: "lose_disk", Broker: id})
-			}
-			steps = append(steps, model.Change{Do: "broker_up", Broker: id})
-		}
-		steps = append(steps[:r.IntN(len(steps)+1)], model.Change{Do: "delete", Path: model.ControllerPath})
-		lost := func(part *state.Snapshot) (names []string, ok bool) {
-			c, err := Adopt(part, whole)
-			if err != nil {
-				return nil, false
-			}
-			defer c.Close()
-			ok = c.Change(steps...) == nil && c.Active()
-			return slices.Sorted(slices.Values(Names(c.Lost()))), ok
-		}
-		want, ok := lost(snap)
+		steps := randomRecovery(r, whole.View())
+
+		want, ok := lostPartitions(snap, whole, steps)
 		part := PartFor(Question{Required: SuspectTopics(whole)}, snap, whole, 0)
-		got, _ := lost(part.Snapshot)
+		got, _ := lostPartitions(part.Snapshot, whole, steps)
 		if !ok {
 			continue
 		}
-		if len(got) > len(want) { // a controller may fail at an election
+
+		for _, partition := range want {
+			if !slices.Contains(got, partition) {
+				t.Errorf("seed %d: the part loses records in %v, want %s among them", seed, got, partition)
+			}
+		}
+		if len(want) > 0 {
+			clustersWithLoss++
+		}
+		if len(got) > len(want) {
 			overstated++
 		}
-		if slices.ContainsFunc(want, func(name string) bool { return !slices.Contains(got, name) }) {
-			t.Errorf("seed %d: the part loses %v, the whole cluster %v", seed, got, want)
+	}
+
+	if clustersWithLoss < 10 {
+		t.Errorf("%d clusters lose records, want at least 10 for a meaningful comparison", clustersWithLoss)
+	}
+	if overstated > clustersWithLoss/4 {
+		t.Errorf("the part overstates the loss of %d clusters, want at most %d", overstated, clustersWithLoss/4)
+	}
+}
+
+// randomRecovery returns steps that start some of the dead brokers in a random order, a quarter of them
+// with an empty disk, and then cause a controller failover.
+func randomRecovery(r *rand.Rand, view *model.View) []model.Change {
+	var steps []model.Change
+	for _, index := range r.Perm(randomBrokers) {
+		id := int32(index + 1)
+		if view.IsLive(id) {
+			continue
 		}
-		losing += min(len(want), 1)
+		if r.IntN(4) == 0 {
+			steps = append(steps, loseDisk(id))
+		}
+		steps = append(steps, brokerUp(id))
 	}
-	if losing < 10 || overstated > losing/4 {
-		t.Errorf("%d clusters lose records, and the part overstates the loss of %d", losing, overstated)
+
+	steps = steps[:r.IntN(len(steps)+1)]
+	return append(steps, controllerFailover)
+}
+
+// lostPartitions applies the steps to a Copy of snap and returns the partitions that lose records.
+// ok reports whether all steps succeeded and left an active controller.
+func lostPartitions(snap *state.Snapshot, whole *state.Cluster, steps []model.Change) (names []string, ok bool) {
+	c, err := Adopt(snap, whole)
+	if err != nil {
+		return nil, false
 	}
+	defer c.Close()
+
+	err = c.Change(steps...)
+	return Names(c.Lost()), err == nil && c.Active()
 }
 
 // The topic looks half deleted, so the current controller may skip its election when broker 3 starts.
