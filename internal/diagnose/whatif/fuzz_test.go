@@ -4,125 +4,143 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
-	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
-// fuzzPaths are znodes that a controller reads. The fuzzer chooses their content.
-var fuzzPaths = []string{"/brokers/ids/1", "/brokers/ids/x", "/brokers/topics/t", "/brokers/topics/t/partitions/0/state", "/brokers/topics/u", "/brokers/topics/u/partitions/0/state",
-	"/admin/reassign_partitions", "/admin/preferred_replica_election", "/admin/delete_topics/t", "/config/topics/t", "/isr_change_notification/isr_change_0000000001",
-	"/log_dir_event_notification/log_dir_event_0000000001", "/feature", "/controller", "/latest_producer_id_block", "/isr_change_notification/é", "/brokers/topics/t/partitions/x"}
+// fuzzPaths are znodes that a controller reads. A fuzz input refers to them by index.
+var fuzzPaths = []string{
+	"/brokers/ids/1",
+	"/brokers/ids/x",
+	"/brokers/topics/t",
+	"/brokers/topics/t/partitions/0/state",
+	"/brokers/topics/u",
+	"/brokers/topics/u/partitions/0/state",
+	"/admin/reassign_partitions",
+	"/admin/preferred_replica_election",
+	"/admin/delete_topics/t",
+	"/config/topics/t",
+	"/isr_change_notification/isr_change_0000000001",
+	"/log_dir_event_notification/log_dir_event_0000000001",
+	"/feature",
+	"/controller",
+	"/latest_producer_id_block",
+	"/isr_change_notification/é",
+	"/brokers/topics/t/partitions/x",
+}
 
-const fuzzTopic = `{"version":3,"partitions":{"0":[1,2]},"adding_replicas":{},"removing_replicas":{}}`
-const fuzzState = `{"controller_epoch":7,"leader":2,"version":1,"leader_epoch":3,"isr":[2,1]}`
-
-// FuzzTakeOver puts any data into two znodes. A controller that takes over the tree must
+// FuzzTakeOver puts arbitrary data into two znodes of a healthy cluster. A controller that takes over must
 // start or say why it can't, every election must have a result, and nothing may panic.
 func FuzzTakeOver(f *testing.F) {
-	for _, z := range reportZnodes(f) {
-		f.Add(uint8(z.at), z.data, uint8(3), []byte(fuzzState))
-		f.Add(uint8(z.at), z.data, uint8(z.at+1), z.data)
+	const (
+		validState     = `{"controller_epoch":7,"leader":2,"version":1,"leader_epoch":3,"isr":[2,1]}`
+		statePathIndex = uint8(3)
+	)
+	for _, seed := range seedsFromReports(f) {
+		f.Add(seed.pathIndex, seed.data, statePathIndex, []byte(validState)) // alone
+		f.Add(seed.pathIndex, seed.data, seed.pathIndex+1, seed.data)        // also in the next path
 	}
-	strategies := []model.Strategy{model.PreferredStrategy, model.OfflineUncleanStrategy, model.OfflineStrategy, model.ReassignStrategy, model.ControlledShutdownStrategy}
-	f.Fuzz(func(t *testing.T, a uint8, first []byte, b uint8, second []byte) {
-		data := map[string][]byte{"/brokers/ids/1": []byte(brokerData("1")), "/brokers/ids/2": []byte(brokerData("2")), "/brokers/topics/t": []byte(fuzzTopic),
-			"/brokers/topics/t/partitions/0/state": []byte(fuzzState), "/controller_epoch": []byte("7"), "/admin/delete_topics": nil, "/isr_change_notification": nil}
-		data[fuzzPaths[int(a)%len(fuzzPaths)]] = first
-		data[fuzzPaths[int(b)%len(fuzzPaths)]] = second
-		c := fuzzCopy(t, data)
-		defer c.Close()
-		got, err := c.TakeOver()
-		if err != nil {
-			t.Fatal(err)
+
+	f.Fuzz(func(t *testing.T, firstIndex uint8, firstData []byte, secondIndex uint8, secondData []byte) {
+		znodes := map[string][]byte{
+			"/brokers/ids/1":                       []byte(brokerRegistration(1)),
+			"/brokers/ids/2":                       []byte(brokerRegistration(2)),
+			"/brokers/topics/t":                    []byte(topicWithoutID),
+			"/brokers/topics/t/partitions/0/state": []byte(validState),
+			"/controller_epoch":                    []byte("7"),
+			"/admin/delete_topics":                 nil,
+			"/isr_change_notification":             nil,
 		}
-		if !got.Starts && got.CrashLoop != nil && *got.CrashLoop && (got.ErrorClass == "" || got.Error == "") {
-			t.Errorf("no controller starts, and it is not said why: %+v", got)
-		}
-		if !got.Starts {
+		znodes[fuzzPaths[int(firstIndex)%len(fuzzPaths)]] = firstData
+		znodes[fuzzPaths[int(secondIndex)%len(fuzzPaths)]] = secondData
+
+		c, takeover := mustTakeOver(t, binaryTreeFile(t, znodes))
+
+		if !takeover.Starts {
+			crashLoops := takeover.CrashLoop != nil && *takeover.CrashLoop
+			if crashLoops && (takeover.ErrorClass == "" || takeover.Error == "") {
+				t.Errorf("got %+v, want the reason for the crash loop", takeover)
+			}
 			return
 		}
-		for _, s := range strategies {
-			elections, err := c.Elect(t.Context(), s, c.Partitions(""))
-			if err != nil {
-				t.Fatal(err)
-			}
-			for name, e := range ByName(elections) {
-				if (e.Error == nil) == (e.Leader == nil) {
-					t.Errorf("%s of %s: %+v", s, name, e)
-				}
-			}
-		}
-		for _, step := range []model.Change{{Do: "broker_down", Broker: 2}, {Do: "auto_rebalance"}} {
-			if _, err := c.Do(step); err != nil {
-				t.Fatal(err)
-			}
-		}
+		checkElectionsHaveResults(t, c)
+		mustDo(t, c, brokerDown(2))
+		mustDo(t, c, model.Change{Do: "auto_rebalance"})
 	})
 }
 
-func fuzzCopy(t *testing.T, data map[string][]byte) *Copy {
+// checkElectionsHaveResults checks that each strategy gives each partition either a leader or an error.
+func checkElectionsHaveResults(t *testing.T, c *Copy) {
+	t.Helper()
+	strategies := []model.Strategy{
+		model.PreferredStrategy, model.OfflineUncleanStrategy, model.OfflineStrategy,
+		model.ReassignStrategy, model.ControlledShutdownStrategy,
+	}
+	for _, strategy := range strategies {
+		elections, err := c.Elect(t.Context(), strategy, c.Partitions(""))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for name, election := range ByName(elections) {
+			if (election.Error == nil) == (election.Leader == nil) {
+				t.Errorf("%s election of %s: got %+v, want either a leader or an error", strategy, name, election)
+			}
+		}
+	}
+}
+
+// binaryTreeFile returns a tree file (a saved cluster) with the given znodes, whose data need not be text.
+func binaryTreeFile(t *testing.T, dataByPath map[string][]byte) string {
 	type znode struct {
 		Path      string  `json:"path"`
 		Data      *string `json:"data_b64,omitempty"`
 		Ephemeral bool    `json:"ephemeral"`
 	}
-	var list []znode
-	for path, d := range data {
+	var znodes []znode
+	for path, data := range dataByPath {
 		z := znode{Path: path, Ephemeral: strings.HasPrefix(path, "/brokers/ids/")}
-		if d != nil {
-			text := base64.StdEncoding.EncodeToString(d)
-			z.Data = &text
+		if data != nil {
+			z.Data = new(base64.StdEncoding.EncodeToString(data))
 		}
-		list = append(list, z)
+		znodes = append(znodes, z)
 	}
-	text, err := json.Marshal(map[string]any{"format": 1, "znodes": list})
+
+	text, err := json.Marshal(map[string]any{"format": 1, "znodes": znodes})
 	if err != nil {
 		t.Fatal(err)
 	}
-	f, err := state.ReadSnapshot(strings.NewReader(string(text)))
-	if err != nil {
-		t.Fatal(err)
-	}
-	c, err := NewFailover(f)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return c
+	return string(text)
 }
 
-type seedZnode struct {
-	at   int
-	data []byte
+type fuzzSeed struct {
+	pathIndex uint8 // in fuzzPaths
+	data      []byte
 }
 
-// reportZnodes lists the data of all znodes in the report trees, each with a path of its
-// kind.
-func reportZnodes(f *testing.F) []seedZnode {
-	files, err := filepath.Glob("../../cluster/state/testdata/reports/*.json")
+// seedsFromReports returns the distinct data of the znodes in reportsDir, each with the first of the
+// fuzzPaths that is of the same kind.
+func seedsFromReports(f *testing.F) []fuzzSeed {
+	files, err := filepath.Glob(reportsDir + "*.json")
 	if err != nil || len(files) == 0 {
-		f.Fatalf("no reports: %v", err)
+		f.Fatalf("found no reports: %v", err)
 	}
-	var out []seedZnode
+
+	var seeds []fuzzSeed
 	seen := map[string]bool{}
 	for _, file := range files {
-		loaded := loadFile(f, file)
-		for z := range loaded.All {
-			path := z.Path
-			kind := model.ParsePath(path).Kind
-			for i, p := range fuzzPaths {
-				if model.ParsePath(p).Kind == kind && kind != model.UnknownZnode && !seen[kind.String()+string(z.Data)] {
-					seen[kind.String()+string(z.Data)] = true
-					out = append(out, seedZnode{i, z.Data})
-				}
+		for znode := range loadTreeFile(f, file).All {
+			kind := model.ParsePath(znode.Path).Kind
+			index := slices.IndexFunc(fuzzPaths, func(path string) bool { return model.ParsePath(path).Kind == kind })
+			key := kind.String() + string(znode.Data)
+			if kind == model.UnknownZnode || index < 0 || seen[key] {
+				continue
 			}
+			seen[key] = true
+			seeds = append(seeds, fuzzSeed{pathIndex: uint8(index), data: znode.Data})
 		}
 	}
-	return out
-}
-
-func brokerData(id string) string {
-	return `{"version":5,"endpoints":["PLAINTEXT://h:` + id + `"],"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"},"features":{},"host":"h","port":` + id + `,"jmx_port":-1,"timestamp":"1"}`
+	return seeds
 }
