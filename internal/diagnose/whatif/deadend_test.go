@@ -1,7 +1,6 @@
 package whatif_test
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"testing"
 
@@ -12,72 +11,94 @@ import (
 	"kstate/model"
 )
 
-// wayOut follows the first advice that kstate gives for a subject, and returns what is left.
-func wayOut(t *testing.T, f *state.Snapshot, kind model.SubjectKind, name string) *state.Snapshot {
-	t.Helper()
-	subject, _ := model.ParseSubject(kind, name)
-	audited, err := audit.New(f)
-	if err != nil {
-		t.Fatal(err)
-	}
-	e, err := audited.Explain(subject)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for i := range e.Causes {
-		for _, a := range e.Causes[i].Resumes {
-			if !a.Tried {
+// A controller that dies amid deletions and reassignments can leave behind a cluster that no controller can
+// take over, or a topic whose deletion or reassignment never ends. These dead ends are Kafka's own. Following
+// kstate's first advice, repeatedly if need be, must lead from each of them to a healthy cluster.
+func TestAdviceLeadsOutOfEveryDeadEnd(t *testing.T) {
+	const maxRepairs = 10
+	var failedTakeovers, stuckTopics int
+	for seed := range uint64(rounds.Of(100, 3000)) {
+		snap := whatif.ClusterAfterControllerCrash(t, rand.New(rand.NewPCG(seed, 1)))
+
+		for range maxRepairs {
+			successor, err := whatif.Successor(snap, state.ClusterOf(snap), nil)
+			if err != nil {
+				failedTakeovers++
+				snap = followFirstAdvice(t, snap, model.ControllerSubject, "")
 				continue
 			}
-			c, err := whatif.Successor(f, audited.Cluster, a.Steps)
-			if err != nil {
-				t.Fatalf("%s: %v", a.Do, err)
+			snap = successor.Snapshot()
+			successor.Close()
+
+			topic := findStuckTopic(snap)
+			if topic == "" {
+				break
 			}
-			defer c.Close()
-			return c.Snapshot()
+			stuckTopics++
+			snap = followFirstAdvice(t, snap, model.TopicSubject, topic)
+		}
+
+		checkHealthy(t, seed, snap)
+	}
+
+	t.Logf("dead ends: %d failed takeovers, %d stuck topics", failedTakeovers, stuckTopics)
+	if failedTakeovers == 0 || stuckTopics == 0 {
+		t.Error("the seeds missed a kind of dead end, want some of each")
+	}
+}
+
+// findStuckTopic returns the last topic that is still being reassigned or deleted, or "".
+func findStuckTopic(snap *state.Snapshot) (name string) {
+	view := state.ClusterOf(snap).View()
+	for topic := range view.Topics() {
+		if topic.Reassigning > 0 || view.IsQueued(topic.Name) {
+			name = topic.Name
 		}
 	}
-	t.Fatalf("no way out for %s %s: %+v", kind, name, e)
+	return name
+}
+
+// followFirstAdvice applies the first remedy that kstate has verified for a subject, and returns the
+// resulting cluster.
+func followFirstAdvice(t *testing.T, snap *state.Snapshot, kind model.SubjectKind, name string) *state.Snapshot {
+	t.Helper()
+	subject, _ := model.ParseSubject(kind, name)
+	audited, err := audit.New(snap)
+	if err != nil {
+		t.Fatal(err)
+	}
+	explanation, err := audited.Explain(subject)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, cause := range explanation.Causes {
+		for _, remedy := range cause.Resumes {
+			if !remedy.Tried {
+				continue
+			}
+			repaired, err := whatif.Successor(snap, audited.Cluster, remedy.Steps)
+			if err != nil {
+				t.Fatalf("applying %q: %v", remedy.Do, err)
+			}
+			defer repaired.Close()
+			return repaired.Snapshot()
+		}
+	}
+	t.Fatalf("got no verified remedy for %s %s in %+v", kind, name, explanation)
 	return nil
 }
 
-// A controller that dies amid deletions and moves can leave a cluster behind that no controller can
-// take over, or a topic whose deletion never ends. These are Kafka's own dead ends. kstate must know
-// the way out of each.
-func TestThereIsAWayOutOfEveryDeadEnd(t *testing.T) {
-	ends := map[string]int{}
-	for seed := range uint64(rounds.Of(100, 3000)) {
-		f := whatif.Killed(t, rand.New(rand.NewPCG(seed, 1)))
-		for range 10 {
-			c, err := whatif.Successor(f, state.ClusterOf(f), nil)
-			if err != nil { // no controller starts
-				ends["no controller"]++
-				f = wayOut(t, f, model.ControllerSubject, "")
-				continue
-			}
-			f = c.Snapshot()
-			c.Close()
-			stuck := ""
-			for topic := range state.ClusterOf(f).View().Topics() {
-				if topic.Reassigning > 0 || state.ClusterOf(f).View().IsQueued(topic.Name) {
-					stuck = topic.Name
-				}
-			}
-			if stuck == "" {
-				break
-			}
-			ends["stuck"]++
-			f = wayOut(t, f, model.TopicSubject, stuck)
+// checkHealthy checks that each remaining topic has both its partitions online and is not being deleted.
+func checkHealthy(t *testing.T, seed uint64, snap *state.Snapshot) {
+	t.Helper()
+	view := state.ClusterOf(snap).View()
+	for topic := range view.Topics() {
+		if got := topic.PartitionCounts[model.OnlinePartition]; got != 2 {
+			t.Errorf("seed %d: %s has %d online partitions, want 2", seed, topic.Name, got)
 		}
-		s := state.ClusterOf(f)
-		for topic := range s.View().Topics() {
-			if topic.PartitionCounts[model.OnlinePartition] != 2 || s.View().IsQueued(topic.Name) {
-				t.Errorf("seed %d: %s is not well: %s", seed, topic.Name, fmt.Sprint(topic.PartitionCounts))
-			}
+		if view.IsQueued(topic.Name) {
+			t.Errorf("seed %d: %s is queued for deletion, want that finished or withdrawn", seed, topic.Name)
 		}
-	}
-	t.Logf("dead ends: %v", ends)
-	if ends["no controller"] == 0 || ends["stuck"] == 0 {
-		t.Errorf("the test has found no dead end of each kind: %v", ends)
 	}
 }

@@ -9,36 +9,14 @@ import (
 	"kstate/model"
 )
 
-// healthyCluster has four brokers with three topics, of two partitions each.
-func healthyCluster() *state.Snapshot {
-	f := &state.File{Config: state.DefaultConfig()}
-	add := func(path string, data []byte, ephemeral bool) {
-		f.Znodes = append(f.Znodes, state.Znode{Path: path, Data: data, Ephemeral: ephemeral, Czxid: 1})
-	}
-	for _, path := range model.PersistentPaths() {
-		add(path, nil, false)
-	}
-	for id := int32(1); id <= 4; id++ {
-		add(model.BrokerIDPath(id), model.EncodeBroker(&model.Broker{ID: id, Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "h", Port: 9000 + id}}}, 5, -1, 1), true)
-	}
-	for i, topic := range []string{"a", "b", "c"} {
-		t := model.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(i)}}
-		for n := range int32(2) {
-			replicas := []int32{1 + (int32(i)+n)%4, 1 + (int32(i)+n+1)%4, 1 + (int32(i)+n+2)%4}
-			t.Partitions = append(t.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas}})
-			add(model.TopicPartitionStatePath(model.TP(topic, n)), model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
-				LeaderAndIsr: model.LeaderAndIsr{Leader: replicas[0], ISR: replicas}, ControllerEpoch: 1}), false)
-		}
-		add(model.TopicPath(topic), model.EncodeTopic(t), false)
-		add(model.TopicConfigPath(topic), model.EncodeConfig(nil), false)
-	}
-	add(model.ControllerPath, model.EncodeController(2, 1, 1, -1), true)
-	add(model.ControllerEpochPath, model.EncodeControllerEpoch(1), false)
-	return f.Snapshot()
-}
+// This file generates the clusters for deadend_test.go. That test imports package audit, so it has to be in
+// an external test package, from which it can't step a Copy's controller.
 
-// Killed is what a controller leaves behind that dies amid deletions and moves.
-func Killed(t *testing.T, r *rand.Rand) *state.Snapshot {
+var crashTopics = []string{"a", "b", "c"}
+
+// ClusterAfterControllerCrash requests random reassignments and deletions in a healthy cluster, lets the
+// controller take a random number of steps, and returns what is in ZooKeeper at that point.
+func ClusterAfterControllerCrash(t *testing.T, r *rand.Rand) *state.Snapshot {
 	t.Helper()
 	snap := healthyCluster()
 	c, err := Adopt(snap, state.ClusterOf(snap))
@@ -46,24 +24,87 @@ func Killed(t *testing.T, r *rand.Rand) *state.Snapshot {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	for _, topic := range []string{"a", "b", "c"} {
-		if r.IntN(3) > 0 {
-			from := int32(r.IntN(4))
-			target, _ := json.Marshal(map[string][]int32{topic + "-0": {1 + from, 1 + (from+1)%4}, topic + "-1": {1 + (from+2)%4}})
-			if err := c.applyStep(&model.Change{Do: "reassign", Partitions: target}, &After{}); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if r.IntN(3) > 0 {
-			if err := c.applyStep(&model.Change{Do: "create", Path: model.DeleteTopicPath(topic)}, &After{}); err != nil {
-				t.Fatal(err)
-			}
+
+	// Unlike Change, applyStep doesn't run the controller.
+	for _, request := range randomRequests(r) {
+		if err := c.applyStep(&request, &After{}); err != nil {
+			t.Fatal(err)
 		}
 	}
+
 	for range r.IntN(400) {
-		if s, _ := c.world.TakeStep(c.engine); s == nil && !c.catchUp(map[model.Replica]bool{}) {
+		step, _ := c.world.TakeStep(c.engine)
+		if step != nil {
+			continue
+		}
+		// The controller is idle. Replicas that catch up may give it more work.
+		hasWork := c.catchUp(map[model.Replica]bool{})
+		if !hasWork {
 			break
 		}
 	}
 	return c.Snapshot()
+}
+
+// randomRequests returns a reassignment and a deletion for each topic, each with a chance of two in three.
+func randomRequests(r *rand.Rand) (requests []model.Change) {
+	for _, topic := range crashTopics {
+		if r.IntN(3) > 0 {
+			first := r.IntN(4)
+			targets, _ := json.Marshal(map[string][]int32{
+				topic + "-0": {nthBroker(first), nthBroker(first + 1)},
+				topic + "-1": {nthBroker(first + 2)},
+			})
+			requests = append(requests, model.Change{Do: "reassign", Partitions: targets})
+		}
+		if r.IntN(3) > 0 {
+			requests = append(requests, model.Change{Do: "create", Path: model.DeleteTopicPath(topic)})
+		}
+	}
+	return requests
+}
+
+// nthBroker counts through brokers 1 to 4 in a circle, starting at n = 0.
+func nthBroker(n int) int32 { return int32(1 + n%4) }
+
+// healthyCluster returns four brokers with three topics. Each topic has two partitions with three replicas.
+func healthyCluster() *state.Snapshot {
+	file := &state.File{Config: state.DefaultConfig()}
+	add := func(path string, data []byte) {
+		file.Znodes = append(file.Znodes, state.Znode{Path: path, Data: data, Czxid: 1})
+	}
+	addEphemeral := func(path string, data []byte) {
+		file.Znodes = append(file.Znodes, state.Znode{Path: path, Data: data, Czxid: 1, Ephemeral: true})
+	}
+
+	for _, path := range model.PersistentPaths() {
+		add(path, nil)
+	}
+	for id := int32(1); id <= 4; id++ {
+		endpoint := model.Endpoint{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "h", Port: 9000 + id}
+		broker := &model.Broker{ID: id, Endpoints: []model.Endpoint{endpoint}}
+		addEphemeral(model.BrokerIDPath(id), model.EncodeBroker(broker, 5, -1, 1))
+	}
+
+	for i, name := range crashTopics {
+		topic := model.TopicAssignment{Version: 3, ID: model.Uuid{1, byte(i)}}
+		for n := range 2 {
+			tp := model.TP(name, int32(n))
+			replicas := []int32{nthBroker(i + n), nthBroker(i + n + 1), nthBroker(i + n + 2)}
+			topic.Partitions = append(topic.Partitions, model.PartitionAssignment{
+				Partition:         tp.Partition,
+				ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas},
+			})
+			add(model.TopicPartitionStatePath(tp), model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{
+				LeaderAndIsr:    model.LeaderAndIsr{Leader: replicas[0], ISR: replicas},
+				ControllerEpoch: 1,
+			}))
+		}
+		add(model.TopicPath(name), model.EncodeTopic(topic))
+		add(model.TopicConfigPath(name), model.EncodeConfig(nil))
+	}
+
+	addEphemeral(model.ControllerPath, model.EncodeController(2, 1, 1, -1))
+	add(model.ControllerEpochPath, model.EncodeControllerEpoch(1))
+	return file.Snapshot()
 }

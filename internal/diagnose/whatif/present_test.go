@@ -2,7 +2,6 @@ package whatif
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"reflect"
 	"strings"
@@ -12,119 +11,170 @@ import (
 	"kstate/model"
 )
 
-const reports = "../../cluster/state/testdata/reports/"
+// These tests copy the current controller of each saved cluster in reportsDir. Those clusters reproduce known
+// problems, such as stuck deletions and offline partitions.
 
-func loadFile(t testing.TB, file string) *state.Snapshot {
-	t.Helper()
-	in, err := os.Open(file)
-	if err != nil {
-		t.Fatal(err)
+// The copied controller must remember what the znodes show, and must change none of them.
+func TestAdoptedControllerMatchesSnapshot(t *testing.T) {
+	files, _ := filepath.Glob(reportsDir + "*.json")
+	adopted := 0
+	for _, file := range files {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			snap := loadTreeFile(t, file)
+			c, err := Adopt(snap, state.ClusterOf(snap))
+			if err != nil {
+				t.Logf("no controller to copy: %v", err)
+				return
+			}
+			defer c.Close()
+			adopted++
+
+			checkSamePartitions(t, c.engine.View(), state.ClusterOf(snap).View())
+			if changes := c.changedZnodes(); len(changes.Created)+len(changes.Deleted)+len(changes.Changed) > 0 {
+				t.Errorf("got the znode changes %+v, want none", changes)
+			}
+		})
 	}
-	defer in.Close()
-	f, err := state.ReadSnapshot(in)
-	if err != nil {
-		t.Fatal(err)
+
+	if adopted < 38 {
+		t.Errorf("copied %d of %d controllers, want at least 38", adopted, len(files))
 	}
-	return f
 }
 
-// The present controller remembers what the tree shows, and changes nothing.
-func TestNowIsWhatTheTreeShows(t *testing.T) {
-	files, _ := filepath.Glob(reports + "*.json")
-	copied := 0
-	for _, file := range files {
-		f := loadFile(t, file)
-		c, err := Adopt(f, state.ClusterOf(f))
-		if err != nil {
-			t.Logf("%s: %v", filepath.Base(file), err)
+// checkSamePartitions compares the partitions' states, leaders and ISRs, except in topics that are being deleted.
+func checkSamePartitions(t *testing.T, gotView, wantView *model.View) {
+	t.Helper()
+	for topic := range wantView.Topics() {
+		if wantView.IsQueued(topic.Name) {
 			continue
 		}
-		copied++
-		s := state.ClusterOf(f)
-		v := c.engine.View()
-		for topic := range s.View().Topics() {
-			for n, p := range topic.Partitions() {
-				tp := model.TP(topic.Name, n)
-				if s.View().IsQueued(topic.Name) {
-					continue
-				}
-				q := v.Partition(tp)
-				same := (q.Leadership == nil) == (p.Leadership == nil) && (p.Leadership == nil || reflect.DeepEqual(q.Leadership.LeaderAndIsr, p.Leadership.LeaderAndIsr))
-				if q.State != p.State || !same {
-					t.Errorf("%s: %s is %v %v, want %v %v", filepath.Base(file), tp, q.State, q.Leadership, p.State, p.Leadership)
-				}
+		for n, want := range topic.Partitions() {
+			tp := model.TP(topic.Name, n)
+			got := gotView.Partition(tp)
+			if got.State != want.State {
+				t.Errorf("%s: got %v, want %v", tp, got.State, want.State)
+			}
+			if !equalLeaderAndISR(got.Leadership, want.Leadership) {
+				t.Errorf("%s: got %v, want %v", tp, got.Leadership, want.Leadership)
 			}
 		}
-		if z := c.changedZnodes(); len(z.Created)+len(z.Deleted)+len(z.Changed) > 0 {
-			t.Errorf("%s: changed %+v", filepath.Base(file), z)
-		}
-		c.Close()
-	}
-	if copied < 38 {
-		t.Errorf("only %d of %d controllers could be copied", copied, len(files))
 	}
 }
 
-// What helps, and what does not: the outcomes were worked out by hand for these trees.
-func TestWhatWouldHelp(t *testing.T) {
-	up := func(ids ...int32) (out []model.Change) {
-		for _, id := range ids {
-			out = append(out, model.Change{Do: "broker_up", Broker: id})
-		}
-		return out
+func equalLeaderAndISR(a, b *model.LeaderIsrAndControllerEpoch) bool {
+	if a == nil || b == nil {
+		return a == b
 	}
-	for _, c := range []struct {
-		tree  string
-		steps []model.Change
-		want  string
+	return reflect.DeepEqual(a.LeaderAndIsr, b.LeaderAndIsr)
+}
+
+// The expected outcomes were worked out by hand.
+func TestChangePredictsWhatHelpsReportedClusters(t *testing.T) {
+	tests := []struct {
+		name   string
+		report string
+		steps  []model.Change
+		want   string // empty if nothing changes
 	}{
-		{"01", up(3), "gone [orders]"},
-		{"06", nil, ""}, // it waits for a replica that has not caught up
-		{"15", up(11), ""},
-		{"15", up(11, 12, 13, 14, 15), "gone [replicaserror]"},
-		{"19", up(1001), "online [__consumer_offsets-0 __consumer_offsets-1 __consumer_offsets-2 __consumer_offsets-3 ingest-metrics-0]"},
-		{"20", up(2), "online [payments-0 payments-2]"},
-		{"20", []model.Change{{Do: "delete", Path: model.ControllerPath}}, "online [payments-2]"},
-		{"21", up(2), "online [events-0 safe-0]"},
-		{"21", []model.Change{{Do: "delete", Path: model.ControllerPath}}, "online [events-0] lost [events-0]"},
-		{"20", []model.Change{{Do: "broker_down", Broker: 3}}, "offline [payments-1] online [payments-2]"}, // a broker that goes makes the controller elect again
-		{"69", up(4), ""},
-	} {
-		files, _ := filepath.Glob(reports + c.tree + "-*.json")
-		snap := loadFile(t, files[0])
-		now, err := Adopt(snap, state.ClusterOf(snap))
-		if err != nil {
-			t.Fatal(err)
-		}
-		after := now.Fork()
-		if err := after.Change(c.steps...); err != nil {
-			t.Errorf("%s: %v", c.tree, err)
-			continue
-		}
-		if got := text(Compare(now, after)); got != c.want {
-			t.Errorf("%s after %+v: %s, want %s", c.tree, c.steps, got, c.want)
-		}
-		if idle := text(Compare(now, now.Fork())); idle != "" {
-			t.Errorf("%s has changed by itself: %s", c.tree, idle)
-		}
+		{
+			name:   "deletion ends when the dead replica returns",
+			report: "01-delete-dead-replica-after-failover",
+			steps:  []model.Change{brokerUp(3)},
+			want:   "gone [orders]",
+		},
+		{
+			name:   "deletion keeps waiting for a replica that has not caught up",
+			report: "06-delete-during-reassignment-live-target",
+		},
+		{
+			name:   "deletion needs more than one of its brokers",
+			report: "15-delete-topic-on-unknown-brokers",
+			steps:  []model.Change{brokerUp(11)},
+		},
+		{
+			name:   "deletion ends when all its brokers start",
+			report: "15-delete-topic-on-unknown-brokers",
+			steps:  []model.Change{brokerUp(11), brokerUp(12), brokerUp(13), brokerUp(14), brokerUp(15)},
+			want:   "gone [replicaserror]",
+		},
+		{
+			name:   "broker returns with its old ID",
+			report: "19-auto-broker-id-changed",
+			steps:  []model.Change{brokerUp(1001)},
+			want:   "online [__consumer_offsets-0 __consumer_offsets-1 __consumer_offsets-2 __consumer_offsets-3 ingest-metrics-0]",
+		},
+		{
+			name:   "last in-sync replica returns",
+			report: "20-isr-only-member-dead",
+			steps:  []model.Change{brokerUp(2)},
+			want:   "online [payments-0 payments-2]",
+		},
+		{
+			name:   "failover retries the elections",
+			report: "20-isr-only-member-dead",
+			steps:  []model.Change{controllerFailover},
+			want:   "online [payments-2]",
+		},
+		{
+			name:   "another broker's death retries the elections",
+			report: "20-isr-only-member-dead",
+			steps:  []model.Change{brokerDown(3)},
+			want:   "offline [payments-1] online [payments-2]",
+		},
+		{
+			name:   "in-sync replica returns before an unclean election",
+			report: "21-unclean-enabled-on-topic",
+			steps:  []model.Change{brokerUp(2)},
+			want:   "online [events-0 safe-0]",
+		},
+		{
+			name:   "failover causes an unclean election",
+			report: "21-unclean-enabled-on-topic",
+			steps:  []model.Change{controllerFailover},
+			want:   "online [events-0] lost [events-0]",
+		},
+		{
+			name:   "target of a reassignment returns without harm",
+			report: "69-reassignment-target-dead",
+			steps:  []model.Change{brokerUp(4)},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			before := mustAdopt(t, loadTreeFile(t, reportsDir+tt.report+".json"))
+			after := before.Fork()
+			defer after.Close()
+
+			mustChange(t, after, tt.steps...)
+
+			if got := summarize(Compare(before, after)); got != tt.want {
+				t.Errorf("got %q, want %q", got, tt.want)
+			}
+
+			untouched := before.Fork()
+			defer untouched.Close()
+			if got := summarize(Compare(before, untouched)); got != "" {
+				t.Errorf("without any step: got %q, want no change", got)
+			}
+		})
 	}
 }
 
-// text lists what has changed. It is empty if nothing has.
-func text(d *Difference) string {
-	var out []string
-	say := func(what string, n int, list any) {
-		if n > 0 {
-			out = append(out, fmt.Sprintf("%s %v", what, list))
+// summarize lists the main changes in d, as in "online [t-0] lost [t-0]".
+func summarize(d *Difference) string {
+	var parts []string
+	add := func(label string, names []string) {
+		if len(names) > 0 {
+			parts = append(parts, fmt.Sprintf("%s %v", label, names))
 		}
 	}
-	say("offline", len(d.Offline), d.Offline)
-	say("online", len(d.Online), d.Online)
-	say("refusing", len(d.Refusing), d.Refusing)
-	say("lost", len(d.Lost), d.Lost)
-	say("gone", len(d.Gone), d.Gone)
+	add("offline", Names(d.Offline))
+	add("online", Names(d.Online))
+	add("refusing", Names(d.Refusing))
+	add("lost", Names(d.Lost))
+	add("gone", d.Gone)
 	if d.NoController != nil {
-		out = append(out, "no controller: "+d.NoController.Error())
+		parts = append(parts, "no controller: "+d.NoController.Error())
 	}
-	return strings.Join(out, " ")
+	return strings.Join(parts, " ")
 }
