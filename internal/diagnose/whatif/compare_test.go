@@ -136,10 +136,6 @@ func ledBy(leader int32, isr string) *state.Snapshot {
 	return oneTopic(fmt.Sprintf(`{"controller_epoch":1,"leader":%d,"version":1,"leader_epoch":3,"isr":[%s]}`, leader, isr))
 }
 
-func lostState() *state.Snapshot {
-	return withZnode(oneTopic(""), model.TopicPartitionPath(onlyPartition), "")
-}
-
 // answered adds the answers of the brokers 1 and 2, whose logs end at 10 and 20. edit changes that of broker 2.
 func answered(snap *state.Snapshot, edit func(*state.BrokerAnswer)) *state.Snapshot {
 	answers := state.BrokerAnswers{ControllerEpoch: 1, Brokers: map[int32]*state.BrokerAnswer{}}

@@ -8,30 +8,44 @@ import (
 	"kstate/model"
 )
 
+// A new controller can make a clean election that still loses records, if the ISR in ZooKeeper is misleading.
+// leaderAndISR, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
+// Its replicas are on brokers 3, 1 and 2. Broker 3 is down, and broker 1 is the controller.
 func TestFailoverReportsPossibleLosses(t *testing.T) {
+	// A partition without a leader, although its ISR has a live broker, suggests an interrupted deletion.
 	halfDeleted := map[string]string{"t-0": "records will be lost if a request to delete t was removed by hand"}
-	noISR := map[string]string{"t-0": "ZooKeeper no longer shows which replicas were in sync"}
-	start := model.Change{Do: "broker_up", Broker: 3}
-	stop := model.Change{Do: "broker_down", Broker: 2}
-
-	for name, c := range map[string]struct {
+	tests := []struct {
+		name  string
 		snap  *state.Snapshot
 		steps []model.Change
 		want  map[string]string
 	}{
-		"a half-deleted topic":          {ledBy(model.NoLeader, "2"), nil, halfDeleted},
-		"its empty leader goes down":    {ledBy(model.NoLeader, "2"), []model.Change{stop}, halfDeleted},
-		"a deleted state znode":         {lostState(), nil, noISR},
-		"a leader that has just died":   {ledBy(3, "3,1"), nil, nil},
-		"an ordinary outage":            {ledBy(model.NoLeader, "3"), nil, nil},
-		"the end of an ordinary outage": {ledBy(model.NoLeader, "3"), []model.Change{start}, nil},
-	} {
-		takeover, err := Failover(t.Context(), c.snap, c.steps)
-		if err != nil {
-			t.Fatalf("%s: %v", name, err)
-		}
-		if !maps.Equal(takeover.PossibleLosses, c.want) {
-			t.Errorf("%s: got %q, want %q", name, takeover.PossibleLosses, c.want)
-		}
+		{name: "half-deleted topic", snap: leaderAndISR(model.NoLeader, "2"), want: halfDeleted},
+		{
+			name:  "half-deleted topic whose new leader goes down",
+			snap:  leaderAndISR(model.NoLeader, "2"),
+			steps: []model.Change{brokerDown(2)},
+			want:  halfDeleted,
+		},
+		{
+			name: "deleted state znode",
+			snap: clusterWithLostState(),
+			want: map[string]string{"t-0": "ZooKeeper no longer shows which replicas were in sync"},
+		},
+		{name: "leader has just died", snap: leaderAndISR(3, "3,1")},
+		{name: "ordinary outage", snap: leaderAndISR(model.NoLeader, "3")},
+		{name: "end of an ordinary outage", snap: leaderAndISR(model.NoLeader, "3"), steps: []model.Change{brokerUp(3)}},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			takeover, err := Failover(t.Context(), tt.snap, tt.steps)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			if !maps.Equal(takeover.PossibleLosses, tt.want) {
+				t.Errorf("got %q, want %q", takeover.PossibleLosses, tt.want)
+			}
+		})
 	}
 }
