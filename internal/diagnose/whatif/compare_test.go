@@ -147,11 +147,6 @@ func answered(snap *state.Snapshot, edit func(*state.BrokerAnswer)) *state.Snaps
 	return snap.WithAnswers(answers)
 }
 
-func failDir(b *state.BrokerAnswer) {
-	b.Dirs[0].Failed = true
-	b.Offline = map[string][]int32{"t": {0}}
-}
-
 // filledFields names what a difference has, in alphabetical order.
 func filledFields(d *Difference) string {
 	var names []string

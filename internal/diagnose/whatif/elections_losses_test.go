@@ -7,29 +7,59 @@ import (
 	"kstate/model"
 )
 
-func TestAPreviewNamesTheLossOfAPendingElection(t *testing.T) {
-	snap := withSetting(ledBy(model.NoLeader, "3"), model.UncleanSetting, "true")
-	now := state.ClusterOf(answered(snap, func(*state.BrokerAnswer) {}))
-	elections := []Election{{Partition: onlyPartition}}
-	AddPendingElections(elections, now)
-	AddBrokerDetails(elections, now, model.PreferredStrategy)
-	if p := elections[0].Pending; p == nil || p.Leader != 1 || !p.LosesRecords || p.Lost == nil || *p.Lost != 10 {
-		t.Errorf("%+v", p)
+// These tests check that the preview of an election warns of records that could be lost.
+// leaderAndISR, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
+// Its replicas are on brokers 3, 1 and 2. Broker 3 is down, and broker 1 is the controller.
+// withResponses adds log end offsets: 10 on broker 1 and 20 on broker 2.
+
+// Whatever the operator asks for, the controller's own unclean election is about to pick broker 1.
+func TestPreviewReportsLossOfPendingElection(t *testing.T) {
+	snap := withSetting(leaderAndISR(model.NoLeader, "3"), model.UncleanSetting, "true")
+	cluster := state.ClusterOf(withResponses(snap))
+	elections := []Election{{Partition: t0}}
+
+	AddPendingElections(elections, cluster)
+	AddBrokerDetails(elections, cluster, model.PreferredStrategy)
+
+	pending := elections[0].Pending
+	if pending == nil || pending.Lost == nil {
+		t.Fatalf("got %+v, want a pending election with a known loss", pending)
+	}
+	if pending.Leader != 1 {
+		t.Errorf("got leader %d, want 1", pending.Leader)
+	}
+	if !pending.LosesRecords {
+		t.Error("LosesRecords is false, want true")
+	}
+	if *pending.Lost != 10 {
+		t.Errorf("got %d lost records, want 10", *pending.Lost)
 	}
 }
 
-func TestAPreviewNamesTheLossThatAnUnknownSettingDecides(t *testing.T) {
-	snap := ledBy(model.NoLeader, "3")
-	list := RiskyAssumptions([]Election{{Partition: onlyPartition}}, snap, state.ClusterOf(snap))
-	if len(list) != 1 || list[0].Assumption.Setting != model.UncleanSetting || len(list[0].Lost) != 1 {
-		t.Errorf("%+v", list)
+// The snapshot doesn't show whether unclean elections are enabled by default.
+func TestPreviewReportsLossThatDependsOnUnknownSetting(t *testing.T) {
+	snap := leaderAndISR(model.NoLeader, "3")
+
+	risks := RiskyAssumptions([]Election{{Partition: t0}}, snap, state.ClusterOf(snap))
+
+	if len(risks) != 1 {
+		t.Fatalf("got the assumptions %+v, want one", risks)
+	}
+	if got := risks[0].Assumption.Setting; got != model.UncleanSetting {
+		t.Errorf("got an assumption about %s, want one about %s", got, model.UncleanSetting)
+	}
+	if got := risks[0].Lost; len(got) != 1 {
+		t.Errorf("got losses in %v, want one in t-0", got)
 	}
 }
 
-func TestAPreviewElectsNoReplicaInAFailedDirectory(t *testing.T) {
-	elections := []Election{{Partition: onlyPartition, Leader: new(int32(2))}}
-	AddBrokerDetails(elections, state.ClusterOf(answered(ledBy(model.NoLeader, "2"), failDir)), model.OfflineStrategy)
+func TestPreviewElectsNoReplicaInFailedDirectory(t *testing.T) {
+	snap := withResponses(leaderAndISR(model.NoLeader, "2"), broker2HasFailedDir)
+	elections := []Election{{Partition: t0, Leader: new(int32(2))}}
+
+	AddBrokerDetails(elections, state.ClusterOf(snap), model.OfflineStrategy)
+
 	if leader := elections[0].Leader; leader != nil {
-		t.Errorf("broker %d is elected", *leader)
+		t.Errorf("got leader %d, want none", *leader)
 	}
 }

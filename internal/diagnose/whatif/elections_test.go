@@ -10,8 +10,10 @@ import (
 	"kstate/model"
 )
 
-// unchanged leaves broker 2's response as answered makes it.
-func unchanged(*state.BrokerAnswer) {}
+// These tests check what the preview of an election tells the operator.
+// leaderAndISR, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
+// Its replicas are on brokers 3, 1 and 2. Broker 3 is down, and broker 1 is the controller.
+// withResponses adds log end offsets: 10 on broker 1 and 20 on broker 2.
 
 // previewElections holds an election for each of the partitions on a copy of snap, and adds what the
 // real cluster shows about them.
@@ -37,66 +39,80 @@ func previewElections(t *testing.T, snap *state.Snapshot, strategy model.Strateg
 }
 
 func TestPartitionsSelectsOneTopicOrAll(t *testing.T) {
-	c := adopted(t, withZnode(ledBy(1, "1"), model.TopicPath("u"), `{"version":2,"partitions":{"0":[1]}}`))
+	c := mustAdopt(t, withZnode(leaderAndISR(1, "1"), model.TopicPath("u"), `{"version":2,"partitions":{"0":[1]}}`))
 
-	for topic, want := range map[string][]string{"": {"t-0", "u-0"}, "u": {"u-0"}} {
+	wantByTopic := map[string][]string{"": {"t-0", "u-0"}, "u": {"u-0"}}
+	for topic, want := range wantByTopic {
 		if got := Names(c.Partitions(topic)); !slices.Equal(got, want) {
 			t.Errorf("topic %q: got %q, want %q", topic, got, want)
 		}
 	}
 }
 
-func TestElectReportsTheControllersResponse(t *testing.T) {
+func TestElectReportsControllersResponse(t *testing.T) {
 	// No replica of u-0 has ever been up. It fails any request that includes it.
 	neverLed := model.TP("u", 0)
-	snap := withZnode(ledBy(model.NoLeader, "3"), model.TopicPath("u"), `{"version":2,"partitions":{"0":[3]}}`)
+	snap := withZnode(leaderAndISR(model.NoLeader, "3"), model.TopicPath("u"), `{"version":2,"partitions":{"0":[3]}}`)
 
-	elections := previewElections(t, snap, model.OfflineUncleanStrategy, onlyPartition, neverLed)
+	elections := previewElections(t, snap, model.OfflineUncleanStrategy, t0, neverLed)
 
-	if e := elections[0]; e.Leader == nil || *e.Leader != 1 || !e.Unclean || e.OldLeader != nil {
-		t.Errorf("%s: got %+v, want an unclean election of broker 1 without an old leader", onlyPartition, e)
+	elected := elections[0]
+	if elected.Leader == nil || *elected.Leader != 1 {
+		t.Errorf("%s: got %+v, want leader 1", t0, elected)
 	}
-	if e := elections[1]; e.Error == nil || *e.Error != NoAnswer {
-		t.Errorf("%s: got %+v, want the error %s", neverLed, e, NoAnswer)
+	if !elected.Unclean || elected.OldLeader != nil {
+		t.Errorf("%s: got %+v, want an unclean election without an old leader", t0, elected)
 	}
+	checkElectionFails(t, &elections[1], NoAnswer)
 }
 
-func TestElectionPreviewWarnsOfItsLeader(t *testing.T) {
-	silent := func(b *state.BrokerAnswer) { b.Contact = state.Silent }
+func TestElectionPreviewWarnsOfRiskyLeader(t *testing.T) {
 	shorterLog := func(b *state.BrokerAnswer) { b.Logs["t"][0].End = 5 }
 
-	for name, c := range map[string]struct {
+	tests := []struct {
+		name string
 		snap *state.Snapshot
 		want string // a part of the warning, or "" if there must be none
 	}{
-		"a clean election of a shorter log":    {snap: answered(ledBy(1, "1,2"), unchanged)},
-		"an unclean election of a shorter log": {snap: answered(ledBy(model.NoLeader, "3"), unchanged), want: "10"},
-		"an unclean election of the longest log": {
-			snap: answered(ledBy(model.NoLeader, "3"), shorterLog), want: state.NoLongerLog,
+		{name: "a clean election of a shorter log", snap: withResponses(leaderAndISR(1, "1,2"))},
+		{
+			name: "an unclean election of a shorter log",
+			snap: withResponses(leaderAndISR(model.NoLeader, "3")),
+			want: "10",
 		},
-		"the leader doesn't respond": {
-			snap: answered(ledBy(2, "2"), silent), want: "NOT ADVISED: broker 2 is not responding",
+		{
+			name: "an unclean election of the longest log",
+			snap: withResponses(leaderAndISR(model.NoLeader, "3"), shorterLog),
+			want: state.NoLongerLog,
 		},
-	} {
-		strategy := model.OfflineUncleanStrategy
-		if state.ClusterOf(c.snap).View().Partition(onlyPartition).IsOnline() {
-			strategy = model.OfflineStrategy
-		}
+		{
+			name: "the leader doesn't respond",
+			snap: withResponses(leaderAndISR(2, "2"), broker2IsSilent),
+			want: "NOT ADVISED: broker 2 is not responding",
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			strategy := model.OfflineUncleanStrategy
+			if state.ClusterOf(tt.snap).View().Partition(t0).IsOnline() {
+				strategy = model.OfflineStrategy
+			}
 
-		got := previewElections(t, c.snap, strategy, onlyPartition)[0].Text()
+			got := previewElections(t, tt.snap, strategy, t0)[0].Text()
 
-		if !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
-			t.Errorf("%s: got %q, want %q", name, got, c.want)
-		}
+			if !strings.Contains(got, tt.want) || (got == "") != (tt.want == "") {
+				t.Errorf("got %q, want %q", got, tt.want)
+			}
+		})
 	}
 }
 
 func TestElectionPreviewShowsOnlyReportedLogEnds(t *testing.T) {
-	snap := answered(ledBy(model.NoLeader, "3"), unchanged)
+	snap := withResponses(leaderAndISR(model.NoLeader, "3"))
 	want := map[int32]int64{1: 10, 2: 20}
 
 	got := map[int32]int64{}
-	for _, c := range previewElections(t, snap, model.OfflineUncleanStrategy, onlyPartition)[0].Candidates {
+	for _, c := range previewElections(t, snap, model.OfflineUncleanStrategy, t0)[0].Candidates {
 		if c.LogEnd != nil {
 			got[c.Broker] = *c.LogEnd
 		}
@@ -107,42 +123,60 @@ func TestElectionPreviewShowsOnlyReportedLogEnds(t *testing.T) {
 	}
 }
 
-func TestPendingElectionNeedsAnOfflinePartitionAndACandidate(t *testing.T) {
-	for name, c := range map[string]struct {
-		snap *state.Snapshot
-		tp   model.TopicPartition
-		want bool
+func TestPendingElectionNeedsOfflinePartitionAndCandidate(t *testing.T) {
+	tests := []struct {
+		name        string
+		snap        *state.Snapshot
+		tp          model.TopicPartition
+		wantPending bool
 	}{
-		"the leader has just died":    {snap: ledBy(3, "3,1"), tp: onlyPartition, want: true},
-		"the partition is online":     {snap: ledBy(2, "1,2"), tp: onlyPartition},
-		"no in-sync replica is up":    {snap: ledBy(model.NoLeader, "3"), tp: onlyPartition},
-		"the partition doesn't exist": {snap: ledBy(3, "3,1"), tp: model.TP("t", 7)},
-	} {
-		got := previewElections(t, c.snap, model.PreferredStrategy, c.tp)[0].Pending
-		if (got != nil) != c.want {
-			t.Errorf("%s: got %+v, want a pending election: %t", name, got, c.want)
-		}
+		{name: "the leader has just died", snap: leaderAndISR(3, "3,1"), tp: t0, wantPending: true},
+		{name: "the partition is online", snap: leaderAndISR(2, "1,2"), tp: t0},
+		{name: "no in-sync replica is up", snap: leaderAndISR(model.NoLeader, "3"), tp: t0},
+		{name: "the partition doesn't exist", snap: leaderAndISR(3, "3,1"), tp: model.TP("t", 7)},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			got := previewElections(t, tt.snap, model.PreferredStrategy, tt.tp)[0].Pending
+			if (got != nil) != tt.wantPending {
+				t.Errorf("got %+v, want a pending election: %t", got, tt.wantPending)
+			}
+		})
 	}
 }
 
 func TestRiskyAssumptionsSkipPartitionsThatNoSettingEndangers(t *testing.T) {
 	// Broker 3 is down and has the only replica, so not even an unclean election finds a leader.
-	onlyOnBroker3 := withZnode(ledBy(model.NoLeader, "3"), model.TopicPath("t"), `{"version":2,"partitions":{"0":[3]}}`)
+	onlyOnBroker3 := leaderAndISR(model.NoLeader, "3")
+	onlyOnBroker3 = withZnode(onlyOnBroker3, model.TopicPath("t"), `{"version":2,"partitions":{"0":[3]}}`)
 
-	for name, c := range map[string]struct {
+	tests := []struct {
+		name     string
 		snap     *state.Snapshot
 		election Election
 	}{
-		"the partition is online":     {snap: ledBy(1, "1"), election: Election{Partition: onlyPartition}},
-		"the partition doesn't exist": {snap: ledBy(model.NoLeader, "3"), election: Election{Partition: model.TP("t", 7)}},
-		"no replica is up":            {snap: onlyOnBroker3, election: Election{Partition: onlyPartition}},
-		"an in-sync replica is up":    {snap: ledBy(3, "3,1"), election: Election{Partition: onlyPartition}},
-		"the preview shows the loss already": {
-			snap: ledBy(model.NoLeader, "3"), election: Election{Partition: onlyPartition, Unclean: true},
+		{name: "the partition is online", snap: leaderAndISR(1, "1"), election: Election{Partition: t0}},
+		{
+			name:     "the partition doesn't exist",
+			snap:     leaderAndISR(model.NoLeader, "3"),
+			election: Election{Partition: model.TP("t", 7)},
 		},
-	} {
-		if got := RiskyAssumptions([]Election{c.election}, c.snap, state.ClusterOf(c.snap)); got != nil {
-			t.Errorf("%s: got %+v, want none", name, got)
-		}
+		{name: "no replica is up", snap: onlyOnBroker3, election: Election{Partition: t0}},
+		{name: "an in-sync replica is up", snap: leaderAndISR(3, "3,1"), election: Election{Partition: t0}},
+		{
+			name:     "the preview shows the loss already",
+			snap:     leaderAndISR(model.NoLeader, "3"),
+			election: Election{Partition: t0, Unclean: true},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := RiskyAssumptions([]Election{tt.election}, tt.snap, state.ClusterOf(tt.snap)); got != nil {
+				t.Errorf("got %+v, want none", got)
+			}
+		})
 	}
 }
+
+// unchanged leaves broker 2's response as answered makes it.
+func unchanged(*state.BrokerAnswer) {}
