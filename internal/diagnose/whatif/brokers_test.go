@@ -4,7 +4,6 @@ import (
 	"slices"
 	"testing"
 
-	"kstate/internal/cluster/state"
 	"kstate/model"
 )
 
@@ -69,41 +68,4 @@ func TestBrokersRejectAnotherTopicID(t *testing.T) {
 	if got := diff.Rejecting[0].Answer; got != model.ErrInconsistentTopicID {
 		t.Errorf("got %s, want %s", got, model.ErrInconsistentTopicID)
 	}
-}
-
-// oneTopic has the live brokers 1 and 2, and the topic t on the brokers 3, 1 and 2. partitionState may be empty.
-func oneTopic(partitionState string) *state.Snapshot {
-	snap := state.NewSnapshot("")
-	put := func(path, data string, owner int64) {
-		snap.Apply(model.Znode{Path: path, Data: []byte(data), Stat: model.Stat{Czxid: 1, EphemeralOwner: owner}})
-	}
-	for _, path := range model.PersistentPaths() {
-		put(path, "", 0)
-	}
-	for _, id := range []int32{1, 2} {
-		b := &model.Broker{Endpoints: []model.Endpoint{{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "a", Port: id}}}
-		put(model.BrokerIDPath(id), string(model.EncodeBroker(b, 5, -1, 0)), 1)
-	}
-	put(model.ControllerPath, string(model.EncodeController(2, 1, 1, -1)), 1)
-	put(model.ControllerEpochPath, "1", 0)
-	put(model.TopicPath("t"), `{"version":3,"topic_id":"`+model.Uuid{1, 1}.String()+`","partitions":{"0":[3,1,2]}}`, 0)
-	if partitionState != "" {
-		put(model.TopicPartitionStatePath(model.TP("t", 0)), partitionState, 0)
-	}
-	return snap
-}
-
-func afterSteps(t *testing.T, snap *state.Snapshot, steps ...model.Change) *Difference {
-	t.Helper()
-	before, err := Adopt(snap, state.ClusterOf(snap))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer before.Close()
-	after := before.Fork()
-	defer after.Close()
-	if err := after.Change(steps...); err != nil {
-		t.Fatal(err)
-	}
-	return Compare(before, after)
 }

@@ -1,9 +1,6 @@
 package whatif
 
 import (
-	"fmt"
-	"slices"
-	"strings"
 	"testing"
 
 	"kstate/internal/cluster/state"
@@ -127,40 +124,4 @@ func TestOmittedPartitionCanLoseRecords(t *testing.T) {
 			}
 		})
 	}
-}
-
-// onlyPartition is that of oneTopic.
-var onlyPartition = model.TP("t", 0)
-
-func ledBy(leader int32, isr string) *state.Snapshot {
-	return oneTopic(fmt.Sprintf(`{"controller_epoch":1,"leader":%d,"version":1,"leader_epoch":3,"isr":[%s]}`, leader, isr))
-}
-
-// answered adds the answers of the brokers 1 and 2, whose logs end at 10 and 20. edit changes that of broker 2.
-func answered(snap *state.Snapshot, edit func(*state.BrokerAnswer)) *state.Snapshot {
-	answers := state.BrokerAnswers{ControllerEpoch: 1, Brokers: map[int32]*state.BrokerAnswer{}}
-	for _, id := range []int32{1, 2} {
-		answers.Brokers[id] = &state.BrokerAnswer{Epoch: 1, Contact: state.Answered, Dirs: []state.LogDir{{Path: "/data"}},
-			Logs: map[string][]state.Log{"t": {{End: int64(10 * id)}}}}
-	}
-	edit(answers.Brokers[2])
-	return snap.WithAnswers(answers)
-}
-
-// filledFields names what a difference has, in alphabetical order.
-func filledFields(d *Difference) string {
-	var names []string
-	for name, count := range map[string]int{
-		"Offline": len(d.Offline), "Online": len(d.Online), "Refusing": len(d.Refusing), "Lost": len(d.Lost), "Erased": len(d.Erased),
-		"Defiant": len(d.Rejecting), "Stranded": len(d.Stranded), "Guessed": len(d.Guessed), "Unsure": len(d.Unsure),
-	} {
-		if count > 0 {
-			names = append(names, name)
-		}
-	}
-	if d.NoController != nil {
-		names = append(names, "NoController")
-	}
-	slices.Sort(names)
-	return strings.Join(names, " ")
 }

@@ -177,6 +177,3 @@ func TestRiskyAssumptionsSkipPartitionsThatNoSettingEndangers(t *testing.T) {
 		})
 	}
 }
-
-// unchanged leaves broker 2's response as answered makes it.
-func unchanged(*state.BrokerAnswer) {}

@@ -7,13 +7,17 @@ import (
 	"kstate/model"
 )
 
-// halfDeletedTopic returns a cluster in which the deletion of t has lost its request while it waited for broker 3.
+// A topic is half deleted if its deletion was waiting for a dead broker when somebody removed the request.
+// The live brokers have deleted their logs, so electing one of them loses records. The current controller
+// remembers the deletion and elects nobody, but its successor would. These tests check that risk.
+
+// halfDeletedTopic returns the cluster of clusters_test.go after the deletion of t has waited for broker 3.
 // Broker 2 is the last member of the ISR. Broker 4 is up, and has no replica.
 func halfDeletedTopic() *state.Snapshot {
-	snap := oneTopic(`{"controller_epoch":1,"leader":-1,"version":1,"leader_epoch":3,"isr":[2]}`)
-	bystander := snap.Znodes.Znode(model.BrokerIDPath(2))
-	bystander.Path = model.BrokerIDPath(4)
-	snap.Apply(bystander)
+	snap := leaderAndISR(model.NoLeader, "2")
+	registration := snap.Znodes.Znode(model.BrokerIDPath(2))
+	registration.Path = model.BrokerIDPath(4)
+	snap.Apply(registration)
 	return snap
 }
 
@@ -27,40 +31,55 @@ func withoutLogs(snap *state.Snapshot) *state.Snapshot {
 	return snap
 }
 
-func TestUnrelatedBrokerLosesNothingOfAHalfDeletedTopic(t *testing.T) {
-	stop := model.Change{Do: "broker_down", Broker: 4}
-	start := model.Change{Do: "broker_up", Broker: 4}
+func TestRestartOfUnrelatedBrokerSparesHalfDeletedTopic(t *testing.T) {
+	losses := simulate(t, withoutLogs(halfDeletedTopic()), brokerDown(4), brokerUp(4)).Losses
 
-	if d := afterSteps(t, withoutLogs(halfDeletedTopic()), stop, start); len(d.Losses) > 0 {
-		t.Errorf("got the losses %+v, want none while the controller remembers the deletion", d.Losses)
+	if len(losses) > 0 {
+		t.Errorf("got the losses %+v, want none while the controller remembers the deletion", losses)
 	}
 }
 
-func TestFailoverEndangersAHalfDeletedTopicWhoseISRIsDown(t *testing.T) {
+func TestFailoverEndangersHalfDeletedTopicWhoseISRIsDown(t *testing.T) {
 	snap := halfDeletedTopic()
 	snap.Znodes.Remove(model.BrokerIDPath(2))
-	failover := model.Change{Do: "delete", Path: model.ControllerPath}
 
-	losses := afterSteps(t, withoutLogs(snap), failover).Losses
+	losses := simulate(t, withoutLogs(snap), controllerFailover).Losses
+
 	if len(losses) != 1 || losses[0].If != state.IfLogDeleted {
 		t.Errorf("got the losses %+v, want one if the next leader has deleted its log", losses)
 	}
 }
 
-func TestRequestedElectionEndangersAHalfDeletedTopic(t *testing.T) {
-	snap := halfDeletedTopic()
-	c, err := Adopt(snap, state.ClusterOf(snap))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
+func TestRequestedElectionEndangersHalfDeletedTopic(t *testing.T) {
+	c := mustAdopt(t, halfDeletedTopic())
 
-	request := &model.ElectLeaders{Type: model.UncleanElection, Partitions: []model.TopicPartition{model.TP("t", 0)}}
+	request := &model.ElectLeaders{Type: model.UncleanElection, Partitions: []model.TopicPartition{t0}}
 	if _, err := c.Ask(request); err != nil {
 		t.Fatal(err)
 	}
 
 	if losses := c.brokers.losses; len(losses) != 1 || losses[0].If != state.IfRequestRemoved {
 		t.Errorf("got the losses %+v, want one if the request was removed by hand", losses)
+	}
+}
+
+// In this test, t is left out of the Copy. The current controller may skip its election when broker 3 starts,
+// but a new controller would not.
+func TestOmittedHalfDeletedTopicStaysAtRiskUntilFailover(t *testing.T) {
+	snap := leaderAndISR(model.NoLeader, "2")
+	c, err := Adopt(onlyTopics(snap, nil, nil), state.ClusterOf(snap))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+
+	mustChange(t, c, brokerUp(3))
+	if lost := c.Lost(); len(lost) > 0 {
+		t.Errorf("after starting broker 3: got losses in %v, want none", lost)
+	}
+
+	mustChange(t, c, controllerFailover)
+	if losses := c.brokers.losses; len(losses) != 1 || losses[0].If != state.IfRequestRemoved {
+		t.Errorf("after the failover: got the losses %+v, want one if the request was removed by hand", losses)
 	}
 }

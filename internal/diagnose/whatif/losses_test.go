@@ -8,21 +8,34 @@ import (
 	"kstate/model"
 )
 
-func TestConditionAppliesOnlyIfNoLossIsDefinite(t *testing.T) {
-	definite := Loss{TopicPartition: onlyPartition}
-	conditional := Loss{TopicPartition: onlyPartition, If: state.IfRecreated}
+// These tests check which losses of records a simulation reports.
+// leaderAndISR, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
+// Its replicas are on brokers 3, 1 and 2. Broker 3 is down, and broker 1 is the controller.
+// halfDeletedTopic is explained in half_deleted_test.go.
 
-	for name, c := range map[string]struct {
+func TestConditionAppliesOnlyIfNoLossIsDefinite(t *testing.T) {
+	definite := Loss{TopicPartition: t0}
+	conditional := Loss{TopicPartition: t0, If: state.IfRecreated}
+
+	tests := []struct {
+		name   string
 		losses []Loss
 		want   string
 	}{
-		"no loss":            {},
-		"a conditional loss": {losses: []Loss{conditional}, want: " if t was removed by hand and recreated"},
-		"both kinds":         {losses: []Loss{conditional, definite}},
-	} {
-		if got := Condition(c.losses); got != c.want {
-			t.Errorf("%s: got %q, want %q", name, got, c.want)
-		}
+		{name: "no loss"},
+		{
+			name:   "a conditional loss",
+			losses: []Loss{conditional},
+			want:   " if t was removed by hand and recreated",
+		},
+		{name: "both kinds", losses: []Loss{conditional, definite}},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := Condition(tt.losses); got != tt.want {
+				t.Errorf("got %q, want %q", got, tt.want)
+			}
+		})
 	}
 }
 
@@ -32,99 +45,140 @@ func TestDismissKeepsDefiniteLosses(t *testing.T) {
 	d := Difference{Losses: []Loss{
 		{TopicPartition: ruledOut, If: state.IfRequestRemoved},
 		{TopicPartition: definite},
-		{TopicPartition: onlyPartition, If: state.IfRequestRemoved},
+		{TopicPartition: t0, If: state.IfRequestRemoved},
 		{TopicPartition: definite, All: true},
 	}}
 
 	d.Dismiss(func(topic string) bool { return topic == "ruled-out" })
 
-	if want := []model.TopicPartition{definite, onlyPartition}; !slices.Equal(d.Lost, want) {
+	if want := []model.TopicPartition{definite, t0}; !slices.Equal(d.Lost, want) {
 		t.Errorf("got %v, want %v", d.Lost, want)
 	}
 }
 
-func TestLossesOfAFailover(t *testing.T) {
-	for name, c := range map[string]struct {
+func TestFailoverLossesReflectWhatIsKnown(t *testing.T) {
+	tests := []struct {
+		name string
 		snap *state.Snapshot
 		want []Loss // without their On fields
 	}{
-		"the brokers have reported their log ends": {
-			snap: answered(withSetting(ledBy(model.NoLeader, "3"), model.UncleanSetting, "true"), unchanged),
+		{
+			name: "the brokers have reported their log ends",
+			snap: withResponses(withSetting(leaderAndISR(model.NoLeader, "3"), model.UncleanSetting, "true")),
 			want: []Loss{{AtLeast: 10}},
 		},
-		"a half-deleted topic's leader may be empty": {
-			snap: halfDeletedTopic(), want: []Loss{{If: state.IfRequestRemoved}},
+		{
+			name: "a half-deleted topic's leader may be empty",
+			snap: halfDeletedTopic(),
+			want: []Loss{{If: state.IfRequestRemoved}},
 		},
-		"a half-deleted topic's leader is known to be empty": {
-			snap: withoutLogs(halfDeletedTopic()), want: []Loss{{All: true}},
+		{
+			name: "a half-deleted topic's leader is known to be empty",
+			snap: withoutLogs(halfDeletedTopic()),
+			want: []Loss{{All: true}},
 		},
-	} {
-		got := afterSteps(t, c.snap, controllerFailover).Losses
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			got := simulate(t, tt.snap, controllerFailover).Losses
 
-		isSame := func(a, b Loss) bool { return a.All == b.All && a.AtLeast == b.AtLeast && a.If == b.If }
-		if !slices.EqualFunc(got, c.want, isSame) {
-			t.Errorf("%s: got %#v, want %#v", name, got, c.want)
-		}
+			isSame := func(a, b Loss) bool { return a.All == b.All && a.AtLeast == b.AtLeast && a.If == b.If }
+			if !slices.EqualFunc(got, tt.want, isSame) {
+				t.Errorf("got %#v, want %#v", got, tt.want)
+			}
+		})
 	}
 }
 
-func TestLossesSpareANewPartition(t *testing.T) {
-	create := model.Change{Do: "create", Path: model.TopicPath("new"), Data: new(`{"version":2,"partitions":{"0":[1,2]}}`)}
+func TestCreatingTopicDoesNoHarm(t *testing.T) {
+	assignment := `{"version":2,"partitions":{"0":[1,2]}}`
+	create := model.Change{Do: "create", Path: model.TopicPath("new"), Data: &assignment}
 
-	d := afterSteps(t, ledBy(1, "1,2"), create)
+	d := simulate(t, leaderAndISR(1, "1,2"), create)
 
-	if got := filledFields(d); got != "" || d.Gone != nil {
+	if got := effectsOf(d); got != "" || d.Gone != nil {
 		t.Errorf("got the harm %q and the deleted topics %q, want neither", got, d.Gone)
 	}
 }
 
 // A half-deleted topic gets no leader while the real controller remembers its deletion.
-func TestLossesSpareAHalfDeletedTopicUntilAFailover(t *testing.T) {
-	if got := afterSteps(t, halfDeletedTopic(), brokerDown(4), brokerUp(4)).Losses; len(got) != 0 {
+func TestHalfDeletedTopicLosesNothingUntilFailover(t *testing.T) {
+	if got := simulate(t, halfDeletedTopic(), brokerDown(4), brokerUp(4)).Losses; len(got) != 0 {
 		t.Errorf("got %#v, want no loss", got)
 	}
 }
 
-func TestErasedListsATopicOnceIfItsDeletionDestroysRecords(t *testing.T) {
-	silent := func(b *state.BrokerAnswer) { b.Contact = state.Silent }
+func TestErasedListsTopicOnceIfDeletionDestroysRecords(t *testing.T) {
 	onlyOnBroker2 := func() *state.Snapshot {
-		return withZnode(ledBy(2, "2"), model.TopicPath("t"), `{"version":2,"partitions":{"0":[2]}}`)
+		return withZnode(leaderAndISR(2, "2"), model.TopicPath("t"), `{"version":2,"partitions":{"0":[2]}}`)
 	}
 	deletion := model.Change{Do: "create", Path: model.DeleteTopicPath("t")}
 
-	for name, c := range map[string]struct {
+	tests := []struct {
+		name string
 		snap *state.Snapshot
 		step model.Change
 		want []string
 	}{
-		"two brokers delete their logs":        {snap: ledBy(1, "1,2"), step: deletion, want: []string{"t"}},
-		"the only broker hasn't responded yet": {snap: answered(onlyOnBroker2(), silent), step: deletion, want: []string{"t"}},
-		"a reassignment removes a replica": {
-			snap: ledBy(1, "1,2"), step: model.Change{Do: "reassign", Partitions: []byte(`{"t-0":[1]}`)},
+		{
+			name: "two brokers delete their logs",
+			snap: leaderAndISR(1, "1,2"),
+			step: deletion,
+			want: []string{"t"},
 		},
-	} {
-		if got := afterSteps(t, c.snap, c.step).Erased; !slices.Equal(got, c.want) {
-			t.Errorf("%s: got %q, want %q", name, got, c.want)
-		}
+		{
+			name: "the only broker hasn't responded yet",
+			snap: withResponses(onlyOnBroker2(), broker2IsSilent),
+			step: deletion,
+			want: []string{"t"},
+		},
+		{
+			name: "a reassignment removes a replica",
+			snap: leaderAndISR(1, "1,2"),
+			step: model.Change{Do: "reassign", Partitions: []byte(`{"t-0":[1]}`)},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := simulate(t, tt.snap, tt.step).Erased; !slices.Equal(got, tt.want) {
+				t.Errorf("got %q, want %q", got, tt.want)
+			}
+		})
 	}
 }
 
 func TestCompareReportsOnlyHarmThatIsNew(t *testing.T) {
-	for name, c := range map[string]struct {
+	tests := []struct {
+		name  string
 		snap  *state.Snapshot
 		steps []model.Change
-		want  string
+		want  string // the fields of the Difference that are set
 	}{
-		"an outage ends":            {snap: ledBy(model.NoLeader, "3"), steps: []model.Change{brokerUp(3)}, want: "Online"},
-		"the ISR grows":             {snap: ledBy(1, "1"), steps: []model.Change{brokerUp(3)}},
-		"a dead leader is replaced": {snap: ledBy(3, "3,1"), steps: []model.Change{controllerFailover}, want: "Online"},
-		"writes were rejected already": {
-			snap: withSetting(ledBy(1, "1,2"), "min.insync.replicas", "3"), steps: []model.Change{brokerDown(2)},
+		{
+			name:  "an outage ends",
+			snap:  leaderAndISR(model.NoLeader, "3"),
+			steps: []model.Change{brokerUp(3)},
+			want:  "Online",
 		},
-	} {
-		if got := filledFields(afterSteps(t, c.snap, c.steps...)); got != c.want {
-			t.Errorf("%s: got %q, want %q", name, got, c.want)
-		}
+		{name: "the ISR grows", snap: leaderAndISR(1, "1"), steps: []model.Change{brokerUp(3)}},
+		{
+			name:  "a dead leader is replaced",
+			snap:  leaderAndISR(3, "3,1"),
+			steps: []model.Change{controllerFailover},
+			want:  "Online",
+		},
+		{
+			name:  "writes were rejected already",
+			snap:  withSetting(leaderAndISR(1, "1,2"), "min.insync.replicas", "3"),
+			steps: []model.Change{brokerDown(2)},
+		},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			if got := effectsOf(simulate(t, tt.snap, tt.steps...)); got != tt.want {
+				t.Errorf("got %q, want %q", got, tt.want)
+			}
+		})
 	}
 }
 
@@ -132,33 +186,54 @@ func TestCompareReportsOnlyHarmThatIsNew(t *testing.T) {
 // ahead, but doesn't help a leader that has rejected its election.
 func TestRejectingReplicasAllowOnlyFollowersOneMoreEpoch(t *testing.T) {
 	const leader, follower, leaderEpoch = 1, 2, 3
-	for name, c := range map[string]struct {
+	tests := []struct {
+		name          string
 		broker, epoch int32
 		unresponsive  bool
 		want          model.KafkaError
 	}{
-		"the leader is one epoch ahead":  {broker: leader, epoch: leaderEpoch + 1, want: model.ErrStaleControllerEpoch},
-		"the leader doesn't respond":     {broker: leader, epoch: leaderEpoch, unresponsive: true, want: model.ErrRequestTimedOut},
-		"a follower is one epoch ahead":  {broker: follower, epoch: leaderEpoch + 1},
-		"a follower is two epochs ahead": {broker: follower, epoch: leaderEpoch + 2, want: model.ErrStaleControllerEpoch},
-		"a follower doesn't respond":     {broker: follower, epoch: leaderEpoch, unresponsive: true},
-	} {
-		cluster := state.ClusterOf(ledBy(leader, "1,2"))
-		b := newBrokers(cluster)
-		b.unresponsive[c.broker] = c.unresponsive
-		set := b.replicasOf(onlyPartition)
-		r := set.findOrAdd(c.broker)
-		r.leader = model.NoLeader
-		r.leaderEpoch = c.epoch
-		b.changed[onlyPartition] = set
+		{
+			name:   "the leader is one epoch ahead",
+			broker: leader,
+			epoch:  leaderEpoch + 1,
+			want:   model.ErrStaleControllerEpoch,
+		},
+		{
+			name:         "the leader doesn't respond",
+			broker:       leader,
+			epoch:        leaderEpoch,
+			unresponsive: true,
+			want:         model.ErrRequestTimedOut,
+		},
+		{name: "a follower is one epoch ahead", broker: follower, epoch: leaderEpoch + 1},
+		{
+			name:   "a follower is two epochs ahead",
+			broker: follower,
+			epoch:  leaderEpoch + 2,
+			want:   model.ErrStaleControllerEpoch,
+		},
+		{name: "a follower doesn't respond", broker: follower, epoch: leaderEpoch, unresponsive: true},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			// Give one replica the epoch, and make it forget its leader.
+			cluster := state.ClusterOf(leaderAndISR(leader, "1,2"))
+			b := newBrokers(cluster)
+			b.unresponsive[tt.broker] = tt.unresponsive
+			set := b.replicasOf(t0)
+			r := set.findOrAdd(tt.broker)
+			r.leader = model.NoLeader
+			r.leaderEpoch = tt.epoch
+			b.changed[t0] = set
 
-		got := model.ErrNone
-		for _, rejecting := range b.rejectingReplicas(cluster.View(), onlyPartition, cluster.View().Partition(onlyPartition)) {
-			got = rejecting.Answer
-		}
+			got := model.ErrNone
+			for _, rejecting := range b.rejectingReplicas(cluster.View(), t0, cluster.View().Partition(t0)) {
+				got = rejecting.Answer
+			}
 
-		if got != c.want {
-			t.Errorf("%s: got %s, want %s", name, got, c.want)
-		}
+			if got != tt.want {
+				t.Errorf("got %s, want %s", got, tt.want)
+			}
+		})
 	}
 }

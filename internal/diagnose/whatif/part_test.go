@@ -86,28 +86,3 @@ func lostPartitions(snap *state.Snapshot, whole *state.Cluster, steps []model.Ch
 	err = c.Change(steps...)
 	return Names(c.Lost()), err == nil && c.Active()
 }
-
-// The topic looks half deleted, so the current controller may skip its election when broker 3 starts.
-// A new controller would not.
-func TestAnOmittedPartitionStaysAtRiskUntilTheControllerMoves(t *testing.T) {
-	snap := ledBy(model.NoLeader, "2")
-	c, err := Adopt(onlyTopics(snap, nil, nil), state.ClusterOf(snap))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
-
-	if err := c.Change(model.Change{Do: "broker_up", Broker: 3}); err != nil {
-		t.Fatal(err)
-	}
-	if lost := c.Lost(); len(lost) > 0 {
-		t.Errorf("starting the broker loses %v", lost)
-	}
-
-	if err := c.Change(model.Change{Do: "delete", Path: model.ControllerPath}); err != nil {
-		t.Fatal(err)
-	}
-	if losses := c.brokers.losses; len(losses) != 1 || losses[0].If != state.IfRequestRemoved {
-		t.Errorf("after the failover, the losses are %+v", losses)
-	}
-}

@@ -8,6 +8,10 @@ import (
 	"kstate/model"
 )
 
+// A blocker is a znode that keeps every broker from becoming the controller.
+// leaderAndISR, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
+// Its replicas are on brokers 3, 1 and 2. Broker 3 is down, and broker 1 is the controller.
+
 // withVendorBrokers registers the brokers with a security protocol that Apache Kafka doesn't know.
 func withVendorBrokers(snap *state.Snapshot, ids ...int32) *state.Snapshot {
 	const registration = `{"version":3,"host":null,"port":-1,"jmx_port":-1,"endpoints":["PLAINTEXTSASL://b:6667"]}`
@@ -21,32 +25,39 @@ func withVendorBrokers(snap *state.Snapshot, ids ...int32) *state.Snapshot {
 func TestStartupBlockersNameEachZnodeToBlame(t *testing.T) {
 	const badBroker = "/brokers/ids/one"
 	const moveToNoReplicas = `{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[]}]}`
-	healthy := func() *state.Snapshot { return ledBy(1, "1,2") }
+	healthy := func() *state.Snapshot { return leaderAndISR(1, "1,2") }
 
-	for name, c := range map[string]struct {
+	tests := []struct {
+		name string
 		snap *state.Snapshot
 		want []string
 	}{
-		"a healthy cluster":         {snap: healthy()},
-		"a broker ID is no integer": {snap: withZnode(healthy(), badBroker, ""), want: []string{badBroker}},
-		"two znodes can't be parsed": {
+		{name: "a healthy cluster", snap: healthy()},
+		{name: "a broker ID is no integer", snap: withZnode(healthy(), badBroker, ""), want: []string{badBroker}},
+		{
+			name: "two znodes can't be parsed",
 			snap: withZnode(withZnode(healthy(), badBroker, ""), model.BrokerIDPath(5), "{"),
 			want: []string{model.BrokerIDPath(5), badBroker},
 		},
-		"a reassignment has no target replicas": {
+		{
+			name: "a reassignment has no target replicas",
 			snap: withZnode(healthy(), model.ReassignPartitionsPath, moveToNoReplicas),
 			want: []string{model.ReassignPartitionsPath},
 		},
-		"a znode that the controller needs is unreadable": {
+		{
+			name: "a znode that the controller needs is unreadable",
 			snap: withUnreadable(withZnode(healthy(), badBroker, ""), model.DeleteTopicsPath),
 		},
-		"the controller runs a vendor's release": {snap: withVendorBrokers(healthy(), 1, 2)},
-		"only another broker runs a vendor's release": {
-			snap: withVendorBrokers(healthy(), 2), want: []string{model.BrokerIDPath(2)},
+		{name: "the controller runs a vendor's release", snap: withVendorBrokers(healthy(), 1, 2)},
+		{
+			name: "only another broker runs a vendor's release",
+			snap: withVendorBrokers(healthy(), 2),
+			want: []string{model.BrokerIDPath(2)},
 		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			blockers, err := StartupBlockers(t.Context(), c.snap, state.ClusterOf(c.snap))
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			blockers, err := StartupBlockers(t.Context(), tt.snap, state.ClusterOf(tt.snap))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -56,8 +67,8 @@ func TestStartupBlockersNameEachZnodeToBlame(t *testing.T) {
 				got = append(got, blocker.Path)
 			}
 			slices.Sort(got)
-			if !slices.Equal(got, c.want) {
-				t.Errorf("got %q, want %q", got, c.want)
+			if !slices.Equal(got, tt.want) {
+				t.Errorf("got %q, want %q", got, tt.want)
 			}
 		})
 	}

@@ -9,16 +9,9 @@ import (
 	"kstate/model"
 )
 
-// adopted returns a Copy of snap under its current controller, which is closed when the test ends.
-func adopted(t *testing.T, snap *state.Snapshot) *Copy {
-	t.Helper()
-	c, err := Adopt(snap, state.ClusterOf(snap))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(c.Close)
-	return c
-}
+// These tests check the prediction of what stopping a broker does to its partitions.
+// leaderAndISR, in clusters_test.go, returns a cluster whose only partition, t-0, has the given leader and ISR.
+// Its replicas are on brokers 3, 1 and 2. Broker 3 is down, and broker 1 is the controller.
 
 func TestStopResultsListNewLeadersAndHarm(t *testing.T) {
 	type result struct {
@@ -26,44 +19,55 @@ func TestStopResultsListNewLeadersAndHarm(t *testing.T) {
 		strategy model.Strategy
 		harm     model.StopHarm
 	}
-	for name, c := range map[string]struct {
+	tests := []struct {
+		name       string
 		snap       *state.Snapshot
 		controlled bool
 		want       []result // of stopping broker 2
 	}{
-		"a follower crashes": {snap: ledBy(1, "1,2")},
-		"a needed follower crashes": {
-			snap: withSetting(ledBy(1, "1,2"), "min.insync.replicas", "2"),
+		{name: "a follower crashes", snap: leaderAndISR(1, "1,2")},
+		{
+			name: "a needed follower crashes",
+			snap: withSetting(leaderAndISR(1, "1,2"), "min.insync.replicas", "2"),
 			want: []result{{leader: 1, harm: model.StopRejectsWrites}},
 		},
-		"the leader crashes": {
-			snap: ledBy(2, "1,2"),
+		{
+			name: "the leader crashes",
+			snap: leaderAndISR(2, "1,2"),
 			want: []result{{leader: 1, strategy: model.OfflineStrategy}},
 		},
-		"the leader shuts down": {
-			snap: ledBy(2, "1,2"), controlled: true,
-			want: []result{{leader: 1, strategy: model.ControlledShutdownStrategy}},
+		{
+			name:       "the leader shuts down",
+			snap:       leaderAndISR(2, "1,2"),
+			controlled: true,
+			want:       []result{{leader: 1, strategy: model.ControlledShutdownStrategy}},
 		},
-		"the last in-sync replica crashes": {
-			snap: ledBy(2, "2"),
+		{
+			name: "the last in-sync replica crashes",
+			snap: leaderAndISR(2, "2"),
 			want: []result{{leader: model.NoLeader, strategy: model.OfflineStrategy, harm: model.StopTakesOffline}},
 		},
-		"the last in-sync replica shuts down": {
-			snap: ledBy(2, "2"), controlled: true,
-			want: []result{{leader: model.NoLeader, strategy: model.ControlledShutdownStrategy, harm: model.StopIsHeldUp}},
+		{
+			name:       "the last in-sync replica shuts down",
+			snap:       leaderAndISR(2, "2"),
+			controlled: true,
+			want:       []result{{leader: model.NoLeader, strategy: model.ControlledShutdownStrategy, harm: model.StopIsHeldUp}},
 		},
-		"an unclean election follows the shutdown": {
-			snap: withSetting(ledBy(2, "2"), model.UncleanSetting, "true"), controlled: true,
-			want: []result{{leader: 1, strategy: model.OfflineStrategy, harm: model.StopLosesRecords}},
+		{
+			name:       "an unclean election follows the shutdown",
+			snap:       withSetting(leaderAndISR(2, "2"), model.UncleanSetting, "true"),
+			controlled: true,
+			want:       []result{{leader: 1, strategy: model.OfflineStrategy, harm: model.StopLosesRecords}},
 		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			before := adopted(t, c.snap)
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			before := mustAdopt(t, tt.snap)
 			after := before.Fork()
 			defer after.Close()
 
 			after.TraceStop()
-			if c.controlled {
+			if tt.controlled {
 				if err := after.ShutDown(2); err != nil {
 					t.Fatal(err)
 				}
@@ -76,15 +80,15 @@ func TestStopResultsListNewLeadersAndHarm(t *testing.T) {
 			for _, r := range after.StopResults(before, Compare(before, after)) {
 				got = append(got, result{leader: r.Verdict.Leader, strategy: r.Verdict.Strategy, harm: r.Harm})
 			}
-			if !slices.Equal(got, c.want) {
-				t.Errorf("got %+v, want %+v", got, c.want)
+			if !slices.Equal(got, tt.want) {
+				t.Errorf("got %+v, want %+v", got, tt.want)
 			}
 		})
 	}
 }
 
-func TestShutDownFailsForABrokerThatIsDown(t *testing.T) {
-	c := adopted(t, ledBy(1, "1,2"))
+func TestShutDownFailsForBrokerThatIsDown(t *testing.T) {
+	c := mustAdopt(t, leaderAndISR(1, "1,2"))
 	c.TraceStop()
 
 	const want = "the controller would reject broker 3's shutdown request"

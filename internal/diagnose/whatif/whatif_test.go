@@ -201,7 +201,3 @@ func checkElectionFails(t *testing.T, got *Election, wantErr string) {
 		t.Errorf("got %+v, want the error %s and no leader", got, wantErr)
 	}
 }
-
-func broker(id string) string {
-	return `{"path":"/kafka/brokers/ids/` + id + `","ephemeral":true,"data":"{\"version\":5,\"endpoints\":[\"PLAINTEXT://h:` + id + `\"],\"listener_security_protocol_map\":{\"PLAINTEXT\":\"PLAINTEXT\"},\"features\":{},\"host\":\"h\",\"port\":` + id + `,\"jmx_port\":-1,\"timestamp\":\"1\"}"}`
-}
