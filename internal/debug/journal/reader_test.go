@@ -67,7 +67,7 @@ func TestTornFileIsReadUpToLastCompleteBlock(t *testing.T) {
 func TestDamagedFileIsReadUpToDamagedBlock(t *testing.T) {
 	content, blockEnds := fourBlockJournal(t)
 	content[blockEnds[1]+30] ^= 0x55 // in the third block
-	path := filepath.Join(t.TempDir(), "torn")
+	path := filepath.Join(t.TempDir(), "j")
 	mustWriteFile(t, path, content)
 
 	records, err := readAll(t, path, newestFile)
@@ -75,12 +75,7 @@ func TestDamagedFileIsReadUpToDamagedBlock(t *testing.T) {
 	if len(records) != 2 {
 		t.Errorf("got %d records, want 2", len(records))
 	}
-	if err == nil {
-		t.Fatal("got no error, want one")
-	}
-	if !strings.Contains(err.Error(), "damaged") && !strings.Contains(err.Error(), "torn") {
-		t.Errorf("got the error %q, want it to call the file damaged or torn", err)
-	}
+	checkErrorContains(t, "Read", err, "is damaged")
 }
 
 func TestOpenRejectsNewerFormat(t *testing.T) {
