@@ -28,8 +28,8 @@ func (c *counted) Perform(s model.Step) model.Result {
 // of kstate.
 func TestALongRequestLeavesRoomForOthers(t *testing.T) {
 	const topics = 20_000
-	o := newOutside(0)
-	options := o.options()
+	o := newFakeCluster(0)
+	options := o.sessionOptions()
 	env := &counted{Environment: o}
 	options.Env = env
 	heard := make(chan int, 1)

@@ -11,11 +11,11 @@ import (
 )
 
 // controlled is a session in control mode with a clock that the test moves.
-func controlled(t *testing.T, deadMan time.Duration) (*outside, *front, *atomic.Int64) {
-	o := newOutside(1)
+func controlled(t *testing.T, deadMan time.Duration) (*fakeCluster, *front, *atomic.Int64) {
+	o := newFakeCluster(1)
 	clock := &atomic.Int64{}
 	clock.Store(1_000_000)
-	options := o.options()
+	options := o.sessionOptions()
 	options.Mode, options.DeadMan, options.Clock = model.ControlMode, deadMan, clock.Load
 	f := open(t, o, options)
 	f.await("the controller is up", active)
@@ -30,7 +30,7 @@ func TestTheDeadManTimer(t *testing.T) {
 	f.Do(model.Pause{})
 	f.await("it is paused", paused)
 	clock.Add(60_000)
-	o.change(func() { o.createTopic("late") })
+	o.change(func() { o.createTopicLocked("late") })
 	x := f.await("the event is held", func(x *model.Frame) bool { return held(x) && x.ContinuesAt > 0 })
 	if left := x.ContinuesAt - x.Now; left != 20_000 {
 		t.Errorf("%d ms are left when the hold begins", left)
@@ -51,7 +51,7 @@ func TestResigning(t *testing.T) {
 	o, f, _ := controlled(t, 0)
 	f.Do(model.Pause{})
 	f.await("it is paused", paused)
-	o.change(func() { o.createTopic("late") })
+	o.change(func() { o.createTopicLocked("late") })
 	f.await("the event is held", held)
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
@@ -101,7 +101,7 @@ func TestAStepThatEmptiesTheQueueIsOver(t *testing.T) {
 	x := f.await("an event without a transition is held", held)
 	f.Do(model.StepBy{Grain: model.PhaseGrain, Position: x.Position})
 	f.await("the queue is empty", func(y *model.Frame) bool { return y.Position > x.Position && y.At == nil })
-	o.change(func() { o.createTopic("late") })
+	o.change(func() { o.createTopicLocked("late") })
 	if x := f.await("the next event is held", held); x.View.KnowsTopic("late") || x.Event != nil {
 		t.Errorf("it ran on to %v", x.At)
 	}

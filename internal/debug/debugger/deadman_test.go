@@ -14,11 +14,11 @@ import (
 func TestThePauseWhenABrokerDies(t *testing.T) {
 	t.Parallel()
 	const leader, follower = 0, 1
-	newTopic := func(o *outside, f *front) model.Frame {
-		o.change(func() { o.createTopic("late") })
+	newTopic := func(o *fakeCluster, f *front) model.Frame {
+		o.change(func() { o.createTopicLocked("late") })
 		return f.await("the event is held", held)
 	}
-	pause := func(_ *outside, f *front) {
+	pause := func(_ *fakeCluster, f *front) {
 		f.Do(model.Pause{})
 		f.await("it is paused", paused)
 	}
@@ -26,12 +26,12 @@ func TestThePauseWhenABrokerDies(t *testing.T) {
 		f.Do(model.StepBy{Grain: model.IOGrain, Position: at.Position})
 		f.await("a step is taken", func(x *model.Frame) bool { return held(x) && x.Position > at.Position })
 	}
-	slowMotion := func(_ *outside, f *front) {
+	slowMotion := func(_ *fakeCluster, f *front) {
 		f.Do(model.ChangePace{Slower: true})
 		f.await("the pace", func(x *model.Frame) bool { return x.Pace > 0 })
 	}
 	for name, c := range map[string]struct {
-		hold       func(*outside, *front)
+		hold       func(*fakeCluster, *front)
 		breakpoint string
 		dies       int32
 		deadManSet bool
@@ -41,21 +41,21 @@ func TestThePauseWhenABrokerDies(t *testing.T) {
 		"an idle pause":   {hold: pause, because: "broker 0 died"},
 		"a follower dies": {hold: pause, dies: follower, because: "broker 1 died"},
 		"slow motion":     {hold: slowMotion, because: "broker 0 died"},
-		"between steps":   {hold: func(o *outside, f *front) { pause(o, f); step(f, newTopic(o, f)) }, because: "broker 0 died"},
-		"a step after a breakpoint": {hold: func(o *outside, f *front) { step(f, newTopic(o, f)) },
+		"between steps":   {hold: func(o *fakeCluster, f *front) { pause(o, f); step(f, newTopic(o, f)) }, because: "broker 0 died"},
+		"a step after a breakpoint": {hold: func(o *fakeCluster, f *front) { step(f, newTopic(o, f)) },
 			breakpoint: "event=TopicChange begin", because: "broker 0 died"},
 
 		"--dead-man is given": {hold: pause, deadManSet: true, stopReason: "paused on request"},
 		"a breakpoint in the failover": {hold: pause,
 			breakpoint: "state=OfflinePartition", stopReason: "breakpoint 1: state=OfflinePartition"},
-		"stopped at a breakpoint": {hold: func(o *outside, f *front) { newTopic(o, f) },
+		"stopped at a breakpoint": {hold: func(o *fakeCluster, f *front) { newTopic(o, f) },
 			breakpoint: "event=TopicChange begin", stopReason: "breakpoint 1: event=TopicChange begin"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			const now = 1_000_000 // the clock stands still, so no pause times out
-			o := newOutside(1)
-			options := o.options()
+			o := newFakeCluster(1)
+			options := o.sessionOptions()
 			options.Mode, options.Clock = model.ControlMode, func() int64 { return now }
 			options.DeadMan, options.ResumeOnBrokerDeath = 20*time.Second, !c.deadManSet
 			options.Breakpoints = &debugger.Breakpoints{}

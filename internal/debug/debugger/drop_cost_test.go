@@ -10,9 +10,9 @@ import (
 )
 
 // skewedOutside has partitions that broker 0 leads, and that prefer broker 2.
-func skewedOutside(partitions int) *outside {
+func skewedOutside(partitions int) *fakeCluster {
 	const perTopic = 100
-	o := newOutside(0)
+	o := newFakeCluster(0)
 	replicas := []int32{2, 0, 1}
 	led := model.EncodePartitionState(model.LeaderIsrAndControllerEpoch{LeaderAndIsr: model.LeaderAndIsr{Leader: 0, ISR: replicas}})
 	for i := range partitions / perTopic {
@@ -20,20 +20,20 @@ func skewedOutside(partitions int) *outside {
 		for n := range int32(perTopic) {
 			a.Partitions = append(a.Partitions, model.PartitionAssignment{Partition: n, ReplicaAssignment: model.ReplicaAssignment{Replicas: replicas}})
 		}
-		o.put(model.TopicPath(topic), model.EncodeTopic(a))
+		o.createZnode(model.TopicPath(topic), model.EncodeTopic(a))
 		for n := range int32(perTopic) {
-			o.put(model.TopicPartitionStatePath(model.TP(topic, n)), led)
+			o.createZnode(model.TopicPartitionStatePath(model.TP(topic, n)), led)
 		}
 	}
 	return o
 }
 
-func killPreferred(o *outside) {
+func killPreferred(o *fakeCluster) {
 	o.store.Apply(0, server.Delete(model.BrokerIDPath(2), server.AnyVersion))
 }
 
-func takeOver(b *testing.B, o *outside) *front {
-	options := o.options()
+func takeOver(b *testing.B, o *fakeCluster) *front {
+	options := o.sessionOptions()
 	options.Mode = model.ControlMode
 	f := open(b, o, options)
 	f.await("the takeover", active)

@@ -36,7 +36,7 @@ func stepTo(step model.Pattern) action {
 
 func wantLeader(id int32) action {
 	return func(r *rig) {
-		z := r.Peek(model.TopicPartitionStatePath(t0))
+		z := r.readZnode(model.TopicPartitionStatePath(t0))
 		if l, _, err := model.DecodePartitionState(z.Path, z.Data); err != nil || l.Leader != id {
 			r.t.Fatalf("want leader %d; ZooKeeper has %s", id, z.Data)
 		}
@@ -116,10 +116,10 @@ func TestTheLabTakesAnOutdatedStep(t *testing.T) {
 }
 
 func isKept(r *rig) {
-	if r.Peek(model.TopicPath("t0")).Missing || !r.Peek(model.DeleteTopicPath("t0")).Missing {
+	if r.readZnode(model.TopicPath("t0")).Missing || !r.readZnode(model.DeleteTopicPath("t0")).Missing {
 		r.t.Fatal("the topic is gone, or is still to be deleted")
 	}
-	z := r.Peek(model.TopicPartitionStatePath(t0))
+	z := r.readZnode(model.TopicPartitionStatePath(t0))
 	if l, _, _ := model.DecodePartitionState(z.Path, z.Data); !slices.Equal(l.ISR, []int32{0, 1, 2}) {
 		r.t.Fatalf("the state is %s", z.Data)
 	}

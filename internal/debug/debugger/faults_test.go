@@ -48,14 +48,14 @@ func remarked(x model.Frame, text string) bool {
 
 // An op that a fault answers does not reach ZooKeeper; the others of its call do.
 func TestAFaultAnswersTheSecondWrite(t *testing.T) {
-	o := newOutside(0)
-	f := open(t, o, o.options())
+	o := newFakeCluster(0)
+	f := open(t, o, o.sessionOptions())
 	f.await("the controller is up", active)
 	inject := atOp(model.CreateOp, "/brokers/topics/*/partitions", 2, model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeNoAuth})
 	if err := carry(t, f, inject); err != nil {
 		t.Fatal(err)
 	}
-	o.change(func() { o.createTopic("a"); o.createTopic("b") })
+	o.change(func() { o.createTopicLocked("a"); o.createTopicLocked("b") })
 	x := f.await("one of two topics is online", func(x *model.Frame) bool {
 		return idle(x) && len(x.Faults) == 1 && x.Faults[0].Spent && x.View.KnowsTopic("b")
 	})
@@ -78,13 +78,13 @@ func TestAFaultAnswersTheSecondWrite(t *testing.T) {
 // A fence that fails ends the event as one of a controller that was replaced.
 // /controller is still its own, so it stays, as Kafka's does.
 func TestAFenceThatFails(t *testing.T) {
-	o := newOutside(0)
-	f := open(t, o, o.options())
+	o := newFakeCluster(0)
+	f := open(t, o, o.sessionOptions())
 	epoch := f.await("the controller is up", active).Controller.Epoch
 	if err := carry(t, f, atOp(model.AnyWrite, "*/state", 1, model.FaultEffect{Kind: model.FenceFails})); err != nil {
 		t.Fatal(err)
 	}
-	o.change(func() { o.createTopic("a") })
+	o.change(func() { o.createTopicLocked("a") })
 	x := f.await("the event is over", func(x *model.Frame) bool {
 		return active(x) && x.View.KnowsTopic("a") && x.Faults[0].Spent
 	})
@@ -102,13 +102,13 @@ func TestAFenceThatFails(t *testing.T) {
 // the machine's next batch finds it not empty. The role is still its own, so that
 // is seen in the same term.
 func TestABatchIsLeftDirty(t *testing.T) {
-	o := newOutside(1)
-	f := open(t, o, o.options())
+	o := newFakeCluster(1)
+	f := open(t, o, o.sessionOptions())
 	f.await("the controller is up", active)
 	if err := carry(t, f, atOp(model.AnyWrite, "*", 1, model.FaultEffect{Kind: model.LeavesDirty})); err != nil {
 		t.Fatal(err)
 	}
-	o.change(func() { o.createTopic("a") }) // its writes come while nothing is unsent
+	o.change(func() { o.createTopicLocked("a") }) // its writes come while nothing is unsent
 	x := f.await("a topic is online", func(x *model.Frame) bool {
 		return idle(x) && x.View.PartitionState(model.TP("a", 0)) == model.OnlinePartition
 	})
@@ -120,7 +120,7 @@ func TestABatchIsLeftDirty(t *testing.T) {
 	if x.Open == nil || x.Open.Machine != model.ReplicaStateMachine || !x.Controller.Self {
 		t.Fatalf("open %+v, controller %+v", x.Open, x.Controller)
 	}
-	o.change(func() { o.createTopic("b") })
+	o.change(func() { o.createTopicLocked("b") })
 	x = f.await("the next topic", func(x *model.Frame) bool { return idle(x) && x.View.KnowsTopic("b") })
 	refused := false
 	for i := range x.History.N {
@@ -134,11 +134,11 @@ func TestABatchIsLeftDirty(t *testing.T) {
 
 // What is done before a step is done while it is held, and the step follows.
 func TestSomethingIsDoneBeforeAStep(t *testing.T) {
-	o := newOutside(0)
-	options := o.options()
+	o := newFakeCluster(0)
+	options := o.sessionOptions()
 	var done []string
 	var session *debugger.Session
-	options.Env = &aLab{Environment: o, operate: func(ctx context.Context, c model.Command) (string, error) {
+	options.Env = &fakeLab{Environment: o, operate: func(ctx context.Context, c model.Command) (string, error) {
 		x, err := session.Frame(ctx)
 		if err == nil && x.Run == model.Waiting && x.At != nil {
 			done = append(done, x.At.String())
@@ -158,7 +158,7 @@ func TestSomethingIsDoneBeforeAStep(t *testing.T) {
 	if err := carry(t, f, atOp(model.AnyWrite, "*/state", 1, kill)); err != nil {
 		t.Fatal(err)
 	}
-	o.change(func() { o.createTopic("a") })
+	o.change(func() { o.createTopicLocked("a") })
 	x := f.await("the topic is online", func(x *model.Frame) bool {
 		return idle(x) && x.View.PartitionCounts[model.OnlinePartition] == 1 && len(x.Faults) == 3 && x.Faults[0].Hit+x.Faults[1].Hit+x.Faults[2].Hit == 3
 	})
@@ -172,21 +172,21 @@ func TestSomethingIsDoneBeforeAStep(t *testing.T) {
 
 // A session that a fault ends is followed by the next one.
 func TestAFaultEndsTheSession(t *testing.T) {
-	o := newOutside(0)
-	f := open(t, o, o.options())
+	o := newFakeCluster(0)
+	f := open(t, o, o.sessionOptions())
 	x := f.await("the controller is up", active)
 	if err := carry(t, f, atOp(model.AnyWrite, "*/state", 1, model.FaultEffect{Kind: model.ExpiresSession})); err != nil {
 		t.Fatal(err)
 	}
-	o.change(func() { o.createTopic("a") })
+	o.change(func() { o.createTopicLocked("a") })
 	f.await("it has the role anew", func(y *model.Frame) bool {
 		return active(y) && y.Controller.Epoch > x.Controller.Epoch && y.View.PartitionCounts[model.OnlinePartition] == 1
 	})
 }
 
 func TestFaultsOfAnswers(t *testing.T) {
-	o := newOutside(0)
-	f := open(t, o, o.options())
+	o := newFakeCluster(0)
+	f := open(t, o, o.sessionOptions())
 	f.await("the controller is up", active)
 	answer := func(e model.FaultEffect, nth int) {
 		t.Helper()
@@ -246,8 +246,8 @@ func TestFaultsOfAnswers(t *testing.T) {
 
 // Clearing the faults lets go what they hold.
 func TestClearedFaultsHoldNothing(t *testing.T) {
-	o := newOutside(0)
-	f := open(t, o, o.options())
+	o := newFakeCluster(0)
+	f := open(t, o, o.sessionOptions())
 	m := model.FaultMatch{At: model.AtAnswer, Broker: model.AnyBroker, Nth: model.EveryTime}
 	if err := carry(t, f, model.InjectFault{Fault: model.Fault{Match: m, Effect: model.FaultEffect{Kind: model.HoldAnswer}}}); err != nil {
 		t.Fatal(err)
@@ -270,8 +270,8 @@ func TestClearedFaultsHoldNothing(t *testing.T) {
 }
 
 func TestFaultsThatAreRefused(t *testing.T) {
-	o := newOutside(0)
-	f := open(t, o, o.options())
+	o := newFakeCluster(0)
+	f := open(t, o, o.sessionOptions())
 	x := f.await("the controller is up", active)
 	late := atOp(model.AnyWrite, "*", 1, model.FaultEffect{Kind: model.FenceFails})
 	late.Position = x.Position + 3
@@ -288,22 +288,22 @@ func TestFaultsThatAreRefused(t *testing.T) {
 	if x := look(t, f); len(x.Faults) != 0 {
 		t.Errorf("armed: %v", x.Faults)
 	}
-	options := o.options()
+	options := o.sessionOptions()
 	options.NoFaults = "not without a flag"
-	g := open(t, newOutside(0), options)
+	g := open(t, newFakeCluster(0), options)
 	if err := carry(t, g, atOp(model.AnyWrite, "*", 1, model.FaultEffect{Kind: model.FenceFails})); err == nil || !strings.Contains(err.Error(), "not without a flag") {
 		t.Errorf("where none may be: %v", err)
 	}
 }
 
 func TestRunUntil(t *testing.T) {
-	o := newOutside(0)
-	f := open(t, o, o.options())
+	o := newFakeCluster(0)
+	f := open(t, o, o.sessionOptions())
 	f.await("the controller is up", active)
 	if err := carry(t, f, model.RunUntil{Step: "move partition b-0*OnlinePartition"}); err != nil {
 		t.Fatal(err)
 	}
-	o.change(func() { o.createTopic("a"); o.createTopic("b") })
+	o.change(func() { o.createTopicLocked("a"); o.createTopicLocked("b") })
 	x := f.await("it holds", held)
 	if m, ok := x.At.(*model.MovePartition); !ok || m.Topic != "b" || m.To != model.OnlinePartition || !strings.Contains(x.StopReason, "until") {
 		t.Fatalf("at %v, %q", x.At, x.StopReason)
@@ -331,13 +331,13 @@ func TestRunUntil(t *testing.T) {
 // A step that has come to hand while the controller was held is found: whether it
 // came before the command or after it is nobody's to say.
 func TestRunUntilFindsWhatHasJustCome(t *testing.T) {
-	o := newOutside(0)
-	f := open(t, o, o.options())
+	o := newFakeCluster(0)
+	f := open(t, o, o.sessionOptions())
 	f.await("the controller is at rest", func(x *model.Frame) bool { return active(x) && x.At == nil && len(x.Queue) == 0 })
 	if err := carry(t, f, model.Pause{}); err != nil {
 		t.Fatal(err)
 	}
-	o.change(func() { o.createTopic("a") })
+	o.change(func() { o.createTopicLocked("a") })
 	f.await("the event is at hand", func(x *model.Frame) bool { return held(x) && x.At != nil })
 	for _, want := range []string{"begin TopicChange", "open batch"} { // once found, it is passed
 		if err := carry(t, f, model.RunUntil{Step: model.Pattern(want)}); err != nil {
@@ -359,10 +359,10 @@ func TestRunUntilFindsWhatHasJustCome(t *testing.T) {
 // A restarted controller is a new one in the same surroundings: its history goes
 // on, and it stays held.
 func TestARestart(t *testing.T) {
-	o := newOutside(1)
-	options := o.options()
+	o := newFakeCluster(1)
+	options := o.sessionOptions()
 	var settings []model.Command
-	env := &aLab{Environment: o}
+	env := &fakeLab{Environment: o}
 	env.restart = func(c model.Command) (*engine.Engine, debugger.Environment, error) {
 		settings = append(settings, c)
 		o.mu.Lock()
@@ -399,10 +399,10 @@ func TestARestart(t *testing.T) {
 // Who waits for a slow command gets its answer, even if the controller was restarted
 // meanwhile.
 func TestASlowCommandIsAnsweredAfterARestart(t *testing.T) {
-	o := newOutside(1)
-	options := o.options()
+	o := newFakeCluster(1)
+	options := o.sessionOptions()
 	begun, restarted := make(chan struct{}), make(chan struct{})
-	env := &aLab{Environment: o}
+	env := &fakeLab{Environment: o}
 	env.operate = func(ctx context.Context, _ model.Command) (string, error) {
 		close(begun)
 		<-restarted

@@ -107,7 +107,7 @@ func TestWhatStopsALeaderMove(t *testing.T) {
 	fillABatch := func(r *rig) {
 		r.change(func() {
 			for i := range leaders.ReorderBatch {
-				r.createTopic(fmt.Sprint("more", i))
+				r.createTopicLocked(fmt.Sprint("more", i))
 			}
 		})
 	}

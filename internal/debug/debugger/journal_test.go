@@ -67,7 +67,7 @@ func onLab(t *testing.T, path string, seen *transcript) (*front, *journal.Writer
 	if err != nil {
 		t.Fatal(err)
 	}
-	session = debugger.NewSession(debugger.Options{Engine: eng, Env: &aLab{Environment: out, operate: l.Operate}, Mode: model.ControlMode, Source: l.Addr(), Journal: w,
+	session = debugger.NewSession(debugger.Options{Engine: eng, Env: &fakeLab{Environment: out, operate: l.Operate}, Mode: model.ControlMode, Source: l.Addr(), Journal: w,
 		Recorded: []func(model.Record){func(r model.Record) {
 			if r.Step != nil {
 				seen.add(r.Step)

@@ -23,7 +23,7 @@ const readingTime = 2 * time.Minute
 // a synctest bubble: time passes only in sleep, and each action is over before the next begins. So a test can
 // check that something has not happened.
 type rig struct {
-	*outside
+	*fakeCluster
 	t           *testing.T
 	front       *front
 	breakpoints debugger.Breakpoints
@@ -56,8 +56,8 @@ func (all scripts) run(t *testing.T, mode model.Mode, changes ...func(*debugger.
 }
 
 func newRig(t *testing.T, mode model.Mode, changes ...func(*debugger.Options)) *rig {
-	r := &rig{outside: newOutside(1), t: t, onRemark: make(chan func(), 1)}
-	options := r.options()
+	r := &rig{fakeCluster: newFakeCluster(1), t: t, onRemark: make(chan func(), 1)}
+	options := r.sessionOptions()
 	options.Mode, options.Env, options.Breakpoints = mode, r, &r.breakpoints
 	options.DeadMan, options.ResumeOnBrokerDeath = pauseLimit, true
 	options.ReadingTime = readingTime
@@ -72,7 +72,7 @@ func newRig(t *testing.T, mode model.Mode, changes ...func(*debugger.Options)) *
 		}
 	})
 	if mode == model.LabMode {
-		options.Env = &aLab{Environment: r, restart: r.restart, operate: func(context.Context, model.Command) (string, error) {
+		options.Env = &fakeLab{Environment: r, restart: r.restart, operate: func(context.Context, model.Command) (string, error) {
 			r.passGate()
 			return "", nil
 		}}
@@ -80,7 +80,7 @@ func newRig(t *testing.T, mode model.Mode, changes ...func(*debugger.Options)) *
 	for _, change := range changes {
 		change(&options)
 	}
-	r.front = open(t, r.outside, options)
+	r.front = open(t, r.fakeCluster, options)
 	synctest.Wait()
 	return r
 }
@@ -88,8 +88,8 @@ func newRig(t *testing.T, mode model.Mode, changes ...func(*debugger.Options)) *
 // restart returns a new controller on a new cluster, which has two topics.
 func (r *rig) restart(model.Command) (*engine.Engine, debugger.Environment, error) {
 	r.passGate()
-	r.successor = &rig{outside: newOutside(2)}
-	r.successor.session = r.session
+	r.successor = &rig{fakeCluster: newFakeCluster(2)}
+	r.successor.controller = r.controller
 	return newEngine(), r.successor, nil
 }
 
@@ -106,7 +106,7 @@ func (r *rig) Perform(s model.Step) model.Result {
 	if _, call := s.(*model.Call); call {
 		r.passGate()
 	}
-	return r.outside.Perform(s)
+	return r.fakeCluster.Perform(s)
 }
 
 func (r *rig) Channels() []model.Channel {
@@ -166,7 +166,7 @@ func write(ops ...server.Op) action {
 	return func(r *rig) { r.change(func() { r.store.Multi(0, ops) }) }
 }
 
-func addTopic(r *rig)   { r.change(func() { r.createTopic("late") }) }
+func addTopic(r *rig)   { r.change(func() { r.createTopicLocked("late") }) }
 func disconnect(r *rig) { r.change(func() { r.disconnected = true }) }
 func expire(r *rig)     { r.change(r.world.Expire) }
 func block(r *rig)      { r.change(func() { r.gate = make(chan struct{}) }) }

@@ -21,22 +21,22 @@ import (
 
 const patience = time.Minute
 
-// outside is a cluster in memory whose brokers answer everything with success.
-type outside struct {
-	mu      sync.Mutex
-	store   *server.Store
-	world   *world.World
-	session *debugger.Session
-	hold    chan struct{} // calls wait until it is closed; nil: they do not
-	held    chan struct{} // closed when a call waits
-	expired int
+// fakeCluster is a cluster in memory whose brokers answer everything with success.
+type fakeCluster struct {
+	mu          sync.Mutex
+	store       *server.Store
+	world       *world.World
+	controller  *debugger.Session
+	callGate    chan struct{} // calls wait until it is closed; nil: they do not
+	callBlocked chan struct{} // closed when a call waits
+	renewals    int
 }
 
-func newOutside(topics int) *outside {
-	o := &outside{store: server.NewStore(server.Options{FirstZxid: 1}), held: make(chan struct{})}
+func newFakeCluster(topics int) *fakeCluster {
+	o := &fakeCluster{store: server.NewStore(server.Options{FirstZxid: 1}), callBlocked: make(chan struct{})}
 	o.world = world.New(world.Options{Store: o.store, Respond: world.Obey})
 	for _, p := range model.PersistentPaths() {
-		o.put(p, nil)
+		o.createZnode(p, nil)
 	}
 	for b := range int32(3) {
 		s, _ := o.store.CreateSession(time.Hour)
@@ -44,13 +44,13 @@ func newOutside(topics int) *outside {
 			{Listener: "PLAINTEXT", Protocol: "PLAINTEXT", Host: "127.0.0.1", Port: 9092 + b}}}, 5, -1, 1), server.Ephemeral)})
 	}
 	for i := range topics {
-		o.createTopic(fmt.Sprintf("t%d", i))
+		o.createTopicLocked(fmt.Sprintf("t%d", i))
 	}
 	return o
 }
 
-// put creates a znode with its parents.
-func (o *outside) put(path string, data []byte) {
+// createZnode creates a znode with its parents.
+func (o *fakeCluster) createZnode(path string, data []byte) {
 	for i := 1; i < len(path); i++ {
 		if path[i] == '/' {
 			o.store.Apply(0, server.Create(path[:i], nil, 0))
@@ -59,64 +59,64 @@ func (o *outside) put(path string, data []byte) {
 	o.store.Apply(0, server.Create(path, data, 0))
 }
 
-func (o *outside) createTopic(name string) {
+func (o *fakeCluster) createTopicLocked(name string) {
 	a := model.TopicAssignment{Version: 3, Partitions: []model.PartitionAssignment{
 		{ReplicaAssignment: model.ReplicaAssignment{Replicas: []int32{0, 1, 2}}}}}
 	copy(a.ID[1:], name)
-	o.put(model.TopicPath(name), model.EncodeTopic(a))
+	o.createZnode(model.TopicPath(name), model.EncodeTopic(a))
 }
 
 // Perform is debugger.Environment.
-func (o *outside) Perform(s model.Step) model.Result {
+func (o *fakeCluster) Perform(s model.Step) model.Result {
 	if _, call := s.(*model.Call); call {
 		o.mu.Lock()
-		hold := o.hold
+		hold := o.callGate
 		o.mu.Unlock()
 		if hold != nil {
-			close(o.held)
+			close(o.callBlocked)
 			<-hold
 		}
 	}
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	r := o.world.Perform(s)
-	o.pass()
+	o.deliverInputs()
 	return r
 }
 
 // change changes the cluster from outside.
-func (o *outside) change(f func()) {
+func (o *fakeCluster) change(f func()) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	f()
-	o.pass()
+	o.deliverInputs()
 }
 
-func (o *outside) pass() {
+func (o *fakeCluster) deliverInputs() {
 	for in, ok := o.world.Next(); ok; in, ok = o.world.Next() {
-		o.session.Input(in.Of)
+		o.controller.Input(in.Of)
 	}
 }
 
 // EventEnded is debugger.Environment.
-func (o *outside) EventEnded(e model.Event, _ *model.View, _ bool) {
+func (o *fakeCluster) EventEnded(e model.Event, _ *model.View, _ bool) {
 	if _, expire := e.(*model.Expire); !expire {
 		return
 	}
 	o.change(func() {
-		o.expired++
+		o.renewals++
 		o.world.Renew()
 	})
 }
 
 // ExpireSession is debugger.Environment.
-func (o *outside) ExpireSession() error {
+func (o *fakeCluster) ExpireSession() error {
 	o.change(o.world.Expire)
 	return nil
 }
 
-// Peek is debugger.Environment.
-func (o *outside) Peek(path string) model.Znode {
+// readZnode is debugger.Environment.
+func (o *fakeCluster) readZnode(path string) model.Znode {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	data, stat, code := o.store.Get(path)
@@ -124,13 +124,13 @@ func (o *outside) Peek(path string) model.Znode {
 }
 
 // Connection is debugger.Environment.
-func (o *outside) Connection() model.Connection { return model.Connection{Connected: true} }
+func (o *fakeCluster) Connection() model.Connection { return model.Connection{Connected: true} }
 
 // Channels is debugger.Environment.
-func (o *outside) Channels() []model.Channel { return nil }
+func (o *fakeCluster) Channels() []model.Channel { return nil }
 
 // Brokers is debugger.Environment.
-func (o *outside) Brokers(*model.View) []model.BrokerStatus { return nil }
+func (o *fakeCluster) Brokers(*model.View) []model.BrokerStatus { return nil }
 
 func newEngine() *engine.Engine {
 	cfg := engine.DefaultConfig(1000)
@@ -138,28 +138,28 @@ func newEngine() *engine.Engine {
 	return engine.New(cfg)
 }
 
-func (o *outside) options() debugger.Options {
+func (o *fakeCluster) sessionOptions() debugger.Options {
 	return debugger.Options{Engine: newEngine(), Env: o, Mode: model.LabMode, Source: "memory"}
 }
 
-// aLab makes an environment a debugger.Lab that does what a test says.
-type aLab struct {
+// fakeLab makes an environment a debugger.Lab that does what a test says.
+type fakeLab struct {
 	debugger.Environment
 	operate func(context.Context, model.Command) (string, error)
 	restart func(model.Command) (*engine.Engine, debugger.Environment, error)
 }
 
-func (l *aLab) Operate(ctx context.Context, c model.Command) (string, error) {
+func (l *fakeLab) Operate(ctx context.Context, c model.Command) (string, error) {
 	return l.operate(ctx, c)
 }
 
-func (l *aLab) Restart(_ context.Context, c model.Command) (*engine.Engine, debugger.Environment, error) {
+func (l *fakeLab) Restart(_ context.Context, c model.Command) (*engine.Engine, debugger.Environment, error) {
 	return l.restart(c)
 }
 
-func (l *aLab) LoseConnection(model.Op, bool)         {}
-func (l *aLab) Disk(int32) []model.LogDir             { return nil }
-func (l *aLab) Scenario(*model.Frame) *model.Scenario { return nil }
+func (l *fakeLab) LoseConnection(model.Op, bool)         {}
+func (l *fakeLab) Disk(int32) []model.LogDir             { return nil }
+func (l *fakeLab) Scenario(*model.Frame) *model.Scenario { return nil }
 
 // front is what a front end does: it takes frames and gives commands.
 type front struct {
@@ -173,9 +173,9 @@ type front struct {
 }
 
 // open runs a session until the end of the test.
-func open(t testing.TB, o *outside, options debugger.Options) *front {
+func open(t testing.TB, o *fakeCluster, options debugger.Options) *front {
 	f := &front{Session: debugger.NewSession(options), t: t, next: make(chan struct{})}
-	o.session = f.Session
+	o.controller = f.Session
 	f.run()
 	return f
 }
@@ -242,15 +242,15 @@ func (f *front) notice(after uint64) model.Notice {
 }
 
 func TestPauseHoldsAndContinueRuns(t *testing.T) {
-	o := newOutside(2)
-	f := open(t, o, o.options())
+	o := newFakeCluster(2)
+	f := open(t, o, o.sessionOptions())
 	f.await("the controller is up", active)
 	f.Do(model.Pause{})
 	x := f.await("it is paused", paused)
 	if x.StopReason == "" || x.At != nil {
 		t.Errorf("paused for %q at %v", x.StopReason, x.At)
 	}
-	o.change(func() { o.createTopic("late") })
+	o.change(func() { o.createTopicLocked("late") })
 	x = f.await("the event is held", held)
 	if begin, ok := x.At.(*model.Begin); !ok || begin.Event.Event.String() != "TopicChange" {
 		t.Fatalf("it holds at %v", x.At)
@@ -269,8 +269,8 @@ func TestPauseHoldsAndContinueRuns(t *testing.T) {
 func TestStepsByGrain(t *testing.T) {
 	t.Parallel()
 	for _, grain := range []model.Grain{model.EventGrain, model.BatchGrain, model.TransitionGrain, model.IOGrain} {
-		o := newOutside(1)
-		options := o.options()
+		o := newFakeCluster(1)
+		options := o.sessionOptions()
 		options.Paused = true
 		f := open(t, o, options)
 		x := f.await("it holds at the first step", held)
@@ -319,8 +319,8 @@ func TestStepsByGrain(t *testing.T) {
 }
 
 func TestAStepThatTheOperatorDidNotSeeIsRefused(t *testing.T) {
-	o := newOutside(1)
-	options := o.options()
+	o := newFakeCluster(1)
+	options := o.sessionOptions()
 	options.Paused = true
 	f := open(t, o, options)
 	x := f.await("it holds", held)
@@ -344,13 +344,13 @@ func TestAStepThatTheOperatorDidNotSeeIsRefused(t *testing.T) {
 }
 
 func TestNoCommandIsLost(t *testing.T) {
-	o := newOutside(300)
-	options := o.options()
+	o := newFakeCluster(300)
+	options := o.sessionOptions()
 	var mu sync.Mutex
 	got := map[string]bool{}
 	done := make(chan struct{})
 	const each, writers = 200, 5
-	options.Env = &aLab{Environment: o, operate: func(_ context.Context, c model.Command) (string, error) {
+	options.Env = &fakeLab{Environment: o, operate: func(_ context.Context, c model.Command) (string, error) {
 		mu.Lock()
 		defer mu.Unlock()
 		got[c.(model.DeleteTopic).Topic] = true
@@ -380,8 +380,8 @@ func TestNoCommandIsLost(t *testing.T) {
 
 // However much happens, a second has at most 30 frames.
 func TestFramesAreAtMost30ASecond(t *testing.T) {
-	o := newOutside(1)
-	f := open(t, o, o.options())
+	o := newFakeCluster(1)
+	f := open(t, o, o.sessionOptions())
 	f.await("the controller is up", active)
 	stop, stopped := make(chan struct{}), make(chan struct{})
 	go func() {
@@ -391,7 +391,7 @@ func TestFramesAreAtMost30ASecond(t *testing.T) {
 			case <-stop:
 				return
 			default:
-				o.change(func() { o.createTopic(fmt.Sprintf("x%d", n)) })
+				o.change(func() { o.createTopicLocked(fmt.Sprintf("x%d", n)) })
 			}
 		}
 	}()
@@ -415,18 +415,18 @@ func TestFramesAreAtMost30ASecond(t *testing.T) {
 }
 
 func TestALateResultOfAnOldEngineIsDropped(t *testing.T) {
-	o, fresh := newOutside(1), newOutside(2)
-	o.hold = make(chan struct{})
-	options := o.options()
-	options.Env = &aLab{Environment: o, restart: func(model.Command) (*engine.Engine, debugger.Environment, error) { return newEngine(), fresh, nil }}
+	o, fresh := newFakeCluster(1), newFakeCluster(2)
+	o.callGate = make(chan struct{})
+	options := o.sessionOptions()
+	options.Env = &fakeLab{Environment: o, restart: func(model.Command) (*engine.Engine, debugger.Environment, error) { return newEngine(), fresh, nil }}
 	f := open(t, o, options)
-	fresh.session = f.Session
-	<-o.held // the first call of the old engine is under way
+	fresh.controller = f.Session
+	<-o.callBlocked // the first call of the old engine is under way
 	f.Do(model.ResetLab{})
 	f.await("the lab is new", func(x *model.Frame) bool {
 		return len(x.Notices) > 0 && strings.Contains(x.Notices[0].Text, "the lab was reset")
 	})
-	close(o.hold)
+	close(o.callGate)
 	x := f.await("the new controller is up", func(x *model.Frame) bool { return active(x) && x.View.TopicCount == 2 })
 	for i := range x.History.N {
 		if r := x.History.At(i); r.Position != uint64(i)+1 {
@@ -436,17 +436,17 @@ func TestALateResultOfAnOldEngineIsDropped(t *testing.T) {
 }
 
 func TestAResetThatFailsCanBeTriedAgain(t *testing.T) {
-	o, fresh := newOutside(1), newOutside(2)
-	options := o.options()
+	o, fresh := newFakeCluster(1), newFakeCluster(2)
+	options := o.sessionOptions()
 	asked := 0
-	options.Env = &aLab{Environment: o, restart: func(model.Command) (*engine.Engine, debugger.Environment, error) {
+	options.Env = &fakeLab{Environment: o, restart: func(model.Command) (*engine.Engine, debugger.Environment, error) {
 		if asked++; asked == 1 {
 			return nil, nil, errors.New("the port is taken")
 		}
 		return newEngine(), fresh, nil
 	}}
 	f := open(t, o, options)
-	fresh.session = f.Session
+	fresh.controller = f.Session
 	f.await("the controller is up", active)
 	f.Do(model.ResetLab{})
 	n := f.notice(0)
@@ -459,14 +459,14 @@ func TestAResetThatFailsCanBeTriedAgain(t *testing.T) {
 			t.Errorf("%T without a lab: %s", c, n.Text)
 		}
 	}
-	o.change(func() { o.createTopic("late") }) // an input that concerns nobody
+	o.change(func() { o.createTopicLocked("late") }) // an input that concerns nobody
 	f.Do(model.ResetLab{})
 	f.await("the new controller is up", func(x *model.Frame) bool { return active(x) && x.View.TopicCount == 2 })
 }
 
 func TestAnExpiredSessionIsRenewedAfterItsEvent(t *testing.T) {
-	o := newOutside(1)
-	f := open(t, o, o.options())
+	o := newFakeCluster(1)
+	f := open(t, o, o.sessionOptions())
 	x := f.await("the controller is up", active)
 	for n := 1; n <= 2; n++ {
 		epoch := x.Controller.Epoch
@@ -476,8 +476,8 @@ func TestAnExpiredSessionIsRenewedAfterItsEvent(t *testing.T) {
 			t.Errorf("the epoch went from %d to %d", epoch, x.Controller.Epoch)
 		}
 		o.mu.Lock()
-		if o.expired != n {
-			t.Errorf("the next session was let go %d times, want %d", o.expired, n)
+		if o.renewals != n {
+			t.Errorf("the next session was let go %d times, want %d", o.renewals, n)
 		}
 		o.mu.Unlock()
 	}
@@ -496,12 +496,12 @@ func TestAnExpiredSessionIsRenewedAfterItsEvent(t *testing.T) {
 func TestTheSessionLeavesNoGoroutine(t *testing.T) {
 	before := runtime.NumGoroutine()
 	t.Run("session", func(t *testing.T) {
-		o := newOutside(5)
-		f := open(t, o, o.options())
+		o := newFakeCluster(5)
+		f := open(t, o, o.sessionOptions())
 		f.await("the controller is up", active)
 		f.Do(model.Pause{})
 		f.await("it is paused", paused)
-		o.change(func() { o.createTopic("late") })
+		o.change(func() { o.createTopicLocked("late") })
 		x := f.await("an event is held", held)
 		f.Do(model.StepBy{Grain: model.TransitionGrain, Position: x.Position}) // an event is at work when it ends
 		f.await("it holds inside of an event", func(y *model.Frame) bool { return held(y) && y.Position > x.Position })

@@ -16,7 +16,7 @@ func announce(path string, age time.Duration) action {
 
 func isDeleted(topic string) action {
 	return func(r *rig) {
-		if !r.Peek(model.TopicPath(topic)).Missing {
+		if !r.readZnode(model.TopicPath(topic)).Missing {
 			r.t.Fatalf("%s is not deleted; the controller is at %v", topic, look(r.t, r.front).At)
 		}
 	}

@@ -15,10 +15,10 @@ import (
 	"kstate/model"
 )
 
-func stopping(t *testing.T, list ...model.Breakpoint) (*outside, *front, *atomic.Int64, *debugger.Breakpoints) {
-	o, clock, table := newOutside(1), &atomic.Int64{}, &debugger.Breakpoints{}
+func stopping(t *testing.T, list ...model.Breakpoint) (*fakeCluster, *front, *atomic.Int64, *debugger.Breakpoints) {
+	o, clock, table := newFakeCluster(1), &atomic.Int64{}, &debugger.Breakpoints{}
 	clock.Store(1_000_000)
-	options := o.options()
+	options := o.sessionOptions()
 	options.DeadMan, options.Clock, options.Breakpoints = 20*time.Second, clock.Load, table
 	options.Engine.TraceOrigins()
 	f := open(t, o, options)
@@ -44,7 +44,7 @@ func TestBreakpointsStopBeforeTheirStep(t *testing.T) {
 		{When: "method=ZkReplicaStateMachine.doHandleStateChanges", Count: 2}: "move replica late-0@0 NewReplica",
 	} {
 		o, f, _, _ := stopping(t, model.Breakpoint{When: "begin", Off: true}, model.Breakpoint{When: "event=TopicChange begin", LogOnly: true}, b)
-		o.change(func() { o.createTopic("late") })
+		o.change(func() { o.createTopicLocked("late") })
 		x := f.await("it stops", held)
 		if !want.In(x.At.String()) || x.StopReason != "breakpoint 3: "+b.When || !hasRemark(&x, "breakpoint 2, hit 1: begin TopicChange") {
 			t.Errorf("%s stops at %s, because of %s", b.When, x.At, x.StopReason)
@@ -58,7 +58,7 @@ func TestPaceAndTheDeadMan(t *testing.T) {
 	f.Do(model.ChangePace{Slower: true})
 	f.await("the pace", func(x *model.Frame) bool { return x.Pace == 20 })
 	clock.Add(1000)
-	o.change(func() { o.createTopic("late") })
+	o.change(func() { o.createTopicLocked("late") })
 	for _, next := range []model.Pattern{"@0 NonExistent", "@1 NonExistent", "@2 NonExistent", "-> OnlinePartition"} {
 		f.await("it waits before "+string(next), func(x *model.Frame) bool {
 			return x.At != nil && next.In(x.At.String()) && x.Run == model.Running && x.ContinuesAt > 0

@@ -11,9 +11,9 @@ import (
 // A znode that no controller can start beside makes it win and lose the role in
 // a loop; the operator is told once why, and it works once the znode is gone.
 func TestWhyNoControllerStartsIsSaidOnce(t *testing.T) {
-	o := newOutside(1)
-	o.put(model.BrokerIDsPath+"/foo", []byte("{}"))
-	f := open(t, o, o.options())
+	o := newFakeCluster(1)
+	o.createZnode(model.BrokerIDsPath+"/foo", []byte("{}"))
+	f := open(t, o, o.sessionOptions())
 	n := f.notice(0)
 	if !strings.Contains(n.Text, "/brokers/ids/foo") || n.Level != model.Error {
 		t.Fatalf("notice %q at level %s", n.Text, n.Level)

@@ -39,7 +39,7 @@ func asks(text string, request model.Request) happening {
 }
 
 func writes(path string, data []byte) happening {
-	return happening{fmt.Sprintf("%s is created with %s", path, data), func(c *logCluster) { c.put(path, data) }}
+	return happening{fmt.Sprintf("%s is created with %s", path, data), func(c *logCluster) { c.createZnode(path, data) }}
 }
 
 func creates(topic string, replicas []int32) happening {

@@ -19,7 +19,7 @@ const twinBrokers = 4
 
 // logCluster is a cluster in memory whose brokers keep records. Its methods must be called within apply.
 type logCluster struct {
-	*outside
+	*fakeCluster
 	consents
 	deathEndsPause bool
 	protocol       model.InterBrokerProtocol
@@ -42,7 +42,7 @@ type logCluster struct {
 
 func newLogCluster(random *rand.Rand) *logCluster {
 	c := &logCluster{
-		outside:          &outside{store: server.NewStore(server.Options{FirstZxid: 1})},
+		fakeCluster:      &fakeCluster{store: server.NewStore(server.Options{FirstZxid: 1})},
 		protocol:         pick(random, model.IBP_2_4_IV1, model.IBP_3_9_IV0),
 		consents:         consents{stepped: map[string]int64{}, erased: map[string]int64{}, damage: map[string]erasures{}},
 		acked:            map[model.TopicPartition][]int{},
@@ -52,7 +52,7 @@ func newLogCluster(random *rand.Rand) *logCluster {
 	}
 	c.world = world.New(world.Options{Store: c.store, Respond: c.respond})
 	for _, path := range model.PersistentPaths() {
-		c.put(path, nil)
+		c.createZnode(path, nil)
 	}
 	for id := range int32(twinBrokers) {
 		c.brokers[id].logs = map[model.TopicPartition][]int{}
@@ -112,7 +112,7 @@ func (c *logCluster) Perform(step model.Step) model.Result {
 	}
 	result := c.world.Perform(step)
 	c.observe(step)
-	c.pass()
+	c.deliverInputs()
 	return result
 }
 
@@ -149,7 +149,7 @@ func (c *logCluster) replaceController() {
 }
 
 func (c *logCluster) write(path string, data []byte) {
-	c.put(path, data)
+	c.createZnode(path, data)
 	c.store.Apply(0, server.Set(path, data, server.AnyVersion))
 }
 
@@ -172,8 +172,8 @@ func (c *logCluster) createTopic(topic string, assignments ...[]int32) {
 	delete(c.damage, topic)
 	a := model.TopicAssignment{Version: 3}
 	copy(a.ID[1:], topic)
-	c.put(model.TopicConfigPath(topic), model.EncodeConfig(nil))
-	c.put(model.TopicPath(topic), model.EncodeTopic(c.withPartitions(topic, a, assignments...)))
+	c.createZnode(model.TopicConfigPath(topic), model.EncodeConfig(nil))
+	c.createZnode(model.TopicPath(topic), model.EncodeTopic(c.withPartitions(topic, a, assignments...)))
 }
 
 func (c *logCluster) addPartition(topic string, replicas []int32) {

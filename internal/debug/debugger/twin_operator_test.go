@@ -41,7 +41,7 @@ func (w *twin) stepDeletion(topic string) {
 		w.t.Fatal(err)
 	}
 	w.do(happening{"the operator steps the deletion of " + topic, func(c *logCluster) {
-		c.put(marker, nil)
+		c.createZnode(marker, nil)
 		if !c.damage[topic].logs {
 			c.stepped[topic] = c.czxid(marker)
 		}

@@ -143,7 +143,7 @@ func (w *twin) forgetPast() {
 }
 
 func (w *twin) open(p plant) {
-	options := w.options()
+	options := w.sessionOptions()
 	options.Engine = w.newEngine(1000)
 	options.Engine.TraceOrigins() // for breakpoints on methods
 	options.Env = w.logCluster
@@ -164,7 +164,7 @@ func (w *twin) open(p plant) {
 		if r.Step == nil {
 			return
 		}
-		held, stepped := w.session.HeldRequests()
+		held, stepped := w.controller.HeldRequests()
 		w.apply(func() {
 			w.judgeClaim(held)
 			w.judgeClaim(stepped)
@@ -178,7 +178,7 @@ func (w *twin) open(p plant) {
 	if p != nil {
 		p(w, &options)
 	}
-	w.front = open(w.t, w.outside, options)
+	w.front = open(w.t, w.fakeCluster, options)
 	synctest.Wait()
 }
 
