@@ -38,9 +38,9 @@ func TestALongRequestLeavesRoomForOthers(t *testing.T) {
 			heard <- env.draws
 		}
 	}}
-	f := open(t, o, options)
+	f := startSession(t, o, options)
 	env.first = func() { f.Remark("meanwhile") }
-	f.await("the controller is up", active)
+	f.waitFor("the controller is up", isActiveAndIdle)
 	q := &model.CreateTopics{}
 	for i := range topics {
 		q.Topics = append(q.Topics, model.NewTopic{Topic: fmt.Sprintf("not valid %d", i), Partitions: 1, ReplicationFactor: 1})

@@ -11,14 +11,14 @@ import (
 )
 
 // controlled is a session in control mode with a clock that the test moves.
-func controlled(t *testing.T, deadMan time.Duration) (*fakeCluster, *front, *atomic.Int64) {
+func controlled(t *testing.T, deadMan time.Duration) (*fakeCluster, *testSession, *atomic.Int64) {
 	o := newFakeCluster(1)
 	clock := &atomic.Int64{}
 	clock.Store(1_000_000)
 	options := o.sessionOptions()
 	options.Mode, options.DeadMan, options.Clock = model.ControlMode, deadMan, clock.Load
-	f := open(t, o, options)
-	f.await("the controller is up", active)
+	f := startSession(t, o, options)
+	f.waitFor("the controller is up", isActiveAndIdle)
 	return o, f, clock
 }
 
@@ -28,19 +28,19 @@ func TestTheDeadManTimer(t *testing.T) {
 	t.Parallel()
 	o, f, clock := controlled(t, 20*time.Second)
 	f.Do(model.Pause{})
-	f.await("it is paused", paused)
+	f.waitFor("it is paused", paused)
 	clock.Add(60_000)
 	o.change(func() { o.createTopicLocked("late") })
-	x := f.await("the event is held", func(x *model.Frame) bool { return held(x) && x.ContinuesAt > 0 })
+	x := f.waitFor("the event is held", func(x *model.Frame) bool { return isPausedAtStep(x) && x.ContinuesAt > 0 })
 	if left := x.ContinuesAt - x.Now; left != 20_000 {
 		t.Errorf("%d ms are left when the hold begins", left)
 	}
 	clock.Add(19_000)
-	f.await("a second is left", func(x *model.Frame) bool { return held(x) && x.ContinuesAt-x.Now == 1000 })
+	f.waitFor("a second is left", func(x *model.Frame) bool { return isPausedAtStep(x) && x.ContinuesAt-x.Now == 1000 })
 	f.Do(model.KeepPaused{})
-	f.await("a key gave it time", func(x *model.Frame) bool { return held(x) && x.ContinuesAt-x.Now == 20_000 })
+	f.waitFor("a key gave it time", func(x *model.Frame) bool { return isPausedAtStep(x) && x.ContinuesAt-x.Now == 20_000 })
 	clock.Add(20_000)
-	x = f.await("it goes on", func(x *model.Frame) bool { return idle(x) && x.View.KnowsTopic("late") && x.Run == model.Running })
+	x = f.waitFor("it goes on", func(x *model.Frame) bool { return idle(x) && x.View.KnowsTopic("late") && x.Run == model.Running })
 	if n := x.Notices; len(n) == 0 || !strings.Contains(n[len(n)-1].Text, "paused for 20s without a command") || x.ContinuesAt != 0 {
 		t.Errorf("notices %v, continues at %d", n, x.ContinuesAt)
 	}
@@ -50,15 +50,15 @@ func TestTheDeadManTimer(t *testing.T) {
 func TestResigning(t *testing.T) {
 	o, f, _ := controlled(t, 0)
 	f.Do(model.Pause{})
-	f.await("it is paused", paused)
+	f.waitFor("it is paused", paused)
 	o.change(func() { o.createTopicLocked("late") })
-	f.await("the event is held", held)
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	f.waitFor("the event is held", isPausedAtStep)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	if err := f.Resign(ctx); err != nil {
 		t.Fatal(err)
 	}
-	f.await("its memory is empty", func(x *model.Frame) bool { return idle(x) && len(x.View.Brokers()) == 0 })
+	f.waitFor("its memory is empty", func(x *model.Frame) bool { return idle(x) && len(x.View.Brokers()) == 0 })
 }
 
 func TestOnlyAStepExtendsAnUrgentPause(t *testing.T) {
@@ -70,39 +70,39 @@ func TestOnlyAStepExtendsAnUrgentPause(t *testing.T) {
 	} {
 		_, f, clock := controlled(t, 20*time.Second)
 		left := func(ms int64) func(*model.Frame) bool {
-			return func(x *model.Frame) bool { return held(x) && x.Urgent == want && x.ContinuesAt-x.Now == ms }
+			return func(x *model.Frame) bool { return isPausedAtStep(x) && x.Urgent == want && x.ContinuesAt-x.Now == ms }
 		}
 		f.Do(model.Pause{})
-		f.await("it is paused", paused)
+		f.waitFor("it is paused", paused)
 		f.Input(&model.WatchFired{Kind: model.NodeChildrenChanged, Path: model.TopicsPath})
-		if x := f.await("the event is held", held); x.Urgent != "" {
+		if x := f.waitFor("the event is held", isPausedAtStep); x.Urgent != "" {
 			t.Errorf("an event that adds no topic is urgent: %s", x.Urgent)
 		}
 		f.Input(input)
-		f.await(want, left(20_000))
+		f.waitFor(want, left(20_000))
 		clock.Add(15_000)
 		if _, err := f.Execute(t.Context(), model.KeepPaused{}); err != nil {
 			t.Fatal(err)
 		}
-		x := f.await("a key gave no time", left(5000))
+		x := f.waitFor("a key gave no time", left(5000))
 		clock.Add(1)
 		f.Do(model.StepBy{Grain: model.IOGrain, Position: x.Position})
-		f.await("a step gave time", left(20_000))
+		f.waitFor("a step gave time", left(20_000))
 		clock.Add(20_000)
-		f.await("it continues", func(x *model.Frame) bool { return x.Run == model.Running && x.ContinuedAt == x.Now && x.Urgent == "" })
+		f.waitFor("it continues", func(x *model.Frame) bool { return x.Run == model.Running && x.ContinuedAt == x.Now && x.Urgent == "" })
 	}
 }
 
 func TestAStepThatEmptiesTheQueueIsOver(t *testing.T) {
 	o, f, _ := controlled(t, 0)
 	f.Do(model.Pause{})
-	f.await("it is paused", paused)
+	f.waitFor("it is paused", paused)
 	f.Input(&model.WatchFired{Kind: model.NodeChildrenChanged, Path: model.TopicsPath})
-	x := f.await("an event without a transition is held", held)
+	x := f.waitFor("an event without a transition is held", isPausedAtStep)
 	f.Do(model.StepBy{Grain: model.PhaseGrain, Position: x.Position})
-	f.await("the queue is empty", func(y *model.Frame) bool { return y.Position > x.Position && y.At == nil })
+	f.waitFor("the queue is empty", func(y *model.Frame) bool { return y.Position > x.Position && y.At == nil })
 	o.change(func() { o.createTopicLocked("late") })
-	if x := f.await("the next event is held", held); x.View.KnowsTopic("late") || x.Event != nil {
+	if x := f.waitFor("the next event is held", isPausedAtStep); x.View.KnowsTopic("late") || x.Event != nil {
 		t.Errorf("it ran on to %v", x.At)
 	}
 }

@@ -14,24 +14,24 @@ import (
 func TestThePauseWhenABrokerDies(t *testing.T) {
 	t.Parallel()
 	const leader, follower = 0, 1
-	newTopic := func(o *fakeCluster, f *front) model.Frame {
+	newTopic := func(o *fakeCluster, f *testSession) model.Frame {
 		o.change(func() { o.createTopicLocked("late") })
-		return f.await("the event is held", held)
+		return f.waitFor("the event is held", isPausedAtStep)
 	}
-	pause := func(_ *fakeCluster, f *front) {
+	pause := func(_ *fakeCluster, f *testSession) {
 		f.Do(model.Pause{})
-		f.await("it is paused", paused)
+		f.waitFor("it is paused", paused)
 	}
-	step := func(f *front, at model.Frame) {
+	step := func(f *testSession, at model.Frame) {
 		f.Do(model.StepBy{Grain: model.IOGrain, Position: at.Position})
-		f.await("a step is taken", func(x *model.Frame) bool { return held(x) && x.Position > at.Position })
+		f.waitFor("a step is taken", func(x *model.Frame) bool { return isPausedAtStep(x) && x.Position > at.Position })
 	}
-	slowMotion := func(_ *fakeCluster, f *front) {
+	slowMotion := func(_ *fakeCluster, f *testSession) {
 		f.Do(model.ChangePace{Slower: true})
-		f.await("the pace", func(x *model.Frame) bool { return x.Pace > 0 })
+		f.waitFor("the pace", func(x *model.Frame) bool { return x.Pace > 0 })
 	}
 	for name, c := range map[string]struct {
-		hold       func(*fakeCluster, *front)
+		hold       func(*fakeCluster, *testSession)
 		breakpoint string
 		dies       int32
 		deadManSet bool
@@ -41,14 +41,14 @@ func TestThePauseWhenABrokerDies(t *testing.T) {
 		"an idle pause":   {hold: pause, because: "broker 0 died"},
 		"a follower dies": {hold: pause, dies: follower, because: "broker 1 died"},
 		"slow motion":     {hold: slowMotion, because: "broker 0 died"},
-		"between steps":   {hold: func(o *fakeCluster, f *front) { pause(o, f); step(f, newTopic(o, f)) }, because: "broker 0 died"},
-		"a step after a breakpoint": {hold: func(o *fakeCluster, f *front) { step(f, newTopic(o, f)) },
+		"between steps":   {hold: func(o *fakeCluster, f *testSession) { pause(o, f); step(f, newTopic(o, f)) }, because: "broker 0 died"},
+		"a step after a breakpoint": {hold: func(o *fakeCluster, f *testSession) { step(f, newTopic(o, f)) },
 			breakpoint: "event=TopicChange begin", because: "broker 0 died"},
 
 		"--dead-man is given": {hold: pause, deadManSet: true, stopReason: "paused on request"},
 		"a breakpoint in the failover": {hold: pause,
 			breakpoint: "state=OfflinePartition", stopReason: "breakpoint 1: state=OfflinePartition"},
-		"stopped at a breakpoint": {hold: func(o *fakeCluster, f *front) { newTopic(o, f) },
+		"stopped at a breakpoint": {hold: func(o *fakeCluster, f *testSession) { newTopic(o, f) },
 			breakpoint: "event=TopicChange begin", stopReason: "breakpoint 1: event=TopicChange begin"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -59,8 +59,8 @@ func TestThePauseWhenABrokerDies(t *testing.T) {
 			options.Mode, options.Clock = model.ControlMode, func() int64 { return now }
 			options.DeadMan, options.ResumeOnBrokerDeath = 20*time.Second, !c.deadManSet
 			options.Breakpoints = &debugger.Breakpoints{}
-			f := open(t, o, options)
-			f.await("the controller is up", active)
+			f := startSession(t, o, options)
+			f.waitFor("the controller is up", isActiveAndIdle)
 			if c.breakpoint != "" {
 				if err := options.Breakpoints.Set(model.SetBreakpoint{Breakpoint: model.Breakpoint{When: c.breakpoint}}); err != nil {
 					t.Fatal(err)
@@ -74,15 +74,15 @@ func TestThePauseWhenABrokerDies(t *testing.T) {
 				if c.breakpoint == "state=OfflinePartition" { // the controller has forgotten the broker by then
 					urgent = "a broker has stopped or started"
 				}
-				x := f.await("the failover waits", func(x *model.Frame) bool {
-					return held(x) && x.StopReason == c.stopReason && x.Urgent == urgent
+				x := f.waitFor("the failover waits", func(x *model.Frame) bool {
+					return isPausedAtStep(x) && x.StopReason == c.stopReason && x.Urgent == urgent
 				})
 				if x.ContinuesAt != now+20_000 || x.ContinuedBecause != "" {
 					t.Errorf("it continues at %d, and has continued because %q", x.ContinuesAt, x.ContinuedBecause)
 				}
 				return
 			}
-			x := f.await("the failover is complete", func(x *model.Frame) bool { return idle(x) && !x.View.IsLive(c.dies) && x.View.Leads(c.dies) == 0 })
+			x := f.waitFor("the failover is complete", func(x *model.Frame) bool { return idle(x) && !x.View.IsLive(c.dies) && x.View.Leads(c.dies) == 0 })
 			if x.Run != model.Running || x.Pace != 0 || x.ContinuedAt != now || x.ContinuedBecause != c.because {
 				t.Errorf("%s at pace %d, continued at %d because %q", x.Run, x.Pace, x.ContinuedAt, x.ContinuedBecause)
 			}

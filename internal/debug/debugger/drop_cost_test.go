@@ -32,27 +32,27 @@ func killPreferred(o *fakeCluster) {
 	o.store.Apply(0, server.Delete(model.BrokerIDPath(2), server.AnyVersion))
 }
 
-func takeOver(b *testing.B, o *fakeCluster) *front {
+func takeOver(b *testing.B, o *fakeCluster) *testSession {
 	options := o.sessionOptions()
 	options.Mode = model.ControlMode
-	f := open(b, o, options)
-	f.await("the takeover", active)
+	f := startSession(b, o, options)
+	f.waitFor("the takeover", isActiveAndIdle)
 	return f
 }
 
 // outdatedElection pauses a controller before the preferred election of all partitions, and kills the broker that it
 // has chosen.
-func outdatedElection(b *testing.B, partitions int) *front {
+func outdatedElection(b *testing.B, partitions int) *testSession {
 	o := skewedOutside(partitions)
 	f := takeOver(b, o)
 	f.Do(model.Pause{})
-	f.await("the pause", paused)
+	f.waitFor("the pause", paused)
 	f.Input(&model.Asked{ID: 1, Request: &model.ElectLeaders{Type: model.PreferredElection}})
-	x := f.await("the request", held)
+	x := f.waitFor("the request", isPausedAtStep)
 	f.Do(model.StepBy{Grain: model.EffectGrain, Position: x.Position})
-	f.await("the choice", func(next *model.Frame) bool { return held(next) && next.Position > x.Position })
+	f.waitFor("the choice", func(next *model.Frame) bool { return isPausedAtStep(next) && next.Position > x.Position })
 	o.change(func() { killPreferred(o) })
-	f.await("the outdated step", func(x *model.Frame) bool { return x.Outdated != nil })
+	f.waitFor("the outdated step", func(x *model.Frame) bool { return x.Outdated != nil })
 	return f
 }
 
@@ -78,13 +78,13 @@ func BenchmarkDrop(b *testing.B) {
 		o := skewedOutside(100_000)
 		killPreferred(o)
 		began := time.Now()
-		takeOver(b, o).end()
+		takeOver(b, o).stop()
 		takeovers += time.Since(began)
 		f := outdatedElection(b, 100_000)
 		b.StartTimer()
 		f.Do(model.DropStep{})
-		f.await("the new term", func(x *model.Frame) bool { return x.Controller.Epoch == 2 && active(x) })
-		f.end()
+		f.waitFor("the new term", func(x *model.Frame) bool { return x.Controller.Epoch == 2 && isActiveAndIdle(x) })
+		f.stop()
 	}
 	b.ReportMetric(takeovers.Seconds()/float64(b.N), "takeover-s")
 }

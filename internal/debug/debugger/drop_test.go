@@ -63,7 +63,7 @@ var (
 	stateWrite   = model.Pattern("call set /brokers/topics/t0/partitions/0/state")
 	dropOutdated = command(model.DropStep{})
 	abandon      = command(model.DropStep{Abandon: true})
-	wantCurrent  = want("a current step", func(x *model.Frame) bool { return held(x) && x.Outdated == nil })
+	wantCurrent  = want("a current step", func(x *model.Frame) bool { return isPausedAtStep(x) && x.Outdated == nil })
 
 	// beforeUnclean pauses before the write that makes broker 1 the leader. Broker 0 is down, and alone in the ISR.
 	beforeUnclean = inOrder(killBroker(1), killBroker(2), killBroker(0), startBroker(1), wantLeader(model.NoLeader),

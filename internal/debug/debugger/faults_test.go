@@ -14,17 +14,17 @@ import (
 	"kstate/model"
 )
 
-func carry(t *testing.T, f *front, c model.Command) error {
+func carry(t *testing.T, f *testSession, c model.Command) error {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	_, err := f.Execute(ctx, c)
 	return err
 }
 
-func look(t *testing.T, f *front) model.Frame {
+func look(t *testing.T, f *testSession) model.Frame {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	x, err := f.Frame(ctx)
 	if err != nil {
@@ -49,14 +49,14 @@ func remarked(x model.Frame, text string) bool {
 // An op that a fault answers does not reach ZooKeeper; the others of its call do.
 func TestAFaultAnswersTheSecondWrite(t *testing.T) {
 	o := newFakeCluster(0)
-	f := open(t, o, o.sessionOptions())
-	f.await("the controller is up", active)
+	f := startSession(t, o, o.sessionOptions())
+	f.waitFor("the controller is up", isActiveAndIdle)
 	inject := atOp(model.CreateOp, "/brokers/topics/*/partitions", 2, model.FaultEffect{Kind: model.AnswerCode, Code: model.CodeNoAuth})
 	if err := carry(t, f, inject); err != nil {
 		t.Fatal(err)
 	}
 	o.change(func() { o.createTopicLocked("a"); o.createTopicLocked("b") })
-	x := f.await("one of two topics is online", func(x *model.Frame) bool {
+	x := f.waitFor("one of two topics is online", func(x *model.Frame) bool {
 		return idle(x) && len(x.Faults) == 1 && x.Faults[0].Spent && x.View.KnowsTopic("b")
 	})
 	if a := x.Faults[0]; a.Hit != 1 || a.Seen != 2 {
@@ -79,14 +79,14 @@ func TestAFaultAnswersTheSecondWrite(t *testing.T) {
 // /controller is still its own, so it stays, as Kafka's does.
 func TestAFenceThatFails(t *testing.T) {
 	o := newFakeCluster(0)
-	f := open(t, o, o.sessionOptions())
-	epoch := f.await("the controller is up", active).Controller.Epoch
+	f := startSession(t, o, o.sessionOptions())
+	epoch := f.waitFor("the controller is up", isActiveAndIdle).Controller.Epoch
 	if err := carry(t, f, atOp(model.AnyWrite, "*/state", 1, model.FaultEffect{Kind: model.FenceFails})); err != nil {
 		t.Fatal(err)
 	}
 	o.change(func() { o.createTopicLocked("a") })
-	x := f.await("the event is over", func(x *model.Frame) bool {
-		return active(x) && x.View.KnowsTopic("a") && x.Faults[0].Spent
+	x := f.waitFor("the event is over", func(x *model.Frame) bool {
+		return isActiveAndIdle(x) && x.View.KnowsTopic("a") && x.Faults[0].Spent
 	})
 	moved := false
 	for i := range x.History.N {
@@ -103,25 +103,25 @@ func TestAFenceThatFails(t *testing.T) {
 // is seen in the same term.
 func TestABatchIsLeftDirty(t *testing.T) {
 	o := newFakeCluster(1)
-	f := open(t, o, o.sessionOptions())
-	f.await("the controller is up", active)
+	f := startSession(t, o, o.sessionOptions())
+	f.waitFor("the controller is up", isActiveAndIdle)
 	if err := carry(t, f, atOp(model.AnyWrite, "*", 1, model.FaultEffect{Kind: model.LeavesDirty})); err != nil {
 		t.Fatal(err)
 	}
 	o.change(func() { o.createTopicLocked("a") }) // its writes come while nothing is unsent
-	x := f.await("a topic is online", func(x *model.Frame) bool {
+	x := f.waitFor("a topic is online", func(x *model.Frame) bool {
 		return idle(x) && x.View.PartitionState(model.TP("a", 0)) == model.OnlinePartition
 	})
 	if x.Faults[0].Spent || x.Open != nil {
 		t.Fatalf("it came over a write outside of a batch: %+v, open %+v", x.Faults[0], x.Open)
 	}
 	o.change(func() { o.store.Apply(0, server.Delete(model.BrokerIDPath(2), server.AnyVersion)) })
-	x = f.await("the batch is dirty", func(x *model.Frame) bool { return idle(x) && x.Faults[0].Spent })
+	x = f.waitFor("the batch is dirty", func(x *model.Frame) bool { return idle(x) && x.Faults[0].Spent })
 	if x.Open == nil || x.Open.Machine != model.ReplicaStateMachine || !x.Controller.Self {
 		t.Fatalf("open %+v, controller %+v", x.Open, x.Controller)
 	}
 	o.change(func() { o.createTopicLocked("b") })
-	x = f.await("the next topic", func(x *model.Frame) bool { return idle(x) && x.View.KnowsTopic("b") })
+	x = f.waitFor("the next topic", func(x *model.Frame) bool { return idle(x) && x.View.KnowsTopic("b") })
 	refused := false
 	for i := range x.History.N {
 		l, ok := x.History.At(i).Step.(*model.Log)
@@ -145,9 +145,9 @@ func TestSomethingIsDoneBeforeAStep(t *testing.T) {
 		}
 		return "", errors.New("its dog ate it")
 	}}
-	f := open(t, o, options)
+	f := startSession(t, o, options)
 	session = f.Session
-	f.await("the controller is up", active)
+	f.waitFor("the controller is up", isActiveAndIdle)
 	kill := model.FaultEffect{Kind: model.DoFirst, Do: model.KillBroker{Broker: 1}}
 	if err := carry(t, f, model.InjectFault{Fault: model.Fault{Match: model.FaultMatch{At: model.AtStep, Text: "move partition*OnlinePartition", Nth: 1}, Effect: kill}}); err != nil {
 		t.Fatal(err)
@@ -159,7 +159,7 @@ func TestSomethingIsDoneBeforeAStep(t *testing.T) {
 		t.Fatal(err)
 	}
 	o.change(func() { o.createTopicLocked("a") })
-	x := f.await("the topic is online", func(x *model.Frame) bool {
+	x := f.waitFor("the topic is online", func(x *model.Frame) bool {
 		return idle(x) && x.View.PartitionCounts[model.OnlinePartition] == 1 && len(x.Faults) == 3 && x.Faults[0].Hit+x.Faults[1].Hit+x.Faults[2].Hit == 3
 	})
 	if len(done) != 3 || !strings.Contains(done[0], "/state") || !strings.HasPrefix(done[1], "move partition a-0") || !strings.HasPrefix(done[2], "send to broker 2 LeaderAndIsr") {
@@ -173,21 +173,21 @@ func TestSomethingIsDoneBeforeAStep(t *testing.T) {
 // A session that a fault ends is followed by the next one.
 func TestAFaultEndsTheSession(t *testing.T) {
 	o := newFakeCluster(0)
-	f := open(t, o, o.sessionOptions())
-	x := f.await("the controller is up", active)
+	f := startSession(t, o, o.sessionOptions())
+	x := f.waitFor("the controller is up", isActiveAndIdle)
 	if err := carry(t, f, atOp(model.AnyWrite, "*/state", 1, model.FaultEffect{Kind: model.ExpiresSession})); err != nil {
 		t.Fatal(err)
 	}
 	o.change(func() { o.createTopicLocked("a") })
-	f.await("it has the role anew", func(y *model.Frame) bool {
-		return active(y) && y.Controller.Epoch > x.Controller.Epoch && y.View.PartitionCounts[model.OnlinePartition] == 1
+	f.waitFor("it has the role anew", func(y *model.Frame) bool {
+		return isActiveAndIdle(y) && y.Controller.Epoch > x.Controller.Epoch && y.View.PartitionCounts[model.OnlinePartition] == 1
 	})
 }
 
 func TestFaultsOfAnswers(t *testing.T) {
 	o := newFakeCluster(0)
-	f := open(t, o, o.sessionOptions())
-	f.await("the controller is up", active)
+	f := startSession(t, o, o.sessionOptions())
+	f.waitFor("the controller is up", isActiveAndIdle)
 	answer := func(e model.FaultEffect, nth int) {
 		t.Helper()
 		m := model.FaultMatch{At: model.AtAnswer, Broker: 2, Request: model.StopReplicaKind, Nth: nth}
@@ -233,7 +233,7 @@ func TestFaultsOfAnswers(t *testing.T) {
 	}
 	select {
 	case <-i.Hold:
-	case <-time.After(patience):
+	case <-time.After(waitTimeout):
 		t.Fatal("it is not released")
 	}
 	if err := carry(t, f, model.ReleaseAnswers{Broker: 2}); err == nil {
@@ -247,7 +247,7 @@ func TestFaultsOfAnswers(t *testing.T) {
 // Clearing the faults lets go what they hold.
 func TestClearedFaultsHoldNothing(t *testing.T) {
 	o := newFakeCluster(0)
-	f := open(t, o, o.sessionOptions())
+	f := startSession(t, o, o.sessionOptions())
 	m := model.FaultMatch{At: model.AtAnswer, Broker: model.AnyBroker, Nth: model.EveryTime}
 	if err := carry(t, f, model.InjectFault{Fault: model.Fault{Match: m, Effect: model.FaultEffect{Kind: model.HoldAnswer}}}); err != nil {
 		t.Fatal(err)
@@ -271,8 +271,8 @@ func TestClearedFaultsHoldNothing(t *testing.T) {
 
 func TestFaultsThatAreRefused(t *testing.T) {
 	o := newFakeCluster(0)
-	f := open(t, o, o.sessionOptions())
-	x := f.await("the controller is up", active)
+	f := startSession(t, o, o.sessionOptions())
+	x := f.waitFor("the controller is up", isActiveAndIdle)
 	late := atOp(model.AnyWrite, "*", 1, model.FaultEffect{Kind: model.FenceFails})
 	late.Position = x.Position + 3
 	for want, c := range map[string]model.InjectFault{
@@ -290,7 +290,7 @@ func TestFaultsThatAreRefused(t *testing.T) {
 	}
 	options := o.sessionOptions()
 	options.NoFaults = "not without a flag"
-	g := open(t, newFakeCluster(0), options)
+	g := startSession(t, newFakeCluster(0), options)
 	if err := carry(t, g, atOp(model.AnyWrite, "*", 1, model.FaultEffect{Kind: model.FenceFails})); err == nil || !strings.Contains(err.Error(), "not without a flag") {
 		t.Errorf("where none may be: %v", err)
 	}
@@ -298,13 +298,13 @@ func TestFaultsThatAreRefused(t *testing.T) {
 
 func TestRunUntil(t *testing.T) {
 	o := newFakeCluster(0)
-	f := open(t, o, o.sessionOptions())
-	f.await("the controller is up", active)
+	f := startSession(t, o, o.sessionOptions())
+	f.waitFor("the controller is up", isActiveAndIdle)
 	if err := carry(t, f, model.RunUntil{Step: "move partition b-0*OnlinePartition"}); err != nil {
 		t.Fatal(err)
 	}
 	o.change(func() { o.createTopicLocked("a"); o.createTopicLocked("b") })
-	x := f.await("it holds", held)
+	x := f.waitFor("it holds", isPausedAtStep)
 	if m, ok := x.At.(*model.MovePartition); !ok || m.Topic != "b" || m.To != model.OnlinePartition || !strings.Contains(x.StopReason, "until") {
 		t.Fatalf("at %v, %q", x.At, x.StopReason)
 	}
@@ -312,7 +312,7 @@ func TestRunUntil(t *testing.T) {
 	if err := carry(t, f, model.RunUntil{Step: "move"}); err != nil {
 		t.Fatal(err)
 	}
-	y := f.await("it holds at the next one", func(y *model.Frame) bool { return held(y) && y.Position > x.Position })
+	y := f.waitFor("it holds at the next one", func(y *model.Frame) bool { return isPausedAtStep(y) && y.Position > x.Position })
 	if _, ok := y.At.(*model.MoveReplica); !ok {
 		t.Errorf("at %v", y.At)
 	}
@@ -323,7 +323,7 @@ func TestRunUntil(t *testing.T) {
 	if err := errors.Join(carry(t, f, model.RunUntil{Step: "never"}), carry(t, f, model.Pause{})); err != nil {
 		t.Fatal(err)
 	}
-	f.await("the end of the search is told", func(x *model.Frame) bool {
+	f.waitFor("the end of the search is told", func(x *model.Frame) bool {
 		return x.Run == model.Paused && strings.Contains(x.Notices[len(x.Notices)-1].Text, "no longer running until a step contains: never")
 	})
 }
@@ -332,26 +332,26 @@ func TestRunUntil(t *testing.T) {
 // came before the command or after it is nobody's to say.
 func TestRunUntilFindsWhatHasJustCome(t *testing.T) {
 	o := newFakeCluster(0)
-	f := open(t, o, o.sessionOptions())
-	f.await("the controller is at rest", func(x *model.Frame) bool { return active(x) && x.At == nil && len(x.Queue) == 0 })
+	f := startSession(t, o, o.sessionOptions())
+	f.waitFor("the controller is at rest", func(x *model.Frame) bool { return isActiveAndIdle(x) && x.At == nil && len(x.Queue) == 0 })
 	if err := carry(t, f, model.Pause{}); err != nil {
 		t.Fatal(err)
 	}
 	o.change(func() { o.createTopicLocked("a") })
-	f.await("the event is at hand", func(x *model.Frame) bool { return held(x) && x.At != nil })
+	f.waitFor("the event is at hand", func(x *model.Frame) bool { return isPausedAtStep(x) && x.At != nil })
 	for _, want := range []string{"begin TopicChange", "open batch"} { // once found, it is passed
 		if err := carry(t, f, model.RunUntil{Step: model.Pattern(want)}); err != nil {
 			t.Fatal(err)
 		}
-		f.await("it holds at "+want, func(x *model.Frame) bool {
-			return held(x) && strings.HasPrefix(x.StopReason, "ran until") && strings.Contains(x.At.String(), want)
+		f.waitFor("it holds at "+want, func(x *model.Frame) bool {
+			return isPausedAtStep(x) && strings.HasPrefix(x.StopReason, "ran until") && strings.Contains(x.At.String(), want)
 		})
 	}
 	before := look(t, f).Position
 	if err := carry(t, f, model.RunUntil{Step: "open batch"}); err != nil {
 		t.Fatal(err)
 	}
-	if x := f.await("it holds at the next batch", func(x *model.Frame) bool { return held(x) && x.Position > before }); !strings.Contains(x.At.String(), "open batch") {
+	if x := f.waitFor("it holds at the next batch", func(x *model.Frame) bool { return isPausedAtStep(x) && x.Position > before }); !strings.Contains(x.At.String(), "open batch") {
 		t.Errorf("at %v", x.At)
 	}
 }
@@ -374,12 +374,12 @@ func TestARestart(t *testing.T) {
 		return newEngine(), env, nil
 	}
 	options.Env = env
-	f := open(t, o, options)
-	x := f.await("the controller is up", active)
+	f := startSession(t, o, options)
+	x := f.waitFor("the controller is up", isActiveAndIdle)
 	if err := carry(t, f, model.RestartController{}); err != nil {
 		t.Fatal(err)
 	}
-	y := f.await("another one is up", func(y *model.Frame) bool { return active(y) && y.Controller.Epoch > x.Controller.Epoch })
+	y := f.waitFor("another one is up", func(y *model.Frame) bool { return isActiveAndIdle(y) && y.Controller.Epoch > x.Controller.Epoch })
 	if y.History.N <= x.History.N || !remarked(y, "restarted") {
 		t.Errorf("the history has %d records after %d", y.History.N, x.History.N)
 	}
@@ -387,7 +387,7 @@ func TestARestart(t *testing.T) {
 		t.Errorf("a bad setting: %v, %d restarts", err, len(settings))
 	}
 	f.Do(model.Pause{})
-	f.await("it is paused", paused)
+	f.waitFor("it is paused", paused)
 	if err := carry(t, f, model.ChangeSetting{Name: "delete.topic.enable", Value: "false"}); err != nil {
 		t.Fatal(err)
 	}
@@ -410,8 +410,8 @@ func TestASlowCommandIsAnsweredAfterARestart(t *testing.T) {
 	}
 	env.restart = func(model.Command) (*engine.Engine, debugger.Environment, error) { return newEngine(), env, nil }
 	options.Env = env
-	f := open(t, o, options)
-	f.await("the controller is up", active)
+	f := startSession(t, o, options)
+	f.waitFor("the controller is up", isActiveAndIdle)
 	answer := make(chan error, 1)
 	go func() { answer <- carry(t, f, model.ExpireSession{Broker: 2}) }()
 	<-begun

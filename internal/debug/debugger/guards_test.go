@@ -41,7 +41,7 @@ func TestTheEndOfAController(t *testing.T) {
 	}
 	// Frame fails without a controller, so this checks the last frame that was published.
 	wantShutDown := inOrder(wantStopped(true), sleep(time.Second), func(r *rig) {
-		if x := r.front.frame(); !idle(&x) || len(x.View.Brokers()) > 0 {
+		if x := r.front.lastPublished(); !idle(&x) || len(x.View.Brokers()) > 0 {
 			r.t.Fatalf("the controller is at %v, and knows the brokers %v", x.At, x.View.Brokers())
 		}
 	})
@@ -53,7 +53,7 @@ func TestTheEndOfAController(t *testing.T) {
 		"only Resign stops the session":          {input(&model.Stopping{}), wantStopped(false)},
 		"no queued event runs after a shutdown": {
 			slowMotion, block, addTopic, resign, input(&model.SessionRenewed{Session: 9}), unblock, sleep(time.Second), func(r *rig) {
-				if x := r.front.frame(); x.At == nil || x.ContinuesAt != 0 {
+				if x := r.front.lastPublished(); x.At == nil || x.ContinuesAt != 0 {
 					r.t.Fatalf("want the event to wait for good; the controller is at %v, and continues at %d", x.At, x.ContinuesAt)
 				}
 			}},
@@ -80,7 +80,7 @@ func TestSlowWorkAndRestarts(t *testing.T) {
 	wantNoNewRecord := want("no new record", func(x *model.Frame) bool { return x.History.N == records })
 	askForTopic := input(&model.Asked{ID: 1,
 		Request: &model.CreateTopics{Topics: []model.NewTopic{{Topic: "new", Partitions: 1, ReplicationFactor: 1}}}})
-	wantNewCluster := want("the new cluster", func(x *model.Frame) bool { return active(x) && x.View.TopicCount == 2 })
+	wantNewCluster := want("the new cluster", func(x *model.Frame) bool { return isActiveAndIdle(x) && x.View.TopicCount == 2 })
 	killBeforeEvent := model.Fault{
 		Match:  model.FaultMatch{At: model.AtStep, Text: "begin TopicChange", Nth: 1},
 		Effect: model.FaultEffect{Kind: model.DoFirst, Do: model.KillBroker{}},

@@ -40,7 +40,7 @@ func (t *transcript) add(s model.Step) {
 }
 
 // onLab is a controller of a lab's brokers, with a journal.
-func onLab(t *testing.T, path string, seen *transcript) (*front, *journal.Writer) {
+func onLab(t *testing.T, path string, seen *transcript) (*testSession, *journal.Writer) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	t.Cleanup(cancel)
@@ -74,7 +74,7 @@ func onLab(t *testing.T, path string, seen *transcript) (*front, *journal.Writer
 			}
 		}}})
 	close(ready)
-	f := &front{Session: session, t: t, next: make(chan struct{})}
+	f := &testSession{Session: session, t: t, frameArrived: make(chan struct{})}
 	f.run()
 	return f, w
 }
@@ -86,8 +86,8 @@ func TestAJournalIsEnoughToTakeTheSameStepsAgain(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "lab.journal")
 	var seen transcript
 	f, w := onLab(t, path, &seen)
-	f.await("the controller with its partitions", func(m *model.Frame) bool {
-		return active(m) && m.View.PartitionCounts[model.OnlinePartition] == 6
+	f.waitFor("the controller with its partitions", func(m *model.Frame) bool {
+		return isActiveAndIdle(m) && m.View.PartitionCounts[model.OnlinePartition] == 6
 	})
 	secret := model.CreateTopic{Topic: "refused", Partitions: 1, ReplicationFactor: 1, Config: map[string]string{"sasl.jaas.config": "hunter2"}}
 	f.Do(secret)
@@ -99,21 +99,21 @@ func TestAJournalIsEnoughToTakeTheSameStepsAgain(t *testing.T) {
 	mutation := model.Mutation{From: "operator", TimeoutMillis: 30_000}
 	ask(&model.CreateTopics{Mutation: mutation, Topics: []model.NewTopic{{Topic: secret.Topic, Partitions: 1, ReplicationFactor: 1, Config: secret.Config}}})
 	ask(&model.CreateTopics{Mutation: mutation, Topics: []model.NewTopic{{Topic: "made", Partitions: 4, ReplicationFactor: 3, Config: map[string]string{"cleanup.policy": "compact"}}}})
-	f.await("a topic that was asked for", func(m *model.Frame) bool { return idle(m) && m.View.PartitionCounts[model.OnlinePartition] == 10 })
+	f.waitFor("a topic that was asked for", func(m *model.Frame) bool { return idle(m) && m.View.PartitionCounts[model.OnlinePartition] == 10 })
 	f.Do(model.KillBroker{Broker: 2})
-	f.await("broker 2 is gone", func(m *model.Frame) bool { return idle(m) && !m.View.IsLive(2) })
+	f.waitFor("broker 2 is gone", func(m *model.Frame) bool { return idle(m) && !m.View.IsLive(2) })
 	ask(&model.DeleteTopics{Mutation: mutation, Version: 5, Topics: []model.TopicOrID{{Topic: "orders"}}})
-	f.await("a deletion that waits", func(m *model.Frame) bool { return idle(m) && m.View.TopicsIneligibleForDeletion.Has("orders") })
+	f.waitFor("a deletion that waits", func(m *model.Frame) bool { return idle(m) && m.View.TopicsIneligibleForDeletion.Has("orders") })
 	f.Do(model.StartBroker{Broker: 2})
-	f.await("the deletion is done", func(m *model.Frame) bool {
+	f.waitFor("the deletion is done", func(m *model.Frame) bool {
 		return idle(m) && !m.View.TopicsToBeDeleted.Has("orders") && m.View.IsLive(2)
 	})
 	ask(&model.OperatorElects{Strategy: model.PreferredStrategy, Partitions: []model.TopicPartition{model.TP("made", 0), model.TP("made", 1)}})
 	f.Do(model.Pause{})
-	f.await("a stop", func(m *model.Frame) bool { return m.Run == model.Paused })
+	f.waitFor("a stop", func(m *model.Frame) bool { return m.Run == model.Paused })
 	f.Do(model.Continue{})
-	f.await("rest", func(m *model.Frame) bool { return idle(m) && m.Run == model.Running })
-	f.end()
+	f.waitFor("rest", func(m *model.Frame) bool { return idle(m) && m.Run == model.Running })
+	f.stop()
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}

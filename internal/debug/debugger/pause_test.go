@@ -65,7 +65,7 @@ func TestWhatEndsAPause(t *testing.T) {
 }
 
 func TestStandbyIsNeverPaused(t *testing.T) {
-	wantPausedAgain := inOrder(wantPaused("paused after the takeover"), want("an idle controller", active))
+	wantPausedAgain := inOrder(wantPaused("paused after the takeover"), want("an idle controller", isActiveAndIdle))
 	unanswered := setChannels(model.Channel{Broker: 1, Connected: true, Depth: 1})
 	touchController := func(kind model.WatchKind) action {
 		return input(&model.WatchFired{Kind: kind, Path: model.ControllerPath})

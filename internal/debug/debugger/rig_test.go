@@ -25,7 +25,7 @@ const readingTime = 2 * time.Minute
 type rig struct {
 	*fakeCluster
 	t           *testing.T
-	front       *front
+	front       *testSession
 	breakpoints debugger.Breakpoints
 	refusal     error       // of the last command
 	successor   *rig        // the environment after a restart or a reset
@@ -80,7 +80,7 @@ func newRig(t *testing.T, mode model.Mode, changes ...func(*debugger.Options)) *
 	for _, change := range changes {
 		change(&options)
 	}
-	r.front = open(t, r.fakeCluster, options)
+	r.front = startSession(t, r.fakeCluster, options)
 	synctest.Wait()
 	return r
 }
@@ -192,7 +192,7 @@ var (
 	killLeader = write(server.Delete(model.BrokerIDPath(0), server.AnyVersion))
 
 	wantRunning = want("running and idle", func(x *model.Frame) bool { return x.Run == model.Running && idle(x) })
-	wantHeld    = want("paused before a step", held)
+	wantHeld    = want("paused before a step", isPausedAtStep)
 	wantNoLimit = want("no time limit", func(x *model.Frame) bool { return x.ContinuesAt == 0 })
 )
 

@@ -19,7 +19,7 @@ import (
 	"kstate/model"
 )
 
-const patience = time.Minute
+const waitTimeout = time.Minute
 
 // fakeCluster is a cluster in memory whose brokers answer everything with success.
 type fakeCluster struct {
@@ -161,26 +161,26 @@ func (l *fakeLab) LoseConnection(model.Op, bool)         {}
 func (l *fakeLab) Disk(int32) []model.LogDir             { return nil }
 func (l *fakeLab) Scenario(*model.Frame) *model.Scenario { return nil }
 
-// front is what a front end does: it takes frames and gives commands.
-type front struct {
+// testSession is what a front end does: it takes frames and gives commands.
+type testSession struct {
 	*debugger.Session
-	t       testing.TB
-	mu      sync.Mutex
-	latest  model.Frame
-	arrived []time.Time
-	next    chan struct{}
-	end     func() // ends the loop and waits for it
+	t            testing.TB
+	mu           sync.Mutex
+	latest       model.Frame
+	arrivals     []time.Time
+	frameArrived chan struct{}
+	stop         func() // ends the loop and waits for it
 }
 
-// open runs a session until the end of the test.
-func open(t testing.TB, o *fakeCluster, options debugger.Options) *front {
-	f := &front{Session: debugger.NewSession(options), t: t, next: make(chan struct{})}
+// startSession runs a session until the end of the test.
+func startSession(t testing.TB, o *fakeCluster, options debugger.Options) *testSession {
+	f := &testSession{Session: debugger.NewSession(options), t: t, frameArrived: make(chan struct{})}
 	o.controller = f.Session
 	f.run()
 	return f
 }
 
-func (f *front) run() {
+func (f *testSession) run() {
 	ctx, cancel := context.WithCancel(context.Background())
 	var loop sync.WaitGroup
 	loop.Go(func() { f.Run(ctx) })
@@ -189,31 +189,31 @@ func (f *front) run() {
 			select {
 			case x := <-f.Frames():
 				f.mu.Lock()
-				f.latest, f.arrived = x, append(f.arrived, time.Now())
-				close(f.next)
-				f.next = make(chan struct{})
+				f.latest, f.arrivals = x, append(f.arrivals, time.Now())
+				close(f.frameArrived)
+				f.frameArrived = make(chan struct{})
 				f.mu.Unlock()
 			case <-ctx.Done():
 				return
 			}
 		}
 	})
-	f.end = func() { cancel(); loop.Wait() }
-	f.t.Cleanup(f.end)
+	f.stop = func() { cancel(); loop.Wait() }
+	f.t.Cleanup(f.stop)
 }
 
-func (f *front) frame() model.Frame {
+func (f *testSession) lastPublished() model.Frame {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.latest
 }
 
-func (f *front) await(what string, holds func(*model.Frame) bool) model.Frame {
+func (f *testSession) waitFor(what string, holds func(*model.Frame) bool) model.Frame {
 	f.t.Helper()
-	deadline := time.After(patience)
+	deadline := time.After(waitTimeout)
 	for {
 		f.mu.Lock()
-		x, next := f.latest, f.next
+		x, next := f.latest, f.frameArrived
 		f.mu.Unlock()
 		if x.Position > 0 && holds(&x) {
 			return x
@@ -221,21 +221,21 @@ func (f *front) await(what string, holds func(*model.Frame) bool) model.Frame {
 		select {
 		case <-next:
 		case <-deadline:
-			f.t.Fatalf("within %v no frame in which %s; the last is %s, position %d, at %v, notices %v", patience, what, x.Run, x.Position, x.At, x.Notices)
+			f.t.Fatalf("within %v no frame in which %s; the last is %s, position %d, at %v, notices %v", waitTimeout, what, x.Run, x.Position, x.At, x.Notices)
 		}
 	}
 }
 
-func idle(f *model.Frame) bool   { return f.At == nil && f.QueueLen == 0 && f.Run != model.Waiting }
-func paused(f *model.Frame) bool { return f.Run == model.Paused }
-func held(f *model.Frame) bool   { return f.Run == model.Paused && f.At != nil }
+func idle(f *model.Frame) bool           { return f.At == nil && f.QueueLen == 0 && f.Run != model.Waiting }
+func paused(f *model.Frame) bool         { return f.Run == model.Paused }
+func isPausedAtStep(f *model.Frame) bool { return f.Run == model.Paused && f.At != nil }
 
-func active(f *model.Frame) bool { return idle(f) && f.Controller.Self }
+func isActiveAndIdle(f *model.Frame) bool { return idle(f) && f.Controller.Self }
 
-// notice waits for the next notice after one.
-func (f *front) notice(after uint64) model.Notice {
+// waitForNotice waits for the next notice after one.
+func (f *testSession) waitForNotice(after uint64) model.Notice {
 	f.t.Helper()
-	x := f.await("a notice is given", func(x *model.Frame) bool {
+	x := f.waitFor("a notice is given", func(x *model.Frame) bool {
 		return len(x.Notices) > 0 && x.Notices[len(x.Notices)-1].Seq > after
 	})
 	return x.Notices[len(x.Notices)-1]
@@ -243,15 +243,15 @@ func (f *front) notice(after uint64) model.Notice {
 
 func TestPauseHoldsAndContinueRuns(t *testing.T) {
 	o := newFakeCluster(2)
-	f := open(t, o, o.sessionOptions())
-	f.await("the controller is up", active)
+	f := startSession(t, o, o.sessionOptions())
+	f.waitFor("the controller is up", isActiveAndIdle)
 	f.Do(model.Pause{})
-	x := f.await("it is paused", paused)
+	x := f.waitFor("it is paused", paused)
 	if x.StopReason == "" || x.At != nil {
 		t.Errorf("paused for %q at %v", x.StopReason, x.At)
 	}
 	o.change(func() { o.createTopicLocked("late") })
-	x = f.await("the event is held", held)
+	x = f.waitFor("the event is held", isPausedAtStep)
 	if begin, ok := x.At.(*model.Begin); !ok || begin.Event.Event.String() != "TopicChange" {
 		t.Fatalf("it holds at %v", x.At)
 	}
@@ -259,7 +259,7 @@ func TestPauseHoldsAndContinueRuns(t *testing.T) {
 		t.Error("a held event has done something")
 	}
 	f.Do(model.Continue{})
-	x = f.await("the topic is online", func(x *model.Frame) bool { return idle(x) && x.View.PartitionCounts[model.OnlinePartition] == 3 })
+	x = f.waitFor("the topic is online", func(x *model.Frame) bool { return idle(x) && x.View.PartitionCounts[model.OnlinePartition] == 3 })
 	if x.Run != model.Running || x.StopReason != "" {
 		t.Errorf("%s %q", x.Run, x.StopReason)
 	}
@@ -272,8 +272,8 @@ func TestStepsByGrain(t *testing.T) {
 		o := newFakeCluster(1)
 		options := o.sessionOptions()
 		options.Paused = true
-		f := open(t, o, options)
-		x := f.await("it holds at the first step", held)
+		f := startSession(t, o, options)
+		x := f.waitFor("it holds at the first step", isPausedAtStep)
 		if _, ok := x.At.(*model.Begin); !ok || x.Position != 1 {
 			t.Fatalf("it holds at %v, position %d", x.At, x.Position)
 		}
@@ -285,7 +285,7 @@ func TestStepsByGrain(t *testing.T) {
 			stops[x.At.Grain()]++
 			at := x.Position
 			f.Do(model.StepBy{Grain: grain, Position: at})
-			x = f.await("it holds again", func(x *model.Frame) bool { return paused(x) && x.Position > at })
+			x = f.waitFor("it holds again", func(x *model.Frame) bool { return paused(x) && x.Position > at })
 			if grain == model.IOGrain && x.Position != at+1 {
 				t.Fatalf("a step by I/O went from %d to %d", at, x.Position)
 			}
@@ -312,7 +312,7 @@ func TestStepsByGrain(t *testing.T) {
 		if fmt.Sprint(stops) != fmt.Sprint(want) {
 			t.Errorf("by %s it held at %v, the steps were %v", grain, stops, want)
 		}
-		if grain == model.EventGrain && (x.Run != model.Paused || !active(&x)) {
+		if grain == model.EventGrain && (x.Run != model.Paused || !isActiveAndIdle(&x)) {
 			t.Errorf("stepped by events to the end, it is %s at %v", x.Run, x.At)
 		}
 	}
@@ -322,23 +322,23 @@ func TestAStepThatTheOperatorDidNotSeeIsRefused(t *testing.T) {
 	o := newFakeCluster(1)
 	options := o.sessionOptions()
 	options.Paused = true
-	f := open(t, o, options)
-	x := f.await("it holds", held)
+	f := startSession(t, o, options)
+	x := f.waitFor("it holds", isPausedAtStep)
 	f.Do(model.StepBy{Grain: model.IOGrain, Position: x.Position})
 	f.Do(model.StepBy{Grain: model.IOGrain, Position: x.Position}) // the key pressed twice
-	n := f.notice(0)
+	n := f.waitForNotice(0)
 	if n.Level != model.Warn || !strings.Contains(n.Text, "can't step") {
 		t.Errorf("%s %s", n.Level, n.Text)
 	}
-	y := f.await("it holds again", func(y *model.Frame) bool { return held(y) && y.Position > x.Position })
+	y := f.waitFor("it holds again", func(y *model.Frame) bool { return isPausedAtStep(y) && y.Position > x.Position })
 	if y.Position != x.Position+1 {
 		t.Errorf("two keys for one step took %d", y.Position-x.Position)
 	}
 	f.Do(model.StepBy{Grain: model.IOGrain, Position: y.Position + 5})
-	if n := f.notice(n.Seq); !strings.Contains(n.Text, "moved on") {
+	if n := f.waitForNotice(n.Seq); !strings.Contains(n.Text, "moved on") {
 		t.Errorf("a step ahead: %s", n.Text)
 	}
-	if z := f.frame(); z.Position != y.Position {
+	if z := f.lastPublished(); z.Position != y.Position {
 		t.Errorf("a refused command moved it to %d", z.Position)
 	}
 }
@@ -359,7 +359,7 @@ func TestNoCommandIsLost(t *testing.T) {
 		}
 		return "", nil
 	}}
-	f := open(t, o, options)
+	f := startSession(t, o, options)
 	var wg sync.WaitGroup
 	for w := range writers {
 		wg.Go(func() {
@@ -371,7 +371,7 @@ func TestNoCommandIsLost(t *testing.T) {
 	wg.Wait()
 	select {
 	case <-done:
-	case <-time.After(patience):
+	case <-time.After(waitTimeout):
 		mu.Lock()
 		defer mu.Unlock()
 		t.Fatalf("%d commands of %d were carried out", len(got), each*writers)
@@ -381,8 +381,8 @@ func TestNoCommandIsLost(t *testing.T) {
 // However much happens, a second has at most 30 frames.
 func TestFramesAreAtMost30ASecond(t *testing.T) {
 	o := newFakeCluster(1)
-	f := open(t, o, o.sessionOptions())
-	f.await("the controller is up", active)
+	f := startSession(t, o, o.sessionOptions())
+	f.waitFor("the controller is up", isActiveAndIdle)
 	stop, stopped := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(stopped)
@@ -397,10 +397,10 @@ func TestFramesAreAtMost30ASecond(t *testing.T) {
 	}()
 	const span = 30
 	var arrived []time.Time
-	f.await("many frames came", func(*model.Frame) bool {
+	f.waitFor("many frames came", func(*model.Frame) bool {
 		f.mu.Lock()
 		defer f.mu.Unlock()
-		arrived = slices.Clone(f.arrived)
+		arrived = slices.Clone(f.arrivals)
 		return len(arrived) > 4+2*span
 	})
 	close(stop)
@@ -419,15 +419,15 @@ func TestALateResultOfAnOldEngineIsDropped(t *testing.T) {
 	o.callGate = make(chan struct{})
 	options := o.sessionOptions()
 	options.Env = &fakeLab{Environment: o, restart: func(model.Command) (*engine.Engine, debugger.Environment, error) { return newEngine(), fresh, nil }}
-	f := open(t, o, options)
+	f := startSession(t, o, options)
 	fresh.controller = f.Session
 	<-o.callBlocked // the first call of the old engine is under way
 	f.Do(model.ResetLab{})
-	f.await("the lab is new", func(x *model.Frame) bool {
+	f.waitFor("the lab is new", func(x *model.Frame) bool {
 		return len(x.Notices) > 0 && strings.Contains(x.Notices[0].Text, "the lab was reset")
 	})
 	close(o.callGate)
-	x := f.await("the new controller is up", func(x *model.Frame) bool { return active(x) && x.View.TopicCount == 2 })
+	x := f.waitFor("the new controller is up", func(x *model.Frame) bool { return isActiveAndIdle(x) && x.View.TopicCount == 2 })
 	for i := range x.History.N {
 		if r := x.History.At(i); r.Position != uint64(i)+1 {
 			t.Fatalf("record %d has position %d: the log is not that of the new lab", i, r.Position)
@@ -445,33 +445,33 @@ func TestAResetThatFailsCanBeTriedAgain(t *testing.T) {
 		}
 		return newEngine(), fresh, nil
 	}}
-	f := open(t, o, options)
+	f := startSession(t, o, options)
 	fresh.controller = f.Session
-	f.await("the controller is up", active)
+	f.waitFor("the controller is up", isActiveAndIdle)
 	f.Do(model.ResetLab{})
-	n := f.notice(0)
+	n := f.waitForNotice(0)
 	if n.Level != model.Error || !strings.Contains(n.Text, "the port is taken") {
 		t.Fatalf("%s %s", n.Level, n.Text)
 	}
 	for _, c := range []model.Command{model.Pause{}, model.StepBy{Grain: model.IOGrain, Position: 1}, model.RunElection{Strategy: model.OfflineStrategy}, model.DeleteTopic{Topic: "t0"}} {
 		f.Do(c)
-		if n = f.notice(n.Seq); n.Level != model.Error || !strings.Contains(n.Text, "reset it") {
+		if n = f.waitForNotice(n.Seq); n.Level != model.Error || !strings.Contains(n.Text, "reset it") {
 			t.Errorf("%T without a lab: %s", c, n.Text)
 		}
 	}
 	o.change(func() { o.createTopicLocked("late") }) // an input that concerns nobody
 	f.Do(model.ResetLab{})
-	f.await("the new controller is up", func(x *model.Frame) bool { return active(x) && x.View.TopicCount == 2 })
+	f.waitFor("the new controller is up", func(x *model.Frame) bool { return isActiveAndIdle(x) && x.View.TopicCount == 2 })
 }
 
 func TestAnExpiredSessionIsRenewedAfterItsEvent(t *testing.T) {
 	o := newFakeCluster(1)
-	f := open(t, o, o.sessionOptions())
-	x := f.await("the controller is up", active)
+	f := startSession(t, o, o.sessionOptions())
+	x := f.waitFor("the controller is up", isActiveAndIdle)
 	for n := 1; n <= 2; n++ {
 		epoch := x.Controller.Epoch
 		o.change(func() { o.world.Expire() })
-		x = f.await("it is the controller again", func(x *model.Frame) bool { return active(x) && x.Controller.Epoch > epoch })
+		x = f.waitFor("it is the controller again", func(x *model.Frame) bool { return isActiveAndIdle(x) && x.Controller.Epoch > epoch })
 		if x.Controller.Epoch != epoch+1 {
 			t.Errorf("the epoch went from %d to %d", epoch, x.Controller.Epoch)
 		}
@@ -497,16 +497,16 @@ func TestTheSessionLeavesNoGoroutine(t *testing.T) {
 	before := runtime.NumGoroutine()
 	t.Run("session", func(t *testing.T) {
 		o := newFakeCluster(5)
-		f := open(t, o, o.sessionOptions())
-		f.await("the controller is up", active)
+		f := startSession(t, o, o.sessionOptions())
+		f.waitFor("the controller is up", isActiveAndIdle)
 		f.Do(model.Pause{})
-		f.await("it is paused", paused)
+		f.waitFor("it is paused", paused)
 		o.change(func() { o.createTopicLocked("late") })
-		x := f.await("an event is held", held)
+		x := f.waitFor("an event is held", isPausedAtStep)
 		f.Do(model.StepBy{Grain: model.TransitionGrain, Position: x.Position}) // an event is at work when it ends
-		f.await("it holds inside of an event", func(y *model.Frame) bool { return held(y) && y.Position > x.Position })
+		f.waitFor("it holds inside of an event", func(y *model.Frame) bool { return isPausedAtStep(y) && y.Position > x.Position })
 	})
-	for end := time.Now().Add(patience); runtime.NumGoroutine() > before; runtime.Gosched() {
+	for end := time.Now().Add(waitTimeout); runtime.NumGoroutine() > before; runtime.Gosched() {
 		if time.Now().After(end) {
 			buf := make([]byte, 1<<16)
 			t.Fatalf("%d goroutines before, %d after:\n%s", before, runtime.NumGoroutine(), buf[:runtime.Stack(buf, true)])

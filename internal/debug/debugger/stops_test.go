@@ -15,14 +15,14 @@ import (
 	"kstate/model"
 )
 
-func stopping(t *testing.T, list ...model.Breakpoint) (*fakeCluster, *front, *atomic.Int64, *debugger.Breakpoints) {
+func stopping(t *testing.T, list ...model.Breakpoint) (*fakeCluster, *testSession, *atomic.Int64, *debugger.Breakpoints) {
 	o, clock, table := newFakeCluster(1), &atomic.Int64{}, &debugger.Breakpoints{}
 	clock.Store(1_000_000)
 	options := o.sessionOptions()
 	options.DeadMan, options.Clock, options.Breakpoints = 20*time.Second, clock.Load, table
 	options.Engine.TraceOrigins()
-	f := open(t, o, options)
-	f.await("the controller is up", func(x *model.Frame) bool { return active(x) && idle(x) })
+	f := startSession(t, o, options)
+	f.waitFor("the controller is up", func(x *model.Frame) bool { return isActiveAndIdle(x) && idle(x) })
 	for _, b := range list {
 		if err := table.Set(model.SetBreakpoint{Breakpoint: b}); err != nil {
 			t.Fatal(err)
@@ -45,7 +45,7 @@ func TestBreakpointsStopBeforeTheirStep(t *testing.T) {
 	} {
 		o, f, _, _ := stopping(t, model.Breakpoint{When: "begin", Off: true}, model.Breakpoint{When: "event=TopicChange begin", LogOnly: true}, b)
 		o.change(func() { o.createTopicLocked("late") })
-		x := f.await("it stops", held)
+		x := f.waitFor("it stops", isPausedAtStep)
 		if !want.In(x.At.String()) || x.StopReason != "breakpoint 3: "+b.When || !hasRemark(&x, "breakpoint 2, hit 1: begin TopicChange") {
 			t.Errorf("%s stops at %s, because of %s", b.When, x.At, x.StopReason)
 		}
@@ -56,18 +56,18 @@ func TestBreakpointsStopBeforeTheirStep(t *testing.T) {
 func TestPaceAndTheDeadMan(t *testing.T) {
 	o, f, clock, table := stopping(t, model.Breakpoint{When: "state=OnlineReplica"})
 	f.Do(model.ChangePace{Slower: true})
-	f.await("the pace", func(x *model.Frame) bool { return x.Pace == 20 })
+	f.waitFor("the pace", func(x *model.Frame) bool { return x.Pace == 20 })
 	clock.Add(1000)
 	o.change(func() { o.createTopicLocked("late") })
 	for _, next := range []model.Pattern{"@0 NonExistent", "@1 NonExistent", "@2 NonExistent", "-> OnlinePartition"} {
-		f.await("it waits before "+string(next), func(x *model.Frame) bool {
+		f.waitFor("it waits before "+string(next), func(x *model.Frame) bool {
 			return x.At != nil && next.In(x.At.String()) && x.Run == model.Running && x.ContinuesAt > 0
 		})
 		clock.Add(50)
 	}
-	f.await("the breakpoint", held)
+	f.waitFor("the breakpoint", isPausedAtStep)
 	clock.Add(20_000)
-	if x := f.await("it goes on", idle); x.Pace != 0 || !table.List()[0].Off {
+	if x := f.waitFor("it goes on", idle); x.Pace != 0 || !table.List()[0].Off {
 		t.Errorf("pace %d, %+v", x.Pace, table.List())
 	}
 }

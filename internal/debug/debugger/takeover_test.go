@@ -13,13 +13,13 @@ import (
 func TestWhyNoControllerStartsIsSaidOnce(t *testing.T) {
 	o := newFakeCluster(1)
 	o.createZnode(model.BrokerIDsPath+"/foo", []byte("{}"))
-	f := open(t, o, o.sessionOptions())
-	n := f.notice(0)
+	f := startSession(t, o, o.sessionOptions())
+	n := f.waitForNotice(0)
 	if !strings.Contains(n.Text, "/brokers/ids/foo") || n.Level != model.Error {
 		t.Fatalf("notice %q at level %s", n.Text, n.Level)
 	}
 	o.change(func() { o.store.Apply(0, server.Delete(model.BrokerIDsPath+"/foo", server.AnyVersion)) })
-	x := f.await("it is the controller", active)
+	x := f.waitFor("it is the controller", isActiveAndIdle)
 	if got := len(x.Notices); got != 1 {
 		t.Errorf("%d notices: %v", got, x.Notices)
 	}

@@ -18,7 +18,7 @@ type ending struct {
 var endings = []ending{
 	{"the step key", func(w *twin) {
 		w.steppedOn = true
-		for f := w.look(); held(f); f = w.look() {
+		for f := w.look(); isPausedAtStep(f); f = w.look() {
 			w.command(keyFor(f, model.StepBy{Grain: model.EffectGrain, Position: f.Position}))
 			w.wait(time.Second)
 		}
@@ -123,7 +123,7 @@ func kindOf(r model.Request) string {
 
 func (w *twin) quit() {
 	_ = w.front.Resign(w.t.Context()) // it fails only if the test has ended
-	w.front.end()
+	w.front.stop()
 	w.apply(w.replaceController)
 }
 

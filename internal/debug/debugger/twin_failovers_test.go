@@ -84,7 +84,7 @@ func (w *twin) pauseInFailover() {
 		w.t.Fatal(err)
 	}
 	w.do(happening{"the session expires, and kstate's next term stops in " + method, func(c *logCluster) { c.world.Expire() }})
-	if !held(w.look()) {
+	if !isPausedAtStep(w.look()) {
 		w.t.Fatalf("the failover has not stopped in %s", method)
 	}
 	w.apply(func() { w.deathEndsPause = false }) // as with --dead-man, a breakpoint accepts the risk of a second failure

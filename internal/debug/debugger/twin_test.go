@@ -47,7 +47,7 @@ type twin struct {
 	*logCluster
 	t         *testing.T
 	random    *rand.Rand
-	front     *front
+	front     *testSession
 	deadMan   time.Duration
 	story     []string
 	subject   model.TopicPartition // of the request
@@ -178,7 +178,7 @@ func (w *twin) open(p plant) {
 	if p != nil {
 		p(w, &options)
 	}
-	w.front = open(w.t, w.fakeCluster, options)
+	w.front = startSession(w.t, w.fakeCluster, options)
 	synctest.Wait()
 }
 
@@ -221,7 +221,7 @@ func (w *twin) stepToWrite() {
 // press takes a step, and reports whether the controller was paused at one that is current.
 func (w *twin) press(grain model.Grain) bool {
 	f := w.look()
-	if !held(f) || f.Outdated != nil {
+	if !isPausedAtStep(f) || f.Outdated != nil {
 		return false
 	}
 	w.command(model.StepBy{Grain: grain, Position: f.Position})
@@ -263,7 +263,7 @@ func (w *twin) holdAndEnd(by ending) {
 	case w.look().Controller.Self:
 		w.command(model.Continue{})
 	default:
-		w.front.end()
+		w.front.stop()
 		w.apply(w.replaceController)
 	}
 	w.recover()
@@ -271,7 +271,7 @@ func (w *twin) holdAndEnd(by ending) {
 
 // crash replaces the controller at once, and lets the same happen as during the pause.
 func (w *twin) crash(happened []happening) {
-	w.front.end()
+	w.front.stop()
 	w.apply(w.replaceController)
 	for _, h := range happened {
 		w.do(h)
