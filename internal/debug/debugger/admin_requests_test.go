@@ -21,19 +21,19 @@ func (r *rig) list() (answer *model.ListPartitionReassignmentsResponse) {
 
 func TestListingDuringAPause(t *testing.T) {
 	late := model.TP("late", 0)
-	startMove := inOrder(addTopic, startBroker(7), request(reassignment(model.ReassignmentTarget{TopicPartition: late, Target: []int32{7}})))
+	startMove := inOrder(addTopic, startBroker(7), request(reassignmentRequest(model.ReassignmentTarget{TopicPartition: late, Target: []int32{7}})))
 	isAnswered := func(r *rig) {
-		before := look(r.t, r.front)
+		before := look(r.t, r.session)
 		time.Sleep(time.Second)
 		if answer := r.list(); answer == nil || len(answer.Partitions) != 1 || answer.Partitions[0].TopicPartition != late {
 			r.t.Fatalf("at %v, the answer is %+v", before.At, answer)
 		}
-		want("the same countdown and history", func(x *model.Frame) bool {
+		wantFrame("the same countdown and history", func(x *model.Frame) bool {
 			return x.ContinuesAt == before.ContinuesAt && !x.ClientWaits && x.History.End() == before.History.End()
 		})(r)
 	}
 	atEachStop := func(r *rig) {
-		for look(r.t, r.front).At != nil {
+		for look(r.t, r.session).At != nil {
 			inOrder(isAnswered, stepBy(model.IOGrain))(r)
 		}
 	}
@@ -48,7 +48,7 @@ func TestListingDuringAPause(t *testing.T) {
 		}
 	}
 	scripts{
-		"at each stop of a deletion": {startMove, stepDeletion, atEachStop, isDeleted("t0"), isAnswered},
+		"at each stop of a deletion": {startMove, stepDeletion, atEachStop, wantDeleted("t0"), isAnswered},
 		"behind a reassignment":      {addTopic, stepDeletion, moveLate, waits},
 		"during a drop":              {atNoWayBack, block, abandon, waits},
 		"without ZooKeeper":          {pause, disconnect, waits},

@@ -28,8 +28,8 @@ func request(r model.Request) action { return input(&model.Asked{ID: 1, Request:
 // stepTo takes single calls until the next step has a text.
 func stepTo(step model.Pattern) action {
 	return func(r *rig) {
-		for x := look(r.t, r.front); x.At == nil || !step.In(x.At.String()); x = look(r.t, r.front) {
-			inOrder(wantHeld, stepBy(model.IOGrain))(r)
+		for x := look(r.t, r.session); x.At == nil || !step.In(x.At.String()); x = look(r.t, r.session) {
+			inOrder(wantPausedAtStep, stepBy(model.IOGrain))(r)
 		}
 	}
 }
@@ -44,17 +44,17 @@ func wantLeader(id int32) action {
 }
 
 func wantOutdated(change, cost string) action {
-	return want("an outdated step", func(x *model.Frame) bool {
+	return wantFrame("an outdated step", func(x *model.Frame) bool {
 		return x.Outdated != nil && *x.Outdated == model.Outdated{Change: change, Cost: cost}
 	})
 }
 
 func wantRequest(what string, holds func(*model.HeldRequest) bool) action {
-	return want(what, func(x *model.Frame) bool { return x.Request != nil && holds(x.Request) })
+	return wantFrame(what, func(x *model.Frame) bool { return x.Request != nil && holds(x.Request) })
 }
 
 func wantEpoch(epoch int32) action {
-	return want("another epoch", func(x *model.Frame) bool { return x.Controller.Self && x.Controller.Epoch == epoch })
+	return wantFrame("another epoch", func(x *model.Frame) bool { return x.Controller.Self && x.Controller.Epoch == epoch })
 }
 
 var (
@@ -63,7 +63,7 @@ var (
 	stateWrite   = model.Pattern("call set /brokers/topics/t0/partitions/0/state")
 	dropOutdated = command(model.DropStep{})
 	abandon      = command(model.DropStep{Abandon: true})
-	wantCurrent  = want("a current step", func(x *model.Frame) bool { return isPausedAtStep(x) && x.Outdated == nil })
+	wantCurrent  = wantFrame("a current step", func(x *model.Frame) bool { return isPausedAtStep(x) && x.Outdated == nil })
 
 	// beforeUnclean pauses before the write that makes broker 1 the leader. Broker 0 is down, and alone in the ISR.
 	beforeUnclean = inOrder(killBroker(1), killBroker(2), killBroker(0), startBroker(1), wantLeader(model.NoLeader),
@@ -85,10 +85,10 @@ func TestHowAPauseEndsOnARealCluster(t *testing.T) {
 		"losing the role drops a current step": {beforePreferred, loseRole, noticed, wantLeader(0)},
 		"so it does in slow motion":            {beforePreferred, slowMotion, resign, noticed, wantLeader(0)},
 
-		"a key does not take an outdated step": {inSyncReturns, stepBy(model.EffectGrain), noticed, command(model.Continue{}), noticed, wantLeader(model.NoLeader), wantHeld},
-		"a drop by key pauses again":           {inSyncReturns, dropOutdated, noticed, wantLeader(0), wantEpoch(2), want("a pause", paused)},
+		"a key does not take an outdated step": {inSyncReturns, stepBy(model.EffectGrain), noticed, command(model.Continue{}), noticed, wantLeader(model.NoLeader), wantPausedAtStep},
+		"a drop by key pauses again":           {inSyncReturns, dropOutdated, noticed, wantLeader(0), wantEpoch(2), wantFrame("a pause", paused)},
 		"the timer drops an outdated step":     {chosenDies, timeout, wantLeader(0), wantEpoch(2), wantRunning},
-		"a change just before the key counts":  {beforePreferred, block, killBroker(2), command(model.Continue{}), unblock, noticed, wantLeader(0), wantHeld},
+		"a change just before the key counts":  {beforePreferred, block, killBroker(2), command(model.Continue{}), unblock, noticed, wantLeader(0), wantPausedAtStep},
 		"a change that is undone does not":     {inSyncReturns, killBroker(0), noticed, wantCurrent},
 
 		"a change that does not matter drops nothing": {beforePreferred, startBroker(7), noticed, wantCurrent, dropOutdated,
@@ -115,7 +115,7 @@ func TestTheLabTakesAnOutdatedStep(t *testing.T) {
 	}.run(t, model.LabMode, withDeadMan)
 }
 
-func isKept(r *rig) {
+func wantT0Intact(r *rig) {
 	if r.readZnode(model.TopicPath("t0")).Missing || !r.readZnode(model.DeleteTopicPath("t0")).Missing {
 		r.t.Fatal("the topic is gone, or is still to be deleted")
 	}
@@ -134,10 +134,10 @@ func TestAbandoning(t *testing.T) {
 		"a reassignment, in a later event": {startBroker(7), pause,
 			request(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: t0, Target: []int32{2, 7}}}}),
 			stepBy(model.EventGrain), abandon, timeout, wantLeader(0),
-			want("the former order", func(x *model.Frame) bool { return slices.Equal(x.View.Assignment(t0).Replicas, []int32{0, 1, 2}) })},
-		"a deletion, at once": {pause, markDeleted, wantRequest("no loss", func(r *model.HeldRequest) bool { return r.Lost == "" }), abandon, timeout, isKept},
+			wantFrame("the former order", func(x *model.Frame) bool { return slices.Equal(x.View.Assignment(t0).Replicas, []int32{0, 1, 2}) })},
+		"a deletion, at once": {pause, markDeleted, wantRequest("no loss", func(r *model.HeldRequest) bool { return r.Lost == "" }), abandon, timeout, wantT0Intact},
 		"a deletion whose offsets are gone": {pause, markDeleted, stepTo("send to broker 0 StopReplica"),
-			wantRequest("the loss", func(r *model.HeldRequest) bool { return strings.Contains(r.Lost, "committed offsets") }), abandon, timeout, isKept, wantLeader(0)},
+			wantRequest("the loss", func(r *model.HeldRequest) bool { return strings.Contains(r.Lost, "committed offsets") }), abandon, timeout, wantT0Intact, wantLeader(0)},
 		"a deletion whose logs are gone": {pause, markDeleted, stepTo("end TopicDeletion"), abandon, wantNotice("have been told to delete the logs"), wantEpoch(1)},
 	}.run(t, model.ControlMode)
 }
@@ -168,13 +168,13 @@ func TestAfterADropNoOtherRequestRunsWithoutAStop(t *testing.T) {
 	electByZnode := write(server.Create(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{t0}), 0))
 	preferBroker2 := request(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: t0, Target: []int32{2, 0, 1}}}})
 	beforeDeletion := inOrder(preferBroker2, addTopic, pause, write(server.Create(model.DeleteTopicPath("late"), nil, 0)), stepBy(model.IOGrain))
-	wantElectionHeld := inOrder(wantAt("begin ReplicaLeaderElection"), wantHeld, wantLeader(0))
+	wantElectionHeld := inOrder(wantAtStep("begin ReplicaLeaderElection"), wantPausedAtStep, wantLeader(0))
 	scripts{
 		"one that waits in ZooKeeper": {beforeDeletion, stepTo("move partition"), electByZnode, abandon, wantElectionHeld},
 		"one that a client repeats": {beforeDeletion, unanswered, abandon, request(&model.ElectLeaders{Type: model.PreferredElection}),
 			wantElectionHeld},
 		"the controller is not called running": {beforeDeletion, unanswered, abandon,
-			want("a wait", func(x *model.Frame) bool { return x.Run == model.Waiting }), sleep(4 * time.Second), wantPaused("paused again")},
+			wantFrame("a wait", func(x *model.Frame) bool { return x.Run == model.Waiting }), sleep(4 * time.Second), wantPauseReason("paused again")},
 	}.run(t, model.ControlMode)
 }
 
@@ -194,7 +194,7 @@ func TestABlockedStateChangeLogDoesNotHoldAFailover(t *testing.T) {
 	}
 	wantLinesCounted := func(r *rig) {
 		defer close(terminal)
-		if err := r.front.FlushLog(); err == nil || !strings.Contains(err.Error(), "lines missing") {
+		if err := r.session.FlushLog(); err == nil || !strings.Contains(err.Error(), "lines missing") {
 			r.t.Errorf("FlushLog: %v", err)
 		}
 	}

@@ -17,7 +17,7 @@ func TestForecastStopsBeforeAnErasureInControlMode(t *testing.T) {
 	)
 	forecasts := func(wanted ...model.Pattern) action {
 		return func(r *rig) {
-			f := look(r.t, r.front)
+			f := look(r.t, r.session)
 			forecast := debugger.Forecast(&f, model.EventGrain, f.Znodes.(*znodes.Tree))
 			for _, step := range []model.Pattern{offline, offsets, logs} {
 				found := slices.ContainsFunc(forecast.Records, func(x model.Record) bool { return step.In(x.Step.String()) })

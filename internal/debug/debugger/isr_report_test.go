@@ -11,12 +11,12 @@ import (
 func TestISRReportsHaveNoStops(t *testing.T) {
 	report := write(server.Create(model.IsrChangePath(""), model.EncodeIsrChange([]model.TopicPartition{t0}), server.Sequential))
 	phase := stepBy(model.EffectGrain)
-	isIdle := want("a paused controller without work", func(x *model.Frame) bool { return x.At == nil && x.Run == model.Paused })
+	isIdle := wantFrame("a paused controller without work", func(x *model.Frame) bool { return x.At == nil && x.Run == model.Paused })
 	scripts{
 		"one that comes after the last step": {pause, phase, report, noticed, isIdle},
-		"one before other work":              {pause, phase, report, markDeleted, wantAt("OnlinePartition -> OfflinePartition")},
-		"unless the pause began at it":       {pause, report, phase, wantAt("send to broker 0 UpdateMetadata")},
-		"or the steps are smaller":           {pause, stepBy(model.IOGrain), report, wantAt("begin IsrChangeNotification")},
+		"one before other work":              {pause, phase, report, markDeleted, wantAtStep("OnlinePartition -> OfflinePartition")},
+		"unless the pause began at it":       {pause, report, phase, wantAtStep("send to broker 0 UpdateMetadata")},
+		"or the steps are smaller":           {pause, stepBy(model.IOGrain), report, wantAtStep("begin IsrChangeNotification")},
 	}.run(t, model.LabMode)
 
 	allDown := inOrder(killBroker(0), killBroker(1), killBroker(2))

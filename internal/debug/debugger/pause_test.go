@@ -11,18 +11,18 @@ func TestWhereAStepEnds(t *testing.T) {
 	scripts{
 		"a broker's answer continues a step that has emptied the queue": {
 			pause, input(&model.WatchFired{Kind: model.NodeChildrenChanged, Path: model.TopicsPath}), stepBy(model.PhaseGrain),
-			input(&model.Responded{Request: &model.UpdateMetadataRequest{}}), wantPaused("")},
+			input(&model.Responded{Request: &model.UpdateMetadataRequest{}}), wantPauseReason("")},
 		"a step from an effect takes the whole phase": {
-			breakAt("state=NewReplica broker=0"), addTopic, stepBy(model.EffectGrain), wantAt("call create")},
+			breakAt("state=NewReplica broker=0"), addTopic, stepBy(model.EffectGrain), wantAtStep("call create")},
 		"a step from a log line stops before the next effect": {
 			pause, addTopic, func(r *rig) {
-				for x := look(r.t, r.front); x.At != nil; x = look(r.t, r.front) {
+				for x := look(r.t, r.session); x.At != nil; x = look(r.t, r.session) {
 					if (&model.Record{Step: x.At}).IsEffect() {
 						inOrder(stepBy(model.IOGrain))(r)
 						continue
 					}
 					inOrder(stepBy(model.EffectGrain))(r)
-					history := look(r.t, r.front).History
+					history := look(r.t, r.session).History
 					for i := x.History.N; i < history.N; i++ {
 						if history.At(i).IsEffect() {
 							r.t.Fatalf("the step from %v has also taken %v", x.At, history.At(i).Step)
@@ -30,31 +30,31 @@ func TestWhereAStepEnds(t *testing.T) {
 					}
 				}
 			}},
-		"slow motion does not delay a step":             {slowMotion, pause, addTopic, stepBy(model.EventGrain), wantHeld},
-		"slow motion delays only transitions":           {slowMotion, addTopic, wantAt("move partition")},
-		"a breakpoint leaves an earlier pause as it is": {pause, breakAt("begin"), addTopic, wantPaused("paused on request")},
+		"slow motion does not delay a step":             {slowMotion, pause, addTopic, stepBy(model.EventGrain), wantPausedAtStep},
+		"slow motion delays only transitions":           {slowMotion, addTopic, wantAtStep("move partition")},
+		"a breakpoint leaves an earlier pause as it is": {pause, breakAt("begin"), addTopic, wantPauseReason("paused on request")},
 		"a breakpoint stops once at a step": {
-			breakAt("event=TopicChange begin"), addTopic, wantHeld, command(model.Continue{}), wantRunning},
+			breakAt("event=TopicChange begin"), addTopic, wantPausedAtStep, command(model.Continue{}), wantRunning},
 	}.run(t, model.ControlMode)
 }
 
 func TestWhatEndsAPause(t *testing.T) {
 	almost := sleep(pauseLimit - time.Second)
 	wantUrgent := func(reason string) action {
-		return want("the urgent reason "+reason, func(x *model.Frame) bool { return x.Urgent == reason })
+		return wantFrame("the urgent reason "+reason, func(x *model.Frame) bool { return x.Urgent == reason })
 	}
 	scripts{
-		"an idle pause has no limit":         {pause, sleep(2 * pauseLimit), wantPaused("paused on request")},
+		"an idle pause has no limit":         {pause, sleep(2 * pauseLimit), wantPauseReason("paused on request")},
 		"waiting for ZooKeeper has no limit": {block, addTopic, pause, wantNoLimit},
 		"the limit goes with the pause":      {pause, addTopic, command(model.Continue{}), wantNoLimit},
 		"other commands give no time":        {pause, addTopic, almost, pause, sleep(2 * time.Second), wantRunning},
-		"the limit disables breakpoints":     {breakAt("topic=late"), addTopic, almost, wantHeld, sleep(2 * time.Second), wantRunning},
+		"the limit disables breakpoints":     {breakAt("topic=late"), addTopic, almost, wantPausedAtStep, sleep(2 * time.Second), wantRunning},
 		"the limit ends slow motion":         {slowMotion, pause, addTopic, sleep(pauseLimit + time.Second), wantRunning},
 		"a leader that changes its registration has not died": {
-			pause, input(&model.WatchFired{Kind: model.NodeDataChanged, Path: model.BrokerIDPath(0)}), wantHeld},
+			pause, input(&model.WatchFired{Kind: model.NodeDataChanged, Path: model.BrokerIDPath(0)}), wantPausedAtStep},
 		"a leader's death ends an unfinished step": {pause, stepBy(model.EventGrain), killLeader, wantRunning},
 		"a leader's death without a pause ends none": {
-			killLeader, want("no resumption", func(x *model.Frame) bool { return x.ContinuedAt == 0 })},
+			killLeader, wantFrame("no resumption", func(x *model.Frame) bool { return x.ContinuedAt == 0 })},
 		"a new topic is urgent":       {pause, addTopic, wantUrgent("a new topic is waiting for its first leader")},
 		"a lost connection is urgent": {pause, disconnect, wantUrgent("ZooKeeper is unreachable")},
 		"slow motion can be urgent":   {slowMotion, disconnect, wantUrgent("ZooKeeper is unreachable")},
@@ -65,7 +65,7 @@ func TestWhatEndsAPause(t *testing.T) {
 }
 
 func TestStandbyIsNeverPaused(t *testing.T) {
-	wantPausedAgain := inOrder(wantPaused("paused after the takeover"), want("an idle controller", isActiveAndIdle))
+	wantPausedAgain := inOrder(wantPauseReason("paused after the takeover"), wantFrame("an idle controller", isActiveAndIdle))
 	unanswered := setChannels(model.Channel{Broker: 1, Connected: true, Depth: 1})
 	touchController := func(kind model.WatchKind) action {
 		return input(&model.WatchFired{Kind: kind, Path: model.ControllerPath})
@@ -75,17 +75,17 @@ func TestStandbyIsNeverPaused(t *testing.T) {
 		"an expired session ends a pause":        {pause, expire, wantRunning},
 		"a pause on standby is postponed":        {loseRole, pause, wantRunning, vacateRole, wantPausedAgain},
 		"continuing cancels a postponed pause":   {loseRole, pause, command(model.Continue{}), vacateRole, wantRunning},
-		"a postponed pause happens once":         {pause, expire, pause, stepBy(model.EventGrain), wantPaused("")},
-		"the creation of /controller is no loss": {pause, touchController(model.NodeCreated), wantHeld},
+		"a postponed pause happens once":         {pause, expire, pause, stepBy(model.EventGrain), wantPauseReason("")},
+		"the creation of /controller is no loss": {pause, touchController(model.NodeCreated), wantPausedAtStep},
 		"the pause waits for a slow takeover": {
-			loseRole, slowMotion, pause, vacateRole, want("no pause yet", func(x *model.Frame) bool { return !paused(x) })},
+			loseRole, slowMotion, pause, vacateRole, wantFrame("no pause yet", func(x *model.Frame) bool { return !paused(x) })},
 		"the pause waits three seconds for the brokers, at each takeover": {
 			unanswered, loseRole, pause, vacateRole, sleep(2 * time.Second), wantRunning, sleep(2 * time.Second), wantPausedAgain,
 			loseRole, pause, vacateRole, wantRunning},
 		"a deposed controller is not slowed down": {loseRole, slowMotion, addTopic, wantRunning},
-		"losing the role ends slow motion":        {slowMotion, loseRole, want("full speed", func(x *model.Frame) bool { return x.Pace == 0 })},
+		"losing the role ends slow motion":        {slowMotion, loseRole, wantFrame("full speed", func(x *model.Frame) bool { return x.Pace == 0 })},
 		"a deposed controller has no time limit":  {block, loseRole, slowMotion, wantNoLimit},
 		"a deposed controller ignores a leader's death": {
-			block, loseRole, slowMotion, killLeader, want("slow motion", func(x *model.Frame) bool { return x.Pace == 1 })},
+			block, loseRole, slowMotion, killLeader, wantFrame("slow motion", func(x *model.Frame) bool { return x.Pace == 1 })},
 	}.run(t, model.ControlMode)
 }

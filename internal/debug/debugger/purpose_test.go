@@ -24,16 +24,16 @@ func TestPauseEndsWithItsPurpose(t *testing.T) {
 	end := func(plan uint64) action {
 		return inOrder(func(r *rig) {
 			underWay[plan].Store(false)
-			r.front.Redraw()
+			r.session.Redraw()
 		}, noticed)
 	}
 
 	pauseForPlan := command(model.Pause{ForPlan: true})
 	stepThrough := inOrder(pauseForPlan, confirm(1))
-	stillPaused := want("a pause", paused)
-	resumed := inOrder(wantRunning, want("the cause", func(x *model.Frame) bool { return x.ContinuedBecause == model.RequestEnded }))
+	stillPaused := wantFrame("a pause", paused)
+	resumed := inOrder(wantRunning, wantFrame("the cause", func(x *model.Frame) bool { return x.ContinuedBecause == model.RequestEnded }))
 	lateStep := func(r *rig) {
-		command(model.StepBy{Grain: model.EffectGrain, Position: look(r.t, r.front).Position})(r)
+		command(model.StepBy{Grain: model.EffectGrain, Position: look(r.t, r.session).Position})(r)
 	}
 	announceDeletion := announce(t0Marker, 0)
 	abandon := command(model.DropStep{Abandon: true})
@@ -50,13 +50,13 @@ func TestPauseEndsWithItsPurpose(t *testing.T) {
 		"slow motion was on":        {slowMotion, stepThrough, end(1), stillPaused},
 		"a breakpoint is armed":     {stepThrough, breakAt("topic=late"), end(1), stillPaused},
 		"a deletion is stepped":     {stepThrough, announceDeletion, end(1), stillPaused},
-		"another's step is held":    {stepThrough, otherDeletion, end(1), wantHeld},
+		"another's step is held":    {stepThrough, otherDeletion, end(1), wantPausedAtStep},
 		"the request was abandoned": {stepThrough, deleteOwn, toNoWayBack, abandon, end(1), noticed, stillPaused},
-		"a step comes too late":     {stepThrough, end(1), lateStep, wantRefusal("the controller is running"), resumed},
-		"a new pause can step":      {stepThrough, end(1), pause, addTopic, stepBy(model.EffectGrain), wantAt("NewPartition")},
+		"a step comes too late":     {stepThrough, end(1), lateStep, wantError("the controller is running"), resumed},
+		"a new pause can step":      {stepThrough, end(1), pause, addTopic, stepBy(model.EffectGrain), wantAtStep("NewPartition")},
 
 		"a deletion that was planned for the pause": {
-			stepThrough, end(1), announce(t0Marker, readingTime), wantRefusal("the pause ended after the plan was made"),
+			stepThrough, end(1), announce(t0Marker, readingTime), wantError("the pause ended after the plan was made"),
 		},
 	}.run(t, model.ControlMode, followPlans)
 }

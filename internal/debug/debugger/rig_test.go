@@ -25,9 +25,9 @@ const readingTime = 2 * time.Minute
 type rig struct {
 	*fakeCluster
 	t           *testing.T
-	front       *testSession
+	session     *testSession
 	breakpoints debugger.Breakpoints
-	refusal     error       // of the last command
+	lastErr     error       // of the last command
 	successor   *rig        // the environment after a restart or a reset
 	onRemark    chan func() // the loop runs a function from here when it records a remark
 
@@ -73,27 +73,27 @@ func newRig(t *testing.T, mode model.Mode, changes ...func(*debugger.Options)) *
 	})
 	if mode == model.LabMode {
 		options.Env = &fakeLab{Environment: r, restart: r.restart, operate: func(context.Context, model.Command) (string, error) {
-			r.passGate()
+			r.waitAtGate()
 			return "", nil
 		}}
 	}
 	for _, change := range changes {
 		change(&options)
 	}
-	r.front = startSession(t, r.fakeCluster, options)
+	r.session = startSession(t, r.fakeCluster, options)
 	synctest.Wait()
 	return r
 }
 
 // restart returns a new controller on a new cluster, which has two topics.
 func (r *rig) restart(model.Command) (*engine.Engine, debugger.Environment, error) {
-	r.passGate()
+	r.waitAtGate()
 	r.successor = &rig{fakeCluster: newFakeCluster(2)}
 	r.successor.controller = r.controller
 	return newEngine(), r.successor, nil
 }
 
-func (r *rig) passGate() {
+func (r *rig) waitAtGate() {
 	r.mu.Lock()
 	gate := r.gate
 	r.mu.Unlock()
@@ -104,7 +104,7 @@ func (r *rig) passGate() {
 
 func (r *rig) Perform(s model.Step) model.Result {
 	if _, call := s.(*model.Call); call {
-		r.passGate()
+		r.waitAtGate()
 	}
 	return r.fakeCluster.Perform(s)
 }
@@ -130,8 +130,8 @@ func inOrder(actions ...action) action {
 	}
 }
 
-func command(c model.Command) action { return func(r *rig) { r.refusal = carry(r.t, r.front, c) } }
-func input(in model.Input) action    { return func(r *rig) { r.front.Input(in) } }
+func command(c model.Command) action { return func(r *rig) { r.lastErr = carry(r.t, r.session, c) } }
+func input(in model.Input) action    { return func(r *rig) { r.session.Input(in) } }
 func sleep(d time.Duration) action   { return func(*rig) { time.Sleep(d) } }
 
 // together has the session's loop find several commands in its queue at once.
@@ -139,15 +139,15 @@ func together(commands ...model.Command) action {
 	return func(r *rig) {
 		r.onRemark <- func() {
 			for _, c := range commands {
-				r.front.Do(c)
+				r.session.Do(c)
 			}
 		}
-		r.front.Remark("the loop queues the commands itself")
+		r.session.Remark("the loop queues the commands itself")
 	}
 }
 
 func stepBy(grain model.Grain) action {
-	return func(r *rig) { command(model.StepBy{Grain: grain, Position: look(r.t, r.front).Position})(r) }
+	return func(r *rig) { command(model.StepBy{Grain: grain, Position: look(r.t, r.session).Position})(r) }
 }
 
 func breakAt(condition string) action {
@@ -181,7 +181,7 @@ func unblock(r *rig) {
 }
 
 // resign begins the shutdown of the controller, and does not wait for its end.
-func resign(r *rig) { go r.front.Resign(r.t.Context()) }
+func resign(r *rig) { go r.session.Resign(r.t.Context()) }
 
 var (
 	pause      = command(model.Pause{})
@@ -191,37 +191,37 @@ var (
 		server.Create(model.ControllerPath, model.EncodeController(1, 1, 1, -1), 0))
 	killLeader = write(server.Delete(model.BrokerIDPath(0), server.AnyVersion))
 
-	wantRunning = want("running and idle", func(x *model.Frame) bool { return x.Run == model.Running && idle(x) })
-	wantHeld    = want("paused before a step", isPausedAtStep)
-	wantNoLimit = want("no time limit", func(x *model.Frame) bool { return x.ContinuesAt == 0 })
+	wantRunning      = wantFrame("running and idle", func(x *model.Frame) bool { return x.Run == model.Running && idle(x) })
+	wantPausedAtStep = wantFrame("paused before a step", isPausedAtStep)
+	wantNoLimit      = wantFrame("no time limit", func(x *model.Frame) bool { return x.ContinuesAt == 0 })
 )
 
-func want(what string, holds func(*model.Frame) bool) action {
+func wantFrame(what string, holds func(*model.Frame) bool) action {
 	return func(r *rig) {
-		if x := look(r.t, r.front); !holds(&x) {
+		if x := look(r.t, r.session); !holds(&x) {
 			r.t.Fatalf("want %s; got %s (%q) at %v, urgent %q, notices %v", what, x.Run, x.StopReason, x.At, x.Urgent, x.Notices)
 		}
 	}
 }
 
-func wantPaused(reason string) action {
-	return want("the pause "+reason, func(x *model.Frame) bool { return paused(x) && x.StopReason == reason })
+func wantPauseReason(reason string) action {
+	return wantFrame("the pause "+reason, func(x *model.Frame) bool { return paused(x) && x.StopReason == reason })
 }
 
-func wantAt(step model.Pattern) action {
-	return want("the step "+string(step), func(x *model.Frame) bool { return x.At != nil && step.In(x.At.String()) })
+func wantAtStep(step model.Pattern) action {
+	return wantFrame("the step "+string(step), func(x *model.Frame) bool { return x.At != nil && step.In(x.At.String()) })
 }
 
 func wantNotice(text model.Pattern) action {
-	return want("the notice "+string(text), func(x *model.Frame) bool {
+	return wantFrame("the notice "+string(text), func(x *model.Frame) bool {
 		return slices.ContainsFunc(x.Notices, func(n model.Notice) bool { return text.In(n.Text) })
 	})
 }
 
-func wantRefusal(text model.Pattern) action {
+func wantError(text model.Pattern) action {
 	return func(r *rig) {
-		if r.refusal == nil || !text.In(r.refusal.Error()) {
-			r.t.Fatalf("want the refusal %q; got %v", text, r.refusal)
+		if r.lastErr == nil || !text.In(r.lastErr.Error()) {
+			r.t.Fatalf("want the refusal %q; got %v", text, r.lastErr)
 		}
 	}
 }

@@ -50,7 +50,7 @@ func deletes(path string) happening {
 	return happening{path + " is deleted", func(c *logCluster) { c.store.Apply(0, server.Delete(path, server.AnyVersion)) }}
 }
 
-func reassignment(to model.ReassignmentTarget) model.Request {
+func reassignmentRequest(to model.ReassignmentTarget) model.Request {
 	return &model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{to}}
 }
 
@@ -104,10 +104,10 @@ var actions = map[string]func(subjects) happening{
 			deletes(model.ReassignPartitionsPath), deletes(model.PreferredReplicaElectionPath))
 	},
 	"reassign": func(s subjects) happening {
-		return asks(fmt.Sprint(s.tp, " on ", s.target), reassignment(model.ReassignmentTarget{TopicPartition: s.tp, Target: s.target}))
+		return asks(fmt.Sprint(s.tp, " on ", s.target), reassignmentRequest(model.ReassignmentTarget{TopicPartition: s.tp, Target: s.target}))
 	},
 	"cancel": func(s subjects) happening {
-		return asks(fmt.Sprint("the cancellation for ", s.tp), reassignment(model.ReassignmentTarget{TopicPartition: s.tp, Cancel: true}))
+		return asks(fmt.Sprint("the cancellation for ", s.tp), reassignmentRequest(model.ReassignmentTarget{TopicPartition: s.tp, Cancel: true}))
 	},
 	"elect": func(s subjects) happening {
 		kind := pick(s.random, model.PreferredElection, model.UncleanElection)

@@ -93,7 +93,7 @@ func (c *logCluster) twoFailures() []happening {
 }
 
 func (w *twin) move() {
-	w.makeRequest(reassignment(model.ReassignmentTarget{TopicPartition: w.subject, Target: someBrokers(w.random)}))
+	w.makeRequest(reassignmentRequest(model.ReassignmentTarget{TopicPartition: w.subject, Target: someBrokers(w.random)}))
 }
 
 // isolateLeader leaves the leader of the subject alone in its ISR, with a record that the others lack.
