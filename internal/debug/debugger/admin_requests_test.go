@@ -21,7 +21,7 @@ func (r *rig) list() (answer *model.ListPartitionReassignmentsResponse) {
 
 func TestListingDuringAPause(t *testing.T) {
 	late := model.TP("late", 0)
-	startMove := inOrder(addTopic, startBroker(7), request(reassignmentRequest(model.ReassignmentTarget{TopicPartition: late, Target: []int32{7}})))
+	startMove := inOrder(createLateTopic, startBroker(7), request(reassignmentRequest(model.ReassignmentTarget{TopicPartition: late, Target: []int32{7}})))
 	isAnswered := func(r *rig) {
 		before := look(r.t, r.session)
 		time.Sleep(time.Second)
@@ -48,9 +48,9 @@ func TestListingDuringAPause(t *testing.T) {
 		}
 	}
 	scripts{
-		"at each stop of a deletion": {startMove, stepDeletion, atEachStop, wantDeleted("t0"), isAnswered},
-		"behind a reassignment":      {addTopic, stepDeletion, moveLate, waits},
-		"during a drop":              {atNoWayBack, block, abandon, waits},
+		"at each stop of a deletion": {startMove, startSteppedDeletion, atEachStop, wantDeleted("t0"), isAnswered},
+		"behind a reassignment":      {createLateTopic, startSteppedDeletion, reassignLate, waits},
+		"during a drop":              {pauseBeforeLogErasure, blockCalls, abandonRequest, waits},
 		"without ZooKeeper":          {pause, disconnect, waits},
 		"on standby":                 {loseRole, pause, isRefused},
 	}.run(t, model.ControlMode)

@@ -12,7 +12,7 @@ import (
 	"kstate/model"
 )
 
-var t0 = model.TP("t0", 0)
+var t0Partition = model.TP("t0", 0)
 
 func killBroker(id int32) action {
 	return write(server.Delete(model.BrokerIDPath(id), server.AnyVersion))
@@ -36,7 +36,7 @@ func stepTo(step model.Pattern) action {
 
 func wantLeader(id int32) action {
 	return func(r *rig) {
-		z := r.readZnode(model.TopicPartitionStatePath(t0))
+		z := r.readZnode(model.TopicPartitionStatePath(t0Partition))
 		if l, _, err := model.DecodePartitionState(z.Path, z.Data); err != nil || l.Leader != id {
 			r.t.Fatalf("want leader %d; ZooKeeper has %s", id, z.Data)
 		}
@@ -58,51 +58,51 @@ func wantEpoch(epoch int32) action {
 }
 
 var (
-	noticed      = sleep(time.Second)
-	timeout      = sleep(pauseLimit + time.Second)
-	stateWrite   = model.Pattern("call set /brokers/topics/t0/partitions/0/state")
-	dropOutdated = command(model.DropStep{})
-	abandon      = command(model.DropStep{Abandon: true})
-	wantCurrent  = wantFrame("a current step", func(x *model.Frame) bool { return isPausedAtStep(x) && x.Outdated == nil })
+	waitASecond      = sleep(time.Second)
+	exceedPauseLimit = sleep(pauseLimit + time.Second)
+	t0StateWrite     = model.Pattern("call set /brokers/topics/t0/partitions/0/state")
+	dropStep         = command(model.DropStep{})
+	abandonRequest   = command(model.DropStep{Abandon: true})
+	wantCurrent      = wantFrame("a current step", func(x *model.Frame) bool { return isPausedAtStep(x) && x.Outdated == nil })
 
-	// beforeUnclean pauses before the write that makes broker 1 the leader. Broker 0 is down, and alone in the ISR.
-	beforeUnclean = inOrder(killBroker(1), killBroker(2), killBroker(0), startBroker(1), wantLeader(model.NoLeader),
-		pause, request(&model.ElectLeaders{Type: model.UncleanElection}), stepTo(stateWrite))
-	// beforePreferred pauses before the write that makes broker 2 the leader, in place of broker 0.
-	beforePreferred = inOrder(request(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: t0, Target: []int32{2, 0, 1}}}}),
-		pause, request(&model.ElectLeaders{Type: model.PreferredElection}), stepTo(stateWrite))
-	inSyncReturns = inOrder(beforeUnclean, startBroker(0), noticed, wantOutdated("broker 0 is back", "lose records from t0-0"))
-	chosenDies    = inOrder(beforePreferred, killBroker(2), noticed, wantOutdated("broker 2 is down", "leave t0-0 without a working leader"))
-	markDeleted   = write(server.Create(model.DeleteTopicPath("t0"), nil, 0))
+	// pauseBeforeUncleanElection pauses before the write that makes broker 1 the leader. Broker 0 is down, and alone in the ISR.
+	pauseBeforeUncleanElection = inOrder(killBroker(1), killBroker(2), killBroker(0), startBroker(1), wantLeader(model.NoLeader),
+		pause, request(&model.ElectLeaders{Type: model.UncleanElection}), stepTo(t0StateWrite))
+	// pauseBeforePreferredElection pauses before the write that makes broker 2 the leader, in place of broker 0.
+	pauseBeforePreferredElection = inOrder(request(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: t0Partition, Target: []int32{2, 0, 1}}}}),
+		pause, request(&model.ElectLeaders{Type: model.PreferredElection}), stepTo(t0StateWrite))
+	inSyncReturns  = inOrder(pauseBeforeUncleanElection, startBroker(0), waitASecond, wantOutdated("broker 0 is back", "lose records from t0-0"))
+	chosenDies     = inOrder(pauseBeforePreferredElection, killBroker(2), waitASecond, wantOutdated("broker 2 is down", "leave t0-0 without a working leader"))
+	createT0Marker = write(server.Create(model.DeleteTopicPath("t0"), nil, 0))
 )
 
 func TestHowAPauseEndsOnARealCluster(t *testing.T) {
 	scripts{
-		"a key takes a current step":           {beforeUnclean, wantCurrent, command(model.Continue{}), noticed, wantLeader(1), wantEpoch(1)},
-		"the timer takes a current step":       {beforePreferred, timeout, wantLeader(2), wantEpoch(1)},
-		"the timer drops an unclean election":  {beforeUnclean, timeout, wantLeader(model.NoLeader), wantEpoch(2), wantNotice("The request for the unclean election of t0-0 was discarded")},
-		"quitting drops a current step":        {beforePreferred, resign, noticed, wantLeader(0)},
-		"losing the role drops a current step": {beforePreferred, loseRole, noticed, wantLeader(0)},
-		"so it does in slow motion":            {beforePreferred, slowMotion, resign, noticed, wantLeader(0)},
+		"a key takes a current step":           {pauseBeforeUncleanElection, wantCurrent, command(model.Continue{}), waitASecond, wantLeader(1), wantEpoch(1)},
+		"the timer takes a current step":       {pauseBeforePreferredElection, exceedPauseLimit, wantLeader(2), wantEpoch(1)},
+		"the timer drops an unclean election":  {pauseBeforeUncleanElection, exceedPauseLimit, wantLeader(model.NoLeader), wantEpoch(2), wantNotice("The request for the unclean election of t0-0 was discarded")},
+		"quitting drops a current step":        {pauseBeforePreferredElection, startResigning, waitASecond, wantLeader(0)},
+		"losing the role drops a current step": {pauseBeforePreferredElection, loseRole, waitASecond, wantLeader(0)},
+		"so it does in slow motion":            {pauseBeforePreferredElection, startSlowMotion, startResigning, waitASecond, wantLeader(0)},
 
-		"a key does not take an outdated step": {inSyncReturns, stepBy(model.EffectGrain), noticed, command(model.Continue{}), noticed, wantLeader(model.NoLeader), wantPausedAtStep},
-		"a drop by key pauses again":           {inSyncReturns, dropOutdated, noticed, wantLeader(0), wantEpoch(2), wantFrame("a pause", paused)},
-		"the timer drops an outdated step":     {chosenDies, timeout, wantLeader(0), wantEpoch(2), wantRunning},
-		"a change just before the key counts":  {beforePreferred, block, killBroker(2), command(model.Continue{}), unblock, noticed, wantLeader(0), wantPausedAtStep},
-		"a change that is undone does not":     {inSyncReturns, killBroker(0), noticed, wantCurrent},
+		"a key does not take an outdated step": {inSyncReturns, stepBy(model.EffectGrain), waitASecond, command(model.Continue{}), waitASecond, wantLeader(model.NoLeader), wantPausedAtStep},
+		"a drop by key pauses again":           {inSyncReturns, dropStep, waitASecond, wantLeader(0), wantEpoch(2), wantFrame("a pause", paused)},
+		"the timer drops an outdated step":     {chosenDies, exceedPauseLimit, wantLeader(0), wantEpoch(2), wantRunning},
+		"a change just before the key counts":  {pauseBeforePreferredElection, blockCalls, killBroker(2), command(model.Continue{}), unblockCalls, waitASecond, wantLeader(0), wantPausedAtStep},
+		"a change that is undone does not":     {inSyncReturns, killBroker(0), waitASecond, wantCurrent},
 
-		"a change that does not matter drops nothing": {beforePreferred, startBroker(7), noticed, wantCurrent, dropOutdated,
-			wantNotice("the step is not outdated"), timeout, wantLeader(2), wantEpoch(1)},
+		"a change that does not matter drops nothing": {pauseBeforePreferredElection, startBroker(7), waitASecond, wantCurrent, dropStep,
+			wantNotice("the step is not outdated"), exceedPauseLimit, wantLeader(2), wantEpoch(1)},
 		"a drop is for the step that was seen": {chosenDies, command(model.DropStep{Position: 1}), wantNotice("the controller has moved on"), wantEpoch(1)},
-	}.run(t, model.ControlMode, withDeadMan)
+	}.run(t, model.ControlMode, withDeadManFlag)
 	scripts{
-		"a broker's death drops an outdated step": {beforePreferred, killBroker(2), noticed, wantLeader(0), wantEpoch(2), wantRunning},
-		"a broker without replicas ends no pause": {startBroker(7), beforePreferred, killBroker(7), noticed, wantCurrent},
+		"a broker's death drops an outdated step": {pauseBeforePreferredElection, killBroker(2), waitASecond, wantLeader(0), wantEpoch(2), wantRunning},
+		"a broker without replicas ends no pause": {startBroker(7), pauseBeforePreferredElection, killBroker(7), waitASecond, wantCurrent},
 	}.run(t, model.ControlMode)
 }
 
-// withDeadMan has the effect of --dead-man.
-func withDeadMan(o *debugger.Options) {
+// withDeadManFlag has the effect of --dead-man.
+func withDeadManFlag(o *debugger.Options) {
 	o.ResumeOnBrokerDeath = false
 	o.ReadingTime = 0
 }
@@ -110,16 +110,16 @@ func withDeadMan(o *debugger.Options) {
 func TestTheLabTakesAnOutdatedStep(t *testing.T) {
 	scripts{
 		"by a key":                       {inSyncReturns, stepBy(model.EffectGrain), wantLeader(1), wantEpoch(1)},
-		"unless it is asked":             {inSyncReturns, abandon, noticed, wantLeader(0), wantEpoch(2)},
+		"unless it is asked":             {inSyncReturns, abandonRequest, waitASecond, wantLeader(0), wantEpoch(2)},
 		"also for a broker that is down": {chosenDies, stepBy(model.EffectGrain), wantLeader(2), wantEpoch(1)},
-	}.run(t, model.LabMode, withDeadMan)
+	}.run(t, model.LabMode, withDeadManFlag)
 }
 
 func wantT0Intact(r *rig) {
 	if r.readZnode(model.TopicPath("t0")).Missing || !r.readZnode(model.DeleteTopicPath("t0")).Missing {
 		r.t.Fatal("the topic is gone, or is still to be deleted")
 	}
-	z := r.readZnode(model.TopicPartitionStatePath(t0))
+	z := r.readZnode(model.TopicPartitionStatePath(t0Partition))
 	if l, _, _ := model.DecodePartitionState(z.Path, z.Data); !slices.Equal(l.ISR, []int32{0, 1, 2}) {
 		r.t.Fatalf("the state is %s", z.Data)
 	}
@@ -127,18 +127,20 @@ func wantT0Intact(r *rig) {
 
 func TestAbandoning(t *testing.T) {
 	scripts{
-		"an election":        {beforePreferred, abandon, noticed, wantNotice("the preferred election of t0-0 is abandoned"), timeout, wantLeader(0)},
-		"a written election": {beforePreferred, stepBy(model.IOGrain), abandon, wantNotice("too late to abandon"), wantEpoch(1)},
-		"nothing":            {pause, addTopic, abandon, wantNotice("is not working on an election"), wantEpoch(1)},
-		"without a pause":    {abandon, wantNotice("the controller is not paused")},
+		"an election":        {pauseBeforePreferredElection, abandonRequest, waitASecond, wantNotice("the preferred election of t0-0 is abandoned"), exceedPauseLimit, wantLeader(0)},
+		"a written election": {pauseBeforePreferredElection, stepBy(model.IOGrain), abandonRequest, wantNotice("too late to abandon"), wantEpoch(1)},
+		"nothing":            {pause, createLateTopic, abandonRequest, wantNotice("is not working on an election"), wantEpoch(1)},
+		"without a pause":    {abandonRequest, wantNotice("the controller is not paused")},
 		"a reassignment, in a later event": {startBroker(7), pause,
-			request(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: t0, Target: []int32{2, 7}}}}),
-			stepBy(model.EventGrain), abandon, timeout, wantLeader(0),
-			wantFrame("the former order", func(x *model.Frame) bool { return slices.Equal(x.View.Assignment(t0).Replicas, []int32{0, 1, 2}) })},
-		"a deletion, at once": {pause, markDeleted, wantRequest("no loss", func(r *model.HeldRequest) bool { return r.Lost == "" }), abandon, timeout, wantT0Intact},
-		"a deletion whose offsets are gone": {pause, markDeleted, stepTo("send to broker 0 StopReplica"),
-			wantRequest("the loss", func(r *model.HeldRequest) bool { return strings.Contains(r.Lost, "committed offsets") }), abandon, timeout, wantT0Intact, wantLeader(0)},
-		"a deletion whose logs are gone": {pause, markDeleted, stepTo("end TopicDeletion"), abandon, wantNotice("have been told to delete the logs"), wantEpoch(1)},
+			request(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: t0Partition, Target: []int32{2, 7}}}}),
+			stepBy(model.EventGrain), abandonRequest, exceedPauseLimit, wantLeader(0),
+			wantFrame("the former order", func(x *model.Frame) bool {
+				return slices.Equal(x.View.Assignment(t0Partition).Replicas, []int32{0, 1, 2})
+			})},
+		"a deletion, at once": {pause, createT0Marker, wantRequest("no loss", func(r *model.HeldRequest) bool { return r.Lost == "" }), abandonRequest, exceedPauseLimit, wantT0Intact},
+		"a deletion whose offsets are gone": {pause, createT0Marker, stepTo("send to broker 0 StopReplica"),
+			wantRequest("the loss", func(r *model.HeldRequest) bool { return strings.Contains(r.Lost, "committed offsets") }), abandonRequest, exceedPauseLimit, wantT0Intact, wantLeader(0)},
+		"a deletion whose logs are gone": {pause, createT0Marker, stepTo("end TopicDeletion"), abandonRequest, wantNotice("have been told to delete the logs"), wantEpoch(1)},
 	}.run(t, model.ControlMode)
 }
 
@@ -147,33 +149,33 @@ func TestAbandoningAPreferredElectionCanStopTheBalancer(t *testing.T) {
 		return wantRequest("the prevention", func(r *model.HeldRequest) bool { return r.Withdrawal.StopBalancer == want })
 	}
 	withBalancer := func(o *debugger.Options) { o.Engine = engine.New(engine.DefaultConfig(1000)) }
-	scripts{"it is off": {beforePreferred, stops(false)}}.run(t, model.ControlMode)
-	scripts{"it is on": {beforePreferred, stops(true)}, "another election": {beforeUnclean, stops(false)}}.run(t, model.ControlMode, withBalancer)
+	scripts{"it is off": {pauseBeforePreferredElection, stops(false)}}.run(t, model.ControlMode)
+	scripts{"it is on": {pauseBeforePreferredElection, stops(true)}, "another election": {pauseBeforeUncleanElection, stops(false)}}.run(t, model.ControlMode, withBalancer)
 }
 
 func TestAReassignmentStaysIfOnlyNewReplicasAreInSync(t *testing.T) {
 	moveTo := func(ids ...int32) action {
-		return request(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: t0, Target: ids}}})
+		return request(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: t0Partition, Target: ids}}})
 	}
 	onlyNew := []byte(`{"controller_epoch":1,"leader":7,"version":1,"leader_epoch":9,"isr":[7]}`)
 	scripts{"too late to abandon": {startBroker(7), startBroker(8), moveTo(7, 8),
-		write(server.Set(model.TopicPartitionStatePath(t0), onlyNew, server.AnyVersion)),
-		write(server.Create(model.IsrChangePath(""), model.EncodeIsrChange([]model.TopicPartition{t0}), server.Sequential)),
-		pause, moveTo(7), stepTo("move replica"), abandon, wantNotice("none of the original replicas is in sync"), wantEpoch(1),
+		write(server.Set(model.TopicPartitionStatePath(t0Partition), onlyNew, server.AnyVersion)),
+		write(server.Create(model.IsrChangePath(""), model.EncodeIsrChange([]model.TopicPartition{t0Partition}), server.Sequential)),
+		pause, moveTo(7), stepTo("move replica"), abandonRequest, wantNotice("none of the original replicas is in sync"), wantEpoch(1),
 	}}.run(t, model.ControlMode)
 }
 
 func TestAfterADropNoOtherRequestRunsWithoutAStop(t *testing.T) {
 	unanswered := setChannels(model.Channel{Broker: 1, Connected: true, Depth: 1})
-	electByZnode := write(server.Create(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{t0}), 0))
-	preferBroker2 := request(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: t0, Target: []int32{2, 0, 1}}}})
-	beforeDeletion := inOrder(preferBroker2, addTopic, pause, write(server.Create(model.DeleteTopicPath("late"), nil, 0)), stepBy(model.IOGrain))
+	electByZnode := write(server.Create(model.PreferredReplicaElectionPath, model.EncodePreferredReplicaElection([]model.TopicPartition{t0Partition}), 0))
+	preferBroker2 := request(&model.AlterPartitionReassignments{Partitions: []model.ReassignmentTarget{{TopicPartition: t0Partition, Target: []int32{2, 0, 1}}}})
+	beforeDeletion := inOrder(preferBroker2, createLateTopic, pause, write(server.Create(model.DeleteTopicPath("late"), nil, 0)), stepBy(model.IOGrain))
 	wantElectionHeld := inOrder(wantAtStep("begin ReplicaLeaderElection"), wantPausedAtStep, wantLeader(0))
 	scripts{
-		"one that waits in ZooKeeper": {beforeDeletion, stepTo("move partition"), electByZnode, abandon, wantElectionHeld},
-		"one that a client repeats": {beforeDeletion, unanswered, abandon, request(&model.ElectLeaders{Type: model.PreferredElection}),
+		"one that waits in ZooKeeper": {beforeDeletion, stepTo("move partition"), electByZnode, abandonRequest, wantElectionHeld},
+		"one that a client repeats": {beforeDeletion, unanswered, abandonRequest, request(&model.ElectLeaders{Type: model.PreferredElection}),
 			wantElectionHeld},
-		"the controller is not called running": {beforeDeletion, unanswered, abandon,
+		"the controller is not called running": {beforeDeletion, unanswered, abandonRequest,
 			wantFrame("a wait", func(x *model.Frame) bool { return x.Run == model.Waiting }), sleep(4 * time.Second), wantPauseReason("paused again")},
 	}.run(t, model.ControlMode)
 }

@@ -30,7 +30,7 @@ func TestForecastStopsBeforeAnErasureInControlMode(t *testing.T) {
 	withHistory := func(o *debugger.Options) { o.HistoryBytes = 1 << 24 }
 	next := stepBy(model.EventGrain)
 	scripts{
-		"control": {stepDeletion, forecasts(offline), next, offsetsAreNext, forecasts(offsets), next, logsAreNext, forecasts(logs)},
+		"control": {startSteppedDeletion, forecasts(offline), next, wantPausedBeforeOffsetErasure, forecasts(offsets), next, wantPausedBeforeLogErasure, forecasts(logs)},
 	}.run(t, model.ControlMode, withHistory)
-	scripts{"lab": {pause, markDeleted, forecasts(offline, offsets, logs)}}.run(t, model.LabMode, withHistory)
+	scripts{"lab": {pause, createT0Marker, forecasts(offline, offsets, logs)}}.run(t, model.LabMode, withHistory)
 }

@@ -16,8 +16,8 @@ func TestCommandsThatAreRefused(t *testing.T) {
 		return command(model.ForceMove{Transition: model.Transition{TopicPartition: t0, Broker: model.NoBroker, ToPartition: to}})
 	}
 	scripts{
-		"a step during a call":                {block, addTopic, stepBy(model.IOGrain), wantError("still waiting for ZooKeeper")},
-		"a command during the shutdown":       {block, addTopic, resign, pause, wantError("shutting down")},
+		"a step during a call":                {blockCalls, createLateTopic, stepBy(model.IOGrain), wantError("still waiting for ZooKeeper")},
+		"a command during the shutdown":       {blockCalls, createLateTopic, startResigning, pause, wantError("shutting down")},
 		"a forced transition on real brokers": {force(model.NewPartition), wantError("only in the lab")},
 		"killing a real broker":               {command(model.KillBroker{}), wantError("only in the lab")},
 		"resetting a real cluster":            {command(model.ResetLab{}), wantError("only the lab")},
@@ -46,13 +46,13 @@ func TestTheEndOfAController(t *testing.T) {
 		}
 	})
 	scripts{
-		"no breakpoint delays a shutdown":        {breakAt("begin"), resign, wantShutDown},
-		"a shutdown follows the current event":   {block, addTopic, resign, wantStopped(false), unblock, wantShutDown},
-		"an expired session cancels no shutdown": {block, addTopic, resign, expire, unblock, wantShutDown},
-		"no input is taken after a shutdown":     {resign, input(&model.SessionRenewed{Session: 9}), wantShutDown},
+		"no breakpoint delays a shutdown":        {breakAt("begin"), startResigning, wantShutDown},
+		"a shutdown follows the current event":   {blockCalls, createLateTopic, startResigning, wantStopped(false), unblockCalls, wantShutDown},
+		"an expired session cancels no shutdown": {blockCalls, createLateTopic, startResigning, expireSession, unblockCalls, wantShutDown},
+		"no input is taken after a shutdown":     {startResigning, input(&model.SessionRenewed{Session: 9}), wantShutDown},
 		"only Resign stops the session":          {input(&model.Stopping{}), wantStopped(false)},
 		"no queued event runs after a shutdown": {
-			slowMotion, block, addTopic, resign, input(&model.SessionRenewed{Session: 9}), unblock, sleep(time.Second), func(r *rig) {
+			startSlowMotion, blockCalls, createLateTopic, startResigning, input(&model.SessionRenewed{Session: 9}), unblockCalls, sleep(time.Second), func(r *rig) {
 				if x := r.session.lastPublished(); x.At == nil || x.ContinuesAt != 0 {
 					r.t.Fatalf("want the event to wait for good; the controller is at %v, and continues at %d", x.At, x.ContinuesAt)
 				}
@@ -72,8 +72,8 @@ func TestSlowWorkAndRestarts(t *testing.T) {
 	}
 	reset := command(model.ResetLab{})
 	blockSuccessor := func(r *rig) {
-		block(r.successor)
-		r.t.Cleanup(func() { unblock(r.successor) })
+		blockCalls(r.successor)
+		r.t.Cleanup(func() { unblockCalls(r.successor) })
 	}
 	var records int
 	countRecords := func(r *rig) { records = look(r.t, r.session).History.N }
@@ -88,12 +88,12 @@ func TestSlowWorkAndRestarts(t *testing.T) {
 	scripts{
 		"a restart turns a step into a pause": {
 			pause, stepBy(model.PhaseGrain), command(model.RestartController{}), wantAtStep("begin Startup")},
-		"a late call is dropped": {block, addTopic, pause, overtake(command(model.RestartController{})), wantAtStep("begin Startup")},
+		"a late call is dropped": {blockCalls, createLateTopic, pause, overtake(command(model.RestartController{})), wantAtStep("begin Startup")},
 		"a late call of an admin request is dropped": {
-			block, askForTopic, overtake(reset, blockSuccessor, askForTopic, countRecords), wantNoNewRecord},
-		"a slow call of an admin request is made once": {block, askForTopic, countRecords, sleep(time.Second), wantNoNewRecord},
+			blockCalls, askForTopic, overtake(reset, blockSuccessor, askForTopic, countRecords), wantNoNewRecord},
+		"a slow call of an admin request is made once": {blockCalls, askForTopic, countRecords, sleep(time.Second), wantNoNewRecord},
 		"a step that a fault delayed is dropped": {
-			command(model.InjectFault{Fault: killBeforeEvent}), block, addTopic, overtake(reset), wantNewCluster},
+			command(model.InjectFault{Fault: killBeforeEvent}), blockCalls, createLateTopic, overtake(reset), wantNewCluster},
 		"a command right behind a reset reaches the new controller": {
 			together(model.ResetLab{}, model.Pause{}), wantPauseReason("paused on request")},
 	}.run(t, model.LabMode)
@@ -111,7 +111,7 @@ func TestWhatStopsALeaderMove(t *testing.T) {
 			}
 		})
 	}
-	delayedMove := inOrder(pause, addTopic, moveTo(1)) // the move waits behind an event
+	delayedMove := inOrder(pause, createLateTopic, moveTo(1)) // the move waits behind an event
 	proceed := command(model.Continue{})
 	scripts{
 		"another move":         {delayedMove, moveTo(2), wantError("already being moved"), proceed, wantMoved(1)},

@@ -13,9 +13,9 @@ func TestWhereAStepEnds(t *testing.T) {
 			pause, input(&model.WatchFired{Kind: model.NodeChildrenChanged, Path: model.TopicsPath}), stepBy(model.PhaseGrain),
 			input(&model.Responded{Request: &model.UpdateMetadataRequest{}}), wantPauseReason("")},
 		"a step from an effect takes the whole phase": {
-			breakAt("state=NewReplica broker=0"), addTopic, stepBy(model.EffectGrain), wantAtStep("call create")},
+			breakAt("state=NewReplica broker=0"), createLateTopic, stepBy(model.EffectGrain), wantAtStep("call create")},
 		"a step from a log line stops before the next effect": {
-			pause, addTopic, func(r *rig) {
+			pause, createLateTopic, func(r *rig) {
 				for x := look(r.t, r.session); x.At != nil; x = look(r.t, r.session) {
 					if (&model.Record{Step: x.At}).IsEffect() {
 						inOrder(stepBy(model.IOGrain))(r)
@@ -30,11 +30,11 @@ func TestWhereAStepEnds(t *testing.T) {
 					}
 				}
 			}},
-		"slow motion does not delay a step":             {slowMotion, pause, addTopic, stepBy(model.EventGrain), wantPausedAtStep},
-		"slow motion delays only transitions":           {slowMotion, addTopic, wantAtStep("move partition")},
-		"a breakpoint leaves an earlier pause as it is": {pause, breakAt("begin"), addTopic, wantPauseReason("paused on request")},
+		"slow motion does not delay a step":             {startSlowMotion, pause, createLateTopic, stepBy(model.EventGrain), wantPausedAtStep},
+		"slow motion delays only transitions":           {startSlowMotion, createLateTopic, wantAtStep("move partition")},
+		"a breakpoint leaves an earlier pause as it is": {pause, breakAt("begin"), createLateTopic, wantPauseReason("paused on request")},
 		"a breakpoint stops once at a step": {
-			breakAt("event=TopicChange begin"), addTopic, wantPausedAtStep, command(model.Continue{}), wantRunning},
+			breakAt("event=TopicChange begin"), createLateTopic, wantPausedAtStep, command(model.Continue{}), wantRunning},
 	}.run(t, model.ControlMode)
 }
 
@@ -45,22 +45,22 @@ func TestWhatEndsAPause(t *testing.T) {
 	}
 	scripts{
 		"an idle pause has no limit":         {pause, sleep(2 * pauseLimit), wantPauseReason("paused on request")},
-		"waiting for ZooKeeper has no limit": {block, addTopic, pause, wantNoLimit},
-		"the limit goes with the pause":      {pause, addTopic, command(model.Continue{}), wantNoLimit},
-		"other commands give no time":        {pause, addTopic, almost, pause, sleep(2 * time.Second), wantRunning},
-		"the limit disables breakpoints":     {breakAt("topic=late"), addTopic, almost, wantPausedAtStep, sleep(2 * time.Second), wantRunning},
-		"the limit ends slow motion":         {slowMotion, pause, addTopic, sleep(pauseLimit + time.Second), wantRunning},
+		"waiting for ZooKeeper has no limit": {blockCalls, createLateTopic, pause, wantNoLimit},
+		"the limit goes with the pause":      {pause, createLateTopic, command(model.Continue{}), wantNoLimit},
+		"other commands give no time":        {pause, createLateTopic, almost, pause, sleep(2 * time.Second), wantRunning},
+		"the limit disables breakpoints":     {breakAt("topic=late"), createLateTopic, almost, wantPausedAtStep, sleep(2 * time.Second), wantRunning},
+		"the limit ends slow motion":         {startSlowMotion, pause, createLateTopic, sleep(pauseLimit + time.Second), wantRunning},
 		"a leader that changes its registration has not died": {
 			pause, input(&model.WatchFired{Kind: model.NodeDataChanged, Path: model.BrokerIDPath(0)}), wantPausedAtStep},
 		"a leader's death ends an unfinished step": {pause, stepBy(model.EventGrain), killLeader, wantRunning},
 		"a leader's death without a pause ends none": {
 			killLeader, wantFrame("no resumption", func(x *model.Frame) bool { return x.ContinuedAt == 0 })},
-		"a new topic is urgent":       {pause, addTopic, wantUrgent("a new topic is waiting for its first leader")},
+		"a new topic is urgent":       {pause, createLateTopic, wantUrgent("a new topic is waiting for its first leader")},
 		"a lost connection is urgent": {pause, disconnect, wantUrgent("ZooKeeper is unreachable")},
-		"slow motion can be urgent":   {slowMotion, disconnect, wantUrgent("ZooKeeper is unreachable")},
+		"slow motion can be urgent":   {startSlowMotion, disconnect, wantUrgent("ZooKeeper is unreachable")},
 	}.run(t, model.ControlMode)
 	scripts{
-		"nothing is urgent in a lab": {pause, addTopic, wantUrgent("")},
+		"nothing is urgent in a lab": {pause, createLateTopic, wantUrgent("")},
 	}.run(t, model.LabMode)
 }
 
@@ -71,21 +71,21 @@ func TestStandbyIsNeverPaused(t *testing.T) {
 		return input(&model.WatchFired{Kind: kind, Path: model.ControllerPath})
 	}
 	scripts{
-		"losing the role ends a pause":           {pause, loseRole, wantRunning, vacateRole, wantRunning},
-		"an expired session ends a pause":        {pause, expire, wantRunning},
-		"a pause on standby is postponed":        {loseRole, pause, wantRunning, vacateRole, wantPausedAgain},
-		"continuing cancels a postponed pause":   {loseRole, pause, command(model.Continue{}), vacateRole, wantRunning},
-		"a postponed pause happens once":         {pause, expire, pause, stepBy(model.EventGrain), wantPauseReason("")},
+		"losing the role ends a pause":           {pause, loseRole, wantRunning, regainRole, wantRunning},
+		"an expired session ends a pause":        {pause, expireSession, wantRunning},
+		"a pause on standby is postponed":        {loseRole, pause, wantRunning, regainRole, wantPausedAgain},
+		"continuing cancels a postponed pause":   {loseRole, pause, command(model.Continue{}), regainRole, wantRunning},
+		"a postponed pause happens once":         {pause, expireSession, pause, stepBy(model.EventGrain), wantPauseReason("")},
 		"the creation of /controller is no loss": {pause, touchController(model.NodeCreated), wantPausedAtStep},
 		"the pause waits for a slow takeover": {
-			loseRole, slowMotion, pause, vacateRole, wantFrame("no pause yet", func(x *model.Frame) bool { return !paused(x) })},
+			loseRole, startSlowMotion, pause, regainRole, wantFrame("no pause yet", func(x *model.Frame) bool { return !paused(x) })},
 		"the pause waits three seconds for the brokers, at each takeover": {
-			unanswered, loseRole, pause, vacateRole, sleep(2 * time.Second), wantRunning, sleep(2 * time.Second), wantPausedAgain,
-			loseRole, pause, vacateRole, wantRunning},
-		"a deposed controller is not slowed down": {loseRole, slowMotion, addTopic, wantRunning},
-		"losing the role ends slow motion":        {slowMotion, loseRole, wantFrame("full speed", func(x *model.Frame) bool { return x.Pace == 0 })},
-		"a deposed controller has no time limit":  {block, loseRole, slowMotion, wantNoLimit},
+			unanswered, loseRole, pause, regainRole, sleep(2 * time.Second), wantRunning, sleep(2 * time.Second), wantPausedAgain,
+			loseRole, pause, regainRole, wantRunning},
+		"a deposed controller is not slowed down": {loseRole, startSlowMotion, createLateTopic, wantRunning},
+		"losing the role ends slow motion":        {startSlowMotion, loseRole, wantFrame("full speed", func(x *model.Frame) bool { return x.Pace == 0 })},
+		"a deposed controller has no time limit":  {blockCalls, loseRole, startSlowMotion, wantNoLimit},
 		"a deposed controller ignores a leader's death": {
-			block, loseRole, slowMotion, killLeader, wantFrame("slow motion", func(x *model.Frame) bool { return x.Pace == 1 })},
+			blockCalls, loseRole, startSlowMotion, killLeader, wantFrame("slow motion", func(x *model.Frame) bool { return x.Pace == 1 })},
 	}.run(t, model.ControlMode)
 }

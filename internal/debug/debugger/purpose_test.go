@@ -25,7 +25,7 @@ func TestPauseEndsWithItsPurpose(t *testing.T) {
 		return inOrder(func(r *rig) {
 			underWay[plan].Store(false)
 			r.session.Redraw()
-		}, noticed)
+		}, waitASecond)
 	}
 
 	pauseForPlan := command(model.Pause{ForPlan: true})
@@ -35,28 +35,28 @@ func TestPauseEndsWithItsPurpose(t *testing.T) {
 	lateStep := func(r *rig) {
 		command(model.StepBy{Grain: model.EffectGrain, Position: look(r.t, r.session).Position})(r)
 	}
-	announceDeletion := announce(t0Marker, 0)
+	announceDeletion := announceWrite(t0Marker, 0)
 	abandon := command(model.DropStep{Abandon: true})
 	otherDeletion := write(server.Create(t0Marker, nil, 0))
 
 	scripts{
 		"its request ends":          {stepThrough, stillPaused, end(1), resumed},
 		"its plan is refused":       {pauseForPlan, command(model.Consent{Number: 1}), resumed},
-		"its plan has yet to come":  {pauseForPlan, noticed, stillPaused},
+		"its plan has yet to come":  {pauseForPlan, waitASecond, stillPaused},
 		"a second request":          {stepThrough, confirm(2), end(1), stillPaused, end(2), resumed},
 		"a second s is on its way":  {stepThrough, pauseForPlan, end(1), stillPaused, confirm(2), end(2), resumed},
 		"space paused":              {pause, stepThrough, end(1), stillPaused},
-		"space paused it again":     {stepThrough, proceed, pause, end(1), stillPaused},
-		"slow motion was on":        {slowMotion, stepThrough, end(1), stillPaused},
+		"space paused it again":     {stepThrough, resume, pause, end(1), stillPaused},
+		"slow motion was on":        {startSlowMotion, stepThrough, end(1), stillPaused},
 		"a breakpoint is armed":     {stepThrough, breakAt("topic=late"), end(1), stillPaused},
 		"a deletion is stepped":     {stepThrough, announceDeletion, end(1), stillPaused},
 		"another's step is held":    {stepThrough, otherDeletion, end(1), wantPausedAtStep},
-		"the request was abandoned": {stepThrough, deleteOwn, toNoWayBack, abandon, end(1), noticed, stillPaused},
+		"the request was abandoned": {stepThrough, operatorDeletesT0, stepToLogErasure, abandon, end(1), waitASecond, stillPaused},
 		"a step comes too late":     {stepThrough, end(1), lateStep, wantError("the controller is running"), resumed},
-		"a new pause can step":      {stepThrough, end(1), pause, addTopic, stepBy(model.EffectGrain), wantAtStep("NewPartition")},
+		"a new pause can step":      {stepThrough, end(1), pause, createLateTopic, stepBy(model.EffectGrain), wantAtStep("NewPartition")},
 
 		"a deletion that was planned for the pause": {
-			stepThrough, end(1), announce(t0Marker, readingTime), wantError("the pause ended after the plan was made"),
+			stepThrough, end(1), announceWrite(t0Marker, readingTime), wantError("the pause ended after the plan was made"),
 		},
 	}.run(t, model.ControlMode, followPlans)
 }

@@ -48,7 +48,7 @@ func (all scripts) run(t *testing.T, mode model.Mode, changes ...func(*debugger.
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				r := newRig(t, mode, changes...)
-				defer unblock(r)
+				defer unblockCalls(r)
 				inOrder(script...)(r)
 			})
 		})
@@ -166,12 +166,12 @@ func write(ops ...server.Op) action {
 	return func(r *rig) { r.change(func() { r.store.Multi(0, ops) }) }
 }
 
-func addTopic(r *rig)   { r.change(func() { r.createTopicLocked("late") }) }
-func disconnect(r *rig) { r.change(func() { r.disconnected = true }) }
-func expire(r *rig)     { r.change(r.world.Expire) }
-func block(r *rig)      { r.change(func() { r.gate = make(chan struct{}) }) }
+func createLateTopic(r *rig) { r.change(func() { r.createTopicLocked("late") }) }
+func disconnect(r *rig)      { r.change(func() { r.disconnected = true }) }
+func expireSession(r *rig)   { r.change(r.world.Expire) }
+func blockCalls(r *rig)      { r.change(func() { r.gate = make(chan struct{}) }) }
 
-func unblock(r *rig) {
+func unblockCalls(r *rig) {
 	r.change(func() {
 		if r.gate != nil {
 			close(r.gate)
@@ -180,14 +180,14 @@ func unblock(r *rig) {
 	})
 }
 
-// resign begins the shutdown of the controller, and does not wait for its end.
-func resign(r *rig) { go r.session.Resign(r.t.Context()) }
+// startResigning begins the shutdown of the controller, and does not wait for its end.
+func startResigning(r *rig) { go r.session.Resign(r.t.Context()) }
 
 var (
-	pause      = command(model.Pause{})
-	slowMotion = command(model.SetPace{Pace: 1})
-	vacateRole = write(server.Delete(model.ControllerPath, server.AnyVersion))
-	loseRole   = write(server.Delete(model.ControllerPath, server.AnyVersion),
+	pause           = command(model.Pause{})
+	startSlowMotion = command(model.SetPace{Pace: 1})
+	regainRole      = write(server.Delete(model.ControllerPath, server.AnyVersion))
+	loseRole        = write(server.Delete(model.ControllerPath, server.AnyVersion),
 		server.Create(model.ControllerPath, model.EncodeController(1, 1, 1, -1), 0))
 	killLeader = write(server.Delete(model.BrokerIDPath(0), server.AnyVersion))
 

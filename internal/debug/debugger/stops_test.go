@@ -129,6 +129,6 @@ func TestMethodBreakpointsNeedStacks(t *testing.T) {
 
 func TestBreakpointInATakeoverWaitsForTheBrokersChannels(t *testing.T) {
 	scripts{
-		"before the brokers are read": {breakAt(`"registering handlers"`), expire, wantPausedAtStep, wantAtStep("currently active brokers")},
+		"before the brokers are read": {breakAt(`"registering handlers"`), expireSession, wantPausedAtStep, wantAtStep("currently active brokers")},
 	}.run(t, model.ControlMode)
 }
